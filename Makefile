@@ -172,13 +172,14 @@ install: build ## install program, units, manual pages, completions: DESTDIR= PR
 
 e2e: build ## end-to-end tests on whole nodes in the playground (needs root); E2E=pattern for some, LONG=1 for those that take minutes
 	@echo "== end to end in the playground"
-	go test -tags e2e -count=1 -timeout 20m -v ./test/e2e -program $(CURDIR)/bin/mainstay -engine $(ENGINE) $(if $(E2E),-run '$(E2E)',$(if $(LONG),-long,-skip '$(APART)'))
+	go test -tags e2e -count=1 -timeout 20m -v ./test/e2e -program $(CURDIR)/bin/mainstay -engine $(ENGINE) $(if $(E2E),-run '$(E2E)',$(if $(LONG),-long -skip TestOrdeal,-skip '$(APART)'))
 
 .PHONY: ordeal
-ordeal: build ## faults drawn by a SEED=n befall real nodes and services for MINUTES=n; a finding tells its story (needs root, iptables)
+ordeal: ## faults drawn by a SEED=n befall real nodes and services for MINUTES=n; a finding tells its story (needs root, iptables)
 	@./.ci/deps iptables
 	@echo "== ordeal, $(MINUTES) minutes"
-	go test -tags e2e -count=1 -timeout 24h -v ./test/e2e -program $(CURDIR)/bin/mainstay -engine $(ENGINE) -run '^TestOrdeal$$' -ordeal $(MINUTES)m $(if $(SEED),-seed $(SEED))
+	go build -trimpath -tags skew -ldflags '$(LDFLAGS)' -o bin/skew/mainstay ./cmd/mainstay
+	go test -tags e2e -count=1 -timeout 24h -v ./test/e2e -program $(CURDIR)/bin/skew/mainstay -engine $(ENGINE) -run '^TestOrdeal$$' -ordeal $(MINUTES)m $(if $(SEED),-seed $(SEED))
 
 .PHONY: sites
 sites: ## two clusters that are 40 ms apart share tickets, and members with booth do: moves, losses, a hundred tickets (needs root, some minutes)

@@ -28,6 +28,7 @@ const (
 	programPath = "/usr/sbin/mainstay"             // the program under test
 	fencePath   = "/usr/sbin/" + FenceAgentName    // its face as a fence agent
 	daemonLog   = "/var/log/mainstay/mainstay.log" // JSON lines
+	stateDir    = "/var/lib/mainstay"
 	apiSocket   = "/run/mainstay/api.sock"
 )
 

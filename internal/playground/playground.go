@@ -37,6 +37,7 @@ type Options struct {
 	Plain   bool          // no services: no database, no proxy configuration
 	Engine  string        // provider of membership: "" or "ring", built in; "corosync", the installed one
 	Systemd bool          // each node has a systemd of its own, which runs the daemon as its installed unit
+	States  string        // holds a directory named after each node, for its daemon's state; "": that is on the node's disk
 
 	Scenario string // what the nodes run: "" for Config or Text, or ScenarioOpenStack
 }

@@ -136,6 +136,9 @@ func (r *Room) rack() error {
 				{r.base.path("room"), switchDir, false},
 				{r.base.path("san"), sharedDir, false},
 			}}
+		if r.opts.States != "" {
+			p.Binds = append(p.Binds, bind{filepath.Join(r.opts.States, name), stateDir, false})
+		}
 		if r.opts.Engine == engineCorosync && r.opts.Payload[0] == programPath {
 			p.Beside = append(p.Beside, []string{corosyncPath, "-f"})
 		}

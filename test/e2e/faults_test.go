@@ -12,7 +12,7 @@ import (
 // TestFaults does one thing after the other to one cluster. Before and after each
 // everything is whole and at rest; after each the laws are checked from outside.
 func TestFaults(t *testing.T) {
-	g := newRig(t)
+	g := newRig(t, playground.Options{}, 5*time.Millisecond)
 	for _, c := range []struct {
 		name string
 		do   func(*testing.T, *rig)

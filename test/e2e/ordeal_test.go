@@ -3,13 +3,21 @@
 package e2e
 
 import (
+	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"golang.org/x/sys/unix"
+
+	"mainstay/internal/playground"
 )
 
 var (
@@ -17,13 +25,28 @@ var (
 	ordealSeed = flag.Uint64("seed", 0, "what TestOrdeal draws its faults from; 0: the time")
 )
 
-// blow is a fault that befalls real nodes.
-type blow struct {
-	what  string
-	after time.Duration // the round's begin
-	long  time.Duration // until it is mended
-	do    func(*testing.T, *rig) error
-	mend  func(*testing.T, *rig) error // nil: it mends itself, or the round's end does
+// ordeal is a cluster whose nodes have systemd, and a small disk each for the daemon's state.
+type ordeal struct {
+	*rig
+	disks string   // a file system for each node is mounted below
+	acked []string // properties whose setting was acknowledged in this round, as XML has them
+}
+
+func newOrdeal(t *testing.T) *ordeal {
+	t.Helper()
+	disks := t.TempDir()
+	for i := range playground.DefaultNodes {
+		disk := filepath.Join(disks, fmt.Sprint("node", i+1))
+		if err := errors.Join(os.Mkdir(disk, 0o755), unix.Mount("none", disk, "tmpfs", 0, "size=128m,mode=750")); err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() {
+			if err := unix.Unmount(disk, unix.MNT_DETACH); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	return &ordeal{rig: newRig(t, playground.Options{Systemd: true, States: disks}, 30*time.Millisecond), disks: disks}
 }
 
 // TestOrdeal has faults befall the nodes that nobody has thought of together, round after
@@ -35,7 +58,8 @@ func TestOrdeal(t *testing.T) {
 		seed = uint64(time.Now().Unix())
 	}
 	t.Logf("seed %d", seed)
-	g := newRig(t)
+	g := newOrdeal(t)
+	g.tryClock(t)
 	begin := time.Now()
 	for round := uint64(1); round == 1 || time.Since(begin) < *ordealFor; round++ {
 		story := g.round(t, drawBlows(rand.New(rand.NewPCG(seed, round)), g.Nodes()))
@@ -44,21 +68,40 @@ func TestOrdeal(t *testing.T) {
 			t.Fatalf("seed %d, round %d broke a law; again: make ordeal SEED=%d", seed, round, seed)
 		}
 	}
+	for _, n := range g.Nodes() {
+		g.eventually(t, 3*time.Minute, "all alarms end on "+n, func() bool {
+			s, err := g.StatusOf(g.ctx, n)
+			return err == nil && len(s.Node.Alarms) == 0
+		})
+	}
+}
+
+// tryClock fails if the daemons do not feel the steps of their clocks.
+func (g *ordeal) tryClock(t *testing.T) {
+	t.Helper()
+	for _, n := range g.Nodes() {
+		g.run(t, n, "ln", "-s", "1h", skewLink)
+	}
+	g.cluster(t, time.Minute, "a clock to jump (the program needs the build tag skew)", alarm("clock jump", true))
+	for _, n := range g.Nodes() {
+		g.run(t, n, "rm", skewLink)
+	}
 }
 
 // round lets blows fall, mends all, and looks at the laws; it returns what happened when.
-func (g *rig) round(t *testing.T, blows []blow) (story string) {
+func (g *ordeal) round(t *testing.T, blows []blow) (story string) {
 	t.Helper()
 	type moment struct {
-		at   time.Duration
-		what string
-		do   func(*testing.T, *rig) error
+		at    time.Duration
+		what  string
+		do    deed
+		mends bool
 	}
 	var todo []moment
 	for _, b := range blows {
-		todo = append(todo, moment{b.after, b.what, b.do})
+		todo = append(todo, moment{b.after, b.what, b.do, false})
 		if b.mend != nil {
-			todo = append(todo, moment{b.after + b.long, "mended: " + b.what, b.mend})
+			todo = append(todo, moment{b.after + b.long, "mended: " + b.what, b.mend, true})
 		}
 	}
 	slices.SortStableFunc(todo, func(a, b moment) int { return int(a.at - b.at) })
@@ -68,6 +111,7 @@ func (g *rig) round(t *testing.T, blows []blow) (story string) {
 		}
 	}()
 	begin := time.Now()
+	var again []deed
 	for _, m := range todo {
 		select {
 		case <-time.After(time.Until(begin.Add(m.at))):
@@ -77,109 +121,68 @@ func (g *rig) round(t *testing.T, blows []blow) (story string) {
 		story += fmt.Sprintf("%8.3f s  %s", time.Since(begin).Seconds(), m.what)
 		if err := m.do(t, g); err != nil { // on a node that is off, say
 			story += fmt.Sprintf(" (%v)", err)
+			if m.mends {
+				again = append(again, m.do)
+			}
 		}
 		story += "\n"
 	}
-	g.FailFencing(0, 0)
-	if err := g.Heal(""); err != nil {
-		t.Fatal(err)
+	for _, mend := range again { // the node may have been frozen
+		_ = mend(t, g) // or it has booted since, and there is nothing to mend
 	}
-	if err := g.PowerOn(); err != nil {
-		t.Fatal(err)
-	}
-	g.cluster(t, 2*time.Minute, "all members to be back", members(len(g.Nodes()), true))
+	g.mend(t)
 	g.mainstay(t, "resource", "cleanup")
 	g.rows(t, time.Now()) // what was killed last is missed by the next monitor only
 	g.cluster(t, 2*time.Minute, "rest", g.rested)
 	g.laws(t, begin)
+	g.oneHistory(t)
 	return story + fmt.Sprintf("%8.3f s  at rest\n", time.Since(begin).Seconds())
 }
 
-// drawBlows draws a round.
-func drawBlows(rng *rand.Rand, nodes []string) []blow {
-	var out []blow
-	for range 1 + rng.IntN(4) {
-		node := nodes[rng.IntN(len(nodes))]
-		b := blows[rng.IntN(len(blows))](rng, node)
-		b.what += " " + node
-		b.after = time.Duration(rng.IntN(8000)) * time.Millisecond
-		b.long = time.Duration(100+rng.IntN(10_000)) * time.Millisecond
-		out = append(out, b)
+// mend ends what the blows left behind, and waits until all nodes are members that stay.
+func (g *ordeal) mend(t *testing.T) {
+	t.Helper()
+	g.FailFencing(0, 0)
+	if err := errors.Join(g.Heal(""), g.PowerOn()); err != nil {
+		t.Fatal(err)
 	}
-	return out
+	for _, n := range g.Nodes() {
+		g.eventually(t, 3*time.Minute, "systemd runs the daemon of "+n, func() bool {
+			// A node that shuts down refuses this.
+			return g.quietly(n, "systemctl", "start", "mainstay") == nil
+		})
+	}
+	g.cluster(t, 2*time.Minute, "all members to be back", members(len(g.Nodes()), true))
 }
 
-// blows draw each a kind of fault for a node.
-var blows = []func(*rand.Rand, string) blow{
-	func(_ *rand.Rand, n string) blow {
-		return blow{what: "power", do: func(_ *testing.T, g *rig) error { return g.PowerOff(n) }, mend: func(_ *testing.T, g *rig) error { return g.PowerOn(n) }}
-	},
-	func(rng *rand.Rand, n string) blow {
-		link := rng.IntN(2)
-		return blow{what: fmt.Sprintf("link %d of", link), do: func(_ *testing.T, g *rig) error { return g.Cut(n, link) }, mend: func(_ *testing.T, g *rig) error { return g.Heal(n) }}
-	},
-	func(_ *rand.Rand, n string) blow {
-		return blow{what: "all links of", mend: func(_ *testing.T, g *rig) error { return g.Heal(n) },
-			do: func(_ *testing.T, g *rig) error {
-				if err := g.Cut(n, 0); err != nil {
-					return err
-				}
-				return g.Cut(n, 1)
-			}}
-	},
-	func(rng *rand.Rand, n string) blow {
-		share := fmt.Sprintf("0.%02d", 1+rng.IntN(9))
-		rule := func(how string) func(*testing.T, *rig) error {
-			return func(_ *testing.T, g *rig) error {
-				return g.quietly(n, "iptables", how, "INPUT", "-p", "udp", "-m", "statistic", "--mode", "random", "--probability", share, "-j", "DROP")
+// oneHistory checks that all nodes come to have the same CIB, with all that was acknowledged.
+func (g *ordeal) oneHistory(t *testing.T) {
+	t.Helper()
+	var copies []string
+	g.eventually(t, time.Minute, "law 4: all nodes have the same CIB", func() bool {
+		copies = nil
+		for _, n := range g.Nodes() {
+			text, err := g.Exec(g.ctx, n, "cibadmin", "--query")
+			if err != nil {
+				return false
 			}
+			copies = append(copies, string(text))
 		}
-		return blow{what: "a share of " + share + " of the packets is lost before", do: rule("-A"), mend: rule("-D")}
-	},
-	func(_ *rand.Rand, n string) blow {
-		return blow{what: "freeze", do: func(_ *testing.T, g *rig) error { return g.Freeze(n) }, mend: func(_ *testing.T, g *rig) error { return g.Thaw(n) }}
-	},
-	func(_ *rand.Rand, n string) blow {
-		return blow{what: "daemon is stopped on", do: func(_ *testing.T, g *rig) error { return g.StopDaemon(n) }, mend: func(_ *testing.T, g *rig) error { return g.StartDaemon(n) }}
-	},
-	func(rng *rand.Rand, n string) blow {
-		comm := []string{"mainstay", "mainstay", "mariadbd", "haproxy"}[rng.IntN(4)]
-		return blow{what: comm + " is killed on", do: func(t *testing.T, g *rig) error {
-			if len(g.Processes(n, comm)) == 0 {
-				return fmt.Errorf("none runs there")
-			}
-			g.kill(t, n, comm)
-			return nil
-		}}
-	},
-	func(_ *rand.Rand, n string) blow { // as a kernel does that meets errors
-		const home = "/var/lib/mainstay"
-		return blow{what: "disk is read-only on", do: func(_ *testing.T, g *rig) error {
-			return g.quietly(n, "sh", "-c", "mount --bind "+home+" "+home+" && mount -o remount,bind,ro "+home)
-		}, mend: func(_ *testing.T, g *rig) error { return g.quietly(n, "umount", "-l", home) }}
-	},
-	func(rng *rand.Rand, n string) blow {
-		rsc, op, how := []string{"f1", "f2"}[rng.IntN(2)], []string{"start", "stop", "monitor"}[rng.IntN(3)], []string{"fail 1", "fail 3", "fail 5", "hang"}[rng.IntN(4)]
-		tell := func(how string) func(*testing.T, *rig) error {
-			return func(_ *testing.T, g *rig) error {
-				const file = "/run/faulty/"
-				if how == "" {
-					return g.quietly(n, "rm", "-f", file+rsc+"."+op)
-				}
-				return g.quietly(n, "sh", "-c", "mkdir -p "+file+" && echo "+how+" >"+file+rsc+"."+op)
-			}
+		return len(slices.Compact(copies)) == 1
+	})
+	for _, pair := range g.acked {
+		if !strings.Contains(copies[0], pair) {
+			t.Errorf("law 5: %s was acknowledged and is gone", pair)
 		}
-		return blow{what: fmt.Sprintf("%s of %s: %s on", op, rsc, how), do: tell(how), mend: tell("")}
-	},
-	func(rng *rand.Rand, _ string) blow {
-		times := 1 + rng.IntN(3)
-		return blow{what: fmt.Sprintf("the next %d fencings fail, of anybody and", times), do: func(_ *testing.T, g *rig) error { g.FailFencing(times, 0); return nil }}
-	},
+	}
+	g.acked = nil
 }
 
-// quietly runs a command in a node that may be off.
+// quietly runs a command in a node that may be off, or frozen.
 func (g *rig) quietly(node string, args ...string) error {
-	out, err := g.Exec(g.ctx, node, args...)
+	ctx, cancel := context.WithTimeout(g.ctx, 5*time.Second)
+	defer cancel()
+	out, err := g.Exec(ctx, node, args...)
 	if err != nil {
 		return fmt.Errorf("%w: %s", err, strings.TrimSpace(string(out)))
 	}

@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -142,33 +143,36 @@ func keepLogs(t *testing.T, r *playground.Room) {
 	t.Logf("the daemons' logs are in %s", to)
 }
 
-func newRig(t *testing.T) *rig {
+// newRig brings the example up on such a playground, and watches it: addresses at
+// every step, rows at every second one, processes at every tenth.
+func newRig(t *testing.T, o playground.Options, step time.Duration) *rig {
 	t.Helper()
-	r := open(t, playground.Options{Token: time.Second, Text: append(examples.Controllers, extra...)})
+	o.Token, o.Text = time.Second, append(examples.Controllers, extra...)
+	r := open(t, o)
 	ctx, stop := context.WithCancel(context.Background())
 	g := &rig{Room: r, ctx: ctx, stop: stop}
 	nets := playground.Networks()
 	var err error
-	if g.management, err = r.StartProbe(nets[0], managementVIP, 5*time.Millisecond); err != nil {
+	if g.management, err = r.StartProbe(nets[0], managementVIP, step); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(g.management.Stop)
-	if g.public, err = r.StartProbe(nets[1], publicVIP, 5*time.Millisecond); err != nil {
+	if g.public, err = r.StartProbe(nets[1], publicVIP, step); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(g.public.Stop)
-	if g.writer, err = r.StartWriter(netip.AddrPortFrom(publicVIP, 3306), 10*time.Millisecond); err != nil {
+	if g.writer, err = r.StartWriter(netip.AddrPortFrom(publicVIP, 3306), 2*step); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(g.writer.Stop)
-	g.watch.Go(g.watchOwners)
+	g.watch.Go(func() { g.watchOwners(10 * step) })
 	t.Cleanup(func() { stop(); g.watch.Wait() })
 	return g
 }
 
 // watchOwners looks all the time whether something that may run once runs twice.
-func (g *rig) watchOwners() {
-	tick := time.NewTicker(50 * time.Millisecond)
+func (g *rig) watchOwners(step time.Duration) {
+	tick := time.NewTicker(step)
 	defer tick.Stop()
 	for {
 		select {
@@ -191,7 +195,7 @@ func (g *rig) watchOwners() {
 // owners lists on which of some nodes the database and f1 run, one look after the other.
 func (g *rig) owners(forDB, forF1 []string) (db, f1 []string) {
 	for _, n := range forDB {
-		if len(g.Processes(n, "mariadbd")) > 0 {
+		if g.hasProcess(n, "mariadbd") {
 			db = append(db, n)
 		}
 	}
@@ -201,6 +205,22 @@ func (g *rig) owners(forDB, forF1 []string) (db, f1 []string) {
 		}
 	}
 	return db, f1
+}
+
+// hasProcess looks into the node's own /proc, which costs a fraction of what Processes does.
+func (g *rig) hasProcess(node, comm string) bool {
+	proc, err := g.Path(node, "/proc")
+	if err != nil {
+		return false
+	}
+	entries, _ := os.ReadDir(proc) // none if the node has just lost its power
+	return slices.ContainsFunc(entries, func(e os.DirEntry) bool {
+		if e.Name()[0] > '9' {
+			return false
+		}
+		name, _ := os.ReadFile(filepath.Join(proc, e.Name(), "comm"))
+		return string(name) == comm+"\n"
+	})
 }
 
 func (g *rig) faultyRuns(node, rsc string) bool {

@@ -98,9 +98,6 @@ func (m *Machine) Inject(c host.Completion) { m.queue.put(c) }
 // Now implements host.Clock.
 func (m *Machine) Now() time.Duration { return m.clock.now() }
 
-// Wall implements host.Clock.
-func (m *Machine) Wall() time.Time { return time.Now() }
-
 // Uint64 implements host.Rand.
 func (m *Machine) Uint64() uint64 {
 	var b [8]byte
