@@ -425,7 +425,9 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 func (e *Engine) tick() {
 	e.regainGuests()
 	e.ringIn(ring.Tick{})
-	e.quorumIn(quorum.Tick{})
+	if due := e.quorum.Wake(); due != 0 && due <= e.now.Mono { // it would count all votes again
+		e.quorumIn(quorum.Tick{})
+	}
 	e.controlIn(control.Tick{})
 	e.lrmIn(lrm.Tick{Wall: e.wall()})
 	e.fenceIn(fence.Tick{Wall: e.wall()})

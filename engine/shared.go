@@ -3,6 +3,7 @@ package engine
 import (
 	"bytes"
 	"fmt"
+	"hash/crc32"
 	"strconv"
 
 	"mainstay/replica"
@@ -18,11 +19,17 @@ type Shared struct {
 	large    replica.Recent[uint64, *given] // heads and parts, which are of use in one view only
 	last     uint64
 	unread   int                             // given ones that nobody has taken yet
-	read     replica.Recent[string, message] // by what was sent
+	read     replica.Recent[uint64, reading] // by a checksum of what was sent
 	replicas *replica.Shared                 // nil: each works out by itself what an update makes of the CIB
 	readings *replica.Shared                 // in place of it
 	// Met counts which events came to which deciders in which states; nil: nobody wants to know.
 	Met map[Met]int
+}
+
+// reading is a message and what was sent for it.
+type reading struct {
+	payload []byte
+	*message
 }
 
 // given is a message that goes from hand to hand.
@@ -37,7 +44,7 @@ type given struct {
 const (
 	sharedGiven = 1 << 13
 	sharedLarge = 1 << 7
-	sharedRead  = 1 << 10
+	sharedRead  = 1 << 8
 	maxUnread   = sharedGiven / 4
 )
 
@@ -49,12 +56,12 @@ const numbered = '#'
 // each comes to what it would come to alone, and a copy of the CIB that went another
 // way is seen.
 func NewReadings() *Shared {
-	return &Shared{read: replica.Recent[string, message]{Limit: sharedRead}, readings: replica.NewReadings()}
+	return &Shared{read: replica.Recent[uint64, reading]{Limit: sharedRead}, readings: replica.NewReadings()}
 }
 
 // NewShared makes an empty Shared.
 func NewShared() *Shared {
-	return &Shared{given: replica.Recent[uint64, *given]{Limit: sharedGiven}, large: replica.Recent[uint64, *given]{Limit: sharedLarge}, read: replica.Recent[string, message]{Limit: sharedRead},
+	return &Shared{given: replica.Recent[uint64, *given]{Limit: sharedGiven}, large: replica.Recent[uint64, *given]{Limit: sharedLarge}, read: replica.Recent[uint64, reading]{Limit: sharedRead},
 		replicas: replica.NewShared()}
 }
 
@@ -96,8 +103,9 @@ func (s *Shared) decode(payload []byte) (message, error) {
 		}
 		return message{}, fmt.Errorf("message %s is forgotten", payload)
 	}
-	if m, ok := s.read.Get(string(payload)); ok {
-		return m, nil
+	key := uint64(len(payload))<<32 | uint64(crc32.ChecksumIEEE(payload))
+	if r, ok := s.read.Get(key); ok && bytes.Equal(r.payload, payload) {
+		return *r.message, nil
 	}
 	m, err := decode(payload)
 	if err != nil {
@@ -106,7 +114,7 @@ func (s *Shared) decode(payload []byte) (message, error) {
 	if m.Update != nil && s.replicas != nil {
 		m.Update.Twin = s.replicas.Twin()
 	}
-	s.read.Put(string(payload), m)
+	s.read.Put(key, reading{payload, &m})
 	return m, nil
 }
 

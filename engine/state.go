@@ -129,6 +129,7 @@ type Link struct {
 	Addr string
 }
 
+// links are shared with published states, so their list is replaced and not changed.
 type links struct{ list []Link }
 
 func newLinks(c *conf.Config, self member.NodeID) links {
@@ -161,6 +162,7 @@ func (l *links) keep(next links) {
 
 // set takes over what is known of a link, and tells whether it came up or went down.
 func (l *links) set(in member.Link) bool {
+	l.list = slices.Clone(l.list)
 	for i := range l.list {
 		if x := &l.list[i]; x.Node == in.Node && x.Number == in.Number {
 			was := x.Up
@@ -211,7 +213,7 @@ func (e *Engine) State() State {
 	s := State{
 		CIB: e.replica.Root(), View: e.view, Synced: e.replica.Synced(), Quorum: e.votes,
 		Coordinator: e.replica.Coordinator(), Control: e.control.State(), Number: e.control.Number(),
-		Links: slices.Clone(e.links.list), Alarms: append(e.alarms.standing(), e.doubts()...),
+		Links: e.links.list, Alarms: append(e.alarms.standing(), e.doubts()...),
 		Fencing: e.fence.History(), Activity: e.lrm.Activities(), Transitions: e.history.kept, Leaving: e.leaving.asked, Lost: e.gaveWay, Measured: e.measured(),
 	}
 	return s

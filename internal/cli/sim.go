@@ -31,6 +31,7 @@ type simOptions struct {
 	from     uint64
 	years    float64
 	seeds    uint64
+	goOn     bool
 }
 
 // simCommand plays simulated clusters: one seed again, or ever new ones.
@@ -78,6 +79,7 @@ func (a *app) simCommand() *cobra.Command {
 	f.BoolVar(&o.log, "log", false, "show what the daemons log")
 	f.DurationVar(&o.search, "search", 0, "play new seeds for this time, or until one breaks a law")
 	f.Uint64Var(&o.seeds, "seeds", 0, "play this many seeds, from --seed or --from on, or until one breaks a law")
+	f.BoolVar(&o.goOn, "keep-going", false, "a search tells of each seed that breaks a law, and goes on")
 	f.Uint64Var(&o.from, "from", 0, "the first seed of a search (default: the time)")
 	f.Float64Var(&o.years, "years", 0, "simulate this many cluster-years, from --seed on; with --search, for its time at most")
 	return c
@@ -95,6 +97,8 @@ func (o simOptions) check(said func(string) bool) error {
 		return face.Failf(face.Usage, "--seeds must be at least 1")
 	case o.years > 0 && o.seeds > 0:
 		return face.Failf(face.Usage, "--seeds and --years do not go together: --years plays as many seeds as it needs")
+	case o.goOn && (!many || o.years > 0):
+		return face.Failf(face.Usage, "--keep-going is for --seeds and --search, without --years")
 	case !many && !said("seed"):
 		return face.Failf(face.Usage, "say which --seed to play, how many --seeds, or how long to --search")
 	}
@@ -211,9 +215,9 @@ func (a *app) simSearch(ctx context.Context, o simOptions) error {
 	mix := sim.NewMix()
 	var guide sim.Guide
 	var virtual time.Duration
-	verdict := "all laws held"
-	var err error
-	for ; more(mix.Histories) && err == nil; seed++ {
+	var found []error
+	progress := a.everyMinute()
+	for ; more(mix.Histories) && (found == nil || o.goOn); seed++ {
 		like := guide.Next(seed)
 		s := sim.Draw(seed, sim.Usual(like))
 		r := s.Play()
@@ -221,13 +225,32 @@ func (a *app) simSearch(ctx context.Context, o simOptions) error {
 		mix.Add(s, r)
 		guide.Learn(like, r)
 		if len(r.Problems) > 0 {
-			verdict = "the last one broke a law"
-			err = a.simVerdict(simOptions{seed: seed, like: like}, r)
+			one := simOptions{seed: seed, like: like}
+			if o.goOn {
+				fmt.Fprintf(a.Stdout, "== %s\n", a.replay(one))
+			}
+			found = append(found, a.simVerdict(one, r))
 		}
+		progress("%d histories up to seed %d, %d broke a law\n", mix.Histories, seed, len(found))
+	}
+	verdict, err := "all laws held", cmp.Or(found...)
+	if err != nil {
+		verdict = fmt.Sprintf("%d broke a law", len(found))
 	}
 	fmt.Fprintf(a.Stdout, "%d histories, %d faults and wishes, %.4f cluster-years of simulated time, %.0f times as fast as real time: %s\n%s%s",
 		mix.Histories, mix.Steps, float64(virtual)/float64(sim.Year), virtual.Seconds()/time.Since(began).Seconds(), verdict, mix, &guide)
 	return err
+}
+
+// everyMinute returns a function that prints its line once a minute at most.
+func (a *app) everyMinute() func(format string, args ...any) {
+	last := time.Now()
+	return func(format string, args ...any) {
+		if time.Since(last) >= time.Minute {
+			last = time.Now()
+			a.Errorf(format, args...)
+		}
+	}
 }
 
 // simYears lets clusters live one after the other; it tells in any case how long
@@ -236,12 +259,14 @@ func (a *app) simYears(ctx context.Context, o simOptions) error {
 	began := time.Now()
 	ended := func() bool { return ctx.Err() != nil || o.search > 0 && time.Since(began) > o.search }
 	var sum sim.Totals
+	progress := a.everyMinute()
 	var err error
 	left := time.Duration(min(o.years, 290) * float64(sim.Year)) // one cluster lives for a generation at most
 	for seed := max(o.seed, o.from, 1); left > 0 && err == nil && !ended(); seed++ {
 		long := min(left, sim.Generation)
 		r, t := sim.Live(seed, long, o.log, ended)
 		sum.Add(t)
+		progress("%.0f cluster-years up to seed %d\n", sum.Years(), seed)
 		o.years -= t.Years()
 		left = time.Duration(min(o.years, 290) * float64(sim.Year))
 		if len(r.Problems) > 0 {

@@ -45,6 +45,7 @@ func (r *Runner) ocf(c agent.Call) (host.Cmd, error) {
 	case c.Rsc != "":
 		env = append(env, "OCF_RESOURCE_INSTANCE="+c.Rsc)
 	}
+	env = slices.Grow(env, len(c.Params)+len(r.cfg.Env))
 	for _, p := range c.Params {
 		value := strings.ReplaceAll(p.Value, "\x00", "")
 		switch {
@@ -121,7 +122,7 @@ func (r *Runner) baseEnv() []string {
 func (r *Runner) finish(env []string) []string {
 	env = append(env, r.cfg.Env...)
 	at := make(map[string]int, len(env))
-	out := env[:0:0]
+	out := env[:0]
 	for _, e := range env {
 		name, _, _ := strings.Cut(e, "=")
 		if i, ok := at[name]; ok {

@@ -154,3 +154,15 @@ func away(b *testing.B, c *Cluster, busy bool) time.Duration {
 	}
 	return total
 }
+
+// BenchmarkHistories plays drawn histories, as a search does.
+func BenchmarkHistories(b *testing.B) {
+	defer debug.SetGCPercent(debug.SetGCPercent(Growth))
+	seed, events, began := uint64(0), 0, cpu(b)
+	for b.Loop() {
+		seed++
+		events += Draw(seed, Usual(seed)).Play().Events
+	}
+	b.ReportMetric(float64(seed)/(cpu(b)-began).Seconds(), "histories/core-s")
+	b.ReportMetric(float64(events)/float64(seed), "events/history")
+}

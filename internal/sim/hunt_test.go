@@ -228,7 +228,7 @@ func TestSimHunt(t *testing.T) {
 			where = Usual(s)
 			where.Extra = false // the known seeds are older
 		}
-		if what := notice(Draw(s, where)); what != "" {
+		if what := strings.Join(Draw(s, where).Play().Problems, "; "); what != "" {
 			t.Logf("NOTICED by %d %s", s, what)
 			return
 		}
@@ -236,17 +236,4 @@ func TestSimHunt(t *testing.T) {
 			return
 		}
 	}
-}
-
-// notice plays a scenario and tells what was wrong; a daemon that panics is wrong.
-func notice(s Scenario) (what string) {
-	defer func() {
-		if p := recover(); p != nil {
-			what = fmt.Sprintf("panic: %v", p)
-		}
-	}()
-	if p := s.Play().Problems; len(p) > 0 {
-		return strings.Join(p, "; ")
-	}
-	return ""
 }

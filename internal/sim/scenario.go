@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"time"
@@ -89,7 +90,15 @@ func (s Scenario) Play() Result {
 		Hash: fmt.Sprintf("%s-%d-%d", hex.EncodeToString(sum[:8]), c.handled, c.Now)}
 }
 
-func (c *Cluster) play(s Scenario) []string {
+// play tells what was wrong. A panic is a finding like any other: it has a story, and
+// can be minimised.
+func (c *Cluster) play(s Scenario) (problems []string) {
+	defer func() {
+		if p := recover(); p != nil {
+			c.tell("panic: %v\n%s", p, debug.Stack())
+			problems = []string{fmt.Sprint("panic: ", p)}
+		}
+	}()
 	c.Boot()
 	fail := func(what string) []string {
 		if c.stopped() { // that is why it ended

@@ -37,7 +37,7 @@ func (h *history) push(s sent) {
 		h.items[h.head] = sent{}
 		h.head++
 	}
-	if h.head > keepCount {
+	if h.head > len(h.items)/2 {
 		n := copy(h.items, h.items[h.head:])
 		clear(h.items[n:])
 		h.items, h.head = h.items[:n], 0
