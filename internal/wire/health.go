@@ -118,6 +118,7 @@ func (x *path) measure(rtt time.Duration) {
 
 // prove notes that packets sent on the path until a time arrive.
 func (x *path) prove(until time.Duration) {
+	x.mtu.echoed = max(x.mtu.echoed, until)
 	if x.unproved == 0 || until < x.unproved || until < x.asked {
 		return
 	}

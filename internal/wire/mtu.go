@@ -33,6 +33,7 @@ type pathMTU struct {
 	at      time.Duration // of the last
 	mostAt  time.Duration // when the largest size was tried last
 	proved  time.Duration // when one of the size found arrived last
+	echoed  time.Duration // when the last heartbeat of any size was sent that arrived
 	alarmed bool
 }
 
@@ -100,9 +101,9 @@ func (m *Mux) checkMTU(p *peer, i int) {
 		most = largeTries
 	}
 	switch {
-	case x.heard <= u.at && u.tries > 1:
+	case u.echoed < u.at-time.Millisecond && u.tries > 1:
 		u.tries-- // nothing arrives at all; not the size's fault
-		m.tryAgain(p, i)
+		fallthrough
 	case u.tries < most:
 		m.tryAgain(p, i)
 		m.probe(p, 1<<i, true) // a small one, to compare

@@ -160,3 +160,43 @@ func TestPiecesOfTwoSizes(t *testing.T) {
 	}
 	l.want(2, "alarm", 0)
 }
+
+// Two links with different limits that need as many pieces carry pieces that fit each other.
+func TestPiecesOfTwoLinksMix(t *testing.T) {
+	l := newLab(t, 64, 2, 2, func(c *Config) { c.Mode = Active })
+	l.narrow = map[int]int{0: 1200, 1: 900}
+	l.run(6 * time.Second)
+	l.loss = 0.3
+	var payload []byte
+	for i := range 1400 {
+		payload = append(payload, byte(i))
+	}
+	for range 50 {
+		l.nodes[1].step(Outgoing{2, payload})
+		l.run(2 * time.Millisecond)
+	}
+	if len(l.nodes[2].got) == 0 {
+		t.Fatal("nothing arrived")
+	}
+	for _, g := range l.nodes[2].got {
+		if g.data != string(payload) {
+			t.Fatalf("a payload of %d bytes arrived as one of %d", len(payload), len(g.data))
+		}
+	}
+}
+
+// A link that carries nothing in one direction is not taken for a narrow one.
+func TestOneWayCutIsNotNarrow(t *testing.T) {
+	l := newLab(t, 65, 2, 1, nil)
+	l.run(5 * time.Second)
+	l.every(5*time.Millisecond, func() bool {
+		l.nodes[1].step(Outgoing{2, make([]byte, 1300)})
+		l.nodes[2].step(Outgoing{1, make([]byte, 10)})
+		return true
+	})
+	l.cut(1, 2, 0, true)
+	l.run(700 * time.Millisecond)
+	l.cut(1, 2, 0, false)
+	l.run(3 * time.Second)
+	l.want(1, "alarm narrow-link", 0)
+}

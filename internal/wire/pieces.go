@@ -14,10 +14,12 @@ import (
 // The counter lets a receiver know a payload that came whole over another link.
 const pieceHeader = 10
 
-// split makes the pieces of a payload, none larger than limit.
+// split makes the pieces of a payload, none larger than limit. Where it cuts follows from
+// their number alone: a receiver mixes the pieces that were made for two of its links.
 func (m *Mux) split(k *clusterKey, whole header, data []byte, limit int) [][]byte {
 	room := limit - pieceHeader
 	n := (len(data) + room - 1) / room
+	room = (len(data) + n - 1) / n
 	out := make([][]byte, 0, n)
 	for i := range n {
 		b := binary.BigEndian.AppendUint64(nil, whole.counter)
