@@ -31,11 +31,8 @@ func (p *Placer) addScores(source, target *model.Resource, table []model.Candida
 	if source.Merging {
 		return table
 	}
-	switch source.Kind {
-	case model.Group:
+	if source.Kind == model.Group {
 		return p.addGroupScores(source, target, table, c, factor, f)
-	case model.Bundle:
-		return table
 	}
 	source.Merging = true
 	defer func() { source.Merging = false }()
