@@ -59,11 +59,12 @@ func (p *Maker) probe(r *model.Resource, n *model.Node) bool {
 	if c.Discover == model.DiscoverNever || !c.OK && n.Bundled {
 		return false // nothing but its own runs inside of a bundle's container
 	}
-	if n.IsGuest() && p.guestSettles(r, n) {
-		return false
+	forbidden := n.Bundled && c.Score <= -cib.Infinity // also where a rule made the node known to the resource
+	if forbidden && !r.Bundled() {
+		return false // and it does not wait for the container
 	}
-	if n.Bundled && c.Score <= -cib.Infinity {
-		return false // also where a rule that forbids the node made it known to the resource
+	if n.IsGuest() && p.guestSettles(r, n) || forbidden {
+		return false
 	}
 	a := p.agenda.Act(r, "monitor", 0, n, false)
 	a.Optional = false

@@ -557,3 +557,37 @@ Start ip (b)
   ip_monitor_0 a
   box_running_0 (milestone) <- box-podman-0_start_0 a, box-clone_running_0
   box_start_0 (milestone) <- ip_monitor_0 a, ip_monitor_0 b
+
+# What cannot be inside of a container does not wait for the container's probes.
+plan
+option stonith-enabled false
+nodes a
+rsc web
+rsc db
+rsc ip target-role=Stopped
+group g db ip
+bundle box web 192.168.9.1 replicas=1
+----
+Start db (a)
+Start box-ip-192.168.9.1 (a)
+Start box-podman-0 (a)
+Start box-0 (a)
+Start web:0 (box-0)
+  g_start_0 (milestone)
+  db_start_0 a <- db_monitor_0 a, g_start_0
+  db_monitor_0 a
+  ip_monitor_0 a
+  web:0_start_0 box-0 <- box-podman-0_start_0 a, box-0_start_0 a, box-clone_start_0
+  box-clone_running_0 (milestone) <- web:0_start_0 box-0, box-clone_start_0
+  box-clone_start_0 (milestone) <- box-podman-0_monitor_0 a, box_start_0
+  box-ip-192.168.9.1_monitor_60000 a <- box-ip-192.168.9.1_start_0 a
+  box-ip-192.168.9.1_start_0 a <- box-ip-192.168.9.1_monitor_0 a
+  box-ip-192.168.9.1_monitor_0 a
+  box-podman-0_monitor_60000 a <- box-podman-0_start_0 a
+  box-podman-0_start_0 a <- box-podman-0_monitor_0 a, box-ip-192.168.9.1_start_0 a, box_start_0
+  box-podman-0_monitor_0 a
+  box-0_monitor_30000 a <- box-0_start_0 a
+  box-0_start_0 a <- box-0_monitor_0 a, box-podman-0_start_0 a
+  box-0_monitor_0 a <- box-podman-0_start_0 a
+  box_running_0 (milestone) <- box-podman-0_start_0 a, box-clone_running_0
+  box_start_0 (milestone)
