@@ -8,7 +8,7 @@ func (p *Writer) Dot(all bool) []string {
 	var out []string
 	emitted := map[*model.Action]bool{}
 	for _, a := range p.agenda.Acts {
-		if belongs(a) {
+		if p.belongs(a) {
 			emitted[a] = true
 		}
 	}

@@ -53,7 +53,7 @@ func (p *Writer) Graph() *graph.Graph {
 	g.Actions = make([]*graph.Action, 0, n)
 	from := make([]*model.Action, 0, n)
 	emit := func(a *model.Action) {
-		if emitted[a.ID] || !belongs(a) {
+		if emitted[a.ID] || !p.belongs(a) {
 			return
 		}
 		emitted[a.ID] = true
@@ -107,7 +107,7 @@ func emitRsc(r *model.Resource, emit func(*model.Action)) {
 func (p *Writer) countBelonging() int {
 	count := 0
 	for _, a := range p.agenda.Acts {
-		if belongs(a) {
+		if p.belongs(a) {
 			count++
 		}
 	}
@@ -115,7 +115,7 @@ func (p *Writer) countBelonging() int {
 }
 
 // belongs tells whether an action is part of the transition.
-func belongs(a *model.Action) bool {
+func (p *Writer) belongs(a *model.Action) bool {
 	if !a.Runnable || a.Optional && !a.PrintAlways {
 		return false
 	}
@@ -124,6 +124,9 @@ func belongs(a *model.Action) bool {
 	}
 	if a.Rsc != nil && !a.Rsc.Managed && a.Interval == 0 && a.Task != "monitor" && a.Rsc.Kind == model.Primitive {
 		return false
+	}
+	if a.Rsc != nil && a.Pseudo && !a.Rsc.Managed && p.Options.Maintenance {
+		return false // at other times the milestones of what is unmanaged keep managed resources in order
 	}
 	if a.Pseudo || a.Task == "stonith" || a.Task == "do_shutdown" {
 		return true

@@ -78,9 +78,9 @@ func (p *Writer) inputCounts(a *model.Action, e *model.Edge, emitted []bool) boo
 		return false
 	}
 	if f.Task == "migrate_to" || f.Task == "migrate_from" || f.Rsc != nil && !f.Rsc.Managed {
-		return belongs(f) // a stop and a start take its place, or nobody will do it
+		return p.belongs(f) // a stop and a start take its place, or nobody will do it
 	}
-	return belongs(f) || !f.Optional && (p.Quorate || !beyond(f, map[*model.Action]bool{})) // what waits for something impossible never begins
+	return p.belongs(f) || !f.Optional && (p.Quorate || !beyond(f, map[*model.Action]bool{})) // what waits for something impossible never begins
 }
 
 // beyond tells whether something is impossible only because it is for nodes that a
