@@ -32,6 +32,7 @@ func (p *Binder) implyBundle(r *model.Resource) {
 		}
 		if rep.Remote != nil {
 			p.Imply(rep.Remote)
+			p.avoidRemotes(rep.Remote) // also while it is unmanaged
 		}
 	}
 	if c := r.Bundle.Child; c != nil {
