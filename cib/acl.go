@@ -136,6 +136,13 @@ func Readable(root *Elem, who Account) *Elem {
 	return a.readable(&Place{Elem: root})
 }
 
+// Rights returns a function that tells what the access lists of a CIB grant an account at a
+// place in it. It ignores enable-acl, so that lists can be checked before they are switched on.
+func Rights(root *Elem, who Account) func(*Place) (read, write bool) {
+	a := aclOf(root, root, who)
+	return func(at *Place) (bool, bool) { return a.allows(at, mayRead), a.allows(at, mayWrite) }
+}
+
 // MayWrite tells whether an account may change anything at all.
 func MayWrite(root *Elem, who Account) bool {
 	if !Restricted(root, who) {
