@@ -67,8 +67,13 @@ func location(what, tail, rsc, node, score string, how Placing) cib.Edit {
 }
 
 // Put makes a location edit fit a document: what is there is replaced, what is not
-// is created.
+// is created. Schemas before 3.7 know the promoted role only as "Master": with the
+// new name crmsh and pcs would refuse the whole document.
 func Put(root *cib.Elem, e cib.Edit) cib.Edit {
+	schema, numbered := strings.CutPrefix(root.Get("validate-with"), "pacemaker-")
+	if numbered && schema != "next" && cib.CompareVersions(schema, "3.7") < 0 && e.Elem.Get("role") == "Promoted" {
+		e.Elem = e.Elem.With("role", "Master")
+	}
 	if root.Path("configuration", "constraints").ChildID(e.Elem.Name(), e.Elem.ID()) == nil {
 		e.Op = cib.OpCreate
 	}
