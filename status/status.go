@@ -186,3 +186,14 @@ type Note struct {
 	About string // resource or node id, "" for the cluster
 	Text  string
 }
+
+// HistoryCounts tells whether the scheduler reads a node's history. Without fencing it ignores
+// that of a node that is offline.
+func (c *Cluster) HistoryCounts(node string) bool {
+	for i := range c.Nodes {
+		if c.Nodes[i].Name == node {
+			return c.Nodes[i].Online || c.FencingEnabled
+		}
+	}
+	return false
+}

@@ -68,7 +68,7 @@ func (s *screen) replicaParts(r *status.Resource, number int, many bool) {
 	case s.simulated() && many:
 		s.out.open(title)
 		defer s.out.close()
-	case !s.simulated(): // the peer moves them to the right also where there is no title
+	case !s.simulated() && (many || s.out.page == nil): // in text the peer moves them to the right also where there is no title
 		s.out.into(title, many)
 		defer s.out.close()
 	}

@@ -116,8 +116,8 @@ func (s *screen) briefLines(list []*status.Resource, full bool) {
 			on[r.Agent] = map[string]int{}
 		}
 		total[r.Agent]++
-		if len(r.Places) > 0 {
-			on[r.Agent][r.Places[0].Node]++
+		for _, p := range r.Places {
+			on[r.Agent][p.Node]++
 		}
 	}
 	sort.Strings(agents)

@@ -27,54 +27,10 @@ func (s *screen) clone(r *status.Resource) {
 			started = append(started, node)
 		}
 	}
-	if spare := s.spare(r); spare != nil && s.opt.Detail && !s.simulated() {
-		s.resource(spare)
-	}
 	s.roleLists(r, promoted, started)
 	if s.opt.Inactive && !r.Unique && !s.opt.Detail {
 		s.stoppedList(r, len(promoted)+len(started))
 	}
-}
-
-// spare is the instance that the peer shows besides those of a clone, if a node where it was
-// looked for and not found comes, in the history, when all of them are taken. It is nil if there
-// is no such node.
-func (s *screen) spare(r *status.Resource) *status.Resource {
-	if r.Unique || len(r.Children) == 0 || !s.whole(r.Children[0]) {
-		return nil
-	}
-	first := r.Children[0]
-	if first.Kind == status.Group && !s.opt.Inactive {
-		return nil
-	}
-	taken := 0
-	for ns := range s.f.CIB.Child("status").Named("node_state") {
-		at := ns.Get("uname")
-		known := anyOf(first, func(k *status.Resource) bool {
-			return ns.Path("lrm", "lrm_resources").ChildID("lrm_resource", k.BaseID) != nil
-		})
-		switch {
-		case s.where[at] == nil || !known:
-		case slices.Contains(allPlaces(r), at):
-			taken++
-		case taken >= r.Max:
-			return idle(first, r.Max)
-		}
-	}
-	return nil
-}
-
-// idle is another instance of a resource in an anonymous clone, which is not configured and runs nowhere.
-func idle(r *status.Resource, number int) *status.Resource {
-	k := &status.Resource{ID: r.ID, BaseID: r.BaseID, Kind: r.Kind, Agent: r.Agent, Role: status.Stopped, TargetRole: r.TargetRole, Orphan: r.Kind == status.Primitive,
-		Managed: r.Managed, Maintenance: r.Maintenance}
-	if r.Kind == status.Group {
-		k.ID = r.BaseID + ":" + itoa(number)
-	}
-	for _, member := range r.Children {
-		k.Children = append(k.Children, idle(member, number))
-	}
-	return k
 }
 
 // cloneFlags are the remarks in brackets behind a clone.
@@ -111,11 +67,11 @@ const (
 func (s *screen) judge(clone, k *status.Resource) (string, showing) {
 	some := s.active(k)
 	orphan := func(r *status.Resource) bool { return r.Orphan }
-	if !some && k.Orphan {
+	if !some && k.Orphan && (clone.Unique || s.simulated()) {
 		return "", hidden
 	}
 	if s.opt.Detail || clone.Unique {
-		if !some && !s.opt.Inactive && k.Kind == status.Group {
+		if !some && !s.opt.Inactive && !s.opt.Brief && k.Kind == status.Group {
 			return "", hidden
 		}
 		return "", whole

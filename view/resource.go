@@ -129,7 +129,7 @@ func (s *screen) missing(r *status.Resource) bool {
 func (s *screen) probeFailure(r *status.Resource, node string) string {
 	for i := range s.c.Failures {
 		f := &s.c.Failures[i]
-		if n := s.where[f.Node]; !noAgent(f) || node != "" && f.Node != node || n != nil && !n.Online && !s.simulated() {
+		if n := s.where[f.Node]; !noAgent(f) || node != "" && f.Node != node || n != nil && !n.Online && !s.opt.has(Notes) {
 			continue
 		}
 		if f.Resource == r.ID || f.Resource == r.BaseID {
@@ -214,7 +214,7 @@ func (s *screen) called(r *status.Resource) string { return r.ID }
 func (s *screen) group(r *status.Resource) {
 	title := "Resource Group: " + r.ID
 	var f []string
-	if n := s.idleMembers(r); n > 0 && !s.opt.Inactive && !s.simulated() {
+	if n := s.idleMembers(r); n > 0 && s.active(r) && !s.opt.Inactive && !s.simulated() {
 		f = append(f, plural(n, "member")+" inactive")
 	}
 	s.out.open(title + bracketed(append(f, s.leftAlone(r)...)))
@@ -224,7 +224,7 @@ func (s *screen) group(r *status.Resource) {
 		return
 	}
 	for _, k := range r.Children {
-		asked := s.only != nil && s.only.ids[k.ID]
+		asked := s.only != nil && s.only.ids[k.ID] && (!s.instanceOf(r) || k.ID != k.BaseID) // an anonymous instance has no name to ask by
 		if (s.whole(k) || s.instanceOf(r)) && (s.opt.Inactive || asked || s.active(k)) {
 			s.resource(k)
 		}

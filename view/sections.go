@@ -20,7 +20,7 @@ func (s *screen) attributes() {
 	opened := false
 	for _, n := range s.nodes() {
 		list := s.attributesOf(n)
-		if len(list) == 0 && !s.sim || len(n.Attributes) == 0 || !n.Online && !s.sim {
+		if len(list) == 0 || !n.Online {
 			continue
 		}
 		if !opened {

@@ -24,6 +24,11 @@ type Frame struct {
 	Alarms  []string      // what the node wants its operator to know
 }
 
+// DropPending removes the operations that are under way from the frame's resources.
+func (f *Frame) DropPending() {
+	walk(f.Cluster.Resources, func(r *status.Resource) { r.Pending, r.PendingNode = "", "" })
+}
+
 // Fencing is one entry of the fencing history.
 type Fencing struct {
 	Action, Target           string // "reboot", "n2"

@@ -237,11 +237,7 @@ func (s *screen) xmlResource(r *status.Resource) *cib.Elem {
 		if r.TargetRole != "" {
 			e = e.With("target_role", s.target(r))
 		}
-		kids := s.xmlChildren(r)
-		if spare := s.spare(r); spare != nil && s.asXML {
-			kids = append(kids, s.xmlResource(spare))
-		}
-		return e.WithKids(kids)
+		return e.WithKids(s.xmlChildren(r))
 	case status.Bundle:
 		e := elem("bundle", "id", r.ID, "type", orElse(r.BundleType, "podman"), "image", r.Image, "unique", yes(r.Unique),
 			"managed", yes(r.Managed), "failed", yes(r.Failed))
@@ -260,7 +256,7 @@ func (s *screen) xmlResource(r *status.Resource) *cib.Elem {
 func (s *screen) xmlChildren(r *status.Resource) []*cib.Elem {
 	var kids []*cib.Elem
 	for _, k := range r.Children {
-		gone := r.Kind == status.Clone && (k.Orphan && !s.active(k) || !s.visible(k))
+		gone := r.Kind == status.Clone && (k.Orphan && !s.active(k) && !s.asXML || !s.visible(k))
 		idle := (r.Kind == status.Group || k.Kind == status.Group) && !s.opt.Inactive && !s.active(k)
 		if gone || idle || !s.picked(k) && !s.instanceOf(r) {
 			continue
