@@ -5,13 +5,14 @@ import (
 	"io"
 	"slices"
 	"strconv"
+	"strings"
 
 	"mainstay/agent"
 	"mainstay/cib"
 	"mainstay/graph"
 	"mainstay/sched"
+	"mainstay/status"
 	"mainstay/transit"
-	"mainstay/view"
 )
 
 // execution pretends to carry a graph out.
@@ -27,7 +28,7 @@ type execution struct {
 // and each with the result that the graph wants (or with --op-fail's), and
 // returns the CIB with the results in it.
 func (s *session) execute(res *sched.Result) *cib.Elem {
-	x := &execution{s: s, book: newLedger(s.root, s.now), known: knownNames(s.root, res), fatal: map[string]bool{}}
+	x := &execution{s: s, book: s.ledger(), known: knownNames(s.root, res.Status), fatal: map[string]bool{}}
 	for _, spec := range s.o.failing {
 		op, _ := parseOp(spec) // checked when the options were read
 		x.failing = append(x.failing, op)
@@ -119,8 +120,24 @@ func (x *execution) operation(a *graph.Action) int {
 	if r.task == "reload-agent" && r.rc == r.targetRC {
 		r.task = "start" // of which it takes the place: the resource runs with its present parameters
 	}
+	if x.s.o.inPlace || x.s.o.saveOutput != "" { // only a later plan has a use for it
+		r.digest = digest(a, interval > 0)
+	}
 	x.book.record(b, at, r)
 	return r.rc
+}
+
+// digest is the checksum by which the scheduler notices that an action's parameters have changed since.
+func digest(a *graph.Action, recurring bool) string {
+	var params []cib.Attr
+	for _, p := range a.Attrs {
+		own := !strings.HasPrefix(p.Name, "CRM_meta_") && p.Name != "crm_feature_set" && p.Name != "pcmk_external_ip"
+		if own || recurring && p.Name == "CRM_meta_timeout" {
+			params = append(params, p)
+		}
+	}
+	slices.SortFunc(params, func(a, b cib.Attr) int { return strings.Compare(a.Name, b.Name) })
+	return cib.Digest(cib.New("parameters", params...))
 }
 
 // quietly pretends an operation that leaves the resource as it is: ending a
@@ -158,9 +175,12 @@ func (x *execution) nameOf(r *graph.Rsc) string {
 
 // knownNames are the names that histories in the input go by. (An instance
 // whose history uses the configured id is known by it.)
-func knownNames(root *cib.Elem, _ *sched.Result) map[string]bool {
+func knownNames(root *cib.Elem, c *status.Cluster) map[string]bool {
 	known := map[string]bool{}
 	for ns := range root.Child("status").Named("node_state") {
+		if c != nil && !c.HistoryCounts(ns.Get("uname")) {
+			continue
+		}
 		for r := range ns.Path("lrm", "lrm_resources").Named("lrm_resource") {
 			if r.Child("lrm_rsc_op") != nil {
 				known[r.ID()] = true
@@ -176,5 +196,3 @@ func Outcome(in sched.Input, g *graph.Graph) *cib.Elem {
 	s := &session{o: &options{}, root: in.CIB, now: in.Now, out: newTextOutput(&options{quiet: true}, io.Discard, io.Discard)}
 	return s.execute(&sched.Result{Graph: g}).Sealed()
 }
-
-var _ = view.Executing

@@ -36,7 +36,7 @@ func (s *session) inject() {
 		s.root = withProperty(s.root, "have-watchdog", w)
 	}
 	s.root = s.withNodes(s.o.up)
-	l := newLedger(s.root, s.now)
+	l := s.ledger()
 	s.injectNodes(l)
 	s.injectTickets(l)
 	for _, spec := range s.o.inject {
@@ -141,7 +141,9 @@ func (s *session) injectOp(l *ledger, op opSpec) error {
 		return errors.New("Invalid node name: " + op.node)
 	}
 	b := l.node(op.node, "")
-	s.tell(l.countFailure(b, op.rsc, op.task, op.interval, op.rc, false))
+	fatalStart, err := cib.ParseBool(cib.Property(s.root, "start-failure-is-fatal", "true"))
+	fatal := op.task == "stop" || op.task == "start" && (fatalStart || err != nil) // as a node counts them
+	s.tell(l.countFailure(b, op.rsc, op.task, op.interval, op.rc, fatal))
 	at := b.resource(op.rsc, base, agent.Get("class"), agent.Get("provider"), agent.Get("type"))
 	l.record(b, at, result{task: op.task, interval: op.interval, rc: op.rc, targetRC: 0, actionID: -1, node: op.node})
 	return nil
@@ -158,7 +160,7 @@ func (s *session) tell(list []written) {
 // agentOf finds the primitive of a resource instance, by instance or configured name, and the
 // name under which its history goes.
 func (s *session) agentOf(name string) (string, *cib.Elem) {
-	base := name
+	base := "" // the instances of a unique clone go by their numbers only
 	var visit func(list []*status.Resource, number string)
 	visit = func(list []*status.Resource, number string) {
 		for _, r := range list {

@@ -15,12 +15,13 @@ const fakeUUID = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx"
 // ledger is the status section while results are written into it: the nodes'
 // histories as lists that can grow, made into the immutable tree at the end.
 type ledger struct {
-	root  *cib.Elem
-	nodes []*nodeBook
-	other []*cib.Elem        // what else the section holds
-	stamp string             // the present, Unix seconds
-	heads map[head]*cib.Elem // of resources, which are the same on all nodes
-	names map[opKey]names
+	root   *cib.Elem
+	nodes  []*nodeBook
+	other  []*cib.Elem        // what else the section holds
+	stamp  string             // the present, Unix seconds
+	heads  map[head]*cib.Elem // of resources, which are the same on all nodes
+	names  map[opKey]names
+	reason string // the exit reason of failures
 }
 
 // nodeBook is one node_state.
@@ -83,6 +84,16 @@ func newLedger(root *cib.Elem, now time.Time) *ledger {
 			b.list = append(b.list, history{rsc: r})
 		}
 		l.nodes = append(l.nodes, b)
+	}
+	return l
+}
+
+// ledger opens the session's status section. Failures get Pacemaker's made-up reason only where they
+// are listed: "mainstay explain" would take it for an agent's words, and leave out the exit code.
+func (s *session) ledger() *ledger {
+	l := newLedger(s.root, s.now)
+	if s.o.failCounts {
+		l.reason = "Simulated action result"
 	}
 	return l
 }
@@ -214,6 +225,7 @@ type result struct {
 	rc, targetRC int
 	actionID     int
 	node         string
+	digest       string     // of the parameters, "" if none is recorded
 	attrs        []cib.Attr // of the action, for notifications and migrations
 }
 
@@ -286,15 +298,22 @@ func (l *ledger) operation(h *history, id, key string, r result) *cib.Elem {
 	rc := strconv.Itoa(r.rc)
 	magic := "0:" + rc + ";" + strconv.Itoa(r.actionID) + ":-1:" + strconv.Itoa(r.targetRC) + ":" + fakeUUID
 	_, tkey, _ := strings.Cut(magic, ";")
+	reason := ""
+	if r.rc != r.targetRC {
+		reason = l.reason
+	}
 	op := cib.Draft("lrm_rsc_op", []cib.Attr{
 		{Name: "id", Value: id}, {Name: "operation_key", Value: key}, {Name: "operation", Value: r.task},
 		{Name: "crm-debug-origin", Value: "crm_simulate"}, {Name: "crm_feature_set", Value: cib.PlanFeatureSet},
 		{Name: "transition-key", Value: tkey}, {Name: "transition-magic", Value: magic},
-		{Name: "exit-reason", Value: ""}, {Name: "on_node", Value: r.node},
+		{Name: "exit-reason", Value: reason}, {Name: "on_node", Value: r.node},
 		{Name: "call-id", Value: strconv.Itoa(h.lastCall() + 1)}, {Name: "rc-code", Value: rc}, {Name: "op-status", Value: "0"},
 		{Name: "interval", Value: strconv.Itoa(r.interval)}, {Name: "last-rc-change", Value: l.stamp},
 		{Name: "exec-time", Value: "0"}, {Name: "queue-time", Value: "0"},
 	}...)
+	if r.digest != "" {
+		op = op.With("op-digest", r.digest)
+	}
 	for _, end := range []string{"migrate_source", "migrate_target"} { // without them nobody knows what the record is of
 		if v := attr(r.attrs, "CRM_meta_"+end); v != "" {
 			op = op.With(end, v)

@@ -142,7 +142,7 @@ func (t *textOutput) scores(res *sched.Result) {
 		titles = append(titles, "Utilization Information")
 	}
 	t.open(strings.Join(titles, " and "))
-	for _, s := range res.Scores {
+	for _, s := range t.o.listed(res.Scores) {
 		if s.Load != nil || t.o.scores {
 			t.item(t.o.scoreText(s))
 		}
@@ -169,7 +169,6 @@ func (t *textOutput) action(a *graph.Action, rsc string) {
 func (t *textOutput) note(text string) { t.remark(text) }
 
 func (t *textOutput) after(f *view.Frame) {
-	settled(f)
 	if !t.o.quiet {
 		t.block(view.SimStatus(f, "Revised Cluster Status", t.options()))
 	}
@@ -178,15 +177,3 @@ func (t *textOutput) after(f *view.Frame) {
 func (t *textOutput) raw(text string) { t.b.WriteString(text) }
 
 func (t *textOutput) finish(face.Code) error { return t.b.Flush() } // the first error, if there was one
-
-// settled drops what was under way: once a transition was carried out, nothing is.
-func settled(f *view.Frame) {
-	var clear func(list []*status.Resource)
-	clear = func(list []*status.Resource) {
-		for _, r := range list {
-			r.Pending, r.PendingNode = "", ""
-			clear(r.Children)
-		}
-	}
-	clear(f.Cluster.Resources)
-}

@@ -241,7 +241,9 @@ func (s *session) pretend(res *sched.Result) error {
 		return err
 	}
 	if s.out.states() {
-		s.out.after(s.frame(s.planner.Unpack(s.input(false))))
+		f := s.frame(s.planner.Unpack(s.input(false)))
+		f.DropPending() // after a transition nothing is under way
+		s.out.after(f)
 	}
 	if s.o.inPlace {
 		if err := s.saveCIB(cmp.Or(s.o.file, s.env.CIBFile())); err != nil {

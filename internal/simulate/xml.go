@@ -44,7 +44,6 @@ func (x *xmlOutput) before(f *view.Frame) {
 }
 
 func (x *xmlOutput) after(f *view.Frame) {
-	settled(f)
 	x.kids = append(x.kids, elem("transition").WithKids(x.actions), view.XMLState("revised_cluster_status", f, x.options()))
 }
 
@@ -88,7 +87,7 @@ func (x *xmlOutput) plan(res *sched.Result) {
 // measured are the scores and capacities.
 func (x *xmlOutput) measured(res *sched.Result) *cib.Elem {
 	var kids []*cib.Elem
-	for _, s := range res.Scores {
+	for _, s := range x.o.listed(res.Scores) {
 		if s.Load != nil || x.o.scores {
 			kids = append(kids, xmlScore(x.o.score(s)))
 		}
@@ -150,7 +149,7 @@ func xmlChange(c status.Change) *cib.Elem {
 		}
 	}
 	role, next := string(c.FromRole), string(c.ToRole)
-	if c.FromRole != status.Promoted && c.ToRole != status.Promoted {
+	if c.FromRole != status.Promoted && c.FromRole != status.Unpromoted && c.ToRole != status.Promoted {
 		role, next = "", "" // goes without saying
 	}
 	switch same := role == next; {
