@@ -20,7 +20,7 @@ import (
 type cibOptions struct {
 	action string // the last command option given, one of cibCommands
 
-	text, file, scope, xpath                        string
+	text, file, scope, xpath, marking               string
 	vocabulary                                      string // of an empty document
 	pipe, allowCreate, noChildren, nodePath, forced bool
 }
@@ -67,18 +67,16 @@ func cibadmin(ctx context.Context, env *face.Env, args []string) face.Code {
 	f.StringP("timeout", "t", "", "")
 	f.StringVarP(&env.User, "user", "U", "", "with the permissions of this user (asked as root or hacluster)")
 	f.StringP("node", "N", "", "")
-	f.StringP("show-access", "S", "", "")
+	f.StringVarP(&o.marking, "show-access", "S", "", "with -Q and -U: mark what the user may read and write, by text, color or namespace")
 	f.optional("show-access", "auto")
-	f.hide("local", "sync-call", "timeout", "node", "show-access")
+	f.hide("local", "sync-call", "timeout", "node")
 	if code, done := f.parse(args); done {
 		return code
 	}
 	if o.action == "empty" { // what stands behind it is the document's vocabulary
 		o.vocabulary = f.Arg(0)
 	} else if f.NArg() > 0 {
-		env.Printf("non-option ARGV-elements: %s \n", strings.Join(f.Args(), " "))
-		env.Errorf("%s", f.helpText())
-		return face.Usage
+		return f.stray()
 	}
 	call := "Call"
 	if env.CIBFile() == "" { // the peer names the call where it waits for a daemon's answer
@@ -155,8 +153,8 @@ func (o *cibOptions) run(ctx context.Context, f *flags) error {
 	case "md5-sum", "md5-sum-versioned":
 		return o.printDigest(env, f)
 	case "query":
-		if err := marks(f); err != nil {
-			return err
+		if f.Changed("show-access") {
+			return o.showAccess(ctx, f)
 		}
 		return o.print(ctx, f)
 	}
@@ -181,7 +179,8 @@ func (o *cibOptions) run(ctx context.Context, f *flags) error {
 			e.Op = cib.OpModify
 		case op == cib.OpCreate && o.scope == "" && o.xpath == "" && !cib.HasHome(elem.Name()): // it can only be what is there
 			e.Op = cib.OpUpdate
-		case elem.Name() == "cib" && (e.Op == cib.OpModify || e.Op == cib.OpUpdate):
+		}
+		if elem.Name() == "cib" && (e.Op == cib.OpModify || e.Op == cib.OpUpdate) {
 			if err := notOlder(ctx, env, elem); err != nil {
 				return err
 			}
@@ -205,22 +204,6 @@ func (o *cibOptions) run(ctx context.Context, f *flags) error {
 		env.Printf("%s", document(failedUpdate(e.Elem)))
 	}
 	return err
-}
-
-// marks refuses --show-access in a way that there is not, or without a user.
-func marks(f *flags) error {
-	how, _ := f.GetString("show-access")
-	switch {
-	case !f.Changed("show-access"):
-		return nil
-	case !slices.Contains([]string{"auto", "text", "color", "namespace"}, how):
-		f.env.Errorf("Unrecognized value for --show-access: \"%s\"\n%s", how, f.helpText())
-	case f.env.User == "":
-		f.env.Errorf("The supplied command requires -U user specified.\n")
-	default:
-		return nil
-	}
-	return face.Silent(face.Usage)
 }
 
 // notOlder refuses a change that brings a whole document with a version before the present one.

@@ -118,6 +118,13 @@ func (f *flags) misread(err error, args []string) face.Code {
 	return f.refused(face.OptionText(err, args))
 }
 
+// stray ends a tool that takes nothing but options and was given more.
+func (f *flags) stray() face.Code {
+	f.env.Printf("non-option ARGV-elements: %s \n", strings.Join(f.Args(), " "))
+	f.env.Errorf("%s", f.helpText())
+	return face.Usage
+}
+
 // getoptText says in the words of getopt(3) what is wrong with an option; otherwise is said of what it does not know.
 func getoptText(err error, otherwise string) string {
 	var unknown *pflag.NotExistError
