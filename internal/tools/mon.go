@@ -303,6 +303,9 @@ func (o *monOptions) render(ctx context.Context, env *face.Env) (string, error) 
 	if o.simple {
 		return o.simply(env, f), nil
 	}
+	if !o.view.Pending {
+		f.DropPending()
+	}
 	text, err := Render(f, o.format, request("crm_mon", o.args), o.shown(f), o.page)
 	if o.asXML { // whose root is that of long ago
 		_, text, _ = strings.Cut(text, "\n")

@@ -50,13 +50,13 @@ func monKeys() []monKey {
 		option('D', "no headers", func(o *monOptions) *bool { return &o.view.HideHeaders }),
 		option('R', "node ids, clone instances", func(o *monOptions) *bool { return &o.view.Detail }),
 		option('b', "counts instead of lists", func(o *monOptions) *bool { return &o.view.Brief }),
+		option('j', "operations under way", func(o *monOptions) *bool { return &o.view.Pending }),
 	}
 }
 
-// press changes what is shown as a key says. Any other key has the screen written anew; "?" puts
-// the list of keys in its place until the next one.
+// press changes what is shown as a key says. "?" shows the list of keys, which stays until a key
+// is pressed that it does not list.
 func (o *monOptions) press(key byte) {
-	o.listKeys = key == '?' && !o.listKeys
 	if key == 'm' {
 		o.setFencing(itoa((atoi(o.fencing) + 1) % 4))
 		return
@@ -64,8 +64,10 @@ func (o *monOptions) press(key byte) {
 	for _, k := range monKeys() {
 		if k.key == key {
 			k.flip(o)
+			return
 		}
 	}
+	o.listKeys = key == '?'
 }
 
 // keyHelp lists the keys, with a star before what is shown.
