@@ -3,6 +3,7 @@ package face
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -33,8 +34,24 @@ func OptionText(err error, args []string) string {
 		return "Missing argument for -" + missing.GetSpecifiedName()
 	case errors.As(err, &missing):
 		return "Missing argument for --" + missing.GetSpecifiedName()
+	case errors.As(err, &invalid) && invalid.GetFlag().Value.Type() == "int":
+		return NoInteger(invalid.GetValue(), invalid.GetFlag(), args)
 	case errors.As(err, &invalid):
 		return fmt.Sprintf("Cannot parse value %q for --%s", invalid.GetValue(), invalid.GetFlag().Name)
 	}
 	return err.Error()
+}
+
+// NoInteger says that the value of an option is not a number.
+func NoInteger(value string, f *pflag.Flag, args []string) string {
+	return "Cannot parse integer value “" + value + "” for " + AsTyped(f, args)
+}
+
+// AsTyped is the long or the short name of an option, whichever a command line has.
+func AsTyped(f *pflag.Flag, args []string) string {
+	long := "--" + f.Name
+	if f.Shorthand == "" || slices.ContainsFunc(args, func(a string) bool { return a == long || strings.HasPrefix(a, long+"=") }) {
+		return long
+	}
+	return "-" + f.Shorthand
 }

@@ -1,6 +1,7 @@
 package tools
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -168,6 +169,8 @@ func (o attributeOptions) runOn(ctx context.Context, env *face.Env) error {
 	switch {
 	case errors.As(err, &none) && !slices.Contains(without, none.section):
 		return &face.Failure{Code: face.Protocol, Err: err}
+	case none != nil && !o.isSet: // there is nothing to find or to delete
+		h = intent.OfNode(&cib.Place{Elem: cib.New(none.section)}, intent.Params)
 	case errors.As(err, &told):
 		return o.complain(env, told.Code, err.Error())
 	case err != nil:
@@ -351,7 +354,7 @@ func queryAttribute(env *face.Env, o attributeOptions, h intent.Holder) error {
 		if !o.hasDefault {
 			return face.Failf(face.NoSuch, "no %s named %q", o.section, o.name)
 		}
-		hits = []intent.Pair{{Name: o.name, Value: o.def}}
+		hits = []intent.Pair{{Name: cmp.Or(o.name, o.pattern), Value: o.def}}
 	}
 	for _, p := range hits {
 		if o.out != nil && o.out.xml() {
@@ -384,7 +387,10 @@ func attributeLine(quiet bool, section, name, value string) string {
 	if !strings.Contains(section, " ") { // behind which other remarks would stand
 		section += " "
 	}
-	return fmt.Sprintf("scope=%s name=%s value=%s\n", section, name, value)
+	if name != "" {
+		name = "name=" + name
+	}
+	return fmt.Sprintf("scope=%s %s value=%s\n", section, name, value)
 }
 
 // setTransient has the running cluster keep an attribute; it returns when the value

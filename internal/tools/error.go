@@ -6,8 +6,6 @@ import (
 	"math"
 	"strconv"
 
-	"github.com/spf13/pflag"
-
 	"mainstay/internal/face"
 )
 
@@ -18,36 +16,26 @@ func crmError(_ context.Context, env *face.Env, args []string) face.Code {
 	r := f.withOutput(args)
 	f.BoolVarP(&name, "name", "n", false, "show the name of the code with its meaning")
 	f.BoolVarP(&list, "list", "l", false, "show all codes (also if none is given)")
-	f.BoolVarP(&exit, "exit", "X", false, "an exit code of a tool")
-	f.BoolVarP(&rc, "rc", "r", false, "the result of a function")
+	f.command([4]string{"exit", "X", "", "an exit code of a tool"}, func(string) { exit, rc = true, false })
+	f.command([4]string{"rc", "r", "", "the result of a function"}, func(string) { exit, rc = false, true })
 	if code, done := f.parse(args); done {
 		return code
 	}
-	f.Visit(func(g *pflag.Flag) { // in the order of the command line: of both the last counts
-		exit, rc = exit && g.Name != "rc" || g.Name == "exit", rc && g.Name != "exit" || g.Name == "rc"
-	})
-	table, unknown := systemAnd(legacyCodes), ""
+	table := systemAnd(legacyCodes)
 	switch {
 	case exit:
-		table, unknown = exitCodes, "Unknown exit status"
+		table = exitCodes
 	case rc:
-		table, unknown = systemAnd(returnCodes), "Error"
+		table = systemAnd(returnCodes)
 	}
-	if list {
-		listCodes(r, table, name, "%5d: ")
-		return r.end(nil)
-	}
-	if f.NArg() == 0 {
+	if list || f.NArg() == 0 {
 		listCodes(r, table, name, "%5d: ")
 		return r.end(nil)
 	}
 	for _, a := range f.Args() {
 		n, err := strconv.Atoi(a)
 		if n = min(n, math.MaxInt32); err != nil {
-			n, table = -1001, returnCodes
-			if exit {
-				n, table = -1, nil
-			}
+			n = math.MinInt32
 		}
 		c, ok := findCode(table, n)
 		if !ok && !exit && !rc && n < 0 { // results of old functions are negative
@@ -57,9 +45,9 @@ func crmError(_ context.Context, env *face.Env, args []string) face.Code {
 		switch {
 		case ok:
 		case exit:
-			c = codeName{n, "CRM_EX_UNKNOWN", unknown}
-		case rc && n < 0:
-			c = codeName{n, "Unknown", unknown}
+			c = codeName{n, "CRM_EX_UNKNOWN", "Unknown exit status"}
+		case rc && n < 0, err != nil:
+			c = codeName{n, "Unknown", "Error"}
 		default:
 			c = codeName{n, "Unknown", fmt.Sprintf("Unknown error %d", max(n, -n))}
 		}

@@ -15,7 +15,6 @@ import (
 type isoOptions struct {
 	env                                  *face.Env
 	seconds, epoch, local, ordinal, week bool
-	zone                                 *time.Location // of local times; nil is this machine's
 }
 
 // iso8601 is iso8601: read and show dates, durations and periods.
@@ -31,7 +30,7 @@ func iso8601(_ context.Context, env *face.Env, args []string) face.Code {
 	f.StringVarP(&expected, "expected", "E", "", "fail if the result is not this text")
 	f.BoolVarP(&o.seconds, "seconds", "s", false, "in seconds since the year 0")
 	f.BoolVarP(&o.epoch, "epoch", "S", false, "in seconds since 1970")
-	f.BoolVarP(&o.local, "local", "L", false, "in local time")
+	f.BoolVarP(&o.local, "local", "L", false, "with the offset that it was given with, or in local time")
 	f.BoolVarP(&o.ordinal, "ordinal", "O", false, "with the day of the year")
 	f.BoolVarP(&o.week, "week", "W", false, "with the week of the year")
 	if code, done := f.parse(args); done {
@@ -65,7 +64,7 @@ func iso8601(_ context.Context, env *face.Env, args []string) face.Code {
 		if !at.IsZero() {
 			at = span.after(at)
 			there := o
-			there.local, there.zone = true, at.Location() // as it was given
+			there.local = true
 			env.Printf("Duration ends at: %s\n", there.show(at))
 		}
 	}
@@ -113,10 +112,6 @@ func (o isoOptions) show(at time.Time) string {
 	}
 	zone := "Z"
 	if o.local {
-		if o.zone == nil {
-			o.zone = o.env.Now().Location()
-		}
-		at = at.In(o.zone)
 		if _, off := at.Zone(); off != 0 {
 			zone = at.Format(" -07:00")
 		}

@@ -132,7 +132,7 @@ func (o *resourceOptions) queryXML(w *world, p *cib.Place) error {
 	r := find(w.c.Resources, o.rsc)
 	if e.Name() == "primitive" && len(inst) > 0 {
 		r = inst[0].Resource
-		_, number, _ = strings.Cut(inst[0].Name, ":")
+		_, number, _ = strings.Cut(w.numbered(inst[0].Name), ":")
 	}
 	if o.command == "query-xml" {
 		e = expanded(w.root, e)
@@ -204,7 +204,7 @@ func (o *resourceOptions) listOperations(w *world) {
 	var list []*cib.Elem
 	for state := range w.root.Child("status").Named("node_state") {
 		node := state.Get("uname")
-		if o.node != "" && node != o.node {
+		if o.node != "" && node != o.node || !w.c.HistoryCounts(node) {
 			continue
 		}
 		for lrm := range state.Path("lrm", "lrm_resources").Named("lrm_resource") {

@@ -32,7 +32,7 @@ func (o *resourceOptions) getParameter(w *world, p *cib.Place) error {
 	if !ok {
 		name := p.Elem.ID()
 		if inst := w.of(o.rsc); p.Elem.Name() == "primitive" && len(inst) > 0 {
-			name = inst[0].Name
+			name = w.numbered(inst[0].Name)
 		}
 		o.note("Attribute '%s' not found for '%s'", o.arg, name)
 		return nil

@@ -26,7 +26,7 @@ func (o *resourceOptions) place(ctx context.Context, w *world, p *cib.Place) err
 		return o.clear(ctx, w, rsc)
 	}
 	if o.promoted && !promotable && o.command == "move" && o.node != "" {
-		o.printf("Ignoring --promoted option: %s is not promotable\n", rsc)
+		o.tell("Ignoring --promoted option: %s is not promotable\n", rsc)
 		o.promoted = false
 	}
 	how := intent.Placing{Promoted: o.promoted, Until: ""}
@@ -105,7 +105,7 @@ func (o *resourceOptions) moveTo(ctx context.Context, w *world, rsc string, how 
 	}
 	o.tellUntil(how)
 	edits, _ := intent.Clear(w.root, rsc, o.node)
-	prefer := intent.Prefer(rsc, o.node, how)
+	prefer := intent.Put(w.root, intent.Prefer(rsc, o.node, how))
 	old := w.root.Path("configuration", "constraints").ChildID("rsc_location", prefer.Elem.ID())
 	if old != nil && !slices.ContainsFunc(edits, func(e cib.Edit) bool { return e.Elem.ID() == prefer.Elem.ID() }) {
 		edits = append(edits, cib.Edit{Op: cib.OpDelete, Scope: "constraints", Elem: element("rsc_location", "id", prefer.Elem.ID())})

@@ -1,6 +1,7 @@
 package tools
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"time"
@@ -14,7 +15,6 @@ const (
 	unimplemented  face.Code = 3
 	expired        face.Code = 110
 	notYetInEffect face.Code = 111
-	indeterminate  face.Code = 112
 )
 
 // crmRule is crm_rule: is a rule in effect?
@@ -53,7 +53,7 @@ func crmRule(ctx context.Context, env *face.Env, args []string) face.Code {
 	for _, id := range rules {
 		code, why := ruleState(root, id, at)
 		r.add(element("rule-check", "rule-id", id, "rc", itoa(int(code))))
-		if words := ruleWords(id, code, why); why != "" {
+		if words := ruleWords(id, code, why); why != "" && code != face.OK {
 			r.note("%s", strings.TrimSuffix(words, "\n"))
 		} else {
 			r.printf("%s", words)
@@ -95,19 +95,17 @@ func ruleDocument(ctx context.Context, env *face.Env, text string, given bool) (
 func ruleWords(id string, code face.Code, why string) string {
 	switch code {
 	case face.OK:
-		return "Rule " + id + " is still in effect\n"
+		return "Rule " + id + " " + cmp.Or(why, "is still in effect") + "\n"
 	case expired:
 		return "Rule " + id + " is expired\n"
 	case notYetInEffect:
 		return "Rule " + id + " has not yet taken effect\n"
-	case indeterminate:
-		return "Could not determine whether rule " + id + " is in effect\n"
 	}
 	return "Could not determine whether rule " + id + " is in effect: " + why + "\n"
 }
 
 // ruleState tells how a rule stands at a time, as an exit code; why explains one
-// that cannot be told.
+// that cannot be told, or says in which way one holds.
 func ruleState(root *cib.Elem, id string, at time.Time) (code face.Code, why string) {
 	var rule *cib.Elem
 	root.Walk(func(e *cib.Elem) bool {
@@ -153,26 +151,26 @@ func ruleState(root *cib.Elem, id string, at time.Time) (code face.Code, why str
 	return face.OK, ""
 }
 
-// dateSpecState judges a date_spec: what names years can end, other specs come again.
+// dateSpecState judges a date_spec by the coarsest field that does not hold. Only one that names
+// years can end: others come again.
 func dateSpecState(d *cib.Elem, at time.Time) (face.Code, string) {
 	spec := d.Child("date_spec")
 	if spec == nil || spec.Get("years") == "" || spec.Get("moon") != "" {
 		return unimplemented, "Rule must either not use date_spec, or use date_spec with years= but not moon="
 	}
-	if cib.EvalRule(cib.New("rule").Append(d), &cib.Facts{Now: at}) {
-		return face.OK, ""
+	holds := func(field, span string) bool {
+		only := d.WithKids([]*cib.Elem{element("date_spec", field, span)})
+		return cib.EvalRule(cib.New("rule").Append(only), &cib.Facts{Now: at})
 	}
-	var next time.Time
-	cib.EvalRule(cib.New("rule").Append(d), &cib.Facts{Now: at, Next: &next})
-	for year := at.Year(); year < at.Year()+200; year++ {
-		when := time.Date(year, 12, 31, 23, 59, 59, 0, at.Location())
-		years := cib.New("date_expression", d.Attrs()...).Append(cib.New("date_spec", cib.Attr{Name: "id", Value: "y"}, cib.Attr{Name: "years", Value: spec.Get("years")}))
-		if when.After(at) && cib.EvalRule(cib.New("rule").Append(years), &cib.Facts{Now: when}) {
-			if year == at.Year() {
-				return indeterminate, ""
-			}
-			return notYetInEffect, ""
+	for _, field := range strings.Fields("years months monthdays hours minutes seconds yeardays yearsdays weekyears weeks weekdays") {
+		span, ok := spec.Lookup(field)
+		if !ok || holds(field, span) {
+			continue
 		}
+		if from, _, _ := strings.Cut(span, "-"); from == "" || holds(field, from+"-") {
+			return expired, ""
+		}
+		return notYetInEffect, ""
 	}
-	return expired, ""
+	return face.OK, "satisfies conditions"
 }

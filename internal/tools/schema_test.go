@@ -21,7 +21,7 @@ func TestXMLKeepsToTheSchema(t *testing.T) {
 	work := t.TempDir()
 	var files []string
 	texts := map[string]string{}
-	for _, doc := range []string{"cib", "guests", "lost", "bans", "sets", "acl", "oldacl", "units"} {
+	for _, doc := range []string{"cib", "guests", "lost", "bans", "sets", "acl", "oldacl", "units", "edges", "offline"} {
 		text, err := os.ReadFile(filepath.Join("peer", doc+".xml"))
 		if err != nil {
 			t.Fatal(err)

@@ -43,6 +43,9 @@ func crmShadow(ctx context.Context, env *face.Env, args []string) face.Code {
 	if code, done := f.parse(args); done {
 		return code
 	}
+	if f.NArg() > 0 && o.name != "" { // which of two names is meant?
+		return f.stray()
+	}
 	if o.command == "" {
 		env.Errorf("%s", f.helpText())
 		return face.Usage

@@ -78,6 +78,9 @@ func stonithAdmin(ctx context.Context, env *face.Env, args []string) face.Code {
 	if code, done := f.parse(args); done {
 		return code
 	}
+	if _, err := cib.ParseDuration(strings.TrimPrefix(o.timeout, "-")); o.timeout != "" && err != nil {
+		return f.refused(face.NoInteger(o.timeout, f.Lookup("timeout"), args))
+	}
 	if o.command == "" {
 		env.Errorf("%s", f.helpText())
 		return face.Usage

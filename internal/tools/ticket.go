@@ -241,6 +241,9 @@ func (o *ticketOptions) modify(ctx context.Context, t *cib.Elem) error {
 		if i >= len(o.values) {
 			return refuse(face.Usage, "Must supply value with -v for -S %s", name)
 		}
+		if name == "id" && t != nil && o.values[i] != o.ticket { // it would make another ticket
+			return refuse(face.NoSuch, "Could not modify ticket: No such device or address\n  the id of ticket %s cannot be changed", o.ticket)
+		}
 		set[name] = o.values[i]
 	}
 	for _, c := range o.changes {
