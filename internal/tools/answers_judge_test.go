@@ -49,6 +49,7 @@ var (
 
 // judge compares both answers.
 func (m *meeting) judge(peer, ours answer) {
+	explained := ours.rc + " " + ours.out + ours.errs
 	if peer.rc == "78" {
 		peer.errs, peer.out = dumped.ReplaceAllString(peer.errs, ""), dumped.ReplaceAllString(peer.out, "")
 		peer.errs, ours.errs = last(peer.errs), last(plain(ours.errs, peer.errs))
@@ -56,50 +57,59 @@ func (m *meeting) judge(peer, ours answer) {
 	peer.errs, ours.errs = logged.ReplaceAllString(peer.errs, ""), logged.ReplaceAllString(ours.errs, "")
 	ours.errs = plain(ours.errs, peer.errs)
 	peerSays, weSay := withoutHelp(peer.out)+"\x00"+withoutHelp(peer.errs), withoutHelp(ours.out)+"\x00"+withoutHelp(ours.errs)
-	if m.tool == "crm_simulate" { // which writes histories as Pacemaker 3 does
-		peer.doc, ours.doc = peer.doc.Child("configuration"), ours.doc.Child("configuration")
-	}
+	a, b := firstDifference(peerSays, weSay)
+	m.kind = m.tool + ": " + peer.rc + " " + unnamed(a, 100) + " | " + ours.rc + " " + unnamed(b, 100)
 	switch {
 	case peer.rc != ours.rc:
 		m.how = exitCode
 	case !peer.doc.Equal(ours.doc):
-		m.how = substance
-		m.kind = m.tool + ": the document differs: " + unnamed(cib.DiffUnversioned(peer.doc, ours.doc).String(), 200)
-		return
+		m.how, m.kind = substance, m.tool+": the document differs: "+unnamed(cib.DiffUnversioned(peer.doc, ours.doc).String(), 200)
 	case peerSays == weSay:
+		return
+	case peerSays == withoutUnclean.Replace(weSay):
+		m.how, m.kind = onPurpose, m.tool+": pages say UNCLEAN"
 		return
 	case near(peerSays, weSay):
 		m.how = aWord
 	default:
 		m.how = substance
 	}
-	a, b := firstDifference(peerSays, weSay)
 	for _, p := range purposes {
-		if regexp.MustCompile(p.tool).MatchString(m.tool) && regexp.MustCompile(p.peer).MatchString(a) && regexp.MustCompile(p.ours).MatchString(b) {
+		if matches(p.line, m.line) && matches(p.peer, peer.rc+" "+peerSays) && matches(p.ours, explained) {
 			m.how, m.kind = onPurpose, m.tool+": "+p.why
 			return
 		}
 	}
-	m.kind = m.tool + ": " + peer.rc + " " + unnamed(a, 100) + " | " + ours.rc + " " + unnamed(b, 100)
 }
 
-// purposes are the differences that there are on purpose: what the first line that differs has on
-// either side, and why. docs/tool-options.md and docs/tools.md tell of them.
-var purposes = []struct{ tool, peer, ours, why string }{
-	{"", "Could not connect to the CIB: Update does not conform|CIB query failed|message=\"Invalid configuration\"", "", "a document that is not valid is shown, as far as it is understood"},
-	{"", "", "Permission denied|is not permitted|Insufficient privileges", "who may see nothing is told so"},
-	{"crm_mon", "class=\"(offline|online|standby)\"", "UNCLEAN|pending", "pages say UNCLEAN"},
-	{"crm_simulate", "", "", "plans are those of Pacemaker 3, and so are their words"},
-	{"", "Protocol (not supported|violated)", "", "documents of a newer feature set are taken"},
-	{"crm_attribute", "Error setting .*Protocol not supported", "", "documents of a newer feature set are taken"},
-	{"crm_attribute", "Unknown error|^$", "No such device or address", "a section that has no options is told to have none"},
-	{"cibadmin", "^.?$", "Call failed: Invalid argument", "a patch that is none, and a document that is to be deleted as a whole, are refused"},
-	{"stonith_admin", "apcmaster|installed fence devices", "", "agents of cluster-glue's plug-ins are not listed"},
-	{"cibadmin", "No such device or address", "^.?$|does not name its agent|File exists", "an element finds its section by its name"},
-	{"crm_resource", "^.?apcmaster", "", "agents of cluster-glue's plug-ins are not listed"},
-	{"iso8601", "", "(Date|Period): ", "an offset counts also without a blank before it"},
-	{"", "", "would not be valid|not conform to the configured schema|Invalid configuration|Invalid data given", "what has no sense is refused"},
-	{"crm_resource", "is not running|Set '.*target-role|Waiting", "a file runs nothing", "a file runs nothing that could be restarted"},
+func matches(pattern, text string) bool {
+	return regexp.MustCompile("(?s)" + pattern).MatchString(text)
+}
+
+// withoutUnclean turns our words for nodes on a page into the peer's.
+var withoutUnclean = strings.NewReplacer("> UNCLEAN (online)<", "> online<", "> UNCLEAN (offline)<", "> OFFLINE<")
+
+// purposes are the differences that docs/tool-options.md lists: patterns for the command line and for
+// both answers, which begin with their exit codes. A pattern that is too wide hides faults.
+var purposes = []struct{ line, peer, ours, why string }{
+	{"", "Could not connect to the CIB: Update does not conform|CIB query failed", "", "a document that is not valid is shown, as far as it is understood"},
+	{"CIB_user=| -U ", `^0 \x00|Schema validation of configuration is disabled`, "^4 ", "who may see nothing is told so"},
+	{"", "^76 .*Protocol (not supported|violated)", "", "documents of a newer feature set are taken"},
+	{"", "^0 ", `^78 .*" is not (a|one of) `, "a value that an option cannot have is refused"},
+	{"", "^78 .*Unknown error 1016", "^78 .*does not conform|^105 .*no options in section", "an error is called by its name"},
+	{"stonith_admin|--list-agents", "apcmaster", "^0 ", "agents of cluster-glue's plug-ins are not listed"},
+	{"cibadmin.* (-P|--patch|-D -p) ", "^0 ", "^70 ", "a patch that is none, and a document that is to be deleted as a whole, are refused"},
+	{`cibadmin -R -A \S+( -f)?$`, "^(0|105) ", "^70 ", "a replacement by nothing is refused"},
+	{"cibadmin.* -[CMR] ", "^105 ", "^0 |does not name its agent|File exists", "an element finds its section, which is made if it is missing"},
+	{"cibadmin.* -C -X", "^0 ", "^108 ", "--create does not overwrite"},
+	{"cibadmin", `validate-with="-`, "^0 ", "an option is no name of a schema"},
+	{"CIB_shadow=none crm_mon", "^0 .*Could not connect", "^105 ", "a shadow copy that is missing is a failure"},
+	{"crm_attribute -P .* -[Dv] ", `^0 \x00$`, "^0 ", "a pattern also matches a node's only attribute"},
+	{"crm_resource.* --(promoted|master)", "^78 ", "^0 ", "the promoted role has the name that the schema knows"},
+	{"crm_resource", "", "a file runs nothing", "a file runs nothing that could be restarted"},
+	{"crm_simulate", "", "^64 .*--(set-datetime|op-fail|quorum|xml-file,)", "options without sense are refused"},
+	{"crm_simulate.* -i ", "Invalid resource name", "Injecting attribute|<inject_attr", "an anonymous clone is known by its name also before it has a history"},
+	{"iso8601.*(2024-02-29.*P1Y|P1Y.*202[04]-)", "^0 ", "^0 ", "a year later is the same day of the month"},
 }
 
 // helpText is the description of a tool's options: each side has its own words for it.

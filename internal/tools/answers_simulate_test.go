@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,99 +11,53 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"testing"
 	"time"
 
 	"mainstay/cib"
 )
 
-// simulations are the shapes of command lines of crm_simulate.
-var simulations = []string{
-	"crm_simulate (-L|-x cib.xml) [-A] [-c] [-j] [-Q] [--output-as=xml]",
-	"crm_simulate -L [-c] [-q (true|false|0)] [-w true] (-u NODE|-d NODE|-f NODE) [-t DATE] [--output-as=xml]",
-	"crm_simulate -L [-A] (-g TICKET|-r TICKET|-b TICKET|-e TICKET|-i OPSPEC) [--output-as=xml]",
-	"crm_simulate (-L|-x cib.xml) (-S|-R|-X) [-s] [-U] [-A] [-a] [-Q] [--output-as=xml]",
-	"crm_simulate -L -S [-c] (-u NODE|-d NODE|-f NODE|-i OPSPEC|-F OPSPEC) [--output-as=xml]",
+// judgePlan looks again at answers of crm_simulate that tell the same state and another plan. That is
+// right if Pacemaker 3 plans as we do; three asks it, and is nil if it is not at hand.
+func (m *meeting) judgePlan(peer, ours answer, three func() (answer, error)) error {
+	if untilPlan(peer.out) != untilPlan(ours.out) || planOf(peer) == planOf(ours) || ours.rc != "0" && ours.rc != "1" {
+		return nil
+	}
+	if three == nil {
+		m.how, m.kind = otherPlan, "crm_simulate: no Pacemaker 3 was asked"
+		return nil
+	}
+	newer, err := three()
+	if err != nil {
+		return err
+	}
+	if planOf(newer) == planOf(ours) {
+		m.how, m.kind = onPurpose, "crm_simulate: Pacemaker 3 plans the same as we do"
+		return nil
+	}
+	a, b := firstDifference(planOf(newer), planOf(ours))
+	m.how, m.kind = otherPlan, "crm_simulate of Pacemaker 3: "+unnamed(a, 100)+" | "+unnamed(b, 100)
+	m.text += fmt.Sprintf("=== plan of Pacemaker 3\n%s\n=== our plan\n%s\n", planOf(newer), planOf(ours))
+	return nil
 }
 
-// TestSimulateAnswersAsThePeer has both programs simulate on documents as the peer's nodes keep
-// them. Both must say the same of the state and of changes on demand. A plan may differ: ours are
-// those of Pacemaker 3.
-func TestSimulateAnswersAsThePeer(t *testing.T) {
-	if *answerTool != "" && *answerTool != "crm_simulate" {
-		return
-	}
-	peer, documents := "peer", answerDocuments(t)
-	absolute(t, &peer, answerOut)
-	for i := range documents {
-		absolute(t, &documents[i])
-	}
-	t.Chdir(t.TempDir()) // some lines write to files
-	var all []*meeting
-	bad := 0
-	for i := range (*answerCount + 2) / 3 { // each takes three times as long as with other tools
-		m, err := simulated(t.Context(), *answerSeed+i, filepath.Join(t.TempDir(), "both"), peer, documents)
-		if err != nil {
-			t.Fatalf("seed %d: %v", *answerSeed+i, err)
-		}
-		if m == nil {
-			continue
-		}
-		if m.how != same && m.how != onPurpose {
-			bad++
-		}
-		all = append(all, m)
-	}
-	t.Logf("\n%s", answerReport(all))
-	if *answerOut != "" {
-		writeMeetings(t, all)
-	}
-	if len(all) == 0 || 100*bad > 5*len(all) {
-		t.Errorf("from seed %d on, %d of %d answers are not those of the peer", *answerSeed, bad, len(all))
-	}
-}
+// planLine is a score, a line of the summary or an action, in all layouts.
+var planLine = regexp.MustCompile(`^(.* (score|utilization) on |Original: |Remaining: |(Start|Stop|Restart|Reload|Recover|Move|Migrate|Promote|Re-promote|Demote|Fence|Fencing) |` +
+	`\w+ action: |<(\w+_action|node_weight|promotion_score|utilization|capacity) )`)
 
-// simulated has both programs answer one command line; nil if the peer breaks down.
-func simulated(ctx context.Context, seed uint64, dir, peer string, documents []string) (*meeting, error) {
-	d := draw{rand.New(rand.NewPCG(seed, 21))}
-	text := []byte(drawCluster(d))
-	if d.often(30) {
-		var err error
-		if text, err = os.ReadFile(one(d, documents...)); err != nil {
-			return nil, err
+// unplaced are scores that each version writes its own way, and that decide nothing: of the promotion
+// of an instance without a node, and of a bundle's node for what cannot be there.
+var unplaced = regexp.MustCompile(`promotion score (on none|\(inactive\))|<promotion_score id="[^"]*" score="[^"]*"/>|(on |node=")\w+-\d+(: |" score=")-INFINITY`)
+
+// planOf is the exit code and the plan of an answer, without the words and layout of a version.
+func planOf(a answer) string {
+	lines := []string{a.rc}
+	for line := range strings.Lines(strings.NewReplacer("_allocate", "_assign", "finalize_assignment", "assign_resource").Replace(a.out)) {
+		line = strings.TrimPrefix(strings.Join(strings.Fields(line), " "), "* ")
+		if planLine.MatchString(line) && !unplaced.MatchString(line) {
+			lines = append(lines, line)
 		}
 	}
-	root, err := cib.Parse(text)
-	if err != nil {
-		return nil, err
-	}
-	if root, err = kept(ctx, dir+".xml", root); err != nil {
-		return nil, err
-	}
-	text = root.AppendXML(nil, true)
-	words := newSpeaker(d, root, simulations, nil).expand(one(d, simulations...))
-	m := &meeting{seed: seed, tool: "simulation", line: strings.Join(words, " ")}
-	theirs, err := carryOut(ctx, dir, peer, text, words, peerPerforms)
-	if err != nil || theirs.rc == "-1" {
-		return nil, err
-	}
-	ours, err := carryOut(ctx, dir, peer, text, words, wePerform)
-	if err != nil {
-		return nil, err
-	}
-	theirs.doc, ours.doc = theirs.doc.Child("configuration"), ours.doc.Child("configuration") // histories are Pacemaker 3's
-	m.text = fmt.Sprintf("# %s\n=== peer: %s\n%s--- errors\n%s=== ours: %s\n%s--- errors\n%s=== document\n%s",
-		m.line, theirs.rc, theirs.out, theirs.errs, ours.rc, ours.out, ours.errs, text)
-	if m.judge(theirs, ours); m.how == same || m.how == onPurpose {
-		return m, nil
-	}
-	switch state := untilPlan(theirs.out); {
-	case state == untilPlan(ours.out) && (state != theirs.out || theirs.rc == "1"): // it could not carry its plan out
-		m.how, m.kind = onPurpose, "plans are those of Pacemaker 3"
-	case strings.Contains(ours.errs, "--set-datetime"):
-		m.how, m.kind = onPurpose, "what is no date is refused"
-	}
-	return m, nil
+	return strings.Join(lines, "\n")
 }
 
 // planned begins what tells of a plan, in all layouts.
@@ -157,6 +110,13 @@ func kept(ctx context.Context, name string, root *cib.Elem) (*cib.Elem, error) {
 		switch {
 		case e.Name() == "lrm_resource":
 			return digested(e, digests)
+		case e.Name() == "node_state": // without on_node Pacemaker 3 sorts a history by time, not by call
+			return each(e, func(op *cib.Elem) *cib.Elem {
+				if op.Name() == "lrm_rsc_op" {
+					return op.With("on_node", e.Get("uname"))
+				}
+				return op
+			})
 		case e.Name() == "crm_config" && !fenced:
 			e = e.Drop(func(set *cib.Elem) bool { return len(set.Kids()) == 0 })
 			return e.Append(cib.New("cluster_property_set", cib.Attr{Name: "id", Value: "fenceless"}).
@@ -179,10 +139,10 @@ func digested(history *cib.Elem, digests map[string]string) *cib.Elem {
 				digest = digests[history.ID()+task]
 			}
 		}
-		switch {
-		case op.Get("call-id") == "-1":
-			kids = append(kids, op.With("last-rc-change", strconv.FormatInt(time.Now().Unix(), 10)))
-		case digest != "":
+		if op.Get("call-id") == "-1" {
+			op = op.With("last-rc-change", strconv.FormatInt(time.Now().Unix(), 10))
+		}
+		if digest != "" {
 			kids = append(kids, op.With("op-digest", digest))
 		}
 	}

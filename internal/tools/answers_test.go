@@ -29,6 +29,7 @@ var (
 	answerCount = flag.Uint64("answers.count", 150, "how many command lines to draw")
 	answerTool  = flag.String("answers.tool", "", "only this tool")
 	answerOut   = flag.String("answers.out", "", "directory for both answers of each command line that differ")
+	answerThree = flag.String("answers.three", os.Getenv("PACEMAKER3"), "directory with crm_simulate of Pacemaker 3, which judges plans that differ")
 	answerDocs  = flag.String("answers.documents", "", "directory of more documents (*.xml)")
 )
 
@@ -40,10 +41,11 @@ const (
 	aWord                  // but for blanks or a word
 	substance              // something else is said, or the document is another
 	exitCode               // the exit code is another
+	otherPlan              // the state is the same, the plan is not known to be that of Pacemaker 3
 	onPurpose              // and that is meant
 )
 
-var gradeNames = []string{"same", "a word", "substance", "exit code", "on purpose"}
+var gradeNames = []string{"same", "a word", "substance", "exit code", "other plan", "on purpose"}
 
 // meeting is one command line, with what both programs answered.
 type meeting struct {
@@ -65,7 +67,7 @@ func TestAnswersAsThePeer(t *testing.T) {
 	}
 	documents := answerDocuments(t)
 	peer := "peer"
-	absolute(t, &peer, answerOut)
+	absolute(t, &peer, answerOut, answerThree)
 	for i := range documents {
 		absolute(t, &documents[i])
 	}
@@ -177,8 +179,15 @@ func meet(ctx context.Context, d draw, dir, peer string, shapes []string, known 
 	}
 	words := newSpeaker(d, root, shapes, known).line()
 	m := &meeting{line: strings.Join(words, " ")}
+	m.tool = words[slices.IndexFunc(words, func(w string) bool { return !envWord.MatchString(w) })]
+	if m.tool == "crm_simulate" {
+		if root, err = kept(ctx, dir+".xml", root); err != nil {
+			return nil, err
+		}
+		text = root.AppendXML(nil, true)
+	}
 	var answers []answer
-	for _, by := range []performer{peerPerforms, wePerform} {
+	for _, by := range []performer{installed(peerDir), wePerform} {
 		a, err := carryOut(ctx, dir, peer, text, words, by)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", m.line, err)
@@ -188,7 +197,9 @@ func meet(ctx context.Context, d draw, dir, peer string, shapes []string, known 
 	if rc := answers[0].rc; rc == "-1" || rc == "139" { // the peer, or what its script calls, broke down: there is nothing to compare with
 		return nil, nil
 	}
-	m.tool = words[slices.IndexFunc(words, func(w string) bool { return !envWord.MatchString(w) })]
+	if m.tool == "crm_simulate" { // whose histories have the numbers of another plan's actions
+		answers[0].doc, answers[1].doc = answers[0].doc.Child("configuration"), answers[1].doc.Child("configuration")
+	}
 	m.judge(answers[0], answers[1])
 	m.text = fmt.Sprintf("# %s\n# document: %s\n", m.line, from)
 	for i, who := range []string{"peer", "ours"} {
@@ -198,8 +209,15 @@ func meet(ctx context.Context, d draw, dir, peer string, shapes []string, known 
 	if diff := cib.DiffUnversioned(answers[0].doc, answers[1].doc); diff != nil {
 		m.text += "=== documents, from the peer's to ours\n" + diff.String()
 	}
+	if m.tool == "crm_simulate" && m.how != same && m.how != onPurpose {
+		var three func() (answer, error)
+		if *answerThree != "" {
+			three = func() (answer, error) { return carryOut(ctx, dir, peer, text, words, installed(*answerThree)) }
+		}
+		err = m.judgePlan(answers[0], answers[1], three)
+	}
 	m.text += "=== document\n" + string(text)
-	return m, nil
+	return m, err
 }
 
 var envWord = regexp.MustCompile(`^[A-Z][A-Za-z_]*=`)
@@ -213,7 +231,7 @@ func carryOut(ctx context.Context, dir, peer string, document []byte, words []st
 	if err := os.RemoveAll(dir); err != nil {
 		return a, err
 	}
-	if err := os.CopyFS(dir, os.DirFS(peer)); err != nil {
+	if err := provide(dir, peer, words); err != nil {
 		return a, err
 	}
 	name := filepath.Join(dir, "cib.xml")
@@ -256,23 +274,38 @@ func carryOut(ctx context.Context, dir, peer string, document []byte, words []st
 	return a, err
 }
 
+// provide makes a directory with those files of another that a command line names.
+func provide(dir, from string, words []string) error {
+	err := os.Mkdir(dir, 0o700)
+	for _, w := range words {
+		name := strings.TrimPrefix(w, "<")
+		if text, missing := os.ReadFile(filepath.Join(from, name)); missing == nil && fileWord.MatchString(name) {
+			err = errors.Join(err, os.WriteFile(filepath.Join(dir, name), text, 0o600))
+		}
+	}
+	return err
+}
+
 var fileWord = regexp.MustCompile(`^[a-z]+\.xml$`)
 
-func peerPerforms(ctx context.Context, dir string, env map[string]string, input []byte, words []string) (string, string, int, error) {
-	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
-	defer cancel()
-	c := exec.CommandContext(ctx, filepath.Join(peerDir, words[0]), words[1:]...)
-	c.Dir = dir
-	c.Env = append(os.Environ(), "LC_ALL=C.UTF-8", "TZ=UTC")
-	for k, v := range env {
-		c.Env = append(c.Env, k+"="+v)
+// installed carries commands out with the programs of a directory.
+func installed(programs string) performer {
+	return func(ctx context.Context, dir string, env map[string]string, input []byte, words []string) (string, string, int, error) {
+		ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
+		defer cancel()
+		c := exec.CommandContext(ctx, filepath.Join(programs, words[0]), words[1:]...)
+		c.Dir = dir
+		c.Env = append(os.Environ(), "LC_ALL=C.UTF-8", "TZ=UTC")
+		for k, v := range env {
+			c.Env = append(c.Env, k+"="+v)
+		}
+		var out, errs bytes.Buffer
+		c.Stdin, c.Stdout, c.Stderr = bytes.NewReader(input), &out, &errs
+		if err := c.Run(); c.ProcessState == nil {
+			return "", "", 0, err
+		}
+		return out.String(), errs.String(), c.ProcessState.ExitCode(), nil
 	}
-	var out, errs bytes.Buffer
-	c.Stdin, c.Stdout, c.Stderr = bytes.NewReader(input), &out, &errs
-	if err := c.Run(); c.ProcessState == nil {
-		return "", "", 0, err
-	}
-	return out.String(), errs.String(), c.ProcessState.ExitCode(), nil
 }
 
 func wePerform(ctx context.Context, dir string, env map[string]string, input []byte, words []string) (string, string, int, error) {
@@ -296,10 +329,10 @@ func writeMeetings(t *testing.T, all []*meeting) {
 		t.Fatal(err)
 	}
 	for _, m := range all {
-		if m.how == same || m.how == onPurpose {
+		if m.how == same {
 			continue
 		}
-		if err := os.WriteFile(filepath.Join(*answerOut, fmt.Sprintf("%s.%d.txt", m.tool, m.seed)), []byte(m.text), 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(*answerOut, fmt.Sprintf("%s.%d.txt", m.tool, m.seed)), []byte(m.text+"<!-- "+gradeNames[m.how]+" -->\n"), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -308,7 +341,7 @@ func writeMeetings(t *testing.T, all []*meeting) {
 // answerReport tells how many answers are the same, tool by tool, and what differs by how much it spoils.
 func answerReport(all []*meeting) string {
 	var b strings.Builder
-	tools, kinds := map[string][5]int{}, map[string][]*meeting{}
+	tools, kinds := map[string][onPurpose + 1]int{}, map[string][]*meeting{}
 	for _, m := range all {
 		for _, key := range []string{m.tool, "all"} {
 			row := tools[key]
@@ -327,8 +360,12 @@ func answerReport(all []*meeting) string {
 	fmt.Fprintf(&b, "%-15s %6s  %s\n", "", "lines", strings.Join(gradeNames, "  "))
 	for _, name := range names {
 		row := tools[name]
-		sum := row[0] + row[1] + row[2] + row[3] + row[4]
-		fmt.Fprintf(&b, "%-15s %6d  %3d%%  %5d  %9d  %9d  %9d\n", name, sum, 100*row[0]/sum, row[1], row[2], row[3], row[4])
+		sum := 0
+		for _, n := range row {
+			sum += n
+		}
+		fmt.Fprintf(&b, "%-15s %6d %5.1f%% %6d  %9d  %9d  %10d  %10d\n", name, sum, 100*float64(row[same])/float64(sum),
+			row[aWord], row[substance], row[exitCode], row[otherPlan], row[onPurpose])
 	}
 	groups := make([][]*meeting, 0, len(kinds))
 	for _, list := range kinds {

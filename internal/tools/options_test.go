@@ -33,7 +33,9 @@ const forAllTools = `
 | a document of a newer feature set than 3.16.1 | 76 for every change | taken | members of several versions work side by side |
 | a user whom access lists show nothing | an empty answer, or a crash | "Permission denied", 4 | an empty cluster looks like a lost one |
 | an operation that has been under way for longer than the resource's failure-timeout | forgotten, with what it started | shown | whoever waits for a slow start must see it |
-| crm_attribute -t with a section that has no options (constraints) | "Unknown error", or nothing | refused, 105 | |
+| crm_attribute -v that would make the document invalid | "Unknown error 1016", 78 | names the error, 78; for a section without options (constraints) 105 | the number tells nobody what to do |
+| crm_mon on a shadow copy that does not exist | an error, and 0 | the same error, and 105 | a script must notice |
+| acl_group with a user's primary group | does not apply | applies | the user is in that group, as id(1) says |
 | a document that is no XML | repaired, or taken in part | refused, 78 | |
 | help | | in our words | |
 | -V | log messages of the libraries | nothing more | |
