@@ -43,6 +43,12 @@ func TestHistory(t *testing.T) {
 	run("crm -H /tmp/rep.tar.bz2 history diff 2 3", "+group hg h1 h2")
 	run("crm -H /tmp/rep.tar.bz2 history transition 2", "Start h2")
 	run("crm -H /tmp/rep.tar.bz2 history events", "h2_stop_0")
+	// The live cluster, as far as crmsh tells it of Pacemaker 2.1.5. Other nodes would need ssh.
+	run("ln -s /var/lib/mainstay/cib.xml /var/lib/pacemaker/cib/cib.xml", "")
+	run("printf '[core]\\nreport_tool_options = -S\\n' >>/etc/crm/crm.conf", "")
+	run("crm history info", "Resources: h1 h2")
+	run("mainstay crm history transitions", "pe-input-2 node1 h2")
+	run("mainstay crm history resource h1", "Initiating start operation h1_start_0")
 	for i, r := range session(t, "history", steps, false) {
 		text := strings.Join(strings.Fields(r.text), " ")
 		if r.rc != "0" || !strings.Contains(text, want[i]) || strings.Contains(text, "ERROR") || strings.Contains(text, "unsuccessful") {
