@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -92,7 +93,6 @@ func (r *Room) forward() (int, error) {
 			continue
 		}
 		for i, l := range doors {
-			to := net.JoinHostPort(Networks()[0].Address(r.machines[i].number).String(), strconv.Itoa(consolePort))
 			r.ends = append(r.ends, l)
 			go func() {
 				for {
@@ -100,7 +100,7 @@ func (r *Room) forward() (int, error) {
 					if err != nil {
 						return // closed
 					}
-					go r.join(c, to) // it ends with the node, or with this process
+					go r.join(c, slices.Concat(r.machines[i:], r.machines[:i])) // it ends with the node, or with this process
 				}
 			}()
 		}
@@ -109,9 +109,23 @@ func (r *Room) forward() (int, error) {
 	return 0, fmt.Errorf("a port for the web console: %w", err)
 }
 
-// join passes everything on between a browser and a node, until one of them ends it.
-func (r *Room) join(browser net.Conn, to string) {
+// join passes everything on between a browser and the first of these nodes that is on, until one
+// of the two ends it. The browser cannot reach the nodes' own addresses, so the page could not
+// go on at another node by itself.
+func (r *Room) join(browser net.Conn, nodes []*machine) {
 	defer browser.Close()
+	var to string
+	var off <-chan struct{}
+	for _, m := range nodes {
+		m.mu.Lock()
+		if to == "" && m.init != nil {
+			to, off = net.JoinHostPort(Networks()[0].Address(m.number).String(), strconv.Itoa(consolePort)), m.exited
+		}
+		m.mu.Unlock()
+	}
+	if to == "" {
+		return
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	node, err := r.Dial(ctx, "tcp", to)
 	cancel()
@@ -124,6 +138,13 @@ func (r *Room) join(browser net.Conn, to string) {
 		defer close(done)
 		_, _ = io.Copy(node, browser) // its end is the connection's
 		node.Close()
+	}()
+	go func() {
+		select {
+		case <-off: // a machine without power closes no connection
+			node.Close()
+		case <-done:
+		}
 	}()
 	_, _ = io.Copy(browser, node)
 	browser.Close()
