@@ -109,7 +109,11 @@ func (s Sight) Overview() ops.Overview {
 	for _, x := range c.Notes {
 		out.Notes = append(out.Notes, ops.NoteShown{About: x.About, Text: x.Text})
 	}
+	standby := excuse(out.Resources, s.leasedElsewhere(), false)
 	conclude(&out)
+	if standby {
+		out.Sentence = strings.Replace(out.Sentence, "all services run", "all services run, or another site has their ticket", 1)
+	}
 	return out
 }
 
@@ -268,4 +272,14 @@ func fencings(list []ops.Fencing) []ops.FencingShown {
 		out = append(out, x)
 	}
 	return out
+}
+
+// QuickSurvival tells whether Survival has something to say, and takes so little time that it
+// can be added unasked.
+func QuickSurvival(c *status.Cluster) bool {
+	running := 0
+	for _, n := range c.Nodes {
+		running += n.Running
+	}
+	return running > 0 && running*len(c.Nodes) <= 1000
 }

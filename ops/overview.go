@@ -50,7 +50,7 @@ const (
 // Me tells an asker what it is to the cluster.
 type Me struct {
 	User string `json:"user"`
-	Mode Mode   `json:"mode" enum:"look,all" doc:"look: nothing can be changed in this session"`
+	Mode Mode   `json:"mode" enum:"look,all,summary" doc:"look: nothing can be changed in this session"`
 	// May lists what the access lists leave: "configure" the CIB, "operate" resources and
 	// nodes (clean up, fence).
 	May []string `json:"may" doc:"of configure, operate; a part of the configuration may still be closed"`
@@ -64,6 +64,8 @@ type Mode string
 const (
 	ModeLook Mode = "look"
 	ModeAll  Mode = "all"
+	// ModeSummary is that of another cluster's console.
+	ModeSummary Mode = "summary"
 )
 
 // QuorumShown tells whether this side may act, and who is missing.
@@ -115,6 +117,7 @@ type ResourceShown struct {
 	Blocked    bool            `json:"blocked" doc:"it failed and nobody may touch it"`
 	Failed     bool            `json:"failed"`
 	Orphan     bool            `json:"orphan" doc:"no longer configured"`
+	Elsewhere  bool            `json:"elsewhere,omitempty" doc:"it is stopped because another site holds its ticket"`
 	Promotable bool            `json:"promotable"`
 	Pending    string          `json:"pending,omitempty" doc:"what is under way: Starting, Stopping …"`
 	Why        string          `json:"why,omitempty" doc:"why it does not run"`

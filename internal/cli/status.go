@@ -28,6 +28,8 @@ type statusOptions struct {
 	view   view.Options
 	// sections that a flag adds
 	failcounts, attributes, operations, bans, tickets, plain, survival bool
+	// unasked: a person reads this, and gets the survival of a small cluster without the flag.
+	unasked bool
 }
 
 // statusCommand shows the state of the cluster.
@@ -44,6 +46,7 @@ func (a *app) statusCommand() *cobra.Command {
 			if o.links {
 				return a.showLinks(c.Context(), o.format)
 			}
+			o.unasked = a.Terminal && o.format == "text" && !o.plain && !c.Flags().Changed("survival")
 			text, err := a.renderStatus(c.Context(), o)
 			if err != nil {
 				return err
@@ -66,7 +69,7 @@ func (a *app) statusCommand() *cobra.Command {
 	f.BoolVarP(&o.attributes, "show-node-attributes", "A", false, "show node attributes")
 	f.BoolVarP(&o.bans, "neg-locations", "L", false, "show bans")
 	f.BoolVarP(&o.tickets, "tickets", "c", false, "show tickets")
-	f.BoolVar(&o.survival, "survival", false, "add what each node's death would cost now")
+	f.BoolVar(&o.survival, "survival", false, "add what each node's death would cost now (default: on a terminal, in a small cluster)")
 	f.BoolVar(&o.plain, "plain", false, "only what crm_mon -1 shows")
 	f.StringVar(&o.view.Node, "node", "", "only this node")
 	f.StringVar(&o.view.Resource, "resource", "", "only this resource")
@@ -96,7 +99,7 @@ func (a *app) renderStatus(ctx context.Context, o statusOptions) (string, error)
 	for _, e := range errand.List(f.CIB) {
 		f.Cluster.Notes = append(f.Cluster.Notes, status.Note{About: e.Resource, Text: e.Outlook(f.Now.Location())})
 	}
-	if o.survival {
+	if o.survival || o.unasked && insight.QuickSurvival(f.Cluster) {
 		now, err := a.present(ctx)
 		if err != nil {
 			return "", err
