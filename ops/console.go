@@ -10,6 +10,7 @@ type (
 		Resource string `json:"-" path:"resource" doc:"resource"`
 		Node     string `json:"-" query:"node" doc:"what would bring it there; default: to the next best"`
 		At       string `json:"-" query:"at" doc:"key of a transition: judge the state that it was planned from"`
+		Report   string `json:"-" query:"report" doc:"id of an opened report to look at in place of this cluster"`
 	}
 	// MakePlan asks what a change would do: a command line, edits, a text, or a supposition.
 	MakePlan struct {
@@ -62,12 +63,14 @@ type (
 	}
 	// ReadMoment asks for the state at a past moment.
 	ReadMoment struct {
-		Key string `json:"-" path:"key" doc:"key of a transition: the state that it was planned from"`
+		Key    string `json:"-" path:"key" doc:"key of a transition: the state that it was planned from"`
+		Report string `json:"-" query:"report" doc:"id of an opened report to look at in place of this cluster"`
 	}
 	// Compare asks for the difference of two moments.
 	Compare struct {
-		From string `json:"-" query:"from" doc:"key of a transition"`
-		To   string `json:"-" query:"to" doc:"key of a transition; default: now"`
+		From   string `json:"-" query:"from" doc:"key of a transition"`
+		To     string `json:"-" query:"to" doc:"key of a transition; default: now"`
+		Report string `json:"-" query:"report" doc:"id of an opened report to look at in place of this cluster"`
 	}
 )
 

@@ -53,12 +53,21 @@ func Routes() []Route {
 		{"GET", "/v1/lost/{name}", ReadLost{}, LostCIB{}, "One of them, and what it was before it went its own way"},
 		{"DELETE", "/v1/lost/{name}", DropLost{}, nil, "Let it go, on all members"},
 		{"POST", "/v1/secrets", KeepSecrets{}, nil, "Have all members keep secret parameters of resources; none is ever told"},
+		{"GET", "/v1/tickets", ReadTickets{}, Tickets{}, "The site and the lease of each ticket, and which members answer"},
+		{"GET", "/v1/tickets/{name}/{action}", ForeseeTicket{}, TicketPlan{}, "Foretell what the sites would do after a grant, revoke or move"},
+		{"POST", "/v1/tickets/{name}/{action}", ChangeTicket{}, nil, "Grant, revoke or move a ticket; after 45 s the answer is 504, and the change goes on"},
 		{"POST", "/v1/console/links", InviteUser{}, Invitation{}, "A link into the console for the asking user, good once"},
 		{"GET", "/v1/console/authority", ReadAuthority{}, Authority{}, "The certificate by which browsers know the nodes' consoles"},
 		{"POST", "/v1/session", LogIn{}, Session{}, "Begin a session in the console"},
 		{"GET", "/v1/session", ReadSession{}, Session{}, "The user and the rights of a session"},
 		{"DELETE", "/v1/session", LogOut{}, nil, "End a session on all nodes"},
 		{"DELETE", "/v1/sessions/{id}", EndSession{}, nil, "End somebody's session on all nodes"},
+		{"POST", "/v1/credentials", IssueCredential{}, Issued{}, "A client certificate, token or share for the asking user; on the socket only"},
+		{"GET", "/v1/credentials", ListCredentials{}, []Credential{}, "The certificates, tokens and shares that are valid"},
+		{"DELETE", "/v1/credentials/{id}", RevokeCredential{}, nil, "End a credential and its sessions on all nodes"},
+		{"POST", "/v1/clusters", AddCluster{}, nil, "Have the console show another cluster"},
+		{"GET", "/v1/clusters", ListClusters{}, []OtherCluster{}, "The other clusters that the console shows"},
+		{"DELETE", "/v1/clusters/{id}", RemoveCluster{}, nil, "Have the console no longer show a cluster"},
 		{"GET", "/v1/log", ReadLog{}, []Deed{}, "Changes and logins of users, newest first"},
 	}
 }
@@ -83,6 +92,11 @@ func ConsoleRoutes() []Route {
 		{"POST", "/v1/text", Translate{}, Translated{}, "Turn crm text into XML or back, with what is wrong by line"},
 		{"GET", "/v1/moments/{key}", ReadMoment{}, Moment{}, "The state of the cluster at a past moment"},
 		{"GET", "/v1/difference", Compare{}, Difference{}, "The changes between two moments"},
+		{"GET", "/v1/report", MakeReport{}, ReportFile{}, "A report for support: configuration, state and history"},
+		{"POST", "/v1/reports", OpenReport{}, OpenedReport{}, "Open a report of any cluster"},
+		{"GET", "/v1/reports/{id}", ReadReport{}, OpenedReport{}, "The transitions of an opened report"},
+		{"GET", "/v1/summary", ReadSummary{}, Summary{}, "The state of the cluster in a few lines"},
+		{"GET", "/v1/clusters/{id}/summary", ReadSummaryOf{}, Summary{}, "The same of another cluster"},
 	}
 }
 

@@ -12,9 +12,10 @@ type (
 	InviteNode struct {
 		Minutes int `json:"minutes,omitempty" doc:"how long it is good; default: 60"`
 	}
-	// LogIn begins a session: with the code of a link, or with a user of the machine.
+	// LogIn begins a session: with a code, with a user of the machine, or, without either, with
+	// the client certificate of the connection.
 	LogIn struct {
-		Code     string `json:"code,omitempty" doc:"of a link; good once"`
+		Code     string `json:"code,omitempty" doc:"of a link, good once; or a token"`
 		User     string `json:"user,omitempty"`
 		Password string `json:"password,omitempty"`
 	}

@@ -1,0 +1,91 @@
+package ops
+
+import "time"
+
+// Requests about lasting credentials for the console, and about the other clusters that it shows.
+type (
+	// IssueCredential asks for a certificate or a token in the name of whoever asks.
+	IssueCredential struct {
+		Name string         `json:"name" doc:"what it is for: a laptop, the wall"`
+		Kind CredentialKind `json:"kind" enum:"certificate,token,share"`
+		Mode Mode           `json:"mode,omitempty" enum:"look,all" doc:"default: all that the user may do; a share shows the summary alone"`
+		Days int            `json:"days,omitempty" doc:"how long it is valid; default: 365"`
+	}
+	// ListCredentials asks for the credentials that are valid.
+	ListCredentials struct{}
+	// RevokeCredential ends a credential and its sessions on all nodes.
+	RevokeCredential struct {
+		ID string `json:"-" path:"id" doc:"credential"`
+	}
+	// AddCluster has the consoles of all nodes show another cluster.
+	AddCluster struct {
+		Share string `json:"share" doc:"as \"mainstay console share\" prints it on the other cluster"`
+	}
+	// ListClusters asks which other clusters the console shows.
+	ListClusters struct{}
+	// RemoveCluster has the console no longer show a cluster.
+	RemoveCluster struct {
+		ID string `json:"-" path:"id" doc:"cluster, as the list has it"`
+	}
+	// ReadSummary asks the console for its cluster's state in a few lines.
+	ReadSummary struct{}
+	// ReadSummaryOf asks the console for the summary of another cluster.
+	ReadSummaryOf struct {
+		ID string `json:"-" path:"id" doc:"cluster, as the list has it"`
+	}
+)
+
+// CredentialKind says how a credential is presented.
+type CredentialKind string
+
+// The kinds of credentials.
+const (
+	KindCertificate CredentialKind = "certificate" // in the TLS handshake
+	KindToken       CredentialKind = "token"       // as the code of a login
+	KindShare       CredentialKind = "share"       // the same, by the console of another cluster
+)
+
+// Credential describes a lasting way to log in. It holds no secret.
+type Credential struct {
+	ID      string         `json:"id"`
+	Name    string         `json:"name"`
+	Kind    CredentialKind `json:"kind" enum:"certificate,token,share"`
+	User    string         `json:"user"`
+	Mode    Mode           `json:"mode" enum:"look,all,summary"`
+	Expires time.Time      `json:"expires"`
+}
+
+// Issued is a new credential with its secret, which the cluster does not keep.
+type Issued struct {
+	Credential
+	Secret string `json:"secret" doc:"the token, the share, or certificate and key as PEM"`
+	URL    string `json:"url" doc:"of the console; that of a token logs in"`
+}
+
+// OtherCluster says how the console reaches another cluster.
+type OtherCluster struct {
+	ID          string    `json:"id,omitempty"`
+	Name        string    `json:"name"`
+	Addresses   []string  `json:"addresses" doc:"of its nodes' consoles"`
+	Fingerprint string    `json:"fingerprint" doc:"SHA-256 of the public key of its certificate authority"`
+	Token       string    `json:"token" doc:"gives access to the summary and nothing else"`
+	Expires     time.Time `json:"expires"`
+}
+
+// Summary is the state of a cluster in a few lines.
+type Summary struct {
+	Cluster  string        `json:"cluster"`
+	Address  string        `json:"address" doc:"of the console that answered; empty for this cluster"`
+	Level    Level         `json:"level" enum:"ok,busy,warn,down,unknown"`
+	Sentence string        `json:"sentence"`
+	Since    *time.Time    `json:"since" doc:"null if not known"`
+	Nodes    []NodeSummary `json:"nodes"`
+}
+
+// NodeSummary is a node in a Summary.
+type NodeSummary struct {
+	Name  string `json:"name"`
+	Level Level  `json:"level" enum:"ok,busy,warn,down,unknown"`
+	State string `json:"state"`
+	Loss  string `json:"loss" doc:"what its death would cost now; empty if it is not online, and in a large cluster"`
+}
