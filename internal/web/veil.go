@@ -3,6 +3,8 @@ package web
 import (
 	"slices"
 	"strings"
+
+	"mainstay/cib"
 )
 
 // veil blots out of a command line what may be a secret: the values of parameters that are
@@ -28,6 +30,21 @@ func veil(line string) string {
 		}
 	}
 	return strings.Join(out, " ")
+}
+
+// Veiled is a document without the values of parameters that are named like secrets.
+func Veiled(e *cib.Elem) *cib.Elem {
+	if e.Name() == "nvpair" && secretive(e.Get("name")) {
+		return e.With("value", "******")
+	}
+	var kids []*cib.Elem
+	for _, k := range e.Kids() {
+		kids = append(kids, Veiled(k))
+	}
+	if slices.Equal(kids, e.Kids()) {
+		return e
+	}
+	return e.WithKids(kids)
 }
 
 // secretive tells whether a parameter's name says that its value is secret.
