@@ -93,7 +93,8 @@ func (a *app) present(ctx context.Context) (plan.Now, error) {
 	if a.CIBFile() != "" {
 		return out, nil
 	}
-	if out.Node, err = a.Client().Node(ctx); err != nil {
+	out.Real = a.Client()
+	if out.Node, err = out.Real.Node(ctx); err != nil {
 		return out, err
 	}
 	out.Pace.Learn(out.Node.Fencing)
@@ -127,6 +128,9 @@ func (a *app) tellPlan(p ops.Plan) {
 	}
 	for _, o := range p.Outages {
 		a.Printf("  %s\n", outageLine(o))
+	}
+	for _, x := range p.Problems {
+		a.Printf("%s: %s\n", x.Severity, x.Text)
 	}
 	a.Printf("%s\n", p.Sentence)
 }

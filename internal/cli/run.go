@@ -53,7 +53,7 @@ func (a *app) runCommand() *cobra.Command {
 			if cfg.Socket = a.Socket; cfg.Socket == "" {
 				cfg.Socket = node.DefaultSocket
 			}
-			cfg.Log, cfg.EnrolPort = log, enrolPort
+			cfg.Log, cfg.EnrolPort, cfg.Tickets = log, enrolPort, TicketAPI(tickets, cfg.Socket)
 			release, err := claimNode(cfg.StateDir, cfg.Socket)
 			if err != nil {
 				return cannotRun(ctx, log, began, err)

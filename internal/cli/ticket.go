@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"text/tabwriter"
@@ -14,6 +16,7 @@ import (
 
 	"mainstay/internal/face"
 	"mainstay/internal/tickets"
+	"mainstay/ops"
 	"mainstay/ticket"
 )
 
@@ -45,6 +48,9 @@ func (a *app) ticketCommand() *cobra.Command {
 	}
 	c.PersistentFlags().StringVarP(&t.config, "config", "c", "", "configuration: a path, or a name in "+tickets.Dir+" (default booth)")
 	c.PersistentPreRunE = func(c *cobra.Command, _ []string) (err error) {
+		if a.Node != nil {
+			return t.plannable(c)
+		}
 		t.conf, err = tickets.Load(c.Context(), tickets.ConfPath(t.config))
 		if errors.Is(err, fs.ErrNotExist) {
 			return face.Failf(face.NoInput, "%v\n  remedy: copy the file from another site, or write one that names sites, arbitrators and tickets", err)
@@ -60,21 +66,13 @@ func (a *app) ticketCommand() *cobra.Command {
 	grant := &cobra.Command{
 		Use: "grant TICKET [SITE]", Short: "Give a ticket that nobody has to a site (default: this one)", Args: cobra.RangeArgs(1, 2),
 		RunE: func(c *cobra.Command, args []string) error {
-			site, err := t.site(append(args, "")[1])
-			if err == nil {
-				err = t.grant(c.Context(), args[0], site)
-			}
-			return err
+			return t.change(c.Context(), "grant", args[0], append(args, "")[1])
 		},
 	}
 	revoke := &cobra.Command{
 		Use: "revoke TICKET", Short: "Take a ticket away; returns when all that needs it has stopped", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			owner, err := t.owner(c.Context(), args[0])
-			if err == nil {
-				err = t.revoke(c.Context(), args[0], owner)
-			}
-			return err
+			return t.change(c.Context(), "revoke", args[0], "")
 		},
 	}
 	move := t.moveCommand()
@@ -83,6 +81,36 @@ func (a *app) ticketCommand() *cobra.Command {
 	}
 	c.AddCommand(grant, revoke, move, t.simulateCommand(), t.checkCommand())
 	return c
+}
+
+// plannable refuses what the node cannot do in this command's place. While a plan is made, the
+// command must not talk to the sites: they would act.
+func (t *ticketRun) plannable(c *cobra.Command) error {
+	if !slices.Contains([]string{"grant", "revoke", "move"}, c.Name()) || t.config != "" || t.dryRun {
+		return face.Failf(face.Usage, "of the ticket commands, grant, revoke and move can be planned, without --config and --dry-run")
+	}
+	return nil
+}
+
+// change grants, revokes or moves a ticket; to is the site that is to get it.
+func (t *ticketRun) change(ctx context.Context, action, name, to string) error {
+	switch {
+	case t.Node != nil:
+		return t.Client().Tell(ctx, ops.ChangeTicket{Ticket: name, Action: action, Site: to, Force: t.force})
+	case action == "move":
+		return t.move(ctx, name, to)
+	case action == "revoke":
+		owner, err := t.owner(ctx, name)
+		if err != nil {
+			return err
+		}
+		return t.revoke(ctx, name, owner)
+	}
+	site, err := t.site(to)
+	if err != nil {
+		return err
+	}
+	return t.grant(ctx, name, site)
 }
 
 // site finds a site by address or name; "" is the one here.
@@ -160,21 +188,10 @@ func (t *ticketRun) show(ctx context.Context) error {
 	views := t.ask(ctx)
 	w := tabwriter.NewWriter(t.Stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "TICKET\tSITE\tUNTIL\tWHY")
-	why := t.reasons(ctx)
+	records := t.records(ctx)
 	for _, s := range t.conf.Tickets {
-		var best tickets.Line
-		for _, v := range views {
-			if l := v.lines[s.Name]; l.Owner != "" && (best.Owner == "" || l.Owner == v.member.Addr.String()) {
-				best = l
-			} else if best.Owner == "" && l.State != "" {
-				best = l
-			}
-		}
-		reason := why[s.Name+" "+best.Owner]
-		if best.Owner == "" {
-			reason = map[string]string{"none": "it was revoked", "NONE": "it was never granted, or was lost"}[best.State]
-		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", s.Name, dash(best.Owner), dash(best.Until), dash(reason))
+		best, record := holder(s.Name, views, records)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", s.Name, dash(best.Owner), dash(best.Until), dash(record.why))
 	}
 	w.Flush()
 	t.Printf("\n")
@@ -208,17 +225,41 @@ func dash(s string) string {
 	return s
 }
 
-// reasons tells, by ticket and owner, what this cluster knows of why a site got a ticket.
-func (t *ticketRun) reasons(ctx context.Context) map[string]string {
-	out := map[string]string{}
-	states, err := (&tickets.Cluster{Client: t.Client()}).Tickets(ctx)
+// holder is the best of what the members say of a ticket: a site's word about itself counts most.
+func holder(name string, views []testimony, records map[string]leaseRecord) (best tickets.Line, record leaseRecord) {
+	for _, v := range views {
+		if l := v.lines[name]; l.Owner != "" && (best.Owner == "" || l.Owner == v.member.Addr.String()) {
+			best = l
+		} else if best.Owner == "" && l.State != "" {
+			best = l
+		}
+	}
+	if best.Owner == "" {
+		return best, leaseRecord{why: map[string]string{"none": "it was revoked", "NONE": "it was never granted, or was lost"}[best.State]}
+	}
+	return best, records[name+" "+best.Owner]
+}
+
+// leaseRecord is what this cluster knows of a lease.
+type leaseRecord struct {
+	why     string
+	expires time.Time
+}
+
+// records reads the leases from the CIB, by ticket and owner.
+func (t *ticketRun) records(ctx context.Context) map[string]leaseRecord {
+	out := map[string]leaseRecord{}
+	node := t.Client()
+	defer node.Close()
+	states, err := (&tickets.Cluster{Client: node}).Tickets(ctx)
 	if err != nil {
 		return out // on an arbitrator there is none
 	}
 	for e := range states.Named("ticket_state") {
 		m := ticket.MemoryOf(e)
 		if owner := t.conf.Member(m.Owner); owner != nil {
-			out[m.Ticket+" "+owner.Addr.String()] = tickets.Why(m.Why)
+			end, _ := strconv.ParseInt(e.Get("expires"), 10, 64) // none is one long past
+			out[m.Ticket+" "+owner.Addr.String()] = leaseRecord{tickets.Why(m.Why), time.Unix(end, 0)}
 		}
 	}
 	return out

@@ -23,7 +23,7 @@ func (t *ticketRun) moveCommand() *cobra.Command {
 			"that has it, and the other one takes it. The sites end the move by themselves if this command\n" +
 			"is interrupted. If the other site does not take the ticket, the first one gets it back.",
 		Example: "  mainstay ticket move db 198.51.100.10 --dry-run\n  mainstay ticket move db 198.51.100.10",
-		RunE:    func(c *cobra.Command, args []string) error { return t.move(c.Context(), args[0], args[1]) },
+		RunE:    func(c *cobra.Command, args []string) error { return t.change(c.Context(), "move", args[0], args[1]) },
 	}
 	c.Flags().BoolVar(&t.dryRun, "dry-run", false, "only show what both sites would do")
 	return c
@@ -120,13 +120,18 @@ func (t *ticketRun) plan(ctx context.Context, name string, owner, site *ticket.M
 		return nil
 	}
 	if starts.Unmet != "" {
-		return face.Failf(face.Error, "%s would not take %s: %s\n  remedy: \"geostore set -s %s -t %s NAME VALUE\" once the site is ready", site.Host, name, starts.Unmet, site.Host, name)
+		return unmet(site, name, starts.Unmet)
 	}
 	t.Printf("  services are away for about %s, and for the time without an owner: less than a second\n", seconds(stops.Took+starts.Took))
 	if starts.Handler != "" {
 		t.Printf("  %s is asked first at %s\n", starts.Handler, site.Host)
 	}
 	return nil
+}
+
+// unmet says which condition keeps a site from taking a ticket.
+func unmet(site *ticket.Member, name, condition string) error {
+	return face.Failf(face.Error, "%s would not take %s: %s\n  remedy: \"geostore set -s %s -t %s NAME VALUE\" once the site is ready", site.Host, name, condition, site.Host, name)
 }
 
 // carryOver moves a ticket; one that the other site does not take goes back.

@@ -261,6 +261,11 @@ func (c *Cluster) Do(ctx context.Context, user string, asked ops.Request) (any, 
 		return c.inviteNode(r)
 	case ops.ReadAuthority:
 		return c.readAuthority()
+	case ops.ReadTickets, ops.ForeseeTicket, ops.ChangeTicket:
+		if c.config.Tickets == nil {
+			return nil, ops.Problemf(ops.Unavailable, "this daemon runs without tickets")
+		}
+		return c.config.Tickets(ctx, r)
 	case ops.ListLost:
 		return c.lost(), nil
 	case ops.ReadLost:

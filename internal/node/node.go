@@ -31,6 +31,7 @@ import (
 	"mainstay/internal/tools"
 	"mainstay/internal/web"
 	"mainstay/member"
+	"mainstay/ops"
 )
 
 // Config says where a node daemon finds its things.
@@ -49,6 +50,8 @@ type Config struct {
 	// Program, if not nil, is a program in this process that uses the cluster's
 	// ordered messages.
 	Program Program
+	// Tickets, if not nil, answers the requests about tickets between sites.
+	Tickets func(context.Context, ops.Request) (any, error)
 
 	find lookup // of addresses of host names; nil: as the system does
 }

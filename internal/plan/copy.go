@@ -117,7 +117,7 @@ func (c *replica) effect(asked ops.Request) (*cib.Elem, error) {
 		return insight.Forget(c.root, q.Resource, q.Node), nil
 	case ops.ConfirmOff:
 		return insight.Off(c.root, q.Node), nil
-	case ops.ForgetFencing:
+	case ops.ForgetFencing, ops.ChangeTicket:
 		return c.root, nil
 	case ops.SetAttribute:
 		return c.attribute(q)

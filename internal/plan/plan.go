@@ -40,6 +40,8 @@ type Now struct {
 	CIB  *cib.Elem
 	Node *ops.State
 	Pace *insight.Pace
+	// Real reaches the node itself, for questions that change nothing; nil if there is none.
+	Real *client.Client
 }
 
 // Plan is a plan with what it asks of the cluster.
@@ -50,8 +52,8 @@ type Plan struct {
 
 // commands are what can be planned: what acts through the node alone.
 var commands = map[string][]string{
-	"mainstay": {"resource", "node", "fence", "configure"},
-	"crm":      {"resource", "node", "configure"},
+	"mainstay": {"resource", "node", "fence", "configure", "ticket"},
+	"crm":      {"resource", "node", "configure", "site"},
 	"pcs":      {"resource", "stonith", "constraint", "property", "node", "quorum", "tag", "acl", "alert"},
 }
 
@@ -90,7 +92,8 @@ func (m Maker) Make(ctx context.Context, now Now, q ops.MakePlan) (*Plan, error)
 			return nil, err
 		}
 	}
-	return m.judge(out, c, now, words, q), nil
+	out = m.judge(out, c, now, words, q)
+	return out, out.askSites(ctx, now.Real)
 }
 
 // judge works out what the cluster would do with the copy.
