@@ -1,4 +1,5 @@
-// Package access knows who uses the console: it judges links, passwords and sessions.
+// Package access knows who uses the console: it judges links, passwords, credentials and
+// sessions.
 //
 // Nothing about a session is kept anywhere. Its token says whose it is, until when, and how
 // much it may do, and is signed by a key that is derived from the cluster's: each node takes
@@ -48,6 +49,11 @@ type Config struct {
 	Password func(ctx context.Context, user string, password *string) error
 	// Tell tells all members that a session has ended; Ended takes it there.
 	Tell func(session string)
+	// Registry keeps the credentials and the other clusters.
+	Registry *Registry
+	// Authority is the cluster's, and Consoles are the addresses of all consoles, by node.
+	Authority func() (*Authority, error)
+	Consoles  func() map[string]string
 }
 
 // Gate lets users in.
@@ -73,15 +79,32 @@ type Visitor struct {
 	Session string // names it; not a secret
 	Begun   time.Time
 	Expires time.Time
+	// Credential is the one that the session began with, if any; it ends with that.
+	Credential string
+}
+
+// Origin is what the console's process knows of a connection.
+type Origin struct {
+	Address     string
+	Certificate []byte // DER; the client has proved that it has the key
+}
+
+// entrance is the page that logs in with a code.
+const entrance = "/#/enter?code="
+
+// modeOf checks the mode that a user asks for.
+func modeOf(mode ops.Mode) (ops.Mode, error) {
+	if mode != "" && mode != ops.ModeAll && mode != ops.ModeLook {
+		return "", ops.Problemf(ops.Invalid, "mode %q: want look or all", mode)
+	}
+	return cmp.Or(mode, ops.ModeAll), nil
 }
 
 // Invite makes a link that is good once, for whoever asked on the node.
 func (g *Gate) Invite(who cib.Account, mode ops.Mode) (ops.Invitation, error) {
-	if mode == "" {
-		mode = ops.ModeAll
-	}
-	if mode != ops.ModeAll && mode != ops.ModeLook {
-		return ops.Invitation{}, ops.Problemf(ops.Invalid, "mode %q: want look or all", mode)
+	mode, err := modeOf(mode)
+	if err != nil {
+		return ops.Invitation{}, err
 	}
 	if err := g.admit(who); err != nil {
 		return ops.Invitation{}, err
@@ -91,7 +114,7 @@ func (g *Gate) Invite(who cib.Account, mode ops.Mode) (ops.Invitation, error) {
 	g.links[code] = pass{User: who.Name, Groups: g.telling(who), Mode: mode, Expires: expires.Unix()}
 	g.mu.Unlock()
 	at, err := g.cfg.Open()
-	return ops.Invitation{URL: at + "/#/enter?code=" + code, Expires: expires}, err
+	return ops.Invitation{URL: at + entrance + code, Expires: expires}, err
 }
 
 // telling are the groups of a user that matter in a session: those that access lists may
@@ -114,20 +137,26 @@ func (g *Gate) rank(group string) int {
 	return 1
 }
 
-// LogIn begins a session; from is the address of the browser.
-func (g *Gate) LogIn(ctx context.Context, q ops.LogIn, from string) (ops.Session, error) {
+// LogIn begins a session.
+func (g *Gate) LogIn(ctx context.Context, q ops.LogIn, from Origin) (ops.Session, error) {
 	v, err := g.enter(ctx, q, from)
 	if err != nil {
-		g.cfg.Log.Warn("nobody was let into the console", "event", "console", "user", q.User, "address", from, "why", err.Error())
+		g.cfg.Log.Warn("nobody was let into the console", "event", "console", "user", q.User, "address", from.Address, "why", err.Error())
 		return ops.Session{}, err
 	}
-	g.cfg.Log.Info("a session in the console begins", "event", "console", "user", v.Name, "address", from, "mode", v.Mode, "session", v.Session)
+	g.cfg.Log.Info("a session in the console begins", "event", "console", "user", v.Name, "address", from.Address, "mode", v.Mode, "session", v.Session)
 	return g.session(v, true)
 }
 
-func (g *Gate) enter(ctx context.Context, q ops.LogIn, from string) (Visitor, error) {
+func (g *Gate) enter(ctx context.Context, q ops.LogIn, from Origin) (Visitor, error) {
 	now := g.cfg.Now()
 	v := Visitor{Mode: ops.ModeAll, Session: newID(), Begun: now, Expires: now.Add(sessionTime)}
+	if strings.HasPrefix(q.Code, tokenPrefix) {
+		return g.present(ctx, v, asToken, q.Code)
+	}
+	if q == (ops.LogIn{}) && len(from.Certificate) > 0 {
+		return g.present(ctx, v, asCertificate, string(from.Certificate))
+	}
 	if q.Code != "" {
 		p, invited := g.take(q.Code)
 		var err error
@@ -141,17 +170,17 @@ func (g *Gate) enter(ctx context.Context, q ops.LogIn, from string) (Visitor, er
 			return v, &ops.Problem{Kind: ops.Denied, Msg: "this link is not known here, was used, or has expired",
 				Remedy: "\"mainstay console open\" on the node prints a new one"}
 		}
-		v.Account, v.Mode = cib.Account{Name: p.User, Groups: p.Groups}, p.Mode
+		v.Account, v.Mode, v.Credential = cib.Account{Name: p.User, Groups: p.Groups}, p.Mode, p.Credential
 		if p.Session != "" { // it goes on from another node
 			v.Session = p.Session
 		}
 		return v, nil
 	}
-	if err := g.mayTry(q.User, from); err != nil {
+	if err := g.mayTry(q.User, from.Address); err != nil {
 		return v, err
 	}
 	err := g.judge(ctx, q)
-	g.tried(err == nil, q.User, from)
+	g.tried(err == nil, q.User, from.Address)
 	v.Account = g.cfg.Account(q.User)
 	return v, err
 }
@@ -211,7 +240,8 @@ func (g *Gate) Visitor(token string) (Visitor, error) {
 	if err != nil || g.isSpent(p.ID) {
 		return Visitor{}, &ops.Problem{Kind: ops.Denied, Msg: "nobody is logged in, or the session has ended", Remedy: "log in, or open a new link: mainstay console open"}
 	}
-	return Visitor{Account: cib.Account{Name: p.User, Groups: p.Groups}, Mode: p.Mode, Session: p.ID, Begun: time.Unix(p.Begun, 0), Expires: time.Unix(p.Expires, 0)}, nil
+	return Visitor{Account: cib.Account{Name: p.User, Groups: p.Groups}, Mode: p.Mode, Session: p.ID, Credential: p.Credential,
+		Begun: time.Unix(p.Begun, 0), Expires: time.Unix(p.Expires, 0)}, nil
 }
 
 // Session tells a visitor of its session, with a new token if the present one has aged.
@@ -220,26 +250,36 @@ func (g *Gate) Session(ctx context.Context, v Visitor) (ops.Session, error) {
 	now := g.cfg.Now()
 	old := v.Expires.Sub(now) < sessionTime-renewTime
 	if old {
-		if err := g.cfg.Password(ctx, v.Name, nil); err != nil {
+		var err error
+		if v, err = g.review(ctx, v); err != nil {
 			return ops.Session{}, err
-		}
-		// A user of another node counts as it did there.
-		if here := g.cfg.Account(v.Name); here.Groups != nil {
-			if err := g.admit(here); err != nil {
-				return ops.Session{}, err
-			}
-			v.Account = here
 		}
 		v.Expires = now.Add(sessionTime)
 	}
 	return g.session(v, old)
 }
 
+// review refuses an account that has ended, and reads its groups anew.
+func (g *Gate) review(ctx context.Context, v Visitor) (Visitor, error) {
+	if err := g.cfg.Password(ctx, v.Name, nil); err != nil {
+		return v, err
+	}
+	// A user of another node counts as it did there.
+	if here := g.cfg.Account(v.Name); here.Groups != nil {
+		if err := g.admit(here); err != nil {
+			return v, err
+		}
+		v.Account = here
+	}
+	return v, nil
+}
+
 // session is what a visitor gets: a token if it is to have one, and the codes by which the
 // page goes on at other nodes.
 func (g *Gate) session(v Visitor, token bool) (ops.Session, error) {
 	out := ops.Session{Me: ops.Me{User: v.Name, Mode: v.Mode, May: []string{}}, Expires: v.Expires, Node: g.cfg.Self, Codes: map[string]string{}}
-	p := pass{Kind: session, User: v.Name, Groups: g.telling(v.Account), Mode: v.Mode, ID: v.Session, Begun: v.Begun.Unix(), Expires: v.Expires.Unix()}
+	p := pass{Kind: session, User: v.Name, Groups: g.telling(v.Account), Mode: v.Mode, ID: v.Session, Credential: v.Credential,
+		Begun: v.Begun.Unix(), Expires: v.Expires.Unix()}
 	var err error
 	if token {
 		if out.Token, err = g.sign(p); err != nil {

@@ -65,7 +65,7 @@ func (h *house) code(t *testing.T, node, user string, mode ops.Mode) string {
 
 func (h *house) enter(t *testing.T, node string, q ops.LogIn) ops.Session {
 	t.Helper()
-	s, err := h.gates[node].LogIn(t.Context(), q, "10.0.0.9")
+	s, err := h.gates[node].LogIn(t.Context(), q, Origin{Address: "10.0.0.9"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -86,19 +86,19 @@ func TestLink(t *testing.T) {
 	if _, err := h.gates["n1"].Visitor(code); err == nil {
 		t.Error("a link is taken for a session")
 	}
-	_, err := h.gates["n2"].LogIn(t.Context(), ops.LogIn{Code: code}, "")
+	_, err := h.gates["n2"].LogIn(t.Context(), ops.LogIn{Code: code}, Origin{})
 	refused(t, "on another node", err)
 	s := h.enter(t, "n1", ops.LogIn{Code: code})
 	if s.User != "root" || s.Mode != ops.ModeLook || s.Token == "" {
 		t.Errorf("%+v", s)
 	}
-	_, err = h.gates["n1"].LogIn(t.Context(), ops.LogIn{Code: code}, "")
+	_, err = h.gates["n1"].LogIn(t.Context(), ops.LogIn{Code: code}, Origin{})
 	refused(t, "a second time", err)
-	_, err = h.gates["n1"].LogIn(t.Context(), ops.LogIn{Code: s.Token}, "")
+	_, err = h.gates["n1"].LogIn(t.Context(), ops.LogIn{Code: s.Token}, Origin{})
 	refused(t, "with a session's token", err)
 	late := h.code(t, "n1", "root", "")
 	h.now = h.now.Add(linkTime)
-	_, err = h.gates["n1"].LogIn(t.Context(), ops.LogIn{Code: late}, "")
+	_, err = h.gates["n1"].LogIn(t.Context(), ops.LogIn{Code: late}, Origin{})
 	refused(t, "after a minute", err)
 }
 
@@ -112,7 +112,7 @@ func TestSession(t *testing.T) {
 	}
 	// Its page goes on at the next node, once.
 	next := h.enter(t, "n3", ops.LogIn{Code: s.Codes["n3"]})
-	_, err = h.gates["n3"].LogIn(t.Context(), ops.LogIn{Code: s.Codes["n3"]}, "")
+	_, err = h.gates["n3"].LogIn(t.Context(), ops.LogIn{Code: s.Codes["n3"]}, Origin{})
 	refused(t, "the same code again", err)
 	h.now = h.now.Add(sessionTime - time.Second)
 	again, err := h.gates["n2"].Session(t.Context(), v)
@@ -131,7 +131,7 @@ func TestSession(t *testing.T) {
 		refused(t, "after the logout on "+name, err)
 		_, err = g.Visitor(next.Token)
 		refused(t, "what went on from it on "+name, err)
-		_, err = g.LogIn(t.Context(), ops.LogIn{Code: again.Codes[name]}, "")
+		_, err = g.LogIn(t.Context(), ops.LogIn{Code: again.Codes[name]}, Origin{})
 		refused(t, "to go on from it on "+name, err)
 	}
 }
@@ -183,7 +183,7 @@ func TestPassword(t *testing.T) {
 	for _, q := range []ops.LogIn{{}, {User: "ann"}, {User: "joe", Password: "joe's"}, {User: "root", Password: "root's"}, {User: "old", Password: "old's"},
 		{User: "-x", Password: "-x's"}, {User: "a/b", Password: "a/b's"}, {User: "ann", Password: "ann's\x00"}} {
 		h.now = h.now.Add(time.Hour)
-		_, err := h.gates["n1"].LogIn(t.Context(), q, "10.0.0.9")
+		_, err := h.gates["n1"].LogIn(t.Context(), q, Origin{Address: "10.0.0.9"})
 		refused(t, q.User, err)
 	}
 }
@@ -193,7 +193,7 @@ func TestPassword(t *testing.T) {
 func TestSlow(t *testing.T) {
 	h := newHouse("n1")
 	try := func(user, password, from string) error {
-		_, err := h.gates["n1"].LogIn(t.Context(), ops.LogIn{User: user, Password: password}, from)
+		_, err := h.gates["n1"].LogIn(t.Context(), ops.LogIn{User: user, Password: password}, Origin{Address: from})
 		return err
 	}
 	waits := func(err error) bool { return err != nil && strings.Contains(err.Error(), "too many wrong passwords") }

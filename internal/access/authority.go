@@ -23,8 +23,9 @@ import (
 // so each node has it and none has to send it; a new cluster key makes a new authority. It is
 // good for the cluster's nodes alone: who trusts it gives away nothing else.
 type Authority struct {
-	key  *ecdsa.PrivateKey
-	cert *x509.Certificate
+	key     *ecdsa.PrivateKey
+	cert    *x509.Certificate
+	cluster string
 }
 
 // served is how long a node's certificate is good; browsers take none for longer.
@@ -50,7 +51,7 @@ func NewAuthority(secret []byte, cluster string, hosts []string) (*Authority, er
 		return nil, fmt.Errorf("the cluster's certificate: %w", err)
 	}
 	cert, err := x509.ParseCertificate(der)
-	return &Authority{key, cert}, err
+	return &Authority{key, cert, cluster}, err
 }
 
 // steady signs the same text by the same signature each time.
@@ -103,21 +104,30 @@ func (a *Authority) PEM() []byte {
 
 // Issue makes a certificate and a key for a node: PEM, the key last.
 func (a *Authority) Issue(node string, hosts []string, now time.Time) ([]byte, error) {
+	names, addrs := split(hosts)
+	return a.issue(&x509.Certificate{Subject: pkix.Name{CommonName: node}, DNSNames: names, IPAddresses: addrs,
+		NotAfter: now.Add(served), ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}}, now)
+}
+
+// IssueClient does the same for a browser or a program.
+func (a *Authority) IssueClient(name string, now, until time.Time) ([]byte, error) {
+	return a.issue(&x509.Certificate{Subject: pkix.Name{CommonName: name}, NotAfter: until, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}, now)
+}
+
+func (a *Authority) issue(t *x509.Certificate, now time.Time) ([]byte, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, fmt.Errorf("make a key: %w", err)
 	}
-	names, addrs := split(hosts)
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 120))
 	if err != nil {
 		return nil, fmt.Errorf("make a serial number: %w", err)
 	}
-	t := &x509.Certificate{SerialNumber: serial, Subject: pkix.Name{CommonName: node}, DNSNames: names, IPAddresses: addrs,
-		NotBefore: now.Add(-24 * time.Hour), NotAfter: now.Add(served), // clocks differ
-		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}}
+	t.SerialNumber, t.KeyUsage = serial, x509.KeyUsageDigitalSignature
+	t.NotBefore = now.Add(-24 * time.Hour) // clocks differ
 	der, err := x509.CreateCertificate(rand.Reader, t, a.cert, key.Public(), a.key)
 	if err != nil {
-		return nil, fmt.Errorf("the certificate of %s: %w", node, err)
+		return nil, fmt.Errorf("the certificate of %s: %w", t.Subject.CommonName, err)
 	}
 	private, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {

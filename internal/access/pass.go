@@ -33,6 +33,8 @@ type pass struct {
 	Node    string   `json:"n,omitempty"` // of a link: the only node that takes it
 	Begun   int64    `json:"b,omitempty"`
 	Expires int64    `json:"e"`
+	// Credential is the one that the pass ends with.
+	Credential string `json:"c,omitempty"`
 }
 
 var (
@@ -69,15 +71,10 @@ func (g *Gate) read(word string, want kind) (pass, error) {
 	if err != nil || err2 != nil {
 		return p, errForged
 	}
-	genuine := false
-	for _, key := range g.cfg.Keys() {
-		right, err := seal(key, text)
-		genuine = genuine || err == nil && hmac.Equal(mac, right)
-	}
-	if !genuine || json.Unmarshal(text, &p) != nil || p.Kind != want {
+	if !g.sealed(text, mac) || json.Unmarshal(text, &p) != nil || p.Kind != want {
 		return pass{}, errForged
 	}
-	if !g.cfg.Now().Before(time.Unix(p.Expires, 0)) {
+	if !g.cfg.Now().Before(time.Unix(p.Expires, 0)) || p.Credential != "" && g.cfg.Registry.find(p.Credential).Grant == nil {
 		return pass{}, errOver
 	}
 	return p, nil

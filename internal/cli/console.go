@@ -6,9 +6,11 @@ import (
 	"errors"
 	"io"
 	"log/slog"
+	"maps"
 	"net"
 	"os"
 	"runtime"
+	"slices"
 	"syscall"
 	"time"
 
@@ -29,8 +31,8 @@ import (
 
 // consoleCommand is "mainstay console …".
 func (a *app) consoleCommand() *cobra.Command {
-	return family("look", "console", "The web page of the cluster: a link into it, its certificate",
-		a.consoleOpen(), a.consoleAuthority(), a.consoleServe())
+	return family("look", "console", "The web page of the cluster: links, certificates and tokens for it",
+		a.consoleOpen(), a.consoleAuthority(), a.consoleCertificate(), a.consoleToken(), a.consoleShare(), a.consoleCredentials(), a.consoleRevoke(), a.consoleServe())
 }
 
 func (a *app) consoleOpen() *cobra.Command {
@@ -106,11 +108,11 @@ func (a *app) consoleServe() *cobra.Command {
 			if err != nil {
 				return face.Failf(face.Error, "the way to the daemon: %v", err)
 			}
-			page, err := dist.New()
+			page, err := dist.New(slices.Sorted(maps.Values(start.Consoles))...)
 			if err != nil {
 				return err
 			}
-			return console.Serve(c.Context(), console.Config{Listener: port, Node: way, Certificate: start.Certificate, Version: a.Version, Token: start.Token,
+			return console.Serve(c.Context(), console.Config{Listener: port, Node: way, Certificate: start.Certificate, Own: start.Own, Version: a.Version, Token: start.Token,
 				Consoles: start.Consoles, Page: page, Log: slog.New(slog.NewTextHandler(a.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn})), Now: a.Now,
 				Idle: consoleIdle, Tools: a.consoleTools()})
 		},

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -21,21 +22,26 @@ import (
 // answers are the questions of ops.ConsoleRoutes, by pattern.
 func (s *server) answers() map[string]answer {
 	return map[string]answer{
-		"GET /v1/overview":           s.overview,
-		"GET /v1/explain/{resource}": s.thinking(s.explain),
-		"POST /v1/plans":             s.thinking(s.plan),
-		"POST /v1/plans/{id}/apply":  s.apply,
-		"GET /v1/survival":           s.thinking(s.survival),
-		"GET /v1/timings/{resource}": s.timings,
-		"GET /v1/agents":             s.agents,
-		"GET /v1/agents/{name}":      s.agent,
-		"GET /v1/forms":              s.forms,
-		"GET /v1/completions":        s.thinking(s.completions),
-		"POST /v1/rehearsals":        s.rehearse,
-		"GET /v1/rehearsals/{id}":    s.rehearsal,
-		"DELETE /v1/rehearsals/{id}": s.endRehearsal,
-		"GET /v1/moments/{key}":      s.thinking(s.moment),
-		"GET /v1/difference":         s.thinking(s.difference),
+		"GET /v1/overview":              s.overview,
+		"GET /v1/explain/{resource}":    s.thinking(s.explain),
+		"POST /v1/plans":                s.thinking(s.plan),
+		"POST /v1/plans/{id}/apply":     s.apply,
+		"GET /v1/survival":              s.thinking(s.survival),
+		"GET /v1/timings/{resource}":    s.timings,
+		"GET /v1/agents":                s.agents,
+		"GET /v1/agents/{name}":         s.agent,
+		"GET /v1/forms":                 s.forms,
+		"GET /v1/completions":           s.thinking(s.completions),
+		"POST /v1/rehearsals":           s.rehearse,
+		"GET /v1/rehearsals/{id}":       s.rehearsal,
+		"DELETE /v1/rehearsals/{id}":    s.endRehearsal,
+		"GET /v1/moments/{key}":         s.thinking(s.moment),
+		"GET /v1/difference":            s.thinking(s.difference),
+		"GET /v1/report":                s.thinking(s.makeReport),
+		"POST /v1/reports":              s.thinking(s.openReport),
+		"GET /v1/reports/{id}":          s.readReport,
+		"GET " + summaryPath:            s.summary,
+		"GET /v1/clusters/{id}/summary": s.summaryOf,
 	}
 }
 
@@ -81,7 +87,7 @@ func (s *server) survival(r *http.Request, u *user) (any, error) {
 const doubtful = "not confirmed off"
 
 func (s *server) explain(r *http.Request, u *user) (any, error) {
-	in, node, err := s.situation(r.Context(), u, r.URL.Query().Get("at"))
+	in, node, err := s.situation(r, u, r.URL.Query().Get("at"))
 	if err != nil {
 		return nil, err
 	}
@@ -105,21 +111,31 @@ func notFound(err error) error { return ops.Problemf(ops.NotFound, "%v", err) }
 
 // situation is what a question is about: the present, with the node's state, or the state that
 // a past transition was planned from.
-func (s *server) situation(ctx context.Context, u *user, at string) (sched.Input, *ops.State, error) {
-	if at == "" {
-		now, _, err := u.view.look(ctx, u.caller)
+func (s *server) situation(r *http.Request, u *user, at string) (sched.Input, *ops.State, error) {
+	if at == "" && reportOf(r) == "" {
+		now, _, err := u.view.look(r.Context(), u.caller)
 		return sched.Input{CIB: now.CIB, Now: now.Now}, now.Node, err
 	}
-	t, err := s.transition(ctx, u, at)
+	t, err := s.transition(r, u, at)
 	if err != nil {
 		return sched.Input{}, nil, err
 	}
 	return sched.Input{CIB: t.Input, Now: t.Started}, nil, nil
 }
 
+// reportOf is the opened report that a question is about, "" for this cluster.
+func reportOf(r *http.Request) string { return r.URL.Query().Get("report") }
+
 // transition fetches a transition with the state that it was planned from.
-func (s *server) transition(ctx context.Context, u *user, key string) (*ops.Transition, error) {
-	ctx, cancel := context.WithTimeout(ctx, askTime)
+func (s *server) transition(r *http.Request, u *user, key string) (*ops.Transition, error) {
+	if id := reportOf(r); id != "" {
+		o, err := s.report(id, u)
+		if err != nil {
+			return nil, err
+		}
+		return o.Transition(key)
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), askTime)
 	defer cancel()
 	t, err := client.Do[*ops.Transition](ctx, u.client(), ops.ReadTransition{Key: key})
 	if err == nil && t.Input == nil {
@@ -129,26 +145,34 @@ func (s *server) transition(ctx context.Context, u *user, key string) (*ops.Tran
 }
 
 func (s *server) moment(r *http.Request, u *user) (any, error) {
-	t, err := s.transition(r.Context(), u, r.PathValue("key"))
+	t, err := s.transition(r, u, r.PathValue("key"))
 	if err != nil {
 		return nil, err
 	}
-	now, _, err := u.view.look(r.Context(), u.caller)
+	last, node, err := s.situation(r, u, "")
 	if err != nil {
 		return nil, err
 	}
-	out := insight.See(new(sched.Planner), sched.Input{CIB: t.Input, Now: t.Started}, nil).Moment(u.view.pace(now))
+	then := insight.See(new(sched.Planner), sched.Input{CIB: t.Input, Now: t.Started}, nil)
+	var out ops.Moment
+	if node != nil {
+		out = then.Moment(u.view.pace(insight.Sight{CIB: last.CIB, Node: node}))
+	} else {
+		out = then.Moment(insight.PaceOf(last.CIB))
+		// To the scheduler a blotted secret is a changed parameter, and calls for a restart that never was.
+		out.Outages = slices.DeleteFunc(out.Outages, func(o ops.Outage) bool { return !t.Touches(o.Service) })
+	}
 	t.Input, t.Graph = nil, nil
 	out.Transition = *t
 	return out, nil
 }
 
 func (s *server) difference(r *http.Request, u *user) (any, error) {
-	from, _, err := s.situation(r.Context(), u, r.URL.Query().Get("from"))
+	from, _, err := s.situation(r, u, r.URL.Query().Get("from"))
 	if err != nil {
 		return nil, err
 	}
-	to, _, err := s.situation(r.Context(), u, r.URL.Query().Get("to"))
+	to, _, err := s.situation(r, u, r.URL.Query().Get("to"))
 	if err != nil {
 		return nil, err
 	}

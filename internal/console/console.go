@@ -5,7 +5,6 @@ package console
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -17,6 +16,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/internal/access"
 	"mainstay/internal/face"
 	"mainstay/ops"
 )
@@ -25,14 +25,15 @@ import (
 type Config struct {
 	Listener net.Listener // the port
 	Node     net.Conn     // the way to the daemon
-	// Certificate is that of the port: PEM, with the key.
-	Certificate []byte
-	Version     string
-	Token       time.Duration     // after which a silent node is lost
-	Consoles    map[string]string // addresses of the nodes' consoles
-	Page        http.Handler      // what is not the API
-	Log         *slog.Logger
-	Now         func() time.Time
+	// Certificate is that of the port, by the cluster's authority: PEM, with the key. Browsers get Own
+	// in its place, if the operator has one.
+	Certificate, Own []byte
+	Version          string
+	Token            time.Duration     // after which a silent node is lost
+	Consoles         map[string]string // addresses of the nodes' consoles
+	Page             http.Handler      // what is not the API
+	Log              *slog.Logger
+	Now              func() time.Time
 	// Idle is how long the process waits for somebody before it ends.
 	Idle time.Duration
 	Tools
@@ -62,7 +63,7 @@ const (
 
 // Serve answers until nobody has come for a while, the daemon is gone, or ctx ends.
 func Serve(ctx context.Context, cfg Config) error {
-	cert, err := tls.X509KeyPair(cfg.Certificate, cfg.Certificate)
+	secure, err := access.Serving(cfg.Certificate, cfg.Own)
 	if err != nil {
 		return fmt.Errorf("the console's certificate: %w", err)
 	}
@@ -75,7 +76,7 @@ func Serve(ctx context.Context, cfg Config) error {
 	guests := &guests{since: cfg.Now()}
 	port := &http.Server{
 		Handler:           s.handler(),
-		TLSConfig:         &tls.Config{Certificates: []tls.Certificate{cert}, MinVersion: tls.VersionTLS13},
+		TLSConfig:         secure,
 		ReadHeaderTimeout: headerTime, IdleTimeout: quietTime, MaxHeaderBytes: 64 << 10,
 		ConnState:   guests.follow,
 		BaseContext: func(net.Listener) context.Context { return ctx },

@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"net/http/cookiejar"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -78,15 +79,24 @@ func open(t *testing.T, idle time.Duration) *house {
 	h.Unpack = func(root *cib.Elem) *status.Cluster { return sched.Unpack(sched.Input{CIB: root, Now: time.Now()}) }
 	log := slog.New(slog.DiscardHandler)
 	key := []byte("the cluster's key")
-	h.gate = access.New(access.Config{Self: "n1", Log: log, Now: time.Now, Keys: func() [][]byte { return [][]byte{key} },
-		Nodes: func() []string { return []string{"n1", "n2"} }, Open: func() (string, error) { return h.url, nil }, Account: web.AccountOf, Group: "haclient", Owner: web.Owner,
-		Password: func(context.Context, string, *string) error {
-			return ops.Problemf(ops.Denied, "user or password is wrong")
-		}, Tell: func(string) {}})
 	ca, err := access.NewAuthority(key, "test", []string{"n1"})
 	if err != nil {
 		t.Fatal(err)
 	}
+	registry, err := access.OpenRegistry(filepath.Join(t.TempDir(), "registry"), time.Now, func([]access.Record) {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.gate = access.New(access.Config{Self: "n1", Log: log, Now: time.Now, Keys: func() [][]byte { return [][]byte{key} },
+		Nodes: func() []string { return []string{"n1", "n2"} }, Open: func() (string, error) { return h.url, nil }, Account: web.AccountOf, Group: "haclient", Owner: web.Owner,
+		Registry: registry, Authority: func() (*access.Authority, error) { return ca, nil },
+		Consoles: func() map[string]string { return map[string]string{"n1": h.url} },
+		Password: func(_ context.Context, _ string, password *string) error {
+			if password == nil {
+				return nil
+			}
+			return ops.Problemf(ops.Denied, "user or password is wrong")
+		}, Tell: func(string) {}})
 	cert, err := ca.Issue("n1", []string{"n1"}, time.Now())
 	if err != nil {
 		t.Fatal(err)

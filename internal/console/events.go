@@ -141,6 +141,9 @@ func (s *server) serveEvents(w http.ResponseWriter, r *http.Request, u *user) er
 		case <-s.life.Done():
 			return nil
 		case <-tick.C:
+			if _, err := s.user(r); denied(err) {
+				return nil // the session has ended
+			}
 			// An event, not a comment: scripts do not see comments.
 			fmt.Fprint(w, "event: hello\ndata: {}\n\n")
 		case e, ok := <-ch:

@@ -87,7 +87,7 @@ func (s *server) make(ctx context.Context, u *user, q ops.MakePlan) (shown, erro
 	if err != nil {
 		return shown{}, err
 	}
-	p, err := s.maker(u).Make(ctx, plan.Now{CIB: now.CIB, Node: now.Node, Pace: u.view.pace(now)}, q)
+	p, err := s.maker(u).Make(ctx, plan.Now{CIB: now.CIB, Node: now.Node, Pace: u.view.pace(now), Real: u.client()}, q)
 	if err != nil {
 		return shown{}, err
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"io"
@@ -40,9 +41,11 @@ type server struct {
 	// heavy lets only so many questions that need thought be worked on at once.
 	heavy chan struct{}
 
-	mu    sync.Mutex
-	users map[string]*user // by token
-	views map[string]*view // by user and mode
+	mu      sync.Mutex
+	users   map[string]*user  // by token
+	views   map[string]*view  // by user and mode
+	others  map[string]*other // by ID
+	reports []opened          // oldest first
 }
 
 // user is a session that the daemon has judged.
@@ -54,7 +57,7 @@ type user struct {
 }
 
 func newServer(ctx context.Context, cfg Config) *server {
-	s := &server{cfg: cfg, life: ctx, node: newNode(cfg.Node), heavy: make(chan struct{}, 2), users: map[string]*user{}, views: map[string]*view{}}
+	s := &server{cfg: cfg, life: ctx, node: newNode(cfg.Node), heavy: make(chan struct{}, 2), users: map[string]*user{}, views: map[string]*view{}, others: map[string]*other{}}
 	return s
 }
 
@@ -158,6 +161,14 @@ func tokenOf(r *http.Request) string {
 	return ""
 }
 
+// certificateOf is the client certificate of a request's connection, nil if it has none.
+func certificateOf(r *http.Request) []byte {
+	if r.TLS == nil || len(r.TLS.PeerCertificates) == 0 {
+		return nil
+	}
+	return r.TLS.PeerCertificates[0].Raw
+}
+
 // address is the browser's.
 func address(r *http.Request) string {
 	host, _, err := net.SplitHostPort(r.RemoteAddr)
@@ -177,6 +188,9 @@ func (s *server) judged(h func(http.ResponseWriter, *http.Request, *user) error)
 			}
 		}()
 		u, err := s.user(r)
+		if err == nil && u.me.Mode == ops.ModeSummary && r.URL.Path != summaryPath {
+			err = web.OnlySummary()
+		}
 		if err == nil {
 			err = h(w, r, u)
 		}
@@ -267,6 +281,9 @@ func (c caller) session(r *http.Request) (ops.Session, error) {
 	if err != nil {
 		return out, err
 	}
+	if certificate := certificateOf(r); certificate != nil {
+		ask.Header.Set(web.Certificate, base64.StdEncoding.EncodeToString(certificate))
+	}
 	answer, err := c.RoundTrip(ask)
 	if err != nil {
 		return out, errAway(err)
@@ -294,7 +311,10 @@ func (s *server) fail(w http.ResponseWriter, r *http.Request, err error) {
 	}
 	var nobody *stranger
 	if errors.As(err, &nobody) {
-		writeJSON(w, r, http.StatusUnauthorized, nobody.Problem)
+		writeJSON(w, r, http.StatusUnauthorized, struct {
+			*ops.Problem
+			Certificate bool `json:"certificate,omitempty"` // scripts cannot see whether the browser sent one
+		}{nobody.Problem, certificateOf(r) != nil})
 		return
 	}
 	p := web.AsProblem(err)

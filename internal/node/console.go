@@ -32,7 +32,8 @@ import (
 type ConsoleStart struct {
 	Node        string        `json:"node"`
 	Version     string        `json:"version"`
-	Certificate []byte        `json:"certificate"` // PEM, with the key
+	Certificate []byte        `json:"certificate"` // by the cluster's authority: PEM, with the key
+	Own         []byte        `json:"own"`         // the operator's, if there is one
 	Token       time.Duration `json:"token"`       // after which a silent node is lost
 	Consoles    map[string]string
 }
@@ -80,6 +81,7 @@ func newConsole(c *Cluster) *console {
 	o.life, o.cancel = context.WithCancel(context.Background())
 	o.gate = access.New(access.Config{Self: c.static.self, Log: c.config.Log, Now: time.Now,
 		Keys: c.sessionKeys, Account: web.AccountOf, Group: c.config.Group, Owner: web.Owner, Password: access.UnixPassword,
+		Registry: c.ledger.openRegistry(), Authority: c.authority, Consoles: c.consoles,
 		Nodes: func() []string {
 			var out []string
 			for _, p := range c.peers() {
@@ -306,14 +308,15 @@ func (o *console) run(port *os.File) error {
 // start is what the process is told.
 func (o *console) start() ([]byte, error) {
 	c := o.cluster
-	cert, err := os.ReadFile(filepath.Join(filepath.Dir(c.config.ConfigFile), consoleCertificate))
-	if errors.Is(err, fs.ErrNotExist) {
+	own, err := os.ReadFile(filepath.Join(filepath.Dir(c.config.ConfigFile), consoleCertificate))
+	var cert []byte
+	if err == nil || errors.Is(err, fs.ErrNotExist) {
 		cert, err = c.certificate()
 	}
 	if err != nil {
 		return nil, fmt.Errorf("its certificate: %w", err)
 	}
-	return json.Marshal(ConsoleStart{Node: c.static.self, Version: c.static.build, Certificate: cert,
+	return json.Marshal(ConsoleStart{Node: c.static.self, Version: c.static.build, Certificate: cert, Own: own,
 		Token: c.file.Load().conf.Totem.Token, Consoles: c.consoles()})
 }
 

@@ -12,8 +12,10 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"mainstay/engine"
+	"mainstay/internal/access"
 	"mainstay/member"
 	"mainstay/ops"
 )
@@ -29,6 +31,8 @@ type ledger struct {
 	// into the console.
 	ended  func(session string)
 	opened func()
+	// registry is the console's, which has a file of its own; nil without a console.
+	registry *access.Registry
 
 	mu     sync.Mutex
 	list   []ops.Deed // oldest first
@@ -42,6 +46,8 @@ const (
 	ledgerLength = 1000
 	ledgerShare  = 50 // how many a member that joins gets
 	ledgerMark   = "deeds\n"
+	registryMark = "registry\n"
+	registryFile = "console.json"
 	ledgerFile   = "deeds.jsonl"
 )
 
@@ -110,12 +116,14 @@ func (l *ledger) take(e entry) {
 }
 
 // tell has all members keep an entry, this one too.
-func (l *ledger) tell(e entry) {
-	text, err := json.Marshal(e)
+func (l *ledger) tell(e entry) { l.multicast(ledgerMark, e) }
+
+func (l *ledger) multicast(mark string, v any) {
+	text, err := json.Marshal(v)
 	if err != nil {
 		panic(err) // strings and times
 	}
-	l.send(append([]byte(ledgerMark), text...))
+	l.send(append([]byte(mark), text...))
 }
 
 // open has all members open their consoles, if they are not open.
@@ -136,6 +144,9 @@ func (l *ledger) follow(s engine.State, self member.NodeID) {
 	}
 	joined := slices.ContainsFunc(s.View.Members, func(m member.NodeID) bool { return !slices.Contains(l.view, m) })
 	l.view = slices.Clone(s.View.Members)
+	if joined && l.registry != nil { // every member: the coordinator may be the one that was away
+		l.chores.do(l.registry.Share)
+	}
 	if joined && s.Coordinator == self && (l.isOpen || len(l.list) > 0) {
 		l.tell(entry{Open: l.isOpen, Missed: l.list[max(0, len(l.list)-ledgerShare):], Over: l.over[max(0, len(l.over)-ledgerShare):]})
 	}
@@ -143,6 +154,11 @@ func (l *ledger) follow(s engine.State, self member.NodeID) {
 
 // deliver takes a member's message. The loop calls it.
 func (l *ledger) deliver(payload []byte) {
+	if text, ours := bytes.CutPrefix(payload, []byte(registryMark)); ours && l.registry != nil {
+		text = slices.Clone(text)
+		l.chores.do(func() { l.merge(text) })
+		return
+	}
 	text, ours := bytes.CutPrefix(payload, []byte(ledgerMark))
 	var e entry
 	if !ours || json.Unmarshal(text, &e) != nil {
@@ -162,6 +178,28 @@ func (l *ledger) deliver(payload []byte) {
 			l.log.Warn("what users did is not on the disk", "file", l.file, "error", err)
 		}
 	})
+}
+
+// openRegistry reads the console's registry, and keeps it equal to those of the other members.
+func (l *ledger) openRegistry() *access.Registry {
+	var err error
+	l.registry, err = access.OpenRegistry(filepath.Join(filepath.Dir(l.file), registryFile), time.Now, func(list []access.Record) { l.multicast(registryMark, list) })
+	if err != nil {
+		l.log.Warn("the console's credentials cannot be read; the other members will tell them", "event", "console", "error", err)
+	}
+	return l.registry
+}
+
+// merge takes over records of a member's registry.
+func (l *ledger) merge(text []byte) {
+	var list []access.Record
+	err := json.Unmarshal(text, &list)
+	if err == nil {
+		err = l.registry.Merge(list)
+	}
+	if err != nil {
+		l.log.Warn("a change of the console's credentials is not on the disk", "event", "console", "error", err)
+	}
 }
 
 // whole is the file as it begins anew: one line.

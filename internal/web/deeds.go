@@ -112,6 +112,16 @@ func Describe(asked ops.Request) string {
 		return words("confirm that", q.Node, "is off")
 	case ops.InviteUser:
 		return "make a link into the console"
+	case ops.IssueCredential:
+		return words("issue", string(q.Kind), q.Name)
+	case ops.RevokeCredential:
+		return words("revoke credential", q.ID)
+	case ops.AddCluster:
+		return "show another cluster"
+	case ops.RemoveCluster:
+		return "stop showing another cluster"
+	case ops.ChangeTicket:
+		return words(q.Action, "ticket", q.Ticket, q.Site)
 	case ops.LogIn:
 		return "log in"
 	case ops.EndSession:

@@ -83,6 +83,8 @@ func (s *Server) reply(r *http.Request, asked ops.Request) (any, error) {
 		return s.fence(r, q)
 	case ops.InviteUser, ops.LogIn, ops.ReadSession, ops.LogOut, ops.EndSession:
 		return s.sessions(r, q)
+	case ops.IssueCredential, ops.ListCredentials, ops.RevokeCredential, ops.AddCluster, ops.ListClusters, ops.RemoveCluster:
+		return s.registry(r, q)
 	}
 	asked, err := s.check(asked)
 	if err != nil {
@@ -113,12 +115,23 @@ func (s *Server) check(asked ops.Request) (ops.Request, error) {
 		}
 	case ops.ConfirmOff:
 		err = s.needNode(q.Node)
+	case ops.ChangeTicket:
+		err = ticketAction(q.Action)
+	case ops.ForeseeTicket:
+		err = ticketAction(q.Action)
 	case ops.ChangeVotes:
 		if q.Expected != nil && *q.Expected < 1 || q.Votes != nil && *q.Votes < 0 {
 			err = ops.Problemf(ops.Invalid, "expected votes are 1 or more, votes 0 or more")
 		}
 	}
 	return asked, err
+}
+
+func ticketAction(action string) error {
+	if !slices.Contains([]string{"grant", "revoke", "move"}, action) {
+		return ops.Problemf(ops.Invalid, "action %q: want grant, revoke or move", action)
+	}
+	return nil
 }
 
 // inMillis writes an interval as a number of milliseconds.

@@ -2,7 +2,9 @@ package web
 
 import (
 	"context"
+	"encoding/base64"
 	"net/http"
+	"slices"
 	"strings"
 
 	"mainstay/cib"
@@ -17,6 +19,10 @@ const (
 	// Did is the command line that the change is a part of.
 	Did = "Mainstay-Did"
 )
+
+// Certificate is the header in which the console's process passes the client certificate of a
+// login on: DER in base64.
+const Certificate = "Mainstay-Certificate"
 
 type visitorKey struct{}
 
@@ -41,6 +47,11 @@ func (s *Server) ConsoleHandler() http.Handler {
 			writeJSON(w, http.StatusUnauthorized, AsProblem(err))
 			return
 		}
+		// The console's process makes the summary of these, and passes none of them on.
+		if v.Mode == ops.ModeSummary && !slices.Contains([]string{"/v1/session", "/v1/cib", "/v1/node"}, r.URL.Path) {
+			s.fail(w, r, OnlySummary())
+			return
+		}
 		if v.Mode != ops.ModeAll && r.Method != http.MethodGet && r.URL.Path != "/v1/session" {
 			s.fail(w, r, &ops.Problem{Kind: ops.Denied, Msg: "this session may only look", Remedy: "log in as somebody who may change things"})
 			return
@@ -48,6 +59,11 @@ func (s *Server) ConsoleHandler() http.Handler {
 		ctx = context.WithValue(context.WithValue(ctx, visitorKey{}, v), peerKey{}, v.Name)
 		s.http.Handler.ServeHTTP(w, r.WithContext(ctx))
 	})
+}
+
+// OnlySummary refuses what the holder of a share asks besides the summary.
+func OnlySummary() error {
+	return &ops.Problem{Kind: ops.Denied, Msg: "a share gives access to the summary alone", Remedy: "log in as a user"}
 }
 
 // visitorOf is the session of a request that came by way of the console.
@@ -86,12 +102,16 @@ func (s *Server) sessions(r *http.Request, asked ops.Request) (any, error) {
 		if name == "" {
 			return nil, ops.Problemf(ops.Denied, "a link is made for a known user")
 		}
+		if v.Credential != "" { // the link's session would outlast a revocation
+			return nil, onSocket("a session that began with a certificate or token makes no links")
+		}
 		return s.gate.Invite(accountOf(r, name), q.Mode)
 	case ops.LogIn:
 		if !visiting {
 			return nil, &ops.Problem{Kind: ops.Invalid, Msg: "sessions are for the console; on this socket the user is known", Remedy: "ask without one"}
 		}
-		out, err := s.gate.LogIn(r.Context(), q, r.Header.Get(From))
+		certificate, _ := base64.StdEncoding.DecodeString(r.Header.Get(Certificate)) // a damaged one matches no credential
+		out, err := s.gate.LogIn(r.Context(), q, access.Origin{Address: r.Header.Get(From), Certificate: certificate})
 		if err == nil {
 			v, err = s.gate.Visitor(out.Token)
 		}
@@ -114,12 +134,39 @@ func (s *Server) sessions(r *http.Request, asked ops.Request) (any, error) {
 	return out, err
 }
 
+// registry answers what is about credentials and other clusters.
+func (s *Server) registry(r *http.Request, asked ops.Request) (any, error) {
+	if s.gate == nil {
+		return nil, s.noConsole()
+	}
+	switch q := asked.(type) {
+	case ops.IssueCredential:
+		if _, visiting := visitorOf(r); visiting { // a stolen session must not become a lasting one
+			return nil, onSocket("a session makes no credentials")
+		}
+		return s.gate.Issue(accountOf(r, UserOf(r)), q)
+	case ops.RevokeCredential:
+		return nil, s.gate.Revoke(q.ID)
+	case ops.AddCluster:
+		return nil, s.gate.AddCluster(q.Share)
+	case ops.RemoveCluster:
+		return nil, s.gate.RemoveCluster(q.ID)
+	case ops.ListClusters:
+		return s.gate.Clusters(), nil
+	}
+	return s.gate.Credentials(), nil
+}
+
+func onSocket(why string) error {
+	return &ops.Problem{Kind: ops.Denied, Msg: why, Remedy: "run \"mainstay console\" in a shell on a node"}
+}
+
 // me tells a user what the access lists leave.
 func (s *Server) me(v access.Visitor) ops.Me {
 	out := ops.Me{User: v.Name, Mode: v.Mode, May: []string{}}
 	root := s.cluster.CIB()
 	switch {
-	case v.Mode == ops.ModeLook:
+	case v.Mode == ops.ModeLook, v.Mode == ops.ModeSummary:
 		out.Why = "this session may only look"
 	case root == nil:
 		out.Why = "the node has no configuration yet"
@@ -128,9 +175,23 @@ func (s *Server) me(v access.Visitor) ops.Me {
 	case cib.MayWrite(root, v.Account):
 		out.May, out.Why = []string{"configure"}, "only root and "+Owner+" may clean up, fence and set attributes while enable-acl is true"
 	default:
-		out.Why = "no role of " + v.Name + " lets anything be changed (acl_role, acl_target)"
+		out.Why = "no role of " + v.Name + " lets anything be changed (acl_role, acl_target)" + writers(cib.Readable(root, v.Account))
 	}
 	return out
+}
+
+// writers names the roles that may change something, as far as a user may read them.
+func writers(readable *cib.Elem) string {
+	var names []string
+	for role := range readable.Path("configuration", "acls").Named("acl_role") {
+		if slices.ContainsFunc(role.Kids(), func(p *cib.Elem) bool { return p.Get("kind") == "write" }) {
+			names = append(names, role.ID())
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return "; ask for the role " + strings.Join(names, " or ")
 }
 
 // HandlerFor is the API for a user who is known already.

@@ -24,7 +24,7 @@ func TestConsoleWay(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s, err := gate.LogIn(t.Context(), ops.LogIn{Code: strings.TrimPrefix(link.URL, "/#/enter?code=")}, "")
+		s, err := gate.LogIn(t.Context(), ops.LogIn{Code: strings.TrimPrefix(link.URL, "/#/enter?code=")}, access.Origin{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -27,8 +27,8 @@ const Policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src
 
 // Page serves "/" and, below "/page/", what that needs.
 type Page struct {
-	index string
-	files map[string]file // by path
+	index, policy string
+	files         map[string]file // by path
 }
 
 // file is one file of the page, compressed once and not for each asker.
@@ -39,7 +39,8 @@ type file struct {
 
 // New reads the page. Its files are served below a name that is made of all their contents:
 // browsers may keep them for good, and a page of another version never mixes with them.
-func New() (*Page, error) {
+// Consoles are the addresses of the nodes, which the page may ask whether they are alive.
+func New(consoles ...string) (*Page, error) {
 	found, names, sum := map[string][]byte{}, []string{}, sha256.New()
 	err := fs.WalkDir(files, "page", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
@@ -56,7 +57,7 @@ func New() (*Page, error) {
 		return nil, fmt.Errorf("read the console's page: %w", err)
 	}
 	root := "/page/" + hex.EncodeToString(sum.Sum(nil))[:16]
-	p := &Page{files: map[string]file{}}
+	p := &Page{policy: policyFor(consoles), files: map[string]file{}}
 	for _, name := range names {
 		to, text := root+strings.TrimPrefix(name, "page"), found[name]
 		if name == "page/index.html" {
@@ -69,6 +70,19 @@ func New() (*Page, error) {
 		p.files[to] = file{kind: kindOf(name), plain: text, packed: packed}
 	}
 	return p, nil
+}
+
+// policyFor widens Policy by the one path of the other nodes.
+func policyFor(consoles []string) string {
+	const own = "connect-src 'self'"
+	sources := own
+	for _, at := range consoles {
+		if _, port, v6 := strings.Cut(at, "]"); v6 { // a policy cannot name an IPv6 address
+			at = "https://*" + port
+		}
+		sources += " " + at + "/alive"
+	}
+	return strings.Replace(Policy, own, sources, 1)
 }
 
 // kindOf names a file's type; the table of the machine may lack it.
@@ -98,7 +112,12 @@ func pack(text []byte) ([]byte, error) {
 // ServeHTTP answers with the page or one of its files.
 func (p *Page) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
-	h.Set("Content-Security-Policy", Policy)
+	if r.URL.Path == "/alive" { // asked by the page of another node
+		h.Set("Cache-Control", "no-store")
+		w.WriteHeader(http.StatusNoContent)
+		return
+	}
+	h.Set("Content-Security-Policy", p.policy)
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Referrer-Policy", "no-referrer")
 	h.Set("Cross-Origin-Opener-Policy", "same-origin")
