@@ -27,11 +27,11 @@ const (
 func TestBundle(t *testing.T) {
 	made := t.TempDir()
 	build := exec.Command("go", "tool", "-modfile=../../../tools.mod", "esbuild",
-		"main.tsx", "dagre.ts", "index.html", "icon.svg", "vendor/licences.txt", "--outdir="+made, "--entry-names=[name]",
-		"--bundle", "--external:*/dagre.js", "--format=esm", "--target=es2022", "--minify", "--charset=utf8", "--log-level=warning",
+		"main.tsx", "dagre.ts", "german.ts", "index.html", "icon.svg", "vendor/licences.txt", "--outdir="+made, "--entry-names=[name]",
+		"--bundle", "--external:*/dagre.js", "--external:*/german.js", "--format=esm", "--target=es2022", "--minify", "--charset=utf8", "--log-level=warning",
 		"--jsx=automatic", "--jsx-import-source=preact",
 		"--loader:.css=text", "--loader:.html=copy", "--loader:.svg=copy", "--loader:.txt=copy")
-	if out, err := build.CombinedOutput(); err != nil || len(out) > 0 {
+	if out, err := build.CombinedOutput(); err != nil || bytes.Contains(out, []byte("[WARNING]")) { // go itself tells of its downloads
 		t.Fatalf("esbuild: %v\n%s", err, out)
 	}
 	if *write {

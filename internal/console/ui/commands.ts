@@ -32,5 +32,9 @@ export const commands = {
   fence: (n: string) => command({ mainstay: ["fence", n], crm: ["node", "fence", n], pcs: ["stonith", "fence", n] }),
   // Both ask for the same word; the page has the name typed instead.
   confirm: (n: string) => command({ mainstay: ["fence", "confirm", n], pcs: ["stonith", "confirm", n, "--force"] }),
+  /** Through the sites, which see to it that one has it at a time. */
+  ticket: (action: "grant" | "revoke" | "move", ...names: string[]) => ["mainstay", "ticket", action, ...names],
+  /** In this cluster alone. */
+  ticketHere: (action: "grant" | "revoke" | "standby" | "activate", t: string) => ["crm", "site", "ticket", action, t],
   expect: (votes: number) => ["pcs", "quorum", "expected-votes", String(votes)],
 }

@@ -11,11 +11,11 @@ import { search } from "./matrixview"
 import { drop, problemOf, proposal, propose } from "./plan"
 import { Line, PlanView, Trouble } from "./planview"
 import { pick, picked, route, to } from "./route"
-import { dialect, hand, heard, locked, now, offset, overview, stale } from "./state"
+import { dialect, hand, heard, locked, now, offset, overview, stale, tongue } from "./state"
 import { w } from "./words"
 import type { JoinToken, Problem } from "./wire"
 
-const shown = ["", "history", "configuration", "relations", "rehearsal", "log"]
+const shown = ["", "history", "configuration", "relations", "rehearsal", "sites", "clusters", "log"]
 
 export function Header() {
   const o = overview.value
@@ -25,7 +25,7 @@ export function Header() {
       <a class="skip" href="#content" onClick={(e) => { e.preventDefault(); document.getElementById("content")?.focus() }}>{w.skip}</a>
       <a class="cluster" href="#/">{o?.cluster || w.product}</a>
       <nav>
-        {shown.map((p) => <a href={to(p)} aria-current={p === page ? "page" : undefined} key={p}>{w.pages[p]}</a>)}
+        {shown.filter((p) => p !== "sites" || p === page || o?.tickets.length).map((p) => <a href={to(p)} aria-current={p === page ? "page" : undefined} key={p}>{w.pages[p]}</a>)}
       </nav>
       {page === "" && (
         <input type="search" id="search" placeholder={w.search} aria-label={w.searchHint} value={search.value}
@@ -69,6 +69,12 @@ function Menu() {
           {w.speak}
           <select value={dialect.value} onChange={(e) => (dialect.value = e.currentTarget.value as typeof dialect.value)}>
             <option>mainstay</option><option>crm</option><option>pcs</option>
+          </select>
+        </label>
+        <label>
+          {w.tongue}
+          <select value={tongue.value} onChange={(e) => { tongue.value = e.currentTarget.value as typeof tongue.value; location.reload() }}>
+            <option value="en" lang="en">English</option><option value="de" lang="de">Deutsch</option>
           </select>
         </label>
         <a href={to("wall")} title={w.wallHint}>{w.pages["wall"]}</a>

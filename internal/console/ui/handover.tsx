@@ -12,23 +12,43 @@ import type { Session } from "./wire"
 
 /** Each code lets this browser in at one other node, once, for two minutes. */
 let codes: Record<string, string> = {}
-const renewal = 60_000
+let codesUntil = 0
+const renewal = 30_000
+const codeTime = 115_000
 
 /** patience is how long a node may be silent, in milliseconds, before the page leaves it. */
 const patience = 15_000
 
 const stays = signal(false)
 
-/** next is the node to go on at: one that was well when we last heard. */
-function next(): { name: string; url: string } | undefined {
+interface Console {
+  name: string
+  url: string
+}
+
+/** others are the nodes that were well when we last heard. */
+function others(): Console[] {
   const o = overview.value
-  const n = o?.nodes.find((x) => x.name !== o.self && x.online && o.addresses[x.name])
-  return n && { name: n.name, url: o!.addresses[n.name]! }
+  return o?.nodes.filter((n) => n.name !== o.self && n.online && o.addresses[n.name]).map((n) => ({ name: n.name, url: o.addresses[n.name]! })) ?? []
+}
+
+/** alive is a node that answers this browser and would let it in. The page leaves by itself only
+    for such a node: when the browser's own network is down, it would end on an error page for good. */
+const alive = signal<Console | undefined>(undefined)
+
+const loopback = (url: string) => /^https:\/\/(127\.|localhost\b|\[::1])/.test(url)
+
+async function probe() {
+  // Behind a tunnel the nodes' addresses mean other machines, or none.
+  const list = Date.now() < codesUntil ? others().filter((n) => loopback(n.url) || !loopback(location.href)) : []
+  const ask = (n: Console) => fetch(n.url + "/alive", { mode: "no-cors", signal: AbortSignal.timeout(2000) }).then(() => n)
+  alive.value = await Promise.any(list.map(ask)).catch(() => undefined)
+  if (alive.value && stale.value && !stays.value && Date.now() - heard.value > patience) leaveFor(alive.value)
 }
 
 /** keepCodes has fresh codes at hand as long as somebody is logged in. */
 export function keepCodes() {
-  const renew = () => get<Session>("/v1/session").then((s) => (codes = s.codes ?? {}), () => undefined)
+  const renew = () => get<Session>("/v1/session").then((s) => { codes = s.codes ?? {}; codesUntil = Date.now() + codeTime }, () => undefined)
   let timer = 0
   effect(() => {
     clearInterval(timer)
@@ -36,13 +56,14 @@ export function keepCodes() {
     renew()
     timer = setInterval(renew, renewal) as unknown as number
   })
-  effect(() => {
-    if (!stale.value) stays.value = false
-    else if (!stays.value && next() && now.value - offset.value - heard.value > patience) leaveFor(next()!)
-  })
+  setInterval(() => {
+    if (stale.value) return probe()
+    stays.value = false
+    alive.value = undefined
+  }, 1000)
 }
 
-function leaveFor(n: { name: string; url: string }) {
+function leaveFor(n: Console) {
   location.replace(`${n.url}/${to("enter", [], { code: codes[n.name] ?? "", from: overview.value?.self ?? "", then: location.hash })}`)
 }
 
@@ -74,17 +95,17 @@ export function Silence() {
       </p>
     ) : null
   }
-  const n = next()
+  const n = alive.value ?? others()[0]
   const left = Math.ceil((patience - (now.value - offset.value - heard.value)) / 1000)
   return (
     <p class="banner down" role="alert">
       <Glyph of="warn" />
       <span>
         {w.silent(o.self, clock(heard.value + offset.value, now.value))} {trouble.value}
-        {n && !stays.value && <span aria-hidden="true"> {w.goesOn(n.name, Math.max(0, left))}</span>}
+        {n && alive.value && !stays.value && <span aria-hidden="true"> {w.goesOn(n.name, Math.max(0, left))}</span>}
       </span>
       {n && <button type="button" class="main" onClick={() => leaveFor(n)}>{w.goNow(n.name)}</button>}
-      {n && !stays.value && <button type="button" onClick={() => { stays.value = true; soon() }}>{w.stayHere}</button>}
+      {alive.value && !stays.value && <button type="button" onClick={() => { stays.value = true; soon() }}>{w.stayHere}</button>}
     </p>
   )
 }

@@ -53,7 +53,7 @@ function Item({ row, o, index }: { row: Row; o: Overview; index: Index }) {
           {marks.map(({ n, c }) => (
             <span class={"on " + c.level} key={n.name}><Glyph of={c.shape || "unknown"} size={13} />{n.name}{c.word !== w.started && <small>{c.word}</small>}</span>
           ))}
-          {marks.length === 0 && <span class={"on " + r.level}><Glyph of={r.disabled ? "stopped" : "failed"} size={13} />{r.disabled ? w.stopped : w.notRunning}</span>}
+          {marks.length === 0 && <span class={"on " + r.level}><Glyph of={r.disabled || r.elsewhere ? "stopped" : "failed"} size={13} />{r.disabled ? w.stopped : w.notRunning}</span>}
         </span>
       </button>
     </li>

@@ -1,6 +1,6 @@
 // Keeping the page true: an event says that something changed, then the whole state is asked
 // for. Nothing is patched together from events, so nothing drifts.
-import { get, Refusal } from "./api"
+import { get, post, Refusal } from "./api"
 import { entered, heard, offset, overview, survival, tick, trouble } from "./state"
 import type { Overview, Survival } from "./wire"
 
@@ -16,6 +16,7 @@ let asked = -Infinity // when the state was last asked for
 let took = 0
 let timer: ReturnType<typeof setTimeout> | undefined
 let again = false // something changed while a question was under way
+let certify = true // a client certificate may begin a session: not after a logout, and not twice in vain
 let events: EventSource | undefined
 
 /** soon has the state asked for, at once if the last time is long enough ago. */
@@ -31,12 +32,23 @@ async function refresh() {
     take(await get<Overview>("/v1/overview"))
     trouble.value = ""
   } catch (e) {
-    if (e instanceof Refusal && e.status === 401) return leave()
+    if (e instanceof Refusal && e.status === 401) return enter(e)
     trouble.value = e instanceof Refusal ? e.message : ""
   }
   took = performance.now() - asked
   timer = undefined
   if (again) soon()
+}
+
+/** enter logs in by the browser's certificate, if it has sent one. */
+async function enter(refusal: Refusal): Promise<void> {
+  trouble.value = ""
+  if (!certify || !(refusal.body as { certificate?: boolean }).certificate) return leave()
+  certify = false
+  return post("/v1/session", {}).then(refresh, (e) => {
+    trouble.value = e.message
+    leave()
+  })
 }
 
 /** take shows a state. */
@@ -48,7 +60,8 @@ function take(o: Overview) {
   offset.value = Date.parse(o.at) - heard.value
   tick()
   overview.value = o
-  if (!entered.value) listen()
+  certify = true
+  if (!entered.value || events?.readyState === EventSource.CLOSED) listen()
   // What held for other nodes says nothing about these.
   if (before && members(before) !== members(o)) survival.value = null
   if (!before || stakes(before) !== stakes(o)) weigh()
@@ -72,7 +85,8 @@ async function weigh(): Promise<void> {
   if (overview.value && stakes(overview.value) !== before) return weigh()
 }
 
-/** listen opens the stream of events. The browser opens it again by itself when it breaks. */
+/** listen opens the stream of events. The browser opens it again by itself when it breaks, but
+    not after a refusal. */
 function listen() {
   entered.value = true
   events = new EventSource("/v1/events")
@@ -84,6 +98,7 @@ function listen() {
 /** leave forgets everything: nobody is logged in any more. */
 export function leave() {
   events?.close()
+  certify = false
   timer = undefined
   overview.value = survival.value = null
   entered.value = false

@@ -4,23 +4,26 @@ import { useEffect, useLayoutEffect } from "preact/hooks"
 import { follow, Strip } from "./deeds"
 import { Dialogs, Header, keys, sheets } from "./frame"
 import { arrive, keepCodes, Silence } from "./handover"
+import { german } from "./later"
 import { Lists } from "./list"
 import { start } from "./live"
 import { Login } from "./login"
 import { Matrix } from "./matrixview"
+import ClustersPage from "./pages/clusters"
 import ConfigurationPage from "./pages/configuration"
 import HistoryPage from "./pages/history"
 import LogPage from "./pages/log"
 import RehearsalPage from "./pages/rehearsal"
 import RelationsPage from "./pages/relations"
 import ResourcePage from "./pages/resource"
+import SitesPage from "./pages/sites"
 import Wall from "./pages/wall"
 import { Panel } from "./panel"
 import { Problems } from "./problems"
 import { route } from "./route"
-import { entered, narrow, overview, stale, trouble } from "./state"
+import { entered, narrow, overview, stale, tongue, trouble } from "./state"
 import { Empty, Facts, Sentence } from "./top"
-import { w } from "./words"
+import { translate, w } from "./words"
 import base from "./style/base.css"
 import now from "./style/now.css"
 import others from "./style/pages.css"
@@ -33,6 +36,7 @@ document.adoptedStyleSheets = [sheet]
 
 const pages: Record<string, ComponentType> = {
   resource: ResourcePage, history: HistoryPage, configuration: ConfigurationPage, relations: RelationsPage, rehearsal: RehearsalPage, log: LogPage,
+  sites: SitesPage, clusters: ClustersPage,
 }
 
 function Now() {
@@ -56,7 +60,7 @@ function App({ said }: { said: string }) {
   }, [o])
   // Another page begins at its top, not under the header.
   useLayoutEffect(() => scrollTo(0, 0), [page])
-  if (entered.value === false) return <Login said={said} />
+  if (entered.value === false) return <Login said={said || trouble.value} />
   if (!o) return <main class="waiting"><p>{trouble.value || w.waiting}</p></main>
   if (page === "wall") return <main class={stale.value ? "old" : ""}><Silence /><Wall /></main>
   const Page = pages[page] ?? Now
@@ -77,6 +81,7 @@ function App({ said }: { said: string }) {
   )
 }
 
+if (tongue.value === "de") await german().then((m) => translate("de", m.default), () => undefined) // else it stays English
 const said = await arrive()
 render(<App said={said} />, document.getElementById("page")!)
 keys()

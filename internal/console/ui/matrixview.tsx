@@ -7,8 +7,8 @@ import { span } from "./format"
 import { Glyph, ofLevel } from "./glyph"
 import { ahead, cell, count, Index, many, rows, type Row, type State } from "./matrix"
 import { proposal, propose } from "./plan"
-import { pick, picked, to } from "./route"
-import { locked, now, survival } from "./state"
+import { pick, picked, report, to } from "./route"
+import { locked, narrow, now, survival } from "./state"
 import { w } from "./words"
 import type { NodeLoss, NodeShown, PlannedAction, ResourceShown } from "./wire"
 
@@ -35,16 +35,19 @@ interface Look {
   changed?: Set<string>
 }
 
+const noPlan: PlannedAction[] = []
+
 export function Matrix({ state, still = false, then = "", changed }: Look) {
   const all = count(state.resources)
   const list = rows(state.resources, isOpen(all), search.value)
   const index = useMemo(() => new Index(state), [state])
-  const plan = still ? [] : (proposal.value?.plan?.actions ?? [])
+  const plan = (!still && proposal.value?.plan?.actions) || noPlan
   const body = useRef<HTMLTableSectionElement>(null)
   const [from, until] = useWindow(list.length, body)
-  const words = state.nodes.length <= 6
+  const fits = useFit(body)
+  const words = state.nodes.length <= (narrow.value ? 1 : 6)
   return (
-    <div class="scroller" tabIndex={still ? 0 : undefined}>
+    <div class={fits && !still && list.length >= many ? "scroller pinned" : "scroller"} tabIndex={still ? 0 : undefined}>
       <table class={"matrix" + (words ? " words" : "") + (list.length > crowd ? "" : " few")} style={{ "--nodes": state.nodes.length }} aria-rowcount={list.length + 1} onKeyDown={walk}>
         <caption class="unseen">{w.matrix}</caption>
         <thead>
@@ -78,7 +81,7 @@ function useWindow(length: number, body: { current: HTMLElement | null }): [numb
   const large = length > crowd
   useEffect(() => {
     if (!large) return
-    const look = () => setTop(Math.max(0, Math.floor(-(body.current?.getBoundingClientRect().top ?? 0) / rowHeight / 10) * 10))
+    const look = () => setTop(Math.max(0, Math.floor(-(body.current?.getBoundingClientRect().top ?? 0) / rowHeight / 2) * 2))
     look()
     addEventListener("scroll", look, { passive: true })
     addEventListener("resize", look)
@@ -89,7 +92,21 @@ function useWindow(length: number, body: { current: HTMLElement | null }): [numb
   }, [large])
   if (!large) return [0, length]
   const from = Math.min(Math.max(0, top - 10), Math.max(0, length - 20))
-  return [from, Math.min(length, from + Math.ceil(innerHeight / rowHeight) + 30)]
+  return [from, Math.min(length, from + Math.ceil(innerHeight / rowHeight) + 22)]
+}
+
+/** useFit tells whether a table needs no scrolling sideways. Only then can its head stick to the page. */
+function useFit(body: { current: HTMLElement | null }): boolean {
+  const [fits, set] = useState(false)
+  useEffect(() => {
+    const table = body.current!.parentElement!
+    const frame = table.parentElement!
+    const watch = new ResizeObserver(() => set(table.offsetWidth <= frame.clientWidth + 1))
+    watch.observe(table)
+    watch.observe(frame)
+    return () => watch.disconnect()
+  }, [])
+  return fits
 }
 
 /** told is a node's state in words. */
@@ -141,6 +158,11 @@ interface LineProps {
 function Line({ row, nodes, index, plan, still, then, changed, at }: LineProps) {
   const { r } = row
   const chosen = picked.value.resource === r.configured
+  // Scrolling draws the rows that come into sight, and leaves the cells of the others alone.
+  const marks = useMemo(
+    () => nodes.map((n, i) => <Mark row={row} n={n} index={index} plan={plan} still={still} framed={changed?.has(`${r.id} ${n.name}`) ?? false} place={`${at} ${i + 1}`} key={n.name} />),
+    [r, row.open, index, plan, still, changed, at],
+  )
   return (
     <tr class={r.level + (chosen ? " chosen" : "")} aria-rowindex={at + 2}>
       <th scope="row" class={"depth" + row.depth}>
@@ -149,12 +171,13 @@ function Line({ row, nodes, index, plan, still, then, changed, at }: LineProps) 
             <Glyph of={row.open ? "unfold" : "fold"} size={10} />
           </button>
         )}
-        {then ? <a class="name" href={to("resource", [r.configured], { at: then })}>{r.id}</a> : still ? <span class="name">{r.id}</span> : (
+        {then ? <a class="name" href={to("resource", [r.configured], { at: then, report: report.value })}>{r.id}</a> : still ? <span class="name">{r.id}</span> : (
           <button type="button" class="name" data-cell={`${at} 0`} onClick={() => pick(r.configured, "")}>{r.id}</button>
         )}
         <Kind r={r} />
+        {r.level === "down" && r.places.length === 0 && <b class="nowhere">{w.downWord}</b>}
       </th>
-      {nodes.map((n, i) => <Mark row={row} n={n} index={index} plan={plan} still={still} framed={changed?.has(`${r.id} ${n.name}`) ?? false} place={`${at} ${i + 1}`} key={n.name} />)}
+      {marks}
     </tr>
   )
 }
@@ -162,7 +185,7 @@ function Line({ row, nodes, index, plan, still, then, changed, at }: LineProps) 
 /** Kind says in a word or two what a resource is, and if it is not to run. */
 export function Kind({ r }: { r: ResourceShown }) {
   const kind = r.kind === "primitive" ? (r.agent ?? "").split(":").pop() : r.kind === "group" ? r.kind : `${r.kind} ${w.copies(r.members.length)}`
-  const extra = r.disabled ? w.disabled : r.orphan ? w.orphan : !r.managed ? w.unmanaged : ""
+  const extra = r.disabled ? w.disabled : r.orphan ? w.orphan : !r.managed ? w.unmanaged : r.elsewhere ? w.elsewhere : ""
   return <span class="kind">{kind}{extra && <b>{extra}</b>}</span>
 }
 

@@ -93,7 +93,7 @@ function Why({ r, on, version }: { r: ResourceShown; on: NodeShown | undefined; 
   if (!value) return null
   return (
     <>
-      {value.answer && <p>{value.answer}</p>}
+      {value.answer && !value.why?.list.length && <p>{value.answer}</p>}
       {value.why && <InTheWay why={value.why} />}
       {!value.why && elsewhere && value.changes.length > 0 && (
         <ul class="changes">{value.changes.map((c) => <li key={c.source + c.text}>{w.wouldGo(c.node, c.text)}</li>)}</ul>
@@ -169,7 +169,7 @@ interface ActProps {
 }
 
 /** Act is a button that shows what its command would do. */
-function Act({ label, command, main = false, typed = "", even = false, full = label }: ActProps) {
+export function Act({ label, command, main = false, typed = "", even = false, full = label }: ActProps) {
   const blocked = locked.value !== "" && !(even && locked.value === "quorum")
   return (
     <button type="button" class={main ? "main" : ""} disabled={blocked} aria-label={full} title={command.join(" ")} onClick={() => propose({ command }, typed)}>
@@ -224,7 +224,7 @@ function Node({ n, o }: { n: NodeShown; o: Overview }) {
         {!n.online && <Act even label={w.confirmOff} command={commands.confirm(n.name)} typed={n.name} />}
         {!o.quorum.quorate && !n.online && <Act even label={w.goAlone} command={commands.expect(o.quorum.votes)} typed={o.cluster} />}
       </div>
-      {proposal.value?.typed === n.name && <p class="trouble"><Glyph of="warn" />{n.online ? w.fenceRisk(n.name) : w.confirmRisk(n.name)}</p>}
+      {proposal.value?.typed === n.name && <p class="trouble"><Glyph of="warn" />{proposal.value.change.command?.includes("confirm") ? w.confirmRisk(n.name) : w.fenceRisk(n.name)}</p>}
       {proposal.value?.typed === o.cluster && <p class="trouble"><Glyph of="warn" />{w.aloneRisk}</p>}
       <PlanView />
       {loss && !proposal.value && (

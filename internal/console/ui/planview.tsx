@@ -38,6 +38,12 @@ export function Trouble({ problem }: { problem: Problem }) {
   )
 }
 
+/** Twice is a button for what has no plan and cannot be undone: the first click names it, the second does it. */
+export function Twice({ label, then, onClick }: { label: string; then: string; onClick: () => void }) {
+  const [armed, arm] = useState(false)
+  return <button type="button" class={armed ? "main" : ""} onBlur={() => arm(false)} onClick={() => (armed ? onClick() : arm(true))}>{armed ? then : label + " …"}</button>
+}
+
 /** PlanView shows the change that is being considered, if there is one. */
 export function PlanView() {
   const p = proposal.value

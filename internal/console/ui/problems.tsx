@@ -27,6 +27,12 @@ export function Problems({ o }: { o: Overview }) {
   // Causes come before what only follows from them.
   const failed = (r: ResourceShown) => (o.failures.some((f) => about(r, f)) ? 0 : 1)
   const down = sick(o.resources).sort((a, b) => failed(a) - failed(b))
+  // Those that wait for the same thing are told once.
+  const causes = new Map<string, ResourceShown[]>()
+  for (const r of down) {
+    const cause = failed(r) && r.why ? r.level + r.why : r.id
+    causes.set(cause, [...(causes.get(cause) ?? []), r])
+  }
   const rest = o.failures.filter((f) => !down.some((r) => about(r, f)))
   const gone = o.nodes.filter((n) => n.level === "down" || n.level === "warn" || n.unclean)
   if (down.length + rest.length + gone.length + o.alarms.length === 0 && !o.maintenance) return null
@@ -35,7 +41,7 @@ export function Problems({ o }: { o: Overview }) {
       <h2 id="problems">{w.problems}</h2>
       <ul>
         {o.maintenance && <Item shape="held" title={w.maintenance} act={<button type="button" class="main" disabled={locked.value !== ""} onClick={() => consider(commands.maintain(false))}>{w.endMaintenance}</button>} />}
-        {down.map((r) => <Sick r={r} failures={o.failures.filter((f) => about(r, f))} key={r.id} />)}
+        {[...causes.values()].map((all) => <Sick all={all} failures={o.failures.filter((f) => about(all[0]!, f))} key={all[0]!.id} />)}
         {rest.map((f) => (
           <Item shape="warn" key={f.resource + f.node + f.task} title={f.resource} act={<Again r={f.resource} list={[f]} />}>
             <Failures list={[f]} />
@@ -81,11 +87,12 @@ function Item(p: { shape: Shape; title: ComponentChildren; note?: string; act?: 
   )
 }
 
-function Sick({ r, failures }: { r: ResourceShown; failures: FailureShown[] }) {
+function Sick({ all, failures }: { all: ResourceShown[]; failures: FailureShown[] }) {
+  const r = all[0]!
   const since = known(r.down_since) ? w.downFor(span(now.value - Date.parse(r.down_since))) : r.level === "down" ? w.downWord : ""
   const open = () => pick(r.configured, "")
   return (
-    <Item shape={r.level === "down" ? "failed" : "warn"} title={<a href={to("resource", [r.configured])}>{r.id}</a>} note={since}
+    <Item shape={r.level === "down" ? "failed" : "warn"} title={all.map((x, i) => <>{i > 0 && ", "}<a href={to("resource", [x.configured])}>{x.id}</a></>)} note={since}
       act={<><Again r={r.configured} list={failures} /><button type="button" class={failures.length ? "" : "quiet"} onClick={open}>{w.whyNot}</button></>}>
       {r.why && failures.length === 0 && <p>{r.why}</p>}
       <Failures list={failures} />

@@ -43,6 +43,9 @@ export function go(address: string, replace = false) {
   }
 }
 
+/** report is the opened report that the page shows in place of this cluster, or "". */
+export const report = computed(() => route.value.query.get("report") ?? "")
+
 /** picked is what the side panel shows: a resource or a node, and where it was clicked. */
 export const picked = computed(() => {
   const q = route.value.query

@@ -47,6 +47,9 @@ function kept<T extends string>(name: string, first: T) {
 /** dialect is the tool in whose words commands are shown. */
 export const dialect = kept<"mainstay" | "crm" | "pcs">("dialect", "mainstay")
 
+/** tongue is the language of the page's own texts. What the cluster says is English. */
+export const tongue = kept<"en" | "de">("tongue", "en")
+
 /** hand is whether this page may change something. A phone in a pocket begins by looking. */
 export const hand = kept<"look" | "act">("hand", small.matches ? "look" : "act")
 

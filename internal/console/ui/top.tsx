@@ -48,7 +48,7 @@ function Fact({ name, value, bad, children }: { name: string; value: string; bad
   return (
     <details class={kind} name="fact">
       <summary>{short}</summary>
-      <div class="sheet">{children}</div>
+      <div class="sheet" tabIndex={0}>{children}</div>
     </details>
   )
 }
@@ -78,7 +78,7 @@ function LinkFact({ o }: { o: Overview }) {
     <Fact name={w.links} value={value} bad={down ? "warn" : undefined}>
       <table class="plain">
         <thead>
-          <tr><th>{w.link}</th><th>{w.address}</th><th /><th class="number">{w.roundTrip}</th><th class="number">{w.loss}</th></tr>
+          <tr><th>{w.link}</th><th>{w.address}</th><td /><th class="number">{w.roundTrip}</th><th class="number">{w.loss}</th></tr>
         </thead>
         <tbody>
           {o.links.map((l) => (

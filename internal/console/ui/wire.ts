@@ -74,6 +74,8 @@ export interface ResourceShown {
   failed: boolean
   /** no longer configured */
   orphan: boolean
+  /** it is stopped because another site holds its ticket */
+  elsewhere?: boolean
   promotable: boolean
   /** what is under way: Starting, Stopping … */
   pending?: string
@@ -183,7 +185,7 @@ export interface NoteShown {
 export interface Me {
   user: string
   /** look: nothing can be changed in this session */
-  mode: "look" | "all"
+  mode: "look" | "all" | "summary"
   /** of configure, operate; a part of the configuration may still be closed */
   may: string[]
   /** why something is missing in may; else empty */
@@ -700,4 +702,82 @@ export interface RehearsedReport {
   at_rest?: RehearsedDown[]
   findings?: RehearsedFinding[]
   rows: (RehearsedRow | null)[]
+}
+
+export interface Credential {
+  id: string
+  name: string
+  kind: "certificate" | "token" | "share"
+  user: string
+  mode: "look" | "all" | "summary"
+  expires: string
+}
+
+export interface OtherCluster {
+  id?: string
+  name: string
+  /** of its nodes' consoles */
+  addresses: string[]
+  /** SHA-256 of the public key of its certificate authority */
+  fingerprint: string
+  /** gives access to the summary and nothing else */
+  token: string
+  expires: string
+}
+
+export interface NodeSummary {
+  name: string
+  level: "ok" | "busy" | "warn" | "down" | "unknown"
+  state: string
+  /** what its death would cost now; empty if it is not online, and in a large cluster */
+  loss: string
+}
+
+export interface Summary {
+  cluster: string
+  /** of the console that answered; empty for this cluster */
+  address: string
+  level: "ok" | "busy" | "warn" | "down" | "unknown"
+  sentence: string
+  /** null if not known */
+  since: string | null
+  nodes: NodeSummary[]
+}
+
+export interface Lease {
+  ticket: string
+  /** empty if no member that answers knows of one */
+  site: string
+  /** unless the site renews it; null for a manual ticket, or if this cluster has no record of the lease */
+  expires: string | null
+  why: string
+}
+
+export interface TicketMember {
+  host: string
+  /** false: an arbitrator */
+  site: boolean
+  /** it is this cluster */
+  here: boolean
+  /** why it does not answer; empty if it does */
+  failure: string
+}
+
+export interface Tickets {
+  tickets: Lease[]
+  members: TicketMember[]
+}
+
+export interface ReportFile {
+  name: string
+  /** tar.gz in base64 */
+  archive: string
+}
+
+export interface OpenedReport {
+  id: string
+  /** its top directory */
+  name: string
+  /** newest first; the first is the state at the time of the report, if it has that */
+  transitions: Transition[]
 }

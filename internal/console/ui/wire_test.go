@@ -21,6 +21,7 @@ func TestWire(t *testing.T) {
 	for _, shown := range []any{
 		ops.Overview{}, ops.Survival{}, ops.Plan{}, ops.Applied{}, ops.Explanation{}, ops.Timing{}, ops.Agent{}, ops.Translated{},
 		ops.Moment{}, ops.Difference{}, ops.Session{}, ops.Deed{}, ops.JoinToken{}, ops.Problem{}, ops.Forms{}, ops.Rehearsal{}, rehearse.Report{},
+		ops.Credential{}, ops.OtherCluster{}, ops.Summary{}, ops.Tickets{}, ops.ReportFile{}, ops.OpenedReport{},
 	} {
 		s.name(reflect.TypeOf(shown))
 	}
@@ -45,7 +46,7 @@ type script struct {
 // name returns how TypeScript calls a Go type, as it looks in JSON.
 func (s *script) name(t reflect.Type) string {
 	switch t {
-	case reflect.TypeFor[time.Time](), reflect.TypeFor[*cib.Elem]():
+	case reflect.TypeFor[time.Time](), reflect.TypeFor[*cib.Elem](), reflect.TypeFor[[]byte]():
 		return "string"
 	case reflect.TypeFor[*graph.Graph](), reflect.TypeFor[*cib.Version](): // nothing that the page looks at
 		return "unknown"

@@ -20,6 +20,7 @@ const english = {
   unmanaged: "unmanaged",
   disabled: "told to be stopped",
   orphan: "no longer configured",
+  elsewhere: "at another site",
   notKnown: "not known",
   some: (n: number, of: number) => `${n} of ${of}`,
   failedTimes: (n: number) => (n >= 1000000 ? "failed" : n > 1 ? `failed ${n}×` : "failed"),
@@ -30,7 +31,7 @@ const english = {
 
   // Frame.
   product: "Mainstay",
-  pages: { "": "Now", history: "History", relations: "Relations", configuration: "Configuration", rehearsal: "Rehearsal", log: "Log", wall: "Wall" } as Record<string, string>,
+  pages: { "": "Now", history: "History", relations: "Relations", configuration: "Configuration", rehearsal: "Rehearsal", sites: "Sites", clusters: "Clusters", log: "Log", wall: "Wall" } as Record<string, string>,
   skip: "To the content",
   search: "Search",
   searchHint: "Search resources, agents, nodes",
@@ -57,6 +58,7 @@ const english = {
   menu: "More",
   wallHint: "For the screen on the wall",
   speak: "Commands in the words of",
+  tongue: "Language",
   theNode: "the node",
   noAnswer: (node: string) => `${node} does not answer`,
   tryLater: "try again in a moment",
@@ -250,7 +252,7 @@ const english = {
   // History.
   nothingYet: "The cluster has done nothing yet.",
   moment: "Moment",
-  momentHint: "The state as it was before this was done",
+  momentHint: "Choose a step to see the state before it.",
   before: (key: string) => `As it was before ${key}`,
   sinceVisit: "since your last visit",
   running: "under way",
@@ -307,6 +309,45 @@ const english = {
   fromWhere: "From",
   did: "Did",
   noDeeds: "Nobody changed anything yet.",
+  credentials: "Certificates and tokens",
+  credential: (kind: string, user: string, mode: string, day: string) => `${kind} of ${user}, ${mode}, until ${day}`,
+  credentialKinds: { certificate: "certificate", token: "token", share: "share" },
+  modes: { all: "can act", look: "looks only", summary: "summary only" },
+  revoke: "Revoke",
+  revokeNamed: (name: string) => `Revoke ${name}`,
+
+  // Reports.
+  download: "Download a report",
+  downloadHint: "Configuration, state and history for support, with passwords blotted out",
+  openReport: "Open a report …",
+  tooLarge: (file: string, mib: number) => `${file} is larger than ${mib} MiB. Make a report of a shorter time.`,
+  inReport: "This is a report, not the running cluster.",
+  leaveReport: "Back to this cluster",
+  reportEnd: "the end of the report",
+  atReport: "As it was when the report was made",
+
+  // Sites.
+  askingSites: "Asking the sites and arbitrators …",
+  noTickets: "This cluster has no tickets.",
+  siteMembers: "Sites and arbitrators",
+  site: "site",
+  thisSite: "this site",
+  arbitrator: "arbitrator",
+  answers: "answers",
+  heldBy: (site: string) => `${site} has it`,
+  heldByNobody: "No site has it",
+  leaseLeft: (span: string) => `${span} left of its lease`,
+  ticketStandby: "in standby here: its services are stopped",
+  byHand: "Not in booth.conf: you have to make sure that only one site has it.",
+  grantTo: (site: string) => `Grant to ${site}`,
+  grantHere: "Grant here …",
+
+  // Clusters.
+  addCluster: "Show another cluster here",
+  addClusterHow: "Run this on a node of the other cluster:",
+  share: "Paste what it prints",
+  addIt: "Add",
+  removeNamed: (name: string) => `Stop showing ${name}`,
 
   // Rehearsal.
   rehearsalHint: "Every single fault is played on a simulated copy of this cluster: each node's power, links, daemon and disk, each service, each fence device. Nothing real is touched.",
@@ -338,7 +379,7 @@ const english = {
   // Keys.
   keys: [
     ["/", "search"], ["arrows", "walk the matrix"], ["Enter", "open what is chosen"], [".", "its actions"],
-    ["Ctrl K", "a command line"], ["Esc", "close"], ["?", "this list"],
+    ["Ctrl K", "a command line"], ["Ctrl Space", "complete a word of the configuration"], ["Esc", "close"], ["?", "this list"],
   ] as [string, string][],
   commandLine: "Command line",
   commandHint: "mainstay, crm or pcs … shows its plan first",
@@ -347,4 +388,10 @@ const english = {
 export type Words = typeof english
 
 /** w holds the texts in the language of the page. */
-export const w: Words = english
+export let w: Words = english
+
+/** translate changes the language, before anything is drawn. */
+export function translate(code: string, words: Words) {
+  document.documentElement.lang = code
+  w = words
+}

@@ -12,6 +12,7 @@ import { base, changed, edit, follow, language, overtaken, problems, readable, r
 import { configured, locked, narrow, overview } from "../state"
 import { w } from "../words"
 import { Add } from "./add"
+import { complete, Completions } from "./complete"
 import { Form, open } from "./form"
 import { called, objects as objectsOf } from "./objects"
 import { objects } from "./text"
@@ -126,8 +127,10 @@ function Editor() {
       <div class="editor">
         <ol aria-hidden="true">{lines.map((_, i) => <li key={i} class={marks.get(i + 1)}>{i + 1}</li>)}</ol>
         <textarea aria-label={w.editText} value={text.value} rows={lines.length + 1} wrap="off" spellcheck={false} autocapitalize="off" autocomplete="off"
-          readOnly={locked.value === "user" || locked.value === "look"} onInput={(e) => edit(e.currentTarget.value)} onClick={(e) => at(e.currentTarget)} />
+          readOnly={locked.value === "user" || locked.value === "look"} onInput={(e) => edit(e.currentTarget.value)} onClick={(e) => at(e.currentTarget)}
+          onKeyDown={(e) => e.ctrlKey && e.key === " " && language.value === "crm" && !e.currentTarget.readOnly && complete(e.currentTarget)} />
       </div>
+      <Completions text={text.value} />
       <label class="language">
         {w.language}
         <select value={language.value} onChange={(e) => speak(e.currentTarget.value as Language)}>

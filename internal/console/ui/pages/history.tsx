@@ -8,10 +8,11 @@ import { Glyph } from "../glyph"
 import { Matrix } from "../matrixview"
 import { problemOf, propose } from "../plan"
 import { Diff, Outages, PlanView, Trouble } from "../planview"
-import { go, route, to } from "../route"
+import { go, report, route, to } from "../route"
 import { locked, now, overview } from "../state"
 import { w } from "../words"
-import type { Difference, Moment, Problem, Transition } from "../wire"
+import { InReport, ReportButtons } from "./report"
+import type { Difference, Moment, OpenedReport, Problem, Transition } from "../wire"
 
 /** pause is how long, in milliseconds, the cluster rests between two incidents. */
 const pause = 60_000
@@ -35,14 +36,27 @@ function useVisit(): number {
   return before
 }
 
+/** moment is the address of a transition, and of the one to compare it with. */
+const moment = (key = "", until = "") => to("history", key ? [key] : [], { to: until, report: report.value })
+
 export default function HistoryPage() {
-  const o = overview.value!
-  const { value: list, problem } = useFetched<Transition[]>("/v1/history?limit=300", o.version)
+  const own = useFetched<Transition[]>(report.value ? "" : "/v1/history?limit=300", overview.value!.version)
+  const opened = useFetched<OpenedReport>(report.value && at`/v1/reports/${report.value}`)
+  const list = own.value ?? opened.value?.transitions
+  const problem = own.problem ?? opened.problem
+  return (
+    <div class="stack">
+      {opened.value ? <InReport name={opened.value.name} /> : <ReportButtons />}
+      {problem && <Trouble problem={problem} />}
+      {list && <Timeline list={list} />}
+    </div>
+  )
+}
+
+function Timeline({ list }: { list: Transition[] }) {
   const visited = useVisit()
   const key = route.value.args[0] ?? ""
-  const groups = useMemo(() => incidents(list ?? []), [list])
-  if (problem) return <Trouble problem={problem} />
-  if (!list) return null
+  const groups = useMemo(() => incidents(list), [list])
   if (list.length === 0) return <p class="empty">{w.nothingYet}</p>
   return (
     <div class="history">
@@ -64,10 +78,10 @@ function Slider({ list, at: key }: { list: Transition[]; at: string }) {
   return (
     <label class="slider">
       {w.moment} <b>{here ? clock(here.started, now.value) : w.nowWord}</b>
-      <input type="range" min={0} max={list.length} value={index < 0 ? list.length : list.length - 1 - index} aria-valuetext={here ? clock(here.started, now.value) : w.nowWord}
+      <input type="range" min={0} max={list.length - (report.value ? 1 : 0)} value={index < 0 ? list.length : list.length - 1 - index} aria-valuetext={here ? clock(here.started, now.value) : w.nowWord}
         onInput={(e) => {
           const t = list[list.length - 1 - Number(e.currentTarget.value)]
-          go(t ? to("history", [t.key]) : to("history"), true)
+          go(moment(t?.key), true)
         }} />
     </label>
   )
@@ -83,12 +97,12 @@ function Incident({ list, chosen, fresh }: { list: Transition[]; chosen: string;
     <li class={fresh ? "fresh" : ""}>
       <h2>
         <Glyph of={!known(last.ended) ? "busy" : failed.length ? "warn" : "started"} />
-        {ago(first.started, now.value)}, {took}{fresh && <span class="unseen">, {w.sinceVisit}</span>}
+        {ago(first.started, now.value)}{last.ended !== first.started && `, ${took}`}{fresh && <span class="unseen">, {w.sinceVisit}</span>}
       </h2>
       <ol>
         {[...list].reverse().map((t) => (
           <li key={t.key}>
-            <a href={to("history", [t.key])} aria-current={t.key === chosen ? "true" : undefined}>{t.key}</a> {t.trigger}
+            <a href={moment(t.key)} aria-current={t.key === chosen ? "true" : undefined}>{t.key}</a> {t.trigger}
             {(t.summary ?? []).slice(0, 6).map((s) => <span key={s}>{s}</span>)}
             {(t.summary ?? []).length > 6 && <span>… {w.steps(t.actions)}</span>}
             {(t.failed ?? []).map((f) => <b class="down" key={f}><Glyph of="failed" size={12} /> {f}</b>)}
@@ -101,9 +115,9 @@ function Incident({ list, chosen, fresh }: { list: Transition[]; chosen: string;
 
 /** Then shows the matrix of a moment, and what is different at another one. */
 function Then({ of, list }: { of: string; list: Transition[] }) {
-  const { value, problem } = useFetched<Moment>(at`/v1/moments/${of}`)
+  const { value, problem } = useFetched<Moment>(at`/v1/moments/${of}?report=${report.value}`)
   const until = route.value.query.get("to") ?? ""
-  const { value: diff } = useFetched<Difference>(at`/v1/difference?from=${of}` + (until && at`&to=${until}`), overview.value!.version)
+  const { value: diff } = useFetched<Difference>(at`/v1/difference?from=${of}&to=${until}&report=${report.value}`, overview.value!.version)
   const [refused, refuse] = useState<Problem | null>(null)
   const putBack = () =>
     get<Transition>(at`/v1/history/${of}`).then((t) => propose({ text: t.input ?? "", replace: true }), (e) => refuse(problemOf(e)))
@@ -111,18 +125,18 @@ function Then({ of, list }: { of: string; list: Transition[] }) {
   if (!value) return null
   return (
     <>
-      <h2>{w.before(of)} <small>{ago(value.transition.started, now.value)}</small></h2>
+      <h2>{of === "cib.xml" ? w.atReport : w.before(of)} <small>{ago(value.transition.started, now.value)}</small></h2>
       <Outages list={value.outages} title={w.wereAway} why />
       <Matrix state={value} still then={of} />
       <label class="until">
         {w.compareWith}
-        <select value={until} onChange={(e) => go(to("history", [of], { to: e.currentTarget.value }), true)}>
-          <option value="">{w.nowWord}</option>
+        <select value={until} onChange={(e) => go(moment(of, e.currentTarget.value), true)}>
+          <option value="">{report.value ? w.reportEnd : w.nowWord}</option>
           {list.filter((t) => t.key !== of).map((t) => <option value={t.key} key={t.key}>{clock(t.started, now.value)} {t.key}</option>)}
         </select>
       </label>
       {diff && <Between d={diff} />}
-      {diff?.diff && <div class="buttons"><button type="button" disabled={locked.value !== ""} onClick={putBack}>{w.putBack}</button></div>}
+      {diff?.diff && !report.value && <div class="buttons"><button type="button" disabled={locked.value !== ""} onClick={putBack}>{w.putBack}</button></div>}
       {refused && <Trouble problem={refused} />}
       <PlanView />
     </>

@@ -1,20 +1,44 @@
-// Who did what, from where, with which result: shells included.
-import { useState } from "preact/hooks"
+// Who did what, from where, with which result: shells included. Above it, the lasting ways in.
 import { at, remove } from "../api"
-import { useFetched } from "../fetched"
+import { useFetched, useTask } from "../fetched"
 import { ago } from "../format"
 import { Glyph } from "../glyph"
-import { problemOf } from "../plan"
-import { Trouble } from "../planview"
+import { Trouble, Twice } from "../planview"
 import { locked, now, overview } from "../state"
 import { w } from "../words"
-import type { Deed, Problem } from "../wire"
+import type { Credential, Deed } from "../wire"
+
+/** pace is the time between two questions, in milliseconds: logins do not change the cluster's version. */
+const pace = 5000
 
 export default function LogPage() {
-  const [ends, setEnds] = useState(0)
-  const [refused, refuse] = useState<Problem | null>(null)
-  const { value, problem } = useFetched<Deed[]>("/v1/log?limit=300", overview.value!.version + ends)
-  const again = () => setEnds(ends + 1)
+  return <div class="stack"><Credentials /><Deeds /></div>
+}
+
+function Credentials() {
+  const task = useTask()
+  const { value } = useFetched<Credential[]>("/v1/credentials", task.version, pace)
+  if (!value?.length) return null
+  return (
+    <details class="credentials">
+      <summary>{w.credentials} ({value.length})</summary>
+      {task.problem && <Trouble problem={task.problem} />}
+      <ul class="slim">
+        {value.map((c) => (
+          <li key={c.id}>
+            <p><b>{c.name}</b><small>{w.credential(w.credentialKinds[c.kind], c.user, w.modes[c.mode], c.expires.slice(0, 10))}</small></p>
+            {/* Without quorum, too: a stolen credential does not wait. */}
+            {["", "quorum"].includes(locked.value) && <Twice label={w.revoke} then={w.revokeNamed(c.name)} onClick={() => task.run(() => remove(at`/v1/credentials/${c.id}`))} />}
+          </li>
+        ))}
+      </ul>
+    </details>
+  )
+}
+
+function Deeds() {
+  const task = useTask()
+  const { value, problem } = useFetched<Deed[]>("/v1/log?limit=300", overview.value!.version + task.version, pace)
   if (problem) return <Trouble problem={problem} />
   if (!value) return null
   if (value.length === 0) return <p class="empty">{w.noDeeds}</p>
@@ -22,7 +46,7 @@ export default function LogPage() {
   const ended = new Set(value.filter((d) => d.session && d.changed !== "log in").map((d) => d.session))
   return (
     <div class="scroller" tabIndex={0}>
-      {refused && <Trouble problem={refused} />}
+      {task.problem && <Trouble problem={task.problem} />}
       <table class="plain log">
         <thead><tr><th>{w.when}</th><th>{w.user}</th><th>{w.fromWhere}</th><th>{w.did}</th><th>{w.result}</th></tr></thead>
         <tbody>
@@ -33,7 +57,7 @@ export default function LogPage() {
               <td>{[d.from, d.node].filter(Boolean).join(", ")}<small>{d.client}</small></td>
               <td>{d.did ? <code>{d.did}</code> : d.changed}{d.did && d.changed && <small>{d.changed}</small>}
                 {d.changed === "log in" && d.session && !ended.has(d.session) && !locked.value && (
-                  <button type="button" class="quiet" onClick={() => remove(at`/v1/sessions/${d.session!}`).then(again, (e) => refuse(problemOf(e)))}>{w.endSession}</button>
+                  <button type="button" class="quiet" onClick={() => task.run(() => remove(at`/v1/sessions/${d.session!}`))}>{w.endSession}</button>
                 )}</td>
               <td class={d.result === "ok" ? "" : "down"}><Glyph of={d.result === "ok" ? "started" : "failed"} size={12} /> {d.result}</td>
             </tr>

@@ -30,7 +30,7 @@ async function follow(text: string, only: string, told: (r: Rehearsal) => void) 
 }
 
 async function begin(of: string) {
-  refused.value = null
+  refused.value = play.value = null // the last result is not one of this text
   played = of
   try {
     await follow(of, "", (r) => (play.value = r))

@@ -45,7 +45,7 @@ function layout(dagre: typeof Dagre, down: boolean, o: Overview, list: Tie[], pl
   for (const r of o.resources) {
     const mine = places.filter((p) => outer(p.resource) === r.id)
     const members = r.kind === "group" ? r.members.length : 0
-    const longest = Math.max(r.id.length + 4, r.places.map((p) => p.node).join(", ").length + 3, ...r.members.map((m) => (r.kind === "group" ? m.id.length + 5 : 0)), ...mine.map((p) => p.node.length + p.score.length + 3))
+    const longest = Math.max(r.id.length + 4, r.places.map((p) => p.node).join(", ").length + 6, ...r.members.map((m) => (r.kind === "group" ? m.id.length + 5 : 0)), ...mine.map((p) => p.node.length + p.score.length + 3))
     const box = { r, x: 0, y: 0, width: Math.min(300, 30 + longest * 7.4), height: 34 + rowHeight * (1 + members + mine.length), wishes: mine }
     boxes.push(box)
     g.setNode(r.id, { width: box.width, height: box.height })
@@ -146,10 +146,10 @@ interface NodeProps {
 
 function Node({ b, now, chosen, onChoose, onPair }: NodeProps) {
   const places = now.places.map((p) => p.node).join(", ")
-  const lines = [places || w.notRunning, ...(b.r.kind === "group" ? b.r.members.map((m) => m.id) : []), ...b.wishes.map((x) => `${x.node}: ${x.score}`)]
+  const lines = [places ? w.on(places) : w.notRunning, ...(b.r.kind === "group" ? b.r.members.map((m) => m.id) : []), ...b.wishes.map((x) => `${x.node}: ${x.score}`)]
   const act = () => (locked.value ? pick(b.r.configured, "") : onChoose(b.r.id))
   return (
-    <g class={"box " + now.level + (chosen ? " chosen" : "")} transform={`translate(${b.x} ${b.y})`} role="button" tabIndex={0} aria-pressed={chosen} onClick={act}
+    <g class={"box " + now.level + (chosen ? " chosen" : "")} transform={`translate(${b.x} ${b.y})`} role="button" tabindex={0} aria-pressed={chosen} onClick={act}
       onKeyDown={(e) => { if (e.key === "Enter" || e.key === " " || e.key === "c") { e.preventDefault(); act() } }}
       onPointerDown={() => (dragged = b.r.id)}
       onPointerUp={() => { if (dragged && dragged !== b.r.id && !locked.value) onPair(dragged, b.r.id); dragged = "" }}>

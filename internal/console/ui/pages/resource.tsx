@@ -9,10 +9,11 @@ import { find } from "../matrix"
 import { propose } from "../plan"
 import { Trouble } from "../planview"
 import { InTheWay, ResourceBody } from "../panel"
-import { route, to } from "../route"
+import { report, route, to } from "../route"
 import { locked, now, overview } from "../state"
 import { w } from "../words"
 import { read } from "../xml"
+import { InReport } from "./report"
 import { objects } from "./text"
 import type { Agent, Explanation, NodeScore, Timing, Transition, Translated } from "../wire"
 
@@ -21,6 +22,10 @@ export default function ResourcePage() {
   const id = route.value.args[0] ?? ""
   const then = route.value.query.get("at") ?? ""
   const r = find(o.resources, id)
+  // The past has resources that are gone, and a report those of another cluster.
+  if (then && (report.value || !r)) {
+    return <article class="stack">{report.value && <InReport />}<h1 class="sentence">{id}</h1><Places id={id} version="" then={then} /></article>
+  }
   if (!r) return <p class="empty">{w.nothingFound(id)}</p>
   return (
     <article class="resource">
@@ -45,13 +50,13 @@ function Part({ title, children }: { title: string; children: ComponentChildren 
 
 /** Places tells why it is where it is, or where it was before a past transition. */
 function Places({ id, version, then }: { id: string; version: string; then: string }) {
-  const { value, problem } = useFetched<Explanation>(at`/v1/explain/${id}` + (then && at`?at=${then}`), then ? "" : version)
+  const { value, problem } = useFetched<Explanation>(at`/v1/explain/${id}` + (then && at`?at=${then}&report=${report.value}`), then ? "" : version)
   if (problem) return <Trouble problem={problem} />
   if (!value) return null
   return (
     <Part title={then ? w.whyWhereThen(then) : w.whyWhere}>
-      {then && <p>{value.headline} <a href={to("resource", [id])}>{w.whyNow}</a></p>}
-      {value.answer && <p>{value.answer}</p>}
+      {then && <p>{value.headline} {!report.value && <a href={to("resource", [id])}>{w.whyNow}</a>}</p>}
+      {value.answer && !value.why?.list.length && <p>{value.answer}</p>}
       <Explained x={value} />
     </Part>
   )

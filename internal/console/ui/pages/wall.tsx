@@ -6,6 +6,7 @@ import { Matrix } from "../matrixview"
 import { now, overview } from "../state"
 import { Sentence } from "../top"
 import { w } from "../words"
+import { Others } from "./clusters"
 import type { Overview, ResourceShown } from "../wire"
 
 const shown = 60_000
@@ -43,6 +44,7 @@ export default function Wall() {
     <div class="wall">
       <p class="title">{o.cluster} <time>{clock(now.value, now.value)}</time></p>
       <Sentence o={o} />
+      <Others />
       <Matrix state={o} still changed={new Set(changes.value.keys())} />
       <a class="quiet" href="#/">{w.pages[""]}</a>
     </div>
