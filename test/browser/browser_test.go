@@ -42,13 +42,15 @@ type chromium struct {
 	checked map[string]bool
 }
 
-func launch(t *testing.T) *chromium {
+func launch(t *testing.T, more ...chromedp.ExecAllocatorOption) *chromium {
 	path, err := exec.LookPath(*program)
 	if err != nil {
 		t.Fatalf("%v; install Debian's package chromium", err)
 	}
 	options := append(slices.Clone(chromedp.DefaultExecAllocatorOptions[:]), chromedp.ExecPath(path), chromedp.DisableGPU, chromedp.IgnoreCertErrors,
-		chromedp.Flag("disable-quic", true), chromedp.Flag("disable-component-update", true), chromedp.Flag("lang", "en"))
+		chromedp.Flag("disable-quic", true), chromedp.Flag("disable-component-update", true), chromedp.Flag("lang", "en"),
+		chromedp.Flag("no-proxy-server", true), chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.0.0.*"))
+	options = append(options, more...)
 	if os.Geteuid() == 0 {
 		options = append(options, chromedp.NoSandbox) // as root it starts no other way
 	}
@@ -214,11 +216,17 @@ func (b *tab) until(condition string) {
 			continue // the page went somewhere else meanwhile: look there
 		}
 		if err != nil {
-			err = fmt.Errorf("%w, waiting for %.200s", err, condition)
+			err = fmt.Errorf("%w, waiting for %.400s; the page says:\n%.1500s", err, condition, b.words())
 		}
 		b.must(err)
 		return
 	}
+}
+
+// words is the text of the page, for the message of a failure.
+func (b *tab) words() string {
+	text, _ := chromedp.Run(b.ctx, chromedp.Evaluate[string](`document.body.innerText.replace(/\s+/g, " ")`)) // else the message goes without
+	return text
 }
 
 func quote(text string) string {
@@ -292,6 +300,39 @@ func (b *tab) drag(from, to string) {
 func (b *tab) click(name string) {
 	b.t.Helper()
 	b.do(chromedp.MouseClickXY(b.where(name)))
+}
+
+// reach presses what has that name by keys alone: Tab until it has the focus, then Enter.
+func (b *tab) reach(name string) {
+	b.t.Helper()
+	find := strings.ReplaceAll(named, "NAME", quote(name))
+	b.until(find)
+	for range 100 {
+		if eval[bool](b, `document.activeElement === `+find) {
+			b.press("\r")
+			return
+		}
+		b.press("\t")
+	}
+	b.t.Fatalf("Tab does not lead to %s", name)
+}
+
+// visit opens another screen of the same page.
+func (b *tab) visit(hash string) {
+	b.t.Helper()
+	eval[string](b, `location.hash = `+quote(hash))
+}
+
+// screens checks and pictures what is shown, on a phone and at a desk.
+func (b *tab) screens(name string) {
+	b.t.Helper()
+	b.resize(phone)
+	b.axe()
+	b.picture(name + "-phone")
+	b.sideways()
+	b.resize(desk)
+	b.axe()
+	b.picture(name + "-desk")
 }
 
 // press types keys into what has the focus.

@@ -4,6 +4,7 @@ package browser
 
 import (
 	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 	"testing"
@@ -44,6 +45,21 @@ func TestConsole(t *testing.T) {
 		{"forms", testForms},
 		{"recipe", testRecipe},
 		{"rehearsal", testRehearsal},
+		{"kinds", testKinds},
+		{"facts", testFacts},
+		{"move", testMove},
+		{"phone", testPhone},
+		{"relations", testRelations},
+		{"past", testPast},
+		{"roles", testRoles},
+		{"wall", testWall},
+		{"offline", testOffline},
+		{"grey", testGrey},
+		{"german", testGerman},
+		{"report", testReport},
+		{"clusters", testClusters},
+		{"tickets", testTickets},
+		{"playground", testPlayground},
 	} {
 		t.Run(x.name, func(t *testing.T) { x.test(t, browser) })
 	}
@@ -83,7 +99,7 @@ func looks() []look {
 				{ID: "0", Node: "node2", Action: "reboot", Device: "power", Agent: "node1", Started: time.Now().Add(-time.Minute), Ended: time.Now().Add(-40 * time.Second), Done: true, Output: "connection refused"}}
 		}}, click: []string{"Fencing"}, see: []string{"connection refused", "under way"}},
 		{name: "no-quorum", scene: scene{config: shop, nodes: 3, still: true, change: lose("node2", "node3")}, click: []string{"vip"}, see: []string{"No quorum", "has no quorum", "node2 and node3"}},
-		{name: "resource", scene: healthy, page: "#/resource/db", see: []string{"Why it is where it is", "Parameters", "pgdata", "Operations", "As configured"}},
+		{name: "resource", scene: healthy, page: "#/resource/db", see: []string{"Why it is where it is", "Parameters", "pgdata", "Operations", "Share of its timeout", "stickiness", "it runs only with disk", "As configured"}},
 		{name: "why", scene: broken, page: "#/?of=db", see: []string{"db", "Why", "Try again"}},
 		{name: "history", scene: lived, page: "#/history/node1-2", see: []string{"Moment", "As it was before node1-2", "db_start_0 on node1"}},
 		{name: "configuration", scene: healthy, page: "#/configuration", see: []string{"Nothing is changed", "20"}},
@@ -296,6 +312,12 @@ func testKeys(t *testing.T, browser *chromium) {
 	b.see("Do it")
 	b.picture("command-line")
 	b.axe()
+	b.press(kb.Escape)
+	for _, x := range [][2]string{{"History", "Download a report"}, {"Configuration", "Nothing is changed"}, {"Relations", "Arrows are orders"},
+		{"Rehearsal", "Every single fault"}, {"Clusters", "Show another cluster"}, {"Log", "log in"}} {
+		b.reach(x[0])
+		b.see(x[1])
+	}
 }
 
 // A user who may only look sees everything, and each locked button has its reason.
@@ -329,14 +351,18 @@ func testLarge(t *testing.T, browser *chromium) {
 	s := raise(t, scene{config: text.String() + "property stonith-enabled=false\n", nodes: 16, faults: []string{"-i service-777_monitor_10000@node3=7"}, still: true}.cluster(t))
 	b := browser.open(t, s.link(t, "root", ops.ModeAll, ""), desk)
 	b.see("service-001")
+	b.until(`document.querySelector(".problems")?.innerText.includes("service-777")`)
 	b.picture("large")
 	if drawn := eval[int](b, `document.querySelectorAll(".matrix td").length`); drawn > 2000 {
 		t.Errorf("%d cells are drawn", drawn)
 	}
+	eval[int](b, `scrollTo(0, 1e6), 0`)
+	b.see("service-998")
+	b.until(`document.querySelector(".matrix thead").getBoundingClientRect().top > 0`) // the nodes' names stay in sight
 	b.press("/")
-	b.press("service-999")
-	b.gone("service-001")
-	b.see("service-999")
+	b.press("service-500")
+	b.gone("service-998")
+	b.see("service-500")
 }
 
 // Names full of markup stay text.
@@ -345,13 +371,20 @@ func testMarkup(t *testing.T, browser *chromium) {
 		text = strings.ReplaceAll(text, `"db"`, `"&lt;img src=x onerror=alert(1)&gt;"`)
 		return strings.ReplaceAll(text, `uname="node2"`, `uname="&lt;script&gt;alert(2)&lt;/script&gt;"`)
 	}}
-	b := browser.open(t, raise(t, s.cluster(t)).link(t, "root", ops.ModeAll, ""), desk)
+	s.past = []ops.Transition{{Trigger: "<script>alert(2)</script> joined"}}
+	b := browser.open(t, raise(t, s.cluster(t)).link(t, "<img src=x>", ops.ModeAll, ""), desk)
 	b.see("<img src=x onerror=alert(1)>", "<script>alert(2)</script>")
 	b.picture("markup")
 	b.click("<img src=x onerror=alert(1)>")
 	b.until(`document.querySelector(".panel")`)
-	if eval[int](b, `document.images.length`) > 0 {
-		t.Error("a name became an image")
+	for _, page := range []string{"resource/" + url.PathEscape("<img src=x onerror=alert(1)>"), "history/node1-1", "relations", "configuration", "clusters", "log", "wall"} {
+		b.visit("#/rehearsal")
+		b.see("Every single fault")
+		b.visit("#/" + page)
+		b.until(`/<img src|<script>/.test(document.querySelector("main").textContent + document.querySelector("textarea")?.value)`)
+		if eval[int](b, `document.querySelectorAll("body img, body script").length`) > 0 {
+			t.Errorf("a name became markup on %s", page)
+		}
 	}
 }
 
@@ -374,7 +407,7 @@ func testSilence(t *testing.T, browser *chromium) {
 	typing.until(`document.activeElement.value?.endsWith("x") || document.body.innerText.includes("serves this page now")`)
 	b.see("has not answered since", "Stay here")
 	b.picture("silent")
-	b.click("Go on at node2")
+	b.later(20 * time.Second) // nobody has to click
 	b.see("node1 did not answer any more", "All about db")
 }
 
@@ -388,7 +421,9 @@ func testConfigure(t *testing.T, browser *chromium) {
 	b.see("line 25", "nobody")
 	b.picture("mistake")
 	b.axe()
-	b.replace("group front vip web nobody", "group front web vip")
+	b.replace("group front vip web nobody", "group front web vi")
+	b.do(chromedp.KeyEvent(" ", chromedp.KeyModifiers(chromedp.ModifierCtrl)))
+	b.text("group front web vip\n")
 	b.see("No problems found")
 	b.click("Show what it does")
 	b.see("Do it")

@@ -190,3 +190,23 @@ func testRehearsal(t *testing.T, browser *chromium) {
 	b.axe()
 	b.sideways()
 }
+
+// Bundles and fencing levels have forms, too; a parameter has its agent's help.
+func testKinds(t *testing.T, browser *chromium) {
+	_, b := visit(t, browser, scene{config: shop, nodes: 3}, "#/resource/vip")
+	b.see("IPv4 or IPv6 address")
+	b.click("Configuration")
+	b.click("Fencing level")
+	b.fill("target", "node2")
+	b.fill("devices", "power")
+	b.text("node2: power")
+	b.fill("Object", "")
+	b.click("Bundle of containers")
+	b.fill("Name", "box")
+	b.fill("Add to box", "podman")
+	b.fill("image", "localhost/shop")
+	b.text("localhost/shop")
+	b.screens("form-bundle")
+	b.click("Show what it does")
+	b.see("Do it")
+}

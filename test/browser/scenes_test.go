@@ -70,7 +70,7 @@ func (s scene) build(t *testing.T) *cib.Elem {
 			t.Fatalf("the scene's configuration, line %d: %s", p.Line, p.Msg)
 		}
 	}
-	root = play(t, root, up...)
+	root = play(t, root.With("have-quorum", "1"), up...)
 	for range 3 {
 		root = settle(root)
 	}

@@ -12,8 +12,10 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -36,6 +38,28 @@ type stage struct {
 	url    string
 	gate   *access.Gate
 	daemon *http.Server
+	// tickets answers the requests about them; a test that needs it sets it before it opens a page.
+	tickets func(context.Context, ops.Request) (any, error)
+	ahead   atomic.Int64 // how far the daemon's clock is
+}
+
+// Do implements web.Cluster.
+func (s *stage) Do(ctx context.Context, user string, asked ops.Request) (any, error) {
+	switch asked.(type) {
+	case ops.ReadTickets, ops.ForeseeTicket, ops.ChangeTicket:
+		return s.tickets(ctx, asked)
+	}
+	return s.Cluster.Do(ctx, user, asked)
+}
+
+func (s *stage) now() time.Time { return time.Now().Add(time.Duration(s.ahead.Load())) }
+
+// check ends the test on an error.
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }
 
 // raise starts the console for a cluster; it ends with the test.
@@ -50,19 +74,25 @@ func raiseAt(t *testing.T, c *fake.Cluster, self string, others map[string]strin
 	}
 	defer port.Close()
 	s := &stage{Cluster: c, url: "https://" + port.Addr().String()}
-	key := []byte("a key for these tests alone, and no other")
-	s.gate = access.New(access.Config{Self: self, Log: slog.New(slog.DiscardHandler), Now: time.Now, Keys: func() [][]byte { return [][]byte{key} },
+	name := c.State().Cluster
+	key := []byte("a key for these tests alone, of the cluster " + name)
+	authority, err := access.NewAuthority(key, name, []string{"127.0.0.1"})
+	check(t, err)
+	registry, err := access.OpenRegistry(filepath.Join(t.TempDir(), "registry"), s.now, func([]access.Record) {})
+	check(t, err)
+	s.gate = access.New(access.Config{Self: self, Log: slog.New(slog.DiscardHandler), Now: s.now, Keys: func() [][]byte { return [][]byte{key} },
 		Nodes: func() []string { return []string{"node1", "node2", "node3"} }, Open: func() (string, error) { return s.url, nil }, Account: web.AccountOf,
-		Group: "haclient", Owner: web.Owner, Password: func(context.Context, string, *string) error {
+		Group: "haclient", Owner: web.Owner, Password: func(_ context.Context, _ string, password *string) error {
+			if password == nil {
+				return nil
+			}
 			return ops.Problemf(ops.Denied, "user or password is wrong")
 		},
-		Tell: func(string) {}})
-	api := web.New(web.Config{Cluster: c, Gate: s.gate, Deeds: c.Log})
+		Registry: registry, Authority: func() (*access.Authority, error) { return authority, nil },
+		Consoles: func() map[string]string { return map[string]string{self: s.url} },
+		Tell:     func(string) {}})
+	api := web.New(web.Config{Cluster: s, Gate: s.gate, Deeds: c.Log})
 	t.Cleanup(func() { api.Close() })
-	authority, err := access.NewAuthority(key, "shop", []string{"127.0.0.1"})
-	if err != nil {
-		t.Fatal(err)
-	}
 	certificate, err := authority.Issue(self, []string{"127.0.0.1"}, time.Now())
 	if err != nil {
 		t.Fatal(err)
@@ -140,7 +170,7 @@ func (o *one) Addr() net.Addr { return o.addr }
 // link is the way in for a user; then is the page that it leads to.
 func (s *stage) link(t *testing.T, user string, mode ops.Mode, then string) string {
 	t.Helper()
-	link, err := s.gate.Invite(cib.Account{Name: user}, mode)
+	link, err := s.gate.Invite(cib.Account{Name: user, Groups: []string{"haclient"}}, mode)
 	if err != nil {
 		t.Fatal(err)
 	}

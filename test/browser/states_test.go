@@ -134,6 +134,9 @@ func testStates(t *testing.T, browser *chromium) {
 			b.t = t
 			turn(c, x.cluster(t))
 			b.see(x.see...)
+			if len(c.CIB().Path("configuration", "resources").Kids()) == 0 { // an empty cluster does not look well
+				b.until(`!document.querySelector(".sentence.ok")`)
+			}
 			b.picture("state-" + strings.ReplaceAll(x.name, " ", "-"))
 			b.axe()
 		})

@@ -1,0 +1,149 @@
+//go:build browser
+
+package browser
+
+import (
+	"encoding/base64"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+)
+
+// ground is a playground of three real nodes, driven by the commands that a newcomer types.
+type ground struct {
+	t    *testing.T
+	dir  string
+	link string // that its start printed
+}
+
+func playground(t *testing.T) *ground {
+	if os.Geteuid() != 0 {
+		t.Fatal("real nodes need root; -skip TestConsole/playground leaves them out")
+	}
+	g := &ground{t: t, dir: filepath.Join(t.TempDir(), "g")}
+	config := filepath.Join(t.TempDir(), "shop.crm")
+	check(t, os.WriteFile(config, []byte(many(3)+"rsc_defaults resource-stickiness=100\n"), 0o644))
+	said := g.run("--detach", "--plain", config)
+	t.Cleanup(func() { g.run("down") })
+	if g.link = regexp.MustCompile(`https://\S+`).FindString(said); g.link == "" {
+		t.Fatalf("the playground prints no link:\n%s", said)
+	}
+	return g
+}
+
+func (g *ground) run(args ...string) string {
+	g.t.Helper()
+	return output(g.t, *binary, append([]string{"playground", "--dir", g.dir}, args...)...)
+}
+
+// on runs a shell's line on a node.
+func (g *ground) on(node, line string) string {
+	g.t.Helper()
+	return g.run("exec", node, "--", "sh", "-ec", line)
+}
+
+// fetch copies a file from a node.
+func (g *ground) fetch(node, pattern string) string {
+	g.t.Helper()
+	data, err := base64.StdEncoding.DecodeString(g.on(node, "base64 "+pattern))
+	check(g.t, err)
+	file := filepath.Join(g.t.TempDir(), "fetched")
+	check(g.t, os.WriteFile(file, data, 0o600))
+	return file
+}
+
+// console is the address of the console of the node with that number.
+func (g *ground) console(number string) string {
+	at, _, _ := strings.Cut(g.link, "/#")
+	return strings.Replace(at, "127.0.0.1", "127.0.0."+number, 1)
+}
+
+func output(t *testing.T, program string, args ...string) string {
+	t.Helper()
+	out, err := exec.Command(program, args...).CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s %q: %v\n%s", program, args, err, out)
+	}
+	return string(out)
+}
+
+// certified starts a browser that has imported a certificate, and presents it without asking.
+func certified(t *testing.T, file, password string) *chromium {
+	home := t.TempDir()
+	store, profile := filepath.Join(home, ".pki/nssdb"), filepath.Join(home, "profile/Default")
+	check(t, os.MkdirAll(store, 0o700))
+	check(t, os.MkdirAll(profile, 0o700))
+	output(t, "certutil", "-d", "sql:"+store, "-N", "--empty-password") // Debian's libnss3-tools
+	output(t, "pk12util", "-d", "sql:"+store, "-i", file, "-W", password)
+	check(t, os.WriteFile(filepath.Join(profile, "Preferences"),
+		[]byte(`{"profile":{"content_settings":{"exceptions":{"auto_select_certificate":{"https://*,*":{"setting":{"filters":[{}]}}}}}}}`), 0o600))
+	return launch(t, chromedp.Env("HOME="+home), chromedp.UserDataDir(filepath.Dir(profile)))
+}
+
+// These need real daemons: the ways in, a shell's changes, an invitation, a ticket,
+// crm_report, a power cut.
+func testPlayground(t *testing.T, browser *chromium) {
+	g := playground(t)
+	b := browser.open(t, g.link, desk)
+	b.see("All services run", "3 of 3 votes")
+	g.on("node2", "mainstay resource stop s2")
+	b.see("told to be stopped")
+	b.click("Log")
+	b.see("mainstay resource stop s2")
+	b.click("More")
+	b.click("Add a node …")
+	b.click("Make a token")
+	b.see("mainstay join mainstay1-")
+	b.click("Close")
+
+	g.on("node1", `mkdir -p /etc/booth; printf 'site = 127.0.0.1\nticket = orders\n' >/etc/booth/booth.conf
+		mainstay crm configure rsc_ticket t orders: s1 loss-policy=stop`)
+	b.click("Sites")
+	b.carry("Grant to 127.0.0.1", "s1 starts")
+	b.carry("Standby", "s1 stops")
+	b.see("in standby here")
+	g.on("node1", `mainstay plan -- ticket revoke orders | grep 'revoke ticket orders from 127.0.0.1'
+		script -qc 'mainstay status' /dev/null | grep 'if it dies now'
+		mainstay crm configure delete t`)
+
+	g.on("node2", "groupadd -f haclient; useradd -G haclient ann; useradd -G haclient -e 2001-01-01 old; printf 'ann:sesame\\nold:sesame\\n' | chpasswd")
+	for _, x := range [][2]string{{"ann", "3 of 3 votes"}, {"old", "has expired"}} {
+		user := browser.open(t, g.console("2"), desk)
+		user.click("User")
+		user.press(x[0] + "\tsesame\r")
+		user.see(x[1])
+	}
+
+	said := strings.Fields(g.on("node2", "mainstay console certificate laptop /run/ann.p12 --user ann"))
+	laptop := certified(t, g.fetch("node2", "/run/ann.p12"), said[len(said)-1])
+	ann := laptop.open(t, g.console("3"), desk)
+	ann.click("More")
+	ann.see("Log out ann")
+
+	g.on("node1", "crm_report --single-node --no-search --from 00:00 --dest /run/night")
+	b.click("History")
+	b.upload(g.fetch("node1", "/run/night.tar.*"))
+	b.see("This is a report", "night", "node1-input-", "told to be stopped")
+	b.picture("crm-report")
+
+	// The page outlives its node. That node misses a revocation, and hears of it on its return.
+	b.click("Now")
+	g.run("power", "off", "node1")
+	b.see("node1 is offline", "2 of 3 votes")
+	b.click("History")
+	b.see("Stop s2", "the membership changed")
+	b.picture("real-history")
+	g.on("node2", "mainstay console revoke $(mainstay console credentials | awk '/laptop/ {print $1}')")
+	ann.see("this certificate has expired, was revoked")
+	ann.screens("certificate-revoked")
+	g.run("power", "on", "node1")
+	b.click("Now")
+	b.see("3 of 3 votes")
+	b.gone("node1 is")
+	laptop.open(t, g.console("1"), desk).see("was revoked")
+}
