@@ -13,14 +13,14 @@ import (
 )
 
 // Survival works out what each member's death would cost now. The node's state tells the
-// votes; without it the death costs no quorum.
-func Survival(in sched.Input, node *ops.State, pace *Pace) ops.Survival {
+// votes; without it the death costs no quorum. Names in only leave the other members out.
+func Survival(in sched.Input, node *ops.State, pace *Pace, only ...string) ops.Survival {
 	out := ops.Survival{Version: cib.VersionOf(in.CIB).String(), At: in.Now, Nodes: []ops.NodeLoss{}}
 	devices := fence.FromCIB(in.CIB)
 	planner := new(sched.Planner) // most is the same for each node
 	before := planner.Unpack(in)
 	for _, n := range before.Nodes {
-		if !n.Online || n.Kind != status.Member || n.Unclean {
+		if !n.Online || n.Kind != status.Member || n.Unclean || len(only) > 0 && !slices.Contains(only, n.Name) {
 			continue
 		}
 		loss := ops.NodeLoss{Node: n.Name, Level: LevelOf(nil)}

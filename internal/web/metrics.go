@@ -33,7 +33,11 @@ func (s *Server) serveMetrics(w http.ResponseWriter, _ *http.Request) {
 		}
 		fmt.Fprint(w, operationMetrics(snap.CIB))
 	}
-	fmt.Fprint(w, nodeMetrics(snap)+measuredMetrics(snap)+processMetrics())
+	var probed Probed
+	if s.probe != nil {
+		probed = s.probe(snap)
+	}
+	fmt.Fprint(w, probedMetrics(probed)+nodeMetrics(snap)+measuredMetrics(snap)+processMetrics())
 }
 
 // nodeMetrics is the state of the daemon.

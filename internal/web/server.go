@@ -26,9 +26,10 @@ const maxBody = 3 * ops.MaxChange
 // Config is what a server needs.
 type Config struct {
 	Cluster Cluster
-	Log     *slog.Logger   // nil: no log
-	Gate    *access.Gate   // of the console; nil: there is none
-	Deeds   func(ops.Deed) // is told what users did; nil: nobody is
+	Log     *slog.Logger            // nil: no log
+	Gate    *access.Gate            // of the console; nil: there is none
+	Deeds   func(ops.Deed)          // is told what users did; nil: nobody is
+	Probe   func(*ops.State) Probed // adds to the metrics; may be nil
 }
 
 // Server answers API requests about one node.
@@ -38,11 +39,12 @@ type Server struct {
 	http    *http.Server
 	gate    *access.Gate
 	deeds   func(ops.Deed)
+	probe   func(*ops.State) Probed
 }
 
 // New makes a server; Serve starts it.
 func New(cfg Config) *Server {
-	s := &Server{cluster: cfg.Cluster, log: cfg.Log, gate: cfg.Gate, deeds: cfg.Deeds}
+	s := &Server{cluster: cfg.Cluster, log: cfg.Log, gate: cfg.Gate, deeds: cfg.Deeds, probe: cfg.Probe}
 	if s.log == nil {
 		s.log = slog.New(slog.DiscardHandler)
 	}
