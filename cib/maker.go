@@ -9,7 +9,10 @@ import (
 // remote node, which has the node's name, the machine that is a guest node (remote-node),
 // or the bundle whose replica it is. It is nil if there is none.
 func NodeMaker(resources *Elem, node string) *Elem {
-	var maker *Elem
+	maker := resources.ChildID("primitive", node) // as most are, of which there may be a thousand
+	if maker != nil {
+		return maker
+	}
 	resources.Walk(func(e *Elem) bool {
 		if e.ID() == node || isGuest(e, node) || e.Name() == "bundle" && hasReplica(e, node) {
 			maker = e

@@ -1,5 +1,7 @@
 package cib
 
+import "slices"
+
 // AppendXML appends the element as XML. With indent, each element stands on a
 // line of its own, two spaces deeper than its parent, as libxml2 writes it;
 // without, there is no white space between elements.
@@ -11,7 +13,19 @@ func (e *Elem) AppendXML(dst []byte, indent bool) []byte {
 	if indent {
 		d = 0
 	}
-	return e.append(dst, d)
+	return e.append(slices.Grow(dst, e.size()), d)
+}
+
+// size is about how long the element is as XML, without indentation.
+func (e *Elem) size() int {
+	n := 2*len(e.name) + len(e.text) + 5
+	for i := range e.attrs {
+		n += len(e.attrs[i].Name) + len(e.attrs[i].Value) + 4
+	}
+	for _, k := range e.kids {
+		n += k.size()
+	}
+	return n
 }
 
 // String is the element as indented XML.

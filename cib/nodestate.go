@@ -1,0 +1,35 @@
+package cib
+
+// LeftAt is the transient attribute of a remote node that has asked to leave, until it is
+// back: its address.
+const LeftAt = "#left-at"
+
+// Transient looks an attribute up in a <node_state>, in the set with an id or, for "", in all.
+func Transient(state *Elem, set, name string) (string, bool) {
+	for ia := range state.Child("transient_attributes").Named("instance_attributes") {
+		if set != "" && ia.ID() != set {
+			continue
+		}
+		for nv := range ia.Named("nvpair") {
+			if nv.Get("name") == name {
+				return nv.Get("value"), true
+			}
+		}
+	}
+	return "", false
+}
+
+// NodeState is the <node_state> of the node with a name, nil if there is none.
+func NodeState(root *Elem, name string) *Elem {
+	for ns := range root.Child("status").Named("node_state") {
+		if ns.Get("uname") == name {
+			return ns
+		}
+	}
+	return nil
+}
+
+// RemoteState is a <node_state> of a remote or guest node that says nothing else.
+func RemoteState(name string) *Elem {
+	return New("node_state", Attr{"id", name}, Attr{"uname", name}, Attr{"remote_node", "true"})
+}
