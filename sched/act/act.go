@@ -18,7 +18,8 @@ type Maker struct {
 	notifier *Notifier
 
 	Stay map[string]bool // resources that do not migrate live, because that would wait for itself
-	// AtOnce has what moves to a remote node leave its old place before that node can be reached.
+	// AtOnce has what moves to a remote node leave its old place before that node can be reached,
+	// and a connection move before anything is stopped through it.
 	AtOnce bool
 }
 

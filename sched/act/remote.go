@@ -103,6 +103,9 @@ func (p *Maker) orderOnGuest(a *model.Action) {
 func (p *Maker) orderOnRemote(a *model.Action) {
 	c := a.Node.RemoteRsc
 	state := connectionOf(a.Node)
+	if p.AtOnce && state == connected && c.AssignedTo != c.Current() {
+		state = resting
+	}
 	switch a.Task {
 	case "start", "promote":
 		extra := model.OrderKind(0)

@@ -166,7 +166,7 @@ func (p *Judge) expired(h *History) bool {
 			p.RecheckAt(lastFail + (r.FailTimeout+999)/1000 + 1)
 		case lastFail > 0 && !exp: // the count is void, and cleared once this record is as old
 			p.RecheckAt(limit)
-		case !exp && h.probe() && !h.telling(): // nobody counts it, and it keeps the resource away all the same
+		case !exp && h.RC != h.Want && !(h.probe() && h.telling()): // nobody counts it, and it keeps the resource away all the same
 			p.RecheckAt(limit)
 		}
 	}

@@ -74,7 +74,7 @@ func (p *Judge) ReadStatus() {
 		if !n.IsRemote() {
 			continue
 		}
-		if n.Shutdown && n.RemoteRsc != nil {
+		if _, away := cib.Transient(n.State, "", cib.LeftAt); (away || n.Shutdown) && n.RemoteRsc != nil {
 			n.RemoteRsc.NextRole = model.RoleStopped
 		}
 		if !n.Unpacked {
