@@ -81,7 +81,7 @@ func (p *Maker) startsAfterFence(r *model.Resource, f *model.Action) {
 		case model.NeedFencing:
 			p.agenda.Order(f, a, model.OrdOptional)
 		case model.NeedQuorum:
-			if a.Task == "start" && r.Allowed[f.Node.Idx].OK && !settledOn(r, f.Node) {
+			if a.Task == "start" && r.Allowed.At(f.Node.Idx).OK && !settledOn(r, f.Node) {
 				p.agenda.Order(f, a, model.OrdOptional|model.OrdUnrunnable)
 			}
 		}

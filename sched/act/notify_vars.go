@@ -32,7 +32,7 @@ func (p *Notifier) notifyVars(d *notifyData) {
 	clo := d.r.Uber(false)
 	for i, n := range p.Nodes {
 		all = append(all, n.Name)
-		if clo.Allowed[i].OK {
+		if clo.Allowed.At(i).OK {
 			avail = append(avail, n.Name)
 		}
 	}

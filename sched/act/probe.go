@@ -11,6 +11,7 @@ import (
 
 // ProbeAll looks for every resource on every node of which nothing is known.
 func (p *Maker) ProbeAll() {
+	anywhere, only := p.probePlaces()
 	for _, n := range p.Nodes {
 		if !n.Online && n.Kind == status.Remote && n.RemoteRsc != nil && connectionOf(n) == broken {
 			p.agenda.Condemn(n, report.Peril{Kind: report.DangerHopeless}, false)
@@ -18,10 +19,40 @@ func (p *Maker) ProbeAll() {
 		if !n.Online || n.Unclean || n.NoProbes {
 			continue
 		}
-		for _, r := range p.Top {
-			p.probe(r, n)
+		here := anywhere
+		if len(only[n]) > 0 {
+			here = slices.Concat(anywhere, only[n])
+			slices.Sort(here)
+		}
+		for _, i := range here {
+			p.probe(p.Top[i], n)
 		}
 	}
+}
+
+// probePlaces sorts the resources, by their places in Top, into those that may be looked for
+// anywhere and those for some nodes only: a cloud has thousands of these, and of nodes.
+func (p *Maker) probePlaces() (anywhere []int, only map[*model.Node][]int) {
+	only = map[*model.Node][]int{}
+	members := slices.DeleteFunc(slices.Clone(p.Nodes), (*model.Node).IsRemote)
+	for i, r := range p.Top {
+		nodes := p.Nodes
+		switch {
+		case r.Kind != model.Primitive:
+		case r.FenceDevice || r.RemoteNode != nil:
+			nodes = members
+		case r.Exclusive:
+			nodes = r.Allowed.Named(p.Nodes)
+		}
+		if len(nodes) == len(p.Nodes) {
+			anywhere = append(anywhere, i)
+			continue
+		}
+		for _, n := range nodes {
+			only[n] = append(only[n], i)
+		}
+	}
+	return anywhere, only
 }
 
 // probe makes the probe of a resource on a node if one is needed.
@@ -50,7 +81,7 @@ func (p *Maker) probe(r *model.Resource, n *model.Node) bool {
 	if r.Container != nil && r.RemoteNode == nil && !r.Bundled() {
 		return false
 	}
-	c := r.Allowed[n.Idx]
+	c := r.Allowed.At(n.Idx)
 	if r.Exclusive || r.Uber(false).Exclusive {
 		if !c.OK || c.Discover != model.DiscoverExclusive {
 			return false
@@ -137,8 +168,8 @@ func guestWillStop(n *model.Node) bool {
 // instance that is known on the node or, if none is, will be there, or any.
 func (p *Maker) probeClone(r *model.Resource, n *model.Node) bool {
 	if r.Exclusive {
-		if c := r.Allowed[n.Idx]; !c.OK || c.Discover != model.DiscoverExclusive {
-			r.Allowed[n.Idx].OK = false
+		if c := r.Allowed.At(n.Idx); !c.OK || c.Discover != model.DiscoverExclusive {
+			r.Allowed.Row(n.Idx).OK = false
 			return false
 		}
 	}

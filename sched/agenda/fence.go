@@ -130,6 +130,6 @@ func (p *Agenda) CanFence(n *model.Node) bool {
 // seen from here, and run services for that one's partition.
 func (p *Agenda) takenOver(n *model.Node) bool {
 	return n.RemoteRsc != nil && slices.ContainsFunc(p.Nodes, func(m *model.Node) bool {
-		return m.Kind == status.Member && !m.Online && n.RemoteRsc.Allowed[m.Idx].OK
+		return m.Kind == status.Member && !m.Online && n.RemoteRsc.Allowed.At(m.Idx).OK
 	})
 }

@@ -57,7 +57,7 @@ func (p *Agenda) UnfenceChanged(r *model.Resource, n *model.Node, why string) {
 		return
 	}
 	for _, m := range p.Nodes {
-		if r.Allowed[m.Idx].OK {
+		if r.Allowed.At(m.Idx).OK {
 			p.demandUnfencing(m, why)
 		}
 	}

@@ -1,7 +1,6 @@
 package constraint
 
 import (
-	"mainstay/cib"
 	"mainstay/sched/model"
 )
 
@@ -9,12 +8,7 @@ import (
 // resource that is to be discovered only on the nodes named.
 func ApplyExclusive(r *model.Resource) {
 	if r.Exclusive || r.Uber(false).Exclusive {
-		for i := range r.Allowed {
-			c := &r.Allowed[i]
-			if c.Discover != model.DiscoverExclusive {
-				c.Score = -cib.Infinity
-			}
-		}
+		r.Allowed.Ban("not named", func(_ int, c model.Candidate) bool { return c.Discover != model.DiscoverExclusive })
 	}
 	for _, k := range r.Kids {
 		ApplyExclusive(k)

@@ -47,11 +47,13 @@ func (p *Binder) implyPrimitive(r *model.Resource) {
 // a bundle's connection off all that are named.
 func (p *Binder) avoidRemotes(r *model.Resource) {
 	r.Each(func(x *model.Resource) {
-		for i, n := range p.Nodes {
-			if n.IsRemote() && (n.RemoteRsc != nil || x.Bundled()) && x.Allowed[i].OK {
-				x.Allowed[i].Score = -cib.Infinity
-			}
+		rule, bundled := "connected nodes", x.Bundled()
+		if bundled {
+			rule = "no members"
 		}
+		x.Allowed.Ban(rule, func(i int, c model.Candidate) bool {
+			return c.OK && p.Nodes[i].IsRemote() && (p.Nodes[i].RemoteRsc != nil || bundled)
+		})
 	})
 }
 

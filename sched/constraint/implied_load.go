@@ -8,7 +8,7 @@ func (p *Binder) implyLoad(r *model.Resource) {
 		p.agenda.Add(model.Ordering{FirstRsc: r, FirstTask: "stop", Then: p.loadStopped(n), Kind: model.OrdLoad})
 	}
 	for _, n := range p.Nodes {
-		if !r.Allowed[n.Idx].OK {
+		if !r.Allowed.At(n.Idx).OK {
 			continue
 		}
 		m := p.loadStopped(n)

@@ -9,7 +9,7 @@ func (p *Binder) implyUnfencing(r *model.Resource) {
 		return
 	}
 	for _, n := range p.Nodes {
-		if !r.Allowed[n.Idx].OK {
+		if !r.Allowed.At(n.Idx).OK {
 			continue
 		}
 		u := p.agenda.Unfence(n)

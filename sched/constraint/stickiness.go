@@ -17,7 +17,7 @@ func (p *Binder) ApplyStickiness() {
 				return
 			}
 			n := r.RunningOn[0]
-			if !p.Options.Symmetric && !r.Allowed[n.Idx].OK {
+			if !p.Options.Symmetric && !r.Allowed.At(n.Idx).OK {
 				return
 			}
 			p.prefs.ScoreNow(r, n, r.Stickiness, report.CauseStickiness, "resource-stickiness")

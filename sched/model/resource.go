@@ -94,7 +94,7 @@ type Found struct {
 
 // Preferred is what draws a resource to which nodes (package preference).
 type Preferred struct {
-	Allowed   []Candidate // by Node.Idx
+	Allowed   Table
 	Locs      []*Location
 	Exclusive bool // resource-discovery=exclusive somewhere
 	Tickets   []*TicketBond

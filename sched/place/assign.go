@@ -16,7 +16,7 @@ func (p *Placer) Assign(r *model.Resource, n *model.Node, force, stopIfFail bool
 		return
 	}
 	if !force && n != nil {
-		c := r.Allowed[n.Idx]
+		c := r.Allowed.At(n.Idx)
 		if c.Score < 0 || !canRun(r, n, false, true) && !n.IsGuest() {
 			if stopIfFail {
 				r.NextRole = model.RoleStopped
@@ -45,7 +45,7 @@ func (p *Placer) Assign(r *model.Resource, n *model.Node, force, stopIfFail bool
 		}
 		return
 	}
-	r.AssignedTo, r.PlacedScore = n, r.Allowed[n.Idx].Score
+	r.AssignedTo, r.PlacedScore = n, r.Allowed.At(n.Idx).Score
 	if force { // it is there, whatever its own scores say
 		r.PlacedScore = n.Base
 		if !n.Online || n.Shutdown {

@@ -22,12 +22,12 @@ func (p *Placer) placeBundle(r *model.Resource, stopIfFail bool) *model.Node {
 	}
 	if c := r.Bundle.Child; c != nil {
 		for i, n := range p.Nodes {
-			if !c.Allowed[i].OK {
+			if !c.Allowed.At(i).OK {
 				continue
 			}
-			c.Allowed[i].Score = -cib.Infinity
+			c.Allowed.Row(i).Score = -cib.Infinity
 			if r.HasGuest(n) {
-				c.Allowed[i].Score = 0
+				c.Allowed.Row(i).Score = 0
 			}
 		}
 		p.Place(c, nil, stopIfFail)
@@ -55,7 +55,7 @@ func (p *Placer) placeReplica(rep *model.Replica, stopIfFail bool) {
 		return
 	}
 	for i, n := range p.Nodes {
-		c := &rep.Child.Allowed[i]
+		c := rep.Child.Allowed.Row(i)
 		switch {
 		case !c.OK:
 		case n != rep.Node:

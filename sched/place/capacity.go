@@ -70,7 +70,7 @@ func (p *Placer) sortByNeed(order []*model.Resource) {
 	for _, r := range order {
 		tables[r] = p.addScores(r, r, nil, nil, 1, mergeFlags{forward: true})
 		if tables[r] == nil {
-			tables[r] = r.Allowed
+			tables[r] = r.Allowed.Rows()
 		}
 	}
 	nodes := p.sortNodesByLoad()

@@ -15,19 +15,19 @@ func (p *Placer) choose(r *model.Resource, prefer *model.Node) *model.Node {
 	}
 	best := p.bestNode(r)
 	if prefer != nil {
-		c := r.Allowed[prefer.Idx]
-		if c.OK && c.Score >= 0 && best != nil && c.Score >= r.Allowed[best.Idx].Score && prefer.Available() {
+		c := r.Allowed.At(prefer.Idx)
+		if c.OK && c.Score >= 0 && best != nil && c.Score >= r.Allowed.At(best.Idx).Score && prefer.Available() {
 			return prefer
 		}
 	}
 	if best == nil {
 		return nil
 	}
-	bestScore := r.Allowed[best.Idx].Score
+	bestScore := r.Allowed.At(best.Idx).Score
 	if up := r.Parent; up != nil && up.Kind == model.Clone && up.Unique || bestScore <= 0 || !best.Available() {
 		return best
 	}
-	if cur := r.Current(); cur != nil && canRun(r, cur, true, false) && r.Allowed[cur.Idx].Score == bestScore {
+	if cur := r.Current(); cur != nil && canRun(r, cur, true, false) && r.Allowed.At(cur.Idx).Score == bestScore {
 		return cur
 	}
 	return best
@@ -39,7 +39,7 @@ func canRun(r *model.Resource, n *model.Node, withScore, withGuest bool) bool {
 		return false
 	}
 	if withScore {
-		if c := r.Allowed[n.Idx]; !c.OK || c.Score < 0 {
+		if c := r.Allowed.At(n.Idx); !c.OK || c.Score < 0 {
 			return false
 		}
 	}
@@ -68,9 +68,18 @@ func (p *Placer) bestNode(r *model.Resource) *model.Node {
 		}
 		return nil
 	}
+	if named := r.Allowed.Named(p.Nodes); len(named) < len(p.Nodes) {
+		if best := p.bestOf(named, r, active); canRun(r, best, true, false) {
+			return best
+		}
+	}
+	return p.bestOf(p.Nodes, r, active)
+}
+
+func (p *Placer) bestOf(nodes []*model.Node, r *model.Resource, active *model.Node) *model.Node {
 	var best *model.Node
-	for _, n := range p.Nodes {
-		if r.Allowed[n.Idx].OK && (best == nil || p.betterNode(r, n, best, active) < 0) {
+	for _, n := range nodes {
+		if r.Allowed.At(n.Idx).OK && (best == nil || p.betterNode(r, n, best, active) < 0) {
 			best = n
 		}
 	}
@@ -81,7 +90,7 @@ func (p *Placer) bestNode(r *model.Resource) *model.Node {
 func (p *Placer) sortNodes(r *model.Resource, active *model.Node) []*model.Node {
 	out := make([]*model.Node, 0, len(p.Nodes))
 	for _, n := range p.Nodes {
-		if r.Allowed[n.Idx].OK {
+		if r.Allowed.At(n.Idx).OK {
 			out = append(out, n)
 		}
 	}
@@ -93,10 +102,10 @@ func (p *Placer) sortNodes(r *model.Resource, active *model.Node) []*model.Node 
 func (p *Placer) betterNode(r *model.Resource, a, b, active *model.Node) int {
 	sa, sb := -cib.Infinity, -cib.Infinity
 	if a.Available() {
-		sa = r.Allowed[a.Idx].Score
+		sa = r.Allowed.At(a.Idx).Score
 	}
 	if b.Available() {
-		sb = r.Allowed[b.Idx].Score
+		sb = r.Allowed.At(b.Idx).Score
 	}
 	switch {
 	case sa != sb:

@@ -21,7 +21,7 @@ func TestTheBestNodeIsTheFirstOfAllSorted(t *testing.T) {
 		for _, n := range nodes {
 			n.Online, n.Load = rapid.Bool().Draw(t, "online"), small.Draw(t, "load")
 			n.Util = map[string]int{"cpu": small.Draw(t, "cpu"), "memory": small.Draw(t, "memory")}
-			r.Allowed = append(r.Allowed, model.Candidate{OK: rapid.Bool().Draw(t, "known"), Score: small.Draw(t, "score")})
+			r.Allowed.Swap(append(r.Allowed.Rows(), model.Candidate{OK: rapid.Bool().Draw(t, "known"), Score: small.Draw(t, "score")}))
 		}
 		if rapid.Bool().Draw(t, "active") {
 			r.RunningOn = nodes[2:3]

@@ -42,8 +42,8 @@ func (p *Placer) placeClone(r *model.Resource, stopIfFail bool) *model.Node {
 func (p *Placer) placeInstances(r *model.Resource, insts []*model.Resource, total, perNode int) {
 	avail := 0
 	for i, n := range p.Nodes {
-		r.Allowed[i].Count = 0
-		if r.Allowed[i].OK && canRun(r, n, false, false) {
+		r.Allowed.Row(i).Count = 0
+		if r.Allowed.At(i).OK && canRun(r, n, false, false) {
 			avail++
 		}
 	}
@@ -91,7 +91,7 @@ func stayNode(r, k *model.Resource, best int) *model.Node {
 	if !n.Available() {
 		return nil
 	}
-	if c := r.Allowed[n.Idx]; c.OK && int(c.Count) >= best {
+	if c := r.Allowed.At(n.Idx); c.OK && int(c.Count) >= best {
 		return nil
 	}
 	return n
@@ -107,8 +107,8 @@ func (p *Placer) tryInstance(r, k *model.Resource, prefer *model.Node, perNode i
 	if n == nil {
 		n = k.PlacedOn()
 	}
-	if n != nil && r.Allowed[n.Idx].OK {
-		r.Allowed[n.Idx].Count++
+	if n != nil && r.Allowed.At(n.Idx).OK {
+		r.Allowed.Row(n.Idx).Count++
 	}
 	return n
 }
@@ -116,11 +116,11 @@ func (p *Placer) tryInstance(r, k *model.Resource, prefer *model.Node, perNode i
 // banFull bans an instance from nodes that cannot take another one.
 func (p *Placer) banFull(r, k *model.Resource, perNode int) {
 	for i, n := range p.Nodes {
-		c := &k.Allowed[i]
+		c := k.Allowed.Row(i)
 		if !c.OK {
 			continue
 		}
-		switch up := r.Allowed[i]; {
+		switch up := r.Allowed.At(i); {
 		case k.Removed, !n.Available(), !up.OK, up.Score < 0, int(up.Count) >= perNode:
 			c.Score = -cib.Infinity
 		}
@@ -140,7 +140,7 @@ func (p *Placer) placeEarly(r, k *model.Resource, cur *model.Node, perNode, avai
 		return false
 	}
 	saved := p.saveTables(k)
-	counts := p.takeTable(r.Allowed)
+	counts := p.takeTable(r.Allowed.Rows())
 	var got *model.Node
 	for claims := 0; claims < avail; {
 		got = p.tryInstance(r, k, cur, perNode)
@@ -156,15 +156,15 @@ func (p *Placer) placeEarly(r, k *model.Resource, cur *model.Node, perNode, avai
 		p.unassign(k)
 		got = nil
 	}
-	for i := range r.Allowed {
-		r.Allowed[i].Count = counts[i].Count
+	for i := range r.Allowed.Rows() {
+		r.Allowed.Row(i).Count = counts[i].Count
 	}
 	p.giveTable(counts)
 	p.giveSaved(saved)
 	if got == nil {
 		return false
 	}
-	r.Allowed[got.Idx].Count++
+	r.Allowed.Row(got.Idx).Count++
 	return true
 }
 
@@ -177,14 +177,14 @@ type savedTable struct {
 func (p *Placer) saveTables(k *model.Resource) []savedTable {
 	var out []savedTable
 	k.Each(func(x *model.Resource) {
-		out = append(out, savedTable{x, p.takeTable(x.Allowed), x.NextRole})
+		out = append(out, savedTable{x, p.takeTable(x.Allowed.Rows()), x.NextRole})
 	})
 	return out
 }
 
 func restoreTables(saved []savedTable) {
 	for _, s := range saved {
-		copy(s.r.Allowed, s.table)
+		copy(s.r.Allowed.Rows(), s.table)
 	}
 }
 

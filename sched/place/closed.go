@@ -14,7 +14,7 @@ func (p *Placer) tellClosed(r *model.Resource) {
 	for i, n := range p.Nodes {
 		if why := closed(n); why != 0 {
 			p.Reason(r, n, why, "", -cib.Infinity, "")
-		} else if !r.Allowed[i].OK && !n.Bundled {
+		} else if !r.Allowed.At(i).OK && !n.Bundled {
 			p.Reason(r, n, report.CauseClosed, "", -cib.Infinity, "")
 		}
 	}

@@ -30,7 +30,7 @@ func (p *Placer) heedColocations(r *model.Resource, stopIfFail bool) {
 func (p *Placer) followPrimary(r *model.Resource, c *model.Colocation, stopIfFail bool) {
 	var saved []model.Candidate
 	if c.DepRole >= model.RolePromoted || c.Score < 0 && c.Score > -cib.Infinity {
-		saved = p.takeTable(r.Allowed)
+		saved = p.takeTable(r.Allowed.Rows())
 	}
 	if c.Explicit && c.Prim.Assigning && c.Prim.Kind == model.Primitive {
 		p.Warn(c.ID, "the colocation of "+c.Dep.ID+" with "+c.Prim.ID+" closes a loop, which is broken here", "remove one colocation of the loop")
@@ -39,8 +39,8 @@ func (p *Placer) followPrimary(r *model.Resource, c *model.Colocation, stopIfFai
 		p.Place(c.Prim, nil, stopIfFail)
 	}
 	p.applyColoc(r, c.Prim, c, true)
-	if saved != nil && !p.anyNode(r.Allowed) {
-		r.Allowed, saved = saved, r.Allowed
+	if saved != nil && !p.anyNode(r.Allowed.Rows()) {
+		saved = r.Allowed.Swap(saved)
 	}
 	if saved != nil {
 		p.giveTable(saved)
@@ -53,7 +53,7 @@ func (p *Placer) addDependent(r *model.Resource, c *model.Colocation, nonNeg boo
 	if !c.Influences(nil) {
 		return
 	}
-	r.Allowed = p.merge(r.Allowed, c.Dep, r, c, float64(c.Score)/cib.Infinity, mergeFlags{active: true, nonNeg: nonNeg})
+	r.Allowed.Swap(p.merge(r.Allowed.Rows(), c.Dep, r, c, float64(c.Score)/cib.Infinity, mergeFlags{active: true, nonNeg: nonNeg}))
 }
 
 // applyColoc lets the place of a primary count for a dependent.
@@ -192,7 +192,7 @@ func (p *Placer) colocScores(dep, prim *model.Resource, c *model.Colocation) {
 		return
 	}
 	value := colocAttr(at, c, prim)
-	work := p.takeTable(dep.Allowed)
+	work := p.takeTable(dep.Allowed.Rows())
 	for i, n := range p.Nodes {
 		if !work[i].OK {
 			continue
@@ -210,7 +210,7 @@ func (p *Placer) colocScores(dep, prim *model.Resource, c *model.Colocation) {
 	}
 	if c.Score <= -cib.Infinity || c.Score >= cib.Infinity || p.anyNode(work) {
 		p.colocReasons(dep, work, c)
-		work, dep.Allowed = dep.Allowed, work
+		work = dep.Allowed.Swap(work)
 	}
 	p.giveTable(work)
 }
@@ -220,7 +220,7 @@ func (p *Placer) colocReasons(dep *model.Resource, work []model.Candidate, c *mo
 		return
 	}
 	for i := range work {
-		if d := work[i].Score - dep.Allowed[i].Score; d != 0 {
+		if d := work[i].Score - dep.Allowed.At(i).Score; d != 0 {
 			if work[i].Score <= -cib.Infinity {
 				d = -cib.Infinity
 			}

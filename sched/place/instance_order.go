@@ -76,7 +76,7 @@ func allowsNode(k *model.Resource, n *model.Node) bool {
 	if n == nil {
 		return true
 	}
-	c := k.Allowed[n.Idx]
+	c := k.Allowed.At(n.Idx)
 	return c.OK && c.Score >= 0
 }
 
@@ -85,7 +85,7 @@ func topAllows(k *model.Resource, n *model.Node) *model.Candidate {
 	if up == nil {
 		up = k
 	}
-	if c := &up.Allowed[n.Idx]; c.OK {
+	if c := up.Allowed.Row(n.Idx); c.OK {
 		return c
 	}
 	return nil

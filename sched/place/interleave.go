@@ -145,7 +145,7 @@ func (p *Placer) intersect(dep, prim *model.Resource, c *model.Colocation, at []
 		hosts[i] = hostFor(prim, n)
 	}
 	for i, n := range p.Nodes {
-		cd := &dep.Allowed[i]
+		cd := dep.Allowed.Row(i)
 		if !cd.OK {
 			continue
 		}

@@ -38,7 +38,7 @@ func (p *Placer) addScores(source, target *model.Resource, table []model.Candida
 	defer func() { source.Merging = false }()
 	var work []model.Candidate
 	if table == nil {
-		work = p.takeTable(source.Allowed)
+		work = p.takeTable(source.Allowed.Rows())
 	} else {
 		work = p.takeTable(table)
 		p.addMatching(work, source, target, c, factor, f.nonNeg)
@@ -148,7 +148,7 @@ func (p *Placer) makesRoom(c *model.Colocation, score int) bool {
 	}
 	places := 0
 	for i, n := range p.Nodes {
-		if cd := c.Dep.Allowed[i]; cd.OK && cd.Score >= 0 && n.Available() {
+		if cd := c.Dep.Allowed.At(i); cd.OK && cd.Score >= 0 && n.Available() {
 			places++
 		}
 	}
@@ -163,9 +163,9 @@ func clampScore(n int) int { return max(-cib.Infinity, min(cib.Infinity, n)) }
 func tableWithGroup(r *model.Resource, c *model.Colocation) []model.Candidate {
 	g := r.Parent
 	if c == nil || !c.Explicit || c.Dep != r || g == nil || g.Kind != model.Group || g.Kids[0] == r || len(g.Locs) == 0 {
-		return r.Allowed
+		return r.Allowed.Rows()
 	}
-	t := append([]model.Candidate(nil), r.Allowed...)
+	t := append([]model.Candidate(nil), r.Allowed.Rows()...)
 	for _, l := range g.Locs {
 		if l.Role > model.RoleStarted {
 			continue

@@ -21,7 +21,7 @@ func (p *Placer) followRole(dep, prim *model.Resource, c *model.Colocation) {
 		if c.Score < cib.Infinity {
 			v := colocAttr(n, c, prim)
 			for i, m := range p.Nodes {
-				if cd := &dep.Allowed[i]; cd.OK && colocAttr(m, c, dep) == v {
+				if cd := dep.Allowed.Row(i); cd.OK && colocAttr(m, c, dep) == v {
 					cd.Score = cib.AddScores(cd.Score, c.Score)
 					p.Reason(dep, m, colocCause(c), c.ID, c.Score, prim.ID)
 				}

@@ -13,8 +13,8 @@ func (p *Placer) chooseRoles(r *model.Resource) {
 	if r.Bundled() { // the bundle's colocations count from now on
 		r.Each(func(x *model.Resource) { x.ThisWithDone, x.WithThisDone = false, false })
 	}
-	for i := range r.Allowed {
-		r.Allowed[i].Count = 0
+	for i := range r.Allowed.Rows() {
+		r.Allowed.Row(i).Count = 0
 	}
 	p.promotionPriorities(r)
 	p.sortForPromotion(r)
@@ -33,7 +33,7 @@ func (p *Placer) chooseRoles(r *model.Resource) {
 			keepUnpromoted(k)
 			continue
 		}
-		r.Allowed[n.Idx].Count++
+		r.Allowed.Row(n.Idx).Count++
 		k.Each(func(x *model.Resource) { x.NextRole = model.RolePromoted })
 		p.Reason(k, n, report.CausePromotion, "", k.SortIndex, "")
 		done++
@@ -129,25 +129,25 @@ func (p *Placer) sortForPromotion(r *model.Resource) {
 	r.Merging = true // nobody tells it its own wishes
 	for _, k := range r.Kids {
 		if n := k.PlacedOn(); n != nil && k.SortIndex >= 0 {
-			if c := &r.Allowed[n.Idx]; c.OK {
+			if c := r.Allowed.Row(n.Idx); c.OK {
 				c.Score = cib.AddScores(k.SortIndex, c.Score)
 			}
 		}
 	}
 	for _, c := range preference.ThisWith(r) {
 		if c.DepRole == model.RolePromoted && c.PrimRole != model.RoleUnknown && c.Score >= cib.Infinity {
-			r.Allowed = p.addScores(c.Prim, r, r.Allowed, c, float64(c.Score)/cib.Infinity, mergeFlags{})
+			r.Allowed.Swap(p.addScores(c.Prim, r, r.Allowed.Rows(), c, float64(c.Score)/cib.Infinity, mergeFlags{}))
 		}
 	}
 	for _, c := range preference.WithThis(r) {
 		if c.PrimRole == model.RolePromoted && c.Influences(nil) {
-			r.Allowed = p.addScores(c.Dep, r, r.Allowed, c, float64(c.Score)/cib.Infinity, mergeFlags{active: true, nonNeg: true})
+			r.Allowed.Swap(p.addScores(c.Dep, r, r.Allowed.Rows(), c, float64(c.Score)/cib.Infinity, mergeFlags{active: true, nonNeg: true}))
 		}
 	}
 	for _, t := range r.Tickets {
 		if t.Role == model.RolePromoted && (!t.Ticket.Granted || t.Ticket.Standby) {
-			for i := range r.Allowed {
-				r.Allowed[i].Score = -cib.Infinity
+			for i := range r.Allowed.Rows() {
+				r.Allowed.Row(i).Score = -cib.Infinity
 			}
 			p.Reason(r, nil, report.CauseRoleTicket, t.ID, -cib.Infinity, "")
 		}
@@ -159,7 +159,7 @@ func (p *Placer) sortForPromotion(r *model.Resource) {
 			k.SortIndex = cib.Infinity
 		case n == nil || k.SortIndex < 0:
 		default:
-			if c := r.Allowed[n.Idx]; c.OK {
+			if c := r.Allowed.At(n.Idx); c.OK {
 				k.SortIndex = c.Score
 			}
 		}
@@ -200,7 +200,7 @@ func promotableOn(k *model.Resource) *model.Node {
 		return nil
 	}
 	clo := k.Uber(false)
-	c := clo.Allowed[n.Idx]
+	c := clo.Allowed.At(n.Idx)
 	if !c.OK || int(c.Count) >= clo.Clone.PromotedNodeMax {
 		return nil
 	}

@@ -15,7 +15,7 @@ func (p *Placer) addPromotionScores(r *model.Resource) {
 	r.PromotionAdded = true
 	for _, k := range r.Kids {
 		for i, n := range p.Nodes {
-			c := &k.Allowed[i]
+			c := k.Allowed.Row(i)
 			if !c.OK || !n.Available() {
 				continue
 			}
@@ -77,7 +77,7 @@ func attrFor(r *model.Resource, n *model.Node, name string) (string, bool) {
 // instance: of an anonymous clone, the one active there or, if none is, any if
 // one was looked for there; while nothing is known anywhere, all of them.
 func promotionApplies(k *model.Resource, n *model.Node) bool {
-	if c := k.Allowed[n.Idx]; !c.OK || c.Score < 0 {
+	if c := k.Allowed.At(n.Idx); !c.OK || c.Score < 0 {
 		return false
 	}
 	if !k.Unique {

@@ -15,7 +15,7 @@ func (p *Placer) showScores(r *model.Resource, method string) {
 			return
 		}
 		for i, n := range p.Nodes {
-			if c := x.Allowed[i]; c.OK {
+			if c := x.Allowed.At(i); c.OK {
 				p.Scores = append(p.Scores, report.Score{Method: method, Resource: x.ID, Node: n.Name, Amount: c.Score})
 			}
 		}

@@ -18,11 +18,8 @@ func (p *Preferences) bundleTable(r *model.Resource) {
 	if inner != nil && inner.Parent != nil && inner.Parent.Bundle != nil && inner.Parent.Bundle.Child == inner {
 		b = inner.Parent.Bundle
 	}
-	for i, n := range p.Nodes {
-		c := &r.Allowed[i]
-		if !n.Bundled {
-			continue
-		}
+	for _, n := range p.bundled {
+		c := r.Allowed.Row(n.Idx)
 		c.OK = c.OK && n.Elem != nil && r.Idx < n.BundleAt && r.Kind != model.Bundle
 		if c.OK && r.Uber(true).Bundle != model.BundleOf(n) {
 			c.Score, c.Discover = -cib.Infinity, model.DiscoverNever
@@ -35,10 +32,10 @@ func (p *Preferences) bundleTable(r *model.Resource) {
 		switch {
 		case rep.Node == nil:
 		case r == inner:
-			r.Allowed[rep.Node.Idx] = model.Candidate{OK: true, Score: -cib.Infinity, Discover: model.DiscoverExclusive}
+			*r.Allowed.Row(rep.Node.Idx) = model.Candidate{OK: true, Score: -cib.Infinity, Discover: model.DiscoverExclusive}
 		case r == rep.Child:
-			clear(r.Allowed)
-			r.Allowed[rep.Node.Idx] = model.Candidate{OK: true, Score: 500, Discover: model.DiscoverExclusive}
+			clear(r.Allowed.Rows())
+			*r.Allowed.Row(rep.Node.Idx) = model.Candidate{OK: true, Score: 500, Discover: model.DiscoverExclusive}
 		}
 	}
 }

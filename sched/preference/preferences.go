@@ -3,11 +3,12 @@
 package preference
 
 import (
+	"slices"
+
 	"mainstay/cib"
 	"mainstay/sched/agenda"
 	"mainstay/sched/model"
 	"mainstay/sched/report"
-	"mainstay/sched/slab"
 )
 
 // Preferences are what draws resources to nodes and to each other, and the score
@@ -16,9 +17,10 @@ type Preferences struct {
 	*model.World
 	agenda *agenda.Agenda
 
-	locations []*model.Location
-	passing   model.Location // that of ScoreNow
-	slabs     struct{ cands slab.Slab[model.Candidate] }
+	locations       []*model.Location
+	passing         model.Location // that of ScoreNow
+	anyNode, noNode *model.Pattern // score tables before any constraint
+	bundled         []*model.Node  // those inside of containers
 }
 
 // New is for a world in which nothing is preferred yet.
@@ -28,11 +30,17 @@ func New(w *model.World, a *agenda.Agenda) *Preferences { return &Preferences{Wo
 // symmetric cluster every node with the score that it has for all resources,
 // else none; what comes and goes with a container goes where that goes.
 func (p *Preferences) AllowTable(r *model.Resource) {
-	r.Allowed = p.slabs.cands.List(len(p.Nodes))[:len(p.Nodes)]
-	if p.Options.Symmetric || r.RemoteNode != nil && r.Container != nil {
+	if p.anyNode == nil || p.anyNode.Len() != len(p.Nodes) { // the status may name further nodes
+		rows := make([]model.Candidate, len(p.Nodes))
 		for i, n := range p.Nodes {
-			r.Allowed[i] = model.Candidate{OK: true, Score: n.Base}
+			rows[i] = model.Candidate{OK: true, Score: n.Base}
 		}
+		p.bundled = slices.DeleteFunc(slices.Clone(p.Nodes), func(n *model.Node) bool { return !n.Bundled })
+		p.anyNode, p.noNode = model.NewPattern(rows), model.NewPattern(make([]model.Candidate, len(rows)))
+	}
+	r.Allowed = p.noNode.Table()
+	if p.Options.Symmetric || r.RemoteNode != nil && r.Container != nil {
+		r.Allowed = p.anyNode.Table()
 	}
 	p.bundleTable(r)
 }
@@ -51,7 +59,7 @@ func (p *Preferences) applyLocation(r *model.Resource, l *model.Location, zero b
 		return
 	}
 	for _, a := range l.At {
-		c := &r.Allowed[a.Node.Idx]
+		c := r.Allowed.Row(a.Node.Idx)
 		amount := a.Score
 		if zero {
 			amount = 0

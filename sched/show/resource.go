@@ -89,7 +89,7 @@ func shownRole(r *model.Resource) model.Role {
 func (p *Display) allowedNames(r *model.Resource) []string {
 	var out, known []string
 	for i, n := range p.Nodes {
-		if r.Allowed[i].OK {
+		if r.Allowed.At(i).OK {
 			out = append(out, n.Name)
 		}
 		if r.KnownAnywhere(n) {

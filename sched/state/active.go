@@ -103,9 +103,9 @@ func addPriority(r *model.Resource, n *model.Node, failed bool) {
 func multiplyActive(r *model.Resource) {
 	switch {
 	case r.StopOnMultiple:
-		for i := range r.Allowed {
-			if r.Allowed[i].OK {
-				r.Allowed[i].Score = -cib.Infinity
+		for i := range r.Allowed.Rows() {
+			if r.Allowed.At(i).OK {
+				r.Allowed.Row(i).Score = -cib.Infinity
 			}
 		}
 	case r.BlockOnMultiple:

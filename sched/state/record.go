@@ -246,7 +246,7 @@ func (p *Judge) judged(rec *Record, r *model.Resource, n *model.Node) []*History
 	l := p.judging[:0]
 	for i := range rec.Ops {
 		if len(p.histories) == cap(p.histories) {
-			p.histories = make([]History, 0, 256)
+			p.histories = make([]History, 0, min(2*cap(p.histories)+16, 256))
 		}
 		p.histories = append(p.histories, rec.Ops[i])
 		h := &p.histories[len(p.histories)-1]

@@ -182,7 +182,7 @@ func (p *Judge) removedRsc(e *cib.Elem) *model.Resource {
 		rn := p.unpacker.AddNode(id, id, "remote")
 		rn.Unclean, p.HaveRemote = false, true
 		for _, r := range p.All {
-			r.Allowed = append(r.Allowed, model.Candidate{}) // unpacked before the node was known
+			r.Allowed.Swap(append(r.Allowed.Rows(), model.Candidate{})) // unpacked before the node was known
 		}
 	}
 	heir := p.ByRsc[id]
