@@ -15,7 +15,7 @@ import (
 // rules, references and templates make them: as the scheduler has them.
 type deviceReader struct {
 	conf    *cib.Elem
-	nodes   []Node
+	members []Node
 	facts   cib.Facts
 	devices []Device
 }
@@ -23,7 +23,7 @@ type deviceReader struct {
 // newDeviceReader makes a reader for a time of day. Rules that ask about a node hold for
 // self alone.
 func newDeviceReader(conf *cib.Elem, nodes []Node, wall int64, self *Node) *deviceReader {
-	r := &deviceReader{conf: conf, nodes: nodes}
+	r := &deviceReader{conf: conf, members: slices.DeleteFunc(slices.Clone(nodes), func(n Node) bool { return n.ID == 0 })}
 	r.facts = cib.Facts{Now: time.Unix(wall, 0).UTC(), Find: r.find}
 	if self != nil {
 		r.facts.Node = self.attribute
@@ -95,21 +95,34 @@ func (r *deviceReader) device(p *cib.Elem, around []*cib.Elem) (Device, bool) {
 	d.Disabled = meta["target-role"] == "Stopped"
 	d.Unfencing = meta["provides"] == "unfencing" || params["provides"] == "unfencing"
 	d.Priority, _ = strconv.Atoi(params["priority"])
-	d.Banned = r.banned(d.ID)
 	return d, true
 }
 
-// banned lists the members on which location constraints make a device unwelcome.
-func (r *deviceReader) banned(id string) []member.NodeID {
-	var ids []member.NodeID
-	for _, n := range r.nodes {
-		score := 0
-		for l := range r.conf.Child("constraints").Named("rsc_location") {
-			if l.Get("rsc") == id {
-				score = cib.AddScores(score, scoreOn(l, n.Name))
-			}
+// ban reads the location constraints of the devices, in one pass: a cloud has thousands of both.
+func (r *deviceReader) ban() {
+	of := map[string][]*cib.Elem{}
+	for _, d := range r.devices {
+		of[d.ID] = nil
+	}
+	for l := range r.conf.Child("constraints").Named("rsc_location") {
+		if have, ok := of[l.Get("rsc")]; ok {
+			of[l.Get("rsc")] = append(have, l)
 		}
-		if n.ID != 0 && score < 0 && !slices.Contains(ids, n.ID) {
+	}
+	for i, d := range r.devices {
+		r.devices[i].Banned = r.banned(of[d.ID])
+	}
+}
+
+// banned lists the members on which location constraints make a device unwelcome.
+func (r *deviceReader) banned(locations []*cib.Elem) []member.NodeID {
+	var ids []member.NodeID
+	for _, n := range r.members {
+		score := 0
+		for _, l := range locations {
+			score = cib.AddScores(score, scoreOn(l, n.Name))
+		}
+		if score < 0 && !slices.Contains(ids, n.ID) {
 			ids = append(ids, n.ID)
 		}
 	}

@@ -63,6 +63,7 @@ func read(root *cib.Elem, wall int64, self *Node) Setup {
 	}
 	r := newDeviceReader(conf, s.Nodes, wall, self)
 	r.walk(conf.Child("resources"), nil)
+	r.ban()
 	s.Devices = r.devices
 	for l := range conf.Child("fencing-topology").Named("fencing-level") {
 		s.Levels = append(s.Levels, level(l))
@@ -107,6 +108,9 @@ func truth(s string, def bool) bool {
 func started(status *cib.Elem, id string) []member.NodeID {
 	var ids []member.NodeID
 	for ns := range status.Named("node_state") {
+		if ns.Get("remote_node") == "true" {
+			continue
+		}
 		n, err := member.ParseNodeID(ns.ID())
 		if err != nil {
 			continue
