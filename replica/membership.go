@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"slices"
 	"strconv"
 
 	"mainstay/cib"
@@ -130,7 +131,7 @@ func ran(root *cib.Elem, id member.NodeID, h *Head) []string {
 	}
 	var out []string
 	for rsc := range root.Child("status").ChildID("node_state", id.String()).Path("lrm", "lrm_resources").Named("lrm_resource") {
-		if holds(rsc) {
+		if Holds(rsc) {
 			out = append(out, rsc.ID())
 		}
 	}
@@ -154,7 +155,7 @@ func gone(ns *cib.Elem) *cib.Elem {
 // fenced before.
 func left(ns *cib.Elem) *cib.Elem {
 	lrm := ns.Child("lrm")
-	held := lrm.Child("lrm_resources").Drop(func(r *cib.Elem) bool { return !holds(r) })
+	held := lrm.Child("lrm_resources").Drop(func(r *cib.Elem) bool { return !Holds(r) })
 	ns = gone(ns)
 	if held == nil || len(held.Kids()) == 0 {
 		return ns
@@ -162,9 +163,9 @@ func left(ns *cib.Elem) *cib.Elem {
 	return ns.Append(change(lrm, "lrm_resources", "", func(*cib.Elem) *cib.Elem { return held }))
 }
 
-// holds tells whether a resource's history ends with it being active, or with
+// Holds tells whether a resource's history ends with it being active, or with
 // nobody knowing. Fence devices need nothing to run, so they hold nothing.
-func holds(r *cib.Elem) bool {
+func Holds(r *cib.Elem) bool {
 	if r.Get("class") == "stonith" {
 		return false
 	}
@@ -208,7 +209,7 @@ func (r *Replica) configured(root *cib.Elem) (*cib.Elem, bool) {
 	})
 	conf = change(conf, "crm_config", "", func(cc *cib.Elem) *cib.Elem {
 		for _, p := range [][2]string{
-			{"dc-version", r.cfg.Version},
+			{"dc-version", r.release(root)},
 			{"cluster-infrastructure", "mainstay"},
 			{"cluster-name", r.cfg.ClusterName},
 		} {
@@ -223,6 +224,19 @@ func (r *Replica) configured(root *cib.Elem) (*cib.Elem, bool) {
 	}
 	root = r.atHome(root)
 	return root, root.Child("configuration") != before
+}
+
+// release is the value of dc-version. It changes when every configured node is here and has
+// been upgraded: a member that tells no release writes its own, the one from before.
+func (r *Replica) release(root *cib.Elem) string {
+	var told []string
+	for _, m := range r.view.Members {
+		told = append(told, r.heads[m].Software)
+	}
+	if slices.Min(told) == slices.Max(told) && len(told) >= len(r.heads[r.coordinator].Nodes) {
+		return told[0]
+	}
+	return cib.Property(root, "dc-version", slices.Max(told))
 }
 
 // bootstrapSet is where the cluster writes its own properties.

@@ -22,6 +22,7 @@ type Head struct {
 	SameBoot    bool          // its machine was not restarted since its last daemon ran
 	Quorate     bool          // the sender's verdict on this view
 	Features    int           // highest message version that the sender speaks
+	Software    string        `json:",omitempty"` // the sender's release
 	LRM         string        // the sender's <lrm>, as XML
 	LRMHash     string        `json:",omitempty"` // its digest, so that who holds the same need not read it
 	Lineage     string        `json:",omitempty"` // of the sender's configuration

@@ -75,12 +75,12 @@ func (s *Shared) same(root *cib.Elem) *cib.Elem {
 // parse is cib.Parse, remembered.
 func (s *Shared) parse(xml string) (*cib.Elem, error) {
 	if s == nil {
-		return cib.Parse([]byte(xml))
+		return cib.ParseString(xml)
 	}
 	if have, ok := s.pieces.Get(xml); ok {
 		return have, nil
 	}
-	e, err := cib.Parse([]byte(xml))
+	e, err := cib.ParseString(xml)
 	if err == nil {
 		s.pieces.Put(xml, e)
 	}

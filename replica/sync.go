@@ -18,7 +18,7 @@ import (
 // newer version brought begins with the view in which the last old member is gone.
 const (
 	// Features is the highest message version that this software speaks.
-	Features = 5
+	Features = 6
 	// seenFeature is the version from which heads tell who saw whom last.
 	seenFeature = 2
 	// ticketsFeature is the version from which heads tell the tickets.
@@ -31,6 +31,10 @@ const (
 	// keptFeature is the version from which tickets are on the disks of all members before
 	// a change of them is answered, and heads tell what was found there.
 	keptFeature = 5
+	// ordersFeature is the version from which all members record what is ordered on remote nodes.
+	ordersFeature = 6
+	// ownShutdownFeature is the version from which only a node itself says whether it is leaving.
+	ownShutdownFeature = 6
 )
 
 // Features is the version that the present view speaks.
@@ -43,6 +47,12 @@ func (r *Replica) Features() int {
 	}
 	return least
 }
+
+// RecordsOrders tells whether all members record what is ordered on remote nodes.
+func (r *Replica) RecordsOrders() bool { return r.Features() >= ordersFeature }
+
+// Ending tells whether what is delivered now may reach some members of the view only.
+func (r *Replica) Ending() bool { return r.ending }
 
 // ForgetsOne tells whether all members can forget the failures of one operation; an older
 // one would forget all of the resource's, and its CIB would be another.
@@ -68,7 +78,7 @@ func (r *Replica) install(now time.Duration, in Install) []Effect {
 		Version: cib.VersionOf(r.root), Hash: hashOf(r.root),
 		Coordinator: r.coordinator, Uptime: (now - r.started).Milliseconds(),
 		Fresh: r.fresh, Settled: r.settled, Joined: r.joined, SameBoot: r.cfg.SameBoot, Quorate: in.Quorate, Features: r.cfg.Features,
-		Lineage: r.lineage.String(),
+		Lineage: r.lineage.String(), Software: r.cfg.Version,
 	}
 	if r.cfg.Features >= seenFeature {
 		h.Seen = r.tellSeen()

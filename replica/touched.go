@@ -29,6 +29,9 @@ func (r *Replica) touch(old *cib.Elem, u *Update) {
 		return
 	}
 	for ns := range r.root.Child("status").Named("node_state") {
+		if ns.Get("remote_node") == "true" {
+			continue
+		}
 		id, err := member.ParseNodeID(ns.ID())
 		if err != nil {
 			continue
@@ -72,7 +75,8 @@ func (t Touched) in(ta *cib.Elem) (string, bool) {
 }
 
 // attributes are those of a member that was in a view before: as it tells them itself,
-// but for what those whose CIB the view takes on know to have changed later.
+// but for what those whose CIB the view takes on know to have changed later. That it
+// asked to leave may be of a daemon before this one.
 func (r *Replica) attributes(ns *cib.Elem, id member.NodeID, h *Head) *cib.Elem {
 	held := ns.Child("transient_attributes")
 	ns = r.graft(ns, "transient_attributes", h.Attributes)
@@ -80,7 +84,7 @@ func (r *Replica) attributes(ns *cib.Elem, id member.NodeID, h *Head) *cib.Elem 
 		return ns
 	}
 	for _, t := range r.heads[r.holder].Touched {
-		if t.Node != id || !t.latest(h.Touched) {
+		if t.Node != id || !t.latest(h.Touched) || t.Name == "shutdown" && r.Features() >= ownShutdownFeature {
 			continue
 		}
 		v, ok := t.in(held)
