@@ -6,6 +6,7 @@ package control
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"mainstay/agent"
@@ -162,28 +163,29 @@ func (Note) effect()     {}
 
 // Control is the machine.
 type Control struct {
-	cfg      Config
-	state    State
-	view     member.View
-	root     *cib.Elem
-	planner  sched.Planner
-	transit  *transit.Machine
-	number   int
-	trigger  string // why the next plan is due; "" if none is
-	rounds   rounds
-	settle   time.Duration // until when a new cluster waits
-	unproven bool          // see sched.Input
-	patient  bool          // settle is for a lost node that can still be heard
-	hold     time.Duration // until when a failed fencing is not tried again
-	holds    int
-	unsafe   time.Duration // until when a change of the configuration is let reach the disks; 0: none is on its way
-	counted  time.Duration // until when a failure's count is waited for; 0: none is under way
-	late     time.Duration // when an aborted transition has lasted for long; 0: there is none
-	recheck  time.Duration
-	failed   []string
-	now      Time
-	out      []Effect
-	clock    func() time.Duration
+	cfg       Config
+	state     State
+	view      member.View
+	root      *cib.Elem
+	planner   sched.Planner
+	transit   *transit.Machine
+	number    int
+	trigger   string // why the next plan is due; "" if none is
+	rounds    rounds
+	settle    time.Duration // until when a new cluster waits
+	unproven  bool          // see sched.Input
+	patient   bool          // settle is for a lost node that can still be heard
+	hold      time.Duration // until when a failed fencing is not tried again
+	holds     int
+	unsafe    time.Duration // until when a change of the configuration is let reach the disks; 0: none is on its way
+	counted   time.Duration // until when a failure's count is waited for; 0: none is under way
+	late      time.Duration // when an aborted transition has lasted for long; 0: there is none
+	recheck   time.Duration
+	failed    []string
+	migrating []Migrating // whose targets have not told how they ended
+	now       Time
+	out       []Effect
+	clock     func() time.Duration
 }
 
 // New makes a control. clock measures how long planning takes; it decides nothing.
@@ -193,7 +195,7 @@ func New(cfg Config, clock func() time.Duration) *Control {
 
 // newTransit makes what drives the graphs of one view.
 func newTransit(cfg Config) *transit.Machine {
-	return transit.New(transit.Config{NodeLimit: cfg.NodeLimit, LeaveLast: true, LookFirst: true})
+	return transit.New(transit.Config{NodeLimit: cfg.NodeLimit, LeaveLast: true, LookFirst: true, HandOverLast: true})
 }
 
 // State tells what the control is about.
@@ -214,8 +216,16 @@ func (c *Control) Step(now Time, in Input) []Effect {
 	case Synced:
 		c.synced(in)
 	case Changed:
-		c.root = in.CIB
+		before := c.root
+		if c.root = in.CIB; in.Update != nil && len(in.Update.Edits) > 0 {
+			c.rebooted(before)
+		}
+		c.arrived(in.Update)
 		c.changed(in)
+	case Migrating:
+		if !slices.Contains(c.migrating, in) {
+			c.migrating = append(c.migrating, in)
+		}
 	case Fenced:
 		c.fenced(in)
 	case Durable:
@@ -372,7 +382,7 @@ func (c *Control) plan() {
 	why := c.trigger
 	c.trigger = ""
 	began := c.clock()
-	root := asVanished(c.root)
+	root := c.input()
 	res := c.planner.Schedule(sched.Input{CIB: sched.Unreached(root), Now: c.now.Wall, Unproven: c.unproven})
 	took := c.clock() - began
 	c.schedule(res)
@@ -424,6 +434,7 @@ func (c *Control) run(in transit.Input) {
 		case transit.Dispatch:
 			c.dispatch(e)
 		case transit.Passed:
+			c.passed(e.Action)
 		case transit.Failed:
 			c.failed = append(c.failed, e.Action.Key+" on "+e.Action.Node)
 			c.trigger = "action " + e.Action.Key + " on " + e.Action.Node + " failed"

@@ -3,7 +3,6 @@ package control
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -19,12 +18,10 @@ func (c *Control) dispatch(d transit.Dispatch) {
 	a := d.Action
 	key := Key{a.ID, c.number, target(a), c.cfg.UUID}
 	switch {
+	case a.Kind == graph.Resource && (a.Router != "" || isRemote(c.root, a.Node)):
+		c.route(a, key)
 	case a.Kind == graph.Resource:
-		node := a.Node
-		if a.Router != "" {
-			node = a.Router
-		}
-		c.emit(Order{Node: node, Key: key, Action: a})
+		c.emit(Order{Node: a.Node, Key: key, Action: a})
 	case a.Task == "stonith" && neverMet(c.root, a.Node):
 		c.run(transit.Fenced{Target: a.Node, OK: true})
 	case a.Task == "stonith":
@@ -130,15 +127,19 @@ func (c *Control) changed(in Changed) {
 	} else if len(u.Attributes) > 0 && len(u.Completes) == 0 {
 		c.want(fmt.Sprintf("attribute %s of %s changed", u.Attributes[0].Name, u.Attributes[0].Node))
 	}
-	if len(u.Erasures) > 0 && len(u.Completes) == 0 {
+	if len(u.Erasures) > 0 && len(u.Completes) == 0 && (c.transit.Active() == nil || slices.ContainsFunc(u.Erasures, unplanned)) {
 		c.want("history was cleaned up" + by(u))
 	}
 }
 
+// unplanned tells an operator's cleanup from the single records that an executor drops when it
+// cancels a monitor or ends a migration. Those of a remote node come apart from its answer.
+func unplanned(x replica.Erasure) bool { return len(x.Ops) == 0 || x.FailCounts }
+
 // moved lets a plan that was given up as repeating be tried again when something
 // other than its own results changed, or an operator's attribute did.
 func (c *Control) moved(in Changed) {
-	if in.Update == nil || in.Config || len(in.Update.Records) == 0 && len(in.Update.Completes) == 0 && len(in.Update.Attributes) == 0 ||
+	if in.Update == nil || in.Config || len(in.Update.Records)+len(in.Update.Completes)+len(in.Update.Attributes)+len(in.Update.Gone) == 0 ||
 		slices.ContainsFunc(in.Update.Attributes, func(a replica.Attribute) bool { return slices.Contains(wishes, a.Name) }) {
 		c.rounds.begin()
 	}
@@ -206,27 +207,4 @@ func (c *Control) fenced(in Fenced) {
 	c.emit(Note{"error", fmt.Sprintf("fencing %s failed: %s; it is tried again in %v", in.Target, in.Reason, wait)})
 	c.run(transit.Fenced{Target: in.Target, OK: false, Reason: in.Reason})
 	c.want("fencing " + in.Target + " failed")
-}
-
-// lostRecord is the record of an operation that a node did not answer.
-func lostRecord(a *graph.Action, key Key, wall int64) replica.Record {
-	interval := a.Attr("CRM_meta_interval")
-	if interval == "" {
-		interval = "0"
-	}
-	id := a.Rsc.ID + "_last_failure_0"
-	magic := fmt.Sprintf("%d:%d;%s", int(agent.TimedOut), int(agent.GenericError), key)
-	pairs := []string{
-		"id", id, "operation_key", a.Key, "operation", a.Task, "crm-debug-origin", "coordinator",
-		"crm_feature_set", cib.HistoryFeatureSet, "transition-key", key.String(), "transition-magic", magic,
-		"exit-reason", "the node did not answer", "on_node", a.Node, "call-id", "-1",
-		"rc-code", strconv.Itoa(int(agent.GenericError)), "op-status", strconv.Itoa(int(agent.TimedOut)),
-		"interval", interval, "last-rc-change", strconv.FormatInt(wall, 10), "exec-time", "0", "queue-time", "0",
-	}
-	op := cib.New("lrm_rsc_op")
-	for i := 0; i < len(pairs); i += 2 {
-		op = op.With(pairs[i], pairs[i+1])
-	}
-	return replica.Record{Node: a.Node, Rsc: a.Rsc.ID, Op: string(op.AppendXML(nil, false)), Attrs: []cib.Attr{
-		{Name: "class", Value: a.Rsc.Class}, {Name: "provider", Value: a.Rsc.Provider}, {Name: "type", Value: a.Rsc.Type}}}
 }

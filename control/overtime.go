@@ -34,7 +34,7 @@ func (c *Control) overtake() {
 			return
 		}
 	}
-	res := c.planner.Schedule(sched.Input{CIB: sched.Unreached(asVanished(c.root)), Now: c.now.Wall, Unproven: c.unproven})
+	res := c.planner.Schedule(sched.Input{CIB: sched.Unreached(c.input()), Now: c.now.Wall, Unproven: c.unproven})
 	for _, e := range newTransit(c.cfg).Step(c.now.Mono, transit.Start{Graph: res.Graph}) {
 		if d, ok := e.(transit.Dispatch); ok && !concerned(busy, d.Action) {
 			c.rounds.unfinished()
@@ -61,14 +61,9 @@ func (c *Control) underWay(a *graph.Action) bool {
 		return false
 	}
 	key := Key{a.ID, c.number, target(a), c.cfg.UUID}.String()
-	for ns := range c.root.Child("status").Named("node_state") {
-		if ns.Get("uname") != a.Node {
-			continue
-		}
-		for op := range ns.Path("lrm", "lrm_resources").ChildID("lrm_resource", a.Rsc.ID).Named("lrm_rsc_op") {
-			if op.Get("transition-key") == key && op.Get("op-status") == strconv.Itoa(int(agent.Pending)) {
-				return true
-			}
+	for op := range historyOf(c.root, a.Node, a.Rsc.ID).Named("lrm_rsc_op") {
+		if op.Get("transition-key") == key && op.Get("op-status") == strconv.Itoa(int(agent.Pending)) {
+			return true
 		}
 	}
 	return false

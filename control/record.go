@@ -1,12 +1,15 @@
 package control
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/graph"
 	"mainstay/replica"
 )
 
@@ -55,7 +58,7 @@ type result struct {
 }
 
 func readRecord(r replica.Record) (result, error) {
-	e, err := cib.Parse([]byte(r.Op))
+	e, err := cib.ParseString(r.Op)
 	if err != nil {
 		return result{}, fmt.Errorf("operation record of %s on %s: %w", r.Rsc, r.Node, err)
 	}
@@ -131,17 +134,33 @@ func increment(have string) string {
 
 // transient reads a transient attribute of a node.
 func transient(root *cib.Elem, node, name string) string {
-	for ns := range root.Child("status").Named("node_state") {
-		if ns.Get("uname") != node {
-			continue
-		}
-		for set := range ns.Child("transient_attributes").Named("instance_attributes") {
-			for nv := range set.Named("nvpair") {
-				if nv.Get("name") == name {
-					return nv.Get("value")
-				}
-			}
-		}
+	value, _ := cib.Transient(cib.NodeState(root, node), "", name)
+	return value
+}
+
+// lostRecord is the record of an operation that a node did not answer.
+func lostRecord(a *graph.Action, key Key, wall int64) replica.Record {
+	return recordOf(a, "_last_failure_0", key.String(), wall, agent.Result{Status: agent.TimedOut, RC: agent.GenericError, Reason: "the node did not answer"})
+}
+
+// Ordered is the record of an operation that may have begun. It has no time, so that all
+// members make the same one.
+func Ordered(a *graph.Action, key string) replica.Record {
+	return recordOf(a, "_last_0", key, 0, agent.Result{Status: agent.Pending, RC: agent.Unknown})
+}
+
+// recordOf makes a record in an executor's stead.
+func recordOf(a *graph.Action, suffix, key string, wall int64, r agent.Result) replica.Record {
+	status, rc := strconv.Itoa(int(r.Status)), strconv.Itoa(int(r.RC))
+	var attrs []cib.Attr
+	for pair := range slices.Chunk([]string{
+		"id", a.Rsc.ID + suffix, "operation_key", a.Key, "operation", a.Task, "crm-debug-origin", "coordinator",
+		"crm_feature_set", cib.HistoryFeatureSet, "transition-key", key, "transition-magic", status + ":" + rc + ";" + key,
+		"exit-reason", r.Reason, "on_node", a.Node, "call-id", "-1", "rc-code", rc, "op-status", status,
+		"interval", cmp.Or(a.Attr("CRM_meta_interval"), "0"), "last-rc-change", strconv.FormatInt(wall, 10), "exec-time", "0", "queue-time", "0",
+	}, 2) {
+		attrs = append(attrs, cib.Attr{Name: pair[0], Value: pair[1]})
 	}
-	return ""
+	return replica.Record{Node: a.Node, Rsc: a.Rsc.ID, Op: string(cib.New("lrm_rsc_op", attrs...).AppendXML(nil, false)), Attrs: []cib.Attr{
+		{Name: "class", Value: a.Rsc.Class}, {Name: "provider", Value: a.Rsc.Provider}, {Name: "type", Value: a.Rsc.Type}}}
 }

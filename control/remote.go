@@ -4,7 +4,9 @@ import (
 	"slices"
 
 	"mainstay/cib"
+	"mainstay/graph"
 	"mainstay/replica"
+	"mainstay/transit"
 )
 
 // connects tells whether a record is of the connection to a remote or guest node, which has
@@ -29,4 +31,64 @@ func neverMet(root *cib.Elem, name string) bool {
 		}
 	}
 	return true
+}
+
+// passed forgets what ran in a guest at the milestone that stands for its fencing: the
+// machine or container has ended. Until a new one connects, nobody else would say so.
+func (c *Control) passed(a *graph.Action) {
+	if a.Task == "stonith" {
+		c.emit(Submit{replica.Update{Gone: []string{a.Node}}})
+	}
+}
+
+// isRemote tells whether a node is a remote or guest node.
+func isRemote(root *cib.Elem, node string) bool {
+	return cib.NodeState(root, node).Get("remote_node") == "true"
+}
+
+// route sends an action on a remote node to the member that has the connection. The plan names
+// the one that had it before for stops, even if that one is dead, and none if nobody had it.
+func (c *Control) route(a *graph.Action, key Key) {
+	switch via := holder(c.root, a.Node, a.Router); {
+	case via != "":
+		c.emit(Order{Node: via, Key: key, Action: a})
+	case a.Task == "cancel": // the node tells its whole history when it is connected again
+		op := a.Rsc.ID + "_" + a.Attr("CRM_meta_operation") + "_" + a.Attr("CRM_meta_interval")
+		c.emit(Submit{replica.Update{Completes: []string{key.String()}, Erasures: []replica.Erasure{{Node: a.Node, Rsc: a.Rsc.ID, Ops: []string{op}}}}})
+	default:
+		c.run(transit.Lost{Node: a.Node})
+	}
+}
+
+// holder is a member whose connection to a remote node is made and has not failed since, the
+// likely one if it is so; "" if there is none.
+func holder(root *cib.Elem, node, likely string) string {
+	has := func(ns *cib.Elem) bool {
+		h := ns.Path("lrm", "lrm_resources").ChildID("lrm_resource", node)
+		failure := h.ChildID("lrm_rsc_op", node+"_last_failure_0")
+		mended := func(op *cib.Elem) bool { return atoi(op.Get("call-id")) > atoi(failure.Get("call-id")) }
+		return ns.Get("in_ccm") == "true" && replica.Holds(h) && (failure == nil || slices.ContainsFunc(h.Kids(), mended))
+	}
+	if has(cib.NodeState(root, likely)) {
+		return likely
+	}
+	for ns := range root.Child("status").Named("node_state") {
+		if has(ns) {
+			return ns.Get("uname")
+		}
+	}
+	return ""
+}
+
+// rebooted gives up what is under way on remote nodes that have lost their history since an
+// earlier CIB: they were back before the connection counted as lost, and will not answer.
+func (c *Control) rebooted(before *cib.Elem) {
+	known := func(root *cib.Elem, node string) bool {
+		return len(cib.NodeState(root, node).Path("lrm", "lrm_resources").Kids()) > 0
+	}
+	for _, a := range c.transit.InFlight() {
+		if a.Router != "" && known(before, a.Node) && !known(c.root, a.Node) {
+			c.run(transit.Lost{Node: a.Node})
+		}
+	}
 }

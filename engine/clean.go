@@ -13,6 +13,7 @@ import (
 // primitives: a group, a clone or a bundle stands for those in it.
 func (e *Engine) forget(c clean) {
 	root := e.replica.Root()
+	e.readmit(c.Rsc) // it may be back at another address
 	bearers, names := bearersOf(root), historiesOf(root, c.Rsc)
 	if c.Rsc == "" && len(bearers) > 0 {
 		names = recorded(root)

@@ -8,10 +8,8 @@ import (
 	"strconv"
 	"time"
 
-	"mainstay/agent"
 	"mainstay/control"
 	"mainstay/fence"
-	"mainstay/lrm"
 	"mainstay/member"
 	"mainstay/quorum"
 	"mainstay/replica"
@@ -50,7 +48,7 @@ func (e *Engine) deliver(from member.NodeID, payload []byte) {
 	case m.Confirm != nil:
 		e.fenceIn(*m.Confirm)
 		if !e.isMember(m.Confirm.Target) {
-			e.off(m.Confirm.Target, 0)
+			e.off(m.Confirm.Target, 0, e.view.Ring.Seq)
 		}
 	case m.Withdraw != nil:
 		e.fenceIn(*m.Withdraw)
@@ -92,54 +90,6 @@ func (e *Engine) replyOwn(from member.NodeID, request uint64) {
 	}
 }
 
-// order carries out the coordinator's word if it is for this node and this view.
-func (e *Engine) order(from member.NodeID, o order) {
-	if o.Node != e.name {
-		return
-	}
-	if o.Ring != e.view.Ring || from != e.replica.Coordinator() {
-		e.note(Info, "an order of an earlier view is void", "from", e.nameOf(from), "key", o.Action.Key)
-		return
-	}
-	a := &o.Action
-	switch {
-	case a.Task == "do_shutdown":
-		e.leave(o.Key)
-	case a.Node != e.name && !e.connected[a.Node]: // its failure may have expired, and nobody would answer
-		e.remoteDown(RemoteDown{Node: a.Node, Reason: "there is no connection to " + a.Node})
-	case a.Task == "cancel":
-		e.execute(a.Node, lrm.Cancel{Key: o.Key, Rsc: a.Rsc.ID, Op: a.Attr("CRM_meta_operation"), Interval: millis(a.Attr("CRM_meta_interval")), Wall: e.wall()})
-	case a.Task == "delete":
-		e.execute(a.Node, lrm.Forget{Key: o.Key, Rsc: a.Rsc.ID, Wall: e.wall()})
-	default:
-		e.execute(a.Node, lrmOrder(o, e.wall()))
-	}
-}
-
-// lrmOrder makes an executor's order of a graph action.
-func lrmOrder(o order, wall int64) lrm.Order {
-	a := &o.Action
-	return lrm.Order{
-		Key: o.Key, Rsc: a.Rsc.ID,
-		Agent:      agent.Name{Class: a.Rsc.Class, Provider: a.Rsc.Provider, Type: a.Rsc.Type},
-		Container:  a.Attr("CRM_meta_container"), // by it a guest's connection is known when both are deleted
-		Op:         a.Task,
-		Interval:   millis(a.Attr("CRM_meta_interval")),
-		Timeout:    millis(a.Attr("CRM_meta_timeout")),
-		StartDelay: millis(a.Attr("CRM_meta_start_delay")),
-		Params:     a.Attrs,
-		Wall:       wall,
-	}
-}
-
-func millis(s string) time.Duration {
-	n, err := strconv.ParseInt(s, 10, 64)
-	if err != nil || n < 0 {
-		return 0
-	}
-	return time.Duration(n) * time.Millisecond
-}
-
 // requestFence asks all members to fence a node; reply is the client's request, 0 for none.
 // The coordinator does not have a switch pressed again that was pressed just now: that it
 // was is on its way, and ends the wait for it.
@@ -179,7 +129,7 @@ func (e *Engine) fenceAsked(r fence.Request) {
 	e.event("fence", fmt.Sprintf("%s of %s is asked for by %s", r.Action, r.Target, e.nameOf(r.Origin)),
 		"target", r.Target, "action", r.Action, "origin", e.nameOf(r.Origin))
 	if r.Action != "on" {
-		e.asked[r.Target] = e.view.Ring.Seq
+		e.asked[r.ID] = e.view.Ring.Seq
 		e.measures.ask(e.now, r.Target)
 	}
 	if !e.replica.Synced() {
@@ -191,6 +141,10 @@ func (e *Engine) fenceAsked(r fence.Request) {
 
 // heldFencing ends what waited in the view before: who asked asks again.
 func (e *Engine) heldFencing() {
+	past := e.fence.History()
+	maps.DeleteFunc(e.asked, func(id string, _ uint64) bool { // some end without an outcome
+		return !slices.ContainsFunc(past, func(x fence.Event) bool { return x.ID == id && x.State == "pending" })
+	})
 	held := e.held
 	e.held = nil
 	for _, r := range held {
@@ -213,10 +167,11 @@ func (e *Engine) fenced(x fence.Outcome) {
 		}
 	}
 	if x.OK && x.Action != "on" {
-		e.off(x.Target, x.Origin)
+		e.off(x.Target, x.Origin, cmp.Or(e.asked[x.ID], e.view.Ring.Seq))
 	} else {
 		e.controlIn(control.Fenced{Target: x.Target, Action: x.Action, OK: x.OK, Reason: x.Reason})
 	}
+	delete(e.asked, x.ID)
 	if id, ok := e.fencing[x.ID]; ok {
 		delete(e.fencing, x.ID)
 		var err error
@@ -268,15 +223,15 @@ func (c cutOff) old(now Time) bool { return now.Mono-c.at > 5*time.Second }
 
 // off says in the CIB that a node is known to run nothing. One member does so for
 // all, since a member that joined meanwhile does not know of the request: who
-// asked for it, or the coordinator.
-func (e *Engine) off(node string, origin member.NodeID) {
+// asked for it, or the coordinator. asked is the ring in which it was asked for.
+func (e *Engine) off(node string, origin member.NodeID, asked uint64) {
 	if origin == 0 {
 		origin = e.replica.Coordinator()
 	}
 	e.cutOff = append(e.cutOff, cutOff{node, origin, e.view.Ring, e.now.Mono})
 	if origin == e.cfg.Self {
 		e.remoteOff(node)
-		e.submit(replica.Update{Gone: []string{node}, Asked: e.asked[node]})
+		e.submit(replica.Update{Gone: []string{node}, Asked: asked})
 	}
 }
 

@@ -283,7 +283,7 @@ type Engine struct {
 	fencing   map[string]uint64        // fencing request → client's request
 	unfencing map[string]control.Fence // unfencing that this node asked for as the coordinator, by request
 	held      []fence.Request          // asked for before the view was synced
-	asked     map[string]uint64        // node → ring in which its fencing was asked for last
+	asked     map[string]uint64        // fencing request → ring in which it was made
 	cutOff    []cutOff                 // whose fencing succeeded, which the CIB does not know yet
 	nextID    uint64
 	audible   map[member.NodeID]bool // peers whose links are not silent
@@ -293,7 +293,10 @@ type Engine struct {
 	lifeline  lifeline
 	alarms    alarms
 	guests    guests
+	knocks    knocks
 	connected map[string]bool // remote nodes to which this one has the connection
+	unlisted  []string        // see listRemotes
+	listing   uint64          // the update that lists others, 0: none
 	early     []Input         // of remote nodes, from before the view was synced
 	gaveWay   []ops.Lost
 	bulk      bulk
@@ -312,6 +315,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 	}
 	e := &Engine{cfg: cfg, name: self.Name, now: now,
 		clients: map[uint64]uint64{}, reads: map[uint64]bool{}, audible: map[member.NodeID]bool{}, connected: map[string]bool{}, fencing: map[string]uint64{}, unfencing: map[string]control.Fence{}, asked: map[string]uint64{}, links: newLinks(cfg.Conf, cfg.Self)}
+	e.knocks.at = map[uint64]string{}
 	e.history.number = cfg.History
 	e.bulk.halves = map[member.NodeID][]byte{}
 	for _, l := range cfg.Lost {
@@ -345,7 +349,7 @@ func (e *Engine) Name() string { return e.name }
 func (e *Engine) Wake() time.Duration {
 	var w time.Duration
 	for _, t := range []time.Duration{e.ring.Wake(), e.quorum.Wake(), e.control.Wake(), e.lrm.Wake(),
-		e.fence.Wake(), e.attr.Wake(), e.leaving.wake, e.rewrite, e.errandWake(), e.alarms.wake()} {
+		e.fence.Wake(), e.attr.Wake(), e.leaving.wake, e.rewrite, e.knocks.next, e.errandWake(), e.alarms.wake()} {
 		if t != 0 && (w == 0 || t < w) {
 			w = t
 		}
@@ -408,10 +412,8 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 		e.voted(in.State)
 	case LinkState:
 		e.linkState(in)
-	case RemoteUp, RemoteNews:
+	case RemoteUp, RemoteNews, RemoteLeaves, RemoteDown:
 		e.remoteIn(in)
-	case RemoteDown:
-		e.remoteDown(in)
 	default:
 		panic(fmt.Sprintf("engine: unknown input %T", in))
 	}
@@ -433,6 +435,7 @@ func (e *Engine) tick() {
 	e.fenceIn(fence.Tick{Wall: e.wall()})
 	e.attrIn(attr.Tick{})
 	e.leaveTick()
+	e.knock()
 	e.dirty = e.alarms.expire(e.now.Mono) || e.dirty
 	if e.rewrite != 0 && e.now.Mono >= e.rewrite {
 		e.rewrite = 0

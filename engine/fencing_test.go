@@ -28,17 +28,17 @@ func TestConfirmOfAMember(t *testing.T) {
 }
 
 // TestLateFencing: a switch that says after a node's return that it did its work does
-// not speak of the node that is here now. That the node was let in since is no new
-// request to cut it off.
+// not speak of the node that is here now. A later request against it does not
+// change that.
 func TestLateFencing(t *testing.T) {
 	r := newRig(t)
 	e := r.nodes[1].e
 	e.fenceAsked(fence.Request{ID: "a", Target: "n3", Action: "reboot", Origin: 1})
-	asked := e.asked["n3"]
+	asked := e.asked["a"]
 	e.view.Ring.Seq += 4 // the node has returned
-	e.fenceAsked(fence.Request{ID: "b", Target: "n3", Action: "on", Origin: 1})
-	if asked == 0 || e.asked["n3"] != asked {
-		t.Errorf("it was to be cut off in ring %d, now in %d", asked, e.asked["n3"])
+	e.fenceAsked(fence.Request{ID: "b", Target: "n3", Action: "reboot", Origin: 2})
+	if asked == 0 || e.asked["a"] != asked {
+		t.Errorf("it was to be cut off in ring %d, now in %d", asked, e.asked["a"])
 	}
 }
 

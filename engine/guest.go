@@ -87,7 +87,7 @@ func (e *Engine) regained(tag uint64, res agent.Result) {
 
 // connectionCall notes that a connection to a guest is about to be made, or one to end.
 func (e *Engine) connectionCall(c agent.Call) {
-	if c.Name.Type != "remote" || c.Name.Provider != "pacemaker" {
+	if c.Name != agent.Connection() {
 		return
 	}
 	switch c.Op {

@@ -31,7 +31,10 @@ type Transition struct {
 // keepInMemory is how many transitions a node holds with input and graph.
 const keepInMemory = 100
 
-// keepForgetful is the same of a node that keeps none on disk.
+// keepActions is how many actions these may have together; older ones are read from disk.
+const keepActions = 5000
+
+// keepForgetful is keepInMemory of a node that keeps none on disk.
 const keepForgetful = 4
 
 // history is what this node planned as coordinator.
@@ -49,8 +52,13 @@ func (e *Engine) planned(x control.Planned) {
 	if e.cfg.Forgetful {
 		keep = keepForgetful
 	}
-	if len(e.history.kept) > keep {
-		e.history.kept = e.history.kept[1:]
+	actions := 0
+	for i, old := range slices.Backward(e.history.kept) {
+		// The one before this has just ended, which watchers have yet to see.
+		if actions += old.Actions; i < len(e.history.kept)-keep || actions > keepActions && i < len(e.history.kept)-2 {
+			e.history.kept = slices.Delete(e.history.kept, 0, i+1)
+			break
+		}
 	}
 	e.dirty = true
 	e.emit(Write{Name: TransitionFile, Data: fmt.Appendf(nil, "%d\n", x.Number), Derived: true})

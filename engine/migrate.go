@@ -2,11 +2,10 @@ package engine
 
 import (
 	"slices"
-	"strings"
 
-	"mainstay/cib"
+	"mainstay/control"
+	"mainstay/graph"
 	"mainstay/lrm"
-	"mainstay/replica"
 	"mainstay/ring"
 )
 
@@ -22,27 +21,24 @@ func (e *Engine) void(x ring.Install) {
 		lost = append(lost, e.nameOf(id))
 	}
 	e.lrmIn(lrm.Void{Lost: lost})
-	e.emit(Remote{In: lrm.Void{}})
+	e.emit(Remote{In: lrm.Void{Lost: lost}})
 }
 
-// expect has this node's executor know what other nodes send here while it runs.
-func (e *Engine) expect(records []replica.Record) {
-	for _, r := range records {
-		if r.Node == e.name || !strings.Contains(r.Op, "migrate_target") {
-			continue
-		}
-		if op, err := cib.Parse([]byte(r.Op)); err == nil && op.Get("operation") == "migrate_to" && op.Get("migrate_target") == e.name {
-			e.lrmIn(lrm.Coming{Rsc: r.Rsc, From: r.Node})
-		}
+// expect tells the target of a migration what is on its way there.
+func (e *Engine) expect(a *graph.Action) {
+	to := a.Attr("CRM_meta_migrate_target")
+	if to == e.name || e.connected[to] {
+		e.execute(to, lrm.Coming{Rsc: a.Rsc.ID, From: a.Node})
 	}
+	e.controlIn(control.Migrating{Rsc: a.Rsc.ID, From: a.Node, To: to})
 }
 
 // disown has nodes looked at again to which this one, which leaves, sent something
-// that it still has on record.
+// that it still has on record. A connection is made by its target, which knows of it.
 func (e *Engine) disown() {
 	for r := range e.lrm.History().Child("lrm_resources").Named("lrm_resource") {
 		for op := range r.Named("lrm_rsc_op") {
-			if to := op.Get("migrate_target"); op.Get("operation") == "migrate_to" && to != "" && to != e.name {
+			if to := op.Get("migrate_target"); op.Get("operation") == "migrate_to" && to != "" && to != e.name && e.remoteState(r.ID()) == nil {
 				e.multicast(message{Clean: &clean{Node: to, Rsc: r.ID()}})
 			}
 		}

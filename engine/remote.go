@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"maps"
+	"slices"
 	"strconv"
 
 	"mainstay/cib"
@@ -49,12 +51,21 @@ func (e *Engine) Term() uint64 { return max(e.view.Ring.Seq, e.cfg.RingSeq) }
 
 // remoteIn takes what a remote node says.
 func (e *Engine) remoteIn(in Input) {
-	if up, ok := in.(RemoteUp); ok && e.connected[up.Node] {
-		in = remoteStill{up}
-	} else if ok {
-		e.connected[up.Node] = true
+	switch in := in.(type) {
+	case RemoteUp:
+		if e.connected[in.Node] {
+			e.remoteSaid(remoteStill{in})
+			return
+		}
+		e.connected[in.Node] = true
+		e.remoteSaid(in)
+	case RemoteNews:
+		e.remoteSaid(in)
+	case RemoteLeaves:
+		e.drain(in)
+	case RemoteDown:
+		e.remoteDown(in)
 	}
-	e.remoteSaid(in)
 }
 
 // remoteSaid puts it into the CIB that the view agrees on.
@@ -67,9 +78,7 @@ func (e *Engine) remoteSaid(in Input) {
 	case RemoteUp:
 		e.remoteUp(in, false)
 	case remoteStill:
-		if !in.LRM.Equal(e.remoteState(in.Node).Child("lrm")) {
-			e.remoteUp(in.RemoteUp, true)
-		}
+		e.remoteUp(in.RemoteUp, true)
 	case RemoteNews:
 		e.executed(in.Node, in.What)
 	}
@@ -96,30 +105,71 @@ func (e *Engine) execute(node string, in lrm.Input) {
 // remoteUp puts a remote node into the CIB as it is: what it has run, and that it need not
 // be fenced any more. It may have been up already.
 func (e *Engine) remoteUp(in RemoteUp, still bool) {
-	id := cib.Attr{Name: "id", Value: in.Node}
 	conf := e.replica.Root().Child("configuration")
 	guest := cib.NodeMaker(conf.Child("resources"), in.Node).ID() != in.Node
 	attrs := e.remoteState(in.Node).Child("transient_attributes")
 	if !still && len(in.LRM.Child("lrm_resources").Kids()) == 0 {
 		attrs = nil // it has just booted: they, and the failures that they count, are of the time before
 	}
-	state := cib.New("node_state", id, cib.Attr{Name: "uname", Value: in.Node}, cib.Attr{Name: "remote_node", Value: "true"},
-		cib.Attr{Name: "in_ccm", Value: "true"}, cib.Attr{Name: "crmd", Value: "online"}, cib.Attr{Name: "join", Value: "member"},
-		cib.Attr{Name: "expected", Value: "member"}, cib.Attr{Name: "node_fenced", Value: "0"}).Append(in.LRM)
+	state := cib.RemoteState(in.Node).With("in_ccm", "true").With("crmd", "online").With("join", "member").
+		With("expected", "member").With("node_fenced", "0").Append(in.LRM)
 	if attrs != nil {
 		state = state.Append(attrs)
 	}
-	e.editState(state)
-	if !guest && conf.Child("nodes").ChildID("node", in.Node) == nil { // so that it is known when all members were off
-		node := cib.New("node", id, cib.Attr{Name: "type", Value: "remote"}, cib.Attr{Name: "uname", Value: in.Node})
-		e.submit(replica.Update{Edits: replica.WireEdits([]cib.Edit{{Op: cib.OpCreate, Scope: "nodes", Elem: node}})})
+	e.flushBatch() // what it said before is older
+	if !sameState(e.remoteState(in.Node), state) {
+		e.editState(state)
+	}
+	if !guest {
+		e.unlisted = append(e.unlisted, in.Node)
 	}
 }
 
-// remoteOff notes when a remote node was fenced.
+// sameState tells whether a remote node's state says what another one does, in whatever order
+// its records came. Most do when a connection moves or a view begins.
+func sameState(have, told *cib.Elem) bool {
+	if slices.ContainsFunc(told.Attrs(), func(a cib.Attr) bool { return have.Get(a.Name) != a.Value }) || len(have.Kids()) != len(told.Kids()) {
+		return false
+	}
+	records := func(state *cib.Elem) map[[16]byte]bool {
+		set := map[[16]byte]bool{}
+		for r := range state.Path("lrm", "lrm_resources").Named("lrm_resource") {
+			for _, op := range r.Kids() {
+				set[cib.Hash(op)] = true
+			}
+		}
+		return set
+	}
+	return maps.Equal(records(have), records(told))
+}
+
+// listRemotes puts remote nodes that were connected into the configuration, so that they are
+// known after all members were off. Hundreds may come at once, and each change of the
+// configuration is read and written whole: those that come while one is on its way share the next.
+func (e *Engine) listRemotes() bool {
+	if len(e.unlisted) == 0 || e.listing != 0 {
+		return false
+	}
+	var nodes []*cib.Elem
+	slices.Sort(e.unlisted)
+	for _, name := range slices.Compact(e.unlisted) {
+		if e.replica.Root().Path("configuration", "nodes").ChildID("node", name) == nil {
+			nodes = append(nodes, cib.New("node", cib.Attr{Name: "id", Value: name}, cib.Attr{Name: "type", Value: "remote"}, cib.Attr{Name: "uname", Value: name}))
+		}
+	}
+	if e.unlisted = nil; nodes == nil {
+		return false
+	}
+	e.listing = e.replica.NextSeq()
+	e.submit(replica.Update{Seq: e.listing, Edits: replica.WireEdits([]cib.Edit{{Op: cib.OpModify, Scope: "nodes", Elem: cib.New("nodes").WithKids(nodes)}})})
+	return true
+}
+
+// remoteOff notes when a remote node was fenced. The CIB may have no state of it: that of
+// members who have just started has none.
 func (e *Engine) remoteOff(node string) {
-	if state := e.remoteState(node); state != nil {
-		e.editState(state.With("node_fenced", strconv.FormatInt(e.wall(), 10)))
+	if e.remoteState(node) != nil || e.replica.Root().Path("configuration", "nodes").ChildID("node", node).Get("type") == "remote" {
+		e.editState(cib.RemoteState(node).With("node_fenced", strconv.FormatInt(e.wall(), 10)))
 	}
 }
 

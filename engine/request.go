@@ -153,6 +153,9 @@ func (e *Engine) ask(id uint64, u replica.Update, safe bool) uint64 {
 }
 
 func (e *Engine) answered(x replica.Answered) {
+	if x.Seq == e.listing {
+		e.listing = 0
+	}
 	id, ok := e.clients[x.Seq]
 	if !ok {
 		return
@@ -188,20 +191,5 @@ func (e *Engine) setAttribute(in Request, b ops.SetAttribute) {
 
 // present looks a transient attribute up in the status section.
 func (e *Engine) present(node, set, name string) (string, bool) {
-	for ns := range e.replica.Root().Child("status").Named("node_state") {
-		if ns.Get("uname") != node {
-			continue
-		}
-		for ia := range ns.Child("transient_attributes").Named("instance_attributes") {
-			if set != "" && ia.ID() != set {
-				continue
-			}
-			for nv := range ia.Named("nvpair") {
-				if nv.Get("name") == name {
-					return nv.Get("value"), true
-				}
-			}
-		}
-	}
-	return "", false
+	return cib.Transient(cib.NodeState(e.replica.Root(), node), set, name)
 }

@@ -28,6 +28,7 @@ const (
 	ofRing    uint64 = 4 << ownerBits
 	ofQuorum  uint64 = 5 << ownerBits
 	ofGuest   uint64 = 6 << ownerBits
+	ofKnock   uint64 = 7 << ownerBits
 	ownerMask uint64 = 0xff << ownerBits
 )
 
@@ -38,6 +39,8 @@ func (e *Engine) done(in Done) {
 		e.lrmIn(lrm.Done{Tag: tag, Result: in.Result, Wall: e.wall()})
 	case ofFence:
 		e.fenceIn(fence.Done{Tag: tag, Result: in.Result, Wall: e.wall()})
+	case ofKnock:
+		e.knocked(tag, in.Result)
 	case ofGuest:
 		e.regained(tag, in.Result)
 	default:
@@ -128,7 +131,7 @@ func (e *Engine) settle() {
 		}
 		clear(e.ringOut)
 		e.ringOut = e.ringOut[:0]
-		if !e.flushBatch() && !e.errands() {
+		if !e.flushBatch() && !e.listRemotes() && !e.errands() {
 			return
 		}
 	}
@@ -164,6 +167,7 @@ func (e *Engine) install(x ring.Install) {
 	e.cutOff = slices.DeleteFunc(e.cutOff, func(c cutOff) bool { return c.old(e.now) || !x.View.Has(c.by) || slices.Contains(x.Left, c.by) })
 	e.dirty = true
 	e.bulkAgain()
+	e.listing = 0                                                                                                             // its answer may never come
 	e.alarms.list = slices.DeleteFunc(e.alarms.list, func(a alarm) bool { return a.Kind == diskAlarm && a.Source != e.name }) // told anew
 	e.alarms.clear(unrestAlarm)
 	e.controlIn(control.Unsynced{}) // before quorum is judged, which may let it plan
@@ -270,10 +274,10 @@ func (e *Engine) changed(x replica.Changed) {
 		e.rely(setup)
 		e.declareWatchdog()
 	}
+	e.expectBack(x.Update)
 	if x.Update == nil {
 		return
 	}
-	e.expect(x.Update.Records)
 	e.measures.recorded(e.now, x.Update.Records)
 	e.updated(x)
 	e.controlIn(control.Changed{CIB: x.New, Config: x.Config, Update: x.Update})
@@ -400,7 +404,7 @@ func (e *Engine) controlIn(in control.Input) {
 	for _, x := range e.control.Step(control.Time(e.now), in) {
 		switch x := x.(type) {
 		case control.Order:
-			e.multicast(message{Order: &order{Ring: e.view.Ring, Node: x.Node, Key: x.Key.String(), Action: *x.Action}})
+			e.sendOrder(x)
 		case control.Fence:
 			e.requestFence(x, 0)
 		case control.Submit:

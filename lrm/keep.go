@@ -109,9 +109,13 @@ func (m *Machine) Idle() bool {
 // stopped tells whether the last operation left the resource stopped, or found it so.
 func (r *resource) stopped() bool {
 	i, known := r.find(recordID(r.id, "stop", 0))
-	if !known || r.history[i].elem.Get("op-status") != "0" {
+	if !known {
 		return false
 	}
 	h := r.history[i]
-	return h.op == "stop" && h.elem.Get("rc-code") == "0" || h.op == "monitor" && h.elem.Get("rc-code") == strconv.Itoa(int(agent.NotRunning))
+	said := func(rc agent.Code) bool { return h.elem.Get("rc-code") == strconv.Itoa(int(rc)) }
+	if h.op == "monitor" && said(agent.NotInstalled) {
+		return true
+	}
+	return h.elem.Get("op-status") == "0" && (h.op == "stop" && said(agent.OK) || h.op == "monitor" && said(agent.NotRunning))
 }

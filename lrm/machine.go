@@ -118,7 +118,7 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 	case Cleared:
 		m.cleared(in)
 	case Void:
-		m.void(now, in.Lost)
+		m.void(now, in)
 	case Coming:
 		if r := m.rscs[in.Rsc]; r != nil {
 			r.coming = in.From

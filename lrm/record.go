@@ -154,6 +154,16 @@ func (m *Machine) result(j *job, d Done) {
 	}
 	if op == "stop" && !failed {
 		m.migrated(j)
+		m.disconnected(j)
+	}
+}
+
+// disconnected forgets the failed monitors and migrations of a connection that is stopped; its
+// last failure stays. They would outlive a cleanup, and have the remote node fenced each time
+// that it is connected again.
+func (m *Machine) disconnected(j *job) {
+	if j.Agent == agent.Connection() {
+		m.erase(j.rsc, func(h record) bool { return h.id == opKey(j.Rsc, h.op, h.interval) && !h.asWanted() })
 	}
 }
 

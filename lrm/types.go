@@ -86,8 +86,12 @@ type (
 
 	// Void begins a view: it drops what was ordered and has not begun, since who ordered
 	// it does not wait for it any more, and who orders now does not know of it. Lost are
-	// the nodes that did not come along from the last view, or joined.
-	Void struct{ Lost []string }
+	// the nodes that did not come along from the last view, or joined; with Any, every node
+	// may be one.
+	Void struct {
+		Lost []string
+		Any  bool
+	}
 
 	// Coming says that a node sends a resource here while it runs. If that node is lost
 	// before anything is done with the resource here, nobody knows where it is, whatever

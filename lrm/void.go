@@ -8,7 +8,7 @@ import (
 
 // void drops what was ordered and has not begun. An operation under way goes on, and the
 // history tells of it.
-func (m *Machine) void(now time.Duration, lost []string) {
+func (m *Machine) void(now time.Duration, in Void) {
 	for _, j := range slices.Clone(m.timers.All()) {
 		if j.once() {
 			m.timers.Remove(j.place)
@@ -17,7 +17,7 @@ func (m *Machine) void(now time.Duration, lost []string) {
 	}
 	for _, id := range m.ids() {
 		r := m.rscs[id]
-		r.astray = r.astray || r.coming != "" && slices.Contains(lost, r.coming)
+		r.astray = r.astray || r.coming != "" && (in.Any || slices.Contains(in.Lost, r.coming))
 		if r.busy != nil {
 			r.busy.stale = changesState(r.busy.Op)
 		}

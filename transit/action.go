@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"mainstay/agent"
 	"mainstay/cib"
 	"mainstay/graph"
 )
@@ -38,6 +39,14 @@ func (r *run) leaveLast() {
 func (r *run) lookFirst() {
 	r.follow(func(a *graph.Action) bool { return a.Kind == graph.Resource && a.Task == "promote" },
 		func(promote, o *graph.Action) bool { return isProbe(o) && instanceOf(o) == instanceOf(promote) })
+}
+
+// handOverLast has each migration of a connection wait for the actions that its source routes.
+func (r *run) handOverLast() {
+	r.follow(func(a *graph.Action) bool {
+		return a.Task == "migrate_to" && a.Rsc != nil && a.Rsc.Type == agent.Connection().Type
+	},
+		func(move, o *graph.Action) bool { return o.Node == move.Rsc.ID && o.Router == move.Node })
 }
 
 // isProbe tells whether the action looks whether something runs.

@@ -75,6 +75,9 @@ func newRun(cfg Config, g *graph.Graph) (*run, error) {
 	if cfg.LookFirst {
 		r.lookFirst()
 	}
+	if cfg.HandOverLast {
+		r.handOverLast()
+	}
 	r.delay = cfg.ClusterDelay
 	if d := duration(graphAttr(g, "cluster-delay")); d > 0 {
 		r.delay = d

@@ -38,6 +38,10 @@ type Config struct {
 	// have ended as expected. The graph itself has only starts wait for them: where a
 	// daemon was started again, another instance may still be promoted.
 	LookFirst bool
+	// HandOverLast has the connection to a remote node move only after what goes through its
+	// present holder. The graph itself has that come before the connection's stop, but the
+	// next holder has taken it over by then.
+	HandOverLast bool
 }
 
 // Input is what a machine is told.

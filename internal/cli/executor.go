@@ -26,7 +26,8 @@ func (a *app) remoteCommand() *cobra.Command {
 		Use: "remote", Short: "Run services for a cluster on a machine that is no member", GroupID: "make",
 		Long: "Run the executor of a remote node in the foreground. A member of the cluster connects\n" +
 			"to it as soon as the configuration has a resource ocf:pacemaker:remote for this machine,\n" +
-			"and has it start, watch and stop services. They go on when this process ends.\n\n" +
+			"and has it start, watch and stop services. On SIGTERM the cluster moves them away before\n" +
+			"this process ends; if it is killed, they go on.\n\n" +
 			"The machine needs the cluster's key, and nothing else of the cluster. Its tools work\n" +
 			"here, too: what they ask is answered by that member.",
 		Example: "  mainstay remote\n  mainstay remote --listen 10.0.0.7:3121",

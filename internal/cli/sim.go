@@ -53,19 +53,20 @@ func (a *app) simCommand() *cobra.Command {
 			if err := a.sameBuild(o.commit); err != nil {
 				return err
 			}
-			ctx, stop := signal.NotifyContext(c.Context(), syscall.SIGTERM, syscall.SIGINT) // figures are told all the same
-			defer stop()
 			collect(a.Env, sim.Growth, rehearsalFrom)
 			if err := o.check(c.Flags().Changed); err != nil {
 				return err
 			}
+			if o.years == 0 && o.search == 0 && o.seeds == 0 {
+				return a.simSeed(o)
+			}
+			ctx, stop := signal.NotifyContext(c.Context(), syscall.SIGTERM, syscall.SIGINT) // figures are told all the same
+			defer stop()
+			context.AfterFunc(ctx, stop) // a second signal ends it at once
 			if o.years > 0 {
 				return a.simYears(ctx, o)
 			}
-			if o.search > 0 || o.seeds > 0 {
-				return a.simSearch(ctx, o)
-			}
-			return a.simSeed(o)
+			return a.simSearch(ctx, o)
 		},
 	}
 	f := c.Flags()

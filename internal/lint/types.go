@@ -121,7 +121,7 @@ func built(f *File) bool {
 		for _, c := range g.List {
 			expr, ok := strings.CutPrefix(c.Text, "//go:build ")
 			if ok {
-				return strings.TrimSpace(expr) == "linux" || strings.HasPrefix(expr, "!race")
+				return strings.TrimSpace(expr) == "linux" || strings.HasPrefix(expr, "!race") || expr == "!skew"
 			}
 		}
 	}

@@ -37,7 +37,8 @@ type RemoteConfig struct {
 	Log      *slog.Logger
 }
 
-// RunRemote runs the executor of a machine that is no member, until ctx ends.
+// RunRemote runs the executor of a machine that is no member. When ctx ends, the node
+// leaves in order.
 func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 	keys := func() ([][]byte, error) { return readKeys(Config{KeyFile: cfg.KeyFile}, &conf.Config{}) }
 	if _, err := keys(); errors.Is(err, fs.ErrNotExist) {
@@ -57,7 +58,7 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 	if n := linux.EndOrphans(mark); n > 0 {
 		cfg.Log.Warn("agents of an earlier process were still running and are ended", "count", n)
 	}
-	m, err := linux.New(linux.Config{StateDir: cfg.StateDir, Log: cfg.Log,
+	m, err := linux.New(linux.Config{StateDir: cfg.StateDir, Log: cfg.Log, Unit: "mainstay-remote.service",
 		Watchdog: cmp.Or(cfg.Watchdog, "off"), WatchdogMark: filepath.Join(cfg.RunDir, "remote-watchdog")})
 	if err != nil {
 		return err
@@ -66,7 +67,7 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 	s := remote.NewServer(remote.ServerConfig{
 		Keys: keys, TakeKeys: func(keys [][]byte) error { return storeKeys(cfg.KeyFile, keys) },
 		Host: m, Parallel: 2 * runtime.NumCPU(), Log: cfg.Log, Watchdog: cfg.Watchdog != "",
-		Records: filepath.Join(cfg.RunDir, "remote.json"), Boot: lifeOf("/proc"),
+		Records: remote.File(filepath.Join(cfg.RunDir, "remote.json")), Boot: lifeOf("/proc"),
 		Runner: runner.Config{Exists: m.Exists, Env: []string{mark, "MAINSTAY_SOCKET=" + cfg.Socket},
 			ToolDir: installTools(cfg.RunDir, cfg.Log, slices.Sorted(maps.Keys(corotools.Tools())))},
 	})
@@ -82,7 +83,8 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 		}
 	}()
 	cfg.Log.Info("remote node waits for a member", "event", "start", "listen", l.Addr().String())
-	return s.Run(ctx, l)
+	defer context.AfterFunc(ctx, func() { m.Inject(remote.Leave{}) })()
+	return s.Run(context.WithoutCancel(ctx), l)
 }
 
 // lifeOf names the present life of a machine or container: that of its first process. It is

@@ -160,7 +160,7 @@ func (l *Loop) Feed(c host.Completion) {
 	case DeviceVote:
 		l.engineIn(engine.DeviceVote{Device: c.Device})
 		close(c.Counted)
-	case remote.Ended, remote.Up, remote.Told, remote.Down:
+	case remote.Ended, remote.Up, remote.Told, remote.Leaves, remote.Down:
 		l.remoteIn(c)
 	case settled, keyed:
 		l.Beside(c)

@@ -33,6 +33,8 @@ func (l *Loop) remoteIn(c host.Completion) {
 		l.engineIn(engine.RemoteUp(c))
 	case remote.Told:
 		l.engineIn(engine.RemoteNews(c))
+	case remote.Leaves:
+		l.engineIn(engine.RemoteLeaves(c))
 	case remote.Down:
 		l.engineIn(engine.RemoteDown(c))
 	}

@@ -15,12 +15,46 @@ import (
 // both are in a file. It is good until the machine boots, or the container starts anew: the
 // services end then, too.
 
+// Records is where that is kept.
+type Records interface {
+	// Load returns nil if nothing is stored.
+	Load() ([]byte, error)
+	// Store leaves nothing behind if it fails: old records would be worse than none.
+	Store([]byte) error
+}
+
+// File keeps records under a name. They need not survive a power cut, so no disk is waited for.
+type File string
+
+// Load implements Records.
+func (f File) Load() ([]byte, error) {
+	text, err := os.ReadFile(string(f))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	return text, err
+}
+
+// Store implements Records.
+func (f File) Store(text []byte) error {
+	name := string(f)
+	err := os.WriteFile(name+".new", text, 0o600)
+	if err == nil {
+		err = os.Rename(name+".new", name)
+	}
+	if err != nil {
+		_ = os.Remove(name) // there may be none
+	}
+	return err
+}
+
 // kept is the content of that file.
 type kept struct {
 	Boot    string // in which it was written
 	Node    string // what the cluster calls this one
 	ID      string // of the session
 	Term    uint64
+	Drains  bool
 	Session saved
 	LRM     lrm.Kept
 }
@@ -33,33 +67,21 @@ func (s *Server) keep() {
 	s.changed = false
 	s.session.add(s.news...)
 	s.news = nil
-	if s.cfg.Records != "" {
-		text, err := json.Marshal(kept{s.cfg.Boot, s.name, s.id, s.term, s.session.save(s.done), s.lrm.Keep()})
-		if err == nil {
-			err = replace(s.cfg.Records, text)
-		}
-		if err != nil {
-			s.cfg.Log.Error("a restart of this process would lose what it knows", "error", err)
-			_ = os.Remove(s.cfg.Records) // an old one would be worse than none
-		}
+	text, err := json.Marshal(kept{s.cfg.Boot, s.name, s.id, s.term, s.drains, s.session.save(s.done), s.lrm.Keep()})
+	if err == nil {
+		err = s.cfg.Records.Store(text)
+	}
+	if err != nil {
+		s.cfg.Log.Error("a restart of this process would lose what it knows", "error", err)
 	}
 	s.session.release(s.done)
-}
-
-// replace puts a file in the place of another one. It need not survive a power cut, so no disk
-// is waited for.
-func replace(name string, text []byte) error {
-	if err := os.WriteFile(name+".new", text, 0o600); err != nil {
-		return err
-	}
-	return os.Rename(name+".new", name)
 }
 
 // resume takes up what the process before this one kept. Operations that had begun wait for
 // the member that ordered them.
 func (s *Server) resume() error {
-	text, err := os.ReadFile(s.cfg.Records)
-	if s.cfg.Records == "" || errors.Is(err, fs.ErrNotExist) {
+	text, err := s.cfg.Records.Load()
+	if text == nil && err == nil {
 		return nil
 	}
 	var k kept
@@ -77,7 +99,7 @@ func (s *Server) resume() error {
 		return err
 	}
 	s.session, s.id, s.term, s.done = k.Session.restore(), k.ID, k.Term, k.Session.Heard
-	s.begun, s.left = k.LRM.Begun, s.cfg.Host.Now()
+	s.begun, s.left, s.drains = k.LRM.Begun, s.cfg.Host.Now(), k.Drains
 	s.cfg.Log.Info("this process goes on where the one before it ended", "event", "resumed", "node", k.Node, "begun", len(s.begun))
 	return nil
 }

@@ -43,6 +43,8 @@ type (
 		Node string
 		What lrm.Effect
 	}
+	// Leaves says that a remote node asks to leave; Addr is where it will be back.
+	Leaves struct{ Node, Addr string }
 	// Down says that a connection was lost; Moved, that another member has it.
 	Down struct {
 		Node, Reason string
@@ -73,6 +75,13 @@ type link struct {
 	keys       string // names those that it has
 }
 
+// newLink makes the link that an operation asks for. A guest is not drained: it ends with the
+// resource that it is.
+func newLink(c agent.Call, term uint64, id string) *link {
+	return &link{node: c.Rsc, addr: address(c), session: newSession(),
+		hello: hello{Node: c.Rsc, Session: id, Term: term, Knock: c.Op == agent.Knock, Drains: c.Param("CRM_meta_container") == ""}}
+}
+
 // Run carries out an operation of a connection's resource; Ended follows. Term is the
 // number of the ring in which it was ordered, id is of this operation alone.
 func (l *Links) Run(tag uint64, c agent.Call, term uint64, id string) {
@@ -89,10 +98,18 @@ func (l *Links) Run(tag uint64, c agent.Call, term uint64, id string) {
 			have.end()
 		}
 		ctx, end := context.WithCancel(context.Background())
-		x := &link{node: c.Rsc, addr: address(c), hello: hello{Node: c.Rsc, Session: id, Term: term}, session: newSession(), end: end}
+		x := newLink(c, term, id)
+		x.end = end
 		l.links[c.Rsc] = x
 		go l.start(ctx, x, tag, c.Timeout)
 		return
+	case agent.Knock:
+		go l.knock(newLink(c, term, id), tag)
+		return
+	case agent.Dismiss:
+		if have != nil {
+			have.session.say(order{Dismiss: true})
+		}
 	case "migrate_to":
 		if have != nil {
 			have.leaves = true
@@ -110,8 +127,22 @@ func (l *Links) Run(tag uint64, c agent.Call, term uint64, id string) {
 	l.Tell(Ended{tag, res})
 }
 
+// knock looks whether a remote node that left is back.
+func (l *Links) knock(x *link, tag uint64) {
+	c, _, err := l.dial(context.Background(), x)
+	if err != nil {
+		l.Tell(Ended{tag, agent.Result{RC: agent.NotRunning, Reason: err.Error()}})
+		return
+	}
+	c.Close()
+	l.Tell(Ended{Tag: tag})
+}
+
 // address is where a connection's parameters say that the remote node is.
 func address(c agent.Call) string {
+	if c.Op == agent.Knock {
+		return c.Param("at")
+	}
 	server, port := c.Param("server"), c.Param("port")
 	if server == "" {
 		server = c.Param("addr")
@@ -129,14 +160,20 @@ func address(c agent.Call) string {
 func (l *Links) Pass(node string, in lrm.Input) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for name, x := range l.links { //order: each has its own
-		if node == "" || name == node {
-			if _, view := in.(lrm.Void); view {
-				x.session.void()
-			}
-			x.session.say(wrap(in))
+	if x := l.links[node]; x != nil {
+		x.pass(in)
+	} else if node == "" {
+		for _, x := range l.links { //order: each has its own
+			x.pass(in)
 		}
 	}
+}
+
+func (x *link) pass(in lrm.Input) {
+	if _, view := in.(lrm.Void); view {
+		x.session.void()
+	}
+	x.session.say(wrap(in))
 }
 
 // start connects, as long as the operation may take, and then keeps the connection.
@@ -146,7 +183,7 @@ func (l *Links) start(ctx context.Context, x *link, tag uint64, limit time.Durat
 	}
 	c, from, err := l.reach(ctx, x, limit)
 	if err != nil {
-		l.Tell(Ended{tag, agent.Result{RC: agent.GenericError, Reason: fmt.Sprintf("remote node %s cannot be connected: %v", x.node, err)}})
+		x.failed(tag, err, l.Tell)
 		return
 	}
 	l.mu.Lock()
@@ -155,15 +192,14 @@ func (l *Links) start(ctx context.Context, x *link, tag uint64, limit time.Durat
 	if o, _ := l.keysOrder(); o.Keys != nil {
 		x.session.say(o)
 	}
-	began := func() { l.Tell(Ended{Tag: tag}) }
-	for {
+	for err == nil {
 		present, broken := context.WithCancel(ctx)
 		err = x.session.carry(present, c, from, func(seq uint64, text json.RawMessage) {
 			l.news(present, x, text)
 			x.session.release(seq)
-			if began != nil { // the cluster first hears what runs there
-				began()
-				began = nil
+			if tag != 0 { // the cluster first hears what runs there
+				l.Tell(Ended{Tag: tag})
+				tag = 0
 			}
 		})
 		broken()
@@ -172,19 +208,27 @@ func (l *Links) start(ctx context.Context, x *link, tag uint64, limit time.Durat
 		}
 		x.hello.Again = true
 		l.Log.Warn("the link to a remote node broke", "node", x.node, "error", err)
-		if c, from, err = l.reach(ctx, x, patience-silence); err != nil {
-			break
+		c, from, err = l.reach(ctx, x, patience-silence)
+	}
+	if ctx.Err() == nil && !l.down(x) {
+		x.failed(tag, err, l.Tell)
+	}
+}
+
+// failed tells that a connection could not be made by the operation with a tag or, if that is 0,
+// that it is lost. One that another member has made instead is no failure.
+func (x *link) failed(tag uint64, err error, tell func(any)) {
+	moved := errors.Is(err, errMoved)
+	if tag != 0 {
+		res := agent.Result{RC: agent.GenericError, Reason: fmt.Sprintf("remote node %s cannot be connected: %v", x.node, err)}
+		if moved {
+			res.Status = agent.Cancelled
 		}
+		tell(Ended{tag, res})
 	}
-	if ctx.Err() != nil || l.down(x) {
-		return
+	if tag == 0 || moved {
+		tell(Down{x.node, fmt.Sprintf("the connection to remote node %s is lost: %v", x.node, err), moved})
 	}
-	if began != nil {
-		began = nil
-		l.Tell(Ended{tag, agent.Result{RC: agent.GenericError, Reason: err.Error()}})
-		return
-	}
-	l.Tell(Down{x.node, fmt.Sprintf("the connection to remote node %s is lost: %v", x.node, err), errors.Is(err, errMoved)})
 }
 
 // down notes that a link is lost, and tells whether that is as it should be.
@@ -196,27 +240,37 @@ func (l *Links) down(x *link) bool {
 }
 
 func (l *Links) news(ctx context.Context, x *link, text json.RawMessage) {
-	n, err := decode[news](text)
-	var history *cib.Elem
-	if err == nil && n.LRM != "" {
-		history, err = cib.Parse([]byte(n.LRM))
-	}
+	n, err := x.hear(text, l.Tell)
 	switch {
 	case err != nil:
 		l.Log.Error("a remote node is not understood", "node", x.node, "error", err)
-	case history != nil:
-		l.Tell(Up{x.node, history})
 	case n.Call:
 		go l.answer(ctx, x)
 	case n.Keys != "":
 		l.hasKeys(x, n.Keys)
-	case n.Record != nil:
-		l.Tell(Told{x.node, *n.Record})
-	case n.Erase != nil:
-		l.Tell(Told{x.node, *n.Erase})
-	case n.Answer != nil:
-		l.Tell(Told{x.node, *n.Answer})
 	}
+}
+
+// hear reads news, and tells what is for the node's loop.
+func (x *link) hear(text json.RawMessage, tell func(any)) (news, error) {
+	n, err := decode[news](text)
+	switch {
+	case err != nil:
+	case n.LRM != "":
+		var history *cib.Elem
+		if history, err = cib.ParseString(n.LRM); err == nil {
+			tell(Up{x.node, history})
+		}
+	case n.Leaves:
+		tell(Leaves{x.node, x.addr})
+	case n.Record != nil:
+		tell(Told{x.node, *n.Record})
+	case n.Erase != nil:
+		tell(Told{x.node, *n.Erase})
+	case n.Answer != nil:
+		tell(Told{x.node, *n.Answer})
+	}
+	return n, err
 }
 
 // errMoved refuses a member whose connection another one has taken over.
@@ -286,13 +340,23 @@ func greet(c net.Conn, x *link) (*json.Decoder, error) {
 	if err := from.Decode(&f); err != nil {
 		return nil, err
 	}
+	return from, x.welcomed(f.Hello)
+}
+
+// welcomed takes the answer to a greeting.
+func (x *link) welcomed(h *hello) error {
 	switch {
-	case f.Hello == nil:
-		return nil, errors.New("it does not speak as a remote node does")
-	case f.Hello.Moved:
-		return nil, errMoved
-	case !f.Hello.Known:
+	case h == nil:
+		return errors.New("it does not speak as a remote node does")
+	case h.Moved:
+		return errMoved
+	case h.Leaves:
+		return errors.New("it is leaving")
+	case !h.Known:
+		if x.hello.Again { // it has booted, and the coordinator plans anew
+			x.session.void()
+		}
 		x.session.restart()
 	}
-	return from, nil
+	return nil
 }

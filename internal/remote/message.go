@@ -20,8 +20,10 @@ type order struct {
 	Cancel  *lrm.Cancel  `json:",omitempty"`
 	Forget  *lrm.Forget  `json:",omitempty"`
 	Cleared *lrm.Cleared `json:",omitempty"`
+	Coming  *lrm.Coming  `json:",omitempty"`
 	Void    *lrm.Void    `json:",omitempty"`
 	Keys    [][]byte     `json:",omitempty"` // the cluster's, the newest first
+	Dismiss bool         `json:",omitempty"` // a node that leaves need not wait
 }
 
 func wrap(in lrm.Input) order {
@@ -34,6 +36,8 @@ func wrap(in lrm.Input) order {
 		return order{Forget: &in}
 	case lrm.Cleared:
 		return order{Cleared: &in}
+	case lrm.Coming:
+		return order{Coming: &in}
 	case lrm.Void:
 		return order{Void: &in}
 	}
@@ -51,6 +55,8 @@ func (o order) input() lrm.Input {
 		return *o.Forget
 	case o.Cleared != nil:
 		return *o.Cleared
+	case o.Coming != nil:
+		return *o.Coming
 	case o.Void != nil:
 		return *o.Void
 	}
@@ -58,7 +64,7 @@ func (o order) input() lrm.Input {
 }
 
 // news is what an executor has to tell: its whole history at the beginning of a session,
-// else one change, that its users have questions, or that it has new keys.
+// else one change, that its users have questions, that it has new keys, or that it leaves.
 type news struct {
 	LRM    string      `json:",omitempty"`
 	Record *lrm.Record `json:",omitempty"`
@@ -66,6 +72,7 @@ type news struct {
 	Answer *lrm.Answer `json:",omitempty"`
 	Call   bool        `json:",omitempty"`
 	Keys   string      `json:",omitempty"` // names the keys that it has
+	Leaves bool        `json:",omitempty"`
 }
 
 func decode[T any](text json.RawMessage) (T, error) {

@@ -49,7 +49,7 @@ func serveIn(t *testing.T, dir, addr string, change ...func(*ServerConfig)) (str
 	ctx, end := context.WithCancel(context.Background())
 	ended := make(chan struct{})
 	cfg := ServerConfig{Keys: keys("a"), Host: m, Runner: runner.Config{Exists: m.Exists, OCFRoot: dir}, Log: log,
-		Records: filepath.Join(dir, "records")}
+		Records: File(filepath.Join(dir, "records"))}
 	for _, f := range change {
 		f(&cfg)
 	}

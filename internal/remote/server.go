@@ -1,12 +1,8 @@
 package remote
 
 import (
-	"context"
-	"crypto/tls"
-	"encoding/json"
 	"fmt"
 	"log/slog"
-	"net"
 	"net/http"
 	"time"
 
@@ -24,12 +20,12 @@ type ServerConfig struct {
 	Parallel int                  // operations at once
 	TakeKeys func([][]byte) error // stores the cluster's keys, the newest first; nil: they are not changed
 	Watchdog bool                 // feed the machine's watchdog
-	Records  string               // file in which they outlive this process; "": none
-	Boot     string               // names this life of the machine: records of another one are void
+	Records  Records
+	Boot     string // names this life of the machine: records of another one are void
 	Log      *slog.Logger
 }
 
-// Server is a remote node's executor. One goroutine, that of Run, drives it.
+// Server is a remote node's executor. One goroutine drives it: that of Run, or a simulator's.
 type Server struct {
 	cfg     ServerConfig
 	lrm     *lrm.Machine // nil until a member has come
@@ -45,8 +41,11 @@ type Server struct {
 	link    int           // counts links; the last is the present one
 	left    time.Duration // when that ended, 0: it is there
 	way     *way          // to the member, for who asks here
+	drains  bool          // see hello
+	leaving leaving
+	exit    string // why it has ended
 
-	// The watchdog; see feed.
+	// The watchdog; see feedWatchdog.
 	meal      time.Duration // when it wants food, 0: there is none
 	abandoned bool          // by the process before this one, and no member was here since
 	since     time.Duration // …at the latest then
@@ -97,62 +96,103 @@ func NewServer(cfg ServerConfig) *Server {
 // Members carries HTTP requests to the member that holds the connection.
 func (s *Server) Members() http.RoundTripper { return s.way }
 
-// Run serves on a listener until ctx ends. Services that it started go on. The error says that
-// it did not begin.
-func (s *Server) Run(ctx context.Context, l net.Listener) error {
-	defer context.AfterFunc(ctx, func() {
-		l.Close()
-		s.cfg.Host.Inject(stop{})
-	})()
+// Begin takes up what the process before this one left.
+func (s *Server) Begin() error {
 	if err := s.resume(); err != nil {
 		s.cfg.Log.Error("members look anew for what runs here", "error", err)
 	}
 	if err := s.guard(); err != nil {
 		return fmt.Errorf("watchdog: %w", err)
 	}
-	defer s.unguard()
-	go s.accept(ctx, l)
-	for {
-		s.keep()
-		s.feed()
-		switch c := s.cfg.Host.Next(s.wake()).(type) {
-		case host.Timeout:
-			s.step(lrm.Tick{Wall: s.wall()})
-		case host.Exited:
-			r := s.runs[c.Tag]
-			delete(s.runs, c.Tag)
-			delete(s.tags, r.tag)
-			s.step(lrm.Done{Tag: r.tag, Result: s.runner.Result(r.call, c), Wall: s.wall()})
-		case greeting:
-			c.answer <- s.greet(c)
-		case asked:
-			if c.session != s.session {
-				break
-			}
-			s.done, s.changed = c.seq, true
-			if in := c.order.input(); in != nil {
-				s.step(in)
-				if _, view := in.(lrm.Void); view { // the CIB may be that of members who did not hear of all
-					s.session.say(news{LRM: string(s.lrm.History().AppendXML(nil, false))})
-				}
-			}
-		case ended:
-			if c.link == s.link {
-				s.left = s.cfg.Host.Now()
-				s.way.cut()
-			}
-		case call:
-			if !s.there() {
-				s.way.nobody()
-			}
-			s.tell(news{Call: true})
-		case keyed:
-			s.tell(news{Keys: c.mark})
-		case stop:
-			return nil
+	s.feedWatchdog()
+	return nil
+}
+
+// Wake is when Feed wants a host.Timeout, 0: never.
+func (s *Server) Wake() time.Duration {
+	at := sooner(s.meal, s.leaving.next)
+	if s.lrm != nil {
+		at = sooner(at, s.lrm.Wake())
+	}
+	return at
+}
+
+// sooner is the earlier of two times, of which 0 is never.
+func sooner(a, b time.Duration) time.Duration {
+	if a == 0 || b != 0 && b < a {
+		return b
+	}
+	return a
+}
+
+// Activities lists what runs, waits and recurs.
+func (s *Server) Activities() []lrm.Activity {
+	if s.lrm == nil {
+		return nil
+	}
+	return s.lrm.Activities()
+}
+
+// Exited tells whether the executor has ended, and why.
+func (s *Server) Exited() (string, bool) { return s.exit, s.exit != "" }
+
+// Feed handles one completion.
+func (s *Server) Feed(c host.Completion) {
+	switch c := c.(type) {
+	case host.Timeout:
+		s.step(lrm.Tick{Wall: s.wall()})
+	case host.Exited:
+		r := s.runs[c.Tag]
+		delete(s.runs, c.Tag)
+		delete(s.tags, r.tag)
+		s.step(lrm.Done{Tag: r.tag, Result: s.runner.Result(r.call, c), Wall: s.wall()})
+	case host.Stirred:
+		s.step(lrm.Check{Rsc: c.About, Wall: s.wall()})
+	case greeting:
+		c.answer <- s.greet(c)
+	case asked:
+		s.obey(c)
+	case ended:
+		if c.link == s.link {
+			s.left = s.cfg.Host.Now()
+			s.way.cut()
 		}
+	case call:
+		if !s.there() {
+			s.way.nobody()
+		}
+		s.tell(news{Call: true})
+	case keyed:
+		s.tell(news{Keys: c.mark})
+	case Leave:
+		s.beginToLeave()
+	case stop:
+		s.exit = "it was told to end at once"
+	}
+	s.leave()
+	s.keep()
+	s.feedWatchdog()
+	if s.exit != "" {
+		s.unguard()
 	}
 }
+
+// obey takes an order of the member that has the connection.
+func (s *Server) obey(c asked) {
+	if c.session != s.session {
+		return
+	}
+	s.done, s.changed = c.seq, true
+	s.leaving.dismissed = s.leaving.dismissed || c.order.Dismiss && s.leaving.next != 0
+	if in := c.order.input(); in != nil {
+		s.step(in)
+	}
+	if c.order.Void != nil { // the CIB may be that of members who did not hear of all
+		s.tellHistory()
+	}
+}
+
+func (s *Server) tellHistory() { s.tell(news{LRM: string(s.lrm.History().AppendXML(nil, false))}) }
 
 func (s *Server) wall() int64 { return s.cfg.Host.Wall().Unix() }
 
@@ -165,6 +205,9 @@ func (s *Server) there() bool {
 // broke, or whom a later view of the cluster told to take it.
 func (s *Server) greet(g greeting) welcome {
 	h := g.hello
+	if h.Knock {
+		return welcome{hello: hello{Leaves: s.leaving.next != 0}}
+	}
 	known := s.session != nil && h.Session == s.id
 	if !known && (h.Again || h.Term < s.term) && s.there() {
 		return welcome{hello: hello{Moved: true}}
@@ -172,7 +215,7 @@ func (s *Server) greet(g greeting) welcome {
 	if s.hangUp != nil {
 		s.hangUp()
 	}
-	s.hangUp, s.left = g.hangUp, 0
+	s.hangUp, s.left, s.drains = g.hangUp, 0, h.Drains
 	s.way.cut()
 	s.link++
 	s.again(known)
@@ -184,9 +227,9 @@ func (s *Server) greet(g greeting) welcome {
 		s.lrm = lrm.New(s.executor())
 	}
 	s.session, s.id, s.term, s.done = newSession(), h.Session, h.Term, 0
-	s.step(lrm.Void{})
+	s.step(lrm.Void{Any: true})
 	s.news = nil // the history has it
-	s.tell(news{LRM: string(s.lrm.History().AppendXML(nil, false))})
+	s.tellHistory()
 	s.cfg.Log.Info("a member has the connection", "event", "connected", "node", h.Node, "term", h.Term)
 	return welcome{hello{}, s.session, s.link}
 }
@@ -244,86 +287,9 @@ func (s *Server) start(x lrm.Run) {
 		s.step(lrm.Done{Tag: x.Tag, Result: runner.Failed(err), Wall: s.wall()})
 		return
 	}
+	cmd.About = x.Call.Rsc
 	s.next++
 	s.runs[s.next] = run{x.Tag, x.Call}
 	s.tags[x.Tag] = s.next
 	s.cfg.Host.Start(s.next, cmd)
-}
-
-// accept takes links until the listener ends.
-func (s *Server) accept(ctx context.Context, l net.Listener) {
-	for {
-		c, err := l.Accept()
-		if err != nil {
-			if ctx.Err() == nil {
-				s.cfg.Log.Error("no more members can connect", "error", err)
-			}
-			return
-		}
-		go func() {
-			if err := s.serve(ctx, c); err != nil && ctx.Err() == nil {
-				s.cfg.Log.Warn("a link ended", "from", c.RemoteAddr().String(), "error", err)
-			}
-		}()
-	}
-}
-
-// serve takes a link from a member.
-func (s *Server) serve(ctx context.Context, plain net.Conn) error {
-	c, err := s.secure(ctx, plain)
-	if err == nil && c.ConnectionState().NegotiatedProtocol == asking {
-		return s.way.bring(ctx, c)
-	}
-	defer plain.Close()
-	if err != nil {
-		return err
-	}
-	return s.speak(ctx, c)
-}
-
-// secure makes sure that a member is at the other end. It has to speak soon.
-func (s *Server) secure(ctx context.Context, plain net.Conn) (*tls.Conn, error) {
-	conf, err := secure(s.cfg.Keys, remoteEnd, memberEnd, asking)
-	if err != nil {
-		return nil, err
-	}
-	if err := plain.SetDeadline(time.Now().Add(silence)); err != nil {
-		return nil, err
-	}
-	c := tls.Server(plain, conf)
-	return c, c.HandshakeContext(ctx)
-}
-
-// speak takes orders on one link, until that ends.
-func (s *Server) speak(ctx context.Context, c net.Conn) error {
-	from := json.NewDecoder(c)
-	var f frame
-	if err := from.Decode(&f); err != nil {
-		return err
-	}
-	if f.Hello == nil || f.Hello.Node == "" {
-		return fmt.Errorf("it did not say for which node it comes")
-	}
-	answer := make(chan welcome, 1)
-	s.cfg.Host.Inject(greeting{*f.Hello, func() { c.Close() }, answer})
-	var w welcome
-	select {
-	case w = <-answer:
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-	if err := json.NewEncoder(c).Encode(frame{Hello: &w.hello}); err != nil || w.session == nil {
-		return err
-	}
-	defer s.cfg.Host.Inject(ended{w.link})
-	return w.session.carry(ctx, c, from, func(seq uint64, text json.RawMessage) {
-		o, err := decode[order](text)
-		if err != nil {
-			s.cfg.Log.Error("an order is not understood", "error", err)
-		}
-		if o.Keys != nil {
-			s.takeKeys(o.Keys) // here, since a disk may take its time
-		}
-		s.cfg.Host.Inject(asked{w.session, seq, o})
-	})
 }

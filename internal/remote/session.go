@@ -34,6 +34,11 @@ type hello struct {
 	Again   bool   `json:",omitempty"` // its link broke
 	Known   bool   `json:",omitempty"`
 	Moved   bool   `json:",omitempty"`
+	// Drains says that the cluster moves the node's services away when it asks to leave.
+	Drains bool `json:",omitempty"`
+	// Knock asks for no connection, only whether the node is there and not one that Leaves.
+	Knock  bool `json:",omitempty"`
+	Leaves bool `json:",omitempty"`
 }
 
 // session is what one end has said and heard. It outlives its links: what did not

@@ -37,8 +37,8 @@ func (s *Server) guard() error {
 	return nil
 }
 
-// feed feeds the watchdog when it is time, unless members may count on a reset.
-func (s *Server) feed() {
+// feedWatchdog feeds the watchdog when it is time, unless members may count on a reset.
+func (s *Server) feedWatchdog() {
 	now := s.cfg.Host.Now()
 	if s.meal == 0 || now < s.meal {
 		return
@@ -68,15 +68,4 @@ func (s *Server) unguard() {
 	if s.meal != 0 && (s.lrm == nil || s.lrm.Idle()) {
 		s.cfg.Host.Disarm()
 	}
-}
-
-// wake is when the loop has something to do by itself, 0: never.
-func (s *Server) wake() time.Duration {
-	at := s.meal
-	if s.lrm != nil {
-		if w := s.lrm.Wake(); w != 0 && (at == 0 || w < at) {
-			at = w
-		}
-	}
-	return at
 }

@@ -28,7 +28,7 @@ func (d *dog) Arm(t, _ time.Duration, _ bool) (time.Duration, error) { return t,
 // pass lets time pass in the loop, and tells how long ago the watchdog was fed.
 func (d *dog) pass(s *Server, span time.Duration) time.Duration {
 	for end := d.now + span; d.now < end; d.now += feedEvery / 3 {
-		s.feed()
+		s.feedWatchdog()
 	}
 	return d.now - d.fed
 }

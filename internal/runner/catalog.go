@@ -59,7 +59,7 @@ func (c *Catalog) Providers(kind string) []string {
 			out = append(out, d.Name())
 		}
 	}
-	if own := connectionAgent; (kind == "" || kind == own.Type) && !slices.Contains(out, own.Provider) {
+	if own := agent.Connection(); (kind == "" || kind == own.Type) && !slices.Contains(out, own.Provider) {
 		out = append(out, own.Provider)
 		slices.Sort(out)
 	}
@@ -76,8 +76,8 @@ func (c *Catalog) Agents(class, provider string) []string {
 				out = append(out, c.programs(c.r.cfg.OCFRoot+"/resource.d/"+p, "")...)
 			}
 		}
-		if provider == "" || provider == connectionAgent.Provider {
-			out = append(out, connectionAgent.Type)
+		if provider == "" || provider == agent.Connection().Provider {
+			out = append(out, agent.Connection().Type)
 		}
 	case "lsb":
 		out = c.programs(c.r.cfg.InitDir, "")
@@ -200,7 +200,7 @@ func (c *Catalog) ask(ctx context.Context, n agent.Name) ([]byte, error) {
 	cmd, err := c.r.Command(agent.Call{Name: n, Rsc: n.Type, Op: "meta-data"})
 	var refusal *Refusal
 	if errors.As(err, &refusal) && refusal.Status == agent.NoAgent {
-		if n == connectionAgent {
+		if n == agent.Connection() {
 			return []byte(connectionMetadata), nil
 		}
 		return nil, fmt.Errorf("%w: %w", err, fs.ErrNotExist)

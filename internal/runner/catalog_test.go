@@ -95,7 +95,7 @@ func TestCatalog(t *testing.T) {
 	if got := c.Agents("ocf", "pacemaker"); !slices.Equal(got, []string{"remote"}) {
 		t.Errorf("without Pacemaker's agents: %v", got)
 	}
-	if text, err := c.Metadata(t.Context(), connectionAgent); err != nil {
+	if text, err := c.Metadata(t.Context(), agent.Connection()); err != nil {
 		t.Error(err)
 	} else if m, err := agent.ParseMetadata(text); err != nil || m.Parameter("reconnect_interval") == nil {
 		t.Errorf("%+v, %v", m, err)

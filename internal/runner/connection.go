@@ -17,14 +17,11 @@ func connection(c agent.Call) error {
 
 // IsConnection tells whether a call is about the connection to a remote node, not about its agent.
 func IsConnection(c agent.Call) bool {
-	return c.Name == connectionAgent && !isMetadata(c.Op)
+	return c.Name == agent.Connection() && !isMetadata(c.Op)
 }
 
-// connectionAgent is the agent of connections. Mainstay makes them itself, so there is one
-// also on machines to which no package brought its description.
-var connectionAgent = agent.Name{Class: "ocf", Provider: "pacemaker", Type: "remote"}
-
-// connectionMetadata describes it there.
+// connectionMetadata describes the agent of connections on machines to which no package
+// brought its description.
 const connectionMetadata = `<?xml version="1.0"?>
 <resource-agent name="remote" version="1.1">
   <version>1.1</version>

@@ -31,6 +31,8 @@ type Options struct {
 	Measured bool
 	// Lacks are names of such nodes that there are not.
 	Lacks []string
+	// Remotes are the names of machines that are remote nodes.
+	Remotes []string
 	// CIB is the configuration that every node finds on its disk at the first boot.
 	CIB *cib.Elem
 	// Models are the timings of resources by id; Default is for those without, and
@@ -96,7 +98,7 @@ type Cluster struct {
 func NewCluster(seed uint64, o Options) (*Cluster, error) {
 	c := &Cluster{World: New(seed), opts: o, loops: map[string]*node.Loop{}, state: map[string]*engine.State{},
 		operator: operator{acked: map[string]bool{}, stopped: map[string]bool{}, added: map[string]bool{}}, planAt: map[planKey]int{}, conf: o.Conf}
-	c.goOn, c.members = o.GoOn, c.membersOf
+	c.goOn, c.log, c.members = o.GoOn, o.Log, c.membersOf
 	if o.Conf == nil {
 		var err error
 		if c.conf, c.confText, err = plainConf(o); err != nil {
@@ -118,6 +120,9 @@ func NewCluster(seed uint64, o Options) (*Cluster, error) {
 	}
 	for _, n := range c.conf.Nodes {
 		c.addNode(n)
+	}
+	for _, name := range o.Remotes {
+		c.addOutpost(name, "", o.BootTime)
 	}
 	if o.CIB != nil {
 		c.learn(o.CIB)
@@ -211,7 +216,7 @@ func (c *Cluster) bootFunc(id member.NodeID) func(*Machine, bool) (Daemon, error
 		key = nil
 	}
 	return func(m *Machine, sameBoot bool) (Daemon, error) {
-		loop, err := node.NewLoop(node.Setup{Self: id, Conf: c.file(m), Key: key, Boot: fmt.Sprintf("%s-%d", m.Name, m.boots), SameBoot: sameBoot, Version: cmp.Or(c.opts.Version, "sim"), Features: m.features,
+		loop, err := node.NewLoop(node.Setup{Self: id, Conf: c.file(m), Key: key, Boot: fmt.Sprintf("%s-%d", m.Name, m.boots), SameBoot: sameBoot, Version: cmp.Or(c.opts.Version, "sim") + m.release, Features: m.features,
 			UUID: fmt.Sprintf("sim-%s-%d", m.Name, m.life), Parallel: 4, Host: m, Remotes: &connections{m, map[string]*connection{}}, Shared: c.shared, Forgetful: c.opts.Forgetful,
 			Log:     slog.New(&storyHandler{c.World, m.Name, c.opts.Log}),
 			Elapsed: func() time.Duration { return 0 }})
@@ -233,7 +238,7 @@ func (c *Cluster) bootFunc(id member.NodeID) func(*Machine, bool) (Daemon, error
 
 // Boot switches all machines on.
 func (c *Cluster) Boot() {
-	for _, m := range c.Machines {
+	for _, m := range c.Physical() {
 		m.PowerOn()
 	}
 }
@@ -273,7 +278,7 @@ func (c *Cluster) Quiet() bool {
 			return false
 		}
 	}
-	return true
+	return !slices.ContainsFunc(c.outposts, func(o *outpost) bool { return o.awake() && len(o.running) > 0 || c.whole && !o.isGuest() && !o.awake() })
 }
 
 // Settle lets time pass until the cluster is quiet for a while; it tells whether

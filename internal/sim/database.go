@@ -48,14 +48,14 @@ func (a *Agents) score(m *Machine, c call) {
 		}
 		t.rows[m.Name]++
 	default:
-		for _, o := range w.Machines {
+		for _, o := range w.All() {
 			if a.Role(c.service, o.Name) == Promoted && w.reaches(m, o) {
 				t.rows[m.Name] = t.rows[o.Name]
 			}
 		}
 	}
 	best := 0
-	for _, o := range w.Machines {
+	for _, o := range w.All() {
 		if a.Role(c.service, o.Name) != Stopped && w.reaches(m, o) {
 			best = max(best, t.rows[o.Name])
 		}

@@ -37,6 +37,7 @@ type Profile struct {
 	Mix     uint64
 	Extra   bool // also what drawextra.go draws
 	Guests  bool // with Extra: guests, too
+	Remotes bool // with Extra: remote nodes, too
 	Clients int  // nothing but so many faults, and clients who write and read registers around each
 	Years   bool // a cluster that lives for long: failures expire within hours, rules name dates
 }
@@ -210,12 +211,14 @@ func (d *drawer) properties() string {
 	return pairs("cluster_property_set", "cib-bootstrap-options", kv...)
 }
 
+// device writes a fence device; kv are further parameters.
+func device(id, hosts string, kv ...string) string {
+	return `<primitive id="` + id + `" class="stonith" type="fence_sim">` +
+		pairs("instance_attributes", id+"-p", append([]string{"pcmk_host_list", hosts, "device", id}, kv...)...) + `</primitive>`
+}
+
 // fencing draws fence devices that together reach every node.
 func (d *drawer) fencing() string {
-	device := func(id, hosts string, kv ...string) string {
-		return `<primitive id="` + id + `" class="stonith" type="fence_sim">` +
-			pairs("instance_attributes", id+"-p", append([]string{"pcmk_host_list", hosts, "device", id}, kv...)...) + `</primitive>`
-	}
 	if d.rng.IntN(2) == 0 {
 		return device("switch", strings.Join(d.nodes, " "))
 	}

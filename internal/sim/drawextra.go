@@ -36,7 +36,6 @@ func (d *drawer) extend(s *Scenario) {
 			s.Steps = append(s.Steps, st)
 		}
 	}
-	slices.SortStableFunc(s.Steps, func(a, b Step) int { return int(a.At - b.At) })
 	if kinds.IntN(4) == 0 {
 		s.Options.CIB = d.otherDevices(s.Options.CIB)
 	}
@@ -47,32 +46,15 @@ func (d *drawer) extend(s *Scenario) {
 		s.Options.CIB = d.watchdogs(s.Options.CIB, s.Options.Token)
 	}
 	if d.profile.Guests {
-		s.Options.CIB = d.guests(s.Options.CIB)
-		if !d.profile.Calm {
-			for range d.between(1, 3) {
-				s.Steps = append(s.Steps, Step{At: d.time(0, end), For: d.time(time.Second, 30*time.Second),
-					Fault: Fault{Kind: pick(d, Crash, Silent), Resource: pick(d, "vm", "box-podman-0")}})
-			}
-			slices.SortStableFunc(s.Steps, func(a, b Step) int { return int(a.At - b.At) })
-		}
+		d.guests(s, end)
 	}
+	if d.profile.Remotes {
+		d.remotes(s, end)
+	}
+	slices.SortStableFunc(s.Steps, func(a, b Step) int { return int(a.At - b.At) })
 	for i := range s.Steps {
 		s.Steps[i].Number = i + 1
 	}
-}
-
-// guests adds a virtual machine that takes any service, with one that runs nowhere else,
-// and a bundle.
-func (d *drawer) guests(root *cib.Elem) *cib.Elem {
-	more := primitive("vm", pick(d, 0, 5), pairs("meta_attributes", "vm-m", "remote-node", "guest")) + primitive("inner", 5, "") +
-		`<bundle id="box"><podman image="x" replicas="` + pick(d, "1", "2") + `"/><network control-port="3121"/>` + primitive("boxed", 5, "") + `</bundle>`
-	doc := string(root.AppendXML(nil, false))
-	doc = strings.Replace(doc, "</resources>", more+"</resources>", 1)
-	bound := `<rsc_location id="inner-there" rsc="inner" node="guest" score="INFINITY"/>`
-	if strings.Contains(doc, "<constraints/>") {
-		return parse(strings.Replace(doc, "<constraints/>", "<constraints>"+bound+"</constraints>", 1))
-	}
-	return parse(strings.Replace(doc, "</constraints>", bound+"</constraints>", 1))
 }
 
 func (d *drawer) shutdown() Step {

@@ -35,9 +35,7 @@ func (d *drawer) levels(root *cib.Elem) *cib.Elem {
 			level(2, "spare")
 		}
 	}
-	spare := `<primitive id="spare" class="stonith" type="fence_sim">` +
-		pairs("instance_attributes", "spare-p", "pcmk_host_list", strings.Join(d.nodes, " "), "device", "spare") + `</primitive>`
-	doc = strings.Replace(doc, "<resources>", "<resources>"+spare, 1)
+	doc = strings.Replace(doc, "<resources>", "<resources>"+device("spare", strings.Join(d.nodes, " ")), 1)
 	return parse(strings.Replace(doc, "</configuration>", out.String()+"</fencing-topology></configuration>", 1))
 }
 

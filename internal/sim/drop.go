@@ -89,7 +89,7 @@ func (s Scenario) Drop(parts []string) Scenario {
 		return slices.ContainsFunc([]string{f.Node, f.Peer, f.Resource, w.By, w.Node, w.Resource}, gone.has) ||
 			(f.Kind == LinkCut || f.Kind == Unplug) && f.Link >= links
 	})
-	if gone.has(s.Without) {
+	if gone.has(s.Without) || s.Nodes() < 3 {
 		s.Without = ""
 	}
 	return s
@@ -110,8 +110,9 @@ func (d *dropped) prune(e *cib.Elem) *cib.Elem {
 		if d.has(k.ID()) || d.about(k) {
 			continue
 		}
-		if k.Name() == "group" || k.Name() == "clone" || k.Name() == "cluster_property_set" || k.Name() == "meta_attributes" {
-			if k = d.prune(k); (k.Name() == "group" || k.Name() == "clone") && len(primitives(k)) == 0 {
+		holds := k.Name() == "group" || k.Name() == "clone" || k.Name() == "bundle"
+		if holds || k.Name() == "cluster_property_set" || k.Name() == "meta_attributes" {
+			if k = d.prune(k); holds && len(primitives(k)) == 0 {
 				d.names = append(d.names, k.ID())
 				continue
 			}

@@ -134,7 +134,7 @@ func (f Fault) String() string {
 // Check tells what is wrong with a fault for this cluster.
 func (c *Cluster) Check(f Fault) error {
 	for _, n := range []string{f.Node, f.Peer} {
-		if n != "" && !slices.ContainsFunc(c.Machines, func(m *Machine) bool { return m.Name == n }) {
+		if n != "" && c.named(n) == nil {
 			return fmt.Errorf("fault %s: there is no node %s", f, n)
 		}
 	}
@@ -261,7 +261,7 @@ func (c *Cluster) opFault(f Fault, on bool) {
 
 // crash ends the instances of a resource.
 func (c *Cluster) crash(f Fault) {
-	for _, m := range c.all() {
+	for _, m := range c.All() {
 		if f.Node != "" && m.Name != f.Node {
 			continue
 		}

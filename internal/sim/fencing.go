@@ -54,8 +54,8 @@ func (a *Agents) beginFence(m *Machine, p *process) {
 	}
 	b := press{bare: strings.HasSuffix(p.cmd.Path, bareAgent), action: params["action"], device: a.services.device(p.cmd.Path, params)}
 	b.target = a.services.plug(b.device, params)
-	if i := slices.IndexFunc(w.Machines, func(t *Machine) bool { return t.Name == b.target }); i >= 0 {
-		b.needless = w.needless(w.Machines[i])
+	if t := w.named(b.target); t != nil {
+		b.needless = w.needless(t)
 	}
 	took := pressTime
 	f := a.devices[b.device]
@@ -119,7 +119,7 @@ func (a *Agents) listing(w *World, b press) string {
 		return ""
 	}
 	var out strings.Builder
-	for _, m := range w.Machines {
+	for _, m := range w.Physical() {
 		out.WriteString(m.Name + ",\n")
 	}
 	return out.String()
@@ -127,16 +127,16 @@ func (a *Agents) listing(w *World, b press) string {
 
 // press does what a fence agent is asked for; it returns its exit code.
 func (a *Agents) press(w *World, b press) int {
-	i := slices.IndexFunc(w.Machines, func(m *Machine) bool { return m.Name == b.target })
+	t := w.named(b.target)
 	switch {
 	case b.lacks():
 		return 1
-	case b.action == "status" && i >= 0 && !w.Machines[i].powered:
+	case b.action == "status" && t != nil && !t.powered:
 		return 2
 	case !b.switches():
 		return 0
 	}
-	f := Fencing{At: w.Now, Target: b.target, Action: b.action, Device: b.device, OK: !b.fail && i >= 0, Done: !b.fail && !b.lie && i >= 0}
+	f := Fencing{At: w.Now, Target: b.target, Action: b.action, Device: b.device, OK: !b.fail && t != nil, Done: !b.fail && !b.lie && t != nil}
 	w.fencing = append(w.fencing, f)
 	if !f.OK {
 		w.tell("the fence device %s fails to switch %s", b.device, b.target)
@@ -146,7 +146,6 @@ func (a *Agents) press(w *World, b press) int {
 		w.tell("the fence device %s lies about %s", b.device, b.target)
 		return 0
 	}
-	t := w.Machines[i]
 	if b.action == "on" {
 		t.PowerOn()
 		return 0
@@ -154,6 +153,7 @@ func (a *Agents) press(w *World, b press) int {
 	if b.needless != "" && t.powered {
 		w.breakLaw("fenced without need", "%s", b.needless)
 	}
+	w.checkRefencing(t, f)
 	t.PowerOff("fenced")
 	t.reboots, t.returns = t.reboots+1, 0 // what was under way is over
 	if b.action == "reboot" || b.bare {   // what only cuts off leaves the rest to somebody who comes and looks

@@ -58,3 +58,18 @@ func TestSimWithGuests(t *testing.T) {
 		play(t, seed, Profile{Extra: true, Guests: true, NoWish: seed%2 == 0})
 	})
 }
+
+// The service of a dead guest that cannot be started again starts elsewhere, once.
+func TestDeadGuestIsForgotten(t *testing.T) {
+	root := adding(adding(Sample(3), "resources", inside), "constraints", `<rsc_location id="in-g1" rsc="in" node="g1" score="INFINITY"/>`)
+	c := newTest(t, 1, Options{Nodes: 3, Token: time.Second, CIB: root})
+	c.Boot()
+	c.Run(c.Now + 20*time.Second)
+	c.Inject(Fault{Kind: OpFails, Resource: "vm", Op: "start"})
+	c.Inject(Fault{Kind: Crash, Resource: "vm"})
+	died := c.Now
+	c.Run(c.Now + 20*time.Second)
+	if away := c.Outages("in", Started, died); len(away) != 1 || away[0].Lasts {
+		t.Errorf("the service was away %v", away)
+	}
+}

@@ -100,6 +100,10 @@ func (w *World) well(m *Machine) bool {
 func (w *World) needless(m *Machine) string {
 	switch {
 	case m.ordered:
+	case m.post != nil:
+		if h := m.post.holder; h != nil && h.carries() && !m.stopFailed && w.Now-max(m.trouble, w.lastTrouble()) > stopBound {
+			return m.Name + " ran and was connected"
+		}
 	case w.well(m):
 		return fmt.Sprintf("%s ran and was connected for %.1f s", m.Name, (w.Now - m.trouble).Seconds())
 	case m.left && w.remembered(m):
@@ -120,11 +124,29 @@ func (w *World) minority(m *Machine) time.Duration {
 	if len(w.Machines) == 2 && m.sawAll { // two_node with wait_for_all, votequorum(5)
 		return 0
 	}
-	since := m.trouble
-	for _, o := range w.Machines {
-		since = max(since, o.trouble)
+	return w.Now - w.lastTrouble()
+}
+
+// lastTrouble is when something last happened to a member.
+func (w *World) lastTrouble() time.Duration {
+	var at time.Duration
+	for _, m := range w.Machines {
+		at = max(at, m.trouble)
 	}
-	return w.Now - since
+	return at
+}
+
+// checkRefencing looks whether a remote node is fenced although the members know that they
+// have fenced it, and have not been connected to it since.
+func (w *World) checkRefencing(m *Machine, f Fencing) {
+	o := m.post
+	if o == nil || o.fenced.Done && o.fenced.Device != f.Device { // a level may have several
+		return
+	}
+	if o.fenced.At > w.lastTrouble()+2*w.laws.quietTime && len(w.Net.cut) == 0 {
+		w.breakLaw("no loop of fencing", "%s was fenced %.1f s ago", m.Name, (w.Now - o.fenced.At).Seconds())
+	}
+	o.fenced = f
 }
 
 // noteTorn notes who is among machines that do not all reach each other: whom they
@@ -171,7 +193,7 @@ func (w *World) checkRecovery(m *Machine, c call) {
 			w.breakLaw("fence, then recover", "%s starts %s, which %s still has", m.Name, c.service, o)
 		}
 	}
-	m = w.outer(m)
+	m = m.Governor()
 	u, ok := w.unseen[c.service]
 	if ok && u.machine != m && u.machine.powered && u.machine.boots == u.boots && !slices.Contains(w.members(m), u.machine) {
 		w.breakLaw("fence, then recover", "%s starts %s, which %s had and gave up where nobody could know", m.Name, c.service, u.machine.Name)
@@ -184,7 +206,7 @@ func (w *World) checkStart(m *Machine, c call) {
 	if w.laws.lax || w.laws.demote && c.op == "start" && w.Agents.services.promotable[c.rsc] {
 		return
 	}
-	if d := w.minority(w.outer(m)); d > w.laws.quietTime {
+	if d := w.minority(m.Governor()); d > w.laws.quietTime {
 		w.breakLaw("no quorum, no start", "%s: %s of %s, without quorum for %.1f s", m.Name, c.op, c.service, d.Seconds())
 	}
 }
@@ -260,6 +282,9 @@ func (w *World) checkOwners(service string) {
 
 // checkLeave looks whether a daemon that left in order left something behind.
 func (w *World) checkLeave(m *Machine) {
+	if m.post != nil { // it goes as it is if no member is there, and is fenced
+		return
+	}
 	held := w.Agents.On(m.Name)
 	if len(held) > 0 && !m.stopFailed && !w.laws.excused {
 		w.breakLaw("a node leaves in order", "%s still runs %s", m.Name, strings.Join(held, " "))
@@ -349,5 +374,15 @@ func (c *Cluster) checkReasons(m *Machine, t *engine.Transition) {
 			c.breakLaw("no action without a reason", "%s plans %s on %s", m.Name, a.Key, a.Node)
 			return
 		}
+	}
+}
+
+// maxPlans is how many plans may follow each other within a minute.
+const maxPlans = 1500
+
+// checkPace ends a history in which the coordinator plans without end.
+func (c *Cluster) checkPace() {
+	if n := len(c.plans) - maxPlans; n >= 0 && !c.stopped() && c.Now-c.plans[n].at < time.Minute {
+		c.breakLaw("it ends", "%d plans within a minute", maxPlans)
 	}
 }

@@ -22,6 +22,7 @@ type Machine struct {
 	Skew  time.Duration // of the wall clock
 
 	world      *World
+	post       *outpost // that it is; nil: a member
 	clock      clock
 	boot       func(m *Machine, sameBoot bool) (Daemon, error)
 	daemon     Daemon
@@ -49,6 +50,7 @@ type Machine struct {
 	halting   bool          // it shuts down
 	restarts  bool          // and is switched on when it has
 	back      time.Duration // how long after it left its daemon is started again, 0: it is not
+	release   string        // ends its software's version
 	features  int           // message version that its daemon speaks, 0: the newest
 	bootTime  time.Duration // from the moment it is switched on until its daemon starts
 

@@ -25,6 +25,8 @@ type breakOff struct {
 func (m *Machine) acts(effect string) bool {
 	b := m.breaks
 	switch {
+	case !m.powered: // it has reset its own machine
+		return false
 	case b == nil:
 		return true
 	case b.now:

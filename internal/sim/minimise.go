@@ -7,10 +7,14 @@ import (
 
 // Usual is the profile that a seed has when nobody says otherwise: most seeds mix
 // faults and wishes, some have one of the two, some a rolling upgrade, some rolling restarts and nodes
-// that come and go, some crashes in the middle of a step. So has what is like that seed.
+// that come and go, some crashes in the middle of a step; a few have remote nodes or guests.
+// So has what is like that seed.
 func Usual(seed uint64) Profile {
 	p := plain(seed)
 	p.Mix, p.Extra = seed, true
+	if !p.Upgrade { // the first message version knows neither
+		p.Remotes, p.Guests = seed%23 < 2, seed%23 == 2
+	}
 	return p
 }
 
@@ -69,7 +73,7 @@ func (s Scenario) Minimise(tell func(steps, parts int)) (only []int, drop []stri
 	if want == "" {
 		return only, nil
 	}
-	all := s.Parts()
+	all := without(s.Parts(), []string{"rd-failure-timeout"}) // the checkers count on it
 	parts := all
 	again := func(steps []int, parts []string) bool {
 		return slices.Contains(s.Only(steps).Drop(without(all, parts)).Play().findings(), want)

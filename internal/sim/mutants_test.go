@@ -73,7 +73,7 @@ func planted() []mutant {
 		{"a fencing that fails is never answered", "fence/machine.go", "		m.attempted(now, in)\n	case Expired:\n		if r := m.find(in.ID); r != nil {\n", "		if in.OK || !@ {\n			m.attempted(now, in)\n		}\n	case Expired:\n		if r := m.find(in.ID); r != nil && !@ {\n", split},
 		{"a node that spoilt a view is kept out, needed or not", "ring/evidence.go", "	p.shunUntil = m.now + min(maxShun, long)\n", "	p.shunUntil = m.now + min(maxShun, long)\n	if @ {\n		p.shunUntil = m.now + time.Hour\n	}\n", flapping},
 		{"an alarm does not end", "engine/state.go", "	if last > 0 {\n", "	if last > 0 && !@ {\n", clocks},
-		{"who was asked to leave and vanished is taken to have left", "control/control.go", "	root := asVanished(c.root)\n", "	root := asVanished(c.root)\n	if @ {\n		root = c.root\n	}\n", vanishing},
+		{"who was asked to leave and vanished is taken to have left", "control/control.go", "	root := c.input()\n", "	root := c.input()\n	if @ {\n		root = c.root\n	}\n", vanishing},
 		{"who left in order is taken to have vanished", "engine/leave.go", "	if g.Clean {\n", "	if g.Clean && !@ {\n", leaving},
 		{"nobody hears that a node is off", "engine/deliver.go", "	if origin == e.cfg.Self {\n", "	if origin == e.cfg.Self && !@ {\n", power},
 		{"one node follows another coordinator", "replica/sync.go", "	if best != 0 {\n		return best", "	if best != 0 && !(@ && r.cfg.Self == 2) {\n		return best", power},

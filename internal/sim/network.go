@@ -15,6 +15,7 @@ type Network struct {
 	Reorder         float64 // share that is held up, so that later ones overtake it
 	Corrupt         float64 // share in which a bit is turned over
 	cut             map[cable]int
+	sent            int // packets
 }
 
 // rough tells whether even sound machines may lose each other.
@@ -65,7 +66,7 @@ func (w *World) CutLinks(a, b *Machine, links []int, cut bool) {
 // Heal mends all links.
 func (w *World) Heal() {
 	w.Net.cut = nil
-	for _, m := range w.Machines {
+	for _, m := range w.Physical() {
 		m.unplug(AllLinks, false)
 	}
 }
@@ -113,6 +114,7 @@ func (w *World) delay() time.Duration {
 
 // carry takes a packet from one machine towards an address.
 func (w *World) carry(from *Machine, link int, addr string, data []byte) {
+	w.Net.sent++
 	to := w.nets[socket{link, addr}]
 	if to == nil || link >= len(from.Addrs) {
 		return

@@ -51,9 +51,7 @@ func (c *Cluster) Join(by, name string) {
 	if err != nil {
 		panic("sim: " + err.Error())
 	}
-	device := parse(`<primitive id="fence-` + name + `" class="stonith" type="fence_sim">` +
-		pairs("instance_attributes", "fence-"+name+"-p", "pcmk_host_list", name, "device", "fence-"+name) + `</primitive>`)
-	c.Edit(by, func(error) {}, cib.Edit{Op: cib.OpCreate, Scope: "resources", Elem: device})
+	c.Edit(by, func(error) {}, cib.Edit{Op: cib.OpCreate, Scope: "resources", Elem: parse(device("fence-"+name, name))})
 	c.reconfigure(by, text, func() {
 		if slices.ContainsFunc(c.Machines, func(m *Machine) bool { return m.Name == name }) {
 			return
@@ -97,9 +95,17 @@ func (c *Cluster) expelled(by string, m *Machine, limit time.Duration) {
 	})
 }
 
-// reconfigure has the members agree on another configuration file.
+// reconfigure has the members agree on another configuration file. An operator whose
+// answer was lost asks again.
 func (c *Cluster) reconfigure(by string, text []byte, done func()) {
+	answered := false
+	c.after(answerLimit, func() {
+		if !answered {
+			c.reconfigure(by, text, done)
+		}
+	})
 	c.Ask(by, engine.Reconfigure{Text: string(text)}, func(r engine.Reply) {
+		answered = true
 		if r.Err != nil {
 			c.breakLaw("the operator is refused", "%v", r.Err)
 			return

@@ -194,6 +194,7 @@ func (c *Cluster) observe(m *Machine, s *engine.State, events []engine.Event) {
 		c.planAt[planKey{m.Name, m.life, t.Number}] = len(c.plans)
 		c.plans = append(c.plans, plan{c.Now, m.Name, t})
 		c.checkReasons(m, t)
+		c.checkPace()
 	}
 	// A node that has not met the others yet, or lost its disk and has no quorum, does not know
 	// what counts.

@@ -400,7 +400,7 @@ func (l *life) upgrade() {
 		l.in(time.Duration(i)*l.time(10*time.Second, 5*time.Minute), func() {
 			l.totals.Wishes[Upgrade]++
 			l.tell("scenario: %s gets another version", m.Name)
-			m.features = features
+			m.features, m.release = features, fmt.Sprint("+", features)
 			if m.daemon != nil {
 				m.KillDaemon()
 				m.StartDaemon()

@@ -11,6 +11,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/engine"
+	"mainstay/ops"
 )
 
 // Step is one thing that happens in a scenario: a fault or an operator's wish.
@@ -115,6 +116,7 @@ func (c *Cluster) play(s Scenario) (problems []string) {
 		return fail("")
 	}
 	c.Mend()
+	c.after(attended, c.switchOn)
 	if s.Without != "" {
 		if out := c.lack(s.Without); out != nil {
 			return out
@@ -140,12 +142,29 @@ func (c *Cluster) play(s Scenario) (problems []string) {
 	return out
 }
 
+// switchOn is an operator who finds machines off. A reboot by two devices that is called off
+// halfway leaves one so: an "on" out of turn could undo the next fencing.
+func (c *Cluster) switchOn() {
+	for _, m := range c.Physical() {
+		if !m.Rebooting() {
+			m.PowerOn()
+		}
+	}
+}
+
 // lack takes a machine away for good and looks whether the others take over all
 // that it ran; then it is given back.
 func (c *Cluster) lack(name string) []string {
 	dead := Fault{Kind: Dead, Node: name}
 	c.Inject(dead)
 	c.whole = false
+	if c.struck[ClockStep] > 0 { // a failure may bear a time that is yet to come
+		c.after(expiry/2, func() {
+			for _, m := range c.Running() {
+				c.Ask(m.Name, ops.Cleanup{}, func(engine.Reply) {})
+			}
+		})
+	}
 	c.Run(c.Now + expiry)
 	if !c.Settle(quietLimit) {
 		return append([]string{"the cluster does not become quiet without " + name}, texts(c.broken)...)
@@ -219,11 +238,11 @@ func (c *Cluster) Mend() {
 	c.whole = true
 	c.Heal()
 	c.Net.Loss, c.Net.Duplicate, c.Net.Reorder, c.Net.Corrupt, c.Net.Latency = 0, 0, 0, 0, usualLatency
-	for _, g := range c.guests {
-		g.silent = false
+	for _, o := range c.outposts {
+		o.silent = false
 	}
 	c.Agents.faults, c.Agents.devices = map[opKey]*OpFault{}, map[string]*DeviceFault{}
-	for _, m := range c.Machines {
+	for _, m := range c.Physical() {
 		m.disk.fault, m.disk.unread, m.disk.slow, m.disk.tear = diskWell, false, 0, false
 		m.clock.run(c.Now, 1)
 		m.alarm = 0

@@ -16,7 +16,7 @@ type services struct {
 	stonith    []stonith
 	scripts    []string          // names of init scripts that some resource uses
 	guests     map[string]string // virtual machines and containers → the nodes that they are
-	open       int               // those of them that take any service
+	open       int               // guests and remote nodes that take any service
 }
 
 // Service is one configured resource, without its instances.
@@ -55,8 +55,10 @@ func readServices(root *cib.Elem) services {
 	resources := root.Path("configuration", "resources")
 	s.readGuests(resources)
 	nodes := s.open
-	for range root.Path("configuration", "nodes").Named("node") {
-		nodes++
+	for n := range root.Path("configuration", "nodes").Named("node") {
+		if n.Get("type") != "remote" {
+			nodes++
+		}
 	}
 	for e := range kids(resources) {
 		s.read(resources, e, Service{Max: 1}, nodes)
@@ -104,6 +106,9 @@ func (s *services) read(all, e *cib.Elem, in Service, nodes int) {
 }
 
 func (s *services) primitive(all, e *cib.Elem, in Service) {
+	if isConnection(e) {
+		return
+	}
 	from := e
 	if t := e.Get("template"); t != "" {
 		from = all.ChildID("template", t)

@@ -27,7 +27,7 @@ func (m *Machine) Rebooting() bool { return m.returns != 0 && !m.powered && !m.d
 // which costs as much to simulate as work does.
 func (w *World) SkipReboot() bool {
 	var next *Machine
-	for _, m := range w.Machines {
+	for _, m := range w.Physical() {
 		if m.Rebooting() && (next == nil || m.returns < next.returns) {
 			next = m
 		}
@@ -47,7 +47,7 @@ func (w *World) standStill(d time.Duration) {
 	for i := range w.events.All() { // the same for all, so their order stays
 		w.events.All()[i].at += d
 	}
-	for _, m := range w.Machines {
+	for _, m := range w.All() {
 		standing := m.clock.rate == 0
 		m.clock.stop(w.Now)
 		if !standing {
@@ -60,6 +60,9 @@ func (w *World) standStill(d time.Duration) {
 			p.started += d
 		}
 		m.trouble += d
+		if m.post != nil && m.post.holder != nil {
+			m.post.holder.heard += d
+		}
 	}
 	w.Now += d
 	w.stood += d

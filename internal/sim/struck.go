@@ -109,7 +109,7 @@ func (s Scenario) shapes() []string {
 		{"<group ", "groups"}, {"<clone ", "clones"}, {`name="globally-unique" value="true"`, "unique clones"}, {`name="promotable" value="true"`, "promotables"},
 		{`name="allow-migrate" value="true"`, "live migration"}, {"<rsc_order ", "orders"}, {"<rsc_colocation ", "colocations"}, {"<rsc_location ", "locations"},
 		{"<rule ", "rules"}, {"<date_expression ", "rules on dates"}, {`name="no-quorum-policy"`, "a quorum policy"}, {`name="placement-strategy"`, "a placement strategy"},
-		{"<fencing-level ", "fencing levels"}, {`name="stonith-watchdog-timeout"`, "watchdogs"},
+		{"<fencing-level ", "fencing levels"}, {`name="stonith-watchdog-timeout"`, "watchdogs"}, {`type="remote"`, "remote nodes"}, {"<bundle ", "guests"},
 	} {
 		if strings.Contains(doc, x.mark) {
 			out = append(out, x.name)

@@ -251,7 +251,7 @@ func (c *Cluster) nodeWish(w Wish) {
 		m.stop()
 		c.after(w.After, m.StartDaemon)
 	case Upgrade:
-		m.features = 0
+		m.features, m.release = 0, "+1"
 		m.KillDaemon()
 		m.StartDaemon()
 	case FenceNode:

@@ -3,7 +3,6 @@ package sim
 import (
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"strings"
 	"time"
 
@@ -22,7 +21,10 @@ type World struct {
 	Net      Network
 	Agents   Agents
 
-	guests  []*guest // machines within them, in the order in which they first ran
+	outposts     []*outpost // remote nodes, then guests in the order in which they first ran
+	outpostNamed map[string]*outpost
+
+	log     bool // the story has all that daemons log
 	rng     *rand.Rand
 	events  events
 	rank    uint64
@@ -79,7 +81,7 @@ func (e event) before(o event) bool {
 
 // New makes a world without machines.
 func New(seed uint64) *World {
-	w := &World{Seed: seed, events: newEvents(), Now: time.Second, rng: rand.New(rand.NewPCG(seed, 0x6d61696e73746179)), nets: map[socket]*Machine{}, unseen: map[string]unseenStop{}, struck: Struck{}, reboot: rebootTime}
+	w := &World{Seed: seed, events: newEvents(), Now: time.Second, rng: rand.New(rand.NewPCG(seed, 0x6d61696e73746179)), outpostNamed: map[string]*outpost{}, nets: map[socket]*Machine{}, unseen: map[string]unseenStop{}, struck: Struck{}, reboot: rebootTime}
 	w.Net = Network{Latency: usualLatency, Jitter: 100 * time.Microsecond}
 	w.Agents = newAgents()
 	return w
@@ -155,9 +157,9 @@ func (w *World) Story() string { return strings.Join(w.story, "\n") + "\n" }
 
 // Machine returns a machine by its node's name.
 func (w *World) Machine(name string) *Machine {
-	i := slices.IndexFunc(w.Machines, func(m *Machine) bool { return m.Name == name })
-	if i < 0 {
+	m := w.named(name)
+	if m == nil {
 		panic("sim: no machine " + name)
 	}
-	return w.Machines[i]
+	return m
 }

@@ -85,8 +85,8 @@ func (r remoteRig) holder() (holder, other string) {
 }
 
 // TestRemote runs a service on a remote node. The cluster does not notice that its executor is
-// started anew. The service goes on when the member dies that has the connection; when the remote node dies, it is fenced once and the service starts on
-// a member.
+// started anew. The service goes on when the member dies that has the connection. The node leaves
+// in order and comes back; when it dies, it is fenced once and the service starts on a member.
 func TestRemote(t *testing.T) {
 	r := openRemote(t, remoteSite, remoteRig.serve)
 	sleeps := func(node string) string {
@@ -120,6 +120,16 @@ func TestRemote(t *testing.T) {
 	}
 
 	cuts := r.Cuts()
+	r.exec("node3", "pid=$(cat /run/executor.pid); kill $pid; timeout 60 tail -s 0.1 --pid $pid -f /dev/null")
+	if left := sleeps("node3"); left != "" {
+		t.Errorf("the remote node has left with process %s", left)
+	}
+	r.wait("the service to move to a member", func(s *ops.Status) bool { return place(s, "node3") == "" && place(s, "far") != "" })
+	r.serve()
+	r.wait("the service to be back, and no failure", func(s *ops.Status) bool {
+		return place(s, "far") == "node3" && !strings.Contains(r.exec(other, "cibadmin -Q"), "node3_last_failure")
+	})
+
 	if err := r.PowerOff("node3"); err != nil {
 		t.Fatal(err)
 	}

@@ -5,6 +5,7 @@
 package linux
 
 import (
+	"cmp"
 	"crypto/rand"
 	"encoding/binary"
 	"log/slog"
@@ -28,6 +29,8 @@ type Config struct {
 	Jobs string
 	// Units is systemd's directory for units that a boot forgets; "": /run/systemd/system.
 	Units string
+	// Unit is the one that this process runs as; "": the node daemon's.
+	Unit string
 	// Grace is the time between asking a command that took too long to end
 	// (SIGTERM) and ending it (SIGKILL); 0: 5 s.
 	Grace time.Duration
@@ -70,7 +73,7 @@ func New(cfg Config) (*Machine, error) {
 	}
 	m.later = newDisk(cfg.StateDir, m.queue.put, true)
 	go m.later.work()
-	m.procs = newProcs(m.queue.put, cfg.Grace, &units{jobs: cfg.Jobs, dir: cfg.Units, own: daemonUnit, log: cfg.Log})
+	m.procs = newProcs(m.queue.put, cfg.Grace, &units{jobs: cfg.Jobs, dir: cfg.Units, own: cmp.Or(cfg.Unit, daemonUnit), log: cfg.Log})
 	m.dog = newWatchdog(cfg.Watchdog, cfg.WatchdogMark, boottime, cfg.Log)
 	m.watch = newWatch(m.queue.put, cfg.Log)
 	if err := m.SetLinks(cfg.Binds); err != nil {

@@ -1,0 +1,13 @@
+package agent
+
+// Connection names the agent of a connection to a remote or guest node. The daemon carries out
+// its operations itself.
+func Connection() Name { return Name{Class: "ocf", Provider: "pacemaker", Type: "remote"} }
+
+// Operations of a connection that no plan has.
+const (
+	// Knock succeeds if a remote node that left is back at the address in the parameter "at".
+	Knock = "knock"
+	// Dismiss lets a remote node that asks to leave go at once.
+	Dismiss = "dismiss"
+)

@@ -1,0 +1,88 @@
+package engine
+
+import (
+	"strconv"
+	"time"
+
+	"mainstay/agent"
+	"mainstay/control"
+	"mainstay/graph"
+	"mainstay/lrm"
+	"mainstay/member"
+	"mainstay/replica"
+)
+
+// farReaching tells whether an action makes a resource active on another machine than the member
+// that gets the order. Fencing that member does not undo it, so all members have to know of
+// it before it begins.
+func farReaching(a *graph.Action) bool {
+	return a.Task == "migrate_to" && agentOf(a) != agent.Connection() || a.Router != "" && (a.Task == "start" || a.Task == "promote")
+}
+
+// sendOrder multicasts the coordinator's word.
+func (e *Engine) sendOrder(x control.Order) {
+	o := order{Ring: e.view.Ring, Node: x.Node, Key: x.Key.String(), Action: *x.Action}
+	e.spread(message{Order: &o}, farReaching(x.Action))
+}
+
+// witness notes a far-reaching order, on every member.
+func (e *Engine) witness(o order) {
+	if a := &o.Action; a.Task == "migrate_to" {
+		e.expect(a)
+	} else if e.replica.RecordsOrders() {
+		e.replicaIn(replica.Agreed{Update: replica.Update{Records: []replica.Record{control.Ordered(a, o.Key)}}})
+	}
+}
+
+func agentOf(a *graph.Action) agent.Name {
+	return agent.Name{Class: a.Rsc.Class, Provider: a.Rsc.Provider, Type: a.Rsc.Type}
+}
+
+// order carries out the coordinator's word if it is for this node and this view.
+func (e *Engine) order(from member.NodeID, o order) {
+	a := &o.Action
+	valid := o.Ring == e.view.Ring && from == e.replica.Coordinator()
+	if valid && farReaching(a) {
+		e.witness(o)
+		valid = !e.replica.Ending()
+	}
+	switch {
+	case o.Node != e.name:
+	case !valid:
+		e.note(Info, "an order of an earlier view is void", "from", e.nameOf(from), "key", a.Key)
+	case a.Task == "do_shutdown":
+		e.leave(o.Key)
+	case a.Node != e.name && !e.connected[a.Node]: // its failure may have expired, and nobody would answer
+		e.remoteDown(RemoteDown{Node: a.Node, Reason: "there is no connection to " + a.Node})
+	case a.Task == "cancel":
+		e.execute(a.Node, lrm.Cancel{Key: o.Key, Rsc: a.Rsc.ID, Op: a.Attr("CRM_meta_operation"), Interval: millis(a.Attr("CRM_meta_interval")), Wall: e.wall()})
+	case a.Task == "delete":
+		e.execute(a.Node, lrm.Forget{Key: o.Key, Rsc: a.Rsc.ID, Wall: e.wall()})
+	default:
+		e.execute(a.Node, lrmOrder(o, e.wall()))
+	}
+}
+
+// lrmOrder makes an executor's order of a graph action.
+func lrmOrder(o order, wall int64) lrm.Order {
+	a := &o.Action
+	return lrm.Order{
+		Key: o.Key, Rsc: a.Rsc.ID,
+		Agent:      agentOf(a),
+		Container:  a.Attr("CRM_meta_container"), // by it a guest's connection is known when both are deleted
+		Op:         a.Task,
+		Interval:   millis(a.Attr("CRM_meta_interval")),
+		Timeout:    millis(a.Attr("CRM_meta_timeout")),
+		StartDelay: millis(a.Attr("CRM_meta_start_delay")),
+		Params:     a.Attrs,
+		Wall:       wall,
+	}
+}
+
+func millis(s string) time.Duration {
+	n, err := strconv.ParseInt(s, 10, 64)
+	if err != nil || n < 0 {
+		return 0
+	}
+	return time.Duration(n) * time.Millisecond
+}

@@ -1,0 +1,71 @@
+package remote
+
+import (
+	"mainstay/agent"
+	"mainstay/internal/host"
+	"mainstay/lrm"
+)
+
+// The times of Links, for the user of a Line.
+const (
+	Silence   = silence            // after which a link is broken
+	Reconnect = patience - silence // for which a broken one is tried again
+	Retry     = retry              // between two tries
+)
+
+// Line is a member's end of a connection without sockets, goroutines and clocks: a simulator
+// says when it is dialled, when it carries and when it breaks. The other end is a Server.
+type Line struct {
+	link   *link
+	server func(host.Completion)
+	there  welcome
+}
+
+// NewLine makes the line that an operation asks for; see Links.Run. server feeds the Server.
+func NewLine(c agent.Call, term uint64, id string, server func(host.Completion)) *Line {
+	return &Line{link: newLink(c, term, id), server: server}
+}
+
+// Dial greets the server. If that accepts, the link before has ended.
+func (x *Line) Dial() error {
+	answer := make(chan welcome, 1)
+	x.server(greeting{x.link.hello, nil, answer})
+	x.there = <-answer
+	err := x.link.welcomed(&x.there.hello)
+	x.link.hello.Again = true
+	return err
+}
+
+// Fail tells that the operation with a tag could not make the connection; 0: that it is lost.
+func (x *Line) Fail(tag uint64, err error, tell func(any)) { x.link.failed(tag, err, tell) }
+
+// Break has the server notice that the link has ended.
+func (x *Line) Break() { x.server(ended{x.there.link}) }
+
+// Pass is Links.Pass.
+func (x *Line) Pass(in lrm.Input) { x.link.pass(in) }
+
+// Dismiss is the operation agent.Dismiss.
+func (x *Line) Dismiss() { x.link.session.say(order{Dismiss: true}) }
+
+// Carry takes the next frame to each end, and tells whether there was any. tell is Links.Tell.
+func (x *Line) Carry(tell func(any)) bool {
+	here, there := x.link.session, x.there.session
+	orders, _ := here.after(there.heard)
+	told, _ := there.after(here.heard)
+	if len(orders) > 0 && there.take(orders[0]) {
+		o, err := decode[order](orders[0].Body)
+		if err != nil {
+			panic("remote: an own order is not understood: " + err.Error())
+		}
+		x.server(asked{there, orders[0].Seq, o})
+	}
+	if len(told) > 0 && here.take(told[0]) {
+		if _, err := x.link.hear(told[0].Body, tell); err != nil {
+			panic("remote: own news are not understood: " + err.Error())
+		}
+		here.release(told[0].Seq)
+		there.take(frame{Ack: told[0].Seq})
+	}
+	return len(orders)+len(told) > 0
+}

@@ -1,0 +1,61 @@
+package sim
+
+import (
+	"strings"
+	"testing"
+)
+
+// TestSimFound plays what searches found, as "mainstay sim --seed --like --only --drop" does.
+func TestSimFound(t *testing.T) {
+	usual := func(*Profile) {}
+	guests := func(p *Profile) { p.Guests, p.Remotes = true, false }
+	remotes := func(p *Profile) { p.Guests, p.Remotes = false, true }
+	for _, x := range []struct {
+		seed, like uint64
+		with       func(*Profile)
+		was        string
+		only       []int  // nil: all steps
+		drop       string // + stands for the set of the cluster's properties
+	}{
+		{7, 7, usual, "members of two releases each wrote their own into dc-version",
+			nil, ""},
+		{91000851, 91000851, usual, "a machine that had reset itself went on writing, and its simulated disk stuck",
+			[]int{6, 7}, "n5 link2 link1 p0 p1 p2 u3-c p4 u5-c l-p2 o-u5-p4 +stonith-enabled +dc-deadtime +priority-fencing-delay rd-resource-stickiness rd-migration-threshold rd-failure-timeout"},
+		{92000445, 92000114, usual, "a reboot by two devices was called off halfway, and nobody switched the machine on",
+			[]int{5, 6, 9, 13, 17}, "n2 n1 g0-0 g0-1 g1-1 g1-2 g2-0 g2-1 p3-c o-g1-g0 o-g2-g1 c-g2-g1 l-p3 +stonith-enabled +dc-deadtime +placement-strategy rd-resource-stickiness rd-migration-threshold rd-failure-timeout"},
+		{92000714, 92000146, usual, "the answer to a change of the node list was lost, and the operator did not ask again",
+			[]int{1, 11, 12}, "link1 c0-c u1-c c2-c l-c0 o-u1-c0 l-u1 o-c2-c0 l-c2 +stonith-enabled +dc-deadtime +no-quorum-policy +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold rd-failure-timeout"},
+		{94001178, 94000500, usual, "a node that had left and booted was told to leave again",
+			[]int{1, 3, 4, 7, 9}, "u0-c u1-c u2-c u4-c u5-c l-u1 o-u2-u0 o-u2-u1 l-u3 o-u4-u2 o-u5-u0 o-u5-u1 o-u5-u4 o-u6-u4 o-u7-u1 o-u7-u2 o-u7-u3 o-u7-u4 l-u7 o-u8-u0 o-u8-u2 o-u8-u5 +stonith-enabled +dc-deadtime +no-quorum-policy rd-resource-stickiness rd-migration-threshold"},
+		{95001542, 95001542, usual, "a node that was back was written down as off, because a second request to fence it was newer",
+			[]int{1, 2, 3, 7, 8, 9, 13}, "p1 p2 l-p2 c-g3-p0 c-g3-p1 o-g3-p2 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
+		{96000355, 96000355, usual, "a new daemon was kept out for the token that the one before had not taken, and a sound node was fenced",
+			[]int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12}, "c-p1-p0 o-u3-p0 l-p4 o-g5-p0 o-g5-p1 o-g5-p4 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
+		{94000610, 94000610, usual, "a plan in which a connection moved waited for itself",
+			nil, ""},
+		{2030, 2016, guests, "a service was restarted again and again because its dead guest had it on record",
+			[]int{7, 9}, "n3 n2 p0 c1-c c2-c p3 p4-c boxed l-p0 o-c1-p0 l-c2 inner-there +stonith-enabled +dc-deadtime +start-failure-is-fatal +placement-strategy rd-resource-stickiness rd-failure-timeout"},
+		{2073, 2032, guests, "each monitor that was cancelled in a guest aborted the transition",
+			nil, ""},
+		{4006, 4006, guests, "a monitor in a lost guest was to be cancelled, and nobody answered",
+			[]int{5, 6}, "n2 n1 link1 p0-c inner boxed l-p0 l-p1 inner-there +stonith-enabled +dc-deadtime +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold rd-failure-timeout"},
+		{4210, 4210, guests, "orders went to a member whose connection had failed, without end",
+			nil, ""},
+		{3022, 3011, remotes, "a failed monitor of a connection outlived a cleanup, and the node was fenced whenever it was back",
+			[]int{2, 5, 6, 8}, "n3 u0-c g1-0 g1-1 g1-2 g2-0 g2-1 g2-2 g3-1 u4-c l-g2 l-g3 l-u4 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
+		{3170, 3170, remotes, "an order went through a member that had just handed the connection over",
+			[]int{6, 14}, "link1 p1 p2 p3 p4 g5-0 g5-1 p6 g7-0 g7-1 c8-c g9-0 g9-1 far1 o-p2-p0 o-p3-p1 c-p4-p1 c-p4-p2 o-g5-p0 o-g5-p1 c-g5-p4 l-g5 c-p6-p1 o-p6-p4 c-g7-p1 c-g7-p3 o-g7-p4 l-g7 o-c8-p2 o-c8-g7 c-g9-p0 c-g9-g5 o-g9-p6 +stonith-enabled +dc-deadtime +no-quorum-policy +priority-fencing-delay +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold rd-failure-timeout"},
+		{3403, 3397, remotes, "a stop went through a dead member",
+			[]int{16, 18}, "n5 n3 link1 p0 g2-0 g2-1 c3-c far1 l-p0 l-g2 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
+	} {
+		p := Usual(x.like)
+		x.with(&p)
+		s := Draw(x.seed, p)
+		if x.only != nil {
+			s = s.Only(x.only)
+		}
+		for _, problem := range s.Drop(strings.Fields(strings.ReplaceAll(x.drop, "+", "cib-bootstrap-options-"))).Play().Problems {
+			t.Errorf("seed %d (once: %s): %s", x.seed, x.was, problem)
+		}
+	}
+}
