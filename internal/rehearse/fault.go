@@ -142,6 +142,11 @@ func (s *Subject) Faults() []Fault {
 			add(k, Coordinator)
 		}
 	}
+	for _, k := range []Kind{Power, Isolate, Daemon} {
+		for _, n := range s.Remotes {
+			add(k, n)
+		}
+	}
 	if s.Links > 1 {
 		for _, n := range s.Nodes {
 			for l := range s.Links {

@@ -19,7 +19,7 @@ func (st *stage) sendHome() {
 	var add, remove []cib.Edit
 	now := st.present()
 	for i, v := range st.subject.Services {
-		for _, m := range st.Machines {
+		for _, m := range st.All() {
 			want := st.rest[v.ID][m.Name]
 			if want == sim.Stopped || now[v.ID][m.Name] == want {
 				continue

@@ -178,7 +178,7 @@ func (st *stage) unwatched(v Service, res *sched.Result, d *Down) bool {
 // role tells whether a machine really has a service; ok is false for machines
 // that are not of this cluster.
 func (st *stage) role(v Service, machine string) (has, ok bool) {
-	for _, m := range st.Machines {
+	for _, m := range st.All() {
 		if m.Name == machine {
 			ok = true
 			for _, s := range st.Agents.On(machine) {
@@ -260,7 +260,7 @@ func (st *stage) minority(res *sched.Result, d *Down) bool {
 	}
 	on := 0
 	for _, n := range res.Status.Nodes {
-		if n.Online {
+		if n.Online && n.Kind == status.Member {
 			on++
 		}
 	}

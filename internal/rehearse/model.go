@@ -3,21 +3,17 @@ package rehearse
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strconv"
 
 	"mainstay/cib"
 )
 
-// Resources that simulated machines cannot run are played as the nearest kind, and that is
-// said: a bundle as the clone that its replicas are, and resources that live on
-// remote nodes on the full nodes.
+// A bundle is played as the clone that its replicas are, and that is said.
 
 // stand is a configuration that can be played, and what it stands for.
 type stand struct {
 	bundles []bundle
-	remote  []string // nodes that are left out
-	dropped []string // resources that are left out: connections to remote nodes
+	remotes []string // nodes that are machines of their own and no members
 }
 
 // bundle is one that is played as a clone.
@@ -32,12 +28,7 @@ func containers() []string { return []string{"podman", "docker", "rkt"} }
 // standIn makes a configuration that can be played.
 func standIn(conf *cib.Elem) (*cib.Elem, *stand) {
 	s := &stand{}
-	conf = conf.Put(s.resources(conf.Child("resources")))
-	if c := conf.Child("constraints"); c != nil {
-		conf = conf.Put(c.Drop(s.pointless))
-	}
-	slices.Sort(s.remote)
-	return conf, s
+	return conf.Put(s.resources(conf.Child("resources"))), s
 }
 
 // resources goes through resources and what they hold.
@@ -51,27 +42,12 @@ func (s *stand) resources(e *cib.Elem) *cib.Elem {
 			k = s.resources(k)
 		case "primitive":
 			if k.Get("provider") == "pacemaker" && k.Get("type") == "remote" {
-				s.remote, s.dropped = append(s.remote, k.ID()), append(s.dropped, k.ID())
-				continue
+				s.remotes = append(s.remotes, k.ID())
 			}
-			k = s.guest(k)
 		}
 		kept = append(kept, k)
 	}
 	return e.WithKids(kept)
-}
-
-// guest makes a machine that is a guest node an ordinary service.
-func (s *stand) guest(e *cib.Elem) *cib.Elem {
-	for set := range e.Named("meta_attributes") {
-		for nv := range set.Named("nvpair") {
-			if nv.Get("name") == "remote-node" {
-				s.remote = append(s.remote, nv.Get("value"))
-				e = e.Put(set.Drop(func(k *cib.Elem) bool { return k.Get("name") == "remote-node" }))
-			}
-		}
-	}
-	return e
 }
 
 // bundle makes the clone that stands for a bundle.
@@ -120,21 +96,6 @@ func (s *stand) bundle(e *cib.Elem) *cib.Elem {
 	return clone.Append(meta, inside)
 }
 
-// pointless tells whether a constraint is about something that is left out.
-func (s *stand) pointless(c *cib.Elem) bool {
-	for _, a := range references() {
-		if v := c.Get(a); v != "" && (slices.Contains(s.dropped, v) || a == "node" && slices.Contains(s.remote, v)) {
-			return true
-		}
-	}
-	gone := false
-	c.Walk(func(e *cib.Elem) bool {
-		gone = gone || e.Name() == "resource_ref" && slices.Contains(s.dropped, e.ID())
-		return true
-	})
-	return gone
-}
-
 // stands says aloud what is played in place of what.
 func (s *Subject) stands(by *stand) {
 	for _, b := range by.bundles {
@@ -142,7 +103,5 @@ func (s *Subject) stands(by *stand) {
 			b.id, b.inside, number(b.replicas, "replica"))
 		s.contained = append(s.contained, b.inside)
 	}
-	if s.remote = by.remote; len(s.remote) > 0 {
-		s.assume("remote nodes are not simulated (%s): no fault of theirs is played, and what may run on full nodes too is played there", names(s.remote))
-	}
+	s.Remotes = by.remotes
 }

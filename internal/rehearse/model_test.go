@@ -17,7 +17,8 @@ const mixed = `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_
 <bundle id="dbs"><podman image="db" promoted-max="1" replicas="2"/><network ip-range-start="10.0.0.5"/>
  <primitive class="ocf" id="db" provider="heartbeat" type="pgsql"><operations><op id="m1" name="monitor" interval="10s" role="Promoted"/><op id="m2" name="monitor" interval="11s" role="Unpromoted"/></operations></primitive></bundle>
 <bundle id="box"><docker image="box"/></bundle>
-<primitive id="far" class="ocf" provider="pacemaker" type="remote"/>
+<primitive id="far" class="ocf" provider="pacemaker" type="remote"><instance_attributes id="far-p"><nvpair id="far-r" name="reconnect_interval" value="1h"/></instance_attributes>
+ <operations><op id="far-mon" name="monitor" interval="30s"/></operations></primitive>
 <primitive id="vm" class="ocf" provider="heartbeat" type="VirtualDomain"><meta_attributes id="vm-m"><nvpair id="vm-m-r" name="remote-node" value="guest"/></meta_attributes><operations><op id="vm-mon" name="monitor" interval="10s"/></operations></primitive>
 <primitive id="app" class="systemd" type="app"><operations><op id="app-mon" name="monitor" interval="10s"/></operations></primitive>
 <primitive id="pinned" class="systemd" type="pinned"><operations><op id="pinned-mon" name="monitor" interval="10s"/></operations></primitive>
@@ -25,7 +26,7 @@ const mixed = `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_
 <rsc_location id="a" rsc="app" node="far" score="100"/><rsc_location id="f" rsc="far" node="n1" score="100"/>
 <rsc_location id="p1" rsc="pinned" node="n1" score="-INFINITY"/><rsc_location id="p2" rsc="pinned" node="n2" score="-INFINITY"/><rsc_location id="p3" rsc="pinned" node="n3" score="-INFINITY"/>
 <rsc_colocation id="c" rsc="app" with-rsc="dbs" with-rsc-role="Promoted" score="INFINITY"/>
-<rsc_order id="o"><resource_set id="o-s"><resource_ref id="far"/><resource_ref id="app"/></resource_set></rsc_order>
+<rsc_location id="p4" rsc="pinned" node="far" score="100"/>
 </constraints></configuration><status/></cib>`
 
 func TestStandIn(t *testing.T) {
@@ -53,20 +54,14 @@ func TestStandIn(t *testing.T) {
 	if s.Models["db"].Took["start"] <= agent.Usual("pgsql")["start"] {
 		t.Errorf("the start of db takes %v: its container takes no time", s.Models["db"].Took["start"])
 	}
-	constraints := s.CIB.Path("configuration", "constraints")
-	for _, id := range []string{"a", "f", "o"} {
-		if slices.ContainsFunc(constraints.Kids(), func(k *cib.Elem) bool { return k.ID() == id }) {
-			t.Errorf("constraint %s is about a remote node and is still there", id)
-		}
-	}
 	said := strings.Join(s.Assumed, "\n")
-	for _, want := range []string{"bundle dbs is played as a clone of db with 2 replicas", "bundle box", "(far and guest)"} {
+	for _, want := range []string{"bundle dbs is played as a clone of db with 2 replicas", "bundle box"} {
 		if !strings.Contains(said, want) {
 			t.Errorf("assumed lacks %q:\n%s", want, said)
 		}
 	}
 	var cases []Case
-	for _, id := range []string{"power:n1", "monitor:db", "monitor:app"} {
+	for _, id := range []string{"power:n1", "monitor:db", "monitor:app", "power:far", "isolate:far", "daemon:far", "monitor:vm", "monitor:pinned"} {
 		c, err := s.ParseCase(id)
 		if err != nil {
 			t.Fatal(err)
@@ -82,7 +77,10 @@ func TestStandIn(t *testing.T) {
 			t.Errorf("%s is %s: %+v\n%s", r.ID, r.Level, r.Findings, r.Timeline())
 		}
 	}
-	if len(rep.Findings) > 0 || !strings.Contains(rep.summary(), "1 service could not be played without the remote nodes: pinned") {
+	if story := rep.Rows[3].Timeline(); !strings.Contains(story, "pinned") || !strings.Contains(story, "guest") {
+		t.Errorf("what runs on no member does not move from the remote node to the guest:\n%s", story)
+	}
+	if len(rep.Findings)+len(rep.Skipped) > 0 {
 		t.Errorf("findings %v\n%s", rep.Findings, rep.summary())
 	}
 }

@@ -131,6 +131,9 @@ func (p *performance) inject(f Fault) {
 	if !f.aboutService() {
 		p.until = max(p.until, p.Now+2*p.subject.Token)
 	}
+	if len(p.All()) > len(p.Machines) { // a connection may be lost, which shows later
+		p.until = max(p.until, p.Now+sim.ConnectionLoss)
+	}
 	if f.Kind == Witness {
 		p.tell("%s", f.Text())
 		p.LoseWitness(true)
@@ -189,11 +192,9 @@ func (p *performance) crash(f sim.Fault) {
 // interval is how often a service is monitored on a machine; 0 if it is not.
 func (p *performance) interval(id, node string) time.Duration {
 	var least time.Duration
-	if s := p.State(node); s != nil {
-		for _, a := range s.Activity {
-			if base(a.Rsc) == id && a.Op == "monitor" && a.Interval > 0 && (least == 0 || a.Interval < least) {
-				least = a.Interval
-			}
+	for _, a := range p.Activity(node) {
+		if base(a.Rsc) == id && a.Op == "monitor" && a.Interval > 0 && (least == 0 || a.Interval < least) {
+			least = a.Interval
 		}
 	}
 	return least
@@ -218,7 +219,7 @@ func (p *performance) unnoticed() bool {
 // has not noticed yet may start it again.
 func (p *performance) notice(d *death) {
 	for _, e := range p.Entries(d.at) {
-		if e.Kind == "operation" && e.Node == d.node && arg(e, "failed") == true && base(keyOf(e)) == d.rsc {
+		if e.Kind == "operation" && e.Node == p.Machine(d.node).Governor().Name && arg(e, "failed") == true && base(keyOf(e)) == d.rsc {
 			d.found, d.monitor = e.At, true
 			return
 		}
@@ -279,7 +280,7 @@ func (p *performance) mistaken() bool {
 		if v.Disabled || !v.Monitored || p.owner(v.ID) != "" {
 			continue
 		}
-		for _, m := range p.Machines {
+		for _, m := range p.All() {
 			if p.interval(v.ID, m.Name) > 0 {
 				return true
 			}
@@ -346,7 +347,7 @@ func (p *performance) repair() {
 	for _, f := range p.faults {
 		p.Repair(f)
 	}
-	for _, m := range p.Machines {
+	for _, m := range p.Physical() {
 		m.PowerOn()
 		m.StartDaemon()
 	}

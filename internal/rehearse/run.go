@@ -48,7 +48,7 @@ type Report struct {
 // Run plays the cases. It returns an error if the cluster does not even come up,
 // or when ctx ends.
 func Run(ctx context.Context, s *Subject, o Options) (*Report, error) {
-	rep := &Report{Nodes: s.Nodes, Services: len(s.Services), Seed: o.Seed, Assumed: s.Assumed}
+	rep := &Report{Nodes: slices.Concat(s.Nodes, s.Remotes), Services: len(s.Services), Seed: o.Seed, Assumed: s.Assumed}
 	cases := o.Only
 	if cases == nil {
 		faults, left := s.Unlike(s.Faults(), o.Alike)
@@ -94,7 +94,7 @@ func Run(ctx context.Context, s *Subject, o Options) (*Report, error) {
 	if rep.AtRest, err = work(ctx, s, o, len(cases), long, play); err != nil {
 		return nil, err
 	}
-	rep.conclude(s)
+	rep.conclude()
 	return rep, nil
 }
 
@@ -151,12 +151,8 @@ func (s *Subject) chain() int {
 
 // conclude makes findings of what does not run at rest, and says what could not be
 // played for that reason.
-func (rep *Report) conclude(s *Subject) {
+func (rep *Report) conclude() {
 	r := &Row{}
-	if n := len(rep.AtRest); n > 0 && len(s.remote) > 0 {
-		rep.Skipped = append(rep.Skipped, number(n, "service")+" could not be played without the remote nodes: "+counted(downText(rep.AtRest)))
-		rep.AtRest = nil
-	}
 	for _, d := range rep.AtRest {
 		r.add(Finding{Kind: NeverRuns, Services: []string{d.Service}, Why: d.Why, Do: d.fix})
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // Service is a resource that users notice the absence of: a primitive, in a group or
-// clone or by itself. Fence devices are none.
+// clone or by itself. Fence devices and connections are none.
 type Service struct {
 	ID    string
 	Agent agent.Name
@@ -57,7 +57,7 @@ func services(root *cib.Elem, c *status.Cluster) []Service {
 				}
 			case status.Primitive:
 				n, err := agent.ParseName(r.Agent)
-				if err != nil || n.Class == "stonith" {
+				if err != nil || n.Class == "stonith" || n == agent.Connection() {
 					continue
 				}
 				s.ID, s.Agent, s.Disabled, s.Unmanaged = r.BaseID, n, r.Disabled, !r.Managed

@@ -44,7 +44,7 @@ func newStage(s *Subject, seed uint64) (*stage, error) {
 	if conf.Failed(problems) {
 		return nil, fmt.Errorf("corosync.conf: %v", problems)
 	}
-	cluster, err := sim.NewCluster(seed, sim.Options{Conf: c, CIB: s.CIB, Models: s.Models, RebootTime: s.Boot, GoOn: true, Forgetful: true, Shared: true, Plain: true})
+	cluster, err := sim.NewCluster(seed, sim.Options{Conf: c, Remotes: s.Remotes, CIB: s.CIB, Models: s.Models, RebootTime: s.Boot, GoOn: true, Forgetful: true, Shared: true, Plain: true})
 	if err != nil {
 		return nil, fmt.Errorf("rehearse: %w", err)
 	}
@@ -66,7 +66,7 @@ func newStage(s *Subject, seed uint64) (*stage, error) {
 // present is who has what now.
 func (st *stage) present() placement {
 	p := placement{}
-	for _, m := range st.Machines {
+	for _, m := range st.All() {
 		for _, v := range st.Agents.On(m.Name) {
 			if p[v] == nil {
 				p[v] = map[string]sim.Role{}
@@ -99,7 +99,7 @@ func (p placement) same(o placement) bool {
 // none has it.
 func (st *stage) owner(id string) string {
 	v := st.subject.service(id)
-	for _, m := range st.Machines {
+	for _, m := range st.All() {
 		if !v.Unique {
 			if r := st.Agents.Role(id, m.Name); r != sim.Stopped && r >= v.least() {
 				return m.Name

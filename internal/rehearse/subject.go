@@ -21,6 +21,7 @@ type Subject struct {
 	CIB      *cib.Elem // configuration with an empty status
 	Conf     []byte    // corosync.conf text
 	Nodes    []string  // full members, in the order of their ids
+	Remotes  []string  // remote nodes
 	Links    int
 	Token    time.Duration
 	Boot     time.Duration // from the moment that a node is rebooted until its daemon runs again
@@ -37,7 +38,6 @@ type Subject struct {
 	takeover map[string]time.Duration // how long after the loss of a site its ticket is with another one
 
 	contained []string // services that run in containers
-	remote    []string // nodes that are not played
 }
 
 // Device is a configured fence device.
@@ -253,7 +253,8 @@ func (s *Subject) bare(root *cib.Elem) *cib.Elem {
 		switch {
 		case known:
 			kept = append(kept, k.With("id", n.ID.String()))
-		case k.Get("type") == "remote": // see standIn
+		case k.Get("type") == "remote":
+			kept = append(kept, k)
 		case k.Name() == "node":
 			s.assume("%s is in the CIB but not in the nodelist; it is left out", k.Get("uname"))
 		}
@@ -277,6 +278,6 @@ func (s *Subject) inventory() {
 	s.Services = services(s.CIB, c)
 	s.Watchdog = watchdog(s.CIB)
 	for _, id := range deviceIDs(c) {
-		s.Devices = append(s.Devices, Device{ID: id, Targets: targets(s.CIB, id, s.Nodes)})
+		s.Devices = append(s.Devices, Device{ID: id, Targets: targets(s.CIB, id, slices.Concat(s.Nodes, s.Remotes))})
 	}
 }
