@@ -198,7 +198,7 @@ vm: build ## the watchdog on a whole machine: QEMU without acceleration, some mi
 	go test -tags vm -count=1 -timeout 30m -v ./test/vm -program $(CURDIR)/bin/mainstay
 
 # Packages whose scripts drive a cluster beside the shells.
-SCRIPTS = openssh-server booth-pacemaker drbd-utils prometheus-hacluster-exporter puppet-module-voxpupuli-corosync puppet-agent
+SCRIPTS = tmux openssh-server booth-pacemaker drbd-utils prometheus-hacluster-exporter puppet-module-voxpupuli-corosync puppet-agent
 
 shells: build ## Debian's crmsh and pcs, and scripts of its packages, drive a cluster in the playground (needs root)
 	@./.ci/deps $(SCRIPTS)
@@ -235,6 +235,12 @@ bench-results: build ## a thousand results a second on three real nodes: updates
 bench-remotes: build ## 200 remote nodes with 1,000 resources: memory, CPU, loss of one and of a member (needs root, gcc)
 	bench/remotes
 
+.PHONY: bench-members
+bench-members: build ## rings of up to 64 simulated members and of 32 real ones: packets, CPU, a death (needs root, gcc)
+	@sed 's/MaxMembers = 32/MaxMembers = 64/' ring/api.go > bin/ring64.txt; echo '{"Replace": {"ring/api.go": "bin/ring64.txt"}}' > bin/ring64.json
+	go test -count=1 -overlay bin/ring64.json -run '^$$' -bench Members -benchtime 1x ./internal/sim
+	bench/members
+
 bench-rehearse: build ## how long all single faults of 16 nodes and 200 resources take to rehearse
 	./bench/rehearse bin/mainstay --phases idle
 
@@ -259,7 +265,7 @@ documents: ## upgrades, digests and patches of the CIBs in DOCUMENTS=dir beside 
 	go test -count=1 -timeout 4h -v -run TestDocumentsAsThePeer ./internal/tools $(if $(DOCUMENTS),-documents $(abspath $(DOCUMENTS))) -documents.seeds $(CHANGES)
 
 .PHONY: answers
-answers: ## random command lines, answered by Pacemaker's tools and by ours: SEED=n COUNT=n TOOL=name OUT=dir DOCUMENTS=dir
+answers: ## random command lines, answered by Pacemaker's tools and by ours: SEED=n COUNT=n TOOL=name OUT=dir DOCUMENTS=dir PACEMAKER3=dir
 	@echo "== command lines from seed $(or $(SEED),1) on"
 	go test -count=1 -timeout 4h -v -run 'AnswersAsThePeer$$' ./internal/tools -answers.seed $(or $(SEED),1) -answers.count $(COUNT) $(if $(TOOL),-answers.tool $(TOOL)) $(if $(OUT),-answers.out $(abspath $(OUT))) $(if $(DOCUMENTS),-answers.documents $(abspath $(DOCUMENTS)))
 

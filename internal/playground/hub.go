@@ -13,13 +13,14 @@ import (
 // hub is the network namespace with a bridge per network, and another with a
 // client that is on both networks without being a node.
 type hub struct {
+	nodes      int
 	ns, client space
 	wires      *netlink.Handle // in ns
 }
 
 // newHub makes bridges and client.
-func newHub() (*hub, error) {
-	h := &hub{}
+func newHub(nodes int) (*hub, error) {
+	h := &hub{nodes: nodes}
 	if err := h.build(); err != nil {
 		h.close()
 		return nil, fmt.Errorf("networks: %w", err)
@@ -105,8 +106,21 @@ func (h *hub) cable(machine string, number int, to space, n Network, inside *net
 	if err := inside.AddrAdd(nic, ip); err != nil {
 		return err
 	}
-	return inside.LinkSetUp(nic)
+	if err := inside.LinkSetUp(nic); err != nil || h.nodes <= arpNodes {
+		return err
+	}
+	for i := 1; i <= h.nodes; i++ {
+		mac := n.MAC(i)
+		if err := inside.NeighSet(&netlink.Neigh{LinkIndex: nic.Attrs().Index, State: netlink.NUD_PERMANENT, IP: n.Address(i).AsSlice(), HardwareAddr: mac[:]}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
+
+// arpNodes is how many nodes find each other by ARP. The kernel learns 1,024 neighbours for all
+// namespaces together, so more nodes are given theirs.
+const arpNodes = 16
 
 // set raises or cuts the machine's cable to a network.
 func (h *hub) set(machine string, n Network, up bool) error {

@@ -20,7 +20,7 @@ import (
 
 // Limits of a playground.
 const (
-	MaxNodes     = 16
+	MaxNodes     = 32
 	DefaultNodes = 3
 )
 

@@ -83,7 +83,7 @@ func (r *Room) furnish() error {
 	if err := copyProgram(r.opts.Binary, r.base.path("bin", "mainstay")); err != nil {
 		return fmt.Errorf("the nodes' program: %w", err)
 	}
-	if r.hub, err = newHub(); err != nil {
+	if r.hub, err = newHub(r.opts.Nodes); err != nil {
 		return err
 	}
 	if err := r.rack(); err != nil {
