@@ -180,7 +180,7 @@ func (e *Engine) install(x ring.Install) {
 	e.fenceIn(fence.View{Members: x.View.Members, Left: x.Left, Joined: x.Joined, Wall: e.wall()})
 	e.leaveAgain()
 	e.void(x) // who coordinates now would not know of what it has not begun
-	e.replicaIn(replica.Install{View: x.View, Quorate: e.votes.Quorate, Rival: e.cfg.Conf.Quorum.TwoNode, LRM: e.lrm.History()})
+	e.replicaIn(replica.Install{View: x.View, Quorate: e.votes.Quorate, Rival: e.cfg.Conf.Quorum.TwoNode, Parted: len(x.Left) > 0, LRM: e.lrm.History()})
 }
 
 func (e *Engine) names(ids []member.NodeID) string {
@@ -522,6 +522,9 @@ func (e *Engine) attrIn(in attr.Input) {
 
 func (e *Engine) fenceIn(in fence.Input) {
 	e.cfg.Shared.meet("fence", e.fence.Doing(), in)
+	if _, tick := in.(fence.Tick); !tick { // its history may change without an effect
+		e.dirty = true
+	}
 	for _, x := range e.fence.Step(e.now.Mono, in) {
 		switch x := x.(type) {
 		case fence.Run:

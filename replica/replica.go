@@ -145,11 +145,13 @@ type Input interface{ input() }
 // The inputs. All but Submit and Written come in agreed order.
 type (
 	// Install begins a view. LRM is this node's history at that moment. Rival: those who
-	// are missing may have quorum as well.
+	// are missing may have quorum as well. Parted: some members of the last view did not
+	// come along, and may have had quorum without this node since.
 	Install struct {
 		View    member.View
 		Quorate bool
 		Rival   bool
+		Parted  bool
 		LRM     *cib.Elem
 	}
 	// HeadFrom is a member's head.

@@ -62,7 +62,7 @@ func (r *Replica) install(now time.Duration, in Install) []Effect {
 	if r.phase == synced {
 		r.fresh = false
 	}
-	reigns := r.phase == synced && hasQuorum(r.root) && r.mandate == r.view.Ring.Seq
+	reigns := r.phase == synced && hasQuorum(r.root) && r.mandate == r.view.Ring.Seq && !in.Parted
 	r.overtaken(in.View)
 	r.vouch()
 	r.phase, r.view, r.ending, r.rival = heads, in.View, false, in.Rival
