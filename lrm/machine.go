@@ -332,10 +332,12 @@ func (m *Machine) forgetAll(r *resource) {
 	m.tidy(r)
 }
 
-// cleared drops a record that the cluster has dropped already.
+// cleared drops a record that the cluster has dropped already, and those of failed monitors
+// that have ended: no cleanup would find them, and a clock that is set back revives them.
 func (m *Machine) cleared(in Cleared) {
 	if r := m.rscs[in.Rsc]; r != nil {
 		r.history = slices.DeleteFunc(r.history, func(h record) bool { return h.id == in.Rsc+"_last_failure_0" })
+		m.erase(r, func(h record) bool { return r.ended(h) && !h.asWanted() })
 		m.tidy(r)
 	}
 }

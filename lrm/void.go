@@ -71,10 +71,13 @@ func (m *Machine) unwatched(r *resource) {
 	if r.busy != nil && changesState(r.busy.Op) {
 		return
 	}
-	r.history = slices.DeleteFunc(r.history, func(h record) bool {
-		goes := slices.ContainsFunc(r.recurring, func(j *job) bool { return j.Op == h.op && j.Interval == h.interval })
-		return h.interval > 0 && h.id == opKey(r.id, h.op, h.interval) && !goes && h.asWanted()
-	})
+	r.history = slices.DeleteFunc(r.history, func(h record) bool { return r.ended(h) && h.asWanted() })
+}
+
+// ended tells whether a record is of a recurring operation that does not recur any more.
+func (r *resource) ended(h record) bool {
+	goes := slices.ContainsFunc(r.recurring, func(j *job) bool { return j.Op == h.op && j.Interval == h.interval })
+	return h.interval > 0 && h.id == opKey(r.id, h.op, h.interval) && !goes
 }
 
 // asWanted tells whether the record is of an operation that ended as it was hoped to.
