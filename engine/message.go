@@ -51,6 +51,7 @@ type order struct {
 	// Key is the transition key "ACTION:TRANSITION:TARGETRC:UUID".
 	Key    string
 	Action graph.Action
+	twin   uint64 // as replica.Update.Twin, of the update that members derive from it
 }
 
 // clean forgets the history of a resource (of all, if "") on a node (on all, if "").

@@ -30,7 +30,7 @@ func (e *Engine) witness(o order) {
 	if a := &o.Action; a.Task == "migrate_to" {
 		e.expect(a)
 	} else if e.replica.RecordsOrders() {
-		e.replicaIn(replica.Agreed{Update: replica.Update{Records: []replica.Record{control.Ordered(a, o.Key)}}})
+		e.replicaIn(replica.Agreed{Update: replica.Update{Twin: o.twin, Records: []replica.Record{control.Ordered(a, o.Key)}}})
 	}
 }
 

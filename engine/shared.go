@@ -44,7 +44,7 @@ type given struct {
 const (
 	sharedGiven = 1 << 13
 	sharedLarge = 1 << 7
-	sharedRead  = 1 << 8
+	sharedRead  = 1 << 10
 	maxUnread   = sharedGiven / 4
 )
 
@@ -71,9 +71,7 @@ func (s *Shared) encode(m message) []byte {
 	if s == nil || s.replicas == nil || !large && (m.Update == nil && m.Order == nil || s.unread >= maxUnread) {
 		return encode(m)
 	}
-	if m.Update != nil {
-		m.Update.Twin = s.replicas.Twin()
-	}
+	s.pair(m)
 	s.last++
 	if large {
 		s.large.Put(s.last, &given{message: m})
@@ -82,6 +80,17 @@ func (s *Shared) encode(m message) []byte {
 		s.given.Put(s.last, &given{message: m})
 	}
 	return strconv.AppendUint([]byte{numbered}, s.last, 10)
+}
+
+// pair marks a message so that what it makes of the CIB is worked out once.
+func (s *Shared) pair(m message) {
+	switch {
+	case s.replicas == nil:
+	case m.Update != nil:
+		m.Update.Twin = s.replicas.Twin()
+	case m.Order != nil:
+		m.Order.twin = s.replicas.Twin()
+	}
 }
 
 // decode reads a message, or remembers it. Everything that the message points to is shared.
@@ -111,9 +120,7 @@ func (s *Shared) decode(payload []byte) (message, error) {
 	if err != nil {
 		return m, err
 	}
-	if m.Update != nil && s.replicas != nil {
-		m.Update.Twin = s.replicas.Twin()
-	}
+	s.pair(m)
 	s.read.Put(key, reading{payload, &m})
 	return m, nil
 }

@@ -47,6 +47,14 @@ func TestSimFound(t *testing.T) {
 			[]int{6, 14}, "link1 p1 p2 p3 p4 g5-0 g5-1 p6 g7-0 g7-1 c8-c g9-0 g9-1 far1 o-p2-p0 o-p3-p1 c-p4-p1 c-p4-p2 o-g5-p0 o-g5-p1 c-g5-p4 l-g5 c-p6-p1 o-p6-p4 c-g7-p1 c-g7-p3 o-g7-p4 l-g7 o-c8-p2 o-c8-g7 c-g9-p0 c-g9-g5 o-g9-p6 +stonith-enabled +dc-deadtime +no-quorum-policy +priority-fencing-delay +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold rd-failure-timeout"},
 		{3403, 3397, remotes, "a stop went through a dead member",
 			[]int{16, 18}, "n5 n3 link1 p0 g2-0 g2-1 c3-c far1 l-p0 l-g2 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
+		{99000168, 99000018, usual, "the checker did not count a node's orderly end as its watchdog's reset",
+			[]int{11, 14, 23}, "n7 n5 n4 n1 link1 p0 p1 p2 g3-0 g3-1 g4-0 g4-1 c-p1-p0 l-p1 o-g3-p0 c-g3-p1 o-g3-p2 c-g3-p2 l-g3 c-g4-p0 o-g4-p1 o-g4-p2 c-g4-p2 +stonith-enabled +dc-deadtime +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold"},
+		{99001078, 99001078, usual, "members that only heard how a fencing ended went on showing it as pending",
+			[]int{1, 2, 3, 6, 7, 11, 12}, "n6 p1 u2-c p3 l-p3 +stonith-enabled +dc-deadtime +priority-fencing-delay +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold"},
+		{99001086, 99000002, usual, "a paused node woke up with the quorum of an old view, and what the others had acknowledged gave way",
+			nil, ""},
+		{99001325, 99000356, usual, "a failed monitor outlived its failure, and kept the service away when the clock was set back",
+			nil, ""},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

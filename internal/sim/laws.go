@@ -181,6 +181,11 @@ func (w *World) noteStop(service, machine string, r Role) {
 	}
 }
 
+// account notes that the others may know what a machine has stopped.
+func (w *World) account(m *Machine) {
+	maps.DeleteFunc(w.unseen, func(_ string, u unseenStop) bool { return u.machine == m })
+}
+
 // checkRecovery looks whether a machine starts what another one may still run for
 // all that can be known: that one has to be off first, or to say what it runs.
 func (w *World) checkRecovery(m *Machine, c call) {
@@ -355,7 +360,7 @@ func (c *Cluster) checkState(m *Machine, s *engine.State) {
 	if s.Synced {
 		c.spread(s)
 		if len(s.View.Members) > 1 { // whom it meets it tells
-			maps.DeleteFunc(c.unseen, func(_ string, u unseenStop) bool { return u.machine == m })
+			c.account(m)
 		}
 		m.sawAll = m.sawAll || len(s.View.Members) == len(c.Machines)
 		at := state{s.View.Ring, cib.VersionOf(s.CIB)}

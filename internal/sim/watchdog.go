@@ -36,8 +36,14 @@ func (m *Machine) Feed(stakes bool) {
 	m.watch()
 }
 
-// Disarm implements host.Watchdog.
-func (m *Machine) Disarm() { m.dog = dog{fed: m.dog.fed + 1} }
+// Disarm implements host.Watchdog. A node does so when it has stopped everything, which the
+// others count on as they do on a reset.
+func (m *Machine) Disarm() {
+	if m.dog.timeout != 0 {
+		m.world.account(m)
+	}
+	m.dog = dog{fed: m.dog.fed + 1}
+}
 
 // watch resets the machine unless it is fed again in time.
 func (m *Machine) watch() {
