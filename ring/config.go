@@ -25,7 +25,7 @@ type Config struct {
 	Retransmit time.Duration // (token_retransmit) longest wait before the token is sent again; default Token/5
 	Hold       time.Duration // (hold) how long an idle token rests; default Token/3
 	Linger     time.Duration // how long a lone sender keeps the token before others acknowledge; default 1 ms
-	Join       time.Duration // (join) between two join messages; default 50 ms
+	Join       time.Duration // (join) between two join messages; default 50 ms, up to 200 ms beyond 16 nodes
 	Consensus  time.Duration // (consensus) wait for agreement without evidence; default 1.2 Token
 	Merge      time.Duration // (merge) between two announcements to absent nodes; default 200 ms
 
@@ -85,7 +85,9 @@ func (c Config) withDefaults() Config {
 	orElse(&c.Retransmit, c.Token/5)
 	orElse(&c.Hold, c.Token/3)
 	orElse(&c.Linger, DefaultLinger)
-	orElse(&c.Join, min(DefaultJoin, c.Token/4))
+	// Every join goes to all and names all, so large rings send them less often.
+	crowd := time.Duration(max(len(c.Nodes), 16))
+	orElse(&c.Join, min(DefaultJoin*crowd*crowd/(16*16), c.Token/4))
 	orElse(&c.Consensus, c.Token*6/5)
 	orElse(&c.Merge, DefaultMerge)
 	orElse(&c.MTU, DefaultMTU)
