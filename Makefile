@@ -3,6 +3,8 @@
 SHELL   := /bin/bash
 export PATH := $(CURDIR)/.go/bin:/usr/local/go/bin:$(PATH)
 export CGO_ENABLED ?= 0
+# Tests then use the packages that the build has compiled.
+export GOFLAGS += -trimpath
 
 VERSION := $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
 LDFLAGS := -s -w -X main.version=$(VERSION)

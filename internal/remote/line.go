@@ -1,6 +1,8 @@
 package remote
 
 import (
+	"time"
+
 	"mainstay/agent"
 	"mainstay/internal/host"
 	"mainstay/lrm"
@@ -8,9 +10,9 @@ import (
 
 // The times of Links, for the user of a Line.
 const (
-	Silence   = silence            // after which a link is broken
-	Reconnect = patience - silence // for which a broken one is tried again
-	Retry     = retry              // between two tries
+	Silence  = silence  // after which a link is broken
+	Patience = patience // after which a silent node is lost
+	Retry    = retry    // between two tries
 )
 
 // Line is a member's end of a connection without sockets, goroutines and clocks: a simulator
@@ -46,7 +48,10 @@ func (x *Line) Break() { x.server(ended{x.there.link}) }
 func (x *Line) Pass(in lrm.Input) { x.link.pass(in) }
 
 // Dismiss is the operation agent.Dismiss.
-func (x *Line) Dismiss() { x.link.session.say(order{Dismiss: true}) }
+func (x *Line) Dismiss() { x.link.dismiss() }
+
+// Redial is for how long the link that has just broken is tried again.
+func (x *Line) Redial() time.Duration { return x.link.redial() }
 
 // Carry takes the next frame to each end, and tells whether there was any. tell is Links.Tell.
 func (x *Line) Carry(tell func(any)) bool {

@@ -72,7 +72,8 @@ type link struct {
 	up         bool
 	leaves     bool // it is on its way to another member
 	answering  atomic.Bool
-	keys       string // names those that it has
+	dismissed  atomic.Bool // since its link was made
+	keys       string      // names those that it has
 }
 
 // newLink makes the link that an operation asks for. A guest is not drained: it ends with the
@@ -108,7 +109,7 @@ func (l *Links) Run(tag uint64, c agent.Call, term uint64, id string) {
 		return
 	case agent.Dismiss:
 		if have != nil {
-			have.session.say(order{Dismiss: true})
+			have.dismiss()
 		}
 	case "migrate_to":
 		if have != nil {
@@ -125,6 +126,20 @@ func (l *Links) Run(tag uint64, c agent.Call, term uint64, id string) {
 		}
 	}
 	l.Tell(Ended{tag, res})
+}
+
+func (x *link) dismiss() {
+	x.dismissed.Store(true)
+	x.session.say(order{Dismiss: true})
+}
+
+// redial is for how long the link that has just broken is tried again. A node that left in
+// maintenance has a day: as a lost one it would be fenced when maintenance ends.
+func (x *link) redial() time.Duration {
+	if x.dismissed.Swap(false) {
+		return 24 * time.Hour
+	}
+	return patience - silence
 }
 
 // knock looks whether a remote node that left is back.
@@ -208,7 +223,7 @@ func (l *Links) start(ctx context.Context, x *link, tag uint64, limit time.Durat
 		}
 		x.hello.Again = true
 		l.Log.Warn("the link to a remote node broke", "node", x.node, "error", err)
-		c, from, err = l.reach(ctx, x, patience-silence)
+		c, from, err = l.reach(ctx, x, x.redial())
 	}
 	if ctx.Err() == nil && !l.down(x) {
 		x.failed(tag, err, l.Tell)

@@ -38,7 +38,7 @@ type connection struct {
 }
 
 // ConnectionLoss is how long a member takes at most to notice that a connection is lost.
-const ConnectionLoss = remote.Silence + remote.Reconnect + 3*remote.Retry
+const ConnectionLoss = remote.Patience + 3*remote.Retry
 
 type linkState int
 
@@ -147,7 +147,7 @@ func (x *connection) watch(link int) {
 	case x.passes() || w.Now-x.heard >= remote.Silence:
 		x.close()
 		x.state = dialling
-		x.from.after(0, func() { x.dial(w.Now + remote.Reconnect) })
+		x.from.after(0, func() { x.dial(w.Now + x.Redial()) })
 		return
 	}
 	w.after(remote.Retry, func() { x.watch(link) })

@@ -23,14 +23,16 @@
 //	           slow, lies (says that it did), crash of the service; start, stop, monitor, promote, demote, migrate,
 //	           systemd units and init scripts; a database has rows, and a replica the       database.go
 //	           position that it reached; an address is a service with one owner
-//	guests     silent (the virtual machine or container runs, and nothing gets in or out);   guest.go
+//	guests     silent (the virtual machine or container runs, and nothing gets in or out);   outpost.go
 //	           crash of the resource that it is, and all that befalls its host
+//	remotes    power, daemon, freeze, leave, shutdown, link as of members; all that         connection.go
+//	           befalls the member that has the connection
 //	fencing    fence-fails, fence-slow, fence-lies; the device presses a real switch;       fencing.go
 //	           some cannot reboot, and some wait for a time that they draw
 //
 // How often each did something is counted (struck.go), and mainstay sim tells it. Draw
-// mixes them by seed (draw.go, drawsteps.go, drawextra.go), except fence-lies, which tests
-// ask for: nobody can keep the laws when a device lies.
+// mixes them by seed (draw.go, drawsteps.go, drawextra.go, drawoutposts.go), except fence-lies,
+// which tests ask for: nobody can keep the laws when a device lies.
 //
 // # What is looked at
 //
@@ -51,6 +53,7 @@
 //	                                           empty, all runs, beliefs are true, and no
 //	                                           alarm is left
 //	nobody healthy and connected is fenced     when a device is pressed; by a watchdog      laws.go
+//	no loop of fencing                         when a remote node is fenced once more       laws.go
 //	a node leaves in order                     nothing runs on it                           laws.go
 //
 // # What is done meanwhile

@@ -89,7 +89,7 @@ func TestRemoteNodeLeaves(t *testing.T) {
 	}
 }
 
-// In maintenance nothing is drained, and the executor does not wait for that.
+// In maintenance nothing is drained, and the executor does not wait for that. It is no failure.
 func TestRemoteNodeLeavesInMaintenance(t *testing.T) {
 	f := newFarm(t)
 	f.wish(Wish{Kind: Maintenance, By: "n1", Value: "true"})
@@ -99,6 +99,11 @@ func TestRemoteNodeLeavesInMaintenance(t *testing.T) {
 	if f.wantAt("far1"); f.Machine("far1").daemon != nil {
 		t.Error("the executor waits")
 	}
+	f.wait(time.Minute)
+	f.Machine("far1").StartDaemon()
+	f.wait(5 * time.Second)
+	f.wish(Wish{Kind: Maintenance, By: "n1", Value: "false"})
+	f.end()
 }
 
 // A member dies before it can tell that a start has begun on a remote node. The others know of
