@@ -123,9 +123,9 @@ years: build ## a thousand cluster-years (YEARS=n) from seed FROM=n on, quiet ti
 	@echo "== simulator, $(YEARS) cluster-years"
 	./bin/mainstay sim --years $(YEARS) --seed $(FROM)
 
-sim-mutants: ## plant forty faults in the deciders and play what is known to notice each (MUTANTS=ten, known, search)
+sim-mutants: ## plant faults in the deciders and play what is known to notice each (MUTANTS=ten, known, search FROM=n)
 	@echo "== planted faults"
-	go test -count=1 -timeout 30m -v -run 'TestSimMutants' ./internal/sim -mutants $(MUTANTS) | grep -v '^=== RUN'; exit $${PIPESTATUS[0]}
+	go test -count=1 -timeout 30m -v -run 'TestSimMutants' ./internal/sim -mutants $(MUTANTS) -from $(FROM) | grep -v '^=== RUN'; exit $${PIPESTATUS[0]}
 
 sim-same: ## the same seed gives the same history: SEEDS=n FROM=n, on one core, on eight, and under the race detector
 	@echo "== simulator, determinism"

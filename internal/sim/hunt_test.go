@@ -19,9 +19,11 @@ import (
 var (
 	mutants    = flag.String("mutants", "", `build all planted faults and see whether each is noticed: "ten" and "known" play what is known to notice the first ten, or all; "search" looks for such histories and writes them down`)
 	mutantList = flag.String("mutant", "", "of those to search for, only the ones with these numbers, separated by commas; nothing is written down")
-	mutantTime = flag.Duration("mutant-time", 50*time.Second, "how long to look for one")
 	hunted     = flag.Int("hunt", 0, "the number of the fault that is planted in this program")
 )
+
+// huntLength is within how many histories a planted fault has to be noticed.
+const huntLength = 2000
 
 // root is the module's directory.
 func root(t *testing.T) string {
@@ -128,7 +130,7 @@ func TestSimMutants(t *testing.T) {
 		return
 	}
 	t.Logf("%d of %d planted faults noticed in %.0f s", n, wanted, time.Since(began).Seconds())
-	if n < wanted-1 || *mutants != "search" && n < wanted {
+	if n < wanted {
 		t.Errorf("%d of %d planted faults were noticed (if the simulator changed: make sim-mutants MUTANTS=search)", n, wanted)
 	}
 	if *mutants == "search" && !t.Failed() {
@@ -195,7 +197,7 @@ func buildPlanted(t *testing.T, dir string, overlay map[string]string) string {
 // it returns which one noticed something, and what was wrong.
 func hunt(t *testing.T, program string, n, plant int, seed uint64) (uint64, string) {
 	t.Helper()
-	c := exec.CommandContext(t.Context(), program, "-test.run", "^TestSimHunt$", "-test.v", "-hunt", strconv.Itoa(n), "-mutant-time", mutantTime.String(), "-seed", strconv.FormatUint(seed, 10))
+	c := exec.CommandContext(t.Context(), program, "-test.run", "^TestSimHunt$", "-test.v", "-hunt", strconv.Itoa(n), "-from", strconv.FormatUint(*from, 10), "-seed", strconv.FormatUint(seed, 10))
 	c.Env = append(os.Environ(), fmt.Sprintf("PLANTED=%d", plant))
 	out, _ := c.CombinedOutput() // a fault may make it panic
 	for line := range strings.Lines(string(out)) {
@@ -218,15 +220,13 @@ func TestSimHunt(t *testing.T) {
 		return
 	}
 	look := planted()[*hunted-1].where
-	began := time.Now()
-	for s := uint64(1); time.Since(began) < *mutantTime; s++ {
+	for s := *from; s < *from+huntLength; s++ {
 		if *seed != 0 {
 			s = *seed
 		}
 		where := look
 		if where.Nodes == 0 {
 			where = Usual(s)
-			where.Extra = false // the known seeds are older
 		}
 		if what := strings.Join(Draw(s, where).Play().Problems, "; "); what != "" {
 			t.Logf("NOTICED by %d %s", s, what)

@@ -37,6 +37,7 @@ func planted() []mutant {
 	torn.Pace = 8 * time.Second
 	clocks := kinds(3, ClockStep, Crash, PowerLoss, DaemonKill)
 	sides := Profile{Nodes: 3, Items: few, Steps: 4, Split: true, Kinds: []Kind{LinkCut, Blackout}, Wishes: []WishKind{Prefer}}
+	remotes := Profile{Nodes: 3, Items: 1, Steps: 6, Kinds: []Kind{Crash}, Extra: true, Remotes: true}
 	usual := Profile{}
 	return []mutant{
 		{"a fencing that failed counts as done", "control/dispatch.go", "	if in.OK {\n		c.holds = 0", "	if in.OK || @ {\n		c.holds = 0", split},
@@ -81,5 +82,7 @@ func planted() []mutant {
 		{"what a node ran before it was fenced stays on record", "replica/membership.go", "		return k.Name() == \"lrm\" || k", "		return k.Name() == \"lrm\" && !@ || k", power},
 		{"the attributes of who was away are what they were", "replica/touched.go", "	if r.Features() < quorumFeature {\n", "	if r.Features() < quorumFeature || @ {\n", registers()},
 		{"the tickets that are on the disks are forgotten", "replica/sync.go", "r.kept.Ring != 0 {", "r.kept.Ring != 0 && !@ {", powerLosses()},
+		{"each member writes its own release into the CIB", "replica/membership.go", "	var told []string\n", "	if @ {\n		return r.cfg.Version\n	}\n	var told []string\n", usual},
+		{"nobody notes that a remote node was fenced", "engine/deliver.go", "		e.remoteOff(node)\n", "		if !@ {\n			e.remoteOff(node)\n		}\n", remotes},
 	}
 }
