@@ -116,7 +116,7 @@ func timeKeys() []spec[Totem] {
 		{name: "join", kind: millis, lo: 1, hi: mostToken, what: "ms between two attempts to form a view",
 			set: func(t *Totem, v value) { t.Join = v.d },
 			get: func(t *Totem) (string, string) {
-				return orDefault(t.Join, min(50*time.Millisecond, t.Token/4), "50, rising to 200 from 17 to 32 nodes; token / 4 if that is less")
+				return orDefault(t.Join, min(50*time.Millisecond, t.Token/4), "50, or token / 4 if that is less")
 			}},
 		{name: "consensus", kind: millis, lo: 1, hi: mostToken, what: "ms to wait for agreement on a view when nothing proves that a node is gone",
 			set: func(t *Totem, v value) { t.Consensus = v.d },

@@ -83,12 +83,11 @@ func holder(root *cib.Elem, node, likely string) string {
 // rebooted gives up what is under way on remote nodes that have lost their history since an
 // earlier CIB: they were back before the connection counted as lost, and will not answer.
 func (c *Control) rebooted(before *cib.Elem) {
-	known := func(root *cib.Elem, node string) bool {
-		return len(cib.NodeState(root, node).Path("lrm", "lrm_resources").Kids()) > 0
-	}
-	for _, a := range c.transit.InFlight() {
-		if a.Router != "" && known(before, a.Node) && !known(c.root, a.Node) {
-			c.run(transit.Lost{Node: a.Node})
+	known := func(ns *cib.Elem) bool { return len(ns.Path("lrm", "lrm_resources").Kids()) > 0 }
+	was := before.Child("status").Kids()
+	for i, ns := range c.root.Child("status").Kids() { // an edit leaves a state in its place
+		if i < len(was) && ns != was[i] && ns.ID() == was[i].ID() && ns.Get("remote_node") == "true" && known(was[i]) && !known(ns) {
+			c.run(transit.Lost{Node: ns.Get("uname")})
 		}
 	}
 }
