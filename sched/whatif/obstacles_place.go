@@ -143,6 +143,9 @@ func (q *question) elsewhere(of relation) []Obstacle {
 		return nil
 	}
 	held := q.heldBy(id, at[0])
+	if g := q.whole(id); g != nil && g.ID() != id && slices.Equal(Place(q.base, g.ID()), at) && held != "cli-prefer-"+id {
+		return nil // the cure of its group moves it
+	}
 	o := Obstacle{Text: q.compared(id, at[0]),
 		Command: "mainstay resource move " + id + " " + q.node, Harm: Wish, mild: true,
 		remove: func(root *cib.Elem) *cib.Elem { return biased(root, id, q.node, "INFINITY") }}
@@ -182,18 +185,30 @@ func (q *question) heldBy(id, node string) string {
 	return ""
 }
 
-// preference tells what speaks for the node that a resource is on.
+// preference tells what speaks for a node; for a group, also what its members bring along.
 func (q *question) preference(id, node string) string {
-	var parts []string
+	var members, sources []string
+	if e := named(q.in.CIB, id); e != nil && e.Name() == "group" {
+		members = primitives(q.base.Status.Resources, id, false)
+	}
+	amounts := map[string]int{}
 	for _, r := range q.base.Reasons {
-		if base(r.Resource) == id && r.Node == node && r.Amount > 0 {
-			parts = append(parts, fmt.Sprintf("%s %s", cmp.Or(sourceOf(r), r.Kind.String()), cib.FormatScore(r.Amount)))
+		ours := base(r.Resource) == id || slices.Contains(members, r.Resource) && !slices.Contains(members, r.With)
+		if !ours || r.Node != node || r.Amount <= 0 {
+			continue
 		}
+		source := cmp.Or(sourceOf(r), r.Kind.String())
+		if amounts[source] == 0 {
+			sources = append(sources, source)
+		} else if r.Kind != report.CauseStickiness {
+			continue // a group hands its constraints down
+		}
+		amounts[source] += r.Amount
 	}
-	if parts == nil {
-		return ""
+	for i, source := range sources {
+		sources[i] += " " + cib.FormatScore(min(amounts[source], cib.Infinity))
 	}
-	return strings.Join(parts, " and ")
+	return strings.Join(sources, " and ")
 }
 
 func sourceOf(r sched.Reason) string {

@@ -257,7 +257,7 @@ func (q *question) stickiness() []Change {
 			now, found = max(now, r.Amount), true
 		}
 	}
-	owner := q.whole()
+	owner := q.whole(q.resource)
 	if !found || owner == nil {
 		return nil
 	}
@@ -281,11 +281,11 @@ func (q *question) stickiness() []Change {
 }
 
 // whole is the configured resource, or the group that it can only move with.
-func (q *question) whole() *cib.Elem {
-	found := named(q.in.CIB, q.resource)
+func (q *question) whole(id string) *cib.Elem {
+	found := named(q.in.CIB, id)
 	if r := q.in.CIB.Path("configuration", "resources"); r != nil {
 		r.Walk(func(e *cib.Elem) bool {
-			if e.Name() == "group" && e.ChildID("primitive", q.resource) != nil {
+			if e.Name() == "group" && e.ChildID("primitive", id) != nil {
 				found = e
 			}
 			return true

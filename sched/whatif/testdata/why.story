@@ -302,3 +302,61 @@ and all resources are told to be stopped (stop-all-resources=true)
 why web
 primitive web ocf:heartbeat:Dummy
 ----
+
+# A group moves as a whole: one cure, whether the question names it or a member.
+why shop b
+node a
+node b
+property stonith-enabled=false
+primitive ip ocf:heartbeat:Dummy
+primitive web ocf:heartbeat:Dummy
+group shop ip web
+location home shop 100: a
+location near web 7: a
+rsc_defaults resource-stickiness=10
+state:
+run ip a
+run web a
+----
+home 100 and near 7 and stickiness 20 speaks for a, and nothing for b
+    mainstay resource move shop b
+    ip and web move from a to b
+
+why web b
+node a
+node b
+property stonith-enabled=false
+primitive ip ocf:heartbeat:Dummy
+primitive web ocf:heartbeat:Dummy
+group shop ip web
+location home shop 100: a
+state:
+run ip a
+run web a
+----
+home 100 speaks for a, and nothing for b
+    mainstay resource move shop b
+    ip and web move from a to b
+
+why shop b
+node a
+node b
+property stonith-enabled=false
+primitive ip ocf:heartbeat:Dummy
+primitive web ocf:heartbeat:Dummy
+group shop ip web
+location home shop 100: a
+location cli-prefer-ip ip inf: a
+state:
+run ip a
+run web a
+----
+----
+and home 100 and cli-prefer-ip INFINITY speaks for a, and nothing for b
+    mainstay resource move shop b
+    
+and an operator's "resource move" still holds ip on a [cli-prefer-ip]
+    mainstay resource clear ip
+    
+----
+----
