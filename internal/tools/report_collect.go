@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"os"
 	"os/exec"
 	"path"
@@ -135,7 +134,7 @@ func (o *reportOptions) others(ctx context.Context, env *face.Env, host string, 
 			parts[n+"/missing.txt"] = fmt.Appendf(nil, "nothing was collected: %v\n", err)
 			continue
 		}
-		maps.Copy(parts, more) // blotted there
+		mergeParts(parts, more, n) // blotted there
 	}
 }
 

@@ -2,10 +2,12 @@ package tools
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -22,35 +24,43 @@ const schedulerInputs = "/var/lib/pacemaker/pengine/"
 // that crmsh's "history" reads: each one's input, compressed as crm_simulate reads it,
 // and a log in syslog's form of what was planned and carried out. The daemons in it
 // have their names of Pacemaker 1, the only ones by which crmsh 4.4 finds transitions.
-// Without a daemon, and on a node that never coordinated, there are none.
+// Each coordinator numbers its own transitions, so they go into its directory.
 func pastParts(ctx context.Context, env *face.Env, host string, hide []string) (map[string][]byte, error) {
 	list, err := env.Client().History(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("transitions: %w", err)
 	}
 	parts := map[string][]byte{}
-	l := &pastLog{host: host, zone: env.Now().Location()}
 	for i := len(list) - 1; i >= 0; i-- { // the newest comes first
 		t, err := env.Client().Transition(ctx, list[i].Key)
 		if err != nil {
 			return nil, fmt.Errorf("transition %d: %w", list[i].Number, err)
 		}
 		if t.Input == nil {
-			continue // another node planned it, and has it in its report
+			continue // this node missed it; the coordinator has it in its report
 		}
 		name := fmt.Sprintf("pe-input-%d.bz2", t.Number)
-		input, err := face.Compress(blotPairs(t.Input, hide).AppendXML(nil, true))
+		dated := t.Input.With("execution-date", strconv.FormatInt(t.Started.Unix(), 10))
+		input, err := face.Compress(blotPairs(dated, hide).AppendXML(nil, true))
 		if err != nil {
 			return nil, err
 		}
-		parts[host+"/pengine/"+name] = input
+		l := &pastLog{host: cmp.Or(t.Coordinator, host), zone: env.Now().Location()}
+		parts[l.host+"/pengine/"+name] = input
 		l.transition(t, schedulerInputs+name)
+		log := l.host + "/ha-log.txt"
+		parts[log] = append(parts[log], l.text.Bytes()...)
 	}
-	if len(parts) == 0 {
-		return nil, nil
-	}
-	parts[host+"/ha-log.txt"] = l.text.Bytes()
 	return parts, nil
+}
+
+// mergeParts adds what a node sent. Its copies of another coordinator's transitions only fill gaps.
+func mergeParts(parts, sent map[string][]byte, node string) {
+	for _, name := range sortedNames(sent) {
+		if parts[name] == nil || strings.HasPrefix(name, node+"/") {
+			parts[name] = sent[name]
+		}
+	}
 }
 
 // blotPairs replaces the values of nvpairs whose names are secret. (In the text of a

@@ -30,10 +30,11 @@ func TestReportPast(t *testing.T) {
 			{ID: 1, Kind: graph.Cluster, Task: "stonith", Node: "node2", Reason: "it is lost", Attrs: []cib.Attr{{Name: "stonith_action", Value: "reboot"}}},
 		}}})
 	c.Keep(ops.Transition{Number: 7, Coordinator: "node1", Started: start.Add(time.Minute), Trigger: "a failure", Input: input})
+	c.Keep(ops.Transition{Key: "node2-6", Number: 6, Coordinator: "node2", Started: start.Add(time.Hour), Trigger: "node1 left", Input: input.With("epoch", "8")})
 	socket := fake.Serve(t, c)
 	env := &face.Env{Now: func() time.Time { return start }, Socket: socket, Getenv: func(string) string { return "" }}
 	parts, err := pastParts(t.Context(), env, "node1", []string{"passw.*"})
-	if err != nil || len(parts) != 3 {
+	if err != nil || len(parts) != 5 || parts["node2/pengine/pe-input-6.bz2"] == nil {
 		t.Fatalf("%d parts: %v", len(parts), err)
 	}
 	text, err := io.ReadAll(bzip2.NewReader(bytes.NewReader(parts["node1/pengine/pe-input-6.bz2"])))
@@ -41,7 +42,7 @@ func TestReportPast(t *testing.T) {
 		t.Fatal(err)
 	}
 	kept, err := cib.Parse(text)
-	if err != nil || strings.Contains(string(text), "hunter2") || kept.Get("epoch") != "7" {
+	if err != nil || strings.Contains(string(text), "hunter2") || kept.Get("epoch") != "7" || kept.Get("execution-date") != "1793613600" {
 		t.Errorf("the input is kept as\n%s%v", text, err)
 	}
 	const want = `Nov  2 10:00:00 node1 crmd[1]: info: node2 left
@@ -56,6 +57,10 @@ Nov  2 10:01:00 node1 crmd[1]: info: a failure
 Nov  2 10:01:00 node1 pengine[1]: notice: Calculated transition 7, saving inputs in /var/lib/pacemaker/pengine/pe-input-7.bz2
 Nov  2 10:01:00 node1 crmd[1]: info: Processing graph 7 derived from /var/lib/pacemaker/pengine/pe-input-7.bz2
 `
+	mergeParts(parts, map[string][]byte{"node1/ha-log.txt": []byte("a copy"), "node2/ha-log.txt": []byte("its own")}, "node2")
+	if got := string(parts["node2/ha-log.txt"]); got != "its own" {
+		t.Errorf("the log of node2 is\n%s", got)
+	}
 	if got := string(parts["node1/ha-log.txt"]); got != want {
 		t.Errorf("the log is\n%s", got)
 	}
