@@ -41,11 +41,12 @@ func Metrics(f *Frame) string {
 			m.sample("ha_cluster_pacemaker_migration_threshold", infinite(fc.Threshold), "node", fc.Node, "resource", fc.Resource)
 		}
 	}
-	m.family("ha_cluster_pacemaker_location_constraints", "Constraints that keep a resource off a node; the value is the score.")
+	m.family("ha_cluster_pacemaker_location_constraints", "Location constraints; the value is the score.")
 	for _, b := range c.Bans {
 		m.sample("ha_cluster_pacemaker_location_constraints", infinite(b.Score), "constraint", b.ID, "node", b.Node, "resource", b.Resource,
 			"role", either(b.PromotedOnly, "Promoted", ""))
 	}
+	m.preferences(f.CIB, c.Bans)
 	m.family("ha_cluster_corosync_quorate", "Whether this node's partition has quorum.")
 	m.sample("ha_cluster_corosync_quorate", bit(c.Quorate))
 	if q := f.Quorum; q != nil {
@@ -57,6 +58,18 @@ func Metrics(f *Frame) string {
 	}
 	m.links(f.Links)
 	return m.b.String()
+}
+
+// preferences writes the location constraints that name a node and are no bans, such as the
+// one that a move leaves behind.
+func (m *metrics) preferences(root *cib.Elem, bans []status.Ban) {
+	for l := range root.Path("configuration", "constraints").Named("rsc_location") {
+		score, err := cib.ParseScore(l.Get("score"))
+		if err == nil && l.Get("node") != "" && !slices.ContainsFunc(bans, func(b status.Ban) bool { return b.ID == l.ID() }) {
+			m.sample("ha_cluster_pacemaker_location_constraints", infinite(score), "constraint", l.ID(), "node", l.Get("node"), "resource", l.Get("rsc"),
+				"role", strings.ToLower(l.Get("role")))
+		}
+	}
 }
 
 // metrics writes samples, each set of labels once: instances of a clone that

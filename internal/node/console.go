@@ -142,8 +142,7 @@ func (o *console) door() *access.Gate {
 
 // api is what answers on the node's socket, to the console's process and to remote nodes.
 func (c *Cluster) api(links *remote.Links) *web.Server {
-	p := &prober{cluster: c, reading: map[string]chan web.Disk{}}
-	server := web.New(web.Config{Cluster: c, Log: c.config.Log, Gate: c.console.door(), Probe: p.probe,
+	server := web.New(web.Config{Cluster: c, Log: c.config.Log, Gate: c.console.door(), Probe: newProber(c).probe,
 		Deeds: func(d ops.Deed) { c.ledger.tell(entry{Deed: &d}) }})
 	if c.console != nil {
 		c.console.handler = server.ConsoleHandler()

@@ -22,7 +22,12 @@ type prober struct {
 	mu      sync.Mutex
 	planned time.Time
 	losses  []ops.NodeLoss
-	reading map[string]chan web.Disk // reads that have not returned, by path
+	headers map[string]*slowRead[web.Disk] // by path
+	drbd    drbdProbe
+}
+
+func newProber(c *Cluster) *prober {
+	return &prober{cluster: c, headers: map[string]*slowRead[web.Disk]{}, drbd: drbdProbe{root: "/"}}
 }
 
 const (
@@ -40,28 +45,46 @@ func (p *prober) probe(s *ops.State) web.Probed {
 	}
 	out := web.Probed{Losses: p.losses}
 	settings, _ := disks.Load(os.Getenv, disks.Files()) // the daemon does not start with bad ones
-	for _, path := range settings.Devices {
-		out.Disks = append(out.Disks, p.read(path))
-	}
+	p.probeDisks(&out, settings.Devices, readPatience)
+	p.drbd.probe(&out, drbdPatience)
 	return out
 }
 
-// read reads the header of a disk. A read that hangs holds a thread, so no second one begins
-// before it has returned.
-func (p *prober) read(path string) web.Disk {
-	if p.reading[path] == nil {
-		done := make(chan web.Disk, 1)
-		p.reading[path] = done
-		go func() {
+// probeDisks adds the headers of sbd's disks.
+func (p *prober) probeDisks(out *web.Probed, paths []string, patience time.Duration) {
+	if len(paths) == 0 {
+		return
+	}
+	began := time.Now()
+	for _, path := range paths {
+		if p.headers[path] == nil {
+			p.headers[path] = new(slowRead[web.Disk])
+		}
+		d := p.headers[path].await(patience, func() web.Disk {
 			t, err := disks.Common([]string{path}, math.MaxInt64)
-			done <- web.Disk{Path: path, Readable: err == nil, Watchdog: t.Watchdog, Msgwait: t.Msgwait}
-		}()
+			return web.Disk{Readable: err == nil, Watchdog: t.Watchdog, Msgwait: t.Msgwait}
+		})
+		d.Path = path
+		out.Disks = append(out.Disks, d)
+	}
+	out.Scrapes = append(out.Scrapes, web.Scrape{Collector: "sbd", OK: true, Took: time.Since(began)})
+}
+
+// slowRead is a read that may hang in the kernel. It holds a thread then, so no second one
+// begins before it has returned.
+type slowRead[T any] struct{ done chan T }
+
+// await returns what was read, or the zero value if that takes too long.
+func (s *slowRead[T]) await(patience time.Duration, read func() T) (v T) {
+	if s.done == nil {
+		done := make(chan T, 1)
+		s.done = done
+		go func() { done <- read() }()
 	}
 	select {
-	case d := <-p.reading[path]:
-		delete(p.reading, path)
-		return d
-	case <-time.After(readPatience):
-		return web.Disk{Path: path}
+	case v = <-s.done:
+		s.done = nil
+	case <-time.After(patience):
 	}
+	return v
 }

@@ -27,17 +27,22 @@ func (s *Server) serveMetrics(w http.ResponseWriter, _ *http.Request) {
 	if snap == nil {
 		return
 	}
+	began, read := time.Now(), false
 	if snap.CIB != nil {
 		if st, err := s.cluster.Status(snap.CIB); err == nil {
+			read = true
 			fmt.Fprint(w, view.Metrics(Frame(ops.Status{Cluster: st, Node: snap, CIB: snap.CIB}, time.Now()))+exporterMetrics(snap, st)+serviceMetrics(snap.CIB, st))
 		}
 		fmt.Fprint(w, operationMetrics(snap.CIB))
 	}
+	took := time.Since(began) // one state serves both collectors
+	scrapes := []Scrape{{"pacemaker", read, took}, {"corosync", read, took}}
 	var probed Probed
 	if s.probe != nil {
 		probed = s.probe(snap)
 	}
-	fmt.Fprint(w, probedMetrics(probed)+nodeMetrics(snap)+measuredMetrics(snap)+processMetrics())
+	fmt.Fprint(w, probedMetrics(probed)+drbdMetrics(probed.DRBD)+scrapeMetrics(append(scrapes, probed.Scrapes...)))
+	fmt.Fprint(w, nodeMetrics(snap)+measuredMetrics(snap)+processMetrics())
 }
 
 // nodeMetrics is the state of the daemon.

@@ -27,9 +27,26 @@ func exporterMetrics(s *ops.State, c *status.Cluster) string {
 		}
 	}
 	b.rings(s)
-	b.family("scrape_success", "gauge", "Whether the state could be read; always 1.")
-	b.sample("scrape_success", 1, "collector", "pacemaker")
-	b.sample("scrape_success", 1, "collector", "corosync")
+	return b.String()
+}
+
+// Scrape says how the read of one source of metrics went.
+type Scrape struct {
+	Collector string // as ha_cluster_exporter names it
+	OK        bool
+	Took      time.Duration
+}
+
+func scrapeMetrics(list []Scrape) string {
+	b := samples{under: "ha_cluster_scrape_"}
+	b.family("success", "gauge", "Whether a source of metrics could be read.")
+	for _, s := range list {
+		b.sample("success", truth(s.OK), "collector", s.Collector)
+	}
+	b.family("duration_seconds", "gauge", "How long it took to read a source of metrics.")
+	for _, s := range list {
+		b.sample("duration_seconds", s.Took.Seconds(), "collector", s.Collector)
+	}
 	return b.String()
 }
 

@@ -8,8 +8,10 @@ import (
 
 // Probed is what a node finds out only when it is asked for metrics.
 type Probed struct {
-	Losses []ops.NodeLoss // of this node; none while it is not online
-	Disks  []Disk
+	Losses  []ops.NodeLoss // of this node; none while it is not online
+	Disks   []Disk
+	DRBD    DRBD
+	Scrapes []Scrape
 }
 
 // Disk is a disk of sbd.

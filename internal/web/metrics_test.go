@@ -121,7 +121,7 @@ const recorded = `<cib><configuration>
  <primitive id="db" template="sql"><operations><op id="d1" name="monitor" interval="10s" timeout="30"/><op id="d2" name="monitor" interval="5s" timeout="5s"/></operations></primitive>
  <clone id="webs"><primitive id="web" class="ocf" provider="heartbeat" type="nginx"/></clone>
 </resources>
-<constraints><rsc_ticket id="t" rsc="away" ticket="east"/></constraints></configuration>
+<constraints><rsc_location id="cli-prefer-db" rsc="db" node="node1" role="Started" score="INFINITY"/><rsc_ticket id="t" rsc="away" ticket="east"/></constraints></configuration>
 <status><node_state id="1" uname="node1"><lrm id="1"><lrm_resources>
  <lrm_resource id="db"><lrm_rsc_op id="a" operation="start" interval="0" exec-time="90000" op-status="0"/>
   <lrm_rsc_op id="b" operation="monitor" interval="10000" exec-time="6000" op-status="0"/><lrm_rsc_op id="c" operation="monitor" interval="5000" exec-time="4000" op-status="0"/></lrm_resource>
@@ -183,6 +183,7 @@ func TestMetricsOfServices(t *testing.T) {
 	}
 	for _, want := range []string{
 		`pacemaker_config_last_change 1.772334764e+09`, `corosync_member_votes{node_id="2",node="node2",local="false"} 3`,
+		`pacemaker_location_constraints{constraint="cli-prefer-db",node="node1",resource="db",role="started"} +Inf`,
 		`corosync_ring_errors 1`, `scrape_success{collector="pacemaker"} 1`, `corosync_quorum_votes{type="highest_expected"} 2`,
 		`corosync_rings{ring_id="0.0",node_id="1",number="0",address="10.0.0.1"} 1`, `corosync_rings{ring_id="0.0",node_id="1",number="1",address="10.1.0.1"} 0`,
 	} {

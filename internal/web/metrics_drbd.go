@@ -1,0 +1,105 @@
+package web
+
+import (
+	"strconv"
+	"strings"
+)
+
+// DRBD is the state of DRBD on this node.
+type DRBD struct {
+	Resources   []DRBDResource
+	SplitBrains []DRBDVolume
+}
+
+// DRBDVolume names a volume of a resource.
+type DRBDVolume struct{ Resource, Volume string }
+
+// DRBDResource is an element of the list that "drbdsetup status --json" prints.
+type DRBDResource struct {
+	Name, Role string
+	Devices    []struct {
+		Volume        int
+		Quorum        bool
+		Read, Written float64
+		State         string  `json:"disk-state"`
+		LogWrites     float64 `json:"al-writes"`
+		BitmapWrites  float64 `json:"bm-writes"`
+		UpperPending  float64 `json:"upper-pending"`
+		LowerPending  float64 `json:"lower-pending"`
+	}
+	Connections []struct {
+		Node    int    `json:"peer-node-id"`
+		Role    string `json:"peer-role"`
+		Devices []struct {
+			Volume                           int
+			Received, Sent, Pending, Unacked float64
+			State                            string  `json:"peer-disk-state"`
+			InSync                           float64 `json:"percent-in-sync"`
+		} `json:"peer_devices"`
+	}
+}
+
+var drbdFamilies = []struct{ name, help string }{
+	{"resources", "Volumes with their role and disk state; always 1."},
+	{"read", "KiB read from the local disk."},
+	{"written", "KiB written to the local disk."},
+	{"al_writes", "Writes to the activity log."},
+	{"bm_writes", "Writes to the bitmap."},
+	{"upper_pending", "Requests that wait for DRBD."},
+	{"lower_pending", "Requests that wait for the local disk."},
+	{"quorum", "Whether a volume has DRBD's quorum."},
+	{"connections", "Volumes of peers with their role and disk state; always 1."},
+	{"connections_sync", "Percent of a volume that is in sync with a peer."},
+	{"connections_received", "KiB received from a peer."},
+	{"connections_sent", "KiB sent to a peer."},
+	{"connections_pending", "Requests that a peer has yet to answer."},
+	{"connections_unacked", "Requests of a peer that this node has yet to answer."},
+	{"split_brain", "Volumes that the split-brain handler has marked; always 1."},
+}
+
+// drbdMetrics writes family by family, as the text format demands.
+func drbdMetrics(d DRBD) string {
+	b := samples{under: "ha_cluster_drbd_"}
+	for _, f := range drbdFamilies {
+		b.family(f.name, "gauge", f.help)
+		d.each(func(name string, v float64, labels ...string) {
+			if name == f.name {
+				b.sample(name, v, labels...)
+			}
+		})
+	}
+	return b.String()
+}
+
+// each lists all samples. Like ha_cluster_exporter, it puts disk states in lower case, but not roles.
+func (d DRBD) each(sample func(name string, v float64, labels ...string)) {
+	for _, r := range d.Resources {
+		for _, x := range r.Devices {
+			volume := strconv.Itoa(x.Volume)
+			sample("resources", 1, "disk_state", strings.ToLower(x.State), "resource", r.Name, "role", r.Role, "volume", volume)
+			of := []string{"resource", r.Name, "volume", volume}
+			sample("read", x.Read, of...)
+			sample("written", x.Written, of...)
+			sample("al_writes", x.LogWrites, of...)
+			sample("bm_writes", x.BitmapWrites, of...)
+			sample("upper_pending", x.UpperPending, of...)
+			sample("lower_pending", x.LowerPending, of...)
+			sample("quorum", truth(x.Quorum), of...)
+		}
+		for _, c := range r.Connections {
+			for _, x := range c.Devices {
+				peer, volume := strconv.Itoa(c.Node), strconv.Itoa(x.Volume)
+				sample("connections", 1, "peer_disk_state", strings.ToLower(x.State), "peer_node_id", peer, "peer_role", c.Role, "resource", r.Name, "volume", volume)
+				of := []string{"peer_node_id", peer, "resource", r.Name, "volume", volume}
+				sample("connections_sync", x.InSync, of...)
+				sample("connections_received", x.Received, of...)
+				sample("connections_sent", x.Sent, of...)
+				sample("connections_pending", x.Pending, of...)
+				sample("connections_unacked", x.Unacked, of...)
+			}
+		}
+	}
+	for _, x := range d.SplitBrains {
+		sample("split_brain", 1, "resource", x.Resource, "volume", x.Volume)
+	}
+}
