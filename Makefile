@@ -156,9 +156,10 @@ TYPESCRIPT ?= 7.1.2
 console-types: ## check the types of the console's page (needs npm)
 	npx --yes --package typescript@$(TYPESCRIPT) tsc --project internal/console/ui
 
-browser: build ## open the console in Chromium on clusters in memory; PICTURES=dir keeps a picture of each screen
+browser: build ## open the console in Chromium on clusters in memory; PICTURES=dir keeps a picture of each screen (needs root)
+	@./.ci/deps libnss3-tools
 	@echo "== the console in a browser"
-	go test -tags browser -count=1 -timeout 10m ./test/browser -program $(CURDIR)/bin/mainstay $(if $(PICTURES),-pictures $(abspath $(PICTURES)))
+	go test -tags browser $$([ $$(id -u) = 0 ] || echo -exec sudo) -count=1 -timeout 10m ./test/browser -program $(CURDIR)/bin/mainstay $(if $(PICTURES),-pictures $(abspath $(PICTURES)))
 
 .PHONY: package install
 package: build ## build the Debian packages in bin, for ARCHES="amd64 arm64" (needs dpkg-deb)
