@@ -10,6 +10,22 @@ type (
 		Kind CredentialKind `json:"kind" enum:"certificate,token,share"`
 		Mode Mode           `json:"mode,omitempty" enum:"look,all" doc:"default: all that the user may do; a share shows the summary alone"`
 		Days int            `json:"days,omitempty" doc:"how long it is valid; default: 365"`
+		From []string       `json:"from,omitempty" doc:"addresses and networks from which it is valid; default: all"`
+	}
+	// AddAccount makes a name and a password that log in on every node.
+	AddAccount struct {
+		Name     string `json:"name" doc:"also of the acl_target that gives it roles"`
+		Password string `json:"password"`
+		Mode     Mode   `json:"mode,omitempty" enum:"look,all" doc:"default: all that its roles allow"`
+	}
+	// SetPassword replaces the password of an account and ends its sessions.
+	SetPassword struct {
+		Name     string `json:"-" path:"name" doc:"account"`
+		Password string `json:"password"`
+	}
+	// RemoveAccount ends an account and its sessions on all nodes.
+	RemoveAccount struct {
+		Name string `json:"-" path:"name" doc:"account"`
 	}
 	// ListCredentials asks for the credentials that are valid.
 	ListCredentials struct{}
@@ -43,22 +59,24 @@ const (
 	KindCertificate CredentialKind = "certificate" // in the TLS handshake
 	KindToken       CredentialKind = "token"       // as the code of a login
 	KindShare       CredentialKind = "share"       // the same, by the console of another cluster
+	KindAccount     CredentialKind = "account"     // as name and password
 )
 
 // Credential describes a lasting way to log in. It holds no secret.
 type Credential struct {
 	ID      string         `json:"id"`
 	Name    string         `json:"name"`
-	Kind    CredentialKind `json:"kind" enum:"certificate,token,share"`
+	Kind    CredentialKind `json:"kind" enum:"certificate,token,share,account"`
 	User    string         `json:"user"`
 	Mode    Mode           `json:"mode" enum:"look,all,summary"`
-	Expires time.Time      `json:"expires"`
+	Expires time.Time      `json:"expires" doc:"of an account: in the year 9999"`
+	From    []string       `json:"from,omitempty" doc:"networks from which it is valid; none: all"`
 }
 
 // Issued is a new credential with its secret, which the cluster does not keep.
 type Issued struct {
 	Credential
-	Secret string `json:"secret" doc:"the token, the share, or certificate and key as PEM"`
+	Secret string `json:"secret" doc:"the token, the share, or certificate and key as PEM; empty for an account"`
 	URL    string `json:"url" doc:"of the console; that of a token logs in"`
 }
 

@@ -15,9 +15,10 @@ type (
 	// LogIn begins a session: with a code, with a user of the machine, or, without either, with
 	// the client certificate of the connection.
 	LogIn struct {
-		Code     string `json:"code,omitempty" doc:"of a link, good once; or a token"`
-		User     string `json:"user,omitempty"`
-		Password string `json:"password,omitempty"`
+		Code        string `json:"code,omitempty" doc:"of a link, good once; or a token"`
+		User        string `json:"user,omitempty"`
+		Password    string `json:"password,omitempty"`
+		NewPassword string `json:"new_password,omitempty" doc:"replaces the password of a cluster account"`
 	}
 	// ReadSession asks whose session it is.
 	ReadSession struct{}

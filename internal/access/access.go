@@ -47,6 +47,8 @@ type Config struct {
 	Group, Owner string
 	// Password judges a password, or, without one, whether the account is still good.
 	Password func(ctx context.Context, user string, password *string) error
+	// Hash computes Salted.Hash, in this process or another.
+	Hash func(context.Context, Salted) ([]byte, error)
 	// Tell tells all members that a session has ended; Ended takes it there.
 	Tell func(session string)
 	// Registry keeps the credentials and the other clusters.
@@ -81,6 +83,7 @@ type Visitor struct {
 	Expires time.Time
 	// Credential is the one that the session began with, if any; it ends with that.
 	Credential string
+	revision   int64 // of the credential
 }
 
 // Origin is what the console's process knows of a connection.
@@ -140,6 +143,9 @@ func (g *Gate) rank(group string) int {
 // LogIn begins a session.
 func (g *Gate) LogIn(ctx context.Context, q ops.LogIn, from Origin) (ops.Session, error) {
 	v, err := g.enter(ctx, q, from)
+	if err == nil {
+		err = g.CheckAddress(v, from.Address)
+	}
 	if err != nil {
 		g.cfg.Log.Warn("nobody was let into the console", "event", "console", "user", q.User, "address", from.Address, "why", err.Error())
 		return ops.Session{}, err
@@ -170,7 +176,7 @@ func (g *Gate) enter(ctx context.Context, q ops.LogIn, from Origin) (Visitor, er
 			return v, &ops.Problem{Kind: ops.Denied, Msg: "this link is not known here, was used, or has expired",
 				Remedy: "\"mainstay console open\" on the node prints a new one"}
 		}
-		v.Account, v.Mode, v.Credential = cib.Account{Name: p.User, Groups: p.Groups}, p.Mode, p.Credential
+		v.Account, v.Mode, v.Credential, v.revision = cib.Account{Name: p.User, Groups: p.Groups}, p.Mode, p.Credential, p.Revision
 		if p.Session != "" { // it goes on from another node
 			v.Session = p.Session
 		}
@@ -179,9 +185,8 @@ func (g *Gate) enter(ctx context.Context, q ops.LogIn, from Origin) (Visitor, er
 	if err := g.mayTry(q.User, from.Address); err != nil {
 		return v, err
 	}
-	err := g.judge(ctx, q)
+	err := g.inTurn(ctx, func() error { return g.judge(ctx, &v, q) })
 	g.tried(err == nil, q.User, from.Address)
-	v.Account = g.cfg.Account(q.User)
 	return v, err
 }
 
@@ -202,23 +207,35 @@ func (g *Gate) take(code string) (pass, bool) {
 }
 
 // judge judges a user's password, and whether the user may use the cluster at all.
-func (g *Gate) judge(ctx context.Context, q ops.LogIn) error {
+func (g *Gate) judge(ctx context.Context, v *Visitor, q ops.LogIn) error {
 	if q.User == "" || strings.ContainsAny(q.User, "\x00/ \n") || strings.HasPrefix(q.User, "-") || strings.ContainsRune(q.Password, 0) {
 		return errWrong()
 	}
 	if q.User == "root" {
 		return &ops.Problem{Kind: ops.Denied, Msg: "root does not come in by password", Remedy: "\"mainstay console open\" on a node prints a link"}
 	}
+	if list := g.accounts(q.User); len(list) > 0 {
+		return g.enterAccount(ctx, v, list, q)
+	}
+	if err := g.cfg.Password(ctx, q.User, &q.Password); err != nil {
+		return err
+	}
+	if q.NewPassword != "" {
+		return &ops.Problem{Kind: ops.Invalid, Msg: q.User + " is a Unix user, whose password the console does not change", Remedy: "run passwd on each node"}
+	}
+	v.Account = g.cfg.Account(q.User)
+	return g.admit(v.Account)
+}
+
+// inTurn works on one password at a time, which bounds the memory and CPU that logins take.
+func (g *Gate) inTurn(ctx context.Context, work func() error) error {
 	select {
 	case g.turn <- struct{}{}:
 		defer func() { <-g.turn }()
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	if err := g.cfg.Password(ctx, q.User, &q.Password); err != nil {
-		return err
-	}
-	return g.admit(g.cfg.Account(q.User))
+	return work()
 }
 
 // admit refuses who could not open the node's socket, either.
@@ -240,7 +257,7 @@ func (g *Gate) Visitor(token string) (Visitor, error) {
 	if err != nil || g.isSpent(p.ID) {
 		return Visitor{}, &ops.Problem{Kind: ops.Denied, Msg: "nobody is logged in, or the session has ended", Remedy: "log in, or open a new link: mainstay console open"}
 	}
-	return Visitor{Account: cib.Account{Name: p.User, Groups: p.Groups}, Mode: p.Mode, Session: p.ID, Credential: p.Credential,
+	return Visitor{Account: cib.Account{Name: p.User, Groups: p.Groups}, Mode: p.Mode, Session: p.ID, Credential: p.Credential, revision: p.Revision,
 		Begun: time.Unix(p.Begun, 0), Expires: time.Unix(p.Expires, 0)}, nil
 }
 
@@ -261,6 +278,9 @@ func (g *Gate) Session(ctx context.Context, v Visitor) (ops.Session, error) {
 
 // review refuses an account that has ended, and reads its groups anew.
 func (g *Gate) review(ctx context.Context, v Visitor) (Visitor, error) {
+	if g.grant(v.Credential).isAccount() {
+		return v, nil // it must not get the groups of a Unix user of its name
+	}
 	if err := g.cfg.Password(ctx, v.Name, nil); err != nil {
 		return v, err
 	}
@@ -278,7 +298,7 @@ func (g *Gate) review(ctx context.Context, v Visitor) (Visitor, error) {
 // page goes on at other nodes.
 func (g *Gate) session(v Visitor, token bool) (ops.Session, error) {
 	out := ops.Session{Me: ops.Me{User: v.Name, Mode: v.Mode, May: []string{}}, Expires: v.Expires, Node: g.cfg.Self, Codes: map[string]string{}}
-	p := pass{Kind: session, User: v.Name, Groups: g.telling(v.Account), Mode: v.Mode, ID: v.Session, Credential: v.Credential,
+	p := pass{Kind: session, User: v.Name, Groups: g.telling(v.Account), Mode: v.Mode, ID: v.Session, Credential: v.Credential, Revision: v.revision,
 		Begun: v.Begun.Unix(), Expires: v.Expires.Unix()}
 	var err error
 	if token {

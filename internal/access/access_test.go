@@ -28,6 +28,7 @@ func newHouse(nodes ...string) *house {
 	for _, name := range nodes {
 		h.gates[name] = New(Config{Self: name, Log: slog.New(slog.DiscardHandler), Now: func() time.Time { return h.now }, Keys: func() [][]byte { return h.keys },
 			Nodes: func() []string { return nodes }, Open: func() (string, error) { return "https://" + name, nil }, Group: "haclient", Owner: "hacluster",
+			Registry: &Registry{}, Hash: func(_ context.Context, s Salted) ([]byte, error) { return seal([]byte(s.Salt), []byte(s.Password)) },
 			Account: func(user string) cib.Account {
 				return cib.Account{Name: user, Groups: map[string][]string{"ann": {"users", "haclient"}, "joe": {"users"}}[user]}
 			},

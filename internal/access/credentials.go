@@ -20,8 +20,23 @@ import (
 type Grant struct {
 	ops.Credential
 	Groups []string `json:"groups,omitempty"`
-	Proof  []byte   `json:"proof"` // the secret, sealed
+	Proof  []byte   `json:"proof"` // the secret, sealed; of an account, the hash of its password
 	Key    []byte   `json:"key"`   // the ID, sealed: it shows whether the cluster still has that key
+	// An account has no Key, since it outlasts the cluster's. Each new password changes these.
+	Salt     string `json:"salt,omitempty"`
+	Revision int64  `json:"revision,omitempty"`
+}
+
+// bound is the text that Proof seals. It includes the addresses, so a member of a release that
+// cannot check them refuses the login.
+func (c *Grant) bound(presented string) []byte { return []byte(strings.Join(c.From, " ") + presented) }
+
+// grant is the credential of an ID, nil if there is none.
+func (g *Gate) grant(id string) *Grant {
+	if id == "" {
+		return nil
+	}
+	return g.cfg.Registry.find(id).Grant
 }
 
 const (
@@ -68,7 +83,7 @@ func (g *Gate) Issue(who cib.Account, q ops.IssueCredential) (ops.Issued, error)
 		out.Secret, presented = string(text), asCertificate+string(leaf.Bytes)
 	}
 	grant, key := &Grant{Credential: c, Groups: g.telling(who)}, g.cfg.Keys()[0] // the authority is made of it
-	if grant.Proof, err = seal(key, []byte(presented)); err != nil {
+	if grant.Proof, err = seal(key, grant.bound(presented)); err != nil {
 		return ops.Issued{}, err
 	}
 	if grant.Key, err = seal(key, []byte(asID+c.ID)); err != nil {
@@ -81,6 +96,9 @@ func (g *Gate) Issue(who cib.Account, q ops.IssueCredential) (ops.Issued, error)
 func (g *Gate) describe(who cib.Account, q ops.IssueCredential) (ops.Credential, error) {
 	c := ops.Credential{ID: newID(), Name: q.Name, Kind: q.Kind, User: who.Name}
 	var err error
+	if c.From, err = networks(q.From); err != nil {
+		return c, err
+	}
 	c.Mode, err = modeOf(q.Mode)
 	switch {
 	case err != nil:
@@ -110,7 +128,7 @@ func (g *Gate) sealed(text, mac []byte) bool {
 func (g *Gate) Credentials() []ops.Credential {
 	out := []ops.Credential{}
 	for _, r := range g.cfg.Registry.records() {
-		if r.Grant != nil && g.sealed([]byte(asID+r.ID), r.Grant.Key) {
+		if r.Grant.isAccount() || r.Grant != nil && g.sealed([]byte(asID+r.ID), r.Grant.Key) {
 			out = append(out, r.Grant.Credential)
 		}
 	}
@@ -130,7 +148,7 @@ func (g *Gate) Revoke(id string) error {
 // present lets in the holder of a credential whose account is still good.
 func (g *Gate) present(ctx context.Context, v Visitor, as, secret string) (Visitor, error) {
 	for _, r := range g.cfg.Registry.records() {
-		if c := r.Grant; c != nil && g.sealed([]byte(as+secret), c.Proof) {
+		if c := r.Grant; c != nil && g.sealed(c.bound(as+secret), c.Proof) {
 			v.Account, v.Mode, v.Credential = cib.Account{Name: c.User, Groups: c.Groups}, c.Mode, c.ID
 			return g.review(ctx, v)
 		}

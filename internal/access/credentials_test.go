@@ -52,10 +52,7 @@ func TestCredentialsEnd(t *testing.T) {
 		for _, kind := range []ops.CredentialKind{ops.KindToken, ops.KindCertificate} {
 			h := registered(t, nil)
 			made, g := h.issue("ann", kind), h.gates["n2"]
-			q, from := ops.LogIn{Code: made.Secret}, Origin{}
-			if kind == ops.KindCertificate {
-				q.Code, from.Certificate = "", must(tls.X509KeyPair([]byte(made.Secret), []byte(made.Secret))).Leaf.Raw
-			}
+			q, from := presenting(made)
 			h.now = h.now.Add(23 * time.Hour)
 			s := must(g.LogIn(t.Context(), q, from))
 			handed := h.enter(t, "n1", ops.LogIn{Code: s.Codes["n1"]})
@@ -80,7 +77,8 @@ func TestCredentialsRefused(t *testing.T) {
 		_, err := h.gates["n1"].LogIn(t.Context(), ops.LogIn{Code: h.issue(user, ops.KindToken).Secret}, Origin{})
 		refused(t, user, err)
 	}
-	for _, q := range []ops.IssueCredential{{Kind: "token"}, {Name: "a\nb", Kind: "token"}, {Name: "a"}, {Name: "a", Kind: "token", Days: -1}, {Name: "a", Kind: "token", Mode: "root"}} {
+	for _, q := range []ops.IssueCredential{{Kind: "token"}, {Name: "a\nb", Kind: "token"}, {Name: "a"}, {Name: "a", Kind: "token", Days: -1}, {Name: "a", Kind: "token", Mode: "root"},
+		{Name: "a", Kind: "token", From: []string{"wall"}}, {Name: "a", Kind: "token", From: []string{""}}, {Name: "a", Kind: "token", From: []string{"10.0.0.0/33"}}} {
 		if _, err := h.gates["n1"].Issue(cib.Account{Name: "root"}, q); err == nil {
 			t.Errorf("%+v is issued", q)
 		}

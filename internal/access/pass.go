@@ -33,8 +33,9 @@ type pass struct {
 	Node    string   `json:"n,omitempty"` // of a link: the only node that takes it
 	Begun   int64    `json:"b,omitempty"`
 	Expires int64    `json:"e"`
-	// Credential is the one that the pass ends with.
+	// Credential is the one that the pass ends with, as it does with a new Revision of it.
 	Credential string `json:"c,omitempty"`
+	Revision   int64  `json:"r,omitempty"`
 }
 
 var (
@@ -74,7 +75,8 @@ func (g *Gate) read(word string, want kind) (pass, error) {
 	if !g.sealed(text, mac) || json.Unmarshal(text, &p) != nil || p.Kind != want {
 		return pass{}, errForged
 	}
-	if !g.cfg.Now().Before(time.Unix(p.Expires, 0)) || p.Credential != "" && g.cfg.Registry.find(p.Credential).Grant == nil {
+	c := g.grant(p.Credential)
+	if !g.cfg.Now().Before(time.Unix(p.Expires, 0)) || p.Credential != "" && (c == nil || c.Revision != p.Revision) {
 		return pass{}, errOver
 	}
 	return p, nil

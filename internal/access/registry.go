@@ -27,8 +27,16 @@ type Record struct {
 
 func (r Record) removed() bool { return r.Grant == nil && r.Cluster == nil }
 
-// Registry is what all members keep for the console. An ID is added once and removed once, and
-// the removal wins: so members that exchange their records agree, whatever each of them missed.
+// replaces tells which of two records of one ID counts.
+func (r Record) replaces(old Record) bool {
+	if r.Grant != nil && old.Grant != nil {
+		return cmp.Or(cmp.Compare(r.Grant.Revision, old.Grant.Revision), cmp.Compare(r.Grant.Salt, old.Grant.Salt)) > 0
+	}
+	return r.removed() && !old.removed()
+}
+
+// Registry is what all members keep for the console. Of an ID the later revision wins, and its
+// removal over all: so members that exchange their records agree, whatever each of them missed.
 type Registry struct {
 	file string
 	now  func() time.Time
@@ -66,7 +74,7 @@ func (r *Registry) Merge(records []Record) error {
 		switch {
 		case !known:
 			r.list, changed = slices.Insert(r.list, at, x), true
-		case x.removed() && !r.list[at].removed():
+		case x.replaces(r.list[at]):
 			r.list[at], changed = x, true
 		}
 	}
@@ -117,10 +125,19 @@ func (r *Registry) add(x Record) error {
 	return r.put(x)
 }
 
-func (r *Registry) remove(x Record) error { return r.put(Record{ID: x.ID, Expires: x.Expires}) }
+func (r *Registry) remove(list ...Record) error { return r.put(removals(list)...) }
 
-func (r *Registry) put(x Record) error {
-	err := r.Merge([]Record{x})
-	r.tell([]Record{x})
+// removals are the records that say that these were removed.
+func removals(list []Record) []Record {
+	var out []Record
+	for _, x := range list {
+		out = append(out, Record{ID: x.ID, Expires: x.Expires})
+	}
+	return out
+}
+
+func (r *Registry) put(list ...Record) error {
+	err := r.Merge(list)
+	r.tell(list)
 	return err
 }

@@ -31,8 +31,9 @@ import (
 
 // consoleCommand is "mainstay console …".
 func (a *app) consoleCommand() *cobra.Command {
-	return family("look", "console", "The web page of the cluster: links, certificates and tokens for it",
-		a.consoleOpen(), a.consoleAuthority(), a.consoleCertificate(), a.consoleToken(), a.consoleShare(), a.consoleCredentials(), a.consoleRevoke(), a.consoleServe())
+	return family("look", "console", "The web page of the cluster: links, accounts, certificates and tokens for it",
+		a.consoleOpen(), a.consoleAuthority(), a.consoleCertificate(), a.consoleToken(), a.consoleShare(), a.consoleCredentials(), a.consoleRevoke(),
+		a.consoleAccount(), a.consoleHash(), a.consoleServe())
 }
 
 func (a *app) consoleOpen() *cobra.Command {

@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"cmp"
+	"context"
 	"crypto/rand"
 	"crypto/tls"
 	"errors"
@@ -22,6 +24,7 @@ import (
 func (a *app) issuing(c *cobra.Command, kind ops.CredentialKind) func(name string) (ops.Issued, error) {
 	q, look, user := ops.IssueCredential{Kind: kind}, false, ""
 	c.Flags().IntVar(&q.Days, "days", 365, "how long it is valid")
+	c.Flags().StringSliceVar(&q.From, "from", nil, "valid only from these `addresses` and networks, such as 10.0.0.7,10.1.0.0/24")
 	if kind != ops.KindShare {
 		c.Flags().BoolVar(&look, "look", false, "its sessions can change nothing")
 		c.Flags().StringVar(&user, "user", "", "for this user, if root asks")
@@ -29,6 +32,9 @@ func (a *app) issuing(c *cobra.Command, kind ops.CredentialKind) func(name strin
 	return func(name string) (ops.Issued, error) {
 		if q.Days == 0 { // the API would take its default
 			return ops.Issued{}, face.Failf(face.Usage, "--days 0: want 1 or more; every credential expires")
+		}
+		if c.Flags().Changed("from") && len(q.From) == 0 { // a script's empty variable must not lift the limit
+			return ops.Issued{}, face.Failf(face.Usage, "--from is empty: name addresses, or leave it out to allow all")
 		}
 		if q.Name = name; look {
 			q.Mode = ops.ModeLook
@@ -121,21 +127,30 @@ func (a *app) printing(kind ops.CredentialKind, line func(ops.Issued) string, c 
 
 func (a *app) consoleCredentials() *cobra.Command {
 	return &cobra.Command{
-		Use: "credentials", Short: "List the certificates, tokens and shares that are valid", Args: cobra.NoArgs,
+		Use: "credentials", Short: "List the accounts, certificates, tokens and shares that are valid", Args: cobra.NoArgs,
 		Example: "  mainstay console credentials",
-		RunE: func(c *cobra.Command, _ []string) error {
-			list, err := client.Do[[]ops.Credential](c.Context(), a.Client(), ops.ListCredentials{})
-			if err != nil {
-				return err
-			}
-			w := tabwriter.NewWriter(a.Stdout, 0, 0, 2, ' ', 0)
-			fmt.Fprintln(w, "ID\tNAME\tKIND\tUSER\tMODE\tUNTIL")
-			for _, x := range list {
-				fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", x.ID, x.Name, x.Kind, x.User, x.Mode, x.Expires.Format(time.DateOnly))
-			}
-			return w.Flush()
-		},
+		RunE:    func(c *cobra.Command, _ []string) error { return a.listCredentials(c.Context(), "") },
 	}
+}
+
+// listCredentials prints the credentials of one kind, or of all.
+func (a *app) listCredentials(ctx context.Context, kind ops.CredentialKind) error {
+	list, err := client.Do[[]ops.Credential](ctx, a.Client(), ops.ListCredentials{})
+	if err != nil {
+		return err
+	}
+	w := tabwriter.NewWriter(a.Stdout, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(w, "ID\tNAME\tKIND\tUSER\tMODE\tUNTIL\tFROM")
+	for _, x := range list {
+		until := x.Expires.Format(time.DateOnly)
+		if x.Kind == ops.KindAccount {
+			until = "-"
+		}
+		if kind == "" || x.Kind == kind {
+			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", x.ID, x.Name, x.Kind, x.User, x.Mode, until, cmp.Or(strings.Join(x.From, ","), "anywhere"))
+		}
+	}
+	return w.Flush()
 }
 
 func (a *app) consoleRevoke() *cobra.Command {

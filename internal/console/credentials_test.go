@@ -1,6 +1,7 @@
 package console_test
 
 import (
+	"net"
 	"net/http"
 	"strings"
 	"testing"
@@ -57,6 +58,24 @@ func TestTokenMakesNoOther(t *testing.T) {
 	b.want(http.StatusOK, "POST", "/v1/session", ops.LogIn{Code: h.issue(t, ops.KindToken)}, nil)
 	b.want(http.StatusForbidden, "POST", "/v1/credentials", ops.IssueCredential{Name: "more", Kind: ops.KindToken}, nil)
 	b.want(http.StatusForbidden, "POST", "/v1/console/links", nil, nil)
+	b.want(http.StatusForbidden, "POST", "/v1/accounts", ops.AddAccount{Name: "eve", Password: "long enough"}, nil)
+	b.want(http.StatusForbidden, "POST", "/v1/accounts/eve/password", ops.SetPassword{Password: "long enough"}, nil)
+}
+
+// The addresses of a token hold for each request, also for one that the console answers from memory.
+func TestSessionKeepsToAddresses(t *testing.T) {
+	h := open(t, time.Hour)
+	made, err := h.gate.Issue(cib.Account{Name: "root"}, ops.IssueCredential{Name: "wall", Kind: ops.KindToken, From: []string{"127.0.0.1"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	b, moved := h.browser(t), h.browser(t)
+	moved.Jar = b.Jar
+	moved.Transport.(*http.Transport).DialContext = (&net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}}).DialContext
+	b.want(http.StatusOK, "POST", "/v1/session", ops.LogIn{Code: made.Secret}, nil)
+	b.want(http.StatusOK, "GET", "/v1/overview", nil, nil)
+	moved.want(http.StatusUnauthorized, "GET", "/v1/overview", nil, nil)
+	b.want(http.StatusOK, "GET", "/v1/overview", nil, nil)
 }
 
 // An opened report is its user's alone.

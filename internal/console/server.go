@@ -210,9 +210,8 @@ func (s *server) user(r *http.Request) (*user, error) {
 	s.mu.Lock()
 	known := s.users[token]
 	s.mu.Unlock()
-	if known != nil && now.Sub(known.judged) < trusted {
+	if known != nil && known.from == address(r) && now.Sub(known.judged) < trusted { // a credential may be limited to addresses
 		u := *known
-		u.from = address(r)
 		return &u, nil
 	}
 	c := caller{node: s.node, token: token, from: address(r)}

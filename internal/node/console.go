@@ -81,7 +81,7 @@ func newConsole(c *Cluster) *console {
 	o.life, o.cancel = context.WithCancel(context.Background())
 	o.gate = access.New(access.Config{Self: c.static.self, Log: c.config.Log, Now: time.Now,
 		Keys: c.sessionKeys, Account: web.AccountOf, Group: c.config.Group, Owner: web.Owner, Password: access.UnixPassword,
-		Registry: c.ledger.openRegistry(), Authority: c.authority, Consoles: c.consoles,
+		Registry: c.ledger.openRegistry(), Authority: c.authority, Consoles: c.consoles, Hash: hashApart,
 		Nodes: func() []string {
 			var out []string
 			for _, p := range c.peers() {
@@ -219,6 +219,10 @@ func (o *console) close() {
 // consolePause is how long a console that failed is left alone.
 const consolePause = 2 * time.Second
 
+// consoleAge is when a process is replaced that never became idle, as under a wall's screen:
+// the next one gets a new certificate.
+const consoleAge = 90 * 24 * time.Hour
+
 // consoleStreams is how many questions the console may have at once: a stream per user, and
 // what all of them ask.
 const consoleStreams = 4096
@@ -281,12 +285,11 @@ func (o *console) run(port *os.File) error {
 		conn.Close()
 		return err
 	}
-	c := exec.CommandContext(o.life, "/proc/self/exe", "console", "serve")
-	c.Args[0] = "mainstay"
-	c.Dir, c.Env, c.Stdin = "/", []string{"TZ=" + os.Getenv("TZ"), "GOMEMLIMIT=512MiB"}, bytes.NewReader(start)
+	ctx, cancel := context.WithTimeout(o.life, consoleAge)
+	defer cancel()
+	c := consoleChild(ctx, "serve", start)
 	c.Stdout, c.Stderr = nil, &lines{log: o.cluster.config.Log}
 	c.ExtraFiles = []*os.File{port, theirs}
-	c.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Credential: nobody()}
 	if err := c.Start(); err != nil {
 		conn.Close()
 		return fmt.Errorf("start it: %w", err)
@@ -303,7 +306,32 @@ func (o *console) run(port *os.File) error {
 	err = c.Wait()
 	server.Close()
 	<-ended
+	if ctx.Err() != nil {
+		return nil
+	}
 	return err
+}
+
+// consoleChild is "mainstay console VERB" as a process without rights.
+func consoleChild(ctx context.Context, verb string, input []byte) *exec.Cmd {
+	c := exec.CommandContext(ctx, "/proc/self/exe", "console", verb)
+	c.Args[0] = "mainstay"
+	c.Dir, c.Env, c.Stdin = "/", []string{"TZ=" + os.Getenv("TZ"), "GOMEMLIMIT=512MiB"}, bytes.NewReader(input)
+	c.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Credential: nobody()}
+	return c
+}
+
+// hashApart hashes a password in a child process, so the daemon's memory does not grow.
+func hashApart(ctx context.Context, s access.Salted) ([]byte, error) {
+	input, err := json.Marshal(s)
+	if err != nil {
+		return nil, err
+	}
+	hash, err := consoleChild(ctx, "hash", input).Output()
+	if err != nil {
+		return nil, &ops.Problem{Kind: ops.Unavailable, Msg: fmt.Sprintf("hash the password: %v", err), Remedy: "try again, or on another node"}
+	}
+	return hash, nil
 }
 
 // start is what the process is told.

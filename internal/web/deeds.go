@@ -52,6 +52,10 @@ func (s *Server) deed(r *http.Request, asked ops.Request, answer any, err error)
 		}
 	}
 	switch q := asked.(type) {
+	case ops.LogIn:
+		if q.Code == "" && q.NewPassword != "" {
+			d.Did = "change the password"
+		}
 	case ops.LogOut:
 		d.Session = v.Session
 	case ops.EndSession:
@@ -60,6 +64,7 @@ func (s *Server) deed(r *http.Request, asked ops.Request, answer any, err error)
 		}
 	}
 	d.Did, d.Changed, d.Result = short(d.Did), short(d.Changed), short(d.Result)
+	s.log.Info("a user made a request", "event", "user", "user", d.User, "address", d.From, "command", d.Did, "request", d.Changed, "version", d.Version, "result", d.Result)
 	s.deeds(d)
 }
 
@@ -110,24 +115,8 @@ func Describe(asked ops.Request) string {
 		return words("fence", q.Node, q.Action)
 	case ops.ConfirmOff:
 		return words("confirm that", q.Node, "is off")
-	case ops.InviteUser:
-		return "make a link into the console"
-	case ops.IssueCredential:
-		return words("issue", string(q.Kind), q.Name)
-	case ops.RevokeCredential:
-		return words("revoke credential", q.ID)
-	case ops.AddCluster:
-		return "show another cluster"
-	case ops.RemoveCluster:
-		return "stop showing another cluster"
 	case ops.ChangeTicket:
 		return words(q.Action, "ticket", q.Ticket, q.Site)
-	case ops.LogIn:
-		return "log in"
-	case ops.EndSession:
-		return "end a session"
-	case ops.LogOut:
-		return "log out"
 	case ops.InviteNode:
 		return "invite a machine to join"
 	case ops.AddNode:
@@ -143,6 +132,35 @@ func Describe(asked ops.Request) string {
 	case ops.Leave, ops.Reload, ops.Rekey, ops.DropLost, ops.KeepSecrets:
 		name := fmt.Sprintf("%T", q)
 		return strings.ToLower(name[strings.LastIndex(name, ".")+1:])
+	}
+	return describeAccess(asked)
+}
+
+// describeAccess is Describe for requests about who may use the console.
+func describeAccess(asked ops.Request) string {
+	switch q := asked.(type) {
+	case ops.InviteUser:
+		return "make a link into the console"
+	case ops.IssueCredential:
+		return words("issue", string(q.Kind), q.Name)
+	case ops.RevokeCredential:
+		return words("revoke credential", q.ID)
+	case ops.AddCluster:
+		return "show another cluster"
+	case ops.RemoveCluster:
+		return "stop showing another cluster"
+	case ops.AddAccount:
+		return words("add account", q.Name)
+	case ops.SetPassword:
+		return words("set the password of account", q.Name)
+	case ops.RemoveAccount:
+		return words("remove account", q.Name)
+	case ops.LogIn:
+		return "log in"
+	case ops.EndSession:
+		return "end a session"
+	case ops.LogOut:
+		return "log out"
 	}
 	return ""
 }

@@ -83,7 +83,8 @@ func (s *Server) reply(r *http.Request, asked ops.Request) (any, error) {
 		return s.fence(r, q)
 	case ops.InviteUser, ops.LogIn, ops.ReadSession, ops.LogOut, ops.EndSession:
 		return s.sessions(r, q)
-	case ops.IssueCredential, ops.ListCredentials, ops.RevokeCredential, ops.AddCluster, ops.ListClusters, ops.RemoveCluster:
+	case ops.IssueCredential, ops.ListCredentials, ops.RevokeCredential, ops.AddCluster, ops.ListClusters, ops.RemoveCluster,
+		ops.AddAccount, ops.SetPassword, ops.RemoveAccount:
 		return s.registry(r, q)
 	}
 	asked, err := s.check(asked)

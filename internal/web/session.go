@@ -43,6 +43,9 @@ func (s *Server) ConsoleHandler() http.Handler {
 		}
 		token, _ := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 		v, err := s.gate.Visitor(token)
+		if err == nil {
+			err = s.gate.CheckAddress(v, r.Header.Get(From))
+		}
 		if err != nil {
 			writeJSON(w, http.StatusUnauthorized, AsProblem(err))
 			return
@@ -103,7 +106,7 @@ func (s *Server) sessions(r *http.Request, asked ops.Request) (any, error) {
 			return nil, ops.Problemf(ops.Denied, "a link is made for a known user")
 		}
 		if v.Credential != "" { // the link's session would outlast a revocation
-			return nil, onSocket("a session that began with a certificate or token makes no links")
+			return nil, onSocket("a session that began with an account, certificate or token makes no links")
 		}
 		return s.gate.Invite(accountOf(r, name), q.Mode)
 	case ops.LogIn:
@@ -139,11 +142,20 @@ func (s *Server) registry(r *http.Request, asked ops.Request) (any, error) {
 	if s.gate == nil {
 		return nil, s.noConsole()
 	}
-	switch q := asked.(type) {
-	case ops.IssueCredential:
+	switch asked.(type) {
+	case ops.IssueCredential, ops.AddAccount, ops.SetPassword:
 		if _, visiting := visitorOf(r); visiting { // a stolen session must not become a lasting one
 			return nil, onSocket("a session makes no credentials")
 		}
+	}
+	switch q := asked.(type) {
+	case ops.AddAccount:
+		return s.gate.AddAccount(r.Context(), q)
+	case ops.SetPassword:
+		return nil, s.gate.SetPassword(r.Context(), q.Name, q.Password)
+	case ops.RemoveAccount:
+		return nil, s.gate.RemoveAccount(q.Name)
+	case ops.IssueCredential:
 		return s.gate.Issue(accountOf(r, UserOf(r)), q)
 	case ops.RevokeCredential:
 		return nil, s.gate.Revoke(q.ID)

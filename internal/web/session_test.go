@@ -116,6 +116,8 @@ func TestDeedsTellNoSecret(t *testing.T) {
 		ops.Edit{Edits: []cib.Edit{{Op: cib.OpModify, Scope: "resources", Elem: secret}}},
 		ops.SetAttribute{Node: "n1", Name: "key", Value: "sesame"},
 		ops.KeepSecrets{Secrets: []ops.Secret{{Resource: "a", Parameter: "passwd", Value: "sesame"}}},
+		ops.AddAccount{Name: "eve", Password: "sesame"},
+		ops.SetPassword{Name: "eve", Password: "sesame"},
 		ops.JoinWitness{Token: "sesame"},
 	} {
 		if did := Describe(r); did == "" || strings.Contains(did, "sesame") {

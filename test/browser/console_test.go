@@ -60,6 +60,7 @@ func TestConsole(t *testing.T) {
 		{"clusters", testClusters},
 		{"tickets", testTickets},
 		{"playground", testPlayground},
+		{"playground accounts", testAccounts},
 	} {
 		t.Run(x.name, func(t *testing.T) { x.test(t, browser) })
 	}

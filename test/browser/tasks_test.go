@@ -201,7 +201,7 @@ func testWall(t *testing.T, browser *chromium) {
 	b.until(`!window.old && document.querySelector(".wall")`)
 
 	admin := browser.open(t, s.link(t, "root", ops.ModeAll, "#/log"), desk)
-	admin.click("Certificates and tokens")
+	admin.click("Accounts, certificates and tokens")
 	admin.see("token of root, looks only")
 	admin.screens("credentials")
 	admin.click("Revoke …")

@@ -145,8 +145,10 @@ export default {
 
   // Log.
   when: "Wann", fromWhere: "Von", did: "Was", noDeeds: "Noch hat niemand etwas geändert.",
-  credentials: "Zertifikate und Token", credential: (kind, user, mode, day) => `${kind} von ${user}, ${mode}, bis ${day}`,
-  credentialKinds: { certificate: "Zertifikat", token: "Token", share: "Freigabe" },
+  credentials: "Konten, Zertifikate und Token", credential: (kind, user, mode, day) => `${kind} von ${user}, ${mode}, bis ${day}`,
+  credentialKinds: { certificate: "Zertifikat", token: "Token", share: "Freigabe", account: "Konto" }, onlyFrom: (networks) => `nur von ${networks}`,
+  changePassword: "Mein Passwort ändern", changeAndLogIn: "Ändern und anmelden", keepPassword: "Mein Passwort behalten",
+  newPassword: "Neues Passwort", repeatPassword: "Wiederholung", passwordsDiffer: "Die beiden neuen Passwörter sind verschieden.",
   modes: { all: "darf ändern", look: "nur ansehen", summary: "nur Übersicht" },
   revoke: "Entziehen", revokeNamed: (name) => `${name} entziehen`,
 

@@ -707,10 +707,13 @@ export interface RehearsedReport {
 export interface Credential {
   id: string
   name: string
-  kind: "certificate" | "token" | "share"
+  kind: "certificate" | "token" | "share" | "account"
   user: string
   mode: "look" | "all" | "summary"
+  /** of an account: in the year 9999 */
   expires: string
+  /** networks from which it is valid; none: all */
+  from?: string[]
 }
 
 export interface OtherCluster {

@@ -15,6 +15,12 @@ export default function LogPage() {
   return <div class="stack"><Credentials /><Deeds /></div>
 }
 
+function describe(c: Credential) {
+  const kind = w.credentialKinds[c.kind], mode = w.modes[c.mode]
+  if (c.kind === "account") return `${kind}, ${mode}`
+  return w.credential(kind, c.user, mode, c.expires.slice(0, 10)) + (c.from ? ", " + w.onlyFrom(c.from.join(", ")) : "")
+}
+
 function Credentials() {
   const task = useTask()
   const { value } = useFetched<Credential[]>("/v1/credentials", task.version, pace)
@@ -26,7 +32,7 @@ function Credentials() {
       <ul class="slim">
         {value.map((c) => (
           <li key={c.id}>
-            <p><b>{c.name}</b><small>{w.credential(w.credentialKinds[c.kind], c.user, w.modes[c.mode], c.expires.slice(0, 10))}</small></p>
+            <p><b>{c.name}</b><small>{describe(c)}</small></p>
             {/* Without quorum, too: a stolen credential does not wait. */}
             {["", "quorum"].includes(locked.value) && <Twice label={w.revoke} then={w.revokeNamed(c.name)} onClick={() => task.run(() => remove(at`/v1/credentials/${c.id}`))} />}
           </li>
