@@ -98,7 +98,8 @@ func (v verification) parse(text []byte, what string) (*cib.Elem, error) {
 
 // judge validates the document, then has the scheduler look at it.
 func (v verification) judge(root *cib.Elem) error {
-	if root.Child("status") == nil {
+	hasStatus := root.Child("status") != nil // crmsh sends none, and then all nodes seem lost
+	if !hasStatus {
 		root = root.Append(cib.New("status"))
 	}
 	invalid := false
@@ -144,7 +145,7 @@ func (v verification) judge(root *cib.Elem) error {
 		v.say(1, "fencing", "error", "configure a fence device, or switch fencing off with stonith-enabled=false if no data is shared")
 		return v.invalid()
 	}
-	if slices.ContainsFunc(res.Status.Nodes, func(n status.Node) bool { return n.Unclean }) {
+	if hasStatus && slices.ContainsFunc(res.Status.Nodes, func(n status.Node) bool { return n.Unclean }) {
 		return v.doubt("Warnings found during check: config may not be valid")
 	}
 	if !res.Status.FencingEnabled {
