@@ -52,11 +52,12 @@ func (g *Gate) AddAccount(ctx context.Context, q ops.AddAccount) (ops.Issued, er
 	never := time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC)
 	out := ops.Issued{Credential: ops.Credential{ID: newID(), Name: q.Name, Kind: ops.KindAccount, User: q.Name, Mode: mode, Expires: never}}
 	err = g.inTurn(ctx, func() error {
-		if err := g.checkName(q.Name); err != nil {
-			return err
-		}
 		r, err := g.withPassword(ctx, Grant{Credential: out.Credential}, q.Password)
 		if err != nil {
+			return err
+		}
+		// After the hash, which takes long enough for another node to add the name.
+		if err := g.checkName(q.Name); err != nil {
 			return err
 		}
 		if out.URL, err = g.cfg.Open(); err != nil {

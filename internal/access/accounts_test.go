@@ -144,3 +144,16 @@ func TestAccountInPartitions(t *testing.T) {
 	set("n2", "too late")
 	meet(0)
 }
+
+// Another node adds the same name while this one hashes the password.
+func TestAccountAddedMeanwhile(t *testing.T) {
+	h := registered(t, nil)
+	g := h.gates["n2"]
+	g.cfg.Hash = func(_ context.Context, s Salted) ([]byte, error) {
+		h.addEve(t, "n1", "the first")
+		return s.Hash(), nil
+	}
+	if _, err := g.AddAccount(t.Context(), ops.AddAccount{Name: "eve", Password: "the second"}); err == nil || len(g.Credentials()) != 1 {
+		t.Errorf("%v, %v", err, g.Credentials())
+	}
+}

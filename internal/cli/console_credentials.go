@@ -68,7 +68,8 @@ func (a *app) consoleCertificate() *cobra.Command {
 		}
 		password, err := writeCertificate(file, []byte(made.Secret))
 		if err != nil {
-			return face.Failf(face.IOError, "%v\n  remedy: \"mainstay console revoke %s\", then try again", err, made.ID)
+			err = errors.Join(err, os.Remove(args[1]), a.Client().Tell(c.Context(), ops.RevokeCredential{ID: made.ID}))
+			return face.Failf(face.IOError, "%v\n  remedy: make room, or name a file on another disk", err)
 		}
 		a.Printf("%s logs %s in at %s until %s\n", args[1], made.User, made.URL, made.Expires.Format(time.DateOnly))
 		if password != "" {

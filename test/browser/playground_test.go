@@ -120,6 +120,10 @@ func testPlayground(t *testing.T, browser *chromium) {
 		user.see(x[1])
 	}
 
+	g.on("node2", "mkdir /run/full; mount -t tmpfs -o size=4k full /run/full; echo > /run/full/filler")
+	if left := g.on("node2", "! mainstay console certificate unsaved /run/full/unsaved.p12 2>/dev/null && ls /run/full && mainstay console credentials"); strings.Contains(left, "unsaved") {
+		t.Errorf("a full disk leaves behind: %s", left)
+	}
 	said := strings.Fields(g.on("node2", "mainstay console certificate laptop /run/ann.p12 --user ann"))
 	laptop := certified(t, g.fetch("node2", "/run/ann.p12"), said[len(said)-1])
 	ann := laptop.open(t, g.console("3"), desk)
