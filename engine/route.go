@@ -166,8 +166,8 @@ func (e *Engine) install(x ring.Install) {
 	e.view = x.View
 	e.cutOff = slices.DeleteFunc(e.cutOff, func(c cutOff) bool { return c.old(e.now) || !x.View.Has(c.by) || slices.Contains(x.Left, c.by) })
 	e.dirty = true
+	e.listing = 0 // its answer may never come
 	e.bulkAgain()
-	e.listing = 0                                                                                                             // its answer may never come
 	e.alarms.list = slices.DeleteFunc(e.alarms.list, func(a alarm) bool { return a.Kind == diskAlarm && a.Source != e.name }) // told anew
 	e.alarms.clear(unrestAlarm)
 	e.controlIn(control.Unsynced{}) // before quorum is judged, which may let it plan

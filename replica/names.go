@@ -66,7 +66,27 @@ func (r *Replica) ours(root *cib.Elem, config bool) *cib.Elem {
 	if !config {
 		return root
 	}
-	return r.atHome(r.ownProperties(root))
+	return r.atHome(r.ownRemotes(r.ownProperties(root)))
+}
+
+// ownRemotes keeps the entries of remote nodes that still have their resource. After all
+// members were off, only the entry says that services may run there.
+func (r *Replica) ownRemotes(root *cib.Elem) *cib.Elem {
+	conf := root.Child("configuration")
+	before, nodes := r.root.Path("configuration", "nodes"), conf.Child("nodes")
+	if r.Features() < remotesFeature || nodes == nil || nodes == before {
+		return root
+	}
+	named := map[string]bool{}
+	for n := range nodes.Named("node") {
+		named[n.ID()], named[n.Get("uname")] = true, true
+	}
+	for n := range before.Named("node") {
+		if n.Get("type") == "remote" && !named[n.ID()] && cib.NodeMaker(conf.Child("resources"), n.ID()).Get("type") == "remote" {
+			nodes = nodes.Append(n.WithKids(nil))
+		}
+	}
+	return root.Put(conf.Put(nodes))
 }
 
 // ownProperties keeps what the cluster says of itself: a loaded document may come from

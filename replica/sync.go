@@ -35,6 +35,8 @@ const (
 	ordersFeature = 6
 	// ownShutdownFeature is the version from which only a node itself says whether it is leaving.
 	ownShutdownFeature = 6
+	// remotesFeature is the version from which a remote node stays listed while its resource exists.
+	remotesFeature = 6
 )
 
 // Features is the version that the present view speaks.

@@ -55,6 +55,10 @@ func TestSimFound(t *testing.T) {
 			nil, ""},
 		{99001325, 99000356, usual, "a failed monitor outlived its failure, and kept the service away when the clock was set back",
 			nil, ""},
+		{101000062, 101000002, usual, "a node that left while another one died gave up before the new view, and was fenced",
+			[]int{1, 4, 6, 7, 9}, "link1 g0-0 p1 l-p1 +stonith-enabled +dc-deadtime +no-quorum-policy rd-resource-stickiness rd-migration-threshold"},
+		{101023682, 101023682, usual, "a loaded configuration dropped a remote node, whose services ran twice after a blackout",
+			[]int{4, 16, 22, 23}, "n1 link2 link1 p0-c c1-c c2-c p3-c far2 +stonith-enabled +dc-deadtime +priority-fencing-delay +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)
