@@ -162,6 +162,9 @@ func (r *resource) relieve(ctx context.Context, cloud *nova.Cloud, hosts []nova.
 	if time.Since(since) < delay {
 		return "waits for evacuate_delay", nil
 	}
+	if r.justTookOver(since) {
+		return "waits for earlier requests to end", nil
+	}
 	p, err := cloud.Evacuate(ctx, host, since)
 	switch {
 	case err != nil:
@@ -175,6 +178,16 @@ func (r *resource) relieve(ctx context.Context, cloud *nova.Cloud, hosts []nova.
 		return "", err
 	}
 	return remaining(p.Left), r.Cluster.Note(ctx, node, evacuateNote, "")
+}
+
+// handover is how long Nova gets to finish the last request of a member that died. Until then
+// that instance looks untouched, and would be evacuated twice.
+const handover = 5 * time.Second
+
+// justTookOver tells whether the agent has just started, amid an evacuation noted at since.
+func (r *resource) justTookOver(since time.Time) bool {
+	file, err := os.Stat(r.pidFile())
+	return err == nil && file.ModTime().Truncate(time.Second).After(since) && time.Since(file.ModTime()).Abs() < handover
 }
 
 // remaining names some of the instances that stay with their host.

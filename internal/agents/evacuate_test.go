@@ -208,3 +208,14 @@ func TestEvacuationOfOthers(t *testing.T) {
 	o.env["OCF_RESKEY_auth_url"] = ""
 	o.want("NovaEvacuate", "validate-all", agent.NotConfigured)
 }
+
+// Nova may still be working on the last request of a member that died.
+func TestEvacuationTakenOver(t *testing.T) {
+	o := newOffice(t, novatest.New(1, "compute1", "compute2"))
+	o.board.notes["compute1"] = time.Now().Add(-30 * time.Second).Format(time.RFC3339)
+	o.want("NovaEvacuate", "start", agent.OK)
+	o.want("NovaEvacuate", "monitor", agent.OK)
+	if o.board.said != "compute1: waits for earlier requests to end" {
+		t.Errorf("said %q", o.board.said)
+	}
+}
