@@ -6,8 +6,10 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"math"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -179,14 +181,14 @@ func (x site) allOff(t *testing.T, g *rig) {
 func (x site) outlive(t *testing.T, g *rig, node string, programs ...string) {
 	t.Helper()
 	before, daemon := map[string]string{}, g.Processes(node, "mainstay")
-	heads := func(p string) string {
+	pid := func(p string) string {
 		if p[0] == '/' {
-			return "[" + g.sh(t, node, "cat %s && kill -0 $(cat %s)", p, p) + "]"
+			return g.sh(t, node, "cat %s && kill -0 $(cat %s)", p, p)
 		}
-		return fmt.Sprint(g.heads(node, p))
+		return strconv.Itoa(g.eldest(node, p))
 	}
 	for _, p := range programs {
-		if before[p] = heads(p); before[p] == "[]" {
+		if before[p] = pid(p); before[p] == "0" {
 			t.Fatalf("no %s runs on %s", p, node)
 		}
 	}
@@ -198,26 +200,26 @@ func (x site) outlive(t *testing.T, g *rig, node string, programs ...string) {
 	})
 	x.whole(t, g)
 	for _, p := range programs {
-		if now := heads(p); now != before[p] {
+		if now := pid(p); now != before[p] {
 			t.Errorf("law 6: the daemon of %s was killed; %s was %s there, now it is %s", node, p, before[p], now)
 		}
 	}
 }
 
-// heads are the processes of a program on a node that are not children of others of it.
-func (g *rig) heads(node, program string) []int {
-	all := g.Processes(node, program)
-	heads := slices.DeleteFunc(slices.Clone(all), func(pid int) bool {
-		text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-		if err != nil {
-			return true // it has ended
-		}
+// eldest is the process of a program on a node that began first, 0 if there is none. Later
+// ones are its children, or an agent's check of its configuration.
+func (g *rig) eldest(node, program string) int {
+	eldest, began := 0, math.MaxInt
+	for _, pid := range g.Processes(node, program) {
+		text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid)) // it may have ended
 		_, rest, _ := strings.Cut(string(text), ") ")
-		f := strings.Fields(rest)
-		return len(f) > 1 && slices.ContainsFunc(all, func(p int) bool { return f[1] == fmt.Sprint(p) })
-	})
-	slices.Sort(heads)
-	return heads
+		if f := strings.Fields(rest); len(f) > 19 {
+			if at, err := strconv.Atoi(f[19]); err == nil && (at < began || at == began && pid < eldest) { // starttime, proc(5)
+				eldest, began = pid, at
+			}
+		}
+	}
+	return eldest
 }
 
 // failed waits until a failure of a resource on a node is on record.
