@@ -88,6 +88,8 @@ type Peer struct {
 	DeviceUp bool          // it reaches the device
 	Verdict  Verdict       // of the device
 	Order    bool          // Expected is an operator's order (SetExpected), also to lower it
+	// Configured is the expected votes by its configuration file; 0: it does not tell.
+	Configured int `json:",omitempty"`
 	// Away lists the nodes that left on purpose and are not expected (allow_downscale).
 	Away string
 	// Epoch tells how recent the last quorate view of this node was, and Breaker

@@ -104,7 +104,7 @@ func (m *Machine) recount(order bool) {
 		return
 	}
 	p := Peer{
-		Node: m.cfg.Self, Votes: m.voter(m.cfg.Self).votes, Expected: m.expected, Quorate: s.Quorate,
+		Node: m.cfg.Self, Votes: m.voter(m.cfg.Self).votes, Expected: m.expected, Configured: m.cfg.configuredExpected(), Quorate: s.Quorate,
 		Waiting: m.waiting, Order: order, Ring: m.ring, Away: m.away, Epoch: m.epoch, Breaker: m.tieBreaker(),
 	}
 	p.DeviceUp, p.Verdict = m.deviceOf(m.cfg.Self)

@@ -25,6 +25,7 @@ type Machine struct {
 	voters   []voter         // of all nodes ever seen or configured, by id
 	members  []member.NodeID // of the view, sorted
 	expected int
+	former   int             // expected votes of the configuration before the present one, 0: none
 	waiting  bool            // for all
 	leaving  bool            // in order (Leave)
 	last     []member.NodeID // members of the last quorate view that this node was in
@@ -225,6 +226,8 @@ func (m *Machine) onHeard(p Peer) {
 	v.votes = p.Votes
 	v.told = &p
 	switch {
+	case !p.Order && m.former != 0 && p.Configured == m.former:
+		// Members take a new configuration over one by one; the last would bring the old number back.
 	case p.Order, p.Epoch > m.known, p.Epoch == m.known && p.Quorate && !m.state.Quorate:
 		m.expected, m.away, m.known = p.Expected, p.Away, max(m.known, p.Epoch)
 	case p.Epoch == m.known && (p.Quorate || !m.state.Quorate):
@@ -250,6 +253,6 @@ func (m *Machine) onConfigure(c Config) {
 		}
 	}
 	if after := m.cfg.configuredExpected(); after != before {
-		m.expected = after
+		m.expected, m.former = after, before
 	}
 }
