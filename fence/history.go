@@ -84,11 +84,11 @@ func (m *Machine) bereave(gone func(member.NodeID) bool, reason string, wall int
 	}
 }
 
-// tell has the first of those who know a request tell the others, if there are any,
-// how entries of it ended.
+// tell has the members that know a request tell the others, if there are any, how entries
+// of it ended. All do so: one that was chosen might be the node that has just been fenced.
 func (m *Machine) tell(r *request, ids ...string) {
 	stranger := slices.ContainsFunc(m.members, func(n member.NodeID) bool { return !slices.Contains(r.knowers, n) })
-	if !stranger || len(r.knowers) == 0 || r.knowers[0] != m.cfg.Self {
+	if !stranger || !slices.Contains(r.knowers, m.cfg.Self) {
 		return
 	}
 	var ended []Event
