@@ -19,7 +19,7 @@ import (
 type Machine struct {
 	cfg     Config
 	rscs    map[string]*resource
-	ran     map[string]bool      // what an earlier daemon had running, until something is done with it
+	ran     map[string]bool      // what was running here when last seen, whatever the history has forgotten
 	jobs    map[uint64]*job      // what runs, by tag
 	timers  *heap.Heap[*job]     // jobs that wait for their time
 	backlg  []*job               // one-off jobs in a queue, in order of arrival
