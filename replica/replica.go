@@ -98,7 +98,7 @@ type wait struct {
 	index   uint64
 	version cib.Version
 	status  bool // it changed the status only
-	kept    bool // it changed what goes to disk
+	kept    bool // it changed or asserts what goes to disk
 	force   bool // it counts without quorum, too
 }
 
@@ -364,7 +364,7 @@ func (r *Replica) apply(u *Update) []Effect {
 		out = append(out, Changed{Old: old, New: root, Config: config, Update: u})
 	}
 	if u.Origin == r.cfg.Self && u.Seq != 0 {
-		w := wait{seq: u.Seq, version: cib.VersionOf(root), status: !config, kept: kept, force: u.Force}
+		w := wait{seq: u.Seq, version: cib.VersionOf(root), status: !config, kept: kept || u.asserts(), force: u.Force}
 		if len(u.Edits) > 0 { // one that changes nothing asserts what may not be on disk yet
 			w.index = r.index
 		}
