@@ -18,7 +18,8 @@ import (
 // else changed than results and attributes, and does not carry out the same for
 // ever: it says so, and waits for a change or until some time has passed. Failures
 // that are counted are no such case: the same plan is right until
-// migration-threshold is reached.
+// migration-threshold is reached. Nor is a plan that is cut short by something else each
+// time, as when the instances of a clone set their scores one after the other.
 
 const (
 	maxRepeats = 3                // how often a plan is tried before the control waits
@@ -30,9 +31,15 @@ const (
 	named      = 6                // actions of a plan that are told to the operator
 )
 
-// rounds are the digests of the last plans, oldest first.
+// round is a plan that was tried.
+type round struct {
+	plan [sha256.Size]byte // digest
+	cut  string            // why it was aborted, "" if it was not
+}
+
+// rounds are the last plans, oldest first.
 type rounds struct {
-	plans [][sha256.Size]byte
+	plans []round
 	idle  time.Duration // since when there is nothing to do, 0: there is
 	rests bool          // there was nothing to do since the first of the plans
 	told  bool          // that there is no rest; until there is
@@ -45,6 +52,25 @@ func (r *rounds) begin() { r.plans, r.rests = r.plans[:0], false }
 
 // unfinished forgets the last plan, which was given up before its end.
 func (r *rounds) unfinished() { r.plans = r.plans[:max(0, len(r.plans)-1)] }
+
+// aborted notes why the last plan was not carried to its end.
+func (r *rounds) aborted(why string) {
+	if len(r.plans) > 0 {
+		r.plans[len(r.plans)-1].cut = why
+	}
+}
+
+// tries is how often a plan was tried and ended in the same way.
+func (r *rounds) tries(plan [sha256.Size]byte) int {
+	most, ends := 0, map[string]int{}
+	for _, p := range r.plans {
+		if p.plan == plan {
+			ends[p.cut]++
+			most = max(most, ends[p.cut])
+		}
+	}
+	return most
+}
 
 // todo names the actions of a graph that do something.
 func todo(g *graph.Graph) []string {
@@ -97,14 +123,9 @@ func (c *Control) restless(doing []string) bool {
 	}
 	r.idle = 0
 	sum := sha256.Sum256([]byte(strings.Join(doing, "\n")))
-	n := 0
-	for _, p := range r.plans {
-		if p == sum {
-			n++
-		}
-	}
+	n := r.tries(sum)
 	if n < maxRepeats || r.rests && n < maxReturns {
-		r.plans = append(r.plans, sum)
+		r.plans = append(r.plans, round{plan: sum})
 		if len(r.plans) > remembered {
 			r.plans = slices.Delete(r.plans, 0, 1)
 		}
