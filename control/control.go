@@ -67,13 +67,15 @@ type (
 		// cluster that starts waits a little for its nodes before it fences the missing.
 		New bool
 		// Patience is how long to wait before anything is planned, because a node that
-		// is not in the view can still be heard: it may be back at once.
+		// is not in the view may be back at once.
 		Patience time.Duration
 	}
 	// Durable says that every member has on disk what was changed so far.
 	Durable struct{}
 	// Deaf ends the patience: who is not in the view is not heard either.
 	Deaf struct{}
+	// Restarting prolongs it: the daemon of such a node may be back within this time.
+	Restarting struct{ For time.Duration }
 	// Changed is a change of the CIB in a synced view.
 	Changed struct {
 		CIB    *cib.Elem
@@ -94,14 +96,15 @@ type (
 	Tick struct{}
 )
 
-func (Unsynced) input() {}
-func (Synced) input()   {}
-func (Changed) input()  {}
-func (Deaf) input()     {}
-func (Durable) input()  {}
-func (Fenced) input()   {}
-func (Jumped) input()   {}
-func (Tick) input()     {}
+func (Unsynced) input()   {}
+func (Synced) input()     {}
+func (Changed) input()    {}
+func (Deaf) input()       {}
+func (Restarting) input() {}
+func (Durable) input()    {}
+func (Fenced) input()     {}
+func (Jumped) input()     {}
+func (Tick) input()       {}
 
 // Effect is what a control wants done.
 type Effect interface{ effect() }
@@ -174,7 +177,7 @@ type Control struct {
 	rounds    rounds
 	settle    time.Duration // until when a new cluster waits
 	unproven  bool          // see sched.Input
-	patient   bool          // settle is for a lost node that can still be heard
+	patient   bool          // settle is for a lost node that may be back at once
 	hold      time.Duration // until when a failed fencing is not tried again
 	holds     int
 	unsafe    time.Duration // until when a change of the configuration is let reach the disks; 0: none is on its way
@@ -233,6 +236,10 @@ func (c *Control) Step(now Time, in Input) []Effect {
 	case Deaf:
 		if c.patient {
 			c.patience()
+		}
+	case Restarting:
+		if c.patient {
+			c.settle = max(c.settle, c.now.Mono+in.For)
 		}
 	case Jumped:
 		if c.state != NotCoordinator && c.transit.Active() == nil { // its end is followed by a plan
@@ -460,6 +467,7 @@ func (c *Control) run(in transit.Input) {
 
 func (c *Control) finished(f transit.Finished) {
 	c.late = 0
+	c.rounds.aborted(f.Reason)
 	c.emit(Ended{Number: c.number, Outcome: f.Outcome, Reason: f.Reason, Failed: c.failed, At: c.now.Wall})
 	if c.trigger == "" {
 		c.trigger = fmt.Sprintf("transition %d ended", c.number)

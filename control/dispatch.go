@@ -122,6 +122,11 @@ func (c *Control) changed(in Changed) {
 	for _, r := range u.Records {
 		c.record(r)
 	}
+	for _, x := range u.Erasures {
+		if len(x.Ops) == 0 && isRemote(c.root, x.Rsc) { // another member took the connection over, and has none of its orders
+			c.run(transit.Lost{Node: x.Rsc})
+		}
+	}
 	if u.Counts {
 		c.counted = 0 // what failed has asked for a plan already
 	} else if len(u.Attributes) > 0 && len(u.Completes) == 0 {

@@ -286,7 +286,8 @@ type Engine struct {
 	asked     map[string]uint64        // fencing request → ring in which it was made
 	cutOff    []cutOff                 // whose fencing succeeded, which the CIB does not know yet
 	nextID    uint64
-	audible   map[member.NodeID]bool // peers whose links are not silent
+	audible   map[member.NodeID]bool          // peers whose links are not silent
+	restarts  map[member.NodeID]time.Duration // until when a peer's daemon that ended is expected back
 	ringSeq   ringSeq
 	rewrite   time.Duration // when to try a failed write again, 0: none failed
 	leaving   leaving
@@ -315,6 +316,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 	}
 	e := &Engine{cfg: cfg, name: self.Name, now: now,
 		clients: map[uint64]uint64{}, reads: map[uint64]bool{}, audible: map[member.NodeID]bool{}, connected: map[string]bool{}, fencing: map[string]uint64{}, unfencing: map[string]control.Fence{}, asked: map[string]uint64{}, links: newLinks(cfg.Conf, cfg.Self)}
+	e.restarts = map[member.NodeID]time.Duration{}
 	e.knocks.at = map[uint64]string{}
 	e.history.number = cfg.History
 	e.bulk.halves = map[member.NodeID][]byte{}
@@ -374,7 +376,7 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 		e.hears(in.Node)
 		e.ringIn(ring.Heard{Node: in.Node})
 	case Unreachable:
-		e.deaf(in.Node, e.now.Mono)
+		e.refused(in.Node)
 		e.ringIn(ring.Unreachable{Node: in.Node})
 	case Paused:
 		e.paused(in)

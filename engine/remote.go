@@ -111,6 +111,9 @@ func (e *Engine) remoteUp(in RemoteUp, still bool) {
 	if !still && len(in.LRM.Child("lrm_resources").Kids()) == 0 {
 		attrs = nil // it has just booted: they, and the failures that they count, are of the time before
 	}
+	if e.remoteState(in.Node).Child("lrm") == nil {
+		in.LRM = e.forgetAbsent(in)
+	}
 	state := cib.RemoteState(in.Node).With("in_ccm", "true").With("crmd", "online").With("join", "member").
 		With("expected", "member").With("node_fenced", "0").Append(in.LRM)
 	if attrs != nil {
@@ -123,6 +126,23 @@ func (e *Engine) remoteUp(in RemoteUp, still bool) {
 	if !guest {
 		e.unlisted = append(e.unlisted, in.Node)
 	}
+}
+
+// forgetAbsent has a remote node that the CIB knows nothing of forget what it does not run, so that
+// it is probed, and returns the rest of its history. Members that have lost their status since
+// may have sent a resource there alive.
+func (e *Engine) forgetAbsent(in RemoteUp) *cib.Elem {
+	resources := in.LRM.Child("lrm_resources")
+	if resources == nil {
+		return in.LRM
+	}
+	return in.LRM.Put(resources.Drop(func(r *cib.Elem) bool {
+		if replica.Holds(r) {
+			return false
+		}
+		e.emit(Remote{in.Node, lrm.Forget{Rsc: r.ID(), Wall: e.wall()}})
+		return true
+	}))
 }
 
 // sameState tells whether a remote node's state says what another one does, in whatever order

@@ -280,7 +280,8 @@ func (e *Engine) changed(x replica.Changed) {
 	}
 	e.measures.recorded(e.now, x.Update.Records)
 	e.updated(x)
-	e.controlIn(control.Changed{CIB: x.New, Config: x.Config, Update: x.Update})
+	// Updates that waited for a view's sync are applied at once: x.New may lack a later goodbye.
+	e.controlIn(control.Changed{CIB: e.replica.Root(), Config: x.Config, Update: x.Update})
 	for _, node := range x.Update.Gone {
 		e.cutOff = slices.DeleteFunc(e.cutOff, func(c cutOff) bool { return c.node == node })
 		e.controlIn(control.Fenced{Target: node, OK: true})
@@ -317,53 +318,6 @@ func (e *Engine) inSync(x replica.InSync) {
 	e.declareWatchdog()
 	e.shareFencing(x)
 	e.leaveSynced()
-}
-
-// patience is how long the coordinator of this view waits before it plans, because
-// a member that was lost can still be heard: when views change in quick succession
-// (a machine came back just when others gave it up), who is left out for a moment
-// must not be fenced for it.
-func (e *Engine) patience() time.Duration {
-	if d := e.undecided(); d != 0 || !e.votes.Quorate {
-		return d
-	}
-	for _, n := range e.cfg.Conf.Nodes {
-		if e.audible[n.ID] && e.lost(n.ID) {
-			return e.cfg.Conf.Totem.Token
-		}
-	}
-	return 0
-}
-
-// lost tells whether a node is missing from the view without having left in order.
-func (e *Engine) lost(id member.NodeID) bool {
-	return !e.view.Has(id) &&
-		e.replica.Root().Child("status").ChildID("node_state", id.String()).Get("expected") == "member"
-}
-
-// paused notes that this process did not run for a while.
-func (e *Engine) paused(in Paused) {
-	e.note(Warning, "this process did not run for a while", "paused_ms", in.For.Milliseconds())
-	e.measures.Pauses.Add(in.For)
-	e.ringIn(ring.Paused(in))
-}
-
-// hears notes that a node is heard, for the first time or again.
-func (e *Engine) hears(id member.NodeID) {
-	e.audible[id] = true
-	delete(e.measures.silent, id)
-}
-
-// deaf notes that a node is not heard any more, and when it was for the last time.
-func (e *Engine) deaf(id member.NodeID, last time.Duration) {
-	e.audible[id] = false
-	e.measures.silence(id, last)
-	for _, n := range e.cfg.Conf.Nodes {
-		if e.audible[n.ID] && e.lost(n.ID) {
-			return
-		}
-	}
-	e.settled()
 }
 
 // shareFencing tells joiners what was fenced before, and takes this node's own

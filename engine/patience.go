@@ -1,0 +1,71 @@
+package engine
+
+import (
+	"time"
+
+	"mainstay/control"
+	"mainstay/member"
+	"mainstay/ring"
+)
+
+// restartTime is how long a daemon that has ended may take to be back, while its machine
+// answers. Its services run on meanwhile, so the wait costs no outage, and fencing would.
+const restartTime = 3 * time.Second
+
+// patience is how long the coordinator of this view waits before it plans, because a member
+// that was lost may be back at once: its daemon is started again, or it can still be heard.
+// When views change in quick succession (a machine came back just when others gave it up),
+// a node that is left out for a moment must not be fenced for it.
+func (e *Engine) patience() time.Duration {
+	if d := e.undecided(); d != 0 || !e.votes.Quorate {
+		return d
+	}
+	var wait time.Duration
+	for _, n := range e.cfg.Conf.Nodes {
+		d := e.restarts[n.ID] - e.now.Mono
+		if e.audible[n.ID] {
+			d = e.cfg.Conf.Totem.Token
+		}
+		if d > wait && e.lost(n.ID) {
+			wait = d
+		}
+	}
+	return wait
+}
+
+// lost tells whether a node is missing from the view without having left in order.
+func (e *Engine) lost(id member.NodeID) bool {
+	return !e.view.Has(id) &&
+		e.replica.Root().Child("status").ChildID("node_state", id.String()).Get("expected") == "member"
+}
+
+// paused notes that this process did not run for a while.
+func (e *Engine) paused(in Paused) {
+	e.note(Warning, "this process did not run for a while", "paused_ms", in.For.Milliseconds())
+	e.measures.Pauses.Add(in.For)
+	e.ringIn(ring.Paused(in))
+}
+
+// hears notes that a node is heard, for the first time or again.
+func (e *Engine) hears(id member.NodeID) {
+	e.audible[id] = true
+	delete(e.restarts, id)
+	delete(e.measures.silent, id)
+}
+
+// refused notes that a node's machine answers, and its daemon does not. Another member may
+// have noticed first, so that the coordinator is waiting already.
+func (e *Engine) refused(id member.NodeID) {
+	e.restarts[id] = e.now.Mono + restartTime
+	if e.lost(id) {
+		e.controlIn(control.Restarting{For: restartTime})
+	}
+	e.deaf(id, e.now.Mono)
+}
+
+// deaf notes that a node is not heard any more, and when it was for the last time.
+func (e *Engine) deaf(id member.NodeID, last time.Duration) {
+	e.audible[id] = false
+	e.measures.silence(id, last)
+	e.settled()
+}
