@@ -228,6 +228,7 @@ const (
 	ocfOK         = 0
 	ocfError      = 1
 	ocfMissing    = 3
+	ocfAbsent     = 5
 	ocfNotRunning = 7
 	ocfPromoted   = 8
 )
@@ -270,6 +271,9 @@ func (a *Agents) beginResource(m *Machine, p *process, c call) {
 			code = ocfOK
 		case code < 0:
 			code = a.act(m, c)
+			m.seen[c.service] = m.life == p.life && a.Role(c.service, m.Name) != Stopped
+		case code == ocfAbsent && c.op == "monitor" && !m.seen[c.service] && a.Role(c.service, m.Name) != Stopped:
+			code = ocfError // "not installed" means "not running", and no daemon could know better
 		}
 		m.finish(p, exited(c, code))
 	})

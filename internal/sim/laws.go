@@ -18,8 +18,15 @@ import (
 
 // state is what all members of a view should have the same CIB of.
 type state struct {
-	ring    member.RingID
+	view    viewName
 	version cib.Version
+}
+
+// viewName tells views apart. A daemon whose disk took nothing may give a ring a name that
+// the daemon before it used; no member is in that ring any more.
+type viewName struct {
+	ring member.RingID
+	life int // of the daemon that named it
 }
 
 // laws remembers what the checkers need.
@@ -294,7 +301,7 @@ func (w *World) checkLeave(m *Machine) {
 	if len(held) > 0 && !m.stopFailed && !w.laws.excused {
 		w.breakLaw("a node leaves in order", "%s still runs %s", m.Name, strings.Join(held, " "))
 	}
-	m.left = w.well(m) && len(held) == 0
+	m.left = w.well(m) && len(held) == 0 && !w.laws.excused // else what has crashed may be on record
 	if m.left {
 		who, _ := w.side(m)
 		m.knowers = map[string]int{}
@@ -320,21 +327,11 @@ func (w *World) remembered(m *Machine) bool {
 	return false
 }
 
-// spread lets the members of a synced view know who left in order.
-func (c *Cluster) spread(s *engine.State) {
+// spread lets a member of a synced view know who left in order, if another member does.
+func (c *Cluster) spread(to *Machine, s *engine.State) {
 	for _, m := range c.Machines {
-		if !m.left {
-			continue
-		}
-		for _, id := range s.View.Members {
-			if !c.knows(m, id) {
-				continue
-			}
-			for _, to := range s.View.Members {
-				o := c.byID(to)
-				m.knowers[o.Name] = o.life
-			}
-			break
+		if m.left && slices.ContainsFunc(s.View.Members, func(id member.NodeID) bool { return c.knows(m, id) }) {
+			m.knowers[to.Name] = to.life
 		}
 	}
 }
@@ -358,15 +355,18 @@ func (c *Cluster) byID(id member.NodeID) *Machine {
 func (c *Cluster) checkState(m *Machine, s *engine.State) {
 	c.operator.apart = c.operator.apart || c.apart(m, s)
 	if s.Synced {
-		c.spread(s)
+		c.spread(m, s)
 		if len(s.View.Members) > 1 { // whom it meets it tells
 			c.account(m)
 		}
 		m.sawAll = m.sawAll || len(s.View.Members) == len(c.Machines)
-		at := state{s.View.Ring, cib.VersionOf(s.CIB)}
+		if m.view.ring != s.View.Ring {
+			m.view = viewName{s.View.Ring, c.byID(s.View.Members[0]).life}
+		}
+		at := state{m.view, cib.VersionOf(s.CIB)}
 		sum := cib.Hash(s.CIB)
 		if have, ok := c.laws.hashes[at]; ok && have != sum {
-			c.breakLaw("one history", "%s holds another CIB than others in view %s version %s", m.Name, at.ring, at.version)
+			c.breakLaw("one history", "%s holds another CIB than others in view %s version %s", m.Name, at.view.ring, at.version)
 		}
 		c.laws.hashes[at] = sum
 	}

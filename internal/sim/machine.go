@@ -55,13 +55,15 @@ type Machine struct {
 	bootTime  time.Duration // from the moment it is switched on until its daemon starts
 
 	// The checkers' knowledge of it.
-	trouble    time.Duration  // when something last happened to it that others may think ill of
-	torn       time.Duration  // when it was last among machines that do not all reach each other
-	stopFailed bool           // a stop failed since it was switched on
-	ordered    bool           // an operator wants it fenced
-	sawAll     bool           // its daemon saw all others since it was switched on
-	left       bool           // its daemon left the cluster in order
-	knowers    map[string]int // who knows of that: machine → life of its daemon
+	trouble    time.Duration   // when something last happened to it that others may think ill of
+	torn       time.Duration   // when it was last among machines that do not all reach each other
+	stopFailed bool            // a stop failed since it was switched on
+	ordered    bool            // an operator wants it fenced
+	sawAll     bool            // its daemon saw all others since it was switched on
+	left       bool            // its daemon left the cluster in order
+	knowers    map[string]int  // who knows of that: machine → life of its daemon
+	view       viewName        // of its daemon
+	seen       map[string]bool // services that its daemon has seen running
 }
 
 // process is an agent under way.
@@ -144,6 +146,7 @@ func (m *Machine) startDaemon(sameBoot bool) {
 	m.world.tell("%s: the daemon starts", m.Name)
 	m.life++
 	m.left, m.asked, m.back = false, false, 0
+	m.view, m.seen = viewName{}, map[string]bool{}
 	m.troubled()
 	for _, p := range m.orphans { // the new daemon ends them first (linux.EndOrphans)
 		p.ended = true

@@ -166,6 +166,7 @@ func (c *Cluster) lack(name string) []string {
 		})
 	}
 	c.Run(c.Now + expiry)
+	c.RunWhile(func() bool { return len(c.Running()) < len(c.Machines)-1 }, c.Now+attended) // one may just have been switched on
 	if !c.Settle(quietLimit) {
 		return append([]string{"the cluster does not become quiet without " + name}, texts(c.broken)...)
 	}

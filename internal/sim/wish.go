@@ -124,11 +124,11 @@ func made(r engine.Reply) (cib.Version, bool) {
 }
 
 // promised tells whether a change that a node calls done now is to stay. Without quorum it
-// would refuse one, unless it is forced; but of two nodes each may go on alone, so that it
+// would refuse one, unless it is forced or of the first message version; but of two nodes each may go on alone, so that it
 // has to be on both disks, and that one takes nothing, they say.
 func (c *Cluster) promised(name string) bool {
 	s := c.state[name]
-	return s != nil && !(s.Quorum.Flags.TwoNode && slices.ContainsFunc(s.Alarms, func(a ops.Alarm) bool { return a.Kind == "disk" }))
+	return s != nil && (s.Quorum.Quorate || c.opts.Features == 0) && !(s.Quorum.Flags.TwoNode && slices.ContainsFunc(s.Alarms, func(a ops.Alarm) bool { return a.Kind == "disk" }))
 }
 
 // shown looks whether what a node answered is what all members of its view have; at
