@@ -22,6 +22,8 @@ require github.com/moby/sys/mountinfo v0.7.2
 
 require github.com/gophercloud/gophercloud/v2 v2.16.0
 
+require golang.org/x/net v0.58.0
+
 require (
 	github.com/chromedp/cdproto v0.161.4
 	github.com/chromedp/chromedp v0.24.8

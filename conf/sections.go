@@ -118,7 +118,7 @@ func systemKeys() []spec[System] {
 			set: func(s *System, v value) { s.SchedRR = v.text }, get: func(s *System) (string, string) { return either2(s.SchedRR, "yes"), "" }},
 		{name: "priority", what: "priority as of nice(1): max, min or a number; if sched_rr is no",
 			set: func(s *System, v value) { s.Priority = v.text }, get: func(s *System) (string, string) { return s.Priority, "" }},
-		{name: "agents", kind: word, words: []string{"installed", "built-in"}, what: "built-in: the daemon itself does the usual work of IPaddr2, Filesystem and Route, without a shell; see agents.md",
+		{name: "agents", kind: word, words: []string{"installed", "built-in"}, what: "built-in: the daemon itself does the usual work of IPaddr2, Filesystem, Route and ping, without a shell; see agents.md",
 			set: func(s *System, v value) { s.Agents = v.text }, get: func(s *System) (string, string) { return either2(s.Agents, "installed"), "" }},
 		{name: "console_port", kind: number, hi: 65535, what: "TCP port of the web console, which opens with the first link (mainstay console open); new clusters have 7630",
 			set: func(s *System, v value) { s.Console = v.n }, get: func(s *System) (string, string) {

@@ -6,7 +6,7 @@ import (
 	"mainstay/member"
 )
 
-// A node is taken out of the list. What a member told before it had the new list must not
+// A node is taken out of the list. The number that a member told before it had the new list must not
 // bring the old expected votes back: all would follow, for ever.
 func TestLateMemberDoesNotUndoANewList(t *testing.T) {
 	four := Config{Self: 1, Nodes: []Node{{1, 1}, {2, 1}, {3, 1}, {4, 1}}}

@@ -9,19 +9,21 @@ import (
 
 	"mainstay/agent"
 	"mainstay/internal/address"
+	"mainstay/ops"
 )
 
 // Agents are those that the daemon can do the work of.
 type Agents struct {
 	always    bool // also for resources that don't ask for it
 	addresses *address.Agent
+	set       func(context.Context, ops.SetAttribute) error
 }
 
 // New makes Agents. With always, they do the work unless a resource asks for the installed
 // agent; else only for those that ask for it. gone hears of resources that somebody else
-// took away.
-func New(always bool, gone func(rsc string)) *Agents {
-	return &Agents{always: always, addresses: address.New(gone)}
+// took away; set changes an attribute of this node.
+func New(always bool, gone func(rsc string), set func(context.Context, ops.SetAttribute) error) *Agents {
+	return &Agents{always: always, addresses: address.New(gone), set: set}
 }
 
 // wanted is the meta attribute built-in of a resource, as agents get it.
@@ -36,7 +38,7 @@ func (a *Agents) Carrier(c agent.Call) func(context.Context) (code int, said str
 			use = agent.IsTrue(p.Value)
 		}
 	}
-	if !use || c.Name.Class != "ocf" || c.Name.Provider != "heartbeat" {
+	if !use || c.Name.Class != "ocf" {
 		return nil
 	}
 	switch c.Op {
@@ -44,13 +46,15 @@ func (a *Agents) Carrier(c agent.Call) func(context.Context) (code int, said str
 	default:
 		return nil
 	}
-	switch c.Name.Type {
-	case "IPaddr2":
+	switch c.Name.Provider + ":" + c.Name.Type {
+	case "heartbeat:IPaddr2":
 		return a.addresses.Carrier(c)
-	case "Filesystem":
+	case "heartbeat:Filesystem":
 		return filesystem(c)
-	case "Route":
+	case "heartbeat:Route":
 		return route(c)
+	case "pacemaker:ping":
+		return a.ping(c)
 	}
 	return nil
 }

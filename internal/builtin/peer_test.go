@@ -8,11 +8,13 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/moby/sys/mountinfo"
@@ -25,7 +27,7 @@ import (
 )
 
 // installed is where the agents are that this package stands in for.
-const installed = "/usr/lib/ocf/resource.d/heartbeat/"
+const installed = "/usr/lib/ocf/resource.d/"
 
 // role has a copy of the test program carry out a case with a network and mounts of its own.
 const role = "MAINSTAY_TEST_BUILTIN"
@@ -48,7 +50,7 @@ func TestMain(m *testing.M) {
 
 // play is a case: steps with the same parameters, by the installed agent alone or by ours,
 // which may leave something to it. A step is an operation, or a program to run if it
-// begins with "!".
+// begins with "!". A "+" in a parameter is a space.
 type play struct {
 	Agent, Params, Steps string
 	Left                 string // operations that ours leaves to the installed agent
@@ -62,7 +64,11 @@ func (c play) run() error {
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
 		return err
 	}
-	own := New(true, func(string) {})
+	if err := attributes(); err != nil {
+		return err
+	}
+	own := New(true, func(string) {}, tell)
+	provider, kind, _ := strings.Cut(c.Agent, "/")
 	left := ""
 	for step := range strings.SplitSeq(c.Steps, ",") {
 		if program, ok := strings.CutPrefix(step, "!"); ok {
@@ -71,9 +77,10 @@ func (c play) run() error {
 			}
 			continue
 		}
-		call := agent.Call{Name: agent.Name{Class: "ocf", Provider: "heartbeat", Type: c.Agent}, Op: step, Rsc: "x"}
-		env := []string{"PATH=" + os.Getenv("PATH"), "OCF_ROOT=/usr/lib/ocf", "OCF_RESOURCE_INSTANCE=x", "OCF_RA_VERSION_MAJOR=1", "HA_RSCTMP=" + os.TempDir(), "LC_ALL=C", "OCF_RESKEY_CRM_meta_timeout=60000"}
+		call := agent.Call{Name: agent.Name{Class: "ocf", Provider: provider, Type: kind}, Op: step, Rsc: "x", Timeout: time.Minute}
+		env := []string{"PATH=/run:" + os.Getenv("PATH"), "OCF_ROOT=/usr/lib/ocf", "OCF_RESOURCE_INSTANCE=x", "OCF_RA_VERSION_MAJOR=1", "HA_RSCTMP=" + os.TempDir(), "LC_ALL=C", "OCF_RESKEY_CRM_meta_timeout=60000"}
 		for p := range strings.FieldsSeq(c.Params) {
+			p = strings.ReplaceAll(p, "+", " ")
 			name, value, _ := strings.Cut(p, "=")
 			call.Params = append(call.Params, cib.Attr{Name: name, Value: value})
 			env = append(env, "OCF_RESKEY_"+p)
@@ -138,8 +145,11 @@ func network() error {
 	return nil
 }
 
-// outcome prints the mounts of the test, and the routes that lead beyond a neighbour or were added.
+// outcome prints what ping has left, the mounts of the test, and the routes that lead beyond a neighbour or were added.
 func outcome() error {
+	marks, _ := filepath.Glob("/run/ping-*") // the pattern is right
+	changes, _ := os.ReadFile(changesFile)   // there may be none
+	fmt.Printf("  %v %q\n", marks, changes)
 	mounts, err := mountinfo.GetMounts(mountinfo.PrefixFilter(os.TempDir()))
 	if err != nil {
 		return err
@@ -212,7 +222,7 @@ func TestRoutesAsTheInstalledAgent(t *testing.T) {
 		{Params: "destination=10.20.0.0/16 device=eth1", Steps: "!ip link set eth1 down,monitor,start,stop", Left: "start"},
 		{Params: "", Steps: "monitor,start,stop", Left: "monitor start stop"},
 	} {
-		c.Agent = "Route"
+		c.Agent = "heartbeat/Route"
 		t.Run(c.Params+" "+c.Steps, func(t *testing.T) {
 			t.Parallel()
 			c.compare(t, t.TempDir())
@@ -235,7 +245,7 @@ func TestFileSystemsAsTheInstalledAgent(t *testing.T) {
 		{Steps: "start,!cd $TMPDIR/mnt; sleep 600 >/dev/null 2>&1 &,stop,monitor", Left: "stop"},
 		{Params: "OCF_CHECK_LEVEL=20", Steps: "start,monitor,stop", Left: "start monitor stop"},
 	} {
-		c.Agent = "Filesystem"
+		c.Agent = "heartbeat/Filesystem"
 		t.Run(strconv.Itoa(i), func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()

@@ -65,18 +65,18 @@ func (c *Cluster) ask(ctx context.Context, call Call) (engine.Reply, error) {
 	late := fmt.Errorf("the cluster did not answer within %v; whether the change was made is not known: look before you repeat it", answerTimeout)
 	ctx, cancel := context.WithTimeoutCause(ctx, answerTimeout, late)
 	defer cancel()
-	r, err := c.await(ctx, call)
+	r, err := inject(ctx, c.host, call)
 	if context.Cause(ctx) == late && errors.Is(err, context.DeadlineExceeded) {
 		return r, late
 	}
 	return r, err
 }
 
-// await injects a request and waits for its reply as long as the asker does.
-func (c *Cluster) await(ctx context.Context, call Call) (engine.Reply, error) {
+// inject hands the loop a request and waits for its reply as long as the asker does.
+func inject(ctx context.Context, h host.Host, call Call) (engine.Reply, error) {
 	ch := make(chan engine.Reply, 1)
 	call.Answer = func(r engine.Reply) { ch <- r }
-	c.host.Inject(call)
+	h.Inject(call)
 	select {
 	case r := <-ch:
 		return r, r.Err
@@ -330,7 +330,7 @@ func edited(root *cib.Elem) ops.Edited { return ops.Edited{Version: cib.VersionO
 // fence has a node fenced. How long it takes is the devices' to say: the delays
 // and time-outs of all that are tried. It ends by itself when the last has failed.
 func (c *Cluster) fence(ctx context.Context, user string, r ops.Fence) (ops.Fencing, error) {
-	reply, err := c.await(ctx, Call{User: user, Body: r})
+	reply, err := inject(ctx, c.host, Call{User: user, Body: r})
 	done, _ := reply.Body.(ops.Fencing)
 	return done, err
 }

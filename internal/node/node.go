@@ -119,7 +119,7 @@ func Run(ctx context.Context, cfg Config) error {
 	loop, err := NewLoop(Setup{Group: outside.group(), Remotes: links,
 		Self: self.ID, Conf: file.conf, Key: file.newest(), OldKeys: file.older(), Boot: boot, SameBoot: sameBoot, Version: likeness + cfg.Version,
 		Parallel: 2 * runtime.NumCPU(), UUID: uuid(m), Log: cfg.Log, Host: m, DiskTime: watch.time, ToolDir: linkTools(cfg, file.conf), SecretDir: cfg.SecretDir, Inside: inside(cfg, file.conf),
-		BuiltIn: builtin.New(file.conf.System.Agents == "built-in", func(rsc string) { m.Inject(host.Stirred{About: rsc}) }).Carrier, Env: []string{mark}})
+		BuiltIn: builtIn(file.conf, m).Carrier, Env: []string{mark}})
 	if err != nil {
 		return err
 	}
@@ -246,4 +246,13 @@ func monotonic() func() time.Duration {
 		_ = unix.ClockGettime(unix.CLOCK_MONOTONIC, &ts)
 		return time.Duration(ts.Nano())
 	}
+}
+
+// builtIn makes the agents that the daemon does the work of.
+func builtIn(c *conf.Config, h host.Host) *builtin.Agents {
+	return builtin.New(c.System.Agents == "built-in", func(rsc string) { h.Inject(host.Stirred{About: rsc}) },
+		func(ctx context.Context, change ops.SetAttribute) error {
+			_, err := inject(ctx, h, Call{User: "root", Body: change})
+			return err
+		})
 }
