@@ -113,7 +113,7 @@ func timeKeys() []spec[Totem] {
 		{name: "hold", kind: millis, lo: 1, hi: mostToken, what: "ms for which an idle token rests",
 			set: func(t *Totem, v value) { t.Hold = v.d },
 			get: func(t *Totem) (string, string) { return orDefault(t.Hold, t.Token/3, "token / 3") }},
-		{name: "join", kind: millis, lo: 1, hi: mostToken, what: "ms between two attempts to form a view",
+		{name: "join", kind: millis, lo: 1, hi: mostToken, what: "ms between two attempts to form a view; beyond 16 nodes the default rises to 200",
 			set: func(t *Totem, v value) { t.Join = v.d },
 			get: func(t *Totem) (string, string) {
 				return orDefault(t.Join, min(50*time.Millisecond, t.Token/4), "50, or token / 4 if that is less")
