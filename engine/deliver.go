@@ -29,6 +29,7 @@ func (e *Engine) deliver(from member.NodeID, payload []byte) {
 	switch {
 	case m.Votes != nil:
 		e.quorumIn(quorum.Heard{Peer: *m.Votes})
+		e.dirty = true // its node list may be another
 	case m.Head != nil:
 		e.replicaIn(replica.HeadFrom{From: from, Head: *m.Head})
 	case m.Part != nil:

@@ -276,6 +276,7 @@ type Engine struct {
 	out       []Effect // of this step; the memory is used again, as is that of ringOut
 	ringOut   []ring.Effect
 	view      member.View
+	viewAt    time.Time
 	votes     quorum.State
 	batch     replica.Update // status changes that wait for the end of the step
 	clients   map[uint64]uint64

@@ -163,7 +163,7 @@ func (e *Engine) ringEffect(x ring.Effect) {
 func (e *Engine) install(x ring.Install) {
 	e.measures.settle(e.now, e.votes.Quorate)
 	e.flushBatch()
-	e.view = x.View
+	e.view, e.viewAt = x.View, e.now.Wall
 	e.cutOff = slices.DeleteFunc(e.cutOff, func(c cutOff) bool { return c.old(e.now) || !x.View.Has(c.by) || slices.Contains(x.Left, c.by) })
 	e.dirty = true
 	e.listing = 0 // its answer may never come

@@ -213,7 +213,7 @@ func (e *Engine) State() State {
 	s := State{
 		CIB: e.replica.Root(), View: e.view, Synced: e.replica.Synced(), Quorum: e.votes,
 		Coordinator: e.replica.Coordinator(), Control: e.control.State(), Number: e.control.Number(),
-		Links: e.links.list, Alarms: append(e.alarms.standing(), e.doubts()...),
+		Links: e.links.list, Alarms: slices.Concat(e.alarms.standing(), e.doubts(), e.unlike()),
 		Fencing: e.fence.History(), Activity: e.lrm.Activities(), Transitions: e.history.kept, Leaving: e.leaving.asked, Lost: e.gaveWay, Measured: e.measured(),
 	}
 	return s

@@ -126,6 +126,22 @@ func (e *Engine) publishVotes() {
 	}
 }
 
+// UnlikeAlarm is the kind of the alarm that members have different lists of nodes, as when one
+// was off while the list changed. In a split they would not agree on what a majority is.
+const UnlikeAlarm = "different node lists"
+
+// unlike are those alarms as they stand now.
+func (e *Engine) unlike() []ops.Alarm {
+	var out []ops.Alarm
+	own, others := e.quorum.Unlike()
+	for _, p := range others {
+		out = append(out, ops.Alarm{Kind: UnlikeAlarm, Source: e.nameOf(p.Node), Since: e.viewAt, Last: e.now.Wall, Count: 1,
+			Text:   fmt.Sprintf("the configuration file of %s counts %d votes, that of %s counts %d", e.nameOf(p.Node), p.Configured, e.name, own),
+			Remedy: "run mainstay cluster reload on a node whose file is right"})
+	}
+	return out
+}
+
 // mayAct is what the CIB says of quorum.
 func (e *Engine) mayAct() bool { return e.replica.Root().Get("have-quorum") == "1" }
 

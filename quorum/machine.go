@@ -126,6 +126,18 @@ func (m *Machine) Wake() time.Duration {
 // State returns what the machine concluded last.
 func (m *Machine) State() State { return m.state }
 
+// Unlike returns the votes that this node's configuration expects, and what the members told
+// whose configuration expects others.
+func (m *Machine) Unlike() (own int, others []Peer) {
+	own = m.cfg.configuredExpected()
+	for _, v := range m.voters {
+		if p := v.told; p != nil && p.Configured != 0 && p.Configured != own {
+			others = append(others, *p)
+		}
+	}
+	return own, others
+}
+
 // voter returns what is known of a node, which becomes known by it.
 func (m *Machine) voter(id member.NodeID) *voter {
 	i, ok := slices.BinarySearchFunc(m.voters, id, func(v voter, id member.NodeID) int { return int(int64(v.id) - int64(id)) })

@@ -78,3 +78,33 @@ func TestSimCleanupWhileLeaving(t *testing.T) {
 		t.Errorf("%s: broken %v, left %v, runs %v", from, c.Broken(), m.daemon == nil, c.Agents.On(from))
 	}
 }
+
+// A node that was off while another was taken out comes back with the old list. The members
+// say so, and go on counting by the new one, until the file is given to all again.
+func TestSimOldNodeList(t *testing.T) {
+	c := newTest(t, 1, Options{Nodes: 5, Token: time.Second, CIB: Sample(5)})
+	rest := func() {
+		t.Helper()
+		if c.Run(c.Now + 10*time.Second); !c.Settle(time.Minute) {
+			t.Fatalf("no rest: %v", c.Broken())
+		}
+	}
+	c.Boot()
+	rest()
+	c.Machine("n4").disk.files[confFile] = c.confText
+	c.Machine("n4").stop()
+	rest()
+	c.Expel("n1", "n5")
+	rest()
+	if c.hasAlarm(engine.UnlikeAlarm) {
+		t.Error("an alarm while all members have the new list")
+	}
+	c.Machine("n4").StartDaemon()
+	if rest(); !c.hasAlarm(engine.UnlikeAlarm) || c.state["n1"].Quorum.Expected != 4 {
+		t.Errorf("n4 is back with the old list: alarms %v, votes %+v", c.state["n1"].Alarms, c.state["n1"].Quorum)
+	}
+	c.reconfigure("n1", c.confText, func() {})
+	if rest(); c.hasAlarm(engine.UnlikeAlarm) || c.state["n4"].Quorum.Expected != 4 {
+		t.Errorf("after a reload: alarms %v, votes %+v", c.state["n4"].Alarms, c.state["n4"].Quorum)
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mainstay/engine"
+	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/status"
 )
@@ -124,4 +125,11 @@ func (c *Cluster) mistaken() []string {
 		out = append(out, "the cluster believes in "+at)
 	}
 	return out
+}
+
+// hasAlarm tells whether a running node has an alarm of a kind.
+func (c *Cluster) hasAlarm(kind string) bool {
+	return slices.ContainsFunc(c.Running(), func(m *Machine) bool {
+		return slices.ContainsFunc(c.state[m.Name].Alarms, func(a ops.Alarm) bool { return a.Kind == kind })
+	})
 }

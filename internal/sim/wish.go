@@ -330,6 +330,9 @@ func (c *Cluster) Undo(limit time.Duration) bool {
 			c.Ask(c.Machines[0].Name, ops.Refresh{Resource: s.ID}, func(engine.Reply) {})
 		}
 	}
+	if c.confText != nil && c.hasAlarm(engine.UnlikeAlarm) {
+		c.reconfigure(c.Machines[0].Name, c.confText, func() {})
+	}
 	c.laws.excused = false
 	return ok
 }
