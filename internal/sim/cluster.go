@@ -27,7 +27,7 @@ type Options struct {
 	Nodes int
 	Links int
 	Token time.Duration
-	// Measured has nodes measure for how long others may be silent.
+	// Measured has nodes measure for how long others may be silent; Token is the default then.
 	Measured bool
 	// Lacks are names of such nodes that there are not.
 	Lacks []string
@@ -138,11 +138,10 @@ func plainConf(o Options) (*conf.Config, []byte, error) {
 	}
 	var b strings.Builder
 	b.WriteString("totem {\n cluster_name: sim\n")
-	if o.Token > 0 {
-		fmt.Fprintf(&b, " token: %d\n", o.Token.Milliseconds())
-	}
 	if o.Measured {
 		b.WriteString(" silence: measured\n")
+	} else if o.Token > 0 {
+		fmt.Fprintf(&b, " token: %d\n", o.Token.Milliseconds())
 	}
 	b.WriteString("}\nnodelist {\n")
 	nodes := 0

@@ -34,12 +34,13 @@ type Profile struct {
 	Ties     int           // one in so many pairs of resources is tied by an order, and by a colocation; 0: 5
 	// Mix is the seed that chooses of which kinds of faults, wishes and resources there
 	// are any; 0: there are all.
-	Mix     uint64
-	Extra   bool // also what drawextra.go draws
-	Guests  bool // with Extra: guests, too
-	Remotes bool // with Extra: remote nodes, too
-	Clients int  // nothing but so many faults, and clients who write and read registers around each
-	Years   bool // a cluster that lives for long: failures expire within hours, rules name dates
+	Mix      uint64
+	Extra    bool // also what drawextra.go draws
+	Guests   bool // with Extra: guests, too
+	Remotes  bool // with Extra: remote nodes, too
+	Measured bool // with Extra: a cluster with the default token measures silence, as new ones do
+	Clients  int  // nothing but so many faults, and clients who write and read registers around each
+	Years    bool // a cluster that lives for long: failures expire within hours, rules name dates
 }
 
 // Draw makes a scenario of a seed: a random configuration, random timings, and

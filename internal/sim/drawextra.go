@@ -45,6 +45,7 @@ func (d *drawer) extend(s *Scenario) {
 	case 1:
 		s.Options.CIB = d.watchdogs(s.Options.CIB, s.Options.Token)
 	}
+	s.Options.Measured = d.profile.Measured && s.Options.Token == time.Second
 	if d.profile.Guests {
 		d.guests(s, end)
 	}

@@ -12,8 +12,9 @@ import (
 func Usual(seed uint64) Profile {
 	p := plain(seed)
 	p.Mix, p.Extra = seed, true
-	if !p.Upgrade { // the first message version knows neither
+	if !p.Upgrade { // the first message version knows none of these
 		p.Remotes, p.Guests = seed%23 < 2, seed%23 == 2
+		p.Measured = seed%13 == 0
 	}
 	return p
 }

@@ -74,7 +74,8 @@ const (
 	upLimit     = 2 * time.Minute
 	quietLimit  = 6 * time.Minute
 	answerLimit = time.Minute
-	expiry      = time.Minute // failures expire meanwhile, and what they kept away may return
+	learning    = 6 * time.Minute // until members that measure silence give a node up early
+	expiry      = time.Minute     // failures expire meanwhile, and what they kept away may return
 )
 
 // Play runs a scenario to its end: the cluster comes up, the steps happen,
@@ -109,6 +110,9 @@ func (c *Cluster) play(s Scenario) (problems []string) {
 	}
 	if !c.Settle(upLimit) {
 		return fail("the cluster does not come up")
+	}
+	if c.opts.Measured {
+		c.Run(c.Now + learning)
 	}
 	c.up, c.first = c.Now, cib.VersionOf(c.state[c.Running()[0].Name].CIB)
 	c.perform(s.Steps)

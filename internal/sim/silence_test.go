@@ -14,7 +14,7 @@ func measuring(t *testing.T, seed uint64) *Cluster {
 	if !c.Settle(time.Minute) {
 		t.Fatalf("the cluster does not come up: %v", c.Broken())
 	}
-	c.Run(c.Now + 6*time.Minute)
+	c.Run(c.Now + learning)
 	return c
 }
 

@@ -115,6 +115,9 @@ func (s Scenario) shapes() []string {
 			out = append(out, x.name)
 		}
 	}
+	if s.Options.Measured {
+		out = append(out, "measured silence")
+	}
 	if s.Options.Features != 0 {
 		out = append(out, "two message versions")
 	}
