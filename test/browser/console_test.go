@@ -465,6 +465,8 @@ func testPlans(t *testing.T, browser *chromium) {
 	b.see("pcs resource update db", "Do it")
 
 	b.click("Now")
+	b.see("All services run")
+	b.gone("starts anew") // the plan stays behind with its page
 	b.drag("front on node1: started", "front on node3: not here")
 	b.see("mainstay resource move front node3", "comes here")
 	b.picture("drag")

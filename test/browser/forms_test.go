@@ -62,7 +62,7 @@ func testForms(t *testing.T, browser *chromium) {
 	b.fill("node", "node2")
 	b.fill("score", "70")
 	b.click("Show what it does")
-	b.see("No service is touched", "+location db-likes-node2 store 70: node2", "+order store-first Serialize: store front")
+	b.see("vip restarts on node1", "+location db-likes-node2 store 70: node2", "+order store-first Serialize: store front")
 	b.resize(phone)
 	b.picture("form-phone")
 	b.axe()

@@ -86,9 +86,11 @@ func testClusters(t *testing.T, c *chromium) {
 	healthy := scene{config: shop, nodes: 3}
 	_, b := visit(t, c, healthy, "#/clusters")
 	paste := func(share string) {
-		b.click("Paste what it prints")
-		eval[bool](b, `document.activeElement.select(), document.execCommand("insertText", false, `+quote(share)+`)`)
-		b.click("Add")
+		// By keys: the form moves down while cards come in.
+		const field = `document.querySelector("form:has(.any button:enabled) input")`
+		b.until(field)
+		eval[bool](b, field+`.focus(), document.activeElement.select(), document.execCommand("insertText", false, `+quote(share)+`)`)
+		b.press("\r")
 	}
 	paste("nonsense")
 	b.see("not a share")

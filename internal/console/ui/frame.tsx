@@ -109,15 +109,18 @@ export function Dialogs() {
     // At once: whoever presses the keys goes on typing.
     if (what) box.current?.showModal()
   }, [what])
-  const closed = () => {
+  // The browser tells of a closed dialog a frame later, when the next key may have opened another.
+  const close = (e: Event) => {
+    if (!box.current?.contains(e.currentTarget as Node)) return
+    box.current.close()
     if (open.value === "command" || open.value === "plan") drop()
     open.value = ""
   }
   if (!what) return null
   return (
-    <dialog ref={box} onClose={closed} class={what} aria-label={{ keys: w.help, command: w.commandLine, node: w.addNode, plan: w.plan }[what]}>
+    <dialog ref={box} onCancel={close} onClose={close} class={what} aria-label={{ keys: w.help, command: w.commandLine, node: w.addNode, plan: w.plan }[what]}>
       {what === "keys" ? <Keys /> : what === "command" ? <CommandLine /> : what === "plan" ? <PlanView /> : <AddNode />}
-      {what !== "plan" && <form method="dialog"><button>{w.close}</button></form>}
+      {what !== "plan" && <form method="dialog"><button type="button" onClick={close}>{w.close}</button></form>}
     </dialog>
   )
 }

@@ -19,6 +19,7 @@ import ResourcePage from "./pages/resource"
 import SitesPage from "./pages/sites"
 import Wall from "./pages/wall"
 import { Panel } from "./panel"
+import { drop } from "./plan"
 import { Problems } from "./problems"
 import { route } from "./route"
 import { entered, narrow, overview, stale, tongue, trouble } from "./state"
@@ -54,12 +55,14 @@ function Now() {
 
 function App({ said }: { said: string }) {
   const o = overview.value
-  const { page } = route.value
+  const { page, args } = route.value
   useEffect(() => {
     document.title = o ? `${o.cluster}: ${o.sentence}` : w.product
   }, [o])
   // Another page begins at its top, not under the header.
   useLayoutEffect(() => scrollTo(0, 0), [page])
+  // A plan belongs to where it was asked for: elsewhere its marks would look like the cluster's doing.
+  useLayoutEffect(drop, [page, page === "configuration" ? "" : args.join("/")])
   if (entered.value === false) return <Login said={said || trouble.value} />
   if (!o) return <main class="waiting"><p>{trouble.value || w.waiting}</p></main>
   if (page === "wall") return <main class={stale.value ? "old" : ""}><Silence /><Wall /></main>

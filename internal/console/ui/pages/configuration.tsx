@@ -4,7 +4,7 @@
 import { useEffect } from "preact/hooks"
 import { useFetched } from "../fetched"
 import { Glyph } from "../glyph"
-import { drop, propose } from "../plan"
+import { propose } from "../plan"
 import { PlanView, Trouble } from "../planview"
 import { Lock } from "../panel"
 import { route, to } from "../route"
@@ -21,7 +21,6 @@ import type { Forms, TextProblem } from "../wire"
 export default function ConfigurationPage() {
   const o = overview.value!
   useEffect(() => void follow(), [configured.value])
-  useEffect(() => () => drop(), [])
   const wrong = problems.value.some((p) => p.severity === "error")
   return (
     <div class="configuration">

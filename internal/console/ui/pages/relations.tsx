@@ -70,7 +70,6 @@ export default function RelationsPage() {
   useEffect(() => {
     // If it is not there any more, the node was upgraded and has a newer page.
     later.dagre().then((use) => setDagre({ use }), () => location.reload())
-    return () => drop()
   }, [])
   const shape = o.resources.map((r) => r.id + r.members.length).join()
   const picture = useMemo(() => dagre && doc && layout(dagre.use, narrow.value, o, ties(doc), wishes(doc)), [dagre, doc, shape, narrow.value])

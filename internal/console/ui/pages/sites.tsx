@@ -1,11 +1,10 @@
 // Tickets between sites: who has which, for how long; grant, revoke and move, each with its plan.
-import { useEffect } from "preact/hooks"
 import { commands } from "../commands"
 import { useFetched } from "../fetched"
 import { known, span } from "../format"
 import { Glyph } from "../glyph"
 import { Act, Lock } from "../panel"
-import { drop, proposal } from "../plan"
+import { proposal } from "../plan"
 import { PlanView, Trouble } from "../planview"
 import { now, overview } from "../state"
 import { w } from "../words"
@@ -14,7 +13,6 @@ import type { Lease, TicketMember, Tickets, TicketShown } from "../wire"
 export default function SitesPage() {
   const o = overview.value!
   const { value, problem } = useFetched<Tickets>("/v1/tickets", "", 2000)
-  useEffect(() => () => drop(), [])
   if (problem) return <Trouble problem={problem} />
   if (!value) return <p class="empty">{w.askingSites}</p>
   const own = o.tickets.filter((t) => !value.tickets.some((l) => l.ticket === t.id))
