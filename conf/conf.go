@@ -119,11 +119,12 @@ type Logging struct {
 
 // System is the system section.
 type System struct {
-	SchedRR  string // yes, no, maybe; "": yes
-	Priority string
-	Agents   string // built-in: the daemon's own in place of installed ones; "", installed: those
-	Console  int    // TCP port of the web console; 0: there is none
-	engine   string
+	SchedRR      string // yes, no, maybe; "": yes
+	Priority     string
+	Agents       string // built-in: the daemon's own in place of installed ones; "", installed: those
+	Console      int    // TCP port of the web console; 0: there is none
+	RootPassword bool   // root may log in to the console by password
+	engine       string
 }
 
 // Watchdog is the resources section: the device that resets this machine when

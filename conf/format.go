@@ -45,6 +45,7 @@ func (c *Config) Format() []byte {
 		w.text("priority", c.System.Priority)
 		w.text("agents", c.System.Agents)
 		w.number("console_port", c.System.Console)
+		w.flag("console_root_password", c.System.RootPassword)
 	})
 	w.section("resources", func() {
 		w.text("watchdog_device", c.Watchdog.Device)

@@ -127,6 +127,13 @@ func systemKeys() []spec[System] {
 				}
 				return strconv.Itoa(s.Console), ""
 			}},
+		{name: "console_root_password", kind: yesNo, what: "root may log in to the web console by password",
+			set: func(s *System, v value) { s.RootPassword = v.yes }, get: func(s *System) (string, string) {
+				if !s.RootPassword {
+					return "", ""
+				}
+				return "yes", ""
+			}},
 		gone[System]("state_dir", "state is kept in /var/lib/mainstay; \"mainstay run --state\" changes that"),
 		gone[System]("move_to_root_cgroup", "the daemon stays in the control group of its unit"),
 		gone[System]("qb_ipc_type", "clients speak HTTP over a Unix socket"),

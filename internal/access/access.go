@@ -47,6 +47,8 @@ type Config struct {
 	Group, Owner string
 	// Password judges a password, or, without one, whether the account is still good.
 	Password func(ctx context.Context, user string, password *string) error
+	// RootPassword tells whether root may log in by password.
+	RootPassword func() bool
 	// Hash computes Salted.Hash, in this process or another.
 	Hash func(context.Context, Salted) ([]byte, error)
 	// Tell tells all members that a session has ended; Ended takes it there.
@@ -211,8 +213,8 @@ func (g *Gate) judge(ctx context.Context, v *Visitor, q ops.LogIn) error {
 	if q.User == "" || strings.ContainsAny(q.User, "\x00/ \n") || strings.HasPrefix(q.User, "-") || strings.ContainsRune(q.Password, 0) {
 		return errWrong()
 	}
-	if q.User == "root" {
-		return &ops.Problem{Kind: ops.Denied, Msg: "root does not come in by password", Remedy: "\"mainstay console open\" on a node prints a link"}
+	if q.User == "root" && (g.cfg.RootPassword == nil || !g.cfg.RootPassword()) {
+		return &ops.Problem{Kind: ops.Denied, Msg: "root does not come in by password", Remedy: "\"mainstay console open\" on a node prints a link; console_root_password in the configuration file allows the password"}
 	}
 	if list := g.accounts(q.User); len(list) > 0 {
 		return g.enterAccount(ctx, v, list, q)

@@ -189,6 +189,16 @@ func TestPassword(t *testing.T) {
 	}
 }
 
+func TestRootPasswordAllowed(t *testing.T) {
+	h := newHouse("n1")
+	h.gates["n1"].cfg.RootPassword = func() bool { return true }
+	if s := h.enter(t, "n1", ops.LogIn{User: "root", Password: "root's"}); s.User != "root" {
+		t.Errorf("%+v", s)
+	}
+	_, err := h.gates["n1"].LogIn(t.Context(), ops.LogIn{User: "root", Password: "ann's"}, Origin{Address: "10.0.0.9"})
+	refused(t, "a wrong password", err)
+}
+
 // Wrong passwords slow down the next try by name and by address, up to a minute, and nobody
 // is locked out for good.
 func TestSlow(t *testing.T) {

@@ -4,9 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
 	"net"
 	"net/http"
 	"os"
@@ -59,10 +57,6 @@ type console struct {
 	opened net.Listener // nil: closed
 }
 
-// consoleCertificate is a certificate of the user's own, with its key, beside the
-// configuration file.
-const consoleCertificate = "console.pem"
-
 // newConsole makes the console of a node whose configuration has one, else nil.
 func newConsole(c *Cluster) *console {
 	port := c.file.Load().conf.System.Console
@@ -82,6 +76,7 @@ func newConsole(c *Cluster) *console {
 	o.gate = access.New(access.Config{Self: c.static.self, Log: c.config.Log, Now: time.Now,
 		Keys: c.sessionKeys, Account: web.AccountOf, Group: c.config.Group, Owner: web.Owner, Password: access.UnixPassword,
 		Registry: c.ledger.openRegistry(), Authority: c.authority, Consoles: c.consoles, Hash: hashApart,
+		RootPassword: func() bool { return c.file.Load().conf.System.RootPassword },
 		Nodes: func() []string {
 			var out []string
 			for _, p := range c.peers() {
@@ -219,10 +214,6 @@ func (o *console) close() {
 // consolePause is how long a console that failed is left alone.
 const consolePause = 2 * time.Second
 
-// consoleAge is when a process is replaced that never became idle, as under a wall's screen:
-// the next one gets a new certificate.
-const consoleAge = 90 * 24 * time.Hour
-
 // consoleStreams is how many questions the console may have at once: a stream per user, and
 // what all of them ask.
 const consoleStreams = 4096
@@ -280,13 +271,24 @@ func (o *console) run(port *os.File) error {
 	if err != nil {
 		return fmt.Errorf("make a socket for it: %w", err)
 	}
-	start, err := o.start()
+	began, file := time.Now(), filepath.Join(filepath.Dir(o.cluster.config.ConfigFile), consoleCertificate)
+	own, err := ownCertificate(file)
+	if err != nil {
+		o.cluster.config.Log.Warn("the console shows the cluster's certificate in place of yours", "event", "console", "error", err)
+	}
+	start, err := o.start(own)
 	if err != nil {
 		conn.Close()
 		return err
 	}
-	ctx, cancel := context.WithTimeout(o.life, consoleAge)
+	ctx, cancel := context.WithCancel(o.life)
 	defer cancel()
+	go func() {
+		defer cancel()
+		tick := time.NewTicker(certificateCheck)
+		defer tick.Stop()
+		awaitRenewal(ctx, tick.C, began, file, own)
+	}()
 	c := consoleChild(ctx, "serve", start)
 	c.Stdout, c.Stderr = nil, &lines{log: o.cluster.config.Log}
 	c.ExtraFiles = []*os.File{port, theirs}
@@ -335,13 +337,9 @@ func hashApart(ctx context.Context, s access.Salted) ([]byte, error) {
 }
 
 // start is what the process is told.
-func (o *console) start() ([]byte, error) {
+func (o *console) start(own []byte) ([]byte, error) {
 	c := o.cluster
-	own, err := os.ReadFile(filepath.Join(filepath.Dir(c.config.ConfigFile), consoleCertificate))
-	var cert []byte
-	if err == nil || errors.Is(err, fs.ErrNotExist) {
-		cert, err = c.certificate()
-	}
+	cert, err := c.certificate()
 	if err != nil {
 		return nil, fmt.Errorf("its certificate: %w", err)
 	}

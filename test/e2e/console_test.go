@@ -8,6 +8,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
+	"encoding/pem"
 	"net/http"
 	"net/http/cookiejar"
 	"slices"
@@ -132,4 +133,21 @@ func TestConsole(t *testing.T) {
 	if got := b.ask("GET", "/v1/overview", nil, &o); got != http.StatusOK || o.Self != to {
 		t.Errorf("the overview there: %d %+v", got, o)
 	}
+	renewCertificate(t, g, to, strings.TrimPrefix(next, "https://"))
+}
+
+// renewCertificate gives a node a certificate of the operator's while its console runs.
+func renewCertificate(t *testing.T, g *rig, node, address string) {
+	const file = "/etc/mainstay/console.pem"
+	g.run(t, node, "mainstay", "console", "certificate", "own", file)
+	own, _ := pem.Decode([]byte(g.run(t, node, "cat", file)))
+	g.eventually(t, time.Minute, "the console to show the new certificate", func() bool {
+		conn, err := g.Dial(t.Context(), "tcp", address)
+		if err != nil {
+			return false
+		}
+		c := tls.Client(conn, &tls.Config{InsecureSkipVerify: true}) // the certificate itself is compared
+		defer c.Close()
+		return c.HandshakeContext(t.Context()) == nil && bytes.Equal(c.ConnectionState().PeerCertificates[0].Raw, own.Bytes)
+	})
 }
