@@ -92,7 +92,7 @@ func looks() []look {
 		{Trigger: "configuration changed by root (mainstay)", Summary: []string{"Move vip ( node2 -> node1 )", "Move web ( node2 -> node1 )"}, Actions: 9},
 	}}
 	return []look{
-		{name: "healthy", scene: healthy, see: []string{"All services run", "Quorum 3 of 3 votes", "if it dies:", "unpromoted"}},
+		{name: "healthy", scene: healthy, see: []string{"All services run", "Quorum 3 of 3 votes", "if it dies,", "unpromoted"}},
 		{name: "down", scene: broken, see: []string{"are down", "start failed on node", "/srv/pg is not readable", "Try again", "kept off"}},
 		{name: "facts", scene: scene{config: shop, nodes: 3, still: true, lost: "node2", change: func(n *ops.State) {
 			lose("node2")(n)

@@ -106,7 +106,7 @@ func testClusters(t *testing.T, c *chromium) {
 	}
 	turn(others[0].Cluster, broken.cluster(t))
 	others[1].daemon.Close()
-	b.see("are down", "no node of depot tells its state", "if it dies:")
+	b.see("are down", "no node of depot tells its state", "if it dies,")
 	b.until(`[...document.querySelectorAll(".cards > li")].map(e => e.className).join() === "ok,down,unknown"`)
 	b.screens("clusters")
 	b.visit("#/wall")

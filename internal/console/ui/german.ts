@@ -6,7 +6,7 @@ const comma = (number: string) => number.replace(".", ",")
 
 export default {
   months: ["Jan", "Feb", "Mär", "Apr", "Mai", "Jun", "Jul", "Aug", "Sep", "Okt", "Nov", "Dez"],
-  seconds: (s) => `${comma(s)} s`, minutes: (n) => `${n} min`, hours: (n) => `${n} h`, days: (n) => `${n} d`,
+  seconds: (s) => `${comma(s)}\u00a0s`, minutes: (n) => `${n}\u00a0min`, hours: (n) => `${n}\u00a0h`, days: (n) => `${n}\u00a0d`,
   ago: (clock, span) => `${clock} (vor ${span})`,
 
   // States.

@@ -127,7 +127,7 @@ function NodeHead({ n, still }: { n: NodeShown; still: boolean }) {
     <>
       <span class="name">
         <Glyph of={n.level === "ok" ? "started" : n.standby ? "held" : (ofLevel[n.level] ?? "unknown")} />{n.name}
-        <span class="state">{told(n)}</span>
+        <span class="state" title={told(n)}>{n.state.startsWith("unclean,offline") ? "unclean" : told(n)}</span>
       </span>
       {loss && !still && (
         <span class={"loss " + loss.level} title={`${w.ifItDies} ${loss.sentence}`}>

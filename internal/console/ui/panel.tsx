@@ -125,9 +125,10 @@ const isCommand = (text: string) => /^(mainstay|crm|pcs) /.test(text)
 /** Cure tells what to do, with its command as a button, and what the cluster does then. */
 function Cure({ x }: { x: Obstacle }) {
   const able = isCommand(x.command)
+  const first = able && x.cure.endsWith(x.command) ? x.cure.slice(0, -x.command.length) : x.cure // the button has the rest
   return (
     <>
-      {x.cure && (!able || x.cure !== x.command) && <small>{w.cure}: {x.cure}</small>}
+      {first && <small>{w.cure}: {first}</small>}
       {able && (
         <button type="button" class="cure" title={w.showPlan} disabled={locked.value !== ""} onClick={() => propose({ command: words(x.command) })}>
           <code>{x.command}</code>

@@ -5,10 +5,10 @@ const plural = (n: number, one: string, many = one + "s") => `${n} ${n === 1 ? o
 
 const english = {
   months: ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"],
-  seconds: (s: string) => `${s} s`,
-  minutes: (n: number) => `${n} min`,
-  hours: (n: number) => `${n} h`,
-  days: (n: number) => `${n} days`,
+  seconds: (s: string) => `${s}\u00a0s`,
+  minutes: (n: number) => `${n}\u00a0min`,
+  hours: (n: number) => `${n}\u00a0h`,
+  days: (n: number) => `${n}\u00a0days`,
   ago: (clock: string, span: string) => `${clock} (${span} ago)`,
 
   // States, as the command line has them.
@@ -128,7 +128,7 @@ const english = {
   resource: "Resource",
   nodes: "Nodes",
   resources: "Resources",
-  ifItDies: "if it dies:",
+  ifItDies: "if it dies,",
   services: (n: number) => plural(n, "service"),
   copies: (n: number) => `×${n}`,
   fold: "Hide its members",
