@@ -7,10 +7,8 @@ import (
 	"strings"
 
 	"mainstay/cib"
-	"mainstay/fence"
 	"mainstay/ops"
 	"mainstay/sched"
-	"mainstay/sched/report"
 	"mainstay/sched/whatif"
 	"mainstay/status"
 )
@@ -18,12 +16,13 @@ import (
 // answer says in one sentence why a resource is as it is, the root cause first, and what
 // helps if that is not as it should be.
 func (x *explainer) answer(r *status.Resource, out *ops.Explanation) {
-	if x.lost(r, out) || x.busy(r, out) || x.twice(r, out) {
+	if x.lost(r, out) || x.busy(r, out) || x.twice(r, out) || x.circles(r, out) {
 		return
 	}
 	ask, question, state := x.ask(r)
 	if ask.Met(x.r) {
-		if out.Answer = x.fine(r, out); out.Why == nil {
+		out.Answer = x.fine(r, out)
+		if x.afterFencing(r, out); out.Why == nil {
 			x.changes(r, out)
 		}
 		return
@@ -57,8 +56,14 @@ func (x *explainer) ask(r *status.Resource) (ask whatif.Ask, question, state str
 	}
 	free := whatif.Ask{Resource: r.ID, Free: true}
 	switch {
-	case len(at) > 0 && !free.Met(x.r):
+	case len(at) > 0 && !free.Met(x.r) && !x.awaitsPromotion(r):
 		return free, "why it is stuck", r.ID + " is stuck on " + all(at)
+	case len(at) > 0 && r.TargetRole == status.Stopped && ask.Met(x.r):
+		ask.Stopped = true
+		return ask, "why it is not stopped", r.ID + " still runs on " + all(at) + ", although it is told to be stopped"
+	case (r.Kind == status.Group || r.Kind == status.Clone && r.Unique) && len(at) > 0 && ask.Met(x.r) && len(x.missing(r)) > 0:
+		missing := x.missing(r)
+		return whatif.Ask{Resource: missing[0]}, "why " + missing[0] + " does not run", r.ID + " runs on " + all(at) + " without " + all(missing)
 	case r.Promotable && !r.Disabled && len(at) > 0 && !promoted(r):
 		ask.Promoted = true
 		return ask, "why no instance is promoted", "no instance of " + r.ID + " is promoted"
@@ -66,6 +71,25 @@ func (x *explainer) ask(r *status.Resource) (ask whatif.Ask, question, state str
 		return ask, "why it is not recovered", r.ID + " has failed on " + all(at) + ", and nobody starts it anew"
 	}
 	return ask, "why it does not run", r.ID + " does not run"
+}
+
+// awaitsPromotion tells whether the first promotion of a clone is planned and cannot be done.
+func (x *explainer) awaitsPromotion(r *status.Resource) bool {
+	return !promoted(r) && slices.ContainsFunc(x.r.Summary, func(l sched.SummaryLine) bool {
+		return l.Blocked && l.ToRole == status.Promoted && within(r, plainID(l.Resource))
+	})
+}
+
+// missing lists the members of a group, or the instances of a globally unique clone, that
+// neither run nor are about to.
+func (x *explainer) missing(whole *status.Resource) []string {
+	var out []string
+	for _, m := range whole.Children {
+		if !(whatif.Ask{Resource: m.ID}).Met(x.r) {
+			out = append(out, m.ID)
+		}
+	}
+	return out
 }
 
 func promoted(r *status.Resource) bool {
@@ -142,23 +166,6 @@ func within(r *status.Resource, id string) bool {
 	return slices.ContainsFunc(r.Children, func(k *status.Resource) bool { return k.ID == id || k.BaseID == id || within(k, id) })
 }
 
-// lost answers for what ran on nodes that are to be cut off: all else waits for that.
-func (x *explainer) lost(r *status.Resource, out *ops.Explanation) bool {
-	var peril *report.Peril
-	for i, p := range x.r.Perils {
-		if slices.Contains(x.r.Status.Active(r.ID, ""), p.Node) && (peril == nil || p.Node == x.node) {
-			peril = &x.r.Perils[i]
-		}
-	}
-	if peril == nil || r.Kind == status.Clone && x.node != peril.Node {
-		return false
-	}
-	o := x.cutOff(peril.Node)
-	out.Answer = fmt.Sprintf("%s waits until %s, where it ran, is cut off: %s; %s", r.ID, peril.Node, peril.Kind.Words(peril.Resource), o.Text)
-	out.Why = &ops.Obstacles{Question: "why nobody takes over yet", List: []ops.Obstacle{o}}
-	return true
-}
-
 // busy answers for what the cluster is at work with.
 func (x *explainer) busy(r *status.Resource, out *ops.Explanation) bool {
 	for _, a := range readLog(x.in.CIB).running(x.in.CIB) {
@@ -187,34 +194,6 @@ func (x *explainer) twice(r *status.Resource, out *ops.Explanation) bool {
 	out.Why = &ops.Obstacles{Question: "why it is stuck", List: []ops.Obstacle{{About: []string{}, Text: "it must run on one node only",
 		Cure: "stop it by hand on all nodes but one, then: " + command, Command: command}}}
 	return true
-}
-
-// cutOff tells how a node will be cut off, or why it cannot be.
-func (x *explainer) cutOff(node string) ops.Obstacle {
-	devices := fence.FromCIB(x.in.CIB)
-	list := each(devices.For(node), func(d fence.Device) string { return d.ID })
-	confirm := "mainstay fence confirm " + node
-	o := ops.Obstacle{About: []string{}, Command: confirm, Cure: "bring " + node + " back; or, once you have seen that it is off: " + confirm,
-		Then: x.after(Off(x.in.CIB, node))}
-	switch {
-	case !devices.Enabled:
-		o.Text = "fencing is switched off, so nothing can cut " + node + " off"
-	case len(list) == 0 && devices.Watchdog > 0:
-		o.Text = fmt.Sprintf("%s is believed to be off %s after it fell silent, by its own watchdog", node, devices.Watchdog)
-	case len(list) == 0:
-		o.Text = "no fence device can cut " + node + " off"
-	case x.r.Status.Quorate:
-		o.Text = few(list) + " is to cut " + node + " off"
-	default:
-		o.Text = "this partition has no quorum, so it may not cut " + node + " off"
-	}
-	for _, f := range x.live.Fencing {
-		if f.Node == node && f.Done && !f.OK {
-			o.Text += fmt.Sprintf("; %s tried at %s and failed: %s", f.Device, f.Ended.Format("15:04:05"), f.Output)
-			break
-		}
-	}
-	return o
 }
 
 // after tells what the cluster would do with another document that it does not do now.

@@ -268,7 +268,7 @@ func (s *service) ends(course map[deed]span, dead string, late time.Duration) {
 func (s *service) begins(l sched.SummaryLine, course map[deed]span, late time.Duration) {
 	a := planned(l)
 	if a.To == "" {
-		s.why = l.Reason
+		s.why = a.Reason
 		return
 	}
 	task := "start"
@@ -311,7 +311,7 @@ func (s *service) outage() (ops.Outage, bool) {
 		out.Why = "it is told to be stopped"
 	case s.promoted:
 		out.Why = "no other instance may be promoted"
-	case s.why == "" || s.why == "node availability":
+	case s.why == "":
 		out.Why = "no node may run it"
 	}
 	return out, was

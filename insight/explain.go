@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/intent"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/sched/whatif"
@@ -68,11 +69,31 @@ func (x *explainer) resource(id string) ops.Explanation {
 	}
 	out := x.part(top)
 	x.answer(top, &out)
+	out.Notes = append(out.Notes, x.unmonitored(top)...)
 	out.Next = x.next(id)
 	if len(out.Next) > 0 {
 		out.Waits = append(out.Waits, x.live.Doubts...)
 	}
 	return out
+}
+
+// unmonitored remarks on a resource whose death nobody would notice.
+func (x *explainer) unmonitored(r *status.Resource) []ops.Remark {
+	p := intent.Resource(x.in.CIB, r.BaseID)
+	if p == nil || len(r.Places) == 0 || p.Elem.Name() != "primitive" || p.Elem.Get("class") == "stonith" || p.Elem.Get("template") != "" {
+		return nil
+	}
+	operations := p.Elem.Child("operations")
+	for op := range operations.Named("op") {
+		if on, err := cib.ParseBool(cmp.Or(op.Get("enabled"), "true")); op.Get("name") == "monitor" && (on || err != nil) {
+			return nil
+		}
+	}
+	if operations.Get("id-ref") != "" {
+		return nil
+	}
+	return []ops.Remark{{Text: r.BaseID + " has no monitor operation that is enabled, so the cluster does not notice when it dies",
+		Remedy: "add \"op monitor interval=10s\": mainstay crm configure edit " + r.BaseID}}
 }
 
 // find finds a resource by its own or its configured id.

@@ -1,6 +1,7 @@
 package insight
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -66,20 +67,86 @@ func (x *explainer) fine(r *status.Resource, out *ops.Explanation) string {
 		return state + x.moving(r)
 	case x.node != "":
 		return state + x.history(r)
-	case len(at) > 1 || r.Kind == status.Clone:
+	}
+	if alone := x.unmanaged(r, out); alone != "" {
+		return state + alone
+	}
+	if len(at) > 1 || r.Kind == status.Clone {
 		return state + x.spared(r, at, out)
 	}
-	here := at[0]
-	liked, why := x.liked(r)
-	if liked == "" || liked == here || x.likes(r, here) >= x.likes(r, liked) {
-		return state + x.drawn(r, here) + x.history(r)
+	return state + x.chosen(r, at[0], out)
+}
+
+// chosen says why a resource is on its one node, and not where it is wanted.
+func (x *explainer) chosen(r *status.Resource, here string, out *ops.Explanation) string {
+	whole := x.placedAs(r)
+	liked, why := x.liked(whole)
+	text := fmt.Sprintf(", although it prefers %s [%s]", liked, why)
+	if liked != "" && x.likes(whole, here) >= x.likes(whole, liked) {
+		liked = here
 	}
-	prefers := fmt.Sprintf("%s, although it prefers %s [%s]", state, liked, why)
-	ask := whatif.Ask{Resource: r.ID, Node: liked}
-	if out.Why = x.obstaclesOf("why it does not run on "+liked, whatif.Why(x.in, ask)); out.Why != nil {
-		return prefers + ": " + roots(out.Why)
+	for _, s := range x.reasons(whole) {
+		if strings.HasPrefix(s.Source, "cli-prefer-") && s.Amount > 0 && s.Node != here {
+			liked, text = s.Node, fmt.Sprintf(", although an operator moved it to %s [%s]", s.Node, s.Source)
+		}
 	}
-	return prefers
+	if liked == "" || liked == here {
+		if r.FailIgnored {
+			return x.history(r)
+		}
+		return cmp.Or(x.drawn(r, here), x.drawn(whole, here), x.lastLeft(r, here), ": no other node has a better score") + x.history(r)
+	}
+	if out.Why = x.obstaclesOf("why it does not run on "+liked, whatif.Why(x.in, whatif.Ask{Resource: r.ID, Node: liked})); out.Why != nil {
+		return text + ": " + roots(out.Why)
+	}
+	if slices.ContainsFunc(x.reasons(r), func(s sched.Reason) bool { return s.Kind == report.CauseStickiness && s.Amount >= cib.Infinity }) {
+		text += ": its resource-stickiness is INFINITY, which no preference outweighs"
+	}
+	return text
+}
+
+// lastLeft says what keeps a resource from all other nodes, "" if one of them would do.
+func (x *explainer) lastLeft(r *status.Resource, here string) string {
+	var vetoes []string
+	reasons := x.reasons(r)
+	for _, n := range x.r.Status.Nodes {
+		i := slices.IndexFunc(reasons, func(s sched.Reason) bool { return s.Node == n.Name && s.Amount <= -cib.Infinity })
+		switch {
+		case n.Name == here:
+		case i < 0 || strings.HasPrefix(reasons[i].Source, "#"):
+			return ""
+		default:
+			vetoes = append(vetoes, "on "+n.Name+": "+reasons[i].Sentence())
+		}
+	}
+	if len(vetoes) == 0 || len(vetoes) > shownAtOnce {
+		return ""
+	}
+	return ", the only node that can take it (" + strings.Join(vetoes, "; ") + ")"
+}
+
+// placedAs is the resource whose preferences count for one: its group, if it has none itself.
+func (x *explainer) placedAs(r *status.Resource) *status.Resource {
+	if node, _ := x.liked(r); node == "" {
+		for _, g := range x.r.Status.Resources {
+			if g.Kind == status.Group && slices.Contains(g.Children, r) {
+				return g
+			}
+		}
+	}
+	return r
+}
+
+// unmanaged tells why the cluster leaves a running resource alone, "" if it does not.
+func (x *explainer) unmanaged(r *status.Resource, out *ops.Explanation) string {
+	ask := whatif.Ask{Resource: r.ID, Managed: true}
+	if ask.Met(x.r) {
+		return ""
+	}
+	if out.Why = x.obstaclesOf("why the cluster leaves it alone", whatif.Why(x.in, ask)); out.Why == nil {
+		return ", and would be neither moved nor recovered"
+	}
+	return ", and would be neither moved nor recovered: " + roots(out.Why)
 }
 
 // soon tells where a resource is about to start.
@@ -135,6 +202,8 @@ func (x *explainer) drawn(r *status.Resource, here string) string {
 			return ": the configuration prefers that node [" + s.Source + "]"
 		case s.Kind == report.CauseTogether && s.Node != here && !strings.HasPrefix(s.Source, "#"):
 			return ", where " + s.With + " is [" + s.Source + "]"
+		case s.Kind == report.CauseTogether && s.Node != here:
+			return ", where " + s.With + " is, which it has to be with"
 		}
 	}
 	return ""
@@ -153,9 +222,17 @@ func (x *explainer) history(r *status.Resource) string {
 	if last == nil {
 		return x.lastMove(r)
 	}
-	what := " was restarted there"
-	if r.Failed {
-		return fmt.Sprintf(": its %s failed at %s: %s", last.Task, x.clock(last.LastChange), whatif.Words(last))
+	what, failed, ignored := " was restarted there", false, false
+	x.r.Status.Within(r.ID, func(k *status.Resource) { failed, ignored = failed || k.Failed, ignored || k.FailIgnored })
+	switch happened := fmt.Sprintf("its %s failed at %s: %s", last.Task, x.clock(last.LastChange), whatif.Words(last)); {
+	case ignored:
+		return ", or so it counts: " + happened + "; the cluster is told to ignore that (on-fail=ignore)"
+	case r.Failed:
+		return ": " + happened
+	case failed:
+		return "; on " + last.Node + " " + happened
+	case r.Promotable: // it may have been demoted only
+		what = " was recovered on " + last.Node
 	}
 	if at := x.r.Status.Active(r.ID, ""); !slices.Contains(at, last.Node) {
 		what = " left " + last.Node
@@ -198,7 +275,30 @@ func (x *explainer) spared(r *status.Resource, at []string, out *ops.Explanation
 			return ", not on " + n.Name + ": " + roots(why)
 		}
 	}
+	if best := x.passedOver(r); best != "" {
+		if out.Why = x.obstaclesOf("why it is not promoted on "+best, whatif.Why(x.in, whatif.Ask{Resource: r.ID, Node: best, Promoted: true})); out.Why != nil {
+			return ", although its agent prefers " + best + ": " + roots(out.Why)
+		}
+	}
 	return x.history(r)
+}
+
+// passedOver is a node with a better promotion score than all that are promoted, "" if there is none.
+func (x *explainer) passedOver(r *status.Resource) string {
+	lead := x.r.Status.Active(r.ID, status.Promoted)
+	if len(lead) == 0 || len(r.Children) == 0 {
+		return ""
+	}
+	scores, best := whatif.PromotionScores(x.r.Status, r.Children[0].BaseID), lead[0]
+	for _, n := range x.r.Status.Nodes {
+		if scores[n.Name] > scores[best] {
+			best = n.Name
+		}
+	}
+	if slices.Contains(lead, best) {
+		return ""
+	}
+	return best
 }
 
 // all names everything in a list.

@@ -11,6 +11,7 @@ import (
 	"mainstay/cib"
 	"mainstay/ops"
 	"mainstay/sched"
+	"mainstay/sched/report"
 	"mainstay/shell/crm"
 	"mainstay/status"
 )
@@ -96,7 +97,7 @@ func followed(first, then []ops.PlannedAction) []ops.PlannedAction {
 
 func planned(l sched.SummaryLine) ops.PlannedAction {
 	out := ops.PlannedAction{Verb: strings.ToLower(l.Verb), Resource: l.Resource, From: l.From, To: l.To, FromRole: string(l.FromRole), ToRole: string(l.ToRole),
-		Detail: l.Detail, Reason: l.Reason, Blocked: l.Blocked}
+		Detail: l.Detail, Reason: report.PlainReason(l.Reason), Blocked: l.Blocked}
 	if l.Resource == "" {
 		out.From, out.Detail = l.Node, l.Action
 	}

@@ -24,7 +24,13 @@ func (x *explainer) subject(name string) (func() ops.Explanation, error) {
 			return nil, err
 		}
 	}
+	if r := find(x.r.Status.Resources, name); r != nil && r.ID == name && r.ID != r.BaseID { // an instance that is globally unique
+		return func() ops.Explanation { return x.resource(name) }, nil
+	}
 	if p := intent.Resource(root, name); p != nil {
+		if r := find(x.r.Status.Resources, p.Elem.ID()); r != nil && r.Kind == status.Group && r.ID != r.BaseID { // the clone speaks for all its instances
+			p = intent.Parent(p)
+		}
 		return func() ops.Explanation { return x.resource(p.Elem.ID()) }, nil
 	}
 	if id, number, ok := strings.Cut(name, ":"); ok && intent.Resource(root, id) != nil && number != "" && strings.Trim(number, "0123456789") == "" {
@@ -121,12 +127,16 @@ func (x *explainer) machineAnswer(n status.Node, runs []string, out *ops.Explana
 		o := x.cutOff(n.Name)
 		out.Why = &ops.Obstacles{Question: "how it is cut off", List: []ops.Obstacle{o}}
 		out.Notes = append(out.Notes, ops.Remark{Text: "this is to keep it from happening again", Remedy: p.Kind.Cure(p.Resource)})
-		return fmt.Sprintf("%s has to be cut off: %s; %s", n.Name, p.Kind.Words(p.Resource), o.Text)
+		return fmt.Sprintf("%s has to be cut off: %s; %s", n.Name, x.peril(p), o.Text)
 	}
 	why := whatif.Node(x.in, n.Name)
 	if len(why.Either) > 0 {
 		out.Why = x.obstaclesOf("why it takes no services", why)
-		return fmt.Sprintf("%s takes no services: %s", n.Name, roots(out.Why))
+		text := fmt.Sprintf("%s takes no services: %s", n.Name, roots(out.Why))
+		if len(runs) > 0 && len(out.Next) == 0 && n.Online {
+			text += "; " + few(runs) + " will stay there: mainstay explain " + runs[0]
+		}
+		return text
 	}
 	text := n.Name + " is fine, and runs nothing"
 	if len(runs) > 0 {
@@ -188,7 +198,7 @@ func (x *explainer) ticket(name string) ops.Explanation {
 	var needs []string
 	for c := range x.in.CIB.Path("configuration", "constraints").Named("rsc_ticket") {
 		if c.Get("ticket") == name {
-			needs = append(needs, resourcesOf(c)...)
+			needs = append(needs, whatif.Resources(c)...)
 		}
 	}
 	out.Answer = state + ", and no resource needs it"
@@ -198,23 +208,6 @@ func (x *explainer) ticket(name string) ops.Explanation {
 			out.Why = why
 		}
 	}
-	return out
-}
-
-// resourcesOf lists the resources that a constraint is about.
-func resourcesOf(c *cib.Elem) []string {
-	var out []string
-	for _, name := range []string{"rsc", "with-rsc", "first", "then"} {
-		if v := c.Get(name); v != "" {
-			out = append(out, v)
-		}
-	}
-	c.Walk(func(e *cib.Elem) bool {
-		if e.Name() == "resource_ref" {
-			out = append(out, e.ID())
-		}
-		return true
-	})
 	return out
 }
 
@@ -237,6 +230,7 @@ func (x *explainer) constraint(c *cib.Elem) ops.Explanation {
 func asks(c *cib.Elem) string {
 	score := c.Get("score")
 	n, err := cib.ParseScore(score)
+	placed := cmp.Or(all(whatif.Resources(c)), "resources named like "+c.Get("rsc-pattern"))
 	role := func(name string) string {
 		if v := c.Get(name); v != "" {
 			return " (" + v + ")"
@@ -247,27 +241,40 @@ func asks(c *cib.Elem) string {
 	case c.Name() == "rsc_location" && c.Get("node") == "":
 		var parts []string
 		for rule := range c.Named("rule") {
-			parts = append(parts, "gives "+c.Get("rsc")+" the score "+cmp.Or(rule.Get("score"), rule.Get("score-attribute"))+" where "+whatif.Condition(rule))
+			parts = append(parts, "gives "+placed+" the score "+cmp.Or(rule.Get("score"), rule.Get("score-attribute"))+" where "+whatif.Condition(rule))
 		}
 		return strings.Join(parts, ", and ")
 	case c.Name() == "rsc_location" && err == nil && n <= -cib.Infinity:
-		return "keeps " + c.Get("rsc") + role("role") + " off " + c.Get("node")
+		return "keeps " + placed + role("role") + " off " + c.Get("node")
+	case c.Name() == "rsc_location" && err == nil && n < 0:
+		return "pushes " + placed + role("role") + " away from " + c.Get("node") + " with score " + score
 	case c.Name() == "rsc_location":
-		return "draws " + c.Get("rsc") + role("role") + " to " + c.Get("node") + " with score " + score
+		return "draws " + placed + role("role") + " to " + c.Get("node") + " with score " + score
 	case c.Name() == "rsc_ticket":
-		return "lets " + all(resourcesOf(c)) + " run only where ticket " + c.Get("ticket") + " is"
+		return "lets " + all(whatif.Resources(c)) + " run only where ticket " + c.Get("ticket") + " is"
 	case c.Child("resource_set") != nil && c.Name() == "rsc_order":
-		return "starts " + all(resourcesOf(c)) + " in this order"
+		return "starts " + all(whatif.Resources(c)) + " in this order"
+	case c.Child("resource_set") != nil && err == nil && n < 0:
+		return "keeps " + all(whatif.Resources(c)) + " apart"
 	case c.Child("resource_set") != nil:
-		return "keeps " + all(resourcesOf(c)) + " together"
+		return "keeps " + all(whatif.Resources(c)) + " together"
 	case c.Name() == "rsc_order":
-		return "starts " + c.Get("then") + " after " + c.Get("first")
+		return ordered(c)
 	case err == nil && n <= -cib.Infinity:
 		return "keeps " + c.Get("rsc") + " away from " + c.Get("with-rsc")
+	case err == nil && n < 0:
+		return "pushes " + c.Get("rsc") + " away from where " + c.Get("with-rsc") + " is, with score " + score
 	case err == nil && n < cib.Infinity:
 		return "draws " + c.Get("rsc") + " to where " + c.Get("with-rsc") + " is, with score " + score
 	}
 	return "lets " + c.Get("rsc") + role("rsc-role") + " run only where " + c.Get("with-rsc") + role("with-rsc-role") + " does"
+}
+
+// ordered says what an order of two resources asks for.
+func ordered(c *cib.Elem) string {
+	first := cmp.Or(c.Get("first-action"), "start")
+	text := cmp.Or(c.Get("then-action"), first) + "s " + c.Get("then") + " after " + c.Get("first")
+	return text + map[string]string{"stop": " has stopped", "promote": " is promoted", "demote": " is demoted"}[first]
 }
 
 // stands explains a template or a tag by the resources that it stands for.

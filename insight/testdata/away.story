@@ -30,8 +30,8 @@ n3 down, fenced by "power": dbs stays away
 set vip target-role Stopped
 ----
 vip stops on n2; haproxy stops on n2; nothing else is touched
-Stop vip ( n2 ) due to node availability
-Stop haproxy ( n2 ) due to node availability
+Stop vip ( n2 )
+Stop haproxy ( n2 )
   vip stays away: it is told to be stopped
   haproxy stays away: no node may run it
   -	op monitor interval=10s
@@ -41,8 +41,8 @@ Stop haproxy ( n2 ) due to node availability
 set front target-role Stopped
 ----
 vip stops on n2; haproxy stops on n2; nothing else is touched
-Stop vip ( n2 ) due to node availability
-Stop haproxy ( n2 ) due to node availability
+Stop vip ( n2 )
+Stop haproxy ( n2 )
   vip stays away: it is told to be stopped
   haproxy stays away: it is told to be stopped
   -group front vip haproxy
@@ -54,8 +54,8 @@ standby n2
 2 move, 2 stop; away: haproxy 1.2 s and vip 0.4 s; all comes back
 Move vip ( n2 -> n3 )
 Move haproxy ( n2 -> n3 )
-Stop web:1 ( n2 ) due to node availability
-Stop db:1 ( Unpromoted n2 ) due to node availability
+Stop web:1 ( n2 )
+Stop db:1 ( Unpromoted n2 )
   haproxy is away 1.2 s, assumed [], [{stop 0.9} {start 0.3}]
   vip is away 0.4 s, assumed [], [{stop 0.1} {start 0.3}]
   -node 2: n2

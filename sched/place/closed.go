@@ -16,6 +16,8 @@ func (p *Placer) tellClosed(r *model.Resource) {
 			p.Reason(r, n, why, "", -cib.Infinity, "")
 		} else if !r.Allowed.At(i).OK && !n.Bundled {
 			p.Reason(r, n, report.CauseClosed, "", -cib.Infinity, "")
+		} else if (r.Exclusive || r.Uber(false).Exclusive) && r.Allowed.At(i).Discover != model.DiscoverExclusive && !n.Bundled {
+			p.Reason(r, n, report.CauseExclusive, "", -cib.Infinity, "")
 		}
 	}
 }

@@ -18,6 +18,7 @@ const (
 
 	// Nodes that take nothing.
 	CauseClosed      // no constraint opens the node (symmetric-cluster=false)
+	CauseExclusive   // a constraint names the only nodes for it (resource-discovery=exclusive)
 	CauseStandby     // the node is in standby
 	CauseFailStandby // the node is in standby because something failed there (on-fail=standby)
 	CauseOffline     // the node is not in the cluster
@@ -86,6 +87,7 @@ var meanings = [causes]meaning{
 	CausePromotion:    {"promotion", "it is the one to be promoted"},
 	CauseHealth:       {"health", "the node's health"},
 	CauseClosed:       {"symmetric-cluster", "no constraint allows it there, and this cluster asks for one (symmetric-cluster=false)"},
+	CauseExclusive:    {"location", "a constraint confines it to other nodes (resource-discovery=exclusive)"},
 	CauseStandby:      {"standby", "the node is in standby"},
 	CauseFailStandby:  {"standby", "the node is in standby because something failed there (on-fail=standby)"},
 	CauseOffline:      {"offline", "the node is not in the cluster"},

@@ -65,7 +65,7 @@ var dreads = [dangers]dread{
 	DangerDown:        {"peer is unexpectedly down", "it is down, and nobody had asked it to leave", "look at its power, its kernel's log and the network"},
 	DangerNoQuorum:    {"cluster does not have quorum", "this partition lost quorum (no-quorum-policy=fence)", "bring the missing members back"},
 	DangerTicket:      {"deadman ticket was lost", "the site lost a ticket that is not to be lost while services run (loss-policy=fence)", "look why the ticket was lost"},
-	DangerFailed:      {"%s failed there", "%s failed there, and could not be ended otherwise", "mend what %s failed of"},
+	DangerFailed:      {"%s failed there", "%s failed there, and could not be ended otherwise", "mend what made %s fail"},
 	DangerActive:      {"%s is thought to be active there", "%s may still be active there", "look whether the node is up"},
 	DangerActiveRemote: {"%s is active there (fencing will be revoked if remote connection can be re-established elsewhere)",
 		"%s may still be active there, and no connection to it is left", "look at the network to it, and at its daemon"},

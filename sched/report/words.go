@@ -17,3 +17,30 @@ func (r Reason) Sentence() string {
 	}
 	return text + " [" + r.Source + "]"
 }
+
+// PlainReason puts the reason of an action, which a summary gives in the words of Pacemaker,
+// into ordinary ones that follow "due to". Other reasons stay as they are.
+func PlainReason(text string) string {
+	switch text {
+	case "node availability": // Pacemaker says this of every stop, whatever caused it
+		return ""
+	case "being multiply active":
+		return "running on several nodes at once"
+	case "resource definition change":
+		return "changed parameters"
+	case "quorum freeze":
+		return "no quorum"
+	}
+	how, rest, _ := strings.Cut(text, " ")
+	what, task, _ := strings.Cut(rest, " ")
+	if _, order, ok := strings.Cut(what, "one-or-more:"); ok {
+		return "order " + order + ", which needs more to be running"
+	}
+	nouns := map[string]string{"start": "start", "running": "start", "stop": "stop", "stopped": "stop", "promote": "promotion", "promoted": "promotion",
+		"demote": "demotion", "demoted": "demotion", "monitor": "probe"}
+	ending, known := map[string]string{"required": "", "unrunnable": ", which cannot be done", "unmigrateable": ", which is no live migration"}[how]
+	if !known || nouns[task] == "" {
+		return text
+	}
+	return "the " + nouns[task] + " of " + what + ending
+}

@@ -22,6 +22,7 @@ var (
 	copies    = &finder{find: (*question).copies}
 	locks     = &finder{find: (*question).locks}
 	openings  = &finder{find: (*question).closed}
+	confines  = &finder{find: (*question).confined}
 	removed   = &finder{find: (*question).removed}
 	ties      = &finder{find: (*question).relations}
 	likings   = &finder{find: (*question).elsewhere}
@@ -50,6 +51,8 @@ func finderOf(c report.Cause) *finder {
 		return options
 	case report.CauseClosed:
 		return openings
+	case report.CauseExclusive:
+		return confines
 	case report.CauseCapacity:
 		return capacity
 	case report.CauseCopies:
@@ -76,12 +79,17 @@ func (q *question) obstacles() []Obstacle {
 		}
 	}
 	needs := q.needs()
+	followers := q.followers(needs)
 	for _, f := range append(order, likings) { // what is merely liked less comes last
 		if f.once {
 			out = append(out, f.find(q, relation{id: q.resource})...)
 			continue
 		}
-		for _, r := range needs {
+		about := needs
+		if f == failures || f == locations {
+			about = slices.Concat(needs, followers)
+		}
+		for _, r := range about {
 			for _, o := range f.find(q, r) {
 				o.About = append(append([]string{}, r.about...), o.About...)
 				out = append(out, o)

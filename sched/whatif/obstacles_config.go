@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/sched"
 	"mainstay/sched/report"
 	"mainstay/status"
 )
@@ -18,25 +19,33 @@ func (q *question) locations(of relation) []Obstacle {
 		if c.Name() != "rsc_location" {
 			continue
 		}
-		nodes, rule := q.forbidden(c, of)
+		nodes, rule, score := q.forbidden(c, of)
 		if nodes == nil {
 			continue
 		}
-		o := Obstacle{Text: fmt.Sprintf("the configuration forbids %s on %s [%s]", id, list(nodes), c.ID()),
+		what := id
+		if leads(c.Get("role")) || leads(rule.Get("role")) {
+			what = "the promoted role of " + id
+		}
+		verdict := "the configuration forbids " + what
+		if score > -cib.Infinity {
+			verdict = fmt.Sprintf("a node with a negative score is not used, and the configuration gives %s the score %d", what, score)
+		}
+		o := Obstacle{Text: fmt.Sprintf("%s on %s [%s]", verdict, list(nodes), c.ID()),
 			First: "if that is no longer wanted", Command: "mainstay crm configure delete " + c.ID(), Harm: Override,
 			remove: func(root *cib.Elem) *cib.Elem { return dropped(root, c.ID()) }}
-		if leads(c.Get("role")) {
-			o.Text = fmt.Sprintf("the configuration forbids the promoted role of %s on %s [%s]", id, list(nodes), c.ID())
-		}
 		switch {
 		case strings.HasPrefix(c.ID(), "cli-ban-"):
-			o.Text = fmt.Sprintf("an operator's \"resource ban\" or \"move\" still keeps %s off %s [%s]", id, list(nodes), c.ID())
+			o.Text = fmt.Sprintf("an operator's \"resource ban\" or \"move\" still keeps %s off %s [%s]", what, list(nodes), c.ID())
 			o.First, o.Command, o.Harm, o.Object = "", "mainstay resource clear "+id, Wish, id
 			o.remove = func(root *cib.Elem) *cib.Elem { return cleared(root, id) }
+		case strings.HasPrefix(c.ID(), "drbd-fence-by-handler-"):
+			o.Text = fmt.Sprintf("DRBD forbade %s on %s when replication broke, since the data there may be outdated [%s]", what, list(nodes), c.ID())
+			o.First, o.Command, o.Harm = "let DRBD connect and catch up (drbdadm status), and it removes the constraint; to delete it by hand may lose data", "", Outside
 		case rule != nil:
-			o.Text = fmt.Sprintf("the configuration forbids %s on nodes where %s [%s]", id, Condition(rule), c.ID())
+			o.Text = fmt.Sprintf("%s on nodes where %s [%s]", verdict, Condition(rule), c.ID())
 			if len(attributesOf(rule)) == 0 {
-				o.Text = fmt.Sprintf("the configuration forbids %s while %s [%s]", id, Condition(rule), c.ID())
+				o.Text = fmt.Sprintf("%s while %s [%s]", verdict, Condition(rule), c.ID())
 				o.First = "wait until that is over; or, if it is no longer wanted"
 			}
 			if values := q.values(rule, nodes); values != "" {
@@ -49,20 +58,30 @@ func (q *question) locations(of relation) []Obstacle {
 	return out
 }
 
-// forbidden lists the nodes that a constraint forbids to a resource, and the rule that does.
-func (q *question) forbidden(c *cib.Elem, of relation) (nodes []string, rule *cib.Elem) {
+// forbidden lists the nodes that a constraint takes from a resource, the rule that does, and
+// its score.
+func (q *question) forbidden(c *cib.Elem, of relation) (nodes []string, rule *cib.Elem, score int) {
 	for _, r := range q.base.Reasons {
-		from := byID(c, r.Source)
-		if (r.Kind == report.CauseLocation || r.Kind == report.CauseRoleLocation && of.lead) && base(r.Resource) == of.id && r.Amount <= -cib.Infinity &&
-			from != nil && (q.node == "" || r.Node == q.node) && !slices.Contains(nodes, r.Node) {
-			nodes = append(nodes, r.Node)
+		if r.Kind != report.CauseLocation && (r.Kind != report.CauseRoleLocation || !of.lead) || r.Amount >= 0 || base(r.Resource) != of.id ||
+			q.node != "" && r.Node != q.node || slices.Contains(nodes, r.Node) {
+			continue
+		}
+		if from := byID(c, r.Source); from != nil && (r.Amount <= -cib.Infinity || q.negative(r.Resource, r.Node)) {
+			nodes, score = append(nodes, r.Node), min(score, r.Amount)
 			if rule = c.Child("rule"); from.Name() == "rule" {
 				rule = from
 			}
 		}
 	}
 	slices.Sort(nodes)
-	return nodes, rule
+	return nodes, rule, score
+}
+
+// negative tells whether all that counts for a resource on a node adds up to less than nothing.
+func (q *question) negative(id, node string) bool {
+	return slices.ContainsFunc(q.base.Scores, func(s sched.Score) bool {
+		return s.Resource == id && s.Node == node && s.Load == nil && s.Amount < 0
+	})
 }
 
 // cleared is the document without what moves and bans left behind.
@@ -102,11 +121,7 @@ func Condition(rule *cib.Elem) string {
 	for _, e := range rule.Kids() {
 		switch e.Name() {
 		case "expression":
-			part := e.Get("attribute") + " " + e.Get("operation")
-			if v, ok := e.Lookup("value"); ok {
-				part += " " + v
-			}
-			parts = append(parts, strings.ReplaceAll(part, "_", " "))
+			parts = append(parts, comparison(e))
 		case "date_expression":
 			parts = append(parts, dates(e))
 		case "rule":
@@ -118,6 +133,17 @@ func Condition(rule *cib.Elem) string {
 		op = " or "
 	}
 	return strings.Join(parts, op)
+}
+
+// comparison tells a condition on an attribute in words.
+func comparison(e *cib.Elem) string {
+	name := e.Get("attribute")
+	if name == "#uname" {
+		name = "the name"
+	}
+	verbs := map[string]string{"eq": "is", "ne": "is not", "lt": "is below", "lte": "is at most", "gt": "is above", "gte": "is at least",
+		"defined": "is set", "not_defined": "is not set"}
+	return strings.TrimSpace(name + " " + verbs[e.Get("operation")] + " " + e.Get("value"))
 }
 
 // dates tells a condition on the time in words.
@@ -216,4 +242,30 @@ func (q *question) closed(of relation) []Obstacle {
 	return []Obstacle{{Text: fmt.Sprintf("no constraint allows %s on %s, and this cluster asks for one (symmetric-cluster=false)", id, list(nodes)),
 		Command: fmt.Sprintf("mainstay crm configure location %s-on-%s %s 0: %s", id, where, id, where), Harm: Wish,
 		remove: func(root *cib.Elem) *cib.Elem { return biased(root, id, where, "0") }}}
+}
+
+// confined are constraints that keep a resource to their nodes by resource-discovery=exclusive.
+func (q *question) confined(of relation) []Obstacle {
+	parts := primitives(q.base.Status.Resources, of.id, false)
+	i := slices.IndexFunc(q.base.Reasons, func(r report.Reason) bool {
+		return r.Kind == report.CauseExclusive && slices.Contains(parts, base(r.Resource)) && (q.node == "" || r.Node == q.node)
+	})
+	if i < 0 {
+		return nil
+	}
+	var ids []string
+	for c := range q.in.CIB.Path("configuration", "constraints").Named("rsc_location") {
+		if c.Get("resource-discovery") == "exclusive" && c.Get("rsc") == of.id {
+			ids = append(ids, c.ID())
+		}
+	}
+	if ids == nil {
+		return nil
+	}
+	id, where := of.id, q.base.Reasons[i].Node
+	return []Obstacle{{Text: fmt.Sprintf("%s may run only on the nodes of %s (resource-discovery=exclusive)", id, list(ids)), First: "if it can run on " + where + ", too",
+		Command: fmt.Sprintf("mainstay crm configure location %s-on-%s %s resource-discovery=exclusive 0: %s", id, where, id, where), Harm: Override,
+		remove: func(root *cib.Elem) *cib.Elem {
+			return biased(root, id, where, "0", cib.Attr{Name: "resource-discovery", Value: "exclusive"})
+		}}}
 }

@@ -13,7 +13,8 @@ import (
 func (q *question) nodes(_ relation) []Obstacle {
 	var out []Obstacle
 	for _, n := range q.base.Status.Nodes {
-		if q.node != "" && n.Name != q.node {
+		holds := n.Maintenance && q.resource != "" // what runs there cannot leave
+		if q.node != "" && n.Name != q.node && !holds {
 			continue
 		}
 		at := &atNode{q: q, name: n.Name}
@@ -39,7 +40,7 @@ func (q *question) nodes(_ relation) []Obstacle {
 			at.add(n.Name+" is in maintenance", "", "mainstay node ready "+n.Name, Wish, at.free("maintenance"))
 		}
 		if bad := sickness(q.in.CIB, n.Name); bad != "" {
-			at.add("the health of "+n.Name+" is bad: "+bad, "mend what it tells of; what sets it sets it to green then", "", Outside, at.free("#health"))
+			at.add("the health of "+n.Name+" is bad: "+bad, "mend that on "+n.Name+"; the health agent then sets the attribute to green", "", Outside, at.free("#health"))
 		}
 		out = append(out, at.found...)
 	}
@@ -54,7 +55,7 @@ type atNode struct {
 }
 
 func (a *atNode) add(text, first, command string, harm Harm, remove func(*question) *cib.Elem) {
-	a.found = append(a.found, Obstacle{Text: text, First: first, Command: command, Harm: harm, Object: a.name, remove: func(root *cib.Elem) *cib.Elem {
+	a.found = append(a.found, Obstacle{Text: text, First: first, Command: command, Harm: harm, Object: a.name, state: true, remove: func(root *cib.Elem) *cib.Elem {
 		there := *a.q
 		there.node, there.in.CIB = a.name, root
 		return remove(&there)
@@ -104,7 +105,7 @@ func sickness(root *cib.Elem, node string) string {
 func (q *question) options(_ relation) []Obstacle {
 	var out []Obstacle
 	root := q.in.CIB
-	if root.Get("have-quorum") == "0" {
+	if !q.base.Status.Quorate {
 		var lost []string
 		for _, n := range q.base.Status.Nodes {
 			if !n.Online && n.Kind == status.Member {

@@ -21,7 +21,7 @@ func (q *question) capacity(of relation) []Obstacle {
 		return nil
 	}
 	var out []Obstacle
-	for nv := range e.Child("utilization").Named("nvpair") {
+	for nv := range q.utilization(e).Named("nvpair") {
 		need, err := strconv.Atoi(nv.Get("value"))
 		if err != nil {
 			continue
@@ -29,9 +29,9 @@ func (q *question) capacity(of relation) []Obstacle {
 		var free []string
 		best, most := "", 0
 		for n := range q.in.CIB.Path("configuration", "nodes").Named("node") {
-			has, used := q.room(n, nv.Get("name"))
+			has, used, by := q.room(n, nv.Get("name"))
 			if (q.node == "" || n.Get("uname") == q.node) && has-used < need {
-				free = append(free, fmt.Sprintf("%s has %d of %d left", n.Get("uname"), has-used, has))
+				free = append(free, fmt.Sprintf("%s has %d of %d left%s", n.Get("uname"), has-used, has, by))
 				if best == "" || has-used > most-need {
 					best, most = n.Get("uname"), used+need
 				}
@@ -45,6 +45,11 @@ func (q *question) capacity(of relation) []Obstacle {
 		}
 	}
 	return out
+}
+
+// utilization is what a node offers, or what a resource or else its template needs.
+func (q *question) utilization(e *cib.Elem) *cib.Elem {
+	return cmp.Or(e.Child("utilization"), q.in.CIB.Path("configuration", "resources").ChildID("template", e.Get("template")).Child("utilization"))
 }
 
 // roomier gives a node more of something.
@@ -62,10 +67,11 @@ func roomier(root *cib.Elem, node, name string, much int) *cib.Elem {
 	})
 }
 
-// room is how much of something a node has, and what runs there uses of it.
-func (q *question) room(node *cib.Elem, name string) (has, used int) {
+// room is how much of something a node has, and how much of it is used, and by what.
+func (q *question) room(node *cib.Elem, name string) (has, used int, by string) {
+	var users []string
 	value := func(e *cib.Elem) int {
-		for nv := range e.Child("utilization").Named("nvpair") {
+		for nv := range q.utilization(e).Named("nvpair") {
 			if nv.Get("name") == name {
 				n, _ := strconv.Atoi(nv.Get("value")) // what is no number counts as none, as for the scheduler
 				return n
@@ -77,15 +83,22 @@ func (q *question) room(node *cib.Elem, name string) (has, used int) {
 	walk = func(all []*status.Resource) {
 		for _, r := range all {
 			for _, p := range r.Places {
-				if e := named(q.in.CIB, base(r.BaseID)); p.Node == node.Get("uname") && r.Kind == status.Primitive && e != nil {
+				if e := named(q.in.CIB, base(r.BaseID)); p.Node == node.Get("uname") && r.Kind == status.Primitive && e != nil && value(e) > 0 {
 					used += value(e)
+					users = append(users, e.ID())
 				}
 			}
 			walk(r.Children)
 		}
 	}
 	walk(q.base.Status.Resources)
-	return value(node), used
+	if len(users) > 3 {
+		users = append(users[:2], fmt.Sprintf("%d more", len(users)-2))
+	}
+	if users != nil {
+		by = " beside " + list(users)
+	}
+	return value(node), used, by
 }
 
 // relations are constraints between resources: what is in the way of the resource can go
@@ -94,28 +107,29 @@ func (q *question) relations(of relation) []Obstacle {
 	id := of.id
 	var out []Obstacle
 	for _, c := range q.in.CIB.Path("configuration", "constraints").Kids() {
-		if score, err := cib.ParseScore(c.Get("score")); c.Name() == "rsc_colocation" && err == nil && score <= -cib.Infinity && (c.Get("rsc") == id || c.Get("with-rsc") == id) {
-			out = append(out, q.rival(c, id)...)
+		if score, err := cib.ParseScore(c.Get("score")); c.Name() == "rsc_colocation" && err == nil && score < 0 && slices.Contains(Resources(c), id) {
+			for _, other := range without(Resources(c), id) {
+				out = append(out, q.rival(c, id, other, score)...)
+			}
 		}
 		for _, l := range constraintNeeds(c, id) {
 			out = append(out, Obstacle{Text: l.about[0], First: "if " + id + " can do without " + l.id, Command: "mainstay crm configure delete " + c.ID(), Harm: Override,
-				remove: func(root *cib.Elem) *cib.Elem { return dropped(root, c.ID()) }})
+				link: true, remove: func(root *cib.Elem) *cib.Elem { return dropped(root, c.ID()) }})
 		}
 	}
 	return out
 }
 
-// rival is what must not run with a resource, and runs where that could.
-func (q *question) rival(c *cib.Elem, id string) []Obstacle {
-	other := c.Get("with-rsc")
-	if other == id {
-		other = c.Get("rsc")
-	}
+// rival is what is to be apart from a resource, and runs where that could.
+func (q *question) rival(c *cib.Elem, id, other string, score int) []Obstacle {
 	at := Place(q.base, other)
-	if len(at) == 0 {
+	if len(at) == 0 || q.node != "" && !slices.Contains(at, q.node) {
 		return nil
 	}
 	text := fmt.Sprintf("%s must not run where %s runs, which is on %s [%s]", id, other, list(at), c.ID())
+	if score > -cib.Infinity {
+		text = fmt.Sprintf("%s avoids %s with score %d, and that runs on %s [%s]", id, other, score, list(at), c.ID())
+	}
 	return []Obstacle{
 		{Text: text, Command: "mainstay resource move " + other, Harm: Wish, remove: func(root *cib.Elem) *cib.Elem { return biased(root, other, at[0], "-INFINITY") }},
 		{Text: text, First: "if both may run on one node", Command: "mainstay crm configure delete " + c.ID(), Harm: Override,
@@ -124,9 +138,9 @@ func (q *question) rival(c *cib.Elem, id string) []Obstacle {
 }
 
 // biased gives a resource a score on a node.
-func biased(root *cib.Elem, id, node, score string) *cib.Elem {
-	c := cib.New("rsc_location", cib.Attr{Name: "id", Value: "why-" + id + "-" + node}, cib.Attr{Name: "rsc", Value: id},
-		cib.Attr{Name: "node", Value: node}, cib.Attr{Name: "score", Value: score})
+func biased(root *cib.Elem, id, node, score string, more ...cib.Attr) *cib.Elem {
+	c := cib.New("rsc_location", append([]cib.Attr{{Name: "id", Value: "why-" + id + "-" + node}, {Name: "rsc", Value: id},
+		{Name: "node", Value: node}, {Name: "score", Value: score}}, more...)...)
 	return rewrite(root, func(e *cib.Elem) *cib.Elem {
 		if e.Name() == "constraints" {
 			return e.Append(c)
@@ -151,6 +165,7 @@ func (q *question) elsewhere(of relation) []Obstacle {
 		remove: func(root *cib.Elem) *cib.Elem { return biased(root, id, q.node, "INFINITY") }}
 	if held != "" {
 		o.Text = fmt.Sprintf("an operator's \"resource move\" still holds %s on %s [%s]", id, at[0], held)
+		o.mild = false
 		o.Command, o.remove = "mainstay resource clear "+id, func(root *cib.Elem) *cib.Elem { return cleared(root, id) }
 	}
 	return []Obstacle{o}
@@ -159,6 +174,11 @@ func (q *question) elsewhere(of relation) []Obstacle {
 // compared tells what speaks for the node that a resource is on, and for the other one.
 func (q *question) compared(id, at string) string {
 	here, there := q.preference(id, at), q.preference(id, q.node)
+	for _, f := range q.behind()[id] {
+		if pull := q.preference(f.id, at); here == "" && pull != "" && f.about != nil {
+			here = pull + " of " + f.id + ", which runs with " + id + ","
+		}
+	}
 	for _, r := range q.base.Reasons {
 		if r.Kind == report.CauseClosed && base(r.Resource) == id && r.Node == q.node {
 			return fmt.Sprintf("no constraint allows %s on %s, and this cluster asks for one (symmetric-cluster=false)", id, q.node)
@@ -170,7 +190,7 @@ func (q *question) compared(id, at string) string {
 	case there == "":
 		return fmt.Sprintf("%s speaks for %s, and nothing for %s", here, at, q.node)
 	case here == "":
-		return fmt.Sprintf("%s is on %s", id, at)
+		return fmt.Sprintf("%s for %s does not outweigh what speaks against that node", there, q.node)
 	}
 	return fmt.Sprintf("%s for %s is stronger than %s for %s", here, at, there, q.node)
 }

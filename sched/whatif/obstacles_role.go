@@ -1,8 +1,8 @@
 package whatif
 
 import (
+	"cmp"
 	"fmt"
-	"slices"
 	"strconv"
 
 	"mainstay/cib"
@@ -16,36 +16,50 @@ func (q *question) promotion(of relation) []Obstacle {
 		return nil
 	}
 	name := "master-" + id
-	scores, best := map[string]int{}, ""
+	scores := PromotionScores(q.base.Status, id)
+	var refused []string
 	for _, n := range q.base.Status.Nodes {
+		switch score, given := scores[n.Name]; {
+		case q.node != "" && n.Name != q.node:
+		case given && score >= 0:
+			return q.outscored(id, scores)
+		case given:
+			refused = append(refused, cib.FormatScore(score)+" on "+n.Name)
+		}
+	}
+	text := fmt.Sprintf("the agent of %s has not said that it may be promoted on %s (no attribute %s)", id, cmp.Or(q.node, "any node"), name)
+	if refused != nil {
+		text = fmt.Sprintf("the agent of %s does not allow its promotion: it has set %s to %s", id, name, list(refused))
+	}
+	return []Obstacle{{Text: text, First: "look at the agent's messages there: it gives a promotion score once its data are good", Harm: Outside,
+		remove: func(root *cib.Elem) *cib.Elem { return withAttribute(root, q.node, name, "1000000") }}}
+}
+
+// PromotionScores maps nodes to the promotion score that the agent of a resource has set there.
+func PromotionScores(c *status.Cluster, id string) map[string]int {
+	scores := map[string]int{}
+	for _, n := range c.Nodes {
 		for _, a := range n.Attributes {
-			if v, err := cib.ParseScore(a.Value); a.Name == name && err == nil && v > 0 {
+			if v, err := cib.ParseScore(a.Value); a.Name == "master-"+id && err == nil {
 				scores[n.Name] = v
-				if best == "" || v > scores[best] {
-					best = n.Name
-				}
 			}
 		}
 	}
-	switch {
-	case q.node == "" && best != "":
-		return nil
-	case q.node == "", scores[q.node] == 0:
-		where := "any node"
-		if q.node != "" {
-			where = q.node
-		}
-		return []Obstacle{{Text: fmt.Sprintf("the agent of %s has not said that it may be promoted on %s (no attribute %s)", id, where, name),
-			First: "look at the agent's messages there: it gives a promotion score once its data are good", Harm: Outside,
-			remove: func(root *cib.Elem) *cib.Elem { return withAttribute(root, q.node, name, "1000000") }}}
-	}
+	return scores
+}
+
+// outscored is that the node in question could be promoted, and another one is.
+func (q *question) outscored(id string, scores map[string]int) []Obstacle {
 	at := q.promotedOn(id)
-	if at == "" || at == q.node {
+	if q.node == "" || at == "" || at == q.node {
 		return nil
 	}
-	return []Obstacle{{Text: fmt.Sprintf("%s is promoted on %s, whose promotion score is %d; that of %s is %d (%s)", id, at, scores[at], q.node, scores[q.node], name),
-		Command: "mainstay resource move " + q.resource + " " + q.node + " --promoted", Harm: Wish,
-		remove: func(root *cib.Elem) *cib.Elem { return withAttribute(root, q.node, name, "1000000") }}}
+	clone := family(q.base.Status.Resources, id)[0]
+	return []Obstacle{{Text: fmt.Sprintf("%s is promoted on %s, whose promotion score is %d; that of %s is %d (master-%s)", id, at, scores[at], q.node, scores[q.node], id),
+		Command: "mainstay resource move " + clone + " " + q.node + " --promoted", Harm: Wish, mild: true,
+		remove: func(root *cib.Elem) *cib.Elem {
+			return biased(root, clone, q.node, "INFINITY", cib.Attr{Name: "role", Value: string(status.Promoted)})
+		}}}
 }
 
 // promotedOn is a node where a resource is promoted.
@@ -87,24 +101,33 @@ func (q *question) copies(of relation) []Obstacle {
 		return nil
 	}
 	var out []Obstacle
-	for _, l := range []struct{ name, text string }{
-		{"clone-max", "%s may have %d instances (clone-max)"}, {"promoted-max", "%s may have %d promoted instances (promoted-max)"},
-	} {
-		value := metaOf(q.in.CIB, e, l.name)
-		if value == "" && l.name == "promoted-max" {
-			value = "1"
+	limit := func(name, usual, text string, role status.Role) {
+		n, err := strconv.Atoi(cmp.Or(metaOf(q.in.CIB, e, name), usual))
+		at := q.base.Status.Active(id, role)
+		// One promoted instance is the rule for replicated data: a second one is never a cure.
+		if err != nil || len(at) < n && name != "clone-node-max" || name == "promoted-max" && n == 1 {
+			return
 		}
-		limit, err := strconv.Atoi(value)
-		at := q.base.Status.Active(id, map[bool]status.Role{true: status.Promoted}[l.name == "promoted-max"])
-		if err != nil || (l.name == "promoted-max") != of.lead || len(at) < limit || slices.Contains(at, q.node) {
-			continue
-		}
-		o := Obstacle{Text: fmt.Sprintf(l.text, id, limit), Harm: Override, Command: fmt.Sprintf("mainstay crm resource meta %s set %s %d", id, l.name, limit+1),
-			First: "if it should have more", remove: func(root *cib.Elem) *cib.Elem { return withMeta(root, id, l.name, strconv.Itoa(limit+1)) }}
+		o := Obstacle{Text: fmt.Sprintf(text, id, n), Harm: Override, Command: fmt.Sprintf("mainstay crm resource meta %s set %s %d", id, name, n+1),
+			First: "if it should have more", remove: func(root *cib.Elem) *cib.Elem { return withMeta(root, id, name, strconv.Itoa(n+1)) }}
 		if len(at) > 0 {
 			o.Text += ", and has them on " + list(at)
 		}
 		out = append(out, o)
+	}
+	if of.lead {
+		limit("promoted-max", "1", "%s may have %d promoted instances (promoted-max)", status.Promoted)
+	} else {
+		limit("clone-max", "", "%s may have %d instances (clone-max)", "")
+	}
+	if unique, _ := cib.ParseBool(metaOf(q.in.CIB, e, "globally-unique")); unique && !of.lead { // not a boolean: it is not unique
+		limit("clone-node-max", "1", "%s may have %d instances on a node (clone-node-max)", "")
+	}
+	running := len(q.base.Status.Active(id, ""))
+	if least, err := strconv.Atoi(metaOf(q.in.CIB, e, "clone-min")); err == nil && running > 0 && running < least {
+		out = append(out, Obstacle{Text: fmt.Sprintf("%s counts as started with %d instances (clone-min), and has %d", id, least, running), Harm: Override,
+			First: "if fewer will do", Command: fmt.Sprintf("mainstay crm resource meta %s set clone-min %d", id, running),
+			remove: func(root *cib.Elem) *cib.Elem { return withMeta(root, id, "clone-min", strconv.Itoa(running)) }})
 	}
 	return out
 }

@@ -23,34 +23,64 @@ func (q *question) wishes(of relation) []Obstacle {
 		{"is-managed", "true", "%s is not managed: the cluster neither starts nor stops it (is-managed=%s)", "mainstay resource manage "},
 		{"maintenance", "false", "%s is in maintenance: the cluster neither starts nor stops it (maintenance=%s)", "mainstay resource manage "},
 	} {
-		value := metaOf(q.in.CIB, owner, w.name)
-		if value == "" || strings.EqualFold(value, w.good) || w.name == "target-role" && value == string(status.Promoted) {
+		all := settings(q.in.CIB, owner, w.name)
+		i := slices.IndexFunc(all, func(s setting) bool {
+			on, err := cib.ParseBool(s.value)
+			return !strings.EqualFold(s.value, w.good) && s.value != string(status.Promoted) && (err != nil || fmt.Sprint(on) != w.good)
+		})
+		if i < 0 {
 			continue
 		}
-		if on, err := cib.ParseBool(value); err == nil && fmt.Sprint(on) == w.good {
-			continue
-		}
+		value := all[i].value
 		text, good, cure := w.text, w.good, w.cure+id
 		if role := strings.ToLower(value); role == "unpromoted" || role == "slave" {
 			text, good, cure = "%s is told not to be promoted (target-role=%s)", string(status.Promoted), "mainstay resource promote "+id
 		}
-		out = append(out, Obstacle{Text: fmt.Sprintf(text, id, value), Command: cure, Harm: Wish, Object: id, remove: func(root *cib.Elem) *cib.Elem {
-			return withMeta(root, id, w.name, good)
-		}})
+		o := Obstacle{Text: fmt.Sprintf(text, id, value+all[i].origin), Command: cure, Harm: Wish, Object: id,
+			remove: func(root *cib.Elem) *cib.Elem { return withMeta(root, id, w.name, good) }}
+		if all[i].ruled {
+			o.First = "wait until that is over; or, if the rule is no longer wanted"
+		}
+		out = append(out, o)
 	}
 	return out
 }
 
-// metaOf is a meta attribute as it holds for a resource: its own, else the default for all.
-func metaOf(root, owner *cib.Elem, name string) string {
-	for _, from := range []*cib.Elem{owner, root.Path("configuration", "rsc_defaults")} {
-		for set := range from.Named("meta_attributes") {
+// setting is one value of a meta attribute.
+type setting struct {
+	value  string
+	origin string // where it stands and when it holds, if not with the resource and always
+	ruled  bool
+}
+
+// settings lists the values of a meta attribute that may hold for a resource: its own, those of
+// its template, the defaults for all.
+func settings(root, owner *cib.Elem, name string) []setting {
+	var out []setting
+	template := root.Path("configuration", "resources").ChildID("template", owner.Get("template"))
+	for _, from := range []struct {
+		elem   *cib.Elem
+		origin string
+	}{{owner, ""}, {template, " in template " + template.ID()}, {root.Path("configuration", "rsc_defaults"), " in rsc_defaults"}} {
+		for set := range from.elem.Named("meta_attributes") {
+			origin, rule := from.origin, set.Child("rule")
+			if rule != nil {
+				origin += " while " + Condition(rule)
+			}
 			for nv := range set.Named("nvpair") {
-				if nv.Get("name") == name {
-					return nv.Get("value")
+				if nv.Get("name") == name && nv.Get("value") != "" {
+					out = append(out, setting{nv.Get("value"), origin, rule != nil})
 				}
 			}
 		}
+	}
+	return out
+}
+
+// metaOf is the first value of a meta attribute, "" if it has none.
+func metaOf(root, owner *cib.Elem, name string) string {
+	if all := settings(root, owner, name); len(all) > 0 {
+		return all[0].value
 	}
 	return ""
 }
@@ -73,9 +103,8 @@ func (q *question) tickets(of relation) []Obstacle {
 	var out []Obstacle
 	for _, c := range q.in.CIB.Path("configuration", "constraints").Kids() {
 		ticket := c.Get("ticket")
-		about := c.Get("rsc") == id || !c.Walk(func(e *cib.Elem) bool { return e.Name() != "resource_ref" || e.ID() != id })
 		granted, standby := ticketState(q.in.CIB, ticket)
-		if c.Name() != "rsc_ticket" || !about || granted && !standby {
+		if c.Name() != "rsc_ticket" || granted && !standby || !slices.ContainsFunc(Resources(c), func(name string) bool { return q.standsFor(name, id) }) {
 			continue
 		}
 		o := Obstacle{Text: fmt.Sprintf("%s needs ticket %s, which this site does not have [%s]", id, ticket, c.ID()),
@@ -89,6 +118,12 @@ func (q *question) tickets(of relation) []Obstacle {
 		out = append(out, o)
 	}
 	return out
+}
+
+// standsFor tells whether a name in a constraint means a resource: as its id, its template or its tag.
+func (q *question) standsFor(name, id string) bool {
+	return name == id || name == named(q.in.CIB, id).Get("template") ||
+		q.in.CIB.Path("configuration", "tags").ChildID("tag", name).ChildID("obj_ref", id) != nil
 }
 
 func ticketState(root *cib.Elem, ticket string) (granted, standby bool) {

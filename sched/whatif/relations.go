@@ -19,7 +19,7 @@ type relation struct {
 // needs lists the resource, what it is part of, and everything that it cannot do without:
 // by group, colocation or order.
 func (q *question) needs() []relation {
-	out, seen := []relation{{id: q.resource, lead: q.promoted}}, []string{q.resource}
+	out, seen := []relation{{id: base(q.resource), lead: q.promoted}}, []string{base(q.resource)}
 	for _, h := range q.hosts() {
 		if h.id != q.resource {
 			out, seen = append(out, h), append(seen, h.id)
@@ -167,4 +167,21 @@ func setNeeds(c *cib.Elem, id, how string) []relation {
 		}
 	}
 	return nil
+}
+
+// Resources lists the resources that a constraint is about.
+func Resources(c *cib.Elem) []string {
+	var out []string
+	for _, name := range []string{"rsc", "with-rsc", "first", "then"} {
+		if v := c.Get(name); v != "" {
+			out = append(out, v)
+		}
+	}
+	c.Walk(func(e *cib.Elem) bool {
+		if e.Name() == "resource_ref" {
+			out = append(out, e.ID())
+		}
+		return true
+	})
+	return out
 }

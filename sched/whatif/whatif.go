@@ -76,7 +76,10 @@ func primitives(list []*status.Resource, id string, within bool) []string {
 	var out []string
 	for _, r := range list {
 		hit := within || r.ID == id || r.BaseID == id
-		if hit && r.Kind == status.Primitive {
+		switch {
+		case r.ID == id && r.ID != r.BaseID && r.Kind == status.Primitive: // one instance, not its siblings
+			out = append(out, r.ID)
+		case hit && r.Kind == status.Primitive:
 			out = append(out, r.ID, r.BaseID)
 		}
 		out = append(out, primitives(r.Children, id, hit)...)
@@ -277,7 +280,7 @@ func (q *question) stickiness() []Change {
 			not = mid
 		}
 	}
-	return []Change{{q.resource, fmt.Sprintf("resource-stickiness of %s is ≤ %d (now %d)", owner.ID(), does, value)}}
+	return []Change{{q.resource, fmt.Sprintf("resource-stickiness of %s is ≤ %d (now %s)", owner.ID(), does, cib.FormatScore(value))}}
 }
 
 // whole is the configured resource, or the group that it can only move with.

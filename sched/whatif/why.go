@@ -29,6 +29,8 @@ type Obstacle struct {
 	Then string
 
 	mild   bool // it is no veto: another node is merely liked better
+	link   bool // it is a link in the chain to other obstacles, and likely to be right
+	state  bool // it is the state of a node, which does not tell why the others will not do
 	remove func(root *cib.Elem) *cib.Elem
 }
 
@@ -66,13 +68,23 @@ type Ask struct {
 	Resource string
 	Node     string // "" for any
 	Promoted bool   // in the promoted role
+	Stopped  bool   // not why it does not run, but why it still does
+	Managed  bool   // not where it runs, but why the cluster does not manage it
 	Free     bool   // not where it runs, but why the cluster cannot do with it what it wants
 }
 
 // Met tells whether a plan has what is asked for.
 func (a Ask) Met(r *sched.Result) bool {
+	if a.Stopped {
+		return !(Ask{Resource: a.Resource}).Met(r)
+	}
 	parts := primitives(r.Status.Resources, a.Resource, false)
 	about := func(id string) bool { return slices.Contains(parts, id) || slices.Contains(parts, base(id)) }
+	if a.Managed {
+		managed := true
+		r.Status.Each(func(x *status.Resource) { managed = managed && (x.Managed || !about(x.ID)) })
+		return managed
+	}
 	if a.Free {
 		return !stuck(r, about)
 	}
@@ -133,7 +145,10 @@ func Why(in sched.Input, ask Ask) Answer {
 	in.Options.Reasons, in.Options.Scores = true, true
 	q := &question{in: in, planner: new(sched.Planner), resource: ask.Resource, node: ask.Node, promoted: ask.Promoted}
 	q.base = q.planner.Schedule(in)
-	others := running(q.base)
+	var others []string
+	if !ask.Stopped && !ask.Managed { // these may stop what needs it, and rightly
+		others = running(q.base)
+	}
 	q.goal = func(r *sched.Result) bool {
 		now := running(r)
 		return ask.Met(r) && !slices.ContainsFunc(others, func(id string) bool { return !slices.Contains(now, id) })
@@ -168,12 +183,33 @@ func rank(o Obstacle) int {
 	return int(o.Harm)
 }
 
-// mild leaves out cures that override a configuration where a milder one helps.
+// mild leaves out cures that override a configuration where a milder one helps. If all that
+// remains is the state of nodes, what was left out becomes their chain: it tells why the
+// resource depends on these nodes.
 func mild(list []Obstacle) []Obstacle {
+	if slices.ContainsFunc(list, func(o Obstacle) bool { return !o.link }) {
+		list = slices.DeleteFunc(list, func(o Obstacle) bool { return o.link })
+	}
 	if len(list) == 0 || list[0].Harm == Override {
 		return list
 	}
-	return slices.DeleteFunc(list, func(o Obstacle) bool { return o.Harm == Override })
+	var kept []Obstacle
+	var chain []string
+	for _, o := range list {
+		if o.Harm != Override {
+			kept = append(kept, o)
+			continue
+		}
+		for _, line := range append(slices.Clone(o.About), o.Text) {
+			if !slices.Contains(chain, line) {
+				chain = append(chain, line)
+			}
+		}
+	}
+	if !slices.ContainsFunc(kept, func(o Obstacle) bool { return !o.state }) {
+		kept[0].About = chain
+	}
+	return kept
 }
 
 // together finds a smallest set of obstacles that must go together, and what comes of it: it

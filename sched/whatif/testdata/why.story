@@ -87,7 +87,7 @@ property stonith-enabled=false
 primitive web ocf:heartbeat:Dummy
 location never-b web -inf: b
 ----
-a is in standby
+the configuration forbids web on b [never-b]; a is in standby
     mainstay node online a
     web starts on a
 
@@ -121,7 +121,7 @@ state:
 attr a pingd 0
 attr b pingd 0
 ----
-the configuration forbids web on nodes where pingd not defined or pingd lt 1 [connected]: a has pingd=0, b has pingd=0
+the configuration forbids web on nodes where pingd is not set or pingd is below 1 [connected]: a has pingd=0, b has pingd=0
     mend what sets pingd: ping counts there which hosts it reaches
     web starts on a
 
@@ -167,7 +167,7 @@ primitive big ocf:heartbeat:Dummy utilization memory=3500
 state:
 run small a
 ----
-big needs 3500 memory: a has 1096 of 4096 left, b has 2048 of 2048 left
+big needs 3500 memory: a has 1096 of 4096 left beside small, b has 2048 of 2048 left
     stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization a set memory 6500
     big starts on a
 
@@ -184,8 +184,8 @@ state:
 run other b
 attr a #health-disk red
 ----
-the health of a is bad: #health-disk=red
-    mend what it tells of; what sets it sets it to green then
+web must not run where other runs, which is on b [apart]; the health of a is bad: #health-disk=red
+    mend that on a; the health agent then sets the attribute to green
     web starts on a
 
 # It prefers where it is.
@@ -352,11 +352,11 @@ run ip a
 run web a
 ----
 ----
-and home 100 and cli-prefer-ip INFINITY speaks for a, and nothing for b
-    mainstay resource move shop b
-    
 and an operator's "resource move" still holds ip on a [cli-prefer-ip]
     mainstay resource clear ip
+    
+and home 100 and cli-prefer-ip INFINITY speaks for a, and nothing for b
+    mainstay resource move shop b
     
 ----
 ----

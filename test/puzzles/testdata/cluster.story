@@ -63,7 +63,7 @@ mainstay explain web
 web does not run: this partition has no quorum, so it starts nothing (no-quorum-policy=freeze)
 cure: bring back n2 and n3
 then web starts on n1
-next: Start web ( n1 ) due to quorum freeze (blocked)
+next: Start web ( n1 ) due to no quorum (blocked)
 web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
   n1: 0
   n2: 0
@@ -172,7 +172,7 @@ primitive big ocf:heartbeat:VirtualDomain utilization memory=3500
 ask
 mainstay explain big
 ----
-big does not run: big needs 3500 memory: n1 has 1096 of 4096 left, n2 has 2048 of 2048 left
+big does not run: big needs 3500 memory: n1 has 1096 of 4096 left beside small, n2 has 2048 of 2048 left
 cure: stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization n1 set memory 6500
 then big starts on n1
 big (ocf:heartbeat:VirtualDomain) is stopped; its scores, and what they are made of:
@@ -202,7 +202,8 @@ mainstay explain web
 mainstay explain n1
 ----
 web does not run: the health of n1 is bad: #health-smart=red
-cure: mend what it tells of; what sets it sets it to green then
+  the configuration forbids web on n2 [web-1]
+cure: mend that on n1; the health agent then sets the attribute to green
 then web starts on n1
 web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
   n1: -INFINITY
@@ -210,7 +211,7 @@ web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
   n2: -INFINITY
       -INFINITY  location constraint [web-1]
 n1 takes no services: the health of n1 is bad: #health-smart=red
-cure: mend what it tells of; what sets it sets it to green then
+cure: mend that on n1; the health agent then sets the attribute to green
 then web starts on n1
 
 # The ticket is at the other site.
@@ -230,7 +231,7 @@ web does not run: db needs ticket payments, which this site does not have [db-ne
   web starts after db [web-db]
 cure: if booth manages it: mainstay ticket grant payments; else, once no other site uses it: crm_ticket --ticket payments --grant --force
 then db starts on n1; web starts on n2
-next: Start web ( n1 ) due to unrunnable db start (blocked)
+next: Start web ( n1 ) due to the start of db, which cannot be done (blocked)
 web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
   -INFINITY  it waits for db
   n1: 0
@@ -259,6 +260,8 @@ mainstay explain never-2
 mainstay explain n1
 ----
 web does not run: n1 is in standby
+  web runs only with ip [web-ip]
+  the configuration forbids ip on n2 [never-2]
 cure: mainstay node online n1
 then ip and web start on n1
 web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
@@ -288,6 +291,7 @@ ask
 mainstay explain b
 ----
 b does not run: n2 is in standby
+  b must not run where a runs, which is on n1 [apart]
 cure: mainstay node online n2
 then b starts on n2
 b (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
@@ -310,7 +314,7 @@ mainstay explain wbe
 mainstay explain n2
 mainstay explain n9
 ----
-web runs on n1
+web runs on n1: no other node has a better score
 web (ocf:heartbeat:nginx) is started on n1; its scores, and what they are made of:
 * n1: 0
   n2: 0

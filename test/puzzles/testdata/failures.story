@@ -38,7 +38,7 @@ api does not run: start of db failed on n1 at 03:12:00: "cannot open /var/lib/pg
   api starts after db [api-after-db]
 cure: mend what the agent complains of, then: mainstay resource cleanup db
 then db starts on n1; api and front start on n2
-next: Start api ( n1 ) due to unrunnable db start (blocked)
+next: Start api ( n1 ) due to the start of db, which cannot be done (blocked)
 api (ocf:heartbeat:anything) is stopped; its scores, and what they are made of:
   -INFINITY  it waits for db
   n1: 0
@@ -212,7 +212,7 @@ fs is stuck on n1: stop of db failed on n1 at 03:12:00: "server does not shut do
   fs waits for db
 cure: mend what the agent complains of, then: mainstay resource cleanup db
 then fs and db move from n1 to n2
-next: Stop fs ( n1 ) due to unrunnable db stop (blocked)
+next: Stop fs ( n1 ) due to the stop of db, which cannot be done (blocked)
 fs (ocf:heartbeat:Filesystem) is started on n1; its scores, and what they are made of:
   -INFINITY  it waits for db
   -INFINITY  it has to stop first where it is, and cannot
@@ -352,7 +352,7 @@ timeout db n1
 ask
 mainstay explain db
 ----
-db runs on n1; it was restarted there after its monitor failed at 03:12:00: it did not end in time (timeout)
+db runs on n1: no other node has a better score; it was restarted there after its monitor failed at 03:12:00: it did not end in time (timeout)
 db (ocf:heartbeat:pgsql) is started on n1; its scores, and what they are made of:
 * n1: 0
   n2: 0

@@ -18,14 +18,18 @@ mainstay explain db
 mainstay explain db n1
 mainstay explain power
 ----
-web runs on n2; it is about to be restarted: db, which it depends on, starts anew
-next: Restart web ( n2 ) due to required db start
+web runs on n2; it is about to be restarted: db, which it depends on, starts anew; that waits until n3 is cut off: it vanished: no link to it answered any more; power is to cut n3 off
+cure: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
+then db starts on n2
+next: Restart web ( n2 ) due to the start of db
 web (ocf:heartbeat:nginx) is started on n2; its scores, and what they are made of:
   db, which it depends on, starts anew
   n1: 0
 * n2: 0
   n3: 0
       -INFINITY  the node is to be cut off first
+# mainstay fence confirm n3
+=> db starts on n2; web restarts on n2, away 5.5 s; nothing else is touched
 db waits until n3, where it ran, is cut off: it vanished: no link to it answered any more; power is to cut n3 off
 cure: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
 then db starts on n2
@@ -36,15 +40,13 @@ db (ocf:heartbeat:pgsql) is started on n3; its scores, and what they are made of
       -INFINITY  the node is to be cut off first
   n1: 0
   n2: 0
-# mainstay fence confirm n3
-=> db starts on n2; web restarts on n2, away 5.5 s; nothing else is touched
 db waits until n3, where it ran, is cut off: it vanished: no link to it answered any more; power is to cut n3 off
 cure: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
 then db starts on n2
 next: Move db ( n3 -> n2 )
 db (ocf:heartbeat:pgsql) is started on n3; its scores, and what they are made of:
   n1: 0
-power runs on n1
+power runs on n1: no other node has a better score
 power (stonith:fence_ipmilan) is started on n1; its scores, and what they are made of:
 * n1: 0
   n2: 0
@@ -114,7 +116,7 @@ web does not run: vm is told to be stopped (target-role=Stopped)
   guest is a guest node, which vm runs
 cure: mainstay resource start vm
 then vm and guest start on n1; web starts on guest
-next: Start web ( guest ) due to unrunnable guest start (blocked)
+next: Start web ( guest ) due to the start of guest, which cannot be done (blocked)
 web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
   -INFINITY  it waits for vm
   -INFINITY  it waits for guest
@@ -131,7 +133,7 @@ web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
 => vm starts on n1; web starts on guest; guest starts on n1; nothing else is touched
 guest takes no services: guest is not connected
 cure: see what explain says of vm
-next: Start web ( guest ) due to unrunnable guest start (blocked)
+next: Start web ( guest ) due to the start of guest, which cannot be done (blocked)
 
 # A rule keeps it away during the day.
 cluster
@@ -272,13 +274,13 @@ settle
 ask
 mainstay explain web
 ----
-web does not run: the configuration forbids disk on nodes where san ne ok [off]: n1 has san=broken, n2 has san=broken, n3 has san=broken
+web does not run: the configuration forbids disk on nodes where san is not ok [off]: n1 has san=broken, n2 has san=broken, n3 has san=broken
   web starts after api [api-web]
   api starts after db [db-api]
   db runs only with disk [db-disk]
 cure: mend what sets san
 then disk and db start on n1; api starts on n2; web starts on n3
-next: Start web ( n2 ) due to unrunnable api start (blocked)
+next: Start web ( n2 ) due to the start of api, which cannot be done (blocked)
 web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
   -INFINITY  it waits for api
   n1: 0
@@ -404,7 +406,7 @@ db (ocf:heartbeat:pgsql) is started on n1, failed; its scores, and what they are
   n2: 0
   n3: 0
 web runs on n2; it is about to be restarted: db, which it depends on, starts anew
-next: Restart web ( n2 ) due to required db start
+next: Restart web ( n2 ) due to the start of db
 web (ocf:heartbeat:nginx) is started on n2; its scores, and what they are made of:
   db, which it depends on, starts anew
   n1: 0
@@ -496,6 +498,6 @@ mainstay explain web
 the start of db on n1 is under way since 03:12:00, and may take 2m0s
 db (ocf:heartbeat:pgsql) is started on n1; its scores, and what they are made of:
 * n1: 0
-web runs on n1
+web runs on n1: no other node has a better score
 web (ocf:heartbeat:nginx) is started on n1; its scores, and what they are made of:
 * n1: 0

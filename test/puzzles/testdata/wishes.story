@@ -107,7 +107,7 @@ primitive web ocf:heartbeat:nginx op monitor interval=10s
 ask
 mainstay explain web
 ----
-web does not run: web is told to be stopped (target-role=Stopped)
+web does not run: web is told to be stopped (target-role=Stopped in rsc_defaults)
 cure: mainstay resource start web
 then web starts on n1
 web (ocf:heartbeat:nginx) is stopped, disabled; its scores, and what they are made of:
@@ -180,7 +180,7 @@ web (ocf:heartbeat:nginx) is started on n1, failed, unmanaged; its scores, and w
 => web starts on n2; nothing else is touched
 # mainstay node ready n1
 => web is recovered on n1, away 1.0 s; nothing else is touched
-n1 takes no services: n1 is in maintenance
+n1 takes no services: n1 is in maintenance; web will stay there: mainstay explain web
 cure: mainstay node ready n1
 then web is restarted on n1
 

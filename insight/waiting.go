@@ -1,0 +1,154 @@
+package insight
+
+import (
+	"fmt"
+	"slices"
+
+	"mainstay/cib"
+	"mainstay/fence"
+	"mainstay/graph"
+	"mainstay/ops"
+	"mainstay/sched"
+	"mainstay/sched/report"
+	"mainstay/sched/whatif"
+	"mainstay/status"
+)
+
+// awaited finds an action that the start or promotion of a resource has to wait for, directly
+// or not; nil if none is of that kind.
+func awaited(g *graph.Graph, r *status.Resource, is func(*graph.Action) bool) *graph.Action {
+	unseen := map[int]*graph.Action{}
+	var queue []*graph.Action
+	for _, a := range g.Actions {
+		if (a.Task == "start" || a.Task == "promote") && a.Rsc != nil && (plainID(a.Rsc.ID) == r.BaseID || within(r, a.Rsc.ID)) {
+			queue = append(queue, a)
+		} else {
+			unseen[a.ID] = a
+		}
+	}
+	for ; len(queue) > 0; queue = queue[1:] {
+		if is(queue[0]) {
+			return queue[0]
+		}
+		for _, id := range queue[0].Inputs {
+			if a := unseen[id]; a != nil {
+				queue = append(queue, a)
+				delete(unseen, id)
+			}
+		}
+	}
+	return nil
+}
+
+// circles answers for what never starts because orders wait for each other.
+func (x *explainer) circles(r *status.Resource, out *ops.Explanation) bool {
+	caught := func(g *graph.Graph) bool {
+		loop := g.Loop()
+		return len(loop) > 0 && awaited(g, r, func(a *graph.Action) bool { return slices.Contains(loop, a) }) != nil
+	}
+	if !caught(x.r.Graph) {
+		return false
+	}
+	id, text := cib.OrderLoop(x.in.CIB.Child("configuration"), true)
+	if id == "" {
+		return false
+	}
+	out.Answer = r.ID + " cannot start: " + text
+	in := x.in
+	in.CIB = whatif.Without(in.CIB, id)
+	if after := sched.Schedule(in); !caught(after.Graph) {
+		command := "mainstay crm configure delete " + id
+		out.Why = &ops.Obstacles{Question: "why it does not start", List: []ops.Obstacle{{About: []string{}, Text: text,
+			Cure: "remove the order that is wrong; if it is this one: " + command, Command: command, Then: r.ID + " starts on " + all(whatif.Place(after, r.ID))}}}
+	}
+	return true
+}
+
+// lost answers for what ran on nodes that are to be cut off: all else waits for that.
+func (x *explainer) lost(r *status.Resource, out *ops.Explanation) bool {
+	var peril *report.Peril
+	for i, p := range x.r.Perils {
+		if slices.Contains(x.r.Status.Active(r.ID, ""), p.Node) && (peril == nil || p.Node == x.node) {
+			peril = &x.r.Perils[i]
+		}
+	}
+	if peril == nil || r.Kind == status.Clone && x.node != peril.Node {
+		return false
+	}
+	o := x.cutOff(peril.Node)
+	out.Answer = fmt.Sprintf("%s waits until %s, where it ran, is cut off: %s; %s", r.ID, peril.Node, x.peril(*peril), o.Text)
+	out.Why = &ops.Obstacles{Question: "why nobody takes over yet", List: []ops.Obstacle{o}}
+	return true
+}
+
+// afterFencing adds to an answer that the planned start of a resource waits for the fencing of
+// a node on which it did not run.
+func (x *explainer) afterFencing(r *status.Resource, out *ops.Explanation) {
+	for _, p := range x.r.Perils {
+		if awaited(x.r.Graph, r, func(a *graph.Action) bool { return a.Task == "stonith" && a.Node == p.Node }) != nil {
+			o := x.cutOff(p.Node)
+			out.Answer += fmt.Sprintf("; that waits until %s is cut off: %s; %s", p.Node, x.peril(p), o.Text)
+			out.Why = &ops.Obstacles{Question: "why it waits", List: []ops.Obstacle{o}}
+			return
+		}
+	}
+}
+
+// peril says why a node is to be cut off, with the agent's words if a failure is behind it.
+func (x *explainer) peril(p report.Peril) string {
+	text := p.Kind.Words(p.Resource)
+	for i, f := range slices.Backward(x.r.Status.Failures) {
+		if f.Node == p.Node && plainID(f.Resource) == plainID(p.Resource) {
+			return fmt.Sprintf("%s (its %s at %s: %s)", text, f.Task, x.clock(f.LastChange), whatif.Words(&x.r.Status.Failures[i]))
+		}
+	}
+	return text
+}
+
+// stoppedDevice is a fence device that could cut a node off if it were not told to be stopped.
+func stoppedDevice(s fence.Setup, node string) string {
+	for _, d := range s.Devices {
+		if d.Disabled {
+			d.Disabled = false
+			if s.Devices = []fence.Device{d}; len(s.For(node)) > 0 {
+				return d.ID
+			}
+		}
+	}
+	return ""
+}
+
+// cutOff tells how a node will be cut off, or why it cannot be.
+func (x *explainer) cutOff(node string) ops.Obstacle {
+	devices := fence.FromCIB(x.in.CIB)
+	list := each(devices.For(node), func(d fence.Device) string { return d.ID })
+	confirm := "mainstay fence confirm " + node
+	o := ops.Obstacle{About: []string{}, Command: confirm, Cure: "bring " + node + " back; or, once you have seen that it is off: " + confirm,
+		Then: x.after(Off(x.in.CIB, node))}
+	if slices.ContainsFunc(x.r.Status.Nodes, func(n status.Node) bool { return n.Name == node && n.Online }) {
+		o.Cure = "if nothing else does it, switch " + node + " off, then: " + confirm
+	}
+	switch stopped := stoppedDevice(devices, node); {
+	case !devices.Enabled:
+		o.Text = "fencing is switched off, so nothing can cut " + node + " off"
+	case len(list) == 0 && devices.Watchdog > 0:
+		o.Text = fmt.Sprintf("%s is believed to be off %s after it fell silent, by its own watchdog", node, devices.Watchdog)
+	case len(list) == 0 && stopped != "":
+		o.Text = stopped + ", the fence device for " + node + ", is told to be stopped (target-role=Stopped)" + x.doer(stopped)
+		o.Command = "mainstay resource start " + stopped
+		o.Cure, o.Then = o.Command, node+" is cut off"
+	case len(list) == 0:
+		o.Text = "no fence device can cut " + node + " off"
+	case x.r.Status.Quorate:
+		o.Text = few(list) + " is to cut " + node + " off"
+	default:
+		o.Text = "this partition has no quorum, so it may not cut " + node + " off"
+	}
+	for _, f := range x.live.Fencing {
+		if f.Node == node && f.Done && !f.OK {
+			o.Text += fmt.Sprintf("; %s tried at %s and failed: %s", f.Device, f.Ended.Format("15:04:05"), f.Output)
+			break
+		}
+	}
+	return o
+}

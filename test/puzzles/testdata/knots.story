@@ -1,0 +1,1022 @@
+# The last member of a group failed too often on the preferred node, and took the group along.
+cluster
+property stonith-enabled=false
+primitive ip ocf:heartbeat:Dummy op monitor interval=10s
+primitive app ocf:heartbeat:Dummy op monitor interval=10s meta migration-threshold=1
+group g ip app
+location g-home g 100: n1
+----
+
+after
+inject -i app_monitor_10000@n1=1
+said app n1 out of memory
+settle
+----
+
+ask
+mainstay explain g
+mainstay explain ip
+mainstay explain ip n1
+----
+g runs on n2, although it prefers n1 [g-home]: monitor of app failed on n1 at 03:12:00: "out of memory"; one failure is enough to leave a node (migration-threshold=1)
+cure: mend what the agent complains of, then: mainstay resource cleanup app
+then ip and app move from n2 to n1
+g (group) is active on n2; its scores, and what they are made of:
+  n1: 100
+      +100  location constraint [g-home]
+* n2: 0
+  n3: 0
+  ip (ocf:heartbeat:Dummy) is started on n2
+  * n2: 0
+    n3: 0
+    n1: -INFINITY
+        +100  location constraint [g-home]
+  app (ocf:heartbeat:Dummy) is started on n2
+  * n2: 0
+    n1: -INFINITY
+        -INFINITY  it failed there as often as it may (migration-threshold)
+    n3: -INFINITY
+        -INFINITY  it runs only with ip
+# mainstay resource cleanup app
+=> ip moves from n2 to n1, away 0.1 s; app moves from n2 to n1, away 0.2 s; nothing else is touched
+ip runs on n2, although it prefers n1 [g-home]: monitor of app failed on n1 at 03:12:00: "out of memory"; one failure is enough to leave a node (migration-threshold=1)
+  ip goes where app can run, too (group g)
+cure: mend what the agent complains of, then: mainstay resource cleanup app
+then ip and app move from n2 to n1
+ip (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+* n2: 0
+  n3: 0
+  n1: -INFINITY
+      +100  location constraint [g-home]
+ip runs on n2, not on n1: monitor of app failed on n1 at 03:12:00: "out of memory"; one failure is enough to leave a node (migration-threshold=1)
+  ip goes where app can run, too (group g)
+cure: mend what the agent complains of, then: mainstay resource cleanup app
+then ip and app move from n2 to n1
+ip (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+  n1: -INFINITY
+      +100  location constraint [g-home]
+
+# What depends on the database is banned from its node, and drags it away.
+cluster
+property stonith-enabled=false
+primitive db ocf:heartbeat:Dummy op monitor interval=10s
+primitive report ocf:heartbeat:Dummy op monitor interval=10s
+location db-home db 100: n1
+colocation report-with-db inf: report db
+location report-off-n1 report -inf: n1
+----
+
+ask
+mainstay explain db
+mainstay explain db n1
+----
+db runs on n2, although it prefers n1 [db-home]: the configuration forbids report on n1 [report-off-n1]
+  db goes where report can run, too [report-with-db]
+cure: if that is no longer wanted: mainstay crm configure delete report-off-n1
+then db and report move from n2 to n1
+db (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+* n2: 0
+  n3: 0
+  n1: -INFINITY
+      +100  location constraint [db-home]
+# mainstay crm configure delete report-off-n1
+=> db moves from n2 to n1, away 0.1 s; report moves from n2 to n1, away 0.1 s; nothing else is touched
+db runs on n2, not on n1: the configuration forbids report on n1 [report-off-n1]
+  db goes where report can run, too [report-with-db]
+cure: if that is no longer wanted: mainstay crm configure delete report-off-n1
+then db and report move from n2 to n1
+db (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+  n1: -INFINITY
+      +100  location constraint [db-home]
+
+# Three services exclude each other by a set, and two nodes are left.
+cluster
+property stonith-enabled=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+primitive b ocf:heartbeat:Dummy op monitor interval=10s
+primitive c ocf:heartbeat:Dummy op monitor interval=10s
+colocation apart -inf: a b c
+----
+
+after
+configure node 3: n3 attributes standby=on
+settle
+----
+
+ask
+mainstay explain c
+mainstay explain a
+mainstay explain apart
+----
+c does not run: n3 is in standby
+  c must not run where a runs, which is on n1 [apart]
+cure: mainstay node online n3
+then c starts on n3
+c (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  n3: 0
+      -INFINITY  the node is in standby
+  n1: -INFINITY
+      -INFINITY  it must not run with a [apart-0]
+  n2: -INFINITY
+      -INFINITY  it must not run with b [apart-0]
+# mainstay node online n3
+=> c starts on n3; nothing else is touched
+a runs on n1: no other node has a better score
+a (ocf:heartbeat:Dummy) is started on n1; its scores, and what they are made of:
+* n1: 0
+  n2: 0
+  n3: -INFINITY
+      -INFINITY  the node is in standby
+apart keeps a, b and c apart; without it c starts on n1
+
+# A service with a higher priority took the room.
+cluster
+property stonith-enabled=false
+node 1: n1 utilization memory=8
+node 2: n2 utilization memory=8
+property placement-strategy=utilization
+primitive a ocf:heartbeat:Dummy op monitor interval=10s utilization memory=6
+primitive b ocf:heartbeat:Dummy op monitor interval=10s utilization memory=6
+----
+
+after
+configure primitive c ocf:heartbeat:Dummy op monitor interval=10s utilization memory=6 meta priority=10
+settle
+----
+
+ask
+mainstay explain b
+mainstay explain a
+----
+b does not run: b needs 6 memory: n1 has 2 of 8 left beside c, n2 has 2 of 8 left beside a
+cure: stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization n1 set memory 12
+then b starts on n1
+b (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  n1: 0
+      -INFINITY  the node has not enough left of what it needs (utilization)
+  n2: 0
+      -INFINITY  the node has not enough left of what it needs (utilization)
+# mainstay crm node utilization n1 set memory 12
+=> b starts on n1; nothing else is touched
+a runs on n2, the only node that can take it (on n1: the node has not enough left of what it needs (utilization))
+a (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+  n1: 0
+      -INFINITY  the node has not enough left of what it needs (utilization)
+* n2: 0
+
+# Each member of a group fits, the group does not.
+cluster
+property stonith-enabled=false
+node 1: n1 utilization cpu=4
+node 2: n2 utilization cpu=4
+property placement-strategy=balanced
+primitive a ocf:heartbeat:Dummy op monitor interval=10s utilization cpu=3
+primitive b ocf:heartbeat:Dummy op monitor interval=10s utilization cpu=3
+group g a b
+----
+
+ask
+mainstay explain b
+mainstay explain g
+----
+b does not run: b needs 3 cpu: n1 has 1 of 4 left beside a
+cure: stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization n1 set cpu 6
+then b starts on n1
+b (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  n1: 0
+      -INFINITY  the node has not enough left of what it needs (utilization)
+  n2: -INFINITY
+      -INFINITY  it runs only with a
+# mainstay crm node utilization n1 set cpu 6
+=> b starts on n1; nothing else is touched
+g runs on n1 without b: b needs 3 cpu: n1 has 1 of 4 left beside a
+cure: stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization n1 set cpu 6
+then b starts on n1
+g (group) is active on n1; its scores, and what they are made of:
+* n1: 0
+  n2: 0
+  a (ocf:heartbeat:Dummy) is started on n1
+  * n1: 0
+    n2: 0
+  b (ocf:heartbeat:Dummy) is stopped
+    n1: 0
+        -INFINITY  the node has not enough left of what it needs (utilization)
+    n2: -INFINITY
+        -INFINITY  it runs only with a
+
+# Two orders wait for each other.
+cluster
+property stonith-enabled=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+primitive b ocf:heartbeat:Dummy op monitor interval=10s meta target-role=Started
+----
+
+after
+configure primitive c ocf:heartbeat:Dummy op monitor interval=10s
+configure primitive d ocf:heartbeat:Dummy op monitor interval=10s
+configure order c-d Mandatory: c d
+configure order d-c Mandatory: d c
+----
+
+ask
+mainstay explain c
+----
+c cannot start: orders c-d, d-c wait for each other: d before c before d
+cure: remove the order that is wrong; if it is this one: mainstay crm configure delete c-d
+then c starts on n3
+next: Start c ( n3 )
+c (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  n1: 0
+  n2: 0
+  n3: 0
+# mainstay crm configure delete c-d
+=> c starts on n3; d starts on n1; nothing else is touched
+
+# A ban is written with a pattern, and a tag.
+cluster
+property stonith-enabled=false
+primitive web1 ocf:heartbeat:Dummy op monitor interval=10s
+primitive web2 ocf:heartbeat:Dummy op monitor interval=10s
+primitive job ocf:heartbeat:Dummy op monitor interval=10s
+tag batch job
+location no-web /^web/ rule -inf: #uname ne n3
+location no-batch batch rule -inf: defined #uname
+----
+
+after
+configure node 3: n3 attributes standby=on
+settle
+----
+
+ask
+mainstay explain web1
+mainstay explain job
+mainstay explain no-web
+----
+web1 does not run: n3 is in standby
+  the configuration forbids web1 on nodes where the name is not n3 [no-web]
+cure: mainstay node online n3
+then web1 and web2 start on n3
+web1 (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  n3: 0
+      -INFINITY  the node is in standby
+  n1: -INFINITY
+      -INFINITY  location constraint [no-web]
+  n2: -INFINITY
+      -INFINITY  location constraint [no-web]
+# mainstay node online n3
+=> web1 starts on n3; web2 starts on n3; nothing else is touched
+job does not run: the configuration forbids job on nodes where the name is set [no-batch]
+cure: if that is no longer wanted: mainstay crm configure delete no-batch
+then job starts on n1
+job (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  n1: -INFINITY
+      -INFINITY  location constraint [no-batch]
+  n2: -INFINITY
+      -INFINITY  location constraint [no-batch]
+  n3: -INFINITY
+      -INFINITY  location constraint [no-batch]
+      -INFINITY  the node is in standby
+# mainstay crm configure delete no-batch
+=> job starts on n1; nothing else is touched
+no-web gives resources named like ^web the score -INFINITY where the name is not n3; without it web1 starts on n1; web2 starts on n2
+
+# The template says that it is to be stopped.
+cluster
+property stonith-enabled=false
+rsc_template base ocf:heartbeat:Dummy meta target-role=Stopped
+primitive a @base
+----
+
+ask
+mainstay explain a
+----
+a does not run: a is told to be stopped (target-role=Stopped in template base)
+cure: mainstay resource start a
+then a starts on n1
+a (ocf:heartbeat:Dummy) is stopped, disabled; its scores, and what they are made of:
+  n1: -INFINITY
+      -INFINITY  it is to be stopped (target-role)
+  n2: -INFINITY
+      -INFINITY  it is to be stopped (target-role)
+  n3: -INFINITY
+      -INFINITY  it is to be stopped (target-role)
+# mainstay resource start a
+=> a starts on n1; nothing else is touched
+
+# Two constraints contradict each other.
+cluster
+property stonith-enabled=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+primitive b ocf:heartbeat:Dummy op monitor interval=10s
+location a-only-n1 a rule -inf: #uname ne n1
+location b-only-n2 b rule -inf: #uname ne n2
+colocation b-with-a inf: b a
+----
+
+ask
+mainstay explain b
+----
+b does not run: the configuration forbids b on nodes where the name is not n2 [b-only-n2]; the configuration forbids a on nodes where the name is not n1 [a-only-n1]
+why it does not run; any one of these cures would do:
+  the configuration forbids b on nodes where the name is not n2 [b-only-n2]
+    cure: if that is no longer wanted: mainstay crm configure delete b-only-n2
+    then b starts on n1
+  b runs only with a [b-with-a], and
+  the configuration forbids a on nodes where the name is not n1 [a-only-n1]
+    cure: if that is no longer wanted: mainstay crm configure delete a-only-n1
+    then a moves from n1 to n2; b starts on n2
+b (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  n1: -INFINITY
+      -INFINITY  location constraint [b-only-n2]
+  n2: -INFINITY
+      -INFINITY  it runs only with a [b-with-a]
+  n3: -INFINITY
+      -INFINITY  location constraint [b-only-n2]
+# mainstay crm configure delete b-only-n2
+=> b starts on n1; nothing else is touched
+# mainstay crm configure delete a-only-n1
+=> a moves from n1 to n2, away 0.1 s; b starts on n2; nothing else is touched
+
+# The attribute that a rule asks for has a typing error.
+cluster
+property stonith-enabled=false
+node 1: n1 attributes storage=SSD
+node 2: n2 attributes storge=ssd
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+location fast a rule -inf: not_defined storage or storage ne ssd2
+----
+
+ask
+mainstay explain a
+----
+a does not run: the configuration forbids a on nodes where storage is not set or storage is not ssd2 [fast]: n1 has storage=SSD, n2 has no storage
+cure: mend what sets storage
+then a starts on n1
+a (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  n1: -INFINITY
+      -INFINITY  location constraint [fast]
+  n2: -INFINITY
+      -INFINITY  location constraint [fast]
+
+# The agent forbids the promotion: its score is -INFINITY.
+cluster
+property stonith-enabled=false
+primitive db ocf:pacemaker:Stateful op monitor interval=10s role=Promoted op monitor interval=11s role=Unpromoted
+clone dbs db meta promotable=true
+----
+
+after
+attribute n1 master-db -INFINITY
+attribute n2 master-db -INFINITY
+attribute n3 master-db -1
+settle
+----
+
+ask
+mainstay explain dbs
+mainstay explain dbs n2
+----
+no instance of dbs is promoted: the agent of db does not allow its promotion: it has set master-db to -INFINITY on n1, -INFINITY on n2 and -1 on n3
+cure: look at the agent's messages there: it gives a promotion score once its data are good
+then db is promoted on n1
+dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+* n1: 0
+* n2: 0
+* n3: 0
+  db (ocf:pacemaker:Stateful) is unpromoted on n1
+  db (ocf:pacemaker:Stateful) is unpromoted on n2
+  db (ocf:pacemaker:Stateful) is unpromoted on n3
+dbs runs on n2, but is not promoted there: the agent of db does not allow its promotion: it has set master-db to -INFINITY on n2
+cure: look at the agent's messages there: it gives a promotion score once its data are good
+then db is promoted on n2
+dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+* n2: 0
+  db (ocf:pacemaker:Stateful) is unpromoted on n1
+  db (ocf:pacemaker:Stateful) is unpromoted on n2
+  db (ocf:pacemaker:Stateful) is unpromoted on n3
+
+# The promotion failed, and another instance took over.
+cluster
+property stonith-enabled=false
+primitive db ocf:pacemaker:Stateful op monitor interval=10s role=Promoted op monitor interval=11s role=Unpromoted meta migration-threshold=1
+clone dbs db meta promotable=true
+----
+
+after
+attribute n1 master-db 10
+attribute n2 master-db 5
+settle -F db_promote_0@n1=1
+said db n1 replication lag too large
+settle
+----
+
+ask
+mainstay explain dbs
+mainstay explain dbs n1
+----
+dbs runs on n2 and n3, promoted on n2, not on n1: promote of db failed on n1 at 03:12:00: "replication lag too large"; one failure is enough to leave a node (migration-threshold=1)
+cure: mend what the agent complains of, then: mainstay resource cleanup db
+then db is demoted on n2; db is promoted on n1
+dbs (clone) is active on n2, active on n3; its scores, and what they are made of:
+* n2: 0
+* n3: 0
+  n1: -INFINITY
+      -INFINITY  it failed there as often as it may (migration-threshold)
+  db (ocf:pacemaker:Stateful) is promoted on n2
+  db (ocf:pacemaker:Stateful) is unpromoted on n3
+  db (ocf:pacemaker:Stateful) is stopped
+# mainstay resource cleanup db
+=> db:0 is demoted on n2; db:2 is promoted on n1; nothing else is touched
+dbs runs on n2 and n3, not on n1: promote of db failed on n1 at 03:12:00: "replication lag too large"; one failure is enough to leave a node (migration-threshold=1)
+cure: mend what the agent complains of, then: mainstay resource cleanup db
+then db is demoted on n2; db is promoted on n1
+dbs (clone) is active on n2, active on n3; its scores, and what they are made of:
+  n1: -INFINITY
+      -INFINITY  it failed there as often as it may (migration-threshold)
+  db (ocf:pacemaker:Stateful) is promoted on n2
+  db (ocf:pacemaker:Stateful) is unpromoted on n3
+  db (ocf:pacemaker:Stateful) is stopped
+
+# The address that follows the promoted instance is banned from the best node.
+cluster
+property stonith-enabled=false
+primitive db ocf:pacemaker:Stateful op monitor interval=10s role=Promoted op monitor interval=11s role=Unpromoted
+clone dbs db meta promotable=true
+primitive vip ocf:heartbeat:Dummy op monitor interval=10s
+colocation vip-with-db inf: vip dbs:Promoted
+location vip-off-n1 vip -inf: n1
+----
+
+after
+attribute n1 master-db 10
+attribute n2 master-db 5
+settle
+----
+
+ask
+mainstay explain dbs n1
+mainstay explain dbs
+----
+dbs runs on n1, but is not promoted there: the configuration forbids vip on n1 [vip-off-n1]
+  dbs goes where vip can run, too [vip-with-db]
+cure: if that is no longer wanted: mainstay crm configure delete vip-off-n1
+then db is promoted on n1; db is demoted on n2; vip moves from n2 to n1
+dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+* n1: 0
+  db (ocf:pacemaker:Stateful) is unpromoted on n1
+  db (ocf:pacemaker:Stateful) is promoted on n2
+  db (ocf:pacemaker:Stateful) is unpromoted on n3
+# mainstay crm configure delete vip-off-n1
+=> db:0 is promoted on n1; db:1 is demoted on n2; vip moves from n2 to n1, away 0.1 s; nothing else is touched
+dbs runs on n1, n2 and n3, promoted on n2, although its agent prefers n1: the configuration forbids vip on n1 [vip-off-n1]
+  dbs goes where vip can run, too [vip-with-db]
+cure: if that is no longer wanted: mainstay crm configure delete vip-off-n1
+then db is promoted on n1; db is demoted on n2; vip moves from n2 to n1
+dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+* n1: 0
+* n2: 0
+* n3: 0
+  db (ocf:pacemaker:Stateful) is unpromoted on n1
+  db (ocf:pacemaker:Stateful) is promoted on n2
+  db (ocf:pacemaker:Stateful) is unpromoted on n3
+
+# DRBD's fence handler left its constraint behind.
+cluster
+property stonith-enabled=false
+primitive drbd ocf:pacemaker:Stateful op monitor interval=10s role=Promoted op monitor interval=11s role=Unpromoted
+clone ms drbd meta promotable=true
+primitive fs ocf:heartbeat:Dummy op monitor interval=10s
+colocation fs-on-drbd inf: fs ms:Promoted
+order fs-after Mandatory: ms:promote fs:start
+location drbd-fence-by-handler-r0-ms ms rule $role=Promoted -inf: #uname ne n1
+----
+
+after
+attribute n1 master-drbd 10
+attribute n2 master-drbd 10
+configure node 1: n1 attributes standby=on
+settle
+----
+
+ask
+mainstay explain fs
+----
+fs does not run: n1 is in standby; DRBD forbade the promoted role of drbd on n2 and n3 when replication broke, since the data there may be outdated [drbd-fence-by-handler-r0-ms]
+why it does not run; any one of these cures would do:
+  n1 is in standby
+    cure: mainstay node online n1
+    then drbd is promoted on n1; fs starts on n1
+  fs runs only with ms in role Promoted [fs-on-drbd], and
+  DRBD forbade the promoted role of drbd on n2 and n3 when replication broke, since the data there may be outdated [drbd-fence-by-handler-r0-ms]
+    cure: let DRBD connect and catch up (drbdadm status), and it removes the constraint; to delete it by hand may lose data
+    then drbd is promoted on n2; fs starts on n2
+fs (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  n1: -INFINITY
+      -INFINITY  it runs only with ms [fs-on-drbd]
+      -INFINITY  the node is in standby
+  n2: -INFINITY
+      -INFINITY  it runs only with ms [fs-on-drbd]
+  n3: -INFINITY
+      -INFINITY  it runs only with ms [fs-on-drbd]
+# mainstay node online n1
+=> drbd:2 is promoted on n1; fs starts on n1; nothing else is touched
+
+# It was told to stop and still runs: the cluster is in maintenance.
+cluster
+property stonith-enabled=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+----
+
+after
+configure property maintenance-mode=true
+configure primitive a ocf:heartbeat:Dummy op monitor interval=10s meta target-role=Stopped
+settle
+----
+
+ask
+mainstay explain a
+----
+a still runs on n1, although it is told to be stopped: the whole cluster is in maintenance: it neither starts nor stops anything (maintenance-mode=true)
+cure: mainstay crm configure property maintenance-mode=false
+then a stops on n1
+a (ocf:heartbeat:Dummy) is started on n1, unmanaged, disabled; its scores, and what they are made of:
+* n1: -INFINITY
+      +INFINITY  it runs there, and the cluster does not manage it
+      -INFINITY  it is to be stopped (target-role)
+  n2: -INFINITY
+      -INFINITY  it is to be stopped (target-role)
+  n3: -INFINITY
+      -INFINITY  it is to be stopped (target-role)
+# mainstay crm configure property maintenance-mode=false
+=> a stops on n1; nothing else is touched
+
+# It was told to stop and still runs: what comes after it could not be stopped.
+cluster
+property stonith-enabled=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+primitive b ocf:heartbeat:Dummy op monitor interval=10s
+group g a b
+----
+
+after
+configure primitive a ocf:heartbeat:Dummy op monitor interval=10s meta target-role=Stopped
+settle -F b_stop_0@n1=1
+said b n1 device is busy
+----
+
+ask
+mainstay explain a
+----
+a is stuck on n1: stop of b failed on n1 at 03:12:00: "device is busy"; since then the cluster leaves it alone
+  a waits for b
+cure: mend what the agent complains of, then: mainstay resource cleanup b
+then a and b stop on n1
+next: Stop a ( n1 ) (blocked)
+a (ocf:heartbeat:Dummy) is started on n1, disabled; its scores, and what they are made of:
+  -INFINITY  it waits for b
+* n1: -INFINITY
+      -INFINITY  it is to be stopped (target-role)
+  n2: -INFINITY
+      -INFINITY  it is to be stopped (target-role)
+  n3: -INFINITY
+      -INFINITY  it is to be stopped (target-role)
+# mainstay resource cleanup b
+=> a stops on n1; b stops on n1; nothing else is touched
+
+# A node vanished with nothing on it, and a new service does not start.
+cluster
+primitive power stonith:fence_dummy params pcmk_host_list="n1 n2"
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+----
+
+after
+lose n3
+configure primitive b ocf:heartbeat:Dummy op monitor interval=10s
+----
+
+ask
+mainstay explain b
+----
+b is about to start on n1; that waits until n3 is cut off: it vanished: no link to it answered any more; no fence device can cut n3 off
+cure: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
+next: Start b ( n1 )
+b (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  n1: 0
+  n2: 0
+  n3: 0
+      -INFINITY  the node is to be cut off first
+# mainstay fence confirm n3
+=> b starts on n1; nothing else is touched
+
+# What depends on a service of a lost node waits, too.
+cluster
+primitive power stonith:fence_dummy params pcmk_host_list="n1 n2"
+primitive db ocf:heartbeat:Dummy op monitor interval=10s
+primitive app ocf:heartbeat:Dummy op monitor interval=10s
+location db-home db 10: n3
+location app-home app 10: n1
+order db-app Mandatory: db app
+----
+
+after
+lose n3
+----
+
+ask
+mainstay explain app
+----
+app runs on n1; it is about to be restarted: db, which it depends on, starts anew; that waits until n3 is cut off: it vanished: no link to it answered any more; no fence device can cut n3 off
+cure: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
+then db starts on n2
+next: Restart app ( n1 ) due to the start of db
+app (ocf:heartbeat:Dummy) is started on n1; its scores, and what they are made of:
+  db, which it depends on, starts anew
+* n1: 10
+      +10  location constraint [app-home]
+  n2: 0
+  n3: 0
+      -INFINITY  the node is to be cut off first
+# mainstay fence confirm n3
+=> db starts on n2; app restarts on n1, away 0.1 s; nothing else is touched
+
+# A negative preference with a finite score keeps it off the last node.
+cluster
+property stonith-enabled=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+location rather-not a -50: n3
+----
+
+after
+configure node 1: n1 attributes standby=on
+configure node 2: n2 attributes standby=on
+settle
+----
+
+ask
+mainstay explain a
+mainstay explain a n3
+----
+a does not run: n1 is in standby; n2 is in standby
+why it does not run; any one of these cures would do:
+  a node with a negative score is not used, and the configuration gives a the score -50 on n3 [rather-not], and
+  n1 is in standby
+    cure: mainstay node online n1
+    then a starts on n1
+  n2 is in standby
+    cure: mainstay node online n2
+    then a starts on n2
+a (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  n1: 0
+      -INFINITY  the node is in standby
+  n2: 0
+      -INFINITY  the node is in standby
+  n3: -50
+      -50  location constraint [rather-not]
+# mainstay node online n1
+=> a starts on n1; nothing else is touched
+# mainstay node online n2
+=> a starts on n2; nothing else is touched
+a runs neither on n3 nor elsewhere: n1 is in standby; n2 is in standby
+why it does not run; any one of these cures would do:
+  a node with a negative score is not used, and the configuration gives a the score -50 on n3 [rather-not], and
+  n1 is in standby
+    cure: mainstay node online n1
+    then a starts on n1
+  n2 is in standby
+    cure: mainstay node online n2
+    then a starts on n2
+a (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  n3: -50
+      -50  location constraint [rather-not]
+
+# The service needs a clone on its node, and that failed there.
+cluster
+property stonith-enabled=false
+primitive dlm ocf:heartbeat:Dummy op monitor interval=10s
+clone dlms dlm meta interleave=true
+primitive vm ocf:heartbeat:Dummy op monitor interval=10s
+colocation vm-with-dlm inf: vm dlms
+order vm-after-dlm Mandatory: dlms vm
+location vm-home vm 100: n2
+----
+
+after
+inject -i dlm_monitor_10000@n2=7
+settle -F dlm_start_0@n2=1
+said dlm n2 no such module
+----
+
+ask
+mainstay explain vm
+----
+vm runs on n1, although it prefers n2 [vm-home]: start of dlm failed on n2 at 03:12:00: "no such module"; a failed start is final for a node (start-failure-is-fatal)
+  vm runs only with dlms [vm-with-dlm]
+cure: mend what the agent complains of, then: mainstay resource cleanup dlm
+then dlm starts on n2; vm moves from n1 to n2
+vm (ocf:heartbeat:Dummy) is started on n1; its scores, and what they are made of:
+* n1: 0
+  n3: 0
+  n2: -INFINITY
+      +100  location constraint [vm-home]
+      -INFINITY  it runs only with dlms [vm-with-dlm]
+# mainstay resource cleanup dlm
+=> dlm:2 starts on n2; vm moves from n1 to n2, away 0.1 s; nothing else is touched
+
+# It runs, but nobody watches it.
+cluster
+property stonith-enabled=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+primitive b ocf:heartbeat:Dummy
+primitive c ocf:heartbeat:Dummy op monitor interval=10s meta is-managed=true
+----
+
+after
+configure primitive c ocf:heartbeat:Dummy op monitor interval=10s meta is-managed=false
+settle
+----
+
+ask
+mainstay explain b
+mainstay explain c
+----
+b runs on n2: no other node has a better score
+note: b has no monitor operation that is enabled, so the cluster does not notice when it dies
+  remedy: add "op monitor interval=10s": mainstay crm configure edit b
+b (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+  n1: 0
+* n2: 0
+  n3: 0
+c runs on n3, and would be neither moved nor recovered: c is not managed: the cluster neither starts nor stops it (is-managed=false)
+cure: mainstay resource manage c
+c (ocf:heartbeat:Dummy) is started on n3, unmanaged; its scores, and what they are made of:
+* n3: INFINITY
+      +INFINITY  it runs there, and the cluster does not manage it
+  n1: 0
+  n2: 0
+# mainstay resource manage c
+=> no service is touched
+
+# By default nothing is managed.
+cluster
+property stonith-enabled=false
+rsc_defaults is-managed=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+primitive b ocf:heartbeat:Dummy op monitor interval=10s
+group g a b
+----
+
+ask
+mainstay explain b
+----
+b does not run: g is not managed: the cluster neither starts nor stops it (is-managed=false in rsc_defaults)
+cure: mainstay resource manage g
+then a and b start on n1
+b (ocf:heartbeat:Dummy) is stopped, unmanaged; its scores, and what they are made of:
+  n1: -INFINITY
+      -INFINITY  it runs only with a
+  n2: -INFINITY
+      -INFINITY  it runs only with a
+  n3: -INFINITY
+      -INFINITY  it runs only with a
+# mainstay resource manage g
+=> a starts on n1; b starts on n1; nothing else is touched
+
+# A rule stops it at night.
+cluster
+property stonith-enabled=false
+primitive a ocf:heartbeat:Dummy meta 2: rule date spec hours=0-5 target-role=Stopped meta 1: target-role=Started
+----
+
+ask
+mainstay explain a
+----
+a does not run: a is told to be stopped (target-role=Stopped while it is hours 0-5)
+cure: wait until that is over; or, if the rule is no longer wanted: mainstay resource start a
+then a starts on n1
+a (ocf:heartbeat:Dummy) is stopped, disabled; its scores, and what they are made of:
+  n1: -INFINITY
+      -INFINITY  it is to be stopped (target-role)
+  n2: -INFINITY
+      -INFINITY  it is to be stopped (target-role)
+  n3: -INFINITY
+      -INFINITY  it is to be stopped (target-role)
+# mainstay resource start a
+=> a starts on n1; nothing else is touched
+
+# A clone has more instances than nodes.
+cluster
+property stonith-enabled=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+clone as a meta clone-max=4 globally-unique=true clone-node-max=1
+----
+
+ask
+mainstay explain as
+mainstay explain a:3
+----
+as runs on n1, n2 and n3 without a:3: as may have 1 instances on a node (clone-node-max), and has them on n1, n2 and n3
+cure: if it should have more: mainstay crm resource meta as set clone-node-max 2
+then a starts on n1
+as (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+* n1: 0
+* n2: 0
+* n3: 0
+  a:0 (ocf:heartbeat:Dummy) is started on n1
+  * n1: 1
+        +1  it runs there, and stays if it can (resource-stickiness)
+    n2: 0
+    n3: 0
+  a:1 (ocf:heartbeat:Dummy) is started on n2
+  * n2: 1
+        +1  it runs there, and stays if it can (resource-stickiness)
+    n3: 0
+    n1: -INFINITY
+  a:2 (ocf:heartbeat:Dummy) is started on n3
+  * n3: 1
+        +1  it runs there, and stays if it can (resource-stickiness)
+    n1: -INFINITY
+    n2: -INFINITY
+  a:3 (ocf:heartbeat:Dummy) is stopped
+    n1: -INFINITY
+    n2: -INFINITY
+    n3: -INFINITY
+# mainstay crm resource meta as set clone-node-max 2
+=> a:3 starts on n1; nothing else is touched
+a:3 does not run: as may have 1 instances on a node (clone-node-max), and has them on n1, n2 and n3
+cure: if it should have more: mainstay crm resource meta as set clone-node-max 2
+then a starts on n1
+a:3 (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  n1: -INFINITY
+  n2: -INFINITY
+  n3: -INFINITY
+
+# Too few instances run for what comes after the clone.
+cluster
+property stonith-enabled=false
+primitive gal ocf:heartbeat:Dummy op monitor interval=10s
+clone gals gal meta clone-min=3
+primitive api ocf:heartbeat:Dummy op monitor interval=10s
+order api-after Mandatory: gals api
+----
+
+after
+configure node 3: n3 attributes standby=on
+configure primitive api2 ocf:heartbeat:Dummy op monitor interval=10s
+configure order api2-after Mandatory: gals api2
+settle
+----
+
+ask
+mainstay explain api2
+----
+api2 does not run: n3 is in standby
+  api2 starts after gals [api2-after]
+  gals counts as started with 3 instances (clone-min), and has 2
+cure: mainstay node online n3
+then gal starts on n3; api starts on n1; api2 starts on n2
+next: Start api2 ( n2 ) due to order api2-after, which needs more to be running (blocked)
+api2 (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  n1: 0
+  n2: 0
+  n3: 0
+      -INFINITY  the node is in standby
+# mainstay node online n3
+=> gal:2 starts on n3; api starts on n1; api2 starts on n2; nothing else is touched
+
+# It would rather not be with another, and therefore left its home.
+cluster
+property stonith-enabled=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+primitive b ocf:heartbeat:Dummy op monitor interval=10s
+location a-home a 100: n1
+location b-home b 50: n1
+colocation spread -200: b a
+----
+
+ask
+mainstay explain b
+----
+b runs on n2, although it prefers n1 [b-home]: b avoids a with score -200, and that runs on n1 [spread]; b-home 50 for n1 does not outweigh what speaks against that node
+why it does not run on n1; any one of these cures would do:
+  b avoids a with score -200, and that runs on n1 [spread]
+    cure: mainstay resource move a
+    then a moves from n1 to n2; b moves from n2 to n1
+  b-home 50 for n1 does not outweigh what speaks against that node
+    cure: mainstay resource move b n1
+    then a moves from n1 to n2; b moves from n2 to n1
+b (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+* n2: 0
+  n3: 0
+  n1: -150
+      +50  location constraint [b-home]
+      -200  where a is counts [spread]
+# mainstay resource move a
+=> a moves from n1 to n2, away 0.1 s; b moves from n2 to n1, away 0.1 s; nothing else is touched
+# mainstay resource move b n1
+=> a moves from n1 to n2, away 0.1 s; b moves from n2 to n1, away 0.1 s; nothing else is touched
+
+# The only fence device is disabled, and the stop failed.
+cluster
+primitive power stonith:fence_dummy params pcmk_host_list="n1 n2 n3" meta target-role=Stopped
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+location h a 1: n2
+----
+
+after
+inject -i a_stop_0@n2=1
+said a n2 cannot unmount
+----
+
+ask
+mainstay explain a
+mainstay explain n2
+----
+a waits until n2, where it ran, is cut off: a failed there, and could not be ended otherwise (its stop at 03:12:00: "cannot unmount"); power, the fence device for n2, is told to be stopped (target-role=Stopped)
+cure: mainstay resource start power
+then n2 is cut off
+next: Recover a ( n2 -> n1 )
+a (ocf:heartbeat:Dummy) is started on n2, failed; its scores, and what they are made of:
+  n1: 0
+  n3: 0
+* n2: -INFINITY
+      -INFINITY  it could not be stopped there
+      +1  location constraint [h]
+      -INFINITY  it failed there as often as it may (migration-threshold)
+      -INFINITY  the node is to be cut off first
+# mainstay resource start power
+=> n2 is cut off; power starts on n1; a is recovered from n2 to n3; nothing else is touched
+n2 has to be cut off: a failed there, and could not be ended otherwise (its stop at 03:12:00: "cannot unmount"); power, the fence device for n2, is told to be stopped (target-role=Stopped)
+cure: mainstay resource start power
+then n2 is cut off
+next: Fence n2 ( reboot ) due to a failed there
+next: Recover a ( n2 -> n1 )
+note: this is to keep it from happening again
+  remedy: mend what made a fail
+
+# It runs on its second choice because an operator moved its partner.
+cluster
+property stonith-enabled=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+primitive b ocf:heartbeat:Dummy op monitor interval=10s
+colocation b-with-a inf: b a
+location b-home b 100: n1
+----
+
+after
+configure location cli-prefer-a a role=Started inf: n2
+settle
+----
+
+ask
+mainstay explain b
+----
+b runs on n2, although it prefers n1 [b-home]: an operator's "resource move" still holds a on n2 [cli-prefer-a]
+  b runs only with a [b-with-a]
+cure: mainstay resource clear a
+then a and b move from n2 to n1
+b (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+* n2: 0
+  n1: -INFINITY
+      +100  location constraint [b-home]
+      -INFINITY  it runs only with a [b-with-a]
+  n3: -INFINITY
+      -INFINITY  it runs only with a [b-with-a]
+# mainstay resource clear a
+=> a moves from n2 to n1, away 0.1 s; b moves from n2 to n1, away 0.1 s; nothing else is touched
+
+# A ban of the group keeps its last member away.
+cluster
+property stonith-enabled=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+primitive b ocf:heartbeat:Dummy op monitor interval=10s
+group g a b
+location home g 100: n1
+----
+
+after
+configure location cli-ban-g-on-n1 g role=Started -inf: n1
+settle
+----
+
+ask
+mainstay explain b
+mainstay explain b n1
+----
+b runs on n2, although it prefers n1 [home]: an operator's "resource ban" or "move" still keeps g off n1 [cli-ban-g-on-n1]
+cure: mainstay resource clear g
+then a and b move from n2 to n1
+b (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+* n2: 0
+  n1: -INFINITY
+      -INFINITY  it runs only with a
+  n3: -INFINITY
+      -INFINITY  it runs only with a
+# mainstay resource clear g
+=> a moves from n2 to n1, away 0.1 s; b moves from n2 to n1, away 0.2 s; nothing else is touched
+b runs on n2, not on n1: an operator's "resource ban" or "move" still keeps g off n1 [cli-ban-g-on-n1]
+cure: mainstay resource clear g
+then a and b move from n2 to n1
+b (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+  n1: -INFINITY
+      -INFINITY  it runs only with a

@@ -1,0 +1,596 @@
+# Its node is in standby, and it stays there: it is not managed.
+cluster
+property stonith-enabled=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+----
+
+after
+configure primitive a ocf:heartbeat:Dummy op monitor interval=10s meta is-managed=false
+configure node 1: n1 attributes standby=on
+settle
+----
+
+ask
+mainstay explain a
+mainstay explain a n2
+mainstay explain n1
+----
+a runs on n1, and would be neither moved nor recovered: a is not managed: the cluster neither starts nor stops it (is-managed=false)
+cure: mainstay resource manage a
+then a moves from n1 to n2
+a (ocf:heartbeat:Dummy) is started on n1, unmanaged; its scores, and what they are made of:
+* n1: INFINITY
+      +INFINITY  it runs there, and the cluster does not manage it
+      -INFINITY  the node is in standby
+  n2: 0
+  n3: 0
+# mainstay resource manage a
+=> a moves from n1 to n2, away 0.1 s; nothing else is touched
+a runs on n1, not on n2: a is not managed: the cluster neither starts nor stops it (is-managed=false)
+cure: mainstay resource manage a
+then a moves from n1 to n2
+a (ocf:heartbeat:Dummy) is started on n1, unmanaged; its scores, and what they are made of:
+  n2: 0
+n1 takes no services: n1 is in standby; a will stay there: mainstay explain a
+cure: mainstay node online n1
+# mainstay node online n1
+=> no service is touched
+
+# Its node is in maintenance, and it runs there; an operator moved it.
+cluster
+property stonith-enabled=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+----
+
+after
+configure node 1: n1 attributes maintenance=on
+configure location cli-prefer-a a role=Started inf: n2
+settle
+----
+
+ask
+mainstay explain a
+mainstay explain a n2
+----
+a runs on n1, and would be neither moved nor recovered: n1 is in maintenance
+cure: mainstay node ready n1
+then a moves from n1 to n2
+a (ocf:heartbeat:Dummy) is started on n1, unmanaged; its scores, and what they are made of:
+* n1: INFINITY
+      +INFINITY  it runs there, and the cluster does not manage it
+      -INFINITY  the node is in maintenance
+  n2: INFINITY
+      +INFINITY  location constraint [cli-prefer-a]
+  n3: 0
+# mainstay node ready n1
+=> a moves from n1 to n2, away 0.1 s; nothing else is touched
+a runs on n1, not on n2: n1 is in maintenance
+cure: mainstay node ready n1
+then a moves from n1 to n2
+a (ocf:heartbeat:Dummy) is started on n1, unmanaged; its scores, and what they are made of:
+  n2: INFINITY
+      +INFINITY  location constraint [cli-prefer-a]
+
+# A failure is ignored: it is dead and counts as running.
+cluster
+property stonith-enabled=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s on-fail=ignore
+----
+
+after
+inject -i a_monitor_10000@n1=7
+settle
+----
+
+ask
+mainstay explain a
+----
+a runs on n1, or so it counts: its monitor failed at 03:12:00: it was found stopped (exit code 7); the cluster is told to ignore that (on-fail=ignore)
+a (ocf:heartbeat:Dummy) is started on n1; its scores, and what they are made of:
+* n1: 0
+  n2: 0
+  n3: 0
+
+# A failure of the monitor demoted it.
+cluster
+property stonith-enabled=false
+primitive db ocf:pacemaker:Stateful op monitor interval=10s role=Promoted on-fail=demote op monitor interval=11s role=Unpromoted
+clone dbs db meta promotable=true
+----
+
+after
+attribute n1 master-db 10
+attribute n2 master-db 5
+settle
+inject -i db_monitor_10000@n1=9
+said db n1 read-only file system
+----
+
+ask
+mainstay explain dbs
+----
+dbs runs on n1, n2 and n3, promoted on n1; on n1 its monitor failed at 03:12:00: "read-only file system"
+dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+* n1: 0
+* n2: 0
+* n3: 0
+  db (ocf:pacemaker:Stateful) is promoted on n1, failed
+  db (ocf:pacemaker:Stateful) is unpromoted on n2
+  db (ocf:pacemaker:Stateful) is unpromoted on n3
+
+# The ticket for the promoted role is not here.
+cluster
+property stonith-enabled=false
+primitive db ocf:pacemaker:Stateful op monitor interval=10s role=Promoted op monitor interval=11s role=Unpromoted
+clone dbs db meta promotable=true
+rsc_ticket t-db site: dbs:Promoted loss-policy=demote
+primitive vip ocf:heartbeat:Dummy op monitor interval=10s
+colocation c inf: vip dbs:Promoted
+----
+
+after
+attribute n1 master-db 10
+settle
+----
+
+ask
+mainstay explain dbs
+mainstay explain vip
+----
+no instance of dbs is promoted: dbs needs ticket site, which this site does not have [t-db]
+cure: if booth manages it: mainstay ticket grant site; else, once no other site uses it: crm_ticket --ticket site --grant --force
+then db is promoted on n1; vip starts on n1
+dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+  -INFINITY  this site does not have the ticket for the promoted role [t-db]
+* n1: 0
+* n2: 0
+* n3: 0
+  db (ocf:pacemaker:Stateful) is unpromoted on n1
+  db (ocf:pacemaker:Stateful) is unpromoted on n2
+  db (ocf:pacemaker:Stateful) is unpromoted on n3
+# crm_ticket --ticket site --grant --force
+=> db:0 is promoted on n1; vip starts on n1; nothing else is touched
+vip does not run: dbs needs ticket site, which this site does not have [t-db]
+  vip runs only with dbs in role Promoted [c]
+cure: if booth manages it: mainstay ticket grant site; else, once no other site uses it: crm_ticket --ticket site --grant --force
+then db is promoted on n1; vip starts on n1
+vip (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  n1: -INFINITY
+      -INFINITY  it runs only with dbs [c]
+  n2: -INFINITY
+      -INFINITY  it runs only with dbs [c]
+  n3: -INFINITY
+      -INFINITY  it runs only with dbs [c]
+
+# A preference pulls a follower, and the follower pulls it.
+cluster
+property stonith-enabled=false
+primitive db ocf:heartbeat:Dummy op monitor interval=10s
+primitive app ocf:heartbeat:Dummy op monitor interval=10s
+colocation app-with-db inf: app db
+location db-home db 50: n1
+location app-home app 200: n2
+----
+
+ask
+mainstay explain db
+mainstay explain db n1
+----
+db runs on n2, although it prefers n1 [db-home]: app-home 200 of app, which runs with db, for n2 is stronger than db-home 50 for n1
+cure: mainstay resource move db n1
+then db and app move from n2 to n1
+db (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+* n2: 200
+  n1: 50
+      +50  location constraint [db-home]
+  n3: 0
+# mainstay resource move db n1
+=> db moves from n2 to n1, away 0.1 s; app moves from n2 to n1, away 0.1 s; nothing else is touched
+db runs on n2, not on n1: app-home 200 of app, which runs with db, for n2 is stronger than db-home 50 for n1
+cure: mainstay resource move db n1
+then db and app move from n2 to n1
+db (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+  n1: 50
+      +50  location constraint [db-home]
+
+# The first of an order is a group, whose last member is stopped.
+cluster
+property stonith-enabled=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+primitive b ocf:heartbeat:Dummy op monitor interval=10s meta target-role=Stopped
+group g a b
+primitive c ocf:heartbeat:Dummy op monitor interval=10s
+order g-c Mandatory: g c
+----
+
+ask
+mainstay explain c
+----
+c does not run: b is told to be stopped (target-role=Stopped)
+  c waits for b
+cure: mainstay resource start b
+then b starts on n1; c starts on n2
+next: Start c ( n2 ) due to the start of g, which cannot be done (blocked)
+c (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  -INFINITY  it waits for b
+  n1: 0
+  n2: 0
+  n3: 0
+# mainstay resource start b
+=> b starts on n1; c starts on n2; nothing else is touched
+
+# An opt-in cluster, where two partners are allowed on different nodes.
+cluster
+property stonith-enabled=false
+property symmetric-cluster=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+primitive b ocf:heartbeat:Dummy op monitor interval=10s
+location a-n1 a 1: n1
+location b-n2 b 1: n2
+colocation b-a inf: b a
+----
+
+ask
+mainstay explain b
+----
+b does not run: no constraint allows b on n1 and n3, and this cluster asks for one (symmetric-cluster=false); no constraint allows a on n2 and n3, and this cluster asks for one (symmetric-cluster=false)
+why it does not run; any one of these cures would do:
+  no constraint allows b on n1 and n3, and this cluster asks for one (symmetric-cluster=false)
+    cure: mainstay crm configure location b-on-n1 b 0: n1
+    then b starts on n1
+  b runs only with a [b-a], and
+  no constraint allows a on n2 and n3, and this cluster asks for one (symmetric-cluster=false)
+    cure: mainstay crm configure location a-on-n2 a 0: n2
+    then a moves from n1 to n2; b starts on n2
+b (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  n1: -
+      -INFINITY  no constraint allows it there, and this cluster asks for one (symmetric-cluster=false)
+  n2: -INFINITY
+      +1  location constraint [b-n2]
+      -INFINITY  it runs only with a [b-a]
+  n3: -
+      -INFINITY  no constraint allows it there, and this cluster asks for one (symmetric-cluster=false)
+# mainstay crm configure location b-on-n1 b 0: n1
+=> b starts on n1; nothing else is touched
+# mainstay crm configure location a-on-n2 a 0: n2
+=> a moves from n1 to n2, away 0.1 s; b starts on n2; nothing else is touched
+
+# Two nodes, one is lost, and quorum with it.
+cluster
+property stonith-enabled=false
+node 1: n1
+node 2: n2
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+location h a 1: n2
+----
+
+after
+lose n2
+inject -q no
+----
+
+ask
+mainstay explain a
+----
+a does not run: this partition has no quorum, so it starts nothing (no-quorum-policy=stop)
+cure: bring back n2
+then a starts on n1
+next: Start a ( n1 ) due to no quorum (blocked)
+a (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  n2: 1
+      +1  location constraint [h]
+      -INFINITY  the node is not in the cluster
+  n1: 0
+
+# A clone of a group whose first member failed on one node.
+cluster
+property stonith-enabled=false
+primitive dlm ocf:heartbeat:Dummy op monitor interval=10s
+primitive lvm ocf:heartbeat:Dummy op monitor interval=10s
+group base dlm lvm
+clone bases base meta interleave=true
+----
+
+after
+inject -i dlm_monitor_10000@n2=7
+settle -F dlm_start_0@n2=1
+----
+
+ask
+mainstay explain bases
+mainstay explain lvm n2
+mainstay explain lvm
+mainstay explain base
+----
+bases runs on n1 and n3, not on n2: start of dlm failed on n2 at 03:12:00: the agent gives no reason (exit code 1); a failed start is final for a node (start-failure-is-fatal)
+cure: look into the log of n2 for what dlm died of, and mend that, then: mainstay resource cleanup dlm
+then dlm and lvm start on n2
+bases (clone) is active on n1, active on n3; its scores, and what they are made of:
+* n1: 0
+* n3: 0
+  n2: -INFINITY
+      -INFINITY  it failed there as often as it may (migration-threshold)
+  base:0 (group) is active on n1
+  * n1: 0
+    n3: 0
+    n2: -INFINITY
+        -INFINITY  it failed there as often as it may (migration-threshold)
+    dlm (ocf:heartbeat:Dummy) is started on n1
+    lvm (ocf:heartbeat:Dummy) is started on n1
+  base:1 (group) is active on n3
+  * n3: 0
+    n1: -INFINITY
+    n2: -INFINITY
+        -INFINITY  it failed there as often as it may (migration-threshold)
+    dlm (ocf:heartbeat:Dummy) is started on n3
+    lvm (ocf:heartbeat:Dummy) is started on n3
+  base:2 (group)
+    n1: -INFINITY
+    n2: -INFINITY
+        -INFINITY  it failed there as often as it may (migration-threshold)
+    n3: -INFINITY
+    dlm (ocf:heartbeat:Dummy) is stopped
+    lvm (ocf:heartbeat:Dummy) is stopped
+# mainstay resource cleanup dlm
+=> dlm:2 starts on n2; lvm:2 starts on n2; nothing else is touched
+lvm runs on n1 and n3, not on n2: start of dlm failed on n2 at 03:12:00: the agent gives no reason (exit code 1); a failed start is final for a node (start-failure-is-fatal)
+  lvm starts after dlm in group base
+cure: look into the log of n2 for what dlm died of, and mend that, then: mainstay resource cleanup dlm
+then dlm and lvm start on n2
+lvm runs on n1 and n3, not on n2: start of dlm failed on n2 at 03:12:00: the agent gives no reason (exit code 1); a failed start is final for a node (start-failure-is-fatal)
+  lvm starts after dlm in group base
+cure: look into the log of n2 for what dlm died of, and mend that, then: mainstay resource cleanup dlm
+then dlm and lvm start on n2
+bases runs on n1 and n3, not on n2: start of dlm failed on n2 at 03:12:00: the agent gives no reason (exit code 1); a failed start is final for a node (start-failure-is-fatal)
+cure: look into the log of n2 for what dlm died of, and mend that, then: mainstay resource cleanup dlm
+then dlm and lvm start on n2
+bases (clone) is active on n1, active on n3; its scores, and what they are made of:
+* n1: 0
+* n3: 0
+  n2: -INFINITY
+      -INFINITY  it failed there as often as it may (migration-threshold)
+  base:0 (group) is active on n1
+  * n1: 0
+    n3: 0
+    n2: -INFINITY
+        -INFINITY  it failed there as often as it may (migration-threshold)
+    dlm (ocf:heartbeat:Dummy) is started on n1
+    lvm (ocf:heartbeat:Dummy) is started on n1
+  base:1 (group) is active on n3
+  * n3: 0
+    n1: -INFINITY
+    n2: -INFINITY
+        -INFINITY  it failed there as often as it may (migration-threshold)
+    dlm (ocf:heartbeat:Dummy) is started on n3
+    lvm (ocf:heartbeat:Dummy) is started on n3
+  base:2 (group)
+    n1: -INFINITY
+    n2: -INFINITY
+        -INFINITY  it failed there as often as it may (migration-threshold)
+    n3: -INFINITY
+    dlm (ocf:heartbeat:Dummy) is stopped
+    lvm (ocf:heartbeat:Dummy) is stopped
+
+# A ticket is asked for by a tag, and room by a template.
+cluster
+property stonith-enabled=false
+node 1: n1 utilization cpu=1
+property placement-strategy=balanced
+rsc_template big ocf:heartbeat:Dummy utilization cpu=2
+primitive a @big
+primitive b ocf:heartbeat:Dummy op monitor interval=10s
+tag here b
+rsc_ticket t site: here
+----
+
+ask
+mainstay explain a
+mainstay explain b
+----
+a does not run: a needs 2 cpu: n1 has 1 of 1 left
+cure: stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization n1 set cpu 2
+then a starts on n1
+a (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  n1: 0
+      -INFINITY  the node has not enough left of what it needs (utilization)
+# mainstay crm node utilization n1 set cpu 2
+=> a starts on n1; nothing else is touched
+b does not run: b needs ticket site, which this site does not have [t]
+cure: if booth manages it: mainstay ticket grant site; else, once no other site uses it: crm_ticket --ticket site --grant --force
+then b starts on n1
+b (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  n1: -INFINITY
+      -INFINITY  this site does not have the ticket
+# crm_ticket --ticket site --grant --force
+=> b starts on n1; nothing else is touched
+
+# A constraint confines it to a node that is in standby.
+cluster
+property stonith-enabled=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+location only a resource-discovery=exclusive 10: n1
+----
+
+after
+configure node 1: n1 attributes standby=on
+settle
+----
+
+ask
+mainstay explain a
+mainstay explain a n2
+----
+a does not run: n1 is in standby
+  a may run only on the nodes of only (resource-discovery=exclusive)
+cure: mainstay node online n1
+then a starts on n1
+a (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  n1: 10
+      +10  location constraint [only]
+      -INFINITY  the node is in standby
+  n2: -INFINITY
+      -INFINITY  a constraint confines it to other nodes (resource-discovery=exclusive)
+  n3: -INFINITY
+      -INFINITY  a constraint confines it to other nodes (resource-discovery=exclusive)
+# mainstay node online n1
+=> a starts on n1; nothing else is touched
+a runs neither on n2 nor elsewhere: n1 is in standby
+  a may run only on the nodes of only (resource-discovery=exclusive)
+cure: mainstay node online n1
+then a starts on n1
+a (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+  n2: -INFINITY
+      -INFINITY  a constraint confines it to other nodes (resource-discovery=exclusive)
+
+# Stickiness is INFINITY and the preference, too.
+cluster
+property stonith-enabled=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s meta resource-stickiness=INFINITY
+----
+
+after
+configure location h a inf: n2
+settle
+----
+
+ask
+mainstay explain a
+----
+a runs on n1, although it prefers n2 [h]: its resource-stickiness is INFINITY, which no preference outweighs
+on n2 if resource-stickiness of a is ≤ 999999 (now INFINITY)
+a (ocf:heartbeat:Dummy) is started on n1; its scores, and what they are made of:
+* n1: INFINITY
+      +INFINITY  it runs there, and stays if it can (resource-stickiness)
+  n2: INFINITY
+      +INFINITY  location constraint [h]
+  n3: 0
+
+# The promoted instance needs an address that is down.
+cluster
+property stonith-enabled=false
+primitive db ocf:pacemaker:Stateful op monitor interval=10s role=Promoted op monitor interval=11s role=Unpromoted
+clone dbs db meta promotable=true
+primitive vip ocf:heartbeat:Dummy op monitor interval=10s meta target-role=Stopped
+colocation lead-with-vip inf: dbs:Promoted vip
+----
+
+after
+attribute n1 master-db 10
+settle
+----
+
+ask
+mainstay explain dbs
+----
+no instance of dbs is promoted: vip is told to be stopped (target-role=Stopped)
+  dbs runs only with vip [lead-with-vip]
+cure: mainstay resource start vip
+then db is promoted on n1; vip starts on n1
+dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+* n1: 0
+* n2: 0
+* n3: 0
+  db (ocf:pacemaker:Stateful) is unpromoted on n1
+  db (ocf:pacemaker:Stateful) is unpromoted on n2
+  db (ocf:pacemaker:Stateful) is unpromoted on n3
+# mainstay resource start vip
+=> db:0 is promoted on n1; vip starts on n1; nothing else is touched
+
+# The promotion is ordered after something that is stopped.
+cluster
+property stonith-enabled=false
+primitive db ocf:pacemaker:Stateful op monitor interval=10s role=Promoted op monitor interval=11s role=Unpromoted
+clone dbs db meta promotable=true
+primitive vip ocf:heartbeat:Dummy op monitor interval=10s meta target-role=Stopped
+order o Mandatory: vip:start dbs:promote
+----
+
+after
+attribute n1 master-db 10
+settle
+----
+
+ask
+mainstay explain dbs
+----
+no instance of dbs is promoted: vip is told to be stopped (target-role=Stopped)
+  dbs starts after vip [o]
+cure: mainstay resource start vip
+then db is promoted on n1; vip starts on n1
+dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+* n1: 0
+* n2: 0
+* n3: 0
+  db (ocf:pacemaker:Stateful) is unpromoted on n1
+  db (ocf:pacemaker:Stateful) is unpromoted on n2
+  db (ocf:pacemaker:Stateful) is unpromoted on n3
+# mainstay resource start vip
+=> db:0 is promoted on n1; vip starts on n1; nothing else is touched
+
+# An order waits for a stop.
+cluster
+property stonith-enabled=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+primitive b ocf:heartbeat:Dummy op monitor interval=10s
+----
+
+after
+configure primitive c ocf:heartbeat:Dummy op monitor interval=10s
+configure order o Mandatory: a:stop c:start symmetrical=false
+settle
+----
+
+ask
+mainstay explain o
+----
+o starts c after a has stopped; without it nothing would be different now
+
+# An operator moved it to a node in standby.
+cluster
+property stonith-enabled=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+----
+
+after
+configure node 2: n2 attributes standby=on
+configure location cli-prefer-a a role=Started inf: n2
+settle
+----
+
+ask
+mainstay explain a
+----
+a runs on n1, although an operator moved it to n2 [cli-prefer-a]: n2 is in standby
+cure: mainstay node online n2
+then a moves from n1 to n2
+a (ocf:heartbeat:Dummy) is started on n1; its scores, and what they are made of:
+  n2: INFINITY
+      +INFINITY  location constraint [cli-prefer-a]
+      -INFINITY  the node is in standby
+* n1: 0
+  n3: 0
+# mainstay node online n2
+=> a moves from n1 to n2, away 0.1 s; nothing else is touched
+
+# It runs on the only node that is left for it.
+cluster
+property stonith-enabled=false
+primitive a ocf:heartbeat:Dummy op monitor interval=10s
+location no1 a -inf: n1
+----
+
+after
+configure node 2: n2 attributes standby=on
+settle
+----
+
+ask
+mainstay explain a
+----
+a runs on n3, the only node that can take it (on n1: location constraint [no1]; on n2: the node is in standby)
+a (ocf:heartbeat:Dummy) is started on n3; its scores, and what they are made of:
+  n2: 0
+      -INFINITY  the node is in standby
+* n3: 0
+  n1: -INFINITY
+      -INFINITY  location constraint [no1]
