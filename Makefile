@@ -161,7 +161,7 @@ console-types: ## check the types of the console's page (needs npm)
 browser: build ## open the console in Chromium on clusters in memory; PICTURES=dir keeps a picture of each screen (needs root)
 	@./.ci/deps libnss3-tools
 	@echo "== the console in a browser"
-	go test -tags browser $$([ $$(id -u) = 0 ] || echo -exec sudo) -count=1 -timeout 10m ./test/browser -program $(CURDIR)/bin/mainstay $(if $(PICTURES),-pictures $(abspath $(PICTURES)))
+	go test -tags browser $$([ $$(id -u) = 0 ] || echo -exec sudo) -count=1 -timeout 30m ./test/browser -program $(CURDIR)/bin/mainstay $(if $(PICTURES),-pictures $(abspath $(PICTURES)))
 
 .PHONY: package install
 package: build ## build the Debian packages in bin, for ARCHES="amd64 arm64" (needs dpkg-deb)

@@ -313,7 +313,9 @@ func testKeys(t *testing.T, browser *chromium) {
 	b.see("Do it")
 	b.picture("command-line")
 	b.axe()
+	eval[int](b, `document.activeElement.blur(), 0`)
 	b.press(kb.Escape)
+	b.until(`!document.querySelector("dialog") && document.querySelector(".panel")`)
 	for _, x := range [][2]string{{"History", "Download a report"}, {"Configuration", "Nothing is changed"}, {"Relations", "Arrows are orders"},
 		{"Rehearsal", "Every single fault"}, {"Clusters", "Show another cluster"}, {"Log", "log in"}} {
 		b.reach(x[0])

@@ -197,7 +197,8 @@ export function keys() {
       open.value = "command"
       return
     }
-    const typing = (e.target as HTMLElement).closest?.("input, textarea, select, dialog")
+    // A dialog owns the keys even if it has lost the focus, as it does when its button gets locked.
+    const typing = (e.target as HTMLElement).closest?.("input, textarea, select") || document.querySelector("dialog[open]")
     if (typing || e.ctrlKey || e.metaKey || e.altKey) return
     const does: Record<string, () => void> = {
       "/": () => document.getElementById("search")?.focus(),
