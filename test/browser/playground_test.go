@@ -133,7 +133,7 @@ func testPlayground(t *testing.T, browser *chromium) {
 	g.on("node1", "crm_report --single-node --no-search --from 00:00 --dest /run/night")
 	b.click("History")
 	b.upload(g.fetch("node1", "/run/night.tar.*"))
-	b.see("This is a report", "night", "node1-input-", "told to be stopped")
+	b.see("This is a report", "night", "-input-1", "told to be stopped")
 	b.picture("crm-report")
 
 	// The page outlives its node. That node misses a revocation, and hears of it on its return.
