@@ -14,3 +14,8 @@ var Controllers []byte
 //
 //go:embed fuel.crm
 var Fuel []byte
+
+// GuideController is ha-guide-controller.crm: MySQL and RabbitMQ on DRBD.
+//
+//go:embed ha-guide-controller.crm
+var GuideController []byte

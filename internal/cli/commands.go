@@ -21,6 +21,7 @@ func (a *app) commands() []*cobra.Command {
 		a.nodeCommand(),
 		a.fenceCommand(),
 		a.ticketCommand(),
+		a.drbdCommand(),
 		a.explainCommand(),
 		a.historyCommand(),
 		a.survivalCommand(),

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mainstay/drbd"
 	"mainstay/errand"
 	"mainstay/insight"
 	"mainstay/internal/client"
@@ -98,6 +99,9 @@ func (a *app) renderStatus(ctx context.Context, o statusOptions) (string, error)
 	}
 	for _, e := range errand.List(f.CIB) {
 		f.Cluster.Notes = append(f.Cluster.Notes, status.Note{About: e.Resource, Text: e.Outlook(f.Now.Location())})
+	}
+	for _, m := range drbd.Mirrors(f.CIB) {
+		f.Cluster.Notes = append(f.Cluster.Notes, status.Note{About: "DRBD " + m.Name, Text: m.Sentence()})
 	}
 	if o.survival || o.unasked && insight.QuickSurvival(f.Cluster) {
 		now, err := a.present(ctx)

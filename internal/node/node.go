@@ -145,6 +145,7 @@ func Run(ctx context.Context, cfg Config) error {
 	defer end()
 	hasten(life, file.conf, cfg.Log)
 	go watch.keep(life)
+	go c.keepDRBD(life, drbdTools{"/"}, cfg.Log)
 	markBoot(cfg.RunDir, boot)
 	outside.start()
 	why := loop.Run()

@@ -27,7 +27,7 @@ type prober struct {
 }
 
 func newProber(c *Cluster) *prober {
-	return &prober{cluster: c, headers: map[string]*slowRead[web.Disk]{}, drbd: drbdProbe{root: "/"}}
+	return &prober{cluster: c, headers: map[string]*slowRead[web.Disk]{}, drbd: drbdProbe{drbdTools: drbdTools{"/"}}}
 }
 
 const (

@@ -28,7 +28,7 @@ func probedMachine(t *testing.T, script string) *prober {
 	disk := string(make([]byte, 2<<20))
 	files := fstest.MapFS{}
 	for _, f := range [][2]string{{"good", disk}, {"blank", disk}, {"proc/drbd"}, {mark + "shop-db-1"}, {mark + "bad"},
-		{"sbin/drbdsetup", "#!/bin/sh -e\ntest \"$*\" = 'status --json'\n" + script}} {
+		{"sbin/drbdsetup", "#!/bin/sh -e\ntest \"$*\" = 'events2 --now --statistics'\n" + script}} {
 		files[f[0]] = &fstest.MapFile{Data: []byte(f[1]), Mode: 0o700}
 	}
 	if err := os.CopyFS(".", files); err != nil {
@@ -42,7 +42,7 @@ func probedMachine(t *testing.T, script string) *prober {
 func TestProbesAsTheExporter(t *testing.T) {
 	dir, err := filepath.Abs("testdata/exporter")
 	recorded, err2 := os.ReadFile(dir + "/told.prom")
-	p, times := probedMachine(t, "cat '"+dir+"/drbdsetup.json'"), sbd.DefaultTimeouts()
+	p, times := probedMachine(t, "cat '"+dir+"/events2.txt'"), sbd.DefaultTimeouts()
 	times.Watchdog, times.Msgwait = 7*time.Second, 15*time.Second
 	if err := errors.Join(err, err2, disks.Create("good", times, time.Minute, func(sbd.Header) {})); err != nil {
 		t.Fatal(err)
@@ -63,10 +63,10 @@ func TestProbesAsTheExporter(t *testing.T) {
 }
 
 func TestDRBDScrape(t *testing.T) {
-	for _, script := range []string{"echo []", "exit 20", "echo '[{'"} {
+	for _, script := range []string{"echo exists -", "exit 20"} {
 		var out web.Probed
 		probedMachine(t, script).drbd.probe(&out, time.Minute)
-		if out.Scrapes[0].OK != (script == "echo []") || len(out.DRBD.SplitBrains) != 1 {
+		if out.Scrapes[0].OK != (script == "echo exists -") || len(out.DRBD.SplitBrains) != 1 {
 			t.Errorf("%s: %+v", script, out)
 		}
 	}

@@ -18,9 +18,26 @@ const (
 	loadTimeout = 3 * time.Minute
 )
 
+// patience stretches a timeout for processors that are emulated.
+func (r *Room) patience(d time.Duration) time.Duration {
+	if r.opts.Machines {
+		return 4 * d
+	}
+	return d
+}
+
 // Bring powers all nodes on and, if they run the node daemon, waits for the cluster,
 // loads the configuration and waits until what it wants is running.
 func (r *Room) Bring(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() { // "playground down" need not wait for the minutes that whole machines may take
+		select {
+		case <-r.over:
+			cancel()
+		case <-ctx.Done():
+		}
+	}()
 	data := make(chan error, 1)
 	go func() { data <- r.fillStorage() }()
 	err := r.PowerOn()
@@ -33,12 +50,17 @@ func (r *Room) Bring(ctx context.Context) error {
 	if r.opts.Payload[0] != programPath {
 		return nil
 	}
-	if err := r.WaitFor(ctx, formTimeout, "all nodes to be online", func(s *ops.Status) bool { return online(s) == len(r.machines) }); err != nil {
-		return err
+	if err := r.WaitFor(ctx, r.patience(formTimeout), "all nodes to be online", func(s *ops.Status) bool { return online(s) == len(r.machines) }); err != nil {
+		return errors.Join(err, r.lastWords())
 	}
 	r.step("cluster", "all nodes are online and quorate")
 	if r.cloud != nil {
 		return r.raiseCloud(ctx)
+	}
+	if r.opts.Scenario == ScenarioDRBD {
+		if err := r.raiseDRBD(ctx); err != nil {
+			return err
+		}
 	}
 	what, text := r.opts.Config, r.opts.Text
 	if what != "" {
@@ -48,17 +70,29 @@ func (r *Room) Bring(ctx context.Context) error {
 	} else if text == nil {
 		return nil
 	} else {
-		what = "the example of three controllers"
+		what = pick(r.opts.Scenario == "", "the example of three controllers", "scenario "+r.opts.Scenario)
 	}
 	if err := r.Load(ctx, text); err != nil {
 		return err
 	}
 	r.step("loaded", "%s", what)
-	err = r.WaitFor(ctx, loadTimeout, "all resources to be where they belong", func(s *ops.Status) bool { return settled(s) })
+	err = r.WaitFor(ctx, r.patience(loadTimeout), "all resources to be where they belong", func(s *ops.Status) bool { return settled(s) })
 	if err == nil {
 		r.step("running", "%s", r.summary(ctx))
 	}
 	return err
+}
+
+// lastWords is the end of what each node's programs printed; their files go with the playground.
+func (r *Room) lastWords() error {
+	var errs []error
+	for _, m := range r.machines {
+		upper, _ := layerDirs(m.plan.Dir, "/")
+		if text, _ := os.ReadFile(upper + consoleLog); len(text) > 0 {
+			errs = append(errs, fmt.Errorf("%s said:\n%s", m.name, lastLines(text)))
+		}
+	}
+	return errors.Join(errs...)
 }
 
 // fillStorage puts a fresh database on the shared storage.

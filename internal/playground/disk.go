@@ -28,6 +28,7 @@ const (
 	programPath = "/usr/sbin/mainstay"             // the program under test
 	fencePath   = "/usr/sbin/" + FenceAgentName    // its face as a fence agent
 	daemonLog   = "/var/log/mainstay/mainstay.log" // JSON lines
+	consoleLog  = "/var/log/mainstay/console.log"  // output of what pid 1 starts
 	stateDir    = "/var/lib/mainstay"
 	apiSocket   = "/run/mainstay/api.sock"
 )

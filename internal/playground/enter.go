@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"golang.org/x/sys/unix"
+
+	"mainstay/internal/playground/whole"
 )
 
 // Commands of the program that only the playground itself gives.
@@ -36,6 +38,12 @@ func Entry(args []string) (code int, handled bool) {
 		err = runInit()
 	case roomCommand:
 		err = runRoom(args[2:])
+	case whole.HostCommand:
+		code, err = runHost(args[2:])
+	case whole.GuestCommand:
+		err = whole.Guest()
+	case whole.RelayCommand:
+		code, err = whole.Relay(args[2:])
 	default:
 		return 0, false
 	}
@@ -43,7 +51,15 @@ func Entry(args []string) (code int, handled bool) {
 		fmt.Fprintf(os.Stderr, "%s: %v\n", args[1], err)
 		return 1, true
 	}
-	return 0, true
+	return code, true
+}
+
+// command is what a node runs for a command that is given to it.
+func (h Health) command(ctx context.Context, args []string) *exec.Cmd {
+	if h.Machine {
+		args = inMachine(args)
+	}
+	return exec.CommandContext(ctx, args[0], args[1:]...)
 }
 
 // start starts a command inside of a node.
@@ -138,7 +154,7 @@ func (r *Room) ExecInput(ctx context.Context, node string, stdin []byte, args ..
 	}
 	var stdout, stderr bytes.Buffer
 	c, err := h.start(func() *exec.Cmd {
-		c := exec.CommandContext(ctx, args[0], args[1:]...)
+		c := h.command(ctx, args)
 		c.Stdin, c.Stdout, c.Stderr = bytes.NewReader(stdin), &stdout, &stderr
 		return c
 	})
@@ -165,7 +181,7 @@ func Exec(ctx context.Context, dir, node string, args []string) (int, error) {
 		return 1, err
 	}
 	c, err := h.start(func() *exec.Cmd {
-		c := exec.CommandContext(ctx, args[0], args[1:]...)
+		c := h.command(ctx, args)
 		c.Stdin, c.Stdout, c.Stderr = os.Stdin, os.Stdout, os.Stderr
 		return c
 	})
@@ -194,7 +210,8 @@ func healthOf(dir, node string) (Health, error) {
 }
 
 // Processes lists the processes of a node whose program has that name (at most 15
-// characters), as numbered on this machine; "" means all.
+// characters), as numbered on this machine; "" means all. Those in a whole machine are
+// not among them.
 func (r *Room) Processes(node, comm string) []int {
 	h, err := r.HealthOf(node)
 	if err != nil || h.PID == 0 {
@@ -210,7 +227,8 @@ func (r *Room) Processes(node, comm string) []int {
 	return out
 }
 
-// Path is a path inside of a node that is on, as seen from outside.
+// Path is a path inside of a node that is on, as seen from outside. Of a whole machine
+// it shows /var/log and the shared storage; the rest is as before its first boot.
 func (r *Room) Path(node, path string) (string, error) {
 	h, err := r.HealthOf(node)
 	if err == nil && h.PID == 0 {

@@ -14,13 +14,14 @@ import (
 // client that is on both networks without being a node.
 type hub struct {
 	nodes      int
+	machines   bool // a node's addresses are those of the machine in it
 	ns, client space
 	wires      *netlink.Handle // in ns
 }
 
 // newHub makes bridges and client.
-func newHub(nodes int) (*hub, error) {
-	h := &hub{nodes: nodes}
+func newHub(nodes int, machines bool) (*hub, error) {
+	h := &hub{nodes: nodes, machines: machines}
 	if err := h.build(); err != nil {
 		h.close()
 		return nil, fmt.Errorf("networks: %w", err)
@@ -88,6 +89,10 @@ func (h *hub) cable(machine string, number int, to space, n Network, inside *net
 		LinkAttrs: netlink.LinkAttrs{Name: port(machine, n), MasterIndex: br.Attrs().Index},
 		PeerName:  n.Nic, PeerHardwareAddr: net.HardwareAddr(mac[:]), PeerNamespace: netlink.NsFd(to.fd()),
 	}
+	bare := h.machines && number != 0
+	if bare {
+		pair.PeerHardwareAddr = nil
+	}
 	if err := h.wires.LinkAdd(pair); err != nil {
 		return err
 	}
@@ -95,7 +100,7 @@ func (h *hub) cable(machine string, number int, to space, n Network, inside *net
 	if err != nil {
 		return err
 	}
-	if err := h.wires.LinkSetUp(outer); err != nil {
+	if err := h.wires.LinkSetUp(outer); err != nil || bare {
 		return err
 	}
 	nic, err := inside.LinkByName(n.Nic)
@@ -116,6 +121,21 @@ func (h *hub) cable(machine string, number int, to space, n Network, inside *net
 		}
 	}
 	return nil
+}
+
+// addClientAddress gives the client outside another address on a network's wire.
+func (h *hub) addClientAddress(n Network, prefix string) error {
+	return h.client.do(func() error {
+		nic, err := netlink.LinkByName(n.Nic)
+		if err != nil {
+			return err
+		}
+		addr, err := netlink.ParseAddr(prefix)
+		if err != nil {
+			return err
+		}
+		return netlink.AddrAdd(nic, addr)
+	})
 }
 
 // arpNodes is how many nodes find each other by ARP. The kernel learns 1,024 neighbours for all

@@ -185,7 +185,7 @@ func (p *initProcess) log() (*os.File, error) {
 	if err := os.MkdirAll("/var/log/mainstay", 0o755); err != nil {
 		return nil, err
 	}
-	return os.OpenFile("/var/log/mainstay/console.log", os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
+	return os.OpenFile(consoleLog, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
 }
 
 // reap collects whatever died: services, and orphans of anybody.
@@ -214,7 +214,7 @@ func (p *initProcess) ended(s *service, ws unix.WaitStatus) {
 	s.pid = 0
 	fmt.Fprintf(os.Stderr, "%s init: %s ended, exit %d signal %d\n", time.Now().Format(time.RFC3339Nano), s.args[0], ws.ExitStatus(), ws.Signal())
 	switch {
-	case s == p.system && ws.Signal() == syscall.SIGHUP: // reboot(2), "PID namespaces"
+	case s == p.system && (ws.ExitStatus() == exitReboot || ws.Signal() == syscall.SIGHUP): // reboot(2), "PID namespaces"
 		os.Exit(exitReboot)
 	case s == p.system:
 		os.Exit(exitHalt)

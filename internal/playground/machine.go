@@ -296,12 +296,14 @@ type Health struct {
 	Frozen bool   `json:"frozen"`
 	Cut    []int  `json:"cut"`   // links that are cut
 	Group  string `json:"group"` // control group, "" if none
+
+	Machine bool `json:"machine,omitempty"` // it has a kernel of its own
 }
 
 func (m *machine) health() Health {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	h := Health{Name: m.name, Power: "off", Frozen: m.frozen, Group: m.group.dir}
+	h := Health{Name: m.name, Power: "off", Frozen: m.frozen, Group: m.group.dir, Machine: m.plan.Machine}
 	switch {
 	case m.init != nil:
 		h.Power, h.PID = "on", m.init.Process.Pid

@@ -100,7 +100,11 @@ func (o outsider) whole(ctx context.Context, limit time.Duration) error {
 func (o outsider) wait(ctx context.Context, limit time.Duration, what string, ok func(*ops.Status) bool) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	tick := time.NewTicker(lookStep)
+	step := lookStep
+	if rep, err := Status(o.dir); err == nil && rep.Nodes[0].Machine {
+		step = machineStep
+	}
+	tick := time.NewTicker(step)
 	defer tick.Stop()
 	for {
 		s, err := o.look(ctx)

@@ -39,7 +39,8 @@ type Options struct {
 	Systemd bool          // each node has a systemd of its own, which runs the daemon as its installed unit
 	States  string        // holds a directory named after each node, for its daemon's state; "": that is on the node's disk
 
-	Scenario string // what the nodes run: "" for Config or Text, or ScenarioOpenStack
+	Scenario string // what the nodes run: "" for Config or Text, ScenarioOpenStack or ScenarioDRBD
+	Machines bool   // each node has a kernel of its own, in QEMU; see package whole
 }
 
 // Engines, and where the installed one is.
@@ -95,6 +96,19 @@ var (
 	ErrRunning = errors.New("a playground is running already; end it with: mainstay playground down")
 )
 
+// scenario sets what the scenario implies.
+func (o Options) scenario() (Options, error) {
+	switch o.Scenario {
+	case "":
+		return o, nil
+	case ScenarioOpenStack:
+		return o.cloudOptions()
+	case ScenarioDRBD:
+		return o.drbdOptions()
+	}
+	return o, fmt.Errorf("scenario %q: want %s or %s", o.Scenario, ScenarioOpenStack, ScenarioDRBD)
+}
+
 // defaults fills in what was left open, and refuses what cannot be.
 func (o Options) defaults() (Options, error) {
 	if o.Nodes == 0 {
@@ -113,15 +127,15 @@ func (o Options) defaults() (Options, error) {
 	default:
 		return o, fmt.Errorf("engine %q: want %s or %s", o.Engine, engineRing, engineCorosync)
 	}
-	switch o.Scenario {
-	case "":
-	case ScenarioOpenStack:
-		var err error
-		if o, err = o.cloudOptions(); err != nil {
-			return o, err
-		}
-	default:
-		return o, fmt.Errorf("scenario %q: there is only %s", o.Scenario, ScenarioOpenStack)
+	o, err := o.scenario()
+	if err != nil {
+		return o, err
+	}
+	if o.Machines && o.Systemd {
+		return o, errors.New("whole machines have no systemd: leave out --machines, or --systemd and the scenario openstack")
+	}
+	if o.Machines && o.Token == 0 {
+		o.Token = machineToken
 	}
 	if _, err := os.Stat(systemdPath); o.Systemd && err != nil {
 		return o, fmt.Errorf("systemd is not installed (apt-get install systemd dbus): %w", err)

@@ -13,6 +13,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"mainstay/internal/playground/whole"
 )
 
 // Room is the machine room: nodes, networks, power switch. It belongs to the
@@ -83,7 +85,7 @@ func (r *Room) furnish() error {
 	if err := copyProgram(r.opts.Binary, r.base.path("bin", "mainstay")); err != nil {
 		return fmt.Errorf("the nodes' program: %w", err)
 	}
-	if r.hub, err = newHub(r.opts.Nodes); err != nil {
+	if r.hub, err = newHub(r.opts.Nodes, r.opts.Machines); err != nil {
 		return err
 	}
 	if err := r.rack(); err != nil {
@@ -117,45 +119,64 @@ func (r *Room) rack() error {
 	if r.opts.Scenario == ScenarioOpenStack {
 		r.cloud = newCloud(r.opts)
 	}
+	var image whole.Image
+	if r.opts.Machines {
+		if image, err = whole.Prepare(func(what string) { r.step("kernel", "%s", what) }); err != nil {
+			return err
+		}
+	}
 	for i := 1; i <= r.opts.Nodes; i++ {
-		files, err := nodeFiles(r.opts, i, base64.StdEncoding.EncodeToString(key))
+		p, err := r.plan(i, lower, base64.StdEncoding.EncodeToString(key))
+		if err == nil && r.opts.Machines {
+			err = p.addMachine(i, image)
+		}
 		if err != nil {
 			return err
 		}
-		if r.cloud != nil {
-			more, err := r.cloud.files(i)
-			if err != nil {
-				return err
-			}
-			files = append(files, more...)
-		}
-		name := nodeName(i)
-		p := plan{Name: name, Dir: r.base.path(name), Layers: lower, Files: files, Payload: r.opts.Payload,
-			Binds: []bind{
-				{r.base.path("bin", "mainstay"), programPath, true},
-				{r.base.path("room"), switchDir, false},
-				{r.base.path("san"), sharedDir, false},
-			}}
-		if r.opts.States != "" {
-			p.Binds = append(p.Binds, bind{filepath.Join(r.opts.States, name), stateDir, false})
-		}
-		if r.opts.Engine == engineCorosync && r.opts.Payload[0] == programPath {
-			p.Beside = append(p.Beside, []string{corosyncPath, "-f"})
-		}
-		if r.opts.Payload[0] == programPath {
-			p.Install = [][]string{{"/bin/sh", "-c", installTools(r.opts.Engine)}}
-		}
-		if r.cloud != nil {
-			p.Install = append(p.Install, []string{programPath, "install-agents", "/usr/lib/ocf/resource.d"})
-		}
-		if r.opts.Systemd {
-			p.addSystemd(r.base.path("bin", "mainstay"))
-		}
-		m := &machine{number: i, name: name, plan: p, hub: r.hub, group: newGroup(groupName(r.base.dir, name))}
+		m := &machine{number: i, name: p.Name, plan: p, hub: r.hub, group: newGroup(groupName(r.base.dir, p.Name))}
 		m.left = func(reboot bool) { r.shutDown(m, reboot) }
 		r.machines = append(r.machines, m)
 	}
 	return nil
+}
+
+// plan says what a node has on its disk and what it runs.
+func (r *Room) plan(number int, lower []string, key string) (plan, error) {
+	files, err := nodeFiles(r.opts, number, key)
+	if err != nil {
+		return plan{}, err
+	}
+	name := nodeName(number)
+	p := plan{Name: name, Dir: r.base.path(name), Layers: lower, Files: files, Payload: r.opts.Payload,
+		Binds: []bind{
+			{r.base.path("bin", "mainstay"), programPath, true},
+			{r.base.path("room"), switchDir, false},
+			{r.base.path("san"), sharedDir, false},
+		}}
+	if r.opts.States != "" {
+		p.Binds = append(p.Binds, bind{filepath.Join(r.opts.States, name), stateDir, false})
+	}
+	if r.opts.Engine == engineCorosync && r.opts.Payload[0] == programPath {
+		p.Beside = append(p.Beside, []string{corosyncPath, "-f"})
+	}
+	if r.opts.Payload[0] == programPath {
+		p.Install = [][]string{{"/bin/sh", "-c", installTools(r.opts.Engine)}}
+	}
+	if r.cloud != nil {
+		more, err := r.cloud.files(number)
+		if err != nil {
+			return p, err
+		}
+		p.Files = append(p.Files, more...)
+		p.Install = append(p.Install, []string{programPath, "install-agents", "/usr/lib/ocf/resource.d"})
+	}
+	if r.opts.Scenario == ScenarioDRBD {
+		p.Files = append(p.Files, drbdFiles(number)...)
+	}
+	if r.opts.Systemd {
+		p.addSystemd(r.base.path("bin", "mainstay"))
+	}
+	return p, nil
 }
 
 // installTools links the names of Pacemaker's tools to the program, also where the

@@ -24,6 +24,7 @@ type plan struct {
 	Payload []string
 	Beside  [][]string // programs that run from boot on
 	System  []string   // one with whose end the node ends, nil for none
+	Machine bool       // System is QEMU, and commands are for the machine in it
 }
 
 // bind makes a directory or file of the machine appear in the node.

@@ -17,6 +17,9 @@ const watchStep = 500 * time.Millisecond
 func (r *Room) watch(ctx context.Context) error {
 	tick := time.NewTicker(watchStep)
 	defer tick.Stop()
+	if r.opts.Machines {
+		tick.Reset(machineStep)
+	}
 	before := ""
 	for {
 		select {

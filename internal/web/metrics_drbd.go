@@ -3,41 +3,18 @@ package web
 import (
 	"strconv"
 	"strings"
+
+	"mainstay/drbd"
 )
 
 // DRBD is the state of DRBD on this node.
 type DRBD struct {
-	Resources   []DRBDResource
+	Resources   []drbd.Resource
 	SplitBrains []DRBDVolume
 }
 
 // DRBDVolume names a volume of a resource.
 type DRBDVolume struct{ Resource, Volume string }
-
-// DRBDResource is an element of the list that "drbdsetup status --json" prints.
-type DRBDResource struct {
-	Name, Role string
-	Devices    []struct {
-		Volume        int
-		Quorum        bool
-		Read, Written float64
-		State         string  `json:"disk-state"`
-		LogWrites     float64 `json:"al-writes"`
-		BitmapWrites  float64 `json:"bm-writes"`
-		UpperPending  float64 `json:"upper-pending"`
-		LowerPending  float64 `json:"lower-pending"`
-	}
-	Connections []struct {
-		Node    int    `json:"peer-node-id"`
-		Role    string `json:"peer-role"`
-		Devices []struct {
-			Volume                           int
-			Received, Sent, Pending, Unacked float64
-			State                            string  `json:"peer-disk-state"`
-			InSync                           float64 `json:"percent-in-sync"`
-		} `json:"peer_devices"`
-	}
-}
 
 var drbdFamilies = []struct{ name, help string }{
 	{"resources", "Volumes with their role and disk state; always 1."},
@@ -75,27 +52,27 @@ func drbdMetrics(d DRBD) string {
 func (d DRBD) each(sample func(name string, v float64, labels ...string)) {
 	for _, r := range d.Resources {
 		for _, x := range r.Devices {
-			volume := strconv.Itoa(x.Volume)
-			sample("resources", 1, "disk_state", strings.ToLower(x.State), "resource", r.Name, "role", r.Role, "volume", volume)
+			volume := strconv.FormatInt(x.Volume, 10)
+			sample("resources", 1, "disk_state", strings.ToLower(x.Disk), "resource", r.Name, "role", r.Role, "volume", volume)
 			of := []string{"resource", r.Name, "volume", volume}
-			sample("read", x.Read, of...)
-			sample("written", x.Written, of...)
-			sample("al_writes", x.LogWrites, of...)
-			sample("bm_writes", x.BitmapWrites, of...)
-			sample("upper_pending", x.UpperPending, of...)
-			sample("lower_pending", x.LowerPending, of...)
+			sample("read", float64(x.Read), of...)
+			sample("written", float64(x.Written), of...)
+			sample("al_writes", float64(x.LogWrites), of...)
+			sample("bm_writes", float64(x.BitmapWrites), of...)
+			sample("upper_pending", float64(x.UpperPending), of...)
+			sample("lower_pending", float64(x.LowerPending), of...)
 			sample("quorum", truth(x.Quorum), of...)
 		}
-		for _, c := range r.Connections {
+		for _, c := range r.Peers {
 			for _, x := range c.Devices {
-				peer, volume := strconv.Itoa(c.Node), strconv.Itoa(x.Volume)
-				sample("connections", 1, "peer_disk_state", strings.ToLower(x.State), "peer_node_id", peer, "peer_role", c.Role, "resource", r.Name, "volume", volume)
+				peer, volume := strconv.FormatInt(c.ID, 10), strconv.FormatInt(x.Volume, 10)
+				sample("connections", 1, "peer_disk_state", strings.ToLower(x.Disk), "peer_node_id", peer, "peer_role", c.Role, "resource", r.Name, "volume", volume)
 				of := []string{"peer_node_id", peer, "resource", r.Name, "volume", volume}
-				sample("connections_sync", x.InSync, of...)
-				sample("connections_received", x.Received, of...)
-				sample("connections_sent", x.Sent, of...)
-				sample("connections_pending", x.Pending, of...)
-				sample("connections_unacked", x.Unacked, of...)
+				sample("connections_sync", r.InSync(x), of...)
+				sample("connections_received", float64(x.Received), of...)
+				sample("connections_sent", float64(x.Sent), of...)
+				sample("connections_pending", float64(x.Pending), of...)
+				sample("connections_unacked", float64(x.Unacked), of...)
 			}
 		}
 	}

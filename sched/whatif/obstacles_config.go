@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/drbd"
 	"mainstay/sched/report"
 	"mainstay/status"
 )
@@ -33,6 +34,9 @@ func (q *question) locations(of relation) []Obstacle {
 			o.Text = fmt.Sprintf("an operator's \"resource ban\" or \"move\" still keeps %s off %s [%s]", id, list(nodes), c.ID())
 			o.First, o.Command, o.Harm, o.Object = "", "mainstay resource clear "+id, Wish, id
 			o.remove = func(root *cib.Elem) *cib.Elem { return cleared(root, id) }
+		case strings.HasPrefix(c.ID(), drbd.BanPrefix): // deleting it would promote old data
+			o.Text = fmt.Sprintf("DRBD forbids the promoted role of %s on %s, which missed writes while the nodes were apart [%s]", id, list(nodes), c.ID())
+			o.First, o.Command, o.Harm = "bring the node with the newest data back and let DRBD connect; its handler lifts the ban after the resynchronization", "", Outside
 		case rule != nil:
 			o.Text = fmt.Sprintf("the configuration forbids %s on nodes where %s [%s]", id, Condition(rule), c.ID())
 			if len(attributesOf(rule)) == 0 {

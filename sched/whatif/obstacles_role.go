@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"mainstay/cib"
+	"mainstay/drbd"
 	"mainstay/status"
 )
 
@@ -27,25 +28,28 @@ func (q *question) promotion(of relation) []Obstacle {
 			}
 		}
 	}
-	switch {
-	case q.node == "" && best != "":
+	if q.node == "" && best != "" {
 		return nil
+	}
+	favour := func(root *cib.Elem) *cib.Elem { return withAttribute(root, q.node, name, "1000000") }
+	why, cure := drbd.Of(q.in.CIB, named(q.in.CIB, id)).Hindrance(q.node)
+	switch {
+	case why != "":
+		return []Obstacle{{Text: why, First: cure, Harm: Outside, remove: favour}}
 	case q.node == "", scores[q.node] == 0:
 		where := "any node"
 		if q.node != "" {
 			where = q.node
 		}
 		return []Obstacle{{Text: fmt.Sprintf("the agent of %s has not said that it may be promoted on %s (no attribute %s)", id, where, name),
-			First: "look at the agent's messages there: it gives a promotion score once its data are good", Harm: Outside,
-			remove: func(root *cib.Elem) *cib.Elem { return withAttribute(root, q.node, name, "1000000") }}}
+			First: "look at the agent's messages there: it gives a promotion score once its data are good", Harm: Outside, remove: favour}}
 	}
 	at := q.promotedOn(id)
 	if at == "" || at == q.node {
 		return nil
 	}
 	return []Obstacle{{Text: fmt.Sprintf("%s is promoted on %s, whose promotion score is %d; that of %s is %d (%s)", id, at, scores[at], q.node, scores[q.node], name),
-		Command: "mainstay resource move " + q.resource + " " + q.node + " --promoted", Harm: Wish,
-		remove: func(root *cib.Elem) *cib.Elem { return withAttribute(root, q.node, name, "1000000") }}}
+		Command: "mainstay resource move " + q.resource + " " + q.node + " --promoted", Harm: Wish, remove: favour}}
 }
 
 // promotedOn is a node where a resource is promoted.
