@@ -14,7 +14,7 @@ HANDS   := $(shell go list ./internal/... 2>/dev/null | grep -Ev '/internal/(lin
 # Tests that run other programs and compare what they say: the race detector sees nothing there.
 PEERS    = AsThePeer|AsTheInstalledAgent|TestTester
 # Everything but the end-to-end tests, which need root and the playground.
-UNITS   := $(shell go list ./... 2>/dev/null | grep -Ev '^mainstay/test/(e2e|shells|vm)')
+UNITS   := $(shell go list ./... 2>/dev/null | grep -Ev '^mainstay/test/(e2e|shells)')
 # Packages with story tests, which know -rewrite.
 STORIES := $(shell grep -rlE --include='*_test.go' 'cockroachdb/datadriven|face/facetest' . 2>/dev/null | xargs -r -n1 dirname | sort -u)
 # Where the regression cases of Pacemaker's scheduler lie (never copied into this repository).
@@ -40,6 +40,9 @@ YEARS   ?= 1000
 # What make openstack needs besides, and how often all nodes lose their power.
 CLOUD    = keystone glance-api python3-openstackclient memcached masakari-host-monitor
 ROUNDS  ?= 3
+# What make machines needs besides, and how often it cuts the power under DRBD.
+MACHINES = busybox-static udev drbd-utils xfsprogs python3-pika
+CUTS    ?= 6
 MINUTES ?= 10
 FUZZTIME ?= 10s
 # End-to-end tests to run, as a pattern; all if it is empty. SOME are those of make test.
@@ -52,7 +55,7 @@ SOME     = ^(TestInitAndJoin|TestConfigure|TestWithoutQuorum|TestFaults)$$$$
 ARCHES  ?= amd64 arm64
 PREFIX  ?= /usr/local
 
-.PHONY: help deps build test test-all unit story lint race sim sim-today sim-ring sim-ring-night mutants mutants-all sim-mutants sim-same bench-sim soak years e2e vm shells record-shells demo bench bench-ring bench-sched bench-rehearse bench-results bench-remotes soak-links fuzz conformance clean
+.PHONY: help deps build test test-all unit story lint race sim sim-today sim-ring sim-ring-night mutants mutants-all sim-mutants sim-same bench-sim soak years e2e machines shells record-shells demo bench bench-ring bench-sched bench-rehearse bench-results bench-remotes soak-links fuzz conformance clean
 .DEFAULT_GOAL := help
 
 help: ## list the targets
@@ -196,9 +199,10 @@ openstack: build ## what clients of an OpenStack control plane notice of faults,
 	@echo "== an OpenStack control plane on three nodes"
 	go test -tags e2e -count=1 -timeout 3h -v ./test/e2e -run 'TestCloud$$' -program $(CURDIR)/bin/mainstay -rounds $(ROUNDS) $(if $(FAULTS),-faults '$(FAULTS)')
 
-vm: build ## the watchdog on a whole machine: QEMU without acceleration, some minutes (needs qemu-system-x86 linux-image-amd64 busybox-static)
-	@echo "== watchdog in a virtual machine"
-	go test -tags vm -count=1 -timeout 30m -v ./test/vm -program $(CURDIR)/bin/mainstay
+machines: build ## DRBD, watchdogs and sbd on whole machines in QEMU: E2E=pattern for some, CUTS=n power cuts under DRBD (needs root; an hour without KVM)
+	@./.ci/deps $(MACHINES)
+	@echo "== whole machines"
+	go test -tags e2e,machines -count=1 -timeout 24h -v ./test/e2e -run '$(or $(E2E),^Test(Machines|Watchdog|SbdWatchdog|DRBD))' -program $(CURDIR)/bin/mainstay -cuts $(CUTS)
 
 # Packages whose scripts drive a cluster beside the shells.
 SCRIPTS = tmux openssh-server booth-pacemaker drbd-utils prometheus-hacluster-exporter puppet-module-voxpupuli-corosync puppet-agent

@@ -110,3 +110,6 @@ func (r Resource) InSync(p PeerDevice) float64 {
 
 // Apart tells whether a peer is not connected.
 func (r Resource) Apart() bool { return r.summary("").Connection != connected }
+
+// Moving tells whether the amount that is out of sync may be changing.
+func (r Resource) Moving() bool { return r.Apart() || r.summary("").Syncing }

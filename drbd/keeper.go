@@ -62,4 +62,6 @@ func (k *Keeper) Step(root *cib.Elem, seen []Seen) (writes []Write, calls [][]st
 }
 
 // yields tells whether a side is to give its data up, and these are still the ones that were meant.
-func (m Mirror) yields(s Side) bool { return m.Split() && s.Role != primary && s.Discard == s.Generation }
+func (m Mirror) yields(s Side) bool {
+	return m.Split() && s.Role != primary && s.Discard == s.Generation
+}

@@ -91,7 +91,9 @@ func (m Mirror) side(node string) *Side {
 
 // Split tells whether the mirror has a split brain: each of its two nodes has changes that
 // the other lacks, so DRBD refuses to connect them.
-func (m Mirror) Split() bool { return len(m.Sides) == 2 && diverged(m.Sides[0].State, m.Sides[1].State) }
+func (m Mirror) Split() bool {
+	return len(m.Sides) == 2 && diverged(m.Sides[0].State, m.Sides[1].State)
+}
 
 // Whole tells whether the nodes are connected and all have the data.
 func (m Mirror) Whole() bool {

@@ -37,6 +37,9 @@ func (t Timeouts) Pace(limit time.Duration) Pace {
 	return p
 }
 
+// Beat is how often the watch decides whether to feed the watchdog.
+func (p Pace) Beat() time.Duration { return min(p.Loop/2, p.Watchdog/4) }
+
 // Check refuses timeouts by which a node could live on while others believe it is gone.
 func (t Timeouts) Check() error {
 	switch {

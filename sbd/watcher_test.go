@@ -246,3 +246,14 @@ func TestNobodyOutlivesAMessage(t *testing.T) {
 		}
 	}
 }
+
+// TestBeat: a disk may be read more seldom than the watchdog wants food, and a device may
+// grant less than the disk asks for.
+func TestBeat(t *testing.T) {
+	p := Timeouts{Watchdog: 2 * time.Second, Loop: 10 * time.Second, Msgwait: time.Minute}.Pace(0)
+	for _, granted := range []time.Duration{p.Watchdog, time.Second} {
+		if p.Watchdog = granted; p.Beat() <= 0 || 2*p.Beat() >= granted {
+			t.Errorf("a watchdog of %v is fed every %v", granted, p.Beat())
+		}
+	}
+}

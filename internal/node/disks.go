@@ -84,6 +84,12 @@ func startWatch(ctx context.Context, cfg Config, node string, s sbd.Settings) er
 	return nil
 }
 
+// keepDisks looks after sbd's disks and DRBD's, until ctx ends.
+func (c *Cluster) keepDisks(ctx context.Context, w *diskWatch) {
+	go w.keep(ctx)
+	go c.keepDRBD(ctx, drbdTools{"/"}, c.config.Log)
+}
+
 // watchChecked is how often the watch is looked for.
 const watchChecked = time.Second
 

@@ -8,7 +8,10 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync/atomic"
+	"syscall"
 	"time"
 
 	"mainstay/drbd"
@@ -19,8 +22,9 @@ import (
 type drbdTools struct{ root string }
 
 const (
-	drbdPace    = 2 * time.Second // between two looks
-	drbdTimeout = time.Minute     // after which a program is killed
+	drbdPace     = 2 * time.Second  // between two steps of the keeper
+	drbdProgress = 10 * time.Second // between two looks at amounts, which change without an event
+	drbdTimeout  = time.Minute      // after which a program is killed
 )
 
 // loaded tells whether the kernel has the module. Without it the programs would try to load it.
@@ -51,9 +55,55 @@ func (t drbdTools) resources(ctx context.Context) ([]drbd.Resource, error) {
 	return drbd.Parse(text), nil
 }
 
+// drbdWatch knows the state of DRBD. It asks only when DRBD has told of a change, or for
+// the progress of a resource that is not whole.
+type drbdWatch struct {
+	drbdTools
+	listening, current atomic.Bool
+	seen               []drbd.Seen
+	at                 time.Time
+}
+
+// Write takes DRBD's events, each of which makes the last look old.
+func (w *drbdWatch) Write(p []byte) (int, error) {
+	w.current.Store(false)
+	return len(p), nil
+}
+
+// listen follows DRBD's events until their program ends. It begins by printing the present state.
+func (w *drbdWatch) listen(ctx context.Context) {
+	c := exec.CommandContext(ctx, filepath.Join(w.root, "sbin/drbdsetup"), "events2")
+	c.Stdout, c.SysProcAttr = w, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	_ = c.Run() // look starts it again, and finds what is wrong
+	w.current.Store(false)
+	w.listening.Store(false)
+}
+
+func (w *drbdWatch) look(ctx context.Context) ([]drbd.Seen, error) {
+	if !w.listening.Swap(true) {
+		go w.listen(ctx)
+	}
+	moving := slices.ContainsFunc(w.seen, func(s drbd.Seen) bool { return s.Moving() })
+	if w.current.Swap(true) && (!moving || time.Since(w.at) < drbdProgress) {
+		return w.seen, nil
+	}
+	list, err := w.resources(ctx)
+	if err != nil {
+		w.current.Store(false)
+		return nil, err
+	}
+	w.seen, w.at = make([]drbd.Seen, len(list)), time.Now()
+	for i, r := range list {
+		if w.seen[i].Resource = r; r.Apart() {
+			w.seen[i].Generations, _ = w.run(ctx, "drbdadm", "get-gi", r.Name) // without a disk there are none
+		}
+	}
+	return w.seen, nil
+}
+
 // keepDRBD carries out what a drbd.Keeper decides, until ctx ends.
 func (c *Cluster) keepDRBD(ctx context.Context, tools drbdTools, log *slog.Logger) {
-	keeper, told := drbd.Keeper{Self: c.static.self}, ""
+	keeper, watch, told := drbd.Keeper{Self: c.static.self}, drbdWatch{drbdTools: tools}, ""
 	tick := time.NewTicker(drbdPace)
 	defer tick.Stop()
 	for {
@@ -65,7 +115,10 @@ func (c *Cluster) keepDRBD(ctx context.Context, tools drbdTools, log *slog.Logge
 		if !tools.loaded() || c.CIB() == nil {
 			continue
 		}
-		err := c.tendDRBD(ctx, &keeper, tools, log)
+		seen, err := watch.look(ctx)
+		if err == nil {
+			err = c.tendDRBD(ctx, &keeper, seen, tools, log)
+		}
 		if err != nil && ctx.Err() == nil && err.Error() != told {
 			log.Warn("the state of DRBD in status and explain may be old", "error", err)
 		}
@@ -73,17 +126,7 @@ func (c *Cluster) keepDRBD(ctx context.Context, tools drbdTools, log *slog.Logge
 	}
 }
 
-func (c *Cluster) tendDRBD(ctx context.Context, keeper *drbd.Keeper, tools drbdTools, log *slog.Logger) error {
-	list, err := tools.resources(ctx)
-	if err != nil {
-		return err
-	}
-	seen := make([]drbd.Seen, len(list))
-	for i, r := range list {
-		if seen[i].Resource = r; r.Apart() {
-			seen[i].Generations, _ = tools.run(ctx, "drbdadm", "get-gi", r.Name) // without a disk there are none
-		}
-	}
+func (c *Cluster) tendDRBD(ctx context.Context, keeper *drbd.Keeper, seen []drbd.Seen, tools drbdTools, log *slog.Logger) error {
 	writes, calls := keeper.Step(c.CIB(), seen)
 	for _, w := range writes {
 		if _, err := c.ask(ctx, Call{User: "root", Body: ops.SetAttribute{Name: w.Name, Value: w.Value, Delete: w.Value == ""}}); err != nil {

@@ -21,7 +21,7 @@ const (
 // patience stretches a timeout for processors that are emulated.
 func (r *Room) patience(d time.Duration) time.Duration {
 	if r.opts.Machines {
-		return 4 * d
+		return 5 * d
 	}
 	return d
 }

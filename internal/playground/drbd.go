@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"regexp"
 	"strings"
 
 	"mainstay/examples"
@@ -50,7 +51,7 @@ ip addr add 192.168.42.%d/24 dev br-ex
 // loser stays off: with no-quorum-policy=ignore it would come back and shoot.
 const drbdFencing = `
 primitive power stonith:fence_playground
-op_defaults timeout=120s
+op_defaults timeout=600s
 rsc_defaults resource-stickiness=100 priority=1
 property no-quorum-policy=ignore stonith-enabled=true stonith-action=off priority-fencing-delay=10s
 `
@@ -70,18 +71,19 @@ func (o Options) drbdOptions() (Options, error) {
 	return o, nil
 }
 
+var guideTimeout = regexp.MustCompile(`timeout="\d+s"`)
+
 // GuideResources are the guide's resources and constraints for mysql or rabbitmq. Two things
-// differ: the guide has MySQL bind an address that its cluster lacks, and gives monitors
-// 10 s, which an emulated processor does not keep.
+// differ: the guide has MySQL bind an address that its cluster lacks, and it has timeouts
+// that an emulated processor does not keep.
 func GuideResources(service string) string {
 	var out strings.Builder
-	mend := strings.NewReplacer("50.56.179.138", DRBDAddress, `timeout="10s"`, `timeout="120s"`)
 	for line := range strings.Lines(strings.ReplaceAll(string(examples.GuideController), "\\\n", "")) {
 		if strings.Contains(line, "_"+service[:len(service)-1]) { // the guide has a p_ip_rabbitmp
-			out.WriteString(mend.Replace(line))
+			out.WriteString(line)
 		}
 	}
-	return out.String()
+	return guideTimeout.ReplaceAllString(strings.Replace(out.String(), "50.56.179.138", DRBDAddress, 1), `timeout="600s"`)
 }
 
 // drbdFiles are the files of a machine's first boot in that scenario.

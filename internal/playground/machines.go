@@ -16,7 +16,7 @@ const machineToken = 4 * time.Second
 
 // machineStep is how often whole machines are asked for their state. At the pace of other
 // nodes they would do little else.
-const machineStep = time.Second
+const machineStep = 3 * time.Second
 
 // addMachine has a node run QEMU, and its programs in the machine there.
 func (p *plan) addMachine(number int, image whole.Image) error {

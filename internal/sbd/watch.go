@@ -70,7 +70,7 @@ func (w *Watch) Run(ctx context.Context, ready func()) error {
 // loop joins the decider and the machine.
 func (w *Watch) loop(ctx context.Context, inputs <-chan sbd.Input) error {
 	d := sbd.NewWatcher(sbd.Config{Devices: w.Settings.Devices, Pace: w.pace, Msgwait: w.times.Msgwait, Cluster: w.Vouch != nil, OnTimeout: w.Settings.OnTimeout}, linux.Monotonic())
-	tick := time.NewTicker(w.pace.Loop / 2)
+	tick := time.NewTicker(w.pace.Beat())
 	defer tick.Stop()
 	notes := make(chan sbd.Note, 100) // the log may hang, and the watchdog must be fed
 	defer close(notes)
@@ -156,7 +156,7 @@ func (w *Watch) arm() error {
 	dog := linux.NewDog(w.Settings.Watchdog, w.Log)
 	got, err := dog.Arm(w.pace.Watchdog)
 	if err != nil {
-		return err
+		return fmt.Errorf("%w\n  remedy: SBD_WATCHDOG_DEV names the device (\"modprobe softdog\" makes one), and \"sbd -1 SECONDS create\" sets its timeout", err)
 	}
 	w.dog, w.pace.Watchdog = dog, min(got, w.pace.Watchdog)
 	return nil

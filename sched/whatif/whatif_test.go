@@ -116,7 +116,7 @@ func states(root *cib.Elem, text string) *cib.Elem {
 				e = e.With("in_ccm", "false").With("crmd", "offline").With("join", "down").With("expected", "member")
 			case w[0] == "attr":
 				if w[1] == name {
-					set = set.Append(cib.New("nvpair", attrs("id", "a-"+w[2]+name, "name", w[2], "value", w[3])...))
+					set = set.Append(cib.New("nvpair", attrs("id", "a-"+w[2]+name, "name", w[2], "value", strings.Join(w[3:], " "))...))
 				}
 			case w[0] == "error" && w[2] == name:
 				call++

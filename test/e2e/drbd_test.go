@@ -5,6 +5,7 @@ package e2e
 import (
 	"context"
 	"flag"
+	"fmt"
 	"math/rand/v2"
 	"net/netip"
 	"slices"
@@ -21,15 +22,12 @@ import (
 
 var cuts = flag.Int("cuts", 6, "how often TestDRBDPowerCuts cuts the power")
 
-// emulated bounds each wait for machines whose processors are emulated on a busy host.
-const emulated = 10 * time.Minute
-
 // openDRBD brings the guide's database up, with a client that writes rows.
 func openDRBD(t *testing.T) *rig {
 	t.Helper()
-	g := &rig{Room: openIn(t, *dir+"-"+t.Name(), playground.Options{Scenario: playground.ScenarioDRBD}), ctx: t.Context()}
+	g := openMachines(t, playground.Options{Scenario: playground.ScenarioDRBD})
 	var err error
-	if g.writer, err = g.StartWriter(netip.AddrPortFrom(netip.MustParseAddr(playground.DRBDAddress), 3306), 100*time.Millisecond); err != nil {
+	if g.writer, err = g.StartWriter(netip.AddrPortFrom(netip.MustParseAddr(playground.DRBDAddress), 3306), 250*time.Millisecond); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(g.writer.Stop)
@@ -58,13 +56,6 @@ func (g *rig) keepsRows(t *testing.T, after time.Time) time.Duration {
 	return ack.At.Sub(after).Round(time.Second)
 }
 
-// reaches waits for a state of the cluster, and returns it.
-func (g *rig) reaches(t *testing.T, what string, ok func(*ops.Status) bool) (s *ops.Status) {
-	t.Helper()
-	g.cluster(t, emulated, what, func(now *ops.Status) bool { s = now; return ok(s) })
-	return s
-}
-
 // mirrored waits until either node could take over, and returns the one with the database
 // and the other.
 func (g *rig) mirrored(t *testing.T) (primary, secondary string) {
@@ -89,24 +80,6 @@ func (g *rig) document(node string) *cib.Elem {
 	defer c.Close()
 	root, _ := c.CIB(g.ctx)
 	return root
-}
-
-// shows waits until a shell command in a machine prints all of some texts.
-func (g *rig) shows(t *testing.T, node, command string, texts ...string) {
-	t.Helper()
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
-	for end := time.Now().Add(emulated); ; <-tick.C {
-		ctx, cancel := context.WithDeadline(g.ctx, end)
-		out, err := g.Exec(ctx, node, "sh", "-c", "exec 2>&1; "+command)
-		cancel()
-		if !slices.ContainsFunc(texts, func(s string) bool { return !strings.Contains(string(out), s) }) {
-			return
-		}
-		if time.Until(end) < 10*time.Second {
-			t.Fatalf("%s: %s: want %q, got %v:\n%s\n%s", node, command, texts, err, out, g.describe())
-		}
-	}
 }
 
 // TestDRBDPowerCuts cuts the power while a client writes: of the primary, of the secondary,
@@ -141,5 +114,102 @@ func TestDRBDPowerCuts(t *testing.T) {
 		away := g.keepsRows(t, at)
 		acks, _, _ := g.writer.Acked()
 		t.Logf("cut %d of %d, %s: rows again after %v; %d acknowledged, 0 lost", cut, *cuts, who, away, len(acks))
+	}
+}
+
+// TestDRBDFaults: the database is killed, its disk fills up, and the nodes lose each other.
+func TestDRBDFaults(t *testing.T) {
+	g := openDRBD(t)
+	primary, secondary := g.mirrored(t)
+	g.shows(t, secondary, "mainstay status | grep DRBD", primary+" Primary UpToDate", secondary+" Secondary UpToDate", "; connected")
+	g.shows(t, primary, "curl -s --unix-socket /run/mainstay/api.sock http://node/metrics | grep ^ha_cluster.*drbd", `ha_cluster_scrape_success{collector="drbd"} 1`,
+		`ha_cluster_drbd_resources{disk_state="uptodate",resource="mysql",role="Primary",volume="0"} 1`,
+		`ha_cluster_drbd_connections_sync{peer_node_id="0",resource="mysql",volume="0"} 100`)
+
+	g.does(t, primary, "kill -KILL $(cat /run/mysqld/mysqld.pid)")
+	t.Logf("the database is killed: rows again after %v", g.keepsRows(t, time.Now()))
+
+	primary, _ = g.mirrored(t)
+	g.does(t, primary, `cd /var/lib/mysql; fallocate -l $(($(df --output=avail . | tail -n1) - 512))K ballast; cat /dev/zero >>ballast || true`)
+	g.shows(t, primary, `mariadb rehearsal -e "create table if not exists big (b longblob); insert into big values (repeat('x', 8000000))"`, "ERROR")
+	g.does(t, primary, "rm /var/lib/mysql/ballast")
+	t.Logf("the disk was full: rows again after %v", g.keepsRows(t, time.Now()))
+
+	primary, secondary = g.mirrored(t)
+	l, loser := g.lifeOf(t, primary), g.lifeOf(t, secondary)
+	g.isolate(t, secondary)
+	g.eventually(t, emulated, "one node to fence the other", func() bool { return !l.lasts() || !loser.lasts() })
+	t.Logf("the nodes lost each other: rows again after %v", g.keepsRows(t, time.Now()))
+	if !l.lasts() {
+		t.Error("the node with the database lost the duel")
+	}
+	if err := g.Heal(""); err != nil {
+		t.Fatal(err)
+	}
+	g.restorePower(t, secondary)
+	g.mirrored(t)
+	g.keepsRows(t, time.Now())
+}
+
+// TestDRBDSplitBrain: DRBD loses its link while the cluster has another, and the primary
+// goes on alone. The cluster refuses to promote the old data, also when the primary dies.
+// An operator forces that, and so makes a split brain, which one command mends.
+func TestDRBDSplitBrain(t *testing.T) {
+	g := openDRBD(t)
+	primary, stale := g.mirrored(t)
+	if err := g.Cut(stale, 0); err != nil {
+		t.Fatal(err)
+	}
+	g.shows(t, stale, "mainstay explain ms_drbd_mysql "+stale, "DRBD forbids the promoted role", "missed writes")
+	g.keepsRows(t, time.Now())
+	g.shows(t, stale, "mainstay status | grep DRBD", "not mirrored")
+	g.cutPower(t, primary)
+	g.reaches(t, "the primary to be fenced", func(s *ops.Status) bool { return g.Cuts() > 0 && calm(s) && place(s, "p_mysql") == "" })
+	g.shows(t, stale, "mainstay explain p_mysql", "p_mysql does not run", "DRBD forbids the promoted role")
+	if role := g.does(t, stale, "drbdadm role mysql"); role != "Secondary/Unknown" {
+		t.Fatalf("the node with old data is %s", role)
+	}
+
+	g.does(t, stale, `mainstay resource unmanage ms_drbd_mysql; drbdsetup disk-options 0 --fencing=dont-care; drbdadm primary --force mysql
+dd if=/dev/urandom of=/dev/drbd0 bs=1M count=8 conv=fsync; udevadm settle; drbdadm secondary mysql; drbdadm adjust mysql; mainstay resource manage ms_drbd_mysql`)
+	if err := g.Heal(""); err != nil {
+		t.Fatal(err)
+	}
+	g.restorePower(t, primary)
+	g.shows(t, stale, "mainstay status | grep DRBD", "split brain: mainstay drbd mend mysql")
+	g.shows(t, stale, "dmesg | grep -i split-brain", "Split-Brain detected")
+	g.shows(t, stale, "mainstay explain ms_drbd_mysql "+stale, "split brain")
+	g.shows(t, stale, "mainstay drbd mend mysql", stale+" is Secondary and has changed up to 8.0 MiB")
+	t.Log(g.does(t, primary, "mainstay drbd mend mysql --yes --discard "+stale))
+
+	// The forced write destroyed the file system there, so the rows are found only if it was overwritten.
+	g.mirrored(t)
+	g.cutPower(t, primary)
+	g.keepsRows(t, time.Now())
+}
+
+// TestDRBDRabbitMQ: a message that the broker confirmed survives the power cut of its node.
+func TestDRBDRabbitMQ(t *testing.T) {
+	g := openMachines(t, playground.Options{Scenario: playground.ScenarioDRBD})
+	g.does(t, "node1", "mainstay resource stop g_mysql")
+	const cookie = `echo GUIDE >$d/.erlang.cookie; chmod 400 $d/.erlang.cookie; chown -R rabbitmq: $d`
+	for _, n := range g.Nodes() {
+		g.does(t, n, "d=/var/lib/rabbitmq; "+cookie+"; sync")
+	}
+	if err := g.MakeDRBD(g.ctx, "rabbitmq", "d=/mnt; "+cookie); err != nil {
+		t.Fatal(err)
+	}
+	g.does(t, "node1", "mainstay configure load - <<'END'\n"+playground.GuideResources("rabbitmq")+"END")
+	broker := func(not string) string {
+		return place(g.reaches(t, "the broker", func(s *ops.Status) bool { at := place(s, "p_rabbitmq"); return at != "" && at != not }), "p_rabbitmq")
+	}
+	first := broker("")
+	const client = `/usr/bin/python3 -c 'import pika; c = pika.BlockingConnection(pika.ConnectionParameters("localhost", socket_timeout=300, stack_timeout=300)).channel(); %s'`
+	g.does(t, first, fmt.Sprintf(client, `c.confirm_delivery(); c.queue_declare("orders", durable=True)
+for n in range(20): c.basic_publish("", "orders", str(n), pika.BasicProperties(delivery_mode=2))`))
+	g.cutPower(t, first)
+	got := g.does(t, broker(first), fmt.Sprintf(client, `print([int(c.basic_get("orders")[2]) for n in range(20)] == list(range(20)))`))
+	if got != "True" {
+		t.Errorf("all 20 messages in their order: %s", got)
 	}
 }

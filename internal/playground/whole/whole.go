@@ -1,11 +1,9 @@
 // Package whole gives a node of the playground a kernel of its own. The node stays
 // what it was, a set of namespaces with a disk and two cables, but runs only QEMU
-// (Host). The machine in QEMU has the node's files below a disk of its own as
-// its root, and takes over the cables (Guest).
-//
-// A program for the machine is started in the node behind Relay, which
-// passes its streams, signals and exit code on. So the power switch, the links, the
-// freezer and the node's pid 1 treat both kinds of node alike.
+// (Host). The machine in QEMU has the node's files below a disk of its own as its root,
+// and takes over the cables (Guest). A program for the machine is started in the node
+// behind Relay, which passes its streams, signals and exit code on. So the power switch,
+// the links, the freezer and the node's pid 1 treat both kinds of node alike.
 package whole
 
 import (

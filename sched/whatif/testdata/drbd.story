@@ -1,0 +1,32 @@
+# DRBD's handler has banned the node that missed writes. The cure is not to delete the ban.
+why disks promoted
+node a
+node b
+property stonith-enabled=false
+primitive disk ocf:linbit:drbd params drbd_resource=r0
+clone disks disk meta promotable=true
+location drbd-fence-by-handler-r0-disks disks rule $role=Promoted -inf: #uname ne a
+state:
+offline a
+run disk:0 b
+attr b master-disk 1000
+----
+DRBD forbids the promoted role of disk on b, which missed writes while the nodes were apart [drbd-fence-by-handler-r0-disks]
+    bring the node with the newest data back and let DRBD connect; its handler lifts the ban after the resynchronization
+    disk is promoted on b
+
+# The agent gives no score to a disk that is outdated.
+why disks b promoted
+node a
+node b
+property stonith-enabled=false
+primitive disk ocf:linbit:drbd params drbd_resource=r0
+clone disks disk meta promotable=true
+state:
+offline a
+run disk:0 b
+attr b drbd-state-r0 role:Secondary disk:Outdated connection:Connecting
+----
+the disk of DRBD resource r0 on b is Outdated: its peer went on without it
+    bring the peer back and let DRBD connect; if it is gone for good, give up what only it has with drbdadm primary --force r0
+    disk is promoted on b

@@ -1,0 +1,178 @@
+//go:build e2e && machines
+
+package e2e
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"mainstay/internal/playground"
+	"mainstay/ops"
+)
+
+const (
+	daemonPID = `$(pgrep -xf "/usr/sbin/mainstay run")`
+	daemonLog = "cat /var/log/mainstay/mainstay.log"
+	bitten    = "softdog: Initiating system reboot"
+
+	// The watchdogs of these tests bite after 20 s; a machine that lives for longer was spared.
+	countOnWatchdogs = "mainstay crm configure property stonith-watchdog-timeout=49s"
+	spared           = 25 * time.Second
+)
+
+// equip has machines run a script at each boot, and boots them.
+func (g *rig) equip(t *testing.T, script string, nodes ...string) {
+	t.Helper()
+	for _, n := range nodes {
+		g.put(t, n, "/etc/rc.local", "#!/bin/sh\n"+script+"\n")
+		g.does(t, n, "chmod +x /etc/rc.local; sync")
+	}
+	g.cutPower(t, nodes...)
+	g.restorePower(t, nodes...)
+}
+
+func (g *rig) complete(t *testing.T) {
+	t.Helper()
+	g.reaches(t, "all nodes to be there", func(s *ops.Status) bool { return allOnline(s) && calm(s) })
+}
+
+func (l life) bitten(t *testing.T) {
+	t.Helper()
+	if console := l.reset(t); !strings.Contains(console, bitten) {
+		t.Fatalf("%s was reset, but not by its watchdog:\n%s", l.node, console)
+	}
+}
+
+// TestWatchdog: a node needs a device for a promise to the others. Neither a new daemon nor
+// an orderly stop costs the machine; a daemon that stands still does.
+func TestWatchdog(t *testing.T) {
+	g := openMachines(t, playground.Options{Nodes: 1, Plain: true})
+	g.shows(t, "node1", countOnWatchdogs, "this machine has no watchdog device")
+	g.equip(t, "modprobe softdog", "node1")
+	g.complete(t)
+	l := g.lifeOf(t, "node1")
+	g.does(t, "node1", countOnWatchdogs)
+	g.shows(t, "node1", daemonLog+" | grep armed", `"timeout_ms":20000`)
+
+	g.does(t, "node1", "kill -KILL "+daemonPID)
+	g.during(t, spared, "the machine outlives its daemon", l.lasts)
+	if err := g.StopDaemon("node1"); err != nil {
+		t.Fatal(err)
+	}
+	g.shows(t, "node1", daemonLog+" | grep armed", "the watchdog is disarmed")
+	g.during(t, spared, "the machine outlives an orderly stop", l.lasts)
+	g.shows(t, "node1", "rmmod softdog; mainstay run --log - || echo exit $?", "this machine has no watchdog device", "exit 1")
+
+	g.does(t, "node1", "modprobe softdog")
+	if err := g.StartDaemon("node1"); err != nil {
+		t.Fatal(err)
+	}
+	g.complete(t)
+	g.does(t, "node1", "kill -STOP "+daemonPID)
+	l.bitten(t)
+}
+
+// TestWatchdogRefused: a device that refuses a timeout gets a shorter one.
+func TestWatchdogRefused(t *testing.T) {
+	g := openMachines(t, playground.Options{Nodes: 1, Plain: true})
+	g.equip(t, "modprobe i6300esb", "node1") // it takes 2046 s at most
+	g.complete(t)
+	g.does(t, "node1", "mainstay crm configure property stonith-watchdog-timeout=10000s")
+	g.shows(t, "node1", daemonLog+" | grep armed", `"timeout_ms":1247000`)
+}
+
+// TestWatchdogQuorum: a node that is cut off is reset before the others start its service.
+func TestWatchdogQuorum(t *testing.T) {
+	g := openMachines(t, playground.Options{Plain: true})
+	g.equip(t, "modprobe softdog", g.Nodes()...)
+	g.complete(t)
+	g.does(t, "node1", countOnWatchdogs)
+	g.does(t, "node1", "mainstay crm configure primitive work ocf:pacemaker:Dummy")
+	s := g.reaches(t, "the service", func(s *ops.Status) bool { return calm(s) && place(s, "work") != "" })
+	l := g.lifeOf(t, place(s, "work"))
+	g.isolate(t, l.node)
+	l.succeeded(t)
+	l.bitten(t)
+}
+
+// succeeded waits until the service runs on another node, and checks that this one had gone by then.
+func (l life) succeeded(t *testing.T) {
+	t.Helper()
+	l.reaches(t, "the service to run elsewhere", func(s *ops.Status) bool {
+		return s.Cluster.Quorate && place(s, "work") != "" && place(s, "work") != l.node
+	})
+	if l.lasts() {
+		t.Fatalf("the service runs elsewhere while %s lives", l.node)
+	}
+}
+
+// sbdBoot loads the watchdog, and names the three shared disks to sbd.
+const sbdBoot = `modprobe softdog; echo 'SBD_DEVICE="/dev/vdc;/dev/vdd;/dev/vde"' >/etc/default/sbd`
+
+// pullDisks unplugs the shared disks of a machine.
+const pullDisks = `for d in vdc vdd vde; do echo 1 >$(readlink -f /sys/block/$d/device)/../remove; done`
+
+// TestSbdWatchdog: nodes have only shared disks and their kernels' watchdogs to fence by.
+func TestSbdWatchdog(t *testing.T) {
+	g := openMachines(t, playground.Options{Plain: true})
+	g.does(t, "node1", "mainstay sbd -d /dev/vdc -d /dev/vdd -d /dev/vde -1 20 -3 3 create")
+	g.shows(t, "node1", "SBD_DEVICE=/dev/vdc mainstay sbd -n spare watch || echo exit $?", "/dev/watchdog", "exit 1")
+	g.equip(t, sbdBoot, g.Nodes()...)
+	g.complete(t)
+	g.load(t, fmt.Sprintf(diskFence, "external/sbd"))
+	serves := func() life {
+		g.reaches(t, "the service", func(s *ops.Status) bool { return allOnline(s) && calm(s) && place(s, "work") == "node2" })
+		return g.lifeOf(t, "node2")
+	}
+	heal := func() {
+		if err := g.Heal(""); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	t.Log("a node that is cut off reads its message, and resets itself")
+	l := serves()
+	g.isolate(t, "node2")
+	l.succeeded(t)
+	if console := l.reset(t); strings.Contains(console, bitten) {
+		t.Errorf("node2 waited for its watchdog:\n%s", console)
+	}
+	heal()
+
+	t.Log("without its disks it lives while the cluster is whole, and no longer")
+	l = serves()
+	g.does(t, "node2", pullDisks)
+	g.shows(t, "node2", "tail -n5 /var/log/mainstay/sbd.log", "lives because the cluster is whole")
+	g.during(t, spared, "node2 lives without disks", l.lasts)
+	g.isolate(t, "node2")
+	l.succeeded(t)
+	l.reset(t)
+	heal()
+
+	t.Log("a watch that stands still reads no message, so the watchdog must do it")
+	l = serves()
+	g.does(t, "node2", "kill -STOP $(cat /run/sbd.pid)")
+	g.isolate(t, "node2")
+	l.succeeded(t)
+	l.bitten(t)
+}
+
+// TestSbdWatchdogMixed: Debian's sbd, with a watchdog and the right to reset its machine,
+// shares a disk with ours, and each obeys the other.
+func TestSbdWatchdogMixed(t *testing.T) {
+	g := openMachines(t, playground.Options{Nodes: 2, Plain: true, Payload: []string{"/bin/sleep", "infinity"}})
+	programs := map[string]string{"node1": "mainstay sbd", "node2": "SBD_SYNC_RESOURCE_STARTUP=no " + peerSbd}
+	g.does(t, "node2", programs["node2"]+" -d /dev/vdc -1 20 -4 40 create")
+	for _, node := range g.Nodes() {
+		other, l := g.others(node)[0], g.lifeOf(t, node)
+		g.does(t, node, "modprobe softdog; "+programs[node]+" -d /dev/vdc -P -P -I 20 -p /run/sbd.pid watch >/dev/null")
+		g.during(t, spared, node+" feeds its watchdog", l.lasts)
+		g.does(t, other, programs[other]+" -d /dev/vdc message "+node+" reset")
+		if l.lasts() {
+			t.Fatalf("%s lives although %s has waited for msgwait", node, other)
+		}
+		l.reset(t)
+	}
+}
