@@ -131,4 +131,10 @@ func TestMachines(t *testing.T) {
 	if got := g.does(t, "node1", "head -n1 /dev/vdc"); got != "shared" {
 		t.Errorf("the shared disk has %q", got)
 	}
+
+	asked := time.Now()
+	clock, err := time.Parse(time.RFC3339, g.does(t, "node1", "date -Iseconds"))
+	if slack := 5 * time.Second; err != nil || clock.Before(asked.Add(-slack)) || clock.After(time.Now().Add(slack)) {
+		t.Errorf("at %v the machine's clock says %v, %v", asked, clock, err)
+	}
 }

@@ -13,6 +13,7 @@ import (
 	"regexp"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 
 	"golang.org/x/sys/unix"
@@ -65,31 +66,50 @@ func Prepare(step func(string)) (Image, error) {
 	if i.Release, err = kernel(step); err != nil {
 		return i, fmt.Errorf("the machines' kernel: %w", err)
 	}
-	i.KVM = hasKVM()
+	cpuinfo, err := os.ReadFile("/proc/cpuinfo")
+	if err != nil {
+		return i, err
+	}
+	i.KVM = hasKVM(cpuinfo)
+	options := kernelOptions + " " + clockOption(cpuinfo)
 	version, err := output("", qemuProgram, "--version")
 	if err != nil {
 		return i, err
 	}
 	// A state fits only the QEMU and the devices that it was saved with.
-	sum := sha256.Sum256(fmt.Append(nil, version, i.Release, i.hardware(), machineDisks(), kernelOptions, bootScript, bootModules()))
+	sum := sha256.Sum256(fmt.Append(nil, version, i.Release, i.hardware(), machineDisks(), options, bootScript, bootModules()))
 	i.State = filepath.Join(Cache, fmt.Sprintf("state-%x", sum[:8]))
 	if _, err := os.Stat(i.State); err == nil {
 		return i, nil
 	}
 	step("booting " + i.Release + " once, to save its state in " + Cache)
-	if err := i.save(); err != nil {
+	if err := i.save(options); err != nil {
 		return i, fmt.Errorf("save the state of a machine: %w", err)
 	}
 	return i, nil
 }
 
-var virtualization = regexp.MustCompile(`\b(vmx|svm)\b`)
+var (
+	virtualization = regexp.MustCompile(`\b(vmx|svm)\b`)
+	bogoMIPS       = regexp.MustCompile(`bogomips\s*: (\d+)`)
+)
 
-// hasKVM also asks the processor: a /dev/kvm without its support (PVM) runs only kernels
-// that were built for that, and hangs with Debian's.
-func hasKVM() bool {
-	cpu, err := os.ReadFile("/proc/cpuinfo")
-	return err == nil && virtualization.Match(cpu) && unix.Access("/dev/kvm", unix.R_OK|unix.W_OK) == nil
+// hasKVM also asks /proc/cpuinfo: a /dev/kvm without the processor's support (PVM) runs only
+// kernels that were built for that, and hangs with Debian's.
+func hasKVM(cpuinfo []byte) bool {
+	return virtualization.Match(cpuinfo) && unix.Access("/dev/kvm", unix.R_OK|unix.W_OK) == nil
+}
+
+// clockOption tells the kernel the rate of the time stamp counter, which QEMU passes through
+// and which is half the BogoMIPS. On a busy host the kernel's own measurement can be
+// ten times too low, and the saved state would keep a clock that runs so much too fast.
+func clockOption(cpuinfo []byte) string {
+	m := bogoMIPS.FindSubmatch(cpuinfo)
+	if m == nil {
+		return "tsc=unstable"
+	}
+	mips, _ := strconv.Atoi(string(m[1]))
+	return fmt.Sprintf("tsc=reliable tsc_early_khz=%d", mips*500)
 }
 
 // lockCache waits until no other playground fills the cache.
@@ -175,7 +195,7 @@ find init bin modules | "$0" cpio -o -H newc >initramfs`
 }
 
 // save boots a machine without cables and with empty disks, and keeps its state.
-func (i Image) save() error {
+func (i Image) save(options string) error {
 	work, err := os.MkdirTemp(Cache, "save-")
 	if err != nil {
 		return err
@@ -194,7 +214,7 @@ func (i Image) save() error {
 	ctx, cancel := context.WithTimeout(context.Background(), bootTimeout)
 	defer cancel()
 	c := i.command(ctx, "template", backends, shares(work, work, work),
-		[]string{"-kernel", filepath.Join(Cache, "kernel/boot/vmlinuz-"+i.Release), "-initrd", "initramfs", "-append", kernelOptions})
+		[]string{"-kernel", filepath.Join(Cache, "kernel/boot/vmlinuz-"+i.Release), "-initrd", "initramfs", "-append", options})
 	c.Dir = work
 	if err := saveWhenReady(c); err != nil {
 		return err

@@ -27,7 +27,7 @@ const bootTimeout = 5 * time.Minute
 // kernelOptions leave out what is slow to emulate. With norandmaps a library is at the
 // same address in each process, so QEMU translates its code once.
 const kernelOptions = "console=ttyS0 quiet panic=-1 net.ifnames=0 mitigations=off nokaslr norandmaps init_on_alloc=0 " +
-	"apparmor=0 audit=0 nowatchdog no_timer_check tsc=reliable cryptomgr.notests " +
+	"apparmor=0 audit=0 nowatchdog no_timer_check cryptomgr.notests " +
 	"cgroup_disable=memory hardened_usercopy=off randomize_kstack_offset=off rcutree.jiffies_till_first_fqs=25 rcutree.jiffies_till_next_fqs=25"
 
 // hardware is what a saved state depends on, but for the disks' serial number.

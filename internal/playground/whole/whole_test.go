@@ -42,3 +42,9 @@ func TestLoadOrder(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestClockOption(t *testing.T) {
+	if got := clockOption([]byte("cpu MHz\t\t: 800.000\nbogomips\t: 5200.04\n")); got != "tsc=reliable tsc_early_khz=2600000" {
+		t.Error(got)
+	}
+}
