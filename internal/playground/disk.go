@@ -38,6 +38,7 @@ type facts struct {
 	Nodes    []factNode
 	TokenMS  int64
 	Corosync bool // does membership
+	TwoNode  bool // one of two keeps quorum; without it DRBD's handler refuses to work
 }
 
 type factNode struct {
@@ -47,7 +48,7 @@ type factNode struct {
 }
 
 func factsOf(o Options) facts {
-	f := facts{TokenMS: o.Token.Milliseconds(), Corosync: o.Engine == engineCorosync}
+	f := facts{TokenMS: o.Token.Milliseconds(), Corosync: o.Engine == engineCorosync, TwoNode: o.Scenario == ScenarioDRBD}
 	for i := 1; i <= o.Nodes; i++ {
 		n := factNode{ID: i, Name: nodeName(i)}
 		for _, net := range Networks() {

@@ -48,12 +48,12 @@ ip addr add 192.168.42.%d/24 dev br-ex
 `
 
 // drbdFencing is what the guide lacks. The node with the database wins a duel, and the
-// loser stays off: with no-quorum-policy=ignore it would come back and shoot.
+// loser stays off until somebody turns it on.
 const drbdFencing = `
 primitive power stonith:fence_playground
 op_defaults timeout=600s
 rsc_defaults resource-stickiness=100 priority=1
-property no-quorum-policy=ignore stonith-enabled=true stonith-action=off priority-fencing-delay=10s
+property stonith-enabled=true stonith-action=off priority-fencing-delay=10s
 `
 
 // drbdOptions are the options of that scenario.
