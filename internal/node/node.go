@@ -144,7 +144,7 @@ func Run(ctx context.Context, cfg Config) error {
 	life, end := context.WithCancel(context.Background())
 	defer end()
 	hasten(life, file.conf, cfg.Log)
-	go watch.keep(life)
+	c.keepDisks(life, watch)
 	markBoot(cfg.RunDir, boot)
 	outside.start()
 	why := loop.Run()

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"mainstay/cib"
+	"mainstay/drbd"
 	"mainstay/status"
 )
 
@@ -17,11 +18,12 @@ func (q *question) promotion(of relation) []Obstacle {
 	}
 	name := "master-" + id
 	scores := PromotionScores(q.base.Status, id)
+	why, cure := drbd.Of(q.in.CIB, named(q.in.CIB, id)).Hindrance(q.node)
 	var refused []string
 	for _, n := range q.base.Status.Nodes {
 		switch score, given := scores[n.Name]; {
 		case q.node != "" && n.Name != q.node:
-		case given && score >= 0:
+		case given && score >= 0 && (why == "" || q.node == ""):
 			return q.outscored(id, scores)
 		case given:
 			refused = append(refused, cib.FormatScore(score)+" on "+n.Name)
@@ -31,7 +33,7 @@ func (q *question) promotion(of relation) []Obstacle {
 	if refused != nil {
 		text = fmt.Sprintf("the agent of %s does not allow its promotion: it has set %s to %s", id, name, list(refused))
 	}
-	return []Obstacle{{Text: text, First: "look at the agent's messages there: it gives a promotion score once its data are good", Harm: Outside,
+	return []Obstacle{{Text: cmp.Or(why, text), First: cmp.Or(cure, "look at the agent's messages there: it gives a promotion score once its data are good"), Harm: Outside,
 		remove: func(root *cib.Elem) *cib.Elem { return withAttribute(root, q.node, name, "1000000") }}}
 }
 

@@ -502,14 +502,14 @@ settle
 ask
 mainstay explain fs
 ----
-fs does not run: n1 is in standby; DRBD forbade the promoted role of drbd on n2 and n3 when replication broke, since the data there may be outdated [drbd-fence-by-handler-r0-ms]
+fs does not run: n1 is in standby; DRBD forbids the promoted role of drbd on n2 and n3, which missed writes while the nodes were apart [drbd-fence-by-handler-r0-ms]
 why it does not run; any one of these cures would do:
   n1 is in standby
     cure: mainstay node online n1
     then drbd is promoted on n1; fs starts on n1
   fs runs only with ms in role Promoted [fs-on-drbd], and
-  DRBD forbade the promoted role of drbd on n2 and n3 when replication broke, since the data there may be outdated [drbd-fence-by-handler-r0-ms]
-    cure: let DRBD connect and catch up (drbdadm status), and it removes the constraint; to delete it by hand may lose data
+  DRBD forbids the promoted role of drbd on n2 and n3, which missed writes while the nodes were apart [drbd-fence-by-handler-r0-ms]
+    cure: bring the node with the newest data back and let DRBD connect; its handler lifts the ban after the resynchronization
     then drbd is promoted on n2; fs starts on n2
 fs (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
   n1: -INFINITY
