@@ -110,25 +110,33 @@ func (a Agent) Run(ctx context.Context, call Call, op string) agent.Code {
 	ctx, cancel := context.WithTimeout(ctx, r.limit*9/10)
 	defer cancel()
 	var err error
-	switch op {
-	case "meta-data":
+	switch {
+	case op == "meta-data":
 		_, err = call.Out.Write(a.metadata())
-	case "start":
-		err = r.start(ctx)
-	case "stop":
-		err = r.keeper().stop(ctx)
-	case "monitor", "status":
-		err = r.monitor(ctx)
-	case "validate-all":
-		err = r.validate(ctx)
+	case a.service.promotable != nil:
+		err = a.service.promotable(r, ctx, op)
 	default:
-		err = failf(agent.Unimplemented, "%s has no operation %q", a.Type, op)
+		err = r.run(ctx, a.Type, op)
 	}
 	code := codeOf(err)
-	if err != nil && code != agent.NotRunning {
+	if err != nil && code != agent.NotRunning && code != agent.RunningPromoted {
 		fmt.Fprintf(call.Err, "%s%v\n", reasonPrefix, err)
 	}
 	return code
+}
+
+func (r *resource) run(ctx context.Context, kind, op string) error {
+	switch op {
+	case "start":
+		return r.start(ctx)
+	case "stop":
+		return r.keeper().stop(ctx)
+	case "monitor", "status":
+		return r.monitor(ctx)
+	case "validate-all":
+		return r.validate(ctx)
+	}
+	return failf(agent.Unimplemented, "%s has no operation %q", kind, op)
 }
 
 // resource is one service of this node and the parameters that it is run with.

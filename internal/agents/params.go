@@ -2,6 +2,7 @@ package agents
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -118,6 +119,9 @@ func (s *service) bare() bool { return s.binary == "" && len(s.units) == 0 }
 
 // params lists the parameters of a service with its own defaults.
 func (s *service) params() []param {
+	if s.own != nil {
+		return s.own
+	}
 	var out []param
 	takes := s.takes
 	if !s.bare() {
@@ -165,15 +169,19 @@ func (s *service) called(name string) string {
 	return name
 }
 
-// times are the advised timeouts of start, stop and monitor, and the interval.
+// times are the advised timeouts of start, stop and monitor, and the intervals.
 func (s *service) times() []string { return strings.Fields(cmp.Or(s.advice, "120 60 30 20")) }
 
 // operations are what an agent can do, with the advised timeouts in seconds. Services in
 // Python need long on a machine that starts everything at once.
 func (s *service) operations() []cib.Attr {
 	t := s.times()
-	return []cib.Attr{{Name: "start", Value: t[0]}, {Name: "stop", Value: t[1]}, {Name: "monitor", Value: t[2]},
+	all := []cib.Attr{{Name: "start", Value: t[0]}, {Name: "stop", Value: t[1]}, {Name: "monitor", Value: t[2]},
 		{Name: "status", Value: t[2]}, {Name: "validate-all", Value: "10"}, {Name: "meta-data", Value: "5"}}
+	if s.promotable != nil {
+		all = append(all, cib.Attr{Name: "promote", Value: t[0]}, cib.Attr{Name: "demote", Value: t[1]})
+	}
+	return all
 }
 
 // advised is the timeout of an operation where nobody set one.
@@ -200,7 +208,11 @@ func (s *service) described() *cib.Elem {
 			content = content.With("default", p.initial)
 		}
 		short, _, _ := strings.Cut(p.about, ".")
-		list = list.Append(cib.New("parameter", cib.Attr{Name: "name", Value: s.called(p.name)}, cib.Attr{Name: "required", Value: "0"}, cib.Attr{Name: "unique", Value: "0"}).
+		required := "0"
+		if slices.Contains(strings.Fields(s.needs), p.name) {
+			required = "1"
+		}
+		list = list.Append(cib.New("parameter", cib.Attr{Name: "name", Value: s.called(p.name)}, cib.Attr{Name: "required", Value: required}, cib.Attr{Name: "unique", Value: "0"}).
 			Append(text("longdesc", p.about), text("shortdesc", short), content))
 	}
 	return list
@@ -215,6 +227,9 @@ func (a Agent) metadata() []byte {
 			e = e.With("interval", a.service.times()[3]+"s")
 		}
 		actions = actions.Append(e)
+		if o.Name == "monitor" && a.service.promotable != nil { // operations differ by their intervals
+			actions = actions.Append(e.With("role", "Promoted").With("interval", a.service.times()[4]+"s"))
+		}
 	}
 	root := cib.New("resource-agent", cib.Attr{Name: "name", Value: a.Type}, cib.Attr{Name: "version", Value: "1.0"}).Append(
 		cib.New("version").WithText("1.1"), text("longdesc", a.about()), text("shortdesc", a.service.title), a.service.described(), actions)
@@ -225,7 +240,7 @@ func (a Agent) metadata() []byte {
 func (a Agent) about() string {
 	s := a.service
 	if s.bare() {
-		return s.title + "."
+		return cmp.Or(s.about, s.title+".")
 	}
 	out := "Runs " + s.title + ", by "
 	if len(s.units) > 0 {

@@ -95,6 +95,11 @@ func (p *program) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	return p.launch(c)
+}
+
+// launch starts a command that leads a session, and keeps its number.
+func (p *program) launch(c *exec.Cmd) error {
 	if err := os.MkdirAll(filepath.Dir(p.file), 0o755); err != nil {
 		return fmt.Errorf("directory of the pid file: %w", err)
 	}

@@ -25,6 +25,12 @@ type service struct {
 
 	duty   func(*resource, context.Context) error // what a monitor of an agent without a program does
 	advice string                                 // timeouts of start, stop and monitor, and its interval, in seconds
+
+	// A promotable agent shares nothing with the services but the way it is called and described.
+	promotable func(r *resource, ctx context.Context, op string) error
+	own        []param // its parameters
+	needs      string  // those of them that are required
+	about      string
 }
 
 const (
@@ -38,7 +44,7 @@ const (
 // services is the table of all services.
 func services() []service {
 	var out []service
-	for _, part := range [][]service{images(), compute(), volumes(), network(), fuel(), databases(), others()} {
+	for _, part := range [][]service{images(), compute(), volumes(), network(), fuel(), databases(), others(), guests()} {
 		out = append(out, part...)
 	}
 	return out

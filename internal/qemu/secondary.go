@@ -1,0 +1,145 @@
+package qemu
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/netip"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+)
+
+// address is where a secondary listens.
+type address struct {
+	host  string
+	ports [4]string
+}
+
+// What goes to each port.
+const (
+	portDisk    = iota // the primary's writes, by NBD
+	portState          // memory and devices
+	portMirror         // what clients send
+	portCompare        // what the secondary would answer; this goes the other way
+)
+
+// String is the address as a word has it.
+func (a address) String() string { return a.host + "," + strings.Join(a.ports[:], ",") }
+
+func parseAddress(text string) (address, error) {
+	f := strings.Split(text, ",")
+	_, err := netip.ParseAddr(f[0])
+	for _, port := range f[1:] {
+		if err == nil {
+			_, err = strconv.ParseUint(port, 10, 16)
+		}
+	}
+	if err != nil || len(f) != 1+len(address{}.ports) {
+		return address{}, fmt.Errorf("%q is no address of a secondary", text)
+	}
+	return address{f[0], [4]string(f[1:])}, nil
+}
+
+func (a address) inet(port int) object { return object{"host": a.host, "port": a.ports[port]} }
+
+func (a address) state() string { return "tcp:" + net.JoinHostPort(a.host, a.ports[portState]) }
+
+// localAddress finds this host's address in the network for replication.
+func (c Config) localAddress() (string, error) {
+	_, network, err := net.ParseCIDR(c.Network)
+	if err != nil {
+		return "", err
+	}
+	all, err := net.InterfaceAddrs()
+	if err != nil {
+		return "", err
+	}
+	for _, a := range all {
+		if ip, ok := a.(*net.IPNet); ok && network.Contains(ip.IP) {
+			return ip.IP.String(), nil
+		}
+	}
+	return "", fmt.Errorf("this host has no address in network %s; give it one, or keep the resource off it", c.Network)
+}
+
+// freeAddress picks ports that are free now. If one is taken before QEMU has it, the
+// primary invites again.
+func (c Config) freeAddress() (a address, err error) {
+	if a.host, err = c.localAddress(); err != nil {
+		return a, err
+	}
+	for i := range a.ports {
+		l, err := net.Listen("tcp", net.JoinHostPort(a.host, "0"))
+		if err != nil {
+			return a, err
+		}
+		defer l.Close()
+		a.ports[i] = strconv.Itoa(l.Addr().(*net.TCPAddr).Port)
+	}
+	return a, nil
+}
+
+// makeDisks makes the empty copy, and two overlays that hold what differs since the last
+// checkpoint: the secondary's own writes, and what the primary's writes replaced.
+func (g *Guest) makeDisks(ctx context.Context, size uint64) error {
+	if err := os.MkdirAll(filepath.Dir(g.Disk), 0o700); err != nil {
+		return err
+	}
+	if err := os.WriteFile(g.copyMark(), nil, 0o600); err != nil {
+		return err
+	}
+	for file, format := range map[string]string{g.Disk: g.Format, g.Disk + ".active": "qcow2", g.Disk + ".hidden": "qcow2"} {
+		if out, err := exec.CommandContext(ctx, "qemu-img", "create", "-q", "-f", format, file, fmt.Sprint(size)).CombinedOutput(); err != nil {
+			return fmt.Errorf("make %s: %w: %s", file, err, strings.TrimSpace(string(out)))
+		}
+	}
+	return nil
+}
+
+func (g *Guest) listen(ctx context.Context, size uint64) (string, error) {
+	if err := g.makeDisks(ctx, size); err != nil {
+		return "", err
+	}
+	a, err := g.freeAddress()
+	if err != nil {
+		return "", err
+	}
+	disk, socket := quoted(g.Disk), "socket,server=on,wait=off,nodelay=on,host="+a.host
+	err = g.start(ctx, "-incoming", "defer",
+		"-drive", "if=none,id=parent,node-name=copy,driver="+g.Format+",file.filename="+disk,
+		"-drive", "if=none,id=replica,driver=replication,mode=secondary,top-id=disk,file.driver=qcow2,file.file.filename="+disk+".active,"+
+			"file.backing.driver=qcow2,file.backing.file.filename="+disk+".hidden,file.backing.backing=copy",
+		"-drive", quorum+"children.0=replica",
+		"-chardev", socket+",id=mirror,port="+a.ports[portMirror],
+		"-chardev", socket+",id=compare,port="+a.ports[portCompare],
+		"-object", "filter-redirector,id=from-primary,netdev=net,queue=tx,indev=mirror",
+		"-object", "filter-redirector,id=to-primary,netdev=net,queue=rx,outdev=compare",
+		"-object", "filter-rewriter,id=rewriter,netdev=net,queue=all")
+	if err != nil {
+		return "", err
+	}
+	return a.String(), g.qemu.run(ctx,
+		command{"nbd-server-start", object{"addr": object{"type": "inet", "data": a.inet(portDisk)}}},
+		command{"block-export-add", object{"type": "nbd", "id": "export", "node-name": "copy", "name": "copy", "writable": true}},
+		command{"migrate-incoming", object{"uri": a.state()}})
+}
+
+func (g *Guest) takeOver(ctx context.Context) (uint64, error) {
+	if err := g.yank(ctx); err != nil {
+		return 0, err
+	}
+	if err := g.qemu.run(ctx, command{name: "nbd-server-stop"}); err != nil {
+		return 0, err
+	}
+	if err := g.leaveCOLO(ctx); err != nil {
+		return 0, err
+	}
+	g.rewrites = true
+	if err := g.qemu.run(ctx, removeObject("to-primary"), removeObject("from-primary"), removeSocket("compare"), removeSocket("mirror")); err != nil {
+		return 0, err
+	}
+	return g.serve(ctx)
+}
