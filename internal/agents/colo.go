@@ -23,7 +23,7 @@ import (
 
 // guests has the agents of virtual machines that survive their host.
 func guests() []service {
-	return []service{{names: []string{"mainstay/colo"}, title: "A virtual machine that survives its host", advice: "60 120 20 11 10",
+	return []service{{names: []string{"mainstay/colo"}, title: "A virtual machine that survives its host", advice: "60 120 20 10 2",
 		about: "Runs a guest on two hosts at once, by QEMU's COLO. Clients hear the promoted instance. One of the others follows it and goes on in its " +
 			"place, with memory, disk and connections as they were; the rest are spares. It needs a promotable clone, fencing, and QEMU 7.2 or later. " +
 			"Put the disk image on one host: the file of that name on the others is overwritten.",

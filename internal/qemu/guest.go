@@ -157,14 +157,15 @@ func (g *Guest) boot(ctx context.Context) (uint64, error) {
 	if err := g.start(ctx, "-drive", quorum+"children.0.driver="+g.Format+",children.0.file.filename="+quoted(g.Disk)); err != nil {
 		return 0, err
 	}
+	if err := g.plug(); err != nil {
+		return 0, err
+	}
 	return g.serve(ctx)
 }
 
-// serve lets clients hear the guest, and returns the size of its disk.
+// serve makes the disk this host's own, tells the network where the guest is, and returns the
+// size of the disk.
 func (g *Guest) serve(ctx context.Context) (uint64, error) {
-	if err := g.plug(); err != nil {
-		return 0, fmt.Errorf("connect the guest to bridge %s: %w", g.Bridge, err)
-	}
 	if err := os.Remove(g.copyMark()); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return 0, err
 	}
@@ -189,16 +190,18 @@ func (g *Guest) serve(ctx context.Context) (uint64, error) {
 	return 0, errors.Join(errors.New("QEMU does not tell the size of the disk"), err)
 }
 
+// plug lets clients hear the guest.
 func (g *Guest) plug() error {
-	bridge, err := netlink.LinkByName(g.Bridge)
-	if err != nil {
-		return err
+	bridge, noBridge := netlink.LinkByName(g.Bridge)
+	tap, noTap := netlink.LinkByName(g.tap())
+	err := errors.Join(noBridge, noTap)
+	if err == nil {
+		err = errors.Join(netlink.LinkSetMaster(tap, bridge), netlink.LinkSetUp(tap))
 	}
-	tap, err := netlink.LinkByName(g.tap())
 	if err != nil {
-		return err
+		return fmt.Errorf("connect the guest to bridge %s: %w", g.Bridge, err)
 	}
-	return errors.Join(netlink.LinkSetMaster(tap, bridge), netlink.LinkSetUp(tap))
+	return nil
 }
 
 func (g *Guest) shutdown(ctx context.Context) {

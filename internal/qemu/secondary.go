@@ -131,15 +131,20 @@ func (g *Guest) takeOver(ctx context.Context) (uint64, error) {
 	if err := g.yank(ctx); err != nil {
 		return 0, err
 	}
-	if err := g.qemu.run(ctx, command{name: "nbd-server-stop"}); err != nil {
+	// No checkpoint can reach the guest any more, so clients may hear it from here on.
+	if err := g.plug(); err != nil {
 		return 0, err
 	}
-	if err := g.leaveCOLO(ctx); err != nil {
+	err := g.qemu.run(ctx, removeObject("to-primary"), command{name: "nbd-server-stop"})
+	if err == nil {
+		err = g.leaveCOLO(ctx)
+	}
+	if err == nil {
+		err = g.qemu.run(ctx, removeObject("from-primary"), removeSocket("compare"), removeSocket("mirror"))
+	}
+	if err != nil {
 		return 0, err
 	}
 	g.rewrites = true
-	if err := g.qemu.run(ctx, removeObject("to-primary"), removeObject("from-primary"), removeSocket("compare"), removeSocket("mirror")); err != nil {
-		return 0, err
-	}
 	return g.serve(ctx)
 }

@@ -27,6 +27,9 @@ type Agents struct {
 	services services
 	moves    int      // role changes
 	touched  []string // services whose roles changed since they were checked
+
+	// scripted runs the operations of resources whose agent a test models itself.
+	scripted map[string]func(*Machine, *process, call)
 }
 
 // opKey names an operation of a resource on a machine ("": on any).
@@ -211,6 +214,10 @@ func (a *Agents) begin(m *Machine, p *process) {
 	c.rsc, _, _ = strings.Cut(c.service, ":")
 	c.target = environment(p.cmd, "OCF_RESKEY_CRM_meta_migrate_target")
 	c.source = environment(p.cmd, "OCF_RESKEY_CRM_meta_migrate_source")
+	if run := a.scripted[c.rsc]; run != nil {
+		run(m, p, c)
+		return
+	}
 	a.beginResource(m, p, c)
 }
 

@@ -54,7 +54,7 @@ clone bridges bridge meta interleave=true
 primitive vm ocf:mainstay:colo \
   params disk=/var/lib/guests/vm.qcow2 bridge=guests mac=52:54:00:12:34:56 network=10.107.2.0/24 memory=128 binary=/srv/san/qemu accel=tcg \
   op start interval=0 timeout=60 op stop interval=0 timeout=120 op promote interval=0 timeout=60 op demote interval=0 timeout=120 \
-  op monitor interval=11 timeout=20 op monitor interval=10 role=Promoted timeout=20
+  op monitor interval=10 timeout=20 op monitor interval=2 role=Promoted timeout=20
 clone vm-pair vm meta promotable=true interleave=true
 order vm-after-bridge Mandatory: bridges vm-pair
 `,

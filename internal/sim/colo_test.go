@@ -1,0 +1,147 @@
+package sim
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"mainstay/cib"
+	"mainstay/colo"
+)
+
+// bootGuest brings up a cluster of two, three or four hosts with a protected guest.
+func bootGuest(t *testing.T, seed uint64) *protectedGuest {
+	t.Helper()
+	root := parse(`<cib validate-with="pacemaker-4.0" admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>` +
+		pairs("cluster_property_set", "cib-bootstrap-options", "stonith-enabled", "true", "dc-deadtime", "5s") + `</crm_config><nodes/><resources>` +
+		`<primitive id="switch" class="stonith" type="fence_sim">` + pairs("instance_attributes", "sw", "pcmk_host_list", "n1 n2 n3 n4", "device", "switch") + `</primitive>` +
+		`<clone id="vm-pair">` + pairs("meta_attributes", "pair", "promotable", "true", "failure-timeout", "30s") +
+		`<primitive id="vm" class="ocf" provider="mainstay" type="colo"><operations><op id="m1" name="monitor" interval="11s"/>` +
+		`<op id="m2" name="monitor" interval="10s" role="Promoted"/></operations></primitive></clone></resources><constraints/></configuration><status/></cib>`)
+	g := newProtectedGuest(newTest(t, seed, Options{Nodes: 2 + int(seed%3), Token: time.Second, CIB: root, Log: *logs}))
+	g.Boot()
+	g.awaitProtection(t, "at first")
+	return g
+}
+
+// record is that of a guest that is protected, and that all hosts know as such.
+func (g *protectedGuest) record() (r colo.Record, ok bool) {
+	if len(g.Running()) < len(g.Machines) || !g.Quiet() {
+		return r, false
+	}
+	v, _ := colo.Read(g.State("n1").CIB, "vm")
+	k := g.keeper(v.Record.Primary)
+	return v.Record, v.Heir() && v.Yield != v.Record.Offer && k != nil && k.pair.Health().Phase == colo.Protected && k.qemu != nil && k.replicates()
+}
+
+func (g *protectedGuest) awaitProtection(t *testing.T, when string) (r colo.Record) {
+	t.Helper()
+	if !g.RunWhile(func() (ok bool) { r, ok = g.record(); return !ok }, g.Now+10*time.Minute) {
+		t.Fatalf("seed %d: the guest is not protected %s: %v", g.Seed, when, g.Broken())
+	}
+	return r
+}
+
+// guestFault is something that befalls a host of the guest; begin returns what mends it.
+type guestFault struct {
+	name  string
+	begin func(node string) (mend func())
+}
+
+func (g *protectedGuest) faults() []guestFault {
+	of := func(kind Kind) guestFault {
+		return guestFault{string(kind), func(node string) func() {
+			f := Fault{Kind: kind, Node: node, Link: AllLinks}
+			g.Inject(f)
+			return func() { g.Repair(f) }
+		}}
+	}
+	edit := func(node string, edits ...cib.Edit) { g.Edit(node, func(error) {}, edits...) }
+	return []guestFault{of(PowerLoss), of(Freeze), of(LinkCut), of(Leave),
+		{"QEMU ends", func(node string) func() {
+			if k := g.keeper(node); k != nil && k.qemu != nil {
+				k.qemu = nil
+				k.soon(50*time.Millisecond, func() { k.step(colo.Exited{Why: "killed"}) })
+			}
+			return func() {}
+		}},
+		{"the keeper ends", func(node string) func() {
+			if k := g.keeper(node); k != nil {
+				k.qemu = nil
+				delete(g.keepers, node)
+			}
+			return func() {}
+		}},
+		{"the daemon is replaced", func(node string) func() {
+			g.Machine(node).KillDaemon()
+			g.after(200*time.Millisecond, g.Machine(node).StartDaemon)
+			return func() {}
+		}},
+		{"replication is cut", func(string) func() {
+			g.severed = true
+			return func() { g.severed = false }
+		}},
+		{"a failover is asked for", func(node string) func() {
+			if s := g.State(node); s != nil {
+				v, _ := colo.Read(s.CIB, "vm")
+				edit(node, colo.Failover(s.CIB, "vm", v.Record)...)
+			}
+			return func() {}
+		}},
+	}
+}
+
+// TestSimGuestSurvives: no single fault of either host makes a protected guest boot again,
+// and it gets a new secondary without help.
+func TestSimGuestSurvives(t *testing.T) {
+	eachSeed(t, func(t *testing.T, seed uint64) {
+		g, rng := bootGuest(t, seed), rand.New(rand.NewPCG(seed, 1))
+		faults := g.faults()
+		for _, i := range rng.Perm(len(faults))[:4] {
+			r, f := g.awaitProtection(t, "before a fault"), faults[i]
+			node := []string{r.Primary, r.Secondary}[rng.IntN(2)]
+			if len(g.Machines) == 2 && f.name == string(LinkCut) {
+				continue // each may fence the other at the same moment
+			}
+			g.tell("scenario: %s: %s", node, f.name)
+			mend := f.begin(node)
+			g.Run(g.Now + 20*time.Second)
+			told := g.told
+			if g.Run(g.Now + 4*time.Second); g.told == told {
+				t.Fatalf("seed %d: %s of %s: the guest answers no more: %v", seed, f.name, node, g.Broken())
+			}
+			mend()
+			if g.awaitProtection(t, "after "+f.name); g.boots != 1 {
+				t.Fatalf("seed %d: %s of %s: the guest booted again", seed, f.name, node)
+			}
+		}
+	})
+}
+
+// TestSimOneSurvivor lets faults overlap, in every phase of the pair. The guest may have to boot
+// again; but clients never hear two of it, nor one that lacks what they were told.
+func TestSimOneSurvivor(t *testing.T) {
+	eachSeed(t, func(t *testing.T, seed uint64) {
+		g, rng := bootGuest(t, seed), rand.New(rand.NewPCG(seed, 2))
+		g.flaky = 0.2
+		faults := append(g.faults(), guestFault{"blackout", func(string) func() {
+			g.Inject(Fault{Kind: Blackout})
+			return func() { g.Repair(Fault{Kind: Blackout}) }
+		}})
+		upTo := func(d time.Duration) time.Duration { return time.Duration(rng.Int64N(int64(d))) }
+		at := g.Now
+		for range 12 {
+			at += upTo([]time.Duration{time.Second, 5 * time.Second, 15 * time.Second}[rng.IntN(3)])
+			f, node, lasts := faults[rng.IntN(len(faults))], g.Machines[rng.IntN(len(g.Machines))].Name, upTo(10*time.Second)
+			g.At(at, fmt.Sprintf("%s: %s for %v", node, f.name, lasts), func() { g.after(lasts, f.begin(node)) })
+		}
+		g.Run(at + 30*time.Second)
+		g.flaky = 0
+		for _, m := range g.Machines {
+			m.PowerOn()
+			m.StartDaemon()
+		}
+		g.awaitProtection(t, "when all is mended")
+	})
+}
