@@ -3,6 +3,7 @@ package colo
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"mainstay/agent"
 	"mainstay/cib"
@@ -137,4 +138,21 @@ func (s Say) Attributes(resource string) []ops.SetAttribute {
 // offer, so it is void as soon as this pair has parted, and nobody has to take it back.
 func Failover(root *cib.Elem, resource string, r Record) []cib.Edit {
 	return properties(root, requestSet).Set(requestName(resource), strconv.FormatUint(r.Offer, 10)).Edits
+}
+
+// Forget removes records and requests of resources that are no longer configured, if their
+// names begin with a prefix.
+func Forget(root *cib.Elem, prefix string) (edits []cib.Edit) {
+	for set := range root.Path("configuration", "crm_config").Named("cluster_property_set") {
+		if set.ID() != recordSet && set.ID() != requestSet {
+			continue
+		}
+		for p := range set.Named("nvpair") {
+			_, resource, _ := strings.Cut(p.Get("name"), "-")
+			if strings.HasPrefix(resource, prefix) && intent.Resource(root, resource) == nil {
+				edits = append(edits, cib.Edit{Op: cib.OpDelete, Scope: "crm_config", Elem: cib.New("nvpair", cib.Attr{Name: "id", Value: p.ID()})})
+			}
+		}
+	}
+	return edits
 }

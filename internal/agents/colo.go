@@ -29,19 +29,23 @@ func guests() []service {
 			"Put the disk image on one host: the file of that name on the others is overwritten.",
 		promotable: (*resource).protected, needs: "disk bridge mac network", own: []param{
 			{"disk", "string", "", "The guest's disk image, on a disk of each host's own. Never on shared storage: each host keeps a copy under this name."},
+			{"image", "string", "", "Image that disk is made of, on the host that has it, if the guest has never run. The copy counts towards the timeout of start."},
 			{"format", "string", "qcow2", "Format of the image: qcow2 or raw."},
 			{"bridge", "string", "", "Bridge of the host that the guest's interface joins."},
 			{"mac", "string", "", "Hardware address of the guest's interface."},
 			{"network", "string", "", "Network for replication, as in 10.8.0.0/24. Memory and disk cross it in the clear and QEMU asks nobody who he is, so only the hosts may reach it."},
 			{"memory", "integer", "1024", "The guest's memory in MiB."},
+			{"cpus", "integer", "1", "The guest's processors."},
 			{"checkpoint", "integer", "2000", "Milliseconds between checkpoints at most. QEMU also makes one whenever the two guests answer differently."},
 			{"patience", "integer", "5", "Seconds after which a QEMU that does not answer counts as dead. After twice as many, replication that stands still counts as broken."},
 			{"shutdown_timeout", "integer", "60", "Seconds that the guest gets to shut down. Keep it below the timeouts of demote and stop."},
 			{"binary", "string", "qemu-system-x86_64", "QEMU's program. It must be of the same version on all hosts."},
 			{"accel", "string", "kvm", "QEMU's accelerator. The emulator, tcg, corrupts the secondary unless QEMU is patched."},
-			{"options", "string", "", "More arguments of QEMU, separated by blanks, such as -smp 2. Further disks and interfaces are not replicated."},
+			{"options", "string", "", "More arguments of QEMU, separated by blanks. Further disks and interfaces are not replicated."},
 			{"log", "string", "", "Log of the pair and of QEMU (default: colo-RESOURCE.log in /var/log/mainstay)."},
-		}}}
+		}},
+		{names: []string{"mainstay/NovaPairs"}, title: "Pairs of hosts for the instances of Nova whose flavor has ft:enabled", renamed: accountNames(),
+			takes: cloudAccount + "template instances_path disks", duty: (*resource).pairUp, note: pairsNote, advice: "20 20 60 10"}}
 }
 
 // protected carries out an operation on an instance of a protected guest. The instance is
@@ -52,7 +56,8 @@ func (r *resource) protected(ctx context.Context, op string) error {
 	k.dir = strings.TrimSuffix(k.file, ".pid") + ".colo"
 	switch op {
 	case "validate-all":
-		return k.validate(ctx)
+		_, err := k.validate(ctx)
+		return err
 	case "start":
 		return k.start(ctx)
 	case "keep":
@@ -89,7 +94,7 @@ func (k *guestKeeper) guest() (qemu.Config, error) {
 		return int(n)
 	}
 	c := qemu.Config{Name: k.name, Binary: k.param("binary"), Options: strings.Fields(k.param("options")), Accel: k.param("accel"),
-		Memory: number("memory"), Disk: k.param("disk"), Format: k.param("format"), Bridge: k.param("bridge"), MAC: k.param("mac"), Network: k.param("network"),
+		Memory: number("memory"), CPUs: number("cpus"), Disk: k.param("disk"), Format: k.param("format"), Bridge: k.param("bridge"), MAC: k.param("mac"), Network: k.param("network"),
 		Checkpoint: time.Duration(number("checkpoint")) * time.Millisecond, Patience: time.Duration(number("patience")) * time.Second,
 		Shutdown: time.Duration(number("shutdown_timeout")) * time.Second}
 	want(filepath.IsAbs(c.Disk), "disk", "the full path of an image")
@@ -102,22 +107,23 @@ func (k *guestKeeper) guest() (qemu.Config, error) {
 	return c, wrong
 }
 
-func (k *guestKeeper) validate(ctx context.Context) error {
+func (k *guestKeeper) validate(ctx context.Context) (qemu.Config, error) {
 	c, err := k.guest()
 	if err != nil {
-		return err
+		return c, err
 	}
 	if err := c.Check(ctx); err != nil {
-		return failf(agent.NotInstalled, "%v", err)
+		return c, failf(agent.NotInstalled, "%v", err)
 	}
-	return nil
+	return c, nil
 }
 
 func (k *guestKeeper) start(ctx context.Context) error {
 	if _, err := k.processes(ctx); err == nil {
 		return nil
 	}
-	if err := k.validate(ctx); err != nil {
+	c, err := k.validate(ctx)
+	if err != nil {
 		return err
 	}
 	if !agent.IsTrue(k.Env("OCF_RESKEY_CRM_meta_promotable")) && k.Env("OCF_RESKEY_CRM_meta_promoted_max") == "" {
@@ -130,8 +136,14 @@ func (k *guestKeeper) start(ctx context.Context) error {
 	if !colo.Fences(root) {
 		return failf(agent.NotConfigured, "%s needs fencing to decide which host goes on; add a fence device and set stonith-enabled=true", k.name)
 	}
-	if _, err := colo.Read(root, k.name); err != nil {
+	view, err := colo.Read(root, k.name)
+	if err != nil {
 		return failf(agent.NotConfigured, "%v", err)
+	}
+	if image := k.param("image"); view.Record.Primary == "" && isFile(image) && !isFile(c.Disk) {
+		if err := c.Import(ctx, image); err != nil {
+			return err
+		}
 	}
 	if err := k.spawn(); err != nil {
 		return err

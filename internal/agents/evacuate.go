@@ -82,7 +82,7 @@ func (p *presence) start(context.Context) error {
 
 func (p *presence) stop(ctx context.Context) error {
 	if p.service.duty != nil {
-		if err := p.Cluster.Say(ctx, progressNote, ""); err != nil { // no reason to fail: that gets the node fenced
+		if err := p.Cluster.Say(ctx, p.service.note, ""); err != nil { // no reason to fail: that gets the node fenced
 			fmt.Fprintf(p.Err, "%s: %v\n", p.name, err)
 		}
 	}

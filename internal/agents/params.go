@@ -83,7 +83,7 @@ func known() []param {
 	}...)
 }
 
-// evacuationParams describes those that have to do with compute nodes that were cut off.
+// evacuationParams describes those that have to do with compute nodes.
 func evacuationParams() []param {
 	return []param{
 		{"auth_url", "string", "", "Address of Keystone."},
@@ -101,6 +101,9 @@ func evacuationParams() []param {
 		{"evacuation_delay", "integer", "", "Seconds after the fencing for which the host is held back at least: longer than service_down_time of Nova, which takes it for alive until then."},
 		{"verbose", "boolean", "false", "Accepted, not needed."},
 		{"record_only", "boolean", "false", "Do not tell Nova at once that the node is off: NovaEvacuate does so a little later."},
+		{"template", "string", "ft", "Resource template of ocf:mainstay:colo with bridge, network and operations for the pairs."},
+		{"instances_path", "string", "/var/lib/nova/instances", "Where Nova keeps the disks of instances."},
+		{"disks", "string", "/var/lib/guests", "Where the pairs keep theirs."},
 		{"plug", "string", "", "The node."},
 	}
 }

@@ -24,6 +24,7 @@ type service struct {
 	waits   bool     // it starts when the instances that its node had are elsewhere
 
 	duty   func(*resource, context.Context) error // what a monitor of an agent without a program does
+	note   string                                 // attribute in which it tells how far it is
 	advice string                                 // timeouts of start, stop and monitor, and its interval, in seconds
 
 	// A promotable agent shares nothing with the services but the way it is called and described.
@@ -78,7 +79,7 @@ func compute() []service {
 	}
 	return []service{
 		{names: []string{"openstack/NovaEvacuate"}, title: "Evacuation of instances whose host was fenced", renamed: accountNames(), takes: cloudAccount + "evacuate_delay evacuation_delay=120 verbose",
-			duty: (*resource).evacuate, advice: "20 20 60 10"},
+			duty: (*resource).evacuate, note: progressNote, advice: "20 20 60 10"},
 		{names: []string{"openstack/nova-compute-wait"}, title: "Holds Nova's compute node back while its former instances are evacuated", renamed: accountNames(), takes: cloudAccount + "evacuation_delay",
 			waits: true, advice: "600 20 20 20"},
 		{names: []string{"openstack/NovaCompute"}, title: "Nova's compute node, held back while its former instances are evacuated", units: []string{"nova-compute"},

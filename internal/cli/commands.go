@@ -41,6 +41,7 @@ func (a *app) commands() []*cobra.Command {
 		a.sbdCommand(),
 		a.runCommand(),
 		a.metricsCommand(),
+		a.novaFrontCommand(),
 		a.remoteCommand(),
 		a.planCommand(),
 		a.simulateCommand(),

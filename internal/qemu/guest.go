@@ -9,6 +9,7 @@ import (
 	"hash/fnv"
 	"io"
 	"io/fs"
+	"net"
 	"os"
 	"strings"
 	"sync/atomic"
@@ -26,6 +27,7 @@ type Config struct {
 	Options      []string // more arguments of QEMU
 	Accel        string
 	Memory       int // in MiB
+	CPUs         int
 	Disk, Format string
 	Bridge, MAC  string
 	Network      string // the secondary listens at its address in this one, a CIDR
@@ -79,16 +81,6 @@ func (g *Guest) Do(ctx context.Context, d colo.Do) (done colo.Done) {
 	return done
 }
 
-// copyMark is a file that marks the disk as another host's copy, which may be half made.
-func (c Config) copyMark() string { return c.Disk + ".copy" }
-
-// HasDisk tells whether this host has a disk image of its own.
-func (c Config) HasDisk() bool {
-	_, disk := os.Stat(c.Disk)
-	_, mark := os.Stat(c.copyMark())
-	return disk == nil && errors.Is(mark, fs.ErrNotExist)
-}
-
 // tap names the guest's interface on the host; the kernel allows 15 characters.
 func (c Config) tap() string {
 	h := fnv.New32a()
@@ -105,7 +97,7 @@ const quorum = "if=none,id=disk,node-name=quorum,driver=quorum,read-pattern=fifo
 // start launches the guest's QEMU. The devices are the same on both sides; what is behind
 // them is in args.
 func (g *Guest) start(ctx context.Context, args ...string) (err error) {
-	args = append(args, "-name", quoted(g.Name), "-accel", g.Accel, "-m", fmt.Sprint(g.Memory),
+	args = append(args, "-name", quoted(g.Name), "-accel", g.Accel, "-m", fmt.Sprint(g.Memory), "-smp", fmt.Sprint(g.CPUs),
 		"-netdev", "tap,id=net,script=no,downscript=no,vhost=off,vnet_hdr=off,ifname="+g.tap(),
 		"-device", "virtio-net-pci,netdev=net,romfile=,mac="+g.MAC, "-device", "virtio-blk-pci,drive=disk")
 	if g.qemu, err = launch(ctx, g.Binary, append(args, g.Options...), g.Log, g.heard); err != nil {
@@ -120,6 +112,9 @@ func (g *Guest) start(ctx context.Context, args ...string) (err error) {
 		}
 	}(g.qemu)
 	g.unwatch = func() { stop(); <-over }
+	if err := g.attach(); err != nil {
+		return err
+	}
 	return g.qemu.run(ctx, command{"migrate-set-capabilities", object{"capabilities": []object{{"capability": "x-colo", "state": true}}}})
 }
 
@@ -190,16 +185,26 @@ func (g *Guest) serve(ctx context.Context) (uint64, error) {
 	return 0, errors.Join(errors.New("QEMU does not tell the size of the disk"), err)
 }
 
-// plug lets clients hear the guest.
-func (g *Guest) plug() error {
+// attach makes the guest's interface a port of the bridge, which is down until plug.
+func (g *Guest) attach() error {
 	bridge, noBridge := netlink.LinkByName(g.Bridge)
 	tap, noTap := netlink.LinkByName(g.tap())
-	err := errors.Join(noBridge, noTap)
+	mac, noMAC := net.ParseMAC(g.MAC)
+	err := errors.Join(noBridge, noTap, noMAC)
 	if err == nil {
-		err = errors.Join(netlink.LinkSetMaster(tap, bridge), netlink.LinkSetUp(tap))
+		mac[0] = 0xfe // a bridge takes the lowest address of its ports, and the host's must not change
+		err = errors.Join(netlink.LinkSetHardwareAddr(tap, mac), netlink.LinkSetMaster(tap, bridge))
 	}
 	if err != nil {
 		return fmt.Errorf("connect the guest to bridge %s: %w", g.Bridge, err)
+	}
+	return nil
+}
+
+// plug lets clients hear the guest.
+func (g *Guest) plug() error {
+	if err := netlink.LinkSetUp(&netlink.Device{LinkAttrs: netlink.LinkAttrs{Name: g.tap()}}); err != nil {
+		return fmt.Errorf("raise %s: %w", g.tap(), err)
 	}
 	return nil
 }

@@ -5,9 +5,6 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strconv"
 	"strings"
 )
@@ -82,25 +79,8 @@ func (c Config) freeAddress() (a address, err error) {
 	return a, nil
 }
 
-// makeDisks makes the empty copy, and two overlays that hold what differs since the last
-// checkpoint: the secondary's own writes, and what the primary's writes replaced.
-func (g *Guest) makeDisks(ctx context.Context, size uint64) error {
-	if err := os.MkdirAll(filepath.Dir(g.Disk), 0o700); err != nil {
-		return err
-	}
-	if err := os.WriteFile(g.copyMark(), nil, 0o600); err != nil {
-		return err
-	}
-	for file, format := range map[string]string{g.Disk: g.Format, g.Disk + ".active": "qcow2", g.Disk + ".hidden": "qcow2"} {
-		if out, err := exec.CommandContext(ctx, "qemu-img", "create", "-q", "-f", format, file, fmt.Sprint(size)).CombinedOutput(); err != nil {
-			return fmt.Errorf("make %s: %w: %s", file, err, strings.TrimSpace(string(out)))
-		}
-	}
-	return nil
-}
-
 func (g *Guest) listen(ctx context.Context, size uint64) (string, error) {
-	if err := g.makeDisks(ctx, size); err != nil {
+	if err := g.makeCopy(ctx, size); err != nil {
 		return "", err
 	}
 	a, err := g.freeAddress()

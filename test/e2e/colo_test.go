@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"bufio"
+	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
@@ -21,7 +22,7 @@ import (
 	"mainstay/status"
 )
 
-var deaths = flag.Int("deaths", 7, "how often TestColoDeaths cuts the primary's power")
+var deaths = flag.Int("deaths", 6, "how often TestColoDeaths cuts the primary's power")
 
 // bridgeAgent makes a node's public interface the port of a bridge, which a playground
 // has none of, and lets replication acknowledge at once.
@@ -38,6 +39,14 @@ start) touch /run/bridged; ip link show guests && exit; set -e
 esac
 `
 
+const bridges = `
+primitive bridge ocf:playground:bridge
+clone bridges bridge meta interleave=true
+`
+
+// guestHost are the parameters that fit a node of the playground.
+const guestHost = "bridge=guests network=10.107.2.0/24 binary=/srv/san/qemu accel=tcg"
+
 // protectedGuest is a guest under ocf:mainstay:colo on three hosts.
 var protectedGuest = site{
 	prepare: func(t *testing.T, g *rig, node string) {
@@ -48,11 +57,9 @@ var protectedGuest = site{
 			g.sh(t, node, "mkdir /var/lib/guests; qemu-img create -f qcow2 /var/lib/guests/vm.qcow2 16M")
 		}
 	},
-	crm: `
-primitive bridge ocf:playground:bridge
-clone bridges bridge meta interleave=true
+	crm: bridges + `
 primitive vm ocf:mainstay:colo \
-  params disk=/var/lib/guests/vm.qcow2 bridge=guests mac=52:54:00:12:34:56 network=10.107.2.0/24 memory=128 binary=/srv/san/qemu accel=tcg \
+  params disk=/var/lib/guests/vm.qcow2 mac=52:54:00:12:34:56 memory=128 ` + guestHost + ` \
   op start interval=0 timeout=60 op stop interval=0 timeout=120 op promote interval=0 timeout=60 op demote interval=0 timeout=120 \
   op monitor interval=10 timeout=20 op monitor interval=2 role=Promoted timeout=20
 clone vm-pair vm meta promotable=true interleave=true
@@ -63,7 +70,7 @@ order vm-after-bridge Mandatory: bridges vm-pair
 }
 
 // pair is what the cluster knows of the guest's hosts.
-func (g *rig) pair() colo.View {
+func (g *rig) pair(guest string) colo.View {
 	for _, n := range g.Nodes() {
 		c, err := g.Client(n)
 		if err != nil {
@@ -71,7 +78,7 @@ func (g *rig) pair() colo.View {
 		}
 		root, err := c.Agreed(g.ctx, "", "")
 		if c.Close(); err == nil {
-			v, _ := colo.Read(root, "vm") // whoever waits for a record then waits in vain
+			v, _ := colo.Read(root, guest) // whoever waits for a record then waits in vain
 			return v
 		}
 	}
@@ -79,12 +86,12 @@ func (g *rig) pair() colo.View {
 }
 
 // protected waits until the guest has a secondary other than that of a former record.
-func (g *rig) protected(t *testing.T, former colo.Record) colo.Record {
+func (g *rig) protected(t *testing.T, guest string, former colo.Record) colo.Record {
 	t.Helper()
 	var v colo.View
 	g.cluster(t, 3*time.Minute, "the guest to be protected", func(s *ops.Status) bool {
-		v = g.pair()
-		return v.Heir() && v.Record != former && slices.Equal(in(s, "vm", status.Promoted), []string{v.Record.Primary})
+		v = g.pair(guest)
+		return v.Heir() && v.Record != former && slices.Equal(in(s, guest, status.Promoted), []string{v.Record.Primary})
 	})
 	return v.Record
 }
@@ -129,16 +136,16 @@ func (g *rig) freezeAt(t *testing.T, node, step string) (reached string) {
 	return reached
 }
 
-// fencedAt is when the cluster last learnt that a node is off.
-func (g *rig) fencedAt(t *testing.T, node string) time.Time {
+// fencedAt is when a node's daemon last logged that another is off. The history of
+// fencing has whole seconds only.
+func (g *rig) fencedAt(t *testing.T, witness, node string) time.Time {
 	t.Helper()
-	for _, f := range g.look(t).Node.Fencing {
-		if f.Node == node {
-			return f.Ended
-		}
+	var entry struct{ Time time.Time }
+	line := g.sh(t, witness, `grep '"event":"fenced","target":"%s"' /var/log/mainstay/mainstay.log | tail -1`, node)
+	if err := json.Unmarshal([]byte(line), &entry); err != nil {
+		t.Fatalf("%s does not log that %s was fenced: %v", witness, node, err)
 	}
-	t.Fatalf("%s was not fenced", node)
-	return time.Time{}
+	return entry.Time
 }
 
 // TestColoDeaths cuts the primary's power, at each step of a checkpoint in turn. One
@@ -146,7 +153,7 @@ func (g *rig) fencedAt(t *testing.T, node string) time.Time {
 func TestColoDeaths(t *testing.T) {
 	g := protectedGuest.open(t)
 	c := g.call(t)
-	pair := g.protected(t, colo.Record{})
+	pair := g.protected(t, "vm", colo.Record{})
 	var silences, beyond, pauses []time.Duration
 	moments := map[string]int{}
 	for i := range *deaths {
@@ -156,8 +163,8 @@ func TestColoDeaths(t *testing.T) {
 		g.cutPower(t, pair.Primary)
 		c.goesOn(t, g)
 		silence, back := c.silence(died), time.Now()
-		detection := g.fencedAt(t, pair.Primary).Sub(died).Round(time.Millisecond)
-		next := g.protected(t, pair)
+		detection := g.fencedAt(t, pair.Secondary, pair.Primary).Sub(died).Round(time.Millisecond)
+		next := g.protected(t, "vm", pair)
 		if next.Primary != pair.Secondary {
 			t.Fatalf("after %v the pair is %v", pair, next)
 		}
@@ -184,7 +191,7 @@ func spread(all []time.Duration) string {
 func TestColoFaults(t *testing.T) {
 	g := protectedGuest.open(t)
 	c := g.call(t)
-	pair := g.protected(t, colo.Record{})
+	pair := g.protected(t, "vm", colo.Record{})
 	signal := func(node string, sig unix.Signal) {
 		if err := unix.Kill(g.Processes(node, "qemu-system-x86")[0], sig); err != nil {
 			t.Fatal(err)
@@ -223,7 +230,7 @@ func TestColoFaults(t *testing.T) {
 	} {
 		since := time.Now()
 		fault.do()
-		next := g.protected(t, pair)
+		next := g.protected(t, "vm", pair)
 		c.goesOn(t, g)
 		if want := map[bool]string{moves: pair.Secondary, stays: pair.Primary}[fault.moves]; next.Primary != want {
 			t.Fatalf("%s: after %v the pair is %v", fault.name, pair, next)
@@ -242,7 +249,7 @@ func TestColoFaults(t *testing.T) {
 		protectedGuest.outlive(t, g, n, "qemu-system-x86")
 	}
 	c.goesOn(t, g)
-	if now := g.protected(t, colo.Record{}); now != pair {
+	if now := g.protected(t, "vm", colo.Record{}); now != pair {
 		t.Errorf("the daemons were killed: the pair was %v, and is %v", pair, now)
 	}
 
@@ -254,7 +261,7 @@ func TestColoFaults(t *testing.T) {
 		if c = g.call(t); c.first.count != 1 || c.first.onDisk < told {
 			t.Fatalf("%s: the guest told of %d, and begins with %+v", what, told, c.first)
 		}
-		pair = g.protected(t, pair)
+		pair = g.protected(t, "vm", pair)
 	}
 	reboots("a stop", func() {
 		g.mainstay(t, "resource", "stop", "vm-pair", "--wait")

@@ -18,10 +18,21 @@ import (
 // The only account.
 const User, Password, Project = "admin", "secrete", "admin"
 
+// Tokens of the administrator, of a member and a reader of the instances' project, and of a
+// member of another project.
+const AdminToken, MemberToken, ReaderToken, StrangerToken = "a-token", "m-token", "r-token", "s-token"
+
+// holder says which role a token has, and in which project; none if it is not valid.
+func holder(r *http.Request) (role, project string) {
+	role, project, _ = strings.Cut(map[string]string{AdminToken: "admin 1", MemberToken: "member 2", ReaderToken: "reader 2", StrangerToken: "member 3"}[r.Header.Get("X-Auth-Token")], " ")
+	return role, project
+}
+
 // Instance is a virtual machine.
 type Instance struct {
 	ID, Host, State, Task string
-	Image, Flavor         string // Nova has a fault with the image "broken"
+	Image, Flavor         string // Nova has a fault with the image "broken"; the flavor "ft" has ft:enabled
+	MACs                  []string
 	Updated               time.Time
 	to                    string    // where it is evacuated to,
 	ready                 time.Time // and when it will be there
@@ -109,7 +120,7 @@ func (c *Cloud) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	service, rest, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/")
-	if service != "v3" && service != "beat" && service != "journal" && rest != "" && r.Header.Get("X-Auth-Token") != "a-token" {
+	if role, _ := holder(r); service != "v3" && service != "beat" && service != "journal" && rest != "" && role == "" {
 		c.refuse(w, http.StatusUnauthorized, "The request you have made requires authentication.")
 		return
 	}
@@ -157,6 +168,10 @@ func (c *Cloud) keystone(w http.ResponseWriter, r *http.Request, path string, bo
 		c.answer(w, http.StatusOK, object{"version": self})
 		return
 	}
+	if role, project := holder(r); r.Method == http.MethodGet && role != "" {
+		c.answer(w, http.StatusOK, object{"token": object{"user": object{"name": role}, "project": object{"id": project}, "roles": []object{{"name": role}}}})
+		return
+	}
 	var asked struct {
 		Auth struct {
 			Identity struct {
@@ -181,7 +196,7 @@ func (c *Cloud) keystone(w http.ResponseWriter, r *http.Request, path string, bo
 		}
 		catalog = append(catalog, object{"id": kind, "type": kind, "name": kind, "endpoints": endpoints})
 	}
-	w.Header().Set("X-Subject-Token", "a-token")
+	w.Header().Set("X-Subject-Token", AdminToken)
 	c.answer(w, http.StatusCreated, object{"token": object{
 		"methods": []string{"password"}, "issued_at": time.Now().UTC().Format("2006-01-02T15:04:05.000000Z"),
 		"expires_at": time.Now().Add(time.Hour).UTC().Format("2006-01-02T15:04:05.000000Z"),
@@ -205,10 +220,12 @@ func (c *Cloud) nova(w http.ResponseWriter, r *http.Request, path string, body o
 		c.Hosts[id].Off = off
 		c.note("%s is off: %v", id, off)
 		c.answer(w, http.StatusOK, object{"service": c.service(id)})
+	case first == "servers" && id != "" && id != "detail":
+		c.instance(w, r, id, body)
 	case r.Method == http.MethodGet && first == "servers":
 		list := []object{}
 		for _, i := range c.Instances {
-			if i.Host == r.URL.Query().Get("host") {
+			if i.Host == cmp.Or(r.URL.Query().Get("host"), i.Host) {
 				list = append(list, c.server(i))
 			}
 		}
@@ -219,8 +236,6 @@ func (c *Cloud) nova(w http.ResponseWriter, r *http.Request, path string, body o
 			specs["evacuable"] = "true"
 		}
 		c.answer(w, http.StatusOK, object{"flavors": []object{{"id": "1", "name": "large", "extra_specs": specs}, {"id": "2", "name": "small", "extra_specs": object{}}}})
-	case strings.HasSuffix(path, "/action"):
-		c.evacuate(w, r, id, body)
 	case path == "" || path == "v2.1":
 		c.version(w, r, "v2.1", "/compute/v2.1/")
 	default:
@@ -246,19 +261,43 @@ func (c *Cloud) server(i *Instance) object {
 	if c.Marked[i.Flavor] {
 		specs["evacuable"] = "true"
 	}
-	return object{"id": i.ID, "name": i.ID, "status": strings.ToUpper(i.State), "updated": i.Updated.UTC().Format(time.RFC3339), "created": i.Updated.UTC().Format(time.RFC3339),
-		"image": object{"id": i.Image}, "flavor": object{"original_name": cmp.Or(i.Flavor, "small"), "extra_specs": specs},
+	if i.Flavor == "ft" {
+		specs["ft:enabled"] = "1"
+	}
+	ports := []object{}
+	for _, mac := range i.MACs {
+		ports = append(ports, object{"addr": "192.0.2.7", "OS-EXT-IPS-MAC:mac_addr": mac})
+	}
+	return object{"id": i.ID, "tenant_id": "2", "addresses": object{"flat": ports}, "name": i.ID, "status": strings.ToUpper(i.State), "updated": i.Updated.UTC().Format(time.RFC3339), "created": i.Updated.UTC().Format(time.RFC3339),
+		"image": object{"id": i.Image}, "flavor": object{"original_name": cmp.Or(i.Flavor, "small"), "ram": 128, "vcpus": 1, "extra_specs": specs},
 		"OS-EXT-SRV-ATTR:host": i.Host, "OS-EXT-STS:vm_state": i.State, "OS-EXT-STS:task_state": task, "OS-EXT-STS:power_state": 1}
 }
 
-// evacuate follows the rules of Nova's API.
-func (c *Cloud) evacuate(w http.ResponseWriter, r *http.Request, id string, body object) {
+// instance shows, deletes, stops or evacuates one.
+func (c *Cloud) instance(w http.ResponseWriter, r *http.Request, id string, body object) {
 	n := slices.IndexFunc(c.Instances, func(i *Instance) bool { return i.ID == id })
-	if n < 0 {
+	_, stop := body["os-stop"]
+	switch {
+	case n < 0 || r.Header.Get("X-Auth-Token") == StrangerToken:
 		c.refuse(w, http.StatusNotFound, "Instance "+id+" could not be found.")
-		return
+	case r.Method == http.MethodGet:
+		c.answer(w, http.StatusOK, object{"server": c.server(c.Instances[n])})
+	case r.Method == http.MethodDelete:
+		c.note("%s is deleted", id)
+		c.Instances = slices.Delete(c.Instances, n, n+1)
+		w.WriteHeader(http.StatusNoContent)
+	case stop:
+		c.note("%s is stopped", id)
+		c.Instances[n].State = "stopped"
+		w.WriteHeader(http.StatusAccepted)
+	default:
+		c.evacuate(w, r, c.Instances[n], body)
 	}
-	i := c.Instances[n]
+}
+
+// evacuate follows the rules of Nova's API.
+func (c *Cloud) evacuate(w http.ResponseWriter, r *http.Request, i *Instance, body object) {
+	id := i.ID
 	how, asked := body["evacuate"].(object)
 	switch {
 	case i.Image == "broken":

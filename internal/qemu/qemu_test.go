@@ -1,0 +1,76 @@
+package qemu
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"strings"
+	"testing"
+)
+
+// scripted is a monitor whose QEMU answers commands from a table, and no others.
+func scripted(t *testing.T, answers map[string]string) *monitor {
+	ours, theirs := net.Pipe()
+	t.Cleanup(func() { theirs.Close() })
+	go func() {
+		fmt.Fprintln(theirs, `{"QMP": {"capabilities": ["oob"]}}`)
+		for lines := json.NewDecoder(theirs); ; {
+			var in struct {
+				ID      int
+				Execute string
+				Urgent  string `json:"exec-oob"`
+			}
+			if lines.Decode(&in) != nil || in.Execute == "quit" {
+				theirs.Close()
+				return
+			}
+			if answer, ok := answers[in.Execute+in.Urgent]; ok {
+				fmt.Fprintf(theirs, `{"event": "STOP"} {"id": %d, %s}`, in.ID, answer)
+			}
+		}
+	}()
+	return newMonitor(ours, func(message) {})
+}
+
+func TestUrgentCommandsOvertake(t *testing.T) {
+	m := scripted(t, map[string]string{"query-yank": `"return": [{"type": "migration"}]`, "cont": `"error": {"desc": "not now"}`})
+	stuck := make(chan error)
+	go func() { stuck <- m.run(context.Background(), command{name: "nbd-server-stop"}) }()
+	var all []object
+	if err := m.urgent(t.Context(), command{name: "query-yank"}, &all); err != nil || len(all) != 1 {
+		t.Errorf("%v, %v", all, err)
+	}
+	if err := m.run(t.Context(), command{name: "cont"}); err == nil || err.Error() != "QEMU refuses cont: not now" {
+		t.Error(err)
+	}
+	if ended := m.run(t.Context(), command{name: "quit"}); !errors.Is(ended, errGone) || !errors.Is(<-stuck, errGone) {
+		t.Errorf("commands outlast QEMU: %v", ended)
+	}
+}
+
+func TestUnfitQEMUIsRefused(t *testing.T) {
+	const all = `{"name": "yank"}, {"name": "x-blockdev-change"}, {"name": "query-colo-status"}, {"name": "x-colo-lost-heartbeat"}`
+	for _, c := range []struct {
+		major, minor   int
+		commands, want string
+	}{{7, 2, all, "<nil>"}, {8, 0, all, "<nil>"}, {6, 2, all, "6.2 is too old"}, {7, 1, all, "install 7.2"}, {8, 1, `{"name": "yank"}`, "no command x-colo"}} {
+		m := scripted(t, map[string]string{"query-commands": `"return": [` + c.commands + `]`,
+			"query-version": fmt.Sprintf(`"return": {"qemu": {"major": %d, "minor": %d}}`, c.major, c.minor)})
+		if err := m.capable(t.Context()); !strings.Contains(fmt.Sprint(err), c.want) {
+			t.Errorf("%d.%d: %v, want %s", c.major, c.minor, err, c.want)
+		}
+	}
+}
+
+func FuzzAddress(f *testing.F) {
+	for _, text := range []string{"10.8.0.1,1,2,3,4", "fd00::1,1,2,3,65535", "", "host,1,2,3,4", "10.8.0.1,1,2,3"} {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		if a, err := parseAddress(text); err == nil && (a.String() != text || !strings.HasPrefix(a.state(), "tcp:")) {
+			t.Errorf("%q is read as %v", text, a)
+		}
+	})
+}
