@@ -56,7 +56,7 @@ type (
 		Size    uint64 // of the disk, after Boot and TakeOver
 		Address string // after Listen
 	}
-	// Exited says that QEMU ended by itself.
+	// Exited says that QEMU ended by itself, or has to be ended.
 	Exited struct{ Why string }
 	// Broken says that QEMU's replication failed.
 	Broken struct{ Why string }

@@ -49,6 +49,7 @@ type Guest struct {
 	unwatch  func()
 	rewrites bool         // it was a secondary, and goes on translating TCP sequence numbers
 	undo     []command    // what Detach has to remove, the last first
+	doubled  atomic.Bool  // its writes go to a secondary too
 	resumed  atomic.Int64 // how often the guest went on after a pause
 }
 
@@ -143,8 +144,11 @@ func (g *Guest) heard(m message) {
 		g.Tell(colo.Checkpoint{})
 	case m.Event == "COLO_EXIT" && m.Data.Reason == "error":
 		g.Tell(colo.Broken{Why: "a checkpoint failed"})
-	case m.Event == "QUORUM_REPORT_BAD":
-		g.Tell(colo.Broken{Why: "a write reached only one disk: " + m.Data.Error})
+	case m.Event == "QUORUM_REPORT_BAD" && m.Data.Node == "replication":
+		g.Tell(colo.Broken{Why: "the secondary's disk fails: " + m.Data.Error})
+	case m.Event == "QUORUM_REPORT_BAD" && g.doubled.Load():
+		// The guest was told that the write is done, and only the secondary has it.
+		g.Tell(colo.Exited{Why: "the disk fails: " + m.Data.Error})
 	}
 }
 
@@ -230,6 +234,7 @@ func (g *Guest) kill() {
 	g.qemu.kill()
 	<-g.qemu.gone
 	g.qemu, g.undo, g.rewrites = nil, nil, false
+	g.doubled.Store(false)
 }
 
 // yank cuts QEMU's connections to its peer. Until then a silent peer blocks QEMU's main

@@ -18,7 +18,10 @@ type message struct {
 	Return json.RawMessage
 	Error  *struct{ Desc string }
 	Event  string
-	Data   struct{ Reason, Error string }
+	Data   struct {
+		Reason, Error string
+		Node          string `json:"node-name"`
+	}
 }
 
 var errGone = errors.New("QEMU has ended")

@@ -66,6 +66,7 @@ func (g *Guest) protect(ctx context.Context, to string) error {
 	if err := g.copyDisk(ctx, a, progress); err != nil {
 		return err
 	}
+	g.doubled.Store(true)
 	if err := g.apply(ctx, g.replication(a)...); err != nil {
 		return err
 	}
@@ -214,6 +215,7 @@ func (g *Guest) detach(ctx context.Context) error {
 			fmt.Fprintln(g.Log, err)
 		}
 	}
+	g.doubled.Store(false)
 	if g.undo = nil; m.Status == "colo" {
 		return g.leaveCOLO(ctx)
 	}

@@ -6,8 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 	"testing"
+
+	"mainstay/colo"
 )
 
 // scripted is a monitor whose QEMU answers commands from a table, and no others.
@@ -61,6 +64,24 @@ func TestUnfitQEMUIsRefused(t *testing.T) {
 		if err := m.capable(t.Context()); !strings.Contains(fmt.Sprint(err), c.want) {
 			t.Errorf("%d.%d: %v, want %s", c.major, c.minor, err, c.want)
 		}
+	}
+}
+
+// A primary that goes on alone after its own disk failed lacks a write that the guest counts on.
+func TestWhoseDiskFails(t *testing.T) {
+	var told []colo.Event
+	g := &Guest{Tell: func(e colo.Event) { told = append(told, e) }}
+	fails := func(node string) {
+		m := message{Event: "QUORUM_REPORT_BAD"}
+		m.Data.Node, m.Data.Error = node, "full"
+		g.heard(m)
+	}
+	fails("own") // the guest hears of this itself
+	g.doubled.Store(true)
+	fails("replication")
+	fails("own")
+	if !slices.Equal(told, []colo.Event{colo.Broken{Why: "the secondary's disk fails: full"}, colo.Exited{Why: "the disk fails: full"}}) {
+		t.Errorf("%#v", told)
 	}
 }
 

@@ -53,6 +53,7 @@
 //	                                           empty, all runs, beliefs are true, and no
 //	                                           alarm is left
 //	nobody healthy and connected is fenced     when a device is pressed; by a watchdog      laws.go
+//	a protected guest has one survivor         at every answer of its model                 colo_test.go
 //	no loop of fencing                         when a remote node is fenced once more       laws.go
 //	a node leaves in order                     nothing runs on it                           laws.go
 //

@@ -9,6 +9,8 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"maps"
+	"net/netip"
 	"os"
 	"slices"
 	"strings"
@@ -18,6 +20,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"mainstay/colo"
+	"mainstay/internal/playground"
 	"mainstay/ops"
 	"mainstay/status"
 )
@@ -154,36 +157,48 @@ func TestColoDeaths(t *testing.T) {
 	g := protectedGuest.open(t)
 	c := g.call(t)
 	pair := g.protected(t, "vm", colo.Record{})
-	var silences, beyond, pauses []time.Duration
-	moments := map[string]int{}
+	// Unlike TCP, ARP does not wait for a timer to ask again.
+	arp, err := g.StartProbe(playground.Networks()[1], netip.MustParseAddr(guestAddress), 25*time.Millisecond)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer arp.Stop()
+	figures, moments := map[string][]time.Duration{}, map[string]int{}
 	for i := range *deaths {
 		c.goesOn(t, g)
 		moment := g.freezeAt(t, pair.Primary, checkpointSteps[i%len(checkpointSteps)])
 		died := time.Now()
 		g.cutPower(t, pair.Primary)
+		moments[moment]++
+		told := fmt.Sprintf("death %d of %d, of %s after %s", i+1, *deaths, pair.Primary, moment)
+		note := func(what string, d time.Duration) {
+			d = d.Round(time.Millisecond)
+			figures[what], told = append(figures[what], d), fmt.Sprintf("%s; %s %v", told, what, d)
+		}
 		c.goesOn(t, g)
 		silence, back := c.silence(died), time.Now()
-		detection := g.fencedAt(t, pair.Secondary, pair.Primary).Sub(died).Round(time.Millisecond)
+		fenced := g.fencedAt(t, pair.Secondary, pair.Primary)
+		note("fenced after", fenced.Sub(died))
+		note("then no ARP for", arp.Answers(fenced)[0].At.Sub(fenced))
+		note("TCP silent for", silence)
+		note("of which beyond fencing", silence-fenced.Sub(died))
 		next := g.protected(t, "vm", pair)
 		if next.Primary != pair.Secondary {
 			t.Fatalf("after %v the pair is %v", pair, next)
 		}
+		note("protected after", time.Since(died))
 		c.goesOn(t, g)
-		t.Logf("death %d of %d: %s after %s: fenced in %v, silent for %v; protected after %.1f s, with a pause of %v",
-			i+1, *deaths, pair.Primary, moment, detection, silence, time.Since(died).Seconds(), c.silence(back))
-		silences, beyond, pauses = append(silences, silence), append(beyond, silence-detection), append(pauses, c.silence(back))
-		moments[moment]++
+		note("with a pause of", c.silence(back))
+		t.Log(told)
 		pair = next
 		g.restorePower(t, g.others(pair.Primary, pair.Secondary)...)
 		protectedGuest.whole(t, g)
 	}
 	t.Logf("%d deaths, after %v; %d answers on one connection, none lost or wrong", *deaths, moments, c.heard(t))
-	t.Logf("silence %s; beyond detection and fencing %s; pause for the new secondary %s", spread(silences), spread(beyond), spread(pauses))
-}
-
-func spread(all []time.Duration) string {
-	slices.Sort(all)
-	return fmt.Sprintf("%v at the median, %v at most", all[len(all)/2], all[len(all)-1])
+	for _, what := range slices.Sorted(maps.Keys(figures)) {
+		all := slices.Sorted(slices.Values(figures[what]))
+		t.Logf("%s %v at the median, %v at most", what, all[len(all)/2], all[len(all)-1])
+	}
 }
 
 // TestColoFaults has one connection live through everything else that befalls a pair, and

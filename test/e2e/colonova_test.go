@@ -70,7 +70,7 @@ func TestColoNova(t *testing.T) {
 	g.put(t, "node1", "/tmp/client/mainstay_python_novaclient_ext.py", read("packaging/mainstay_python_novaclient_ext.py"))
 	const asFront = "setpriv --reuid mainstay-nova --regid haclient --clear-groups "
 	g.sh(t, "node1", "useradd -r -g haclient mainstay-nova; setsid -f "+asFront+"mainstay nova-front --nova http://%s --keystone http://%[1]s/v3 >/var/log/mainstay/front 2>&1", cloudAt)
-	nova := "PYTHONPATH=/tmp/client nova 2>/dev/null --os-auth-url http://" + cloudAt + "/v3 --os-username admin --os-password " + novatest.Password +
+	nova := "PYTHONPATH=/tmp/client nova --os-auth-url http://" + cloudAt + "/v3 --os-username admin --os-password " + novatest.Password +
 		" --os-project-name admin --os-user-domain-name Default --os-project-domain-name Default --os-endpoint-override http://127.0.0.1:8774/compute/v2.1"
 
 	c := g.call(t)

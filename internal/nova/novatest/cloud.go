@@ -152,10 +152,14 @@ func (c *Cloud) refuse(w http.ResponseWriter, code int, why string) {
 	c.answer(w, code, object{"fault": object{"code": code, "message": why}})
 }
 
-// version is what a service says of itself where no version is named.
+// version is what a service says of its versions, or of the one that is named.
 func (c *Cloud) version(w http.ResponseWriter, r *http.Request, id, path string) {
-	c.answer(w, http.StatusOK, object{"versions": []object{{"id": id, "status": "CURRENT", "version": "2.93", "min_version": "2.1",
-		"links": []object{{"rel": "self", "href": "http://" + r.Host + path}}}}})
+	one := object{"id": id, "status": "CURRENT", "version": "2.93", "min_version": "2.1", "links": []object{{"rel": "self", "href": "http://" + r.Host + path}}}
+	if strings.HasSuffix(strings.TrimSuffix(r.URL.Path, "/"), "/"+id) {
+		c.answer(w, http.StatusOK, object{"version": one})
+		return
+	}
+	c.answer(w, http.StatusOK, object{"versions": []object{one}})
 }
 
 func (c *Cloud) keystone(w http.ResponseWriter, r *http.Request, path string, body object) {
