@@ -71,7 +71,7 @@ func (r *resource) pairUp(ctx context.Context) error {
 	return r.Cluster.Say(ctx, pairsNote, strings.Join(unpaired, "; "))
 }
 
-// What Nova says goes into the configuration's text, and into a path.
+// An id from Nova goes into the configuration's text, and into a path.
 var instanceID = regexp.MustCompile(`^[A-Za-z0-9-]+$`)
 
 // pair adds the resource of an instance to a CIB.

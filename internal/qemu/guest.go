@@ -47,10 +47,11 @@ type Guest struct {
 
 	qemu     *process
 	unwatch  func()
-	rewrites bool         // it was a secondary, and goes on translating TCP sequence numbers
-	undo     []command    // what Detach has to remove, the last first
-	doubled  atomic.Bool  // its writes go to a secondary too
-	resumed  atomic.Int64 // how often the guest went on after a pause
+	rewrites bool           // it was a secondary, and goes on translating TCP sequence numbers
+	undo     []command      // what Detach has to remove, the last first
+	links    []*net.TCPConn // to the secondary
+	doubled  atomic.Bool    // its writes go to a secondary too
+	resumed  atomic.Int64   // how often the guest went on after a pause
 }
 
 // Do carries out an operation.
@@ -233,6 +234,7 @@ func (g *Guest) kill() {
 	g.unwatch()
 	g.qemu.kill()
 	<-g.qemu.gone
+	g.disconnect()
 	g.qemu, g.undo, g.rewrites = nil, nil, false
 	g.doubled.Store(false)
 }

@@ -5,8 +5,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
+	"net"
+	"os"
 	"sync"
+	"syscall"
 )
 
 // object is a JSON object of QMP.
@@ -29,7 +31,7 @@ var errGone = errors.New("QEMU has ended")
 // monitor speaks QMP. Answers are matched by id, because one that is out of band
 // overtakes the others.
 type monitor struct {
-	conn io.ReadWriteCloser
+	conn *net.UnixConn
 	gone chan struct{}
 
 	mu      sync.Mutex
@@ -37,9 +39,20 @@ type monitor struct {
 	waiting map[uint64]chan message
 }
 
-// newMonitor reads from conn until that ends, and calls event for each event.
-func newMonitor(conn io.ReadWriteCloser, event func(message)) *monitor {
-	m := &monitor{conn: conn, gone: make(chan struct{}), waiting: map[uint64]chan message{}}
+// newMonitor makes a monitor and QEMU's end of it. It reads until that end is closed, and
+// calls event for each event.
+func newMonitor(event func(message)) (*monitor, *os.File, error) {
+	ends, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return nil, nil, err
+	}
+	ours, theirs := os.NewFile(uintptr(ends[0]), "monitor"), os.NewFile(uintptr(ends[1]), "monitor")
+	defer ours.Close()
+	conn, err := net.FileConn(ours)
+	if err != nil {
+		return nil, nil, errors.Join(err, theirs.Close())
+	}
+	m := &monitor{conn: conn.(*net.UnixConn), gone: make(chan struct{}), waiting: map[uint64]chan message{}}
 	go func() {
 		defer close(m.gone)
 		defer conn.Close()
@@ -55,7 +68,7 @@ func newMonitor(conn io.ReadWriteCloser, event func(message)) *monitor {
 			}
 		}
 	}()
-	return m
+	return m, theirs, nil
 }
 
 func (m *monitor) forget(id uint64) chan message {
@@ -75,7 +88,7 @@ type command struct {
 // run carries commands out, up to the first that fails.
 func (m *monitor) run(ctx context.Context, commands ...command) error {
 	for _, c := range commands {
-		if err := m.send(ctx, "execute", c, nil); err != nil {
+		if err := m.send(ctx, "execute", c, nil, nil); err != nil {
 			return err
 		}
 	}
@@ -84,15 +97,20 @@ func (m *monitor) run(ctx context.Context, commands ...command) error {
 
 // query reads the answer of a command without arguments.
 func (m *monitor) query(ctx context.Context, name string, answer any) error {
-	return m.send(ctx, "execute", command{name: name}, answer)
+	return m.send(ctx, "execute", command{name: name}, nil, answer)
 }
 
 // urgent sends a command out of band: QEMU hears it while its main loop waits for a peer.
 func (m *monitor) urgent(ctx context.Context, c command, answer any) error {
-	return m.send(ctx, "exec-oob", c, answer)
+	return m.send(ctx, "exec-oob", c, nil, answer)
 }
 
-func (m *monitor) send(ctx context.Context, how string, c command, answer any) error {
+// pass gives QEMU a descriptor, which later commands know by a name.
+func (m *monitor) pass(ctx context.Context, name string, fd uintptr) error {
+	return m.send(ctx, "execute", command{"getfd", object{"fdname": name}}, syscall.UnixRights(int(fd)), nil)
+}
+
+func (m *monitor) send(ctx context.Context, how string, c command, rights []byte, answer any) error {
 	if ctx.Err() != nil {
 		return fmt.Errorf("%s: %w", c.name, context.Cause(ctx))
 	}
@@ -107,7 +125,11 @@ func (m *monitor) send(ctx context.Context, how string, c command, answer any) e
 	if c.args != nil {
 		out["arguments"] = c.args
 	}
-	if err := json.NewEncoder(m.conn).Encode(out); err != nil {
+	line, err := json.Marshal(out)
+	if err != nil {
+		return err
+	}
+	if _, _, err := m.conn.WriteMsgUnix(line, rights, nil); err != nil {
 		return fmt.Errorf("%s: %w", c.name, errGone)
 	}
 	select {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"net"
 	"path/filepath"
 	"slices"
 	"time"
@@ -66,17 +67,49 @@ func (g *Guest) protect(ctx context.Context, to string) error {
 	if err := g.copyDisk(ctx, a, progress); err != nil {
 		return err
 	}
-	g.doubled.Store(true)
-	if err := g.apply(ctx, g.replication(a)...); err != nil {
+	if err := g.connect(ctx, a, portDisk, portState, portMirror, portCompare); err != nil {
 		return err
 	}
-	return g.copyMemory(ctx, a, progress)
+	g.doubled.Store(true)
+	if err := g.apply(ctx, g.replication()...); err != nil {
+		return err
+	}
+	return g.copyMemory(ctx, progress)
 }
 
-func nbd(a address) object {
-	server := a.inet(portDisk)
-	server["type"] = "inet"
-	return object{"driver": "nbd", "server": server, "export": "copy"}
+// connect dials ports of the secondary and gives QEMU the connections. If QEMU dialled, a
+// host that dies just then would block its main loop for minutes, and yank would not help.
+func (g *Guest) connect(ctx context.Context, a address, ports ...int) error {
+	for _, port := range ports {
+		conn, err := new(net.Dialer).DialContext(ctx, "tcp", a.at(port))
+		if err != nil {
+			return err
+		}
+		tcp := conn.(*net.TCPConn)
+		g.links = append(g.links, tcp)
+		raw, err := tcp.SyscallConn()
+		if err != nil {
+			return err
+		}
+		if failed := raw.Control(func(fd uintptr) { err = g.qemu.pass(ctx, linkName(port), fd) }); failed != nil || err != nil {
+			return errors.Join(failed, err)
+		}
+	}
+	return nil
+}
+
+func linkName(port int) string { return fmt.Sprint("link", port) }
+
+// disconnect ends those connections, for QEMU too.
+func (g *Guest) disconnect() {
+	for _, l := range g.links {
+		_, _, _ = l.CloseRead(), l.CloseWrite(), l.Close() // QEMU or its peer may have ended them
+	}
+	g.links = nil
+}
+
+func remoteDisk() object {
+	return object{"driver": "nbd", "server": object{"type": "fd", "str": linkName(portDisk)}, "export": "copy"}
 }
 
 // job is QEMU's copy of the disk.
@@ -115,7 +148,10 @@ func (g *Guest) copyDisk(ctx context.Context, a address, progress func(uint64)) 
 	if err != nil {
 		return err
 	}
-	if err := g.apply(ctx, addNode("target", nbd(a))); err != nil {
+	if err := g.connect(ctx, a, portDisk); err != nil {
+		return err
+	}
+	if err := g.apply(ctx, addNode("target", remoteDisk())); err != nil {
 		return err
 	}
 	if err := g.qemu.run(ctx, command{"blockdev-mirror", object{"job-id": "copy", "device": "disk", "target": "target", "sync": "full", "auto-dismiss": false}}); err != nil {
@@ -137,9 +173,9 @@ func (g *Guest) copyDisk(ctx context.Context, a address, progress func(uint64)) 
 
 // replication sends the guest's writes and its clients' packets to the secondary too, and
 // leads its answers through colo-compare, which lets out what both guests said.
-func (g *Guest) replication(a address) []change {
+func (g *Guest) replication() []change {
 	remote := func(id string, port int) change {
-		return addSocket(id, object{"addr": object{"type": "inet", "data": a.inet(port)}, "server": false, "nodelay": true})
+		return addSocket(id, object{"addr": object{"type": "fd", "data": object{"str": linkName(port)}}, "server": false})
 	}
 	local := func(name string) []change {
 		at := object{"type": "unix", "data": object{"path": filepath.Join(g.Dir, name)}}
@@ -154,7 +190,7 @@ func (g *Guest) replication(a address) []change {
 	}
 	return slices.Concat(local("held"), local("released"), []change{
 		remote("mirror", portMirror), remote("compare", portCompare),
-		addNode("replication", object{"driver": "replication", "mode": "primary", "file": nbd(a)}),
+		addNode("replication", object{"driver": "replication", "mode": "primary", "file": remoteDisk()}),
 		{command{"x-blockdev-change", object{"parent": "disk", "node": "replication"}}, command{"x-blockdev-change", object{"parent": "disk", "child": "children.1"}}},
 		filter("filter-mirror", "to-secondary", "tx", "outdev", "mirror"),
 		filter("filter-redirector", "release", "rx", "indev", "released-in"),
@@ -174,11 +210,11 @@ type migration struct {
 }
 
 // copyMemory returns when the first checkpoint is over.
-func (g *Guest) copyMemory(ctx context.Context, a address, progress func(uint64)) error {
+func (g *Guest) copyMemory(ctx context.Context, progress func(uint64)) error {
 	before := g.resumed.Load()
 	err := g.qemu.run(ctx,
 		command{"migrate-set-parameters", object{"x-checkpoint-delay": g.Checkpoint.Milliseconds(), "max-bandwidth": int64(math.MaxInt64 / 1000)}},
-		command{"migrate", object{"uri": a.state()}})
+		command{"migrate", object{"uri": "fd:" + linkName(portState)}})
 	if err != nil {
 		return err
 	}
@@ -196,16 +232,14 @@ func (g *Guest) detach(ctx context.Context) error {
 	if err := g.yank(ctx); err != nil {
 		return err
 	}
+	g.disconnect()
 	if err := g.dropJob(ctx); err != nil {
 		return err
 	}
 	var m migration
 	err := await(ctx, func() (bool, error) {
 		err := g.qemu.query(ctx, "query-migrate", &m)
-		if m.Status == "setup" { // it may still be connecting, which yank does not end
-			err = g.qemu.run(ctx, command{name: "migrate_cancel"})
-		}
-		return slices.Contains([]string{"", "colo", "completed", "failed", "cancelled"}, m.Status), err
+		return slices.Contains([]string{"", "colo", "completed", "failed"}, m.Status), err
 	})
 	if err != nil {
 		return err

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"os/exec"
 	"runtime"
@@ -40,18 +39,11 @@ func (l *lastLine) Write(p []byte) (int, error) {
 // launch starts QEMU with a monitor that only this process can reach. QEMU ends with
 // this process: a guest that nobody watches would go on after another has taken over.
 func launch(ctx context.Context, binary string, args []string, log io.Writer, event func(message)) (*process, error) {
-	ends, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
+	m, theirs, err := newMonitor(event)
 	if err != nil {
 		return nil, fmt.Errorf("socket for QEMU's monitor: %w", err)
 	}
-	ours, theirs := os.NewFile(uintptr(ends[0]), "monitor"), os.NewFile(uintptr(ends[1]), "monitor")
-	conn, err := net.FileConn(ours)
-	ours.Close()
-	if err != nil {
-		theirs.Close()
-		return nil, fmt.Errorf("socket for QEMU's monitor: %w", err)
-	}
-	p := &process{monitor: newMonitor(conn, event), ended: make(chan struct{})}
+	p := &process{monitor: m, ended: make(chan struct{})}
 	p.cmd = exec.Command(binary, append([]string{"-nodefaults", "-no-user-config", "-display", "none",
 		"-chardev", "socket,id=monitor,fd=3", "-mon", "monitor,mode=control"}, args...)...)
 	p.cmd.ExtraFiles, p.cmd.Stderr, p.cmd.WaitDelay = []*os.File{theirs}, io.MultiWriter(&p.said, log), time.Second

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"slices"
 	"strings"
 	"testing"
@@ -15,7 +14,10 @@ import (
 
 // scripted is a monitor whose QEMU answers commands from a table, and no others.
 func scripted(t *testing.T, answers map[string]string) *monitor {
-	ours, theirs := net.Pipe()
+	m, theirs, err := newMonitor(func(message) {})
+	if err != nil {
+		t.Fatal(err)
+	}
 	t.Cleanup(func() { theirs.Close() })
 	go func() {
 		fmt.Fprintln(theirs, `{"QMP": {"capabilities": ["oob"]}}`)
@@ -34,7 +36,7 @@ func scripted(t *testing.T, answers map[string]string) *monitor {
 			}
 		}
 	}()
-	return newMonitor(ours, func(message) {})
+	return m
 }
 
 func TestUrgentCommandsOvertake(t *testing.T) {
@@ -90,7 +92,7 @@ func FuzzAddress(f *testing.F) {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		if a, err := parseAddress(text); err == nil && (a.String() != text || !strings.HasPrefix(a.state(), "tcp:")) {
+		if a, err := parseAddress(text); err == nil && (a.String() != text || !strings.HasSuffix(a.at(portCompare), text[strings.LastIndexByte(text, ',')+1:])) {
 			t.Errorf("%q is read as %v", text, a)
 		}
 	})

@@ -15,7 +15,7 @@ type address struct {
 	ports [4]string
 }
 
-// What goes to each port.
+// The ports, by their use.
 const (
 	portDisk    = iota // the primary's writes, by NBD
 	portState          // memory and devices
@@ -40,9 +40,7 @@ func parseAddress(text string) (address, error) {
 	return address{f[0], [4]string(f[1:])}, nil
 }
 
-func (a address) inet(port int) object { return object{"host": a.host, "port": a.ports[port]} }
-
-func (a address) state() string { return "tcp:" + net.JoinHostPort(a.host, a.ports[portState]) }
+func (a address) at(port int) string { return net.JoinHostPort(a.host, a.ports[port]) }
 
 // localAddress finds this host's address in the network for replication.
 func (c Config) localAddress() (string, error) {
@@ -102,9 +100,9 @@ func (g *Guest) listen(ctx context.Context, size uint64) (string, error) {
 		return "", err
 	}
 	return a.String(), g.qemu.run(ctx,
-		command{"nbd-server-start", object{"addr": object{"type": "inet", "data": a.inet(portDisk)}}},
+		command{"nbd-server-start", object{"addr": object{"type": "inet", "data": object{"host": a.host, "port": a.ports[portDisk]}}}},
 		command{"block-export-add", object{"type": "nbd", "id": "export", "node-name": "copy", "name": "copy", "writable": true}},
-		command{"migrate-incoming", object{"uri": a.state()}})
+		command{"migrate-incoming", object{"uri": "tcp:" + a.at(portState)}})
 }
 
 func (g *Guest) takeOver(ctx context.Context) (uint64, error) {

@@ -209,7 +209,7 @@ func (k *guestKeeper) exchange(mayLook bool) {
 	})
 }
 
-// do is QEMU. What an operation does to clients, it does before its end is reported.
+// do is QEMU. Clients notice an operation before its end is reported.
 func (k *guestKeeper) do(d colo.Do) {
 	k.doing++
 	doing := k.doing

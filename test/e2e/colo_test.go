@@ -212,6 +212,16 @@ func TestColoFaults(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	// copying ends the secondary, and returns the next one when the copy to it begins.
+	copying := func() (next string) {
+		signal(pair.Secondary, unix.SIGKILL)
+		g.eventually(t, time.Minute, "a new secondary to be filled", func() bool {
+			v := g.pair("vm")
+			next = v.Record.Secondary
+			return v.Record != pair && v.Host(next).Word.Offer == v.Record.Offer && v.Host(next).Word.Part == colo.Secondary
+		})
+		return next
+	}
 	const moves, stays = true, false
 	for _, fault := range []struct {
 		name  string
@@ -229,6 +239,14 @@ func TestColoFaults(t *testing.T) {
 		{"the secondary's host dies", stays, func() { g.cutPower(t, pair.Secondary) }},
 		{"the secondary's QEMU is killed", stays, func() { signal(pair.Secondary, unix.SIGKILL) }},
 		{"the secondary's QEMU hangs", stays, func() { signal(pair.Secondary, unix.SIGSTOP) }},
+		{"a new secondary's QEMU is killed", stays, func() { signal(copying(), unix.SIGKILL) }},
+		{"a new secondary's QEMU hangs", stays, func() { signal(copying(), unix.SIGSTOP) }},
+		{"a new secondary's host dies", stays, func() { g.cutPower(t, copying()) }},
+		{"a new secondary's host dies while the guest is paused for it", stays, func() {
+			next := copying()
+			g.eventually(t, time.Minute, "the guest to pause", func() bool { return c.waits() > 300*time.Millisecond || g.pair("vm").Heir() })
+			g.cutPower(t, next)
+		}},
 		{"the primary's QEMU is killed", moves, func() { signal(pair.Primary, unix.SIGKILL) }},
 		{"the primary's QEMU hangs", moves, func() { signal(pair.Primary, unix.SIGSTOP) }},
 		{"the primary's keeper is killed", moves, func() { g.kill(t, pair.Primary, "colo") }},

@@ -147,3 +147,10 @@ func (c *caller) silence(since time.Time) (longest time.Duration) {
 	}
 	return longest.Round(time.Millisecond)
 }
+
+// waits is how long ago the last answer came.
+func (c *caller) waits() time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return time.Since(c.answers[len(c.answers)-1])
+}
