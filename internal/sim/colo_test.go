@@ -130,13 +130,24 @@ func TestSimOneSurvivor(t *testing.T) {
 			return func() { g.Repair(Fault{Kind: Blackout}) }
 		}})
 		upTo := func(d time.Duration) time.Duration { return time.Duration(rng.Int64N(int64(d))) }
-		at := g.Now
-		for range 12 {
-			at += upTo([]time.Duration{time.Second, 5 * time.Second, 15 * time.Second}[rng.IntN(3)])
-			f, node, lasts := faults[rng.IntN(len(faults))], g.Machines[rng.IntN(len(g.Machines))].Name, upTo(10*time.Second)
+		strike := func(at time.Duration, node string) {
+			f, lasts := faults[rng.IntN(len(faults))], upTo(15*time.Second)
 			g.At(at, fmt.Sprintf("%s: %s for %v", node, f.name, lasts), func() { g.after(lasts, f.begin(node)) })
 		}
-		g.Run(at + 30*time.Second)
+		// Most phases are too short to be met by chance.
+		end := g.Now + 2*time.Minute
+		g.entered = func(node string) {
+			if g.Now < end && rng.IntN(8) == 0 {
+				strike(g.Now+upTo(400*time.Millisecond), node)
+			}
+		}
+		for at := g.Now; at < end; at += upTo(25 * time.Second) {
+			strike(at, g.Machines[rng.IntN(len(g.Machines))].Name)
+		}
+		slow := Fault{Kind: DeviceSlow, By: upTo(12 * time.Second)} // leaves both sides of a split time to act
+		g.Inject(slow)
+		g.Run(end + 30*time.Second)
+		g.Repair(slow)
 		g.flaky = 0
 		for _, m := range g.Machines {
 			m.PowerOn()

@@ -22,8 +22,9 @@ type protectedGuest struct {
 	disks   map[string]int // host → the last answer that its disk knows of; absent: it has none
 	told    int            // the last answer that clients got
 	boots   int
-	flaky   float64 // share of attempts to protect the guest that fail
-	severed bool    // the network for replication is cut, and no other
+	flaky   float64           // share of attempts to protect the guest that fail
+	severed bool              // the network for replication is cut, and no other
+	entered func(node string) // is called when a keeper is in a new phase
 }
 
 type guestKeeper struct {
@@ -47,7 +48,7 @@ type modelQEMU struct {
 }
 
 func newProtectedGuest(c *Cluster) *protectedGuest {
-	g := &protectedGuest{Cluster: c, keepers: map[string]*guestKeeper{}, disks: map[string]int{"n2": 0}}
+	g := &protectedGuest{Cluster: c, keepers: map[string]*guestKeeper{}, disks: map[string]int{"n2": 0}, entered: func(string) {}}
 	c.Agents.scripted = map[string]func(*Machine, *process, call){"vm": g.operate}
 	return g
 }
@@ -128,6 +129,7 @@ func (k *guestKeeper) step(e colo.Event) {
 	effects := k.pair.Step(k.m.Now(), e)
 	if h := k.pair.Health(); h.Phase != was {
 		k.tell("%s: the guest's keeper is %s %s", k.m.Name, h.Phase, h.Why)
+		k.entered(k.m.Name)
 	}
 	for _, effect := range effects {
 		switch effect := effect.(type) {
