@@ -156,3 +156,21 @@ func TestSimOneSurvivor(t *testing.T) {
 		g.awaitProtection(t, "when all is mended")
 	})
 }
+
+// TestSimGuestInADuel splits two nodes, which both keep quorum, and fencing takes long. The
+// primary loses, so it must not have answered anybody meanwhile.
+func TestSimGuestInADuel(t *testing.T) {
+	g := bootGuest(t, 3)
+	r := g.awaitProtection(t, "at first")
+	g.Inject(Fault{Kind: DeviceSlow, By: 10 * time.Second})
+	g.Inject(Fault{Kind: LinkCut, Node: r.Primary, Link: AllLinks})
+	told := g.told
+	g.Run(g.Now + 9*time.Second)
+	g.Inject(Fault{Kind: Dead, Node: r.Primary})
+	if g.told != told {
+		t.Fatalf("%d answers before fencing has decided", g.told-told)
+	}
+	if g.Run(g.Now + 30*time.Second); len(g.Broken()) > 0 || g.told == told || g.boots != 1 {
+		t.Errorf("%d answers since, %d boots: %v", g.told-told, g.boots, g.Broken())
+	}
+}
