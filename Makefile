@@ -202,12 +202,13 @@ vm: build ## the watchdog on a whole machine: QEMU without acceleration, some mi
 
 DEATHS ?= 50
 .PHONY: colo
-colo: build ## a guest under QEMU's COLO lives through DEATHS=n of its host and other faults, also behind Nova's API (needs root, a quarter of an hour)
+colo: build ## a guest under QEMU's COLO lives through DEATHS=n of its host and other faults, also behind Nova's API (needs root, 20 minutes); SEEDS=n simulated ones first
 	@./.ci/deps qemu-utils cpio python3-novaclient
 	@test -d bin/kernel || { echo "== Debian's kernel for the guest, unpacked into bin/kernel"; set -e; cd bin; \
 	  apt-get download $$(apt-cache depends linux-image-amd64 | awk '/Depends/ { print $$2 }'); \
 	  dpkg-deb -x linux-image-*.deb kernel.new; rm linux-image-*.deb; mv kernel.new kernel; }
 	@echo "== virtual machines that survive their host"
+	go test -count=1 -timeout 24h -run '^TestGuest(Survives|HasOneSurvivor)$$' ./internal/sim -seeds $(SEEDS) $(if $(SEED),-seed $(SEED))
 	go test -tags e2e,colo -count=1 -timeout 2h -v ./test/e2e -run '$(or $(E2E),^TestColo)' -program $(CURDIR)/bin/mainstay -kernel $(CURDIR)/bin/kernel -deaths $(DEATHS)
 
 # Packages whose scripts drive a cluster beside the shells.

@@ -19,7 +19,7 @@ func bootGuest(t *testing.T, seed uint64) *protectedGuest {
 		`<clone id="vm-pair">` + pairs("meta_attributes", "pair", "promotable", "true", "failure-timeout", "30s") +
 		`<primitive id="vm" class="ocf" provider="mainstay" type="colo"><operations><op id="m1" name="monitor" interval="11s"/>` +
 		`<op id="m2" name="monitor" interval="10s" role="Promoted"/></operations></primitive></clone></resources><constraints/></configuration><status/></cib>`)
-	g := newProtectedGuest(newTest(t, seed, Options{Nodes: 2 + int(seed%3), Token: time.Second, CIB: root, Log: *logs}))
+	g := newProtectedGuest(newTest(t, seed, Options{Nodes: 2 + int(seed%3), Token: time.Second, CIB: root, Plain: true, Forgetful: true, Log: *logs}))
 	g.Boot()
 	g.awaitProtection(t, "at first")
 	return g
@@ -92,9 +92,9 @@ func (g *protectedGuest) faults() []guestFault {
 	}
 }
 
-// TestSimGuestSurvives: no single fault of either host makes a protected guest boot again,
+// TestGuestSurvives: no single fault of either host makes a protected guest boot again,
 // and it gets a new secondary without help.
-func TestSimGuestSurvives(t *testing.T) {
+func TestGuestSurvives(t *testing.T) {
 	eachSeed(t, func(t *testing.T, seed uint64) {
 		g, rng := bootGuest(t, seed), rand.New(rand.NewPCG(seed, 1))
 		faults := g.faults()
@@ -119,9 +119,9 @@ func TestSimGuestSurvives(t *testing.T) {
 	})
 }
 
-// TestSimOneSurvivor lets faults overlap, in every phase of the pair. The guest may have to boot
+// TestGuestHasOneSurvivor lets faults overlap, in every phase of the pair. The guest may have to boot
 // again; but clients never hear two of it, nor one that lacks what they were told.
-func TestSimOneSurvivor(t *testing.T) {
+func TestGuestHasOneSurvivor(t *testing.T) {
 	eachSeed(t, func(t *testing.T, seed uint64) {
 		g, rng := bootGuest(t, seed), rand.New(rand.NewPCG(seed, 2))
 		g.flaky = 0.2
@@ -157,9 +157,9 @@ func TestSimOneSurvivor(t *testing.T) {
 	})
 }
 
-// TestSimGuestInADuel splits two nodes, which both keep quorum, and fencing takes long. The
+// TestGuestInADuel splits two nodes, which both keep quorum, and fencing takes long. The
 // primary loses, so it must not have answered anybody meanwhile.
-func TestSimGuestInADuel(t *testing.T) {
+func TestGuestInADuel(t *testing.T) {
 	g := bootGuest(t, 3)
 	r := g.awaitProtection(t, "at first")
 	g.Inject(Fault{Kind: DeviceSlow, By: 10 * time.Second})
