@@ -204,6 +204,17 @@ machines: build ## DRBD, watchdogs and sbd on whole machines in QEMU: E2E=patter
 	@echo "== whole machines"
 	go test -tags e2e,machines -count=1 -timeout 24h -v ./test/e2e -run '$(or $(E2E),^Test(Machines|Watchdog|SbdWatchdog|DRBD))' -program $(CURDIR)/bin/mainstay -cuts $(CUTS)
 
+DEATHS ?= 50
+.PHONY: colo
+colo: build ## a guest under QEMU's COLO lives through DEATHS=n of its host and other faults, also behind Nova's API (needs root, 20 minutes); SEEDS=n simulated ones first
+	@./.ci/deps qemu-utils cpio python3-novaclient
+	@test -d bin/kernel || { echo "== Debian's kernel for the guest, unpacked into bin/kernel"; set -e; cd bin; \
+	  apt-get download $$(apt-cache depends linux-image-amd64 | awk '/Depends/ { print $$2 }'); \
+	  dpkg-deb -x linux-image-*.deb kernel.new; rm linux-image-*.deb; mv kernel.new kernel; }
+	@echo "== virtual machines that survive their host"
+	go test -count=1 -timeout 24h -run '^TestGuest(Survives|HasOneSurvivor)$$' ./internal/sim -seeds $(SEEDS) $(if $(SEED),-seed $(SEED))
+	go test -tags e2e,colo -count=1 -timeout 2h -v ./test/e2e -run '$(or $(E2E),^TestColo)' -program $(CURDIR)/bin/mainstay -kernel $(CURDIR)/bin/kernel -deaths $(DEATHS)
+
 # Packages whose scripts drive a cluster beside the shells.
 SCRIPTS = tmux openssh-server booth-pacemaker drbd-utils prometheus-hacluster-exporter puppet-module-voxpupuli-corosync puppet-agent
 
