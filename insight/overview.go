@@ -93,7 +93,7 @@ func (s Sight) Overview() ops.Overview {
 	out := ops.Overview{At: s.Now, Version: cib.VersionOf(s.CIB).String(), Cluster: n.Cluster, Self: n.Self, Build: n.Build, Coordinator: n.Coordinator,
 		Maintenance: c.Maintenance, Fencing: c.FencingEnabled, Quorum: quorumOf(n), Nodes: s.nodes(), Resources: s.resources(c.Resources, l),
 		Failures: s.failures(), Running: l.running(s.CIB), Errands: []ops.ErrandShown{}, Fencings: fencings(n.Fencing), Links: []ops.LinkShown{},
-		Alarms: []ops.AlarmShown{}, Tickets: []ops.TicketShown{}, Notes: []ops.NoteShown{}, Addresses: map[string]string{}}
+		Alarms: []ops.AlarmShown{}, Tickets: []ops.TicketShown{}, Mirrors: mirrors(s.CIB), Notes: []ops.NoteShown{}, Addresses: map[string]string{}}
 	for _, e := range errand.List(s.CIB) {
 		out.Errands = append(out.Errands, ops.ErrandShown{Resource: e.Resource, Text: e.String(), Until: e.Until})
 	}

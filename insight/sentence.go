@@ -24,6 +24,7 @@ func conclude(o *ops.Overview) {
 			spared = append(spared, n.Name+" is in "+map[bool]string{true: "standby", false: "maintenance"}[n.Standby])
 		}
 	}
+	split, unmirrored := mirrorsAt(o, ops.LevelDown), mirrorsAt(o, ops.LevelWarn, ops.LevelBusy)
 	switch {
 	case !o.Quorum.Quorate:
 		o.Level, o.Sentence = ops.LevelDown, noQuorum(o.Quorum)
@@ -34,6 +35,8 @@ func conclude(o *ops.Overview) {
 		o.Since, o.Next = firstDown(down), nextTry(o, down)
 	case len(unclean) > 0:
 		o.Level, o.Sentence = ops.LevelDown, lostSentence(o, unclean)
+	case len(split) > 0:
+		o.Level, o.Sentence = ops.LevelWarn, "DRBD has a split brain in "+few(split)
 	case o.Maintenance:
 		o.Level, o.Sentence = ops.LevelWarn, "the cluster is in maintenance: it leaves all services alone"
 	case cutting(o) != "":
@@ -52,6 +55,8 @@ func conclude(o *ops.Overview) {
 		o.Level, o.Sentence = ops.LevelWarn, "all services run; "+few(spared)
 	case len(o.Alarms) > 0:
 		o.Level, o.Sentence = ops.LevelWarn, "all services run; "+o.Alarms[0].Text
+	case len(unmirrored) > 0:
+		o.Level, o.Sentence = ops.LevelWarn, "all services run; DRBD does not mirror "+few(unmirrored)+" in full"
 	default:
 		o.Level, o.Sentence = ops.LevelOK, "all services run"
 	}

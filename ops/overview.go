@@ -30,6 +30,7 @@ type Overview struct {
 	Links       []LinkShown       `json:"links" doc:"of the node that answers"`
 	Alarms      []AlarmShown      `json:"alarms" doc:"newest first"`
 	Tickets     []TicketShown     `json:"tickets"`
+	Mirrors     []MirrorShown     `json:"mirrors" doc:"resources of DRBD, by name"`
 	Notes       []NoteShown       `json:"notes" doc:"why something does not run, and what was ignored"`
 	Me          Me                `json:"me"`
 	Addresses   map[string]string `json:"addresses" doc:"of the other nodes' consoles, by node: \"https://10.0.0.2:7630\""`

@@ -13,7 +13,7 @@ import (
 func (a *app) commands() []*cobra.Command {
 	if a.Node != nil { // on a copy, nothing is there that reaches beyond the node
 		return []*cobra.Command{a.resourceCommand(), a.nodeCommand(), a.fenceCommand(), a.configureCommand(), a.crmCommand(), a.pcsCommand(), a.ticketCommand(),
-			a.statusCommand(), a.explainCommand(), a.historyCommand(), a.waitCommand()}
+			a.drbdCommand(), a.statusCommand(), a.explainCommand(), a.historyCommand(), a.waitCommand()}
 	}
 	return []*cobra.Command{
 		a.statusCommand(),

@@ -81,6 +81,20 @@ func (a *app) splitMirror(ctx context.Context, name string) (drbd.Mirror, error)
 func (a *app) awaitMirror(ctx context.Context, name string, limit time.Duration) error {
 	tick, late := time.NewTicker(time.Second), time.After(limit)
 	defer tick.Stop()
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	// Listening is also how a plan learns that the command has asked for all that it will.
+	news := make(chan struct{}, 1)
+	node := a.Client()
+	go func() {
+		_ = node.Watch(ctx, func(ops.Event) bool { // without events the ticks do
+			select {
+			case news <- struct{}{}:
+			default:
+			}
+			return true
+		})
+	}()
 	for told := ""; ; {
 		root, err := a.CIB(ctx)
 		if err != nil {
@@ -102,6 +116,7 @@ func (a *app) awaitMirror(ctx context.Context, name string, limit time.Duration)
 			return face.Silent(interrupted)
 		case <-late:
 			return face.Failf(face.Timeout, "%s is not in sync after %s; the daemons go on\n  remedy: \"mainstay status\" shows how far it is; if the nodes do not connect, see to DRBD's network", name, limit)
+		case <-news:
 		case <-tick.C:
 		}
 	}

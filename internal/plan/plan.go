@@ -52,7 +52,7 @@ type Plan struct {
 
 // commands are what can be planned: what acts through the node alone.
 var commands = map[string][]string{
-	"mainstay": {"resource", "node", "fence", "configure", "ticket"},
+	"mainstay": {"resource", "node", "fence", "configure", "ticket", "drbd"},
 	"crm":      {"resource", "node", "configure", "site"},
 	"pcs":      {"resource", "stonith", "constraint", "property", "node", "quorum", "tag", "acl", "alert"},
 }
@@ -117,7 +117,7 @@ func (m Maker) judge(out *Plan, c *replica, now Now, words []string, q ops.MakeP
 	}
 	for _, r := range asked {
 		if _, edit := r.(ops.Edit); !edit {
-			out.Requests = append(out.Requests, web.Describe(r))
+			out.request(now.CIB, r)
 		}
 	}
 	out.Empty = len(asked) == 0

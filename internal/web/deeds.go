@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/drbd"
 	"mainstay/ops"
 )
 
@@ -106,6 +107,9 @@ func Describe(asked ops.Request) string {
 		}
 		return strings.Join(list, "; ")
 	case ops.SetAttribute:
+		if name, is := drbd.Discards(q.Name); is && !q.Delete {
+			return words("discard the changes to DRBD resource", name, "on", cmp.Or(q.Node, "this node"), "(generation "+q.Value+")")
+		}
 		return words("set attribute", q.Name, "of", q.Node)
 	case ops.Cleanup:
 		return words("clean up", cmp.Or(q.Resource, "all resources"), q.Node)

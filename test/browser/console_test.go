@@ -59,6 +59,7 @@ func TestConsole(t *testing.T) {
 		{"report", testReport},
 		{"clusters", testClusters},
 		{"tickets", testTickets},
+		{"mirrors", testMirrors},
 		{"playground", testPlayground},
 		{"playground accounts", testAccounts},
 	} {

@@ -36,5 +36,6 @@ export const commands = {
   ticket: (action: "grant" | "revoke" | "move", ...names: string[]) => ["mainstay", "ticket", action, ...names],
   /** In this cluster alone. */
   ticketHere: (action: "grant" | "revoke" | "standby" | "activate", t: string) => ["crm", "site", "ticket", action, t],
+  discard: (mirror: string, node: string) => ["mainstay", "drbd", "mend", mirror, "--discard", node],
   expect: (votes: number) => ["pcs", "quorum", "expected-votes", String(votes)],
 }

@@ -8,6 +8,7 @@ import { clock, words } from "./format"
 import { Glyph } from "./glyph"
 import { leave } from "./live"
 import { search } from "./matrixview"
+import { Mend } from "./mirrors"
 import { drop, problemOf, proposal, propose } from "./plan"
 import { Line, PlanView, Trouble } from "./planview"
 import { pick, picked, route, to } from "./route"
@@ -94,12 +95,22 @@ function Menu() {
 }
 
 /** open is the dialog that is shown. */
-const open = signal<"" | "keys" | "command" | "node" | "plan">("")
+const open = signal<"" | "keys" | "command" | "node" | "plan" | "mend">("")
 
 /** consider shows the plan of a command that is about the whole cluster. */
 export function consider(command: string[]) {
   propose({ command })
   open.value = "plan"
+}
+
+/** mirror is the one that the dialog "mend" is about. */
+const mirror = signal("")
+
+/** mend opens the dialog of a split brain. */
+export function mend(name: string) {
+  drop() // a plan that is open elsewhere is not about this
+  mirror.value = name
+  open.value = "mend"
 }
 
 export function Dialogs() {
@@ -113,13 +124,13 @@ export function Dialogs() {
   const close = (e: Event) => {
     if (!box.current?.contains(e.currentTarget as Node)) return
     box.current.close()
-    if (open.value === "command" || open.value === "plan") drop()
+    if (open.value === "command" || open.value === "plan" || open.value === "mend") drop()
     open.value = ""
   }
   if (!what) return null
   return (
-    <dialog ref={box} onCancel={close} onClose={close} class={what} aria-label={{ keys: w.help, command: w.commandLine, node: w.addNode, plan: w.plan }[what]}>
-      {what === "keys" ? <Keys /> : what === "command" ? <CommandLine /> : what === "plan" ? <PlanView /> : <AddNode />}
+    <dialog ref={box} onCancel={close} onClose={close} class={what} aria-label={{ keys: w.help, command: w.commandLine, node: w.addNode, plan: w.plan, mend: w.splitBrain }[what]}>
+      {what === "keys" ? <Keys /> : what === "command" ? <CommandLine /> : what === "plan" ? <PlanView /> : what === "mend" ? <Mend name={mirror.value} /> : <AddNode />}
       {what !== "plan" && <form method="dialog"><button type="button" onClick={close}>{w.close}</button></form>}
     </dialog>
   )

@@ -164,6 +164,13 @@ export default {
   ticketStandby: "hier im Standby: Seine Dienste sind gestoppt", byHand: "Nicht in booth.conf: Sie müssen sicherstellen, dass nur ein Standort es hat.",
   grantTo: (site) => `An ${site} erteilen`, grantHere: "Hier erteilen …",
 
+  // DRBD.
+  mirrorColumns: ["Knoten", "Rolle", "Platte", "Verbindung"], writesWait: "Schreiben wartet", inSync: (node) => `Wie viel von ${node} abgeglichen ist`,
+  splitBrain: "Split Brain", splitMeans: "Jeder Knoten hat Änderungen, die dem anderen fehlen. Nichts wird gespiegelt, bis einer sie aufgibt.",
+  mend: "Beheben …", chooseLoser: "Wählen Sie den Knoten, dessen Änderungen mit den Daten des anderen überschrieben werden.",
+  discardOn: (node) => `Änderungen von ${node} verwerfen …`, mirrorGone: "Kein Mitglied betreibt diese Ressource mehr.",
+  discarding: (node) => `${node} gibt seine Änderungen auf, sobald DRBD sich verbindet. Bleibt es dabei, prüfen Sie das Netz von DRBD.`,
+
   // Clusters.
   addCluster: "Weiteren Cluster anzeigen", addClusterHow: "Führen Sie dies auf einem Knoten des anderen Clusters aus:", share: "Ausgabe hier einfügen", addIt: "Hinzufügen",
   removeNamed: (name) => `${name} nicht mehr anzeigen`,

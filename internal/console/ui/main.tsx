@@ -9,6 +9,7 @@ import { Lists } from "./list"
 import { start } from "./live"
 import { Login } from "./login"
 import { Matrix } from "./matrixview"
+import { Mirrors } from "./mirrors"
 import ClustersPage from "./pages/clusters"
 import ConfigurationPage from "./pages/configuration"
 import HistoryPage from "./pages/history"
@@ -42,13 +43,17 @@ const pages: Record<string, ComponentType> = {
 
 function Now() {
   const o = overview.value!
+  // Mirrors that need no look do not push the services out of sight.
+  const calm = o.mirrors.filter((m) => m.level === "ok" || m.level === "unknown")
   return (
     <>
       <Sentence o={o} />
       <Facts o={o} />
       <Problems o={o} />
+      <Mirrors list={o.mirrors.filter((m) => !calm.includes(m))} />
       {o.resources.length === 0 && <Empty />}
       {narrow.value ? <Lists o={o} /> : <Matrix state={o} />}
+      <Mirrors list={calm} />
     </>
   )
 }

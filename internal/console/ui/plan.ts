@@ -94,7 +94,9 @@ export async function carryOut() {
 export function settle() {
   const o = overview.value
   if (!o || o.running.length || o.errands.length || deeds.value.every((d) => d.ended)) return
+  // As on a shell, a split brain is mended when the mirror is whole.
+  const mending = (d: Deed) => o.mirrors.some((m) => m.level !== "ok" && d.said.includes(` drbd mend ${m.name} `))
   // The plan that follows a change takes the cluster a moment: what was asked for just now is not over.
-  const over = (d: Deed) => !d.ended && Date.parse(o.at) - d.began > 1000
+  const over = (d: Deed) => !d.ended && !mending(d) && Date.parse(o.at) - d.began > 1000
   if (deeds.value.some(over)) deeds.value = deeds.value.map((d) => (over(d) ? { ...d, ended: Date.parse(o.at) } : d))
 }

@@ -176,6 +176,39 @@ export interface TicketShown {
   standby: boolean
 }
 
+export interface MirrorSide {
+  node: string
+  /** Primary, Secondary */
+  role: string
+  /** UpToDate, Inconsistent, Outdated … */
+  disk: string
+  /** Connected, Connecting, StandAlone … */
+  connection: string
+  /** writes wait */
+  suspended: boolean
+  /** percent, in steps of ten, while this disk is brought up to date; else null */
+  in_sync: number | null
+  /** in a split brain: what the node would lose */
+  loss?: string
+  /** in a split brain: why its changes cannot be discarded, with the remedy */
+  refused?: string
+  /** it has been told to give its changes up, and DRBD has not begun yet */
+  discarding: boolean
+}
+
+export interface MirrorShown {
+  /** DRBD's name for it */
+  name: string
+  /** down: split brain; busy: it resynchronizes; warn: not mirrored; unknown: the peer is no member */
+  level: "ok" | "busy" | "warn" | "down" | "unknown"
+  /** whether the data are mirrored, and what helps if not */
+  verdict: string
+  /** each node has changes that the other lacks; the plan of "mainstay drbd mend NAME --discard NODE" gives up those of one */
+  split: boolean
+  /** by node */
+  sides: MirrorSide[]
+}
+
 export interface NoteShown {
   /** resource or node; empty: the cluster */
   about: string
@@ -232,6 +265,8 @@ export interface Overview {
   /** newest first */
   alarms: AlarmShown[]
   tickets: TicketShown[]
+  /** resources of DRBD, by name */
+  mirrors: MirrorShown[]
   /** why something does not run, and what was ignored */
   notes: NoteShown[]
   me: Me

@@ -349,6 +349,18 @@ const english = {
   grantTo: (site: string) => `Grant to ${site}`,
   grantHere: "Grant here …",
 
+  // DRBD. Roles and states are its own words.
+  mirrorColumns: ["Node", "Role", "Disk", "Connection"],
+  writesWait: "writes wait",
+  inSync: (node: string) => `How much of ${node} is in sync`,
+  splitBrain: "split brain",
+  splitMeans: "Each node has changes that the other lacks. Nothing is mirrored until one gives them up.",
+  mend: "Mend …",
+  chooseLoser: "Choose the node whose changes are overwritten with the other's data.",
+  discardOn: (node: string) => `Discard the changes of ${node} …`,
+  discarding: (node: string) => `${node} gives up its changes as soon as DRBD connects. If this stays so, see to DRBD's network.`,
+  mirrorGone: "No member has it up any more.",
+
   // Clusters.
   addCluster: "Show another cluster here",
   addClusterHow: "Run this on a node of the other cluster:",

@@ -1,0 +1,29 @@
+package plan
+
+import (
+	"fmt"
+
+	"mainstay/cib"
+	"mainstay/drbd"
+	"mainstay/internal/web"
+	"mainstay/ops"
+)
+
+// request tells what a plan asks for besides edits. Of data that are given up it tells the
+// generation and the amount: a plan is carried out only while its requests read the same, so
+// no more is lost than was shown.
+func (p *Plan) request(root *cib.Elem, r ops.Request) {
+	text := web.Describe(r)
+	q, _ := r.(ops.SetAttribute)
+	if name, is := drbd.Discards(q.Name); is && !q.Delete {
+		for _, s := range drbd.Find(root, name).Sides {
+			if s.Node == q.Node {
+				text += ", up to " + s.Amount()
+				p.Problems = append(p.Problems, ops.TextProblem{Severity: "warning",
+					Text:   fmt.Sprintf("What was written to %s on %s since the nodes parted is lost for good", name, s.Node),
+					Remedy: "DRBD knows blocks, not files or rows: copy what you need from " + s.Node + " first"})
+			}
+		}
+	}
+	p.Requests = append(p.Requests, text)
+}
