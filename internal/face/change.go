@@ -118,7 +118,7 @@ func EditFile(name string, base *cib.Version, edits []cib.Edit, stamp cib.Stamp)
 		defer file.Close()
 		err = unix.Flock(int(file.Fd()), unix.LOCK_EX) // until it is closed: one writer after the other
 	}
-	before, bad := OpenCIB(name)
+	before, bad := openLocked(name)
 	if bad != nil {
 		return bad
 	}

@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/sys/unix"
 	"golang.org/x/term"
 
 	"mainstay/cib"
@@ -155,7 +156,13 @@ func (n *NoCIB) Unwrap() error { return n.Err }
 
 // OpenCIB is ReadCIB for the file that stands for the cluster; errors are of type *NoCIB.
 func OpenCIB(name string) (*cib.Elem, error) {
-	root, err := ReadCIB(name)
+	defer share(name)()
+	return openLocked(name)
+}
+
+// openLocked is OpenCIB for a caller that holds the file's lock.
+func openLocked(name string) (*cib.Elem, error) {
+	root, err := readCIB(name, cib.ParseString)
 	if err != nil {
 		return nil, &NoCIB{errors.Is(err, fs.ErrNotExist), err}
 	}
@@ -163,10 +170,30 @@ func OpenCIB(name string) (*cib.Elem, error) {
 }
 
 // ReadCIB reads a document from a file.
-func ReadCIB(name string) (*cib.Elem, error) { return readCIB(name, cib.ParseString) }
+func ReadCIB(name string) (*cib.Elem, error) {
+	defer share(name)()
+	return readCIB(name, cib.ParseString)
+}
 
 // ReadDraft is ReadCIB for a document whose elements nobody compares: they have no hashes.
-func ReadDraft(name string) (*cib.Elem, error) { return readCIB(name, cib.ParseDraft) }
+func ReadDraft(name string) (*cib.Elem, error) {
+	defer share(name)()
+	return readCIB(name, cib.ParseDraft)
+}
+
+// share waits until nobody writes to a file, and keeps writers out until release is called:
+// EditFile writes in place. Reading tells what is wrong with a file that cannot be locked.
+func share(name string) (release func()) {
+	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() { // a pipe can be opened only once
+		return func() {}
+	}
+	file, err := os.Open(name)
+	if err != nil {
+		return func() {}
+	}
+	_ = unix.Flock(int(file.Fd()), unix.LOCK_SH)
+	return func() { file.Close() }
+}
 
 func readCIB(name string, parse func(string) (*cib.Elem, error)) (*cib.Elem, error) {
 	text, err := readText(name)
