@@ -131,7 +131,7 @@ func TestDRBDFaults(t *testing.T) {
 
 	primary, _ = g.mirrored(t)
 	g.does(t, primary, `cd /var/lib/mysql; fallocate -l $(($(df --output=avail . | tail -n1) - 512))K ballast; cat /dev/zero >>ballast || true`)
-	g.shows(t, primary, `mariadb rehearsal -e "create table if not exists big (b longblob); insert into big values (repeat('x', 8000000))"`, "ERROR")
+	g.shows(t, primary, `mariadb rehearsal -e "create table if not exists big (b longblob); insert into big values (repeat('x', 8000000))"`, "No space left on device")
 	g.does(t, primary, "rm /var/lib/mysql/ballast")
 	t.Logf("the disk was full: rows again after %v", g.keepsRows(t, time.Now()))
 
@@ -188,20 +188,28 @@ dd if=/dev/urandom of=/dev/drbd0 bs=1M count=8 conv=fsync; udevadm settle; drbda
 	g.keepsRows(t, time.Now())
 }
 
+// patientCtl is rabbitmqctl for an emulated processor: by itself it waits 10 s for a broker that starts.
+const patientCtl = `#!/bin/sh
+case "$*" in *wait*) set -- "$@" --timeout 600 ;; esac
+exec rabbitmqctl "$@"
+`
+
 // TestDRBDRabbitMQ: a message that the broker confirmed survives the power cut of its node.
 func TestDRBDRabbitMQ(t *testing.T) {
 	g := openMachines(t, playground.Options{Scenario: playground.ScenarioDRBD})
 	g.does(t, "node1", "mainstay resource stop g_mysql")
 	const cookie = `echo GUIDE >$d/.erlang.cookie; chmod 400 $d/.erlang.cookie; chown -R rabbitmq: $d`
 	for _, n := range g.Nodes() {
-		g.does(t, n, "d=/var/lib/rabbitmq; "+cookie+"; sync")
+		g.put(t, n, "/usr/local/sbin/patient-ctl", patientCtl)
+		g.does(t, n, "chmod +x /usr/local/sbin/patient-ctl; d=/var/lib/rabbitmq; "+cookie+"; sync")
 	}
 	if err := g.MakeDRBD(g.ctx, "rabbitmq", "d=/mnt; "+cookie); err != nil {
 		t.Fatal(err)
 	}
-	g.does(t, "node1", "mainstay configure load - <<'END'\n"+playground.GuideResources("rabbitmq")+"END")
+	g.load(t, strings.Replace(playground.GuideResources("rabbitmq"), "mnesia_base=", "ctl=/usr/local/sbin/patient-ctl mnesia_base=", 1))
 	broker := func(not string) string {
-		return place(g.reaches(t, "the broker", func(s *ops.Status) bool { at := place(s, "p_rabbitmq"); return at != "" && at != not }), "p_rabbitmq")
+		s := g.reaches(t, "the broker", func(s *ops.Status) bool { return started("p_rabbitmq", 1)(s) && place(s, "p_rabbitmq") != not })
+		return place(s, "p_rabbitmq")
 	}
 	first := broker("")
 	const client = `/usr/bin/python3 -c 'import pika; c = pika.BlockingConnection(pika.ConnectionParameters("localhost", socket_timeout=300, stack_timeout=300)).channel(); %s'`

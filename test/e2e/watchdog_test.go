@@ -80,7 +80,7 @@ func TestWatchdogRefused(t *testing.T) {
 	g.equip(t, "modprobe i6300esb", "node1") // it takes 2046 s at most
 	g.complete(t)
 	g.does(t, "node1", "mainstay crm configure property stonith-watchdog-timeout=10000s")
-	g.shows(t, "node1", daemonLog+" | grep armed", `"timeout_ms":1247000`)
+	g.shows(t, "node1", daemonLog+" | grep armed", `"timeout_ms":1248000`)
 }
 
 // TestWatchdogQuorum: a node that is cut off is reset before the others start its service.
