@@ -114,8 +114,8 @@ func (g *Guest) start(ctx context.Context, args ...string) (err error) {
 		}
 	}(g.qemu)
 	g.unwatch = func() { stop(); <-over }
-	if err := g.attach(); err != nil {
-		return err
+	if err := g.raise(); err != nil {
+		return fmt.Errorf("interface %s: %w", g.tap(), err)
 	}
 	return g.qemu.run(ctx, command{"migrate-set-capabilities", object{"capabilities": []object{{"capability": "x-colo", "state": true}}}})
 }
@@ -190,26 +190,28 @@ func (g *Guest) serve(ctx context.Context) (uint64, error) {
 	return 0, errors.Join(errors.New("QEMU does not tell the size of the disk"), err)
 }
 
-// attach makes the guest's interface a port of the bridge, which is down until plug.
-func (g *Guest) attach() error {
-	bridge, noBridge := netlink.LinkByName(g.Bridge)
+// raise sets the guest's interface up, on no bridge yet. This cannot wait for a takeover:
+// the kernel may take a second to tell a bridge that a port has come up.
+func (g *Guest) raise() error {
 	tap, noTap := netlink.LinkByName(g.tap())
 	mac, noMAC := net.ParseMAC(g.MAC)
-	err := errors.Join(noBridge, noTap, noMAC)
-	if err == nil {
-		mac[0] = 0xfe // a bridge takes the lowest address of its ports, and the host's must not change
-		err = errors.Join(netlink.LinkSetHardwareAddr(tap, mac), netlink.LinkSetMaster(tap, bridge))
+	if err := errors.Join(noTap, noMAC); err != nil {
+		return err
 	}
-	if err != nil {
-		return fmt.Errorf("connect the guest to bridge %s: %w", g.Bridge, err)
-	}
-	return nil
+	// The host has nothing to say to the guest there. Without IPv6 the file is missing.
+	_ = os.WriteFile("/proc/sys/net/ipv6/conf/"+g.tap()+"/disable_ipv6", []byte("1"), 0)
+	mac[0] = 0xfe // a bridge takes the lowest address of its ports, and the host's must not change
+	return errors.Join(netlink.LinkSetHardwareAddr(tap, mac), netlink.LinkSetUp(tap))
 }
 
 // plug lets clients hear the guest.
 func (g *Guest) plug() error {
-	if err := netlink.LinkSetUp(&netlink.Device{LinkAttrs: netlink.LinkAttrs{Name: g.tap()}}); err != nil {
-		return fmt.Errorf("raise %s: %w", g.tap(), err)
+	bridge, err := netlink.LinkByName(g.Bridge)
+	if err == nil {
+		err = netlink.LinkSetMaster(&netlink.Device{LinkAttrs: netlink.LinkAttrs{Name: g.tap()}}, bridge)
+	}
+	if err != nil {
+		return fmt.Errorf("connect the guest to bridge %s: %w", g.Bridge, err)
 	}
 	return nil
 }
