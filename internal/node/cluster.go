@@ -118,7 +118,7 @@ func (c *Cluster) State() *ops.State {
 	}
 	out.Transition = ops.Running{Known: s.Coordinator == c.static.id, Number: s.Number,
 		Busy: s.Control != "idle" && s.Control != "not coordinator"}
-	for _, f := range s.Fencing {
+	for _, f := range slices.Backward(s.Fencing) {
 		out.Fencing = append(out.Fencing, engine.ShowFencing(f, func(id member.NodeID) string { return names[id] }))
 	}
 	for _, a := range s.Alarms {
@@ -127,6 +127,7 @@ func (c *Cluster) State() *ops.State {
 		}
 		out.Alarms = append(out.Alarms, a)
 	}
+	slices.SortStableFunc(out.Alarms, func(a, b ops.Alarm) int { return b.Since.Compare(a.Since) })
 	out.History = c.history()
 	out.History = out.History[:min(len(out.History), historyShown)]
 	out.Attributes = attributes(s.CIB)

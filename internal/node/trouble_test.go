@@ -9,6 +9,7 @@ import (
 
 	"mainstay/engine"
 	"mainstay/internal/client"
+	"mainstay/ops"
 )
 
 // alarmed waits until a node names a trouble in its status.
@@ -84,5 +85,26 @@ func TestDamagedFileIsHealed(t *testing.T) {
 		if err := <-d.ended; err != nil {
 			t.Error(err)
 		}
+	}
+}
+
+// Displays take the first fencing of a node for its last.
+func TestNewestFencingFirst(t *testing.T) {
+	d := newTestCluster(t, 1).start(1)
+	d.member(t, 1)
+	for range 2 {
+		if f, _ := d.client().Fence(t.Context(), ops.Fence{Node: "t1", Action: "on"}); f.OK {
+			t.Fatalf("it worked without a device: %+v", f)
+		}
+	}
+	var got []ops.Fencing
+	d.eventually(t, "two fencings on record", func(c *client.Client) bool {
+		if s, err := c.Node(t.Context()); err == nil {
+			got = s.Fencing
+		}
+		return len(got) == 2
+	})
+	if got[0].ID < got[1].ID { // they end with a count
+		t.Errorf("the history is %+v", got)
 	}
 }
