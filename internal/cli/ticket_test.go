@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -23,13 +24,14 @@ func TestTicketCheck(t *testing.T) {
 		code   face.Code
 		says   string
 	}{
-		{"echo $BOOTH_TICKET at $BOOTH_LOCAL is ready", face.OK, handler + " now: ok after 0.0 s\n    db at 127.0.9.12 is ready\nweb\n  no before-acquire-handler\n"},
-		{"echo the disk is away; exit 3", face.Error, "exit status 3 after 0.0 s\n    the disk is away\n"},
+		{"echo $BOOTH_TICKET at $BOOTH_LOCAL is ready", face.OK, handler + " now: ok after N s\n    db at 127.0.9.12 is ready\nweb\n  no before-acquire-handler\n"},
+		{"echo the disk is away; exit 3", face.Error, "exit status 3 after N s\n    the disk is away\n"},
 	} {
 		if err := os.WriteFile(handler, []byte("#!/bin/sh\n"+x.script+"\n"), 0o755); err != nil {
 			t.Fatal(err)
 		}
 		out, code := atSite(t, "", "ticket", "--config", conf, "check")
+		out = regexp.MustCompile(`after [0-9.]+ s`).ReplaceAllString(out, "after N s")
 		if code != x.code || !strings.Contains(out, x.says) {
 			t.Errorf("exit %d, want %d and %q:\n%s", code, x.code, x.says, out)
 		}

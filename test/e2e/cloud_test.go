@@ -39,7 +39,6 @@ type controlPlane struct {
 	tokens *playground.Asker
 	lists  *playground.Asker
 
-	stop   context.CancelFunc
 	work   sync.WaitGroup
 	mu     sync.Mutex
 	images map[string][]byte // what was acknowledged, by id

@@ -164,15 +164,15 @@ func TestFenceAgents(t *testing.T) {
 			t.Errorf("%s does not say what is wrong and what to do:\n%s", c[0], out)
 		}
 	}
-	out := g.run(t, "node1", "stonith_admin", "--confirm", "node2")
+	g.run(t, "node1", "stonith_admin", "--confirm", "node2")
 	g.cluster(t, time.Minute, "the service to run elsewhere", func(s *ops.Status) bool {
 		p := place(s, "work")
 		return p == "node1" || p == "node3"
 	})
-	if out = g.run(t, "node1", "mainstay", "status"); strings.Contains(out, doubt) {
+	if out := g.run(t, "node1", "mainstay", "status"); strings.Contains(out, doubt) {
 		t.Errorf("it is confirmed off, and status says:\n%s", out)
 	}
-	if out = g.run(t, "node1", "stonith_admin", "--history", "node2"); !strings.Contains(out, "node2") {
+	if out := g.run(t, "node1", "stonith_admin", "--history", "node2"); !strings.Contains(out, "node2") {
 		t.Errorf("the history does not tell of node2:\n%s", fmt.Sprint(out))
 	}
 }
