@@ -2,6 +2,7 @@ package control
 
 import (
 	"slices"
+	"strings"
 
 	"mainstay/agent"
 	"mainstay/cib"
@@ -32,12 +33,21 @@ func (c *Control) arrived(u *replica.Update) {
 	})
 }
 
+// skewed tells whether the scheduler would take the target's history for later than a migration
+// that has ended. It compares the records of different coordinators by the clocks of their nodes.
+func (c *Control) skewed(m Migrating, target *cib.Elem) bool {
+	sent := historyOf(c.root, m.From, m.Rsc).ChildID("lrm_rsc_op", m.Rsc+"_migrate_to_0")
+	later := func(op *cib.Elem) bool { return atoi(op.Get("last-rc-change")) > atoi(sent.Get("last-rc-change")) }
+	own := func(op *cib.Elem) bool { return strings.HasSuffix(op.Get("transition-key"), ":"+c.cfg.UUID) }
+	return atoi(sent.Get("op-status")) != int(agent.Pending) && slices.ContainsFunc(target.Kids(), later) && !slices.ContainsFunc(target.Kids(), own)
+}
+
 // astray leaves out of a plan's input that resources were not at the targets of migrations
-// which the CIB has lost, so that they are probed there.
+// which the CIB has lost or cannot date, so that they are probed there.
 func (c *Control) astray() []replica.Erasure {
 	var out []replica.Erasure
 	for _, m := range c.migrating {
-		if h := historyOf(c.root, m.To, m.Rsc); h != nil && m.untold(c.root) && !replica.Holds(h) {
+		if h := historyOf(c.root, m.To, m.Rsc); h != nil && !replica.Holds(h) && (m.untold(c.root) || c.skewed(m, h)) {
 			out = append(out, replica.Erasure{Node: m.To, Rsc: m.Rsc})
 		}
 	}

@@ -85,6 +85,8 @@ func TestSimFound(t *testing.T) {
 			[]int{8}, "p0-c p1 c2-c g3-0 g3-1 p4-c l-p1 l-c2 o-p4-p1 +stonith-enabled +dc-deadtime +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold"},
 		{101029042, 101029042, usual, "a service moved alive to a remote node, all members lost their power, and it was started again",
 			[]int{3, 5, 8}, "n3 link1 p0 p1 p2 p3 p5 far1 l-p2 o-p4-p1 l-p5 +stonith-enabled +dc-deadtime +priority-fencing-delay +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold"},
+		{20261225133, 20261225010, usual, "the clock of a migration's source was behind, so an earlier probe of its target counted as the later word",
+			[]int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28}, "+stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)
