@@ -11,6 +11,9 @@ func (c *Control) input() *cib.Elem {
 	if err != nil {
 		panic("control: an attribute that is there cannot be deleted: " + err.Error())
 	}
+	if !c.unproven && root.Get("have-quorum") == "0" { // for no-quorum-policy=fence: quorum was had, and lost
+		root = root.With("no-quorum-panic", "1")
+	}
 	return root
 }
 

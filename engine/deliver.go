@@ -111,7 +111,7 @@ func (e *Engine) requestFence(x control.Fence, reply uint64) {
 	r := fence.Ask(fence.Request{ID: id, Target: x.Target, Action: x.Action, Origin: e.cfg.Self,
 		Client: client, Timeout: x.Timeout, Delay: x.Delay, Wall: e.wall()}, e.replica.Root(), e.view.Members)
 	if reply == 0 {
-		r.Ring = e.view.Ring
+		r.Ring, e.askedBare = e.view.Ring, !e.mayAct()
 	}
 	e.multicast(message{Fence: &r})
 }

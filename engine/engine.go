@@ -285,6 +285,7 @@ type Engine struct {
 	unfencing map[string]control.Fence // unfencing that this node asked for as the coordinator, by request
 	held      []fence.Request          // asked for before the view was synced
 	asked     map[string]uint64        // fencing request → ring in which it was made
+	askedBare bool                     // this node asked for fencing as the coordinator of a view without quorum
 	cutOff    []cutOff                 // whose fencing succeeded, which the CIB does not know yet
 	nextID    uint64
 	audible   map[member.NodeID]bool          // peers whose links are not silent

@@ -1,8 +1,10 @@
 package engine
 
 import (
+	"strings"
 	"time"
 
+	"mainstay/cib"
 	"mainstay/control"
 	"mainstay/member"
 	"mainstay/ring"
@@ -15,9 +17,10 @@ const restartTime = 3 * time.Second
 // patience is how long the coordinator of this view waits before it plans, because a member
 // that was lost may be back at once: its daemon is started again, or it can still be heard.
 // When views change in quick succession (a machine came back just when others gave it up),
-// a node that is left out for a moment must not be fenced for it.
+// a node that is left out for a moment must not be fenced for it, nor fence itself for want
+// of quorum.
 func (e *Engine) patience() time.Duration {
-	if d := e.undecided(); d != 0 || !e.votes.Quorate {
+	if d := e.undecided(); d != 0 || !e.votes.Quorate && !e.panics() {
 		return d
 	}
 	var wait time.Duration
@@ -26,11 +29,17 @@ func (e *Engine) patience() time.Duration {
 		if e.audible[n.ID] {
 			d = e.cfg.Conf.Totem.Token
 		}
-		if d > wait && e.lost(n.ID) {
+		if d > wait && (e.lost(n.ID) || !e.votes.Quorate && !e.view.Has(n.ID)) {
 			wait = d
 		}
 	}
 	return wait
+}
+
+// panics tells whether a partition that loses quorum is to fence its own nodes.
+func (e *Engine) panics() bool {
+	policy := strings.ToLower(cib.Property(e.replica.Root(), "no-quorum-policy", ""))
+	return policy == "fence" || policy == "suicide"
 }
 
 // lost tells whether a node is missing from the view without having left in order.

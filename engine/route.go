@@ -312,6 +312,9 @@ func (e *Engine) inSync(x replica.InSync) {
 	e.held = nil
 	e.remoteEarly()
 	e.event("synced", fmt.Sprintf("%s coordinates", e.nameOf(x.Coordinator)), "coordinator", e.nameOf(x.Coordinator))
+	if !e.mayAct() && !e.votes.Pending || e.askedBare { // before the first plan, which may ask anew
+		e.withdraw()
+	}
 	e.controlIn(control.Synced{View: x.View, Me: x.Coordinator == e.cfg.Self, CIB: e.replica.Root(), New: unsettled,
 		Patience: e.patience()})
 	e.publishVotes()
@@ -320,8 +323,7 @@ func (e *Engine) inSync(x replica.InSync) {
 	e.leaveSynced()
 }
 
-// shareFencing tells joiners what was fenced before, and takes this node's own
-// requests back when it has lost quorum.
+// shareFencing tells joiners what was fenced before.
 func (e *Engine) shareFencing(x replica.InSync) {
 	joined := false
 	for _, m := range x.View.Members {
@@ -332,9 +334,6 @@ func (e *Engine) shareFencing(x replica.InSync) {
 	}
 	if x.Coordinator == e.cfg.Self {
 		e.spare(x)
-	}
-	if e.replica.Root().Get("have-quorum") != "1" && !e.votes.Pending {
-		e.withdraw()
 	}
 }
 

@@ -166,5 +166,9 @@ func (e *Engine) settled() {
 
 // withdraw takes this node's own fencing requests back.
 func (e *Engine) withdraw() {
-	e.multicast(message{Withdraw: &fence.Withdraw{Origin: e.cfg.Self, Reason: "quorum was lost", Wall: e.wall()}})
+	why := "quorum was lost"
+	if e.askedBare = false; e.mayAct() && e.votes.Quorate {
+		why = "quorum is back"
+	}
+	e.multicast(message{Withdraw: &fence.Withdraw{Origin: e.cfg.Self, Reason: why, Wall: e.wall()}})
 }

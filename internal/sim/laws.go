@@ -37,6 +37,7 @@ type laws struct {
 	unfenced  bool               // fencing is switched off: one owner is not promised
 	lax       bool               // resources may run without quorum: no-quorum-policy says so
 	demote    bool               // promotable resources go on without quorum, but not promoted
+	panics    bool               // nodes without quorum fence themselves
 	// excused says that resources may run without quorum or outlive a shutdown: an
 	// operator took them out of the cluster's hands.
 	excused bool
@@ -52,7 +53,7 @@ func (l *laws) read(root *cib.Elem) {
 	l.unfenced = off(cib.Property(root, "fencing-enabled", cib.Property(root, "stonith-enabled", "true")))
 	policy := cib.Property(root, "no-quorum-policy", "stop")
 	l.lax = policy == "ignore" || policy == "freeze"
-	l.demote = policy == "demote"
+	l.demote, l.panics = policy == "demote", policy == "suicide"
 }
 
 // troubled notes that something happens to a machine that may well make others
@@ -355,6 +356,9 @@ func (c *Cluster) byID(id member.NodeID) *Machine {
 func (c *Cluster) checkState(m *Machine, s *engine.State) {
 	c.operator.apart = c.operator.apart || c.apart(m, s)
 	if s.Synced {
+		if c.laws.panics && !s.Quorum.Quorate {
+			m.torn = c.Now
+		}
 		c.spread(m, s)
 		if len(s.View.Members) > 1 { // whom it meets it tells
 			c.account(m)

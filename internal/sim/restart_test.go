@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"testing"
 	"time"
 )
@@ -20,6 +21,22 @@ func TestSimDaemonTakesItsTime(t *testing.T) {
 		m.KillDaemon()
 		if c.Run(c.Now + 4*time.Second); len(c.Fencings(since)) != 1 {
 			t.Fatalf("the daemon of %s stays away:\n%s", node, c.Story())
+		}
+	}
+}
+
+// A node without quorum fences at once, as its policy says: the nodes that it lost, or itself.
+func TestSimFencingWithoutQuorum(t *testing.T) {
+	for _, x := range []struct{ policy, target string }{{"ignore", "n3"}, {"suicide", "n1"}} {
+		c := settled(t)
+		c.Edit("n1", func(error) {}, propertyEdit("no-quorum-policy", x.policy))
+		c.Run(c.Now + time.Second)
+		since := c.Now
+		c.Inject(Fault{Kind: Dead, Node: "n2"})
+		c.Inject(Fault{Kind: Dead, Node: "n3"})
+		c.Run(c.Now + 5*time.Second)
+		if !slices.ContainsFunc(c.Fencings(since), func(f Fencing) bool { return f.Target == x.target }) {
+			t.Errorf("%s: %s is not fenced after 5 s:\n%s", x.policy, x.target, c.Story())
 		}
 	}
 }
