@@ -199,10 +199,11 @@ openstack: build ## what clients of an OpenStack control plane notice of faults,
 	@echo "== an OpenStack control plane on three nodes"
 	go test -tags e2e -count=1 -timeout 3h -v ./test/e2e -run 'TestCloud$$' -program $(CURDIR)/bin/mainstay -rounds $(ROUNDS) $(if $(FAULTS),-faults '$(FAULTS)')
 
-machines: build ## DRBD, watchdogs and sbd on whole machines in QEMU: E2E=pattern for some, CUTS=n power cuts under DRBD (needs root; an hour without KVM)
+machines: build ## DRBD, watchdogs and sbd on whole machines in QEMU, then make colo: E2E=pattern for some, CUTS=n power cuts under DRBD (needs root; an hour without KVM)
 	@./.ci/deps $(MACHINES)
 	@echo "== whole machines"
 	go test -tags e2e,machines -count=1 -timeout 24h -v ./test/e2e -run '$(or $(E2E),^Test(Machines|Watchdog|SbdWatchdog|DRBD))' -program $(CURDIR)/bin/mainstay -cuts $(CUTS)
+	$(if $(E2E),,@$(MAKE) --no-print-directory colo)
 
 DEATHS ?= 50
 .PHONY: colo
