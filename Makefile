@@ -9,8 +9,9 @@ export GOFLAGS += -trimpath
 VERSION := $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
 LDFLAGS := -s -w -X main.version=$(VERSION)
 
-# Packages whose goroutines touch the machine: the race detector watches these.
-HANDS   := $(shell go list ./internal/... 2>/dev/null | grep -Ev '/internal/(lint|sim|simulate|conformance|playground)$$')
+# Packages whose goroutines touch the machine: the race detector watches these. The links have
+# none of their own; they and the rehearsals run under it in the tests of node and cli.
+HANDS   := $(shell go list ./internal/... 2>/dev/null | grep -Ev '/internal/(lint|sim|simulate|conformance|playground|wire|rehearse|console/ui)$$')
 # Tests that run other programs and compare what they say: the race detector sees nothing there.
 PEERS    = AsThePeer|AsTheInstalledAgent|TestTester
 # Everything but the end-to-end tests, which need root and the playground.
