@@ -49,8 +49,8 @@ FUZZTIME ?= 10s
 # End-to-end tests to run, as a pattern; all if it is empty. SOME are those of make test.
 E2E     ?=
 SITES    = ^(TestSites|TestHundredTickets|TestMixtures)$$$$
-# Those that have a target of their own.
-APART    = ^(TestSites|TestHundredTickets|TestMixtures|TestCloud|TestOrdeal)$$$$
+# Those that have a target of their own, or take minutes and are left to LONG=1.
+APART    = ^(TestSites|TestHundredTickets|TestMixtures|TestCloud|TestOrdeal|TestRabbitMQ)$$$$
 SOME     = ^(TestInitAndJoin|TestConfigure|TestWithoutQuorum|TestFaults)$$$$
 # Architectures of the Debian packages, and where make install puts everything.
 ARCHES  ?= amd64 arm64
@@ -75,8 +75,10 @@ test: deps build ## some minutes: unit and story tests, lint, simulated clusters
 	@$(MAKE) --no-print-directory unit sim e2e E2E='$(SOME)' SHORT=1 FRESH=60 SEEDS=6
 	@echo "== the tests passed; make test-all runs the rest"
 
-test-all: deps build ## everything, as CI runs it: also the race detector, planted faults, all agents and peers
-	@$(MAKE) --no-print-directory unit race sim mutants sim-mutants MUTANTS=ten e2e
+test-all: deps build ## everything, as CI runs it: also the race detector, planted faults, agents and peers
+	@$(MAKE) --no-print-directory unit race
+	@$(MAKE) --no-print-directory -j2 --output-sync sim mutants sim-mutants MUTANTS=ten
+	@$(MAKE) --no-print-directory e2e
 	@echo "== all tests passed"
 
 unit: ## vet, staticcheck, unit tests, story tests and lint
@@ -179,7 +181,7 @@ install: build ## install program, units, manual pages, completions: DESTDIR= PR
 
 e2e: build ## end-to-end tests on whole nodes in the playground (needs root); E2E=pattern for some, LONG=1 for those that take minutes
 	@echo "== end to end in the playground"
-	go test -tags e2e -count=1 -timeout 20m -v ./test/e2e -program $(CURDIR)/bin/mainstay -engine $(ENGINE) $(if $(E2E),-run '$(E2E)',$(if $(LONG),-long -skip TestOrdeal,-skip '$(APART)'))
+	go test -tags e2e -count=1 -timeout 20m -v ./test/e2e -program $(CURDIR)/bin/mainstay -engine $(ENGINE) $(if $(E2E),-run '$(E2E)',$(if $(LONG),-skip TestOrdeal,-skip '$(APART)'))
 
 .PHONY: ordeal
 ordeal: ## faults drawn by a SEED=n befall real nodes and services for MINUTES=n; a finding tells its story (needs root, iptables)

@@ -65,9 +65,6 @@ func TestRabbitMQ(t *testing.T) {
 	members("3")
 	queued("node3", "2")
 
-	if !*long {
-		return // the brokers take a minute to find together
-	}
 	rabbit.allOff(t, g)
 	members("3")
 	declare("node3")
