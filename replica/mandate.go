@@ -56,11 +56,11 @@ func (r *Replica) claim(out []Effect) []Effect {
 
 func hasQuorum(root *cib.Elem) bool { return root.Get("have-quorum") == "1" }
 
-// anyLost tells whether a node is missing that may still be running.
+// anyLost tells whether a node is missing that may still be running. A daemon that has just
+// started may have no state of it at all.
 func (r *Replica) anyLost() bool {
-	for ns := range r.root.Child("status").Named("node_state") {
-		id, err := member.ParseNodeID(ns.ID())
-		if err == nil && ns.Get("remote_node") != "true" && !r.view.Has(id) && ns.Get("expected") != "down" {
+	for id := range r.cfg.Names { //order: any will do
+		if !r.view.Has(id) && r.root.Child("status").ChildID("node_state", id.String()).Get("expected") != "down" {
 			return true
 		}
 	}
