@@ -181,6 +181,9 @@ func ReadDraft(name string) (*cib.Elem, error) {
 	return readCIB(name, cib.ParseDraft)
 }
 
+// writerPatience bounds the wait for a file's lock: the script that runs this command may hold it.
+const writerPatience = time.Second
+
 // share waits until nobody writes to a file, and keeps writers out until release is called:
 // EditFile writes in place. Reading tells what is wrong with a file that cannot be locked.
 func share(name string) (release func()) {
@@ -191,7 +194,12 @@ func share(name string) (release func()) {
 	if err != nil {
 		return func() {}
 	}
-	_ = unix.Flock(int(file.Fd()), unix.LOCK_SH)
+	fd, locked := int(file.Fd()), make(chan error, 1)
+	go func() { locked <- unix.Flock(fd, unix.LOCK_SH) }()
+	select {
+	case <-locked:
+	case <-time.After(writerPatience):
+	}
 	return func() { file.Close() }
 }
 

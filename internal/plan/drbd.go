@@ -20,7 +20,7 @@ func (p *Plan) request(root *cib.Elem, r ops.Request) {
 			if s.Node == q.Node {
 				text += ", up to " + s.Amount()
 				p.Problems = append(p.Problems, ops.TextProblem{Severity: "warning",
-					Text:   fmt.Sprintf("What was written to %s on %s since the nodes parted is lost for good", name, s.Node),
+					Text:   fmt.Sprintf("The changes that %s made to %s since the nodes parted are lost for good", s.Node, name),
 					Remedy: "DRBD knows blocks, not files or rows: copy what you need from " + s.Node + " first"})
 			}
 		}
