@@ -199,7 +199,7 @@ func plain(ours, peer string) string {
 // timeless blots out what tells the present time.
 func timeless(s string) string {
 	s = regexp.MustCompile(`(cib-last-written|update-origin|update-client|update-user)="[^"]*" ?`).ReplaceAllString(s, "")
-	s = regexp.MustCompile(`(Last updated: |<last_update time=").{24}`).ReplaceAllString(s, "$1")
+	s = regexp.MustCompile(`(Last updated: (?:</span><span>)?|<last_update time=").{24}`).ReplaceAllString(s, "$1")
 	s = regexp.MustCompile(`(last-failure-\S+=)\d+`).ReplaceAllString(s, "$1")
 	return regexp.MustCompile(`last-granted="\d+"`).ReplaceAllString(s, "last-granted")
 }
