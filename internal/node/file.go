@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -121,6 +122,28 @@ func KeyProblem(file string, c *conf.Config) *conf.Problem {
 		return nil
 	}
 	return p
+}
+
+// checkOwnFile refuses a corosync.conf that makes a member of one cluster the only node of
+// another. Distributions install such a file, and a member that has lost its cluster.conf
+// finds it: the node would have quorum alone, and start what the other members run.
+func checkOwnFile(path string, c *conf.Config, saved *cib.Elem) error {
+	was := cib.Property(saved, "cluster-name", "")
+	if filepath.Base(path) != filepath.Base(CorosyncConfig) || len(c.Nodes) > 1 || was == "" || was == c.Totem.ClusterName {
+		return nil
+	}
+	var members []string
+	for n := range saved.Path("configuration", "nodes").Named("node") {
+		if cib.IsMember(n) {
+			members = append(members, n.Get("uname"))
+		}
+	}
+	if len(members) < 2 {
+		return nil
+	}
+	return fmt.Errorf("%s makes this the only node of cluster %q, but its saved configuration is of cluster %q (%s), whose services it would start a second time\n"+
+		"  remedy: copy %[5]s or corosync.conf from another member; if this node is to run the services alone, write \"cluster_name: %[3]s\" into %[1]s",
+		path, c.Totem.ClusterName, was, strings.Join(members, ", "), DefaultConfig)
 }
 
 // findSelf finds this machine in the nodelist: by name, or by an address that it has.

@@ -3,6 +3,7 @@ package node
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/netip"
@@ -13,10 +14,13 @@ import (
 	"testing"
 	"time"
 
+	"mainstay/cib"
 	"mainstay/conf"
+	"mainstay/engine"
 	"mainstay/internal/client"
 	"mainstay/member"
 	"mainstay/ops"
+	"mainstay/replica"
 )
 
 const alone = "nodelist {\n node {\n nodeid: 1\n ring0_addr: 127.0.0.1\n }\n}\n"
@@ -156,5 +160,38 @@ func TestDeadNames(t *testing.T) {
 	for _, d := range ds {
 		d.stop()
 		<-d.ended
+	}
+}
+
+// TestStockFile: a member that has lost its cluster.conf does not run the cluster's
+// services alone by the corosync.conf that a distribution installs.
+func TestStockFile(t *testing.T) {
+	const two = `<node id="1" uname="t1"/><node id="2" uname="t2"/>`
+	for _, x := range []struct {
+		file, cluster, nodes string
+		refused              bool
+	}{
+		{"corosync.conf", "debian", two, true},
+		{"corosync.conf", "shop", two, false},
+		{"cluster.conf", "debian", two, false},
+		{"corosync.conf", "debian", `<node id="1" uname="t1"/><node id="r" uname="r" type="remote"/>`, false},
+	} {
+		dir := t.TempDir()
+		root, err := cib.Parse([]byte(`<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="5" num_updates="0"><configuration><crm_config><cluster_property_set id="o">
+			<nvpair id="n" name="cluster-name" value="shop"/></cluster_property_set></crm_config><nodes>` + x.nodes + `</nodes><resources/><constraints/></configuration></cib>`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		file := filepath.Join(dir, x.file)
+		text := fmt.Appendf(nil, "totem {\n cluster_name: %s\n secauth: off\n interface {\n mcastport: %d\n }\n}\n%s", x.cluster, freePort(t), alone)
+		if err := errors.Join(os.WriteFile(file, text, 0o600), os.WriteFile(filepath.Join(dir, engine.CIBFile), replica.EncodeFile(root), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		ctx, leave := context.WithCancel(t.Context())
+		leave()
+		err = Run(ctx, Config{ConfigFile: file, StateDir: dir, RunDir: filepath.Join(dir, "run"), Socket: filepath.Join(dir, "s"), Name: "t1", Log: slog.New(slog.DiscardHandler)})
+		if (err != nil) != x.refused || x.refused && !strings.Contains(err.Error(), `write "cluster_name: shop" into `+file) {
+			t.Errorf("%+v: %v", x, err)
+		}
 	}
 }

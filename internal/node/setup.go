@@ -20,6 +20,7 @@ import (
 type Setup struct {
 	Self      member.NodeID
 	Conf      *conf.Config
+	ConfFile  string   // where Conf was read, "" if it is of no file
 	Key       []byte   // nil: not encrypted
 	OldKeys   [][]byte // taken too while the key is changed
 	Boot      string   // names this boot of the machine
@@ -55,6 +56,9 @@ func (s Setup) node() string {
 func NewLoop(s Setup) (*Loop, error) {
 	ec, alarms, err := saved(s.Host, s.Log, s.Boot)
 	if err != nil {
+		return nil, err
+	}
+	if err := checkOwnFile(s.ConfFile, s.Conf, ec.Saved); err != nil {
 		return nil, err
 	}
 	s.Conf = called(s.Conf, s.Self, namesIn(ec.Saved))
