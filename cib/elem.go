@@ -3,7 +3,10 @@
 // it did not touch, so snapshots and comparisons are cheap.
 package cib
 
-import "iter"
+import (
+	"iter"
+	"slices"
+)
 
 // CommentName is the name of elements that stand for XML comments.
 const CommentName = "#comment"
@@ -21,7 +24,8 @@ type Elem struct {
 	kids  []*Elem
 	hash  [16]byte
 	line  int32
-	draft bool // without a hash
+	tag   uint16 // tagOf its id; 0: not known
+	draft bool   // without a hash
 }
 
 // New makes an element with the given attributes and no children.
@@ -118,12 +122,33 @@ func (e *Elem) Child(name string) *Elem {
 
 // ChildID returns the first child with a name and an id, or nil.
 func (e *Elem) ChildID(name, id string) *Elem {
-	for k := range e.Named(name) {
-		if k.ID() == id {
-			return k
-		}
+	if i := e.Index(name, id); i >= 0 {
+		return e.kids[i]
 	}
 	return nil
+}
+
+// Index is the place among Kids of the first child with a name and an id, or -1.
+func (e *Elem) Index(name, id string) int { return kidIndex(e.Kids(), name, id) }
+
+func kidIndex(kids []*Elem, name, id string) int {
+	tag := tagOf(id)
+	for i, k := range kids {
+		if (k.tag == tag || k.tag == 0) && k.name == name && k.ID() == id {
+			return i
+		}
+	}
+	return -1
+}
+
+// tagOf is a checksum of an id, never 0. A search among thousands of children compares it
+// first, which spares the processor to fetch the attributes of each from memory.
+func tagOf(id string) uint16 {
+	var sum uint16
+	for i := range len(id) {
+		sum = sum*31 + uint16(id[i])
+	}
+	return max(sum, 1)
 }
 
 // Path follows the first child of each name in turn.
@@ -210,15 +235,13 @@ func (e *Elem) WithText(text string) *Elem {
 // Put returns a copy in which kid takes the place of the first child of the
 // same name and id, or stands at the end if there is none.
 func (e *Elem) Put(kid *Elem) *Elem {
-	for i, k := range e.Kids() {
-		if k.name == kid.name && k.ID() == kid.ID() {
-			all := make([]*Elem, len(e.kids))
-			copy(all, e.kids)
-			all[i] = kid
-			return e.WithKids(all)
-		}
+	i := e.Index(kid.name, kid.ID())
+	if i < 0 {
+		return e.Append(kid)
 	}
-	return e.Append(kid)
+	all := slices.Clone(e.kids)
+	all[i] = kid
+	return e.WithKids(all)
 }
 
 // Drop returns a copy without the children for which gone holds.

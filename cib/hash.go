@@ -51,6 +51,7 @@ func (e *Elem) seal() *Elem {
 		e.draft = true
 		return e
 	}
+	e.tag = tagOf(e.ID())
 	n := len(e.name) + len(e.text) + 3 + 16*len(e.kids)
 	for i := range e.attrs {
 		n += len(e.attrs[i].Name) + len(e.attrs[i].Value) + 2

@@ -109,16 +109,6 @@ func (e *Elem) descend(name, id string, way *[]int) bool {
 	return false
 }
 
-// kidIndex is the place of the first child with a name and id, or -1.
-func kidIndex(kids []*Elem, name, id string) int {
-	for i, k := range kids {
-		if k.name == name && k.ID() == id {
-			return i
-		}
-	}
-	return -1
-}
-
 // sections maps what cibadmin calls a scope to the way from the root.
 func sectionPath(scope string) ([]string, bool) {
 	switch scope {

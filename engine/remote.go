@@ -217,7 +217,8 @@ func (e *Engine) editState(state *cib.Elem) {
 		edits = append(edits, cib.Edit{Op: cib.OpDelete, XPath: at + attributes})
 	}
 	state = state.Drop(func(k *cib.Elem) bool { return k.Name() == attributes })
-	edits = append(edits, cib.Edit{Op: cib.OpModify, Scope: "status", Elem: state})
+	// A state that is given without its section is looked for in every history there.
+	edits = append(edits, cib.Edit{Op: cib.OpModify, Scope: "status", Elem: cib.New("status").Append(state)})
 	e.submit(replica.Update{Edits: replica.WireEdits(edits)})
 }
 

@@ -125,6 +125,14 @@ func (s *Shared) decode(payload []byte) (message, error) {
 	return m, nil
 }
 
+// Forget lets go of all that is remembered, also where replicas hold it.
+func (s *Shared) Forget() {
+	if s.replicas != nil {
+		*s.replicas = replica.Shared{}
+	}
+	*s = Shared{}
+}
+
 // ofReplicas is the part for the replicas; nil if nothing is shared.
 func (s *Shared) ofReplicas() *replica.Shared {
 	switch {

@@ -354,7 +354,7 @@ func (r *Replica) apply(u *Update) []Effect {
 		}
 		r.lineage = r.lineage.add(root, true)
 	}
-	kept := config || r.Features() >= keptFeature && !sameTickets(old, root)
+	kept := config || len(u.Edits) > 0 && r.Features() >= keptFeature && !sameTickets(old, root)
 	if kept {
 		r.index++
 		r.dirty = true

@@ -16,9 +16,12 @@ import (
 // makes of it; f gets an empty element if there is none, and nil from f removes it.
 func change(parent *cib.Elem, name, id string, f func(*cib.Elem) *cib.Elem) *cib.Elem {
 	kids := parent.Kids()
-	at := slices.IndexFunc(kids, func(k *cib.Elem) bool {
-		return k.Name() == name && (id == "" || k.ID() == id)
-	})
+	var at int
+	if id == "" {
+		at = slices.IndexFunc(kids, func(k *cib.Elem) bool { return k.Name() == name })
+	} else {
+		at = parent.Index(name, id)
+	}
 	if at < 0 {
 		e := cib.New(name)
 		if id != "" {

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"mainstay/conf"
-	"mainstay/engine"
 	"mainstay/member"
 	"mainstay/ring"
 )
@@ -100,7 +99,7 @@ func (c *Cluster) only(keep *Machine) {
 			*m.post = outpost{}
 		}
 	}
-	*c.shared = engine.Shared{}
+	c.shared.Forget()
 	*c.World = World{Machines: []*Machine{keep}}
 	*c = Cluster{World: c.World}
 }
