@@ -266,7 +266,10 @@ func levelOf(s string) Level {
 
 func (e *Engine) changed(x replica.Changed) {
 	e.dirty = true
-	registered := cib.Registered(x.New)
+	registered := e.registered
+	if x.Update == nil || len(x.Update.Edits) > 0 { // the search passes the state of every node
+		registered = cib.Registered(x.New)
+	}
 	if x.Config || x.Update == nil || registered != e.registered {
 		e.registered = registered
 		setup := fence.FromCIB(x.New)
@@ -320,6 +323,7 @@ func (e *Engine) inSync(x replica.InSync) {
 	e.publishVotes()
 	e.declareWatchdog()
 	e.shareFencing(x)
+	e.spare(x)
 	e.leaveSynced()
 }
 
@@ -332,20 +336,19 @@ func (e *Engine) shareFencing(x replica.InSync) {
 	if past := e.fence.History(); joined && x.Coordinator == e.cfg.Self && len(past) > 0 {
 		e.multicast(message{Remember: &fence.Remember{Events: past}})
 	}
-	if x.Coordinator == e.cfg.Self {
-		e.spare(x)
-	}
 }
 
 // spare takes back what was asked against nodes that have booted since: nothing
-// of what they ran before is left.
+// of what they ran before is left. Each member that knows of a request does so, since
+// the coordinator may be the very node that has booted.
 func (e *Engine) spare(x replica.InSync) {
 	for _, m := range x.View.Members {
-		if h := x.Heads[m]; !h.Fresh || h.SameBoot {
-			continue
-		}
+		h := x.Heads[m]
 		for _, f := range e.fence.History() {
-			if f.State == "pending" && f.Target == e.nameOf(m) {
+			// A node that has booted may form a view of its own before it meets the others.
+			asked, known := e.asked[f.ID]
+			booted := !h.SameBoot && (h.Fresh || known && h.Joined > asked)
+			if booted && f.State == "pending" && f.Target == e.nameOf(m) {
 				e.multicast(message{Withdraw: &fence.Withdraw{ID: f.ID, Met: f.Action != "on", Reason: "the node has booted since", Wall: e.wall()}})
 			}
 		}
