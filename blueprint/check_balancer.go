@@ -247,8 +247,8 @@ func (c *checker) writers(at Source, p *proxy, servers []server) {
 	}
 	for _, s := range servers {
 		if i := slices.Index(s.options, "port"); i >= 0 && i+1 < len(s.options) && s.options[i+1] == "9200" {
-			c.say(at, s.line, conf.Warning, s.word[1], "have HAProxy ask the database itself, as \"mainstay openstack plan\" writes it",
-				"port 9200 is asked for its health, and no package of Debian answers there")
+			c.say(at, s.line, conf.Warning, s.word[1], "systemctl enable --now mainstay-galera-health on each server",
+				"port 9200 is asked for its health, and MariaDB does not answer there")
 			break
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/galera"
 	"mainstay/intent"
 	"mainstay/ops"
 	"mainstay/sched"
@@ -70,6 +71,11 @@ func (x *explainer) resource(id string) ops.Explanation {
 	out := x.part(top)
 	x.answer(top, &out)
 	out.Notes = append(out.Notes, x.unmonitored(top)...)
+	for _, s := range galera.Standstills(x.in.CIB) {
+		if find([]*status.Resource{top}, s.Resource) != nil {
+			out.Notes = append(out.Notes, ops.Remark{Text: s.Resource + ": " + s.Why(), Remedy: s.Cure()})
+		}
+	}
 	out.Next = x.next(id)
 	if len(out.Next) > 0 {
 		out.Waits = append(out.Waits, x.live.Doubts...)

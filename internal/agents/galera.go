@@ -1,12 +1,10 @@
 package agents
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -14,6 +12,7 @@ import (
 	"time"
 
 	"mainstay/agent"
+	"mainstay/galera"
 )
 
 // Cluster is how agents on different nodes hear of each other.
@@ -37,7 +36,7 @@ type Cluster interface {
 // database is a server of a Galera cluster. The members choose who founds it.
 type database struct{ *program }
 
-func (r *resource) attribute() string { return "galera-" + r.name }
+func (r *resource) attribute() string { return galera.StateAttribute(r.name) }
 
 func (d *database) start(ctx context.Context) error {
 	if err := d.stop(ctx); err != nil { // what is left of an earlier one
@@ -46,74 +45,129 @@ func (d *database) start(ctx context.Context) error {
 	if err := d.directories(); err != nil {
 		return err
 	}
+	me, err := d.Cluster.Node(ctx)
+	if err != nil {
+		return err
+	}
 	at, err := d.position(ctx)
+	if err == nil {
+		at, err = d.dropPassed(ctx, me, at)
+	}
+	if err != nil {
+		return err
+	}
+	do, missing, err := d.elect(ctx, me, at)
+	if err == nil && do == galera.Join { // the founder may have given this member up a moment before it spoke
+		at, err = d.dropPassed(ctx, me, at)
+	}
 	if err != nil {
 		return err
 	}
 	d.extra = []string{"--log-error=" + d.param("log")}
-	if at.usable() { // with it, a server that was away for short gets only what it missed
+	if at.Usable() { // with it, a server that was away for short gets only what it missed
 		d.extra = append(d.extra, "--wsrep-start-position="+at.String())
 	}
-	first, err := d.elect(ctx, at)
-	if err != nil {
-		return err
-	}
-	if first {
-		d.extra = append(d.extra, "--wsrep-new-cluster")
-		if err := d.allowFounding(); err != nil {
-			return err
-		}
+	if do == galera.Found {
+		return d.found(ctx, at, missing)
 	}
 	return d.program.start(ctx)
 }
 
-// elect waits until this member may start, and tells whether it founds the cluster.
-func (d *database) elect(ctx context.Context, at position) (first bool, err error) {
-	e := election{}
-	if e.me, err = d.Cluster.Node(ctx); err != nil {
-		return false, err
+// found starts a cluster with this member's data, and notes so with the members that are missing.
+func (d *database) found(ctx context.Context, at galera.Position, missing []string) error {
+	note := func(ctx context.Context, value string) (err error) {
+		for _, m := range missing {
+			err = errors.Join(err, d.Cluster.Note(ctx, m, galera.PassedAttribute(d.name), value))
+		}
+		return err
 	}
-	if e.members = strings.Fields(d.param("members")); len(e.members) == 0 {
-		if e.members, err = d.Cluster.Members(ctx); err != nil {
-			return false, err
+	d.extra = append(d.extra, "--wsrep-new-cluster")
+	err := errors.Join(note(ctx, at.String()), d.allowFounding())
+	if err == nil {
+		err = d.program.start(ctx)
+	}
+	if _, gone := d.processes(ctx); err != nil && gone != nil { // nothing was written: their data still count
+		return errors.Join(err, note(context.WithoutCancel(ctx), ""))
+	}
+	return err
+}
+
+// dropPassed gives up data that go beyond the position from which the cluster went on without
+// this member. Other transactions have their numbers now, and Galera would add what follows
+// them without a word.
+func (d *database) dropPassed(ctx context.Context, me string, at galera.Position) (galera.Position, error) {
+	name := galera.PassedAttribute(d.name)
+	notes, err := d.Cluster.Noted(ctx, name)
+	if err != nil || notes[me] == "" {
+		return at, err
+	}
+	if from := galera.ParsePosition(notes[me]); at.Beyond(from) {
+		if err := d.dropState(); err != nil {
+			return at, fmt.Errorf("state of the data: %w", err)
+		}
+		fmt.Fprintf(d.Err, "%stransactions %d to %d are lost: the cluster was started without this node\n", reasonPrefix, from.Last+1, at.Last)
+		at = galera.Position{History: galera.NoData, Last: -1}
+	}
+	return at, d.Cluster.Note(ctx, me, name, "")
+}
+
+// dropState has the server ask for a whole copy of the data, also after a power failure.
+func (d *database) dropState() error {
+	dir, err := os.Open(d.param("datadir"))
+	if err != nil {
+		return err
+	}
+	defer dir.Close()
+	return errors.Join(os.Remove(d.stateFile()), dir.Sync())
+}
+
+// elect waits until this member may start. It tells whether it joins or founds the cluster, and who is missing.
+func (d *database) elect(ctx context.Context, me string, at galera.Position) (do galera.Choice, missing []string, err error) {
+	members := strings.Fields(d.param("members"))
+	if len(members) == 0 {
+		if members, err = d.Cluster.Members(ctx); err != nil {
+			return do, nil, err
 		}
 	}
 	seconds, err := strconv.Atoi(d.param("master_timeout"))
 	if err != nil {
-		return false, failf(agent.NotConfigured, "master_timeout is %q; it must be a number of seconds", d.param("master_timeout"))
+		return do, nil, failf(agent.NotConfigured, "master_timeout is %q; it must be a number of seconds", d.param("master_timeout"))
 	}
-	e.window = min(time.Duration(seconds)*time.Second, d.limit*2/3) // the server itself needs time, too
-	if err := d.Cluster.Say(ctx, d.attribute(), at.String()); err != nil {
-		return false, err
+	e := galera.Election{Me: me, Window: min(time.Duration(seconds)*time.Second, d.limit*2/3)} // the server itself needs time, too
+	approval := galera.ApprovalAttribute(d.name)
+	if err := errors.Join(d.Cluster.Say(ctx, approval, ""), d.Cluster.Say(ctx, d.attribute(), at.String())); err != nil {
+		return do, nil, err
 	}
 	began := time.Now()
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	for {
-		if e.said, err = d.Cluster.Said(ctx, d.attribute()); err != nil {
-			return false, err
+		said, err := d.Cluster.Said(ctx, d.attribute())
+		if err != nil {
+			return do, nil, err
 		}
-		e.waited = time.Since(began)
-		do, why := e.decide()
+		approvals, _ := d.Cluster.Said(ctx, approval) // as a rule there is no such attribute
+		e.Survey, e.Approved, e.Waited = galera.Ask(members, said), approvals[me] == at.String(), time.Since(began)
+		do, why := e.Decide()
 		switch do {
-		case join:
-			return false, nil
-		case found: // the result of the start keeps whose data were not seen
+		case galera.Join:
+			return do, nil, nil
+		case galera.Found: // the result of the start keeps whose data were not seen
 			fmt.Fprintf(d.Err, "%s%s\n", reasonPrefix, why)
-			return true, nil
-		case ask:
-			return false, failf(agent.GenericError, "%s", why)
-		case claim:
-			err = d.Cluster.Say(ctx, d.attribute(), founding+at.String())
-		case yield:
+			return do, e.Missing, d.Cluster.Say(ctx, approval, "")
+		case galera.Fail:
+			err = failf(agent.GenericError, "%s", why)
+		case galera.Claim:
+			err = d.Cluster.Say(ctx, d.attribute(), galera.Founding+at.String())
+		case galera.Yield:
 			err = d.Cluster.Say(ctx, d.attribute(), at.String())
 		}
 		if err != nil {
-			return false, err
+			return do, nil, err
 		}
 		select {
 		case <-ctx.Done():
-			return false, failf(agent.GenericError, "not started yet: %s", why)
+			return do, nil, failf(agent.GenericError, "not started yet: %s", why)
 		case <-tick.C:
 		}
 	}
@@ -154,41 +208,41 @@ func (d *database) stateFile() string { return filepath.Join(d.param("datadir"),
 
 // position finds out how far the data of the stopped server go. After a crash its file
 // does not know, and the server itself has to look.
-func (d *database) position(ctx context.Context) (position, error) {
+func (d *database) position(ctx context.Context) (galera.Position, error) {
 	text, err := os.ReadFile(d.stateFile())
 	if errors.Is(err, os.ErrNotExist) {
-		return position{noData, -1}, nil
+		return galera.Position{History: galera.NoData, Last: -1}, nil
 	}
 	if err != nil {
-		return position{}, fmt.Errorf("state of the data: %w", err)
+		return galera.Position{}, fmt.Errorf("state of the data: %w", err)
 	}
-	at := position{last: -1}
+	at := galera.Position{Last: -1}
 	for line := range strings.Lines(string(text)) {
 		switch key, value, _ := strings.Cut(line, ":"); key {
 		case "uuid":
-			at.history = strings.TrimSpace(value)
+			at.History = strings.TrimSpace(value)
 		case "seqno":
 			if n, err := strconv.ParseInt(strings.TrimSpace(value), 10, 64); err == nil {
-				at.last = n
+				at.Last = n
 			}
 		}
 	}
-	if at.usable() || at.history == noData {
+	if at.Usable() || at.History == galera.NoData {
 		return at, nil
 	}
 	c, err := d.command("--wsrep-recover", "--disable-log-error")
 	if err != nil {
-		return position{}, err
+		return galera.Position{}, err
 	}
 	stop := context.AfterFunc(ctx, func() { _ = c.Process.Kill() })
 	defer stop()
 	out, err := c.CombinedOutput()
 	_, found, ok := strings.Cut(string(out), "WSREP: Recovered position:")
 	if err != nil || !ok {
-		return position{}, failf(agent.GenericError, "%s does not find out how far its data go (%v); try it with --wsrep-recover", d.param("binary"), err)
+		return galera.Position{}, failf(agent.GenericError, "%s does not find out how far its data go (%v); try it with --wsrep-recover", d.param("binary"), err)
 	}
 	found, _, _ = strings.Cut(strings.TrimSpace(found), "\n")
-	at = parsePosition(strings.SplitN(found, ",", 2)[0])
+	at = galera.ParsePosition(strings.SplitN(found, ",", 2)[0])
 	return at, nil
 }
 
@@ -207,26 +261,16 @@ func (d *database) allowFounding() error {
 
 // synced judges a running server by what it says of its cluster.
 func (r *resource) synced(ctx context.Context, pids []int) error {
-	c := exec.CommandContext(ctx, r.param("client_binary"), "--socket="+r.param("socket"), "--user="+r.param("test_user"), "--connect-timeout=5", "-N", "-B",
-		"-e", "SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_cluster_status', 'wsrep_local_state', 'wsrep_ready')")
-	c.Env = []string{"PATH=" + os.Getenv("PATH"), "MYSQL_PWD=" + r.param("test_passwd")}
-	var errs strings.Builder
-	c.Stderr = &errs
-	out, err := c.Output()
-	words := strings.Fields(string(out))
-	is := func(name string, values ...string) bool {
-		i := slices.Index(words, name)
-		return i >= 0 && i+1 < len(words) && slices.Contains(values, words[i+1])
-	}
+	s, err := GaleraServer{r.param("client_binary"), r.param("socket"), r.param("test_user"), r.param("test_passwd")}.State(ctx)
 	switch {
-	case err == nil && is("wsrep_cluster_status", "Primary") && is("wsrep_local_state", "2", "4") && is("wsrep_ready", "ON"):
-		return r.Cluster.Say(ctx, r.attribute(), serving)
+	case s.Synced || s.Donor:
+		return r.Cluster.Say(ctx, r.attribute(), galera.Serving)
 	case slices.ContainsFunc(pids, copies): // which takes as long as the data are large
 		return nil
 	case err != nil:
-		return failf(agent.GenericError, "%s runs, but does not answer: %s", r.name, cmp.Or(strings.TrimSpace(errs.String()), err.Error()))
+		return failf(agent.GenericError, "%s runs, but does not answer: %v", r.name, err)
 	}
-	return failf(agent.GenericError, "%s runs, but is not in step with its cluster: %s", r.name, strings.Join(words, " "))
+	return failf(agent.GenericError, "%s runs, but is not in step with its cluster: %s", r.name, s.Words)
 }
 
 // copies tells whether a process gets the data of another server.

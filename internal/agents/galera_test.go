@@ -1,10 +1,16 @@
 package agents
 
 import (
+	"context"
+	"errors"
+	"net/http/httptest"
 	"os"
 	"os/user"
 	"path/filepath"
 	"testing"
+	"time"
+
+	"mainstay/galera"
 )
 
 const history = "5ee99582-bb8d-11e2-b8e3-23de375c1d30"
@@ -29,7 +35,7 @@ func TestPosition(t *testing.T) {
 			t.Errorf("%s: %s, %v; not %s", what, at, err, want)
 		}
 	}
-	want("never in a cluster", noData+":-1")
+	want("never in a cluster", galera.NoData+":-1")
 	write("grastate.dat", "# GALERA saved state\nversion: 2.1\nuuid:    "+history+"\nseqno:   42\nsafe_to_bootstrap: 0\n")
 	want("stopped in order", history+":42")
 	if err := d.allowFounding(); err != nil {
@@ -45,5 +51,34 @@ func TestPosition(t *testing.T) {
 	write("mariadbd", "#!/bin/sh\necho '[ERROR] no'\nexit 1\n")
 	if at, err := d.position(t.Context()); err == nil {
 		t.Errorf("a server that tells nothing is at %s", at)
+	}
+}
+
+func TestGaleraPort(t *testing.T) {
+	for _, x := range []struct {
+		state galera.State
+		err   error
+		donor bool
+		want  int
+	}{
+		{galera.State{Synced: true}, nil, false, 200},
+		{galera.State{Synced: true, ReadOnly: true}, nil, false, 503},
+		{galera.State{Donor: true}, nil, false, 503},
+		{galera.State{Donor: true}, nil, true, 200},
+		{galera.State{}, nil, true, 503},
+		{galera.State{}, errors.New("no socket"), false, 503},
+	} {
+		now, asked := time.Unix(1, 0), 0
+		p := GaleraPort{Donor: x.donor, Now: func() time.Time { return now }, Ask: func(context.Context) (galera.State, error) { asked++; return x.state, x.err }}
+		for _, later := range []time.Duration{0, verdictLife / 2, verdictLife} {
+			now = now.Add(later)
+			w := httptest.NewRecorder()
+			if p.ServeHTTP(w, httptest.NewRequest("OPTIONS", "/", nil)); w.Code != x.want {
+				t.Errorf("%+v: %d %s", x, w.Code, w.Body)
+			}
+		}
+		if asked != 2 {
+			t.Errorf("the server was asked %d times for three requests, two of them at once", asked)
+		}
 	}
 }

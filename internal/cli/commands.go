@@ -22,6 +22,7 @@ func (a *app) commands() []*cobra.Command {
 		a.fenceCommand(),
 		a.ticketCommand(),
 		a.drbdCommand(),
+		a.galeraCommand(),
 		a.explainCommand(),
 		a.historyCommand(),
 		a.survivalCommand(),

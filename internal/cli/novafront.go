@@ -2,15 +2,8 @@ package cli
 
 import (
 	"cmp"
-	"context"
-	"errors"
 	"log/slog"
-	"net"
-	"net/http"
 	"net/url"
-	"os/signal"
-	"syscall"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -35,21 +28,9 @@ func (a *app) novaFrontCommand() *cobra.Command {
 			if err := cmp.Or(badNova, badKeystone); err != nil {
 				return err
 			}
-			ctx, stop := signal.NotifyContext(c.Context(), syscall.SIGTERM, syscall.SIGINT)
-			defer stop()
-			l, err := new(net.ListenConfig).Listen(ctx, "tcp", listen)
-			if err != nil {
-				return face.Failf(face.Error, "%v\n  remedy: give another --listen, or move nova-api to another port", err)
-			}
 			log := slog.New(slog.NewTextHandler(a.Stderr, nil))
-			log.Info("standing before Nova", "address", l.Addr().String(), "nova", novaURL.Redacted())
 			cluster := client.New(cmp.Or(a.Socket, a.Getenv("MAINSTAY_SOCKET")), "nova-front")
-			server := &http.Server{Handler: novafront.New(novaURL, keystoneURL, cluster, log), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute}
-			defer context.AfterFunc(ctx, func() { server.Close() })()
-			if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
-				return face.Failf(face.Error, "%v", err)
-			}
-			return nil
+			return a.serveHTTP(c.Context(), listen, "give another --listen, or move nova-api to another port", novafront.New(novaURL, keystoneURL, cluster, log))
 		},
 	}
 	c.Flags().StringVar(&listen, "listen", ":8774", "address and TCP port to answer at")

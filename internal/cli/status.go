@@ -11,6 +11,7 @@ import (
 
 	"mainstay/drbd"
 	"mainstay/errand"
+	"mainstay/galera"
 	"mainstay/insight"
 	"mainstay/internal/client"
 	"mainstay/internal/face"
@@ -102,6 +103,9 @@ func (a *app) renderStatus(ctx context.Context, o statusOptions) (string, error)
 	}
 	for _, m := range drbd.Mirrors(f.CIB) {
 		f.Cluster.Notes = append(f.Cluster.Notes, status.Note{About: "DRBD " + m.Name, Text: m.Sentence()})
+	}
+	for _, s := range galera.Standstills(f.CIB) {
+		f.Cluster.Notes = append(f.Cluster.Notes, status.Note{About: s.Resource, Text: s.Why() + "; " + s.Cure()})
 	}
 	if o.survival || o.unasked && insight.QuickSurvival(f.Cluster) {
 		now, err := a.present(ctx)

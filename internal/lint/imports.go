@@ -37,7 +37,7 @@ func pure() map[string][]string {
 		"conf":   {"member"},
 		"ops":    {"member", "cib", "graph", "status"},
 
-		"ring": {"member"}, "group": {"member"}, "sbd": {}, "drbd": {"cib"},
+		"ring": {"member"}, "group": {"member"}, "sbd": {}, "drbd": {"cib"}, "galera": {"cib"},
 		"quorum":       {"member"},
 		"qdevice":      {"member"},
 		"replica":      {"cib", "member"},
@@ -58,7 +58,7 @@ func pure() map[string][]string {
 		"blueprint": nouns,
 		"shell/crm": slices.Concat(nouns, []string{"intent", "view", "blueprint"}),
 		"shell/pcs": slices.Concat(nouns, []string{"intent", "view", "blueprint"}),
-		"insight":   slices.Concat(nouns, []string{"sched", "sched/report", "sched/whatif", "drbd", "errand", "fence", "intent", "shell/crm"}),
+		"insight":   slices.Concat(nouns, []string{"sched", "sched/report", "sched/whatif", "drbd", "galera", "errand", "fence", "intent", "shell/crm"}),
 
 		"heartbeat": {},
 	}
@@ -75,7 +75,7 @@ func house() map[string][]string {
 		"internal/store":        hand(),
 		"internal/runner":       append(hand(), "internal/secret"),
 		"internal/secret":       hand(),
-		"internal/agents":       append(hand(), "internal/nova", "colo", "internal/client", "internal/keeper", "internal/qemu", "intent", "shell/crm"),
+		"internal/agents":       append(hand(), "internal/nova", "colo", "galera", "internal/client", "internal/keeper", "internal/qemu", "intent", "shell/crm"),
 		"internal/novafront":    {"cib", "colo", "internal/client", "internal/nova"},
 		"internal/qemu":         {"colo"},
 		"internal/keeper":       {"colo", "ops", "internal/client", "internal/qemu"},
@@ -99,7 +99,7 @@ func house() map[string][]string {
 		"internal/console/dist": {}, "internal/console/archive": face(),
 		"internal/simulate":    slices.Concat(nouns, speakers, []string{"sched", "transit", "internal/face"}),
 		"internal/conformance": slices.Concat(nouns, speakers, []string{"sched", "transit", "internal/simulate", "internal/face"}),
-		"internal/playground":  face("internal/face", "internal/setup", "internal/host", "examples", "packaging", "internal/playground/whole"), "internal/playground/whole": {},
+		"internal/playground":  face("internal/face", "blueprint", "internal/setup", "internal/host", "examples", "packaging", "internal/playground/whole"), "internal/playground/whole": {},
 		"internal/node":     {everyone, "-internal/cli", "-internal/playground", "-internal/sim"},
 		"internal/sim":      {everyone, "-internal/cli", "-internal/playground", "-internal/rehearse"},
 		"internal/rehearse": slices.Concat(nouns, []string{"sched", "sched/report", "control", "engine", "ticket", "insight", "internal/sim"}),

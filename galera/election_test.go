@@ -1,8 +1,7 @@
-package agents
+package galera
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,37 +11,38 @@ import (
 
 // TestElection plays what each stopped member decides. Input: a line "NODE WORD" for
 // each member, where WORD is a number of changes of history "a", "b:7" for another
-// history, "fresh", "silent", "founding 7" or "serving". Argument: seconds waited.
+// history, "fresh", "silent", "founding 7" or "serving". Arguments: seconds waited, and "approved".
 func TestElection(t *testing.T) {
 	datadriven.RunTest(t, "testdata/election", func(t *testing.T, d *datadriven.TestData) string {
 		var waited int
 		if d.HasArg("waited") {
 			d.ScanArgs(t, "waited", &waited)
 		}
-		e := election{said: map[string]string{}, waited: time.Duration(waited) * time.Second, window: 5 * time.Minute}
+		var members []string
+		said := map[string]string{}
 		for line := range strings.Lines(d.Input) {
 			node, word, _ := strings.Cut(strings.TrimSpace(line), " ")
-			e.members = append(e.members, node)
+			members = append(members, node)
 			switch {
 			case word == "silent":
 			case word == "fresh":
-				e.said[node] = noData + ":-1"
-			case strings.HasPrefix(word, founding):
-				e.said[node] = founding + "a:" + strings.TrimPrefix(word, founding)
-			case word == serving || strings.Contains(word, ":"):
-				e.said[node] = word
+				said[node] = NoData + ":-1"
+			case strings.HasPrefix(word, Founding):
+				said[node] = Founding + "a:" + strings.TrimPrefix(word, Founding)
+			case word == Serving || strings.Contains(word, ":"):
+				said[node] = word
 			default:
-				e.said[node] = "a:" + word
+				said[node] = "a:" + word
 			}
 		}
+		e := Election{Survey: Ask(members, said), Approved: d.HasArg("approved"), Waited: time.Duration(waited) * time.Second, Window: 5 * time.Minute}
 		var out strings.Builder
-		for _, node := range slices.Clone(e.members) {
-			if said := e.said[node]; said == "" || said == serving {
+		for _, e.Me = range members {
+			if said[e.Me] == "" || said[e.Me] == Serving {
 				continue // it does not decide anything
 			}
-			e.me = node
-			do, why := e.decide()
-			fmt.Fprintf(&out, "%s: %s (%s)\n", node, do, why)
+			do, why := e.Decide()
+			fmt.Fprintf(&out, "%s: %s (%s)\n", e.Me, do, why)
 		}
 		return out.String()
 	})

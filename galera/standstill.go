@@ -1,0 +1,117 @@
+package galera
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"mainstay/cib"
+)
+
+// Standstill is a Galera cluster in which no server runs, and whose members wait for others.
+type Standstill struct {
+	Survey
+	Resource string
+	// Promotable says that it is run by ocf:heartbeat:galera, which waits without a limit.
+	Promotable bool
+}
+
+// Standstills lists those of a CIB.
+func Standstills(root *cib.Elem) []Standstill {
+	var out []Standstill
+	root.Path("configuration", "resources").Walk(func(e *cib.Elem) bool {
+		if s, ok := Of(root, e); ok {
+			out = append(out, s)
+		}
+		return true
+	})
+	return out
+}
+
+// Of is the standstill of a <primitive>, if it has one.
+func Of(root, primitive *cib.Elem) (Standstill, bool) {
+	if primitive.Name() != "primitive" {
+		return Standstill{}, false
+	}
+	s := Standstill{Resource: primitive.ID()}
+	switch primitive.Get("provider") + ":" + primitive.Get("type") {
+	case "mainstay:galera", "mirantis:mysql", "fuel:mysql-wss":
+	case "heartbeat:galera":
+		s.Promotable = true
+	default:
+		return s, false
+	}
+	members, said := s.members(root, primitive), map[string]string{}
+	for _, m := range members {
+		if state := cib.NodeState(root, m); state.Get("in_ccm") != "false" { // what a lost node said last may no longer be so
+			said[m] = s.said(state)
+		}
+	}
+	s.Survey = Ask(members, said)
+	return s, len(s.Data) > 0 && len(s.Missing) > 0 && len(s.Founders)+len(s.Servers) == 0
+}
+
+// members names the nodes that the agent waits for.
+func (s Standstill) members(root, primitive *cib.Elem) []string {
+	params := map[string]string{}
+	(&cib.Facts{}).MergeValues(params, primitive, "instance_attributes", "")
+	if s.Promotable {
+		return addressed(params["wsrep_cluster_address"], params["cluster_host_map"])
+	}
+	members := strings.Fields(params["members"])
+	if len(members) > 0 {
+		return members
+	}
+	for n := range root.Path("configuration", "nodes").Named("node") {
+		if cib.IsMember(n) {
+			members = append(members, n.Get("uname"))
+		}
+	}
+	return members
+}
+
+// addressed names the nodes of gcomm://HOST,HOST?OPTIONS, by a map NODE:HOST;NODE:HOST if there is one.
+func addressed(url, hostMap string) []string {
+	list, _, _ := strings.Cut(strings.TrimPrefix(url, "gcomm://"), "?")
+	hosts := strings.FieldsFunc(list, func(r rune) bool { return r == ',' || r == ' ' })
+	for pair := range strings.SplitSeq(hostMap, ";") {
+		node, host, _ := strings.Cut(strings.TrimSpace(pair), ":")
+		if i := slices.Index(hosts, host); i >= 0 {
+			hosts[i] = node
+		}
+	}
+	return hosts
+}
+
+// said is a member's StateAttribute, or the same made of the attributes of ocf:heartbeat:galera,
+// which tells no history.
+func (s Standstill) said(state *cib.Elem) string {
+	attribute := func(name string) string { v, _ := cib.Transient(state, "", name); return v }
+	switch {
+	case !s.Promotable:
+		return attribute(StateAttribute(s.Resource))
+	case attribute("master-"+s.Resource) != "":
+		return Serving
+	case attribute(s.Resource+"-no-grastate") == "true":
+		return Position{NoData, -1}.String()
+	}
+	return "unknown:" + attribute(s.Resource+"-last-committed")
+}
+
+// Why says what the cluster waits for.
+func (s Standstill) Why() string {
+	return fmt.Sprintf("no server runs, because %s may have newer data than %s", strings.Join(s.Missing, ", "), s.Data[0].Node)
+}
+
+// Cure says how an operator ends the wait.
+func (s Standstill) Cure() string {
+	return fmt.Sprintf("bring %s back, or give those data up: mainstay galera bootstrap %s", strings.Join(s.Missing, ", "), s.Resource)
+}
+
+// Approval lists the attributes that have a member found the cluster now, in the order of setting them.
+func (s Standstill) Approval(m Member) []cib.Attr {
+	if s.Promotable {
+		return []cib.Attr{{Name: s.Resource + "-bootstrap", Value: "true"}, {Name: "master-" + s.Resource, Value: "100"}}
+	}
+	return []cib.Attr{{Name: ApprovalAttribute(s.Resource), Value: m.Position.String()}}
+}

@@ -1,0 +1,30 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"net"
+	"net/http"
+	"os/signal"
+	"syscall"
+	"time"
+
+	"mainstay/internal/face"
+)
+
+// serveHTTP answers at an address until SIGTERM or SIGINT. The remedy is for an address that is taken.
+func (a *app) serveHTTP(ctx context.Context, address, remedy string, h http.Handler) error {
+	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGINT)
+	defer stop()
+	l, err := new(net.ListenConfig).Listen(ctx, "tcp", address)
+	if err != nil {
+		return face.Failf(face.Error, "%v\n  remedy: %s", err, remedy)
+	}
+	a.Errorf("listening at %s\n", l.Addr())
+	server := &http.Server{Handler: h, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute}
+	defer context.AfterFunc(ctx, func() { server.Close() })()
+	if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
+		return face.Failf(face.Error, "%v", err)
+	}
+	return nil
+}

@@ -1,0 +1,154 @@
+//go:build e2e && openstack
+
+package e2e
+
+import (
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"mainstay/ops"
+)
+
+// elected is the cluster of galera, run by ocf:mainstay:galera. Its nodes have the unit that answers health checks.
+var elected = site{
+	prepare: func(t *testing.T, g *rig, node string) {
+		galera.prepare(t, g, node)
+		g.run(t, node, "mainstay", "install-agents", "/usr/lib/ocf/resource.d")
+		unit, err := os.ReadFile("../../packaging/mainstay-galera-health.service")
+		if err != nil {
+			t.Fatal(err)
+		}
+		g.put(t, node, "/etc/systemd/system/mainstay-galera-health.service", string(unit))
+		g.sh(t, node, "systemctl enable --now mainstay-galera-health")
+		if node == "node1" {
+			g.sh(t, node, "galera_new_cluster; systemctl stop mariadb")
+		}
+	},
+	crm: `
+property dc-deadtime=1s
+primitive db ocf:mainstay:galera op start timeout=450s interval=0 op stop timeout=150s interval=0 op monitor interval=20s timeout=30s
+clone db-clone db meta interleave=true
+`,
+	ready:   started("db", 3),
+	limit:   3 * time.Minute,
+	systemd: true,
+}
+
+// orders is a table whose rows are numbered from 1.
+type orders struct {
+	*rig
+	count int
+}
+
+func openOrders(t *testing.T, x site) *orders {
+	t.Helper()
+	o := &orders{rig: x.open(t)}
+	o.synced(t)
+	o.sh(t, "node1", `mariadb -e "create database shop; create table shop.orders (n int primary key)"`)
+	return o
+}
+
+func (o *orders) add(t *testing.T, node string) {
+	t.Helper()
+	o.count++
+	o.sh(t, node, `mariadb -e "insert into shop.orders values (%d)"`, o.count)
+}
+
+// synced waits until every server is in step with both others.
+func (o *orders) synced(t *testing.T) {
+	t.Helper()
+	for _, n := range o.Nodes() {
+		o.says(t, elected.limit, n, "3 Synced", `mariadb -N -e "show status where variable_name in ('wsrep_cluster_size', 'wsrep_local_state_comment')" | cut -f2 | sort | xargs`)
+	}
+}
+
+// are checks which rows each server has.
+func (o *orders) are(t *testing.T, rows ...int) {
+	t.Helper()
+	o.synced(t)
+	for _, n := range o.Nodes() {
+		got := o.sh(t, n, `mariadb -N -e "set wsrep_sync_wait=1; select n from shop.orders order by n" | xargs`)
+		if want := strings.Trim(fmt.Sprint(rows), "[]"); got != want {
+			t.Fatalf("%s has the rows %s, and not %s", n, got, want)
+		}
+	}
+}
+
+// outage leaves a row on one node alone, cuts the power of all, and returns when the others wait for that node.
+func (o *orders) outage(t *testing.T, newest string) {
+	t.Helper()
+	others := o.others(newest)
+	for _, n := range others {
+		o.add(t, n)
+		o.sh(t, n, "crm_standby -l reboot -v on")
+		o.says(t, elected.limit, n, "", "pgrep -x mariadbd || true")
+	}
+	o.add(t, newest)
+	o.cutPower(t, o.Nodes()...)
+	o.restorePower(t, others...)
+	for _, n := range others {
+		o.says(t, elected.limit, n, "2", "crm_mon -1A | grep -c -e 'galera-db ' -e db-last-committed")
+	}
+	o.says(t, elected.limit, others[0], "1", "mainstay status | grep -c 'because %s may have newer data'", newest)
+}
+
+// TestGaleraPowerFailures cuts the power of all nodes while one alone has the last row. That node boots last.
+func TestGaleraPowerFailures(t *testing.T) {
+	o := openOrders(t, elected)
+	var all []int
+	for round := range *rounds {
+		newest := "node" + strconv.Itoa(round%3+1)
+		o.outage(t, newest)
+		o.restorePower(t, newest)
+		began := time.Now()
+		elected.whole(t, o.rig)
+		for len(all) < o.count {
+			all = append(all, len(all)+1)
+		}
+		o.are(t, all...)
+		t.Logf("failure %d of %d: whole %v after %s had power; %d rows, 0 lost", round+1, *rounds, time.Since(began).Round(time.Second), newest, o.count)
+	}
+}
+
+// TestGaleraBootstrap has an operator give the newest node up. When it comes back, it has the data
+// of the others, though they have used the number of its last transaction meanwhile.
+func TestGaleraBootstrap(t *testing.T) {
+	for name, x := range map[string]site{"elected": elected, "promotable": galera} {
+		t.Run(name, func(t *testing.T) {
+			o := openOrders(t, x)
+			health := func(want string) {
+				if x.systemd {
+					o.says(t, time.Minute, "node2", want, "curl -s -o /dev/null -w %%{http_code} -X OPTIONS --http1.0 node1:9200")
+				}
+			}
+			health("200")
+			if said := o.refused(t, "node1", "mainstay", "galera", "bootstrap", "db", "--yes"); !strings.Contains(said, "is no Galera cluster that waits") {
+				t.Errorf("a cluster that runs: %s", said)
+			}
+			o.outage(t, "node3")
+			health("503")
+			if said := o.sh(t, "node1", "mainstay explain db-clone"); !strings.Contains(said, "mainstay galera bootstrap db") {
+				t.Errorf("explain does not name the command:\n%s", said)
+			}
+			if said := o.sh(t, "node1", "mainstay galera bootstrap db-clone --yes"); !strings.Contains(said, "not heard of: node3") || !strings.Contains(said, "node2 starts the cluster") {
+				t.Errorf("bootstrap: %s", said)
+			}
+			o.says(t, time.Minute, "node1", "1 2", `mariadb -N -e "select n from shop.orders" | xargs`)
+			health("200")
+			for range 4 {
+				o.add(t, "node1")
+			}
+			o.restorePower(t, "node3")
+			if !x.systemd { // as the command says
+				o.cluster(t, x.limit, "node3 to be back", func(s *ops.Status) bool { return allOnline(s) && calm(s) })
+				o.sh(t, "node3", "rm /var/lib/mysql/grastate.dat; mainstay resource clear db-clone")
+			}
+			x.whole(t, o.rig)
+			o.are(t, 1, 2, 4, 5, 6, 7)
+		})
+	}
+}
