@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"mainstay/agent"
 	"mainstay/cib"
 	"mainstay/galera"
 	"mainstay/intent"
@@ -20,6 +21,8 @@ type Live struct {
 	Fencing []ops.Fencing
 	History []ops.Transition // newest first
 	Deeds   []ops.Deed       // what users did, newest first
+	// BuiltIn tells whether the daemon itself would carry a call out; nil: not known.
+	BuiltIn func(agent.Call) bool
 }
 
 // Explain tells why something is as it is, and what would change that: a resource, an instance
@@ -70,7 +73,7 @@ func (x *explainer) resource(id string) ops.Explanation {
 	}
 	out := x.part(top)
 	x.answer(top, &out)
-	out.Notes = append(out.Notes, x.unmonitored(top)...)
+	out.Notes = slices.Concat(out.Notes, x.unmonitored(top), x.carrier(top))
 	for _, s := range galera.Standstills(x.in.CIB) {
 		if find([]*status.Resource{top}, s.Resource) != nil {
 			out.Notes = append(out.Notes, ops.Remark{Text: s.Resource + ": " + s.Why(), Remedy: s.Cure()})

@@ -27,6 +27,7 @@ type State struct {
 	Links       []Link        `json:"links" doc:"by node, then link"`
 	Silence     time.Duration `json:"silence_ns" doc:"after so much on every link a node is lost, at present; 0 if not known"`
 	SilenceWhy  string        `json:"silence_why" doc:"where that comes from, empty if from the configuration alone"`
+	BuiltIn     bool          `json:"built_in" doc:"this daemon does the work of the agents that it has built in, unless a resource asks for the installed one"`
 	Transition  Running       `json:"transition"`
 	Fencing     []Fencing     `json:"fencing" doc:"newest first"`
 	Alarms      []Alarm       `json:"alarms" doc:"newest first"`

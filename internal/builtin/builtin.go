@@ -59,6 +59,12 @@ func (a *Agents) Carrier(c agent.Call) func(context.Context) (code int, said str
 	return nil
 }
 
+// Takes tells of a daemon's Agents whether they would carry a call out, without doing anything.
+func Takes(always bool) func(agent.Call) bool {
+	a := &Agents{always: always}
+	return func(c agent.Call) bool { return a.Carrier(c) != nil }
+}
+
 // params are a call's parameters by name.
 func params(c agent.Call) map[string]string {
 	out := map[string]string{}

@@ -9,6 +9,7 @@ import (
 
 	"mainstay/engine"
 	"mainstay/insight"
+	"mainstay/internal/builtin"
 	"mainstay/internal/client"
 	"mainstay/ops"
 	"mainstay/sched"
@@ -87,7 +88,7 @@ func (a *app) live(ctx context.Context, at string) (insight.Live, error) {
 			out.Doubts = append(out.Doubts, x.Text)
 		}
 	}
-	out.Fencing, out.History = n.Fencing, n.History
+	out.Fencing, out.History, out.BuiltIn = n.Fencing, n.History, builtin.Takes(n.BuiltIn)
 	if list, err := client.Do[[]ops.Deed](ctx, a.Client(), ops.ReadLog{Limit: deedsAsked}); err == nil { // who did it is a help, no need
 		out.Deeds = list
 	}

@@ -13,6 +13,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/insight"
+	"mainstay/internal/builtin"
 	"mainstay/internal/client"
 	"mainstay/internal/plan"
 	"mainstay/ops"
@@ -93,7 +94,7 @@ func (s *server) explain(r *http.Request, u *user) (any, error) {
 	}
 	var live insight.Live
 	if node != nil {
-		live.Fencing, live.History = node.Fencing, node.History
+		live.Fencing, live.History, live.BuiltIn = node.Fencing, node.History, builtin.Takes(node.BuiltIn)
 		for _, a := range node.Alarms {
 			if a.Kind == doubtful {
 				live.Doubts = append(live.Doubts, a.Text)

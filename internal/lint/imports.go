@@ -95,7 +95,7 @@ func house() map[string][]string {
 		"internal/face/facetest": face("internal/face", "internal/web/fake", "internal/simulate"),
 		"internal/tools":         face("internal/face", "internal/runner", "internal/secret", "fence"),
 		"internal/corotools":     face("internal/face"),
-		"internal/plan":          face("internal/face", "drbd", "insight", "internal/simulate"), "internal/console": face("internal/face", "insight", "internal/plan", "internal/access", "internal/console/archive"),
+		"internal/plan":          face("internal/face", "drbd", "insight", "internal/simulate"), "internal/console": face("internal/face", "insight", "internal/builtin", "internal/plan", "internal/access", "internal/console/archive"),
 		"internal/console/dist": {}, "internal/console/archive": face(),
 		"internal/simulate":    slices.Concat(nouns, speakers, []string{"sched", "transit", "internal/face"}),
 		"internal/conformance": slices.Concat(nouns, speakers, []string{"sched", "transit", "internal/simulate", "internal/face"}),

@@ -55,6 +55,7 @@ type static struct {
 	cluster, self, build string
 	id                   member.NodeID
 	started              time.Time
+	builtIn              bool
 }
 
 // answerTimeout is how long a client waits for the cluster at most.
@@ -100,7 +101,7 @@ func (c *Cluster) State() *ops.State {
 	s := c.state.Load()
 	out := &ops.State{
 		Taken: time.Now(), Cluster: c.static.cluster, Self: c.static.self, SelfID: c.static.id,
-		Build: c.static.build, Started: c.static.started, CIB: s.CIB, View: s.View,
+		Build: c.static.build, Started: c.static.started, BuiltIn: c.static.builtIn, CIB: s.CIB, View: s.View,
 		Quorum: c.votes(s.Quorum),
 		Peers:  c.peers(), Measured: s.Measured,
 	}

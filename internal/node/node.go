@@ -248,9 +248,12 @@ func monotonic() func() time.Duration {
 	}
 }
 
+// builtInAgents is the value of system.agents that prefers them.
+const builtInAgents = "built-in"
+
 // builtIn makes the agents that the daemon does the work of.
 func builtIn(c *conf.Config, h host.Host) *builtin.Agents {
-	return builtin.New(c.System.Agents == "built-in", func(rsc string) { h.Inject(host.Stirred{About: rsc}) },
+	return builtin.New(c.System.Agents == builtInAgents, func(rsc string) { h.Inject(host.Stirred{About: rsc}) },
 		func(ctx context.Context, change ops.SetAttribute) error {
 			_, err := inject(ctx, h, Call{User: "root", Body: change})
 			return err

@@ -23,7 +23,7 @@ import (
 
 // newCluster ties a loop to its API.
 func newCluster(h host.Host, cfg Config, file configFile, self conf.Node, loop *Loop) *Cluster {
-	c := &Cluster{host: h, config: cfg, find: cfg.lookup(), ended: make(chan struct{}), static: static{cluster: file.conf.Totem.ClusterName, self: self.Name, build: cfg.Version,
+	c := &Cluster{host: h, config: cfg, find: cfg.lookup(), ended: make(chan struct{}), static: static{cluster: file.conf.Totem.ClusterName, self: self.Name, build: cfg.Version, builtIn: file.conf.System.Agents == builtInAgents,
 		id: self.ID, started: h.Wall()}}
 	c.watch, c.alerts = newWatchers(c.static.started), newAlerts(cfg)
 	c.secrets, c.chronicle, c.ledger = newKeeper(c), newChronicle(c), newLedger(c)
