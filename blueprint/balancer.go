@@ -64,6 +64,7 @@ defaults openstack
 	for _, n := range s.Nodes {
 		fmt.Fprintf(&b, "  server %s %s:3306\n", n.Name, n.Address)
 	}
+	s.broker(&b)
 	for _, p := range s.chosen() {
 		for _, port := range p.ports {
 			s.listen(&b, port.name, port.number, port.name != "nova-metadata")
@@ -76,7 +77,7 @@ defaults openstack
 			b.WriteString("  default-server check inter 2s fastinter 500ms fall 3 rise 2 observe layer4 error-limit 1 on-error fastinter\n")
 			limit := ""
 			if port.unit != "" { // one worker is left for checks: else all servers count as dead when there is most to do
-				limit = fmt.Sprintf(" maxconn %d", s.machine.workers()-1)
+				limit = fmt.Sprintf(" maxconn %d", s.workers()-1)
 			}
 			for _, n := range s.Nodes {
 				fmt.Fprintf(&b, "  server %s %s:%d%s\n", n.Name, n.Address, port.number, limit)
@@ -84,6 +85,20 @@ defaults openstack
 		}
 	}
 	return b.String()
+}
+
+// broker leads this machine's services to its own broker, and to another while that one is away.
+// Their queues for answers are then on a machine that does not die without them.
+func (s *site) broker(b *strings.Builder) {
+	fmt.Fprintf(b, "\nlisten openstack-broker from openstack\n  bind 127.0.0.1:5672\n  mode tcp\n  option tcplog\n  timeout client %s\n  timeout server %[1]s\n", sessions)
+	b.WriteString("  default-server check inter 1s fall 2 rise 2 on-marked-down shutdown-sessions\n")
+	for _, n := range s.Nodes {
+		role := " backup"
+		if n.Name == s.node.Name {
+			role = ""
+		}
+		fmt.Fprintf(b, "  server %s %s:5672%s\n", n.Name, n.Address, role)
+	}
 }
 
 // listen begins a service. Every node listens on the moving addresses, also without them.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strconv"
 	"strings"
 
 	"mainstay/conf"
@@ -22,6 +23,8 @@ type Cloud struct {
 	Images   string // folder of Glance, which the nodes share
 	Database Disk   // of an active/passive cloud
 	Queue    Disk
+	Link     string // interface of the nodes that has Address, "" if none is watched
+	Workers  int    // processes of each service on a node, 0: by its processors
 	Own      string // file of passwords that exist already, "" if all are drawn
 }
 
@@ -78,6 +81,8 @@ func keys() []key {
 		{"mode", func(r *reader, p conf.Pair) { r.cloud.Passive = r.choice(p, "active/active", "active/passive") == 1 }},
 		{"queues", func(r *reader, p conf.Pair) { r.cloud.Mirrored = r.choice(p, "quorum", "mirrored") == 1 }},
 		{"region", func(r *reader, p conf.Pair) { r.cloud.Region = r.word(p) }},
+		{"interface", func(r *reader, p conf.Pair) { r.cloud.Link = r.link(p) }},
+		{"workers", func(r *reader, p conf.Pair) { r.cloud.Workers = r.workers(p) }},
 		{"images", func(r *reader, p conf.Pair) { r.cloud.Images = r.path(p) }},
 		{"passwords", func(r *reader, p conf.Pair) { r.cloud.Own = r.path(p) }},
 		{"services", func(r *reader, p conf.Pair) { r.services(p) }},
@@ -222,6 +227,21 @@ func (r *reader) word(p conf.Pair) string {
 		r.fail(p.Line, p.Name, "use letters, digits, - and _", "%q cannot be a name here", p.Value)
 	}
 	return p.Value
+}
+
+func (r *reader) link(p conf.Pair) string {
+	if p.Value == "" || !isHost(p.Value) {
+		r.fail(p.Line, p.Name, "write one such as eth0 or bond0.12", "%q is no name of an interface", p.Value)
+	}
+	return p.Value
+}
+
+func (r *reader) workers(p conf.Pair) int {
+	n, err := strconv.Atoi(p.Value)
+	if err != nil || n < 2 {
+		r.fail(p.Line, p.Name, "write 2 or more: one of them answers the balancer's checks", "%q is no such number", p.Value)
+	}
+	return n
 }
 
 func (r *reader) path(p conf.Pair) string {

@@ -36,6 +36,7 @@ func (c *Cloud) Cluster(wait bool) string {
 	} else {
 		w.active()
 	}
+	w.watchLink()
 	var not []string
 	for _, n := range c.Nodes {
 		not = append(not, "#uname ne "+n.Name)
@@ -43,6 +44,22 @@ func (c *Cloud) Cluster(wait bool) string {
 	// Compute nodes belong to the cluster, too.
 	w.line("location controllers-only { %s } rule -inf: %s", strings.Join(w.all, " "), strings.Join(not, " and "))
 	return w.String()
+}
+
+// watchLink takes addresses and database from a node whose interface has no carrier. A cluster
+// with a second link would leave them there, where no client reaches them.
+func (w *writer) watchLink() {
+	if w.c.Link == "" {
+		return
+	}
+	w.line("primitive link ocf:heartbeat:ethmonitor params interface=%s name=openstack-link link_status_only=true repeat_count=1 op monitor interval=2s timeout=30s", w.c.Link)
+	w.line("clone link-clone link meta interleave=true")
+	w.all = append(w.all, "link-clone")
+	needs := "controller"
+	if !w.c.Passive {
+		needs = strings.Join(append(w.c.addressNames(), "galera-clone"), " ")
+	}
+	w.line("location only-with-link { %s } rule -inf: openstack-link eq 0", needs)
 }
 
 // resource is what an operator starts and stops to have an agent run or not.

@@ -63,7 +63,8 @@ func brokerFiles(s *site) []File {
 	at := s.listens()
 	settings := in("", "listeners.tcp.1", at+":5672", "load_definitions", "/etc/rabbitmq/openstack.json")
 	if !s.Passive {
-		settings = append(settings, in("", "cluster_partition_handling", "pause_minority", "cluster_formation.peer_discovery_backend", "classic_config")...)
+		// New queues wait until a dead member is given up, by default for a minute.
+		settings = append(settings, in("", "net_ticktime", "10", "cluster_partition_handling", "pause_minority", "cluster_formation.peer_discovery_backend", "classic_config")...)
 		for i, n := range s.Nodes {
 			settings = append(settings, in("", fmt.Sprintf("cluster_formation.classic_config.nodes.%d", i+1), "rabbit@"+n.Address.String())...)
 		}

@@ -23,7 +23,7 @@ func keystone(s *site) []File {
 
 func glance(s *site) []File {
 	return []File{lines("/etc/glance/glance-api.conf", "root:glance", 0o640, " = ",
-		in("DEFAULT", "bind_host", s.listens()), s.bus(),
+		in("DEFAULT", "bind_host", s.listens()), s.processes("DEFAULT", "workers"), s.bus(),
 		unset(in("DEFAULT", "enabled_backends", "images:file")),
 		unset(in("glance_store", "default_backend", "images")),
 		in("images", "filesystem_store_datadir", s.Images),
@@ -49,9 +49,11 @@ func nova(s *site) []File {
 		in("glance", "api_servers", s.inner(9292)), in("cinder", "os_region_name", s.Region),
 		s.shared(),
 		in("vnc", "novncproxy_host", at, "novncproxy_port", "6080", "novncproxy_base_url", s.outer("http", 6080)+"/vnc_auto.html"),
-		in("scheduler", "discover_hosts_in_cells_interval", "300"),
+		in("spice", "enabled", "false"),
+		in("scheduler", "discover_hosts_in_cells_interval", "300"), s.processes("scheduler", "workers"), s.processes("conductor", "workers"),
 		in("oslo_middleware", "enable_proxy_headers_parsing", "true"))
-	return append(s.uwsgi("nova"), f)
+	// Debian's unit of the VNC console ends at once if the package's choice is another.
+	return append(s.uwsgi("nova"), f, lines("/etc/default/nova-consoleproxy", "root:root", 0o644, "=", in("", "NOVA_CONSOLE_PROXY_TYPE", "novnc")))
 }
 
 func neutron(s *site) []File {
@@ -61,10 +63,10 @@ func neutron(s *site) []File {
 		lines("/etc/neutron/neutron.conf", "root:neutron", 0o640, " = ",
 			s.bus(), unset(in("DEFAULT", "core_plugin", "ml2", "service_plugins", "router")),
 			in("DEFAULT", "l3_ha", fmt.Sprint(agents > 1), "max_l3_agents_per_router", fmt.Sprint(len(s.Nodes)), "dhcp_agents_per_network", fmt.Sprint(agents)),
-			s.sql("database", "neutron", "neutron"), s.tokens("neutron"), s.client("nova", "nova"),
+			s.processes("DEFAULT", "rpc_workers"), s.sql("database", "neutron", "neutron"), s.tokens("neutron"), s.client("nova", "nova"),
 			in("oslo_middleware", "enable_proxy_headers_parsing", "true")),
 		lines("/etc/neutron/metadata_agent.ini", "root:neutron", 0o640, " = ",
-			in("DEFAULT", "nova_metadata_host", s.Address.Addr().String(), "metadata_proxy_shared_secret", s.secrets.inFile("metadata"))),
+			in("DEFAULT", "nova_metadata_host", s.Address.Addr().String(), "metadata_proxy_shared_secret", s.secrets.inFile("metadata")), s.processes("DEFAULT", "metadata_workers")),
 		lines(plugins+"ml2_conf.ini", "root:neutron", 0o640, " = ", unset(in("ml2", "type_drivers", "flat,vxlan", "tenant_network_types", "vxlan",
 			"mechanism_drivers", "openvswitch,l2population")), unset(in("ml2_type_vxlan", "vni_ranges", "1:1000"))),
 		lines(plugins+"openvswitch_agent.ini", "root:neutron", 0o640, " = ",

@@ -1,8 +1,10 @@
 package blueprint
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -43,11 +45,19 @@ type Machine struct {
 
 // workers keeps uWSGI's processes, each with a copy of everything, to what the machine can
 // do at once; Debian's eight to sixteen take minutes to start on a small one.
-func (m Machine) workers() int {
-	if m.CPUs == 0 {
-		return 8
+func (s *site) workers() int {
+	return cmp.Or(s.Workers, min(max(cmp.Or(s.machine.CPUs, 8), 4), 8))
+}
+
+// processes limits a service that forks by itself, if the description does: else it has one for each processor.
+func (s *site) processes(section string, keys ...string) []setting {
+	var out []setting
+	for _, k := range keys {
+		if s.Workers > 0 {
+			out = append(out, in(section, k, strconv.Itoa(s.Workers))...)
+		}
 	}
-	return min(max(m.CPUs, 4), 8)
+	return out
 }
 
 // closing keeps clients from using a connection again that uWSGI has closed.
@@ -117,14 +127,17 @@ func (s *site) listens() string {
 // inner is the URL of a service for the others.
 func (s *site) inner(port int) string { return fmt.Sprintf("http://%s:%d", s.Address.Addr(), port) }
 
-// database is a connection through the balancer of the same machine, so that sessions
-// outlive a move of the virtual address.
-func (s *site) database(user, name string) string {
-	at := "127.0.0.1"
+// nearest is where services find database and broker: at the balancer of the same machine, so
+// that sessions outlive a move of the virtual address.
+func (s *site) nearest() string {
 	if s.Passive {
-		at = s.Address.Addr().String()
+		return s.Address.Addr().String()
 	}
-	return fmt.Sprintf("mysql+pymysql://%s:%s@%s/%s", user, s.secrets.inURL(user+".database"), at, name)
+	return "127.0.0.1"
+}
+
+func (s *site) database(user, name string) string {
+	return fmt.Sprintf("mysql+pymysql://%s:%s@%s/%s", user, s.secrets.inURL(user+".database"), s.nearest(), name)
 }
 
 // patience has a service wait for the database as long as it takes, and not die of it.
@@ -134,12 +147,9 @@ func (s *site) sql(section, user, name string) []setting {
 	return in(section, "connection", s.database(user, name), "max_retries", patience)
 }
 
-// bus is how a service reaches the brokers.
+// bus is how a service reaches the brokers: through the balancer of the same machine, as the
+// database. Given a list of brokers, Debian's services ask a dead one for ever.
 func (s *site) bus() []setting {
-	var hosts []string
-	for _, a := range s.brokers() {
-		hosts = append(hosts, fmt.Sprintf("openstack:%s@%s:5672", s.secrets.inURL("rabbitmq"), a))
-	}
 	queues := in("oslo_messaging_rabbit", "rabbit_quorum_queue", "true", "rabbit_ha_queues", "false")
 	switch {
 	case s.Passive:
@@ -147,10 +157,10 @@ func (s *site) bus() []setting {
 	case s.Mirrored:
 		queues = in("oslo_messaging_rabbit", "rabbit_quorum_queue", "false", "rabbit_ha_queues", "true")
 	}
-	return append(in("DEFAULT", "transport_url", "rabbit://"+strings.Join(hosts, ",")+"/"), queues...)
+	return append(in("DEFAULT", "transport_url", fmt.Sprintf("rabbit://openstack:%s@%s:5672/", s.secrets.inURL("rabbitmq"), s.nearest())), queues...)
 }
 
-func (s *site) brokers() []string {
+func (s *site) caches() []string {
 	if s.Passive {
 		return []string{s.Address.Addr().String()}
 	}
@@ -168,7 +178,7 @@ func (s *site) cache() string { return s.listens() + ":11211" }
 // is given up soon, and not asked again for a while.
 func (s *site) shared() []setting {
 	var all []string
-	for _, a := range s.brokers() {
+	for _, a := range s.caches() {
 		all = append(all, a+":11211")
 	}
 	return in("cache", "enabled", "true", "backend", "oslo_cache.memcache_pool", "memcache_servers", strings.Join(all, ","),
@@ -200,7 +210,8 @@ func (s *site) outer(scheme string, port int) string {
 // uwsgi has Debian's services listen on one address; without their application, which
 // needs the database, they end in place of answering errors for ever. A process does one
 // thing at a time: the first requests to several threads load the service's policy at the
-// same time, and are refused though they are allowed.
+// same time, and are refused though they are allowed. The balancer hangs up on the answers
+// to its checks, which is no error.
 func (s *site) uwsgi(name string) []File {
 	var out []File
 	for _, p := range serviceOf(name).ports {
@@ -211,7 +222,7 @@ func (s *site) uwsgi(name string) []File {
 		if config == "" {
 			config = p.unit
 		}
-		args := fmt.Sprintf(`"--http-socket %s:%d --ini /etc/%s/%s-uwsgi.ini --need-app --processes %d --threads 1%s"`, s.listens(), p.number, name, config, s.machine.workers(), p.flags)
+		args := fmt.Sprintf(`"--http-socket %s:%d --ini /etc/%s/%s-uwsgi.ini --need-app --ignore-write-errors --disable-write-exception --processes %d --threads 1%s"`, s.listens(), p.number, name, config, s.workers(), p.flags)
 		out = append(out, lines("/etc/default/"+p.unit, "root:root", 0o644, "=", in("", "DAEMON_ARGS", args)))
 	}
 	return out

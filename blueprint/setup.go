@@ -1,6 +1,7 @@
 package blueprint
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -183,16 +184,13 @@ def heat(password):
 func (c *Cloud) Packages() []string {
 	out := []string{"mariadb-server", "rabbitmq-server", "memcached", "python3-openstackclient"}
 	if !c.Passive {
-		out = append(out, "galera-4", "haproxy")
+		out = append(out, "galera-4", "haproxy", "rsync")
 	} else if c.Database.Backing+c.Queue.Backing != "" {
 		out = append(out, "drbd-utils")
 	}
 	for _, p := range c.chosen() {
 		for _, a := range p.agents {
-			out = append(out, map[string]string{"horizon": "openstack-dashboard-apache", "nova-novncproxy": "nova-consoleproxy"}[a])
-			if out[len(out)-1] == "" {
-				out[len(out)-1] = a
-			}
+			out = append(out, cmp.Or(map[string]string{"horizon": "openstack-dashboard-apache", "nova-novncproxy": "nova-consoleproxy", "nova-api-metadata": "nova-api"}[a], a))
 		}
 	}
 	slices.Sort(out)
