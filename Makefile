@@ -39,7 +39,9 @@ FROM    ?= 1
 MUTANTS ?= known
 YEARS   ?= 1000
 # What make openstack needs besides, and how often all nodes lose their power.
-CLOUD    = keystone glance-api python3-openstackclient memcached masakari-host-monitor
+CLOUD    = keystone glance-api python3-openstackclient memcached masakari-host-monitor placement-api \
+  nova-api nova-scheduler nova-conductor nova-consoleproxy nova-compute-qemu cinder-api cinder-scheduler cinder-volume \
+  neutron-server neutron-openvswitch-agent neutron-dhcp-agent neutron-l3-agent neutron-metadata-agent
 ROUNDS  ?= 3
 # What make machines needs besides, and how often it cuts the power under DRBD.
 MACHINES = busybox-static udev drbd-utils xfsprogs python3-pika
@@ -195,10 +197,10 @@ sites: ## two clusters that are 40 ms apart share tickets, and members with boot
 	@$(MAKE) --no-print-directory e2e E2E='$(SITES)'
 
 .PHONY: openstack
-openstack: build ## what clients of an OpenStack control plane notice of faults, as a table: ROUNDS=n power losses of all nodes, FAULTS=pattern (needs root, half an hour)
+openstack: build ## what clients of an OpenStack control plane notice of faults, as a table: ROUNDS=n power losses of all nodes, FAULTS=pattern (needs root, 12 GiB, an hour)
 	@./.ci/deps $(CLOUD)
-	@echo "== a control plane of one file, and Masakari's host monitor"
-	go test -tags e2e,openstack -count=1 -timeout 1h -v ./test/e2e -run '^(TestCloudFile|TestCatalogueUnanswered|TestMasakari)$$' -program $(CURDIR)/bin/mainstay
+	@echo "== Galera, a control plane of one file, one with Nova, and Masakari's host monitor"
+	go test -tags e2e,openstack -count=1 -timeout 3h -v ./test/e2e -run '^Test(GaleraBootstrap|GaleraPowerFailures|CloudFile|FullCloud|CatalogueUnanswered|Masakari)$$' -program $(CURDIR)/bin/mainstay -rounds $(ROUNDS)
 	@echo "== an OpenStack control plane on three nodes"
 	go test -tags e2e -count=1 -timeout 3h -v ./test/e2e -run 'TestCloud$$' -program $(CURDIR)/bin/mainstay -rounds $(ROUNDS) $(if $(FAULTS),-faults '$(FAULTS)')
 

@@ -44,6 +44,7 @@ func (a *app) playgroundCommand() *cobra.Command {
 	f.StringVar(&o.Engine, "engine", "ring", "provider of membership and messages: ring (built in) or corosync (installed)")
 	f.BoolVar(&o.Plain, "plain", false, "nodes without database and proxy")
 	f.StringVar(&o.Scenario, "scenario", "", "what the nodes run, without CONFIG: openstack is a control plane with identity, images, database and broker; drbd is MySQL on DRBD, on two whole machines")
+	f.BoolVar(&o.Full, "full", false, "with --scenario openstack: also Placement, Nova, Neutron and Cinder (12 GiB, a quarter of an hour on two cores)")
 	f.BoolVar(&o.Machines, "machines", false, "give each node a kernel of its own, in QEMU: for DRBD, watchdogs and shared disks")
 	f.BoolVar(&detach, "detach", false, "leave it running in the background")
 	c.PersistentFlags().StringVar(&o.Dir, "dir", "", "directory of the playground (default $MAINSTAY_PLAYGROUND or the usual place)")

@@ -2,84 +2,18 @@ package playground
 
 import (
 	"errors"
-	"os"
-	"os/exec"
-	"path/filepath"
-	"strings"
+	"slices"
 	"testing"
 	"time"
-
-	"github.com/google/go-cmp/cmp"
-
-	"mainstay/cib"
-	"mainstay/shell/crm"
 )
 
-// TestCloudFiles has the programs read the files that they get.
-func TestCloudFiles(t *testing.T) {
-	c := newCloud(Options{Nodes: 3})
-	files, err := c.files(2)
-	if err != nil {
-		t.Fatal(err)
-	}
-	text := map[string]string{}
-	for _, f := range files {
-		if strings.Contains(f.Text, "<no value>") {
-			t.Errorf("%s has a gap:\n%s", f.Path, f.Text)
+// TestCloudPackages reads the scenario's description, as its nodes do.
+func TestCloudPackages(t *testing.T) {
+	for _, full := range []bool{false, true} {
+		got, err := newCloud(Options{Nodes: 3, Full: full}).packages()
+		if err != nil || !slices.Contains(got, "keystone") || slices.Contains(got, "nova-api") != full {
+			t.Errorf("full %t: %v, %v", full, got, err)
 		}
-		text[f.Path] = f.Text
-	}
-	for path, want := range map[string]string{
-		"/etc/keystone/playground-uwsgi.ini": "http-socket = 10.107.2.12:5000\n",
-		"/etc/keystone/keystone.conf":        "memcache_servers = 10.107.2.11:11211,10.107.2.12:11211,10.107.2.13:11211\n",
-		"/root/openrc":                       "OS_PASSWORD=" + c.Admin + " ",
-		"/etc/keystone/fernet-keys/1":        c.fernet[1],
-	} {
-		if !strings.Contains(text[path], want) {
-			t.Errorf("%s lacks %q:\n%s", path, want, text[path])
-		}
-	}
-	proxy := filepath.Join(t.TempDir(), "haproxy.cfg")
-	if err := os.WriteFile(proxy, []byte(text["/etc/haproxy/haproxy.cfg"]), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if out, err := exec.Command("/usr/sbin/haproxy", "-L", "node2", "-c", "-f", proxy).CombinedOutput(); err != nil {
-		t.Errorf("haproxy refuses its file: %v\n%s", err, out)
-	}
-}
-
-// TestCloudConfiguration loads the cluster's text into an empty configuration.
-func TestCloudConfiguration(t *testing.T) {
-	text, err := newCloud(Options{Nodes: 3}).node(1).text("cluster.crm")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, edits, problems := crm.Load(text, cib.Empty(), crm.Update)
-	if len(edits) == 0 || len(problems) > 0 {
-		t.Errorf("%d edits, problems: %v", len(edits), problems)
-	}
-}
-
-func TestMissingParts(t *testing.T) {
-	if got := missingParts(func(string) bool { return true }); len(got) > 0 {
-		t.Errorf("everything is there, but %v is missing", got)
-	}
-	got := missingParts(func(path string) bool {
-		return !strings.Contains(path, "keystone") && !strings.Contains(path, "galera")
-	})
-	if d := cmp.Diff([]string{"galera-4", "keystone"}, got); d != "" {
-		t.Error(d)
-	}
-}
-
-// TestSQLCheck compares the packets with those that MariaDB's protocol prescribes.
-func TestSQLCheck(t *testing.T) {
-	login, query := sqlCheck("haproxy")
-	if want := "29000001" + "01a20000" + "00000001" + "21" + strings.Repeat("00", 23) + "68617072_6f787900" + "00"; login != strings.ReplaceAll(want, "_", "") {
-		t.Errorf("login %s, want %s", login, want)
-	}
-	if want := "09000000" + "03" + "53454c4543542031"; query != want {
-		t.Errorf("query %s, want %s", query, want)
 	}
 }
 

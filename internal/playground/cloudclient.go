@@ -2,7 +2,6 @@ package playground
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -120,38 +119,4 @@ func (c *CloudClient) Download(ctx context.Context, token, id string) ([]byte, e
 	var data []byte
 	_, err := c.call(ctx, http.MethodGet, imagePort, "/v2/images/"+id+"/file", token, nil, &data)
 	return data, err
-}
-
-// enrol tells Keystone of the image service: its user, and where clients find it.
-func (c *CloudClient) enrol(ctx context.Context) error {
-	token, err := c.Token(ctx)
-	if err != nil {
-		return err
-	}
-	// made makes a thing and returns its id.
-	made := func(kind string, about object) string {
-		var out map[string]struct{ ID string }
-		_, failed := c.call(ctx, http.MethodPost, identityPort, "/v3/"+kind+"s", token, object{kind: about}, &out)
-		err = cmp.Or(err, failed)
-		return out[kind].ID
-	}
-	project := made("project", object{"name": "service", "domain_id": "default"})
-	user := made("user", object{"name": "glance", "domain_id": "default", "password": c.cloud.Glance})
-	service := made("service", object{"name": "glance", "type": "image"})
-	for _, face := range []string{"public", "internal", "admin"} {
-		made("endpoint", object{"service_id": service, "interface": face, "region_id": "RegionOne", "url": fmt.Sprintf("http://%s:%d", c.cloud.VIP, imagePort)})
-	}
-	if err != nil {
-		return err
-	}
-	var roles struct{ Roles []struct{ ID string } }
-	if _, err := c.call(ctx, http.MethodGet, identityPort, "/v3/roles?name=admin", token, nil, &roles); err != nil {
-		return err
-	}
-	for _, role := range roles.Roles {
-		if _, err := c.call(ctx, http.MethodPut, identityPort, "/v3/projects/"+project+"/users/"+user+"/roles/"+role.ID, token, nil, nil); err != nil {
-			return err
-		}
-	}
-	return nil
 }

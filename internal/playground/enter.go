@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -148,23 +149,30 @@ func exitCode(err error) (int, bool) {
 
 // ExecInput is Exec with something on the command's standard input.
 func (r *Room) ExecInput(ctx context.Context, node string, stdin []byte, args ...string) ([]byte, error) {
+	var stdout bytes.Buffer
+	err := r.execTo(ctx, node, stdin, &stdout, args...)
+	return stdout.Bytes(), err
+}
+
+// execTo is ExecInput for output that is wanted while the command runs.
+func (r *Room) execTo(ctx context.Context, node string, stdin []byte, stdout io.Writer, args ...string) error {
 	h, err := r.HealthOf(node)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	var stdout, stderr bytes.Buffer
+	var stderr bytes.Buffer
 	c, err := h.start(func() *exec.Cmd {
 		c := h.command(ctx, args)
-		c.Stdin, c.Stdout, c.Stderr = bytes.NewReader(stdin), &stdout, &stderr
+		c.Stdin, c.Stdout, c.Stderr = bytes.NewReader(stdin), stdout, &stderr
 		return c
 	})
 	if err == nil {
 		err = c.Wait()
 	}
 	if err != nil {
-		return stdout.Bytes(), fmt.Errorf("%s: %s: %w: %s", node, strings.Join(args, " "), err, strings.TrimSpace(stderr.String()))
+		return fmt.Errorf("%s: %s: %w: %s", node, strings.Join(args, " "), err, strings.TrimSpace(stderr.String()))
 	}
-	return stdout.Bytes(), nil
+	return nil
 }
 
 // Exec runs a command inside of a node of the running playground with this

@@ -40,6 +40,7 @@ type Options struct {
 	States  string        // holds a directory named after each node, for its daemon's state; "": that is on the node's disk
 
 	Scenario string // what the nodes run: "" for Config or Text, ScenarioOpenStack or ScenarioDRBD
+	Full     bool   // ScenarioOpenStack has compute, networks and volumes, too
 	Machines bool   // each node has a kernel of its own, in QEMU; see package whole
 }
 
@@ -98,6 +99,9 @@ var (
 
 // scenario sets what the scenario implies.
 func (o Options) scenario() (Options, error) {
+	if o.Full && o.Scenario != ScenarioOpenStack {
+		return o, errors.New("--full belongs to --scenario openstack")
+	}
 	switch o.Scenario {
 	case "":
 		return o, nil

@@ -163,7 +163,7 @@ func (r *Room) plan(number int, lower []string, key string) (plan, error) {
 		p.Install = [][]string{{"/bin/sh", "-c", installTools(r.opts.Engine)}}
 	}
 	if r.cloud != nil {
-		more, err := r.cloud.files(number)
+		more, err := r.cloud.files()
 		if err != nil {
 			return p, err
 		}
