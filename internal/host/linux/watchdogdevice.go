@@ -22,7 +22,7 @@ func openTimer(path string) (timer, error) {
 	case errors.Is(err, unix.EBUSY):
 		return nil, fmt.Errorf("watchdog %s is in use by another program (sbd, watchdogd, or systemd with RuntimeWatchdogSec); only one can feed it", path)
 	case err != nil:
-		return nil, fmt.Errorf("watchdog %s: %w; load its driver (modprobe softdog, where there is no hardware), or set resources.watchdog_device", path, err)
+		return nil, fmt.Errorf("watchdog %s: %w; load its driver (modprobe softdog, where there is no hardware), or name another in resources.watchdog_device or SBD_WATCHDOG_DEV", path, err)
 	}
 	f := os.NewFile(uintptr(fd), path)
 	info, err := unix.IoctlGetWatchdogInfo(fd)
