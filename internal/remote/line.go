@@ -39,13 +39,16 @@ func (x *Line) Dial() error {
 }
 
 // Fail tells that the operation with a tag could not make the connection; 0: that it is lost.
-func (x *Line) Fail(tag uint64, err error, tell func(any)) { x.link.failed(tag, err, tell) }
+func (x *Line) Fail(tag uint64, err error, tell func(any)) { x.link.lose(tag, err, tell) }
+
+// Leave is the operation migrate_to.
+func (x *Line) Leave() { x.link.leaves = true }
 
 // Break has the server notice that the link has ended.
 func (x *Line) Break() { x.server(ended{x.there.link}) }
 
 // Pass is Links.Pass.
-func (x *Line) Pass(in lrm.Input) { x.link.pass(in) }
+func (x *Line) Pass(in lrm.Input, tell func(any)) { x.link.pass(in, tell) }
 
 // Dismiss is the operation agent.Dismiss.
 func (x *Line) Dismiss() { x.link.dismiss() }

@@ -70,7 +70,8 @@ type link struct {
 	session    *session
 	end        context.CancelFunc
 	up         bool
-	leaves     bool // it is on its way to another member
+	leaves     bool  // it is on its way to another member
+	untold     error // why it was lost meanwhile
 	answering  atomic.Bool
 	dismissed  atomic.Bool // since its link was made
 	keys       string      // names those that it has
@@ -176,17 +177,23 @@ func (l *Links) Pass(node string, in lrm.Input) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if x := l.links[node]; x != nil {
-		x.pass(in)
+		x.pass(in, l.Tell)
 	} else if node == "" {
 		for _, x := range l.links { //order: each has its own
-			x.pass(in)
+			x.pass(in, l.Tell)
 		}
 	}
 }
 
-func (x *link) pass(in lrm.Input) {
-	if _, view := in.(lrm.Void); view {
+func (x *link) pass(in lrm.Input, tell func(any)) {
+	switch in.(type) {
+	case lrm.Void:
 		x.session.void()
+	case lrm.Order: // a move to another member was given up, so the coordinator waits for this link again
+		if x.leaves = false; x.untold != nil {
+			x.failed(0, x.untold, tell)
+			x.untold = nil
+		}
 	}
 	x.session.say(wrap(in))
 }
@@ -225,8 +232,10 @@ func (l *Links) start(ctx context.Context, x *link, tag uint64, limit time.Durat
 		l.Log.Warn("the link to a remote node broke", "node", x.node, "error", err)
 		c, from, err = l.reach(ctx, x, x.redial())
 	}
-	if ctx.Err() == nil && !l.down(x) {
-		x.failed(tag, err, l.Tell)
+	if ctx.Err() == nil {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		x.lose(tag, err, l.Tell)
 	}
 }
 
@@ -246,12 +255,13 @@ func (x *link) failed(tag uint64, err error, tell func(any)) {
 	}
 }
 
-// down notes that a link is lost, and tells whether that is as it should be.
-func (l *Links) down(x *link) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	x.up = false
-	return x.leaves
+// lose is failed, except for a link that is on its way to another member: that one ends it.
+func (x *link) lose(tag uint64, err error, tell func(any)) {
+	if x.up = false; x.leaves {
+		x.untold = err
+		return
+	}
+	x.failed(tag, err, tell)
 }
 
 func (l *Links) news(ctx context.Context, x *link, text json.RawMessage) {

@@ -32,7 +32,6 @@ type connection struct {
 	tag      uint64        // of its start, until that has ended
 	executor int           // life of the one that it is linked to
 	heard    time.Duration // when the link carried last
-	leaves   bool          // it is on its way to another member
 	stirred  bool
 	links    int // counts them
 }
@@ -70,7 +69,7 @@ func (l *connections) Run(tag uint64, c agent.Call, term uint64, id string) {
 		have.Dismiss()
 		have.stir()
 	case c.Op == "migrate_to" && have != nil:
-		have.leaves = true
+		have.Leave()
 	}
 	l.Inject(remote.Ended{Tag: tag, Result: res})
 }
@@ -83,7 +82,7 @@ func (l *connections) Pass(node string, in lrm.Input) {
 	}
 	for _, n := range nodes {
 		if x := l.to[n]; x != nil {
-			x.Pass(in)
+			x.Pass(in, func(what any) { l.Inject(what) })
 			x.stir()
 		}
 	}
@@ -130,9 +129,8 @@ func (x *connection) dial(limit time.Duration) {
 
 // fail tells the daemon that the connection could not be made, or is lost.
 func (x *connection) fail(err error) {
-	if x.state = closed; !x.leaves {
-		x.Fail(x.tag, err, func(what any) { x.from.feed(what) })
-	}
+	x.state = closed
+	x.Fail(x.tag, err, func(what any) { x.from.feed(what) })
 }
 
 // watch breaks a link that was silent for long, or of which one machine says that it has ended.

@@ -91,6 +91,8 @@ func TestSimFound(t *testing.T) {
 			[]int{2, 4, 9, 10, 12, 13}, "link1 g1-2 g3-0 o-g1-p0 c-g1-p0 o-g3-p0 o-g3-g1 c-g3-p2 o-g4-g1 c-g4-g1 c-g4-g3 o-p5-p0 o-p5-p2 o-p5-g3 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
 		{250000278, 250000278, usual, "a delayed fencing hit a node that had booted since, and had been alone for a moment",
 			[]int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30}, "o-p5-p0 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
+		{260001593, 260001522, usual, "the link to a remote node was lost on its way to another member, the move was given up, and orders went nowhere",
+			[]int{4, 7, 13, 24}, "link1 g1-0 far2 o-g1-u0 o-u3-u0 +stonith-enabled +dc-deadtime +priority-fencing-delay rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)
