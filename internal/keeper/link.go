@@ -28,6 +28,7 @@ func (l *link) run(ctx context.Context, posts <-chan colo.Effect) {
 	changed := make(chan struct{}, 1)
 	go l.watch(ctx, changed)
 	var rest <-chan time.Time
+	var pace pace
 	for news := changed; ; {
 		var e colo.Event
 		select {
@@ -39,8 +40,7 @@ func (l *link) run(ctx context.Context, posts <-chan colo.Effect) {
 		case <-news:
 			began := time.Now()
 			e = colo.Seen{View: l.look(ctx)}
-			// In a large and busy cluster, keepers must leave the daemon time for other things.
-			news, rest = nil, time.After(min(2*time.Since(began), time.Second))
+			news, rest = nil, time.After(pace.rest(time.Since(began)))
 		case post := <-posts:
 			e = colo.Posted{OK: l.fine(l.post(ctx, post)), View: l.look(ctx)}
 		}
@@ -49,6 +49,17 @@ func (l *link) run(ctx context.Context, posts <-chan colo.Effect) {
 		case <-ctx.Done():
 		}
 	}
+}
+
+// pace leaves the daemon of a large and busy cluster time for other things than keepers.
+type pace struct{ last time.Duration }
+
+// rest is how long to wait after a look that took so long. One slow look alone means no load: it
+// has waited for the members to give a dead host up, and the takeover needs the next one at once.
+func (p *pace) rest(took time.Duration) time.Duration {
+	usual := min(took, p.last)
+	p.last = took
+	return min(2*usual, time.Second)
 }
 
 // watch signals every change in the cluster. It also signals every few seconds, because
