@@ -116,6 +116,7 @@ func (w *writer) active() {
 	w.everywhere("memcached", "systemd:memcached "+quick)
 	for _, a := range addresses {
 		w.line("colocation %s-with-haproxy inf: %s haproxy-clone", a, a)
+		w.line("order %s-after-haproxy Optional: haproxy-clone %[1]s", a)
 	}
 	for _, s := range c.chosen() {
 		for _, agent := range s.agents {
@@ -130,7 +131,10 @@ func (w *writer) active() {
 	}
 	// That is the order after a power failure; later no service stops for another. The
 	// broker takes longest, and services wait for it by themselves.
-	w.line("order apis-after-data Optional: ( %s galera-clone memcached-clone ) ( %s )", addresses[0], strings.Join(w.apis, " "))
+	apis := strings.Join(w.apis, " ")
+	w.line("order apis-after-data Optional: ( haproxy-clone galera-clone memcached-clone ) ( %s )", apis)
+	// From a node that is emptied the address goes first: it waits for no service to stop.
+	w.line("order apis-after-address Optional: %s ( %s ) symmetrical=false", addresses[0], apis)
 }
 
 // passive runs everything on one node, in a group that moves as a whole.
