@@ -23,10 +23,14 @@ func (m *Machine) tick(now time.Duration, wall int64) {
 func (m *Machine) enqueue(j *job) {
 	j.state = queued
 	j.rsc.queue = append(j.rsc.queue, j)
-	if j.Interval == 0 {
+	if j.limited() {
 		m.backlg = append(m.backlg, j)
 	}
 }
+
+// limited tells whether a job counts against the node's limit. One of a connection to a
+// remote node starts no process, and may wait for a dead machine for minutes.
+func (j *job) limited() bool { return j.once() && j.Agent != agent.Connection() }
 
 // pump starts the next job of a resource if it may run now: one at a time per
 // resource, and one-off jobs within the node's limit. Recurring jobs are not
@@ -36,7 +40,7 @@ func (m *Machine) pump(now time.Duration, r *resource, wall int64) {
 		return
 	}
 	j := r.queue[0]
-	if j.Interval == 0 {
+	if j.limited() {
 		if m.active >= m.cfg.Parallel {
 			return
 		}
@@ -46,7 +50,7 @@ func (m *Machine) pump(now time.Duration, r *resource, wall int64) {
 	r.queue = r.queue[1:]
 	if res, ok := atOnce(j); ok {
 		j.began, j.rsc.busy = now, j
-		if j.Interval == 0 {
+		if j.limited() {
 			m.active--
 		}
 		m.finish(now, j, Done{Result: res, Wall: wall})
@@ -148,7 +152,7 @@ func (m *Machine) done(now time.Duration, d Done) {
 	}
 	d.Result = m.doubted(j, d.Result)
 	delete(m.jobs, d.Tag)
-	if j.Interval == 0 {
+	if j.limited() {
 		m.active--
 		defer m.drain(now, d.Wall)
 	}

@@ -41,10 +41,13 @@ func (r *run) lookFirst() {
 		func(promote, o *graph.Action) bool { return isProbe(o) && instanceOf(o) == instanceOf(promote) })
 }
 
+// ofConnection tells whether an action is of the connection to a remote or guest node.
+func ofConnection(a *graph.Action) bool { return a.Rsc != nil && a.Rsc.Type == agent.Connection().Type }
+
 // handOverLast has each migration of a connection wait for the actions that its source routes.
 func (r *run) handOverLast() {
 	r.follow(func(a *graph.Action) bool {
-		return a.Task == "migrate_to" && a.Rsc != nil && a.Rsc.Type == agent.Connection().Type
+		return a.Task == "migrate_to" && ofConnection(a)
 	},
 		func(move, o *graph.Action) bool { return o.Node == move.Rsc.ID && o.Router == move.Node })
 }

@@ -8,8 +8,8 @@ import (
 
 // load counts what is under way against the limits: batch-limit for the whole
 // cluster, and per node the number of actions and of live migrations, which
-// count at both ends. Fencing and the cluster's own actions are never held
-// back by a node's limit, for they are what others wait for.
+// count at both ends. Fencing, the cluster's own actions and connections to remote
+// nodes are never held back by a node's limit, for they are what others wait for.
 type load struct {
 	batch     int // 0 = none
 	perNode   int // 0 = none
@@ -47,7 +47,7 @@ func (l *load) allows(a *graph.Action) bool {
 	}
 	ends, migrates := endsOf(a)
 	for _, n := range ends {
-		if l.perNode > 0 && l.node[n] >= l.perNode {
+		if l.perNode > 0 && l.node[n] >= l.perNode && !ofConnection(a) {
 			return false
 		}
 		if migrates && l.migration >= 0 && l.migrating[n] >= l.migration {
@@ -65,7 +65,9 @@ func (l *load) add(a *graph.Action, by int) {
 	}
 	ends, migrates := endsOf(a)
 	for _, n := range ends {
-		l.node[n] += by
+		if !ofConnection(a) {
+			l.node[n] += by
+		}
 		if migrates {
 			l.migrating[n] += by
 		}
