@@ -12,6 +12,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -38,6 +39,7 @@ type controlPlane struct {
 	token  string // from before all faults
 	tokens *playground.Asker
 	lists  *playground.Asker
+	posted int // messages that the broker has confirmed, numbered from 1
 
 	work   sync.WaitGroup
 	mu     sync.Mutex
@@ -108,6 +110,44 @@ func (p *controlPlane) lostImages(t *testing.T) (lost, all int) {
 	return lost, len(p.images)
 }
 
+// brokerClient begins a script that uses a quorum queue, with the login that Glance has.
+const brokerClient = `import re, kombu
+url = re.search(r"^transport_url = rabbit(.*)", open("/etc/glance/glance-api.conf").read(), re.M)[1]
+channel = kombu.Connection("amqp" + url, transport_options={"confirm_publish": True}).channel()
+queue = kombu.Queue("orders", queue_arguments={"x-queue-type": "quorum"})(channel)
+queue.declare()
+`
+
+// broker runs such a script on the node with the address until it succeeds.
+func (p *controlPlane) broker(t *testing.T, script string) (said []byte) {
+	t.Helper()
+	p.eventually(t, 2*time.Minute, "the broker to answer", func() bool {
+		var err error
+		said, err = p.ExecInput(p.ctx, p.home(t), []byte(brokerClient+script), "timeout", "20", "/usr/bin/python3", "-")
+		return err == nil
+	})
+	return said
+}
+
+// post has the broker confirm ten more messages.
+func (p *controlPlane) post(t *testing.T) {
+	t.Helper()
+	p.broker(t, fmt.Sprintf(`for n in range(10): kombu.Producer(channel).publish(%d + n, routing_key="orders")`, p.posted+1))
+	p.posted += 10
+}
+
+// lostMessages counts confirmed messages that are gone.
+func (p *controlPlane) lostMessages(t *testing.T) (lost int) {
+	t.Helper()
+	got := strings.Fields(string(p.broker(t, `while m := queue.get(): print(m.payload)`)))
+	for n := 1; n <= p.posted; n++ {
+		if !slices.Contains(got, strconv.Itoa(n)) {
+			lost++
+		}
+	}
+	return lost
+}
+
 // home names the node that has the virtual address.
 func (p *controlPlane) home(t *testing.T) string { return p.at(t, "vip") }
 
@@ -142,6 +182,7 @@ func load() string {
 // measure prints one line of the table.
 func (p *controlPlane) measure(t *testing.T, x trouble) {
 	t.Helper()
+	p.post(t)
 	begin := time.Now()
 	x.do(t, p)
 	p.served(t)
@@ -180,9 +221,10 @@ func TestCloud(t *testing.T) {
 	}
 	acks, _, _ := p.writer.Acked()
 	lost, all := p.lostImages(t)
-	fmt.Printf("%d of %d rows and %d of %d images lost\n", len(lostRows), len(acks), lost, all)
-	if len(lostRows) > 0 {
-		t.Errorf("%d rows that were acknowledged are missing", len(lostRows))
+	lostMessages := p.lostMessages(t)
+	fmt.Printf("%d of %d rows, %d of %d messages and %d of %d images lost\n", len(lostRows), len(acks), lostMessages, p.posted, lost, all)
+	if len(lostRows)+lostMessages > 0 {
+		t.Error("rows or messages that were acknowledged are missing")
 	}
 }
 
