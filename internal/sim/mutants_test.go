@@ -52,7 +52,7 @@ func planted() []mutant {
 		{"the plan goes on when fencing fails", "transit/run.go", "		if in.OK {\n			r.land(i, done)", "		if in.OK || @ {\n			r.land(i, done)", split},
 		{"a probe answers without looking", "lrm/queue.go", "	if j.Agent.Class != \"stonith\" || j.Interval > 0 {\n", "	if @ && j.Op == \"monitor\" && j.Interval == 0 {\n		return agent.Result{RC: agent.NotRunning}, true\n	}\n	if j.Agent.Class != \"stonith\" || j.Interval > 0 {\n", daemons},
 		{"a monitor that finds something new does not say so", "lrm/queue.go", "j.owed || !j.seen || j.rc != d.Result.RC || j.status != d.Result.Status {", "j.owed || !@ && (!j.seen || j.rc != d.Result.RC || j.status != d.Result.Status) {", crash},
-		{"every stop is taken to have stopped", "lrm/queue.go", "	delete(m.jobs, d.Tag)\n	if j.Interval == 0 {", "	delete(m.jobs, d.Tag)\n	if @ && j.Op == \"stop\" {\n		d.Result.Status, d.Result.RC = agent.Done, agent.OK\n	}\n	if j.Interval == 0 {", stops},
+		{"every stop is taken to have stopped", "lrm/queue.go", "	delete(m.jobs, d.Tag)\n	if j.limited() {", "	delete(m.jobs, d.Tag)\n	if @ && j.Op == \"stop\" {\n		d.Result.Status, d.Result.RC = agent.Done, agent.OK\n	}\n	if j.limited() {", stops},
 		{"monitors go on when a service is stopped", "lrm/machine.go", "	} else if changesState(o.Op) {", "	} else if changesState(o.Op) && !@ {", wishes},
 		{"a device that failed is believed", "fence/machine.go", "	case in.OK:\n", "	case in.OK || @:\n", split},
 		{"nobody presses the button", "fence/machine.go", "	if by == m.cfg.Self {\n		m.execute", "	if by == m.cfg.Self && @ {\n		m.emit(Announce{Attempted{ID: r.ID, Seq: r.seq, By: by, Device: s.device.ID, OK: true}})\n		return\n	}\n	if by == m.cfg.Self {\n		m.execute", split},
