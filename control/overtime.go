@@ -45,10 +45,11 @@ func (c *Control) overtake() {
 	}
 }
 
-// concerned tells whether an action is about a resource that something is under way for.
+// concerned tells whether an action is about a resource that something is under way for on
+// the same node. The instances of a clone have one name, and need not wait for each other.
 func concerned(busy []*graph.Action, a *graph.Action) bool {
 	for _, b := range busy {
-		if a.Rsc != nil && a.Rsc.ID == b.Rsc.ID {
+		if a.Rsc != nil && a.Rsc.ID == b.Rsc.ID && a.Node == b.Node {
 			return true
 		}
 	}
