@@ -50,14 +50,11 @@ func (s *site) workers() int {
 }
 
 // processes limits a service that forks by itself, if the description does: else it has one for each processor.
-func (s *site) processes(section string, keys ...string) []setting {
-	var out []setting
-	for _, k := range keys {
-		if s.Workers > 0 {
-			out = append(out, in(section, k, strconv.Itoa(s.Workers))...)
-		}
+func (s *site) processes(section, key string) []setting {
+	if s.Workers == 0 {
+		return nil
 	}
-	return out
+	return in(section, key, strconv.Itoa(s.Workers))
 }
 
 // closing keeps clients from using a connection again that uWSGI has closed.
