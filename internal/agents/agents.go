@@ -204,7 +204,9 @@ func (r *resource) start(ctx context.Context) error {
 				return err
 			}
 		}
-		if err := k.start(ctx); err != nil {
+		if err := k.start(ctx); errors.Is(err, errLeaving) {
+			return nil
+		} else if err != nil {
 			return err
 		}
 	}

@@ -121,6 +121,10 @@ func (d *database) dropState() error {
 	return errors.Join(os.Remove(d.stateFile()), dir.Sync())
 }
 
+// errLeaving ends a start that still waits when its node is asked to leave. That is no failure, which
+// would bar the resource from the node after its return; the stop comes next.
+var errLeaving = errors.New("the node is asked to leave")
+
 // elect waits until this member may start. It tells whether it joins or founds the cluster, and who is missing.
 func (d *database) elect(ctx context.Context, me string, at galera.Position) (do galera.Choice, missing []string, err error) {
 	members := strings.Fields(d.param("members"))
@@ -148,6 +152,9 @@ func (d *database) elect(ctx context.Context, me string, at galera.Position) (do
 		}
 		approvals, _ := d.Cluster.Said(ctx, approval) // as a rule there is no such attribute
 		e.Survey, e.Approved, e.Waited = galera.Ask(members, said), approvals[me] == at.String(), time.Since(began)
+		if leaving, _ := d.Cluster.Said(ctx, "shutdown"); leaving[me] != "" && leaving[me] != "0" {
+			return do, nil, errLeaving
+		}
 		do, why := e.Decide()
 		switch do {
 		case galera.Join:

@@ -152,3 +152,15 @@ func TestGaleraBootstrap(t *testing.T) {
 		})
 	}
 }
+
+// TestGaleraLeave stops the daemon of a node whose server waits for a missing member. It
+// leaves at once, founds nothing, and the newest row is there when all are back.
+func TestGaleraLeave(t *testing.T) {
+	o := openOrders(t, elected)
+	o.outage(t, "node3")
+	o.sh(t, "node2", "timeout 20 systemctl stop mainstay")
+	o.sh(t, "node2", "systemctl start mainstay")
+	o.restorePower(t, "node3")
+	elected.whole(t, o.rig)
+	o.are(t, 1, 2, 3)
+}
