@@ -163,6 +163,8 @@ func TestSbdMixed(t *testing.T) {
 	g.sh(t, "node1", "mainstay sbd message node3 test")
 	g.says(t, 30*time.Second, "node1", "clear", "mainstay sbd list | awk '$2 == \"node3\" { print $3 }'")
 
+	// A watcher that starts takes a message in its slot for an old one.
+	g.says(t, 30*time.Second, "node2", "1", "grep -c 'the disks are watched' /var/log/mainstay/sbd.log")
 	h, err := g.HealthOf("node2")
 	if err != nil {
 		t.Fatal(err)
