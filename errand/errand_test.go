@@ -196,7 +196,7 @@ func TestMachine(t *testing.T) {
 	}
 	s.do("restart", []string{"db"}, "")
 	in.CIB, in.Rest = s.live(), Busy
-	if b, n := ask(in); b != 1 || n != 0 || !m.Due().Equal(began.Add(again)) {
+	if b, n := ask(in); b != 1 || n != 0 || !m.Due().Equal(began.Add(glance)) {
 		t.Errorf("a new errand: %d, %d, due %v", b, n, m.Due())
 	}
 	in.Rest = Idle

@@ -43,7 +43,8 @@ func next(list []Errand, in Input) []Step {
 	var now *status.Cluster
 	for _, e := range list {
 		over := !in.Now.Before(e.Until)
-		if (in.Rest == Busy || e.Kind == Stay) && !over {
+		// A restart does not wait for rest: what keeps the cluster busy may be waiting for the resource.
+		if (in.Rest == Busy && e.Kind == Move || e.Kind == Stay) && !over {
 			continue
 		}
 		if e.Kind == Stay {
@@ -135,6 +136,9 @@ func (e Errand) goesBack(in Input, end []cib.Edit) bool {
 // asked for may have been lost with the view in which it was asked.
 const again = 10 * time.Second
 
+// glance is how often is looked at them in a busy cluster, whose every result changes the document.
+const glance = time.Second
+
 // Machine asks for what is due when there is something new to ask about.
 type Machine struct {
 	conf, cib *cib.Elem
@@ -151,18 +155,21 @@ func (m *Machine) Due() time.Time { return m.due }
 func (m *Machine) Step(in Input) (begun []Errand, steps []Step) {
 	if conf := in.CIB.Child("configuration"); conf != m.conf {
 		list := all(in.CIB)
-		begun, m.conf, m.list = without(operations(list), m.list), conf, list
+		begun, m.conf, m.list, m.due = without(operations(list), m.list), conf, list, time.Time{}
 	}
 	if len(m.list) == 0 {
 		m.due = time.Time{}
 		return begun, nil
 	}
-	if in.CIB == m.cib && in.Rest == m.rest && in.Now.Before(m.due) {
+	if (in.CIB == m.cib || in.Rest == Busy) && in.Rest == m.rest && in.Now.Before(m.due) {
 		return begun, nil
 	}
 	m.cib, m.rest, m.due = in.CIB, in.Rest, time.Time{}
 	for _, e := range m.list {
 		due := in.Now.Add(again)
+		if in.Rest == Busy {
+			due = in.Now.Add(glance)
+		}
 		if e.Until.After(in.Now) && (e.Kind == Stay || e.Until.Before(due)) {
 			due = e.Until
 		}

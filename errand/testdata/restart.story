@@ -40,6 +40,22 @@ show
 target-role of db: Started
 Start db (n1)
 
+# Other services fail without it and are started again, which cannot end before it is back.
+is db n1
+----
+
+restart db
+----
+under way: restart of db until 03:09:05
+
+is db
+----
+under way: restart of db until 03:09:05
+
+next busy
+----
+restart of db: it has stopped, and may start again
+
 # Somebody stops it for good meanwhile.
 is db n1
 ----
