@@ -200,7 +200,7 @@ sites: ## two clusters that are 40 ms apart share tickets, and members with boot
 openstack: build ## what clients of an OpenStack control plane notice of faults, as a table: ROUNDS=n power losses of all nodes, FAULTS=pattern (needs root, 12 GiB, an hour)
 	@./.ci/deps $(CLOUD)
 	@echo "== Galera, a control plane of one file, one with Nova, and Masakari's host monitor"
-	go test -tags e2e,openstack -count=1 -timeout 3h -v ./test/e2e -run '^Test(GaleraBootstrap|GaleraLeave|GaleraPowerFailures|CloudFile|FullCloud|CatalogueUnanswered|Masakari)$$' -program $(CURDIR)/bin/mainstay -rounds $(ROUNDS)
+	go test -tags e2e,openstack -count=1 -timeout 3h -v ./test/e2e -run '^Test(GaleraBootstrap|GaleraLeave|GaleraLimit|GaleraPowerFailures|CloudFile|FullCloud|CatalogueUnanswered|Masakari)$$' -program $(CURDIR)/bin/mainstay -rounds $(ROUNDS)
 	@echo "== an OpenStack control plane on three nodes"
 	go test -tags e2e -count=1 -timeout 3h -v ./test/e2e -run 'TestCloud$$' -program $(CURDIR)/bin/mainstay -rounds $(ROUNDS) $(if $(FAULTS),-faults '$(FAULTS)')
 

@@ -63,10 +63,13 @@ func (r *resource) cloud(ctx context.Context) (*nova.Cloud, []nova.Host, error) 
 type presence struct{ *resource }
 
 func (p *presence) check(context.Context) error {
-	if p.service.waits { // the cluster's word may do
-		return nil
+	var err error
+	switch {
+	case p.service.note == waitsNote:
+		_, err = p.window()
+	case !p.service.waits: // for those that wait, the cluster's word may do
+		_, err = p.account()
 	}
-	_, err := p.account()
 	return err
 }
 

@@ -28,10 +28,12 @@ func (b *board) Say(_ context.Context, _, value string) error {
 	b.said = value
 	return b.broken
 }
-func (b *board) Said(context.Context, string) (map[string]string, error) { return nil, b.broken }
-func (b *board) Members(context.Context) ([]string, error)               { return nil, b.broken }
-func (b *board) Node(context.Context) (string, error)                    { return "compute1", nil }
-func (b *board) Unclean(context.Context) ([]string, error)               { return b.unclean, b.broken }
+func (b *board) Said(context.Context, string) (map[string]string, error) {
+	return map[string]string{"compute1": b.said}, b.broken
+}
+func (b *board) Members(context.Context) ([]string, error) { return nil, b.broken }
+func (b *board) Node(context.Context) (string, error)      { return "compute1", nil }
+func (b *board) Unclean(context.Context) ([]string, error) { return b.unclean, b.broken }
 func (b *board) Noted(context.Context, string) (map[string]string, error) {
 	return maps.Clone(b.notes), b.broken
 }

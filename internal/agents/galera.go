@@ -125,6 +125,15 @@ func (d *database) dropState() error {
 // would bar the resource from the node after its return; the stop comes next.
 var errLeaving = errors.New("the node is asked to leave")
 
+// window is how long a member with newer data may take to boot.
+func (r *resource) window() (time.Duration, error) {
+	seconds, err := strconv.Atoi(r.param("master_timeout"))
+	if err != nil || seconds < 0 {
+		return 0, failf(agent.NotConfigured, "master_timeout is %q; it must be a number of seconds", r.param("master_timeout"))
+	}
+	return time.Duration(seconds) * time.Second, nil
+}
+
 // elect waits until this member may start. It tells whether it joins or founds the cluster, and who is missing.
 func (d *database) elect(ctx context.Context, me string, at galera.Position) (do galera.Choice, missing []string, err error) {
 	members := strings.Fields(d.param("members"))
@@ -133,11 +142,11 @@ func (d *database) elect(ctx context.Context, me string, at galera.Position) (do
 			return do, nil, err
 		}
 	}
-	seconds, err := strconv.Atoi(d.param("master_timeout"))
+	window, err := d.window()
 	if err != nil {
-		return do, nil, failf(agent.NotConfigured, "master_timeout is %q; it must be a number of seconds", d.param("master_timeout"))
+		return do, nil, err
 	}
-	e := galera.Election{Me: me, Window: min(time.Duration(seconds)*time.Second, d.limit*2/3)} // the server itself needs time, too
+	e := galera.Election{Me: me, Window: min(window, d.limit*2/3)} // the server itself needs time, too
 	approval := galera.ApprovalAttribute(d.name)
 	if err := errors.Join(d.Cluster.Say(ctx, approval, ""), d.Cluster.Say(ctx, d.attribute(), at.String())); err != nil {
 		return do, nil, err

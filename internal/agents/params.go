@@ -67,7 +67,7 @@ func known() []param {
 		{"socket", "string", "", "Socket of the database."},
 		{"test_user", "string", "", "User that asks the database for its state."},
 		{"test_passwd", "string", "", "Password of test_user."},
-		{"master_timeout", "integer", "", "Seconds that a member with newer data may take to boot after all have stopped; at most two thirds of the start's timeout."},
+		{"master_timeout", "integer", "", "Seconds that a member with newer data may take to boot after all have stopped. A server waits two thirds of its start's timeout at most."},
 		{"members", "string", "", "Nodes that have the database (default: all of the cluster)."},
 		{"group", "string", "", "Accepted, not needed: it is the user's."},
 		{"log", "string", "", "Log of the database."},

@@ -165,7 +165,9 @@ func databases() []service {
 		binary: "mariadbd", config: "/etc/mysql/my.cnf", configFlag: "--defaults-file=", user: "mysql", galera: true,
 		takes: "client_binary=mariadb datadir=/var/lib/mysql socket=/run/mysqld/mysqld.sock test_user=root test_passwd master_timeout=300 members " +
 			"log=/var/log/mysql/error.log group test_table test_conf enable_creation replication_user replication_passwd replication_port max_slave_lag evict_outdated_slaves reader_attribute",
-		advice: "450 150 30 20"}}
+		advice: "450 150 30 20"},
+		{names: []string{"mainstay/galera-limit"}, title: "Starts a cluster of ocf:heartbeat:galera that has waited long enough for a missing member",
+			takes: "master_timeout=300", duty: (*resource).limitWaits, note: waitsNote, advice: "20 20 30 10"}}
 }
 
 // others has Heat, Ceilometer and Horizon.

@@ -14,7 +14,6 @@ import (
 	"mainstay/intent"
 	shipped "mainstay/internal/agents"
 	"mainstay/internal/face"
-	"mainstay/ops"
 )
 
 // galeraCommand is "mainstay galera …".
@@ -33,7 +32,7 @@ func (a *app) galeraBootstrap() *cobra.Command {
 		Example: "  mainstay galera bootstrap p_mysql",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: a.completeResourceNode,
 		RunE: func(c *cobra.Command, args []string) error {
-			s, err := a.standstill(c.Context(), args[0])
+			_, s, err := a.standstill(c.Context(), args[0])
 			if err != nil {
 				return err
 			}
@@ -51,7 +50,7 @@ func (a *app) galeraBootstrap() *cobra.Command {
 					return err
 				}
 			}
-			if err := a.approve(c.Context(), s, best); err != nil {
+			if err := a.approve(c.Context(), s); err != nil {
 				return err
 			}
 			a.Printf("%s starts the cluster, and the others join it\n", best.Node)
@@ -66,54 +65,33 @@ func (a *app) galeraBootstrap() *cobra.Command {
 	return c
 }
 
-// standstill finds that of a resource, or of its clone.
-func (a *app) standstill(ctx context.Context, id string) (galera.Standstill, error) {
+// standstill finds that of a resource, or of its clone, in the present CIB.
+func (a *app) standstill(ctx context.Context, id string) (*cib.Elem, galera.Standstill, error) {
 	root, err := a.CIB(ctx)
 	if err != nil {
-		return galera.Standstill{}, err
+		return nil, galera.Standstill{}, err
 	}
 	at := intent.Resource(root, id)
 	if at == nil {
-		return galera.Standstill{}, face.Failf(face.NoSuch, "there is no resource %q\n  remedy: \"mainstay status\" lists them", id)
+		return nil, galera.Standstill{}, face.Failf(face.NoSuch, "there is no resource %q\n  remedy: \"mainstay status\" lists them", id)
 	}
 	s, waits := galera.Of(root, cmp.Or(at.Elem.Child("primitive"), at.Elem))
 	if !waits {
-		return s, face.Failf(face.Error, "%s is no Galera cluster that waits for a member\n  remedy: \"mainstay explain %[1]s\" says what it does", id)
+		return nil, s, face.Failf(face.Error, "%s is no Galera cluster that waits for a member\n  remedy: \"mainstay explain %[1]s\" says what it does", id)
 	}
-	return s, nil
+	return root, s, nil
 }
 
-// approve has a member found the cluster, unless another came while the operator thought.
-func (a *app) approve(ctx context.Context, seen galera.Standstill, founder galera.Member) error {
-	if now, err := a.standstill(ctx, seen.Resource); err != nil {
-		return err
-	} else if !slices.Equal(now.Data, seen.Data) {
-		return face.Failf(face.Unsafe, "nothing was started, because the members of %s changed meanwhile\n  remedy: run the command again", seen.Resource)
-	}
-	if seen.Promotable { // our own agent has such a node copy the data anew
-		if err := a.banAll(ctx, seen.Resource, seen.Missing); err != nil {
-			return err
-		}
-	}
-	for _, x := range seen.Approval(founder) {
-		if err := a.Client().Tell(ctx, ops.SetAttribute{Node: founder.Node, Name: x.Name, Value: x.Value, Sync: true}); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// banAll keeps the clone of a resource from nodes.
-func (a *app) banAll(ctx context.Context, id string, nodes []string) error {
-	root, err := a.CIB(ctx)
+// approve starts the cluster, unless another member came while the operator thought.
+func (a *app) approve(ctx context.Context, seen galera.Standstill) error {
+	root, now, err := a.standstill(ctx, seen.Resource)
 	if err != nil {
 		return err
 	}
-	var edits []cib.Edit
-	for _, n := range nodes {
-		edits = append(edits, intent.Put(root, intent.Ban(movable(intent.Resource(root, id)).Elem.ID(), n, intent.Placing{})))
+	if !slices.Equal(now.Data, seen.Data) {
+		return face.Failf(face.Unsafe, "nothing was started, because the members of %s changed meanwhile\n  remedy: run the command again", seen.Resource)
 	}
-	return a.Edit(ctx, root, edits)
+	return shipped.Bootstrap(ctx, a.Client(), root, now)
 }
 
 func (a *app) galeraHealth() *cobra.Command {

@@ -153,6 +153,20 @@ func TestGaleraBootstrap(t *testing.T) {
 	}
 }
 
+// TestGaleraLimit has a cluster of ocf:heartbeat:galera start by itself without a member that
+// stays away, and not before its time.
+func TestGaleraLimit(t *testing.T) {
+	o := openOrders(t, galera)
+	for _, n := range o.Nodes() {
+		o.run(t, n, "mainstay", "install-agents", "/usr/lib/ocf/resource.d")
+	}
+	o.load(t, "primitive limit ocf:mainstay:galera-limit params master_timeout=20 op monitor interval=2s timeout=30s")
+	o.outage(t, "node3")
+	o.during(t, 10*time.Second, "no server to run", func() bool { return !o.hasProcess("node2", "mariadbd") })
+	o.says(t, 2*time.Minute, "node1", "1 2", `mariadb -N -e "select n from shop.orders" | xargs`)
+	o.says(t, time.Second, "node1", "1", "mainstay configure show | grep -c cli-ban-db-clone-on-node3")
+}
+
 // TestGaleraLeave stops the daemon of a node whose server waits for a missing member. It
 // leaves at once, founds nothing, and the newest row is there when all are back.
 func TestGaleraLeave(t *testing.T) {
