@@ -20,11 +20,10 @@ import (
 
 // Config is what a control needs to know of its node.
 type Config struct {
-	Self      member.NodeID
-	Name      string
-	Nodes     int    // configured members
-	UUID      string // of this run of the daemon; stands in transition keys
-	NodeLimit int    // operations that a node may have under way, 0: no limit
+	Self  member.NodeID
+	Name  string
+	Nodes int    // configured members
+	UUID  string // of this run of the daemon; stands in transition keys
 	// FirstNumber is the number of the first transition.
 	FirstNumber int
 	// Met is told what comes to the graph that is being driven, and how it is with that;
@@ -193,12 +192,12 @@ type Control struct {
 
 // New makes a control. clock measures how long planning takes; it decides nothing.
 func New(cfg Config, clock func() time.Duration) *Control {
-	return &Control{cfg: cfg, state: NotCoordinator, number: cfg.FirstNumber, clock: clock, transit: newTransit(cfg)}
+	return &Control{cfg: cfg, state: NotCoordinator, number: cfg.FirstNumber, clock: clock, transit: newTransit()}
 }
 
 // newTransit makes what drives the graphs of one view.
-func newTransit(cfg Config) *transit.Machine {
-	return transit.New(transit.Config{NodeLimit: cfg.NodeLimit, LeaveLast: true, LookFirst: true, HandOverLast: true})
+func newTransit() *transit.Machine {
+	return transit.New(transit.Config{LeaveLast: true, LookFirst: true, HandOverLast: true})
 }
 
 // State tells what the control is about.
@@ -291,7 +290,7 @@ func (c *Control) leave() {
 // giveUp ends the transition whatever is under way.
 func (c *Control) giveUp(why string) {
 	c.emit(Ended{Number: c.number, Outcome: transit.Aborted, Reason: why, Failed: c.failed, At: c.now.Wall})
-	c.transit, c.late = newTransit(c.cfg), 0
+	c.transit, c.late = newTransit(), 0
 }
 
 func (c *Control) synced(in Synced) {
@@ -349,6 +348,7 @@ func (c *Control) want(why string) {
 }
 
 func (c *Control) tick() {
+	c.spareQueued()
 	c.run(transit.Tick{})
 	if c.settle != 0 && c.now.Mono >= c.settle {
 		c.patience()

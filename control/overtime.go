@@ -1,10 +1,8 @@
 package control
 
 import (
-	"strconv"
 	"time"
 
-	"mainstay/agent"
 	"mainstay/graph"
 	"mainstay/sched"
 	"mainstay/transit"
@@ -35,7 +33,7 @@ func (c *Control) overtake() {
 		}
 	}
 	res := c.planner.Schedule(sched.Input{CIB: sched.Unreached(c.input()), Now: c.now.Wall, Unproven: c.unproven})
-	for _, e := range newTransit(c.cfg).Step(c.now.Mono, transit.Start{Graph: res.Graph}) {
+	for _, e := range newTransit().Step(c.now.Mono, transit.Start{Graph: res.Graph}) {
 		if d, ok := e.(transit.Dispatch); ok && !concerned(busy, d.Action) {
 			c.rounds.unfinished()
 			c.giveUp("something else is to be done")
@@ -56,16 +54,7 @@ func concerned(busy []*graph.Action, a *graph.Action) bool {
 	return false
 }
 
-// underWay tells whether an action is a start or stop that has begun, by its record.
+// underWay tells whether an action is a start or stop that has begun.
 func (c *Control) underWay(a *graph.Action) bool {
-	if a.Kind != graph.Resource || a.Rsc == nil || a.Task != "start" && a.Task != "stop" {
-		return false
-	}
-	key := Key{a.ID, c.number, target(a), c.cfg.UUID}.String()
-	for op := range historyOf(c.root, a.Node, a.Rsc.ID).Named("lrm_rsc_op") {
-		if op.Get("transition-key") == key && op.Get("op-status") == strconv.Itoa(int(agent.Pending)) {
-			return true
-		}
-	}
-	return false
+	return a.Kind == graph.Resource && a.Rsc != nil && (a.Task == "start" || a.Task == "stop") && c.begun(a)
 }

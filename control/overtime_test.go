@@ -7,6 +7,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/graph"
 	"mainstay/replica"
 )
 
@@ -15,13 +16,7 @@ func starting(t *testing.T) (s *stage, start Order) {
 	t.Helper()
 	s = newStage(t, "", "")
 	s.sync(false, 1, 2)
-	s.obey(func(o Order) bool {
-		if o.Action.Key == "db_start_0" {
-			start = o
-		}
-		return o.Action.Key == "db_start_0"
-	})
-	if start.Action == nil || s.c.State() != Transition {
+	if start = s.take("db_start_0"); s.c.State() != Transition {
 		t.Fatalf("db is not started: %s", s.c.State())
 	}
 	s.answer(start, agent.Pending, agent.Unknown)
@@ -93,5 +88,81 @@ func TestProbesAreWaitedFor(t *testing.T) {
 	}
 	if got := s.orders(); len(got) > 0 || s.c.State() != Aborting {
 		t.Errorf("%s, %v", s.c.State(), got)
+	}
+}
+
+// take returns the order for an action, after all others were carried out.
+func (s *stage) take(key string) (order Order) {
+	s.t.Helper()
+	s.obey(func(o Order) bool {
+		if o.Action.Key == key {
+			order = o
+		}
+		return o.Action.Key == key
+	})
+	if order.Action == nil {
+		s.t.Fatalf("%s is not ordered", key)
+	}
+	return order
+}
+
+// TestQueuedIsNotUnanswered: a node runs a few operations at a time. One that waits there behind
+// others has its whole time from when it begins; a stop that counted as failed would have the node fenced.
+func TestQueuedIsNotUnanswered(t *testing.T) {
+	s := running(t, "", "")
+	s.add("web")
+	start := s.take("web_start_0")
+	other := start
+	other.Action, other.Key = &graph.Action{Key: "slow_start_0", Task: "start", Rsc: &graph.Rsc{ID: "slow", Class: "ocf", Provider: "sim", Type: "Dummy"}}, Key{UUID: "before"}
+	s.answer(other, agent.Pending, agent.Unknown)
+	failed := func(after time.Duration) bool {
+		s.wait(after)
+		return historyOf(s.root, start.Node, "web").ChildID("lrm_rsc_op", "web_last_failure_0") != nil
+	}
+	if failed(2*time.Minute) || failed(70*time.Second) {
+		t.Fatal("it is given up in the queue")
+	}
+	s.answer(start, agent.Pending, agent.Unknown)
+	if failed(70 * time.Second) {
+		t.Fatal("the time in the queue counts")
+	}
+	if !failed(20 * time.Second) {
+		t.Error("it is waited for beyond its time")
+	}
+}
+
+// TestSilentNodeIsNotWaitedFor: where nothing is under way, nothing holds an order up.
+func TestSilentNodeIsNotWaitedFor(t *testing.T) {
+	s := running(t, "", "")
+	s.add("web")
+	start := s.take("web_start_0")
+	if s.wait(2 * time.Minute); historyOf(s.root, start.Node, "web").ChildID("lrm_rsc_op", "web_last_failure_0") == nil {
+		t.Error("it is still waited for")
+	}
+}
+
+// TestStuckNodeIsGivenUp: an operation that never ends is no excuse for the stop behind it.
+func TestStuckNodeIsGivenUp(t *testing.T) {
+	s, start := starting(t)
+	s.wait(2 * time.Minute)
+	s.wait(time.Second)
+	s.take("db_stop_0")
+	s.wait(2 * time.Minute)
+	if got := historyOf(s.root, start.Node, "db").ChildID("lrm_rsc_op", "db_last_failure_0").Get("operation"); got != "stop" {
+		t.Errorf("the last failure is of %q", got)
+	}
+}
+
+// TestRecoveryIsNotRepeated: the start of a resource that had failed is overtaken. The
+// resource is not stopped for that failure a second time.
+func TestRecoveryIsNotRepeated(t *testing.T) {
+	s := running(t, "", "")
+	s.monitorFails(s.owner())
+	s.answer(s.take("db_start_0"), agent.Pending, agent.Unknown)
+	s.add("web")
+	s.wait(overtime)
+	done := strings.Join(s.obey(func(o Order) bool { return o.Action.Key == "db_start_0" }), ", ")
+	if !strings.Contains(done, "web_start_0") || strings.Contains(done, "db_stop_0") {
+		t.Errorf("while db starts, this was done: %s", done)
 	}
 }

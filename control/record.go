@@ -138,9 +138,14 @@ func transient(root *cib.Elem, node, name string) string {
 	return value
 }
 
+const unanswered = "the node did not answer"
+
+// lost tells whether a record is one of lostRecord.
+func lost(op *cib.Elem) bool { return op.Get("exit-reason") == unanswered }
+
 // lostRecord is the record of an operation that a node did not answer.
 func lostRecord(a *graph.Action, key Key, wall int64) replica.Record {
-	return recordOf(a, "_last_failure_0", key.String(), wall, agent.Result{Status: agent.TimedOut, RC: agent.GenericError, Reason: "the node did not answer"})
+	return recordOf(a, "_last_failure_0", key.String(), wall, agent.Result{Status: agent.TimedOut, RC: agent.GenericError, Reason: unanswered})
 }
 
 // Ordered is the record of an operation that may have begun. It has no time, so that all

@@ -16,7 +16,7 @@ type Config struct {
 	NodeID   string // id of the node's <lrm> element: the decimal node id
 	NodeName string // on_node of the records
 	// Parallel is how many ordered operations may run at once on this node
-	// (node-action-limit, else twice the number of cores). 0 means 2.
+	// (twice the number of cores). 0 means 2.
 	Parallel int
 }
 

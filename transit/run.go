@@ -98,6 +98,10 @@ func (r *run) take(in Input) {
 		if i, ok := r.byID[in.Action]; ok && in.Status != agent.Pending {
 			r.completed(i, in.Status, in.RC)
 		}
+	case Prolonged:
+		if i, ok := r.byID[in.Action]; ok && r.steps[i].state == underway {
+			r.allow(i)
+		}
 	case Fenced:
 		r.fenced(in)
 	case Lost:
@@ -146,13 +150,15 @@ func (r *run) begin(i int) {
 		r.settle(i, done)
 		return
 	}
-	timeout := timeoutOf(a)
 	s.state = underway
-	s.deadline = r.now + timeout + r.delay
+	r.allow(i)
 	r.flying++
 	r.load.add(a, 1)
-	r.out = append(r.out, Dispatch{Action: a, Timeout: timeout})
+	r.out = append(r.out, Dispatch{Action: a, Timeout: timeoutOf(a)})
 }
+
+// allow gives a step its time, from now on.
+func (r *run) allow(i int) { r.steps[i].deadline = r.now + timeoutOf(r.g.Actions[i]) + r.delay }
 
 // completed takes a result in. Results of steps that are not under way are ignored.
 func (r *run) completed(i int, st agent.Status, rc agent.Code) {

@@ -59,6 +59,10 @@ type Completed struct {
 	RC     agent.Code
 }
 
+// Prolonged gives a dispatched action its whole time anew: it still waits in its node's queue,
+// or has only begun now.
+type Prolonged struct{ Action int }
+
 // Fenced is the end of fencing of a node, which ends the graph's fencing
 // action for it if one is under way.
 type Fenced struct {
@@ -83,6 +87,7 @@ type Tick struct{}
 
 func (Start) input()     {}
 func (Completed) input() {}
+func (Prolonged) input() {}
 func (Fenced) input()    {}
 func (Lost) input()      {}
 func (Abort) input()     {}
