@@ -87,6 +87,5 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 		r.finish()
 		m.run = nil
 	}
-	r.known = false
 	return r.out
 }

@@ -7,6 +7,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/graph"
+	"mainstay/heap"
 )
 
 // state is how far one action is.
@@ -27,6 +28,7 @@ type step struct {
 	missing  int   // inputs that have not ended well
 	next     []int // steps that wait for this one
 	deadline time.Duration
+	place    int // among those under way
 }
 
 // run is one graph being driven.
@@ -38,14 +40,12 @@ type run struct {
 	byID    map[int]int   // action id → index
 	sweep   sweep
 	load    load
-	flying  int // steps under way
-	abort   int // highest abort priority, 0 if none
+	flying  *heap.Heap[*step] // steps under way, by their deadlines
+	abort   int               // highest abort priority, 0 if none
 	why     string
 	failing int // steps that ended badly, allowed or not
 	now     time.Duration
 	out     []Effect
-	due     time.Duration // the earliest deadline, 0 if none, …
-	known   bool          // … if it was worked out since the last step
 }
 
 // newRun checks the graph's references and makes everything that waits for
@@ -53,6 +53,7 @@ type run struct {
 // inputs that the graph does not contain are refused.
 func newRun(cfg Config, g *graph.Graph) (*run, error) {
 	r := &run{cfg: cfg, g: g, sweep: newSweep(), steps: make([]step, len(g.Actions)), byID: make(map[int]int, len(g.Actions))}
+	r.flying = heap.New(func(a, b *step) bool { return a.deadline < b.deadline }, func(s *step, place int) { s.place = place })
 	for i, a := range g.Actions {
 		if _, dup := r.byID[a.ID]; dup {
 			return nil, fmt.Errorf("action %d stands twice in the graph", a.ID)
@@ -100,6 +101,7 @@ func (r *run) take(in Input) {
 		}
 	case Prolonged:
 		if i, ok := r.byID[in.Action]; ok && r.steps[i].state == underway {
+			r.flying.Remove(r.steps[i].place)
 			r.allow(i)
 		}
 	case Fenced:
@@ -120,7 +122,7 @@ func (r *run) take(in Input) {
 // advance dispatches what is ready, in graph order, as far as the limits allow.
 func (r *run) advance() {
 	r.sweep.release()
-	for !r.cfg.OneByOne || r.flying == 0 {
+	for !r.cfg.OneByOne || r.flying.Len() == 0 {
 		i, ok := r.sweep.take(r.judge)
 		if !ok {
 			return
@@ -152,13 +154,15 @@ func (r *run) begin(i int) {
 	}
 	s.state = underway
 	r.allow(i)
-	r.flying++
 	r.load.add(a, 1)
 	r.out = append(r.out, Dispatch{Action: a, Timeout: timeoutOf(a)})
 }
 
 // allow gives a step its time, from now on.
-func (r *run) allow(i int) { r.steps[i].deadline = r.now + timeoutOf(r.g.Actions[i]) + r.delay }
+func (r *run) allow(i int) {
+	r.steps[i].deadline = r.now + timeoutOf(r.g.Actions[i]) + r.delay
+	r.flying.Push(&r.steps[i])
+}
 
 // completed takes a result in. Results of steps that are not under way are ignored.
 func (r *run) completed(i int, st agent.Status, rc agent.Code) {
@@ -190,7 +194,7 @@ func (r *run) fail(i int, f Failed) {
 
 // land ends a step that was under way.
 func (r *run) land(i int, to state) {
-	r.flying--
+	r.flying.Remove(r.steps[i].place)
 	r.load.add(r.g.Actions[i], -1)
 	r.settle(i, to)
 }
@@ -198,7 +202,6 @@ func (r *run) land(i int, to state) {
 // settle gives a step its last state and tells those that wait for it.
 func (r *run) settle(i int, to state) {
 	r.steps[i].state = to
-	r.steps[i].deadline = 0
 	for _, j := range r.steps[i].next {
 		n := &r.steps[j]
 		if n.state != waiting {
@@ -266,6 +269,9 @@ func (r *run) lost(node string) {
 
 // expire fails what nobody answered in time.
 func (r *run) expire() {
+	if r.earliest() > r.now {
+		return
+	}
 	for i := range r.steps {
 		s := &r.steps[i]
 		if s.state != underway || s.deadline > r.now {
@@ -279,28 +285,16 @@ func (r *run) expire() {
 	}
 }
 
-// earliest is the earliest deadline, 0 if none. A daemon asks for it after every
-// packet, whoever only plays a graph never does: it is worked out when it is asked for.
+// earliest is the earliest deadline, 0 if none.
 func (r *run) earliest() time.Duration {
-	if !r.known {
-		r.due, r.known = r.wake(), true
+	if r.ended() {
+		return 0
 	}
-	return r.due
-}
-
-// wake works out the earliest deadline, 0 if none.
-func (r *run) wake() time.Duration {
-	var w time.Duration
-	for i := range r.steps {
-		if d := r.steps[i].deadline; d > 0 && (w == 0 || d < w) {
-			w = d
-		}
-	}
-	return w
+	return r.flying.First().deadline
 }
 
 // ended tells whether nothing is under way and nothing more may begin.
-func (r *run) ended() bool { return r.flying == 0 }
+func (r *run) ended() bool { return r.flying.Len() == 0 }
 
 // finish says how the graph ended. Nothing is under way, so no limit holds
 // anything back: what waits now was left out by the abort, or can never run.
