@@ -96,6 +96,8 @@ func sort(list []servers.Server, chosen choice, since, now time.Time) (move []se
 		case strings.HasPrefix(s.TaskState, "rebuild"):
 			p.Under++
 		case !chosen.has(s): // as its owner wants it
+		case s.VmState == "stopped" && properties(s)[tolerance] != nil:
+			// A pair runs it. Nova would boot a fresh copy with the pair's addresses, and stop it only then.
 		case !slices.Contains([]string{"active", "stopped", "error"}, s.VmState):
 			p.leave(s, "Nova does not evacuate what is "+s.VmState)
 		case tried && now.Sub(since) > enough:
@@ -153,8 +155,13 @@ func (c choice) has(s servers.Server) bool {
 	if !c.flavors && len(c.images) == 0 {
 		return true
 	}
-	specs, _ := s.Flavor["extra_specs"].(map[string]any)
-	marked, _ := specs[Evacuable].(string)
+	marked, _ := properties(s)[Evacuable].(string)
 	image, _ := s.Image["id"].(string) // none if it started from a volume
 	return strings.EqualFold(marked, "true") || slices.Contains(c.images, image)
+}
+
+// properties are those of an instance's flavor.
+func properties(s servers.Server) map[string]any {
+	specs, _ := s.Flavor["extra_specs"].(map[string]any)
+	return specs
 }

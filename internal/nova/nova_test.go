@@ -118,6 +118,17 @@ func TestEvacuable(t *testing.T) {
 	}
 }
 
+// Nova's stopped copy of an instance that a pair runs stays where it is. One that is not paired yet moves.
+func TestPairedStays(t *testing.T) {
+	c := novatest.New(2, "compute1", "compute2")
+	c.Hosts["compute1"].Off = true
+	c.Instances[0].Flavor, c.Instances[0].State, c.Instances[1].Flavor = "ft", "stopped", "ft"
+	cloud := open(t, c)
+	if p, err := cloud.Evacuate(t.Context(), host(t, cloud, "compute1"), time.Now()); p.Begun != 1 || len(p.Left) > 0 || err != nil || c.Instances[0].Host != "compute1" {
+		t.Errorf("%+v, %v; the paired one is on %s", p, err, c.Instances[0].Host)
+	}
+}
+
 // One instance that Nova cannot evacuate holds up neither the others nor, for ever, its host.
 func TestRefused(t *testing.T) {
 	c := novatest.New(2, "compute1", "compute2")

@@ -13,7 +13,10 @@ import (
 // PairPrefix and an instance's id name the resource that runs it on a pair of hosts.
 const PairPrefix = "ft-"
 
-// Tolerant is an instance whose flavor has the property ft:enabled, with any value.
+// tolerance is the property of a flavor that asks for a pair, with any value.
+const tolerance = "ft:enabled"
+
+// Tolerant is an instance whose flavor has that property.
 type Tolerant struct {
 	ID, Host     string
 	State        string // Nova's; "" while a task is under way
@@ -48,7 +51,7 @@ func (c *Cloud) Tolerant(ctx context.Context) ([]Tolerant, error) {
 	}
 	var out []Tolerant
 	for _, s := range list {
-		if _, ok := s.Flavor.Specs["ft:enabled"]; !ok {
+		if _, ok := s.Flavor.Specs[tolerance]; !ok {
 			continue
 		}
 		t := Tolerant{ID: s.ID, Host: s.Host, Memory: s.Flavor.RAM, CPUs: s.Flavor.VCPUs}
