@@ -197,10 +197,10 @@ sites: ## two clusters that are 40 ms apart share tickets, and members with boot
 	@$(MAKE) --no-print-directory e2e E2E='$(SITES)'
 
 .PHONY: openstack
-openstack: build ## what clients of an OpenStack control plane notice of faults, as a table: ROUNDS=n power losses of all nodes, FAULTS=pattern (needs root, 12 GiB, an hour)
-	@./.ci/deps $(CLOUD)
-	@echo "== Galera, a control plane of one file, one with Nova, and Masakari's host monitor"
-	go test -tags e2e,openstack -count=1 -timeout 3h -v ./test/e2e -run '^Test(GaleraBootstrap|GaleraLeave|GaleraLimit|GaleraPowerFailures|CloudFile|FullCloud|CatalogueUnanswered|Masakari)$$' -program $(CURDIR)/bin/mainstay -rounds $(ROUNDS)
+openstack: build bin/kernel ## what clients of an OpenStack control plane notice of faults, as a table: ROUNDS=n power losses of all nodes, FAULTS=pattern (needs root, 12 GiB, an hour)
+	@./.ci/deps $(CLOUD) qemu-utils cpio
+	@echo "== Galera, a control plane of one file, one with Nova, one with a protected instance, and Masakari's host monitor"
+	go test -tags e2e,openstack,colo -count=1 -timeout 3h -v ./test/e2e -run '^Test(GaleraBootstrap|GaleraLeave|GaleraLimit|GaleraPowerFailures|CloudFile|FullCloud|PairedCloud|CatalogueUnanswered|Masakari)$$' -program $(CURDIR)/bin/mainstay -kernel $(CURDIR)/bin/kernel -rounds $(ROUNDS)
 	@echo "== an OpenStack control plane on three nodes"
 	go test -tags e2e -count=1 -timeout 3h -v ./test/e2e -run 'TestCloud$$' -program $(CURDIR)/bin/mainstay -rounds $(ROUNDS) $(if $(FAULTS),-faults '$(FAULTS)')
 
@@ -210,13 +210,15 @@ machines: build ## DRBD, watchdogs and sbd on whole machines in QEMU, then make 
 	go test -tags e2e,machines -count=1 -timeout 24h -v ./test/e2e -run '$(or $(E2E),^Test(Machines|Watchdog|SbdWatchdog|DRBD))' -program $(CURDIR)/bin/mainstay -cuts $(CUTS)
 	$(if $(E2E),,@$(MAKE) --no-print-directory colo)
 
+bin/kernel:
+	@echo "== Debian's kernel for a guest, unpacked into $@"
+	@set -e; mkdir -p bin; cd bin; apt-get download $$(apt-cache depends linux-image-amd64 | awk '/Depends/ { print $$2 }'); \
+	  dpkg-deb -x linux-image-*.deb kernel.new; rm linux-image-*.deb; mv kernel.new kernel
+
 DEATHS ?= 50
 .PHONY: colo
-colo: build ## a guest under QEMU's COLO lives through DEATHS=n of its host and other faults, also behind Nova's API (needs root, 20 minutes); SEEDS=n simulated ones first
+colo: build bin/kernel ## a guest under QEMU's COLO lives through DEATHS=n of its host and other faults, also behind Nova's API (needs root, 20 minutes); SEEDS=n simulated ones first
 	@./.ci/deps qemu-utils cpio python3-novaclient
-	@test -d bin/kernel || { echo "== Debian's kernel for the guest, unpacked into bin/kernel"; set -e; cd bin; \
-	  apt-get download $$(apt-cache depends linux-image-amd64 | awk '/Depends/ { print $$2 }'); \
-	  dpkg-deb -x linux-image-*.deb kernel.new; rm linux-image-*.deb; mv kernel.new kernel; }
 	@echo "== virtual machines that survive their host"
 	go test -count=1 -timeout 24h -run '^TestGuest(Survives|HasOneSurvivor)$$' ./internal/sim -seeds $(SEEDS) $(if $(SEED),-seed $(SEED))
 	go test -tags e2e,colo -count=1 -timeout 2h -v ./test/e2e -run '$(or $(E2E),^TestColo)' -program $(CURDIR)/bin/mainstay -kernel $(CURDIR)/bin/kernel -deaths $(DEATHS)

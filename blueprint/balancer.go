@@ -79,6 +79,9 @@ defaults openstack
 			if port.unit != "" { // one worker is left for checks: else all servers count as dead when there is most to do
 				limit = fmt.Sprintf(" maxconn %d", s.workers()-1)
 			}
+			if port.name == "nova" && s.Has(front) {
+				port.number = frontPort
+			}
 			for _, n := range s.Nodes {
 				fmt.Fprintf(&b, "  server %s %s:%d%s\n", n.Name, n.Address, port.number, limit)
 			}

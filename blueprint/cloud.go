@@ -135,7 +135,10 @@ func (r *reader) whole(seen map[string]int) {
 		c.Public = c.Address
 	}
 	if len(c.Services) == 0 {
-		c.Services = usual()
+		c.Services = slices.DeleteFunc(serviceNames(), func(s string) bool { return s == front })
+	}
+	if c.Passive && c.Has(front) {
+		r.fail(seen["services"], "services", "leave it out, or delete mode: active/passive", "%s needs the balancer of an active/active cloud", front)
 	}
 	if seen["address"] == 0 {
 		r.fail(0, "address", "add a line such as address: 10.0.0.100/24", "the virtual address is missing")
@@ -273,7 +276,7 @@ func (r *reader) disk(p conf.Pair, resource string) Disk {
 }
 
 func (r *reader) services(p conf.Pair) {
-	all := usual()
+	all := serviceNames()
 	asked := strings.Fields(strings.ReplaceAll(p.Value, ",", " "))
 	for _, s := range asked {
 		if !slices.Contains(all, s) {

@@ -27,6 +27,7 @@ func clouds(t *testing.T) map[string]*Cloud {
 		"example": Example,
 		"passive": passive,
 		"small":   Example + "services: keystone, glance\n",
+		"front":   Example + "services: keystone glance placement neutron nova nova-front\n",
 		"public":  Example + "public: 203.0.113.5/24 cloud.example.org\nqueues: mirrored\nregion: eu-1\nimages: /srv/images/\n",
 	} {
 		c, problems := Parse([]byte(text), name)
@@ -54,6 +55,7 @@ func TestParse(t *testing.T) {
 
 func TestParseComplains(t *testing.T) {
 	for text, want := range map[string]string{
+		passive + "services: keystone nova-front": "needs the balancer",
 		"":                                                "the virtual address is missing",
 		"address: 10.0.0.1/24\n":                          "there is no node",
 		Example + "adress: 10.0.0.1/24\n":                 "adress: unknown key; the keys are address",

@@ -120,10 +120,13 @@ func (w *writer) active() {
 	}
 	for _, s := range c.chosen() {
 		for _, agent := range s.agents {
-			if agent == single {
+			switch agent {
+			case single:
 				w.alone(agent, "ocf:openstack:"+agent+" "+slow)
 				w.all = append(w.all, agent)
-			} else {
+			case front:
+				w.everywhere(agent, "systemd:"+frontUnit+" "+quick)
+			default:
 				w.everywhere(agent, "ocf:openstack:"+agent+" "+slow)
 			}
 			w.apis = append(w.apis, w.all[len(w.all)-1])

@@ -56,6 +56,11 @@ func nova(s *site) []File {
 	return append(s.uwsgi("nova"), f, lines("/etc/default/nova-consoleproxy", "root:root", 0o644, "=", in("", "NOVA_CONSOLE_PROXY_TYPE", "novnc")))
 }
 
+func novaFront(s *site) []File {
+	return []File{lines("/etc/default/"+frontUnit, "root:root", 0o644, "=", in("",
+		"NOVA", fmt.Sprintf("http://%s:8774", s.listens()), "KEYSTONE", s.inner(5000)+"/v3", "OPTIONS", fmt.Sprintf("--listen=%s:%d", s.listens(), frontPort)))}
+}
+
 func neutron(s *site) []File {
 	agents := min(len(s.Nodes), 2)
 	const plugins = "/etc/neutron/plugins/ml2/"

@@ -75,6 +75,7 @@ func services() []service {
 			agents: []string{"nova-api", "nova-api-metadata", "nova-conductor", "nova-scheduler", "nova-novncproxy"},
 			ports: []port{{"nova", 8774, "/", "nova-api", closing}, {"nova-metadata", 8775, "/", "nova-api-metadata", closing},
 				{name: "nova-console", number: 6080}}, files: nova},
+		{name: front, needs: []string{"nova"}, agents: []string{front}, files: novaFront},
 		{name: "cinder", needs: []string{"glance"}, databases: []string{"cinder"}, catalogue: "volumev3", path: "/v3/%(project_id)s",
 			agents: []string{"cinder-api", "cinder-scheduler", "cinder-volume"},
 			ports:  []port{{"cinder", 8776, "/healthcheck", "cinder-api", ""}}, files: cinder},
@@ -84,8 +85,16 @@ func services() []service {
 	}
 }
 
-// usual are the names of all services.
-func usual() []string {
+// front is the service that adds fault-tolerant instances to Nova's API. It is Mainstay's own,
+// and only a cloud that names it has it. The balancer then asks it in Nova's place.
+const (
+	front     = "nova-front"
+	frontUnit = "mainstay-nova-front"
+	frontPort = 8773
+)
+
+// serviceNames are those of all services.
+func serviceNames() []string {
 	var out []string
 	for _, s := range services() {
 		out = append(out, s.name)

@@ -189,6 +189,9 @@ func (c *Cloud) Packages() []string {
 		out = append(out, "drbd-utils")
 	}
 	for _, p := range c.chosen() {
+		if p.name == front {
+			continue
+		}
 		for _, a := range p.agents {
 			out = append(out, cmp.Or(map[string]string{"horizon": "openstack-dashboard-apache", "nova-novncproxy": "nova-consoleproxy", "nova-api-metadata": "nova-api"}[a], a))
 		}
@@ -210,6 +213,8 @@ func (c *Cloud) Units() []string {
 				out = append(out, "neutron-api", "neutron-rpc-server")
 			case "horizon":
 				out = append(out, "apache2")
+			case front:
+				out = append(out, frontUnit)
 			default:
 				out = append(out, a)
 			}

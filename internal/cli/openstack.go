@@ -109,6 +109,9 @@ func (a *app) openstackApply() *cobra.Command {
 
 // next tells what is left to do after apply.
 func (a *app) next(file string, s *cloudSite, stale []string) {
+	waits := func(step blueprint.Step) bool {
+		return slices.ContainsFunc(step.Start, func(id string) bool { return !s.runs(id) })
+	}
 	var running []string
 	for _, id := range stale {
 		if s.runs(id) {
@@ -121,7 +124,7 @@ func (a *app) next(file string, s *cloudSite, stale []string) {
 	for _, id := range running {
 		a.Printf("  mainstay resource restart %s\n", id)
 	}
-	if !s.runs("vip") {
+	if slices.ContainsFunc(s.cloud.Setup(s.secrets), waits) {
 		a.Printf("when every node has its files: mainstay openstack setup %s\n", file)
 	}
 }

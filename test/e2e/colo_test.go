@@ -42,6 +42,12 @@ start) touch /run/bridged; ip link show guests && exit; set -e
 esac
 `
 
+func (g *rig) installBridge(t *testing.T, node string) {
+	t.Helper()
+	g.put(t, node, "/usr/lib/ocf/resource.d/playground/bridge", bridgeAgent)
+	g.sh(t, node, "chmod +x /usr/lib/ocf/resource.d/playground/bridge; mainstay install-agents /usr/lib/ocf/resource.d")
+}
+
 const bridges = `
 primitive bridge ocf:playground:bridge
 clone bridges bridge meta interleave=true
@@ -53,8 +59,7 @@ const guestHost = "bridge=guests network=10.107.2.0/24 binary=/srv/san/qemu acce
 // protectedGuest is a guest under ocf:mainstay:colo on three hosts.
 var protectedGuest = site{
 	prepare: func(t *testing.T, g *rig, node string) {
-		g.put(t, node, "/usr/lib/ocf/resource.d/playground/bridge", bridgeAgent)
-		g.sh(t, node, "chmod +x /usr/lib/ocf/resource.d/playground/bridge; mainstay install-agents /usr/lib/ocf/resource.d")
+		g.installBridge(t, node)
 		if node == "node2" {
 			g.makeGuest(t)
 			g.sh(t, node, "mkdir /var/lib/guests; qemu-img create -f qcow2 /var/lib/guests/vm.qcow2 16M")
