@@ -41,7 +41,7 @@ func (s *site) balancer() string {
 defaults openstack
   log global
   option dontlognull
-  option redispatch
+  option redispatch 1
   retries 3
   maxconn 4000
   timeout connect 5s

@@ -17,7 +17,7 @@ func databaseFiles(s *site) []File {
 			"wsrep_node_name", s.node.Name, "wsrep_node_address", s.node.Address.String(),
 			"wsrep_sst_method", "rsync", "wsrep_sst_donor", s.donors(),
 			// A silent member holds up every commit until the others give it up.
-			"wsrep_provider_options", "evs.keepalive_period=PT0.3S; evs.inactive_check_period=PT0.1S; evs.suspect_timeout=PT1.5S; evs.join_retrans_period=PT0.3S; evs.inactive_timeout=PT5S",
+			"wsrep_provider_options", "evs.keepalive_period=PT0.2S; evs.inactive_check_period=PT0.1S; evs.suspect_timeout=PT1S; evs.join_retrans_period=PT0.2S; evs.inactive_timeout=PT5S",
 			"default_storage_engine", "InnoDB", "binlog_format", "ROW", "innodb_autoinc_lock_mode", "2")...)
 	}
 	out := []File{lines("/etc/mysql/mariadb.conf.d/90-openstack.cnf", "root:root", 0o644, " = ", own)}

@@ -181,14 +181,15 @@ func (s *site) caches() []string {
 func (s *site) cache() string { return s.listens() + ":11211" }
 
 // shared is a cache of what may change: the nodes have to have the same one. A dead member
-// is given up soon, and not asked again for a while.
+// is given up soon, since each of Keystone's eight caches waits for it by itself, and is not
+// asked again for a while.
 func (s *site) shared() []setting {
 	var all []string
 	for _, a := range s.caches() {
 		all = append(all, a+":11211")
 	}
 	return in("cache", "enabled", "true", "backend", "oslo_cache.memcache_pool", "memcache_servers", strings.Join(all, ","),
-		"memcache_socket_timeout", "0.3", "memcache_dead_retry", "30")
+		"memcache_socket_timeout", "0.1", "memcache_dead_retry", "30")
 }
 
 // login has a service log in to others as a user.

@@ -110,8 +110,9 @@ func (o Options) cloudOptions() (Options, error) {
 // cloudTimeout bounds the first start: on a small machine, services in Python start slowly.
 const cloudTimeout = time.Hour
 
-// cloudFencing is what the cluster has before the cloud is applied.
-const cloudFencing = "primitive power stonith:fence_playground op monitor interval=60s timeout=20s\nrsc_defaults resource-stickiness=100\n"
+// cloudFencing is what the cluster has before the cloud is applied. Built-in agents are the
+// default of clusters that "mainstay init" makes.
+const cloudFencing = "primitive power stonith:fence_playground op monitor interval=60s timeout=20s\nrsc_defaults resource-stickiness=100 built-in=true\n"
 
 // raiseCloud brings the control plane up on the nodes of a cluster that has formed, the way
 // of docs/openstack.md.

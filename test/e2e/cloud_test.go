@@ -39,6 +39,7 @@ type controlPlane struct {
 	token  string // from before all faults
 	tokens *playground.Asker
 	lists  *playground.Asker
+	probe  *playground.Probe
 	posted int // messages that the broker has confirmed, numbered from 1
 
 	work   sync.WaitGroup
@@ -66,6 +67,10 @@ func raise(t *testing.T) *controlPlane {
 	t.Cleanup(p.tokens.Stop)
 	p.lists = playground.StartAsker(*askStep, func(ctx context.Context) error { return p.cloud.List(ctx, p.token) })
 	t.Cleanup(p.lists.Stop)
+	if p.probe, err = g.StartProbe(playground.Networks()[0], playground.CloudAddress(), 5*time.Millisecond); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(p.probe.Stop)
 	ctx, stop := context.WithCancel(context.Background())
 	p.work.Go(func() { p.upload(ctx) })
 	t.Cleanup(func() { stop(); p.work.Wait() })
@@ -195,7 +200,8 @@ func (p *controlPlane) measure(t *testing.T, x trouble) {
 		}
 	}
 	rows = max(rows, time.Since(last))
-	fmt.Printf("%-44s %7.2f s %7.2f s %7.2f s %5d %5d   load %s\n", x.name, tokens.Wait.Seconds(), lists.Wait.Seconds(), rows.Seconds(), tokens.Failed, lists.Failed, load())
+	address, _ := playground.LongestGap(p.probe.Answers(begin.Add(-50 * time.Millisecond)))
+	fmt.Printf("%-44s %7.2f s %7.2f s %7.2f s %7.2f s %5d %5d   load %s\n", x.name, address.Seconds(), tokens.Wait.Seconds(), lists.Wait.Seconds(), rows.Seconds(), tokens.Failed, lists.Failed, load())
 	if *verbose {
 		for _, a := range []playground.Service{tokens, lists} {
 			fmt.Printf("    longest wait from %.2f s on; last error: %v\n", a.From.Sub(begin).Seconds(), a.Last)
@@ -207,7 +213,7 @@ func (p *controlPlane) measure(t *testing.T, x trouble) {
 func TestCloud(t *testing.T) {
 	p := raise(t)
 	p.served(t)
-	fmt.Printf("%-44s %9s %9s %9s %11s\n", "", "token", "images", "rows", "failed")
+	fmt.Printf("%-44s %9s %9s %9s %9s %11s\n", "", "address", "token", "images", "rows", "failed")
 	pick := regexp.MustCompile(*faults)
 	for _, x := range troubles() {
 		if pick.MatchString(x.name) {
