@@ -112,14 +112,15 @@ func (e *Engine) keep(t *Transition) {
 		cib.Attr{Name: "outcome", Value: t.Outcome},
 		cib.Attr{Name: "coordinator", Value: e.name},
 		cib.Attr{Name: "failed", Value: strings.Join(t.Failed, failedSeparator)},
-	).Append(t.Input)
+	)
+	kids := []*cib.Elem{t.Input}
 	for _, a := range t.Graph.Actions {
 		if a.Kind != graph.Pseudo {
-			doc = doc.Append(cib.New("action", cib.Attr{Name: "key", Value: a.Key},
+			kids = append(kids, cib.Draft("action", cib.Attr{Name: "key", Value: a.Key},
 				cib.Attr{Name: "node", Value: a.Node}, cib.Attr{Name: "reason", Value: a.Reason}))
 		}
 	}
-	e.emit(Write{Name: PastFile(t.Number), Data: doc.AppendXML(nil, false), Derived: true})
+	e.emit(Write{Name: PastFile(t.Number), Data: doc.WithKids(kids).AppendXML(nil, false), Derived: true})
 }
 
 // failedSeparator stands between the failed operations in a transition's file.

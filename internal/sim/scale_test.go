@@ -15,7 +15,7 @@ import (
 
 // cloud has members, and remote nodes with five services each that may also run on the next one.
 func cloud(members, remotes int) Options {
-	o := Options{Nodes: members, Token: time.Second, RebootTime: time.Hour, Forgetful: true, Shared: true, Plain: true}
+	o := Options{Nodes: members, Token: time.Second, RebootTime: time.Hour, Shared: true, Plain: true}
 	var resources, constraints strings.Builder
 	for i := range remotes {
 		name := fmt.Sprint("far", i)
