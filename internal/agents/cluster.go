@@ -35,9 +35,15 @@ func (Tools) Say(ctx context.Context, name, value string) error {
 	return err
 }
 
+// noAttribute is the exit code of attrd_updater for an attribute that no node has.
+const noAttribute = 78
+
 // Said implements Cluster.
 func (Tools) Said(ctx context.Context, name string) (map[string]string, error) {
 	out, err := tool(ctx, "attrd_updater", "-n", name, "-Q", "-A")
+	if exit := new(exec.ExitError); errors.As(err, &exit) && exit.ExitCode() == noAttribute {
+		return nil, nil
+	}
 	said := map[string]string{}
 	for line := range strings.Lines(out) {
 		var attribute, node, value string

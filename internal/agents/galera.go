@@ -159,7 +159,7 @@ func (d *database) elect(ctx context.Context, me string, at galera.Position) (do
 		if err != nil {
 			return do, nil, err
 		}
-		approvals, _ := d.Cluster.Said(ctx, approval) // as a rule there is no such attribute
+		approvals, _ := d.Cluster.Said(ctx, approval) // the next look will do
 		e.Survey, e.Approved, e.Waited = galera.Ask(members, said), approvals[me] == at.String(), time.Since(began)
 		if leaving, _ := d.Cluster.Said(ctx, "shutdown"); leaving[me] != "" && leaving[me] != "0" {
 			return do, nil, errLeaving
