@@ -144,6 +144,7 @@ func Run(ctx context.Context, cfg Config) error {
 	life, end := context.WithCancel(context.Background())
 	defer end()
 	hasten(life, file.conf, cfg.Log)
+	go trim(life)
 	c.keepDisks(life, watch)
 	markBoot(cfg.RunDir, boot)
 	outside.start()

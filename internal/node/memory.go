@@ -1,0 +1,53 @@
+package node
+
+import (
+	"context"
+	"runtime/debug"
+	"runtime/metrics"
+	"time"
+)
+
+// Go lets a heap grow to twice what is in use, and keeps that. A busy daemon needs the room, or
+// it would collect all the time. A large cluster at rest does not, and its memory is locked.
+const (
+	trimEvery = 10 * time.Second
+	trimFrom  = 16 << 20 // bytes of waste that are worth a collection
+)
+
+// heap is what the runtime tells of its memory, in bytes.
+type heap struct {
+	live      uint64 // at the last collection
+	held      uint64 // of the machine's memory
+	allocated uint64 // ever
+}
+
+func readHeap() heap {
+	s := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"},
+		{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/memory/classes/heap/free:bytes"}}
+	metrics.Read(s)
+	return heap{live: s[0].Value.Uint64(), allocated: s[1].Value.Uint64(), held: s[2].Value.Uint64() + s[3].Value.Uint64()}
+}
+
+// wasteful tells whether the heap is much larger than needed, while little was allocated since an earlier look.
+func (h heap) wasteful(before heap) bool {
+	spare := max(h.live/8, trimFrom)
+	return h.allocated-before.allocated < spare && h.held > h.live+spare
+}
+
+// trim gives the machine back what a daemon at rest does not need, until a context ends.
+func trim(ctx context.Context) {
+	tick := time.NewTicker(trimEvery)
+	defer tick.Stop()
+	for before := readHeap(); ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+		now := readHeap()
+		if now.wasteful(before) {
+			debug.FreeOSMemory()
+		}
+		before = now
+	}
+}

@@ -1,0 +1,23 @@
+package node
+
+import "testing"
+
+func TestWasteful(t *testing.T) {
+	const mib = 1 << 20
+	for name, c := range map[string]struct {
+		now  heap
+		want bool
+	}{
+		"large and at rest": {heap{live: 100 * mib, held: 200 * mib, allocated: mib}, true},
+		"large and busy":    {heap{live: 100 * mib, held: 200 * mib, allocated: 500 * mib}, false},
+		"trimmed":           {heap{live: 100 * mib, held: 105 * mib, allocated: mib}, false},
+		"small":             {heap{live: 2 * mib, held: 8 * mib}, false},
+	} {
+		if c.now.wasteful(heap{}) != c.want {
+			t.Errorf("%s: %t", name, !c.want)
+		}
+	}
+	if h := readHeap(); h.held == 0 || h.allocated == 0 {
+		t.Errorf("this process has %+v", h)
+	}
+}
