@@ -106,10 +106,7 @@ func Run(ctx context.Context, cfg Config) error {
 	}
 	defer m.Close()
 	boot, sameBoot := bootOf(cfg.RunDir, m)
-	mark := "MAINSTAY_SOCKET=" + cfg.Socket
-	if n := linux.EndOrphans(mark); n > 0 {
-		cfg.Log.Warn("agents of an earlier daemon were still running and are ended", "count", n)
-	}
+	mark := endOrphans(cfg)
 	watch, err := watchDisks(ctx, cfg, self.Name)
 	if err != nil {
 		return err
@@ -154,6 +151,15 @@ func Run(ctx context.Context, cfg Config) error {
 	c.stop()
 	cfg.Log.Info("node ends", "event", "end", "why", why)
 	return nil
+}
+
+// endOrphans ends the agents of an earlier daemon. It returns the setting of the environment by which it knows them.
+func endOrphans(cfg Config) (mark string) {
+	mark = "MAINSTAY_SOCKET=" + cfg.Socket
+	if n := linux.EndOrphans(mark); n > 0 {
+		cfg.Log.Warn("agents of an earlier daemon were still running and are ended", "count", n)
+	}
+	return mark
 }
 
 // openMachine opens what the node has of its machine, on its own addresses.
