@@ -18,6 +18,7 @@ import (
 //
 //	cluster                     resources as XML, in the input; three nodes n1 n2 n3, all online
 //	is RSC [NODE …]             where the resource is active from now on
+//	refresh                     nothing is known of any resource until the next "is"
 //	set RSC ROLE                somebody gives it a target-role
 //	prefer RSC NODE SCORE       and a place
 //	raw                         a constraint as XML, in the input
@@ -42,9 +43,10 @@ var began = time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC)
 
 // stage is a cluster that does what the stories say.
 type stage struct {
-	t    *testing.T
-	root *cib.Elem
-	at   map[string][]string
+	t       *testing.T
+	root    *cib.Elem
+	at      map[string][]string
+	unknown bool
 }
 
 func (s *stage) do(cmd string, args []string, input string) string {
@@ -58,7 +60,9 @@ func (s *stage) do(cmd string, args []string, input string) string {
 			`<nodes/><resources>` + input + `</resources><constraints/></configuration><status/></cib>`)
 		clear(s.at)
 	case "is":
-		s.at[args[0]] = args[1:]
+		s.at[args[0]], s.unknown = args[1:], false
+	case "refresh":
+		s.unknown = true
 	case "set":
 		edits = intent.SetResource(intent.Resource(s.root, args[0]), intent.Meta, "target-role", args[1]).Edits
 	case "prefer":
@@ -134,7 +138,7 @@ func (s *stage) live() *cib.Elem {
 	for _, n := range []string{"1", "2", "3"} {
 		fmt.Fprintf(&b, `<node_state id="%[1]s" uname="n%[1]s" in_ccm="true" crmd="online" join="member" expected="member"><lrm id="%[1]s"><lrm_resources>`, n)
 		for _, id := range intent.Resources(s.root) {
-			if e := intent.Resource(s.root, id).Elem; e.Name() == "primitive" {
+			if e := intent.Resource(s.root, id).Elem; e.Name() == "primitive" && !s.unknown {
 				s.record(&b, e, "n"+n)
 			}
 		}

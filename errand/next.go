@@ -57,7 +57,7 @@ func next(list []Errand, in Input) []Step {
 		s := Step{Errand: e, Edits: e.end()}
 		reached := false
 		if e.Kind == Restart {
-			reached = s.started(now)
+			reached = s.started(now) && (in.Rest != Busy || over || !probing(in))
 		} else {
 			reached = s.moved(now, in)
 		}
@@ -93,6 +93,16 @@ func (s *Step) started(now *status.Cluster) bool {
 	}
 	s.Why = "it has stopped, and may start again"
 	return true
+}
+
+// probing tells whether the cluster has yet to look where a resource is active.
+func probing(in Input) bool {
+	for _, a := range sched.Schedule(sched.Input{CIB: in.CIB, Now: in.Now}).Graph.Actions {
+		if strings.HasSuffix(a.Key, "_monitor_0") {
+			return true
+		}
+	}
+	return false
 }
 
 // moved says why a move ends, and whether the resource is where it should be. The

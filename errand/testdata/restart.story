@@ -48,6 +48,15 @@ restart db
 ----
 under way: restart of db until 03:09:05
 
+# That its history is gone does not mean that it has stopped.
+refresh
+----
+under way: restart of db until 03:09:05
+
+next busy
+----
+under way: restart of db until 03:09:05
+
 is db
 ----
 under way: restart of db until 03:09:05
