@@ -8,7 +8,7 @@ type Description struct{ Name, Default, Text string }
 func DescribeClusterOptions() []Description {
 	return []Description{
 		{"batch-limit", "0", "actions that may run at the same time in the whole cluster; 0: no limit"},
-		{"cluster-delay", "60s", "what is added to an action's timeout before the coordinator gives up waiting for its result"},
+		{"cluster-delay", "60s", "what is added to an action's timeout before the coordinator gives up waiting for its result. A node runs two operations for each processor at a time; the time in its queue does not count"},
 		{"cluster-ipc-limit", "500", ""},
 		{"cluster-name", "", "the cluster's name, for rules and agents"},
 		{"cluster-recheck-interval", "15min", "how often to look for rules on dates that begin or end"},

@@ -172,9 +172,9 @@ func (c *Control) record(rec replica.Record) {
 		c.emit(Note{"error", err.Error()})
 		return
 	}
-	mine := r.known && r.from.UUID == c.cfg.UUID && r.from.Transition == c.number
+	ordered := r.known && r.from.UUID == c.cfg.UUID && r.from.Transition == c.number
 	if r.status == agent.Pending {
-		if mine {
+		if ordered {
 			c.run(transit.Prolonged{Action: r.from.Action})
 		}
 		return
@@ -182,7 +182,7 @@ func (c *Control) record(rec replica.Record) {
 	if r.failed() && connects(rec) {
 		c.run(transit.Lost{Node: r.rsc}) // nobody will answer what is under way there
 	}
-	mine = mine && c.transit.Active() != nil
+	mine := ordered && c.transit.Active() != nil
 	if attrs := failCounts(c.root, r, c.now.Wall.Unix()); attrs != nil {
 		c.rounds.begin() // the count ends it: migration-threshold
 		c.count(attrs)
