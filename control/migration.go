@@ -39,7 +39,7 @@ func (c *Control) skewed(m Migrating, target *cib.Elem) bool {
 	sent := historyOf(c.root, m.From, m.Rsc).ChildID("lrm_rsc_op", m.Rsc+"_migrate_to_0")
 	later := func(op *cib.Elem) bool { return atoi(op.Get("last-rc-change")) > atoi(sent.Get("last-rc-change")) }
 	own := func(op *cib.Elem) bool { return strings.HasSuffix(op.Get("transition-key"), ":"+c.cfg.UUID) }
-	return atoi(sent.Get("op-status")) != int(agent.Pending) && slices.ContainsFunc(target.Kids(), later) && !slices.ContainsFunc(target.Kids(), own)
+	return !pending(sent) && slices.ContainsFunc(target.Kids(), later) && !slices.ContainsFunc(target.Kids(), own)
 }
 
 // astray leaves out of a plan's input that resources were not at the targets of migrations
