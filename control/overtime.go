@@ -1,6 +1,7 @@
 package control
 
 import (
+	"slices"
 	"time"
 
 	"mainstay/graph"
@@ -20,8 +21,8 @@ func (c *Control) linger() {
 	}
 }
 
-// overtake gives an aborted transition up of which nothing but starts and stops is under
-// way, if a new plan has something to do that needs none of them. As in a new view the
+// overtake gives an aborted transition up that waits for nothing but starts, stops and
+// monitors, if a new plan has something to do that needs none of them. As in a new view the
 // scheduler plans with what is under way, nodes answer the new orders for it, and its end
 // makes for another plan if nobody waits for it any more.
 func (c *Control) overtake() {
@@ -43,18 +44,26 @@ func (c *Control) overtake() {
 	}
 }
 
-// concerned tells whether an action is about a resource that something is under way for on
-// the same node. The instances of a clone have one name, and need not wait for each other.
+// concerned tells whether an action would wait for one that is under way: it is about the same
+// resource on the same node. The instances of a clone have one name, and need not wait for each
+// other. A stop does not wait for a monitor, which it ends.
 func concerned(busy []*graph.Action, a *graph.Action) bool {
-	for _, b := range busy {
-		if a.Rsc != nil && a.Rsc.ID == b.Rsc.ID && a.Node == b.Node {
-			return true
-		}
-	}
-	return false
+	return a.Rsc != nil && slices.ContainsFunc(busy, func(b *graph.Action) bool {
+		return a.Rsc.ID == b.Rsc.ID && a.Node == b.Node && (a.Task != "stop" || !recurs(b))
+	})
 }
 
-// underWay tells whether an action is a start or stop that has begun.
+// underWay tells whether the records let the scheduler plan without an action's result. It is a
+// monitor that has begun, or its resource starts or stops there: by this action, or by one of an
+// earlier plan, at whose end the node drops this one.
 func (c *Control) underWay(a *graph.Action) bool {
-	return a.Kind == graph.Resource && a.Rsc != nil && (a.Task == "start" || a.Task == "stop") && c.begun(a)
+	if a.Kind != graph.Resource || a.Rsc == nil {
+		return false
+	}
+	last := historyOf(c.root, a.Node, a.Rsc.ID).ChildID("lrm_rsc_op", a.Rsc.ID+"_last_0")
+	return pending(last) && (last.Get("operation") == "start" || last.Get("operation") == "stop") || recurs(a) && c.begun(a)
+}
+
+func recurs(a *graph.Action) bool {
+	return a.Task == "monitor" && atoi(a.Attr("CRM_meta_interval")) > 0
 }

@@ -166,3 +166,35 @@ func TestRecoveryIsNotRepeated(t *testing.T) {
 		t.Errorf("while db starts, this was done: %s", done)
 	}
 }
+
+// TestOrderBehindSlowStartHoldsNobodyUp: the plan that overtakes a slow start wants that
+// resource stopped. The stop waits on the node, and the plan after it does not wait for the stop.
+func TestOrderBehindSlowStartHoldsNobodyUp(t *testing.T) {
+	s, start := starting(t)
+	ban := cib.New("rsc_location", cib.Attr{Name: "id", Value: "ban"}, cib.Attr{Name: "rsc", Value: "db"}, cib.Attr{Name: "node", Value: start.Node}, cib.Attr{Name: "score", Value: "-INFINITY"})
+	s.update(replica.Update{Origin: 2, Edits: replica.WireEdits([]cib.Edit{{Op: cib.OpCreate, Scope: "constraints", Elem: ban}})})
+	for _, id := range []string{"web", "mail"} {
+		s.add(id)
+		s.wait(overtime)
+		waits := false
+		done := strings.Join(s.obey(func(o Order) bool {
+			waits = waits || o.Action.Key == "db_stop_0"
+			return o.Action.Rsc.ID == "db"
+		}), ", ")
+		if !waits || !strings.Contains(done, id+"_start_0") {
+			t.Fatalf("the stop is ordered: %v; meanwhile this was done: %s", waits, done)
+		}
+	}
+}
+
+// TestSlowMonitorHoldsNobodyUp: the first monitor of a service that hangs takes its whole timeout.
+func TestSlowMonitorHoldsNobodyUp(t *testing.T) {
+	s, start := starting(t)
+	s.answer(start, agent.Done, agent.OK)
+	s.answer(s.take("db_monitor_5000"), agent.Pending, agent.Unknown)
+	s.add("web")
+	s.wait(overtime)
+	if done := strings.Join(s.obey(func(o Order) bool { return o.Action.Rsc.ID == "db" }), ", "); !strings.Contains(done, "web_start_0") {
+		t.Errorf("while db is monitored, this was done: %s", done)
+	}
+}

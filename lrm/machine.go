@@ -238,6 +238,9 @@ func (m *Machine) merge(now time.Duration, j *job, o Order) {
 	if j.owed && j.Key != o.Key {
 		m.overtaken(j)
 	}
+	if j.stale { // what was ordered behind it meanwhile is outdated by this order
+		m.forestall(j.rsc)
+	}
 	j.Key, j.owed, j.stale = o.Key, true, false
 	switch {
 	case j.state == waiting && j.seen:
