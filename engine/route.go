@@ -304,6 +304,7 @@ func (e *Engine) inSync(x replica.InSync) {
 	e.dirty = true
 	if len(x.Ran) > 0 {
 		e.lrmIn(lrm.Ran{Rscs: x.Ran})
+		e.abandoned(x.Ran)
 	}
 	unsettled := true
 	for _, m := range x.View.Members {

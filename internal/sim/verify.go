@@ -115,7 +115,7 @@ func (c *Cluster) mistaken() []string {
 	for _, id := range slices.Sorted(maps.Keys(c.Agents.roles)) {
 		for _, m := range c.Agents.Owners(id) {
 			at := id + " on " + m
-			if !believed[at] {
+			if !believed[at] && !c.abandoned(id, m) {
 				out = append(out, "the cluster does not know of "+at)
 			}
 			delete(believed, at)
@@ -125,6 +125,13 @@ func (c *Cluster) mistaken() []string {
 		out = append(out, "the cluster believes in "+at)
 	}
 	return out
+}
+
+// abandoned tells whether a machine's operator was told to stop a service by hand.
+func (c *Cluster) abandoned(id, machine string) bool {
+	return slices.ContainsFunc(c.entries, func(e Entry) bool {
+		return e.Kind == "abandoned" && e.Node == machine && slices.Contains(e.Args, any(id))
+	})
 }
 
 // hasAlarm tells whether a running node has an alarm of a kind.
