@@ -18,6 +18,8 @@ func (c *Control) dispatch(d transit.Dispatch) {
 	a := d.Action
 	key := Key{a.ID, c.number, target(a), c.cfg.UUID}
 	switch {
+	case premature(c.transit.Active(), a):
+		c.run(transit.Completed{Action: a.ID, Status: agent.Done, RC: target(a)})
 	case a.Kind == graph.Resource && (a.Router != "" || isRemote(c.root, a.Node)):
 		c.route(a, key)
 	case a.Kind == graph.Resource:
@@ -36,6 +38,16 @@ func (c *Control) dispatch(d transit.Dispatch) {
 		c.emit(Note{"warning", "an action that this version does not know is taken as done: " + a.Key})
 		c.run(transit.Completed{Action: a.ID, Status: agent.Done, RC: target(a)})
 	}
+}
+
+// premature tells a monitor of the promoted role that follows a start without a promotion. Like
+// Pacemaker's, a plan that restarts a promoted instance for an order's sake may leave the promotion
+// to the next plan. The monitor would count a failure against a healthy instance.
+func premature(g *graph.Graph, a *graph.Action) bool {
+	follows := func(task string) bool {
+		return slices.ContainsFunc(g.Actions, func(b *graph.Action) bool { return b.Task == task && slices.Contains(a.Inputs, b.ID) })
+	}
+	return recurs(a) && target(a) == agent.RunningPromoted && follows("start") && !follows("promote")
 }
 
 func (c *Control) fenceRequest(a *graph.Action) Fence {

@@ -93,6 +93,9 @@ func TestSimFound(t *testing.T) {
 			[]int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30}, "o-p5-p0 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
 		{260001593, 260001522, usual, "the link to a remote node was lost on its way to another member, the move was given up, and orders went nowhere",
 			[]int{4, 7, 13, 24}, "link1 g1-0 far2 o-g1-u0 o-u3-u0 +stonith-enabled +dc-deadtime +priority-fencing-delay rd-resource-stickiness rd-migration-threshold"},
+		{270000983, 270000983, usual, "a service was removed in maintenance, its node's daemon restarted, and nobody was told that it runs on",
+			[]int{1, 3, 7, 9}, "n1 link1 p0 l-p1 +stonith-enabled +dc-deadtime +start-failure-is-fatal +placement-strategy rd-resource-stickiness rd-migration-threshold"},
+		{271000026, 271000002, usual, "a promoted instance was restarted for an order's sake, and monitored as promoted before its promotion", nil, ""},
 	} {
 		p := Usual(x.like)
 		x.with(&p)
