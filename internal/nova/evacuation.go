@@ -19,6 +19,9 @@ import (
 const (
 	// again is how long after a failed attempt an instance is evacuated once more.
 	again = time.Minute
+	// lost is how long an evacuation may wait for a host to take it up. Nova drops one whose
+	// message the broker refused, as it does just after the death of one of its members.
+	lost = 2 * time.Minute
 	// enough is how long after the host's end attempts are given up: for lack of room,
 	// the host itself may be needed.
 	enough = 10 * time.Minute
@@ -56,7 +59,7 @@ func (c *Cloud) Evacuate(ctx context.Context, h Host, since time.Time) (Progress
 	move, p := sort(list, chosen, since, time.Now())
 	var refused error // one instance must not hold up the others
 	for i, s := range move {
-		err := servers.Evacuate(ctx, c.compute, s.ID, anywhere{}).Err
+		err := c.evacuate(ctx, s)
 		var answer gophercloud.ErrUnexpectedResponseCode
 		switch {
 		case err == nil:
@@ -76,6 +79,19 @@ func (c *Cloud) Evacuate(ctx context.Context, h Host, since time.Time) (Progress
 	return p, refused
 }
 
+// waiting is the task of an instance that no host has begun to rebuild.
+const waiting = "rebuilding"
+
+// evacuate asks for a new place for an instance. Nova refuses that while an earlier request stands.
+func (c *Cloud) evacuate(ctx context.Context, s servers.Server) error {
+	if s.TaskState == waiting {
+		if err := servers.ResetState(ctx, c.compute, s.ID, servers.ServerState(s.VmState)).Err; err != nil {
+			return err
+		}
+	}
+	return servers.Evacuate(ctx, c.compute, s.ID, anywhere{}).Err
+}
+
 // anywhere is the library's servers.EvacuateOpts, which says of the disks what Nova finds
 // out by itself since 2016, and does not like to hear any more.
 type anywhere struct{}
@@ -92,10 +108,13 @@ func (p *Progress) leave(s servers.Server, why string) {
 func sort(list []servers.Server, chosen choice, since, now time.Time) (move []servers.Server, p Progress) {
 	for _, s := range list {
 		tried := s.VmState == "error" && s.Updated.After(since)
+		dropped := s.TaskState == waiting && now.Sub(s.Updated) > lost
 		switch {
-		case strings.HasPrefix(s.TaskState, "rebuild"):
+		case strings.HasPrefix(s.TaskState, "rebuild") && !dropped:
 			p.Under++
 		case !chosen.has(s): // as its owner wants it
+		case dropped && (s.VmState == "stopped" || now.Sub(since) > enough): // a reset would have a stopped one started
+			p.leave(s, "Nova does not go on with its evacuation")
 		case s.VmState == "stopped" && properties(s)[tolerance] != nil:
 			// A pair runs it. Nova would boot a fresh copy with the pair's addresses, and stop it only then.
 		case !slices.Contains([]string{"active", "stopped", "error"}, s.VmState):

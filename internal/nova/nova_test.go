@@ -93,6 +93,28 @@ func TestEvacuateInParts(t *testing.T) {
 	}
 }
 
+// An evacuation that no host took up is asked for again; one that a host works on is not, however long that takes.
+func TestEvacuationDropped(t *testing.T) {
+	c := novatest.New(3, "compute1", "compute2")
+	c.Hosts["compute1"].Off, c.Rebuild = true, time.Hour
+	since := time.Now().Add(-3 * time.Minute)
+	for i, task := range []string{"rebuilding", "rebuild_spawning", "rebuilding"} {
+		c.Instances[i].Task, c.Instances[i].Updated = task, since
+	}
+	c.Instances[2].State = "stopped"
+	cloud := open(t, c)
+	h := host(t, cloud, "compute1")
+	if p, err := cloud.Evacuate(t.Context(), h, since.Add(-time.Hour)); err != nil || p.Begun != 0 || p.Under != 1 || len(p.Left) != 2 {
+		t.Errorf("after an hour: %+v, %v", p, err)
+	}
+	if p, err := cloud.Evacuate(t.Context(), h, since); err != nil || p.Begun != 1 || p.Under != 1 || len(p.Left) != 1 {
+		t.Errorf("after three minutes: %+v, %v", p, err)
+	}
+	if got, want := c.Journal(), []string{"compute1-1 is reset to active", "compute1-1 is evacuated from compute1"}; !slices.Equal(got, want) {
+		t.Errorf("%q", got)
+	}
+}
+
 // If an image or a flavor is marked, only what is made of such ones is evacuated.
 func TestEvacuable(t *testing.T) {
 	for _, c := range []struct{ marked, moved string }{{"", "1 2 3"}, {"large", "1"}, {"image7", "2"}, {"large image7", "1 2"}} {

@@ -277,10 +277,11 @@ func (c *Cloud) server(i *Instance) object {
 		"OS-EXT-SRV-ATTR:host": i.Host, "OS-EXT-STS:vm_state": i.State, "OS-EXT-STS:task_state": task, "OS-EXT-STS:power_state": 1}
 }
 
-// instance shows, deletes, stops or evacuates one.
+// instance shows, deletes, stops, resets or evacuates one.
 func (c *Cloud) instance(w http.ResponseWriter, r *http.Request, id string, body object) {
 	n := slices.IndexFunc(c.Instances, func(i *Instance) bool { return i.ID == id })
 	_, stop := body["os-stop"]
+	reset, _ := body["os-resetState"].(object)
 	switch {
 	case n < 0 || r.Header.Get("X-Auth-Token") == StrangerToken:
 		c.refuse(w, http.StatusNotFound, "Instance "+id+" could not be found.")
@@ -293,6 +294,10 @@ func (c *Cloud) instance(w http.ResponseWriter, r *http.Request, id string, body
 	case stop:
 		c.note("%s is stopped", id)
 		c.Instances[n].State = "stopped"
+		w.WriteHeader(http.StatusAccepted)
+	case reset != nil:
+		c.note("%s is reset to %v", id, reset["state"])
+		c.Instances[n].State, c.Instances[n].Task = fmt.Sprint(reset["state"]), ""
 		w.WriteHeader(http.StatusAccepted)
 	default:
 		c.evacuate(w, r, c.Instances[n], body)
@@ -318,6 +323,9 @@ func (c *Cloud) evacuate(w http.ResponseWriter, r *http.Request, i *Instance, bo
 		return
 	case !slices.Contains([]string{"active", "stopped", "error"}, i.State):
 		c.refuse(w, http.StatusConflict, "Cannot 'evacuate' instance "+id+" while it is in vm_state "+i.State)
+		return
+	case strings.HasPrefix(i.Task, "rebuild"):
+		c.refuse(w, http.StatusConflict, "Cannot 'evacuate' instance "+id+" while it is in task_state "+i.Task)
 		return
 	}
 	c.note("%s is evacuated from %s", id, i.Host)
