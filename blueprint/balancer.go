@@ -44,7 +44,11 @@ defaults openstack
   option redispatch 1
   retries 3
   maxconn 4000
-  timeout connect 5s
+  option srvtcpka
+  srvtcpka-idle 1s
+  srvtcpka-intvl 1s
+  srvtcpka-cnt 3
+  timeout connect 1s
   timeout queue 1m
   timeout check 5s
   timeout http-request 30s
