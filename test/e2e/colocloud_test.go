@@ -44,7 +44,9 @@ func TestPairedCloud(t *testing.T) {
 		_, err := g.Exec(g.ctx, "node1", "sh", "-c", nova+" list")
 		return err == nil
 	})
-	g.sh(t, "node1", firstTolerant)
+	if out, err := g.Exec(g.ctx, "node1", "timeout", "300", "sh", "-c", firstTolerant); err != nil { // fresh workers are slow
+		t.Fatalf("%v\n%s", err, out)
+	}
 	id, c := shown("node1", "id"), g.call(t)
 	pair := g.failsOver(t, c, nova, id)
 	if out, err := g.Exec(g.ctx, "node1", "sh", "-c", nova+" reboot --hard till 2>&1"); !strings.Contains(string(out), "runs on a pair of hosts") {
