@@ -77,8 +77,14 @@ defaults openstack
 				fmt.Fprintf(&b, "  option httpchk\n  http-check send meth GET uri %s ver HTTP/1.1 hdr Host %s hdr Connection close\n  http-check expect rstatus ^[234]\n", port.check, s.Address.Addr())
 			}
 			// Another server answers what one has failed to, where asking twice does no harm.
-			b.WriteString("  http-request disable-l7-retry if !METH_GET\n  retry-on all-retryable-errors\n")
-			b.WriteString("  default-server check inter 2s fastinter 500ms fall 3 rise 2 observe layer4 error-limit 1 on-error fastinter\n")
+			once := "!METH_GET"
+			if port.name == "keystone" { // a token is not stored
+				b.WriteString("  option http-buffer-request\n")
+				once += " !{ path /v3/auth/tokens }"
+			}
+			fmt.Fprintf(&b, "  http-request disable-l7-retry if %s\n  retry-on all-retryable-errors\n", once)
+			// A server that refuses connections has the most free places, and would get every try of each waiting request.
+			b.WriteString("  default-server check inter 2s fastinter 500ms fall 3 rise 2 observe layer4 error-limit 1 on-error mark-down\n")
 			limit := ""
 			if port.unit != "" { // one worker is left for checks: else all servers count as dead when there is most to do
 				limit = fmt.Sprintf(" maxconn %d", s.workers()-1)
