@@ -172,6 +172,15 @@ func (p *controlPlane) served(t *testing.T) {
 	})
 }
 
+// forgets waits until the database has ended the sessions of a dead node, which may hold locks.
+func (p *controlPlane) forgets(t *testing.T, dead string) {
+	t.Helper()
+	ask := fmt.Sprintf("select id from information_schema.processlist where host like '10.107.2.1%s:%%'", strings.TrimPrefix(dead, "node"))
+	for _, n := range p.others(dead) {
+		p.eventually(t, 45*time.Second, n+" to end the sessions of "+dead, func() bool { return p.run(t, n, "mariadb", "-Ne", ask) == "" })
+	}
+}
+
 // trouble is what happens to the control plane, and what then happens to its clients.
 type trouble struct {
 	name string
@@ -247,6 +256,7 @@ func troubles() []trouble {
 				})
 			}},
 			{"power of " + name + " restored", func(t *testing.T, p *controlPlane) {
+				p.forgets(t, victim)
 				p.restorePower(t, victim)
 				p.whole(t)
 			}},
