@@ -10,8 +10,9 @@ import (
 // databaseFiles configure MariaDB: a member of a Galera cluster, or the one that moves.
 func databaseFiles(s *site) []File {
 	own := in("mysqld", "bind-address", s.listens(), "max_connections", "4096", "skip_name_resolve", "ON", "character-set-server", "utf8mb4",
-		// The sessions of a dead machine would stay for two hours, and their locks with them.
-		"tcp_keepalive_time", "5", "tcp_keepalive_interval", "1", "tcp_keepalive_probes", "5", "idle_write_transaction_timeout", "30")
+		// The sessions of a dead machine would stay for two hours, and their locks with them. Keepalive
+		// misses those that have an answer on its way.
+		"tcp_keepalive_time", "5", "tcp_keepalive_interval", "1", "tcp_keepalive_probes", "5", "idle_transaction_timeout", "30")
 	if !s.Passive {
 		own = append(own, in("mysqld",
 			"wsrep_on", "ON", "wsrep_provider", "/usr/lib/galera/libgalera_smm.so",
