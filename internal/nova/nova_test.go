@@ -110,6 +110,9 @@ func TestEvacuationDropped(t *testing.T) {
 	if p, err := cloud.Evacuate(t.Context(), h, since); err != nil || p.Begun != 1 || p.Under != 1 || len(p.Left) != 1 {
 		t.Errorf("after three minutes: %+v, %v", p, err)
 	}
+	if p, err := cloud.Evacuate(t.Context(), h, since); err != nil || p.Begun != 0 {
+		t.Errorf("at once again: %+v, %v", p, err)
+	}
 	if got, want := c.Journal(), []string{"compute1-1 is reset to active", "compute1-1 is evacuated from compute1"}; !slices.Equal(got, want) {
 		t.Errorf("%q", got)
 	}

@@ -331,7 +331,7 @@ func (c *Cloud) evacuate(w http.ResponseWriter, r *http.Request, i *Instance, bo
 	c.note("%s is evacuated from %s", id, i.Host)
 	for _, name := range slices.Sorted(maps.Keys(c.Hosts)) {
 		if c.up(name) {
-			i.Task, i.to, i.ready = "rebuilding", name, time.Now().Add(c.Rebuild)
+			i.Task, i.to, i.ready, i.Updated = "rebuilding", name, time.Now().Add(c.Rebuild), time.Now()
 		}
 	}
 	if i.to == "" {
