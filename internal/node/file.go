@@ -24,7 +24,7 @@ type configFile struct {
 	text  []byte
 	conf  *conf.Config
 	keys  [][]byte // the newest first; nil: not encrypted
-	hosts hosts    // that its nodelist names
+	hosts Hosts    // that its nodelist names
 }
 
 // newest is the cluster key in use; nil if packets are not encrypted.
@@ -73,6 +73,7 @@ func load(cfg Config) (configFile, error) {
 	if f.hosts, err = resolve(f.conf, nil, cfg.lookup()); err != nil {
 		return f, fmt.Errorf("%s: %w", cfg.ConfigFile, err)
 	}
+	f.conf = f.hosts.Place(f.conf, f.conf)
 	if engine.OnCorosync(f.conf) {
 		return f, nil // the links, and their key, are Corosync's
 	}

@@ -132,14 +132,14 @@ func TestDeadNames(t *testing.T) {
 	done := make(chan error, 1)
 	go func() { done <- ds[0].client().Tell(context.Background(), ops.Reload{}) }()
 	began := time.Now()
-	ds[1].eventually(t, "an answer while names are looked up for longer than the token", func(c *client.Client) bool {
+	ds[1].eventually(t, "an answer while names are looked up in vain", func(c *client.Client) bool {
 		ctx, cancel := context.WithTimeout(context.Background(), 500*time.Millisecond)
 		defer cancel()
 		s, err := c.Node(ctx)
 		if err != nil || len(s.View.Members) != 2 || len(s.Links) != 2 || !s.Links[0].Up {
 			t.Errorf("after %v: %v %v %v", time.Since(began), s.View, s.Links, err)
 		}
-		return asked.Load() >= 3 && time.Since(began) > 1200*time.Millisecond
+		return asked.Load() >= 3 && time.Since(began) > lookupTime+1200*time.Millisecond
 	})
 	close(answer)
 	if err := <-done; err != nil {

@@ -107,17 +107,13 @@ func (c *Cluster) reconfigured(loop *Loop, text string) {
 		parsed.Engine = have.conf.Engine
 	}
 	parsed = called(parsed, 0, namesOf(have.conf))
-	raw := *parsed
-	raw.Nodes = slices.Clone(parsed.Nodes)
-	place(parsed, have.hosts)
-	stay(parsed, have.conf)
-	have.text, have.conf = []byte(text), parsed
+	have.text, have.conf = []byte(text), have.hosts.Place(parsed, have.conf)
 	c.file.Store(&have)
-	loop.Configure(parsed)
+	loop.Configure(have.conf)
 	c.config.Log.Info("the configuration was changed", "event", "config", "nodes", len(parsed.Nodes))
 	c.chores.do(func() { c.settle(have) })
-	if len(hostNames(&raw)) > 0 {
-		go c.search(have, &raw)
+	if len(HostNames(parsed)) > 0 {
+		go c.search(have, parsed)
 	}
 }
 
@@ -125,8 +121,8 @@ func (c *Cluster) reconfigured(loop *Loop, text string) {
 // into the loop.
 type settled struct {
 	text  []byte       // the file that it is about
-	conf  *conf.Config // with the addresses of host names; nil: as it was
-	hosts hosts
+	raw   *conf.Config // what it says, if its host names were looked up
+	hosts Hosts
 	keys  [][]byte // nil: as they were
 }
 
@@ -137,14 +133,13 @@ const searchAgain = 5 * time.Second
 // it is in force; raw is what the file says.
 func (c *Cluster) search(f configFile, raw *conf.Config) {
 	for {
-		next := *raw
-		next.Nodes = slices.Clone(raw.Nodes)
-		found, err := resolve(&next, f.hosts, c.find)
-		c.host.Inject(settled{text: f.text, conf: &next, hosts: found})
+		var err error
+		f.hosts, err = resolve(raw, f.hosts, c.find)
+		c.host.Inject(settled{text: f.text, raw: raw, hosts: f.hosts})
 		if err == nil {
 			return
 		}
-		c.config.Log.Error("nodes cannot be reached until their names have addresses", "error", err)
+		c.config.Log.Error("until their names have addresses, nodes are reached at those that they had, and new ones not at all", "error", err)
 		select {
 		case <-c.ended:
 			return
@@ -193,8 +188,8 @@ func (c *Cluster) settled(loop *Loop, s settled) {
 		have.keys = withPrevious(s.keys, have.keys[0])
 		loop.setup.Key, loop.setup.OldKeys = have.keys[0], have.keys[1:]
 	}
-	if s.conf != nil {
-		have.conf, have.hosts = called(s.conf, 0, namesOf(have.conf)), s.hosts
+	if s.raw != nil {
+		have.conf, have.hosts = called(s.hosts.Place(s.raw, have.conf), 0, namesOf(have.conf)), s.hosts
 	}
 	c.file.Store(&have)
 	loop.Configure(have.conf)

@@ -22,20 +22,19 @@ const lookupTime = 2 * time.Second
 // take its time, so the loop never calls it.
 type lookup func(ctx context.Context, network, host string) ([]netip.Addr, error)
 
-// hosts are addresses by host name.
-type hosts map[string]string
+// Hosts are addresses by host name.
+type Hosts map[string]string
 
-// resolve puts addresses in the place of the host names in a nodelist, as
-// totem.ip_version says, and returns them. They are looked for again each time, but a
-// name server that fails, or that gives the addresses in another order, does not change
-// those that are known.
-func resolve(c *conf.Config, known hosts, find lookup) (hosts, error) {
-	found, failed := hosts{}, map[string]error{}
+// resolve looks up the host names in a nodelist, as totem.ip_version says. They are looked
+// for again each time, but a name server that fails, or that gives the addresses in another
+// order, does not change those that are known.
+func resolve(file *conf.Config, known Hosts, find lookup) (Hosts, error) {
+	found, failed := Hosts{}, map[string]error{}
 	var mu sync.Mutex
 	var all sync.WaitGroup
-	for _, name := range hostNames(c) {
+	for _, name := range HostNames(file) {
 		all.Go(func() {
-			a, err := find1(find, name, c.Totem.IPVersion, known[name])
+			a, err := find1(find, name, file.Totem.IPVersion, known[name])
 			mu.Lock()
 			defer mu.Unlock()
 			if failed[name] = err; a != "" {
@@ -45,8 +44,12 @@ func resolve(c *conf.Config, known hosts, find lookup) (hosts, error) {
 	}
 	all.Wait()
 	var missing []string
-	for _, x := range place(c, found) {
-		missing = append(missing, fmt.Sprintf("%s: %v", x.key, failed[x.name]))
+	for _, n := range file.Nodes {
+		for link, name := range n.Addrs {
+			if isHostName(name) && found[name] == "" {
+				missing = append(missing, fmt.Sprintf("node %s: ring%d_addr %s: %v", n.Name, link, name, failed[name]))
+			}
+		}
 	}
 	if len(missing) > 0 {
 		return found, fmt.Errorf("host names in the nodelist have no address: %s; write addresses, or add the names to /etc/hosts", strings.Join(missing, "; "))
@@ -54,49 +57,38 @@ func resolve(c *conf.Config, known hosts, find lookup) (hosts, error) {
 	return found, nil
 }
 
-// unknown is a host name without an address, and where it stands.
-type unknown struct{ key, name string }
-
-// place puts the addresses that are known in the place of host names, and returns the
-// names that stay.
-func place(c *conf.Config, known hosts) []unknown {
-	var missing []unknown
-	for i := range c.Nodes {
-		n := &c.Nodes[i]
+// Place returns a file's configuration with addresses in the place of host names. Where a
+// name has none yet, the node keeps the address that it had before: a cluster must not fall
+// apart over a name server.
+func (h Hosts) Place(file, before *conf.Config) *conf.Config {
+	out := *file
+	out.Nodes = slices.Clone(file.Nodes)
+	for i := range out.Nodes {
+		n := &out.Nodes[i]
 		n.Addrs = slices.Clone(n.Addrs)
-		for link, name := range n.Addrs {
-			if _, err := netip.ParseAddr(name); err == nil || name == "" {
-				continue
-			}
-			if a, ok := known[name]; ok {
-				n.Addrs[link] = a
-			} else {
-				missing = append(missing, unknown{fmt.Sprintf("node %s: ring%d_addr %s", n.Name, link, name), name})
-			}
-		}
-	}
-	return missing
-}
-
-// stay keeps the addresses that nodes had where new host names are yet to be looked up:
-// a cluster must not fall apart over a slow name server.
-func stay(c, before *conf.Config) {
-	for _, n := range c.Nodes {
 		old, _ := before.Node(n.ID)
 		for link, name := range n.Addrs {
-			if _, err := netip.ParseAddr(name); err != nil && name != "" && link < len(old.Addrs) {
+			if a, ok := h[name]; ok {
+				n.Addrs[link] = a
+			} else if isHostName(name) && link < len(old.Addrs) {
 				n.Addrs[link] = old.Addrs[link]
 			}
 		}
 	}
+	return &out
 }
 
-// hostNames are the names in a nodelist that stand for addresses.
-func hostNames(c *conf.Config) []string {
+func isHostName(addr string) bool {
+	_, err := netip.ParseAddr(addr)
+	return err != nil && addr != ""
+}
+
+// HostNames are the names in a nodelist that stand for addresses.
+func HostNames(c *conf.Config) []string {
 	names := map[string]bool{}
 	for _, n := range c.Nodes {
 		for _, a := range n.Addrs {
-			if _, err := netip.ParseAddr(a); err != nil && a != "" {
+			if isHostName(a) {
 				names[a] = true
 			}
 		}

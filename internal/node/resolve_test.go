@@ -32,8 +32,8 @@ func TestResolve(t *testing.T) {
 	} {
 		cfg := &conf.Config{Nodes: []conf.Node{{ID: 1, Name: "n", Addrs: []string{c.name}}}}
 		cfg.Totem.IPVersion = c.version
-		_, err := resolve(cfg, nil, find)
-		got := cfg.Nodes[0].Addrs[0]
+		found, err := resolve(cfg, nil, find)
+		got := found.Place(cfg, cfg).Nodes[0].Addrs[0]
 		if err != nil {
 			got = err.Error()
 		}
@@ -51,8 +51,8 @@ func TestResolve(t *testing.T) {
 		{"the address was changed", "10.9.9.9", "four", find, "10.0.0.4"},
 	} {
 		cfg := &conf.Config{Nodes: []conf.Node{{ID: 1, Name: "n", Addrs: []string{"", c.name}}}}
-		got, err := resolve(cfg, hosts{c.name: c.known}, c.find)
-		if err != nil || cfg.Nodes[0].Addrs[1] != c.want || got[c.name] != c.want {
+		got, err := resolve(cfg, Hosts{c.name: c.known}, c.find)
+		if err != nil || got.Place(cfg, cfg).Nodes[0].Addrs[1] != c.want || got[c.name] != c.want {
 			t.Errorf("%s: got %v %v, want %s; %v", c.what, cfg.Nodes, got, c.want, err)
 		}
 	}
