@@ -215,21 +215,25 @@ func (c *Cluster) bootFunc(id member.NodeID) func(*Machine, bool) (Daemon, error
 		key = nil
 	}
 	return func(m *Machine, sameBoot bool) (Daemon, error) {
-		loop, err := node.NewLoop(node.Setup{Self: id, Conf: c.file(m), Key: key, Boot: fmt.Sprintf("%s-%d", m.Name, m.boots), SameBoot: sameBoot, Version: cmp.Or(c.opts.Version, "sim") + m.release, Features: m.features,
+		list, err := c.readNodelist(m)
+		if err != nil {
+			return nil, err
+		}
+		loop, err := node.NewLoop(node.Setup{Self: id, Conf: list.conf, Key: key, Boot: fmt.Sprintf("%s-%d", m.Name, m.boots), SameBoot: sameBoot, Version: cmp.Or(c.opts.Version, "sim") + m.release, Features: m.features,
 			UUID: fmt.Sprintf("sim-%s-%d", m.Name, m.life), Parallel: 4, Host: m, Remotes: &connections{m, map[string]*connection{}}, Shared: c.shared, Forgetful: c.opts.Forgetful,
 			Log:     slog.New(&storyHandler{c.World, m.Name, c.opts.Log}),
 			Elapsed: func() time.Duration { return 0 }})
 		if err != nil {
 			return nil, err
 		}
-		if f := c.file(m); f.Quorum.Device != nil {
+		if f := list.conf; f.Quorum.Device != nil {
 			if c.witness == nil {
 				c.witness = newWitness(c.World)
 			}
 			loop.Standing = c.witness.seat(m, f, id)
 		}
 		loop.Publish = func(s engine.State, events []engine.Event) { c.observe(m, &s, events) }
-		loop.Reconfigure = func(text string) { c.adopt(m, loop, text) }
+		loop.Reconfigure = func(text string) { list.adopt(loop, text) }
 		c.loops[m.Name] = loop
 		return loop, nil
 	}

@@ -39,6 +39,7 @@ type Profile struct {
 	Guests   bool // with Extra: guests, too
 	Remotes  bool // with Extra: remote nodes, too
 	Measured bool // with Extra: a cluster with the default token measures silence, as new ones do
+	Names    bool // with Extra, without Rolling: host names come into the nodelist, and name servers fail
 	Clients  int  // nothing but so many faults, and clients who write and read registers around each
 	Years    bool // a cluster that lives for long: failures expire within hours, rules name dates
 }

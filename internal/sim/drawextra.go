@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -52,9 +53,22 @@ func (d *drawer) extend(s *Scenario) {
 	if d.profile.Remotes {
 		d.remotes(s, end)
 	}
+	if d.profile.Names {
+		d.names(s, end)
+	}
 	slices.SortStableFunc(s.Steps, func(a, b Step) int { return int(a.At - b.At) })
 	for i := range s.Steps {
 		s.Steps[i].Number = i + 1
+	}
+}
+
+// names draws changes of the nodelist that need a name server, and one that fails around each.
+func (d *drawer) names(s *Scenario, end time.Duration) {
+	for i := range d.between(1, 3) {
+		at := d.time(0, end)
+		s.Steps = append(s.Steps,
+			Step{At: at, Fault: Fault{Kind: NamesHang, Node: pick(d, d.nodes...)}, For: d.time(time.Second, 30*time.Second)},
+			Step{At: at + d.time(0, time.Second), Wish: Wish{Kind: Rename, By: pick(d, d.nodes...), Node: pick(d, d.nodes...), Value: fmt.Sprint("zone", i)}})
 	}
 }
 

@@ -54,6 +54,8 @@ const (
 	DiskSlow   Kind = "disk-slow"  // writes take longer [Node, By]
 	DiskTorn   Kind = "disk-torn"  // the next power cut damages a file, that which was written last if none is named [Node, Op]
 
+	NamesHang Kind = "names" // no name server answers a machine [Node]
+
 	ClockStep  Kind = "clock-step"  // the wall clock jumps; repaired: it jumps back [Node, By]
 	ClockDrift Kind = "clock-drift" // the clocks run fast by By per second (slow, if negative) [Node, By]
 )
@@ -62,7 +64,7 @@ const (
 func Kinds() []Kind {
 	return []Kind{PowerLoss, Dead, Blackout, DaemonKill, PowerMid, DaemonMid, Leave, Shutdown, Freeze, Pause, LinkCut, Unplug, Loss, Duplicate, Reorder, Corrupt, Delay,
 		OpFails, OpHangs, OpSlow, OpLies, Crash, Silent, DeviceFails, DeviceSlow, DeviceLies,
-		DiskFull, DiskBroken, DiskUnread, DiskSlow, DiskTorn, ClockStep, ClockDrift}
+		DiskFull, DiskBroken, DiskUnread, DiskSlow, DiskTorn, NamesHang, ClockStep, ClockDrift}
 }
 
 // AllLinks, as Fault.Link, stands for every link of the node.
@@ -157,7 +159,7 @@ func (f Fault) spoils() bool {
 
 func (f Fault) needsNode() bool {
 	switch f.Kind {
-	case PowerLoss, Dead, DaemonKill, PowerMid, DaemonMid, Leave, Shutdown, Freeze, Pause, LinkCut, Unplug, DiskFull, DiskBroken, DiskUnread, DiskSlow, DiskTorn, ClockStep, ClockDrift:
+	case PowerLoss, Dead, DaemonKill, PowerMid, DaemonMid, Leave, Shutdown, Freeze, Pause, LinkCut, Unplug, DiskFull, DiskBroken, DiskUnread, DiskSlow, DiskTorn, NamesHang, ClockStep, ClockDrift:
 		return true
 	}
 	return false
@@ -285,6 +287,8 @@ func (c *Cluster) machineFault(m *Machine, f Fault, on bool) {
 		c.cutFault(m, f, on)
 	case Unplug:
 		m.unplug(f.Link, on)
+	case NamesHang:
+		m.nameless = on
 	case ClockStep:
 		c.struck.when(on, f.Kind)
 		m.Skew += map[bool]time.Duration{true: f.By, false: -f.By}[on]

@@ -7,9 +7,9 @@ import (
 
 // TestSimFound plays what searches found, as "mainstay sim --seed --like --only --drop" does.
 func TestSimFound(t *testing.T) {
-	usual := func(*Profile) {}
-	guests := func(p *Profile) { p.Guests, p.Remotes = true, false }
-	remotes := func(p *Profile) { p.Guests, p.Remotes = false, true }
+	usual := func(p *Profile) { p.Names = false } // as it was when most of these were found
+	guests := func(p *Profile) { p.Guests, p.Remotes, p.Names = true, false, false }
+	remotes := func(p *Profile) { p.Guests, p.Remotes, p.Names = false, true, false }
 	for _, x := range []struct {
 		seed, like uint64
 		with       func(*Profile)

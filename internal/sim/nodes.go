@@ -9,7 +9,6 @@ import (
 	"mainstay/conf"
 	"mainstay/engine"
 	"mainstay/intent"
-	"mainstay/internal/node"
 )
 
 // confFile is the configuration file on a machine's disk.
@@ -26,13 +25,6 @@ func (c *Cluster) file(m *Machine) *conf.Config {
 		panic(fmt.Sprintf("sim: a configuration file cannot be read: %v", problems))
 	}
 	return parsed
-}
-
-// adopt has a daemon take over what the cluster agreed on, as a real node does.
-func (c *Cluster) adopt(m *Machine, loop *node.Loop, text string) {
-	m.disk.files[confFile] = []byte(text)
-	loop.Configure(c.file(m))
-	c.tell("%s: the node list is %d nodes long now", m.Name, len(c.file(m).Nodes))
 }
 
 // Join adds a machine to the cluster by way of a member, as "mainstay join" does: a

@@ -251,7 +251,7 @@ func (c *Cluster) Mend() {
 		m.disk.fault, m.disk.unread, m.disk.slow, m.disk.tear = diskWell, false, 0, false
 		m.clock.run(c.Now, 1)
 		m.alarm = 0
-		m.Skew = 0
+		m.Skew, m.nameless = 0, false
 		m.Thaw()
 		m.dead, m.breaks, m.restarts = false, nil, m.halting
 		m.PowerOn()

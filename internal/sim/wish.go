@@ -36,6 +36,7 @@ const (
 	Mark        WishKind = "mark"        // a node gets an attribute that rules ask for, or loses it [Node, Value]
 	Join        WishKind = "join"        // a node joins [Node]
 	Expel       WishKind = "expel"       // a node that joined is taken out, when all is quiet [Node, After: how long that is waited for]
+	Rename      WishKind = "rename"      // the nodelist gets host names for a node's addresses [Node, Value: their domain]
 	Put         WishKind = "put"         // a register gets a value [Name, Value]
 	Load        WishKind = "load"        // the list of nodes is replaced by that of another cluster [Value: how far the ids are off]
 	Stale       WishKind = "stale"       // an edit that holds only for the version with which the cluster came up [Value]
@@ -44,7 +45,7 @@ const (
 
 // WishKinds lists all wishes.
 func WishKinds() []WishKind {
-	return []WishKind{Standby, Unstandby, Maintenance, Prefer, Property, Stop, Start, Cleanup, Restart, Upgrade, FenceNode, Insist, Swap, Add, Remove, Roll, Mark, Join, Expel, Load, Stale}
+	return []WishKind{Standby, Unstandby, Maintenance, Prefer, Property, Stop, Start, Cleanup, Restart, Upgrade, FenceNode, Insist, Swap, Add, Remove, Roll, Mark, Join, Expel, Rename, Load, Stale}
 }
 
 // Wish is what an operator asks a node for.
@@ -247,6 +248,8 @@ func (c *Cluster) nodeWish(w Wish) {
 	switch w.Kind {
 	case Mark:
 		c.Ask(w.By, ops.SetAttribute{Node: w.Node, Name: favour, Value: w.Value, Delete: w.Value == ""}, func(engine.Reply) {})
+	case Rename:
+		c.rename(w.By, m, w.Value)
 	case Restart:
 		m.stop()
 		c.after(w.After, m.StartDaemon)
