@@ -32,7 +32,7 @@ const (
 	unrest    = 10 * time.Minute // after that long without rest all that is broken is repaired
 	attended  = time.Minute      // after that long somebody looks after machines that are off
 	breath    = 100 * time.Millisecond
-	ripe      = 2 * time.Minute // after that long alarms about what happened have ended by themselves
+	ripe      = 2 * time.Minute // after that long at rest alarms about what happened have ended by themselves
 	maxDue    = 1000            // how often time alone may wake a cluster between two happenings
 	dueMargin = 2 * time.Second
 	jumped    = 10 * time.Second // shorter gaps are played: daemons notice a clock that jumps by more than 5 s
@@ -214,7 +214,7 @@ func (l *life) waking() (at time.Duration, own bool) {
 // rest plays until the cluster has nothing to do, and looks at it then; it returns
 // what is wrong.
 func (l *life) rest() []string {
-	began := l.Now
+	began, busy := l.Now, l.Now
 	mended := false
 	for {
 		l.whole = len(l.open) == 0
@@ -222,7 +222,9 @@ func (l *life) rest() []string {
 		if l.stopped() {
 			return append([]string{"a law was broken"}, texts(l.broken)...)
 		}
-		if l.Quiet() && l.calm() && (l.Now-began > ripe || !l.alerted()) {
+		if !l.Quiet() || !l.calm() {
+			busy = l.Now
+		} else if l.Now-busy > ripe || !l.alerted() {
 			return l.look()
 		}
 		switch awake := l.Now - began; {

@@ -63,7 +63,12 @@ func TestRestOutlivesAlarms(t *testing.T) {
 	if !l.RunWhile(func() bool { return len(l.alarmed()) == 0 }, l.Now+time.Minute) {
 		t.Fatal("damaged packets raise no alarm")
 	}
-	l.Repair(f)
+	dead := Fault{Kind: Dead, Node: "n2"} // so that the rest comes late
+	l.Inject(dead)
+	l.in(2*ripe, func() {
+		l.Repair(f)
+		l.Repair(dead)
+	})
 	for _, p := range l.rest() {
 		t.Error(p)
 	}
