@@ -32,6 +32,7 @@ type viewName struct {
 // laws remembers what the checkers need.
 type laws struct {
 	quietTime time.Duration      // how long nothing may have troubled a machine that counts as well
+	sortTime  time.Duration      // nor been among machines that do not all reach each other
 	hashes    map[state][16]byte // hash of the CIB
 	minuted   time.Duration      // when the minorities were looked at last
 	unfenced  bool               // fencing is switched off: one owner is not promised
@@ -44,7 +45,8 @@ type laws struct {
 }
 
 func newLaws(token time.Duration) laws {
-	return laws{quietTime: 3 * token, hashes: map[state][16]byte{}}
+	// Sorting it out may take two rounds of consensus and the time for which a node is kept out.
+	return laws{quietTime: 3 * token, sortTime: 5 * token, hashes: map[state][16]byte{}}
 }
 
 // read takes over what a configuration says of the laws.
@@ -97,7 +99,7 @@ func (w *World) side(m *Machine) (who []*Machine, whole bool) {
 // well tells whether a machine has been a sound part of the greater side for so
 // long that nobody has a reason to fence it.
 func (w *World) well(m *Machine) bool {
-	if !m.awake() || w.Now-max(m.trouble, m.torn) < w.laws.quietTime || m.stopFailed || w.Net.rough() {
+	if !m.awake() || w.Now-m.trouble < w.laws.quietTime || w.Now-m.torn < w.laws.sortTime || m.stopFailed || w.Net.rough() {
 		return false
 	}
 	who, whole := w.side(m)
@@ -242,13 +244,19 @@ func (w *World) checkMinorities() {
 		return
 	}
 	for _, m := range w.Machines {
-		if d := w.minority(m); d < stopBound || m.stopFailed || w.laws.excused {
+		if d := w.minority(m); d < stopBound || m.stopFailed || w.laws.excused || w.laws.panics && w.unfenceable(m) {
 			continue
 		}
 		if held := w.heldWithoutQuorum(m); len(held) > 0 {
 			w.breakLaw("no quorum", "%s still runs %s after %.0f s without", m.Name, strings.Join(held, " "), w.minority(m).Seconds())
 		}
 	}
+}
+
+// unfenceable tells whether a device has just failed to switch a machine off. One that is to
+// fence itself can do no more than try again, which it does once a minute at least.
+func (w *World) unfenceable(m *Machine) bool {
+	return slices.ContainsFunc(w.fencing, func(f Fencing) bool { return f.Target == m.Name && !f.OK && w.Now-f.At < time.Minute+stopBound })
 }
 
 // heldWithoutQuorum lists what a machine without quorum runs and should not.

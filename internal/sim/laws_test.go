@@ -108,6 +108,24 @@ func TestCheckerSeesServicesOutliveQuorum(t *testing.T) {
 	wantBroken(t, c, "no quorum: n2 still runs stray")
 }
 
+// A node that is to fence itself keeps its services while no device works, and ends when one does.
+func TestCheckerAllowsSuicideThatFails(t *testing.T) {
+	c := settled(t)
+	c.Edit("n1", func(error) {}, propertyEdit("no-quorum-policy", "suicide"))
+	c.Run(c.Now + time.Second)
+	c.Agents.BreakDevice("switch", DeviceFault{Times: -1, Fail: true})
+	c.Inject(Fault{Kind: LinkCut, Node: "n2", Link: AllLinks})
+	c.Run(c.Now + 2*stopBound)
+	if len(c.Agents.On("n2")) == 0 {
+		t.Fatal("n2 runs nothing")
+	}
+	c.Agents.MendDevice("switch")
+	c.Run(c.Now + time.Minute)
+	if len(c.Broken()) > 0 || len(c.Agents.On("n2")) > 0 {
+		t.Errorf("n2 runs %v; broken: %v", c.Agents.On("n2"), c.Broken())
+	}
+}
+
 func TestCheckerSeesTwoHistories(t *testing.T) {
 	c := settled(t)
 	s := *c.state["n1"]
