@@ -97,6 +97,7 @@ func TestSimFound(t *testing.T) {
 			[]int{1, 3, 7, 9}, "n1 link1 p0 l-p1 +stonith-enabled +dc-deadtime +start-failure-is-fatal +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 		{271000026, 271000002, usual, "a promoted instance was restarted for an order's sake, and monitored as promoted before its promotion", nil, ""},
 		{301000104, 301000033, usual, "the checker gave a node too little time to return from a view with one that the others did not hear", nil, ""},
+		{302001018, 302000468, usual, "the checker gave too little time to a node that was kept out, and kept the others out in turn", nil, ""},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

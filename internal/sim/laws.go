@@ -31,8 +31,8 @@ type viewName struct {
 
 // laws remembers what the checkers need.
 type laws struct {
-	quietTime time.Duration      // how long nothing may have troubled a machine that counts as well
-	sortTime  time.Duration      // nor been among machines that do not all reach each other
+	quietTime time.Duration      // how long it may take a machine to notice that it has no quorum
+	wellTime  time.Duration      // how long nothing may have troubled a machine that counts as well
 	hashes    map[state][16]byte // hash of the CIB
 	minuted   time.Duration      // when the minorities were looked at last
 	unfenced  bool               // fencing is switched off: one owner is not promised
@@ -45,8 +45,8 @@ type laws struct {
 }
 
 func newLaws(token time.Duration) laws {
-	// Sorting it out may take two rounds of consensus and the time for which a node is kept out.
-	return laws{quietTime: 3 * token, sortTime: 5 * token, hashes: map[state][16]byte{}}
+	// The way back into a view may take two rounds of consensus and the time for which a node is kept out.
+	return laws{quietTime: 3 * token, wellTime: 5 * token, hashes: map[state][16]byte{}}
 }
 
 // read takes over what a configuration says of the laws.
@@ -99,7 +99,7 @@ func (w *World) side(m *Machine) (who []*Machine, whole bool) {
 // well tells whether a machine has been a sound part of the greater side for so
 // long that nobody has a reason to fence it.
 func (w *World) well(m *Machine) bool {
-	if !m.awake() || w.Now-m.trouble < w.laws.quietTime || w.Now-m.torn < w.laws.sortTime || m.stopFailed || w.Net.rough() {
+	if !m.awake() || w.Now-max(m.trouble, m.torn) < w.laws.wellTime || m.stopFailed || w.Net.rough() {
 		return false
 	}
 	who, whole := w.side(m)

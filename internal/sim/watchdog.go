@@ -53,7 +53,7 @@ func (m *Machine) watch() {
 		if m.dog.fed != fed || !m.powered || m.dog.timeout == 0 {
 			return
 		}
-		if m.world.well(m) && m.world.Now-m.trouble >= m.world.laws.quietTime+m.dog.timeout { // it was well when it was fed last
+		if m.world.well(m) && m.world.Now-m.trouble >= m.world.laws.wellTime+m.dog.timeout { // it was well when it was fed last
 			m.world.breakLaw("reset without need", "%s ran and was connected for %.1f s", m.Name, (m.world.Now - m.trouble).Seconds())
 		}
 		m.PowerOff("its watchdog")
