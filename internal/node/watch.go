@@ -84,9 +84,7 @@ func (w *watchers) tell(self string, events []engine.Event) {
 		out = append(out, ops.Event{At: e.At.Wall, Kind: kindOf(e.Kind), Node: self, Text: e.Text, Warning: e.Level >= engine.Warning, ID: w.id(w.last)})
 	}
 	w.past = append(w.past, out[1:]...)
-	if more := len(w.past) - watchPast; more > 0 {
-		w.past = append([]ops.Event(nil), w.past[more:]...)
-	}
+	w.past = w.past[max(0, len(w.past)-watchPast):]
 	for _, ch := range w.all {
 		for _, e := range out {
 			select {
