@@ -98,6 +98,7 @@ func TestSimFound(t *testing.T) {
 		{271000026, 271000002, usual, "a promoted instance was restarted for an order's sake, and monitored as promoted before its promotion", nil, ""},
 		{301000104, 301000033, usual, "the checker gave a node too little time to return from a view with one that the others did not hear", nil, ""},
 		{302001018, 302000468, usual, "the checker gave too little time to a node that was kept out, and kept the others out in turn", nil, ""},
+		{302003114, 302000050, usual, "the checker blamed a watchdog that reset a minority just when the others came back", []int{1, 2, 3, 5, 7, 21}, "n6 n3 link1 p0-c l-p0 l-u1 +stonith-enabled +dc-deadtime +priority-fencing-delay +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

@@ -160,13 +160,14 @@ func (w *World) checkRefencing(m *Machine, f Fencing) {
 }
 
 // noteTorn notes who is among machines that do not all reach each other: whom they
-// leave out is theirs to choose, and it takes them a while after one of them died.
+// leave out is theirs to choose, and it takes them a while after one of them died. So
+// does a minority, when the others come back.
 func (w *World) noteTorn() {
-	if len(w.Net.cut) == 0 && !slices.ContainsFunc(w.Machines, func(m *Machine) bool { return len(m.unplugged) > 0 }) {
+	if len(w.Net.cut) == 0 && !slices.ContainsFunc(w.Machines, func(m *Machine) bool { return len(m.unplugged) > 0 || !m.awake() }) {
 		return
 	}
 	for _, m := range w.Machines {
-		if _, whole := w.side(m); m.awake() && !whole {
+		if _, whole := w.side(m); m.awake() && !whole || w.minority(m) > 0 {
 			m.torn = w.Now
 		}
 	}

@@ -57,7 +57,7 @@ type Machine struct {
 
 	// The checkers' knowledge of it.
 	trouble    time.Duration   // when something last happened to it that others may think ill of
-	torn       time.Duration   // when it was last among machines that do not all reach each other, or had to fence itself
+	torn       time.Duration   // when it was last among machines that do not all reach each other, or are too few
 	stopFailed bool            // a stop failed since it was switched on
 	ordered    bool            // an operator wants it fenced
 	sawAll     bool            // its daemon saw all others since it was switched on
