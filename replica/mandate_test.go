@@ -193,3 +193,25 @@ func TestReplacedDocumentKeepsQuorum(t *testing.T) {
 		}
 	}
 }
+
+// A member that has only heard of a configuration with a later mandate does not have that mandate.
+func TestMandateComesWithItsConfiguration(t *testing.T) {
+	w := newWorld(t, 4)
+	w.view(true, 1, 2, 3, 4)
+	w.view(false, 2)
+	for _, v := range []string{"1", "2", "3"} {
+		w.submit(2, Update{Edits: setting("alone", v), Force: true})
+	}
+	w.view(true, 1, 3, 4)
+	w.submit(1, Update{Edits: setting("answered", "1")})
+	w.view(false, 1)
+	w.view(false, 3, 4)
+	w.partsLost = true
+	w.view(false, 1, 2)
+	w.partsLost = false
+	w.view(true, 1, 2, 3, 4)
+	w.equal(1, 2, 3, 4)
+	if cib.Property(w.nodes[2].r.root, "answered", "") != "1" {
+		t.Error("the change that was answered with quorum is gone")
+	}
+}

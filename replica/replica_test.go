@@ -20,6 +20,8 @@ type world struct {
 	seq     uint64
 	pending []sent
 	rival   bool // both halves of a split have quorum
+
+	partsLost bool // views end before the CIB has arrived
 }
 
 type node struct {
@@ -122,6 +124,9 @@ func (w *world) settle() {
 	for len(w.pending) > 0 {
 		s := w.pending[0]
 		w.pending = w.pending[1:]
+		if _, part := s.body.(Part); part && w.partsLost {
+			continue
+		}
 		for _, id := range w.ids {
 			if w.nodes[id].view.Ring != s.ring || !w.nodes[id].view.Has(s.from) {
 				continue

@@ -123,7 +123,6 @@ func (r *Replica) headFrom(in HeadFrom) []Effect {
 		return nil
 	}
 	r.holder = r.best()
-	r.mandate = r.heads[r.holder].Mandate
 	want := r.heads[r.holder].Hash
 	for _, m := range r.view.Members {
 		if r.heads[m].Hash != want {
@@ -206,6 +205,7 @@ func (r *Replica) partFrom(in PartFrom) []Effect {
 func (r *Replica) agree(out []Effect, replaced bool) []Effect {
 	old := r.root
 	r.phase = synced
+	r.mandate = r.heads[r.holder].Mandate // not before its configuration is here: the view may end first
 	r.coordinator = r.choose()
 	r.settled = r.settled || r.quorate()
 	if r.joined == 0 {
