@@ -99,6 +99,9 @@ func TestSimFound(t *testing.T) {
 		{301000104, 301000033, usual, "the checker gave a node too little time to return from a view with one that the others did not hear", nil, ""},
 		{302001018, 302000468, usual, "the checker gave too little time to a node that was kept out, and kept the others out in turn", nil, ""},
 		{302003114, 302000050, usual, "the checker blamed a watchdog that reset a minority just when the others came back", []int{1, 2, 3, 5, 7, 21}, "n6 n3 link1 p0-c l-p0 l-u1 +stonith-enabled +dc-deadtime +priority-fencing-delay +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold"},
+		{302005410, 302005410, usual, "a probe took the place of the stop after a migration, which then counted as failed for ever",
+			[]int{4, 7, 8, 15, 16, 17, 19, 20, 23, 27, 28, 30, 31}, "u0-c l-p3 +stonith-enabled +dc-deadtime +no-quorum-policy rd-resource-stickiness rd-migration-threshold"},
+		{303002223, 303000160, usual, "a view ended while the CIB was sent, and a member had the mandate of a configuration that it lacked", nil, ""},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

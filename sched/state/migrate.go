@@ -159,6 +159,10 @@ func doneAfter(r *model.Resource, n *model.Node, than *cib.Elem, sameNode bool) 
 			if newerOp(op, than, sameNode) {
 				return true
 			}
+		case "monitor": // a probe takes the place of the record of a start or stop
+			if sameNode && op.Get("interval") == "0" && newerOp(op, than, true) {
+				return true
+			}
 		}
 	}
 	return false
