@@ -27,7 +27,11 @@ func (m *Machine) shutDown(within time.Duration) {
 			})
 		}
 	}
-	m.stop()
+	if m.frozen {
+		m.after(0, m.stop)
+	} else {
+		m.stop()
+	}
 	m.halt(w.Now + haltLimit)
 }
 
