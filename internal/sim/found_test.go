@@ -102,6 +102,9 @@ func TestSimFound(t *testing.T) {
 		{302005410, 302005410, usual, "a probe took the place of the stop after a migration, which then counted as failed for ever",
 			[]int{4, 7, 8, 15, 16, 17, 19, 20, 23, 27, 28, 30, 31}, "u0-c l-p3 +stonith-enabled +dc-deadtime +no-quorum-policy rd-resource-stickiness rd-migration-threshold"},
 		{303002223, 303000160, usual, "a view ended while the CIB was sent, and a member had the mandate of a configuration that it lacked", nil, ""},
+		{303004215, 303004215, usual, "the source's daemon restarted while a service arrived alive, and it was started a second time",
+			[]int{1, 2, 3, 4, 9}, "+stonith-enabled +dc-deadtime +priority-fencing-delay rd-resource-stickiness rd-migration-threshold"},
+		{305002569, 305000199, usual, "a machine that was frozen when it was shut down never asked its daemon to leave", nil, ""},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

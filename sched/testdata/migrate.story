@@ -264,3 +264,19 @@ Move vm (ann -> bob)
   vm_stop_0 g1
   vm_stop_0 ann
   g1_monitor_30000 ann
+
+# A resource that is arriving runs there, also when its source's history is gone.
+plan
+option fencing-enabled false
+nodes ann bob
+rsc vm allow-migrate=true
+location l vm ann 100
+ran vm bob monitor 7
+pending vm bob migrate_from
+----
+Migrate vm (bob -> ann)
+  vm_migrate_from_0 ann <- vm_migrate_to_0 bob
+  vm_migrate_to_0 bob <- vm_monitor_0 ann
+  vm_start_0 (milestone) <- vm_monitor_0 ann, vm_stop_0 bob, vm_migrate_from_0 ann
+  vm_stop_0 bob <- vm_migrate_from_0 ann
+  vm_monitor_0 ann
