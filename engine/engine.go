@@ -224,10 +224,11 @@ type (
 		Reboot bool
 	}
 	// Exit says that the node has left and the daemon should end; Clean, that nothing
-	// runs here any more.
+	// runs here any more. With Afresh the next daemon has to begin as after a boot.
 	Exit struct {
 		Reason string
 		Clean  bool
+		Afresh bool
 	}
 )
 

@@ -21,6 +21,7 @@ type leaving struct {
 	// unwritten are the QuorumFiles on their way to the disk: by the last one this node
 	// knows, when it comes back, whether it left others behind.
 	unwritten int
+	stale     bool // the last one could not be written
 }
 
 // escalation is how long a node waits for its resources to stop before it leaves
@@ -123,10 +124,18 @@ func (e *Engine) leaveTick() {
 	}
 	if e.leaving.said {
 		e.ringIn(ring.Leave{})
-		e.emit(Exit{"left without being heard", e.leaving.clean})
+		e.exit("left without being heard")
 		e.leaving.wake = e.now.Mono + grace
 		return
 	}
 	e.note(Error, "resources did not stop in time; this node leaves all the same")
 	e.sayGoodbye(false)
+}
+
+// exit ends the daemon of a node that has left. If its QuorumFile still says that it has seen
+// all nodes in this boot, the next daemon would have quorum alone, with a configuration that
+// the others have changed since.
+func (e *Engine) exit(why string) {
+	l := e.leaving
+	e.emit(Exit{Reason: why, Clean: l.clean, Afresh: l.clean && (l.stale || l.unwritten > 0)})
 }

@@ -58,6 +58,7 @@ func (e *Engine) written(in Written) {
 		return
 	case ofQuorum:
 		e.leaving.unwritten--
+		e.leaving.stale = in.Err != nil
 		e.leaveWhenHeard()
 		return
 	case ofReplica:
@@ -151,7 +152,7 @@ func (e *Engine) ringEffect(x ring.Effect) {
 	case ring.Transition:
 		e.replicaIn(replica.Interrupted{})
 	case ring.Gone:
-		e.emit(Exit{"left the cluster", e.leaving.said && e.leaving.clean})
+		e.exit("left the cluster")
 	case ring.Note:
 		e.note(Level(x.Level), x.Text, x.Attrs...)
 	default:

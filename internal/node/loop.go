@@ -304,6 +304,9 @@ func (l *Loop) engineIn(in engine.Input) {
 			l.left = x.Clean
 			l.release(x.Clean)
 			l.exit = x.Reason
+			if x.Afresh {
+				l.setup.EndBoot()
+			}
 		default:
 			panic(fmt.Sprintf("node: unknown effect %T of the engine", x))
 		}

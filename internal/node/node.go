@@ -116,7 +116,7 @@ func Run(ctx context.Context, cfg Config) error {
 	loop, err := NewLoop(Setup{Group: outside.group(), Remotes: links,
 		Self: self.ID, Conf: file.conf, ConfFile: file.path, Key: file.newest(), OldKeys: file.older(), Boot: boot, SameBoot: sameBoot, Version: likeness + cfg.Version,
 		Parallel: 2 * runtime.NumCPU(), UUID: uuid(m), Log: cfg.Log, Host: m, DiskTime: watch.time, ToolDir: linkTools(cfg, file.conf), SecretDir: cfg.SecretDir, Inside: inside(cfg, file.conf),
-		BuiltIn: builtIn(file.conf, m).Carrier, Env: []string{mark}})
+		EndBoot: func() { unmarkBoot(cfg) }, BuiltIn: builtIn(file.conf, m).Carrier, Env: []string{mark}})
 	if err != nil {
 		return err
 	}

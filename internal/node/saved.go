@@ -37,6 +37,13 @@ func markBoot(runDir, boot string) {
 	_ = renameio.WriteFile(filepath.Join(runDir, booted), []byte(boot), 0o644)
 }
 
+// unmarkBoot has the next daemon take the machine for one that has just booted.
+func unmarkBoot(cfg Config) {
+	if err := os.Remove(filepath.Join(cfg.RunDir, booted)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		cfg.Log.Error("this node could not note that it has left: start it only while the other nodes run", "error", err)
+	}
+}
+
 // saved reads what an earlier daemon left on disk. A damaged CIB is set aside and
 // healed from the other nodes. A file that is there and cannot be read is an error:
 // a node that went on without it might call a ring by a used name, or, when nobody else is

@@ -25,6 +25,7 @@ type Setup struct {
 	OldKeys   [][]byte // taken too while the key is changed
 	Boot      string   // names this boot of the machine
 	SameBoot  bool     // another daemon ran before in this boot
+	EndBoot   func()   // has the next daemon be the first of another boot
 	Version   string
 	Features  int    // message version to speak at most, 0: the newest
 	UUID      string // of this run

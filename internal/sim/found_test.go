@@ -105,6 +105,8 @@ func TestSimFound(t *testing.T) {
 		{303004215, 303004215, usual, "the source's daemon restarted while a service arrived alive, and it was started a second time",
 			[]int{1, 2, 3, 4, 9}, "+stonith-enabled +dc-deadtime +priority-fencing-delay rd-resource-stickiness rd-migration-threshold"},
 		{305002569, 305000199, usual, "a machine that was frozen when it was shut down never asked its daemon to leave", nil, ""},
+		{306002400, 306002400, usual, "of two nodes one left with a full disk, and came back alone with quorum and an old configuration",
+			[]int{3, 7, 8, 13, 15, 21}, "link1 p0 p1 p5 p6-c l-p0 l-p1 c-p2-p1 o-u3-p2 o-p4-p2 c-p5-p0 o-p5-p4 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

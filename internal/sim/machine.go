@@ -31,6 +31,7 @@ type Machine struct {
 	ranAlready bool // a daemon was started since it was switched on
 	dead       bool // it cannot be switched on
 	boots      int
+	afresh     int           // how often a daemon had the next one begin as after a boot
 	reboots    int           // reboots that began or ended
 	returns    time.Duration // when the reboot under way is over, 0: there is none
 	frozen     bool
