@@ -107,6 +107,8 @@ func TestSimFound(t *testing.T) {
 		{305002569, 305000199, usual, "a machine that was frozen when it was shut down never asked its daemon to leave", nil, ""},
 		{306002400, 306002400, usual, "of two nodes one left with a full disk, and came back alone with quorum and an old configuration",
 			[]int{3, 7, 8, 13, 15, 21}, "link1 p0 p1 p5 p6-c l-p0 l-p1 c-p2-p1 o-u3-p2 o-p4-p2 c-p5-p0 o-p5-p4 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
+		{309001307, 309000609, usual, "a bundle's container in a guest was not looked for when all history was lost, and was started a second time",
+			[]int{1, 2, 3, 4}, "link1 p0 g1-0 g1-1 g1-2 o-g1-p0 o-u2-p0 o-p3-p0 c-p3-p0 c-p3-g1 inner-there +stonith-enabled +dc-deadtime +no-quorum-policy rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

@@ -75,7 +75,7 @@ func (p *Maker) probe(r *model.Resource, n *model.Node) bool {
 	if siblingKnown(r, n) {
 		return false
 	}
-	if n.IsRemote() && (r.FenceDevice || r.RemoteNode != nil || len(r.Fillers) > 0 && n.IsGuest()) {
+	if n.IsRemote() && (r.FenceDevice || r.RemoteNode != nil || len(r.Fillers) > 0 && n.IsGuest() && !mayHide(n, r)) {
 		return false
 	}
 	if r.Container != nil && r.RemoteNode == nil && !r.Bundled() {
@@ -123,6 +123,12 @@ func (p *Maker) probe(r *model.Resource, n *model.Node) bool {
 		p.agenda.Add(model.Ordering{First: a, FirstRsc: r, ThenRsc: r, ThenTask: "reload-agent", Kind: model.OrdOptional})
 	}
 	return true
+}
+
+// mayHide tells whether a bundle's container may run in a guest without the cluster's knowing:
+// it can be placed there, and the guest has not told its history. Pacemaker does not look.
+func mayHide(n *model.Node, container *model.Resource) bool {
+	return container.Bundled() && !n.Bundled && n.State.Child("lrm") == nil
 }
 
 // holdInactive keeps the inactive instances of a clone that is active elsewhere
