@@ -215,10 +215,10 @@ func (m *Machine) speaks(p *peer) {
 // withdraw takes an accusation back when its grounds fall while members are
 // gathered. It takes the word of the links that each side hears the other, not any
 // packet, so that it cannot come and go faster than silence is noticed; and not if
-// the node comes and goes.
+// the node comes and goes, unless the trouble was this node's own.
 func (m *Machine) withdraw(p *peer) {
 	i, ok := m.gather.who.find(p.id)
-	if !ok || !m.gather.who[i].failed || m.absent(p) || p.flaps > 0 && m.new(p) || m.spoils(p) {
+	if !ok || !m.gather.who[i].failed || m.absent(p) || p.flaps > 0 && m.new(p) && !m.missedMost() || m.spoils(p) {
 		return
 	}
 	p.doubted = true
@@ -227,6 +227,18 @@ func (m *Machine) withdraw(p *peer) {
 		m.gather.suspect = 0 // not heard, it could not be sent the token
 	}
 	m.proposalChanged()
+}
+
+// missedMost tells whether this node has missed a majority of the nodes in this gathering.
+// Then it was away itself, perhaps in a pause of its machine that its clock does not show.
+func (m *Machine) missedMost() bool {
+	missed := 0
+	for _, c := range m.gather.who {
+		if p := m.peer(c.id); p != nil && (c.failed || p.doubted) {
+			missed++
+		}
+	}
+	return 2*missed > len(m.cfg.Nodes)
 }
 
 // claimsFell tells the members that this node does not object to a node any more.

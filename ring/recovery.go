@@ -162,6 +162,9 @@ func (m *Machine) afterInstall() {
 		if p.inc == 0 {
 			p.inc = s.inc
 		}
+		if 2*len(m.forming.group) < len(m.cur.seats) { // it is the few who were away, and who heard nobody
+			p.doubted, p.flaps = false, 0
+		}
 		if p.doubted {
 			p.flapped(m.new(p))
 			p.since = m.now

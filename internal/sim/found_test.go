@@ -109,6 +109,9 @@ func TestSimFound(t *testing.T) {
 			[]int{3, 7, 8, 13, 15, 21}, "link1 p0 p1 p5 p6-c l-p0 l-p1 c-p2-p1 o-u3-p2 o-p4-p2 c-p5-p0 o-p5-p4 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
 		{309001307, 309000609, usual, "a bundle's container in a guest was not looked for when all history was lost, and was started a second time",
 			[]int{1, 2, 3, 4}, "link1 p0 g1-0 g1-1 g1-2 o-g1-p0 o-u2-p0 o-p3-p0 c-p3-p0 c-p3-g1 inner-there +stonith-enabled +dc-deadtime +no-quorum-policy rd-resource-stickiness rd-migration-threshold"},
+		{310000341, 310000341, usual, "a node that came out of a pause held its own absence against one that had been away before",
+			[]int{1, 3, 4, 5, 6}, "n7 n6 link1 c0-c c1-c c2-c c3-c c4-c c5-c c6-c c7-c c8-c +stonith-enabled +dc-deadtime +priority-fencing-delay rd-resource-stickiness rd-migration-threshold"},
+		{310000341, 310000341, usual, "a node that had been in a pause took those whom it missed then for ones that come and go", nil, ""},
 	} {
 		p := Usual(x.like)
 		x.with(&p)
