@@ -112,6 +112,7 @@ func TestSimFound(t *testing.T) {
 		{310000341, 310000341, usual, "a node that came out of a pause held its own absence against one that had been away before",
 			[]int{1, 3, 4, 5, 6}, "n7 n6 link1 c0-c c1-c c2-c c3-c c4-c c5-c c6-c c7-c c8-c +stonith-enabled +dc-deadtime +priority-fencing-delay rd-resource-stickiness rd-migration-threshold"},
 		{310000341, 310000341, usual, "a node that had been in a pause took those whom it missed then for ones that come and go", nil, ""},
+		{313001858, 313001858, usual, "the checker did not give the alarm of a late restart its minute", nil, ""},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

@@ -133,6 +133,7 @@ func (c *Cluster) play(s Scenario) (problems []string) {
 		return fail("the operator gets no answer")
 	}
 	c.Run(c.Now + expiry)
+	c.RunWhile(func() bool { return len(c.alarmed()) > 0 }, c.Now+expiry) // one of the last steps may have raised it
 	if !c.Settle(quietLimit) {
 		return fail("the cluster does not stay quiet")
 	}
