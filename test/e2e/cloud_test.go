@@ -278,6 +278,7 @@ func troubles() []trouble {
 			p.whole(t)
 		}
 	}
+	emptied := ""
 	out := []trouble{
 		{"nothing for 10 s", func(t *testing.T, p *controlPlane) { p.during(t, 10*time.Second, "", func() bool { return true }) }},
 		{"the address moved by hand", func(t *testing.T, p *controlPlane) {
@@ -285,13 +286,15 @@ func troubles() []trouble {
 			p.mainstay(t, "resource", "clear", "vip")
 			p.whole(t)
 		}},
-		{"its node put into standby, and back", func(t *testing.T, p *controlPlane) {
-			home := p.home(t)
-			p.mainstay(t, "node", "standby", home)
+		{"its node put into standby", func(t *testing.T, p *controlPlane) {
+			emptied = p.home(t)
+			p.mainstay(t, "node", "standby", emptied)
 			p.cluster(t, 5*time.Minute, "nothing to run there", func(s *ops.Status) bool {
-				return calm(s) && slices.ContainsFunc(s.Cluster.Nodes, func(n statusNode) bool { return n.Name == home && n.Standby && n.Running == 0 })
+				return calm(s) && slices.ContainsFunc(s.Cluster.Nodes, func(n statusNode) bool { return n.Name == emptied && n.Standby && n.Running == 0 })
 			})
-			p.mainstay(t, "node", "online", home)
+		}},
+		{"the standby ended", func(t *testing.T, p *controlPlane) {
+			p.mainstay(t, "node", "online", emptied)
 			p.whole(t)
 		}},
 		{"a worker of Keystone killed", func(t *testing.T, p *controlPlane) {
