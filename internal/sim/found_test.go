@@ -113,6 +113,8 @@ func TestSimFound(t *testing.T) {
 			[]int{1, 3, 4, 5, 6}, "n7 n6 link1 c0-c c1-c c2-c c3-c c4-c c5-c c6-c c7-c c8-c +stonith-enabled +dc-deadtime +priority-fencing-delay rd-resource-stickiness rd-migration-threshold"},
 		{310000341, 310000341, usual, "a node that had been in a pause took those whom it missed then for ones that come and go", nil, ""},
 		{313001858, 313001858, usual, "the checker did not give the alarm of a late restart its minute", nil, ""},
+		{314001454, 314000004, usual, "a service was sent alive to a guest that was not connected yet, and then started elsewhere",
+			[]int{1, 2, 6, 8, 10, 11, 12, 13, 18}, "link1 p2 boxed o-p2-p0 o-p4-p0 c-p4-p1 o-p4-p3 l-p4 c-p5-p2 o-p5-p4 +stonith-enabled +dc-deadtime +no-quorum-policy +priority-fencing-delay"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

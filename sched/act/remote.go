@@ -43,6 +43,9 @@ func (p *Maker) OrderRemote() {
 		if a.Task == "start" {
 			p.stopAfterConnection(a)
 		}
+		if a.Task == "migrate_from" {
+			p.migrateAfterConnection(a)
+		}
 		if a.Node.RemoteRsc.Container != nil {
 			p.orderOnGuest(a)
 		} else {
@@ -62,6 +65,19 @@ func (p *Maker) stopAfterConnection(a *model.Action) {
 		if s.Node != a.Node {
 			p.agenda.Add(model.Ordering{FirstRsc: c, FirstTask: "start", ThenRsc: a.Rsc, Then: s, Kind: model.OrdOptional})
 		}
+	}
+}
+
+// migrateAfterConnection: a resource is not sent alive to a node that cannot be reached yet.
+// Pacemaker sends it, and then cannot ask whether it has arrived.
+func (p *Maker) migrateAfterConnection(from *model.Action) {
+	c := from.Node.RemoteRsc
+	if c.Current() != nil && !c.StartPending {
+		return
+	}
+	p.afterStart(c, from, 0)
+	for _, to := range from.Rsc.Named("migrate_to", 0).Listed() {
+		p.afterStart(c, to, 0)
 	}
 }
 

@@ -280,3 +280,22 @@ Migrate vm (bob -> ann)
   vm_start_0 (milestone) <- vm_monitor_0 ann, vm_stop_0 bob, vm_migrate_from_0 ann
   vm_stop_0 bob <- vm_migrate_from_0 ann
   vm_monitor_0 ann
+
+# Nothing is sent to a remote node until its connection is there.
+plan
+option fencing-enabled false
+nodes ann
+guest r1
+rsc vm allow-migrate=true
+rsc r1 ocf:pacemaker:remote
+location l vm r1 INFINITY
+pending r1 ann start
+ran vm r1 monitor 7
+ran vm ann start 0
+----
+Migrate vm (ann -> r1)
+  vm_migrate_from_0 r1 <- vm_migrate_to_0 ann, r1_start_0 ann
+  vm_migrate_to_0 ann <- r1_start_0 ann
+  vm_start_0 (milestone) <- vm_stop_0 ann, vm_migrate_from_0 r1
+  vm_stop_0 ann <- vm_migrate_from_0 r1
+  r1_start_0 ann
