@@ -200,6 +200,9 @@ func (c *Control) record(rec replica.Record) {
 		c.count(attrs)
 		c.want(fmt.Sprintf("%s failed on %s (%d)", r.key, r.node, r.rc))
 	}
+	if ordered && r.op == "stop" && r.status == agent.Done {
+		c.rounds.stopped(r.key, r.node)
+	}
 	if mine {
 		c.run(transit.Completed{Action: r.from.Action, Status: r.status, RC: r.rc})
 		return

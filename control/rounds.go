@@ -19,7 +19,8 @@ import (
 // ever: it says so, and waits for a change or until some time has passed. Failures
 // that are counted are no such case: the same plan is right until
 // migration-threshold is reached. Nor is a plan that is cut short by something else each
-// time, as when the instances of a clone set their scores one after the other.
+// time, as when the instances of a clone set their scores one after the other. Where the plans
+// differ each time, it shows in a resource that is stopped on one node again and again.
 
 const (
 	maxRepeats = 3                // how often a plan is tried before the control waits
@@ -40,15 +41,24 @@ type round struct {
 // rounds are the last plans, oldest first.
 type rounds struct {
 	plans []round
-	idle  time.Duration // since when there is nothing to do, 0: there is
-	rests bool          // there was nothing to do since the first of the plans
-	told  bool          // that there is no rest; until there is
-	pause time.Duration // the last wait before another try
-	until time.Duration // its end
+	stops map[string]int // how often each was carried out since the plans began, as todo names them
+	idle  time.Duration  // since when there is nothing to do, 0: there is
+	rests bool           // there was nothing to do since the first of the plans
+	told  bool           // that there is no rest; until there is
+	pause time.Duration  // the last wait before another try
+	until time.Duration  // its end
 }
 
 // begin forgets the plans: what comes now has another cause.
-func (r *rounds) begin() { r.plans, r.rests = r.plans[:0], false }
+func (r *rounds) begin() { r.plans, r.rests, r.stops = r.plans[:0], false, nil }
+
+// stopped counts a stop that was carried out.
+func (r *rounds) stopped(key, node string) {
+	if r.stops == nil {
+		r.stops = map[string]int{}
+	}
+	r.stops[key+" on "+node]++
+}
 
 // unfinished forgets the last plan, which was given up before its end.
 func (r *rounds) unfinished() { r.plans = r.plans[:max(0, len(r.plans)-1)] }
@@ -124,6 +134,9 @@ func (c *Control) restless(doing []string) bool {
 	r.idle = 0
 	sum := sha256.Sum256([]byte(strings.Join(doing, "\n")))
 	n := r.tries(sum)
+	if worn := slices.DeleteFunc(slices.Clone(doing), func(a string) bool { return r.stops[a] < maxReturns }); len(worn) > 0 {
+		doing, n = worn, maxReturns
+	}
 	if n < maxRepeats || r.rests && n < maxReturns {
 		r.plans = append(r.plans, round{plan: sum})
 		if len(r.plans) > remembered {

@@ -203,6 +203,7 @@ func (c *Cluster) observe(m *Machine, s *engine.State, events []engine.Event) {
 		c.knownAs = v
 	}
 	c.checkState(m, s)
+	c.heed(m, s)
 }
 
 // seen takes over the present form of a transition that was seen before.

@@ -101,6 +101,7 @@ func (c *Cluster) play(s Scenario) (problems []string) {
 			problems = []string{fmt.Sprint("panic: ", p)}
 		}
 	}()
+	c.operator.heeds = true
 	c.Boot()
 	fail := func(what string) []string {
 		if c.stopped() { // that is why it ended

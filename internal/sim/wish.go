@@ -80,6 +80,7 @@ type operator struct {
 	stopped map[string]bool // resources that were switched off
 	added   map[string]bool
 	log     []*exchange
+	heeds   bool // follows the remedy of a restless cluster
 	apart   bool // there were two halves with quorum at once
 
 	accesses []*access
@@ -293,6 +294,20 @@ func (c *Cluster) expelAtRest(w Wish, until time.Duration) {
 		c.Expel(w.By, w.Node)
 	case c.Now < until:
 		c.after(time.Second, func() { c.expelAtRest(w, until) })
+	}
+}
+
+// heed does what the alarm of a restless cluster says, if resources have no stickiness: some
+// constraints then have no placement that the scheduler would leave as it is.
+func (c *Cluster) heed(m *Machine, s *engine.State) {
+	if !c.operator.heeds || !slices.ContainsFunc(s.Alarms, func(a ops.Alarm) bool { return a.Kind == "restless" }) {
+		return
+	}
+	c.operator.heeds = false
+	defaults := s.CIB.Path("configuration", "rsc_defaults", "meta_attributes")
+	if number(defaults.ChildID("nvpair", "rd-resource-stickiness").Get("value"), 0) == 0 {
+		c.tell("scenario: the operator gives resources stickiness")
+		c.Edit(m.Name, func(error) {}, edit(cib.OpModify, "rsc_defaults", pairs("meta_attributes", "rd", "resource-stickiness", "100")))
 	}
 }
 
