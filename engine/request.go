@@ -43,10 +43,10 @@ func (e *Engine) request(in Request) {
 			e.requestFence(control.Fence{Target: b.Node, Action: b.Action, Client: b.Client, Timeout: b.Timeout.Duration(), Delay: b.Delay.Duration()}, in.ID)
 			return
 		case Reconfigure:
-			e.multicast(message{Config: &nodeConfig{Text: b.Text, Seq: in.ID}})
+			e.spread(message{Config: &nodeConfig{Text: b.Text, Seq: in.ID}}, true) // answered when all members have it
 			return
 		case Rekey:
-			e.multicast(message{Key: &keyChange{Key: b.Key, Seq: in.ID}})
+			e.spread(message{Key: &keyChange{Key: b.Key, Seq: in.ID}}, true)
 			return
 		}
 		err = e.begin(in)
