@@ -117,6 +117,7 @@ func TestSimFound(t *testing.T) {
 			[]int{1, 2, 6, 8, 10, 11, 12, 13, 18}, "link1 p2 boxed o-p2-p0 o-p4-p0 c-p4-p1 o-p4-p3 l-p4 c-p5-p2 o-p5-p4 +stonith-enabled +dc-deadtime +no-quorum-policy +priority-fencing-delay"},
 		{317001473, 317001473, usual, "without stickiness a group went to and fro by ever other plans, and nobody was told", nil, ""},
 		{317001746, 317001746, usual, "a node that was leaving answered a change of the node list that nobody else got", nil, ""},
+		{318004351, 318000035, usual, "a simulated machine booted in just the time that its fencing was delayed, each time", nil, ""},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

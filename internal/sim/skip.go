@@ -10,8 +10,10 @@ func (m *Machine) restart() {
 	w := m.world
 	m.reboots++
 	mine := m.reboots
-	m.returns = w.Now + w.reboot
-	w.after(w.reboot, func() {
+	// A machine that always took the same time could be back just before each fencing, for ever.
+	long := w.reboot + time.Duration(m.boots/10%2)*200*time.Millisecond
+	m.returns = w.Now + long
+	w.after(long, func() {
 		if m.reboots == mine {
 			m.PowerOn()
 		}
