@@ -118,6 +118,7 @@ func TestSimFound(t *testing.T) {
 		{317001473, 317001473, usual, "without stickiness a group went to and fro by ever other plans, and nobody was told", nil, ""},
 		{317001746, 317001746, usual, "a node that was leaving answered a change of the node list that nobody else got", nil, ""},
 		{318004351, 318000035, usual, "a simulated machine booted in just the time that its fencing was delayed, each time", nil, ""},
+		{321000093, 321000017, usual, "the checker did not know that a damaged disk can be all that two quorums have in common", nil, ""},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

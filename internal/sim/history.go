@@ -8,6 +8,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/engine"
+	"mainstay/ops"
 )
 
 // exchange is one change of the configuration that a client asked for, and what
@@ -51,15 +52,15 @@ func register() porcupine.Model {
 // linear tells whether the changes that clients asked for can have happened one
 // after the other, each between its question and its answer.
 func (c *Cluster) linear() bool {
-	var ops []porcupine.Operation
+	var calls []porcupine.Operation
 	for i, x := range c.operator.log {
 		end := int64(x.answered)
 		if x.answered == 0 {
 			end = int64(c.Now) + 1
 		}
-		ops = append(ops, porcupine.Operation{ClientId: i, Input: x, Call: int64(x.asked), Output: nil, Return: end})
+		calls = append(calls, porcupine.Operation{ClientId: i, Input: x, Call: int64(x.asked), Output: nil, Return: end})
 	}
-	result, _ := porcupine.CheckOperationsVerbose(register(), ops, time.Minute)
+	result, _ := porcupine.CheckOperationsVerbose(register(), calls, time.Minute)
 	return result != porcupine.Illegal
 }
 
@@ -74,6 +75,14 @@ func (c *Cluster) apart(m *Machine, s *engine.State) bool {
 		os := c.state[o.Name]
 		return o != m && o.daemon != nil && os != nil && os.Quorum.Quorate && len(os.View.Members) == 1
 	})
+}
+
+// unwitnessed tells whether a quorum hangs on a node whose configuration was damaged: it may be
+// the only member that knew what the last quorum did.
+func (c *Cluster) unwitnessed(s *engine.State) bool {
+	n := len(s.View.Members)
+	return s.Quorum.Quorate && n < len(c.Machines) && 2*(n-1) <= len(c.Machines) &&
+		slices.ContainsFunc(s.Alarms, func(a ops.Alarm) bool { return a.Kind == engine.DamagedAlarm })
 }
 
 // rivals tells whether clients may have been answered by more than one part of the

@@ -363,7 +363,7 @@ func (c *Cluster) byID(id member.NodeID) *Machine {
 
 // checkState looks at what a daemon published.
 func (c *Cluster) checkState(m *Machine, s *engine.State) {
-	c.operator.apart = c.operator.apart || c.apart(m, s)
+	c.operator.apart = c.operator.apart || c.apart(m, s) || c.unwitnessed(s)
 	if s.Synced {
 		if c.laws.panics && !s.Quorum.Quorate {
 			m.torn = c.Now

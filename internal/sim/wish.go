@@ -81,7 +81,7 @@ type operator struct {
 	added   map[string]bool
 	log     []*exchange
 	heeds   bool // follows the remedy of a restless cluster
-	apart   bool // there were two halves with quorum at once
+	apart   bool // there were two quorums that knew nothing of each other
 
 	accesses []*access
 }
