@@ -160,10 +160,11 @@ func (m *Machine) onSilence(id member.NodeID) {
 
 // countFlap strikes a member that is lost soon after it came into the view, if
 // that is not the first time, and the others can do without it. All who remain count
-// it alike, whoever missed it.
+// it alike, whoever missed it. One that is in the new view was not lost: it has
+// only installed a view in between that this node did not.
 func (m *Machine) countFlap(s seat) {
 	p := m.peer(s.id)
-	if p == nil || p.inc != s.inc || p.left || m.gather.paused {
+	if p == nil || p.inc != s.inc || p.left || m.gather.paused || m.cur.seats.has(s) {
 		return
 	}
 	if p.flapped(m.new(p)); p.flaps > 1 && !m.needed(p) {

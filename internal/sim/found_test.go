@@ -119,6 +119,7 @@ func TestSimFound(t *testing.T) {
 		{317001746, 317001746, usual, "a node that was leaving answered a change of the node list that nobody else got", nil, ""},
 		{318004351, 318000035, usual, "a simulated machine booted in just the time that its fencing was delayed, each time", nil, ""},
 		{321000093, 321000017, usual, "the checker did not know that a damaged disk can be all that two quorums have in common", nil, ""},
+		{322005241, 322000578, usual, "a node that had skipped a view struck a member of the new one for coming and going", nil, ""},
 	} {
 		p := Usual(x.like)
 		x.with(&p)
