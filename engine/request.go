@@ -43,10 +43,10 @@ func (e *Engine) request(in Request) {
 			e.requestFence(control.Fence{Target: b.Node, Action: b.Action, Client: b.Client, Timeout: b.Timeout.Duration(), Delay: b.Delay.Duration()}, in.ID)
 			return
 		case Reconfigure:
-			e.spread(message{Config: &nodeConfig{Text: b.Text, Seq: in.ID}}, true) // answered when all members have it
+			e.tellAll(in.ID, message{Config: &nodeConfig{Text: b.Text, Seq: in.ID}})
 			return
 		case Rekey:
-			e.spread(message{Key: &keyChange{Key: b.Key, Seq: in.ID}}, true)
+			e.tellAll(in.ID, message{Key: &keyChange{Key: b.Key, Seq: in.ID}})
 			return
 		}
 		err = e.begin(in)
@@ -192,4 +192,15 @@ func (e *Engine) setAttribute(in Request, b ops.SetAttribute) {
 // present looks a transient attribute up in the status section.
 func (e *Engine) present(node, set, name string) (string, bool) {
 	return cib.Transient(cib.NodeState(e.replica.Root(), node), set, name)
+}
+
+// tellAll multicasts a request that is answered when this node has it back. After its goodbye
+// a node would not stay to send it again to members that missed it. Safe delivery is no help:
+// members that have taken over new addresses could not pass the token to one that waits for it.
+func (e *Engine) tellAll(request uint64, m message) {
+	if e.leaving.said {
+		e.emit(Reply{ID: request, Err: &ops.Problem{Kind: ops.Unavailable, Msg: "this node is leaving the cluster", Remedy: "ask another member"}})
+		return
+	}
+	e.multicast(m)
 }

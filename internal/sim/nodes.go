@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"mainstay/conf"
 	"mainstay/engine"
 	"mainstay/intent"
+	"mainstay/ops"
 )
 
 // confFile is the configuration file on a machine's disk.
@@ -88,7 +90,7 @@ func (c *Cluster) expelled(by string, m *Machine, limit time.Duration) {
 }
 
 // reconfigure has the members agree on another configuration file. An operator whose
-// answer was lost asks again.
+// answer was lost, or whose node is leaving, asks again.
 func (c *Cluster) reconfigure(by string, text []byte, done func()) {
 	answered := false
 	c.after(answerLimit, func() {
@@ -97,6 +99,9 @@ func (c *Cluster) reconfigure(by string, text []byte, done func()) {
 		}
 	})
 	c.Ask(by, engine.Reconfigure{Text: string(text)}, func(r engine.Reply) {
+		if p, ok := errors.AsType[*ops.Problem](r.Err); ok && p.Kind == ops.Unavailable {
+			return
+		}
 		answered = true
 		if r.Err != nil {
 			c.breakLaw("the operator is refused", "%v", r.Err)
