@@ -41,7 +41,7 @@ type round struct {
 // rounds are the last plans, oldest first.
 type rounds struct {
 	plans []round
-	stops map[string]int // how often each was carried out since the plans began, as todo names them
+	stops map[string]int // "KEY on NODE" → how often that stop was carried out since the plans began
 	idle  time.Duration  // since when there is nothing to do, 0: there is
 	rests bool           // there was nothing to do since the first of the plans
 	told  bool           // that there is no rest; until there is
