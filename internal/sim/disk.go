@@ -19,6 +19,7 @@ type disk struct {
 	pending []pendingWrite // in their order
 	later   []pendingWrite // that are in no order
 	fault   diskFault
+	refused bool          // a write has failed
 	unread  bool          // reads fail
 	slow    time.Duration // how much longer a write takes
 	tear    bool          // the next power cut damages a file
@@ -139,6 +140,7 @@ func (m *Machine) put(name string, data []byte) error {
 		m.disk.files[name], m.disk.last = data, name
 		return nil
 	}
+	m.disk.refused = true
 	return diskError{name, m.disk.fault}
 }
 

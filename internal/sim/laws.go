@@ -11,6 +11,7 @@ import (
 	"mainstay/engine"
 	"mainstay/graph"
 	"mainstay/member"
+	"mainstay/replica"
 )
 
 // The checkers. They look at the world (power, links, what agents did to it), and
@@ -26,7 +27,7 @@ type state struct {
 // the daemon before it used; no member is in that ring any more.
 type viewName struct {
 	ring member.RingID
-	life int // of the daemon that named it
+	life int // of the daemon that named it, if its disk has ever refused a write
 }
 
 // laws remembers what the checkers need.
@@ -374,7 +375,10 @@ func (c *Cluster) checkState(m *Machine, s *engine.State) {
 		}
 		m.sawAll = m.sawAll || len(s.View.Members) == len(c.Machines)
 		if m.view.ring != s.View.Ring {
-			m.view = viewName{s.View.Ring, c.byID(s.View.Members[0]).life}
+			m.view = viewName{ring: s.View.Ring}
+			if namer := c.byID(s.View.Members[0]); namer.disk.refused {
+				m.view.life = namer.life
+			}
 		}
 		at := state{m.view, cib.VersionOf(s.CIB)}
 		sum := cib.Hash(s.CIB)
@@ -382,6 +386,26 @@ func (c *Cluster) checkState(m *Machine, s *engine.State) {
 			c.breakLaw("one history", "%s holds another CIB than others in view %s version %s", m.Name, at.view.ring, at.version)
 		}
 		c.laws.hashes[at] = sum
+		c.checkCleared(m, s)
+	}
+}
+
+// checkCleared looks whether the history of a node that is known to be down was cleared. All that
+// may stay is what the node left running when it went in order.
+func (c *Cluster) checkCleared(m *Machine, s *engine.State) {
+	if len(s.View.Members) == len(c.Machines) {
+		return
+	}
+	for node := range s.CIB.Child("status").Named("node_state") {
+		if node.Get("expected") != "down" || node.Get("in_ccm") != "false" {
+			continue
+		}
+		for r := range node.Path("lrm", "lrm_resources").Named("lrm_resource") {
+			if !replica.Holds(r) {
+				c.breakLaw("a node that is down has no history", "%s has %s of %s on record", m.Name, r.ID(), node.Get("uname"))
+				return
+			}
+		}
 	}
 }
 
