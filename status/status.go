@@ -3,6 +3,8 @@
 // fills it from a CIB; the view package writes it as text, JSON, XML or HTML.
 package status
 
+import "slices"
+
 // Role is what a resource instance is, or should be, on a node.
 type Role string
 
@@ -196,4 +198,14 @@ func (c *Cluster) HistoryCounts(node string) bool {
 		}
 	}
 	return false
+}
+
+// WithConnections are the resources and the connections to guest nodes, which stand before what is
+// no longer configured.
+func (c *Cluster) WithConnections() []*Resource {
+	at := slices.IndexFunc(c.Resources, func(r *Resource) bool { return r.Orphan })
+	if at < 0 {
+		at = len(c.Resources)
+	}
+	return slices.Concat(c.Resources[:at], c.Connections, c.Resources[at:])
 }

@@ -319,7 +319,8 @@ func (s *screen) htmlPlight(n *status.Node) []*tag {
 		out = append(out, span("standby", " (in standby, with active resources)"))
 	case n.Standby:
 		out = append(out, span("standby", " (in standby)"))
-	case n.Maintenance:
+	}
+	if n.Maintenance {
 		out = append(out, span("maint", " (in maintenance mode)"))
 	}
 	if n.Health == "red" || n.Health == "yellow" {

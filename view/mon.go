@@ -240,11 +240,7 @@ func (s *screen) all(connections bool) []*status.Resource {
 	if !connections || s.sim {
 		return s.c.Resources
 	}
-	at := slices.IndexFunc(s.c.Resources, func(r *status.Resource) bool { return r.Orphan }) // they come last
-	if at < 0 {
-		at = len(s.c.Resources)
-	}
-	return slices.Concat(s.c.Resources[:at], s.c.Connections, s.c.Resources[at:])
+	return s.c.WithConnections()
 }
 
 // emptyList says that there is nothing of the kind.

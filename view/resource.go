@@ -127,6 +127,9 @@ func (s *screen) missing(r *status.Resource) bool {
 // probeFailure is "Not installed" if a probe of the resource on a node ("" = on
 // any) found no agent to ask, else "".
 func (s *screen) probeFailure(r *status.Resource, node string) string {
+	if !s.simulated() && s.deep[r] {
+		return ""
+	}
 	for i := range s.c.Failures {
 		f := &s.c.Failures[i]
 		if n := s.where[f.Node]; !noAgent(f) || node != "" && f.Node != node || n != nil && !n.Online && !s.opt.has(Notes) {

@@ -15,8 +15,9 @@ type screen struct {
 	opt   Options
 	byID  map[string]*status.Resource
 	where map[string]*status.Node
-	asXML bool // which tells everything
-	sim   bool // crm_simulate's layout: no states of tasks under way unless asked
+	deep  map[*status.Resource]bool // members of cloned groups and instances of unique clones, whose probes crm_mon does not find
+	asXML bool                      // which tells everything
+	sim   bool                      // crm_simulate's layout: no states of tasks under way unless asked
 
 	only    *chosen         // the resources that are shown, nil for all
 	onNodes map[string]bool // the nodes that are shown, nil for all
@@ -30,13 +31,16 @@ func newScreen(f *Frame, opt Options) *screen {
 	if opt.Sections == nil {
 		opt.Sections = DefaultSections()
 	}
-	s := &screen{f: f, c: f.Cluster, opt: opt, byID: map[string]*status.Resource{}, where: map[string]*status.Node{}}
+	s := &screen{f: f, c: f.Cluster, opt: opt, byID: map[string]*status.Resource{}, where: map[string]*status.Node{}, deep: map[*status.Resource]bool{}}
 	for i := range s.c.Nodes {
 		s.where[s.c.Nodes[i].Name] = &s.c.Nodes[i]
 	}
 	walk(slices.Concat(s.c.Resources, s.c.Connections), func(r *status.Resource) {
 		if _, ok := s.byID[r.ID]; !ok && r.Kind != status.Replica { // which is called like its connection
 			s.byID[r.ID] = r
+		}
+		for _, k := range r.Children {
+			s.deep[k] = s.deep[r] || r.Kind == status.Clone && (r.Unique || k.Kind == status.Group)
 		}
 	})
 	if opt.Resource != "" {

@@ -93,7 +93,7 @@ func askers(root *cib.Elem) []asker {
 		if hosts := strings.Fields(has["host_list"]); len(hosts) > 0 {
 			out = append(out, asker{e.ID(), orElse(has["name"], "pingd"), itoa(each * len(hosts))})
 		}
-		return false
+		return true
 	})
 	return out
 }

@@ -36,6 +36,8 @@ func OptionText(err error, args []string) string {
 		return "Missing argument for --" + missing.GetSpecifiedName()
 	case errors.As(err, &invalid) && invalid.GetFlag().Value.Type() == "int":
 		return NoInteger(invalid.GetValue(), invalid.GetFlag(), args)
+	case errors.As(err, &invalid) && invalid.GetFlag().Value.Type() == "func":
+		return "Error parsing option " + AsTyped(invalid.GetFlag(), args)
 	case errors.As(err, &invalid):
 		return fmt.Sprintf("Cannot parse value %q for --%s", invalid.GetValue(), invalid.GetFlag().Name)
 	}

@@ -228,13 +228,8 @@ func (x *xmlOutput) text(code face.Code) string {
 		return x.printed.String()
 	}
 	message := "OK"
-	for _, m := range face.Meanings() {
-		if m.Code == code {
-			message = m.Text
-		}
-	}
-	if code == face.OK {
-		message = "OK"
+	if code != face.OK {
+		message = "Error occurred"
 	}
 	request := "crm_simulate"
 	for _, word := range x.o.raw {

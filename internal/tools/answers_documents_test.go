@@ -32,6 +32,7 @@ type clusterDraft struct {
 	promotable        []string
 	home              map[string]string // where a service runs
 	cloned, inside    map[string]bool   // of a clone, of a bundle
+	unique            map[string]bool   // of a clone whose instances go by their numbers
 	carrier           map[string]string // the resource by which there is a remote node
 	resources, status strings.Builder
 	version           string // of the vocabulary
@@ -43,7 +44,7 @@ func (c *clusterDraft) modern() bool { return c.version >= "pacemaker-3.7" }
 
 // drawCluster draws a configuration of a whole cluster with its state.
 func drawCluster(d draw) string {
-	c := &clusterDraft{draw: d, agents: map[string]string{}, home: map[string]string{}, cloned: map[string]bool{}, inside: map[string]bool{}, carrier: map[string]string{}, version: one(d, "pacemaker-3.9", "pacemaker-3.9", "pacemaker-3.8", "pacemaker-3.7", "pacemaker-3.0", "pacemaker-2.10")}
+	c := &clusterDraft{draw: d, agents: map[string]string{}, home: map[string]string{}, cloned: map[string]bool{}, inside: map[string]bool{}, unique: map[string]bool{}, carrier: map[string]string{}, version: one(d, "pacemaker-3.9", "pacemaker-3.9", "pacemaker-3.8", "pacemaker-3.7", "pacemaker-3.0", "pacemaker-2.10")}
 	for i := range 1 + d.IntN(4) {
 		c.members = append(c.members, fmt.Sprintf("node%d", i+1))
 	}
@@ -151,10 +152,11 @@ func (c *clusterDraft) resource() string {
 		id := c.id("clone")
 		c.tops = append(c.tops, id)
 		inner, promotable := "", c.often(40)
+		unique := c.often(20)
 		before := len(c.singles)
 		defer func() {
 			for _, r := range c.singles[before:] {
-				c.cloned[r] = true
+				c.cloned[r], c.unique[r] = true, unique
 			}
 		}()
 		switch {
@@ -166,7 +168,7 @@ func (c *clusterDraft) resource() string {
 		default:
 			inner = c.primitive("")
 		}
-		return fmt.Sprintf(`<clone id="%s">%s%s</clone>`, id, c.meta(c.some(100, "promotable=%t", promotable), c.some(20, "globally-unique=true"),
+		return fmt.Sprintf(`<clone id="%s">%s%s</clone>`, id, c.meta(c.some(100, "promotable=%t", promotable), c.some(map[bool]int{true: 100}[unique], "globally-unique=true"),
 			c.some(25, "clone-max=%d", 1+c.IntN(4)), c.some(20, "interleave=true"), c.some(15, "notify=true")), inner)
 	case 5:
 		return c.bundle()

@@ -44,7 +44,7 @@ func unstamped(text string) string {
 // where a change would not be valid; logged is what it says to -V.
 var (
 	dumped = regexp.MustCompile(`(?m)^( *\d+ .*|.*(Relax-NG )?validity error :.*)\n`)
-	logged = regexp.MustCompile(`(?m)^\([a-z_]+(@[a-z.:0-9]+)?\) *\t.*\n`)
+	logged = regexp.MustCompile(`(?m)^\([a-z_0-9]+(@[a-z.:0-9]+)?\) *\t.*\n`)
 )
 
 // judge compares both answers.
@@ -100,7 +100,7 @@ var purposes = []struct{ line, peer, ours, why string }{
 	{"stonith_admin|--list-agents", "apcmaster", "^0 ", "agents of cluster-glue's plug-ins are not listed"},
 	{"cibadmin.* (-P|--patch|-D -p) ", "^0 ", "^70 ", "a patch that is none, and a document that is to be deleted as a whole, are refused"},
 	{`cibadmin -R -A \S+( -f)?$`, "^(0|105) ", "^70 ", "a replacement by nothing is refused"},
-	{"cibadmin.* -[CMR] ", "^105 ", "^0 |does not name its agent|File exists", "an element finds its section, which is made if it is missing"},
+	{"cibadmin.* -[CMR] ", "^(105|78) ", "^0 |does not name its agent|File exists|there is no resource", "an element finds its section, which is made if it is missing"},
 	{"cibadmin.* -C -X", "^0 ", "^108 ", "--create does not overwrite"},
 	{"cibadmin", `validate-with="-`, "^0 ", "an option is no name of a schema"},
 	{"CIB_shadow=none crm_mon", "^0 .*Could not connect", "^105 ", "a shadow copy that is missing is a failure"},
@@ -109,6 +109,18 @@ var purposes = []struct{ line, peer, ours, why string }{
 	{"crm_resource", "", "a file runs nothing", "a file runs nothing that could be restarted"},
 	{"crm_simulate", "", "^64 .*--(set-datetime|op-fail|quorum|xml-file,)", "options without sense are refused"},
 	{"crm_simulate.* -i ", "Invalid resource name", "Injecting attribute|<inject_attr", "an anonymous clone is known by its name also before it has a history"},
+	{"crm_simulate.* -x .*-s .*-Q", "_allocate", "_assign", "scores for programs have the words of Pacemaker 3"},
+	{"crm_diff", `format="1"`, `format="2"`, "format 1 is obsolete"},
+	{"cibadmin.* (-S|--show-access)", "Could not evaluate access.*does not conform", "^0 ", "old access lists are shown"},
+	{"crm_attribute|crm_master|crm_standby", `Could not map name=\d`, "", "a node is also known by its id"},
+	{`crm_resource.* -p \S*#`, "^78 ", "^0 ", "a name that no id may have is set"},
+	{"crm_resource", "Error parsing '-.*' as a name=value", "Error parsing '[^-]", "the word that is wrong is named"},
+	{`crm_resource.*=a b`, "^0 ", "^0 ", "a value with a blank is taken whole"},
+	{"crm_resource.* (-e|--expired)", "^0 \x00$", "^0 Removing constraint", "constraints expire also if others wrote their rules"},
+	{"crm_resource.* -u P-", "", "Invalid duration", "a lifetime that is over is refused"},
+	{"crm_simulate.* -i .*_(start|stop)_0", `fail-count="?1\b`, "1000000|INFINITY", "a failed start or stop counts as INFINITY"},
+	{"crm_mon.* -h$", "Missing argument", "^0 ", "-h alone is help"},
+	{"attrd_updater.* -d ", "^102 ", "^64 .*is not a duration", "a delay that is none is refused"},
 	{"iso8601.*(2024-02-29.*P1Y|P1Y.*202[04]-)", "^0 ", "^0 ", "a year later is the same day of the month"},
 }
 

@@ -154,7 +154,11 @@ func (c *clusterDraft) state(open, id, node string, up bool) {
 
 // history draws what a node did for a service.
 func (c *clusterDraft) history(r, node string, here bool) {
-	fmt.Fprintf(&c.status, `<lrm_resource id="%s" %s>`, r, c.agents[r])
+	agent := c.agents[r]
+	if c.unique[r] {
+		r += fmt.Sprintf(":%d", slices.Index(slices.Concat(c.members, c.remotes), node))
+	}
+	fmt.Fprintf(&c.status, `<lrm_resource id="%s" %s>`, r, agent)
 	call := c.IntN(40)
 	op := func(id, task string, interval, status, rc int, more string) {
 		if call++; status < 0 {
@@ -165,7 +169,7 @@ func (c *clusterDraft) history(r, node string, here bool) {
 	running := here && c.often(80)
 	switch {
 	case running:
-		op("last_0", one(c.draw, "start", "start", "start", "migrate_from"), 0, 0, 0, "")
+		op("last_0", one(c.draw, "start", "start", "start", "migrate_from"), 0, 0, 0, c.some(20, ` op-secure-params=" passwd " op-force-restart=" state " op-restart-digest="0"`))
 		if c.often(60) {
 			op("monitor_10000", "monitor", 10000, 0, 0, "")
 		}

@@ -88,7 +88,7 @@ func (o *attributeOptions) complete(f *flags) face.Code {
 			rsc = f.env.Getenv("OCF_RESOURCE_INSTANCE")
 		}
 		if rsc == "" {
-			return f.usage("-p/--promotion must be called from an OCF resource agent or with a resource ID specified")
+			return o.out.end(o.complain(f.env, face.Usage, "-p/--promotion must be called from an OCF resource agent or with a resource ID specified"))
 		}
 		o.name = "master-" + rsc
 		if o.lifetime == "" {
@@ -167,6 +167,7 @@ func (o attributeOptions) runOn(ctx context.Context, env *face.Env) error {
 	}
 	var none *noOptions
 	switch {
+	case errors.As(err, &none) && o.name+o.pattern+o.id == "" && (o.isSet || o.remove): // which is told below
 	case errors.As(err, &none) && !slices.Contains(without, none.section):
 		return &face.Failure{Code: face.Protocol, Err: err}
 	case none != nil && !o.isSet: // there is nothing to find or to delete

@@ -51,7 +51,11 @@ func cibadmin(ctx context.Context, env *face.Env, args []string) face.Code {
 	var o cibOptions
 	f := newFlags(env, "query and edit the configuration")
 	for _, c := range cibCommands {
-		f.command(c.option, func(string) { o.action = c.option[0] })
+		f.command(c.option, func(string) {
+			if o.call() != "cib_noop" || o.action == "" || c.call == "cib_noop" { // what needs no CIB outranks the rest
+				o.action = c.option[0]
+			}
+		})
 	}
 	f.StringVarP(&o.text, "xml-text", "X", "", "XML")
 	f.StringVarP(&o.file, "xml-file", "x", "", "file with XML")
@@ -134,6 +138,9 @@ func cibSay(env *face.Env, call string, err error) face.Code {
 // failedUpdate is what is printed of an element that is there already.
 func failedUpdate(e *cib.Elem) *cib.Elem {
 	update := element("failed_update", "id", e.ID(), "object_type", e.Name(), "operation", "cib_create", "reason", "File exists")
+	if e.ID() == "" {
+		update = update.Without("id")
+	}
 	return cib.New("failed").Append(update.Append(e))
 }
 
@@ -142,6 +149,12 @@ func (o *cibOptions) run(ctx context.Context, f *flags) error {
 	if f.Changed("xpath") { // one that means nothing selects nothing, as the peer has it
 		if _, err := cib.FindPlaces(cib.Empty(), o.xpath); err != nil {
 			return ops.Problemf(ops.NotFound, "%v", err)
+		}
+	}
+	needless := slices.Contains([]string{"query", "bump", "erase", "upgrade"}, o.action)
+	if needless && o.file != "" { // a file that cannot be read is an error all the same
+		if _, err := o.input(env, f); err != nil {
+			return err
 		}
 	}
 	switch o.action {
@@ -158,6 +171,12 @@ func (o *cibOptions) run(ctx context.Context, f *flags) error {
 		}
 		return o.print(ctx, f)
 	}
+	return o.change(ctx, f)
+}
+
+// change carries out a command that edits the CIB.
+func (o *cibOptions) change(ctx context.Context, f *flags) error {
+	env := f.env
 	op, code := o.op(f)
 	if code != face.OK {
 		return face.Silent(code)
@@ -196,14 +215,45 @@ func (o *cibOptions) run(ctx context.Context, f *flags) error {
 	if e.Scope == "all" || e.Scope == "cib" {
 		e.Scope = ""
 	}
+	if err := keepsSections(ctx, env, e); err != nil {
+		return err
+	}
 	err := edit(ctx, env, []cib.Edit{e})
-	if o.allowCreate && e.Scope == "" && e.XPath == "" && face.CodeOf(err) == face.NoSuch { // it would stand beside the sections
+	if op == cib.OpModify && e.Scope == "" && e.XPath == "" && face.CodeOf(err) == face.NoSuch { // it would stand beside the sections
 		return &ops.Problem{Kind: ops.Invalid, Msg: "the configuration would not be valid", Details: []string{"  " + err.Error()}}
 	}
 	if op == cib.OpCreate && face.CodeOf(err) == face.Exists {
 		env.Printf("%s", document(failedUpdate(e.Elem)))
 	}
 	return err
+}
+
+// keepsSections refuses to take away a section that every document has. It would come back empty:
+// one word would delete all resources or constraints.
+func keepsSections(ctx context.Context, env *face.Env, e cib.Edit) error {
+	var going []*cib.Elem
+	switch deletes := e.Op == cib.OpDelete || e.Op == cib.OpDeleteAll; {
+	case e.XPath != "" && (deletes || e.Op == cib.OpReplace):
+		root, err := env.CIB(ctx)
+		if err != nil {
+			return err
+		}
+		places, _ := cib.FindPlaces(root, e.XPath) // checked when the options were read
+		for i, p := range places {
+			if (i == 0 || e.Op == cib.OpDeleteAll) && (deletes || p.Elem.Name() != e.Elem.Name()) {
+				going = append(going, p.Elem)
+			}
+		}
+	case deletes && e.Scope == "":
+		going = append(going, e.Elem)
+	}
+	for _, k := range going {
+		if slices.Contains([]string{"crm_config", "nodes", "resources", "constraints"}, k.Name()) || k.Name() == "status" && e.Op == cib.OpReplace {
+			return &ops.Problem{Kind: ops.Invalid, Msg: "the configuration would not be valid", Details: []string{
+				"  section " + k.Name() + " must be there; to empty it, use --replace --xml-text '<" + k.Name() + "/>'"}}
+		}
+	}
+	return nil
 }
 
 // notOlder refuses a change that brings a whole document with a version before the present one.
@@ -306,14 +356,14 @@ func (o *cibOptions) input(env *face.Env, f *flags) (*cib.Elem, error) {
 	var err error
 	from := ""
 	switch {
+	case o.file != "":
+		from = o.file
+		text, err = env.Input(o.file)
 	case f.Changed("xml-text"):
 		text, from = []byte(o.text), "input string"
 	case o.pipe:
 		from = "STDIN"
 		text, err = env.Input("-")
-	case o.file != "":
-		from = o.file
-		text, err = env.Input(o.file)
 	case f.Changed("xpath") && o.action == "modify":
 		return nil, face.Failf(face.NoSuch, "Call failed: No such device or address")
 	default:

@@ -34,7 +34,7 @@ func crmadmin(ctx context.Context, env *face.Env, args []string) face.Code {
 		return code
 	}
 	if limit, _ := f.GetString("timeout"); !startsWithDigit(limit) {
-		return f.refused("Error parsing option " + face.AsTyped(f.Lookup("timeout"), args))
+		return f.usage("Error parsing option %s", face.AsTyped(f.Lookup("timeout"), args))
 	}
 	if command == "" {
 		env.Errorf("error: Must specify a command option\n%s", f.helpText())

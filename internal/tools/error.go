@@ -29,7 +29,9 @@ func crmError(_ context.Context, env *face.Env, args []string) face.Code {
 		table = systemAnd(returnCodes)
 	}
 	if list || f.NArg() == 0 {
-		listCodes(r, table, name, "%5d: ")
+		for _, c := range table {
+			showCode(r, c, name, true)
+		}
 		return r.end(nil)
 	}
 	for _, a := range f.Args() {
@@ -51,33 +53,26 @@ func crmError(_ context.Context, env *face.Env, args []string) face.Code {
 		default:
 			c = codeName{n, "Unknown", fmt.Sprintf("Unknown error %d", max(n, -n))}
 		}
-		showCode(r, c, name, "")
+		showCode(r, c, name, f.verbosity() > 0)
 	}
 	return r.end(nil)
 }
 
-// listCodes shows every code of a table, behind its number.
-func listCodes(r *reply, table []codeName, name bool, number string) {
-	for _, c := range table {
-		showCode(r, c, name, number)
-	}
-}
-
-// showCode shows one code; in a list its name has a column of its own.
-func showCode(r *reply, c codeName, name bool, number string) {
+// showCode shows one code; behind its number its name has a column of its own.
+func showCode(r *reply, c codeName, name, numbered bool) {
 	e := element("result-code", "code", strconv.Itoa(c.code))
 	if name {
 		e = e.With("name", c.name)
 	}
 	r.add(e.With("description", c.text))
 	switch {
-	case number == "" && name:
+	case !numbered && name:
 		r.printf("%s - %s\n", c.name, c.text)
-	case number == "":
+	case !numbered:
 		r.printf("%s\n", c.text)
 	case name:
-		r.printf(number+"%-26s  %s\n", c.code, c.name, c.text)
+		r.printf("%5d: %-26s  %s\n", c.code, c.name, c.text)
 	default:
-		r.printf(number+"%s\n", c.code, c.text)
+		r.printf("%5d: %s\n", c.code, c.text)
 	}
 }

@@ -107,11 +107,12 @@ func (f *flags) helpText() string {
 // misread ends a tool whose options cannot be read.
 func (f *flags) misread(err error, args []string) face.Code {
 	var missing *pflag.ValueRequiredError
+	var invalid *pflag.InvalidValueError
 	switch {
 	case slices.Contains([]string{"cibadmin", "crm_shadow", "crm_failcount", "crm_standby", "crm_master"}, f.env.Name):
 		f.env.Errorf("%s: %s\n%s", f.env.Name, getoptText(err, face.OptionText(err, args)), f.helpText())
 		return face.Usage
-	case errors.As(err, &missing): // told before there is an answer in XML
+	case errors.As(err, &missing), errors.As(err, &invalid): // told before there is an answer in XML
 		f.env.Errorf("%s: %s\n", f.env.Name, face.OptionText(err, args))
 		return face.Usage
 	}
@@ -257,7 +258,7 @@ func reason(err error) (word, detail string) {
 	var p *ops.Problem
 	detail = err.Error()
 	if errors.As(err, &p) {
-		detail = p.Error()
+		detail = strings.Join(append([]string{p.Error()}, p.Details...), "\n")
 	}
 	if word == "" {
 		return detail, ""

@@ -119,11 +119,11 @@ func (o isoOptions) show(at time.Time) string {
 		at = at.UTC()
 	}
 	switch {
-	case o.epoch:
-		return fmt.Sprint(at.Unix())
 	case o.seconds:
 		return fmt.Sprint(at.Unix() + sinceYearZero)
-	case o.ordinal:
+	case o.epoch:
+		return fmt.Sprint(at.Unix())
+	case o.ordinal && !o.week:
 		return fmt.Sprintf("%04d-%03d %s%s", at.Year(), at.YearDay(), at.Format("15:04:05"), zone)
 	case o.week:
 		year, week := at.ISOWeek()

@@ -37,6 +37,10 @@ const forAllTools = `
 | crm_mon on a shadow copy that does not exist | an error, and 0 | the same error, and 105 | a script must notice |
 | acl_group with a user's primary group | does not apply | applies | the user is in that group, as id(1) says |
 | a document that is no XML | repaired, or taken in part | refused, 78 | |
+| crm_resource -p with # in the name | 78: it makes an invalid id of it | set | agents have such parameters |
+| NAME=VALUE for crm_resource | ends at the first blank; an error names the first option | taken whole; an error names the word | |
+| crm_mon -h without a file | "Missing argument", 64 | help | |
+| attrd_updater -d with what is no duration | taken | refused, 64 | the value would be written at once |
 | help | | in our words | |
 | -V | log messages of the libraries | nothing more | |
 `

@@ -2,7 +2,9 @@ package tools
 
 import (
 	"context"
+	"errors"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -30,6 +32,7 @@ type resourceOptions struct {
 	timeout                                  string
 	class, agent, provider                   string
 	options                                  []string
+	overrides                                []cib.Attr // NAME=VALUE behind the options
 }
 
 // resourceCommands are the options that choose what crm_resource does: name,
@@ -80,6 +83,12 @@ func crmResource(ctx context.Context, env *face.Env, args []string) face.Code {
 	if code, done := f.parse(joinOptional(args, "--validate", "--force-check")); done {
 		return code
 	}
+	if o.expired && o.command != "clear" {
+		return o.end(refuse(face.Usage, "--expired requires --clear or -U"))
+	}
+	if err := o.readAgentArguments(); err != nil {
+		return o.end(err)
+	}
 	if slices.Contains(changeCIB, o.command) {
 		return o.end(o.again(ctx, func() error { return o.run(ctx) }))
 	}
@@ -110,10 +119,15 @@ func (o *resourceOptions) declare(f *flags) {
 	f.StringVarP(&o.kindOf, "resource-type", "t", "", "element of the resource (with -D)")
 	f.StringVarP(&o.operation, "operation", "n", "", "failures of this operation only (with -C)")
 	f.StringVarP(&o.interval, "interval", "I", "", "of the operation with this interval only (with -C)")
-	f.StringVar(&o.class, "class", "", "class of the agent (with --validate)")
-	f.StringVar(&o.agent, "agent", "", "type of the agent (with --validate)")
-	f.StringVar(&o.provider, "provider", "", "provider of the agent (with --validate)")
-	f.StringArrayVar(&o.options, "option", nil, "NAME=VALUE, a parameter (with --validate)")
+	f.StringVar(&o.class, "class", "", "class of the agent (with --validate, --force-…)")
+	f.StringVar(&o.agent, "agent", "", "type of the agent (with --validate, --force-…)")
+	f.StringVar(&o.provider, "provider", "", "provider of the agent (with --validate, --force-…)")
+	f.Func("option", "NAME=VALUE, a parameter (with --validate, --force-…)", func(x string) error {
+		if o.options = append(o.options, x); !strings.Contains(x, "=") {
+			return errors.New("want NAME=VALUE")
+		}
+		return nil
+	})
 	f.StringVarP(&o.timeout, "timeout", "T", "", "how long to wait (with --wait, --restart, --force-…)")
 	f.BoolVarP(&o.force, "force", "f", false, "do it in spite of doubts")
 	f.BoolVarP(&o.quiet, "quiet", "Q", false, "say less")
@@ -132,7 +146,7 @@ func (o *resourceOptions) run(ctx context.Context) error {
 	case "wait":
 		return awaitIdle(ctx, o.env, o.waitLimit())
 	}
-	if o.command == "validate" && o.rsc == "" {
+	if o.executes() && o.rsc == "" {
 		return o.execute(ctx, nil, nil)
 	}
 	root, err := o.env.CIB(ctx)
@@ -144,7 +158,7 @@ func (o *resourceOptions) run(ctx context.Context) error {
 	switch {
 	case o.command == "fail" && o.env.CIBFile() != "" && w.hasNode(o.node):
 		return refuse(face.Disconnected, "Error connecting to the controller: Connection refused")
-	case !w.has(o.rsc), w.several(o.rsc) && slices.Contains([]string{"move", "ban", "clear", "cleanup", "refresh"}, o.command), o.rsc != "" && !strings.HasPrefix(o.command, "list") && o.command != "fail" && len(w.of(o.rsc)) == 0 && intent.Resource(root, o.rsc) == nil:
+	case !w.has(o.rsc), w.several(o.rsc) && slices.Contains(needInstance, o.command), o.rsc != "" && !strings.HasPrefix(o.command, "list") && o.command != "fail" && len(w.of(o.rsc)) == 0 && intent.Resource(root, o.rsc) == nil:
 		return &intent.NotFound{Kind: "resource", Name: o.rsc}
 	}
 	if o.node != "" && (o.command != "clear" || o.rsc == "") && !w.hasNode(o.node) {
@@ -158,19 +172,15 @@ func (o *resourceOptions) judge() error {
 	described := o.class != "" || o.agent != "" || o.provider != ""
 	args := o.f.Args()
 	switch {
-	case o.expired && o.command != "clear":
-		return refuse(face.Usage, "--expired requires --clear or -U")
-	case len(args) > 0 && o.command != "digests":
+	case len(args) > 0 && !o.executes() && o.command != "digests":
 		return refuse(face.Usage, "%s", strayText(args))
-	case slices.ContainsFunc(o.options, func(x string) bool { return !strings.Contains(x, "=") }):
-		return refuse(face.Usage, "Error parsing option --option")
 	case described && o.rsc != "":
 		return refuse(face.Usage, "--resource cannot be used with --class, --agent, and --provider")
-	case described && o.command != "validate":
+	case described && !o.executes():
 		return refuse(face.Usage, "--class, --agent, and --provider can only be used with --validate and --force-*")
 	case o.command == "set-parameter" && !o.f.Changed("parameter-value"):
 		return refuse(face.Usage, "You need to supply a value with the -v option")
-	case o.rsc == "" && slices.Contains(needResource, o.command) && !(o.command == "clear" && o.expired), o.rsc == "" && o.command == "validate" && !described:
+	case o.rsc == "" && (slices.Contains(needResource, o.command) && !(o.command == "clear" && o.expired) || o.executes() && !described):
 		return refuse(face.Usage, "Must supply a resource id with -r")
 	case (o.command == "digests" || o.command == "fail") && o.node == "":
 		return refuse(face.Usage, "Must supply a node name with -N")
@@ -180,7 +190,34 @@ func (o *resourceOptions) judge() error {
 
 // needResource are the commands that are about one resource.
 var needResource = []string{"query-xml", "query-xml-raw", "get-parameter", "locate", "constraints", "stack", "set-parameter", "delete-parameter",
-	"move", "ban", "clear", "delete", "fail", "restart", "digests", "force-demote", "force-stop", "force-start", "force-promote", "force-check"}
+	"move", "ban", "clear", "delete", "fail", "restart", "digests"}
+
+// needInstance are the commands to which the instances of a unique clone are known by their numbers only.
+var needInstance = []string{"move", "ban", "clear", "cleanup", "refresh", "why", "digests"}
+
+// executes tells whether the command runs an agent.
+func (o *resourceOptions) executes() bool {
+	return o.command == "validate" || strings.HasPrefix(o.command, "force-")
+}
+
+// readAgentArguments reads what is meant for an agent: the depth of a check, and parameters that
+// take the place of the configured ones.
+func (o *resourceOptions) readAgentArguments() error {
+	if !o.executes() && o.command != "digests" {
+		return nil
+	}
+	if level, err := strconv.Atoi(o.arg); o.arg != "" && (err != nil || level < 0) {
+		return refuse(face.Usage, "Invalid check level setting: %s", o.arg)
+	}
+	for _, x := range o.f.Args() {
+		name, value, _ := strings.Cut(x, "=")
+		if name == "" || value == "" {
+			return refuse(face.Usage, "Error parsing '%s' as a name=value pair", x)
+		}
+		o.overrides = append(slices.DeleteFunc(o.overrides, called(name)), cib.Attr{Name: name, Value: value})
+	}
+	return nil
+}
 
 // strayText names arguments that are no options.
 func strayText(args []string) string {
@@ -280,7 +317,7 @@ func (w *world) hasNode(name string) bool {
 }
 
 // all are the resources, with the connections to guest nodes.
-func (w *world) all() []*status.Resource { return slices.Concat(w.c.Resources, w.c.Connections) }
+func (w *world) all() []*status.Resource { return w.c.WithConnections() }
 
 // instance is a primitive in the tree of resources.
 type instance struct {

@@ -236,10 +236,10 @@ func (t *stack) related(id string, depth int, dependents bool) {
 // elem is a colocation in an answer.
 func (c colocation) elem() *cib.Elem {
 	e := element("rsc_colocation", "id", c.id, "rsc", c.rsc, "with-rsc", c.with, "score", cib.FormatScore(c.score))
-	if c.rscRole != "" {
+	if c.rscRole != "" && c.rscRole != "Started" {
 		e = e.With("rsc-role", c.rscRole)
 	}
-	if c.withRole != "" {
+	if c.withRole != "" && c.withRole != "Started" {
 		e = e.With("with-rsc-role", c.withRole)
 	}
 	return e

@@ -1,10 +1,7 @@
 package tools
 
 import (
-	"bytes"
 	"context"
-	"crypto/md5"
-	"encoding/hex"
 	"maps"
 	"slices"
 	"strconv"
@@ -36,12 +33,12 @@ func (o *resourceOptions) execute(ctx context.Context, w *world, p *cib.Place) e
 		}
 		switch {
 		case kind == "group", kind == "bundle", kind == "bundled":
-			o.warnf("Sorry, the %s option doesn't support %s resources\n", o.command, kind)
+			o.note("Sorry, the %s option doesn't support %s resources", o.command, kind)
 			return fail(3)
 		case p.Elem.Name() != "primitive":
 			inner := innermost(p.Elem)
 			if inner == nil {
-				o.warnf("Sorry, the %s option doesn't support %s resources\n", o.command, p.Elem.Name())
+				o.note("Sorry, the %s option doesn't support %s resources", o.command, p.Elem.Name())
 				return fail(3)
 			}
 			params = parameters(w, inner, "")
@@ -50,7 +47,7 @@ func (o *resourceOptions) execute(ctx context.Context, w *world, p *cib.Place) e
 			params = parameters(w, p.Elem, "")
 			n = nameOf(expanded(w.root, p.Elem))
 		}
-		rsc = o.rsc
+		rsc = w.numbered(o.rsc)
 		if err := o.mayForce(w, p); err != nil {
 			return err
 		}
@@ -58,6 +55,9 @@ func (o *resourceOptions) execute(ctx context.Context, w *world, p *cib.Place) e
 	for _, x := range o.options {
 		name, value, _ := strings.Cut(x, "=") // checked when the options were read
 		params[name] = value
+	}
+	for _, a := range o.overrides {
+		params[a.Name] = a.Value
 	}
 	if p == nil {
 		text, err := catalog(o.env).Metadata(ctx, n)
@@ -165,8 +165,18 @@ func (o *resourceOptions) tellAction(n agent.Name, rsc string, res agent.Result)
 	if res.Reason != "" {
 		reason = ": " + res.Reason
 	}
+	overrides := cib.New("overrides")
+	for _, a := range view.HashedParameters(o.overrides, attrName) {
+		e := element("override", "name", a.Name, "value", a.Value)
+		whose := ""
+		if rsc != "" {
+			e, whose = e.With("rsc", rsc), " for '"+rsc+"'"
+		}
+		o.printf("Overriding the cluster configuration%s with '%s' = '%s'\n", whose, a.Name, a.Value)
+		overrides = overrides.Append(e)
+	}
 	if res.Status == agent.Done {
-		o.printf("Operation %s%s(%s) returned %d (%s%s)\n", o.command, who, of, int(res.RC), res.RC, reason)
+		o.tell("Operation %s%s(%s) returned %d (%s%s)\n", o.command, who, of, int(res.RC), res.RC, reason)
 	} else {
 		o.warnf("Operation %s%s(%s) could not be executed (%s%s)\n", o.command, who, of, res.Status, reason)
 	}
@@ -185,7 +195,7 @@ func (o *resourceOptions) tellAction(n agent.Name, rsc string, res agent.Result)
 	if res.Reason != "" {
 		state = state.With("reason", res.Reason)
 	}
-	e = e.WithKids([]*cib.Elem{cib.New("overrides"), state})
+	e = e.WithKids([]*cib.Elem{overrides, state})
 	if res.Output != "" && res.RC != agent.OK {
 		e = e.Append(element("command", "code", itoa(int(res.RC))).Append(element("output", "source", "stderr").WithText(res.Output)))
 	}
@@ -247,75 +257,4 @@ func parameterList(w *world, rsc *cib.Elem, node string) []cib.Attr {
 		}
 	}
 	return out
-}
-
-// digests is --digests.
-func (o *resourceOptions) digests(w *world, p *cib.Place) error {
-	if p.Elem.Name() != "primitive" {
-		return fail(3)
-	}
-	params := parameterList(w, p.Elem, o.node)
-	var given []cib.Attr
-	for _, x := range o.f.Args() {
-		name, value, ok := strings.Cut(x, "=")
-		if !ok {
-			return refuse(face.Usage, "Error parsing '%s' as a name=value pair", x)
-		}
-		given = append(slices.DeleteFunc(given, called(name)), cib.Attr{Name: name, Value: value})
-		params = slices.DeleteFunc(params, called(name))
-	}
-	attrName := func(a cib.Attr) string { return a.Name }
-	all := append(view.HashedParameters(given, attrName), view.HashedParameters(params, attrName)...)
-	last := w.lastOp(o.node, p.Elem.ID())
-	secret := []string{"passwd"} // unless the history tells what is one
-	if last != nil {
-		secret = strings.Fields(last.Get("op-secure-params"))
-	}
-	public := slices.DeleteFunc(slices.Clone(all), func(a cib.Attr) bool { return slices.Contains(secret, a.Name) })
-	name := o.rsc
-	if inst := w.of(o.rsc); len(inst) > 0 {
-		name = inst[0].Name
-	}
-	e := element("digests", "resource", name, "node", o.node, "task", taskOf(last), "interval", "0ms")
-	for _, d := range []struct {
-		kind, text string
-		params     []cib.Attr
-	}{{"all", "all parameters", all}, {"nonprivate", "non-private parameters", public}} {
-		doc, sum := digestOf(d.params)
-		o.printf("%s (%s)\n", sum, d.text)
-		e = e.Append(element("digest", "type", d.kind, "hash", sum).Append(doc))
-	}
-	o.add(e)
-	return nil
-}
-
-// called finds a parameter by its name.
-func called(name string) func(cib.Attr) bool {
-	return func(a cib.Attr) bool { return a.Name == name }
-}
-
-// digestOf is the digest by which changes of parameters are noticed, whatever their order.
-func digestOf(params []cib.Attr) (*cib.Elem, string) {
-	sorted := slices.SortedFunc(slices.Values(params), func(a, b cib.Attr) int { return strings.Compare(a.Name, b.Name) })
-	text := cib.New("parameters", sorted...).AppendXML([]byte(" "), false)
-	sum := md5.Sum(append(bytes.ReplaceAll(text, []byte("'"), []byte("&apos;")), '\n'))
-	return cib.New("parameters", params...), hex.EncodeToString(sum[:])
-}
-
-// lastOp is what a node did last to a resource, nil if nothing.
-func (w *world) lastOp(node, rsc string) *cib.Elem {
-	for state := range w.root.Child("status").Named("node_state") {
-		if state.Get("uname") == node {
-			return state.Path("lrm", "lrm_resources").ChildID("lrm_resource", rsc).ChildID("lrm_rsc_op", rsc+"_last_0")
-		}
-	}
-	return nil
-}
-
-// taskOf is the task that digests are told of, after what was done last.
-func taskOf(last *cib.Elem) string {
-	if task := last.Get("operation"); task == "monitor" || task == "stop" {
-		return task
-	}
-	return "start"
 }

@@ -76,7 +76,10 @@ func rawNames(w *world) []string {
 func (o *resourceOptions) locate(w *world) {
 	type at struct{ node, state string }
 	var where []at
-	for _, i := range w.of(o.rsc) {
+	list := w.of(o.rsc)
+	inner := func(i instance) int { return map[bool]int{true: 1}[i.Part == status.PartInner] }
+	slices.SortStableFunc(list, func(a, b instance) int { return inner(a) - inner(b) }) // of a bundle the containers are found first
+	for _, i := range list {
 		for _, p := range i.Places {
 			a := at{node: p.Node}
 			if p.Role == status.Promoted {
@@ -84,7 +87,7 @@ func (o *resourceOptions) locate(w *world) {
 			}
 			switch {
 			case hasPlace(where, a, func(x, y at) bool { return x.node == y.node }):
-			case i.Top.Kind == status.Clone: // the last instance comes first
+			case i.Top.Kind == status.Clone || i.Top.Kind == status.Bundle: // the last instance comes first
 				where = append([]at{a}, where...)
 			default:
 				where = append(where, a)

@@ -26,11 +26,11 @@ func (o *resourceOptions) kind() intent.Kind {
 // of a collection around it or a default.
 func (o *resourceOptions) getParameter(w *world, p *cib.Place) error {
 	value, ok := lookUp(w, p, o.kind(), o.arg)
-	if all, _ := activeOn(w, o.rsc); len(all) > 1 && p.Elem.Name() != "primitive" {
-		o.warnf("%s is active on more than one node, returning the default value for %s\n", o.rsc, o.arg)
+	if all, _ := activeOn(w, o.rsc); len(all) > 1 && (p.Elem.Name() != "primitive" || len(w.of(o.rsc)) == 1) {
+		o.note("%s is active on more than one node, returning the default value for %s", o.rsc, o.arg)
 	}
 	if !ok {
-		name := p.Elem.ID()
+		name := w.numbered(p.Elem.ID())
 		if inst := w.of(o.rsc); p.Elem.Name() == "primitive" && len(inst) > 0 {
 			name = w.numbered(inst[0].Name)
 		}
@@ -109,7 +109,7 @@ func (o *resourceOptions) changeParameter(ctx context.Context, w *world, p *cib.
 		}
 		p = up
 	}
-	if k := o.childWith(p); k != nil {
+	if k := o.childWith(p); k != nil && !o.force {
 		o.tell("A value for '%s' already exists in child '%s', performing %s on that instead of '%s'\n", o.arg, k.Elem.ID(), verb, p.Elem.ID())
 		p = k
 	}
@@ -120,7 +120,15 @@ func (o *resourceOptions) changeParameter(ctx context.Context, w *world, p *cib.
 	if o.meta && verb == "update" { // members that say otherwise are told, too
 		places = append(o.saying(p), places...)
 	}
-	o.tellSeveral(intent.Outermost(p))
+	switch outer := intent.Outermost(p); {
+	case o.meta, o.utilization && verb == "update":
+		o.tellSeveral(outer, o.kind())
+	case verb == "update": // the peer looks among the meta attributes first, then in sets of all kinds
+		if !o.force {
+			o.tellSeveral(outer, intent.Meta)
+		}
+		o.tellSeveral(outer, intent.Params, intent.Meta, intent.Utilization)
+	}
 	var edits []cib.Edit
 	var done []func()
 	for _, at := range places {
@@ -205,19 +213,17 @@ func (o *resourceOptions) saying(p *cib.Place) []*cib.Place {
 	return out
 }
 
-// tellSeveral lists the values that a meta attribute has in several places of a collection.
-func (o *resourceOptions) tellSeveral(outer *cib.Place) {
-	if !o.meta || o.quiet {
-		return
-	}
+// tellSeveral lists the values that what is to be changed has in several places of a collection.
+func (o *resourceOptions) tellSeveral(outer *cib.Place, kinds ...intent.Kind) {
 	var all []intent.Pair
-	for _, p := range append([]*cib.Place{outer}, o.saying(outer)...) {
-		for _, x := range intent.OfResource(p, intent.Meta).All() {
-			if x.Name == o.arg {
-				all = append(all, x)
+	outer.Elem.Walk(func(set *cib.Elem) bool {
+		for nv := range set.Named("nvpair") {
+			if slices.Contains(kinds, intent.Kind(set.Name())) && nv.Get("name") == o.arg && (o.pairID == "" || nv.ID() == o.pairID) {
+				all = append(all, intent.Pair{ID: nv.ID(), Value: nv.Get("value")})
 			}
 		}
-	}
+		return true
+	})
 	if len(all) > 1 {
 		o.listMatches(all)
 	}
@@ -233,7 +239,7 @@ func (o *resourceOptions) changeAt(p *cib.Place) (edits []cib.Edit, told func(),
 		return x.Name != o.arg || o.pairID != "" && x.ID != o.pairID
 	})
 	if len(all) > 1 {
-		if !o.meta { // else they were listed
+		if !o.meta && o.command != "set-parameter" { // else they were listed
 			o.listMatches(all)
 		}
 		o.listMatches(all) // twice, as the peer; or thrice
@@ -280,11 +286,11 @@ func (o *resourceOptions) tell(format string, args ...any) {
 
 // listMatches lists the pairs that could be meant.
 func (o *resourceOptions) listMatches(all []intent.Pair) {
-	o.printf("Multiple attributes match name=%s\n", o.arg)
+	o.tell("Multiple attributes match name=%s\n", o.arg)
 	for _, x := range all {
-		o.printf("  Value: %s \t(id=%s)\n", x.Value, x.ID)
+		o.tell("  Value: %s \t(id=%s)\n", x.Value, x.ID)
 	}
-	o.printf("\n")
+	o.tell("\n")
 }
 
 // dependants adds to some resources those that are placed with them, at any remove.

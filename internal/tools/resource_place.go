@@ -29,6 +29,18 @@ func (o *resourceOptions) place(ctx context.Context, w *world, p *cib.Place) err
 		o.tell("Ignoring --promoted option: %s is not promotable\n", rsc)
 		o.promoted = false
 	}
+	all, promoted := placesOf(w.moved(p))
+	node := o.node
+	if node == "" {
+		at := all
+		if len(promoted) == 1 && (len(all) != 1 || o.promoted) {
+			at = promoted
+		}
+		if len(at) != 1 {
+			return o.where(w, rsc, len(all), len(promoted))
+		}
+		node = at[0]
+	}
 	how := intent.Placing{Promoted: o.promoted, Until: ""}
 	if o.lifetime != "" {
 		d, err := cib.ParseDuration(o.lifetime)
@@ -45,23 +57,11 @@ func (o *resourceOptions) place(ctx context.Context, w *world, p *cib.Place) err
 	if o.passing && o.env.CIBFile() == "" {
 		how = errand.Moving(o.promoted, o.env.Now().Add(o.waitLimit()))
 	}
-	all, promoted := placesOf(w.moved(p))
 	if o.command == "move" && o.node != "" {
 		if one := p.Elem.Name() != "clone"; len(all) > 1 && one || len(promoted) > 1 {
 			return fail(face.Multiple)
 		}
 		return o.moveTo(ctx, w, rsc, how, all)
-	}
-	node := o.node
-	if node == "" {
-		at := all
-		if len(promoted) == 1 && (len(all) != 1 || o.promoted) {
-			at = promoted
-		}
-		if len(at) != 1 {
-			return o.where(w, rsc, len(all), len(promoted))
-		}
-		node = at[0]
 	}
 	o.tellUntil(how)
 	return o.env.Edit(ctx, w.root, []cib.Edit{o.banFrom(w.root, rsc, node, how)})

@@ -27,7 +27,7 @@ func (o *resourceOptions) restart(ctx context.Context, w *world, p *cib.Place) e
 		if o.node != "" {
 			where = "on " + o.node
 		}
-		o.warnf("%s is not running %s and so cannot be restarted\n", o.rsc, where)
+		o.warnf("%s is not running %s and so cannot be restarted\n", w.numbered(o.rsc), where)
 		return fail(face.NoSuch)
 	}
 	if o.env.CIBFile() != "" {

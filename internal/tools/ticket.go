@@ -37,14 +37,15 @@ func crmTicket(ctx context.Context, env *face.Env, args []string) face.Code {
 		{"delete-attr", "D", "=", "delete an attribute"}, {"cleanup", "C", "", "delete all state of a ticket here"},
 	} {
 		f.command(c, func(v string) {
-			if o.command, o.arg = c[0], v; c[0] == "set-attr" {
+			if c[0] == "set-attr" {
 				o.names = append(o.names, v)
 			}
+			o.choose(c[0], v)
 		})
 	}
 	for _, c := range [][4]string{{"grant", "g", "", "grant a ticket to this site"}, {"revoke", "r", "", "revoke a ticket from this site"},
 		{"standby", "s", "", "make a ticket standby here"}, {"activate", "a", "", "make a ticket active here"}} {
-		f.command(c, func(string) { o.command = "change"; o.changes = append(o.changes, c[0]) })
+		f.command(c, func(string) { o.choose("change", ""); o.changes = append(o.changes, c[0]) })
 	}
 	f.StringArrayVarP(&o.values, "attr-value", "v", nil, "value (with -S); both may be repeated")
 	f.StringVarP(&o.def, "default", "d", "", "print this if there is no value (with -G)")
@@ -74,6 +75,14 @@ func crmTicket(ctx context.Context, env *face.Env, args []string) face.Code {
 		env.Errorf("%s: %s\n", env.Name, message(err))
 	}
 	return face.CodeOf(err)
+}
+
+// choose notes a command. The last one counts, but beside a question nothing is changed.
+func (o *ticketOptions) choose(command, arg string) {
+	changes := []string{"", "change", "set-attr", "delete-attr"}
+	if slices.Contains(changes, o.command) || !slices.Contains(changes, command) {
+		o.command, o.arg = command, arg
+	}
 }
 
 // silent tells whether an error was told already.

@@ -137,7 +137,7 @@ func (v verification) judge(root *cib.Elem) error {
 		}
 		v.say(2, "schedule", "warning", text)
 	}
-	if lost := v.pointless(upgraded); lost {
+	if lost, wrong := v.pointless(upgraded), v.senseless(upgraded, res.Status); lost || wrong {
 		return v.invalid()
 	}
 	if unfenced(upgraded) {
@@ -152,6 +152,31 @@ func (v verification) judge(root *cib.Elem) error {
 		v.say(2, "fencing", "warning", "nodes that vanish are not fenced (stonith-enabled is false)")
 	}
 	return nil
+}
+
+// senseless tells of settings that the scheduler has to ignore.
+func (v verification) senseless(root *cib.Elem, c *status.Cluster) bool {
+	found := !c.FencingEnabled && slices.Contains([]string{"suicide", "fence"}, cib.Property(root, "no-quorum-policy", ""))
+	if found {
+		v.say(1, "options", "error", "Resetting no-quorum-policy to 'stop' because fencing is disabled")
+	}
+	for _, top := range root.Path("configuration", "resources").Kids() {
+		r := find(c.Resources, top.ID())
+		top.Walk(func(e *cib.Elem) bool {
+			switch value := e.Get("value"); {
+			case r == nil: // a template
+			case e.Name() == "op" && e.Get("name") == "stop" && e.Get("on-fail") == "standby":
+				found = true
+				v.say(1, "operation", "error", "Resetting 'on-fail' for "+top.ID()+" stop action to default value because 'standby' is not allowed for stop")
+			case e.Get("name") == "target-role" && slices.Contains([]string{"promoted", "unpromoted", "master", "slave"}, strings.ToLower(value)) &&
+				!r.Promotable && r.Kind != status.Bundle:
+				found = true
+				v.say(1, "role", "error", "Ignoring 'target-role' for "+top.ID()+" because '"+value+"' only makes sense for promotable clones")
+			}
+			return true
+		})
+	}
+	return found
 }
 
 // pointless tells of constraints that name what is inside of a clone or bundle: they have no effect,
