@@ -202,7 +202,6 @@ type State struct {
 	Alarms      []ops.Alarm
 	Fencing     []fence.Event
 	Transitions []*Transition
-	Activity    []lrm.Activity
 	Leaving     bool
 	Lost        []ops.Lost
 	Measured    ops.Measured
@@ -214,10 +213,14 @@ func (e *Engine) State() State {
 		CIB: e.replica.Root(), View: e.view, Synced: e.replica.Synced(), Quorum: e.votes,
 		Coordinator: e.replica.Coordinator(), Control: e.control.State(), Number: e.control.Number(),
 		Links: e.links.list, Alarms: slices.Concat(e.alarms.standing(), e.doubts(), e.unlike()),
-		Fencing: e.fence.History(), Activity: e.lrm.Activities(), Transitions: e.history.kept, Leaving: e.leaving.asked, Lost: e.gaveWay, Measured: e.measured(),
+		Fencing: e.fence.History(), Transitions: e.history.kept, Leaving: e.leaving.asked, Lost: e.gaveWay, Measured: e.measured(),
 	}
 	return s
 }
+
+// Activities lists the operations that run, wait and recur here. State leaves them out: it is
+// told after every result, and the list grows with the resources.
+func (e *Engine) Activities() []lrm.Activity { return e.lrm.Activities() }
 
 // shownFencing is an entry of the history of fencing, for the client that asked for it.
 func (e *Engine) shownFencing(id string) ops.Fencing {

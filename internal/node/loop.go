@@ -17,6 +17,7 @@ import (
 	"mainstay/internal/remote"
 	"mainstay/internal/runner"
 	"mainstay/internal/wire"
+	"mainstay/lrm"
 	"mainstay/member"
 	"mainstay/ops"
 )
@@ -368,6 +369,9 @@ func (l *Loop) exited(c host.Exited) {
 	delete(l.tags, r.tag)
 	l.engineIn(engine.Done{Tag: r.tag, Result: l.runner.Result(r.call, c)})
 }
+
+// Activities lists the operations that run, wait and recur here.
+func (l *Loop) Activities() []lrm.Activity { return l.engine.Activities() }
 
 // publish tells displays what changed.
 func (l *Loop) publish() {

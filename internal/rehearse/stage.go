@@ -155,7 +155,7 @@ func (st *stage) done() bool {
 		if s == nil || !s.Synced || s.Control != control.NotCoordinator && s.Control != control.Idle {
 			return false
 		}
-		for _, a := range s.Activity {
+		for _, a := range st.Activity(m.Name) {
 			if a.Interval == 0 {
 				return false
 			}

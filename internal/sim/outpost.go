@@ -177,10 +177,7 @@ func isConnection(e *cib.Elem) bool {
 
 // Activity is what the executor of a member or an outpost does, and what recurs there.
 func (c *Cluster) Activity(name string) []lrm.Activity {
-	if s := c.state[name]; s != nil {
-		return s.Activity
-	}
-	if x, ok := c.Machine(name).daemon.(executor); ok {
+	if x, ok := c.Machine(name).daemon.(interface{ Activities() []lrm.Activity }); ok {
 		return x.Activities()
 	}
 	return nil

@@ -27,6 +27,7 @@ type capture struct {
 	child int // the command's end
 	pipe  *os.File
 	done  chan struct{}
+	buf   [1 << 10]byte // small: most commands write nothing
 	tail  []byte
 	file  *os.File // in place of the pipe: keeps all
 }
@@ -72,10 +73,9 @@ func (c *capture) started() {
 	}
 	go func() {
 		defer close(c.done)
-		buf := make([]byte, 16<<10)
 		for {
-			n, err := c.pipe.Read(buf)
-			c.add(buf[:n])
+			n, err := c.pipe.Read(c.buf[:])
+			c.add(c.buf[:n])
 			if err != nil {
 				return
 			}
@@ -132,10 +132,9 @@ func (c *capture) rest() error {
 	if err != nil {
 		return err
 	}
-	buf := make([]byte, 16<<10)
 	return raw.Read(func(fd uintptr) bool {
 		for got := 0; got < 2*pipeSize; {
-			n, err := unix.Read(int(fd), buf)
+			n, err := unix.Read(int(fd), c.buf[:])
 			if err == unix.EINTR {
 				continue
 			}
@@ -143,7 +142,7 @@ func (c *capture) rest() error {
 				return true
 			}
 			got += n
-			c.add(buf[:n])
+			c.add(c.buf[:n])
 		}
 		return true
 	})

@@ -17,11 +17,12 @@ import (
 
 // procs runs commands, each in a process group of its own that outlives the daemon.
 type procs struct {
-	put   func(host.Completion)
-	grace time.Duration
-	units *units
-	mu    sync.Mutex
-	run   map[host.Tag]*process
+	put    func(host.Completion)
+	grace  time.Duration
+	units  *units
+	spared bool // the kernel spares the daemon when memory runs out
+	mu     sync.Mutex
+	run    map[host.Tag]*process
 }
 
 // process is a command under way.
@@ -33,7 +34,8 @@ type process struct {
 }
 
 func newProcs(put func(host.Completion), grace time.Duration, u *units) *procs {
-	return &procs{put: put, grace: grace, units: u, run: map[host.Tag]*process{}}
+	score, _ := os.ReadFile("/proc/self/oom_score_adj") // without it nobody is spared
+	return &procs{put: put, grace: grace, units: u, spared: bytes.HasPrefix(score, []byte("-")), run: map[host.Tag]*process{}}
 }
 
 func (p *procs) start(tag host.Tag, c host.Cmd) {
@@ -111,7 +113,9 @@ func (p *procs) spawn(x *process, c host.Cmd) (out, errs *capture, err error) {
 		errs.abandon()
 		return nil, nil, err
 	}
-	mortal(pid)
+	if p.spared {
+		mortal(pid)
+	}
 	out.started()
 	errs.started()
 	p.mu.Lock()
@@ -126,10 +130,6 @@ func (p *procs) spawn(x *process, c host.Cmd) (out, errs *capture, err error) {
 // mortal lets the kernel choose a process when memory runs out. It spares the daemon,
 // and what an agent starts would inherit that: no database could be ended then.
 func mortal(pid int) {
-	own, err := os.ReadFile("/proc/self/oom_score_adj")
-	if err != nil || !bytes.HasPrefix(own, []byte("-")) {
-		return
-	}
 	// An agent that ended already needs nothing.
 	_ = os.WriteFile("/proc/"+strconv.Itoa(pid)+"/oom_score_adj", []byte("0"), 0)
 }
