@@ -92,10 +92,13 @@ func (t *track) finish(at time.Duration) {
 	}
 }
 
-// longest is the longest of some spans.
+// longest is the longest of some spans. One that lasts is longer than any that ended.
 func longest(list []span) (span, bool) {
 	if len(list) == 0 {
 		return span{}, false
+	}
+	if last := list[len(list)-1]; last.lasts {
+		return last, true
 	}
 	return slices.MaxFunc(list, func(a, b span) int { return cmp.Compare(a.long(), b.long()) }), true
 }

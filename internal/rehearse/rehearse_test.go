@@ -287,7 +287,7 @@ func TestTrack(t *testing.T) {
 		tr.note(c)
 	}
 	tr.finish(22 * sec)
-	if s, _ := longest(tr.away); len(tr.away) != 2 || s.long() != 3*sec || !tr.away[1].lasts {
+	if s, _ := longest(tr.away); len(tr.away) != 2 || tr.away[0].long() != 3*sec || !s.lasts {
 		t.Errorf("away %+v", tr.away)
 	}
 	if s, _ := longest(tr.double); len(tr.double) != 1 || s.long() != 4*sec || !slices.Equal(s.on, []string{"a", "b"}) {
