@@ -8,6 +8,7 @@ import (
 // TestSimFound plays what searches found, as "mainstay sim --seed --like --only --drop" does.
 func TestSimFound(t *testing.T) {
 	usual := func(p *Profile) { p.Names = false } // as it was when most of these were found
+	drawn := func(*Profile) {}
 	guests := func(p *Profile) { p.Guests, p.Remotes, p.Names = true, false, false }
 	remotes := func(p *Profile) { p.Guests, p.Remotes, p.Names = false, true, false }
 	for _, x := range []struct {
@@ -120,6 +121,8 @@ func TestSimFound(t *testing.T) {
 		{318004351, 318000035, usual, "a simulated machine booted in just the time that its fencing was delayed, each time", nil, ""},
 		{321000093, 321000017, usual, "the checker did not know that a damaged disk can be all that two quorums have in common", nil, ""},
 		{322005241, 322000578, usual, "a node that had skipped a view struck a member of the new one for coming and going", nil, ""},
+		{404000338, 404000338, drawn, "a service was sent alive to a guest that was being started anew",
+			[]int{1, 2, 3, 4, 5, 6, 9, 10, 11, 12, 15, 16}, "boxed inner-there +stonith-enabled +dc-deadtime"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

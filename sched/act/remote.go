@@ -72,7 +72,8 @@ func (p *Maker) stopAfterConnection(a *model.Action) {
 // Pacemaker sends it, and then cannot ask whether it has arrived.
 func (p *Maker) migrateAfterConnection(from *model.Action) {
 	c := from.Node.RemoteRsc
-	if c.Current() != nil && !c.StartPending {
+	anew := c.Failed || from.Node.Unclean || c.Container != nil && c.Container.Failed
+	if c.Current() != nil && !c.StartPending && !anew {
 		return
 	}
 	p.afterStart(c, from, 0)
