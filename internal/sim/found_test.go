@@ -123,6 +123,8 @@ func TestSimFound(t *testing.T) {
 		{322005241, 322000578, usual, "a node that had skipped a view struck a member of the new one for coming and going", nil, ""},
 		{404000338, 404000338, drawn, "a service was sent alive to a guest that was being started anew",
 			[]int{1, 2, 3, 4, 5, 6, 9, 10, 11, 12, 15, 16}, "boxed inner-there +stonith-enabled +dc-deadtime"},
+		{406003790, 406000322, drawn, "a demotion under way hid the promotion, and the plan of a new view promoted another instance",
+			[]int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39, 40, 41, 42, 43, 44, 45}, "l-p7 +stonith-enabled +dc-deadtime rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

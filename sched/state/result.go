@@ -238,7 +238,7 @@ func (p *Judge) pendingOp(h *History) {
 	case "start":
 		r.StartPending = true
 		setActive(r)
-	case "promote":
+	case "promote", "demote": // the record of a demotion has taken the place of the promotion's
 		r.Role = model.RolePromoted
 	case "migrate_to":
 		if n.Unclean {

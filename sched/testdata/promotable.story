@@ -460,3 +460,23 @@ Promote app:1 (Unpromoted -> Promoted bob)
   app_promote_0 bob <- apps_promote_0
   apps_promoted_0 (milestone) <- app_promote_0 bob
   apps_promote_0 (milestone)
+
+# An instance is promoted until its demotion has ended, also if no other record is left.
+plan
+option stonith-enabled false
+nodes a b
+rsc db
+clone dbs db promotable=true
+pending db a demote
+ran db b start 0
+attr a master-db 5
+attr b master-db 10
+----
+Demote db:0 (Promoted -> Unpromoted a)
+Promote db:1 (Unpromoted -> Promoted b)
+  db_demote_0 a <- dbs_demote_0
+  db_promote_0 b <- dbs_promote_0
+  dbs_demoted_0 (milestone) <- db_demote_0 a, dbs_demote_0
+  dbs_demote_0 (milestone)
+  dbs_promoted_0 (milestone) <- db_promote_0 b
+  dbs_promote_0 (milestone) <- dbs_demoted_0
