@@ -19,7 +19,7 @@ type disk struct {
 	pending []pendingWrite // in their order
 	later   []pendingWrite // that are in no order
 	fault   diskFault
-	refused bool          // a write has failed
+	unsure  bool          // it may not know of a ring that its daemon has named
 	unread  bool          // reads fail
 	slow    time.Duration // how much longer a write takes
 	tear    bool          // the next power cut damages a file
@@ -67,7 +67,7 @@ func (d *disk) cut(w *World, power bool) {
 		if slices.ContainsFunc(d.pending[kept:], func(p pendingWrite) bool { return p.name == engine.RingFile }) {
 			// The next ring may have the name of the last one. Nothing that is on this disk or
 			// was answered can be of that: it would have been written later.
-			clear(w.laws.hashes)
+			d.unsure = true
 		}
 	}
 	if d.fault == diskWell {
@@ -140,7 +140,7 @@ func (m *Machine) put(name string, data []byte) error {
 		m.disk.files[name], m.disk.last = data, name
 		return nil
 	}
-	m.disk.refused = true
+	m.disk.unsure = true
 	return diskError{name, m.disk.fault}
 }
 

@@ -125,6 +125,10 @@ func TestSimFound(t *testing.T) {
 			[]int{1, 2, 3, 4, 5, 6, 9, 10, 11, 12, 15, 16}, "boxed inner-there +stonith-enabled +dc-deadtime"},
 		{406003790, 406000322, drawn, "a demotion under way hid the promotion, and the plan of a new view promoted another instance",
 			[]int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39, 40, 41, 42, 43, 44, 45}, "l-p7 +stonith-enabled +dc-deadtime rd-migration-threshold"},
+		{406004571, 406000385, drawn, "the checker did not know that a daemon may be killed between naming a ring and writing the name down",
+			[]int{5, 7, 9}, "link1 c0-c p1-c c2-c c3-c l-p1 l-c2 +stonith-enabled +dc-deadtime +priority-fencing-delay rd-resource-stickiness rd-migration-threshold"},
+		{408002291, 408002291, drawn, "the checker did not count a killed daemon as the other half of two nodes",
+			[]int{3, 4, 7, 12, 22}, "p0 g1-1 c-g1-p0 +stonith-enabled rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

@@ -27,7 +27,7 @@ type state struct {
 // the daemon before it used; no member is in that ring any more.
 type viewName struct {
 	ring member.RingID
-	life int // of the daemon that named it, if its disk has ever refused a write
+	life int // of the daemon that named it, if a write of its ring names was ever lost
 }
 
 // laws remembers what the checkers need.
@@ -376,7 +376,7 @@ func (c *Cluster) checkState(m *Machine, s *engine.State) {
 		m.sawAll = m.sawAll || len(s.View.Members) == len(c.Machines)
 		if m.view.ring != s.View.Ring {
 			m.view = viewName{ring: s.View.Ring}
-			if namer := c.byID(s.View.Members[0]); namer.disk.refused {
+			if namer := c.byID(s.View.Members[0]); namer.disk.unsure {
 				m.view.life = namer.life
 			}
 		}

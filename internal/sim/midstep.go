@@ -47,7 +47,7 @@ func (m *Machine) brokeOff() bool {
 	if b == nil || !b.now {
 		return false
 	}
-	m.breaks = nil
+	m.breaks, m.disk.unsure = nil, true
 	m.world.struck.add(b.fault.Kind, 1)
 	m.world.tell("%s: in the middle of a step", m.Name)
 	if b.fault.Kind == PowerMid {
