@@ -354,7 +354,7 @@ func (m *Machine) power(off bool) {
 func (m *Machine) stop() {
 	if m.awake() {
 		m.world.struck.add(Leave, 1)
-		m.asked = true
+		m.asked, m.everAsked = true, true
 		m.Inject(node.Stop{})
 	}
 }

@@ -129,6 +129,8 @@ func TestSimFound(t *testing.T) {
 			[]int{5, 7, 9}, "link1 c0-c p1-c c2-c c3-c l-p1 l-c2 +stonith-enabled +dc-deadtime +priority-fencing-delay rd-resource-stickiness rd-migration-threshold"},
 		{408002291, 408002291, drawn, "the checker did not count a killed daemon as the other half of two nodes",
 			[]int{3, 4, 7, 12, 22}, "p0 g1-1 c-g1-p0 +stonith-enabled rd-resource-stickiness rd-migration-threshold"},
+		{411005198, 411000019, drawn, "the checker did not allow the last result of a node that had said goodbye",
+			[]int{3, 4, 5, 8, 10, 11, 12, 17, 18}, "p0 p2 p3-c p4-c far1 far2 o-c1-p0 o-p3-p0 o-p3-p2 l-p3 o-p4-p0 o-p4-c1 o-p4-p2 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

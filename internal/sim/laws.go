@@ -11,7 +11,6 @@ import (
 	"mainstay/engine"
 	"mainstay/graph"
 	"mainstay/member"
-	"mainstay/replica"
 )
 
 // The checkers. They look at the world (power, links, what agents did to it), and
@@ -390,21 +389,16 @@ func (c *Cluster) checkState(m *Machine, s *engine.State) {
 	}
 }
 
-// checkCleared looks whether the history of a node that is known to be down was cleared. All that
-// may stay is what the node left running when it went in order.
+// checkCleared looks whether the history of a node that was fenced is cleared. One that left in
+// order may have left something running, or have told a last result.
 func (c *Cluster) checkCleared(m *Machine, s *engine.State) {
-	if len(s.View.Members) == len(c.Machines) {
-		return
-	}
-	for node := range s.CIB.Child("status").Named("node_state") {
-		if node.Get("expected") != "down" || node.Get("in_ccm") != "false" {
+	for _, o := range c.Machines {
+		if o.powered || o.everAsked {
 			continue
 		}
-		for r := range node.Path("lrm", "lrm_resources").Named("lrm_resource") {
-			if !replica.Holds(r) {
-				c.breakLaw("a node that is down has no history", "%s has %s of %s on record", m.Name, r.ID(), node.Get("uname"))
-				return
-			}
+		node := cib.NodeState(s.CIB, o.Name)
+		if node.Get("expected") == "down" && node.Get("in_ccm") == "false" && len(node.Path("lrm", "lrm_resources").Kids()) > 0 {
+			c.breakLaw("a fenced node has no history", "%s has that of %s on record", m.Name, o.Name)
 		}
 	}
 }

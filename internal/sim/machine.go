@@ -61,6 +61,7 @@ type Machine struct {
 	torn       time.Duration   // when it was last among machines that do not all reach each other, or are too few
 	stopFailed bool            // a stop failed since it was switched on
 	ordered    bool            // an operator wants it fenced
+	everAsked  bool            // a daemon of it was asked to leave
 	sawAll     bool            // its daemon saw all others since it was switched on
 	left       bool            // its daemon left the cluster in order
 	knowers    map[string]int  // who knows of that: machine → life of its daemon
