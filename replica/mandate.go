@@ -91,6 +91,18 @@ func (r *Replica) best() member.NodeID {
 	return best
 }
 
+// inherited is the mandate of the configuration that the view takes on. Where it was chosen by
+// its version, its holder may be too old to know of mandates, and the others must not forget theirs.
+func (r *Replica) inherited() uint64 {
+	mandate := r.heads[r.holder].Mandate
+	if r.Features() < quorumFeature {
+		for _, m := range r.view.Members {
+			mandate = max(mandate, r.heads[m].Mandate)
+		}
+	}
+	return mandate
+}
+
 func truth(b bool) int {
 	if b {
 		return 1

@@ -205,7 +205,7 @@ func (r *Replica) partFrom(in PartFrom) []Effect {
 func (r *Replica) agree(out []Effect, replaced bool) []Effect {
 	old := r.root
 	r.phase = synced
-	r.mandate = r.heads[r.holder].Mandate // not before its configuration is here: the view may end first
+	r.mandate = r.inherited() // not before its configuration is here: the view may end first
 	r.coordinator = r.choose()
 	r.settled = r.settled || r.quorate()
 	if r.joined == 0 {
