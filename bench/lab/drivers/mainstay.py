@@ -24,6 +24,7 @@ class Driver(base.Driver):
         program = os.environ.get("MAINSTAY", os.path.join(REPO, "bin", "mainstay"))
         if not os.access(program, os.X_OK):
             raise SystemExit("%s: not there; build it with: make build" % program)
+        self.measures, self.loaded = "silence=measured" in opts.totem, False
         self.tools = tempfile.mkdtemp(prefix="mainstay-tools.")
         os.chmod(self.tools, 0o755)
         # The lab copies these files at each boot of a node. The program itself must
@@ -47,13 +48,15 @@ class Driver(base.Driver):
     def configure(self):
         o, key = self.opts, os.urandom(256)
         shutil.copy(self.program, os.path.join(self.lab.shared, "mainstay"))
-        totem = ["version: 2", "cluster_name: lab", "transport: knet", "token: %d" % o.token]
+        totem = ["version: 2", "cluster_name: lab", "transport: knet"]
+        if not self.measures:
+            totem.append("token: %d" % o.token)
         if not o.crypto and os.environ.get("MAINSTAY_PLAIN"):
             totem.append("secauth: off")
         totem += [kv.replace("=", ": ") for kv in o.totem]
         nodes = "".join("    node {\n        name: %s\n        nodeid: %d\n%s    }\n" % (
             n.name, n.i, "".join("        ring%d_addr: %s\n" % kv for kv in enumerate(n.addrs))) for n in self.lab.nodes)
-        conf = ("totem {\n%s}\nnodelist {\n%s}\nquorum {\n    provider: corosync_votequorum\n}\n"
+        conf = ("totem {\n%s}\nnodelist {\n%s}\nquorum {\n    provider: corosync_votequorum\n}\nsystem {\n    agents: built-in\n}\n"
                 % ("".join("    %s\n" % t for t in totem), nodes))
         for n in self.lab.nodes:
             d = os.path.join(n.dir, "etc_mainstay")
@@ -66,6 +69,16 @@ class Driver(base.Driver):
 
     def start(self, node):
         node.spawn(["/run/lab/mainstay", "run"] + (["--debug"] if self.opts.debug else []), "daemons.out")
+        if self.loaded:
+            self.acquaint(node)
+
+    def acquaint(self, node):
+        """Waits the five minutes after which the members know how long a live one may be silent."""
+        end = time.monotonic() + 400
+        while self.measures and "lately" not in node.run(["/bin/sh", "-c", "mainstay status --links; true"]).stdout:
+            if time.monotonic() > end:
+                raise SystemExit("the members do not measure silence")
+            time.sleep(2)
 
     def stop(self, node, timeout=60):
         node.run(["/bin/sh", "-c", "p=$(pgrep -x mainstay) && { kill $p; while kill -0 $p 2>/dev/null; do sleep 0.02; done; }; true"],
@@ -96,6 +109,8 @@ class Driver(base.Driver):
         out.append("property " + " ".join('%s="%s"' % kv for kv in props.items()))
         out.append('rsc_defaults resource-stickiness="100"')
         self.lab.alive()[0].run(["/usr/sbin/mainstay", "configure", "load", "-"], input="\n".join(out) + "\n")
+        self.loaded = True
+        self.acquaint(self.lab.alive()[0])
 
     # -- state
 
