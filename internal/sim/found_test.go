@@ -133,6 +133,8 @@ func TestSimFound(t *testing.T) {
 			[]int{3, 4, 5, 8, 10, 11, 12, 17, 18}, "p0 p2 p3-c p4-c far1 far2 o-c1-p0 o-p3-p0 o-p3-p2 l-p3 o-p4-p0 o-p4-c1 o-p4-p2 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
 		{413005031, 413005031, drawn, "a member forgot its mandate beside one of an older release, and an older configuration won later",
 			[]int{1, 3, 4, 5, 6, 7, 8, 11, 16, 19, 20}, "link2 link1 p0 p1-c g3-1 c-p2-p0 o-g3-p1 o-g3-p2 c-g3-p2 l-g3 +stonith-enabled +dc-deadtime +placement-strategy rd-resource-stickiness rd-migration-threshold"},
+		{415000316, 415000065, drawn, "a guest did not answer a daemon that had started again, and what ran in it started elsewhere at once",
+			[]int{4, 8}, "n2 link1 p0 p1 p2 inner boxed l-p1 c-p3-p2 inner-there +stonith-enabled +dc-deadtime +no-quorum-policy rd-resource-stickiness"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)
