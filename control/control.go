@@ -65,6 +65,8 @@ type (
 		// New is true if no member was part of a quorate view since it started: a
 		// cluster that starts waits a little for its nodes before it fences the missing.
 		New bool
+		// Newcomers are the members that were part of no quorate view since they started.
+		Newcomers []member.NodeID
 		// Patience is how long to wait before anything is planned, because a node that
 		// is not in the view may be back at once.
 		Patience time.Duration
@@ -174,10 +176,11 @@ type Control struct {
 	number    int
 	trigger   string // why the next plan is due; "" if none is
 	rounds    rounds
-	settle    time.Duration // until when a new cluster waits
-	unproven  bool          // see sched.Input
-	patient   bool          // settle is for a lost node that may be back at once
-	hold      time.Duration // until when a failed fencing is not tried again
+	settle    time.Duration   // until when a new cluster waits
+	unproven  bool            // see sched.Input
+	newcomers []member.NodeID // that have not had quorum yet
+	patient   bool            // settle is for a lost node that may be back at once
+	hold      time.Duration   // until when a failed fencing is not tried again
 	holds     int
 	unsafe    time.Duration // until when a change of the configuration is let reach the disks; 0: none is on its way
 	counted   time.Duration // until when a failure's count is waited for; 0: none is under way
@@ -299,7 +302,8 @@ func (c *Control) synced(in Synced) {
 		return
 	}
 	c.rounds.begin()
-	c.unproven = in.New && in.CIB.Get("have-quorum") != "1"
+	c.unproven, c.newcomers = in.New, in.Newcomers
+	c.noteQuorum(in.CIB)
 	c.want(MembershipChanged)
 	if in.New && len(in.View.Members) < c.cfg.Nodes {
 		c.settle = c.now.Mono + c.duration("dc-deadtime", 20*time.Second)

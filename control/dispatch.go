@@ -108,7 +108,7 @@ func (c *Control) changed(in Changed) {
 		return
 	}
 	u := in.Update
-	c.unproven = c.unproven && in.CIB.Get("have-quorum") != "1"
+	c.noteQuorum(in.CIB)
 	c.moved(in)
 	if u == nil {
 		c.want(MembershipChanged)

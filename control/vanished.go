@@ -12,9 +12,28 @@ func (c *Control) input() *cib.Elem {
 		panic("control: an attribute that is there cannot be deleted: " + err.Error())
 	}
 	if !c.unproven && root.Get("have-quorum") == "0" { // for no-quorum-policy=fence: quorum was had, and lost
-		root = root.With("no-quorum-panic", "1")
+		root = c.spared(root.With("no-quorum-panic", "1"))
 	}
 	return root
+}
+
+// spared exempts those from the end of a partition who came when its quorum was lost already. The
+// coordinator is fenced last, and would go on fencing every node that comes back.
+func (c *Control) spared(root *cib.Elem) *cib.Elem {
+	status := root.Child("status")
+	for _, id := range c.newcomers {
+		if ns := status.ChildID("node_state", id.String()); ns != nil {
+			status = status.Put(ns.With("no-quorum-panic", "0"))
+		}
+	}
+	return root.Put(status)
+}
+
+// noteQuorum: all members of a view that has quorum have had it.
+func (c *Control) noteQuorum(root *cib.Elem) {
+	if root.Get("have-quorum") == "1" {
+		c.unproven, c.newcomers = false, nil
+	}
 }
 
 // vanished takes back the shutdown of nodes that were asked to leave and vanished instead.

@@ -307,10 +307,7 @@ func (e *Engine) inSync(x replica.InSync) {
 		e.lrmIn(lrm.Ran{Rscs: x.Ran})
 		e.abandoned(x.Ran)
 	}
-	unsettled := true
-	for _, m := range x.View.Members {
-		unsettled = unsettled && !x.Heads[m].Settled
-	}
+	unsettled := slices.DeleteFunc(slices.Clone(x.View.Members), func(m member.NodeID) bool { return x.Heads[m].Settled })
 	for _, r := range e.held {
 		e.fenceIn(r)
 	}
@@ -320,8 +317,8 @@ func (e *Engine) inSync(x replica.InSync) {
 	if !e.mayAct() && !e.votes.Pending || e.askedBare { // before the first plan, which may ask anew
 		e.withdraw()
 	}
-	e.controlIn(control.Synced{View: x.View, Me: x.Coordinator == e.cfg.Self, CIB: e.replica.Root(), New: unsettled,
-		Patience: e.patience()})
+	e.controlIn(control.Synced{View: x.View, Me: x.Coordinator == e.cfg.Self, CIB: e.replica.Root(),
+		New: len(unsettled) == len(x.View.Members), Newcomers: unsettled, Patience: e.patience()})
 	e.publishVotes()
 	e.declareWatchdog()
 	e.shareFencing(x)

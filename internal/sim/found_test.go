@@ -135,6 +135,8 @@ func TestSimFound(t *testing.T) {
 			[]int{1, 3, 4, 5, 6, 7, 8, 11, 16, 19, 20}, "link2 link1 p0 p1-c g3-1 c-p2-p0 o-g3-p1 o-g3-p2 c-g3-p2 l-g3 +stonith-enabled +dc-deadtime +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 		{415000316, 415000065, drawn, "a guest did not answer a daemon that had started again, and what ran in it started elsewhere at once",
 			[]int{4, 8}, "n2 link1 p0 p1 p2 inner boxed l-p1 c-p3-p2 inner-there +stonith-enabled +dc-deadtime +no-quorum-policy rd-resource-stickiness"},
+		{416004111, 416000082, drawn, "a coordinator that was to fence itself last fenced every node that came back, for ever",
+			[]int{1, 4, 8, 9, 11, 12, 17}, "link1 p0-c p1 p2-c c3-c g4-0 g4-1 inner boxed l-p2 inner-there +stonith-enabled +dc-deadtime +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

@@ -59,7 +59,7 @@ func (p *Judge) ReadStatus() {
 	}
 	if !p.Quorate && p.Options.NoQuorum == "fence" && value.True(p.Root.Get("no-quorum-panic")) {
 		for _, n := range p.Nodes {
-			if n.Kind == status.Member && n.Online {
+			if n.Kind == status.Member && n.Online && n.State.Get("no-quorum-panic") != "0" {
 				p.agenda.Condemn(n, report.Peril{Kind: report.DangerNoQuorum}, false)
 			}
 		}
