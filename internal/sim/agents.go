@@ -270,11 +270,13 @@ func (a *Agents) beginResource(m *Machine, p *process, c call) {
 		if (c.op == "stop" || c.op == "demote") && (timedOut || code > 0) {
 			m.stopFailed = true
 		}
+		// No cluster can know of a promotion that the probe denies.
+		hides := c.op == "monitor" && !m.seen[c.service] && a.Role(c.service, m.Name) == Promoted
 		switch {
 		case timedOut:
 			m.finish(p, host.Exited{Code: -1, Signal: 9, TimedOut: true})
 			return
-		case lie:
+		case lie && !hides:
 			code = ocfOK
 		case code < 0:
 			code = a.act(m, c)
