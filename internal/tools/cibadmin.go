@@ -52,7 +52,7 @@ func cibadmin(ctx context.Context, env *face.Env, args []string) face.Code {
 	f := newFlags(env, "query and edit the configuration")
 	for _, c := range cibCommands {
 		f.command(c.option, func(string) {
-			if o.call() != "cib_noop" || o.action == "" || c.call == "cib_noop" { // what needs no CIB outranks the rest
+			if o.action != "empty" { // which outranks the rest
 				o.action = c.option[0]
 			}
 		})

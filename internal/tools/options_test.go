@@ -41,6 +41,9 @@ const forAllTools = `
 | NAME=VALUE for crm_resource | ends at the first blank; an error names the first option | taken whole; an error names the word | |
 | crm_mon -h without a file | "Missing argument", 64 | help | |
 | attrd_updater -d with what is no duration | taken | refused, 64 | the value would be written at once |
+| a colocation of a resource with itself | taken | refused, 78 | it has no effect, and another resource was meant |
+| cibadmin -C with an element that its section cannot hold; -P with a patch for a later version | 70; 1 | 78; 103, each with what is wrong | the codes of other invalid and stale changes |
+| several commands in one line, or several mistakes | one of them counts | the last command counts, and another mistake may be named | |
 | help | | in our words | |
 | -V | log messages of the libraries | nothing more | |
 `

@@ -30,7 +30,7 @@ func colocations(root *cib.Elem) []colocation {
 		if c.Get("rsc") != "" {
 			rsc, with := concerned(root, c.Get("rsc")), concerned(root, c.Get("with-rsc"))
 			if rsc != "" && with != "" {
-				out = append(out, colocation{c.ID(), rsc, with, score, c.Get("rsc-role"), c.Get("with-rsc-role")})
+				out = append(out, colocation{c.ID(), rsc, with, score, toldRole(c.Get("rsc-role")), toldRole(c.Get("with-rsc-role"))})
 			}
 			continue
 		}
@@ -55,6 +55,11 @@ func colocations(root *cib.Elem) []colocation {
 		}
 	}
 	return out
+}
+
+// toldRole is the present name of a colocation's role; Started goes without saying.
+func toldRole(name string) string {
+	return strings.NewReplacer("Started", "", "Master", "Promoted", "Slave", "Unpromoted").Replace(name)
 }
 
 // pairs puts each of some resources to each of others.
@@ -236,10 +241,10 @@ func (t *stack) related(id string, depth int, dependents bool) {
 // elem is a colocation in an answer.
 func (c colocation) elem() *cib.Elem {
 	e := element("rsc_colocation", "id", c.id, "rsc", c.rsc, "with-rsc", c.with, "score", cib.FormatScore(c.score))
-	if c.rscRole != "" && c.rscRole != "Started" {
+	if c.rscRole != "" {
 		e = e.With("rsc-role", c.rscRole)
 	}
-	if c.withRole != "" && c.withRole != "Started" {
+	if c.withRole != "" {
 		e = e.With("with-rsc-role", c.withRole)
 	}
 	return e

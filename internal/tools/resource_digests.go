@@ -120,7 +120,7 @@ func (w *world) lastOp(node, rsc string) *cib.Elem {
 
 // taskOf is the task that digests are told of, after what was done last.
 func taskOf(last *cib.Elem) string {
-	if task := last.Get("operation"); task == "monitor" || task == "stop" {
+	if task := last.Get("operation"); task == "monitor" || task == "stop" || task == "migrate_from" {
 		return task
 	}
 	return "start"

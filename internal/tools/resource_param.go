@@ -165,6 +165,9 @@ func (o *resourceOptions) invalid(err error) error {
 // notMeta refuses a parameter that is called like a meta attribute of the resource or of what it is in:
 // most likely that was meant.
 func (o *resourceOptions) notMeta(p *cib.Place) error {
+	if outer := intent.Outermost(p).Elem; outer != p.Elem && outer.Name() != "group" { // the peer does not look into clones
+		return nil
+	}
 	for at := p; at != nil; at = intent.Parent(at) {
 		if there, ok := intent.OfResource(at, intent.Meta).Only(o.arg); ok {
 			o.warnf("WARNING: There is already a meta attribute for '%s' called '%s' (id=%s)\n         Delete '%s' first or use the force option to override\n",
