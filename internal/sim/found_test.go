@@ -139,6 +139,8 @@ func TestSimFound(t *testing.T) {
 			[]int{1, 4, 8, 9, 11, 12, 17}, "link1 p0-c p1 p2-c c3-c g4-0 g4-1 inner boxed l-p2 inner-there +stonith-enabled +dc-deadtime +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 		{419001117, 419000002, drawn, "a simulated probe denied a promotion, of which nobody could know then",
 			[]int{3, 6, 8, 12}, "n4 n2 n1 p0-c p1-c p3-c c4-c c5-c l-c4 o-c5-c4 +stonith-enabled +dc-deadtime +start-failure-is-fatal +placement-strategy rd-resource-stickiness rd-migration-threshold"},
+		{420007909, 420007909, drawn, "the checker did not count a view that ended before its sync for wait_for_all",
+			[]int{13, 14, 15, 18, 26}, "link1 l-p0 +stonith-enabled +priority-fencing-delay rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

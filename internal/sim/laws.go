@@ -364,6 +364,7 @@ func (c *Cluster) byID(id member.NodeID) *Machine {
 // checkState looks at what a daemon published.
 func (c *Cluster) checkState(m *Machine, s *engine.State) {
 	c.operator.apart = c.operator.apart || c.apart(m, s) || c.unwitnessed(s)
+	m.sawAll = m.sawAll || len(s.View.Members) == len(c.Machines)
 	if s.Synced {
 		if c.laws.panics && !s.Quorum.Quorate {
 			m.torn = c.Now
@@ -372,7 +373,6 @@ func (c *Cluster) checkState(m *Machine, s *engine.State) {
 		if len(s.View.Members) > 1 { // whom it meets it tells
 			c.account(m)
 		}
-		m.sawAll = m.sawAll || len(s.View.Members) == len(c.Machines)
 		if m.view.ring != s.View.Ring {
 			m.view = viewName{ring: s.View.Ring}
 			if namer := c.byID(s.View.Members[0]); namer.disk.unsure {
