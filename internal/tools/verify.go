@@ -161,17 +161,14 @@ func (v verification) senseless(root *cib.Elem, c *status.Cluster) bool {
 		v.say(1, "options", "error", "Resetting no-quorum-policy to 'stop' because fencing is disabled")
 	}
 	for _, top := range root.Path("configuration", "resources").Kids() {
-		r := find(c.Resources, top.ID())
+		if r := find(c.Resources, top.ID()); r == nil || r.Promotable || r.Kind == status.Bundle { // nil: a template
+			continue
+		}
 		top.Walk(func(e *cib.Elem) bool {
-			switch value := e.Get("value"); {
-			case r == nil: // a template
-			case e.Name() == "op" && e.Get("name") == "stop" && e.Get("on-fail") == "standby":
+			role := e.Get("value")
+			if e.Get("name") == "target-role" && slices.Contains([]string{"promoted", "unpromoted", "master", "slave"}, strings.ToLower(role)) {
 				found = true
-				v.say(1, "operation", "error", "Resetting 'on-fail' for "+top.ID()+" stop action to default value because 'standby' is not allowed for stop")
-			case e.Get("name") == "target-role" && slices.Contains([]string{"promoted", "unpromoted", "master", "slave"}, strings.ToLower(value)) &&
-				!r.Promotable && r.Kind != status.Bundle:
-				found = true
-				v.say(1, "role", "error", "Ignoring 'target-role' for "+top.ID()+" because '"+value+"' only makes sense for promotable clones")
+				v.say(1, "role", "error", "Ignoring 'target-role' for "+top.ID()+" because '"+role+"' only makes sense for promotable clones")
 			}
 			return true
 		})
