@@ -107,7 +107,11 @@ func TestMembers(t *testing.T) {
 		t.Error("the cluster was told something else than the client")
 	}
 	for i := range conf.Members {
-		if l, err := conf.List(ctx, &conf.Members[i]); err != nil || l["db"].Owner != "127.0.7.1" || l["checked"].State != "NONE" {
+		l, err := conf.List(ctx, &conf.Members[i])
+		for err == nil && l["db"].Owner == "" { // a majority answered the grant; this member may hear of it later
+			l, err = conf.List(ctx, &conf.Members[i])
+		}
+		if err != nil || l["db"].Owner != "127.0.7.1" || l["checked"].State != "NONE" {
 			t.Errorf("member %d lists %+v, %v", i+1, l, err)
 		}
 	}
