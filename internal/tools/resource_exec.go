@@ -47,7 +47,7 @@ func (o *resourceOptions) execute(ctx context.Context, w *world, p *cib.Place) e
 			params = parameters(w, p.Elem, "")
 			n = nameOf(expanded(w.root, p.Elem))
 		}
-		rsc = w.numbered(o.rsc)
+		rsc = o.rsc
 		if err := o.mayForce(w, p); err != nil {
 			return err
 		}
