@@ -215,7 +215,11 @@ func (o *cibOptions) change(ctx context.Context, f *flags) error {
 	if e.Scope == "all" || e.Scope == "cib" {
 		e.Scope = ""
 	}
-	if err := keepsSections(ctx, env, e); err != nil {
+	required := []string{"crm_config", "nodes", "resources", "constraints"}
+	if op == cib.OpDelete && e.Scope == "" && e.XPath == "" && slices.Contains(required, e.Elem.Name()) {
+		e.Scope = "configuration" // where validation misses it; without a scope it would be emptied
+	}
+	if err := keepsStatus(ctx, env, e); err != nil {
 		return err
 	}
 	err := edit(ctx, env, []cib.Edit{e})
@@ -228,32 +232,22 @@ func (o *cibOptions) change(ctx context.Context, f *flags) error {
 	return err
 }
 
-// keepsSections refuses to take away a section that every document has. It would come back empty:
-// one word would delete all resources or constraints.
-func keepsSections(ctx context.Context, env *face.Env, e cib.Edit) error {
-	var going []*cib.Elem
-	switch deletes := e.Op == cib.OpDelete || e.Op == cib.OpDeleteAll; {
-	case e.XPath != "" && (deletes || e.Op == cib.OpReplace):
-		root, err := env.CIB(ctx)
-		if err != nil {
-			return err
-		}
-		places, _ := cib.FindPlaces(root, e.XPath) // checked when the options were read
-		for i, p := range places {
-			if (i == 0 || e.Op == cib.OpDeleteAll) && (deletes || p.Elem.Name() != e.Elem.Name()) {
-				going = append(going, p.Elem)
-			}
-		}
-	case deletes && e.Scope == "":
-		going = append(going, e.Elem)
+// keepsStatus refuses to put another element in the place of the status, which is the one section
+// that validation does not miss.
+func keepsStatus(ctx context.Context, env *face.Env, e cib.Edit) error {
+	if e.Op != cib.OpReplace || e.XPath == "" || e.Elem.Name() == "status" {
+		return nil
 	}
-	for _, k := range going {
-		if slices.Contains([]string{"crm_config", "nodes", "resources", "constraints"}, k.Name()) || k.Name() == "status" && e.Op == cib.OpReplace {
-			return &ops.Problem{Kind: ops.Invalid, Msg: "the configuration would not be valid", Details: []string{
-				"  section " + k.Name() + " must be there; to empty it, use --replace --xml-text '<" + k.Name() + "/>'"}}
-		}
+	root, err := env.CIB(ctx)
+	if err != nil {
+		return err
 	}
-	return nil
+	places, _ := cib.FindPlaces(root, e.XPath) // checked when the options were read
+	if len(places) == 0 || places[0].Elem.Name() != "status" {
+		return nil
+	}
+	return &ops.Problem{Kind: ops.Invalid, Msg: "the configuration would not be valid", Details: []string{
+		"  section status must be there; to empty it, use --replace --xml-text '<status/>'"}}
 }
 
 // notOlder refuses a change that brings a whole document with a version before the present one.

@@ -59,7 +59,10 @@ func colocations(root *cib.Elem) []colocation {
 
 // toldRole is the present name of a colocation's role; Started goes without saying.
 func toldRole(name string) string {
-	return strings.NewReplacer("Started", "", "Master", "Promoted", "Slave", "Unpromoted").Replace(name)
+	if name == "Started" {
+		return ""
+	}
+	return cib.ModernRole(name)
 }
 
 // pairs puts each of some resources to each of others.
