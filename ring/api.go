@@ -42,9 +42,11 @@ type (
 	// it was dropped) to be delivered to all members of a view, this one included.
 	// The machine keeps Payload until it is sent. With Safe, nobody delivers it, nor
 	// what is ordered behind it, before every member of the view has received it.
+	// For the time Within it may wait for others to share its packet and the token's round.
 	Submit struct {
 		Payload []byte
 		Safe    bool
+		Within  time.Duration
 	}
 	// Silence says that nothing was heard of Node on any link for so long that it
 	// counts as dead, Config.Token at most.

@@ -25,7 +25,8 @@ send, the token stays with the last sender, who can then send without waiting.
 Others ask for it with a wake packet, sent to whoever they saw sending last, and get
 it directly. A lone sender lingers
 (Config.Linger) before it lets the others acknowledge. Once in Config.Hold an
-idle token goes round.
+idle token goes round. A message that is in no hurry (Submit.Within) does not wake the
+token before its time is up.
 
 Getting it there (relay.go). Each hop is watched: the token is sent again until
 an acknowledgement comes, or a packet that shows that it went on.

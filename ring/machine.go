@@ -11,6 +11,7 @@ const (
 	timerRelay     = iota // send the token again
 	timerHold             // let the held token go
 	timerWake             // ask for the token again
+	timerCompany          // messages have waited long enough for others
 	timerStart            // others were waited for: a starting node, or one that misses a join
 	timerJoin             // send the join again
 	timerConsensus        // no consensus so far
@@ -212,6 +213,8 @@ func (m *Machine) fire() {
 			m.holdEnds()
 		case timerWake:
 			m.wakeAgain()
+		case timerCompany:
+			m.hurry(true)
 		case timerStart:
 			m.reconsider()
 		case timerJoin:

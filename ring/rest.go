@@ -60,9 +60,22 @@ func (m *Machine) onSubmit(in Submit) {
 		return
 	}
 	m.stats.Submitted++
-	first := m.outbox.empty()
+	waits := m.timers[timerCompany] != 0
+	first := m.outbox.empty() || waits
 	m.outbox.push(in.Payload, in.Safe)
-	if m.state != Operational {
+	switch {
+	case in.Within == 0:
+		m.stop(timerCompany)
+		m.hurry(first)
+	case first && !waits: // it goes sooner if the token comes by
+		m.set(timerCompany, in.Within)
+	}
+}
+
+// hurry sends what is queued if the token is here. Otherwise the first message that
+// needs it asks for it.
+func (m *Machine) hurry(first bool) {
+	if m.state != Operational || m.outbox.empty() {
 		return
 	}
 	if t := m.visit.tok; t != nil {

@@ -108,7 +108,8 @@ func (s *story) command(d *datadriven.TestData) string {
 	case "wait": // until a time has passed, with all the ticks in between
 		return s.wait(time.Duration(argInt(s.t, d, "ms"))*time.Millisecond + time.Duration(argInt(s.t, d, "us"))*time.Microsecond)
 	case "submit":
-		return s.step(Submit{Payload: []byte(strings.Repeat("x", max(argInt(s.t, d, "size"), 0)) + d.Input), Safe: d.HasArg("safe")})
+		return s.step(Submit{Payload: []byte(strings.Repeat("x", max(argInt(s.t, d, "size"), 0)) + d.Input), Safe: d.HasArg("safe"),
+			Within: time.Duration(max(argInt(s.t, d, "within"), 0)) * time.Millisecond})
 	case "silence":
 		return s.step(Silence{node})
 	case "heard":
