@@ -38,7 +38,7 @@ func Commit(root *Elem, edits []Edit, stamp Stamp) (newRoot *Elem, configChanged
 		out, after = WithVersion(out, before), before
 	}
 	if !bumped && !ConfigDiffers(root, out) {
-		if Hash(root) == Hash(out) {
+		if root.Equal(out) {
 			return root, false, nil
 		}
 		return out.With("num_updates", strconv.Itoa(max(before.NumUpdates, after.NumUpdates)+1)), false, nil

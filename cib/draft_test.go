@@ -27,6 +27,9 @@ func TestDraftHash(t *testing.T) {
 		if Hash(got) != Hash(want) || Hash(sealed) != Hash(want) || sealed.draft {
 			t.Errorf("%d: a draft hashes to %x, sealed to %x, want %x", step, Hash(got), Hash(sealed), Hash(want))
 		}
+		if other := want.Put(New("status", Attr{"a", "b"})); !got.Equal(want) || !want.Drafted().Equal(got) || got.Equal(other) || got.Equal(got.With("x", "y")) || got.Equal(nil) {
+			t.Errorf("%d: a draft is compared differently", step)
+		}
 		sealed.Walk(func(e *Elem) bool {
 			if e.unhashed() {
 				t.Errorf("%d: <%s> is a draft within a sealed element", step, e.Name())

@@ -37,6 +37,13 @@ func New(name string, attrs ...Attr) *Elem { return (&Elem{name: name, attrs: at
 // Hash works through all of it each time; Sealed makes it like the others.
 func Draft(name string, attrs ...Attr) *Elem { return &Elem{name: name, attrs: attrs, draft: true} }
 
+// Drafted returns the element as a draft; its children stay as they are.
+func (e *Elem) Drafted() *Elem {
+	c := e.clone()
+	c.draft = true
+	return c
+}
+
 // Comment makes an XML comment.
 func Comment(text string) *Elem { return (&Elem{name: CommentName, text: text}).seal() }
 
@@ -260,7 +267,15 @@ func (e *Elem) Drop(gone func(*Elem) bool) *Elem {
 
 // Equal tells whether two elements have the same content, attribute order and
 // comments included; lines do not count.
-func (e *Elem) Equal(o *Elem) bool { return e == o || Hash(e) == Hash(o) }
+func (e *Elem) Equal(o *Elem) bool {
+	switch {
+	case e == o || e == nil || o == nil:
+		return e == o
+	case !e.draft && !o.draft:
+		return e.hash == o.hash
+	}
+	return e.name == o.name && e.text == o.text && slices.Equal(e.attrs, o.attrs) && slices.EqualFunc(e.kids, o.kids, (*Elem).Equal)
+}
 
 func (e *Elem) clone() *Elem {
 	return &Elem{name: e.name, text: e.text, attrs: e.attrs, kids: e.kids, line: e.line, draft: e.draft}

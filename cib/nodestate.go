@@ -21,7 +21,11 @@ func Transient(state *Elem, set, name string) (string, bool) {
 
 // NodeState is the <node_state> of the node with a name, nil if there is none.
 func NodeState(root *Elem, name string) *Elem {
-	for ns := range root.Child("status").Named("node_state") {
+	status := root.Child("status")
+	if ns := status.ChildID("node_state", name); ns != nil && ns.Get("uname") == name { // a remote node, of which there may be a thousand
+		return ns
+	}
+	for ns := range status.Named("node_state") {
 		if ns.Get("uname") == name {
 			return ns
 		}

@@ -99,9 +99,15 @@ func (p *parser) newElem(name string, at int) *Elem {
 	return e
 }
 
+// recordAttrs is how many attributes the record of an operation has at most, as a rule.
+const recordAttrs = 20
+
 // keepAttrs gives an element the attributes that were read.
 func (p *parser) keepAttrs(e *Elem) {
-	if n := len(p.attrs); n > 0 {
+	switch n := len(p.attrs); {
+	case n > recordAttrs/2 && p.expected == 0: // the last element, as a record is: the scratch is not needed again
+		e.attrs, p.attrs = p.attrs[:n:n], nil
+	case n > 0:
 		// A document of a few elements is no reason for a large piece.
 		e.attrs = cut(&p.attrPiece, n, min(n*(p.expected+1), attrsAtOnce))
 		copy(e.attrs, p.attrs)

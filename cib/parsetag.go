@@ -75,7 +75,7 @@ func (p *parser) startTag() error {
 // attributes reads up to the > or / that ends the tag and returns its offset.
 func (p *parser) attributes(e *Elem, i int) (int, error) {
 	src := p.src
-	p.attrs = slices.Grow(p.attrs[:0], 20) // those of an operation's record
+	p.attrs = slices.Grow(p.attrs[:0], recordAttrs)
 	for {
 		blank := i
 		for i < len(src) && isSpace(src[i]) {

@@ -9,23 +9,11 @@ func (e *Elem) AppendXML(dst []byte, indent bool) []byte {
 	if e == nil {
 		return dst
 	}
-	d := -1
+	depth, room := -1, e.Bytes()
 	if indent {
-		d = 0
+		depth, room = 0, room+room/4
 	}
-	return e.append(slices.Grow(dst, e.size()), d)
-}
-
-// size is about how long the element is as XML, without indentation.
-func (e *Elem) size() int {
-	n := 2*len(e.name) + len(e.text) + 5
-	for i := range e.attrs {
-		n += len(e.attrs[i].Name) + len(e.attrs[i].Value) + 4
-	}
-	for _, k := range e.kids {
-		n += k.size()
-	}
-	return n
+	return e.append(slices.Grow(dst, room), depth)
 }
 
 // String is the element as indented XML.

@@ -58,7 +58,7 @@ type result struct {
 }
 
 func readRecord(r replica.Record) (result, error) {
-	e, err := cib.ParseString(r.Op)
+	e, err := cib.ParseDraft(r.Op)
 	if err != nil {
 		return result{}, fmt.Errorf("operation record of %s on %s: %w", r.Rsc, r.Node, err)
 	}

@@ -20,10 +20,8 @@ func connects(r replica.Record) bool {
 // nothing to fence it for. The scheduler, as Pacemaker's, asks for it whenever a
 // connection cannot be made, and has all starts wait for it.
 func neverMet(root *cib.Elem, name string) bool {
-	for ns := range root.Child("status").Named("node_state") {
-		if ns.Get("uname") == name {
-			return ns.Get("remote_node") == "true" && atoi(ns.Get("node_fenced")) > 0
-		}
+	if ns := cib.NodeState(root, name); ns != nil {
+		return ns.Get("remote_node") == "true" && atoi(ns.Get("node_fenced")) > 0
 	}
 	for n := range root.Path("configuration", "nodes").Named("node") {
 		if n.Get("uname") == name {

@@ -20,7 +20,7 @@ type Shared struct {
 // step is an update of a CIB in a view.
 type step struct {
 	ring member.RingID
-	root [16]byte
+	from cib.Version
 	twin uint64
 }
 
@@ -106,9 +106,9 @@ func (s *Shared) evaluate(r *Replica, u *Update) (*cib.Elem, bool, error) {
 	if s == nil || u.Twin == 0 {
 		return r.evaluate(u)
 	}
-	k := step{r.view.Ring, cib.Hash(r.root), u.Twin}
+	k := step{r.view.Ring, cib.VersionOf(r.root), u.Twin}
 	if have, ok := s.results.Get(k); ok {
-		if cib.Hash(have.root) == k.root { // callers tell by the pointer that nothing changed
+		if have.root != nil && cib.VersionOf(have.root) == k.from { // callers tell by the pointer that nothing changed
 			have.root = r.root
 		}
 		return have.root, have.config, have.err

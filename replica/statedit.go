@@ -12,10 +12,18 @@ import (
 // are frequent: operation records, node attributes, erasures. Each returns a new
 // root that shares everything it did not touch, and leaves versions alone.
 
+// wide is the number of children from which an element that changes becomes a draft. Its hash
+// would cost each result as much as there are nodes, or resources on the node, and is asked
+// for only when a view forms.
+const wide = 64
+
 // change replaces the first child with a name (and an id, unless "") by what f
 // makes of it; f gets an empty element if there is none, and nil from f removes it.
 func change(parent *cib.Elem, name, id string, f func(*cib.Elem) *cib.Elem) *cib.Elem {
-	kids := parent.Kids()
+	kids, old := parent.Kids(), parent
+	if len(kids) >= wide {
+		parent = parent.Drafted()
+	}
 	var at int
 	if id == "" {
 		at = slices.IndexFunc(kids, func(k *cib.Elem) bool { return k.Name() == name })
@@ -28,13 +36,13 @@ func change(parent *cib.Elem, name, id string, f func(*cib.Elem) *cib.Elem) *cib
 			e = cib.New(name, cib.Attr{Name: "id", Value: id})
 		}
 		if e = f(e); e == nil {
-			return parent
+			return old
 		}
 		return parent.Append(e)
 	}
 	e := f(kids[at])
 	if e == kids[at] {
-		return parent
+		return old
 	}
 	all := slices.Clone(kids)
 	if e == nil {
@@ -54,17 +62,17 @@ func nodeState(root *cib.Elem, id string, f func(*cib.Elem) *cib.Elem) *cib.Elem
 // nodeID finds the id of a node by its name, in the nodes section and then in
 // the status section, where remote nodes stand.
 func nodeID(root *cib.Elem, name string) (string, bool) {
-	for n := range root.Path("configuration", "nodes").Named("node") {
+	nodes := root.Path("configuration", "nodes")
+	if nodes.ChildID("node", name).Get("uname") == name && name != "" { // a remote node, of which there may be a thousand
+		return name, true
+	}
+	for n := range nodes.Named("node") {
 		if n.Get("uname") == name {
 			return n.ID(), true
 		}
 	}
-	for n := range root.Child("status").Named("node_state") {
-		if n.Get("uname") == name {
-			return n.ID(), true
-		}
-	}
-	return "", false
+	state := cib.NodeState(root, name)
+	return state.ID(), state != nil
 }
 
 func applyRecord(root *cib.Elem, r Record, parse func(string) (*cib.Elem, error)) (*cib.Elem, error) {
