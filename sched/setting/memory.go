@@ -17,6 +17,8 @@ type Memory struct {
 	defaults *cib.Elem            // its op_defaults
 	plainOps bool                 // op_defaults hold always
 
+	last map[model.OpName]map[string]string // the properties that an operation was read with last
+
 	calls  int
 	fresh  map[*cib.Elem]*known // what was used since the last turn
 	former map[*cib.Elem]*known // what was used before that
@@ -26,7 +28,7 @@ type Memory struct {
 func (m *Memory) Begin(conf *cib.Elem) {
 	m.calls++
 	if m.Conf != conf || m.fresh == nil {
-		m.Conf, m.byID = conf, nil
+		m.Conf, m.byID, m.last = conf, nil, map[model.OpName]map[string]string{}
 		m.still = isStill(conf)
 		m.defaults = conf.Child("op_defaults")
 		m.plainOps = plainSets(m.defaults, "meta_attributes")
@@ -58,10 +60,30 @@ type known struct {
 	model            *model.Resource // a resource as its element, and those around it, make it
 	modelIn, modelUp *cib.Elem
 
-	ops     map[model.OpName]*model.Operation
+	ops     few[model.OpName, *model.Operation]
 	opsIn   *cib.Elem // the op_defaults by which ops were made
-	digests map[DigestName]string
+	digests few[DigestName, string]
 	plain   *bool // its operations hold always
+}
+
+// few is a map for a handful of keys. One of Go's takes room for eight, for each of thousands of resources.
+type few[K comparable, V any] []entry[K, V]
+
+type entry[K comparable, V any] struct {
+	key   K
+	value V
+}
+
+// of is the value of a key; it is made if there is none.
+func (f *few[K, V]) of(key K, made func() V) V {
+	for i := range *f {
+		if e := &(*f)[i]; e.key == key {
+			return e.value
+		}
+	}
+	value := made()
+	*f = append(*f, entry[K, V]{key, value})
+	return value
 }
 
 type setKey struct{ name, first string }

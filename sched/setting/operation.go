@@ -1,6 +1,7 @@
 package setting
 
 import (
+	"maps"
 	"strconv"
 	"strings"
 
@@ -19,15 +20,17 @@ func (p *Reader) Operation(r *model.Resource, n *model.Node, task string, interv
 		return p.readOperation(r, n, task, interval)
 	}
 	k, name := p.memo.of(from), model.OpName{Task: task, Interval: interval}
-	if k.ops == nil || k.opsIn != p.memo.defaults {
-		k.ops, k.opsIn, k.digests = map[model.OpName]*model.Operation{}, p.memo.defaults, map[DigestName]string{}
+	if k.opsIn != p.memo.defaults {
+		k.ops, k.opsIn, k.digests = nil, p.memo.defaults, nil
 	}
-	u := k.ops[name]
-	if u == nil {
-		u = p.readOperation(r, n, task, interval)
-		k.ops[name] = u
-	}
-	return u
+	return k.ops.of(name, func() *model.Operation {
+		u := p.readOperation(r, n, task, interval)
+		if last := p.memo.last[name]; maps.Equal(last, u.Values) { // as of most resources
+			u.Values = last
+		}
+		p.memo.last[name] = u.Values
+		return u
+	})
 }
 
 // OperationOf is what is configured for an action's operation.

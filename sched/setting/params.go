@@ -94,11 +94,5 @@ func ParamsDigest(m map[string]string) string {
 // its element alone; it is made once.
 func (p *Reader) KnownDigest(r *model.Resource, n *model.Node, name DigestName, make func() string) string {
 	p.Operation(r, n, name.Op.Task, name.Op.Interval) // what is known is as new as that
-	k := p.memo.of(r.Elem)
-	d, ok := k.digests[name]
-	if !ok {
-		d = make()
-		k.digests[name] = d
-	}
-	return d
+	return p.memo.of(r.Elem).digests.of(name, make)
 }
