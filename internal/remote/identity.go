@@ -58,7 +58,8 @@ func secure(keys Keys, own, other string, speaks ...string) (*tls.Config, error)
 	}
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{cert}, ClientAuth: tls.RequireAnyClientCert, NextProtos: speaks,
-		InsecureSkipVerify: true, // no authority signs these; the key itself is looked at:
+		SessionTicketsDisabled: true, // none could be used: each link has a configuration of its own
+		InsecureSkipVerify:     true, // no authority signs these; the key itself is looked at:
 		VerifyConnection: func(s tls.ConnectionState) error {
 			for _, key := range known {
 				if want, err := private(key, other); err == nil && len(s.PeerCertificates) > 0 && want.Public().(ed25519.PublicKey).Equal(s.PeerCertificates[0].PublicKey) {

@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -150,31 +151,39 @@ func (s *session) take(f frame) bool {
 
 // write says on a link what there is to say, until the link or ctx ends.
 func (s *session) write(ctx context.Context, c net.Conn) error {
-	tick := time.NewTicker(beat)
+	tick := time.NewTimer(untilBeat())
 	defer tick.Stop()
-	to, sent := json.NewEncoder(c), uint64(0)
-	for {
+	for sent := uint64(0); ; {
 		frames, ack := s.after(sent)
 		if len(frames) == 0 {
 			frames = []frame{{Ack: ack}}
 		}
+		var text bytes.Buffer
 		for _, f := range frames {
-			if err := c.SetWriteDeadline(time.Now().Add(silence)); err != nil {
-				return err
-			}
-			if err := to.Encode(f); err != nil {
+			if err := json.NewEncoder(&text).Encode(f); err != nil {
 				return err
 			}
 			sent = max(sent, f.Seq)
+		}
+		if err := c.SetWriteDeadline(time.Now().Add(silence)); err != nil {
+			return err
+		}
+		if _, err := text.WriteTo(c); err != nil {
+			return err
 		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-s.wake:
 		case <-tick.C:
+			tick.Reset(untilBeat())
 		}
 	}
 }
+
+// untilBeat is the time to the next beat. All links beat at the same instants of the wall clock:
+// a member with hundreds of them then wakes once for all, which is most of what a beat costs.
+func untilBeat() time.Duration { return beat - time.Duration(time.Now().UnixNano())%beat }
 
 // carry speaks on a link until it breaks, and hands on what comes in; who takes it says when
 // it is settled. The reader is the one that the greeting was read with.
