@@ -56,7 +56,7 @@ type Disk interface {
 	List(dir string) ([]string, error)
 	// Write replaces a file: after Written{Tag} without error the new content
 	// survives a power cut, before it the file has either content, never a mix.
-	// Writes end in the order in which they were asked for.
+	// Writes end in the order in which they were asked for. The caller gives data away.
 	Write(tag Tag, name string, data []byte)
 	// Keep is a Write that nobody waits for and that holds no other up: a power cut
 	// some time later may still find the old content. It ends like a Write, but in no

@@ -2,16 +2,20 @@ package node
 
 import (
 	"context"
+	"os"
 	"runtime/debug"
 	"runtime/metrics"
 	"time"
 )
 
 // Go lets a heap grow to twice what is in use, and keeps that. A busy daemon needs the room, or
-// it would collect all the time. A large cluster at rest does not, and its memory is locked.
+// it would collect all the time. A large heap has enough with less, one at rest needs none, and
+// all of it is locked.
 const (
-	trimEvery = 10 * time.Second
-	trimFrom  = 16 << 20 // bytes of waste that are worth a collection
+	trimEvery   = 10 * time.Second
+	trimFrom    = 16 << 20 // bytes of waste that are worth a collection
+	largeHeap   = 32 << 20 // bytes in use
+	largeGrowth = 40       // percent
 )
 
 // heap is what the runtime tells of its memory, in bytes.
@@ -34,6 +38,14 @@ func (h heap) wasteful(before heap) bool {
 	return h.allocated-before.allocated < spare && h.held > h.live+spare
 }
 
+// growth is by how many percent the heap may grow until the next collection.
+func (h heap) growth() int {
+	if h.live > largeHeap {
+		return largeGrowth
+	}
+	return 100
+}
+
 // trim gives the machine back what a daemon at rest does not need, until a context ends.
 func trim(ctx context.Context) {
 	tick := time.NewTicker(trimEvery)
@@ -45,6 +57,9 @@ func trim(ctx context.Context) {
 		case <-tick.C:
 		}
 		now := readHeap()
+		if now.growth() != before.growth() && os.Getenv("GOGC") == "" {
+			debug.SetGCPercent(now.growth())
+		}
 		if now.wasteful(before) {
 			debug.FreeOSMemory()
 		}

@@ -17,6 +17,9 @@ func TestWasteful(t *testing.T) {
 			t.Errorf("%s: %t", name, !c.want)
 		}
 	}
+	if small, large := (heap{live: 8 * mib}).growth(), (heap{live: 80 * mib}).growth(); small != 100 || large >= small {
+		t.Errorf("a small heap grows by %d %%, a large one by %d %%", small, large)
+	}
 	if h := readHeap(); h.held == 0 || h.allocated == 0 {
 		t.Errorf("this process has %+v", h)
 	}

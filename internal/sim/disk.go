@@ -118,7 +118,7 @@ func (m *Machine) Write(tag host.Tag, name string, data []byte) {
 	if !m.acts(doesWrite) {
 		return
 	}
-	m.disk.pending = append(m.disk.pending, pendingWrite{tag, name, slices.Clone(data)})
+	m.disk.pending = append(m.disk.pending, pendingWrite{tag, name, data})
 	if len(m.disk.pending) == 1 {
 		m.writeNext()
 	}
@@ -179,7 +179,7 @@ func (m *Machine) Keep(tag host.Tag, name string, data []byte) {
 	if !m.acts(doesWrite) {
 		return
 	}
-	p := pendingWrite{tag, name, slices.Clone(data)}
+	p := pendingWrite{tag, name, data}
 	m.disk.later = append(m.disk.later, p)
 	life := m.life
 	m.after(m.writeTime(), func() {

@@ -328,7 +328,7 @@ func (d *disk) list(dir string) ([]string, error) {
 }
 
 func (d *disk) write(tag host.Tag, name string, data []byte) {
-	d.add(job{tag: tag, name: name, data: slices.Clone(data)})
+	d.add(job{tag: tag, name: name, data: data})
 }
 
 func (d *disk) save(name string, data []byte) error {
