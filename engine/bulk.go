@@ -50,7 +50,7 @@ type bulk struct {
 func (e *Engine) spread(m message, safe bool) {
 	payload := e.cfg.Shared.encode(m)
 	if len(payload) <= ring.MaxPayload {
-		e.ringIn(ring.Submit{Payload: payload, Safe: safe})
+		e.ringIn(ring.Submit{Payload: payload, Safe: safe, Within: e.company(m)})
 		return
 	}
 	e.bulk.last++

@@ -26,6 +26,9 @@ func (e *Engine) deliver(from member.NodeID, payload []byte) {
 		e.note(Error, "a message is not understood", "from", e.nameOf(from), "error", err)
 		return
 	}
+	if from != e.cfg.Self && routine(m) {
+		e.crowd.count(e.now.Mono)
+	}
 	switch {
 	case m.Votes != nil:
 		e.quorumIn(quorum.Heard{Peer: *m.Votes})

@@ -299,11 +299,11 @@ type Engine struct {
 	guests    guests
 	knocks    knocks
 	connected map[string]bool // remote nodes to which this one has the connection
-	unlisted  []string        // see listRemotes
-	listing   uint64          // the update that lists others, 0: none
-	early     []Input         // of remote nodes, from before the view was synced
+	listing   listing
+	early     []Input // of remote nodes, from before the view was synced
 	gaveWay   []ops.Lost
 	bulk      bulk
+	crowd     crowd
 	links     links
 	history   history
 	measures  measures
@@ -321,6 +321,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 		clients: map[uint64]uint64{}, reads: map[uint64]bool{}, audible: map[member.NodeID]bool{}, connected: map[string]bool{}, fencing: map[string]uint64{}, unfencing: map[string]control.Fence{}, asked: map[string]uint64{}, links: newLinks(cfg.Conf, cfg.Self)}
 	e.restarts = map[member.NodeID]time.Duration{}
 	e.knocks.at = map[uint64]string{}
+	e.listing.connecting = map[string]bool{}
 	e.history.number = cfg.History
 	e.bulk.halves = map[member.NodeID][]byte{}
 	for _, l := range cfg.Lost {
@@ -354,7 +355,7 @@ func (e *Engine) Name() string { return e.name }
 func (e *Engine) Wake() time.Duration {
 	var w time.Duration
 	for _, t := range []time.Duration{e.ring.Wake(), e.quorum.Wake(), e.control.Wake(), e.lrm.Wake(),
-		e.fence.Wake(), e.attr.Wake(), e.leaving.wake, e.rewrite, e.knocks.next, e.errandWake(), e.alarms.wake()} {
+		e.fence.Wake(), e.attr.Wake(), e.leaving.wake, e.rewrite, e.knocks.next, e.listing.until, e.errandWake(), e.alarms.wake()} {
 		if t != 0 && (w == 0 || t < w) {
 			w = t
 		}

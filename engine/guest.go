@@ -94,6 +94,8 @@ func (e *Engine) connectionCall(c agent.Call) {
 	case "start", "migrate_from":
 		if c.Param("CRM_meta_container") != "" {
 			e.guests.asked[c.Rsc] = c
+		} else {
+			e.listing.connecting[c.Rsc] = true
 		}
 	case "stop":
 		delete(e.connected, c.Rsc)

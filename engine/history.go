@@ -22,10 +22,22 @@ type Transition struct {
 	Took    time.Duration
 	Outcome string // "complete", "aborted: …", "" while it runs
 	Failed  []string
-	Summary []sched.SummaryLine
+	Summary []sched.SummaryLine // see Changes
 	Actions int
 	Input   *cib.Elem
 	Graph   *graph.Graph
+}
+
+// Changes are the lines of a plan's summary that do not leave things as they are. The others
+// are one for each resource, too many to keep of a hundred plans.
+func Changes(r *sched.Result) []sched.SummaryLine {
+	var out []sched.SummaryLine
+	for _, l := range r.Summary {
+		if !l.Leave {
+			out = append(out, l)
+		}
+	}
+	return out
 }
 
 // keepInMemory is how many transitions a node holds with input and graph.
@@ -46,7 +58,7 @@ type history struct {
 
 func (e *Engine) planned(x control.Planned) {
 	t := &Transition{Number: x.Number, Trigger: x.Trigger, Started: x.At, Took: x.Took,
-		Summary: x.Result.Summary, Actions: len(x.Result.Graph.Actions), Input: x.Input, Graph: x.Result.Graph}
+		Summary: Changes(x.Result), Actions: len(x.Result.Graph.Actions), Input: x.Input, Graph: x.Result.Graph}
 	e.history.kept = append(slices.Clone(e.history.kept), t)
 	keep := keepInMemory
 	if e.cfg.Forgetful {

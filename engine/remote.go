@@ -124,7 +124,7 @@ func (e *Engine) remoteUp(in RemoteUp, still bool) {
 		e.editState(state)
 	}
 	if !guest {
-		e.unlisted = append(e.unlisted, in.Node)
+		e.listing.add(in.Node, e.now.Mono)
 	}
 }
 
@@ -161,28 +161,6 @@ func sameState(have, told *cib.Elem) bool {
 		return set
 	}
 	return maps.Equal(records(have), records(told))
-}
-
-// listRemotes puts remote nodes that were connected into the configuration, so that they are
-// known after all members were off. Hundreds may come at once, and each change of the
-// configuration is read and written whole: those that come while one is on its way share the next.
-func (e *Engine) listRemotes() bool {
-	if len(e.unlisted) == 0 || e.listing != 0 {
-		return false
-	}
-	var nodes []*cib.Elem
-	slices.Sort(e.unlisted)
-	for _, name := range slices.Compact(e.unlisted) {
-		if e.replica.Root().Path("configuration", "nodes").ChildID("node", name) == nil {
-			nodes = append(nodes, cib.New("node", cib.Attr{Name: "id", Value: name}, cib.Attr{Name: "type", Value: "remote"}, cib.Attr{Name: "uname", Value: name}))
-		}
-	}
-	if e.unlisted = nil; nodes == nil {
-		return false
-	}
-	e.listing = e.replica.NextSeq()
-	e.submit(replica.Update{Seq: e.listing, Edits: replica.WireEdits([]cib.Edit{{Op: cib.OpModify, Scope: "nodes", Elem: cib.New("nodes").WithKids(nodes)}})})
-	return true
 }
 
 // remoteOff notes when a remote node was fenced. The CIB may have no state of it: that of

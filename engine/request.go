@@ -153,8 +153,8 @@ func (e *Engine) ask(id uint64, u replica.Update, safe bool) uint64 {
 }
 
 func (e *Engine) answered(x replica.Answered) {
-	if x.Seq == e.listing {
-		e.listing = 0
+	if x.Seq == e.listing.update {
+		e.listing.update = 0
 	}
 	id, ok := e.clients[x.Seq]
 	if !ok {

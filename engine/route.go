@@ -167,7 +167,7 @@ func (e *Engine) install(x ring.Install) {
 	e.view, e.viewAt = x.View, e.now.Wall
 	e.cutOff = slices.DeleteFunc(e.cutOff, func(c cutOff) bool { return c.old(e.now) || !x.View.Has(c.by) || slices.Contains(x.Left, c.by) })
 	e.dirty = true
-	e.listing = 0 // its answer may never come
+	e.listing.update = 0 // its answer may never come
 	e.bulkAgain()
 	e.alarms.list = slices.DeleteFunc(e.alarms.list, func(a alarm) bool { return a.Kind == diskAlarm && a.Source != e.name }) // told anew
 	e.alarms.clear(unrestAlarm)
@@ -400,6 +400,9 @@ func (e *Engine) lrmIn(in lrm.Input) {
 			switch x := x.(type) {
 			case lrm.Record:
 				e.guestRecord(x)
+				if !x.Pending {
+					delete(e.listing.connecting, x.Rsc)
+				}
 			case lrm.Erase:
 				if len(x.Ops) == 0 {
 					e.remoteGone(x.Rsc)

@@ -15,10 +15,10 @@ import (
 // what an update makes of the CIB is worked out once. All may do without it, and
 // none decides anything else with it; it is not for use by several goroutines.
 type Shared struct {
-	given    replica.Recent[uint64, *given] // by number
-	large    replica.Recent[uint64, *given] // heads and parts, which are of use in one view only
+	unread   map[uint64]*message              // given ones that nobody has taken yet, by number
+	given    replica.Recent[uint64, *message] // the others
+	large    replica.Recent[uint64, *message] // heads and parts, which are of use in one view only
 	last     uint64
-	unread   int                             // given ones that nobody has taken yet
 	read     replica.Recent[uint64, reading] // by a checksum of what was sent
 	replicas *replica.Shared                 // nil: each works out by itself what an update makes of the CIB
 	readings *replica.Shared                 // in place of it
@@ -32,15 +32,9 @@ type reading struct {
 	*message
 }
 
-// given is a message that goes from hand to hand.
-type given struct {
-	message
-	taken bool // by somebody
-}
-
 // Bounds of what is remembered, in messages: of a view's members the last takes a
-// message a few packets after the first. While more than maxUnread wait to be sent,
-// others are sent whole, so that none is forgotten before it is taken.
+// message a few packets after the first. One that waits to be sent is never forgotten;
+// while maxUnread do, others are sent whole.
 const (
 	sharedGiven = 1 << 13
 	sharedLarge = 1 << 7
@@ -61,23 +55,22 @@ func NewReadings() *Shared {
 
 // NewShared makes an empty Shared.
 func NewShared() *Shared {
-	return &Shared{given: replica.Recent[uint64, *given]{Limit: sharedGiven}, large: replica.Recent[uint64, *given]{Limit: sharedLarge}, read: replica.Recent[uint64, reading]{Limit: sharedRead},
+	return &Shared{unread: map[uint64]*message{}, given: replica.Recent[uint64, *message]{Limit: sharedGiven}, large: replica.Recent[uint64, *message]{Limit: sharedLarge}, read: replica.Recent[uint64, reading]{Limit: sharedRead},
 		replicas: replica.NewShared()}
 }
 
 // encode is what is sent for a message. The message must not be changed any more.
 func (s *Shared) encode(m message) []byte {
 	large := m.Head != nil || m.Part != nil
-	if s == nil || s.replicas == nil || !large && (m.Update == nil && m.Order == nil || s.unread >= maxUnread) {
+	if s == nil || s.replicas == nil || !large && (m.Update == nil && m.Order == nil || len(s.unread) >= maxUnread) {
 		return encode(m)
 	}
 	s.pair(m)
 	s.last++
 	if large {
-		s.large.Put(s.last, &given{message: m})
+		s.large.Put(s.last, &m)
 	} else {
-		s.unread++
-		s.given.Put(s.last, &given{message: m})
+		s.unread[s.last] = &m
 	}
 	return strconv.AppendUint([]byte{numbered}, s.last, 10)
 }
@@ -101,14 +94,14 @@ func (s *Shared) decode(payload []byte) (message, error) {
 	if number, ok := bytes.CutPrefix(payload, []byte{numbered}); ok {
 		n, err := strconv.ParseUint(string(number), 10, 64)
 		if m, have := s.large.Get(n); err == nil && have {
-			return m.message, nil
+			return *m, nil
+		}
+		if m := s.unread[n]; m != nil {
+			delete(s.unread, n)
+			s.given.Put(n, m)
 		}
 		if m, have := s.given.Get(n); err == nil && have {
-			if !m.taken {
-				m.taken = true
-				s.unread--
-			}
-			return m.message, nil
+			return *m, nil
 		}
 		return message{}, fmt.Errorf("message %s is forgotten", payload)
 	}

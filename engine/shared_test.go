@@ -15,6 +15,10 @@ func TestShared(t *testing.T) {
 	for i := range 3 * maxUnread {
 		sent = append(sent, s.encode(message{Update: &replica.Update{Seq: uint64(i + 1)}}))
 	}
+	for range 3 * sharedGiven { // while they wait, many others come and go
+		s.given.Put(s.last+1, &message{})
+		s.last++
+	}
 	twins := map[uint64]bool{}
 	for i, p := range sent {
 		if small := p[0] == numbered; small != (i < maxUnread) {
@@ -30,8 +34,8 @@ func TestShared(t *testing.T) {
 		}
 		twins[a.Update.Twin] = true
 	}
-	if s.unread != 0 {
-		t.Errorf("%d count as unread", s.unread)
+	if len(s.unread) != 0 {
+		t.Errorf("%d count as unread", len(s.unread))
 	}
 	if p := s.encode(message{Update: &replica.Update{}}); p[0] != numbered {
 		t.Errorf("when all is taken, a message is sent as %.20q", p)

@@ -185,9 +185,7 @@ func (c *Cluster) transition(t *engine.Transition) ops.Transition {
 	out := ops.Transition{Key: fmt.Sprintf("%s-%d", c.static.self, t.Number), Number: t.Number, Coordinator: c.static.self, Started: t.Started, Ended: t.Ended,
 		Trigger: t.Trigger, Outcome: t.Outcome, Actions: t.Actions, Failed: t.Failed}
 	for _, l := range t.Summary {
-		if !l.Leave {
-			out.Summary = append(out.Summary, summaryText(l))
-		}
+		out.Summary = append(out.Summary, summaryText(l))
 	}
 	return out
 }

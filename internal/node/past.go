@@ -31,7 +31,7 @@ func (c *Cluster) past(number int) (*ops.Transition, error) {
 	}
 	r := sched.Schedule(sched.Input{CIB: p.Input, Now: p.Started, Options: sched.Options{TransitionID: number}})
 	t := c.transition(&engine.Transition{Number: number, Trigger: p.Trigger, Started: p.Started, Ended: p.Ended, Outcome: p.Outcome, Failed: p.Failed,
-		Summary: r.Summary, Actions: len(r.Graph.Actions)})
+		Summary: engine.Changes(r), Actions: len(r.Graph.Actions)})
 	t.Key = fmt.Sprintf("%s-%d", p.Coordinator, number)
 	t.Coordinator, t.Input, t.Graph = p.Coordinator, p.Input, r.Graph
 	return &t, nil

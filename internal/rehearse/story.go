@@ -21,9 +21,6 @@ func (p *performance) narrate() []entry {
 	out = append(out, p.said()...)
 	for _, t := range p.Transitions(p.start) {
 		for _, s := range t.Summary {
-			if s.Leave {
-				continue
-			}
 			if line := decided(s.Verb, s.Resource, s.Node, s.Detail, s.Reason); line != "" {
 				out = append(out, entry{t.At, t.Node + " decides: " + line})
 			}

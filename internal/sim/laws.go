@@ -11,6 +11,7 @@ import (
 	"mainstay/engine"
 	"mainstay/graph"
 	"mainstay/member"
+	"mainstay/replica"
 )
 
 // The checkers. They look at the world (power, links, what agents did to it), and
@@ -31,14 +32,14 @@ type viewName struct {
 
 // laws remembers what the checkers need.
 type laws struct {
-	quietTime time.Duration      // how long it may take a machine to notice that it has no quorum
-	wellTime  time.Duration      // how long nothing may have troubled a machine that counts as well
-	hashes    map[state][16]byte // hash of the CIB
-	minuted   time.Duration      // when the minorities were looked at last
-	unfenced  bool               // fencing is switched off: one owner is not promised
-	lax       bool               // resources may run without quorum: no-quorum-policy says so
-	demote    bool               // promotable resources go on without quorum, but not promoted
-	panics    bool               // nodes without quorum fence themselves
+	quietTime time.Duration                    // how long it may take a machine to notice that it has no quorum
+	wellTime  time.Duration                    // how long nothing may have troubled a machine that counts as well
+	held      replica.Recent[state, *cib.Elem] // by the first daemon that came so far
+	minuted   time.Duration                    // when the minorities were looked at last
+	unfenced  bool                             // fencing is switched off: one owner is not promised
+	lax       bool                             // resources may run without quorum: no-quorum-policy says so
+	demote    bool                             // promotable resources go on without quorum, but not promoted
+	panics    bool                             // nodes without quorum fence themselves
 	// excused says that resources may run without quorum or outlive a shutdown: an
 	// operator took them out of the cluster's hands.
 	excused bool
@@ -46,7 +47,7 @@ type laws struct {
 
 func newLaws(token time.Duration) laws {
 	// The way back into a view may take two rounds of consensus and the time for which a node is kept out.
-	return laws{quietTime: 3 * token, wellTime: 5 * token, hashes: map[state][16]byte{}}
+	return laws{quietTime: 3 * token, wellTime: 5 * token, held: replica.Recent[state, *cib.Elem]{Limit: heldVersions}}
 }
 
 // read takes over what a configuration says of the laws.
@@ -361,6 +362,9 @@ func (c *Cluster) byID(id member.NodeID) *Machine {
 	return c.Machine(n.Name)
 }
 
+// heldVersions is by how many versions of the CIB a member may lag and still be compared.
+const heldVersions = 1024
+
 // checkState looks at what a daemon published.
 func (c *Cluster) checkState(m *Machine, s *engine.State) {
 	c.operator.apart = c.operator.apart || c.apart(m, s) || c.unwitnessed(s)
@@ -380,11 +384,11 @@ func (c *Cluster) checkState(m *Machine, s *engine.State) {
 			}
 		}
 		at := state{m.view, cib.VersionOf(s.CIB)}
-		sum := cib.Hash(s.CIB)
-		if have, ok := c.laws.hashes[at]; ok && have != sum {
+		if have, ok := c.laws.held.Get(at); !ok {
+			c.laws.held.Put(at, s.CIB)
+		} else if !have.Equal(s.CIB) {
 			c.breakLaw("one history", "%s holds another CIB than others in view %s version %s", m.Name, at.view.ring, at.version)
 		}
-		c.laws.hashes[at] = sum
 		c.checkCleared(m, s)
 	}
 }

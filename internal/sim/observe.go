@@ -7,6 +7,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/engine"
+	"mainstay/replica"
 )
 
 // Role is what a service is on a machine.
@@ -158,7 +159,7 @@ func (c *Cluster) Transitions(since time.Duration) []Transition {
 // counts owners (Counted, Outages, Doubles) knows of none before.
 func (c *Cluster) Forget() {
 	c.changes, c.fencing, c.entries, c.story, c.broken = nil, nil, nil, nil, nil
-	c.laws.hashes = map[state][16]byte{}
+	c.laws.held = replica.Recent[state, *cib.Elem]{Limit: heldVersions}
 	var kept []plan
 	newest := map[planKey]int{} // by it a node's plans are told from those not seen yet
 	for _, m := range c.Machines {

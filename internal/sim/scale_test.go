@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"mainstay/cib"
 	"mainstay/conf"
 	"mainstay/member"
 	"mainstay/ring"
@@ -34,6 +35,24 @@ func cloud(members, remotes int) Options {
 	root = root.Put(root.Child("configuration").Append(parse("<rsc_defaults>" + pairs("meta_attributes", "rd", "resource-stickiness", "50") + "</rsc_defaults>")))
 	o.CIB = adding(adding(root, "resources", resources.String()), "constraints", constraints.String())
 	return o
+}
+
+// Remote nodes that come together are entered into the configuration together, and before a
+// service starts on them. One that does not answer holds none of them up.
+func TestListedTogether(t *testing.T) {
+	const members, remotes = 3, 90
+	c := newTest(t, 1, cloud(members, remotes))
+	c.Boot()
+	c.Inject(Fault{Kind: Dead, Node: "far7"})
+	epochs := map[int]bool{}
+	for ; len(c.Agents.Owners("s0-0")) == 0 && c.Now < upLimit; c.Run(c.Now + time.Millisecond) {
+		if s := c.State("n1"); s != nil && s.Synced {
+			epochs[cib.VersionOf(s.CIB).Epoch] = true
+		}
+	}
+	if listed := len(c.State("n1").CIB.Path("configuration", "nodes").Kids()); listed != members+remotes-1 || len(epochs) > members+1 {
+		t.Errorf("%d nodes are listed after %v, in %d versions of the configuration", listed, c.Now, len(epochs))
+	}
 }
 
 // BenchmarkRemoteNodes brings up such a cloud, and has a service, a remote node and a member

@@ -31,9 +31,9 @@ func (c *Cluster) Timeline() string {
 			continue
 		}
 		list = append(list, moment{p.at + c.skipped, fmt.Sprintf("%s: plan %d, because %s", p.node, p.last.Number, p.last.Trigger)})
-		for i, l := range busy(p.last.Summary) {
+		for i, l := range p.last.Summary {
 			if i == planLines {
-				list = append(list, moment{p.at + c.skipped, fmt.Sprintf("    and %d more", len(busy(p.last.Summary))-i)})
+				list = append(list, moment{p.at + c.skipped, fmt.Sprintf("    and %d more", len(p.last.Summary)-i)})
 				break
 			}
 			list = append(list, moment{p.at + c.skipped, "    " + summary(l)})
@@ -92,11 +92,6 @@ func (c *Cluster) agreed() []moment {
 		out = append(out, moment{e.At + c.skipped, text})
 	}
 	return out
-}
-
-// busy are the lines of a plan about what is to be done.
-func busy(lines []sched.SummaryLine) []sched.SummaryLine {
-	return slices.DeleteFunc(slices.Clone(lines), func(l sched.SummaryLine) bool { return l.Leave })
 }
 
 // summary writes a line of a plan.
