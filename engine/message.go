@@ -7,6 +7,7 @@ import (
 
 	"mainstay/fence"
 	"mainstay/graph"
+	"mainstay/jsonread"
 	"mainstay/member"
 	"mainstay/quorum"
 	"mainstay/replica"
@@ -97,8 +98,8 @@ func encode(m message) []byte {
 }
 
 func decode(payload []byte) (message, error) {
-	var m message
-	if err := json.Unmarshal(payload, &m); err != nil {
+	m, err := jsonread.As[message](payload)
+	if err != nil {
 		return m, fmt.Errorf("agreed message: %w", err)
 	}
 	return m, nil

@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"encoding/json"
+	"errors"
 	"reflect"
 	"testing"
 
@@ -49,8 +51,10 @@ func FuzzDecode(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if _, err := decode(encode(m)); err != nil {
-			t.Fatalf("what was read cannot be written and read again: %v", err)
+		var older message // as earlier releases read it
+		again, err := decode(encode(m))
+		if err := errors.Join(err, json.Unmarshal(encode(m), &older)); err != nil || !reflect.DeepEqual(again, older) {
+			t.Fatalf("what was read and written is read as %+v and %+v: %v", again, older, err)
 		}
 	})
 }

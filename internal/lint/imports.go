@@ -31,7 +31,7 @@ func allowed() map[string][]string {
 // a house of its own.
 func pure() map[string][]string {
 	return map[string][]string{
-		"member": {}, "cib": {}, "heap": {}, "agent": {"cib"},
+		"member": {}, "cib": {}, "heap": {}, "jsonread": {}, "agent": {"cib"},
 		"graph":  {"cib", "agent"},
 		"status": {"cib", "agent"},
 		"conf":   {"member"},
@@ -51,7 +51,7 @@ func pure() map[string][]string {
 		"alert":   {"cib", "agent"},
 		"control": slices.Concat(nouns, []string{"sched", "transit", "replica"}),
 		"errand":  {"cib", "status", "sched", "intent"},
-		"engine":  slices.Concat(nouns, deciders),
+		"engine":  slices.Concat(nouns, deciders, []string{"jsonread"}),
 
 		"intent":    {"cib"},
 		"view":      nouns,
@@ -84,7 +84,7 @@ func house() map[string][]string {
 		"internal/device":       append(hand(), "qdevice", "quorum", "internal/token"),
 		"internal/device/qnetd": {},
 		"internal/token":        {},
-		"internal/remote":       append(hand(), "lrm", "internal/runner"),
+		"internal/remote":       append(hand(), "jsonread", "lrm", "internal/runner"),
 		"internal/witness":      append(hand(), "qdevice", "internal/device"),
 		"internal/sbd":          append(hand(), "sbd", "internal/host/linux", "internal/client"), "internal/sbdtools": face("internal/face", "internal/sbd", "sbd", "internal/host/linux"),
 		"internal/setup":  face("internal/face", "internal/host", "internal/token"),

@@ -15,7 +15,7 @@ var (
 	impure   = []string{"os", "net", "sync", "context", "math/rand", "syscall", "log", "runtime", "unsafe", "plugin", "testing", "crypto/rand"}
 	harmless = []string{"net/netip", "net/url"}
 	// thirdParty lists code of others that is pure itself.
-	thirdParty = []string{"go.etcd.io/raft", "github.com/klauspost/compress"}
+	thirdParty = []string{"go.etcd.io/raft", "github.com/klauspost/compress", "github.com/go-json-experiment/json"}
 	clockCalls = []string{"Now", "After", "Sleep", "NewTimer", "NewTicker", "Tick", "AfterFunc", "Since", "Until"}
 )
 

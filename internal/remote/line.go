@@ -5,6 +5,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/internal/host"
+	"mainstay/jsonread"
 	"mainstay/lrm"
 )
 
@@ -62,7 +63,7 @@ func (x *Line) Carry(tell func(any)) bool {
 	orders, _ := here.after(there.heard)
 	told, _ := there.after(here.heard)
 	if len(orders) > 0 && there.take(orders[0]) {
-		o, err := decode[order](orders[0].Body)
+		o, err := jsonread.As[order](orders[0].Body)
 		if err != nil {
 			panic("remote: an own order is not understood: " + err.Error())
 		}

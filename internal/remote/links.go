@@ -16,6 +16,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/jsonread"
 	"mainstay/lrm"
 )
 
@@ -278,7 +279,7 @@ func (l *Links) news(ctx context.Context, x *link, text json.RawMessage) {
 
 // hear reads news, and tells what is for the node's loop.
 func (x *link) hear(text json.RawMessage, tell func(any)) (news, error) {
-	n, err := decode[news](text)
+	n, err := jsonread.As[news](text)
 	switch {
 	case err != nil:
 	case n.LRM != "":

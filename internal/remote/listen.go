@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"net"
 	"time"
+
+	"mainstay/jsonread"
 )
 
 // Run serves on a listener until the node has left (see Leave), or until ctx ends: then its
@@ -94,7 +96,7 @@ func (s *Server) speak(ctx context.Context, c net.Conn) error {
 	}
 	defer s.cfg.Host.Inject(ended{w.link})
 	return w.session.carry(ctx, c, from, func(seq uint64, text json.RawMessage) {
-		o, err := decode[order](text)
+		o, err := jsonread.As[order](text)
 		if err != nil {
 			s.cfg.Log.Error("an order is not understood", "error", err)
 		}

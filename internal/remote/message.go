@@ -5,7 +5,6 @@
 package remote
 
 import (
-	"encoding/json"
 	"fmt"
 
 	"mainstay/lrm"
@@ -73,10 +72,4 @@ type news struct {
 	Call   bool        `json:",omitempty"`
 	Keys   string      `json:",omitempty"` // names the keys that it has
 	Leaves bool        `json:",omitempty"`
-}
-
-func decode[T any](text json.RawMessage) (T, error) {
-	var v T
-	err := json.Unmarshal(text, &v)
-	return v, err
 }

@@ -17,6 +17,7 @@ import (
 	"mainstay/cib"
 	"mainstay/internal/host/linux"
 	"mainstay/internal/runner"
+	"mainstay/jsonread"
 	"mainstay/lrm"
 )
 
@@ -147,7 +148,7 @@ func TestVoidOrders(t *testing.T) {
 	frames, _ := s.after(0)
 	var got []lrm.Input
 	for _, f := range frames {
-		o, err := decode[order](f.Body)
+		o, err := jsonread.As[order](f.Body)
 		if err != nil {
 			t.Fatal(err)
 		}
