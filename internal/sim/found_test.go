@@ -141,6 +141,8 @@ func TestSimFound(t *testing.T) {
 			[]int{3, 6, 8, 12}, "n4 n2 n1 p0-c p1-c p3-c c4-c c5-c l-c4 o-c5-c4 +stonith-enabled +dc-deadtime +start-failure-is-fatal +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 		{420007909, 420007909, drawn, "the checker did not count a view that ended before its sync for wait_for_all",
 			[]int{13, 14, 15, 18, 26}, "link1 l-p0 +stonith-enabled +priority-fencing-delay rd-resource-stickiness rd-migration-threshold"},
+		{502000224, 502000224, drawn, "the checker expected a removed service to be known after all daemons were down",
+			[]int{1, 2, 7, 8, 9, 10, 15, 16}, "link1 p0 p1-c p2 +stonith-enabled +dc-deadtime watchdog rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)
