@@ -281,9 +281,9 @@ conformance: ## compare the scheduler with Pacemaker's regression cases (CASES=d
 	SCHEDULER_CASES=$(abspath $(CASES)) go test -count=1 -timeout 15m -v ./internal/conformance | sed -n '/cases  /,$$p'; exit $${PIPESTATUS[0]}
 
 .PHONY: differ
-differ: ## plan random changes of cases beside the installed crm_simulate: CASES=dir SEEDS=n FROM=n OUT=dir NAMES=a,b
+differ: ## plan random changes of cases beside the installed crm_simulate: CASES=dir SEEDS=n FROM=n OUT=dir NAMES=a,b PACEMAKER3=dir
 	@echo "== mutants of $(CASES), planned by us and by Pacemaker"
-	go test -count=1 -timeout 24h -v -run 'TestDiffer$$' ./internal/conformance -differ $(abspath $(CASES)) -differ.seeds $(SEEDS) -differ.seed $(FROM) $(if $(OUT),-out $(abspath $(OUT))) $(if $(NAMES),-names $(NAMES)) $(if $(SHRINK),-differ.shrink $(SHRINK))
+	go test -count=1 -timeout 24h -v -run 'TestDiffer$$' ./internal/conformance -differ $(abspath $(CASES)) -differ.seeds $(SEEDS) -differ.seed $(FROM) $(if $(PACEMAKER3),-differ.peer $(abspath $(PACEMAKER3))/crm_simulate) $(if $(OUT),-out $(abspath $(OUT))) $(if $(NAMES),-names $(NAMES)) $(if $(SHRINK),-differ.shrink $(SHRINK))
 
 .PHONY: documents
 documents: ## upgrades, digests and patches of the CIBs in DOCUMENTS=dir beside the installed Pacemaker's: CHANGES=n of each

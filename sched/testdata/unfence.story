@@ -55,3 +55,22 @@ Restart disk (b) due to required stonith
   disk_start_0 b <- stonith-b-on b, disk_stop_0 b
   disk_stop_0 b
   stonith-b-on b <- disk_stop_0 b
+
+# One resource that requires it makes all wait for it, though no device says that it provides it.
+plan
+nodes a
+rsc power stonith:fence_ipmilan
+rsc disk requires=unfencing
+rsc web
+----
+Fence a () due to required by power monitor
+Start power (a)
+Start disk (a)
+Start web (a)
+  power_start_0 a <- stonith-a-on a, power_monitor_0 a
+  power_monitor_0 a <- stonith-a-on a
+  disk_start_0 a <- stonith-a-on a, disk_monitor_0 a
+  disk_monitor_0 a <- stonith-a-on a
+  web_start_0 a <- stonith-a-on a, web_monitor_0 a
+  web_monitor_0 a <- stonith-a-on a
+  stonith-a-on a

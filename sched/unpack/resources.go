@@ -1,6 +1,7 @@
 package unpack
 
 import (
+	"slices"
 	"sort"
 	"strconv"
 
@@ -187,22 +188,23 @@ func (p *Unpacker) AddInstance(r *model.Resource) *model.Resource {
 	return k
 }
 
-// FindFencing notes whether the cluster has means to fence.
+// FindFencing notes whether the cluster has means to fence, and whether "on" must be pressed before
+// a node may run resources: one resource that provides or requires that makes it so for all.
 func (p *Unpacker) FindFencing() {
 	p.HaveFencing = p.Options.HaveWatchdog
-	p.Conf.Child("resources").Walk(func(e *cib.Elem) bool {
-		if (e.Name() == "primitive" || e.Name() == "template") && e.Get("class") == "stonith" {
-			p.HaveFencing = true
-			if p.deviceUnfences(e) {
-				p.HaveUnfencing = true
-			}
+	look := func(e *cib.Elem) bool {
+		switch e.Name() {
+		case "primitive", "template":
+			p.HaveFencing = p.HaveFencing || e.Get("class") == "stonith"
+		case "meta_attributes":
+			p.HaveUnfencing = p.HaveUnfencing || slices.ContainsFunc(e.Kids(), asksUnfencing)
 		}
 		return true
-	})
+	}
+	p.Conf.Child("resources").Walk(look)
+	p.Conf.Child("rsc_defaults").Walk(look)
 }
 
-// deviceUnfences tells whether a device must press "on" before a node may run resources.
-func (p *Unpacker) deviceUnfences(e *cib.Elem) bool {
-	v := p.settings.Values(e, "meta_attributes", &cib.Facts{Now: p.Now}, "")["provides"]
-	return v == "unfencing"
+func asksUnfencing(nv *cib.Elem) bool {
+	return nv.Get("value") == "unfencing" && (nv.Get("name") == "provides" || nv.Get("name") == "requires")
 }
