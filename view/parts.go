@@ -7,9 +7,9 @@ import (
 	"mainstay/status"
 )
 
-// XMLResource is one resource as crm_mon --output-as=xml writes it.
-func XMLResource(f *Frame, r *status.Resource) *cib.Elem {
-	s := newScreen(f, Options{Inactive: true})
+// XMLResource is one resource as crm_mon --output-as=xml writes it, with or without what is inactive inside of it.
+func XMLResource(f *Frame, r *status.Resource, inactive bool) *cib.Elem {
+	s := newScreen(f, Options{Inactive: inactive})
 	s.asXML = true
 	return s.xmlResource(r)
 }

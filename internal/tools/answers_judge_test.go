@@ -99,7 +99,7 @@ var purposes = []struct{ line, peer, ours, why string }{
 	{"", "^78 .*Unknown error 1016", "^78 .*does not conform|^105 .*no options in section", "an error is called by its name"},
 	{"stonith_admin|--list-agents", "apcmaster", "^0 ", "agents of cluster-glue's plug-ins are not listed"},
 	{"cibadmin.* (-P|--patch|-D -p) ", "^0 ", "^70 ", "a patch that is none, and a document that is to be deleted as a whole, are refused"},
-	{`cibadmin -R -A \S+( -f)?$`, "^(0|105) ", "^70 ", "a replacement by nothing is refused"},
+	{`cibadmin -R -A \S+( -f)?$`, "^(0|78|105) ", "^70 ", "a replacement by nothing is refused"},
 	{"cibadmin.* -[CMR] ", "^(105|78) ", "^0 |does not name its agent|File exists|there is no resource", "an element finds its section, which is made if it is missing"},
 	{"cibadmin.* -C -X", "^0 ", "^108 ", "--create does not overwrite"},
 	{"cibadmin", `validate-with="-`, "^0 ", "an option is no name of a schema"},
@@ -121,6 +121,9 @@ var purposes = []struct{ line, peer, ours, why string }{
 	{"crm_simulate.* -i .*_(start|stop)_0", `fail-count="?1\b`, "1000000|INFINITY", "a failed start or stop counts as INFINITY"},
 	{"crm_mon.* -h$", "Missing argument", "^0 ", "-h alone is help"},
 	{"attrd_updater.* -d ", "^102 ", "^64 .*is not a duration", "a delay that is none is refused"},
+	{"cibadmin.* -[CR] ", "^78 ", "^(70|105) .*(there is no such section|it is not there)", "a section or path that is not there is named"},
+	{"crm_attribute.* -D", "^0 Deleted", "^76 .*no options in section", "a section or path that is not there is named"},
+	{"crm_rule.* -r .* -r ", "^0 ", "", "a rule that is not in effect is not hidden by a later one"},
 	{"iso8601.*(2024-02-29.*P1Y|P1Y.*202[04]-)", "^0 ", "^0 ", "a year later is the same day of the month"},
 }
 

@@ -339,7 +339,7 @@ func (n *noOptions) Error() string {
 }
 
 func within(h intent.Holder, o attributeOptions) intent.Holder {
-	if o.setName != "" {
+	if o.setName != "" && !(o.remove && o.id != "") { // an id is enough for what is to be deleted
 		return h.In(o.setName)
 	}
 	return h

@@ -43,6 +43,11 @@ const forAllTools = `
 | attrd_updater -d with what is no duration | taken | refused, 64 | the value would be written at once |
 | a colocation of a resource with itself | taken | refused, 78 | it has no effect, and another resource was meant |
 | cibadmin -C with an element that its section cannot hold; -P with a patch for a later version | 70; 1 | 78; 103, each with what is wrong | the codes of other invalid and stale changes |
+| cibadmin with a section or path that is not there; crm_attribute -D with such a section | 78, after the element was put at the top; 0 | 70 or 105; 76, each with the name | the name is what is wrong |
+| crm_resource -W of a group with unmanaged members | a node once for each of them | each node once | scripts count the lines |
+| the attributes of a ticket | in the order of a hash table | in that of the document | |
+| a stopped instance of an anonymous clone whose history has a number | shown with that number, if it is the last | shown without | the number means nothing |
+| crm_rule with several rules | the exit code of the last | that of the last which is not in effect | 0 says that all are |
 | several commands in one line, or several mistakes | one of them counts | the last command counts, and another mistake may be named | |
 | help | | in our words | |
 | -V | log messages of the libraries | nothing more | |

@@ -158,7 +158,7 @@ func (o *resourceOptions) run(ctx context.Context) error {
 	switch {
 	case o.command == "fail" && o.env.CIBFile() != "" && w.hasNode(o.node):
 		return refuse(face.Disconnected, "Error connecting to the controller: Connection refused")
-	case !w.has(o.rsc), w.several(o.rsc) && slices.Contains(needInstance, o.command), o.rsc != "" && !strings.HasPrefix(o.command, "list") && o.command != "fail" && len(w.of(o.rsc)) == 0 && intent.Resource(root, o.rsc) == nil:
+	case !w.has(o.rsc) && !strings.HasPrefix(o.command, "list"), w.several(o.rsc) && slices.Contains(needInstance, o.command), o.rsc != "" && !strings.HasPrefix(o.command, "list") && o.command != "fail" && len(w.of(o.rsc)) == 0 && intent.Resource(root, o.rsc) == nil:
 		return &intent.NotFound{Kind: "resource", Name: o.rsc}
 	}
 	if o.node != "" && (o.command != "clear" || o.rsc == "") && !w.hasNode(o.node) {
@@ -336,18 +336,18 @@ func (w *world) instances() []instance {
 }
 
 // collect appends the primitives of a resource; number is that of the clone
-// instance around it.
+// instance or replica around it.
 func collect(out []instance, top, r *status.Resource, number string) []instance {
 	if r.Kind == status.Primitive {
 		name := r.ID
-		if number != "" && !strings.Contains(name, ":") {
+		if number != "" && !strings.Contains(name, ":") && (top.Kind != status.Bundle || r.Part == status.PartInner) {
 			name += number
 		}
 		return append(out, instance{r, name, top})
 	}
 	for i, k := range r.Children {
 		n := number
-		if r.Kind == status.Clone {
+		if r.Kind == status.Clone || r.Kind == status.Bundle {
 			n = ":" + itoa(i)
 		}
 		out = collect(out, top, k, n)

@@ -27,7 +27,7 @@ func (o *resourceOptions) list(w *world) error {
 	if o.xml() {
 		kids := make([]*cib.Elem, 0, len(w.c.Resources))
 		for _, r := range w.all() {
-			kids = append(kids, view.XMLResource(w.f, r))
+			kids = append(kids, view.XMLResource(w.f, r, true))
 		}
 		o.add(cib.New("resources").WithKids(kids))
 	}
@@ -59,7 +59,7 @@ func rawNames(w *world) []string {
 		}
 		switch i.Part {
 		case status.PartInner:
-			inner = append(inner, i.BaseID+":"+itoa(len(inner)))
+			inner = append(inner, i.Name)
 		case status.PartIP:
 			address = []string{i.Name}
 		case status.PartContainer:
@@ -87,7 +87,7 @@ func (o *resourceOptions) locate(w *world) {
 			}
 			switch {
 			case hasPlace(where, a, func(x, y at) bool { return x.node == y.node }):
-			case i.Top.Kind == status.Clone || i.Top.Kind == status.Bundle: // the last instance comes first
+			case i.Top.Kind != status.Primitive: // the last instance or member comes first
 				where = append([]at{a}, where...)
 			default:
 				where = append(where, a)
@@ -135,21 +135,31 @@ func (o *resourceOptions) queryXML(w *world, p *cib.Place) error {
 	r := find(w.c.Resources, o.rsc)
 	if e.Name() == "primitive" && len(inst) > 0 {
 		r = inst[0].Resource
+	}
+	if (e.Name() == "primitive" || e.Name() == "group") && len(inst) > 0 {
 		_, number, _ = strings.Cut(w.numbered(inst[0].Name), ":")
 	}
 	if o.command == "query-xml" {
 		e = expanded(w.root, e)
 	}
 	if number != "" {
-		e = e.With("clone", number)
+		e = ofInstance(e, number)
 	}
 	text := string(e.AppendXML(nil, true))
 	if r != nil {
 		o.printf("%s", view.ResourceLines(w.f, r))
-		o.add(cib.New("resource_config").WithKids([]*cib.Elem{view.XMLResource(w.f, r), o.cdata("xml", text)}))
+		o.add(cib.New("resource_config").WithKids([]*cib.Elem{view.XMLResource(w.f, r, false), o.cdata("xml", text)}))
 	}
 	o.printf("Resource XML:\n%s", text)
 	return nil
+}
+
+// ofInstance marks a primitive, or a group and its members, as those of an instance of a clone.
+func ofInstance(e *cib.Elem, number string) *cib.Elem {
+	for member := range e.Named("primitive") {
+		e = e.Put(member.With("clone", number))
+	}
+	return e.With("clone", number)
 }
 
 // expanded is a primitive with what its template says, or any other element as it is.

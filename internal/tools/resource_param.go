@@ -1,6 +1,7 @@
 package tools
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -99,7 +100,7 @@ func (o *resourceOptions) changeParameter(ctx context.Context, w *world, p *cib.
 	if up := intent.Parent(p); (o.meta || o.utilization) && !o.force && !own && up != nil && up.Elem.Name() != "group" {
 		parent, bundled := up.Elem.ID(), up.Elem.Name() == "bundle"
 		if bundled { // where the parent is what the bundle makes of it, and not configured
-			parent += "-clone"
+			parent += bundleClone(up.Elem)
 		}
 		o.tell("Performing %s of '%s' on '%s', the parent of '%s'\n", verb, o.arg, parent, o.rsc)
 		if bundled && verb == "delete" { // there is nothing
@@ -118,17 +119,13 @@ func (o *resourceOptions) changeParameter(ctx context.Context, w *world, p *cib.
 		places = o.dependants(w, places)
 	}
 	if o.meta && verb == "update" { // members that say otherwise are told, too
-		places = append(o.saying(p), places...)
-	}
-	switch outer := intent.Outermost(p); {
-	case o.meta, o.utilization && verb == "update":
-		o.tellSeveral(outer, o.kind())
-	case verb == "update": // the peer looks among the meta attributes first, then in sets of all kinds
-		if !o.force {
-			o.tellSeveral(outer, intent.Meta)
+		var all []*cib.Place
+		for _, at := range places {
+			all = append(append(all, o.saying(at)...), at)
 		}
-		o.tellSeveral(outer, intent.Params, intent.Meta, intent.Utilization)
+		places = all
 	}
+	o.tellSeveralAround(p, verb == "update")
 	var edits []cib.Edit
 	var done []func()
 	for _, at := range places {
@@ -145,6 +142,16 @@ func (o *resourceOptions) changeParameter(ctx context.Context, w *world, p *cib.
 		told()
 	}
 	return nil
+}
+
+// bundleClone ends the name of the clone that a bundle makes of its primitive.
+func bundleClone(bundle *cib.Elem) string {
+	for _, k := range bundle.Kids() {
+		if n := cmp.Or(k.Get("promoted-max"), k.Get("masters")); n != "" && n != "0" {
+			return "-master"
+		}
+	}
+	return "-clone"
 }
 
 // invalid is an error of a change after which the configuration would not be valid, in the peer's
@@ -214,6 +221,23 @@ func (o *resourceOptions) saying(p *cib.Place) []*cib.Place {
 		}
 	}
 	return out
+}
+
+// tellSeveralAround lists the values of the same name wherever the peer looks for them.
+func (o *resourceOptions) tellSeveralAround(p *cib.Place, update bool) {
+	outer, all := intent.Outermost(p), []intent.Kind{intent.Params, intent.Meta, intent.Utilization}
+	_, own := intent.OfResource(p, o.kind()).Get(o.arg)
+	switch {
+	case o.meta, o.utilization && update:
+		o.tellSeveral(outer, o.kind())
+	case update: // among the meta attributes first, then in sets of all kinds
+		if !o.force {
+			o.tellSeveral(outer, intent.Meta)
+		}
+		o.tellSeveral(outer, all...)
+	case !own && !o.force:
+		o.tellSeveral(outer, all...)
+	}
 }
 
 // tellSeveral lists the values that what is to be changed has in several places of a collection.
