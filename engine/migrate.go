@@ -3,8 +3,8 @@ package engine
 import (
 	"slices"
 
+	"mainstay/agent"
 	"mainstay/control"
-	"mainstay/graph"
 	"mainstay/lrm"
 	"mainstay/ring"
 )
@@ -25,12 +25,25 @@ func (e *Engine) void(x ring.Install) {
 }
 
 // expect tells the target of a migration what is on its way there.
-func (e *Engine) expect(a *graph.Action) {
-	to := a.Attr("CRM_meta_migrate_target")
-	if to == e.name || e.connected[to] {
-		e.execute(to, lrm.Coming{Rsc: a.Rsc.ID, From: a.Node})
+func (e *Engine) expect(m control.Migrating) {
+	if m.To == e.name || e.connected[m.To] {
+		e.execute(m.To, lrm.Coming{Rsc: m.Rsc, From: m.From})
 	}
-	e.controlIn(control.Migrating{Rsc: a.Rsc.ID, From: a.Node, To: to})
+	e.controlIn(m)
+}
+
+// expectAgain does so for the migrations that are under way when a view begins. A daemon
+// that has just started did not hear their orders, and its probe may come before they end.
+func (e *Engine) expectAgain() {
+	for node := range e.replica.Root().Child("status").Named("node_state") {
+		for r := range node.Path("lrm", "lrm_resources").Named("lrm_resource") {
+			for op := range r.Named("lrm_rsc_op") {
+				if op.Get("operation") == "migrate_to" && op.Get("op-status") == "-1" && r.Get("type") != agent.Connection().Type {
+					e.expect(control.Migrating{Rsc: r.ID(), From: node.Get("uname"), To: op.Get("migrate_target")})
+				}
+			}
+		}
+	}
 }
 
 // disown has nodes looked at again to which this one, which leaves, sent something

@@ -28,7 +28,7 @@ func (e *Engine) sendOrder(x control.Order) {
 // witness notes a far-reaching order, on every member.
 func (e *Engine) witness(o order) {
 	if a := &o.Action; a.Task == "migrate_to" {
-		e.expect(a)
+		e.expect(control.Migrating{Rsc: a.Rsc.ID, From: a.Node, To: a.Attr("CRM_meta_migrate_target")})
 	} else if e.replica.RecordsOrders() {
 		e.replicaIn(replica.Agreed{Update: replica.Update{Twin: o.twin, Records: []replica.Record{control.Ordered(a, o.Key)}}})
 	}

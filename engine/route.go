@@ -313,6 +313,7 @@ func (e *Engine) inSync(x replica.InSync) {
 	}
 	e.held = nil
 	e.remoteEarly()
+	e.expectAgain()
 	e.event("synced", fmt.Sprintf("%s coordinates", e.nameOf(x.Coordinator)), "coordinator", e.nameOf(x.Coordinator))
 	if !e.mayAct() && !e.votes.Pending || e.askedBare { // before the first plan, which may ask anew
 		e.withdraw()

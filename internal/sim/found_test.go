@@ -143,6 +143,8 @@ func TestSimFound(t *testing.T) {
 			[]int{13, 14, 15, 18, 26}, "link1 l-p0 +stonith-enabled +priority-fencing-delay rd-resource-stickiness rd-migration-threshold"},
 		{502000224, 502000224, drawn, "the checker expected a removed service to be known after all daemons were down",
 			[]int{1, 2, 7, 8, 9, 10, 15, 16}, "link1 p0 p1-c p2 +stonith-enabled +dc-deadtime watchdog rd-resource-stickiness rd-migration-threshold"},
+		{506001101, 506000039, drawn, "the target's daemon started anew during a live migration, and knew nothing of it when the source had booted",
+			[]int{4, 5, 9, 10, 11, 12, 13, 16, 17}, "n3 link1 c1-c p4 +stonith-enabled +dc-deadtime +no-quorum-policy rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)
