@@ -22,7 +22,8 @@ func (c *crowd) count(now time.Duration) bool {
 
 // routine tells the messages of which there can be thousands, and for which no client waits.
 func routine(m message) bool {
-	return m.Order != nil || m.Update != nil && m.Update.Seq == 0 && len(m.Update.Gone) == 0
+	u := m.Update
+	return m.Order != nil || u != nil && u.Seq == 0 && len(u.Attributes)+len(u.Gone) == 0
 }
 
 // company is how long a message of this node may wait for others.
