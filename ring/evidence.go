@@ -106,7 +106,8 @@ func (m *Machine) strike(p *peer, why string) {
 }
 
 // needed tells whether those who are left without a peer are no majority. To be without
-// it would then cost more than it can spoil. Of two nodes, one can go on alone.
+// it would then cost more than it can spoil: their quorum or, where each of two nodes has one
+// alone, a race to fence that the sound one may lose.
 func (m *Machine) needed(p *peer) bool {
 	others := 1
 	for _, q := range m.peers {
@@ -114,7 +115,7 @@ func (m *Machine) needed(p *peer) bool {
 			others++
 		}
 	}
-	return len(m.cfg.Nodes) > 2 && 2*others <= len(m.cfg.Nodes)
+	return 2*others <= len(m.cfg.Nodes)
 }
 
 // spoils tells whether a peer has spoilt views and not behaved for long since.
