@@ -11,6 +11,7 @@ import (
 	"mainstay/control"
 	"mainstay/fence"
 	"mainstay/member"
+	"mainstay/ops"
 	"mainstay/quorum"
 	"mainstay/replica"
 )
@@ -69,11 +70,10 @@ func (e *Engine) deliver(from member.NodeID, payload []byte) {
 	case m.Farewell != nil:
 		e.farewell(from, *m.Farewell)
 	case m.Config != nil:
-		e.emit(NewConfig{m.Config.Text})
-		e.replyOwn(from, m.Config.Seq)
+		e.newConfig(from, *m.Config)
 	case m.Key != nil:
 		e.emit(NewKey{m.Key.Key})
-		e.replyOwn(from, m.Key.Seq)
+		e.replyOwn(from, m.Key.Seq, nil)
 	case m.Ballot != nil:
 		e.ballot(*m.Ballot)
 	case m.Unrest != nil:
@@ -88,10 +88,22 @@ func (e *Engine) deliver(from member.NodeID, payload []byte) {
 }
 
 // replyOwn answers the request that a message of this node was sent for.
-func (e *Engine) replyOwn(from member.NodeID, request uint64) {
+func (e *Engine) replyOwn(from member.NodeID, request uint64, err error) {
 	if from == e.cfg.Self && request != 0 {
-		e.emit(Reply{ID: request})
+		e.emit(Reply{ID: request, Err: err})
 	}
+}
+
+// newConfig takes over a configuration file, unless a member was lost while it waited to be
+// sent: the operator meant it for all, and the sender may be alone by now.
+func (e *Engine) newConfig(from member.NodeID, c nodeConfig) {
+	if lost := slices.DeleteFunc(slices.Clone(c.For), e.view.Has); len(lost) > 0 {
+		e.replyOwn(from, c.Seq, &ops.Problem{Kind: ops.Unavailable, Msg: "the configuration file was not changed: the cluster lost " + e.names(lost) + " meanwhile",
+			Remedy: "look at the cluster's status and ask again"})
+		return
+	}
+	e.emit(NewConfig{c.Text})
+	e.replyOwn(from, c.Seq, nil)
 }
 
 // requestFence asks all members to fence a node; reply is the client's request, 0 for none.

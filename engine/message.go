@@ -70,10 +70,11 @@ type goodbye struct {
 }
 
 // nodeConfig replaces the configuration file of all members. Seq is the sender's
-// request, answered when the sender has come to it.
+// request, answered when the sender has come to it. For are the members when it was asked.
 type nodeConfig struct {
 	Text string
 	Seq  uint64
+	For  []member.NodeID `json:",omitempty"`
 }
 
 // unrest tells all members what the coordinator plans again and again, or, if Plan is

@@ -43,7 +43,7 @@ func (e *Engine) request(in Request) {
 			e.requestFence(control.Fence{Target: b.Node, Action: b.Action, Client: b.Client, Timeout: b.Timeout.Duration(), Delay: b.Delay.Duration()}, in.ID)
 			return
 		case Reconfigure:
-			e.tellAll(in.ID, message{Config: &nodeConfig{Text: b.Text, Seq: in.ID}})
+			e.tellAll(in.ID, message{Config: &nodeConfig{Text: b.Text, Seq: in.ID, For: e.view.Members}})
 			return
 		case Rekey:
 			e.tellAll(in.ID, message{Key: &keyChange{Key: b.Key, Seq: in.ID}})

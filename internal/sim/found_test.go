@@ -147,6 +147,10 @@ func TestSimFound(t *testing.T) {
 			[]int{4, 5, 9, 10, 11, 12, 13, 16, 17}, "n3 link1 c1-c p4 +stonith-enabled +dc-deadtime +no-quorum-policy rd-resource-stickiness rd-migration-threshold"},
 		{511016040, 511000068, drawn, "one of two nodes kept the other out for coming and going, and was fenced by it",
 			[]int{20, 25, 29, 33}, "link1 p0 p1-c g2-0 g2-1 g2-2 p3-c c4-c p5 p6-c l-p1 o-g2-p0 c-g2-p0 o-g2-p1 o-p3-g2 l-p3 o-c4-g2 c-p5-p0 c-p5-g2 o-p6-p5 +stonith-enabled +dc-deadtime +no-quorum-policy +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold"},
+		{513008174, 513000290, drawn, "a change of the node list waited through a split, and was answered by a node that was alone",
+			[]int{1, 2, 4, 16, 18}, "link1 u0-c u1-c u2-c o-u1-u0 o-u2-u0 o-u2-u1 +stonith-enabled +dc-deadtime +no-quorum-policy +placement-strategy rd-resource-stickiness rd-migration-threshold"},
+		{513008174, 513000290, drawn, "the simulated operator took a node out by way of a member without quorum",
+			[]int{1, 2, 12, 16, 18}, "link1 u0-c u1-c u2-c o-u1-u0 o-u2-u0 o-u2-u1 +stonith-enabled +dc-deadtime +no-quorum-policy +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

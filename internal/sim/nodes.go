@@ -90,8 +90,13 @@ func (c *Cluster) expelled(by string, m *Machine, limit time.Duration) {
 }
 
 // reconfigure has the members agree on another configuration file. An operator whose
-// answer was lost, or whose node is leaving, asks again.
+// answer was lost, or whose node is leaving, asks again. A shorter file waits for quorum:
+// without it the CIB does not forget the node, and "node remove" has to be repeated.
 func (c *Cluster) reconfigure(by string, text []byte, done func()) {
+	if s := c.state[by]; len(text) < len(c.confText) && s != nil && !s.Quorum.Quorate {
+		c.after(time.Second, func() { c.reconfigure(by, text, done) })
+		return
+	}
 	answered := false
 	c.after(answerLimit, func() {
 		if !answered {

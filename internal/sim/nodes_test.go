@@ -2,6 +2,7 @@ package sim
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -106,5 +107,22 @@ func TestSimOldNodeList(t *testing.T) {
 	c.reconfigure("n1", c.confText, func() {})
 	if rest(); c.hasAlarm(engine.UnlikeAlarm) || c.state["n4"].Quorum.Expected != 4 {
 		t.Errorf("after a reload: alarms %v, votes %+v", c.state["n4"].Alarms, c.state["n4"].Quorum)
+	}
+}
+
+// A change of the configuration file that is asked of a member whose links have just been cut
+// is refused, and not made by that member alone.
+func TestReconfigureWhileCutOff(t *testing.T) {
+	c := newTest(t, 1, Options{Nodes: 3, Token: time.Second, CIB: Sample(3)})
+	if c.Boot(); !c.Settle(upLimit) {
+		t.Fatalf("no rest: %v", c.Broken())
+	}
+	c.Inject(Fault{Kind: LinkCut, Node: "n2", Link: AllLinks})
+	c.Run(c.Now + 500*time.Millisecond) // it has passed the token on, if it had it
+	var answer error
+	c.Ask("n2", engine.Reconfigure{Text: string(c.confText) + "# changed\n"}, func(r engine.Reply) { answer = r.Err })
+	c.Run(c.Now + time.Second)
+	if answer == nil || !strings.Contains(answer.Error(), "lost n1 n3") || strings.Contains(string(c.Machine("n2").disk.files[confFile]), "# changed") {
+		t.Errorf("the answer is %v, the file\n%s", answer, c.Machine("n2").disk.files[confFile])
 	}
 }
