@@ -151,6 +151,8 @@ func TestSimFound(t *testing.T) {
 			[]int{1, 2, 4, 16, 18}, "link1 u0-c u1-c u2-c o-u1-u0 o-u2-u0 o-u2-u1 +stonith-enabled +dc-deadtime +no-quorum-policy +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 		{513008174, 513000290, drawn, "the simulated operator took a node out by way of a member without quorum",
 			[]int{1, 2, 12, 16, 18}, "link1 u0-c u1-c u2-c o-u1-u0 o-u2-u0 o-u2-u1 +stonith-enabled +dc-deadtime +no-quorum-policy +placement-strategy rd-resource-stickiness rd-migration-threshold"},
+		{514001098, 514000672, drawn, "the checker did not count a half of two nodes as a rival before it had noticed the split",
+			[]int{4, 5, 7, 9, 10}, "o-p2-p0 c-p2-p0 +stonith-enabled +dc-deadtime +priority-fencing-delay +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)
