@@ -158,13 +158,24 @@ func (o *resourceOptions) run(ctx context.Context) error {
 	switch {
 	case o.command == "fail" && o.env.CIBFile() != "" && w.hasNode(o.node):
 		return refuse(face.Disconnected, "Error connecting to the controller: Connection refused")
-	case !w.has(o.rsc) && !strings.HasPrefix(o.command, "list"), w.several(o.rsc) && slices.Contains(needInstance, o.command), o.rsc != "" && !strings.HasPrefix(o.command, "list") && o.command != "fail" && len(w.of(o.rsc)) == 0 && intent.Resource(root, o.rsc) == nil:
+	case !o.finds(w):
 		return &intent.NotFound{Kind: "resource", Name: o.rsc}
 	}
 	if o.node != "" && (o.command != "clear" || o.rsc == "") && !w.hasNode(o.node) {
 		return &intent.NotFound{Kind: "node", Name: o.node}
 	}
 	return o.runOn(ctx, w)
+}
+
+// finds tells whether the command takes the resource that -r names, if any. Lists take every name.
+func (o *resourceOptions) finds(w *world) bool {
+	switch {
+	case o.rsc == "", strings.HasPrefix(o.command, "list"):
+		return true
+	case !w.has(o.rsc), w.several(o.rsc) && slices.Contains(needInstance, o.command):
+		return false
+	}
+	return o.command == "fail" || len(w.of(o.rsc)) > 0 || intent.Resource(w.root, o.rsc) != nil
 }
 
 // judge refuses combinations of options that make no sense.
