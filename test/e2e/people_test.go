@@ -105,12 +105,16 @@ func TestPeoplesCluster(t *testing.T) {
 		g.run(t, "node3", "sh", "-c", fmt.Sprintf("d=$(ip -o addr show to %[1]s | awk '{print $2; exit}'); ip addr del %[1]s/24 dev $d; ip addr add %[2]s/24 dev $d", old, fresh))
 		moved += "," + fresh
 	}
-	g.eventually(t, 20*time.Second, "node3 to be missed", func() bool {
-		s, err := g.StatusOf(g.ctx, "node1")
-		return err == nil && len(s.Node.View.Members) == 2
-	})
-	for _, n := range []string{"node1", "node3"} {
-		g.run(t, n, "mainstay", "node", "address", "node3", moved[1:])
+	// A side that has not noticed the split yet refuses the change.
+	for _, side := range []struct {
+		node    string
+		members int
+	}{{"node1", 2}, {"node3", 1}} {
+		g.eventually(t, 20*time.Second, side.node+" to notice the split", func() bool {
+			s, err := g.StatusOf(g.ctx, side.node)
+			return err == nil && len(s.Node.View.Members) == side.members
+		})
+		g.run(t, side.node, "mainstay", "node", "address", "node3", moved[1:])
 	}
 	g.members(t, "node1", "node2", "node3")
 
