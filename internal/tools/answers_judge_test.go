@@ -123,6 +123,9 @@ var purposes = []struct{ line, peer, ours, why string }{
 	{"attrd_updater.* -d ", "^102 ", "^64 .*is not a duration", "a delay that is none is refused"},
 	{"cibadmin.* -[CR] ", "^78 ", "^(70|105) .*(there is no such section|it is not there)", "a section or path that is not there is named"},
 	{"crm_attribute.* -D", "^0 Deleted", "^76 .*no options in section", "a section or path that is not there is named"},
+	{"", "^0 ", "^78 .*puts \\S+ before itself", "an order of a resource with itself is refused"},
+	{"cibadmin.* -[Dd] |crm_resource.* -D", "^0 ", "^78 .*tag \\S+: there is no resource", "a resource that a tag names is not deleted"},
+	{"crm_resource.* -r bundle.* -z", "^78 .*Set '", "^78 .*does not belong into <bundle", "a command that fails changes nothing"},
 	{"crm_rule.* -r .* -r ", "^0 ", "", "a rule that is not in effect is not hidden by a later one"},
 	{"iso8601.*(2024-02-29.*P1Y|P1Y.*202[04]-)", "^0 ", "^0 ", "a year later is the same day of the month"},
 }

@@ -152,7 +152,7 @@ func (o *cibOptions) run(ctx context.Context, f *flags) error {
 		}
 	}
 	needless := slices.Contains([]string{"query", "bump", "erase", "upgrade"}, o.action)
-	if needless && o.file != "" { // a file that cannot be read is an error all the same
+	if needless && (o.file != "" || o.pipe) { // input that cannot be read is an error all the same
 		if _, err := o.input(env, f); err != nil {
 			return err
 		}

@@ -41,7 +41,11 @@ const forAllTools = `
 | NAME=VALUE for crm_resource | ends at the first blank; an error names the first option | taken whole; an error names the word | |
 | crm_mon -h without a file | "Missing argument", 64 | help | |
 | attrd_updater -d with what is no duration | taken | refused, 64 | the value would be written at once |
-| a colocation of a resource with itself | taken | refused, 78 | it has no effect, and another resource was meant |
+| a colocation or order of a resource with itself | taken | refused, 78 | it has no effect, and another resource was meant |
+| deleting a resource that a tag names | taken | refused, 78 | constraints on the tag would be ignored from then on |
+| crm_resource -z -p on a bundle | changes its primitive, then fails with 78 | 78, and nothing is changed | a command that fails changes nothing |
+| a clone's "Stopped" list with symmetric-cluster=false | only the nodes on which its agent is missing, if there are any | every node on which it was probed | the list does not shrink by a failure |
+| guest nodes after crm_simulate -u -S | shown as cluster nodes that are offline | shown as guests | they are guests, as without -u |
 | cibadmin -C with an element that its section cannot hold; -P with a patch for a later version | 70; 1 | 78; 103, each with what is wrong | the codes of other invalid and stale changes |
 | cibadmin with a section or path that is not there; crm_attribute -D with such a section | 78, after the element was put at the top; 0 | 70 or 105; 76, each with the name | the name is what is wrong |
 | crm_resource -W of a group with unmanaged members | a node once for each of them | each node once | scripts count the lines |

@@ -27,6 +27,9 @@ func (o *resourceOptions) kind() intent.Kind {
 // of a collection around it or a default.
 func (o *resourceOptions) getParameter(w *world, p *cib.Place) error {
 	value, ok := lookUp(w, p, o.kind(), o.arg)
+	if !ok && o.meta && p.Elem.Name() != "clone" && intent.Outermost(p).Elem.Name() == "clone" {
+		value, ok = map[string]string{"globally-unique": "false", "resource-stickiness": "1"}[o.arg] // a clone's defaults for its instances
+	}
 	if all, _ := activeOn(w, o.rsc); len(all) > 1 && (p.Elem.Name() != "primitive" || len(w.of(o.rsc)) == 1) {
 		o.note("%s is active on more than one node, returning the default value for %s", o.rsc, o.arg)
 	}
@@ -97,7 +100,7 @@ func (o *resourceOptions) changeParameter(ctx context.Context, w *world, p *cib.
 		}
 	}
 	_, own := intent.OfResource(p, o.kind()).Get(o.arg)
-	if up := intent.Parent(p); (o.meta || o.utilization) && !o.force && !own && up != nil && up.Elem.Name() != "group" {
+	if up := intent.Parent(p); (o.meta || o.utilization && verb == "update") && !o.force && !own && up != nil && up.Elem.Name() != "group" {
 		parent, bundled := up.Elem.ID(), up.Elem.Name() == "bundle"
 		if bundled { // where the parent is what the bundle makes of it, and not configured
 			parent += bundleClone(up.Elem)

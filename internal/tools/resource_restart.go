@@ -23,11 +23,14 @@ func (o *resourceOptions) restart(ctx context.Context, w *world, p *cib.Place) e
 	}
 	all, _ := activeOn(w, o.rsc)
 	if len(all) == 0 || o.node != "" && !slices.Contains(all, o.node) {
-		where := "anywhere"
+		name, where := o.rsc, "anywhere"
+		if len(all) == 0 {
+			name = w.numbered(name)
+		}
 		if o.node != "" {
 			where = "on " + o.node
 		}
-		o.warnf("%s is not running %s and so cannot be restarted\n", w.numbered(o.rsc), where)
+		o.warnf("%s is not running %s and so cannot be restarted\n", name, where)
 		return fail(face.NoSuch)
 	}
 	if o.env.CIBFile() != "" {

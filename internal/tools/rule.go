@@ -45,7 +45,7 @@ func crmRule(ctx context.Context, env *face.Env, args []string) face.Code {
 			return r.end(face.Silent(face.BadData))
 		}
 	}
-	root, err := ruleDocument(ctx, env, text, f.Changed("xml-text"))
+	root, err := ruleDocument(ctx, r, text, f.Changed("xml-text"))
 	if err != nil {
 		return r.end(err)
 	}
@@ -72,7 +72,8 @@ func crmRule(ctx context.Context, env *face.Env, args []string) face.Code {
 }
 
 // ruleDocument is the document that rules are looked for in.
-func ruleDocument(ctx context.Context, env *face.Env, text string, given bool) (*cib.Elem, error) {
+func ruleDocument(ctx context.Context, r *reply, text string, given bool) (*cib.Elem, error) {
+	env := r.env
 	if !given {
 		return env.CIB(ctx)
 	}
@@ -85,7 +86,8 @@ func ruleDocument(ctx context.Context, env *face.Env, text string, given bool) (
 	}
 	root, err := cib.Parse(doc)
 	if err != nil {
-		env.Errorf("%s: Couldn't parse input string: %s\n\n  %v\n", env.Name, text, err)
+		r.note("%s: Couldn't parse input string: %s\n", env.Name, text)
+		env.Errorf("  %v\n", err)
 		return nil, face.Silent(face.BadData)
 	}
 	return root, nil
