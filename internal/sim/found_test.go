@@ -153,6 +153,8 @@ func TestSimFound(t *testing.T) {
 			[]int{1, 2, 12, 16, 18}, "link1 u0-c u1-c u2-c o-u1-u0 o-u2-u0 o-u2-u1 +stonith-enabled +dc-deadtime +no-quorum-policy +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 		{514001098, 514000672, drawn, "the checker did not count a half of two nodes as a rival before it had noticed the split",
 			[]int{4, 5, 7, 9, 10}, "o-p2-p0 c-p2-p0 +stonith-enabled +dc-deadtime +priority-fencing-delay +placement-strategy rd-resource-stickiness rd-migration-threshold"},
+		{601003659, 601000053, drawn, "the checker missed services while a machine rebooted whose shutdown had taken a minute",
+			[]int{8, 13}, "link1 g0-0 g0-1 g0-2 c1-c g2-1 g2-2 inner boxed l-c1 o-g2-g0 c-g2-g0 l-p3 l-u4 inner-there +stonith-enabled +dc-deadtime +no-quorum-policy rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

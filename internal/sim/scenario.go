@@ -172,9 +172,16 @@ func (c *Cluster) lack(name string) []string {
 		})
 	}
 	c.Run(c.Now + expiry)
-	c.RunWhile(func() bool { return len(c.Running()) < len(c.Machines)-1 }, c.Now+attended) // one may just have been switched on
-	if !c.Settle(quietLimit) {
-		return append([]string{"the cluster does not become quiet without " + name}, texts(c.broken)...)
+	// Another machine may be booting, or end a long shutdown while the cluster settles.
+	booting := func() bool { return len(c.Running()) < len(c.Machines)-1 }
+	for range len(c.Machines) {
+		c.RunWhile(booting, c.Now+attended)
+		if !c.Settle(quietLimit) {
+			return append([]string{"the cluster does not become quiet without " + name}, texts(c.broken)...)
+		}
+		if !booting() {
+			break
+		}
 	}
 	for _, s := range c.Agents.services.list {
 		if s.Max == 1 && s.Watched && len(c.Agents.Owners(s.ID)) == 0 {
