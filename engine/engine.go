@@ -223,11 +223,13 @@ type (
 		Reason string
 		Reboot bool
 	}
-	// Exit says that the node has left and the daemon should end; Clean, that nothing
-	// runs here any more. With Afresh the next daemon has to begin as after a boot.
+	// Exit says that the node has left and the daemon should end; Clean, that it has stopped
+	// what the cluster wanted it to, and Holds, that services run on (maintenance). With
+	// Afresh the next daemon has to begin as after a boot.
 	Exit struct {
 		Reason string
 		Clean  bool
+		Holds  bool
 		Afresh bool
 	}
 )

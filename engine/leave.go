@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
@@ -137,5 +138,6 @@ func (e *Engine) leaveTick() {
 // the others have changed since.
 func (e *Engine) exit(why string) {
 	l := e.leaving
-	e.emit(Exit{Reason: why, Clean: l.clean, Afresh: l.clean && (l.stale || l.unwritten > 0)})
+	holds := slices.ContainsFunc(e.lrm.History().Child("lrm_resources").Kids(), replica.Holds)
+	e.emit(Exit{Reason: why, Clean: l.clean, Holds: holds, Afresh: l.clean && (l.stale || l.unwritten > 0)})
 }

@@ -67,6 +67,9 @@ func (m *Machine) execute(now time.Duration, r *request, s step, wall int64) {
 	m.runs = append(m.runs, x)
 	if s.watchdog {
 		x.stage, x.due = delayed, now+s.limit
+		if r.Disarmed {
+			m.report(x, Attempted{Skip: true, Wall: wall, Output: "the node disarmed its watchdog when it left with services running: start its daemon again"})
+		}
 		return
 	}
 	m.examine(now, x, wall)

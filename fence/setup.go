@@ -15,10 +15,10 @@ import (
 const watchdogAuto = 10 * time.Second
 
 // Ask completes a request at its origin: with the members of its view, and with
-// where the CIB says that the fence devices run.
+// what the CIB says of the target and of where the fence devices run.
 func Ask(r Request, root *cib.Elem, members []member.NodeID) Request {
 	r.Members = slices.Clone(members)
-	r.Prefer = nil
+	r.Prefer, r.Disarmed = nil, leftRunning(root.Child("status"), r.Target)
 	for _, d := range FromCIB(root).Devices {
 		if nodes := started(root.Child("status"), d.ID); nodes != nil {
 			r.Prefer = append(r.Prefer, Preference{d.ID, nodes})
@@ -102,6 +102,17 @@ func truth(s string, def bool) bool {
 		return def
 	}
 	return b
+}
+
+// leftRunning tells whether a member left in order without stopping everything: only then
+// does a history outlive its node.
+func leftRunning(status *cib.Elem, node string) bool {
+	for ns := range status.Named("node_state") {
+		if ns.Get("uname") == node && ns.Get("remote_node") != "true" {
+			return ns.Get("expected") == "down" && len(ns.Path("lrm", "lrm_resources").Kids()) > 0
+		}
+	}
+	return false
 }
 
 // started lists the members whose history says that the device runs there.

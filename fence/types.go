@@ -59,6 +59,9 @@ type (
 		// request is void in another. Zero, and an operator's: it holds in any.
 		Ring member.RingID
 		Wall int64
+		// Disarmed says that the target left in order, and so disarmed its watchdog, with
+		// services running (maintenance).
+		Disarmed bool `json:",omitempty"`
 	}
 
 	// View is the present view (agreed). A request whose origin has left it ends

@@ -302,7 +302,7 @@ func (l *Loop) engineIn(in engine.Input) {
 			l.host.Panic(x.Reason, x.Reboot)
 		case engine.Exit:
 			l.wireIn(wire.Leave{})
-			l.left = x.Clean
+			l.left = x.Clean && !x.Holds
 			l.release(x.Clean)
 			l.exit = x.Reason
 			if x.Afresh {

@@ -155,6 +155,8 @@ func TestSimFound(t *testing.T) {
 			[]int{4, 5, 7, 9, 10}, "o-p2-p0 c-p2-p0 +stonith-enabled +dc-deadtime +priority-fencing-delay +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 		{601003659, 601000053, drawn, "the checker missed services while a machine rebooted whose shutdown had taken a minute",
 			[]int{8, 13}, "link1 g0-0 g0-1 g0-2 c1-c g2-1 g2-2 inner boxed l-c1 o-g2-g0 c-g2-g0 l-p3 l-u4 inner-there +stonith-enabled +dc-deadtime +no-quorum-policy rd-resource-stickiness rd-migration-threshold"},
+		{602003646, 602002726, drawn, "a node left in maintenance and disarmed its watchdog, and the others counted on its reset",
+			[]int{1, 3, 7, 15}, "n4 n3 n2 link1 c0-c g1-0 g1-1 g1-2 c2-c p3-c p4-c p5 u6-c p8 p9-c l-p4 l-u6 l-p8 l-p9 +stonith-enabled +dc-deadtime +priority-fencing-delay rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

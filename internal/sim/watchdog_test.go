@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 )
@@ -145,4 +146,23 @@ func TestSimWatchdogChaos(t *testing.T) {
 		c.Run(c.Now + patience)
 		c.afterwards(t)
 	})
+}
+
+// TestSimWatchdogDisarmed: a node that leaves in maintenance keeps its services and disarms
+// its watchdog. When the maintenance ends without it, no wait makes it safe to take them over.
+func TestSimWatchdogDisarmed(t *testing.T) {
+	c := guarded(t, 1, 3)
+	kept := c.Agents.On("n2")
+	c.wish(Wish{Kind: Maintenance, By: "n1", Value: "true"})
+	c.Run(c.Now + time.Second)
+	c.Inject(Fault{Kind: Leave, Node: "n2"})
+	c.Run(c.Now + time.Second)
+	c.wish(Wish{Kind: Maintenance, By: "n1", Value: "false"})
+	c.Run(c.Now + 6*patience)
+	if len(kept) == 0 || !slices.Equal(c.Agents.Owners(kept[0]), []string{"n2"}) || !strings.Contains(c.Timeline(), "disarmed its watchdog") {
+		t.Fatalf("n2 kept %v:\n%s", kept, c.Timeline())
+	}
+	if got := c.afterwards(t); got != nil {
+		t.Errorf("resets: %v", got)
+	}
 }

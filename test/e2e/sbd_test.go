@@ -62,6 +62,21 @@ func (g *rig) watchGoesOn(t *testing.T, node string) {
 	})
 }
 
+// leavesInMaintenance: node2 leaves with its service running, so its disks stay watched. When
+// the maintenance ends, the message on them resets it before the service starts elsewhere.
+func (g *rig) leavesInMaintenance(t *testing.T) {
+	t.Helper()
+	g.cluster(t, time.Minute, "the service", func(s *ops.Status) bool { return allOnline(s) && calm(s) && place(s, "work") == "node2" })
+	g.sh(t, "node1", "mainstay crm configure property maintenance-mode=true")
+	if err := g.StopDaemon("node2"); err != nil {
+		t.Fatal(err)
+	}
+	g.sh(t, "node2", "touch /run/this-boot")
+	g.sh(t, "node1", "mainstay crm configure property maintenance-mode=false")
+	g.cluster(t, time.Minute, "node2 to be fenced", func(s *ops.Status) bool { return allOnline(s) && calm(s) })
+	g.sh(t, "node2", "test ! -e /run/this-boot")
+}
+
 // disksAreLost: as long as the cluster is whole, the loss of all disks resets nobody.
 func (g *rig) disksAreLost(t *testing.T, disks []string) {
 	t.Helper()
@@ -120,6 +135,7 @@ func TestSbd(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	g.leavesInMaintenance(t)
 }
 
 // TestSbdMissingDisk: a node whose disk is not there says so, and joins once that is mended.
