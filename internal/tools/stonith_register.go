@@ -2,12 +2,10 @@ package tools
 
 import (
 	"context"
-	"errors"
 	"strings"
 
 	"mainstay/cib"
 	"mainstay/internal/face"
-	"mainstay/ops"
 )
 
 // parameters are those of -o and -e.
@@ -69,36 +67,26 @@ func (o *fencingOptions) registerLevel(ctx context.Context) error {
 	return o.registration(ctx, e)
 }
 
-// registration puts an entry among the registrations of the cluster, in the place of
-// one about the same.
+// registration puts an entry among the registrations of the cluster.
 func (o *fencingOptions) registration(ctx context.Context, e *cib.Elem) error {
-	c := o.env.Client()
-	for {
-		root, err := c.CIB(ctx)
-		if err != nil {
-			return err
-		}
-		list, op, path := cib.Registered(root), cib.OpReplace, "/cib/status/"+cib.Registrations
-		if list == nil {
-			list, op, path = cib.New(cib.Registrations), cib.OpCreate, "/cib/status"
-		}
-		list = list.Drop(func(k *cib.Elem) bool { return sameRegistration(k, e) }).Append(e)
-		base := cib.VersionOf(root)
-		_, err = c.Edit(ctx, []cib.Edit{{Op: op, XPath: path, Elem: list}}, &base)
-		var p *ops.Problem
-		if errors.As(err, &p) && p.Kind == ops.Stale { // somebody was quicker
-			continue
-		}
-		return err
-	}
+	_, err := o.env.Client().Edit(ctx, registrationEdits(e), nil)
+	return err
 }
 
-// sameRegistration tells whether two entries are about the same device or level.
-func sameRegistration(a, b *cib.Elem) bool {
+// registrationEdits put an entry in the place of one about the same device or level. They
+// touch no other entry: the status has no version by which two callers could take turns.
+func registrationEdits(e *cib.Elem) []cib.Edit {
+	list := "/cib/status/" + cib.Registrations
+	same := list + "/*"
 	for _, name := range []string{"id", "index", "target", "target-pattern", "target-attribute", "target-value"} {
-		if a.Get(name) != b.Get(name) {
-			return false
+		if value, ok := e.Lookup(name); ok {
+			same += "[@" + name + "='" + value + "']"
 		}
 	}
-	return true
+	return []cib.Edit{
+		{Op: cib.OpModify, Scope: "status", Elem: cib.New("status").Append(cib.New(cib.Registrations))},
+		{Op: cib.OpDeleteAll, XPath: same},
+		// OpCreate would take two levels for the same: they have no ids.
+		{Op: cib.OpPatch, Elem: element("diff", "format", "2").Append(element("change", "operation", "create", "path", list).Append(e))},
+	}
 }
