@@ -240,7 +240,10 @@ func (p *Judge) pendingOp(h *History) {
 		setActive(r)
 	case "promote", "demote": // the record of a demotion has taken the place of the promotion's
 		r.Role = model.RolePromoted
+	case "stop":
+		activeOutOfReach(h)
 	case "migrate_to":
+		activeOutOfReach(h)
 		if n.Unclean {
 			if t := p.NodeByName(h.Elem.Get("migrate_target")); t != nil {
 				p.agenda.Stop(r, t, false)
@@ -256,6 +259,15 @@ func (p *Judge) pendingOp(h *History) {
 			r.PendingTask = h.Task
 			r.PendingNode = n
 		}
+	}
+}
+
+// activeOutOfReach counts a resource as active on a remote or guest node whose connection ended
+// amid an operation. Its record has taken the place of the start's, and no result will come;
+// unlike a lost member, such a node is fenced only for what is active there.
+func activeOutOfReach(h *History) {
+	if h.n.IsRemote() && !h.n.Online && h.r.Role == model.RoleUnknown {
+		setActive(h.r)
 	}
 }
 
