@@ -21,6 +21,7 @@ type gather struct {
 	sentAt  time.Duration   // when it was sent last
 	sent    uint64          // joins sent, ever
 	apart   []member.NodeID // members of another view that cannot take part here
+	unheard bool            // accuseUnheard has accused somebody
 	agreed  bool            // all agree; waiting for the representative's commit token
 }
 
@@ -185,7 +186,7 @@ func (m *Machine) absorb(p *peer, j *join) {
 	}
 	p.join, p.joinAt = j, m.now
 	who := slices.Clone(m.gather.who)
-	if _, ok := who.find(p.id); !ok {
+	if i, ok := who.find(p.id); !ok || who[i].inc != p.inc {
 		who = who.put(m.candidate(p, p.inc))
 	}
 	for _, c := range j.who {
@@ -301,6 +302,12 @@ func (m *Machine) noConsensus() {
 	if m.state != Gathering {
 		return
 	}
+	if !m.gather.unheard && m.accuseUnheard() {
+		m.gather.unheard = true
+		m.proposalChanged()
+		m.checkConsensus()
+		return
+	}
 	guilty, why := m.idle(), "it does not take part in forming a view"
 	if len(guilty) == 0 {
 		guilty, why = m.contested(), "there is no agreement about it"
@@ -318,6 +325,23 @@ func (m *Machine) noConsensus() {
 	}
 	m.proposalChanged()
 	m.checkConsensus()
+}
+
+// accuseUnheard accuses the nodes that others want in the view in a life of which nothing has
+// come here, and tells whether there are any. Until then the others cannot know why this node
+// disagrees, and it would blame them for insisting.
+func (m *Machine) accuseUnheard() (some bool) {
+	for _, p := range m.peers {
+		if p.join == nil {
+			continue
+		}
+		for _, s := range p.join.who.alive() {
+			if q := m.peer(s.id); q != nil && (q.silent || q.refuses) && q.inc != 0 && q.inc != s.inc {
+				m.gather.who, some = m.gather.who.put(m.candidate(q, s.inc)), true
+			}
+		}
+	}
+	return some
 }
 
 // idle returns those who are to be in the view and sent no join lately.

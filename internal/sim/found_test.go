@@ -157,6 +157,10 @@ func TestSimFound(t *testing.T) {
 			[]int{8, 13}, "link1 g0-0 g0-1 g0-2 c1-c g2-1 g2-2 inner boxed l-c1 o-g2-g0 c-g2-g0 l-p3 l-u4 inner-there +stonith-enabled +dc-deadtime +no-quorum-policy rd-resource-stickiness rd-migration-threshold"},
 		{602003646, 602002726, drawn, "a node left in maintenance and disarmed its watchdog, and the others counted on its reset",
 			[]int{1, 3, 7, 15}, "n4 n3 n2 link1 c0-c g1-0 g1-1 g1-2 c2-c p3-c p4-c p5 u6-c p8 p9-c l-p4 l-u6 l-p8 l-p9 +stonith-enabled +dc-deadtime +priority-fencing-delay rd-resource-stickiness rd-migration-threshold"},
+		{604009601, 604009601, drawn, "a stop was under way on a remote node that left when the connection's daemon was killed, and counted as done",
+			[]int{5, 7}, "n2 link1 u0-c u1-c u2-c far2 +stonith-enabled +dc-deadtime +start-failure-is-fatal watchdog rd-resource-stickiness rd-migration-threshold"},
+		{605014280, 605000037, drawn, "a member fell out with all others because they wanted a restarted node that it could not hear",
+			[]int{11, 12, 13, 15, 16, 18}, "p0 p2 p3 p5 p6 l-p0 l-p1 o-p2-p0 c-p2-p0 o-p2-p1 c-p2-p1 l-p2 o-p4-p0 o-p4-p3 c-p5-p3 c-p6-p2 o-p6-p3 o-p6-p4 c-p6-p4 +stonith-enabled +dc-deadtime +no-quorum-policy +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)
