@@ -188,6 +188,7 @@ type Control struct {
 	recheck   time.Duration
 	failed    []string
 	migrating []Migrating // whose targets have not told how they ended
+	early     []earlyProbe
 	now       Time
 	out       []Effect
 	clock     func() time.Duration
@@ -226,6 +227,7 @@ func (c *Control) Step(now Time, in Input) []Effect {
 			c.rebooted(before)
 		}
 		c.arrived(in.Update)
+		c.overtaken(in.Update)
 		c.changed(in)
 	case Migrating:
 		if !slices.Contains(c.migrating, in) {

@@ -42,10 +42,46 @@ func (c *Control) skewed(m Migrating, target *cib.Elem) bool {
 	return !pending(sent) && slices.ContainsFunc(target.Kids(), later) && !slices.ContainsFunc(target.Kids(), own)
 }
 
+// earlyProbe looked at the target of a migration while that was under way. It was planned
+// later than the migration, so the scheduler would believe it.
+type earlyProbe struct{ node, rsc, key string }
+
+// overtaken notes the early probes of the migrations that an update ends, and forgets
+// those whose records have been replaced.
+func (c *Control) overtaken(u *replica.Update) {
+	c.early = slices.DeleteFunc(c.early, func(p earlyProbe) bool { return c.lastKey(p.node, p.rsc) != p.key })
+	if u == nil {
+		return
+	}
+	for _, rec := range u.Records {
+		if !strings.Contains(rec.Op, `operation="migrate_to"`) { // most records are spared the parser
+			continue
+		}
+		sent, err := readRecord(rec)
+		if err != nil || sent.status == agent.Pending {
+			continue
+		}
+		key := c.lastKey(sent.target, rec.Rsc)
+		if k, err := ParseKey(key); err == nil && k.UUID == sent.from.UUID && k.Transition > sent.from.Transition {
+			c.early = append(c.early, earlyProbe{sent.target, rec.Rsc, key})
+		}
+	}
+}
+
+// lastKey is the transition key of a resource's last probe, start or stop on a node.
+func (c *Control) lastKey(node, rsc string) string {
+	return historyOf(c.root, node, rsc).ChildID("lrm_rsc_op", rsc+"_last_0").Get("transition-key")
+}
+
 // astray leaves out of a plan's input that resources were not at the targets of migrations
-// which the CIB has lost or cannot date, so that they are probed there.
+// which the CIB has lost, cannot date or dates wrongly, so that they are probed there.
 func (c *Control) astray() []replica.Erasure {
 	var out []replica.Erasure
+	for _, p := range c.early {
+		if !replica.Holds(historyOf(c.root, p.node, p.rsc)) {
+			out = append(out, replica.Erasure{Node: p.node, Rsc: p.rsc})
+		}
+	}
 	for _, m := range c.migrating {
 		if h := historyOf(c.root, m.To, m.Rsc); h != nil && !replica.Holds(h) && (m.untold(c.root) || c.skewed(m, h)) {
 			out = append(out, replica.Erasure{Node: m.To, Rsc: m.Rsc})

@@ -161,6 +161,8 @@ func TestSimFound(t *testing.T) {
 			[]int{5, 7}, "n2 link1 u0-c u1-c u2-c far2 +stonith-enabled +dc-deadtime +start-failure-is-fatal watchdog rd-resource-stickiness rd-migration-threshold"},
 		{605014280, 605000037, drawn, "a member fell out with all others because they wanted a restarted node that it could not hear",
 			[]int{11, 12, 13, 15, 16, 18}, "p0 p2 p3 p5 p6 l-p0 l-p1 o-p2-p0 c-p2-p0 o-p2-p1 c-p2-p1 l-p2 o-p4-p0 o-p4-p3 c-p5-p3 c-p6-p2 o-p6-p3 o-p6-p4 c-p6-p4 +stonith-enabled +dc-deadtime +no-quorum-policy +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold"},
+		{607010358, 607010358, drawn, "the target was probed while a live migration was under way, and the service started elsewhere",
+			[]int{6, 7, 8, 10}, "link1 g0-0 g0-1 g1-1 l-g0 l-g1 l-p2 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)
