@@ -303,6 +303,7 @@ func (c *Control) synced(in Synced) {
 	if !in.Me {
 		return
 	}
+	c.overtakenUnseen()
 	c.rounds.begin()
 	c.unproven, c.newcomers = in.New, in.Newcomers
 	c.noteQuorum(in.CIB)

@@ -54,18 +54,46 @@ func (c *Control) overtaken(u *replica.Update) {
 		return
 	}
 	for _, rec := range u.Records {
-		if !strings.Contains(rec.Op, `operation="migrate_to"`) { // most records are spared the parser
-			continue
-		}
-		sent, err := readRecord(rec)
-		if err != nil || sent.status == agent.Pending {
-			continue
-		}
-		key := c.lastKey(sent.target, rec.Rsc)
-		if k, err := ParseKey(key); err == nil && k.UUID == sent.from.UUID && k.Transition > sent.from.Transition {
-			c.early = append(c.early, earlyProbe{sent.target, rec.Rsc, key})
+		if strings.Contains(rec.Op, `operation="migrate_to"`) { // most records are spared the search
+			c.doubtTarget(historyOf(c.root, rec.Node, rec.Rsc))
 		}
 	}
+}
+
+// overtakenUnseen does so when a view begins: any migration may have ended out of sight.
+func (c *Control) overtakenUnseen() {
+	c.early = nil
+	for node := range c.root.Child("status").Named("node_state") {
+		for _, source := range node.Path("lrm", "lrm_resources").Kids() {
+			c.doubtTarget(source)
+		}
+	}
+}
+
+// doubtTarget notes what the target has done in a later transition than the migration in a
+// source's history, if that has ended and the target has not taken the resource over.
+func (c *Control) doubtTarget(source *cib.Elem) {
+	i := slices.IndexFunc(source.Kids(), func(op *cib.Elem) bool { return op.Get("operation") == "migrate_to" && !pending(op) })
+	if i < 0 {
+		return
+	}
+	sent, rsc := source.Kids()[i], source.ID()
+	to, ordered := sent.Get("migrate_target"), sent.Get("transition-key")
+	taken := historyOf(c.root, to, rsc).ChildID("lrm_rsc_op", rsc+"_migrate_from_0").Get("transition-key")
+	if key := c.lastKey(to, rsc); plansBetween(ordered, key) > 0 && plansBetween(ordered, taken) < 0 {
+		c.early = append(c.early, earlyProbe{to, rsc, key})
+	}
+}
+
+// plansBetween counts the transitions from one key to another. It is negative if the second is
+// earlier, missing, or another coordinator's.
+func plansBetween(from, to string) int {
+	a, errA := ParseKey(from)
+	b, errB := ParseKey(to)
+	if errA != nil || errB != nil || a.UUID != b.UUID {
+		return -1
+	}
+	return b.Transition - a.Transition
 }
 
 // lastKey is the transition key of a resource's last probe, start or stop on a node.

@@ -55,7 +55,6 @@ type result struct {
 	from      Key
 	known     bool // from could be read
 	change    string
-	target    string // of a migration
 }
 
 func readRecord(r replica.Record) (result, error) {
@@ -66,7 +65,7 @@ func readRecord(r replica.Record) (result, error) {
 	res := result{
 		node: r.Node, rsc: r.Rsc, op: e.Get("operation"), key: e.Get("operation_key"),
 		interval: atoi(e.Get("interval")), rc: agent.Code(atoi(e.Get("rc-code"))),
-		status: agent.Status(atoi(e.Get("op-status"))), change: e.Get("last-rc-change"), target: e.Get("migrate_target"),
+		status: agent.Status(atoi(e.Get("op-status"))), change: e.Get("last-rc-change"),
 	}
 	if k, err := ParseKey(e.Get("transition-key")); err == nil {
 		res.from, res.known = k, true

@@ -163,6 +163,8 @@ func TestSimFound(t *testing.T) {
 			[]int{11, 12, 13, 15, 16, 18}, "p0 p2 p3 p5 p6 l-p0 l-p1 o-p2-p0 c-p2-p0 o-p2-p1 c-p2-p1 l-p2 o-p4-p0 o-p4-p3 c-p5-p3 c-p6-p2 o-p6-p3 o-p6-p4 c-p6-p4 +stonith-enabled +dc-deadtime +no-quorum-policy +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold"},
 		{607010358, 607010358, drawn, "the target was probed while a live migration was under way, and the service started elsewhere",
 			[]int{6, 7, 8, 10}, "link1 g0-0 g0-1 g1-1 l-g0 l-g1 l-p2 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
+		{609010492, 609002355, drawn, "the same, and the migration ended while its source was out of the view",
+			[]int{1, 4, 5, 6, 9, 10}, "link2 link1 c0-c c2-c p3 o-p1-c0 c-p3-p1 +stonith-enabled +dc-deadtime +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)
