@@ -42,6 +42,9 @@ func (x *Line) Dial() error {
 // Fail tells that the operation with a tag could not make the connection; 0: that it is lost.
 func (x *Line) Fail(tag uint64, err error, tell func(any)) { x.link.lose(tag, err, tell) }
 
+// Serves tells whether an operation finds this line as it would make it, if it is up.
+func (x *Line) Serves(c agent.Call, term uint64) bool { return x.link.serves(c, term) }
+
 // Leave is the operation migrate_to.
 func (x *Line) Leave() { x.link.leaves = true }
 

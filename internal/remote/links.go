@@ -97,6 +97,9 @@ func (l *Links) Run(tag uint64, c agent.Call, term uint64, id string) {
 	res := agent.Result{}
 	switch c.Op {
 	case "start", "migrate_from":
+		if have != nil && have.up && have.serves(c, term) {
+			break
+		}
 		if have != nil {
 			have.end()
 		}
@@ -128,6 +131,12 @@ func (l *Links) Run(tag uint64, c agent.Call, term uint64, id string) {
 		}
 	}
 	l.Tell(Ended{tag, res})
+}
+
+// serves tells whether a link that is up is the one that an operation would make. A plan
+// may repeat the start of the plan before it, and a new link would lose the orders on this one.
+func (x *link) serves(c agent.Call, term uint64) bool {
+	return c.Op == "start" && !x.leaves && x.addr == address(c) && x.hello.Term == term
 }
 
 func (x *link) dismiss() {

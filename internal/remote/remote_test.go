@@ -130,6 +130,18 @@ func TestConnectionMoves(t *testing.T) {
 	}
 }
 
+// A repeated start keeps the link, and with it the orders that are on their way.
+func TestStartTwice(t *testing.T) {
+	addr, m := serve(t), newMember("a")
+	m.start(addr, 5, "first")
+	await[Ended](t, m)
+	m.start(addr, 5, "second")
+	if e := await[Ended](t, m); e.Result.RC != agent.OK || m.links["far"].hello.Session != "first" {
+		t.Errorf("the second start: %+v, session %s", e.Result, m.links["far"].hello.Session)
+	}
+	m.Run(2, agent.Call{Rsc: "far", Op: "stop"}, 5, "")
+}
+
 // Nobody without the cluster's key gets a connection.
 func TestForeignKey(t *testing.T) {
 	m := newMember("b")

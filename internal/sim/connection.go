@@ -52,7 +52,9 @@ func (l *connections) Run(tag uint64, c agent.Call, term uint64, id string) {
 	have, res := l.to[c.Rsc], agent.Result{}
 	fresh := &connection{from: l.Machine, life: l.life, node: c.Rsc, tag: tag}
 	fresh.Line = remote.NewLine(c, term, id, func(in host.Completion) { fresh.post().feed(in) })
+	up := have != nil && have.tag == 0 && have.state != closed
 	switch {
+	case up && have.Serves(c, term):
 	case c.Op == "start", c.Op == "migrate_from":
 		have.close()
 		l.to[c.Rsc] = fresh
@@ -63,7 +65,7 @@ func (l *connections) Run(tag uint64, c agent.Call, term uint64, id string) {
 		have.close()
 		delete(l.to, c.Rsc)
 	case c.Op == agent.Knock && !(fresh.reaches() && fresh.Dial() == nil),
-		c.Op == "monitor" && (have == nil || have.tag != 0 || have.state == closed):
+		c.Op == "monitor" && !up:
 		res = agent.Result{RC: agent.NotRunning, Reason: "there is no connection to " + c.Rsc}
 	case c.Op == agent.Dismiss && have != nil:
 		have.Dismiss()

@@ -165,6 +165,8 @@ func TestSimFound(t *testing.T) {
 			[]int{6, 7, 8, 10}, "link1 g0-0 g0-1 g1-1 l-g0 l-g1 l-p2 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
 		{609010492, 609002355, drawn, "the same, and the migration ended while its source was out of the view",
 			[]int{1, 4, 5, 6, 9, 10}, "link2 link1 c0-c c2-c p3 o-p1-c0 c-p3-p1 +stonith-enabled +dc-deadtime +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold"},
+		{610005218, 610005218, drawn, "a second start of a connection replaced the link, and the orders on it were lost",
+			[]int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17}, "+stonith-enabled +dc-deadtime +no-quorum-policy +priority-fencing-delay rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)
