@@ -50,6 +50,9 @@ func (p *Judge) migrateToOK(h *History) {
 // underWay judges a migration that did not end well, or not yet.
 func (p *Judge) underWay(r *model.Resource, src, dst *model.Node, fromStatus int, srcNewer, dstNewer bool) {
 	there := !dstNewer && dst.Online
+	if !dstNewer {
+		p.strand(r, dst)
+	}
 	switch {
 	case fromStatus != execPending && there:
 		p.addRunning(r, dst, true)
@@ -67,6 +70,17 @@ func (p *Judge) underWay(r *model.Resource, src, dst *model.Node, fromStatus int
 	}
 }
 
+// strand counts a resource as active at the target of its migration if that turns out to be a
+// remote or guest node without a connection. Nothing else would have such a node fenced.
+func (p *Judge) strand(r *model.Resource, dst *model.Node) {
+	p.stranded = append(p.stranded, func() {
+		if p.Options.Fencing && dst.IsRemote() && !dst.Online && !dst.Maintenance && r.Managed && !unknownOn(r, dst) {
+			p.activeOnLost(r, dst)
+			p.addRunning(r, dst, true)
+		}
+	})
+}
+
 // migrateToFailed: the resource is still at the source, and perhaps at the target too.
 func (p *Judge) migrateToFailed(h *History) {
 	r := h.r
@@ -81,6 +95,7 @@ func (p *Judge) migrateToFailed(h *History) {
 		if dst.Online {
 			p.addRunning(r, dst, false)
 		}
+		p.strand(r, dst)
 	case !doneAfter(r, src, h.Elem, true):
 		r.Dangling = append(r.Dangling, h.n)
 	}
