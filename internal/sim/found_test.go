@@ -167,6 +167,10 @@ func TestSimFound(t *testing.T) {
 			[]int{1, 4, 5, 6, 9, 10}, "link2 link1 c0-c c2-c p3 o-p1-c0 c-p3-p1 +stonith-enabled +dc-deadtime +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold"},
 		{610005218, 610005218, drawn, "a second start of a connection replaced the link, and the orders on it were lost",
 			[]int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17}, "+stonith-enabled +dc-deadtime +no-quorum-policy +priority-fencing-delay rd-resource-stickiness rd-migration-threshold"},
+		{612006107, 612002423, drawn, "the simulated operator edited the empty configuration of a cut-off node of the first release",
+			[]int{1, 3, 4, 10, 11}, "link2 link1 g1-0 p2 o-p2-p0 c-p2-p0 o-p2-g1 +stonith-enabled +dc-deadtime +no-quorum-policy +placement-strategy rd-resource-stickiness rd-migration-threshold"},
+		{613004623, 613000118, drawn, "a service was on its way to a remote node whose connection was lost, and started again at its source",
+			[]int{1, 2, 3, 4, 5, 6, 17, 18, 19, 29}, "g0-1 u1-c g2-1 l-u1 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

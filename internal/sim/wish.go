@@ -186,6 +186,11 @@ func roleEdit(tag, id, role string) cib.Edit {
 
 // wish carries out an operator's wish.
 func (c *Cluster) wish(w Wish) {
+	// The first message version takes changes without quorum, and the highest epoch wins: an
+	// operator who is shown an empty cluster leaves it alone.
+	if s := c.state[w.By]; c.opts.Features != 0 && s != nil && len(s.CIB.Path("configuration", "resources").Kids()) == 0 {
+		return
+	}
 	c.tell("%s%s", c.scene(), w)
 	nothing := func(error) {}
 	switch w.Kind {
