@@ -182,9 +182,13 @@ func TestRemoteTools(t *testing.T) {
 	}
 	check("at first")
 	r.exec("node1", "mainstay cluster rekey")
-	if key := "cd /etc/mainstay && ls authkey* && sha256sum authkey"; r.exec("node3", key) != r.exec("node1", key) {
+	if key := "sha256sum /etc/mainstay/authkey"; r.exec("node3", key) != r.exec("node1", key) {
 		t.Errorf("the new key did not reach the remote node: it has %s", r.exec("node3", key))
 	}
+	r.wait("the remote node to forget the old key", func(*ops.Status) bool { // the command does not wait for that
+		_, err := r.Exec(t.Context(), "node3", "test", "!", "-e", "/etc/mainstay/authkey.old")
+		return err == nil
+	})
 	holder, other := r.holder()
 	if err := r.PowerOff(holder); err != nil {
 		t.Fatal(err)
