@@ -80,7 +80,11 @@ func registrationEdits(e *cib.Elem) []cib.Edit {
 	same := list + "/*"
 	for _, name := range []string{"id", "index", "target", "target-pattern", "target-attribute", "target-value"} {
 		if value, ok := e.Lookup(name); ok {
-			same += "[@" + name + "='" + value + "']"
+			quote := "'"
+			if strings.Contains(value, quote) { // XPath has no escapes
+				quote = `"`
+			}
+			same += "[@" + name + "=" + quote + value + quote + "]"
 		}
 	}
 	return []cib.Edit{

@@ -17,6 +17,7 @@ func TestRegistrationsAtOnce(t *testing.T) {
 		element("fencing-level", "index", "1", "target", "n2", "devices", "a"),
 		element("fencing-level", "index", "1", "target", "n1", "devices", "b"),
 		element("removed", "id", "a"),
+		element("fencing-level", "index", "1", "target-attribute", "rack", "target-value", "it's", "devices", "b"),
 	} {
 		var err error
 		if root, err = cib.Apply(root, registrationEdits(e)); err != nil {
@@ -24,7 +25,8 @@ func TestRegistrationsAtOnce(t *testing.T) {
 		}
 	}
 	want := `<registrations><primitive id="b" class="stonith" type="fence_xvm"/><fencing-level index="1" target="n2" devices="a"/>` +
-		`<fencing-level index="1" target="n1" devices="b"/><removed id="a"/></registrations>`
+		`<fencing-level index="1" target="n1" devices="b"/><removed id="a"/>` +
+		`<fencing-level index="1" target-attribute="rack" target-value="it's" devices="b"/></registrations>`
 	if got := string(cib.Registered(root).AppendXML(nil, false)); got != want {
 		t.Errorf("the registrations are\n%s, want\n%s", got, want)
 	}
