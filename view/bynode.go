@@ -19,10 +19,7 @@ func (s *screen) nodeBlock(n *status.Node) {
 	s.out.open("Resources")
 	defer s.out.close()
 	if s.opt.Brief {
-		if n.Kind == status.Guest && !n.Online { // what was in it is gone
-			return
-		}
-		s.countByAgent(list)
+		s.countByAgent(n.Name, list)
 		return
 	}
 	for _, r := range list {
@@ -73,11 +70,19 @@ func (s *screen) runningOn(node string) []*status.Resource {
 	return list
 }
 
-// countByAgent writes how many instances of each agent are there.
-func (s *screen) countByAgent(list []*status.Resource) {
+// gone tells whether an instance is known to have ended with its node, as in a guest that is off.
+func (s *screen) gone(r *status.Resource, node string) bool {
+	return r.Managed && slices.ContainsFunc(s.f.Cluster.Nodes, func(n status.Node) bool { return n.Name == node && !n.Online && !n.Unclean })
+}
+
+// countByAgent writes how many instances of each agent are on a node.
+func (s *screen) countByAgent(node string, list []*status.Resource) {
 	count := map[string]int{}
 	var agents []string
 	for _, r := range list {
+		if s.gone(r, node) {
+			continue
+		}
 		if count[r.Agent] == 0 {
 			agents = append(agents, r.Agent)
 		}
@@ -117,7 +122,9 @@ func (s *screen) briefLines(list []*status.Resource, full bool) {
 		}
 		total[r.Agent]++
 		for _, p := range r.Places {
-			on[r.Agent][p.Node]++
+			if !s.gone(r, p.Node) {
+				on[r.Agent][p.Node]++
+			}
 		}
 	}
 	sort.Strings(agents)

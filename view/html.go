@@ -287,7 +287,7 @@ func (s *screen) htmlNodes() {
 // htmlRunning lists what runs on a node.
 func (s *screen) htmlRunning(node string, running []*status.Resource) {
 	if s.opt.Brief {
-		s.countByAgent(running)
+		s.countByAgent(node, running)
 		return
 	}
 	for _, r := range running {

@@ -146,6 +146,11 @@ func failedUpdate(e *cib.Elem) *cib.Elem {
 
 func (o *cibOptions) run(ctx context.Context, f *flags) error {
 	env := f.env
+	if f.Changed("show-access") && o.action != "" { // also where it has no effect, lest a look be meant and a change made
+		if err := o.checkAccessOptions(f); err != nil {
+			return err
+		}
+	}
 	if f.Changed("xpath") { // one that means nothing selects nothing, as the peer has it
 		if _, err := cib.FindPlaces(cib.Empty(), o.xpath); err != nil {
 			return ops.Problemf(ops.NotFound, "%v", err)

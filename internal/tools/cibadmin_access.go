@@ -10,23 +10,29 @@ import (
 	"mainstay/view"
 )
 
+// checkAccessOptions refuses --show-access with an unknown marking, or without a user.
+func (o *cibOptions) checkAccessOptions(f *flags) error {
+	switch view.Marking(o.marking) {
+	case view.ByText, view.ByColor, view.ByNamespace, "auto":
+	default:
+		f.env.Errorf("Unrecognized value for --show-access: \"%s\"\n%s", o.marking, f.helpText())
+		return face.Silent(face.Usage)
+	}
+	if f.env.User == "" {
+		return face.Failf(face.Usage, "The supplied command requires -U user specified.")
+	}
+	return nil
+}
+
 // showAccess is --query with --show-access: the CIB, marked with the rights of --user.
 func (o *cibOptions) showAccess(ctx context.Context, f *flags) error {
 	how, user := view.Marking(o.marking), f.env.User
-	switch how {
-	case view.ByText, view.ByColor, view.ByNamespace:
-	case "auto":
+	if how == "auto" {
 		if how = view.ByText; f.env.Terminal {
 			how = view.ByColor
 		}
-	default:
-		f.env.Errorf("Unrecognized value for --show-access: \"%s\"\n%s", how, f.helpText())
-		return face.Silent(face.Usage)
 	}
-	switch user {
-	case "":
-		return face.Failf(face.Usage, "The supplied command requires -U user specified.")
-	case "root", "hacluster":
+	if user == "root" || user == "hacluster" {
 		return face.Failf(face.BadConfig, "Could not evaluate access per request (%s, error: Already in requested state)\n"+
 			"  access lists do not apply to root and hacluster; name another user", user)
 	}

@@ -10,14 +10,17 @@ import (
 // crmDiff is crm_diff: the difference between two documents, or a document after
 // a difference.
 func crmDiff(_ context.Context, env *face.Env, args []string) face.Code {
-	var oldFile, oldText, newFile, newText, patch string
-	var asCIB, unversioned, stdin bool
+	var oldFile, oldText, newFile, newText string
+	var patch, asCIB, unversioned, stdin bool
 	f := newFlags(env, "compare two configurations, or apply a difference to one")
 	f.StringVarP(&oldFile, "original", "o", "", "file with the original")
 	f.StringVarP(&oldText, "original-string", "O", "", "the original")
 	f.StringVarP(&newFile, "new", "n", "", "file to compare it with")
 	f.StringVarP(&newText, "new-string", "N", "", "text to compare it with")
-	f.StringVarP(&patch, "patch", "p", "", "file with a difference to apply")
+	f.FuncP("patch", "p", "file with a difference to apply", func(name string) error {
+		patch, newFile = true, name
+		return nil
+	})
 	f.BoolVarP(&asCIB, "cib", "c", false, "they are CIBs: tell versions and digest")
 	f.BoolVarP(&unversioned, "no-version", "u", false, "leave versions out")
 	f.BoolVarP(&stdin, "stdin", "s", false, "")
@@ -25,26 +28,26 @@ func crmDiff(_ context.Context, env *face.Env, args []string) face.Code {
 	if code, done := f.parse(args); done {
 		return code
 	}
-	if patch != "" && unversioned {
+	if patch && unversioned {
 		env.Errorf("warning: -u/--no-version ignored with -p/--patch\n")
 	} else if asCIB && unversioned {
 		env.Errorf("error: -u/--no-version incompatible with -c/--cib\n")
 		return face.Usage
 	}
-	if patch != "" {
-		newFile = patch
+	first, second := fragment{"first", oldFile, oldText}, fragment{"second", newFile, newText}
+	if stdin {
+		first.prompt(env)
+		second.prompt(env)
 	}
-	before, ok := fragment(env, oldFile, oldText, stdin)
+	before, ok := first.read(env)
 	if !ok {
-		env.Errorf("Could not parse the first XML fragment\n")
 		return face.BadData
 	}
-	after, ok := fragment(env, newFile, newText, false)
+	after, ok := second.read(env)
 	if !ok {
-		env.Errorf("Could not parse the second XML fragment\n")
 		return face.BadData
 	}
-	if patch != "" {
+	if patch {
 		return applyPatch(env, before, after, asCIB)
 	}
 	if before.Name() != after.Name() {
@@ -73,23 +76,29 @@ func crmDiff(_ context.Context, env *face.Env, args []string) face.Code {
 	return face.Error // as diff(1): they differ
 }
 
-// fragment reads a document from a text, a file or standard input.
-func fragment(env *face.Env, file, text string, stdin bool) (*cib.Elem, bool) {
-	doc := []byte(text)
-	switch {
-	case text != "":
-	case stdin:
-		file = "-"
-		fallthrough
-	default:
-		var err error
-		if doc, err = env.Input(file); err != nil {
-			return nil, false
-		}
+// fragment is one of the two documents: a text, or else a file.
+type fragment struct{ which, file, text string }
+
+// prompt asks for the document on standard input, unless it was given as a text.
+func (x *fragment) prompt(env *face.Env) {
+	if x.text == "" {
+		x.file = "-"
+		env.Errorf("Input %s XML fragment:", x.which)
 	}
-	e, err := cib.Parse(doc)
+}
+
+// read parses the document, or says why it cannot.
+func (x fragment) read(env *face.Env) (e *cib.Elem, ok bool) {
+	doc := []byte(x.text)
+	var err error
+	if x.text == "" {
+		doc, err = env.Input(x.file)
+	}
+	if err == nil {
+		e, err = cib.Parse(doc)
+	}
 	if err != nil {
-		env.Errorf("  %v\n", err)
+		env.Errorf("Could not parse the %s XML fragment\n  %v\n", x.which, err)
 	}
 	return e, err == nil
 }

@@ -143,12 +143,16 @@ func (o *monOptions) chooseFormat(f *flags, cgi bool) {
 // misused refuses what cannot be shown: in the answer, or below the list of options.
 func (o *monOptions) misused(f *flags, err error) face.Code {
 	text := "crm_mon: " + err.Error()
-	switch o.format {
-	case "xml":
+	switch {
+	case o.asXML: // which has no place for errors
+		f.env.Printf("<crm_mon version=%q/>\n", peerVersion)
+		f.env.Errorf("%s\n%s\n", exitText(face.Usage), text)
+		return face.Usage
+	case o.format == "xml":
 		reply := view.Reply{Request: request("crm_mon", o.args), Code: int(face.Usage), Message: exitText(face.Usage), Errors: []string{text}}
 		f.env.Printf("%s", view.XMLReply(reply))
 		return face.Usage
-	case "html":
+	case o.format == "html":
 		f.env.Printf("%s", view.HTMLPage(o.page, view.ListBlock("", "", []string{text})...))
 		return face.Usage
 	}

@@ -42,13 +42,15 @@ const forAllTools = `
 | crm_mon -h without a file | "Missing argument", 64 | help | |
 | attrd_updater -d with what is no duration | taken | refused, 64 | the value would be written at once |
 | a colocation or order of a resource with itself | taken | refused, 78 | it has no effect, and another resource was meant |
-| deleting a resource that a tag names | taken | refused, 78 | constraints on the tag would be ignored from then on |
+| a tag that names a resource which is not there, or deleting one that a tag names | taken | refused, 78 | constraints on the tag would be ignored from then on |
+| cibadmin -C with an id that a nested element has | changes that element | refused, 78 | --create does not overwrite |
+| a user who may not read validate-with | is warned that validation is off | is not | it is on |
 | crm_resource -z -p on a bundle | changes its primitive, then fails with 78 | 78, and nothing is changed | a command that fails changes nothing |
 | a clone's "Stopped" list with symmetric-cluster=false | only the nodes on which its agent is missing, if there are any | every node on which it was probed | the list does not shrink by a failure |
 | guest nodes after crm_simulate -u -S | shown as cluster nodes that are offline | shown as guests | they are guests, as without -u |
 | cibadmin -C with an element that its section cannot hold; -P with a patch for a later version | 70; 1 | 78; 103, each with what is wrong | the codes of other invalid and stale changes |
 | cibadmin with a section or path that is not there; crm_attribute -D with such a section | 78, after the element was put at the top; 0 | 70 or 105; 76, each with the name | the name is what is wrong |
-| crm_resource -W of a group with unmanaged members | a node once for each of them | each node once | scripts count the lines |
+| crm_resource -W and -g of a group with unmanaged members | a node counts once for each of them | each node counts once | scripts count the lines |
 | the attributes of a ticket | in the order of a hash table | in that of the document | |
 | a stopped instance of an anonymous clone whose history has a number | shown with that number, if it is the last | shown without | the number means nothing |
 | crm_rule with several rules | the exit code of the last | that of the last which is not in effect | 0 says that all are |

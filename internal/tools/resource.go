@@ -204,7 +204,7 @@ var needResource = []string{"query-xml", "query-xml-raw", "get-parameter", "loca
 	"move", "ban", "clear", "delete", "fail", "restart", "digests"}
 
 // needInstance are the commands to which the instances of a unique clone are known by their numbers only.
-var needInstance = []string{"move", "ban", "clear", "cleanup", "refresh", "why", "digests", "constraints", "stack"}
+var needInstance = []string{"move", "ban", "clear", "cleanup", "refresh", "restart", "why", "digests", "constraints", "stack"}
 
 // executes tells whether the command runs an agent.
 func (o *resourceOptions) executes() bool {

@@ -231,14 +231,14 @@ func (o *resourceOptions) tellSeveralAround(p *cib.Place, update bool) {
 	outer, all := intent.Outermost(p), []intent.Kind{intent.Params, intent.Meta, intent.Utilization}
 	_, own := intent.OfResource(p, o.kind()).Get(o.arg)
 	switch {
+	case !update && !own && !o.force:
+		o.tellSeveral(outer, all...)
 	case o.meta, o.utilization && update:
 		o.tellSeveral(outer, o.kind())
 	case update: // among the meta attributes first, then in sets of all kinds
 		if !o.force {
 			o.tellSeveral(outer, intent.Meta)
 		}
-		o.tellSeveral(outer, all...)
-	case !own && !o.force:
 		o.tellSeveral(outer, all...)
 	}
 }
@@ -272,9 +272,11 @@ func (o *resourceOptions) changeAt(p *cib.Place) (edits []cib.Edit, told func(),
 		if !o.meta && o.command != "set-parameter" { // else they were listed
 			o.listMatches(all)
 		}
-		o.listMatches(all) // twice, as the peer; or thrice
-		if o.utilization && o.command == "set-parameter" || o.meta {
-			o.listMatches(all)
+		if !o.force {
+			o.listMatches(all) // twice, as the peer; or thrice
+			if o.utilization && o.command == "set-parameter" || o.meta {
+				o.listMatches(all)
+			}
 		}
 		return nil, nil, fail(face.Multiple)
 	}
