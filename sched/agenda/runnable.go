@@ -22,7 +22,7 @@ func (p *Agenda) settle(a *model.Action) {
 	switch {
 	case n == nil:
 		a.Runnable = false
-	case !n.Online && (!n.IsGuest() || n.ResetNeeded):
+	case away(n):
 		a.Runnable = false
 		if r.Managed && a.Task == "stop" && !n.Unclean {
 			p.Condemn(n, report.Peril{Kind: report.DangerStuck}, false)
@@ -36,6 +36,9 @@ func (p *Agenda) settle(a *model.Action) {
 		p.settleQuorum(a)
 	}
 }
+
+// away tells whether a node is offline for the whole plan: a guest may be started by it.
+func away(n *model.Node) bool { return !n.Online && (!n.IsGuest() || n.ResetNeeded) }
 
 // settleQuorum does what no-quorum-policy says of a start or promotion. With
 // "demote", what has a role may keep it up to the unpromoted one.

@@ -158,3 +158,21 @@ ran db bob monitor 7
 ----
   db_monitor_10000 ann
   db_clear_failcount_0 ann
+
+# Failures are not forgotten on a node that is lost: its fencing ends them.
+plan
+nodes ann bob
+unclean ann
+rsc switch stonith:fence_x
+attr ann fail-count-db#start_0 1
+attr ann last-failure-db#start_0 1699990001
+rsc db par:a=b
+ran db ann start 1 id=db_last_failure_0 op-digest=0123
+ran db ann stop 0
+ran db bob monitor 7
+ran switch bob start 0
+----
+Fence ann () due to peer is no longer part of the cluster
+Start db (bob)
+  db_start_0 bob <- stonith-ann-reboot ann
+  stonith-ann-reboot ann
