@@ -41,7 +41,11 @@ func (p *Judge) migrateToOK(h *History) {
 	r.Role = model.RoleStarted
 	judge := func() { p.underWay(r, src, dst, fromStatus, srcNewer, dstNewer) }
 	if dst.IsRemote() && !dst.Unpacked { // whether it is up shows when all members' histories are read
-		p.arrivals = append(p.arrivals, judge)
+		p.arrivals = append(p.arrivals, func() {
+			if judge(); r.IsOn(dst) { // a stop at the source, which was read meanwhile, has not ended it there
+				r.Role = max(r.Role, model.RoleStarted)
+			}
+		})
 		return
 	}
 	judge()
@@ -70,15 +74,29 @@ func (p *Judge) underWay(r *model.Resource, src, dst *model.Node, fromStatus int
 	}
 }
 
-// strand counts a resource as active at the target of its migration if that turns out to be a
-// remote or guest node without a connection. Nothing else would have such a node fenced.
+// strand counts a resource as active at the target of its migration if no fencing stands between
+// that and a start elsewhere. Nothing else would have a remote or guest node without a connection
+// fenced, and a lost member cannot be while there is no quorum.
 func (p *Judge) strand(r *model.Resource, dst *model.Node) {
 	p.stranded = append(p.stranded, func() {
-		if p.Options.Fencing && dst.IsRemote() && !dst.Online && !dst.Maintenance && r.Managed && !unknownOn(r, dst) {
+		unfenced := dst.IsRemote() || dst.Unclean && !p.agenda.CanFence(dst)
+		if p.Options.Fencing && unfenced && !dst.Online && !dst.Maintenance && r.Managed && !unknownOn(r, dst) {
 			p.activeOnLost(r, dst)
 			p.addRunning(r, dst, true)
+			r.Role = max(r.Role, model.RoleStarted)
 		}
 	})
+}
+
+// sending tells whether the source of a migration that is arriving says where the resource is. It
+// does not if its history is gone, or if it has stopped the resource since.
+func (p *Judge) sending(from *History) bool {
+	src := p.NodeByName(from.Elem.Get("migrate_source"))
+	if src == nil {
+		return false
+	}
+	to := opIn(from.r, src, "migrate_to", "")
+	return to != nil && !doneAfter(from.r, src, to, true)
 }
 
 // migrateToFailed: the resource is still at the source, and perhaps at the target too.

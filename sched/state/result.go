@@ -249,8 +249,8 @@ func (p *Judge) pendingOp(h *History) {
 				p.agenda.Stop(r, t, false)
 			}
 		}
-	case "migrate_from": // the source's record says where the resource is, unless its history is gone
-		if src := p.NodeByName(h.Elem.Get("migrate_source")); src == nil || opIn(r, src, "migrate_to", "") == nil {
+	case "migrate_from":
+		if !p.sending(h) {
 			setActive(r)
 		}
 	}
