@@ -172,10 +172,12 @@ func (m *Machine) disconnected(j *job) {
 // other node knows its part only from a probe, as after its daemon was killed. A stop
 // of another transition than the one that sent the resource away ends nothing: it was
 // planned when nobody knew that the resource would arrive elsewhere, where it runs now.
+// A connection is not sent anywhere: its target makes it, and has the record of that.
 func (m *Machine) migrated(j *job) {
 	to, from := opKey(j.rsc.id, "migrate_to", 0), opKey(j.rsc.id, "migrate_from", 0)
 	m.erase(j.rsc, func(h record) bool {
-		over := h.id == from || h.id == to && transition(h.elem.Get("transition-key")) == transition(j.Key)
+		ends := j.Agent == agent.Connection() || transition(h.elem.Get("transition-key")) == transition(j.Key)
+		over := h.id == from || h.id == to && ends
 		return over && h.elem.Get("op-status") == "0" && h.elem.Get("rc-code") == "0"
 	})
 }
