@@ -51,7 +51,7 @@ const metadataTimeout = 10 * time.Second
 // request that ended.
 func (m *Machine) execute(now time.Duration, r *request, s step, wall int64) {
 	for _, x := range m.runs {
-		if x.id == "" && x.stage == acting && x.target == r.Target && x.step.device.ID == s.device.ID && x.step.action == s.action {
+		if x.id == "" && x.stage == acting && x.presses(r.Target, s) {
 			x.id, x.seq = r.ID, r.seq
 			return
 		}
@@ -73,6 +73,11 @@ func (m *Machine) execute(now time.Duration, r *request, s step, wall int64) {
 		return
 	}
 	m.examine(now, x, wall)
+}
+
+// presses tells whether a run does to a target what a step asks for.
+func (x *run) presses(target string, s step) bool {
+	return x.target == target && x.step.device.ID == s.device.ID && x.step.action == s.action
 }
 
 // ownParams are a device's parameters as its rules have them here: the way to it may
@@ -219,12 +224,23 @@ func succeeded(op string, res agent.Result) bool {
 func (m *Machine) acted(now time.Duration, x *run, in Done) {
 	switch {
 	case succeeded(x.op, in.Result):
-		m.report(x, Attempted{OK: true, Output: in.Result.Reason, Wall: in.Wall})
+		for _, y := range m.runs {
+			if y == x || m.serves(x, y) {
+				m.report(y, Attempted{OK: true, Output: in.Result.Reason, Wall: in.Wall})
+			}
+		}
 	case x.op == "reboot" && x.id != "" && in.Result.Status == agent.Done && now-x.began < grace && m.inquire(now, x):
 		x.wait = 0 // an agent that does not know how to says so soon
 	case !m.again(now, x, in.Result):
 		m.report(x, Attempted{Output: explain(in.Result), Wall: in.Wall})
 	}
+}
+
+// serves tells whether the success of a run is also that of one that waits behind it, for a request
+// that was not merged because a member joined. That holds for a remote node, which nobody connects
+// while it is to be fenced; a member may have come back by itself meanwhile.
+func (m *Machine) serves(x, next *run) bool {
+	return next.stage == queued && next.presses(x.target, x.step) && m.nodeID(x.target) == 0
 }
 
 // explain is a failure in words.
