@@ -64,8 +64,8 @@ func (c *closedGroup) Step(now time.Duration, in ring.Input) []ring.Effect {
 		return c.feed(now, group.Submit{Payload: in.Payload})
 	case ring.Leave:
 		return c.feed(now, group.Leave{})
-	case ring.Configure, ring.Paused:
-		// Corosync has its own configuration, and notices a pause itself.
+	case ring.Configure, ring.Paused, ring.Isolated:
+		// Corosync has its own configuration, and watches itself and its links.
 	default:
 		panic(fmt.Sprintf("engine: %T has no meaning for a group", in))
 	}

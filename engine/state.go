@@ -13,6 +13,7 @@ import (
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/quorum"
+	"mainstay/ring"
 )
 
 // alarm is one that stands.
@@ -186,6 +187,7 @@ func (e *Engine) linkState(in LinkState) {
 	}
 	name := e.nameOf(in.Node)
 	e.event("link", fmt.Sprintf("link %d to %s is %s", in.Number, name, state), "node", name, "link", in.Number, "up", in.Up)
+	e.ringIn(ring.Isolated{Is: !slices.ContainsFunc(e.links.list, func(l Link) bool { return l.Up })})
 }
 
 // State is what displays show of a node; neither its slices nor what they point to

@@ -55,6 +55,8 @@ type (
 	Heard struct{ Node member.NodeID }
 	// Unreachable says that Node's host refuses packets or that it said goodbye.
 	Unreachable struct{ Node member.NodeID }
+	// Isolated says whether all links of this node are down, as when its cable is pulled.
+	Isolated struct{ Is bool }
 	// Paused says that this process did not run for a while (a stopped process, a
 	// paused machine). It must come before any packet that waited meanwhile. Missed:
 	// that was long enough for others to give this node up.
@@ -76,6 +78,7 @@ func (Submit) isInput()      {}
 func (Silence) isInput()     {}
 func (Heard) isInput()       {}
 func (Unreachable) isInput() {}
+func (Isolated) isInput()    {}
 func (Paused) isInput()      {}
 func (Configure) isInput()   {}
 func (Leave) isInput()       {}

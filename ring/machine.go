@@ -118,6 +118,8 @@ func (m *Machine) take(in Input) {
 		m.onHeard(in.Node)
 	case Unreachable:
 		m.onUnreachable(in.Node)
+	case Isolated:
+		m.onIsolated(in.Is)
 	case Paused:
 		m.onPaused(in)
 	case Configure:

@@ -20,6 +20,8 @@ type relay struct {
 	wait   time.Duration
 	tries  int
 
+	isolated bool // nothing that is sent can arrive
+
 	rtt time.Duration // smoothed time until evidence came; 0: not measured
 	dev time.Duration // its smoothed deviation
 }
@@ -85,12 +87,26 @@ func (m *Machine) relayAgain() {
 	m.set(timerRelay, r.wait)
 }
 
+// onIsolated keeps the time in which this node had no link from counting against its successor.
+func (m *Machine) onIsolated(is bool) {
+	if m.relay.isolated && !is {
+		m.relay.sentAt = m.now
+	}
+	m.relay.isolated = is
+}
+
+// overdue tells whether the token could have arrived for longer than a time, and was sent several times.
+func (m *Machine) overdue(long time.Duration) bool {
+	r := &m.relay
+	return !r.isolated && r.tries >= 3 && m.now-r.sentAt >= long
+}
+
 // onProbation tells whether the token is for a node that spoilt a view not long
 // ago and now holds up the forming of one: it gets less patience than others.
 func (m *Machine) onProbation(r *relay) bool {
 	p := m.peer(r.to)
 	forming := m.state != Operational || (p != nil && p.since+2*m.cfg.Token > m.now)
-	return p != nil && p.strikes > 0 && forming && r.tries >= 3 && m.now-r.sentAt > max(m.cfg.Token/5, 4*r.rtt)
+	return p != nil && p.strikes > 0 && forming && m.overdue(max(m.cfg.Token/5, 4*r.rtt))
 }
 
 // blame returns the node that did not take the token although it was sent
@@ -99,7 +115,7 @@ func (m *Machine) onProbation(r *relay) bool {
 // before it rested.
 func (m *Machine) blame() member.NodeID {
 	r := &m.relay
-	if r.to == 0 || r.tries < 3 || m.now-r.sentAt < m.cfg.Token*8/10 {
+	if r.to == 0 || !m.overdue(m.cfg.Token*8/10) {
 		return 0
 	}
 	seats := m.forming.seats
