@@ -1,10 +1,12 @@
 package sim
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -83,8 +85,20 @@ func (d *disk) cut(w *World, power bool) {
 	if name := cmp.Or(d.victim, d.last); power && d.tear && len(d.files[name]) > 0 {
 		w.tell("scenario: the disk damages %s", name)
 		w.struck.add(DiskTorn, 1)
+		w.noteOnlyCopies(d, name)
 		d.files[name] = slices.Clone(d.files[name][:w.rng.IntN(len(d.files[name]))])
 		d.tear = false
+	}
+}
+
+// noteOnlyCopies remembers the operator's changes that a file which is about to be damaged has, and no
+// other disk. No cluster can keep what a node took alone if that node's disk then destroys it.
+func (w *World) noteOnlyCopies(d *disk, name string) {
+	for _, id := range regexp.MustCompile(`id="op-\d+"`).FindAll(d.files[name], -1) {
+		elsewhere := func(m *Machine) bool { return &m.disk != d && bytes.Contains(m.disk.files[name], id) }
+		if name == engine.CIBFile && !slices.ContainsFunc(w.Machines, elsewhere) {
+			w.destroyed = append(w.destroyed, string(id))
+		}
 	}
 }
 

@@ -21,6 +21,7 @@ type Profile struct {
 	Upgrade bool // all nodes begin with the oldest message version, and are upgraded one after the other
 	Mid     bool // daemons and machines also die in the middle of a step
 	Rolling bool // nodes join and are taken out, all are restarted in turn, rules on attributes come into force
+	Moving  bool // every primitive on its own migrates live
 	// Kinds, Ops and Wishes are all that is drawn of faults, of operations that go
 	// wrong, and of wishes; nil: any.
 	Kinds  []Kind
@@ -262,7 +263,7 @@ func (d *drawer) item(kind, id string) string {
 				`<op id="%[1]s-m2" name="monitor" interval="6s" role="Unpromoted" timeout="10s"/></operations></primitive></clone>`, id+"-c")
 	}
 	d.singles = append(d.singles, id)
-	if d.rng.IntN(4) == 0 {
+	if d.rng.IntN(4) == 0 || d.profile.Moving {
 		d.alive = id
 		return one(id, migrates)
 	}

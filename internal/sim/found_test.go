@@ -11,6 +11,7 @@ func TestSimFound(t *testing.T) {
 	drawn := func(*Profile) {}
 	guests := func(p *Profile) { p.Guests, p.Remotes, p.Names = true, false, false }
 	remotes := func(p *Profile) { p.Guests, p.Remotes, p.Names = false, true, false }
+	moving := func(p *Profile) { p.Moving = true }
 	for _, x := range []struct {
 		seed, like uint64
 		with       func(*Profile)
@@ -171,6 +172,22 @@ func TestSimFound(t *testing.T) {
 			[]int{1, 3, 4, 10, 11}, "link2 link1 g1-0 p2 o-p2-p0 c-p2-p0 o-p2-g1 +stonith-enabled +dc-deadtime +no-quorum-policy +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 		{613004623, 613000118, drawn, "a service was on its way to a remote node whose connection was lost, and started again at its source",
 			[]int{1, 2, 3, 4, 5, 6, 17, 18, 19, 29}, "g0-1 u1-c g2-1 l-u1 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
+		{700019441, 700019441, drawn, "the checker missed a change whose only copy the disk had destroyed",
+			[]int{6, 10, 14, 15, 16, 18, 19, 20}, "link1 u0-c c1-c c2-c p4-c p6-c g7-0 g7-1 u8-c c9-c l-c1 o-p3-c1 l-p5 l-g7 +stonith-enabled +dc-deadtime +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold"},
+		{750001799, 17250041378, moving, "a connection counted as made by the target of its migration, which was never told to, and nothing could be stopped behind it",
+			[]int{1, 6, 12, 19, 20}, "link1 u0-c g1-0 g1-2 g2-0 o-u3-g1 +stonith-enabled +dc-deadtime +no-quorum-policy +placement-strategy rd-resource-stickiness rd-migration-threshold"},
+		{750011935, 17250274506, drawn, "a member left while it was taking over a connection whose source had stopped, and was fenced",
+			[]int{13, 14, 16, 24}, "n6 link1 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
+		{750019071, 17250438634, moving, "the same, while the remote node was cut off",
+			[]int{1, 2, 3, 4, 5, 6, 7, 8, 13, 14, 15, 16}, "+stonith-enabled +dc-deadtime rd-migration-threshold"},
+		{750012997, 17250298937, moving, "a frozen partition started a service that it had sent to a lost member",
+			[]int{4, 5, 6, 7, 8, 9, 14}, "c2-c u4-c o-c2-p0 o-u5-c2 o-u5-c3 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
+		{750024988, 17250574730, moving, "a member whose cable was pulled blamed its successor for not taking the token",
+			[]int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17}, "+stonith-enabled +dc-deadtime rd-migration-threshold"},
+		{750025325, 17250582475, moving, "a service had migrated to a remote node and was stopped at its source, and nobody stopped it at the target",
+			[]int{18, 19, 20, 23}, "link1 p4 p5 o-p5-p0 c-p6-p0 o-p6-u2 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
+		{750026190, 17250602371, moving, "a member joined while a remote node was being fenced, and it was fenced twice",
+			[]int{4, 5, 6, 8}, "n2 n1 link1 c0-c c1-c c2-c c3-c u4-c u5-c far1 l-c1 l-u4 o-u5-c3 +stonith-enabled +dc-deadtime +no-quorum-policy +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

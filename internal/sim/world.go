@@ -24,21 +24,22 @@ type World struct {
 	outposts     []*outpost // remote nodes, then guests in the order in which they first ran
 	outpostNamed map[string]*outpost
 
-	log     bool // the story has all that daemons log
-	rng     *rand.Rand
-	events  events
-	rank    uint64
-	story   []string // what happened, for people
-	broken  []Breach
-	goOn    bool // a broken law does not end the run
-	laws    laws
-	handled int
-	struck  Struck
-	later   []func()      // what is to be looked at when the event at hand is over
-	skipped time.Duration // that wall clocks are ahead of Now, because quiet time was left out
-	nets    map[socket]*Machine
-	changes []Change
-	unseen  map[string]unseenStop // service → its last stop, if nobody could know of it
+	log       bool // the story has all that daemons log
+	rng       *rand.Rand
+	events    events
+	rank      uint64
+	story     []string // what happened, for people
+	broken    []Breach
+	goOn      bool // a broken law does not end the run
+	laws      laws
+	handled   int
+	struck    Struck
+	destroyed []string      // see noteOnlyCopies
+	later     []func()      // what is to be looked at when the event at hand is over
+	skipped   time.Duration // that wall clocks are ahead of Now, because quiet time was left out
+	nets      map[socket]*Machine
+	changes   []Change
+	unseen    map[string]unseenStop // service → its last stop, if nobody could know of it
 	// members are whom a machine's daemon has in its view.
 	members func(*Machine) []*Machine
 	fencing []Fencing
