@@ -299,3 +299,51 @@ Migrate vm (ann -> r1)
   vm_start_0 (milestone) <- vm_stop_0 ann, vm_migrate_from_0 r1
   vm_stop_0 ann <- vm_migrate_from_0 r1
   r1_start_0 ann
+
+# It also runs there when its source has stopped it meanwhile.
+plan
+option fencing-enabled false
+nodes ann bob
+rsc vm allow-migrate=true target-role=Stopped
+ran vm ann migrate_to 0 migrate_source=ann migrate_target=bob transition-key=2:5:0:u
+ran vm ann stop 0 transition-key=2:6:0:u
+ran vm bob monitor 7 transition-key=1:3:7:u
+ran vm bob migrate_from 193 op-status=-1 call-id=-1 migrate_source=ann migrate_target=bob transition-key=3:5:0:u
+----
+Stop vm (bob) due to node availability
+  vm_stop_0 bob
+
+# A stop at the source does not end a resource that was sent to a remote node.
+plan
+option fencing-enabled false
+nodes ann bob
+guest r1
+rsc vm allow-migrate=true
+rsc r1 ocf:pacemaker:remote
+location l vm bob INFINITY
+ran r1 ann start 0
+ran r1 bob monitor 7
+ran vm bob monitor 7 transition-key=1:3:7:u
+ran vm r1 monitor 7 transition-key=2:3:7:u
+ran vm ann migrate_to 0 migrate_source=ann migrate_target=r1 transition-key=2:5:0:u
+ran vm ann stop 0 transition-key=2:6:0:u
+----
+Move vm (r1 -> bob)
+  vm_start_0 bob <- vm_stop_0 r1
+  vm_stop_0 r1
+
+# A frozen partition does not start again what it has sent to a member that it cannot fence.
+plan
+option no-quorum-policy freeze
+nodes ann bob
+unclean bob
+noquorum
+rsc power stonith:fence_lab
+rsc vm allow-migrate=true
+ran power ann start 0
+ran vm bob monitor 7 transition-key=1:3:7:u
+ran vm ann start 0 transition-key=3:4:0:u
+ran vm ann migrate_to 0 migrate_source=ann migrate_target=bob transition-key=2:5:0:u
+----
+Stop vm (ann)
+  vm_stop_0 ann
