@@ -303,10 +303,7 @@ func (e *Engine) changed(x replica.Changed) {
 // inSync begins the work of a synced view.
 func (e *Engine) inSync(x replica.InSync) {
 	e.dirty = true
-	if len(x.Ran) > 0 {
-		e.lrmIn(lrm.Ran{Rscs: x.Ran})
-		e.abandoned(x.Ran)
-	}
+	e.inherit(x.Before)
 	unsettled := slices.DeleteFunc(slices.Clone(x.View.Members), func(m member.NodeID) bool { return x.Heads[m].Settled })
 	for _, r := range e.held {
 		e.fenceIn(r)

@@ -3,7 +3,6 @@ package engine
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"mainstay/alert"
 	"mainstay/cib"
@@ -46,21 +45,6 @@ func (e *Engine) remember(x Event) {
 }
 
 func (e *Engine) alert(x alert.Event) { e.remember(Event{At: e.now, Alert: &x}) }
-
-// abandoned warns of what the daemon before had running and the configuration no longer has.
-// No probe finds it, and the parameters that its stop needs are gone.
-func (e *Engine) abandoned(ran []string) {
-	resources := e.replica.Root().Path("configuration", "resources")
-	for _, id := range ran {
-		removed := resources.Walk(func(r *cib.Elem) bool { // instances and the parts of a bundle are named after it
-			return r.ID() != id && !strings.HasPrefix(id, r.ID()+":") && (r.Name() != "bundle" || !strings.HasPrefix(id, r.ID()+"-"))
-		})
-		if removed && !e.connected[id] {
-			e.eventAt(Warning, "abandoned", id+" was removed from the configuration, and still ran when the daemon restarted: "+
-				"stop it by hand, or configure it again", "resource", id)
-		}
-	}
-}
 
 // viewed tells of a new view. Nodes that left in order are told apart from lost ones. A
 // node that only just started has nothing to tell alert agents: it finds its peers,

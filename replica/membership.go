@@ -21,7 +21,7 @@ func (r *Replica) membership(root *cib.Elem) (*cib.Elem, bool) {
 	for _, m := range r.view.Members {
 		h := r.heads[m]
 		if m == r.cfg.Self {
-			r.ran = ran(root, m, h)
+			r.before = before(root, m, h)
 		}
 		root = nodeState(root, m.String(), func(ns *cib.Elem) *cib.Elem { return r.present(ns, m, h) })
 	}
@@ -124,18 +124,13 @@ func (r *Replica) graft(ns *cib.Elem, name, xml string) *cib.Elem {
 	return change(ns, name, "", func(*cib.Elem) *cib.Elem { return kid })
 }
 
-// ran lists what the history says that a node runs whose daemon was started again.
-func ran(root *cib.Elem, id member.NodeID, h *Head) []string {
-	if !h.Fresh || !h.SameBoot {
+// before is the history that the CIB has of a node whose daemon was started again. The first
+// view of that daemon may have been one without the members who know it.
+func before(root *cib.Elem, id member.NodeID, h *Head) *cib.Elem {
+	if h.Settled || !h.SameBoot {
 		return nil
 	}
-	var out []string
-	for rsc := range root.Child("status").ChildID("node_state", id.String()).Path("lrm", "lrm_resources").Named("lrm_resource") {
-		if Holds(rsc) {
-			out = append(out, rsc.ID())
-		}
-	}
-	return out
+	return root.Child("status").ChildID("node_state", id.String()).Path("lrm", "lrm_resources")
 }
 
 func absent(ns *cib.Elem) *cib.Elem {
@@ -199,7 +194,7 @@ func (r *Replica) configured(root *cib.Elem) (*cib.Elem, bool) {
 	if conf == nil {
 		conf = cib.New("configuration")
 	}
-	before := conf
+	was := conf
 	conf = change(conf, "nodes", "", func(nodes *cib.Elem) *cib.Elem {
 		for _, m := range r.view.Members {
 			name := r.heads[m].Name
@@ -219,11 +214,11 @@ func (r *Replica) configured(root *cib.Elem) (*cib.Elem, bool) {
 		}
 		return cc
 	})
-	if conf != before {
+	if conf != was {
 		root = change(root, "configuration", "", func(*cib.Elem) *cib.Elem { return conf })
 	}
 	root = r.atHome(root)
-	return root, root.Child("configuration") != before
+	return root, root.Child("configuration") != was
 }
 
 // release is the value of dc-version. It changes when every configured node is here and has

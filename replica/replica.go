@@ -85,7 +85,7 @@ type Replica struct {
 	persisted map[member.NodeID]uint64
 	durable   uint64                   // changes that Durable was said of
 	sick      map[member.NodeID]string // members whose disk takes nothing, and why
-	ran       []string                 // what this node had running when its daemon was started again
+	before    *cib.Elem                // see InSync.Before
 	waiting   []wait
 	nextSeq   uint64
 	// told is this node's operations as its last Head had them.
@@ -236,9 +236,9 @@ type (
 		View        member.View
 		Coordinator member.NodeID
 		Heads       map[member.NodeID]*Head
-		// Ran is what this node had running when its daemon was started again. Nobody
-		// has looked yet whether it still runs.
-		Ran []string
+		// Before is the <lrm_resources> that the members had of this node, if its daemon was
+		// started again and has had no quorum since; else nil.
+		Before *cib.Elem
 	}
 	// Answered ends a Submit of this node.
 	Answered struct {

@@ -225,7 +225,7 @@ func (r *Replica) agree(out []Effect, replaced bool) []Effect {
 	}
 	out = append(out,
 		Changed{Old: old, New: root, Config: config || replaced},
-		InSync{View: r.view, Coordinator: r.coordinator, Heads: r.heads, Ran: r.ran})
+		InSync{View: r.view, Coordinator: r.coordinator, Heads: r.heads, Before: r.before})
 	out = r.claim(out)
 	if r.dirty || r.writing && !r.light {
 		r.dirty = true

@@ -188,6 +188,8 @@ func TestSimFound(t *testing.T) {
 			[]int{18, 19, 20, 23}, "link1 p4 p5 o-p5-p0 c-p6-p0 o-p6-u2 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
 		{750026190, 17250602371, moving, "a member joined while a remote node was being fenced, and it was fenced twice",
 			[]int{4, 5, 6, 8}, "n2 n1 link1 c0-c c1-c c2-c c3-c u4-c u5-c far1 l-c1 l-u4 o-u5-c3 +stonith-enabled +dc-deadtime +no-quorum-policy +placement-strategy rd-resource-stickiness rd-migration-threshold"},
+		{710005623, 710005623, drawn, "a service was removed after a start of which nobody had heard, its daemon restarted, and nobody was warned",
+			[]int{2, 3, 12, 21}, "n5 n3 link1 p0-c p1-c p2-c p3-c p4-c p5-c l-p3 +stonith-enabled +dc-deadtime +priority-fencing-delay +start-failure-is-fatal +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

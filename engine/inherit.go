@@ -1,0 +1,45 @@
+package engine
+
+import (
+	"strings"
+
+	"mainstay/cib"
+	"mainstay/lrm"
+	"mainstay/replica"
+)
+
+// inherit takes what the members knew of this node under the daemon before, as far as this one has
+// not looked for itself. It warns of resources that the configuration no longer has: no probe finds
+// them, and the parameters that their stop needs are gone. Even one that was last seen stopped may
+// have been started by an order whose result nobody heard.
+func (e *Engine) inherit(before *cib.Elem) {
+	if before == nil {
+		return
+	}
+	own := e.lrm.History().Child("lrm_resources")
+	var ran []string
+	for history := range before.Named("lrm_resource") {
+		id, did := history.ID(), "may have run"
+		if own.ChildID("lrm_resource", id) != nil {
+			continue
+		}
+		if replica.Holds(history) {
+			ran, did = append(ran, id), "still ran"
+		}
+		if e.removed(id) && !e.connected[id] && history.Get("class") != "stonith" {
+			e.eventAt(Warning, "abandoned", id+" was removed from the configuration, and "+did+" when the daemon restarted: "+
+				"stop it by hand, or configure it again", "resource", id)
+		}
+	}
+	if len(ran) > 0 {
+		e.lrmIn(lrm.Ran{Rscs: ran})
+	}
+}
+
+// removed tells whether the configuration has no resource for a history. Instances and the parts of
+// a bundle are named after theirs.
+func (e *Engine) removed(id string) bool {
+	return e.replica.Root().Path("configuration", "resources").Walk(func(r *cib.Elem) bool {
+		return r.ID() != id && !strings.HasPrefix(id, r.ID()+":") && (r.Name() != "bundle" || !strings.HasPrefix(id, r.ID()+"-"))
+	})
+}
