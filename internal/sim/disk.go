@@ -11,8 +11,10 @@ import (
 	"strings"
 	"time"
 
+	"mainstay/cib"
 	"mainstay/engine"
 	"mainstay/internal/host"
+	"mainstay/replica"
 )
 
 // disk is what a machine keeps without power.
@@ -85,21 +87,44 @@ func (d *disk) cut(w *World, power bool) {
 	if name := cmp.Or(d.victim, d.last); power && d.tear && len(d.files[name]) > 0 {
 		w.tell("scenario: the disk damages %s", name)
 		w.struck.add(DiskTorn, 1)
-		w.noteOnlyCopies(d, name)
+		if name == engine.CIBFile {
+			w.noteOnlyCopy(d)
+		}
 		d.files[name] = slices.Clone(d.files[name][:w.rng.IntN(len(d.files[name]))])
 		d.tear = false
 	}
 }
 
-// noteOnlyCopies remembers the operator's changes that a file which is about to be damaged has, and no
-// other disk. No cluster can keep what a node took alone if that node's disk then destroys it.
-func (w *World) noteOnlyCopies(d *disk, name string) {
-	for _, id := range regexp.MustCompile(`id="op-\d+"`).FindAll(d.files[name], -1) {
-		elsewhere := func(m *Machine) bool { return &m.disk != d && bytes.Contains(m.disk.files[name], id) }
-		if name == engine.CIBFile && !slices.ContainsFunc(w.Machines, elsewhere) {
+// noteOnlyCopy remembers what is lost with a configuration that is about to be damaged, if no other
+// disk has one as new. No cluster can keep what a node took alone once that node's disk destroys it.
+func (w *World) noteOnlyCopy(d *disk) {
+	file := d.files[engine.CIBFile]
+	var others []byte
+	for _, m := range w.Machines {
+		if &m.disk == d {
+			continue
+		}
+		theirs := m.disk.files[engine.CIBFile]
+		if savedVersion(theirs) >= savedVersion(file) {
+			return
+		}
+		others = append(others, theirs...)
+	}
+	w.setBack = true
+	for _, id := range regexp.MustCompile(`id="op-\d+"`).FindAll(file, -1) {
+		if !bytes.Contains(others, id) {
 			w.destroyed = append(w.destroyed, string(id))
 		}
 	}
+}
+
+// savedVersion is that of a configuration on a disk, 0 if there is none that can be read.
+func savedVersion(file []byte) int {
+	root, err := replica.DecodeFile(file)
+	if err != nil {
+		return 0
+	}
+	return ticket(cib.VersionOf(root))
 }
 
 // Read implements host.Disk.

@@ -190,6 +190,8 @@ func TestSimFound(t *testing.T) {
 			[]int{4, 5, 6, 8}, "n2 n1 link1 c0-c c1-c c2-c c3-c u4-c u5-c far1 l-c1 l-u4 o-u5-c3 +stonith-enabled +dc-deadtime +no-quorum-policy +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 		{710005623, 710005623, drawn, "a service was removed after a start of which nobody had heard, its daemon restarted, and nobody was warned",
 			[]int{2, 3, 12, 21}, "n5 n3 link1 p0-c p1-c p2-c p3-c p4-c p5-c l-p3 +stonith-enabled +dc-deadtime +priority-fencing-delay +start-failure-is-fatal +placement-strategy rd-resource-stickiness rd-migration-threshold"},
+		{713024100, 713024100, drawn, "the checker expected versions to go on after a disk had destroyed the only copy of the newest",
+			[]int{1, 3, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18}, "p2-c l-p2 +stonith-enabled +dc-deadtime +priority-fencing-delay watchdog rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

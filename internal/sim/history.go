@@ -88,8 +88,11 @@ func (c *Cluster) unwitnessed(s *engine.State) bool {
 
 // rivals tells whether clients may have been answered by more than one part of the
 // cluster, of which only one goes on: two halves with quorum, or a part without it, as
-// older members do. (Where both parts were asked for the same, nothing is lost.)
-func (c *Cluster) rivals() bool { return c.operator.apart || c.opts.Features != 0 && c.lostAny() }
+// older members do, or a node whose disk then destroyed the only copy. (Where both parts
+// were asked for the same, nothing is lost.)
+func (c *Cluster) rivals() bool {
+	return c.operator.apart || c.setBack || c.opts.Features != 0 && c.lostAny()
+}
 
 // lostAny tells whether a merge had a configuration give way to another.
 func (c *Cluster) lostAny() bool {

@@ -34,7 +34,8 @@ type World struct {
 	laws      laws
 	handled   int
 	struck    Struck
-	destroyed []string      // see noteOnlyCopies
+	setBack   bool          // a disk destroyed the only copy of the newest configuration
+	destroyed []string      // the changes of the operator that went with it
 	later     []func()      // what is to be looked at when the event at hand is over
 	skipped   time.Duration // that wall clocks are ahead of Now, because quiet time was left out
 	nets      map[socket]*Machine

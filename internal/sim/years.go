@@ -322,7 +322,7 @@ func (l *life) unordered() []string {
 		}
 	}
 	ok := many || l.linear()
-	l.operator.log, l.operator.apart = nil, false
+	l.operator.log, l.operator.apart, l.setBack = nil, false, false
 	if !ok {
 		return []string{"changes of the configuration did not happen one after the other"}
 	}
