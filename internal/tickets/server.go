@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/google/renameio/v2"
@@ -49,6 +50,7 @@ type Server struct {
 	conns    map[uint64]chan ticket.Answer // of the loop's goroutine
 	lastConn uint64
 	lines    map[string]chan func() // what is to be done about a ticket, in order
+	writers  sync.WaitGroup         // work off the lines
 	foresees chan struct{}          // one at a time: it is work for the scheduler
 }
 
@@ -130,11 +132,12 @@ func (s *Server) Serve() {
 	}
 }
 
-// Close ends the member and waits until its port is free. A ticket that it had stays with
-// the cluster until the lease ends.
+// Close ends the member and waits until its port is free and it writes nothing more. A ticket
+// that it had stays with the cluster until the lease ends.
 func (s *Server) Close() {
 	s.end()
 	<-s.ended
+	s.writers.Wait()
 }
 
 // tellStatus writes down who serves, in the words of installed booth daemons.
@@ -197,7 +200,7 @@ func (s *Server) queue(name string, f func()) bool {
 	if line == nil {
 		line = make(chan func(), 64)
 		s.lines[name] = line
-		go func() {
+		s.writers.Go(func() {
 			for {
 				select {
 				case f := <-line:
@@ -206,7 +209,7 @@ func (s *Server) queue(name string, f func()) bool {
 					return
 				}
 			}
-		}()
+		})
 	}
 	select {
 	case line <- f:
