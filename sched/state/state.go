@@ -29,7 +29,7 @@ type Judge struct {
 	judging    []*History        // the list of those of one record
 	CheckLater []func()          // comparisons that need to know where things will be
 	arrivals   []func()          // judge migrations to remote nodes once it is known which are up
-	stranded   []func()          // judge those to remote nodes that are not, once all histories are read
+	stranded   []func()          // judge those to nodes that are lost, once all histories are read
 	stopLater  []*model.Resource // containers whose stop a failure inside of them requires
 }
 
