@@ -257,6 +257,12 @@ func OfTransient(root *cib.Elem, node *cib.Place) (Holder, bool) {
 	return Holder{owner: owner, tag: string(Params), setID: "status-" + node.Elem.ID()}, true
 }
 
+// Capacities is the utilization that stands beside the attributes of a holder.
+func (s Holder) Capacities() Holder {
+	s.tag, s.setID = string(Utilization), s.setID+"-utilization"
+	return s
+}
+
 // OfTickets is where the status section has attributes that belong to no ticket and no node, ok is
 // false if there is nothing about tickets.
 func OfTickets(root *cib.Elem) (Holder, bool) {

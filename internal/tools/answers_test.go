@@ -148,7 +148,7 @@ func answerShapes(t *testing.T) []string {
 func answerDocuments(t *testing.T) []string {
 	t.Helper()
 	var out []string
-	for _, name := range []string{"cib", "guests", "lost", "bans", "sets", "acl", "empty", "oldacl", "edges"} {
+	for _, name := range []string{"cib", "guests", "lost", "bans", "sets", "acl", "empty", "oldacl", "edges", "nested"} {
 		out = append(out, "peer/"+name+".xml")
 	}
 	if *answerDocs == "" {

@@ -80,6 +80,26 @@ func (o *attributeOptions) lastCommand(f *flags) {
 	o.remove = last == "delete" || last == "delete-attr"
 }
 
+// lastSection is where the attribute lives: -l, -t and -z all say that, and of several the last counts.
+func (o *attributeOptions) lastSection(f *flags) string {
+	section := o.lifetime // which scripts choose by themselves
+	f.Visit(func(g *pflag.Flag) {
+		switch g.Name {
+		case "lifetime", "type":
+			section = g.Value.String()
+		case "utilization":
+			section = "nodes"
+		}
+	})
+	switch {
+	case section == "reboot", section == "" && o.byPromotion:
+		return "status"
+	case section == "forever", section == "" && o.node != "":
+		return "nodes"
+	}
+	return cmp.Or(section, "crm_config")
+}
+
 // complete fills in what follows from other options.
 func (o *attributeOptions) complete(f *flags) face.Code {
 	if o.byPromotion {
@@ -91,25 +111,8 @@ func (o *attributeOptions) complete(f *flags) face.Code {
 			return o.out.end(o.complain(f.env, face.Usage, "-p/--promotion must be called from an OCF resource agent or with a resource ID specified"))
 		}
 		o.name = "master-" + rsc
-		if o.lifetime == "" {
-			o.lifetime = "reboot"
-		}
 	}
-	switch o.lifetime {
-	case "reboot":
-		o.section = "status"
-	case "forever":
-		o.section = "nodes"
-	case "":
-	default: // which is taken for the name of a section that there is not
-		o.section = o.lifetime
-	}
-	if o.section == "" {
-		o.section = "crm_config"
-		if o.node != "" || o.utilization {
-			o.section = "nodes"
-		}
-	}
+	o.section = o.lastSection(f)
 	if _, err := regexp.Compile(o.pattern); err != nil {
 		f.env.Errorf("  the pattern matches nothing: %v\n", err)
 		o.pattern = `[^\s\S]`
@@ -144,7 +147,7 @@ func runAttribute(ctx context.Context, env *face.Env, o attributeOptions) error 
 		if o.node, err = targetNode(ctx, env, o.node); err != nil {
 			return err
 		}
-		if o.section == "status" && env.CIBFile() == "" && (o.isSet || o.remove) {
+		if o.section == "status" && !o.utilization && env.CIBFile() == "" && (o.isSet || o.remove) {
 			if err := o.nameless(env); err != nil {
 				return err
 			}
@@ -302,18 +305,19 @@ func holderOf(root *cib.Elem, o attributeOptions) (intent.Holder, error) {
 	}
 	switch o.section {
 	case "nodes", "status":
-		if o.section == "status" {
-			h, ok := intent.OfTransient(root, p)
-			if !ok {
-				h = intent.OfNode(&cib.Place{Elem: cib.New("node")}, intent.Params).In("status-" + p.Elem.ID()) // holds nothing
-			}
-			return within(h, o), nil
-		}
 		kind := intent.Params
 		if o.utilization {
 			kind = intent.Utilization
 		}
 		h = intent.OfNode(p, kind)
+		if o.section == "status" {
+			var ok bool
+			if h, ok = intent.OfTransient(root, p); !ok {
+				h = intent.OfNode(&cib.Place{Elem: cib.New("node")}, intent.Params).In("status-" + p.Elem.ID()) // holds nothing
+			} else if o.utilization {
+				h = h.Capacities()
+			}
+		}
 	case "tickets":
 		var ok bool
 		if h, ok = intent.OfTickets(root); !ok {

@@ -157,7 +157,7 @@ func (o *cibOptions) run(ctx context.Context, f *flags) error {
 		}
 	}
 	needless := o.action == "query" || o.action == "bump" || o.forced && (o.action == "erase" || o.action == "upgrade")
-	if needless && (o.file != "" || o.pipe) { // input that cannot be read is an error all the same
+	if needless && (o.file != "" || o.pipe || o.text != "") { // input that cannot be read is an error all the same
 		if _, err := o.input(env, f); err != nil {
 			return err
 		}

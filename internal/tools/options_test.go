@@ -45,7 +45,9 @@ const forAllTools = `
 | a tag that names a resource which is not there, or deleting one that a tag names | taken | refused, 78 | constraints on the tag would be ignored from then on |
 | cibadmin -C with an id that a nested element has | changes that element | refused, 78 | --create does not overwrite |
 | a user who may not read validate-with | is warned that validation is off | is not | it is on |
-| crm_resource -z -p on a bundle | changes its primitive, then fails with 78 | 78, and nothing is changed | a command that fails changes nothing |
+| crm_resource -z -p on a bundle or group | changes its primitives, then fails with 78 | 78, and nothing is changed | a command that fails changes nothing |
+| crm_resource -m -d on a group whose members have the attribute | deletes the first that it finds | deletes all | -m -p sets all |
+| iso8601 -p from a time with an offset to one in UTC | the offset is lost | it counts | |
 | a clone's "Stopped" list with symmetric-cluster=false | only the nodes on which its agent is missing, if there are any | every node on which it was probed | the list does not shrink by a failure |
 | guest nodes after crm_simulate -u -S | shown as cluster nodes that are offline | shown as guests | they are guests, as without -u |
 | cibadmin -C with an element that its section cannot hold; -P with a patch for a later version | 70; 1 | 78; 103, each with what is wrong | the codes of other invalid and stale changes |

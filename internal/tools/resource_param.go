@@ -23,8 +23,8 @@ func (o *resourceOptions) kind() intent.Kind {
 	return intent.Params
 }
 
-// getParameter prints a value: the resource's own, or for meta attributes also that
-// of a collection around it or a default.
+// getParameter prints a value: the resource's own, that of a collection around it, or for meta
+// attributes a default.
 func (o *resourceOptions) getParameter(w *world, p *cib.Place) error {
 	value, ok := lookUp(w, p, o.kind(), o.arg)
 	if !ok && o.meta && p.Elem.Name() != "clone" && intent.Outermost(p).Elem.Name() == "clone" {
@@ -59,9 +59,9 @@ func lookUp(w *world, p *cib.Place, kind intent.Kind, name string) (string, bool
 				return v, true
 			}
 		}
-		if kind != intent.Meta {
-			return "", false
-		}
+	}
+	if kind != intent.Meta {
+		return "", false
 	}
 	pair, ok := intent.GetOption(root, intent.RscDefaults, name)
 	return pair.Value, ok
@@ -94,41 +94,26 @@ func (o *resourceOptions) changeParameter(ctx context.Context, w *world, p *cib.
 	if o.command == "delete-parameter" {
 		verb = "delete"
 	}
+	if !o.force && o.pairID == "" {
+		o.tellSeveral(intent.Outermost(p))
+	}
 	if o.kind() == intent.Params && verb == "update" && !o.force {
-		if err := o.notMeta(p); err != nil {
+		if err := o.notMeta(intent.Outermost(p)); err != nil {
 			return err
 		}
 	}
-	_, own := intent.OfResource(p, o.kind()).Get(o.arg)
-	if up := intent.Parent(p); (o.meta || o.utilization && verb == "update") && !o.force && !own && up != nil && up.Elem.Name() != "group" {
-		parent, bundled := up.Elem.ID(), up.Elem.Name() == "bundle"
-		if bundled { // where the parent is what the bundle makes of it, and not configured
-			parent += bundleClone(up.Elem)
-		}
-		o.tell("Performing %s of '%s' on '%s', the parent of '%s'\n", verb, o.arg, parent, o.rsc)
-		if bundled && verb == "delete" { // there is nothing
-			return nil
-		} else if bundled {
-			return fail(face.NoSuch)
-		}
-		p = up
-	}
-	if k := o.childWith(p); k != nil && !o.force {
-		o.tell("A value for '%s' already exists in child '%s', performing %s on that instead of '%s'\n", o.arg, k.Elem.ID(), verb, p.Elem.ID())
-		p = k
-	}
-	places := []*cib.Place{p}
+	named := []*cib.Place{p}
 	if o.recursive && o.meta && verb == "update" {
-		places = o.dependants(w, places)
+		named = o.dependants(w, named)
 	}
-	if o.meta && verb == "update" { // members that say otherwise are told, too
-		var all []*cib.Place
-		for _, at := range places {
-			all = append(append(all, o.saying(at)...), at)
+	var places []*cib.Place
+	for _, at := range named {
+		more, err := o.meant(at, verb)
+		if err != nil {
+			return err
 		}
-		places = all
+		places = append(places, more...)
 	}
-	o.tellSeveralAround(p, verb == "update")
 	var edits []cib.Edit
 	var done []func()
 	for _, at := range places {
@@ -145,6 +130,36 @@ func (o *resourceOptions) changeParameter(ctx context.Context, w *world, p *cib.
 		told()
 	}
 	return nil
+}
+
+// redirects tells whether a change may go to other resources than the one that is named.
+func (o *resourceOptions) redirects() bool {
+	return !o.force && (o.meta || o.utilization && o.command == "set-parameter")
+}
+
+// meant lists the resources whose attribute is to be changed, if that of p is asked for: the clone
+// around it, or what is inside of it and would override the change.
+func (o *resourceOptions) meant(p *cib.Place, verb string) ([]*cib.Place, error) {
+	up, inside := intent.Parent(p), o.saying(p)
+	_, own := intent.OfResource(p, o.kind()).Get(o.arg)
+	switch {
+	case !o.redirects():
+	case up != nil && up.Elem.Name() == "bundle" && !own: // whose clone is not configured, and so has no attributes
+		o.tell("Performing %s of '%s' on '%s', the parent of '%s'\n", verb, o.arg, up.Elem.ID()+bundleClone(up.Elem), o.rsc)
+		if verb == "delete" {
+			return nil, nil
+		}
+		return nil, fail(face.NoSuch)
+	case up != nil && up.Elem.Name() == "clone" && !own:
+		o.tell("Performing %s of '%s' on '%s', the parent of '%s'\n", verb, o.arg, up.Elem.ID(), o.rsc)
+		return []*cib.Place{up}, nil
+	case p.Elem.Name() == "clone" && len(inside) > 0 && inside[0].Elem.Name() == "primitive":
+		o.tell("A value for '%s' already exists in child '%s', performing %s on that instead of '%s'\n", o.arg, inside[0].Elem.ID(), verb, p.Elem.ID())
+		return inside, nil
+	case p.Elem.Name() == "group" && up == nil:
+		return append(inside, p), nil
+	}
+	return []*cib.Place{p}, nil
 }
 
 // bundleClone ends the name of the clone that a bundle makes of its primitive.
@@ -172,85 +187,52 @@ func (o *resourceOptions) invalid(err error) error {
 	return fail(face.BadConfig)
 }
 
-// notMeta refuses a parameter that is called like a meta attribute of the resource or of what it is in:
-// most likely that was meant.
-func (o *resourceOptions) notMeta(p *cib.Place) error {
-	if outer := intent.Outermost(p).Elem; outer != p.Elem && outer.Name() != "group" { // the peer does not look into clones
+// notMeta refuses a parameter that is called like a meta attribute of the outermost resource: most
+// likely that was meant.
+func (o *resourceOptions) notMeta(outer *cib.Place) error {
+	all := o.pairs(intent.OfResource(outer, intent.Meta))
+	if len(all) > 1 {
+		o.listMatches(all)
+	}
+	if len(all) != 1 {
 		return nil
 	}
-	for at := p; at != nil; at = intent.Parent(at) {
-		if there, ok := intent.OfResource(at, intent.Meta).Only(o.arg); ok {
-			o.warnf("WARNING: There is already a meta attribute for '%s' called '%s' (id=%s)\n         Delete '%s' first or use the force option to override\n",
-				at.Elem.ID(), o.arg, there.ID, there.ID)
-			return fail(face.Multiple)
-		}
-	}
-	return nil
+	o.warnf("WARNING: There is already a meta attribute for '%s' called '%s' (id=%s)\n         Delete '%s' first or use the force option to override\n",
+		outer.Elem.ID(), o.arg, all[0].ID, all[0].ID)
+	return fail(face.Multiple)
 }
 
-// childWith is what is inside of a clone and has what is to be changed, which the clone itself has
-// not; utilization no collection has.
-func (o *resourceOptions) childWith(p *cib.Place) *cib.Place {
-	_, own := intent.OfResource(p, intent.Meta).Get(o.arg)
-	if name := p.Elem.Name(); name != "clone" && (name != "group" || !o.utilization) || !o.utilization && (!o.meta || own) {
-		return nil
+// pairs are those of a holder that the command line names.
+func (o *resourceOptions) pairs(h intent.Holder) []intent.Pair {
+	if o.setName != "" {
+		h = h.In(o.setName)
 	}
-	for i, e := range p.Elem.Kids() {
-		if !intent.IsResource(e) {
-			continue
-		}
-		k := p.Kid(i)
-		if _, ok := intent.OfResource(k, o.kind()).Get(o.arg); ok {
-			return k
-		}
-		if deeper := o.childWith(k); deeper != nil {
-			return deeper
-		}
-	}
-	return nil
+	return slices.DeleteFunc(h.All(), func(x intent.Pair) bool {
+		return x.Name != o.arg || o.pairID != "" && x.ID != o.pairID
+	})
 }
 
-// saying lists what is inside of a collection and has the meta attribute that is to be changed.
+// saying lists the children of a collection that have the attribute which is to be changed.
 func (o *resourceOptions) saying(p *cib.Place) []*cib.Place {
 	var out []*cib.Place
 	for i, e := range p.Elem.Kids() {
 		if !intent.IsResource(e) {
 			continue
 		}
-		k := p.Kid(i)
-		out = append(out, o.saying(k)...)
-		if _, ok := intent.OfResource(k, intent.Meta).Get(o.arg); ok {
-			out = append(out, k)
+		if _, ok := intent.OfResource(p.Kid(i), o.kind()).Get(o.arg); ok {
+			out = append(out, p.Kid(i))
 		}
 	}
 	return out
 }
 
-// tellSeveralAround lists the values of the same name wherever the peer looks for them.
-func (o *resourceOptions) tellSeveralAround(p *cib.Place, update bool) {
-	outer, all := intent.Outermost(p), []intent.Kind{intent.Params, intent.Meta, intent.Utilization}
-	_, own := intent.OfResource(p, o.kind()).Get(o.arg)
-	switch {
-	case !update && !own && !o.force:
-		o.tellSeveral(outer, all...)
-	case o.meta, o.utilization && update:
-		o.tellSeveral(outer, o.kind())
-	case update: // among the meta attributes first, then in sets of all kinds
-		if !o.force {
-			o.tellSeveral(outer, intent.Meta)
-		}
-		o.tellSeveral(outer, all...)
-	}
-}
-
-// tellSeveral lists the values that what is to be changed has in several places of a collection.
-func (o *resourceOptions) tellSeveral(outer *cib.Place, kinds ...intent.Kind) {
+// tellSeveral lists the values that the name has in a collection, in sets of any kind, if there are
+// several: another one may be meant.
+func (o *resourceOptions) tellSeveral(outer *cib.Place) {
 	var all []intent.Pair
-	outer.Elem.Walk(func(set *cib.Elem) bool {
-		for nv := range set.Named("nvpair") {
-			if slices.Contains(kinds, intent.Kind(set.Name())) && nv.Get("name") == o.arg && (o.pairID == "" || nv.ID() == o.pairID) {
-				all = append(all, intent.Pair{ID: nv.ID(), Value: nv.Get("value")})
-			}
+	outer.Elem.Walk(func(e *cib.Elem) bool {
+		if e.Name() == "nvpair" && e.Get("name") == o.arg {
+			all = append(all, intent.Pair{ID: e.ID(), Value: e.Get("value")})
 		}
 		return true
 	})
@@ -262,21 +244,11 @@ func (o *resourceOptions) tellSeveral(outer *cib.Place, kinds ...intent.Kind) {
 // changeAt is what changes a parameter of one resource, and what is to be said then.
 func (o *resourceOptions) changeAt(p *cib.Place) (edits []cib.Edit, told func(), err error) {
 	h, id := intent.OfResource(p, o.kind()), p.Elem.ID()
-	if o.setName != "" {
-		h = h.In(o.setName)
-	}
-	all := slices.DeleteFunc(h.All(), func(x intent.Pair) bool {
-		return x.Name != o.arg || o.pairID != "" && x.ID != o.pairID
-	})
+	all := o.pairs(h)
 	if len(all) > 1 {
-		if !o.meta && o.command != "set-parameter" { // else they were listed
+		o.listMatches(all)
+		if o.redirects() { // where the peer has looked once more
 			o.listMatches(all)
-		}
-		if !o.force {
-			o.listMatches(all) // twice, as the peer; or thrice
-			if o.utilization && o.command == "set-parameter" || o.meta {
-				o.listMatches(all)
-			}
 		}
 		return nil, nil, fail(face.Multiple)
 	}

@@ -232,6 +232,10 @@ func (o *resourceOptions) forget(ctx context.Context, w *world) error {
 		}
 		rsc = p.Elem.ID()
 	}
+	away := func(n status.Node) bool { return n.Name == o.node && n.Kind != status.Member && !n.Online }
+	if o.command == "refresh" && rsc == "" && slices.ContainsFunc(w.c.Nodes, away) {
+		return refuse(face.NoSuch, "No cluster connection to Pacemaker Remote node %s detected", o.node)
+	}
 	nodes := w.forgetOn(o.node)
 	if o.env.CIBFile() != "" {
 		o.tellForgotten(rsc, nodes, "Dry run: skipping clean-up of %s on %s due to CIB_file\n", w)
@@ -260,9 +264,12 @@ func forgetBody(rsc, node, op, interval string) ops.Cleanup {
 
 // forgetOn lists the nodes whose history there is to forget.
 func (w *world) forgetOn(node string) []string {
+	if node != "" {
+		return []string{node}
+	}
 	var out []string
 	for _, n := range w.c.Nodes {
-		if n.Kind == status.Member && (node == "" || n.Name == node) && n.Online {
+		if n.Kind == status.Member && n.Online {
 			out = append(out, n.Name)
 		}
 	}
