@@ -157,7 +157,8 @@ func (o *cibOptions) run(ctx context.Context, f *flags) error {
 		}
 	}
 	needless := o.action == "query" || o.action == "bump" || o.forced && (o.action == "erase" || o.action == "upgrade")
-	if needless && (o.file != "" || o.pipe || o.text != "") { // input that cannot be read is an error all the same
+	noXML := o.text != "" && !strings.Contains(o.text, "<") // of broken XML the peer makes what it can
+	if needless && (o.file != "" || o.pipe || noXML) {      // input that cannot be read is an error all the same
 		if _, err := o.input(env, f); err != nil {
 			return err
 		}
