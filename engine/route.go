@@ -174,7 +174,7 @@ func (e *Engine) install(x ring.Install) {
 	e.controlIn(control.Unsynced{}) // before quorum is judged, which may let it plan
 	e.heldFencing()
 	e.loneVotes()
-	e.quorumIn(quorum.View{Ring: x.View.Ring, Members: x.View.Members, Goodbye: x.Goodbye})
+	e.quorumIn(quorum.View{Ring: x.View.Ring, Members: x.View.Members, Goodbye: x.Goodbye, Provisional: true})
 	e.stand()
 	e.measures.lose(e.now, x, e.nameOf)
 	e.viewed(x)
@@ -303,6 +303,7 @@ func (e *Engine) changed(x replica.Changed) {
 // inSync begins the work of a synced view.
 func (e *Engine) inSync(x replica.InSync) {
 	e.dirty = true
+	e.quorumIn(quorum.Agreed{})
 	e.inherit(x.Before)
 	unsettled := slices.DeleteFunc(slices.Clone(x.View.Members), func(m member.NodeID) bool { return x.Heads[m].Settled })
 	for _, r := range e.held {

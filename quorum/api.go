@@ -23,7 +23,13 @@ type (
 		Ring    member.RingID
 		Members []member.NodeID
 		Goodbye []member.NodeID
+		// Provisional says that waiting for all begins again with the next view, unless
+		// Agreed comes first.
+		Provisional bool
 	}
+	// Agreed says that this node has learned what the members of the view know. Only then may it
+	// go on without them: that is what it waited for.
+	Agreed struct{}
 	// Heard is what a member of the view told by Tell; this node's own is ignored.
 	Heard struct{ Peer Peer }
 	// SetExpected sets expected_votes at run time, on this node; Tell spreads it.
@@ -58,6 +64,7 @@ type (
 
 func (Tick) isInput()             {}
 func (View) isInput()             {}
+func (Agreed) isInput()           {}
 func (Heard) isInput()            {}
 func (SetExpected) isInput()      {}
 func (SetVotes) isInput()         {}

@@ -133,7 +133,7 @@ func (m *Machine) keep() {
 	if m.leaving {
 		seen = s.SeenAll && len(m.members) == 1 // the last one knows what all knew
 	}
-	s.SeenAll = m.cfg.waitForAll() && !m.waiting && seen
+	s.SeenAll = m.cfg.waitForAll() && !m.waiting && !m.unsure && seen
 	if m.cfg.ExpectedTracking {
 		s.HighestExpected = max(s.HighestExpected, m.expected)
 	}

@@ -27,6 +27,7 @@ type Machine struct {
 	expected int
 	former   int             // expected votes of the configuration before the present one, 0: none
 	waiting  bool            // for all
+	unsure   bool            // it was waiting when this view began, and Agreed has not come
 	leaving  bool            // in order (Leave)
 	last     []member.NodeID // members of the last quorate view that this node was in
 	epoch    uint64          // how recent that is
@@ -90,7 +91,9 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 			return m.out
 		}
 	case CancelWaitForAll:
-		m.waiting = false
+		m.waiting, m.unsure = false, false
+	case Agreed:
+		m.unsure = false
 	case Leave:
 		m.leaving = true
 	case Configure:
@@ -149,6 +152,8 @@ func (m *Machine) voter(id member.NodeID) *voter {
 
 // onView takes a new set of members.
 func (m *Machine) onView(v View) {
+	m.waiting = m.waiting || m.unsure
+	m.unsure = m.waiting && v.Provisional
 	lost := false
 	for _, id := range m.members {
 		lost = lost || !slices.Contains(v.Members, id)
