@@ -70,6 +70,8 @@ type (
 		// Patience is how long to wait before anything is planned, because a node that
 		// is not in the view may be back at once.
 		Patience time.Duration
+		// Overruled are the members that came with another CIB than the view has taken on.
+		Overruled []string
 	}
 	// Durable says that every member has on disk what was changed so far.
 	Durable struct{}
@@ -189,6 +191,7 @@ type Control struct {
 	failed    []string
 	migrating []Migrating // whose targets have not told how they ended
 	early     []earlyProbe
+	stale     []*cib.Elem // states that call remote nodes fenced which may have been connected since
 	now       Time
 	out       []Effect
 	clock     func() time.Duration
@@ -304,6 +307,7 @@ func (c *Control) synced(in Synced) {
 		return
 	}
 	c.overtakenUnseen()
+	c.doubtRemotes(in.Overruled)
 	c.rounds.begin()
 	c.unproven, c.newcomers = in.New, in.Newcomers
 	c.noteQuorum(in.CIB)

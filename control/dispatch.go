@@ -24,7 +24,7 @@ func (c *Control) dispatch(d transit.Dispatch) {
 		c.route(a, key)
 	case a.Kind == graph.Resource:
 		c.emit(Order{Node: a.Node, Key: key, Action: a})
-	case a.Task == "stonith" && neverMet(c.root, a.Node):
+	case a.Task == "stonith" && neverMet(c.unfenced(), a.Node):
 		c.run(transit.Fenced{Target: a.Node, OK: true})
 	case a.Task == "stonith":
 		c.emit(c.fenceRequest(a))

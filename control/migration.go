@@ -43,7 +43,7 @@ func (c *Control) skewed(m Migrating, target *cib.Elem) bool {
 }
 
 // earlyProbe looked at the target of a migration while that was under way. It was planned
-// later than the migration, so the scheduler would believe it.
+// later than the migration, so the scheduler would believe it. See also doubtRemotes.
 type earlyProbe struct{ node, rsc, key string }
 
 // overtaken notes the early probes of the migrations that an update ends, and forgets

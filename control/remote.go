@@ -89,3 +89,37 @@ func (c *Control) rebooted(before *cib.Elem) {
 		}
 	}
 }
+
+// doubtRemotes has the remote nodes of overruled members probed. The CIB that won lacks what was
+// done there during the split, and their own word comes later than the first plan.
+func (c *Control) doubtRemotes(overruled []string) {
+	for ns := range c.root.Child("status").Named("node_state") {
+		node := ns.Get("uname")
+		if ns.Get("remote_node") != "true" || !slices.ContainsFunc(overruled, func(m string) bool { return reached(historyOf(c.root, m, node)) }) {
+			continue
+		}
+		for _, history := range ns.Path("lrm", "lrm_resources").Kids() {
+			c.early = append(c.early, earlyProbe{node, history.ID(), c.lastKey(node, history.ID())})
+		}
+		if atoi(ns.Get("node_fenced")) > 0 {
+			c.stale = append(c.stale, ns)
+		}
+	}
+}
+
+// reached tells by a connection's history whether it was made and not stopped. It may have failed.
+func reached(history *cib.Elem) bool {
+	last := history.ChildID("lrm_rsc_op", history.ID()+"_last_0")
+	return replica.Holds(history) && (last.Get("operation") != "start" || last.Get("rc-code") == "0")
+}
+
+// unfenced is the CIB without the fencing of remote nodes that may have been connected since.
+func (c *Control) unfenced() *cib.Elem {
+	root := c.root
+	now := func(was *cib.Elem) *cib.Elem { return cib.NodeState(c.root, was.Get("uname")) }
+	c.stale = slices.DeleteFunc(c.stale, func(was *cib.Elem) bool { return now(was).Get("node_fenced") != was.Get("node_fenced") })
+	for _, was := range c.stale {
+		root = root.Put(root.Child("status").Put(now(was).With("node_fenced", "0")))
+	}
+	return root
+}

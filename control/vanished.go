@@ -7,7 +7,7 @@ import (
 
 // input is the CIB as it is planned with.
 func (c *Control) input() *cib.Elem {
-	root, err := replica.Applied(c.root, replica.Update{Attributes: vanished(c.root), Erasures: append(c.astray(), recovered(c.root)...)})
+	root, err := replica.Applied(c.unfenced(), replica.Update{Attributes: vanished(c.root), Erasures: append(c.astray(), recovered(c.root)...)})
 	if err != nil {
 		panic("control: an attribute that is there cannot be deleted: " + err.Error())
 	}

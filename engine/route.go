@@ -317,7 +317,7 @@ func (e *Engine) inSync(x replica.InSync) {
 		e.withdraw()
 	}
 	e.controlIn(control.Synced{View: x.View, Me: x.Coordinator == e.cfg.Self, CIB: e.replica.Root(),
-		New: len(unsettled) == len(x.View.Members), Newcomers: unsettled, Patience: e.patience()})
+		New: len(unsettled) == len(x.View.Members), Newcomers: unsettled, Patience: e.patience(), Overruled: x.Overruled})
 	e.publishVotes()
 	e.declareWatchdog()
 	e.shareFencing(x)

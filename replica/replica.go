@@ -239,6 +239,8 @@ type (
 		// Before is the <lrm_resources> that the members had of this node, if its daemon was
 		// started again and has had no quorum since; else nil.
 		Before *cib.Elem
+		// Overruled are the members that came from another view, with a CIB that gave way.
+		Overruled []string
 	}
 	// Answered ends a Submit of this node.
 	Answered struct {

@@ -225,7 +225,7 @@ func (r *Replica) agree(out []Effect, replaced bool) []Effect {
 	}
 	out = append(out,
 		Changed{Old: old, New: root, Config: config || replaced},
-		InSync{View: r.view, Coordinator: r.coordinator, Heads: r.heads, Before: r.before})
+		InSync{View: r.view, Coordinator: r.coordinator, Heads: r.heads, Before: r.before, Overruled: r.overruled()})
 	out = r.claim(out)
 	if r.dirty || r.writing && !r.light {
 		r.dirty = true
@@ -238,6 +238,17 @@ func (r *Replica) agree(out []Effect, replaced bool) []Effect {
 	r.deferred = nil
 	for _, u := range waited {
 		out = append(out, r.apply(u)...)
+	}
+	return out
+}
+
+// overruled names the members whose CIB is not the one that the view takes on.
+func (r *Replica) overruled() []string {
+	var out []string
+	for _, m := range r.view.Members {
+		if h := r.heads[m]; !h.Fresh && h.Hash != r.heads[r.holder].Hash {
+			out = append(out, h.Name)
+		}
 	}
 	return out
 }
