@@ -19,7 +19,7 @@ type Maker struct {
 
 	Stay map[string]bool // resources that do not migrate live, because that would wait for itself
 	// AtOnce has what moves to a remote node leave its old place before that node can be reached,
-	// and a connection move before anything is stopped through it.
+	// a connection move before anything is stopped through it, and a guest probed before its connection moves.
 	AtOnce bool
 }
 

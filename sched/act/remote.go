@@ -108,9 +108,12 @@ func (p *Maker) orderOnGuest(a *model.Action) {
 			p.beforeStop(a, c, 0)
 		}
 	default:
-		if a.Interval > 0 {
+		switch {
+		case a.Interval > 0:
 			p.afterStart(c, a, model.OrdImpliesThen)
-		} else {
+		case p.AtOnce && a.Task == "monitor" && a.Node.Online && connectionOf(a.Node) == connected && !c.Failed && !guest.Failed:
+			p.beforeStop(a, c, 0) // stops that need the connection as it is may wait for this probe
+		default:
 			p.afterStart(c, a, 0)
 		}
 	}
