@@ -58,7 +58,7 @@ func (p *Agenda) settleQuorum(a *model.Action) {
 	case "stop":
 		a.Runnable, a.Reason, a.Why = false, "no quorum", report.CauseQuorum
 	case "freeze":
-		if p.Unproven || !activeAll(r) || r.NextRole > r.Role {
+		if p.Unproven || r.Presumed || !activeAll(r) || r.NextRole > r.Role {
 			a.Runnable, a.Reason, a.Why = false, "quorum freeze", report.CauseFreeze
 		}
 	default:

@@ -80,6 +80,7 @@ type Found struct {
 	Maintenance            bool
 	Failed, FailureIgnored bool
 	StopIfFailed           bool
+	Presumed               bool // it counts as active only because a probe failed
 
 	StartPending           bool
 	PendingTask            string

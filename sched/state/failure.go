@@ -63,6 +63,7 @@ func (p *Judge) failedOp(h *History, fail *onFail, strategy onFail) *History {
 		r.Role = model.RoleStopped
 	} else if r.Role < model.RoleStarted {
 		setActive(r)
+		r.Presumed = h.probe()
 	}
 	fr := failRole(h, strategy)
 	if fr != model.RoleStarted && r.NextRole < fr {

@@ -283,6 +283,7 @@ func setActive(r *model.Resource) {
 // succeeded: the operation went as expected; the resource is what it made of it.
 func (p *Judge) succeeded(h, last *History, fail *onFail) {
 	r := h.r
+	r.Presumed = false
 	clears := false
 	switch {
 	case h.RC == 5 || h.Status == execNoAgent:
