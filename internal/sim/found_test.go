@@ -192,6 +192,20 @@ func TestSimFound(t *testing.T) {
 			[]int{2, 3, 12, 21}, "n5 n3 link1 p0-c p1-c p2-c p3-c p4-c p5-c l-p3 +stonith-enabled +dc-deadtime +priority-fencing-delay +start-failure-is-fatal +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 		{713024100, 713024100, drawn, "the checker expected versions to go on after a disk had destroyed the only copy of the newest",
 			[]int{1, 3, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18}, "p2-c l-p2 +stonith-enabled +dc-deadtime +priority-fencing-delay watchdog rd-resource-stickiness rd-migration-threshold"},
+		{714016785, 714016785, drawn, "after a merge the coordinator believed what the other side had known of a remote node",
+			[]int{8, 9, 11, 17}, "link1 p1 p3-c +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
+		{714036494, 714000836, drawn, "the checker missed two halves with quorum, of which one lost power before the other's daemon was back",
+			[]int{1, 2, 3, 5, 6}, "link1 g0-0 g0-1 g0-2 p1-c p2-c g3-0 g3-1 p4 l-p2 c-g3-g0 c-p4-g0 c-p4-p1 o-p4-p2 l-p4 +stonith-enabled +dc-deadtime +priority-fencing-delay +placement-strategy watchdog rd-resource-stickiness rd-migration-threshold"},
+		{714048382, 714026498, drawn, "the checker counted a node that the members had taken off their list",
+			[]int{1, 28, 29}, "link2 link1 p2 c3-c p4 p5 u6-c p8-c l-p0 c-p1-p0 c-p2-p1 o-c3-p0 o-c3-p2 o-p4-c3 o-u6-c3 o-c7-p5 o-p8-c3 o-p8-p4 +stonith-enabled +dc-deadtime +placement-strategy watchdog rd-resource-stickiness rd-migration-threshold"},
+		{714056438, 714056438, drawn, "a probe in a guest waited for its connection to move, and that for the probe",
+			[]int{1, 2, 3, 4, 5, 6, 7, 8, 9}, "+stonith-enabled +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold"},
+		{714059470, 714000836, drawn, "one of two nodes stopped waiting for all by a view that ended before it had the configuration",
+			[]int{5, 7, 12, 13, 16, 18, 19, 22}, "p0 p1-c g3-0 g3-1 l-p0 l-p1 o-p2-p1 o-g3-p1 c-g3-p1 o-g3-p2 +stonith-enabled +placement-strategy watchdog rd-resource-stickiness rd-migration-threshold"},
+		{714072223, 714072084, drawn, "a frozen partition recovered a service of which it knew only a failed probe",
+			[]int{1, 2, 4, 7, 11, 12}, "n5 n3 link1 p0-c p2-c p3-c l-p0 l-p3 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
+		{715040574, 715018919, drawn, "the checker expected members of the first message version to pass a goodbye on",
+			[]int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12}, "l-c4 o-p5-p0 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

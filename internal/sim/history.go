@@ -67,14 +67,14 @@ func (c *Cluster) linear() bool {
 // apart tells whether a machine has quorum without another that has it too: with
 // two_node both do while they do not see each other, until one is fenced
 // (votequorum(5)). A daemon that was killed has it again when it is back, and one that
-// is cut off may not have noticed yet.
+// is cut off may not have noticed yet. The other may have lost power meanwhile.
 func (c *Cluster) apart(m *Machine, s *engine.State) bool {
 	if !s.Quorum.Quorate || !s.Quorum.Flags.TwoNode || len(s.View.Members) > 1 {
 		return false
 	}
 	return slices.ContainsFunc(c.Machines, func(o *Machine) bool {
 		os := c.state[o.Name]
-		return o != m && o.powered && os != nil && os.Quorum.Quorate && (len(os.View.Members) == 1 || o.daemon != nil && !c.reaches(m, o))
+		return o != m && (o.powered || m.sawAll) && os != nil && os.Quorum.Quorate && (len(os.View.Members) == 1 || o.daemon != nil && !c.reaches(m, o))
 	})
 }
 

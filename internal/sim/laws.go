@@ -129,10 +129,16 @@ func (w *World) minority(m *Machine) time.Duration {
 	if !m.awake() {
 		return 0
 	}
-	if who, _ := w.side(m); 2*len(who) > len(w.Machines) {
+	voters := 0
+	for _, o := range w.Machines {
+		if !slices.Contains(m.unlisted, o) { // the operator may still wait for the answer
+			voters++
+		}
+	}
+	if who, _ := w.side(m); 2*len(who) > voters {
 		return 0
 	}
-	if len(w.Machines) == 2 && m.sawAll { // two_node with wait_for_all, votequorum(5)
+	if voters == 2 && m.sawAll { // two_node with wait_for_all, votequorum(5)
 		return 0
 	}
 	return w.Now - w.lastTrouble()
@@ -312,7 +318,7 @@ func (w *World) checkLeave(m *Machine) {
 	if len(held) > 0 && !m.stopFailed && !w.laws.excused {
 		w.breakLaw("a node leaves in order", "%s still runs %s", m.Name, strings.Join(held, " "))
 	}
-	m.left = w.well(m) && len(held) == 0 && !w.laws.excused // else what has crashed may be on record
+	m.left = w.well(m) && len(held) == 0 && !w.laws.excused && !w.firstVersion() // else what has crashed may be on record
 	if m.left {
 		who, _ := w.side(m)
 		m.knowers = map[string]int{}
@@ -324,10 +330,16 @@ func (w *World) checkLeave(m *Machine) {
 	}
 }
 
+// firstVersion tells whether a daemon speaks the first message version, in which members did not
+// tell each other who left.
+func (w *World) firstVersion() bool {
+	return slices.ContainsFunc(w.Machines, func(o *Machine) bool { return o.daemon != nil && o.features == 1 })
+}
+
 // remembered tells whether a running daemon knows that a machine left in order:
-// that is not on any disk. In the first message version members did not tell each other.
+// that is not on any disk.
 func (w *World) remembered(m *Machine) bool {
-	if slices.ContainsFunc(w.Machines, func(o *Machine) bool { return o.daemon != nil && o.features == 1 }) {
+	if w.firstVersion() {
 		return false
 	}
 	for _, o := range w.Machines {

@@ -62,6 +62,7 @@ type Machine struct {
 	stopFailed bool            // a stop failed since it was switched on
 	ordered    bool            // an operator wants it fenced
 	everAsked  bool            // a daemon of it was asked to leave
+	unlisted   []*Machine      // machines that are being taken out, and that its node list has no more
 	sawAll     bool            // its daemon saw all others since it was switched on
 	left       bool            // its daemon left the cluster in order
 	knowers    map[string]int  // who knows of that: machine → life of its daemon

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 	"time"
 
@@ -69,6 +70,12 @@ func (l *nodelist) adopt(loop *node.Loop, text string) {
 	l.m.disk.files[confFile] = []byte(text)
 	l.file = l.c.file(l.m)
 	l.configure(loop)
+	l.m.unlisted = nil
+	for _, o := range l.c.Machines {
+		if !slices.ContainsFunc(l.file.Nodes, func(n conf.Node) bool { return n.Name == o.Name }) {
+			l.m.unlisted = append(l.m.unlisted, o)
+		}
+	}
 	l.c.tell("%s: the node list is %d nodes long now", l.m.Name, len(l.file.Nodes))
 	if len(node.HostNames(l.file)) > 0 {
 		l.search(loop, usualLatency)
