@@ -56,7 +56,7 @@ func (m *Machine) onAnnounce(p *peer, a *announce) {
 	m.meet(p, a.inc)
 	p.announced = max(p.announced, a.ring.Seq)
 	if m.state == Gathering {
-		m.wentOn(a)
+		m.wentOn(p, a)
 	}
 	if m.state != Operational {
 		return
@@ -93,8 +93,9 @@ func (m *Machine) leftBehind(p *peer, a *announce) {
 // wentOn notes while members are gathered who is in another view that cannot be
 // merged with this node, because it and a member of that view cannot be together:
 // they do right not to take part.
-func (m *Machine) wentOn(a *announce) {
-	if slices.Contains(a.who, m.self.id) || m.cur != nil && a.ring.Seq <= m.cur.id.Seq {
+func (m *Machine) wentOn(p *peer, a *announce) {
+	overtaken := m.cur != nil && m.cur.seats.hasID(p.id) && a.ring.Seq <= m.cur.id.Seq // views that are apart count apart
+	if overtaken || slices.Contains(a.who, m.self.id) {
 		return
 	}
 	apart := slices.Contains(a.claims, m.self.id)
