@@ -21,6 +21,10 @@ import (
 // software that does not know it reads past it.
 const mandateWord = "quorum:"
 
+// pledgeWord stands there, too, if a change was answered with quorum since, while no mandate could
+// be claimed. Its client was told that it stays; one who forces a change without quorum is not.
+const pledgeWord = "pledged"
+
 func withMandate(lineage string, mandate uint64) string {
 	if mandate == 0 {
 		return lineage
@@ -46,7 +50,7 @@ func (r *Replica) claim(out []Effect) []Effect {
 	if r.phase != synced || !hasQuorum(r.root) || r.mandate == r.view.Ring.Seq || r.rival && r.anyLost() {
 		return out
 	}
-	r.mandate, r.unsigned = r.view.Ring.Seq, true
+	r.mandate, r.pledged, r.unsigned = r.view.Ring.Seq, false, true
 	if r.base != nil {
 		r.base = nil
 		out = append(out, KeepBase{})
@@ -68,8 +72,8 @@ func (r *Replica) anyLost() bool {
 }
 
 // best chooses whose CIB the view takes on: that of a member that comes from a
-// partition with quorum, then the latest mandate, then the highest version; among
-// equals one that was part of a synced view, then what more members hold, then the
+// partition with quorum, then the latest mandate, then a pledge, then the highest
+// version; among equals one that was part of a synced view, then what more members hold, then the
 // lowest id.
 func (r *Replica) best() member.NodeID {
 	held := map[string]int{}
@@ -83,6 +87,9 @@ func (r *Replica) best() member.NodeID {
 		c := 0
 		if mandates {
 			c = cmp.Or(truth(a.Reigns)-truth(b.Reigns), cmp.Compare(a.Mandate, b.Mandate))
+		}
+		if r.Features() >= pledgeFeature {
+			c = cmp.Or(c, truth(a.Pledged)-truth(b.Pledged))
 		}
 		if c = cmp.Or(c, a.Version.Compare(b.Version), truth(b.Fresh)-truth(a.Fresh), held[a.Hash]-held[b.Hash]); c > 0 {
 			best = m

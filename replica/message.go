@@ -33,6 +33,7 @@ type Head struct {
 	Attributes  string        // the sender's <transient_attributes>, as XML, "" if it knows none
 	Touched     []Touched     `json:",omitempty"` // attributes that changed since who has them was in a view with the sender
 	Mandate     uint64        `json:",omitempty"` // of the sender's configuration: sequence of the last ring with quorum that held it
+	Pledged     bool          `json:",omitempty"` // it has changes that were answered with quorum since, but without a mandate
 	Reigns      bool          `json:",omitempty"` // the sender comes straight from that ring, with all its members
 	Nodes       []Node        `json:",omitempty"` // the sender's nodelist
 }

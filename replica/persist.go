@@ -21,6 +21,9 @@ func (r *Replica) flush(out []Effect) []Effect {
 // past is what stands on disk beside the configuration.
 func (r *Replica) past() string {
 	text := withMandate(r.lineage.String(), r.mandate)
+	if r.pledged {
+		text += " " + pledgeWord
+	}
 	if r.cfg.Features < keptFeature {
 		return text
 	}

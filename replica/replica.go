@@ -12,7 +12,9 @@ package replica
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"mainstay/cib"
@@ -66,6 +68,7 @@ type Replica struct {
 	kept        Kept
 	mandate     uint64    // of the configuration
 	rival       bool      // while this view has quorum, so may another
+	pledged     bool      // see pledgeWord
 	base        *cib.Elem // before the first change without a mandate
 	listed      []cib.ListedNode
 	seen        map[member.NodeID]sight
@@ -116,6 +119,7 @@ func New(cfg Config, saved *cib.Elem, now time.Duration) *Replica {
 	r := &Replica{cfg: cfg, root: saved, fresh: true, base: cfg.Base, started: now, seen: map[member.NodeID]sight{}}
 	if past, ok := saved.Lookup(lineageAttr); ok {
 		r.lineage, r.mandate, r.root = parseLineage(past), mandateIn(past), saved.Without(lineageAttr)
+		r.pledged = slices.Contains(strings.Fields(past), pledgeWord)
 		r.kept = keptIn(past)
 	}
 	r.root = cfg.Shared.same(r.root)
@@ -350,6 +354,7 @@ func (r *Replica) apply(u *Update) []Effect {
 		out = append(out, Own{u})
 	}
 	if config {
+		r.pledged = r.pledged || r.mandate != r.view.Ring.Seq && hasQuorum(r.root)
 		if r.base == nil && r.mandate != r.view.Ring.Seq {
 			r.base = old
 			out = append(out, KeepBase{old})

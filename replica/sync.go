@@ -18,7 +18,7 @@ import (
 // newer version brought begins with the view in which the last old member is gone.
 const (
 	// Features is the highest message version that this software speaks.
-	Features = 6
+	Features = 7
 	// seenFeature is the version from which heads tell who saw whom last.
 	seenFeature = 2
 	// ticketsFeature is the version from which heads tell the tickets.
@@ -37,6 +37,8 @@ const (
 	ownShutdownFeature = 6
 	// remotesFeature is the version from which a remote node stays listed while its resource exists.
 	remotesFeature = 6
+	// pledgeFeature is the version from which heads tell of pledges.
+	pledgeFeature = 7
 )
 
 // Features is the version that the present view speaks.
@@ -94,6 +96,7 @@ func (r *Replica) install(now time.Duration, in Install) []Effect {
 	if r.cfg.Features >= quorumFeature {
 		h.Mandate, h.Reigns, h.Nodes, h.Touched = r.mandate, reigns, r.nodelist(), slices.Clone(r.touched)
 	}
+	h.Pledged = r.pledged && r.cfg.Features >= pledgeFeature
 	if in.LRM != nil {
 		h.LRMHash = hashOf(in.LRM)
 		if h.LRMHash != r.told.hash { // views often follow each other without an operation between
@@ -206,6 +209,7 @@ func (r *Replica) agree(out []Effect, replaced bool) []Effect {
 	old := r.root
 	r.phase = synced
 	r.mandate = r.inherited() // not before its configuration is here: the view may end first
+	r.pledged = r.heads[r.holder].Pledged
 	r.coordinator = r.choose()
 	r.settled = r.settled || r.quorate()
 	if r.joined == 0 {

@@ -206,6 +206,10 @@ func TestSimFound(t *testing.T) {
 			[]int{1, 2, 4, 7, 11, 12}, "n5 n3 link1 p0-c p2-c p3-c l-p0 l-p3 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
 		{715040574, 715018919, drawn, "the checker expected members of the first message version to pass a goodbye on",
 			[]int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12}, "l-c4 o-p5-p0 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
+		{716002464, 716002464, drawn, "a forced change won against one that the other of two nodes had acknowledged before it fenced",
+			[]int{6, 7, 13, 15, 22}, "link1 c0-c u1-c c2-c c3-c p4 p5 l-c0 o-c2-c0 o-c3-c0 o-c3-c2 o-p4-u1 o-p4-c2 o-p5-c0 o-p5-u1 o-p5-c2 o-p5-c3 c-p5-p4 l-p5 o-p6-u1 o-p6-c3 c-p6-p4 o-p6-p5 +stonith-enabled +dc-deadtime +no-quorum-policy +start-failure-is-fatal +placement-strategy watchdog rd-resource-stickiness rd-migration-threshold"},
+		{717001554, 717001554, drawn, "a node that had been frozen blamed a member of another view with the same number for not joining it",
+			[]int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25}, "o-p3-g1 +stonith-enabled +dc-deadtime +no-quorum-policy +priority-fencing-delay rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)
