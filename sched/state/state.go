@@ -91,7 +91,7 @@ func (p *Judge) ReadStatus() {
 // resetUnknown: anything may run in a guest of which there is no history, as
 // after a restart of all daemons. If its connection fails, nothing starts elsewhere before it has ended.
 func resetUnknown(n *model.Node) {
-	if c := n.RemoteRsc; n.IsGuest() && n.State == nil && c.Failed && len(c.Container.RunningOn) > 0 {
+	if c := n.RemoteRsc; n.IsGuest() && n.State == nil && c != nil && c.Container != nil && c.Failed && len(c.Container.RunningOn) > 0 {
 		n.ResetNeeded = true
 	}
 }

@@ -421,3 +421,14 @@ attr a fail-count-x#monitor_10000 5
 attr a last-failure-x#monitor_10000 1699990000
 ----
 warning x: migration-threshold often is no number and is ignored; set it to how many failures are borne, or remove it
+
+# A guest node that is named like a resource cannot have a connection, which takes the node's name.
+plan
+option stonith-enabled false
+nodes a
+rsc vm remote-node=vm
+----
+Start vm (a)
+  vm_start_0 a <- vm_monitor_0 a
+  vm_monitor_0 a
+warning vm: remote-node vm is also the id of a resource: the guest node is never connected; give the node a name of its own

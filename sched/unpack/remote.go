@@ -72,7 +72,11 @@ func (p *Unpacker) linkConnections() {
 // implyConnection makes the connection resource of a guest node; it runs where the guest runs.
 func (p *Unpacker) implyConnection(guest *model.Resource, name string) {
 	n := p.NodeByID[name]
-	if n == nil || n.RemoteRsc != nil || p.ByRsc[name] != nil {
+	if n == nil || n.RemoteRsc != nil {
+		return
+	}
+	if p.ByRsc[name] != nil {
+		p.Warn(guest.ID, "remote-node "+name+" is also the id of a resource: the guest node is never connected", "give the node a name of its own")
 		return
 	}
 	m := guest.Meta
