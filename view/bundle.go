@@ -1,10 +1,17 @@
 package view
 
-import "mainstay/status"
+import (
+	"slices"
+
+	"mainstay/status"
+)
 
 // bundle writes a bundle, one line for each replica, or all parts of each if
 // details are wanted.
 func (s *screen) bundle(r *status.Resource) {
+	if len(r.Children) > 0 && !slices.ContainsFunc(r.Children, s.visible) {
+		return
+	}
 	title := "Container bundle"
 	if len(r.Children) > 1 {
 		title += " set"

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"sort"
+	"strings"
 
 	"mainstay/status"
 )
@@ -58,9 +59,12 @@ func (s *screen) runningOn(node string) []*status.Resource {
 		}
 		for lr := range ns.Path("lrm", "lrm_resources").Named("lrm_resource") {
 			order[lr.ID()] = len(order) + 1
+			if base, _, numbered := strings.Cut(lr.ID(), ":"); numbered && order[base] == 0 {
+				order[base] = len(order) // the number of an anonymous instance may be any
+			}
 		}
 	}
-	at := func(r *status.Resource) int { return max(order[r.ID], order[r.BaseID]) }
+	at := func(r *status.Resource) int { return cmp.Or(order[r.ID], order[r.BaseID]) }
 	slices.SortStableFunc(list, func(a, b *status.Resource) int {
 		if at(a) == 0 || at(b) == 0 {
 			return cmp.Compare(at(b), at(a)) // those without history last

@@ -49,12 +49,16 @@ const forAllTools = `
 | crm_resource -m -d on a group whose members have the attribute | deletes the first that it finds | deletes all | -m -p sets all |
 | iso8601 -p from a time with an offset to one in UTC | the offset is lost | it counts | |
 | a clone's "Stopped" list with symmetric-cluster=false | only the nodes on which its agent is missing, if there are any | every node on which it was probed | the list does not shrink by a failure |
-| guest nodes after crm_simulate -u -S | shown as cluster nodes that are offline | shown as guests | they are guests, as without -u |
+| guest and remote nodes after crm_simulate -u -S | shown as cluster nodes that are offline | shown as what they are | as without -u |
+| crm_simulate -i for a node that is not known | makes the node | "Invalid node name" | a misspelt name would show a plan for another cluster |
 | cibadmin -C with an element that its section cannot hold; -P with a patch for a later version | 70; 1 | 78; 103, each with what is wrong | the codes of other invalid and stale changes |
 | cibadmin with a section or path that is not there; crm_attribute -D with such a section | 78, after the element was put at the top; 0 | 70 or 105; 76, each with the name | the name is what is wrong |
 | crm_resource -W and -g of a group with unmanaged members | a node counts once for each of them | each node counts once | scripts count the lines |
 | the attributes of a ticket | in the order of a hash table | in that of the document | |
-| a stopped instance of an anonymous clone whose history has a number | shown with that number, if it is the last | shown without | the number means nothing |
+| an instance of an anonymous clone whose history has a number | shown with that number in some places | shown without | the number means nothing |
+| crm_verify with what is deprecated but works (score of an order, restart-type), or has no effect (symmetrical with Serialize) | 78 | 0 | a valid configuration passes |
+| crm_verify with clone-node-max above 1 and no globally-unique | 78 | 0 | as in Pacemaker 3, it makes the clone unique |
+| crm_verify with an on-fail that a stop or demote cannot have | 78 only while that operation is planned | 78 | the next plan may have it |
 | crm_rule with several rules | the exit code of the last | that of the last which is not in effect | 0 says that all are |
 | several commands in one line, or several mistakes | one of them counts | the last command counts, and another mistake may be named | |
 | help | | in our words | |

@@ -148,7 +148,11 @@ func (o *resourceOptions) queryXML(w *world, p *cib.Place) error {
 	text := string(e.AppendXML(nil, true))
 	if r != nil {
 		o.printf("%s", view.ResourceLines(w.f, r))
-		o.add(cib.New("resource_config").WithKids([]*cib.Elem{view.XMLResource(w.f, r, false), o.cdata("xml", text)}))
+		config := cib.New("resource_config")
+		if state := view.XMLResource(w.f, r, false); r.Kind != status.Group || len(state.Kids()) > 0 {
+			config = config.Append(state)
+		}
+		o.add(config.Append(o.cdata("xml", text)))
 	}
 	o.printf("Resource XML:\n%s", text)
 	return nil

@@ -135,9 +135,14 @@ func (v verification) judge(root *cib.Elem) error {
 		if w.Fix != "" {
 			text += "; " + w.Fix
 		}
-		v.say(2, "schedule", "warning", text)
+		if w.Invalid {
+			invalid = true
+			v.say(1, "schedule", "error", text)
+		} else {
+			v.say(2, "schedule", "warning", text)
+		}
 	}
-	if lost, wrong := v.pointless(upgraded), v.senseless(upgraded, res.Status); lost || wrong {
+	if lost, wrong := v.pointless(upgraded), v.senseless(upgraded, res.Status); invalid || lost || wrong {
 		return v.invalid()
 	}
 	if unfenced(upgraded) {
@@ -160,6 +165,13 @@ func (v verification) senseless(root *cib.Elem, c *status.Cluster) bool {
 	if found {
 		v.say(1, "options", "error", "Resetting no-quorum-policy to 'stop' because fencing is disabled")
 	}
+	root.Path("configuration", "resources").Walk(func(e *cib.Elem) bool {
+		if why := impossibleOnFail(e, c.FencingEnabled); why != "" {
+			found = true
+			v.say(1, "operation", "error", "Resetting 'on-fail' for "+e.ID()+" because '"+e.Get("on-fail")+"' is not allowed "+why)
+		}
+		return true
+	})
 	for _, top := range root.Path("configuration", "resources").Kids() {
 		if r := find(c.Resources, top.ID()); r == nil || r.Promotable || r.Kind == status.Bundle { // nil: a template
 			continue
@@ -174,6 +186,19 @@ func (v verification) senseless(root *cib.Elem, c *status.Cluster) bool {
 		})
 	}
 	return found
+}
+
+// impossibleOnFail tells why an operation cannot have its on-fail, "" if it can.
+func impossibleOnFail(op *cib.Elem, fencing bool) string {
+	task := op.Get("name")
+	switch onFail := op.Get("on-fail"); {
+	case onFail == "fence" && !fencing && (task == "start" || task == "monitor"):
+		return "when fencing is disabled"
+	case onFail == "standby" && task == "stop",
+		onFail == "demote" && task != "promote" && (task != "monitor" || !slices.Contains([]string{"Promoted", "Master"}, op.Get("role"))):
+		return "for this " + task
+	}
+	return ""
 }
 
 // pointless tells of constraints that name what is inside of a clone or bundle: they have no effect,

@@ -43,7 +43,11 @@ func (p *Maker) recurringOps(r *model.Resource) []*cib.Elem {
 		if _, err := cib.ParseDuration(op.Get("interval")); err != nil && op.Get("interval") != "" {
 			p.Warn(op.ID(), "interval "+err.Error()+"; the operation is not repeated", "correct the interval")
 		}
-		if iv <= 0 || name == "start" || name == "stop" || name == "promote" || name == "demote" {
+		if iv <= 0 {
+			continue
+		}
+		if name == "start" || name == "stop" || name == "promote" || name == "demote" {
+			p.Reject(op.ID(), name+" cannot be repeated: the operation and its settings are ignored", "set its interval to 0")
 			continue
 		}
 		if p.opsNamed(r, name, iv) > 1 {

@@ -33,7 +33,7 @@ func (p *Binder) patternLocation(e *cib.Elem, pattern string) {
 	invert := strings.HasPrefix(pattern, "!")
 	re, err := regexp.Compile(strings.TrimPrefix(pattern, "!"))
 	if err != nil {
-		p.Warn(e.ID(), "rsc-pattern is not a regular expression: "+err.Error(), "correct the pattern")
+		p.Reject(e.ID(), "rsc-pattern is not a regular expression: "+err.Error(), "correct the pattern")
 		return
 	}
 	p.About.Pattern = true

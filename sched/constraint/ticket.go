@@ -35,6 +35,7 @@ func (p *Binder) addTicket(e *cib.Elem, t *model.Ticket, r *model.Resource, rl m
 	switch {
 	case c.Policy == "fence" && p.Options.Fencing, c.Policy == "freeze", c.Policy == "demote":
 	case c.Policy == "fence":
+		p.Reject(e.ID(), "loss-policy is to fence but fencing is disabled: stop is used", "enable fencing or choose another loss-policy")
 		c.Policy = "stop"
 	case c.Policy == "stop":
 	case rl == model.RolePromoted:

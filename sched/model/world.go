@@ -49,8 +49,15 @@ type World struct {
 }
 
 // Warn notes, once, that something was ignored or mended, and the remedy.
-func (w *World) Warn(id, text, fix string) {
-	if x := (report.Warning{ID: id, Text: text, Fix: fix}); !slices.Contains(w.Warnings, x) {
+func (w *World) Warn(id, text, fix string) { w.warn(report.Warning{ID: id, Text: text, Fix: fix}) }
+
+// Reject is Warn for a setting that cannot be, whatever state the cluster is in.
+func (w *World) Reject(id, text, fix string) {
+	w.warn(report.Warning{ID: id, Text: text, Fix: fix, Invalid: true})
+}
+
+func (w *World) warn(x report.Warning) {
+	if !slices.Contains(w.Warnings, x) {
 		w.Warnings = append(w.Warnings, x)
 	}
 }

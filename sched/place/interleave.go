@@ -51,7 +51,7 @@ func (p *Placer) interleaves(c *model.Colocation) bool {
 		return false
 	}
 	if perNodeMax(d) != perNodeMax(w) {
-		p.Warn(c.ID, "cannot interleave "+d.ID+" and "+w.ID+": they allow different numbers of instances per node", "make clone-node-max equal")
+		p.Reject(c.ID, "cannot interleave "+d.ID+" and "+w.ID+": they allow different numbers of instances per node", "make clone-node-max equal")
 		return false
 	}
 	return true

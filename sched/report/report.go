@@ -100,4 +100,6 @@ type Warning struct {
 	ID   string // the element it is about, "" if none
 	Text string
 	Fix  string // remedy
+	// Invalid says that the configuration asks for what cannot be, so that crm_verify fails.
+	Invalid bool
 }

@@ -186,6 +186,7 @@ func (p *Reader) opStartDelay(m map[string]string, interval int64) {
 	}
 	t, err := cib.ParseTime(origin, p.Now.Location())
 	if err != nil {
+		p.Reject("", "interval-origin is ignored: "+err.Error(), "correct or remove it")
 		return
 	}
 	step := interval

@@ -40,7 +40,7 @@ func (p *Unpacker) readBundle(e *cib.Elem) *bundleConf {
 		return b
 	}
 	if b.ipStart == "" && b.controlPort == "" {
-		p.Warn(b.id, "what runs inside of the containers cannot be reached", "set ip-range-start or control-port in <network>")
+		p.Reject(b.id, "what runs inside of the containers cannot be reached", "set ip-range-start or control-port in <network>")
 		return nil
 	}
 	if b.ipStart == "" && b.perHost > 1 {

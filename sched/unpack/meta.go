@@ -105,6 +105,7 @@ func (p *Unpacker) unpackRequires(r *model.Resource) {
 		}
 	}
 	if (req == "fencing" || req == "unfencing") && !p.Options.Fencing {
+		p.Reject(r.Uber(true).ID, "requires="+req+" is ignored because fencing is disabled", "enable fencing, or remove requires")
 		req = "quorum"
 	}
 	switch req {
@@ -163,6 +164,7 @@ func (p *Unpacker) unpackCloneMeta(r *model.Resource) {
 	c.NodeMax = value.Count(m["clone-node-max"], 1)
 	r.Unique = value.Flag(m["globally-unique"], c.NodeMax > 1)
 	if !r.Unique && c.NodeMax > 1 {
+		p.Reject(r.ID, "clone-node-max is ignored: an anonymous clone has one instance on a node", "remove it, or set globally-unique=true")
 		c.NodeMax = 1
 	}
 	c.Max = p.atMost(r.ID, "clone-max", value.Count(m["clone-max"], p.knownNodes()), maxInstances)
@@ -183,7 +185,7 @@ func (p *Unpacker) unpackThreshold(r *model.Resource, v string) {
 	case err != nil:
 		p.Warn(r.ID, "migration-threshold "+v+" is no number and is ignored", fix)
 	case n < 0: // the peer's outcome
-		p.Warn(r.ID, "migration-threshold "+v+" is negative: 1 is used", fix)
+		p.Reject(r.ID, "migration-threshold "+v+" is negative: 1 is used", fix)
 		r.Threshold = 1
 	default:
 		r.Threshold = n

@@ -133,7 +133,7 @@ func (p *Unpacker) makeInstances(r *model.Resource) {
 		return
 	}
 	if r.Unique && !p.canBeUnique(r.Clone.Child) {
-		p.Warn(r.ID, "globally-unique is ignored: only OCF agents and fence devices can tell instances apart", "remove globally-unique")
+		p.Reject(r.ID, "globally-unique is ignored: only OCF agents and fence devices can tell instances apart", "remove globally-unique")
 		r.Unique, r.Clone.NodeMax = false, 1
 		r.Clone.Max = min(r.Clone.Max, p.knownNodes())
 	}
