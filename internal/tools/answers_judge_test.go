@@ -136,7 +136,6 @@ var purposes = []struct{ line, peer, ours, why string }{
 	{"cibadmin.* -C -o ", "^70 .*Invalid argument", "^78 .*does not belong into", "an element that its section cannot hold is invalid"},
 	{"cibadmin.* -P", "^1 .*full refresh", "^103 ", "a patch for another version is stale"},
 	{"crm_simulate.* -i ", "^0 ", "^0 .*Invalid node name", "no node is made by a misspelt name"},
-	{"crm_verify", "^0 ", "^78 .*Resetting 'on-fail'", "an impossible on-fail is found before it is planned with"},
 	{"crm_rule.* -r .* -r ", "^0 ", "", "a rule that is not in effect is not hidden by a later one"},
 	{"iso8601.*(2024-02-29.*P1Y|P1Y.*202[04]-)", "^0 ", "^0 ", "a year later is the same day of the month"},
 }

@@ -58,7 +58,6 @@ const forAllTools = `
 | an instance of an anonymous clone whose history has a number | shown with that number in some places | shown without | the number means nothing |
 | crm_verify with what is deprecated but works (score of an order, restart-type), or has no effect (symmetrical with Serialize) | 78 | 0 | a valid configuration passes |
 | crm_verify with clone-node-max above 1 and no globally-unique | 78 | 0 | as in Pacemaker 3, it makes the clone unique |
-| crm_verify with an on-fail that a stop or demote cannot have | 78 only while that operation is planned | 78 | the next plan may have it |
 | crm_rule with several rules | the exit code of the last | that of the last which is not in effect | 0 says that all are |
 | several commands in one line, or several mistakes | one of them counts | the last command counts, and another mistake may be named | |
 | help | | in our words | |

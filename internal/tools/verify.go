@@ -165,15 +165,16 @@ func (v verification) senseless(root *cib.Elem, c *status.Cluster) bool {
 	if found {
 		v.say(1, "options", "error", "Resetting no-quorum-policy to 'stop' because fencing is disabled")
 	}
-	root.Path("configuration", "resources").Walk(func(e *cib.Elem) bool {
-		if why := impossibleOnFail(e, c.FencingEnabled); why != "" {
-			found = true
-			v.say(1, "operation", "error", "Resetting 'on-fail' for "+e.ID()+" because '"+e.Get("on-fail")+"' is not allowed "+why)
-		}
-		return true
-	})
 	for _, top := range root.Path("configuration", "resources").Kids() {
-		if r := find(c.Resources, top.ID()); r == nil || r.Promotable || r.Kind == status.Bundle { // nil: a template
+		r := find(c.Resources, top.ID())
+		top.Walk(func(e *cib.Elem) bool {
+			if why := impossibleOnFail(e, c.FencingEnabled, r != nil && len(r.Places) > 0); why != "" {
+				found = true
+				v.say(1, "operation", "error", "Resetting 'on-fail' for "+e.ID()+" because '"+e.Get("on-fail")+"' is not allowed "+why)
+			}
+			return true
+		})
+		if r == nil || r.Promotable || r.Kind == status.Bundle { // nil: a template
 			continue
 		}
 		top.Walk(func(e *cib.Elem) bool {
@@ -188,10 +189,12 @@ func (v verification) senseless(root *cib.Elem, c *status.Cluster) bool {
 	return found
 }
 
-// impossibleOnFail tells why an operation cannot have its on-fail, "" if it can.
-func impossibleOnFail(op *cib.Elem, fencing bool) string {
+// impossibleOnFail tells why an operation cannot have its on-fail, "" if it can. As with the
+// peer, stops and demotions count only for a resource that is active.
+func impossibleOnFail(op *cib.Elem, fencing, active bool) string {
 	task := op.Get("name")
 	switch onFail := op.Get("on-fail"); {
+	case !active && (task == "stop" || task == "demote"):
 	case onFail == "fence" && !fencing && (task == "start" || task == "monitor"):
 		return "when fencing is disabled"
 	case onFail == "standby" && task == "stop",
