@@ -210,6 +210,8 @@ func TestSimFound(t *testing.T) {
 			[]int{6, 7, 13, 15, 22}, "link1 c0-c u1-c c2-c c3-c p4 p5 l-c0 o-c2-c0 o-c3-c0 o-c3-c2 o-p4-u1 o-p4-c2 o-p5-c0 o-p5-u1 o-p5-c2 o-p5-c3 c-p5-p4 l-p5 o-p6-u1 o-p6-c3 c-p6-p4 o-p6-p5 +stonith-enabled +dc-deadtime +no-quorum-policy +start-failure-is-fatal +placement-strategy watchdog rd-resource-stickiness rd-migration-threshold"},
 		{717001554, 717001554, drawn, "a node that had been frozen blamed a member of another view with the same number for not joining it",
 			[]int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25}, "o-p3-g1 +stonith-enabled +dc-deadtime +no-quorum-policy +priority-fencing-delay rd-migration-threshold"},
+		{718003564, 718000018, drawn, "a service without a monitor yet counted as stopped while its stop was under way",
+			[]int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20}, "link1 +stonith-enabled +dc-deadtime +priority-fencing-delay rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

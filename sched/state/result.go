@@ -240,10 +240,10 @@ func (p *Judge) pendingOp(h *History) {
 		setActive(r)
 	case "promote", "demote": // the record of a demotion has taken the place of the promotion's
 		r.Role = model.RolePromoted
-	case "stop":
-		activeOutOfReach(h)
+	case "stop", "reload", "reload-agent":
+		stillActive(r)
 	case "migrate_to":
-		activeOutOfReach(h)
+		stillActive(r)
 		if n.Unclean {
 			if t := p.NodeByName(h.Elem.Get("migrate_target")); t != nil {
 				p.agenda.Stop(r, t, false)
@@ -262,12 +262,12 @@ func (p *Judge) pendingOp(h *History) {
 	}
 }
 
-// activeOutOfReach counts a resource as active on a remote or guest node whose connection ended
-// amid an operation. Its record has taken the place of the start's, and no result will come;
-// unlike a lost member, such a node is fenced only for what is active there.
-func activeOutOfReach(h *History) {
-	if h.n.IsRemote() && !h.n.Online && h.r.Role == model.RoleUnknown {
-		setActive(h.r)
+// stillActive counts a resource as active amid an operation whose record has taken the place
+// of the start's. Without a recurring monitor, nothing else says so. Pacemaker waits for such an
+// operation before it plans; here a new view does not, and a lost remote node never answers.
+func stillActive(r *model.Resource) {
+	if r.Role == model.RoleUnknown {
+		setActive(r)
 	}
 }
 

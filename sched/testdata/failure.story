@@ -176,3 +176,16 @@ Fence ann () due to peer is no longer part of the cluster
 Start db (bob)
   db_start_0 bob <- stonith-ann-reboot ann
   stonith-ann-reboot ann
+
+# A stop under way is the only record of a resource without a monitor: it is still active there.
+plan
+option stonith-enabled false
+nodes a b
+rsc x
+pending x a stop
+ran x b monitor 7
+attr a standby true
+----
+Move x (a -> b)
+  x_start_0 b <- x_stop_0 a
+  x_stop_0 a
