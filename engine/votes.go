@@ -122,7 +122,7 @@ func (e *Engine) stand() {
 // quorum device is still asked nothing is concluded.
 func (e *Engine) publishVotes() {
 	if q := e.votes.Quorate; e.replica.Coordinator() == e.cfg.Self && !e.votes.Pending && q != e.mayAct() {
-		e.submit(replica.Update{Quorate: &q})
+		e.submit(replica.Update{Quorate: &q, QuorumOf: e.view.Ring.Seq})
 	}
 }
 

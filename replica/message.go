@@ -128,7 +128,8 @@ type Update struct {
 	Asked      uint64       `json:",omitempty"` // sequence of the ring in which fencing what is Gone was asked for
 	Counts     bool         `json:",omitempty"` // Attributes are fail counts that the coordinator waits for
 	Completes  []string     `json:",omitempty"` // transition keys of the orders that this update carries out
-	Quorate    *bool        `json:",omitempty"` // the quorum of this view changed
+	Quorate    *bool        `json:",omitempty"` // the quorum of a view changed
+	QuorumOf   uint64       `json:",omitempty"` // sequence of that view: the update may be delivered in a later one
 	Force      bool         `json:",omitempty"` // also without quorum
 	User       string       `json:",omitempty"`
 	Client     string       `json:",omitempty"`

@@ -433,7 +433,7 @@ func (r *Replica) evaluate(u *Update) (root *cib.Elem, config bool, err error) {
 			root = nodeState(root, id, left)
 		}
 	}
-	if u.Quorate != nil {
+	if u.Quorate != nil && (u.QuorumOf == r.view.Ring.Seq || r.Features() < quorumOfFeature) {
 		root = set(root, "have-quorum", flag(*u.Quorate))
 	}
 	if root == r.root {

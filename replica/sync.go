@@ -39,6 +39,8 @@ const (
 	remotesFeature = 6
 	// pledgeFeature is the version from which heads tell of pledges.
 	pledgeFeature = 7
+	// quorumOfFeature is the version from which a change of quorum names its view.
+	quorumOfFeature = 7
 )
 
 // Features is the version that the present view speaks.
