@@ -154,6 +154,9 @@ func Ordered(a *graph.Action, key string) replica.Record {
 	return recordOf(a, "_last_0", key, 0, agent.Result{Status: agent.Pending, RC: agent.Unknown})
 }
 
+// IsOrdered tells whether an <lrm_rsc_op> is one of Ordered.
+func IsOrdered(op *cib.Elem) bool { return pending(op) && op.Get("crm-debug-origin") == "coordinator" }
+
 // recordOf makes a record in an executor's stead.
 func recordOf(a *graph.Action, suffix, key string, wall int64, r agent.Result) replica.Record {
 	status, rc := strconv.Itoa(int(r.Status)), strconv.Itoa(int(r.RC))

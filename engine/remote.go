@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"mainstay/cib"
+	"mainstay/control"
 	"mainstay/lrm"
 	"mainstay/replica"
 )
@@ -20,10 +21,12 @@ type (
 		Node string
 		In   lrm.Input
 	}
-	// RemoteUp says that there is a connection to a remote node, and what ran there.
+	// RemoteUp says that there is a connection to a remote node, and what ran there. Again says
+	// that it answers the beginning of a view: the orders since are still on their way to it.
 	RemoteUp struct {
-		Node string
-		LRM  *cib.Elem
+		Node  string
+		LRM   *cib.Elem
+		Again bool
 	}
 	// remoteStill is what ran on a remote node that was connected all the time.
 	remoteStill struct{ RemoteUp }
@@ -114,6 +117,9 @@ func (e *Engine) remoteUp(in RemoteUp, still bool) {
 	if e.remoteState(in.Node).Child("lrm") == nil {
 		in.LRM = e.forgetAbsent(in)
 	}
+	if in.Again {
+		in.LRM = withOrdered(in.LRM, e.remoteState(in.Node).Child("lrm"))
+	}
 	state := cib.RemoteState(in.Node).With("in_ccm", "true").With("crmd", "online").With("join", "member").
 		With("expected", "member").With("node_fenced", "0").Append(in.LRM)
 	if attrs != nil {
@@ -143,6 +149,18 @@ func (e *Engine) forgetAbsent(in RemoteUp) *cib.Elem {
 		e.emit(Remote{in.Node, lrm.Forget{Rsc: r.ID(), Wall: e.wall()}})
 		return true
 	}))
+}
+
+// withOrdered adds to a history the starts that the CIB has as ordered, of resources that the node
+// has not heard of yet. Without them it would seem to have booted, and they would start elsewhere, too.
+func withOrdered(told, have *cib.Elem) *cib.Elem {
+	resources := told.Child("lrm_resources")
+	for r := range have.Child("lrm_resources").Named("lrm_resource") {
+		if last := r.ChildID("lrm_rsc_op", r.ID()+"_last_0"); control.IsOrdered(last) && resources.ChildID("lrm_resource", r.ID()) == nil {
+			resources = resources.Append(r.WithKids([]*cib.Elem{last}))
+		}
+	}
+	return told.Put(resources)
 }
 
 // sameState tells whether a remote node's state says what another one does, in whatever order

@@ -26,7 +26,7 @@ func (f *farNode) connection(r *rig, id member.NodeID, op string) {
 	switch op {
 	case "start", "migrate_from":
 		f.holder = id
-		r.queue = append(r.queue, func() { r.step(id, RemoteUp{"far", f.lrm.History()}) })
+		r.queue = append(r.queue, func() { r.step(id, RemoteUp{Node: "far", LRM: f.lrm.History()}) })
 	}
 }
 
@@ -90,7 +90,7 @@ func TestRemoteNode(t *testing.T) {
 
 	holder := r.far.holder
 	r.step(holder, Request{ID: 8, Body: ops.SetAttribute{Node: "far", Name: "master-db", Value: "10"}})
-	r.step(holder, RemoteUp{"far", r.far.lrm.History()})
+	r.step(holder, RemoteUp{Node: "far", LRM: r.far.lrm.History()})
 	r.run(3 * time.Second)
 	if r.state(holder, "far").Child("transient_attributes") == nil {
 		t.Error("an attribute that was set while the connection was made is lost")
@@ -107,7 +107,7 @@ func TestRemoteNode(t *testing.T) {
 	}
 	r.step(holder, Request{ID: 8, Body: ops.SetAttribute{Node: "far", Name: "master-db", Value: "10"}})
 	r.run(time.Second)
-	r.step(holder, RemoteUp{"far", lrm.New(lrm.Config{NodeID: "far"}).History()})
+	r.step(holder, RemoteUp{Node: "far", LRM: lrm.New(lrm.Config{NodeID: "far"}).History()})
 	r.run(time.Second)
 	if r.state(holder, "far").Child("transient_attributes") != nil {
 		t.Error("attributes outlive a boot")

@@ -34,10 +34,12 @@ type (
 		Tag    uint64
 		Result agent.Result
 	}
-	// Up says that there is a connection, and what the remote node has run.
+	// Up says that there is a connection, and what the remote node has run. Again says that it
+	// has told that before in this session, so that it has lost no order.
 	Up struct {
-		Node string
-		LRM  *cib.Elem
+		Node  string
+		LRM   *cib.Elem
+		Again bool
 	}
 	// Told is news of a remote node: an lrm.Record, lrm.Erase or lrm.Answer.
 	Told struct {
@@ -71,6 +73,7 @@ type link struct {
 	session    *session
 	end        context.CancelFunc
 	up         bool
+	told       bool  // its history, in this session
 	leaves     bool  // it is on its way to another member
 	untold     error // why it was lost meanwhile
 	answering  atomic.Bool
@@ -294,7 +297,8 @@ func (x *link) hear(text json.RawMessage, tell func(any)) (news, error) {
 	case n.LRM != "":
 		var history *cib.Elem
 		if history, err = cib.ParseString(n.LRM); err == nil {
-			tell(Up{x.node, history})
+			tell(Up{x.node, history, x.told})
+			x.told = true
 		}
 	case n.Leaves:
 		tell(Leaves{x.node, x.addr})
@@ -392,6 +396,7 @@ func (x *link) welcomed(h *hello) error {
 			x.session.void()
 		}
 		x.session.restart()
+		x.told = false
 	}
 	return nil
 }

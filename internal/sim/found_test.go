@@ -214,6 +214,8 @@ func TestSimFound(t *testing.T) {
 			[]int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20}, "link1 +stonith-enabled +dc-deadtime +priority-fencing-delay rd-migration-threshold"},
 		{720011870, 720010149, drawn, "a node without quorum applied its own word of the view before that it had one, and its changes won",
 			[]int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27}, "+stonith-enabled +dc-deadtime +no-quorum-policy +priority-fencing-delay rd-resource-stickiness rd-migration-threshold"},
+		{723004943, 723000402, drawn, "a guest's history came late, took the record of an order with it, and counted as a reboot",
+			[]int{1, 7, 10, 12}, "link1 inner l-u2 inner-there +stonith-enabled +dc-deadtime rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)
