@@ -22,7 +22,7 @@ import (
 const mandateWord = "quorum:"
 
 // pledgeWord stands there, too, if a change was answered with quorum since, while no mandate could
-// be claimed. Its client was told that it stays; one who forces a change without quorum is not.
+// be claimed. Such a change is promised to stay; one that is forced without quorum is not.
 const pledgeWord = "pledged"
 
 func withMandate(lineage string, mandate uint64) string {
@@ -73,8 +73,8 @@ func (r *Replica) anyLost() bool {
 
 // best chooses whose CIB the view takes on: that of a member that comes from a
 // partition with quorum, then the latest mandate, then a pledge, then the highest
-// version; among equals one that was part of a synced view, then what more members hold, then the
-// lowest id.
+// version; among equals one that was part of a synced view, then what more members
+// hold, then the lowest id.
 func (r *Replica) best() member.NodeID {
 	held := map[string]int{}
 	for _, h := range r.heads {
