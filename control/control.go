@@ -119,6 +119,7 @@ type (
 		Node   string
 		Key    Key
 		Action *graph.Action
+		After  int64 // as lrm.Order.After
 	}
 	// Fence asks for a node to be fenced.
 	Fence struct {
@@ -191,6 +192,7 @@ type Control struct {
 	failed    []string
 	migrating []Migrating // whose targets have not told how they ended
 	early     []earlyProbe
+	inherited []Migrating // that another coordinator ordered, and that have left their source
 	stale     []*cib.Elem // states that call remote nodes fenced which may have been connected since
 	now       Time
 	out       []Effect

@@ -23,7 +23,7 @@ func (c *Control) dispatch(d transit.Dispatch) {
 	case a.Kind == graph.Resource && (a.Router != "" || isRemote(c.root, a.Node)):
 		c.route(a, key)
 	case a.Kind == graph.Resource:
-		c.emit(Order{Node: a.Node, Key: key, Action: a})
+		c.emit(Order{Node: a.Node, Key: key, Action: a, After: c.sentAt(a)})
 	case a.Task == "stonith" && neverMet(c.unfenced(), a.Node):
 		c.run(transit.Fenced{Target: a.Node, OK: true})
 	case a.Task == "stonith":

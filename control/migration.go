@@ -6,6 +6,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/graph"
 	"mainstay/replica"
 )
 
@@ -16,8 +17,11 @@ func (Migrating) input() {}
 
 // untold tells whether nothing in the CIB says any more that the resource may be at the
 // target: the source's history went when it was fenced or started anew.
-func (m Migrating) untold(root *cib.Elem) bool {
-	return historyOf(root, m.From, m.Rsc).ChildID("lrm_rsc_op", m.Rsc+"_migrate_to_0") == nil
+func (m Migrating) untold(root *cib.Elem) bool { return m.sent(root) == nil }
+
+// sent is the source's record of the migration, nil if there is none.
+func (m Migrating) sent(root *cib.Elem) *cib.Elem {
+	return historyOf(root, m.From, m.Rsc).ChildID("lrm_rsc_op", m.Rsc+"_migrate_to_0")
 }
 
 // arrived forgets the migrations of whose end the target has a record.
@@ -36,10 +40,29 @@ func (c *Control) arrived(u *replica.Update) {
 // skewed tells whether the scheduler would take the target's history for later than a migration
 // that has ended. It compares the records of different coordinators by the clocks of their nodes.
 func (c *Control) skewed(m Migrating, target *cib.Elem) bool {
-	sent := historyOf(c.root, m.From, m.Rsc).ChildID("lrm_rsc_op", m.Rsc+"_migrate_to_0")
+	sent := m.sent(c.root)
 	later := func(op *cib.Elem) bool { return atoi(op.Get("last-rc-change")) > atoi(sent.Get("last-rc-change")) }
-	own := func(op *cib.Elem) bool { return strings.HasSuffix(op.Get("transition-key"), ":"+c.cfg.UUID) }
-	return !pending(sent) && slices.ContainsFunc(target.Kids(), later) && !slices.ContainsFunc(target.Kids(), own)
+	return !pending(sent) && slices.ContainsFunc(target.Kids(), later) && !slices.ContainsFunc(target.Kids(), c.ordered)
+}
+
+// ordered tells whether a record is of an operation that this daemon ordered.
+func (c *Control) ordered(op *cib.Elem) bool {
+	return strings.HasSuffix(op.Get("transition-key"), ":"+c.cfg.UUID)
+}
+
+// sentAt tells when, by the source's clock, an inherited migration sent an action's resource to the
+// action's node; 0 if none did. If that clock is ahead, all that the target does would seem
+// earlier, and the scheduler would finish the migration again and again.
+func (c *Control) sentAt(a *graph.Action) int64 {
+	var at int64
+	for _, m := range c.inherited {
+		if m.To == a.Node && m.Rsc == a.Rsc.ID {
+			if sent := m.sent(c.root); !c.ordered(sent) {
+				at = max(at, int64(atoi(sent.Get("last-rc-change"))))
+			}
+		}
+	}
+	return at
 }
 
 // earlyProbe looked at the target of a migration while that was under way. It was planned
@@ -50,7 +73,7 @@ type earlyProbe struct{ node, rsc, key string }
 // those whose records have been replaced.
 func (c *Control) overtaken(u *replica.Update) {
 	c.early = slices.DeleteFunc(c.early, func(p earlyProbe) bool { return c.lastKey(p.node, p.rsc) != p.key })
-	if u == nil {
+	if u == nil || c.state == NotCoordinator { // who becomes the coordinator looks at all of them
 		return
 	}
 	for _, rec := range u.Records {
@@ -62,7 +85,7 @@ func (c *Control) overtaken(u *replica.Update) {
 
 // overtakenUnseen does so when a view begins: any migration may have ended out of sight.
 func (c *Control) overtakenUnseen() {
-	c.early = nil
+	c.early, c.inherited = nil, nil
 	for node := range c.root.Child("status").Named("node_state") {
 		for _, source := range node.Path("lrm", "lrm_resources").Kids() {
 			c.doubtTarget(source)
@@ -71,7 +94,8 @@ func (c *Control) overtakenUnseen() {
 }
 
 // doubtTarget notes what the target has done in a later transition than the migration in a
-// source's history, if that has ended and the target has not taken the resource over.
+// source's history, if that has ended and the target has not taken the resource over. It also
+// notes a migration that is inherited.
 func (c *Control) doubtTarget(source *cib.Elem) {
 	i := slices.IndexFunc(source.Kids(), func(op *cib.Elem) bool { return op.Get("operation") == "migrate_to" && !pending(op) })
 	if i < 0 {
@@ -79,6 +103,9 @@ func (c *Control) doubtTarget(source *cib.Elem) {
 	}
 	sent, rsc := source.Kids()[i], source.ID()
 	to, ordered := sent.Get("migrate_target"), sent.Get("transition-key")
+	if m := (Migrating{rsc, sent.Get("migrate_source"), to}); !c.ordered(sent) && !slices.Contains(c.inherited, m) {
+		c.inherited = append(c.inherited, m)
+	}
 	taken := historyOf(c.root, to, rsc).ChildID("lrm_rsc_op", rsc+"_migrate_from_0").Get("transition-key")
 	if key := c.lastKey(to, rsc); plansBetween(ordered, key) > 0 && plansBetween(ordered, taken) < 0 {
 		c.early = append(c.early, earlyProbe{to, rsc, key})

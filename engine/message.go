@@ -52,6 +52,7 @@ type order struct {
 	// Key is the transition key "ACTION:TRANSITION:TARGETRC:UUID".
 	Key    string
 	Action graph.Action
+	After  int64  `json:",omitempty"` // as lrm.Order.After
 	twin   uint64 // as replica.Update.Twin, of the update that members derive from it
 }
 

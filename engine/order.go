@@ -21,7 +21,7 @@ func farReaching(a *graph.Action) bool {
 
 // sendOrder multicasts the coordinator's word.
 func (e *Engine) sendOrder(x control.Order) {
-	o := order{Ring: e.view.Ring, Node: x.Node, Key: x.Key.String(), Action: *x.Action}
+	o := order{Ring: e.view.Ring, Node: x.Node, Key: x.Key.String(), Action: *x.Action, After: x.After}
 	e.spread(message{Order: &o}, farReaching(x.Action))
 }
 
@@ -76,6 +76,7 @@ func lrmOrder(o order, wall int64) lrm.Order {
 		StartDelay: millis(a.Attr("CRM_meta_start_delay")),
 		Params:     a.Attrs,
 		Wall:       wall,
+		After:      o.After,
 	}
 }
 

@@ -135,6 +135,9 @@ func (m *Machine) result(j *job, d Done) {
 	j.owed, j.seen, j.rc, j.status = false, true, r.RC, r.Status
 	probe := j.Op == "monitor" && j.Interval == 0
 	failed := agent.Judge(j.Op, probe, r.Status, r.RC, targetRC(j.Key)) != agent.None
+	if j.After > 0 && j.Interval == 0 && !failed { // a failure expires by its date
+		d.Wall = max(d.Wall, j.After+1)
+	}
 	op := j.Op
 	if isReload(op) {
 		// a reload took up the parameters as a start would; one that failed

@@ -42,6 +42,9 @@ type (
 		StartDelay time.Duration
 		Params     []cib.Attr // attributes of the graph's action: parameters, CRM_meta_*
 		Wall       int64
+		// After is the time of another node's record that this operation follows. Its success is
+		// dated later than that, whatever the clock says here.
+		After int64 `json:",omitempty"`
 	}
 
 	// Cancel ends a recurring operation and erases its record; Key may be "".

@@ -216,6 +216,8 @@ func TestSimFound(t *testing.T) {
 			[]int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27}, "+stonith-enabled +dc-deadtime +no-quorum-policy +priority-fencing-delay rd-resource-stickiness rd-migration-threshold"},
 		{723004943, 723000402, drawn, "a guest's history came late, took the record of an order with it, and counted as a reboot",
 			[]int{1, 7, 10, 12}, "link1 inner l-u2 inner-there +stonith-enabled +dc-deadtime rd-migration-threshold"},
+		{725020794, 725008609, drawn, "a migration from a node whose clock was ahead seemed later than all that its target did afterwards",
+			[]int{20, 35, 38, 43, 49, 53, 55, 57, 59, 61}, "link1 p0 p2 u3-c c-p1-p0 l-p1 o-p2-p0 c-p2-p0 o-u3-p2 o-p4-p0 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

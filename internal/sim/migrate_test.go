@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -103,4 +104,34 @@ func TestMigrationIsOver(t *testing.T) {
 			}
 		}
 	}
+}
+
+// A source whose clock is ahead keeps the record of a migration that was interrupted. What the
+// next coordinator has the target do counts as later all the same.
+func TestMigrationFromAClockAhead(t *testing.T) {
+	c := settledRich(t, Options{Log: *logs})
+	first := c.planner()
+	others := slices.DeleteFunc(slices.Clone(c.Machines), func(m *Machine) bool { return m == first })
+	source, target := others[0], others[1]
+	move := func(to *Machine, score int) {
+		c.Edit(source.Name, func(error) {}, edit(cib.OpCreate, "constraints", fmt.Sprintf(`<rsc_location id="to-%d" rsc="vm" node="%s" score="%[1]d"/>`, score, to.Name)))
+	}
+	restsOn := func(m *Machine) {
+		t.Helper()
+		c.Run(c.Now + 20*time.Second)
+		if !c.Settle(time.Minute) || len(c.Plan().Graph.Work())+len(c.Broken()) > 0 || !slices.Equal(c.Agents.Owners("vm"), []string{m.Name}) {
+			t.Fatalf("vm does not rest on %s: %v", m.Name, c.Verify())
+		}
+	}
+	move(source, 1000)
+	restsOn(source)
+	source.Skew = time.Hour
+	move(target, 10000)
+	for end := c.Now + time.Minute; !slices.Contains(c.Agents.Owners("vm"), target.Name) && c.Now < end; {
+		c.Run(c.Now + 100*time.Microsecond)
+	}
+	first.PowerOff("the coordinator dies amid the migration")
+	restsOn(target)
+	move(first, 100000)
+	restsOn(first)
 }
