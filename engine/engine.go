@@ -79,6 +79,8 @@ type (
 		From member.NodeID
 		Data []byte
 	}
+	// Overdue says that a node has been silent for half the time that it may.
+	Overdue struct{ Node member.NodeID }
 	// Silence says that every link to a node was silent For too long. Heard: it is this
 	// node that is not heard there.
 	Silence struct {
@@ -144,6 +146,7 @@ type (
 
 func (Tick) input()        {}
 func (Packet) input()      {}
+func (Overdue) input()     {}
 func (Silence) input()     {}
 func (Heard) input()       {}
 func (Unreachable) input() {}
@@ -180,6 +183,8 @@ type (
 		Tag  uint64
 		Call agent.Call
 	}
+	// Preload says that a Run of a fence agent is likely soon.
+	Preload fence.Preload
 	// Kill ends a Run.
 	Kill struct{ Tag uint64 }
 	// Write replaces a file on stable storage; Written answers if Tag is not 0. One
@@ -237,6 +242,7 @@ type (
 func (Send) effect()      {}
 func (PutOut) effect()    {}
 func (Run) effect()       {}
+func (Preload) effect()   {}
 func (Kill) effect()      {}
 func (Write) effect()     {}
 func (Reply) effect()     {}
@@ -373,6 +379,8 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 		e.tick()
 	case Packet:
 		e.ringIn(ring.Packet{From: in.From, Data: in.Data})
+	case Overdue:
+		e.overdue(in.Node)
 	case Silence:
 		if !in.Heard { // else it was this node that was gone, for all it knows
 			e.deaf(in.Node, e.now.Mono-in.For)

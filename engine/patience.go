@@ -1,11 +1,13 @@
 package engine
 
 import (
+	"slices"
 	"strings"
 	"time"
 
 	"mainstay/cib"
 	"mainstay/control"
+	"mainstay/fence"
 	"mainstay/member"
 	"mainstay/ring"
 )
@@ -53,6 +55,16 @@ func (e *Engine) paused(in Paused) {
 	e.note(Warning, "this process did not run for a while", "paused_ms", in.For.Milliseconds())
 	e.measures.Pauses.Add(in.For)
 	e.ringIn(ring.Paused(in))
+}
+
+// overdue has the fencing of a silent member prepared, so that little is left to do if it is lost.
+func (e *Engine) overdue(id member.NodeID) {
+	if !e.view.Has(id) || !e.replica.Synced() || !e.mayAct() {
+		return
+	}
+	rest := slices.DeleteFunc(slices.Clone(e.view.Members), func(n member.NodeID) bool { return n == id })
+	likely := fence.Ask(fence.Request{Target: e.nameOf(id), Wall: e.wall()}, e.replica.Root(), rest)
+	e.fenceIn(fence.Prepare{Likely: likely, For: e.cfg.Conf.Totem.Token + settledAfter})
 }
 
 // hears notes that a node is heard, for the first time or again.

@@ -486,6 +486,8 @@ func (e *Engine) fenceIn(in fence.Input) {
 		switch x := x.(type) {
 		case fence.Run:
 			e.emit(Run{ofFence | x.Tag, x.Call})
+		case fence.Preload:
+			e.emit(Preload(x))
 		case fence.Kill:
 			e.emit(Kill{ofFence | x.Tag})
 		case fence.SelfFence:

@@ -7,7 +7,7 @@ func (m *Machine) Doing() string {
 	}
 	for _, x := range m.runs {
 		if x.id == m.requests[0].ID {
-			return [...]string{"learning", "asking", "delayed", "queued", "acting", "reported"}[x.stage]
+			return [...]string{"learning", "asking", "prepared", "delayed", "queued", "acting", "reported"}[x.stage]
 		}
 	}
 	return "with another"

@@ -11,16 +11,18 @@ import (
 
 // stage is where a run of this node stands.
 //
-//	(learning →) (asking →) delayed → queued → acting → reported
+//	(learning →) (asking →) (prepared →) delayed → queued → acting → reported
 //
 // Learning only if this node does not know yet what the agent can do, and it matters,
 // which may show when it acts; asking only if the configuration does not say whom the
-// device can fence; a watchdog run has only delayed.
+// device can fence; prepared only if the run began before its request. A watchdog run has
+// only delayed.
 type stage int
 
 const (
 	learning stage = iota // the agent tells what it can do
 	asking                // the agent tells whom it can fence
+	prepared              // it waits for its request
 	delayed
 	queued // another action occupies the device
 	acting
@@ -43,6 +45,7 @@ type run struct {
 	began   time.Duration // of the first try of that
 	tries   int           // of that
 	tag     uint64        // of the agent under way, 0 if none
+	expects time.Duration // until when a request may take it over; 0: it has had one
 }
 
 const metadataTimeout = 10 * time.Second
@@ -56,14 +59,17 @@ func (m *Machine) execute(now time.Duration, r *request, s step, wall int64) {
 			return
 		}
 	}
-	x := &run{id: r.ID, seq: r.seq, target: r.Target, step: s, action: s.action}
+	x := m.newRun(r.Target, s, wall)
+	x.id, x.seq = r.ID, r.seq
 	if r.Delay >= 0 && s.action != "on" {
 		x.wait = m.delay(&s.device, r.Target)
 		if r.step == 0 { // half of a level is pressed: there is nothing to wait for any more
 			x.wait += r.Delay
 		}
 	}
-	x.step.device.Params = m.ownParams(&s.device, wall)
+	if m.resume(now, x) {
+		return
+	}
 	m.runs = append(m.runs, x)
 	if s.watchdog {
 		x.stage, x.due = delayed, now+s.limit
@@ -73,6 +79,12 @@ func (m *Machine) execute(now time.Duration, r *request, s step, wall int64) {
 		return
 	}
 	m.examine(now, x, wall)
+}
+
+// newRun makes a run of a step as this node would carry it out.
+func (m *Machine) newRun(target string, s step, wall int64) *run {
+	s.device.Params = m.ownParams(&s.device, wall)
+	return &run{target: target, step: s, action: s.action}
 }
 
 // presses tells whether a run does to a target what a step asks for.
@@ -104,8 +116,12 @@ func (m *Machine) delay(d *Device, target string) time.Duration {
 	return base
 }
 
-// hold waits for the delay to pass.
+// hold waits for the request, if that has not come yet, and for the delay to pass.
 func (m *Machine) hold(now time.Duration, x *run) {
+	if x.expects != 0 {
+		m.await(now, x)
+		return
+	}
 	x.stage = delayed
 	if x.due = now + x.wait; x.wait == 0 {
 		m.awake(now, x, 0)

@@ -80,6 +80,8 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 		if r := m.find(in.ID); r != nil {
 			m.conclude(r, false, 0, "", "it took too long; last: "+orNothing(r.reason), in.Wall)
 		}
+	case Prepare:
+		m.prepare(now, in)
 	case Done:
 		m.done(now, in)
 	case Setup:

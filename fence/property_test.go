@@ -105,6 +105,9 @@ func (w *world) feed(id member.NodeID, in Input) {
 
 func (w *world) started(id member.NodeID, e Run) {
 	call := e.Call
+	if acts(call) && !slices.ContainsFunc(w.machines[id].requests, func(r *request) bool { return r.Target == call.Param("nodename") }) {
+		w.t.Fatalf("n%d presses a switch without a request: %+v", id, call)
+	}
 	if call.Param("nodename") == fmt.Sprintf("n%d", id) && call.Op == "off" && len(w.members) > 1 && !w.alone[id] {
 		w.t.Fatalf("n%d shoots itself though it is not alone", id)
 	}
@@ -193,7 +196,7 @@ func (w *world) restart(id member.NodeID) {
 
 func (w *world) random() {
 	w.now += time.Duration(rapid.IntRange(0, 4000).Draw(w.t, "ms")) * time.Millisecond
-	switch rapid.SampledFrom([]string{"ask", "ask", "end", "end", "end", "tick", "die", "join", "restart"}).Draw(w.t, "what") {
+	switch rapid.SampledFrom([]string{"ask", "ask", "end", "end", "end", "tick", "die", "join", "restart", "overdue"}).Draw(w.t, "what") {
 	case "ask":
 		origin := rapid.SampledFrom(w.members).Draw(w.t, "origin")
 		w.asked++
@@ -208,6 +211,9 @@ func (w *world) random() {
 		if len(w.runs) > 0 {
 			w.end(rapid.IntRange(0, len(w.runs)-1).Draw(w.t, "run"))
 		}
+	case "overdue":
+		silent := rapid.SampledFrom(w.members).Draw(w.t, "silent")
+		w.feed(rapid.SampledFrom(w.members).Draw(w.t, "listener"), likely(w.root, silent, w.members, 0))
 	case "tick":
 		w.tick()
 	case "die":
@@ -274,7 +280,7 @@ func (w *world) settle() {
 	w.deliver()
 	for _, id := range w.members {
 		m := w.machines[id]
-		if len(m.requests)+len(m.runs) > 0 {
+		if len(m.requests) > 0 || slices.ContainsFunc(m.runs, func(x *run) bool { return x.stage != prepared }) {
 			w.t.Fatalf("n%d is not idle: %d requests, %d runs", id, len(m.requests), len(m.runs))
 		}
 		for _, e := range m.History() {

@@ -21,6 +21,7 @@ import (
 //	cluster nodes=N [unread=(fence_a)]  N members that see each other; the CIB's <configuration> and <status> below;
 //	                              of these agents the metadata has not been read yet
 //	ask id=ID target=NODE action=A from=N [timeout=S] [delay=S] [coordinates]
+//	overdue node=N: the others prepare to fence it, for ten seconds
 //	view members=(1,2) [on=(1,2)] [back=(2)] [joined=(3)]: who left and is back already, who came
 //	done node=N tag=T [rc=N] [status=N] [reason=TEXT] — output below
 //	restart node=N, remember from=N: it tells the others of its history
@@ -168,6 +169,8 @@ func (s *story) command(d *datadriven.TestData) {
 		}
 		r = Ask(r, s.root, s.machines[from-1].members)
 		s.all(from, r)
+	case "overdue":
+		s.overdue(member.NodeID(a.num("node", 1)), wall)
 	case "view":
 		on := a.ids("on")
 		if on == nil {
@@ -208,6 +211,19 @@ func (s *story) command(d *datadriven.TestData) {
 	default:
 		s.t.Fatalf("unknown command %q", d.Cmd)
 	}
+}
+
+func (s *story) overdue(id member.NodeID, wall int64) {
+	in := likely(s.root, id, s.machines[id-1].members, wall)
+	for _, other := range in.Likely.Members {
+		s.feed(other, in)
+	}
+}
+
+// likely is what members are told when one of them is overdue.
+func likely(root *cib.Elem, id member.NodeID, members []member.NodeID, wall int64) Prepare {
+	rest := slices.DeleteFunc(slices.Clone(members), func(n member.NodeID) bool { return n == id })
+	return Prepare{Likely: Ask(Request{Target: fmt.Sprintf("n%d", id), Wall: wall}, root, rest), For: 10 * time.Second}
 }
 
 func (s *story) cluster(n int, conf string) {
@@ -266,6 +282,8 @@ func (s *story) feed(id member.NodeID, in Input) {
 				}
 			}
 			s.out.WriteString("\n")
+		case Preload:
+			fmt.Fprintf(&s.out, "n%d: preload %s for %v\n", id, e.Call.Rsc, e.For)
 		case Kill:
 			fmt.Fprintf(&s.out, "n%d: kill #%d\n", id, e.Tag)
 		case SelfFence:

@@ -98,6 +98,13 @@ type (
 	// or all of it if Target is empty.
 	Forget struct{ Target string }
 
+	// Prepare says that a request is likely to come For a while, with the cluster's
+	// stonith-action (local). It never leads to the press of a switch.
+	Prepare struct {
+		Likely Request
+		For    time.Duration
+	}
+
 	// Done ends a Run (local).
 	Done struct {
 		Tag    uint64
@@ -154,6 +161,12 @@ type (
 		Call agent.Call
 	}
 
+	// Preload says that a Run of a call is likely For a while. Nothing follows.
+	Preload struct {
+		Call agent.Call
+		For  time.Duration
+	}
+
 	// Kill asks to end a Run at once; its Done still follows.
 	Kill struct{ Tag uint64 }
 
@@ -181,6 +194,7 @@ func (View) input()      {}
 func (Withdraw) input()  {}
 func (Confirm) input()   {}
 func (Forget) input()    {}
+func (Prepare) input()   {}
 func (Done) input()      {}
 func (Remember) input()  {}
 func (Setup) input()     {}
@@ -192,6 +206,7 @@ func (Expired) message()   {}
 func (Remember) message()  {}
 
 func (Run) effect()      {}
+func (Preload) effect()  {}
 func (Kill) effect()     {}
 func (Announce) effect() {}
 func (Outcome) effect()  {}

@@ -110,6 +110,9 @@ func (c Cmd) Ready() (Cmd, error) {
 type Proc interface {
 	// Start runs a command; Exited{Tag} reports its end.
 	Start(tag Tag, c Cmd)
+	// Preload says that a command may be started within a time, whose program does nothing
+	// before it has read all its input. The machine may load the program now; no completion.
+	Preload(c Cmd, within time.Duration)
 	// Kill ends the process group of a command; Exited follows.
 	Kill(tag Tag)
 	// Exists tells whether there is an executable file at path.

@@ -233,6 +233,8 @@ func (l *Loop) wireIn(in wire.Input) {
 			l.host.Send(x.Link, x.Addr, x.Data)
 		case wire.Received:
 			l.engineIn(engine.Packet{From: x.From, Data: x.Data})
+		case wire.Overdue:
+			l.engineIn(engine.Overdue(x))
 		case wire.Silence:
 			l.engineIn(engine.Silence{Node: x.Node, Heard: x.Heard, For: x.For})
 		case wire.Heard:
@@ -265,6 +267,8 @@ func (l *Loop) engineIn(in engine.Input) {
 			l.group.PutOut(x.Node, "its daemon does not answer")
 		case engine.Run:
 			l.start(x)
+		case engine.Preload:
+			l.preload(x)
 		case engine.Kill:
 			if t, ok := l.tags[x.Tag]; ok {
 				l.host.Kill(t)
@@ -358,6 +362,13 @@ func (l *Loop) start(x engine.Run) {
 	l.runs[t] = run{x.Tag, x.Call}
 	l.tags[x.Tag] = t
 	l.host.Start(t, cmd)
+}
+
+// preload has an agent loaded. If it cannot be run, start will say so.
+func (l *Loop) preload(x engine.Preload) {
+	if cmd, err := l.runner.Command(x.Call); err == nil {
+		l.host.Preload(cmd, x.For)
+	}
 }
 
 func (l *Loop) exited(c host.Exited) {

@@ -334,6 +334,9 @@ func (m *Machine) Start(tag host.Tag, c host.Cmd) {
 	m.world.Agents.begin(m, p)
 }
 
+// Preload implements host.Proc: simulated agents take no time to load.
+func (m *Machine) Preload(host.Cmd, time.Duration) {}
+
 // Kill implements host.Proc.
 func (m *Machine) Kill(tag host.Tag) {
 	if p := m.running[tag]; p != nil && m.acts(doesAgent) {

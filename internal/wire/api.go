@@ -149,6 +149,9 @@ type (
 		From member.NodeID
 		Data []byte
 	}
+	// Overdue says that nothing came from Node for half of Mux.Limit. It is told once for
+	// each silence; nothing follows if the node is heard in time.
+	Overdue struct{ Node member.NodeID }
 	// Silence says that for Mux.Limit nothing came from Node on any link, or nothing
 	// of ours reached it; then it may be Heard itself. A node that was never heard is
 	// not told of.
@@ -185,6 +188,7 @@ type (
 
 func (Transmit) isEffect()    {}
 func (Received) isEffect()    {}
+func (Overdue) isEffect()     {}
 func (Silence) isEffect()     {}
 func (Heard) isEffect()       {}
 func (Unreachable) isEffect() {}

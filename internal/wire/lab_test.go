@@ -206,6 +206,8 @@ func (n *labNode) handle(effects []Effect) {
 			n.transmit(e)
 		case Received:
 			n.got = append(n.got, labGot{n.lab.now, e.From, string(e.Data)})
+		case Overdue:
+			n.note("overdue %d", e.Node)
 		case Silence:
 			n.note("silence %d", e.Node)
 			n.lost = append(n.lost, e.Node)

@@ -13,7 +13,7 @@ func (m *Mux) sign(p *peer, link int) {
 		m.silences.add(m.now, m.now-p.heardAt)
 	}
 	p.heardAt = m.now
-	p.doubt = 0
+	p.doubt, p.overdue = 0, false
 	p.paths[link].heard = m.now
 }
 
@@ -164,6 +164,10 @@ func (m *Mux) checkLife(p *peer) {
 	case age >= limit:
 		m.silence(p, false)
 	case age >= limit/2 && m.now-p.asked >= limit/10:
+		if !p.overdue {
+			p.overdue = true
+			m.emit(Overdue{p.id})
+		}
 		p.asked = m.now
 		m.probe(p, p.all()&^m.down, true)
 	}

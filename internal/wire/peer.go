@@ -38,6 +38,7 @@ type peer struct {
 	// Its life: see life.go.
 	heard     bool          // Heard was told
 	silenced  bool          // Silence was told in this session, and Heard not since
+	overdue   bool          // Overdue was told since heardAt
 	heardAt   time.Duration // last sign of life
 	metAt     time.Duration // when it was last told as Heard
 	lostAt    time.Duration // when it was lost, or first called

@@ -202,3 +202,16 @@ func TestSilencesAreForgotten(t *testing.T) {
 		t.Errorf("after a month without a word the longest silence is %v", got)
 	}
 }
+
+func TestSilenceIsAnnouncedHalfway(t *testing.T) {
+	l := measuredLab(t, 1, 2, 2)
+	l.run(10 * time.Second)
+	l.want(1, "overdue", 0)
+	l.nodes[2].kill(false)
+	l.run(550 * time.Millisecond)
+	l.want(1, "overdue 2", 1)
+	l.want(1, "silence", 0)
+	l.run(time.Second)
+	l.want(1, "overdue 2", 1)
+	l.want(1, "silence 2", 1)
+}

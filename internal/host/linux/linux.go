@@ -86,6 +86,7 @@ func New(cfg Config) (*Machine, error) {
 // Close closes the links and waits until all writes are done; agents go on.
 func (m *Machine) Close() {
 	m.procs.units.release()
+	m.procs.loaded.close()
 	m.watch.close()
 	for _, l := range m.links {
 		l.close()
@@ -137,6 +138,9 @@ func (m *Machine) Remove(name string) { m.disk.remove(name) }
 
 // Start implements host.Proc.
 func (m *Machine) Start(tag host.Tag, c host.Cmd) { m.procs.start(tag, c) }
+
+// Preload implements host.Proc.
+func (m *Machine) Preload(c host.Cmd, within time.Duration) { go m.procs.preload(c, within) }
 
 // Kill implements host.Proc.
 func (m *Machine) Kill(tag host.Tag) { m.procs.kill(tag) }

@@ -23,6 +23,7 @@ type procs struct {
 	spared bool // the kernel spares the daemon when memory runs out
 	mu     sync.Mutex
 	run    map[host.Tag]*process
+	loaded preloaded
 }
 
 // process is a command under way.
@@ -62,7 +63,7 @@ func (p *procs) command(tag host.Tag, x *process, c host.Cmd) {
 		p.finish(tag, host.Exited{Tag: tag, Code: -1, Err: err})
 		return
 	}
-	out, errs, err := p.spawn(x, c)
+	k, err := p.spawn(x, c)
 	if err != nil {
 		p.finish(tag, host.Exited{Tag: tag, Code: -1, Err: fmt.Errorf("%s cannot be started: %w", c.Path, err)})
 		return
@@ -73,7 +74,7 @@ func (p *procs) command(tag host.Tag, x *process, c host.Cmd) {
 	}
 	e := p.wait(x)
 	e.Tag = tag
-	e.Stdout, e.Stderr, e.Took = out.finish(), errs.finish(), time.Since(began)
+	e.Stdout, e.Stderr, e.Took = k.out.finish(), k.errs.finish(), time.Since(began)
 	p.finish(tag, e)
 }
 
@@ -85,46 +86,63 @@ func (p *procs) finish(tag host.Tag, e host.Exited) {
 	p.put(e)
 }
 
-// spawn starts the program.
-func (p *procs) spawn(x *process, c host.Cmd) (out, errs *capture, err error) {
-	in, err := input(c.Stdin)
-	if err != nil {
-		return nil, nil, err
+// child is a program that was started.
+type child struct {
+	pid       int
+	out, errs *capture
+}
+
+// spawn starts the program, or lets one go on that was loaded for the command.
+func (p *procs) spawn(x *process, c host.Cmd) (child, error) {
+	k, ok := p.loaded.release(c)
+	if !ok {
+		in, err := input(c.Stdin)
+		if err != nil {
+			return child{}, err
+		}
+		defer in.Close()
+		if k, err = p.fork(c, in.Fd()); err != nil {
+			return child{}, err
+		}
 	}
-	defer in.Close()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	x.pid = k.pid
+	if x.killed {
+		_ = syscall.Kill(-k.pid, syscall.SIGKILL) // it was asked for before it had begun
+	}
+	return k, nil
+}
+
+// fork starts a program with its standard input, and more files behind its outputs.
+func (p *procs) fork(c host.Cmd, stdin uintptr, more ...uintptr) (k child, err error) {
 	if c.Whole {
-		out, err = newWhole()
+		k.out, err = newWhole()
 	} else {
-		out, err = newCapture()
+		k.out, err = newCapture()
 	}
 	if err != nil {
-		return nil, nil, err
+		return child{}, err
 	}
-	if errs, err = newCapture(); err != nil {
-		out.abandon()
-		return nil, nil, err
+	if k.errs, err = newCapture(); err != nil {
+		k.out.abandon()
+		return child{}, err
 	}
-	pid, err := syscall.ForkExec(c.Path, append([]string{c.Path}, c.Args...), &syscall.ProcAttr{
-		Dir: "/", Env: c.Env, Files: []uintptr{in.Fd(), uintptr(out.child), uintptr(errs.child)},
+	k.pid, err = syscall.ForkExec(c.Path, append([]string{c.Path}, c.Args...), &syscall.ProcAttr{
+		Dir: "/", Env: c.Env, Files: append([]uintptr{stdin, uintptr(k.out.child), uintptr(k.errs.child)}, more...),
 		Sys: &syscall.SysProcAttr{Setpgid: true},
 	})
 	if err != nil {
-		out.abandon()
-		errs.abandon()
-		return nil, nil, err
+		k.out.abandon()
+		k.errs.abandon()
+		return child{}, err
 	}
 	if p.spared {
-		mortal(pid)
+		mortal(k.pid)
 	}
-	out.started()
-	errs.started()
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	x.pid = pid
-	if x.killed {
-		_ = syscall.Kill(-pid, syscall.SIGKILL) // it was asked for before it had begun
-	}
-	return out, errs, nil
+	k.out.started()
+	k.errs.started()
+	return k, nil
 }
 
 // mortal lets the kernel choose a process when memory runs out. It spares the daemon,
@@ -172,17 +190,10 @@ func (p *procs) wait(x *process) host.Exited {
 		_ = syscall.Kill(-pid, syscall.SIGKILL) // ESRCH: nobody is left
 	}
 	p.mu.Unlock()
-	var ws syscall.WaitStatus
-	for {
-		_, err := syscall.Wait4(pid, &ws, 0, nil)
-		if err == syscall.EINTR {
-			continue
-		}
-		if err != nil {
-			e.Err = fmt.Errorf("the end of process %d was missed: %w", pid, err)
-			return e
-		}
-		break
+	ws, err := reap(pid)
+	if err != nil {
+		e.Err = fmt.Errorf("the end of process %d was missed: %w", pid, err)
+		return e
 	}
 	if ws.Signaled() {
 		e.Signal = int(ws.Signal())
@@ -190,6 +201,15 @@ func (p *procs) wait(x *process) host.Exited {
 		e.Code = ws.ExitStatus()
 	}
 	return e
+}
+
+// reap waits for the end of a child, and frees its number.
+func reap(pid int) (ws syscall.WaitStatus, err error) {
+	for {
+		if _, err = syscall.Wait4(pid, &ws, 0, nil); err != syscall.EINTR {
+			return ws, err
+		}
+	}
 }
 
 // expire asks a program that took too long to end, and a little later ends it.

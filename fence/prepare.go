@@ -1,0 +1,71 @@
+package fence
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"mainstay/agent"
+)
+
+// While a member is silent and not yet lost, the member that would fence it does what harms
+// nobody: it learns what the agent can do, asks the device whether it knows the node, and has the
+// agent loaded. Only an agreed request takes such a run further. No other member hears of it, and
+// if it fails, the request begins from the start.
+
+// prepare begins the first step of a likely request, if that falls to this node.
+func (m *Machine) prepare(now time.Duration, in Prepare) {
+	m.unprepare(func(x *run) bool { return x.expects <= now })
+	r := in.Likely
+	r.Action = cmp.Or(m.setup.Action, "reboot")
+	ways := m.plan(&r, r.Members)
+	if !m.setup.Enabled || len(ways) == 0 {
+		return
+	}
+	s := ways[0][0]
+	// Many devices take one session at a time.
+	uses := func(x *run) bool { return x.step.device.ID == s.device.ID && (x.stage != reported || x.tag != 0) }
+	if s.watchdog || len(s.run) == 0 || s.run[0] != m.cfg.Self || slices.ContainsFunc(m.runs, uses) {
+		return
+	}
+	x := m.newRun(r.Target, s, r.Wall)
+	x.expects = now + in.For
+	m.runs = append(m.runs, x)
+	m.examine(now, x, r.Wall)
+}
+
+// await ends a preparation.
+func (m *Machine) await(now time.Duration, x *run) {
+	x.stage = prepared
+	if d := &x.step.device; now < x.expects {
+		m.emit(Preload{Call: agent.Call{Name: d.Agent, Rsc: d.ID, Op: x.action}, For: x.expects - now})
+	}
+}
+
+// resume lets a run that was prepared take the place of a request's new one, and tells whether
+// there was one. Any other preparation gives the device up.
+func (m *Machine) resume(now time.Duration, fresh *run) bool {
+	d := &fresh.step.device
+	for _, x := range m.runs {
+		same := x.presses(fresh.target, fresh.step) && x.step.device.Agent == d.Agent && slices.Equal(x.step.device.Params, d.Params)
+		if !same || x.expects <= now || x.stage == reported {
+			continue
+		}
+		x.id, x.seq, x.step, x.wait, x.expects = fresh.id, fresh.seq, fresh.step, fresh.wait, 0
+		if x.stage == prepared {
+			m.hold(now, x)
+		}
+		return true
+	}
+	m.unprepare(func(x *run) bool { return x.step.device.ID == d.ID })
+	return false
+}
+
+// unprepare ends some of the runs that wait for a request.
+func (m *Machine) unprepare(which func(*run) bool) {
+	for _, x := range m.runs {
+		if x.expects != 0 && x.stage != reported && which(x) {
+			m.abandon(x)
+		}
+	}
+}
