@@ -281,6 +281,7 @@ func (l *life) repair(t *trouble) {
 	}
 	t.over = true
 	l.open = slices.DeleteFunc(l.open, func(o *trouble) bool { return o == t })
+	l.whole = len(l.open) == 0
 	l.Repair(t.fault)
 }
 

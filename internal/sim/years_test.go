@@ -73,3 +73,17 @@ func TestRestOutlivesAlarms(t *testing.T) {
 		t.Error(p)
 	}
 }
+
+// A cluster is not judged between a repair and the return of the daemon that waited for it.
+func TestRestWaitsForWhatWasRepaired(t *testing.T) {
+	l := &life{Cluster: settled(t), todo: newEvents()}
+	dead := &trouble{fault: Fault{Kind: Dead, Node: "n2"}}
+	l.open = append(l.open, dead)
+	l.Inject(dead.fault)
+	l.run(time.Minute)
+	l.Machine("n2").bootTime = time.Minute
+	l.in(time.Second, func() { l.repair(dead) })
+	if problems := l.rest(); problems != nil || len(l.Running()) < len(l.Machines) {
+		t.Errorf("judged with %d daemons: %v", len(l.Running()), problems)
+	}
+}
