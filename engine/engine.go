@@ -54,6 +54,7 @@ type Config struct {
 	Base           *cib.Elem  // of the configuration, found in BaseFile; nil: none
 	Lost           []ops.Lost // found in LostIndex
 	Guests         []Guest    // found in GuestFile
+	Running        []Running  // noted by the daemon before
 	Forgetful      bool       // past transitions are not written to disk, and only the last few kept
 	Shared         *Shared    // with other engines of this process, nil: nothing
 	Rand           func() uint64
@@ -305,6 +306,7 @@ type Engine struct {
 	lifeline  lifeline
 	alarms    alarms
 	guests    guests
+	notes     notes
 	knocks    knocks
 	connected map[string]bool // remote nodes to which this one has the connection
 	listing   listing
@@ -350,6 +352,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 	e.control = control.New(control.Config{Met: cfg.Shared.metGraph(), Self: cfg.Self, Name: self.Name, Nodes: len(cfg.Conf.Nodes), UUID: cfg.UUID,
 		FirstNumber: cfg.History}, cfg.Elapsed)
 	e.lrm = lrm.New(lrm.Config{NodeID: cfg.Self.String(), NodeName: self.Name, Parallel: cfg.Parallel})
+	e.notes = newNotes(cfg.Running)
 	e.inheritGuests()
 	e.fence = fence.New(fence.Config{Self: cfg.Self, Rand: cfg.Rand, DiskTime: cfg.DiskTime, Metadata: e.lrm.Metadata})
 	e.attr = attr.New(attr.Config{Self: self.Name, Present: e.present})

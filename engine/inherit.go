@@ -9,9 +9,9 @@ import (
 )
 
 // inherit takes what the members knew of this node under the daemon before, as far as this one has
-// not looked for itself. It warns of resources that the configuration no longer has: no probe finds
-// them, and the parameters that their stop needs are gone. Even one that was last seen stopped may
-// have been started by an order whose result nobody heard.
+// not looked for itself. It warns of resources that the configuration no longer has, if that daemon
+// left no note of them: the first release made none. Even one that was last seen stopped may have
+// been started by an order whose result nobody heard.
 func (e *Engine) inherit(before *cib.Elem) {
 	if before == nil {
 		return

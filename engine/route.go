@@ -282,6 +282,9 @@ func (e *Engine) changed(x replica.Changed) {
 	if x.Update == nil {
 		return
 	}
+	if x.Config {
+		e.adoptRemoved()
+	}
 	e.measures.recorded(e.now, x.Update.Records)
 	e.updated(x)
 	// Updates that waited for a view's sync are applied at once: x.New may lack a later goodbye.
@@ -304,6 +307,7 @@ func (e *Engine) changed(x replica.Changed) {
 func (e *Engine) inSync(x replica.InSync) {
 	e.dirty = true
 	e.quorumIn(quorum.Agreed{})
+	e.adoptRemoved()
 	e.inherit(x.Before)
 	unsettled := slices.DeleteFunc(slices.Clone(x.View.Members), func(m member.NodeID) bool { return x.Heads[m].Settled })
 	for _, r := range e.held {
@@ -388,6 +392,7 @@ func (e *Engine) lrmIn(in lrm.Input) {
 		e.cfg.Shared.meet("lrm, "+about, what, in)
 	}
 	for _, x := range e.lrm.Step(e.now.Mono, in) {
+		e.keepNotes(x)
 		switch x := x.(type) {
 		case lrm.Run:
 			e.connectionCall(x.Call)

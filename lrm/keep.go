@@ -96,6 +96,33 @@ func Resume(cfg Config, now time.Duration, k Kept) (*Machine, error) {
 	return m, nil
 }
 
+// Running is the order that had a resource running here, or looked whether it runs; nil if none did.
+func (m *Machine) Running(rsc string) *Order {
+	if r := m.rscs[rsc]; r != nil {
+		return r.running
+	}
+	return nil
+}
+
+// adopt records what a probe would find.
+func (m *Machine) adopt(in Adopt) {
+	m.call++
+	j := &job{Order: in.Order, rsc: m.resource(in.Order), call: m.call}
+	j.Op, j.Key = "monitor", "0:0:0:"+operatorUUID
+	j.rsc.running = &j.Order
+	m.result(j, Done{Wall: in.Wall, Result: agent.Result{Status: agent.Done, RC: agent.OK}})
+}
+
+// Stopped tells whether a resource is known not to run here, and nothing is under way for it.
+func (m *Machine) Stopped(rsc string) bool {
+	r := m.rscs[rsc]
+	if r == nil || r.busy != nil || !r.stopped() {
+		return false
+	}
+	_, arrived := r.find(recordID(rsc, "migrate_from", 0)) // that leaves the record of the last stop in place
+	return !arrived
+}
+
 // Idle tells whether nothing runs here, as far as is known, and nothing is under way.
 func (m *Machine) Idle() bool {
 	for _, r := range m.rscs {

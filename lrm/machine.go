@@ -125,6 +125,8 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 		}
 	case Done:
 		m.done(now, in)
+	case Adopt:
+		m.adopt(in)
 	case Inherit:
 		m.inherit(in.LRM)
 	case Ran:

@@ -108,6 +108,12 @@ type (
 		Wall   int64
 	}
 
+	// Adopt records a resource as active that an earlier process had running by an Order.
+	Adopt struct {
+		Order Order
+		Wall  int64
+	}
+
 	// Inherit takes over a history, for instance from a simulated past. Nothing is run.
 	Inherit struct{ LRM *cib.Elem }
 
@@ -131,6 +137,7 @@ func (Cleared) input() {}
 func (Void) input()    {}
 func (Coming) input()  {}
 func (Done) input()    {}
+func (Adopt) input()   {}
 func (Inherit) input() {}
 func (Ran) input()     {}
 func (Limit) input()   {}

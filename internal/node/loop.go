@@ -277,6 +277,8 @@ func (l *Loop) engineIn(in engine.Input) {
 			if l.setup.Remotes != nil {
 				l.setup.Remotes.Pass(x.Node, x.In)
 			}
+		case engine.Note:
+			l.setup.Notes.Set(x)
 		case engine.Write:
 			l.write(x)
 		case engine.Reply:
@@ -305,16 +307,24 @@ func (l *Loop) engineIn(in engine.Input) {
 		case engine.Panic:
 			l.host.Panic(x.Reason, x.Reboot)
 		case engine.Exit:
-			l.wireIn(wire.Leave{})
-			l.left = x.Clean && !x.Holds
-			l.release(x.Clean)
-			l.exit = x.Reason
-			if x.Afresh {
-				l.setup.EndBoot()
-			}
+			l.end(x)
 		default:
 			panic(fmt.Sprintf("node: unknown effect %T of the engine", x))
 		}
+	}
+}
+
+// end follows the node's leave.
+func (l *Loop) end(x engine.Exit) {
+	l.wireIn(wire.Leave{})
+	l.left = x.Clean && !x.Holds
+	l.release(x.Clean)
+	l.exit = x.Reason
+	if x.Clean { // what runs on was left to the operator
+		clearNotes(l.setup.Notes)
+	}
+	if x.Afresh {
+		l.setup.EndBoot()
 	}
 }
 

@@ -113,7 +113,7 @@ func Run(ctx context.Context, cfg Config) error {
 	}
 	outside := newOutside(cfg, file.conf, self, m)
 	links := remotes(cfg, file.conf, m)
-	loop, err := NewLoop(Setup{Group: outside.group(), Remotes: links,
+	loop, err := NewLoop(Setup{Group: outside.group(), Remotes: links, Notes: noteFiles{filepath.Join(cfg.RunDir, "running"), cfg.Log},
 		Self: self.ID, Conf: file.conf, ConfFile: file.path, Key: file.newest(), OldKeys: file.older(), Boot: boot, SameBoot: sameBoot, Version: likeness + cfg.Version,
 		Parallel: 2 * runtime.NumCPU(), UUID: uuid(m), Log: cfg.Log, Host: m, DiskTime: watch.time, ToolDir: linkTools(cfg, file.conf), SecretDir: cfg.SecretDir, Inside: inside(cfg, file.conf),
 		EndBoot: func() { unmarkBoot(cfg) }, BuiltIn: builtIn(file.conf, m).Carrier, Env: []string{mark}})

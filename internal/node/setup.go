@@ -26,6 +26,7 @@ type Setup struct {
 	Boot      string   // names this boot of the machine
 	SameBoot  bool     // another daemon ran before in this boot
 	EndBoot   func()   // has the next daemon be the first of another boot
+	Notes     Notes
 	Version   string
 	Features  int    // message version to speak at most, 0: the newest
 	UUID      string // of this run
@@ -66,6 +67,10 @@ func NewLoop(s Setup) (*Loop, error) {
 	ec.Self, ec.Conf, ec.Version, ec.UUID = s.Self, s.Conf, s.Version, s.UUID
 	ec.Features, ec.Shared, ec.Forgetful = s.Features, s.Shared, s.Forgetful
 	ec.Boot, ec.SameBoot, ec.Parallel, ec.Rand = s.Boot, s.SameBoot, s.Parallel, s.Host.Uint64
+	if !s.SameBoot {
+		clearNotes(s.Notes)
+	}
+	ec.Running = s.Notes.All()
 	ec.MTU = s.Conf.Totem.Payload()
 	ec.Incarnation = uint64(s.Host.Wall().UnixNano())
 	dog := s.Host.WatchdogState()

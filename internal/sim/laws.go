@@ -315,6 +315,7 @@ func (w *World) checkLeave(m *Machine) {
 		return
 	}
 	held := w.Agents.On(m.Name)
+	m.handedOver = held
 	if len(held) > 0 && !m.stopFailed && !w.laws.excused {
 		w.breakLaw("a node leaves in order", "%s still runs %s", m.Name, strings.Join(held, " "))
 	}

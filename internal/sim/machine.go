@@ -30,6 +30,8 @@ type Machine struct {
 	powered    bool
 	ranAlready bool // a daemon was started since it was switched on
 	dead       bool // it cannot be switched on
+	notes      notes
+	handedOver []string // what ran on when its daemon last left in order, as in maintenance
 	boots      int
 	afresh     int           // how often a daemon had the next one begin as after a boot
 	reboots    int           // reboots that began or ended

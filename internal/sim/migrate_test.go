@@ -106,8 +106,8 @@ func TestMigrationIsOver(t *testing.T) {
 	}
 }
 
-// A source whose clock is ahead keeps the record of a migration that was interrupted. What the
-// next coordinator has the target do counts as later all the same.
+// A source whose clock is ahead keeps the record of a migration that was interrupted. The target's
+// operations under the next coordinator count as later all the same.
 func TestMigrationFromAClockAhead(t *testing.T) {
 	c := settledRich(t, Options{Log: *logs})
 	first := c.planner()

@@ -115,7 +115,7 @@ func (c *Cluster) mistaken() []string {
 	for _, id := range slices.Sorted(maps.Keys(c.Agents.roles)) {
 		for _, m := range c.Agents.Owners(id) {
 			at := id + " on " + m
-			if !believed[at] && !c.abandoned(id, m) && !c.untraceable(id, m) {
+			if !believed[at] && !c.abandoned(id, m) {
 				out = append(out, "the cluster does not know of "+at)
 			}
 			delete(believed, at)
@@ -127,20 +127,10 @@ func (c *Cluster) mistaken() []string {
 	return out
 }
 
-// abandoned tells whether a machine's operator was told to stop a service by hand.
+// abandoned tells whether a service that is configured no more was left to a machine's operator.
 func (c *Cluster) abandoned(id, machine string) bool {
-	return slices.ContainsFunc(c.entries, func(e Entry) bool {
-		return e.Kind == "abandoned" && e.Node == machine && slices.Contains(e.Args, any(id))
-	})
-}
-
-// untraceable tells whether a service is configured no more, and since it took its role on a machine
-// there was a moment without any daemon: the status was all that knew of it.
-func (c *Cluster) untraceable(id, machine string) bool {
-	if _, configured := c.Agents.services.find(id); configured || len(c.dark) == 0 {
-		return false
-	}
-	return !slices.ContainsFunc(c.Changes(c.dark[len(c.dark)-1]), func(x Change) bool { return x.Service == id && x.Machine == machine })
+	_, configured := c.Agents.services.find(id)
+	return !configured && slices.Contains(c.Machine(machine).handedOver, id)
 }
 
 // hasAlarm tells whether a running node has an alarm of a kind.
