@@ -33,8 +33,10 @@ func (s sleepers) Of(state *cib.Elem) []*state.Record {
 
 // Turn implements state.Records.
 func (s sleepers) Turn(node *cib.Elem, at int) {
-	if w := s.i.waking[node.ID()]; w != nil {
-		s.i.skip(w.skip[at])
+	if s.i.partial {
+		if w := s.i.waking[node.ID()]; w != nil {
+			s.i.skip(w.skip[at])
+		}
 	}
 	s.i.judging = s.i.mark()
 }

@@ -107,7 +107,7 @@ func (p *planner) plan() *Result {
 	p.tour.turns(phaseNotify, func(top *model.Resource) {
 		top.Each(func(r *model.Resource) {
 			if r.Kind == model.Clone {
-				order.SumUp(r)
+				p.solver.SumUp(r)
 				p.notifier.Notify(r)
 			}
 		})

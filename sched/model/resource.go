@@ -42,6 +42,7 @@ type Configured struct {
 	NeedsUnfencing, FenceDevice                         bool
 	StopOnMultiple, MultipleUnexpected, BlockOnMultiple bool
 
+	Target      Role // target-role
 	Stickiness  int
 	Threshold   int            // migration-threshold
 	FailTimeout int64          // ms

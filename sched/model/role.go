@@ -51,7 +51,7 @@ func ParseRole(s string) Role {
 
 // TargetRole returns the role that target-role limits the resource to.
 func (r *Resource) TargetRole() (Role, bool) {
-	switch ParseRole(r.Meta["target-role"]) {
+	switch r.Target {
 	case RoleStopped:
 		return RoleStopped, true
 	case RoleUnpromoted:

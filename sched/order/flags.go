@@ -10,36 +10,36 @@ func flagsOf(a *model.Action) actFlags {
 }
 
 // flagsFor are an action's flags, seen from a node if it is a clone's.
-func flagsFor(a *model.Action, n *model.Node) actFlags {
+func (p *Solver) flagsFor(a *model.Action, n *model.Node) actFlags {
 	if a.Rsc == nil || a.Rsc.Kind == model.Primitive {
 		return flagsOf(a)
 	}
-	f := flagsOn(a, nil)
+	f := p.flagsOn(a, nil)
 	if n == nil || a.Rsc.Kind != model.Clone {
 		return f
 	}
 	runnable := f.runnable
-	f = flagsOn(a, n)
+	f = p.flagsOn(a, n)
 	f.runnable = f.runnable || runnable
 	return f
 }
 
 // SumUp sums up what a clone's own actions are from those of its instances.
-func SumUp(r *model.Resource) {
+func (p *Solver) SumUp(r *model.Resource) {
 	for i := len(r.Acts.All) - 1; i >= 0; i-- {
-		flagsOn(r.Acts.All[i], nil)
+		p.flagsOn(r.Acts.All[i], nil)
 	}
 }
 
 // flagsOn sums the flags of a collection's action up from its members.
-func flagsOn(a *model.Action, n *model.Node) actFlags {
+func (p *Solver) flagsOn(a *model.Action, n *model.Node) actFlags {
 	switch {
 	case a.Rsc == nil || a.Rsc.Kind == model.Primitive:
 		return flagsOf(a)
 	case a.Rsc.Kind == model.Group:
-		return groupFlags(a, n)
+		return p.groupFlags(a, n)
 	}
-	return collectiveFlags(a, n)
+	return p.collectiveFlags(a, n)
 }
 
 // baseTask is the task whose end a milestone marks.
@@ -68,7 +68,7 @@ func taskIn(m *model.Resource, task string) string {
 
 // groupFlags: a group's action is required if a member's is; its milestone is
 // reached only if all members can do their part.
-func groupFlags(a *model.Action, n *model.Node) actFlags {
+func (p *Solver) groupFlags(a *model.Action, n *model.Node) actFlags {
 	f := actFlags{optional: true, runnable: true, pseudo: true}
 	for _, m := range a.Rsc.Kids {
 		task := taskIn(m, a.Task)
@@ -79,7 +79,7 @@ func groupFlags(a *model.Action, n *model.Node) actFlags {
 			}
 			continue
 		}
-		mf := flagsOn(ma, n)
+		mf := p.flagsOn(ma, n)
 		if f.optional && !mf.optional {
 			f.optional, a.Optional = false, false
 		}
@@ -92,23 +92,23 @@ func groupFlags(a *model.Action, n *model.Node) actFlags {
 
 // collectiveFlags: a clone's action is required if an instance's is, and
 // runnable if one instance's is.
-func collectiveFlags(a *model.Action, n *model.Node) actFlags {
+func (p *Solver) collectiveFlags(a *model.Action, n *model.Node) actFlags {
 	f := actFlags{optional: true, runnable: true, pseudo: true}
-	name := a.Task
-	if model.IsNotify(a.Task) {
-		name = model.NotifyTask(a)
-	}
 	any := false
-	for _, k := range flagInstances(a.Rsc, a.Task) {
-		at := n
-		if k.Kind != model.Primitive {
-			at = nil
+	for _, x := range p.partsOf(a) {
+		ia := x.newest
+		if x.primitive && n != nil && ia.Node != n {
+			if x.only {
+				continue
+			}
+			if ia = ia.Rsc.Newest(ia.Task, n); ia == nil {
+				continue
+			}
 		}
-		ia := k.Newest(taskIn(k, name), at)
-		if ia == nil {
-			continue
+		inf := flagsOf(ia)
+		if !x.primitive {
+			inf = p.flagsOn(ia, n)
 		}
-		inf := flagsOn(ia, n)
 		if f.optional && !inf.optional {
 			f.optional, a.Optional = false, false
 		}
@@ -121,6 +121,36 @@ func collectiveFlags(a *model.Action, n *model.Node) actFlags {
 		}
 	}
 	return f
+}
+
+// part is what an instance does for an action of its collection.
+type part struct {
+	newest    *model.Action
+	primitive bool // the instance is one
+	only      bool // it has no other action with that task
+}
+
+// partsOf lists the parts of a collection's action. Each of its orderings asks for them, and it
+// has one for each instance, so they are kept until another action is made.
+func (p *Solver) partsOf(a *model.Action) []part {
+	if p.partsAt != p.agenda.LastID {
+		p.parts, p.partsAt = map[*model.Action][]part{}, p.agenda.LastID
+	}
+	list, known := p.parts[a]
+	if known {
+		return list
+	}
+	name := a.Task
+	if model.IsNotify(a.Task) {
+		name = model.NotifyTask(a)
+	}
+	for _, k := range flagInstances(a.Rsc, a.Task) {
+		if ia := k.Newest(taskIn(k, name), nil); ia != nil {
+			list = append(list, part{ia, k.Kind == model.Primitive, ia == k.FindTask(ia.Task)})
+		}
+	}
+	p.parts[a] = list
+	return list
 }
 
 // instancesOf lists the instances of a clone, or the containers of a bundle.

@@ -109,7 +109,7 @@ func (p *Solver) ordered(r *model.Resource, first, then *model.Action, n *model.
 	}
 	for _, k := range instancesOf(then.Rsc) {
 		ka := k.Newest(then.Task, n)
-		if ka == nil || !flagsOn(ka, n).runnable {
+		if ka == nil || !p.flagsOn(ka, n).runnable {
 			continue
 		}
 		c1, c2 := p.ordered(k, first, ka, n, ff, kind)

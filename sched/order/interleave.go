@@ -42,7 +42,7 @@ func (p *Solver) orderedPairs(first, then *model.Action, n *model.Node, kind mod
 		if p.agenda.Order(fa, ta, kind) {
 			fc, tc = true, true
 		}
-		c1, c2 := p.ordered(tk, fa, ta, n, flagsOn(fa, n), kind)
+		c1, c2 := p.ordered(tk, fa, ta, n, p.flagsOn(fa, n), kind)
 		fc, tc = fc || c1, tc || c2
 	}
 	return fc, tc

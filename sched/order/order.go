@@ -19,6 +19,9 @@ type Solver struct {
 
 	depth int
 	walks int32 // along the orderings, so far
+
+	parts   map[*model.Action][]part
+	partsAt int // the last action there was when they were listed
 }
 
 // New solves the orderings on an agenda.

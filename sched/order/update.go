@@ -72,7 +72,7 @@ func (p *Solver) updateEdge(then *model.Action, i int) (first *model.Action, fc,
 		}
 		return first, false, tc
 	}
-	ff, tf := flagsFor(first, tn), flagsFor(then, fn)
+	ff, tf := p.flagsFor(first, tn), p.flagsFor(then, fn)
 	fc, tc = p.implyBoth(first, then, ff, tf, i)
 	return first, fc, tc
 }

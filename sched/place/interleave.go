@@ -75,11 +75,13 @@ func (p *Placer) Compatible(match, clo *model.Resource, rl model.Role, current b
 	if n != nil {
 		return p.instanceOn(clo, bundleHost(clo, n), rl, current)
 	}
-	for _, n := range p.sortNodes(match, nil) {
-		n = bundleHost(clo, n)
-		if k := p.instanceOn(clo, n, rl, current); k != nil {
-			return k
-		}
+	has := func(n *model.Node) bool { return p.instanceOn(clo, bundleHost(clo, n), rl, current) != nil }
+	if !slices.ContainsFunc(p.Nodes, has) { // as in a cluster that starts: sorting would be in vain
+		return nil
+	}
+	nodes := p.sortNodes(match, nil)
+	if i := slices.IndexFunc(nodes, has); i >= 0 {
+		return p.instanceOn(clo, bundleHost(clo, nodes[i]), rl, current)
 	}
 	return nil
 }

@@ -103,8 +103,12 @@ func (p *Placer) addGroupScores(source, target *model.Resource, table []model.Ca
 // with the same value of the colocation's attribute.
 func (p *Placer) addMatching(work []model.Candidate, source, target *model.Resource, c *model.Colocation, factor float64, nonNeg bool) {
 	table := tableWithGroup(source, c)
+	byName := (c == nil || c.Attr == "#uname") && (target == nil || !target.Bundled())
 	for i, n := range p.Nodes {
-		if !work[i].OK {
+		if !work[i].OK || work[i].Score == -cib.Infinity {
+			continue
+		}
+		if byName && table[i].OK && table[i].Score == 0 && n.Available() { // as on most nodes
 			continue
 		}
 		score := p.bestMatching(source, table, target, n, c)

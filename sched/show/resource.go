@@ -22,7 +22,7 @@ func (p *Display) RscStatus(r *model.Resource) *status.Resource {
 			s.ID = s.BaseID
 		}
 	}
-	if t := model.ParseRole(r.Meta["target-role"]); t != model.RoleUnknown {
+	if t := r.Target; t != model.RoleUnknown {
 		s.TargetRole = t.Status()
 	}
 	if r.PendingTask != "" {
@@ -57,7 +57,7 @@ func (p *Display) RscStatus(r *model.Resource) *status.Resource {
 }
 
 func disabled(r *model.Resource) bool {
-	switch model.ParseRole(r.Meta["target-role"]) {
+	switch r.Target {
 	case model.RoleStopped:
 		return true
 	case model.RoleUnpromoted:

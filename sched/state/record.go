@@ -12,18 +12,33 @@ import (
 // Record is what one node remembers of one resource: an lrm_resource, unpacked. Its content
 // does not change; phases judge copies of its operations.
 type Record struct {
-	Elem                       *cib.Elem
-	ID, Class, Provider, Agent string
-	Ops                        []History      // in the order in which they happened
-	start, stop                int            // the last of each among them, as activeSpan finds it
-	recurring                  []model.OpName // under way since the last start
-	Locked                     bool           // it has a shutdown lock
-	NoAgent                    bool           // among them is a probe that found no agent to ask
-	Calm                       Calm
+	Elem *cib.Elem
+	*Name
+	Ops         []History      // in the order in which they happened
+	start, stop int            // the last of each among them, as activeSpan finds it
+	recurring   []model.OpName // under way since the last start
+	Locked      bool           // it has a shutdown lock
+	NoAgent     bool           // among them is a probe that found no agent to ask
+	Calm        Calm
 
 	Noted Note // by whoever remembers plans
 
 	agreesWith, agreesIn *cib.Elem // the resource with whose parameters, and the op_defaults by which, it was run
+}
+
+// Name says which resource a record is about. Its records on all nodes share one, which stays in
+// the processor's cache while a plan goes through tens of thousands of them.
+type Name struct{ ID, Class, Provider, Agent string }
+
+// nameOf finds or makes the name of an lrm_resource.
+func (a *Archive) nameOf(e *cib.Elem) *Name {
+	said := Name{e.ID(), e.Get("class"), e.Get("provider"), e.Get("type")}
+	n := a.names[said.ID]
+	if n == nil || *n != said {
+		n = &Name{strings.Clone(said.ID), strings.Clone(said.Class), strings.Clone(said.Provider), strings.Clone(said.Agent)}
+		a.names[n.ID] = n
+	}
+	return n
 }
 
 // Note is what is remembered of the plan in which a record was judged last.
@@ -47,6 +62,7 @@ type Records interface {
 type Archive struct {
 	calls int
 	nodes map[string]*nodeRecords
+	names map[string]*Name // by ID
 }
 
 // nodeRecords are the records of one node, in the order of the document.
@@ -60,11 +76,12 @@ type nodeRecords struct {
 func (a *Archive) Begin() {
 	a.calls++
 	if a.nodes == nil {
-		a.nodes = map[string]*nodeRecords{}
+		a.nodes, a.names = map[string]*nodeRecords{}, map[string]*Name{}
 	}
 	if a.calls%setting.ForgetAfter != 0 {
 		return
 	}
+	clear(a.names)
 	for id, n := range a.nodes { //order: each is looked at for itself
 		if n.used < a.calls-setting.ForgetAfter {
 			delete(a.nodes, id)
@@ -83,9 +100,9 @@ func (a *Archive) Of(state *cib.Elem) []*Record {
 	if old == nil || old.elem != e {
 		n := &nodeRecords{elem: e}
 		if old == nil {
-			n.list = readRecords(e, nil)
+			n.list = a.readRecords(e, nil)
 		} else {
-			n.list = readRecords(e, old.list)
+			n.list = a.readRecords(e, old.list)
 		}
 		a.nodes[state.ID()], old = n, n
 	}
@@ -101,7 +118,7 @@ func (a *Archive) Judged(*Record, *model.Resource) {}
 
 // readRecords unpacks an lrm_resources, by the help of what was unpacked before:
 // most of it is in the same order as then.
-func readRecords(e *cib.Elem, old []*Record) []*Record {
+func (a *Archive) readRecords(e *cib.Elem, old []*Record) []*Record {
 	list := make([]*Record, 0, len(e.Kids()))
 	at := 0 // in old
 	for _, k := range e.Kids() {
@@ -120,7 +137,9 @@ func readRecords(e *cib.Elem, old []*Record) []*Record {
 			list = append(list, old[found])
 			at = found + 1
 		default:
-			list = append(list, readRecord(k))
+			rec := readRecord(k)
+			rec.Name = a.nameOf(k)
+			list = append(list, rec)
 			if at < len(old) && old[at].ID == k.ID() {
 				at++ // in its place
 			}
@@ -130,7 +149,7 @@ func readRecords(e *cib.Elem, old []*Record) []*Record {
 }
 
 func readRecord(e *cib.Elem) *Record {
-	rec := &Record{Elem: e, ID: e.ID(), Class: e.Get("class"), Provider: e.Get("provider"), Agent: e.Get("type")}
+	rec := &Record{Elem: e}
 	_, rec.Locked = e.Lookup("shutdown-lock")
 	read := make([]History, 0, len(e.Kids()))
 	for op := range e.Named("lrm_rsc_op") {

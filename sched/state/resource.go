@@ -117,14 +117,17 @@ func (p *Judge) anonymousInstance(clo *model.Resource, n *model.Node, id string)
 	var found, spare *model.Resource
 	skip := false
 	for _, inst := range clo.Kids {
-		m, at := inst.Member(id), firstActive(inst)
-		switch {
-		case m == nil || at != nil && at != n:
+		at := firstActive(inst)
+		if at != n && (at != nil || spare != nil) {
+			continue
+		}
+		switch m := inst.Member(id); {
+		case m == nil:
 		case at != nil && len(m.RunningOn) > 0:
 			skip = true // left from when the clone was globally unique: one more than there may be
 		case at != nil:
 			found = m
-		case !skip && spare == nil && !inst.Block && (m.PendingNode == nil || m.PendingNode == n):
+		case !skip && !inst.Block && (m.PendingNode == nil || m.PendingNode == n):
 			spare = m
 		}
 		if found != nil {

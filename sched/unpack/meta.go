@@ -38,6 +38,7 @@ func (p *Unpacker) unpackMeta(r *model.Resource) {
 		r.Group.Colocated = value.Flag(m["collocated"], true)
 	}
 	p.CheckRole(r.ID, m["target-role"])
+	r.Target = model.ParseRole(m["target-role"])
 	switch m["multiple-active"] {
 	case "stop_only":
 		r.StopOnMultiple = true
