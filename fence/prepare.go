@@ -19,7 +19,7 @@ func (m *Machine) prepare(now time.Duration, in Prepare) {
 	r := in.Likely
 	r.Action = cmp.Or(m.setup.Action, "reboot")
 	ways := m.plan(&r, r.Members)
-	if !m.setup.Enabled || len(ways) == 0 {
+	if !m.setup.Enabled || len(ways) == 0 || m.silenced(r.Target, r.Wall-int64(in.For.Seconds())) {
 		return
 	}
 	s := ways[0][0]
@@ -32,6 +32,14 @@ func (m *Machine) prepare(now time.Duration, in Prepare) {
 	x.expects = now + in.For
 	m.runs = append(m.runs, x)
 	m.examine(now, x, r.Wall)
+}
+
+// silenced tells whether a node is being fenced, or has been since a time of day: then its
+// silence needs no answer.
+func (m *Machine) silenced(target string, since int64) bool {
+	return slices.ContainsFunc(m.history, func(e Event) bool {
+		return e.Target == target && cutsOff(e.Action) && (e.State == pending || e.State == success && e.Completed >= since)
+	})
 }
 
 // await ends a preparation.

@@ -146,13 +146,19 @@ func TestFenceWays(t *testing.T) {
 // minutes are the calls that the agents noted.
 var minutes = regexp.MustCompile(`(?m)^([0-9]+)\.([0-9]{3})[0-9]* \S+ (.*)$`)
 
+// configure gives a cluster the configuration of a way.
+func (w way) configure(t *testing.T, g *rig) {
+	t.Helper()
+	if out, err := g.ExecInput(g.ctx, "node1", []byte(w.configuration()), tools+"cibadmin", "--replace", "--scope", "configuration", "--xml-pipe"); err != nil {
+		t.Fatalf("%v %s", err, out)
+	}
+}
+
 // fence has an operator fence node3.
 func (w way) fence(t *testing.T, g *rig) {
 	const node = "node3"
 	g.sh(t, "node1", "rm -f /srv/san/minutes")
-	if out, err := g.ExecInput(g.ctx, "node1", []byte(w.configuration()), tools+"cibadmin", "--replace", "--scope", "configuration", "--xml-pipe"); err != nil {
-		t.Fatalf("%v %s", err, out)
-	}
+	w.configure(t, g)
 	rested := func(s *ops.Status) bool { return allOnline(s) && calm(s) }
 	if strings.Contains(strings.Join(w.devices, " "), "provides=unfencing") {
 		g.says(t, time.Minute, "node1", "node1 node2 node3", "grep ' on ' /srv/san/minutes | cut -d' ' -f5 | sort -u | paste -sd' '") // as soon as it is configured

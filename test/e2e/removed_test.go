@@ -1,0 +1,34 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"mainstay/internal/playground"
+)
+
+// TestRemovedServiceOutlivesItsDaemon kills a daemon before it has stopped a removed service. The
+// next daemon stops it, with parameters that no configuration has any more.
+func TestRemovedServiceOutlivesItsDaemon(t *testing.T) {
+	t.Parallel()
+	const text = `
+primitive power stonith:fence_playground params pcmk_host_list="node1 node2 node3"
+primitive gone ocf:pacemaker:Dummy params state=/srv/san/gone.state
+property stop-orphan-resources=false
+`
+	g := &rig{Room: openIn(t, *dir+"-removed", playground.Options{Token: time.Second, Plain: true, Text: []byte(text)}), ctx: t.Context()}
+	home := g.at(t, "gone")
+	g.run(t, home, tools+"cibadmin", "--delete", "--xml-text", `<primitive id="gone"/>`)
+	before := g.Processes(home, "mainstay")
+	g.kill(t, home, "mainstay")
+	g.eventually(t, time.Minute, "the daemon to be back", func() bool {
+		s, err := g.StatusOf(g.ctx, home)
+		return err == nil && !slices.Equal(g.Processes(home, "mainstay"), before) && allOnline(s) && calm(s) && place(s, "gone") == home
+	})
+	g.run(t, home, "test", "-e", "/srv/san/gone.state")
+	g.run(t, home, tools+"crm_attribute", "--name", "stop-orphan-resources", "--update", "true")
+	g.says(t, time.Minute, home, "stopped", "test -e /srv/san/gone.state -o -e /run/mainstay/running/gone.json || echo stopped")
+}
