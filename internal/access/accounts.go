@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 	"unicode/utf8"
 
@@ -41,7 +42,9 @@ const (
 )
 
 // accountName matches names that can be the id of an acl_target.
-var accountName = regexp.MustCompile(`^[a-z_][a-z0-9_.-]{0,31}$`)
+var accountName = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^[a-z_][a-z0-9_.-]{0,31}$`)
+})
 
 // AddAccount makes a cluster account, and opens the console.
 func (g *Gate) AddAccount(ctx context.Context, q ops.AddAccount) (ops.Issued, error) {
@@ -71,7 +74,7 @@ func (g *Gate) AddAccount(ctx context.Context, q ops.AddAccount) (ops.Issued, er
 // checkName refuses a name that is taken: access lists know users by their names alone.
 func (g *Gate) checkName(name string) error {
 	switch {
-	case !accountName.MatchString(name):
+	case !accountName().MatchString(name):
 		return ops.Problemf(ops.Invalid, "name %q: want a lower-case letter, then up to 31 of a-z 0-9 _ . -", name)
 	case name == "root" || name == g.cfg.Owner || g.cfg.Account(name).Groups != nil:
 		return &ops.Problem{Kind: ops.Exists, Msg: name + " is the name of a Unix user", Remedy: "choose another name"}

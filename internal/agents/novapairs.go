@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"mainstay/agent"
 	"mainstay/cib"
@@ -72,7 +73,9 @@ func (r *resource) pairUp(ctx context.Context) error {
 }
 
 // An id from Nova goes into the configuration's text, and into a path.
-var instanceID = regexp.MustCompile(`^[A-Za-z0-9-]+$`)
+var instanceID = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^[A-Za-z0-9-]+$`)
+})
 
 // pair adds the resource of an instance to a CIB.
 func (r *resource) pair(root *cib.Elem, hosts []nova.Host, i nova.Tolerant) (*cib.Elem, []cib.Edit, error) {
@@ -80,7 +83,7 @@ func (r *resource) pair(root *cib.Elem, hosts []nova.Host, i nova.Tolerant) (*ci
 		return nil, nil, fmt.Errorf("it has %d network interfaces, and a pair has one", len(i.MACs))
 	}
 	mac, err := net.ParseMAC(i.MACs[0])
-	if err != nil || !instanceID.MatchString(i.ID) {
+	if err != nil || !instanceID().MatchString(i.ID) {
 		return nil, nil, errors.New("its id or hardware address is malformed")
 	}
 	first, second, err := pairOfHosts(root, hosts, i.Host, r.param("domain"))

@@ -3,6 +3,7 @@ package console
 import (
 	"regexp"
 	"strings"
+	"sync"
 
 	"mainstay/ops"
 )
@@ -54,7 +55,7 @@ func recipes() []ops.Recipe {
 
 func recipe(name, about, text string, fields ...ops.RecipeField) ops.Recipe {
 	out := ops.Recipe{Name: name, About: about, Agents: []string{}, Fields: fields, Text: text}
-	for _, m := range agentNames.FindAllString(text, -1) {
+	for _, m := range agentNames().FindAllString(text, -1) {
 		if !strings.HasPrefix(m, "systemd:") {
 			out.Agents = append(out.Agents, m)
 		}
@@ -62,7 +63,9 @@ func recipe(name, about, text string, fields ...ops.RecipeField) ops.Recipe {
 	return out
 }
 
-var agentNames = regexp.MustCompile(`\b(ocf:\w+|stonith|systemd):[\w{}-]+`)
+var agentNames = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`\b(ocf:\w+|stonith|systemd):[\w{}-]+`)
+})
 
 func field(name, label, example string) ops.RecipeField {
 	return ops.RecipeField{Name: name, Label: label, Example: example}

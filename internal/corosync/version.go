@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -91,10 +92,12 @@ func runningVersion(pid int) (string, error) {
 }
 
 // versionLine is how the daemon tells its version.
-var versionLine = regexp.MustCompile(`version '?(\d+)\.(\d+)(?:\.(\d+))?`)
+var versionLine = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`version '?(\d+)\.(\d+)(?:\.(\d+))?`)
+})
 
 func parseVersion(text string) (version, error) {
-	m := versionLine.FindStringSubmatch(text)
+	m := versionLine().FindStringSubmatch(text)
 	if m == nil {
 		return version{}, fmt.Errorf("corosync does not tell its version: %.100q", text)
 	}

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"sync"
 	"time"
 
 	"mainstay/drbd"
@@ -18,7 +19,9 @@ type drbdProbe struct {
 }
 
 // splitBrainMark matches the files that the split-brain handler of ha_cluster_exporter leaves.
-var splitBrainMark = regexp.MustCompile(`^drbd-split-brain-detected-([\w.+-]+)-(\w+)$`)
+var splitBrainMark = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^drbd-split-brain-detected-([\w.+-]+)-(\w+)$`)
+})
 
 // drbdPatience is what three hanging disks leave of the relay's time.
 const drbdPatience = 1500 * time.Millisecond
@@ -28,7 +31,7 @@ func (p *drbdProbe) probe(out *web.Probed, patience time.Duration) {
 	began := time.Now()
 	marks, _ := os.ReadDir(filepath.Join(p.root, "run/drbd/splitbrain")) // missing until the handler has run
 	for _, file := range marks {
-		if m := splitBrainMark.FindStringSubmatch(file.Name()); m != nil {
+		if m := splitBrainMark().FindStringSubmatch(file.Name()); m != nil {
 			out.DRBD.SplitBrains = append(out.DRBD.SplitBrains, web.DRBDVolume{Resource: m[1], Volume: m[2]})
 		}
 	}

@@ -249,12 +249,14 @@ func newKeeper(c *Cluster) *keeper {
 
 // cipher finds in a corosync.conf that an installed Corosync encrypts its messages;
 // unless told so, it does not.
-var cipher = regexp.MustCompile(`(?m)^\s*(crypto_cipher:\s*aes|secauth:\s*(on|yes))`)
+var cipher = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`(?m)^\s*(crypto_cipher:\s*aes|secauth:\s*(on|yes))`)
+})
 
 // private tells whether nobody but the members can read their messages.
 func (f *configFile) private() bool {
 	if engine.OnCorosync(f.conf) {
-		return cipher.Match(f.text)
+		return cipher().Match(f.text)
 	}
 	return f.newest() != nil
 }

@@ -89,7 +89,7 @@ func TestPrivate(t *testing.T) {
 		"totem {\n\tcrypto_cipher: aes256\n}": true, "totem {\n secauth: on\n}": true,
 		"totem {\n crypto_cipher: none\n}": false, "totem {\n}": false, "# crypto_cipher: aes256": false,
 	} {
-		if cipher.MatchString(text) != want {
+		if cipher().MatchString(text) != want {
 			t.Errorf("%q: want %v", text, want)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"mainstay/cib"
@@ -204,7 +205,7 @@ func (m Maker) run(ctx context.Context, c *replica, words []string, input string
 		args = append([]string{"mainstay"}, words...)
 	}
 	out, errs, code, err := m.call(ctx, c, args, input)
-	said := strings.TrimSpace(questions.ReplaceAllString(errs, "") + out)
+	said := strings.TrimSpace(questions().ReplaceAllString(errs, "") + out)
 	switch {
 	case err != nil:
 		return "", err
@@ -217,7 +218,9 @@ func (m Maker) run(ctx context.Context, c *replica, words []string, input string
 }
 
 // questions are what commands ask before they do something.
-var questions = regexp.MustCompile(`[^\n]*\[yes/no\] `)
+var questions = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`[^\n]*\[yes/no\] `)
+})
 
 // call has the program talk to the copy as if that were a node. A command that breaks down does
 // not take this process with it.

@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"regexp"
 	"strings"
+	"sync"
 
 	"mainstay/examples"
 )
@@ -71,7 +72,9 @@ func (o Options) drbdOptions() (Options, error) {
 	return o, nil
 }
 
-var guideTimeout = regexp.MustCompile(`timeout="\d+s"`)
+var guideTimeout = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`timeout="\d+s"`)
+})
 
 // GuideResources are the guide's resources and constraints for mysql or rabbitmq. Two things
 // differ: the guide has MySQL bind an address that its cluster lacks, and it has timeouts
@@ -83,7 +86,7 @@ func GuideResources(service string) string {
 			out.WriteString(line)
 		}
 	}
-	return guideTimeout.ReplaceAllString(strings.Replace(out.String(), "50.56.179.138", DRBDAddress, 1), `timeout="600s"`)
+	return guideTimeout().ReplaceAllString(strings.Replace(out.String(), "50.56.179.138", DRBDAddress, 1), `timeout="600s"`)
 }
 
 // drbdFiles are the files of a machine's first boot in that scenario.

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"mainstay/agent"
 	"mainstay/internal/host"
@@ -165,7 +166,9 @@ func fenceReason(rc agent.Code, x host.Exited) string {
 
 // logged is what Debian's agents put before their words: "2026-01-31 12:00:00,123
 // ERROR: ", or "ERROR:root:" before they have read how to log.
-var logged = regexp.MustCompile(`^([0-9]{4}-[0-9]{2}-[0-9]{2} [0-9:]{8},[0-9]{3} [A-Z]+: |[A-Z]+:root:)`)
+var logged = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^([0-9]{4}-[0-9]{2}-[0-9]{2} [0-9:]{8},[0-9]{3} [A-Z]+: |[A-Z]+:root:)`)
+})
 
 // bare is a line of a fence agent without the marks of its log.
-func bare(line string) string { return strings.TrimSpace(logged.ReplaceAllString(line, "")) }
+func bare(line string) string { return strings.TrimSpace(logged().ReplaceAllString(line, "")) }

@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"unicode/utf8"
 
 	"github.com/google/renameio/v2"
@@ -163,7 +164,9 @@ func ipNets(list []net.Addr) []*net.IPNet {
 
 // inside are the names of network devices that lead to containers and virtual machines on
 // this machine, or through a tunnel, and not to other nodes.
-var inside = regexp.MustCompile(`^(docker|br-[0-9a-f]{12}$|virbr|veth|vnet|cni|flannel|cali|lxc|lxdbr|podman|nerdctl|kube|tun|tap|wg|tailscale|zt)`)
+var inside = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^(docker|br-[0-9a-f]{12}$|virbr|veth|vnet|cni|flannel|cali|lxc|lxdbr|podman|nerdctl|kube|tun|tap|wg|tailscale|zt)`)
+})
 
 // OwnLinks finds the machine's address in each of its first two networks, for the links
 // of a new cluster: it holds together when one of them fails.
@@ -174,7 +177,7 @@ func OwnLinks() ([]string, error) {
 	}
 	var found []*net.IPNet
 	for _, d := range devices {
-		if d.Flags&net.FlagUp == 0 || inside.MatchString(d.Name) {
+		if d.Flags&net.FlagUp == 0 || inside().MatchString(d.Name) {
 			continue
 		}
 		list, err := d.Addrs()

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"sync"
 	"time"
 
 	"mainstay/cib"
@@ -40,14 +41,16 @@ func (d *drawer) levels(root *cib.Elem) *cib.Elem {
 }
 
 // devices are the fence devices of a drawn configuration.
-var devices = regexp.MustCompile(`<primitive id="[^"]*" class="stonith".*?</primitive>`)
+var devices = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`<primitive id="[^"]*" class="stonith".*?</primitive>`)
+})
 
 // watchdogs has the machines' watchdogs reset who is lost, beside the fence devices or,
 // where more than two nodes can tell who has quorum, in their place.
 func (d *drawer) watchdogs(root *cib.Elem, token time.Duration) *cib.Elem {
 	doc := string(root.AppendXML(nil, false))
 	if len(d.nodes) > 2 && d.rng.IntN(2) == 0 {
-		doc = devices.ReplaceAllString(doc, "")
+		doc = devices().ReplaceAllString(doc, "")
 	}
 	wait := fmt.Sprintf(`<nvpair id="watchdog" name="stonith-watchdog-timeout" value="%ds"/>`, int((7*token + 3*time.Second).Seconds()))
 	return parse(strings.Replace(doc, `</cluster_property_set>`, wait+`</cluster_property_set>`, 1))

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"sync"
 	"unicode"
 	"unicode/utf16"
 	"unicode/utf8"
@@ -118,12 +119,14 @@ func fromUTF32(text []byte, order binary.ByteOrder) ([]byte, error) {
 }
 
 // declaration finds the encoding that an XML document claims.
-var declaration = regexp.MustCompile(`^(?:` + mark + `)?\s*<\?xml[^>]*?encoding\s*=\s*["']([A-Za-z0-9._-]+)["']`)
+var declaration = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^(?:` + mark + `)?\s*<\?xml[^>]*?encoding\s*=\s*["']([A-Za-z0-9._-]+)["']`)
+})
 
 // declared obeys the declaration of an XML document: of UTF-16 it is out of date by now,
 // and Latin-1 has one byte per character. Others are left for the parser to refuse by name.
 func declared(text []byte) []byte {
-	at := declaration.FindSubmatchIndex(text[:min(len(text), 256)])
+	at := declaration().FindSubmatchIndex(text[:min(len(text), 256)])
 	if at == nil {
 		return text
 	}
@@ -145,14 +148,16 @@ func declared(text []byte) []byte {
 }
 
 // windowsEnd is the end of a line in Windows, maybe converted twice.
-var windowsEnd = regexp.MustCompile("\r+\n")
+var windowsEnd = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile("\r+\n")
+})
 
 // lineEnds makes \n of the line ends of Windows, and of the lone \r of an old Mac.
 func lineEnds(text []byte) []byte {
 	if bytes.IndexByte(text, '\r') < 0 {
 		return text
 	}
-	return bytes.ReplaceAll(windowsEnd.ReplaceAll(text, []byte("\n")), []byte("\r"), []byte("\n"))
+	return bytes.ReplaceAll(windowsEnd().ReplaceAll(text, []byte("\n")), []byte("\r"), []byte("\n"))
 }
 
 // check finds what no text has.

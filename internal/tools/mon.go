@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/spf13/pflag"
 
@@ -78,7 +79,7 @@ func crmMon(ctx context.Context, env *face.Env, args []string) face.Code {
 	if o.bans = f.Changed("neg-locations"); o.view.BanPrefix == "\x00" {
 		o.view.BanPrefix = ""
 	}
-	if !plainSpan.MatchString(o.interval) {
+	if !plainSpan().MatchString(o.interval) {
 		return f.usage("Invalid value for -i: %s\n  want a number with a unit, such as 5s or 2min", o.interval)
 	}
 	if n, err := strconv.Atoi(o.fencing); err == nil && n > 3 {
@@ -106,7 +107,9 @@ func crmMon(ctx context.Context, env *face.Env, args []string) face.Code {
 }
 
 // plainSpan is how long an interval may be said to be: a number, and maybe a unit.
-var plainSpan = regexp.MustCompile(`^\s*\d+\s*(ms|msec|us|usec|s|sec|m|min|h|hr)?$`)
+var plainSpan = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^\s*\d+\s*(ms|msec|us|usec|s|sec|m|min|h|hr)?$`)
+})
 
 // chooseFormat decides between what several options say of it: the last one counts. A format that
 // there is not is text.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"sync"
 
 	"mainstay/cib"
 	"mainstay/intent"
@@ -161,7 +162,7 @@ func (r *reply) end(err error) face.Code {
 			reply.Errors = []string{strings.TrimSuffix(text, "\n")}
 		}
 		doc := view.XMLReply(reply, r.kids...)
-		doc = linesElem.ReplaceAllStringFunc(doc, func(e string) string { return strings.ReplaceAll(e, "&#10;", "\n") })
+		doc = linesElem().ReplaceAllStringFunc(doc, func(e string) string { return strings.ReplaceAll(e, "&#10;", "\n") })
 		for i, text := range r.verbatim {
 			text = strings.ReplaceAll(text, "]]>", "]]]]><![CDATA[>")
 			doc = strings.Replace(doc, fmt.Sprintf(">verbatim-%d-text<", i), "><![CDATA["+text+"]]><", 1)
@@ -232,7 +233,9 @@ func message(err error) string {
 }
 
 // linesElem is an error in a document, or what an agent wrote; their lines stay lines.
-var linesElem = regexp.MustCompile(`<(error|output [^>]*)>[^<]*</`)
+var linesElem = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`<(error|output [^>]*)>[^<]*</`)
+})
 
 // errNoMore marks a failure about which only its exit code's meaning is said.
 var errNoMore = errors.New("see the exit code")

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"mainstay/cib"
@@ -181,14 +182,16 @@ func place(e cib.Edit) string {
 func object(e *cib.Elem) string { return words(e.Name(), e.ID()) }
 
 // step is an element in a path.
-var step = regexp.MustCompile(`([\w-]+)(?:\[@id='([^']*)'\])?$`)
+var step = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`([\w-]+)(?:\[@id='([^']*)'\])?$`)
+})
 
 // patched names what a patch changes in the configuration.
 func patched(diff *cib.Elem) []string {
 	var out []string
 	for c := range diff.Named("change") {
 		what := ""
-		if at := step.FindStringSubmatch(c.Get("path")); at != nil {
+		if at := step().FindStringSubmatch(c.Get("path")); at != nil {
 			what = words(at[1], at[2])
 		}
 		if kids := c.Kids(); len(kids) > 0 && c.Get("operation") == "create" {

@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"golang.org/x/sys/unix"
 )
@@ -127,7 +128,9 @@ func lockCache() (*os.File, error) {
 	return dir, nil
 }
 
-var kernelDependency = regexp.MustCompile(`Depends: linux-image-(\S+)`)
+var kernelDependency = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`Depends: linux-image-(\S+)`)
+})
 
 // kernel returns the release of the cache's kernel. It unpacks Debian's package and does
 // not install it, which would change how this machine boots.
@@ -136,7 +139,7 @@ func kernel(step func(string)) (string, error) {
 		return found[0].Name(), nil
 	}
 	text, err := output("", "apt-cache", "depends", kernelPackage)
-	m := kernelDependency.FindStringSubmatch(text)
+	m := kernelDependency().FindStringSubmatch(text)
 	if m == nil {
 		return "", errors.Join(fmt.Errorf("apt does not know %s; on Debian, run apt-get update", kernelPackage), err)
 	}
