@@ -49,3 +49,18 @@ func TestVerifyImpossibleSettings(t *testing.T) {
 		}
 	}
 }
+
+func TestVerifyPromotableNeedsOCF(t *testing.T) {
+	const doc = `<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0"><configuration>
+	<crm_config><cluster_property_set id="s"><nvpair id="s1" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>
+	<nodes><node id="1" uname="n1"/></nodes><resources><clone id="c">
+	<meta_attributes id="m"><nvpair id="m1" name="promotable" value="true"/></meta_attributes><primitive id="p" %s type="Stateful"/>
+	</clone></resources><constraints/></configuration><status/></cib>`
+	for agent, want := range map[string]int{`class="ocf" provider="pacemaker"`: 0, `class="lsb"`: 78, `class="systemd"`: 78} {
+		line := []string{"crm_verify", "-V", "-X", fmt.Sprintf(doc, agent)}
+		_, _, peer := runPeer(t, t.TempDir(), line)
+		if _, said, code := runOurs(t, t.TempDir(), line); code != want || peer != want {
+			t.Errorf("%s: exit code %d, the peer's %d, want %d\n%s", agent, code, peer, want, said)
+		}
+	}
+}

@@ -132,7 +132,10 @@ func (p *Unpacker) makeInstances(r *model.Resource) {
 		p.Warn(r.ID, "clone has nothing to clone", "put a primitive or a group into it")
 		return
 	}
-	if r.Unique && !p.canBeUnique(r.Clone.Child) {
+	if r.Promotable && !p.allOfClass(r.Clone.Child, "ocf") {
+		p.Reject(r.ID, "it cannot be promoted: only OCF agents know roles", "remove promotable, or use an OCF agent")
+	}
+	if r.Unique && !p.allOfClass(r.Clone.Child, "ocf", "stonith") {
 		p.Reject(r.ID, "globally-unique is ignored: only OCF agents and fence devices can tell instances apart", "remove globally-unique")
 		r.Unique, r.Clone.NodeMax = false, 1
 		r.Clone.Max = min(r.Clone.Max, p.knownNodes())
@@ -147,13 +150,13 @@ func (p *Unpacker) makeInstances(r *model.Resource) {
 	}
 }
 
-// canBeUnique tells whether the agents of a clone's child know instances by number.
-func (p *Unpacker) canBeUnique(child *cib.Elem) bool {
+// allOfClass tells whether the agents of a clone's child are all of some classes.
+func (p *Unpacker) allOfClass(child *cib.Elem, classes ...string) bool {
 	ok := true
 	child.Walk(func(e *cib.Elem) bool {
 		if e.Name() == "primitive" {
 			class := p.settings.ExpandTemplate(e).Get("class")
-			ok = ok && (class == "ocf" || class == "stonith")
+			ok = ok && slices.Contains(classes, class)
 		}
 		return true
 	})
