@@ -50,9 +50,10 @@ func (e *Engine) keepNotes(x lrm.Effect) {
 			e.noteRunning(x.Call.Rsc)
 		}
 	case lrm.Record:
-		if !x.Pending && e.lrm.Stopped(x.Rsc) {
+		switch rc := x.Elem.Get("rc-code"); {
+		case e.lrm.Stopped(x.Rsc):
 			e.dropNote(x.Rsc)
-		} else if !x.Pending {
+		case rc == "0" || rc == "8": // after a probe that failed, a stop would fail too, and have the node fenced
 			e.noteRunning(x.Rsc)
 		}
 	case lrm.Erase:
