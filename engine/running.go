@@ -57,7 +57,7 @@ func (e *Engine) keepNotes(x lrm.Effect) {
 			e.noteRunning(x.Rsc)
 		}
 	case lrm.Erase:
-		if len(x.Ops) == 0 { // a cleanup is how an operator lets go of a removed resource
+		if len(x.Ops) == 0 { // a refresh is how an operator lets go of a removed resource
 			e.dropNote(x.Rsc)
 		}
 	}

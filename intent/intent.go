@@ -134,6 +134,20 @@ func NeedResource(root *cib.Elem, id string) (*cib.Place, error) {
 	return nil, &NotFound{"resource", id, cib.Nearest(id, Resources(root))}
 }
 
+// NeedRecorded is NeedResource that also takes a resource of which only a history is left.
+func NeedRecorded(root *cib.Elem, id string) (*cib.Place, error) {
+	p, err := NeedResource(root, id)
+	if err == nil {
+		return p, nil
+	}
+	for node := range root.Child("status").Named("node_state") {
+		if history := node.Path("lrm", "lrm_resources").ChildID("lrm_resource", id); history != nil {
+			return &cib.Place{Elem: history}, nil
+		}
+	}
+	return nil, err
+}
+
 // Nodes lists the names of all configured nodes in document order.
 func Nodes(root *cib.Elem) []string {
 	var out []string

@@ -173,7 +173,7 @@ func (a *app) forgetCommand(use, short string) *cobra.Command {
 				return err
 			}
 			if len(args) > 0 {
-				p, err := intent.NeedResource(root, args[0])
+				p, err := intent.NeedRecorded(root, args[0])
 				if err != nil {
 					return err
 				}

@@ -223,7 +223,7 @@ func (o *resourceOptions) onlyExpired(w *world, edits []cib.Edit, ids []string) 
 func (o *resourceOptions) forget(ctx context.Context, w *world) error {
 	rsc := ""
 	if o.rsc != "" {
-		p, err := intent.NeedResource(w.root, o.rsc)
+		p, err := intent.NeedRecorded(w.root, o.rsc)
 		if err != nil {
 			return err
 		}
