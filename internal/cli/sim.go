@@ -267,15 +267,15 @@ func (a *app) simYears(ctx context.Context, o simOptions) error {
 		long := min(left, sim.Generation)
 		r, t := sim.Live(seed, long, o.log, ended)
 		sum.Add(t)
-		progress("%.0f cluster-years up to seed %d\n", sum.Years(), seed)
-		o.years -= t.Years()
+		progress("%.0f cluster-years up to seed %d\n", sum.Years, seed)
+		o.years -= t.Years
 		left = time.Duration(min(o.years, 290) * float64(sim.Year))
 		if len(r.Problems) > 0 {
 			err = a.lifeVerdict(seed, r, t)
 		}
 	}
 	took := time.Since(began)
-	fmt.Fprintf(a.Stdout, "%s%v of real time, %.0f years an hour\n", sum, took.Round(time.Second), sum.Years()/took.Hours())
+	fmt.Fprintf(a.Stdout, "%s%v of real time, %.0f years an hour\n", sum, took.Round(time.Second), sum.Years/took.Hours())
 	if err == nil {
 		fmt.Fprintln(a.Stdout, "all laws held")
 	}
@@ -289,5 +289,5 @@ func (a *app) lifeVerdict(seed uint64, r sim.Result, t sim.Totals) error {
 		fmt.Fprintln(a.Stdout, p)
 	}
 	return face.Failf(face.Error, "seed %d breaks a law after %.1f years; again: mainstay sim --years %d --seed %d --commit %s",
-		seed, t.Years(), sim.Generation/sim.Year, seed, a.Version)
+		seed, t.Years, sim.Generation/sim.Year, seed, a.Version)
 }

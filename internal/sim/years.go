@@ -40,8 +40,8 @@ const (
 
 // Totals are the figures of lives.
 type Totals struct {
-	Lived       time.Duration // of clusters
-	Played      time.Duration // of it in detail
+	Years       float64       // that clusters lived; a time.Duration would end at 292
+	Played      time.Duration // of them in detail
 	Clusters    int
 	Faults      map[Kind]int
 	Wishes      map[WishKind]int
@@ -54,12 +54,9 @@ type Totals struct {
 	Hash        string // of all histories
 }
 
-// Years is how long clusters lived.
-func (t Totals) Years() float64 { return float64(t.Lived) / float64(Year) }
-
 // Add adds the figures of another life.
 func (t *Totals) Add(o Totals) {
-	t.Lived, t.Played, t.Clusters, t.Due = t.Lived+o.Lived, t.Played+o.Played, t.Clusters+o.Clusters, t.Due+o.Due
+	t.Years, t.Played, t.Clusters, t.Due = t.Years+o.Years, t.Played+o.Played, t.Clusters+o.Clusters, t.Due+o.Due
 	t.Views, t.Transitions, t.Fencings, t.Events = t.Views+o.Views, t.Transitions+o.Transitions, t.Fencings+o.Fencings, t.Events+o.Events
 	if t.Faults == nil {
 		t.Faults, t.Wishes, t.Struck = map[Kind]int{}, map[WishKind]int{}, Struck{}
@@ -89,7 +86,7 @@ func (t Totals) String() string {
 		wishes += t.Wishes[k]
 		w = append(w, fmt.Sprintf("%s %d", k, t.Wishes[k]))
 	}
-	fmt.Fprintf(&b, "%.1f cluster-years of %d clusters, %.1f hours of them played in detail\n", t.Years(), t.Clusters, t.Played.Hours())
+	fmt.Fprintf(&b, "%.1f cluster-years of %d clusters, %.1f hours of them played in detail\n", t.Years, t.Clusters, t.Played.Hours())
 	list(fmt.Sprintf("%d faults", faults), f)
 	fmt.Fprintf(&b, "what struck: %s%s\n", t.Struck, t.Struck.never())
 	list(fmt.Sprintf("%d wishes", wishes), w)
@@ -136,7 +133,7 @@ func Live(seed uint64, long time.Duration, log bool, ended func() bool) (Result,
 		totals: Totals{Clusters: 1, Faults: map[Kind]int{}, Wishes: map[WishKind]int{}}}
 	problems := l.live(long, ended)
 	l.count()
-	l.totals.Lived, l.totals.Played, l.totals.Events, l.totals.Struck = l.age(), c.Now, c.handled, c.struck
+	l.totals.Years, l.totals.Played, l.totals.Events, l.totals.Struck = l.age().Hours()/Year.Hours(), c.Now, c.handled, c.struck
 	l.totals.Hash = hex.EncodeToString(l.story.Sum(nil)[:8])
 	return Result{Problems: problems, Virtual: c.Now, Events: c.handled, Story: c.Story(), Timeline: c.Timeline(), Hash: l.totals.Hash}, l.totals
 }

@@ -17,8 +17,8 @@ func TestSimYears(t *testing.T) {
 			t.Logf("seed %d\n%s", seed, r.Story)
 		}
 		t.Logf("seed %d: %s", seed, totals)
-		if totals.Lived < Year/36 && !t.Failed() {
-			t.Errorf("seed %d: it lived for %v only", seed, totals.Lived)
+		if totals.Years < 1.0/36 && !t.Failed() {
+			t.Errorf("seed %d: it lived for %v years only", seed, totals.Years)
 		}
 	})
 }
@@ -30,13 +30,13 @@ func TestLivesAreTheSame(t *testing.T) {
 	if x.Hash != y.Hash || x.String() != y.String() || x.Played == 0 {
 		t.Errorf("two lives of one seed differ:\n%s%s", x, y)
 	}
-	if _, z := Live(2, 100*Year, false, func() bool { return true }); z.Lived > Year {
-		t.Errorf("it was ended at once and lived %v", z.Lived)
+	if _, z := Live(2, 100*Year, false, func() bool { return true }); z.Years > 1 {
+		t.Errorf("it was ended at once and lived %v years", z.Years)
 	}
 	var sum Totals
 	sum.Add(x)
 	sum.Add(y)
-	if sum.Clusters != 2 || sum.Lived != 2*x.Lived || sum.Struck[LinkCut] != 2*x.Struck[LinkCut] || !strings.Contains(sum.String(), "of 2 clusters") {
+	if sum.Clusters != 2 || sum.Years != 2*x.Years || sum.Struck[LinkCut] != 2*x.Struck[LinkCut] || !strings.Contains(sum.String(), "of 2 clusters") {
 		t.Errorf("the sum of two lives: %s", sum)
 	}
 }
@@ -85,5 +85,17 @@ func TestRestWaitsForWhatWasRepaired(t *testing.T) {
 	l.in(time.Second, func() { l.repair(dead) })
 	if problems := l.rest(); problems != nil || len(l.Running()) < len(l.Machines) {
 		t.Errorf("judged with %d daemons: %v", len(l.Running()), problems)
+	}
+}
+
+// A time.Duration ends at 292 years.
+func TestTotalsCountAThousandYears(t *testing.T) {
+	_, one := Live(2, Year/50, false, nil)
+	var sum Totals
+	for range 50 * 1000 {
+		sum.Add(one)
+	}
+	if sum.Years < 1000 {
+		t.Errorf("50,000 lives of %.3f years make %.1f", one.Years, sum.Years)
 	}
 }
