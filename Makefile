@@ -280,6 +280,12 @@ conformance: ## compare the scheduler with Pacemaker's regression cases (CASES=d
 	@echo "== conformance"
 	SCHEDULER_CASES=$(abspath $(CASES)) go test -count=1 -timeout 15m -v ./internal/conformance | sed -n '/cases  /,$$p'; exit $${PIPESTATUS[0]}
 
+.PHONY: lives
+lives: ## follow drawn clusters through faults and changes beside Pacemaker 3: PACEMAKER3=dir SEEDS=n FROM=n OUT=dir
+	$(if $(PACEMAKER3),,$(error name the directory with crm_simulate of Pacemaker 3: PACEMAKER3=dir))
+	$(if $(OUT),mkdir -p $(OUT))
+	go test -count=1 -timeout 24h -v -run 'TestLives$$' ./internal/conformance -differ.seeds $(SEEDS) -differ.seed $(FROM) -lives.peer $(abspath $(PACEMAKER3))/crm_simulate $(if $(OUT),-out $(abspath $(OUT)))
+
 .PHONY: differ
 differ: ## plan random changes of cases beside the installed crm_simulate: CASES=dir SEEDS=n FROM=n OUT=dir NAMES=a,b PACEMAKER3=dir
 	@echo "== mutants of $(CASES), planned by us and by Pacemaker"

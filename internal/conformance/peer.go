@@ -39,16 +39,18 @@ func (p Peer) Produce(ctx context.Context, name string, root *cib.Elem, extra []
 		return o, fmt.Errorf("input of the peer: %w", err)
 	}
 	var err error
-	if o.Summary, err = p.run(ctx, append([]string{"-x", input, "-S"}, extra...)); err != nil {
+	if o.Summary, err = p.run(ctx, append([]string{"-x", input, "-S"}, extra...)); err != nil && !errors.Is(err, errStuck) {
 		return o, err
 	}
 	scores, err := p.run(ctx, append([]string{"-x", input, "-D", dot, "-G", exp, "-sSQ"}, extra...))
-	if err != nil {
+	if err != nil && !errors.Is(err, errStuck) {
 		return o, err
 	}
 	o.Scores, o.Exp, o.Dot = sorted(scores), normalExp(content(exp)), normalDot(content(dot))
 	return o, nil
 }
+
+var errStuck = errors.New("the peer cannot carry out its own plan")
 
 // run is one run of the peer: what it printed on standard output.
 func (p Peer) run(ctx context.Context, args []string) (string, error) {
@@ -59,7 +61,7 @@ func (p Peer) run(ctx context.Context, args []string) (string, error) {
 	out, err := cmd.Output()
 	var stuck *exec.ExitError
 	if errors.As(err, &stuck) && stuck.ExitCode() == 1 {
-		return string(out), nil // a plan that cannot be carried out to its end
+		return string(out), errStuck
 	}
 	if err != nil {
 		return "", fmt.Errorf("%s %s: %w", p.Program, strings.Join(args, " "), err)
