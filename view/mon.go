@@ -296,8 +296,10 @@ func (s *screen) activeHere(r *status.Resource) bool {
 	if r.Kind == status.Bundle {
 		return slices.ContainsFunc(r.Children, s.activeHere)
 	}
-	if container := part(r, status.PartContainer); container != nil {
+	if container := part(r, status.PartContainer); container != nil && s.active(container) {
 		r = container // a replica is where its container is
+	} else if container != nil {
+		return slices.ContainsFunc(r.Children, s.activeHere)
 	}
 	return slices.ContainsFunc(s.places(r), s.shows)
 }
