@@ -111,9 +111,7 @@ func (p *Maker) stopsByFence(r *model.Resource, f *model.Action) {
 				p.agenda.Order(f, a, model.OrdGuest)
 			}
 			if implied {
-				if ps := top.FindTask("stop"); ps != nil && top != r {
-					p.agenda.Order(f, ps, model.OrdGuest)
-				}
+				p.agenda.Order(f, top.Newest("stop", nil), model.OrdGuest)
 			}
 			if r.Notify {
 				p.notifier.notifyAfterFence(a, r, f)

@@ -29,8 +29,10 @@ func (p *Notifier) notifyInstance(r *model.Resource, d *notifyData) {
 			return
 		}
 		start := r.FindTask("start")
-		if start != nil && !start.Optional && !start.Runnable {
-			return // it will not be there to be told
+		if c := r.AssignedTo.RemoteRsc; start != nil && c != nil {
+			if connect := c.Newest("start", nil); connect != nil && !connect.Runnable {
+				return // its node cannot be reached
+			}
 		}
 		if d.task != "start" || start == nil || start.Optional {
 			p.notifyOne(r, r.AssignedTo, d, d.pre, d.preDone)

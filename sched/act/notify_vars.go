@@ -81,12 +81,6 @@ func entryText(l []notifyEntry) (ids, nodes string) {
 	return orBlank(strings.Join(a, " ")), orBlank(strings.Join(b, " "))
 }
 
-// carry has an action carry a notification's variables; what it carries already stays.
-func carry(a *model.Action, d *notifyData) {
-	known := len(a.NotifyVars)
-	for _, v := range d.vars {
-		if !slices.ContainsFunc(a.NotifyVars[:known], func(o [2]string) bool { return o[0] == v[0] }) {
-			a.NotifyVars = append(a.NotifyVars, v)
-		}
-	}
-}
+// carry has an action carry a notification's variables. Those of the whole plan come last, and
+// replace those of a single fencing, which name only the instance that it stops.
+func carry(a *model.Action, d *notifyData) { a.NotifyVars = d.vars }

@@ -149,7 +149,6 @@ func (p *Maker) doPromote(r *model.Resource, n *model.Node, optional bool) {
 	}
 	if ok {
 		a := p.agenda.Promote(r, n, optional)
-		p.agenda.UnfenceBefore(r, n, a, model.OrdImpliesThen)
 		a.Pseudo = a.Pseudo || expectedOn(r, n)
 		return
 	}

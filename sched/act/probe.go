@@ -3,7 +3,6 @@ package act
 import (
 	"slices"
 
-	"mainstay/cib"
 	"mainstay/sched/model"
 	"mainstay/sched/report"
 	"mainstay/status"
@@ -90,7 +89,7 @@ func (p *Maker) probe(r *model.Resource, n *model.Node) bool {
 	if c.Discover == model.DiscoverNever || !c.OK && n.Bundled {
 		return false // nothing but its own runs inside of a bundle's container
 	}
-	forbidden := n.Bundled && c.Score <= -cib.Infinity // also where a rule made the node known to the resource
+	forbidden := n.Bundled && c.Score < 0 && c.Discover != model.DiscoverExclusive // also where a rule made the node known to the resource
 	if forbidden && !r.Bundled() {
 		return false // and it does not wait for the container
 	}

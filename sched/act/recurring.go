@@ -104,7 +104,7 @@ func (p *Maker) recurringActive(r *model.Resource, op *cib.Elem, iv int64, rl mo
 		a.WantRC = model.RCPromoted
 	}
 	if !r.Managed {
-		a.Optional = existing != nil
+		a.Optional = existing != nil && !a.Reschedule
 		return
 	}
 	p.agenda.Order(start, a, model.OrdImpliesThen|model.OrdUnrunnable)
@@ -113,11 +113,8 @@ func (p *Maker) recurringActive(r *model.Resource, op *cib.Elem, iv int64, rl mo
 	}
 	switch {
 	case r.NextRole == model.RolePromoted:
-		if r.Role != model.RolePromoted || !start.Optional {
-			if pr := r.Find(model.OpName{Task: "promote", Interval: 0}, n); pr != nil {
-				p.agenda.Order(pr, a, model.OrdOptional|model.OrdUnrunnable)
-			}
-		}
+		// Also if it is promoted now: an order may yet have it restart.
+		p.agenda.Order(r.Find(model.OpName{Task: "promote"}, n), a, model.OrdOptional|model.OrdUnrunnable)
 	case r.Role == model.RolePromoted:
 		p.agenda.Add(model.Ordering{FirstRsc: r, FirstTask: "demote", ThenRsc: r, Then: a, Kind: model.OrdOptional | model.OrdUnrunnable})
 	}

@@ -37,7 +37,7 @@ func (p *Maker) OrderRemote() {
 			p.agenda.Add(model.Ordering{FirstRsc: a.Rsc, First: a, ThenRsc: a.Rsc, ThenTask: "start", Kind: model.OrdOptional})
 			continue
 		}
-		if a.Node == nil || !a.Node.IsRemote() || a.Pseudo || a.Node.RemoteRsc == nil || a.Task == "cancel" {
+		if a.Node == nil || !a.Node.IsRemote() || a.Pseudo || a.Node.RemoteRsc == nil || a.Task == "cancel" && a.Node.IsGuest() {
 			continue // what is cancelled runs there already
 		}
 		if a.Task == "start" {

@@ -141,7 +141,7 @@ func (p *Agenda) Demote(r *model.Resource, n *model.Node, optional bool) *model.
 func (p *Agenda) ClearFailures(r *model.Resource, n *model.Node, why string) *model.Action {
 	a := p.Act(r, "clear_failcount", 0, n, false)
 	a.OnDC = true
-	a.Optional, a.Runnable = false, !away(n)
+	a.Optional, a.Runnable = false, !away(n) && !n.Pending
 	a.SetReason(why)
 	a.SetMeta("op_no_wait", "true")
 	return a

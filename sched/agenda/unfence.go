@@ -82,10 +82,8 @@ func (p *Agenda) unfenceDigests(n *model.Node, a *model.Action) {
 			a.SetReason("definition of " + r.ID + " changed")
 		}
 	}
-	if all.Len() > 0 {
-		a.SetMeta("digests-all", all.String())
-		a.SetMeta("digests-secure", secure.String())
-	}
+	a.SetMeta("digests-all", all.String())
+	a.SetMeta("digests-secure", secure.String())
 }
 
 // listed tells whether a comma-separated list has an entry.

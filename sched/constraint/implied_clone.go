@@ -36,8 +36,8 @@ func (p *Binder) implyPromotable(r *model.Resource) {
 	var last *model.Resource
 	for _, k := range r.Kids {
 		p.agenda.OrderTasks(k, "demote", k, "promote", model.OrdOptional)
-		p.agenda.OrderTasks(k, "promote", r, "promoted", model.OrdOptional|model.OrdShowThen)
 		p.agenda.OrderTasks(r, "promote", k, "promote", model.OrdOptional|model.OrdShowFirst)
+		p.agenda.OrderTasks(k, "promote", r, "promoted", model.OrdOptional|model.OrdShowThen)
 		if r.Clone.Ordered && last != nil {
 			p.agenda.OrderTasks(last, "promote", k, "promote", model.OrdOptional)
 			p.agenda.OrderTasks(k, "demote", last, "demote", model.OrdOptional)

@@ -3,6 +3,7 @@ package constraint
 import (
 	"mainstay/cib"
 	"mainstay/sched/model"
+	"mainstay/sched/value"
 )
 
 func (p *Binder) orderSets(e *cib.Elem, sets []*rscSet) {
@@ -79,14 +80,16 @@ func (p *Binder) orderBetween(a, b *rscSet, kind string, sym symmetry) {
 		return
 	}
 	firsts, thens := a.members, b.members
-	if a.sequential {
+	// Only a set that says sequential=true is represented by its ends. Otherwise each member is ordered,
+	// which matters for an optional order when an end has nothing to do.
+	if value.True(a.elem.Get("sequential")) {
 		if sym == inverse {
 			firsts = firsts[:1]
 		} else {
 			firsts = firsts[len(firsts)-1:]
 		}
 	}
-	if b.sequential {
+	if value.True(b.elem.Get("sequential")) {
 		if sym == inverse {
 			thens = thens[len(thens)-1:]
 		} else {

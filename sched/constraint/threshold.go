@@ -21,9 +21,7 @@ func (p *Binder) applyThreshold(r *model.Resource) {
 	}
 	for _, n := range p.Nodes {
 		if n.HasFailures && p.judge.TooManyFailures(r, n) {
-			r.AnonymousClone().Each(func(x *model.Resource) { // all of it, not only a group's first
-				p.prefs.ScoreNow(x, n, -cib.Infinity, report.CauseThreshold, "migration-threshold")
-			})
+			p.prefs.ScoreNow(r.AnonymousClone(), n, -cib.Infinity, report.CauseThreshold, "migration-threshold")
 		}
 	}
 }

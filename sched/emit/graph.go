@@ -125,7 +125,7 @@ func (p *Writer) belongs(a *model.Action) bool {
 	if a.Rsc != nil && !a.Rsc.Managed && a.Interval == 0 && a.Task != "monitor" && a.Rsc.Kind == model.Primitive {
 		return false
 	}
-	if a.Rsc != nil && a.Pseudo && !a.Rsc.Managed && p.Options.Maintenance {
+	if a.Rsc != nil && a.Pseudo && a.Rsc.Maintenance {
 		return false // at other times the milestones of what is unmanaged keep managed resources in order
 	}
 	if a.Pseudo || a.Task == "stonith" || a.Task == "do_shutdown" {
@@ -135,7 +135,7 @@ func (p *Writer) belongs(a *model.Action) bool {
 	case n == nil:
 		return false
 	case a.OnDC:
-		return true
+		return a.Task != "clear_failcount" || !n.Unclean // fencing clears it
 	case n.IsGuest() && !n.ResetNeeded:
 		return true
 	case !n.Online || n.Unclean:

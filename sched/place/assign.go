@@ -18,9 +18,6 @@ func (p *Placer) Assign(r *model.Resource, n *model.Node, force, stopIfFail bool
 	if !force && n != nil {
 		c := r.Allowed.At(n.Idx)
 		if c.Score < 0 || !canRun(r, n, false, true) && !n.IsGuest() {
-			if stopIfFail {
-				r.NextRole = model.RoleStopped
-			}
 			n = nil
 		}
 	}
@@ -30,9 +27,10 @@ func (p *Placer) Assign(r *model.Resource, n *model.Node, force, stopIfFail bool
 	p.turn++
 	r.Unassigned = false
 	if n == nil {
-		if stopIfFail {
-			r.NextRole = model.RoleStopped
+		if !stopIfFail { // it was only a try
+			return
 		}
+		r.NextRole = model.RoleStopped
 		for _, a := range r.Acts.All {
 			switch {
 			case a.Task == "stop":

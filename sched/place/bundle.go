@@ -76,7 +76,7 @@ func (p *Placer) followBundle(dep, prim *model.Resource, c *model.Colocation) {
 	}
 	if c.Dep.Kind >= model.Clone {
 		if inst := p.Compatible(dep, prim, model.RoleUnknown, false); inst != nil {
-			p.applyColoc(dep, inst, c, true)
+			p.applyColoc(dep, inst, c, false)
 		} else if c.Score >= cib.Infinity {
 			p.Assign(dep, nil, true, true)
 		}

@@ -74,7 +74,7 @@ func (p *Placer) sortByNeed(order []*model.Resource) {
 		}
 	}
 	nodes := p.sortNodesByLoad()
-	stable.Sort(order, func(a, b *model.Resource) int { return cmpNeed(a, b, tables, nodes) })
+	stable.Sort(order, func(a, b *model.Resource) int { return p.cmpNeed(a, b, tables, nodes) })
 }
 
 func (p *Placer) sortNodesByLoad() []*model.Node {
@@ -95,15 +95,15 @@ func (p *Placer) sortNodesByLoad() []*model.Node {
 
 // cmpNeed compares two resources: priority, then their scores where they are
 // active, then node by node.
-func cmpNeed(a, b *model.Resource, tables map[*model.Resource][]model.Candidate, nodes []*model.Node) int {
+func (p *Placer) cmpNeed(a, b *model.Resource, tables map[*model.Resource][]model.Candidate, nodes []*model.Node) int {
 	if a.Priority != b.Priority {
 		return b.Priority - a.Priority
 	}
 	sa, sb := -cib.Infinity, -cib.Infinity
-	if n := a.Current(); n != nil {
+	if n := p.present(a); n != nil {
 		sa = scoreIn(tables[a], n)
 	}
-	if n := b.Current(); n != nil {
+	if n := p.present(b); n != nil {
 		sb = scoreIn(tables[b], n)
 	}
 	if sa != sb {
@@ -116,6 +116,22 @@ func cmpNeed(a, b *model.Resource, tables map[*model.Resource][]model.Candidate,
 		}
 	}
 	return 0
+}
+
+// present is the one node that counts as a resource's own: for a bundle that of a container.
+func (p *Placer) present(r *model.Resource) *model.Node {
+	if r.Kind == model.Bundle {
+		for _, c := range r.Bundle.Containers() {
+			if n := c.Current(); n != nil {
+				return n
+			}
+		}
+		return nil
+	}
+	if r.IsCollection() && p.Options.Fencing {
+		return r.FirstRunning()
+	}
+	return r.Current()
 }
 
 func scoreIn(t []model.Candidate, n *model.Node) int {

@@ -30,8 +30,8 @@ func (p *Placer) placeClone(r *model.Resource, stopIfFail bool) *model.Node {
 	if r.Promotable {
 		p.chooseRoles(r)
 	}
-	if r.Bundled() {
-		r.Kids = r.Sorted // others go back to the order of their numbers
+	if r.Bundled() || !p.Options.StartupProbes {
+		r.Kids = r.Sorted // others are probed, and then listed, in the order of their numbers
 	}
 	r.Unassigned, r.Assigning = false, false
 	return nil

@@ -103,16 +103,15 @@ func affects(dep, prim *model.Resource, c *model.Colocation) effect {
 	if c.DepRole >= model.RoleUnpromoted && dr.Parent != nil && dr.Parent.Promotable && !dr.Unassigned {
 		return affectsRole
 	}
-	if !dep.Unassigned {
-		return affectsNothing
-	}
-	if c.DepRole != model.RoleUnknown && c.DepRole != dr.NextRole {
-		return affectsNothing
-	}
-	if c.PrimRole != model.RoleUnknown && c.PrimRole != pr.NextRole {
+	if !dep.Unassigned || !inRoles(c, dr, pr) {
 		return affectsNothing
 	}
 	return affectsPlace
+}
+
+// inRoles tells whether two resources will have the roles that a colocation is for.
+func inRoles(c *model.Colocation, dep, prim *model.Resource) bool {
+	return (c.DepRole == model.RoleUnknown || c.DepRole == dep.NextRole) && (c.PrimRole == model.RoleUnknown || c.PrimRole == prim.NextRole)
 }
 
 // colocAttr is the node attribute by which a colocation compares nodes.
@@ -180,9 +179,6 @@ func colocPriority(dep, prim *model.Resource, c *model.Colocation) {
 		sign = -1
 	}
 	dep.Priority = cib.AddScores(sign*c.Score, dep.Priority)
-	if dep.Parent.Kind == model.Group {
-		dep.Prio0 = dep.Priority // its own, not its wish to be promoted
-	}
 }
 
 // colocScores changes the dependent's table by where the primary is.

@@ -23,7 +23,7 @@ func (p *Placer) followClone(dep, prim *model.Resource, c *model.Colocation) {
 	}
 	if p.interleaves(c) {
 		if inst := p.Compatible(dep, prim, model.RoleUnknown, false); inst != nil {
-			p.applyColoc(dep, inst, c, true)
+			p.applyColoc(dep, inst, c, false)
 		} else if c.Score >= cib.Infinity {
 			p.Assign(dep, nil, true, true)
 		}
@@ -39,7 +39,7 @@ func (p *Placer) followClone(dep, prim *model.Resource, c *model.Colocation) {
 		p.intersect(dep, prim, c, at, nil)
 		return
 	}
-	for _, k := range prim.Kids {
+	for _, k := range prim.Sorted {
 		p.applyColoc(dep, k, c, false)
 	}
 }

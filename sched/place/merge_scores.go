@@ -144,15 +144,15 @@ func (p *Placer) addMatching(work []model.Candidate, source, target *model.Resou
 }
 
 // makesRoom tells whether a primary should go where the dependent that must be
-// apart from it cannot be: only if the dependent has but one place left, and the
+// apart from it cannot be: only if the dependent is allowed on one node only, and the
 // primary does not insist on its own. Otherwise it would move for nothing.
 func (p *Placer) makesRoom(c *model.Colocation, score int) bool {
 	if c.Prim.Stickiness >= -score || !c.Influences(nil) {
 		return false
 	}
 	places := 0
-	for i, n := range p.Nodes {
-		if cd := c.Dep.Allowed.At(i); cd.OK && cd.Score >= 0 && n.Available() {
+	for i := range p.Nodes {
+		if cd := c.Dep.Allowed.At(i); cd.OK && cd.Score >= 0 {
 			places++
 		}
 	}
@@ -186,7 +186,7 @@ func tableWithGroup(r *model.Resource, c *model.Colocation) []model.Candidate {
 // the instances inside they say nothing.
 func (p *Placer) bestMatching(source *model.Resource, table []model.Candidate, target *model.Resource, n *model.Node, c *model.Colocation) int {
 	if c == nil || c.Attr == "#uname" {
-		if c == nil || source == c.Dep || c.DepRole >= model.RolePromoted {
+		if c == nil || source.IsWithin(c.Dep) || c.DepRole >= model.RolePromoted {
 			n = hostFor(target, n)
 		}
 		if cd := table[n.Idx]; cd.OK && n.Available() {

@@ -65,7 +65,6 @@ func (p *Placer) promotionPriorities(r *model.Resource) {
 		switch next := k.HighestRole(false); {
 		case next == model.RoleStarted || next == model.RoleUnknown:
 			if n == nil {
-				k.Priority = -cib.Infinity
 				break
 			}
 			s, said := promotionScore(k, n)
@@ -83,10 +82,14 @@ func (p *Placer) promotionPriorities(r *model.Resource) {
 		for _, c := range preference.ThisWith(k) {
 			if n != nil {
 				p.applyColoc(k, c.Prim, c, false)
-				if k.Kind == model.Group {
+				if len(k.Kids) > 0 {
 					p.applyColoc(k, c.Prim, c, true) // its first member's promotion is as urgent
+					k.Kids[0].Prio0 = k.Kids[0].Priority
 				}
 			}
+		}
+		if k.PlacedOn() == nil { // a colocation may have taken its node just now
+			k.Priority = -cib.Infinity
 		}
 		k.SortIndex = k.Priority
 		if k.HighestRole(false) == model.RolePromoted {
@@ -96,7 +99,11 @@ func (p *Placer) promotionPriorities(r *model.Resource) {
 }
 
 // setUnpromoted: what is started in a promotable clone is unpromoted.
+// In a group of which a member has a higher role, the others keep theirs.
 func setUnpromoted(k *model.Resource) {
+	if k.HighestRole(true) != model.RoleStarted {
+		return
+	}
 	k.Each(func(x *model.Resource) {
 		if x.Role == model.RoleStarted {
 			x.Role = model.RoleUnpromoted
@@ -164,8 +171,8 @@ func (p *Placer) sortForPromotion(r *model.Resource) {
 			}
 		}
 	}
-	r.Merging = false
 	p.sortInstances(r.Sorted, p.cmpPromotable)
+	r.Merging = false
 }
 
 func (p *Placer) cmpPromotable(a, b *model.Resource) int {

@@ -73,18 +73,21 @@ func colocatedSet(r *model.Resource) []*model.Resource {
 			continue
 		}
 		for _, c := range preference.ThisWith(x) {
-			if c.Score >= cib.Infinity {
+			if binds(c) {
 				add(c.Prim)
 			}
 		}
 		for _, c := range preference.WithThis(x) {
-			if c.Score >= cib.Infinity && (x.Kind < model.Clone || c.Dep.Kind >= model.Clone) {
+			if binds(c) && (x.Kind < model.Clone || c.Dep.Kind >= model.Clone) {
 				add(c.Dep)
 			}
 		}
 	}
 	return out
 }
+
+// binds tells whether a colocation keeps two together, as far as their roles are known yet.
+func binds(c *model.Colocation) bool { return c.Score >= cib.Infinity && inRoles(c, c.Dep, c.Prim) }
 
 // addUnplacedUse adds up what the resources of a set need that have no node
 // yet: of a clone, what one instance needs.
@@ -105,12 +108,7 @@ func addUnplacedUse(need map[string]int, set []*model.Resource, x *model.Resourc
 		if c := x.Bundle.Containers(); len(c) > 0 {
 			addUnplacedUse(need, set, c[0])
 		}
-	case len(x.Kids) > 0:
-		for _, k := range x.Kids {
-			if slices.Contains(set, k) {
-				return
-			}
-		}
+	case len(x.Kids) > 0 && !slices.ContainsFunc(set, func(k *model.Resource) bool { return k != x && k.IsWithin(x) }):
 		addUnplacedUse(need, set, x.Kids[0])
 	}
 }

@@ -50,7 +50,7 @@ func (p *Preferences) orderApart(first *model.Resource, firstRole model.Role, th
 // insertColoc keeps a list in the order in which colocations count: by the
 // priority of the other resource, then its kind, then its id.
 func insertColoc(l []*model.Colocation, c *model.Colocation, byDep bool) []*model.Colocation {
-	i := sort.Search(len(l), func(i int) bool { return cmpColoc(l[i], c, byDep) > 0 })
+	i := sort.Search(len(l), func(i int) bool { return cmpColoc(l[i], c, byDep) >= 0 })
 	l = append(l, nil)
 	copy(l[i+1:], l[i:])
 	l[i] = c

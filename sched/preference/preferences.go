@@ -53,7 +53,8 @@ func (p *Preferences) ApplyLocations() {
 }
 
 // applyLocation adds a preference to a resource and what is inside of it. In a
-// colocated group the first member bears the scores; the others follow it.
+// colocated group the first member bears the configured scores, and the others follow it;
+// a ban for a failure holds for each.
 func (p *Preferences) applyLocation(r *model.Resource, l *model.Location, zero bool) {
 	if l.Role > model.RoleStarted {
 		return
@@ -83,8 +84,12 @@ func (p *Preferences) applyLocation(r *model.Resource, l *model.Location, zero b
 		p.locateBundle(r, l, zero)
 		return
 	}
+	if l.Cause == report.CauseFailStop { // a clone's instances heed its table when they are placed
+		return
+	}
+	firstBears := r.Kind == model.Group && r.Group.Colocated && (l.Cause == report.CauseLocation || l.Cause == report.CauseHealth)
 	for i, k := range r.Kids {
-		p.applyLocation(k, l, zero || r.Kind == model.Group && r.Group.Colocated && i > 0)
+		p.applyLocation(k, l, zero || firstBears && i > 0)
 	}
 }
 

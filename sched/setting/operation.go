@@ -134,9 +134,28 @@ func (p *Reader) opConfig(r *model.Resource, n *model.Node, task string, interva
 	} else {
 		delete(m, "interval")
 	}
+	opOnFail(r, m, task, interval)
 	p.opTimeout(r, n, m, task)
 	p.opStartDelay(m, interval)
 	return m
+}
+
+// opOnFail settles on-fail for roles: only a failure of the promoted role can lead to a demotion, and
+// a demote without on-fail takes that of the promoted role's monitor.
+func opOnFail(r *model.Resource, m map[string]string, task string, interval int64) {
+	for op := range r.Ops.Named("op") {
+		if task == "demote" && m["on-fail"] == "" && op.Get("on-fail") != "" && value.Flag(op.Get("enabled"), true) &&
+			watchesPromoted(op.Get("name"), value.Millis(op.Get("interval")), op.Get("role")) {
+			m["on-fail"] = op.Get("on-fail")
+		}
+	}
+	if strings.EqualFold(m["on-fail"], "demote") && task != "promote" && !watchesPromoted(task, interval, m["role"]) {
+		delete(m, "on-fail")
+	}
+}
+
+func watchesPromoted(task string, interval int64, role string) bool {
+	return task == "monitor" && interval > 0 && model.ParseRole(role) == model.RolePromoted
 }
 
 // probeTimeout is the timeout of the recurring monitor with the shortest interval.

@@ -1,6 +1,8 @@
 package show
 
 import (
+	"cmp"
+
 	"mainstay/sched/model"
 	"mainstay/sched/report"
 )
@@ -53,7 +55,7 @@ func (p *Display) Summarize(r *model.Resource, out []report.SummaryLine) []repor
 		}
 		return out
 	}
-	cur := shownCurrent(r)
+	cur := r.Current()
 	next := r.AssignedTo
 	if cur == nil && next == nil {
 		return out
@@ -62,17 +64,6 @@ func (p *Display) Summarize(r *model.Resource, out []report.SummaryLine) []repor
 		return out
 	}
 	return line(out, r, cur, next)
-}
-
-// shownCurrent is the node that the summary counts as present.
-func shownCurrent(r *model.Resource) *model.Node {
-	if len(r.RunningOn) == 0 {
-		return nil
-	}
-	if r.PartialFrom != nil && len(r.RunningOn) > 1 {
-		return r.PartialFrom
-	}
-	return r.RunningOn[0]
 }
 
 func summaryKids(r *model.Resource) []*model.Resource {
@@ -139,9 +130,9 @@ func line(out []report.SummaryLine, r *model.Resource, cur, next *model.Node) []
 	}
 	switch {
 	case stop != nil && (r.NextRole == model.RoleStopped || start != nil && !start.Runnable):
-		return stopLines(out, r, start)
+		return stopLines(out, r, cmp.Or(start, r.Newest("start", nil)))
 	case required(stop) && r.Failed:
-		return one("Recover", cur, next, stop, nil)
+		return one("Recover", cur, next, cmp.Or(start, stop), stop)
 	case moving:
 		return one("Move", cur, next, stop, nil)
 	case required(stop):
@@ -155,7 +146,7 @@ func line(out []report.SummaryLine, r *model.Resource, cur, next *model.Node) []
 			return append(out, l)
 		}
 		return one("Promote", cur, next, promote, nil)
-	case r.NextRole > model.RoleStopped && start != nil:
+	case r.Role <= model.RoleStopped && r.NextRole > model.RoleStopped && start != nil:
 		return one("Start", cur, next, start, nil)
 	}
 	return out

@@ -18,7 +18,7 @@ func (p *Judge) FailCount(r *model.Resource, n *model.Node, effective, fillers b
 			count = 0
 		}
 	}
-	if fillers {
+	if fillers && !r.Bundled() { // a replica's connection can move without its container
 		for _, f := range r.Fillers {
 			c, l := p.FailCount(f, n, effective, false)
 			count = cib.AddScores(count, c)
@@ -29,16 +29,16 @@ func (p *Judge) FailCount(r *model.Resource, n *model.Node, effective, fillers b
 }
 
 func rawFailCount(r *model.Resource, n *model.Node) (count int, last int64) {
-	name := r.Name
-	if !r.Unique {
+	name, unique := r.Name, !r.Anonymous()
+	if !unique {
 		name = value.Base(r.Name)
 	}
 	for _, k := range n.FailuresOf(name) {
-		if rest, ok := strings.CutPrefix(k, "fail-count-"+name); ok && model.AttrOf(rest, r.Unique) {
+		if rest, ok := strings.CutPrefix(k, "fail-count-"+name); ok && model.AttrOf(rest, unique) {
 			v, _ := cib.ParseScore(n.Attrs[k])
 			count = cib.AddScores(count, v)
 		}
-		if rest, ok := strings.CutPrefix(k, "last-failure-"+name); ok && model.AttrOf(rest, r.Unique) {
+		if rest, ok := strings.CutPrefix(k, "last-failure-"+name); ok && model.AttrOf(rest, unique) {
 			t, _ := strconv.ParseInt(n.Attrs[k], 10, 64)
 			last = max(last, t)
 		}

@@ -5,7 +5,6 @@ import (
 
 	"mainstay/sched/model"
 	"mainstay/sched/report"
-	"mainstay/sched/value"
 	"mainstay/status"
 )
 
@@ -28,12 +27,7 @@ const (
 // failureOf works out on-fail for the operation of a record.
 func (p *Judge) failureOf(h *History) onFail {
 	r := h.r
-	use := p.settings.Operation(r, h.n, h.Task, h.Interval)
-	v := use.Values
-	text := strings.ToLower(v["on-fail"])
-	if text == "" && h.Task == "demote" {
-		text = demoteFollowsMonitor(r)
-	}
+	text := strings.ToLower(p.settings.Operation(r, h.n, h.Task, h.Interval).Values["on-fail"])
 	if r.RemoteNode != nil && r.Container == nil && h.Task != "start" && !(h.probe()) {
 		if h.Task == "stop" && !p.Options.Fencing {
 			return failRestart
@@ -42,25 +36,11 @@ func (p *Judge) failureOf(h *History) onFail {
 			return failResetRemote
 		}
 	}
-	return p.parseOnFail(r, h.Task, h.Interval, model.ParseRole(v["role"]), text)
-}
-
-// demoteFollowsMonitor: a demote without on-fail of its own takes that of the monitor of
-// the promoted role, if that is not to demote.
-func demoteFollowsMonitor(r *model.Resource) string {
-	for op := range r.Ops.Named("op") {
-		if op.Get("name") != "monitor" || model.ParseRole(op.Get("role")) != model.RolePromoted || !value.Flag(op.Get("enabled"), true) || value.Millis(op.Get("interval")) == 0 {
-			continue
-		}
-		if v := strings.ToLower(op.Get("on-fail")); v != "demote" {
-			return v
-		}
-	}
-	return ""
+	return p.parseOnFail(r, h.Task, text)
 }
 
 // parseOnFail reads on-fail and applies its defaults.
-func (p *Judge) parseOnFail(r *model.Resource, task string, interval int64, rl model.Role, text string) onFail {
+func (p *Judge) parseOnFail(r *model.Resource, task, text string) onFail {
 	if r.Bundled() && r.Container != nil && text == "restart-container" {
 		return failRestartContainer
 	}
@@ -89,9 +69,7 @@ func (p *Judge) parseOnFail(r *model.Resource, task string, interval int64, rl m
 			return failRestartContainer
 		}
 	case "demote":
-		if task == "promote" || task == "monitor" && interval > 0 && rl == model.RolePromoted {
-			return failDemote
-		}
+		return failDemote
 	}
 	if r.Container != nil {
 		return failRestartContainer

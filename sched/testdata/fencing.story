@@ -197,3 +197,19 @@ Start b (cat)
   b_monitor_0 cat
   b_monitor_0 ann
   stonith-bob-reboot bob
+
+# An instance that stops beside a fenced one is told of both stops.
+attributes
+nodes a b
+rsc power stonith:fence_lab
+ran power a monitor 7
+rsc db
+clone dbs db notify=true
+ran db a start 0
+ran db b start 0
+standby a
+unclean b
+----
+db_pre_notify_stop_0 a of db db:0: clone=0 clone_max=2 clone_node_max=1 globally_unique=false notify=true notify_active_resource=db:0 db:1 notify_active_uname=a b notify_all_uname=a b notify_available_uname=a b notify_demote_resource=  notify_demote_uname=  notify_inactive_resource=  notify_key_operation=stop notify_key_type=pre notify_master_resource=  notify_master_uname=  notify_operation=stop notify_promote_resource=  notify_promote_uname=  notify_promoted_resource=  notify_promoted_uname=  notify_slave_resource=  notify_slave_uname=  notify_start_resource=  notify_start_uname=  notify_stop_resource=db:0 db:1 notify_stop_uname=a b notify_type=pre notify_unpromoted_resource=  notify_unpromoted_uname=  timeout=20000
+db_stop_0 a of db db:0: clone=0 clone_max=2 clone_node_max=1 globally_unique=false notify=true notify_active_resource=db:0 db:1 notify_active_uname=a b notify_all_uname=a b notify_available_uname=a b notify_demote_resource=  notify_demote_uname=  notify_inactive_resource=  notify_master_resource=  notify_master_uname=  notify_promote_resource=  notify_promote_uname=  notify_promoted_resource=  notify_promoted_uname=  notify_slave_resource=  notify_slave_uname=  notify_start_resource=  notify_start_uname=  notify_stop_resource=db:0 db:1 notify_stop_uname=a b notify_unpromoted_resource=  notify_unpromoted_uname=  timeout=20000
+stonith-b-reboot b: stonith_action=reboot

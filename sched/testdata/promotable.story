@@ -480,3 +480,14 @@ Promote db:1 (Unpromoted -> Promoted b)
   dbs_demote_0 (milestone)
   dbs_promoted_0 (milestone) <- db_promote_0 b
   dbs_promote_0 (milestone) <- dbs_demoted_0
+
+# A demotion has the on-fail of the promoted role's monitor; no other monitor can lead to a demotion.
+attributes
+option stonith-enabled false
+nodes a
+rsc db mon=10s,demote mon:Promoted=9s,block
+clone dbs db promotable=true target-role=Unpromoted
+ran db a start 0
+ran db a promote 0
+----
+db_demote_0 a of db db:0: clone=0 clone_max=1 clone_node_max=1 globally_unique=false master_max=1 master_node_max=1 notify=false on_fail=block promoted_max=1 promoted_node_max=1 timeout=20000
