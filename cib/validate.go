@@ -64,7 +64,7 @@ func objectID(at *trail, e *Elem) string {
 	for t := at; t != nil; t = t.up {
 		switch t.e.name {
 		case "primitive", "template", "group", "clone", "master", "bundle", "rsc_location", "rsc_colocation", "rsc_order", "rsc_ticket",
-			"tag", "acl_role", "acl_target", "acl_group", "alert", "cluster_property_set":
+			"tag", "acl_role", "acl_target", "acl_user", "acl_group", "alert", "cluster_property_set":
 			return t.e.ID()
 		case "node":
 			return t.e.Get("uname")
@@ -219,7 +219,7 @@ func (v *validator) values(at *trail) {
 		if len(e.kids) == 0 {
 			v.report(at, e, Error, Label(e)+" is empty", "put an <obj_ref> into it, or remove it")
 		}
-	case "role":
+	case "role", "role_ref":
 		if to := v.ids[e.ID()]; e.ID() != "" && (to == nil || to.name != "acl_role") {
 			v.report(at, e, Error, fmt.Sprintf("%s: there is no role %s", Label(at.up.e), e.ID()), "define the role, or correct the name")
 		}

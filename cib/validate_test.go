@@ -106,6 +106,7 @@ func TestValidate(t *testing.T) {
 		{"fencing-topology", `<fencing-level id="f" index="1" devices="F"/>`, Error, "f", "no target"},
 		{"tags", `<tag id="g"><obj_ref id="A"/><obj_ref id="nobody"/></tag>`, Error, "g", "tag g: there is no resource nobody"},
 		{"acls", `<acl_target id="joe"><role id="admin"/></acl_target>`, Error, "joe", "no role admin"},
+		{"acls", `<acl_user id="joe"><role_ref id="admin"/></acl_user>`, Error, "joe", "no role admin"},
 		{"acls", `<acl_role id="r"><acl_permission id="p" kind="allow" xpath="/cib"/></acl_role>`, Error, "r", "unknown kind"},
 		{"rsc_defaults", `<meta_attributes id="rd"><nvpair id="n" name="migration-threshold" value="often"/></meta_attributes>`, Error, "rd", "migration-threshold"},
 	} {

@@ -236,7 +236,7 @@ func (o attributeOptions) change(ctx context.Context, env *face.Env, root *cib.E
 	}
 	if o.quiet {
 		hits = nil
-	} else if len(hits) == 0 && o.id != "" {
+	} else if o.id != "" {
 		hits = []intent.Pair{{ID: "(null)", Name: o.name}} // as the peer has it
 	}
 	for _, p := range hits {

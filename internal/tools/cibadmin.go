@@ -401,11 +401,7 @@ func (o *cibOptions) printDigest(env *face.Env, f *flags) error {
 // print is the query.
 func (o *cibOptions) print(ctx context.Context, f *flags) error {
 	env := f.env
-	if o.nodePath && o.xpath == "" { // whose path nobody needs to be told
-		_, err := env.CIB(ctx)
-		return err
-	}
-	if o.nodePath {
+	if o.nodePath && o.xpath != "" {
 		root, err := env.CIB(ctx)
 		if err != nil {
 			return err
@@ -430,7 +426,7 @@ func (o *cibOptions) print(ctx context.Context, f *flags) error {
 		o.scope = ""
 	}
 	e, err := o.fetch(ctx, env)
-	if err != nil {
+	if err != nil || o.nodePath { // nobody needs to be told the path of a section
 		return err
 	}
 	switch {

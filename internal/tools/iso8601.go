@@ -75,7 +75,7 @@ func iso8601(_ context.Context, env *face.Env, args []string) face.Code {
 		}
 		env.Printf("Period: %s to %s\n", o.show(from), o.show(to))
 	}
-	if expected != "" && o.show(at) != expected {
+	if expected != "" && !at.IsZero() && o.show(at) != expected {
 		return face.Error
 	}
 	return face.OK

@@ -33,6 +33,7 @@ type resourceOptions struct {
 	class, agent, provider                   string
 	options                                  []string
 	overrides                                []cib.Attr // NAME=VALUE behind the options
+	takesPairs                               bool       // one of the commands given does
 }
 
 // resourceCommands are the options that choose what crm_resource does: name,
@@ -101,7 +102,10 @@ var changeCIB = []string{"set-parameter", "delete-parameter", "move", "ban", "cl
 // declare gives the tool its options.
 func (o *resourceOptions) declare(f *flags) {
 	for _, c := range resourceCommands {
-		f.command(c, func(value string) { o.command, o.arg = c[0], value })
+		f.command(c, func(value string) {
+			o.command, o.arg = c[0], value
+			o.takesPairs = o.takesPairs || o.executes() || o.command == "digests"
+		})
 	}
 	f.StringVarP(&o.value, "parameter-value", "v", "", "value (with -p)")
 	f.BoolVarP(&o.meta, "meta", "m", false, "a meta attribute instead of a parameter")
@@ -183,7 +187,7 @@ func (o *resourceOptions) judge() error {
 	described := o.class != "" || o.agent != "" || o.provider != ""
 	args := o.f.Args()
 	switch {
-	case len(args) > 0 && !o.executes() && o.command != "digests":
+	case len(args) > 0 && !o.takesPairs:
 		return refuse(face.Usage, "%s", strayText(args))
 	case described && o.rsc != "":
 		return refuse(face.Usage, "--resource cannot be used with --class, --agent, and --provider")
@@ -214,10 +218,10 @@ func (o *resourceOptions) executes() bool {
 // readAgentArguments reads what is meant for an agent: the depth of a check, and parameters that
 // take the place of the configured ones.
 func (o *resourceOptions) readAgentArguments() error {
-	if !o.executes() && o.command != "digests" {
+	if !o.takesPairs {
 		return nil
 	}
-	if level, err := strconv.Atoi(o.arg); o.arg != "" && (err != nil || level < 0) {
+	if level, err := strconv.Atoi(o.arg); o.executes() && o.arg != "" && (err != nil || level < 0) {
 		return refuse(face.Usage, "Invalid check level setting: %s", o.arg)
 	}
 	for _, x := range o.f.Args() {

@@ -219,7 +219,7 @@ func (o *resourceOptions) saying(p *cib.Place) []*cib.Place {
 		if !intent.IsResource(e) {
 			continue
 		}
-		if _, ok := intent.OfResource(p.Kid(i), o.kind()).Get(o.arg); ok {
+		if len(o.pairs(intent.OfResource(p.Kid(i), o.kind()))) > 0 {
 			out = append(out, p.Kid(i))
 		}
 	}

@@ -43,7 +43,7 @@ func crmShadow(ctx context.Context, env *face.Env, args []string) face.Code {
 	if code, done := f.parse(args); done {
 		return code
 	}
-	if f.NArg() > 0 && (o.name != "" || o.command == "which" || env.Getenv("CIB_shadow") != "") { // the peer misses the copy first
+	if f.NArg() > 0 && (o.name != "" || env.Getenv("CIB_shadow") != "") { // the peer misses the copy first
 		return f.stray()
 	}
 	if o.command == "" {

@@ -79,7 +79,7 @@ func stonithAdmin(ctx context.Context, env *face.Env, args []string) face.Code {
 		return code
 	}
 	if _, err := cib.ParseDuration(strings.TrimPrefix(o.timeout, "-")); o.timeout != "" && err != nil {
-		return f.refused(face.NoInteger(o.timeout, f.Lookup("timeout"), args))
+		return f.usage("%s", face.NoInteger(o.timeout, f.Lookup("timeout"), args))
 	}
 	if o.command == "" {
 		env.Errorf("%s", f.helpText())
