@@ -135,6 +135,10 @@ func Judge(op string, probe bool, status Status, rc, target Code) Severity {
 	return Soft
 }
 
+// Unfit tells whether a probe with this result says that the resource cannot run on the node,
+// and so does not: its program is missing there, or its parameters do not fit there.
+func (c Code) Unfit() bool { return c == NotInstalled || c == BadArgs }
+
 func (c Code) severity() Severity {
 	switch c {
 	case BadArgs, Unimplemented, NoPermission, NotInstalled:

@@ -140,9 +140,10 @@ func (r *resource) stopped() bool {
 		return false
 	}
 	h := r.history[i]
-	said := func(rc agent.Code) bool { return h.elem.Get("rc-code") == strconv.Itoa(int(rc)) }
-	if h.op == "monitor" && said(agent.NotInstalled) {
+	n, _ := strconv.Atoi(h.elem.Get("rc-code"))
+	rc := agent.Code(n)
+	if h.op == "monitor" && rc.Unfit() {
 		return true
 	}
-	return h.elem.Get("op-status") == "0" && (h.op == "stop" && said(agent.OK) || h.op == "monitor" && said(agent.NotRunning))
+	return h.elem.Get("op-status") == "0" && (h.op == "stop" && rc == agent.OK || h.op == "monitor" && rc == agent.NotRunning)
 }

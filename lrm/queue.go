@@ -166,16 +166,16 @@ func (m *Machine) done(now time.Duration, d Done) {
 }
 
 // doubted is the result of a probe as far as it can be believed. An agent whose program or
-// configuration file is out of reach says that the resource is not installed, which counts
+// configuration file is out of reach says "not installed" or "invalid parameter", which counts
 // as not running; the resource would start elsewhere. Where it ran before a cleanup or a
 // restart of the daemon, it may run on, and is stopped first.
 func (m *Machine) doubted(j *job, r agent.Result) agent.Result {
 	if j.Interval > 0 || j.Op != "monitor" && j.Op != "start" && j.Op != "stop" && j.Op != "migrate_from" {
 		return r
 	}
-	if m.ran[j.Rsc] && j.Op == "monitor" && r.Status == agent.Done && r.RC == agent.NotInstalled {
+	if m.ran[j.Rsc] && j.Op == "monitor" && r.Status == agent.Done && r.RC.Unfit() {
+		r.Reason = strings.TrimSuffix("it ran here, and now the agent says '"+r.RC.String()+"': "+r.Reason, ": ")
 		r.RC = agent.GenericError
-		r.Reason = strings.TrimSuffix("it ran here, and now the agent says that it is not installed: "+r.Reason, ": ")
 	}
 	if j.Op != "stop" && r.Status == agent.Done && (r.RC == agent.OK || r.RC == agent.RunningPromoted) {
 		m.ran[j.Rsc] = true

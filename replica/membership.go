@@ -179,7 +179,7 @@ func Holds(r *cib.Elem) bool {
 		case task == "stop":
 			active = rc != "0"
 		case task == "monitor" && op.Get("interval") == "0":
-			active = rc != "7" && rc != "5"
+			active = rc != "7" && rc != "5" && rc != "2"
 		default:
 			active = rc != "7"
 		}

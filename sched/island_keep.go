@@ -155,7 +155,7 @@ func (i *islands) checkNodesAgain() {
 			return
 		}
 		for _, rec := range p.judge.Records.Of(n.State) {
-			if !n.Unpacked && rec.NoAgent {
+			if !n.Unpacked && rec.Unfit {
 				i.spoilt = true
 				return
 			}

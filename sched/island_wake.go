@@ -175,7 +175,7 @@ func (t *trace) wakeRecords(old, now []*state.Record) bool {
 // says tells whether a record says what another said of a resource that may sleep,
 // and lets it take its place if so: only when it was, and how long it took, differ.
 func (t *trace) says(rec, old *state.Record) bool {
-	if old.Noted.Plan != t || !rec.Calm.Is || rec.Calm != old.Calm || rec.Locked || rec.NoAgent || agentsDiffer(rec, old) || len(rec.Ops) != len(old.Ops) {
+	if old.Noted.Plan != t || !rec.Calm.Is || rec.Calm != old.Calm || rec.Locked || rec.Unfit || agentsDiffer(rec, old) || len(rec.Ops) != len(old.Ops) {
 		return false
 	}
 	for i := range rec.Ops {

@@ -3,6 +3,7 @@ package view
 import (
 	"strings"
 
+	"mainstay/agent"
 	"mainstay/status"
 )
 
@@ -132,7 +133,7 @@ func (s *screen) probeFailure(r *status.Resource, node string) string {
 	}
 	for i := range s.c.Failures {
 		f := &s.c.Failures[i]
-		if n := s.where[f.Node]; !noAgent(f) || node != "" && f.Node != node || n != nil && !n.Online && !s.opt.has(Notes) {
+		if n := s.where[f.Node]; !unfit(f) || node != "" && f.Node != node || n != nil && !n.Online && !s.opt.has(Notes) {
 			continue
 		}
 		if f.Resource == r.ID || f.Resource == r.BaseID {
@@ -145,10 +146,9 @@ func (s *screen) probeFailure(r *status.Resource, node string) string {
 	return ""
 }
 
-// noAgent tells whether a failure is a probe that found that the agent is not installed: by
-// the agent, or by the executor's word for it.
-func noAgent(f *status.Failure) bool {
-	return f.Task == "monitor" && f.IntervalMS == 0 && (f.RC == 5 || f.Status == 7)
+// unfit tells whether a failure is a probe that found that the resource cannot run on the node.
+func unfit(f *status.Failure) bool {
+	return f.Task == "monitor" && f.IntervalMS == 0 && (agent.Code(f.RC).Unfit() || f.Status == 7)
 }
 
 // capital raises the first letter.

@@ -150,7 +150,7 @@ func (s *screen) failures() {
 // resource just cannot run, and what a lost node did is past.
 func (s *screen) failureShown(f *status.Failure) bool {
 	n := s.where[f.Node]
-	return s.shows(f.Node) && (s.only == nil || s.only.ids[f.Resource]) && (s.simulated() || !noAgent(f) && (n == nil || n.Online))
+	return s.shows(f.Node) && (s.only == nil || s.only.ids[f.Resource]) && (s.simulated() || !unfit(f) && (n == nil || n.Online))
 }
 
 // failure tells a failed operation in a sentence.

@@ -87,7 +87,7 @@ func (p *Maker) recurringActive(r *model.Resource, op *cib.Elem, iv int64, rl mo
 		wanted = r.NextRole == model.RoleStarted || r.NextRole == model.RoleUnpromoted
 	}
 	if !wanted {
-		if existing != nil && start.Optional && !existing.Reschedule {
+		if existing != nil && start.Optional && (!existing.Reschedule || r.Role != r.NextRole) {
 			c := p.agenda.Cancel(r, n, name, iv, true)
 			c.Optional = false
 			dropAct(existing)

@@ -3,6 +3,7 @@
 package emit
 
 import (
+	"slices"
 	"strconv"
 
 	"mainstay/cib"
@@ -125,8 +126,8 @@ func (p *Writer) belongs(a *model.Action) bool {
 	if a.Rsc != nil && !a.Rsc.Managed && a.Interval == 0 && a.Task != "monitor" && a.Rsc.Kind == model.Primitive {
 		return false
 	}
-	if a.Rsc != nil && a.Pseudo && a.Rsc.Maintenance {
-		return false // at other times the milestones of what is unmanaged keep managed resources in order
+	if a.Rsc != nil && a.Pseudo && !managesAny(a.Rsc) {
+		return false // an unmanaged collection needs its milestones only for a managed member
 	}
 	if a.Pseudo || a.Task == "stonith" || a.Task == "do_shutdown" {
 		return true
@@ -143,3 +144,5 @@ func (p *Writer) belongs(a *model.Action) bool {
 	}
 	return true
 }
+
+func managesAny(r *model.Resource) bool { return r.Managed || slices.ContainsFunc(r.Kids, managesAny) }

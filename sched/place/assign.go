@@ -45,10 +45,7 @@ func (p *Placer) Assign(r *model.Resource, n *model.Node, force, stopIfFail bool
 	}
 	r.AssignedTo, r.PlacedScore = n, r.Allowed.At(n.Idx).Score
 	if force { // it is there, whatever its own scores say
-		r.PlacedScore = n.Base
-		if !n.Online || n.Shutdown {
-			r.PlacedScore = -cib.Infinity
-		}
+		r.PlacedScore = ownScore(n)
 	}
 	n.Assigned = append(n.Assigned, r)
 	n.Load++
@@ -58,6 +55,14 @@ func (p *Placer) Assign(r *model.Resource, n *model.Node, force, stopIfFail bool
 		}
 	}
 	p.showUse(r, n)
+}
+
+// ownScore is what a node is worth to any resource, before constraints count.
+func ownScore(n *model.Node) int {
+	if !n.Online || n.Shutdown {
+		return -cib.Infinity
+	}
+	return n.Base
 }
 
 // unassign takes a resource off the node that it was given.

@@ -118,7 +118,7 @@ func (p *Placer) colocatedScore(k *model.Resource, at *model.Node) int {
 // colocatedTable is a table of nothing but that place.
 func (p *Placer) colocatedTable(k *model.Resource, at *model.Node) []model.Candidate {
 	t := p.takeTable(nil)
-	t[at.Idx] = model.Candidate{OK: true, Score: at.Base}
+	t[at.Idx] = model.Candidate{OK: true, Score: ownScore(at)}
 	for _, c := range preference.ThisWith(k) {
 		t = p.merge(t, c.Prim, k, c, float64(c.Score)/cib.Infinity, mergeFlags{})
 	}

@@ -29,6 +29,7 @@ func WithThis(r *model.Resource) []*model.Colocation {
 }
 
 func mergeColocs(dst *[]*model.Colocation, src []*model.Colocation, byDep, explicitOnly bool, orig *model.Resource) {
+	sorted := len(*dst) == 0
 	for _, c := range src {
 		if explicitOnly && !c.Explicit {
 			continue
@@ -36,7 +37,11 @@ func mergeColocs(dst *[]*model.Colocation, src []*model.Colocation, byDep, expli
 		if c.Dep == orig && byDep || c.Prim == orig && !byDep {
 			continue
 		}
-		*dst = insertColoc(*dst, c, byDep)
+		if sorted { // and equals keep their order
+			*dst = append(*dst, c)
+		} else {
+			*dst = insertColoc(*dst, c, byDep)
+		}
 	}
 }
 

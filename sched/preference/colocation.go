@@ -48,7 +48,7 @@ func (p *Preferences) orderApart(first *model.Resource, firstRole model.Role, th
 }
 
 // insertColoc keeps a list in the order in which colocations count: by the
-// priority of the other resource, then its kind, then its id.
+// priority of the other resource, then its kind, then its id; of equals the newest first.
 func insertColoc(l []*model.Colocation, c *model.Colocation, byDep bool) []*model.Colocation {
 	i := sort.Search(len(l), func(i int) bool { return cmpColoc(l[i], c, byDep) >= 0 })
 	l = append(l, nil)

@@ -12,7 +12,7 @@ import (
 )
 
 // failureStatus tells the operations that failed, in the order of the status
-// section: those that mattered, and probes that found no agent to ask.
+// section: those that mattered, and probes that found their node unfit.
 func (p *Display) failureStatus(c *status.Cluster) {
 	failed := make(map[*cib.Elem]bool, len(p.judge.Failures))
 	for _, op := range p.judge.Failures {
@@ -24,14 +24,14 @@ func (p *Display) failureStatus(c *status.Cluster) {
 			continue
 		}
 		for _, rec := range p.judge.Records.Of(e) {
-			if (len(failed) == 0 || rec.Calm.Is) && !rec.NoAgent {
+			if (len(failed) == 0 || rec.Calm.Is) && !rec.Unfit {
 				p.failCountStatus(c, rec.ID, n)
 				continue
 			}
 			lr := rec.Elem
 			var told []string // the last operation may be the last failure, too
 			for op := range lr.Named("lrm_rsc_op") {
-				if !failed[op] && (!state.NoAgentProbe(op) || p.outdated(lr.ID(), op)) {
+				if !failed[op] && (!state.ReadHistory(n, op).Unfit() || p.outdated(lr.ID(), op)) {
 					continue
 				}
 				if key := op.Get("operation_key") + " " + op.Get("call-id"); !slices.Contains(told, key) {

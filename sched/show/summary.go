@@ -135,6 +135,8 @@ func line(out []report.SummaryLine, r *model.Resource, cur, next *model.Node) []
 		return one("Recover", cur, next, cmp.Or(start, stop), stop)
 	case moving:
 		return one("Move", cur, next, stop, nil)
+	case r.Reload && required(r.FindTask("reload-agent")):
+		return one("Reload", cur, next, nil, nil)
 	case required(stop):
 		return one("Restart", cur, next, start, nil)
 	case r.Role == model.RolePromoted:

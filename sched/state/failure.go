@@ -24,7 +24,7 @@ func (p *Judge) handleFailure(h, last *History, fail *onFail) *History {
 	out := p.failedOp(h, fail, strategy)
 	target := r.AnonymousClone()
 	switch h.Status {
-	case execHard:
+	case execHard, execNoSecrets:
 		p.prefs.BanHere(target, n, report.CauseHardError, "")
 	case execFatal:
 		p.prefs.BanEverywhere(target, report.CauseFatalError, "")
@@ -59,9 +59,7 @@ func (p *Judge) failedOp(h *History, fail *onFail, strategy onFail) *History {
 			r.Role = model.RoleUnpromoted
 		}
 	}
-	if h.probe() && (h.RC == 5 || h.Status == execNoAgent) {
-		r.Role = model.RoleStopped
-	} else if r.Role < model.RoleStarted {
+	if r.Role < model.RoleStarted {
 		setActive(r)
 		r.Presumed = h.probe()
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"mainstay/agent"
 	"mainstay/cib"
 	"mainstay/sched/model"
 	"mainstay/sched/stable"
@@ -38,6 +39,7 @@ const (
 	execNoAgent      = 7
 	execNotConnected = 8
 	execInvalid      = 9
+	execNoSecrets    = 10
 )
 
 // ReadHistory reads an lrm_rsc_op of a node.
@@ -194,3 +196,8 @@ func recurringOf(ops []*History, start, stop int) []model.OpName {
 
 // probe tells whether the record is of a one-time monitor.
 func (h *History) probe() bool { return h.Task == "monitor" && h.Interval == 0 }
+
+// Unfit tells whether the record is of a probe that found that the resource cannot run on the node.
+func (h *History) Unfit() bool {
+	return h.probe() && (agent.Code(h.RC).Unfit() || h.Status == execNoAgent)
+}

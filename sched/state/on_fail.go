@@ -28,13 +28,8 @@ const (
 func (p *Judge) failureOf(h *History) onFail {
 	r := h.r
 	text := strings.ToLower(p.settings.Operation(r, h.n, h.Task, h.Interval).Values["on-fail"])
-	if r.RemoteNode != nil && r.Container == nil && h.Task != "start" && !(h.probe()) {
-		if h.Task == "stop" && !p.Options.Fencing {
-			return failRestart
-		}
-		if text == "" || text == "restart" || text == "fence" || h.Task == "monitor" {
-			return failResetRemote
-		}
+	if text == "" && r.RemoteNode != nil && r.Container == nil && h.Task != "start" && !h.probe() {
+		return failResetRemote
 	}
 	return p.parseOnFail(r, h.Task, text)
 }
@@ -61,9 +56,7 @@ func (p *Judge) parseOnFail(r *model.Resource, task, text string) onFail {
 	case "stop":
 		return failStop
 	case "restart":
-		if task != "stop" {
-			return failRestart
-		}
+		return failRestart
 	case "restart-container":
 		if r.Container != nil {
 			return failRestartContainer

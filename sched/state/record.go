@@ -6,7 +6,6 @@ import (
 	"mainstay/cib"
 	"mainstay/sched/model"
 	"mainstay/sched/setting"
-	"mainstay/sched/value"
 )
 
 // Record is what one node remembers of one resource: an lrm_resource, unpacked. Its content
@@ -18,7 +17,7 @@ type Record struct {
 	start, stop int            // the last of each among them, as activeSpan finds it
 	recurring   []model.OpName // under way since the last start
 	Locked      bool           // it has a shutdown lock
-	NoAgent     bool           // among them is a probe that found no agent to ask
+	Unfit       bool           // among them is a probe that found the node unfit
 	Calm        Calm
 
 	Noted Note // by whoever remembers plans
@@ -155,7 +154,7 @@ func readRecord(e *cib.Elem) *Record {
 	for op := range e.Named("lrm_rsc_op") {
 		read = append(read, History{})
 		read[len(read)-1].read(op)
-		rec.NoAgent = rec.NoAgent || NoAgentProbe(op)
+		rec.Unfit = rec.Unfit || read[len(read)-1].Unfit()
 	}
 	var room [4]*History // for most: their list needs no memory of its own
 	ops := room[:0]
@@ -234,13 +233,6 @@ func calmOf(ops []History) Calm {
 		}
 	}
 	return c
-}
-
-// NoAgentProbe tells whether an operation is a probe that found that the agent
-// is not installed: the resource just cannot run there.
-func NoAgentProbe(op *cib.Elem) bool {
-	return op.Get("operation") == "monitor" && value.Int(op.Get("interval"), 0) == 0 &&
-		(op.Get("rc-code") == "5" || value.Int(op.Get("op-status"), 0) == execNoAgent)
 }
 
 // judgeCalm judges a calm record for a resource on a node; false if it takes more

@@ -30,7 +30,7 @@ func (p *Judge) unpackOp(h, last *History, fail *onFail) *History {
 	if h.Status != execPending {
 		expired = p.expired(h)
 	}
-	if h.probe() && (h.RC == 5 || h.Status == execNoAgent) {
+	if h.Unfit() {
 		if !expired {
 			p.maskProbe(h)
 		}
@@ -65,7 +65,7 @@ func (p *Judge) unpackOp(h, last *History, fail *onFail) *History {
 	return last
 }
 
-// maskProbe: a probe that found no agent says that the resource is not active
+// maskProbe: a probe that found the node unfit says that the resource is not active
 // there, and cannot be.
 func (p *Judge) maskProbe(h *History) {
 	h.r.Role = model.RoleStopped
