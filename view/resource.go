@@ -1,6 +1,7 @@
 package view
 
 import (
+	"slices"
 	"strings"
 
 	"mainstay/agent"
@@ -222,13 +223,14 @@ func (s *screen) group(r *status.Resource) {
 	}
 	s.out.open(title + bracketed(append(f, s.leftAlone(r)...)))
 	defer s.out.close()
+	members := slices.DeleteFunc(slices.Clone(r.Children), func(k *status.Resource) bool { return !s.whole(k) && !s.instanceOf(r) })
 	if s.opt.Brief {
-		s.briefLines(r.Children, true)
+		s.briefLines(members, true)
 		return
 	}
-	for _, k := range r.Children {
+	for _, k := range members {
 		asked := s.only != nil && s.only.ids[k.ID] && (!s.instanceOf(r) || k.ID != k.BaseID) // an anonymous instance has no name to ask by
-		if (s.whole(k) || s.instanceOf(r)) && (s.opt.Inactive || asked || s.active(k)) {
+		if s.opt.Inactive || asked || s.active(k) {
 			s.resource(k)
 		}
 	}

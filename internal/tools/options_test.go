@@ -53,7 +53,13 @@ const forAllTools = `
 | crm_simulate -i for a node that is not known | makes the node | "Invalid node name" | a misspelt name would show a plan for another cluster |
 | cibadmin -C with an element that its section cannot hold; -P with a patch for a later version | 70; 1 | 78; 103, each with what is wrong | the codes of other invalid and stale changes |
 | cibadmin with a section or path that is not there; crm_attribute -D with such a section | 78, after the element was put at the top; 0 | 70 or 105; 76, each with the name | the name is what is wrong |
-| crm_resource -W and -g of a group with unmanaged members | a node counts once for each of them | each node counts once | scripts count the lines |
+| crm_resource -W and -g of a group with unmanaged members, or of a clone with several instances on a node | a node counts once for each of them | each node counts once | scripts count the lines |
+| crm_resource -M and -B without -N, for a resource that needs no fencing (a fence device, a connection) or is unmanaged on a lost node | may say "active in 0 locations", 64 | bans it where it runs | -W names that node |
+| crm_resource -W, -O and -o with the plain name of a unique clone's primitive | 105, or nothing | all instances | -g and -p take that name, too |
+| crm_resource --digests of an anonymous clone | uses the node's history only if the named instance has it | uses the node's history | the number of an instance means nothing |
+| crm_simulate -X on a document with acl_user | keeps the old elements | writes it upgraded | it is planned that way |
+| crm_master --uname, crmadmin -N=remote | 64; no nodes | as -N; as -N remote | the help offers both |
+| cibadmin -C or -M with a section that the document lacks (alerts) | an error for some | makes the section | an optional section is as good as an empty one |
 | the attributes of a ticket | in the order of a hash table | in that of the document | |
 | an instance of an anonymous clone whose history has a number | shown with that number in some places | shown without | the number means nothing |
 | crm_verify with what is deprecated but works (score of an order, restart-type), or has no effect (symmetrical with Serialize) | 78 | 0 | a valid configuration passes |

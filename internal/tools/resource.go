@@ -108,8 +108,8 @@ func (o *resourceOptions) declare(f *flags) {
 		})
 	}
 	f.StringVarP(&o.value, "parameter-value", "v", "", "value (with -p)")
-	f.BoolVarP(&o.meta, "meta", "m", false, "a meta attribute instead of a parameter")
-	f.BoolVarP(&o.utilization, "utilization", "z", false, "a utilization instead of a parameter")
+	f.command([4]string{"meta", "m", "", "a meta attribute instead of a parameter"}, func(string) { o.meta, o.utilization = true, false })
+	f.command([4]string{"utilization", "z", "", "a utilization instead of a parameter"}, func(string) { o.meta, o.utilization = false, true })
 	f.StringVarP(&o.setName, "set-name", "s", "", "in the set with this XML id")
 	f.StringVarP(&o.pairID, "nvpair", "i", "", "the pair with this XML id")
 	f.BoolVar(&o.recursive, "recursive", false, "follow colocations (with -p, -a)")

@@ -45,7 +45,7 @@ func (o *resourceOptions) digests(w *world, p *cib.Place) error {
 		return among(secret)(a) || fences && strings.HasPrefix(a.Name, "pcmk_")
 	}))
 	if fixed, ok := last.Lookup("op-force-restart"); ok {
-		tell("nonreloadable", "non-reloadable", slices.DeleteFunc(all, func(a cib.Attr) bool { return !among(fixed)(a) }))
+		tell("nonreloadable", "non-reloadable", slices.DeleteFunc(slices.Clone(all), func(a cib.Attr) bool { return !among(fixed)(a) }))
 	}
 	o.add(e)
 	return nil

@@ -26,13 +26,13 @@ func (o *resourceOptions) execute(ctx context.Context, w *world, p *cib.Place) e
 	params, rsc := map[string]string{}, ""
 	if p != nil {
 		kind := p.Elem.Name()
-		if up := intent.Parent(p); up != nil && up.Elem.Name() == "bundle" {
+		if up := intent.Parent(p); kind == "bundle" || up != nil && up.Elem.Name() == "bundle" {
 			kind = "bundled"
 		} else if kind == "clone" && p.Elem.Child("group") != nil {
 			kind = "group"
 		}
 		switch {
-		case kind == "group", kind == "bundle", kind == "bundled":
+		case kind == "group", kind == "bundled":
 			o.note("Sorry, the %s option doesn't support %s resources", o.command, kind)
 			return fail(3)
 		case p.Elem.Name() != "primitive":

@@ -61,6 +61,11 @@ func (o *resourceOptions) place(ctx context.Context, w *world, p *cib.Place) err
 		if one := p.Elem.Name() != "clone"; len(all) > 1 && one || len(promoted) > 1 {
 			return fail(face.Multiple)
 		}
+		if p.Elem.Name() == "clone" && (len(promoted) > 0 || o.promoted) { // the promoted instance is the one that moves
+			all = promoted
+		} else if o.promoted { // the name of a primitive stands for any of its instances
+			all = nil
+		}
 		return o.moveTo(ctx, w, rsc, how, all)
 	}
 	o.tellUntil(how)
@@ -100,7 +105,7 @@ func (o *resourceOptions) banFrom(root *cib.Elem, rsc, node string, how intent.P
 
 // moveTo draws a resource to a node: former wishes about either go.
 func (o *resourceOptions) moveTo(ctx context.Context, w *world, rsc string, how intent.Placing, active []string) error {
-	if slices.Equal(active, []string{o.node}) && !o.force && !o.promoted {
+	if slices.Equal(active, []string{o.node}) && !o.force {
 		return fail(face.Exists)
 	}
 	o.tellUntil(how)
@@ -296,6 +301,7 @@ func (o *resourceOptions) tellForgotten(rsc string, nodes []string, format strin
 			o.printf(format, i.Name, n)
 		}
 	}
+	o.check(w, o.rsc) // an operator who cleans up expects a start
 }
 
 // failResource has the cluster take a resource for failed.

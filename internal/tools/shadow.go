@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 
 	"github.com/google/renameio/v2"
 
@@ -66,6 +67,11 @@ func (o *shadowOptions) run(ctx context.Context) error {
 		}
 		return o.env.Getenv(name)
 	}
+	active := o.env.Getenv("CIB_shadow")
+	if active != "" && o.name != active && !o.force && slices.Contains([]string{"create-empty", "reset", "commit", "delete"}, o.command) {
+		return refuse(face.Usage, "The supplied shadow instance (%s) is not the same as the active one (%s).\n"+
+			"  To prevent accidental destruction of the cluster, the --force flag is required in order to proceed.", o.name, active)
+	}
 	switch o.command {
 	case "create", "create-empty", "reset":
 		return o.create(ctx, &live)
@@ -80,7 +86,6 @@ func (o *shadowOptions) run(ctx context.Context) error {
 		o.hint("To switch to the named shadow instance,")
 		return nil
 	}
-	active := o.env.Getenv("CIB_shadow")
 	if active == "" {
 		return refuse(face.NoSuch, "No active shadow configuration defined")
 	}

@@ -23,6 +23,7 @@ type ticketOptions struct {
 	hasDefalt     bool
 	changes       []string // -g, -r, -s, -a in order
 	names, values []string // of -S and -v: the first value is the first name's
+	unset         []string // of -D
 }
 
 // crmTicket is crm_ticket: look at site tickets and change them.
@@ -37,8 +38,11 @@ func crmTicket(ctx context.Context, env *face.Env, args []string) face.Code {
 		{"delete-attr", "D", "=", "delete an attribute"}, {"cleanup", "C", "", "delete all state of a ticket here"},
 	} {
 		f.command(c, func(v string) {
-			if c[0] == "set-attr" {
+			switch c[0] {
+			case "set-attr":
 				o.names = append(o.names, v)
+			case "delete-attr":
+				o.unset = append(o.unset, v)
 			}
 			o.choose(c[0], v)
 		})
@@ -266,11 +270,12 @@ func (o *ticketOptions) modify(ctx context.Context, t *cib.Elem) error {
 	if err := o.mayChange(set); err != nil {
 		return err
 	}
-	if o.command == "delete-attr" {
-		if t == nil {
-			return nil // there is nothing to take away
+	var edits []cib.Edit
+	if t != nil && len(o.unset) > 0 {
+		for _, name := range o.unset {
+			t = t.Without(name)
 		}
-		return edit(ctx, o.env, []cib.Edit{{Op: cib.OpReplace, XPath: ticketPath(o.ticket), Elem: t.Without(o.arg)}})
+		edits = append(edits, cib.Edit{Op: cib.OpReplace, XPath: ticketPath(o.ticket), Elem: t})
 	}
 	now := element("ticket_state", "id", o.ticket) // what is not named here stays as it is
 	for _, name := range append([]string{"granted", "standby"}, o.names...) {
@@ -282,14 +287,17 @@ func (o *ticketOptions) modify(ctx context.Context, t *cib.Elem) error {
 	if on, _ := cib.ParseBool(set["granted"]); on && !was {
 		now = now.With("last-granted", strconv.FormatInt(o.env.Now().Unix(), 10))
 	}
-	return edit(ctx, o.env, []cib.Edit{{Op: cib.OpModify, Scope: "status", Elem: cib.New("tickets").Append(now)}})
+	if len(set) > 0 {
+		edits = append(edits, cib.Edit{Op: cib.OpModify, Scope: "status", Elem: cib.New("tickets").Append(now)})
+	}
+	return edit(ctx, o.env, edits)
 }
 
 // mayChange asks for --force where granting or revoking by hand is dangerous.
 func (o *ticketOptions) mayChange(set map[string]string) error {
 	v, ok := set["granted"]
 	on, _ := cib.ParseBool(v) // what is no boolean revokes
-	dangerous := ok || o.command == "delete-attr" && o.arg == "granted"
+	dangerous := ok || slices.Contains(o.unset, "granted")
 	if !dangerous || o.force {
 		return nil
 	}

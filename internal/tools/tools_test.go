@@ -58,3 +58,12 @@ func TestHelp(t *testing.T) {
 		}
 	}
 }
+
+// The peer says so, too, but then crashes on a file, so commands.txt cannot hold this.
+func TestCleanupSaysWhyNothingStarts(t *testing.T) {
+	env := map[string]string{"CIB_file": "peer/cib.xml"}
+	out, _, rc, _ := wePerform(t.Context(), t.TempDir(), env, nil, strings.Fields("crm_resource -C -r d2"))
+	if rc != 0 || !strings.HasSuffix(out, "Configuration specifies 'd2' should remain stopped\n") {
+		t.Errorf("exit code %d:\n%s", rc, out)
+	}
+}

@@ -41,8 +41,14 @@ func (p *Placer) ShowCapacities(when string) {
 	for _, n := range p.Nodes {
 		load := copied(n.Util)
 		for _, r := range n.Assigned {
-			for k := range r.Util {
-				load[k] += 0 // of what a node does not have nothing is left
+			for k, v := range r.Util {
+				if _, has := n.Util[k]; has {
+					continue
+				}
+				if _, used := load[k]; !used { // as Pacemaker counts: the first use of what a node lacks leaves 0
+					v = 0
+				}
+				load[k] -= v
 			}
 		}
 		p.Scores = append(p.Scores, report.Score{When: when, Node: n.Name, Load: load})

@@ -116,7 +116,7 @@
       <lrm id="1">
         <lrm_resources>
           <lrm_resource id="d1" type="Dummy" class="ocf" provider="heartbeat">
-            <lrm_rsc_op id="d1_last_0" operation_key="d1_monitor_0" operation="monitor" crm-debug-origin="do_update_resource" crm_feature_set="3.16.1" transition-key="5:1:7:aaaaaaaa-bbbb-cccc-dddd-eeeeeeeeeeee" transition-magic="0:7;5:1:7:aaaaaaaa-bbbb-cccc-dddd-eeeeeeeeeeee" on_node="node1" call-id="5" rc-code="7" op-status="0" interval="0" last-rc-change="1795000005" exec-time="15" queue-time="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+            <lrm_rsc_op id="d1_last_0" op-force-restart=" state " op-restart-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8" operation_key="d1_monitor_0" operation="monitor" crm-debug-origin="do_update_resource" crm_feature_set="3.16.1" transition-key="5:1:7:aaaaaaaa-bbbb-cccc-dddd-eeeeeeeeeeee" transition-magic="0:7;5:1:7:aaaaaaaa-bbbb-cccc-dddd-eeeeeeeeeeee" on_node="node1" call-id="5" rc-code="7" op-status="0" interval="0" last-rc-change="1795000005" exec-time="15" queue-time="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
           </lrm_resource>
           <lrm_resource id="d3" type="Dummy" class="ocf" provider="pacemaker">
             <lrm_rsc_op id="d3_last_0" operation_key="d3_start_0" operation="start" crm-debug-origin="do_update_resource" crm_feature_set="3.16.1" transition-key="6:1:0:aaaaaaaa-bbbb-cccc-dddd-eeeeeeeeeeee" transition-magic="0:0;6:1:0:aaaaaaaa-bbbb-cccc-dddd-eeeeeeeeeeee" on_node="node1" call-id="6" rc-code="0" op-status="0" interval="0" last-rc-change="1795000006" exec-time="15" queue-time="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
