@@ -47,6 +47,8 @@ func (c *chosen) visit(r *status.Resource, name string, inside bool) bool {
 				number = replicaNumber(r)
 			}
 			name = k.BaseID + ":" + itoa(number)
+		} else if _, number, cloned := strings.Cut(r.ID, ":"); cloned {
+			name = k.BaseID + ":" + number
 		}
 		some = c.visit(k, name, in) || some
 	}

@@ -97,8 +97,8 @@ func run(ctx context.Context, env *face.Env, o *options) error {
 	} else {
 		s.out = newTextOutput(o, stdout, env.Stderr)
 	}
-	if o.inPlace && o.file == "" && env.CIBFile() == "" {
-		return face.Failf(face.Usage, "--in-place needs --xml-file, $CIB_file or a shadow copy: there is no file to write the outcome to")
+	if o.inPlace && o.file == "" && (o.pipe || env.CIBFile() == "") {
+		return face.Failf(face.Usage, "--in-place needs its input from --xml-file, $CIB_file or a shadow copy: there is no file to write the outcome to")
 	}
 	var err error
 	if s.root, err = s.load(ctx); err != nil {

@@ -82,6 +82,10 @@ func TestInPlaceWithoutFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	wants(t, string(after), "pacemaker-3.", "crm_simulate")
+	env.Stdin = bytes.NewReader(after)
+	if code := Tool(t.Context(), env, []string{"-p", "-X"}); code != face.Usage {
+		t.Errorf("exit code %d: a document from standard input may replace $CIB_file", code)
+	}
 	if _, errs, code := call(t, "", "-L", "-X"); code != face.Usage || !strings.Contains(errs, "CIB_file") {
 		t.Errorf("exit code %d: %s", code, errs)
 	}

@@ -356,7 +356,7 @@ func queryAttribute(env *face.Env, o attributeOptions, h intent.Holder) error {
 		return nil
 	}
 	if len(hits) == 0 {
-		if !o.hasDefault {
+		if !o.hasDefault || o.pattern != "" && len(h.All()) > 0 {
 			return face.Failf(face.NoSuch, "no %s named %q", o.section, o.name)
 		}
 		hits = []intent.Pair{{Name: cmp.Or(o.name, o.pattern), Value: o.def}}

@@ -57,6 +57,9 @@ const forAllTools = `
 | crm_resource -M and -B without -N, for a resource that needs no fencing (a fence device, a connection) or is unmanaged on a lost node | may say "active in 0 locations", 64 | bans it where it runs | -W names that node |
 | crm_resource -W, -O and -o with the plain name of a unique clone's primitive | 105, or nothing | all instances | -g and -p take that name, too |
 | crm_resource --digests of an anonymous clone | uses the node's history only if the named instance has it | uses the node's history | the number of an instance means nothing |
+| crm_resource -W and -Y -N of a member of a cloned group | the nodes of the whole clone; its first instance only | where that member runs | a stopped member must not be called running |
+| a probe that said "not installed" longer ago than failure-timeout | still counts | has expired | as in Pacemaker 3 |
+| crm_simulate -p -X | 66, without a word | 64, and says why | there is no file to write to |
 | crm_simulate -X on a document with acl_user | keeps the old elements | writes it upgraded | it is planned that way |
 | crm_master --uname, crmadmin -N=remote | 64; no nodes | as -N; as -N remote | the help offers both |
 | cibadmin -C or -M with a section that the document lacks (alerts) | an error for some | makes the section | an optional section is as good as an empty one |

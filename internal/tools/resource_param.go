@@ -257,7 +257,11 @@ func (o *resourceOptions) changeAt(p *cib.Place) (edits []cib.Edit, told func(),
 			return nil, func() {}, nil
 		}
 		pair, _ := h.In(all[0].SetID).Unset(o.arg)
-		return pair.Edits, func() { o.tell("Deleted '%s' option: id=%s name=%s\n", id, pair.ID, o.arg) }, nil
+		set := ""
+		if o.setName != "" {
+			set = " set=" + o.setName
+		}
+		return pair.Edits, func() { o.tell("Deleted '%s' option: id=%s%s name=%s\n", id, pair.ID, set, o.arg) }, nil
 	}
 	if len(all) == 1 {
 		pair := h.In(all[0].SetID).Set(o.arg, o.value)

@@ -249,6 +249,9 @@ func (o *ticketOptions) cleanup(ctx context.Context, t *cib.Elem) error {
 
 // modify grants, revokes, sets and deletes.
 func (o *ticketOptions) modify(ctx context.Context, t *cib.Elem) error {
+	if len(o.values) > len(o.names) {
+		return refuse(face.Usage, "Must supply attribute name with -S for -v %s", o.values[len(o.values)-1])
+	}
 	set := map[string]string{}
 	for i, name := range o.names {
 		if i >= len(o.values) {
