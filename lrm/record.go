@@ -149,6 +149,9 @@ func (m *Machine) result(j *job, d Done) {
 	}
 	h := record{id: recordID(j.Rsc, op, j.Interval), op: op, interval: j.Interval}
 	h.elem = m.opElem(j, h, d, j.call, j.began-j.asked)
+	if i, found := j.rsc.find(h.id); found {
+		h.elem = cib.Replacing(h.elem, j.rsc.history[i].told())
+	}
 	m.put(j.rsc, h, Record{Key: j.Key, Failed: failed})
 	if failed {
 		h.id = j.Rsc + "_last_failure_0"

@@ -55,7 +55,7 @@ func (h *history) put(op *cib.Elem) {
 	id := op.ID()
 	for i, k := range h.entries {
 		if k.Name() == op.Name() && k.ID() == id {
-			h.entries[i] = op
+			h.entries[i] = cib.Replacing(op, k)
 			return
 		}
 	}

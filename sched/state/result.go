@@ -3,8 +3,10 @@ package state
 import (
 	"strings"
 
+	"mainstay/cib"
 	"mainstay/sched/model"
 	"mainstay/sched/report"
+	"mainstay/sched/value"
 )
 
 // unpackOp judges one record: what it says of the resource's role, and, if the
@@ -307,7 +309,8 @@ func (p *Judge) succeeded(h, last *History, fail *onFail) {
 	case h.Task == "promote":
 		r.Role, clears = model.RolePromoted, true
 	case h.Task == "demote":
-		r.Role, clears = model.RoleUnpromoted, *fail == failDemote
+		recovered := last != nil && last.Call > 0 && last.Call < int64(value.Int(h.Elem.Get(cib.PromoteCall), 0))
+		r.Role, clears = model.RoleUnpromoted, *fail == failDemote || recovered
 	case h.Task == "migrate_from":
 		r.Role, clears = model.RoleStarted, true
 	case h.Task == "migrate_to":

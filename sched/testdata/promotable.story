@@ -491,3 +491,30 @@ ran db a start 0
 ran db a promote 0
 ----
 db_demote_0 a of db db:0: clone=0 clone_max=1 clone_node_max=1 globally_unique=false master_max=1 master_node_max=1 notify=false on_fail=block promoted_max=1 promoted_node_max=1 timeout=20000
+
+# A failure from before the last promotion is over, although the demotion has replaced that record.
+plan
+option stonith-enabled false
+nodes a
+rsc db
+clone dbs db promotable=true target-role=Unpromoted
+ran db a monitor 7 9000 id=db_last_failure_0 call-id=3
+ran db a demote 0 call-id=9 promote-call-id=7
+----
+
+# One from after it is not: the demotion is the first step of the recovery.
+plan
+option stonith-enabled false
+nodes a
+rsc db
+clone dbs db promotable=true target-role=Unpromoted
+ran db a monitor 7 9000 id=db_last_failure_0 call-id=8
+ran db a demote 0 call-id=9 promote-call-id=7
+----
+Recover db:0 (Unpromoted a)
+  db_start_0 a <- db_stop_0 a, dbs_start_0
+  db_stop_0 a <- dbs_stop_0
+  dbs_stopped_0 (milestone) <- db_stop_0 a, dbs_stop_0
+  dbs_stop_0 (milestone)
+  dbs_running_0 (milestone) <- db_start_0 a, dbs_start_0
+  dbs_start_0 (milestone) <- dbs_stopped_0
