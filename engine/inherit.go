@@ -26,7 +26,7 @@ func (e *Engine) inherit(before *cib.Elem) {
 		if replica.Holds(history) {
 			ran, did = append(ran, id), "still ran"
 		}
-		if e.removed(id) && !e.connected[id] && history.Get("class") != "stonith" {
+		if removed(e.replica.Root(), id) && !e.connected[id] && history.Get("class") != "stonith" {
 			e.eventAt(Warning, "abandoned", id+" was removed from the configuration, and "+did+" when the daemon restarted: "+
 				"stop it by hand, or configure it again", "resource", id)
 		}
@@ -37,9 +37,10 @@ func (e *Engine) inherit(before *cib.Elem) {
 }
 
 // removed tells whether the configuration has no resource for a history. Instances and the parts of
-// a bundle are named after theirs.
-func (e *Engine) removed(id string) bool {
-	return e.replica.Root().Path("configuration", "resources").Walk(func(r *cib.Elem) bool {
-		return r.ID() != id && !strings.HasPrefix(id, r.ID()+":") && (r.Name() != "bundle" || !strings.HasPrefix(id, r.ID()+"-"))
+// a bundle are named after theirs, and a guest's connection by its machine's remote-node.
+func removed(root *cib.Elem, id string) bool {
+	return root.Path("configuration", "resources").Walk(func(r *cib.Elem) bool {
+		guest := r.Get("name") == "remote-node" && r.Get("value") == id
+		return !guest && r.ID() != id && !strings.HasPrefix(id, r.ID()+":") && (r.Name() != "bundle" || !strings.HasPrefix(id, r.ID()+"-"))
 	})
 }

@@ -88,7 +88,7 @@ func (e *Engine) dropNote(rsc string) {
 func (e *Engine) adoptRemoved() {
 	for _, rsc := range slices.Sorted(maps.Keys(e.notes.inherited)) {
 		r := e.notes.inherited[rsc]
-		if e.lrm.Running(rsc) == nil && cib.VersionOf(e.replica.Root()).Compare(r.Version) >= 0 && e.removed(rsc) {
+		if e.lrm.Running(rsc) == nil && cib.VersionOf(e.replica.Root()).Compare(r.Version) >= 0 && removed(e.replica.Root(), rsc) {
 			e.note(Info, "a resource that is no longer configured ran when the daemon restarted", "resource", rsc)
 			e.lrmIn(lrm.Adopt{Order: r.Order, Wall: e.wall()})
 			e.flushBatch() // ahead of a wish to leave

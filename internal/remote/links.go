@@ -217,6 +217,12 @@ func (l *Links) start(ctx context.Context, x *link, tag uint64, limit time.Durat
 		limit = patience
 	}
 	c, from, err := l.reach(ctx, x, limit)
+	if errors.Is(err, errMoved) { // that is no failure, so the coordinator orders the start again at once
+		select {
+		case <-ctx.Done():
+		case <-time.After(retry):
+		}
+	}
 	if err != nil {
 		x.failed(tag, err, l.Tell)
 		return

@@ -170,3 +170,18 @@ func TestVoidOrders(t *testing.T) {
 		t.Errorf("the remote node gets %v", got)
 	}
 }
+
+// A refused start is ordered again at once, so only its own pause keeps the cluster from spinning.
+func TestRefusedStartPauses(t *testing.T) {
+	addr, a, b := serve(t), newMember("a"), newMember("a")
+	a.start(addr, 5, "a")
+	await[Ended](t, a)
+	began := time.Now()
+	b.start(addr, 4, "b")
+	if e := await[Ended](t, b); e.Result.Status != agent.Cancelled || time.Since(began) < retry {
+		t.Errorf("after %s: %+v", time.Since(began), e.Result)
+	}
+	for _, m := range []*member{a, b} {
+		m.Run(2, agent.Call{Rsc: "far", Op: "stop"}, 6, "")
+	}
+}

@@ -118,7 +118,7 @@ func (x *connection) dial(limit time.Duration) {
 		x.fail(os.ErrDeadlineExceeded)
 	default:
 		if err := x.Dial(); err != nil {
-			x.fail(err)
+			x.refused(err)
 			return
 		}
 		o := x.post()
@@ -127,6 +127,19 @@ func (x *connection) dial(limit time.Duration) {
 		x.stir()
 		x.watch(x.links)
 	}
+}
+
+// refused is fail, after the pause that remote.Links makes for a start.
+func (x *connection) refused(err error) {
+	if x.tag == 0 {
+		x.fail(err)
+		return
+	}
+	x.from.after(remote.Retry, func() {
+		if x.from.life == x.life {
+			x.fail(err)
+		}
+	})
 }
 
 // fail tells the daemon that the connection could not be made, or is lost.

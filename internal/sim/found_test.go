@@ -220,6 +220,8 @@ func TestSimFound(t *testing.T) {
 			[]int{20, 35, 38, 43, 49, 53, 55, 57, 59, 61}, "link1 p0 p2 u3-c c-p1-p0 l-p1 o-p2-p0 c-p2-p0 o-u3-p2 o-p4-p0 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
 		{801000274, 801000274, drawn, "a service was removed, its daemon killed before the stop, and it ran on for ever",
 			[]int{2, 7, 8, 17}, "n2 link2 link1 p0-c p2-c p3 p4 l-p0 o-p3-p0 o-p3-p1 c-p4-p1 c-p4-p2 +stonith-enabled +dc-deadtime +placement-strategy rd-resource-stickiness rd-migration-threshold"},
+		{808025813, 808025813, drawn, "a guest refuses a member of a lower ring, which tries again at once",
+			[]int{1, 5, 6, 8, 9}, "link1 p0 c1-c inner boxed o-c1-p0 inner-there +stonith-enabled +dc-deadtime +no-quorum-policy rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)
