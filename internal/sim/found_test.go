@@ -222,6 +222,8 @@ func TestSimFound(t *testing.T) {
 			[]int{2, 7, 8, 17}, "n2 link2 link1 p0-c p2-c p3 p4 l-p0 o-p3-p0 o-p3-p1 c-p4-p1 c-p4-p2 +stonith-enabled +dc-deadtime +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 		{808025813, 808025813, drawn, "a guest refuses a member of a lower ring, which tries again at once",
 			[]int{1, 5, 6, 8, 9}, "link1 p0 c1-c inner boxed o-c1-p0 inner-there +stonith-enabled +dc-deadtime +no-quorum-policy rd-resource-stickiness rd-migration-threshold"},
+		{809001082, 809000181, drawn, "the checker believed a lone node that had lost its disk and was forced to take changes",
+			[]int{6, 7, 8, 10, 11, 14, 19, 23, 24, 25}, "n1 g0-1 g0-2 p1 c2-c p3 u4-c g6-0 g6-1 p7 p8 c-p3-g0 o-p3-p1 o-p3-c2 o-u4-g0 o-u4-p1 o-u4-p3 o-c5-g0 o-c5-p1 o-c5-c2 o-c5-p3 l-c5 o-g6-p1 o-g6-u4 l-g6 c-p7-p3 o-p7-c5 c-p8-g0 c-p8-p1 l-p8 +stonith-enabled +dc-deadtime +no-quorum-policy +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

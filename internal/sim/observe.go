@@ -198,13 +198,21 @@ func (c *Cluster) observe(m *Machine, s *engine.State, events []engine.Event) {
 		c.checkPace()
 	}
 	// A node that has not met the others yet, or lost its disk and has no quorum, does not know
-	// what counts.
-	if v := cib.VersionOf(s.CIB); s.Synced && (s.Quorum.Quorate || v.Compare(c.knownAs) >= 0) {
+	// what counts, however far forced changes have raised its version.
+	if v := cib.VersionOf(s.CIB); s.Synced && (s.Quorum.Quorate || v.Compare(c.knownAs) >= 0 && !c.ruled()) {
 		c.learn(s.CIB)
 		c.knownAs = v
 	}
 	c.checkState(m, s)
 	c.heed(m, s)
+}
+
+// ruled tells whether a running daemon has quorum.
+func (c *Cluster) ruled() bool {
+	return slices.ContainsFunc(c.Machines, func(m *Machine) bool {
+		s := c.state[m.Name]
+		return m.daemon != nil && s != nil && s.Synced && s.Quorum.Quorate
+	})
 }
 
 // seen takes over the present form of a transition that was seen before.
