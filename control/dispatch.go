@@ -196,7 +196,10 @@ func (c *Control) record(rec replica.Record) {
 	}
 	mine := ordered && c.transit.Active() != nil
 	if attrs := failCounts(c.root, r, c.now.Wall.Unix()); attrs != nil {
-		c.rounds.begin() // the count ends it: migration-threshold
+		// The count ends a loop by migration-threshold, but not that of a stop with on-fail=restart.
+		if r.op != "stop" || transient(c.root, r.node, attrs[0].Name) != infinity {
+			c.rounds.begin()
+		}
 		c.count(attrs)
 		c.want(fmt.Sprintf("%s failed on %s (%d)", r.key, r.node, r.rc))
 	}

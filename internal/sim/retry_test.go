@@ -64,3 +64,20 @@ func TestSimNoRest(t *testing.T) {
 		t.Errorf("without the rule: %v say that it does not come to rest, quiet %v", alarmed(), c.Quiet())
 	}
 }
+
+// No migration-threshold ends the tries of a stop with on-fail=restart: the control must.
+func TestSimFailingStopIsSlowedDown(t *testing.T) {
+	root := parse(`<cib validate-with="pacemaker-4.0" admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>` +
+		pairs("cluster_property_set", "cib-bootstrap-options", "stonith-enabled", "false") + `</crm_config><nodes/><resources>` + primitive("db", 0, "") +
+		`</resources><constraints/><op_defaults>` + pairs("meta_attributes", "od", "on-fail", "restart") + `</op_defaults></configuration><status/></cib>`)
+	c := newTest(t, 1, Options{Nodes: 2, CIB: root, GoOn: true})
+	c.Agents.Break("db", "stop", "n1", OpFault{Times: -1, Code: ocfError})
+	c.Boot()
+	c.Run(c.Now + 30*time.Second)
+	c.Edit("n2", func(error) {}, cib.Edit{Op: cib.OpCreate, Scope: "constraints", Elem: parse(`<rsc_location id="l" rsc="db" node="n2" score="100"/>`)})
+	c.Run(c.Now + 20*time.Second)
+	alarmed := slices.ContainsFunc(c.state["n1"].Alarms, func(a ops.Alarm) bool { return a.Kind == "restless" })
+	if !alarmed || len(c.plans) > 10 || len(c.Agents.On("n2")) > 0 {
+		t.Errorf("alarm %t after %d plans; n2 runs %v", alarmed, len(c.plans), c.Agents.On("n2"))
+	}
+}
