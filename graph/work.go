@@ -52,9 +52,13 @@ func (g *Graph) waits() *waits {
 	}
 	w := &waits{make([][]int, last+1), make([][]int, last+1), make([]bool, last+1)}
 	for _, a := range g.Actions {
-		w.before[a.ID] = a.Inputs
-		for _, in := range a.Inputs {
-			w.behind[in] = append(w.behind[in], a.ID)
+		w.before[a.ID], w.gone[a.ID] = a.Inputs, len(a.Inputs) == 0
+	}
+	for id, inputs := range w.before {
+		for _, in := range inputs {
+			if !w.gone[in] {
+				w.behind[in] = append(w.behind[in], id)
+			}
 		}
 	}
 	for _, a := range g.Never {

@@ -95,6 +95,7 @@ type consTrace struct {
 type stateTrace struct {
 	elem    *cib.Elem
 	records []*state.Record
+	waking  wakingRecords // its memory serves each plan
 }
 
 // nodeFacts are what matters of a node once its status was read.

@@ -166,7 +166,7 @@ func (i *islands) checkNodesAgain() {
 	}
 	ids := map[string]bool{}
 	for e := range p.Root.Child("status").Named("node_state") {
-		t.states = append(t.states, stateTrace{e, p.judge.Records.Of(e)})
+		t.states = append(t.states, stateTrace{elem: e, records: p.judge.Records.Of(e)})
 		ids[e.ID()] = true
 	}
 	if len(ids) < len(t.states) {

@@ -30,10 +30,10 @@ func differs(t rapid.TB, about string, got, want string, root *cib.Elem) {
 			if i < len(g) {
 				line = g[i]
 			}
-			t.Fatalf("%s: with islands asleep the plan is another\ngot  %s\nwant %s\n\nall of it\n%s\nwanted\n%s\n%s", about, line, w[i], got, want, root.AppendXML(nil, true))
+			t.Fatalf("%s: the plan is another\ngot  %s\nwant %s\n\nall of it\n%s\nwanted\n%s\n%s", about, line, w[i], got, want, root.AppendXML(nil, true))
 		}
 	}
-	t.Fatalf("%s: with islands asleep the plan says more\n%s\nwanted\n%s", about, got, want)
+	t.Fatalf("%s: the plan says more\n%s\nwanted\n%s", about, got, want)
 }
 
 // allRecords lists the lrm_rsc_op elements.

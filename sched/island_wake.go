@@ -51,7 +51,7 @@ func (i *islands) wake() bool {
 	}
 	i.waking = make(map[string]*wakingRecords, len(t.states))
 	for j := range t.states {
-		i.waking[t.states[j].elem.ID()] = t.awakeRecords(t.states[j].records)
+		i.waking[t.states[j].elem.ID()] = t.awakeRecords(&t.states[j])
 	}
 	return true
 }
@@ -199,10 +199,12 @@ func agentsDiffer(a, b *state.Record) bool {
 }
 
 // awakeRecords lists those records that do not sleep.
-func (t *trace) awakeRecords(all []*state.Record) *wakingRecords {
-	w := &wakingRecords{}
+func (t *trace) awakeRecords(s *stateTrace) *wakingRecords {
+	w := &s.waking
+	clear(w.list)
+	w.list, w.skip = w.list[:0], w.skip[:0]
 	skip := 0
-	for _, rec := range all {
+	for _, rec := range s.records {
 		if rec.Noted.Plan == t && !t.awake[t.turns[rec.Noted.Turn].island] {
 			skip += rec.Noted.Made
 			continue

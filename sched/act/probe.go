@@ -3,6 +3,7 @@ package act
 import (
 	"slices"
 
+	"mainstay/cib"
 	"mainstay/sched/model"
 	"mainstay/sched/report"
 	"mainstay/status"
@@ -96,6 +97,31 @@ func (p *Maker) probe(r *model.Resource, n *model.Node) bool {
 	if n.IsGuest() && p.guestSettles(r, n) || forbidden {
 		return false
 	}
+	usual := !n.IsRemote() && !n.Pending && !r.IsOn(n)
+	if usual && r.Copied != nil {
+		p.agenda.Copy(r.Copied, n)
+		return true
+	}
+	r.Copied = p.addProbe(r, n)
+	if !usual || !p.probedAlike(r) {
+		r.Copied = nil
+	}
+	return true
+}
+
+// probedAlike tells whether a resource's probes have the same attributes and orderings on all members.
+func (p *Maker) probedAlike(r *model.Resource) bool {
+	if p.Asked.Dot || p.HaveUnfencing || p.Options.Placement != "default" {
+		return false
+	}
+	if !r.Plain || r.RemoteNode != nil || len(r.Fillers) > 0 || r.Named("delete", 0) != nil {
+		return false
+	}
+	return !slices.ContainsFunc(r.Ops.Kids(), func(op *cib.Elem) bool { return model.ParseRole(op.Get("role")) == model.RoleStopped })
+}
+
+// addProbe makes a probe, which the resource's start waits for.
+func (p *Maker) addProbe(r *model.Resource, n *model.Node) *model.Action {
 	a := p.agenda.Act(r, "monitor", 0, n, false)
 	a.Optional = false
 	p.agenda.UnfenceBefore(r, n, a, model.OrdOptional)
@@ -121,7 +147,7 @@ func (p *Maker) probe(r *model.Resource, n *model.Node) bool {
 	if top == r && r.Named("reload-agent", 0) != nil { // reloads are known by now
 		p.agenda.Add(model.Ordering{First: a, FirstRsc: r, ThenRsc: r, ThenTask: "reload-agent", Kind: model.OrdOptional})
 	}
-	return true
+	return a
 }
 
 // mayHide tells whether a bundle's container may run in a guest without the cluster's knowing:
@@ -201,6 +227,9 @@ func siblingKnown(r *model.Resource, n *model.Node) bool {
 		return false
 	}
 	for _, k := range r.Uber(false).Kids {
+		if !k.KnownAnywhere(n) {
+			continue
+		}
 		if m := k.Member(r.Elem.ID()); m != nil && m.IsKnownOn(n) {
 			return true
 		}

@@ -70,6 +70,12 @@ func (p *Agenda) addAct(task string, n *model.Node) *model.Action {
 	return a
 }
 
+// Copy has a probe done on one more node.
+func (p *Agenda) Copy(probe *model.Action, n *model.Node) {
+	p.LastID++
+	probe.Copies = append(probe.Copies, model.Copy{ID: int32(p.LastID), NodeIdx: int32(n.Idx)})
+}
+
 // AddUnique adds an action of the cluster, of which there is one by its name.
 func (p *Agenda) AddUnique(name, task string, n *model.Node) *model.Action {
 	a := p.addAct(task, n)

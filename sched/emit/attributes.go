@@ -10,8 +10,18 @@ import (
 	"mainstay/sched/value"
 )
 
+// The attributes that say where an action is done.
+const onNode, onNodeID = "CRM_meta_on_node", "CRM_meta_on_node_uuid"
+
 // metaName maps an action's properties to the names that the executor knows.
-func metaName(k string) string { return "CRM_meta_" + strings.ReplaceAll(k, "-", "_") }
+func (p *Writer) metaName(k string) string {
+	name, known := p.metaNames[k]
+	if !known {
+		name = "CRM_meta_" + strings.ReplaceAll(k, "-", "_")
+		p.metaNames[k] = name
+	}
+	return name
+}
 
 // graphAttrs are the attributes of an action: what its executor needs to know,
 // sorted by name. Most of it follows from what the action is named after, so
@@ -39,11 +49,14 @@ func sharesAttrs(a *model.Action) bool {
 		(a.Node == nil || !a.Node.IsGuest())
 }
 
-// commonAttrs are the attributes of an action that do not say where it is done.
+// commonAttrs are the attributes of an action that do not say where it is done. The next call
+// overwrites them.
 func (p *Writer) commonAttrs(a *model.Action) map[string]string {
-	m := map[string]string{"crm_feature_set": cib.PlanFeatureSet}
+	m := p.common
+	clear(m)
+	m["crm_feature_set"] = cib.PlanFeatureSet
 	for k, v := range a.Meta {
-		m[metaName(k)] = v
+		m[p.metaName(k)] = v
 	}
 	if a.Rsc != nil {
 		p.rscAttrs(a, m)
@@ -57,7 +70,7 @@ func (p *Writer) commonAttrs(a *model.Action) map[string]string {
 // monitor must find there, in the order of their names.
 func placeOf(a *model.Action, l []cib.Attr) []cib.Attr {
 	if a.Node != nil && !a.Pseudo && !a.IsStonith {
-		l = append(l, cib.Attr{Name: "CRM_meta_on_node", Value: a.Node.Name}, cib.Attr{Name: "CRM_meta_on_node_uuid", Value: a.Node.ID})
+		l = append(l, cib.Attr{Name: onNode, Value: a.Node.Name}, cib.Attr{Name: onNodeID, Value: a.Node.ID})
 	}
 	if a.WantRC != model.RCActive {
 		l = append(l, cib.Attr{Name: "CRM_meta_op_target_rc", Value: strconv.Itoa(int(a.WantRC))})

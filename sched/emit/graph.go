@@ -21,7 +21,9 @@ type Writer struct {
 	agenda   *agenda.Agenda
 
 	Emitted []*model.Action // those in the graph
-	slabs   struct {
+
+	common, metaNames map[string]string // memory of commonAttrs and metaName
+	slabs             struct {
 		attrs  slab.Slab[cib.Attr]
 		inputs slab.Slab[int]
 		graph  slab.Slab[graph.Action]
@@ -30,7 +32,7 @@ type Writer struct {
 
 // New writes what is on an agenda.
 func New(w *model.World, settings *setting.Reader, a *agenda.Agenda) *Writer {
-	return &Writer{World: w, settings: settings, agenda: a}
+	return &Writer{World: w, settings: settings, agenda: a, common: map[string]string{}, metaNames: map[string]string{}}
 }
 
 // Graph chooses the actions that belong to the transition and writes them down.
@@ -68,7 +70,7 @@ func (p *Writer) Graph() *graph.Graph {
 		emit(p.agenda.Acts[i])
 	}
 	p.linkInputs(g, from, emitted)
-	p.Emitted = from
+	g.Actions, p.Emitted = p.withCopies(g.Actions, from), from
 	return g
 }
 

@@ -20,6 +20,9 @@ func (p *Writer) linkInputs(g *graph.Graph, from []*model.Action, emitted []bool
 		ids = ids[:0]
 		for i := range a.Before {
 			e := &a.Before[i]
+			if e.Kind != 0 && emitted[e.To.ID] {
+				ids = appendCopiedInputs(ids, a, e)
+			}
 			if !p.inputCounts(a, e, emitted) {
 				continue
 			}
@@ -31,6 +34,7 @@ func (p *Writer) linkInputs(g *graph.Graph, from []*model.Action, emitted []bool
 			}
 		}
 		if len(ids) > 0 {
+			slices.Sort(ids)
 			ga.Inputs = append(p.slabs.inputs.List(len(ids)), ids...)
 		}
 	}

@@ -35,9 +35,14 @@ type Action struct {
 	MinBefore, RunnableBefore  int32
 	Walk                       int32 // the last walk along the orderings that passed here
 
+	Copies        []Copy // of a probe, the newest last
 	NotifyVars    [][2]string
 	Before, After []Edge // the newest last; the newest counts first
 }
+
+// Copy is a probe that differs from another only by its node. A cluster that starts probes every
+// resource on every node: one action is ordered for all of them, and the graph gets each.
+type Copy struct{ ID, NodeIdx int32 }
 
 // The results of monitors, as agents say them.
 const (

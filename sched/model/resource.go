@@ -75,7 +75,8 @@ type CloneData struct {
 type Found struct {
 	SeenAs                 string // the name in the history, if it was met there under another than ID
 	Role                   Role
-	RunningOn, KnownOn     []*Node
+	RunningOn              []*Node
+	KnownOn                NodeSet
 	Removed                bool // it is not configured, or an instance too many
 	Managed, Block         bool
 	Maintenance            bool
@@ -128,8 +129,9 @@ type Placed struct {
 // Doing is what will be done with a resource (package act).
 type Doing struct {
 	Acts           ActionTable
-	Restarting     bool // what is being scheduled leads down and up again
-	StopUnexpected bool // it is active where it should not be, and stops only there
+	Copied         *Action // its newest probe, if those on further members are copies of it
+	Restarting     bool    // what is being scheduled leads down and up again
+	StopUnexpected bool    // it is active where it should not be, and stops only there
 	Reload         bool
 	Shown          *graph.Rsc // how its actions in the graph name it
 }

@@ -28,12 +28,13 @@ type Pattern struct {
 	rows   []Candidate
 	banned map[string]*Pattern // what Ban made of it, by rule
 	closed bool                // it allows no node
+	marked []int               // as Table.Marked lists them
 }
 
 // NewPattern takes rows over.
 func NewPattern(rows []Candidate) *Pattern {
 	open := slices.ContainsFunc(rows, func(c Candidate) bool { return c.OK && c.Score > -cib.Infinity })
-	return &Pattern{rows: rows, banned: map[string]*Pattern{}, closed: !open}
+	return &Pattern{rows: rows, banned: map[string]*Pattern{}, closed: !open, marked: marked(nil, rows)}
 }
 
 // Len is the number of its nodes.
@@ -70,13 +71,18 @@ func (t *Table) Row(node int) *Candidate {
 // Rows are all rows, which are the table's own from now on and may be changed.
 func (t *Table) Rows() []Candidate {
 	if t.pattern != nil {
-		rows := slices.Clone(t.rows)
-		for _, r := range t.few {
-			rows[r.node] = r.Candidate
-		}
-		*t = Table{rows: rows}
+		*t = t.Clone()
 	}
 	return t.rows
+}
+
+// Clone makes a table with rows of its own.
+func (t *Table) Clone() Table {
+	rows := slices.Clone(t.rows)
+	for _, r := range t.few {
+		rows[r.node] = r.Candidate
+	}
+	return Table{rows: rows}
 }
 
 // Swap takes other rows over, and returns those from before.
@@ -124,4 +130,25 @@ func (t *Table) Named(all []*Node) []*Node {
 		out[i] = all[r.node]
 	}
 	return out
+}
+
+// Marked appends at least the nodes to which the table gives a score, or which it does not know.
+// A node may come twice.
+func (t *Table) Marked(list []int) []int {
+	if t.pattern == nil {
+		return marked(list, t.rows)
+	}
+	for i := range t.few {
+		list = append(list, t.few[i].node)
+	}
+	return append(list, t.pattern.marked...)
+}
+
+func marked(list []int, rows []Candidate) []int {
+	for i, c := range rows {
+		if !c.OK || c.Score != 0 {
+			list = append(list, i)
+		}
+	}
+	return list
 }

@@ -11,14 +11,7 @@ func (r *Resource) IsOn(n *Node) bool {
 }
 
 // IsKnownOn tells whether it is known how the resource stands on a node.
-func (r *Resource) IsKnownOn(n *Node) bool {
-	for _, m := range r.KnownOn {
-		if m == n {
-			return true
-		}
-	}
-	return false
-}
+func (r *Resource) IsKnownOn(n *Node) bool { return r.KnownOn.Has(n) }
 
 // Current is where a resource is active now; during a live migration, its source.
 func (r *Resource) Current() *Node {
@@ -99,8 +92,11 @@ func (r *Resource) Idle() bool {
 
 // KnownAnywhere tells whether it is known of something in a collection how it stands on a node.
 func (r *Resource) KnownAnywhere(n *Node) bool {
-	for _, m := range r.Prims(nil) {
-		if m.IsKnownOn(n) {
+	if r.Kind == Primitive {
+		return r.IsKnownOn(n)
+	}
+	for _, m := range r.Kids {
+		if m.KnownAnywhere(n) {
 			return true
 		}
 	}

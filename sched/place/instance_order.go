@@ -107,7 +107,7 @@ func (p *Placer) colocatedScore(k *model.Resource, at *model.Node) int {
 		return s
 	}
 	t := p.colocatedTable(k, at)
-	s := t[at.Idx].Score
+	s := t[0].Score
 	p.giveTable(t)
 	if p.colocated != nil {
 		p.colocated[k] = s
@@ -117,14 +117,13 @@ func (p *Placer) colocatedScore(k *model.Resource, at *model.Node) int {
 
 // colocatedTable is a table of nothing but that place.
 func (p *Placer) colocatedTable(k *model.Resource, at *model.Node) []model.Candidate {
-	t := p.takeTable(nil)
-	t[at.Idx] = model.Candidate{OK: true, Score: ownScore(at)}
+	t := p.takeTable([]model.Candidate{{OK: true, Score: ownScore(at)}})
 	for _, c := range preference.ThisWith(k) {
-		t = p.merge(t, c.Prim, k, c, float64(c.Score)/cib.Infinity, mergeFlags{})
+		t = p.merge(t, c.Prim, k, c, float64(c.Score)/cib.Infinity, mergeFlags{first: at.Idx})
 	}
 	for _, c := range preference.WithThis(k) {
 		if c.Influences(k) {
-			t = p.merge(t, c.Dep, k, c, float64(c.Score)/cib.Infinity, mergeFlags{nonNeg: true})
+			t = p.merge(t, c.Dep, k, c, float64(c.Score)/cib.Infinity, mergeFlags{nonNeg: true, first: at.Idx})
 		}
 	}
 	return t

@@ -79,6 +79,9 @@ func (p *Placer) Compatible(match, clo *model.Resource, rl model.Role, current b
 	if !slices.ContainsFunc(p.Nodes, has) { // as in a cluster that starts: sorting would be in vain
 		return nil
 	}
+	if best := p.bestOf(p.Nodes, match, nil); best != nil && has(best) && p.Options.Placement != "balanced" { // see bestNode
+		return p.instanceOn(clo, bundleHost(clo, best), rl, current)
+	}
 	nodes := p.sortNodes(match, nil)
 	if i := slices.IndexFunc(nodes, has); i >= 0 {
 		return p.instanceOn(clo, bundleHost(clo, nodes[i]), rl, current)

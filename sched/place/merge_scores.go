@@ -1,6 +1,8 @@
 package place
 
 import (
+	"slices"
+
 	"mainstay/cib"
 	"mainstay/sched/model"
 	"mainstay/sched/preference"
@@ -20,6 +22,7 @@ type mergeFlags struct {
 	active  bool // undo if no node is left
 	nonNeg  bool // never make a node impossible
 	forward bool // follow the colocations of this with others
+	first   int  // the node of the table's first row: a table may be of one node only
 }
 
 // hackScore marks, while merging, a node that would have become negative.
@@ -41,9 +44,9 @@ func (p *Placer) addScores(source, target *model.Resource, table []model.Candida
 		work = p.takeTable(source.Allowed.Rows())
 	} else {
 		work = p.takeTable(table)
-		p.addMatching(work, source, target, c, factor, f.nonNeg)
+		p.addMatching(work, source, target, c, factor, f)
 	}
-	if !p.anyNode(work) {
+	if !anyOf(work, p.Nodes[f.first:]) {
 		if f.active {
 			p.giveTable(work)
 			return table
@@ -101,14 +104,12 @@ func (p *Placer) addGroupScores(source, target *model.Resource, table []model.Ca
 
 // addMatching adds, to each node, the best score that source gives to a node
 // with the same value of the colocation's attribute.
-func (p *Placer) addMatching(work []model.Candidate, source, target *model.Resource, c *model.Colocation, factor float64, nonNeg bool) {
+func (p *Placer) addMatching(work []model.Candidate, source, target *model.Resource, c *model.Colocation, factor float64, flags mergeFlags) {
 	table := tableWithGroup(source, c)
 	byName := (c == nil || c.Attr == "#uname") && (target == nil || !target.Bundled())
-	for i, n := range p.Nodes {
+	for _, at := range p.affected(table, byName, flags.first, len(work)) {
+		i, n := at-flags.first, p.Nodes[at]
 		if !work[i].OK || work[i].Score == -cib.Infinity {
-			continue
-		}
-		if byName && table[i].OK && table[i].Score == 0 && n.Available() { // as on most nodes
 			continue
 		}
 		score := p.bestMatching(source, table, target, n, c)
@@ -134,13 +135,44 @@ func (p *Placer) addMatching(work []model.Candidate, source, target *model.Resou
 		}
 		sum := cib.AddScores(clampScore(delta), work[i].Score)
 		switch {
-		case nonNeg && sum < 0 && work[i].Score > 0:
+		case flags.nonNeg && sum < 0 && work[i].Score > 0:
 			work[i].Score = hackScore
-		case nonNeg && sum < 0 && work[i].Score == 0:
+		case flags.nonNeg && sum < 0 && work[i].Score == 0:
 		default:
 			work[i].Score = sum
 		}
 	}
+}
+
+// affected lists those of count nodes, from first on, to whose scores a table may add something. If
+// nodes match by name they are few, which matters: each instance of a clone asks each dependent.
+// The next call overwrites the list.
+func (p *Placer) affected(table *model.Table, byName bool, first, count int) []int {
+	list := p.nodeList[:0]
+	if byName && count > 1 {
+		list = append(table.Marked(list), p.unavailable()...)
+		slices.Sort(list)
+		list = slices.Compact(list)
+	} else {
+		for i := range count {
+			list = append(list, first+i)
+		}
+	}
+	p.nodeList = list
+	return list
+}
+
+// unavailable lists the nodes that can run nothing.
+func (p *Placer) unavailable() []int {
+	if p.away == nil {
+		p.away = []int{}
+		for i, n := range p.Nodes {
+			if !n.Available() {
+				p.away = append(p.away, i)
+			}
+		}
+	}
+	return p.away
 }
 
 // makesRoom tells whether a primary should go where the dependent that must be
@@ -164,32 +196,32 @@ func clampScore(n int) int { return max(-cib.Infinity, min(cib.Infinity, n)) }
 // tableWithGroup is a resource's score table. If it is itself configured to be
 // with others, and a later member of a group, then the group's own preferences
 // are added, which only the first member's table has.
-func tableWithGroup(r *model.Resource, c *model.Colocation) []model.Candidate {
+func tableWithGroup(r *model.Resource, c *model.Colocation) *model.Table {
 	g := r.Parent
 	if c == nil || !c.Explicit || c.Dep != r || g == nil || g.Kind != model.Group || g.Kids[0] == r || len(g.Locs) == 0 {
-		return r.Allowed.Rows()
+		return &r.Allowed
 	}
-	t := append([]model.Candidate(nil), r.Allowed.Rows()...)
+	t := r.Allowed.Clone()
 	for _, l := range g.Locs {
 		if l.Role > model.RoleStarted {
 			continue
 		}
 		for _, a := range l.At {
-			t[a.Node.Idx] = model.Candidate{OK: true, Score: cib.AddScores(t[a.Node.Idx].Score, a.Score)}
+			*t.Row(a.Node.Idx) = model.Candidate{OK: true, Score: cib.AddScores(t.At(a.Node.Idx).Score, a.Score)}
 		}
 	}
-	return t
+	return &t
 }
 
 // bestMatching is the best score in source's table among the nodes that are like n to the
 // colocation. A bundle's own colocations were heeded when its containers were placed: for
 // the instances inside they say nothing.
-func (p *Placer) bestMatching(source *model.Resource, table []model.Candidate, target *model.Resource, n *model.Node, c *model.Colocation) int {
+func (p *Placer) bestMatching(source *model.Resource, table *model.Table, target *model.Resource, n *model.Node, c *model.Colocation) int {
 	if c == nil || c.Attr == "#uname" {
 		if c == nil || source.IsWithin(c.Dep) || c.DepRole >= model.RolePromoted {
 			n = hostFor(target, n)
 		}
-		if cd := table[n.Idx]; cd.OK && n.Available() {
+		if cd := table.At(n.Idx); cd.OK && n.Available() {
 			return cd.Score
 		}
 		return -cib.Infinity
@@ -197,7 +229,7 @@ func (p *Placer) bestMatching(source *model.Resource, table []model.Candidate, t
 	want := colocAttr(n, c, target)
 	best := -cib.Infinity
 	for i, m := range p.Nodes {
-		if cd := table[i]; cd.OK && cd.Score > best && m.Available() && colocAttr(m, c, source) == want {
+		if cd := table.At(i); cd.OK && cd.Score > best && m.Available() && colocAttr(m, c, source) == want {
 			best = cd.Score
 		}
 	}

@@ -21,6 +21,8 @@ type Placer struct {
 	turn      int                     // how often something was given a node, or lost it
 	colocated map[*model.Resource]int // results of colocatedScore while instances are sorted
 	tables    [][]model.Candidate     // score tables that nobody uses any more
+	nodeList  []int                   // memory for affected
+	away      []int                   // result of unavailable; nil: not known
 }
 
 // New places the resources of a world.
@@ -111,6 +113,7 @@ func (p *Placer) placePrimitive(r *model.Resource, prefer *model.Node, stopIfFai
 	}
 	if r.RemoteNode != nil {
 		connectionPlaced(r)
+		p.away = nil
 	}
 	return r.AssignedTo
 }

@@ -49,8 +49,8 @@ func promotionScore(k *model.Resource, n *model.Node) (int, bool) {
 	if first == "" {
 		first = k.ID
 	}
-	for _, name := range []string{first, value.Base(k.ID)} {
-		if k.Unique && name != first {
+	for i, name := range []string{first, value.Base(k.ID)} {
+		if i > 0 && (k.Unique || name == first) {
 			continue
 		}
 		if v, ok := attrFor(k, n, "master-"+name); ok {
@@ -95,7 +95,7 @@ func promotionApplies(k *model.Resource, n *model.Node) bool {
 			return true
 		}
 	}
-	if len(k.RunningOn) == 0 && len(k.KnownOn) == 0 {
+	if len(k.RunningOn) == 0 && k.KnownOn.Empty() {
 		return true
 	}
 	return k.IsKnownOn(n) || k.IsOn(n)

@@ -2,22 +2,12 @@ package place
 
 import "mainstay/sched/model"
 
-// takeTable is a table for as many nodes as there are: a copy of one, or empty.
+// takeTable copies a table.
 func (p *Placer) takeTable(of []model.Candidate) []model.Candidate {
 	if n := len(p.tables); n > 0 {
 		t := p.tables[n-1]
 		p.tables = p.tables[:n-1]
-		if cap(t) >= len(p.Nodes) {
-			t = append(t[:0], of...)
-			if of == nil {
-				t = t[:len(p.Nodes)]
-				clear(t)
-			}
-			return t
-		}
-	}
-	if of == nil {
-		return make([]model.Candidate, len(p.Nodes))
+		return append(t[:0], of...)
 	}
 	return append(make([]model.Candidate, 0, len(p.Nodes)), of...)
 }
@@ -26,9 +16,11 @@ func (p *Placer) takeTable(of []model.Candidate) []model.Candidate {
 func (p *Placer) giveTable(t []model.Candidate) { p.tables = append(p.tables, t) }
 
 // anyNode tells whether a table has a node that can run something.
-func (p *Placer) anyNode(t []model.Candidate) bool {
+func (p *Placer) anyNode(t []model.Candidate) bool { return anyOf(t, p.Nodes) }
+
+func anyOf(t []model.Candidate, nodes []*model.Node) bool {
 	for i := range t {
-		if t[i].OK && t[i].Score >= 0 && p.Nodes[i].Available() {
+		if t[i].OK && t[i].Score >= 0 && nodes[i].Available() {
 			return true
 		}
 	}

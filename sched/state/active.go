@@ -11,8 +11,8 @@ import (
 // afterHistory puts a resource on a node as its history there says, and begins
 // what a failure requires.
 func (p *Judge) afterHistory(r *model.Resource, n *model.Node, fail onFail) {
-	if r.Role != model.RoleUnknown && !r.IsKnownOn(n) {
-		r.KnownOn = append(r.KnownOn, n)
+	if r.Role != model.RoleUnknown {
+		r.KnownOn.Add(n)
 	}
 	if r.Role > model.RoleStopped && !n.Online && !n.Maintenance && r.Managed {
 		p.activeOnLost(r, n)

@@ -11,7 +11,7 @@ import (
 // operations that no longer exist are cancelled, changed parameters restart.
 // On a node in maintenance, recurring operations end.
 func (p *Judge) CheckChanged() {
-	owners := p.historyOwners()
+	byName := p.historyOwners()
 	for _, n := range p.Nodes {
 		if !n.Maintenance && !n.Available() {
 			continue
@@ -20,11 +20,38 @@ func (p *Judge) CheckChanged() {
 			if len(rec.Ops) == 0 {
 				continue
 			}
-			for _, r := range owners[rec.ID] {
-				p.checkHistory(r, n, rec)
+			m := p.meaningOf(rec.Name)
+			if m.owners == nil {
+				m.owners = newOwners(byName[rec.ID], rec)
+			}
+			if !m.owners.outdated && !m.owners.active.Has(n) { // as on most nodes
+				continue
+			}
+			for _, r := range m.owners.list {
+				if m.owners.outdated || r.IsOn(n) {
+					p.checkHistory(r, n, rec)
+				}
 			}
 		}
 	}
+}
+
+// owners are the primitives that the records of one name may be about.
+type owners struct {
+	list     []*model.Resource
+	active   model.NodeSet
+	outdated bool // one of them was removed, or has another agent now
+}
+
+func newOwners(list []*model.Resource, rec *Record) *owners {
+	o := &owners{list: list}
+	for _, r := range list {
+		o.outdated = o.outdated || r.Removed && !r.Anonymous() || agentChanged(r, rec)
+		for _, n := range r.RunningOn {
+			o.active.Add(n)
+		}
+	}
+	return o
 }
 
 // historyOwners lists the primitives by the names that records may have for

@@ -25,21 +25,6 @@ type Record struct {
 	agreesWith, agreesIn *cib.Elem // the resource with whose parameters, and the op_defaults by which, it was run
 }
 
-// Name says which resource a record is about. Its records on all nodes share one, which stays in
-// the processor's cache while a plan goes through tens of thousands of them.
-type Name struct{ ID, Class, Provider, Agent string }
-
-// nameOf finds or makes the name of an lrm_resource.
-func (a *Archive) nameOf(e *cib.Elem) *Name {
-	said := Name{e.ID(), e.Get("class"), e.Get("provider"), e.Get("type")}
-	n := a.names[said.ID]
-	if n == nil || *n != said {
-		n = &Name{strings.Clone(said.ID), strings.Clone(said.Class), strings.Clone(said.Provider), strings.Clone(said.Agent)}
-		a.names[n.ID] = n
-	}
-	return n
-}
-
 // Note is what is remembered of the plan in which a record was judged last.
 type Note struct {
 	Plan any // which one

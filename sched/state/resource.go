@@ -46,10 +46,7 @@ func (p *Judge) unpackLRM(n *model.Node, rec *Record) *model.Resource {
 	if len(rec.Ops) == 0 && !rec.Locked {
 		return nil
 	}
-	r := p.historyRsc(n, rec.ID)
-	if r != nil && rec.ID != r.ID && r.SeenAs != rec.ID {
-		r.SeenAs = rec.ID
-	}
+	r := p.recordRsc(n, rec)
 	if r == nil {
 		if len(rec.Ops) == 0 {
 			return nil
@@ -77,6 +74,23 @@ func (p *Judge) unpackLRM(n *model.Node, rec *Record) *model.Resource {
 	}
 	if saved > r.Role {
 		r.Role = saved
+	}
+	return r
+}
+
+// recordRsc is historyRsc, and notes under which name the resource was seen.
+func (p *Judge) recordRsc(n *model.Node, rec *Record) *model.Resource {
+	m := p.meaningOf(rec.Name)
+	if m.rsc != nil {
+		return m.rsc
+	}
+	r := p.historyRsc(n, rec.ID)
+	switch {
+	case r == nil:
+	case rec.ID != r.ID:
+		r.SeenAs = rec.ID
+	case r.CloneAround() == nil && !r.Removed:
+		m.rsc = r
 	}
 	return r
 }

@@ -25,6 +25,7 @@ type Judge struct {
 	Records  Records
 
 	Failures   []*cib.Elem       // failed operations in the order met
+	meanings   []meaning         // of the names in records
 	histories  []History         // the last piece of memory for histories being judged
 	judging    []*History        // the list of those of one record
 	CheckLater []func()          // comparisons that need to know where things will be
