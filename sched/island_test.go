@@ -182,3 +182,14 @@ func TestIslandsTwins(t *testing.T) {
 		}
 	}
 }
+
+// A clone's second instance repeats the warning of its first.
+func TestWarningOfACloneStandsInEveryPlan(t *testing.T) {
+	root := tell("option stonith-enabled false\nnodes a b\nrsc x requires=fencing\nclone c x")
+	var p Planner
+	for i := range 2 {
+		if got := p.Schedule(Input{CIB: root, Now: lawTime}).Warnings; len(got) != 1 {
+			t.Errorf("plan %d warns of %v", i+1, got)
+		}
+	}
+}

@@ -46,6 +46,7 @@ type World struct {
 	Scores   []report.Score
 	Reasons  []report.Reason
 	Warnings []report.Warning
+	Warned   int // how often, repetitions included
 }
 
 // Warn notes, once, that something was ignored or mended, and the remedy.
@@ -57,6 +58,7 @@ func (w *World) Reject(id, text, fix string) {
 }
 
 func (w *World) warn(x report.Warning) {
+	w.Warned++
 	if !slices.Contains(w.Warnings, x) {
 		w.Warnings = append(w.Warnings, x)
 	}

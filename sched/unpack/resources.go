@@ -60,11 +60,11 @@ func (p *Unpacker) MakeRsc(e *cib.Elem, parent *model.Resource, suffix string) *
 	}
 	r := &model.Resource{Idx: len(p.All), ID: e.ID() + suffix, Parent: parent}
 	if !p.settings.Modelled(r, e) {
-		warned := len(p.Warnings)
+		warned := p.Warned
 		if !p.readRsc(r, x) {
 			return nil
 		}
-		if len(p.Warnings) == warned { // else it must be said again
+		if p.Warned == warned { // else it must be said again
 			p.settings.KeepModel(r, e)
 		}
 	}
