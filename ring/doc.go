@@ -24,7 +24,7 @@ The token at rest (rest.go). When everybody has everything and nobody wants to
 send, the token stays with the last sender, who can then send without waiting.
 Others ask for it with a wake packet, sent to whoever they saw sending last, and get
 it directly. A lone sender lingers
-(Config.Linger) before it lets the others acknowledge. Once in Config.Hold an
+(Config.Linger, lonePackets) before it lets the others acknowledge. Once in Config.Hold an
 idle token goes round. A message that is in no hurry (Submit.Within) does not wake the
 token before its time is up.
 

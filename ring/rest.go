@@ -12,6 +12,10 @@ import (
 // to send again and can do so at once. Others wake it. Once in Config.Hold an
 // idle token goes round, so that everybody sees that it exists.
 
+// lonePackets is after how many packets a lone sender lingers no more. It delivers its own messages
+// at once, so it would run ahead, and its packets would wait in the receivers' sockets.
+const lonePackets = 16
+
 // settle decides whether the token stays or goes.
 func (m *Machine) settle(t *token) {
 	v := &m.visit
@@ -29,7 +33,7 @@ func (m *Machine) settle(t *token) {
 		m.pass(m.successor())
 	case settled:
 		m.rests(v.at + m.cfg.Hold - m.now)
-	case v.lone && t.promised == 0 && v.linger != 0 && v.linger+m.cfg.Linger > m.now:
+	case v.lone && t.promised == 0 && v.linger != 0 && v.linger+m.cfg.Linger > m.now && v.sent < lonePackets:
 		m.rests(v.linger + m.cfg.Linger - m.now)
 	default:
 		m.pass(m.successor())
