@@ -15,7 +15,7 @@ func blame(s step, in Attempted) string {
 	return fmt.Sprintf("%s of device %s on node %s: %s", s.action, in.Device, in.By, orNothing(in.Output))
 }
 
-var blamed = regexp.MustCompile(`^\S+ of device (\S+) on node \S+: (.*)$`)
+func blamed() *regexp.Regexp { return regexp.MustCompile(`^\S+ of device (\S+) on node \S+: (.*)$`) }
 
 // Unconfirmed tells since when, in Unix seconds, a node could not be fenced, and why:
 // "power: connection refused". It is 0 if the last fencing that ended succeeded, or
@@ -30,7 +30,7 @@ func (m *Machine) Unconfirmed(target string) (since int64, why string) {
 			break
 		}
 		if since = e.Asked; why == "" {
-			why = blamed.ReplaceAllString(e.Reason, "$1: $2")
+			why = blamed().ReplaceAllString(e.Reason, "$1: $2")
 		}
 	}
 	return since, why

@@ -187,7 +187,7 @@ func counts(actions []ops.PlannedAction) string {
 }
 
 // moments are the times until which a move or a restart may last.
-var moments = regexp.MustCompile(`\d{4}-\d\d-\d\d \d\d:\d\d:\d\dZ`)
+func moments() *regexp.Regexp { return regexp.MustCompile(`\d{4}-\d\d-\d\d \d\d:\d\d:\d\dZ`) }
 
 // SameEffect tells whether two plans do the same: they may be made of different versions.
 func SameEffect(a, b ops.Plan) bool {
@@ -195,7 +195,7 @@ func SameEffect(a, b ops.Plan) bool {
 		x.Reason, y.Reason = "", ""
 		return x == y
 	}
-	return slices.EqualFunc(a.Actions, b.Actions, same) && moments.ReplaceAllString(a.Diff, "") == moments.ReplaceAllString(b.Diff, "") && slices.Equal(a.Requests, b.Requests) &&
+	return slices.EqualFunc(a.Actions, b.Actions, same) && moments().ReplaceAllString(a.Diff, "") == moments().ReplaceAllString(b.Diff, "") && slices.Equal(a.Requests, b.Requests) &&
 		slices.EqualFunc(a.Outages, b.Outages, func(x, y ops.Outage) bool { return x.Service == y.Service && x.ForGood == y.ForGood })
 }
 

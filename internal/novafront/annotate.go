@@ -15,7 +15,7 @@ import (
 // annotate adds the state of their pairs to the instances in an answer of Nova. Without the
 // cluster it leaves the answer as it is.
 func (f *Front) annotate(r *http.Response) error {
-	if r.Request.Method != http.MethodGet || r.StatusCode != http.StatusOK || !shownPath.MatchString(r.Request.URL.Path) {
+	if r.Request.Method != http.MethodGet || r.StatusCode != http.StatusOK || !shownPath().MatchString(r.Request.URL.Path) {
 		return nil
 	}
 	root, err := f.cluster.CIB(r.Request.Context())

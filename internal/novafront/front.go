@@ -16,6 +16,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"mainstay/colo"
@@ -41,8 +42,8 @@ func New(nova, keystone *url.URL, cluster *client.Client, log *slog.Logger) *Fro
 
 // The paths of instances. Before them stand the version and, for older clients, the project.
 var (
-	actionPath = regexp.MustCompile(`^(.*/servers/[A-Za-z0-9-]+)/action$`)
-	shownPath  = regexp.MustCompile(`/servers/[A-Za-z0-9-]+$`) // also servers/detail
+	actionPath = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^(.*/servers/[A-Za-z0-9-]+)/action$`) })
+	shownPath  = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`/servers/[A-Za-z0-9-]+$`) }) // also servers/detail
 )
 
 const (
@@ -54,10 +55,10 @@ const (
 
 // ServeHTTP implements http.Handler.
 func (f *Front) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if shownPath.MatchString(r.URL.Path) {
+	if shownPath().MatchString(r.URL.Path) {
 		r.Header.Del("Accept-Encoding") // annotate has to read the answer
 	}
-	at := actionPath.FindStringSubmatch(r.URL.Path)
+	at := actionPath().FindStringSubmatch(r.URL.Path)
 	if r.Method != http.MethodPost || at == nil {
 		f.proxy.ServeHTTP(w, r)
 		return

@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"mainstay/cib"
@@ -148,8 +149,8 @@ func (f file) read(most int64) ([]byte, error) {
 }
 
 var (
-	executed  = regexp.MustCompile(`<cib [^>]*execution-date="(\d{1,10})"`)
-	inputPath = regexp.MustCompile(`([^/]+)/[^/]+/pe-(\w+)-(\d{1,9})[^/]*$`)
+	executed  = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`<cib [^>]*execution-date="(\d{1,10})"`) })
+	inputPath = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`([^/]+)/[^/]+/pe-(\w+)-(\d{1,9})[^/]*$`) })
 )
 
 // transition tells what name and beginning of a file show; false if it is no CIB.
@@ -162,11 +163,11 @@ func (f file) transition() (ops.Transition, bool) {
 	if t.Key == stateFile {
 		t.Trigger = "the state when the report was made"
 	}
-	if m := inputPath.FindStringSubmatch(f.name); m != nil {
+	if m := inputPath().FindStringSubmatch(f.name); m != nil {
 		t.Coordinator, t.Key = m[1], strings.Join(m[1:], "-")
 		t.Number, _ = strconv.Atoi(m[3]) // the pattern lets only numbers through
 	}
-	if m := executed.FindSubmatch(head); m != nil {
+	if m := executed().FindSubmatch(head); m != nil {
 		seconds, _ := strconv.ParseInt(string(m[1]), 10, 64) // the same
 		t.Started = time.Unix(seconds, 0)
 	}

@@ -91,21 +91,21 @@ func Prepare(step func(string)) (Image, error) {
 }
 
 var (
-	virtualization = regexp.MustCompile(`\b(vmx|svm)\b`)
-	bogoMIPS       = regexp.MustCompile(`bogomips\s*: (\d+)`)
+	virtualization = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\b(vmx|svm)\b`) })
+	bogoMIPS       = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`bogomips\s*: (\d+)`) })
 )
 
 // hasKVM also asks /proc/cpuinfo: a /dev/kvm without the processor's support (PVM) runs only
 // kernels that were built for that, and hangs with Debian's.
 func hasKVM(cpuinfo []byte) bool {
-	return virtualization.Match(cpuinfo) && unix.Access("/dev/kvm", unix.R_OK|unix.W_OK) == nil
+	return virtualization().Match(cpuinfo) && unix.Access("/dev/kvm", unix.R_OK|unix.W_OK) == nil
 }
 
 // clockOption tells the kernel the rate of the time stamp counter, which QEMU passes through
 // and which is half the BogoMIPS. On a busy host the kernel's own measurement can be
 // ten times too low, and the saved state would keep a clock that runs so much too fast.
 func clockOption(cpuinfo []byte) string {
-	m := bogoMIPS.FindSubmatch(cpuinfo)
+	m := bogoMIPS().FindSubmatch(cpuinfo)
 	if m == nil {
 		return "tsc=unstable"
 	}
