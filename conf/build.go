@@ -321,6 +321,9 @@ func (b *builder) timing() {
 	if t.Measured && t.TokenSet {
 		b.say(b.lines["totem.silence"], Info, "totem.silence", "remove token, or this key", "token is set, so a node is lost after that silence, whatever is measured")
 	}
+	if t.SilenceMargin != 0 && !t.MeasuresSilence() {
+		b.say(b.lines["totem.silence_margin"], Info, "totem.silence_margin", "write \"silence: measured\" and no token, or remove this key", "silence is not measured, so this has no effect")
+	}
 	if t.Consensus > 0 && t.Consensus < t.Token*6/5 && len(b.c.Nodes) != 2 {
 		b.say(b.lines["totem.consensus"], Info, "totem.consensus", "remove it: it follows from token", "%v is less than 1.2 * token; it only matters where nothing proves that a node is gone", t.Consensus)
 	}

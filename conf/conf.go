@@ -4,6 +4,7 @@
 package conf
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -31,6 +32,7 @@ type Totem struct {
 	Token            time.Duration // with the coefficient applied
 	TokenSet         bool          // the file sets it
 	Measured         bool          // silence: measured; see MeasuresSilence
+	SilenceMargin    time.Duration // 0: the default
 	TokenCoefficient time.Duration
 	TokenRetransmit  time.Duration // 0: the ring's default
 	Hold             time.Duration // 0: the ring's default
@@ -161,6 +163,17 @@ func (t Totem) Payload() int {
 // MeasuresSilence tells whether a silent node may be given up before Token is over.
 // A file that sets token says itself how long that takes.
 func (t Totem) MeasuresSilence() bool { return t.Measured && !t.TokenSet }
+
+// defaultMargin is what QEMU and libvirt allow themselves for the last step of a live migration.
+const defaultMargin = 300 * time.Millisecond
+
+// ToleratedPause is how much longer than any live one a node may be silent; 0 if that is not measured.
+func (t Totem) ToleratedPause() time.Duration {
+	if !t.MeasuresSilence() {
+		return 0
+	}
+	return cmp.Or(t.SilenceMargin, defaultMargin)
+}
 
 // DefaultPort is the UDP port of link 0; link n uses the n-th after it.
 const DefaultPort = 5405

@@ -84,6 +84,7 @@ func (c *Config) formatTotem(w *writer) {
 	if t.Measured {
 		w.text("silence", "measured")
 	}
+	w.millis("silence_margin", t.SilenceMargin)
 	w.millis("token_retransmit", t.TokenRetransmit)
 	w.millis("hold", t.Hold)
 	w.millis("join", t.Join)

@@ -289,6 +289,7 @@ func TestContradictionsAreFound(t *testing.T) {
 	for _, c := range []struct{ edit, want string }{
 		{"cluster_name: lab|token: 10", `f:2: error: totem.token: 10 is out of range; write a number from 20 to 600000`},
 		{"cluster_name: lab|silence: measured\n token: 1000", `f:2: info: totem.silence: token is set, so a node is lost after that silence`},
+		{"cluster_name: lab|silence_margin: 100", `f:2: info: totem.silence_margin: silence is not measured`},
 		{"cluster_name: lab|silence: 300", `f:2: error: totem.silence: "300" is not a value of this key; write token or measured`},
 		{"cluster_name: lab|token: 1000 # ms", `a comment needs a line of its own`},
 		{"cluster_name: lab|hold: 2000", `f:2: warning: totem.hold: 2s is not less than token 1s; the default is used`},

@@ -107,6 +107,10 @@ func timeKeys() []spec[Totem] {
 				}
 				return "token", ""
 			}},
+		{name: "silence_margin", kind: millis, lo: 100, hi: 1000,
+			what: "where silence is measured: ms that a node may be silent for longer than any live one was lately",
+			set:  func(t *Totem, v value) { t.SilenceMargin = v.d },
+			get:  func(t *Totem) (string, string) { return orDefault(t.SilenceMargin, defaultMargin, "") }},
 		{name: "token_retransmit", kind: millis, lo: 1, hi: mostToken, what: "ms after which the token is sent again",
 			set: func(t *Totem, v value) { t.TokenRetransmit = v.d },
 			get: func(t *Totem) (string, string) { return orDefault(t.TokenRetransmit, t.Token/5, "token / 5") }},

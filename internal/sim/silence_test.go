@@ -19,7 +19,8 @@ func measuring(t *testing.T, seed uint64) *Cluster {
 }
 
 // Machines that stand still for up to 300 ms, with their clocks or without, are not
-// missed: no view changes, nobody is fenced.
+// missed: no view changes, nobody is fenced. The members remember a pause for 16 days at most, so
+// a seed stands for 16 calm days, of which it plays the end, and a spell of pauses.
 func TestShortPausesAreNotMissed(t *testing.T) {
 	eachSeed(t, func(t *testing.T, seed uint64) {
 		c := measuring(t, seed)
@@ -67,7 +68,7 @@ func TestDeathIsNoticedSoon(t *testing.T) {
 		}
 		took := c.Now - died
 		t.Logf("seed %d: the view without it came after %v", seed, took)
-		if took > 400*time.Millisecond {
+		if took > 500*time.Millisecond {
 			t.Error("that is too late")
 		}
 		if !c.Settle(time.Minute) || len(c.Broken()) > 0 {

@@ -43,9 +43,9 @@ type Config struct {
 	// Token is the silence on every link after which a node is given up
 	// (corosync.conf's token); default 1 s.
 	Token time.Duration
-	// Measured has a node given up sooner than that where the members' measurements
-	// allow it; see silence.go.
-	Measured bool
+	// Pause, unless it is 0, has a node given up sooner: when it was silent for so much
+	// longer than any live one lately. See silence.go.
+	Pause time.Duration
 	// MTU is the size of the largest payload that is sent in one piece to be
 	// expected, in bytes; default DefaultMTU.
 	MTU int

@@ -66,6 +66,7 @@ func (m *Mux) onProbe(p *peer, link int, in probe) {
 		p.knows = knows
 		m.reckon()
 	}
+	m.keepStep(p)
 	if in.large {
 		x.gotLarge = in.seq
 	}

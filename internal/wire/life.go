@@ -68,7 +68,7 @@ func (m *Mux) wakeFor(p *peer) time.Duration {
 		return p.greeted + m.greetEvery(p)
 	}
 	heard, limit := m.lastSign(p), m.limitFor(p)
-	w := min(m.beat, heard+limit, max(heard+limit/2, p.asked+limit/10))
+	w := min(m.beat, heard+limit, max(heard+m.askAfter(p), p.asked+limit/10))
 	if p.doubt != 0 {
 		w = min(w, max(p.asked+m.timing.doubt/3, p.doubt), p.doubt+m.doubtFor(p))
 	}
@@ -129,7 +129,7 @@ func (m *Mux) greet(p *peer) {
 
 // heartbeat lets a peer know that we live. The link that has been quiet for
 // longest carries it; if something was sent to the peer just now, and on each
-// link within a round of them, none is needed.
+// link within a round of them, none is needed, unless the peer measures the gaps.
 func (m *Mux) heartbeat(p *peer) {
 	oldest := -1
 	for i := range p.paths {
@@ -151,20 +151,20 @@ func (m *Mux) heartbeat(p *peer) {
 		return
 	}
 	round := time.Duration(len(p.order)) * m.timing.beat
-	if m.now-p.sentAt >= m.timing.beat/2 || m.now-p.paths[oldest].sent >= round-m.timing.beat/2 {
+	if m.measures(p) || m.now-p.sentAt >= m.timing.beat/2 || m.now-p.paths[oldest].sent >= round-m.timing.beat/2 {
 		m.probe(p, 1<<oldest, false)
 	}
 }
 
-// checkLife asks a node that was not heard for half the time that it may be silent
-// on all links, and gives it up after the whole.
+// checkLife asks a silent node on all links, tells of it after half the time that it may
+// be silent, and gives it up after the whole.
 func (m *Mux) checkLife(p *peer) {
 	age, limit := m.now-m.lastSign(p), m.limitFor(p)
 	switch {
 	case age >= limit:
 		m.silence(p, false)
-	case age >= limit/2 && m.now-p.asked >= limit/10:
-		if !p.overdue {
+	case age >= m.askAfter(p) && m.now-p.asked >= limit/10:
+		if !p.overdue && age >= limit/2 {
 			p.overdue = true
 			m.emit(Overdue{p.id})
 		}

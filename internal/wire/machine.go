@@ -56,8 +56,9 @@ type timing struct {
 
 func timingOf(cfg Config) timing {
 	token, beat := cfg.Token, cfg.Token/4
-	if cfg.Measured {
-		beat = min(beat, quickBeat)
+	if cfg.Pause != 0 {
+		// Heartbeats are most of an idle node's work. They delay the notice of a death by half their distance.
+		beat = min(beat, cfg.Pause/2)
 	}
 	return timing{
 		token: token,

@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// How long a node may be silent before it counts as dead. With Config.Measured that
+// How long a node may be silent before it counts as dead. With Config.Pause that
 // follows from what the members have seen: the longest silence of late after which a
-// node turned out to be alive, and unforeseen on top. Whatever makes nodes and links
+// node turned out to be alive, and that pause on top. Whatever makes nodes and links
 // fall silent is in that one measure: a daemon that does not get to run at either end,
 // a virtual machine that is paused (it does not notice, others do), packets that are
 // lost or late.
@@ -19,16 +19,13 @@ import (
 // limit at any rate. It counts alone as long as one member knows too little, or does
 // not measure: then its heartbeats are rare, too.
 const (
-	// unforeseen is what a first pause may take. It is what QEMU and libvirt allow
-	// themselves for the last step of a live migration.
-	unforeseen = 300 * time.Millisecond
+	// leastLimit is the shortest silence that ever counts.
+	leastLimit = 200 * time.Millisecond
 	// acquaintance is how long a node has to be heard before its silences are known.
 	acquaintance = 5 * time.Minute
 	// memory is how long a silence counts at least, at most twice as long: backups that
 	// pause a machine come every night or every week.
 	memory = 8 * 24 * time.Hour
-	// quickBeat is the time between two heartbeats where silence is measured.
-	quickBeat = 50 * time.Millisecond
 	// unknown is what a member tells that knows too little; heartbeats have no more room.
 	unknown = math.MaxUint16 * time.Millisecond
 )
@@ -66,12 +63,12 @@ func (s *silences) turn(now time.Duration) {
 
 // measures tells whether a peer's silences mean anything: its heartbeats are frequent
 // then, and this node looks at them.
-func (m *Mux) measures(p *peer) bool { return m.cfg.Measured && p.knows != 0 }
+func (m *Mux) measures(p *peer) bool { return m.cfg.Pause != 0 && p.knows != 0 }
 
 // known is the longest silence that this node knows of, in whole milliseconds as it is
 // told to the others; 0 if it does not measure.
 func (m *Mux) known() time.Duration {
-	if !m.cfg.Measured {
+	if m.cfg.Pause == 0 {
 		return 0
 	}
 	for _, p := range m.peers {
@@ -109,7 +106,7 @@ func (m *Mux) reckon() {
 	}
 	limit := m.timing.token
 	if worst := m.worst(); worst != 0 && worst < unknown {
-		limit = min(worst+unforeseen, limit)
+		limit = min(max(worst+m.cfg.Pause, leastLimit), limit)
 	}
 	if limit != m.limit {
 		m.limit, m.touched = limit, nil
@@ -125,6 +122,23 @@ func (m *Mux) limitFor(p *peer) time.Duration {
 	return m.limit
 }
 
+// askAfter is after which silence a peer is asked for a sign of life. Where silences are measured
+// that is as soon as a heartbeat is late, or each lost one would raise the limit by much.
+func (m *Mux) askAfter(p *peer) time.Duration {
+	if m.measures(p) {
+		return min(m.timing.beat*9/8, m.limitFor(p)/2)
+	}
+	return m.limitFor(p) / 2
+}
+
+// keepStep takes a peer's heartbeat as the occasion for our own, if they are due soon. The members
+// then beat together, and each wakes up once for all heartbeats instead of once for each.
+func (m *Mux) keepStep(p *peer) {
+	if m.measures(p) && m.beat-m.now < m.timing.beat/2 {
+		m.beat, m.wake = min(m.beat, m.now), m.now
+	}
+}
+
 // lastSign is when a peer was heard last, as far as giving up is concerned: after a
 // pause of our own the others get time to be heard.
 func (m *Mux) lastSign(p *peer) time.Duration {
@@ -138,7 +152,7 @@ func (m *Mux) Limit() time.Duration { return m.limit }
 // LimitReason tells people where Limit comes from, "" if from the configuration alone.
 func (m *Mux) LimitReason() string {
 	switch worst := m.worst(); {
-	case !m.cfg.Measured || worst == 0:
+	case m.cfg.Pause == 0 || worst == 0:
 		return ""
 	case worst == unknown:
 		return fmt.Sprintf("a member does not measure, or was started less than %.0f minutes ago", acquaintance.Minutes())

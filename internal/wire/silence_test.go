@@ -10,9 +10,12 @@ import (
 	"mainstay/member"
 )
 
+// The default pause, and the limit that follows from it in a calm network at most.
+const unforeseen, calmLimit = 300 * time.Millisecond, 480 * time.Millisecond
+
 // measuredLab is a cluster that measures how long nodes are silent.
 func measuredLab(t testing.TB, seed uint64, nodes, links int) *lab {
-	return newLab(t, seed, nodes, links, func(c *Config) { c.Measured = true })
+	return newLab(t, seed, nodes, links, func(c *Config) { c.Pause = unforeseen })
 }
 
 // limits checks after which silence nodes give each other up.
@@ -40,7 +43,7 @@ func TestDeathIsNoticedSoonInACalmNetwork(t *testing.T) {
 		l := measuredLab(t, seed, 3, 2)
 		l.run(acquaintance + time.Second + time.Duration(seed)*19*time.Millisecond)
 		l.noLoss()
-		l.limits(unforeseen+quickBeat, 380*time.Millisecond)
+		l.limits(unforeseen*3/2, calmLimit)
 		died := l.now
 		l.nodes[3].kill(false)
 		for l.nodes[1].count("silence 3") == 0 || l.nodes[2].count("silence 3") == 0 {
@@ -50,7 +53,7 @@ func TestDeathIsNoticedSoonInACalmNetwork(t *testing.T) {
 	}
 	slices.Sort(took)
 	t.Logf("noticed after %v to %v, median %v", took[0], took[len(took)-1], took[len(took)/2])
-	if m := took[len(took)/2]; m > 360*time.Millisecond || took[0] < unforeseen {
+	if m := took[len(took)/2]; m > 410*time.Millisecond || took[0] < unforeseen {
 		t.Errorf("a death was noticed after %v", took)
 	}
 }
@@ -62,7 +65,7 @@ func TestTokenCountsUntilAllKnow(t *testing.T) {
 	l.run(acquaintance - time.Second)
 	l.limits(time.Second, time.Second)
 	l.run(2 * time.Second)
-	l.limits(0, 380*time.Millisecond)
+	l.limits(0, calmLimit)
 
 	l.nodes[2].kill(false)
 	l.run(100 * time.Millisecond)
@@ -71,34 +74,34 @@ func TestTokenCountsUntilAllKnow(t *testing.T) {
 	l.noLoss()
 	l.limits(time.Second, time.Second)
 	l.run(acquaintance)
-	l.limits(0, 380*time.Millisecond)
+	l.limits(0, calmLimit)
 
 	l.run(20 * time.Millisecond)
-	if why, want := l.nodes[1].mux.LimitReason(), "a live one was silent for 51ms lately"; why != want {
+	if why, want := l.nodes[1].mux.LimitReason(), "a live one was silent for 151ms lately"; why != want {
 		t.Errorf("the reason is %q, want %q", why, want)
 	}
-	l.measure(false, 3) // as an older version
+	l.measure(0, 3) // as an older version
 	if why := l.nodes[1].mux.LimitReason(); !strings.HasPrefix(why, "a member does not measure") {
 		t.Errorf("the reason is %q", why)
 	}
 	l.limits(time.Second, time.Second)
 	l.run(10 * time.Minute)
 	l.limits(time.Second, time.Second)
-	l.measure(true, 3)
+	l.measure(unforeseen, 3)
 	l.run(acquaintance - time.Second)
 	l.limits(time.Second, time.Second)
 	l.run(2 * time.Second)
-	l.limits(0, 380*time.Millisecond)
+	l.limits(0, calmLimit)
 	l.noLoss()
 }
 
 // measure has nodes take over another configuration, one after the other.
-func (l *lab) measure(on bool, ids ...member.NodeID) {
+func (l *lab) measure(pause time.Duration, ids ...member.NodeID) {
 	for _, id := range ids {
 		c := l.nodes[id].cfg
-		c.Measured = on
+		c.Pause = pause
 		l.nodes[id].step(Reconfigure{c})
-		l.run(170 * time.Millisecond)
+		l.run(320 * time.Millisecond)
 	}
 }
 
@@ -106,12 +109,12 @@ func (l *lab) measure(on bool, ids ...member.NodeID) {
 func TestMeasuringBeginsAtRunTime(t *testing.T) {
 	l := newLab(t, 2, 3, 2, nil)
 	l.run(2 * acquaintance)
-	l.measure(true, 1, 2, 3)
+	l.measure(unforeseen, 1, 2, 3)
 	l.run(acquaintance - time.Second)
 	l.limits(time.Second, time.Second)
 	l.run(2 * time.Second)
-	l.limits(0, 380*time.Millisecond)
-	l.measure(false, 1, 2, 3)
+	l.limits(0, calmLimit)
+	l.measure(0, 1, 2, 3)
 	l.limits(time.Second, time.Second)
 	l.noLoss()
 }
@@ -148,13 +151,13 @@ func (l *lab) pauses(n *labNode, often, most time.Duration) {
 // TestFirstPauseIsNoFalseAlarm: a machine that never stood still does so for 300 ms, at
 // every moment between two heartbeats.
 func TestFirstPauseIsNoFalseAlarm(t *testing.T) {
-	for after := 0; after < 50; after += 7 {
+	for after := 0; after < 150; after += 7 {
 		l := measuredLab(t, 5, 3, 2)
 		l.run(acquaintance + time.Second + time.Duration(after)*time.Millisecond)
 		l.nodes[2].freeze(300 * time.Millisecond)
 		l.run(5 * time.Second)
 		l.noLoss()
-		l.limits(600*time.Millisecond, 700*time.Millisecond)
+		l.limits(600*time.Millisecond, 760*time.Millisecond)
 	}
 }
 
@@ -214,4 +217,36 @@ func TestSilenceIsAnnouncedHalfway(t *testing.T) {
 	l.run(time.Second)
 	l.want(1, "overdue 2", 1)
 	l.want(1, "silence 2", 1)
+}
+
+// With the least margin a death is noticed at the floor. Members may take over a larger one in turn.
+func TestSmallMarginReachesTheFloor(t *testing.T) {
+	l := newLab(t, 1, 3, 2, func(c *Config) { c.Pause = 100 * time.Millisecond })
+	l.run(acquaintance + time.Second)
+	l.limits(leastLimit, leastLimit)
+	l.measure(time.Second, 1, 2, 3)
+	l.run(time.Minute)
+	l.limits(time.Second, time.Second)
+	l.noLoss()
+}
+
+// A lost heartbeat is asked for at once: it adds little to the limit, and no fencing is prepared.
+func TestLostHeartbeatCostsLittle(t *testing.T) {
+	l := measuredLab(t, 1, 3, 2)
+	l.loss = 0.002
+	l.run(2 * acquaintance)
+	l.limits(unforeseen*3/2+10*time.Millisecond, calmLimit)
+	l.want(1, "overdue", 0)
+}
+
+func TestMembersBeatTogether(t *testing.T) {
+	l := measuredLab(t, 1, 3, 2)
+	l.run(time.Second)
+	l.nodes[2].freeze(330 * time.Millisecond) // out of step
+	l.run(time.Minute)
+	for id, n := range l.nodes {
+		if d := (n.mux.beat - l.nodes[1].mux.beat).Abs(); d > 5*time.Millisecond {
+			t.Errorf("node %d beats %v apart from node 1", id, d)
+		}
+	}
 }
