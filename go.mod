@@ -30,6 +30,8 @@ require (
 	github.com/go-json-experiment/json v1.27.2
 )
 
+require github.com/fsnotify/fsnotify v1.10.1
+
 require (
 	github.com/anishathalye/porcupine v1.3.1
 	github.com/godbus/dbus/v5 v5.2.4

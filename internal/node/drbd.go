@@ -24,6 +24,7 @@ type drbdTools struct{ root string }
 const (
 	drbdPace     = 2 * time.Second  // between two steps of the keeper
 	drbdProgress = 10 * time.Second // between two looks at amounts, which change without an event
+	drbdAbsent   = 30 * time.Second // between two looks for the module while nothing happens
 	drbdTimeout  = time.Minute      // after which a program is killed
 )
 
@@ -104,15 +105,14 @@ func (w *drbdWatch) look(ctx context.Context) ([]drbd.Seen, error) {
 // keepDRBD carries out what a drbd.Keeper decides, until ctx ends.
 func (c *Cluster) keepDRBD(ctx context.Context, tools drbdTools, log *slog.Logger) {
 	keeper, watch, told := drbd.Keeper{Self: c.static.self}, drbdWatch{drbdTools: tools}, ""
-	tick := time.NewTicker(drbdPace)
-	defer tick.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-time.After(drbdPace):
 		}
 		if !tools.loaded() || c.CIB() == nil {
+			c.awaitEvent(ctx, drbdAbsent) // as a rule an agent loads the module
 			continue
 		}
 		seen, err := watch.look(ctx)

@@ -48,6 +48,8 @@ type Loop struct {
 
 	// Publish is called after a step that changed what displays show.
 	Publish func(engine.State, []engine.Event)
+	// Stepped is called after each step of Run.
+	Stepped func()
 	// Standing is called when the quorum device should know where the node stands.
 	Standing func(engine.Standing)
 	// Reconfigure is called when the cluster agreed on another configuration file.
@@ -101,6 +103,9 @@ type Stop struct{}
 func (l *Loop) Run() string {
 	for l.exit == "" {
 		l.Feed(l.host.Next(l.Wake()))
+		if l.Stepped != nil {
+			l.Stepped()
+		}
 	}
 	return l.exit
 }

@@ -1,49 +1,36 @@
 package node
 
 import (
-	"context"
 	"log/slog"
+	"runtime"
+	"sync/atomic"
 	"time"
-
-	"golang.org/x/sys/unix"
 
 	"mainstay/conf"
 	"mainstay/internal/host/linux"
 )
 
-// threadsChecked is how often new threads of this process are looked for.
-const threadsChecked = time.Second
+// threadStarted is after how long a thread that Go has counted is known to the kernel.
+const threadStarted = 100 * time.Millisecond
 
 // hasten has the kernel run this process before others, so that a busy machine
 // is not taken for a dead one (system.sched_rr, system.priority). Go starts
-// threads as it needs them; each gets its priority when it is first seen.
-func hasten(ctx context.Context, c *conf.Config, log *slog.Logger) {
+// threads as it needs them; the loop calls check to have new ones get their priority.
+// A timer for that would wake several threads of an idle node.
+func hasten(c *conf.Config, log *slog.Logger) (check func()) {
 	roundRobin := c.System.SchedRR != "no"
-	refused := ""
+	var refused atomic.Value
 	prefer := func() {
-		if err := linux.Hasten(roundRobin, c.System.Priority); err != nil && err.Error() != refused {
-			refused = err.Error()
+		if err := linux.Hasten(roundRobin, c.System.Priority); err != nil && refused.Swap(err.Error()) != err.Error() {
 			log.Warn("the daemon could not get the priority that it asked for", "error", err)
 		}
 	}
 	prefer()
-	go func() {
-		var known uint64
-		tick := time.NewTicker(threadsChecked)
-		defer tick.Stop()
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case <-tick.C:
-			}
-			// The directory of threads has a link for each (proc(5)).
-			var st unix.Stat_t
-			if err := unix.Stat("/proc/self/task", &st); err != nil || uint64(st.Nlink) == known {
-				continue
-			}
-			known = uint64(st.Nlink) // its size depends on the architecture
-			prefer()
+	known := 0
+	return func() {
+		if threads, _ := runtime.ThreadCreateProfile(nil); threads != known {
+			known = threads
+			time.AfterFunc(threadStarted, prefer)
 		}
-	}()
+	}
 }

@@ -58,6 +58,14 @@ func (c *Cluster) Watch(ctx context.Context, after string) (string, <-chan ops.E
 	return after, ch
 }
 
+// awaitEvent returns when anything has happened, or a time is over.
+func (c *Cluster) awaitEvent(ctx context.Context, limit time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	_, events := c.Watch(ctx, "")
+	<-events
+}
+
 func (w *watchers) id(number int) string { return fmt.Sprintf("%s-%d", w.run, number) }
 
 // since lists the events after the one with an id, if they are all known.

@@ -14,6 +14,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/fsnotify/fsnotify"
+
 	"mainstay/cib"
 	"mainstay/conf"
 	"mainstay/internal/web"
@@ -23,7 +25,7 @@ import (
 // Times of the exchange.
 const (
 	joinTimeout = 90 * time.Second // adding a node waits for every member's disk
-	deskPoll    = time.Second      // how soon a new invitation opens the port
+	deskPoll    = time.Second      // between two looks at the invitations, unless the kernel tells of changes
 )
 
 // Cluster is the running cluster as enrolment needs it.
@@ -60,20 +62,37 @@ type joinReply struct {
 
 // Serve answers on a port whenever there is an open invitation, until ctx ends.
 func (e *Enrolment) Serve(ctx context.Context, port int) error {
-	tick := time.NewTicker(deskPoll)
-	defer tick.Stop()
-	for {
-		if e.Desk.Open() {
+	for ctx.Err() == nil {
+		if e.Desk.awaitOpen(ctx) {
 			if err := e.serveWhileOpen(ctx, port); err != nil {
 				e.Log.Warn("joining nodes cannot be answered", "error", err)
 			}
 		}
 		select {
 		case <-ctx.Done():
-			return nil
-		case <-tick.C:
+		case <-time.After(deskPoll):
 		}
 	}
+	return nil
+}
+
+// awaitOpen is Open, but waits for an invitation for as long as the desk's directory can be watched.
+func (d *Desk) awaitOpen(ctx context.Context) bool {
+	w, err := fsnotify.NewWatcher()
+	if err != nil {
+		return d.Open()
+	}
+	defer w.Close()
+	_ = os.Mkdir(d.Dir, 0o700) // Add fails if it is still missing
+	for w.Add(d.Dir) == nil && !d.Open() {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-w.Events:
+		case <-w.Errors: // events were lost
+		}
+	}
+	return d.Open()
 }
 
 // serveWhileOpen listens until no invitation is left.

@@ -63,7 +63,7 @@ func newPoll() (*poll, error) {
 		p.bell, err = unix.Eventfd(0, unix.EFD_NONBLOCK|unix.EFD_CLOEXEC)
 	}
 	if err == nil {
-		err = p.add(p.timer, aboutTimer, unix.EPOLLIN)
+		err = p.add(p.timer, aboutTimer, unix.EPOLLIN|unix.EPOLLET) // so that it need not be read
 	}
 	if err == nil {
 		err = p.add(p.bell, aboutBell, unix.EPOLLIN)
@@ -111,10 +111,13 @@ func (p *poll) sleep(deadline time.Duration) {
 	}
 }
 
+// earlyTimer is by how much the timer may go off too early.
+const earlyTimer = 20 * time.Millisecond
+
 // arm sets the timer. One that goes off too early costs less than setting it at
-// each step, so an earlier time is left as it is.
+// each step, so a time that is a little earlier is left as it is.
 func (p *poll) arm(deadline time.Duration) bool {
-	if deadline == 0 || p.armed != 0 && p.armed <= deadline {
+	if deadline == 0 || p.armed != 0 && p.armed <= deadline && deadline-p.armed < earlyTimer {
 		return true
 	}
 	spec := unix.ItimerSpec{Value: unix.NsecToTimespec(int64(deadline))}
@@ -126,10 +129,10 @@ func (p *poll) arm(deadline time.Duration) bool {
 	return true
 }
 
-// drain empties the timer or the bell.
-func (p *poll) drain(fd int) {
+// drain empties the bell.
+func (p *poll) drain() {
 	var b [8]byte
-	_, _, _ = unix.RawSyscall(unix.SYS_READ, uintptr(fd), uintptr(unsafe.Pointer(&b)), 8)
+	_, _, _ = unix.RawSyscall(unix.SYS_READ, uintptr(p.bell), uintptr(unsafe.Pointer(&b)), 8)
 }
 
 // ring wakes the loop if it waits. Others may call it.
@@ -181,9 +184,8 @@ func (m *Machine) handle() {
 		switch {
 		case e.Fd == aboutTimer:
 			p.armed = 0
-			p.drain(p.timer)
 		case e.Fd == aboutBell:
-			p.drain(p.bell)
+			p.drain()
 		case int(e.Fd) < len(m.links) && m.links[e.Fd] != nil:
 			p.arrived = m.links[e.Fd].read(p.receive, p.arrived, e.Events)
 		}
