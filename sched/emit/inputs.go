@@ -5,7 +5,6 @@ import (
 
 	"mainstay/graph"
 	"mainstay/sched/model"
-	"mainstay/status"
 )
 
 // linkInputs fills in what each action of the graph waits for.
@@ -92,7 +91,7 @@ func (p *Writer) inputCounts(a *model.Action, e *model.Edge, emitted []bool) boo
 // runs, for the other one may have gone on. (Pacemaker makes a graph that gets stuck.)
 func beyond(f *model.Action, seen map[*model.Action]bool) bool {
 	if f.Node != nil {
-		return !f.Node.Online && f.Node.Kind == status.Member
+		return lost(f.Node)
 	}
 	if seen[f] {
 		return true
@@ -106,7 +105,13 @@ func beyond(f *model.Action, seen map[*model.Action]bool) bool {
 			}
 		}
 	}
-	return impossible > 0
+	// The milestone that begins a clone's stop waits for nothing, and is impossible with the instances' stops.
+	return impossible > 0 || f.Rsc != nil && slices.ContainsFunc(f.Rsc.Prims(nil), func(r *model.Resource) bool { return slices.ContainsFunc(r.RunningOn, lost) })
+}
+
+// lost tells whether a node is offline, or connected to a member that is.
+func lost(n *model.Node) bool {
+	return !n.Online || n.RemoteRsc != nil && slices.ContainsFunc(n.RemoteRsc.RunningOn, func(m *model.Node) bool { return !m.Online })
 }
 
 // loadMatters tells whether freed capacity is of use to an action.
