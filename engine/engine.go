@@ -352,7 +352,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 	e.control = control.New(control.Config{Met: cfg.Shared.metGraph(), Self: cfg.Self, Name: self.Name, Nodes: len(cfg.Conf.Nodes), UUID: cfg.UUID,
 		FirstNumber: cfg.History}, cfg.Elapsed)
 	e.lrm = lrm.New(lrm.Config{NodeID: cfg.Self.String(), NodeName: self.Name, Parallel: cfg.Parallel})
-	e.notes = newNotes(cfg.Running)
+	e.inheritNotes(cfg.Running)
 	e.inheritGuests()
 	e.fence = fence.New(fence.Config{Self: cfg.Self, Rand: cfg.Rand, DiskTime: cfg.DiskTime, Metadata: e.lrm.Metadata})
 	e.attr = attr.New(attr.Config{Self: self.Name, Present: e.present})

@@ -34,12 +34,14 @@ type notes struct {
 	inherited map[string]Running // from the daemon before, until this one knows better
 }
 
-func newNotes(found []Running) notes {
-	n := notes{stored: map[string]*lrm.Order{}, inherited: map[string]Running{}}
+// inheritNotes takes over those of the daemon before. If all daemons restarted, no member can
+// tell the executor what ran here.
+func (e *Engine) inheritNotes(found []Running) {
+	e.notes = notes{stored: map[string]*lrm.Order{}, inherited: map[string]Running{}}
 	for _, r := range found {
-		n.stored[r.Order.Rsc], n.inherited[r.Order.Rsc] = &r.Order, r
+		e.notes.stored[r.Order.Rsc], e.notes.inherited[r.Order.Rsc] = &r.Order, r
+		e.lrm.Step(e.now.Mono, lrm.Ran{Rscs: []string{r.Order.Rsc}}) // it has no effects
 	}
-	return n
 }
 
 // keepNotes follows what this node's executor does and finds.

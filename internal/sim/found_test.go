@@ -224,6 +224,8 @@ func TestSimFound(t *testing.T) {
 			[]int{1, 5, 6, 8, 9}, "link1 p0 c1-c inner boxed o-c1-p0 inner-there +stonith-enabled +dc-deadtime +no-quorum-policy rd-resource-stickiness rd-migration-threshold"},
 		{809001082, 809000181, drawn, "the checker believed a lone node that had lost its disk and was forced to take changes",
 			[]int{6, 7, 8, 10, 11, 14, 19, 23, 24, 25}, "n1 g0-1 g0-2 p1 c2-c p3 u4-c g6-0 g6-1 p7 p8 c-p3-g0 o-p3-p1 o-p3-c2 o-u4-g0 o-u4-p1 o-u4-p3 o-c5-g0 o-c5-p1 o-c5-c2 o-c5-p3 l-c5 o-g6-p1 o-g6-u4 l-g6 c-p7-p3 o-p7-c5 c-p8-g0 c-p8-p1 l-p8 +stonith-enabled +dc-deadtime +no-quorum-policy +placement-strategy rd-resource-stickiness rd-migration-threshold"},
+		{812001681, 812001681, drawn, "all daemons restarted, and a running service whose probe said \"invalid parameter\" counted as stopped",
+			[]int{5, 7, 8, 10, 11}, ""},
 	} {
 		p := Usual(x.like)
 		x.with(&p)
