@@ -23,7 +23,7 @@ type moment struct {
 func (c *Cluster) Timeline() string {
 	var list []moment
 	for _, line := range c.story {
-		list = append(list, moment{told(line), line[min(stampWidth, len(line)):]})
+		list = append(list, told(line))
 	}
 	list = append(list, c.agreed()...)
 	for _, p := range c.plans {
@@ -50,18 +50,18 @@ func (c *Cluster) Timeline() string {
 // How a line of the story begins: its time in seconds.
 const (
 	stampFormat = "%10.4f  "
-	stampWidth  = 12
 	stampUnit   = 100 * time.Microsecond
 	planLines   = 8 // of a plan that are told
 )
 
-// told reads the time of a line of the story.
-func told(line string) time.Duration {
-	s, err := strconv.ParseFloat(strings.TrimSpace(line[:min(stampWidth, len(line))]), 64)
+// told reads a line of the story.
+func told(line string) moment {
+	stamp, text, _ := strings.Cut(strings.TrimLeft(line, " "), "  ")
+	s, err := strconv.ParseFloat(stamp, 64)
 	if err != nil {
 		panic("sim: a line of the story has no time: " + line)
 	}
-	return time.Duration(s * float64(time.Second)).Round(stampUnit)
+	return moment{time.Duration(s * float64(time.Second)).Round(stampUnit), text}
 }
 
 // agreed tells of views and fencings, each as the first who said so.

@@ -26,12 +26,18 @@ func TestTimeline(t *testing.T) {
 		rest = after
 	}
 	lines := strings.Split(strings.TrimSuffix(r.Timeline, "\n"), "\n")
-	if !slices.IsSortedFunc(lines, func(a, b string) int { return int(told(a) - told(b)) }) {
+	if !slices.IsSortedFunc(lines, func(a, b string) int { return int(told(a).at - told(b).at) }) {
 		t.Errorf("not in the order of time:\n%s", r.Timeline)
 	}
 	for line := range strings.Lines(r.Story) {
-		if !strings.Contains(r.Timeline, strings.TrimSpace(line[stampWidth:])) {
+		if !strings.Contains(r.Timeline, strings.TrimSpace(told(line).text)) {
 			t.Errorf("the timeline lacks %q", line)
 		}
+	}
+}
+
+func TestTimesOfAnOldClusterAreReadWhole(t *testing.T) {
+	if got := told("211600750.9579  n2 is switched on"); got.at.Microseconds() != 211600750957900 || got.text != "n2 is switched on" {
+		t.Errorf("read %v", got)
 	}
 }
