@@ -226,6 +226,8 @@ func TestSimFound(t *testing.T) {
 			[]int{6, 7, 8, 10, 11, 14, 19, 23, 24, 25}, "n1 g0-1 g0-2 p1 c2-c p3 u4-c g6-0 g6-1 p7 p8 c-p3-g0 o-p3-p1 o-p3-c2 o-u4-g0 o-u4-p1 o-u4-p3 o-c5-g0 o-c5-p1 o-c5-c2 o-c5-p3 l-c5 o-g6-p1 o-g6-u4 l-g6 c-p7-p3 o-p7-c5 c-p8-g0 c-p8-p1 l-p8 +stonith-enabled +dc-deadtime +no-quorum-policy +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 		{812001681, 812001681, drawn, "all daemons restarted, and a running service whose probe said \"invalid parameter\" counted as stopped",
 			[]int{5, 7, 8, 10, 11}, ""},
+		{813003480, 813002482, drawn, "failing disks left a removed node in the CIB, and the simulated operator ignored the error",
+			[]int{1, 37, 40, 42, 43}, "link1 c0-c p1 p2-c p3 far1 far2 l-p3 o-p4-p3 +stonith-enabled +dc-deadtime +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

@@ -45,7 +45,7 @@ func (c *Cluster) Join(by, name string) {
 	if err != nil {
 		panic("sim: " + err.Error())
 	}
-	c.Edit(by, func(error) {}, cib.Edit{Op: cib.OpCreate, Scope: "resources", Elem: parse(device("fence-"+name, name))})
+	c.editUntilDone(by, cib.Edit{Op: cib.OpCreate, Scope: "resources", Elem: parse(device("fence-"+name, name))})
 	c.reconfigure(by, text, func() {
 		if slices.ContainsFunc(c.Machines, func(m *Machine) bool { return m.Name == name }) {
 			return
@@ -78,15 +78,25 @@ func (c *Cluster) expelled(by string, m *Machine, limit time.Duration) {
 	if err != nil {
 		panic("sim: " + err.Error())
 	}
-	c.Edit(by, func(error) {}, cib.Edit{Op: cib.OpDelete, Scope: "resources", Elem: parse(`<primitive id="fence-` + name + `"/>`)})
+	c.editUntilDone(by, cib.Edit{Op: cib.OpDelete, Scope: "resources", Elem: parse(`<primitive id="fence-` + name + `"/>`)})
 	c.reconfigure(by, text, func() {
 		m.PowerOff("taken out") // it may have been switched on meanwhile
 		m.dead = true           // and is not any more, whatever still befalls it
 		c.Machines = slices.DeleteFunc(c.Machines, func(o *Machine) bool { return o == m })
 		delete(c.state, name)
 		delete(c.loops, name)
-		c.Edit(by, func(error) {}, intent.WithoutNode(name)...)
+		c.editUntilDone(by, intent.WithoutNode(name)...)
 	})
+}
+
+// editUntilDone repeats an edit that is refused, as when too many disks fail: an operator
+// who is told that a node is half in or half out finishes the job.
+func (c *Cluster) editUntilDone(by string, edits ...cib.Edit) {
+	c.Edit(by, func(err error) {
+		if err != nil && !errors.Is(err, cib.ErrExists) && !errors.Is(err, cib.ErrNotFound) {
+			c.after(5*time.Second, func() { c.editUntilDone(by, edits...) })
+		}
+	}, edits...)
 }
 
 // reconfigure has the members agree on another configuration file. An operator whose
