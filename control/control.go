@@ -403,8 +403,7 @@ func (c *Control) plan() {
 	c.trigger = ""
 	began := c.clock()
 	root := c.input()
-	res := c.planner.Schedule(sched.Input{CIB: sched.Unreached(root), Now: c.now.Wall, Unproven: c.unproven})
-	took := c.clock() - began
+	res := c.planner.Schedule(c.question(root))
 	c.schedule(res)
 	doing := todo(res.Graph)
 	if len(doing) == 0 { // nothing, or milestones alone
@@ -413,15 +412,24 @@ func (c *Control) plan() {
 		return
 	}
 	if c.restless(doing) {
-		c.become(Idle)
-		return
+		root, why = pinned(root), standstill
+		res = sched.Schedule(c.question(root))
+		if doing = todo(res.Graph); len(doing) == 0 || c.restless(doing) {
+			c.become(Idle)
+			return
+		}
 	}
 	c.number++
 	c.failed = nil
 	res.Graph.ID = c.number
-	c.emit(Planned{Number: c.number, Input: root, Result: res, Trigger: why, At: c.now.Wall, Took: took})
+	c.emit(Planned{Number: c.number, Input: root, Result: res, Trigger: why, At: c.now.Wall, Took: c.clock() - began})
 	c.become(Transition)
 	c.run(transit.Start{Graph: res.Graph})
+}
+
+// question is what the scheduler is asked about a CIB.
+func (c *Control) question(root *cib.Elem) sched.Input {
+	return sched.Input{CIB: sched.Unreached(root), Now: c.now.Wall, Unproven: c.unproven}
 }
 
 // schedule sets the time of the next look at the CIB without a change.

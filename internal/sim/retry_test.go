@@ -30,11 +30,13 @@ func TestSimStartIsTriedAgain(t *testing.T) {
 
 // TestSimNoRest has whoever looks after db mark the node on which it runs, and a
 // rule send it away from there. The cluster does not go on for ever, and says why;
-// when the rule is gone, that is over.
+// web, whose start each plan was cut short of, runs meanwhile. When the rule is gone, that is over.
 func TestSimNoRest(t *testing.T) {
 	root := parse(`<cib validate-with="pacemaker-4.0" admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>` +
 		pairs("cluster_property_set", "cib-bootstrap-options", "stonith-enabled", "false") + `</crm_config><nodes/><resources>` + primitive("db", 0, "") +
-		`</resources><constraints><rsc_location id="away" rsc="db"><rule id="away-r" score="-50"><expression id="away-e" attribute="here" operation="eq" value="1"/></rule></rsc_location></constraints>` +
+		primitive("app", 0, "") + primitive("web", 0, "") +
+		`</resources><constraints><rsc_order id="o1" first="db" then="app"/><rsc_order id="o2" first="app" then="web"/>` +
+		`<rsc_location id="away" rsc="db"><rule id="away-r" score="-50"><expression id="away-e" attribute="here" operation="eq" value="1"/></rule></rsc_location></constraints>` +
 		`</configuration><status/></cib>`)
 	c := newTest(t, 1, Options{Nodes: 2, CIB: root, GoOn: true})
 	c.Boot()
@@ -55,8 +57,11 @@ func TestSimNoRest(t *testing.T) {
 		}
 		return nodes
 	}
-	if got := alarmed(); len(got) != 2 || !c.Quiet() || len(c.Changes(0)) > 40 {
+	if got := alarmed(); len(got) != 2 || !c.Quiet() || len(c.Changes(0)) > 80 {
 		t.Fatalf("%v say that it does not come to rest; quiet %v, %d changes", got, c.Quiet(), len(c.Changes(0)))
+	}
+	if on := c.Agents.Owners("web"); len(on) != 1 {
+		t.Errorf("while the cluster waits, web runs on %v", on)
 	}
 	c.Edit("n2", func(error) {}, cib.Edit{Op: cib.OpDelete, Scope: "constraints", Elem: parse(`<rsc_location id="away"/>`)})
 	c.Run(c.Now + 15*time.Second)

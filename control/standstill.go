@@ -1,0 +1,29 @@
+package control
+
+import "mainstay/cib"
+
+// A loop of plans may be halted at any point, also between the stop of a service and its
+// start. So that no service waits out the pause, the control plans once more with
+// everything held where it runs.
+
+// standstill is the trigger of such a plan.
+const standstill = "the cluster does not come to rest, so what runs stays in place"
+
+// pinned gives every resource infinite stickiness. It says so in the CIB, not by a flag
+// of the scheduler, so that the saved input explains and reproduces the plan.
+func pinned(root *cib.Elem) *cib.Elem {
+	return root.Put(pin(root.Child("configuration")))
+}
+
+func pin(e *cib.Elem) *cib.Elem {
+	if e.Name() == "primitive" || e.Name() == "bundle" {
+		id := e.ID() + "-restless"
+		pair := cib.New("nvpair").With("id", id+"-stickiness").With("name", "resource-stickiness").With("value", "INFINITY")
+		return e.Append(cib.New("meta_attributes").With("id", id).With("score", "INFINITY").Append(pair))
+	}
+	kids := make([]*cib.Elem, len(e.Kids()))
+	for i, k := range e.Kids() {
+		kids[i] = pin(k)
+	}
+	return e.WithKids(kids)
+}
