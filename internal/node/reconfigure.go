@@ -428,7 +428,7 @@ func (c *Cluster) removeNode(ctx context.Context, name string) error {
 		}
 	}
 	if _, err := c.ask(ctx, Call{Body: ops.Edit{Edits: intent.WithoutNode(name), Client: "node remove"}}); err != nil {
-		return fmt.Errorf("node %s is out of the node list, but still in the CIB: %w", name, err)
+		return fmt.Errorf("node %s is out of the node list, but still in the CIB, so repeat the removal: %w", name, err)
 	}
 	return nil
 }
