@@ -228,6 +228,7 @@ func TestSimFound(t *testing.T) {
 			[]int{5, 7, 8, 10, 11}, ""},
 		{813003480, 813002482, drawn, "failing disks left a removed node in the CIB, and the simulated operator ignored the error",
 			[]int{1, 37, 40, 42, 43}, "link1 c0-c p1 p2-c p3 far1 far2 l-p3 o-p4-p3 +stonith-enabled +dc-deadtime +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold"},
+		{814039850, 814025504, drawn, "colocations outweighed a stickiness of 1 in turns, and the simulated operator raised only one of 0", nil, ""},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

@@ -302,7 +302,7 @@ func (c *Cluster) expelAtRest(w Wish, until time.Duration) {
 	}
 }
 
-// heed does what the alarm of a restless cluster says, if resources have no stickiness: some
+// heed does what the alarm of a restless cluster says, if resources have little stickiness: some
 // constraints then have no placement that the scheduler would leave as it is.
 func (c *Cluster) heed(m *Machine, s *engine.State) {
 	if !c.operator.heeds || !slices.ContainsFunc(s.Alarms, func(a ops.Alarm) bool { return a.Kind == "restless" }) {
@@ -310,9 +310,10 @@ func (c *Cluster) heed(m *Machine, s *engine.State) {
 	}
 	c.operator.heeds = false
 	defaults := s.CIB.Path("configuration", "rsc_defaults", "meta_attributes")
-	if number(defaults.ChildID("nvpair", "rd-resource-stickiness").Get("value"), 0) == 0 {
+	const ample = 1000 // above the finite scores that are drawn
+	if have, _ := cib.ParseScore(defaults.ChildID("nvpair", "rd-resource-stickiness").Get("value")); have < ample {
 		c.tell("scenario: the operator gives resources stickiness")
-		c.Edit(m.Name, func(error) {}, edit(cib.OpModify, "rsc_defaults", pairs("meta_attributes", "rd", "resource-stickiness", "100")))
+		c.Edit(m.Name, func(error) {}, edit(cib.OpModify, "rsc_defaults", pairs("meta_attributes", "rd", "resource-stickiness", fmt.Sprint(ample))))
 	}
 }
 
