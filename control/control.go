@@ -413,8 +413,7 @@ func (c *Control) plan() {
 	}
 	if c.restless(doing) {
 		root, why = pinned(root), standstill
-		res = sched.Schedule(c.question(root))
-		if doing = todo(res.Graph); len(doing) == 0 || c.restless(doing) {
+		if res = c.planStandstill(root); res == nil {
 			c.become(Idle)
 			return
 		}

@@ -419,7 +419,7 @@ func TestARepeatingPlanIsGivenUp(t *testing.T) {
 			s.update(replica.Update{Origin: 2, Completes: []string{o.Key.String()}})
 		}
 	}
-	if tries < 2 || tries > maxRepeats+1 || s.c.State() != Idle {
+	if tries != 2*maxRepeats || s.c.State() != Idle { // before the standstill, and in it
 		t.Fatalf("%d tries, state %s", tries, s.c.State())
 	}
 	s.update(replica.Update{Origin: 2, Attributes: []replica.Attribute{{Node: "n1", Name: "x", Value: "1"}},

@@ -44,13 +44,14 @@ type rounds struct {
 	stops map[string]int // "KEY on NODE" → how often that stop was carried out since the plans began
 	idle  time.Duration  // since when there is nothing to do, 0: there is
 	rests bool           // there was nothing to do since the first of the plans
+	halt  bool           // a loop was noticed: the plans are those of the standstill since
 	told  bool           // that there is no rest; until there is
 	pause time.Duration  // the last wait before another try
 	until time.Duration  // its end
 }
 
 // begin forgets the plans: what comes now has another cause.
-func (r *rounds) begin() { r.plans, r.rests, r.stops = r.plans[:0], false, nil }
+func (r *rounds) begin() { r.plans, r.rests, r.stops, r.halt = r.plans[:0], false, nil, false }
 
 // stopped counts a stop that was carried out.
 func (r *rounds) stopped(key, node string) {
@@ -102,7 +103,7 @@ func (c *Control) calm() {
 	if !r.told {
 		return
 	}
-	if len(r.plans) > 0 {
+	if len(r.plans) > 0 || r.halt {
 		c.recheckIn(calmTime)
 		return
 	}
@@ -124,26 +125,47 @@ func (c *Control) recheckIn(d time.Duration) {
 	}
 }
 
-// restless notices a plan that was carried out again and again, and remembers it if
-// it is to be tried.
+// try remembers a plan that is to be tried. Of one that was carried out too often, it returns
+// the actions that show this, and how often.
+func (r *rounds) try(doing []string) (repeated []string, n int) {
+	if worn := slices.DeleteFunc(slices.Clone(doing), func(a string) bool { return r.stops[a] < maxReturns }); len(worn) > 0 {
+		return worn, maxReturns
+	}
+	sum := sha256.Sum256([]byte(strings.Join(doing, "\n")))
+	if n = r.tries(sum); n >= maxReturns || n >= maxRepeats && !r.rests {
+		return doing, n
+	}
+	r.plans = append(r.plans, round{plan: sum})
+	if len(r.plans) > remembered {
+		r.plans = slices.Delete(r.plans, 0, 1)
+	}
+	return nil, 0
+}
+
+// restless tells whether a plan has to wait, because it or one before it was carried out
+// again and again.
 func (c *Control) restless(doing []string) bool {
 	r := &c.rounds
 	if r.idle != 0 && c.now.Mono-r.idle >= calmTime {
 		r.begin()
 	}
 	r.idle = 0
-	sum := sha256.Sum256([]byte(strings.Join(doing, "\n")))
-	n := r.tries(sum)
-	if worn := slices.DeleteFunc(slices.Clone(doing), func(a string) bool { return r.stops[a] < maxReturns }); len(worn) > 0 {
-		doing, n = worn, maxReturns
-	}
-	if n < maxRepeats || r.rests && n < maxReturns {
-		r.plans = append(r.plans, round{plan: sum})
-		if len(r.plans) > remembered {
-			r.plans = slices.Delete(r.plans, 0, 1)
+	if !r.halt {
+		repeated, n := r.try(doing)
+		if n == 0 {
+			return false
 		}
-		return false
+		c.halt(repeated, n)
 	}
+	c.recheckIn(r.until - c.now.Mono)
+	return true
+}
+
+// halt begins a standstill, and tells the operator what was carried out n times.
+func (c *Control) halt(doing []string, n int) {
+	r := &c.rounds
+	r.begin()
+	r.halt = true
 	more := ""
 	if n := len(doing) - named; n > 0 {
 		doing, more = doing[:named], fmt.Sprintf(" and %d more", n)
@@ -158,6 +180,4 @@ func (c *Control) restless(doing []string) bool {
 		r.told = true
 		c.emit(Restless{plan})
 	}
-	c.recheckIn(r.until - c.now.Mono)
-	return true
 }

@@ -87,6 +87,36 @@ func TestPlansThatAlternateAreGivenUp(t *testing.T) {
 	}
 }
 
+// An agent that also takes its attribute back when it stops cuts every move in two. Whichever
+// half is the first to come up too often, db and web run during each pause.
+func TestHaltedLoopLeavesNothingStopped(t *testing.T) {
+	s := running(t, "", `<nvpair id="m-1" name="resource-stickiness" value="0"/>`)
+	mark := func(node string, gone bool) {
+		s.update(replica.Update{Origin: 2, Attributes: []replica.Attribute{{Node: node, Name: "here", Value: "1", Delete: gone}}})
+	}
+	web := cib.New("primitive").With("id", "web").With("class", "ocf").With("provider", "heartbeat").With("type", "Dummy")
+	s.update(replica.Update{Origin: 2, User: "operator", Edits: replica.WireEdits([]cib.Edit{{Op: cib.OpCreate, Scope: "resources", Elem: web}})})
+	s.configure(`<rsc_order id="o" first="db" then="web"/>`)
+	s.obey(nil)
+	s.configure(away)
+	mark(s.owner(), false)
+	for pause := firstPause; pause < longPause; pause *= 2 {
+		last := ""
+		s.obey(func(o Order) bool {
+			if task := o.Action.Task; task == "start" || task == "stop" {
+				if last = o.Action.Key; o.Action.Rsc.ID == "db" {
+					mark(o.Node, task == "stop")
+				}
+			}
+			return false
+		})
+		if last != "web_start_0" || s.c.State() != Idle {
+			t.Fatalf("before the pause of %v: last %q, state %s", pause, last, s.c.State())
+		}
+		s.wait(pause)
+	}
+}
+
 // A start that fails and is not fatal is tried until migration-threshold is reached,
 // however often the same plan comes up for it.
 func TestFailuresThatAreCountedAreNoRepetition(t *testing.T) {

@@ -1,13 +1,30 @@
 package control
 
-import "mainstay/cib"
+import (
+	"mainstay/cib"
+	"mainstay/sched"
+)
 
 // A loop of plans may be halted at any point, also between the stop of a service and its
-// start. So that no service waits out the pause, the control plans once more with
-// everything held where it runs.
+// start. So that no service waits out the pause, the control plans with everything held
+// where it runs for as long as the pause lasts.
 
 // standstill is the trigger of such a plan.
 const standstill = "the cluster does not come to rest, so what runs stays in place"
+
+// planStandstill plans for a pinned CIB; nil if there is nothing to do, or if these plans
+// loop, too.
+func (c *Control) planStandstill(root *cib.Elem) *sched.Result {
+	res := sched.Schedule(c.question(root))
+	doing := todo(res.Graph)
+	if len(doing) == 0 {
+		return nil
+	}
+	if _, n := c.rounds.try(doing); n > 0 {
+		return nil
+	}
+	return res
+}
 
 // pinned gives every resource infinite stickiness. It says so in the CIB, not by a flag
 // of the scheduler, so that the saved input explains and reproduces the plan.

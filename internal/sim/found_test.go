@@ -228,7 +228,8 @@ func TestSimFound(t *testing.T) {
 			[]int{5, 7, 8, 10, 11}, ""},
 		{813003480, 813002482, drawn, "failing disks left a removed node in the CIB, and the simulated operator ignored the error",
 			[]int{1, 37, 40, 42, 43}, "link1 c0-c p1 p2-c p3 far1 far2 l-p3 o-p4-p3 +stonith-enabled +dc-deadtime +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold"},
-		{814039850, 814025504, drawn, "colocations outweighed a stickiness of 1 in turns, and the simulated operator raised only one of 0", nil, ""},
+		{814039850, 814025504, drawn, "colocations outweighed a stickiness of 1 in turns, and the simulated operator raised only one of 0",
+			[]int{2, 15, 16, 17}, "n4 p1-c p7-c l-p1 o-p2-p1 l-p2 o-p3-p1 o-p5-p0 c-p5-p1 o-p5-p2 o-p5-p3 o-p6-p1 o-p6-p5 c-p6-p5 l-p6 o-p7-p0 o-p7-p3 +stonith-enabled +dc-deadtime +no-quorum-policy +priority-fencing-delay rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)
