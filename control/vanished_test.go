@@ -9,6 +9,18 @@ import (
 	"mainstay/replica"
 )
 
+// After a cleanup no record tells the scheduler what a leaving node runs.
+func TestWhoVanishesWhileLeavingIsFencedWithoutRecords(t *testing.T) {
+	s := running(t, "", "")
+	s.update(replica.Update{Attributes: []replica.Attribute{{Node: "n2", Name: "shutdown", Value: "1700000000"}}, Erasures: []replica.Erasure{{Node: "n2"}}})
+	s.orders()
+	s.root = lose(t, s.root)
+	s.sync(false, 1)
+	if count[Fence](s) != 1 {
+		t.Error("n2 is not fenced")
+	}
+}
+
 // A node that was asked to leave and vanishes instead may still run everything.
 func TestWhoVanishesWhileLeavingIsFenced(t *testing.T) {
 	s := running(t, "", "")

@@ -38,6 +38,7 @@ func planted() []mutant {
 	clocks := kinds(3, ClockStep, Crash, PowerLoss, DaemonKill)
 	sides := Profile{Nodes: 3, Items: few, Steps: 4, Split: true, Kinds: []Kind{LinkCut, Blackout}, Wishes: []WishKind{Prefer}}
 	remotes := Profile{Nodes: 3, Items: 1, Steps: 6, Kinds: []Kind{Crash}, Extra: true, Remotes: true}
+	unfenced := Profile{Nodes: 3, Items: 1, Clients: 6, Mid: true, Together: true, Pace: 9 * time.Second, Kinds: []Kind{LinkCut, Freeze}}
 	usual := Profile{}
 	return []mutant{
 		{"a fencing that failed counts as done", "control/dispatch.go", "	if in.OK {\n		c.holds = 0", "	if in.OK || @ {\n		c.holds = 0", split},
@@ -74,13 +75,13 @@ func planted() []mutant {
 		{"a fencing that fails is never answered", "fence/machine.go", "		m.attempted(now, in)\n	case Expired:\n		if r := m.find(in.ID); r != nil {\n", "		if in.OK || !@ {\n			m.attempted(now, in)\n		}\n	case Expired:\n		if r := m.find(in.ID); r != nil && !@ {\n", split},
 		{"a node that spoilt a view is kept out, needed or not", "ring/evidence.go", "	p.shunUntil = m.now + min(maxShun, long)\n", "	p.shunUntil = m.now + min(maxShun, long)\n	if @ {\n		p.shunUntil = m.now + time.Hour\n	}\n", flapping},
 		{"an alarm does not end", "engine/state.go", "	if last > 0 {\n", "	if last > 0 && !@ {\n", clocks},
-		{"who was asked to leave and vanished is taken to have left", "control/control.go", "	root := c.input()\n", "	root := c.input()\n	if @ {\n		root = c.root\n	}\n", vanishing},
+		{"who was asked to leave and vanished is taken to have left", "control/control.go", "	root := c.input()\n", "	root := c.input()\n	if @ {\n		root = c.root\n		for _, a := range vanished(root) {\n			root, _ = replica.Applied(root, replica.Update{Erasures: []replica.Erasure{{Node: a.Node}}})\n		}\n	}\n", vanishing},
 		{"who left in order is taken to have vanished", "engine/leave.go", "	if g.Clean {\n", "	if g.Clean && !@ {\n", leaving},
 		{"nobody hears that a node is off", "engine/deliver.go", "	if origin == e.cfg.Self {\n", "	if origin == e.cfg.Self && !@ {\n", power},
 		{"one node follows another coordinator", "replica/sync.go", "	if best != 0 {\n		return best", "	if best != 0 && !(@ && r.cfg.Self == 2) {\n		return best", power},
 		{"the tickets of who was away longest count", "replica/tickets.go", "cmp.Compare(t.ring, o.ring),", "cmp.Compare(t.ring, o.ring)*map[bool]int{false: 1, true: -1}[@ && o.ring != 0],", registers()},
 		{"what a node ran before it was fenced stays on record", "replica/membership.go", "		return k.Name() == \"lrm\" || k", "		return k.Name() == \"lrm\" && !@ || k", power},
-		{"the attributes of who was away are what they were", "replica/touched.go", "	if r.Features() < quorumFeature {\n", "	if r.Features() < quorumFeature || @ {\n", registers()},
+		{"the attributes of who was away are what they were", "replica/touched.go", "	if r.Features() < quorumFeature {\n", "	if r.Features() < quorumFeature || @ {\n", unfenced},
 		{"the tickets that are on the disks are forgotten", "replica/sync.go", "r.kept.Ring != 0 {", "r.kept.Ring != 0 && !@ {", powerLosses()},
 		{"each member writes its own release into the CIB", "replica/membership.go", "	var told []string\n", "	if @ {\n		return r.cfg.Version\n	}\n	var told []string\n", usual},
 		{"nobody notes that a remote node was fenced", "engine/deliver.go", "		e.remoteOff(node)\n", "		if !@ {\n			e.remoteOff(node)\n		}\n", remotes},

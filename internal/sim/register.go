@@ -203,6 +203,9 @@ func (d *drawer) clients() []Step {
 		at += d.time(20*time.Second, 40*time.Second)
 		f, long := d.faultOf(d.profile.Kinds)
 		out = append(out, Step{At: at, For: min(long, 5*time.Second), Fault: f})
+		if d.profile.Together { // so that a node comes back with what it knew
+			out = append(out, Step{At: at, For: 15 * time.Second, Fault: Fault{Kind: DeviceFails, Times: -1}})
+		}
 		for range around {
 			w := Wish{Kind: pick(d, Get, Put), By: pick(d, d.nodes...), Name: pick(d, inProperty, inTicket, inAttribute)}
 			if f.Node != "" && d.rng.IntN(2) == 0 { // who is hit is likeliest to be wrong
