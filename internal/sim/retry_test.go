@@ -57,8 +57,9 @@ func TestSimNoRest(t *testing.T) {
 		}
 		return nodes
 	}
-	if got := alarmed(); len(got) != 2 || !c.Quiet() || len(c.Changes(0)) > 80 {
-		t.Fatalf("%v say that it does not come to rest; quiet %v, %d changes", got, c.Quiet(), len(c.Changes(0)))
+	ofDB := slices.DeleteFunc(slices.Clone(c.Changes(0)), func(x Change) bool { return x.Service != "db" })
+	if got := alarmed(); len(got) != 2 || !c.Quiet() || len(ofDB) > 40 {
+		t.Fatalf("%v say that it does not come to rest; quiet %v, %d changes", got, c.Quiet(), len(ofDB))
 	}
 	if on := c.Agents.Owners("web"); len(on) != 1 {
 		t.Errorf("while the cluster waits, web runs on %v", on)
