@@ -324,7 +324,7 @@ func (w *World) checkLeave(m *Machine) {
 		who, _ := w.side(m)
 		m.knowers = map[string]int{}
 		for _, o := range who {
-			if o != m {
+			if o != m && (o.view == m.view || w.well(o)) { // a daemon that has just started may not have joined yet
 				m.knowers[o.Name] = o.life
 			}
 		}
