@@ -158,7 +158,7 @@ func (m *Machine) joinMatters(p *peer, j *join) bool {
 		if m.cur.seats.has(seat{p.id, p.inc}) {
 			return j.ringSeq >= m.cur.id.Seq // else sent before this view was formed
 		}
-		return !j.who.failsAny(m.cur.seats) && !m.blocked(p, j.claims, j.who.alive().ids())
+		return !m.unwanted(p, j) && !m.blocked(p, j.claims, j.who.alive().ids())
 	case Committing:
 		if !m.forming.seats.hasID(p.id) {
 			return false // after the view is installed is early enough
@@ -168,6 +168,16 @@ func (m *Machine) joinMatters(p *peer, j *join) bool {
 		return m.forming.seats.hasID(p.id) && j.ringSeq >= m.forming.id.Seq
 	}
 	return true
+}
+
+// unwanted tells whether the proposer, or a node that it proposes, has just said that it cannot
+// be with a member of this view. Gathering would end in the same view with a higher number,
+// which would abort the others' commit and make them send joins again.
+func (m *Machine) unwanted(p *peer, j *join) bool {
+	return j.who.failsAny(m.cur.seats) || slices.ContainsFunc(j.who.alive(), func(s seat) bool {
+		q := m.peer(s.id)
+		return q != nil && q != p && m.joined(q, s.inc) && q.join.who.failsAny(m.cur.seats)
+	})
 }
 
 // absorb takes note of a proposal: of whom its sender knows, and of whom it

@@ -232,6 +232,8 @@ func TestSimFound(t *testing.T) {
 			[]int{2, 15, 16, 17}, "n4 p1-c p7-c l-p1 o-p2-p1 l-p2 o-p3-p1 o-p5-p0 c-p5-p1 o-p5-p2 o-p5-p3 o-p6-p1 o-p6-p5 c-p6-p5 l-p6 o-p7-p0 o-p7-p3 +stonith-enabled +dc-deadtime +no-quorum-policy +priority-fencing-delay rd-migration-threshold"},
 		{815001375, 815001251, drawn, "the checker expected a daemon that had just started to hear a goodbye in another view",
 			[]int{14, 17, 20, 21, 24, 31, 32, 34}, "link1 p0 p1-c p2 p3 p4 p6 far1 far2 c-p2-p0 o-p3-p0 c-p3-p0 o-p3-p1 c-p3-p1 o-p3-p2 c-p3-p2 o-p4-p0 c-p4-p0 c-p4-p1 c-p4-p3 l-p4 o-p5-p2 o-p5-p3 o-p5-p4 o-p6-p0 c-p6-p0 o-p6-p2 c-p6-p3 c-p6-p4 c-p6-p5 c-p7-p0 o-p7-p1 c-p7-p1 c-p7-p4 +stonith-enabled +no-quorum-policy +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold"},
+		{816027917, 816025173, drawn, "a node that one member kept out formed a view every millisecond, and the others none",
+			nil, ""},
 	} {
 		p := Usual(x.like)
 		x.with(&p)
