@@ -78,6 +78,7 @@ type life struct {
 	submitted []uint64
 	safe      map[uint64]bool // of those, what was to be delivered safe
 	views     []*lifeView
+	gathers   []time.Duration // when it began to gather members
 	ended     bool
 	gone      bool
 }
@@ -257,6 +258,7 @@ func (s *sim) step(n *simNode, in Input) {
 	s.steps++
 	effects := slices.Clone(n.m.Step(n.clock(s.now), in))
 	n.checkThawed(effects)
+	s.checkCalm(n)
 	for _, e := range effects {
 		s.carryOut(n, e)
 	}

@@ -74,28 +74,3 @@ func TestShortCut(t *testing.T) {
 		}
 	}
 }
-
-// TestKeptOutByOne: a node that one member keeps out does not answer every join of the other
-// members with a view of its own. Its rising ring numbers would abort each of their commits,
-// if the latency suits.
-func TestKeptOutByOne(t *testing.T) {
-	for seed := range int64(100) {
-		size := 3 + int(seed%5)
-		s := up(t, seed, size, Config{})
-		s.base = time.Duration(20+s.rng.Intn(600)) * time.Microsecond
-		for range 1 + s.rng.Intn(2) {
-			pair := s.rng.Perm(size)
-			by, of := s.nodes[pair[0]], s.nodes[pair[1]]
-			by.m.strike(by.m.peer(of.id), "the test says so")
-			s.notHeard(int(by.id), int(of.id))
-		}
-		s.run(DefaultToken / 4)
-		for _, n := range s.nodes {
-			if got := n.m.Stats().Gathers; got > 10 {
-				t.Errorf("seed %d, %d nodes, latency %v: node %d gathered %d times", seed, size, s.base, n.id, got)
-				break
-			}
-		}
-		s.finish(t, seed)
-	}
-}
