@@ -55,7 +55,7 @@ func (a *Agents) beginFence(m *Machine, p *process) {
 	b := press{bare: strings.HasSuffix(p.cmd.Path, bareAgent), action: params["action"], device: a.services.device(p.cmd.Path, params)}
 	b.target = a.services.plug(b.device, params)
 	if t := w.named(b.target); t != nil {
-		b.needless = w.needless(t)
+		b.needless = w.needless(t, m)
 	}
 	took := pressTime
 	f := a.devices[b.device]

@@ -234,6 +234,8 @@ func TestSimFound(t *testing.T) {
 			[]int{14, 17, 20, 21, 24, 31, 32, 34}, "link1 p0 p1-c p2 p3 p4 p6 far1 far2 c-p2-p0 o-p3-p0 c-p3-p0 o-p3-p1 c-p3-p1 o-p3-p2 c-p3-p2 o-p4-p0 c-p4-p0 c-p4-p1 c-p4-p3 l-p4 o-p5-p2 o-p5-p3 o-p5-p4 o-p6-p0 c-p6-p0 o-p6-p2 c-p6-p3 c-p6-p4 c-p6-p5 c-p7-p0 o-p7-p1 c-p7-p1 c-p7-p4 +stonith-enabled +no-quorum-policy +start-failure-is-fatal rd-resource-stickiness rd-migration-threshold"},
 		{816027917, 816025173, drawn, "a node that one member kept out formed a view every millisecond, and the others none",
 			nil, ""},
+		{817026440, 817025000, drawn, "the checker expected a partition to know of a goodbye that only a node outside it remembered",
+			nil, ""},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

@@ -107,8 +107,8 @@ func (w *World) well(m *Machine) bool {
 	return whole && 2*len(who) > len(w.Machines)
 }
 
-// needless tells why a fencing that begins now has no reason, "" if it may have one.
-func (w *World) needless(m *Machine) string {
+// needless tells why a fencing that a machine begins now has no reason, "" if it may have one.
+func (w *World) needless(m, by *Machine) string {
 	switch {
 	case m.ordered:
 	case m.post != nil:
@@ -117,7 +117,7 @@ func (w *World) needless(m *Machine) string {
 		}
 	case w.well(m):
 		return fmt.Sprintf("%s ran and was connected for %.1f s", m.Name, (w.Now - m.trouble).Seconds())
-	case m.left && w.remembered(m):
+	case by.knowsLeft(m) && !w.firstVersion():
 		return m.Name + " left in order"
 	}
 	return ""
@@ -337,33 +337,20 @@ func (w *World) firstVersion() bool {
 	return slices.ContainsFunc(w.Machines, func(o *Machine) bool { return o.daemon != nil && o.features == 1 })
 }
 
-// remembered tells whether a running daemon knows that a machine left in order:
+// knowsLeft tells whether the machine's daemon knows that another machine left in order:
 // that is not on any disk.
-func (w *World) remembered(m *Machine) bool {
-	if w.firstVersion() {
-		return false
-	}
-	for _, o := range w.Machines {
-		if life, ok := m.knowers[o.Name]; ok && o.daemon != nil && o.life == life {
-			return true
-		}
-	}
-	return false
+func (m *Machine) knowsLeft(o *Machine) bool {
+	life, ok := o.knowers[m.Name]
+	return o.left && ok && m.life == life
 }
 
 // spread lets a member of a synced view know who left in order, if another member does.
 func (c *Cluster) spread(to *Machine, s *engine.State) {
 	for _, m := range c.Machines {
-		if m.left && slices.ContainsFunc(s.View.Members, func(id member.NodeID) bool { return c.knows(m, id) }) {
+		if m.left && slices.ContainsFunc(s.View.Members, func(id member.NodeID) bool { return c.byID(id).knowsLeft(m) }) {
 			m.knowers[to.Name] = to.life
 		}
 	}
-}
-
-func (c *Cluster) knows(m *Machine, id member.NodeID) bool {
-	o := c.byID(id)
-	life, ok := m.knowers[o.Name]
-	return ok && o.life == life
 }
 
 // byID is the machine of a node.

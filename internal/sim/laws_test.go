@@ -69,8 +69,29 @@ func TestCheckerSeesADaemonThatDoesNotRest(t *testing.T) {
 func TestCheckerSeesFencingWithoutNeed(t *testing.T) {
 	c := settled(t)
 	c.Run(c.Now + 5*time.Second)
-	c.Agents.press(c.World, press{action: "reboot", target: "n2", device: "switch", needless: c.needless(c.Machine("n2"))})
+	c.Agents.press(c.World, press{action: "reboot", target: "n2", device: "switch", needless: c.needless(c.Machine("n2"), c.Machine("n1"))})
 	wantBroken(t, c, "fenced without need: n2")
+}
+
+func TestCheckerKnowsWhoHeardAGoodbye(t *testing.T) {
+	c := settled(t)
+	n1, n2, n3 := c.Machine("n1"), c.Machine("n2"), c.Machine("n3")
+	want := func(when string, by *Machine, verdict string) {
+		t.Helper()
+		if got := c.needless(n2, by); got != verdict {
+			t.Errorf("%s, fencing by %s: %q, want %q", when, by.Name, got, verdict)
+		}
+	}
+	c.Run(c.Now + 5*time.Second)
+	c.Inject(Fault{Kind: Leave, Node: "n2"})
+	c.Run(c.Now + 10*time.Second)
+	want("after the goodbye", n3, "n2 left in order")
+	n3.KillDaemon()
+	n3.StartDaemon()
+	want("after a restart of n3", n1, "n2 left in order")
+	want("after a restart of n3", n3, "")
+	c.Run(c.Now + 10*time.Second)
+	want("when n3 has met n1", n3, "n2 left in order")
 }
 
 func TestCheckerAllowsFencingOfTheLost(t *testing.T) {
