@@ -1,6 +1,8 @@
 package control
 
 import (
+	"slices"
+
 	"mainstay/cib"
 	"mainstay/sched"
 )
@@ -26,7 +28,8 @@ func (c *Control) planStandstill(root *cib.Elem) *sched.Result {
 	return res
 }
 
-// pinned gives every resource infinite stickiness. It says so in the CIB, not by a flag
+// pinned gives every resource infinite stickiness. That does not hold a promoted role, so
+// optional colocations lose their influence, too. It says so in the CIB, not by a flag
 // of the scheduler, so that the saved input explains and reproduces the plan.
 func pinned(root *cib.Elem) *cib.Elem {
 	return root.Put(pin(root.Child("configuration")))
@@ -38,9 +41,19 @@ func pin(e *cib.Elem) *cib.Elem {
 		pair := cib.New("nvpair").With("id", id+"-stickiness").With("name", "resource-stickiness").With("value", "INFINITY")
 		return e.Append(cib.New("meta_attributes").With("id", id).With("score", "INFINITY").Append(pair))
 	}
+	if e.Name() == "rsc_colocation" && !mandatory(e) {
+		return e.With("influence", "false")
+	}
 	kids := make([]*cib.Elem, len(e.Kids()))
 	for i, k := range e.Kids() {
 		kids[i] = pin(k)
 	}
 	return e.WithKids(kids)
+}
+
+// mandatory tells whether a colocation, or one of its sets, has an infinite score. Without
+// influence its dependent could be left with no node to run on.
+func mandatory(e *cib.Elem) bool {
+	score, _ := cib.ParseScore(e.Get("score"))
+	return max(score, -score) >= cib.Infinity || slices.ContainsFunc(e.Kids(), mandatory)
 }

@@ -19,6 +19,6 @@ func (e *Engine) restless(from member.NodeID, plan string) {
 	e.alarms.clear(unrestAlarm)
 	if plan != "" {
 		e.alarms.raise(ops.Alarm{Kind: unrestAlarm, Text: "the cluster does not come to rest, it carried out the same again and again: " + plan,
-			Remedy: "it waits until something changes; see with mainstay history what asked for it, and change that, often a rule on an attribute that the resource itself sets, or a resource-stickiness below the scores of colocations"}, e.now)
+			Remedy: "it waits until something changes; see with mainstay history what asked for it, and change that, often a rule on an attribute that the resource itself sets, a resource-stickiness below the scores of colocations, or an optional colocation with a promoted role that lacks influence=false"}, e.now)
 	}
 }

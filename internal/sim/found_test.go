@@ -236,6 +236,8 @@ func TestSimFound(t *testing.T) {
 			nil, ""},
 		{817026440, 817025000, drawn, "the checker expected a partition to know of a goodbye that only a node outside it remembered",
 			nil, ""},
+		{818009554, 818009554, drawn, "a dependent drew a promoted role to and fro, and the alarm named no remedy for that",
+			[]int{5}, "n5 g3-0 g3-1 o-p1-p0 c-p2-p0 c-g4-p0 o-g4-p1 o-p5-p0 o-p5-g3 o-u6-p0 o-u6-g3 l-u6 o-p7-g4 c-p7-p5 +stonith-enabled +dc-deadtime +start-failure-is-fatal rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -68,6 +69,32 @@ func TestSimNoRest(t *testing.T) {
 	c.Run(c.Now + 15*time.Second)
 	if len(alarmed()) > 0 || !c.Quiet() {
 		t.Errorf("without the rule: %v say that it does not come to rest, quiet %v", alarmed(), c.Quiet())
+	}
+}
+
+// In this cluster p7 draws the promoted role of p1 to one node while it runs, and to another
+// while it is stopped for that. Stickiness does not count for a role.
+func TestSimNoRestHoldsThePromotedRole(t *testing.T) {
+	const seed = 818009554
+	s := Draw(seed, Usual(seed)).Only([]int{5})
+	c := newTest(t, seed, s.Options)
+	c.Boot()
+	c.Settle(upLimit)
+	c.perform(s.Steps)
+	c.Mend()
+	c.Run(c.Now + 2*time.Minute)
+	if !c.Settle(quietLimit) || !strings.Contains(strings.Join(c.alarmed(), ""), "restless") {
+		t.Fatal("the cluster does not pause")
+	}
+	for _, p := range c.plans {
+		for _, a := range p.last.Graph.Work() {
+			if a.Key == "p1-c_demote_0" && strings.Contains(p.last.Trigger, "stays in place") {
+				t.Fatalf("plan %d demotes p1 on %s during the pause", p.last.Number, a.Node)
+			}
+		}
+	}
+	if promoted, owners := c.Agents.Promoted("p1-c"), c.Agents.Owners("p7"); len(promoted) != 1 || len(owners) != 1 {
+		t.Errorf("during the pause p1 is promoted on %v, and p7 runs on %v", promoted, owners)
 	}
 }
 

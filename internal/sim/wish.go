@@ -302,8 +302,8 @@ func (c *Cluster) expelAtRest(w Wish, until time.Duration) {
 	}
 }
 
-// heed does what the alarm of a restless cluster says, if resources have little stickiness: some
-// constraints then have no placement that the scheduler would leave as it is.
+// heed does what the alarm of a restless cluster says. With little stickiness, or dependents that
+// pull at a promoted role, some constraints have no placement that the scheduler would leave as it is.
 func (c *Cluster) heed(m *Machine, s *engine.State) {
 	if !c.operator.heeds || !slices.ContainsFunc(s.Alarms, func(a ops.Alarm) bool { return a.Kind == "restless" }) {
 		return
@@ -314,6 +314,12 @@ func (c *Cluster) heed(m *Machine, s *engine.State) {
 	if have, _ := cib.ParseScore(defaults.ChildID("nvpair", "rd-resource-stickiness").Get("value")); have < ample {
 		c.tell("scenario: the operator gives resources stickiness")
 		c.Edit(m.Name, func(error) {}, edit(cib.OpModify, "rsc_defaults", pairs("meta_attributes", "rd", "resource-stickiness", fmt.Sprint(ample))))
+	}
+	for e := range s.CIB.Path("configuration", "constraints").Named("rsc_colocation") {
+		if e.Get("with-rsc-role") == "Promoted" && e.Get("score") != "INFINITY" {
+			c.tell("scenario: the operator sets influence=false on %s", e.ID())
+			c.Edit(m.Name, func(error) {}, cib.Edit{Op: cib.OpModify, Scope: "constraints", Elem: e.With("influence", "false")})
+		}
 	}
 }
 
