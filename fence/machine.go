@@ -133,15 +133,19 @@ func (m *Machine) request(now time.Duration, in Request) {
 	if !slices.Contains(members, m.cfg.Self) {
 		return
 	}
+	// A request from the view before is unknown to whoever has joined since. If the others merged
+	// it with one that all know, the members would disagree about what is under way.
+	knowers := slices.DeleteFunc(slices.Clone(m.members), func(n member.NodeID) bool { return !slices.Contains(members, n) })
+	late := len(knowers) < len(m.members)
 	for _, r := range m.requests {
-		if !r.closed && r.Target == in.Target && (r.Action == in.Action || r.Action == "off" && in.Action == "reboot") {
+		if !late && !r.closed && r.Target == in.Target && (r.Action == in.Action || r.Action == "off" && in.Action == "reboot") {
 			r.merged = append(r.merged, in)
 			m.record(Event{ID: in.ID, Target: in.Target, Action: in.Action, Origin: in.Origin, Client: in.Client,
 				State: pending, Reason: "waits for " + r.ID, Asked: in.Wall})
 			return
 		}
 	}
-	r := &request{Request: in, knowers: slices.DeleteFunc(slices.Clone(m.members), func(n member.NodeID) bool { return !slices.Contains(members, n) })}
+	r := &request{Request: in, knowers: knowers, closed: late}
 	r.plan = m.plan(&r.Request, members)
 	m.requests = append(m.requests, r)
 	m.record(Event{ID: in.ID, Target: in.Target, Action: in.Action, Origin: in.Origin, Client: in.Client, State: pending, Asked: in.Wall})

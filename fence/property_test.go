@@ -28,9 +28,10 @@ type world struct {
 	bus      []Message
 	asked    int
 	outcomes map[string]map[member.NodeID]string
-	alone    map[member.NodeID]bool // asked while it was alone: it may shoot itself
-	pending  map[string]int         // number of each request without an outcome
-	settling bool                   // every agent ends before the clock goes on
+	alone    map[member.NodeID]bool   // asked while it was alone: it may shoot itself
+	pending  map[string]int           // number of each request without an outcome
+	unasked  map[string]member.NodeID // who joined while a request was on its way
+	settling bool                     // every agent ends before the clock goes on
 }
 
 type worldRun struct {
@@ -57,7 +58,7 @@ func newWorld(t *rapid.T) *world {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &world{t: t, root: root, machines: map[member.NodeID]*Machine{}, since: map[member.NodeID]int{},
+	w := &world{t: t, root: root, machines: map[member.NodeID]*Machine{}, since: map[member.NodeID]int{}, unasked: map[string]member.NodeID{},
 		outcomes: map[string]map[member.NodeID]string{}, pending: map[string]int{}, alone: map[member.NodeID]bool{}}
 	for id := member.NodeID(1); id <= 4; id++ {
 		w.boot(id)
@@ -135,7 +136,7 @@ func (w *world) deliver() {
 		}
 		want := ""
 		for _, m := range w.members {
-			if w.since[m] > n {
+			if w.since[m] > n || w.unasked[id] == m {
 				continue
 			}
 			got, ok := told[m]
@@ -205,8 +206,13 @@ func (w *world) random() {
 		if len(w.members) == 1 {
 			w.alone[origin] = true
 		}
+		members := w.members
+		if n := rapid.SampledFrom(w.members).Draw(w.t, "newcomer"); n != origin && len(members) > 2 && rapid.Bool().Draw(w.t, "asked in the view before") {
+			members = slices.DeleteFunc(slices.Clone(members), func(m member.NodeID) bool { return m == n })
+			w.unasked[id] = n
+		}
 		w.agree(Ask(Request{ID: id, Origin: origin, Target: rapid.SampledFrom([]string{"n1", "n2", "n3", "nx"}).Draw(w.t, "target"),
-			Action: rapid.SampledFrom([]string{"off", "off", "reboot", "on"}).Draw(w.t, "action")}, w.root, w.members))
+			Action: rapid.SampledFrom([]string{"off", "off", "reboot", "on"}).Draw(w.t, "action")}, w.root, members))
 	case "end":
 		if len(w.runs) > 0 {
 			w.end(rapid.IntRange(0, len(w.runs)-1).Draw(w.t, "run"))
