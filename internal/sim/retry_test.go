@@ -59,8 +59,8 @@ func TestSimNoRest(t *testing.T) {
 		return nodes
 	}
 	ofDB := slices.DeleteFunc(slices.Clone(c.Changes(0)), func(x Change) bool { return x.Service != "db" })
-	if got := alarmed(); len(got) != 2 || !c.Quiet() || len(ofDB) > 40 {
-		t.Fatalf("%v say that it does not come to rest; quiet %v, %d changes", got, c.Quiet(), len(ofDB))
+	if got := alarmed(); len(got) != 2 || !c.Quiet() || len(c.Changes(0)) > 80 || len(ofDB) > 40 {
+		t.Fatalf("%v say that it does not come to rest; quiet %v, %d changes, %d of db", got, c.Quiet(), len(c.Changes(0)), len(ofDB))
 	}
 	if on := c.Agents.Owners("web"); len(on) != 1 {
 		t.Errorf("while the cluster waits, web runs on %v", on)
@@ -79,7 +79,9 @@ func TestSimNoRestHoldsThePromotedRole(t *testing.T) {
 	s := Draw(seed, Usual(seed)).Only([]int{5})
 	c := newTest(t, seed, s.Options)
 	c.Boot()
-	c.Settle(upLimit)
+	if !c.Settle(upLimit) {
+		t.Fatalf("it does not settle: %v", c.Broken())
+	}
 	c.perform(s.Steps)
 	c.Mend()
 	c.Run(c.Now + 2*time.Minute)
