@@ -1,14 +1,18 @@
 package graph
 
+import "slices"
+
 // Work lists the actions that somebody has to carry out. A graph of milestones alone
 // leaves nothing to do, and so does what never begins, because it waits for itself or
 // for something that cannot be.
 func (g *Graph) Work() []*Action {
 	w := g.waits()
-	w.peel()
+	for _, a := range g.Never {
+		w.fate[a.ID] = stuck
+	}
 	var out []*Action
 	for _, a := range g.Actions {
-		if a.Kind != Pseudo && w.gone[a.ID] {
+		if a.Kind != Pseudo && w.begins(a.ID) {
 			out = append(out, a)
 		}
 	}
@@ -19,82 +23,61 @@ func (g *Graph) Work() []*Action {
 // such loop to another.
 func (g *Graph) Loop() []*Action {
 	w := g.waits()
-	for _, a := range g.Never {
-		w.gone[a.ID] = true
-	}
-	if w.peel() == 0 {
+	caught := slices.DeleteFunc(w.waiting, func(a *Action) bool { return w.begins(a.ID) })
+	if len(caught) == 0 {
 		return nil
 	}
-	w.before, w.behind = w.behind, w.before
-	w.peel()
-	var out []*Action
-	for _, a := range g.Actions {
-		if !w.gone[a.ID] {
-			out = append(out, a)
+	// An action that only hangs behind a loop would begin if the graph were walked backwards.
+	back := waits{inputs: map[int][]int{}, fate: make([]fate, len(w.fate))}
+	for _, a := range caught {
+		back.fate[a.ID] = open
+		for _, in := range a.Inputs {
+			back.inputs[in] = append(back.inputs[in], a.ID)
 		}
 	}
-	return out
+	return slices.DeleteFunc(caught, func(a *Action) bool { return back.begins(a.ID) })
 }
 
-// waits is which actions wait for which, by id, and which need not be looked at any more.
+// waits is which actions wait for which, by id.
 type waits struct {
-	before, behind [][]int
-	gone           []bool
+	waiting []*Action // most actions of a large graph are probes, and wait for nothing
+	inputs  map[int][]int
+	fate    []fate
 }
 
-// waits reads the actions of a graph. An action that can never be done waits for itself.
+// fate is whether an action begins.
+type fate uint8
+
+const (
+	free  fate = iota // it does
+	open              // that depends on its inputs
+	stuck             // it does not
+)
+
 func (g *Graph) waits() *waits {
-	last := 0
-	for _, list := range [][]*Action{g.Actions, g.Never} {
-		for _, a := range list {
-			last = max(last, a.ID)
-		}
-	}
-	w := &waits{make([][]int, last+1), make([][]int, last+1), make([]bool, last+1)}
-	for _, a := range g.Actions {
-		w.before[a.ID], w.gone[a.ID] = a.Inputs, len(a.Inputs) == 0
-	}
-	for id, inputs := range w.before {
-		for _, in := range inputs {
-			if !w.gone[in] {
-				w.behind[in] = append(w.behind[in], id)
-			}
-		}
-	}
+	w, last := &waits{}, 0
 	for _, a := range g.Never {
-		w.before[a.ID] = []int{a.ID}
+		last = max(last, a.ID)
+	}
+	for _, a := range g.Actions {
+		if last = max(last, a.ID); len(a.Inputs) > 0 {
+			w.waiting = append(w.waiting, a)
+		}
+	}
+	w.inputs, w.fate = make(map[int][]int, len(w.waiting)), make([]fate, last+1)
+	for _, a := range w.waiting {
+		w.inputs[a.ID], w.fate[a.ID] = a.Inputs, open
 	}
 	return w
 }
 
-// peel takes off what waits for nothing until all that is left waits, and counts that.
-func (w *waits) peel() int {
-	missing := make([]int, len(w.before))
-	var ready []int
-	left := 0
-	for id := 1; id < len(w.before); id++ {
-		if w.gone[id] {
-			continue
-		}
-		left++
-		for _, in := range w.before[id] {
-			if !w.gone[in] {
-				missing[id]++
-			}
-		}
-		if missing[id] == 0 {
-			ready = append(ready, id)
+// begins tells whether an action ever begins.
+func (w *waits) begins(id int) bool {
+	if w.fate[id] == open {
+		w.fate[id] = stuck // as it is, if the search comes back here
+		if !slices.ContainsFunc(w.inputs[id], func(in int) bool { return !w.begins(in) }) {
+			w.fate[id] = free
 		}
 	}
-	for ; len(ready) > 0; left-- {
-		id := ready[len(ready)-1]
-		ready = ready[:len(ready)-1]
-		w.gone[id] = true
-		for _, n := range w.behind[id] {
-			if missing[n]--; missing[n] == 0 && !w.gone[n] {
-				ready = append(ready, n)
-			}
-		}
-	}
-	return left
+	return w.fate[id] == free
 }
