@@ -46,7 +46,8 @@ type islands struct {
 	begun   []int  // by unit: how many orderings there were before it
 	drift   []int  // by node.idx: resources more than in the plan before, so far
 	waking  map[string]*wakingRecords
-	judging mark // when the record being judged had its turn
+	walked  *wakingRecords // those of the node being judged
+	judging mark           // when the record being judged had its turn
 }
 
 // trace is what is remembered of a plan for the next.

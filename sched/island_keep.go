@@ -5,6 +5,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/sched/model"
+	"mainstay/sched/state"
 )
 
 // remember plans everything and notes what may sleep in the next plan; nil if nothing may.
@@ -154,11 +155,9 @@ func (i *islands) checkNodesAgain() {
 			i.spoilt = true
 			return
 		}
-		for _, rec := range p.judge.Records.Of(n.State) {
-			if !n.Unpacked && rec.Unfit {
-				i.spoilt = true
-				return
-			}
+		if !n.Unpacked && slices.ContainsFunc(p.judge.Records.Of(n.State), func(rec *state.Record) bool { return rec.Unfit }) {
+			i.spoilt = true
+			return
 		}
 	}
 	if i.partial {

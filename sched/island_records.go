@@ -33,10 +33,11 @@ func (s sleepers) Of(state *cib.Elem) []*state.Record {
 
 // Turn implements state.Records.
 func (s sleepers) Turn(node *cib.Elem, at int) {
-	if s.i.partial {
-		if w := s.i.waking[node.ID()]; w != nil {
-			s.i.skip(w.skip[at])
-		}
+	if at == 0 {
+		s.i.walked = s.i.waking[node.ID()]
+	}
+	if w := s.i.walked; w != nil {
+		s.i.skip(w.skip[at])
 	}
 	s.i.judging = s.i.mark()
 }
@@ -54,7 +55,7 @@ func (i *islands) noteRecord(rec *state.Record, r *model.Resource, made int) {
 	case r.Uber(true).Turn == 0:
 		i.spoilt = true
 	default:
-		rec.Noted = state.Note{Plan: i.t, Turn: r.Uber(true).Turn - 1, Made: made}
+		rec.Noted = state.Note{Plan: i.t, Turn: int32(r.Uber(true).Turn - 1), Made: int32(made)}
 		if !rec.Calm.Is || rec.Locked {
 			i.stir(r)
 		}

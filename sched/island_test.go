@@ -193,3 +193,17 @@ func TestWarningOfACloneStandsInEveryPlan(t *testing.T) {
 		}
 	}
 }
+
+// Plans share memory and lists of attributes, while the daemon still carries an earlier one out.
+func TestLaterPlansChangeNoResult(t *testing.T) {
+	all := subjects(t)
+	var kept Planner
+	rapid.Check(t, func(t *rapid.T) {
+		s := rapid.SampledFrom(all).Draw(t, "subject")
+		res := kept.Schedule(lawInput(s.root))
+		want := outcome(t, res)
+		kept.Schedule(lawInput(disturbed(t, s.root)))
+		kept.Schedule(lawInput(rapid.SampledFrom(all).Draw(t, "another").root))
+		differs(t, s.name, outcome(t, res), want, s.root)
+	})
+}

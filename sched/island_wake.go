@@ -50,8 +50,12 @@ func (i *islands) wake() bool {
 		return false
 	}
 	i.waking = make(map[string]*wakingRecords, len(t.states))
+	asleep := make([]bool, len(t.turns))
+	for j := range t.turns {
+		asleep[j] = !t.awake[t.turns[j].island]
+	}
 	for j := range t.states {
-		i.waking[t.states[j].elem.ID()] = t.awakeRecords(&t.states[j])
+		i.waking[t.states[j].elem.ID()] = t.awakeRecords(&t.states[j], asleep)
 	}
 	return true
 }
@@ -198,15 +202,15 @@ func agentsDiffer(a, b *state.Record) bool {
 	return a.Class != b.Class || a.Provider != b.Provider || a.Agent != b.Agent
 }
 
-// awakeRecords lists those records that do not sleep.
-func (t *trace) awakeRecords(s *stateTrace) *wakingRecords {
+// awakeRecords lists those records that do not sleep; asleep goes by turn.
+func (t *trace) awakeRecords(s *stateTrace, asleep []bool) *wakingRecords {
 	w := &s.waking
 	clear(w.list)
 	w.list, w.skip = w.list[:0], w.skip[:0]
 	skip := 0
 	for _, rec := range s.records {
-		if rec.Noted.Plan == t && !t.awake[t.turns[rec.Noted.Turn].island] {
-			skip += rec.Noted.Made
+		if rec.Noted.Plan == t && asleep[rec.Noted.Turn] {
+			skip += int(rec.Noted.Made)
 			continue
 		}
 		w.list, w.skip = append(w.list, rec), append(w.skip, skip)

@@ -29,7 +29,7 @@ func (p *planner) finish() *Result {
 	if len(stay) == 0 && !p.HaveRemote {
 		return res
 	}
-	again := newPlan(p.in, p.memory)
+	again := newPlan(p.in, p.memory, p.Scratch)
 	again.maker.Stay, again.maker.AtOnce = stay, true
 	again.unpack()
 	if other := again.plan(); len(other.Graph.Loop()) == 0 {

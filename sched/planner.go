@@ -2,7 +2,9 @@ package sched
 
 import (
 	"slices"
+	"weak"
 
+	"mainstay/sched/model"
 	"mainstay/status"
 )
 
@@ -24,6 +26,19 @@ func Unpack(in Input) *status.Cluster { return new(Planner).Unpack(in) }
 type Planner struct {
 	memory memory
 	kept   *trace // of the last plan, if something may sleep in the next
+
+	scratch weak.Pointer[model.Scratch] // plans come in bursts; at rest the garbage collector may have it
+}
+
+// newPlan begins a plan in the memory of the one before.
+func (s *Planner) newPlan(in Input) *planner {
+	scratch := s.scratch.Value()
+	if scratch == nil {
+		scratch = new(model.Scratch)
+		s.scratch = weak.Make(scratch)
+	}
+	scratch.Reset()
+	return newPlan(in, &s.memory, scratch)
 }
 
 // begin prepares for a call.
@@ -41,17 +56,17 @@ func (s *Planner) Schedule(in Input) *Result {
 	}
 	var res *Result
 	if s.kept != nil && s.kept.holds(in) {
-		if res, s.kept = follow(newPlan(in, &s.memory), s.kept); s.kept != nil {
+		if res, s.kept = follow(s.newPlan(in), s.kept); s.kept != nil {
 			return res
 		}
 	}
-	res, s.kept = remember(newPlan(in, &s.memory))
+	res, s.kept = remember(s.newPlan(in))
 	return res
 }
 
 // all plans everything.
 func (s *Planner) all(in Input) *Result {
-	p := newPlan(in, &s.memory)
+	p := s.newPlan(in)
 	p.unpack()
 	return p.finish()
 }
@@ -59,7 +74,7 @@ func (s *Planner) all(in Input) *Result {
 // Unpack only works out the state of the cluster.
 func (s *Planner) Unpack(in Input) *status.Cluster {
 	s.begin(in)
-	p := newPlan(in, &s.memory)
+	p := s.newPlan(in)
 	p.unpack()
 	c := p.display.Status()
 	p.display.Resources(c)

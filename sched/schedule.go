@@ -46,11 +46,12 @@ type planner struct {
 type memory struct {
 	settings setting.Memory
 	archive  state.Archive
+	written  emit.Memory
 }
 
 // newPlan is a plan of which nothing is known yet.
-func newPlan(in Input, m *memory) *planner {
-	w := &model.World{Asked: in.Options, Unproven: in.Unproven, Now: in.Now, Root: in.CIB, Conf: m.settings.Conf}
+func newPlan(in Input, m *memory, s *model.Scratch) *planner {
+	w := &model.World{Asked: in.Options, Unproven: in.Unproven, Now: in.Now, Root: in.CIB, Conf: m.settings.Conf, Scratch: s}
 	p := &planner{World: w, in: in, memory: m}
 	p.tour = whole{p}
 	p.settings = setting.New(w, &m.settings)
@@ -63,7 +64,7 @@ func newPlan(in Input, m *memory) *planner {
 	p.notifier = act.NewNotifier(w, p.agenda)
 	p.maker = act.New(w, p.settings, p.agenda, p.judge, p.notifier)
 	p.solver = order.New(w, p.agenda, p.prefs, p.placer)
-	p.writer = emit.New(w, p.settings, p.agenda)
+	p.writer = emit.New(w, p.settings, p.agenda, &m.written)
 	p.display = show.New(w, p.agenda, p.judge)
 	return p
 }
@@ -179,6 +180,7 @@ func (w whole) orders(apply func(*model.Ordering)) {
 }
 
 func (w whole) summary(lines []report.SummaryLine) []report.SummaryLine {
+	lines = slices.Grow(lines, len(w.p.All))
 	for _, r := range w.p.Top {
 		lines = w.p.display.Summarize(r, lines)
 	}

@@ -38,9 +38,9 @@ func (p *Maker) recurringOps(r *model.Resource) []*cib.Elem {
 		if op = p.settings.Deref(op); op == nil {
 			continue
 		}
-		iv := value.Millis(op.Get("interval"))
-		name := op.Get("name")
-		if _, err := cib.ParseDuration(op.Get("interval")); err != nil && op.Get("interval") != "" {
+		every, err := cib.ParseDuration(op.Get("interval"))
+		iv, name := every.Milliseconds(), op.Get("name")
+		if err != nil && op.Get("interval") != "" {
 			p.Warn(op.ID(), "interval "+err.Error()+"; the operation is not repeated", "correct the interval")
 		}
 		if iv <= 0 {

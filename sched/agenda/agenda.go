@@ -7,7 +7,6 @@ import (
 
 	"mainstay/sched/model"
 	"mainstay/sched/setting"
-	"mainstay/sched/slab"
 )
 
 // Agenda is what there is to do: the actions and what waits for what. It is kept
@@ -20,13 +19,6 @@ type Agenda struct {
 	LastID int                      // of an action
 	Unique map[string]*model.Action // cluster-wide actions by key
 	Orders [][]model.Ordering       // of tasks, in pieces, in the order in which they were made
-
-	slabs struct {
-		acts   slab.Slab[model.Action]
-		tables slab.Slab[model.NamedActions]
-		lists  slab.Slab[*model.Action]
-		edges  slab.Slab[model.Edge]
-	}
 }
 
 // New is an agenda with nothing on it.
@@ -56,14 +48,14 @@ func (p *Agenda) ActAs(r *model.Resource, name model.OpName, task string, n *mod
 func (p *Agenda) newAct(r *model.Resource, name model.OpName, task string, n *model.Node) *model.Action {
 	a := p.addAct(task, n)
 	a.Rsc, a.Interval = r, name.Interval
-	r.Enter(a, name, &p.slabs.tables, &p.slabs.lists)
+	r.Enter(a, name, p.Scratch)
 	p.unpackAct(a)
 	return a
 }
 
 // addAct adds an action to the plan.
 func (p *Agenda) addAct(task string, n *model.Node) *model.Action {
-	a := p.slabs.acts.One()
+	a := p.Scratch.Actions.One()
 	p.LastID++
 	a.ID, a.Task, a.Node, a.Optional, a.Runnable = p.LastID, task, n, true, true
 	p.Acts = append(p.Acts, a)
@@ -73,13 +65,13 @@ func (p *Agenda) addAct(task string, n *model.Node) *model.Action {
 // Copy has a probe done on one more node.
 func (p *Agenda) Copy(probe *model.Action, n *model.Node) {
 	p.LastID++
-	probe.Copies = append(probe.Copies, model.Copy{ID: int32(p.LastID), NodeIdx: int32(n.Idx)})
+	probe.Copies = p.Scratch.Copies.Push(probe.Copies, model.Copy{ID: int32(p.LastID), NodeIdx: int32(n.Idx)})
 }
 
 // AddUnique adds an action of the cluster, of which there is one by its name.
 func (p *Agenda) AddUnique(name, task string, n *model.Node) *model.Action {
 	a := p.addAct(task, n)
-	a.Named = p.slabs.tables.One()
+	a.Named = p.Scratch.Names.One()
 	a.Named.Key = name
 	p.Unique[name] = a
 	return a

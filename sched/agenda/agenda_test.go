@@ -10,7 +10,7 @@ import (
 
 // tableWorld is the agenda of a world with one resource and some nodes, before any action.
 func tableWorld(nodes int) (*Agenda, *model.Resource, []*model.Node) {
-	w, m := &model.World{Conf: cib.New("configuration"), Quorate: true}, &setting.Memory{}
+	w, m := &model.World{Scratch: new(model.Scratch), Conf: cib.New("configuration"), Quorate: true}, &setting.Memory{}
 	m.Begin(w.Conf)
 	for i := range nodes {
 		w.Nodes = append(w.Nodes, &model.Node{Idx: i, ID: string(rune('1' + i)), Name: string(rune('a' + i)), NodeState: model.NodeState{Online: true}})

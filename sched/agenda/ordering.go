@@ -21,8 +21,8 @@ func (p *Agenda) Order(first, then *model.Action, kind model.OrderKind) bool {
 			}
 		}
 	}
-	then.Before = p.slabs.edges.Push(then.Before, model.Edge{To: first, Kind: kind, Was: kind})
-	first.After = p.slabs.edges.Push(first.After, model.Edge{To: then, Kind: kind, Was: kind})
+	then.Before = p.Scratch.Edges.Push(then.Before, model.Edge{To: first, Kind: kind, Was: kind})
+	first.After = p.Scratch.Edges.Push(first.After, model.Edge{To: then, Kind: kind, Was: kind})
 	return true
 }
 
@@ -35,7 +35,7 @@ func (p *Agenda) OrderTasks(first *model.Resource, firstTask string, then *model
 func (p *Agenda) Add(o model.Ordering) {
 	last := len(p.Orders) - 1
 	if last < 0 || len(p.Orders[last]) == cap(p.Orders[last]) {
-		p.Orders = append(p.Orders, make([]model.Ordering, 0, ordersAtOnce))
+		p.Orders = append(p.Orders, p.Scratch.Orderings.List(ordersAtOnce))
 		last++
 	}
 	p.Orders[last] = append(p.Orders[last], o)

@@ -35,10 +35,11 @@ func (p *Writer) graphAttrs(a *model.Action) []cib.Attr {
 		}
 		return p.sortedAttrs(m)
 	}
-	if a.Named.Attrs == nil {
-		a.Named.Attrs = p.sortedAttrs(p.commonAttrs(a))
+	w := p.memory.of(a)
+	if w.common == nil {
+		w.common = p.sortedAttrs(p.commonAttrs(a))
 	}
-	return p.withAttrs(a.Named.Attrs, placeOf(a, own[:0]))
+	return p.withAttrs(w.common, placeOf(a, own[:0]))
 }
 
 // sharesAttrs tells whether what an action carries follows from the element of

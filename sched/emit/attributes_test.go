@@ -12,12 +12,13 @@ import (
 
 // Actions share what is configured for their operation until one of them differs.
 func TestPropertiesAreSharedUntilOneDiffers(t *testing.T) {
-	w, m := &model.World{Conf: cib.New("configuration"), Quorate: true}, &setting.Memory{}
+	w, m := &model.World{Scratch: new(model.Scratch), Conf: cib.New("configuration"), Quorate: true}, &setting.Memory{}
 	m.Begin(w.Conf)
 	n := []*model.Node{{Name: "a", NodeState: model.NodeState{Online: true}}, {Idx: 1, Name: "b", NodeState: model.NodeState{Online: true}}}
 	settings := setting.New(w, m)
 	todo := agenda.New(w, settings)
-	p := New(w, settings, todo)
+	p := New(w, settings, todo, new(Memory))
+	p.memory.begin(w, true)
 	r := &model.Resource{ID: "ip", Configured: model.Configured{Elem: cib.New("primitive"), Plain: true}, Found: model.Found{Managed: true}}
 	a, b := todo.Act(r, "start", 0, n[0], true), todo.Act(r, "start", 0, n[1], true)
 	a.SetMeta("call_id", "7")

@@ -18,21 +18,31 @@ func (p *Writer) withCopies(list []*graph.Action, from []*model.Action) []*graph
 	out := make([]*graph.Action, 0, total)
 	for i, a := range from {
 		if len(a.Copies) > 0 {
-			out = p.appendCopies(out, list[i], a.Copies)
+			out = p.appendCopies(out, list[i], a)
 		}
 		out = append(out, list[i])
 	}
 	return out
 }
 
-func (p *Writer) appendCopies(out []*graph.Action, probe *graph.Action, copies []model.Copy) []*graph.Action {
+func (p *Writer) appendCopies(out []*graph.Action, probe *graph.Action, a *model.Action) []*graph.Action {
 	name, id := attrIndex(probe, onNode), attrIndex(probe, onNodeID)
-	for _, c := range slices.Backward(copies) {
+	w := &written{}
+	if sharesAttrs(a) {
+		w = p.memory.of(a)
+	}
+	if w.copies == nil {
+		w.copies = make([][]cib.Attr, p.memory.members)
+	}
+	for _, c := range slices.Backward(a.Copies) {
 		g, n := p.slabs.graph.One(), p.Nodes[c.NodeIdx]
 		*g = *probe
 		g.ID, g.Node, g.NodeID, g.Reason = int(c.ID), n.Name, n.ID, probeReason(n)
-		g.Attrs = append(p.slabs.attrs.List(len(probe.Attrs)), probe.Attrs...)
-		g.Attrs[name].Value, g.Attrs[id].Value = n.Name, n.ID
+		if g.Attrs = w.copies[p.memory.place[n.Idx]]; g.Attrs == nil {
+			g.Attrs = append(p.slabs.attrs.List(len(probe.Attrs)), probe.Attrs...)
+			g.Attrs[name].Value, g.Attrs[id].Value = n.Name, n.ID
+			w.copies[p.memory.place[n.Idx]] = g.Attrs
+		}
 		out = append(out, g)
 	}
 	return out

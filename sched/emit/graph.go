@@ -19,6 +19,7 @@ type Writer struct {
 	*model.World
 	settings *setting.Reader
 	agenda   *agenda.Agenda
+	memory   *Memory
 
 	Emitted []*model.Action // those in the graph
 
@@ -31,12 +32,14 @@ type Writer struct {
 }
 
 // New writes what is on an agenda.
-func New(w *model.World, settings *setting.Reader, a *agenda.Agenda) *Writer {
-	return &Writer{World: w, settings: settings, agenda: a, common: map[string]string{}, metaNames: map[string]string{}}
+func New(w *model.World, settings *setting.Reader, a *agenda.Agenda, m *Memory) *Writer {
+	return &Writer{World: w, settings: settings, agenda: a, memory: m, common: map[string]string{}, metaNames: map[string]string{}}
 }
 
 // Graph chooses the actions that belong to the transition and writes them down.
 func (p *Writer) Graph() *graph.Graph {
+	p.memory.begin(p.World, p.settings.Still())
+	defer p.memory.end()
 	g := &graph.Graph{ID: max(1, p.Asked.TransitionID)}
 	o := &p.Options
 	start := "1"

@@ -1,10 +1,5 @@
 package model
 
-import (
-	"mainstay/cib"
-	"mainstay/sched/slab"
-)
-
 // Find finds an action by name and node; one that has no node yet gets it.
 // Without a node, any will do.
 func (r *Resource) Find(name OpName, n *Node) *Action {
@@ -37,7 +32,6 @@ type NamedActions struct {
 	Key     string     // once somebody asked; of an action of no resource, its name
 	Shown   string     // the same with the resource's name in the history
 	Use     *Operation // what is configured for them, if it is the same on every node
-	Attrs   []cib.Attr // what their attributes in the graph have in common
 	next    *NamedActions
 }
 
@@ -45,10 +39,37 @@ type NamedActions struct {
 type ActionTable struct {
 	All         []*Action     // the oldest first
 	first, last *NamedActions // by name
+
+	steps [stepCount]*NamedActions // of them, by stepOf: orderings ask for these all the time
+	odd   bool                     // a step recurs, or goes by another name
+}
+
+const stepCount = 6
+
+// stepOf numbers the usual steps between roles; it is -1 for other tasks.
+func stepOf(task string) int {
+	switch task {
+	case "start":
+		return 0
+	case "stop":
+		return 1
+	case "running":
+		return 2
+	case "stopped":
+		return 3
+	case "promote":
+		return 4
+	case "demote":
+		return 5
+	}
+	return -1
 }
 
 // Named returns a resource's actions with a name, nil if there never was one.
 func (r *Resource) Named(task string, interval int64) *NamedActions {
+	if i := stepOf(task); i >= 0 && interval == 0 {
+		return r.Acts.steps[i]
+	}
 	for t := r.Acts.first; t != nil; t = t.next {
 		if t.Interval == interval && t.Task == task {
 			return t
@@ -57,12 +78,11 @@ func (r *Resource) Named(task string, interval int64) *NamedActions {
 	return nil
 }
 
-// Enter puts a new action of a resource into its table. The memory for that is of
-// the slabs.
-func (r *Resource) Enter(a *Action, name OpName, tables *slab.Slab[NamedActions], lists *slab.Slab[*Action]) {
+// Enter puts a new action of a resource into its table.
+func (r *Resource) Enter(a *Action, name OpName, s *Scratch) {
 	t := r.Named(name.Task, name.Interval)
 	if t == nil {
-		t = tables.One()
+		t = s.Names.One()
 		t.OpName, t.rising = name, true
 		t.List = t.single[:0]
 		if r.Acts.last == nil {
@@ -71,14 +91,18 @@ func (r *Resource) Enter(a *Action, name OpName, tables *slab.Slab[NamedActions]
 			r.Acts.last.next = t
 		}
 		r.Acts.last = t
+		if i := stepOf(name.Task); i >= 0 && name.Interval == 0 {
+			r.Acts.steps[i] = t
+		}
 	}
+	r.Acts.odd = r.Acts.odd || stepOf(a.Task) >= 0 && name != OpName{Task: a.Task}
 	a.Named = t
 	t.Renamed = t.Renamed || a.Task != name.Task
 	if i := len(t.List); i > 0 {
 		t.rising = t.rising && a.Node != nil && a.Node.Idx > t.List[i-1].Node.Idx
 	}
 	t.List = append(t.List, a)
-	r.Acts.All = lists.Push(r.Acts.All, a)
+	r.Acts.All = s.Lists.Push(r.Acts.All, a)
 }
 
 // Listed returns the actions of a name, none if there is no such name.
@@ -109,21 +133,29 @@ func (r *Resource) Newest(task string, n *Node) *Action { return r.newestIn(task
 
 // newestIn is newest; once leaves recurring operations out.
 func (r *Resource) newestIn(task string, n *Node, once bool) *Action {
+	if i := stepOf(task); i >= 0 && !r.Acts.odd {
+		return r.Acts.steps[i].newest(task, n)
+	}
 	var best *Action
 	for t := r.Acts.first; t != nil; t = t.next {
 		if t.Task != task && !t.Renamed || once && t.Interval != 0 {
 			continue
 		}
-		for i := len(t.List) - 1; i >= 0; i-- {
-			if a := t.List[i]; a.Task == task && (n == nil || a.Node == n) {
-				if best == nil || a.ID > best.ID {
-					best = a
-				}
-				break
-			}
+		if a := t.newest(task, n); a != nil && (best == nil || a.ID > best.ID) {
+			best = a
 		}
 	}
 	return best
+}
+
+func (t *NamedActions) newest(task string, n *Node) *Action {
+	list := t.Listed()
+	for i := len(list) - 1; i >= 0; i-- {
+		if a := list[i]; (n == nil || a.Node == n) && a.Task == task {
+			return a
+		}
+	}
+	return nil
 }
 
 // FindTask returns the first action of a resource with a task, or nil.

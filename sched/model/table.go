@@ -25,16 +25,17 @@ const maxFew = 6
 
 // Pattern is rows that tables share.
 type Pattern struct {
-	rows   []Candidate
-	banned map[string]*Pattern // what Ban made of it, by rule
-	closed bool                // it allows no node
-	marked []int               // as Table.Marked lists them
+	rows    []Candidate
+	banned  map[string]*Pattern // what Ban made of it, by rule
+	closed  bool                // it allows no node
+	marked  []int               // as Table.Marked lists them
+	scratch *Scratch            // for tables that get rows of their own
 }
 
 // NewPattern takes rows over.
-func NewPattern(rows []Candidate) *Pattern {
+func NewPattern(rows []Candidate, s *Scratch) *Pattern {
 	open := slices.ContainsFunc(rows, func(c Candidate) bool { return c.OK && c.Score > -cib.Infinity })
-	return &Pattern{rows: rows, banned: map[string]*Pattern{}, closed: !open, marked: marked(nil, rows)}
+	return &Pattern{rows: rows, banned: map[string]*Pattern{}, closed: !open, marked: marked(nil, rows), scratch: s}
 }
 
 // Len is the number of its nodes.
@@ -71,14 +72,16 @@ func (t *Table) Row(node int) *Candidate {
 // Rows are all rows, which are the table's own from now on and may be changed.
 func (t *Table) Rows() []Candidate {
 	if t.pattern != nil {
-		*t = t.Clone()
+		*t = t.cloneInto(t.pattern.scratch.Rows.List(len(t.rows)))
 	}
 	return t.rows
 }
 
 // Clone makes a table with rows of its own.
-func (t *Table) Clone() Table {
-	rows := slices.Clone(t.rows)
+func (t *Table) Clone() Table { return t.cloneInto(nil) }
+
+func (t *Table) cloneInto(rows []Candidate) Table {
+	rows = append(rows, t.rows...)
 	for _, r := range t.few {
 		rows[r.node] = r.Candidate
 	}
@@ -108,7 +111,7 @@ func (t *Table) Ban(rule string, selects func(node int, c Candidate) bool) {
 		return
 	}
 	if t.pattern.banned[rule] == nil {
-		t.pattern.banned[rule] = NewPattern(ban(slices.Clone(t.rows)))
+		t.pattern.banned[rule] = NewPattern(ban(slices.Clone(t.rows)), t.pattern.scratch)
 	}
 	t.pattern = t.pattern.banned[rule]
 	t.rows = t.pattern.rows
@@ -131,6 +134,9 @@ func (t *Table) Named(all []*Node) []*Node {
 	}
 	return out
 }
+
+// Sparse tells whether Marked lists only a few nodes.
+func (t *Table) Sparse() bool { return t.pattern != nil && len(t.pattern.marked) == 0 }
 
 // Marked appends at least the nodes to which the table gives a score, or which it does not know.
 // A node may come twice.

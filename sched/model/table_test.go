@@ -19,7 +19,7 @@ func TestTablesShareAPattern(t *testing.T) {
 		}
 		rows := slices.Repeat([]Candidate{{OK: rapid.Bool().Draw(t, "symmetric")}}, size)
 		plain := [][]Candidate{slices.Clone(rows), slices.Clone(rows)}
-		p := NewPattern(rows)
+		p := NewPattern(rows, new(Scratch))
 		tables := []Table{p.Table(), p.Table()}
 		unloved := func(_ int, c Candidate) bool { return c.Score <= 0 }
 		for range 30 {

@@ -21,6 +21,7 @@ type World struct {
 	Root     *cib.Elem
 	Conf     *cib.Elem
 	Options  ClusterOptions
+	Scratch  *Scratch
 
 	Nodes     []*Node // in the order of the configuration, implied ones last
 	NodeByID  map[string]*Node

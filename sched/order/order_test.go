@@ -16,7 +16,7 @@ func bench(t *testing.T) (p *Solver, todo *agenda.Agenda, first, then *model.Res
 	t.Helper()
 	n = &model.Node{Name: "n"}
 	n.Online = true
-	w, m := &model.World{Conf: cib.New("configuration"), Quorate: true, Nodes: []*model.Node{n}}, &setting.Memory{}
+	w, m := &model.World{Scratch: new(model.Scratch), Conf: cib.New("configuration"), Quorate: true, Nodes: []*model.Node{n}}, &setting.Memory{}
 	m.Begin(w.Conf)
 	todo = agenda.New(w, setting.New(w, m))
 	prefs := preference.New(w, todo)

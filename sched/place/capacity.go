@@ -74,10 +74,8 @@ func copied(load map[string]int) map[string]int {
 func (p *Placer) sortByNeed(order []*model.Resource) {
 	tables := map[*model.Resource][]model.Candidate{}
 	for _, r := range order {
-		tables[r] = p.addScores(r, r, nil, nil, 1, mergeFlags{forward: true})
-		if tables[r] == nil {
-			tables[r] = r.Allowed.Rows()
-		}
+		tables[r] = slices.Clone(speaker(r, nil).Allowed.Rows())
+		p.merge(tables[r], r, r, nil, mergeFlags{forward: true})
 	}
 	nodes := p.sortNodesByLoad()
 	stable.Sort(order, func(a, b *model.Resource) int { return p.cmpNeed(a, b, tables, nodes) })

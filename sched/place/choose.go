@@ -78,9 +78,11 @@ func (p *Placer) bestNode(r *model.Resource) *model.Node {
 
 func (p *Placer) bestOf(nodes []*model.Node, r *model.Resource, active *model.Node) *model.Node {
 	var best *model.Node
+	top := 0
 	for _, n := range nodes {
-		if r.Allowed.At(n.Idx).OK && (best == nil || p.betterNode(r, n, best, active) < 0) {
-			best = n
+		c := r.Allowed.At(n.Idx)
+		if score := worth(c, n); c.OK && (best == nil || score > top || score == top && p.betterOfEqual(n, best, active) < 0) {
+			best, top = n, score
 		}
 	}
 	return best
@@ -100,17 +102,22 @@ func (p *Placer) sortNodes(r *model.Resource, active *model.Node) []*model.Node 
 
 // betterNode compares two nodes for a resource: score, free capacity, load, name.
 func (p *Placer) betterNode(r *model.Resource, a, b, active *model.Node) int {
-	sa, sb := -cib.Infinity, -cib.Infinity
-	if a.Available() {
-		sa = r.Allowed.At(a.Idx).Score
+	if d := worth(r.Allowed.At(b.Idx), b) - worth(r.Allowed.At(a.Idx), a); d != 0 {
+		return d
 	}
-	if b.Available() {
-		sb = r.Allowed.At(b.Idx).Score
+	return p.betterOfEqual(a, b, active)
+}
+
+// worth is a node's score, if it can run anything.
+func worth(c model.Candidate, n *model.Node) int {
+	if !n.Available() {
+		return -cib.Infinity
 	}
-	switch {
-	case sa != sb:
-		return sb - sa
-	}
+	return c.Score
+}
+
+// betterOfEqual compares two nodes that have the same score.
+func (p *Placer) betterOfEqual(a, b, active *model.Node) int {
 	if p.Options.Placement == "minimal" {
 		return strings.Compare(a.Name, b.Name)
 	}

@@ -24,9 +24,10 @@ func (p *Placer) placeClone(r *model.Resource, stopIfFail bool) *model.Node {
 	}
 	p.showScores(r, "pcmk__clone_assign")
 	insts := append([]*model.Resource(nil), r.Kids...)
+	p.shared = sharedPulls{r, map[pullKey][]pull{}}
 	p.sortInstances(insts, p.cmpInstance)
 	p.placeInstances(r, insts, r.Clone.Max, r.Clone.NodeMax)
-	r.Sorted = insts
+	r.Sorted, p.shared = insts, sharedPulls{}
 	if r.Promotable {
 		p.chooseRoles(r)
 	}
@@ -42,7 +43,7 @@ func (p *Placer) placeClone(r *model.Resource, stopIfFail bool) *model.Node {
 func (p *Placer) placeInstances(r *model.Resource, insts []*model.Resource, total, perNode int) {
 	avail := 0
 	for i, n := range p.Nodes {
-		r.Allowed.Row(i).Count = 0
+		r.Allowed.Rows()[i].Count = 0
 		if r.Allowed.At(i).OK && canRun(r, n, false, false) {
 			avail++
 		}
@@ -116,7 +117,7 @@ func (p *Placer) tryInstance(r, k *model.Resource, prefer *model.Node, perNode i
 // banFull bans an instance from nodes that cannot take another one.
 func (p *Placer) banFull(r, k *model.Resource, perNode int) {
 	for i, n := range p.Nodes {
-		c := k.Allowed.Row(i)
+		c := &k.Allowed.Rows()[i]
 		if !c.OK {
 			continue
 		}

@@ -53,7 +53,7 @@ func (p *Placer) addDependent(r *model.Resource, c *model.Colocation, nonNeg boo
 	if !c.Influences(nil) {
 		return
 	}
-	r.Allowed.Swap(p.merge(r.Allowed.Rows(), c.Dep, r, c, float64(c.Score)/cib.Infinity, mergeFlags{active: true, nonNeg: nonNeg}))
+	p.merge(r.Allowed.Rows(), c.Dep, r, c, mergeFlags{active: true, nonNeg: nonNeg})
 }
 
 // applyColoc lets the place of a primary count for a dependent.

@@ -1,7 +1,6 @@
 package place
 
 import (
-	"mainstay/cib"
 	"mainstay/sched/model"
 	"mainstay/sched/preference"
 	"mainstay/sched/stable"
@@ -119,11 +118,11 @@ func (p *Placer) colocatedScore(k *model.Resource, at *model.Node) int {
 func (p *Placer) colocatedTable(k *model.Resource, at *model.Node) []model.Candidate {
 	t := p.takeTable([]model.Candidate{{OK: true, Score: ownScore(at)}})
 	for _, c := range preference.ThisWith(k) {
-		t = p.merge(t, c.Prim, k, c, float64(c.Score)/cib.Infinity, mergeFlags{first: at.Idx})
+		p.merge(t, c.Prim, k, c, mergeFlags{first: at.Idx})
 	}
 	for _, c := range preference.WithThis(k) {
 		if c.Influences(k) {
-			t = p.merge(t, c.Dep, k, c, float64(c.Score)/cib.Infinity, mergeFlags{nonNeg: true, first: at.Idx})
+			p.merge(t, c.Dep, k, c, mergeFlags{nonNeg: true, first: at.Idx})
 		}
 	}
 	return t

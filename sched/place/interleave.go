@@ -145,16 +145,16 @@ func (p *Placer) intersect(dep, prim *model.Resource, c *model.Colocation, at []
 	if !dep.Unassigned && c.DepRole < model.RolePromoted {
 		return // it is where it is
 	}
-	hosts := make([]*model.Node, len(at))
-	for i, n := range at {
-		hosts[i] = hostFor(prim, n)
+	firstOn := make([]int, len(p.Nodes)) // by host: 1 + the first of at
+	for i, n := range slices.Backward(at) {
+		firstOn[hostFor(prim, n).Idx] = i + 1
 	}
 	for i, n := range p.Nodes {
-		cd := dep.Allowed.Row(i)
+		cd := &dep.Allowed.Rows()[i]
 		if !cd.OK {
 			continue
 		}
-		first := slices.Index(hosts, hostFor(dep, n))
+		first := firstOn[hostFor(dep, n).Idx] - 1
 		switch in := first >= 0; {
 		case !in && c.Score >= cib.Infinity:
 			cd.Score = -cib.Infinity

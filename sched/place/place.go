@@ -23,6 +23,10 @@ type Placer struct {
 	tables    [][]model.Candidate     // score tables that nobody uses any more
 	nodeList  []int                   // memory for affected
 	away      []int                   // result of unavailable; nil: not known
+	shared    sharedPulls
+	pullList  []pull  // memory for pullsOf
+	shiftList []shift // memory for shiftsOf
+	merger    merger
 }
 
 // New places the resources of a world.
@@ -59,6 +63,9 @@ func (p *Placer) Place(r *model.Resource, prefer *model.Node, stopIfFail bool) *
 			p.showScores(r, "pcmk__bundle_assign") // it is looked at again
 		}
 		return r.AssignedTo
+	}
+	if r.CloneAround() != p.shared.clone {
+		p.shared = sharedPulls{}
 	}
 	switch r.Kind {
 	case model.Group:
@@ -113,7 +120,7 @@ func (p *Placer) placePrimitive(r *model.Resource, prefer *model.Node, stopIfFai
 	}
 	if r.RemoteNode != nil {
 		connectionPlaced(r)
-		p.away = nil
+		p.away, p.shared = nil, sharedPulls{}
 	}
 	return r.AssignedTo
 }

@@ -143,12 +143,12 @@ func (p *Placer) sortForPromotion(r *model.Resource) {
 	}
 	for _, c := range preference.ThisWith(r) {
 		if c.DepRole == model.RolePromoted && c.PrimRole != model.RoleUnknown && c.Score >= cib.Infinity {
-			r.Allowed.Swap(p.addScores(c.Prim, r, r.Allowed.Rows(), c, float64(c.Score)/cib.Infinity, mergeFlags{}))
+			p.merge(r.Allowed.Rows(), c.Prim, r, c, mergeFlags{})
 		}
 	}
 	for _, c := range preference.WithThis(r) {
 		if c.PrimRole == model.RolePromoted && c.Influences(nil) {
-			r.Allowed.Swap(p.addScores(c.Dep, r, r.Allowed.Rows(), c, float64(c.Score)/cib.Infinity, mergeFlags{active: true, nonNeg: true}))
+			p.merge(r.Allowed.Rows(), c.Dep, r, c, mergeFlags{active: true, nonNeg: true})
 		}
 	}
 	for _, t := range r.Tickets {

@@ -15,7 +15,7 @@ func (p *Placer) addPromotionScores(r *model.Resource) {
 	r.PromotionAdded = true
 	for _, k := range r.Kids {
 		for i, n := range p.Nodes {
-			c := k.Allowed.Row(i)
+			c := &k.Allowed.Rows()[i]
 			if !c.OK || !n.Available() {
 				continue
 			}
@@ -42,9 +42,6 @@ func promotionScore(k *model.Resource, n *model.Node) (int, bool) {
 		}
 		return sum, said
 	}
-	if !promotionApplies(k, n) {
-		return 0, false
-	}
 	first := k.SeenAs
 	if first == "" {
 		first = k.ID
@@ -53,7 +50,7 @@ func promotionScore(k *model.Resource, n *model.Node) (int, bool) {
 		if i > 0 && (k.Unique || name == first) {
 			continue
 		}
-		if v, ok := attrFor(k, n, "master-"+name); ok {
+		if v, ok := attrFor(k, n, "master-"+name); ok && promotionApplies(k, n) {
 			s, _ := cib.ParseScore(v)
 			return s, true
 		}

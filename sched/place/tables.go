@@ -16,13 +16,16 @@ func (p *Placer) takeTable(of []model.Candidate) []model.Candidate {
 func (p *Placer) giveTable(t []model.Candidate) { p.tables = append(p.tables, t) }
 
 // anyNode tells whether a table has a node that can run something.
-func (p *Placer) anyNode(t []model.Candidate) bool { return anyOf(t, p.Nodes) }
+func (p *Placer) anyNode(t []model.Candidate) bool { return firstOpen(t, p.Nodes) >= 0 }
 
-func anyOf(t []model.Candidate, nodes []*model.Node) bool {
-	for i := range t {
-		if t[i].OK && t[i].Score >= 0 && nodes[i].Available() {
-			return true
+// firstOpen is the first row with such a node, or -1.
+func firstOpen(t []model.Candidate, nodes []*model.Node) int {
+	for i, c := range t {
+		if isOpen(c, nodes[i]) {
+			return i
 		}
 	}
-	return false
+	return -1
 }
+
+func isOpen(c model.Candidate, n *model.Node) bool { return c.OK && c.Score >= 0 && n.Available() }

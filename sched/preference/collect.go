@@ -1,6 +1,8 @@
 package preference
 
 import (
+	"slices"
+
 	"mainstay/cib"
 	"mainstay/sched/model"
 )
@@ -30,6 +32,7 @@ func WithThis(r *model.Resource) []*model.Colocation {
 
 func mergeColocs(dst *[]*model.Colocation, src []*model.Colocation, byDep, explicitOnly bool, orig *model.Resource) {
 	sorted := len(*dst) == 0
+	*dst = slices.Grow(*dst, len(src))
 	for _, c := range src {
 		if explicitOnly && !c.Explicit {
 			continue

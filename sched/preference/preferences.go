@@ -36,7 +36,7 @@ func (p *Preferences) AllowTable(r *model.Resource) {
 			rows[i] = model.Candidate{OK: true, Score: n.Base}
 		}
 		p.bundled = slices.DeleteFunc(slices.Clone(p.Nodes), func(n *model.Node) bool { return !n.Bundled })
-		p.anyNode, p.noNode = model.NewPattern(rows), model.NewPattern(make([]model.Candidate, len(rows)))
+		p.anyNode, p.noNode = model.NewPattern(rows, p.Scratch), model.NewPattern(make([]model.Candidate, len(rows)), p.Scratch)
 	}
 	r.Allowed = p.noNode.Table()
 	if p.Options.Symmetric || r.RemoteNode != nil && r.Container != nil {

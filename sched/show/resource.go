@@ -1,7 +1,7 @@
 package show
 
 import (
-	"sort"
+	"slices"
 	"strconv"
 
 	"mainstay/agent"
@@ -90,16 +90,16 @@ func (p *Display) allowedNames(r *model.Resource) []string {
 	var out, known []string
 	for i, n := range p.Nodes {
 		if r.Allowed.At(i).OK {
-			out = append(out, n.Name)
+			out = append(slices.Grow(out, len(p.Nodes)-i), n.Name)
 		}
-		if r.KnownAnywhere(n) {
+		if out == nil && r.KnownAnywhere(n) {
 			known = append(known, n.Name)
 		}
 	}
 	if out == nil {
 		out = known
 	}
-	sort.Strings(out)
+	slices.Sort(out)
 	return out
 }
 

@@ -23,7 +23,7 @@ func replicaKids(r *model.Resource) []*model.Resource {
 // NodeLines are the lines of the summary about nodes, with room for those about
 // resources.
 func (p *Display) NodeLines() []report.SummaryLine {
-	out := make([]report.SummaryLine, 0, len(p.All))
+	out := []report.SummaryLine{}
 	for i := len(p.agenda.Acts) - 1; i >= 0; i-- { // the newest first
 		a := p.agenda.Acts[i]
 		if a.Rsc != nil || a.Optional || !a.Runnable && !a.Pseudo {

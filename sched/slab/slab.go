@@ -6,11 +6,12 @@ package slab
 // the garbage collector; a piece is twice as large as the one before it, so that
 // a small plan stays small.
 type Slab[T any] struct {
-	free  []T
-	piece int
+	free   []T
+	pieces [][]T
+	used   int // of the pieces
 }
 
-const smallestPiece, largestPiece = 16, 1024
+const smallestPiece, doublings = 16, 6
 
 // One is a new value.
 func (s *Slab[T]) One() *T {
@@ -33,9 +34,20 @@ func (s *Slab[T]) List(n int) []T {
 }
 
 func (s *Slab[T]) refill(n int) {
-	s.piece = min(max(smallestPiece, 2*s.piece), largestPiece)
-	s.free = make([]T, max(n, s.piece))
+	if s.used == len(s.pieces) {
+		s.pieces = append(s.pieces, nil)
+	}
+	if s.free = s.pieces[s.used]; len(s.free) >= n {
+		clear(s.free)
+	} else {
+		s.free = make([]T, max(n, smallestPiece<<min(s.used, doublings)))
+		s.pieces[s.used] = s.free
+	}
+	s.used++
 }
+
+// Reset has the same memory handed out again. Nobody may use a value from before any more.
+func (s *Slab[T]) Reset() { s.free, s.used = nil, 0 }
 
 // Push appends to a list whose memory is of the slab.
 func (s *Slab[T]) Push(l []T, v T) []T {

@@ -28,3 +28,19 @@ func TestListsOfASlabDoNotOverlap(t *testing.T) {
 		}
 	})
 }
+
+// Memory that is handed out again is blank, and as large as was asked for.
+func TestResetSlabIsLikeNew(t *testing.T) {
+	var s Slab[int]
+	rapid.Check(t, func(t *rapid.T) {
+		s.Reset()
+		for _, n := range rapid.SliceOf(rapid.IntRange(0, 1500)).Draw(t, "sizes") {
+			l := s.List(n)[:n]
+			for i, v := range l {
+				if l[i] = 1; v != 0 {
+					t.Fatalf("value %d of %d has been used", i, n)
+				}
+			}
+		}
+	})
+}

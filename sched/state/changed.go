@@ -17,7 +17,7 @@ func (p *Judge) CheckChanged() {
 			continue
 		}
 		for _, rec := range p.Records.Of(n.State) {
-			if len(rec.Ops) == 0 {
+			if rec.empty {
 				continue
 			}
 			m := p.meaningOf(rec.Name)

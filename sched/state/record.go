@@ -11,25 +11,33 @@ import (
 // Record is what one node remembers of one resource: an lrm_resource, unpacked. Its content
 // does not change; phases judge copies of its operations.
 type Record struct {
-	Elem *cib.Elem
 	*Name
+	*content
+	Locked bool // it has a shutdown lock
+	Unfit  bool // among its operations is a probe that found the node unfit
+	empty  bool // it has no operations
+	recurs bool // some are under way since the last start
+	Calm   Calm
+
+	Noted Note // by whoever remembers plans
+}
+
+// content is the rest of a record. Most say that a resource is not on a node, and a plan goes
+// through hundreds of thousands: it is faster the less memory they take.
+type content struct {
+	Elem        *cib.Elem
 	Ops         []History      // in the order in which they happened
 	start, stop int            // the last of each among them, as activeSpan finds it
 	recurring   []model.OpName // under way since the last start
-	Locked      bool           // it has a shutdown lock
-	Unfit       bool           // among them is a probe that found the node unfit
-	Calm        Calm
-
-	Noted Note // by whoever remembers plans
 
 	agreesWith, agreesIn *cib.Elem // the resource with whose parameters, and the op_defaults by which, it was run
 }
 
 // Note is what is remembered of the plan in which a record was judged last.
 type Note struct {
-	Plan any // which one
-	Turn int // of the resource that it was about
-	Made int // how many actions it gave rise to
+	Plan any   // which one
+	Turn int32 // of the resource that it was about
+	Made int32 // how many actions it gave rise to
 }
 
 // Records is where the phases get records from, and to whom they tell how they get on.
@@ -133,7 +141,7 @@ func (a *Archive) readRecords(e *cib.Elem, old []*Record) []*Record {
 }
 
 func readRecord(e *cib.Elem) *Record {
-	rec := &Record{Elem: e}
+	rec := &Record{content: &content{Elem: e}}
 	_, rec.Locked = e.Lookup("shutdown-lock")
 	read := make([]History, 0, len(e.Kids()))
 	for op := range e.Named("lrm_rsc_op") {
@@ -156,7 +164,7 @@ func readRecord(e *cib.Elem) *Record {
 	}
 	rec.start, rec.stop = activeSpan(ops)
 	rec.recurring = recurringOf(ops, rec.start, rec.stop)
-	rec.Calm = calmOf(rec.Ops)
+	rec.Calm, rec.empty, rec.recurs = calmOf(rec.Ops), len(ops) == 0, len(rec.recurring) > 0
 	return rec
 }
 

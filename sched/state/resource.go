@@ -43,12 +43,12 @@ func (p *Judge) linkRemovedFiller(r *model.Resource) {
 
 // unpackLRM judges one resource's history on one node.
 func (p *Judge) unpackLRM(n *model.Node, rec *Record) *model.Resource {
-	if len(rec.Ops) == 0 && !rec.Locked {
+	if rec.empty && !rec.Locked {
 		return nil
 	}
 	r := p.recordRsc(n, rec)
 	if r == nil {
-		if len(rec.Ops) == 0 {
+		if rec.empty {
 			return nil
 		}
 		r = p.removedRsc(rec.Elem)
@@ -228,7 +228,7 @@ func (p *Judge) removedRsc(e *cib.Elem) *model.Resource {
 // recurringInHistory notes the recurring operations that are under way, so
 // that they are not scheduled again.
 func (p *Judge) recurringInHistory(r *model.Resource, n *model.Node, rec *Record) {
-	if !n.Online {
+	if !n.Online || !rec.recurs {
 		return
 	}
 	for _, op := range rec.recurring {

@@ -58,7 +58,8 @@ func (p *Unpacker) MakeRsc(e *cib.Elem, parent *model.Resource, suffix string) *
 			p.Tagged[ref] = append(p.Tagged[ref], e.ID())
 		}
 	}
-	r := &model.Resource{Idx: len(p.All), ID: e.ID() + suffix, Parent: parent}
+	r := p.Scratch.Resources.One()
+	r.Idx, r.ID, r.Parent = len(p.All), e.ID()+suffix, parent
 	if !p.settings.Modelled(r, e) {
 		warned := p.Warned
 		if !p.readRsc(r, x) {

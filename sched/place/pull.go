@@ -1,0 +1,220 @@
+package place
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"mainstay/cib"
+	"mainstay/sched/model"
+	"mainstay/sched/preference"
+)
+
+// A colocation passes what one resource thinks of the nodes on to another, and with it what is
+// colocated with that one, and so on. This file lists those pulls, which do not depend on the
+// table that they are merged into: a clone's instances share one list.
+
+// pull is what one resource adds to the scores of another.
+type pull struct {
+	source *model.Resource
+	by     *model.Colocation // nil: it adds nothing itself
+	factor float64
+	onward int // how many of the next pulls in the list come by way of this one
+
+	kept   bool // shifts hold for all instances
+	shifts []shift
+}
+
+// shift is what is added to the score of a node.
+type shift struct{ node, by int }
+
+// sharedPulls are the pulls on the instances of a clone. They hold until something else is placed.
+type sharedPulls struct {
+	clone *model.Resource
+	known map[pullKey][]pull
+}
+
+type pullKey struct {
+	source *model.Resource
+	by     *model.Colocation
+}
+
+// pullsOf lists the pulls of a resource by a colocation. The next call may overwrite them.
+func (p *Placer) pullsOf(source *model.Resource, c *model.Colocation, forward bool) []pull {
+	if list, known := p.shared.known[pullKey{source, c}]; known {
+		return list
+	}
+	p.pullList = appendPulls(p.pullList[:0], source, c, 1, forward)
+	if p.shared.clone != nil {
+		p.shared.known[pullKey{source, c}] = slices.Clone(p.pullList)
+	}
+	return p.pullList
+}
+
+// appendPulls appends the pull of source and, depth first, of what is colocated with it; with
+// forward, of what it is colocated with. Each colocation on the way weights them by its score.
+func appendPulls(list []pull, source *model.Resource, c *model.Colocation, factor float64, forward bool) []pull {
+	if source.Merging {
+		return list
+	}
+	source.Merging = true
+	defer func() { source.Merging = false }()
+	if source.Kind == model.Group {
+		return appendPulls(list, speaker(source, c), c, factor, forward)
+	}
+	if c != nil {
+		factor = factor * float64(c.Score) / cib.Infinity
+	}
+	at := len(list)
+	list = append(list, pull{source: source, by: c, factor: factor})
+	if forward {
+		for _, x := range preference.ThisWith(source) {
+			list = appendPulls(list, x.Prim, x, factor, forward)
+		}
+	} else {
+		for _, x := range preference.WithThis(source) {
+			if x.Influences(nil) {
+				list = appendPulls(list, x.Dep, x, factor, forward)
+			}
+		}
+	}
+	list[at].onward = len(list) - at - 1
+	return list
+}
+
+// speaker is whose scores count for a resource. In a colocation a group's first member speaks for
+// it, since the others follow that one; without one, its last.
+func speaker(r *model.Resource, c *model.Colocation) *model.Resource {
+	switch {
+	case r.Kind != model.Group || len(r.Kids) == 0:
+		return r
+	case c == nil:
+		return r.Kids[len(r.Kids)-1]
+	}
+	return r.Kids[0]
+}
+
+// shiftsOf lists, for at least count nodes from first on, the best score that a pull's source gives
+// to a node with the same value of the colocation's attribute. The next call may overwrite them.
+func (p *Placer) shiftsOf(x *pull, target *model.Resource, first, count int) []shift {
+	if x.kept || x.by == nil {
+		return x.shifts
+	}
+	c, table := x.by, tableWithGroup(x.source, x.by)
+	byName := c.Attr == "#uname" && !target.Bundled()
+	// The tables of the clone's own instances change while they are placed.
+	clone := p.shared.clone
+	same := clone != nil && byName && x.source.CloneAround() != clone && c.Dep.CloneAround() != clone
+	if same && table.Sparse() { // the other nodes cost little, and further instances will ask
+		first, count = 0, len(p.Nodes)
+	}
+	p.shiftList = p.shiftList[:0]
+	for _, at := range p.affected(table, byName, first, count) {
+		score := p.bestMatching(x.source, table, target, p.Nodes[at], c)
+		if score > 0 || score < 0 && (x.factor >= 0 || p.makesRoom(c, score)) {
+			p.shiftList = append(p.shiftList, shift{at, weighted(score, x.factor)})
+		}
+	}
+	if same && count == len(p.Nodes) {
+		x.kept, x.shifts = true, slices.Clone(p.shiftList)
+	}
+	return p.shiftList
+}
+
+// weighted is a score times a factor, rounded. A score that would vanish counts one point.
+func weighted(score int, factor float64) int {
+	f := factor * float64(score)
+	if n := int(f + math.Copysign(0.5, f)); n != 0 {
+		return max(-cib.Infinity, min(cib.Infinity, n))
+	}
+	return cmp.Compare(factor, 0)
+}
+
+// affected lists those of count nodes, from first on, to whose scores a table may add something. If
+// nodes match by name they are few. The next call overwrites the list.
+func (p *Placer) affected(table *model.Table, byName bool, first, count int) []int {
+	list := p.nodeList[:0]
+	if byName && count > 1 {
+		list = append(table.Marked(list), p.unavailable()...)
+		slices.Sort(list)
+		list = slices.Compact(list)
+	} else {
+		for i := range count {
+			list = append(list, first+i)
+		}
+	}
+	p.nodeList = list
+	return list
+}
+
+// unavailable lists the nodes that can run nothing.
+func (p *Placer) unavailable() []int {
+	if p.away == nil {
+		p.away = []int{}
+		for i, n := range p.Nodes {
+			if !n.Available() {
+				p.away = append(p.away, i)
+			}
+		}
+	}
+	return p.away
+}
+
+// makesRoom tells whether a primary should go where the dependent that must be
+// apart from it cannot be: only if the dependent is allowed on one node only, and the
+// primary does not insist on its own. Otherwise it would move for nothing.
+func (p *Placer) makesRoom(c *model.Colocation, score int) bool {
+	if c.Prim.Stickiness >= -score || !c.Influences(nil) {
+		return false
+	}
+	places := 0
+	for i := range p.Nodes {
+		if cd := c.Dep.Allowed.At(i); cd.OK && cd.Score >= 0 {
+			places++
+		}
+	}
+	return places == 1
+}
+
+// tableWithGroup is a resource's score table. If it is itself configured to be
+// with others, and a later member of a group, then the group's own preferences
+// are added, which only the first member's table has.
+func tableWithGroup(r *model.Resource, c *model.Colocation) *model.Table {
+	g := r.Parent
+	if !c.Explicit || c.Dep != r || g == nil || g.Kind != model.Group || g.Kids[0] == r || len(g.Locs) == 0 {
+		return &r.Allowed
+	}
+	t := r.Allowed.Clone()
+	for _, l := range g.Locs {
+		if l.Role > model.RoleStarted {
+			continue
+		}
+		for _, a := range l.At {
+			*t.Row(a.Node.Idx) = model.Candidate{OK: true, Score: cib.AddScores(t.At(a.Node.Idx).Score, a.Score)}
+		}
+	}
+	return &t
+}
+
+// bestMatching is the best score in source's table among the nodes that are like n to the
+// colocation. A bundle's own colocations were heeded when its containers were placed: for
+// the instances inside they say nothing.
+func (p *Placer) bestMatching(source *model.Resource, table *model.Table, target *model.Resource, n *model.Node, c *model.Colocation) int {
+	if c.Attr == "#uname" {
+		if source.IsWithin(c.Dep) || c.DepRole >= model.RolePromoted {
+			n = hostFor(target, n)
+		}
+		if cd := table.At(n.Idx); cd.OK && n.Available() {
+			return cd.Score
+		}
+		return -cib.Infinity
+	}
+	want := colocAttr(n, c, target)
+	best := -cib.Infinity
+	for i, m := range p.Nodes {
+		if cd := table.At(i); cd.OK && cd.Score > best && m.Available() && colocAttr(m, c, source) == want {
+			best = cd.Score
+		}
+	}
+	return best
+}
