@@ -88,12 +88,13 @@ func applyRecord(root *cib.Elem, r Record, parse func(string) (*cib.Elem, error)
 		return change(ns, "lrm", id, func(lrm *cib.Elem) *cib.Elem {
 			return change(lrm, "lrm_resources", "", func(rs *cib.Elem) *cib.Elem {
 				return change(rs, "lrm_resource", r.Rsc, func(e *cib.Elem) *cib.Elem {
+					e = e.Drafted() // hashed once, not for each attribute
 					for _, a := range r.Attrs {
 						if e.Get(a.Name) != a.Value {
 							e = e.With(a.Name, a.Value)
 						}
 					}
-					return e.Put(op)
+					return e.Put(op).Sealed()
 				})
 			})
 		})

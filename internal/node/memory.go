@@ -8,14 +8,17 @@ import (
 	"time"
 )
 
-// Go lets a heap grow to twice what is in use, and keeps that. A busy daemon needs the room, or
-// it would collect all the time. A large heap has enough with less, one at rest needs none, and
-// all of it is locked.
+// Go lets a heap grow to twice what is in use, and keeps that. A busy daemon with a small heap
+// needs more room, or it would collect many times a second. A large heap has enough with less,
+// one at rest needs none, and all of it is locked.
 const (
 	trimEvery   = 10 * time.Second
 	trimFrom    = 16 << 20 // bytes of waste that are worth a collection
 	largeHeap   = 32 << 20 // bytes in use
 	largeGrowth = 40       // percent
+	busyFrom    = 64 << 20 // bytes allocated between two looks
+	busyRoom    = 48 << 20 // bytes
+	busyGrowth  = 400      // percent, at most
 )
 
 // heap is what the runtime tells of its memory, in bytes.
@@ -39,26 +42,31 @@ func (h heap) wasteful(before heap) bool {
 }
 
 // growth is by how many percent the heap may grow until the next collection.
-func (h heap) growth() int {
+func (h heap) growth(before heap) int {
+	percent := 100
 	if h.live > largeHeap {
-		return largeGrowth
+		percent = largeGrowth
 	}
-	return 100
+	if h.allocated-before.allocated > busyFrom {
+		percent = max(percent, int(min(busyGrowth, 100*busyRoom/max(1, h.live))))
+	}
+	return percent
 }
 
 // trim gives the machine back what a daemon at rest does not need, until a context ends.
 func trim(ctx context.Context) {
 	tick := time.NewTicker(trimEvery)
 	defer tick.Stop()
-	for before := readHeap(); ; {
+	for before, growth := readHeap(), 100; ; {
 		select {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
 		}
 		now := readHeap()
-		if now.growth() != before.growth() && os.Getenv("GOGC") == "" {
-			debug.SetGCPercent(now.growth())
+		if now.growth(before) != growth && os.Getenv("GOGC") == "" {
+			growth = now.growth(before)
+			debug.SetGCPercent(growth)
 		}
 		if now.wasteful(before) {
 			debug.FreeOSMemory()

@@ -17,8 +17,13 @@ func TestWasteful(t *testing.T) {
 			t.Errorf("%s: %t", name, !c.want)
 		}
 	}
-	if small, large := (heap{live: 8 * mib}).growth(), (heap{live: 80 * mib}).growth(); small != 100 || large >= small {
+	if small, large := (heap{live: 8 * mib}).growth(heap{}), (heap{live: 80 * mib}).growth(heap{}); small != 100 || large >= small {
 		t.Errorf("a small heap grows by %d %%, a large one by %d %%", small, large)
+	}
+	for live, want := range map[uint64]int{0: busyGrowth, 24 * mib: 200, 200 * mib: largeGrowth} {
+		if got := (heap{live: live, allocated: 500 * mib}).growth(heap{}); got != want {
+			t.Errorf("a busy heap of %d MiB grows by %d %%, want %d", live/mib, got, want)
+		}
 	}
 	if h := readHeap(); h.held == 0 || h.allocated == 0 {
 		t.Errorf("this process has %+v", h)
