@@ -135,12 +135,13 @@ type (
 	Submit struct{ Update replica.Update }
 	// Planned says that a transition was planned and begins.
 	Planned struct {
-		Number  int
-		Input   *cib.Elem
-		Result  *sched.Result
-		Trigger string // what made it necessary
-		At      time.Time
-		Took    time.Duration
+		Number   int
+		Input    *cib.Elem
+		Result   *sched.Result
+		Trigger  string // what made it necessary
+		At       time.Time
+		Took     time.Duration
+		Foreseen bool // it is that of a Forecast
 	}
 	// Ended says how a transition ended.
 	Ended struct {
@@ -175,6 +176,7 @@ type Control struct {
 	view      member.View
 	root      *cib.Elem
 	planner   sched.Planner
+	forecast  Forecast
 	transit   *transit.Machine
 	number    int
 	trigger   string // why the next plan is due; "" if none is
@@ -231,9 +233,14 @@ func (c *Control) Step(now Time, in Input) []Effect {
 		if c.root = in.CIB; in.Update != nil && len(in.Update.Edits) > 0 {
 			c.rebooted(before)
 		}
+		if in.Update != nil {
+			c.forecast = Forecast{} // it is for a version that will not come
+		}
 		c.arrived(in.Update)
 		c.overtaken(in.Update)
 		c.changed(in)
+	case Forecast:
+		c.forecast = in
 	case Migrating:
 		if !slices.Contains(c.migrating, in) {
 			c.migrating = append(c.migrating, in)
@@ -403,7 +410,7 @@ func (c *Control) plan() {
 	c.trigger = ""
 	began := c.clock()
 	root := c.input()
-	res := c.planner.Schedule(c.question(root))
+	res, foreseen := c.answer(c.question(root))
 	c.schedule(res)
 	doing := todo(res.Graph)
 	if len(doing) == 0 { // nothing, or milestones alone
@@ -412,7 +419,7 @@ func (c *Control) plan() {
 		return
 	}
 	if c.restless(doing) {
-		root, why = pinned(root), standstill
+		root, why, foreseen = pinned(root), standstill, false
 		if res = c.planStandstill(root); res == nil {
 			c.become(Idle)
 			return
@@ -421,7 +428,7 @@ func (c *Control) plan() {
 	c.number++
 	c.failed = nil
 	res.Graph.ID = c.number
-	c.emit(Planned{Number: c.number, Input: root, Result: res, Trigger: why, At: c.now.Wall, Took: c.clock() - began})
+	c.emit(Planned{Number: c.number, Input: root, Result: res, Trigger: why, At: c.now.Wall, Took: c.clock() - began, Foreseen: foreseen})
 	c.become(Transition)
 	c.run(transit.Start{Graph: res.Graph})
 }

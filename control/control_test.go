@@ -19,7 +19,7 @@ import (
 type stage struct {
 	ahead time.Duration // of the wall clock
 	slow  bool          // disks
-	t     *testing.T
+	t     testing.TB
 	c     *Control
 	root  *cib.Elem
 	now   time.Duration
@@ -29,7 +29,7 @@ type stage struct {
 const began = 1_700_000_000
 
 // newStage has n1 (this node) and n2 online and quorate.
-func newStage(t *testing.T, properties, meta string) *stage {
+func newStage(t testing.TB, properties, meta string) *stage {
 	t.Helper()
 	state := func(id int) string {
 		return fmt.Sprintf(`<node_state id="%[1]d" uname="n%[1]d" in_ccm="true" crmd="online" join="member" expected="member"><lrm id="%[1]d"><lrm_resources/></lrm></node_state>`, id)

@@ -82,6 +82,8 @@ type (
 	}
 	// Overdue says that a node has been silent for half the time that it may.
 	Overdue struct{ Node member.NodeID }
+	// Forecast is the outcome of a Foresee.
+	Forecast control.Forecast
 	// Silence says that every link to a node was silent For too long. Heard: it is this
 	// node that is not heard there.
 	Silence struct {
@@ -148,6 +150,7 @@ type (
 func (Tick) input()        {}
 func (Packet) input()      {}
 func (Overdue) input()     {}
+func (Forecast) input()    {}
 func (Silence) input()     {}
 func (Heard) input()       {}
 func (Unreachable) input() {}
@@ -186,6 +189,11 @@ type (
 	}
 	// Preload says that a Run of a fence agent is likely soon.
 	Preload fence.Preload
+	// Foresee asks for its Plan to be made beside the loop. The engine does not wait for it.
+	Foresee struct {
+		view replica.Next
+		now  time.Time
+	}
 	// Kill ends a Run.
 	Kill struct{ Tag uint64 }
 	// Write replaces a file on stable storage; Written answers if Tag is not 0. One
@@ -243,6 +251,7 @@ type (
 func (Send) effect()      {}
 func (PutOut) effect()    {}
 func (Run) effect()       {}
+func (Foresee) effect()   {}
 func (Preload) effect()   {}
 func (Kill) effect()      {}
 func (Write) effect()     {}
@@ -384,6 +393,8 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 		e.ringIn(ring.Packet{From: in.From, Data: in.Data})
 	case Overdue:
 		e.overdue(in.Node)
+	case Forecast:
+		e.controlIn(control.Forecast(in))
 	case Silence:
 		if !in.Heard { // else it was this node that was gone, for all it knows
 			e.deaf(in.Node, e.now.Mono-in.For)

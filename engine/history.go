@@ -75,7 +75,7 @@ func (e *Engine) planned(x control.Planned) {
 	e.dirty = true
 	e.emit(Write{Name: TransitionFile, Data: fmt.Appendf(nil, "%d\n", x.Number), Derived: true})
 	e.event("planned", fmt.Sprintf("transition %d: %s", x.Number, x.Trigger),
-		"transition", x.Number, "trigger", x.Trigger, "actions", t.Actions, "took_us", x.Took.Microseconds())
+		"transition", x.Number, "trigger", x.Trigger, "actions", t.Actions, "took_us", x.Took.Microseconds(), "foreseen", x.Foreseen)
 	for _, a := range x.Result.Graph.Actions {
 		if a.Kind != graph.Pseudo {
 			e.note(Debug, "an action is planned", "transition", x.Number, "action", a.Key, "node", a.Node, "reason", a.Reason)

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"slices"
 	"strings"
 	"time"
 
@@ -57,15 +56,22 @@ func (e *Engine) paused(in Paused) {
 	e.ringIn(ring.Paused(in))
 }
 
-// overdue has the fencing of a silent member prepared, so that little is left to do if it is lost.
+// overdue has the fencing of a silent member prepared and the plan for its loss made, so that
+// little is left to do if it is lost.
 func (e *Engine) overdue(id member.NodeID) {
 	if !e.view.Has(id) || !e.replica.Synced() || !e.mayAct() {
 		return
 	}
-	rest := slices.DeleteFunc(slices.Clone(e.view.Members), func(n member.NodeID) bool { return n == id })
-	likely := fence.Ask(fence.Request{Target: e.nameOf(id), Wall: e.wall()}, e.replica.Root(), rest)
+	next := e.replica.Without(id)
+	likely := fence.Ask(fence.Request{Target: e.nameOf(id), Wall: e.wall()}, e.replica.Root(), next.Members)
 	e.fenceIn(fence.Prepare{Likely: likely, For: e.cfg.Conf.Totem.Token + settledAfter})
+	if next.Coordinator == e.cfg.Self {
+		e.emit(Foresee{next, e.now.Wall})
+	}
 }
+
+// Plan makes the forecast. Any goroutine may call it.
+func (f Foresee) Plan() Forecast { return Forecast(control.Foresee(f.view.CIB(), f.now)) }
 
 // hears notes that a node is heard, for the first time or again.
 func (e *Engine) hears(id member.NodeID) {

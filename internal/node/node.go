@@ -140,7 +140,7 @@ func Run(ctx context.Context, cfg Config) error {
 		"links", own, "token_ms", file.conf.Totem.Token.Milliseconds(), "same_boot", sameBoot, "version", cfg.Version)
 	life, end := context.WithCancel(context.Background())
 	defer end()
-	loop.Stepped = hasten(file.conf, cfg.Log)
+	loop.Stepped, loop.Foresee = hasten(file.conf, cfg.Log), forecaster(m)
 	go trim(life)
 	c.keepDisks(life, watch)
 	markBoot(cfg.RunDir, boot)

@@ -32,8 +32,8 @@ if action == "reboot":
     os.execvp("fence_playground", ["fence_playground", "-o", action, "-n", told["port"]])
 `
 
-// TestFencingIsPrepared has a node fall silent. The device is asked and its agent loaded meanwhile,
-// and that agent presses the switch.
+// TestFencingIsPrepared has a node fall silent. The device is asked, its agent loaded and the plan
+// made meanwhile, and that agent presses the switch.
 func TestFencingIsPrepared(t *testing.T) {
 	t.Parallel()
 	g := &rig{Room: openIn(t, *dir+"-prepared", playground.Options{Token: 6 * time.Second, Plain: true}), ctx: t.Context()}
@@ -47,4 +47,11 @@ func TestFencingIsPrepared(t *testing.T) {
 		t.Fatal(err)
 	}
 	g.says(t, time.Minute, "node1", "list loaded reboot-after-waiting", "paste -sd' ' /srv/san/minutes")
+	foreseen := ""
+	for _, n := range []string{"node1", "node2"} {
+		foreseen += g.sh(t, n, `grep '"foreseen":true' /var/log/mainstay/mainstay.log || true`)
+	}
+	if foreseen == "" {
+		t.Error("the plan was made after the view")
+	}
 }
