@@ -1,8 +1,11 @@
 // Package jsonread reads what encoding/json wrote, in less than half of that package's time.
-// It is for the messages of which a cluster has thousands in a second.
+// It is for the messages of which a cluster has thousands in a second, and for the answers that
+// commands wait for.
 package jsonread
 
 import (
+	"io"
+
 	"github.com/go-json-experiment/json"
 	v1 "github.com/go-json-experiment/json/v1"
 )
@@ -16,3 +19,6 @@ func As[T any](text []byte) (T, error) {
 	err := json.Unmarshal(text, &v, options)
 	return v, err
 }
+
+// From reads all of a stream into what v points to.
+func From(r io.Reader, v any) error { return json.UnmarshalRead(r, v, options) }

@@ -17,6 +17,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/web"
+	"mainstay/jsonread"
 	"mainstay/ops"
 )
 
@@ -189,7 +190,7 @@ func (c *Client) json(ctx context.Context, method, path string, in, out any) err
 		*root, err = cib.Parse(doc)
 		return err
 	}
-	if err := json.NewDecoder(body).Decode(out); err != nil {
+	if err := jsonread.From(body, out); err != nil {
 		return fmt.Errorf("answer to %s %s: %w", method, path, err)
 	}
 	return nil

@@ -90,7 +90,7 @@ func house() map[string][]string {
 		"internal/setup":  face("internal/face", "internal/host", "internal/token"),
 		"internal/access": append(hand(), "internal/token"), "internal/web": slices.Concat(nouns, []string{"view", "drbd", "internal/access"}),
 		"internal/web/fake":      slices.Concat(nouns, []string{"internal/web"}),
-		"internal/client":        slices.Concat(nouns, []string{"internal/web"}),
+		"internal/client":        slices.Concat(nouns, []string{"internal/web", "jsonread"}),
 		"internal/face":          face(),
 		"internal/face/facetest": face("internal/face", "internal/web/fake", "internal/simulate"),
 		"internal/tools":         face("internal/face", "internal/runner", "internal/secret", "fence"),
