@@ -3,6 +3,7 @@ package place
 import (
 	"mainstay/cib"
 	"mainstay/sched/model"
+	"mainstay/sched/preference"
 )
 
 // mergeFlags say how scores are merged.
@@ -14,12 +15,12 @@ type mergeFlags struct {
 }
 
 // merge adds what source (and what is colocated with it, and so on) thinks of the nodes to a
-// table of target, weighted by the colocation's score.
+// table of target, weighted by the colocation's score. Without a colocation, source itself adds nothing.
 func (p *Placer) merge(table []model.Candidate, source, target *model.Resource, c *model.Colocation, f mergeFlags) {
 	m := &p.merger
 	m.placer, m.target, m.flags = p, target, f
 	m.table, m.nodes, m.spared = append(m.table[:0], table...), p.Nodes[f.first:], m.spared[:0]
-	m.add(p.pullsOf(source, c, f.forward), f.active)
+	m.add(source, c, 1, f.active)
 	copy(table, m.table)
 }
 
@@ -41,24 +42,49 @@ type rowScore struct{ row, score int }
 // sparedScore marks, while merging, a node that would have become negative.
 const sparedScore = cib.Infinity * -666
 
-// add adds pulls. Behind one that leaves no node nothing more counts; with undo, nor does it.
-func (m *merger) add(list []pull, undo bool) {
-	for ; len(list) > 0; list = list[1+list[0].onward:] {
-		m.shift(m.placer.shiftsOf(&list[0], m.target, m.flags.first, len(m.table)))
-		if m.anyOpen() {
-			m.add(list[1:1+list[0].onward], true)
-		} else if undo {
-			for _, b := range m.before {
-				m.table[b.row].Score = b.score
-			}
-			continue
+// add adds the pull of source, and those that come by way of it. Behind one that leaves no node
+// nothing more counts; with undo, nor does it.
+func (m *merger) add(source *model.Resource, c *model.Colocation, factor float64, undo bool) {
+	if source.Merging {
+		return
+	}
+	source.Merging = true
+	defer func() { source.Merging = false }()
+	if source.Kind == model.Group {
+		m.add(speaker(source, c), c, factor, undo)
+		return
+	}
+	if c != nil {
+		factor = factor * float64(c.Score) / cib.Infinity
+	}
+	m.shift(m.placer.shiftsOf(pull{source, c, factor}, m.target, m.flags.first, len(m.table)))
+	if m.anyOpen() {
+		m.addOnward(source, factor)
+	} else if undo {
+		for _, b := range m.before {
+			m.table[b.row].Score = b.score
 		}
-		for _, i := range m.spared {
-			if m.table[i].Score == sparedScore {
-				m.table[i].Score = 1
-			}
+		return
+	}
+	for _, i := range m.spared {
+		if m.table[i].Score == sparedScore {
+			m.table[i].Score = 1
 		}
-		m.spared = m.spared[:0]
+	}
+	m.spared = m.spared[:0]
+}
+
+func (m *merger) addOnward(source *model.Resource, factor float64) {
+	if m.flags.forward {
+		for _, c := range preference.ThisWith(source) {
+			m.add(c.Prim, c, factor, true)
+		}
+		return
+	}
+	for _, c := range preference.WithThis(source) {
+		if c.Influences(nil) {
+			m.add(c.Dep, c, factor, true)
+		}
 	}
 }
 

@@ -24,7 +24,6 @@ type Placer struct {
 	nodeList  []int                   // memory for affected
 	away      []int                   // result of unavailable; nil: not known
 	shared    sharedPulls
-	pullList  []pull  // memory for pullsOf
 	shiftList []shift // memory for shiftsOf
 	merger    merger
 }

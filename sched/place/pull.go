@@ -7,79 +7,28 @@ import (
 
 	"mainstay/cib"
 	"mainstay/sched/model"
-	"mainstay/sched/preference"
 )
 
-// A colocation passes what one resource thinks of the nodes on to another, and with it what is
-// colocated with that one, and so on. This file lists those pulls, which do not depend on the
-// table that they are merged into: a clone's instances share one list.
-
-// pull is what one resource adds to the scores of another.
+// pull is what one resource adds to the scores of another by a colocation.
 type pull struct {
 	source *model.Resource
-	by     *model.Colocation // nil: it adds nothing itself
-	factor float64
-	onward int // how many of the next pulls in the list come by way of this one
-
-	kept   bool // shifts hold for all instances
-	shifts []shift
+	by     *model.Colocation
+	factor float64 // each colocation on the way has weighted it by its score
 }
 
 // shift is what is added to the score of a node.
 type shift struct{ node, by int }
 
-// sharedPulls are the pulls on the instances of a clone. They hold until something else is placed.
+// sharedPulls are the pulls on the instances of a clone, the first by each colocation: all
+// instances ask for the same. They hold until something else is placed.
 type sharedPulls struct {
 	clone *model.Resource
-	known map[pullKey][]pull
+	known map[*model.Colocation]knownPull
 }
 
-type pullKey struct {
-	source *model.Resource
-	by     *model.Colocation
-}
-
-// pullsOf lists the pulls of a resource by a colocation. The next call may overwrite them.
-func (p *Placer) pullsOf(source *model.Resource, c *model.Colocation, forward bool) []pull {
-	if list, known := p.shared.known[pullKey{source, c}]; known {
-		return list
-	}
-	p.pullList = appendPulls(p.pullList[:0], source, c, 1, forward)
-	if p.shared.clone != nil {
-		p.shared.known[pullKey{source, c}] = slices.Clone(p.pullList)
-	}
-	return p.pullList
-}
-
-// appendPulls appends the pull of source and, depth first, of what is colocated with it; with
-// forward, of what it is colocated with. Each colocation on the way weights them by its score.
-func appendPulls(list []pull, source *model.Resource, c *model.Colocation, factor float64, forward bool) []pull {
-	if source.Merging {
-		return list
-	}
-	source.Merging = true
-	defer func() { source.Merging = false }()
-	if source.Kind == model.Group {
-		return appendPulls(list, speaker(source, c), c, factor, forward)
-	}
-	if c != nil {
-		factor = factor * float64(c.Score) / cib.Infinity
-	}
-	at := len(list)
-	list = append(list, pull{source: source, by: c, factor: factor})
-	if forward {
-		for _, x := range preference.ThisWith(source) {
-			list = appendPulls(list, x.Prim, x, factor, forward)
-		}
-	} else {
-		for _, x := range preference.WithThis(source) {
-			if x.Influences(nil) {
-				list = appendPulls(list, x.Dep, x, factor, forward)
-			}
-		}
-	}
-	list[at].onward = len(list) - at - 1
-	return list
+type knownPull struct {
+	pull
+	shifts []shift
 }
 
 // speaker is whose scores count for a resource. In a colocation a group's first member speaks for
@@ -96,16 +45,17 @@ func speaker(r *model.Resource, c *model.Colocation) *model.Resource {
 
 // shiftsOf lists, for at least count nodes from first on, the best score that a pull's source gives
 // to a node with the same value of the colocation's attribute. The next call may overwrite them.
-func (p *Placer) shiftsOf(x *pull, target *model.Resource, first, count int) []shift {
-	if x.kept || x.by == nil {
-		return x.shifts
+func (p *Placer) shiftsOf(x pull, target *model.Resource, first, count int) []shift {
+	kept, taken := p.shared.known[x.by]
+	if kept.pull == x || x.by == nil {
+		return kept.shifts
 	}
 	c, table := x.by, tableWithGroup(x.source, x.by)
 	byName := c.Attr == "#uname" && !target.Bundled()
 	// The tables of the clone's own instances change while they are placed.
 	clone := p.shared.clone
-	same := clone != nil && byName && x.source.CloneAround() != clone && c.Dep.CloneAround() != clone
-	if same && table.Sparse() { // the other nodes cost little, and further instances will ask
+	keep := clone != nil && !taken && byName && x.source.CloneAround() != clone && c.Dep.CloneAround() != clone
+	if keep && table.Sparse() { // the other nodes cost little, and further instances will ask
 		first, count = 0, len(p.Nodes)
 	}
 	p.shiftList = p.shiftList[:0]
@@ -115,8 +65,8 @@ func (p *Placer) shiftsOf(x *pull, target *model.Resource, first, count int) []s
 			p.shiftList = append(p.shiftList, shift{at, weighted(score, x.factor)})
 		}
 	}
-	if same && count == len(p.Nodes) {
-		x.kept, x.shifts = true, slices.Clone(p.shiftList)
+	if keep && count == len(p.Nodes) {
+		p.shared.known[c] = knownPull{x, slices.Clone(p.shiftList)}
 	}
 	return p.shiftList
 }
