@@ -38,11 +38,15 @@ func (r *Replica) membership(root *cib.Elem) (*cib.Elem, bool) {
 	root = root.With("crm_feature_set", cib.HistoryFeatureSet).
 		With("dc-uuid", r.coordinator.String()).
 		With("have-quorum", flag(r.quorate()))
+	return nextVersion(root, config), config
+}
+
+// nextVersion counts a view's change of the CIB, which may be one of the configuration.
+func nextVersion(root *cib.Elem, config bool) *cib.Elem {
 	if config {
-		v := cib.VersionOf(root)
-		return root.With("epoch", itoa(v.Epoch+1)).With("num_updates", "0"), true
+		return root.With("epoch", itoa(cib.VersionOf(root).Epoch+1)).With("num_updates", "0")
 	}
-	return bump(root), false
+	return bump(root)
 }
 
 // allFresh tells whether no member of the view was in a view before.

@@ -14,8 +14,9 @@ type Next struct {
 	Members     []member.NodeID
 	Coordinator member.NodeID
 
-	root *cib.Elem
-	lost member.NodeID
+	root   *cib.Elem
+	config bool // the view puts back what an operator removed of the cluster's own properties
+	lost   member.NodeID
 }
 
 // Without guesses the next view of a synced replica, if another member is lost.
@@ -27,7 +28,8 @@ func (r *Replica) Without(lost member.NodeID) Next {
 			rest.heads[m] = &Head{Coordinator: r.coordinator, Uptime: r.heads[m].Uptime}
 		}
 	}
-	return Next{rest.view.Members, rest.choose(), r.root, lost}
+	root, config := r.configured(r.root)
+	return Next{rest.view.Members, rest.choose(), root, config, lost}
 }
 
 // CIB is what that view agrees on, if it keeps quorum and nothing else happens until then.
@@ -36,7 +38,7 @@ func (n Next) CIB() *cib.Elem {
 	for _, m := range n.Members {
 		root = nodeState(root, m.String(), func(ns *cib.Elem) *cib.Elem { return change(ns, "lrm", "", byID) })
 	}
-	return bump(root.With("dc-uuid", n.Coordinator.String()))
+	return nextVersion(root.With("dc-uuid", n.Coordinator.String()), n.config)
 }
 
 // byID sorts all below an element by id, as a member tells its history in its head.
