@@ -89,3 +89,7 @@ const (
 func IsTrue(value string) bool {
 	return slices.Contains([]string{"yes", "true", "1", "on", "ja"}, strings.ToLower(value))
 }
+
+// BringsUp tells the operations that a service which is down may be waiting for. None of them
+// interrupts a service.
+func BringsUp(op string) bool { return op == "start" || op == "promote" || op == "notify" }

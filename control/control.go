@@ -175,6 +175,7 @@ type Control struct {
 	state     State
 	view      member.View
 	root      *cib.Elem
+	basis     *cib.Elem // root when the active graph was planned
 	planner   sched.Planner
 	forecast  Forecast
 	transit   *transit.Machine
@@ -426,11 +427,11 @@ func (c *Control) plan() {
 		}
 	}
 	c.number++
-	c.failed = nil
+	c.failed, c.basis = nil, c.root
 	res.Graph.ID = c.number
 	c.emit(Planned{Number: c.number, Input: root, Result: res, Trigger: why, At: c.now.Wall, Took: c.clock() - began, Foreseen: foreseen})
 	c.become(Transition)
-	c.run(transit.Start{Graph: res.Graph})
+	c.run(transit.Start{Graph: res.Graph, Islands: func() map[string]int { return sched.Islands(root.Child("configuration")) }})
 }
 
 // question is what the scheduler is asked about a CIB.

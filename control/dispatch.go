@@ -145,7 +145,15 @@ func (c *Control) changed(in Changed) {
 		c.want(fmt.Sprintf("attribute %s of %s changed", u.Attributes[0].Name, u.Attributes[0].Node))
 	}
 	if len(u.Erasures) > 0 && len(u.Completes) == 0 && (c.transit.Active() == nil || slices.ContainsFunc(u.Erasures, unplanned)) {
-		c.want("history was cleaned up" + by(u))
+		c.wantIfNew("history was cleaned up" + by(u))
+	}
+}
+
+// wantIfNew asks for a plan unless the active one was made of this very CIB. The updates that waited
+// for a view are all applied before its first plan, and told afterwards.
+func (c *Control) wantIfNew(why string) {
+	if c.transit.Active() == nil || c.root != c.basis {
+		c.want(why)
 	}
 }
 
@@ -211,7 +219,7 @@ func (c *Control) record(rec replica.Record) {
 		return
 	}
 	if r.status != agent.Cancelled && rec.Last == "" {
-		c.want(fmt.Sprintf("%s on %s ended by itself (%d)", r.key, r.node, r.rc))
+		c.wantIfNew(fmt.Sprintf("%s on %s ended by itself (%d)", r.key, r.node, r.rc))
 	}
 }
 

@@ -198,3 +198,19 @@ func TestSlowMonitorHoldsNobodyUp(t *testing.T) {
 		t.Errorf("while db is monitored, this was done: %s", done)
 	}
 }
+
+// Results and erasures that waited for a view are in the CIB of its first plan before the control
+// hears of them one by one.
+func TestOldNewsAbortsNothing(t *testing.T) {
+	s := newStage(t, "", "")
+	news := replica.Update{Erasures: []replica.Erasure{{Node: "n1", Rsc: "db"}}, Records: []replica.Record{{Node: "n2", Rsc: "db",
+		Op: `<lrm_rsc_op id="db_last_0" operation="monitor" interval="0" transition-key="1:1:7:old" call-id="1" rc-code="7" op-status="0"/>`}}}
+	s.update(news)
+	s.sync(false, 1, 2)
+	if s.step(Changed{CIB: s.root, Update: &news}); s.c.State() != Transition {
+		t.Errorf("after what the plan knew: %s", s.c.State())
+	}
+	if s.update(replica.Update{Erasures: []replica.Erasure{{Node: "n2", Rsc: "db"}}}); s.c.State() != Aborting {
+		t.Errorf("after what it did not know: %s", s.c.State())
+	}
+}

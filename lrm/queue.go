@@ -78,8 +78,11 @@ func atOnce(j *job) (agent.Result, bool) {
 	return agent.Result{}, false
 }
 
-// drain fills the free places of the node with the longest waiting jobs.
+// drain fills the free places of the node with an urgent job and those that have waited longest.
 func (m *Machine) drain(now time.Duration, wall int64) {
+	if j := m.urgent(); j != nil {
+		m.pump(now, j.rsc, wall)
+	}
 	for i := 0; i < len(m.backlg) && m.active < m.cfg.Parallel; {
 		before := len(m.backlg)
 		m.pump(now, m.backlg[i].rsc, wall)
@@ -87,6 +90,25 @@ func (m *Machine) drain(now time.Duration, wall int64) {
 			i++
 		}
 	}
+}
+
+// urgent is the job that may overtake the waiting probes, because a service is down until it has
+// run. Probes keep half of the places: starts on other nodes wait for them, and a start may take minutes.
+func (m *Machine) urgent() *job {
+	i := slices.IndexFunc(m.backlg, func(j *job) bool { return j.Op != "monitor" })
+	if i <= 0 || !agent.BringsUp(m.backlg[i].Op) {
+		return nil
+	}
+	taken := 0
+	for _, j := range m.jobs { //order: they are only counted
+		if j.limited() && j.Op != "monitor" {
+			taken++
+		}
+	}
+	if taken >= m.cfg.Parallel/2 {
+		return nil
+	}
+	return m.backlg[i]
 }
 
 func (m *Machine) run(now time.Duration, j *job, wall int64) {

@@ -196,31 +196,19 @@ func (p *planner) steady(r *model.Resource) bool {
 // findIslands puts together what is tied by constraints or by orderings of actions.
 func (i *islands) findIslands() {
 	t := i.t
-	up := make([]int, len(t.turns))
-	for j := range up {
-		up[j] = j
-	}
-	root := func(j int) int {
-		for up[j] != j {
-			up[j] = up[up[j]]
-			j = up[j]
-		}
-		return j
-	}
+	tied := newTies(len(t.turns))
 	for c := range t.cons {
-		for _, k := range t.cons[c].about {
-			up[root(k)] = root(t.cons[c].about[0])
-		}
+		tied.join(t.cons[c].about...)
 	}
 	via := map[*model.Action]int{} // what a milestone of no resource ties together
 	tie := func(a, b *model.Action) {
 		switch {
 		case a.Rsc != nil && b.Rsc != nil:
-			up[root(a.Rsc.Uber(true).Turn-1)] = root(b.Rsc.Uber(true).Turn - 1)
+			tied.join(a.Rsc.Uber(true).Turn-1, b.Rsc.Uber(true).Turn-1)
 		case a.Rsc != nil:
 			k := a.Rsc.Uber(true).Turn - 1
 			if j, ok := via[b]; ok {
-				up[root(k)] = root(j)
+				tied.join(j, k)
 			} else {
 				via[b] = k
 			}
@@ -233,7 +221,7 @@ func (i *islands) findIslands() {
 		}
 	}
 	for j := range t.turns {
-		t.turns[j].island = root(j)
+		t.turns[j].island = tied.root(j)
 	}
 	t.awake = make([]bool, len(t.turns))
 }

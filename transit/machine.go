@@ -70,7 +70,7 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 		if m.run != nil {
 			return []Effect{Refused{Reason: "a transition is active"}}
 		}
-		r, err := newRun(m.cfg, s.Graph)
+		r, err := newRun(m.cfg, s)
 		if err != nil {
 			return []Effect{Refused{Reason: err.Error()}}
 		}

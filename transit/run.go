@@ -44,6 +44,9 @@ type run struct {
 	abort   int               // highest abort priority, 0 if none
 	why     string
 	failing int // steps that ended badly, allowed or not
+	probing int // probes under way
+	islands func() map[string]int
+	found   *discovery // nil until a probe finds its resource running
 	now     time.Duration
 	out     []Effect
 }
@@ -51,8 +54,9 @@ type run struct {
 // newRun checks the graph's references and makes everything that waits for
 // nothing ready. An action that waits for something that nobody can do never begins; other
 // inputs that the graph does not contain are refused.
-func newRun(cfg Config, g *graph.Graph) (*run, error) {
-	r := &run{cfg: cfg, g: g, sweep: newSweep(), steps: make([]step, len(g.Actions)), byID: make(map[int]int, len(g.Actions))}
+func newRun(cfg Config, s Start) (*run, error) {
+	g := s.Graph
+	r := &run{cfg: cfg, g: g, islands: s.Islands, sweep: newSweep(), steps: make([]step, len(g.Actions)), byID: make(map[int]int, len(g.Actions))}
 	r.flying = heap.New(func(a, b *step) bool { return a.deadline < b.deadline }, func(s *step, place int) { s.place = place })
 	for i, a := range g.Actions {
 		if _, dup := r.byID[a.ID]; dup {
@@ -121,6 +125,9 @@ func (r *run) take(in Input) {
 
 // advance dispatches what is ready, in graph order, as far as the limits allow.
 func (r *run) advance() {
+	if r.found != nil && r.probing == 0 {
+		r.abortAt(1, r.found.why)
+	}
 	r.sweep.release()
 	for !r.cfg.OneByOne || r.flying.Len() == 0 {
 		i, ok := r.sweep.take(r.judge)
@@ -135,7 +142,7 @@ func (r *run) advance() {
 // so what an abort leaves out is out for good.
 func (r *run) judge(i int) verdict {
 	a := r.g.Actions[i]
-	if a.Priority < r.abort {
+	if a.Priority < r.abort || r.found != nil && !r.found.admits(i, a) {
 		return leave
 	}
 	if !r.load.allows(a) {
@@ -155,6 +162,9 @@ func (r *run) begin(i int) {
 	s.state = underway
 	r.allow(i)
 	r.load.add(a, 1)
+	if isProbe(a) {
+		r.probing++
+	}
 	r.out = append(r.out, Dispatch{Action: a, Timeout: timeoutOf(a)})
 }
 
@@ -189,13 +199,24 @@ func (r *run) fail(i int, f Failed) {
 		return
 	}
 	r.land(i, failed)
-	r.abortAt(min(a.Priority+1, Infinity), "action "+a.Key+onNode(a)+" failed")
+	if why := "action " + a.Key + onNode(a) + " failed"; !r.discovers(f, why) {
+		r.abortAt(min(a.Priority+1, Infinity), why)
+	}
 }
 
 // land ends a step that was under way.
 func (r *run) land(i int, to state) {
 	r.flying.Remove(r.steps[i].place)
-	r.load.add(r.g.Actions[i], -1)
+	a := r.g.Actions[i]
+	r.load.add(a, -1)
+	if isProbe(a) {
+		r.probing--
+		if r.found != nil && to == done {
+			for _, j := range r.found.confirm(a) {
+				r.sweep.add(j)
+			}
+		}
+	}
 	r.settle(i, to)
 }
 

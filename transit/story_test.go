@@ -58,7 +58,8 @@ func (s *story) run(t *testing.T, d *datadriven.TestData) string {
 		s.m = New(cfg)
 		return ""
 	case "start":
-		return s.step(Start{Graph: s.g})
+		of := islands(d)
+		return s.step(Start{Graph: s.g, Islands: func() map[string]int { return of }})
 	case "done", "fail":
 		return s.results(t, d)
 	case "fenced":
@@ -78,6 +79,20 @@ func (s *story) run(t *testing.T, d *datadriven.TestData) string {
 	}
 	t.Fatalf("%s: no such command", d.Cmd)
 	return ""
+}
+
+// islands reads "start island=(a,b) island=c".
+func islands(d *datadriven.TestData) map[string]int {
+	if len(d.CmdArgs) == 0 {
+		return nil
+	}
+	out := map[string]int{}
+	for i, arg := range d.CmdArgs {
+		for _, rsc := range arg.Vals {
+			out[rsc] = i + 1
+		}
+	}
+	return out
 }
 
 func (s *story) results(t *testing.T, d *datadriven.TestData) string {

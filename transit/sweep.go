@@ -50,7 +50,7 @@ type verdict int
 const (
 	take  verdict = iota // run it
 	hold                 // look at it again after release
-	leave                // never look at it again
+	leave                // forget it
 )
 
 // take removes and returns the next candidate that may run.

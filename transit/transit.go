@@ -49,7 +49,12 @@ type Input interface{ input() }
 
 // Start begins a graph. The machine keeps the graph and does not change it.
 // While another graph is active it is refused by Refused.
-type Start struct{ Graph *graph.Graph }
+type Start struct {
+	Graph *graph.Graph
+	// Islands gives independent resources different numbers, as sched.Islands does. If it is
+	// nil or returns nil, a probe that finds its resource running aborts the graph at once.
+	Islands func() map[string]int
+}
 
 // Completed is the result of a dispatched action. An action whose status is
 // agent.Pending is still under way and the input is ignored.

@@ -1,0 +1,69 @@
+package transit
+
+import (
+	"mainstay/agent"
+	"mainstay/graph"
+)
+
+// A probe that finds its resource running refutes the plan, and the next plan has to wait for
+// all other probes: thousands after a refresh. But it refutes only the part for the resource's
+// island. So until the last probe has answered, services still start on those islands where
+// every probe has confirmed the plan. Nothing is stopped or moved any more.
+
+// discovery is the state of a run in which a probe has found its resource running.
+type discovery struct {
+	why     string         // of the abort that follows the last probe
+	islands map[string]int // by resource
+	open    map[int]int    // by island: probes that have not confirmed the plan
+	parked  map[int][]int  // by island: steps that wait for them
+}
+
+// discovers tells whether a failure is a probe's discovery, for which the abort can wait.
+func (r *run) discovers(f Failed, why string) bool {
+	if !isProbe(f.Action) || f.Status != agent.Done || f.RC != agent.OK && f.RC != agent.RunningPromoted {
+		return false
+	}
+	if r.found != nil {
+		return true
+	}
+	if r.abort > 0 || r.islands == nil {
+		return false
+	}
+	d := &discovery{why: why, islands: r.islands(), open: map[int]int{}, parked: map[int][]int{}}
+	if d.islands == nil {
+		return false
+	}
+	for i, a := range r.g.Actions {
+		if isProbe(a) && r.steps[i].state != done {
+			d.open[d.island(a)]++
+		}
+	}
+	r.found = d
+	return true
+}
+
+func (d *discovery) island(a *graph.Action) int { return d.islands[instanceOf(a)] }
+
+// admits tells whether a ready step may begin. It parks one that may when its island is confirmed.
+func (d *discovery) admits(i int, a *graph.Action) bool {
+	if a.Kind == graph.Pseudo || a.Priority > 0 { // the latter survive the abort
+		return true
+	}
+	if a.Kind != graph.Resource || !agent.BringsUp(a.Task) {
+		return false
+	}
+	island := d.island(a)
+	if d.open[island] > 0 {
+		d.parked[island] = append(d.parked[island], i)
+	}
+	return d.open[island] == 0
+}
+
+// confirm counts a probe that ended as planned, and returns the steps that waited for it.
+func (d *discovery) confirm(probe *graph.Action) []int {
+	island := d.island(probe)
+	if d.open[island]--; d.open[island] > 0 {
+		return nil
+	}
+	return d.parked[island]
+}
