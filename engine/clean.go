@@ -3,15 +3,20 @@ package engine
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"mainstay/cib"
 	"mainstay/lrm"
+	"mainstay/member"
 	"mainstay/replica"
 )
 
 // forget has all members forget the history of what an operator names. It is kept by
 // primitives: a group, a clone or a bundle stands for those in it.
 func (e *Engine) forget(c clean) {
+	if !e.replica.ForgetsOne() {
+		c.Failure = replica.Failure{}
+	}
 	root := e.replica.Root()
 	e.readmit(c.Rsc) // it may be back at another address
 	bearers, names := bearersOf(root), historiesOf(root, c.Rsc)
@@ -125,8 +130,11 @@ func partsOf(root *cib.Elem, bundle string) []string {
 
 // clean forgets history everywhere at the same place of the order, so that the
 // coordinator probes anew.
-func (e *Engine) clean(c clean) {
+func (e *Engine) clean(from member.NodeID, c clean) {
 	if !e.replica.Synced() {
+		if from == e.cfg.Self && !slices.Contains(e.missed.cleans, c) {
+			e.missed = missed{append(e.missed.cleans, c), e.now.Mono + cleanAgainAfter}
+		}
 		return
 	}
 	if c.Node == "" || c.Node == e.name {
@@ -143,6 +151,25 @@ func (e *Engine) clean(c clean) {
 	}
 	e.replicaIn(replica.Agreed{Update: replica.Update{Erasures: []replica.Erasure{
 		{Node: c.Node, Rsc: c.Rsc, FailuresOnly: c.FailuresOnly, FailCounts: true, Failure: c.Failure}}}})
+}
+
+// missed are this node's cleanups that were delivered before their view had agreed on a CIB.
+// No member carried them out, so this one sends them again.
+type missed struct {
+	cleans []clean
+	due    time.Duration // 0 if there are none
+}
+
+// cleanAgainAfter gives the recovery from the loss of a member a head start: a cleanup aborts it.
+const cleanAgainAfter = time.Second
+
+func (e *Engine) cleanAgain() {
+	if m := e.missed; m.due <= e.now.Mono {
+		e.missed = missed{}
+		for _, c := range m.cleans {
+			e.forget(c)
+		}
+	}
 }
 
 // cleaned lists the entries of a node's history that a clean is about.

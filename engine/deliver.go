@@ -64,7 +64,7 @@ func (e *Engine) deliver(from member.NodeID, payload []byte) {
 	case m.Remember != nil:
 		e.fenceIn(*m.Remember)
 	case m.Clean != nil:
-		e.clean(*m.Clean)
+		e.clean(from, *m.Clean)
 	case m.Goodbye != nil:
 		e.goodbye(from, *m.Goodbye)
 	case m.Farewell != nil:

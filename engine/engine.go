@@ -321,6 +321,7 @@ type Engine struct {
 	listing   listing
 	early     []Input // of remote nodes, from before the view was synced
 	gaveWay   []ops.Lost
+	missed    missed
 	bulk      bulk
 	crowd     crowd
 	links     links
@@ -375,7 +376,7 @@ func (e *Engine) Name() string { return e.name }
 func (e *Engine) Wake() time.Duration {
 	var w time.Duration
 	for _, t := range []time.Duration{e.ring.Wake(), e.quorum.Wake(), e.control.Wake(), e.lrm.Wake(),
-		e.fence.Wake(), e.attr.Wake(), e.leaving.wake, e.rewrite, e.knocks.next, e.listing.until, e.errandWake(), e.alarms.wake()} {
+		e.fence.Wake(), e.attr.Wake(), e.leaving.wake, e.rewrite, e.knocks.next, e.listing.until, e.missed.due, e.errandWake(), e.alarms.wake()} {
 		if t != 0 && (w == 0 || t < w) {
 			w = t
 		}
@@ -466,6 +467,7 @@ func (e *Engine) tick() {
 	e.attrIn(attr.Tick{})
 	e.leaveTick()
 	e.knock()
+	e.cleanAgain()
 	e.dirty = e.alarms.expire(e.now.Mono) || e.dirty
 	if e.rewrite != 0 && e.now.Mono >= e.rewrite {
 		e.rewrite = 0

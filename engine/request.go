@@ -65,11 +65,7 @@ func (e *Engine) begin(in Request) error {
 	case ops.ForgetFencing:
 		e.multicast(message{Forget: &fence.Forget{Target: b.Node}})
 	case ops.Cleanup:
-		c := clean{Node: b.Node, Rsc: b.Resource, FailuresOnly: true}
-		if e.replica.ForgetsOne() {
-			c.Failure = replica.Failure{Op: b.Operation, Interval: b.Interval}
-		}
-		e.forget(c)
+		e.forget(clean{Node: b.Node, Rsc: b.Resource, FailuresOnly: true, Failure: replica.Failure{Op: b.Operation, Interval: b.Interval}})
 	case ops.Refresh:
 		e.forget(clean{Node: b.Node, Rsc: b.Resource})
 	case ops.DropLost:
