@@ -12,41 +12,46 @@ import (
 
 // discovery is the state of a run in which a probe has found its resource running.
 type discovery struct {
-	why     string         // of the abort that follows the last probe
+	abort   int // the priority of the abort that follows the last probe
+	why     string
 	islands map[string]int // by resource
 	open    map[int]int    // by island: probes that have not confirmed the plan
 	parked  map[int][]int  // by island: steps that wait for them
 }
 
-// discovers tells whether a failure is a probe's discovery, for which the abort can wait.
-func (r *run) discovers(f Failed, why string) bool {
-	if !isProbe(f.Action) || f.Status != agent.Done || f.RC != agent.OK && f.RC != agent.RunningPromoted {
-		return false
+// refute aborts the graph for a failed action: at once or, for a discovery, after the last probe.
+func (r *run) refute(f Failed, priority int, why string) {
+	running := isProbe(f.Action) && f.Status == agent.Done && (f.RC == agent.OK || f.RC == agent.RunningPromoted)
+	if running && r.found == nil && r.abort == 0 && r.islands != nil {
+		r.found = r.newDiscovery(r.islands())
 	}
-	if r.found != nil {
-		return true
+	switch d := r.found; {
+	case !running || d == nil:
+		r.abortAt(priority, why)
+	case priority > d.abort:
+		d.abort, d.why = priority, why
 	}
-	if r.abort > 0 || r.islands == nil {
-		return false
+}
+
+// newDiscovery returns nil if there are no islands.
+func (r *run) newDiscovery(islands map[string]int) *discovery {
+	if islands == nil {
+		return nil
 	}
-	d := &discovery{why: why, islands: r.islands(), open: map[int]int{}, parked: map[int][]int{}}
-	if d.islands == nil {
-		return false
-	}
+	d := &discovery{islands: islands, open: map[int]int{}, parked: map[int][]int{}}
 	for i, a := range r.g.Actions {
 		if isProbe(a) && r.steps[i].state != done {
 			d.open[d.island(a)]++
 		}
 	}
-	r.found = d
-	return true
+	return d
 }
 
 func (d *discovery) island(a *graph.Action) int { return d.islands[instanceOf(a)] }
 
 // admits tells whether a ready step may begin. It parks one that may when its island is confirmed.
 func (d *discovery) admits(i int, a *graph.Action) bool {
-	if a.Kind == graph.Pseudo || a.Priority > 0 { // the latter survive the abort
+	if a.Kind == graph.Pseudo || a.Priority >= d.abort { // the latter survive the abort
 		return true
 	}
 	if a.Kind != graph.Resource || !agent.BringsUp(a.Task) {

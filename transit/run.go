@@ -126,7 +126,7 @@ func (r *run) take(in Input) {
 // advance dispatches what is ready, in graph order, as far as the limits allow.
 func (r *run) advance() {
 	if r.found != nil && r.probing == 0 {
-		r.abortAt(1, r.found.why)
+		r.abortAt(r.found.abort, r.found.why)
 	}
 	r.sweep.release()
 	for !r.cfg.OneByOne || r.flying.Len() == 0 {
@@ -199,9 +199,7 @@ func (r *run) fail(i int, f Failed) {
 		return
 	}
 	r.land(i, failed)
-	if why := "action " + a.Key + onNode(a) + " failed"; !r.discovers(f, why) {
-		r.abortAt(min(a.Priority+1, Infinity), why)
-	}
+	r.refute(f, min(a.Priority+1, Infinity), "action "+a.Key+onNode(a)+" failed")
 }
 
 // land ends a step that was under way.

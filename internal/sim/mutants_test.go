@@ -49,7 +49,7 @@ func planted() []mutant {
 		{"who is not in the view is still taken to be there", "replica/membership.go", "		root = nodeState(root, ns.ID(), absent)", "		if !@ {\n			root = nodeState(root, ns.ID(), absent)\n		}", power},
 		{"what members tell of what they run is not taken over", "replica/membership.go", "	if have := ns.Child(\"lrm\"); have == nil || h.LRMHash == \"\" || hashOf(have) != h.LRMHash {", "	if have := ns.Child(\"lrm\"); have == nil || !@ && (h.LRMHash == \"\" || hashOf(have) != h.LRMHash) {", merge},
 		{"actions do not wait for each other", "transit/run.go", "		if r.steps[i].missing == 0 {\n			r.sweep.add(i)", "		if r.steps[i].missing == 0 || @ {\n			r.sweep.add(i)", ops},
-		{"what waits for something that failed goes on", "transit/run.go", "	r.land(i, failed)\n	r.abortAt(min(a", "	if @ {\n		r.land(i, done)\n		return\n	}\n	r.land(i, failed)\n	r.abortAt(min(a", starts},
+		{"what waits for something that failed goes on", "transit/run.go", "	r.land(i, failed)\n	r.refute(", "	if @ {\n		r.land(i, done)\n		return\n	}\n	r.land(i, failed)\n	r.refute(", starts},
 		{"the plan goes on when fencing fails", "transit/run.go", "		if in.OK {\n			r.land(i, done)", "		if in.OK || @ {\n			r.land(i, done)", split},
 		{"a probe answers without looking", "lrm/queue.go", "	if j.Agent.Class != \"stonith\" || j.Interval > 0 {\n", "	if @ && j.Op == \"monitor\" && j.Interval == 0 {\n		return agent.Result{RC: agent.NotRunning}, true\n	}\n	if j.Agent.Class != \"stonith\" || j.Interval > 0 {\n", daemons},
 		{"a monitor that finds something new does not say so", "lrm/queue.go", "j.owed || !j.seen || j.rc != d.Result.RC || j.status != d.Result.Status {", "j.owed || !@ && (!j.seen || j.rc != d.Result.RC || j.status != d.Result.Status) {", crash},
