@@ -122,7 +122,7 @@ func plainSets(owner *cib.Elem, name string) bool {
 			return false
 		}
 		for _, k := range set.Kids() {
-			if k.Name() == "rule" || k.Get("id-ref") != "" {
+			if k.Name() == "rule" || k.Get("id-ref") != "" || k.Get("name") == "interval-origin" {
 				return false
 			}
 		}
