@@ -24,7 +24,7 @@ func (p *Placer) placeClone(r *model.Resource, stopIfFail bool) *model.Node {
 	}
 	p.showScores(r, "pcmk__clone_assign")
 	insts := append([]*model.Resource(nil), r.Kids...)
-	p.shared = sharedPulls{r, map[*model.Colocation]knownPull{}}
+	p.shared = sharedPulls{r, map[*model.Colocation]knownPull{}, map[route][][]shift{}}
 	p.sortInstances(insts, p.cmpInstance)
 	p.placeInstances(r, insts, r.Clone.Max, r.Clone.NodeMax)
 	r.Sorted, p.shared = insts, sharedPulls{}

@@ -19,9 +19,32 @@ type mergeFlags struct {
 func (p *Placer) merge(table []model.Candidate, source, target *model.Resource, c *model.Colocation, f mergeFlags) {
 	m := &p.merger
 	m.placer, m.target, m.flags = p, target, f
-	m.table, m.nodes, m.spared = append(m.table[:0], table...), p.Nodes[f.first:], m.spared[:0]
-	m.add(source, c, 1, f.active)
+	way := route{source, c, f.forward}
+	trail, known := p.shared.trails[way]
+	if m.begin(table); !known || !m.replay(trail) {
+		m.begin(table)
+		m.trail, m.tracing = nil, !known && p.shared.clone != nil
+		if m.add(source, c, 1, f.active); m.tracing {
+			p.shared.trails[way] = m.trail
+		}
+	}
 	copy(table, m.table)
+}
+
+func (m *merger) begin(table []model.Candidate) {
+	m.table, m.nodes, m.spared = append(m.table[:0], table...), m.placer.Nodes[m.flags.first:], m.spared[:0]
+}
+
+// replay adds the pulls that a merge for another instance has met. It fails where it matters
+// which of them come by way of which: if one leaves no node, or spares one.
+func (m *merger) replay(trail [][]shift) bool {
+	for _, shifts := range trail {
+		if !m.anyOpen() {
+			return false
+		}
+		m.shift(shifts)
+	}
+	return m.anyOpen() && len(m.spared) == 0
 }
 
 // merger adds pulls to a table.
@@ -35,7 +58,13 @@ type merger struct {
 	open   int        // the row that was found to allow its node last
 	before []rowScore // what the last pull changed
 	spared []int      // rows that may have sparedScore
+
+	trail   [][]shift // of the pulls so far
+	tracing bool      // none was left out, and all hold for further instances
 }
+
+// maxTrail bounds a trail: the paths through a web of colocations may be exponentially many.
+const maxTrail = 256
 
 type rowScore struct{ row, score int }
 
@@ -57,8 +86,13 @@ func (m *merger) add(source *model.Resource, c *model.Colocation, factor float64
 	if c != nil {
 		factor = factor * float64(c.Score) / cib.Infinity
 	}
-	m.shift(m.placer.shiftsOf(pull{source, c, factor}, m.target, m.flags.first, len(m.table)))
-	if m.anyOpen() {
+	shifts, shared := m.placer.shiftsOf(pull{source, c, factor}, m.target, m.flags.first, len(m.table))
+	m.shift(shifts)
+	open := m.anyOpen()
+	if m.tracing = m.tracing && shared && open && len(m.trail) < maxTrail; m.tracing && len(shifts) > 0 {
+		m.trail = append(m.trail, shifts)
+	}
+	if open {
 		m.addOnward(source, factor)
 	} else if undo {
 		for _, b := range m.before {

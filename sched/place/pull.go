@@ -22,8 +22,16 @@ type shift struct{ node, by int }
 // sharedPulls are the pulls on the instances of a clone, the first by each colocation: all
 // instances ask for the same. They hold until something else is placed.
 type sharedPulls struct {
-	clone *model.Resource
-	known map[*model.Colocation]knownPull
+	clone  *model.Resource
+	known  map[*model.Colocation]knownPull
+	trails map[route][][]shift // all that a merge adds, in order
+}
+
+// route is where a merge begins, and which way it follows colocations.
+type route struct {
+	source  *model.Resource
+	by      *model.Colocation
+	forward bool
 }
 
 type knownPull struct {
@@ -44,11 +52,12 @@ func speaker(r *model.Resource, c *model.Colocation) *model.Resource {
 }
 
 // shiftsOf lists, for at least count nodes from first on, the best score that a pull's source gives
-// to a node with the same value of the colocation's attribute. The next call may overwrite them.
-func (p *Placer) shiftsOf(x pull, target *model.Resource, first, count int) []shift {
+// to a node with the same value of the colocation's attribute. Unless they are shared by the
+// instances of a clone, the next call overwrites them.
+func (p *Placer) shiftsOf(x pull, target *model.Resource, first, count int) (list []shift, shared bool) {
 	kept, taken := p.shared.known[x.by]
 	if kept.pull == x || x.by == nil {
-		return kept.shifts
+		return kept.shifts, true
 	}
 	c, table := x.by, tableWithGroup(x.source, x.by)
 	byName := c.Attr == "#uname" && !target.Bundled()
@@ -66,9 +75,11 @@ func (p *Placer) shiftsOf(x pull, target *model.Resource, first, count int) []sh
 		}
 	}
 	if keep && count == len(p.Nodes) {
-		p.shared.known[c] = knownPull{x, slices.Clone(p.shiftList)}
+		list = slices.Clone(p.shiftList)
+		p.shared.known[c] = knownPull{x, list}
+		return list, true
 	}
-	return p.shiftList
+	return p.shiftList, false
 }
 
 // weighted is a score times a factor, rounded. A score that would vanish counts one point.
