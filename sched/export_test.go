@@ -5,13 +5,13 @@ import "mainstay/cib"
 // The tests of laws, which carry plans out and so live in a package of their own, need this
 // of the stories.
 var (
-	Tell      = tell
-	Subjects  = subjects
-	PlanText  = planText
-	LawInput  = lawInput
-	Disturbed = disturbed
-	Reported  = reported
-	Outcome   = outcome
+	Tell       = tell
+	Subjects   = subjects
+	PlanText   = planText
+	LawInput   = lawInput
+	Disturbed  = disturbed
+	Reported   = reported
+	Unnumbered = unnumbered
 )
 
 // Name tells subjects apart.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"mainstay/cib"
+	"mainstay/graph"
 	"mainstay/sched/model"
 	"mainstay/sched/report"
 	"mainstay/sched/show"
@@ -14,21 +15,20 @@ import (
 // Islands. Top-level resources that no constraint ties together, directly or
 // through others, do not ask about each other: each such set is an island. What
 // islands share is little: the nodes (whether they are up, their attributes, how
-// many resources they have got so far) and the numbers of the actions. So, once a
-// plan was made, an island sleeps in the next if
+// many resources they have got so far) and their fencing. So, once a plan was made,
+// an island sleeps in the next if
 //
-//   - its part of the plan was to do nothing, and nothing in its histories had
-//     failed, was under way or depends on the time (island_keep.go);
+//   - nothing in its histories had failed, was under way or depends on the time
+//     (island_keep.go);
 //   - the configuration, the nodes and its records are the same, or say the same
 //     (island_wake.go);
 //   - the nodes have as many resources as then when its turn to be placed comes.
 //
-// The phases then run for the others alone. In each phase that goes through
-// top-level resources, constraints or records, what sleeps takes its turn by what
-// is remembered of it: how many actions it makes there, how many resources it
-// gives to which node, its lines of the summary, its part of the status. If what
-// was presumed turns out otherwise, as when a node must be fenced, the plan is
-// void, and all of it is made anew.
+// The phases then run for the others alone. A sleeping resource takes its turn by what
+// is remembered of it: how many resources it gives to which node, its lines of the
+// summary, its part of the status, its actions (island_graph.go). If what was presumed
+// turns out otherwise, as when another node must be fenced, the plan is void, and all
+// of it is made anew.
 //
 // Only plain worlds are remembered: no rules, no remote or guest nodes, no
 // unfencing, no capacities (traceable).
@@ -41,13 +41,9 @@ type islands struct {
 	partial bool // some islands sleep
 	spoilt  bool // nothing of this plan is to be remembered; if it is partial, it is void
 
-	noted   []span // those of the actions that a turn, a constraint or a record accounts for
-	unit    int    // of the orderings made now
-	begun   []int  // by unit: how many orderings there were before it
-	drift   []int  // by node.idx: resources more than in the plan before, so far
-	waking  map[string]*wakingRecords
-	walked  *wakingRecords // those of the node being judged
-	judging mark           // when the record being judged had its turn
+	drift    []int                      // by node.idx: resources more than in the plan before, so far
+	waking   map[string][]*state.Record // by node id: the records that do not sleep
+	fencings []*graph.Action
 }
 
 // trace is what is remembered of a plan for the next.
@@ -63,8 +59,10 @@ type trace struct {
 	at     map[*cib.Elem]int
 	owner  map[string]int // the turn of the resource to which records of a name belong
 	cons   []consTrace    // in the order of the document
-	orders []int          // by unit, how many actions came up when its orders were applied
 	awake  []bool         // by island
+
+	fencings  []int // the numbers of these actions, in the order of the agenda
+	nodeLines []report.SummaryLine
 }
 
 // turn is what is remembered of a top-level resource.
@@ -72,7 +70,8 @@ type turn struct {
 	r       *model.Resource // nil while it sleeps
 	island  int
 	stirred bool // it must not sleep in the next plan
-	made    [phases]int
+	actions []*graph.Action
+	lastID  int         // none of them has a higher number
 	load    []nodeCount // what it adds to the nodes' numbers of resources
 	runs    []nodeCount // what is active
 	lines   []report.SummaryLine
@@ -86,9 +85,8 @@ type nodeCount struct{ node, n int }
 
 // consTrace is what is remembered of a constraint.
 type consTrace struct {
-	about []int // the turns of what it names
-	all   bool  // it is about whatever fits a pattern
-	made  int
+	about []int        // the turns of what it names
+	all   bool         // it is about whatever fits a pattern
 	bans  []status.Ban // what it forbids
 }
 
@@ -96,7 +94,7 @@ type consTrace struct {
 type stateTrace struct {
 	elem    *cib.Elem
 	records []*state.Record
-	waking  wakingRecords // its memory serves each plan
+	waking  []*state.Record // its memory serves each plan
 }
 
 // nodeFacts are what matters of a node once its status was read.
@@ -106,33 +104,6 @@ type nodeFacts struct {
 
 func factsOf(n *model.Node) nodeFacts {
 	return nodeFacts{n.Online, n.Unclean, n.Pending, n.Standby, n.StandbyOnFail, n.Maintenance, n.Shutdown, n.Unpacked}
-}
-
-// Units order the orderings by what they come from: status, each constraint, what
-// each resource implies, checks and probes, what each resource does, the rest.
-
-func (t *trace) units() int { return 3 + len(t.cons) + 2*len(t.turns) }
-
-func (t *trace) unitOf(ph phase, i int) int {
-	if ph == phaseImply {
-		return 1 + len(t.cons) + i
-	}
-	return 2 + len(t.cons) + len(t.turns) + i
-}
-
-// unitState tells whether a unit is of something that sleeps, and whether it is of
-// one resource or constraint at all.
-func (t *trace) unitState(u int) (asleep, counted bool) {
-	c, n := len(t.cons), len(t.turns)
-	switch {
-	case u == 0, u == 1+c+n, u == 2+c+2*n:
-		return false, false
-	case u <= c:
-		return t.consAsleep(u - 1), true
-	case u <= c+n:
-		return t.turns[u-1-c].r == nil, true
-	}
-	return t.turns[u-2-c-n].r == nil, true
 }
 
 func (t *trace) consAsleep(i int) bool {
@@ -146,37 +117,6 @@ func (t *trace) isAwake(e *cib.Elem) bool {
 	return !ok || t.awake[t.turns[i].island]
 }
 
-// span is a range of planner.acts.
-type span struct{ from, to int }
-
-// mark is how far the plan was when something began to take its turn.
-type mark struct{ acts, id int }
-
-func (i *islands) mark() mark { return mark{len(i.p.agenda.Acts), i.p.agenda.LastID} }
-
-// made is how many actions were made since a mark. The turn that made them accounts for
-// them.
-func (i *islands) made(m mark) int {
-	if now, n := len(i.p.agenda.Acts), len(i.noted); now > m.acts {
-		if n > 0 && i.noted[n-1].to == m.acts {
-			i.noted[n-1].to = now
-		} else {
-			i.noted = append(i.noted, span{m.acts, now})
-		}
-	}
-	return i.p.agenda.LastID - m.id
-}
-
-// skip takes the turn of what sleeps: it would have made so many actions.
-func (i *islands) skip(made int) { i.p.agenda.LastID += made }
-
-// enter begins a unit of the orderings.
-func (i *islands) enter(unit int) {
-	for ; i.unit < unit; i.unit++ {
-		i.begun[i.unit+1] = i.p.agenda.OrdersMade()
-	}
-}
-
 // stir keeps a resource's island from sleeping in the next plan.
 func (i *islands) stir(r *model.Resource) {
 	if r == nil || r.Uber(true).Turn == 0 {
@@ -184,23 +124,6 @@ func (i *islands) stir(r *model.Resource) {
 		return
 	}
 	i.t.turns[r.Uber(true).Turn-1].stirred = true
-}
-
-// turns implements tour.
-func (i *islands) turns(ph phase, do func(*model.Resource)) {
-	t := i.t
-	for j := range t.turns {
-		k := &t.turns[j]
-		if k.r == nil {
-			i.skip(k.made[ph])
-			continue
-		}
-		i.enter(t.unitOf(ph, j))
-		m := i.mark()
-		do(k.r)
-		k.made[ph] = i.made(m)
-	}
-	i.enter(t.unitOf(ph, len(t.turns)))
 }
 
 // place implements tour.
@@ -236,41 +159,17 @@ func (i *islands) place(put func(*model.Resource)) {
 	}
 }
 
-// orders implements tour.
-func (i *islands) orders(apply func(*model.Ordering)) {
-	t := i.t
-	i.enter(t.units())
-	for u := range t.orders {
-		asleep, counted := t.unitState(u)
-		if asleep {
-			i.skip(t.orders[u])
-			continue
-		}
-		m := i.mark()
-		for k := i.begun[u]; k < i.begun[u+1]; k++ {
-			apply(i.p.agenda.Ordering(k))
-		}
-		if counted {
-			t.orders[u] = i.made(m)
-		} else {
-			t.orders[u] = i.p.agenda.LastID - m.id
-		}
-	}
-}
-
 // constraints implements tour.
 func (i *islands) constraints(read func(*cib.Elem)) {
 	t, p := i.t, i.p
 	for k, e := range p.Conf.Child("constraints").Kids() {
 		c := &t.cons[k]
 		if i.partial && t.consAsleep(k) {
-			i.skip(c.made)
 			continue
 		}
-		i.enter(1 + k)
-		m, bans := i.mark(), len(p.binder.Bans)
+		bans := len(p.binder.Bans)
 		read(e)
-		*c = consTrace{all: p.binder.About.Pattern, made: i.made(m), bans: slices.Clone(p.binder.Bans[bans:])}
+		*c = consTrace{all: p.binder.About.Pattern, bans: slices.Clone(p.binder.Bans[bans:])}
 		i.spoilt = i.spoilt || p.binder.About.Unsure
 		for _, r := range p.binder.About.Named {
 			if at := r.Uber(true).Turn - 1; at < 0 {

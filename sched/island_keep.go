@@ -62,9 +62,8 @@ func (i *islands) begin() {
 			t.turns[j].r = r
 			t.at[r.Source] = j
 		}
-		t.orders = make([]int, t.units())
 	}
-	i.begun, i.drift = make([]int, t.units()+1), make([]int, len(p.Nodes))
+	i.drift = make([]int, len(p.Nodes))
 	p.tour, p.judge.Records = i, sleepers{i, p.judge.Records}
 }
 
@@ -80,7 +79,7 @@ func (i *islands) afterStatus() {
 		t.facts = facts
 	}
 	unknown := slices.ContainsFunc(p.Top, func(r *model.Resource) bool { return r.Turn == 0 })
-	if unknown || len(p.agenda.Unique) > 0 || !slices.Equal(t.facts, facts) {
+	if unknown || !slices.Equal(t.facts, facts) {
 		i.spoilt = true
 	}
 	if i.spoilt && !i.partial {
@@ -91,13 +90,10 @@ func (i *islands) afterStatus() {
 // keep decides, at the end of a plan, what may sleep in the next; nil if nothing.
 func (i *islands) keep() *trace {
 	p, t := i.p, i.t
-	if i.spoilt || len(p.Warnings) > 0 || len(p.judge.CheckLater) > 0 || p.agenda.OrdersMade() > i.begun[t.units()] {
+	if i.spoilt || len(p.Warnings) > 0 || len(p.judge.CheckLater) > 0 {
 		return nil
 	}
-	i.stirBusy()
-	if !i.spoilt {
-		i.checkNodesAgain()
-	}
+	i.checkNodesAgain()
 	for _, top := range p.Top {
 		if i.spoilt {
 			return nil
@@ -108,6 +104,9 @@ func (i *islands) keep() *trace {
 			}
 			for _, name := range []string{r.ID, r.Name, r.SeenAs, r.Elem.ID()} {
 				if name != "" {
+					if other, taken := t.owner[name]; taken && other != top.Turn-1 {
+						i.spoilt = true // whose records they are cannot be told
+					}
 					t.owner[name] = top.Turn - 1
 				}
 			}
@@ -127,23 +126,6 @@ func (i *islands) keep() *trace {
 		t.turns[j].r = nil // the memory of this plan is not held on to
 	}
 	return t
-}
-
-// stirBusy stirs what has something to do, and what made actions out of its turn.
-func (i *islands) stirBusy() {
-	p := i.p
-	next := 0
-	for j, a := range p.agenda.Acts {
-		for next < len(i.noted) && i.noted[next].to <= j {
-			next++
-		}
-		if next == len(i.noted) || j < i.noted[next].from || a.IsStonith || a.Task == "do_shutdown" {
-			i.stir(a.Rsc)
-		}
-	}
-	for _, a := range p.writer.Emitted {
-		i.stir(a.Rsc)
-	}
 }
 
 // checkNodesAgain: nobody may have changed a node since its status was read, nor
@@ -173,15 +155,14 @@ func (i *islands) checkNodesAgain() {
 	}
 }
 
-// steady tells whether a primitive is such that it may sleep if there is nothing
-// to do with it: what it is does not depend on the time, nor on nodes that are
-// not as they should be.
+// steady tells whether a primitive may sleep: what it is does not depend on the time, and
+// it runs on nodes that are up, or to be fenced in any case.
 func (p *planner) steady(r *model.Resource) bool {
 	if r.Failed || r.Block || r.FailureIgnored || r.StartPending || r.PendingTask != "" || len(r.Dangling) > 0 || r.LockNode != nil || len(r.Restart) > 0 {
 		return false
 	}
 	for _, n := range r.RunningOn {
-		if !n.Online || n.Unclean || n.Pending || n.Shutdown {
+		if !n.Online && !n.Unclean || n.Pending || n.Shutdown {
 			return false
 		}
 	}
@@ -205,7 +186,7 @@ func (i *islands) findIslands() {
 		switch {
 		case a.Rsc != nil && b.Rsc != nil:
 			tied.join(a.Rsc.Uber(true).Turn-1, b.Rsc.Uber(true).Turn-1)
-		case a.Rsc != nil:
+		case a.Rsc != nil && !b.IsStonith:
 			k := a.Rsc.Uber(true).Turn - 1
 			if j, ok := via[b]; ok {
 				tied.join(j, k)

@@ -2,11 +2,13 @@ package sched
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"mainstay/cib"
+	"mainstay/graph"
 	"mainstay/sched/report"
 
 	"pgregory.net/rapid"
@@ -15,7 +17,38 @@ import (
 // wholeText is all that a plan says that was asked for with no options.
 func wholeText(t rapid.TB, in Input, plan func(Input) *Result) string {
 	in.Options = report.Options{}
-	return outcome(t, plan(in))
+	return unnumbered(t, plan(in))
+}
+
+// unnumbered is all that a plan says but for the numbers of its actions.
+func unnumbered(t rapid.TB, plan *Result) string {
+	res := *plan
+	res.Graph = renumbered(t, res.Graph)
+	text := outcome(t, &res)
+	for _, a := range res.Graph.Actions {
+		text += "\n" + a.Reason
+	}
+	return text
+}
+
+// renumbered is a graph whose actions are numbered by their places.
+func renumbered(t rapid.TB, g *graph.Graph) *graph.Graph {
+	all, place := slices.Concat(g.Actions, g.Never), map[int]int{}
+	for i, a := range all {
+		if place[a.ID] != 0 {
+			t.Fatalf("two actions have the number %d", a.ID)
+		}
+		place[a.ID] = i + 1
+	}
+	for i, a := range all {
+		b := *a
+		b.ID, b.Inputs, all[i] = i+1, nil, &b
+		for _, in := range a.Inputs {
+			b.Inputs = append(b.Inputs, place[in])
+		}
+		slices.Sort(b.Inputs)
+	}
+	return &graph.Graph{ID: g.ID, Attrs: g.Attrs, Actions: all[:len(g.Actions)], Never: all[len(g.Actions):]}
 }
 
 // differs tells two outcomes apart where they differ first.
@@ -158,6 +191,27 @@ func TestIslands(t *testing.T) {
 	if n, of := p.asleep(); n != 2 || of != 3 {
 		text, _ := json.Marshal(res.Status)
 		t.Errorf("%d of %d islands sleep, want 2 of 3\n%s\n%s", n, of, planText(res), text)
+	}
+}
+
+// Islands with something to do sleep too, also while a node awaits its fencing, unless an
+// action depends on the time.
+func TestBusyIslandsSleep(t *testing.T) {
+	root := tell("nodes a b c\nunclean c\nrsc switch stonith:fence_sim\nrsc x\nrsc y\nrsc z mon=10s\nopdefaults all interval-origin=2020-01-01\n" +
+		"ran x c start 0\nran y a start 0")
+	var p Planner
+	in := Input{CIB: root, Now: lawTime}
+	before := p.Schedule(in).Graph.Actions
+	record := allRecords(root)[0]
+	in.CIB, in.Now = replaced(root, record, record.With("operation", "monitor")), lawTime.Add(time.Second)
+	res := p.Schedule(in)
+	differs(t, "busy", unnumbered(t, res), wholeText(t, in, Schedule), in.CIB)
+	kept := map[string]bool{}
+	for _, a := range res.Graph.Actions {
+		kept[a.Key] = slices.Contains(before, a)
+	}
+	if !kept["x_start_0"] || kept["y_monitor_0"] || kept["z_monitor_10000"] {
+		t.Errorf("kept of the plan before: %v", kept)
 	}
 }
 

@@ -15,7 +15,7 @@ func follow(p *planner, t *trace) (*Result, *trace) {
 	i := &islands{p: p, t: t, partial: true}
 	p.unpacker.ReadOptions()
 	p.unpacker.ReadNodes()
-	if !i.wake() {
+	if !i.wake() || !i.numberOn() {
 		return nil, nil
 	}
 	p.HaveFencing = t.haveFencing
@@ -26,6 +26,7 @@ func follow(p *planner, t *trace) (*Result, *trace) {
 		return nil, nil
 	}
 	res := p.finish()
+	res.Graph.Actions = i.actions()
 	return res, i.keep()
 }
 
@@ -49,7 +50,7 @@ func (i *islands) wake() bool {
 	if at != len(t.states) {
 		return false
 	}
-	i.waking = make(map[string]*wakingRecords, len(t.states))
+	i.waking = make(map[string][]*state.Record, len(t.states))
 	asleep := make([]bool, len(t.turns))
 	for j := range t.turns {
 		asleep[j] = !t.awake[t.turns[j].island]
@@ -182,6 +183,9 @@ func (t *trace) says(rec, old *state.Record) bool {
 	if old.Noted.Plan != t || !rec.Calm.Is || rec.Calm != old.Calm || rec.Locked || rec.Unfit || agentsDiffer(rec, old) || len(rec.Ops) != len(old.Ops) {
 		return false
 	}
+	if len(t.turns[old.Noted.Turn].actions) > 0 { // a cancellation names the call
+		return false
+	}
 	for i := range rec.Ops {
 		a, b := &rec.Ops[i], &old.Ops[i]
 		if a.Task != b.Task || a.Interval != b.Interval || a.RC != b.RC || a.Want != b.Want {
@@ -203,19 +207,13 @@ func agentsDiffer(a, b *state.Record) bool {
 }
 
 // awakeRecords lists those records that do not sleep; asleep goes by turn.
-func (t *trace) awakeRecords(s *stateTrace, asleep []bool) *wakingRecords {
-	w := &s.waking
-	clear(w.list)
-	w.list, w.skip = w.list[:0], w.skip[:0]
-	skip := 0
+func (t *trace) awakeRecords(s *stateTrace, asleep []bool) []*state.Record {
+	clear(s.waking)
+	s.waking = s.waking[:0]
 	for _, rec := range s.records {
-		if rec.Noted.Plan == t && asleep[rec.Noted.Turn] {
-			skip += int(rec.Noted.Made)
-			continue
+		if rec.Noted.Plan != t || !asleep[rec.Noted.Turn] {
+			s.waking = append(s.waking, rec)
 		}
-		w.list, w.skip = append(w.list, rec), append(w.skip, skip)
-		skip = 0
 	}
-	w.skip = append(w.skip, skip)
-	return w
+	return s.waking
 }

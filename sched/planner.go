@@ -22,7 +22,8 @@ func Unpack(in Input) *status.Cluster { return new(Planner).Unpack(in) }
 // it unpacked from those parts of the information base that did not change. The
 // tree is immutable, so that an element that is the same pointer has the same
 // content: what is kept is kept by element (see setting.Memory). It is for one caller at a
-// time; the zero value is ready. Its results are those of Schedule and Unpack.
+// time; the zero value is ready. Its results are those of Schedule and Unpack, but for
+// the numbers of the actions.
 type Planner struct {
 	memory memory
 	kept   *trace // of the last plan, if something may sleep in the next

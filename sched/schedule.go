@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"mainstay/cib"
+	"mainstay/graph"
 	"mainstay/sched/act"
 	"mainstay/sched/agenda"
 	"mainstay/sched/constraint"
@@ -103,9 +104,9 @@ func (p *planner) plan() *Result {
 	p.tour.place(func(r *model.Resource) { p.placer.Place(r, nil, true) })
 	p.placer.ShowCapacities("Remaining")
 	p.afterPlacement()
-	p.tour.orders(p.solver.Apply)
+	p.agenda.EachOrdering(p.solver.Apply)
 	p.solver.Settle()
-	p.tour.turns(phaseNotify, func(top *model.Resource) {
+	p.eachTop(func(top *model.Resource) {
 		top.Each(func(r *model.Resource) {
 			if r.Kind == model.Clone {
 				p.solver.SumUp(r)
@@ -115,7 +116,7 @@ func (p *planner) plan() *Result {
 	})
 	p.display.Waits()
 	res.Summary = p.tour.summary(p.display.NodeLines())
-	res.Graph = p.writer.Graph()
+	res.Graph = p.tour.graph()
 	if p.Asked.Dot {
 		res.Dot = p.writer.Dot(p.Asked.All)
 	}
@@ -132,10 +133,8 @@ func (p *planner) beforePlacement() {
 	p.prefs.ApplyLocations()
 	p.binder.MarkFailures()
 	p.binder.ApplyStickiness()
-	for _, r := range p.Top {
-		constraint.ApplyExclusive(r)
-	}
-	p.tour.turns(phaseImply, p.binder.Imply)
+	p.eachTop(constraint.ApplyExclusive)
+	p.eachTop(p.binder.Imply)
 	p.judge.CheckChanged()
 }
 
@@ -144,10 +143,16 @@ func (p *planner) afterPlacement() {
 	p.judge.CheckPlaced()
 	p.maker.ProbeAll()
 	p.maker.ForgetRemoved()
-	p.tour.turns(phaseCreate, p.maker.Create)
+	p.eachTop(p.maker.Create)
 	p.maker.OrderRemote()
 	p.maker.FenceAndShutDown()
 	p.maker.TellMaintenance()
+}
+
+func (p *planner) eachTop(do func(*model.Resource)) {
+	for _, r := range p.Top {
+		do(r)
+	}
 }
 
 // whole is the tour through everything.
@@ -163,21 +168,9 @@ func (w whole) constraints(read func(*cib.Elem)) {
 
 func (w whole) bans() []status.Ban { return slices.Clone(w.p.binder.Bans) }
 
-func (w whole) turns(_ phase, do func(*model.Resource)) {
-	for _, r := range w.p.Top {
-		do(r)
-	}
-}
+func (w whole) place(put func(*model.Resource)) { w.p.eachTop(put) }
 
-func (w whole) place(put func(*model.Resource)) { w.turns(0, put) }
-
-func (w whole) orders(apply func(*model.Ordering)) {
-	for _, piece := range w.p.agenda.Orders {
-		for i := range piece {
-			apply(&piece[i])
-		}
-	}
-}
+func (w whole) graph() *graph.Graph { return w.p.writer.Graph() }
 
 func (w whole) summary(lines []report.SummaryLine) []report.SummaryLine {
 	lines = slices.Grow(lines, len(w.p.All))

@@ -1,6 +1,7 @@
 package sched_test
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -160,15 +161,15 @@ func TestSettles(t *testing.T) {
 }
 
 // TestIslandsSettle: what sleeps is planned as if it were awake while plans are
-// carried out, operations are reported anew and the configuration changes.
+// carried out in whole or in part, nodes are lost, operations are reported anew and the configuration changes.
 func TestIslandsSettle(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		in := sched.LawInput(sched.Tell(world(t)))
+		in := sched.LawInput(sched.Tell(fencedWorld(t)))
 		in.Options = sched.Options{}
 		var kept sched.Planner
-		for range rapid.IntRange(3, 10).Draw(t, "steps") {
+		for range rapid.IntRange(3, 14).Draw(t, "steps") {
 			res := kept.Schedule(in)
-			if got, want := sched.Outcome(t, res), sched.Outcome(t, sched.Schedule(in)); got != want {
+			if got, want := sched.Unnumbered(t, res), sched.Unnumbered(t, sched.Schedule(in)); got != want {
 				t.Fatalf("with islands asleep the plan is another\n%s\nwant\n%s\n%s", got, want, in.CIB.AppendXML(nil, true))
 			}
 			switch rapid.IntRange(0, 9).Draw(t, "then") {
@@ -176,11 +177,45 @@ func TestIslandsSettle(t *testing.T) {
 				in.CIB = sched.Disturbed(t, in.CIB)
 			case 1, 2, 3:
 				in.CIB = sched.Reported(t, in.CIB)
+			case 4:
+				in.CIB = withLoss(t, in.CIB)
+			case 5, 6:
+				in.CIB = withOneHistory(t, in.CIB, simulate.Outcome(in, res.Graph))
 			default:
 				in.CIB = simulate.Outcome(in, res.Graph)
 			}
 		}
 	})
+}
+
+// fencedWorld is a world that may have fencing.
+func fencedWorld(t *rapid.T) string {
+	const off, on = "option stonith-enabled false", "rsc switch stonith:fence_sim"
+	return strings.Replace(world(t), off, rapid.SampledFrom([]string{on, off, on + "\noption concurrent-fencing false",
+		on + "\noption priority-fencing-delay 5", on + "\nnoquorum"}).Draw(t, "fencing"), 1)
+}
+
+// withLoss has a node vanish.
+func withLoss(t *rapid.T, root *cib.Elem) *cib.Elem {
+	states := root.Child("status")
+	if len(states.Kids()) == 0 {
+		return root
+	}
+	lost := rapid.SampledFrom(states.Kids()).Draw(t, "lost")
+	return root.Put(states.Put(lost.With("in_ccm", "false").With("crmd", "offline").With("join", "down")))
+}
+
+// withOneHistory takes the history of one resource on one node from a later CIB.
+func withOneHistory(t *rapid.T, root, later *cib.Elem) *cib.Elem {
+	states, choice := root.Child("status"), []*cib.Elem{root}
+	for _, ns := range states.Kids() {
+		lrm := later.Child("status").ChildID("node_state", ns.ID()).Child("lrm")
+		had := cmp.Or(ns.Path("lrm", "lrm_resources"), cib.New("lrm_resources"))
+		for _, history := range lrm.Child("lrm_resources").Kids() {
+			choice = append(choice, root.Put(states.Put(ns.Put(lrm.Put(had.Put(history))))))
+		}
+	}
+	return choice[rapid.IntRange(0, len(choice)-1).Draw(t, "history")]
 }
 
 // TestSettlesCases: the information bases as they are come to rest, too, unless

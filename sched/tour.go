@@ -2,6 +2,7 @@ package sched
 
 import (
 	"mainstay/cib"
+	"mainstay/graph"
 	"mainstay/sched/model"
 	"mainstay/sched/report"
 	"mainstay/status"
@@ -17,22 +18,10 @@ type tour interface {
 	constraints(read func(*cib.Elem))
 	// bans lists what they forbid.
 	bans() []status.Ban
-	// turns has the top-level resources take their turns in a phase.
-	turns(ph phase, do func(*model.Resource))
 	// place has them given nodes.
 	place(put func(*model.Resource))
-	// orders has the orderings of tasks applied.
-	orders(apply func(*model.Ordering))
 	// summary adds the lines about resources.
 	summary(lines []report.SummaryLine) []report.SummaryLine
+	// graph writes the actions down.
+	graph() *graph.Graph
 }
-
-// phase is one in which every top-level resource takes its turn.
-type phase int
-
-const (
-	phaseImply phase = iota
-	phaseCreate
-	phaseNotify
-	phases
-)

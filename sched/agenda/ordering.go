@@ -42,18 +42,13 @@ func (p *Agenda) Add(o model.Ordering) {
 	p.migrationOrder(&o)
 }
 
-// OrdersMade is how many orderings there are so far.
-func (p *Agenda) OrdersMade() int {
-	last := len(p.Orders) - 1
-	if last < 0 {
-		return 0
+// EachOrdering visits the orderings, the oldest first.
+func (p *Agenda) EachOrdering(visit func(*model.Ordering)) {
+	for _, piece := range p.Orders {
+		for i := range piece {
+			visit(&piece[i])
+		}
 	}
-	return last*ordersAtOnce + len(p.Orders[last])
-}
-
-// Ordering is one of them, by its number from 0.
-func (p *Agenda) Ordering(i int) *model.Ordering {
-	return &p.Orders[i/ordersAtOnce][i%ordersAtOnce]
 }
 
 // ordersAtOnce is how many orderings are made room for at once.

@@ -18,7 +18,7 @@ func TestPropertiesAreSharedUntilOneDiffers(t *testing.T) {
 	settings := setting.New(w, m)
 	todo := agenda.New(w, settings)
 	p := New(w, settings, todo, new(Memory))
-	p.memory.begin(w, true)
+	p.memory.begin(w, true, false)
 	r := &model.Resource{ID: "ip", Configured: model.Configured{Elem: cib.New("primitive"), Plain: true}, Found: model.Found{Managed: true}}
 	a, b := todo.Act(r, "start", 0, n[0], true), todo.Act(r, "start", 0, n[1], true)
 	a.SetMeta("call_id", "7")

@@ -21,6 +21,7 @@ type Writer struct {
 	agenda   *agenda.Agenda
 	memory   *Memory
 
+	Partial bool            // the graph will be joined with actions of earlier ones
 	Emitted []*model.Action // those in the graph
 
 	common, metaNames map[string]string // memory of commonAttrs and metaName
@@ -38,7 +39,7 @@ func New(w *model.World, settings *setting.Reader, a *agenda.Agenda, m *Memory) 
 
 // Graph chooses the actions that belong to the transition and writes them down.
 func (p *Writer) Graph() *graph.Graph {
-	p.memory.begin(p.World, p.settings.Still())
+	p.memory.begin(p.World, p.settings.Still(), p.Partial)
 	defer p.memory.end()
 	g := &graph.Graph{ID: max(1, p.Asked.TransitionID)}
 	o := &p.Options

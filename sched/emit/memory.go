@@ -29,9 +29,9 @@ type written struct {
 	copies [][]cib.Attr // of a probe's copies, by the place of the node among the members
 }
 
-// begin prepares for a graph. still says that no rule can have changed what resources are.
-func (m *Memory) begin(w *model.World, still bool) {
-	m.last, m.now = m.now, make(map[actionName]*written, len(m.now))
+// begin prepares for a graph. still says that no rule can have changed what resources are. A partial
+// graph forgets nothing.
+func (m *Memory) begin(w *model.World, still, partial bool) {
 	var nodes []string // the status may name further ones
 	m.place, m.members = m.place[:0], 0
 	for _, n := range w.Nodes {
@@ -41,7 +41,10 @@ func (m *Memory) begin(w *model.World, still bool) {
 		nodes = append(nodes, n.ID, n.Name)
 	}
 	if !still || m.conf != w.Conf || !slices.Equal(m.nodes, nodes) {
-		m.last = nil
+		m.now = nil
+	}
+	if !partial || m.now == nil {
+		m.last, m.now = m.now, make(map[actionName]*written, len(m.now))
 	}
 	m.conf, m.nodes = w.Conf, nodes
 }

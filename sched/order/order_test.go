@@ -32,9 +32,7 @@ func bench(t *testing.T) (p *Solver, todo *agenda.Agenda, first, then *model.Res
 
 // solve applies the orderings and settles what they mean.
 func solve(p *Solver, todo *agenda.Agenda) {
-	for i := range todo.OrdersMade() {
-		p.Apply(todo.Ordering(i))
-	}
+	todo.EachOrdering(p.Apply)
 	p.Settle()
 }
 

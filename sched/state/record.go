@@ -37,15 +37,12 @@ type content struct {
 type Note struct {
 	Plan any   // which one
 	Turn int32 // of the resource that it was about
-	Made int32 // how many actions it gave rise to
 }
 
 // Records is where the phases get records from, and to whom they tell how they get on.
 type Records interface {
 	// Of lists the records in a node_state that count.
 	Of(state *cib.Elem) []*Record
-	// Turn says that the i-th of them is judged next or, behind the last, that all were.
-	Turn(state *cib.Elem, i int)
 	// Judged says which resource, if any, a record turned out to be about.
 	Judged(rec *Record, r *model.Resource)
 }
@@ -101,9 +98,6 @@ func (a *Archive) Of(state *cib.Elem) []*Record {
 	old.used = a.calls
 	return old.list
 }
-
-// Turn implements Records.
-func (a *Archive) Turn(*cib.Elem, int) {}
 
 // Judged implements Records.
 func (a *Archive) Judged(*Record, *model.Resource) {}

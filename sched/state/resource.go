@@ -11,16 +11,13 @@ import (
 // unpackHistory reads what a node remembers of every resource.
 func (p *Judge) unpackHistory(n *model.Node, state *cib.Elem) {
 	var afterwards []*model.Resource
-	list := p.Records.Of(state)
-	for i, rec := range list {
-		p.Records.Turn(state, i)
+	for _, rec := range p.Records.Of(state) {
 		r := p.unpackLRM(n, rec)
 		p.Records.Judged(rec, r)
 		if r != nil && r.Removed {
 			afterwards = append(afterwards, r)
 		}
 	}
-	p.Records.Turn(state, len(list))
 	for _, r := range afterwards {
 		p.linkRemovedFiller(r)
 	}
