@@ -43,7 +43,7 @@ type islands struct {
 
 	drift    []int                      // by node.idx: resources more than in the plan before, so far
 	waking   map[string][]*state.Record // by node id: the records that do not sleep
-	fencings []*graph.Action
+	fencings []*graph.Action            // the end of this plan's graph
 }
 
 // trace is what is remembered of a plan for the next.
@@ -61,8 +61,8 @@ type trace struct {
 	cons   []consTrace    // in the order of the document
 	awake  []bool         // by island
 
-	fencings  []int // the numbers of these actions, in the order of the agenda
-	nodeLines []report.SummaryLine
+	fencingIDs []int // in the order of the agenda
+	nodeLines  []report.SummaryLine
 }
 
 // turn is what is remembered of a top-level resource.

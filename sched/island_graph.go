@@ -15,7 +15,7 @@ const maxNumber = 1 << 20
 
 // numberOn has new actions numbered behind those that are kept; false if the numbers are used up.
 func (i *islands) numberOn() bool {
-	last := slices.Max(append([]int{0}, i.t.fencings...))
+	last := slices.Max(append([]int{0}, i.t.fencingIDs...))
 	for j := range i.t.turns {
 		if k := &i.t.turns[j]; !i.t.awake[k.island] {
 			last = max(last, k.lastID)
@@ -59,13 +59,13 @@ func (i *islands) matchFencings() {
 	case !i.partial:
 		t.nodeLines = lines
 		for _, a := range fencings {
-			t.fencings = append(t.fencings, a.ID)
+			t.fencingIDs = append(t.fencingIDs, a.ID)
 		}
-	case len(fencings) != len(t.fencings) || !slices.Equal(lines, t.nodeLines):
+	case len(fencings) != len(t.fencingIDs) || !slices.Equal(lines, t.nodeLines):
 		i.spoilt = true
 	default:
 		for j, a := range fencings {
-			a.ID = t.fencings[j]
+			a.ID = t.fencingIDs[j]
 		}
 	}
 }

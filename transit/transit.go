@@ -7,6 +7,7 @@
 // priority leaves out what has a lower priority and has not begun; what is
 // under way is always waited for. A failed action aborts the graph at the next
 // priority above its own and keeps everything that waits for it from running.
+// For a probe that finds its resource running, that abort may wait (discovery.go).
 package transit
 
 import (
