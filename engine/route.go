@@ -443,6 +443,9 @@ func (e *Engine) record(node string, x lrm.Record) {
 	if strings.HasSuffix(x.Elem.ID(), "_last_failure_0") {
 		r.Last = x.Elem.ID()
 	}
+	if slices.ContainsFunc(e.batch.Erasures, func(old replica.Erasure) bool { return len(old.Ops) == 0 || slices.Contains(old.Ops, x.Elem.ID()) }) {
+		e.flushBatch() // an update erases after it has recorded
+	}
 	e.batch.Records = append(e.batch.Records, r)
 	if !x.Pending && r.Last == "" {
 		e.operated(node, x)

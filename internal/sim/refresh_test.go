@@ -67,3 +67,19 @@ func TestCleanupSurvivesLossOfMember(t *testing.T) {
 		}
 	})
 }
+
+// The probe of a fence device ends in the step in which the refresh erases its history.
+// The result must outlive the erasure, or the plan is aborted and waits for the slowest probe.
+func TestRefreshRestartsWithoutWaitingForOtherProbes(t *testing.T) {
+	eachSeed(t, func(t *testing.T, seed uint64) {
+		for _, asker := range []string{"n1", "n2", "n3"} {
+			c := settledMany(t, seed, 3)
+			c.Inject(Fault{Kind: OpSlow, Resource: "r1", Op: "monitor", By: 5 * time.Second})
+			c.Inject(Fault{Kind: Crash, Resource: "r2", Node: c.Agents.Owners("r2")[0]})
+			c.Ask(asker, ops.Refresh{}, func(engine.Reply) {})
+			if c.Run(c.Now + 3*time.Second); len(c.Agents.Owners("r2")) != 1 {
+				t.Errorf("seed %d, asked on %s: r2 runs on %v", seed, asker, c.Agents.Owners("r2"))
+			}
+		}
+	})
+}
