@@ -34,6 +34,8 @@ type Config struct {
 	// Grace is how long agents may go on when Close is called, and how long their output
 	// is waited for if something that they left running holds it.
 	Grace time.Duration
+	// Fork calls the function that starts an agent, when the machine has room for that.
+	Fork func(start func() error) error
 }
 
 // Runner runs agents until it is closed.
@@ -128,7 +130,10 @@ func (r *Runner) command(ctx context.Context, c alert.Call) (said string, err er
 	cmd.Stdout, cmd.Stderr = &out, &out
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	cmd.WaitDelay = r.cfg.Grace
-	err = cmd.Run()
+	if err = r.cfg.Fork(cmd.Start); err != nil {
+		return "", err
+	}
+	err = cmd.Wait()
 	if errors.Is(err, exec.ErrWaitDelay) && ctx.Err() == nil {
 		err = nil // it ended well, and left something running that holds its output
 	}

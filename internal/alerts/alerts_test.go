@@ -42,7 +42,8 @@ func script(t *testing.T, text string) string {
 
 func newRunner(t *testing.T, atOnce, waiting int) (*Runner, *journal) {
 	j := &journal{}
-	r := New(Config{Log: slog.New(slog.NewTextHandler(j, nil)), Env: []string{"PATH=/usr/bin:/bin"}, AtOnce: atOnce, Waiting: waiting, Grace: 20 * time.Second})
+	r := New(Config{Log: slog.New(slog.NewTextHandler(j, nil)), Env: []string{"PATH=/usr/bin:/bin"}, AtOnce: atOnce, Waiting: waiting, Grace: 20 * time.Second,
+		Fork: func(start func() error) error { return start() }})
 	t.Cleanup(r.Close)
 	return r, j
 }

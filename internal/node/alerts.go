@@ -25,9 +25,9 @@ const (
 	alertsGrace   = 5 * time.Second
 )
 
-func newAlerts(cfg Config) *alerting {
+func newAlerts(cfg Config, fork func(start func() error) error) *alerting {
 	return &alerting{runner: alerts.New(alerts.Config{Log: cfg.Log, Users: []string{"hacluster", "nobody"},
-		AtOnce: alertsAtOnce, Waiting: alertsWaiting, Grace: alertsGrace,
+		AtOnce: alertsAtOnce, Waiting: alertsWaiting, Grace: alertsGrace, Fork: fork,
 		Env: []string{"PATH=" + filepath.Join(cfg.RunDir, "tools") + ":/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
 			"LC_ALL=C", "MAINSTAY_SOCKET=" + cfg.Socket}})}
 }

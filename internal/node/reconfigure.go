@@ -15,6 +15,7 @@ import (
 	"mainstay/engine"
 	"mainstay/intent"
 	"mainstay/internal/host"
+	"mainstay/internal/host/linux"
 	"mainstay/internal/setup"
 	"mainstay/internal/wire"
 	"mainstay/member"
@@ -22,10 +23,10 @@ import (
 )
 
 // newCluster ties a loop to its API.
-func newCluster(h host.Host, cfg Config, file configFile, self conf.Node, loop *Loop) *Cluster {
+func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, loop *Loop) *Cluster {
 	c := &Cluster{host: h, config: cfg, find: cfg.lookup(), ended: make(chan struct{}), static: static{cluster: file.conf.Totem.ClusterName, self: self.Name, build: cfg.Version, builtIn: file.conf.System.Agents == builtInAgents,
 		id: self.ID, started: h.Wall()}}
-	c.watch, c.alerts = newWatchers(c.static.started), newAlerts(cfg)
+	c.watch, c.alerts = newWatchers(c.static.started), newAlerts(cfg, h.Fork)
 	c.secrets, c.chronicle, c.ledger = newKeeper(c), newChronicle(c), newLedger(c)
 	// A program of this process (Config.Program) has the members' messages for itself;
 	// then secrets and history stay on their node.

@@ -20,6 +20,7 @@ type procs struct {
 	put    func(host.Completion)
 	grace  time.Duration
 	units  *units
+	forks  *forks
 	spared bool // the kernel spares the daemon when memory runs out
 	mu     sync.Mutex
 	run    map[host.Tag]*process
@@ -36,7 +37,7 @@ type process struct {
 
 func newProcs(put func(host.Completion), grace time.Duration, u *units) *procs {
 	score, _ := os.ReadFile("/proc/self/oom_score_adj") // without it nobody is spared
-	return &procs{put: put, grace: grace, units: u, spared: bytes.HasPrefix(score, []byte("-")), run: map[host.Tag]*process{}}
+	return &procs{put: put, grace: grace, units: u, forks: newForks(), spared: bytes.HasPrefix(score, []byte("-")), run: map[host.Tag]*process{}}
 }
 
 func (p *procs) start(tag host.Tag, c host.Cmd) {
@@ -128,9 +129,12 @@ func (p *procs) fork(c host.Cmd, stdin uintptr, more ...uintptr) (k child, err e
 		k.out.abandon()
 		return child{}, err
 	}
-	k.pid, err = syscall.ForkExec(c.Path, append([]string{c.Path}, c.Args...), &syscall.ProcAttr{
-		Dir: "/", Env: c.Env, Files: append([]uintptr{stdin, uintptr(k.out.child), uintptr(k.errs.child)}, more...),
-		Sys: &syscall.SysProcAttr{Setpgid: true},
+	err = p.forks.do(func() (err error) {
+		k.pid, err = syscall.ForkExec(c.Path, append([]string{c.Path}, c.Args...), &syscall.ProcAttr{
+			Dir: "/", Env: c.Env, Files: append([]uintptr{stdin, uintptr(k.out.child), uintptr(k.errs.child)}, more...),
+			Sys: &syscall.SysProcAttr{Setpgid: true},
+		})
+		return err
 	})
 	if err != nil {
 		k.out.abandon()
@@ -175,13 +179,7 @@ func input(data []byte) (*os.File, error) {
 // a service. If it had to be ended, its group is ended with it.
 func (p *procs) wait(x *process) host.Exited {
 	e := host.Exited{Code: -1}
-	for {
-		// The number stays taken until Wait4, so nobody else's group can be hit.
-		err := unix.Waitid(unix.P_PID, x.pid, nil, unix.WEXITED|unix.WNOWAIT, nil)
-		if err != unix.EINTR {
-			break
-		}
-	}
+	awaitEnd(x.pid) // the number stays taken until reap, so nobody else's group can be hit
 	p.mu.Lock()
 	pid := x.pid
 	x.pid = 0
