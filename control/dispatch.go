@@ -144,18 +144,14 @@ func (c *Control) changed(in Changed) {
 	} else if len(u.Attributes) > 0 && len(u.Completes) == 0 {
 		c.want(fmt.Sprintf("attribute %s of %s changed", u.Attributes[0].Name, u.Attributes[0].Node))
 	}
-	if len(u.Erasures) > 0 && len(u.Completes) == 0 && (c.transit.Active() == nil || slices.ContainsFunc(u.Erasures, unplanned)) {
-		c.wantIfNew("history was cleaned up" + by(u))
+	if len(u.Erasures) > 0 && len(u.Completes) == 0 && (c.transit.Active() == nil || c.outdated() && slices.ContainsFunc(u.Erasures, unplanned)) {
+		c.want("history was cleaned up" + by(u))
 	}
 }
 
-// wantIfNew asks for a plan unless the active one was made of this very CIB. The updates that waited
+// outdated is false while the active plan is made of this very CIB. The updates that waited
 // for a view are all applied before its first plan, and told afterwards.
-func (c *Control) wantIfNew(why string) {
-	if c.transit.Active() == nil || c.root != c.basis {
-		c.want(why)
-	}
-}
+func (c *Control) outdated() bool { return c.transit.Active() == nil || c.root != c.basis }
 
 // unplanned tells an operator's cleanup from the single records that an executor drops when it
 // cancels a monitor or ends a migration. Those of a remote node come apart from its answer.
@@ -218,9 +214,17 @@ func (c *Control) record(rec replica.Record) {
 		c.run(transit.Completed{Action: r.from.Action, Status: r.status, RC: r.rc})
 		return
 	}
-	if r.status != agent.Cancelled && rec.Last == "" {
-		c.wantIfNew(fmt.Sprintf("%s on %s ended by itself (%d)", r.key, r.node, r.rc))
+	if r.status != agent.Cancelled && rec.Last == "" && c.outdated() && !c.probesAgain(r) {
+		c.want(fmt.Sprintf("%s on %s ended by itself (%d)", r.key, r.node, r.rc))
 	}
+}
+
+// probesAgain tells whether a result is of a sound probe that the active plan has ordered anew,
+// and waits for. An abort would make services wait for all of that plan's probes.
+func (c *Control) probesAgain(r result) bool {
+	sound := r.status == agent.Done && (r.rc == agent.OK || r.rc == agent.NotRunning || r.rc == agent.RunningPromoted)
+	return sound && r.op == "monitor" && r.interval == 0 &&
+		slices.ContainsFunc(c.transit.InFlight(), func(a *graph.Action) bool { return a.Key == r.key && a.Node == r.node })
 }
 
 func (c *Control) fenced(in Fenced) {
