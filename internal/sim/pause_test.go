@@ -27,16 +27,17 @@ func TestPausedMachineDoesNotShoot(t *testing.T) {
 	}
 }
 
-// A machine that stops for most of the token time, longer than until its next sign of
-// life is due, is missed by some of the others just as it goes on. Whoever of them is
-// left out of the view for it is back before it is fenced.
-func TestThawedInTime(t *testing.T) {
+// A machine may stop for the token time less the quarter between two heartbeats, at any moment,
+// and is not fenced.
+func TestThawedInTime(t *testing.T) { eachSeed(t, thawedInTime) }
+
+func thawedInTime(t *testing.T, seed uint64) {
 	root := parse(`<cib validate-with="pacemaker-4.0" admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>` +
 		pairs("cluster_property_set", "o", "dc-deadtime", "5s") + `</crm_config><nodes/><resources>` +
 		fenceDevice("n1", "0s") + fenceDevice("n2", "0s") + fenceDevice("n3", "0s") +
 		primitive("db", 5, "") + `</resources><constraints/></configuration><status/></cib>`)
 	const token = 3 * time.Second
-	c := newTest(t, 1, Options{Nodes: 3, Token: token, CIB: root, Log: *logs})
+	c := newTest(t, seed, Options{Nodes: 3, Token: token, CIB: root, Log: *logs})
 	c.Boot()
 	if !c.Settle(time.Minute) {
 		t.Fatalf("the cluster does not come up: %v", c.Broken())

@@ -128,8 +128,8 @@ func (m *Mux) greet(p *peer) {
 }
 
 // heartbeat lets a peer know that we live. The link that has been quiet for
-// longest carries it; if something was sent to the peer just now, and on each
-// link within a round of them, none is needed, unless the peer measures the gaps.
+// longest carries it. Recent traffic is no substitute: the gap until the next heartbeat
+// would grow, and with it shrink the pause that this node survives.
 func (m *Mux) heartbeat(p *peer) {
 	oldest := -1
 	for i := range p.paths {
@@ -147,11 +147,7 @@ func (m *Mux) heartbeat(p *peer) {
 			oldest = i
 		}
 	}
-	if oldest < 0 {
-		return
-	}
-	round := time.Duration(len(p.order)) * m.timing.beat
-	if m.measures(p) || m.now-p.sentAt >= m.timing.beat/2 || m.now-p.paths[oldest].sent >= round-m.timing.beat/2 {
+	if oldest >= 0 {
 		m.probe(p, 1<<oldest, false)
 	}
 }

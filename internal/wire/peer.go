@@ -42,7 +42,6 @@ type peer struct {
 	heardAt   time.Duration // last sign of life
 	metAt     time.Duration // when it was last told as Heard
 	lostAt    time.Duration // when it was lost, or first called
-	sentAt    time.Duration // last packet to it
 	deaf      bool          // it says that it does not hear us
 	knows     time.Duration // the longest silence of a live node that it knows of; 0: it does not measure
 	watched   time.Duration // since when its silences are measured; 0: they are not

@@ -118,7 +118,6 @@ func (m *Mux) transmit(p *peer, links uint8, data []byte) {
 	each(links, func(i int) {
 		x := &p.paths[i]
 		x.sent = m.now
-		p.sentAt = m.now
 		m.emit(Transmit{i, x.addr, data})
 	})
 }
