@@ -324,6 +324,7 @@ type Engine struct {
 	missed    missed
 	bulk      bulk
 	crowd     crowd
+	pacer     pacer
 	links     links
 	history   history
 	measures  measures
@@ -376,7 +377,7 @@ func (e *Engine) Name() string { return e.name }
 func (e *Engine) Wake() time.Duration {
 	var w time.Duration
 	for _, t := range []time.Duration{e.ring.Wake(), e.quorum.Wake(), e.control.Wake(), e.lrm.Wake(),
-		e.fence.Wake(), e.attr.Wake(), e.leaving.wake, e.rewrite, e.knocks.next, e.listing.until, e.missed.due, e.errandWake(), e.alarms.wake()} {
+		e.fence.Wake(), e.attr.Wake(), e.leaving.wake, e.rewrite, e.knocks.next, e.listing.until, e.missed.due, e.pacer.due, e.errandWake(), e.alarms.wake()} {
 		if t != 0 && (w == 0 || t < w) {
 			w = t
 		}
@@ -468,6 +469,7 @@ func (e *Engine) tick() {
 	e.leaveTick()
 	e.knock()
 	e.cleanAgain()
+	e.spreadOrders(e.pacer.tick(e.now.Mono))
 	e.dirty = e.alarms.expire(e.now.Mono) || e.dirty
 	if e.rewrite != 0 && e.now.Mono >= e.rewrite {
 		e.rewrite = 0

@@ -22,7 +22,13 @@ func farReaching(a *graph.Action) bool {
 // sendOrder multicasts the coordinator's word.
 func (e *Engine) sendOrder(x control.Order) {
 	o := order{Ring: e.view.Ring, Node: x.Node, Key: x.Key.String(), Action: *x.Action, After: x.After}
-	e.spread(message{Order: &o}, farReaching(x.Action))
+	e.spreadOrders(e.pacer.admit(e.now.Mono, o))
+}
+
+func (e *Engine) spreadOrders(orders []order) {
+	for _, o := range orders {
+		e.spread(message{Order: &o}, farReaching(&o.Action))
+	}
 }
 
 // witness notes a far-reaching order, on every member.

@@ -168,6 +168,7 @@ func (e *Engine) install(x ring.Install) {
 	e.cutOff = slices.DeleteFunc(e.cutOff, func(c cutOff) bool { return c.old(e.now) || !x.View.Has(c.by) || slices.Contains(x.Left, c.by) })
 	e.dirty = true
 	e.listing.update = 0 // its answer may never come
+	e.pacer = pacer{}    // its orders are void
 	e.bulkAgain()
 	e.alarms.list = slices.DeleteFunc(e.alarms.list, func(a alarm) bool { return a.Kind == diskAlarm && a.Source != e.name }) // told anew
 	e.alarms.clear(unrestAlarm)

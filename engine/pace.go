@@ -1,0 +1,76 @@
+package engine
+
+import (
+	"slices"
+	"time"
+
+	"mainstay/agent"
+)
+
+// A plan may order thousands of probes and monitors at once, and the ring sends in order: a start,
+// or the first message of a new view, would wait for them all. So the coordinator sends them
+// in rounds, still faster than a node runs agents.
+const (
+	paceRound  = 20 * time.Millisecond
+	paceOrders = 16 // for each node in a round
+)
+
+// pacer holds the orders of this view that wait for a later round.
+type pacer struct {
+	lanes []*lane
+	due   time.Duration // the end of the round; 0: there is none
+}
+
+// lane has the orders for one member.
+type lane struct {
+	node string
+	room int // in this round
+	held []order
+}
+
+// admit returns the orders to send now that one more is given. As in a node's own queue, only
+// an operation that brings a service up overtakes monitors, and only those of other resources.
+func (p *pacer) admit(now time.Duration, o order) []order {
+	if p.due == 0 {
+		p.due = now + paceRound
+	}
+	l, a := p.lane(o.Node), &o.Action
+	switch {
+	case a.Task == "monitor" && a.Router == "" && agentOf(a) != agent.Connection(): // remote nodes come up together, see listing
+		l.held = append(l.held, o)
+		return l.take(l.room)
+	case agent.BringsUp(a.Task) && !slices.ContainsFunc(l.held, func(h order) bool { return h.Action.Rsc.ID == a.Rsc.ID }):
+		return []order{o}
+	}
+	l.held = append(l.held, o)
+	return l.take(len(l.held))
+}
+
+// tick returns the orders of the next round, if that is due.
+func (p *pacer) tick(now time.Duration) (out []order) {
+	if now < p.due {
+		return nil
+	}
+	p.due, p.lanes = 0, slices.DeleteFunc(p.lanes, func(l *lane) bool { return len(l.held) == 0 })
+	for _, l := range p.lanes {
+		p.due, l.room = now+paceRound, paceOrders
+		out = append(out, l.take(l.room)...)
+	}
+	return out
+}
+
+func (p *pacer) lane(node string) *lane {
+	if i := slices.IndexFunc(p.lanes, func(l *lane) bool { return l.node == node }); i >= 0 {
+		return p.lanes[i]
+	}
+	l := &lane{node: node, room: paceOrders}
+	p.lanes = append(p.lanes, l)
+	return l
+}
+
+// take removes up to n of the oldest orders.
+func (l *lane) take(n int) []order {
+	out := l.held[:min(n, len(l.held))]
+	l.held, l.room = l.held[len(out):], max(0, l.room-len(out))
+	return out
+}
