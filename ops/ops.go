@@ -18,9 +18,10 @@ type Request any
 type (
 	// ReadCIB asks for the CIB or a part of it.
 	ReadCIB struct {
-		Scope  string `json:"-" query:"scope" doc:"section name: resources, constraints, status, …"`
-		XPath  string `json:"-" query:"xpath" doc:"several matches come inside <xpath-query>"`
-		Agreed bool   `json:"-" query:"agreed" doc:"true: a linearizable read, with everything that any node has answered before; needs quorum. Otherwise what this node has"`
+		Scope     string `json:"-" query:"scope" doc:"section name: resources, constraints, status, …"`
+		XPath     string `json:"-" query:"xpath" doc:"several matches come inside <xpath-query>"`
+		Agreed    bool   `json:"-" query:"agreed" doc:"true: a linearizable read, with everything that any node has answered before; needs quorum. Otherwise what this node has"`
+		NoHistory bool   `json:"-" query:"no_history" doc:"true: without the results of operations (<lrm>), which are most of a large CIB"`
 	}
 	// Edit changes the CIB. Its answer is the new version, sent once every member of
 	// the view has it on disk. How it looks as JSON is in edit.go.

@@ -24,6 +24,7 @@ import (
 	"mainstay/internal/client"
 	"mainstay/internal/textfile"
 	"mainstay/internal/web"
+	"mainstay/ops"
 )
 
 // Env is the world of one command.
@@ -122,6 +123,14 @@ func (e *Env) CIB(ctx context.Context) (*cib.Elem, error) {
 		return web.Readable(root, e.asker())
 	}
 	return e.Client().CIB(ctx)
+}
+
+// Settings is CIB for commands that do not look at the results of operations: those may be missing.
+func (e *Env) Settings(ctx context.Context) (*cib.Elem, error) {
+	if e.CIBFile() != "" {
+		return e.CIB(ctx)
+	}
+	return client.Do[*cib.Elem](ctx, e.Client(), ops.ReadCIB{NoHistory: true})
 }
 
 // openCIB reads the document in a file, or in standard input if its name is "-".

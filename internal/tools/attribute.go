@@ -159,7 +159,7 @@ func runAttribute(ctx context.Context, env *face.Env, o attributeOptions) error 
 
 // runOn looks at the document, and changes it if that was asked.
 func (o attributeOptions) runOn(ctx context.Context, env *face.Env) error {
-	root, err := env.CIB(ctx)
+	root, err := env.Settings(ctx)
 	if err != nil {
 		return err
 	}

@@ -107,7 +107,7 @@ func (o *attributeOptions) oldNames(f *flags) {
 
 // standbyLifetime is where a node's standby attribute is: permanent, else transient.
 func standbyLifetime(ctx context.Context, env *face.Env, o attributeOptions) string {
-	root, err := env.CIB(ctx)
+	root, err := env.Settings(ctx)
 	if err != nil {
 		return "reboot"
 	}
@@ -125,7 +125,7 @@ func standbyLifetime(ctx context.Context, env *face.Env, o attributeOptions) str
 
 // notConfigured names a resource or a node that the configuration lacks, "" if it has both.
 func notConfigured(ctx context.Context, env *face.Env, rsc, node string) string {
-	root, err := env.CIB(ctx)
+	root, err := env.Settings(ctx)
 	switch {
 	case err != nil: // which the command itself will find out
 		return ""
@@ -213,7 +213,7 @@ func crmFailcount(ctx context.Context, env *face.Env, args []string) face.Code {
 		env.Printf("Cleaned up %s on %s\n", rsc, node)
 		return face.OK
 	}
-	root, err := env.CIB(ctx)
+	root, err := env.Settings(ctx)
 	if err != nil {
 		return say(env, err)
 	}

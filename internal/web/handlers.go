@@ -172,6 +172,9 @@ func (s *Server) readCIB(r *http.Request, q ops.ReadCIB) (any, error) {
 	if root, err = s.visible(r, root); err != nil {
 		return nil, err
 	}
+	if q.NoHistory {
+		root = withoutHistory(root)
+	}
 	return Select(root, q.Scope, q.XPath)
 }
 

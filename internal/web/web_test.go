@@ -55,6 +55,18 @@ func TestSelect(t *testing.T) {
 	}
 }
 
+func TestWithoutHistory(t *testing.T) {
+	const history = `<lrm id="1"><lrm_resources/></lrm>`
+	for _, text := range []string{
+		`<cib epoch="3"><configuration/></cib>`,
+		`<cib epoch="3"><configuration/><status><node_state id="1">` + history + `<transient_attributes id="1"/></node_state><tickets/></status></cib>`,
+	} {
+		if got := withoutHistory(parse(t, text)); !got.Equal(parse(t, strings.Replace(text, history, "", 1))) {
+			t.Errorf("%s became %s", text, got.AppendXML(nil, false))
+		}
+	}
+}
+
 func TestRefuse(t *testing.T) {
 	before := parse(t, doc)
 	if err := Refuse(before, before.With("num_updates", "5")); err != nil {
