@@ -65,9 +65,9 @@ func newCapture() (*capture, error) {
 	return &capture{child: child, pipe: os.NewFile(uintptr(p[0]), "output"), done: make(chan struct{})}, nil
 }
 
-// started lets go of the command's end and begins to read.
+// started begins to read. The command's end stays open here, so that its exit wakes the daemon
+// once, and not for each pipe as well.
 func (c *capture) started() {
-	unix.Close(c.child)
 	if c.file != nil {
 		return
 	}
@@ -103,6 +103,7 @@ func (c *capture) abandon() {
 
 // finish returns the end of the output; the command has ended.
 func (c *capture) finish() []byte {
+	defer unix.Close(c.child)
 	if c.file != nil {
 		defer c.file.Close()
 		all, err := io.ReadAll(io.NewSectionReader(c.file, 0, maxWhole))
