@@ -223,7 +223,7 @@ func (c *Control) record(rec replica.Record) {
 // and waits for. An abort would make services wait for all of that plan's probes.
 func (c *Control) probesAgain(r result) bool {
 	sound := r.status == agent.Done && (r.rc == agent.OK || r.rc == agent.NotRunning || r.rc == agent.RunningPromoted)
-	return sound && r.op == "monitor" && r.interval == 0 &&
+	return sound && r.probe() &&
 		slices.ContainsFunc(c.transit.InFlight(), func(a *graph.Action) bool { return a.Key == r.key && a.Node == r.node })
 }
 

@@ -1,7 +1,6 @@
 package linux
 
 import (
-	"os"
 	"runtime"
 	"time"
 
@@ -35,28 +34,9 @@ func (m *Machine) Fork(start func() error) error { return m.procs.forks.do(start
 // awaitEnd waits until a child has ended, and does not reap it. It prefers Go's poller: a thread
 // that waits in a system call holds its processor for up to 20 ms.
 func awaitEnd(pid int) {
-	if pollEnd(pid) == nil {
+	if ended(pid) {
 		return
 	}
 	for unix.Waitid(unix.P_PID, pid, nil, unix.WEXITED|unix.WNOWAIT, nil) == unix.EINTR {
 	}
-}
-
-// pollEnd fails before Linux 5.10, and in containers that forbid pidfd_open(2).
-func pollEnd(pid int) error {
-	fd, err := unix.PidfdOpen(pid, unix.PIDFD_NONBLOCK)
-	if err != nil {
-		return err
-	}
-	f := os.NewFile(uintptr(fd), "child")
-	defer f.Close()
-	raw, err := f.SyscallConn()
-	if err != nil {
-		return err
-	}
-	// Unlike waitid(2), poll(2) tells of the end also while a tracer holds the child.
-	return raw.Read(func(fd uintptr) bool {
-		n, _ := unix.Poll([]unix.PollFd{{Fd: int32(fd), Events: unix.POLLIN}}, 0) // it is interrupted only if the child lives
-		return n > 0
-	})
 }

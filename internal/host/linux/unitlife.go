@@ -76,7 +76,8 @@ func (m *manager) mainProcess(unit string) int {
 	return int(pid)
 }
 
-// ended waits for the end of a process that is no child; false: that cannot be waited for.
+// ended waits for the end of any process. It returns false if it cannot: before Linux 5.10,
+// or in a container that forbids pidfd_open(2).
 func ended(pid int) bool {
 	fd, err := unix.PidfdOpen(pid, unix.PIDFD_NONBLOCK)
 	if err != nil {
