@@ -21,20 +21,23 @@ import (
 // software that does not know it reads past it.
 const mandateWord = "quorum:"
 
-// pledgeWord stands there, too, if a change was answered with quorum since, while no mandate could
-// be claimed. Such a change is promised to stay; one that is forced without quorum is not.
+// pledgesWord begins the number of changes that were made with quorum since, while no mandate
+// could be claimed. Such a change is promised to stay; one that is forced without quorum is not.
+const pledgesWord = "pledges:"
+
+// pledgeWord tells that there are some. Message version 7 reads and writes only this.
 const pledgeWord = "pledged"
 
-func withMandate(lineage string, mandate uint64) string {
-	if mandate == 0 {
+func withNumber(lineage, word string, n uint64) string {
+	if n == 0 {
 		return lineage
 	}
-	return strings.TrimSpace(lineage + " " + mandateWord + strconv.FormatUint(mandate, 10))
+	return strings.TrimSpace(lineage + " " + word + strconv.FormatUint(n, 10))
 }
 
-func mandateIn(lineage string) uint64 {
+func numberIn(lineage, word string) uint64 {
 	for _, w := range strings.Fields(lineage) {
-		if s, ok := strings.CutPrefix(w, mandateWord); ok {
+		if s, ok := strings.CutPrefix(w, word); ok {
 			if n, err := strconv.ParseUint(s, 10, 64); err == nil {
 				return n
 			}
@@ -43,19 +46,33 @@ func mandateIn(lineage string) uint64 {
 	return 0
 }
 
+// pledges counts those of software that may tell only whether there are any.
+func pledges(told uint64, some bool) uint64 { return max(told, uint64(truth(some))) }
+
 // claim takes the mandate, which the next flush puts on disk, of this view if it has quorum and nobody else can have it.
 // Where each half of a split has quorum (two_node), it is claimed when the other half
 // is known to be down.
 func (r *Replica) claim(out []Effect) []Effect {
-	if r.phase != synced || !hasQuorum(r.root) || r.mandate == r.view.Ring.Seq || r.rival && r.anyLost() {
+	if r.phase != synced || !hasQuorum(r.root) || r.claimed || r.rival && r.anyLost() {
 		return out
 	}
-	r.mandate, r.pledged, r.unsigned = r.view.Ring.Seq, false, true
+	r.claimed, r.unsigned = true, true
+	if !r.keepsRank() {
+		r.mandate, r.pledges = r.view.Ring.Seq, 0
+	}
 	if r.base != nil {
 		r.base = nil
 		out = append(out, KeepBase{})
 	}
 	return out
+}
+
+// keepsRank tells whether this view goes on under the mandate and the pledges that it took on.
+// Both nodes of two_node do: either may die before it has stored a later mandate, come back alone
+// and pledge changes, which would give way to the other's older configuration.
+func (r *Replica) keepsRank() bool {
+	both := r.rival && len(r.cfg.Names) == 2 && len(r.view.Members) == 2
+	return both && r.mandate != 0 && r.Features() >= pledgesFeature
 }
 
 func hasQuorum(root *cib.Elem) bool { return root.Get("have-quorum") == "1" }
@@ -72,7 +89,7 @@ func (r *Replica) anyLost() bool {
 }
 
 // best chooses whose CIB the view takes on: that of a member that comes from a
-// partition with quorum, then the latest mandate, then a pledge, then the highest
+// partition with quorum, then the latest mandate, then more pledges, then the highest
 // version; among equals one that was part of a synced view, then what more members
 // hold, then the lowest id.
 func (r *Replica) best() member.NodeID {
@@ -90,6 +107,9 @@ func (r *Replica) best() member.NodeID {
 		}
 		if r.Features() >= pledgeFeature {
 			c = cmp.Or(c, truth(a.Pledged)-truth(b.Pledged))
+		}
+		if r.Features() >= pledgesFeature {
+			c = cmp.Or(c, cmp.Compare(a.Pledges, b.Pledges))
 		}
 		if c = cmp.Or(c, a.Version.Compare(b.Version), truth(b.Fresh)-truth(a.Fresh), held[a.Hash]-held[b.Hash]); c > 0 {
 			best = m

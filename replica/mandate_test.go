@@ -139,21 +139,13 @@ func TestQuorumWinsTheMerge(t *testing.T) {
 // Where each half of a split has quorum, the half that fenced the other one wins: the
 // changes of the hours since, not the last words of the one that was shot.
 func TestSurvivorOfTwoNodesWins(t *testing.T) {
-	w := newWorld(t, 2)
-	w.rival = true
-	w.view(true, 1, 2)
-	w.view(true, 1)
-	w.view(true, 2)
+	w := newPair(t)
 	for _, v := range []string{"1", "2", "3", "4"} {
 		w.submit(2, Update{Edits: setting("shot", v)})
 	}
 	w.submit(1, Update{Gone: []string{"n2"}})
 	w.submit(1, Update{Edits: setting("survivor", "1")})
-	for _, id := range w.ids {
-		w.restart(id, false)
-	}
-	w.view(true, 1, 2)
-	w.equal(1, 2)
+	w.reunite()
 	if w.property(1, "survivor") != "1" || w.property(1, "shot") != "" {
 		t.Errorf("the shot node's configuration won: %s", w.nodes[1].r.Root())
 	}
@@ -214,4 +206,84 @@ func TestMandateComesWithItsConfiguration(t *testing.T) {
 	if cib.Property(w.nodes[2].r.root, "answered", "") != "1" {
 		t.Error("the change that was answered with quorum is gone")
 	}
+}
+
+// One of two nodes dies before their last view is on its disk, comes back alone and takes a
+// change. That the other node stored the view must not count against that change.
+func TestPledgeOutlivesAViewOfBoth(t *testing.T) {
+	for name, before := range map[string]func(*world){
+		"nothing happened before": func(*world) {},
+		"it had fenced the other": func(w *world) { w.submit(2, Update{Gone: []string{"n1"}}) },
+		"it had pledged before":   func(w *world) { w.edit(2, "earlier", "1") },
+	} {
+		w := newPair(t)
+		before(w)
+		w.nodes[2].slow = true
+		w.view(true, 1, 2)
+		for _, v := range []string{"1", "2", "3"} {
+			w.edit(1, "unanswered", v)
+		}
+		w.restart(2, true)
+		w.view(true, 2)
+		w.edit(2, "answered", "1")
+		if w.reunite(); w.property(1, "answered") != "1" {
+			t.Errorf("%s: the change that was answered is gone", name)
+		}
+	}
+}
+
+// The loser of a merge dies before the winner's configuration is on its disk, and loses again.
+func TestMergeOfTwoNodesStaysDecided(t *testing.T) {
+	for _, fenced := range []bool{true, false} {
+		w := newPair(t)
+		w.view(fenced, 2) // the changes of a node that is not fenced lose only if they were forced
+		for _, v := range []string{"1", "2", "3"} {
+			w.edit(2, "loser", v)
+		}
+		if fenced {
+			w.submit(1, Update{Gone: []string{"n2"}})
+		}
+		w.edit(1, "winner", "1")
+		w.nodes[2].slow = true
+		w.view(true, 1, 2)
+		if w.reunite(); w.property(1, "winner") != "1" {
+			t.Errorf("fenced %v: the second merge undid the first", fenced)
+		}
+	}
+}
+
+// A pledge that older software made or hears of wins against forced changes, too.
+func TestPledgeAcrossAnUpgrade(t *testing.T) {
+	for _, speak := range [][2]int{{pledgeFeature, Features}, {Features, pledgeFeature}} {
+		w := newPair(t)
+		w.speak(speak[0])
+		w.edit(2, "answered", "1")
+		w.view(false, 1)
+		w.edit(1, "forced", "1")
+		w.edit(1, "forced", "2")
+		w.speak(speak[1])
+		if w.reunite(); w.property(1, "answered") != "1" {
+			t.Errorf("message versions %v: the change that was answered is gone", speak)
+		}
+	}
+}
+
+// newPair makes a two_node cluster that has just split.
+func newPair(t *testing.T) *world {
+	w := newWorld(t, 2)
+	w.rival = true
+	w.view(true, 1, 2)
+	w.view(true, 1)
+	w.view(true, 2)
+	return w
+}
+
+// reunite has all nodes lose their power and meet again.
+func (w *world) reunite() {
+	w.t.Helper()
+	for _, id := range w.ids {
+		w.restart(id, false)
+	}
+	w.view(true, w.ids...)
+	w.equal(w.ids...)
 }

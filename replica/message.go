@@ -32,9 +32,10 @@ type Head struct {
 	Kept        *Kept         `json:",omitempty"` // tickets that the sender found on disk, until it was in a view with quorum
 	Attributes  string        // the sender's <transient_attributes>, as XML, "" if it knows none
 	Touched     []Touched     `json:",omitempty"` // attributes that changed since who has them was in a view with the sender
-	Mandate     uint64        `json:",omitempty"` // of the sender's configuration: sequence of the last ring with quorum that held it
+	Mandate     uint64        `json:",omitempty"` // of the sender's configuration: sequence of the ring with quorum that gave it
 	Pledged     bool          `json:",omitempty"` // it has changes that were answered with quorum since, but without a mandate
-	Reigns      bool          `json:",omitempty"` // the sender comes straight from that ring, with all its members
+	Pledges     uint64        `json:",omitempty"` // how many
+	Reigns      bool          `json:",omitempty"` // the sender comes straight from a ring that had the mandate, with all its members
 	Nodes       []Node        `json:",omitempty"` // the sender's nodelist
 }
 

@@ -20,9 +20,12 @@ func (r *Replica) flush(out []Effect) []Effect {
 
 // past is what stands on disk beside the configuration.
 func (r *Replica) past() string {
-	text := withMandate(r.lineage.String(), r.mandate)
-	if r.pledged {
+	text := withNumber(r.lineage.String(), mandateWord, r.mandate)
+	if r.pledges > 0 {
 		text += " " + pledgeWord
+	}
+	if r.cfg.Features >= pledgesFeature {
+		text = withNumber(text, pledgesWord, r.pledges)
 	}
 	if r.cfg.Features < keptFeature {
 		return text

@@ -68,7 +68,8 @@ type Replica struct {
 	kept        Kept
 	mandate     uint64    // of the configuration
 	rival       bool      // while this view has quorum, so may another
-	pledged     bool      // see pledgeWord
+	claimed     bool      // this view has the mandate
+	pledges     uint64    // see pledgesWord
 	base        *cib.Elem // before the first change without a mandate
 	listed      []cib.ListedNode
 	seen        map[member.NodeID]sight
@@ -118,8 +119,8 @@ func New(cfg Config, saved *cib.Elem, now time.Duration) *Replica {
 	}
 	r := &Replica{cfg: cfg, root: saved, fresh: true, base: cfg.Base, started: now, seen: map[member.NodeID]sight{}}
 	if past, ok := saved.Lookup(lineageAttr); ok {
-		r.lineage, r.mandate, r.root = parseLineage(past), mandateIn(past), saved.Without(lineageAttr)
-		r.pledged = slices.Contains(strings.Fields(past), pledgeWord)
+		r.lineage, r.mandate, r.root = parseLineage(past), numberIn(past, mandateWord), saved.Without(lineageAttr)
+		r.pledges = pledges(numberIn(past, pledgesWord), slices.Contains(strings.Fields(past), pledgeWord))
 		r.kept = keptIn(past)
 	}
 	r.root = cfg.Shared.same(r.root)
@@ -354,8 +355,10 @@ func (r *Replica) apply(u *Update) []Effect {
 		out = append(out, Own{u})
 	}
 	if config {
-		r.pledged = r.pledged || r.mandate != r.view.Ring.Seq && hasQuorum(r.root)
-		if r.base == nil && r.mandate != r.view.Ring.Seq {
+		if !r.claimed && hasQuorum(r.root) {
+			r.pledges++
+		}
+		if r.base == nil && !r.claimed {
 			r.base = old
 			out = append(out, KeepBase{old})
 		}

@@ -18,7 +18,7 @@ import (
 // newer version brought begins with the view in which the last old member is gone.
 const (
 	// Features is the highest message version that this software speaks.
-	Features = 7
+	Features = 8
 	// seenFeature is the version from which heads tell who saw whom last.
 	seenFeature = 2
 	// ticketsFeature is the version from which heads tell the tickets.
@@ -41,6 +41,8 @@ const (
 	pledgeFeature = 7
 	// quorumOfFeature is the version from which a change of quorum names its view.
 	quorumOfFeature = 7
+	// pledgesFeature is the version from which pledges are counted, and outlast a view of both nodes.
+	pledgesFeature = 8
 )
 
 // Features is the version that the present view speaks.
@@ -68,10 +70,10 @@ func (r *Replica) install(now time.Duration, in Install) []Effect {
 	if r.phase == synced {
 		r.fresh = false
 	}
-	reigns := r.phase == synced && hasQuorum(r.root) && r.mandate == r.view.Ring.Seq && !in.Parted
+	reigns := r.phase == synced && hasQuorum(r.root) && r.claimed && !in.Parted
 	r.overtaken(in.View)
 	r.vouch()
-	r.phase, r.view, r.ending, r.rival = heads, in.View, false, in.Rival
+	r.phase, r.view, r.ending, r.claimed, r.rival = heads, in.View, false, false, in.Rival
 	r.heads = map[member.NodeID]*Head{}
 	r.persisted, r.sick = map[member.NodeID]uint64{}, map[member.NodeID]string{}
 	r.parts, r.holder, r.deferred = nil, 0, nil
@@ -98,7 +100,10 @@ func (r *Replica) install(now time.Duration, in Install) []Effect {
 	if r.cfg.Features >= quorumFeature {
 		h.Mandate, h.Reigns, h.Nodes, h.Touched = r.mandate, reigns, r.nodelist(), slices.Clone(r.touched)
 	}
-	h.Pledged = r.pledged && r.cfg.Features >= pledgeFeature
+	h.Pledged = r.pledges > 0 && r.cfg.Features >= pledgeFeature
+	if r.cfg.Features >= pledgesFeature {
+		h.Pledges = r.pledges
+	}
 	if in.LRM != nil {
 		h.LRMHash = hashOf(in.LRM)
 		if h.LRMHash != r.told.hash { // views often follow each other without an operation between
@@ -211,7 +216,7 @@ func (r *Replica) agree(out []Effect, replaced bool) []Effect {
 	old := r.root
 	r.phase = synced
 	r.mandate = r.inherited() // not before its configuration is here: the view may end first
-	r.pledged = r.heads[r.holder].Pledged
+	r.pledges = pledges(r.heads[r.holder].Pledges, r.heads[r.holder].Pledged)
 	r.coordinator = r.choose()
 	r.settled = r.settled || r.quorate()
 	if r.joined == 0 {

@@ -90,14 +90,14 @@ func TestTicketsOutliveAllDaemons(t *testing.T) {
 func TestOlderVersionsReadPastTickets(t *testing.T) {
 	l := lineage{{1, 2, "aa", true}, {1, 3, "bb", false}}
 	k := Kept{Ring: 9, Version: cib.Version{AdminEpoch: 1, Epoch: 3, NumUpdates: 4}, Tickets: `<tickets><ticket_state id="t" owner="7"/></tickets>`}
-	text := withKept(withMandate(l.String(), 5), k)
-	if got := parseLineage(text); got.String() != l.String() || mandateIn(text) != 5 {
-		t.Errorf("read as %s with mandate %d", got, mandateIn(text))
+	text := withKept(withNumber(l.String(), mandateWord, 5), k)
+	if got := parseLineage(text); got.String() != l.String() || numberIn(text, mandateWord) != 5 {
+		t.Errorf("read as %s with mandate %d", got, numberIn(text, mandateWord))
 	}
 	if got := keptIn(text); got != k {
 		t.Errorf("tickets came back as %+v", got)
 	}
-	if got := keptIn(withMandate(l.String(), 5)); got != (Kept{}) {
+	if got := keptIn(withNumber(l.String(), mandateWord, 5)); got != (Kept{}) {
 		t.Errorf("a file of an older version has %+v", got)
 	}
 }

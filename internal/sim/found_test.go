@@ -240,6 +240,8 @@ func TestSimFound(t *testing.T) {
 			[]int{5}, "n5 g3-0 g3-1 o-p1-p0 c-p2-p0 c-g4-p0 o-g4-p1 o-p5-p0 o-p5-g3 o-u6-p0 o-u6-g3 l-u6 o-p7-g4 c-p7-p5 +stonith-enabled +dc-deadtime +start-failure-is-fatal rd-migration-threshold"},
 		{819035548, 819028656, drawn, "a fencing was merged into one of which a newcomer knew nothing, and never ended there",
 			[]int{2, 4, 12, 16, 17, 19}, "link1 p1 g2-0 g2-2 g3-0 g3-1 o-p1-p0 o-g2-p1 c-g2-p1 c-g3-p1 o-p4-p1 o-p4-g2 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
+		{821009906, 821009906, drawn, "one of two nodes died before it had stored their last view, and its later changes gave way",
+			[]int{5, 6, 8, 9, 11, 13, 16}, "link1 g0-0 g0-1 g0-2 u1-c c2-c l-g0 o-c2-g0 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

@@ -66,7 +66,7 @@ func planted() []mutant {
 		{"attributes that others changed since are said again", "engine/route.go", "		case replica.Own:\n", "		case replica.Own:\n			if @ {\n				continue\n			}\n", registers()},
 		{"those who had no quorum win a merge", "replica/mandate.go", "cmp.Compare(a.Mandate, b.Mandate))\n", "cmp.Compare(a.Mandate, b.Mandate))\n			if @ {\n				c = -c\n			}\n", sides},
 		{"what lost quorum on its way is acknowledged", "replica/sync.go", "	if r.yields() {\n", "	if r.yields() && !@ {\n", sides},
-		{"the mandate is not kept on the disk", "replica/persist.go", "withMandate(r.lineage.String(), r.mandate)", "withMandate(r.lineage.String(), map[bool]uint64{false: r.mandate}[@])", sides},
+		{"the mandate is not kept on the disk", "replica/persist.go", "withNumber(r.lineage.String(), mandateWord, r.mandate)", "withNumber(r.lineage.String(), mandateWord, map[bool]uint64{false: r.mandate}[@])", sides},
 		{"a node leaves while something starts there", "transit/run.go", "	if cfg.LeaveLast {\n", "	if cfg.LeaveLast && !@ {\n", leaving},
 		{"a damaged ring.seq is taken for none", "internal/node/saved.go", "engine.RingFile, now)", "engine.RingFile, map[bool]uint64{false: now}[@])", torn},
 		{"time is that of the wall clock", "internal/node/loop.go", "func (l *Loop) now() engine.Time { return", "func (l *Loop) now() engine.Time {\n	if @ {\n		return engine.Time{Mono: time.Duration(l.host.Wall().UnixNano() - 1_700_000_000_000_000_000), Wall: l.host.Wall()}\n	}\n	return", clocks},
