@@ -49,3 +49,19 @@ func TestSimApart(t *testing.T) {
 		t.Error("nobody noticed that both had quorum")
 	}
 }
+
+// Both halves take a change, and so come to the same version. Then the disk of one destroys
+// its own, which no cluster could have kept.
+func TestSimApartAndDamaged(t *testing.T) {
+	s := Scenario{Seed: 1, Options: Options{Nodes: 2, Token: time.Second, CIB: Sample(2)}, Steps: []Step{
+		{Fault: Fault{Kind: DeviceSlow, By: 10 * time.Second}},
+		{Fault: Fault{Kind: DiskTorn, Node: "n1"}},
+		{Fault: Fault{Kind: LinkCut, Node: "n2", Link: AllLinks}},
+		{At: 2 * time.Second, Wish: Wish{Kind: Prefer, By: "n1", Resource: "db", Node: "n1"}},
+		{At: 2 * time.Second, Wish: Wish{Kind: Prefer, By: "n2", Resource: "db", Node: "n2"}},
+		{At: 3 * time.Second, Fault: Fault{Kind: PowerLoss, Node: "n1"}},
+	}}
+	for _, problem := range s.Play().Problems {
+		t.Error(problem)
+	}
+}

@@ -95,22 +95,22 @@ func (d *disk) cut(w *World, power bool) {
 	}
 }
 
-// noteOnlyCopy remembers what is lost with a configuration that is about to be damaged, if no other
-// disk has one as new. No cluster can keep what a node took alone once that node's disk destroys it.
+// noteOnlyCopy remembers what is lost with a configuration that is about to be damaged. No cluster
+// can keep what a node took alone once that node's disk destroys it. After a split, another disk
+// may have as high a version without those changes.
 func (w *World) noteOnlyCopy(d *disk) {
 	file := d.files[engine.CIBFile]
 	var others []byte
+	newest := true
 	for _, m := range w.Machines {
 		if &m.disk == d {
 			continue
 		}
 		theirs := m.disk.files[engine.CIBFile]
-		if savedVersion(theirs) >= savedVersion(file) {
-			return
-		}
+		newest = newest && savedVersion(theirs) < savedVersion(file)
 		others = append(others, theirs...)
 	}
-	w.setBack = true
+	w.setBack = w.setBack || newest
 	for _, id := range regexp.MustCompile(`id="op-\d+"`).FindAll(file, -1) {
 		if !bytes.Contains(others, id) {
 			w.destroyed = append(w.destroyed, string(id))

@@ -384,7 +384,7 @@ func (c *Cluster) Unkept() []string {
 		id := fmt.Sprintf("op-%d", i)
 		switch said := `id="` + id + `"`; {
 		case !c.operator.acked[id] || strings.Contains(have, said):
-		case c.rivals() && strings.Contains(aside, said), slices.Contains(c.destroyed, said):
+		case c.rivals() && (strings.Contains(aside, said) || slices.Contains(c.destroyed, said)):
 			delete(c.operator.acked, id)
 		default:
 			out = append(out, id)

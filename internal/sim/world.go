@@ -35,7 +35,7 @@ type World struct {
 	handled   int
 	struck    Struck
 	setBack   bool          // a disk destroyed the only copy of the newest configuration
-	destroyed []string      // the changes of the operator that went with it
+	destroyed []string      // changes of the operator that only a damaged disk had
 	later     []func()      // what is to be looked at when the event at hand is over
 	skipped   time.Duration // that wall clocks are ahead of Now, because quiet time was left out
 	nets      map[socket]*Machine
