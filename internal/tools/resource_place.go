@@ -304,42 +304,6 @@ func (o *resourceOptions) tellForgotten(rsc string, nodes []string, format strin
 	o.check(w, o.rsc) // an operator who cleans up expects a start
 }
 
-// failResource has the cluster take a resource for failed.
-func (o *resourceOptions) failResource(ctx context.Context, w *world, p *cib.Place) error {
-	if o.node == "" {
-		return refuse(face.Usage, "Must supply a node name with -N")
-	}
-	node, err := intent.NeedNode(w.root, o.node)
-	if err != nil {
-		return err
-	}
-	e := failure(w.root, node.Elem, p.Elem, o.env.Now())
-	if e == nil {
-		return refuse(face.NoSuch, "%s has no history on node %s", p.Elem.ID(), o.node)
-	}
-	return o.env.Edit(ctx, w.root, []cib.Edit{*e})
-}
-
-// failure is the edit that adds a failed monitor to the history of a resource.
-func failure(root, node, rsc *cib.Elem, now time.Time) *cib.Edit {
-	lrm := root.Child("status").ChildID("node_state", node.ID()).Path("lrm", "lrm_resources").ChildID("lrm_resource", rsc.ID())
-	if lrm == nil {
-		return nil
-	}
-	call := 0
-	for _, op := range sortedOps(lrm, false) {
-		call = max(call, atoi(op.Get("call-id")))
-	}
-	const uuid = "00000000-0000-0000-0000-000000000000"
-	key := "-1:-1:0:" + uuid
-	op := element("lrm_rsc_op", "id", rsc.ID()+"_last_failure_0", "operation_key", rsc.ID()+"_asyncmon_0", "operation", "asyncmon",
-		"crm-debug-origin", "crm_resource", "crm_feature_set", cib.FeatureSet, "transition-key", key, "transition-magic", "0:1;"+key,
-		"exit-reason", "Simulated failure", "on_node", node.Get("uname"), "call-id", itoa(call+1), "rc-code", "1", "op-status", "0", "interval", "0",
-		"last-rc-change", itoa(int(now.Unix())), "exec-time", "0", "queue-time", "0")
-	return &cib.Edit{Op: cib.OpModify, XPath: "/cib/status/node_state[@id='" + node.ID() + "']/lrm/lrm_resources/lrm_resource[@id='" + rsc.ID() + "']",
-		Elem: lrm.WithKids([]*cib.Elem{op})}
-}
-
 // idle tells whether scheduling a document yields nothing to do.
 func idle(root *cib.Elem, now time.Time) bool {
 	return len(sched.Schedule(sched.Input{CIB: root, Now: now}).Graph.Work()) == 0
