@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"mainstay/conf"
 )
@@ -105,10 +106,14 @@ func rules() []rule {
 }
 
 // localServer is a database or broker of the same machine.
-var localServer = regexp.MustCompile(`^(mysql|rabbit).*@(localhost|127\.0\.0\.1)[:/]`)
+var localServer = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^(mysql|rabbit).*@(localhost|127\.0\.0\.1)[:/]`)
+})
 
 // placeholder is what guides have in the place of a value.
-var placeholder = regexp.MustCompile(`<[A-Za-z][^>]*>|\b[A-Z]+_(PASS|DBPASS|VIP)\b`)
+var placeholder = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`<[A-Za-z][^>]*>|\b[A-Z]+_(PASS|DBPASS|VIP)\b`)
+})
 
 // service checks a file of one of OpenStack's services.
 func (c *checker) service(at Source) {
@@ -146,10 +151,10 @@ func (c *checker) urls(at Source, line int, key, value string) {
 			c.say(at, line, conf.Error, key, "write :5000", "nothing listens on port 35357 any more")
 		}
 	}
-	if m := localServer.FindString(value); m != "" && !slices.ContainsFunc(c.balanced, func(b bind) bool { return b.address == "127.0.0.1" && b.port == 3306 }) {
+	if m := localServer().FindString(value); m != "" && !slices.ContainsFunc(c.balanced, func(b bind) bool { return b.address == "127.0.0.1" && b.port == 3306 }) {
 		c.say(at, line, conf.Warning, key, "the virtual address, or those of all brokers", "it is lost with this machine's server, though others go on")
 	}
-	if m := placeholder.FindString(value); m != "" {
+	if m := placeholder().FindString(value); m != "" {
 		c.say(at, line, conf.Error, key, "write the real value", "%s was to be replaced", m)
 	}
 }
@@ -186,7 +191,7 @@ func (c *checker) together(at Source, f *ini, name string) {
 		}
 	}
 	if v, ok := f.get("", "DAEMON_ARGS"); ok {
-		if m := everySocket.FindStringSubmatch(v); m != nil {
+		if m := everySocket().FindStringSubmatch(v); m != nil {
 			c.say(at, f.find("", "DAEMON_ARGS")+1, conf.Error, "DAEMON_ARGS", "write this machine's own address before the port", "the service listens on port %s of all addresses, where a balancer on the same machine cannot", m[1])
 		}
 	}
@@ -210,7 +215,9 @@ func (c *checker) unbound(files []Source) {
 	}
 }
 
-var everySocket = regexp.MustCompile(`--http-socket (?:0\.0\.0\.0|\[::\])?:(\d+)`)
+var everySocket = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`--http-socket (?:0\.0\.0\.0|\[::\])?:(\d+)`)
+})
 
 // dashboard checks Horizon's settings, which are Python.
 func (c *checker) dashboard(at Source) {

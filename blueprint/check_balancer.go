@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"mainstay/conf"
@@ -40,12 +41,14 @@ type server struct {
 }
 
 // unwritten is a word that was to be replaced, blanks and all.
-var unwritten = regexp.MustCompile(`<[^>]*>`)
+var unwritten = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`<[^>]*>`) })
 
-var proxyBegins = regexp.MustCompile(`(?m)^\s*(listen|frontend|backend)\s+\S`)
+var proxyBegins = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`(?m)^\s*(listen|frontend|backend)\s+\S`)
+})
 
 func isBalancer(f Source) bool {
-	return strings.Contains(f.Path, "haproxy") || !strings.Contains("\n"+f.Text, "\n[") && proxyBegins.MatchString(f.Text)
+	return strings.Contains(f.Path, "haproxy") || !strings.Contains("\n"+f.Text, "\n[") && proxyBegins().MatchString(f.Text)
 }
 
 // proxyKinds begin a section.
@@ -59,7 +62,7 @@ func readProxies(text string) []*proxy {
 	for l := range strings.Lines(text) {
 		n++
 		l, _, _ = strings.Cut(l, "#")
-		f := strings.Fields(unwritten.ReplaceAllString(l, "<>"))
+		f := strings.Fields(unwritten().ReplaceAllString(l, "<>"))
 		switch {
 		case len(f) == 0:
 		case slices.Contains(proxyKinds, f[0]):
@@ -155,7 +158,7 @@ func (c *checker) balancer(at Source) {
 	for _, p := range all {
 		servers := p.servers()
 		for _, s := range servers {
-			if _, err := netip.ParseAddr(s.address); err != nil && dotted.MatchString(s.address) {
+			if _, err := netip.ParseAddr(s.address); err != nil && dotted().MatchString(s.address) {
 				c.say(at, s.line, conf.Error, s.word[1], "correct it: HAProxy does not start with it", "%s is no address", s.address)
 			}
 		}
@@ -210,7 +213,7 @@ func (c *checker) reach(at Source, p *proxy, port int, servers []server) {
 	}
 }
 
-var dotted = regexp.MustCompile(`^[0-9.]+$`)
+var dotted = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[0-9.]+$`) })
 
 // knownPorts tells whose a port is.
 func knownPorts() map[int]string {

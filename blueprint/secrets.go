@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"mainstay/conf"
 )
@@ -105,7 +106,7 @@ func (s Secrets) Hide(text string) string {
 }
 
 // plainHost is "user:password@host" without anything that could be a part of the password.
-var plainHost = regexp.MustCompile(`^([^:@/]+:)[^:@/]*(@[^@]*)$`)
+var plainHost = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^([^:@/]+:)[^:@/]*(@[^@]*)$`) })
 
 // hideURLs takes passwords out of scheme://user:password@host, of several hosts, too.
 func hideURLs(text string) string {
@@ -116,7 +117,7 @@ func hideURLs(text string) string {
 	}
 	parts := strings.Split(rest, ",")
 	for i, p := range parts {
-		m := plainHost.FindStringSubmatch(p)
+		m := plainHost().FindStringSubmatch(p)
 		if m == nil {
 			return text[:len(text)-len(rest)] + hidden + rest[at:]
 		}

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -240,11 +241,13 @@ func compareBy(x, y float64) int {
 	return 0
 }
 
-var number = regexp.MustCompile(`^\s*[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][+-]?[0-9]+)?`)
+var number = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^\s*[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][+-]?[0-9]+)?`)
+})
 
 // leadingNumber reads the number that the text begins with.
 func leadingNumber(s string) (float64, bool) {
-	m := number.FindString(s)
+	m := number().FindString(s)
 	if m == "" {
 		return 0, false
 	}

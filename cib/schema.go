@@ -3,6 +3,7 @@ package cib
 import (
 	"slices"
 	"strings"
+	"sync"
 )
 
 // shape says what may be at an element.
@@ -15,12 +16,12 @@ type shape struct {
 }
 
 // shapes is the configuration's grammar, as far as validation goes.
-var shapes = makeShapes()
+var shapes = sync.OnceValue(makeShapes)
 
 // Allowed lists the attributes and the children that an element of the configuration may have,
 // by the element's name.
 func Allowed(element string) (attributes, children []string) {
-	return slices.Clone(shapes[element].attrs), slices.Clone(shapes[element].kids)
+	return slices.Clone(shapes()[element].attrs), slices.Clone(shapes()[element].kids)
 }
 
 func makeShapes() map[string]shape {

@@ -76,7 +76,7 @@ func objectID(at *trail, e *Elem) string {
 // collect notes what can be referred to.
 func (v *validator) collect(conf *Elem) {
 	conf.Walk(func(e *Elem) bool {
-		sh := shapes[e.name]
+		sh := shapes()[e.name]
 		id := e.ID()
 		switch {
 		case id == "" || sh.refs:
@@ -105,7 +105,7 @@ func (v *validator) collect(conf *Elem) {
 // element checks an element's grammar and values, and everything below it.
 func (v *validator) element(at *trail) {
 	e := at.e
-	sh, known := shapes[e.name]
+	sh, known := shapes()[e.name]
 	if known {
 		v.attributes(at, sh)
 	}
@@ -115,7 +115,7 @@ func (v *validator) element(at *trail) {
 			continue
 		}
 		here := &trail{k, at}
-		if _, ok := shapes[k.name]; !known || !ok || !slices.Contains(sh.kids, k.name) {
+		if _, ok := shapes()[k.name]; !known || !ok || !slices.Contains(sh.kids, k.name) {
 			remedy := "remove it"
 			if near := Nearest(k.name, sh.kids); near != "" {
 				remedy = "did you mean <" + near + ">?"
@@ -123,7 +123,7 @@ func (v *validator) element(at *trail) {
 			v.report(here, k, Error, fmt.Sprintf("%s does not belong into %s", Label(k), Label(e)), remedy)
 			continue
 		}
-		if id := k.ID(); id != "" && !shapes[k.name].refs {
+		if id := k.ID(); id != "" && !shapes()[k.name].refs {
 			seen[id]++
 		}
 		v.element(here)

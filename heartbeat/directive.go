@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -26,8 +27,10 @@ var alone = map[string]string{
 
 // hostName is how a node can be called, scriptName how a script.
 var (
-	hostName   = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9.-]*[A-Za-z][A-Za-z0-9.-]*$|^[A-Za-z]$`)
-	scriptName = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_@.-]*$`)
+	hostName = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9.-]*[A-Za-z][A-Za-z0-9.-]*$|^[A-Za-z]$`)
+	})
+	scriptName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_@.-]*$`) })
 )
 
 // directive takes a line of ha.cf.
@@ -42,7 +45,7 @@ func (s *Setup) directive(name string, args []string) error {
 	switch name {
 	case "node":
 		for _, n := range args {
-			if !hostName.MatchString(n) {
+			if !hostName().MatchString(n) {
 				return fmt.Errorf("%q is no host name", n)
 			}
 			if s.member(n) == "" {

@@ -37,7 +37,7 @@ type Database struct {
 // Setup says of a pair what Heartbeat's files would have said.
 func (p *Pair) Setup() (*Setup, error) {
 	for _, m := range []Machine{p.Master, p.Slave} {
-		if !hostName.MatchString(m.Name) {
+		if !hostName().MatchString(m.Name) {
 			return nil, fmt.Errorf("%q is no host name", m.Name)
 		}
 		if _, err := netip.ParseAddr(m.Address); err != nil {
@@ -61,7 +61,7 @@ func (p *Pair) Setup() (*Setup, error) {
 		g.Items = append(g.Items, Item{Name: "IPaddr", Args: []string{p.Address}})
 	}
 	if p.Service != "" {
-		if !scriptName.MatchString(p.Service) {
+		if !scriptName().MatchString(p.Service) {
 			return nil, fmt.Errorf("%q is no name of a service", p.Service)
 		}
 		g.Items = append(g.Items, Item{Name: p.Service})

@@ -144,7 +144,7 @@ func Read(f Files) (*Setup, error) {
 			if len(it.Args) > 0 && strings.HasSuffix(strings.Split(it.Args[0], "/")[0], ":") {
 				return nil, &Error{listFile, l.number, fmt.Sprintf("%q is the address of a network, which no machine has", w)}
 			}
-			if !scriptName.MatchString(it.Name) {
+			if !scriptName().MatchString(it.Name) {
 				return nil, &Error{listFile, l.number, fmt.Sprintf("%q is neither an address nor the name of a script", w)}
 			}
 			g.Items = append(g.Items, it)

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // Program is where the package puts the program.
@@ -30,10 +31,10 @@ func Remote(program string) string { return strings.Replace(remote, Program+" ",
 // without their programs; deb/postinst knows them, too.
 var former = []string{"6e47bf9358069d9f09f8df3cc7e4548ee41209c549e1a4312dba72ef8c9bad77"}
 
-var command = regexp.MustCompile(`(?m)^ExecStart=.*$`)
+var command = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(?m)^ExecStart=.*$`) })
 
 // IsFormer tells whether a unit is one that an earlier release wrote and nobody changed.
 func IsFormer(unit []byte) bool {
-	sum := sha256.Sum256(command.ReplaceAllLiteral(unit, []byte("ExecStart=")))
+	sum := sha256.Sum256(command().ReplaceAllLiteral(unit, []byte("ExecStart=")))
 	return slices.Contains(former, hex.EncodeToString(sum[:]))
 }

@@ -12,7 +12,7 @@ import (
 // a random source or a log. A subpackage counts as its parent unless listed in
 // harmless.
 var (
-	impure   = []string{"os", "net", "sync", "context", "math/rand", "syscall", "log", "runtime", "unsafe", "plugin", "testing", "crypto/rand"}
+	impure   = []string{"os", "net", "sync/atomic", "context", "math/rand", "syscall", "log", "runtime", "unsafe", "plugin", "testing", "crypto/rand"}
 	harmless = []string{"net/netip", "net/url"}
 	// thirdParty lists code of others that is pure itself.
 	thirdParty = []string{"go.etcd.io/raft", "github.com/klauspost/compress", "github.com/go-json-experiment/json"}
@@ -88,6 +88,9 @@ func impureWord(n ast.Node) string {
 		x, ok := n.X.(*ast.Ident)
 		if ok && x.Name == "time" && slices.Contains(clockCalls, n.Sel.Name) {
 			return "time." + n.Sel.Name
+		}
+		if ok && x.Name == "sync" && n.Sel.Name != "OnceValue" { // a constant that is computed when first needed
+			return "sync." + n.Sel.Name
 		}
 	}
 	return ""
