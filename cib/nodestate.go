@@ -37,3 +37,16 @@ func NodeState(root *Elem, name string) *Elem {
 func RemoteState(name string) *Elem {
 	return New("node_state", Attr{"id", name}, Attr{"uname", name}, Attr{"remote_node", "true"})
 }
+
+// WithoutHistory is a CIB without the results of operations.
+func WithoutHistory(root *Elem) *Elem {
+	status := root.Child("status")
+	if status == nil { // an access list may hide it
+		return root
+	}
+	var states []*Elem
+	for _, state := range status.Kids() {
+		states = append(states, state.Drop(func(k *Elem) bool { return k.Name() == "lrm" }))
+	}
+	return root.Put(status.WithKids(states))
+}

@@ -34,7 +34,8 @@ type (
 	}
 	// ReadStatus asks for the state of the cluster, as far as the asker may read it.
 	ReadStatus struct {
-		CIB bool `json:"-" query:"cib" doc:"true: with the document that it was made from"`
+		CIB       bool `json:"-" query:"cib" doc:"true: with the document that it was made from"`
+		NoHistory bool `json:"-" query:"no_history" doc:"true: that document without the results of operations (<lrm>)"`
 	}
 	// ReadDisplay asks for the same in the form of "mainstay status --json".
 	ReadDisplay struct{}

@@ -19,3 +19,17 @@ func TestEveryPingHasItsExpectedValue(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
+
+// Commands leave the results of operations with the node unless NeedsHistory asks for them.
+func TestDisplayWithoutHistory(t *testing.T) {
+	whole, slim := rich(t), rich(t)
+	slim.CIB = cib.WithoutHistory(whole.CIB)
+	for _, operations := range []bool{false, true} {
+		o := Options{Sections: with(Failcounts, Attributes, Bans, Tickets), Inactive: true, Detail: true, Timing: true}
+		o.Sections[Operations] = operations
+		all := func(f *Frame) string { return Text(f, o) + XML(f, o, Reply{}) + HTML(f, o, Page{}) + JSON(f) }
+		if differs := all(whole) != all(slim); differs != o.NeedsHistory() {
+			t.Errorf("with operations %v, the history changes the display: %v", operations, differs)
+		}
+	}
+}

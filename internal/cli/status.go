@@ -94,7 +94,7 @@ func (o statusOptions) options() view.Options {
 }
 
 func (a *app) renderStatus(ctx context.Context, o statusOptions) (string, error) {
-	f, err := tools.Frame(ctx, a.Env)
+	f, err := tools.Frame(ctx, a.Env, o.options())
 	if err != nil {
 		return "", a.noConfigurationYet(ctx, err)
 	}

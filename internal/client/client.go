@@ -81,7 +81,10 @@ func (c *Client) Said(line string) *Client {
 // being used.
 func (c *Client) Close() { c.http.CloseIdleConnections() }
 
-// Do asks the node for something; A is the type of the answer that ops.Routes has.
+// Text is an answer as the node wrote it.
+type Text []byte
+
+// Do asks the node for something; A is the type of the answer that ops.Routes has, or Text.
 func Do[A any](ctx context.Context, c *Client, r ops.Request) (A, error) {
 	var answer A
 	way, err := ops.RouteOf(r)
@@ -182,15 +185,18 @@ func (c *Client) json(ctx context.Context, method, path string, in, out any) err
 		return err
 	}
 	defer body.Close()
-	if root, xml := out.(**cib.Elem); xml {
-		doc, err := io.ReadAll(body)
-		if err != nil {
-			return fmt.Errorf("read the CIB from the node: %w", err)
+	switch out := out.(type) {
+	case *Text:
+		*out, err = io.ReadAll(body)
+	case **cib.Elem:
+		var doc []byte
+		if doc, err = io.ReadAll(body); err == nil {
+			*out, err = cib.Parse(doc)
 		}
-		*root, err = cib.Parse(doc)
-		return err
+	default:
+		err = jsonread.From(body, out)
 	}
-	if err := jsonread.From(body, out); err != nil {
+	if err != nil {
 		return fmt.Errorf("answer to %s %s: %w", method, path, err)
 	}
 	return nil

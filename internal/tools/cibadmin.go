@@ -422,6 +422,13 @@ func (o *cibOptions) print(ctx context.Context, f *flags) error {
 		}
 		return nil
 	}
+	if env.CIBFile() == "" && !o.nodePath && !o.noChildren { // the node writes it as it is printed
+		text, err := client.Do[client.Text](ctx, env.Client(), ops.ReadCIB{Scope: o.scope, XPath: o.xpath})
+		if err == nil {
+			printXML(env, text)
+		}
+		return err
+	}
 	if env.CIBFile() != "" && !cib.IsSection(o.scope) { // where there is no such section everything is shown
 		o.scope = ""
 	}
@@ -439,12 +446,12 @@ func (o *cibOptions) print(ctx context.Context, f *flags) error {
 	case o.noChildren:
 		e = e.WithKids(nil)
 	}
-	text := document(e)
-	if !bytes.HasSuffix(text, []byte("\n")) {
-		text = append(text, '\n')
-	}
-	env.Printf("%s", text)
+	printXML(env, e.AppendXML(nil, true))
 	return nil
+}
+
+func printXML(env *face.Env, text []byte) {
+	env.Printf("%s\n", withEntities(bytes.TrimSuffix(text, []byte("\n"))))
 }
 
 func (o *cibOptions) fetch(ctx context.Context, env *face.Env) (*cib.Elem, error) {

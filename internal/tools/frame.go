@@ -26,9 +26,9 @@ func modern(root *cib.Elem) *cib.Elem {
 	return now
 }
 
-// Frame fetches everything that a display of the cluster's state may show: from
+// Frame fetches what a display of the cluster's state shows with some options: from
 // the file that $CIB_file names, else from the node daemon.
-func Frame(ctx context.Context, env *face.Env) (*view.Frame, error) {
+func Frame(ctx context.Context, env *face.Env, opt view.Options) (*view.Frame, error) {
 	if env.CIBFile() != "" {
 		root, err := env.CIB(ctx)
 		if err != nil {
@@ -37,7 +37,7 @@ func Frame(ctx context.Context, env *face.Env) (*view.Frame, error) {
 		root = modern(root)
 		return &view.Frame{Cluster: sched.Unpack(sched.Input{CIB: root, Now: env.Now()}), CIB: root, Now: env.Now()}, nil
 	}
-	s, err := client.Do[ops.Status](ctx, env.Client(), ops.ReadStatus{CIB: true})
+	s, err := client.Do[ops.Status](ctx, env.Client(), ops.ReadStatus{CIB: true, NoHistory: !opt.NeedsHistory()})
 	if err != nil {
 		return nil, err
 	}

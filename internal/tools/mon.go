@@ -303,7 +303,7 @@ func (o *monOptions) run(ctx context.Context, env *face.Env) error {
 }
 
 func (o *monOptions) render(ctx context.Context, env *face.Env) (string, error) {
-	f, err := Frame(ctx, env)
+	f, err := Frame(ctx, env, o.view)
 	if err != nil {
 		return "", err
 	}

@@ -249,10 +249,11 @@ func refuse(code face.Code, format string, args ...any) error {
 // fail makes a failure about which only the exit code's meaning is told.
 func fail(code face.Code) error { return &face.Failure{Code: code, Err: errNoMore} }
 
-// document is an element as the peer's tools print it. They write apostrophes as entities,
-// and scripts compare such texts.
-func document(e *cib.Elem) []byte {
-	text := e.AppendXML(nil, true)
+// document is an element as the peer's tools print it.
+func document(e *cib.Elem) []byte { return withEntities(e.AppendXML(nil, true)) }
+
+// withEntities writes apostrophes as the peer's tools do; scripts compare such texts.
+func withEntities(text []byte) []byte {
 	if bytes.IndexByte(text, '\'') < 0 {
 		return text
 	}

@@ -70,7 +70,7 @@ func (s *Server) reply(r *http.Request, asked ops.Request) (any, error) {
 	case ops.Edit:
 		return s.edit(r, q)
 	case ops.ReadStatus:
-		return s.status(r, q.CIB)
+		return s.status(r, q)
 	case ops.ReadDisplay:
 		return s.display(r)
 	case ops.ReadNode:
@@ -173,7 +173,7 @@ func (s *Server) readCIB(r *http.Request, q ops.ReadCIB) (any, error) {
 		return nil, err
 	}
 	if q.NoHistory {
-		root = withoutHistory(root)
+		root = cib.WithoutHistory(root)
 	}
 	return Select(root, q.Scope, q.XPath)
 }
@@ -195,7 +195,7 @@ func (s *Server) edit(r *http.Request, asked ops.Edit) (any, error) {
 }
 
 // status is made of what the asker may read.
-func (s *Server) status(r *http.Request, document bool) (ops.Status, error) {
+func (s *Server) status(r *http.Request, q ops.ReadStatus) (ops.Status, error) {
 	var out ops.Status
 	root, err := s.present()
 	if err != nil {
@@ -207,14 +207,17 @@ func (s *Server) status(r *http.Request, document bool) (ops.Status, error) {
 	if out.Cluster, err = s.cluster.Status(root); err != nil {
 		return out, ops.Problemf(ops.Internal, "read the state of the cluster: %v", err)
 	}
-	if out.Node, err = s.node(r); document {
+	if q.NoHistory {
+		root = cib.WithoutHistory(root)
+	}
+	if out.Node, err = s.node(r); q.CIB {
 		out.CIB = root
 	}
 	return out, err
 }
 
 func (s *Server) display(r *http.Request) (any, error) {
-	now, err := s.status(r, true)
+	now, err := s.status(r, ops.ReadStatus{CIB: true})
 	if err != nil {
 		return nil, err
 	}

@@ -47,16 +47,3 @@ func selectPath(root *cib.Elem, xpath string) (*cib.Elem, error) {
 	}
 	return cib.New("xpath-query").WithKids(list), nil
 }
-
-// withoutHistory is a CIB without the results of operations.
-func withoutHistory(root *cib.Elem) *cib.Elem {
-	status := root.Child("status")
-	if status == nil { // the asker may not read it
-		return root
-	}
-	var states []*cib.Elem
-	for _, state := range status.Kids() {
-		states = append(states, state.Drop(func(k *cib.Elem) bool { return k.Name() == "lrm" }))
-	}
-	return root.Put(status.WithKids(states))
-}

@@ -61,7 +61,7 @@ func TestWithoutHistory(t *testing.T) {
 		`<cib epoch="3"><configuration/></cib>`,
 		`<cib epoch="3"><configuration/><status><node_state id="1">` + history + `<transient_attributes id="1"/></node_state><tickets/></status></cib>`,
 	} {
-		if got := withoutHistory(parse(t, text)); !got.Equal(parse(t, strings.Replace(text, history, "", 1))) {
+		if got := cib.WithoutHistory(parse(t, text)); !got.Equal(parse(t, strings.Replace(text, history, "", 1))) {
 			t.Errorf("%s became %s", text, got.AppendXML(nil, false))
 		}
 	}
