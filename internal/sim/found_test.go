@@ -242,6 +242,8 @@ func TestSimFound(t *testing.T) {
 			[]int{2, 4, 12, 16, 17, 19}, "link1 p1 g2-0 g2-2 g3-0 g3-1 o-p1-p0 o-g2-p1 c-g2-p1 c-g3-p1 o-p4-p1 o-p4-g2 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
 		{821009906, 821009906, drawn, "one of two nodes died before it had stored their last view, and its later changes gave way",
 			[]int{5, 6, 8, 9, 11, 13, 16}, "link1 g0-0 g0-1 g0-2 u1-c c2-c l-g0 o-c2-g0 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
+		{832000077, 832000000, drawn, "a frozen partition started the services of a leaving remote node that it could neither reach nor fence",
+			[]int{2, 3, 4, 6}, "link1 p0 c-p2-p0 o-u3-p0 l-u3 +stonith-enabled +dc-deadtime +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
 		x.with(&p)

@@ -30,6 +30,8 @@ func (p *Maker) FenceAndShutDown() {
 				}
 				fences = append(fences, f)
 			}
+		} else if n.Unclean && n.Kind == status.Remote && p.Options.Fencing {
+			p.blockStops(n)
 		} else if n.Shutdown && n.Online && n.Kind == status.Member {
 			d := p.shutdownAction(n)
 			if n == p.DC {
@@ -52,6 +54,17 @@ func (p *Maker) FenceAndShutDown() {
 	}
 	for _, a := range fences {
 		p.agenda.Order(a, dcDown, model.OrdOptional)
+	}
+}
+
+// blockStops keeps the resources of an unclean remote node that cannot be fenced where they are.
+// The node may still count as online, but no graph has its stops and demotions: if they stayed
+// runnable, starts and promotions elsewhere would wait for nothing.
+func (p *Maker) blockStops(n *model.Node) {
+	for _, a := range p.agenda.Acts {
+		if a.Node == n && !a.Pseudo && (a.Task == "stop" || a.Task == "demote") {
+			a.Runnable = false
+		}
 	}
 }
 
