@@ -81,7 +81,7 @@ ran db ann monitor 7
 ----
 Stop f (ann) due to no quorum
 Stop r1 (ann) due to no quorum
-Stop db (r1) due to no quorum
+Stop db (r1) due to no quorum blocked
   f_stop_0 ann
   r1_stop_0 ann <- db_stop_0 r1 (never)
 
