@@ -121,9 +121,9 @@ func DefaultSections() map[Section]bool {
 	}
 }
 
-// has tells whether a section is chosen.
 // NeedsHistory tells whether the display reads the results of operations in a frame's CIB.
 // They are most of a large one.
 func (o *Options) NeedsHistory() bool { return o.has(Operations) || o.GroupByNode }
 
+// has tells whether a section is chosen.
 func (o *Options) has(s Section) bool { return o.Sections[s] }
