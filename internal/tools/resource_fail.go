@@ -3,11 +3,13 @@ package tools
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"mainstay/cib"
 	"mainstay/intent"
 	"mainstay/internal/face"
+	"mainstay/status"
 )
 
 // failResource has the cluster take a resource for failed. Record and fail count are one
@@ -20,8 +22,12 @@ func (o *resourceOptions) failResource(ctx context.Context, w *world, p *cib.Pla
 	if p.Elem.Name() != "primitive" {
 		return refuse(face.NoSuch, "%s is a %s; name one of its primitives", o.rsc, p.Elem.Name())
 	}
+	name := node.Elem.Get("uname")
+	if slices.ContainsFunc(w.c.Nodes, func(n status.Node) bool { return n.Name == name && !n.Online }) {
+		return refuse(face.NoSuch, "node %s is offline; crm_resource --locate -r %s tells where %[2]s runs", name, o.rsc)
+	}
 	// Only the instances of a unique clone have their number in the history.
-	all := cib.NodeState(w.root, node.Elem.Get("uname")).Path("lrm", "lrm_resources")
+	all := cib.NodeState(w.root, name).Path("lrm", "lrm_resources")
 	lrm := cmp.Or(all.ChildID("lrm_resource", o.rsc), all.ChildID("lrm_resource", p.Elem.ID()))
 	if lrm == nil {
 		return refuse(face.NoSuch, "%s has no history on node %s", o.rsc, o.node)
