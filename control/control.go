@@ -188,15 +188,18 @@ type Control struct {
 	patient   bool            // settle is for a lost node that may be back at once
 	hold      time.Duration   // until when a failed fencing is not tried again
 	holds     int
-	unsafe    time.Duration // until when a change of the configuration is let reach the disks; 0: none is on its way
-	counted   time.Duration // until when a failure's count is waited for; 0: none is under way
-	late      time.Duration // when an aborted transition has lasted for long; 0: there is none
+	retrying  map[string]bool // nodes whose last fencing failed
+	unsafe    time.Duration   // until when a change of the configuration is let reach the disks; 0: none is on its way
+	counted   time.Duration   // until when a failure's count is waited for; 0: none is under way
+	late      time.Duration   // when an aborted transition has lasted for long; 0: there is none
 	recheck   time.Duration
 	failed    []string
 	migrating []Migrating // whose targets have not told how they ended
 	early     []earlyProbe
 	inherited []Migrating // that another coordinator ordered, and that have left their source
 	stale     []*cib.Elem // states that call remote nodes fenced which may have been connected since
+	held      []string    // see Held
+	avoided   []string    // held when the last plan was made
 	now       Time
 	out       []Effect
 	clock     func() time.Duration
@@ -204,7 +207,7 @@ type Control struct {
 
 // New makes a control. clock measures how long planning takes; it decides nothing.
 func New(cfg Config, clock func() time.Duration) *Control {
-	return &Control{cfg: cfg, state: NotCoordinator, number: cfg.FirstNumber, clock: clock, transit: newTransit()}
+	return &Control{cfg: cfg, state: NotCoordinator, number: cfg.FirstNumber, clock: clock, transit: newTransit(), retrying: map[string]bool{}}
 }
 
 // newTransit makes what drives the graphs of one view.
@@ -248,6 +251,8 @@ func (c *Control) Step(now Time, in Input) []Effect {
 		}
 	case Fenced:
 		c.fenced(in)
+	case Held:
+		c.setHeld(in.Nodes)
 	case Durable:
 		c.unsafe = 0
 	case Deaf:
@@ -411,6 +416,7 @@ func (c *Control) plan() {
 	c.trigger = ""
 	began := c.clock()
 	root := c.input()
+	c.avoided = c.held
 	res, foreseen := c.answer(c.question(root))
 	c.schedule(res)
 	doing := todo(res.Graph)

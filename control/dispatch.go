@@ -233,6 +233,10 @@ func (c *Control) fenced(in Fenced) {
 	}
 	if in.OK {
 		c.holds = 0
+		if c.retrying[in.Target] { // there is nothing to retry any more
+			delete(c.retrying, in.Target)
+			c.hold = 0
+		}
 		c.run(transit.Fenced{Target: in.Target, OK: true})
 		if c.transit.Active() == nil {
 			c.want("node " + in.Target + " was fenced")
@@ -240,6 +244,7 @@ func (c *Control) fenced(in Fenced) {
 		return
 	}
 	c.holds++
+	c.retrying[in.Target] = true
 	wait := min(time.Duration(c.holds)*2*time.Second, time.Minute)
 	c.hold = c.now.Mono + wait
 	c.rounds.begin()

@@ -14,7 +14,7 @@ func (c *Control) input() *cib.Elem {
 	if !c.unproven && root.Get("have-quorum") == "0" { // for no-quorum-policy=fence: quorum was had, and lost
 		root = c.spared(root.With("no-quorum-panic", "1"))
 	}
-	return root
+	return c.markHeld(root)
 }
 
 // spared exempts those from the end of a partition who came when its quorum was lost already. The

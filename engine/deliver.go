@@ -51,16 +51,15 @@ func (e *Engine) deliver(from member.NodeID, payload []byte) {
 	case m.Expired != nil:
 		e.fenceIn(*m.Expired)
 	case m.Confirm != nil:
-		e.fenceIn(*m.Confirm)
-		if !e.isMember(m.Confirm.Target) {
-			e.off(m.Confirm.Target, 0, e.view.Ring.Seq)
-		}
+		e.confirmOff(*m.Confirm)
 	case m.Withdraw != nil:
 		e.fenceIn(*m.Withdraw)
 		e.withdrawn(*m.Withdraw)
 		e.measures.withdraw(e.fence.History())
 	case m.Forget != nil:
 		e.fenceIn(*m.Forget)
+	case m.Holds != nil:
+		e.fenceIn(*m.Holds)
 	case m.Remember != nil:
 		e.fenceIn(*m.Remember)
 	case m.Clean != nil:
@@ -124,7 +123,7 @@ func (e *Engine) requestFence(x control.Fence, reply uint64) {
 		e.unfencing[id] = x
 	}
 	r := fence.Ask(fence.Request{ID: id, Target: x.Target, Action: x.Action, Origin: e.cfg.Self,
-		Client: client, Timeout: x.Timeout, Delay: x.Delay, Wall: e.wall()}, e.replica.Root(), e.view.Members)
+		Client: client, Timeout: x.Timeout, Delay: x.Delay, Wall: e.wall(), AwaitDevice: e.replica.AwaitsDevices()}, e.replica.Root(), e.view.Members)
 	if reply == 0 {
 		r.Ring, e.askedBare = e.view.Ring, !e.mayAct()
 	}
@@ -165,7 +164,7 @@ func (e *Engine) heldFencing() {
 	e.held = nil
 	for _, r := range held {
 		if r.Origin == e.cfg.Self {
-			r.Members = e.view.Members
+			r.Members, r.AwaitDevice = e.view.Members, false // their versions are not known yet
 			e.multicast(message{Fence: &r})
 		}
 	}
@@ -182,9 +181,12 @@ func (e *Engine) fenced(x fence.Outcome) {
 			e.unfenced(u)
 		}
 	}
-	if x.OK && x.Action != "on" {
+	switch {
+	case x.OK && x.Restarted:
+		e.off(x.Target, x.Origin, beforeAnyRing)
+	case x.OK && x.Action != "on":
 		e.off(x.Target, x.Origin, cmp.Or(e.asked[x.ID], e.view.Ring.Seq))
-	} else {
+	case !x.Rejoined: // otherwise no transition waits for it
 		e.controlIn(control.Fenced{Target: x.Target, Action: x.Action, OK: x.OK, Reason: x.Reason})
 	}
 	delete(e.asked, x.ID)
@@ -195,6 +197,14 @@ func (e *Engine) fenced(x fence.Outcome) {
 			err = fmt.Errorf("fencing %s failed: %s", x.Target, x.Reason)
 		}
 		e.emit(Reply{ID: id, Err: err, Body: e.shownFencing(x.ID)})
+	}
+}
+
+// confirmOff applies an operator's confirmation that a node is off.
+func (e *Engine) confirmOff(c fence.Confirm) {
+	e.fenceIn(c)
+	if !e.isMember(c.Target) {
+		e.off(c.Target, 0, e.view.Ring.Seq)
 	}
 }
 

@@ -306,6 +306,8 @@ type Engine struct {
 	asked     map[string]uint64        // fencing request → ring in which it was made
 	askedBare bool                     // this node asked for fencing as the coordinator of a view without quorum
 	cutOff    []cutOff                 // whose fencing succeeded, which the CIB does not know yet
+	heldNodes []string                 // see control.Held
+	heldSince time.Time
 	nextID    uint64
 	audible   map[member.NodeID]bool          // peers whose links are not silent
 	restarts  map[member.NodeID]time.Duration // until when a peer's daemon that ended is expected back

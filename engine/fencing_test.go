@@ -80,3 +80,18 @@ func TestCutOffAgain(t *testing.T) {
 		t.Errorf("fenced %d times, n3 is expected to be %q", times, ns.Get("expected"))
 	}
 }
+
+// Recovery follows a confirmation at once, however long the wait between retries has become.
+func TestConfirmEndsRetryDelay(t *testing.T) {
+	r := newRig(t)
+	lost := r.owner()
+	id := r.other(lost)
+	r.fence = func(string) bool { return false }
+	r.kill(lost)
+	r.run(time.Minute)
+	r.step(id, Request{ID: 1, User: "root", Body: ops.ConfirmOff{Node: "n" + lost.String()}})
+	r.run(time.Second)
+	if at := r.owner(); at == lost || at == 0 {
+		t.Errorf("db runs on node %s", at)
+	}
+}

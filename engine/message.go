@@ -29,6 +29,7 @@ type message struct {
 	Withdraw  *fence.Withdraw    `json:"withdraw,omitempty"`
 	Forget    *fence.Forget      `json:"forget,omitempty"`
 	Remember  *fence.Remember    `json:"remember,omitempty"`
+	Holds     *fence.Holds       `json:"holds,omitempty"` // sent with an empty Remember, which older members accept
 	Clean     *clean             `json:"clean,omitempty"`
 	Goodbye   *goodbye           `json:"goodbye,omitempty"`
 	Farewell  *goodbye           `json:"farewell,omitempty"`

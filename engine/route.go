@@ -311,6 +311,7 @@ func (e *Engine) inSync(x replica.InSync) {
 	e.adoptRemoved()
 	e.inherit(x.Before)
 	unsettled := slices.DeleteFunc(slices.Clone(x.View.Members), func(m member.NodeID) bool { return x.Heads[m].Settled })
+	e.syncFencing(x)
 	for _, r := range e.held {
 		e.fenceIn(r)
 	}
@@ -351,7 +352,7 @@ func (e *Engine) spare(x replica.InSync) {
 			// A node that has booted may form a view of its own before it meets the others.
 			asked, known := e.asked[f.ID]
 			booted := !h.SameBoot && (h.Fresh || known && h.Joined > asked)
-			if booted && f.State == "pending" && f.Target == e.nameOf(m) {
+			if booted && f.State == "pending" && f.Target == e.nameOf(m) && !e.fence.Rejoined(f.ID) {
 				e.multicast(message{Withdraw: &fence.Withdraw{ID: f.ID, Met: f.Action != "on", Reason: "the node has booted since", Wall: e.wall()}})
 			}
 		}
@@ -505,10 +506,13 @@ func (e *Engine) fenceIn(in fence.Input) {
 			e.announce(x.Message)
 		case fence.Outcome:
 			e.fenced(x)
+		case fence.LateOutcome:
+			e.fencedLate(fence.Outcome(x))
 		default:
 			panic(fmt.Sprintf("engine: unknown effect %T", x))
 		}
 	}
+	e.updateHeld()
 }
 
 func (e *Engine) announce(m fence.Message) {
@@ -517,6 +521,8 @@ func (e *Engine) announce(m fence.Message) {
 		e.multicast(message{Attempted: &m})
 	case fence.Expired:
 		e.multicast(message{Expired: &m})
+	case fence.Holds:
+		e.multicast(message{Holds: &m, Remember: &fence.Remember{}})
 	case fence.Remember:
 		e.multicast(message{Remember: &m})
 	default:

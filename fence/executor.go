@@ -46,6 +46,9 @@ type run struct {
 	tries   int           // of that
 	tag     uint64        // of the agent under way, 0 if none
 	expects time.Duration // until when a request may take it over; 0: it has had one
+
+	request   Request // kept for the history, in case the run outlives it
+	completes bool    // no later step is needed to fence the target
 }
 
 const metadataTimeout = 10 * time.Second
@@ -55,12 +58,12 @@ const metadataTimeout = 10 * time.Second
 func (m *Machine) execute(now time.Duration, r *request, s step, wall int64) {
 	for _, x := range m.runs {
 		if x.id == "" && x.stage == acting && x.presses(r.Target, s) {
-			x.id, x.seq = r.ID, r.seq
+			x.assign(r)
 			return
 		}
 	}
 	x := m.newRun(r.Target, s, wall)
-	x.id, x.seq = r.ID, r.seq
+	x.assign(r)
 	if r.Delay >= 0 && s.action != "on" {
 		x.wait = m.delay(&s.device, r.Target)
 		if r.step == 0 { // half of a level is pressed: there is nothing to wait for any more
@@ -79,6 +82,12 @@ func (m *Machine) execute(now time.Duration, r *request, s step, wall int64) {
 		return
 	}
 	m.examine(now, x, wall)
+}
+
+// assign makes a run the current attempt of a request.
+func (x *run) assign(r *request) {
+	x.id, x.seq, x.request = r.ID, r.seq, r.Request
+	x.completes = x.step.disrupts() && !slices.ContainsFunc(r.plan[r.level][r.step+1:], func(s step) bool { return !s.optional })
 }
 
 // newRun makes a run of a step as this node would carry it out.
@@ -223,7 +232,7 @@ func (m *Machine) done(now time.Duration, in Done) {
 // again has an agent that failed try once more, as often as the device's parameters
 // want and as time permits. Nobody waits for more tries of a run whose request ended.
 func (m *Machine) again(now time.Duration, x *run, res agent.Result) bool {
-	if succeeded(x.op, res) || x.id == "" || res.Status == agent.NoAgent ||
+	if succeeded(x.op, res) || !m.wanted(x) || res.Status == agent.NoAgent ||
 		x.tries >= x.step.device.retries(x.op, m.cfg.Retries) || now >= x.began+x.timeout() {
 		return false
 	}
@@ -238,14 +247,20 @@ func succeeded(op string, res agent.Result) bool {
 
 // acted reports success, tries again, or reports the failure.
 func (m *Machine) acted(now time.Duration, x *run, in Done) {
+	if in.Result.Status == agent.TimedOut && x.step.disrupts() { // killing the agent does not stop the device
+		m.holdUnknown(hold{target: x.target, device: x.step.device.ID, until: now + x.timeout()})
+	}
 	switch {
 	case succeeded(x.op, in.Result):
+		if x.id == "" {
+			m.reportLate(x, in.Wall)
+		}
 		for _, y := range m.runs {
 			if y == x || m.serves(x, y) {
 				m.report(y, Attempted{OK: true, Output: in.Result.Reason, Wall: in.Wall})
 			}
 		}
-	case x.op == "reboot" && x.id != "" && in.Result.Status == agent.Done && now-x.began < grace && m.inquire(now, x):
+	case x.op == "reboot" && m.wanted(x) && in.Result.Status == agent.Done && now-x.began < grace && m.inquire(now, x):
 		x.wait = 0 // an agent that does not know how to says so soon
 	case !m.again(now, x, in.Result):
 		m.report(x, Attempted{Output: explain(in.Result), Wall: in.Wall})
@@ -254,9 +269,9 @@ func (m *Machine) acted(now time.Duration, x *run, in Done) {
 
 // serves tells whether the success of a run is also that of one that waits behind it, for a request
 // that was not merged because a member joined. That holds for a remote node, which nobody connects
-// while it is to be fenced; a member may have come back by itself meanwhile.
+// while it is to be fenced, and for a member that is held; another may have come back by itself meanwhile.
 func (m *Machine) serves(x, next *run) bool {
-	return next.stage == queued && next.presses(x.target, x.step) && m.nodeID(x.target) == 0
+	return next.stage == queued && next.presses(x.target, x.step) && (m.nodeID(x.target) == 0 || m.Rejoined(x.id))
 }
 
 // explain is a failure in words.

@@ -19,6 +19,8 @@ type Machine struct {
 	tag      uint64
 	facts    map[agent.Name]*agent.Metadata // of agents that were asked here
 	history  []Event
+	holds    holds
+	started  map[member.NodeID]time.Duration // when the members' daemons did
 	out      []Effect
 }
 
@@ -38,6 +40,9 @@ type request struct {
 	knowers []member.NodeID // who took part from the beginning and is still there
 	told    []string        // ids whose end others were told
 	closed  bool            // members joined since who do not know it: nothing is merged into it any more
+
+	received time.Duration
+	rejoined bool // its target is back, but a device may have the command
 }
 
 // grace is what the origin waits beyond the time that an executor may take: for
@@ -55,7 +60,8 @@ func New(cfg Config) *Machine {
 	if cfg.Retries <= 0 {
 		cfg.Retries = 2
 	}
-	return &Machine{cfg: cfg, members: []member.NodeID{cfg.Self}, facts: map[agent.Name]*agent.Metadata{}}
+	return &Machine{cfg: cfg, members: []member.NodeID{cfg.Self}, facts: map[agent.Name]*agent.Metadata{},
+		holds: holds{received: map[member.NodeID][]hold{}}, started: map[member.NodeID]time.Duration{}}
 }
 
 // Step takes an input at a monotonic time and returns what is to be done.
@@ -88,8 +94,14 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 		m.setup = in
 	case Remember:
 		m.remember(in.Events)
+	case Holds:
+		m.receiveHolds(now, in)
+	case Synced:
+		m.synced(now, in)
 	}
 	m.prune()
+	_, newView := in.(View)
+	m.publishHolds(now, newView)
 	return m.out
 }
 
@@ -111,6 +123,9 @@ func (m *Machine) Wake() time.Duration {
 		if r.stage == delayed {
 			want(r.due)
 		}
+	}
+	for _, h := range m.holds.unknown {
+		want(h.until)
 	}
 	return at
 }
@@ -145,7 +160,7 @@ func (m *Machine) request(now time.Duration, in Request) {
 			return
 		}
 	}
-	r := &request{Request: in, knowers: knowers, closed: late}
+	r := &request{Request: in, knowers: knowers, closed: late, received: now}
 	r.plan = m.plan(&r.Request, members)
 	m.requests = append(m.requests, r)
 	m.record(Event{ID: in.ID, Target: in.Target, Action: in.Action, Origin: in.Origin, Client: in.Client, State: pending, Asked: in.Wall})
@@ -182,6 +197,9 @@ func (m *Machine) attempt(now time.Duration, r *request, wall int64) {
 			last := steps[len(steps)-1]
 			m.conclude(r, true, r.by, last.device.ID, "", wall)
 			return
+		}
+		if r.obsolete() {
+			break
 		}
 		s := steps[r.step]
 		for r.turn < len(s.run) && !slices.Contains(r.knowers, s.run[r.turn]) {
@@ -249,6 +267,8 @@ func (m *Machine) attempted(now time.Duration, in Attempted) {
 	case in.OK:
 		r.by = in.By
 		r.step, r.turn = r.step+1, 0
+	case in.Skip && r.obsolete():
+		r.reason = memberAgain
 	case in.Skip:
 		r.turn = len(s.run)
 		if r.reason == "" { // that another one failed says more
@@ -277,8 +297,6 @@ func orNothing(s string) string {
 
 // view passes over executors that left, and ends what nobody waits for. A node that left
 // and is back already has forgotten what it was asked for, and what it asked for.
-// A coordinator's request against a node that is back is void: the node tells what
-// it runs, and nothing of that was started elsewhere.
 func (m *Machine) view(now time.Duration, in View) {
 	left := func(n member.NodeID) bool { return !slices.Contains(in.Members, n) || slices.Contains(in.Left, n) }
 	joined := len(in.Joined) > 0 || slices.ContainsFunc(in.Members, func(n member.NodeID) bool { return !slices.Contains(m.members, n) })
@@ -286,15 +304,21 @@ func (m *Machine) view(now time.Duration, in View) {
 	m.members = slices.Clone(in.Members)
 	slices.Sort(m.members)
 	m.waitAnew(now, was)
+	m.inheritHolds(now, left)
 	for _, r := range m.requests {
 		r.closed = r.closed || joined
 		r.knowers = slices.DeleteFunc(r.knowers, left)
+		if r.rejoined && len(r.knowers) == len(m.members) {
+			// The target is gone again, probably by this request. The DC's next one must merge
+			// with it: two that overlap would switch the node off and on in turn.
+			r.rejoined, r.closed = false, false
+		}
 	}
 	m.bereave(left, "who asked for it left the cluster", in.Wall)
-	const why, back = "who asked for it left the cluster", "the node is a member again"
+	const why = "who asked for it left the cluster"
 	for _, r := range slices.Clone(m.requests) {
-		if slices.Contains(in.Joined, m.nodeID(r.Target)) && !m.relieve(now, r, func(q Request) bool { return !q.Ring.IsZero() }, back, in.Wall) {
-			m.conclude(r, false, 0, "", back, in.Wall)
+		if slices.Contains(in.Joined, m.nodeID(r.Target)) && !m.rejoin(now, r, in.Wall) {
+			m.conclude(r, false, 0, "", memberAgain, in.Wall)
 			continue
 		}
 		if !m.relieve(now, r, func(q Request) bool { return left(q.Origin) }, why, in.Wall) {
@@ -347,6 +371,9 @@ func (m *Machine) relieve(now time.Duration, r *request, gone func(Request) bool
 	old, heir := r.ID, r.merged[0]
 	r.merged = r.merged[1:]
 	r.ID, r.Origin, r.Client = heir.ID, heir.Origin, heir.Client
+	if r.AwaitDevice { // older members keep the first request's
+		r.Ring = heir.Ring
+	}
 	m.note(heir.ID, func(e *Event) { e.Reason = "" })
 	for _, x := range m.runs {
 		if x.id == old {
@@ -430,7 +457,8 @@ func (m *Machine) conclude(r *request, ok bool, by member.NodeID, device, reason
 			e.State, e.By, e.Device, e.Reason, e.Completed = state, by, device, reason, wall
 		})
 		m.emit(Outcome{ID: q.ID, Target: q.Target, Action: q.Action, Origin: q.Origin, Client: q.Client,
-			By: by, Device: device, OK: ok, Reason: reason, Wall: wall})
+			By: by, Device: device, OK: ok, Reason: reason, Wall: wall,
+			Rejoined: r.rejoined, Restarted: r.rejoined && m.restartedSince(r.Target, r.received)})
 	}
 	ids := []string{r.ID}
 	for _, q := range r.merged {

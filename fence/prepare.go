@@ -60,6 +60,7 @@ func (m *Machine) resume(now time.Duration, fresh *run) bool {
 			continue
 		}
 		x.id, x.seq, x.step, x.wait, x.expects = fresh.id, fresh.seq, fresh.step, fresh.wait, 0
+		x.request, x.completes = fresh.request, fresh.completes
 		if x.stage == prepared {
 			m.hold(now, x)
 		}

@@ -20,7 +20,8 @@ import (
 //
 //	cluster nodes=N [unread=(fence_a)]  N members that see each other; the CIB's <configuration> and <status> below;
 //	                              of these agents the metadata has not been read yet
-//	ask id=ID target=NODE action=A from=N [timeout=S] [delay=S] [coordinates]
+//	ask id=ID target=NODE action=A from=N [timeout=S] [delay=S] [coordinates] [mixed]
+//	held: the nodes that each member keeps resources off; synced node=N uptime=S
 //	overdue node=N: the others prepare to fence it, for ten seconds
 //	view members=(1,2) [on=(1,2)] [back=(2)] [joined=(3)]: who left and is back already, who came
 //	done node=N tag=T [rc=N] [status=N] [reason=TEXT] — output below
@@ -163,7 +164,7 @@ func (s *story) command(d *datadriven.TestData) {
 	case "ask":
 		from := member.NodeID(a.num("from", 1))
 		r := Request{ID: a.str("id", ""), Target: a.str("target", ""), Action: a.str("action", "off"), Origin: from,
-			Client: "test", Timeout: a.sec("timeout"), Delay: a.sec("delay"), Wall: wall}
+			Client: "test", Timeout: a.sec("timeout"), Delay: a.sec("delay"), Wall: wall, AwaitDevice: !d.HasArg("mixed")}
 		if d.HasArg("coordinates") {
 			r.Ring = member.RingID{Rep: from, Seq: 1}
 		}
@@ -193,6 +194,13 @@ func (s *story) command(d *datadriven.TestData) {
 	case "restart":
 		id := member.NodeID(a.num("node", 2))
 		s.machines[id-1] = s.fresh(id, []member.NodeID{id})
+	case "held":
+		for i, m := range s.machines {
+			fmt.Fprintf(&s.out, "n%d: %v\n", i+1, m.Held())
+		}
+	case "synced":
+		id := member.NodeID(a.num("node", 1))
+		s.all(id, Synced{Peers: []Peer{{ID: id, Uptime: a.sec("uptime")}}})
 	case "wake":
 		for i, m := range s.machines {
 			fmt.Fprintf(&s.out, "n%d: %v\n", i+1, m.Wake())
@@ -289,7 +297,9 @@ func (s *story) feed(id member.NodeID, in Input) {
 		case SelfFence:
 			fmt.Fprintf(&s.out, "n%d: SELF-FENCE reboot=%v: %s\n", id, e.Reboot, e.Reason)
 		case Announce:
-			fmt.Fprintf(&s.out, "n%d: says %s\n", id, sayMessage(e.Message))
+			if _, holds := e.Message.(Holds); !holds { // the command "held" shows their effect
+				fmt.Fprintf(&s.out, "n%d: says %s\n", id, sayMessage(e.Message))
+			}
 			s.bus = append(s.bus, said{id, e.Message})
 		case Outcome:
 			verdict := "FENCED"

@@ -62,11 +62,17 @@ type (
 		// Disarmed says that the target left in order, and so disarmed its watchdog, with
 		// services running (maintenance).
 		Disarmed bool `json:",omitempty"`
+		// AwaitDevice says that all Members keep the request when its target rejoins, until
+		// the executor reports. Older releases drop it.
+		AwaitDevice bool `json:",omitempty"`
 	}
+
+	// Synced follows a View when its members have introduced themselves (agreed).
+	Synced struct{ Peers []Peer }
 
 	// View is the present view (agreed). A request whose origin has left it ends
 	// as failed: who coordinates now will ask again. So does a coordinator's request
-	// against a node that joins. Left are members of the view
+	// against a node that joins before a device has the command. Left are members of the view
 	// before that did not come along, Joined those that were not in it or came from
 	// another one: a daemon that was started again between the two is in both, and in
 	// Members, and knows of no request.
@@ -116,6 +122,12 @@ type (
 	// when what was under way then ends.
 	Remember struct{ Events []Event }
 )
+
+// Peer is a member, and how long its daemon has been running.
+type Peer struct {
+	ID     member.NodeID
+	Uptime time.Duration
+}
 
 // Preference says on which members a device is monitored: there it is known to work.
 type Preference struct {
@@ -185,7 +197,13 @@ type (
 		OK     bool
 		Reason string // why not, or who confirmed it
 		Wall   int64
+		// Rejoined says that the target rejoined meanwhile, and Restarted that it has a
+		// daemon now which started meanwhile.
+		Rejoined, Restarted bool
 	}
+
+	// LateOutcome is a device's success after its request was given up. Only the executor has it.
+	LateOutcome Outcome
 )
 
 func (Tick) input()      {}
@@ -200,16 +218,20 @@ func (Remember) input()  {}
 func (Setup) input()     {}
 func (Attempted) input() {}
 func (Expired) input()   {}
+func (Synced) input()    {}
+func (Holds) input()     {}
 
 func (Attempted) message() {}
 func (Expired) message()   {}
 func (Remember) message()  {}
+func (Holds) message()     {}
 
-func (Run) effect()      {}
-func (Preload) effect()  {}
-func (Kill) effect()     {}
-func (Announce) effect() {}
-func (Outcome) effect()  {}
+func (Run) effect()         {}
+func (Preload) effect()     {}
+func (Kill) effect()        {}
+func (Announce) effect()    {}
+func (Outcome) effect()     {}
+func (LateOutcome) effect() {}
 
 // Setup is the fencing configuration; FromCIB reads it.
 type Setup struct {

@@ -18,7 +18,7 @@ import (
 // newer version brought begins with the view in which the last old member is gone.
 const (
 	// Features is the highest message version that this software speaks.
-	Features = 8
+	Features = 9
 	// seenFeature is the version from which heads tell who saw whom last.
 	seenFeature = 2
 	// ticketsFeature is the version from which heads tell the tickets.
@@ -43,6 +43,8 @@ const (
 	quorumOfFeature = 7
 	// pledgesFeature is the version from which pledges are counted, and outlast a view of both nodes.
 	pledgesFeature = 8
+	// awaitDeviceFeature is the version from which a fencing request outlasts the return of its target.
+	awaitDeviceFeature = 9
 )
 
 // Features is the version that the present view speaks.
@@ -58,6 +60,9 @@ func (r *Replica) Features() int {
 
 // RecordsOrders tells whether all members record what is ordered on remote nodes.
 func (r *Replica) RecordsOrders() bool { return r.Features() >= ordersFeature }
+
+// AwaitsDevices reports whether all members keep a fencing request whose target rejoins.
+func (r *Replica) AwaitsDevices() bool { return r.Synced() && r.Features() >= awaitDeviceFeature }
 
 // Ending tells whether what is delivered now may reach some members of the view only.
 func (r *Replica) Ending() bool { return r.ending }

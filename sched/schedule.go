@@ -100,6 +100,7 @@ func (p *planner) plan() *Result {
 	res.Status.Bans = p.tour.bans()
 	slices.Reverse(res.Status.Bans) // the last first, as Pacemaker tells them
 	p.binder.LockToShutdown()
+	p.binder.AvoidPendingFencing()
 	p.placer.Prepare()
 	p.tour.place(func(r *model.Resource) { p.placer.Place(r, nil, true) })
 	p.placer.ShowCapacities("Remaining")

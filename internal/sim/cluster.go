@@ -16,6 +16,7 @@ import (
 	"mainstay/engine"
 	"mainstay/internal/node"
 	"mainstay/member"
+	"mainstay/ops"
 	"mainstay/sched"
 )
 
@@ -261,7 +262,7 @@ func (c *Cluster) State(name string) *engine.State { return c.state[name] }
 // have nothing to do.
 func (c *Cluster) Quiet() bool {
 	running := c.Running()
-	if len(running) == 0 || c.whole && len(running) < len(c.Machines) {
+	if len(running) == 0 || len(c.commands) > 0 || c.whole && len(running) < len(c.Machines) {
 		return false
 	}
 	first := c.state[running[0].Name]
@@ -274,7 +275,7 @@ func (c *Cluster) Quiet() bool {
 		if s.Control != "not coordinator" && s.Control != "idle" {
 			return false
 		}
-		if len(m.running) > 0 {
+		if len(m.running) > 0 || slices.ContainsFunc(s.Alarms, func(a ops.Alarm) bool { return a.Kind == engine.HeldAlarm }) {
 			return false
 		}
 	}

@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -167,6 +168,7 @@ func TestGuestInADuel(t *testing.T) {
 	told := g.told
 	g.Run(g.Now + 9*time.Second)
 	g.Inject(Fault{Kind: Dead, Node: r.Primary})
+	g.commands = slices.DeleteFunc(g.commands, func(c *command) bool { return c.target != r.Primary }) // its own never arrived
 	if g.told != told {
 		t.Fatalf("%d answers before fencing has decided", g.told-told)
 	}

@@ -54,6 +54,7 @@
 //	                                           alarm is left
 //	nobody healthy and connected is fenced     when a device is pressed; by a watchdog      laws.go
 //	a protected guest has one survivor         at every answer of its model                 colo_test.go
+//	no start during fencing                    at every start and promotion                 fencing.go
 //	no loop of fencing                         when a remote node is fenced once more       laws.go
 //	a node leaves in order                     nothing runs on it                           laws.go
 //

@@ -65,6 +65,10 @@ func (a *Agents) beginFence(m *Machine, p *process) {
 		b.fail, b.lie = f.Fail, f.Lie
 		w.struck.add(f.kind(), 1)
 	}
+	act := func() int { return a.press(w, b) }
+	if took > pressTime && !b.fail && !b.lie && !b.lacks() && b.action != "on" {
+		act = a.acceptCommand(m, b, took, p.cmd.Timeout)
+	}
 	timedOut := p.cmd.Timeout > 0 && took >= p.cmd.Timeout
 	if timedOut {
 		took = p.cmd.Timeout
@@ -77,8 +81,53 @@ func (a *Agents) beginFence(m *Machine, p *process) {
 			m.finish(p, host.Exited{Code: -1, Signal: 9, TimedOut: true})
 			return
 		}
-		m.finish(p, host.Exited{Code: a.press(w, b), Stdout: []byte(a.listing(w, b))})
+		m.finish(p, host.Exited{Code: act(), Stdout: []byte(a.listing(w, b))})
 	})
+}
+
+// command is one that a slow device has accepted and not yet carried out.
+type command struct {
+	target    string
+	executor  *Machine
+	witnesses map[*Machine]int // the members of its partition, with the lives of their daemons
+	at        time.Duration
+}
+
+// acceptCommand has a slow device act whether or not its agent lives to see it, as a BMC does.
+// It returns what the agent finds at the end. A device that needs twice the timeout never acts.
+func (a *Agents) acceptCommand(m *Machine, b press, took, timeout time.Duration) func() int {
+	w, code := m.world, 1
+	if timeout == 0 || took < 2*timeout {
+		c := &command{target: b.target, executor: m, at: w.Now, witnesses: map[*Machine]int{}}
+		for _, o := range w.members(m) {
+			if o.awake() && o.view == m.view && w.reaches(m, o) {
+				c.witnesses[o] = o.life
+			}
+		}
+		w.commands = append(w.commands, c)
+		w.after(took-time.Millisecond, func() {
+			if i := slices.Index(w.commands, c); i >= 0 {
+				w.commands = slices.Delete(w.commands, i, i+1)
+				code = a.press(w, b)
+			}
+		})
+	}
+	return func() int { return code }
+}
+
+// checkPendingFencing checks that nothing is activated on a node that a device is about to
+// fence, if a member of its partition can know that. Operations ordered earlier get a second.
+func (w *World) checkPendingFencing(m *Machine, op call) {
+	for _, c := range w.commands {
+		older := func(o *Machine) bool { return o.features != 0 }
+		if c.target != m.Name || w.Now-c.at < time.Second || slices.ContainsFunc(w.Machines, older) {
+			continue
+		}
+		knows := func(o *Machine) bool { return c.witnesses[o] == o.life }
+		if slices.ContainsFunc(w.members(m.Governor()), knows) {
+			w.breakLaw("no start during fencing", "%s: %s of %s, %.1f s after a device got the command", m.Name, op.op, op.service, (w.Now - c.at).Seconds())
+		}
+	}
 }
 
 // press is one run of a fence agent.

@@ -226,6 +226,7 @@ func (w *World) checkRecovery(m *Machine, c call) {
 // checkStart looks whether a machine may start or promote a service.
 func (w *World) checkStart(m *Machine, c call) {
 	w.checkRecovery(m, c)
+	w.checkPendingFencing(m, c)
 	if w.laws.lax || w.laws.demote && c.op == "start" && w.Agents.services.promotable[c.rsc] {
 		return
 	}

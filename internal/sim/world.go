@@ -42,11 +42,12 @@ type World struct {
 	changes   []Change
 	unseen    map[string]unseenStop // service → its last stop, if nobody could know of it
 	// members are whom a machine's daemon has in its view.
-	members func(*Machine) []*Machine
-	fencing []Fencing
-	dark    []time.Duration // when the last daemon ended
-	stood   time.Duration   // for how long nothing happened to anybody (SkipReboot)
-	reboot  time.Duration   // from the power cut of a reboot until the machine is switched on
+	members  func(*Machine) []*Machine
+	commands []*command
+	fencing  []Fencing
+	dark     []time.Duration // when the last daemon ended
+	stood    time.Duration   // for how long nothing happened to anybody (SkipReboot)
+	reboot   time.Duration   // from the power cut of a reboot until the machine is switched on
 }
 
 // Breach is a law that was broken.

@@ -27,7 +27,7 @@ func (p *Agenda) settle(a *model.Action) {
 		if r.Managed && a.Task == "stop" && !n.Unclean {
 			p.Condemn(n, report.Peril{Kind: report.DangerStuck}, false)
 		}
-	case n.Pending:
+	case n.Pending, n.FencingPending && r.Managed && (a.Task == "start" && !r.IsOn(n) || a.Task == "promote" && r.Role != model.RolePromoted):
 		a.Runnable = false
 	case a.Needs == model.NeedNothing:
 		a.Reason = ""

@@ -201,7 +201,7 @@ func promotableOn(k *model.Resource) *model.Node {
 			return n
 		}
 		return nil
-	case k.Priority < 0:
+	case k.Priority < 0, n.FencingPending && k.HighestRole(true) != model.RolePromoted:
 		return nil
 	case !n.Available() || !guestCanRun(n):
 		return nil

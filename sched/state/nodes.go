@@ -15,6 +15,7 @@ func (p *Judge) unpackNodeState(e *cib.Elem) {
 		return
 	}
 	n.State = e
+	n.FencingPending = value.True(e.Get("fencing-pending"))
 	if n.IsRemote() {
 		n.RemoteFenced = value.Int(e.Get("node_fenced"), 0) > 0 // the time of it
 		return
