@@ -49,7 +49,7 @@ type (
 		Within  time.Duration
 	}
 	// Silence says that nothing was heard of Node on any link for so long that it
-	// counts as dead, Config.Token at most.
+	// counts as dead, or that there is other evidence of its death.
 	Silence struct{ Node member.NodeID }
 	// Heard takes Silence back, or says that Node can be heard for the first time.
 	Heard struct{ Node member.NodeID }

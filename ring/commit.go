@@ -87,7 +87,7 @@ func (m *Machine) forward(c *commit) {
 	to := c.accounts[(i+1)%len(c.accounts)].id
 	c.tseq++
 	m.forming.tseq = c.tseq
-	m.set(timerToken, m.cfg.Token)
+	m.set(timerToken, m.patience())
 	m.startRelay(to, c.ring, c.tseq, c.encode())
 }
 

@@ -29,6 +29,10 @@ type Config struct {
 	Consensus  time.Duration // (consensus) wait for agreement without evidence; default 1.2 Token
 	Merge      time.Duration // (merge) between two announcements to absent nodes; default 200 ms
 
+	// Tolerance is added to every timeout that can cost a node its membership, so that a shorter
+	// stall of a node or of the network excludes nobody. Evidence (Silence) still acts at once.
+	Tolerance time.Duration
+
 	MTU         int // largest packet in bytes, all of it; default 1400
 	Window      int // (window_size) data packets in one rotation of the token; default 64
 	MaxMessages int // (max_messages) data packets in one visit of the token; default Window

@@ -78,7 +78,7 @@ func (m *Machine) proposalChanged() {
 	m.gather.agreed = false
 	m.choose()
 	m.gather.resend = min(m.cfg.Join, 10*time.Millisecond)
-	m.set(timerConsensus, m.cfg.Consensus)
+	m.set(timerConsensus, m.cfg.Tolerance+m.cfg.Consensus)
 	m.joinSoon()
 }
 
@@ -279,7 +279,7 @@ func (m *Machine) checkConsensus() {
 	}
 	if !m.gather.agreed && len(alive) > 1 {
 		m.gather.agreed = true
-		m.set(timerConsensus, m.cfg.Consensus)
+		m.set(timerConsensus, m.cfg.Tolerance+m.cfg.Consensus)
 		m.joinSoon() // so that the last one to agree is not the only one to know
 	}
 	if alive[0] == m.self {

@@ -63,6 +63,11 @@ func (m *Machine) onConfigure(c Config) {
 		m.note(Error, "new configuration is not used", "error", err)
 		return
 	}
+	for _, timer := range []int{timerToken, timerConsensus} {
+		if m.timers[timer] != 0 && c.Tolerance != m.cfg.Tolerance {
+			m.set(timer, m.timers[timer]-m.now+c.Tolerance-m.cfg.Tolerance)
+		}
+	}
 	m.cfg = c.withDefaults()
 	m.setPeers(m.cfg.Nodes)
 	if slices.ContainsFunc(m.peers, func(p *peer) bool { return p.retired }) {

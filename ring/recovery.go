@@ -15,7 +15,7 @@ func (m *Machine) showCommit(c *commit) {
 	f.accounts, f.goodbye, f.tseq = c.accounts, c.goodbye, c.tseq
 	m.next = &ringState{id: c.ring, seats: f.seats}
 	m.visit = visit{tseq: c.tseq, rest: f.seats[0].id}
-	m.set(timerToken, m.cfg.Token)
+	m.set(timerToken, m.patience())
 	for _, p := range m.peers {
 		p.lagSince = 0
 	}

@@ -115,7 +115,7 @@ func (m *Machine) onProbation(r *relay) bool {
 // before it rested.
 func (m *Machine) blame() member.NodeID {
 	r := &m.relay
-	if r.to == 0 || !m.overdue(m.cfg.Token*8/10) {
+	if r.to == 0 || !m.overdue(m.cfg.Tolerance+m.cfg.Token*8/10) {
 		return 0
 	}
 	seats := m.forming.seats

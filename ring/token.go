@@ -76,7 +76,7 @@ func (m *Machine) watchLag(p *peer, aru, seq uint64) {
 		p.lagAru, p.lagSince, p.lagSeen = aru, m.now, 0
 		return
 	}
-	if p.lagSeen++; m.now-p.lagSince > m.cfg.Token && p.lagSeen >= 10 {
+	if p.lagSeen++; m.now-p.lagSince > m.cfg.Tolerance+m.cfg.Token && p.lagSeen >= 10 {
 		p.lagSince = 0
 		m.strike(p, "it does not receive what is sent")
 		m.startGather("a member does not receive what is sent")
@@ -274,9 +274,9 @@ func (m *Machine) pass(to member.NodeID) {
 // as soon: loss, delay and pauses add up.
 func (m *Machine) patience() time.Duration {
 	if m.state == Operational {
-		return m.cfg.Token * 3 / 2
+		return m.cfg.Tolerance + m.cfg.Token*3/2
 	}
-	return m.cfg.Token
+	return m.cfg.Tolerance + m.cfg.Token
 }
 
 // tokenLost gives the token up.
