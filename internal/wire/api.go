@@ -40,8 +40,13 @@ type Config struct {
 	// Plain asks for no protection but a checksum (secauth: off).
 	Plain bool
 
-	// Token is the silence on every link after which a node is given up
-	// (corosync.conf's token); default 1 s.
+	// Tolerance is the longest stall that must not cost a node its membership. With 0 there is
+	// no suspicion phase, and Token and Pause apply. See suspicion.go.
+	Tolerance time.Duration
+	// Margin is how late a heartbeat may be before its sender is suspected.
+	Margin time.Duration
+	// Token (corosync.conf's token, default 1 s) is the silence after which a link is down and,
+	// without a Tolerance, a node is given up.
 	Token time.Duration
 	// Pause, unless it is 0, has a node given up sooner: when it was silent for so much
 	// longer than any live one lately. See silence.go.
@@ -119,6 +124,8 @@ type (
 	}
 	// Reconfigure changes everything but Self, Cluster, Plain and Rand.
 	Reconfigure struct{ Config Config }
+	// GiveUp ends the wait for a suspect, because there is evidence that it is dead.
+	GiveUp struct{ Node member.NodeID }
 	// Leave says goodbye to all peers.
 	Leave struct{}
 )
@@ -130,6 +137,7 @@ func (LinkDown) isInput()    {}
 func (Refused) isInput()     {}
 func (TooBig) isInput()      {}
 func (Reconfigure) isInput() {}
+func (GiveUp) isInput()      {}
 func (Leave) isInput()       {}
 
 // Effect is what the links want done or tell: one of the types below.
@@ -149,9 +157,20 @@ type (
 		From member.NodeID
 		Data []byte
 	}
-	// Overdue says that nothing came from Node for half of Mux.Limit. It is told once for
-	// each silence; nothing follows if the node is heard in time.
+	// Overdue says that nothing came from Node for half the time that makes it suspect or lost.
+	// It is told once for each silence; nothing follows if the node is heard in time.
 	Overdue struct{ Node member.NodeID }
+	// Suspect says that Node has missed its heartbeats. Cleared, Silence or Unreachable follows.
+	// It is repeated when HostUp changes.
+	Suspect struct {
+		Node   member.NodeID
+		For    time.Duration // since it was heard last
+		HostUp bool          // its host answers that the daemon is not running
+	}
+	// Cleared says that a suspect was heard again in time.
+	Cleared struct{ Node member.NodeID }
+	// ToleranceChanged reports the stall tolerance in force. At first that is Config.Tolerance.
+	ToleranceChanged struct{ Tolerance time.Duration }
 	// Silence says that for Mux.Limit nothing came from Node on any link, or nothing
 	// of ours reached it; then it may be Heard itself. A node that was never heard is
 	// not told of.
@@ -186,15 +205,18 @@ type (
 	}
 )
 
-func (Transmit) isEffect()    {}
-func (Received) isEffect()    {}
-func (Overdue) isEffect()     {}
-func (Silence) isEffect()     {}
-func (Heard) isEffect()       {}
-func (Unreachable) isEffect() {}
-func (LinkState) isEffect()   {}
-func (Alarm) isEffect()       {}
-func (Over) isEffect()        {}
+func (Transmit) isEffect()         {}
+func (Received) isEffect()         {}
+func (Overdue) isEffect()          {}
+func (Suspect) isEffect()          {}
+func (Cleared) isEffect()          {}
+func (ToleranceChanged) isEffect() {}
+func (Silence) isEffect()          {}
+func (Heard) isEffect()            {}
+func (Unreachable) isEffect()      {}
+func (LinkState) isEffect()        {}
+func (Alarm) isEffect()            {}
+func (Over) isEffect()             {}
 
 // Kind is a kind of alarm.
 type Kind string

@@ -108,19 +108,20 @@ func readHello(b []byte) (h hello, ok bool) {
 
 // probe is a heartbeat. Times are in microseconds of the sender's clock and wrap.
 type probe struct {
-	link     int
-	answer   bool     // the sender wants an answer at once
-	large    bool     // padded to the size of the largest packets
-	seq      uint32   // counts the probes on this link to this node
-	sent     uint32   // when
-	echo     uint32   // sent of the last probe that the receiver sent on this link
-	delay    uint32   // how long ago that one came; noEcho: none came yet
-	gotLarge uint32   // seq of the receiver's last large probe that came
-	got      uint8    // of the last 32 probes of the receiver on this link
-	expected uint8    // at most 32
-	ages     []uint16 // per link, how long ago the receiver was heard there, in ms; never: longer
-	keys     []uint32
-	silence  uint16 // the longest of a live node that the sender knows of, in ms; 0: it does not measure
+	link      int
+	answer    bool     // the sender wants an answer at once
+	large     bool     // padded to the size of the largest packets
+	seq       uint32   // counts the probes on this link to this node
+	sent      uint32   // when
+	echo      uint32   // sent of the last probe that the receiver sent on this link
+	delay     uint32   // how long ago that one came; noEcho: none came yet
+	gotLarge  uint32   // seq of the receiver's last large probe that came
+	got       uint8    // of the last 32 probes of the receiver on this link
+	expected  uint8    // at most 32
+	ages      []uint16 // per link, how long ago the receiver was heard there, in ms; never: longer
+	keys      []uint32
+	silence   uint16 // the longest of a live node that the sender knows of, in ms; 0: it does not measure
+	tolerance uint32 // the sender's stall tolerance in ms; 0: it has none
 }
 
 const (
@@ -140,7 +141,8 @@ func (p probe) append(b []byte) []byte {
 		b = binary.BigEndian.AppendUint16(b, a)
 	}
 	b = appendKeys(b, p.keys)
-	return binary.BigEndian.AppendUint16(b, p.silence)
+	b = binary.BigEndian.AppendUint16(b, p.silence)
+	return binary.BigEndian.AppendUint32(b, p.tolerance)
 }
 
 func readProbe(b []byte) (p probe, ok bool) {
@@ -160,7 +162,7 @@ func readProbe(b []byte) (p probe, ok bool) {
 	}
 	p.keys = r.keys()
 	ok = r.ok()
-	p.silence = r.u16() // not there in heartbeats of older versions
+	p.silence, p.tolerance = r.u16(), r.u32() // not there in heartbeats of older versions
 	return p, ok
 }
 

@@ -30,6 +30,7 @@ func (m *Mux) probeOne(p *peer, i int, answer bool, size int) uint32 {
 	x.seq++
 	x.probed = m.now
 	b := probe{link: i, answer: answer, large: size != 0, seq: x.seq, sent: micros(m.now), delay: noEcho, gotLarge: x.gotLarge, keys: m.keyIDs(), silence: uint16(m.known() / time.Millisecond)}
+	b.tolerance = uint32(m.cfg.Tolerance / time.Millisecond)
 	if x.lastAt != 0 {
 		b.echo = x.lastSent
 		b.delay = micros(min(m.now-x.lastAt, time.Hour))
@@ -64,6 +65,10 @@ func (m *Mux) onProbe(p *peer, link int, in probe) {
 	p.shown = in.keys
 	if knows := time.Duration(in.silence) * time.Millisecond; knows != p.knows {
 		p.knows = knows
+		m.reckon()
+	}
+	if tolerance := time.Duration(in.tolerance) * time.Millisecond; m.cfg.Tolerance > 0 && !p.advertised || tolerance != p.tolerance {
+		p.tolerance, p.advertised = tolerance, true
 		m.reckon()
 	}
 	m.keepStep(p)
@@ -150,9 +155,8 @@ func (m *Mux) reported(p *peer, from *path, in probe) {
 			m.pathDown(p, i)
 		}
 	}
-	limit := min(m.limit, time.Minute)
 	switch {
-	case least < limit:
+	case m.unheardFor(p, least) < m.limit:
 		if p.silenced && m.measures(p) { // so it was given up too soon, or a link was down
 			m.silences.add(m.now, m.timing.token)
 		}

@@ -208,6 +208,10 @@ func (n *labNode) handle(effects []Effect) {
 			n.got = append(n.got, labGot{n.lab.now, e.From, string(e.Data)})
 		case Overdue:
 			n.note("overdue %d", e.Node)
+		case Suspect:
+			n.note("suspect %d host-up=%v", e.Node, e.HostUp)
+		case Cleared:
+			n.note("cleared %d", e.Node)
 		case Silence:
 			n.note("silence %d", e.Node)
 			n.lost = append(n.lost, e.Node)

@@ -15,6 +15,7 @@ func (m *Mux) sign(p *peer, link int) {
 	p.heardAt = m.now
 	p.doubt, p.overdue = 0, false
 	p.paths[link].heard = m.now
+	m.clearSuspicion(p)
 }
 
 // timers does what is due.
@@ -67,8 +68,10 @@ func (m *Mux) wakeFor(p *peer) time.Duration {
 	if !p.heard {
 		return p.greeted + m.greetEvery(p)
 	}
-	heard, limit := m.lastSign(p), m.limitFor(p)
-	w := min(m.beat, heard+limit, max(heard+m.askAfter(p), p.asked+limit/10))
+	w := min(m.beat, m.lastSign(p)+m.limitFor(p), max(m.quietSince(p)+m.askAfter(p), p.asked+m.retryInterval(p)))
+	if due := m.suspicionDue(p); due != 0 {
+		w = min(w, due)
+	}
 	if p.doubt != 0 {
 		w = min(w, max(p.asked+m.timing.doubt/3, p.doubt), p.doubt+m.doubtFor(p))
 	}
@@ -121,7 +124,7 @@ func (m *Mux) greet(p *peer) {
 		p.greeted = m.now
 		m.sayHello(p, p.all(), true)
 		// It may hear us, or should know that we do not hear it.
-		if p.connected(m.epoch) && m.now-p.heardAt < 10*m.timing.token {
+		if p.connected(m.epoch) && m.now-p.heardAt < m.tolerance+10*m.timing.token {
 			m.probe(p, p.all()&^m.down, true)
 		}
 	}
@@ -152,21 +155,22 @@ func (m *Mux) heartbeat(p *peer) {
 	}
 }
 
-// checkLife asks a silent node on all links, tells of it after half the time that it may
-// be silent, and gives it up after the whole.
+// checkLife asks a silent node on all links, reports it as overdue, then as suspect, and at last
+// gives it up.
 func (m *Mux) checkLife(p *peer) {
-	age, limit := m.now-m.lastSign(p), m.limitFor(p)
-	switch {
-	case age >= limit:
-		m.silence(p, false)
-	case age >= m.askAfter(p) && m.now-p.asked >= limit/10:
-		if !p.overdue && age >= limit/2 {
+	if m.now-m.lastSign(p) >= m.limitFor(p) {
+		m.expire(p)
+		return
+	}
+	if age := m.now - m.quietSince(p); age >= m.askAfter(p) && m.now-p.asked >= m.retryInterval(p) {
+		if !p.overdue && age >= m.suspectAfter(p)/2 {
 			p.overdue = true
 			m.emit(Overdue{p.id})
 		}
 		p.asked = m.now
 		m.probe(p, p.all()&^m.down, true)
 	}
+	m.checkSuspicion(p)
 }
 
 // silence gives a peer up that is not heard, or is heard and does not hear us.
@@ -179,6 +183,7 @@ func (m *Mux) silence(p *peer, heard bool) {
 // lose notes that a peer is gone.
 func (m *Mux) lose(p *peer) {
 	p.heard, p.lostAt, p.greeted, p.doubt = false, m.now, 0, 0
+	p.suspected = false
 	for i := range p.paths {
 		m.pathDown(p, i)
 	}
@@ -195,7 +200,8 @@ func (m *Mux) bye(p *peer) {
 }
 
 // refused begins to doubt that a peer lives. Such a message is easy to forge, so
-// it only makes us ask: who lives answers.
+// it only makes us ask: who lives answers. A firewall that is being reloaded sends it, too, so it
+// does not shorten a stall tolerance.
 func (m *Mux) refused(link int, addr string) {
 	o, ok := m.owners[addr]
 	if !ok || link != o.link {
@@ -203,7 +209,7 @@ func (m *Mux) refused(link int, addr string) {
 	}
 	p := o.peer
 	p.paths[link].refused, p.refusedAt = m.now, m.now
-	if p.heard && p.doubt == 0 {
+	if p.heard && p.doubt == 0 && m.tolerance == 0 {
 		p.doubt, p.asked = m.now, m.now
 		m.probe(p, p.all()&^m.down, true)
 	}

@@ -19,24 +19,25 @@ type Mux struct {
 	wake   time.Duration // what Wake said at the end of the last step
 	out    []Effect      // of this step; the memory is used again
 
-	epoch    uint64        // of this life
-	counter  uint64        // of the last packet, hellos excepted
-	hellos   uint64        // counter of the last hello
-	keys     []*clusterKey // the newest first
-	tag      uint32
-	peers    []*peer // by id
-	owners   map[string]owner
-	down     uint8 // links that the operating system reports as down, as a set
-	recent   history
-	alarms   alarms
-	beat     time.Duration // when the next heartbeats are due
-	resumed  time.Duration // when this process last noticed that it had not run
-	slept    time.Duration // and for how long
-	limit    time.Duration // silence after which a node is given up at present; see silence.go
-	silences silences
-	left     bool
-	touched  *peer  // whom this step is about alone, nil: anybody
-	body     []byte // scratch for bodies of heartbeats
+	epoch     uint64        // of this life
+	counter   uint64        // of the last packet, hellos excepted
+	hellos    uint64        // counter of the last hello
+	keys      []*clusterKey // the newest first
+	tag       uint32
+	peers     []*peer // by id
+	owners    map[string]owner
+	down      uint8 // links that the operating system reports as down, as a set
+	recent    history
+	alarms    alarms
+	beat      time.Duration // when the next heartbeats are due
+	resumed   time.Duration // when this process last noticed that it had not run
+	slept     time.Duration // and for how long
+	limit     time.Duration // silence after which a node is given up at present; see silence.go
+	tolerance time.Duration // in force; see suspicion.go
+	silences  silences
+	left      bool
+	touched   *peer  // whom this step is about alone, nil: anybody
+	body      []byte // scratch for bodies of heartbeats
 }
 
 // owner says whose address it is, and on which link.
@@ -59,6 +60,9 @@ func timingOf(cfg Config) timing {
 	if cfg.Pause != 0 {
 		// Heartbeats are most of an idle node's work. They delay the notice of a death by half their distance.
 		beat = min(beat, cfg.Pause/2)
+	}
+	if cfg.Tolerance != 0 {
+		beat = min(beat, suspicionBeat)
 	}
 	return timing{
 		token: token,
@@ -119,6 +123,7 @@ func (m *Mux) configure(cfg Config) error {
 	if cfg.Token <= 0 {
 		cfg.Token = time.Second
 	}
+	cfg.Tolerance = cfg.Tolerance.Truncate(time.Millisecond) // as peers learn it
 	if cfg.MTU <= 0 {
 		cfg.MTU = DefaultMTU
 	}
@@ -200,7 +205,7 @@ func (m *Mux) Step(now time.Duration, in Input) []Effect {
 		return nil
 	}
 	m.now = max(now, m.now)
-	paused := m.wake != 0 && m.now > m.wake+m.limit/4
+	paused := m.wake != 0 && m.now > m.wake+m.pauseThreshold()
 	if paused {
 		m.pausedSelf()
 	}
@@ -219,6 +224,8 @@ func (m *Mux) Step(now time.Duration, in Input) []Effect {
 		m.tooBig(in.Link, in.Addr, in.Size)
 	case Reconfigure:
 		m.reconfigure(in.Config)
+	case GiveUp:
+		m.giveUp(in.Node)
 	case Leave:
 		m.leave()
 	default:

@@ -51,6 +51,13 @@ type peer struct {
 	wake      time.Duration // when something has to be done about it, as of its last step
 	turn      int           // for RoundRobin
 	unsure    time.Duration // until then packets go over several links
+
+	// See suspicion.go.
+	suspected  bool          // Suspect was reported, and has not been resolved
+	hostUp     bool          // as reported with it
+	advertised bool          // its tolerance is known
+	tolerance  time.Duration // as its last heartbeat said
+	hearsUsAt  time.Duration // when it last heard this node, by its own report
 }
 
 // keyedSeal is a session's seal under one cluster key.

@@ -162,6 +162,7 @@ func (m *Mux) accept(p *peer, link int, addr string, h header, in hello) {
 		}
 		p.paths[i].renew()
 	}
+	m.clearSuspicion(p)
 	if p.heard {
 		// Not Unreachable: the ring learns from the new incarnation's own words that
 		// the old one is no more, and need not form a view without the node first.

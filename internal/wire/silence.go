@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// How long a node may be silent before it counts as dead. With Config.Pause that
+// How long a node may be silent where there is no stall tolerance. With Config.Pause that
 // follows from what the members have seen: the longest silence of late after which a
 // node turned out to be alive, and that pause on top. Whatever makes nodes and links
 // fall silent is in that one measure: a daemon that does not get to run at either end,
@@ -108,6 +108,9 @@ func (m *Mux) reckon() {
 	if worst := m.worst(); worst != 0 && worst < unknown {
 		limit = min(max(worst+m.cfg.Pause, leastLimit), limit)
 	}
+	if m.agreeOnTolerance(); m.tolerance > 0 {
+		limit = m.tolerance + VerdictMargin
+	}
 	if limit != m.limit {
 		m.limit, m.touched = limit, nil
 	}
@@ -116,7 +119,7 @@ func (m *Mux) reckon() {
 // limitFor is after which silence a peer is given up. One whose host refuses packets
 // has no power cut: its daemon may be on its way back, after an upgrade for example.
 func (m *Mux) limitFor(p *peer) time.Duration {
-	if p.refusedAt > p.heardAt {
+	if p.refusedAt > p.heardAt && m.tolerance == 0 {
 		return m.timing.token
 	}
 	return m.limit
@@ -125,7 +128,7 @@ func (m *Mux) limitFor(p *peer) time.Duration {
 // askAfter is after which silence a peer is asked for a sign of life. Where silences are measured
 // that is as soon as a heartbeat is late, or each lost one would raise the limit by much.
 func (m *Mux) askAfter(p *peer) time.Duration {
-	if m.measures(p) {
+	if m.measures(p) || m.tolerance > 0 {
 		return min(m.timing.beat*9/8, m.limitFor(p)/2)
 	}
 	return m.limitFor(p) / 2
@@ -134,7 +137,7 @@ func (m *Mux) askAfter(p *peer) time.Duration {
 // keepStep takes a peer's heartbeat as the occasion for our own, if they are due soon. The members
 // then beat together, and each wakes up once for all heartbeats instead of once for each.
 func (m *Mux) keepStep(p *peer) {
-	if m.measures(p) && m.beat-m.now < m.timing.beat/2 {
+	if (m.measures(p) || m.tolerance > 0) && m.beat-m.now < m.timing.beat/2 {
 		m.beat, m.wake = min(m.beat, m.now), m.now
 	}
 }
@@ -151,6 +154,9 @@ func (m *Mux) Limit() time.Duration { return m.limit }
 
 // LimitReason tells people where Limit comes from, "" if from the configuration alone.
 func (m *Mux) LimitReason() string {
+	if _, owner := m.shortestTolerance(); owner != m.cfg.Self {
+		return fmt.Sprintf("node %s runs an older release or has a shorter stall tolerance in its configuration file", owner)
+	}
 	switch worst := m.worst(); {
 	case m.cfg.Pause == 0 || worst == 0:
 		return ""
