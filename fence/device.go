@@ -173,6 +173,18 @@ func (d *Device) delays(target string) (base, limit time.Duration) {
 	return span(b), span(d.Param("pcmk_delay_max"))
 }
 
+// HasDelays tells whether any device in use waits before it acts, by its own or its agent's parameters.
+func (m *Machine) HasDelays() bool {
+	for _, d := range m.setup.Devices {
+		for _, n := range m.setup.Nodes {
+			if base, limit := d.delays(n.Name); !d.Disabled && max(base, limit, span(d.Param("delay"))) > 0 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // timeout is pcmk_<action>_timeout, or def.
 func (d *Device) timeout(action string, def time.Duration) time.Duration {
 	if t := span(d.Param("pcmk_" + action + "_timeout")); t > 0 {

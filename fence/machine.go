@@ -18,6 +18,7 @@ type Machine struct {
 	runs     []*run     // of this node as executor, in order of arrival
 	tag      uint64
 	facts    map[agent.Name]*agent.Metadata // of agents that were asked here
+	power    powerChecks
 	history  []Event
 	holds    holds
 	started  map[member.NodeID]time.Duration // when the members' daemons did
@@ -88,7 +89,12 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 		}
 	case Prepare:
 		m.prepare(now, in)
+	case CheckPower:
+		m.checkPower(now, in.Likely)
+	case EndPowerCheck:
+		m.endPowerCheck(in)
 	case Done:
+		m.queryDone(in)
 		m.done(now, in)
 	case Setup:
 		m.setup = in
@@ -102,6 +108,7 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 	m.prune()
 	_, newView := in.(View)
 	m.publishHolds(now, newView)
+	m.advancePowerChecks(now)
 	return m.out
 }
 
@@ -126,6 +133,9 @@ func (m *Machine) Wake() time.Duration {
 	}
 	for _, h := range m.holds.unknown {
 		want(h.until)
+	}
+	for _, c := range m.power.checks {
+		want(c.due)
 	}
 	return at
 }

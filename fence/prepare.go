@@ -25,12 +25,15 @@ func (m *Machine) prepare(now time.Duration, in Prepare) {
 	s := ways[0][0]
 	// Many devices take one session at a time.
 	uses := func(x *run) bool { return x.step.device.ID == s.device.ID && (x.stage != reported || x.tag != 0) }
-	if s.watchdog || len(s.run) == 0 || s.run[0] != m.cfg.Self || slices.ContainsFunc(m.runs, uses) {
+	if s.watchdog || len(s.run) == 0 || s.run[0] != m.cfg.Self || slices.ContainsFunc(m.runs, uses) || m.deviceInUse(s.device.ID) {
 		return
 	}
 	x := m.newRun(r.Target, s, r.Wall)
 	x.expects = now + in.For
 	m.runs = append(m.runs, x)
+	if in.ReadMetadata && m.known(s.device.Agent) == nil && m.inquire(now, x) {
+		return
+	}
 	m.examine(now, x, r.Wall)
 }
 

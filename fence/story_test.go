@@ -23,6 +23,7 @@ import (
 //	ask id=ID target=NODE action=A from=N [timeout=S] [delay=S] [coordinates] [mixed]
 //	held: the nodes that each member keeps resources off; synced node=N uptime=S
 //	overdue node=N: the others prepare to fence it, for ten seconds
+//	suspect node=N, cleared node=N: the others begin and cease to check its power
 //	view members=(1,2) [on=(1,2)] [back=(2)] [joined=(3)]: who left and is back already, who came
 //	done node=N tag=T [rc=N] [status=N] [reason=TEXT] — output below
 //	restart node=N, remember from=N: it tells the others of its history
@@ -170,8 +171,8 @@ func (s *story) command(d *datadriven.TestData) {
 		}
 		r = Ask(r, s.root, s.machines[from-1].members)
 		s.all(from, r)
-	case "overdue":
-		s.overdue(member.NodeID(a.num("node", 1)), wall)
+	case "overdue", "suspect", "cleared":
+		s.silent(d.Cmd, member.NodeID(a.num("node", 1)), wall)
 	case "view":
 		on := a.ids("on")
 		if on == nil {
@@ -221,10 +222,10 @@ func (s *story) command(d *datadriven.TestData) {
 	}
 }
 
-func (s *story) overdue(id member.NodeID, wall int64) {
+func (s *story) silent(stage string, id member.NodeID, wall int64) {
 	in := likely(s.root, id, s.machines[id-1].members, wall)
 	for _, other := range in.Likely.Members {
-		s.feed(other, in)
+		s.feed(other, map[string]Input{"overdue": in, "suspect": CheckPower{in.Likely}, "cleared": EndPowerCheck{Target: in.Likely.Target}}[stage])
 	}
 }
 
@@ -292,6 +293,8 @@ func (s *story) feed(id member.NodeID, in Input) {
 			s.out.WriteString("\n")
 		case Preload:
 			fmt.Fprintf(&s.out, "n%d: preload %s for %v\n", id, e.Call.Rsc, e.For)
+		case PoweredOff:
+			fmt.Fprintf(&s.out, "n%d: %s is OFF according to %v\n", id, e.Target, e.Devices)
 		case Kill:
 			fmt.Fprintf(&s.out, "n%d: kill #%d\n", id, e.Tag)
 		case SelfFence:

@@ -109,6 +109,8 @@ type (
 	Prepare struct {
 		Likely Request
 		For    time.Duration
+		// ReadMetadata has the agent's metadata read too, which a CheckPower would need.
+		ReadMetadata bool
 	}
 
 	// Done ends a Run (local).
