@@ -102,7 +102,7 @@ func (b *builder) finish() {
 	b.protection()
 	if c.Totem.Encrypted && c.Totem.Key != "" && c.Totem.KeyFile == "" {
 		b.say(b.lines["totem.key"], Warning, "totem.key", "write it to a file that only root may read, and name that with keyfile",
-			"everybody everybody who may read this file has the cluster key")
+			"everybody who may read this file has the cluster key")
 	}
 	for i := range c.Nodes {
 		if c.Nodes[i].Votes < 0 {
@@ -130,6 +130,9 @@ func (b *builder) finish() {
 func (b *builder) leaveToCorosync() {
 	b.problems = slices.DeleteFunc(b.problems, func(p Problem) bool {
 		section, _, _ := strings.Cut(p.Key, ".")
+		if p.Key == "totem.stall_tolerance" {
+			return false // it is ours
+		}
 		return (section == "totem" || section == "quorum") && p.Severity != Error || p.Severity == Info && p.Key != "system.engine"
 	})
 	for i := range b.problems {
@@ -318,14 +321,9 @@ func (b *builder) timing() {
 			*x.d = 0
 		}
 	}
-	if t.Measured && t.TokenSet {
-		b.say(b.lines["totem.silence"], Info, "totem.silence", "remove token, or this key", "token is set, so a node is lost after that silence, whatever is measured")
-	}
-	if t.SilenceMargin != 0 && !t.MeasuresSilence() {
-		b.say(b.lines["totem.silence_margin"], Info, "totem.silence_margin", "write \"silence: measured\" and no token, or remove this key", "silence is not measured, so this has no effect")
-	}
+	b.checkTolerance()
 	if t.Consensus > 0 && t.Consensus < t.Token*6/5 && len(b.c.Nodes) != 2 {
-		b.say(b.lines["totem.consensus"], Info, "totem.consensus", "remove it: it follows from token", "%v is less than 1.2 * token; it only matters where nothing proves that a node is gone", t.Consensus)
+		b.say(b.lines["totem.consensus"], Info, "totem.consensus", "remove it: it follows from token", "%v is less than 1.2 * token, which Corosync recommends", t.Consensus)
 	}
 }
 

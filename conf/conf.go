@@ -4,7 +4,6 @@
 package conf
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -32,6 +31,9 @@ type Totem struct {
 	Token            time.Duration // with the coefficient applied
 	TokenSet         bool          // the file sets it
 	Measured         bool          // silence: measured; see MeasuresSilence
+	SilenceSet       bool          // the file has the silence key
+	Tolerance        time.Duration // stall_tolerance, 0: not set; see Config.StallTolerance
+	CoefficientSet   bool          // the file sets token_coefficient
 	SilenceMargin    time.Duration // 0: the default
 	TokenCoefficient time.Duration
 	TokenRetransmit  time.Duration // 0: the ring's default
@@ -49,6 +51,8 @@ type Totem struct {
 	LinkMode         string        // passive, active, rr
 	IPVersion        string
 	Interfaces       map[int]Interface // per link number, where the file says something
+
+	effectiveTolerance time.Duration // Config.StallTolerance, for Explain
 }
 
 // Interface is one interface section: settings of one link.
@@ -96,18 +100,19 @@ func (n Node) linkNumbers() []int {
 
 // Quorum is the quorum section.
 type Quorum struct {
-	Provider         string
-	ExpectedVotes    int // 0: sum of the nodes' votes
-	TwoNode          bool
-	WaitForAll       *bool // nil: as TwoNode
-	AutoTieBreaker   bool
-	TieBreakerNode   string // auto_tie_breaker_node: lowest, highest or a list of ids
-	LastManStanding  bool
-	Window           time.Duration // last_man_standing_window
-	AllowDownscale   bool
-	ExpectedTracking bool
-	Device           *Device
-	votes            *int // of nodes without quorum_votes
+	Provider          string
+	ExpectedVotes     int // 0: sum of the nodes' votes
+	TwoNode           bool
+	TwoNodeFenceDelay time.Duration // two_node_fence_delay
+	WaitForAll        *bool         // nil: as TwoNode
+	AutoTieBreaker    bool
+	TieBreakerNode    string // auto_tie_breaker_node: lowest, highest or a list of ids
+	LastManStanding   bool
+	Window            time.Duration // last_man_standing_window
+	AllowDownscale    bool
+	ExpectedTracking  bool
+	Device            *Device
+	votes             *int // of nodes without quorum_votes
 }
 
 // Logging is the logging section.
@@ -162,7 +167,7 @@ func (t Totem) Payload() int {
 
 // MeasuresSilence tells whether a silent node may be given up before Token is over.
 // A file that sets token says itself how long that takes.
-func (t Totem) MeasuresSilence() bool { return t.Measured && !t.TokenSet }
+func (t Totem) MeasuresSilence() bool { return t.Measured && !t.TokenSet && t.Tolerance == 0 }
 
 // defaultMargin is what QEMU and libvirt allow themselves for the last step of a live migration.
 const defaultMargin = 300 * time.Millisecond
@@ -172,14 +177,14 @@ func (t Totem) ToleratedPause() time.Duration {
 	if !t.MeasuresSilence() {
 		return 0
 	}
-	return cmp.Or(t.SilenceMargin, defaultMargin)
+	return t.SuspicionMargin()
 }
 
 // DefaultPort is the UDP port of link 0; link n uses the n-th after it.
 const DefaultPort = 5405
 
-// DefaultToken is Mainstay's own token timeout: silence on every link for so
-// long is evidence enough, so no further consensus time is added to it.
+// DefaultToken is Mainstay's own token timeout. It sets the pace of the ring protocol; how long
+// a node may be silent is Config.StallTolerance.
 const DefaultToken = time.Second
 
 // Node finds a node by id.

@@ -80,10 +80,11 @@ func (c *Config) formatTotem(w *writer) {
 		}
 		w.text("token", ms(token))
 	}
-	w.millis("token_coefficient", t.TokenCoefficient)
-	if t.Measured {
-		w.text("silence", "measured")
+	if t.CoefficientSet || t.TokenCoefficient > 0 {
+		w.text("token_coefficient", ms(t.TokenCoefficient))
 	}
+	w.millis("stall_tolerance", t.Tolerance)
+	w.text("silence", t.silenceValue())
 	w.millis("silence_margin", t.SilenceMargin)
 	w.millis("token_retransmit", t.TokenRetransmit)
 	w.millis("hold", t.Hold)
@@ -121,6 +122,7 @@ func (c *Config) formatQuorum(w *writer) {
 		w.text("votes", strconv.Itoa(*q.votes))
 	}
 	w.flag("two_node", q.TwoNode)
+	w.millis("two_node_fence_delay", q.TwoNodeFenceDelay)
 	if q.WaitForAll != nil {
 		w.text("wait_for_all", yes(*q.WaitForAll))
 	}

@@ -289,7 +289,7 @@ func TestContradictionsAreFound(t *testing.T) {
 	for _, c := range []struct{ edit, want string }{
 		{"cluster_name: lab|token: 10", `f:2: error: totem.token: 10 is out of range; write a number from 20 to 600000`},
 		{"cluster_name: lab|silence: measured\n token: 1000", `f:2: info: totem.silence: token is set, so a node is lost after that silence`},
-		{"cluster_name: lab|silence_margin: 100", `f:2: info: totem.silence_margin: silence is not measured`},
+		{"cluster_name: lab|silence_margin: 100\n silence: token", `f:2: info: totem.silence_margin: a node is lost after token`},
 		{"cluster_name: lab|silence: 300", `f:2: error: totem.silence: "300" is not a value of this key; write token or measured`},
 		{"cluster_name: lab|token: 1000 # ms", `a comment needs a line of its own`},
 		{"cluster_name: lab|hold: 2000", `f:2: warning: totem.hold: 2s is not less than token 1s; the default is used`},
@@ -300,7 +300,7 @@ func TestContradictionsAreFound(t *testing.T) {
 		{"cluster_name: lab|transport: udpu", `warning: totem.transport: links are unicast`},
 		{"cluster_name: lab|version: 1", `1 is out of range`},
 		{"cluster_name: lab|crypto_cipher: none", `f:2: warning: totem.crypto_cipher: packets are protected only if there is a cluster key`},
-		{"cluster_name: lab|key: abc", `f:2: warning: totem.key: everybody everybody who may read this file has the cluster key`},
+		{"cluster_name: lab|key: abc", `f:2: warning: totem.key: everybody who may read this file has the cluster key`},
 		{"cluster_name: lab|interface {\n ringnumber: 0\n }\n interface {\n linknumber: 0\n }", `f:5: warning: totem.interface.linknumber: link 0 is described twice`},
 		{"cluster_name: lab|interface {\n linknumber: 8\n }", `8 is out of range; write a number from 0 to 7`},
 		{"cluster_name: lab|interface {\n linknumber: 3\n }", `f:3: warning: totem.interface: link 3 is described, but no node is on it; add ring3_addr`},
@@ -395,7 +395,7 @@ func TestDiff(t *testing.T) {
 	for _, c := range []struct{ edit, want string }{
 		{"cluster_name: lab|cluster_name: lab", ""},
 		{"cluster_name: lab|cluster_name: lab\nconfig_version: 3", ""},
-		{"cluster_name: lab|cluster_name: lab\ntoken: 2000", "totem.token: 1000 → 2000\ntotem.token_retransmit: 200 → 400\n" +
+		{"cluster_name: lab|cluster_name: lab\ntoken: 2000", "totem.stall_tolerance: 6600 → 4400\ntotem.token: 1000 → 2000\ntotem.token_retransmit: 200 → 400\n" +
 			"totem.hold: 333 → 666\ntotem.consensus: 1200 → 2400"},
 		{"cluster_name: lab|cluster_name: bal", "totem.cluster_name: lab → bal (all nodes have to be stopped: nodes of another cluster's name are not understood)"},
 		{"cluster_name: lab|cluster_name: lab\nsecauth: off", "totem.secauth: auto → no (all nodes have to be stopped: they must all protect their packets, or none)\n" +

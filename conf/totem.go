@@ -22,7 +22,7 @@ func orDefault(d, def time.Duration, from string) (string, string) {
 
 // totemKeys are the keys of the totem section (corosync.conf(5)).
 func totemKeys() []spec[Totem] {
-	return slices.Concat(identityKeys(), linkKeys(), timeKeys(), goneKeys())
+	return slices.Concat(identityKeys(), linkKeys(), toleranceKeys(), timeKeys(), goneKeys())
 }
 
 // identityKeys are about who may speak.
@@ -93,24 +93,11 @@ func linkKeys() []spec[Totem] {
 func timeKeys() []spec[Totem] {
 	return []spec[Totem]{
 		{name: "token", kind: millis, lo: leastToken, hi: mostToken,
-			what: "ms of silence on every link after which a node is lost, and without the token after which it is",
+			what: "token timeout in ms; sets the pace of the ring protocol and, as in Corosync, the default stall_tolerance, for which its default is 3000",
 			set:  func(t *Totem, v value) { t.Token, t.TokenSet = v.d, true },
 			get:  func(t *Totem) (string, string) { return ms(t.Token), "" }},
-		{name: "token_coefficient", kind: millis, hi: mostToken, what: "ms added to token for each node beyond two; not added unless it is written here",
-			set: func(t *Totem, v value) { t.TokenCoefficient = v.d }, get: func(t *Totem) (string, string) { return ms(t.TokenCoefficient), "" }},
-		{name: "silence", kind: word, words: []string{"token", "measured"},
-			what: "how long a node may be silent before it is lost: token ms, or as much less as measurements allow; measured has no effect if token is set",
-			set:  func(t *Totem, v value) { t.Measured = v.text == "measured" },
-			get: func(t *Totem) (string, string) {
-				if t.Measured {
-					return "measured", ""
-				}
-				return "token", ""
-			}},
-		{name: "silence_margin", kind: millis, lo: 100, hi: 1000,
-			what: "where silence is measured: ms that a node may be silent for longer than any live one was lately",
-			set:  func(t *Totem, v value) { t.SilenceMargin = v.d },
-			get:  func(t *Totem) (string, string) { return orDefault(t.SilenceMargin, defaultMargin, "") }},
+		{name: "token_coefficient", kind: millis, hi: mostToken, what: "ms added to token for each node beyond two; for stall_tolerance its default is 650, as in Corosync",
+			set: func(t *Totem, v value) { t.TokenCoefficient, t.CoefficientSet = v.d, true }, get: func(t *Totem) (string, string) { return ms(t.TokenCoefficient), "" }},
 		{name: "token_retransmit", kind: millis, lo: 1, hi: mostToken, what: "ms after which the token is sent again",
 			set: func(t *Totem, v value) { t.TokenRetransmit = v.d },
 			get: func(t *Totem) (string, string) { return orDefault(t.TokenRetransmit, t.Token/5, "token / 5") }},

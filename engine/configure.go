@@ -27,7 +27,7 @@ func ringConfig(cfg Config) ring.Config {
 		Self: cfg.Self, Incarnation: cfg.Incarnation, Seq: cfg.RingSeq,
 		Token: t.Token, Retransmit: t.TokenRetransmit, Hold: t.Hold, Join: t.Join,
 		Consensus: t.Consensus, Merge: t.Merge, Window: t.WindowSize, MaxMessages: t.MaxMessages,
-		MTU: cfg.MTU,
+		MTU: cfg.MTU, Tolerance: cfg.Conf.StallTolerance(),
 	}
 	for _, n := range cfg.Conf.Nodes {
 		c.Nodes = append(c.Nodes, n.ID)
@@ -146,6 +146,6 @@ func (e *Engine) configure(c *conf.Config) {
 	e.replica.Rename(names(c))
 	e.control.Expect(len(c.Nodes))
 	e.dirty = true
-	e.ringIn(ring.Configure{Config: ringConfig(e.cfg)})
+	e.configureRing()
 	e.quorumIn(quorum.Configure{Config: quorumConfig(e.cfg)})
 }

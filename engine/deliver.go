@@ -77,6 +77,8 @@ func (e *Engine) deliver(from member.NodeID, payload []byte) {
 		e.ballot(*m.Ballot)
 	case m.Unrest != nil:
 		e.restless(from, m.Unrest.Plan)
+	case m.Off != nil:
+		e.reportedOff(from, *m.Off)
 	case m.Piece != nil:
 		e.piece(from, *m.Piece)
 	case m.Lost != nil:
@@ -126,6 +128,7 @@ func (e *Engine) requestFence(x control.Fence, reply uint64) {
 		Client: client, Timeout: x.Timeout, Delay: x.Delay, Wall: e.wall(), AwaitDevice: e.replica.AwaitsDevices()}, e.replica.Root(), e.view.Members)
 	if reply == 0 {
 		r.Ring, e.askedBare = e.view.Ring, !e.mayAct()
+		r.Delay = e.fencingDelay(x.Target, x.Delay)
 	}
 	e.multicast(message{Fence: &r})
 }
@@ -254,6 +257,7 @@ func (e *Engine) off(node string, origin member.NodeID, asked uint64) {
 	if origin == 0 {
 		origin = e.replica.Coordinator()
 	}
+	e.suspicion.fencedIn[node] = asked
 	e.cutOff = append(e.cutOff, cutOff{node, origin, e.view.Ring, e.now.Mono})
 	if origin == e.cfg.Self {
 		e.remoteOff(node)

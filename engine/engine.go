@@ -313,6 +313,7 @@ type Engine struct {
 	restarts  map[member.NodeID]time.Duration // until when a peer's daemon that ended is expected back
 	ringSeq   ringSeq
 	rewrite   time.Duration // when to try a failed write again, 0: none failed
+	suspicion suspicion
 	leaving   leaving
 	lifeline  lifeline
 	alarms    alarms
@@ -343,6 +344,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 	e := &Engine{cfg: cfg, name: self.Name, now: now,
 		clients: map[uint64]uint64{}, reads: map[uint64]bool{}, audible: map[member.NodeID]bool{}, connected: map[string]bool{}, fencing: map[string]uint64{}, unfencing: map[string]control.Fence{}, asked: map[string]uint64{}, links: newLinks(cfg.Conf, cfg.Self)}
 	e.restarts = map[member.NodeID]time.Duration{}
+	e.suspicion = newSuspicion(cfg)
 	e.knocks.at = map[uint64]string{}
 	e.listing.connecting = map[string]bool{}
 	e.history.number = cfg.History
@@ -395,21 +397,10 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 		e.tick()
 	case Packet:
 		e.ringIn(ring.Packet{From: in.From, Data: in.Data})
-	case Overdue:
-		e.overdue(in.Node)
+	case Overdue, Suspect, Cleared, Silence, Heard, Unreachable, ToleranceChanged:
+		e.livenessIn(in)
 	case Forecast:
 		e.controlIn(control.Forecast(in))
-	case Silence:
-		if !in.Heard { // else it was this node that was gone, for all it knows
-			e.deaf(in.Node, e.now.Mono-in.For)
-		}
-		e.ringIn(ring.Silence{Node: in.Node})
-	case Heard:
-		e.hears(in.Node)
-		e.ringIn(ring.Heard{Node: in.Node})
-	case Unreachable:
-		e.refused(in.Node)
-		e.ringIn(ring.Unreachable{Node: in.Node})
 	case Paused:
 		e.paused(in)
 	case Done:

@@ -51,7 +51,7 @@ func newRigWith(t *testing.T, sections string) *rig { return newMixedRig(t, sect
 // newMixedRig is a rig whose node 3 speaks an old version of messages; 0 is the newest.
 func newMixedRig(t *testing.T, sections string, old int) *rig {
 	t.Helper()
-	text := "totem {\n cluster_name: rig\n token: 1000\n}\nnodelist {\n"
+	text := "totem {\n cluster_name: rig\n token: 1000\n silence: token\n}\nnodelist {\n"
 	for i := 1; i <= 3; i++ {
 		text += fmt.Sprintf(" node {\n name: n%d\n nodeid: %d\n ring0_addr: 10.0.0.%d\n }\n", i, i, i)
 	}

@@ -38,6 +38,7 @@ type message struct {
 	Ballot    *ballot            `json:"ballot,omitempty"`
 	Unrest    *unrest            `json:"unrest,omitempty"`
 	Piece     *piece             `json:"piece,omitempty"`
+	Off       *poweredOff        `json:"off,omitempty"`
 	Lost      *lostNews          `json:"lost,omitempty"`
 }
 

@@ -27,7 +27,7 @@ func (e *Engine) patience() time.Duration {
 	var wait time.Duration
 	for _, n := range e.cfg.Conf.Nodes {
 		d := e.restarts[n.ID] - e.now.Mono
-		if e.audible[n.ID] {
+		if e.audible[n.ID] && !e.isSuspect(n.ID) {
 			d = e.cfg.Conf.Totem.Token
 		}
 		if d > wait && (e.lost(n.ID) || !e.votes.Quorate && !e.view.Has(n.ID)) {
@@ -64,7 +64,7 @@ func (e *Engine) overdue(id member.NodeID) {
 	}
 	next := e.replica.Without(id)
 	likely := fence.Ask(fence.Request{Target: e.nameOf(id), Wall: e.wall()}, e.replica.Root(), next.Members)
-	e.fenceIn(fence.Prepare{Likely: likely, For: e.cfg.Conf.Totem.Token + settledAfter})
+	e.fenceIn(fence.Prepare{Likely: likely, For: max(e.cfg.Conf.Totem.Token, e.StallTolerance()) + settledAfter, ReadMetadata: e.StallTolerance() > 0})
 	if next.Coordinator == e.cfg.Self {
 		e.emit(Foresee{next, e.now.Wall})
 	}
@@ -77,15 +77,20 @@ func (f Foresee) Plan() Forecast { return Forecast(control.Foresee(f.view.CIB(),
 func (e *Engine) hears(id member.NodeID) {
 	e.audible[id] = true
 	delete(e.restarts, id)
+	delete(e.suspicion.offAt, id)
 	delete(e.measures.silent, id)
 }
 
 // refused notes that a node's machine answers, and its daemon does not. Another member may
 // have noticed first, so that the coordinator is waiting already.
 func (e *Engine) refused(id member.NodeID) {
-	e.restarts[id] = e.now.Mono + restartTime
+	left := restartTime
+	if s, ok := e.suspicion.suspects[id]; ok { // it has had the stall tolerance already
+		left = max(s.lastHeard+restartTime-e.now.Mono, 0)
+	}
+	e.restarts[id] = e.now.Mono + left
 	if e.lost(id) {
-		e.controlIn(control.Restarting{For: restartTime})
+		e.controlIn(control.Restarting{For: left})
 	}
 	e.deaf(id, e.now.Mono)
 }
@@ -93,6 +98,7 @@ func (e *Engine) refused(id member.NodeID) {
 // deaf notes that a node is not heard any more, and when it was for the last time.
 func (e *Engine) deaf(id member.NodeID, last time.Duration) {
 	e.audible[id] = false
+	e.endSuspicion(id, true)
 	e.measures.silence(id, last)
 	e.settled()
 }

@@ -44,7 +44,7 @@ const (
 
 func groupConfig(cfg Config) group.Config {
 	away := max(awayTokens*cfg.Conf.Totem.Token, leastAway)
-	return group.Config{Self: cfg.Self, Seq: cfg.RingSeq, Patience: away, Stall: away}
+	return group.Config{Self: cfg.Self, Seq: cfg.RingSeq, Patience: away, Stall: max(away, cfg.Conf.StallTolerance())}
 }
 
 // closedGroup is a process group of Corosync as a provider.

@@ -275,8 +275,11 @@ func (e *Engine) changed(x replica.Changed) {
 	if x.Config || x.Update == nil || registered != e.registered {
 		e.registered = registered
 		setup := fence.FromCIB(x.New)
-		e.fenceIn(setup)
 		e.rely(setup)
+		if setup.Watchdog > 0 && e.group == nil { // the token and the consensus timeout are each longer by the tolerance
+			setup.Watchdog += 2 * e.cfg.Conf.StallTolerance()
+		}
+		e.fenceIn(setup)
 		e.declareWatchdog()
 	}
 	e.expectBack(x.Update)
@@ -504,6 +507,8 @@ func (e *Engine) fenceIn(in fence.Input) {
 			e.emit(Panic{x.Reason, x.Reboot})
 		case fence.Announce:
 			e.announce(x.Message)
+		case fence.PoweredOff:
+			e.foundOff(x)
 		case fence.Outcome:
 			e.fenced(x)
 		case fence.LateOutcome:

@@ -204,6 +204,7 @@ type State struct {
 	Alarms      []ops.Alarm
 	Fencing     []fence.Event
 	Transitions []*Transition
+	Suspects    []member.NodeID // members that do not respond
 	Leaving     bool
 	Lost        []ops.Lost
 	Measured    ops.Measured
@@ -214,7 +215,7 @@ func (e *Engine) State() State {
 	s := State{
 		CIB: e.replica.Root(), View: e.view, Synced: e.replica.Synced(), Quorum: e.votes,
 		Coordinator: e.replica.Coordinator(), Control: e.control.State(), Number: e.control.Number(),
-		Links: e.links.list, Alarms: slices.Concat(e.alarms.standing(), e.doubts(), e.heldAlarms(), e.unlike()),
+		Suspects: e.suspectMembers(), Links: e.links.list, Alarms: slices.Concat(e.alarms.standing(), e.doubts(), e.heldAlarms(), e.unlike()),
 		Fencing: e.fence.History(), Transitions: e.history.kept, Leaving: e.leaving.asked, Lost: e.gaveWay, Measured: e.measured(),
 	}
 	return s

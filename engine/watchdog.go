@@ -87,7 +87,7 @@ func (e *Engine) Watchdog(now time.Duration) Watchdog {
 
 // entitled tells whether no other part of the cluster can be about to take over.
 func (e *Engine) entitled(now time.Duration) bool {
-	if !e.votes.Quorate || e.votes.Pending || e.lifeline.seeking != 0 && now-e.lifeline.seeking > e.consensus() {
+	if !e.votes.Quorate || e.votes.Pending || e.lifeline.seeking != 0 && now-e.lifeline.seeking > e.StallTolerance()+e.consensus() {
 		return false
 	}
 	if !e.cfg.Conf.Quorum.TwoNode {

@@ -34,6 +34,10 @@ type State struct {
 	History     []Transition  `json:"history" doc:"newest first"`
 	Attributes  []Attribute   `json:"attributes" doc:"transient ones, by node and name"`
 	Measured    Measured      `json:"-"`
+
+	StallTolerance time.Duration `json:"stall_tolerance_ns,omitempty" doc:"the longest node or network stall that causes no fencing, stop or demotion"`
+	StallWarning   string        `json:"stall_warning,omitempty" doc:"consequence and fix, if that tolerance is short"`
+	Suspects       []string      `json:"suspects,omitempty" doc:"members that have missed their heartbeats and are not lost yet"`
 }
 
 // Status is the state of the cluster and of the node that was asked.

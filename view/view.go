@@ -22,6 +22,7 @@ type Frame struct {
 	Silence time.Duration // after which a node is lost; 0 if not known
 	Quorum  *Quorum       // nil if unknown
 	Alarms  []string      // what the node wants its operator to know
+	Notes   []status.Note // about the membership; Pacemaker's tools leave them out
 }
 
 // DropPending removes the operations that are under way from the frame's resources.

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"os"
 	"strings"
@@ -31,31 +32,50 @@ func (a *app) addressCommand() *cobra.Command {
 }
 
 func (a *app) changeAddress(c *cobra.Command, node string, addrs []string) error {
-	file, err := a.Client().ConfigFile(c.Context())
-	before, path := []byte(file.Text), file.Path
-	alone := errors.Is(err, client.ErrNoDaemon)
-	if alone {
-		before, path, err = readConfig("")
-	}
+	path, alone, err := a.editConfigFile(c.Context(), func(before []byte) ([]byte, error) {
+		return conf.SetAddress(before, a.listedAs(c, before, node), addrs)
+	})
 	if err != nil {
 		return err
-	}
-	after, err := conf.SetAddress(before, a.listedAs(c, before, node), addrs)
-	if err != nil {
-		return face.Failf(face.Usage, "%v", err)
-	}
-	if err := renameio.WriteFile(path, after, 0o644); err != nil {
-		return &face.Failure{Code: face.CantCreate, Err: err}
 	}
 	if alone {
 		a.Printf("%s has the new address of %s; no daemon runs here. Run the same command on a member, if there is one\n", path, node)
 		return nil
 	}
-	if err := a.Client().Tell(c.Context(), ops.Reload{}); err != nil {
-		return errors.Join(err, renameio.WriteFile(path, before, 0o644))
-	}
 	a.Printf("all members reach %s at %s\n", node, strings.Join(addrs, ", "))
-	s, err := a.Client().Node(c.Context())
+	return a.listAbsentNodes(c.Context())
+}
+
+// editConfigFile changes the configuration file on all members or, if no daemon runs here, on this
+// node alone.
+func (a *app) editConfigFile(ctx context.Context, edit func([]byte) ([]byte, error)) (path string, alone bool, err error) {
+	file, err := a.Client().ConfigFile(ctx)
+	before, path := []byte(file.Text), file.Path
+	if alone = errors.Is(err, client.ErrNoDaemon); alone {
+		before, path, err = readConfig("")
+	}
+	if err != nil {
+		return "", false, err
+	}
+	after, err := edit(before)
+	if err != nil {
+		return "", false, face.Failf(face.Usage, "%v", err)
+	}
+	if err := renameio.WriteFile(path, after, 0o644); err != nil {
+		return "", false, &face.Failure{Code: face.CantCreate, Err: err}
+	}
+	if alone {
+		return path, true, nil
+	}
+	if err := a.Client().Tell(ctx, ops.Reload{}); err != nil {
+		return "", false, errors.Join(err, renameio.WriteFile(path, before, 0o644))
+	}
+	return path, false, nil
+}
+
+// listAbsentNodes names the nodes that have missed a change of the configuration file.
+func (a *app) listAbsentNodes(ctx context.Context) error {
+	s, err := a.Client().Node(ctx)
 	if err != nil {
 		return err
 	}

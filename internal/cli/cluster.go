@@ -17,6 +17,7 @@ import (
 // clusterCommand is "mainstay cluster …": what concerns all members at once.
 func (a *app) clusterCommand() *cobra.Command {
 	return family("change", "cluster", "Give all members a changed configuration file, or a new key",
+		a.toleranceCommand(),
 		&cobra.Command{
 			Use: "reload", Short: "Give all members this node's present configuration file", Args: cobra.NoArgs,
 			Long: "Checks this node's configuration file, gives it to all members, and has them take it\n" +

@@ -81,12 +81,13 @@ func (s *pcsShell) setup(e pcs.Setup) error {
 	if v := s.Getenv("MAINSTAY_STATE"); v != "" {
 		o.state = v
 	}
-	text := setup.NewConfig(e.Name, "ring", conf.Node{ID: 1, Name: own.Name, Addrs: own.Addrs})
+	tolerance, toleranceLine := cloudTolerance()
+	text := setup.NewConfig(e.Name, "ring", tolerance, conf.Node{ID: 1, Name: own.Name, Addrs: own.Addrs})
 	if err := s.writeNode(o, text, setup.NewKey()); err != nil {
 		return fmt.Errorf("%s: %s; --force overwrites it", own.Name, face.Describe(err))
 	}
 	o.beside(text)
-	s.Printf("%s: Succeeded\n", own.Name)
+	s.Printf("%s: Succeeded\n%s", own.Name, toleranceLine)
 	for _, n := range e.Nodes {
 		if n.Name == own.Name {
 			continue

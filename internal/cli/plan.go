@@ -104,7 +104,7 @@ func (a *app) present(ctx context.Context) (plan.Now, error) {
 	}
 	if file, err := client.Do[ops.ConfigFile](ctx, a.Client(), ops.ReadConfig{}); err == nil { // else the usual time is taken
 		if c, problems := conf.Parse([]byte(file.Text), file.Path); !conf.Failed(problems) {
-			out.Pace.Detection = c.Totem.Token
+			out.Pace.Detection = c.LossTimeout()
 		}
 	}
 	return out, nil

@@ -25,6 +25,7 @@ import (
 type setupOptions struct {
 	name, cluster string
 	engine        string // provider of membership: "ring" or "corosync"
+	tolerance     string // --stall-tolerance
 	addrs         []string
 	force         bool
 	kept          bool // the node's files are those that it runs with
@@ -118,6 +119,7 @@ func (a *app) initCommand() *cobra.Command {
 	}
 	c.Flags().StringVar(&o.cluster, "cluster", "mainstay", "name of the cluster")
 	c.Flags().StringVar(&o.engine, "engine", "ring", "provider of membership and messages: ring (built in) or corosync (installed on all nodes)")
+	c.Flags().StringVar(&o.tolerance, "stall-tolerance", "", "how long a node or the network may stall without being fenced (default: about 8s; 30s on Azure and AWS, 20s on Google Cloud)")
 	c.Flags().DurationVar(&o.valid, "valid", time.Hour, "how long the join token is good")
 	return a.setupFlags(c, &o)
 }
@@ -136,12 +138,16 @@ func (a *app) initCluster(ctx context.Context, o *setupOptions) error {
 			return face.Failf(face.NoHost, "this machine has no address that others could reach\n  remedy: give --addr")
 		}
 	}
-	text := setup.NewConfig(o.cluster, o.engine, conf.Node{ID: 1, Name: o.name, Addrs: o.addrs})
+	tolerance, toleranceLine, err := initialTolerance(o.tolerance)
+	if err != nil {
+		return err
+	}
+	text := setup.NewConfig(o.cluster, o.engine, tolerance, conf.Node{ID: 1, Name: o.name, Addrs: o.addrs})
 	if err := a.writeNode(o, text, setup.NewKey()); err != nil {
 		return err
 	}
 	o.beside(text)
-	a.Printf("cluster %q: node %s (id 1) at %s\n", o.cluster, o.name, strings.Join(o.addrs, ", "))
+	a.Printf("cluster %q: node %s (id 1) at %s\n%s", o.cluster, o.name, strings.Join(o.addrs, ", "), toleranceLine)
 	if found && len(o.addrs) > 1 {
 		a.Printf("two links: each further node needs an address in both networks, or make the cluster with --force --addr %s\n", o.addrs[0])
 	}

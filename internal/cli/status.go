@@ -98,6 +98,7 @@ func (a *app) renderStatus(ctx context.Context, o statusOptions) (string, error)
 	if err != nil {
 		return "", a.noConfigurationYet(ctx, err)
 	}
+	f.Cluster.Notes = append(f.Cluster.Notes, f.Notes...)
 	for _, e := range errand.List(f.CIB) {
 		f.Cluster.Notes = append(f.Cluster.Notes, status.Note{About: e.Resource, Text: e.Outlook(f.Now.Location())})
 	}

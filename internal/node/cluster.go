@@ -114,6 +114,10 @@ func (c *Cluster) State() *ops.State {
 	out.Coordinator = names[s.Coordinator]
 	now, _ := c.look(context.Background()) // without an answer what was published last is shown
 	out.Silence, out.SilenceWhy = now.Silence, now.Why
+	reportTolerance(out, c.file.Load().conf, now)
+	for _, id := range s.Suspects {
+		out.Suspects = append(out.Suspects, names[id])
+	}
 	for _, l := range now.complete(s.Links) {
 		out.Links = append(out.Links, ops.Link{Node: names[l.Node], Link: l.Number, Addr: l.Addr, Up: l.Up, RTT: l.RTT, Loss: l.Loss, MTU: l.MTU})
 	}

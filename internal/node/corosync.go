@@ -41,7 +41,7 @@ func (l *Loop) links() Links {
 	if l.wire == nil {
 		return Links{}
 	}
-	return Links{States: l.wire.Links(), Lag: l.wire.KeyLag(), Silence: l.wire.Limit(), Why: l.wire.LimitReason()}
+	return Links{States: l.wire.Links(), Lag: l.wire.KeyLag(), Silence: l.wire.Limit(), Why: l.wire.LimitReason(), SurvivedStall: l.wire.SurvivedStall()}
 }
 
 // outside is the connection to an installed Corosync; nil with the built-in ring.
@@ -125,6 +125,7 @@ func (l *Loop) adopt(s settings) {
 	}
 	next := *l.setup.Conf
 	next.Nodes, next.Totem.Token = s.Nodes, s.Token
+	next.Totem.TokenSet, next.Totem.CoefficientSet, next.Totem.TokenCoefficient = true, true, 0 // Corosync has added it
 	if _, listed := next.Node(l.setup.Self); !listed {
 		l.log.Error("this node is not in Corosync's node list any more; it goes on with the one it has", "event", "corosync")
 		return

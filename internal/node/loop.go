@@ -44,6 +44,7 @@ type Loop struct {
 	writes   map[host.Tag]uint64
 	calls    map[uint64]func(engine.Reply)
 	nextCall uint64
+	giveUp   []member.NodeID // suspects that are off; see tick
 	exit     string
 
 	// Publish is called after a step that changed what displays show.
@@ -96,6 +97,8 @@ type Links struct {
 	Lag     []member.NodeID // nodes that do not have the newest cluster key
 	Silence time.Duration   // after which a node is given up at present; 0: not known
 	Why     string          // that long
+
+	SurvivedStall time.Duration // the longest that is harmless at present
 }
 
 // Stop asks the node to stop what it runs and to leave the cluster.
@@ -218,6 +221,12 @@ func (l *Loop) noticeJump() {
 }
 
 func (l *Loop) tick() {
+	// This feeds the engine again, so it waits until the effects of its last step are carried out.
+	for len(l.giveUp) > 0 {
+		node := l.giveUp[0]
+		l.giveUp = l.giveUp[1:]
+		l.wireIn(wire.GiveUp{Node: node})
+	}
 	now := l.host.Now()
 	if l.wire != nil {
 		if w := l.wire.Wake(); w != 0 && w <= now {
@@ -242,6 +251,12 @@ func (l *Loop) wireIn(in wire.Input) {
 			l.engineIn(engine.Packet{From: x.From, Data: x.Data})
 		case wire.Overdue:
 			l.engineIn(engine.Overdue(x))
+		case wire.Suspect:
+			l.engineIn(engine.Suspect(x))
+		case wire.Cleared:
+			l.engineIn(engine.Cleared(x))
+		case wire.ToleranceChanged:
+			l.engineIn(engine.ToleranceChanged(x))
 		case wire.Silence:
 			l.engineIn(engine.Silence{Node: x.Node, Heard: x.Heard, For: x.For})
 		case wire.Heard:
@@ -270,6 +285,8 @@ func (l *Loop) engineIn(in engine.Input) {
 		switch x := x.(type) {
 		case engine.Send:
 			l.send(x)
+		case engine.GiveUp:
+			l.giveUp = append(l.giveUp, x.Node)
 		case engine.PutOut:
 			l.group.PutOut(x.Node, "its daemon does not answer")
 		case engine.Run:

@@ -137,7 +137,7 @@ func Run(ctx context.Context, cfg Config) error {
 	defer server.ServeMetrics(cfg.Socket)()
 	defer context.AfterFunc(ctx, func() { m.Inject(Stop{}) })()
 	cfg.Log.Info("node starts", "event", "start", "node", self.Name, "id", self.ID, "cluster", file.conf.Totem.ClusterName,
-		"links", own, "token_ms", file.conf.Totem.Token.Milliseconds(), "same_boot", sameBoot, "version", cfg.Version)
+		"links", own, "token_ms", file.conf.Totem.Token.Milliseconds(), "stall_tolerance_ms", file.conf.StallTolerance().Milliseconds(), "same_boot", sameBoot, "version", cfg.Version)
 	life, end := context.WithCancel(context.Background())
 	defer end()
 	loop.Stepped, loop.Foresee = hasten(file.conf, cfg.Log), forecaster(m)

@@ -86,7 +86,7 @@ func (p *performance) disturb(c Case) {
 		p.tell("%s dies on %s", v, p.owner(v))
 		p.crash(sim.Fault{Kind: sim.Crash, Resource: v, Node: p.owner(v)})
 	}
-	limit := max(p.until, p.Now+3*p.subject.Token+5*time.Second)
+	limit := max(p.until, p.Now+p.subject.Tolerance+3*p.subject.Token+5*time.Second)
 	for (p.Now < limit || p.unnoticed()) && !p.busy() {
 		p.Run(p.Now + 10*time.Millisecond)
 	}
@@ -129,7 +129,7 @@ func (p *performance) bystander(f Fault) string {
 func (p *performance) inject(f Fault) {
 	p.hit = p.Now
 	if !f.aboutService() {
-		p.until = max(p.until, p.Now+2*p.subject.Token)
+		p.until = max(p.until, p.Now+p.subject.Tolerance+2*p.subject.Token)
 	}
 	if len(p.All()) > len(p.Machines) { // a connection may be lost, which shows later
 		p.until = max(p.until, p.Now+sim.ConnectionLoss)

@@ -18,22 +18,23 @@ import (
 
 // Subject is what is rehearsed: a configuration, and the machines that it runs on.
 type Subject struct {
-	CIB      *cib.Elem // configuration with an empty status
-	Conf     []byte    // corosync.conf text
-	Nodes    []string  // full members, in the order of their ids
-	Remotes  []string  // remote nodes
-	Links    int
-	Token    time.Duration
-	Boot     time.Duration // from the moment that a node is rebooted until its daemon runs again
-	Services []Service
-	Devices  []Device
-	Witness  string               // host of the quorum device, "" if there is none
-	Watchdog bool                 // nodes may fence themselves (stonith-watchdog-timeout)
-	Fencing  bool                 // nodes that are lost are to be fenced
-	Policy   string               // no-quorum-policy
-	Models   map[string]sim.Model // timings per resource
-	Assumed  []string             // assumptions and simplifications, a sentence each
-	Tickets  []string             // that services need
+	CIB       *cib.Elem // configuration with an empty status
+	Conf      []byte    // corosync.conf text
+	Nodes     []string  // full members, in the order of their ids
+	Remotes   []string  // remote nodes
+	Links     int
+	Token     time.Duration
+	Tolerance time.Duration // for stalls; 0: none beyond Token
+	Boot      time.Duration // from the moment that a node is rebooted until its daemon runs again
+	Services  []Service
+	Devices   []Device
+	Witness   string               // host of the quorum device, "" if there is none
+	Watchdog  bool                 // nodes may fence themselves (stonith-watchdog-timeout)
+	Fencing   bool                 // nodes that are lost are to be fenced
+	Policy    string               // no-quorum-policy
+	Models    map[string]sim.Model // timings per resource
+	Assumed   []string             // assumptions and simplifications, a sentence each
+	Tickets   []string             // that services need
 
 	takeover map[string]time.Duration // how long after the loss of a site its ticket is with another one
 
@@ -100,7 +101,7 @@ func (s *Subject) machines(root *cib.Elem, m Machines) error {
 	text := m.Conf
 	if text == nil {
 		text = slices.Concat([]byte(assumedTotem), assumedQuorum(names), assumedNodelist(names, ids, assumedLinks))
-		s.assume("%d links join the nodes, token is %v%s; --conf FILE takes your corosync.conf", assumedLinks, conf.DefaultToken, twoNodeText(len(names)))
+		s.assume("%d links join the nodes, the stall tolerance is the default%s; --conf FILE takes your corosync.conf", assumedLinks, twoNodeText(len(names)))
 	}
 	file := cmp.Or(m.File, "corosync.conf")
 	c, problems := conf.Parse(text, file)
@@ -112,7 +113,7 @@ func (s *Subject) machines(root *cib.Elem, m Machines) error {
 	if conf.Failed(problems) {
 		return unusable(file, problems)
 	}
-	s.Conf, s.Links, s.Token = text, c.Links(), c.Totem.Token
+	s.Conf, s.Links, s.Token, s.Tolerance = text, c.Links(), c.Totem.Token, c.StallTolerance()
 	if c.Quorum.Device != nil {
 		s.Witness = c.Quorum.Device.Net.Host
 	}

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 	"unicode/utf8"
 
 	"github.com/google/renameio/v2"
@@ -25,26 +26,30 @@ import (
 // keyBytes is the length of a cluster key.
 const keyBytes = 256
 
-// A new file names the port of the console, who adds addresses, and how silence is judged, which an installed Corosync
+// A new file names the port of the console and who adds addresses, which an installed Corosync
 // would not understand in its own file. For Corosync it has what that needs in the totem section to encrypt, and tells
 // Mainstay to use it.
 const (
 	corosyncTotem  = "\tversion: 2\n\ttransport: knet\n\tcrypto_cipher: aes256\n\tcrypto_hash: sha256\n"
 	corosyncSystem = "system {\n\tengine: corosync\n}\n\n"
-	ownTotem       = "\tsecauth: on\n\tsilence: measured\n"
+	ownTotem       = "\tsecauth: on\n"
+	pairQuorum     = "\t# With two nodes, the higher id waits this long (ms), so that they do not fence each other.\n\ttwo_node_fence_delay: 10000\n"
 	ownSystem      = "system {\n\tconsole_port: 7630\n\tagents: built-in\n}\n\n"
 )
 
 // NewConfig writes the configuration file of a cluster of one node; engine is
-// "ring" or "corosync".
-func NewConfig(cluster, engine string, n conf.Node) string {
-	totem, system := ownTotem, ownSystem
-	if engine == "corosync" {
-		totem, system = corosyncTotem, corosyncSystem
+// "ring" or "corosync". A tolerance of 0 leaves the stall tolerance at its default.
+func NewConfig(cluster, engine string, tolerance time.Duration, n conf.Node) string {
+	totem, system, toleranceKey := ownTotem, ownSystem, "stall_tolerance"
+	if engine == "corosync" { // only a stall shorter than its token is sure to change no membership
+		totem, system, toleranceKey = corosyncTotem, corosyncSystem, "token"
+	}
+	if tolerance != 0 {
+		totem += fmt.Sprintf("\t%s: %d\n", toleranceKey, tolerance.Milliseconds())
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "# Made by \"mainstay init\"; the syntax is corosync.conf's. Changes that \"mainstay join\"\n# makes are written on every node.\n"+
-		"totem {\n\tcluster_name: %s\n%s}\n\n%squorum {\n\tprovider: corosync_votequorum\n}\n\nnodelist {\n\tnode {\n\t\tname: %s\n\t\tnodeid: %d\n", cluster, totem, system, n.Name, n.ID)
+		"totem {\n\tcluster_name: %s\n%s}\n\n%squorum {\n\tprovider: corosync_votequorum\n%s}\n\nnodelist {\n\tnode {\n\t\tname: %s\n\t\tnodeid: %d\n", cluster, totem, system, pairQuorum, n.Name, n.ID)
 	for i, a := range n.Addrs {
 		fmt.Fprintf(&b, "\t\tring%d_addr: %s\n", i, a)
 	}

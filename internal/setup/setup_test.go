@@ -63,7 +63,7 @@ func newMember(t *testing.T, addrs ...string) *host {
 	m := &host{now: time.Unix(1e9, 0), root: cib.Empty()}
 	m.Enrolment = &Enrolment{Desk: &Desk{Dir: filepath.Join(dir, "enrol"), Now: func() time.Time { return m.now }}, Cluster: m,
 		ConfigFile: filepath.Join(dir, "etc", "cluster.conf"), KeyFile: filepath.Join(dir, "etc", "authkey"), Log: slog.New(slog.DiscardHandler)}
-	text := NewConfig("lab", "ring", conf.Node{ID: 1, Name: "node1", Addrs: addrs})
+	text := NewConfig("lab", "ring", 0, conf.Node{ID: 1, Name: "node1", Addrs: addrs})
 	if err := WriteFiles(m.ConfigFile, m.KeyFile, text, NewKey(), false); err != nil {
 		t.Fatal(err)
 	}
@@ -104,7 +104,7 @@ func (m *host) invite(t *testing.T) Token {
 
 func TestConfigIsValid(t *testing.T) {
 	for _, engine := range []string{"ring", "corosync"} {
-		text := NewConfig("lab", engine, conf.Node{ID: 1, Name: "node1", Addrs: []string{"10.0.0.1", "10.1.0.1"}})
+		text := NewConfig("lab", engine, 0, conf.Node{ID: 1, Name: "node1", Addrs: []string{"10.0.0.1", "10.1.0.1"}})
 		c, problems := conf.Parse([]byte(text), "cluster.conf")
 		for _, p := range problems {
 			if p.Severity != conf.Info {
@@ -114,8 +114,8 @@ func TestConfigIsValid(t *testing.T) {
 		if c.Totem.ClusterName != "lab" || c.Engine != engine || len(c.Nodes) != 1 || c.Nodes[0].Name != "node1" || c.Links() != 2 || !c.Totem.Encrypted {
 			t.Errorf("%+v", c)
 		}
-		if c.Totem.MeasuresSilence() != (engine == "ring") {
-			t.Errorf("%s: silence is measured: %v", engine, c.Totem.MeasuresSilence())
+		if c.StallTolerance() == 0 || c.Quorum.TwoNodeFenceDelay == 0 {
+			t.Errorf("%s: stall tolerance %v, fencing delay %v", engine, c.StallTolerance(), c.Quorum.TwoNodeFenceDelay)
 		}
 	}
 }

@@ -30,6 +30,9 @@ type Options struct {
 	Token time.Duration
 	// Measured has nodes measure for how long others may be silent; Token is the default then.
 	Measured bool
+	// Tolerance is the nodes' stall tolerance. With 0 they have no suspicion phase, and lose a
+	// silent node after Token.
+	Tolerance time.Duration
 	// Lacks are names of such nodes that there are not.
 	Lacks []string
 	// Remotes are the names of machines that are remote nodes.
@@ -112,7 +115,7 @@ func NewCluster(seed uint64, o Options) (*Cluster, error) {
 		c.shared = engine.NewShared()
 	}
 	c.shared.Met = map[engine.Met]int{}
-	c.laws = newLaws(c.conf.Totem.Token)
+	c.laws = newLaws(c.conf.Totem.Token, c.conf.StallTolerance())
 	if o.Models != nil {
 		c.Agents.Models = o.Models
 	}
@@ -139,9 +142,15 @@ func plainConf(o Options) (*conf.Config, []byte, error) {
 	}
 	var b strings.Builder
 	b.WriteString("totem {\n cluster_name: sim\n")
-	if o.Measured {
+	switch {
+	case o.Tolerance > 0:
+		fmt.Fprintf(&b, " stall_tolerance: %d\n", o.Tolerance.Milliseconds())
+	case o.Measured:
 		b.WriteString(" silence: measured\n")
-	} else if o.Token > 0 {
+	default:
+		b.WriteString(" silence: token\n")
+	}
+	if o.Token > 0 && !o.Measured {
 		fmt.Fprintf(&b, " token: %d\n", o.Token.Milliseconds())
 	}
 	b.WriteString("}\nnodelist {\n")
@@ -159,7 +168,11 @@ func plainConf(o Options) (*conf.Config, []byte, error) {
 	}
 	b.WriteString("}\n")
 	if nodes == 2 {
-		b.WriteString("quorum {\n provider: corosync_votequorum\n two_node: 1\n}\n")
+		b.WriteString("quorum {\n provider: corosync_votequorum\n two_node: 1\n")
+		if o.Tolerance > 0 { // as init writes it
+			b.WriteString(" two_node_fence_delay: 10000\n")
+		}
+		b.WriteString("}\n")
 	}
 	c, problems := conf.Parse([]byte(b.String()), "sim")
 	if conf.Failed(problems) {

@@ -39,7 +39,8 @@ type Profile struct {
 	Extra    bool // also what drawextra.go draws
 	Guests   bool // with Extra: guests, too
 	Remotes  bool // with Extra: remote nodes, too
-	Measured bool // with Extra: a cluster with the default token measures silence, as new ones do
+	Measured bool // with Extra: a cluster with the default token measures silence
+	Tolerant bool // with Extra: a cluster that does not measure silence has a stall tolerance, as new ones do
 	Names    bool // with Extra, without Rolling: host names come into the nodelist, and name servers fail
 	Clients  int  // nothing but so many faults, and clients who write and read registers around each
 	Years    bool // a cluster that lives for long: failures expire within hours, rules name dates

@@ -47,6 +47,10 @@ func (d *drawer) extend(s *Scenario) {
 		s.Options.CIB = d.watchdogs(s.Options.CIB, s.Options.Token)
 	}
 	s.Options.Measured = d.profile.Measured && s.Options.Token == time.Second
+	if d.profile.Tolerant && !s.Options.Measured {
+		// Short ones too, or most faults would end before anybody acts on them.
+		s.Options.Tolerance = []time.Duration{2 * time.Second, 3630 * time.Millisecond, 8030 * time.Millisecond}[kinds.IntN(3)]
+	}
 	if d.profile.Guests {
 		d.guests(s, end)
 	}

@@ -45,9 +45,9 @@ type laws struct {
 	excused bool
 }
 
-func newLaws(token time.Duration) laws {
+func newLaws(token, tolerance time.Duration) laws {
 	// The way back into a view may take two rounds of consensus and the time for which a node is kept out.
-	return laws{quietTime: 3 * token, wellTime: 5 * token, held: replica.Recent[state, *cib.Elem]{Limit: heldVersions}}
+	return laws{quietTime: 3*token + 2*tolerance, wellTime: 5*token + 2*tolerance, held: replica.Recent[state, *cib.Elem]{Limit: heldVersions}}
 }
 
 // read takes over what a configuration says of the laws.

@@ -15,6 +15,7 @@ func Usual(seed uint64) Profile {
 	if !p.Upgrade { // the first message version knows none of these
 		p.Remotes, p.Guests = seed%23 < 2, seed%23 == 2
 		p.Measured = seed%13 == 0
+		p.Tolerant = seed%3 != 0
 		p.Names = seed%11 == 0 && !p.Rolling
 	}
 	return p

@@ -77,6 +77,7 @@ func TestSimNoRest(t *testing.T) {
 func TestSimNoRestHoldsThePromotedRole(t *testing.T) {
 	const seed = 818009554
 	s := Draw(seed, Usual(seed)).Only([]int{5})
+	s.Options.Tolerance = 0
 	paused := false
 	for timing := range uint64(3) { // with some the loop ends by itself
 		paused = pausesInPlace(t, newTest(t, seed+timing, s.Options), s.Steps) || paused

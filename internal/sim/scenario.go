@@ -145,6 +145,11 @@ func (c *Cluster) play(s Scenario) (problems []string) {
 	if what := c.unexplained(); what != "" && !c.rivals() {
 		out = append(out, what)
 	}
+	if out == nil && len(c.outposts) == 0 && !slices.Contains(s.shapes(), "watchdogs") {
+		if what := c.checkStall(); what != "" {
+			out = append(out, what)
+		}
+	}
 	return out
 }
 

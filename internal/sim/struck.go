@@ -115,6 +115,9 @@ func (s Scenario) shapes() []string {
 			out = append(out, x.name)
 		}
 	}
+	if s.Options.Tolerance > 0 {
+		out = append(out, "a stall tolerance")
+	}
 	if s.Options.Measured {
 		out = append(out, "measured silence")
 	}

@@ -11,6 +11,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/ops"
+	"mainstay/status"
 	"mainstay/view"
 )
 
@@ -56,6 +57,8 @@ func nodeMetrics(snap *ops.State) string {
 	b.gauge("cib_epoch", "Epoch of the configuration.", float64(cib.VersionOf(snap.CIB).Epoch))
 	b.gauge("alarms", "Alarms that stand.", float64(len(snap.Alarms)))
 	b.alarms(snap.Alarms)
+	b.gauge("stall_tolerance_seconds", "Longest node or network stall that causes no fencing, stop or demotion.", snap.StallTolerance.Seconds())
+	b.gauge("suspect_nodes", "Members that have missed their heartbeats and are not lost yet.", float64(len(snap.Suspects)))
 	b.gauge("silence_limit_seconds", "Silence on every link after which a node is lost, at present.", snap.Silence.Seconds())
 	b.gauge("start_time_seconds", "When the daemon started, in Unix seconds.", float64(snap.Started.Unix()))
 	return b.String()
@@ -103,6 +106,12 @@ func Frame(s ops.Status, now time.Time) *view.Frame {
 		f.Links = append(f.Links, view.Link{Node: l.Node, Link: l.Link, Up: l.Up, RTT: l.RTT, Loss: l.Loss})
 	}
 	f.Silence = n.Silence
+	for _, name := range n.Suspects {
+		f.Notes = append(f.Notes, status.Note{About: name, Text: fmt.Sprintf("not responding; changes and recovery wait for up to %v", n.StallTolerance)})
+	}
+	if n.StallWarning != "" {
+		f.Notes = append(f.Notes, status.Note{About: "short stall tolerance", Text: n.StallWarning})
+	}
 	for _, a := range n.Alarms {
 		f.Alarms = append(f.Alarms, alarmLine(a))
 	}

@@ -1,0 +1,221 @@
+package engine
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"mainstay/cib"
+	"mainstay/fence"
+	"mainstay/member"
+	"mainstay/ring"
+)
+
+// A member that misses its heartbeats is suspect. It stays in the membership, so it keeps its
+// resources and attributes, and agreed messages wait for it. Suspicion ends when the node is heard
+// again, when the stall tolerance runs out, or when its power device reports that it is off.
+
+// The inputs and effects of suspicion.
+type (
+	// Suspect says that a node has missed its heartbeats. Cleared, Silence or Unreachable follows.
+	// It is repeated when HostUp changes.
+	Suspect struct {
+		Node   member.NodeID
+		For    time.Duration // since it was heard last
+		HostUp bool          // its host answers that the daemon is not running
+	}
+	// Cleared says that a suspect was heard again in time.
+	Cleared struct{ Node member.NodeID }
+	// ToleranceChanged sets the stall tolerance in force: the shortest that any peer has.
+	ToleranceChanged struct{ Tolerance time.Duration }
+
+	// GiveUp asks the links to report Silence for a suspect at once.
+	GiveUp struct{ Node member.NodeID }
+)
+
+func (Suspect) input()          {}
+func (Cleared) input()          {}
+func (ToleranceChanged) input() {}
+func (GiveUp) effect()          {}
+
+// poweredOff tells all members that the power devices of a suspect report it as off. Only nodes
+// with a stall tolerance send it, and none has one while a peer is too old to understand it.
+type poweredOff struct {
+	Node    member.NodeID
+	Devices []string
+}
+
+// suspicion is what this node knows about silent peers.
+type suspicion struct {
+	tolerance time.Duration
+	suspects  map[member.NodeID]suspect
+	offAt     map[member.NodeID]time.Duration // when a node was reported as powered off
+	fencedIn  map[string]uint64               // the ring in which a node's last fencing was requested
+}
+
+type suspect struct {
+	lastHeard time.Duration
+	hostUp    bool
+}
+
+// evidenceLifetime is how long a report that a node is off holds. Later it may have booted.
+const evidenceLifetime = 5 * time.Second
+
+func newSuspicion(cfg Config) suspicion {
+	return suspicion{tolerance: cfg.Conf.StallTolerance(), suspects: map[member.NodeID]suspect{}, offAt: map[member.NodeID]time.Duration{},
+		fencedIn: map[string]uint64{}}
+}
+
+// StallTolerance is how long this node waits for a silent peer, beyond the ring's own timeouts.
+// It is 0 where there is no suspicion phase: with the silence key, while a peer runs an older
+// release, and on an installed Corosync, which does the waiting itself.
+func (e *Engine) StallTolerance() time.Duration {
+	if e.group != nil {
+		return 0
+	}
+	return e.suspicion.tolerance
+}
+
+// livenessIn takes what the links report about peers.
+func (e *Engine) livenessIn(in Input) {
+	switch in := in.(type) {
+	case Overdue:
+		e.overdue(in.Node)
+	case Suspect:
+		e.suspect(in)
+	case Cleared:
+		if s, ok := e.suspicion.suspects[in.Node]; ok && e.view.Has(in.Node) {
+			name, silence := e.nameOf(in.Node), (e.now.Mono - s.lastHeard).Round(time.Millisecond)
+			e.event("suspect", fmt.Sprintf("%s responds again after %v", name, silence), "node", name, "silent_ms", silence.Milliseconds())
+		}
+		delete(e.measures.silent, in.Node)
+		e.endSuspicion(in.Node, false)
+	case Silence:
+		if !in.Heard { // else it was this node that was gone, for all it knows
+			e.deaf(in.Node, e.now.Mono-in.For)
+		}
+		e.ringIn(ring.Silence{Node: in.Node})
+	case Heard:
+		e.hears(in.Node)
+		e.ringIn(ring.Heard{Node: in.Node})
+	case Unreachable:
+		e.refused(in.Node)
+		e.ringIn(ring.Unreachable{Node: in.Node})
+	case ToleranceChanged:
+		e.suspicion.tolerance, e.dirty = in.Tolerance, true
+		e.configureRing()
+	}
+}
+
+// configureRing gives the ring the present configuration and the tolerance in force.
+func (e *Engine) configureRing() {
+	c := ringConfig(e.cfg)
+	c.Tolerance = e.StallTolerance()
+	e.ringIn(ring.Configure{Config: c})
+}
+
+func (e *Engine) suspect(in Suspect) {
+	switch name := e.nameOf(in.Node); {
+	case e.isBeingFenced(name):
+		e.emit(GiveUp{in.Node})
+		return
+	case !e.isSuspect(in.Node) && e.view.Has(in.Node):
+		e.eventAt(Warning, "suspect", fmt.Sprintf("%s does not respond; waiting up to %v unless its power device reports it off", name, e.StallTolerance()), "node", name)
+	}
+	e.suspicion.suspects[in.Node] = suspect{e.now.Mono - in.For, in.HostUp}
+	e.measures.silence(in.Node, e.now.Mono-in.For)
+	e.checkPower()
+	e.settled()
+}
+
+// isBeingFenced tells whether the members have agreed to fence one of them. Its silence is then
+// expected, and the result of the fencing cannot be delivered until it is out of the membership.
+func (e *Engine) isBeingFenced(name string) bool {
+	in, fenced := e.suspicion.fencedIn[name]
+	return fenced && in == e.view.Ring.Seq || slices.ContainsFunc(e.fence.History(), func(x fence.Event) bool {
+		return x.Target == name && x.Action != "on" && x.State == "pending"
+	})
+}
+
+func (e *Engine) isSuspect(id member.NodeID) bool {
+	_, ok := e.suspicion.suspects[id]
+	return ok
+}
+
+// suspectMembers lists the members that do not respond, by id.
+func (e *Engine) suspectMembers() []member.NodeID {
+	if len(e.suspicion.suspects) == 0 {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(e.suspicion.suspects)), func(id member.NodeID) bool { return !e.view.Has(id) })
+}
+
+// endSuspicion notes that a suspect is back, or lost.
+func (e *Engine) endSuspicion(id member.NodeID, lost bool) {
+	if e.isSuspect(id) {
+		delete(e.suspicion.suspects, id)
+		e.fenceIn(fence.EndPowerCheck{Target: e.nameOf(id), Lost: lost})
+		e.checkPower()
+	}
+}
+
+// checkPower has the power devices of all suspects asked. A node that misses most of the members
+// asks nothing: it could not act on the answer, and when the whole network stalls, every node
+// would log in to every device.
+func (e *Engine) checkPower() {
+	suspects := e.suspectMembers()
+	responding := slices.DeleteFunc(slices.Clone(e.view.Members), func(id member.NodeID) bool {
+		return id != e.cfg.Self && (e.isSuspect(id) || !e.audible[id])
+	})
+	for _, id := range suspects {
+		if !e.mayAct() || 2*len(responding) < len(e.view.Members) || e.suspicion.suspects[id].hostUp {
+			e.fenceIn(fence.EndPowerCheck{Target: e.nameOf(id)})
+			continue
+		}
+		e.fenceIn(fence.CheckPower{Likely: fence.Ask(fence.Request{Target: e.nameOf(id), Wall: e.wall()}, e.replica.Root(), responding)})
+	}
+}
+
+// foundOff acts on this node's own evidence. The message cannot be delivered before a membership
+// without the suspect has formed, so this node gives it up first, and the ring has the others follow.
+func (e *Engine) foundOff(x fence.PoweredOff) {
+	if n, ok := e.cfg.Conf.ByName(x.Target); ok && e.isSuspect(n.ID) {
+		e.multicast(message{Off: &poweredOff{n.ID, x.Devices}})
+		e.emit(GiveUp{n.ID})
+	}
+}
+
+// reportedOff takes any member's evidence.
+func (e *Engine) reportedOff(from member.NodeID, x poweredOff) {
+	if x.Node == e.cfg.Self || e.audible[x.Node] && !e.isSuspect(x.Node) {
+		return
+	}
+	name := e.nameOf(x.Node)
+	e.eventAt(Warning, "suspect", fmt.Sprintf("%s is powered off according to %s (asked by %s)", name, strings.Join(x.Devices, ", "), e.nameOf(from)), "node", name)
+	e.suspicion.offAt[x.Node] = e.now.Mono
+	e.emit(GiveUp{x.Node})
+}
+
+// fencingDelay is the delay of the DC's request to fence a node, given the scheduler's. Delays
+// decide races between partitions, and a node that is off does not race.
+func (e *Engine) fencingDelay(target string, planned time.Duration) time.Duration {
+	n, ok := e.cfg.Conf.ByName(target)
+	if !ok || e.view.Has(n.ID) {
+		return planned
+	}
+	if at, off := e.suspicion.offAt[n.ID]; off && e.now.Mono-at < evidenceLifetime {
+		return -1
+	}
+	if q := e.cfg.Conf.Quorum; q.TwoNode && q.TwoNodeFenceDelay > 0 && n.ID < e.cfg.Self && planned == 0 && !e.delaysConfigured() {
+		return q.TwoNodeFenceDelay
+	}
+	return planned
+}
+
+// delaysConfigured tells whether the operator has chosen how fencing races are decided.
+func (e *Engine) delaysConfigured() bool {
+	priority, _ := cib.ParseDuration(cib.Property(e.replica.Root(), "priority-fencing-delay", "0"))
+	return priority > 0 || e.fence.HasDelays()
+}
