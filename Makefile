@@ -52,7 +52,7 @@ FUZZTIME ?= 10s
 E2E     ?=
 SITES    = ^(TestSites|TestHundredTickets|TestMixtures)$$$$
 # Those that have a target of their own, or take minutes and are left to LONG=1.
-APART    = ^(TestSites|TestHundredTickets|TestMixtures|TestCloud|TestOrdeal|TestRabbitMQ)$$$$
+APART    = ^(TestSites|TestHundredTickets|TestMixtures|TestCloud|TestGaleraCrashes|TestOrdeal|TestRabbitMQ)$$$$
 SOME     = ^(TestInitAndJoin|TestConfigure|TestWithoutQuorum|TestFaults)$$$$
 # Architectures of the Debian packages, and where make install puts everything.
 ARCHES  ?= amd64 arm64

@@ -28,8 +28,7 @@ func ApprovalAttribute(resource string) string { return StateAttribute(resource)
 // founded. Its value is the position from which the cluster went on.
 func PassedAttribute(resource string) string { return StateAttribute(resource) + "-passed" }
 
-// NoData is the history of a server that was never part of a cluster, or whose copy of
-// the data was not finished.
+// NoData is the history of a server that was never part of a cluster.
 const NoData = "00000000-0000-0000-0000-000000000000"
 
 // Position is how far a server's data go: a history and the number of its last transaction.
@@ -68,7 +67,8 @@ type Member struct {
 // Survey is what the members of a cluster say of themselves.
 type Survey struct {
 	Data     []Member // those with usable data, the newest first
-	Missing  []string // those that say nothing, or that they do not know
+	Missing  []string // those that report nothing; the wait for them is limited
+	Unknown  []string // those whose data may be newer than Data; only an operator ends that wait
 	Founders []string
 	Servers  []string
 }
@@ -76,22 +76,38 @@ type Survey struct {
 // Ask sorts members by what each says in its StateAttribute.
 func Ask(members []string, said map[string]string) Survey {
 	var s Survey
+	var incomplete []Member
 	for _, m := range slices.Sorted(slices.Values(members)) {
 		text, founds := strings.CutPrefix(said[m], Founding)
 		if founds {
 			s.Founders = append(s.Founders, m)
 		}
+		bound, isIncomplete := parseIncomplete(text)
 		switch at := ParsePosition(text); {
+		case text == "":
+			s.Missing = append(s.Missing, m)
+		case isIncomplete:
+			incomplete = append(incomplete, Member{m, bound})
 		case text == Serving:
 			s.Servers = append(s.Servers, m)
 		case at.Usable():
 			s.Data = append(s.Data, Member{m, at})
 		case at.History != NoData:
-			s.Missing = append(s.Missing, m)
+			s.Unknown = append(s.Unknown, m)
 		}
 	}
 	slices.SortStableFunc(s.Data, func(a, b Member) int { return cmp.Compare(b.Last, a.Last) })
+	for _, m := range incomplete {
+		if len(s.Data) == 0 || m.History != s.Data[0].History || m.Last > s.Data[0].Last {
+			s.Unknown = append(s.Unknown, m.Node)
+		}
+	}
 	return s
+}
+
+// Unaccounted lists the members whose transactions a bootstrap may lose.
+func (s Survey) Unaccounted() []string {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.Missing, s.Unknown))))
 }
 
 // Newest is the member whose data win. The error says what an operator has to do first.
@@ -110,10 +126,14 @@ func (s Survey) Newest() (Member, error) {
 }
 
 func (s Survey) unheard() string {
-	if len(s.Missing) == 0 {
-		return ""
+	text := ""
+	if len(s.Missing) > 0 {
+		text = "; not heard of: " + strings.Join(s.Missing, ", ")
 	}
-	return "; not heard of: " + strings.Join(s.Missing, ", ")
+	if len(s.Unknown) > 0 {
+		text += "; position unknown: " + strings.Join(s.Unknown, ", ")
+	}
+	return text
 }
 
 // Choice is what a stopped member does next.
@@ -133,6 +153,7 @@ const (
 type Election struct {
 	Survey
 	Me       string
+	Unfenced []string      // missing members whose servers may still run
 	Approved bool          // an operator wants no more waiting
 	Waited   time.Duration // since this member was told to start
 	Window   time.Duration // how long the newest data may take to boot
@@ -152,6 +173,10 @@ func (e Election) Decide() (Choice, string) {
 		return Yield, rivals + " founds, too"
 	case rivals != "":
 		return Wait, rivals + " founds the cluster"
+	case len(e.Unknown) > 0 && !e.Approved:
+		return unless(mine, Wait), strings.Join(e.Unknown, ", ") + " may have newer data, at an unknown position"
+	case len(e.Unfenced) > 0 && !e.Approved:
+		return unless(mine, Wait), strings.Join(e.Unfenced, ", ") + " is not fenced and may still accept writes"
 	case len(e.Missing) > 0 && e.Waited < e.Window && !e.Approved:
 		return Wait, fmt.Sprintf("%s may have newer data; waiting %v more", strings.Join(e.Missing, ", "), (e.Window - e.Waited).Round(time.Second))
 	}

@@ -11,7 +11,7 @@ import (
 
 // TestElection plays what each stopped member decides. Input: a line "NODE WORD" for
 // each member, where WORD is a number of changes of history "a", "b:7" for another
-// history, "fresh", "silent", "founding 7" or "serving". Arguments: seconds waited, and "approved".
+// history, "fresh", "silent", "founding 7" or "serving". Arguments: seconds waited, "approved" and "unfenced".
 func TestElection(t *testing.T) {
 	datadriven.RunTest(t, "testdata/election", func(t *testing.T, d *datadriven.TestData) string {
 		var waited int
@@ -29,13 +29,16 @@ func TestElection(t *testing.T) {
 				said[node] = NoData + ":-1"
 			case strings.HasPrefix(word, Founding):
 				said[node] = Founding + "a:" + strings.TrimPrefix(word, Founding)
-			case word == Serving || strings.Contains(word, ":"):
+			case word == Serving || word == Undetermined || strings.HasPrefix(word, incompletePrefix) || strings.Contains(word, ":"):
 				said[node] = word
 			default:
 				said[node] = "a:" + word
 			}
 		}
 		e := Election{Survey: Ask(members, said), Approved: d.HasArg("approved"), Waited: time.Duration(waited) * time.Second, Window: 5 * time.Minute}
+		if d.HasArg("unfenced") {
+			e.Unfenced = e.Missing
+		}
 		var out strings.Builder
 		for _, e.Me = range members {
 			if said[e.Me] == "" || said[e.Me] == Serving {

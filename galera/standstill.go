@@ -48,7 +48,14 @@ func Of(root, primitive *cib.Elem) (Standstill, bool) {
 		}
 	}
 	s.Survey = Ask(members, said)
-	return s, len(s.Data) > 0 && len(s.Missing) > 0 && len(s.Founders)+len(s.Servers) == 0
+	waits := len(s.Missing) > 0 || len(s.Unknown) > 0 && !s.Promotable
+	for _, m := range s.Missing {
+		// ocf:heartbeat:galera reports nothing during crash recovery, or after it failed.
+		if s.Promotable && cib.NodeState(root, m).Get("in_ccm") == "true" {
+			s.Unknown = append(s.Unknown, m)
+		}
+	}
+	return s, len(s.Data) > 0 && waits && len(s.Founders)+len(s.Servers) == 0
 }
 
 // members names the nodes that the agent waits for.
@@ -87,25 +94,32 @@ func addressed(url, hostMap string) []string {
 // which tells no history.
 func (s Standstill) said(state *cib.Elem) string {
 	attribute := func(name string) string { v, _ := cib.Transient(state, "", name); return v }
+	at := ParsePosition("unknown:" + attribute(s.Resource+"-last-committed"))
 	switch {
 	case !s.Promotable:
 		return attribute(StateAttribute(s.Resource))
 	case attribute("master-"+s.Resource) != "":
 		return Serving
-	case attribute(s.Resource+"-no-grastate") == "true":
-		return Position{NoData, -1}.String()
+	case attribute(s.Resource+"-no-grastate") == "true" && at.History != "":
+		return reportIncomplete(at)
+	case at.Usable():
+		return at.String()
 	}
-	return "unknown:" + attribute(s.Resource+"-last-committed")
+	return ""
 }
 
 // Why says what the cluster waits for.
 func (s Standstill) Why() string {
-	return fmt.Sprintf("no server runs, because %s may have newer data than %s", strings.Join(s.Missing, ", "), s.Data[0].Node)
+	return fmt.Sprintf("no server runs, because %s may have newer data than %s", strings.Join(s.Unaccounted(), ", "), s.Data[0].Node)
 }
 
 // Cure says how an operator ends the wait.
 func (s Standstill) Cure() string {
-	return fmt.Sprintf("bring %s back, or give those data up: mainstay galera bootstrap %s", strings.Join(s.Missing, ", "), s.Resource)
+	fix := "bring " + strings.Join(s.Missing, ", ") + " back"
+	if len(s.Unknown) > 0 {
+		fix = "let crash recovery finish on " + strings.Join(s.Unknown, ", ") + " (if it failed, repair the server and clean up the resource)"
+	}
+	return fmt.Sprintf("%s, or give those data up: mainstay galera bootstrap %s", fix, s.Resource)
 }
 
 // Approval lists the attributes that have a member found the cluster now, in the order of setting them.

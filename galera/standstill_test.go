@@ -43,6 +43,7 @@ func TestStandstills(t *testing.T) {
 		{ours, "", []string{"galera-db=a:7", "galera-db=a:9", "off galera-db=serving"}, "[n3] n2 [{galera-db-bootstrap a:9}]"},
 		{ours, "", []string{"galera-db=a:7", "galera-db=serving", "off"}, ""},
 		{ours, "", []string{"galera-db=a:7", "galera-db=a:9", "galera-db=a:9"}, ""},
+		{ours, "", []string{"galera-db=a:7", "galera-db=undetermined", "galera-db=a:6"}, "[] n1 [{galera-db-bootstrap a:7}]"},
 		{ours, "members=n1", []string{"galera-db=a:7", "", ""}, ""},
 		{ours, "", []string{"", "", ""}, ""},
 		{theirs, all, []string{"db-last-committed=7", "db-last-committed=9 db-no-grastate=true", "off"}, "[n3] n1 [{db-bootstrap true} {master-db 100}]"},
@@ -62,6 +63,32 @@ func TestStandstills(t *testing.T) {
 			t.Errorf("%+v: %s", x, got)
 		}
 	}
+}
+
+func TestUnknownMembersOfHeartbeatAgent(t *testing.T) {
+	for n2, want := range map[string]string{
+		"": "[n2]", "off": "[]", "db-last-committed=-1": "[n2]", "db-no-grastate=true": "[n2]",
+		"db-last-committed=9 db-no-grastate=true": "[n2]", "db-last-committed=-1 db-no-grastate=true": "[]",
+	} {
+		s := Standstills(cluster(t, "heartbeat:galera", "wsrep_cluster_address=gcomm://n1,n2,n3", "db-last-committed=7", n2, "off"))
+		if len(s) != 1 || fmt.Sprint(s[0].Unknown) != want {
+			t.Errorf("%q: %+v, want unknown %s", n2, s, want)
+		}
+	}
+}
+
+func FuzzParseSavedState(f *testing.F) {
+	f.Add(BootstrapState(Position{NoData, 42}))
+	f.Add("WSREP: Recovered position: a:7,0-1-2\n")
+	f.Fuzz(func(t *testing.T, text string) {
+		at := ParseSavedState(text)
+		if at.Usable() && ParseSavedState(BootstrapState(at)) != at {
+			t.Errorf("%v does not survive a bootstrap", at)
+		}
+		if at := ParseRecoveryLog(text); at.Usable() && ParsePosition(at.String()) != at {
+			t.Errorf("%v does not survive the attribute", at)
+		}
+	})
 }
 
 func TestParseState(t *testing.T) {

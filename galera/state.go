@@ -28,3 +28,9 @@ func ParseState(answer string) State {
 	return State{Synced: ready && v["wsrep_local_state"] == "4", Donor: ready && v["wsrep_local_state"] == "2", ReadOnly: v["read_only"] == "ON",
 		Words: cmp.Or(v["wsrep_local_state_comment"], "Galera is off") + ", " + cmp.Or(v["wsrep_cluster_status"], "Disconnected")}
 }
+
+// Primary reports whether the server belongs to the component that has quorum.
+func (s State) Primary() bool { return strings.HasSuffix(s.Words, ", Primary") }
+
+// Disconnected reports whether the server has left the cluster. It does not reconnect by itself.
+func (s State) Disconnected() bool { return strings.HasSuffix(s.Words, ", Disconnected") }

@@ -142,9 +142,10 @@ func (r *resource) run(ctx context.Context, kind, op string) error {
 // resource is one service of this node and the parameters that it is run with.
 type resource struct {
 	Call
-	service service
-	name    string        // of the resource
-	limit   time.Duration // of the operation
+	service  service
+	name     string        // of the resource
+	limit    time.Duration // of the operation
+	starting bool          // the operation is a start
 }
 
 // param returns a parameter as it was given, or its default.
@@ -213,7 +214,12 @@ func (r *resource) start(ctx context.Context) error {
 	if r.service.duty != nil { // is the monitor's: a cloud that does not answer yet is no reason not to start
 		return nil
 	}
+	r.starting = true
 	err := r.settle(ctx, k)
+	if errors.Is(err, errTransferring) {
+		fmt.Fprintf(r.Err, "%s%v\n", reasonPrefix, err)
+		return nil
+	}
 	if codeOf(err) == agent.NotRunning {
 		return failf(agent.GenericError, "%s ended soon after its start; see its log", r.name)
 	}
@@ -246,7 +252,7 @@ func (r *resource) settle(ctx context.Context, k keeper) error {
 			return err
 		}
 		now := r.healthy(ctx, pids)
-		if codeOf(now) != agent.GenericError {
+		if codeOf(now) != agent.GenericError || r.starting && errors.Is(now, errDisconnected) {
 			return now
 		}
 		if sick == nil || ctx.Err() == nil { // a look that was cut short tells less than the one before

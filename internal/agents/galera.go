@@ -39,7 +39,11 @@ type database struct{ *program }
 func (r *resource) attribute() string { return galera.StateAttribute(r.name) }
 
 func (d *database) start(ctx context.Context) error {
-	if err := d.stop(ctx); err != nil { // what is left of an earlier one
+	// Crash recovery may take longer than the others wait for a silent member.
+	if err := d.Cluster.Say(ctx, d.attribute(), galera.Undetermined); err != nil {
+		return err
+	}
+	if err := d.program.stop(ctx); err != nil { // what is left of an earlier one
 		return err
 	}
 	if err := d.directories(); err != nil {
@@ -49,45 +53,79 @@ func (d *database) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	at, err := d.position(ctx)
+	data, err := d.inspect(ctx)
 	if err == nil {
-		at, err = d.dropPassed(ctx, me, at)
+		err = d.dropPassed(ctx, me, &data)
 	}
 	if err != nil {
 		return err
 	}
-	do, missing, err := d.elect(ctx, me, at)
-	if err == nil && do == galera.Join { // the founder may have given this member up a moment before it spoke
-		at, err = d.dropPassed(ctx, me, at)
-	}
+	do, missing, err := d.elect(ctx, me, data.Report())
 	if err != nil {
 		return err
 	}
 	d.extra = []string{"--log-error=" + d.param("log")}
-	if at.Usable() { // with it, a server that was away for short gets only what it missed
-		d.extra = append(d.extra, "--wsrep-start-position="+at.String())
-	}
 	if do == galera.Found {
-		return d.found(ctx, at, missing)
+		return d.bootstrap(ctx, data, missing)
+	}
+	// The founder may have given this member up a moment before it reported.
+	if err := d.dropPassed(ctx, me, &data); err != nil {
+		return err
+	}
+	return d.join(ctx, me, data)
+}
+
+// join starts a server that receives the state of a running one.
+func (d *database) join(ctx context.Context, me string, data galera.DataDir) error {
+	at, known := data.Position()
+	if !known && !data.Incomplete() {
+		return failf(agent.GenericError, "%s --wsrep-recover finds no position; repair the data, or remove %s to have it overwritten",
+			d.param("binary"), d.dataFile(savedStateFile))
+	}
+	if !known {
+		at = galera.Position{History: galera.NoData, Last: -1}
+		if err := d.Cluster.Note(ctx, me, galera.PassedAttribute(d.name), ""); err != nil {
+			return err
+		}
+	}
+	if err := errors.Join(d.writeDataFile(joinMarkerFile, at.String()), d.removeLeftovers(data)); err != nil {
+		return err
+	}
+	if data.Consistent() { // allows an IST; a half-applied schema change needs an SST
+		d.extra = append(d.extra, "--wsrep-start-position="+at.String())
 	}
 	return d.program.start(ctx)
 }
 
-// found starts a cluster with this member's data, and notes so with the members that are missing.
-func (d *database) found(ctx context.Context, at galera.Position, missing []string) error {
-	note := func(ctx context.Context, value string) (err error) {
-		for _, m := range missing {
-			err = errors.Join(err, d.Cluster.Note(ctx, m, galera.PassedAttribute(d.name), value))
-		}
+// bootstrap starts a cluster with this member's data, and records the position on the missing members.
+func (d *database) bootstrap(ctx context.Context, data galera.DataDir, missing []string) error {
+	passed, err := d.Cluster.Noted(ctx, galera.PassedAttribute(d.name))
+	if err != nil {
 		return err
 	}
-	d.extra = append(d.extra, "--wsrep-new-cluster")
-	err := errors.Join(note(ctx, at.String()), d.allowFounding())
+	at, _ := data.Position()
+	// A member that misses several bootstraps diverged at the earliest position.
+	missing = slices.DeleteFunc(missing, func(m string) bool { return at.Beyond(galera.ParsePosition(passed[m])) })
+	for _, m := range missing {
+		err = errors.Join(err, d.Cluster.Note(ctx, m, galera.PassedAttribute(d.name), at.String()))
+	}
 	if err == nil {
+		err = errors.Join(d.removeLeftovers(data), d.removeDataFiles(sstMarkerFile, joinMarkerFile))
+	}
+	if err == nil {
+		err = d.writeDataFile(savedStateFile, galera.BootstrapState(at))
+	}
+	if err == nil {
+		d.extra = append(d.extra, "--wsrep-start-position="+at.String(), "--wsrep-new-cluster")
 		err = d.program.start(ctx)
 	}
-	if _, gone := d.processes(ctx); err != nil && gone != nil { // nothing was written: their data still count
-		return errors.Join(err, note(context.WithoutCancel(ctx), ""))
+	if len(d.ended) > 0 {
+		_, err = d.processes(ctx)
+	}
+	if err != nil { // no server runs, so their data still counts
+		for _, m := range missing {
+			err = errors.Join(err, d.Cluster.Note(context.WithoutCancel(ctx), m, galera.PassedAttribute(d.name), passed[m]))
+		}
 	}
 	return err
 }
@@ -95,30 +133,21 @@ func (d *database) found(ctx context.Context, at galera.Position, missing []stri
 // dropPassed gives up data that go beyond the position from which the cluster went on without
 // this member. Other transactions have their numbers now, and Galera would add what follows
 // them without a word.
-func (d *database) dropPassed(ctx context.Context, me string, at galera.Position) (galera.Position, error) {
+func (d *database) dropPassed(ctx context.Context, me string, data *galera.DataDir) error {
 	name := galera.PassedAttribute(d.name)
 	notes, err := d.Cluster.Noted(ctx, name)
-	if err != nil || notes[me] == "" {
-		return at, err
-	}
-	if from := galera.ParsePosition(notes[me]); at.Beyond(from) {
-		if err := d.dropState(); err != nil {
-			return at, fmt.Errorf("state of the data: %w", err)
-		}
-		fmt.Fprintf(d.Err, "%stransactions %d to %d are lost: the cluster was started without this node\n", reasonPrefix, from.Last+1, at.Last)
-		at = galera.Position{History: galera.NoData, Last: -1}
-	}
-	return at, d.Cluster.Note(ctx, me, name, "")
-}
-
-// dropState has the server ask for a whole copy of the data, also after a power failure.
-func (d *database) dropState() error {
-	dir, err := os.Open(d.param("datadir"))
-	if err != nil {
+	at, known := data.Position()
+	if err != nil || notes[me] == "" || !known { // the attribute is needed once the data is repaired
 		return err
 	}
-	defer dir.Close()
-	return errors.Join(os.Remove(d.stateFile()), dir.Sync())
+	if from := galera.ParsePosition(notes[me]); at.Beyond(from) {
+		if err := d.removeDataFiles(savedStateFile); err != nil {
+			return fmt.Errorf("request an SST: %w", err)
+		}
+		fmt.Fprintf(d.Err, "%stransactions %d to %d are lost: the cluster was started without this node\n", reasonPrefix, from.Last+1, at.Last)
+		*data = galera.DataDir{Recovered: from}
+	}
+	return d.Cluster.Note(ctx, me, name, "")
 }
 
 // errLeaving ends a start that still waits when its node is asked to leave. That is no failure, which
@@ -135,7 +164,7 @@ func (r *resource) window() (time.Duration, error) {
 }
 
 // elect waits until this member may start. It tells whether it joins or founds the cluster, and who is missing.
-func (d *database) elect(ctx context.Context, me string, at galera.Position) (do galera.Choice, missing []string, err error) {
+func (d *database) elect(ctx context.Context, me, report string) (do galera.Choice, missing []string, err error) {
 	members := strings.Fields(d.param("members"))
 	if len(members) == 0 {
 		if members, err = d.Cluster.Members(ctx); err != nil {
@@ -148,7 +177,7 @@ func (d *database) elect(ctx context.Context, me string, at galera.Position) (do
 	}
 	e := galera.Election{Me: me, Window: min(window, d.limit*2/3)} // the server itself needs time, too
 	approval := galera.ApprovalAttribute(d.name)
-	if err := errors.Join(d.Cluster.Say(ctx, approval, ""), d.Cluster.Say(ctx, d.attribute(), at.String())); err != nil {
+	if err := errors.Join(d.Cluster.Say(ctx, approval, ""), d.Cluster.Say(ctx, d.attribute(), report)); err != nil {
 		return do, nil, err
 	}
 	began := time.Now()
@@ -160,9 +189,12 @@ func (d *database) elect(ctx context.Context, me string, at galera.Position) (do
 			return do, nil, err
 		}
 		approvals, _ := d.Cluster.Said(ctx, approval) // the next look will do
-		e.Survey, e.Approved, e.Waited = galera.Ask(members, said), approvals[me] == at.String(), time.Since(began)
-		if leaving, _ := d.Cluster.Said(ctx, "shutdown"); leaving[me] != "" && leaving[me] != "0" {
+		e.Survey, e.Approved, e.Waited = galera.Ask(members, said), approvals[me] == report, time.Since(began)
+		if d.shuttingDown(ctx, me) {
 			return do, nil, errLeaving
+		}
+		if e.Waited >= e.Window {
+			e.Unfenced = d.unfenced(ctx, e.Missing)
 		}
 		do, why := e.Decide()
 		switch do {
@@ -170,13 +202,17 @@ func (d *database) elect(ctx context.Context, me string, at galera.Position) (do
 			return do, nil, nil
 		case galera.Found: // the result of the start keeps whose data were not seen
 			fmt.Fprintf(d.Err, "%s%s\n", reasonPrefix, why)
-			return do, e.Missing, d.Cluster.Say(ctx, approval, "")
+			return do, e.Unaccounted(), d.Cluster.Say(ctx, approval, "")
 		case galera.Fail:
 			err = failf(agent.GenericError, "%s", why)
 		case galera.Claim:
-			err = d.Cluster.Say(ctx, d.attribute(), galera.Founding+at.String())
+			err = d.Cluster.Say(ctx, d.attribute(), galera.Founding+report)
 		case galera.Yield:
-			err = d.Cluster.Say(ctx, d.attribute(), at.String())
+			err = d.Cluster.Say(ctx, d.attribute(), report)
+		case galera.Wait:
+			if said[me] == "" { // a lost attribute would make this member look missing
+				err = d.Cluster.Say(ctx, d.attribute(), report)
+			}
 		}
 		if err != nil {
 			return do, nil, err
@@ -187,6 +223,21 @@ func (d *database) elect(ctx context.Context, me string, at galera.Position) (do
 		case <-tick.C:
 		}
 	}
+}
+
+// shuttingDown reports whether a node was asked to shut down. Callers poll, so errors can wait.
+func (r *resource) shuttingDown(ctx context.Context, node string) bool {
+	since, _ := r.Cluster.Said(ctx, "shutdown")
+	return since[node] != "" && since[node] != "0"
+}
+
+// unfenced returns those of the nodes that are unclean, or all of them if that is unknown.
+func (d *database) unfenced(ctx context.Context, nodes []string) []string {
+	if len(nodes) == 0 {
+		return nil
+	}
+	unclean, err := d.Cluster.Unclean(ctx)
+	return slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return err == nil && !slices.Contains(unclean, n) })
 }
 
 // directories makes those of the socket, which a boot forgets, and of the log.
@@ -214,83 +265,55 @@ func (d *database) directories() error {
 func (d *database) stop(ctx context.Context) error {
 	err := d.program.stop(ctx)
 	// A stop that fails gets the node fenced; others would only try in vain to join it.
-	if err := d.Cluster.Say(ctx, d.attribute(), ""); err != nil {
+	if err := d.Cluster.Say(ctx, d.attribute(), d.reportAfterStop(ctx)); err != nil {
 		fmt.Fprintf(d.Err, "%s: %v\n", d.name, err)
 	}
 	return err
 }
 
-func (d *database) stateFile() string { return filepath.Join(d.param("datadir"), "grastate.dat") }
-
-// position finds out how far the data of the stopped server go. After a crash its file
-// does not know, and the server itself has to look.
-func (d *database) position(ctx context.Context) (galera.Position, error) {
-	text, err := os.ReadFile(d.stateFile())
-	if errors.Is(err, os.ErrNotExist) {
-		return galera.Position{History: galera.NoData, Last: -1}, nil
+// reportAfterStop keeps a member whose start failed from looking missing: the others would
+// bootstrap without its data once master_timeout has passed.
+func (d *database) reportAfterStop(ctx context.Context) string {
+	me, nodeErr := d.Cluster.Node(ctx)
+	said, err := d.Cluster.Said(ctx, d.attribute())
+	if nodeErr == nil && err == nil && (said[me] == "" || said[me] == galera.Serving) {
+		return ""
 	}
-	if err != nil {
-		return galera.Position{}, fmt.Errorf("state of the data: %w", err)
-	}
-	at := galera.Position{Last: -1}
-	for line := range strings.Lines(string(text)) {
-		switch key, value, _ := strings.Cut(line, ":"); key {
-		case "uuid":
-			at.History = strings.TrimSpace(value)
-		case "seqno":
-			if n, err := strconv.ParseInt(strings.TrimSpace(value), 10, 64); err == nil {
-				at.Last = n
-			}
-		}
-	}
-	if at.Usable() || at.History == galera.NoData {
-		return at, nil
-	}
-	c, err := d.command("--wsrep-recover", "--disable-log-error")
-	if err != nil {
-		return galera.Position{}, err
-	}
-	stop := context.AfterFunc(ctx, func() { _ = c.Process.Kill() })
-	defer stop()
-	out, err := c.CombinedOutput()
-	_, found, ok := strings.Cut(string(out), "WSREP: Recovered position:")
-	if err != nil || !ok {
-		return galera.Position{}, failf(agent.GenericError, "%s does not find out how far its data go (%v); try it with --wsrep-recover", d.param("binary"), err)
-	}
-	found, _, _ = strings.Cut(strings.TrimSpace(found), "\n")
-	at = galera.ParsePosition(strings.SplitN(found, ",", 2)[0])
-	return at, nil
+	return galera.Undetermined
 }
 
-// allowFounding takes back what a server notes when it stops before others: it was not
-// the last one then, but its data are the newest now.
-func (d *database) allowFounding() error {
-	text, err := os.ReadFile(d.stateFile())
-	if err == nil {
-		err = os.WriteFile(d.stateFile(), []byte(strings.Replace(string(text), "safe_to_bootstrap: 0", "safe_to_bootstrap: 1", 1)), 0o660)
-	}
-	if err != nil {
-		return fmt.Errorf("state of the data: %w", err)
-	}
-	return nil
-}
+// errDisconnected ends the wait for a server that cannot become healthy without a restart.
+var errDisconnected = errors.New("the server has disconnected from its Galera cluster")
+
+// errTransferring makes a start wait for a state transfer. It is no failure when the start's
+// time is over, because the transfer takes as long as the data is large.
+var errTransferring = errors.New("a state transfer is in progress")
 
 // synced judges a running server by what it says of its cluster.
 func (r *resource) synced(ctx context.Context, pids []int) error {
 	s, err := GaleraServer{r.param("client_binary"), r.param("socket"), r.param("test_user"), r.param("test_passwd")}.State(ctx)
 	switch {
 	case s.Synced || s.Donor:
-		return r.Cluster.Say(ctx, r.attribute(), galera.Serving)
-	case slices.ContainsFunc(pids, copies): // which takes as long as the data are large
-		return nil
+		return errors.Join(r.removeDataFiles(sstMarkerFile, joinMarkerFile), r.Cluster.Say(ctx, r.attribute(), galera.Serving))
+	case s.Disconnected():
+		return fmt.Errorf("%w (%s); see %s", errDisconnected, s.Words, r.param("log"))
+	case (err != nil || s.Primary()) && slices.ContainsFunc(pids, copies):
+		if !r.starting {
+			return nil
+		}
+		if me, err := r.Cluster.Node(ctx); err == nil && r.shuttingDown(ctx, me) {
+			return nil
+		}
+		return errTransferring
 	case err != nil:
 		return failf(agent.GenericError, "%s runs, but does not answer: %v", r.name, err)
 	}
 	return failf(agent.GenericError, "%s runs, but is not in step with its cluster: %s", r.name, s.Words)
 }
 
-// copies tells whether a process gets the data of another server.
+// copies reports whether a process runs an SST script. Its name may be that of the shell.
 func copies(pid int) bool {
-	name, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", pid))
-	return strings.HasPrefix(string(name), "wsrep_sst_")
+	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
+	args := strings.Split(string(text), "\x00")
+	return slices.ContainsFunc(args[:min(2, len(args))], func(arg string) bool { return strings.HasPrefix(filepath.Base(arg), "wsrep_sst_") })
 }

@@ -49,7 +49,7 @@ func (r *resource) limitWaits(ctx context.Context) error {
 			since = time.Now()
 		}
 		mayServe := slices.ContainsFunc(s.Missing, func(n string) bool { return slices.Contains(unclean, n) })
-		if time.Since(since) < window || mayServe {
+		if time.Since(since) < window || mayServe || len(s.Unknown) > 0 {
 			waits = append(waits, s.Resource+"="+since.UTC().Format(time.RFC3339))
 		} else if err := Bootstrap(ctx, cluster, root, s); err != nil {
 			return err
@@ -84,7 +84,7 @@ func Bootstrap(ctx context.Context, cluster *client.Client, root *cib.Elem, s ga
 	if s.Promotable { // our own agent has such a node copy the data anew
 		clone := intent.Outermost(intent.Resource(root, s.Resource)).Elem.ID()
 		var bans []cib.Edit
-		for _, n := range s.Missing {
+		for _, n := range s.Unaccounted() {
 			bans = append(bans, intent.Put(root, intent.Ban(clone, n, intent.Placing{})))
 		}
 		if _, err := cluster.Edit(ctx, bans, nil); err != nil {

@@ -43,7 +43,7 @@ func (a *app) galeraBootstrap() *cobra.Command {
 			for _, m := range s.Data {
 				a.Printf("%s has the transactions up to %d\n", m.Node, m.Last)
 			}
-			missing := strings.Join(s.Missing, ", ")
+			missing := strings.Join(s.Unaccounted(), ", ")
 			a.Printf("not heard of: %s. Transactions after %d that were committed there are lost for good\n", missing, best.Last)
 			if !yes {
 				if err := a.Confirm(fmt.Sprintf("Start %s from the data of %s?", s.Resource, best.Node)); err != nil {
@@ -57,6 +57,9 @@ func (a *app) galeraBootstrap() *cobra.Command {
 			if s.Promotable {
 				a.Printf("%s is banned from %s, where it would keep what the others lack: remove grastate.dat from the data directory there, then \"%s resource clear %s\"\n",
 					s.Resource, missing, Name, args[0])
+			} else if len(s.Unknown) > 0 {
+				a.Printf("if the start fails on %s: back up the data directory there, remove grastate.dat from it, then \"%s resource cleanup %s\"\n",
+					strings.Join(s.Unknown, ", "), Name, args[0])
 			}
 			return nil
 		},
