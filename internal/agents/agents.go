@@ -185,7 +185,7 @@ func (r *resource) keeper() keeper {
 	if r.service.bare() {
 		return &presence{r}
 	}
-	if _, running := p.own(); r.Units == nil || len(r.service.units) == 0 || len(running) > 0 || r.Env("OCF_RESKEY_"+r.service.called("binary")) != "" {
+	if _, running, err := p.own(); r.Units == nil || len(r.service.units) == 0 || len(running) > 0 || err != nil || r.Env("OCF_RESKEY_"+r.service.called("binary")) != "" {
 		return p
 	}
 	if config := r.param("config"); config != r.service.initial("config") && isFile(config) {

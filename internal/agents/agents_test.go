@@ -225,3 +225,25 @@ func TestMetadata(t *testing.T) {
 		}
 	}
 }
+
+func TestDamagedPIDFile(t *testing.T) {
+	s := newSite(t)
+	link := filepath.Join(t.TempDir(), fmt.Sprint("service", os.Getpid()))
+	if err := os.Symlink(s.env["OCF_RESKEY_binary"], link); err != nil {
+		t.Fatal(err)
+	}
+	s.env["OCF_RESKEY_binary"] = link
+	write := func(text string) {
+		if err := os.WriteFile(filepath.Join(s.env["HA_RSCTMP"], "p_scheduler.pid"), []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	write("")
+	s.want("monitor", agent.NotRunning)
+	s.want("start", agent.OK)
+	defer write(strconv.Itoa(s.pid()))
+	write("")
+	for _, op := range []string{"monitor", "start", "stop"} {
+		s.want(op, agent.GenericError)
+	}
+}

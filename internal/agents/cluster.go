@@ -46,10 +46,13 @@ func (Tools) Said(ctx context.Context, name string) (map[string]string, error) {
 	}
 	said := map[string]string{}
 	for line := range strings.Lines(out) {
-		var attribute, node, value string
-		if _, err := fmt.Sscanf(line, "name=%q host=%q value=%q", &attribute, &node, &value); err == nil {
-			said[node] = value
+		// Values are not escaped.
+		_, rest, _ := strings.Cut(strings.TrimSpace(line), `" host="`)
+		node, value, ok := strings.Cut(rest, `" value="`)
+		if !ok || !strings.HasSuffix(value, `"`) {
+			return nil, fmt.Errorf("attribute %s: cannot parse %q from attrd_updater", name, line)
 		}
+		said[node] = strings.TrimSuffix(value, `"`)
 	}
 	return said, err
 }
@@ -59,9 +62,14 @@ func (Tools) Members(ctx context.Context) ([]string, error) {
 	out, err := tool(ctx, "crm_node", "-l")
 	var members []string
 	for line := range strings.Lines(out) {
-		if f := strings.Fields(line); len(f) > 1 { // id, name, state
-			members = append(members, f[1])
+		f := strings.Fields(line) // id, name, state
+		if len(f) < 2 {
+			return nil, fmt.Errorf("cannot parse %q from crm_node -l", line)
 		}
+		members = append(members, f[1])
+	}
+	if err == nil && len(members) == 0 {
+		err = errors.New("crm_node -l lists no nodes")
 	}
 	return members, err
 }
@@ -69,7 +77,10 @@ func (Tools) Members(ctx context.Context) ([]string, error) {
 // Node implements Cluster.
 func (Tools) Node(ctx context.Context) (string, error) {
 	out, err := tool(ctx, "crm_node", "-n")
-	return strings.TrimSpace(out), err
+	if out = strings.TrimSpace(out); err == nil && out == "" {
+		err = errors.New("crm_node -n prints no node name")
+	}
+	return out, err
 }
 
 // Note implements Cluster.
@@ -113,6 +124,9 @@ func (Tools) Unclean(ctx context.Context) ([]string, error) {
 	status, err := cib.Parse([]byte(out))
 	if err != nil {
 		return nil, fmt.Errorf("status of the cluster: %w", err)
+	}
+	if status.Path("nodes", "node") == nil {
+		return nil, errors.New("crm_mon lists no nodes, so it is unknown which are fenced")
 	}
 	var unclean []string
 	for n := range status.Child("nodes").Named("node") {

@@ -150,6 +150,9 @@ func (r *resource) relieve(ctx context.Context, cloud *nova.Cloud, hosts []nova.
 	if err != nil { // somebody noted "yes"
 		return "begins", r.Cluster.Note(ctx, node, evacuateNote, time.Now().UTC().Format(time.RFC3339))
 	}
+	if len(hosts) == 0 { // Nova omits the cells whose database it cannot reach
+		return "waiting for Nova to list its compute hosts", nil
+	}
 	host, known := nova.Find(hosts, node, r.param("domain"))
 	if !known {
 		return "is no compute host of Nova", r.Cluster.Note(ctx, node, evacuateNote, "")
@@ -258,6 +261,9 @@ func (r *resource) held(ctx context.Context) (bool, error) {
 		return false, err
 	}
 	hosts, err := cloud.Hosts(ctx)
+	if err == nil && len(hosts) == 0 { // Nova's database may be down
+		return false, unknown
+	}
 	host, _ := nova.Find(hosts, node, r.param("domain")) // a new one is not there yet
 	return host.Off, err
 }

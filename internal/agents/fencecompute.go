@@ -38,10 +38,14 @@ func (c FenceCall) Run(ctx context.Context) error {
 	if len(c.Args) == 2 && c.Args[0] == "-o" {
 		given["action"] = c.Args[1]
 	} else {
-		for lines := bufio.NewScanner(c.In); lines.Scan(); {
+		lines := bufio.NewScanner(c.In)
+		for lines.Scan() {
 			if name, value, ok := strings.Cut(strings.TrimSpace(lines.Text()), "="); ok {
 				given[strings.ReplaceAll(name, "-", "_")] = value
 			}
+		}
+		if err := lines.Err(); err != nil { // an unread action must not default to "off"
+			return fmt.Errorf("read parameters: %w", err)
 		}
 	}
 	older := map[string]string{"username": "login", "password": "passwd", "plug": "port", "domain": "compute_domain"}

@@ -313,7 +313,5 @@ func (r *resource) synced(ctx context.Context, pids []int) error {
 
 // copies reports whether a process runs an SST script. Its name may be that of the shell.
 func copies(pid int) bool {
-	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
-	args := strings.Split(string(text), "\x00")
-	return slices.ContainsFunc(args[:min(2, len(args))], func(arg string) bool { return strings.HasPrefix(filepath.Base(arg), "wsrep_sst_") })
+	return slices.ContainsFunc(programNames(pid), func(name string) bool { return strings.HasPrefix(name, "wsrep_sst_") })
 }

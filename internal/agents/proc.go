@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/netip"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -23,16 +24,42 @@ func readProcess(pid int) (process, bool) {
 	if err != nil {
 		return process{}, false
 	}
+	return parseProcess(string(text))
+}
+
+func parseProcess(stat string) (p process, alive bool) {
 	// The name may hold blanks and brackets; the state follows it (proc(5)).
-	f := strings.Fields(string(text[strings.LastIndexByte(string(text), ')')+1:]))
+	f := strings.Fields(stat[strings.LastIndexByte(stat, ')')+1:])
 	if len(f) < 20 {
 		return process{}, false
 	}
-	p := process{}
 	p.parent, _ = strconv.Atoi(f[1])
 	p.session, _ = strconv.Atoi(f[3])
 	p.started, _ = strconv.ParseUint(f[19], 10, 64)
-	return p, f[0] != "Z" && f[0] != "X"
+	threads, _ := strconv.Atoi(f[17]) // the main thread may be a zombie while others still write
+	return p, f[0] != "Z" && f[0] != "X" || threads > 1
+}
+
+// programNames returns the base names of a process's program and of the script that it may interpret.
+func programNames(pid int) []string {
+	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid)) // it may have exited
+	args := strings.FieldsFunc(string(text), func(r rune) bool { return r == 0 })
+	var names []string
+	for _, arg := range args[:min(2, len(args))] {
+		names = append(names, filepath.Base(arg))
+	}
+	return names
+}
+
+// findProgram returns another process that runs a program, or 0. Many agents have their program's name.
+func findProgram(name string) int {
+	entries, _ := os.ReadDir("/proc")
+	for _, e := range entries {
+		if pid, err := strconv.Atoi(e.Name()); err == nil && pid != os.Getpid() && slices.Contains(programNames(pid), name) {
+			return pid
+		}
+	}
+	return 0
 }
 
 // family lists a process, those of its session, and all that descend from them.

@@ -150,26 +150,37 @@ func (p *program) command(extra ...string) (*exec.Cmd, error) {
 }
 
 // own lists the living processes of the service, led by the first one if it lives.
-func (p *program) own() (first int, pids []int) {
+// An error means that the service may be running.
+func (p *program) own() (first int, pids []int, err error) {
 	text, err := os.ReadFile(p.file)
-	if err != nil {
-		return 0, nil
+	if errors.Is(err, fs.ErrNotExist) {
+		return 0, nil, nil
+	}
+	if _, ok := readProcess(os.Getpid()); !ok {
+		return 0, nil, errors.New("cannot list processes: /proc is not readable")
 	}
 	number, rest, _ := strings.Cut(string(text), "\n")
-	first, err = strconv.Atoi(strings.TrimSpace(number))
-	if err != nil || first <= 1 {
-		return 0, nil
+	if first, _ = strconv.Atoi(strings.TrimSpace(number)); first <= 1 {
+		// A power loss can leave an empty file, which must not fail a stop if nothing runs.
+		if pid := findProgram(filepath.Base(p.param("binary"))); pid != 0 {
+			return 0, nil, fmt.Errorf("%s: %w, but %s runs as process %d; restore the file or stop that process",
+				p.file, cmp.Or(err, errors.New("no valid pid")), p.param("binary"), pid)
+		}
+		return 0, nil, nil
 	}
 	now, there := readProcess(first)
 	// Another agent's file lacks the time of the start.
 	if since, ok := strings.CutPrefix(strings.TrimSpace(rest), "started="); there && ok && since != strconv.FormatUint(now.started, 10) {
-		return 0, nil // the number belongs to somebody else by now
+		return 0, nil, nil // the number belongs to somebody else by now
 	}
-	return first, family(first)
+	return first, family(first), nil
 }
 
 func (p *program) processes(context.Context) ([]int, error) {
-	first, pids := p.own()
+	first, pids, err := p.own()
+	if err != nil {
+		return nil, err
+	}
 	if len(pids) == 0 && p.ended != nil {
 		return nil, failf(agent.GenericError, "%s ended at once (%v); see its log", p.param("binary"), <-p.ended)
 	}
@@ -191,7 +202,10 @@ func (p *program) stop(ctx context.Context) error {
 	defer tick.Stop()
 	sig, asked := syscall.SIGTERM, 0
 	for {
-		_, pids := p.own()
+		_, pids, err := p.own()
+		if err != nil {
+			return err
+		}
 		if len(pids) == 0 {
 			if err := os.Remove(p.file); err != nil && !errors.Is(err, fs.ErrNotExist) {
 				return fmt.Errorf("pid file: %w", err)

@@ -48,9 +48,13 @@ func (u *units) processes(ctx context.Context) ([]int, error) {
 		if err != nil {
 			return nil, err
 		}
-		if state != "active" && state != "reloading" && state != "refreshing" {
+		switch state {
+		case "active", "reloading", "refreshing":
+		case "inactive", "failed", "not-found":
 			down = append(down, unit+".service is "+state)
 			continue
+		default: // an activating or deactivating unit has processes
+			return nil, failf(agent.GenericError, "%s.service is neither running nor stopped: its state is %q", unit, state)
 		}
 		more, err := u.Units.Processes(ctx, unit)
 		if err != nil {

@@ -79,6 +79,11 @@ func plain(err error) error {
 		}
 		return err
 	}
+	return fmt.Errorf("%s answers %d: %s", code.URL, code.Actual, faultMessage(code))
+}
+
+// faultMessage returns the message of an OpenStack error response, or else the status text.
+func faultMessage(code gophercloud.ErrUnexpectedResponseCode) string {
 	said := http.StatusText(code.Actual)
 	var body map[string]struct{ Message string }
 	if json.Unmarshal(code.Body, &body) == nil {
@@ -86,7 +91,7 @@ func plain(err error) error {
 			said = fault.Message
 		}
 	}
-	return fmt.Errorf("%s answers %d: %s", code.URL, code.Actual, said)
+	return said
 }
 
 // Host is a machine's nova-compute, as Nova knows it.

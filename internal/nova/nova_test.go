@@ -14,7 +14,7 @@ import (
 )
 
 // open serves a cloud and logs in.
-func open(t *testing.T, c *novatest.Cloud) *nova.Cloud {
+func open(t *testing.T, c http.Handler) *nova.Cloud {
 	t.Helper()
 	s := httptest.NewServer(c)
 	t.Cleanup(s.Close)
@@ -215,5 +215,14 @@ func TestErrors(t *testing.T) {
 	a.URL = "::"
 	if _, err := nova.Open(t.Context(), a); err == nil || !strings.Contains(err.Error(), "address of Keystone") {
 		t.Errorf("no address: %v", err)
+	}
+}
+
+func TestOnlyNovaConfirmsDeletion(t *testing.T) {
+	mux := http.NewServeMux()
+	mux.Handle("/", novatest.New(1, "h"))
+	mux.HandleFunc("/compute/v2.1/servers/h-1", http.NotFound)
+	if cloud := open(t, mux); cloud.Deleted(t.Context(), "h-1") || !cloud.Deleted(t.Context(), "h-2") {
+		t.Error("want h-2 deleted, but not h-1, for which a proxy responds")
 	}
 }

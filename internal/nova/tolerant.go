@@ -2,9 +2,11 @@ package nova
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/gophercloud/gophercloud/v2"
 	"github.com/gophercloud/gophercloud/v2/openstack/compute/v2/servers"
@@ -79,7 +81,9 @@ func (c *Cloud) Stop(ctx context.Context, id string) error {
 }
 
 // Deleted tells whether Nova says that there is no such instance. A list that lacks it is
-// no proof: Nova leaves out the cells that it cannot reach.
+// no proof: Nova leaves out the cells that it cannot reach. Nor is the 404 of a proxy.
 func (c *Cloud) Deleted(ctx context.Context, id string) bool {
-	return gophercloud.ResponseCodeIs(servers.Get(ctx, c.compute, id).Err, http.StatusNotFound)
+	var response gophercloud.ErrUnexpectedResponseCode
+	return errors.As(servers.Get(ctx, c.compute, id).Err, &response) && response.Actual == http.StatusNotFound &&
+		strings.Contains(faultMessage(response), id)
 }
