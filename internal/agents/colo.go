@@ -30,7 +30,8 @@ func guests() []service {
 		promotable: (*resource).protected, needs: "disk bridge mac network", own: []param{
 			{"disk", "string", "", "The guest's disk image, on a disk of each host's own. Never on shared storage: each host keeps a copy under this name."},
 			{"image", "string", "", "Image that disk is made of, on the host that has it, if the guest has never run. The copy counts towards the timeout of start."},
-			{"format", "string", "qcow2", "Format of the image: qcow2 or raw."},
+			{"image_format", "string", "", "Format of image, as qemu-img names it. By default it is taken from Nova's disk.info or the file extension; other images must be raw or self-contained qcow2."},
+			{"format", "string", "qcow2", "Format of disk: qcow2 or raw."},
 			{"bridge", "string", "", "Bridge of the host that the guest's interface joins."},
 			{"mac", "string", "", "Hardware address of the guest's interface."},
 			{"network", "string", "", "Network for replication, as in 10.8.0.0/24. Memory and disk cross it in the clear and QEMU asks nobody who he is, so only the hosts may reach it."},
@@ -122,6 +123,9 @@ func (k *guestKeeper) start(ctx context.Context) error {
 	if _, err := k.processes(ctx); err == nil {
 		return nil
 	}
+	if err := k.program.stop(ctx); err != nil { // an earlier QEMU may still run
+		return err
+	}
 	c, err := k.validate(ctx)
 	if err != nil {
 		return err
@@ -140,8 +144,8 @@ func (k *guestKeeper) start(ctx context.Context) error {
 	if err != nil {
 		return failf(agent.NotConfigured, "%v", err)
 	}
-	if image := k.param("image"); view.Record.Primary == "" && isFile(image) && !isFile(c.Disk) {
-		if err := c.Import(ctx, image); err != nil {
+	if image := k.param("image"); view.Record.Primary == "" && isFile(image) {
+		if err := c.Import(ctx, image, k.param("image_format")); err != nil {
 			return err
 		}
 	}

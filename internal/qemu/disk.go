@@ -22,11 +22,22 @@ func (c Config) HasDisk() bool {
 }
 
 // Import makes the disk of an image, with all that the image takes from backing files.
-func (c Config) Import(ctx context.Context, image string) error {
+// It never replaces an existing disk. The image's format may be "".
+func (c Config) Import(ctx context.Context, image, format string) error {
+	_, err := os.Stat(c.Disk)
+	if !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if format == "" {
+		if format, err = imageFormat(image); err != nil {
+			return fmt.Errorf("the format of %s is unknown: %w; set image_format", image, err)
+		}
+	}
 	if err := os.MkdirAll(filepath.Dir(c.Disk), 0o700); err != nil {
 		return err
 	}
-	if err := makeImage(ctx, c.Disk, "convert", "-O", c.Format, image, c.Disk+".new"); err != nil {
+	// By default qemu-img does not flush, and a power loss would leave a partial disk.
+	if err := makeImage(ctx, c.Disk, "convert", "-t", "writeback", "-f", format, "-O", c.Format, image, c.Disk+".new"); err != nil {
 		return err
 	}
 	return os.Rename(c.Disk+".new", c.Disk)
