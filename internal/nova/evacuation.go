@@ -115,7 +115,7 @@ func sort(list []servers.Server, chosen choice, since, now time.Time) (move []se
 		case !chosen.has(s): // as its owner wants it
 		case dropped && (s.VmState == "stopped" || now.Sub(since) > enough): // a reset would have a stopped one started
 			p.leave(s, "Nova does not go on with its evacuation")
-		case s.VmState == "stopped" && properties(s)[tolerance] != nil:
+		case s.VmState == "stopped" && properties(s)[Tolerance] != nil:
 			// A pair runs it. Nova would boot a fresh copy with the pair's addresses, and stop it only then.
 		case !slices.Contains([]string{"active", "stopped", "error"}, s.VmState):
 			p.leave(s, "Nova does not evacuate what is "+s.VmState)

@@ -15,8 +15,8 @@ import (
 // PairPrefix and an instance's id name the resource that runs it on a pair of hosts.
 const PairPrefix = "ft-"
 
-// tolerance is the property of a flavor that asks for a pair, with any value.
-const tolerance = "ft:enabled"
+// Tolerance is the property of a flavor that asks for a pair, with any value.
+const Tolerance = "ft:enabled"
 
 // Tolerant is an instance whose flavor has that property.
 type Tolerant struct {
@@ -53,7 +53,7 @@ func (c *Cloud) Tolerant(ctx context.Context) ([]Tolerant, error) {
 	}
 	var out []Tolerant
 	for _, s := range list {
-		if _, ok := s.Flavor.Specs[tolerance]; !ok {
+		if _, ok := s.Flavor.Specs[Tolerance]; !ok {
 			continue
 		}
 		t := Tolerant{ID: s.ID, Host: s.Host, Memory: s.Flavor.RAM, CPUs: s.Flavor.VCPUs}

@@ -42,8 +42,9 @@ func New(nova, keystone *url.URL, cluster *client.Client, log *slog.Logger) *Fro
 
 // The paths of instances. Before them stand the version and, for older clients, the project.
 var (
-	actionPath = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^(.*/servers/[A-Za-z0-9-]+)/action$`) })
-	shownPath  = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`/servers/[A-Za-z0-9-]+$`) }) // also servers/detail
+	actionPath  = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^(.*/servers/+[^/]+)/+action(\.[^/]*)?/*$`) })
+	canonicalID = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[0-9a-f-]{36}$`) })
+	shownPath   = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`/servers/[A-Za-z0-9-]+$`) }) // also servers/detail
 )
 
 const (
@@ -89,12 +90,25 @@ func (f *Front) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 type instance struct {
 	ID      string
 	Project string `json:"tenant_id"`
+	State   string `json:"OS-EXT-STS:vm_state"`
+	Flavor  struct {
+		Specs map[string]string `json:"extra_specs"` // nil if Nova's policy hides them
+	}
+}
+
+// mayBePaired reports whether Nova's record is consistent with the stopped copy of a pair.
+func (i instance) mayBePaired() bool {
+	_, tolerant := i.Flavor.Specs[nova.Tolerance]
+	return i.State != "active" && (tolerant || i.Flavor.Specs == nil)
 }
 
 // lookUp asks Nova for an instance, and so whether the caller may see it.
 func (f *Front) lookUp(ctx context.Context, token, path string) (instance, *fault) {
 	var shown struct{ Server instance }
-	refusal := f.get(ctx, "Nova", f.nova.JoinPath(path), token, &shown)
+	refusal := f.get(ctx, "Nova", f.nova.JoinPath((&url.URL{Path: path}).EscapedPath()), token, &shown)
+	if refusal == nil && shown.Server.ID == "" {
+		refusal = f.silent("Nova", fmt.Errorf("the response for %q has no instance", path))
+	}
 	return shown.Server, refusal
 }
 
@@ -155,24 +169,31 @@ func (f *Front) authorize(ctx context.Context, token string, server instance) (u
 }
 
 // guard refuses the actions that would make Nova run its stopped copy of a paired instance
-// beside the pair, or take that copy for the instance. Without the cluster it lets them
-// pass, or no instance of the cloud could be acted on.
+// beside the pair, or take that copy for the instance. Without the cluster it relies on
+// Nova's record, so that ordinary instances stay usable.
 func (f *Front) guard(ctx context.Context, token, path string, action map[string]json.RawMessage) *fault {
 	if action["lock"] != nil || action["unlock"] != nil || action["forceDelete"] != nil {
 		return nil
 	}
 	root, err := f.cluster.CIB(ctx)
-	if err != nil {
+	unpaired := func(id string) bool {
+		v, err := colo.Read(root, nova.PairPrefix+id)
+		return err == nil && v.Record.Primary == ""
+	}
+	if id := path[strings.LastIndexByte(path, '/')+1:]; err == nil && canonicalID().MatchString(id) && unpaired(id) {
 		return nil
 	}
-	id := path[strings.LastIndexByte(path, '/')+1:]
-	if v, err := colo.Read(root, nova.PairPrefix+id); err == nil && v.Record.Primary == "" {
-		return nil
-	}
-	if _, refusal := f.lookUp(ctx, token, path); refusal != nil {
+	// Only Nova knows which instance another spelling names: its database ignores case and trailing blanks.
+	server, refusal := f.lookUp(ctx, token, path)
+	switch {
+	case refusal != nil:
 		return refusal
+	case err != nil && server.mayBePaired():
+		return f.silent("The cluster", err)
+	case err != nil || unpaired(server.ID):
+		return nil
 	}
-	return &fault{http.StatusConflict, fmt.Sprintf("Instance %s runs on a pair of hosts. It can be failed over, locked and deleted.", id)}
+	return &fault{http.StatusConflict, fmt.Sprintf("Instance %s runs on a pair of hosts. It can be failed over, locked and deleted.", server.ID)}
 }
 
 // get asks a service with the caller's token. Keystone reads it from the second header.
@@ -182,7 +203,8 @@ func (f *Front) get(ctx context.Context, who string, at *url.URL, token string, 
 		return f.silent(who, err)
 	}
 	r.Header = http.Header{"Accept": {"application/json"}, "X-Auth-Token": {token}, "X-Subject-Token": {token}}
-	got, err := http.DefaultTransport.RoundTrip(r) // a redirection would take the token elsewhere
+	r.Header.Set("X-OpenStack-Nova-API-Version", "2.47") // the first to show a flavor's properties
+	got, err := http.DefaultTransport.RoundTrip(r)       // a redirection would take the token elsewhere
 	if err != nil {
 		return f.silent(who, err)
 	}

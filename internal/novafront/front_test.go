@@ -34,7 +34,7 @@ func pairs(t testing.TB) *cib.Elem {
 // front makes one before a stand-in for Nova, and returns how to ask it.
 func front(t *testing.T, socket string) func(token, method, path, body string) *httptest.ResponseRecorder {
 	cloud := novatest.New(3, "h")
-	cloud.Instances[0].State = "stopped"
+	cloud.Instances[0].State, cloud.Instances[0].Flavor = "stopped", "ft"
 	behind := httptest.NewServer(cloud)
 	t.Cleanup(behind.Close)
 	at, err := url.Parse(behind.URL)
@@ -62,6 +62,7 @@ func TestActions(t *testing.T) {
 		{novatest.ReaderToken, "h-1", failover, 403}, {novatest.StrangerToken, "h-1", failover, 404},
 		{novatest.AdminToken, "h-2", failover, 404}, {novatest.AdminToken, "h-3", failover, 400}, {novatest.AdminToken, "h-4", failover, 404},
 		{novatest.AdminToken, "h-1", `{"os-start": null}`, 409}, {novatest.StrangerToken, "h-1", stop, 404},
+		{novatest.MemberToken, "H-1", stop, 409}, {novatest.MemberToken, "h-1%20", stop, 409}, {novatest.MemberToken, "H-1", failover, 200},
 		{novatest.AdminToken, "h-3", stop, 202}, {novatest.AdminToken, "h-3", "{", 400},
 		{novatest.AdminToken, "h-3", strings.Repeat(" ", maxAction) + stop, 400},
 	} {
@@ -97,6 +98,9 @@ func TestNovaOutlastsTheCluster(t *testing.T) {
 		ask(novatest.AdminToken, "POST", "servers/h-1/action", failover).Code)
 	if got != "200 202 503" {
 		t.Errorf("show, stop, failover: %s", got)
+	}
+	if got := ask(novatest.AdminToken, "POST", "servers/h-1/action/", `{"os-start": null}`); got.Code != 503 {
+		t.Errorf("start of an instance that may be paired: %d", got.Code)
 	}
 }
 

@@ -279,7 +279,7 @@ func (c *Cloud) server(i *Instance) object {
 
 // instance shows, deletes, stops, resets or evacuates one.
 func (c *Cloud) instance(w http.ResponseWriter, r *http.Request, id string, body object) {
-	n := slices.IndexFunc(c.Instances, func(i *Instance) bool { return i.ID == id })
+	n := slices.IndexFunc(c.Instances, func(i *Instance) bool { return strings.EqualFold(i.ID, strings.TrimRight(id, " ")) }) // as MariaDB compares
 	_, stop := body["os-stop"]
 	reset, _ := body["os-resetState"].(object)
 	switch {
