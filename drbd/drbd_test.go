@@ -124,6 +124,21 @@ func TestKeeper(t *testing.T) {
 	}
 }
 
+func TestUnknownIsNotHealthy(t *testing.T) {
+	k := Keeper{Self: "b"}
+	writes := k.Invalidate(cluster(leads, follows))
+	if len(writes) != 1 {
+		t.Fatal(writes)
+	}
+	root := cluster(leads, writes[0].Value)
+	if m := Find(root, "mysql"); m.Whole() || !m.SplitUnknown() || !strings.Contains(m.Sentence(), "cannot query DRBD on b") || k.Invalidate(root) != nil {
+		t.Error(m.Sentence())
+	}
+	if r := changed("exists device", "garbled"); r.summary("").Disk == upToDate || r.InSync(r.Peers[0].Devices[0]) == 100 {
+		t.Errorf("a resource without devices is healthy: %v", r.summary(""))
+	}
+}
+
 // FuzzParse: whatever the programs print, the attribute says the same as the summary. Else
 // the keeper would write it for ever.
 func FuzzParse(f *testing.F) {

@@ -78,6 +78,10 @@ func Parse(text string) []Resource {
 	return list
 }
 
+// Complete reports whether the input of Parse has its end marker. Without it, a resource
+// that is not listed may still be up.
+func Complete(text string) bool { return strings.HasSuffix(strings.TrimSpace(text), "exists -") }
+
 func (r *Resource) add(kind string, f fields) {
 	switch kind {
 	case "device":
@@ -104,6 +108,9 @@ func (r Resource) InSync(p PeerDevice) float64 {
 		if d.Volume == p.Volume && d.Size > 0 {
 			return float64(int64(10000*float64(max(0, d.Size-p.OutOfSync))/float64(d.Size))) / 100
 		}
+	}
+	if p.OutOfSync > 0 { // of an unknown size
+		return 0
 	}
 	return 100
 }

@@ -61,6 +61,18 @@ func (k *Keeper) Step(root *cib.Elem, seen []Seen) (writes []Write, calls [][]st
 	return writes, calls
 }
 
+// Invalidate returns the attributes to write when DRBD cannot be queried, so that the last
+// known state is neither shown as current nor used to discard data.
+func (k *Keeper) Invalidate(root *cib.Elem) (writes []Write) {
+	state := State{Role: unknown, Disk: unknownDisk, Connection: unknown}
+	for _, m := range Mirrors(root) {
+		if own := m.side(k.Self); own != nil && own.State != state {
+			writes = append(writes, Write{statePrefix + m.Name, state.String()})
+		}
+	}
+	return writes
+}
+
 // yields tells whether a side is to give its data up, and these are still the ones that were meant.
 func (m Mirror) yields(s Side) bool {
 	return m.Split() && s.Role != primary && s.Discard == s.Generation

@@ -95,6 +95,11 @@ func (m Mirror) Split() bool {
 	return len(m.Sides) == 2 && diverged(m.Sides[0].State, m.Sides[1].State)
 }
 
+// SplitUnknown reports whether a disconnected node's generation is missing, so that Split proves nothing.
+func (m Mirror) SplitUnknown() bool {
+	return slices.ContainsFunc(m.Sides, func(s Side) bool { return s.Connection != connected && s.Generation == "" })
+}
+
 // Whole tells whether the nodes are connected and all have the data.
 func (m Mirror) Whole() bool {
 	return len(m.Sides) > 1 && !slices.ContainsFunc(m.Sides, func(s Side) bool { return s.Connection != connected || s.Disk != upToDate })
@@ -122,6 +127,8 @@ func (m Mirror) verdict() string {
 	}
 	for _, s := range m.Sides {
 		switch {
+		case s.Connection == unknown:
+			return "cannot query DRBD on " + s.Node + ": see the daemon's log there"
 		case s.Syncing:
 			return fmt.Sprintf("%s resynchronizes, %d%% in sync, at least %s to go", s.Node, s.Done, amount(s.Behind))
 		case s.Connection == standAlone:

@@ -10,11 +10,13 @@ import (
 
 // Words of DRBD.
 const (
-	primary    = "Primary"
-	upToDate   = "UpToDate"
-	connected  = "Connected"
-	standAlone = "StandAlone"
-	syncTarget = "SyncTarget"
+	primary     = "Primary"
+	upToDate    = "UpToDate"
+	connected   = "Connected"
+	standAlone  = "StandAlone"
+	syncTarget  = "SyncTarget"
+	unknown     = "Unknown"
+	unknownDisk = "DUnknown"
 )
 
 // State is what a node tells the cluster of a resource. Of several volumes or peers it has
@@ -37,6 +39,9 @@ func (r Resource) summary(generations string) State {
 	s := State{Role: r.Role, Disk: upToDate, Connection: connected, Suspended: r.Suspended}
 	if len(r.Peers) == 0 {
 		s.Connection = standAlone
+	}
+	if len(r.Devices) == 0 {
+		s.Disk = unknownDisk
 	}
 	for _, d := range r.Devices {
 		if s.Disk == upToDate {

@@ -71,6 +71,8 @@ func (a *app) splitMirror(ctx context.Context, name string) (drbd.Mirror, error)
 		err = face.Failf(face.NoSuch, "no member has a DRBD resource %q up\n  remedy: the notes of \"mainstay status\" name those that are", name)
 	case len(m.Sides) != 2:
 		err = face.Failf(face.Unsafe, "%s: %s\n  remedy: this mends a resource that is up on exactly two members; start it on both", name, m.Sentence())
+	case m.SplitUnknown():
+		err = face.Failf(face.Error, "cannot determine whether %s has a split brain: %s\n  remedy: check \"drbdadm get-gi %[1]s\" on both nodes", name, m.Sentence())
 	case !m.Split():
 		err = face.Failf(face.Error, "%s has no split brain: %s", name, m.Sentence())
 	}

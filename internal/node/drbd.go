@@ -3,6 +3,7 @@ package node
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -52,6 +53,9 @@ func (t drbdTools) resources(ctx context.Context) ([]drbd.Resource, error) {
 	text, err := t.run(ctx, "drbdsetup", "events2", "--now", "--statistics")
 	if err != nil {
 		return nil, err
+	}
+	if !drbd.Complete(text) {
+		return nil, errors.New("drbdsetup events2: the output is incomplete")
 	}
 	return drbd.Parse(text), nil
 }
@@ -112,15 +116,20 @@ func (c *Cluster) keepDRBD(ctx context.Context, tools drbdTools, log *slog.Logge
 		case <-time.After(drbdPace):
 		}
 		if !tools.loaded() || c.CIB() == nil {
+			if len(watch.seen) > 0 && c.tendDRBD(ctx, &keeper, nil, tools, log) == nil { // the module was unloaded
+				watch.seen = nil
+			}
 			c.awaitEvent(ctx, drbdAbsent) // as a rule an agent loads the module
 			continue
 		}
 		seen, err := watch.look(ctx)
 		if err == nil {
 			err = c.tendDRBD(ctx, &keeper, seen, tools, log)
+		} else if ctx.Err() == nil {
+			err = errors.Join(err, c.publishDRBD(ctx, keeper.Invalidate(c.CIB())))
 		}
 		if err != nil && ctx.Err() == nil && err.Error() != told {
-			log.Warn("the state of DRBD in status and explain may be old", "error", err)
+			log.Warn("cannot update the state of DRBD", "error", err)
 		}
 		told = fmt.Sprint(err)
 	}
@@ -128,14 +137,21 @@ func (c *Cluster) keepDRBD(ctx context.Context, tools drbdTools, log *slog.Logge
 
 func (c *Cluster) tendDRBD(ctx context.Context, keeper *drbd.Keeper, seen []drbd.Seen, tools drbdTools, log *slog.Logger) error {
 	writes, calls := keeper.Step(c.CIB(), seen)
-	for _, w := range writes {
-		if _, err := c.ask(ctx, Call{User: "root", Body: ops.SetAttribute{Name: w.Name, Value: w.Value, Delete: w.Value == ""}}); err != nil {
-			return err
-		}
+	if err := c.publishDRBD(ctx, writes); err != nil {
+		return err
 	}
 	for _, args := range calls {
 		_, err := tools.run(ctx, "drbdadm", args...)
 		log.Warn("an operator mends a split brain of DRBD", "event", "drbd", "drbdadm", strings.Join(args, " "), "error", err)
+	}
+	return nil
+}
+
+func (c *Cluster) publishDRBD(ctx context.Context, writes []drbd.Write) error {
+	for _, w := range writes {
+		if _, err := c.ask(ctx, Call{User: "root", Body: ops.SetAttribute{Name: w.Name, Value: w.Value, Delete: w.Value == ""}}); err != nil {
+			return err
+		}
 	}
 	return nil
 }

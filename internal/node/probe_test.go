@@ -63,7 +63,7 @@ func TestProbesAsTheExporter(t *testing.T) {
 }
 
 func TestDRBDScrape(t *testing.T) {
-	for _, script := range []string{"echo exists -", "exit 20"} {
+	for _, script := range []string{"echo exists -", "exit 20", "true", "echo exists resource name:r0"} {
 		var out web.Probed
 		probedMachine(t, script).drbd.probe(&out, time.Minute)
 		if out.Scrapes[0].OK != (script == "echo exists -") || len(out.DRBD.SplitBrains) != 1 {
