@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mainstay/internal/face"
+	"mainstay/internal/logging"
 	"mainstay/internal/tickets"
 	"mainstay/ticket"
 )
@@ -41,7 +42,8 @@ func (c *call) daemon(ctx context.Context) face.Code {
 	if c.debug {
 		level = slog.LevelDebug
 	}
-	log := slog.New(slog.NewTextHandler(c.env.Stderr, &slog.HandlerOptions{Level: level}))
+	log := logging.New(logging.Sink{Writer: c.env.Stderr, Options: &slog.HandlerOptions{Level: level}})
+	defer logging.Flush(log, logging.ExitWait)
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	if !self.Site {

@@ -2,13 +2,12 @@ package cli
 
 import (
 	"context"
-	"os/signal"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
 	"mainstay/internal/client"
 	"mainstay/internal/face"
+	"mainstay/internal/logging"
 	"mainstay/internal/node"
 	"mainstay/internal/tickets"
 )
@@ -45,7 +44,8 @@ func (a *app) arbitratorCommand() *cobra.Command {
 			if err != nil {
 				return face.Failf(face.Error, "log: %v", err)
 			}
-			ctx, stop := signal.NotifyContext(c.Context(), syscall.SIGTERM, syscall.SIGINT)
+			defer logging.Flush(log, logging.ExitWait)
+			ctx, stop := daemonContext(c.Context())
 			defer stop()
 			if err := tickets.Arbitrate(ctx, tickets.Arbitrator{Conf: conf, Self: self, Dir: dir, Log: log}); err != nil {
 				return face.Failf(face.Error, "%v", err)

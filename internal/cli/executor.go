@@ -4,14 +4,13 @@ import (
 	"cmp"
 	"net"
 	"os"
-	"os/signal"
 	"strconv"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"mainstay/internal/face"
+	"mainstay/internal/logging"
 	"mainstay/internal/node"
 	"mainstay/internal/remote"
 	"mainstay/sbd"
@@ -34,12 +33,13 @@ func (a *app) remoteCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			began := time.Now()
-			ctx, stop := signal.NotifyContext(c.Context(), syscall.SIGTERM, syscall.SIGINT)
+			ctx, stop := daemonContext(c.Context())
 			defer stop()
 			log, err := openLog(logFile, debug, loggingOf(""))
 			if err != nil {
 				return face.Failf(face.Error, "log: %v", err)
 			}
+			defer logging.Flush(log, logging.ExitWait)
 			cfg.Log, cfg.Socket = log, cmp.Or(a.Socket, a.Getenv("MAINSTAY_SOCKET"), node.DefaultSocket)
 			if !c.Flags().Changed("listen") {
 				cfg.Listen = net.JoinHostPort(a.peerSetting("PCMK_remote_address"), cmp.Or(a.peerSetting("PCMK_remote_port"), strconv.Itoa(remote.Port)))

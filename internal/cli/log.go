@@ -1,14 +1,13 @@
 package cli
 
 import (
-	"io"
 	"log/slog"
 	"log/syslog"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"mainstay/conf"
+	"mainstay/internal/logging"
 	"mainstay/internal/node"
 	"mainstay/internal/setup"
 )
@@ -32,7 +31,7 @@ func loggingOf(file string) conf.Logging {
 // openLog opens the daemon's log: at path ("-" for standard error) if one was
 // given, else where the configuration's logging section says, else at the usual
 // place. Lines are JSON; in the system log they are key=value without the time,
-// which it adds itself.
+// which it adds itself. The caller flushes the log before it exits.
 func openLog(path string, debug bool, l conf.Logging) (*slog.Logger, error) {
 	options := &slog.HandlerOptions{Level: slog.LevelInfo}
 	if debug || path == "" && l.Debug {
@@ -43,27 +42,27 @@ func openLog(path string, debug bool, l conf.Logging) (*slog.Logger, error) {
 	} else if !l.ToFile && !l.ToSyslog && !l.ToStderr {
 		l.ToFile, l.File = true, node.DefaultLog
 	}
-	var handlers []slog.Handler
+	var sinks []logging.Sink
 	if l.ToStderr {
-		handlers = append(handlers, slog.NewJSONHandler(os.Stderr, options))
+		sinks = append(sinks, logging.Sink{Writer: os.Stderr, JSON: true, Options: options})
 	}
 	if l.ToFile {
-		f, err := appendTo(l.File)
+		f, err := logging.OpenFile(l.File)
 		if err != nil {
 			return nil, err
 		}
-		handlers = append(handlers, slog.NewJSONHandler(f, options))
+		sinks = append(sinks, logging.Sink{Writer: f, JSON: true, Options: options})
 	}
 	if l.ToSyslog {
 		w, err := syslog.New(syslog.LOG_DAEMON|syslog.LOG_INFO, Name)
-		if err != nil && len(handlers) == 0 {
+		if err != nil && len(sinks) == 0 {
 			return nil, err // no system log here, and nothing else was asked for
 		}
 		if err == nil {
-			handlers = append(handlers, slog.NewTextHandler(weighed{w}, withoutTime(options)))
+			sinks = append(sinks, logging.Sink{Writer: weighed{w}, Options: withoutTime(options)})
 		}
 	}
-	return slog.New(slog.NewMultiHandler(handlers...)), nil
+	return logging.New(sinks...), nil
 }
 
 // weights are the system log's, as far as ours have a counterpart.
@@ -99,12 +98,4 @@ func withoutTime(o *slog.HandlerOptions) *slog.HandlerOptions {
 		}
 		return a
 	}}
-}
-
-// appendTo opens a log file for appending.
-func appendTo(path string) (io.Writer, error) {
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		return nil, err
-	}
-	return os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o640)
 }

@@ -7,8 +7,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"mainstay/conf"
+	"mainstay/internal/logging"
 )
 
 func TestLogGoesWhereItIsToGo(t *testing.T) {
@@ -23,12 +25,14 @@ func TestLogGoesWhereItIsToGo(t *testing.T) {
 		t.Fatal(err)
 	}
 	log.Debug("fine", "key", 7)
+	logging.Flush(log, time.Minute)
 	given := filepath.Join(dir, "given.log")
 	if log, err = openLog(given, false, loggingOf(config)); err != nil {
 		t.Fatal(err)
 	}
 	log.Debug("too fine")
 	log.Info("coarse")
+	logging.Flush(log, time.Minute)
 	for file, want := range map[string]string{named: `"msg":"fine","key":7`, given: `"msg":"coarse"`} {
 		b, err := os.ReadFile(file)
 		if err != nil || strings.Count(string(b), "\n") != 1 || !strings.Contains(string(b), want) {

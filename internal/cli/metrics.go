@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"log/slog"
 	"net"
-	"os/signal"
 	"strconv"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -34,7 +32,7 @@ func (a *app) metricsCommand() *cobra.Command {
 			if _, bad := strconv.ParseUint(port, 10, 16); err != nil || bad != nil {
 				return face.Failf(face.Usage, "--listen %s: want ADDRESS:PORT, or :PORT for all addresses", listen)
 			}
-			ctx, stop := signal.NotifyContext(c.Context(), syscall.SIGTERM, syscall.SIGINT)
+			ctx, stop := daemonContext(c.Context())
 			defer stop()
 			l, err := new(net.ListenConfig).Listen(ctx, "tcp", listen)
 			if err != nil {

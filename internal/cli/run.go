@@ -4,9 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/signal"
 	"path/filepath"
-	"syscall"
 	"time"
 
 	"github.com/coreos/go-systemd/v22/daemon"
@@ -16,6 +14,7 @@ import (
 	"mainstay/conf"
 	"mainstay/internal/client"
 	"mainstay/internal/face"
+	"mainstay/internal/logging"
 	"mainstay/internal/node"
 	"mainstay/internal/setup"
 )
@@ -38,7 +37,7 @@ func (a *app) runCommand() *cobra.Command {
 			began := time.Now()
 			// First of all: one who is told to end while it starts has to leave in
 			// order, too, if an earlier daemon left services running here.
-			ctx, stop := signal.NotifyContext(c.Context(), syscall.SIGTERM, syscall.SIGINT)
+			ctx, stop := daemonContext(c.Context())
 			defer stop()
 			if cfg.ConfigFile == "" {
 				cfg.ConfigFile = presentConfig()
@@ -50,6 +49,7 @@ func (a *app) runCommand() *cobra.Command {
 			if err != nil {
 				return face.Failf(face.Error, "log: %v", err)
 			}
+			defer logging.Flush(log, logging.ExitWait)
 			if cfg.Socket = a.Socket; cfg.Socket == "" {
 				cfg.Socket = node.DefaultSocket
 			}

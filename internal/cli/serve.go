@@ -5,8 +5,6 @@ import (
 	"errors"
 	"net"
 	"net/http"
-	"os/signal"
-	"syscall"
 	"time"
 
 	"mainstay/internal/face"
@@ -14,7 +12,7 @@ import (
 
 // serveHTTP answers at an address until SIGTERM or SIGINT. The remedy is for an address that is taken.
 func (a *app) serveHTTP(ctx context.Context, address, remedy string, h http.Handler) error {
-	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGINT)
+	ctx, stop := daemonContext(ctx)
 	defer stop()
 	l, err := new(net.ListenConfig).Listen(ctx, "tcp", address)
 	if err != nil {

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"net"
 	"os"
-	"os/signal"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -19,6 +18,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"mainstay/internal/face"
+	"mainstay/internal/logging"
 	"mainstay/internal/node"
 	"mainstay/internal/witness"
 	"mainstay/ops"
@@ -84,6 +84,7 @@ func (a *app) serveWitness(ctx context.Context, o *witnessOptions) error {
 	if err != nil {
 		return face.Failf(face.Error, "log: %v", err)
 	}
+	defer logging.Flush(log, logging.ExitWait)
 	s, err := witness.New(witness.Config{Store: store, TLS: mode, Now: bootTime, Log: log})
 	if err != nil {
 		return face.Failf(face.Error, "%v", err)
@@ -93,7 +94,7 @@ func (a *app) serveWitness(ctx context.Context, o *witnessOptions) error {
 	if err != nil {
 		return face.Failf(face.Error, "listen: %v", err)
 	}
-	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGINT)
+	ctx, stop := daemonContext(ctx)
 	defer stop()
 	defer context.AfterFunc(ctx, s.Close)()
 	path := filepath.Join(o.dir, statusSocket)

@@ -70,6 +70,7 @@ func house() map[string][]string {
 		"internal/textfile": {}, "internal/nova": {}, "internal/nova/novatest": {}, "internal/address": {"agent", "cib"},
 		"internal/builtin":      append(hand(), "internal/address"),
 		"internal/host":         {},
+		"internal/logging":      {},
 		"internal/host/linux":   hand(),
 		"internal/wire":         hand(),
 		"internal/store":        hand(),
@@ -113,11 +114,11 @@ func house() map[string][]string {
 }
 
 // hand is the row of a package that touches the machine and has no opinion.
-func hand() []string { return slices.Concat(nouns, []string{"internal/host"}) }
+func hand() []string { return slices.Concat(nouns, []string{"internal/host", "internal/logging"}) }
 
 // face is the row of a package that talks to a running cluster as its user does.
 func face(more ...string) []string {
-	return slices.Concat(nouns, speakers, []string{"sched", "errand", "internal/client", "internal/web", "internal/textfile"}, more)
+	return slices.Concat(nouns, speakers, []string{"sched", "errand", "internal/client", "internal/web", "internal/textfile", "internal/logging"}, more)
 }
 
 // checkImports compares every import of our own packages, outside of tests, with

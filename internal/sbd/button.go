@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mainstay/internal/host/linux"
+	"mainstay/internal/logging"
 	"mainstay/sbd"
 )
 
@@ -64,6 +65,7 @@ func soon(do func()) {
 func (b Button) press(e sbd.End) error {
 	soon(func() {
 		b.Log.Error("this machine is stopped at once", "event", "panic", "how", e.How.Message.String(), "reason", e.Reason)
+		logging.Flush(b.Log, linux.LogWait)
 	})
 	if b.Harmless {
 		return nil

@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,6 +18,7 @@ import (
 
 	"mainstay/internal/client"
 	"mainstay/internal/host/linux"
+	"mainstay/internal/logging"
 	disks "mainstay/internal/sbd"
 	"mainstay/sbd"
 )
@@ -49,6 +49,7 @@ func (c *call) watch(ctx context.Context) error {
 	if w.Log, err = c.logger(); err != nil {
 		return err
 	}
+	defer logging.Flush(w.Log, logging.ExitWait)
 	w.Button.Log = w.Log
 	// Other tools look for a process of this name; it is a label, and no more.
 	_ = os.WriteFile("/proc/self/comm", []byte("sbd"), 0)
@@ -210,22 +211,19 @@ const fallbackLog = "/var/log/mainstay/sbd.log"
 // logger writes where --log says: a file, "system", or standard error.
 func (c *call) logger() (*slog.Logger, error) {
 	if c.log == "" {
-		return slog.New(slog.NewTextHandler(c.env.Stderr, nil)), nil
+		return logging.New(logging.Sink{Writer: c.env.Stderr}), nil
 	}
 	if c.log == "system" {
 		if to, err := syslog.New(syslog.LOG_DAEMON|syslog.LOG_INFO, "sbd"); err == nil {
-			return slog.New(slog.NewTextHandler(to, nil)), nil
+			return logging.New(logging.Sink{Writer: to}), nil
 		}
 		c.log = fallbackLog
 	}
-	if err := os.MkdirAll(filepath.Dir(c.log), 0o755); err != nil {
-		return nil, err
-	}
-	f, err := os.OpenFile(c.log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o640)
+	f, err := logging.OpenFile(c.log)
 	if err != nil {
 		return nil, err
 	}
-	return slog.New(slog.NewJSONHandler(f, nil)), nil
+	return logging.New(logging.Sink{Writer: f, JSON: true}), nil
 }
 
 // hostName is the sender of messages.

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"mainstay/internal/logging"
 )
 
 // initialPIDs names the first pid namespace of a Linux machine; the kernel gives
@@ -17,6 +19,9 @@ const initialPIDs = "pid:[4026531836]"
 // syncTime is how long the disks may take to write what is in memory, before the
 // machine is stopped.
 const syncTime = 100 * time.Millisecond
+
+// LogWait is how long the log may take to record why the machine is stopped.
+const LogWait = 50 * time.Millisecond
 
 // The letters of the kernel's reset button.
 const (
@@ -36,6 +41,7 @@ func (m *Machine) Panic(reason string, reboot bool) {
 	if reboot {
 		letter = ButtonReset
 	}
+	logging.Flush(m.cfg.Log, LogWait)
 	Flush()
 	fmt.Fprintln(os.Stderr, "the machine could not be stopped:", Stop(letter, reason))
 	os.Exit(70)
