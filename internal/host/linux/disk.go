@@ -87,13 +87,19 @@ func sweep(dir string) error {
 	})
 }
 
+// closeWait is how long a daemon that ends waits for a disk that hangs.
+const closeWait = 30 * time.Second
+
 // close waits until all is written.
 func (d *disk) close() {
 	d.mu.Lock()
 	d.closed = true
 	d.mu.Unlock()
 	d.rouse()
-	<-d.done
+	select {
+	case <-d.done:
+	case <-time.After(closeWait):
+	}
 }
 
 // add queues a job.

@@ -11,8 +11,6 @@ import (
 	"log/slog"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"mainstay/internal/host"
 )
 
@@ -51,6 +49,9 @@ type Machine struct {
 	later *disk // for what nobody waits for
 	procs *procs
 	dog   *watchdog
+
+	lookups pathCalls // see Exists
+	popped  int       // completions that Next took from the queue since it looked for packets
 }
 
 // New opens the links and prepares the state directory.
@@ -158,9 +159,3 @@ func (m *Machine) Feed(stakes bool) { m.dog.feed(stakes) }
 
 // Disarm implements host.Watchdog.
 func (m *Machine) Disarm() { m.dog.disarm() }
-
-// Exists implements host.Proc.
-func (m *Machine) Exists(path string) bool {
-	var st unix.Stat_t
-	return unix.Stat(path, &st) == nil && st.Mode&unix.S_IFMT == unix.S_IFREG && unix.Access(path, unix.X_OK) == nil
-}

@@ -143,11 +143,24 @@ func (p *poll) ring() {
 	}
 }
 
+// maxPopped is how many queued completions go ahead of waiting packets.
+const maxPopped = 32
+
 // Next implements host.Host.
 func (m *Machine) Next(deadline time.Duration) host.Completion {
 	p := m.poll
 	for {
+		if m.popped >= maxPopped { // a flood of results or requests must not keep heartbeats unread
+			if p.next < len(p.arrived) {
+				p.next++
+				return p.arrived[p.next-1]
+			}
+			if m.popped = 0; p.look(uintptr(p.fd)) {
+				m.handle()
+			}
+		}
 		if c, ok := m.queue.pop(); ok {
+			m.popped++
 			return c
 		}
 		if p.next < len(p.arrived) {

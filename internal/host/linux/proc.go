@@ -2,6 +2,7 @@ package linux
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -25,6 +26,7 @@ type procs struct {
 	mu     sync.Mutex
 	run    map[host.Tag]*process
 	loaded preloaded
+	reads  pathCalls // see prefetch
 }
 
 // process is a command under way.
@@ -62,6 +64,10 @@ func (p *procs) command(tag host.Tag, x *process, c host.Cmd) {
 	c, err := c.Ready()
 	if err != nil {
 		p.finish(tag, host.Exited{Tag: tag, Code: -1, Err: err})
+		return
+	}
+	if _, read := p.reads.call(c.Path, cmp.Or(c.Timeout, time.Minute), prefetch); !read {
+		p.finish(tag, host.Exited{Tag: tag, Code: -1, Signal: int(syscall.SIGKILL), TimedOut: true, Took: time.Since(began)})
 		return
 	}
 	k, err := p.spawn(x, c)
