@@ -24,6 +24,20 @@ func (c *chores) do(work func()) {
 	}
 }
 
+// maxChores bounds the optional work that waits for a disk that hangs.
+const maxChores = 4096
+
+// doOptional adds one unless too many are waiting, and tells whether it did.
+func (c *chores) doOptional(work func()) bool {
+	c.mu.Lock()
+	room := len(c.list) < maxChores
+	c.mu.Unlock()
+	if room {
+		c.do(work)
+	}
+	return room
+}
+
 func (c *chores) run() {
 	for {
 		c.mu.Lock()

@@ -208,7 +208,7 @@ func (h *chronicle) write(fresh []ops.Transition) {
 	if anew {
 		list, h.lines = slices.Clone(h.list), len(h.list)
 	}
-	h.chores.do(func() {
+	queued := h.chores.doOptional(func() {
 		var text bytes.Buffer
 		for _, t := range list {
 			if err := json.NewEncoder(&text).Encode(t); err != nil {
@@ -219,6 +219,9 @@ func (h *chronicle) write(fresh []ops.Transition) {
 			h.log.Warn("the history is not on the disk", "file", h.file, "error", err)
 		}
 	})
+	if !queued {
+		h.lines = 2*chronicleLength + 1 // the next write replaces the file
+	}
 }
 
 // put adds lines to a file, or begins it anew with them.

@@ -173,11 +173,14 @@ func (l *ledger) deliver(payload []byte) {
 	if anew {
 		line, l.lines = l.whole(), 1
 	}
-	l.chores.do(func() {
+	queued := l.chores.doOptional(func() {
 		if err := put(l.file, line, anew); err != nil {
 			l.log.Warn("what users did is not on the disk", "file", l.file, "error", err)
 		}
 	})
+	if !queued {
+		l.lines = 2 * ledgerLength // the next write replaces the file
+	}
 }
 
 // openRegistry reads the console's registry, and keeps it equal to those of the other members.

@@ -41,7 +41,7 @@ type Loop struct {
 	nextTag  host.Tag
 	runs     map[host.Tag]run // agents under way
 	tags     map[uint64]host.Tag
-	writes   map[host.Tag]uint64
+	writes   diskWrites
 	calls    map[uint64]func(engine.Reply)
 	nextCall uint64
 	giveUp   []member.NodeID // suspects that are off; see tick
@@ -127,8 +127,10 @@ func (l *Loop) Wake() time.Duration {
 			w = t
 		}
 	}
-	if t := l.wakeWatchdog(); t != 0 && (w == 0 || t < w) {
-		w = t
+	for _, t := range []time.Duration{l.wakeWatchdog(), l.writes.deadline} {
+		if t != 0 && (w == 0 || t < w) {
+			w = t
+		}
 	}
 	l.deadline = w
 	return w
@@ -181,6 +183,7 @@ func (l *Loop) Feed(c host.Completion) {
 		panic(fmt.Sprintf("node: unknown completion %T", c))
 	}
 	l.tick()
+	l.failHungWrites()
 	l.watchdog()
 	l.publish()
 }
@@ -194,6 +197,9 @@ func (l *Loop) noticePause() {
 	late := l.host.Now() - l.deadline
 	missed := l.wire != nil && l.wire.Missed(late)
 	if missed || late > l.token/2 {
+		if l.writes.deadline != 0 { // the disk's goroutine did not run either
+			l.writes.deadline += late
+		}
 		l.engineIn(engine.Paused{For: late, Missed: missed})
 	}
 	l.deadline = 0
@@ -357,29 +363,6 @@ func (l *Loop) end(x engine.Exit) {
 func (l *Loop) tag() host.Tag {
 	l.nextTag++
 	return l.nextTag
-}
-
-func (l *Loop) write(x engine.Write) {
-	t := l.tag()
-	if x.Tag != 0 {
-		l.writes[t] = x.Tag
-	}
-	if x.Derived {
-		l.host.Keep(t, x.Name, x.Data)
-		return
-	}
-	l.host.Write(t, x.Name, x.Data)
-}
-
-func (l *Loop) written(c host.Written) {
-	tag, ok := l.writes[c.Tag]
-	delete(l.writes, c.Tag)
-	switch {
-	case ok:
-		l.engineIn(engine.Written{Tag: tag, Err: c.Err})
-	case c.Err != nil:
-		l.log.Error("a file could not be written", "error", c.Err)
-	}
 }
 
 // start runs an agent; what cannot be run ends at once.

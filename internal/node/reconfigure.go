@@ -70,7 +70,9 @@ func (c *Cluster) stop() {
 	c.outside.stop()
 	c.arbiter.stop()
 	c.alerts.close()
-	c.chores.wait(context.Background())
+	ctx, cancel := context.WithTimeout(context.Background(), diskTimeout)
+	defer cancel()
+	c.chores.wait(ctx)
 }
 
 // peers are the configured nodes.

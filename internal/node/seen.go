@@ -92,6 +92,9 @@ func (s *seen) take(b began) {
 	if s.fresh == nil {
 		s.fresh = map[string]*cib.Elem{}
 	}
+	if len(s.fresh) >= maxQueuedFiles { // the disk hangs
+		return
+	}
 	s.fresh[b.name()] = root
 	time.AfterFunc(seenPause, func() {
 		s.chores.do(func() {

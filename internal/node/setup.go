@@ -91,7 +91,7 @@ func NewLoop(s Setup) (*Loop, error) {
 	}
 	l := &Loop{host: s.Host, wire: links, group: s.Group, engine: e, log: s.Log, token: s.Conf.Totem.Token, setup: s,
 		runner: runner.New(runner.Config{Exists: s.Host.Exists, Node: s.node(), ToolDir: s.ToolDir, SecretDir: s.SecretDir, BuiltIn: s.BuiltIn, Inside: s.Inside, Env: s.Env}),
-		runs:   map[host.Tag]run{}, tags: map[uint64]host.Tag{}, writes: map[host.Tag]uint64{},
+		runs:   map[host.Tag]run{}, tags: map[uint64]host.Tag{},
 		calls: map[uint64]func(engine.Reply){}}
 	if err := l.prepareWatchdog(); err != nil {
 		return nil, err

@@ -26,6 +26,7 @@ type disk struct {
 	unsure  bool          // it may not know of a ring that its daemon has named
 	unread  bool          // reads fail
 	slow    time.Duration // how much longer a write takes
+	hung    bool          // ordered writes do not complete
 	tear    bool          // the next power cut damages a file
 	victim  string        // that one; "": which was written last
 	last    string        // the file that was written last
@@ -190,6 +191,16 @@ func (m *Machine) writeNext() {
 		if m.life != life {
 			return
 		}
+		if m.disk.hung {
+			m.world.struck.add(DiskHang, 1)
+			m.disk.unsure = true
+			m.after(100*time.Millisecond, func() {
+				if m.life == life {
+					m.writeNext()
+				}
+			})
+			return
+		}
 		p := m.disk.pending[0]
 		m.disk.pending = m.disk.pending[1:]
 		if len(m.disk.pending) > 0 {
@@ -246,6 +257,8 @@ func (d *disk) set(f Fault, on bool) {
 		d.slow = 0
 	case f.Kind == DiskTorn:
 		d.tear, d.victim = on, f.Op
+	case f.Kind == DiskHang:
+		d.hung = on
 	case f.Kind == DiskUnread:
 		d.unread = on
 	case !on:

@@ -50,6 +50,9 @@ func (d *drawer) extend(s *Scenario) {
 	if d.profile.Tolerant && !s.Options.Measured {
 		// Short ones too, or most faults would end before anybody acts on them.
 		s.Options.Tolerance = []time.Duration{2 * time.Second, 3630 * time.Millisecond, 8030 * time.Millisecond}[kinds.IntN(3)]
+		if kinds.IntN(2) == 0 {
+			hangDisks(s.Steps)
+		}
 	}
 	if d.profile.Guests {
 		d.guests(s, end)
@@ -63,6 +66,15 @@ func (d *drawer) extend(s *Scenario) {
 	slices.SortStableFunc(s.Steps, func(a, b Step) int { return int(a.At - b.At) })
 	for i := range s.Steps {
 		s.Steps[i].Number = i + 1
+	}
+}
+
+// hangDisks has the disks that were to fail hang instead.
+func hangDisks(steps []Step) {
+	for i := range steps {
+		if f := &steps[i].Fault; f.Kind == DiskBroken || f.Kind == DiskFull {
+			f.Kind = DiskHang
+		}
 	}
 }
 

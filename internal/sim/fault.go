@@ -52,6 +52,7 @@ const (
 	DiskBroken Kind = "disk-error" // writes fail [Node]
 	DiskUnread Kind = "disk-read"  // reads fail [Node]
 	DiskSlow   Kind = "disk-slow"  // writes take longer [Node, By]
+	DiskHang   Kind = "disk-hang"  // writes do not complete [Node]
 	DiskTorn   Kind = "disk-torn"  // the next power cut damages a file, that which was written last if none is named [Node, Op]
 
 	NamesHang Kind = "names" // no name server answers a machine [Node]
@@ -64,7 +65,7 @@ const (
 func Kinds() []Kind {
 	return []Kind{PowerLoss, Dead, Blackout, DaemonKill, PowerMid, DaemonMid, Leave, Shutdown, Freeze, Pause, LinkCut, Unplug, Loss, Duplicate, Reorder, Corrupt, Delay,
 		OpFails, OpHangs, OpSlow, OpLies, Crash, Silent, DeviceFails, DeviceSlow, DeviceLies,
-		DiskFull, DiskBroken, DiskUnread, DiskSlow, DiskTorn, NamesHang, ClockStep, ClockDrift}
+		DiskFull, DiskBroken, DiskUnread, DiskSlow, DiskHang, DiskTorn, NamesHang, ClockStep, ClockDrift}
 }
 
 // AllLinks, as Fault.Link, stands for every link of the node.
@@ -159,7 +160,7 @@ func (f Fault) spoils() bool {
 
 func (f Fault) needsNode() bool {
 	switch f.Kind {
-	case PowerLoss, Dead, DaemonKill, PowerMid, DaemonMid, Leave, Shutdown, Freeze, Pause, LinkCut, Unplug, DiskFull, DiskBroken, DiskUnread, DiskSlow, DiskTorn, NamesHang, ClockStep, ClockDrift:
+	case PowerLoss, Dead, DaemonKill, PowerMid, DaemonMid, Leave, Shutdown, Freeze, Pause, LinkCut, Unplug, DiskFull, DiskBroken, DiskUnread, DiskSlow, DiskHang, DiskTorn, NamesHang, ClockStep, ClockDrift:
 		return true
 	}
 	return false

@@ -77,7 +77,7 @@ func TestFaults(t *testing.T) {
 		{Kind: OpHangs, Resource: "vm", Op: "stop"}, {Kind: OpSlow, Resource: "db", Op: "monitor", By: 3 * time.Second},
 		{Kind: OpLies, Resource: "www", Op: "start", Times: 1}, {Kind: Crash, Resource: "db"}, {Kind: Crash, Resource: "ip", Node: "n1"},
 		{Kind: DeviceFails, Device: "fence-n2", Times: 2}, {Kind: DeviceSlow, By: 5 * time.Second}, {Kind: DeviceLies},
-		{Kind: DiskFull, Node: "n1"}, {Kind: DiskBroken, Node: "n2"}, {Kind: DiskUnread, Node: "n2"}, {Kind: DiskSlow, Node: "n3", By: time.Second}, {Kind: DiskTorn, Node: "n3"},
+		{Kind: DiskFull, Node: "n1"}, {Kind: DiskBroken, Node: "n2"}, {Kind: DiskUnread, Node: "n2"}, {Kind: DiskSlow, Node: "n3", By: time.Second}, {Kind: DiskHang, Node: "n2"}, {Kind: DiskTorn, Node: "n3"},
 		{Kind: ClockStep, Node: "n1", By: -time.Hour}, {Kind: ClockDrift, Node: "n2", By: 20 * time.Millisecond},
 	}
 	company := map[Kind][]Fault{ // what makes a fault felt that is not by itself

@@ -263,6 +263,7 @@ func (c *Cluster) Mend() {
 	c.Agents.faults, c.Agents.devices = map[opKey]*OpFault{}, map[string]*DeviceFault{}
 	for _, m := range c.Physical() {
 		m.disk.fault, m.disk.unread, m.disk.slow, m.disk.tear = diskWell, false, 0, false
+		m.disk.hung = false
 		m.clock.run(c.Now, 1)
 		m.alarm = 0
 		m.Skew, m.nameless = 0, false
