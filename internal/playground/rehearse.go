@@ -92,9 +92,9 @@ func Rehearse(ctx context.Context, h Rehearsal) error {
 	return h.run(ctx)
 }
 
-// run does the rounds and prints their tables.
+// run pauses a node, then does the rounds and prints their tables.
 func (h Rehearsal) run(ctx context.Context) error {
-	var bad []error
+	bad := []error{h.pause(ctx)}
 	for i := 1; i <= h.Rounds; i++ {
 		fmt.Fprintf(h.Out, "\nrehearsal %d of %d: a client asks every %v who has %s, and writes rows through %s:3306\n",
 			i, h.Rounds, h.Step, h.Address, h.Address)

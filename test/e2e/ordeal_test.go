@@ -62,7 +62,9 @@ func TestOrdeal(t *testing.T) {
 	g.tryClock(t)
 	begin := time.Now()
 	for round := uint64(1); round == 1 || time.Since(begin) < *ordealFor; round++ {
-		story := g.round(t, drawBlows(rand.New(rand.NewPCG(seed, round)), g.Nodes()))
+		rng := rand.New(rand.NewPCG(seed, round))
+		story := g.round(t, drawBlows(rng, g.Nodes()))
+		story += g.harmlessStall(t, rng)
 		t.Logf("round %d, %.0f s:\n%s", round, time.Since(begin).Seconds(), story)
 		if t.Failed() {
 			t.Fatalf("seed %d, round %d broke a law; again: make ordeal SEED=%d", seed, round, seed)
@@ -74,6 +76,16 @@ func TestOrdeal(t *testing.T) {
 			return err == nil && len(s.Node.Alarms) == 0
 		})
 	}
+}
+
+// harmlessStall checks invariant 11 on the idle cluster. A quarter of the tolerance is left for
+// the time that this process needs to end the stall.
+func (g *ordeal) harmlessStall(t *testing.T, rng *rand.Rand) (story string) {
+	t.Helper()
+	node, network := oneOf(rng, g.Nodes()...), rng.IntN(2) == 0
+	length := time.Duration(rng.Int64N(int64(g.look(t).Node.StallTolerance * 3 / 4))).Round(time.Millisecond)
+	g.stall(t, node, network, length)
+	return fmt.Sprintf("            %s stalls for %v (network: %v)\n", node, length, network)
 }
 
 // tryClock fails if the daemons do not feel the steps of their clocks.

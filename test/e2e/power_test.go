@@ -11,15 +11,14 @@ import (
 	"mainstay/ops"
 )
 
-// recovery is how long the loss of a machine may keep the address away: a token of
-// one second, and room for a machine that is busy with other things. Corosync adds
-// its coefficient to the token and waits 1.2 tokens more for consensus, twice if it
+// recovery is how long the loss of a machine may keep the address away: the stall tolerance
+// of 3.63 s, and room for a machine that is busy with other things. Corosync waits twice if it
 // finds out that the machines are lost one after the other.
 func recovery() time.Duration {
 	if *provide == "corosync" {
 		return 10 * time.Second
 	}
-	return 5 * time.Second
+	return 8 * time.Second
 }
 
 func servicesRun(t *testing.T, g *rig) {

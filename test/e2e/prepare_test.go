@@ -36,7 +36,7 @@ if action == "reboot":
 // made meanwhile, and that agent presses the switch.
 func TestFencingIsPrepared(t *testing.T) {
 	t.Parallel()
-	g := &rig{Room: openIn(t, *dir+"-prepared", playground.Options{Token: 6 * time.Second, Plain: true}), ctx: t.Context()}
+	g := &rig{Room: openIn(t, *dir+"-prepared", playground.Options{Token: time.Second, Plain: true}), ctx: t.Context()}
 	for _, n := range g.Nodes() {
 		g.put(t, n, "/usr/sbin/fence_loading", loading)
 		g.sh(t, n, "chmod 755 /usr/sbin/fence_loading")
