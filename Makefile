@@ -235,10 +235,11 @@ record-shells: build ## the same on real Pacemaker, recorded for make shells; SE
 	@./.ci/deps $(SCRIPTS) pacemaker
 	go test -tags e2e -count=1 -timeout 40m -v -run TestShells ./test/shells -program $(CURDIR)/bin/mainstay -session "$(SESSION)" -record
 
-demo: deps build ## three nodes, real services, one power cut: watch them survive
+demo: deps build ## three nodes, real services, a pause and a power cut: watch them survive
 	@if [ "$$(id -u)" = 0 ]; then ./bin/mainstay playground rehearse; else sudo ./bin/mainstay playground rehearse; fi
 
-bench: deps build ## the figures: failover, cold start, idle cost, switchover
+bench: deps build ## the figures: stalls, failover, cold start, idle cost, switchover
+	@./.ci/deps keepalived
 	./bench/run $(LAB)
 
 bench-ring: deps build ## the ring's figures beside Corosync's (needs root)

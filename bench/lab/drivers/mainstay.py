@@ -24,7 +24,6 @@ class Driver(base.Driver):
         program = os.environ.get("MAINSTAY", os.path.join(REPO, "bin", "mainstay"))
         if not os.access(program, os.X_OK):
             raise SystemExit("%s: not there; build it with: make build" % program)
-        self.measures, self.loaded = "silence=measured" in opts.totem, False
         self.tools = tempfile.mkdtemp(prefix="mainstay-tools.")
         os.chmod(self.tools, 0o755)
         # The lab copies these files at each boot of a node. The program itself must
@@ -49,7 +48,7 @@ class Driver(base.Driver):
         o, key = self.opts, os.urandom(256)
         shutil.copy(self.program, os.path.join(self.lab.shared, "mainstay"))
         totem = ["version: 2", "cluster_name: lab", "transport: knet"]
-        if not self.measures:
+        if o.token:
             totem.append("token: %d" % o.token)
         if not o.crypto and os.environ.get("MAINSTAY_PLAIN"):
             totem.append("secauth: off")
@@ -69,16 +68,6 @@ class Driver(base.Driver):
 
     def start(self, node):
         node.spawn(["/run/lab/mainstay", "run"] + (["--debug"] if self.opts.debug else []), "daemons.out")
-        if self.loaded:
-            self.acquaint(node)
-
-    def acquaint(self, node):
-        """Waits the five minutes after which the members know how long a live one may be silent."""
-        end = time.monotonic() + 400
-        while self.measures and "lately" not in node.run(["/bin/sh", "-c", "mainstay status --links; true"]).stdout:
-            if time.monotonic() > end:
-                raise SystemExit("the members do not measure silence")
-            time.sleep(2)
 
     def stop(self, node, timeout=60):
         node.run(["/bin/sh", "-c", "p=$(pgrep -x mainstay) && { kill $p; while kill -0 $p 2>/dev/null; do sleep 0.02; done; }; true"],
@@ -109,8 +98,6 @@ class Driver(base.Driver):
         out.append("property " + " ".join('%s="%s"' % kv for kv in props.items()))
         out.append('rsc_defaults resource-stickiness="100"')
         self.lab.alive()[0].run(["/usr/sbin/mainstay", "configure", "load", "-"], input="\n".join(out) + "\n")
-        self.loaded = True
-        self.acquaint(self.lab.alive()[0])
 
     # -- state
 
