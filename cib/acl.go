@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"mainstay/cib/option"
 )
 
 // Account is who asks: a user and the groups that it is in.
@@ -27,8 +29,15 @@ func (e *Denied) Error() string {
 // Restricted tells whether ACLs apply to an account: they are switched on
 // (enable-acl), and it is neither root nor hacluster.
 func Restricted(root *Elem, who Account) bool {
-	on, err := ParseBool(Property(root, "enable-acl", "false"))
-	return err == nil && on && who.Name != "root" && who.Name != "hacluster"
+	return who.Name != "root" && who.Name != "hacluster" && ACLsEnabled(root)
+}
+
+// ACLsEnabled reports whether enable-acl is on. An invalid value counts as on, so that a
+// typing error does not grant access.
+func ACLsEnabled(root *Elem) bool {
+	options := OptionsAsWritten(root)
+	_, set := option.Lookup(option.EnableACL, options)
+	return option.EnableACL.GetOr(options, set)
 }
 
 // access is what permissions say of one element itself.

@@ -255,24 +255,6 @@ func leadingNumber(s string) (float64, bool) {
 	return v, err == nil || !math.IsNaN(v)
 }
 
-// CompareVersions compares dotted version numbers part by part; a missing part counts as 0.
-func CompareVersions(a, b string) int {
-	as, bs := strings.Split(a, "."), strings.Split(b, ".")
-	for i := 0; i < len(as) || i < len(bs); i++ {
-		var x, y int64
-		if i < len(as) {
-			x, _ = leadingInt(as[i])
-		}
-		if i < len(bs) {
-			y, _ = leadingInt(bs[i])
-		}
-		if x != y {
-			return compareBy(float64(x), float64(y))
-		}
-	}
-	return 0
-}
-
 // expandMatch replaces %0 to %9 by the submatches of an rsc-pattern.
 func expandMatch(s string, match []string) string {
 	if len(match) == 0 || !strings.Contains(s, "%") {

@@ -3,8 +3,9 @@ package cib
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
+
+	"mainstay/cib/option"
 )
 
 // Validate judges a CIB: its grammar, ids, references, values and what is
@@ -265,22 +266,25 @@ func (v *validator) pair(at *trail) {
 	case "primitive", "template", "group", "clone", "master", "bundle", "rsc_defaults":
 		if dashed := strings.ReplaceAll(name, "_", "-"); dashed != name && slices.Contains(MetaOptionNames(), dashed) {
 			v.report(at, e, Warning, fmt.Sprintf("%s has an unknown meta attribute %s", Label(at.up.up.e), name), "did you mean "+dashed+"?")
-		} else if o, ok := MetaOption(name); ok {
+		} else if o, ok := option.Resource.Find(name); ok {
 			v.typed(at, o, value)
+			v.overriddenAlias(at, o)
 		} else if near := Nearest(name, MetaOptionNames()); near != "" && len(name) > 4 {
 			v.report(at, e, Warning, fmt.Sprintf("%s has an unknown meta attribute %s", Label(at.up.up.e), name), "did you mean "+near+"?")
 		}
 	case "op_defaults", "op":
-		if o, ok := findOption(opOptions, name); ok {
+		if o, ok := option.Operation.Find(name); ok {
 			v.typed(at, o, value)
 		}
 	}
 }
 
 func (v *validator) clusterOption(at *trail, name, value string) {
-	o, ok := ClusterOption(name)
+	o, ok := option.Cluster.Find(name)
 	if ok {
 		v.typed(at, o, value)
+		v.overriddenAlias(at, o)
+		v.conditionalWatchdog(at, o)
 		return
 	}
 	remedy := "remove it, or correct the name"
@@ -293,45 +297,27 @@ func (v *validator) clusterOption(at *trail, name, value string) {
 }
 
 // typed checks a value against its type.
-func (v *validator) typed(at *trail, o Option, value string) {
+func (v *validator) typed(at *trail, o option.Spec, value string) {
 	if value == "" || value == "#default" {
 		return
 	}
 	severity := Error
-	var err error
-	switch o.Type {
-	case TypeBool:
-		_, err = ParseBool(value)
-	case TypeScore:
-		if _, err = ParseScore(value); err != nil && strings.Trim(value, "-+0123456789.") == "" && value != "." {
-			severity = Warning // old tools wrote 1.0; the cluster takes it as 1
-		}
-	case TypeDuration:
-		_, err = ParseDuration(value)
-	case TypeInt:
-		_, err = strconv.Atoi(value)
-		if _, serr := ParseScore(value); err != nil && serr != nil {
-			err = fmt.Errorf("%q is not an integer", value)
-		} else {
-			err = nil
-		}
-	case TypePercent:
-		if _, aerr := strconv.Atoi(strings.TrimSuffix(value, "%")); aerr != nil {
-			err = fmt.Errorf("%q is not a percentage", value)
-		}
-	case TypeChoice:
-		if !slices.ContainsFunc(o.Choices, func(c string) bool { return strings.EqualFold(c, value) }) {
-			err = fmt.Errorf("%q is not one of %s", value, strings.Join(o.Choices, ", "))
-		}
-	}
+	_, err := o.Normalize(value)
 	if err == nil {
 		return
+	}
+	if o.Type == option.TypeScore && strings.Trim(value, "-+0123456789.") == "" && value != "." {
+		severity = Warning // old tools wrote 1.0; the cluster takes it as 1
 	}
 	remedy := ""
 	if near := Nearest(value, o.Choices); near != "" {
 		remedy = "did you mean " + near + "?"
 	}
-	v.report(at, at.e, severity, fmt.Sprintf("%s of %s: %s", o.Name, ownerOf(at), err), remedy)
+	name := o.Name
+	if at.e.name == "nvpair" { // possibly an alias
+		name = at.e.Get("name")
+	}
+	v.report(at, at.e, severity, fmt.Sprintf("%s of %s: %s", name, ownerOf(at), err), remedy)
 }
 
 // ownerOf names the object that a value belongs to.
@@ -365,7 +351,7 @@ func (v *validator) opValues(at *trail) {
 			v.report(at, e, Error, fmt.Sprintf("operation %s of %s has no %s", e.Get("name"), ownerOf(at.up), n), "give it one")
 		}
 	}
-	for _, o := range opOptions {
+	for o := range option.Operation.All() {
 		if value, ok := e.Lookup(o.Name); ok {
 			v.typed(at, o, value)
 		}

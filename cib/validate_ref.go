@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"mainstay/cib/option"
 )
 
 // resources checks what the resources contain and refer to.
@@ -340,14 +342,8 @@ func (v *validator) fencing(conf *trail) {
 
 // unfenced warns of a cluster that may not recover anything because it cannot fence.
 func (v *validator) unfenced(conf *trail) {
-	enabled := true
-	for _, name := range []string{"stonith-enabled", "fencing-enabled"} {
-		if b, err := ParseBool(Property(v.root, name, "true")); err == nil && !b {
-			enabled = false
-		}
-	}
-	timeout, err := ParseDuration(Property(v.root, "stonith-watchdog-timeout", "0"))
-	if !enabled || err == nil && timeout != 0 {
+	options := OptionsAsWritten(v.root)
+	if !option.FencingEnabled.Get(options) || option.FencingWatchdogTimeout.GetSigned(options) != 0 {
 		return
 	}
 	any, fence := false, false

@@ -1,6 +1,7 @@
 package cib
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 )
@@ -9,33 +10,59 @@ import (
 // counts in the name-value sets called name below an element: of those whose rules
 // hold the set called first, then by score; of equals, the last in the document.
 func (f *Facts) MergeValues(dst map[string]string, owner *Elem, name, first string) {
+	f.eachPair(owner, name, first, func(p Pair) {
+		if _, set := dst[p.Name]; !set {
+			dst[p.Name] = p.Value
+		}
+	})
+}
+
+// Pair is a name-value pair with its references resolved.
+type Pair struct {
+	Name, Value string
+	Set         *Elem // the set that contains it
+}
+
+// Pairs lists the pairs that MergeValues considers, highest precedence first.
+func (f *Facts) Pairs(owner *Elem, name string) []Pair {
+	var pairs []Pair
+	f.eachPair(owner, name, "", func(p Pair) { pairs = append(pairs, p) })
+	return pairs
+}
+
+func (f *Facts) eachPair(owner *Elem, name, first string, visit func(Pair)) {
 	for _, set := range f.sets(owner, name, first) {
 		if !RulesHold(set, f) {
 			continue
 		}
-		for _, nv := range set.Kids() {
-			if nv.Name() != "nvpair" {
-				continue
-			}
+		for nv := range set.Named("nvpair") {
 			key := nv.Get("name")
 			if ref := nv.Get("id-ref"); ref != "" {
-				t := f.find(ref)
-				if t == nil {
-					continue
-				}
-				if key == "" {
-					key = t.Get("name")
-				}
-				nv = t
+				nv = f.find(ref)
+				key = cmp.Or(key, nv.Get("name"))
 			}
-			v, ok := nv.Lookup("value")
-			if !ok || key == "" || v == "#default" {
-				continue
-			}
-			if _, set := dst[key]; !set {
-				dst[key] = v
+			if v, ok := nv.Lookup("value"); ok && key != "" && v != "#default" {
+				visit(Pair{key, v, set})
 			}
 		}
+	}
+}
+
+// Finder returns a function for Facts.Find that looks up elements below conf by id. It
+// builds its index on first use and is not safe for concurrent use.
+func Finder(conf *Elem) func(id string) *Elem {
+	var byID map[string]*Elem
+	return func(id string) *Elem {
+		if byID == nil {
+			byID = map[string]*Elem{}
+			conf.Walk(func(e *Elem) bool {
+				if id := e.ID(); id != "" && byID[id] == nil {
+					byID[id] = e
+				}
+				return true
+			})
+		}
+		return byID[id]
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/conf"
 )
 
@@ -62,14 +62,31 @@ Written by the program (` + "`go test ./internal/cli -run TestReference -rewrite
 	}
 	finish()
 	b.WriteString("\n## Cluster options\n\nSet with `mainstay crm configure property NAME=VALUE`, `pcs property set` or `crm_attribute`. " +
-		"Pacemaker 3's names (`fencing-enabled` for `stonith-enabled`, …) are read, too.\n\n| option | default | meaning |\n| --- | --- | --- |\n")
-	for _, o := range cib.DescribeClusterOptions() {
-		if o.Text == "" {
-			gone = append(gone, "`"+o.Name+"`")
-			continue
-		}
-		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", o.Name, o.Default, o.Text)
-	}
+		"If an option is set under both of its names, the name from Pacemaker 3.0.2 (`fencing-enabled`, not `stonith-enabled`) takes precedence, " +
+		"and validation warns if the values differ.\n\n| option | default | meaning |\n| --- | --- | --- |\n")
+	gone = writeOptions(&b, option.Cluster)
+	finish()
+	b.WriteString("\n## Meta-attributes\n\nA resource's own value takes precedence over that of its template, then its group, clone or bundle, then `rsc_defaults`." +
+		"\n\n| attribute | default | meaning |\n| --- | --- | --- |\n")
+	gone = writeOptions(&b, option.Resource)
 	finish()
 	return b.String()
+}
+
+// writeOptions writes a table row for each option that has an effect, and returns the others.
+func writeOptions(b *strings.Builder, scope option.Scope) (ignored []string) {
+	for _, o := range scope.Documented() {
+		name, also := "`"+o.ShellName()+"`", ""
+		for _, other := range o.Names() {
+			if other != o.ShellName() {
+				also += " (also `" + other + "`)"
+			}
+		}
+		if o.Help == "" {
+			ignored = append(ignored, name+also)
+			continue
+		}
+		fmt.Fprintf(b, "| %s | %s | %s%s |\n", name, o.Default, o.Help, also)
+	}
+	return ignored
 }

@@ -31,7 +31,7 @@ func allowed() map[string][]string {
 // a house of its own.
 func pure() map[string][]string {
 	return map[string][]string{
-		"member": {}, "cib": {}, "heap": {}, "jsonread": {}, "agent": {"cib"},
+		"member": {}, "cib/option": {}, "cib": {"cib/option"}, "cib/resolve": {"cib"}, "heap": {}, "jsonread": {}, "agent": {"cib"},
 		"graph":  {"cib", "agent"},
 		"status": {"cib", "agent"},
 		"conf":   {"member"},
@@ -150,6 +150,9 @@ func checkImports(m *Module) []Finding {
 func permits(row []string, to string) bool {
 	if slices.Contains(row, "-"+to) {
 		return false
+	}
+	if strings.HasPrefix(to, "cib/") && slices.Contains(row, "cib") { // they say what a CIB means
+		return true
 	}
 	return slices.Contains(row, to) || slices.Contains(row, everyone)
 }

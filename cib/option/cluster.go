@@ -1,0 +1,173 @@
+package option
+
+import "slices"
+
+// Cluster options for identity, access and timing.
+const (
+	DCVersion              Text     = "dc-version"
+	ClusterInfrastructure  Text     = "cluster-infrastructure"
+	ClusterName            Text     = "cluster-name"
+	SiteName               Text     = "site-name"
+	EnableACL              Bool     = "enable-acl"
+	DCDeadtime             Duration = "dc-deadtime"
+	ClusterRecheckInterval Duration = "cluster-recheck-interval"
+)
+
+func controllerOptions() []Spec {
+	return []Spec{
+		{Name: string(DCVersion), Daemons: Controld, Hidden: true,
+			Help: "set by the cluster"},
+		{Name: string(ClusterInfrastructure), Daemons: Controld, Hidden: true,
+			Help: "set by the cluster"},
+		{Name: string(ClusterName), Daemons: Controld,
+			Help: "the cluster's name, for rules and agents"},
+		{Name: string(SiteName), Hidden: true,
+			Help: "value of #site-name in rules"},
+		{Name: string(EnableACL), Type: TypeBool, Default: "false", Daemons: Based,
+			Help: "apply ACLs to users other than root and hacluster"},
+		{Name: string(DCDeadtime), Type: TypeDuration, Default: "20s", Daemons: Controld,
+			Help: "how long a starting cluster waits for missing nodes before it schedules resources"},
+		{Name: string(ClusterRecheckInterval), Type: TypeDuration, Default: "15min", Daemons: Controld,
+			Help: "how often date rules are evaluated again"},
+		{Name: "cluster-ipc-limit", Type: TypeInt, Default: "500", Daemons: Based},
+		{Name: "load-threshold", Type: TypePercent, Default: "80%", Daemons: Controld},
+		{Name: "node-action-limit", Type: TypeInt, Default: "0", Daemons: Controld},
+		{Name: "election-timeout", Type: TypeDuration, Default: "2min", Daemons: Controld},
+		{Name: "shutdown-escalation", Type: TypeDuration, Default: "20min", Daemons: Controld},
+		{Name: "join-integration-timeout", Former: "crmd-integration-timeout", Type: TypeDuration, Default: "3min", Daemons: Controld},
+		{Name: "join-finalization-timeout", Former: "crmd-finalization-timeout", Type: TypeDuration, Default: "30min", Daemons: Controld},
+		{Name: "transition-delay", Former: "crmd-transition-delay", Type: TypeDuration, Default: "0s", Daemons: Controld},
+	}
+}
+
+// Cluster options for quorum and fencing.
+const (
+	NoQuorumPolicy           Choice   = "no-quorum-policy"
+	FencingEnabled           Bool     = "fencing-enabled"
+	FencingAction            Choice   = "fencing-action"
+	FencingTimeout           Duration = "fencing-timeout"
+	FencingWatchdogTimeout   Duration = "fencing-watchdog-timeout"
+	HaveWatchdog             Bool     = "have-watchdog"
+	ConcurrentFencing        Bool     = "concurrent-fencing"
+	StartupFencing           Bool     = "startup-fencing"
+	PriorityFencingDelay     Duration = "priority-fencing-delay"
+	NodePendingTimeout       Duration = "node-pending-timeout"
+	FenceRemoteWithoutQuorum Bool     = "fence-remote-without-quorum"
+)
+
+func fencingOptions() []Spec {
+	return []Spec{
+		{Name: string(NoQuorumPolicy), Type: TypeChoice, Default: "stop", Daemons: Controld | Schedulerd,
+			Choices:  []string{"stop", "freeze", "ignore", "demote", "suicide", "fence"},
+			Synonyms: map[string]string{"suicide": "fence"},
+			Help:     "what a partition without quorum does with its resources: stop, freeze (keep them, start none), demote, ignore (continue), fence (fence its own nodes)"},
+		{Name: string(FencingEnabled), Alias: "stonith-enabled", Type: TypeBool, Default: "true", Daemons: Schedulerd,
+			Help: "fence lost nodes, and those on which a stop failed, before their resources start elsewhere"},
+		{Name: string(FencingAction), Alias: "stonith-action", Type: TypeChoice, Default: "reboot", Daemons: Schedulerd,
+			Choices:  []string{"reboot", "off", "poweroff"},
+			Synonyms: map[string]string{"poweroff": "off"},
+			Help:     "how to fence a node: reboot or off"},
+		{Name: string(FencingTimeout), Alias: "stonith-timeout", Type: TypeDuration, Default: "60s", Daemons: Schedulerd,
+			Help: "how long a fencing action may take"},
+		{Name: string(FencingWatchdogTimeout), Alias: "stonith-watchdog-timeout", Type: TypeDuration, Default: "0", Daemons: Controld,
+			Help: "count a lost node as off after this time, because its watchdog has reset it; 0: do not rely on watchdogs"},
+		{Name: string(HaveWatchdog), Type: TypeBool, Default: "false", Daemons: Schedulerd,
+			Help: "set by the cluster: every node has a watchdog"},
+		{Name: string(ConcurrentFencing), Type: TypeBool, Default: "true", Daemons: Schedulerd,
+			Help: "fence several nodes at the same time"},
+		{Name: string(StartupFencing), Type: TypeBool, Default: "true", Daemons: Schedulerd,
+			Help: "fence nodes that were never seen since the cluster started"},
+		{Name: string(PriorityFencingDelay), Type: TypeDuration, Default: "0", Daemons: Schedulerd,
+			Help: "delay before fencing the node whose resources have the higher priority, so that it survives a split of two nodes"},
+		{Name: string(NodePendingTimeout), Type: TypeDuration, Default: "0",
+			Help: "fence a node that joined the membership but not the cluster for this long; 0: never"},
+		{Name: string(FenceRemoteWithoutQuorum), Type: TypeBool, Default: "false",
+			Help: "let a partition without quorum fence remote nodes"},
+		{Name: "fencing-max-attempts", Alias: "stonith-max-attempts", Type: TypeScore, Default: "10", Daemons: Controld},
+		{Name: "fencing-reaction", Alias: "fence-reaction", Type: TypeChoice, Default: "stop", Daemons: Controld,
+			Choices: []string{"stop", "panic"}},
+	}
+}
+
+// Cluster options for scheduling.
+const (
+	SymmetricCluster     Bool     = "symmetric-cluster"
+	MaintenanceMode      Bool     = "maintenance-mode"
+	StartFailureIsFatal  Bool     = "start-failure-is-fatal"
+	EnableStartupProbes  Bool     = "enable-startup-probes"
+	ShutdownLock         Bool     = "shutdown-lock"
+	ShutdownLockLimit    Duration = "shutdown-lock-limit"
+	ClusterDelay         Duration = "cluster-delay"
+	BatchLimit           Score    = "batch-limit"
+	MigrationLimit       Score    = "migration-limit"
+	StopAllResources     Bool     = "stop-all-resources"
+	StopRemovedResources Bool     = "stop-removed-resources"
+	CancelRemovedActions Bool     = "cancel-removed-actions"
+	NodeHealthStrategy   Choice   = "node-health-strategy"
+	NodeHealthBase       Score    = "node-health-base"
+	NodeHealthGreen      Score    = "node-health-green"
+	NodeHealthYellow     Score    = "node-health-yellow"
+	NodeHealthRed        Score    = "node-health-red"
+	PlacementStrategy    Choice   = "placement-strategy"
+)
+
+func schedulerOptions() []Spec {
+	return []Spec{
+		{Name: string(SymmetricCluster), Type: TypeBool, Default: "true", Daemons: Schedulerd,
+			Help: "resources may run on any node unless a constraint forbids it; false: only where a constraint allows it"},
+		{Name: string(MaintenanceMode), Type: TypeBool, Default: "false", Daemons: Schedulerd,
+			Help: "start, stop and monitor nothing"},
+		{Name: string(StartFailureIsFatal), Type: TypeBool, Default: "true", Daemons: Schedulerd,
+			Help: "after one failed start, try another node; false: try until migration-threshold"},
+		{Name: string(EnableStartupProbes), Type: TypeBool, Default: "true", Daemons: Schedulerd,
+			Help: "look for running resources on a node that joins"},
+		{Name: string(ShutdownLock), Type: TypeBool, Default: "false", Daemons: Controld | Schedulerd,
+			Help: "resources of a node that was shut down cleanly wait for its return"},
+		{Name: string(ShutdownLockLimit), Type: TypeDuration, Default: "0", Daemons: Schedulerd,
+			Help: "how long a shutdown lock lasts; 0: no limit"},
+		{Name: string(ClusterDelay), Type: TypeDuration, Default: "60s", Daemons: Schedulerd,
+			Help: "how much longer than an action's timeout the DC waits for its result. A node runs two operations for each processor at a time; the time in its queue does not count"},
+		{Name: string(BatchLimit), Type: TypeInt, Default: "0", Daemons: Schedulerd,
+			Help: "actions that may run at the same time in the whole cluster; 0: no limit"},
+		{Name: string(MigrationLimit), Type: TypeInt, Default: "-1", Daemons: Schedulerd,
+			Help: "live migrations that may run at the same time on a node; -1: no limit"},
+		{Name: string(StopAllResources), Type: TypeBool, Default: "false", Daemons: Schedulerd,
+			Help: "stop everything"},
+		{Name: string(StopRemovedResources), Alias: "stop-orphan-resources", Type: TypeBool, Default: "true", Daemons: Schedulerd,
+			Help: "stop resources that were removed from the configuration"},
+		{Name: string(CancelRemovedActions), Alias: "stop-orphan-actions", Type: TypeBool, Default: "true", Daemons: Schedulerd,
+			Help: "cancel monitors that were removed from the configuration"},
+		{Name: string(NodeHealthStrategy), Type: TypeChoice, Default: "none", Daemons: Schedulerd,
+			Choices: []string{"none", "migrate-on-red", "only-green", "progressive", "custom"},
+			Help:    "how attributes that begin with #health move resources: none, migrate-on-red, only-green, progressive, custom"},
+		{Name: string(NodeHealthBase), Type: TypeScore, Default: "0", Daemons: Schedulerd,
+			Help: "with node-health-strategy=progressive: the initial score of every node"},
+		{Name: string(NodeHealthGreen), Type: TypeScore, Default: "0", Daemons: Schedulerd,
+			Help: "score of a #health attribute that is green"},
+		{Name: string(NodeHealthYellow), Type: TypeScore, Default: "0", Daemons: Schedulerd,
+			Help: "score of a #health attribute that is yellow"},
+		{Name: string(NodeHealthRed), Type: TypeScore, Default: "-INFINITY", Daemons: Schedulerd,
+			Help: "score of a #health attribute that is red"},
+		{Name: string(PlacementStrategy), Type: TypeChoice, Default: "default", Daemons: Schedulerd,
+			Choices: []string{"default", "utilization", "minimal", "balanced"},
+			Help:    "whether and how utilization counts: default (not at all), utilization, minimal, balanced"},
+		{Name: "remove-after-stop", Type: TypeBool, Default: "false", Daemons: Schedulerd},
+		{Name: "pe-error-series-max", Type: TypeInt, Default: "-1", Daemons: Schedulerd},
+		{Name: "pe-warn-series-max", Type: TypeInt, Default: "5000", Daemons: Schedulerd},
+		{Name: "pe-input-series-max", Type: TypeInt, Default: "4000", Daemons: Schedulerd},
+	}
+}
+
+// obsoleteOptions occur in old configurations, or are stored by other tools.
+func obsoleteOptions() []Spec {
+	return slices.Concat(
+		hidden(TypeScore, "default-resource-stickiness", "default-resource-failure-stickiness", "default-migration-threshold"),
+		hidden(TypeDuration, "default-action-timeout", "stonith_timeout"),
+		hidden(TypeBool, "is-managed-default", "stonith_enabled", "symmetric_cluster"),
+		hidden(TypeText, "last-lrm-refresh", "expected-quorum-votes", "no-quorum-panic", "notification-agent",
+			"notification-recipient", "crmd_log_priority", "no_quorum_policy", "transition_idle_timeout",
+			"default_resource_stickiness", "stop_orphan_resources", "stop_orphan_actions", "remove_after_stop",
+			"is_managed_default", "default_action_timeout", "startup_fencing", "stonith_action",
+			"cluster_recheck_interval", "pe-input-max", "require-all"),
+	)
+}

@@ -1,0 +1,170 @@
+package option
+
+import "slices"
+
+// The resource roles, as TargetRole and ParseRole return them.
+const (
+	Started    = "Started"
+	Stopped    = "Stopped"
+	Promoted   = "Promoted"
+	Unpromoted = "Unpromoted"
+)
+
+// ParseRole returns the current spelling of a role, or "" if the text is not a role.
+func ParseRole(text string) string {
+	if text == "" {
+		return ""
+	}
+	role, _ := specOf(string(TargetRole)).Normalize(text) // empty on error
+	return role
+}
+
+// Meta-attributes of all resources.
+const (
+	Priority                 Score    = "priority"
+	Critical                 Bool     = "critical"
+	TargetRole               Choice   = "target-role"
+	IsManaged                Bool     = "is-managed"
+	Maintenance              Bool     = "maintenance"
+	ResourceStickiness       Score    = "resource-stickiness"
+	Requires                 Choice   = "requires"
+	Provides                 Text     = "provides"
+	MigrationThreshold       Score    = "migration-threshold"
+	FailureTimeout           Duration = "failure-timeout"
+	MultipleActive           Choice   = "multiple-active"
+	AllowMigrate             Bool     = "allow-migrate"
+	AllowUnhealthyNodes      Bool     = "allow-unhealthy-nodes"
+	BuiltIn                  Text     = "built-in"
+	ContainerAttributeTarget Choice   = "container-attribute-target"
+	RemoteNode               Text     = "remote-node"
+	RemoteAddr               Text     = "remote-addr"
+	RemotePort               Count    = "remote-port"
+	RemoteConnectTimeout     Duration = "remote-connect-timeout"
+	RemoteAllowMigrate       Bool     = "remote-allow-migrate"
+	Container                Text     = "container"
+)
+
+func resourceAttributes() []Spec {
+	return []Spec{
+		{Name: string(Priority), Type: TypeScore, Default: "0",
+			Help: "resources with a higher priority are placed first"},
+		{Name: string(Critical), Type: TypeBool, Default: "true",
+			Help: "false: stop the resource rather than move the one that it is colocated with"},
+		{Name: string(TargetRole), Type: TypeChoice,
+			Choices:  []string{"Started", "Stopped", "Promoted", "Unpromoted", "Master", "Slave"},
+			Synonyms: map[string]string{"Master": "Promoted", "Slave": "Unpromoted"},
+			Help:     "Stopped disables the resource, Unpromoted prevents promotion; Started and Promoted set no limit"},
+		{Name: string(IsManaged), Type: TypeBool, Default: "true",
+			Help: "false: monitor the resource, but do not start or stop it"},
+		{Name: string(Maintenance), Type: TypeBool, Default: "false",
+			Help: "do not start, stop or monitor the resource"},
+		{Name: string(ResourceStickiness), Type: TypeScore,
+			Help: "preference for the current node; by default 1 for clone instances, otherwise 0"},
+		{Name: string(Requires), Type: TypeChoice,
+			Choices: []string{"nothing", "quorum", "fencing", "unfencing"},
+			Help:    "precondition for starting: nothing, quorum, fencing or unfencing; by default the strictest that the cluster uses"},
+		{Name: string(Provides),
+			Help: "unfencing: this fence device must enable a node before resources start there"},
+		{Name: string(MigrationThreshold), Type: TypeScore, Default: "INFINITY",
+			Help: "number of failures after which the resource leaves a node"},
+		{Name: string(FailureTimeout), Type: TypeDuration, Default: "0",
+			Help: "time after which failures expire; 0: never"},
+		{Name: string(MultipleActive), Type: TypeChoice, Default: "stop_start",
+			Choices: []string{"block", "stop_only", "stop_start", "stop_unexpected"},
+			Help:    "recovery of a resource that is active on several nodes: block, stop_only, stop_start or stop_unexpected"},
+		{Name: string(AllowMigrate), Type: TypeBool,
+			Help: "move by live migration; by default only connections to remote nodes do"},
+		{Name: string(AllowUnhealthyNodes), Type: TypeBool, Default: "false",
+			Help: "ignore negative node health scores"},
+		{Name: string(BuiltIn),
+			Help: "true or false: whether a built-in agent may replace the installed one; the default is set in cluster.conf"},
+		{Name: string(ContainerAttributeTarget), Type: TypeChoice,
+			Choices: []string{"host"},
+			Help:    "host: a resource in a bundle uses the node attributes of the container's host"},
+		{Name: string(RemoteNode),
+			Help: "name of the guest node that this resource runs"},
+		{Name: string(RemoteAddr),
+			Help: "address of the guest node; by default its name"},
+		{Name: string(RemotePort), Type: TypeInt, Default: "3121",
+			Help: "TCP port of the guest node"},
+		{Name: string(RemoteConnectTimeout), Type: TypeDuration, Default: "60s",
+			Help: "timeout for connecting to the guest node"},
+		{Name: string(RemoteAllowMigrate), Type: TypeBool,
+			Help: "allow-migrate of the connection to the guest node"},
+		{Name: string(Container), Hidden: true,
+			Help: "the resource inside which this one runs"},
+	}
+}
+
+// Meta-attributes of groups and clones.
+const (
+	CloneMax        Count = "clone-max"
+	CloneNodeMax    Count = "clone-node-max"
+	CloneMin        Count = "clone-min"
+	Notify          Bool  = "notify"
+	GloballyUnique  Bool  = "globally-unique"
+	Ordered         Bool  = "ordered"
+	Collocated      Bool  = "collocated"
+	Interleave      Bool  = "interleave"
+	Promotable      Bool  = "promotable"
+	PromotedMax     Count = "promoted-max"
+	PromotedNodeMax Count = "promoted-node-max"
+)
+
+func collectionAttributes() []Spec {
+	return []Spec{
+		{Name: string(CloneMax), Type: TypeInt,
+			Help: "number of clone instances; by default the number of nodes"},
+		{Name: string(CloneNodeMax), Type: TypeInt, Default: "1",
+			Help: "clone instances per node"},
+		{Name: string(CloneMin), Type: TypeInt, Default: "0",
+			Help: "instances that must be runnable before resources ordered after the clone start"},
+		{Name: string(Notify), Type: TypeBool, Default: "false",
+			Help: "notify all instances before and after one starts, stops or changes its role"},
+		{Name: string(GloballyUnique), Type: TypeBool,
+			Help: "instances are not interchangeable; the default if clone-node-max exceeds 1"},
+		{Name: string(Ordered), Type: TypeBool,
+			Help: "start members one after another; by default true for groups, false for clones"},
+		{Name: string(Collocated), Type: TypeBool, Default: "true",
+			Help: "keep the members of a group on one node"},
+		{Name: string(Interleave), Type: TypeBool, Default: "false",
+			Help: "an instance depends only on the other clone's instance on the same node"},
+		{Name: string(Promotable), Type: TypeBool, Default: "false",
+			Help: "instances can be promoted"},
+		{Name: string(PromotedMax), Former: "master-max", Type: TypeInt, Default: "1",
+			Help: "number of promoted instances"},
+		{Name: string(PromotedNodeMax), Former: "master-node-max", Type: TypeInt, Default: "1",
+			Help: "promoted instances per node"},
+	}
+}
+
+// obsoleteAttributes occur in old configurations, or are stored by other tools.
+func obsoleteAttributes() []Spec {
+	return slices.Concat(
+		hidden(TypeScore, "resource-failure-stickiness"),
+		hidden(TypeDuration, "timeout"),
+		hidden(TypeBool, "enabled"),
+		hidden(TypeText, "restart-type", "isolation", "isolation-instance", "isolation-wrapper", "isolation-host",
+			"description", "timestamp-format", "internal_attr", "globally_unique", "clone_max", "clone_node_max",
+			"target_role", "is_managed", "resource_stickiness", "allow_migrate", "multiple_active", "start_prereq",
+			"on_stopfail", "restart_type", "failure_timeout", "migration_threshold"),
+	)
+}
+
+// operationAttributes are registered for validation and completion only.
+func operationAttributes() []Spec {
+	return []Spec{
+		{Name: "interval", Type: TypeDuration},
+		{Name: "timeout", Type: TypeDuration},
+		{Name: "start-delay", Type: TypeDuration},
+		{Name: "enabled", Type: TypeBool},
+		{Name: "record-pending", Type: TypeBool},
+		{Name: "on-fail", Type: TypeChoice,
+			Choices: []string{"ignore", "block", "stop", "restart", "fence", "standby", "restart-container", "demote"}},
+		{Name: "requires", Type: TypeChoice,
+			Choices: []string{"nothing", "quorum", "fencing", "unfencing"}},
+		{Name: "role", Type: TypeChoice,
+			Choices:  []string{"Started", "Stopped", "Promoted", "Unpromoted", "Master", "Slave"},
+			Synonyms: map[string]string{"Master": "Promoted", "Slave": "Unpromoted"}},
+	}
+}
