@@ -11,6 +11,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/graph"
 	"mainstay/member"
 	"mainstay/replica"
@@ -328,7 +329,7 @@ func (c *Control) synced(in Synced) {
 	c.noteQuorum(in.CIB)
 	c.want(MembershipChanged)
 	if in.New && len(in.View.Members) < c.cfg.Nodes {
-		c.settle = c.now.Mono + c.duration("dc-deadtime", 20*time.Second)
+		c.settle = c.now.Mono + c.duration(option.DCDeadtime)
 		c.become(Settling)
 		c.emit(Note{"info", fmt.Sprintf("a new cluster: waiting for %d of %d nodes", c.cfg.Nodes-len(in.View.Members), c.cfg.Nodes)})
 		return
@@ -448,7 +449,7 @@ func (c *Control) question(root *cib.Elem) sched.Input {
 // schedule sets the time of the next look at the CIB without a change.
 func (c *Control) schedule(res *sched.Result) {
 	c.recheck = 0
-	every := c.duration("cluster-recheck-interval", 15*time.Minute)
+	every := c.duration(option.ClusterRecheckInterval)
 	if every > 0 {
 		c.recheck = c.now.Mono + every
 	}
@@ -457,12 +458,8 @@ func (c *Control) schedule(res *sched.Result) {
 	}
 }
 
-func (c *Control) duration(option string, def time.Duration) time.Duration {
-	d, err := cib.ParseDuration(cib.Property(c.root, option, ""))
-	if err != nil || d < 0 {
-		return def
-	}
-	return d
+func (c *Control) duration(key option.Duration) time.Duration {
+	return key.Get(cib.Options(c.root, c.now.Wall))
 }
 
 // run feeds the transition engine and carries on with what it wants.

@@ -8,6 +8,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/graph"
 	"mainstay/replica"
 	"mainstay/transit"
@@ -58,10 +59,7 @@ func (c *Control) fenceRequest(a *graph.Action) Fence {
 	if action == "" {
 		action = "reboot"
 	}
-	timeout := c.duration("fencing-timeout", 0)
-	if timeout == 0 {
-		timeout = c.duration("stonith-timeout", time.Minute)
-	}
+	timeout := c.duration(option.FencingTimeout)
 	delay := time.Duration(atoi(a.Attr("CRM_meta_priority_fencing_delay"))) * time.Second
 	return Fence{Target: a.Node, Action: action, Timeout: timeout, Delay: delay, Reason: a.Reason,
 		Digests: a.Attr("CRM_meta_digests_all"), Secure: a.Attr("CRM_meta_digests_secure")}
@@ -199,7 +197,7 @@ func (c *Control) record(rec replica.Record) {
 		c.run(transit.Lost{Node: r.rsc}) // nobody will answer what is under way there
 	}
 	mine := ordered && c.transit.Active() != nil
-	if attrs := failCounts(c.root, r, c.now.Wall.Unix()); attrs != nil {
+	if attrs := failCounts(c.root, r, c.now.Wall); attrs != nil {
 		// The count ends a loop by migration-threshold, but not that of a stop with on-fail=restart.
 		if r.op != "stop" || transient(c.root, r.node, attrs[0].Name) != infinity {
 			c.rounds.begin()

@@ -6,9 +6,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/graph"
 	"mainstay/replica"
 )
@@ -105,19 +107,19 @@ const infinity = "INFINITY"
 
 // failCounts are the attributes that a failure changes: the count of its
 // operation on its node, and when it was last (Pacemaker Explained, "Failure Counts").
-func failCounts(root *cib.Elem, r result, wall int64) []replica.Attribute {
+func failCounts(root *cib.Elem, r result, now time.Time) []replica.Attribute {
 	if !r.failed() || r.probe() || r.op == "notify" {
 		return nil
 	}
 	name := fmt.Sprintf("%s#%s_%d", r.rsc, r.op, r.interval)
 	value := infinity
-	fatalStart := cib.Property(root, "start-failure-is-fatal", "true")
-	if on, err := cib.ParseBool(fatalStart); r.op != "stop" && (r.op != "start" || err == nil && !on) {
+	fatalStart := option.StartFailureIsFatal.Get(cib.Options(root, now))
+	if r.op != "stop" && (r.op != "start" || !fatalStart) {
 		value = increment(transient(root, r.node, "fail-count-"+name))
 	}
 	return []replica.Attribute{
 		{Node: r.node, Name: "fail-count-" + name, Value: value},
-		{Node: r.node, Name: "last-failure-" + name, Value: strconv.FormatInt(wall, 10)},
+		{Node: r.node, Name: "last-failure-" + name, Value: strconv.FormatInt(now.Unix(), 10)},
 	}
 }
 

@@ -1,10 +1,10 @@
 package engine
 
 import (
-	"strings"
 	"time"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/control"
 	"mainstay/fence"
 	"mainstay/member"
@@ -39,8 +39,7 @@ func (e *Engine) patience() time.Duration {
 
 // panics tells whether a partition that loses quorum is to fence its own nodes.
 func (e *Engine) panics() bool {
-	policy := strings.ToLower(cib.Property(e.replica.Root(), "no-quorum-policy", ""))
-	return policy == "fence" || policy == "suicide"
+	return option.NoQuorumPolicy.Get(cib.Options(e.replica.Root(), e.now.Wall)) == "fence"
 }
 
 // lost tells whether a node is missing from the view without having left in order.

@@ -274,7 +274,7 @@ func (e *Engine) changed(x replica.Changed) {
 	}
 	if x.Config || x.Update == nil || registered != e.registered {
 		e.registered = registered
-		setup := fence.FromCIB(x.New)
+		setup := e.fenceSetup(x.New)
 		e.rely(setup)
 		if setup.Watchdog > 0 && e.group == nil { // the token and the consensus timeout are each longer by the tolerance
 			setup.Watchdog += 2 * e.cfg.Conf.StallTolerance()
@@ -305,6 +305,14 @@ func (e *Engine) changed(x replica.Changed) {
 			e.execute(r.Node, lrm.Cleared{Rsc: r.Rsc})
 		}
 	}
+}
+
+// fenceSetup reads the fencing configuration in the way that all members can.
+func (e *Engine) fenceSetup(root *cib.Elem) fence.Setup {
+	if !e.replica.ResolvesOptions() {
+		return fence.FromCIBLegacy(root)
+	}
+	return fence.FromCIB(root)
 }
 
 // inSync begins the work of a synced view.

@@ -183,7 +183,7 @@ func (e *Engine) declareWatchdog() {
 		return
 	}
 	root := e.replica.Root()
-	have := cib.Property(root, "have-watchdog", "")
+	have := cib.StoredProperty(root, "have-watchdog", "")
 	want := e.lifeline.patience > 0
 	if want == (have == "true") || !want && have == "" {
 		return

@@ -51,7 +51,7 @@ type plan [][]step
 
 // plan finds the ways to fence. It depends on agreed things only.
 func (m *Machine) plan(r *Request, members []member.NodeID) plan {
-	setup := m.setup.At(r.Wall, nil)
+	setup := m.setup.forRequest(r)
 	maker := planner{setup: &setup, req: r, members: members, def: r.Timeout, disks: m.cfg.DiskTime}
 	if maker.def <= 0 {
 		maker.def = m.setup.Timeout

@@ -12,7 +12,7 @@ func (s *Setup) register(list *cib.Elem) {
 	for _, k := range list.Kids() {
 		switch k.Name() {
 		case "primitive":
-			d, ok := newDeviceReader(nil, s.Nodes, 0, nil).device(k, nil)
+			d, ok := registeredDevice(k)
 			if i := s.deviceIndex(d.ID); ok && i >= 0 {
 				s.Devices[i] = d
 			} else if ok {

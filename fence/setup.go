@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 	"mainstay/member"
 )
 
@@ -19,7 +21,11 @@ const watchdogAuto = 10 * time.Second
 func Ask(r Request, root *cib.Elem, members []member.NodeID) Request {
 	r.Members = slices.Clone(members)
 	r.Prefer, r.Disarmed = nil, leftRunning(root.Child("status"), r.Target)
-	for _, d := range FromCIB(root).Devices {
+	r.Bans = nil
+	for _, d := range read(root, time.Unix(r.Wall, 0).UTC(), nil, false).Devices {
+		if d.ruledBans && d.mayFence(r.Target) {
+			r.Bans = append(r.Bans, Preference{d.ID, d.Banned})
+		}
 		if nodes := started(root.Child("status"), d.ID); nodes != nil {
 			r.Prefer = append(r.Prefer, Preference{d.ID, nodes})
 		}
@@ -28,8 +34,9 @@ func Ask(r Request, root *cib.Elem, members []member.NodeID) Request {
 }
 
 // FromCIB reads the fencing configuration out of a whole <cib>: properties,
-// nodes, fence devices and topology, and what was registered by hand besides.
-func FromCIB(root *cib.Elem) Setup { return read(root, 0, nil) }
+// nodes, fence devices and topology, and what was registered by hand besides. Date rules
+// are evaluated at cib.LastWritten, on which all members agree.
+func FromCIB(root *cib.Elem) Setup { return read(root, cib.LastWritten(root), nil, false) }
 
 // At is the setup as its rules have it at a time of day and, unless self is nil, at one
 // of its nodes. Members that are to agree on it must not ask for their own.
@@ -37,41 +44,54 @@ func (s Setup) At(wall int64, self *Node) Setup {
 	if s.source == nil {
 		return s
 	}
-	return read(s.source, wall, self)
+	at := read(s.source, time.Unix(wall, 0).UTC(), self, s.legacy)
+	at.Enabled, at.Watchdog = s.Enabled, s.Watchdog // the nodes armed their watchdogs by these
+	return at
 }
 
-func read(root *cib.Elem, wall int64, self *Node) Setup {
-	conf := root.Child("configuration")
-	s := Setup{
-		Enabled: truth(property(conf, "stonith-enabled", "fencing-enabled"), true),
-		Action:  property(conf, "stonith-action", "fencing-action"),
-		Timeout: span(property(conf, "stonith-timeout", "fencing-timeout")),
+// forRequest returns the setup by which a request is planned.
+func (s Setup) forRequest(r *Request) Setup {
+	s = s.At(r.Wall, nil)
+	if !s.Enabled {
+		s.Watchdog = 0 // no node arms its watchdog while fencing is disabled
 	}
-	if w, err := cib.ParseDuration(property(conf, "stonith-watchdog-timeout", "fencing-watchdog-timeout")); err == nil {
-		s.Watchdog = w
-		if w < 0 {
-			s.Watchdog = watchdogAuto
+	if s.legacy || len(r.Bans) == 0 {
+		return s
+	}
+	s.Devices = slices.Clone(s.Devices)
+	for _, ban := range r.Bans {
+		if i := s.deviceIndex(ban.Device); i >= 0 {
+			s.Devices[i].Banned = ban.Nodes
 		}
 	}
-	for n := range conf.Child("nodes").Named("node") {
-		node := Node{Name: n.Get("uname"), Attrs: map[string]string{}}
-		if id, err := member.ParseNodeID(n.ID()); err == nil {
-			node.ID = id
-		}
-		(&cib.Facts{}).MergeValues(node.Attrs, n, "instance_attributes", "")
-		s.Nodes = append(s.Nodes, node)
+	return s
+}
+
+func read(root *cib.Elem, now time.Time, self *Node, legacy bool) Setup {
+	conf, config := root.Child("configuration"), resolve.New(root, now)
+	s, options := Setup{legacy: legacy}, config.Options()
+	s.readDevices(conf, config, self)
+	if legacy {
+		options = legacyOptions(conf)
+		s.restrictLegacy(conf, config, now)
 	}
-	r := newDeviceReader(conf, s.Nodes, wall, self)
-	r.walk(conf.Child("resources"), nil)
-	r.ban()
-	s.Devices = r.devices
+	s.Enabled = option.FencingEnabled.Get(options)
+	if _, set := option.Lookup(option.FencingAction, options); set {
+		s.Action = option.FencingAction.Get(options)
+	}
+	if _, set := option.Lookup(option.FencingTimeout, options); set { // otherwise Config.DefaultTimeout applies
+		s.Timeout = option.FencingTimeout.Get(options)
+	}
+	if s.Watchdog = option.FencingWatchdogTimeout.GetSigned(options); s.Watchdog < 0 {
+		s.Watchdog = watchdogAuto
+	}
 	for l := range conf.Child("fencing-topology").Named("fencing-level") {
 		s.Levels = append(s.Levels, level(l))
 	}
 	if list := cib.Registered(root); list != nil {
 		s.register(list)
 	}
-	if slices.ContainsFunc(s.Devices, func(d Device) bool { return d.ruled }) {
+	if slices.ContainsFunc(s.Devices, func(d Device) bool { return d.ruled || d.ruledBans }) {
 		s.source = root
 	}
 	return s
@@ -82,26 +102,6 @@ func level(e *cib.Elem) Level {
 	l.Index, _ = strconv.Atoi(e.Get("index"))
 	l.Devices = strings.FieldsFunc(e.Get("devices"), isSeparator)
 	return l
-}
-
-// property finds a cluster property under its old or new name.
-func property(conf *cib.Elem, names ...string) string {
-	for set := range conf.Child("crm_config").Named("cluster_property_set") {
-		for nv := range set.Named("nvpair") {
-			if slices.Contains(names, nv.Get("name")) {
-				return nv.Get("value")
-			}
-		}
-	}
-	return ""
-}
-
-func truth(s string, def bool) bool {
-	b, err := cib.ParseBool(s)
-	if err != nil {
-		return def
-	}
-	return b
 }
 
 // leftRunning tells whether a member left in order without stopping everything: only then

@@ -69,7 +69,7 @@ func TestFromCIB(t *testing.T) {
 		"a stonith:fence_t disabled=false unfencing=false priority=7 banned=[1 2] [{ip 2} {priority 7} {user u}]",
 		"b stonith:fence_b disabled=true unfencing=false priority=0 banned=[1] []",
 		"c stonith:fence_c disabled=false unfencing=true priority=0 banned=[1 2] []",
-		"d stonith:fence_d disabled=true unfencing=false priority=0 banned=[] []",
+		"d stonith:fence_d disabled=true unfencing=false priority=0 banned=[1] []",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("devices:\n%q\nwant\n%q", got, want)

@@ -55,6 +55,9 @@ type (
 		// origin asked. Others ignore the request. Empty: the present view.
 		Members []member.NodeID
 		Prefer  []Preference // where the origin saw the devices running
+		// Bans replaces Device.Banned for devices with location rules. These can test transient
+		// node attributes, which change without a new Setup.
+		Bans []Preference `json:",omitempty"`
 		// Ring is the view in which a coordinator asked: like all its orders the
 		// request is void in another. Zero, and an operator's: it holds in any.
 		Ring member.RingID
@@ -246,6 +249,7 @@ type Setup struct {
 	Levels   []Level       // in document order
 
 	source *cib.Elem // what it was read from, if rules make it differ by time and node
+	legacy bool      // read by FromCIBLegacy
 }
 
 // Node is what matters of a node.

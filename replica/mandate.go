@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/member"
 )
 
@@ -163,7 +164,15 @@ func (u *Update) asserts() bool {
 
 // yields tells whether changes that are made in this view would give way to those of others.
 func (r *Replica) yields() bool {
-	return !hasQuorum(r.root) && r.Features() >= quorumFeature && cib.Property(r.root, "no-quorum-policy", "") != "ignore"
+	return !hasQuorum(r.root) && r.Features() >= quorumFeature && r.noQuorumPolicy() != "ignore"
+}
+
+// noQuorumPolicy decides whether updates are accepted, so all members must read it alike.
+func (r *Replica) noQuorumPolicy() string {
+	if !r.ResolvesOptions() {
+		return cib.StoredProperty(r.root, string(option.NoQuorumPolicy), "")
+	}
+	return option.NoQuorumPolicy.Get(cib.OptionsAsWritten(r.root))
 }
 
 // yield tells what this node lost when another configuration won: the whole, and what

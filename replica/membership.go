@@ -235,7 +235,7 @@ func (r *Replica) release(root *cib.Elem) string {
 	if slices.Min(told) == slices.Max(told) && len(told) >= len(r.heads[r.coordinator].Nodes) {
 		return told[0]
 	}
-	return cib.Property(root, "dc-version", slices.Max(told))
+	return cib.StoredProperty(root, "dc-version", slices.Max(told))
 }
 
 // bootstrapSet is where the cluster writes its own properties.

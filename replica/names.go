@@ -93,8 +93,8 @@ func (r *Replica) ownRemotes(root *cib.Elem) *cib.Elem {
 // another one, or from Pacemaker.
 func (r *Replica) ownProperties(root *cib.Elem) *cib.Elem {
 	for _, name := range []string{"dc-version", "cluster-infrastructure", "cluster-name"} {
-		own := cib.Property(r.root, name, "")
-		if loaded := cib.Property(root, name, own); own == "" || loaded == own {
+		own := cib.StoredProperty(r.root, name, "")
+		if loaded := cib.StoredProperty(root, name, own); own == "" || loaded == own {
 			continue
 		}
 		root = change(root, "configuration", "", func(conf *cib.Elem) *cib.Elem {

@@ -45,6 +45,8 @@ const (
 	pledgesFeature = 8
 	// awaitDeviceFeature is the version from which a fencing request outlasts the return of its target.
 	awaitDeviceFeature = 9
+	// optionsFeature is the version from which members read options and constraints as the scheduler does.
+	optionsFeature = 9
 )
 
 // Features is the version that the present view speaks.
@@ -63,6 +65,9 @@ func (r *Replica) RecordsOrders() bool { return r.Features() >= ordersFeature }
 
 // AwaitsDevices reports whether all members keep a fencing request whose target rejoins.
 func (r *Replica) AwaitsDevices() bool { return r.Synced() && r.Features() >= awaitDeviceFeature }
+
+// ResolvesOptions reports whether all members read options and constraints as the scheduler does.
+func (r *Replica) ResolvesOptions() bool { return r.Features() >= optionsFeature }
 
 // Ending tells whether what is delivered now may reach some members of the view only.
 func (r *Replica) Ending() bool { return r.ending }

@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 	"mainstay/sched/model"
 )
 
@@ -50,7 +52,7 @@ func tiesAll(e *cib.Elem) bool {
 		return e.Name() == "bundle" || model.IsRemoteAgent(e)
 	}
 	name := e.Get("name")
-	return name == remoteNode || name == "placement-strategy" && !strings.EqualFold(e.Get("value"), "default")
+	return name == remoteNode || name == string(option.PlacementStrategy) && !strings.EqualFold(e.Get("value"), "default")
 }
 
 // topsByName tells which top-level resources the name of a resource, template or tag stands for.
@@ -66,9 +68,13 @@ func topsByName(conf *cib.Elem) map[string][]int {
 			return true
 		})
 	}
+	tags := resolve.ReadTags(conf)
+	for t := range conf.Child("resources").Named("template") {
+		delete(tags, t.ID()) // named has them already
+	}
 	for _, tag := range conf.Child("tags").Kids() {
-		for _, ref := range tag.Kids() {
-			named[tag.ID()] = append(named[tag.ID()], named[ref.ID()]...)
+		for _, id := range tags.Expand(tag.ID()) {
+			named[tag.ID()] = append(named[tag.ID()], named[id]...)
 		}
 	}
 	return named

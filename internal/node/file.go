@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/conf"
 	"mainstay/engine"
 	"mainstay/internal/setup"
@@ -129,7 +130,7 @@ func KeyProblem(file string, c *conf.Config) *conf.Problem {
 // another. Distributions install such a file, and a member that has lost its cluster.conf
 // finds it: the node would have quorum alone, and start what the other members run.
 func checkOwnFile(path string, c *conf.Config, saved *cib.Elem) error {
-	was := cib.Property(saved, "cluster-name", "")
+	was := option.ClusterName.Get(cib.OptionsAsWritten(saved))
 	if filepath.Base(path) != filepath.Base(CorosyncConfig) || len(c.Nodes) > 1 || was == "" || was == c.Totem.ClusterName {
 		return nil
 	}

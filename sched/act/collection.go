@@ -2,8 +2,8 @@ package act
 
 import (
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/sched/model"
-	"mainstay/sched/value"
 )
 
 // createGroup makes the members' actions and the group's milestones.
@@ -14,7 +14,7 @@ func (p *Maker) createGroup(r *model.Resource) {
 	for _, t := range []string{"start", "running", "stop", "stopped"} {
 		p.agenda.Milestone(r, t, true, true)
 	}
-	if value.Flag(r.Uber(false).Meta["promotable"], false) || r.Uber(false).Promotable {
+	if option.Promotable.Get(r.Uber(false).Meta) || r.Uber(false).Promotable {
 		for _, t := range []string{"demote", "demoted", "promote", "promoted"} {
 			p.agenda.Milestone(r, t, true, true)
 		}

@@ -5,6 +5,7 @@ import (
 	"sort"
 	"strings"
 
+	"mainstay/cib/option"
 	"mainstay/sched/model"
 )
 
@@ -37,7 +38,7 @@ func (p *Notifier) notifyVars(d *notifyData) {
 		}
 	}
 	d.vars = append(d.vars, [2]string{"available_uname", orBlank(strings.Join(avail, " "))}, [2]string{"all_uname", orBlank(strings.Join(all, " "))})
-	if d.r.Meta["container-attribute-target"] == "host" {
+	if option.ContainerAttributeTarget.Get(d.r.Meta) == "host" {
 		d.vars = append(d.vars, [2]string{"all_hosts", p.hostNames()})
 	}
 }

@@ -3,6 +3,7 @@ package agenda
 import (
 	"strings"
 
+	"mainstay/cib/option"
 	"mainstay/sched/model"
 	"mainstay/sched/setting"
 )
@@ -70,7 +71,7 @@ func (p *Agenda) unfenceDigests(n *model.Node, a *model.Action) {
 	var all, secure strings.Builder
 	for i := len(p.All) - 1; i >= 0; i-- {
 		r := p.All[i]
-		if r.Kind != model.Primitive || !r.FenceDevice || !r.NeedsUnfencing && r.Meta["provides"] != "unfencing" {
+		if r.Kind != model.Primitive || !r.FenceDevice || !r.NeedsUnfencing && option.Provides.Get(r.Meta) != "unfencing" {
 			continue
 		}
 		x, y := p.deviceDigest(r, n, false), p.deviceDigest(r, n, true)

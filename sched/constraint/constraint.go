@@ -4,6 +4,7 @@ package constraint
 
 import (
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/sched/agenda"
 	"mainstay/sched/model"
 	"mainstay/sched/preference"
@@ -54,7 +55,7 @@ func (p *Binder) Read(e *cib.Elem) {
 		p.Warn("", e.Name()+" without id is ignored", "give it an id")
 		return
 	}
-	if !cib.RulesHold(e.Child("lifetime"), &cib.Facts{Now: p.Now, Find: p.settings.Find, Next: &p.Recheck}) {
+	if !resolve.InForce(e, &cib.Facts{Now: p.Now, Find: p.settings.Find, Next: &p.Recheck}) {
 		return
 	}
 	switch e.Name() {
@@ -101,17 +102,14 @@ func (p *Binder) refs(cons, id string) []*model.Resource {
 	if r := p.lookup(id); r != nil {
 		return append(p.slabs.rscs.List(1), r)
 	}
-	ids, ok := p.Tagged[id]
-	if !ok {
+	if _, ok := p.Tagged[id]; !ok {
 		p.Warn(cons, "constraint names "+id+", which does not exist", "define it or remove the constraint")
 		return nil
 	}
 	var out []*model.Resource
-	for _, x := range ids {
+	for _, x := range resolve.Tags(p.Tagged).Expand(id) {
 		if r := p.lookup(x); r != nil {
 			out = append(out, r)
-		} else if _, nested := p.Tagged[x]; nested && x != id {
-			out = append(out, p.refs(cons, x)...)
 		} else {
 			p.Warn(cons, "tag "+id+" names "+x+", which does not exist", "remove the reference")
 		}

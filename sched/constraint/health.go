@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/sched/report"
 	"mainstay/sched/value"
 )
@@ -27,7 +28,7 @@ func (p *Binder) ApplyHealth() {
 			continue
 		}
 		for _, r := range p.Top {
-			if total < 0 && !value.True(r.Meta["allow-unhealthy-nodes"]) || total > 0 {
+			if total < 0 && !option.AllowUnhealthyNodes.Get(r.Meta) || total > 0 {
 				p.prefs.Locate(r, n, total, report.CauseHealth, "node-health-strategy")
 			}
 		}

@@ -1,10 +1,8 @@
 package constraint
 
 import (
-	"regexp"
-	"strings"
-
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/sched/model"
 	"mainstay/sched/report"
 	"mainstay/status"
@@ -30,16 +28,14 @@ func (p *Binder) unpackLocation(e *cib.Elem) {
 
 // patternLocation is for every resource whose id matches (or, after "!", does not).
 func (p *Binder) patternLocation(e *cib.Elem, pattern string) {
-	invert := strings.HasPrefix(pattern, "!")
-	re, err := regexp.Compile(strings.TrimPrefix(pattern, "!"))
+	compiled, err := resolve.CompilePattern(pattern)
 	if err != nil {
 		p.Reject(e.ID(), "rsc-pattern is not a regular expression: "+err.Error(), "correct the pattern")
 		return
 	}
 	p.About.Pattern = true
 	for _, r := range p.Top {
-		m := re.FindStringSubmatch(r.ID)
-		if (m != nil) != invert {
+		if m, ok := compiled.Match(r.ID); ok {
 			p.oneLocation(e, r, model.RoleUnknown, "", m)
 		}
 	}
@@ -88,36 +84,15 @@ func (p *Binder) ruleLocation(e, rule *cib.Elem, r *model.Resource, rl model.Rol
 	if v := rule.Get("role"); v != "" {
 		rl = model.ParseRole(v)
 	}
-	scoreText, byAttr := rule.Get("score"), ""
-	if scoreText == "" {
-		byAttr = rule.Get("score-attribute")
-	}
-	fixed, _ := cib.ParseScore(scoreText)
-	if scoreText == "" && byAttr == "" {
-		fixed = 0
-		if e.Get("score") != "" {
-			fixed, _ = cib.ParseScore(e.Get("score"))
-		}
-	}
 	l := &model.Location{ID: e.ID(), Rsc: r, Role: everyRole(rl), Discover: discover, Cause: report.CauseLocation}
 	for _, n := range p.Nodes {
 		f := &cib.Facts{Now: p.Now, Find: p.settings.Find, Next: &p.Recheck, Match: match}
 		f.Node = func(name string) (string, bool) { return ruleAttr(n, name) }
 		f.Param = func(name string) (string, bool) { v, ok := p.settings.ParamsOn(r, n)[name]; return v, ok }
 		f.Meta = func(name string) (string, bool) { v, ok := r.Meta[name]; return v, ok }
-		if !cib.EvalRule(rule, f) {
-			continue
+		if score, ok := resolve.RuleScore(e, rule, f); ok {
+			l.At = append(l.At, model.NodeScore{Node: n, Score: score})
 		}
-		score := fixed
-		if byAttr != "" {
-			v, ok := n.Attrs[byAttr]
-			if !ok {
-				score = -cib.Infinity
-			} else {
-				score, _ = cib.ParseScore(v)
-			}
-		}
-		l.At = append(l.At, model.NodeScore{Node: n, Score: score})
 	}
 	p.prefs.AddLocation(l)
 	p.noteBans(rule.ID(), l)

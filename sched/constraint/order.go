@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/sched/model"
 	"mainstay/sched/value"
 )
@@ -58,8 +59,8 @@ func minFirst(e *cib.Elem, f *model.Resource) int {
 	if f.Kind != model.Clone && f.Kind != model.Bundle {
 		return 0
 	}
-	if v, ok := f.Meta["clone-min"]; ok {
-		return value.Count(v, 0)
+	if _, ok := option.Lookup(option.CloneMin, f.Meta); ok {
+		return option.CloneMin.Get(f.Meta)
 	}
 	if v, ok := e.Lookup("require-all"); ok && !value.Flag(v, true) {
 		return 1

@@ -1,9 +1,8 @@
 package constraint
 
 import (
-	"strings"
-
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/sched/model"
 	"mainstay/sched/report"
 )
@@ -31,16 +30,9 @@ func (p *Binder) addTicket(e *cib.Elem, t *model.Ticket, r *model.Resource, rl m
 	if rl == model.RoleStarted {
 		rl = model.RoleUnknown
 	}
-	c := &model.TicketBond{ID: e.ID(), Rsc: r, Ticket: t, Role: rl, Policy: strings.ToLower(e.Get("loss-policy"))}
-	switch {
-	case c.Policy == "fence" && p.Options.Fencing, c.Policy == "freeze", c.Policy == "demote":
-	case c.Policy == "fence":
+	c := &model.TicketBond{ID: e.ID(), Rsc: r, Ticket: t, Role: rl, Policy: resolve.LossPolicy(e, rl == model.RolePromoted)}
+	if c.Policy == "fence" && !p.Options.Fencing {
 		p.Reject(e.ID(), "loss-policy is to fence but fencing is disabled: stop is used", "enable fencing or choose another loss-policy")
-		c.Policy = "stop"
-	case c.Policy == "stop":
-	case rl == model.RolePromoted:
-		c.Policy = "demote"
-	default:
 		c.Policy = "stop"
 	}
 	r.Tickets = append(r.Tickets, c)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/sched/model"
 	"mainstay/sched/value"
 )
@@ -148,7 +149,7 @@ func placeAttrs(a *model.Action, m map[string]string) {
 			m["CRM_meta_container"] = at.Container.ID
 		}
 	}
-	if v := r.Meta["remote-node"]; v != "" {
+	if v := option.RemoteNode.Get(r.Meta); v != "" {
 		m["CRM_meta_remote_node"] = v
 	}
 	if v := r.Meta["external-ip"]; v != "" {
@@ -178,7 +179,7 @@ func guestAttrs(a *model.Action, m map[string]string) {
 		return
 	}
 	m["CRM_meta_physical_host"] = host.Name
-	if v, ok := a.Rsc.Meta["container-attribute-target"]; ok {
+	if v, ok := option.Lookup(option.ContainerAttributeTarget, a.Rsc.Meta); ok {
 		m["CRM_meta_container_attribute_target"] = v
 	}
 }

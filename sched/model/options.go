@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 )
 
 // ClusterOptions are the cluster options that matter to a decision
@@ -33,25 +34,15 @@ type ClusterOptions struct {
 
 // Text looks an option up, also by its older name.
 func (o *ClusterOptions) Text(name, fallback string) string {
-	if v, ok := o.Raw[name]; ok {
+	if v, ok := option.Lookup(option.Text(name), o.Raw); ok {
 		return v
-	}
-	if old := aliases[name]; old != "" {
-		if v, ok := o.Raw[old]; ok {
-			return v
-		}
 	}
 	return fallback
 }
 
 // Flag reads a boolean option.
 func (o *ClusterOptions) Flag(name string, fallback bool) bool {
-	v := o.Text(name, "")
-	b, err := cib.ParseBool(v)
-	if err != nil {
-		return fallback
-	}
-	return b
+	return option.Bool(name).GetOr(o.Raw, fallback)
 }
 
 // Span reads an option that is a time span.
@@ -65,20 +56,5 @@ func (o *ClusterOptions) Span(name, fallback string) time.Duration {
 
 // Score reads an option that is a score.
 func (o *ClusterOptions) Score(name string, fallback int) int {
-	v := o.Text(name, "")
-	if v == "" {
-		return fallback
-	}
-	n, _ := cib.ParseScore(v)
-	return n
-}
-
-// aliases are the older names of options.
-var aliases = map[string]string{
-	"fencing-enabled":          "stonith-enabled",
-	"fencing-action":           "stonith-action",
-	"fencing-timeout":          "stonith-timeout",
-	"fencing-watchdog-timeout": "stonith-watchdog-timeout",
-	"stop-removed-resources":   "stop-orphan-resources",
-	"cancel-removed-actions":   "stop-orphan-actions",
+	return option.Score(name).GetOr(o.Raw, fallback)
 }

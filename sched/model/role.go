@@ -1,8 +1,7 @@
 package model
 
 import (
-	"strings"
-
+	"mainstay/cib/option"
 	"mainstay/status"
 )
 
@@ -36,14 +35,14 @@ func (r Role) Status() status.Role {
 
 // ParseRole reads a role in either vocabulary.
 func ParseRole(s string) Role {
-	switch strings.ToLower(s) {
-	case "stopped":
+	switch option.ParseRole(s) {
+	case option.Stopped:
 		return RoleStopped
-	case "started":
+	case option.Started:
 		return RoleStarted
-	case "unpromoted", "slave":
+	case option.Unpromoted:
 		return RoleUnpromoted
-	case "promoted", "master":
+	case option.Promoted:
 		return RolePromoted
 	}
 	return RoleUnknown

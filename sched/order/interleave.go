@@ -1,8 +1,8 @@
 package order
 
 import (
+	"mainstay/cib/option"
 	"mainstay/sched/model"
-	"mainstay/sched/value"
 )
 
 // interleavedActs tells whether two clones' actions wait instance by instance.
@@ -14,7 +14,7 @@ func interleavedActs(first, then *model.Action) bool {
 	if then.KeyEnds("stop") || then.KeyEnds("demote") {
 		r = first.Rsc
 	}
-	return value.True(r.Meta["interleave"])
+	return option.Interleave.Get(r.Meta)
 }
 
 func (p *Solver) orderedPairs(first, then *model.Action, n *model.Node, kind model.OrderKind) (fc, tc bool) {

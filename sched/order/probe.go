@@ -1,8 +1,8 @@
 package order
 
 import (
+	"mainstay/cib/option"
 	"mainstay/sched/model"
-	"mainstay/sched/value"
 )
 
 // orderProbes makes a resource's probes come before whatever its start could
@@ -71,7 +71,7 @@ func (p *Solver) probeBeforeRestarts(probe, after *model.Action, walk int32) {
 	if r != nil && r.Kind == model.Primitive && r != probe.Rsc {
 		p.beforeDown(probe, after)
 	}
-	interleave := r != nil && r.Kind > model.Group && value.True(r.Meta["interleave"])
+	interleave := r != nil && r.Kind > model.Group && option.Interleave.Get(r.Meta)
 	var pair *model.Resource
 	if interleave {
 		pair = p.placer.Compatible(probe.Rsc, r, model.RoleUnknown, false)

@@ -2,6 +2,7 @@ package place
 
 import (
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/sched/model"
 	"mainstay/sched/preference"
 	"mainstay/sched/report"
@@ -135,7 +136,7 @@ func colocAttr(n *model.Node, c *model.Colocation, r *model.Resource) string {
 // attrHost tells whether the attributes of a guest node's host count for a
 // resource there, and which host that is: nil if the guest has or will have none.
 func attrHost(r *model.Resource, n *model.Node) (*model.Node, bool) {
-	if r == nil || !n.IsGuest() || r.Meta["container-attribute-target"] != "host" || n.RemoteRsc == nil || n.RemoteRsc.Container == nil {
+	if r == nil || !n.IsGuest() || option.ContainerAttributeTarget.Get(r.Meta) != "host" || n.RemoteRsc == nil || n.RemoteRsc.Container == nil {
 		return nil, false
 	}
 	c := n.RemoteRsc.Container

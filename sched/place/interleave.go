@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/sched/model"
 	"mainstay/sched/report"
-	"mainstay/sched/value"
 )
 
 // followClone lets the places of a clone's instances count for a dependent.
@@ -47,7 +47,7 @@ func (p *Placer) followClone(dep, prim *model.Resource, c *model.Colocation) {
 // interleaves tells whether instances of the dependent pair with instances of the primary.
 func (p *Placer) interleaves(c *model.Colocation) bool {
 	d, w := c.Dep, c.Prim
-	if d.Kind < model.Clone || w.Kind < model.Clone || !value.Flag(d.Meta["interleave"], false) {
+	if d.Kind < model.Clone || w.Kind < model.Clone || !option.Interleave.Get(d.Meta) {
 		return false
 	}
 	if perNodeMax(d) != perNodeMax(w) {

@@ -11,11 +11,11 @@ import (
 // element is kept only while all of these are the same; one that depends on the time or on
 // node attributes, by a rule, is not kept at all.
 type Memory struct {
-	Conf     *cib.Elem            // the configuration of this call
-	still    bool                 // it has no rules outside of constraints: time does not change what resources are
-	byID     map[string]*cib.Elem // its elements; nil if nobody asked yet
-	defaults *cib.Elem            // its op_defaults
-	plainOps bool                 // op_defaults hold always
+	Conf     *cib.Elem                 // the configuration of this call
+	still    bool                      // it has no rules outside of constraints: time does not change what resources are
+	find     func(id string) *cib.Elem // its elements; nil if nobody asked yet
+	defaults *cib.Elem                 // its op_defaults
+	plainOps bool                      // op_defaults hold always
 
 	last map[model.OpName]map[string]string // the properties that an operation was read with last
 
@@ -28,7 +28,7 @@ type Memory struct {
 func (m *Memory) Begin(conf *cib.Elem) {
 	m.calls++
 	if m.Conf != conf || m.fresh == nil {
-		m.Conf, m.byID, m.last = conf, nil, map[model.OpName]map[string]string{}
+		m.Conf, m.find, m.last = conf, nil, map[model.OpName]map[string]string{}
 		m.still = isStill(conf)
 		m.defaults = conf.Child("op_defaults")
 		m.plainOps = plainSets(m.defaults, "meta_attributes")

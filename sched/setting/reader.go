@@ -4,6 +4,7 @@ package setting
 
 import (
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/sched/model"
 )
 
@@ -19,30 +20,15 @@ func New(w *model.World, m *Memory) *Reader { return &Reader{World: w, memo: m} 
 
 // Find returns the configured element with an id, or nil.
 func (p *Reader) Find(id string) *cib.Elem {
-	m := p.memo
-	if m.byID == nil {
-		m.byID = map[string]*cib.Elem{}
-		p.Conf.Walk(func(e *cib.Elem) bool {
-			if id := e.ID(); id != "" {
-				if _, dup := m.byID[id]; !dup {
-					m.byID[id] = e
-				}
-			}
-			return true
-		})
+	if p.memo.find == nil {
+		p.memo.find = cib.Finder(p.Conf)
 	}
-	return m.byID[id]
+	return p.memo.find(id)
 }
 
 // Deref follows id-ref.
 func (p *Reader) Deref(e *cib.Elem) *cib.Elem {
-	if ref := e.Get("id-ref"); ref != "" {
-		if t := p.Find(ref); t != nil && t.Name() == e.Name() {
-			return t
-		}
-		return nil
-	}
-	return e
+	return resolve.Deref(e, p.Find)
 }
 
 // Values merges name-value sets: of each name, the first value counts. The

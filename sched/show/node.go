@@ -3,6 +3,7 @@ package show
 import (
 	"strings"
 
+	"mainstay/cib/option"
 	"mainstay/sched/model"
 	"mainstay/sched/value"
 	"mainstay/status"
@@ -11,7 +12,7 @@ import (
 // featureSetOf is the feature set that a node tells by an attribute. Members of a
 // Mainstay cluster tell none: they all speak that of the document.
 func (p *Display) featureSetOf(n *model.Node) string {
-	if n.FeatureSet == "" && n.Kind == status.Member && p.Options.Raw["cluster-infrastructure"] == "mainstay" {
+	if n.FeatureSet == "" && n.Kind == status.Member && option.ClusterInfrastructure.Get(p.Options.Raw) == "mainstay" {
 		return p.Root.Get("crm_feature_set")
 	}
 	return n.FeatureSet

@@ -6,6 +6,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/sched/model"
 	"mainstay/status"
 )
@@ -50,7 +51,7 @@ func (p *Display) RscStatus(r *model.Resource) *status.Resource {
 	for _, k := range r.Kids {
 		s.Children = append(s.Children, p.RscStatus(k))
 	}
-	if r.Kind == model.Clone && r.Meta["target-role"] == "" && len(s.Children) > 0 {
+	if r.Kind == model.Clone && option.TargetRole.Get(r.Meta) == "" && len(s.Children) > 0 {
 		s.TargetRole = s.Children[0].TargetRole // what is inside of it says
 	}
 	return s

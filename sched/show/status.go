@@ -4,6 +4,7 @@ package show
 import (
 	"slices"
 
+	"mainstay/cib/option"
 	"mainstay/sched/agenda"
 	"mainstay/sched/model"
 	"mainstay/sched/state"
@@ -26,7 +27,7 @@ func New(w *model.World, a *agenda.Agenda, j *state.Judge) *Display {
 // resources and the bans.
 func (p *Display) Status() *status.Cluster {
 	o := &p.Options
-	c := &status.Cluster{Name: o.Raw["cluster-name"], Stack: o.Raw["cluster-infrastructure"], DCID: p.Root.Get("dc-uuid"), DCVersion: o.Raw["dc-version"],
+	c := &status.Cluster{Name: option.ClusterName.Get(o.Raw), Stack: option.ClusterInfrastructure.Get(o.Raw), DCID: p.Root.Get("dc-uuid"), DCVersion: option.DCVersion.Get(o.Raw),
 		Quorate: p.Quorate, LastChange: p.Root.Get("cib-last-written"), LastChangeUser: p.Root.Get("update-user"),
 		LastChangeTool: p.Root.Get("update-client"), LastChangeNode: p.Root.Get("update-origin"), Maintenance: o.Maintenance, StopAll: o.StopAll,
 		FencingEnabled: o.Fencing, Symmetric: o.Symmetric, NoQuorumPolicy: o.NoQuorum}

@@ -2,44 +2,33 @@ package unpack
 
 import (
 	"mainstay/cib"
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 	"mainstay/sched/model"
-	"mainstay/sched/value"
 )
 
 // unpackMeta reads a resource's meta-attributes and what follows from them.
 func (p *Unpacker) unpackMeta(r *model.Resource) {
 	r.Meta = p.metaOf(r)
 	m := r.Meta
-	r.Priority, _ = cib.ParseScore(m["priority"])
-	if v, ok := m["critical"]; ok {
-		if b, err := cib.ParseBool(v); err == nil {
-			r.Critical = b
-		}
-	}
-	r.Notify = value.True(m["notify"])
-	r.Maintenance = value.True(m["maintenance"]) || p.Options.Maintenance
-	if v, ok := m["is-managed"]; ok && v != "default" {
-		if b, err := cib.ParseBool(v); err == nil {
-			r.Managed = b
-		}
-	}
-	if r.Maintenance {
-		r.Managed = false
-	}
-	v, ok := m["allow-migrate"]
+	r.Priority = option.Priority.Get(m)
+	r.Critical = option.Critical.Get(m)
+	r.Notify = option.Notify.Get(m)
+	r.Maintenance = option.Maintenance.Get(m) || p.Options.Maintenance
+	r.Managed = option.IsManaged.Get(m) && !r.Maintenance
 	// Services on a remote node would otherwise stop when its connection moves. A guest's
 	// connection goes where the guest goes.
-	r.Migratable = value.True(v) || !ok && model.IsRemoteAgent(r.Elem) && m["container"] == ""
+	r.Migratable = option.AllowMigrate.GetOr(m, model.IsRemoteAgent(r.Elem) && option.Container.Get(m) == "")
 	if r.Kind == model.Clone || r.Kind == model.Bundle {
 		p.unpackCloneMeta(r)
 	}
 	if r.Kind == model.Group {
-		r.Group.Ordered = value.Flag(m["ordered"], true)
-		r.Group.Colocated = value.Flag(m["collocated"], true)
+		r.Group.Ordered = option.Ordered.GetOr(m, true)
+		r.Group.Colocated = option.Collocated.Get(m)
 	}
-	p.CheckRole(r.ID, m["target-role"])
-	r.Target = model.ParseRole(m["target-role"])
-	switch m["multiple-active"] {
+	p.CheckRole(r.ID, option.Raw(option.TargetRole, m))
+	r.Target = model.ParseRole(option.TargetRole.Get(m))
+	switch option.MultipleActive.Get(m) {
 	case "stop_only":
 		r.StopOnMultiple = true
 	case "block":
@@ -47,19 +36,12 @@ func (p *Unpacker) unpackMeta(r *model.Resource) {
 	case "stop_unexpected":
 		r.MultipleUnexpected = true
 	}
-	if v, ok := m["resource-stickiness"]; ok && v != "default" {
-		r.Stickiness, _ = cib.ParseScore(v)
-	} else if r.Kind == model.Primitive || r.Kind == model.Group {
-		if c := r.CloneAround(); c != nil && c.Kind == model.Clone {
-			r.Stickiness = 1
-		}
+	if c := r.CloneAround(); c != nil && c.Kind == model.Clone && (r.Kind == model.Primitive || r.Kind == model.Group) {
+		r.Stickiness = 1
 	}
-	p.unpackThreshold(r, m["migration-threshold"])
-	if v, ok := m["failure-timeout"]; ok {
-		if d, err := cib.ParseDuration(v); err == nil && d > 0 {
-			r.FailTimeout = d.Milliseconds()
-		}
-	}
+	r.Stickiness = option.ResourceStickiness.GetOr(m, r.Stickiness)
+	p.unpackThreshold(r, option.Raw(option.MigrationThreshold, m))
+	r.FailTimeout = option.FailureTimeout.Get(m).Milliseconds()
 	p.unpackPrimitive(r)
 }
 
@@ -87,11 +69,11 @@ func (p *Unpacker) unpackPrimitive(r *model.Resource) {
 
 // unpackRequires reads "requires": what must be so before a start.
 func (p *Unpacker) unpackRequires(r *model.Resource) {
-	req := r.Meta["requires"]
+	req := option.Requires.Get(r.Meta)
 	if r.FenceDevice && req == "unfencing" {
 		req = "quorum"
 	}
-	if req == "" || req == "default" {
+	if req == "" {
 		switch {
 		case r.FenceDevice, model.IsRemoteAgent(r.Elem):
 			req = "quorum" // a connection twice does no harm
@@ -136,42 +118,30 @@ func (p *Unpacker) reconnectInterval(r *model.Resource) int64 {
 // metaOf merges meta-attributes: the resource's own, those of the collections
 // around it, the cluster's defaults.
 func (p *Unpacker) metaOf(r *model.Resource) map[string]string {
-	f := &cib.Facts{Now: p.Now, IsRsc: true, Class: r.Class, Provider: r.Provider, Type: r.Agent}
-	m := map[string]string{}
-	for _, a := range r.Elem.Attrs() {
-		if a.Name != "id" && a.Name != "class" && a.Name != "provider" && a.Name != "type" && a.Name != "description" {
-			m[a.Name] = a.Value
-		}
-	}
-	p.settings.Merge(m, r.Elem, "meta_attributes", f, "")
+	var inherited map[string]string
 	if r.Parent != nil {
-		for k, v := range r.Parent.Meta {
-			if _, ok := m[k]; !ok && k != "description" {
-				m[k] = v
-			}
-		}
+		inherited = r.Parent.Meta
 	}
-	p.settings.Merge(m, p.Conf.Child("rsc_defaults"), "meta_attributes", f, "")
-	return m
+	return resolve.MergeMeta(p.Conf, r.Elem, inherited, *p.settings.Facts(nil))
 }
 
 func (p *Unpacker) unpackCloneMeta(r *model.Resource) {
 	m, c := r.Meta, &r.Clone
-	c.Interleave, c.Ordered = value.Flag(m["interleave"], false), value.Flag(m["ordered"], false)
+	c.Interleave, c.Ordered = option.Interleave.Get(m), option.Ordered.Get(m)
 	if r.Kind == model.Bundle {
 		return
 	}
-	r.Promotable = r.Promotable || value.True(m["promotable"])
-	c.NodeMax = value.Count(m["clone-node-max"], 1)
-	r.Unique = value.Flag(m["globally-unique"], c.NodeMax > 1)
+	r.Promotable = r.Promotable || option.Promotable.Get(m)
+	c.NodeMax = option.CloneNodeMax.Get(m)
+	r.Unique = option.GloballyUnique.GetOr(m, c.NodeMax > 1)
 	if !r.Unique && c.NodeMax > 1 {
 		p.Reject(r.ID, "clone-node-max is ignored: an anonymous clone has one instance on a node", "remove it, or set globally-unique=true")
 		c.NodeMax = 1
 	}
-	c.Max = p.atMost(r.ID, "clone-max", value.Count(m["clone-max"], p.knownNodes()), maxInstances)
+	c.Max = p.atMost(r.ID, "clone-max", option.CloneMax.GetOr(m, p.knownNodes()), maxInstances)
 	if r.Promotable {
-		c.PromotedMax = value.Count(either(m, "promoted-max", "master-max"), 1)
-		c.PromotedNodeMax = value.Count(either(m, "promoted-node-max", "master-node-max"), 1)
+		c.PromotedMax = option.PromotedMax.Get(m)
+		c.PromotedNodeMax = option.PromotedNodeMax.Get(m)
 	}
 }
 
@@ -191,11 +161,4 @@ func (p *Unpacker) unpackThreshold(r *model.Resource, v string) {
 	default:
 		r.Threshold = n
 	}
-}
-
-func either(m map[string]string, a, b string) string {
-	if v, ok := m[a]; ok {
-		return v
-	}
-	return m[b]
 }

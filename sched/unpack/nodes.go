@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/sched/model"
-	"mainstay/sched/value"
 	"mainstay/status"
 )
 
@@ -45,40 +45,25 @@ func (p *Unpacker) ReadNodes() {
 
 // AddNode makes a node; nothing is known of it yet.
 func (p *Unpacker) AddNode(id, name string, kind status.NodeKind) *model.Node {
-	n := &model.Node{Idx: len(p.Nodes), ID: id, Name: name, Kind: kind, Attrs: map[string]string{}}
+	n := &model.Node{Idx: len(p.Nodes), ID: id, Name: name, Kind: kind}
 	n.Unseen, n.Util = kind == status.Member, map[string]int{}
 	p.Nodes = append(p.Nodes, n)
 	p.NodeByID[id] = n
 	if _, dup := p.NodeNamed[strings.ToLower(name)]; !dup {
 		p.NodeNamed[strings.ToLower(name)] = n
 	}
-	n.Attrs["#uname"] = name
-	n.Attrs["#id"] = id
-	n.Attrs["#kind"] = map[status.NodeKind]string{status.Member: "cluster", status.Remote: "remote", status.Guest: "container"}[kind]
 	if p.Root.Get("dc-uuid") == id && kind == status.Member {
 		p.DC = n
 	}
-	n.Attrs["#is_dc"] = value.Bool(p.DC == n)
-	if cn := p.Options.Raw["cluster-name"]; cn != "" {
-		n.Attrs["#cluster-name"] = cn
-	}
-	if site := p.Options.Raw["site-name"]; site != "" {
-		n.Attrs["#site-name"] = site
-	}
+	kindName := map[status.NodeKind]string{status.Member: "cluster", status.Remote: "remote", status.Guest: "container"}[kind]
+	n.Attrs = resolve.BuiltInAttributes(id, name, kindName, p.DC == n, p.Options.Raw)
 	return n
 }
 
 // nodeAttributes reads a node's permanent attributes and its capacity.
 func (p *Unpacker) nodeAttributes(n *model.Node) {
-	f := &cib.Facts{Now: p.Now, Node: func(name string) (string, bool) { v, ok := n.Attrs[name]; return v, ok }}
-	p.settings.Merge(n.Attrs, n.Elem, "instance_attributes", f, "")
-	if _, ok := n.Attrs["#site-name"]; !ok {
-		if v, ok := n.Attrs["site-name"]; ok {
-			n.Attrs["#site-name"] = v
-		} else if cn := p.Options.Raw["cluster-name"]; cn != "" {
-			n.Attrs["#site-name"] = cn
-		}
-	}
+	f := p.settings.Facts(n)
+	resolve.AddPermanentAttributes(n.Attrs, n.Elem, *f)
 	for k, v := range p.settings.Values(n.Elem, "utilization", f, "") {
 		n.Util[k], _ = cib.ParseScore(v)
 	}

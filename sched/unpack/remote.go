@@ -2,6 +2,7 @@ package unpack
 
 import (
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/sched/model"
 	"mainstay/status"
 )
@@ -20,7 +21,7 @@ func (p *Unpacker) implyGuests(res *cib.Elem) {
 			p.HaveRemote = true
 			return true
 		}
-		if name := p.settings.OwnMeta(x, "remote-node"); name != "" {
+		if name := p.settings.OwnMeta(x, string(option.RemoteNode)); name != "" {
 			if n := p.NodeByID[name]; n != nil {
 				n.Kind = status.Guest
 				n.Attrs["#kind"] = "container"
@@ -46,24 +47,24 @@ func (p *Unpacker) linkConnections() {
 			if n := p.NodeByID[r.ID]; n != nil && n.IsRemote() {
 				n.RemoteRsc = r
 				r.RemoteNode = n
-				if r.Meta["container"] == "" { // as with members, nothing is known at first
+				if option.Container.Get(r.Meta) == "" { // as with members, nothing is known at first
 					n.Unclean, n.Unseen = p.Options.Fencing && p.Options.StartupFencing, true
 				}
 			}
 		}
 	}
 	for _, r := range p.All {
-		if c := p.ByRsc[r.Meta["container"]]; c != nil && c != r && r.Kind == model.Primitive && r.Container == nil {
+		if c := p.ByRsc[option.Container.Get(r.Meta)]; c != nil && c != r && r.Kind == model.Primitive && r.Container == nil {
 			r.Container = c
 			c.Fillers = append(c.Fillers, r)
 		}
 	}
 	for _, r := range append([]*model.Resource(nil), p.All...) {
-		name := r.Meta["remote-node"]
-		if r.Kind != model.Primitive || name == "" || model.IsRemoteAgent(r.Elem) || r.Parent != nil && r.Parent.Meta["remote-node"] == name {
+		name := option.RemoteNode.Get(r.Meta)
+		if r.Kind != model.Primitive || name == "" || model.IsRemoteAgent(r.Elem) || r.Parent != nil && option.RemoteNode.Get(r.Parent.Meta) == name {
 			continue
 		}
-		if _, own := p.settings.Values(r.Elem, "meta_attributes", &cib.Facts{Now: p.Now}, "")["remote-node"]; own {
+		if p.settings.OwnMeta(r.Elem, string(option.RemoteNode)) != "" {
 			p.implyConnection(r, name)
 		}
 	}
@@ -80,7 +81,8 @@ func (p *Unpacker) implyConnection(guest *model.Resource, name string) {
 		return
 	}
 	m := guest.Meta
-	e := connectionElem(name, m["remote-addr"], m["remote-port"], m["remote-connect-timeout"], m["remote-allow-migrate"], guest.ID)
+	port, _ := option.Lookup(option.RemotePort, m) // the default would change the parameter digest
+	e := connectionElem(name, option.RemoteAddr.Get(m), port, option.Raw(option.RemoteConnectTimeout, m), option.Raw(option.RemoteAllowMigrate, m), guest.ID)
 	r := p.MakeRsc(e, nil, "")
 	r.Managed = r.Managed && true
 	r.Container = guest

@@ -6,6 +6,8 @@ import (
 	"strconv"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 	"mainstay/sched/model"
 )
 
@@ -15,16 +17,10 @@ import (
 func (p *Unpacker) ReadResources(counts func(*cib.Elem) bool) {
 	p.ByRsc = map[string]*model.Resource{}
 	p.settings.Templates = map[string]*cib.Elem{}
-	p.Tagged = map[string][]string{}
+	p.Tagged = resolve.ReadTags(p.Conf)
 	res := p.Conf.Child("resources")
 	for t := range res.Named("template") {
 		p.settings.Templates[t.ID()] = t
-		p.Tagged[t.ID()] = nil
-	}
-	for t := range p.Conf.Child("tags").Named("tag") {
-		for ref := range t.Named("obj_ref") {
-			p.Tagged[t.ID()] = append(p.Tagged[t.ID()], ref.ID())
-		}
 	}
 	if counts == nil {
 		p.implyGuests(res)
@@ -210,5 +206,6 @@ func (p *Unpacker) FindFencing() {
 }
 
 func asksUnfencing(nv *cib.Elem) bool {
-	return nv.Get("value") == "unfencing" && (nv.Get("name") == "provides" || nv.Get("name") == "requires")
+	pair := map[string]string{nv.Get("name"): nv.Get("value")}
+	return option.Provides.Get(pair) == "unfencing" || option.Requires.Get(pair) == "unfencing"
 }
