@@ -7,6 +7,8 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 	"mainstay/intent"
 	"mainstay/ops"
 )
@@ -69,7 +71,7 @@ func (v View) Heir() bool {
 
 // Fences tells whether a cluster fences. One that does not never knows a vanished host to be off.
 func Fences(root *cib.Elem) bool {
-	return agent.IsTrue(cib.Property(root, "fencing-enabled", cib.Property(root, "stonith-enabled", "true")))
+	return option.FencingEnabled.Get(cib.OptionsAsWritten(root))
 }
 
 // Read makes the view of a CIB that was read with quorum.
@@ -81,10 +83,7 @@ func Read(root *cib.Elem, resource string) (View, error) {
 	}
 	request, _ := properties(root, requestSet).Get(requestName(resource))
 	v := View{Quorate: true, Record: record, Yield: number(request.Value)}
-	for at := intent.Resource(root, resource); at != nil; at = intent.Parent(at) {
-		role, _ := intent.GetResource(at, intent.Meta, "target-role")
-		v.Stopped = v.Stopped || role.Value == "Stopped"
-	}
+	v.Stopped = resolve.AsWritten(root).Resource(resource).Disabled()
 	for _, name := range intent.Nodes(root) {
 		v.Hosts = append(v.Hosts, readHost(root, resource, name))
 	}

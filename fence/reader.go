@@ -50,7 +50,7 @@ func newDevice(r *resolve.Resource, node map[string]string) Device {
 	d := Device{
 		ID:        r.ID,
 		Agent:     agent.Name{Class: "stonith", Provider: r.Elem().Get("provider"), Type: r.Elem().Get("type")},
-		Disabled:  option.TargetRole.Get(r.Meta()) == option.Stopped,
+		Disabled:  r.Disabled(),
 		ruled:     r.HasRules(),
 		ruledBans: r.HasLocationRules(),
 	}
@@ -66,6 +66,6 @@ func newDevice(r *resolve.Resource, node map[string]string) Device {
 // constraints apply to it.
 func registeredDevice(primitive *cib.Elem) (Device, bool) {
 	root := cib.New("cib").Append(cib.New("configuration").Append(cib.New("resources").Append(primitive)))
-	r := resolve.New(root, cib.LastWritten(root)).Resource(primitive.ID())
+	r := resolve.AsWritten(root).Resource(primitive.ID())
 	return newDevice(r, nil), r.IsFenceDevice()
 }

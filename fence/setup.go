@@ -161,3 +161,11 @@ func (s Setup) For(target string) []Device {
 	}
 	return out
 }
+
+// UsableFor is For without the devices that are banned from every member but the target.
+func (s Setup) UsableFor(target string) []Device {
+	return slices.DeleteFunc(s.For(target), func(d Device) bool {
+		mayRun := func(n Node) bool { return n.ID != 0 && n.Name != target && !slices.Contains(d.Banned, n.ID) }
+		return len(d.Banned) > 0 && !d.isWatchdog() && !slices.ContainsFunc(s.Nodes, mayRun)
+	})
+}

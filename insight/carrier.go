@@ -6,28 +6,25 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
-	"mainstay/intent"
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 	"mainstay/ops"
 	"mainstay/status"
 )
 
 // carrier says who does the work of a resource whose agent the daemon has built in.
 func (x *explainer) carrier(r *status.Resource) []ops.Remark {
-	p := intent.Resource(x.in.CIB, r.BaseID)
+	p := resolve.New(x.in.CIB, x.in.Now).Resource(r.BaseID)
 	if p == nil || x.live.BuiltIn == nil {
 		return nil
 	}
-	facts := &cib.Facts{Now: x.in.Now}
-	params, meta := map[string]string{}, map[string]string{}
-	facts.MergeValues(params, p.Elem, "instance_attributes", "")
-	for at := p; at != nil; at = at.Up {
-		facts.MergeValues(meta, at.Elem, "meta_attributes", "")
-		if name := at.Elem.Name(); name == "clone" || name == "master" {
+	params := p.Params(nil)
+	for at := p; at != nil; at = at.Parent {
+		if name := at.Elem().Name(); name == "clone" || name == "master" {
 			params["CRM_meta_clone"] = "0"
 		}
 	}
-	facts.MergeValues(meta, x.in.CIB.Path("configuration", "rsc_defaults"), "meta_attributes", "")
-	name := agent.Name{Class: p.Elem.Get("class"), Provider: p.Elem.Get("provider"), Type: p.Elem.Get("type")}
+	name := agent.Name{Class: p.Elem().Get("class"), Provider: p.Elem().Get("provider"), Type: p.Elem().Get("type")}
 	builtIn := func(wish string) bool {
 		c := agent.Call{Name: name, Rsc: r.BaseID, Op: "start"}
 		for _, k := range slices.Sorted(maps.Keys(params)) {
@@ -39,7 +36,7 @@ func (x *explainer) carrier(r *status.Resource) []ops.Remark {
 		return x.live.BuiltIn(c)
 	}
 	switch {
-	case builtIn(meta["built-in"]):
+	case builtIn(option.BuiltIn.Get(p.Meta())):
 		return []ops.Remark{{Text: "the daemon's built-in " + name.Type + " starts, stops and monitors " + r.BaseID + ", in place of the installed agent"}}
 	case builtIn("true"):
 		return []ops.Remark{{Text: "the installed agent " + name.Type + " runs " + r.BaseID + "; with the meta attribute built-in=true the daemon does its work, without a shell"}}

@@ -3,7 +3,7 @@ package insight
 import (
 	"strconv"
 
-	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/ops"
 )
 
@@ -11,20 +11,14 @@ import (
 // Without a running lease nobody is known to run them, so they count as down.
 func (s Sight) leasedElsewhere() map[string]bool {
 	out := map[string]bool{}
-	for c := range s.CIB.Path("configuration", "constraints").Named("rsc_ticket") {
-		t := s.CIB.Path("status", "tickets").ChildID("ticket_state", c.Get("ticket"))
+	for _, d := range resolve.New(s.CIB, s.Now).TicketDependencies() {
+		t := s.CIB.Path("status", "tickets").ChildID("ticket_state", d.Ticket)
 		owner, _ := strconv.ParseInt(t.Get("owner"), 10, 64)   // 0 and -1 are nobody
 		until, _ := strconv.ParseInt(t.Get("expires"), 10, 64) // none is long past
-		if t.Get("granted") == "true" || owner == 0 || owner == -1 || until <= s.Now.Unix() {
+		if resolve.TicketGranted(t) || owner == 0 || owner == -1 || until <= s.Now.Unix() {
 			continue
 		}
-		out[c.Get("rsc")] = true
-		c.Walk(func(e *cib.Elem) bool {
-			if e.Name() == "resource_ref" {
-				out[e.ID()] = true
-			}
-			return true
-		})
+		out[d.Resource] = true
 	}
 	return out
 }

@@ -7,8 +7,8 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/galera"
-	"mainstay/intent"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/sched/whatif"
@@ -88,11 +88,11 @@ func (x *explainer) resource(id string) ops.Explanation {
 
 // unmonitored remarks on a resource whose death nobody would notice.
 func (x *explainer) unmonitored(r *status.Resource) []ops.Remark {
-	p := intent.Resource(x.in.CIB, r.BaseID)
-	if p == nil || len(r.Places) == 0 || p.Elem.Name() != "primitive" || p.Elem.Get("class") == "stonith" || p.Elem.Get("template") != "" {
+	p := resolve.New(x.in.CIB, x.in.Now).Resource(r.BaseID)
+	if len(r.Places) == 0 || p.Elem().Name() != "primitive" || p.IsFenceDevice() {
 		return nil
 	}
-	operations := p.Elem.Child("operations")
+	operations := p.Elem().Child("operations")
 	for op := range operations.Named("op") {
 		if on, err := cib.ParseBool(cmp.Or(op.Get("enabled"), "true")); op.Get("name") == "monitor" && (on || err != nil) {
 			return nil

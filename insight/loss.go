@@ -16,7 +16,7 @@ import (
 // votes; without it the death costs no quorum. Names in only leave the other members out.
 func Survival(in sched.Input, node *ops.State, pace *Pace, only ...string) ops.Survival {
 	out := ops.Survival{Version: cib.VersionOf(in.CIB).String(), At: in.Now, Nodes: []ops.NodeLoss{}}
-	devices := fence.FromCIB(in.CIB)
+	devices := fence.FromCIB(in.CIB).At(in.Now.Unix(), nil)
 	planner := new(sched.Planner) // most is the same for each node
 	before := planner.Unpack(in)
 	for _, n := range before.Nodes {
@@ -24,7 +24,7 @@ func Survival(in sched.Input, node *ops.State, pace *Pace, only ...string) ops.S
 			continue
 		}
 		loss := ops.NodeLoss{Node: n.Name, Level: LevelOf(nil)}
-		for _, d := range devices.For(n.Name) {
+		for _, d := range devices.UsableFor(n.Name) {
 			if loss.Fence == "" && devices.Enabled {
 				loss.Fence = d.ID
 			}

@@ -9,6 +9,8 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 	"mainstay/intent"
 	"mainstay/ops"
 )
@@ -137,23 +139,10 @@ func timeoutOf(root *cib.Elem, rsc, task string, interval time.Duration) time.Du
 	return limit
 }
 
-// metaOf is a meta attribute as it holds for a resource: its own, that of what it is in, or
-// the default for all.
-func metaOf(root *cib.Elem, rsc, name string) string {
-	for p := intent.Resource(root, rsc); p != nil; p = intent.Parent(p) {
-		if pair, ok := intent.GetResource(p, intent.Meta, name); ok {
-			return pair.Value
-		}
-	}
-	if pair, ok := intent.GetOption(root, intent.RscDefaults, name); ok {
-		return pair.Value
-	}
-	return ""
-}
-
 // failures tells what failed, what that means, and what helps.
 func (s Sight) failures() []ops.FailureShown {
 	out := []ops.FailureShown{}
+	config := resolve.New(s.CIB, s.Now)
 	for _, f := range s.Cluster.Failures {
 		x := ops.FailureShown{Resource: plainID(f.Resource), Node: f.Node, Task: f.Task, At: time.Unix(f.LastChange, 0), RC: f.RC, Text: f.RCText, Reason: f.ExitReason,
 			DurationMS: f.ExecMS}
@@ -166,7 +155,7 @@ func (s Sight) failures() []ops.FailureShown {
 				x.Banned = c.Count >= cib.Infinity || c.Threshold > 0 && c.Count >= c.Threshold
 			}
 		}
-		if d, err := cib.ParseDuration(metaOf(s.CIB, x.Resource, "failure-timeout")); err == nil && d > 0 {
+		if d := option.FailureTimeout.Get(config.Resource(x.Resource).Meta()); d > 0 {
 			at := x.At.Add(d)
 			x.ForgetAt = &at
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/intent"
 	"mainstay/ops"
 	"mainstay/sched/report"
@@ -196,9 +197,9 @@ func (x *explainer) ticket(name string) ops.Explanation {
 	}
 	out := blank(name, "ticket "+name)
 	var needs []string
-	for c := range x.in.CIB.Path("configuration", "constraints").Named("rsc_ticket") {
-		if c.Get("ticket") == name {
-			needs = append(needs, whatif.Resources(c)...)
+	for _, d := range resolve.New(x.in.CIB, x.in.Now).TicketDependencies() {
+		if d.Ticket == name && !slices.Contains(needs, d.Resource) {
+			needs = append(needs, d.Resource)
 		}
 	}
 	out.Answer = state + ", and no resource needs it"
@@ -279,16 +280,7 @@ func ordered(c *cib.Elem) string {
 
 // stands explains a template or a tag by the resources that it stands for.
 func (x *explainer) stands(e *cib.Elem) ops.Explanation {
-	var ids []string
-	for ref := range e.Named("obj_ref") {
-		ids = append(ids, ref.ID())
-	}
-	x.in.CIB.Path("configuration", "resources").Walk(func(p *cib.Elem) bool {
-		if e.Name() == "template" && p.Get("template") == e.ID() {
-			ids = append(ids, p.ID())
-		}
-		return true
-	})
+	ids := resolve.New(x.in.CIB, x.in.Now).Expand(e.ID())
 	out := blank(e.ID(), e.Name()+" "+e.ID())
 	if len(ids) == 0 {
 		out.Answer = "nothing uses " + e.Name() + " " + e.ID()

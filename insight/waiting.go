@@ -120,8 +120,8 @@ func stoppedDevice(s fence.Setup, node string) string {
 
 // cutOff tells how a node will be cut off, or why it cannot be.
 func (x *explainer) cutOff(node string) ops.Obstacle {
-	devices := fence.FromCIB(x.in.CIB)
-	list := each(devices.For(node), func(d fence.Device) string { return d.ID })
+	devices := fence.FromCIB(x.in.CIB).At(x.in.Now.Unix(), nil)
+	list := each(devices.UsableFor(node), func(d fence.Device) string { return d.ID })
 	confirm := "mainstay fence confirm " + node
 	o := ops.Obstacle{About: []string{}, Command: confirm, Cure: "bring " + node + " back; or, once you have seen that it is off: " + confirm,
 		Then: x.after(Off(x.in.CIB, node))}
@@ -137,6 +137,9 @@ func (x *explainer) cutOff(node string) ops.Obstacle {
 		o.Text = stopped + ", the fence device for " + node + ", is told to be stopped (target-role=Stopped)" + x.doer(stopped)
 		o.Command = "mainstay resource start " + stopped
 		o.Cure, o.Then = o.Command, node+" is cut off"
+	case len(list) == 0 && len(devices.For(node)) > 0:
+		banned := devices.For(node)[0].ID
+		o.Text = "location constraints allow no other node to use " + banned + ", the fence device for " + node
 	case len(list) == 0:
 		o.Text = "no fence device can cut " + node + " off"
 	case x.r.Status.Quorate:

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 )
 
 // Attributes of a ticket_state that people do not set. The first ones are those that
@@ -41,7 +42,7 @@ func StateElem(r Record, was *cib.Elem, now time.Time) *cib.Elem {
 	if r.Why != 0 {
 		e = e.With(attrWhy, r.Why.String())
 	}
-	if r.Granted && was.Get(attrGranted) != "true" {
+	if r.Granted && !resolve.TicketGranted(was) {
 		e = e.With(attrLast, strconv.FormatInt(now.Unix(), 10))
 	}
 	return e
@@ -49,7 +50,7 @@ func StateElem(r Record, was *cib.Elem, now time.Time) *cib.Elem {
 
 // MemoryOf reads a ticket's state back; Rest is for a Guard to say.
 func MemoryOf(e *cib.Elem) Memory {
-	m := Memory{Ticket: e.ID(), Owner: Nobody, Granted: e.Get(attrGranted) == "true", Revoked: e.Get(attrOwner) == ownerRevoked}
+	m := Memory{Ticket: e.ID(), Owner: Nobody, Granted: resolve.TicketGranted(e), Revoked: e.Get(attrOwner) == ownerRevoked}
 	if id, err := strconv.ParseUint(e.Get(attrOwner), 10, 32); err == nil && id != 0 {
 		m.Owner = ID(id)
 	}
@@ -84,7 +85,7 @@ func Regain(tickets *cib.Elem, now time.Time, sameBoot bool) *cib.Elem {
 	for _, e := range tickets.Kids() {
 		left := leased(e, now)
 		switch {
-		case e.Get(attrGranted) != "true":
+		case !resolve.TicketGranted(e):
 		case !sameBoot || left == 0:
 			e = e.With(attrGranted, "false")
 		case e.Get(attrRest) != "": // guards count from when they see it
@@ -143,7 +144,7 @@ func (g *Guard) Look(asked Time, tickets *cib.Elem) (late []string) {
 	g.rest = 20 * longPause
 	leases := map[string]guarded{}
 	for e := range tickets.Named("ticket_state") {
-		if e.Get(attrGranted) != "true" {
+		if !resolve.TicketGranted(e) {
 			continue
 		}
 		mark := e.Get(attrMark) + " " + e.Get(attrExpires)

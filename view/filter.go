@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/status"
 )
 
@@ -15,11 +16,11 @@ type chosen struct {
 	base  map[string]bool           // configured ids of the primitives, as histories name them
 }
 
-// tagged has the ids that a tag stands for; none if no tag is called so.
+// tagged has the ids that a tag stands for; any other id stands for itself.
 func tagged(root *cib.Elem, tag string) map[string]bool {
 	out := map[string]bool{}
-	for ref := range root.Path("configuration", "tags").ChildID("tag", tag).Named("obj_ref") {
-		out[ref.ID()] = true
+	for _, id := range resolve.ReadTags(root.Child("configuration")).Expand(tag) {
+		out[id] = true
 	}
 	return out
 }

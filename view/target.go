@@ -1,9 +1,13 @@
 package view
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 	"mainstay/status"
 )
 
@@ -15,9 +19,7 @@ func (s *screen) target(r *status.Resource) string {
 		return string(r.TargetRole)
 	}
 	if s.wishes == nil {
-		s.wishes = map[string]string{}
-		resources := s.f.CIB.Path("configuration", "resources")
-		s.wish(resources, wishOf(s.f.CIB.Path("configuration", "rsc_defaults")))
+		s.wishes = configuredRoles(resolve.New(s.f.CIB, s.f.Now))
 	}
 	id := orElse(r.BaseID, r.ID)
 	for id != "" && s.wishes[id] == "" { // a part of a bundle, whose id begins with the bundle's
@@ -29,19 +31,14 @@ func (s *screen) target(r *status.Resource) string {
 	return string(r.TargetRole)
 }
 
-// wish notes the roles that are wanted for the resources in an element, where outer holds for what says nothing.
-func (s *screen) wish(e *cib.Elem, outer string) {
-	for _, k := range e.Kids() {
-		switch k.Name() {
-		case "primitive", "group", "clone", "master", "bundle":
-			own := orElse(wishOf(k), orElse(wishOf(e.ChildID("template", k.Get("template"))), outer))
-			s.wishes[k.ID()] = own
-			s.wish(k, own)
-			if inner := firstResource(k); own == "" && inner != nil { // then the first one speaks for all
-				s.wishes[k.ID()] = s.wishes[inner.ID()]
-			}
-		}
+// configuredRoles maps resources to their target-role as it is spelled. A collection
+// without one has that of its first member.
+func configuredRoles(config *resolve.Config) map[string]string {
+	roles := map[string]string{}
+	for _, r := range slices.Backward(config.Resources()) {
+		roles[r.ID] = cmp.Or(option.Raw(option.TargetRole, r.Meta()), roles[firstResource(r.Elem()).ID()])
 	}
+	return roles
 }
 
 // firstResource is the first resource in a collection, nil if none.
@@ -53,16 +50,4 @@ func firstResource(e *cib.Elem) *cib.Elem {
 		}
 	}
 	return nil
-}
-
-// wishOf is the target-role that an element itself sets, "" if none.
-func wishOf(e *cib.Elem) string {
-	for set := range e.Named("meta_attributes") {
-		for nv := range set.Named("nvpair") {
-			if nv.Get("name") == "target-role" {
-				return nv.Get("value")
-			}
-		}
-	}
-	return ""
 }

@@ -8,6 +8,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/status"
 )
 
@@ -159,8 +160,8 @@ func (s *screen) xmlSummary() *cib.Elem {
 	if s.opt.has(ClusterOptions) {
 		kids = append(kids, elem("cluster_options", "stonith-enabled", yes(c.FencingEnabled), "symmetric-cluster", yes(c.Symmetric),
 			"no-quorum-policy", quorumPolicy(c.NoQuorumPolicy), "maintenance-mode", yes(c.Maintenance), "stop-all-resources", yes(c.StopAll),
-			"stonith-timeout-ms", millisOption(s.f.CIB, "stonith-timeout", "60s"),
-			"priority-fencing-delay-ms", millisOption(s.f.CIB, "priority-fencing-delay", "0")))
+			"stonith-timeout-ms", s.millisOption(option.FencingTimeout),
+			"priority-fencing-delay-ms", s.millisOption(option.PriorityFencingDelay)))
 	}
 	return orNone("summary", kids)
 }
@@ -174,12 +175,8 @@ func quorumPolicy(name string) string {
 }
 
 // millisOption reads a cluster option that is a time span, in milliseconds.
-func millisOption(root *cib.Elem, name, def string) string {
-	d, err := cib.ParseDuration(cib.Property(root, name, def))
-	if err != nil {
-		d, _ = cib.ParseDuration(def)
-	}
-	return strconv.FormatInt(int64(d/time.Millisecond), 10)
+func (s *screen) millisOption(key option.Duration) string {
+	return strconv.FormatInt(key.Get(cib.Options(s.f.CIB, s.f.Now)).Milliseconds(), 10)
 }
 
 // xmlNodes is <nodes>.

@@ -14,6 +14,7 @@ type Location struct {
 	Constraint   *cib.Elem
 	Rule         *cib.Elem // nil if the constraint names a node
 	PromotedOnly bool
+	Reference    string // the id that the constraint refers to; for a clone, it may be that of its child
 
 	target
 }
@@ -28,7 +29,7 @@ func (r *Resource) Locations() []Location {
 		c.locations = map[*Resource][]Location{}
 		for e := range c.conf.Child("constraints").Named("rsc_location") {
 			for _, t := range c.targets(e) {
-				c.addLocation(Location{Constraint: e, target: t})
+				c.addLocation(Location{Constraint: e, Reference: t.reference, target: t})
 			}
 		}
 	}

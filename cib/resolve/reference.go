@@ -18,6 +18,7 @@ func ReadTags(conf *cib.Elem) Tags {
 		tags[t.ID()] = nil
 	}
 	for t := range conf.Child("tags").Named("tag") {
+		tags[t.ID()] = nil
 		for ref := range t.Named("obj_ref") {
 			tags[t.ID()] = append(tags[t.ID()], ref.ID())
 		}
@@ -73,6 +74,7 @@ func InForce(constraint *cib.Elem, f *cib.Facts) bool {
 // target is a resource to which a location or ticket constraint applies.
 type target struct {
 	resource   *Resource
+	reference  string    // the id by which it was selected
 	set        *cib.Elem // the resource_set that names it, or nil
 	submatches []string  // of the rsc-pattern that selects it
 }
@@ -108,7 +110,7 @@ func (c *Config) targetsByID(id string, set *cib.Elem) []target {
 			}
 		}
 		if r != nil {
-			out = append(out, target{resource: r, set: set})
+			out = append(out, target{resource: r, reference: id, set: set})
 		}
 	}
 	return out
@@ -122,7 +124,7 @@ func (c *Config) targetsByPattern(text string) []target {
 	var out []target
 	for _, r := range c.resources {
 		if submatches, ok := pattern.Match(r.ID); ok && r.Parent == nil {
-			out = append(out, target{resource: r, submatches: submatches})
+			out = append(out, target{resource: r, reference: r.ID, submatches: submatches})
 		}
 	}
 	return out

@@ -6,6 +6,7 @@
 package resolve
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -38,6 +39,9 @@ func New(root *cib.Elem, now time.Time) *Config {
 	return c
 }
 
+// AsWritten is New for callers without a clock; see cib.LastWritten.
+func AsWritten(root *cib.Elem) *Config { return New(root, cib.LastWritten(root)) }
+
 func (c *Config) addResources(container *cib.Elem, parent *Resource) {
 	for _, e := range container.Kids() {
 		switch e.Name() {
@@ -57,6 +61,11 @@ func (c *Config) Options() map[string]string { return c.options }
 
 // Resources lists all resources in document order, each collection before its members.
 func (c *Config) Resources() []*Resource { return c.resources }
+
+// HasFenceDevice reports whether any fence device is configured.
+func (c *Config) HasFenceDevice() bool {
+	return slices.ContainsFunc(c.resources, (*Resource).IsFenceDevice)
+}
 
 // Resource finds a resource by its id or that of a clone instance ("db:1"). It returns nil
 // if there is none.

@@ -49,6 +49,13 @@ func (r *Resource) Meta() map[string]string {
 	return r.meta
 }
 
+// Disabled reports whether the resource's effective target-role is Stopped.
+func (r *Resource) Disabled() bool { return option.TargetRole.Get(r.Meta()) == option.Stopped }
+
+// OwnMeta returns the meta-attributes that an element itself sets, without inheritance
+// and defaults.
+func (c *Config) OwnMeta(e *cib.Elem) map[string]string { return MergeMeta(nil, e, nil, *c.facts(nil)) }
+
 // MergeMeta computes the meta-attributes of the resource e, whose template has been applied.
 // Its own take precedence over those of its parent, and those over rsc_defaults in conf.
 func MergeMeta(conf, e *cib.Elem, parent map[string]string, f cib.Facts) map[string]string {

@@ -10,6 +10,7 @@ import (
 
 	"mainstay/blueprint"
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/insight"
 	"mainstay/intent"
 	"mainstay/internal/client"
@@ -204,12 +205,8 @@ func (a *app) loadPart(ctx context.Context, s *cloudSite) error {
 
 // runs tells whether the cluster is to run a resource.
 func (s *cloudSite) runs(id string) bool {
-	at := intent.Resource(s.root, id)
-	if at == nil {
-		return false
-	}
-	role, set := intent.GetResource(at, intent.Meta, "target-role")
-	return !set || !strings.EqualFold(role.Value, "Stopped")
+	r := resolve.AsWritten(s.root).Resource(id)
+	return r != nil && !r.Disabled()
 }
 
 func (a *app) openstackSetup() *cobra.Command {

@@ -72,7 +72,7 @@ func (s *pcsShell) setup(e pcs.Setup) error {
 	}
 	own := e.Nodes[i]
 	if len(own.Addrs) == 0 {
-		if own.Addrs, err = resolve(s, own.Name); err != nil {
+		if own.Addrs, err = resolveHost(s, own.Name); err != nil {
 			return err
 		}
 	}
@@ -104,8 +104,8 @@ func (s *pcsShell) setup(e pcs.Setup) error {
 	return nil
 }
 
-// resolve finds the addresses of a node by its name, else those of this machine.
-func resolve(s *pcsShell, name string) ([]string, error) {
+// resolveHost finds the addresses of a node by its name, else those of this machine.
+func resolveHost(s *pcsShell, name string) ([]string, error) {
 	ips, err := net.DefaultResolver.LookupHost(s.ctx, name)
 	ips = slices.DeleteFunc(ips, func(ip string) bool { a := net.ParseIP(ip); return a == nil || a.IsLoopback() })
 	if err == nil && len(ips) > 0 {

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/errand"
 	"mainstay/intent"
 	"mainstay/internal/face"
@@ -142,7 +143,7 @@ func (a *app) restart(ctx context.Context, id string) error {
 		return err
 	}
 	p = intent.Outermost(p)
-	if old, ok := intent.GetResource(p, intent.Meta, "target-role"); ok && strings.EqualFold(old.Value, "Stopped") {
+	if resolve.AsWritten(root).Resource(p.Elem.ID()).Disabled() {
 		return face.Failf(face.Unsafe, "resource %q is meant to be stopped\n  remedy: \"mainstay resource start %s\"", id, id)
 	}
 	rsc := p.Elem.ID()

@@ -2,11 +2,12 @@ package rehearse
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 	"mainstay/internal/sim"
 	"mainstay/status"
 )
@@ -38,6 +39,7 @@ func (s *Service) least() sim.Role {
 
 // services lists what a configuration runs, in its order.
 func services(root *cib.Elem, c *status.Cluster) []Service {
+	config := resolve.AsWritten(root)
 	var out []Service
 	var walk func(list []*status.Resource, above Service)
 	walk = func(list []*status.Resource, above Service) {
@@ -48,9 +50,9 @@ func services(root *cib.Elem, c *status.Cluster) []Service {
 				s.Group = r.BaseID
 				walk(r.Children, s)
 			case status.Clone:
-				s.Clone, s.Max, s.Promotable, s.Unique = r.ID, instances(root, r.ID, 0, "clone-max"), r.Promotable, r.Unique
+				s.Clone, s.Max, s.Promotable, s.Unique = r.ID, option.CloneMax.Get(config.Resource(r.ID).Meta()), r.Promotable, r.Unique
 				if s.Promotable {
-					s.Max = instances(root, r.ID, 1, "promoted-max", "master-max")
+					s.Max = option.PromotedMax.Get(config.Resource(r.ID).Meta())
 				}
 				if len(r.Children) > 0 {
 					walk(r.Children[:1], s)
@@ -69,28 +71,6 @@ func services(root *cib.Elem, c *status.Cluster) []Service {
 	}
 	walk(c.Resources, Service{Max: 1})
 	return out
-}
-
-// instances is how many instances a clone's own meta attributes allow; names are
-// those of one attribute.
-func instances(root *cib.Elem, clone string, def int, names ...string) int {
-	n := def
-	root.Path("configuration", "resources").Walk(func(e *cib.Elem) bool {
-		if e.ID() != clone {
-			return true
-		}
-		for set := range e.Named("meta_attributes") {
-			for nv := range set.Named("nvpair") {
-				if slices.Contains(names, nv.Get("name")) {
-					if v, err := strconv.Atoi(nv.Get("value")); err == nil {
-						n = v
-					}
-				}
-			}
-		}
-		return false
-	})
-	return n
 }
 
 // resource finds a primitive or template by id.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/conf"
 	"mainstay/internal/sim"
 	"mainstay/sched"
@@ -268,8 +269,7 @@ func (s *Subject) bare(root *cib.Elem) *cib.Elem {
 
 // watchdog tells whether a watchdog is relied on for fencing.
 func watchdog(root *cib.Elem) bool {
-	d, err := cib.ParseDuration(cib.Property(root, "fencing-watchdog-timeout", cib.Property(root, "stonith-watchdog-timeout", "0")))
-	return err != nil || d != 0
+	return option.FencingWatchdogTimeout.GetSigned(cib.OptionsAsWritten(root)) != 0
 }
 
 // inventory lists services and fence devices.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/engine"
 	"mainstay/internal/sim"
 	"mainstay/ops"
@@ -124,17 +125,15 @@ func (p *performance) handOver(f Fault) {
 
 // leftOver notes what runs on although its ticket is at another site.
 func (p *performance) leftOver(t string) {
-	for c := range p.subject.CIB.Path("configuration", "constraints").Named("rsc_ticket") {
-		if c.Get("ticket") != t {
+	for _, d := range resolve.AsWritten(p.subject.CIB).TicketDependencies() {
+		if d.Ticket != t {
 			continue
 		}
 		for _, v := range p.subject.Services {
-			id := c.Get("rsc")
-			tied := slices.Contains([]string{v.ID, v.Clone, v.Group}, id) && id != ""
-			promoted := c.Get("rsc-role") == "Promoted" || c.Get("rsc-role") == "Master"
-			if at := p.owner(v.ID); tied && at != "" && (!promoted || p.Agents.Role(v.ID, at) == sim.Promoted) {
+			tied := slices.Contains([]string{v.ID, v.Clone, v.Group}, d.Resource)
+			if at := p.owner(v.ID); tied && at != "" && (!d.PromotedOnly || p.Agents.Role(v.ID, at) == sim.Promoted) {
 				p.runsOn = append(p.runsOn, Finding{Kind: DoubleOwner, Services: []string{v.ID}, Nodes: []string{at, "the other site"}, Lasts: true,
-					Why: fmt.Sprintf("loss-policy=%s lets it run on when ticket %s has gone to another site, which starts it, too", c.Get("loss-policy"), t),
+					Why: fmt.Sprintf("loss-policy=%s lets it run on when ticket %s has gone to another site, which starts it, too", d.LossPolicy, t),
 					Do:  "set loss-policy to stop, demote or fence"})
 			}
 		}

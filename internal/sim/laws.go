@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/engine"
 	"mainstay/graph"
 	"mainstay/member"
@@ -52,11 +53,11 @@ func newLaws(token, tolerance time.Duration) laws {
 
 // read takes over what a configuration says of the laws.
 func (l *laws) read(root *cib.Elem) {
-	off := func(v string) bool { return v == "false" || v == "0" || v == "no" || v == "off" }
-	l.unfenced = off(cib.Property(root, "fencing-enabled", cib.Property(root, "stonith-enabled", "true")))
-	policy := cib.Property(root, "no-quorum-policy", "stop")
+	options := cib.OptionsAsWritten(root)
+	l.unfenced = !option.FencingEnabled.Get(options)
+	policy := option.NoQuorumPolicy.Get(options)
 	l.lax = policy == "ignore" || policy == "freeze"
-	l.demote, l.panics = policy == "demote", policy == "suicide"
+	l.demote, l.panics = policy == "demote", policy == "fence"
 }
 
 // troubled notes that something happens to a machine that may well make others

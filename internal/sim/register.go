@@ -89,7 +89,7 @@ func (c *Cluster) held(root *cib.Elem, register string) string {
 		}
 		return ""
 	}
-	return cib.Property(root, registerID, "")
+	return cib.StoredProperty(root, registerID, "")
 }
 
 // value is a register as porcupine sees it.

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/status"
 )
 
@@ -141,8 +142,8 @@ func (s *session) injectOp(l *ledger, op opSpec) error {
 		return errors.New("Invalid node name: " + op.node)
 	}
 	b := l.node(op.node, "")
-	fatalStart, err := cib.ParseBool(cib.Property(s.root, "start-failure-is-fatal", "true"))
-	fatal := op.task == "stop" || op.task == "start" && (fatalStart || err != nil) // as a node counts them
+	fatalStart := option.StartFailureIsFatal.Get(cib.Options(s.root, s.now))
+	fatal := op.task == "stop" || op.task == "start" && fatalStart // as a node counts them
 	s.tell(l.countFailure(b, op.rsc, op.task, op.interval, op.rc, fatal))
 	at := b.resource(op.rsc, base, agent.Get("class"), agent.Get("provider"), agent.Get("type"))
 	l.record(b, at, result{task: op.task, interval: op.interval, rc: op.rc, targetRC: 0, actionID: -1, node: op.node})

@@ -14,13 +14,13 @@ type speaker struct {
 	draw
 	root   *cib.Elem
 	shapes []string
-	known  map[string][]option // what the peer's tools tell of themselves
-	ids    map[string][]string // of the document, by element
-	names  []string            // of all pairs
+	known  map[string][]toolOption // what the peer's tools tell of themselves
+	ids    map[string][]string     // of the document, by element
+	names  []string                // of all pairs
 	nodes  []string
 }
 
-func newSpeaker(d draw, root *cib.Elem, shapes []string, known map[string][]option) *speaker {
+func newSpeaker(d draw, root *cib.Elem, shapes []string, known map[string][]toolOption) *speaker {
 	s := &speaker{draw: d, root: root, shapes: shapes, known: known, ids: map[string][]string{}}
 	root.Walk(func(e *cib.Elem) bool {
 		if e.ID() != "" {
@@ -63,7 +63,7 @@ var harmful = regexp.MustCompile(`^-(-daemonize|-external-.*|-wait|-restart|-for
 
 // anyOption draws an option of a tool, with a value if it has one.
 func (s *speaker) anyOption(tool string) string {
-	list := slices.DeleteFunc(slices.Clone(s.known[tool]), func(o option) bool {
+	list := slices.DeleteFunc(slices.Clone(s.known[tool]), func(o toolOption) bool {
 		return harmful.MatchString(o.long) || o.long == "" && harmful.MatchString(o.short)
 	})
 	if len(list) == 0 {

@@ -61,7 +61,7 @@ type meeting struct {
 // tools and ours carry them out, and tells how many answers are the same.
 func TestAnswersAsThePeer(t *testing.T) {
 	shapes := answerShapes(t)
-	known := map[string][]option{}
+	known := map[string][]toolOption{}
 	for _, tool := range append(Names(), "crm_simulate") {
 		known[tool] = peersOptions(t, tool)
 	}
@@ -162,7 +162,7 @@ func answerDocuments(t *testing.T) []string {
 }
 
 // meet draws a document and a command line, and has both programs answer.
-func meet(ctx context.Context, d draw, dir, peer string, shapes []string, known map[string][]option, documents []string) (*meeting, error) {
+func meet(ctx context.Context, d draw, dir, peer string, shapes []string, known map[string][]toolOption, documents []string) (*meeting, error) {
 	text, from := []byte(nil), "drawn"
 	if d.often(45) {
 		from = one(d, documents...)

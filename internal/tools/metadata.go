@@ -3,9 +3,11 @@ package tools
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/internal/face"
 )
 
@@ -13,7 +15,7 @@ import (
 // which options there are.
 func daemons() map[string]Tool {
 	all := map[string]Tool{}
-	for name := range daemonOptions() {
+	for _, name := range []string{"pacemaker-based", "pacemaker-controld", "pacemaker-schedulerd", "pacemaker-fenced"} {
 		all[name] = describeOptions
 	}
 	return all
@@ -25,10 +27,10 @@ func describeOptions(_ context.Context, env *face.Env, args []string) face.Code 
 		env.Errorf("%s: only \"metadata\" is answered here\n  remedy: \"mainstay run\" is the daemon\n", env.Name)
 		return face.Usage
 	}
-	about, rows, _ := strings.Cut(daemonOptions()[env.Name], "\n")
+	about, specs := daemonOptions(env.Name)
 	var params []*cib.Elem
-	for row := range strings.Lines(rows) {
-		params = append(params, optionElem(strings.Split(strings.TrimSuffix(row, "\n"), "|")))
+	for _, spec := range specs {
+		params = append(params, optionElem(spec))
 	}
 	root := element("resource-agent", "name", env.Name, "version", peerVersion).WithKids([]*cib.Elem{
 		cib.New("version").WithText("1.1"), english("longdesc", about), english("shortdesc", about), cib.New("parameters").WithKids(params),
@@ -40,116 +42,58 @@ func describeOptions(_ context.Context, env *face.Env, args []string) face.Code 
 // english is a text in an agent's metadata.
 func english(name, text string) *cib.Elem { return element(name, "lang", "en").WithText(text) }
 
-// optionElem describes an option: name, type, default, what it is. A type with commas lists
-// the values that may be chosen.
-func optionElem(row []string) *cib.Elem {
-	name, kind, def := row[0], row[1], row[2]
-	about := clusterOption(name)
-	if len(row) > 3 {
-		about = row[3]
-	}
+// optionElem describes an option in the format of OCF metadata.
+func optionElem(spec option.Spec) *cib.Elem {
+	about := cmp.Or(spec.Help, "accepted, and without effect here")
 	long := about
-	var choices []*cib.Elem
-	if strings.Contains(kind, ",") {
-		long += "  Allowed values: " + strings.ReplaceAll(kind, ",", ", ")
-		for _, v := range strings.Split(kind, ",") {
-			choices = append(choices, element("option", "value", v))
-		}
-		kind = "select"
+	if len(spec.Choices) > 0 {
+		long += "  Allowed values: " + strings.Join(spec.Choices, ", ")
 	}
-	content := element("content", "type", kind)
-	if def != "-" {
-		content = content.With("default", def)
+	kind := map[option.Type]string{
+		option.TypeText: "string", option.TypeBool: "boolean", option.TypeInt: "integer", option.TypeScore: "integer",
+		option.TypeDuration: "time", option.TypePercent: "percentage", option.TypeChoice: "select",
+	}[spec.Type]
+	content := element("content", "type", kind).With("default", spec.Default)
+	for _, choice := range spec.Choices {
+		content = content.Append(element("option", "value", choice))
 	}
-	return element("parameter", "name", name).WithKids([]*cib.Elem{english("longdesc", long), english("shortdesc", about), content.WithKids(choices)})
+	return element("parameter", "name", spec.ShellName()).Append(english("longdesc", long), english("shortdesc", about), content)
 }
 
-// clusterOption says what a cluster option does.
-func clusterOption(name string) string {
-	for _, d := range cib.DescribeClusterOptions() {
-		if d.Name == name {
-			return cmp.Or(d.Text, "accepted, and without effect here")
-		}
+// daemonOptions returns the title and the options of a daemon's metadata.
+func daemonOptions(name string) (string, []option.Spec) {
+	switch name {
+	case "pacemaker-based":
+		return "Options of the configuration store", clusterOptionsOf(option.Based)
+	case "pacemaker-controld":
+		return "Options of the controller", clusterOptionsOf(option.Controld)
+	case "pacemaker-schedulerd":
+		return "Options of the scheduler", clusterOptionsOf(option.Schedulerd)
 	}
-	return "set by the cluster"
+	return "Parameters that every fence device has", fencingParameters()
 }
 
-// daemonOptions has, for each daemon, a line on its options and then one an option:
-// name|type|default ("-" for none). Package cib describes cluster options; after a
-// further | stands what others do.
-func daemonOptions() map[string]string {
-	return map[string]string{
-		"pacemaker-based": `Options of the configuration store
-enable-acl|boolean|false
-cluster-ipc-limit|integer|500`,
-		"pacemaker-controld": `Options of the controller
-dc-version|string|none
-cluster-infrastructure|string|corosync
-cluster-name|string|-
-dc-deadtime|time|20s
-cluster-recheck-interval|time|15min
-load-threshold|percentage|80%
-node-action-limit|integer|0
-fence-reaction|string|stop
-election-timeout|time|2min
-shutdown-escalation|time|20min
-join-integration-timeout|time|3min
-join-finalization-timeout|time|30min
-transition-delay|time|0s
-stonith-watchdog-timeout|time|0
-stonith-max-attempts|integer|10
-no-quorum-policy|stop,freeze,ignore,demote,suicide|stop
-shutdown-lock|boolean|false`,
-		"pacemaker-schedulerd": `Options of the scheduler
-no-quorum-policy|stop,freeze,ignore,demote,suicide|stop
-symmetric-cluster|boolean|true
-maintenance-mode|boolean|false
-start-failure-is-fatal|boolean|true
-enable-startup-probes|boolean|true
-shutdown-lock|boolean|false
-shutdown-lock-limit|time|0
-stonith-enabled|boolean|true
-stonith-action|reboot,off,poweroff|reboot
-stonith-timeout|time|60s
-have-watchdog|boolean|false
-concurrent-fencing|boolean|false
-startup-fencing|boolean|true
-priority-fencing-delay|time|0
-cluster-delay|time|60s
-batch-limit|integer|0
-migration-limit|integer|-1
-stop-all-resources|boolean|false
-stop-orphan-resources|boolean|true
-stop-orphan-actions|boolean|true
-remove-after-stop|boolean|false
-pe-error-series-max|integer|-1
-pe-warn-series-max|integer|5000
-pe-input-series-max|integer|4000
-node-health-strategy|none,migrate-on-red,only-green,progressive,custom|none
-node-health-base|integer|0
-node-health-green|integer|0
-node-health-yellow|integer|0
-node-health-red|integer|-INFINITY
-placement-strategy|default,utilization,minimal,balanced|default`,
-		"pacemaker-fenced": fencingParameters(),
-	}
+func clusterOptionsOf(daemon option.Daemons) []option.Spec {
+	return slices.DeleteFunc(slices.Collect(option.Cluster.All()), func(s option.Spec) bool { return s.Daemons&daemon == 0 })
 }
 
 // fencingParameters are those that every fence device has besides its agent's own.
-func fencingParameters() string {
-	var b strings.Builder
-	b.WriteString(`Parameters that every fence device has
-pcmk_host_argument|string|port|Parameter by which the agent is told which node; none if it needs no such
-pcmk_host_map|string||Names of nodes and of their ports: node1:1;node2:2,3
-pcmk_host_list|string||Nodes that the device can fence
-pcmk_host_check|string|dynamic-list|How to find out which nodes it can fence: dynamic-list, static-list, status or none
-pcmk_delay_max|time|0s|Longest random delay before fencing
-pcmk_delay_base|string|0s|Fixed delay before fencing, or one for each node: node1:1s;node2:5
-pcmk_action_limit|integer|1|How many actions the device can do at once; -1 is any number`)
-	for _, action := range []string{"reboot", "off", "on", "list", "monitor", "status"} {
-		b.WriteString("\npcmk_" + action + "_action|string|" + action + "|What the agent calls the action " + action +
-			"\npcmk_" + action + "_timeout|time|60s|How long the action " + action + " may take, instead of stonith-timeout" +
-			"\npcmk_" + action + "_retries|integer|2|How often the action " + action + " is tried")
+func fencingParameters() []option.Spec {
+	specs := []option.Spec{
+		{Name: "pcmk_host_argument", Default: "port", Help: "Parameter by which the agent is told which node; none if it needs no such"},
+		{Name: "pcmk_host_map", Help: "Names of nodes and of their ports: node1:1;node2:2,3"},
+		{Name: "pcmk_host_list", Help: "Nodes that the device can fence"},
+		{Name: "pcmk_host_check", Default: "dynamic-list", Help: "How to find out which nodes it can fence: dynamic-list, static-list, status or none"},
+		{Name: "pcmk_delay_max", Type: option.TypeDuration, Default: "0s", Help: "Longest random delay before fencing"},
+		{Name: "pcmk_delay_base", Default: "0s", Help: "Fixed delay before fencing, or one for each node: node1:1s;node2:5"},
+		{Name: "pcmk_action_limit", Type: option.TypeInt, Default: "1", Help: "How many actions the device can do at once; -1 is any number"},
 	}
-	return b.String()
+	for _, action := range []string{"reboot", "off", "on", "list", "monitor", "status"} {
+		prefix := "pcmk_" + action
+		specs = append(specs,
+			option.Spec{Name: prefix + "_action", Default: action, Help: "What the agent calls the action " + action},
+			option.Spec{Name: prefix + "_timeout", Type: option.TypeDuration, Default: "60s", Help: "How long the action " + action + " may take, instead of stonith-timeout"},
+			option.Spec{Name: prefix + "_retries", Type: option.TypeInt, Default: "2", Help: "How often the action " + action + " is tried"})
+	}
+	return specs
 }

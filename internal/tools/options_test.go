@@ -73,21 +73,21 @@ const forAllTools = `
 | -V | log messages of the libraries | nothing more | |
 `
 
-// option is one that a tool of the peer has.
-type option struct{ short, long string }
+// toolOption is one that a tool of the peer has.
+type toolOption struct{ short, long string }
 
-func (o option) String() string { return strings.TrimSpace(o.short + " " + o.long) }
+func (o toolOption) String() string { return strings.TrimSpace(o.short + " " + o.long) }
 
 var optionLine = regexp.MustCompile(`^(?: {1,4}|\t)(-[^-\s])?(?:, ?|\s+)?(--[a-z0-9][a-z0-9_-]*)?`)
 
 // peersOptions reads a tool's help.
-func peersOptions(t *testing.T, tool string) []option {
+func peersOptions(t *testing.T, tool string) []toolOption {
 	t.Helper()
 	if tool == "crm_master" { // its help names none
-		return []option{{"-V", "--verbose"}, {"-q", "--quiet"}, {"-G", "--query"}, {"-v", "--update"}, {"-D", "--delete"},
+		return []toolOption{{"-V", "--verbose"}, {"-q", "--quiet"}, {"-G", "--query"}, {"-v", "--update"}, {"-D", "--delete"},
 			{"-N", "--node"}, {"-l", "--lifetime"}, {"-i", "--id"}, {"-r", "--resource"}, {"-U", "--uname"}, {"-Q", "--get-value"}}
 	}
-	var out []option
+	var out []toolOption
 	for _, help := range []string{"--help-all", "--help"} {
 		text, err := exec.CommandContext(t.Context(), filepath.Join(peerDir, tool), help).CombinedOutput()
 		var exit *exec.ExitError
@@ -99,7 +99,7 @@ func peersOptions(t *testing.T, tool string) []option {
 			if m == nil || m[1] == "" && m[2] == "" {
 				continue
 			}
-			if o := (option{m[1], m[2]}); !slices.Contains(out, o) && !strings.HasPrefix(o.long, "--help-") {
+			if o := (toolOption{m[1], m[2]}); !slices.Contains(out, o) && !strings.HasPrefix(o.long, "--help-") {
 				out = append(out, o)
 			}
 		}

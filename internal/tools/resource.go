@@ -1,6 +1,7 @@
 package tools
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/intent"
 	"mainstay/internal/face"
 	"mainstay/sched"
@@ -305,6 +307,31 @@ type world struct {
 	root *cib.Elem
 	c    *status.Cluster
 	f    *view.Frame
+
+	resolved *resolve.Config // see config
+}
+
+// config returns the interpreted configuration.
+func (w *world) config() *resolve.Config {
+	if w.resolved == nil {
+		w.resolved = resolve.New(w.root, w.f.Now)
+	}
+	return w.resolved
+}
+
+// facts returns the context for rules that are evaluated for no particular node.
+func (w *world) facts() *cib.Facts {
+	return &cib.Facts{Now: w.f.Now, Find: cib.Finder(w.root.Child("configuration"))}
+}
+
+// nodeAttributes returns the attributes of a node that rules can test.
+func (w *world) nodeAttributes(n status.Node) map[string]string {
+	implied := element("node", "id", n.ID, "uname", n.Name, "type", "remote")
+	attrs := w.config().NodeAttributes(cmp.Or(w.root.Path("configuration", "nodes").ChildID("node", n.ID), implied))
+	if n.Kind == status.Guest {
+		attrs["#kind"] = "container"
+	}
+	return attrs
 }
 
 // has tells whether a name is one that a resource may have: one with a number is that of an instance

@@ -2,13 +2,11 @@ package tools
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	"mainstay/cib"
 	"mainstay/intent"
-	"mainstay/status"
 )
 
 // colocation is one wish that a resource be with another.
@@ -136,19 +134,13 @@ func bullet(depth int) string {
 // locations lists where a resource likes to be, the last constraint first as the peer does.
 func (t *stack) locations(id string, depth int) {
 	var list []*cib.Elem
-	for c := range t.w.root.Path("configuration", "constraints").Named("rsc_location") {
-		about, text := t.about(c, id)
-		if !about {
+	for _, l := range t.w.config().Resource(id).Locations() {
+		if concerned(t.w.root, l.Reference) == "" {
 			continue
 		}
-		if score, err := cib.ParseScore(text); err == nil && t.w.hasNode(c.Get("node")) {
-			list = append(list, element("rsc_location", "node", c.Get("node"), "rsc", id, "id", c.ID(), "score", cib.FormatScore(score)))
-		}
-		for r := range c.Named("rule") {
-			for _, n := range t.w.c.Nodes {
-				if score, ok := t.ruled(r, n); ok {
-					list = append(list, element("rsc_location", "node", n.Name, "rsc", id, "id", r.ID(), "score", score))
-				}
+		for _, n := range t.w.c.Nodes {
+			if score, ok := l.Score(t.w.nodeAttributes(n)); ok {
+				list = append(list, element("rsc_location", "node", n.Name, "rsc", id, "id", cmp.Or(l.Rule, l.Constraint).ID(), "score", cib.FormatScore(score)))
 			}
 		}
 	}
@@ -161,47 +153,6 @@ func (t *stack) locations(id string, depth int) {
 		t.o.printf("%s* Node %s (score=%s, id=%s, rsc=%s)\n", pad(depth+1), e.Get("node"), e.Get("score"), e.ID(), id)
 		t.doc = t.doc.Append(e)
 	}
-}
-
-// about tells whether a location is about a resource, by name, by a tag, by a pattern or in a set,
-// and the score that it gives it.
-func (t *stack) about(c *cib.Elem, id string) (about bool, score string) {
-	score = c.Get("score")
-	if text, ok := c.Lookup("rsc-pattern"); ok {
-		pattern, err := regexp.Compile(strings.TrimPrefix(text, "!"))
-		return err == nil && pattern.MatchString(id) != strings.HasPrefix(text, "!"), score
-	}
-	if t.means(c.Get("rsc"), id) {
-		return true, score
-	}
-	for set := range c.Named("resource_set") {
-		for ref := range set.Named("resource_ref") {
-			if t.means(ref.ID(), id) {
-				return true, cmp.Or(set.Get("score"), score)
-			}
-		}
-	}
-	return false, ""
-}
-
-// means tells whether a name in a constraint stands for a resource.
-func (t *stack) means(name, id string) bool {
-	name = concerned(t.w.root, name)
-	return name == id || t.w.root.Path("configuration", "tags").ChildID("tag", name).ChildID("obj_ref", id) != nil
-}
-
-// ruled is the score that a rule of a location gives a node, if it holds there.
-func (t *stack) ruled(r *cib.Elem, n status.Node) (string, bool) {
-	attr := nodeAttr(n)
-	if !cib.EvalRule(r, &cib.Facts{Now: t.w.f.Now, Node: attr}) {
-		return "", false
-	}
-	text := r.Get("score")
-	if name := r.Get("score-attribute"); name != "" {
-		text, _ = attr(name)
-	}
-	score, err := cib.ParseScore(text)
-	return cib.FormatScore(score), err == nil
 }
 
 // related lists the resources that are placed with one, or those that it is placed with, by

@@ -12,7 +12,6 @@ import (
 	"mainstay/cib"
 	"mainstay/intent"
 	"mainstay/internal/face"
-	"mainstay/status"
 	"mainstay/view"
 )
 
@@ -202,21 +201,6 @@ func (o *resourceOptions) tellAction(n agent.Name, rsc string, res agent.Result)
 	o.add(e)
 }
 
-// nodeAttr looks up the attributes of a node, as rules do.
-func nodeAttr(n status.Node) func(name string) (string, bool) {
-	return func(name string) (string, bool) {
-		if name == "#uname" {
-			return n.Name, true
-		}
-		for _, a := range n.Attributes {
-			if a.Name == name {
-				return a.Value, true
-			}
-		}
-		return "", false
-	}
-}
-
 // parameters are the values that a resource's agent is given, on a node where a rule
 // depends on one.
 func parameters(w *world, rsc *cib.Elem, node string) map[string]string {
@@ -229,31 +213,21 @@ func parameters(w *world, rsc *cib.Elem, node string) map[string]string {
 
 // parameterList are the same in the order in which they are found.
 func parameterList(w *world, rsc *cib.Elem, node string) []cib.Attr {
-	now := w.f.Now
-	var attr func(string) (string, bool)
+	facts := w.facts()
 	for _, n := range w.c.Nodes {
-		if n.Name != node {
-			continue
+		if n.Name == node {
+			attrs := w.nodeAttributes(n)
+			facts.Node = func(name string) (string, bool) { v, ok := attrs[name]; return v, ok }
 		}
-		attr = nodeAttr(n)
 	}
-	facts := &cib.Facts{Now: now, Node: attr}
-	e := expanded(w.root, rsc)
-	sets := slices.Collect(e.Named("instance_attributes"))
-	score := func(s *cib.Elem) int { n, _ := cib.ParseScore(s.Get("score")); return n }
-	// Of sets with the same score the last counts: a resource's own sets come
-	// after those of its template, and win.
-	slices.Reverse(sets)
-	slices.SortStableFunc(sets, func(a, b *cib.Elem) int { return score(b) - score(a) })
+	pairs := facts.Pairs(expanded(w.root, rsc), "instance_attributes")
+	for r := w.config().Resource(rsc.ID()); r != nil; r = r.Parent {
+		pairs = append(pairs, facts.Pairs(r.Parent.Elem(), "instance_attributes")...)
+	}
 	var out []cib.Attr
-	for _, s := range sets {
-		if s.Child("rule") != nil && !cib.RulesHold(s, facts) {
-			continue
-		}
-		for nv := range s.Named("nvpair") {
-			if !slices.ContainsFunc(out, called(nv.Get("name"))) {
-				out = append(out, cib.Attr{Name: nv.Get("name"), Value: nv.Get("value")})
-			}
+	for _, p := range pairs {
+		if !slices.ContainsFunc(out, called(p.Name)) {
+			out = append(out, cib.Attr{Name: p.Name, Value: p.Value})
 		}
 	}
 	return out

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/intent"
 	"mainstay/internal/face"
 	"mainstay/ops"
@@ -48,43 +49,19 @@ func (o *resourceOptions) getParameter(w *world, p *cib.Place) error {
 
 // lookUp finds a value that holds for a resource.
 func lookUp(w *world, p *cib.Place, kind intent.Kind, name string) (string, bool) {
-	root := w.root
-	tmpl := root.Path("configuration", "resources").ChildID("template", p.Elem.Get("template"))
-	for at := p; at != nil; at = intent.Parent(at) {
-		if v, ok := ownValue(w, at.Elem, kind, name); ok {
-			return v, true
-		}
-		if at == p && tmpl != nil {
-			if v, ok := ownValue(w, tmpl, kind, name); ok {
-				return v, true
-			}
-		}
-	}
-	if kind != intent.Meta {
-		return "", false
-	}
-	pair, ok := intent.GetOption(root, intent.RscDefaults, name)
-	return pair.Value, ok
-}
-
-// ownValue finds a value in the sets of an element: in that with the highest score, of
-// several the last, among those whose rules hold.
-func ownValue(w *world, e *cib.Elem, kind intent.Kind, name string) (value string, ok bool) {
-	best := 0
-	for set := range e.Named(string(kind)) {
-		if set.Child("rule") != nil && !cib.RulesHold(set, &cib.Facts{Now: w.f.Now}) {
-			continue
-		}
-		score, err := cib.ParseScore(set.Get("score"))
-		if err != nil {
-			score = 0 // as one without
-		}
-		for nv := range set.Named("nvpair") {
-			if nv.Get("name") == name && (!ok || score >= best) {
-				value, ok, best = nv.Get("value"), true, score
-			}
+	r := w.config().Resource(p.Elem.ID())
+	values := map[string]string{}
+	switch kind {
+	case intent.Meta:
+		return option.Lookup(option.Text(name), r.Meta())
+	case intent.Params:
+		values = r.Params(nil)
+	default:
+		for ; r != nil; r = r.Parent {
+			w.facts().MergeValues(values, r.Elem(), string(kind), "")
 		}
 	}
+	value, ok := values[name]
 	return value, ok
 }
 

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 	"mainstay/intent"
 	"mainstay/internal/face"
 	"mainstay/sched"
@@ -145,7 +147,7 @@ func (v verification) judge(root *cib.Elem) error {
 	if lost, wrong := v.pointless(upgraded), v.senseless(upgraded, res.Status); invalid || lost || wrong {
 		return v.invalid()
 	}
-	if unfenced(upgraded) {
+	if unfenced(resolve.New(upgraded, v.env.Now())) {
 		v.say(1, "fencing", "error", "Resource start-up disabled since no STONITH resources have been defined")
 		v.say(1, "fencing", "error", "configure a fence device, or switch fencing off with stonith-enabled=false if no data is shared")
 		return v.invalid()
@@ -161,7 +163,8 @@ func (v verification) judge(root *cib.Elem) error {
 
 // senseless tells of settings that the scheduler has to ignore.
 func (v verification) senseless(root *cib.Elem, c *status.Cluster) bool {
-	found := !c.FencingEnabled && slices.Contains([]string{"suicide", "fence"}, cib.Property(root, "no-quorum-policy", ""))
+	config := resolve.New(root, v.env.Now())
+	found := !c.FencingEnabled && option.NoQuorumPolicy.Get(config.Options()) == "fence"
 	if found {
 		v.say(1, "options", "error", "Resetting no-quorum-policy to 'stop' because fencing is disabled")
 	}
@@ -178,8 +181,8 @@ func (v verification) senseless(root *cib.Elem, c *status.Cluster) bool {
 			continue
 		}
 		top.Walk(func(e *cib.Elem) bool {
-			role := e.Get("value")
-			if e.Get("name") == "target-role" && slices.Contains([]string{"promoted", "unpromoted", "master", "slave"}, strings.ToLower(role)) {
+			role := option.Raw(option.TargetRole, config.OwnMeta(e))
+			if slices.Contains([]string{option.Promoted, option.Unpromoted}, option.ParseRole(role)) {
 				found = true
 				v.say(1, "role", "error", "Ignoring 'target-role' for "+top.ID()+" because '"+role+"' only makes sense for promotable clones")
 			}
@@ -240,17 +243,10 @@ func enclosed(root *cib.Elem, name string) string {
 
 // unfenced tells whether fencing is wanted and there is nothing to fence with, so
 // that no resource is started.
-func unfenced(root *cib.Elem) bool {
-	on, err := cib.ParseBool(cib.Property(root, "stonith-enabled", cib.Property(root, "fencing-enabled", "true")))
-	if err == nil && !on || cib.Property(root, "have-watchdog", "false") == "true" && cib.Property(root, "stonith-watchdog-timeout", "0") != "0" {
-		return false
-	}
-	found := false
-	root.Path("configuration", "resources").Walk(func(e *cib.Elem) bool {
-		found = found || (e.Name() == "primitive" || e.Name() == "template") && e.Get("class") == "stonith"
-		return !found
-	})
-	return !found
+func unfenced(config *resolve.Config) bool {
+	options := config.Options()
+	watchdog := option.HaveWatchdog.Get(options) && option.FencingWatchdogTimeout.GetSigned(options) != 0
+	return option.FencingEnabled.Get(options) && !watchdog && !config.HasFenceDevice()
 }
 
 // say tells something if it was asked for loudly enough.

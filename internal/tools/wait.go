@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/errand"
 	"mainstay/graph"
 	"mainstay/internal/client"
@@ -83,7 +84,7 @@ type waiter struct {
 // rest returns the plan if it leaves nothing to do. Without quorum a plan says nothing:
 // what should run waits for others.
 func (w *waiter) rest(root *cib.Elem) *sched.Result {
-	if root.Get("have-quorum") != "0" || cib.Property(root, "no-quorum-policy", "stop") == "ignore" {
+	if root.Get("have-quorum") != "0" || option.NoQuorumPolicy.Get(cib.Options(root, w.env.Now())) == "ignore" {
 		w.alone = time.Time{}
 	} else if w.alone.IsZero() {
 		w.alone = w.env.Now()

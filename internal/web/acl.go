@@ -17,7 +17,7 @@ func (s *Server) restricted(r *http.Request) (cib.Account, bool) {
 		return cib.Account{Name: name}, false
 	}
 	root := s.cluster.CIB()
-	if root == nil || !aclEnabled(root) {
+	if root == nil || !cib.ACLsEnabled(root) {
 		return cib.Account{Name: name}, false
 	}
 	return accountOf(r, name), true

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/status"
 )
 
@@ -74,16 +75,11 @@ func (w *services) runs(r *status.Resource, promoted bool) bool {
 // withoutTicket lists the resources whose ticket another site has.
 func withoutTicket(root *cib.Elem, tickets []status.Ticket) map[string]bool {
 	out := map[string]bool{}
-	for c := range root.Path("configuration", "constraints").Named("rsc_ticket") {
-		if slices.ContainsFunc(tickets, func(t status.Ticket) bool { return t.ID == c.Get("ticket") && t.Granted && !t.Standby }) {
+	for _, d := range resolve.AsWritten(root).TicketDependencies() {
+		if slices.ContainsFunc(tickets, func(t status.Ticket) bool { return t.ID == d.Ticket && t.Granted && !t.Standby }) {
 			continue
 		}
-		out[c.Get("rsc")] = true
-		for set := range c.Named("resource_set") {
-			for ref := range set.Named("resource_ref") {
-				out[ref.ID()] = true
-			}
-		}
+		out[d.Resource] = true
 	}
 	return out
 }

@@ -120,6 +120,7 @@ const recorded = `<cib><configuration>
  <template id="sql" class="ocf" provider="heartbeat" type="pgsql"><operations><op id="s1" name="start" interval="0" timeout="2min"/></operations></template>
  <primitive id="db" template="sql"><operations><op id="d1" name="monitor" interval="10s" timeout="30"/><op id="d2" name="monitor" interval="5s" timeout="5s"/></operations></primitive>
  <clone id="webs"><primitive id="web" class="ocf" provider="heartbeat" type="nginx"/></clone>
+ <primitive id="away" class="ocf" provider="heartbeat" type="Dummy"/>
 </resources>
 <constraints><rsc_location id="cli-prefer-db" rsc="db" node="node1" role="Started" score="INFINITY"/><rsc_ticket id="t" rsc="away" ticket="east"/></constraints></configuration>
 <status><node_state id="1" uname="node1"><lrm id="1"><lrm_resources>

@@ -9,7 +9,6 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"mainstay/cib"
 	"mainstay/ops"
 )
 
@@ -84,18 +83,4 @@ func (s *Server) permit(r *http.Request) error {
 		return refused(name)
 	}
 	return nil
-}
-
-// aclEnabled tells whether the cluster option enable-acl is true.
-func aclEnabled(root *cib.Elem) bool {
-	on := false
-	root.Path("configuration", "crm_config").Walk(func(e *cib.Elem) bool {
-		if e.Name() == "nvpair" && e.Get("name") == "enable-acl" {
-			v, err := cib.ParseBool(e.Get("value"))
-			on = v || err != nil // what cannot be read must not open a door
-			return false
-		}
-		return true
-	})
-	return on
 }

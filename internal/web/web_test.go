@@ -111,11 +111,11 @@ func TestACL(t *testing.T) {
 			`<crm_config><cluster_property_set id="o"><nvpair id="x" name="enable-acl" value="`+v+`"/></cluster_property_set></crm_config>`, 1))
 	}
 	for v, want := range map[string]bool{"true": true, "1": true, "false": false, "no": false, "perhaps": true} {
-		if got := aclEnabled(with(v)); got != want {
+		if got := cib.ACLsEnabled(with(v)); got != want {
 			t.Errorf("enable-acl=%s: %v", v, got)
 		}
 	}
-	if aclEnabled(parse(t, doc)) {
+	if cib.ACLsEnabled(parse(t, doc)) {
 		t.Error("ACLs are on although nothing says so")
 	}
 }

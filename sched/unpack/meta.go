@@ -37,7 +37,7 @@ func (p *Unpacker) unpackMeta(r *model.Resource) {
 		r.MultipleUnexpected = true
 	}
 	if c := r.CloneAround(); c != nil && c.Kind == model.Clone && (r.Kind == model.Primitive || r.Kind == model.Group) {
-		r.Stickiness = 1
+		r.Stickiness = 1 // the default for clone instances
 	}
 	r.Stickiness = option.ResourceStickiness.GetOr(m, r.Stickiness)
 	p.unpackThreshold(r, option.Raw(option.MigrationThreshold, m))

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/drbd"
 	"mainstay/sched"
 	"mainstay/sched/report"
@@ -69,7 +70,7 @@ func (q *question) forbidden(c *cib.Elem, of relation) (nodes []string, rule *ci
 		}
 		if from := byID(c, r.Source); from != nil && (r.Amount <= -cib.Infinity || q.negative(r.Resource, r.Node)) {
 			nodes, score = append(nodes, r.Node), min(score, r.Amount)
-			if rule = c.Child("rule"); from.Name() == "rule" {
+			if rule = resolve.Deref(c.Child("rule"), cib.Finder(q.in.CIB.Child("configuration"))); from.Name() == "rule" {
 				rule = from
 			}
 		}
@@ -255,8 +256,8 @@ func (q *question) confined(of relation) []Obstacle {
 		return nil
 	}
 	var ids []string
-	for c := range q.in.CIB.Path("configuration", "constraints").Named("rsc_location") {
-		if c.Get("resource-discovery") == "exclusive" && c.Get("rsc") == of.id {
+	for _, l := range q.config().Resource(of.id).Locations() {
+		if c := l.Constraint; c.Get("resource-discovery") == "exclusive" && !slices.Contains(ids, c.ID()) {
 			ids = append(ids, c.ID())
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/status"
 )
 
@@ -87,7 +88,7 @@ func (q *question) count(id string) string {
 			out = "; since then the cluster leaves it alone"
 		}
 	})
-	if d, err := cib.ParseDuration(metaOf(q.in.CIB, named(q.in.CIB, id), "failure-timeout")); err == nil && d > 0 {
+	if d := option.FailureTimeout.Get(q.config().Resource(id).Meta()); d > 0 {
 		out += fmt.Sprintf("; it is forgotten after %s without another (failure-timeout)", d)
 	}
 	return out

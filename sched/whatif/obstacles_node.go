@@ -2,10 +2,10 @@ package whatif
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/status"
 )
 
@@ -104,7 +104,7 @@ func sickness(root *cib.Elem, node string) string {
 // options are settings of the whole cluster, and its quorum.
 func (q *question) options(_ relation) []Obstacle {
 	var out []Obstacle
-	root := q.in.CIB
+	options := q.config().Options()
 	if !q.base.Status.Quorate {
 		var lost []string
 		for _, n := range q.base.Status.Nodes {
@@ -116,24 +116,28 @@ func (q *question) options(_ relation) []Obstacle {
 		if lost == nil {
 			cure = "bring back the nodes that are lost"
 		}
-		out = append(out, Obstacle{Text: "this partition has no quorum, so it starts nothing (no-quorum-policy=" + cib.Property(root, "no-quorum-policy", "stop") + ")",
+		out = append(out, Obstacle{Text: "this partition has no quorum, so it starts nothing (no-quorum-policy=" + option.Raw(option.NoQuorumPolicy, options) + ")",
 			First: cure, Harm: Outside, remove: func(root *cib.Elem) *cib.Elem { return root.With("have-quorum", "1") }})
 	}
 	for _, o := range []struct {
-		name, usual, bad, text, first string
-		harm                          Harm
+		key         option.Bool
+		text, first string
+		harm        Harm
 	}{
-		{"stop-all-resources", "false", "false", "all resources are told to be stopped (stop-all-resources=true)", "", Wish},
-		{"maintenance-mode", "false", "false", "the whole cluster is in maintenance: it neither starts nor stops anything (maintenance-mode=true)", "", Wish},
-		{"stonith-enabled", "false", "true", "fencing is enabled, and there is no fence device, so nothing may start",
+		{option.StopAllResources, "all resources are told to be stopped (stop-all-resources=true)", "", Wish},
+		{option.MaintenanceMode, "the whole cluster is in maintenance: it neither starts nor stops anything (maintenance-mode=true)", "", Wish},
+		{option.FencingEnabled, "fencing is enabled, and there is no fence device, so nothing may start",
 			"configure a fence device for every node; only in a test cluster without data that can be lost", Override},
-		{"start-failure-is-fatal", "false", "true", "a single failed start bans a resource from a node (start-failure-is-fatal=true)", "if it should try again there", Override},
+		{option.StartFailureIsFatal, "a single failed start bans a resource from a node (start-failure-is-fatal=true)", "if it should try again there", Override},
 	} {
-		if on, err := cib.ParseBool(cib.Property(root, o.name, o.bad)); err != nil || fmt.Sprint(on) == o.usual {
+		if !o.key.Get(options) {
 			continue
 		}
-		out = append(out, Obstacle{Text: o.text, First: o.first, Command: "mainstay crm configure property " + o.name + "=" + o.usual, Harm: o.harm, Object: o.name,
-			remove: func(root *cib.Elem) *cib.Elem { return withProperty(root, o.name, o.usual) }})
+		spec := option.SpecOf(o.key)
+		name, _, _ := spec.Lookup(options) // setting an alias of this name could have no effect
+		name = cmp.Or(name, spec.ShellName())
+		out = append(out, Obstacle{Text: o.text, First: o.first, Command: "mainstay crm configure property " + name + "=false", Harm: o.harm, Object: name,
+			remove: func(root *cib.Elem) *cib.Elem { return withProperty(root, name, "false") }})
 	}
 	return out
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/sched"
 	"mainstay/sched/report"
 	"mainstay/status"
@@ -17,7 +18,7 @@ import (
 func (q *question) capacity(of relation) []Obstacle {
 	id := of.id
 	e := named(q.in.CIB, id)
-	if e == nil || cib.Property(q.in.CIB, "placement-strategy", "default") == "default" {
+	if e == nil || option.PlacementStrategy.Get(q.config().Options()) == "default" {
 		return nil
 	}
 	var out []Obstacle

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/drbd"
 	"mainstay/status"
 )
@@ -103,11 +104,13 @@ func (q *question) copies(of relation) []Obstacle {
 		return nil
 	}
 	var out []Obstacle
-	limit := func(name, usual, text string, role status.Role) {
-		n, err := strconv.Atoi(cmp.Or(metaOf(q.in.CIB, e, name), usual))
+	meta := q.config().Resource(id).Meta()
+	limit := func(key option.Count, text string, role status.Role) {
+		name := string(key)
+		n, err := strconv.Atoi(option.Raw(key, meta))
 		at := q.base.Status.Active(id, role)
 		// One promoted instance is the rule for replicated data: a second one is never a cure.
-		if err != nil || len(at) < n && name != "clone-node-max" || name == "promoted-max" && n == 1 {
+		if err != nil || len(at) < n && key != option.CloneNodeMax || key == option.PromotedMax && n == 1 {
 			return
 		}
 		o := Obstacle{Text: fmt.Sprintf(text, id, n), Harm: Override, Command: fmt.Sprintf("mainstay crm resource meta %s set %s %d", id, name, n+1),
@@ -118,15 +121,15 @@ func (q *question) copies(of relation) []Obstacle {
 		out = append(out, o)
 	}
 	if of.lead {
-		limit("promoted-max", "1", "%s may have %d promoted instances (promoted-max)", status.Promoted)
+		limit(option.PromotedMax, "%s may have %d promoted instances (promoted-max)", status.Promoted)
 	} else {
-		limit("clone-max", "", "%s may have %d instances (clone-max)", "")
+		limit(option.CloneMax, "%s may have %d instances (clone-max)", "")
 	}
-	if unique, _ := cib.ParseBool(metaOf(q.in.CIB, e, "globally-unique")); unique && !of.lead { // not a boolean: it is not unique
-		limit("clone-node-max", "1", "%s may have %d instances on a node (clone-node-max)", "")
+	if option.GloballyUnique.GetOr(meta, option.CloneNodeMax.Get(meta) > 1) && !of.lead {
+		limit(option.CloneNodeMax, "%s may have %d instances on a node (clone-node-max)", "")
 	}
 	running := len(q.base.Status.Active(id, ""))
-	if least, err := strconv.Atoi(metaOf(q.in.CIB, e, "clone-min")); err == nil && running > 0 && running < least {
+	if least := option.CloneMin.Get(meta); running > 0 && running < least {
 		out = append(out, Obstacle{Text: fmt.Sprintf("%s counts as started with %d instances (clone-min), and has %d", id, least, running), Harm: Override,
 			First: "if fewer will do", Command: fmt.Sprintf("mainstay crm resource meta %s set clone-min %d", id, running),
 			remove: func(root *cib.Elem) *cib.Elem { return withMeta(root, id, "clone-min", strconv.Itoa(running)) }})

@@ -3,42 +3,37 @@ package whatif
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 	"mainstay/sched/report"
-	"mainstay/status"
 )
 
 // wishes are roles and management that somebody set on a resource.
 func (q *question) wishes(of relation) []Obstacle {
 	id := of.id
 	var out []Obstacle
-	owner := named(q.in.CIB, id)
-	if owner == nil {
+	r := q.config().Resource(id)
+	if r == nil {
 		return nil
 	}
-	for _, w := range []struct{ name, good, text, cure string }{
-		{"target-role", "Started", "%s is told to be stopped (target-role=%s)", "mainstay resource start "},
-		{"is-managed", "true", "%s is not managed: the cluster neither starts nor stops it (is-managed=%s)", "mainstay resource manage "},
-		{"maintenance", "false", "%s is in maintenance: the cluster neither starts nor stops it (maintenance=%s)", "mainstay resource manage "},
+	for _, w := range []struct {
+		spec                  option.Spec
+		bad, good, text, verb string
+	}{
+		{option.SpecOf(option.TargetRole), option.Stopped, option.Started, "%s is told to be stopped (target-role=%s)", "start"},
+		{option.SpecOf(option.TargetRole), option.Unpromoted, option.Promoted, "%s is told not to be promoted (target-role=%s)", "promote"},
+		{option.SpecOf(option.IsManaged), "false", "true", "%s is not managed: the cluster neither starts nor stops it (is-managed=%s)", "manage"},
+		{option.SpecOf(option.Maintenance), "true", "false", "%s is in maintenance: the cluster neither starts nor stops it (maintenance=%s)", "manage"},
 	} {
-		all := settings(q.in.CIB, owner, w.name)
-		i := slices.IndexFunc(all, func(s setting) bool {
-			on, err := cib.ParseBool(s.value)
-			return !strings.EqualFold(s.value, w.good) && s.value != string(status.Promoted) && (err != nil || fmt.Sprint(on) != w.good)
-		})
-		if i < 0 {
+		s, _ := r.Setting(w.spec) // the empty value is invalid
+		if value, err := w.spec.Normalize(s.Value); err != nil || value != w.bad {
 			continue
 		}
-		value := all[i].value
-		text, good, cure := w.text, w.good, w.cure+id
-		if role := strings.ToLower(value); role == "unpromoted" || role == "slave" {
-			text, good, cure = "%s is told not to be promoted (target-role=%s)", string(status.Promoted), "mainstay resource promote "+id
-		}
-		o := Obstacle{Text: fmt.Sprintf(text, id, value+all[i].origin), Command: cure, Harm: Wish, Object: id,
-			remove: func(root *cib.Elem) *cib.Elem { return withMeta(root, id, w.name, good) }}
-		if all[i].ruled {
+		o := Obstacle{Text: fmt.Sprintf(w.text, id, s.Value+describeOrigin(s)), Command: "mainstay resource " + w.verb + " " + id, Harm: Wish, Object: id,
+			remove: func(root *cib.Elem) *cib.Elem { return withMeta(root, id, w.spec.Name, w.good) }}
+		if s.Set.Child("rule") != nil {
 			o.First = "wait until that is over; or, if the rule is no longer wanted"
 		}
 		out = append(out, o)
@@ -46,43 +41,20 @@ func (q *question) wishes(of relation) []Obstacle {
 	return out
 }
 
-// setting is one value of a meta attribute.
-type setting struct {
-	value  string
-	origin string // where it stands and when it holds, if not with the resource and always
-	ruled  bool
-}
-
-// settings lists the values of a meta attribute that may hold for a resource: its own, those of
-// its template, the defaults for all.
-func settings(root, owner *cib.Elem, name string) []setting {
-	var out []setting
-	template := root.Path("configuration", "resources").ChildID("template", owner.Get("template"))
-	for _, from := range []struct {
-		elem   *cib.Elem
-		origin string
-	}{{owner, ""}, {template, " in template " + template.ID()}, {root.Path("configuration", "rsc_defaults"), " in rsc_defaults"}} {
-		for set := range from.elem.Named("meta_attributes") {
-			origin, rule := from.origin, set.Child("rule")
-			if rule != nil {
-				origin += " while " + Condition(rule)
-			}
-			for nv := range set.Named("nvpair") {
-				if nv.Get("name") == name && nv.Get("value") != "" {
-					out = append(out, setting{nv.Get("value"), origin, rule != nil})
-				}
-			}
-		}
+// describeOrigin says where a value is set and when it applies, unless the resource itself
+// sets it unconditionally.
+func describeOrigin(s resolve.Setting) string {
+	origin := ""
+	switch s.Owner.Name() {
+	case "template":
+		origin = " in template " + s.Owner.ID()
+	case "rsc_defaults":
+		origin = " in rsc_defaults"
 	}
-	return out
-}
-
-// metaOf is the first value of a meta attribute, "" if it has none.
-func metaOf(root, owner *cib.Elem, name string) string {
-	if all := settings(root, owner, name); len(all) > 0 {
-		return all[0].value
+	if rule := s.Set.Child("rule"); rule != nil {
+		origin += " while " + Condition(rule)
 	}
-	return ""
+	return origin
 }
 
 // withMeta sets a meta attribute of a resource, before all others.
@@ -101,29 +73,23 @@ func withMeta(root *cib.Elem, id, name, value string) *cib.Elem {
 func (q *question) tickets(of relation) []Obstacle {
 	id := of.id
 	var out []Obstacle
-	for _, c := range q.in.CIB.Path("configuration", "constraints").Kids() {
-		ticket := c.Get("ticket")
+	for _, d := range q.config().TicketDependencies() {
+		ticket := d.Ticket
 		granted, standby := ticketState(q.in.CIB, ticket)
-		if c.Name() != "rsc_ticket" || granted && !standby || !slices.ContainsFunc(Resources(c), func(name string) bool { return q.standsFor(name, id) }) {
+		if d.Resource != id || granted && !standby {
 			continue
 		}
-		o := Obstacle{Text: fmt.Sprintf("%s needs ticket %s, which this site does not have [%s]", id, ticket, c.ID()),
+		o := Obstacle{Text: fmt.Sprintf("%s needs ticket %s, which this site does not have [%s]", id, ticket, d.Constraint),
 			First:   "if booth manages it: mainstay ticket grant " + ticket + "; else, once no other site uses it",
 			Command: "crm_ticket --ticket " + ticket + " --grant --force", Harm: Outside,
 			remove: func(root *cib.Elem) *cib.Elem { return grant(root, ticket) }}
 		if granted {
-			o.Text = fmt.Sprintf("%s needs ticket %s, which is in standby [%s]", id, ticket, c.ID())
+			o.Text = fmt.Sprintf("%s needs ticket %s, which is in standby [%s]", id, ticket, d.Constraint)
 			o.First, o.Command, o.Harm = "", "crm_ticket --ticket "+ticket+" --activate", Wish
 		}
 		out = append(out, o)
 	}
 	return out
-}
-
-// standsFor tells whether a name in a constraint means a resource: as its id, its template or its tag.
-func (q *question) standsFor(name, id string) bool {
-	return name == id || name == named(q.in.CIB, id).Get("template") ||
-		q.in.CIB.Path("configuration", "tags").ChildID("tag", name).ChildID("obj_ref", id) != nil
 }
 
 func ticketState(root *cib.Elem, ticket string) (granted, standby bool) {

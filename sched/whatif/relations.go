@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/sched/report"
 	"mainstay/status"
 )
@@ -153,7 +154,7 @@ func constraintNeeds(c *cib.Elem, id string) []relation {
 }
 
 // leads tells whether a role is the promoted one.
-func leads(role string) bool { return role == string(status.Promoted) || role == "Master" }
+func leads(role string) bool { return option.ParseRole(role) == option.Promoted }
 
 // setNeeds lists what comes before a resource in the sets of a constraint.
 func setNeeds(c *cib.Elem, id, how string) []relation {

@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 	"mainstay/sched"
 	"mainstay/sched/report"
 	"mainstay/status"
@@ -35,6 +37,15 @@ type question struct {
 	last     *sched.Result // of the change that was tried last
 	runs     int
 	goal     func(*sched.Result) bool
+	resolved *resolve.Config // see config
+}
+
+// config returns the interpreted configuration, without any of the changes that are tried.
+func (q *question) config() *resolve.Config {
+	if q.resolved == nil {
+		q.resolved = resolve.New(q.in.CIB, q.in.Now)
+	}
+	return q.resolved
 }
 
 // maxRuns bounds how often the scheduler is asked for one answer.
@@ -264,10 +275,7 @@ func (q *question) stickiness() []Change {
 	if !found || owner == nil {
 		return nil
 	}
-	value := 0
-	if v, ok := stickinessOf(q.in.CIB, owner); ok {
-		value = v
-	}
+	value := option.ResourceStickiness.Get(q.config().Resource(owner.ID()).Meta())
 	set := func(score int) *cib.Elem { return q.meta(owner, "resource-stickiness", cib.FormatScore(score)) }
 	if !q.holds(set(0)) {
 		return nil
@@ -295,24 +303,6 @@ func (q *question) whole(id string) *cib.Elem {
 		})
 	}
 	return found
-}
-
-// stickinessOf is the configured value: of the resource, else the default for all.
-func stickinessOf(root, owner *cib.Elem) (int, bool) {
-	for _, from := range []*cib.Elem{owner, root.Path("configuration", "rsc_defaults")} {
-		if from == nil {
-			continue
-		}
-		for set := range from.Named("meta_attributes") {
-			for nv := range set.Named("nvpair") {
-				if nv.Get("name") == "resource-stickiness" {
-					v, err := cib.ParseScore(nv.Get("value"))
-					return v, err == nil
-				}
-			}
-		}
-	}
-	return 0, false
 }
 
 // meta sets a meta attribute of a resource, before all others.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 )
 
 // Session is the configure level of the crm shell: a working copy of the
@@ -305,7 +306,7 @@ func (s *Session) edit(args []string) Reply {
 func (s *Session) getProperty(args []string) Reply {
 	var b strings.Builder
 	for _, name := range args {
-		v := cib.Property(s.work, name, "")
+		v, _ := option.Lookup(option.Text(name), cib.OptionsAsWritten(s.work))
 		if v == "" {
 			if _, known := cib.ClusterOption(name); !known {
 				return failed("there is no cluster option "+name, "")

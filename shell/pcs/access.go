@@ -46,7 +46,7 @@ func aclSwitch(v string) func(*shell, []string) error {
 
 // acl shows users, groups and roles.
 func (s access) acl([]string) error {
-	if on, err := cib.ParseBool(cib.Property(s.root, "enable-acl", "false")); err == nil && on {
+	if cib.ACLsEnabled(s.root) {
 		s.print("ACLs are enabled\n\n")
 	} else {
 		s.print("ACLs are disabled, run 'pcs acl enable' to enable\n\n")

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 	"mainstay/intent"
 )
 
@@ -31,8 +33,9 @@ func (s *shell) node(name string) *cib.Place {
 	if p := intent.Node(s.root, name); p != nil {
 		return p
 	}
+	config := resolve.AsWritten(s.root)
 	for _, e := range allPrimitives(s.conf("resources")) {
-		if isRemote(e) && e.ID() == name || meta(e, "remote-node") == name {
+		if isRemote(e) && e.ID() == name || option.RemoteNode.Get(config.OwnMeta(e)) == name {
 			return s.resource(e.ID())
 		}
 	}

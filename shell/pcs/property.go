@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 )
 
 // properties has the commands about cluster options.
@@ -54,8 +55,11 @@ func (s *shell) properties(args []string) error {
 	}
 	show := map[string]string{}
 	if all || unset {
-		for _, d := range defaults {
+		for _, d := range propertyDefaults() {
 			show[d.name] = d.value
+			if !unset { // it may be set under another name
+				show[d.name] = option.Text(d.name).Get(cib.OptionsAsWritten(s.root))
+			}
 		}
 	}
 	if !unset {
@@ -68,7 +72,10 @@ func (s *shell) properties(args []string) error {
 	if len(args) == 1 {
 		v, ok := show[args[0]]
 		if !ok {
-			v, ok = value(defaults, args[0])
+			v, ok = value(propertyDefaults(), args[0])
+			if aliased, set := option.Lookup(option.Text(args[0]), show); set {
+				v, ok = aliased, true
+			}
 		}
 		show = map[string]string{}
 		if ok {
@@ -190,7 +197,7 @@ func (s *shell) unknownOptions(what string, names, known []string) {
 // offered are the cluster options that users may set.
 func offered() []string {
 	var out []string
-	for _, d := range defaults {
+	for _, d := range propertyDefaults() {
 		if !slices.Contains(own, d.name) {
 			out = append(out, d.name)
 		}

@@ -7,6 +7,8 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 )
 
 // resources has the commands about resources that there are.
@@ -95,7 +97,7 @@ func (s resources) enable(args []string) error {
 		}
 	}
 	for _, id := range ids {
-		if meta(s.exact(id).Elem, "is-managed") == "false" {
+		if !option.IsManaged.Get(resolve.AsWritten(s.root).OwnMeta(s.exact(id).Elem)) {
 			s.warn("Warning: '%s' is unmanaged", id)
 		}
 	}
@@ -116,7 +118,7 @@ func (s *shell) disable(args []string) error {
 	}
 	for _, id := range ids {
 		s.metaOf(id, pair{"target-role", "Stopped"})
-		if meta(s.exact(id).Elem, "is-managed") == "false" {
+		if !option.IsManaged.Get(resolve.AsWritten(s.root).OwnMeta(s.exact(id).Elem)) {
 			s.warn("Warning: '%s' is unmanaged", id)
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 )
 
 // overview has the commands that show what goes on.
@@ -97,12 +99,12 @@ func (s overview) status(args []string) error {
 }
 
 // clusterName is the name of the cluster, as its configuration has it.
-func (s overview) clusterName() string { return cib.Property(s.root, "cluster-name", "") }
+func (s overview) clusterName() string { return option.ClusterName.Get(cib.OptionsAsWritten(s.root)) }
 
 // noFencing warns of a cluster that cannot fence.
 func (s overview) noFencing() string {
-	on, err := cib.ParseBool(cib.Property(s.root, "stonith-enabled", "true"))
-	if err != nil || !on || slices.ContainsFunc(allPrimitives(s.conf("resources")), isStonith) {
+	config := resolve.AsWritten(s.root)
+	if !option.FencingEnabled.Get(config.Options()) || config.HasFenceDevice() {
 		return ""
 	}
 	return "\nWARNINGS:\nNo stonith devices and stonith-enabled is not false\n\n"

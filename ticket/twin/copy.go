@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 )
 
 // Copy is a configuration that took over objects of another one.
@@ -226,10 +227,8 @@ func (c *copier) look(here *cib.Elem) {
 func (c *copier) ticketed() map[string]bool {
 	out := map[string]bool{}
 	constraints := c.out.After.Path("configuration", "constraints")
-	for x := range constraints.Named("rsc_ticket") {
-		for _, id := range mentioned(x) {
-			out[id] = true
-		}
+	for _, d := range resolve.AsWritten(c.out.After).TicketDependencies() {
+		out[d.Resource] = true
 	}
 	for more := true; more; {
 		more = false
