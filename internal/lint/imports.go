@@ -67,14 +67,15 @@ func pure() map[string][]string {
 // house is the table of the hands, the faces and the checks.
 func house() map[string][]string {
 	return map[string][]string{
-		"internal/textfile": {}, "internal/nova": {}, "internal/nova/novatest": {}, "internal/address": {"agent", "cib"},
-		"internal/builtin":      append(hand(), "internal/address"),
+		"internal/textfile": {}, "internal/nova": {}, "internal/nova/novatest": {}, "internal/address": hand(),
+		"internal/builtin":      append(hand(), "internal/address", "internal/secret"),
 		"internal/host":         {},
 		"internal/logging":      {},
 		"internal/host/linux":   hand(),
 		"internal/wire":         hand(),
 		"internal/store":        hand(),
-		"internal/runner":       append(hand(), "internal/secret"),
+		"internal/runner":       append(hand(), "internal/secret", "internal/redact"),
+		"internal/redact":       {"cib"},
 		"internal/secret":       hand(),
 		"internal/agents":       append(hand(), "internal/nova", "colo", "galera", "internal/client", "internal/keeper", "internal/qemu", "intent", "shell/crm"),
 		"internal/novafront":    {"cib", "colo", "internal/client", "internal/nova"},
@@ -89,7 +90,7 @@ func house() map[string][]string {
 		"internal/witness":      append(hand(), "qdevice", "internal/device"),
 		"internal/sbd":          append(hand(), "sbd", "internal/host/linux", "internal/client"), "internal/sbdtools": face("internal/face", "internal/sbd", "sbd", "internal/host/linux"),
 		"internal/setup":  face("internal/face", "internal/host", "internal/token"),
-		"internal/access": append(hand(), "internal/token"), "internal/web": slices.Concat(nouns, []string{"view", "drbd", "internal/access"}),
+		"internal/access": append(hand(), "internal/token"), "internal/web": slices.Concat(nouns, []string{"view", "drbd", "internal/access", "internal/redact"}),
 		"internal/web/fake":      slices.Concat(nouns, []string{"internal/web"}),
 		"internal/client":        slices.Concat(nouns, []string{"internal/web", "jsonread"}),
 		"internal/face":          face(),
@@ -118,7 +119,7 @@ func hand() []string { return slices.Concat(nouns, []string{"internal/host", "in
 
 // face is the row of a package that talks to a running cluster as its user does.
 func face(more ...string) []string {
-	return slices.Concat(nouns, speakers, []string{"sched", "errand", "internal/client", "internal/web", "internal/textfile", "internal/logging"}, more)
+	return slices.Concat(nouns, speakers, []string{"sched", "errand", "internal/client", "internal/web", "internal/textfile", "internal/logging", "internal/redact"}, more)
 }
 
 // checkImports compares every import of our own packages, outside of tests, with

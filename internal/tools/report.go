@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"maps"
 	"os"
 	"os/exec"
 	"path"
@@ -21,6 +20,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/face"
+	"mainstay/internal/redact"
 )
 
 // reportFiles are copied into a report where they are there, under these names.
@@ -74,7 +74,6 @@ func crmReport(ctx context.Context, env *face.Env, args []string) face.Code {
 	if o.dest == "" {
 		o.dest = "pcmk-" + env.Now().Format("Mon-02-Jan-2006")
 	}
-	o.hide = append(o.hide, "passw.*")
 	return o.run(ctx, env)
 }
 
@@ -151,8 +150,16 @@ func reportTime(text string, now time.Time) (time.Time, error) {
 
 // gather collects what this node has; names begin with the node's.
 func (o *reportOptions) gather(ctx context.Context, env *face.Env, host string) map[string][]byte {
-	parts := map[string][]byte{}
-	put := func(name string, text []byte) { parts[host+"/"+name] = blot(text, o.hide) }
+	// The current and past CIBs come first: their secrets are then removed from the logs too.
+	secrets := newRedactor(o.hide)
+	if root, err := env.CIB(ctx); err == nil { // cib.xml reports the error
+		secrets.Learn(root)
+	}
+	parts, err := pastParts(ctx, env, host, secrets)
+	if err != nil {
+		parts = map[string][]byte{host + "/history.txt": []byte(face.Describe(err) + "\n")}
+	}
+	put := func(name string, text []byte) { parts[host+"/"+name] = []byte(secrets.Log(string(text))) }
 	for _, c := range []struct {
 		file string
 		argv []string
@@ -172,9 +179,9 @@ func (o *reportOptions) gather(ctx context.Context, env *face.Env, host string) 
 		}
 		text := out.Bytes()
 		if root, err := cib.Parse(text); err == nil {
-			text = blotPairs(root, o.hide).AppendXML(nil, true)
+			text = secrets.Document(root).AppendXML(nil, true)
 		} else {
-			text = blot(text, o.hide)
+			text = []byte(secrets.Log(string(text)))
 		}
 		parts[host+"/"+c.file] = text
 	}
@@ -187,22 +194,16 @@ func (o *reportOptions) gather(ctx context.Context, env *face.Env, host string) 
 	for name, text := range o.logTexts(ctx, host) {
 		put(name, text)
 	}
-	past, err := pastParts(ctx, env, host, o.hide)
-	if err != nil {
-		past = map[string][]byte{host + "/history.txt": []byte(face.Describe(err) + "\n")}
-	}
-	maps.Copy(parts, past)
 	return parts
 }
 
-// blot replaces the values of nvpairs and settings whose names are secret.
-func blot(text []byte, names []string) []byte {
-	for _, n := range names {
-		for _, form := range []string{`(name="(?i:` + n + `)" value=")[^"]*`, `((?i:\b` + n + `)=)\S+`} {
-			text = regexp.MustCompile(form).ReplaceAll(text, []byte("${1}******"))
-		}
+// newRedactor also redacts the names that match the validated patterns of --sanitize.
+func newRedactor(patterns []string) *redact.Redactor {
+	r := new(redact.Redactor)
+	for _, p := range patterns {
+		r.Names = append(r.Names, regexp.MustCompile(`^(?i:`+p+`)$`))
 	}
-	return text
+	return r
 }
 
 // writeTree writes a report as a directory.

@@ -5,15 +5,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"mainstay/cib"
 	"mainstay/graph"
 	"mainstay/internal/face"
+	"mainstay/internal/redact"
 	"mainstay/ops"
 )
 
@@ -25,7 +24,7 @@ const schedulerInputs = "/var/lib/pacemaker/pengine/"
 // and a log in syslog's form of what was planned and carried out. The daemons in it
 // have their names of Pacemaker 1, the only ones by which crmsh 4.4 finds transitions.
 // Each coordinator numbers its own transitions, so they go into its directory.
-func pastParts(ctx context.Context, env *face.Env, host string, hide []string) (map[string][]byte, error) {
+func pastParts(ctx context.Context, env *face.Env, host string, secrets *redact.Redactor) (map[string][]byte, error) {
 	list, err := env.Client().History(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("transitions: %w", err)
@@ -41,7 +40,7 @@ func pastParts(ctx context.Context, env *face.Env, host string, hide []string) (
 		}
 		name := fmt.Sprintf("pe-input-%d.bz2", t.Number)
 		dated := t.Input.With("execution-date", strconv.FormatInt(t.Started.Unix(), 10))
-		input, err := face.Compress(blotPairs(dated, hide).AppendXML(nil, true))
+		input, err := face.Compress(secrets.Document(dated).AppendXML(nil, true))
 		if err != nil {
 			return nil, err
 		}
@@ -61,27 +60,6 @@ func mergeParts(parts, sent map[string][]byte, node string) {
 			parts[name] = sent[name]
 		}
 	}
-}
-
-// blotPairs replaces the values of nvpairs whose names are secret. (In the text of a
-// document, blot would also hit attributes that list the names of parameters.)
-func blotPairs(e *cib.Elem, names []string) *cib.Elem {
-	if e.Name() == "nvpair" {
-		for _, n := range names {
-			if regexp.MustCompile(`^(?i:` + n + `)$`).MatchString(e.Get("name")) {
-				return e.With("value", "******")
-			}
-		}
-		return e
-	}
-	kids := slices.Clone(e.Kids())
-	for i, k := range kids {
-		kids[i] = blotPairs(k, names)
-	}
-	if slices.Equal(kids, e.Kids()) {
-		return e
-	}
-	return e.WithKids(kids)
 }
 
 // pastLog writes a log of transitions.

@@ -33,7 +33,7 @@ func TestReportPast(t *testing.T) {
 	c.Keep(ops.Transition{Key: "node2-6", Number: 6, Coordinator: "node2", Started: start.Add(time.Hour), Trigger: "node1 left", Input: input.With("epoch", "8")})
 	socket := fake.Serve(t, c)
 	env := &face.Env{Now: func() time.Time { return start }, Socket: socket, Getenv: func(string) string { return "" }}
-	parts, err := pastParts(t.Context(), env, "node1", []string{"passw.*"})
+	parts, err := pastParts(t.Context(), env, "node1", newRedactor(nil))
 	if err != nil || len(parts) != 5 || parts["node2/pengine/pe-input-6.bz2"] == nil {
 		t.Fatalf("%d parts: %v", len(parts), err)
 	}

@@ -46,7 +46,7 @@ func TestReport(t *testing.T) {
 		t.Fatal(err)
 	}
 	more := filepath.Join(dir, "more.log")
-	if err := os.WriteFile(more, []byte("all is well\nERROR: password=hunter2 was refused\n"), 0o600); err != nil {
+	if err := os.WriteFile(more, []byte("all is well\nlogin with hunter2\ndb_password=hunter3 port=1\nERROR: password=hunter2 was refused\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	// Stands for ssh: one node answers with what it has, the other cannot be reached.
@@ -75,6 +75,9 @@ func TestReport(t *testing.T) {
 	}
 	if a := parts["report/analysis.txt"]; !strings.Contains(a, "far/journal.log: crit: it broke") || !strings.Contains(a, "more.log: ERROR: password=******") || strings.Contains(a, "well") {
 		t.Errorf("analysis: %s", a)
+	}
+	if log := parts["report/"+host+"/more.log"]; strings.Contains(log, "hunter") || !strings.Contains(log, "port=1") {
+		t.Errorf("redacted log: %s", log)
 	}
 	cibText := parts["report/"+host+"/cib.xml"]
 	if !strings.Contains(cibText, `id="d1"`) || strings.Contains(cibText, "hunter2") {
