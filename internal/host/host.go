@@ -76,6 +76,8 @@ type Cmd struct {
 	Stdin   []byte
 	Timeout time.Duration // 0: none; afterwards the process group is killed
 	Whole   bool          // all that it prints is wanted, not the end alone
+	// Secrets are values in Env and Stdin that must not be logged.
+	Secrets []string
 	// About names what the command is about, for Stirred.
 	About string
 	// Unit is used in place of Path for systemd: "start nginx.service".
@@ -203,5 +205,6 @@ type (
 		Stdout   []byte // at most 64 KiB, the end of it
 		Stderr   []byte // at most 64 KiB, the end of it
 		Took     time.Duration
+		Secrets  []string // those of the prepared command
 	}
 )

@@ -56,6 +56,9 @@ func (r *Runner) stonith(c agent.Call) (host.Cmd, error) {
 		fmt.Fprintf(&in, "%s=%s\n", name, strings.NewReplacer("\n", " ", "\x00", "").Replace(value))
 	}
 	action := fenceAction(c)
+	if err := checkFences(c, action); err != nil {
+		return host.Cmd{}, err
+	}
 	line("action", action)
 	target, arg := c.Param("pcmk_target"), r.hostArgument(c)
 	static := false
@@ -84,6 +87,26 @@ func (r *Runner) stonith(c agent.Call) (host.Cmd, error) {
 	}
 	cmd.Stdin = []byte(in.String())
 	return cmd, nil
+}
+
+// checkFences refuses a fencing for which the agent would report success without acting.
+func checkFences(c agent.Call, action string) error {
+	if c.Op != "off" && c.Op != "reboot" {
+		return nil
+	}
+	refuse := func(setting string) error {
+		return &Refusal{agent.FatalError, agent.NotConfigured, fmt.Sprintf("with %s, %s would not fence the node; remove that parameter", setting, c.Name.Type)}
+	}
+	// "on" is allowed: topologies for redundant power supplies end with such devices.
+	if a := strings.ToLower(strings.TrimSpace(action)); a != "reboot" && a != "on" && !cutsOff(a) {
+		return refuse("action " + action + " in place of " + c.Op)
+	}
+	for _, name := range []string{"help", "version"} {
+		if agent.IsTrue(c.Param(name)) {
+			return refuse(name + "=" + c.Param(name))
+		}
+	}
+	return nil
 }
 
 // namesTarget tells whether a parameter says whom to fence: that which the agent gets

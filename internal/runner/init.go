@@ -2,8 +2,10 @@ package runner
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"mainstay/agent"
 	"mainstay/internal/host"
@@ -80,7 +82,8 @@ func unitName(name string) string {
 func unitResult(c agent.Call, x host.Exited, res agent.Result) agent.Result {
 	state, _, _ := strings.Cut(strings.TrimSpace(string(x.Stdout)), "\n")
 	said := lastLine(x.Stderr)
-	missing := state == "not-found" || strings.Contains(said, "not found") || strings.Contains(said, "NoSuchUnit")
+	// An error's text is no evidence that the unit is down, so it is used for a start only.
+	missing := state == "not-found" || c.Op == "start" && (strings.Contains(said, "not found") || strings.Contains(said, "NoSuchUnit"))
 	switch {
 	case missing && c.Op == "stop": // what is unknown and does not run is stopped
 		res.RC = agent.OK
@@ -131,7 +134,8 @@ func (r *Runner) heartbeat(c agent.Call) (host.Cmd, error) {
 }
 
 // heartbeatCode reads the end of a Heartbeat 1 script. Its "status" is what it
-// prints: "running" or "OK" for a running resource; the exit code says nothing.
+// prints: "running" or "OK" for a running resource, anything else for a stopped one.
+// A script that prints nothing or breaks down has not answered.
 func heartbeatCode(op string, x host.Exited) agent.Code {
 	if op != "monitor" && op != "status" {
 		if x.Code == 0 {
@@ -140,11 +144,19 @@ func heartbeatCode(op string, x host.Exited) agent.Code {
 		return agent.GenericError
 	}
 	said := strings.ToLower(string(x.Stdout))
+	words := strings.FieldsFunc(said, func(c rune) bool { return !unicode.IsLetter(c) })
+	const lsbStopped, shellFailure = 3, 126
 	switch {
+	case x.Code >= shellFailure:
+		return agent.GenericError
 	case strings.Contains(said, "not running"), strings.Contains(said, "stopped"):
 		return agent.NotRunning
-	case strings.Contains(said, "running"), strings.Contains(said, "ok"):
+	case strings.Contains(said, "not ok"):
+		return agent.GenericError
+	case slices.Contains(words, "running"), slices.Contains(words, "ok"):
 		return agent.OK
+	case x.Code != lsbStopped && (len(words) == 0 || x.Code > 1):
+		return agent.GenericError
 	}
 	return agent.NotRunning
 }

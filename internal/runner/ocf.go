@@ -28,7 +28,7 @@ func (r *Runner) ocf(c agent.Call) (host.Cmd, error) {
 		if inside == nil {
 			return host.Cmd{}, missing
 		}
-		return host.Cmd{Inside: alone(inside, missing), Timeout: c.Timeout}, nil
+		return host.Cmd{Inside: alone(inside, c.Op, missing), Timeout: c.Timeout}, nil
 	}
 	env := append(r.baseEnv(),
 		"OCF_ROOT="+r.cfg.OCFRoot,
@@ -64,9 +64,12 @@ func (r *Runner) ocf(c agent.Call) (host.Cmd, error) {
 }
 
 // alone carries out an operation in the daemon where no agent is there to leave it to.
-func alone(inside func(context.Context) (int, string), missing error) func(context.Context) (int, string) {
+func alone(inside func(context.Context) (int, string), op string, missing error) func(context.Context) (int, string) {
 	return func(ctx context.Context) (int, string) {
 		code, said := inside(ctx)
+		if code == host.Left && op != "start" { // "not installed" would count as stopped
+			return int(agent.GenericError), said + exitReasonPrefix + missing.Error() + "\n"
+		}
 		if code == host.Left {
 			return int(agent.NotInstalled), exitReasonPrefix + missing.Error() + "\n"
 		}

@@ -141,7 +141,8 @@ func (r *Runner) class(n agent.Name) string {
 
 // Result reads the end of a command that Command made for the call.
 func (r *Runner) Result(c agent.Call, x host.Exited) agent.Result {
-	res := agent.Result{Took: x.Took, Output: tail(x)}
+	shown := redactOutput(c, x)
+	res := agent.Result{Took: x.Took, Output: tail(shown)}
 	switch {
 	case x.TimedOut:
 		res.Status, res.RC = agent.TimedOut, agent.GenericError
@@ -161,7 +162,7 @@ func (r *Runner) Result(c agent.Call, x host.Exited) agent.Result {
 		res = unitResult(c, x, res)
 	case "stonith":
 		res.RC = fenceCode(c, x.Code)
-		res.Reason = fenceReason(res.RC, x)
+		res.Reason = fenceReason(res.RC, shown)
 		if c.Op == "validate-all" { // its remarks are what was asked for
 			res.Output = string(x.Stdout) + string(x.Stderr)
 		}
@@ -169,7 +170,7 @@ func (r *Runner) Result(c agent.Call, x host.Exited) agent.Result {
 		res.RC = heartbeatCode(c.Op, x)
 	default:
 		res.RC = agent.Code(x.Code)
-		res.Reason = exitReason(x.Stderr)
+		res.Reason = exitReason(shown.Stderr)
 	}
 	if isMetadata(c.Op) || isListing(c) {
 		res.Output = string(x.Stdout)

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"testing"
@@ -104,7 +105,8 @@ func TestUnits(t *testing.T) {
 		{"start", host.Exited{Code: 1, Stderr: []byte("a\nJob failed\n")}, agent.GenericError, "Job failed"},
 		{"start", host.Exited{Code: 1, Stderr: []byte("Unit x.service not found.\n")}, agent.NotInstalled, "no unit x.service"},
 		{"stop", host.Exited{}, agent.OK, ""},
-		{"stop", host.Exited{Code: 1, Stderr: []byte("Unit x.service not found.\n")}, agent.OK, ""},
+		{"stop", host.Exited{Code: 1, Stderr: []byte("Unit x.service not found.\n")}, agent.GenericError, "Unit x.service not found."},
+		{"monitor", host.Exited{Code: 1, Stderr: []byte("bus not found")}, agent.GenericError, "bus not found"},
 	} {
 		res := r.Result(agent.Call{Name: agent.Name{Class: "systemd", Type: "x"}, Op: c.op}, c.x)
 		if res.RC != c.rc || res.Reason != c.why || (res.Status == agent.Done) != (c.rc != agent.NotInstalled) {
@@ -155,4 +157,46 @@ func FuzzReason(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestHeartbeatStatus(t *testing.T) {
+	for _, c := range []struct {
+		output string
+		exit   int
+		want   agent.Code
+	}{
+		{"INFO: Running OK", 0, agent.OK}, {"stopped (Secondary)", 3, agent.NotRunning}, {"", 3, agent.NotRunning},
+		{"zookeeper is down", 1, agent.NotRunning}, {"not OK", 0, agent.GenericError}, {"", 0, agent.GenericError},
+		{"checking", 2, agent.GenericError}, {"stopped", 127, agent.GenericError},
+	} {
+		if got := heartbeatCode("monitor", host.Exited{Stdout: []byte(c.output), Code: c.exit}); got != c.want {
+			t.Errorf("%q, exit %d: %v, want %v", c.output, c.exit, got, c.want)
+		}
+	}
+}
+
+func TestFencingThatWouldNotActIsRefused(t *testing.T) {
+	for _, p := range [][]cib.Attr{params("pcmk_off_action", "status"), params("action", "Monitor"), params("version", "1")} {
+		_, err := New(Config{Exists: everything}).Command(agent.Call{Name: agent.Name{Class: "stonith", Type: "fence_x"}, Op: "off", Params: p})
+		if err == nil || Failed(err).RC != agent.NotConfigured {
+			t.Errorf("%v: %v", p, err)
+		}
+	}
+}
+
+func TestUndecidedBuiltInIsNotStopped(t *testing.T) {
+	undecided := func(context.Context) (int, string) { return host.Left, "" }
+	if code, _ := alone(undecided, "monitor", errors.New("no agent"))(t.Context()); code != int(agent.GenericError) {
+		t.Errorf("exit code %d", code)
+	}
+}
+
+func TestAgentOutputIsRedacted(t *testing.T) {
+	for _, class := range []string{"ocf", "stonith"} {
+		res := New(Config{Exists: everything}).Result(agent.Call{Name: agent.Name{Class: class}, Op: "start", Params: params("passwd", "sesame1")},
+			host.Exited{Code: 1, Stderr: []byte("ocf-exit-reason:refused: sesame1, sesame2"), Secrets: []string{"sesame2"}})
+		if strings.Contains(res.Reason+res.Output, "sesame") || !strings.Contains(res.Reason, "refused") {
+			t.Errorf("%+v", res)
+		}
+	}
 }

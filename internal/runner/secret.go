@@ -5,6 +5,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/internal/host"
+	"mainstay/internal/redact"
 	"mainstay/internal/secret"
 )
 
@@ -31,4 +32,23 @@ func (r *Runner) Command(c agent.Call) (host.Cmd, error) {
 		}
 		return cmd, &Refusal{agent.Done, agent.BadArgs, fmt.Sprintf("Unable to load CIB secrets: %v; \"cibsecret sync\" on another node copies them", err)}
 	}), nil
+}
+
+// redactOutput removes a call's passwords from what its agent printed, which goes to the log,
+// the CIB and the fencing history.
+func redactOutput(c agent.Call, x host.Exited) host.Exited {
+	if len(x.Stdout)+len(x.Stderr) == 0 || isMetadata(c.Op) {
+		return x
+	}
+	var r redact.Redactor
+	for _, value := range x.Secrets {
+		r.AddValue(value)
+	}
+	for _, p := range c.Params {
+		if r.IsSecret(p.Name) {
+			r.AddValue(p.Value)
+		}
+	}
+	x.Stdout, x.Stderr = []byte(r.Text(string(x.Stdout))), []byte(r.Text(string(x.Stderr)))
+	return x
 }

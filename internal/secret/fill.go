@@ -20,6 +20,7 @@ func (s Store) Fill(c host.Cmd, resource string, parameters []string) (host.Cmd,
 			return c, err
 		}
 		value := strings.ReplaceAll(string(x.Value), "\x00", "")
+		c.Secrets = append(c.Secrets, value)
 		if i := slices.Index(c.Env, "OCF_RESKEY_"+name+"="+Mark); i >= 0 {
 			c.Env[i] = "OCF_RESKEY_" + name + "=" + value
 		}

@@ -22,8 +22,9 @@ var units = site{
 			"beacon":   "ExecStart=/usr/bin/tail -f /dev/null\n",
 			"late":     "Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh -c 'sleep 3; echo up >/run/late'\nExecStop=/bin/rm -f /run/late\n",
 			"hopeless": "Type=notify\nTimeoutStartSec=infinity\nExecStart=/usr/bin/sleep 31536000\n",
+			"killed":   "ExecStart=/bin/sh -c 'trap \"\" TERM; exec sleep 31536002'\nTimeoutStopSec=1\n",
 			"sick":     "Type=forking\nExecStart=/bin/sh -c 'exit 3'\n",
-			"clinging": "ExecStart=/bin/sh -c 'trap \"\" TERM; exec sleep 31536001'\nTimeoutStopSec=infinity\n",
+			"clinging": "ExecStart=/bin/sh -c 'trap \"\" TERM; exec sleep 31536001'\nTimeoutStopSec=1\nSendSIGKILL=no\n", // its stop job ends as "done"
 		} {
 			g.put(t, node, "/etc/systemd/system/"+name+".service", "[Service]\n"+text)
 		}
@@ -40,6 +41,7 @@ order after-late Mandatory: late after
 colocation after-with-late inf: after late
 primitive hopeless systemd:hopeless op start interval=0 timeout=4 op stop interval=0 timeout=20 op monitor interval=10 meta target-role=Stopped
 primitive sick systemd:sick op start interval=0 timeout=20 op monitor interval=10 meta target-role=Stopped
+primitive killed systemd:killed op monitor interval=10
 primitive clinging systemd:clinging op stop interval=0 timeout=4 op monitor interval=10
 location front-first front 50: node2
 location beacon-first beacon 50: node2
@@ -126,6 +128,7 @@ func TestSystemd(t *testing.T) {
 		}
 		g.mainstay(t, "resource", "stop", "sick")
 	})
+	t.Run("stops by SIGKILL", func(t *testing.T) { stopsBySIGKILL(t, g) })
 	t.Run("does not stop", func(t *testing.T) {
 		node := at("clinging")
 		cuts := g.Cuts()
@@ -152,6 +155,16 @@ func TestSystemd(t *testing.T) {
 			}
 		}
 	})
+}
+
+// stopsBySIGKILL stops a unit that ends as "failed" but leaves no process: that is a success.
+func stopsBySIGKILL(t *testing.T, g *rig) {
+	node, cuts := g.at(t, "killed"), g.Cuts()
+	g.mainstay(t, "resource", "stop", "killed")
+	g.cluster(t, time.Minute, "killed to stop", func(s *ops.Status) bool { return len(find(s.Cluster.Resources, "killed").Places) == 0 })
+	if state := g.unit(t, node, "killed", "ActiveState"); state != "failed" || g.Cuts() != cuts {
+		t.Errorf("the unit is %s, and %d nodes were fenced", state, g.Cuts()-cuts)
+	}
 }
 
 // failures lists a resource's failures of one kind.

@@ -80,7 +80,7 @@ func (p *procs) command(tag host.Tag, x *process, c host.Cmd) {
 		defer late.Stop()
 	}
 	e := p.wait(x)
-	e.Tag = tag
+	e.Tag, e.Secrets = tag, c.Secrets
 	e.Stdout, e.Stderr, e.Took = k.out.finish(), k.errs.finish(), time.Since(began)
 	p.finish(tag, e)
 }

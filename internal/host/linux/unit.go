@@ -71,6 +71,15 @@ func (u *units) act(ctx context.Context, unit, action string) (string, int, erro
 	}
 	result, err := u.order(ctx, m, unit, action)
 	if err == nil && result == "done" {
+		switch action {
+		case "start":
+			err = m.verifyStarted(ctx, unit)
+		case "stop":
+			err = m.awaitStopped(ctx, unit)
+		}
+		if err != nil {
+			return "", 1, err
+		}
 		return result, 0, nil
 	}
 	if unknown := unknownAction(""); errors.As(err, &unknown) {
@@ -91,6 +100,9 @@ func (u *units) act(ctx context.Context, unit, action string) (string, int, erro
 // look tells a unit's state.
 func (u *units) look(ctx context.Context, m *manager, unit string, ours bool) (string, int, error) {
 	s, err := m.settled(ctx, unit)
+	if err == nil {
+		err = m.checkProcessesGone(ctx, s)
+	}
 	switch {
 	case err != nil:
 		return "", 1, err
@@ -126,11 +138,14 @@ func changing(s dbus.UnitStatus) bool {
 // otherwise: a unit that is unknown and does not run is stopped, and somebody else's job
 // may have taken the place of ours.
 func (u *units) achieved(ctx context.Context, m *manager, unit, action, result string) bool {
-	if action != "stop" && (action != "start" || result != "canceled" && result != "skipped") {
+	if action == "stop" {
+		return m.awaitStopped(ctx, unit) == nil
+	}
+	if action != "start" || result != "canceled" && result != "skipped" {
 		return false
 	}
 	s, err := m.settled(ctx, unit)
-	return err == nil && running(s) == (action == "start")
+	return err == nil && running(s)
 }
 
 // unknownAction is an action that units do not have.

@@ -32,6 +32,7 @@ type fakeSystemd struct {
 	gone  map[string]bool     // units whose file was removed
 	jobs  map[uint32]string
 	last  uint32
+	tasks uint64 // left in the control group of every unit
 	calls []string
 	heard chan string
 }
@@ -67,6 +68,9 @@ func newFakeSystemd(t *testing.T) *fakeSystemd {
 	}
 	t.Cleanup(func() { _ = s.conn.Close() })
 	if err := s.conn.Export(s, managerPath, "org.freedesktop.systemd1.Manager"); err != nil {
+		t.Fatal(err)
+	}
+	if err := s.conn.ExportSubtree(s, managerPath+"/unit", "org.freedesktop.DBus.Properties"); err != nil {
 		t.Fatal(err)
 	}
 	if r, err := s.conn.RequestName("org.freedesktop.systemd1", godbus.NameFlagDoNotQueue); err != nil || r != godbus.RequestNameReplyPrimaryOwner {
@@ -117,6 +121,12 @@ func (s *fakeSystemd) StopUnit(unit, _ string) (godbus.ObjectPath, *godbus.Error
 
 func (s *fakeSystemd) ReloadUnit(unit, _ string) (godbus.ObjectPath, *godbus.Error) {
 	return s.job("reload", unit, "active")
+}
+
+func (s *fakeSystemd) GetAll(string) (map[string]any, *godbus.Error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return map[string]any{"KillMode": "control-group", "ControlGroup": "/unit", "TasksCurrent": s.tasks}, nil
 }
 
 func (s *fakeSystemd) Subscribe() *godbus.Error { return nil }
@@ -354,5 +364,22 @@ func TestUnitJobsDoNotOutlive(t *testing.T) {
 	}
 	if n := EndJobs(jobs, log); n != 0 {
 		t.Errorf("%d jobs once more", n)
+	}
+}
+
+// A job that ends as "done" does not prove that the unit is in the requested state.
+func TestUnitJobsAreVerified(t *testing.T) {
+	s := newFakeSystemd(t)
+	m, err := New(Config{StateDir: t.TempDir(), Units: t.TempDir(), Log: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer m.Close()
+	for i, c := range [][2]string{{"start", "inactive"}, {"stop", "active"}, {"stop", "failed"}, {"status", "failed"}} {
+		s.be(func() { s.units["db.service"], s.fail["db.service"], s.tasks = c[1], "done", 1 })
+		m.Start(host.Tag(i+1), host.Cmd{Unit: "db.service", UnitAction: c[0], Timeout: jobTimeout})
+		if e := next[host.Exited](t, m); e.Code != 1 || len(e.Stdout) > 0 {
+			t.Errorf("%s of a unit that stays %s: code %d, %q", c[0], c[1], e.Code, e.Stdout)
+		}
 	}
 }
