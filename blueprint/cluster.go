@@ -92,7 +92,8 @@ func (w *writer) alone(id, rest string) {
 func (w *writer) addresses() []string {
 	ids := []string{"vip"}
 	add := func(id string, a netip.Prefix) {
-		w.alone(id, fmt.Sprintf("ocf:heartbeat:IPaddr2 params ip=%s cidr_netmask=%d op monitor interval=5s timeout=20s", a.Addr(), a.Bits()))
+		// A start fails while the link is down; that must not ban the address from the node for good.
+		w.line("primitive %s ocf:heartbeat:IPaddr2 params ip=%s cidr_netmask=%d op monitor interval=5s timeout=20s meta failure-timeout=60s%s", id, a.Addr(), a.Bits(), w.role)
 	}
 	add("vip", w.c.Address)
 	if w.c.Public.Addr() != w.c.Address.Addr() {

@@ -35,11 +35,37 @@ func (x *explainer) carrier(r *status.Resource) []ops.Remark {
 		}
 		return x.live.BuiltIn(c)
 	}
-	switch {
-	case builtIn(option.BuiltIn.Get(p.Meta())):
-		return []ops.Remark{{Text: "the daemon's built-in " + name.Type + " starts, stops and monitors " + r.BaseID + ", in place of the installed agent"}}
-	case builtIn("true"):
-		return []ops.Remark{{Text: "the installed agent " + name.Type + " runs " + r.BaseID + "; with the meta attribute built-in=true the daemon does its work, without a shell"}}
+	if !builtIn("true") {
+		return nil
 	}
-	return nil
+	return []ops.Remark{{Text: x.describeCarrier(r, name.Type, builtIn(option.BuiltIn.Get(p.Meta())))}}
+}
+
+// describeCarrier words the note for a resource that a built-in supports. Only the queried
+// node's installed agents are known, so nothing is asserted about another node's.
+func (x *explainer) describeCarrier(r *status.Resource, agentType string, enabled bool) string {
+	node := x.live.Self
+	if len(r.Places) > 0 {
+		node = r.Places[0].Node
+	}
+	installed := "the installed agent " + agentType + " runs " + r.BaseID
+	for _, n := range x.r.Status.Nodes {
+		if n.Name == node && n.Kind != status.Member {
+			return installed + ": remote and guest nodes have no built-in agents"
+		}
+	}
+	switch {
+	case node == x.live.Self && slices.Contains(x.live.UnverifiedAgents, agentType):
+		return installed + " on " + node + ": it is modified, or a version that the built-in has not been compared with"
+	case !enabled:
+		return installed + "; with the meta attribute built-in=true the daemon does its work, without a shell"
+	}
+	text := "the daemon's built-in " + agentType + " starts, stops and monitors " + r.BaseID + ", in place of the installed agent"
+	if agentType == "Filesystem" {
+		text = "the daemon's built-in Filesystem starts and monitors " + r.BaseID + ", and the installed agent stops it"
+	}
+	if node != x.live.Self {
+		text += ", unless the agent on " + node + " is modified or of an unknown version (run explain there to check)"
+	}
+	return text
 }

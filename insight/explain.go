@@ -23,6 +23,10 @@ type Live struct {
 	Deeds   []ops.Deed       // what users did, newest first
 	// BuiltIn tells whether the daemon itself would carry a call out; nil: not known.
 	BuiltIn func(agent.Call) bool
+	// Self is the node that BuiltIn describes, and UnverifiedAgents the agent types that no
+	// built-in may replace there.
+	Self             string
+	UnverifiedAgents []string
 }
 
 // Explain tells why something is as it is, and what would change that: a resource, an instance

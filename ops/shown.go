@@ -35,9 +35,10 @@ type State struct {
 	Attributes  []Attribute   `json:"attributes" doc:"transient ones, by node and name"`
 	Measured    Measured      `json:"-"`
 
-	StallTolerance time.Duration `json:"stall_tolerance_ns,omitempty" doc:"the longest node or network stall that causes no fencing, stop or demotion"`
-	StallWarning   string        `json:"stall_warning,omitempty" doc:"consequence and fix, if that tolerance is short"`
-	Suspects       []string      `json:"suspects,omitempty" doc:"members that have missed their heartbeats and are not lost yet"`
+	StallTolerance   time.Duration `json:"stall_tolerance_ns,omitempty" doc:"the longest node or network stall that causes no fencing, stop or demotion"`
+	StallWarning     string        `json:"stall_warning,omitempty" doc:"consequence and fix, if that tolerance is short"`
+	Suspects         []string      `json:"suspects,omitempty" doc:"members that have missed their heartbeats and are not lost yet"`
+	UnverifiedAgents []string      `json:"unverified_agents,omitempty" doc:"installed agents that are modified or of an unknown version, so that no built-in replaces them"`
 }
 
 // Status is the state of the cluster and of the node that was asked.

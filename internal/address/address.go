@@ -8,12 +8,15 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
+	"strings"
 	"sync"
 
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 
 	"mainstay/agent"
+	"mainstay/internal/host"
 )
 
 // Agent carries out the operations of addresses. It keeps what announces them.
@@ -51,11 +54,15 @@ func (a *Agent) Carrier(c agent.Call) func(context.Context) (code int, said stri
 func handles(c agent.Call) bool {
 	for _, p := range c.Params {
 		switch p.Name {
-		case "lvs_support", "lvs_ipv6_addrlabel", "unique_clone_address", "run_arping", "flush_routes":
+		case "lvs_support", "unique_clone_address", "run_arping", "flush_routes":
 			if agent.IsTrue(p.Value) {
 				return false
 			}
-		case "mac", "clusterip_hash", "arp_sender", "send_arp_opts", "network_namespace", "CRM_meta_clone":
+		case "ip": // ip(8) accepts leading zeros, and a loopback address is placed by other rules
+			if strings.HasPrefix(p.Value, "127.") && c.Param("nic") == "" || slices.ContainsFunc(strings.Split(p.Value, "."), hasLeadingZero) {
+				return false
+			}
+		case "mac", "clusterip_hash", "arp_sender", "send_arp_opts", "network_namespace", "netmask", "proto", "CRM_meta_clone":
 			if p.Value != "" {
 				return false
 			}
@@ -64,22 +71,27 @@ func handles(c agent.Call) bool {
 	return true
 }
 
-// run carries out an operation that handles knows, and returns why it failed.
+func hasLeadingZero(number string) bool { return len(number) > 1 && number[0] == '0' }
+
+// run carries out an operation that handles knows, and returns why it failed. After an
+// unexpected error it leaves the operation to the installed agent.
 func (a *Agent) run(ctx context.Context, c agent.Call) (agent.Code, string) {
 	op := c.Op
 	s, err := parse(c.Params)
 	a.hold(s.ip, c.Rsc, false) // nobody else takes it away while this runs
-	if err == nil {
-		switch op {
-		case "start":
-			err = a.start(ctx, s)
-		case "monitor":
-			err = a.monitor(s)
-		case "stop":
-			err = a.stop(s)
-		}
-	} else if op == "stop" {
+	switch {
+	case op == "stop" && !s.ip.IsValid():
 		err = nil // it cannot have been started
+	case op == "stop": // the address may be up even if another parameter is invalid
+		err = a.stop(s)
+	case err == nil && op == "start":
+		err = a.start(ctx, s)
+	case err == nil:
+		err = a.monitor(ctx, s, c.Interval > 0)
+	case op == "monitor" && s.ip.IsValid():
+		if have, unknown := s.find(); have != nil || unknown != nil {
+			err = wrong("%v", err) // never "not running"
+		}
 	}
 	if err == nil && op != "stop" {
 		a.hold(s.ip, c.Rsc, true)
@@ -93,10 +105,10 @@ func (a *Agent) run(ctx context.Context, c agent.Call) (agent.Code, string) {
 	case errors.As(err, &f):
 		return f.code, f.why
 	}
-	return agent.GenericError, err.Error()
+	return host.Left, err.Error()
 }
 
-// failure is an end with another code than that of a general error.
+// failure is a definite result other than success.
 type failure struct {
 	code agent.Code
 	why  string
@@ -104,6 +116,12 @@ type failure struct {
 }
 
 func (f *failure) Error() string { return f.why }
+
+func failed(format string, args ...any) error {
+	return &failure{code: agent.GenericError, why: fmt.Sprintf(format, args...)}
+}
+
+var errUnexpectedAssignment = errors.New("the address is present with another interface, prefix length or label")
 
 func wrong(format string, args ...any) error {
 	return &failure{code: agent.NotConfigured, why: fmt.Sprintf(format, args...)}
@@ -115,61 +133,85 @@ func impossible(format string, args ...any) error {
 
 func (a *Agent) start(ctx context.Context, s settings) error {
 	have, err := s.find()
-	if err != nil || have != nil {
+	if err != nil {
 		return err
+	}
+	if have != nil {
+		return a.monitor(ctx, s, true)
 	}
 	at, err := s.choose()
 	if err != nil {
 		return err
 	}
+	if at.link.Attrs().EncapType == "infiniband" {
+		return errors.New("announcements on InfiniBand need the installed agent")
+	}
 	if at.link.Attrs().Flags&unix.IFF_UP == 0 {
 		if err := netlink.LinkSetUp(at.link); err != nil {
-			return fmt.Errorf("%s cannot be switched on: %w", at.link.Attrs().Name, err)
+			return fmt.Errorf("bring %s up: %w", at.link.Attrs().Name, err)
 		}
+	} else if err := s.awaitCarrier(ctx, at.link); err != nil {
+		return err
 	}
-	if err := netlink.AddrAdd(at.link, s.address(at)); err != nil && !errors.Is(err, unix.EEXIST) {
-		return fmt.Errorf("%s cannot be added to %s: %w", s.ip, at.link.Attrs().Name, err)
+	if s.ip.Is6() {
+		err = s.addIPv6(at)
+	} else {
+		err = netlink.AddrAdd(at.link, s.address(at))
+	}
+	if err != nil {
+		return fmt.Errorf("add %s to %s: %w", s.ip, at.link.Attrs().Name, err)
 	}
 	if s.ip.Is6() && !s.nodad {
-		if err := s.unique(ctx); err != nil {
-			return errors.Join(err, a.stop(s))
-		}
+		err = s.unique(ctx)
 	}
-	a.announce(at.link, s, s.announcements)
+	if err == nil {
+		err = a.announce(at.link, s, s.announcements)
+	}
+	if err != nil { // the installed agent does not announce an address that it finds in place
+		return errors.Join(err, a.stop(s))
+	}
 	return nil
 }
 
-func (a *Agent) monitor(s settings) error {
+// monitor checks the address. A probe does not need a carrier: it asks where the address is.
+func (a *Agent) monitor(ctx context.Context, s settings, needCarrier bool) error {
 	have, err := s.find()
 	switch {
 	case err != nil:
 		return err
 	case have == nil:
 		return &failure{code: agent.NotRunning}
+	case have.Flags&unix.IFA_F_DADFAILED != 0:
+		return failed("another machine of the network has %s already", s.ip)
+	case !needCarrier && !have.expected:
+		return nil // it answers on this node, so it must be stopped here before it starts elsewhere
+	case !have.expected:
+		return errUnexpectedAssignment
+	case needCarrier:
+		err = s.awaitCarrier(ctx, have.link)
 	}
-	if s.refreshments > 0 && s.ip.Is4() {
-		link, err := netlink.LinkByIndex(have.LinkIndex)
-		if err != nil {
-			return fmt.Errorf("the interface of %s is gone: %w", s.ip, err)
-		}
-		a.announce(link, s, s.refreshments)
+	if err == nil && s.ip.Is4() {
+		err = a.announce(have.link, s, s.refreshments)
 	}
-	return nil
+	return err
 }
+
+// maxRemovals ends a stop while something keeps adding the address again.
+const maxRemovals = 16
 
 func (a *Agent) stop(s settings) error {
 	a.silence(s.ip)
-	for {
+	for range maxRemovals {
 		have, err := s.find()
-		if err != nil || have == nil {
+		if err != nil {
 			return err
 		}
-		link, err := netlink.LinkByIndex(have.LinkIndex)
-		if err == nil {
-			err = netlink.AddrDel(link, have)
+		if have == nil {
+			return s.changeAddrLabel(unix.RTM_DELADDRLABEL)
 		}
-		if err != nil && !errors.Is(err, unix.EADDRNOTAVAIL) && !errors.Is(err, unix.ENODEV) {
-			return fmt.Errorf("%s cannot be taken off its interface: %w", s.ip, err)
+		if err := netlink.AddrDel(have.link, &have.Addr); err != nil && !errors.Is(err, unix.EADDRNOTAVAIL) && !errors.Is(err, unix.ENODEV) {
+			return fmt.Errorf("remove %s from %s: %w", s.ip, have.link.Attrs().Name, err)
 		}
 	}
+	return fmt.Errorf("%s is still present after %d removals", s.ip, maxRemovals)
 }

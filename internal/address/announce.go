@@ -3,6 +3,8 @@ package address
 import (
 	"context"
 	"encoding/binary"
+	"errors"
+	"fmt"
 	"net"
 	"net/netip"
 	"time"
@@ -13,9 +15,12 @@ import (
 
 // announce tells the neighbours which interface has the address now, several times, since a
 // frame can get lost. It goes on beside the operation, until the address is taken off.
-func (a *Agent) announce(link netlink.Link, s settings, times int) {
+func (a *Agent) announce(link netlink.Link, s settings, times int) error {
 	if times == 0 || len(link.Attrs().HardwareAddr) != 6 {
-		return // nobody to tell, or no Ethernet
+		return nil // nobody to tell, or no Ethernet
+	}
+	if err := transmit(link.Attrs(), s.ip); err != nil && !errors.Is(err, unix.ENOBUFS) { // a dropped frame is repeated
+		return fmt.Errorf("announce %s: %w", s.ip, err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	a.mu.Lock()
@@ -24,8 +29,6 @@ func (a *Agent) announce(link netlink.Link, s settings, times int) {
 	}
 	a.announcing[s.ip] = cancel
 	a.mu.Unlock()
-	send := func() { _ = transmit(link.Attrs(), s.ip) } // the next one may get through
-	send()
 	go func() {
 		defer cancel()
 		tick := time.NewTicker(max(s.interval, time.Millisecond))
@@ -35,10 +38,11 @@ func (a *Agent) announce(link netlink.Link, s settings, times int) {
 			case <-ctx.Done():
 				return
 			case <-tick.C:
-				send()
+				_ = transmit(link.Attrs(), s.ip) // the next one may get through
 			}
 		}
 	}()
+	return nil
 }
 
 // silence ends the announcements of an address.

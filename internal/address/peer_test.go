@@ -9,10 +9,12 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/vishvananda/netlink"
@@ -20,6 +22,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/internal/host"
 )
 
 // installed is the agent that this package stands in for.
@@ -48,6 +51,7 @@ func TestMain(m *testing.M) {
 type play struct {
 	Params, Ops string
 	Own         bool
+	Shell       string // runs at each operation "!"; its output is printed
 	Theft       string // an address that somebody takes away at the end
 	Hear        int    // frames that the neighbour gets are printed then
 }
@@ -65,29 +69,16 @@ func (c play) run() error {
 	gone := make(chan string, 1)
 	own := New(func(rsc string) { gone <- rsc })
 	for _, op := range strings.Fields(c.Ops) {
-		call := agent.Call{Name: agent.Name{Class: "ocf", Provider: "heartbeat", Type: "IPaddr2"}, Op: op, Rsc: "vip"}
-		env := []string{"PATH=" + os.Getenv("PATH"), "OCF_ROOT=/usr/lib/ocf", "OCF_RESOURCE_INSTANCE=vip", "OCF_RA_VERSION_MAJOR=1", "HA_RSCTMP=" + os.TempDir(), "LC_ALL=C"}
-		for _, p := range strings.Fields(c.Params) {
-			name, value, _ := strings.Cut(p, "=")
-			call.Params = append(call.Params, cib.Attr{Name: name, Value: value})
-			env = append(env, "OCF_RESKEY_"+p)
-		}
-		code := 0
-		if c.Own {
-			do := own.Carrier(call)
-			if do == nil {
-				return fmt.Errorf("%s with %s is left to the installed agent", op, c.Params)
+		if op == "!" {
+			out, err := exec.Command("sh", "-c", c.Shell).CombinedOutput()
+			if fmt.Print(string(out)); err != nil {
+				return fmt.Errorf("%s: %w: %s", c.Shell, err, out)
 			}
-			code, _ = do(context.Background())
-		} else {
-			cmd := exec.Command(installed, op)
-			cmd.Env = env
-			if err := cmd.Run(); cmd.ProcessState == nil {
-				return err
-			}
-			code = cmd.ProcessState.ExitCode()
+			continue
 		}
-		fmt.Printf("%s: %d\n", op, code)
+		if err := c.perform(own, op); err != nil {
+			return err
+		}
 		if err := addresses(); err != nil {
 			return err
 		}
@@ -107,6 +98,41 @@ func (c play) run() error {
 		fmt.Printf("gone: %s\n", <-gone)
 	}
 	return hear(neighbour, c.Hear)
+}
+
+// perform runs one operation; "recur" is a recurring monitor.
+func (c play) perform(own *Agent, op string) error {
+	call := agent.Call{Name: agent.Name{Class: "ocf", Provider: "heartbeat", Type: "IPaddr2"}, Op: op, Rsc: "vip"}
+	if op == "recur" {
+		call.Op, call.Interval = "monitor", time.Second
+	}
+	env := []string{"PATH=" + os.Getenv("PATH"), "OCF_ROOT=/usr/lib/ocf", "OCF_RESOURCE_INSTANCE=vip", "OCF_RA_VERSION_MAJOR=1", "HA_RSCTMP=" + os.TempDir(), "LC_ALL=C"}
+	for _, p := range strings.Fields(c.Params) {
+		name, value, _ := strings.Cut(p, "=")
+		call.Params = append(call.Params, cib.Attr{Name: name, Value: value})
+		env = append(env, "OCF_RESKEY_"+p)
+	}
+	code := host.Left
+	if c.Own {
+		do := own.Carrier(call)
+		if do == nil {
+			return fmt.Errorf("%s with %s is left to the installed agent", op, c.Params)
+		}
+		code, _ = do(context.Background())
+		if code == host.Left {
+			fmt.Println("left to the installed agent")
+		}
+	}
+	if code == host.Left {
+		cmd := exec.Command(installed, call.Op)
+		cmd.Env = env
+		if err := cmd.Run(); cmd.ProcessState == nil {
+			return err
+		}
+		code = cmd.ProcessState.ExitCode()
+	}
+	fmt.Printf("%s: %d\n", op, code)
+	return nil
 }
 
 // listen opens a socket that gets what arrives at an interface.
@@ -237,13 +263,15 @@ func TestAsTheInstalledAgent(t *testing.T) {
 		{Params: "ip=10.9.0.9 noprefixroute=true", Ops: "start"},
 		{Params: "ip=10.9.0.9 arp_count=x", Ops: "start"},
 		{Params: "ip=127.0.0.9 nic=lo cidr_netmask=32", Ops: "start monitor stop"},
+		{Params: "ip=10.9.0.9 cidr_netmask=24", Shell: "ip addr add 10.9.0.9/32 dev lo", Ops: "! monitor start recur stop monitor"},
+		{Params: "ip=fd00::9 nodad=true lvs_ipv6_addrlabel=true", Shell: "ip addrlabel", Ops: "start ! stop !"},
 		{Params: "", Ops: "monitor start stop"},
 		{Params: "ip=foo", Ops: "monitor start stop"},
 		{Params: "ip=10.9.0.9/24", Ops: "start stop"},
 		{Params: "ip=fd00::9", Ops: "monitor start monitor stop monitor"},
 		{Params: "ip=fd00::9 nodad=true preferred_lft=0", Ops: "start"},
 		{Params: "ip=fd00:7::9", Ops: "start"},
-		{Params: "ip=fd00:7::9 nic=eth0 cidr_netmask=64 iflabel=x", Ops: "start stop"},
+		{Params: "ip=fd00:7::9 nic=eth0 cidr_netmask=64", Ops: "start stop"},
 		{Params: "ip=fe80::9", Ops: "start"},
 		{Params: "ip=fe80::9 nic=eth0", Ops: "start monitor"},
 	} {
@@ -277,6 +305,43 @@ func TestAnnouncements(t *testing.T) {
 		got := strings.Join(lines[len(lines)-1-c.Hear:], "")
 		if got != c.want {
 			t.Errorf("%s: the neighbour hears\n%s, want\n%s", c.Params, got, c.want)
+		}
+	}
+}
+
+func TestUnusableAddressIsNotHealthy(t *testing.T) {
+	for _, c := range []struct {
+		play
+		want string
+	}{
+		{play{Params: "ip=10.9.0.9", Shell: "ip link set peer0 down", Ops: "start ! monitor recur stop start"}, "monitor: 0.*recur: 1.*stop: 0.*start: 1"},
+		{play{Params: "ip=10.9.0.9 check_link_status=false", Shell: "ip link set peer0 down", Ops: "start ! recur"}, "recur: 0"},
+		{play{Params: "ip=10.9.0.9 nic=eth0", Shell: "ip addr add 10.9.0.9/24 dev eth0; ip link set eth0 down", Ops: "! recur stop monitor"}, "recur: 1.*stop: 0.*monitor: 7"},
+		{play{Params: "ip=10.9.0.9 cidr_netmask=24", Shell: "ip addr add 10.9.0.9/24 dev eth1", Ops: "! recur"}, "left to the installed"},
+		{play{Params: "ip=10.9.0.9 cidr_netmask=99", Shell: "ip addr add 10.9.0.9/24 dev eth0", Ops: "! monitor stop monitor"}, "monitor: 6.*stop: 0.*monitor: 7"},
+		{play{Params: "ip=fd00::9 nodad=true", Shell: "ip -6 route get fd00::8", Ops: "start !"}, "src fd00::1 "},
+	} {
+		t.Run(c.Params, func(t *testing.T) {
+			t.Parallel()
+			c.Own = true
+			if got := c.in(t); !regexp.MustCompile("(?s)" + c.want).MatchString(got) {
+				t.Errorf("want %s in\n%s", c.want, got)
+			}
+		})
+	}
+}
+
+func TestInterruptedDumpIsRepeated(t *testing.T) {
+	for _, interruptions := range []int{0, 3, dumpAttempts} {
+		calls := 0
+		_, err := consistentDump(func(netlink.Link, int) ([]int, error) {
+			if calls++; calls <= interruptions {
+				return nil, netlink.ErrDumpInterrupted
+			}
+			return nil, nil
+		}, nil, 0)
+		if (err != nil) != (interruptions == dumpAttempts) {
+			t.Errorf("%d interruptions: %v", interruptions, err)
 		}
 	}
 }

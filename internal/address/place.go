@@ -2,6 +2,7 @@ package address
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -17,29 +18,18 @@ import (
 type place struct {
 	link      netlink.Link
 	bits      int        // of its network
+	metric    int        // of the route to that network
 	broadcast netip.Addr // of the network on that interface; invalid if it has none there
 }
 
-// find looks the address up on its interface, or on any if none is named; nil: it is not there.
-func (s settings) find() (*netlink.Addr, error) {
-	list, err := netlink.AddrList(nil, s.family())
-	if err != nil {
-		return nil, fmt.Errorf("this machine's addresses cannot be listed: %w", err)
+// namedLink returns the interface nic.
+func (s settings) namedLink() (netlink.Link, error) {
+	link, err := netlink.LinkByName(s.nic)
+	if errors.As(err, new(netlink.LinkNotFoundError)) {
+		// The agent calls this a wrong configuration, which bars the address from all nodes.
+		return nil, &failure{code: agent.NotInstalled, why: fmt.Sprintf("there is no interface %s here; \"ip link\" lists those that there are", s.nic)}
 	}
-	only := 0
-	if s.nic != "" {
-		link, err := netlink.LinkByName(s.nic)
-		if err != nil {
-			return nil, nil // without the interface there is no address on it
-		}
-		only = link.Attrs().Index
-	}
-	for _, x := range list {
-		if ip, ok := netip.AddrFromSlice(x.IP); ok && ip.Unmap() == s.ip && (only == 0 || only == x.LinkIndex) {
-			return &x, nil
-		}
-	}
-	return nil, nil
+	return link, err
 }
 
 // choose finds the interface and network of an address that is to be added: as they are
@@ -50,20 +40,19 @@ func (s settings) choose() (place, error) {
 	case s.nic == "" && s.ip.IsLinkLocalUnicast():
 		return at, wrong("%s can be on any interface: set nic", s.ip)
 	case s.nic != "":
-		link, err := netlink.LinkByName(s.nic)
+		link, err := s.namedLink()
 		if err != nil {
-			// The agent calls this a wrong configuration, which bars the address from all nodes.
-			return at, &failure{code: agent.NotInstalled, why: fmt.Sprintf("there is no interface %s here; \"ip link\" lists those that there are", s.nic)}
+			return at, err
 		}
 		at.link = link
 	}
-	routes, err := netlink.RouteList(at.link, s.family())
+	routes, err := consistentDump(netlink.RouteList, at.link, s.family())
 	if err != nil {
 		return at, fmt.Errorf("this machine's routes cannot be listed: %w", err)
 	}
 	var best *netlink.Route
 	for i, r := range routes {
-		if r.Dst == nil || r.Gw != nil || !r.Dst.Contains(s.ip.AsSlice()) {
+		if r.Dst == nil || r.Gw != nil || r.Type != unix.RTN_UNICAST || !r.Dst.Contains(s.ip.AsSlice()) {
 			continue
 		}
 		if ones, _ := r.Dst.Mask.Size(); ones > 0 && (best == nil || ones > size(best.Dst)) {
@@ -80,6 +69,7 @@ func (s settings) choose() (place, error) {
 			return at, fmt.Errorf("the interface for %s is gone: %w", s.ip, err)
 		}
 	}
+	at.metric = best.Priority
 	if at.bits == 0 {
 		at.bits = size(best.Dst)
 	}
@@ -108,24 +98,15 @@ func (s settings) nowhere() error {
 	} else {
 		where += " is"
 	}
-	return fmt.Errorf("%s connected to a network with %s: give one an address there, or set nic and cidr_netmask", where, s.ip)
+	return failed("%s connected to a network with %s: give one an address there, or set nic and cidr_netmask", where, s.ip)
 }
 
-// address is what the kernel is told.
+// address is what the kernel is told about an IPv4 address.
 func (s settings) address(at place) *netlink.Addr {
 	bits := 8 * len(s.ip.AsSlice())
 	out := &netlink.Addr{IPNet: &net.IPNet{IP: s.ip.AsSlice(), Mask: net.CIDRMask(at.bits, bits)}}
 	if s.noprefixroute {
 		out.Flags |= unix.IFA_F_NOPREFIXROUTE
-	}
-	if s.ip.Is6() {
-		if s.nodad {
-			out.Flags |= unix.IFA_F_NODAD
-		}
-		if s.preferred >= 0 {
-			out.ValidLft, out.PreferedLft = forever, s.preferred
-		}
-		return out
 	}
 	if s.label != "" {
 		out.Label = at.link.Attrs().Name + ":" + s.label
@@ -161,13 +142,13 @@ func (s settings) unique(ctx context.Context) error {
 		case have == nil:
 			return fmt.Errorf("%s vanished from its interface", s.ip)
 		case have.Flags&unix.IFA_F_DADFAILED != 0:
-			return fmt.Errorf("another machine of the network has %s already", s.ip)
+			return failed("another machine of the network has %s already", s.ip)
 		case have.Flags&unix.IFA_F_TENTATIVE == 0:
 			return nil
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("the kernel still looks whether another machine has %s; nodad=true goes without", s.ip)
+			return failed("the kernel still looks whether another machine has %s; nodad=true goes without", s.ip)
 		case <-tick.C:
 		}
 	}

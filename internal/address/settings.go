@@ -1,6 +1,7 @@
 package address
 
 import (
+	"cmp"
 	"net"
 	"net/netip"
 	"strconv"
@@ -22,7 +23,10 @@ type settings struct {
 	label         string
 	nodad         bool
 	noprefixroute bool
-	preferred     int // life time in seconds; negative: for ever
+	preferred     int  // life time in seconds; negative: for ever
+	checkLink     bool // an interface without carrier is a failure
+	useAddrLabel  bool
+	addrLabel     int
 
 	announcements int // when it starts
 	refreshments  int // at each monitor
@@ -30,7 +34,7 @@ type settings struct {
 }
 
 func parse(params []cib.Attr) (settings, error) {
-	s := settings{preferred: -1, announcements: 5, interval: 200 * time.Millisecond}
+	s := settings{preferred: -1, addrLabel: 99, announcements: 5, interval: 200 * time.Millisecond}
 	given := map[string]string{}
 	for _, p := range params {
 		given[p.Name] = strings.TrimSpace(p.Value)
@@ -58,11 +62,13 @@ func parse(params []cib.Attr) (settings, error) {
 		return s, impossible("broadcast=%s is neither an IPv4 address nor + or -", s.broadcast)
 	}
 	s.nodad, s.noprefixroute = agent.IsTrue(given["nodad"]), agent.IsTrue(given["noprefixroute"])
+	s.checkLink, s.useAddrLabel = agent.IsTrue(cmp.Or(given["check_link_status"], "true")), agent.IsTrue(cmp.Or(given["lvs_ipv6_addrlabel"], "true"))
 	interval := int(s.interval / time.Millisecond)
 	for _, n := range []struct {
 		name string
 		into *int
-	}{{"arp_count", &s.announcements}, {"arp_count_refresh", &s.refreshments}, {"arp_interval", &interval}, {"preferred_lft", &s.preferred}} {
+	}{{"arp_count", &s.announcements}, {"arp_count_refresh", &s.refreshments}, {"arp_interval", &interval}, {"preferred_lft", &s.preferred},
+		{"lvs_ipv6_addrlabel_value", &s.addrLabel}} {
 		text := given[n.name]
 		if text == "" || text == "forever" {
 			continue

@@ -213,6 +213,8 @@ func TestRoutesAsTheInstalledAgent(t *testing.T) {
 		{Params: way + " table=100", Steps: "start,monitor,stop"},
 		{Params: "destination=fd00:7::/64 gateway=fd00:0::9", Steps: "monitor,start,monitor,stop"},
 		{Params: "destination=fd00:7::/64 device=eth0", Steps: "start,monitor,stop"},
+		{Params: way + " CRM_meta_built_in=no", Steps: "start,stop", Left: "start stop"},
+		{Params: way, Steps: "start,!f=" + installed + "heartbeat/Route; cp $f /run/r; echo >>/run/r; mount --bind /run/r $f,monitor,stop", Left: "monitor stop"},
 		{Params: way + " family=ip4", Steps: "start,stop", Left: "start stop"},
 		{Params: "destination=default gateway=10.9.0.254", Steps: "start,monitor,stop", Left: "start monitor stop"},
 		{Params: "destination=10.20.0.0/16 gateway=10.77.0.1", Steps: "monitor,start,stop", Left: "start"},
@@ -233,14 +235,18 @@ func TestRoutesAsTheInstalledAgent(t *testing.T) {
 // TestFileSystemsAsTheInstalledAgent plays on a disk in a file.
 func TestFileSystemsAsTheInstalledAgent(t *testing.T) {
 	for i, c := range []play{
-		{Steps: "monitor,start,start,monitor,stop,stop,monitor"},
-		{Params: "options=ro,noatime", Steps: "start,monitor,stop"},
-		{Params: "directory=@/new", Steps: "monitor,start,stop,!rmdir $TMPDIR/new", Left: "start"},
-		{Params: "directory=@/link", Steps: "!ln -s mnt $TMPDIR/link,start,monitor,stop,!rm $TMPDIR/link"},
-		{Params: "device=/dev/nope", Steps: "monitor,start,stop", Left: "start"},
-		{Params: "fstype=xfs", Steps: "start,stop", Left: "start"},
-		{Params: "options=nope", Steps: "start,stop", Left: "start"},
-		{Steps: "!mount -t tmpfs none $TMPDIR/mnt,monitor,start,stop"},
+		{Steps: "monitor,start,start,monitor,stop,stop,monitor", Left: "stop stop"},
+		{Params: "options=ro,noatime", Steps: "start,monitor,stop", Left: "stop"},
+		{Params: "directory=@/new", Steps: "monitor,start,stop,!rmdir $TMPDIR/new", Left: "start stop"},
+		{Params: "directory=@/link", Steps: "!ln -s mnt $TMPDIR/link,start,monitor,stop,!rm $TMPDIR/link", Left: "stop"},
+		{Params: "device=/dev/nope", Steps: "monitor,start,stop", Left: "start stop"},
+		{Params: "device=/dev/nope options=nofail", Steps: "start", Left: "start"},
+		{Params: "fstype=xfs", Steps: "start,stop", Left: "start stop"},
+		{Params: "options=nope", Steps: "start,stop", Left: "start stop"},
+		{Steps: "!mount -t tmpfs none $TMPDIR/mnt,monitor,start,stop", Left: "monitor start stop"},
+		{Steps: "start,!cd $TMPDIR; mkdir -p mnt/pub export; mount --bind mnt/pub export,monitor,stop,monitor", Left: "stop"},
+		{Steps: "!mkdir -p $TMPDIR/mnt/a; mount -t tmpfs none $TMPDIR/mnt/a,start", Left: "start"},
+		{Params: "directory=@/loop", Steps: "!ln -sfn loop $TMPDIR/loop,monitor", Left: "monitor"},
 		{Steps: "start,!mkdir -p $TMPDIR/mnt/a; mount -t tmpfs none $TMPDIR/mnt/a,monitor,stop,monitor", Left: "stop"},
 		{Steps: "start,!cd $TMPDIR/mnt; sleep 600 >/dev/null 2>&1 &,stop,monitor", Left: "stop"},
 		{Params: "OCF_CHECK_LEVEL=20", Steps: "start,monitor,stop", Left: "start monitor stop"},
@@ -257,6 +263,42 @@ func TestFileSystemsAsTheInstalledAgent(t *testing.T) {
 			c.Params = strings.ReplaceAll(c.Params, "@", dir)
 			c.compare(t, dir)
 		})
+	}
+}
+
+func TestOtherDeviceIsNotHealthy(t *testing.T) {
+	dir := t.TempDir()
+	c := play{Agent: filesystemAgent, Own: true, Params: "fstype=ext4 directory=" + dir + "/mnt device=" + disk(t, dir),
+		Steps: "!mount " + disk(t, t.TempDir()) + " $TMPDIR/mnt,monitor,start"}
+	if new(Installed).identify(filesystemAgent) == debian13 {
+		c.Left = "monitor start"
+	}
+	if got := c.in(t, dir); strings.Contains(got, "monitor: 0") || strings.Contains(got, "start: 0") {
+		t.Error(got)
+	}
+}
+
+func TestFilesystemWithoutWorkingAgent(t *testing.T) {
+	dir := t.TempDir()
+	params := "fstype=ext4 directory=" + dir + "/mnt device=" + disk(t, dir)
+	for _, remove := range []string{"!mount -t tmpfs none " + installed, "!mount --bind /dev/null $(command -v fuser)"} {
+		c := play{Agent: filesystemAgent, Own: true, Params: params, Steps: remove + ",start,stop,monitor"}
+		if got := c.in(t, dir); !strings.Contains(got, "stop: 0") || !strings.Contains(got, "monitor: 7") {
+			t.Errorf("%s:\n%s", remove, got)
+		}
+	}
+}
+
+func TestUnverifiedAgents(t *testing.T) {
+	if got := new(Installed).scan(); got != nil {
+		t.Errorf("this machine's %v are unknown to releaseOf", got)
+	}
+	in := Installed{root: t.TempDir()} // with the agents, but without findif.sh
+	if err := os.Symlink(installed, in.root+"/resource.d"); err != nil {
+		t.Fatal(err)
+	}
+	if got := in.scan(); !slices.Equal(got, []string{"IPaddr2"}) {
+		t.Errorf("unverified: %v", got)
 	}
 }
 

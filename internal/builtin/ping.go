@@ -15,6 +15,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"golang.org/x/net/icmp"
@@ -147,28 +148,32 @@ func (p pinger) answers(ctx context.Context, ip netip.Addr) (bool, error) {
 			return false, err
 		}
 		if _, err := conn.WriteToIP(request, &net.IPAddr{IP: ip.AsSlice(), Zone: ip.Zone()}); err != nil {
-			return false, nil // there is no route
+			if errors.Is(err, syscall.ENETUNREACH) || errors.Is(err, syscall.EHOSTUNREACH) {
+				return false, nil
+			}
+			return false, err
 		}
 		wait := pingPause
 		if seq == p.attempts {
 			wait = p.patience
 		}
-		if hears(conn, answer, token, wait) {
-			return true, nil
+		if err := awaitReply(conn, answer, token, wait); !errors.Is(err, os.ErrDeadlineExceeded) {
+			return err == nil, err
 		}
 	}
 	return false, nil
 }
 
-// hears waits for an answer with a token.
-func hears(conn *net.IPConn, answer icmp.Type, token []byte, wait time.Duration) bool {
+// awaitReply waits for an answer with a token.
+func awaitReply(conn *net.IPConn, answer icmp.Type, token []byte, wait time.Duration) error {
 	packet := make([]byte, 256)
-	for err := conn.SetReadDeadline(time.Now().Add(wait)); err == nil; {
+	err := conn.SetReadDeadline(time.Now().Add(wait))
+	for err == nil {
 		var n int
 		n, _, err = conn.ReadFromIP(packet)
 		if m, bad := icmp.ParseMessage(answer.Protocol(), packet[:max(n, 0)]); bad == nil && m.Type == answer && bytes.Equal(m.Body.(*icmp.Echo).Data, token) {
-			return true
+			return nil
 		}
 	}
-	return false
+	return err
 }

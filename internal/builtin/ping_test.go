@@ -22,6 +22,7 @@ func attributes() error {
 	}
 	return os.WriteFile("/run/attrd_updater", []byte(`#!/bin/sh
 while getopts n:v:B:d:D o; do case $o in n) n=$OPTARG;; v|B) v=$OPTARG;; d) d=$OPTARG;; D) v=deleted;; esac; done
+[ "$v" != deleted ] || d= # attrd_updater -D ignores a delay
 echo "$n $v $d" >>`+changesFile+"\n"), 0o755)
 }
 

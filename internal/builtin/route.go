@@ -2,6 +2,7 @@ package builtin
 
 import (
 	"context"
+	"errors"
 	"net"
 	"net/netip"
 	"strconv"
@@ -15,14 +16,25 @@ import (
 
 // route returns what carries out an operation of ocf:heartbeat:Route. Destinations without
 // a number, tables with a name and whatever the kernel refuses are the installed agent's.
-func route(c agent.Call) func(context.Context) (int, string) {
+func route(c agent.Call, installed release) func(context.Context) (int, string) {
 	given := params(c)
 	r, device, ok := wantedRoute(given)
 	if !ok || given["device"] == "" && given["gateway"] == "" || given["family"] != "" && given["family"] != "detect" {
 		return nil
 	}
 	do := map[string]func(*netlink.Route, string) agent.Code{"start": addRoute, "stop": removeRoute, "monitor": seeRoute}[c.Op]
-	return func(context.Context) (int, string) { return int(do(r, device)), "" }
+	return func(context.Context) (int, string) {
+		code := do(r, device)
+		if code == host.Left && installed == absent && linkMissing(device) { // then so is the route
+			code = map[string]agent.Code{"start": agent.NotInstalled, "stop": agent.OK, "monitor": agent.NotRunning}[c.Op]
+		}
+		return int(code), ""
+	}
+}
+
+func linkMissing(device string) bool {
+	_, err := netlink.LinkByName(device)
+	return device != "" && errors.As(err, new(netlink.LinkNotFoundError))
 }
 
 // wantedRoute reads a route's parameters, but for the interface, which may not be there yet.

@@ -89,6 +89,7 @@ func (a *app) live(ctx context.Context, at string) (insight.Live, error) {
 		}
 	}
 	out.Fencing, out.History, out.BuiltIn = n.Fencing, n.History, builtin.Takes(n.BuiltIn)
+	out.Self, out.UnverifiedAgents = n.Self, n.UnverifiedAgents
 	if list, err := client.Do[[]ops.Deed](ctx, a.Client(), ops.ReadLog{Limit: deedsAsked}); err == nil { // who did it is a help, no need
 		out.Deeds = list
 	}

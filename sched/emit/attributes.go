@@ -155,6 +155,9 @@ func placeAttrs(a *model.Action, m map[string]string) {
 	if v := r.Meta["external-ip"]; v != "" {
 		m["pcmk_external_ip"] = v
 	}
+	if v := option.BuiltIn.Get(r.Meta); v != "" {
+		m["CRM_meta_built_in"] = v
+	}
 }
 
 // guestAttrs adds the host of the guest node on which an action is carried
