@@ -208,6 +208,7 @@ type State struct {
 	Leaving     bool
 	Lost        []ops.Lost
 	Measured    ops.Measured
+	Features    int // message version that the membership speaks
 }
 
 // State returns the present state.
@@ -217,6 +218,7 @@ func (e *Engine) State() State {
 		Coordinator: e.replica.Coordinator(), Control: e.control.State(), Number: e.control.Number(),
 		Suspects: e.suspectMembers(), Links: e.links.list, Alarms: slices.Concat(e.alarms.standing(), e.doubts(), e.heldAlarms(), e.unlike()),
 		Fencing: e.fence.History(), Transitions: e.history.kept, Leaving: e.leaving.asked, Lost: e.gaveWay, Measured: e.measured(),
+		Features: e.replica.Features(),
 	}
 	return s
 }

@@ -43,6 +43,10 @@ type Config struct {
 	Open func() (string, error)
 	// Account is a user of this machine with the groups that it is in.
 	Account func(name string) cib.Account
+	// FindUser asks the other members for the groups of a user who is unknown here, and fails if
+	// none accepts the user. Without it, or if it returns no groups because older members cannot
+	// be asked, the user counts as at the login.
+	FindUser func(ctx context.Context, name string) ([]string, error)
 	// Group may use the console, besides root and Owner.
 	Group, Owner string
 	// Password judges a password, or, without one, whether the account is still good.
@@ -69,11 +73,13 @@ type Gate struct {
 	links map[string]pass      // that were made here, by their codes
 	spent map[string]time.Time // codes and sessions that are good no more, until they would have expired
 	slow  map[string]wait      // by user and by address
+
+	verified map[string]verified // by user
 }
 
 // New makes a gate.
 func New(cfg Config) *Gate {
-	return &Gate{cfg: cfg, turn: make(chan struct{}, 1), links: map[string]pass{}, spent: map[string]time.Time{}, slow: map[string]wait{}}
+	return &Gate{cfg: cfg, turn: make(chan struct{}, 1), links: map[string]pass{}, spent: map[string]time.Time{}, slow: map[string]wait{}, verified: map[string]verified{}}
 }
 
 // Visitor is somebody who is in.
@@ -181,6 +187,7 @@ func (g *Gate) enter(ctx context.Context, q ops.LogIn, from Origin) (Visitor, er
 		v.Account, v.Mode, v.Credential, v.revision = cib.Account{Name: p.User, Groups: p.Groups}, p.Mode, p.Credential, p.Revision
 		if p.Session != "" { // it goes on from another node
 			v.Session = p.Session
+			return g.verify(ctx, v, 0)
 		}
 		return v, nil
 	}
@@ -270,30 +277,12 @@ func (g *Gate) Session(ctx context.Context, v Visitor) (ops.Session, error) {
 	old := v.Expires.Sub(now) < sessionTime-renewTime
 	if old {
 		var err error
-		if v, err = g.review(ctx, v); err != nil {
+		if v, err = g.verify(ctx, v, 0); err != nil {
 			return ops.Session{}, err
 		}
 		v.Expires = now.Add(sessionTime)
 	}
 	return g.session(v, old)
-}
-
-// review refuses an account that has ended, and reads its groups anew.
-func (g *Gate) review(ctx context.Context, v Visitor) (Visitor, error) {
-	if g.grant(v.Credential).isAccount() {
-		return v, nil // it must not get the groups of a Unix user of its name
-	}
-	if err := g.cfg.Password(ctx, v.Name, nil); err != nil {
-		return v, err
-	}
-	// A user of another node counts as it did there.
-	if here := g.cfg.Account(v.Name); here.Groups != nil {
-		if err := g.admit(here); err != nil {
-			return v, err
-		}
-		v.Account = here
-	}
-	return v, nil
 }
 
 // session is what a visitor gets: a token if it is to have one, and the codes by which the

@@ -150,7 +150,7 @@ func (g *Gate) present(ctx context.Context, v Visitor, as, secret string) (Visit
 	for _, r := range g.cfg.Registry.records() {
 		if c := r.Grant; c != nil && g.sealed(c.bound(as+secret), c.Proof) {
 			v.Account, v.Mode, v.Credential = cib.Account{Name: c.User, Groups: c.Groups}, c.Mode, c.ID
-			return g.review(ctx, v)
+			return g.verify(ctx, v, 0)
 		}
 	}
 	return v, &ops.Problem{Kind: ops.Denied, Msg: "this " + as + "has expired, was revoked, or was not made with the cluster's present key",

@@ -5,7 +5,10 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"os"
 	"os/exec"
+	"slices"
+	"strings"
 	"time"
 
 	"mainstay/ops"
@@ -17,8 +20,9 @@ var checkers = []string{"/usr/sbin/unix_chkpwd", "/sbin/unix_chkpwd"}
 
 // Exit codes of unix_chkpwd: those of PAM.
 const (
-	accountExpired = 13
-	passwordOld    = 12
+	accountExpired   = 13
+	passwordOld      = 12
+	passwordInactive = 27
 )
 
 // checkTime is how long it may take.
@@ -39,12 +43,34 @@ func UnixPassword(ctx context.Context, user string, password *string) error {
 			return errWrong()
 		}
 	}
+	if err := checkUnlocked("/etc/shadow", user); err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(checkers, func(path string) bool { _, err := os.Stat(path); return !errors.Is(err, fs.ErrNotExist) }) {
+		return nil // without PAM nothing expires, and links must still work
+	}
 	code, err := check(ctx, user, "chkexpiry", "")
 	if err != nil {
 		return err
 	}
-	if code == accountExpired || code == passwordOld {
+	if code == accountExpired || code == passwordOld || code == passwordInactive {
 		return &ops.Problem{Kind: ops.Denied, Msg: "the account or the password of " + user + " has expired", Remedy: "passwd, chage and usermod on the node renew it"}
+	}
+	return nil
+}
+
+// checkUnlocked refuses a user whose password was locked with "passwd -l" or "usermod -L",
+// which unix_chkpwd does not report. A "!" without a hash means that no password was ever set.
+func checkUnlocked(shadowFile, user string) error {
+	text, err := os.ReadFile(shadowFile)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return ops.Problemf(ops.Unavailable, "cannot check whether user %s is locked: %v", user, err)
+	}
+	for line := range strings.Lines(string(text)) {
+		rest, marked := strings.CutPrefix(line, user+":!")
+		if hash, _, _ := strings.Cut(rest, ":"); marked && strings.Trim(hash, "!*") != "" {
+			return &ops.Problem{Kind: ops.Denied, Msg: "user " + user + " is locked", Remedy: "run \"usermod -U " + user + "\" on the node"}
+		}
 	}
 	return nil
 }

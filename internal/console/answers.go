@@ -16,6 +16,7 @@ import (
 	"mainstay/internal/builtin"
 	"mainstay/internal/client"
 	"mainstay/internal/plan"
+	"mainstay/internal/web"
 	"mainstay/ops"
 	"mainstay/sched"
 )
@@ -33,7 +34,7 @@ func (s *server) answers() map[string]answer {
 		"GET /v1/agents/{name}":         s.agent,
 		"GET /v1/forms":                 s.forms,
 		"GET /v1/completions":           s.thinking(s.completions),
-		"POST /v1/rehearsals":           s.rehearse,
+		"POST /v1/rehearsals":           s.thinking(s.rehearse),
 		"GET /v1/rehearsals/{id}":       s.rehearsal,
 		"DELETE /v1/rehearsals/{id}":    s.endRehearsal,
 		"GET /v1/moments/{key}":         s.thinking(s.moment),
@@ -65,6 +66,9 @@ func read(r *http.Request, v any) error {
 	d := json.NewDecoder(r.Body)
 	d.DisallowUnknownFields()
 	if err := d.Decode(v); err != nil && !errors.Is(err, io.EOF) {
+		if refusal := web.Oversized(err); refusal != nil {
+			return refusal
+		}
 		return ops.Problemf(ops.Invalid, "body of %s %s: %v", r.Method, r.URL.Path, err)
 	}
 	return nil
@@ -95,6 +99,7 @@ func (s *server) explain(r *http.Request, u *user) (any, error) {
 	var live insight.Live
 	if node != nil {
 		live.Fencing, live.History, live.BuiltIn = node.Fencing, node.History, builtin.Takes(node.BuiltIn)
+		live.Self, live.UnverifiedAgents = node.Self, node.UnverifiedAgents
 		for _, a := range node.Alarms {
 			if a.Kind == doubtful {
 				live.Doubts = append(live.Doubts, a.Text)
@@ -238,11 +243,11 @@ func inWords(d time.Duration) string {
 // serveText translates a text. A browser that asks for XML gets the document itself, which it reads
 // as data: it needs no right to make markup of strings.
 func (s *server) serveText(w http.ResponseWriter, r *http.Request, u *user) error {
-	var q ops.Translate
-	if err := read(r, &q); err != nil {
-		return err
-	}
 	answer, err := s.thinking(func(r *http.Request, u *user) (any, error) {
+		var q ops.Translate
+		if err := read(r, &q); err != nil {
+			return nil, err
+		}
 		now, _, err := u.view.look(r.Context(), u.caller)
 		if err != nil {
 			return nil, err

@@ -15,6 +15,7 @@ import (
 	"mainstay/insight"
 	"mainstay/internal/access"
 	"mainstay/internal/client"
+	"mainstay/internal/redact"
 	"mainstay/internal/web"
 	"mainstay/ops"
 )
@@ -61,6 +62,20 @@ func (s *server) summaryOf(r *http.Request, u *user) (any, error) {
 		return nil, access.NoCluster(r.PathValue("id"))
 	}
 	return o.summary(s.life, s.cfg.Now)
+}
+
+// listClustersRedacted lists the other clusters without their tokens. The daemon cannot omit
+// them, because this process needs them to fetch summaries for the same session.
+func listClustersRedacted(w http.ResponseWriter, r *http.Request, u *user) error {
+	list, err := client.Do[[]ops.OtherCluster](r.Context(), u.client(), ops.ListClusters{})
+	if err != nil {
+		return err
+	}
+	for i := range list {
+		list[i].Token = redact.Mask
+	}
+	writeJSON(w, r, http.StatusOK, list)
+	return nil
 }
 
 // other is another cluster. All pages share one session there, and its last answer.

@@ -140,6 +140,9 @@ func (c caller) get(ctx context.Context, path, tag string) (body []byte, newTag 
 
 // errAway says that the daemon does not answer, unless it is the asker who left.
 func errAway(err error) error {
+	if refusal := web.Oversized(err); refusal != nil {
+		return refusal
+	}
 	if errors.Is(err, context.Canceled) {
 		return err
 	}

@@ -30,7 +30,6 @@ func (s *server) makeReport(r *http.Request, u *user) (any, error) {
 }
 
 func (s *server) openReport(r *http.Request, u *user) (any, error) {
-	r.Body = http.MaxBytesReader(nil, r.Body, 2*archive.MaxFile) // base64 is longer
 	var q ops.OpenReport
 	if err := read(r, &q); err != nil {
 		return nil, err

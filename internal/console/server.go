@@ -27,8 +27,6 @@ const (
 	ownHeader = "X-Mainstay-Console"
 	// trusted is how long a session is taken for good that the daemon has judged.
 	trusted = 5 * time.Second
-	// maxBody is what a request may have, in bytes.
-	maxBody = 3 * ops.MaxChange
 )
 
 // server answers browsers.
@@ -97,7 +95,10 @@ func (s *server) handler() http.Handler {
 			s.fail(w, r, err)
 			return
 		}
-		r.Body = http.MaxBytesReader(w, r.Body, maxBody)
+		if err := web.LimitBody(w, r); err != nil {
+			s.fail(w, r, err)
+			return
+		}
 		api.ServeHTTP(w, r)
 	})
 }
@@ -105,9 +106,15 @@ func (s *server) handler() http.Handler {
 // pass has the daemon answer. Of the request it gets what it needs, and no header of the
 // browser's.
 func pass(w http.ResponseWriter, r *http.Request, u *user) error {
+	if u.me.Mode != ops.ModeAll {
+		if r.Method != http.MethodPost && r.URL.Path == "/v1/clusters" {
+			return listClustersRedacted(w, r, u)
+		}
+		r.Body = http.NoBody // the daemon refuses every change, so there is nothing to buffer
+	}
 	body, err := io.ReadAll(r.Body)
-	if large := (*http.MaxBytesError)(nil); errors.As(err, &large) {
-		return ops.TooLarge()
+	if refusal := web.Oversized(err); refusal != nil {
+		return refusal
 	} else if err != nil {
 		return ops.Problemf(ops.Invalid, "read the request: %v", err)
 	}
@@ -276,7 +283,7 @@ func (c caller) session(r *http.Request) (ops.Session, error) {
 	var out ops.Session
 	ctx, cancel := context.WithTimeout(r.Context(), askTime)
 	defer cancel()
-	ask, err := http.NewRequestWithContext(ctx, r.Method, "http://node/v1/session", http.MaxBytesReader(nil, r.Body, 64<<10))
+	ask, err := http.NewRequestWithContext(ctx, r.Method, "http://node/v1/session", r.Body)
 	if err != nil {
 		return out, err
 	}

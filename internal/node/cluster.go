@@ -13,6 +13,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/engine"
+	"mainstay/internal/builtin"
 	"mainstay/internal/host"
 	"mainstay/internal/remote"
 	"mainstay/internal/web"
@@ -36,6 +37,7 @@ type Cluster struct {
 	secrets   *keeper
 	chronicle *chronicle
 	ledger    *ledger
+	users     *userFinder
 	console   *console // nil: the configuration has none
 	lonely    []byte   // signs sessions where there is no cluster key
 
@@ -47,6 +49,7 @@ type Cluster struct {
 	links   *remote.Links // to remote nodes
 	chores  chores
 	find    lookup
+	agents  builtin.Installed
 	ended   chan struct{} // closed when the loop has ended
 }
 
@@ -103,7 +106,7 @@ func (c *Cluster) State() *ops.State {
 		Taken: time.Now(), Cluster: c.static.cluster, Self: c.static.self, SelfID: c.static.id,
 		Build: c.static.build, Started: c.static.started, BuiltIn: c.static.builtIn, CIB: s.CIB, View: s.View,
 		Quorum: c.votes(s.Quorum),
-		Peers:  c.peers(), Measured: s.Measured,
+		Peers:  c.peers(), Measured: s.Measured, UnverifiedAgents: c.agents.Unverified(),
 	}
 	names := map[member.NodeID]string{}
 	for i := range out.Peers {

@@ -75,7 +75,7 @@ func newConsole(c *Cluster) *console {
 	o.life, o.cancel = context.WithCancel(context.Background())
 	o.gate = access.New(access.Config{Self: c.static.self, Log: c.config.Log, Now: time.Now,
 		Keys: c.sessionKeys, Account: web.AccountOf, Group: c.config.Group, Owner: web.Owner, Password: access.UnixPassword,
-		Registry: c.ledger.openRegistry(), Authority: c.authority, Consoles: c.consoles, Hash: hashApart,
+		Registry: c.ledger.openRegistry(), Authority: c.authority, Consoles: c.consoles, Hash: hashApart, FindUser: c.users.find,
 		RootPassword: func() bool { return c.file.Load().conf.System.RootPassword },
 		Nodes: func() []string {
 			var out []string

@@ -28,12 +28,14 @@ func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, l
 		id: self.ID, started: h.Wall()}}
 	c.watch, c.alerts = newWatchers(c.static.started), newAlerts(cfg, h.Fork)
 	c.secrets, c.chronicle, c.ledger = newKeeper(c), newChronicle(c), newLedger(c)
+	c.users = newUserFinder(c)
 	// A program of this process (Config.Program) has the members' messages for itself;
 	// then secrets and history stay on their node.
 	loop.Deliver = func(from member.NodeID, payload []byte) {
 		c.secrets.deliver(from, payload)
 		c.chronicle.deliver(payload)
 		c.ledger.deliver(payload)
+		c.users.deliver(payload)
 	}
 	c.file.Store(&file)
 	c.console = newConsole(c)

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"mainstay/cib"
+	"mainstay/internal/redact"
 	"mainstay/ops"
 )
 
@@ -79,14 +80,15 @@ func refused(name string) error {
 
 // visible is what the asker of a request may see of the CIB.
 func (s *Server) visible(r *http.Request, root *cib.Elem) (*cib.Elem, error) {
-	who, bound := s.restricted(r)
-	if !bound {
-		return root, nil
+	if who, bound := s.restricted(r); bound {
+		if root = cib.Readable(root, who); root == nil {
+			return nil, refused(who.Name)
+		}
 	}
-	if part := cib.Readable(root, who); part != nil {
-		return part, nil
+	if isViewOnly(r) {
+		root = new(redact.Redactor).Document(root)
 	}
-	return nil, refused(who.Name)
+	return root, nil
 }
 
 // mayEdit refuses a change that the access lists forbid. The document judged must be the one

@@ -27,7 +27,7 @@ func (s *Server) deed(r *http.Request, asked ops.Request, answer any, err error)
 		return
 	}
 	if _, secret := asked.(ops.KeepSecrets); !secret { // whose line has the values
-		did = veil(r.Header.Get(Did))
+		did = r.Header.Get(Did)
 	}
 	d := ops.Deed{At: time.Now().UTC(), User: UserOf(r), Client: clientOf(asked), Did: did, Changed: changed, Result: "ok"}
 	if state := seenFrom(r, s.cluster.State()); state != nil {
@@ -65,6 +65,7 @@ func (s *Server) deed(r *http.Request, asked ops.Request, answer any, err error)
 			d.Session = q.ID
 		}
 	}
+	d = redactDeed(s.redactor(asked), d)
 	d.Did, d.Changed, d.Result = short(d.Did), short(d.Changed), short(d.Result)
 	s.log.Info("a user made a request", "event", "user", "user", d.User, "address", d.From, "command", d.Did, "request", d.Changed, "version", d.Version, "result", d.Result)
 	s.deeds(d)
@@ -174,6 +175,9 @@ func describeAccess(asked ops.Request) string {
 func place(e cib.Edit) string {
 	if e.Elem != nil {
 		return object(e.Elem)
+	}
+	if before, _, found := strings.Cut(e.XPath, "@value"); found { // it may select by a secret
+		return before + "@value…"
 	}
 	return cmp.Or(e.XPath, e.Scope)
 }

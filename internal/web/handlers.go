@@ -54,10 +54,13 @@ func (s *Server) serve(way ops.Route) handler {
 		if way.Method != http.MethodGet {
 			s.deed(r, asked, answer, err)
 		}
-		if answer == nil && err == nil {
+		if err != nil {
+			return nil, err
+		}
+		if answer == nil {
 			answer = struct{}{}
 		}
-		return answer, err
+		return s.redactResponse(r, answer), nil
 	}
 }
 
@@ -235,6 +238,9 @@ func (s *Server) node(r *http.Request) (*ops.State, error) {
 		part := *now
 		part.Attributes, part.History, part.Fencing, part.Transition = nil, nil, nil, ops.Running{}
 		return &part, nil
+	}
+	if isViewOnly(r) {
+		return redactState(s.redactor(nil), *now), nil
 	}
 	return now, nil
 }

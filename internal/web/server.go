@@ -20,9 +20,6 @@ import (
 	"mainstay/ops"
 )
 
-// maxBody is what the body of a request may have, in bytes; XML is larger as JSON.
-const maxBody = 3 * ops.MaxChange
-
 // Config is what a server needs.
 type Config struct {
 	Cluster Cluster
@@ -149,7 +146,10 @@ func (s *Server) serveOpenAPI(w http.ResponseWriter, _ *http.Request) {
 // answer turns a handler into HTTP: permission, body limit, encoding, errors.
 func (s *Server) answer(h handler) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		r.Body = http.MaxBytesReader(w, r.Body, maxBody)
+		if err := LimitBody(w, r); err != nil {
+			s.fail(w, r, err)
+			return
+		}
 		if err := s.permit(r); err != nil {
 			s.fail(w, r, err)
 			return
@@ -230,8 +230,8 @@ func decode(r *http.Request, v any) error {
 	if err == nil || errors.Is(err, io.EOF) {
 		return nil
 	}
-	if large := (*http.MaxBytesError)(nil); errors.As(err, &large) {
-		return ops.TooLarge()
+	if refusal := Oversized(err); refusal != nil {
+		return refusal
 	}
 	var known *ops.Problem
 	var syntax *cib.SyntaxError

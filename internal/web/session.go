@@ -46,6 +46,13 @@ func (s *Server) ConsoleHandler() http.Handler {
 		if err == nil {
 			err = s.gate.CheckAddress(v, r.Header.Get(From))
 		}
+		if err == nil {
+			v, err = s.gate.Verify(r.Context(), v)
+		}
+		if err != nil && AsProblem(err).Kind != ops.Denied { // the session may still be valid
+			s.fail(w, r, err)
+			return
+		}
 		if err != nil {
 			writeJSON(w, http.StatusUnauthorized, AsProblem(err))
 			return
@@ -75,8 +82,8 @@ func visitorOf(r *http.Request) (access.Visitor, bool) {
 	return v, ok
 }
 
-// accountOf is the user who asks, with the groups: those that were the user's at the login,
-// which may have been on another node, those on the remote node that was asked, else those
+// accountOf is the user who asks, with the groups: those of the console session,
+// which may come from another node, those on the remote node that was asked, else those
 // on this machine.
 func accountOf(r *http.Request, name string) cib.Account {
 	if v, ok := visitorOf(r); ok {

@@ -12,11 +12,13 @@ import (
 	"fmt"
 	"net/url"
 	"path"
+	"slices"
 	"strconv"
 	"time"
 
 	"mainstay/cib"
 	"mainstay/internal/client"
+	"mainstay/internal/redact"
 	"mainstay/internal/web"
 	"mainstay/ops"
 )
@@ -57,6 +59,10 @@ func Collect(ctx context.Context, node *client.Client, state ops.State, now time
 	w.text("description.txt", fmt.Appendf(nil, description, now.Format(time.RFC3339), state.Build, state.Self))
 	w.document(stateFile, state.CIB, now)
 	state.CIB, state.Attributes, state.History = nil, nil, nil // the other files have them, without secrets
+	state.Fencing = slices.Clone(state.Fencing)
+	for i, f := range state.Fencing {
+		state.Fencing[i].Output = w.secrets.Text(f.Output)
+	}
 	w.json("node.json", state)
 	w.json("users.json", deeds)
 	w.json(historyFile, history)
@@ -87,6 +93,8 @@ type writer struct {
 	now  time.Time
 	size int
 	err  error
+
+	secrets redact.Redactor
 }
 
 func (w *writer) text(name string, text []byte) {
@@ -105,5 +113,5 @@ func (w *writer) json(name string, v any) {
 
 // document writes a CIB with the time at which crm_simulate is to judge it.
 func (w *writer) document(name string, root *cib.Elem, at time.Time) {
-	w.text(name, web.Veiled(root).With("execution-date", strconv.FormatInt(at.Unix(), 10)).AppendXML(nil, true))
+	w.text(name, w.secrets.Document(root).With("execution-date", strconv.FormatInt(at.Unix(), 10)).AppendXML(nil, true))
 }
