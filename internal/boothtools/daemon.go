@@ -49,7 +49,7 @@ func (c *call) daemon(ctx context.Context) face.Code {
 	if !self.Site {
 		err = tickets.Arbitrate(ctx, tickets.Arbitrator{Conf: c.conf, Self: self, PidFile: c.lock, Log: log})
 	} else {
-		s := tickets.Site{Cluster: &tickets.Cluster{Client: c.env.Client()}, Path: c.conf.Path, Now: tickets.Local, Log: log, Only: true, PidFile: c.lock}
+		s := tickets.Site{Cluster: &tickets.Cluster{Client: c.env.Client(), Log: log}, Path: c.conf.Path, Now: tickets.Local, Log: log, Only: true, PidFile: c.lock}
 		err = s.Run(ctx)
 	}
 	if err != nil {

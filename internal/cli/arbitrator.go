@@ -64,7 +64,7 @@ func (a *app) arbitratorCommand() *cobra.Command {
 // decideTickets has this cluster take part in the decisions about tickets, as long as the
 // node's daemon runs.
 func decideTickets(ctx context.Context, cfg node.Config, path string) {
-	s := tickets.Site{Cluster: &tickets.Cluster{Client: client.New(cfg.Socket, Name)}, Path: path, Now: tickets.Local, Log: cfg.Log}
+	s := tickets.Site{Cluster: &tickets.Cluster{Client: client.New(cfg.Socket, Name), Log: cfg.Log}, Path: path, Now: tickets.Local, Log: cfg.Log}
 	if err := s.Run(ctx); err != nil {
 		cfg.Log.Error("tickets are not watched", "event", "ticket", "error", err)
 	}

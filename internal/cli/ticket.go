@@ -169,8 +169,12 @@ func (t *ticketRun) owner(ctx context.Context, name string) (*ticket.Member, err
 		return nil, face.Failf(face.NoSuch, "%s has no ticket %q", t.conf.Path, name)
 	}
 	var said string
+	answers := 0
 	for _, v := range t.ask(ctx) {
-		l := v.lines[name]
+		l, ok := v.lines[name]
+		if ok {
+			answers++
+		}
 		if l.Owner == v.member.Addr.String() {
 			return t.conf.Member(v.member.ID), nil
 		}
@@ -180,6 +184,10 @@ func (t *ticketRun) owner(ctx context.Context, name string) (*ticket.Member, err
 	}
 	if said != "" {
 		return nil, face.Failf(face.Unavailable, "%s has %s, and does not answer\n  remedy: wait until its lease is over (\"mainstay ticket\" shows when)", said, name)
+	}
+	if 2*answers <= len(t.conf.Members) { // only a majority is sure to know of every lease
+		return nil, face.Failf(face.Unavailable, "the owner of %s is unknown: only %d of %d members answered\n  remedy: \"mainstay ticket\" shows which members are unreachable",
+			name, answers, len(t.conf.Members))
 	}
 	return nil, face.Failf(face.NoSuch, "no site has %s", name)
 }

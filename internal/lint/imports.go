@@ -46,7 +46,7 @@ func pure() map[string][]string {
 		"lrm":          {"cib", "agent", "heap"},
 		"fence":        {"member", "cib", "agent"},
 		"attr":         {"member", "cib"},
-		"ticket":       {"member", "cib"}, "ticket/outlook": {"agent", "cib", "graph", "sched"}, "ticket/twin": {"cib"},
+		"ticket":       {"member", "cib"}, "ticket/outlook": {"agent", "cib", "graph", "sched", "status"}, "ticket/twin": {"cib"},
 		"colo":    {"cib", "agent", "ops", "intent"},
 		"alert":   {"cib", "agent"},
 		"control": slices.Concat(nouns, []string{"sched", "transit", "replica"}),
@@ -110,7 +110,7 @@ func house() map[string][]string {
 		"test/e2e":          {everyone},
 		"test/shells":       {everyone},
 		"test/messages":     {"internal/node", "member"},
-		"packaging":         {}, "internal/lint": {}, "internal/tickets": append(hand(), "ticket", "ticket/outlook", "internal/client", "internal/textfile"), "internal/boothtools": face("internal/face", "internal/tickets", "ticket"),
+		"packaging":         {}, "internal/lint": {"cib/option"}, "internal/tickets": append(hand(), "ticket", "ticket/outlook", "internal/client", "internal/textfile"), "internal/boothtools": face("internal/face", "internal/tickets", "ticket"),
 	}
 }
 

@@ -135,34 +135,42 @@ type Line struct {
 
 // List asks a member for all tickets, by name.
 func (c *Conf) List(ctx context.Context, m *ticket.Member) (map[string]Line, error) {
-	var out map[string]Line
+	var result ticket.Code
+	var list string
 	err := c.Ask(ctx, m, ticket.Message{Cmd: ticket.AskList, Body: ticket.TicketBody}, func(a *ticket.Message, text string) bool {
-		if out = parseList(text); a.Result != 0 {
-			out = nil
-		}
+		result, list = a.Result, text
 		return true
 	})
-	if err == nil && out == nil {
-		err = errors.New(Tell(ticket.BadAuth))
+	if err != nil {
+		return nil, err
 	}
-	return out, err
+	if result != 0 {
+		return nil, errors.New(Tell(result))
+	}
+	return parseList(list)
 }
 
-func parseList(text string) map[string]Line {
+// parseList parses the output of "booth list". Lines that do not describe a ticket are warnings.
+func parseList(text string) (map[string]Line, error) {
 	out := map[string]Line{}
-	for _, l := range strings.Split(text, "\n") {
-		name, rest, ok := strings.Cut(strings.TrimPrefix(l, "ticket: "), ", leader: ")
+	for l := range strings.SplitSeq(text, "\n") {
+		fields, ok := strings.CutPrefix(l, "ticket: ")
 		if !ok {
 			continue
 		}
+		name, rest, _ := strings.Cut(fields, ", leader: ")
+		if rest == "" {
+			return nil, fmt.Errorf("cannot parse the ticket list: no leader in %q", l)
+		}
 		owner, until, _ := strings.Cut(rest, ", expires: ")
+		owner = strings.TrimSuffix(owner, " [manual mode]")
 		if strings.EqualFold(owner, "none") {
 			out[name] = Line{State: owner}
 			continue
 		}
 		out[name] = Line{Owner: owner, Until: until}
 	}
-	return out
+	return out, nil
 }
 
 // Why says in words why a site got a ticket.

@@ -5,18 +5,20 @@ import (
 	"encoding/json"
 	"errors"
 	"io/fs"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/google/renameio/v2"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/internal/client"
 	"mainstay/ops"
-	"mainstay/status"
 	"mainstay/ticket"
 	"mainstay/ticket/outlook"
 )
@@ -24,6 +26,7 @@ import (
 // Cluster is the place of a site: the CIB's status, which all nodes have.
 type Cluster struct {
 	Client *client.Client
+	Log    *slog.Logger // reports what delays the release of a ticket; may be nil
 
 	mu      sync.Mutex
 	waiting []recording
@@ -40,13 +43,21 @@ type recording struct {
 
 // Tickets reads the states of the tickets, nil if there is none.
 func (c *Cluster) Tickets(ctx context.Context) (*cib.Elem, error) {
+	ctx, cancel := context.WithTimeout(ctx, requestTime)
+	defer cancel()
 	return orNone(c.Client.Query(ctx, "", ticketsPath))
 }
 
 // Agreed reads them as all members of a partition with quorum have them. A cluster that goes
 // on without quorum (no-quorum-policy=ignore) may do so here, too.
 func (c *Cluster) Agreed(ctx context.Context) (*cib.Elem, error) {
-	if e, err := c.Client.Query(ctx, "", "//nvpair[@name='no-quorum-policy'][@value='ignore']"); err == nil && e != nil {
+	ctx, cancel := context.WithTimeout(ctx, requestTime)
+	defer cancel()
+	root, err := c.Client.CIB(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if option.NoQuorumPolicy.Get(cib.Options(root, time.Now())) == "ignore" {
 		return c.Tickets(ctx)
 	}
 	return orNone(c.Client.Agreed(ctx, "", ticketsPath))
@@ -135,6 +146,8 @@ func change(states ...*cib.Elem) []cib.Edit {
 // runs on there (no-quorum-policy=freeze) may run at another site by now.
 func (c *Cluster) Revoke(ctx context.Context, name string) error {
 	state := cib.New("ticket_state", cib.Attr{Name: "id", Value: name}, cib.Attr{Name: "granted", Value: "false"})
+	ctx, cancel := context.WithTimeout(ctx, requestTime)
+	defer cancel()
 	_, err := c.Client.Forced(true).Edit(ctx, change(state), nil)
 	return err
 }
@@ -161,54 +174,35 @@ func (c *Cluster) Change(ctx context.Context, x ticket.Change) error {
 // look is how often Drained looks whether all has stopped.
 const look = 200 * time.Millisecond
 
-// Drained implements Place.
+// Drained implements Place. It requires two consecutive checks without a blocker, because a
+// start that was sent just before the revocation takes a moment to be recorded.
 func (c *Cluster) Drained(ctx context.Context, name string) error {
-	every := time.NewTicker(look)
-	defer every.Stop()
+	previous := "not checked"
 	for {
-		root, err := c.Client.CIB(ctx)
-		if err == nil {
-			var s *ops.Status
-			if s, err = c.Client.Status(ctx); err == nil && len(inUse(root, s.Cluster, name)) == 0 {
-				return nil
-			}
+		blockers := strings.Join(c.releaseBlockers(ctx, name), "; ")
+		if blockers == "" && previous == "" {
+			return nil
 		}
+		if blockers != "" && blockers != previous && c.Log != nil {
+			c.Log.Info("waiting to release the ticket", "event", "ticket", "ticket", name, "reason", blockers)
+		}
+		previous = blockers
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-every.C:
+		case <-time.After(look):
 		}
 	}
 }
 
-// inUse lists the resources that run although they need a ticket. One that is to
-// go on without it (loss-policy freeze) does not count.
-func inUse(root *cib.Elem, s *status.Cluster, name string) []string {
-	var out []string
-	for c := range root.Path("configuration", "constraints").Named("rsc_ticket") {
-		if c.Get("ticket") != name || c.Get("loss-policy") == "freeze" {
-			continue
-		}
-		look := func(id, role string) {
-			promoted := role == "Promoted" || role == "Master"
-			s.Within(id, func(r *status.Resource) {
-				busy := r.Pending != "" && r.Pending != "Monitoring"
-				runs := slices.ContainsFunc(r.Places, func(p status.Place) bool { return !promoted || p.Role == status.Promoted })
-				if r.Kind == status.Primitive && (busy || runs) && !slices.Contains(out, r.ID) {
-					out = append(out, r.ID)
-				}
-			})
-		}
-		if id := c.Get("rsc"); id != "" {
-			look(id, c.Get("rsc-role"))
-		}
-		for set := range c.Named("resource_set") {
-			for ref := range set.Named("resource_ref") {
-				look(ref.ID(), set.Get("role"))
-			}
-		}
+func (c *Cluster) releaseBlockers(ctx context.Context, name string) []string {
+	ctx, cancel := context.WithTimeout(ctx, requestTime)
+	defer cancel()
+	root, err := c.Client.CIB(ctx)
+	if err != nil {
+		return []string{"cannot read the CIB: " + err.Error()}
 	}
-	return out
+	return outlook.ReleaseBlockers(root, time.Now(), name)
 }
 
 // Foresee implements Place.

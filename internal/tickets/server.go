@@ -49,6 +49,7 @@ type Server struct {
 
 	conns    map[uint64]chan ticket.Answer // of the loop's goroutine
 	lastConn uint64
+	draining map[string]bool        // tickets for which drain is running
 	lines    map[string]chan func() // what is to be done about a ticket, in order
 	writers  sync.WaitGroup         // work off the lines
 	foresees chan struct{}          // one at a time: it is work for the scheduler
@@ -88,7 +89,8 @@ func Listen(ctx context.Context, cfg Config) (*Server, error) {
 	life, end := context.WithCancel(ctx)
 	s := &Server{conf: cfg.Conf, place: cfg.Place, now: cfg.Now, log: cfg.Log, udp: udp, tcp: tcp, life: life, end: end, ended: make(chan struct{}), pidFile: cfg.PidFile,
 		work: make(chan func()), conns: map[uint64]chan ticket.Answer{}, lines: map[string]chan func(){}, foresees: make(chan struct{}, 1),
-		machine: ticket.New(ticket.Setup{Config: cfg.Conf.Config, Self: cfg.Self.ID, Key: cfg.Conf.Key, Memory: cfg.Memory, Blank: cfg.Blank})}
+		draining: map[string]bool{},
+		machine:  ticket.New(ticket.Setup{Config: cfg.Conf.Config, Self: cfg.Self.ID, Key: cfg.Conf.Key, Memory: cfg.Memory, Blank: cfg.Blank})}
 	for _, n := range cfg.Conf.Notes {
 		s.log.Warn(n.Text, "event", "ticket", "file", cfg.Conf.Path, "line", n.Line)
 	}
@@ -176,7 +178,10 @@ func (s *Server) step(in ticket.Input) {
 		case ticket.Record:
 			s.record(e)
 		case ticket.Drain:
-			go s.drain(e.Ticket)
+			if !s.draining[e.Ticket] { // every lease renewal requests it again
+				s.draining[e.Ticket] = true
+				go s.drain(e.Ticket)
+			}
 		case ticket.Change:
 			s.queue(e.Ticket, func() { s.change(e) })
 		case ticket.Foresee:
@@ -249,9 +254,13 @@ func (s *Server) record(r ticket.Record) {
 
 // drain waits until nothing needs a ticket.
 func (s *Server) drain(name string) {
-	if err := s.place.Drained(s.life, name); err == nil {
-		s.Take(ticket.Stopped{Ticket: name})
-	}
+	err := s.place.Drained(s.life, name)
+	s.do(func() {
+		delete(s.draining, name)
+		if err == nil {
+			s.step(ticket.Stopped{Ticket: name})
+		}
+	})
 }
 
 func (s *Server) change(c ticket.Change) {

@@ -86,10 +86,11 @@ func (s *Site) watch(ctx context.Context) (*cib.Elem, error) {
 	if err != nil {
 		return nil, err
 	}
+	var failures []error // one must not keep the other tickets granted
 	for _, name := range s.guard.Look(asked, tickets) {
 		s.Log.Warn("the lease is over, so the cluster gives the ticket up", "event", "ticket", "ticket", name)
 		if err := s.Cluster.Revoke(ctx, name); err != nil {
-			return tickets, err
+			failures = append(failures, fmt.Errorf("revoke %s: %w", name, err))
 		}
 	}
 	if s.server != nil {
@@ -99,7 +100,7 @@ func (s *Site) watch(ctx context.Context) (*cib.Elem, error) {
 		}
 		s.server.Take(all)
 	}
-	return tickets, nil
+	return tickets, errors.Join(failures...)
 }
 
 // speak starts and ends the member, as the address and the configuration come and go.
@@ -125,14 +126,17 @@ func (s *Site) speak(ctx context.Context) error {
 		return err
 	}
 	self, err := s.conf.HereAs(true, local)
-	switch {
-	case err != nil:
+	if err != nil {
 		s.silence()
 		if s.Only {
 			return err
 		}
 		return nil
-	case !s.Only && s.taken(ctx):
+	}
+	switch taken, err := s.taken(ctx); {
+	case err != nil:
+		return fmt.Errorf("cannot check for a booth-site resource: %w", err)
+	case taken:
 		s.silence()
 		return errTaken
 	case s.server != nil:
@@ -144,10 +148,15 @@ func (s *Site) speak(ctx context.Context) error {
 // errTaken is for the log.
 var errTaken = errors.New("a booth-site resource is there to speak for this site; without one, the nodes would do so themselves")
 
-// taken tells whether a resource of the cluster runs a member.
-func (s *Site) taken(ctx context.Context) bool {
-	e, err := s.Cluster.Client.Query(ctx, "", "//primitive[@type='booth-site']")
-	return err == nil && e != nil
+// taken reports whether a cluster resource other than this process runs a member.
+func (s *Site) taken(ctx context.Context) (bool, error) {
+	if s.Only {
+		return false, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, requestTime)
+	defer cancel()
+	e, err := orNone(s.Cluster.Client.Query(ctx, "", "//primitive[@type='booth-site']"))
+	return e != nil, err
 }
 
 // begin starts the member with what the cluster knows. A node without quorum may have old
