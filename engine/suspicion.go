@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/fence"
 	"mainstay/member"
 	"mainstay/ring"
@@ -216,6 +217,6 @@ func (e *Engine) fencingDelay(target string, planned time.Duration) time.Duratio
 
 // delaysConfigured tells whether the operator has chosen how fencing races are decided.
 func (e *Engine) delaysConfigured() bool {
-	priority, _ := cib.ParseDuration(cib.Property(e.replica.Root(), "priority-fencing-delay", "0"))
+	priority := option.PriorityFencingDelay.Get(cib.Options(e.replica.Root(), e.now.Wall))
 	return priority > 0 || e.fence.HasDelays()
 }

@@ -2,6 +2,8 @@ package cli
 
 import (
 	"mainstay/cib"
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 	"mainstay/intent"
 )
 
@@ -10,10 +12,10 @@ func (c *change) judgeRemote(before *cib.Elem) {
 	if c.after == nil {
 		return
 	}
-	had := remotes(before)
+	had, has := remotes(before), remotes(c.after)
 	lines := c.placed()
 	c.after.Path("configuration", "resources").Walk(func(e *cib.Elem) bool {
-		if !isRemote(e) || had[e.ID()] {
+		if !has[e.ID()] || had[e.ID()] {
 			return true
 		}
 		p := cib.Problem{ID: e.ID(), Line: lines[e.ID()], Severity: cib.Warning, Msg: ofRemote(e)}
@@ -39,32 +41,23 @@ func ofRemote(e *cib.Elem) string {
 // remotes finds the resources that make remote and guest nodes, by id.
 func remotes(root *cib.Elem) map[string]bool {
 	out := map[string]bool{}
-	root.Path("configuration", "resources").Walk(func(e *cib.Elem) bool {
-		if isRemote(e) {
-			out[e.ID()] = true
+	config := resolve.AsWritten(root)
+	for _, r := range config.Resources() {
+		if isRemote(config, r.Elem()) {
+			out[r.ID] = true
 		}
-		return true
-	})
+	}
 	return out
 }
 
 // isRemote tells whether a resource makes a node: a connection, a guest, or a bundle
 // with a resource inside.
-func isRemote(e *cib.Elem) bool {
+func isRemote(config *resolve.Config, e *cib.Elem) bool {
 	switch e.Name() {
 	case "bundle":
 		return e.Child("primitive") != nil
 	case "primitive":
-		if e.Get("provider") == "pacemaker" && e.Get("type") == "remote" {
-			return true
-		}
-		for _, set := range e.Kids() {
-			for _, pair := range set.Kids() {
-				if set.Name() == "meta_attributes" && pair.Get("name") == "remote-node" {
-					return true
-				}
-			}
-		}
+		return e.Get("provider") == "pacemaker" && e.Get("type") == "remote" || option.RemoteNode.Get(config.OwnMeta(e)) != ""
 	}
 	return false
 }

@@ -147,6 +147,7 @@ func Rules() []Rule {
 		{"parse", func(m *Module) []Finding { return m.broken }},
 		{"imports", checkImports},
 		{"purity", checkPurity},
+		{"options", checkOptionReaders},
 		{"size", checkSize},
 		{"names", checkNames},
 		{"tests", checkTests},
