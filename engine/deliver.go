@@ -30,6 +30,12 @@ func (e *Engine) deliver(from member.NodeID, payload []byte) {
 	if from != e.cfg.Self && routine(m) {
 		e.crowd.count(e.now.Mono)
 	}
+	e.receiveArming(from, &m)
+	e.dispatch(from, &m)
+}
+
+// dispatch passes a message to the state machine that handles its kind.
+func (e *Engine) dispatch(from member.NodeID, m *message) {
 	switch {
 	case m.Votes != nil:
 		e.quorumIn(quorum.Heard{Peer: *m.Votes})

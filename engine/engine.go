@@ -47,6 +47,8 @@ type Config struct {
 	// DiskTime is how long it takes to fence a node by sbd's disks, 0 if this node watches
 	// none.
 	DiskTime time.Duration
+	NoSBD    bool                    // no process watches this node's SBD slot; see SBDState
+	Arming   map[string]ArmingRecord // found in ArmingFile
 	// Abandoned says that an earlier daemon of this boot fed the watchdog while others
 	// might have taken over what ran here, and ended; AbandonedSince when, at the latest.
 	Abandoned      bool
@@ -316,6 +318,7 @@ type Engine struct {
 	suspicion suspicion
 	leaving   leaving
 	lifeline  lifeline
+	arming    arming
 	alarms    alarms
 	guests    guests
 	notes     notes
@@ -354,6 +357,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 		e.warnOfLost(l)
 	}
 	e.lifeline = newLifeline(cfg)
+	e.arming = newArming(cfg, e.lifeline.patience)
 	var err error
 	if err = e.newProvider(); err != nil {
 		return nil, err
@@ -369,7 +373,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 	e.lrm = lrm.New(lrm.Config{NodeID: cfg.Self.String(), NodeName: self.Name, Parallel: cfg.Parallel})
 	e.inheritNotes(cfg.Running)
 	e.inheritGuests()
-	e.fence = fence.New(fence.Config{Self: cfg.Self, Rand: cfg.Rand, DiskTime: cfg.DiskTime, Metadata: e.lrm.Metadata})
+	e.fence = fence.New(fence.Config{Self: cfg.Self, Rand: cfg.Rand, DiskTime: cfg.DiskTime, Metadata: e.lrm.Metadata, Arming: e.armingForFencer})
 	e.attr = attr.New(attr.Config{Self: self.Name, Present: e.present})
 	return e, nil
 }
@@ -435,6 +439,8 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 		e.groupIn(in.In)
 	case Votes:
 		e.voted(in.State)
+	case WatchdogArmed, SBDState:
+		e.armingChanged(in)
 	case LinkState:
 		e.linkState(in)
 	case RemoteUp, RemoteNews, RemoteLeaves, RemoteDown:
@@ -444,6 +450,7 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 	}
 	e.settle()
 	e.watchSelf()
+	e.reviewArming()
 	out := slices.Clone(e.out)
 	clear(e.out)
 	return out

@@ -7,6 +7,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/control"
+	"mainstay/fence"
 	"mainstay/lrm"
 	"mainstay/replica"
 )
@@ -24,9 +25,10 @@ type (
 	// RemoteUp says that there is a connection to a remote node, and what ran there. Again says
 	// that it answers the beginning of a view: the orders since are still on their way to it.
 	RemoteUp struct {
-		Node  string
-		LRM   *cib.Elem
-		Again bool
+		Node   string
+		LRM    *cib.Elem
+		Again  bool
+		Arming fence.Arming
 	}
 	// remoteStill is what ran on a remote node that was connected all the time.
 	remoteStill struct{ RemoteUp }
@@ -130,6 +132,9 @@ func (e *Engine) remoteUp(in RemoteUp, still bool) {
 		e.editState(state)
 	}
 	if !guest {
+		if in.Arming != e.armingOf(in.Node) || !still && in.Arming != (fence.Arming{}) {
+			e.reportArming(in.Node, in.Arming)
+		}
 		e.listing.add(in.Node, e.now.Mono)
 	}
 }

@@ -169,6 +169,7 @@ func (e *Engine) install(x ring.Install) {
 	e.dirty = true
 	e.listing.update = 0 // its answer may never come
 	e.pacer = pacer{}    // its orders are void
+	e.arming.joined = len(x.Joined) > 0
 	e.bulkAgain()
 	e.alarms.list = slices.DeleteFunc(e.alarms.list, func(a alarm) bool { return a.Kind == diskAlarm && a.Source != e.name }) // told anew
 	e.alarms.clear(unrestAlarm)
@@ -207,7 +208,7 @@ func (e *Engine) replicaOut(effects []replica.Effect) {
 	for _, x := range effects {
 		switch x := x.(type) {
 		case replica.Multicast:
-			e.spread(wrap(x.Body), x.Safe)
+			e.spread(e.withArming(wrap(x.Body)), x.Safe)
 		case replica.WriteFile:
 			e.emit(Write{Tag: ofReplica, Name: CIBFile, Data: x.Data})
 		case replica.KeepLost:
@@ -276,10 +277,9 @@ func (e *Engine) changed(x replica.Changed) {
 		e.registered = registered
 		setup := e.fenceSetup(x.New)
 		e.rely(setup)
-		if setup.Watchdog > 0 && e.group == nil { // the token and the consensus timeout are each longer by the tolerance
-			setup.Watchdog += 2 * e.cfg.Conf.StallTolerance()
-		}
+		setup.Watchdog = e.watchdogWait(setup.Watchdog)
 		e.fenceIn(setup)
+		e.arming.stale = true
 		e.declareWatchdog()
 	}
 	e.expectBack(x.Update)

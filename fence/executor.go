@@ -70,6 +70,10 @@ func (m *Machine) execute(now time.Duration, r *request, s step, wall int64) {
 			x.wait += r.Delay
 		}
 	}
+	if why := m.unarmed(s, r.Target); why != "" {
+		m.report(x, Attempted{Skip: true, Output: why, Wall: wall})
+		return
+	}
 	if m.resume(now, x) {
 		return
 	}
@@ -143,6 +147,8 @@ func (m *Machine) awake(now time.Duration, x *run, wall int64) {
 		a := Attempted{OK: true, Wall: wall}
 		if m.present(x.target) {
 			a.OK, a.Output = false, "the node is still a member: its watchdog has not ended it"
+		} else if why := m.unarmed(x.step, x.target); why != "" { // it was back in between
+			a.OK, a.Skip, a.Output = false, true, why
 		}
 		m.report(x, a)
 		return

@@ -349,7 +349,8 @@ func (m *Machine) view(now time.Duration, in View) {
 func (m *Machine) waitAnew(now time.Duration, was []member.NodeID) {
 	for _, x := range m.runs {
 		if id := m.nodeID(x.target); x.step.watchdog && x.stage == delayed && id != 0 && (slices.Contains(was, id) || slices.Contains(m.members, id)) {
-			x.due = now + m.setup.Watchdog
+			x.step.limit = max(x.step.limit, m.setup.Watchdog)
+			x.due = now + x.step.limit
 		}
 	}
 	for _, r := range m.requests {

@@ -25,6 +25,8 @@ type Config struct {
 	// Metadata returns what this node has read of an agent's metadata already, nil if
 	// nothing. It may be nil itself.
 	Metadata func(agent.Name) *agent.Metadata
+	// Arming returns a node's last report. It may be nil.
+	Arming func(node string) Arming
 	// Retries is how often one executor runs a device's agent before it reports a
 	// failure, where pcmk_<action>_retries does not say. 0 means 2.
 	Retries int

@@ -55,51 +55,12 @@ func DefaultSettings() Settings {
 	return Settings{Cluster: true, Watchdog: "/dev/watchdog", OnTimeout: Ending{true, Reset}}
 }
 
-// ParseFile reads a configuration file: NAME=VALUE, as shells and systemd read it.
-func ParseFile(text string) map[string]string {
-	out := map[string]string{}
-	text = strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\\\n", "")
-	for line := range strings.Lines(text) {
-		line = strings.TrimPrefix(strings.TrimSpace(line), "export ")
-		name, value, ok := strings.Cut(line, "=")
-		if !ok || strings.HasPrefix(line, "#") || strings.ContainsAny(name, " \t") {
-			continue
-		}
-		out[name] = unquote(value)
-	}
-	return out
-}
-
-// unquote takes the quotes and a comment off a value.
-func unquote(s string) string {
-	var b strings.Builder
-	quote := byte(0)
-	for i := 0; i < len(s); i++ {
-		switch c := s[i]; {
-		case quote == 0 && (c == '"' || c == '\''):
-			quote = c
-		case c == quote && quote != 0:
-			quote = 0
-		case c == '\\' && quote != '\'' && i+1 < len(s):
-			i++
-			b.WriteByte(s[i])
-		case c == '#' && quote == 0 && i > 0 && (s[i-1] == ' ' || s[i-1] == '\t'):
-			return strings.TrimSpace(b.String())
-		default:
-			b.WriteByte(c)
-		}
-	}
-	if quote == 0 && !strings.ContainsAny(s, `"'`) {
-		return strings.TrimSpace(b.String())
-	}
-	return strings.TrimRight(b.String(), " \t")
-}
-
 // ReadSettings reads settings by name; get returns "" for one that is not set.
 func ReadSettings(get func(name string) string) (Settings, error) {
 	s := DefaultSettings()
-	s.Devices = Devices(get("SBD_DEVICE"))
-	s.Options = get("SBD_OPTS")
+	unquoted := strings.NewReplacer(`"`, "", "'", "") // items of these lists may be quoted one by one
+	s.Devices = Devices(unquoted.Replace(get("SBD_DEVICE")))
+	s.Options = unquoted.Replace(get("SBD_OPTS"))
 	if d := get("SBD_WATCHDOG_DEV"); d != "" {
 		s.Watchdog = d
 	}

@@ -19,6 +19,7 @@ import (
 //	nodes n1 n2 …                       members, all online
 //	guest g1 g2 …                       guest nodes with records of what ran there
 //	offline n1 | joining n1 | unclean n1 | silent n1 (a member whose manager does not answer) | standby n1 | shutdown n1 | maintenance n1
+//	fencing n1                          a fence device may be about to take it down
 //	option NAME VALUE
 //	rsc ID [AGENT] [NAME=VALUE …]       a primitive; mon=10s adds a monitor, mon:Promoted=10s one of a role, =10s,stop with on-fail,
 //	                                    par:NAME=VALUE a parameter
@@ -207,6 +208,8 @@ func (t *teller) word(w []string) {
 		t.states[w[1]] = t.states[w[1]].With("crmd", "offline").With("join", "down").With("expected", "down")
 	case "unclean":
 		t.states[w[1]] = t.states[w[1]].With("in_ccm", "false").With("crmd", "offline")
+	case "fencing":
+		t.states[w[1]] = t.states[w[1]].With("fencing-pending", "1")
 	case "silent":
 		t.states[w[1]] = t.states[w[1]].With("crmd", "offline").With("join", "down")
 	case "standby", "maintenance":

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -12,6 +13,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"mainstay/engine"
+	"mainstay/internal/host"
 	disks "mainstay/internal/sbd"
 	"mainstay/internal/sbdtools"
 	"mainstay/sbd"
@@ -26,6 +29,34 @@ type diskWatch struct {
 	time  time.Duration // that it takes to fence a node by them; 0: there are none
 	start func() error
 	log   *slog.Logger
+
+	configured bool      // the settings name disks
+	watchdog   bool      // and a watchdog
+	seen       time.Time // when the watcher last ran
+	reported   engine.SBDState
+}
+
+// foreignWatch observes a watcher that this process does not start, if there is one.
+func foreignWatch(log *slog.Logger) *diskWatch {
+	w := &diskWatch{log: log}
+	if s, err := disks.Load(os.Getenv, disks.Files()); err == nil && len(s.Devices) > 0 { // otherwise state asks the process
+		w.configured, w.watchdog = true, s.Watchdog != sbd.NoWatchdog
+	}
+	w.reported = w.state(sbdtools.Running(sbdPid))
+	return w
+}
+
+// state is what the cluster has to know about the watcher with a process ID; 0 if none runs.
+func (w *diskWatch) state(pid int) engine.SBDState {
+	if pid != 0 {
+		w.seen = time.Now()
+		return engine.SBDState{Unwatched: !w.configured && !sbdtools.HasDisks(pid), LostDisks: sbdtools.LostDisks(sbdPid, pid)}
+	}
+	// A watcher that was killed leaves its PID file and an armed watchdog, which resets the node.
+	if _, err := os.Stat(sbdPid); err == nil && w.watchdog && time.Since(w.seen) < cmp.Or(w.time, time.Minute) {
+		return w.reported
+	}
+	return engine.SBDState{Unwatched: true}
 }
 
 // sbdWatchdog is the watchdog of a machine that had sbd without disks, "" for the usual one.
@@ -48,22 +79,23 @@ const diskPatience = 10 * time.Second
 func watchDisks(ctx context.Context, cfg Config, node string) (*diskWatch, error) {
 	s, err := disks.Load(os.Getenv, disks.Files())
 	if err != nil || len(s.Devices) == 0 {
-		return &diskWatch{log: cfg.Log}, err
+		return foreignWatch(cfg.Log), err
 	}
-	w := &diskWatch{log: cfg.Log, start: func() error { return startWatch(ctx, cfg, node, s) }}
-	if err := w.start(); err != nil {
+	w := &diskWatch{log: cfg.Log, configured: true, watchdog: s.Watchdog != sbd.NoWatchdog,
+		start: func() error { return startWatch(ctx, cfg, node, s, sbdtools.ResumeVariable+"=1") }}
+	if err := startWatch(ctx, cfg, node, s); err != nil {
 		return nil, err
 	}
 	t, err := disks.Common(s.Devices, diskPatience)
 	if err != nil {
 		return nil, fmt.Errorf("sbd's disks: %w", err)
 	}
-	w.time = sbd.FenceTime(t.Msgwait)
+	w.time, w.seen = sbd.FenceTime(t.Msgwait), time.Now()
 	return w, nil
 }
 
 // startWatch returns when the disks are watched.
-func startWatch(ctx context.Context, cfg Config, node string, s sbd.Settings) error {
+func startWatch(ctx context.Context, cfg Config, node string, s sbd.Settings, env ...string) error {
 	if sbdtools.Running(sbdPid) != 0 {
 		return nil
 	}
@@ -73,6 +105,7 @@ func startWatch(ctx context.Context, cfg Config, node string, s sbd.Settings) er
 	}
 	cfg.Log.Info("this node joins when sbd's disks are watched; until they are there it waits", "event", "disk", "disks", s.Devices)
 	c := exec.CommandContext(ctx, program)
+	c.Env = append(os.Environ(), env...)
 	c.Cancel = func() error { return c.Process.Signal(syscall.SIGTERM) } // it ends the watch that has not begun
 	// The socket is an option, not a variable: that marks agents, which end with the daemon.
 	c.Args = append([]string{"sbd", "-n", node, "-p", sbdPid, "--socket", cfg.Socket}, strings.Fields(s.Options)...)
@@ -85,20 +118,21 @@ func startWatch(ctx context.Context, cfg Config, node string, s sbd.Settings) er
 }
 
 // keepDisks looks after sbd's disks and DRBD's, until ctx ends.
-func (c *Cluster) keepDisks(ctx context.Context, w *diskWatch) {
-	go w.keep(ctx)
+func (c *Cluster) keepDisks(ctx context.Context, w *diskWatch, h host.Host) {
+	go w.keep(ctx, func(s engine.SBDState) { h.Inject(s) })
 	go c.keepDRBD(ctx, drbdTools{"/"}, c.config.Log)
 }
 
 // watchChecked is how often the watch is looked for.
 const watchChecked = time.Second
 
-// keep starts the watch again when it died, until ctx ends.
-func (w *diskWatch) keep(ctx context.Context) {
-	if w.start == nil {
-		return
+// keep starts the watch again when it died, and reports changes of its state, until ctx ends.
+func (w *diskWatch) keep(ctx context.Context, report func(engine.SBDState)) {
+	every := watchChecked
+	if !w.configured { // most nodes never have a watcher
+		every *= 10
 	}
-	tick := time.NewTicker(watchChecked)
+	tick := time.NewTicker(every)
 	defer tick.Stop()
 	said := ""
 	for {
@@ -107,7 +141,12 @@ func (w *diskWatch) keep(ctx context.Context) {
 			return
 		case <-tick.C:
 		}
-		if sbdtools.Running(sbdPid) != 0 {
+		pid := sbdtools.Running(sbdPid)
+		if s := w.state(pid); s != w.reported {
+			w.reported = s
+			report(s)
+		}
+		if pid != 0 || w.start == nil {
 			said = ""
 			continue
 		}

@@ -18,6 +18,8 @@ import (
 	"strings"
 
 	"mainstay/conf"
+	"mainstay/engine"
+	"mainstay/fence"
 	"mainstay/internal/corotools"
 	"mainstay/internal/host/linux"
 	"mainstay/internal/remote"
@@ -64,8 +66,13 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 		return err
 	}
 	defer m.Close()
+	arming := func(s engine.SBDState) fence.Arming {
+		return fence.Arming{NoWatchdog: cfg.Watchdog == "", NoSBD: s.Unwatched, LostDisks: s.LostDisks}
+	}
+	watch := foreignWatch(cfg.Log)
 	s := remote.NewServer(remote.ServerConfig{
-		Keys: keys, TakeKeys: func(keys [][]byte) error { return storeKeys(cfg.KeyFile, keys) },
+		Arming: arming(watch.reported),
+		Keys:   keys, TakeKeys: func(keys [][]byte) error { return storeKeys(cfg.KeyFile, keys) },
 		Host: m, Parallel: 2 * runtime.NumCPU(), Log: cfg.Log, Watchdog: cfg.Watchdog != "",
 		Records: remote.File(filepath.Join(cfg.RunDir, "remote.json")), Boot: lifeOf("/proc"),
 		Runner: runner.Config{Exists: m.Exists, Env: []string{mark, "MAINSTAY_SOCKET=" + cfg.Socket},
@@ -84,6 +91,7 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 	}()
 	cfg.Log.Info("remote node waits for a member", "event", "start", "listen", l.Addr().String())
 	defer context.AfterFunc(ctx, func() { m.Inject(remote.Leave{}) })()
+	go watch.keep(ctx, func(s engine.SBDState) { m.Inject(arming(s)) })
 	return s.Run(context.WithoutCancel(ctx), l)
 }
 

@@ -166,7 +166,7 @@ func (l *Loop) Feed(c host.Completion) {
 		l.engineIn(engine.Multicast{Payload: c.Payload})
 	case Look:
 		c.Answer(l.links())
-	case engine.Group, engine.Votes, engine.Calm, engine.Trouble, engine.LinkState, engine.Forecast:
+	case engine.Group, engine.Votes, engine.Calm, engine.Trouble, engine.SBDState, engine.LinkState, engine.Forecast:
 		l.engineIn(c.(engine.Input))
 	case settings:
 		l.adopt(c)

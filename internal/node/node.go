@@ -115,7 +115,7 @@ func Run(ctx context.Context, cfg Config) error {
 	links := remotes(cfg, file.conf, m)
 	loop, err := NewLoop(Setup{Group: outside.group(), Remotes: links, Notes: noteFiles{filepath.Join(cfg.RunDir, "running"), cfg.Log},
 		Self: self.ID, Conf: file.conf, ConfFile: file.path, Key: file.newest(), OldKeys: file.older(), Boot: boot, SameBoot: sameBoot, Version: likeness + cfg.Version,
-		Parallel: 2 * runtime.NumCPU(), UUID: uuid(m), Log: cfg.Log, Host: m, DiskTime: watch.time, ToolDir: linkTools(cfg, file.conf), SecretDir: cfg.SecretDir, Inside: inside(cfg, file.conf),
+		Parallel: 2 * runtime.NumCPU(), UUID: uuid(m), Log: cfg.Log, Host: m, DiskTime: watch.time, NoSBD: watch.reported.Unwatched, ToolDir: linkTools(cfg, file.conf), SecretDir: cfg.SecretDir, Inside: inside(cfg, file.conf),
 		EndBoot: func() { unmarkBoot(cfg) }, BuiltIn: builtIn(file.conf, m).Carrier, Env: []string{mark}})
 	if err != nil {
 		return err
@@ -142,7 +142,7 @@ func Run(ctx context.Context, cfg Config) error {
 	defer end()
 	loop.Stepped, loop.Foresee = hasten(file.conf, cfg.Log), forecaster(m)
 	go trim(life)
-	c.keepDisks(life, watch)
+	c.keepDisks(life, watch, m)
 	markBoot(cfg.RunDir, boot)
 	outside.start()
 	why := loop.Run()

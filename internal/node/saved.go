@@ -77,6 +77,12 @@ func saved(h host.Host, log *slog.Logger, boot string) (engine.Config, []ops.Ala
 	if c.Guests, err = engine.DecodeGuests(file); err != nil {
 		log.Warn("a state file is damaged and ignored", "file", engine.GuestFile, "error", err)
 	}
+	if file, err = readSaved(h, engine.ArmingFile); err != nil {
+		return c, nil, err
+	}
+	if c.Arming, err = engine.DecodeArming(file); err != nil {
+		log.Warn("a state file is damaged and ignored", "file", engine.ArmingFile, "error", err)
+	}
 	if c.RingSeq, err = reserveRings(h, log); err != nil {
 		return c, nil, err
 	}

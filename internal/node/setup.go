@@ -37,6 +37,7 @@ type Setup struct {
 	Forgetful bool           // finished transitions are not written to disk
 	Shared    *engine.Shared // with other nodes of this process; nil: nothing
 	DiskTime  time.Duration  // to fence a node by sbd's disks, 0: none are watched here
+	NoSBD     bool           // see engine.Config
 	ToolDir   string         // where agents find the cluster's tools, "" for the usual place
 	SecretDir string         // of secret parameters, "" for the usual place
 	Group     Group          // an installed Corosync in the ring's place; nil: the ring
@@ -75,7 +76,7 @@ func NewLoop(s Setup) (*Loop, error) {
 	ec.Incarnation = uint64(s.Host.Wall().UnixNano())
 	dog := s.Host.WatchdogState()
 	ec.Watchdog, ec.Abandoned, ec.AbandonedSince = dog.Present, dog.Abandoned, dog.Since
-	ec.DiskTime, ec.Elapsed = s.DiskTime, s.Elapsed
+	ec.DiskTime, ec.NoSBD, ec.Elapsed = s.DiskTime, s.NoSBD, s.Elapsed
 	if ec.Elapsed == nil {
 		ec.Elapsed = monotonic()
 	}

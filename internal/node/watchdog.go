@@ -59,7 +59,9 @@ func (l *Loop) watchdog() {
 		return
 	}
 	if l.engine.WatchdogAsked() != l.guard.asked {
-		if err := l.armWatchdog(); err != nil && !l.guard.hurt {
+		if err := l.armWatchdog(); err == nil {
+			l.engineIn(engine.WatchdogArmed{For: max(l.guard.asked, 0)})
+		} else if !l.guard.hurt {
 			l.guard.hurt = true
 			l.log.Error("this node leaves the cluster: its watchdog cannot be used", "error", err)
 			l.engineIn(engine.Trouble{Alarm: ops.Alarm{Kind: "watchdog", Source: l.setup.node(), Text: err.Error(), Remedy: "see the text; then start the node again"}})

@@ -16,6 +16,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/fence"
 	"mainstay/jsonread"
 	"mainstay/lrm"
 )
@@ -37,9 +38,10 @@ type (
 	// Up says that there is a connection, and what the remote node has run. Again says that it
 	// has told that before in this session, so that it has lost no order.
 	Up struct {
-		Node  string
-		LRM   *cib.Elem
-		Again bool
+		Node   string
+		LRM    *cib.Elem
+		Again  bool
+		Arming fence.Arming
 	}
 	// Told is news of a remote node: an lrm.Record, lrm.Erase or lrm.Answer.
 	Told struct {
@@ -303,7 +305,7 @@ func (x *link) hear(text json.RawMessage, tell func(any)) (news, error) {
 	case n.LRM != "":
 		var history *cib.Elem
 		if history, err = cib.ParseString(n.LRM); err == nil {
-			tell(Up{x.node, history, x.told})
+			tell(Up{x.node, history, x.told, n.Arming})
 			x.told = true
 		}
 	case n.Leaves:

@@ -7,6 +7,7 @@ package remote
 import (
 	"fmt"
 
+	"mainstay/fence"
 	"mainstay/lrm"
 )
 
@@ -65,11 +66,12 @@ func (o order) input() lrm.Input {
 // news is what an executor has to tell: its whole history at the beginning of a session,
 // else one change, that its users have questions, that it has new keys, or that it leaves.
 type news struct {
-	LRM    string      `json:",omitempty"`
-	Record *lrm.Record `json:",omitempty"`
-	Erase  *lrm.Erase  `json:",omitempty"`
-	Answer *lrm.Answer `json:",omitempty"`
-	Call   bool        `json:",omitempty"`
-	Keys   string      `json:",omitempty"` // names the keys that it has
-	Leaves bool        `json:",omitempty"`
+	LRM    string       `json:",omitempty"`
+	Arming fence.Arming `json:",omitzero"` // accompanies LRM
+	Record *lrm.Record  `json:",omitempty"`
+	Erase  *lrm.Erase   `json:",omitempty"`
+	Answer *lrm.Answer  `json:",omitempty"`
+	Call   bool         `json:",omitempty"`
+	Keys   string       `json:",omitempty"` // names the keys that it has
+	Leaves bool         `json:",omitempty"`
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mainstay/agent"
+	"mainstay/fence"
 	"mainstay/internal/host"
 	"mainstay/internal/runner"
 	"mainstay/lrm"
@@ -20,6 +21,7 @@ type ServerConfig struct {
 	Parallel int                  // operations at once
 	TakeKeys func([][]byte) error // stores the cluster's keys, the newest first; nil: they are not changed
 	Watchdog bool                 // feed the machine's watchdog
+	Arming   fence.Arming         // reported to the cluster; inject a new one to change it
 	Records  Records
 	Boot     string // names this life of the machine: records of another one are void
 	Log      *slog.Logger
@@ -162,6 +164,10 @@ func (s *Server) Feed(c host.Completion) {
 			s.way.nobody()
 		}
 		s.tell(news{Call: true})
+	case fence.Arming:
+		if s.cfg.Arming = c; s.session != nil {
+			s.tellHistory()
+		}
 	case keyed:
 		s.tell(news{Keys: c.mark})
 	case Leave:
@@ -192,7 +198,9 @@ func (s *Server) obey(c asked) {
 	}
 }
 
-func (s *Server) tellHistory() { s.tell(news{LRM: string(s.lrm.History().AppendXML(nil, false))}) }
+func (s *Server) tellHistory() {
+	s.tell(news{LRM: string(s.lrm.History().AppendXML(nil, false)), Arming: s.cfg.Arming})
+}
 
 func (s *Server) wall() int64 { return s.cfg.Host.Wall().Unix() }
 

@@ -21,6 +21,7 @@ type Device struct {
 	file     *os.File
 	size     int // of a sector
 	patience time.Duration
+	block    bool
 	stuck    bool
 }
 
@@ -48,14 +49,20 @@ func open(path string, patience time.Duration, flags int) (*Device, error) {
 			return nil, o.err
 		}
 		o.d.patience = patience
+		if err := o.d.awaitOthers(); err != nil {
+			o.d.Close()
+			return nil, err
+		}
 		return o.d, nil
 	case <-late.C:
+		returned := make(chan struct{})
 		go func() {
+			defer close(returned)
 			if o := <-done; o.err == nil {
 				o.d.file.Close()
 			}
 		}()
-		return nil, fmt.Errorf("%s: %w", path, errSlow)
+		return nil, hangError{path, returned}
 	}
 }
 
@@ -65,11 +72,11 @@ func openNow(path string, flags int) (*Device, error) {
 		return nil, err
 	}
 	d := &Device{Path: path, size: sbd.MinSector}
-	block := st.Mode()&os.ModeDevice != 0 && st.Mode()&os.ModeCharDevice == 0
-	if !block && !st.Mode().IsRegular() {
+	d.block = st.Mode()&os.ModeDevice != 0 && st.Mode()&os.ModeCharDevice == 0
+	if !d.block && !st.Mode().IsRegular() {
 		return nil, fmt.Errorf("%s is neither a disk nor a file", path)
 	}
-	if block {
+	if d.block {
 		flags |= unix.O_DIRECT
 	} else {
 		flags = 0
@@ -79,7 +86,7 @@ func openNow(path string, flags int) (*Device, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	if block {
+	if d.block {
 		if d.size, err = unix.IoctlGetInt(int(d.file.Fd()), unix.BLKSSZGET); err != nil {
 			return nil, errors.Join(fmt.Errorf("%s: size of its sectors: %w", path, err), d.file.Close())
 		}
@@ -87,7 +94,7 @@ func openNow(path string, flags int) (*Device, error) {
 	return d, nil
 }
 
-// Close closes the disk; one that hangs is left to the kernel.
+// Close closes the disk; abandon has done so for one that hangs.
 func (d *Device) Close() {
 	if d.stuck {
 		return
@@ -105,8 +112,9 @@ func (d *Device) do(first, count int, data []byte) ([]byte, error) {
 		text []byte
 		err  error
 	}
-	done := make(chan result, 1)
+	done, returned := make(chan result, 1), make(chan struct{})
 	go func() {
+		defer close(returned)
 		text, err := d.move(int64(first*d.size), count*d.size, data)
 		done <- result{text, err}
 	}()
@@ -116,8 +124,7 @@ func (d *Device) do(first, count int, data []byte) ([]byte, error) {
 	case r := <-done:
 		return r.text, r.err
 	case <-late.C:
-		d.stuck = true
-		return nil, fmt.Errorf("%s: %w", d.Path, errSlow)
+		return nil, d.abandon(returned)
 	}
 }
 

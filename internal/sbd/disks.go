@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"mainstay/internal/textfile"
 	"mainstay/sbd"
 )
 
@@ -25,7 +26,14 @@ func Load(getenv func(string) string, files []string) (sbd.Settings, error) {
 		if err != nil {
 			return sbd.Settings{}, err
 		}
-		all = append(all, sbd.ParseFile(string(text)))
+		if text, err = textfile.Decode(text); text == nil && err != nil { // comments may be in any encoding
+			return sbd.Settings{}, fmt.Errorf("%s: %w", f, err)
+		}
+		vars, err := sbd.ParseEnvironment(string(text))
+		if err != nil {
+			return sbd.Settings{}, fmt.Errorf("%s: %w", f, err)
+		}
+		all = append(all, vars)
 	}
 	s, err := sbd.ReadSettings(func(name string) string {
 		v := getenv(name)
@@ -71,9 +79,13 @@ func Common(paths []string, patience time.Duration) (sbd.Timeouts, error) {
 // ends the node, Tell returns when it has been obeyed, or the node is reset.
 func Tell(ctx context.Context, paths []string, node string, m sbd.Mail, patience time.Duration) error {
 	waits, errs := make([]time.Duration, len(paths)), make([]error, len(paths))
+	began := time.Now()
 	var all sync.WaitGroup
 	for i, p := range paths {
-		all.Go(func() { waits[i], errs[i] = tellOn(p, node, m, patience) })
+		all.Go(func() {
+			waits[i], errs[i] = tellOn(p, node, m, patience)
+			waits[i] += time.Since(began) // msgwait runs from the write, also while another disk hangs
+		})
 	}
 	all.Wait()
 	reached, longest := 0, time.Duration(0)
@@ -89,7 +101,7 @@ func Tell(ctx context.Context, paths []string, node string, m sbd.Mail, patience
 	if !m.Message.Fences() {
 		return nil
 	}
-	obeyed := time.NewTimer(longest)
+	obeyed := time.NewTimer(longest - time.Since(began))
 	defer obeyed.Stop()
 	select {
 	case <-ctx.Done():

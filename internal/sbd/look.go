@@ -25,11 +25,12 @@ func (w *Watch) look(ctx context.Context, i int, to chan<- sbd.Input) {
 			d.patience = w.pace.Fresh
 			r.Mail, r.Err = d.own(int(w.slots[i].Load()), w.Node)
 		}
+		w.healthy[i].Store(r.Err == nil)
 		if r.Err != nil && d != nil {
 			d.Close()
 			d = nil
 		}
-		if !pass(ctx, to, r) || !wait(ctx, tick.C) {
+		if !pass(ctx, to, r) || !awaitReturn(ctx, r.Err) || !wait(ctx, tick.C) {
 			break
 		}
 	}
@@ -57,7 +58,7 @@ func (w *Watch) reopen(i int, known bool) (*Device, error) {
 	if errors.Is(err, sbd.ErrNoSlot) {
 		s, err = d.Allocate(w.Node, func(int) {})
 	} else if err == nil && !known {
-		err = d.Send(s.Number, sbd.Mail{})
+		err = w.clearStale(d, s)
 	}
 	if err != nil {
 		d.Close()
@@ -65,6 +66,20 @@ func (w *Watch) reopen(i int, known bool) (*Device, error) {
 	}
 	w.slots[i].Store(int32(s.Number))
 	return d, nil
+}
+
+// clearStale empties this node's slot on a disk that was missing at the start. A fencing message
+// there is stale only if no other disk has one: its sender needed a majority.
+func (w *Watch) clearStale(d *Device, s sbd.Slot) error {
+	if s.Message == sbd.Clear {
+		return nil
+	}
+	for i := range w.healthy {
+		if other := w.Settings.Devices[i]; s.Message.Fences() && other != d.Path && !w.healthy[i].Load() {
+			return fmt.Errorf("it holds the message %q, which may be current while %s cannot be read", s.Message, other)
+		}
+	}
+	return d.Send(s.Number, sbd.Mail{})
 }
 
 // own reads the message in a node's slot, and sees that the slot is still the node's.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -19,14 +20,20 @@ type Watch struct {
 	Patience time.Duration // for one reading; 0: as the disk's timeouts allow
 	Wait     time.Duration // for disks that are not there yet
 	Button   Button
+	// Resume says that this watcher replaces one that died while the node was a member. A fencing
+	// message in the slot is then current, and must be obeyed instead of cleared.
+	Resume bool
 	// Crash is the watchdog's timeout while the machine writes a crash dump; 0: it is stopped.
 	Crash time.Duration
 	// Vouch asks the cluster whether it is whole; nil: it is not asked.
 	Vouch func(context.Context) bool
-	Log   *slog.Logger
+	// Lost is called with the unreadable disks when they may have changed; it may be nil.
+	Lost func(disks []string) error
+	Log  *slog.Logger
 
 	devices []*Device // nil: not open
 	slots   []atomic.Int32
+	healthy []atomic.Bool // the last read succeeded
 	times   sbd.Timeouts
 	pace    sbd.Pace
 	dog     *linux.Dog
@@ -72,7 +79,7 @@ func (w *Watch) loop(ctx context.Context, inputs <-chan sbd.Input) error {
 	d := sbd.NewWatcher(sbd.Config{Devices: w.Settings.Devices, Pace: w.pace, Msgwait: w.times.Msgwait, Cluster: w.Vouch != nil, OnTimeout: w.Settings.OnTimeout}, linux.Monotonic())
 	tick := time.NewTicker(w.pace.Beat())
 	defer tick.Stop()
-	notes := make(chan sbd.Note, 100) // the log may hang, and the watchdog must be fed
+	notes := make(chan notice, 100) // the log may hang, and the watchdog must be fed
 	defer close(notes)
 	go func() {
 		for n := range notes {
@@ -98,7 +105,7 @@ func (w *Watch) loop(ctx context.Context, inputs <-chan sbd.Input) error {
 				go w.erase(e.Disk)
 			case sbd.Note:
 				select {
-				case notes <- e:
+				case notes <- notice{e, d.Lost()}:
 				default: // nobody has read the last hundred
 				}
 			case sbd.Leave:
@@ -127,7 +134,18 @@ func (w *Watch) spare(how sbd.Message) {
 	}
 }
 
-func (w *Watch) note(n sbd.Note) {
+// notice is a log entry, with the disks that were unreadable at the time.
+type notice struct {
+	sbd.Note
+	lost []string
+}
+
+func (w *Watch) note(n notice) {
+	if w.Lost != nil {
+		if err := w.Lost(n.lost); err != nil {
+			w.Log.Warn("cannot report unreadable disks to the cluster", "event", "disk", "error", err)
+		}
+	}
 	if n.Bad {
 		w.Log.Warn(n.Text, "event", "disk")
 		return
@@ -168,7 +186,7 @@ func (w *Watch) prepare(ctx context.Context) error {
 	if n == 0 || n > sbd.MaxDevices {
 		return fmt.Errorf("%d disks are named, want 1 to %d; set SBD_DEVICE to them, with a semicolon between", n, sbd.MaxDevices)
 	}
-	w.devices, w.slots = make([]*Device, n), make([]atomic.Int32, n)
+	w.devices, w.slots, w.healthy = make([]*Device, n), make([]atomic.Int32, n), make([]atomic.Bool, n)
 	headers, err := w.gather(ctx)
 	if err != nil {
 		return err
@@ -200,6 +218,9 @@ func (w *Watch) prepare(ctx context.Context) error {
 		}
 		w.slots[i].Store(int32(s.Number))
 		mail = append(mail, s.Mail)
+	}
+	if w.Resume && slices.ContainsFunc(mail, func(m sbd.Mail) bool { return m.Message.Fences() }) {
+		return nil
 	}
 	if err := sbd.MayStart(w.Node, names, mail, w.Settings.Clean); err != nil {
 		return err

@@ -18,6 +18,10 @@ const AgentType = "external/sbd"
 // fenceAgent is the fence agent external/sbd: its parameters are name=value lines on standard
 // input, or "-o metadata".
 func fenceAgent(ctx context.Context, env *face.Env, args []string) face.Code {
+	return inWorker(ctx, env, func() face.Code { return runAgent(ctx, env, args) })
+}
+
+func runAgent(ctx context.Context, env *face.Env, args []string) face.Code {
 	p := map[string]string{"action": "reboot"}
 	if len(args) == 2 && args[0] == "-o" {
 		p["action"] = args[1]
@@ -27,6 +31,10 @@ func fenceAgent(ctx context.Context, env *face.Env, args []string) face.Code {
 			if name, value, ok := strings.Cut(strings.TrimSpace(lines.Text()), "="); ok {
 				p[name] = value
 			}
+		}
+		if err := lines.Err(); err != nil { // the action may be among the lost lines, and the default is reboot
+			env.Errorf("external/sbd: cannot read the parameters: %v\n", err)
+			return face.Error
 		}
 	}
 	if p["action"] == "metadata" {
@@ -113,7 +121,7 @@ func (c *call) names(paths []string) error {
 			}
 		}
 	}
-	if read == 0 {
+	if read < sbd.Needed(len(paths)) { // the list may lack nodes
 		return last
 	}
 	return nil

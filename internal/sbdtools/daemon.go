@@ -27,6 +27,9 @@ import (
 // kernel's own reset button.
 const ButtonVariable = "MAINSTAY_SBD_BUTTON"
 
+// ResumeVariable, if set, starts the watcher with disks.Watch.Resume.
+const ResumeVariable = "MAINSTAY_SBD_RESUME"
+
 // readyFD is where a process in the background says that it watches.
 const readyFD = 3
 
@@ -63,6 +66,8 @@ func (c *call) watch(ctx context.Context) error {
 			return err
 		}
 		defer os.Remove(c.pid)
+		defer os.Remove(c.pid + lostSuffix)
+		w.Lost = func(lost []string) error { return writeLostDisks(c.pid, lost) }
 	}
 	// By SIGUSR1 people have sbd look for lost disks at once, which is done anyway. None of
 	// these may end the watch: the watchdog would reset the machine.
@@ -113,6 +118,7 @@ func (c *call) configured() (*disks.Watch, error) {
 	}
 	w := &disks.Watch{Node: c.node, Settings: s, Wait: time.Duration(c.wait) * time.Second, Crash: time.Duration(c.crash) * time.Second,
 		Button: disks.Button{Path: linux.Button, Dump: c.trace == 1, Harmless: c.trace > 1}}
+	w.Resume = c.env.Getenv(ResumeVariable) != ""
 	if b := c.env.Getenv(ButtonVariable); b != "" {
 		w.Button.Path = b
 	}

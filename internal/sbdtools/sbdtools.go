@@ -92,10 +92,16 @@ func Program(ctx context.Context, env *face.Env, args []string) face.Code {
 	if !known {
 		return c.usage("there is no command %q", c.args[0])
 	}
-	if err := do(ctx); err != nil {
-		return c.fail(err)
+	run := func() face.Code {
+		if err := do(ctx); err != nil {
+			return c.fail(err)
+		}
+		return face.OK
 	}
-	return face.OK
+	if c.args[0] == "watch" {
+		return run()
+	}
+	return inWorker(ctx, env, run)
 }
 
 // seconds is a number of seconds as sbd takes it.

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"mainstay/cib"
 )
 
 // patience is stonith-watchdog-timeout in these tests.
@@ -164,5 +166,32 @@ func TestSimWatchdogDisarmed(t *testing.T) {
 	}
 	if got := c.afterwards(t); got != nil {
 		t.Errorf("resets: %v", got)
+	}
+}
+
+// A change of stonith-watchdog-timeout does not reach a lost node, so waiting for the new value
+// proves nothing. The others still know that after all of them have rebooted.
+func TestSimWatchdogChangedWhileLost(t *testing.T) {
+	for before, want := range map[string]string{"0": "n2 has not armed a watchdog", "600s": "n2 armed its watchdog for"} {
+		c := guarded(t, 1, 3)
+		set := func(value string) {
+			c.Edit("n1", func(error) {}, cib.Edit{Op: cib.OpModify, Scope: "crm_config",
+				Elem: parse("<crm_config>" + pairs("cluster_property_set", "o", "stonith-watchdog-timeout", value) + "</crm_config>")})
+			c.Run(c.Now + 5*time.Second)
+		}
+		kept := c.Agents.On("n2")
+		set(before)
+		c.Inject(Fault{Kind: Freeze, Node: "n2"})
+		c.Run(c.Now + 5*time.Second)
+		set("10s")
+		c.Run(c.Now + time.Minute)
+		for _, do := range []func(*Machine){func(m *Machine) { m.PowerOff("test") }, (*Machine).PowerOn} {
+			do(c.Machine("n1"))
+			do(c.Machine("n3"))
+		}
+		c.Run(c.Now + time.Minute)
+		if history := fmt.Sprint(c.state["n1"].Fencing); !slices.Equal(c.Agents.Owners(kept[0]), []string{"n2"}) || !strings.Contains(history, want) {
+			t.Errorf("from %s: %s runs on %v; fencing history: %s", before, kept[0], c.Agents.Owners(kept[0]), history)
+		}
 	}
 }

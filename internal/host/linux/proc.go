@@ -58,6 +58,9 @@ func (p *procs) start(tag host.Tag, c host.Cmd) {
 	go p.command(tag, x, c)
 }
 
+// killWait is how long a program may take to end after SIGKILL.
+const killWait = 2 * time.Second
+
 // command runs a program to its end.
 func (p *procs) command(tag host.Tag, x *process, c host.Cmd) {
 	began := time.Now()
@@ -75,14 +78,26 @@ func (p *procs) command(tag host.Tag, x *process, c host.Cmd) {
 		p.finish(tag, host.Exited{Tag: tag, Code: -1, Err: fmt.Errorf("%s cannot be started: %w", c.Path, err)})
 		return
 	}
+	var once sync.Once
+	report := func(e host.Exited) {
+		once.Do(func() {
+			e.Tag, e.Secrets = tag, c.Secrets
+			e.Stdout, e.Stderr, e.Took = k.out.finish(), k.errs.finish(), time.Since(began)
+			p.finish(tag, e)
+		})
+	}
 	if c.Timeout > 0 {
+		// A program in uninterruptible I/O outlives SIGKILL. It runs no more code of its own, so
+		// it has timed out; it is reaped below whenever it ends.
+		stuck := time.AfterFunc(c.Timeout+p.grace+killWait, func() {
+			p.end(x)
+			report(host.Exited{Code: -1, Signal: int(syscall.SIGKILL), TimedOut: true})
+		})
+		defer stuck.Stop()
 		late := time.AfterFunc(c.Timeout, func() { p.expire(x) })
 		defer late.Stop()
 	}
-	e := p.wait(x)
-	e.Tag, e.Secrets = tag, c.Secrets
-	e.Stdout, e.Stderr, e.Took = k.out.finish(), k.errs.finish(), time.Since(began)
-	p.finish(tag, e)
+	report(p.wait(x))
 }
 
 // finish reports the end.

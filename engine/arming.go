@@ -1,0 +1,199 @@
+package engine
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"mainstay/fence"
+	"mainstay/member"
+	"mainstay/ops"
+)
+
+// Every member keeps each node's last fence.Arming. It matters when the node is absent, so it is
+// passed on to members that join, and saved for the next start of the cluster.
+
+// ArmingFile holds the nodes' last reports.
+const ArmingFile = "arming.json"
+
+// Kinds of alarms that follow from the reports.
+const (
+	UnarmedAlarm = "self-fencing not armed"
+	SBDDiskAlarm = "sbd disk"
+)
+
+type (
+	// WatchdogArmed is an input: the stonith-watchdog-timeout that this node's watchdog now
+	// satisfies, 0 if none.
+	WatchdogArmed struct{ For time.Duration }
+	// SBDState is an input: the state of this node's SBD watcher.
+	SBDState struct {
+		Unwatched bool
+		LostDisks string
+	}
+)
+
+func (WatchdogArmed) input() {}
+func (SBDState) input()      {}
+
+// ArmingRecord is a report, with the ring in which it was delivered and its place among the node's reports.
+type ArmingRecord struct {
+	Arming    fence.Arming
+	Ring, Seq uint64
+}
+
+// DecodeArming reads ArmingFile.
+func DecodeArming(file []byte) (map[string]ArmingRecord, error) {
+	var out map[string]ArmingRecord
+	if len(file) == 0 {
+		return nil, nil
+	}
+	if err := json.Unmarshal(file, &out); err != nil {
+		return nil, fmt.Errorf("watchdog and SBD reports: %w", err)
+	}
+	return out, nil
+}
+
+// armingReport is sent with a Head or an empty Remember, both of which older members accept.
+type armingReport struct {
+	Node   string
+	Arming fence.Arming
+	Others map[string]ArmingRecord `json:",omitempty"`
+}
+
+type arming struct {
+	own         fence.Arming
+	last, saved map[string]ArmingRecord
+	joined      bool        // the membership has members that may lack reports
+	alarms      []ops.Alarm // as of the last review
+	stale       bool        // a review is due
+}
+
+// newArming relies on the daemon not starting unless it can arm the watchdog that the saved CIB asks for.
+func newArming(cfg Config, watchdog time.Duration) arming {
+	a := arming{last: map[string]ArmingRecord{}, saved: cfg.Arming,
+		own: fence.Arming{NoWatchdog: watchdog == 0, WatchdogTimeout: watchdog, NoSBD: cfg.NoSBD}}
+	maps.Copy(a.last, cfg.Arming)
+	return a
+}
+
+func (e *Engine) armingOf(node string) fence.Arming { return e.arming.last[node].Arming }
+
+// armingForFencer is a node's report with its timeout extended as that of the fencer's setup is.
+func (e *Engine) armingForFencer(node string) fence.Arming {
+	a := e.armingOf(node)
+	a.WatchdogTimeout = e.watchdogWait(a.WatchdogTimeout)
+	return a
+}
+
+// watchdogWait is how long the fencer waits, given stonith-watchdog-timeout.
+func (e *Engine) watchdogWait(timeout time.Duration) time.Duration {
+	if timeout > 0 && e.group == nil { // the token and the consensus timeout are each longer by the tolerance
+		timeout += 2 * e.cfg.Conf.StallTolerance()
+	}
+	return timeout
+}
+
+// armingChanged reports a change on this node.
+func (e *Engine) armingChanged(in Input) {
+	a := e.arming.own
+	switch in := in.(type) {
+	case WatchdogArmed:
+		a.NoWatchdog, a.WatchdogTimeout = in.For == 0, in.For
+	case SBDState:
+		a.NoSBD, a.LostDisks = in.Unwatched, in.LostDisks
+	}
+	if a != e.arming.own {
+		e.arming.own = a
+		e.reportArming(e.name, a)
+	}
+}
+
+func (e *Engine) reportArming(node string, a fence.Arming) {
+	e.multicast(message{Arming: &armingReport{Node: node, Arming: a}, Remember: &fence.Remember{}})
+}
+
+// withArming adds this node's report to its Head, so that it cannot get resources unreported.
+func (e *Engine) withArming(m message) message {
+	if m.Head != nil {
+		m.Arming = &armingReport{Node: e.name, Arming: e.arming.own}
+		if e.arming.joined {
+			m.Arming.Others = maps.Clone(e.arming.last)
+		}
+	}
+	return m
+}
+
+// receiveArming records the reports that a message carries.
+func (e *Engine) receiveArming(from member.NodeID, m *message) {
+	r, last := m.Arming, e.arming.last
+	if r == nil && m.Head == nil {
+		return
+	}
+	if r == nil { // an older release, perhaps after a downgrade
+		r = &armingReport{Node: e.nameOf(from)}
+	}
+	for _, node := range slices.Sorted(maps.Keys(r.Others)) {
+		theirs, ours := r.Others[node], last[node]
+		if !e.isMember(node) && cmp.Or(cmp.Compare(theirs.Ring, ours.Ring), cmp.Compare(theirs.Seq, ours.Seq)) > 0 {
+			last[node] = theirs
+		}
+	}
+	record := ArmingRecord{Arming: r.Arming, Ring: e.view.Ring.Seq}
+	if last[r.Node].Ring == record.Ring {
+		record.Seq = last[r.Node].Seq + 1
+	}
+	last[r.Node], e.arming.stale = record, true
+}
+
+// reviewArming updates the file and the alarms after the reports or the configuration changed.
+func (e *Engine) reviewArming() {
+	a := &e.arming
+	if !a.stale || !e.replica.Synced() {
+		return
+	}
+	a.stale, e.dirty = false, true
+	nodes := map[string]bool{}
+	for n := range e.replica.Root().Path("configuration", "nodes").Named("node") {
+		nodes[n.Get("uname")] = true
+	}
+	before := a.alarms
+	a.alarms = nil
+	raise := func(x ops.Alarm) {
+		x.Since, x.Last, x.Count = e.now.Wall, e.now.Wall, 1
+		if i := slices.IndexFunc(before, func(old ops.Alarm) bool { return old.Text == x.Text }); i >= 0 {
+			x.Since = before[i].Since
+		}
+		a.alarms = append(a.alarms, x)
+	}
+	for _, node := range slices.Sorted(maps.Keys(a.last)) {
+		if !nodes[node] || !e.isMember(node) && e.remoteState(node) == nil {
+			continue
+		}
+		if why := e.fence.Unarmed(node, e.wall()); why != "" {
+			raise(ops.Alarm{Kind: UnarmedAlarm, Source: node, Text: why + ", so it cannot be fenced that way",
+				Remedy: "set SBD_DEVICE in /etc/default/sbd or configure the watchdog on that node, and restart its daemon"})
+		}
+		if lost := e.armingOf(node).LostDisks; lost != "" {
+			raise(ops.Alarm{Kind: SBDDiskAlarm, Source: node, Text: node + " cannot read SBD disk " + lost, Remedy: "restore its access to the storage"})
+		}
+	}
+	e.saveArming()
+}
+
+func (e *Engine) saveArming() {
+	a := &e.arming
+	same := func(x, y ArmingRecord) bool { return x.Arming == y.Arming }
+	if a.saved == nil && !e.fence.UsesSelfFencing() || maps.EqualFunc(a.last, a.saved, same) {
+		return
+	}
+	text, err := json.Marshal(a.last)
+	if err != nil {
+		panic("engine: cannot encode the watchdog and SBD reports: " + err.Error())
+	}
+	a.saved = maps.Clone(a.last)
+	e.emit(Write{Name: ArmingFile, Data: text})
+}

@@ -1,0 +1,58 @@
+package fence
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+)
+
+// Fencing by watchdog or SBD only waits: nothing confirms that the target went down. The wait
+// proves something only if the target had armed the mechanism, so every node reports that.
+
+// Arming is a node's report on its ability to fence itself. The zero value raises no objection.
+// It stands for older releases, which do not report, and for nodes that never joined.
+type Arming struct {
+	NoWatchdog bool `json:",omitempty"`
+	// WatchdogTimeout is the stonith-watchdog-timeout for which a member armed its watchdog.
+	WatchdogTimeout time.Duration `json:",omitempty"`
+	NoSBD           bool          `json:",omitempty"` // no process watches its slot
+	LostDisks       string        `json:",omitempty"` // SBD disks that it cannot read
+}
+
+// unarmed says why a step would not fence a node, or "".
+func (m *Machine) unarmed(s step, target string) string {
+	if m.cfg.Arming == nil || !cutsOff(s.action) {
+		return ""
+	}
+	switch a := m.cfg.Arming(target); {
+	case s.watchdog && a.NoWatchdog:
+		return target + " has not armed a watchdog"
+	case s.watchdog && a.WatchdogTimeout > s.limit:
+		return fmt.Sprintf("%s armed its watchdog for a stonith-watchdog-timeout that was %v longer", target, a.WatchdogTimeout-s.limit)
+	case s.device.writesDisks() && a.NoSBD:
+		return target + " does not watch its SBD slot"
+	}
+	return ""
+}
+
+// UsesSelfFencing reports whether the cluster fences by watchdog or SBD.
+func (m *Machine) UsesSelfFencing() bool {
+	return m.setup.Watchdog > 0 || slices.ContainsFunc(m.setup.Devices, func(d Device) bool { return d.writesDisks() })
+}
+
+// Unarmed says why one of the configured ways to fence a node would be refused, or "".
+func (m *Machine) Unarmed(target string, wall int64) string {
+	if !m.setup.Enabled || !m.UsesSelfFencing() {
+		return ""
+	}
+	for _, level := range m.plan(&Request{Target: target, Action: cmp.Or(m.setup.Action, "reboot"), Wall: wall}, m.members) {
+		for _, s := range level {
+			// A device without a host list is not necessarily meant for remote nodes.
+			if why := m.unarmed(s, target); why != "" && (m.nodeID(target) != 0 || asks(s.device) == 0) {
+				return why
+			}
+		}
+	}
+	return ""
+}
