@@ -41,7 +41,7 @@ func TestDeviceBans(t *testing.T) {
 		{"", `<rsc_location rsc="power" node="n1" score="-INFINITY"/>`, "[1]", "[]"},
 		{"", `<rsc_location rsc-pattern="^pdu" node="n1" score="-INFINITY"/>`, "[]", "[]"},
 		{"", `<rsc_location rsc="pdu" role="Promoted" node="n1" score="-INFINITY"/>`, "[]", "[1]"},
-		{"", `<rsc_location rsc="pdu" node="n1" score="0" resource-discovery="exclusive"/>`, "[2]", "[]"},
+		{"", `<rsc_location rsc="pdu" node="n1" score="0" resource-discovery="exclusive"/>`, "[]", "[]"},
 		{"symmetric-cluster=false", `<rsc_location rsc="power" node="n1" score="0"/>`, "[2]", "[]"},
 		{"", banWithoutBMC, "[2]", "[]"},
 	} {

@@ -85,25 +85,18 @@ func RuleScore(constraint, rule *cib.Elem, f *cib.Facts) (int, bool) {
 	return score, true
 }
 
-// AllowedOn reports whether the location constraints on the resource and its collections
-// let it run on a node with the given attributes.
+// AllowedOn reports whether the location scores of the resource and its collections allow a
+// node with the given attributes. Like Pacemaker's fencer, it ignores resource-discovery.
 func (r *Resource) AllowedOn(node map[string]string) bool {
 	total, named := 0, false
-	exclusive, exclusiveHere := false, false
 	for up := r; up != nil; up = up.Parent {
 		for _, l := range up.Locations() {
-			if l.PromotedOnly {
-				continue
-			}
-			isExclusive := l.Constraint.Get("resource-discovery") == "exclusive"
-			exclusive = exclusive || isExclusive
-			if score, ok := l.Score(node); ok {
+			if score, ok := l.Score(node); ok && !l.PromotedOnly {
 				total, named = cib.AddScores(total, score), true
-				exclusiveHere = exclusiveHere || isExclusive
 			}
 		}
 	}
-	return total >= 0 && exclusive == exclusiveHere && (named || option.SymmetricCluster.Get(r.config.options))
+	return total >= 0 && (named || option.SymmetricCluster.Get(r.config.options))
 }
 
 // HasLocationRules reports whether AllowedOn may change with the time or node attributes.
