@@ -27,6 +27,8 @@ type Agent struct {
 	announcing map[netip.Addr]context.CancelFunc
 	held       map[netip.Addr]string // resources whose addresses are here
 	watching   bool
+
+	noCarrier sync.Map // interface index to time.Time; see carrierDeadline
 }
 
 // New makes an Agent. gone hears of addresses that somebody else takes away.
@@ -150,7 +152,7 @@ func (a *Agent) start(ctx context.Context, s settings) error {
 		if err := netlink.LinkSetUp(at.link); err != nil {
 			return fmt.Errorf("bring %s up: %w", at.link.Attrs().Name, err)
 		}
-	} else if err := s.awaitCarrier(ctx, at.link); err != nil {
+	} else if err := a.awaitCarrier(ctx, s, at.link); err != nil {
 		return err
 	}
 	if s.ip.Is6() {
@@ -188,7 +190,7 @@ func (a *Agent) monitor(ctx context.Context, s settings, needCarrier bool) error
 	case !have.expected:
 		return errUnexpectedAssignment
 	case needCarrier:
-		err = s.awaitCarrier(ctx, have.link)
+		err = a.awaitCarrier(ctx, s, have.link)
 	}
 	if err == nil && s.ip.Is4() {
 		err = a.announce(have.link, s, s.refreshments)

@@ -82,12 +82,24 @@ func (s settings) targetIndex() (int, error) {
 	return at.link.Attrs().Index, nil
 }
 
-// carrierTimeout is how long a link may be without carrier, as during autonegotiation.
-const carrierTimeout = 3 * time.Second
+// carrierTimeout is how long a link may be without carrier, as during autonegotiation or the
+// failover of a bond. It matches the default stall tolerance of three nodes.
+const carrierTimeout = 8 * time.Second
+
+// carrierDeadline is when the wait for a link ends. The start that follows a failed monitor does
+// not wait a second time.
+func (a *Agent) carrierDeadline(link int) time.Time {
+	if end, ok := a.noCarrier.Load(link); ok && time.Since(end.(time.Time)) < carrierTimeout {
+		return end.(time.Time)
+	}
+	end := time.Now().Add(carrierTimeout)
+	a.noCarrier.Store(link, end)
+	return end
+}
 
 // awaitCarrier fails if the interface stays without carrier: no client can reach the address.
-func (s settings) awaitCarrier(ctx context.Context, link netlink.Link) error {
-	ctx, cancel := context.WithTimeout(ctx, carrierTimeout)
+func (a *Agent) awaitCarrier(ctx context.Context, s settings, link netlink.Link) error {
+	ctx, cancel := context.WithDeadline(ctx, a.carrierDeadline(link.Attrs().Index))
 	defer cancel()
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
@@ -102,5 +114,6 @@ func (s settings) awaitCarrier(ctx context.Context, link netlink.Link) error {
 			return fmt.Errorf("look up the interface of %s: %w", s.ip, err)
 		}
 	}
+	a.noCarrier.Delete(link.Attrs().Index)
 	return nil
 }
