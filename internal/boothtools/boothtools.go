@@ -66,6 +66,12 @@ func booth(ctx context.Context, env *face.Env, args []string) face.Code {
 		env.Printf("%s\n%s", usage, f.FlagUsages())
 		return map[bool]face.Code{true: face.OK, false: failed}[c.help || len(c.args) > 0]
 	}
+	if len(c.args) > 1 && c.args[0] == "client" { // booth(8): an optional word
+		c.args = c.args[1:]
+	}
+	if err := c.checkUnused(); err != nil {
+		return c.fail("%v", err)
+	}
 	conf, err := tickets.Load(ctx, tickets.ConfPath(c.config))
 	if err != nil {
 		return c.fail("%v", err)
@@ -222,7 +228,7 @@ func (c *call) change(ctx context.Context, command string) face.Code {
 // attribute is geostore.
 func (c *call) attribute(ctx context.Context, command string) face.Code {
 	cmd, known := map[string]ticket.Code{"set": ticket.AttrSet, "get": ticket.AttrGet, "delete": ticket.AttrDelete, "list": ticket.AttrList}[command]
-	want := map[string]int{"set": 2, "get": 1, "delete": 1}[command]
+	want := geostoreOperands[command]
 	switch {
 	case !known:
 		return c.fail("unknown command %q\n%s", command, usage)
@@ -302,4 +308,30 @@ func keygen(_ context.Context, env *face.Env, args []string) face.Code {
 		return failed
 	}
 	return face.OK
+}
+
+// geostoreOperands is the number of operands of each command of geostore.
+var geostoreOperands = map[string]int{"set": 2, "get": 1, "delete": 1}
+
+// checkUnused refuses operands that the command does not take. Queries only warn, because
+// booth accepts a ticket there.
+func (c *call) checkUnused() error {
+	command, rest := c.args[0], c.args[1:]
+	switch {
+	case len(rest) == 0:
+		return nil
+	case c.env.Name == "geostore":
+		rest = rest[min(len(rest), geostoreOperands[command]):]
+	case command == "grant" || command == "revoke":
+		if c.ticket == "" || c.ticket == rest[0] {
+			rest = rest[1:]
+		}
+	case command == "list" || command == "peers" || command == "status":
+		c.env.WarnUnused(strings.Join(rest, " "))
+		return nil
+	}
+	if len(rest) > 0 {
+		return fmt.Errorf("%s: unexpected argument %q; nothing was changed", command, rest[0])
+	}
+	return nil
 }

@@ -71,6 +71,9 @@ func (c *call) background(ctx context.Context) face.Code {
 			cmd.Args = append(cmd.Args, option, value)
 		}
 	}
+	if c.debug {
+		cmd.Args = append(cmd.Args, "-D")
+	}
 	cmd.Args[0] = c.env.Name
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := cmd.Start(); err != nil {

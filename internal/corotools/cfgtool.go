@@ -35,7 +35,7 @@ const noCfg = "Could not initialize corosync configuration API error 2"
 func CfgTool(ctx context.Context, env *face.Env, args []string) face.Code {
 	args = slices.DeleteFunc(slices.Clone(args), func(a string) bool { return a == "--force" })
 	opts, ok := getopt(env, args, "i:snbrRLk:a:hH")
-	if !ok {
+	if !ok || !checkUnused(env, opts, map[byte]string{'R': "", 'H': "", 'k': ""}) {
 		return failed
 	}
 	only, brief, command, arg := "", false, byte('h'), ""

@@ -71,6 +71,10 @@ func CmapCtl(ctx context.Context, env *face.Env, args []string) face.Code {
 		case 0:
 			names = append(names, x.arg)
 		default:
+			if command != 0 && command != x.name && (command == 's' || x.name == 's') {
+				ourWord(env, "-%c cannot be combined with -%c; nothing was changed", command, x.name)
+				return failed
+			}
 			command = x.name
 			if x.arg != "" {
 				names = append(names, x.arg)
@@ -79,6 +83,10 @@ func CmapCtl(ctx context.Context, env *face.Env, args []string) face.Code {
 	}
 	if which != "icmap" && which != "stats" {
 		env.Errorf("invalid map name: %q\n", which)
+		return failed
+	}
+	if command == 's' && len(names) != 3 {
+		env.Errorf("Set requires key_name, type and value\n")
 		return failed
 	}
 	return runCmap(ctx, env, command, which, quiet, names)
@@ -153,10 +161,6 @@ func getKeys(env *face.Env, entries []conf.Entry, quiet bool, names []string) fa
 // setKey does what setting a key would make happen; keys themselves are in the
 // configuration file.
 func setKey(ctx context.Context, env *face.Env, args []string) face.Code {
-	if len(args) != 3 {
-		env.Errorf("Set requires key_name, type and value\n")
-		return failed
-	}
 	var c ops.ChangeVotes
 	var n int
 	_, err := fmt.Sscan(args[2], &n)

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"mainstay/internal/client"
@@ -109,4 +110,28 @@ func peerOf(s *ops.State, id string) (ops.Node, bool) {
 // ourWord tells that something has no meaning here, in one line.
 func ourWord(env *face.Env, format string, args ...any) {
 	env.Errorf("%s: %s\n", env.Name, fmt.Sprintf(format, args...))
+}
+
+// checkUnused reports whether a call may go on. A change takes only its modifiers: no
+// operand and no second command. A query is warned about operands, which Corosync's tools ignore.
+func checkUnused(env *face.Env, opts []option, changes map[byte]string) bool {
+	at := slices.IndexFunc(opts, func(o option) bool { _, ok := changes[o.name]; return ok })
+	seen := map[byte]string{}
+	for _, o := range opts {
+		earlier, repeated := seen[o.name]
+		seen[o.name] = o.arg
+		switch {
+		case o.name == 0 && o.arg == "":
+		case o.name == 0 && at < 0:
+			env.WarnUnused(o.arg)
+		case at < 0:
+		case o.name == 0 || repeated && earlier != o.arg:
+			ourWord(env, "unexpected argument %q; nothing was changed", o.arg)
+			return false
+		case o != opts[at] && strings.IndexByte(changes[opts[at].name], o.name) < 0:
+			ourWord(env, "-%c cannot be combined with -%c; nothing was changed", opts[at].name, o.name)
+			return false
+		}
+	}
+	return true
 }

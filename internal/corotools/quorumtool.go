@@ -106,6 +106,9 @@ func QuorumTool(ctx context.Context, env *face.Env, args []string) face.Code {
 			o.all = true
 		}
 	}
+	if !checkUnused(env, opts, map[byte]string{'e': "pHi", 'v': "npHi", 'f': "pHi"}) {
+		return failed
+	}
 	return o.run(ctx, env)
 }
 

@@ -88,6 +88,10 @@ func (e *Env) Printf(format string, args ...any) { fmt.Fprintf(e.Stdout, format,
 // Errorf writes to standard error.
 func (e *Env) Errorf(format string, args ...any) { fmt.Fprintf(e.Stderr, format, args...) }
 
+// WarnUnused reports an argument that is ignored. It is for calls that the original tool
+// accepts and that must keep working; everything else refuses such an argument.
+func (e *Env) WarnUnused(arg string) { e.Errorf("%s: warning: ignoring argument %q\n", e.Name, arg) }
+
 // CIBFile is the file that stands for the cluster, "" if there is none: tools work
 // on it offline (the copy that $CIB_shadow names, else $CIB_file).
 func (e *Env) CIBFile() string {
@@ -95,6 +99,20 @@ func (e *Env) CIBFile() string {
 		return ShadowFile(e.Getenv, name)
 	}
 	return e.Getenv("CIB_file")
+}
+
+// UseCIBFile makes a file stand for the cluster, whatever the environment names.
+func (e *Env) UseCIBFile(file string) {
+	getenv := e.Getenv
+	e.Getenv = func(name string) string {
+		switch name {
+		case "CIB_file":
+			return file
+		case "CIB_shadow":
+			return ""
+		}
+		return getenv(name)
+	}
 }
 
 // peerCIBDir is where programs that list shadow copies look for them.

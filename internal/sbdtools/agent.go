@@ -25,6 +25,9 @@ func runAgent(ctx context.Context, env *face.Env, args []string) face.Code {
 	p := map[string]string{"action": "reboot"}
 	if len(args) == 2 && args[0] == "-o" {
 		p["action"] = args[1]
+	} else if len(args) > 0 {
+		env.Errorf("external/sbd: unexpected arguments %q; give -o ACTION, or NAME=VALUE lines on standard input\n", args)
+		return face.Error
 	} else {
 		lines := bufio.NewScanner(env.Stdin)
 		for lines.Scan() {

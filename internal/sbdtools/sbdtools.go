@@ -92,6 +92,9 @@ func Program(ctx context.Context, env *face.Env, args []string) face.Code {
 	if !known {
 		return c.usage("there is no command %q", c.args[0])
 	}
+	if err := c.checkUnused(); err != nil {
+		return c.fail(err)
+	}
 	run := func() face.Code {
 		if err := do(ctx); err != nil {
 			return c.fail(err)
@@ -215,4 +218,21 @@ func (c *call) disks() ([]string, error) {
 		c.env.Errorf("sbd: no disk is named; give -d, or set SBD_DEVICE in %s\n", c.files[0])
 	}
 	return s.Devices, err
+}
+
+// checkUnused refuses operands that the command does not take: "sbd create /dev/b" would
+// overwrite $SBD_DEVICE instead. Queries only warn, because the original accepts them.
+func (c *call) checkUnused() error {
+	command := c.args[0]
+	used := 1 + map[string]int{"allocate": 1, "message": 2}[command]
+	for _, a := range c.args[min(used, len(c.args)):] {
+		switch {
+		case a == "":
+		case command == "list" || command == "dump" || command == "query-watchdog":
+			c.env.WarnUnused(a)
+		default:
+			return fmt.Errorf("%s: unexpected argument %q; nothing was changed", command, a)
+		}
+	}
+	return nil
 }

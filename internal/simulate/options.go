@@ -40,6 +40,7 @@ type options struct {
 	repeat                                    int
 	help, version                             bool
 	raw                                       []string // as typed, for the XML head
+	unused                                    []string // operands, which the peer ignores
 }
 
 // parse reads the command line.
@@ -55,6 +56,10 @@ func parse(args []string) (*options, error) {
 			return o, nil
 		}
 		return nil, face.Failf(face.Usage, "%s", face.OptionText(err, args))
+	}
+	o.unused = slices.DeleteFunc(f.Args(), func(a string) bool { return a == "" })
+	if o.inPlace && len(o.unused) > 0 {
+		return nil, face.Failf(face.Usage, "unexpected argument %q; nothing was changed", o.unused[0])
 	}
 	switch *format {
 	case "text", "":

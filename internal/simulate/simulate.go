@@ -27,6 +27,9 @@ import (
 func Tool(ctx context.Context, env *face.Env, args []string) face.Code {
 	o, err := parse(args)
 	if err == nil {
+		for _, a := range o.unused {
+			env.WarnUnused(a)
+		}
 		err = run(ctx, env, o)
 	}
 	var f *face.Failure

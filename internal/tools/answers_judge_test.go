@@ -92,6 +92,7 @@ var withoutUnclean = strings.NewReplacer("> UNCLEAN (online)<", "> online<", "> 
 // purposes are the differences that docs/tool-options.md lists: patterns for the command line and for
 // both answers, which begin with their exit codes. A pattern that is too wide hides faults.
 var purposes = []struct{ line, peer, ours, why string }{
+	{"", "", "^(1|64) .*(unexpected argument|cannot be combined|only once|has no effect|takes no value).*; nothing was changed", "a change with an argument that would be dropped is refused"},
 	{"", "Could not connect to the CIB: Update does not conform|CIB query failed", "", "a document that is not valid is shown, as far as it is understood"},
 	{"CIB_user=| -U ", `^0 \x00|Schema validation of configuration is disabled`, "^4 ", "who may see nothing is told so"},
 	{"", "^76 .*Protocol (not supported|violated)", "", "documents of a newer feature set are taken"},

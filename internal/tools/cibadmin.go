@@ -77,7 +77,7 @@ func cibadmin(ctx context.Context, env *face.Env, args []string) face.Code {
 	if code, done := f.parse(args); done {
 		return code
 	}
-	if o.action == "empty" { // what stands behind it is the document's vocabulary
+	if o.action == "empty" && f.NArg() < 2 { // what stands behind it is the document's vocabulary
 		o.vocabulary = f.Arg(0)
 	} else if f.NArg() > 0 {
 		return f.stray()

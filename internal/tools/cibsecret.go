@@ -79,6 +79,9 @@ func cibsecret(ctx context.Context, env *face.Env, args []string) face.Code {
 	if len(args) == 0 || do[args[0]] == nil || c.noCIB && strings.HasSuffix(args[0], "stash") {
 		return c.usage(face.Usage)
 	}
+	if args[0] == "sync" && len(args) > 1 {
+		return c.usage(face.Error)
+	}
 	if args[0] != "sync" {
 		if len(args) < 3 || len(args) > 4 || len(args) == 4 && args[0] != "set" {
 			return c.usage(face.Error)

@@ -29,6 +29,9 @@ func crmError(_ context.Context, env *face.Env, args []string) face.Code {
 		table = systemAnd(returnCodes)
 	}
 	if list || f.NArg() == 0 {
+		for _, a := range f.Args() {
+			env.WarnUnused(a)
+		}
 		for _, c := range table {
 			showCode(r, c, name, true)
 		}

@@ -29,6 +29,7 @@ type flags struct {
 	version bool
 	help    bool
 	helpAll bool
+	given   []givenOption
 	out     *reply // of tools that can answer in XML
 }
 
@@ -80,7 +81,7 @@ func (f *flags) command(c [4]string, chosen func(value string)) {
 
 // parse reads the arguments; done means that there is nothing more to do.
 func (f *flags) parse(args []string) (code face.Code, done bool) {
-	err := f.Parse(f.attached(args))
+	err := f.ParseAll(f.attached(args), f.record)
 	if f.out != nil {
 		if unknown := f.out.known(); unknown != nil {
 			return f.out.end(unknown), true
@@ -95,6 +96,9 @@ func (f *flags) parse(args []string) (code face.Code, done bool) {
 	case f.version:
 		f.env.Printf("Pacemaker %s\nMainstay %s answers in its place\n", peerVersion, f.env.Version)
 		return face.OK, true
+	}
+	if err := f.checkUnused(); err != nil {
+		return f.refused(err.Error() + "; nothing was changed"), true
 	}
 	return face.OK, false
 }

@@ -68,7 +68,8 @@ const forAllTools = `
 | crm_verify with what is deprecated but works (score of an order, restart-type), or has no effect (symmetrical with Serialize) | 78 | 0 | a valid configuration passes |
 | crm_verify with clone-node-max above 1 and no globally-unique | 78 | 0 | as in Pacemaker 3, it makes the clone unique |
 | crm_rule with several rules | the exit code of the last | that of the last which is not in effect | 0 says that all are |
-| several commands in one line, or several mistakes | one of them counts | the last command counts, and another mistake may be named | |
+| a change with a stray word, a second command or target, or a restriction that it cannot apply | the surplus is ignored | refused, 64, except in resource agents ([arguments](tools.md#arguments)) | the change would not be the one that was asked for |
+| several queries in one line, or several mistakes | one of them counts | the last query counts, and another mistake may be named | |
 | help | | in our words | |
 | -V | log messages of the libraries | nothing more | |
 `

@@ -189,6 +189,9 @@ func run(t *testing.T, dir, line string, by func(*testing.T, string, []string) (
 func plain(ours, peer string) string {
 	var b strings.Builder
 	for line := range strings.Lines(ours) {
+		if strings.Contains(line, ": warning: ignoring argument ") {
+			continue // the peer ignores it silently
+		}
 		if !strings.HasPrefix(line, "  ") || strings.Contains(peer, line) {
 			b.WriteString(line)
 		}

@@ -68,8 +68,11 @@ func crmReport(ctx context.Context, env *face.Env, args []string) face.Code {
 			return f.usage("%q is not a pattern: %v", pattern, err)
 		}
 	}
-	if o.dest == "" && f.NArg() > 0 {
-		o.dest = f.Arg(0)
+	for _, a := range f.Args() {
+		if o.dest != "" {
+			return f.usage("unexpected argument %q", a)
+		}
+		o.dest = a
 	}
 	if o.dest == "" {
 		o.dest = "pcmk-" + env.Now().Format("Mon-02-Jan-2006")

@@ -57,11 +57,14 @@ func crmTicket(ctx context.Context, env *face.Env, args []string) face.Code {
 	f.StringVarP(&o.ticket, "ticket", "t", "", "ticket")
 	f.StringP("set-name", "n", "", "")
 	f.StringP("nvpair", "i", "", "")
-	f.StringP("xml-file", "x", "", "")
+	file := f.StringP("xml-file", "x", "", "")
 	f.BoolP("quiet", "Q", false, "")
 	f.hide("set-name", "nvpair", "quiet", "xml-file")
 	if code, done := f.parse(args); done {
 		return code
+	}
+	if *file != "" {
+		env.UseCIBFile(*file)
 	}
 	o.hasDefalt = f.Changed("default")
 	if o.command == "" {
