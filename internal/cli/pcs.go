@@ -30,6 +30,7 @@ func (a *app) pcsCommand() *cobra.Command {
 		Example: "  mainstay pcs resource create vip ocf:heartbeat:IPaddr2 ip=10.0.0.9 op monitor interval=10s\n" +
 			"  mainstay pcs constraint colocation add web with vip\n  mainstay pcs status",
 		DisableFlagParsing: true,
+		Args:               cobra.ArbitraryArgs,
 		ValidArgsFunction:  a.completePcs,
 		RunE: func(c *cobra.Command, args []string) error {
 			return (&pcsShell{app: a, ctx: c.Context()}).main(args)
@@ -57,7 +58,7 @@ type pcsShell struct {
 
 // main carries the command out.
 func (s *pcsShell) main(args []string) error {
-	args, err := s.takeFile(args)
+	err := s.useFile(pcs.CIBFile(args))
 	if err != nil {
 		s.Errorf("Error: %v\n", err)
 		return face.Silent(face.Error)
@@ -93,32 +94,22 @@ func (s *pcsShell) main(args []string) error {
 	return nil
 }
 
-// takeFile takes "-f FILE" off the command line.
-func (s *pcsShell) takeFile(args []string) ([]string, error) {
-	i := slices.Index(args, "-f")
-	if i < 0 {
-		return args, nil
-	}
-	if i+1 == len(args) {
-		return nil, errors.New("option -f requires argument")
+// useFile makes the command work on a file, if one is named. A missing file is created.
+func (s *pcsShell) useFile(name string) error {
+	if name == "" {
+		return nil
 	}
 	if s.Node != nil {
-		return nil, errors.New("-f names a file, and this is about the cluster")
+		return errors.New("-f names a file, and this is about the cluster")
 	}
-	s.file = args[i+1]
+	s.file = name
 	if !exists(s.file) {
 		if err := os.WriteFile(s.file, cib.Empty().AppendXML(nil, true), 0o600); err != nil {
-			return nil, fmt.Errorf("Unable to write to file: '%s': %w", s.file, err)
+			return fmt.Errorf("Unable to write to file: '%s': %w", s.file, err)
 		}
 	}
-	getenv := s.Getenv
-	s.Getenv = func(name string) string { // as Pacemaker's tools are told
-		if name == "CIB_file" {
-			return s.file
-		}
-		return getenv(name)
-	}
-	return slices.Concat(args[:i], args[i+2:]), nil
+	s.UseCIBFile(name)
+	return nil
 }
 
 // CIB implements pcs.Cluster.
@@ -226,7 +217,9 @@ func (s *pcsShell) carryOut(r pcs.Reply) error {
 			return err
 		}
 	}
-	if r.Wait != nil && s.file == "" {
+	if r.Wait != nil && s.CIBFile() != "" {
+		s.Errorf("Warning: '--wait' has no effect on a file\n")
+	} else if r.Wait != nil {
 		s.Errorf("Waiting for the cluster to apply configuration changes (timeout: %d seconds)...\n", r.Wait.Seconds)
 		s.timeout = time.Duration(r.Wait.Seconds) * time.Second
 		if err := s.awaitIdle(s.ctx); err != nil {
@@ -296,6 +289,8 @@ func (s *pcsShell) effect(e pcs.Effect) error {
 		return s.auth(e.Nodes)
 	case pcs.Setup:
 		return s.setup(e)
+	case pcs.SetupFile:
+		return writeClusterFile(e)
 	case pcs.Power:
 		return s.power(e)
 	case pcs.Own:

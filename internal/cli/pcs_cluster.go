@@ -16,6 +16,7 @@ import (
 	"mainstay/internal/face"
 	"mainstay/internal/node"
 	"mainstay/internal/setup"
+	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/shell/pcs"
 )
@@ -96,10 +97,43 @@ func (s *pcsShell) setup(e pcs.Setup) error {
 		if err != nil {
 			return err
 		}
-		s.Printf("%s: within an hour of \"pcs cluster start\" here, run there: mainstay join %s\n", n.Name, token)
+		s.Printf("%s: within an hour of \"pcs cluster start\" here, run there: mainstay join %s%s\n", n.Name, token, strings.Join(append([]string{""}, n.Addrs...), " --addr "))
+	}
+	if e.Enable {
+		if err := s.powerHere("enable", own.Name+": "); err != nil {
+			return err
+		}
 	}
 	if e.Start {
 		return s.startHere()
+	}
+	return nil
+}
+
+// writeClusterFile writes the configuration of a new cluster with all its nodes. A node
+// without an address is reached by its name.
+func writeClusterFile(e pcs.SetupFile) error {
+	if exists(e.Path) && !e.Overwrite {
+		return fmt.Errorf("Corosync configuration file '%s' already exists, use --overwrite to overwrite existing file(s)", e.Path)
+	}
+	var text []byte
+	for i, n := range e.Cluster.Nodes {
+		next := conf.Node{ID: member.NodeID(i + 1), Name: n.Name, Addrs: n.Addrs}
+		if len(next.Addrs) == 0 {
+			next.Addrs = []string{n.Name}
+		}
+		var err error
+		if i == 0 {
+			text = []byte(setup.NewConfig(e.Cluster.Name, "ring", 0, next))
+		} else if text, err = conf.AddNode(text, next); err != nil {
+			return fmt.Errorf("node %s: %w", n.Name, err)
+		}
+	}
+	if _, problems := conf.Parse(text, e.Path); conf.Failed(problems) {
+		return fmt.Errorf("the configuration would be invalid: %v", problems)
+	}
+	if err := face.Save(e.Path, text, 0o644); err != nil {
+		return fmt.Errorf("Unable to write to file '%s': %w", e.Path, err)
 	}
 	return nil
 }

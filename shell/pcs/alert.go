@@ -13,17 +13,17 @@ type alerts struct{ *shell }
 // alertCommands are those about alerts.
 func alertCommands() []command {
 	return []command{
-		{path: "alert", usage: "[config]", run: by(alerts.alerts)},
-		{path: "alert config", usage: "-", run: by(alerts.alerts)},
+		{path: "alert", options: "output-format=text", usage: "[config]", run: by(alerts.alerts)},
+		{path: "alert config", options: "output-format=text", usage: "-", run: by(alerts.alerts)},
 		replaced("alert show", "alert config", by(alerts.alerts)),
-		{path: "alert create", usage: "path=<path> [id=<alert-id>] [description=<description>] [options [<option>=<value>]...] [meta [<meta-option>=<value>]...]", run: by(alerts.createAlert)},
-		{path: "alert update", usage: "<alert-id> [path=<path>] [description=<description>] [options [<option>=<value>]...] [meta [<meta-option>=<value>]...]", run: by(alerts.updateAlert)},
-		{path: "alert delete", usage: "<alert-id> ...", run: by(alerts.deleteAlerts)},
-		{path: "alert remove", usage: "<alert-id> ...", run: by(alerts.deleteAlerts)},
-		{path: "alert recipient add", usage: "<alert-id> value=<recipient-value> [id=<recipient-id>] [description=<description>] [options [<option>=<value>]...] [meta [<meta-option>=<value>]...]", run: by(alerts.addRecipient)},
-		{path: "alert recipient update", usage: "<recipient-id> [value=<recipient-value>] [description=<description>] [options [<option>=<value>]...] [meta [<meta-option>=<value>]...]", run: by(alerts.updateRecipient)},
-		{path: "alert recipient delete", usage: "<recipient-id> ...", run: by(alerts.deleteRecipients)},
-		{path: "alert recipient remove", usage: "<recipient-id> ...", run: by(alerts.deleteRecipients)},
+		{path: "alert create", maxArgs: unlimited, usage: "path=<path> [id=<alert-id>] [description=<description>] [options [<option>=<value>]...] [meta [<meta-option>=<value>]...]", run: by(alerts.createAlert)},
+		{path: "alert update", maxArgs: unlimited, usage: "<alert-id> [path=<path>] [description=<description>] [options [<option>=<value>]...] [meta [<meta-option>=<value>]...]", run: by(alerts.updateAlert)},
+		{path: "alert delete", maxArgs: unlimited, usage: "<alert-id> ...", run: by(alerts.deleteAlerts)},
+		{path: "alert remove", maxArgs: unlimited, usage: "<alert-id> ...", run: by(alerts.deleteAlerts)},
+		{path: "alert recipient add", maxArgs: unlimited, usage: "<alert-id> value=<recipient-value> [id=<recipient-id>] [description=<description>] [options [<option>=<value>]...] [meta [<meta-option>=<value>]...]", run: by(alerts.addRecipient)},
+		{path: "alert recipient update", maxArgs: unlimited, usage: "<recipient-id> [value=<recipient-value>] [description=<description>] [options [<option>=<value>]...] [meta [<meta-option>=<value>]...]", run: by(alerts.updateRecipient)},
+		{path: "alert recipient delete", maxArgs: unlimited, usage: "<recipient-id> ...", run: by(alerts.deleteRecipients)},
+		{path: "alert recipient remove", maxArgs: unlimited, usage: "<recipient-id> ...", run: by(alerts.deleteRecipients)},
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 // by hand, on all of them.
 func boothCommands() []command {
 	ticket := func(path, tool string, options ...string) command {
-		return command{path: path, usage: "<ticket>", apart: true, run: func(s *shell, args []string) error {
+		return command{path: path, maxArgs: 1, options: "f", usage: "<ticket>", apart: true, run: func(s *shell, args []string) error {
 			if len(args) != 1 {
 				return usageError{path}
 			}
@@ -18,8 +18,8 @@ func boothCommands() []command {
 	}
 	return []command{
 		{path: "booth status", run: (*shell).boothStatus, apart: true},
-		{path: "booth ticket grant", usage: "<ticket> [<site address>]", run: boothTicket("grant"), apart: true},
-		{path: "booth ticket revoke", usage: "<ticket> [<site address>]", run: boothTicket("revoke"), apart: true},
+		{path: "booth ticket grant", maxArgs: 2, usage: "<ticket> [<site address>]", run: boothTicket("grant"), apart: true},
+		{path: "booth ticket revoke", maxArgs: 2, usage: "<ticket> [<site address>]", run: boothTicket("revoke"), apart: true},
 		ticket("booth ticket standby", "crm_ticket", "--standby", "--ticket"),
 		ticket("booth ticket unstandby", "crm_ticket", "--activate", "--ticket"),
 	}

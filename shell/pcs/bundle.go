@@ -10,9 +10,9 @@ import (
 // bundleCommands are those about bundles.
 func bundleCommands() []command {
 	return []command{
-		{path: "resource bundle create", usage: "<bundle id> container <container type> [<container options>] [network <network options>] [port-map <port options>]... [storage-map <storage options>]... [meta <meta options>] [--disabled] [--wait[=n]]", run: by(building.createBundle)},
-		{path: "resource bundle update", usage: "<bundle id> [container <container options>] [network <network options>] [port-map (add <port options>) | (delete | remove <id>...)]... [storage-map (add <storage options>) | (delete | remove <id>...)]... [meta <meta options>] [--wait[=n]]", run: by(building.updateBundle)},
-		{path: "resource bundle reset", usage: "<bundle id> [container <container options>] [network <network options>] [port-map <port options>]... [storage-map <storage options>]... [meta <meta options>] [--disabled] [--wait[=n]]", run: by(building.resetBundle)},
+		{path: "resource bundle create", maxArgs: unlimited, options: "disabled wait", usage: "<bundle id> container <container type> [<container options>] [network <network options>] [port-map <port options>]... [storage-map <storage options>]... [meta <meta options>] [--disabled] [--wait[=n]]", run: by(building.createBundle)},
+		{path: "resource bundle update", maxArgs: unlimited, options: "wait", usage: "<bundle id> [container <container options>] [network <network options>] [port-map (add <port options>) | (delete | remove <id>...)]... [storage-map (add <storage options>) | (delete | remove <id>...)]... [meta <meta options>] [--wait[=n]]", run: by(building.updateBundle)},
+		{path: "resource bundle reset", maxArgs: unlimited, options: "disabled wait", usage: "<bundle id> [container <container options>] [network <network options>] [port-map <port options>]... [storage-map <storage options>]... [meta <meta options>] [--disabled] [--wait[=n]]", run: by(building.resetBundle)},
 	}
 }
 
@@ -44,7 +44,10 @@ func (s building) createBundle(args []string) error {
 	}
 	s.newID(args[0], "bundle name")
 	kind := "docker"
-	_, parts := split(args[1:], bundleWords...)
+	head, parts := split(args[1:], bundleWords...)
+	if len(head) > 0 {
+		return unexpected(head[0])
+	}
 	for i, p := range parts {
 		if p.key == "container" && len(p.words) > 0 && slices.Contains(containers, p.words[0]) {
 			kind, parts[i].words = p.words[0], p.words[1:]
@@ -182,7 +185,10 @@ func (s building) updateBundle(args []string) error {
 		return err
 	}
 	b := p.Elem
-	_, parts := split(args[1:], bundleWords...)
+	head, parts := split(args[1:], bundleWords...)
+	if len(head) > 0 {
+		return unexpected(head[0])
+	}
 	for _, part := range parts {
 		if part.key == "port-map" || part.key == "storage-map" {
 			if b, err = s.mapping(b, part); err != nil {
@@ -274,7 +280,10 @@ func (s building) resetBundle(args []string) error {
 	}
 	old, box := inner(p.Elem), boxOf(p.Elem)
 	s.set(p, nil)
-	_, parts := split(args[1:], bundleWords...)
+	head, parts := split(args[1:], bundleWords...)
+	if len(head) > 0 {
+		return unexpected(head[0])
+	}
 	if err := s.writeBundle(cib.New("bundle", attr("id", args[0])), box.Name(), parts); err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package pcs
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,26 +16,28 @@ type nodes struct{ *shell }
 // clusterCommands are those about the cluster as a whole.
 func clusterCommands() []command {
 	return append(agentCommands(), []command{
-		{path: "cluster auth", usage: "[<node>...] [-u <username>] [-p <password>]", run: by(nodes.auth), apart: true},
-		{path: "host auth", usage: "(<host name> [addr=<address>])... [-u <username>] [-p <password>]", run: by(nodes.auth), apart: true},
-		{path: "cluster setup", usage: "<cluster name> (<node name> [addr=<node address>]...)... [--enable] [--start [--wait[=<n>]]] [--force]", run: by(nodes.setup), apart: true},
-		{path: "cluster start", usage: "[--all | <node>...] [--wait[=<n>]]", run: powerOf("start"), apart: true},
-		{path: "cluster stop", usage: "[--all | <node>...]", run: powerOf("stop"), apart: true},
-		{path: "cluster enable", usage: "[--all | <node>...]", run: powerOf("enable"), apart: true},
-		{path: "cluster disable", usage: "[--all | <node>...]", run: powerOf("disable"), apart: true},
+		{path: "cluster auth", maxArgs: unlimited, options: "u p request-timeout local", usage: "[<node>...] [-u <username>] [-p <password>]", run: by(nodes.auth), apart: true},
+		{path: "host auth", maxArgs: unlimited, options: "u p request-timeout token", usage: "(<host name> [addr=<address>])... [-u <username>] [-p <password>]", run: by(nodes.auth), apart: true},
+		{path: "cluster setup", maxArgs: unlimited, options: "name start enable wait corosync_conf overwrite local no-keys-sync no-cluster-uuid request-timeout transport", usage: "<cluster name> (<node name> [addr=<node address>]...)... [--enable] [--start [--wait[=<n>]]] [--force] [--corosync_conf <path> [--overwrite]]", run: by(nodes.setup), apart: true},
+		{path: "cluster start", maxArgs: unlimited, options: "all wait request-timeout", usage: "[--all | <node>...] [--wait[=<n>]]", run: powerOf("start"), apart: true},
+		{path: "cluster stop", maxArgs: unlimited, options: "all wait request-timeout", usage: "[--all | <node>...]", run: powerOf("stop"), apart: true},
+		{path: "cluster enable", maxArgs: unlimited, options: "all request-timeout", usage: "[--all | <node>...]", run: powerOf("enable"), apart: true},
+		{path: "cluster disable", maxArgs: unlimited, options: "all request-timeout", usage: "[--all | <node>...]", run: powerOf("disable"), apart: true},
 		{path: "cluster kill", run: powerOf("kill"), apart: true},
-		{path: "cluster status", run: by(overview.clusterStatus)},
-		{path: "cluster cib", usage: "[filename] [scope=<scope> | --config]", run: by(nodes.showCIB)},
-		{path: "cluster cib-push", usage: "<filename> [--wait[=<n>]] [diff-against=<filename_original> | scope=<scope> | --config]", run: by(nodes.pushCIB)},
+		{path: "cluster status", options: "request-timeout", run: by(overview.clusterStatus)},
+		{path: "cluster cib", maxArgs: 2, options: "config", usage: "[filename] [scope=<scope> | --config]", run: by(nodes.showCIB)},
+		{path: "cluster cib-push", maxArgs: 2, options: "config wait", usage: "<filename> [--wait[=<n>]] [diff-against=<filename_original> | scope=<scope> | --config]", run: by(nodes.pushCIB)},
 		{path: "cluster cib-upgrade", run: by(nodes.upgradeCIB)},
-		{path: "cluster edit", usage: "[scope=<scope> | --config]", run: by(nodes.edit)},
-		{path: "cluster verify", usage: "[--full] [-f <filename>]", run: by(nodes.verify)},
-		{path: "cluster corosync", usage: "[node]", run: by(nodes.corosyncConf), apart: true},
-		{path: "cluster config", usage: "[show]", run: by(nodes.corosyncConf), apart: true},
-		{path: "cluster report", usage: `[--from "YYYY-M-D H:M:S" [--to "YYYY-M-D H:M:S"]] <dest>`, run: by(nodes.report), apart: true},
+		{path: "cluster edit", maxArgs: 1, options: "config wait", usage: "[scope=<scope> | --config]", run: by(nodes.edit)},
+		{path: "cluster verify", maxArgs: 1, options: "full", usage: "[--full] [-f <filename>]", run: by(nodes.verify)},
+		{path: "cluster corosync", maxArgs: 1, options: "request-timeout", usage: "[node]", run: by(nodes.corosyncConf), apart: true},
+		{path: "cluster config", options: "output-format=text", usage: "[show]", run: by(nodes.corosyncConf), apart: true},
+		{path: "cluster config show", options: "output-format=text", usage: "-", run: by(nodes.corosyncConf), apart: true},
+		{path: "cluster report", maxArgs: 1, options: "from to", usage: `[--from "YYYY-M-D H:M:S" [--to "YYYY-M-D H:M:S"]] <dest>`, run: by(nodes.report), apart: true},
 		{path: "cluster reload corosync", run: powerOf("reload"), apart: true},
-		{path: "cluster sync", usage: "[corosync]", run: powerOf("reload"), apart: true},
-		{path: "cluster node clear", usage: "<node name>", run: by(nodes.clearNode), apart: true},
+		{path: "cluster sync", options: "request-timeout", usage: "[corosync]", run: powerOf("reload"), apart: true},
+		{path: "cluster sync corosync", options: "request-timeout", usage: "-", run: powerOf("reload"), apart: true},
+		{path: "cluster node clear", maxArgs: 1, usage: "<node name>", run: by(nodes.clearNode), apart: true},
 		{path: "quorum", usage: "[config | status]", run: by(nodes.quorumConfig), apart: true},
 		{path: "quorum config", usage: "-", run: by(nodes.quorumConfig), apart: true},
 		{path: "quorum status", usage: "-", run: by(overview.quorumStatus), apart: true},
@@ -92,6 +95,19 @@ func (s nodes) setup(args []string) error {
 	if err := s.verdict(); err != nil {
 		return err
 	}
+	if path := s.opt.get("corosync_conf"); path != "" {
+		s.effect = SetupFile{Cluster: e, Path: path, Overwrite: s.opt.has("overwrite")}
+		return s.opt.allow("corosync_conf", "overwrite", "name", "no-cluster-uuid")
+	}
+	if s.opt.has("transport") {
+		s.warn("Warning: '--transport' has no effect: a new cluster uses encrypted unicast")
+	}
+	if s.opt.has("overwrite") {
+		return errors.New("Cannot specify '--overwrite' when '--corosync_conf' is not specified")
+	}
+	if s.opt.has("wait") && !e.Start {
+		return errors.New("Cannot specify '--wait' without specifying '--start'")
+	}
 	s.effect = e
 	return nil
 }
@@ -101,9 +117,6 @@ func powerOf(verb string) func(*shell, []string) error {
 	return func(s *shell, args []string) error {
 		if s.opt.has("all") && len(args) > 0 {
 			return fmt.Errorf("Cannot specify both --all and a list of nodes.")
-		}
-		if verb == "reload" {
-			args = nil
 		}
 		s.effect = Power{Verb: verb, Nodes: args, All: s.opt.has("all")}
 		return nil
@@ -122,6 +135,8 @@ func (s nodes) scope(args []string) (scope string, rest []string, err error) {
 			rest = append(rest, a)
 		case !slices.Contains(scopes, v):
 			return "", nil, fmt.Errorf("invalid CIB scope '%s'", v)
+		case scope != "":
+			return "", nil, unexpected(a)
 		default:
 			scope = v
 		}
@@ -188,7 +203,13 @@ func (s nodes) pushCIB(args []string) error {
 	if err != nil {
 		return err
 	}
+	if err := s.waiting(); err != nil {
+		return err
+	}
 	if against != "" {
+		if scope != "" {
+			return errors.New("Cannot use both scope and diff-against")
+		}
 		return s.pushDiff(against, doc)
 	}
 	switch {
@@ -257,15 +278,18 @@ func (s nodes) upgradeCIB([]string) error {
 
 // edit lets the user change a section.
 func (s nodes) edit(args []string) error {
-	scope, _, err := s.scope(args)
+	scope, rest, err := s.scope(args)
 	if err != nil {
 		return err
+	}
+	if len(rest) > 0 {
+		return unexpected(rest[0])
 	}
 	if scope == "" {
 		scope = "configuration"
 	}
 	s.effect = Edit{Scope: scope}
-	return nil
+	return s.waiting()
 }
 
 // verify checks the document.
@@ -300,7 +324,7 @@ func (s nodes) verify(args []string) error {
 // corosyncConf shows the membership layer's file.
 func (s nodes) corosyncConf(args []string) error {
 	node := ""
-	if len(args) > 0 && args[0] != "show" {
+	if len(args) > 0 {
 		node = args[0]
 	}
 	s.effect = Config{Node: node}
@@ -368,7 +392,7 @@ func (s nodes) confirm(args []string) error {
 	if len(args) != 1 {
 		return fmt.Errorf("must specify one (and only one) node to confirm fenced")
 	}
-	if !s.opt.has("force") {
+	if !s.opt.has("force") && !s.opt.has("yes") {
 		return fmt.Errorf("If node '%s' is not powered off or it does have access to shared resources, data corruption and/or cluster failure may occur, use --force to override", args[0])
 	}
 	s.warn("Warning: If node '%s' is not powered off or it does have access to shared resources, data corruption and/or cluster failure may occur", args[0])

@@ -14,14 +14,14 @@ func collectionCommands() []command {
 	return append(bundleCommands(), []command{
 		{path: "resource group list", run: by(building.groupList)},
 		replaced("resource groups", "resource group list", by(building.groupList)),
-		{path: "resource group add", usage: "<group id> <resource id>... [--before <resource id> | --after <resource id>] [--wait[=n]]", run: by(building.groupAdd)},
-		{path: "resource group delete", usage: "<group id> [<resource id>]... [--wait[=n]]", run: by(building.ungroup)},
-		{path: "resource group remove", usage: "<group id> [<resource id>]... [--wait[=n]]", run: by(building.ungroup)},
-		{path: "resource ungroup", usage: "<group id> [<resource id>]... [--wait[=n]]", run: by(building.ungroup)},
-		{path: "resource clone", usage: "<resource id | group id> [<clone id>] [clone options]... [--wait[=n]]", run: cloneAs("clone")},
-		{path: "resource promotable", usage: "<resource id | group id> [<clone id>] [clone options]... [--wait[=n]]", run: cloneAs("promotable")},
-		{path: "resource master", usage: "-", run: by(building.master), instead: "pcs resource promotable"},
-		{path: "resource unclone", usage: "<clone id | resource id | group id> [--wait[=n]]", run: by(building.unclone)},
+		{path: "resource group add", maxArgs: unlimited, options: "before after wait", usage: "<group id> <resource id>... [--before <resource id> | --after <resource id>] [--wait[=n]]", run: by(building.groupAdd)},
+		{path: "resource group delete", maxArgs: unlimited, options: "wait", usage: "<group id> [<resource id>]... [--wait[=n]]", run: by(building.ungroup)},
+		{path: "resource group remove", maxArgs: unlimited, options: "wait", usage: "<group id> [<resource id>]... [--wait[=n]]", run: by(building.ungroup)},
+		{path: "resource ungroup", maxArgs: unlimited, options: "wait", usage: "<group id> [<resource id>]... [--wait[=n]]", run: by(building.ungroup)},
+		{path: "resource clone", maxArgs: unlimited, options: "wait", usage: "<resource id | group id> [<clone id>] [clone options]... [--wait[=n]]", run: cloneAs("clone")},
+		{path: "resource promotable", maxArgs: unlimited, options: "wait", usage: "<resource id | group id> [<clone id>] [clone options]... [--wait[=n]]", run: cloneAs("promotable")},
+		{path: "resource master", maxArgs: unlimited, options: "wait", usage: "-", run: by(building.master), instead: "pcs resource promotable"},
+		{path: "resource unclone", maxArgs: 1, options: "wait", usage: "<clone id | resource id | group id> [--wait[=n]]", run: by(building.unclone)},
 	}...)
 }
 

@@ -99,11 +99,14 @@ func (s *shell) readCreation(c *creation, words []string) error {
 				c.metas = append(c.metas, ps...)
 			}
 		case "bundle":
-			if len(p.words) != 1 {
+			if len(p.words) != 1 || c.bundle != "" {
 				return fmt.Errorf("you have to specify exactly one bundle")
 			}
 			c.bundle = p.words[0]
 		default:
+			if c.wrap != "" {
+				return unexpected(p.key)
+			}
 			old = p.key != "clone" && p.key != "promotable"
 			err = c.readClone(strings.TrimPrefix(p.key, "--"), p.words)
 			if p.key == "--master" {
@@ -119,7 +122,10 @@ func (s *shell) readCreation(c *creation, words []string) error {
 			c.wrap = old
 		}
 	}
-	if c.wrap != "" && (c.bundle != "" || s.opt.has("group")) {
+	if (s.opt.has("before") || s.opt.has("after")) && !s.opt.has("group") {
+		return fmt.Errorf("you cannot use --before or --after without --group")
+	}
+	if c.wrap != "" && c.bundle != "" || c.wrap+c.bundle != "" && s.opt.has("group") {
 		return fmt.Errorf("you can specify only one of %s", quote([]string{"--group", "bundle", "clone", "promotable"}))
 	}
 	return nil

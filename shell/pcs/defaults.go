@@ -17,6 +17,9 @@ func defaultsOf(section, path string) func(*shell, []string) error {
 		if !strings.Contains(args[0], "=") {
 			return usageError{path}
 		}
+		if err := s.opt.allow("f"); err != nil {
+			return err
+		}
 		s.warn("Deprecation Warning: This command is deprecated and will be removed. Please use 'pcs %s update' instead.", path)
 		return updateDefaults(section)(s, args)
 	}
@@ -139,7 +142,10 @@ func updateDefaultSet(section string) func(*shell, []string) error {
 		if set == nil {
 			return s.refuse("options set '%s' does not exist", args[0])
 		}
-		_, parts := split(args[1:], "meta")
+		head, parts := split(args[1:], "meta")
+		if len(head) > 0 {
+			return unexpected(head[0])
+		}
 		for _, part := range parts {
 			ps, err := pairs(part.words)
 			if err != nil {

@@ -13,9 +13,9 @@ func agentCommands() []command {
 	return []command{
 		{path: "resource standards", run: by(resources.standards), apart: true},
 		{path: "resource providers", run: by(resources.providers), apart: true},
-		{path: "resource agents", usage: "[standard[:provider]]", run: by(resources.agents), apart: true},
-		{path: "resource list", usage: "[filter] [--nodesc]", run: by(resources.listAgents), apart: true},
-		{path: "resource describe", usage: "[<standard>:[<provider>:]]<type> [--full]", run: by(resources.describe), apart: true},
+		{path: "resource agents", maxArgs: 1, usage: "[standard[:provider]]", run: by(resources.agents), apart: true},
+		{path: "resource list", maxArgs: 1, options: "nodesc", usage: "[filter] [--nodesc]", run: by(resources.listAgents), apart: true},
+		{path: "resource describe", maxArgs: 1, options: "full", usage: "[<standard>:[<provider>:]]<type> [--full]", run: by(resources.describe), apart: true},
 	}
 }
 

@@ -132,8 +132,8 @@ func (s *shell) partOf(id, of string) bool {
 func relocateCommands() []command {
 	return []command{
 		{path: "resource relocate show", run: (*shell).relocateShow},
-		{path: "resource relocate dry-run", usage: "[<resource id>]...", run: relocating(false)},
-		{path: "resource relocate run", usage: "[<resource id>]...", run: relocating(true)},
+		{path: "resource relocate dry-run", maxArgs: unlimited, usage: "[<resource id>]...", run: relocating(false)},
+		{path: "resource relocate run", maxArgs: unlimited, usage: "[<resource id>]...", run: relocating(true)},
 		{path: "resource relocate clear", run: (*shell).relocateClear},
 	}
 }

@@ -14,24 +14,24 @@ type constraints struct{ *shell }
 // constraintCommands are those about constraints between two, and all together.
 func constraintCommands() []command {
 	return append(pairCommands(), []command{
-		{path: "constraint", usage: "[config] [--full]", run: (*shell).constraints},
-		{path: "constraint config", usage: "-", run: (*shell).constraints},
+		{path: "constraint", options: "full all output-format=text", usage: "[config] [--full]", run: (*shell).constraints},
+		{path: "constraint config", options: "full all output-format=text", usage: "-", run: (*shell).constraints},
 		replaced("constraint show", "constraint config", (*shell).constraints),
 		replaced("constraint list", "constraint config", (*shell).constraints),
-		{path: "constraint location", usage: "<resource> prefers|avoids <node>[=<score>]... | <resource> rule [id=<rule id>] [role=Promoted|Unpromoted] [constraint-id=<id>] [score=<score> | score-attribute=<attribute>] <expression>", run: by(constraints.location)},
-		{path: "constraint location config", usage: "[resources [<resource>...]] | [nodes [<node>...]] [--full]", run: (*shell).locations},
+		{path: "constraint location", maxArgs: unlimited, options: "full all output-format=text", usage: "<resource> prefers|avoids <node>[=<score>]... | <resource> rule [id=<rule id>] [role=Promoted|Unpromoted] [constraint-id=<id>] [score=<score> | score-attribute=<attribute>] <expression>", run: by(constraints.location)},
+		{path: "constraint location config", maxArgs: unlimited, options: "full all output-format=text", usage: "[resources [<resource>...]] | [nodes [<node>...]] [--full]", run: (*shell).locations},
 		replaced("constraint location show", "constraint location config", (*shell).locations),
 		replaced("constraint location list", "constraint location config", (*shell).locations),
-		{path: "constraint location add", usage: "<id> <resource> <node> <score> [resource-discovery=<option>]", run: by(constraints.addLocation)},
-		{path: "constraint location delete", usage: "<id>", run: by(constraints.deleteLocation)},
-		{path: "constraint location remove", usage: "<id>", run: by(constraints.deleteLocation)},
-		{path: "constraint delete", usage: "<constraint id>...", run: by(constraints.deleteConstraints)},
-		{path: "constraint remove", usage: "<constraint id>...", run: by(constraints.deleteConstraints)},
+		{path: "constraint location add", maxArgs: unlimited, usage: "<id> <resource> <node> <score> [resource-discovery=<option>]", run: by(constraints.addLocation)},
+		{path: "constraint location delete", maxArgs: 1, usage: "<id>", run: by(constraints.deleteLocation)},
+		{path: "constraint location remove", maxArgs: 1, usage: "<id>", run: by(constraints.deleteLocation)},
+		{path: "constraint delete", maxArgs: unlimited, usage: "<constraint id>...", run: by(constraints.deleteConstraints)},
+		{path: "constraint remove", maxArgs: unlimited, usage: "<constraint id>...", run: by(constraints.deleteConstraints)},
 		replaced("constraint rm", "constraint delete", by(constraints.deleteConstraints)),
-		{path: "constraint ref", usage: "<resource>...", run: by(constraints.refs)},
-		{path: "constraint rule add", usage: "<constraint id> [id=<rule id>] [role=Promoted|Unpromoted] [score=<score>] <expression>", run: by(constraints.addRule)},
-		{path: "constraint rule delete", usage: "<rule id>", run: by(constraints.deleteRule)},
-		{path: "constraint rule remove", usage: "<rule id>", run: by(constraints.deleteRule)},
+		{path: "constraint ref", maxArgs: unlimited, usage: "<resource>...", run: by(constraints.refs)},
+		{path: "constraint rule add", maxArgs: unlimited, usage: "<constraint id> [id=<rule id>] [role=Promoted|Unpromoted] [score=<score>] <expression>", run: by(constraints.addRule)},
+		{path: "constraint rule delete", maxArgs: 1, usage: "<rule id>", run: by(constraints.deleteRule)},
+		{path: "constraint rule remove", maxArgs: 1, usage: "<rule id>", run: by(constraints.deleteRule)},
 	}...)
 }
 
@@ -82,6 +82,9 @@ func (s constraints) location(args []string) error {
 		return s.locations(nil)
 	case len(args) < 3:
 		return usageError{"constraint location"}
+	}
+	if err := s.opt.allow("f"); err != nil {
+		return err
 	}
 	switch args[1] {
 	case "prefers", "avoids":
@@ -272,6 +275,11 @@ func (s constraints) locationRuleElem(opts []pair, words []string, constraint st
 	} else {
 		id = constraint + "-rule"
 	}
+	for _, p := range opts {
+		if first, _ := value(opts, p.name); first != p.value {
+			return nil, unexpected(p.name + "=" + p.value)
+		}
+	}
 	role, hasRole := value(opts, "role")
 	if hasRole {
 		role = s.role(role)
@@ -334,6 +342,9 @@ func (s constraints) addRule(args []string) error {
 		return fmt.Errorf("Unable to find constraint: %s", args[0])
 	}
 	opts, words := ruleOptions(args[1:])
+	if extra := without(opts, "id", "role", "score", "score-attribute"); len(extra) > 0 {
+		return unexpected(extra[0].name + "=" + extra[0].value)
+	}
 	rule, err := s.locationRuleElem(opts, words, args[0])
 	if err != nil {
 		return err

@@ -19,6 +19,9 @@ func placing(verb, path string) func(*shell, []string) error {
 		flags := []string{verb, "--resource", args[0]}
 		for _, a := range args[1:] {
 			if v, ok := strings.CutPrefix(a, "lifetime="); ok {
+				if verb == "--clear" || slices.Contains(flags, "--lifetime") {
+					return unexpected(a)
+				}
 				if !strings.HasPrefix(v, "P") {
 					v = "P" + v
 				}
@@ -137,11 +140,16 @@ func (s resources) restart(args []string) error {
 // forgetFlags reads what cleanup and refresh are about.
 func (s resources) forgetFlags(verb string, args []string) ([]string, error) {
 	flags := []string{verb}
+	if node := s.opt.get("node"); node != "" { // as pcs 0.9 has it
+		flags = append(flags, "--node", node)
+	}
 	for _, a := range args {
 		name, v, ok := strings.Cut(a, "=")
 		switch {
 		case !ok && !slices.Contains(flags, "--resource"):
 			flags = append(flags, "--resource", a)
+		case ok && (slices.Contains(flags, "--"+name) || v == "" || verb == "--refresh" && name != "node"):
+			return nil, unexpected(a)
 		case ok && slices.Contains([]string{"node", "operation", "interval"}, name):
 			flags = append(flags, "--"+name, v)
 		default:
@@ -195,60 +203,4 @@ func forced(what string) func(*shell, []string) error {
 		}
 		return nil
 	}
-}
-
-// allFailcounts is failcount without a word behind it.
-func (s resources) allFailcounts(args []string) error {
-	if len(args) > 0 {
-		return usageError{"resource failcount"}
-	}
-	return s.failcount(nil)
-}
-
-// failcount lists the failures of resources by node.
-func (s resources) failcount(args []string) error {
-	name, node := "", ""
-	for _, a := range args {
-		if v, ok := strings.CutPrefix(a, "node="); ok {
-			node = v
-		} else if !strings.Contains(a, "=") {
-			name = a
-		}
-	}
-	counts := map[string][]string{}
-	var order []string
-	for state := range s.root.Child("status").Named("node_state") {
-		uname := state.Get("uname")
-		if node != "" && node != uname {
-			continue
-		}
-		for _, p := range pairsOf(state.Child("transient_attributes"), "instance_attributes") {
-			rsc, ok := strings.CutPrefix(p.name, "fail-count-")
-			rsc, _, _ = strings.Cut(rsc, "#")
-			if !ok || name != "" && name != rsc {
-				continue
-			}
-			if counts[rsc] == nil {
-				order = append(order, rsc)
-			}
-			counts[rsc] = append(counts[rsc], "  "+uname+": "+strings.Replace(p.value, "1000000", "INFINITY", 1))
-		}
-	}
-	if len(order) == 0 {
-		text := "No failcounts"
-		if name != "" {
-			text += " for resource '" + name + "'"
-		}
-		if node != "" {
-			text += " on node '" + node + "'"
-		}
-		s.print("%s\n", text)
-		return nil
-	}
-	slices.Sort(order)
-	for _, rsc := range order {
-		slices.Sort(counts[rsc])
-		s.print("Failcounts for resource '%s'\n%s\n", rsc, strings.Join(counts[rsc], "\n"))
-	}
-	return nil
 }

@@ -14,15 +14,15 @@ import (
 // nodeCommands are those about nodes.
 func nodeCommands() []command {
 	return []command{
-		{path: "node attribute", usage: "[[<node>] [--name <name>] | <node> <name>=<value> ...]", run: by(nodes.nodeAttribute)},
-		{path: "node utilization", usage: "[[<node>] [--name <name>] | <node> <name>=<value> ...]", run: by(nodes.nodeUtilization)},
-		{path: "node maintenance", usage: "[--all | <node>...] [--wait[=n]]", run: nodeMode("maintenance", "on")},
-		{path: "node unmaintenance", usage: "[--all | <node>...] [--wait[=n]]", run: nodeMode("maintenance", "")},
-		{path: "node standby", usage: "[--all | <node>...] [--wait[=n]]", run: nodeMode("standby", "on")},
-		{path: "node unstandby", usage: "[--all | <node>...] [--wait[=n]]", run: nodeMode("standby", "")},
-		{path: "cluster node add-remote", usage: "<node address> [<node name>] [options] [op <operation action> <operation options> [<operation action> <operation options>]...] [meta <meta options>...] [--wait[=<n>]]", run: by(building.addRemote)},
-		{path: "cluster node remove-remote", usage: "<node identifier>", run: by(resources.removeRemote)},
-		{path: "cluster node delete-remote", usage: "<node identifier>", run: by(resources.removeRemote)},
+		{path: "node attribute", maxArgs: unlimited, options: "name output-format=text", usage: "[[<node>] [--name <name>] | <node> <name>=<value> ...]", run: by(nodes.nodeAttribute)},
+		{path: "node utilization", maxArgs: unlimited, options: "name output-format=text", usage: "[[<node>] [--name <name>] | <node> <name>=<value> ...]", run: by(nodes.nodeUtilization)},
+		{path: "node maintenance", maxArgs: unlimited, options: "all wait", usage: "[--all | <node>...] [--wait[=n]]", run: nodeMode("maintenance", "on")},
+		{path: "node unmaintenance", maxArgs: unlimited, options: "all wait", usage: "[--all | <node>...] [--wait[=n]]", run: nodeMode("maintenance", "")},
+		{path: "node standby", maxArgs: unlimited, options: "all wait", usage: "[--all | <node>...] [--wait[=n]]", run: nodeMode("standby", "on")},
+		{path: "node unstandby", maxArgs: unlimited, options: "all wait", usage: "[--all | <node>...] [--wait[=n]]", run: nodeMode("standby", "")},
+		{path: "cluster node add-remote", maxArgs: unlimited, options: "wait disabled no-default-ops agent-validation group before after request-timeout skip-offline", usage: "<node address> [<node name>] [options] [op <operation action> <operation options> [<operation action> <operation options>]...] [meta <meta options>...] [--wait[=<n>]]", run: by(building.addRemote)},
+		{path: "cluster node remove-remote", maxArgs: 1, options: "request-timeout skip-offline wait", usage: "<node identifier>", run: by(resources.removeRemote)},
+		{path: "cluster node delete-remote", maxArgs: 1, options: "request-timeout skip-offline wait", usage: "<node identifier>", run: by(resources.removeRemote)},
 		replaced("cluster standby", "node standby", nodeMode("standby", "on")),
 		replaced("cluster unstandby", "node unstandby", nodeMode("standby", "")),
 	}
@@ -78,6 +78,9 @@ func (s nodes) nodeAttribute(args []string) error {
 		s.showNodes("instance_attributes", args)
 		return nil
 	}
+	if err := s.opt.allow("f"); err != nil {
+		return err
+	}
 	ps, err := pairs(args[1:])
 	if err != nil {
 		return err
@@ -91,6 +94,9 @@ func (s nodes) nodeUtilization(args []string) error {
 		s.print("Node Utilization:\n")
 		s.showNodes("utilization", args)
 		return nil
+	}
+	if err := s.opt.allow("f"); err != nil {
+		return err
 	}
 	ps, err := utilizations(args[1:])
 	if err != nil {

@@ -11,9 +11,9 @@ import (
 // operationCommands are those about a resource's operations.
 func operationCommands() []command {
 	return []command{
-		{path: "resource op add", usage: "<resource id> <operation action> [operation properties]", run: by(resources.addOp)},
-		{path: "resource op delete", usage: "<resource id> <operation action> [<operation properties>...] | <operation id>", run: by(resources.deleteOp)},
-		{path: "resource op remove", usage: "<resource id> <operation action> [<operation properties>...] | <operation id>", run: by(resources.deleteOp)},
+		{path: "resource op add", maxArgs: unlimited, usage: "<resource id> <operation action> [operation properties]", run: by(resources.addOp)},
+		{path: "resource op delete", maxArgs: unlimited, usage: "<resource id> <operation action> [<operation properties>...] | <operation id>", run: by(resources.deleteOp)},
+		{path: "resource op remove", maxArgs: unlimited, usage: "<resource id> <operation action> [<operation properties>...] | <operation id>", run: by(resources.deleteOp)},
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"mainstay/cib"
 )
 
 // options are the words that begin with a dash, wherever they stand.
@@ -12,12 +14,12 @@ type options struct {
 	set map[string]string
 }
 
-// Options without and with a value. "wait" and "simulate" may have one.
+// Options without and with a value. "wait" may have one.
 var (
 	flags = []string{"force", "skip-offline", "full", "all", "disabled", "start", "enable", "local", "config", "debug", "help", "version",
 		"autodelete", "no-default-ops", "agent-validation", "nodesc", "hide-inactive", "promoted", "master", "off", "monitor", "safe", "no-strict",
 		"brief", "strict", "expired", "no-check-expired", "defaults", "no-keys-sync", "overwrite", "no-cluster-uuid", "no-watchdog-validation",
-		"no-expire-check", "enable-sbd", "clone", "no-deprecated", "wait", "simulate"}
+		"no-expire-check", "enable-sbd", "clone", "no-deprecated", "yes", "wait", "simulate"}
 	valued = []string{"group", "before", "after", "name", "output-format", "from", "to", "corosync_conf", "cluster_conf", "request-timeout",
 		"booth-conf", "booth-key", "node", "token", "watchdog", "device", "addr0", "addr1", "rrpmode", "transport"}
 	short = map[string]string{"-h": "help", "-V": "full"}
@@ -40,8 +42,11 @@ func (o *options) read(args []string) (words []string, err error) {
 			return append(words, args[i+1:]...), nil
 		case short[a] != "":
 			o.set[short[a]] = ""
-		case a == "-u" || a == "-p":
-			i++ // name and password of other nodes: Mainstay asks for none
+		case a == "-u" || a == "-p" || a == "-f":
+			if i++; i == len(args) {
+				return nil, fmt.Errorf("option %s requires argument", a)
+			}
+			err = o.put(a[1:], args[i])
 		case !strings.HasPrefix(a, "--") || len(a) < 3:
 			if len(a) > 1 && a[0] == '-' && !isNumber(a) {
 				return nil, fmt.Errorf("option %s not recognized", a)
@@ -49,22 +54,37 @@ func (o *options) read(args []string) (words []string, err error) {
 			words = append(words, a)
 		case (a == "--clone" || a == "--master") && len(words) > 1 && words[0] == "resource" && words[1] == "create":
 			words = append(words, a) // its place counts: the clone's options follow
-		case slices.Contains(flags, name) && (!has || name == "wait" || name == "simulate"):
-			o.set[name] = value
+		case slices.Contains(flags, name) && (!has || name == "wait"):
+			err = o.put(name, value)
 		case slices.Contains(flags, name):
 			return nil, fmt.Errorf("option --%s must not have an argument", name)
 		case slices.Contains(valued, name) && has:
-			o.set[name] = value
+			err = o.put(name, value)
 		case slices.Contains(valued, name) && i+1 < len(args):
 			i++
-			o.set[name] = args[i]
+			err = o.put(name, args[i])
 		case slices.Contains(valued, name):
 			return nil, fmt.Errorf("option --%s requires argument", name)
 		default:
 			return nil, fmt.Errorf("option --%s not recognized", name)
 		}
+		if err != nil {
+			return nil, err
+		}
 	}
 	return words, nil
+}
+
+// put records an option. A second, different value would replace the first, and is refused.
+func (o *options) put(name, value string) error {
+	if old, ok := o.set[name]; ok && old != value {
+		return fmt.Errorf("%s can only be used once", withDashes(name))
+	}
+	if value == "" && (name == "f" || slices.Contains(valued, name)) {
+		return fmt.Errorf("option %s requires argument", withDashes(name))
+	}
+	o.set[name] = value
+	return nil
 }
 
 // isNumber tells whether a word that begins with a dash is a score.
@@ -73,20 +93,26 @@ func isNumber(a string) bool {
 	return err == nil || strings.HasPrefix(strings.ToUpper(a), "-INF")
 }
 
-// waiting reads --wait[=SECONDS]; without seconds it is an hour.
+// waitSeconds reads --wait[=TIME]; without a time it is an hour.
+func (o *options) waitSeconds() (int, error) {
+	v := o.get("wait")
+	if v == "" {
+		return 3600, nil
+	}
+	d, err := cib.ParseDuration(v)
+	if err != nil || d < 0 {
+		return 0, fmt.Errorf("'%s' is not a valid interval value, use an integer greater or equal to 0", v)
+	}
+	return int(d.Seconds()), nil
+}
+
+// waiting asks the caller to wait, if --wait was given.
 func (s *shell) waiting() error {
-	if !s.opt.has("wait") {
-		return nil
+	n, err := s.opt.waitSeconds()
+	if err == nil && s.opt.has("wait") {
+		s.wait = &Wait{Seconds: n}
 	}
-	n := 3600
-	if v := s.opt.get("wait"); v != "" {
-		var err error
-		if n, err = strconv.Atoi(v); err != nil || n < 0 {
-			return fmt.Errorf("'%s' is not a valid interval value, use an integer greater or equal to 0", v)
-		}
-	}
-	s.wait = &Wait{Seconds: n}
-	return nil
+	return err
 }
 
 // waitingFor is waiting, and tells afterwards where resources run.

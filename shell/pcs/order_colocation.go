@@ -24,31 +24,34 @@ func pairCommands() []command {
 	colocations := show("rsc_colocation", "Colocation", colocationWords)
 	tickets := show("rsc_ticket", "Ticket", ticketWords)
 	return []command{
-		{path: "constraint order", usage: "[config] [--full] | [action] <resource id> then [action] <resource id> [options]", run: func(s *shell, args []string) error {
+		{path: "constraint order", maxArgs: unlimited, options: "full output-format=text", usage: "[config] [--full] | [action] <resource id> then [action] <resource id> [options]", run: func(s *shell, args []string) error {
 			if len(args) == 0 {
 				return orders(s, args)
 			}
+			if err := s.opt.allow("f"); err != nil {
+				return err
+			}
 			return s.order(args)
 		}},
-		{path: "constraint order config", usage: "-", run: orders},
+		{path: "constraint order config", options: "full output-format=text", usage: "-", run: orders},
 		replaced("constraint order show", "constraint order config", orders),
 		replaced("constraint order list", "constraint order config", orders),
-		{path: "constraint order delete", usage: "<resource1> [resourceN]...", run: by(constraints.deleteOrders)},
-		{path: "constraint order remove", usage: "<resource1> [resourceN]...", run: by(constraints.deleteOrders)},
-		{path: "constraint colocation", usage: "[config] [--full]", run: colocations},
-		{path: "constraint colocation config", usage: "-", run: colocations},
+		{path: "constraint order delete", maxArgs: unlimited, usage: "<resource1> [resourceN]...", run: by(constraints.deleteOrders)},
+		{path: "constraint order remove", maxArgs: unlimited, usage: "<resource1> [resourceN]...", run: by(constraints.deleteOrders)},
+		{path: "constraint colocation", options: "full output-format=text", usage: "[config] [--full]", run: colocations},
+		{path: "constraint colocation config", options: "full output-format=text", usage: "-", run: colocations},
 		replaced("constraint colocation show", "constraint colocation config", colocations),
 		replaced("constraint colocation list", "constraint colocation config", colocations),
-		{path: "constraint colocation add", usage: "[<role>] <source resource id> with [<role>] <target resource id> [score] [options] [id=constraint-id]", run: by(constraints.colocate)},
-		{path: "constraint colocation delete", usage: "<source resource id> <target resource id>", run: by(constraints.deleteColocations)},
-		{path: "constraint colocation remove", usage: "<source resource id> <target resource id>", run: by(constraints.deleteColocations)},
-		{path: "constraint ticket", usage: "[config] [--full]", run: tickets},
-		{path: "constraint ticket config", usage: "-", run: tickets},
+		{path: "constraint colocation add", maxArgs: unlimited, usage: "[<role>] <source resource id> with [<role>] <target resource id> [score] [options] [id=constraint-id]", run: by(constraints.colocate)},
+		{path: "constraint colocation delete", maxArgs: 2, usage: "<source resource id> <target resource id>", run: by(constraints.deleteColocations)},
+		{path: "constraint colocation remove", maxArgs: 2, usage: "<source resource id> <target resource id>", run: by(constraints.deleteColocations)},
+		{path: "constraint ticket", options: "full output-format=text", usage: "[config] [--full]", run: tickets},
+		{path: "constraint ticket config", options: "full output-format=text", usage: "-", run: tickets},
 		replaced("constraint ticket show", "constraint ticket config", tickets),
 		replaced("constraint ticket list", "constraint ticket config", tickets),
-		{path: "constraint ticket add", usage: "<ticket> [<role>] <resource id> [<options>] [id=<constraint-id>]", run: by(constraints.addTicket)},
-		{path: "constraint ticket delete", usage: "<ticket> <resource id>", run: by(constraints.deleteTicket)},
-		{path: "constraint ticket remove", usage: "<ticket> <resource id>", run: by(constraints.deleteTicket)},
+		{path: "constraint ticket add", maxArgs: unlimited, usage: "<ticket> [<role>] <resource id> [<options>] [id=<constraint-id>]", run: by(constraints.addTicket)},
+		{path: "constraint ticket delete", maxArgs: 2, usage: "<ticket> <resource id>", run: by(constraints.deleteTicket)},
+		{path: "constraint ticket remove", maxArgs: 2, usage: "<ticket> <resource id>", run: by(constraints.deleteTicket)},
 	}
 }
 
@@ -202,6 +205,11 @@ func (s constraints) deleteOrders(args []string) error {
 	}
 	if !found {
 		return fmt.Errorf("No matching resources found in ordering list")
+	}
+	for _, id := range args {
+		if !slices.ContainsFunc(s.conf("constraints").Kids(), func(c *cib.Elem) bool { return c.Name() == "rsc_order" && names(c, id) }) {
+			s.warn("Warning: '%s' is in no ordering constraint", id)
+		}
 	}
 	s.putConf(s.conf("constraints").WithKids(kept))
 	return nil

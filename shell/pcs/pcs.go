@@ -83,6 +83,13 @@ type (
 		Start, Enable bool
 		Force         bool
 	}
+	// SetupFile asks to write the configuration of a new cluster to a file, and to
+	// leave this machine as it is.
+	SetupFile struct {
+		Cluster   Setup
+		Path      string
+		Overwrite bool
+	}
 	// Auth asks to make nodes known to each other.
 	Auth struct{ Nodes []string }
 	// Config asks for the membership layer's own file.
@@ -103,14 +110,15 @@ type SetupNode struct {
 	Addrs []string
 }
 
-func (Save) effect()   {}
-func (Push) effect()   {}
-func (Power) effect()  {}
-func (Setup) effect()  {}
-func (Auth) effect()   {}
-func (Config) effect() {}
-func (Edit) effect()   {}
-func (Own) effect()    {}
+func (Save) effect()      {}
+func (Push) effect()      {}
+func (Power) effect()     {}
+func (Setup) effect()     {}
+func (SetupFile) effect() {}
+func (Auth) effect()      {}
+func (Config) effect()    {}
+func (Edit) effect()      {}
+func (Own) effect()       {}
 
 // shell is one command line on its way.
 type shell struct {
@@ -160,10 +168,9 @@ func Run(c Cluster, args []string) Reply {
 	var code exitCode
 	switch {
 	case err == nil:
-		r := Reply{Out: s.out.String(), Err: s.err.String(), Effect: s.effect}
+		r := Reply{Out: s.out.String(), Err: s.err.String(), Effect: s.effect, Wait: s.wait}
 		if s.root != s.base {
 			r.Base, r.Root = s.base, s.root
-			r.Wait = s.wait
 		}
 		return r
 	case errors.As(err, &code):
@@ -198,6 +205,9 @@ func (s *shell) run(words []string) error {
 	if s.opt.has("help") {
 		s.print("%s", usageText(path))
 		return nil
+	}
+	if err := s.checkArguments(c, args); err != nil {
+		return err
 	}
 	if c.instead != "" {
 		s.warn("Deprecation Warning: This command is deprecated and will be removed. Please use '%s' instead.", c.instead)

@@ -14,12 +14,12 @@ type properties struct{ *shell }
 // optionCommands are those about cluster options and defaults.
 func optionCommands() []command {
 	return []command{
-		{path: "property", usage: "[config [<property> | --all | --defaults]]", run: bare((*shell).properties, "property")},
-		{path: "property config", usage: "-", run: (*shell).properties},
+		{path: "property", options: "all defaults node output-format=text", usage: "[config [<property> | --all | --defaults]]", run: (*shell).properties},
+		{path: "property config", maxArgs: 1, options: "all defaults node output-format=text", usage: "-", run: (*shell).properties},
 		replaced("property show", "property config", (*shell).properties),
 		replaced("property list", "property config", (*shell).properties),
-		{path: "property set", usage: "<property>=[<value>] ... [--force]", run: by(properties.setProperty)},
-		{path: "property unset", usage: "<property> ...", run: by(properties.unsetProperty)},
+		{path: "property set", maxArgs: unlimited, options: "node", usage: "<property>=[<value>] ... [--force]", run: by(properties.setProperty)},
+		{path: "property unset", maxArgs: unlimited, options: "node", usage: "<property> ...", run: by(properties.unsetProperty)},
 	}
 }
 
@@ -27,20 +27,20 @@ func optionCommands() []command {
 // fence devices.
 func defaultsCommands(area string) []command {
 	return []command{
-		{path: area + " defaults", usage: "[config] [--full] | <name>=<value>...", run: defaultsOf("rsc_defaults", area+" defaults")},
-		{path: area + " defaults config", usage: "-", run: showDefaults("rsc_defaults")},
-		{path: area + " defaults update", usage: "<name>=<value>...", run: updateDefaults("rsc_defaults")},
-		{path: area + " defaults set create", usage: "[<set options>] [meta [<name>=<value>]...] [rule <expression>]", run: createDefaults("rsc_defaults")},
-		{path: area + " defaults set update", usage: "<set id> [meta [<name>=<value>]...]", run: updateDefaultSet("rsc_defaults")},
-		{path: area + " defaults set delete", usage: "[<set id>]...", run: deleteDefaultSet("rsc_defaults")},
-		{path: area + " defaults set remove", usage: "[<set id>]...", run: deleteDefaultSet("rsc_defaults")},
-		{path: area + " op defaults", usage: "[config] [--full] | <name>=<value>...", run: defaultsOf("op_defaults", area+" op defaults")},
-		{path: area + " op defaults config", usage: "-", run: showDefaults("op_defaults")},
-		{path: area + " op defaults update", usage: "<name>=<value>...", run: updateDefaults("op_defaults")},
-		{path: area + " op defaults set create", usage: "[<set options>] [meta [<name>=<value>]...] [rule <expression>]", run: createDefaults("op_defaults")},
-		{path: area + " op defaults set update", usage: "<set id> [meta [<name>=<value>]...]", run: updateDefaultSet("op_defaults")},
-		{path: area + " op defaults set delete", usage: "[<set id>]...", run: deleteDefaultSet("op_defaults")},
-		{path: area + " op defaults set remove", usage: "[<set id>]...", run: deleteDefaultSet("op_defaults")},
+		{path: area + " defaults", maxArgs: unlimited, options: "full all no-expire-check no-check-expired output-format=text", usage: "[config] [--full] | <name>=<value>...", run: defaultsOf("rsc_defaults", area+" defaults")},
+		{path: area + " defaults config", options: "full all no-expire-check no-check-expired output-format=text", usage: "-", run: showDefaults("rsc_defaults")},
+		{path: area + " defaults update", maxArgs: unlimited, usage: "<name>=<value>...", run: updateDefaults("rsc_defaults")},
+		{path: area + " defaults set create", maxArgs: unlimited, usage: "[<set options>] [meta [<name>=<value>]...] [rule <expression>]", run: createDefaults("rsc_defaults")},
+		{path: area + " defaults set update", maxArgs: unlimited, usage: "<set id> [meta [<name>=<value>]...]", run: updateDefaultSet("rsc_defaults")},
+		{path: area + " defaults set delete", maxArgs: unlimited, usage: "[<set id>]...", run: deleteDefaultSet("rsc_defaults")},
+		{path: area + " defaults set remove", maxArgs: unlimited, usage: "[<set id>]...", run: deleteDefaultSet("rsc_defaults")},
+		{path: area + " op defaults", maxArgs: unlimited, options: "full all no-expire-check no-check-expired output-format=text", usage: "[config] [--full] | <name>=<value>...", run: defaultsOf("op_defaults", area+" op defaults")},
+		{path: area + " op defaults config", options: "full all no-expire-check no-check-expired output-format=text", usage: "-", run: showDefaults("op_defaults")},
+		{path: area + " op defaults update", maxArgs: unlimited, usage: "<name>=<value>...", run: updateDefaults("op_defaults")},
+		{path: area + " op defaults set create", maxArgs: unlimited, usage: "[<set options>] [meta [<name>=<value>]...] [rule <expression>]", run: createDefaults("op_defaults")},
+		{path: area + " op defaults set update", maxArgs: unlimited, usage: "<set id> [meta [<name>=<value>]...]", run: updateDefaultSet("op_defaults")},
+		{path: area + " op defaults set delete", maxArgs: unlimited, usage: "[<set id>]...", run: deleteDefaultSet("op_defaults")},
+		{path: area + " op defaults set remove", maxArgs: unlimited, usage: "[<set id>]...", run: deleteDefaultSet("op_defaults")},
 	}
 }
 
@@ -50,7 +50,7 @@ var own = []string{"cluster-infrastructure", "cluster-name", "dc-version", "have
 // properties shows cluster options.
 func (s *shell) properties(args []string) error {
 	all, unset := s.opt.has("all"), s.opt.has("defaults")
-	if len(args) > 1 || len(args) == 1 && (all || unset) || all && unset {
+	if len(args) == 1 && (all || unset) || all && unset {
 		return usageError{"property"}
 	}
 	show := map[string]string{}
@@ -161,6 +161,9 @@ func (s properties) unsetProperty(args []string) error {
 		if _, there := value(pairsIn(set), name); !there {
 			absent = append(absent, name)
 		}
+	}
+	if node := s.opt.get("node"); node != "" {
+		return s.setNodePairs(node, "instance_attributes", "", ps)
 	}
 	s.absentOptions(absent)
 	if err := s.verdict(); err != nil {

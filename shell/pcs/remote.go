@@ -24,6 +24,9 @@ func (s building) addRemote(args []string) error {
 	if err := s.create(append(params, rest...)); err != nil {
 		return err
 	}
+	if s.opt.has("f") {
+		return nil // an invitation would change the running cluster
+	}
 	s.effect = Own{Before: fmt.Sprintf("%s: within an hour, run there: mainstay join --remote --name %s ", name, name), Args: []string{"invite"}}
 	return nil
 }

@@ -17,22 +17,22 @@ type resources struct{ *shell }
 // resourceCommands are those about single resources.
 func resourceCommands() []command {
 	return []command{
-		{path: "resource", usage: "[status [<resource id>] [node=<node>] [--hide-inactive]]", run: bare(by(overview.resourceStatus), "resource")},
-		{path: "resource status", usage: "-", run: by(overview.resourceStatus)},
-		{path: "resource show", usage: "-", run: by(overview.resourceShow)},
-		{path: "resource config", usage: "[--output-format text|cmd|json] [<resource id>]...", run: configOf(false)},
-		{path: "resource create", usage: "<resource id> [<standard>:[<provider>:]]<type> [resource options] [op <operation action> <operation options>...] [meta <meta options>...] [clone [<clone id>] [<clone options>] | promotable [<clone id>] [<promotable options>] | --group <group id> [--before <resource id> | --after <resource id>] | bundle <bundle id>] [--disabled] [--no-default-ops] [--wait[=n]]", run: by(building.create)},
-		{path: "resource delete", usage: "<resource id|group id|bundle id|clone id>", run: by(resources.remove)},
-		{path: "resource remove", usage: "<resource id|group id|bundle id|clone id>", run: by(resources.remove)},
-		{path: "resource enable", usage: "<resource id | tag id>... [--wait[=n]]", run: by(resources.enable)},
-		{path: "resource disable", usage: "<resource id | tag id>... [--safe [--brief] [--no-strict]] [--simulate [--brief]] [--wait[=n]]", run: (*shell).disable},
-		{path: "resource safe-disable", usage: "<resource id | tag id>... [--brief] [--no-strict] [--simulate [--brief]] [--wait[=n]]", run: (*shell).disableSafely},
-		{path: "resource update", usage: "<resource id> [resource options] [op <operation action> <operation options>...] [meta <meta options>...] [--wait[=n]]", run: updateOf(false)},
-		{path: "resource meta", usage: "<resource id | group id | clone id> <meta options> [--wait[=n]]", run: by(resources.setMeta)},
-		{path: "resource manage", usage: "<resource id | tag id>... [--monitor]", run: by(resources.manage)},
-		{path: "resource unmanage", usage: "<resource id | tag id>... [--monitor]", run: by(resources.unmanage)},
-		{path: "resource utilization", usage: "[<resource id> [<name>=<value> ...]]", run: by(resources.resourceUtilization)},
-		{path: "resource relations", usage: "<resource id> [--full]", run: by(resources.relations)},
+		{path: "resource", options: "hide-inactive", usage: "[status [<resource id>] [node=<node>] [--hide-inactive]]", run: by(overview.resourceStatus)},
+		{path: "resource status", maxArgs: 2, options: "hide-inactive", usage: "-", run: by(overview.resourceStatus)},
+		{path: "resource show", maxArgs: unlimited, options: "full hide-inactive output-format", usage: "-", run: by(overview.resourceShow)},
+		{path: "resource config", maxArgs: unlimited, options: "output-format", usage: "[--output-format text|cmd|json] [<resource id>]...", run: configOf(false)},
+		{path: "resource create", maxArgs: unlimited, options: "group before after clone master disabled no-default-ops agent-validation wait", usage: "<resource id> [<standard>:[<provider>:]]<type> [resource options] [op <operation action> <operation options>...] [meta <meta options>...] [clone [<clone id>] [<clone options>] | promotable [<clone id>] [<promotable options>] | --group <group id> [--before <resource id> | --after <resource id>] | bundle <bundle id>] [--disabled] [--no-default-ops] [--wait[=n]]", run: by(building.create)},
+		{path: "resource delete", maxArgs: unlimited, options: "wait", usage: "<resource id|group id|bundle id|clone id>", run: by(resources.remove)},
+		{path: "resource remove", maxArgs: unlimited, options: "wait", usage: "<resource id|group id|bundle id|clone id>", run: by(resources.remove)},
+		{path: "resource enable", maxArgs: unlimited, options: "wait", usage: "<resource id | tag id>... [--wait[=n]]", run: by(resources.enable)},
+		{path: "resource disable", maxArgs: unlimited, options: "safe brief no-strict simulate wait", usage: "<resource id | tag id>... [--safe [--brief] [--no-strict]] [--simulate [--brief]] [--wait[=n]]", run: (*shell).disable},
+		{path: "resource safe-disable", maxArgs: unlimited, options: "safe brief no-strict simulate wait", usage: "<resource id | tag id>... [--brief] [--no-strict] [--simulate [--brief]] [--wait[=n]]", run: (*shell).disableSafely},
+		{path: "resource update", maxArgs: unlimited, options: "agent-validation wait", usage: "<resource id> [resource options] [op <operation action> <operation options>...] [meta <meta options>...] [--wait[=n]]", run: updateOf(false)},
+		{path: "resource meta", maxArgs: unlimited, options: "wait", usage: "<resource id | group id | clone id> <meta options> [--wait[=n]]", run: by(resources.setMeta)},
+		{path: "resource manage", maxArgs: unlimited, options: "monitor", usage: "<resource id | tag id>... [--monitor]", run: by(resources.manage)},
+		{path: "resource unmanage", maxArgs: unlimited, options: "monitor", usage: "<resource id | tag id>... [--monitor]", run: by(resources.unmanage)},
+		{path: "resource utilization", maxArgs: unlimited, usage: "[<resource id> [<name>=<value> ...]]", run: by(resources.resourceUtilization)},
+		{path: "resource relations", maxArgs: 1, options: "full", usage: "<resource id> [--full]", run: by(resources.relations)},
 	}
 }
 
@@ -122,7 +122,7 @@ func (s *shell) disable(args []string) error {
 			s.warn("Warning: '%s' is unmanaged", id)
 		}
 	}
-	if err := s.tryDisable(ids); err != nil {
+	if err := s.tryDisable(ids); err != nil || s.opt.has("simulate") {
 		return err
 	}
 	return s.waitingFor(ids...)
@@ -252,6 +252,14 @@ func updateOf(stonith bool) func(*shell, []string) error {
 		p := s.exact(id)
 		if p == nil || p.Elem.Name() == "group" || p.Elem.Name() == "bundle" || stonith && !isStonith(p.Elem) {
 			return fmt.Errorf("Unable to find resource: %s", id)
+		}
+		switch {
+		case c.wrap != "":
+			return unexpected(c.wrap)
+		case c.bundle != "":
+			return unexpected("bundle")
+		case len(c.ops) > 0 && p.Elem.Name() != "primitive":
+			return fmt.Errorf("op settings must be changed on base resource, not the clone")
 		}
 		if p.Elem.Name() != "primitive" {
 			s.metaOf(id, append(c.params, c.metas...)...)
@@ -554,7 +562,7 @@ func (s resources) relations(args []string) error {
 	}
 	for o := range s.conf("constraints").Named("rsc_order") {
 		if first, then := o.Get("first"), o.Get("then"); first == args[0] || then == args[0] {
-			lines = append(lines, fmt.Sprintf("order\n|  |  %s %s then %s %s", action(o, "first"), first, action(o, "then"), then))
+			lines = append(lines, fmt.Sprintf("order%s\n|  |  %s %s then %s %s", tail(o, s.opt.has("full")), action(o, "first"), first, action(o, "then"), then))
 		}
 	}
 	for i, l := range lines {

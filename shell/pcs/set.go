@@ -12,9 +12,9 @@ import (
 func setCommands() []command {
 	usage := "<resource1> [resourceN]... [options] [set <resourceX> ... [options]] [setoptions [options]]"
 	return []command{
-		{path: "constraint order set", usage: usage, run: setOf("order", []string{"id", "kind", "symmetrical"})},
-		{path: "constraint colocation set", usage: usage, run: setOf("colocation", []string{"id", "score"})},
-		{path: "constraint ticket set", usage: usage, run: setOf("ticket", []string{"id", "loss-policy", "ticket"})},
+		{path: "constraint order set", maxArgs: unlimited, usage: usage, run: setOf("order", []string{"id", "kind", "symmetrical"})},
+		{path: "constraint colocation set", maxArgs: unlimited, usage: usage, run: setOf("colocation", []string{"id", "score"})},
+		{path: "constraint ticket set", maxArgs: unlimited, usage: usage, run: setOf("ticket", []string{"id", "loss-policy", "ticket"})},
 	}
 }
 

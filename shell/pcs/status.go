@@ -16,32 +16,32 @@ type overview struct{ *shell }
 // statusCommands are those that tell how things stand.
 func statusCommands() []command {
 	return []command{
-		{path: "status", usage: "[status] [--full] [--hide-inactive]", run: by(overview.status)},
-		{path: "status status", usage: "-", run: by(overview.status)},
-		{path: "status resources", usage: "[<resource id | tag id>] [node=<node>] [--hide-inactive]", run: by(overview.resourceStatus)},
+		{path: "status", options: "full hide-inactive request-timeout", usage: "[status] [--full] [--hide-inactive]", run: by(overview.status)},
+		{path: "status status", options: "full hide-inactive request-timeout", usage: "-", run: by(overview.status)},
+		{path: "status resources", maxArgs: 2, options: "hide-inactive", usage: "[<resource id | tag id>] [node=<node>] [--hide-inactive]", run: by(overview.resourceStatus)},
 		{path: "status groups", usage: "-", run: by(building.groupList)},
-		{path: "status cluster", run: by(overview.clusterStatus)},
+		{path: "status cluster", options: "request-timeout", run: by(overview.clusterStatus)},
 		{path: "status corosync", run: by(overview.corosyncStatus), apart: true},
 		{path: "status quorum", run: by(overview.quorumStatus), apart: true},
-		{path: "status nodes", usage: "[corosync | both | config]", run: by(overview.nodesStatus)},
-		{path: "status xml", run: by(overview.xmlStatus)},
+		{path: "status nodes", maxArgs: 1, usage: "[corosync | both | config]", run: by(overview.nodesStatus)},
+		{path: "status xml", options: "hide-inactive", run: by(overview.xmlStatus)},
 		{path: "config", run: by(overview.config)},
 		{path: "config show", usage: "-", run: by(overview.config)},
-		{path: "resource restart", usage: "<resource id> [node] [--wait=n]", run: by(resources.restart)},
-		{path: "resource move", usage: "<resource id> [destination node] [--promoted] [--wait[=n]]", run: by(resources.move)},
-		{path: "resource move-with-constraint", usage: "<resource id> [destination node] [lifetime=<lifetime>] [--promoted] [--wait[=n]]", run: placing("--move", "resource move-with-constraint")},
-		{path: "resource ban", usage: "<resource id> [node] [--promoted] [lifetime=<lifetime>] [--wait[=n]]", run: placing("--ban", "resource ban")},
-		{path: "resource clear", usage: "<resource id> [node] [--promoted] [--expired] [--wait[=n]]", run: placing("--clear", "resource clear")},
-		{path: "resource cleanup", usage: "[<resource id | stonith id>] [node=<node>] [operation=<operation> [interval=<interval>]] [--strict]", run: by(resources.cleanup)},
-		{path: "resource refresh", usage: "[<resource id | stonith id>] [node=<node>] [--strict]", run: by(resources.refresh)},
-		{path: "resource failcount", usage: "[show [<resource id>] [node=<node>]] [--full]", run: by(resources.allFailcounts)},
-		{path: "resource failcount show", usage: "-", run: by(resources.failcount)},
+		{path: "resource restart", maxArgs: 2, options: "wait", usage: "<resource id> [node] [--wait=n]", run: by(resources.restart)},
+		{path: "resource move", maxArgs: 2, options: "promoted master autodelete wait", usage: "<resource id> [destination node] [--promoted] [--wait[=n]]", run: by(resources.move)},
+		{path: "resource move-with-constraint", maxArgs: 3, options: "promoted master wait", usage: "<resource id> [destination node] [lifetime=<lifetime>] [--promoted] [--wait[=n]]", run: placing("--move", "resource move-with-constraint")},
+		{path: "resource ban", maxArgs: 3, options: "promoted master wait", usage: "<resource id> [node] [--promoted] [lifetime=<lifetime>] [--wait[=n]]", run: placing("--ban", "resource ban")},
+		{path: "resource clear", maxArgs: 2, options: "promoted master expired wait", usage: "<resource id> [node] [--promoted] [--expired] [--wait[=n]]", run: placing("--clear", "resource clear")},
+		{path: "resource cleanup", maxArgs: 4, options: "strict full node", usage: "[<resource id | stonith id>] [node=<node>] [operation=<operation> [interval=<interval>]] [--strict]", run: by(resources.cleanup)},
+		{path: "resource refresh", maxArgs: 2, options: "strict full node", usage: "[<resource id | stonith id>] [node=<node>] [--strict]", run: by(resources.refresh)},
+		{path: "resource failcount", options: "full", usage: "[show [<resource id>] [node=<node>]] [--full]", run: by(resources.failcount)},
+		{path: "resource failcount show", maxArgs: 4, options: "full", usage: "-", run: by(resources.failcount)},
 		replaced("resource failcount reset", "resource cleanup", by(resources.cleanup)),
-		{path: "resource debug-start", usage: "<resource id> [--full]", run: forced("start")},
-		{path: "resource debug-stop", usage: "<resource id> [--full]", run: forced("stop")},
-		{path: "resource debug-promote", usage: "<resource id> [--full]", run: forced("promote")},
-		{path: "resource debug-demote", usage: "<resource id> [--full]", run: forced("demote")},
-		{path: "resource debug-monitor", usage: "<resource id> [--full]", run: forced("check")},
+		{path: "resource debug-start", maxArgs: 1, options: "full", usage: "<resource id> [--full]", run: forced("start")},
+		{path: "resource debug-stop", maxArgs: 1, options: "full", usage: "<resource id> [--full]", run: forced("stop")},
+		{path: "resource debug-promote", maxArgs: 1, options: "full", usage: "<resource id> [--full]", run: forced("promote")},
+		{path: "resource debug-demote", maxArgs: 1, options: "full", usage: "<resource id> [--full]", run: forced("demote")},
+		{path: "resource debug-monitor", maxArgs: 1, options: "full", usage: "<resource id> [--full]", run: forced("check")},
 	}
 }
 
@@ -139,6 +139,8 @@ func (s overview) listStatus(args []string, stonith bool) error {
 	name := ""
 	for _, a := range args {
 		switch node, ok := strings.CutPrefix(a, "node="); {
+		case ok && slices.Contains(flags, "--node"):
+			return unexpected(a)
 		case ok:
 			flags = append(flags, "--node", node)
 		case name == "":
@@ -192,8 +194,14 @@ func (s overview) listStatus(args []string, stonith bool) error {
 // resourceShow is how 0.9 spells status and config.
 func (s overview) resourceShow(args []string) error {
 	if len(args) > 0 || s.opt.has("full") {
+		if err := s.opt.allow("f", "full", "output-format"); err != nil {
+			return err
+		}
 		s.warn("Deprecation Warning: This command is deprecated and will be removed. Please use 'pcs resource config' instead.")
 		return configOf(false)(s.shell, args)
+	}
+	if err := s.opt.allow("f", "hide-inactive"); err != nil {
+		return err
 	}
 	s.warn("Deprecation Warning: This command is deprecated and will be removed. Please use 'pcs resource status' instead.")
 	return s.resourceStatus(args)
@@ -202,8 +210,14 @@ func (s overview) resourceShow(args []string) error {
 // stonithShow is how 0.9 spells status and config of fence devices.
 func (s overview) stonithShow(args []string) error {
 	if len(args) > 0 || s.opt.has("full") {
+		if err := s.opt.allow("f", "full", "output-format"); err != nil {
+			return err
+		}
 		s.warn("Deprecation Warning: This command is deprecated and will be removed. Please use 'pcs stonith config' instead.")
 		return configOf(true)(s.shell, args)
+	}
+	if err := s.opt.allow("f", "hide-inactive"); err != nil {
+		return err
 	}
 	s.warn("Deprecation Warning: This command is deprecated and will be removed. Please use 'pcs stonith status' instead.")
 	return s.stonithStatus(args)

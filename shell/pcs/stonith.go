@@ -16,39 +16,39 @@ type fencing struct{ *shell }
 // stonithCommands are those about fencing.
 func stonithCommands() []command {
 	return []command{
-		{path: "stonith", usage: "[status [<resource id>] [node=<node>] [--hide-inactive]]", run: bare(by(overview.stonithStatus), "stonith")},
-		{path: "stonith status", usage: "-", run: by(overview.stonithStatus)},
-		{path: "stonith show", usage: "-", run: by(overview.stonithShow)},
-		{path: "stonith config", usage: "[--output-format text|cmd|json] [<stonith id>]...", run: configOf(true)},
-		{path: "stonith create", usage: "<stonith id> <stonith device type> [stonith device options] [op <operation action> <operation options>...] [meta <meta options>...] [--group <group id>] [--disabled] [--wait[=n]]", run: by(fencing.createStonith)},
-		{path: "stonith update", usage: "<stonith id> [stonith options] [op <operation action> <operation options>...] [meta <meta options>...] [--wait[=n]]", run: updateOf(true)},
-		{path: "stonith delete", usage: "<stonith id>", run: by(resources.remove)},
-		{path: "stonith remove", usage: "<stonith id>", run: by(resources.remove)},
-		{path: "stonith enable", usage: "<stonith id>... [--wait[=n]]", run: by(resources.enable)},
-		{path: "stonith disable", usage: "<stonith id>... [--wait[=n]]", run: (*shell).disable},
-		{path: "stonith meta", usage: "<stonith id> <meta options> [--wait[=n]]", run: by(resources.setMeta)},
-		{path: "stonith op add", usage: "<stonith id> <operation action> [operation properties]", run: by(resources.addOp)},
-		{path: "stonith op delete", usage: "<stonith id> <operation action> [<operation properties>...] | <operation id>", run: by(resources.deleteOp)},
-		{path: "stonith op remove", usage: "<stonith id> <operation action> [<operation properties>...] | <operation id>", run: by(resources.deleteOp)},
-		{path: "stonith list", usage: "[filter] [--nodesc]", run: by(resources.listStonith), apart: true},
-		{path: "stonith describe", usage: "<stonith agent> [--full]", run: by(resources.describeStonith), apart: true},
-		{path: "stonith level", usage: "[config]", run: by(fencing.levels)},
-		{path: "stonith level config", usage: "-", run: by(fencing.levels)},
-		{path: "stonith level add", usage: "<level> <target> <stonith id> [stonith id]...", run: by(fencing.addLevel)},
-		{path: "stonith level delete", usage: "<level> [target <target>] [stonith <stonith id>...]", run: by(fencing.deleteLevel)},
-		{path: "stonith level remove", usage: "<level> [target <target>] [stonith <stonith id>...]", run: by(fencing.deleteLevel)},
-		{path: "stonith level clear", usage: "[target <target> | stonith <stonith id>...]", run: by(fencing.clearLevels)},
+		{path: "stonith", options: "hide-inactive", usage: "[status [<resource id>] [node=<node>] [--hide-inactive]]", run: by(overview.stonithStatus)},
+		{path: "stonith status", maxArgs: 2, options: "hide-inactive", usage: "-", run: by(overview.stonithStatus)},
+		{path: "stonith show", maxArgs: unlimited, options: "full hide-inactive output-format", usage: "-", run: by(overview.stonithShow)},
+		{path: "stonith config", maxArgs: unlimited, options: "output-format", usage: "[--output-format text|cmd|json] [<stonith id>]...", run: configOf(true)},
+		{path: "stonith create", maxArgs: unlimited, options: "group before after clone master disabled no-default-ops agent-validation wait", usage: "<stonith id> <stonith device type> [stonith device options] [op <operation action> <operation options>...] [meta <meta options>...] [--group <group id>] [--disabled] [--wait[=n]]", run: by(fencing.createStonith)},
+		{path: "stonith update", maxArgs: unlimited, options: "agent-validation wait", usage: "<stonith id> [stonith options] [op <operation action> <operation options>...] [meta <meta options>...] [--wait[=n]]", run: updateOf(true)},
+		{path: "stonith delete", maxArgs: unlimited, options: "wait", usage: "<stonith id>", run: by(resources.remove)},
+		{path: "stonith remove", maxArgs: unlimited, options: "wait", usage: "<stonith id>", run: by(resources.remove)},
+		{path: "stonith enable", maxArgs: unlimited, options: "wait", usage: "<stonith id>... [--wait[=n]]", run: by(resources.enable)},
+		{path: "stonith disable", maxArgs: unlimited, options: "safe brief no-strict simulate wait", usage: "<stonith id>... [--wait[=n]]", run: (*shell).disable},
+		{path: "stonith meta", maxArgs: unlimited, options: "wait", usage: "<stonith id> <meta options> [--wait[=n]]", run: by(resources.setMeta)},
+		{path: "stonith op add", maxArgs: unlimited, usage: "<stonith id> <operation action> [operation properties]", run: by(resources.addOp)},
+		{path: "stonith op delete", maxArgs: unlimited, usage: "<stonith id> <operation action> [<operation properties>...] | <operation id>", run: by(resources.deleteOp)},
+		{path: "stonith op remove", maxArgs: unlimited, usage: "<stonith id> <operation action> [<operation properties>...] | <operation id>", run: by(resources.deleteOp)},
+		{path: "stonith list", maxArgs: 1, options: "nodesc", usage: "[filter] [--nodesc]", run: by(resources.listStonith), apart: true},
+		{path: "stonith describe", maxArgs: 1, options: "full", usage: "<stonith agent> [--full]", run: by(resources.describeStonith), apart: true},
+		{path: "stonith level", options: "output-format=text", usage: "[config]", run: by(fencing.levels)},
+		{path: "stonith level config", options: "output-format=text", usage: "-", run: by(fencing.levels)},
+		{path: "stonith level add", maxArgs: unlimited, usage: "<level> <target> <stonith id> [stonith id]...", run: by(fencing.addLevel)},
+		{path: "stonith level delete", maxArgs: unlimited, usage: "<level> [target <target>] [stonith <stonith id>...]", run: by(fencing.deleteLevel)},
+		{path: "stonith level remove", maxArgs: unlimited, usage: "<level> [target <target>] [stonith <stonith id>...]", run: by(fencing.deleteLevel)},
+		{path: "stonith level clear", maxArgs: unlimited, usage: "[target <target> | stonith <stonith id>...]", run: by(fencing.clearLevels)},
 		{path: "stonith level verify", run: (*shell).verifyLevels},
-		{path: "stonith fence", usage: "<node> [--off]", run: by(nodes.fence), apart: true},
-		{path: "stonith confirm", usage: "<node> [--force]", run: by(nodes.confirm), apart: true},
-		{path: "stonith history", usage: "[show [<node>]]", run: by(nodes.fenceHistory), apart: true},
-		{path: "stonith history show", usage: "-", run: by(nodes.fenceHistory), apart: true},
-		{path: "stonith history cleanup", usage: "[<node>]", run: by(nodes.cleanupHistory), apart: true},
+		{path: "stonith fence", maxArgs: 1, options: "off", usage: "<node> [--off]", run: by(nodes.fence), apart: true},
+		{path: "stonith confirm", maxArgs: 1, options: "yes", usage: "<node> [--force]", run: by(nodes.confirm), apart: true},
+		{path: "stonith history", maxArgs: 1, usage: "[show [<node>]]", run: by(nodes.fenceHistory), apart: true},
+		{path: "stonith history show", maxArgs: 1, usage: "-", run: by(nodes.fenceHistory), apart: true},
+		{path: "stonith history cleanup", maxArgs: 1, usage: "[<node>]", run: by(nodes.cleanupHistory), apart: true},
 		{path: "stonith history update", run: by(nodes.updateHistory), apart: true},
-		{path: "stonith cleanup", usage: "[<resource id | stonith id>] [node=<node>] [operation=<operation> [interval=<interval>]] [--strict]", run: by(resources.cleanup)},
-		{path: "stonith refresh", usage: "[<resource id | stonith id>] [node=<node>] [--strict]", run: by(resources.refresh)},
-		{path: "stonith failcount", usage: "[show [<resource id>] [node=<node>]] [--full]", run: by(resources.allFailcounts)},
-		{path: "stonith failcount show", usage: "-", run: by(resources.failcount)},
+		{path: "stonith cleanup", maxArgs: 4, options: "strict full node", usage: "[<resource id | stonith id>] [node=<node>] [operation=<operation> [interval=<interval>]] [--strict]", run: by(resources.cleanup)},
+		{path: "stonith refresh", maxArgs: 2, options: "strict full node", usage: "[<resource id | stonith id>] [node=<node>] [--strict]", run: by(resources.refresh)},
+		{path: "stonith failcount", options: "full", usage: "[show [<resource id>] [node=<node>]] [--full]", run: by(resources.failcount)},
+		{path: "stonith failcount show", maxArgs: 4, options: "full", usage: "-", run: by(resources.failcount)},
 	}
 }
 
@@ -74,6 +74,7 @@ func (s fencing) createStonith(args []string) error {
 		return fmt.Errorf("'%s' already exists", c.id)
 	}
 	s.judgeParams(c.name, c.meta, c.params, "stonith")
+	s.askAgent(c.name, c.params)
 	if v, ok := value(c.params, "action"); ok && v != "" {
 		s.doubt("stonith option 'action' is deprecated and should not be used, use 'pcmk_off_action', 'pcmk_reboot_action' instead")
 	}
@@ -250,7 +251,7 @@ func (s fencing) levelFilter(args []string, old string) (targets []level, device
 	}
 	_, parts := split(args, "target", "stonith")
 	for _, p := range parts {
-		if p.key == "stonith" {
+		if p.key == "stonith" && len(p.words) > 0 {
 			devices = append(devices, s.devices(p.words)...)
 			continue
 		}

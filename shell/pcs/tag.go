@@ -13,13 +13,13 @@ type tags struct{ *shell }
 // tagCommands are those about tags.
 func tagCommands() []command {
 	return []command{
-		{path: "tag", usage: "[config [<tag id>...]]", run: by(tags.tags)},
-		{path: "tag config", usage: "-", run: by(tags.tags)},
+		{path: "tag", maxArgs: unlimited, options: "output-format=text", usage: "[config [<tag id>...]]", run: by(tags.tags)},
+		{path: "tag config", maxArgs: unlimited, options: "output-format=text", usage: "-", run: by(tags.tags)},
 		replaced("tag list", "tag config", by(tags.tags)),
-		{path: "tag create", usage: "<tag id> <id> [<id>]...", run: by(tags.createTag)},
-		{path: "tag delete", usage: "<tag id>...", run: by(tags.deleteTags)},
-		{path: "tag remove", usage: "<tag id>...", run: by(tags.deleteTags)},
-		{path: "tag update", usage: "<tag id> [add <id> [<id>]... [--before <id> | --after <id>]] [remove <id> [<id>]...]", run: by(tags.updateTag)},
+		{path: "tag create", maxArgs: unlimited, usage: "<tag id> <id> [<id>]...", run: by(tags.createTag)},
+		{path: "tag delete", maxArgs: unlimited, usage: "<tag id>...", run: by(tags.deleteTags)},
+		{path: "tag remove", maxArgs: unlimited, usage: "<tag id>...", run: by(tags.deleteTags)},
+		{path: "tag update", maxArgs: unlimited, options: "before after", usage: "<tag id> [add <id> [<id>]... [--before <id> | --after <id>]] [remove <id> [<id>]...]", run: by(tags.updateTag)},
 	}
 }
 
@@ -118,6 +118,11 @@ func (s tags) updateTag(args []string) error {
 			add = append(add, p.words...)
 		} else {
 			drop = append(drop, p.words...)
+		}
+	}
+	if len(add) == 0 {
+		if err := s.opt.allow("f"); err != nil {
+			return err
 		}
 	}
 	s.tagged(add)

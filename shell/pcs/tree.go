@@ -12,6 +12,10 @@ type command struct {
 	run     func(s *shell, args []string) error
 	instead string // what to use instead of an old spelling
 	apart   bool   // works without a document
+	// The zero values accept nothing: see checkArguments.
+	maxArgs     int    // number of arguments at most, or unlimited
+	options     string // names of the accepted options; NAME=VALUE accepts that value only
+	unsupported bool   // run fails whatever the arguments are
 }
 
 // commands are all commands. Of two that fit a line, the longer one is meant.
@@ -74,17 +78,6 @@ func usageText(path string) string {
 // replaced makes the command that an old spelling became, with its warning.
 func replaced(path, now string, run func(*shell, []string) error) command {
 	return command{path: path, usage: "-", run: run, instead: "pcs " + now}
-}
-
-// bare makes a command that shows something when no word follows it; one that does is
-// no command.
-func bare(run func(*shell, []string) error, path string) func(*shell, []string) error {
-	return func(s *shell, args []string) error {
-		if len(args) > 0 {
-			return usageError{path}
-		}
-		return run(s, nil)
-	}
 }
 
 // need ends with the usage of a command unless there are enough words.

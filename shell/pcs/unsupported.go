@@ -42,13 +42,13 @@ var elsewhere = []struct{ path, instead string }{
 // elsewhereCommands answer what is done in another way.
 func elsewhereCommands() []command {
 	out := []command{
-		{path: "cluster node add", usage: "<node name>", run: (*shell).addNode, apart: true},
-		{path: "cluster node remove", usage: "<node name>", run: (*shell).removeNode, apart: true},
-		{path: "cluster node delete", usage: "<node name>", run: (*shell).removeNode, apart: true},
-		{path: "quorum expected-votes", usage: "<votes>", run: (*shell).expectedVotes, apart: true},
+		{path: "cluster node add", maxArgs: unlimited, options: "start enable wait no-watchdog-validation request-timeout skip-offline", usage: "<node name>", run: (*shell).addNode, apart: true},
+		{path: "cluster node remove", maxArgs: 1, options: "request-timeout skip-offline", usage: "<node name>", run: (*shell).removeNode, apart: true},
+		{path: "cluster node delete", maxArgs: 1, options: "request-timeout skip-offline", usage: "<node name>", run: (*shell).removeNode, apart: true},
+		{path: "quorum expected-votes", maxArgs: 1, usage: "<votes>", run: (*shell).expectedVotes, apart: true},
 	}
 	for _, e := range elsewhere {
-		out = append(out, command{path: e.path, usage: "-", apart: true, run: func(*shell, []string) error {
+		out = append(out, command{path: e.path, usage: "-", apart: true, unsupported: true, run: func(*shell, []string) error {
 			return fmt.Errorf("pcs %s is not done here: %s", e.path, e.instead)
 		}})
 	}
@@ -63,7 +63,18 @@ func (s *shell) addNode(args []string) error {
 	if strings.Contains(args[0], "=") {
 		return fmt.Errorf("the name of the node is missing before '%s'", args[0])
 	}
-	s.effect = Own{Before: args[0] + ": within an hour, run there: mainstay join ", Args: []string{"invite"}}
+	join := "mainstay join "
+	for _, a := range args[1:] {
+		addr, ok := strings.CutPrefix(a, "addr=")
+		if !ok {
+			return unexpected(a)
+		}
+		join += "--addr " + addr + " "
+	}
+	if s.opt.has("wait") {
+		s.warn("Warning: '--wait' has no effect: the node joins when the printed command is run there")
+	}
+	s.effect = Own{Before: args[0] + ": within an hour, run there: " + join, Args: []string{"invite"}}
 	return nil
 }
 

@@ -10,7 +10,11 @@ import (
 // askAgent has an agent judge the parameters of a resource, if --agent-validation asks for
 // that and nothing was wrong so far. Agents of other kinds than OCF judge nothing.
 func (s *shell) askAgent(n agent.Name, ps []pair) {
-	if !s.opt.has("agent-validation") || s.wrong > 0 || n.Class != "ocf" {
+	if !s.opt.has("agent-validation") || s.wrong > 0 {
+		return
+	}
+	if n.Class != "ocf" {
+		s.warn("Warning: '--agent-validation' has no effect: only OCF agents are validated")
 		return
 	}
 	args := []string{"--validate", "--output-as=xml", "--class", n.Class, "--provider", n.Provider, "--agent", n.Type}
