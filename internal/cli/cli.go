@@ -5,7 +5,6 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -163,7 +162,7 @@ func (a *app) root() *cobra.Command {
 	c.AddCommand(helpTopics()...)
 	c.SetHelpCommandGroupID("look")
 	c.SetCompletionCommandGroupID("make")
-	usageErrors(c)
+	enforceArguments(c)
 	return c
 }
 
@@ -175,23 +174,6 @@ func unknownCommand(c *cobra.Command, name string) error {
 		msg += "; did you mean \"" + c.CommandPath() + " " + near[0] + "\"?"
 	}
 	return face.Failf(face.Usage, "%s\n  remedy: see \"%s --help\"", msg, c.CommandPath())
-}
-
-// usageErrors gives errors about arguments their exit code, everywhere in the tree.
-func usageErrors(c *cobra.Command) {
-	if check := c.Args; check != nil {
-		c.Args = func(c *cobra.Command, args []string) error {
-			err := check(c, args)
-			var known *face.Failure
-			if err == nil || errors.As(err, &known) {
-				return err
-			}
-			return face.Failf(face.Usage, "%v\n  remedy: see \"%s --help\"", err, c.CommandPath())
-		}
-	}
-	for _, sub := range c.Commands() {
-		usageErrors(sub)
-	}
 }
 
 // family makes a command that only holds others.
@@ -213,6 +195,9 @@ func family(group, use, short string, subs ...*cobra.Command) *cobra.Command {
 // waitFlags gives a command --wait and --timeout.
 func (a *app) waitFlags(c *cobra.Command) *cobra.Command {
 	c.Flags().BoolVar(&a.wait, "wait", false, "return when the cluster has nothing left to do")
-	c.Flags().DurationVar(&a.timeout, "timeout", defaultWait, "how long --wait waits")
+	c.Flags().DurationVar(&a.timeout, "timeout", defaultWait, "how long to wait; implies --wait")
+	c.PreRun = func(c *cobra.Command, _ []string) {
+		a.wait = a.wait || c.Flags().Changed("timeout") && !c.Flags().Changed("wait")
+	}
 	return c
 }

@@ -34,7 +34,7 @@ func (a *app) configureCommand() *cobra.Command {
 func (a *app) configureShow() *cobra.Command {
 	var format string
 	c := &cobra.Command{
-		Use: "show [ID...]", Short: "Print the configuration, or some objects of it",
+		Use: "show [ID...]", Args: cobra.ArbitraryArgs, Short: "Print the configuration, or some objects of it",
 		Example:           "  mainstay configure show\n  mainstay configure show p_mysql vip__public\n  mainstay configure show -o xml > cib.xml",
 		ValidArgsFunction: a.completeResources,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -188,7 +188,7 @@ func counted(n int, what string) string {
 func (a *app) configureEdit() *cobra.Command {
 	var o loadOptions
 	c := &cobra.Command{
-		Use: "edit [ID...]", Short: "Edit the configuration, or some objects of it, in $EDITOR",
+		Use: "edit [ID...]", Args: cobra.ArbitraryArgs, Short: "Edit the configuration, or some objects of it, in $EDITOR",
 		ValidArgsFunction: a.completeResources,
 		RunE: func(c *cobra.Command, args []string) error {
 			return a.edit(c.Context(), args, o)

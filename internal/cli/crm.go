@@ -12,6 +12,7 @@ import (
 	"golang.org/x/term"
 
 	"mainstay/cib"
+	"mainstay/intent"
 	"mainstay/internal/face"
 	"mainstay/internal/simulate"
 	"mainstay/shell/crm"
@@ -29,6 +30,7 @@ func (a *app) crmCommand() *cobra.Command {
 		Example: "  mainstay crm configure primitive vip ocf:heartbeat:IPaddr2 params ip=10.0.0.9\n" +
 			"  mainstay crm resource move vip node2\n  mainstay crm configure < statements.crm\n  mainstay crm",
 		DisableFlagParsing: true,
+		Args:               cobra.ArbitraryArgs,
 		ValidArgsFunction: func(_ *cobra.Command, args []string, last string) ([]string, cobra.ShellCompDirective) {
 			return (&crmShell{app: a}).complete(strings.Join(append(args, last), " ")), cobra.ShellCompDirectiveNoFileComp
 		},
@@ -48,6 +50,10 @@ func asCrmsh(err error) error {
 		return nil
 	case face.Describe(err) == "":
 		return face.Silent(face.Error)
+	}
+	var missing *intent.NotFound
+	if errors.As(err, &missing) { // it would keep its own exit code
+		err = errors.New(face.Describe(err))
 	}
 	return &face.Failure{Code: face.Error, Err: err}
 }
@@ -90,6 +96,9 @@ func (s *crmShell) main(ctx context.Context, args []string) error {
 			return err
 		}
 		args = nil
+	}
+	if len(args) > 0 && o.file != "" {
+		return face.Failf(face.Usage, "crm: -f cannot be combined with a command\n  remedy: put the command into the file")
 	}
 	if len(args) > 0 {
 		words := args
@@ -160,6 +169,11 @@ func (s *crmShell) line(ctx context.Context, line string) error {
 func (s *crmShell) do(ctx context.Context, words []string, line string) error {
 	if len(words) == 0 {
 		return nil
+	}
+	if slices.Contains([]string{"..", "up", "end", "ls", "quit", "exit", "bye"}, words[0]) {
+		if err := matchUsage(words[0], words); err != nil {
+			return err
+		}
 	}
 	switch words[0] {
 	case "..", "up", "end":
@@ -343,7 +357,7 @@ func (s *crmShell) say(ctx context.Context, r crm.Reply) error {
 	case crm.Simulate:
 		env := *s.Env
 		env.Stdin = strings.NewReader(string(e.Root.AppendXML(nil, true)))
-		if code := simulate.Tool(ctx, &env, []string{"--simulate", "--xml-pipe"}); code != face.OK {
+		if code := simulate.Tool(ctx, &env, append([]string{"--simulate", "--xml-pipe"}, strings.Fields(e.Options)...)); code != face.OK {
 			return face.Silent(code)
 		}
 	case crm.Quit:

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 
@@ -98,29 +99,39 @@ func (s *crmShell) words(ctx context.Context, level string, before []string) []s
 		}
 		for _, c := range crmCommands() {
 			if c.level == level {
-				out = append(out, c.name)
+				out = append(out, c.names()...)
 			}
 		}
 		return out
 	}
+	if before[0] == "report" {
+		return nil
+	}
 	if level == "cib" && before[0] == "use" {
 		return []string{"live"}
 	}
-	all := crmCommands()
-	i := slices.IndexFunc(all, func(c crmAct) bool { return c.level == level && c.name == before[0] })
-	if i < 0 {
-		return nil
+	var out []string
+	for _, c := range crmCommands() {
+		if form := strings.Fields(c.usage)[1:]; c.level == level && slices.Contains(c.names(), before[0]) && len(form) > 0 {
+			at := min(len(before), len(form)) - 1
+			if strings.Contains(form[0], "…") {
+				at = 0
+			}
+			out = append(out, s.fitting(ctx, strings.Trim(form[at], "[]…"))...)
+		}
 	}
-	form := strings.Fields(all[i].usage)[1:]
-	if len(form) == 0 {
-		return nil
-	}
-	return s.fitting(ctx, strings.Trim(form[min(len(before)-1, len(form)-1)], "[]…"))
+	return out
 }
 
 // fitting are the words that a part of a usage line stands for.
 func (s *crmShell) fitting(ctx context.Context, part string) []string {
-	if strings.Contains(part, "|") {
+	if part == "BOOLEAN" {
+		return []string{"on", "off"}
+	}
+	if part == "OPTION" {
+		return slices.Sorted(maps.Keys(statusWords))
+	}
+	if part != strings.ToUpper(part) {
 		return strings.Split(part, "|")
 	}
 	if part == "CLASS" {

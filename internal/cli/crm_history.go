@@ -33,21 +33,23 @@ type chronicle struct {
 	list []ops.Transition // oldest first
 }
 
-// pastCommands are the commands, with how many arguments each needs at least.
-var pastCommands = map[string]int{"info": 0, "transitions": 0, "transition": 0, "peinputs": 0, "resource": 1, "node": 1, "events": 0, "log": 0, "latest": 0, "show": 1, "diff": 2}
+// pastCommands are the commands, with their arguments as crm.Match reads them.
+var pastCommands = map[string]string{"info": "", "transitions": "", "events": "", "latest": "", "peinputs": "[v]",
+	"transition": "[log|tags|nograph|showdot|save] [TRANSITION] [log|tags|nograph|showdot|save]",
+	"resource":   "RESOURCE…", "node": "NODE…", "log": "[NODE…]", "show": "TRANSITION", "diff": "TRANSITION TRANSITION"}
 
 // tell carries out a command; known is false for one that crmsh does not have there.
 func (p *chronicle) tell(ctx context.Context, words []string) (known bool, err error) {
 	if len(words) == 0 {
 		return false, nil
 	}
-	need, known := pastCommands[words[0]]
+	usage, known := pastCommands[words[0]]
 	if !known {
 		return false, nil
 	}
 	args := words[1:]
-	if len(args) < need {
-		return true, face.Failf(face.Usage, "history %s: something is missing\n  remedy: name what it shall be about", words[0])
+	if err := matchUsage(strings.TrimSpace(words[0]+" "+usage), words); err != nil {
+		return true, err
 	}
 	if p.list, err = p.of.History(ctx); err != nil {
 		return true, err
@@ -252,7 +254,7 @@ func (p *chronicle) lines(ctx context.Context, list []ops.Transition, wanted fun
 // documents shows the configuration that a transition was planned for, or what differs between two.
 func (p *chronicle) documents(ctx context.Context, command string, args []string) error {
 	var texts []string
-	for _, which := range args[:pastCommands[command]] {
+	for _, which := range args {
 		root, err := p.document(ctx, which)
 		if err != nil {
 			return err

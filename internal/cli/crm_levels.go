@@ -7,6 +7,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/face"
+	"mainstay/shell/crm"
 )
 
 // crmLevels are the levels of the crm shell.
@@ -14,245 +15,68 @@ func crmLevels() []string {
 	return []string{"configure", "resource", "node", "status", "cib", "ra", "site"}
 }
 
-// crmAct is one command of a level: the tool that does it, with the arguments that
-// it gets. In them $1, $2 … are the command's own, $* all that are left, and $?N is
-// left out if there is no Nth.
-type crmAct struct {
-	level, name string
-	need        int // arguments at least
-	usage       string
-	argv        string
-}
-
-// crmCommands are the commands of all levels but configure.
-func crmCommands() []crmAct {
-	meta := "crm_resource --meta --resource $1 --set-parameter "
-	attr := "crm_attribute --type nodes --node $1 --name "
-	return []crmAct{
-		{"", "status", 0, "status [bynode|inactive|ops|failcounts|full|xml|html|simple]", "crm_mon -1 $status"},
-		{"", "verify", 0, "verify", "crm_verify -L -VV"},
-		{"", "report", 0, "report [OPTION…]", "crm_report $*"},
-
-		{"resource", "status", 0, "status [RESOURCE]", "crm_resource $list"},
-		{"resource", "show", 0, "show [RESOURCE]", "crm_resource $list"},
-		{"resource", "list", 0, "list", "crm_resource $list"},
-		{"resource", "locate", 1, "locate RESOURCE", "crm_resource --locate --resource $1"},
-		{"resource", "start", 1, "start RESOURCE", meta + "target-role --parameter-value Started"},
-		{"resource", "stop", 1, "stop RESOURCE", meta + "target-role --parameter-value Stopped"},
-		{"resource", "restart", 1, "restart RESOURCE", "crm_resource --restart --resource $1"},
-		{"resource", "promote", 1, "promote RESOURCE", meta + "target-role --parameter-value Promoted"},
-		{"resource", "demote", 1, "demote RESOURCE", meta + "target-role --parameter-value Unpromoted"},
-		{"resource", "manage", 1, "manage RESOURCE", meta + "is-managed --parameter-value true"},
-		{"resource", "unmanage", 1, "unmanage RESOURCE", meta + "is-managed --parameter-value false"},
-		{"resource", "maintenance", 1, "maintenance RESOURCE [on|off]", meta + "maintenance --parameter-value $bool2"},
-		{"resource", "move", 1, "move RESOURCE [NODE] [LIFETIME]", "crm_resource --quiet --move --resource $1 $?node2 $?lifetime3"},
-		{"resource", "ban", 1, "ban RESOURCE [NODE] [LIFETIME]", "crm_resource --ban --resource $1 $?node2 $?lifetime3"},
-		{"resource", "clear", 1, "clear RESOURCE [NODE]", "crm_resource --quiet --clear --resource $1 $?node2"},
-		{"resource", "unmove", 1, "unmove RESOURCE [NODE]", "crm_resource --quiet --clear --resource $1 $?node2"},
-		{"resource", "constraints", 1, "constraints RESOURCE", "crm_resource --constraints --resource $1"},
-		{"resource", "operations", 0, "operations [RESOURCE] [NODE]", "crm_resource --list-operations $?resource1 $?node2"},
-		{"resource", "scores", 0, "scores", "crm_simulate -sUL"},
-		{"resource", "cleanup", 0, "cleanup [RESOURCE] [NODE]", "crm_resource --cleanup $?resource1 $?node2"},
-		{"resource", "refresh", 0, "refresh [RESOURCE] [NODE]", "crm_resource --refresh $?resource1 $?node2"},
-		{"resource", "failcount", 3, "failcount RESOURCE show|delete NODE", "crm_failcount $count2 --resource $1 --node $3"},
-		{"resource", "param", 3, "param RESOURCE set|delete|show NAME [VALUE]", "crm_resource --resource $1 $pair2"},
-		{"resource", "meta", 3, "meta RESOURCE set|delete|show NAME [VALUE]", "crm_resource --meta --resource $1 $pair2"},
-		{"resource", "utilization", 3, "utilization RESOURCE set|delete|show NAME [VALUE]", "crm_resource --utilization --resource $1 $pair2"},
-
-		{"node", "show", 0, "show", "crm_node --list"},
-		{"node", "list", 0, "list", "crm_node --list"},
-		{"node", "standby", 1, "standby NODE", attr + "standby --update on"},
-		{"node", "online", 1, "online NODE", attr + "standby --update off"},
-		{"node", "maintenance", 1, "maintenance NODE", attr + "maintenance --update on"},
-		{"node", "ready", 1, "ready NODE", attr + "maintenance --update off"},
-		{"node", "fence", 1, "fence NODE", "stonith_admin --reboot $1"},
-		{"node", "clearstate", 1, "clearstate NODE", "stonith_admin --confirm $1"},
-		{"node", "delete", 1, "delete NODE", "crm_node --force --remove $1"},
-		{"node", "attribute", 3, "attribute NODE set|delete|show NAME [VALUE]", "crm_attribute --type nodes --node $1 $attr2"},
-		{"node", "utilization", 3, "utilization NODE set|delete|show NAME [VALUE]", "crm_attribute --utilization --type nodes --node $1 $attr2"},
-		{"node", "status-attr", 3, "status-attr NODE set|delete|show NAME [VALUE]", "crm_attribute --type status --node $1 $attr2"},
-
-		{"cib", "new", 1, "new NAME", "crm_shadow --batch --create $1"},
-		{"cib", "delete", 1, "delete NAME", "crm_shadow --batch --force --delete $1"},
-		{"cib", "reset", 1, "reset NAME", "crm_shadow --batch --reset $1"},
-		{"cib", "commit", 1, "commit NAME", "crm_shadow --batch --force --commit $1"},
-		{"cib", "diff", 0, "diff", "crm_shadow --diff"},
-
-		{"ra", "classes", 0, "classes", "crm_resource --list-standards"},
-		{"ra", "list", 1, "list CLASS [PROVIDER]", "crm_resource --list-agents $agents1"},
-		{"ra", "providers", 1, "providers TYPE", "crm_resource --list-ocf-alternatives $1"},
-		{"ra", "info", 1, "info CLASS:PROVIDER:TYPE", "crm_resource --show-metadata $1"},
-		{"ra", "meta", 1, "meta CLASS:PROVIDER:TYPE", "crm_resource --show-metadata $1"},
-
-		{"site", "ticket", 2, "ticket grant|revoke|delete|standby|activate|show|time TICKET", "crm_ticket $ticket1 --ticket $2"},
-	}
-}
-
-// command carries out a command of a level by the tool that does it.
+// command carries out a command of a level, if its arguments fit one of its forms.
 func (s *crmShell) command(ctx context.Context, level string, words []string) error {
 	if words[0] == "help" {
 		return s.help(level, words[1:])
 	}
-	if level == "cib" && words[0] == "use" {
-		return s.use(words[1:])
-	}
-	all := crmCommands()
-	i := slices.IndexFunc(all, func(c crmAct) bool { return c.level == level && c.name == words[0] })
-	if i < 0 {
-		var names []string
-		for _, c := range all {
-			if c.level == level {
-				names = append(names, c.name)
-			}
+	var names, usages []string
+	var mismatch error
+	for _, c := range crmCommands() {
+		if c.level != level {
+			continue
 		}
-		if near := cib.Nearest(words[0], append(names, crmLevels()...)); near != "" {
-			return face.Failf(face.Usage, "there is no command %q here; did you mean %q?", words[0], near)
+		if names = append(names, c.names()...); !slices.Contains(c.names(), words[0]) {
+			continue
 		}
-		return face.Failf(face.Usage, "there is no command %q here\n  remedy: \"help\" lists them", words[0])
+		args, err := crm.Match(c.usage, words[1:])
+		if err == nil {
+			return s.runForm(ctx, c, args)
+		}
+		usages, mismatch = append(usages, c.usageAs(words[0])), err
 	}
-	act, args := all[i], words[1:]
-	if len(args) < act.need {
-		return face.Failf(face.Usage, "usage: %s", act.usage)
+	switch near := cib.Nearest(words[0], append(names, crmLevels()...)); {
+	case len(usages) == 1:
+		return face.Failf(face.Usage, "%s: %v\n  usage: %s", words[0], mismatch, usages[0])
+	case len(usages) > 1:
+		return face.Failf(face.Usage, "%s: the arguments fit no form of the command\n  usage: %s", words[0], strings.Join(usages, "\n         "))
+	case near != "":
+		return face.Failf(face.Usage, "there is no command %q here; did you mean %q?", words[0], near)
 	}
-	argv, err := s.argv(act, args)
-	if err != nil {
+	return face.Failf(face.Usage, "there is no command %q here\n  remedy: \"help\" lists them", words[0])
+}
+
+// matchUsage refuses words that do not fit the only form of a command.
+func matchUsage(usage string, words []string) error {
+	if _, err := crm.Match(usage, words[1:]); err != nil {
+		return face.Failf(face.Usage, "%s: %v\n  usage: %s", words[0], err, usage)
+	}
+	return nil
+}
+
+// runForm carries out one form of a command, and waits for the cluster if -w was given.
+func (s *crmShell) runForm(ctx context.Context, c crmAct, args crm.Arguments) error {
+	var err error
+	if c.run != nil {
+		err = c.run(s, ctx, args)
+	} else {
+		err = s.runTool(ctx, c.expand(args)...)
+	}
+	if err != nil || s.CIBFile() != "" {
 		return err
-	}
-	env := *s.Env
-	env.Name = argv[0]
-	tool := lookup(argv[0])
-	if tool == nil {
-		return face.Failf(face.NotInstalled, "there is no tool %s", argv[0])
-	}
-	if code := tool(ctx, &env, argv[1:]); code != face.OK {
-		s.failed = true
-		return face.Silent(code)
-	}
-	if s.CIBFile() != "" {
-		return nil
 	}
 	return s.settle(ctx)
 }
 
-// argv fills a command's arguments into those of its tool.
-func (s *crmShell) argv(act crmAct, args []string) ([]string, error) {
-	arg := func(i int) string {
-		if i <= len(args) {
-			return args[i-1]
-		}
-		return ""
+// runTool runs one of Pacemaker's tools, which reports its own errors.
+func (s *crmShell) runTool(ctx context.Context, argv ...string) error {
+	env := *s.Env
+	env.Name = argv[0]
+	if code := lookup(argv[0])(ctx, &env, argv[1:]); code != face.OK {
+		s.failed = true
+		return face.Silent(code)
 	}
-	var out []string
-	for _, w := range strings.Fields(act.argv) {
-		switch w {
-		case "$*":
-			out = append(out, args...)
-		case "$1", "$2", "$3":
-			out = append(out, arg(int(w[1]-'0')))
-		case "$?node2":
-			out = append(out, optional("--node", arg(2))...)
-		case "$?lifetime3":
-			out = append(out, optional("--lifetime", arg(3))...)
-		case "$?resource1":
-			out = append(out, optional("--resource", arg(1))...)
-		case "$bool2":
-			on, err := cib.ParseBool(orElse(arg(2), "on"))
-			if err != nil {
-				return nil, face.Failf(face.Usage, "usage: %s", act.usage)
-			}
-			out = append(out, map[bool]string{true: "true", false: "false"}[on])
-		case "$list":
-			if arg(1) == "" {
-				out = append(out, "--list")
-			} else {
-				out = append(out, "--locate", "--resource", arg(1))
-			}
-		case "$status":
-			out = append(out, monitorOptions(args)...)
-		case "$agents1":
-			out = append(out, strings.Trim(arg(1)+":"+arg(2), ":"))
-		default:
-			more, err := verbs(w, args, act.usage)
-			if err != nil {
-				return nil, err
-			}
-			out = append(out, more...)
-		}
-	}
-	return out, nil
-}
-
-// verbs are the arguments that follow from a word such as set, show or delete.
-func verbs(w string, args []string, usage string) ([]string, error) {
-	var words map[string][]string
-	switch w {
-	case "$pair2":
-		words = map[string][]string{"set": {"--set-parameter", "$3", "--parameter-value", "$4"}, "delete": {"--delete-parameter", "$3"},
-			"show": {"--get-parameter", "$3"}, "get": {"--get-parameter", "$3"}}
-	case "$attr2":
-		words = map[string][]string{"set": {"--name", "$3", "--update", "$4"}, "delete": {"--name", "$3", "--delete"},
-			"show": {"--name", "$3", "--query"}, "get": {"--name", "$3", "--query"}}
-	case "$count2":
-		words = map[string][]string{"show": {"--query"}, "delete": {"--delete"}, "get": {"--query"}}
-	case "$ticket1":
-		words = map[string][]string{"grant": {"--grant", "--force"}, "revoke": {"--revoke", "--force"}, "delete": {"--cleanup", "--force"},
-			"standby": {"--standby"}, "activate": {"--activate"}, "show": {"--get-attr", "granted"}, "time": {"--get-attr", "last-granted"}}
-		args = append([]string{""}, args...)
-	default:
-		return []string{w}, nil
-	}
-	list, ok := words[args[1]]
-	if !ok {
-		return nil, face.Failf(face.Usage, "usage: %s", usage)
-	}
-	var out []string
-	for _, x := range list {
-		switch x {
-		case "$3":
-			x = args[2]
-		case "$4":
-			if len(args) < 4 {
-				return nil, face.Failf(face.Usage, "usage: %s", usage)
-			}
-			x = args[3]
-		}
-		out = append(out, x)
-	}
-	return out, nil
-}
-
-// optional is an option with its value, or nothing.
-func optional(name, value string) []string {
-	if value == "" {
-		return nil
-	}
-	return []string{name, value}
-}
-
-func orElse(s, def string) string {
-	if s == "" {
-		return def
-	}
-	return s
-}
-
-// monitorOptions are crm_mon's options for the words of "status".
-func monitorOptions(words []string) []string {
-	known := map[string][]string{"bynode": {"-n"}, "inactive": {"-r"}, "ops": {"-o"}, "timing": {"-t"}, "failcounts": {"-f"}, "verbose": {"-V"},
-		"quiet": {"-Q"}, "html": {"--output-as=html"}, "xml": {"--output-as=xml"}, "simple": {"-s"}, "tickets": {"-c"}, "noheaders": {"-D"},
-		"detail": {"-R"}, "brief": {"-b"}, "full": {"-n", "-r", "-o", "-f", "-t", "-c", "-A"}}
-	if len(words) == 0 {
-		return []string{"-r"}
-	}
-	var out []string
-	for _, w := range words {
-		if list, ok := known[w]; ok {
-			out = append(out, list...)
-		} else {
-			out = append(out, w)
-		}
-	}
-	return out
+	return nil
 }
 
 // use makes a shadow copy the configuration that all commands work on.
@@ -283,9 +107,11 @@ func (s *crmShell) help(level string, names []string) error {
 	}
 	found := false
 	for _, c := range crmCommands() {
-		if c.level == level && (len(names) == 0 || slices.Contains(names, c.name)) {
-			s.Printf("  %s\n", c.usage)
-			found = true
+		for _, name := range c.names() {
+			if c.level == level && (len(names) == 0 || slices.Contains(names, name)) {
+				s.Printf("  %s\n", c.usageAs(name))
+				found = true
+			}
 		}
 	}
 	if len(names) > 0 && !found {

@@ -238,7 +238,7 @@ func TestTerminalLevels(t *testing.T) {
 	p.see("crm(live)# ")
 	p.enter("cd resource", "crm(live)resource")
 	p.enter("cd ../node", "crm(live)node")
-	if said := p.enter("help standby", "crm(live)node"); !strings.Contains(said, "standby NODE") || strings.Contains(said, "fence") {
+	if said := p.enter("help standby", "crm(live)node"); !strings.Contains(said, "standby [NODE…]") || strings.Contains(said, "fence") {
 		t.Errorf("help standby: %s", said)
 	}
 	p.key("standby \t\t")

@@ -34,7 +34,7 @@ func (a *app) nodeCommand() *cobra.Command {
 func (a *app) nodeAttrCommand(use, short, name, value string) *cobra.Command {
 	all := false
 	c := &cobra.Command{
-		Use: use + " [NODE...]", Short: short, ValidArgsFunction: a.completeNodes,
+		Use: use + " [NODE...]", Short: short, Args: cobra.ArbitraryArgs, ValidArgsFunction: a.completeNodes,
 		Long:    short + ". Without a node: this one.",
 		Example: "  mainstay node " + use + " node2 --wait",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -42,15 +42,8 @@ func (a *app) nodeAttrCommand(use, short, name, value string) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if all {
-				args = intent.Nodes(root)
-			}
-			if len(args) == 0 {
-				self, err := a.self(c.Context())
-				if err != nil {
-					return err
-				}
-				args = []string{self}
+			if args, err = a.chooseNodes(c.Context(), root, args, all); err != nil {
+				return err
 			}
 			edits, err := nodeEdits(root, args, name, value)
 			if err != nil {
@@ -64,6 +57,20 @@ func (a *app) nodeAttrCommand(use, short, name, value string) *cobra.Command {
 	}
 	c.Flags().BoolVar(&all, "all", false, "all nodes")
 	return a.waitFlags(c)
+}
+
+// chooseNodes returns the nodes that a command is about: those named, all, or this one.
+func (a *app) chooseNodes(ctx context.Context, root *cib.Elem, named []string, all bool) ([]string, error) {
+	switch {
+	case all && len(named) > 0:
+		return nil, face.Failf(face.Usage, "--all cannot be combined with node names")
+	case all:
+		return intent.Nodes(root), nil
+	case len(named) > 0:
+		return slices.Compact(slices.Sorted(slices.Values(named))), nil
+	}
+	self, err := a.self(ctx)
+	return []string{self}, err
 }
 
 // evacuated fails if --wait was given and something still runs on one of the nodes.
@@ -130,6 +137,9 @@ func (a *app) attributeCommand() *cobra.Command {
 			p, err := intent.NeedNode(root, args[0])
 			if err != nil {
 				return err
+			}
+			if o.remove && (len(args) == 1 || strings.Contains(args[1], "=")) {
+				return face.Failf(face.Usage, "--delete takes the name of an attribute, without a value")
 			}
 			if len(args) == 1 {
 				return a.showAttributes(c.Context(), p)

@@ -27,7 +27,7 @@ var cloudFiles = []string{
 func (a *app) openstackCheck() *cobra.Command {
 	root := ""
 	c := &cobra.Command{
-		Use: "check [FILE...]", Short: "Find leftovers of old releases and common mistakes in OpenStack's, HAProxy's and MariaDB's files",
+		Use: "check [FILE...]", Args: cobra.ArbitraryArgs, Short: "Find leftovers of old releases and common mistakes in OpenStack's, HAProxy's and MariaDB's files",
 		Long: "Without FILE it reads what this node has. Files that belong together are best checked\n" +
 			"together. The exit code is 1 if there is an error among what was found.",
 		Example: "  mainstay openstack check\n  mainstay openstack check /etc/haproxy/haproxy.cfg nova.conf",

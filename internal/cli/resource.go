@@ -95,7 +95,11 @@ func setMeta(root *cib.Elem, ids []string, name, value string) ([]cib.Edit, erro
 		if root, err = cib.Apply(root, pair.Edits); err != nil {
 			return nil, err
 		}
-		edits = append(edits, dropInner(root, p, name)...)
+		inner := dropInner(root, p, name)
+		edits = append(edits, inner...)
+		if root, err = cib.Apply(root, inner); err != nil { // a later id may name a member
+			return nil, err
+		}
 	}
 	return edits, nil
 }

@@ -16,6 +16,7 @@ func (a *app) sbdCommand() *cobra.Command {
 			"lists them. The node's daemon starts the watch where SBD_DEVICE is set.",
 		Example:            "  mainstay sbd -d /dev/disk/by-id/ID create\n  mainstay sbd list\n  mainstay sbd message node2 test",
 		DisableFlagParsing: true,
+		Args:               cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 1 && args[0] == "--help" {
 				return c.Help()

@@ -13,7 +13,7 @@ import (
 
 func (t *ticketRun) checkCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "check [TICKET...]", Short: "Tell whether this site could take tickets, and what its handlers say",
+		Use: "check [TICKET...]", Args: cobra.ArbitraryArgs, Short: "Tell whether this site could take tickets, and what its handlers say",
 		Long: "Runs the before-acquire-handler of each ticket on this node, as the site does before it takes\n" +
 			"the ticket and at each renewal, and shows what every program prints, how it ends and how\n" +
 			"long it takes. Conditions on attributes (attr-prereq) are looked at, too. Nothing is granted.",

@@ -16,7 +16,7 @@ import (
 
 func (t *ticketRun) simulateCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "simulate [SITE...]", Short: "Tell what would happen to the tickets if a site were lost now",
+		Use: "simulate [SITE...]", Args: cobra.ArbitraryArgs, Short: "Tell what would happen to the tickets if a site were lost now",
 		Long: "For each of these sites, or each site that has a ticket: which site would take its tickets,\n" +
 			"after what time, and what would start there. All members are asked how things are; nothing\n" +
 			"is touched.",

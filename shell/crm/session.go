@@ -63,7 +63,10 @@ type (
 	// SaveFile asks to write a file.
 	SaveFile struct{ Name, Text string }
 	// Simulate asks to show what would happen.
-	Simulate struct{ Root *cib.Elem }
+	Simulate struct {
+		Root    *cib.Elem
+		Options string // of crm_simulate, separated by spaces
+	}
 	// Refresh asks to call Refreshed with what the cluster has now.
 	Refresh struct{}
 	// Quit asks to leave the level. Uncommitted edits are given along.
@@ -99,27 +102,27 @@ type command struct {
 // commands are those that are not statements.
 func commands() map[string]command {
 	return map[string]command{
-		"show":         {"show [xml] [changed | NAME…]", "show the configuration, or some objects", (*Session).show},
+		"show":         {"show [xml] [changed] [NAME…]", "show the configuration, or some objects", (*Session).show},
 		"edit":         {"edit [NAME…]", "edit the configuration, or some objects, as text", (*Session).edit},
-		"delete":       {"delete NAME…", "remove objects", (*Session).remove},
+		"delete":       {"delete [--force] NAME… [--force]", "remove objects", (*Session).remove},
 		"rename":       {"rename OLD NEW", "give an object another name, also wherever it is referred to", (*Session).rename},
-		"modgroup":     {"modgroup GROUP add RSC [before|after RSC] | remove RSC", "change the members of a group", (*Session).modgroup},
+		"modgroup":     {"modgroup GROUP add|remove RSC [before|after] [RSC]", "change the members of a group", (*Session).modgroup},
 		"set":          {"set ID.[OP.[INTERVAL.]]NAME VALUE", "set one attribute", (*Session).set},
 		"get_property": {"get_property NAME…", "show the value of cluster options", (*Session).getProperty},
 		"load":         {"load [xml] update|replace|push FILE", "read a configuration from a file", (*Session).load},
 		"save":         {"save [xml] FILE [NAME…]", "write the configuration to a file", (*Session).save},
 		"verify":       {"verify", "check the configuration", (*Session).verify},
-		"simulate":     {"simulate", "show what would happen", (*Session).simulate},
-		"ptest":        {"ptest", "the same as simulate", (*Session).simulate},
-		"commit":       {"commit", "send the changes to the cluster", (*Session).commit},
+		"simulate":     {"simulate" + simulateWords, "show what would happen", (*Session).simulate},
+		"ptest":        {"ptest" + simulateWords, "the same as simulate", (*Session).simulate},
+		"commit":       {"commit [force|replace…]", "send the changes to the cluster", (*Session).commit},
 		"refresh":      {"refresh", "drop the changes and read what the cluster has", func(*Session, []string) Reply { return Reply{Effect: Refresh{}} }},
-		"erase":        {"erase [nodes]", "remove everything, but for nodes", (*Session).erase},
-		"upgrade":      {"upgrade", "bring the configuration to the newest vocabulary", (*Session).upgrade},
+		"erase":        {"erase [nodes]", "remove everything but the nodes, or only the nodes", (*Session).erase},
+		"upgrade":      {"upgrade [force]", "bring the configuration to the newest vocabulary", (*Session).upgrade},
 		"schema":       {"schema", "show the vocabulary of the configuration", (*Session).schema},
-		"help":         {"help [COMMAND]", "list the commands", (*Session).help},
+		"help":         {"help [COMMAND…]", "list the commands", (*Session).help},
 		"up":           {"up", "leave this level", (*Session).quit},
 		"end":          {"end", "the same as up", (*Session).quit},
-		"cd":           {"cd [..|../LEVEL]", "leave this level, maybe for another", (*Session).quit},
+		"cd":           {"cd [LEVEL]", "leave this level, maybe for another", (*Session).quit},
 		"exit":         {"exit", "leave the shell", (*Session).quit},
 		"quit":         {"quit", "leave the shell", (*Session).quit},
 		"bye":          {"bye", "leave the shell", (*Session).quit},
@@ -140,6 +143,9 @@ func (s *Session) Run(line string) Reply {
 		args = append(args, t.text)
 	}
 	if c, ok := commands()[args[0]]; ok && len(sts) == 1 {
+		if _, err := Match(c.usage, args[1:]); err != nil {
+			return failed(args[0]+": "+err.Error(), "usage: "+c.usage)
+		}
 		return c.run(s, args[1:])
 	}
 	if parsed, _ := Parse(line); len(parsed) > 0 {
@@ -323,23 +329,13 @@ func (s *Session) load(args []string) Reply {
 		args = args[1:]
 	}
 	modes := map[string]Mode{"update": Update, "replace": Replace, "push": Replace}
-	if len(args) != 2 {
-		return failed("load: expected update, replace or push, and a file", "usage: "+commands()["load"].usage)
-	}
-	mode, ok := modes[args[0]]
-	if !ok {
-		return failed(fmt.Sprintf("load: unknown method %q", args[0]), "write update, replace or push")
-	}
-	return Reply{Effect: LoadFile{Name: args[1], Mode: mode, XML: xml}}
+	return Reply{Effect: LoadFile{Name: args[1], Mode: modes[args[0]], XML: xml}}
 }
 
 func (s *Session) save(args []string) Reply {
 	xml := len(args) > 0 && args[0] == "xml"
 	if xml {
 		args = args[1:]
-	}
-	if len(args) == 0 {
-		return failed("save: expected a file", "usage: "+commands()["save"].usage)
 	}
 	r := s.show(args[1:])
 	if xml {
@@ -353,7 +349,21 @@ func (s *Session) save(args []string) Reply {
 
 func (s *Session) verify([]string) Reply { return Reply{Problems: cib.Validate(s.work)} }
 
-func (s *Session) simulate([]string) Reply { return Reply{Effect: Simulate{Root: s.work}} }
+// simulateWords are the arguments of simulate. It always lists actions and never draws a graph.
+const simulateWords = " [nograph|actions|scores|utilization|v|vv|vvv|vvvv|vvvvv…]"
+
+func (s *Session) simulate(args []string) Reply {
+	var options []string
+	for _, a := range args {
+		switch {
+		case a == "scores" || a == "utilization":
+			options = append(options, "--show-"+a)
+		case a[0] == 'v':
+			options = append(options, "-"+strings.ToUpper(a))
+		}
+	}
+	return Reply{Effect: Simulate{Root: s.work, Options: strings.Join(options, " ")}}
+}
 
 func (s *Session) commit([]string) Reply {
 	edits := s.Edits()
@@ -367,11 +377,10 @@ func (s *Session) quit([]string) Reply { return Reply{Effect: Quit{Edits: s.Edit
 
 func (s *Session) erase(args []string) Reply {
 	conf := s.work.Child("configuration")
-	nodes := conf.Child("nodes")
-	if len(args) > 0 && args[0] == "nodes" {
-		nodes = cib.New("nodes")
+	if len(args) > 0 {
+		return s.take(s.work.Put(conf.Put(cib.New("nodes"))))
 	}
-	s.work = s.work.Put(cib.Empty().Child("configuration").Put(nodes))
+	s.work = s.work.Put(cib.Empty().Child("configuration").Put(conf.Child("nodes")))
 	return Reply{}
 }
 

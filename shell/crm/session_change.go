@@ -13,9 +13,6 @@ var referring = []string{"rsc", "with-rsc", "first", "then", "template", "refere
 
 // rename gives an object another name wherever it is named.
 func (s *Session) rename(args []string) Reply {
-	if len(args) != 2 {
-		return failed("rename: expected the old and the new name", "usage: "+commands()["rename"].usage)
-	}
 	old, name := args[0], args[1]
 	if !validID(name) {
 		return failed(fmt.Sprintf("rename: %q is not a valid name", name), "a name begins with a letter or _ and has only letters, digits, - _ and .")
@@ -79,9 +76,6 @@ func renamed(e *cib.Elem, old, name string) *cib.Elem {
 // modgroup changes the members of a group.
 func (s *Session) modgroup(args []string) Reply {
 	usage := "usage: " + commands()["modgroup"].usage
-	if len(args) < 3 {
-		return failed("modgroup: expected a group, add or remove, and a resource", usage)
-	}
 	group := findResource(s.work.Path("configuration", "resources"), args[0])
 	if group == nil || group.Name() != "group" {
 		return failed("modgroup: there is no group "+args[0], s.noObject(args[0]).Remedy)
@@ -131,9 +125,6 @@ func (s *Session) modgroup(args []string) Reply {
 
 // set changes one attribute: ID.NAME, ID.OP.NAME or ID.OP.INTERVAL.NAME.
 func (s *Session) set(args []string) Reply {
-	if len(args) != 2 {
-		return failed("set: expected a path and a value", "usage: "+commands()["set"].usage)
-	}
 	parts := strings.Split(args[0], ".")
 	// Names may have dots themselves: the longest object name wins.
 	var at *cib.Place
