@@ -220,7 +220,9 @@ func (s *pcsShell) carryOut(r pcs.Reply) error {
 	if r.Wait != nil && s.CIBFile() != "" {
 		s.Errorf("Warning: '--wait' has no effect on a file\n")
 	} else if r.Wait != nil {
-		s.Errorf("Waiting for the cluster to apply configuration changes (timeout: %d seconds)...\n", r.Wait.Seconds)
+		if !r.Wait.Quiet {
+			s.Errorf("Waiting for the cluster to apply configuration changes (timeout: %d seconds)...\n", r.Wait.Seconds)
+		}
 		s.timeout = time.Duration(r.Wait.Seconds) * time.Second
 		if err := s.awaitIdle(s.ctx); err != nil {
 			return err

@@ -206,6 +206,9 @@ func (s nodes) pushCIB(args []string) error {
 	if err := s.waiting(); err != nil {
 		return err
 	}
+	if s.wait != nil {
+		s.wait.Quiet = true
+	}
 	if against != "" {
 		if scope != "" {
 			return errors.New("Cannot use both scope and diff-against")

@@ -56,6 +56,7 @@ type Reply struct {
 // Wait asks to wait until the cluster has nothing left to do, for so many seconds.
 type Wait struct {
 	Seconds int
+	Quiet   bool     // do not announce it
 	Tell    []string // resources of which it is to be told where they run then
 }
 
