@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/intent"
 	"mainstay/internal/face"
 	"mainstay/shell/crm"
@@ -22,14 +23,13 @@ func (s *crmShell) resolveResources(ctx context.Context, names []string) (*cib.E
 		return nil, nil, err
 	}
 	var ids []string
+	tags := resolve.ReadTags(root.Child("configuration"))
 	for _, name := range names {
-		tag := root.Path("configuration", "tags").ChildID("tag", name)
-		if tag == nil {
-			ids = append(ids, name)
+		members := tags.Expand(name)
+		if len(members) == 0 {
+			return nil, nil, &intent.NotFound{Kind: "resource", Name: name}
 		}
-		for ref := range tag.Named("obj_ref") {
-			ids = append(ids, ref.ID())
-		}
+		ids = append(ids, members...)
 	}
 	for _, id := range ids {
 		if _, err := intent.NeedResource(root, id); err != nil && len(ids) > 1 {
