@@ -10,31 +10,36 @@ import (
 	"mainstay/cib"
 )
 
-// Machine holds what this node was told about attributes until the status has
-// it. Make it with New.
+// Machine holds attributes until the status has them. Make it with New.
 type Machine struct {
-	cfg     Config
-	entries []*entry // sorted by node, name, set
-	delays  map[delayKey]time.Duration
-	out     []Effect
+	cfg        Config
+	entries    []*entry // sorted by node, name, set
+	table      Table
+	clock      Stamp
+	revision   uint64
+	timers     []timer
+	membership Joined
+	released   []Record // in this step
+	out        []Effect
 }
 
-// entry is one attribute on its way to the status, or a private one.
+// entry is one change on its way to the status.
 type entry struct {
-	node, name, set, setType, user string
-	value                          string
-	deleted                        bool
-	private                        bool
-	pending                        bool          // to be written
-	due                            time.Duration // when, at the latest; 0: at once
+	node string
+	Change
+	queued     bool // to be written at the end of this step
+	doubtful   bool // it may have been lost in a membership change, and is not repeated
+	shared     bool // the table has it too, and the next writer repeats it
+	writes     int  // in flight
+	overlapped bool // several were in flight, so the status may match by coincidence
 }
 
-// delayKey names what a dampening applies to: an attribute on all nodes.
-type delayKey struct{ name, set string }
-
-// New makes a Machine that holds nothing.
+// New makes a Machine that holds cfg.Saved.
 func New(cfg Config) *Machine {
-	return &Machine{cfg: cfg, delays: map[delayKey]time.Duration{}}
+	m := &Machine{cfg: cfg}
+	m.merge(0, cfg.Saved)
+	m.timers = nil // they start with the first membership
+	return m
 }
 
 // Step takes an input at a monotonic time and returns what is to be done.
@@ -46,50 +51,54 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 	case Set:
 		m.set(now, in)
 	case Flush:
-		for _, e := range m.entries {
-			e.due = 0
+		if m.membership.Replicate {
+			m.out = append(m.out, Share{Flush: true})
 		}
+		m.expire(now, true)
+	case Share:
+		m.merge(now, in.Rows)
+		m.expire(now, in.Flush)
 	case Forget:
-		m.entries = slices.DeleteFunc(m.entries, func(e *entry) bool { return e.node == in.Node })
+		m.forget(now, in)
 	case Reached:
 		m.reached(in.Node, in.Change)
 	case Joined:
-		m.repeat()
+		m.join(now, in)
 	}
-	m.write(now)
+	m.expire(now, false)
+	m.write()
+	m.commit(now)
 	return m.out
 }
 
 // Wake is when the next Tick is wanted; 0: never.
 func (m *Machine) Wake() time.Duration {
 	var at time.Duration
-	for _, e := range m.entries {
-		if e.pending && e.due > 0 && (at == 0 || e.due < at) {
-			at = e.due
+	for _, t := range m.timers {
+		if at == 0 || t.due < at {
+			at = t.due
 		}
 	}
 	return at
 }
 
-// present looks an attribute up in the status.
-func (m *Machine) present(node, set, name string) (string, bool) {
-	if m.cfg.Present == nil {
-		return "", false
-	}
-	return m.cfg.Present(node, set, name)
-}
-
 // settle drops what has reached the status.
 func (m *Machine) settle() {
-	if m.cfg.Present == nil {
-		return
-	}
-	m.entries = slices.DeleteFunc(m.entries, func(e *entry) bool { return !e.private && !e.pending && m.arrived(e) })
+	m.entries = slices.DeleteFunc(m.entries, func(e *entry) bool { return !e.overlapped && m.arrived(e.node, e.Change) })
 }
 
-func (m *Machine) arrived(e *entry) bool {
-	v, ok := m.present(e.node, e.set, e.name)
-	return ok == !e.deleted && (e.deleted || v == e.value)
+func (m *Machine) arrived(node string, c Change) bool {
+	if m.cfg.Present == nil {
+		return false
+	}
+	v, ok := m.cfg.Present(node, c.SetID, c.Name)
+	return ok == !c.Delete && (c.Delete || v == c.Value)
+}
+
+// redundant reports whether the status has a change already, and no other is in flight.
+func (m *Machine) redundant(node string, c Change) bool {
+	_, inFlight := m.find(node, c.Name, c.SetID)
+	return !inFlight && m.arrived(node, c)
 }
 
 // reached drops what was written and is made, unless it was changed since.
@@ -98,7 +107,8 @@ func (m *Machine) reached(node string, c Change) {
 	if !found {
 		return
 	}
-	if e := m.entries[i]; !e.private && !e.pending && e.value == c.Value && e.deleted == c.Delete {
+	e := m.entries[i]
+	if e.writes--; e.writes <= 0 && e.Value == c.Value && e.Delete == c.Delete {
 		m.entries = slices.Delete(m.entries, i, i+1)
 	}
 }
@@ -110,91 +120,72 @@ func (m *Machine) repeat() {
 		return
 	}
 	for _, e := range m.entries {
-		if e.node == m.cfg.Self && !e.private {
-			e.pending = true
-		}
+		e.queued = e.node == m.cfg.Self && !e.shared
+		e.doubtful, e.writes = !e.queued, 0
 	}
 }
 
 func (m *Machine) find(node, name, set string) (int, bool) {
-	return slices.BinarySearchFunc(m.entries, entry{node: node, name: name, set: set}, func(e *entry, k entry) int {
-		return cmp.Or(strings.Compare(e.node, k.node), strings.Compare(e.name, k.name), strings.Compare(e.set, k.set))
+	return slices.BinarySearchFunc(m.entries, node, func(e *entry, node string) int {
+		return cmp.Or(strings.Compare(e.node, node), strings.Compare(e.Name, name), strings.Compare(e.SetID, set))
 	})
 }
 
+// Definition returns the properties of an attribute that was made private or given a dampening.
+func (m *Machine) Definition(name string) (Definition, bool) { return m.table.definition(name) }
+
+// define applies the properties that a request gives to its attribute.
+func (m *Machine) define(now time.Duration, in Set) Definition {
+	old, known := m.table.definition(in.Name)
+	d := old
+	if !known {
+		d.Private = in.Private
+	}
+	if in.Delay >= 0 && (in.Only != Value || !known) {
+		d.Delay = in.Delay
+	}
+	if d != old {
+		d.Stamp = m.stamp()
+		m.publish(now, Table{Definitions: []Definition{d}})
+	}
+	return d
+}
+
 func (m *Machine) set(now time.Duration, in Set) {
-	if in.Node == "" {
-		in.Node = m.cfg.Self
-	}
-	key := delayKey{in.Name, in.SetID}
-	if _, has := m.delays[key]; in.Delay >= 0 && (in.Only != Value || !has) {
-		m.delays[key] = in.Delay
-		m.redate(now, key)
-	}
+	in.Node = cmp.Or(in.Node, m.cfg.Self)
+	d := m.define(now, in)
 	if in.Only == Delay {
 		return
 	}
-	i, found := m.find(in.Node, in.Name, in.SetID)
-	value := in.Value
-	if by, ok := increment(in.Name, in.Value); ok && !in.Delete {
-		value = m.count(in, by)
+	last, recorded := m.table.record(in.Node, in.Name)
+	held := recorded && !last.Written
+	if held {
+		in.SetID = cmp.Or(in.SetID, last.Change.SetID)
 	}
-	if in.Delete {
-		value = ""
-	}
-	private := in.Private || found && m.entries[i].private
-	if private && in.Delete {
-		if found {
-			m.entries = slices.Delete(m.entries, i, i+1)
-		}
+	r := Record{Node: in.Node, Private: d.Private,
+		Change: Change{Name: in.Name, Value: m.expand(in), Delete: in.Delete, SetID: in.SetID, SetType: in.SetType, User: in.User}}
+	if held && !d.Private && last.Change == r.Change { // monitors repeat their value
 		return
 	}
-	e := &entry{node: in.Node, name: in.Name, set: in.SetID, setType: in.SetType, user: in.User, value: value, deleted: in.Delete, private: private}
-	if !private {
-		m.schedule(now, e, i, found)
-		if !e.pending {
-			// it is as it was: a change that waited is called off
-			if found {
-				m.entries = slices.Delete(m.entries, i, i+1)
-			}
+	if !held && !d.Private && (d.Delay == 0 || m.redundant(r.Node, r.Change)) {
+		m.enqueue(r.Node, r.Change, false)
+		if !in.Delete || last.Change.Delete {
 			return
 		}
+		r.Written = true // queries distinguish a deleted attribute from an unknown one
 	}
-	if found {
+	r.Stamp = m.stamp()
+	m.publish(now, Table{Records: []Record{r}})
+}
+
+// enqueue has a change written at the end of this step.
+func (m *Machine) enqueue(node string, c Change, shared bool) {
+	e := &entry{node: node, Change: c, queued: true, shared: shared}
+	if i, found := m.find(node, c.Name, c.SetID); found {
+		e.writes, e.overlapped = m.entries[i].writes, true
 		m.entries[i] = e
-	} else {
+	} else if !m.arrived(node, c) {
 		m.entries = slices.Insert(m.entries, i, e)
-	}
-}
-
-// schedule sets when a change is written. A further change of what already waits
-// does not put the writing off: what is dampened arrives at most one delay late.
-func (m *Machine) schedule(now time.Duration, e *entry, i int, found bool) {
-	flying := found && !m.entries[i].pending
-	if !flying && m.cfg.Present != nil && m.arrived(e) {
-		return
-	}
-	e.pending = true
-	if found && m.entries[i].pending {
-		e.due = m.entries[i].due
-		return
-	}
-	if d := m.delays[delayKey{e.name, e.set}]; d > 0 {
-		e.due = now + d
-	}
-}
-
-// redate applies a changed dampening to what waits.
-func (m *Machine) redate(now time.Duration, key delayKey) {
-	for _, e := range m.entries {
-		if !e.pending || e.name != key.name || e.set != key.set {
-			continue
-		}
-		if d := m.delays[key]; d > 0 {
-			e.due = now + d
-		} else {
-			e.due = 0
-		}
 	}
 }
 
@@ -216,15 +207,16 @@ func increment(name, value string) (int, bool) {
 	return 0, false
 }
 
-// count adds to the present value; what is not a number counts as 0.
-func (m *Machine) count(in Set, by int) string {
-	base := ""
-	if i, found := m.find(in.Node, in.Name, in.SetID); found {
-		base = m.entries[i].value
-	} else {
-		base, _ = m.present(in.Node, in.SetID, in.Name)
+// expand returns the value that a request sets. For an increment, what is not a number counts as 0.
+func (m *Machine) expand(in Set) string {
+	if in.Delete {
+		return ""
 	}
-	n, err := cib.ParseScore(base)
+	by, ok := increment(in.Name, in.Value)
+	if !ok {
+		return in.Value
+	}
+	n, err := cib.ParseScore(m.current(in))
 	if err != nil {
 		n = 0
 	}
@@ -235,9 +227,22 @@ func (m *Machine) count(in Set, by int) string {
 	return strconv.Itoa(sum)
 }
 
-// write emits what is due,
-// one Write per node.
-func (m *Machine) write(now time.Duration) {
+// current returns the latest value of the attribute that a request names.
+func (m *Machine) current(in Set) (value string) {
+	if r, ok := m.table.record(in.Node, in.Name); ok && !r.Written {
+		return r.Change.Value
+	}
+	if i, found := m.find(in.Node, in.Name, in.SetID); found {
+		return m.entries[i].Value
+	}
+	if m.cfg.Present != nil {
+		value, _ = m.cfg.Present(in.Node, in.SetID, in.Name)
+	}
+	return value
+}
+
+// write emits what is queued, one Write per node.
+func (m *Machine) write() {
 	var w *Write
 	end := func() {
 		if w != nil {
@@ -246,7 +251,7 @@ func (m *Machine) write(now time.Duration) {
 		}
 	}
 	for _, e := range m.entries {
-		if !e.pending || e.due > now {
+		if !e.queued {
 			continue
 		}
 		if w != nil && w.Node != e.node {
@@ -255,22 +260,36 @@ func (m *Machine) write(now time.Duration) {
 		if w == nil {
 			w = &Write{Node: e.node}
 		}
-		e.pending, e.due = false, 0
-		w.Changes = append(w.Changes, Change{Name: e.name, Value: e.value, Delete: e.deleted, SetID: e.set, SetType: e.setType, User: e.user})
+		e.queued, e.writes = false, e.writes+1
+		w.Changes = append(w.Changes, e.Change)
 	}
 	end()
 	if m.cfg.Present == nil {
 		// nobody tells when a removal has arrived
-		m.entries = slices.DeleteFunc(m.entries, func(e *entry) bool { return e.deleted && !e.pending })
+		m.entries = slices.DeleteFunc(m.entries, func(e *entry) bool { return e.Delete })
 	}
 }
 
 // Attributes lists what is held, sorted by node, name and set.
 func (m *Machine) Attributes() []Attribute {
-	list := make([]Attribute, 0, len(m.entries))
-	for _, e := range m.entries {
-		list = append(list, Attribute{Node: e.node, Name: e.name, Value: e.value, SetID: e.set,
-			Delay: m.delays[delayKey{e.name, e.set}], Deleted: e.deleted, Private: e.private, Pending: e.pending})
+	var list []Attribute
+	add := func(r Record, pending bool) {
+		d, _ := m.table.definition(r.Change.Name)
+		list = append(list, Attribute{Node: r.Node, Name: d.Name, Value: r.Change.Value, SetID: r.Change.SetID,
+			Delay: d.Delay, Deleted: r.Change.Delete, Private: r.Private, Pending: pending, Written: r.Written})
 	}
+	for _, r := range m.table.Records {
+		if !r.Written || r.Change.Delete {
+			add(r, r.pending())
+		}
+	}
+	for _, e := range m.entries {
+		if r, ok := m.table.record(e.node, e.Name); !e.doubtful && (!ok || r.Written) {
+			add(Record{Node: e.node, Change: e.Change}, false)
+		}
+	}
+	slices.SortStableFunc(list, func(a, b Attribute) int {
+		return cmp.Or(strings.Compare(a.Node, b.Node), strings.Compare(a.Name, b.Name), strings.Compare(a.SetID, b.SetID))
+	})
 	return list
 }

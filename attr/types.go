@@ -1,7 +1,7 @@
-// Package attr decides when transient node attributes are written to the
-// cluster's status: it counts, dampens, keeps private ones private, and says
-// again what got lost on the way. Values that have reached the status are the status's
-// to remember, not this package's.
+// Package attr decides when transient node attributes are written to the CIB's status section.
+// Ordinary values are written at once, and repeated if a membership change loses them. Private and
+// dampened values are replicated in a Table, so that every member can answer queries; one member
+// writes the dampened ones when their delay ends.
 package attr
 
 import "time"
@@ -13,6 +13,8 @@ type Config struct {
 	// called during Step only. Nil: nothing is known of the status, so counting
 	// goes by what this Machine was told, and nothing is said again.
 	Present func(node, setID, name string) (value string, ok bool)
+	// Saved is the last Snapshot of the previous daemon of this boot.
+	Saved Table
 }
 
 // Input is what a Machine's Step takes: one of the types below.
@@ -41,7 +43,11 @@ type (
 	Flush struct{}
 
 	// Forget drops what is held of a node (its status was erased).
-	Forget struct{ Node string }
+	Forget struct {
+		Node        string
+		BeforeRing  uint64 // only what was set before this membership; 0: everything
+		KeepPrivate bool
+	}
 
 	// Reached says that a change that this Machine wrote is made, at its place among
 	// those of others: what comes of it since is not for this Machine to say.
@@ -51,7 +57,12 @@ type (
 	}
 
 	// Joined says that the status may have been made anew: what did not reach it is said again.
-	Joined struct{}
+	Joined struct {
+		Ring      uint64 // sequence number of the membership
+		Replicate bool   // there are other members, and all understand Share
+		Writer    bool   // this member writes dampened values for all
+		Merged    bool   // some members may have missed earlier Shares
+	}
 )
 
 // Only says which part of a Set counts.
@@ -92,6 +103,19 @@ type Change struct {
 
 func (Write) effect() {}
 
+// Share is a message to all members, ordered behind the Writes before it. On delivery it is an
+// input, also to its sender.
+type Share struct {
+	Rows  Table
+	Flush bool `json:",omitempty"` // write all dampened values now
+	// CommitRing, if not 0, is the only membership in which the message may be delivered: it
+	// marks records as written.
+	CommitRing uint64 `json:",omitempty"`
+}
+
+func (Share) effect() {}
+func (Share) input()  {}
+
 // Attribute is one attribute as the machine holds it, for queries: a private
 // one, or one that has not reached the status yet.
 type Attribute struct {
@@ -101,4 +125,5 @@ type Attribute struct {
 	Deleted           bool // to be removed
 	Private           bool
 	Pending           bool // not written yet
+	Written           bool // a past deletion; a value in the status is newer
 }

@@ -48,6 +48,8 @@ func (e *Engine) dispatch(from member.NodeID, m *message) {
 		e.replicaIn(replica.PersistedFrom{From: from, Persisted: *m.Persisted})
 	case m.Update != nil:
 		e.replicaIn(replica.UpdateFrom{From: from, Update: *m.Update})
+	case m.Attrs != nil:
+		e.attributesShared(*m.Attrs)
 	case m.Order != nil:
 		e.order(from, *m.Order)
 	case m.Fence != nil:

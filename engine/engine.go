@@ -53,12 +53,13 @@ type Config struct {
 	// might have taken over what ran here, and ended; AbandonedSince when, at the latest.
 	Abandoned      bool
 	AbandonedSince time.Duration
-	Base           *cib.Elem  // of the configuration, found in BaseFile; nil: none
-	Lost           []ops.Lost // found in LostIndex
-	Guests         []Guest    // found in GuestFile
-	Running        []Running  // noted by the daemon before
-	Forgetful      bool       // past transitions are not written to disk, and only the last few kept
-	Shared         *Shared    // with other engines of this process, nil: nothing
+	Base           *cib.Elem        // of the configuration, found in BaseFile; nil: none
+	Lost           []ops.Lost       // found in LostIndex
+	Guests         []Guest          // found in GuestFile
+	Running        []Running        // noted by the daemon before
+	Attributes     *SavedAttributes // by the daemon before; nil: none
+	Forgetful      bool             // past transitions are not written to disk, and only the last few kept
+	Shared         *Shared          // with other engines of this process, nil: nothing
 	Rand           func() uint64
 	// Elapsed measures how long planning takes; no decision depends on it.
 	Elapsed func() time.Duration
@@ -291,6 +292,7 @@ type Engine struct {
 	// registered is what the present setup of fence knows of registrations by hand.
 	registered *cib.Elem
 	attr       *attr.Machine
+	attributes attributeState
 	errand     errand.Machine
 
 	now       Time
@@ -365,6 +367,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 	e.quorum = quorum.New(quorumConfig(cfg))
 	e.replica = replica.New(replica.Config{Self: cfg.Self, Name: self.Name, Names: names(cfg.Conf),
 		ClusterName: cfg.Conf.Totem.ClusterName, Version: cfg.Version, SameBoot: cfg.SameBoot, Features: cfg.Features, Shared: cfg.Shared.ofReplicas(), Base: cfg.Base,
+		Attributes: cfg.Attributes.status(cfg.Self),
 		Regain: func(tickets *cib.Elem, after time.Duration) *cib.Elem {
 			return ticket.Regain(tickets, now.Wall.Add(after), cfg.SameBoot)
 		}}, cfg.Saved, now.Mono)
@@ -374,7 +377,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 	e.inheritNotes(cfg.Running)
 	e.inheritGuests()
 	e.fence = fence.New(fence.Config{Self: cfg.Self, Rand: cfg.Rand, DiskTime: cfg.DiskTime, Metadata: e.lrm.Metadata, Arming: e.armingForFencer})
-	e.attr = attr.New(attr.Config{Self: self.Name, Present: e.present})
+	e.attr = e.newAttributeMachine()
 	return e, nil
 }
 
@@ -449,6 +452,7 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 		panic(fmt.Sprintf("engine: unknown input %T", in))
 	}
 	e.settle()
+	e.saveAttributes()
 	e.watchSelf()
 	e.reviewArming()
 	out := slices.Clone(e.out)

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"mainstay/attr"
 	"mainstay/fence"
 	"mainstay/graph"
 	"mainstay/jsonread"
@@ -21,6 +22,7 @@ type message struct {
 	Part      *replica.Part      `json:"part,omitempty"`
 	Persisted *replica.Persisted `json:"persisted,omitempty"`
 	Update    *replica.Update    `json:"update,omitempty"`
+	Attrs     *attr.Share        `json:"attrs,omitempty"`
 	Order     *order             `json:"order,omitempty"`
 	Fence     *fence.Request     `json:"fence,omitempty"`
 	Attempted *fence.Attempted   `json:"attempted,omitempty"`

@@ -68,6 +68,8 @@ func (e *Engine) begin(in Request) error {
 		e.forget(clean{Node: b.Node, Rsc: b.Resource, FailuresOnly: true, Failure: replica.Failure{Op: b.Operation, Interval: b.Interval}})
 	case ops.Refresh:
 		e.forget(clean{Node: b.Node, Rsc: b.Resource})
+	case ops.FlushAttributes:
+		e.attrIn(attr.Flush{})
 	case ops.DropLost:
 		e.multicast(message{Lost: &lostNews{Name: b.Name}})
 	case ops.ChangeVotes:
@@ -88,7 +90,9 @@ func (e *Engine) check(asked any) error {
 	case ops.ConfirmOff:
 		return e.known(b.Node)
 	case ops.SetAttribute:
-		return e.known(cmp.Or(b.Node, e.name))
+		if !e.isPrivate(b) { // fence_compute sets private attributes under Nova's host names
+			return e.known(cmp.Or(b.Node, e.name))
+		}
 	case ops.Cleanup:
 		return e.check(ops.Refresh(b))
 	case ops.Refresh:
@@ -166,28 +170,6 @@ func (e *Engine) answered(x replica.Answered) {
 		}
 	}
 	e.emit(r)
-}
-
-// setAttribute hands an attribute to the damper. With Sync the answer waits until
-// what was written is applied, which a further update behind it tells.
-func (e *Engine) setAttribute(in Request, b ops.SetAttribute) {
-	set := attr.Set{Node: cmp.Or(b.Node, e.name), Name: b.Name, Value: b.Value, Delete: b.Delete, SetID: b.Set, Private: b.Private, User: in.User, Delay: -1}
-	if b.Delay != nil {
-		set.Delay, set.Only = b.Delay.Duration(), attr.Both
-	}
-	e.attrIn(set)
-	if !b.Sync {
-		e.emit(Reply{ID: in.ID})
-		return
-	}
-	u := replica.Update{Attributes: e.batch.Attributes}
-	e.batch.Attributes = nil
-	e.ask(in.ID, u, true)
-}
-
-// present looks a transient attribute up in the status section.
-func (e *Engine) present(node, set, name string) (string, bool) {
-	return cib.Transient(cib.NodeState(e.replica.Root(), node), set, name)
 }
 
 // tellAll multicasts a request that is answered when this node has it back. After its goodbye

@@ -171,6 +171,7 @@ func (e *Engine) install(x ring.Install) {
 	e.pacer = pacer{}    // its orders are void
 	e.arming.joined = len(x.Joined) > 0
 	e.bulkAgain()
+	e.attributes.merged = e.attributes.merged || len(x.Joined) > 0
 	e.alarms.list = slices.DeleteFunc(e.alarms.list, func(a alarm) bool { return a.Kind == diskAlarm && a.Source != e.name }) // told anew
 	e.alarms.clear(unrestAlarm)
 	e.controlIn(control.Unsynced{}) // before quorum is judged, which may let it plan
@@ -204,7 +205,7 @@ func (e *Engine) nameOf(id member.NodeID) string {
 func (e *Engine) replicaIn(in replica.Input) { e.replicaOut(e.replica.Step(e.now.Mono, in)) }
 
 func (e *Engine) replicaOut(effects []replica.Effect) {
-	joined := false
+	var joined *replica.InSync
 	for _, x := range effects {
 		switch x := x.(type) {
 		case replica.Multicast:
@@ -219,7 +220,7 @@ func (e *Engine) replicaOut(effects []replica.Effect) {
 			e.changed(x)
 		case replica.InSync:
 			e.inSync(x)
-			joined = true
+			joined = &x
 		case replica.Answered:
 			e.answered(x)
 		case replica.Own:
@@ -238,8 +239,8 @@ func (e *Engine) replicaOut(effects []replica.Effect) {
 			panic(fmt.Sprintf("engine: unknown effect %T", x))
 		}
 	}
-	if joined { // when it is known what of the attributes' changes that waited is made
-		e.attrIn(attr.Joined{})
+	if joined != nil { // when it is known what of the attributes' changes that waited is made
+		e.attributesSynced(*joined)
 	}
 }
 
@@ -291,6 +292,7 @@ func (e *Engine) changed(x replica.Changed) {
 	}
 	e.measures.recorded(e.now, x.Update.Records)
 	e.updated(x)
+	e.forgetAttributes(x)
 	// Updates that waited for a view's sync are applied at once: x.New may lack a later goodbye.
 	e.controlIn(control.Changed{CIB: e.replica.Root(), Config: x.Config, Update: x.Update})
 	for _, node := range x.Update.Gone {
@@ -482,20 +484,6 @@ func (e *Engine) flushBatch() bool {
 func (e *Engine) submit(u replica.Update) {
 	u.Wall = e.wall()
 	e.replicaIn(replica.Submit{Update: u})
-}
-
-func (e *Engine) attrIn(in attr.Input) {
-	for _, x := range e.attr.Step(e.now.Mono, in) {
-		switch x := x.(type) {
-		case attr.Write:
-			for _, c := range x.Changes {
-				e.batch.Attributes = append(e.batch.Attributes, replica.Attribute{
-					Node: x.Node, Set: c.SetID, Name: c.Name, Value: c.Value, Delete: c.Delete})
-			}
-		default:
-			panic(fmt.Sprintf("engine: unknown effect %T", x))
-		}
-	}
 }
 
 func (e *Engine) fenceIn(in fence.Input) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"mainstay/attr"
 	"mainstay/cib"
 	"mainstay/conf"
 	"mainstay/control"
@@ -208,7 +209,8 @@ type State struct {
 	Leaving     bool
 	Lost        []ops.Lost
 	Measured    ops.Measured
-	Features    int // message version that the membership speaks
+	Features    int              // message version that the membership speaks
+	Attributes  []attr.Attribute // those that the CIB does not show
 }
 
 // State returns the present state.
@@ -218,7 +220,8 @@ func (e *Engine) State() State {
 		Coordinator: e.replica.Coordinator(), Control: e.control.State(), Number: e.control.Number(),
 		Suspects: e.suspectMembers(), Links: e.links.list, Alarms: slices.Concat(e.alarms.standing(), e.doubts(), e.heldAlarms(), e.arming.alarms, e.unlike()),
 		Fencing: e.fence.History(), Transitions: e.history.kept, Leaving: e.leaving.asked, Lost: e.gaveWay, Measured: e.measured(),
-		Features: e.replica.Features(),
+		Features:   e.replica.Features(),
+		Attributes: e.attr.Attributes(),
 	}
 	return s
 }

@@ -43,9 +43,12 @@ type (
 	ReadNode struct{}
 	// ReadAttributes asks for transient node attributes.
 	ReadAttributes struct {
-		Node string `json:"-" query:"node" doc:"only this node's"`
-		Name string `json:"-" query:"name" doc:"only this one"`
+		Node    string `json:"-" query:"node" doc:"only this node's"`
+		Name    string `json:"-" query:"name" doc:"only this one"`
+		Deleted bool   `json:"-" query:"deleted" doc:"include deleted attributes"`
 	}
+	// FlushAttributes writes all dampened attributes to the CIB without further delay.
+	FlushAttributes struct{}
 	// SetAttribute sets or deletes one transient node attribute.
 	SetAttribute struct {
 		Node   string  `json:"node,omitempty" doc:"default: the node that is asked"`
@@ -57,6 +60,9 @@ type (
 		// Private attributes are never written to the CIB.
 		Private bool `json:"private,omitempty" doc:"keep it out of the CIB"`
 		Sync    bool `json:"sync,omitempty" doc:"answer when every member has it"`
+		// These travel in the URL, where an older daemon ignores them instead of refusing the request.
+		DelayOnly bool `json:"-" query:"delay_only" doc:"change only the dampening, not the value"`
+		KeepDelay bool `json:"-" query:"keep_delay" doc:"use delay_ms only if the attribute has no dampening yet"`
 	}
 	// Cleanup deletes failures, so that they no longer count.
 	Cleanup struct {

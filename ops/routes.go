@@ -29,6 +29,7 @@ func Routes() []Route {
 		{"POST", "/v1/cib", Edit{}, Edited{}, "Change the CIB; answers once every member has it on disk. A base that is no longer current is refused with 409 and what changed."},
 		{"GET", "/v1/attributes", ReadAttributes{}, []Attribute{}, "Transient node attributes"},
 		{"POST", "/v1/attributes", SetAttribute{}, nil, "Set or delete a transient node attribute"},
+		{"POST", "/v1/attributes/flush", FlushAttributes{}, nil, "Write dampened attributes to the CIB now"},
 		{"POST", "/v1/resources/{id}/cleanup", Cleanup{}, nil, "Forget a resource's failures"},
 		{"POST", "/v1/cleanup", Cleanup{}, nil, "Forget failures of all resources"},
 		{"POST", "/v1/resources/{id}/refresh", Refresh{}, nil, "Forget a resource's history"},

@@ -33,6 +33,7 @@ type State struct {
 	Alarms      []Alarm       `json:"alarms" doc:"newest first"`
 	History     []Transition  `json:"history" doc:"newest first"`
 	Attributes  []Attribute   `json:"attributes" doc:"transient ones, by node and name"`
+	Current     []Attribute   `json:"-"` // Attributes overlaid with private, dampened and deleted values; nil: the same
 	Measured    Measured      `json:"-"`
 
 	StallTolerance   time.Duration `json:"stall_tolerance_ns,omitempty" doc:"the longest node or network stall that causes no fencing, stop or demotion"`
@@ -134,9 +135,10 @@ func (t Transition) Touches(resource string) bool {
 
 // Attribute is the value of a transient node attribute.
 type Attribute struct {
-	Node  string `json:"node"`
-	Name  string `json:"name"`
-	Value string `json:"value"`
+	Node    string `json:"node"`
+	Name    string `json:"name"`
+	Value   string `json:"value"`
+	Deleted bool   `json:"deleted,omitempty"`
 }
 
 // Secret is a parameter of a resource that does not stand in the CIB.

@@ -88,7 +88,7 @@ func set(e *cib.Elem, pairs ...string) *cib.Elem {
 }
 
 func (r *Replica) present(ns *cib.Elem, id member.NodeID, h *Head) *cib.Elem {
-	ns = set(ns, "uname", h.Name, "in_ccm", "true", "crmd", "online",
+	ns = set(r.restoreAttributes(ns, h), "uname", h.Name, "in_ccm", "true", "crmd", "online",
 		"crm-debug-origin", "membership", "join", "member", "expected", "member")
 	switch {
 	case h.Fresh && h.SameBoot: // the daemon was restarted: its attributes stand, but it is not leaving any more

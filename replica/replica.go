@@ -34,6 +34,8 @@ type Config struct {
 	Features    int       // message version that this software speaks at most, 0: Features
 	Shared      *Shared   // nil: nothing is shared
 	Base        *cib.Elem // what KeepBase saved, nil: nothing
+	// Attributes is the <transient_attributes> saved by the previous daemon of this boot; nil: unknown.
+	Attributes *cib.Elem
 	// Regain judges tickets that were found on disk, so long after the replica was made:
 	// those that this site may not use any more are not granted in what it returns. nil:
 	// they are what they were.
@@ -62,6 +64,7 @@ type Replica struct {
 	deferred    []*Update
 	coordinator member.NodeID
 	fresh       bool
+	restart     restart
 	settled     bool
 	joined      uint64
 	vouched     uint64
@@ -118,6 +121,7 @@ func New(cfg Config, saved *cib.Elem, now time.Duration) *Replica {
 		cfg.Features = Features
 	}
 	r := &Replica{cfg: cfg, root: saved, fresh: true, base: cfg.Base, started: now, seen: map[member.NodeID]sight{}}
+	r.restart = restart{isolated: cfg.SameBoot, unknown: cfg.Attributes == nil}
 	if past, ok := saved.Lookup(lineageAttr); ok {
 		r.lineage, r.mandate, r.root = parseLineage(past), numberIn(past, mandateWord), saved.Without(lineageAttr)
 		r.pledges = pledges(numberIn(past, pledgesWord), slices.Contains(strings.Fields(past), pledgeWord))

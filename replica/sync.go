@@ -47,6 +47,9 @@ const (
 	awaitDeviceFeature = 9
 	// optionsFeature is the version from which members read options and constraints as the scheduler does.
 	optionsFeature = 9
+	// attributesFeature is the version from which private and dampened attributes are replicated,
+	// and restarted daemons restore saved attributes.
+	attributesFeature = 9
 )
 
 // Features is the version that the present view speaks.
@@ -69,6 +72,9 @@ func (r *Replica) AwaitsDevices() bool { return r.Synced() && r.Features() >= aw
 // ResolvesOptions reports whether all members read options and constraints as the scheduler does.
 func (r *Replica) ResolvesOptions() bool { return r.Features() >= optionsFeature }
 
+// ReplicatesAttributes reports whether all members replicate private and dampened attributes.
+func (r *Replica) ReplicatesAttributes() bool { return r.Features() >= attributesFeature }
+
 // Ending tells whether what is delivered now may reach some members of the view only.
 func (r *Replica) Ending() bool { return r.ending }
 
@@ -77,8 +83,9 @@ func (r *Replica) Ending() bool { return r.ending }
 func (r *Replica) ForgetsOne() bool { return r.Features() >= failureFeature }
 
 func (r *Replica) install(now time.Duration, in Install) []Effect {
+	r.restart.isolated = r.isolated()
 	if r.phase == synced {
-		r.fresh = false
+		r.fresh = r.blind()
 	}
 	reigns := r.phase == synced && hasQuorum(r.root) && r.claimed && !in.Parted
 	r.overtaken(in.View)
@@ -125,7 +132,13 @@ func (r *Replica) install(now time.Duration, in Install) []Effect {
 		ta := r.root.Child("status").ChildID("node_state", id).Child("transient_attributes")
 		h.Attributes = string(ta.AppendXML(nil, false))
 	}
-	return []Effect{Multicast{Body: h}}
+	if r.fresh && len(r.cfg.Attributes.Kids()) > 0 {
+		h.Attributes = string(r.cfg.Attributes.AppendXML(nil, false))
+	}
+	if r.restart.isolated { // its status must not outrank that of the peers
+		h.Version.NumUpdates = 0
+	}
+	return append(r.resubmitAttributes(), Multicast{Body: h})
 }
 
 func hashOf(root *cib.Elem) string {

@@ -52,7 +52,9 @@ func (Tools) Said(ctx context.Context, name string) (map[string]string, error) {
 		if !ok || !strings.HasSuffix(value, `"`) {
 			return nil, fmt.Errorf("attribute %s: cannot parse %q from attrd_updater", name, line)
 		}
-		said[node] = strings.TrimSuffix(value, `"`)
+		if value = strings.TrimSuffix(value, `"`); value != "" { // empty: deleted
+			said[node] = value
+		}
 	}
 	return said, err
 }

@@ -139,6 +139,7 @@ func (c *Cluster) State() *ops.State {
 	out.History = c.history()
 	out.History = out.History[:min(len(out.History), historyShown)]
 	out.Attributes = attributes(s.CIB)
+	out.Current = currentAttributes(out.Attributes, s.Attributes)
 	return out
 }
 

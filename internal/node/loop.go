@@ -311,6 +311,8 @@ func (l *Loop) engineIn(in engine.Input) {
 			}
 		case engine.Note:
 			l.setup.Notes.Set(x)
+		case engine.SavedAttributes:
+			l.setup.Notes.SaveAttributes(x)
 		case engine.Write:
 			l.write(x)
 		case engine.Reply:

@@ -17,10 +17,14 @@ import (
 type Notes interface {
 	All() []engine.Running
 	Set(engine.Note)
+	// Attributes returns what SaveAttributes stored last, nil if nothing.
+	Attributes() *engine.SavedAttributes
+	SaveAttributes(engine.SavedAttributes)
 }
 
 // clearNotes removes all notes.
 func clearNotes(n Notes) {
+	n.SaveAttributes(engine.SavedAttributes{})
 	for _, r := range n.All() {
 		n.Set(engine.Note{Rsc: r.Order.Rsc})
 	}

@@ -71,7 +71,7 @@ func NewLoop(s Setup) (*Loop, error) {
 	if !s.SameBoot {
 		clearNotes(s.Notes)
 	}
-	ec.Running = s.Notes.All()
+	ec.Running, ec.Attributes = s.Notes.All(), s.Notes.Attributes()
 	ec.MTU = s.Conf.Totem.Payload()
 	ec.Incarnation = uint64(s.Host.Wall().UnixNano())
 	dog := s.Host.WatchdogState()

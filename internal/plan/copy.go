@@ -141,7 +141,7 @@ func (c *replica) attribute(q ops.SetAttribute) (*cib.Elem, error) {
 		return nil, err
 	}
 	at, ok := intent.OfTransient(c.root, p)
-	if !ok || q.Private {
+	if !ok || q.Private || q.DelayOnly {
 		return c.root, nil
 	}
 	pair := at.Set(q.Name, q.Value)

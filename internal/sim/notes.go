@@ -7,15 +7,24 @@ import (
 )
 
 // notes is what a machine's daemons note for each other.
-type notes []engine.Running
+type notes struct {
+	running    []engine.Running
+	attributes *engine.SavedAttributes
+}
 
 // All implements node.Notes.
-func (n *notes) All() []engine.Running { return slices.Clone(*n) }
+func (n *notes) All() []engine.Running { return slices.Clone(n.running) }
 
 // Set implements node.Notes.
 func (n *notes) Set(x engine.Note) {
-	*n = slices.DeleteFunc(*n, func(r engine.Running) bool { return r.Order.Rsc == x.Rsc })
+	n.running = slices.DeleteFunc(n.running, func(r engine.Running) bool { return r.Order.Rsc == x.Rsc })
 	if x.Running != nil {
-		*n = append(*n, *x.Running)
+		n.running = append(n.running, *x.Running)
 	}
 }
+
+// Attributes implements node.Notes.
+func (n *notes) Attributes() *engine.SavedAttributes { return n.attributes }
+
+// SaveAttributes implements node.Notes.
+func (n *notes) SaveAttributes(x engine.SavedAttributes) { n.attributes = &x }

@@ -1,10 +1,8 @@
 package tools
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -265,125 +263,6 @@ func failuresOf(rsc, op, interval string) string {
 		d = 0
 	}
 	return "fail-count-" + rsc + "#" + op + "_" + strconv.FormatInt(d.Milliseconds(), 10)
-}
-
-// attrdUpdater is attrd_updater: transient attributes with dampening.
-func attrdUpdater(ctx context.Context, env *face.Env, args []string) face.Code {
-	var b ops.SetAttribute
-	var query, refresh, all, delayOnly, quiet bool
-	var both, delay, section, wait string
-	f := newFlags(env, "query and update transient node attributes")
-	out := f.withOutput(args)
-	f.StringVarP(&b.Name, "name", "n", "", "attribute")
-	f.StringVarP(&b.Value, "update", "U", "", "set to this value")
-	f.StringVarP(&both, "update-both", "B", "", "set to this value and use this dampening from now on (-d)")
-	f.BoolVarP(&delayOnly, "update-delay", "Y", false, "use this dampening from now on (-d)")
-	f.BoolVarP(&query, "query", "Q", false, "print its value")
-	f.BoolVarP(&b.Delete, "delete", "D", false, "delete it")
-	f.BoolVarP(&refresh, "refresh", "R", false, "write all values to the CIB again (nothing to do here: they are there)")
-	f.StringVarP(&delay, "delay", "d", "", "dampening")
-	f.StringVarP(&b.Set, "set", "s", "", "attribute set")
-	f.StringVarP(&b.Node, "node", "N", "", "of this node (default: this one)")
-	f.BoolVarP(&all, "all", "A", false, "of all nodes (with -Q)")
-	f.BoolVarP(&b.Private, "private", "p", false, "never write it to the CIB")
-	f.StringVarP(&section, "lifetime", "l", "", "ignored")
-	f.BoolVarP(&quiet, "quiet", "q", false, "ignored")
-	f.StringVarP(&b.Value, "old-update", "v", "", "")
-	f.StringVarP(&section, "section", "S", "", "")
-	f.StringVarP(&wait, "wait", "W", "", "local or cluster: return when the value is there")
-	f.hide("old-update", "section", "quiet")
-	if code, done := f.parse(args); done {
-		return code
-	}
-	if refresh {
-		return out.finish(attrdRefresh(ctx, out, b.Name))
-	}
-	if b.Name == "" {
-		return f.usage("Command requires --name argument")
-	}
-	changes := f.Changed("update") || f.Changed("old-update") || f.Changed("update-both") || b.Delete || delayOnly
-	if !changes { // scripts give -Q for "quiet" where they update
-		err := attrdQuery(ctx, out, b, all)
-		if errors.Is(err, client.ErrNoDaemon) {
-			out.note("%s: Could not connect to attrd: Connection refused", env.Name)
-			err = face.Silent(face.Disconnected)
-		}
-		return out.finish(err)
-	}
-	if f.Changed("update-both") {
-		b.Value = both
-	}
-	if delay != "" {
-		d, err := cib.ParseDuration(delay)
-		if err != nil {
-			return f.usage("-d: %v", err)
-		}
-		ms := ops.InMillis(d)
-		b.Delay = &ms
-	}
-	b.Sync = wait != ""
-	err := attrdUpdate(ctx, env, b, delayOnly)
-	if errors.Is(err, client.ErrNoDaemon) {
-		value := b.Value
-		if b.Delete || delayOnly {
-			value = "(null)"
-		}
-		out.note("%s: Could not update %s=%s: Connection refused (111)", env.Name, b.Name, value)
-		err = face.Silent(face.Disconnected)
-	}
-	return out.finish(err)
-}
-
-// attrdRefresh finds out whether the daemon answers: there is nothing to do for it.
-func attrdRefresh(ctx context.Context, out *reply, name string) error {
-	_, err := out.env.Client().Node(ctx)
-	if errors.Is(err, client.ErrNoDaemon) {
-		out.note("%s: Could not update %s=(null): Connection refused (111)", out.env.Name, cmp.Or(name, "(null)"))
-		return face.Silent(face.Disconnected)
-	}
-	return err
-}
-
-func attrdUpdate(ctx context.Context, env *face.Env, b ops.SetAttribute, keepValue bool) error {
-	var err error
-	if b.Node, err = targetNode(ctx, env, b.Node); err != nil {
-		return err
-	}
-	if keepValue {
-		list, err := env.Client().Attributes(ctx, b.Node, b.Name)
-		if err != nil {
-			return err
-		}
-		if len(list) == 0 {
-			return face.Failf(face.NoSuch, "attribute %s is not set on %s", b.Name, b.Node)
-		}
-		b.Value = list[0].Value
-	}
-	return env.Client().Tell(ctx, b)
-}
-
-func attrdQuery(ctx context.Context, out *reply, b ops.SetAttribute, all bool) error {
-	env, node := out.env, ""
-	if !all {
-		var err error
-		if node, err = targetNode(ctx, env, b.Node); err != nil {
-			return err
-		}
-	}
-	list, err := env.Client().Attributes(ctx, node, b.Name)
-	if err != nil {
-		return err
-	}
-	if len(list) == 0 {
-		out.note("%s: Could not query value of %s: attribute does not exist", env.Name, b.Name)
-		return face.Silent(face.BadConfig)
-	}
-	slices.SortStableFunc(list, func(x, y ops.Attribute) int { return strings.Compare(x.Node, y.Node) })
-	for _, a := range list {
-		out.printf("name=\"%s\" host=\"%s\" value=\"%s\"\n", a.Name, a.Node, a.Value)
-		out.add(element("attribute", "name", a.Name, "value", a.Value, "host", a.Node))
-	}
-	return nil
 }
 
 // crmNode is crm_node: who is who in the cluster.

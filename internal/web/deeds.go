@@ -113,6 +113,8 @@ func Describe(asked ops.Request) string {
 			return words("discard the changes to DRBD resource", name, "on", cmp.Or(q.Node, "this node"), "(generation "+q.Value+")")
 		}
 		return words("set attribute", q.Name, "of", q.Node)
+	case ops.FlushAttributes:
+		return "write dampened attributes"
 	case ops.Cleanup:
 		return words("clean up", cmp.Or(q.Resource, "all resources"), q.Node)
 	case ops.Refresh:

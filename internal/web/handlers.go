@@ -251,8 +251,12 @@ func (s *Server) attributes(q ops.ReadAttributes) (any, error) {
 		return nil, ops.Problemf(ops.Unavailable, "the node is starting")
 	}
 	out := []ops.Attribute{}
-	for _, a := range now.Attributes {
-		if (q.Node == "" || a.Node == q.Node) && (q.Name == "" || a.Name == q.Name) {
+	list := now.Current
+	if list == nil {
+		list = now.Attributes
+	}
+	for _, a := range list {
+		if (q.Deleted || !a.Deleted) && (q.Node == "" || a.Node == q.Node) && (q.Name == "" || a.Name == q.Name) {
 			out = append(out, a)
 		}
 	}

@@ -150,6 +150,8 @@ func (c *Cluster) Do(_ context.Context, user string, asked ops.Request) (any, er
 	case ops.Edit:
 		v, err := c.edit(user, r)
 		return ops.Edited{Version: v.String()}, err
+	case ops.FlushAttributes:
+		c.note("attribute", "flush")
 	case ops.SetAttribute:
 		c.setAttribute(r)
 	case ops.Fence:
