@@ -19,7 +19,7 @@ func (p *procs) inside(tag host.Tag, x *process, c host.Cmd) {
 	}
 	left := false
 	e := p.within(x, limit, func(ctx context.Context) host.Exited {
-		code, said := c.Inside(ctx)
+		code, said := p.callBuiltIn(ctx, c)
 		left = code == host.Left && ctx.Err() == nil && c.Path != ""
 		return host.Exited{Code: code, Stderr: []byte(said), TimedOut: code != 0 && errors.Is(ctx.Err(), context.DeadlineExceeded)}
 	})
@@ -32,6 +32,41 @@ func (p *procs) inside(tag host.Tag, x *process, c host.Cmd) {
 	}
 	e.Tag = tag
 	p.finish(tag, e)
+}
+
+// callBuiltIn returns soon after the context has ended, even if the built-in agent is stuck in a
+// system call. That call may still take effect, so further operations on the resource wait for it
+// and time out too. This also limits the stuck threads to one per resource.
+func (p *procs) callBuiltIn(ctx context.Context, c host.Cmd) (code int, said string) {
+	const stuckReason = "ocf-exit-reason:the built-in agent is stuck in I/O\n"
+	if earlier, stuck := p.stuck.Load(c.About); stuck {
+		select {
+		case <-earlier.(chan struct{}):
+			p.stuck.Delete(c.About)
+		case <-ctx.Done():
+			return 1, stuckReason
+		}
+	}
+	var result struct {
+		code int
+		said string
+	}
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		result.code, result.said = c.Inside(ctx)
+	}()
+	select {
+	case <-done:
+	case <-ctx.Done():
+		select {
+		case <-done:
+		case <-time.After(p.grace):
+			p.stuck.Store(c.About, done)
+			return 1, stuckReason
+		}
+	}
+	return result.code, result.said
 }
 
 // within does something that has no process, for a time at most or until it is killed.

@@ -41,3 +41,26 @@ func TestInside(t *testing.T) {
 		}
 	}
 }
+
+func TestStuckBuiltInTimesOut(t *testing.T) {
+	m := newMachine(t)
+	m.procs.grace = time.Millisecond
+	calls, resume := make(chan bool, 4), make(chan struct{})
+	c := host.Cmd{About: "fs", Timeout: 10 * time.Millisecond, Inside: func(context.Context) (int, string) {
+		calls <- true
+		<-resume
+		return 0, ""
+	}}
+	for tag := range host.Tag(3) {
+		m.Start(tag, c)
+		if e := next[host.Exited](t, m); !e.TimedOut {
+			t.Errorf("ended as %+v", e)
+		}
+	}
+	close(resume)
+	c.Timeout = time.Minute
+	m.Start(3, c)
+	if e := next[host.Exited](t, m); e.Code != 0 || len(calls) != 2 {
+		t.Errorf("ended as %+v after %d calls", e, len(calls))
+	}
+}

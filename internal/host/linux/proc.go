@@ -27,6 +27,7 @@ type procs struct {
 	run    map[host.Tag]*process
 	loaded preloaded
 	reads  pathCalls // see prefetch
+	stuck  sync.Map  // resource to chan struct{}; see callBuiltIn
 }
 
 // process is a command under way.
