@@ -54,10 +54,14 @@ func (c *Cluster) checkStall() string {
 	view := c.state[running[0].Name].View.Ring
 	// A rule on dates or an expiring failure may move resources meanwhile.
 	recheck := c.Plan().RecheckAt
+	left := c.struck[Leave]
 	what := "a stall is harmless: after " + c.stall()
 	c.Run(c.Now + 3*time.Second)
 	if fencings := c.Fencings(began); len(fencings) > 0 {
 		return fmt.Sprintf("%s, %s was fenced", what, fencings[0].Target)
+	}
+	if c.struck[Leave] != left { // an operator's rolling restart has gone on to the next node
+		return ""
 	}
 	for _, m := range running {
 		if s := c.state[m.Name]; !m.awake() || s == nil || s.View.Ring != view {
