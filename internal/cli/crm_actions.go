@@ -180,7 +180,10 @@ func (s *crmShell) newShadow(ctx context.Context, args crm.Arguments) error {
 	if s.force || args.Has("force") || args.Has("--force") {
 		argv = append(argv, "--force")
 	}
-	return s.runTool(ctx, argv...)
+	if err := s.runTool(ctx, argv...); err != nil {
+		return err
+	}
+	return s.use(args["NAME"]) // the lines that follow are meant for the copy, not for the cluster
 }
 
 func (s *crmShell) commitShadow(ctx context.Context, args crm.Arguments) error {
