@@ -34,6 +34,7 @@ const (
 	MultipleActive           Choice   = "multiple-active"
 	AllowMigrate             Bool     = "allow-migrate"
 	AllowUnhealthyNodes      Bool     = "allow-unhealthy-nodes"
+	MoveOnSuspicion          Bool     = "move-on-suspicion"
 	BuiltIn                  Text     = "built-in"
 	ContainerAttributeTarget Choice   = "container-attribute-target"
 	RemoteNode               Text     = "remote-node"
@@ -76,6 +77,8 @@ func resourceAttributes() []Spec {
 			Help: "move by live migration; by default only connections to remote nodes do"},
 		{Name: string(AllowUnhealthyNodes), Type: TypeBool, Default: "false",
 			Help: "ignore negative node health scores"},
+		{Name: string(MoveOnSuspicion), Type: TypeBool, Default: "false",
+			Help: "a stateless address moves as soon as its node is suspect, without fencing"},
 		{Name: string(BuiltIn),
 			Help: "true or false: whether a built-in agent may replace the installed one; the default is set in cluster.conf"},
 		{Name: string(ContainerAttributeTarget), Type: TypeChoice,

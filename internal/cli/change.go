@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/sched"
 	"mainstay/shell/crm"
 )
@@ -158,7 +159,7 @@ func (c *change) judge(before *cib.Elem, installed agents) {
 	}
 	type key struct{ id, msg string }
 	known := map[key]bool{}
-	for _, p := range cib.Validate(before) {
+	for _, p := range resolve.Validate(before) {
 		known[key{p.ID, p.Msg}] = true
 	}
 	said := map[key]bool{}
@@ -175,7 +176,7 @@ func (c *change) judge(before *cib.Elem, installed agents) {
 		p.Line = lines[p.ID]
 		c.problems = append(c.problems, p)
 	}
-	for _, p := range cib.Validate(c.after) {
+	for _, p := range resolve.Validate(c.after) {
 		add(p)
 	}
 	for _, p := range installed.judge(before, c.after) {

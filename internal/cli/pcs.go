@@ -14,6 +14,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/graph"
 	"mainstay/internal/client"
 	"mainstay/internal/face"
@@ -252,10 +253,10 @@ func (s *pcsShell) running(id string) string {
 // difference is what makes a document another one; one that would not be valid is refused.
 func difference(base, root *cib.Elem) ([]cib.Edit, error) {
 	known := map[string]bool{}
-	for _, p := range cib.Validate(base) {
+	for _, p := range resolve.Validate(base) {
 		known[p.Msg] = true
 	}
-	for _, p := range cib.Validate(root) {
+	for _, p := range resolve.Validate(root) {
 		if p.Severity == cib.Error && !known[p.Msg] {
 			return nil, fmt.Errorf("Unable to update cib\n%s", p.Msg)
 		}

@@ -105,7 +105,7 @@ func (v verification) judge(root *cib.Elem) error {
 		root = root.Append(cib.New("status"))
 	}
 	invalid := false
-	for _, p := range cib.Validate(root) {
+	for _, p := range resolve.Validate(root) {
 		switch p.Severity {
 		case cib.Error:
 			invalid = true

@@ -2,6 +2,7 @@ package web
 
 import (
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/ops"
 )
 
@@ -12,7 +13,7 @@ func Refuse(before, after *cib.Elem) error {
 		return nil
 	}
 	var wrong []cib.Problem
-	for _, p := range cib.Validate(after) {
+	for _, p := range resolve.Validate(after) {
 		if p.Severity == cib.Error {
 			wrong = append(wrong, p)
 		}
@@ -21,7 +22,7 @@ func Refuse(before, after *cib.Elem) error {
 		return nil // as nearly always: what was wrong before does not matter
 	}
 	known := map[string]bool{}
-	for _, p := range cib.Validate(before) {
+	for _, p := range resolve.Validate(before) {
 		known[p.Msg] = true
 	}
 	var details []string

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 )
 
 // Mode says what becomes of objects that a text does not mention.
@@ -100,11 +101,11 @@ func definedAt(sts []Statement) map[string]int {
 // that it is about.
 func newFaults(lines map[string]int, cur, root *cib.Elem) []cib.Problem {
 	old := make(map[string]bool)
-	for _, p := range cib.Validate(cur) {
+	for _, p := range resolve.Validate(cur) {
 		old[p.Path+p.Msg] = true
 	}
 	var out []cib.Problem
-	for _, p := range cib.Validate(root) {
+	for _, p := range resolve.Validate(root) {
 		if old[p.Path+p.Msg] {
 			continue
 		}

@@ -8,6 +8,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 )
 
 // Session is the configure level of the crm shell: a working copy of the
@@ -347,7 +348,7 @@ func (s *Session) save(args []string) Reply {
 	return Reply{Effect: SaveFile{Name: args[0], Text: r.Text}}
 }
 
-func (s *Session) verify([]string) Reply { return Reply{Problems: cib.Validate(s.work)} }
+func (s *Session) verify([]string) Reply { return Reply{Problems: resolve.Validate(s.work)} }
 
 // simulateWords are the arguments of simulate. It always lists actions and never draws a graph.
 const simulateWords = " [nograph|actions|scores|utilization|v|vv|vvv|vvvv|vvvvv…]"

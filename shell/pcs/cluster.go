@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/intent"
 )
 
@@ -305,7 +306,7 @@ func (s nodes) verify(args []string) error {
 		}
 	}
 	wrong := false
-	for _, p := range cib.Validate(root) {
+	for _, p := range resolve.Validate(root) {
 		if p.Severity == cib.Error {
 			wrong = true
 			s.warn("Error: %s", p.Msg)
