@@ -14,6 +14,7 @@ import (
 	"mainstay/ops"
 	"mainstay/quorum"
 	"mainstay/replica"
+	"mainstay/takeover"
 )
 
 // deliver handles one agreed message; all members of the view do so in the same order.
@@ -266,6 +267,7 @@ func (e *Engine) off(node string, origin member.NodeID, asked uint64) {
 		origin = e.replica.Coordinator()
 	}
 	e.suspicion.fencedIn[node] = asked
+	e.takeoverIn(takeover.Fenced{})
 	e.cutOff = append(e.cutOff, cutOff{node, origin, e.view.Ring, e.now.Mono})
 	if origin == e.cfg.Self {
 		e.remoteOff(node)

@@ -23,6 +23,7 @@ import (
 	"mainstay/quorum"
 	"mainstay/replica"
 	"mainstay/ring"
+	"mainstay/takeover"
 	"mainstay/ticket"
 )
 
@@ -318,6 +319,7 @@ type Engine struct {
 	ringSeq   ringSeq
 	rewrite   time.Duration // when to try a failed write again, 0: none failed
 	suspicion suspicion
+	takeovers takeovers
 	leaving   leaving
 	lifeline  lifeline
 	arming    arming
@@ -374,7 +376,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 	e.control = control.New(control.Config{Met: cfg.Shared.metGraph(), Self: cfg.Self, Name: self.Name, Nodes: len(cfg.Conf.Nodes), UUID: cfg.UUID,
 		FirstNumber: cfg.History}, cfg.Elapsed)
 	e.lrm = lrm.New(lrm.Config{NodeID: cfg.Self.String(), NodeName: self.Name, Parallel: cfg.Parallel})
-	e.inheritNotes(cfg.Running)
+	e.inheritNotes(e.resumeClaims(cfg.Running))
 	e.inheritGuests()
 	e.fence = fence.New(fence.Config{Self: cfg.Self, Rand: cfg.Rand, DiskTime: cfg.DiskTime, Metadata: e.lrm.Metadata, Arming: e.armingForFencer})
 	e.attr = e.newAttributeMachine()
@@ -387,7 +389,7 @@ func (e *Engine) Name() string { return e.name }
 // Wake is the earliest time at which a Tick is wanted, 0 if none.
 func (e *Engine) Wake() time.Duration {
 	var w time.Duration
-	for _, t := range []time.Duration{e.ring.Wake(), e.quorum.Wake(), e.control.Wake(), e.lrm.Wake(),
+	for _, t := range []time.Duration{e.ring.Wake(), e.quorum.Wake(), e.control.Wake(), e.lrm.Wake(), e.takeovers.machine.Wake(),
 		e.fence.Wake(), e.attr.Wake(), e.leaving.wake, e.rewrite, e.knocks.next, e.listing.until, e.missed.due, e.pacer.due, e.errandWake(), e.alarms.wake()} {
 		if t != 0 && (w == 0 || t < w) {
 			w = t
@@ -403,7 +405,7 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 	case Tick:
 		e.tick()
 	case Packet:
-		e.ringIn(ring.Packet{From: in.From, Data: in.Data})
+		e.packetIn(in)
 	case Overdue, Suspect, Cleared, Silence, Heard, Unreachable, ToleranceChanged:
 		e.livenessIn(in)
 	case Forecast:
@@ -470,6 +472,7 @@ func (e *Engine) tick() {
 	e.lrmIn(lrm.Tick{Wall: e.wall()})
 	e.fenceIn(fence.Tick{Wall: e.wall()})
 	e.attrIn(attr.Tick{})
+	e.takeoverIn(takeover.Tick{})
 	e.leaveTick()
 	e.knock()
 	e.cleanAgain()

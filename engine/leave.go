@@ -137,6 +137,10 @@ func (e *Engine) leaveTick() {
 // all nodes in this boot, the next daemon would have quorum alone, with a configuration that
 // the others have changed since.
 func (e *Engine) exit(why string) {
+	if e.takeovers.machine.Busy() { // a claimed address would stay behind
+		e.takeovers.exit = why
+		return
+	}
 	l := e.leaving
 	holds := slices.ContainsFunc(e.lrm.History().Child("lrm_resources").Kids(), replica.Holds)
 	e.emit(Exit{Reason: why, Clean: l.clean, Holds: holds, Afresh: l.clean && (l.stale || l.unwritten > 0)})

@@ -17,6 +17,7 @@ import (
 	"mainstay/quorum"
 	"mainstay/replica"
 	"mainstay/ring"
+	"mainstay/takeover"
 )
 
 // Tags of runs and writes say whose they are.
@@ -29,6 +30,7 @@ const (
 	ofQuorum  uint64 = 5 << ownerBits
 	ofGuest   uint64 = 6 << ownerBits
 	ofKnock   uint64 = 7 << ownerBits
+	ofAddress uint64 = 8 << ownerBits
 	ownerMask uint64 = 0xff << ownerBits
 )
 
@@ -39,6 +41,8 @@ func (e *Engine) done(in Done) {
 		e.lrmIn(lrm.Done{Tag: tag, Result: in.Result, Wall: e.wall()})
 	case ofFence:
 		e.fenceIn(fence.Done{Tag: tag, Result: in.Result, Wall: e.wall()})
+	case ofAddress:
+		e.takeoverIn(takeover.Done{Tag: tag, Result: in.Result})
 	case ofKnock:
 		e.knocked(tag, in.Result)
 	case ofGuest:
@@ -132,7 +136,7 @@ func (e *Engine) settle() {
 		}
 		clear(e.ringOut)
 		e.ringOut = e.ringOut[:0]
-		if !e.flushBatch() && !e.listRemotes() && !e.errands() {
+		if !e.syncTakeovers() && !e.flushBatch() && !e.listRemotes() && !e.errands() {
 			return
 		}
 	}
@@ -411,9 +415,9 @@ func (e *Engine) lrmIn(in lrm.Input) {
 		switch x := x.(type) {
 		case lrm.Run:
 			e.connectionCall(x.Call)
-			e.emit(Run{ofLRM | x.Tag, x.Call})
+			e.runAgent(x)
 		case lrm.Kill:
-			e.emit(Kill{ofLRM | x.Tag})
+			e.killAgent(x)
 		default:
 			e.executed(e.name, x)
 			switch x := x.(type) {

@@ -12,6 +12,7 @@ import (
 	"mainstay/fence"
 	"mainstay/member"
 	"mainstay/ring"
+	"mainstay/takeover"
 )
 
 // A member that misses its heartbeats is suspect. It stays in the membership, so it keeps its
@@ -53,6 +54,7 @@ type suspicion struct {
 	tolerance time.Duration
 	suspects  map[member.NodeID]suspect
 	offAt     map[member.NodeID]time.Duration // when a node was reported as powered off
+	lostIn    map[member.NodeID]member.RingID // the membership in which the links last gave a node up
 	fencedIn  map[string]uint64               // the ring in which a node's last fencing was requested
 }
 
@@ -66,7 +68,7 @@ const evidenceLifetime = 5 * time.Second
 
 func newSuspicion(cfg Config) suspicion {
 	return suspicion{tolerance: cfg.Conf.StallTolerance(), suspects: map[member.NodeID]suspect{}, offAt: map[member.NodeID]time.Duration{},
-		fencedIn: map[string]uint64{}}
+		lostIn: map[member.NodeID]member.RingID{}, fencedIn: map[string]uint64{}}
 }
 
 // StallTolerance is how long this node waits for a silent peer, beyond the ring's own timeouts.
@@ -84,6 +86,7 @@ func (e *Engine) livenessIn(in Input) {
 	switch in := in.(type) {
 	case Overdue:
 		e.overdue(in.Node)
+		e.takeoverIn(takeover.Overdue{Node: e.nameOf(in.Node), For: e.cfg.Conf.Totem.SuspicionMargin()})
 	case Suspect:
 		e.suspect(in)
 	case Cleared:
@@ -95,6 +98,7 @@ func (e *Engine) livenessIn(in Input) {
 		e.endSuspicion(in.Node, false)
 	case Silence:
 		if !in.Heard { // else it was this node that was gone, for all it knows
+			e.suspicion.lostIn[in.Node] = e.view.Ring
 			e.deaf(in.Node, e.now.Mono-in.For)
 		}
 		e.ringIn(ring.Silence{Node: in.Node})

@@ -192,7 +192,7 @@ func (a *Agent) monitor(ctx context.Context, s settings, needCarrier bool) error
 	case needCarrier:
 		err = a.awaitCarrier(ctx, s, have.link)
 	}
-	if err == nil && s.ip.Is4() {
+	if err == nil { // also for IPv6: package takeover announces addresses this way
 		err = a.announce(have.link, s, s.refreshments)
 	}
 	return err

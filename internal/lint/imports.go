@@ -10,7 +10,7 @@ import (
 // The layers that rows of the table speak of.
 var (
 	nouns    = []string{"member", "cib", "agent", "graph", "status", "conf", "ops"}
-	deciders = []string{"sched", "transit", "ring", "group", "quorum", "qdevice", "replica", "lrm", "fence", "attr", "ticket", "colo", "control", "errand", "alert"}
+	deciders = []string{"sched", "transit", "ring", "group", "quorum", "qdevice", "replica", "lrm", "fence", "attr", "ticket", "colo", "control", "errand", "alert", "takeover"}
 	speakers = []string{"intent", "view", "shell/crm", "shell/pcs", "blueprint", "heartbeat"}
 )
 
@@ -45,6 +45,7 @@ func pure() map[string][]string {
 		"transit":      {"cib", "agent", "graph", "heap"},
 		"lrm":          {"cib", "agent", "heap"},
 		"fence":        {"member", "cib", "agent"},
+		"takeover":     {"cib", "agent", "replica"},
 		"attr":         {"member", "cib"},
 		"ticket":       {"member", "cib"}, "ticket/outlook": {"agent", "cib", "graph", "sched", "status"}, "ticket/twin": {"cib"},
 		"colo":    {"cib", "agent", "ops", "intent"},

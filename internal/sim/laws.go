@@ -209,7 +209,7 @@ func (w *World) account(m *Machine) {
 // all that can be known: that one has to be off first, or to say what it runs.
 func (w *World) checkRecovery(m *Machine, c call) {
 	s, ok := w.Agents.services.find(c.service)
-	if !ok || w.laws.unfenced && !w.goOn || c.op != "start" || s.Max != 1 && !s.Unique {
+	if !ok || s.Stateless || w.laws.unfenced && !w.goOn || c.op != "start" || s.Max != 1 && !s.Unique {
 		return
 	}
 	for _, o := range w.Agents.Owners(c.service) {
@@ -303,7 +303,7 @@ func (w *World) checkOwners(service string) {
 	if s.Unique {
 		most = 1
 	}
-	if have := w.Agents.Owners(service); len(have) > most {
+	if have := w.Agents.Owners(service); len(have) > most && !s.Stateless {
 		w.breakLaw("one owner", "%s is active on %s", service, strings.Join(have, " and "))
 	}
 	if have := w.Agents.Promoted(service); len(have) > s.PromotedMax {

@@ -13,6 +13,7 @@ import (
 type services struct {
 	list       []Service // in document order
 	promotable map[string]bool
+	stateless  map[string]bool
 	stonith    []stonith
 	scripts    []string          // names of init scripts that some resource uses
 	guests     map[string]string // virtual machines and containers → the nodes that they are
@@ -31,6 +32,7 @@ type Service struct {
 	Max         int // machines on which it may be active: 1, or that of a clone
 	PromotedMax int // machines on which it may be promoted
 	Stopped     bool
+	Stateless   bool // an address that moves on suspicion
 	Watched     bool // a monitor recurs
 }
 
@@ -51,7 +53,7 @@ func Services(root *cib.Elem) []Service {
 
 // readServices reads a configuration.
 func readServices(root *cib.Elem) services {
-	s := services{promotable: map[string]bool{}, guests: map[string]string{}}
+	s := services{stateless: statelessAddresses(root), promotable: map[string]bool{}, guests: map[string]string{}}
 	resources := root.Path("configuration", "resources")
 	s.readGuests(resources)
 	nodes := s.open
@@ -124,6 +126,7 @@ func (s *services) primitive(all, e *cib.Elem, in Service) {
 	for op := range from.Child("operations").Named("op") {
 		in.Watched = in.Watched || op.Get("name") == "monitor" && op.Get("interval") != "0"
 	}
+	in.Stateless = s.stateless[in.ID]
 	s.list = append(s.list, in)
 	if in.Promotable {
 		s.promotable[in.ID] = true

@@ -71,7 +71,7 @@ func (p *Maker) activeTwice(r *model.Resource, cur *model.Node, moving bool) (ne
 		r.PartialFrom, r.PartialTo = nil, nil
 		return true, false
 	}
-	r.StopUnexpected = many && r.MultipleUnexpected
+	r.StopUnexpected = many && (r.MultipleUnexpected || p.TakenOverBy(r) != nil)
 	return many && !r.StopOnMultiple && !r.BlockOnMultiple, migrate
 }
 

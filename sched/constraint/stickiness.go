@@ -1,6 +1,7 @@
 package constraint
 
 import (
+	"mainstay/cib/option"
 	"mainstay/sched/model"
 	"mainstay/sched/report"
 )
@@ -13,6 +14,10 @@ func (p *Binder) ApplyStickiness() {
 				return
 			}
 			p.applyThreshold(r)
+			if n := p.TakenOverBy(r); n != nil && r.Managed && r.Allowed.At(n.Idx).OK {
+				p.prefs.ScoreNow(r, n, max(r.Stickiness, 1), report.CauseStickiness, string(option.MoveOnSuspicion))
+				return
+			}
 			if r.Stickiness < 1 || !r.Managed || len(r.RunningOn) != 1 {
 				return
 			}

@@ -1,0 +1,182 @@
+package engine
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"mainstay/agent"
+	"mainstay/cib"
+	"mainstay/cib/resolve"
+	"mainstay/lrm"
+	"mainstay/member"
+	"mainstay/replica"
+	"mainstay/ring"
+	"mainstay/takeover"
+)
+
+const (
+	// takeoverFeature is the message version from which members move addresses on suspicion.
+	takeoverFeature = 9
+	// claimNote ends the name of the Note of a claimed address. No resource id has this form.
+	claimNote = "#claim"
+	// rejoinTime is how long a restarted daemon keeps a claimed address without quorum.
+	rejoinTime = 10 * time.Second
+)
+
+// takeovers connects the machine that moves stateless addresses.
+type takeovers struct {
+	machine *takeover.Machine
+	planner *takeover.Planner // nil if no address has opted in
+	inUse   bool              // an address has opted in since the daemon started
+	root    *cib.Elem         // from which the machine's plans were made
+	cluster takeover.Cluster  // as the machine knows it
+	results []takeover.Executed
+	exit    string // the reason of an exit that waits for the machine
+}
+
+// resumeClaims creates the machine, and returns the notes that are not its own.
+func (e *Engine) resumeClaims(notes []Running) (others []Running) {
+	e.takeovers.machine = takeover.New(takeover.Config{Self: e.name, Incarnation: e.cfg.Incarnation})
+	for _, n := range notes {
+		rsc, claimed := strings.CutSuffix(n.Order.Rsc, claimNote)
+		if !claimed {
+			others = append(others, n)
+			continue
+		}
+		e.takeovers.inUse = true
+		e.takeoverIn(takeover.Resume{Call: agent.Call{Name: n.Order.Agent, Rsc: rsc, Timeout: n.Order.Timeout, Params: n.Order.Params},
+			For: e.StallTolerance() + rejoinTime})
+	}
+	return others
+}
+
+func (e *Engine) packetIn(in Packet) {
+	if a, ok := takeover.Decode(in.Data); ok {
+		e.takeoverIn(takeover.Received{From: e.nameOf(in.From), Advertisement: a})
+		return
+	}
+	e.ringIn(ring.Packet{From: in.From, Data: in.Data})
+}
+
+// runAgent starts an operation of the executor. Those of all addresses pass through the machine,
+// because an address can opt in while it is running.
+func (e *Engine) runAgent(x lrm.Run) {
+	if n := x.Call.Name; resolve.IsAddressAgent(n.Class, n.Provider, n.Type) && x.Call.Op != "meta-data" {
+		e.takeoverIn(takeover.Execute{Tag: x.Tag, Call: x.Call})
+		return
+	}
+	e.emit(Run{ofLRM | x.Tag, x.Call})
+}
+
+func (e *Engine) killAgent(x lrm.Kill) {
+	if tag, ok := e.takeovers.machine.RunOf(x.Tag); ok {
+		e.emit(Kill{ofAddress | tag})
+		return
+	}
+	e.emit(Kill{ofLRM | x.Tag})
+}
+
+func (e *Engine) takeoverIn(in takeover.Input) {
+	for _, x := range e.takeovers.machine.Step(e.now.Mono, in) {
+		switch x := x.(type) {
+		case takeover.Run:
+			e.emit(Run{ofAddress | x.Tag, x.Call})
+		case takeover.Executed: // the executor may be in the middle of a step
+			e.takeovers.results = append(e.takeovers.results, x)
+		case takeover.Advertisement:
+			if e.group == nil {
+				e.emit(Send{Data: x.Encode()})
+			}
+		case takeover.Keep:
+			note := Note{Rsc: x.Rsc + claimNote}
+			if c := x.Call; c != nil {
+				note.Running = &Running{Order: lrm.Order{Rsc: note.Rsc, Agent: c.Name, Timeout: c.Timeout, Params: c.Params}}
+			}
+			e.emit(note)
+		case takeover.Mark:
+			e.batch.Attributes = append(e.batch.Attributes, replica.Attribute{
+				Node: e.name, Name: resolve.TakeoverAttribute(x.Rsc), Value: strconv.Itoa(x.Term), Delete: x.Term == 0})
+		case takeover.Report:
+			e.eventAt(Warning, "takeover", x.Text, "resource", x.Rsc, "node", e.name)
+		default:
+			panic(fmt.Sprintf("engine: unknown effect %T", x))
+		}
+	}
+}
+
+// syncTakeovers passes on what has changed during a step, and reports whether anything had.
+func (e *Engine) syncTakeovers() bool {
+	t := &e.takeovers
+	results := t.results
+	t.results = nil
+	for _, x := range results {
+		e.lrmIn(lrm.Done{Tag: x.Tag, Result: x.Result, Wall: e.wall()})
+	}
+	if why := t.exit; why != "" {
+		t.exit = ""
+		e.exit(why)
+	}
+	if t.inUse {
+		c, old := e.takeoverCluster(), t.cluster
+		if c.Quorate != old.Quorate || c.Leaving != old.Leaving || !slices.Equal(c.Members, old.Members) || !maps.Equal(c.Peers, old.Peers) {
+			t.cluster, t.root = c, nil // date rules are evaluated again
+			e.planTakeovers()
+			e.takeoverIn(c)
+			return true
+		}
+	}
+	return e.planTakeovers() || len(results) > 0
+}
+
+// planTakeovers gives the machine new plans if the agreed CIB has changed.
+func (e *Engine) planTakeovers() bool {
+	t, root := &e.takeovers, e.replica.Root()
+	if root == t.root || !e.replica.Synced() {
+		return false
+	}
+	before := t.planner
+	if root.Child("configuration") != t.root.Child("configuration") {
+		t.planner = takeover.NewPlanner(e.name, root, e.now.Wall)
+	}
+	if t.root = root; t.planner == nil && before == nil {
+		return false
+	}
+	t.inUse = true
+	var plans takeover.Plans
+	if e.group == nil && e.replica.Features() >= takeoverFeature {
+		plans = t.planner.Plans(root, e.takeoverCluster().Members)
+	}
+	e.takeoverIn(plans)
+	return true
+}
+
+func (e *Engine) takeoverCluster() takeover.Cluster {
+	c := takeover.Cluster{Peers: map[string]takeover.Liveness{}, Leaving: e.leaving.asked,
+		Quorate: e.votes.Quorate || e.votes.Pending && e.takeovers.cluster.Quorate}
+	for _, n := range e.cfg.Conf.Nodes {
+		if e.view.Has(n.ID) {
+			c.Members = append(c.Members, n.Name)
+		}
+		if n.ID != e.cfg.Self {
+			c.Peers[n.Name] = e.livenessOf(n.ID)
+		}
+	}
+	return c
+}
+
+func (e *Engine) livenessOf(id member.NodeID) takeover.Liveness {
+	audible, known := e.audible[id]
+	_, restarting := e.restarts[id]
+	rejoined := e.view.Has(id) && e.suspicion.lostIn[id] != e.view.Ring // the links may report that later
+	switch {
+	case !known || restarting || e.suspicion.suspects[id].hostUp:
+		return takeover.NoDaemon
+	case (audible || rejoined) && !e.isSuspect(id):
+		return takeover.Responsive
+	}
+	return takeover.Silent
+}
