@@ -90,10 +90,13 @@ func (w *writer) alone(id, rest string) {
 
 // addresses are those that move.
 func (w *writer) addresses() []string {
-	ids := []string{"vip"}
+	ids, meta := []string{"vip"}, w.role
+	if !w.c.Passive { // every node has a load balancer, so the addresses need not wait for fencing
+		meta = " move-on-suspicion=true" + meta
+	}
 	add := func(id string, a netip.Prefix) {
 		// A start fails while the link is down; that must not ban the address from the node for good.
-		w.line("primitive %s ocf:heartbeat:IPaddr2 params ip=%s cidr_netmask=%d op monitor interval=5s timeout=20s meta failure-timeout=60s%s", id, a.Addr(), a.Bits(), w.role)
+		w.line("primitive %s ocf:heartbeat:IPaddr2 params ip=%s cidr_netmask=%d op monitor interval=5s timeout=20s meta failure-timeout=60s%s", id, a.Addr(), a.Bits(), meta)
 	}
 	add("vip", w.c.Address)
 	if w.c.Public.Addr() != w.c.Address.Addr() {
