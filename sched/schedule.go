@@ -48,11 +48,13 @@ type memory struct {
 	settings setting.Memory
 	archive  state.Archive
 	written  emit.Memory
+
+	cancelled func() bool // of the present call; may be nil
 }
 
 // newPlan is a plan of which nothing is known yet.
 func newPlan(in Input, m *memory, s *model.Scratch) *planner {
-	w := &model.World{Asked: in.Options, Unproven: in.Unproven, Now: in.Now, Root: in.CIB, Conf: m.settings.Conf, Scratch: s}
+	w := &model.World{Asked: in.Options, Unproven: in.Unproven, Now: in.Now, Root: in.CIB, Conf: m.settings.Conf, Scratch: s, Checkpoint: m.checkpoint}
 	p := &planner{World: w, in: in, memory: m}
 	p.tour = whole{p}
 	p.settings = setting.New(w, &m.settings)
@@ -152,6 +154,7 @@ func (p *planner) afterPlacement() {
 
 func (p *planner) eachTop(do func(*model.Resource)) {
 	for _, r := range p.Top {
+		p.Checkpoint()
 		do(r)
 	}
 }

@@ -110,6 +110,7 @@ type Resource struct {
 	Children     []*Resource // members, instances, replicas
 	NodesRunning int
 	Threshold    int `json:",omitempty"` // migration-threshold, 0 if none
+	Priority     int `json:"-"`          // the meta-attribute
 }
 
 // Failure is a failed operation in the history.

@@ -22,6 +22,8 @@ type World struct {
 	Conf     *cib.Elem
 	Options  ClusterOptions
 	Scratch  *Scratch
+	// Checkpoint does not return if the plan was cancelled.
+	Checkpoint func()
 
 	Nodes     []*Node // in the order of the configuration, implied ones last
 	NodeByID  map[string]*Node

@@ -24,7 +24,12 @@ func (p *Placer) merge(table []model.Candidate, source, target *model.Resource, 
 	if m.begin(table); !known || !m.replay(trail) {
 		m.begin(table)
 		m.trail, m.tracing = nil, !known && p.shared.clone != nil
-		if m.add(source, c, 1, f.active); m.tracing {
+		m.visitsLeft = plainVisits
+		if m.add(source, c, 1, f.active); m.visitsLeft < 0 {
+			m.trail, m.tracing = nil, !known && p.shared.clone != nil
+			m.mergeLong(table, source, c)
+		}
+		if m.tracing {
 			p.shared.trails[way] = m.trail
 		}
 	}
@@ -61,6 +66,14 @@ type merger struct {
 
 	trail   [][]shift // of the pulls so far
 	tracing bool      // none was left out, and all hold for further instances
+
+	// See dense.go.
+	visitsLeft int                         // negative: the merge was abandoned
+	spent      map[*model.Resource]int     // visits of long merges, by target
+	dense      map[*model.Resource]bool    // long merges from these are approximated
+	strongest  map[*model.Resource]float64 // weights so far; nil unless the merge is approximate
+	paths      map[*model.Resource]int     // nil unless the merge is memoized
+	memo       map[memoKey][]model.Candidate
 }
 
 // maxTrail bounds a trail: the paths through a web of colocations may be exponentially many.
@@ -86,20 +99,34 @@ func (m *merger) add(source *model.Resource, c *model.Colocation, factor float64
 	if c != nil {
 		factor = factor * float64(c.Score) / cib.Infinity
 	}
+	if float32(factor) == 0 { // Pacemaker's single-precision weight underflows on long paths
+		factor = 0
+	}
+	if !m.visit(source, factor) {
+		return
+	}
 	shifts, shared := m.placer.shiftsOf(pull{source, c, factor}, m.target, m.flags.first, len(m.table))
 	m.shift(shifts)
 	open := m.anyOpen()
 	if m.tracing = m.tracing && shared && open && len(m.trail) < maxTrail; m.tracing && len(shifts) > 0 {
 		m.trail = append(m.trail, shifts)
 	}
-	if open {
+	switch {
+	case open && m.paths[source] >= memoPaths:
+		m.addOnwardMemoized(source, factor)
+	case open:
 		m.addOnward(source, factor)
-	} else if undo {
+	case undo:
 		for _, b := range m.before {
 			m.table[b.row].Score = b.score
 		}
 		return
 	}
+	m.restoreSpared()
+}
+
+// restoreSpared gives the spared nodes the lowest positive score.
+func (m *merger) restoreSpared() {
 	for _, i := range m.spared {
 		if m.table[i].Score == sparedScore {
 			m.table[i].Score = 1

@@ -63,6 +63,7 @@ func (p *Placer) Place(r *model.Resource, prefer *model.Node, stopIfFail bool) *
 		}
 		return r.AssignedTo
 	}
+	p.Checkpoint()
 	if r.CloneAround() != p.shared.clone {
 		p.shared = sharedPulls{}
 	}

@@ -15,7 +15,7 @@ import (
 func (p *Display) RscStatus(r *model.Resource) *status.Resource {
 	s := &status.Resource{ID: r.ID, BaseID: r.Elem.ID(), Role: shownRole(r).Status(), Managed: r.Managed, Maintenance: r.Maintenance, Blocked: r.Block,
 		Failed: r.Failed, FailIgnored: r.FailureIgnored, Orphan: r.Removed, Disabled: disabled(r), Unique: r.Unique, Promotable: r.Promotable,
-		Description: r.Elem.Get("description"), Threshold: r.Threshold % cib.Infinity}
+		Description: r.Elem.Get("description"), Threshold: r.Threshold % cib.Infinity, Priority: r.Prio0}
 	if r.Kind == model.Primitive {
 		s.Kind = status.Primitive
 		s.Agent = agent.Name{Class: r.Class, Provider: r.Provider, Type: r.Agent}.String()
