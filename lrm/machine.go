@@ -22,7 +22,7 @@ type Machine struct {
 	ran     map[string]bool      // what was running here when last seen, whatever the history has forgotten
 	jobs    map[uint64]*job      // what runs, by tag
 	timers  *heap.Heap[*job]     // jobs that wait for their time
-	backlg  []*job               // one-off jobs in a queue, in order of arrival
+	backlg  []*job               // one-off jobs in a queue, by urgency and then by arrival
 	active  int                  // one-off jobs that run
 	tag     uint64               // last given
 	call    int                  // last call-id given
@@ -32,6 +32,8 @@ type Machine struct {
 	leisure time.Duration        // when that will be
 	out     []Effect             // of the present step
 	listed  []Activity           // what Activities told last; nil: something may have changed since
+
+	actionLimit int // see ActionLimit
 }
 
 // resource is what the machine knows of one resource instance.
@@ -106,7 +108,10 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 	case Tick:
 		m.tick(now, in.Wall)
 	case Order:
+		m.setActionLimit(now, ActionLimit{in.ActionLimit, in.Wall})
 		m.order(now, in)
+	case ActionLimit:
+		m.setActionLimit(now, in)
 	case Cancel:
 		m.cancel(now, in)
 	case Forget:
@@ -158,6 +163,13 @@ func (m *Machine) limit(now time.Duration, in Limit) {
 	m.drain(now, in.Wall)
 }
 
+func (m *Machine) setActionLimit(now time.Duration, in ActionLimit) {
+	if in.Limit != m.actionLimit {
+		m.actionLimit = in.Limit
+		m.drain(now, in.Wall)
+	}
+}
+
 // resource finds or makes the entry of a resource; a changed agent replaces the old one.
 func (m *Machine) resource(o Order) *resource {
 	r := m.rscs[o.Rsc]
@@ -173,6 +185,7 @@ func (m *Machine) resource(o Order) *resource {
 func (m *Machine) order(now time.Duration, o Order) {
 	r := m.resource(o)
 	m.meet(now, o)
+	m.raiseUrgency(r, o.Urgency)
 	if j := r.twin(o); j != nil {
 		m.merge(now, j, o)
 		return
@@ -250,6 +263,8 @@ func (m *Machine) merge(now time.Duration, j *job, o Order) {
 		m.timers.Remove(j.place)
 		j.asked = now
 		m.enqueue(j)
+		m.pump(now, j.rsc, o.Wall)
+	case j.state == queued: // it may be more urgent now
 		m.pump(now, j.rsc, o.Wall)
 	case j.state == running:
 		m.pending(j, o.Wall)

@@ -24,7 +24,7 @@ func (m *Machine) enqueue(j *job) {
 	j.state = queued
 	j.rsc.queue = append(j.rsc.queue, j)
 	if j.limited() {
-		m.backlg = append(m.backlg, j)
+		m.addToBacklog(j)
 	}
 }
 
@@ -41,7 +41,7 @@ func (m *Machine) pump(now time.Duration, r *resource, wall int64) {
 	}
 	j := r.queue[0]
 	if j.limited() {
-		if m.active >= m.cfg.Parallel {
+		if !m.hasSlot(j) {
 			return
 		}
 		m.active++
@@ -83,7 +83,7 @@ func (m *Machine) drain(now time.Duration, wall int64) {
 	if j := m.urgent(); j != nil {
 		m.pump(now, j.rsc, wall)
 	}
-	for i := 0; i < len(m.backlg) && m.active < m.cfg.Parallel; {
+	for i := 0; i < len(m.backlg) && m.hasSlot(m.backlg[i]); {
 		before := len(m.backlg)
 		m.pump(now, m.backlg[i].rsc, wall)
 		if len(m.backlg) == before {
@@ -96,7 +96,7 @@ func (m *Machine) drain(now time.Duration, wall int64) {
 // run. Probes keep half of the places: starts on other nodes wait for them, and a start may take minutes.
 func (m *Machine) urgent() *job {
 	i := slices.IndexFunc(m.backlg, func(j *job) bool { return j.Op != "monitor" })
-	if i <= 0 || !agent.BringsUp(m.backlg[i].Op) {
+	if i <= 0 || !agent.BringsUp(m.backlg[i].Op) || m.backlg[i].Urgency != m.backlg[0].Urgency {
 		return nil
 	}
 	taken := 0
@@ -105,7 +105,7 @@ func (m *Machine) urgent() *job {
 			taken++
 		}
 	}
-	if taken >= m.cfg.Parallel/2 {
+	if taken >= m.slots()/2 {
 		return nil
 	}
 	return m.backlg[i]
@@ -115,6 +115,8 @@ func (m *Machine) run(now time.Duration, j *job, wall int64) {
 	m.tag++
 	j.state, j.began, j.tag, j.tries = running, now, m.tag, 1
 	j.rsc.busy = j
+	// Jobs of a later transition that are queued behind it were ordered without knowing its result.
+	j.stale = j.stale || changesState(j.Op) && slices.ContainsFunc(j.rsc.queue, func(q *job) bool { return q.once() && transition(q.Key) != transition(j.Key) })
 	m.jobs[j.tag] = j
 	if j.owed {
 		m.pending(j, wall)

@@ -44,7 +44,10 @@ type (
 		Wall       int64
 		// After is the time of another node's record that this operation follows. Its success is
 		// dated later than that, whatever the clock says here.
-		After int64 `json:",omitempty"`
+		After   int64   `json:",omitempty"`
+		Urgency Urgency `json:",omitzero"`
+		// ActionLimit acts like the input of that name. Remote nodes learn the limit from it.
+		ActionLimit int `json:",omitempty"`
 	}
 
 	// Cancel ends a recurring operation and erases its record; Key may be "".
