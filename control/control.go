@@ -5,6 +5,7 @@
 package control
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"mainstay/cib"
 	"mainstay/cib/option"
 	"mainstay/graph"
+	"mainstay/lrm"
 	"mainstay/member"
 	"mainstay/replica"
 	"mainstay/sched"
@@ -30,6 +32,8 @@ type Config struct {
 	// Met is told what comes to the graph that is being driven, and how it is with that;
 	// nil: nobody wants to know.
 	Met func(state string, event transit.Input)
+	// Async has plans computed by the caller (see Compute) instead of within Step.
+	Async bool
 }
 
 // State is what a control is about.
@@ -40,6 +44,7 @@ const (
 	NotCoordinator State = "not coordinator"
 	Settling       State = "settling"   // a new cluster waits for its nodes
 	Idle           State = "idle"       // nothing to do
+	Planning       State = "planning"   // a Compute is outstanding
 	Transition     State = "transition" // a graph is being carried out
 	Aborting       State = "aborting"   // a graph's last actions are waited for
 	Holding        State = "holding"    // waits before it tries again what failed
@@ -117,10 +122,11 @@ type Effect interface{ effect() }
 type (
 	// Order asks a node to carry out an action.
 	Order struct {
-		Node   string
-		Key    Key
-		Action *graph.Action
-		After  int64 // as lrm.Order.After
+		Node    string
+		Key     Key
+		Action  *graph.Action
+		After   int64 // as lrm.Order.After
+		Urgency lrm.Urgency
 	}
 	// Fence asks for a node to be fenced.
 	Fence struct {
@@ -172,43 +178,48 @@ func (Note) effect()     {}
 
 // Control is the machine.
 type Control struct {
-	cfg       Config
-	state     State
-	view      member.View
-	root      *cib.Elem
-	basis     *cib.Elem // root when the active graph was planned
-	planner   sched.Planner
-	forecast  Forecast
-	transit   *transit.Machine
-	number    int
-	trigger   string // why the next plan is due; "" if none is
-	rounds    rounds
-	settle    time.Duration   // until when a new cluster waits
-	unproven  bool            // see sched.Input
-	newcomers []member.NodeID // that have not had quorum yet
-	patient   bool            // settle is for a lost node that may be back at once
-	hold      time.Duration   // until when a failed fencing is not tried again
-	holds     int
-	retrying  map[string]bool // nodes whose last fencing failed
-	unsafe    time.Duration   // until when a change of the configuration is let reach the disks; 0: none is on its way
-	counted   time.Duration   // until when a failure's count is waited for; 0: none is under way
-	late      time.Duration   // when an aborted transition has lasted for long; 0: there is none
-	recheck   time.Duration
-	failed    []string
-	migrating []Migrating // whose targets have not told how they ended
-	early     []earlyProbe
-	inherited []Migrating // that another coordinator ordered, and that have left their source
-	stale     []*cib.Elem // states that call remote nodes fenced which may have been connected since
-	held      []string    // see Held
-	avoided   []string    // held when the last plan was made
-	now       Time
-	out       []Effect
-	clock     func() time.Duration
+	cfg        Config
+	state      State
+	view       member.View
+	root       *cib.Elem
+	basis      *cib.Elem     // root when the active graph was planned
+	planner    sched.Planner // only jobs use it
+	job        *job          // being computed; nil if none is
+	restarts   int           // plans that changes have cost since one was up to date
+	queued     []queuedOrder
+	recovering map[string]bool     // primitives that failed or lost their node, and do not run yet
+	urgency    map[int]lrm.Urgency // of the active graph's actions
+	forecast   Forecast
+	transit    *transit.Machine
+	number     int
+	trigger    string // why the next plan is due; "" if none is
+	rounds     rounds
+	settle     time.Duration   // until when a new cluster waits
+	unproven   bool            // see sched.Input
+	newcomers  []member.NodeID // that have not had quorum yet
+	patient    bool            // settle is for a lost node that may be back at once
+	hold       time.Duration   // until when a failed fencing is not tried again
+	holds      int
+	retrying   map[string]bool // nodes whose last fencing failed
+	unsafe     time.Duration   // until when a change of the configuration is let reach the disks; 0: none is on its way
+	counted    time.Duration   // until when a failure's count is waited for; 0: none is under way
+	late       time.Duration   // when an aborted transition has lasted for long; 0: there is none
+	recheck    time.Duration
+	failed     []string
+	migrating  []Migrating // whose targets have not told how they ended
+	early      []earlyProbe
+	inherited  []Migrating // that another coordinator ordered, and that have left their source
+	stale      []*cib.Elem // states that call remote nodes fenced which may have been connected since
+	held       []string    // see Held
+	avoided    []string    // held when the last plan was made
+	now        Time
+	out        []Effect
+	clock      func() time.Duration
 }
 
 // New makes a control. clock measures how long planning takes; it decides nothing.
 func New(cfg Config, clock func() time.Duration) *Control {
-	return &Control{cfg: cfg, state: NotCoordinator, number: cfg.FirstNumber, clock: clock, transit: newTransit(), retrying: map[string]bool{}}
+	return &Control{cfg: cfg, state: NotCoordinator, number: cfg.FirstNumber, clock: clock, transit: newTransit(), retrying: map[string]bool{}, recovering: map[string]bool{}}
 }
 
 // newTransit makes what drives the graphs of one view.
@@ -246,6 +257,8 @@ func (c *Control) Step(now Time, in Input) []Effect {
 		c.changed(in)
 	case Forecast:
 		c.forecast = in
+	case Computed:
+		c.computed(in)
 	case Migrating:
 		if !slices.Contains(c.migrating, in) {
 			c.migrating = append(c.migrating, in)
@@ -267,6 +280,7 @@ func (c *Control) Step(now Time, in Input) []Effect {
 	case Jumped:
 		if c.state != NotCoordinator && c.transit.Active() == nil { // its end is followed by a plan
 			c.rounds.begin()
+			c.cancelJob()
 			c.want("the wall clock was set")
 		}
 	case Tick:
@@ -281,7 +295,7 @@ func (c *Control) Step(now Time, in Input) []Effect {
 // Wake is the earliest time at which a Tick is wanted, 0 if none.
 func (c *Control) Wake() time.Duration {
 	w := c.transit.Wake()
-	for _, t := range []time.Duration{c.settle, c.hold, c.unsafe, c.counted, c.late, c.recheck} {
+	for _, t := range []time.Duration{c.settle, c.hold, c.unsafe, c.counted, c.late, c.recheck, c.restartDue()} {
 		if t != 0 && (w == 0 || t < w) {
 			w = t
 		}
@@ -303,6 +317,8 @@ func (c *Control) emit(e Effect) { c.out = append(c.out, e) }
 
 // leave forgets the transition: its orders are void in the next view.
 func (c *Control) leave() {
+	c.cancelJob()
+	c.queued, c.restarts = nil, 0
 	if c.transit.Active() != nil {
 		c.giveUp(MembershipChanged)
 	}
@@ -320,6 +336,7 @@ func (c *Control) giveUp(why string) {
 func (c *Control) synced(in Synced) {
 	c.root, c.view = in.CIB, in.View
 	if !in.Me {
+		clear(c.recovering)
 		return
 	}
 	c.overtakenUnseen()
@@ -402,7 +419,11 @@ func (c *Control) tick() {
 
 // proceed plans if a plan is due and nothing stands in its way.
 func (c *Control) proceed() {
-	if c.state == NotCoordinator || c.trigger == "" || c.settle != 0 || c.unsafe != 0 || c.transit.Active() != nil || c.counting() {
+	if due := c.restartDue(); due != 0 && due <= c.now.Mono {
+		c.restarts++
+		c.cancelJob()
+	}
+	if c.state == NotCoordinator || c.job != nil || c.trigger == "" || c.settle != 0 || c.unsafe != 0 || c.transit.Active() != nil || c.counting() {
 		return
 	}
 	if c.hold != 0 {
@@ -413,37 +434,59 @@ func (c *Control) proceed() {
 }
 
 func (c *Control) plan() {
-	why := c.trigger
-	c.trigger = ""
-	began := c.clock()
 	root := c.input()
-	c.avoided = c.held
-	res, foreseen := c.answer(c.question(root))
-	c.schedule(res)
-	doing := todo(res.Graph)
-	if len(doing) == 0 { // nothing, or milestones alone
-		c.calm()
-		c.become(Idle)
+	j := c.newJob(forTransition, root)
+	j.trigger, c.trigger = c.trigger, ""
+	c.avoided, c.recheck = c.held, 0
+	if res := c.takeForecast(j); res != nil {
+		j.foreseen = true
+		c.adopt(j, res)
 		return
 	}
-	if c.restless(doing) {
-		root, why, foreseen = pinned(root), standstill, false
-		if res = c.planStandstill(root); res == nil {
-			c.become(Idle)
-			return
-		}
-	}
-	c.number++
-	c.failed, c.basis = nil, c.root
-	res.Graph.ID = c.number
-	c.emit(Planned{Number: c.number, Input: root, Result: res, Trigger: why, At: c.now.Wall, Took: c.clock() - began, Foreseen: foreseen})
-	c.become(Transition)
-	c.run(transit.Start{Graph: res.Graph, Islands: func() map[string]int { return sched.Islands(root.Child("configuration")) }})
+	c.submit(j)
 }
 
-// question is what the scheduler is asked about a CIB.
-func (c *Control) question(root *cib.Elem) sched.Input {
-	return sched.Input{CIB: sched.Unreached(root), Now: c.now.Wall, Unproven: c.unproven}
+// adopt decides what becomes of a finished plan.
+func (c *Control) adopt(j *job, res *sched.Result) {
+	restarts := c.restarts
+	stale, usable := c.validate(j, res)
+	if !usable {
+		c.trigger = j.trigger
+		return
+	}
+	if j.purpose == forStandstill {
+		c.adoptStandstill(j, res, stale)
+		return
+	}
+	c.schedule(res)
+	switch doing := todo(res.Graph); {
+	case len(doing) == 0: // nothing, or milestones alone
+		c.trigger = "" // whatever changed meanwhile has no impact
+		clear(c.recovering)
+		c.calm()
+		c.become(Idle)
+	case c.restless(doing):
+		c.restarts = restarts // planning is not over yet
+		c.planStandstill(*j)
+	default:
+		c.begin(j, res, stale)
+	}
+}
+
+// begin starts a transition. If some actions are stale, it is aborted once the others have begun.
+func (c *Control) begin(j *job, res *sched.Result, stale func(*graph.Action) bool) {
+	change := cmp.Or(c.trigger, "the CIB changed during planning")
+	c.number++
+	c.failed, c.basis, c.trigger = nil, j.basis, ""
+	res.Graph.ID = c.number
+	c.rankActions(res)
+	c.emit(Planned{Number: c.number, Input: j.root, Result: res, Trigger: j.trigger, At: j.at, Took: c.clock() - j.began, Foreseen: j.foreseen})
+	c.become(Transition)
+	c.run(transit.Start{Graph: res.Graph, Omit: stale, Islands: func() map[string]int { return sched.Islands(j.root.Child("configuration")) }})
+	if stale != nil {
+		c.rounds.unfinished()
+		c.want(change)
+	}
 }
 
 // schedule sets the time of the next look at the CIB without a change.
@@ -497,6 +540,7 @@ func (c *Control) run(in transit.Input) {
 }
 
 func (c *Control) finished(f transit.Finished) {
+	c.cancelJob() // there is nothing left to overtake
 	c.late = 0
 	c.rounds.aborted(f.Reason)
 	c.emit(Ended{Number: c.number, Outcome: f.Outcome, Reason: f.Reason, Failed: c.failed, At: c.now.Wall})

@@ -24,7 +24,8 @@ func (c *Control) dispatch(d transit.Dispatch) {
 	case a.Kind == graph.Resource && (a.Router != "" || isRemote(c.root, a.Node)):
 		c.route(a, key)
 	case a.Kind == graph.Resource:
-		c.emit(Order{Node: a.Node, Key: key, Action: a, After: c.sentAt(a)})
+		c.rekeyQueued(a, key)
+		c.emit(Order{Node: a.Node, Key: key, Action: a, After: c.sentAt(a), Urgency: c.urgency[a.ID]})
 	case a.Task == "stonith" && neverMet(c.unfenced(), a.Node):
 		c.run(transit.Fenced{Target: a.Node, OK: true})
 	case a.Task == "stonith":
@@ -112,6 +113,7 @@ func (c *Control) changed(in Changed) {
 		c.want(MembershipChanged)
 		return
 	}
+	c.forgetDequeued(u)
 	for _, k := range u.Completes {
 		if key, err := ParseKey(k); err == nil && key.UUID == c.cfg.UUID && key.Transition == c.number {
 			c.run(transit.Completed{Action: key.Action, Status: agent.Done, RC: key.Target})
@@ -202,6 +204,7 @@ func (c *Control) record(rec replica.Record) {
 		if r.op != "stop" || transient(c.root, r.node, attrs[0].Name) != infinity {
 			c.rounds.begin()
 		}
+		c.recovering[primitiveID(r.rsc)] = true
 		c.count(attrs)
 		c.want(fmt.Sprintf("%s failed on %s (%d)", r.key, r.node, r.rc))
 	}

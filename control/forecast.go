@@ -37,11 +37,11 @@ func (f Forecast) answers(in sched.Input) bool {
 	return in.Unproven == f.question.Unproven && in.CIB.Equal(f.question.CIB)
 }
 
-// answer is the plan for a question, and whether it was foreseen.
-func (c *Control) answer(in sched.Input) (*sched.Result, bool) {
+// takeForecast returns the forecast's plan if the job would compute the same, else nil.
+func (c *Control) takeForecast(j *job) *sched.Result {
 	f := c.forecast
-	if c.forecast = (Forecast{}); f.answers(in) {
-		return f.answer, true
+	if c.forecast = (Forecast{}); f.answer != nil && f.answers(j.question()) {
+		return f.answer
 	}
-	return c.planner.Schedule(in), false
+	return nil
 }

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"mainstay/graph"
-	"mainstay/sched"
 	"mainstay/transit"
 )
 
@@ -14,10 +13,17 @@ import (
 // start, and another service that failed meanwhile must not be down for as long.
 const overtime = time.Second
 
+// recoveryOvertime replaces overtime while a resource is down because of a failure.
+const recoveryOvertime = 100 * time.Millisecond
+
 // linger has the control look beyond an aborted transition, if it lasts.
 func (c *Control) linger() {
-	if c.late == 0 && c.transit.Aborting() {
-		c.late = c.now.Mono + overtime
+	due := c.now.Mono + overtime
+	if len(c.recovering) > 0 {
+		due = c.now.Mono + recoveryOvertime
+	}
+	if c.transit.Aborting() && (c.late == 0 || due < c.late) {
+		c.late = due
 	}
 }
 
@@ -26,21 +32,27 @@ func (c *Control) linger() {
 // scheduler plans with what is under way, nodes answer the new orders for it, and its end
 // makes for another plan if nobody waits for it any more.
 func (c *Control) overtake() {
-	busy := c.transit.InFlight()
-	for _, a := range busy {
-		if !c.underWay(a) {
-			c.linger() // it is a matter of a moment, or nothing can be planned without it
-			return
-		}
+	queued, ok := c.queuedOrders()
+	if !ok || c.job != nil {
+		c.linger() // it is a matter of a moment, or nothing can be planned without it
+		return
 	}
-	res := c.planner.Schedule(sched.Input{CIB: sched.Unreached(c.input()), Now: c.now.Wall, Unproven: c.unproven})
-	for _, e := range newTransit().Step(c.now.Mono, transit.Start{Graph: res.Graph}) {
-		if d, ok := e.(transit.Dispatch); ok && !concerned(busy, d.Action) {
-			c.rounds.unfinished()
-			c.giveUp("something else is to be done")
-			c.become(Idle)
-			return
-		}
+	c.submit(c.newJob(forOvertaking, c.inputWith(queued)))
+}
+
+// overtakeFor continues overtake with the new plan. That is not executed, so it may be stale.
+func (c *Control) overtakeFor(g *graph.Graph) {
+	queued, ok := c.queuedOrders()
+	if !ok {
+		c.linger()
+		return
+	}
+	busy := c.transit.InFlight()
+	if slices.ContainsFunc(firstActions(transit.Start{Graph: g}), func(a *graph.Action) bool { return !concerned(busy, a) }) {
+		c.queued = queued
+		c.rounds.unfinished()
+		c.giveUp("something else is to be done")
+		c.become(Idle)
 	}
 }
 

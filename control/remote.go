@@ -49,7 +49,7 @@ func isRemote(root *cib.Elem, node string) bool {
 func (c *Control) route(a *graph.Action, key Key) {
 	switch via := holder(c.root, a.Node, a.Router); {
 	case via != "":
-		c.emit(Order{Node: via, Key: key, Action: a, After: c.sentAt(a)})
+		c.emit(Order{Node: via, Key: key, Action: a, After: c.sentAt(a), Urgency: c.urgency[a.ID]})
 	case a.Task == "cancel": // the node tells its whole history when it is connected again
 		op := a.Rsc.ID + "_" + a.Attr("CRM_meta_operation") + "_" + a.Attr("CRM_meta_interval")
 		c.emit(Submit{replica.Update{Completes: []string{key.String()}, Erasures: []replica.Erasure{{Node: a.Node, Rsc: a.Rsc.ID, Ops: []string{op}}}}})

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"mainstay/cib"
+	"mainstay/graph"
 	"mainstay/sched"
 )
 
@@ -14,18 +15,22 @@ import (
 // standstill is the trigger of such a plan.
 const standstill = "the cluster does not come to rest, so what runs stays in place"
 
-// planStandstill plans for a pinned CIB; nil if there is nothing to do, or if these plans
-// loop, too.
-func (c *Control) planStandstill(root *cib.Elem) *sched.Result {
-	res := sched.Schedule(c.question(root))
-	doing := todo(res.Graph)
-	if len(doing) == 0 {
-		return nil
+// planStandstill repeats a job with a pinned CIB.
+func (c *Control) planStandstill(j job) {
+	j.purpose, j.planner, j.root, j.foreseen = forStandstill, new(sched.Planner), pinned(j.input), false
+	c.submit(&j)
+}
+
+// adoptStandstill executes such a plan, unless it is empty or these plans loop, too.
+func (c *Control) adoptStandstill(j *job, res *sched.Result, stale func(*graph.Action) bool) {
+	if doing := todo(res.Graph); len(doing) > 0 {
+		if _, n := c.rounds.try(doing); n == 0 {
+			j.trigger = standstill
+			c.begin(j, res, stale)
+			return
+		}
 	}
-	if _, n := c.rounds.try(doing); n > 0 {
-		return nil
-	}
-	return res
+	c.become(Idle)
 }
 
 // pinned gives every resource infinite stickiness. That does not hold a promoted role, so

@@ -6,8 +6,11 @@ import (
 )
 
 // input is the CIB as it is planned with.
-func (c *Control) input() *cib.Elem {
-	root, err := replica.Applied(c.unfenced(), replica.Update{Attributes: vanished(c.root), Erasures: append(c.astray(), recovered(c.root)...)})
+func (c *Control) input() *cib.Elem { return c.inputWith(c.queued) }
+
+func (c *Control) inputWith(queued []queuedOrder) *cib.Elem {
+	root := withQueued(c.unfenced(), queued)
+	root, err := replica.Applied(root, replica.Update{Attributes: vanished(c.root), Erasures: append(c.astray(), recovered(root)...)})
 	if err != nil {
 		panic("control: an attribute that is there cannot be deleted: " + err.Error())
 	}

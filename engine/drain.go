@@ -39,16 +39,28 @@ func (e *Engine) drain(in RemoteLeaves) {
 	case !known:
 		e.submit(replica.Update{Attributes: []replica.Attribute{
 			{Node: in.Node, Name: "shutdown", Value: strconv.FormatInt(e.wall(), 10)}, {Node: in.Node, Name: cib.LeftAt, Value: in.Addr}}})
-	case e.unmanaged(in.Node): // nobody will stop its connection
-		e.emit(Run{ofKnock, agent.Call{Name: agent.Connection(), Rsc: in.Node, Op: agent.Dismiss}})
+	case !e.dismissing[in.Node]:
+		e.dismissIfUnmanaged(in.Node)
 	}
 }
 
+// dismissIfUnmanaged lets a remote node go if nobody will stop its connection.
+func (e *Engine) dismissIfUnmanaged(node string) {
+	in := sched.Input{CIB: e.replica.Root(), Now: e.now.Wall}
+	e.dismissing[node] = true
+	compute(e, func() bool { return unmanaged(in, node) }, func(dismiss bool) {
+		delete(e.dismissing, node)
+		if dismiss && e.connected[node] && e.hasConfigurationOf(in.CIB) {
+			e.emit(Run{ofKnock, agent.Call{Name: agent.Connection(), Rsc: node, Op: agent.Dismiss}})
+		}
+	})
+}
+
 // unmanaged tells whether the cluster keeps its hands off a connection.
-func (e *Engine) unmanaged(id string) bool {
+func unmanaged(in sched.Input, id string) bool {
 	var is func(*status.Resource) bool
 	is = func(r *status.Resource) bool { return r.ID == id && !r.Managed || slices.ContainsFunc(r.Children, is) }
-	return slices.ContainsFunc(sched.Unpack(sched.Input{CIB: e.replica.Root(), Now: e.now.Wall}).Resources, is)
+	return slices.ContainsFunc(sched.Unpack(in).Resources, is)
 }
 
 // expectBack has the coordinator knock after a change by which a remote node may be away.

@@ -64,6 +64,8 @@ type Config struct {
 	Rand           func() uint64
 	// Elapsed measures how long planning takes; no decision depends on it.
 	Elapsed func() time.Duration
+	// AsyncPlanning has the caller run the scheduler (see Compute), so that Step never does.
+	AsyncPlanning bool
 }
 
 // Time is an instant on both clocks of the node.
@@ -296,6 +298,10 @@ type Engine struct {
 	attributes attributeState
 	errand     errand.Machine
 
+	errandBusy  bool            // the next steps of errands are being computed
+	dismissing  map[string]bool // remote nodes for which dismissIfUnmanaged is computing
+	actionLimit int             // node-action-limit
+
 	now       Time
 	out       []Effect // of this step; the memory is used again, as is that of ringOut
 	ringOut   []ring.Effect
@@ -352,6 +358,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 		clients: map[uint64]uint64{}, reads: map[uint64]bool{}, audible: map[member.NodeID]bool{}, connected: map[string]bool{}, fencing: map[string]uint64{}, unfencing: map[string]control.Fence{}, asked: map[string]uint64{}, links: newLinks(cfg.Conf, cfg.Self)}
 	e.restarts = map[member.NodeID]time.Duration{}
 	e.suspicion = newSuspicion(cfg)
+	e.dismissing = map[string]bool{}
 	e.knocks.at = map[uint64]string{}
 	e.listing.connecting = map[string]bool{}
 	e.history.number = cfg.History
@@ -374,7 +381,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 			return ticket.Regain(tickets, now.Wall.Add(after), cfg.SameBoot)
 		}}, cfg.Saved, now.Mono)
 	e.control = control.New(control.Config{Met: cfg.Shared.metGraph(), Self: cfg.Self, Name: self.Name, Nodes: len(cfg.Conf.Nodes), UUID: cfg.UUID,
-		FirstNumber: cfg.History}, cfg.Elapsed)
+		FirstNumber: cfg.History, Async: cfg.AsyncPlanning}, cfg.Elapsed)
 	e.lrm = lrm.New(lrm.Config{NodeID: cfg.Self.String(), NodeName: self.Name, Parallel: cfg.Parallel})
 	e.inheritNotes(e.resumeClaims(cfg.Running))
 	e.inheritGuests()
@@ -410,6 +417,8 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 		e.livenessIn(in)
 	case Forecast:
 		e.controlIn(control.Forecast(in))
+	case Computed:
+		in.apply()
 	case Paused:
 		e.paused(in)
 	case Done:

@@ -16,6 +16,9 @@ func (e *Engine) errands() bool {
 		e.errand = errand.Machine{}
 		return false
 	}
+	if e.errandBusy {
+		return false
+	}
 	in := errand.Input{CIB: e.replica.Root(), Now: e.now.Wall}
 	switch idle, held := e.control.AtRest(); {
 	case idle:
@@ -23,13 +26,26 @@ func (e *Engine) errands() bool {
 	case held:
 		in.Rest = errand.Held
 	}
-	begun, steps := e.errand.Step(in)
+	begun, due := e.errand.Poll(in)
 	for _, x := range begun {
 		e.event("errand", x.String()+" is under way: "+x.Outlook(time.UTC), "errand", x.String(), "until", x.Until.UTC().Format(time.RFC3339))
 	}
-	if len(steps) == 0 {
+	if !due {
 		return false
 	}
+	ring, submitted := e.view.Ring, false
+	e.errandBusy = true
+	compute(e, func() []errand.Step { return errand.Next(in) }, func(steps []errand.Step) {
+		e.errandBusy = false
+		// After any of these changes, the next Poll asks again.
+		if submitted = len(steps) > 0 && ring == e.view.Ring && e.votes.Quorate && e.hasConfigurationOf(in.CIB); submitted {
+			e.submitSteps(in, steps)
+		}
+	})
+	return submitted
+}
+
+func (e *Engine) submitSteps(in errand.Input, steps []errand.Step) {
 	base := cib.VersionOf(in.CIB)
 	u := replica.Update{Base: &base}
 	var names []string
@@ -40,13 +56,12 @@ func (e *Engine) errands() bool {
 	}
 	u.Client = "the " + strings.Join(names, " and the ")
 	e.submit(u)
-	return true
 }
 
 // errandWake is when errands are to be looked at although nothing happens, 0: never.
 func (e *Engine) errandWake() time.Duration {
 	due := e.errand.Due()
-	if due.IsZero() {
+	if due.IsZero() || e.errandBusy {
 		return 0
 	}
 	return e.now.Mono + max(due.Sub(e.now.Wall), time.Millisecond)

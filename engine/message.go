@@ -9,6 +9,7 @@ import (
 	"mainstay/fence"
 	"mainstay/graph"
 	"mainstay/jsonread"
+	"mainstay/lrm"
 	"mainstay/member"
 	"mainstay/quorum"
 	"mainstay/replica"
@@ -55,10 +56,11 @@ type order struct {
 	Ring member.RingID
 	Node string
 	// Key is the transition key "ACTION:TRANSITION:TARGETRC:UUID".
-	Key    string
-	Action graph.Action
-	After  int64  `json:",omitempty"` // as lrm.Order.After
-	twin   uint64 // as replica.Update.Twin, of the update that members derive from it
+	Key     string
+	Action  graph.Action
+	After   int64       `json:",omitempty"` // as lrm.Order.After
+	Urgency lrm.Urgency `json:",omitzero"`  // a hint, which older members ignore
+	twin    uint64      // as replica.Update.Twin, of the update that members derive from it
 }
 
 // clean forgets the history of a resource (of all, if "") on a node (on all, if "").

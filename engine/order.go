@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"mainstay/agent"
+	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/control"
 	"mainstay/graph"
 	"mainstay/lrm"
@@ -21,7 +23,7 @@ func farReaching(a *graph.Action) bool {
 
 // sendOrder multicasts the coordinator's word.
 func (e *Engine) sendOrder(x control.Order) {
-	o := order{Ring: e.view.Ring, Node: x.Node, Key: x.Key.String(), Action: *x.Action, After: x.After}
+	o := order{Ring: e.view.Ring, Node: x.Node, Key: x.Key.String(), Action: *x.Action, After: x.After, Urgency: x.Urgency}
 	e.spreadOrders(e.pacer.admit(e.now.Mono, o))
 }
 
@@ -65,7 +67,17 @@ func (e *Engine) order(from member.NodeID, o order) {
 	case a.Task == "delete":
 		e.execute(a.Node, lrm.Forget{Key: o.Key, Rsc: a.Rsc.ID, Wall: e.wall()})
 	default:
-		e.execute(a.Node, lrmOrder(o, e.wall()))
+		in := lrmOrder(o, e.wall())
+		in.ActionLimit = e.actionLimit
+		e.execute(a.Node, in)
+	}
+}
+
+// readActionLimit applies node-action-limit, also to the operations that are already queued here.
+func (e *Engine) readActionLimit(root *cib.Elem) {
+	if limit := option.NodeActionLimit.Get(cib.Options(root, e.now.Wall)); limit != e.actionLimit {
+		e.actionLimit = limit
+		e.lrmIn(lrm.ActionLimit{Limit: limit, Wall: e.wall()})
 	}
 }
 
@@ -83,6 +95,7 @@ func lrmOrder(o order, wall int64) lrm.Order {
 		Params:     a.Attrs,
 		Wall:       wall,
 		After:      o.After,
+		Urgency:    o.Urgency,
 	}
 }
 

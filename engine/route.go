@@ -286,6 +286,7 @@ func (e *Engine) changed(x replica.Changed) {
 		e.fenceIn(setup)
 		e.arming.stale = true
 		e.declareWatchdog()
+		e.readActionLimit(x.New)
 	}
 	e.expectBack(x.Update)
 	if x.Update == nil {
@@ -384,6 +385,10 @@ func (e *Engine) controlIn(in control.Input) {
 			e.sendOrder(x)
 		case control.Fence:
 			e.requestFence(x, 0)
+		case control.Compute:
+			e.computePlan(x)
+		case control.Cancel:
+			e.emit(CancelPlan{})
 		case control.Submit:
 			e.submit(x.Update)
 		case control.Planned:

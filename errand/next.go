@@ -163,16 +163,25 @@ func (m *Machine) Due() time.Time { return m.due }
 // Step takes in the present state. It returns the errands that are new, and the steps
 // that are due.
 func (m *Machine) Step(in Input) (begun []Errand, steps []Step) {
+	begun, check := m.Poll(in)
+	if check {
+		steps = next(m.list, in)
+	}
+	return begun, steps
+}
+
+// Poll is Step without the scheduler: check tells the caller to get the steps from Next.
+func (m *Machine) Poll(in Input) (begun []Errand, check bool) {
 	if conf := in.CIB.Child("configuration"); conf != m.conf {
 		list := all(in.CIB)
 		begun, m.conf, m.list, m.due = without(operations(list), m.list), conf, list, time.Time{}
 	}
 	if len(m.list) == 0 {
 		m.due = time.Time{}
-		return begun, nil
+		return begun, false
 	}
 	if (in.CIB == m.cib || in.Rest == Busy) && in.Rest == m.rest && in.Now.Before(m.due) {
-		return begun, nil
+		return begun, false
 	}
 	m.cib, m.rest, m.due = in.CIB, in.Rest, time.Time{}
 	for _, e := range m.list {
@@ -187,7 +196,7 @@ func (m *Machine) Step(in Input) (begun []Errand, steps []Step) {
 			m.due = due
 		}
 	}
-	return begun, next(m.list, in)
+	return begun, true
 }
 
 // without lists the errands that are not among the known ones.

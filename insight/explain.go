@@ -87,6 +87,7 @@ func (x *explainer) resource(id string) ops.Explanation {
 	if len(out.Next) > 0 {
 		out.Waits = append(out.Waits, x.live.Doubts...)
 	}
+	out.Waits = append(out.Waits, x.queues(top)...)
 	return out
 }
 

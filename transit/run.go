@@ -46,6 +46,7 @@ type run struct {
 	failing int // steps that ended badly, allowed or not
 	probing int // probes under way
 	islands func() map[string]int
+	omit    func(*graph.Action) bool
 	found   *discovery // nil until a probe finds its resource running
 	now     time.Duration
 	out     []Effect
@@ -56,7 +57,7 @@ type run struct {
 // inputs that the graph does not contain are refused.
 func newRun(cfg Config, s Start) (*run, error) {
 	g := s.Graph
-	r := &run{cfg: cfg, g: g, islands: s.Islands, sweep: newSweep(), steps: make([]step, len(g.Actions)), byID: make(map[int]int, len(g.Actions))}
+	r := &run{cfg: cfg, g: g, islands: s.Islands, omit: s.Omit, sweep: newSweep(), steps: make([]step, len(g.Actions)), byID: make(map[int]int, len(g.Actions))}
 	r.flying = heap.New(func(a, b *step) bool { return a.deadline < b.deadline }, func(s *step, place int) { s.place = place })
 	for i, a := range g.Actions {
 		if _, dup := r.byID[a.ID]; dup {
@@ -142,7 +143,7 @@ func (r *run) advance() {
 // so what an abort leaves out is out for good.
 func (r *run) judge(i int) verdict {
 	a := r.g.Actions[i]
-	if a.Priority < r.abort || r.found != nil && !r.found.admits(i, a) {
+	if a.Priority < r.abort || r.omit != nil && r.omit(a) || r.found != nil && !r.found.admits(i, a) {
 		return leave
 	}
 	if !r.load.allows(a) {

@@ -55,6 +55,8 @@ type Start struct {
 	// Islands gives independent resources different numbers, as sched.Islands does. If it is
 	// nil or returns nil, a probe that finds its resource running aborts the graph at once.
 	Islands func() map[string]int
+	// Omit, if not nil, selects actions that must not begin. Nor does what waits for them.
+	Omit func(*graph.Action) bool
 }
 
 // Completed is the result of a dispatched action. An action whose status is

@@ -11,6 +11,7 @@ const (
 	EnableACL              Bool     = "enable-acl"
 	DCDeadtime             Duration = "dc-deadtime"
 	ClusterRecheckInterval Duration = "cluster-recheck-interval"
+	NodeActionLimit        Score    = "node-action-limit"
 )
 
 func controllerOptions() []Spec {
@@ -31,7 +32,8 @@ func controllerOptions() []Spec {
 			Help: "how often date rules are evaluated again"},
 		{Name: "cluster-ipc-limit", Type: TypeInt, Default: "500", Daemons: Based},
 		{Name: "load-threshold", Type: TypePercent, Default: "80%", Daemons: Controld},
-		{Name: "node-action-limit", Type: TypeInt, Default: "0", Daemons: Controld},
+		{Name: string(NodeActionLimit), Type: TypeInt, Default: "0", Daemons: Controld,
+			Help: "operations that may run at the same time on a node; 0: two for each processor, and more for recovery"},
 		{Name: "election-timeout", Type: TypeDuration, Default: "2min", Daemons: Controld},
 		{Name: "shutdown-escalation", Type: TypeDuration, Default: "20min", Daemons: Controld},
 		{Name: "join-integration-timeout", Former: "crmd-integration-timeout", Type: TypeDuration, Default: "3min", Daemons: Controld},
@@ -126,7 +128,7 @@ func schedulerOptions() []Spec {
 		{Name: string(ShutdownLockLimit), Type: TypeDuration, Default: "0", Daemons: Schedulerd,
 			Help: "how long a shutdown lock lasts; 0: no limit"},
 		{Name: string(ClusterDelay), Type: TypeDuration, Default: "60s", Daemons: Schedulerd,
-			Help: "how much longer than an action's timeout the DC waits for its result. A node runs two operations for each processor at a time; the time in its queue does not count"},
+			Help: "how much longer than an action's timeout the DC waits for its result; the time in the node's queue does not count"},
 		{Name: string(BatchLimit), Type: TypeInt, Default: "0", Daemons: Schedulerd,
 			Help: "actions that may run at the same time in the whole cluster; 0: no limit"},
 		{Name: string(MigrationLimit), Type: TypeInt, Default: "-1", Daemons: Schedulerd,

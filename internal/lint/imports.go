@@ -50,7 +50,7 @@ func pure() map[string][]string {
 		"ticket":       {"member", "cib"}, "ticket/outlook": {"agent", "cib", "graph", "sched", "status"}, "ticket/twin": {"cib"},
 		"colo":    {"cib", "agent", "ops", "intent"},
 		"alert":   {"cib", "agent"},
-		"control": slices.Concat(nouns, []string{"sched", "transit", "replica"}),
+		"control": slices.Concat(nouns, []string{"sched", "transit", "replica", "lrm"}),
 		"errand":  {"cib", "status", "sched", "intent"},
 		"engine":  slices.Concat(nouns, deciders, []string{"jsonread"}),
 

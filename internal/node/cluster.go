@@ -27,6 +27,9 @@ import (
 // Cluster is a running node as its API sees it: requests are injected into the
 // loop, questions are answered from what the loop last published.
 type Cluster struct {
+	background *background // for calls of the scheduler
+	replaying  sync.Mutex  // held while a past transition is planned again
+
 	host      host.Host
 	config    Config
 	static    static
@@ -230,6 +233,9 @@ func attributes(root *cib.Elem) []ops.Attribute {
 	return out
 }
 
+// statusPlanTimeout is how long the status waits for the reasons why resources are stopped.
+const statusPlanTimeout = 3 * time.Second
+
 // Status implements web.Cluster. Why something does not run is worked out only
 // if something does not, and for those who may read all that it hangs on.
 func (c *Cluster) Status(root *cib.Elem) (*status.Cluster, error) {
@@ -242,7 +248,12 @@ func (c *Cluster) Status(root *cib.Elem) (*status.Cluster, error) {
 	out := c.planner.Unpack(in)
 	if sched.Idle(out.Resources) {
 		in.Options.Reasons = true
-		out.Notes = append(out.Notes, sched.WhyNot(c.planner.Schedule(in))...)
+		deadline := time.Now().Add(statusPlanTimeout)
+		c.background.run(func() {
+			if res := c.planner.ScheduleUnless(in, func() bool { return time.Now().After(deadline) }); res != nil {
+				out.Notes = append(out.Notes, sched.WhyNot(res)...)
+			}
+		})
 	}
 	return out, nil
 }

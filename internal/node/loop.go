@@ -61,8 +61,6 @@ type Loop struct {
 	Rekey func(key []byte)
 	// Beside is called when something is done that the loop did not wait for.
 	Beside func(host.Completion)
-	// Foresee is called to have a forecast made and injected; nil: the loop makes it.
-	Foresee func(engine.Foresee)
 	// Deliver is called with the messages of programs, in the agreed order.
 	Deliver func(from member.NodeID, payload []byte)
 }
@@ -166,7 +164,7 @@ func (l *Loop) Feed(c host.Completion) {
 		l.engineIn(engine.Multicast{Payload: c.Payload})
 	case Look:
 		c.Answer(l.links())
-	case engine.Group, engine.Votes, engine.Calm, engine.Trouble, engine.SBDState, engine.LinkState, engine.Forecast:
+	case engine.Group, engine.Votes, engine.Calm, engine.Trouble, engine.SBDState, engine.LinkState, engine.Forecast, engine.Computed:
 		l.engineIn(c.(engine.Input))
 	case settings:
 		l.adopt(c)
@@ -299,8 +297,8 @@ func (l *Loop) engineIn(in engine.Input) {
 			l.start(x)
 		case engine.Preload:
 			l.preload(x)
-		case engine.Foresee:
-			l.foresee(x)
+		case engine.Compute, engine.CancelPlan, engine.Foresee:
+			l.plan(x)
 		case engine.Kill:
 			if t, ok := l.tags[x.Tag]; ok {
 				l.host.Kill(t)

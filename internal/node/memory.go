@@ -24,6 +24,7 @@ const (
 // heap is what the runtime tells of its memory, in bytes.
 type heap struct {
 	live      uint64 // at the last collection
+	objects   uint64 // live or not
 	held      uint64 // of the machine's memory
 	allocated uint64 // ever
 }
@@ -32,7 +33,7 @@ func readHeap() heap {
 	s := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"},
 		{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/memory/classes/heap/free:bytes"}}
 	metrics.Read(s)
-	return heap{live: s[0].Value.Uint64(), allocated: s[1].Value.Uint64(), held: s[2].Value.Uint64() + s[3].Value.Uint64()}
+	return heap{live: s[0].Value.Uint64(), allocated: s[1].Value.Uint64(), objects: s[2].Value.Uint64(), held: s[2].Value.Uint64() + s[3].Value.Uint64()}
 }
 
 // wasteful tells whether the heap is much larger than needed, while little was allocated since an earlier look.
@@ -54,7 +55,7 @@ func (h heap) growth(before heap) int {
 }
 
 // trim gives the machine back what a daemon at rest does not need, until a context ends.
-func trim(ctx context.Context) {
+func trim(ctx context.Context, bg *background) {
 	tick := time.NewTicker(trimEvery)
 	defer tick.Stop()
 	for before, growth := readHeap(), 100; ; {
@@ -64,13 +65,15 @@ func trim(ctx context.Context) {
 		case <-tick.C:
 		}
 		now := readHeap()
-		if now.growth(before) != growth && os.Getenv("GOGC") == "" {
-			growth = now.growth(before)
-			debug.SetGCPercent(growth)
-		}
-		if now.wasteful(before) {
-			debug.FreeOSMemory()
-		}
+		bg.ifIdle(func() {
+			if now.growth(before) != growth && os.Getenv("GOGC") == "" {
+				growth = now.growth(before)
+				debug.SetGCPercent(growth)
+			}
+			if now.wasteful(before) {
+				debug.FreeOSMemory()
+			}
+		})
 		before = now
 	}
 }

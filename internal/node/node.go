@@ -113,15 +113,16 @@ func Run(ctx context.Context, cfg Config) error {
 	}
 	outside := newOutside(cfg, file.conf, self, m)
 	links := remotes(cfg, file.conf, m)
+	bg := &background{log: cfg.Log}
 	loop, err := NewLoop(Setup{Group: outside.group(), Remotes: links, Notes: noteFiles{filepath.Join(cfg.RunDir, "running"), cfg.Log},
 		Self: self.ID, Conf: file.conf, ConfFile: file.path, Key: file.newest(), OldKeys: file.older(), Boot: boot, SameBoot: sameBoot, Version: likeness + cfg.Version,
 		Parallel: 2 * runtime.NumCPU(), UUID: uuid(m), Log: cfg.Log, Host: m, DiskTime: watch.time, NoSBD: watch.reported.Unwatched, ToolDir: linkTools(cfg, file.conf), SecretDir: cfg.SecretDir, Inside: inside(cfg, file.conf),
-		EndBoot: func() { unmarkBoot(cfg) }, BuiltIn: builtIn(file.conf, m).Carrier, Env: []string{mark}})
+		EndBoot: func() { unmarkBoot(cfg) }, BuiltIn: builtIn(file.conf, m).Carrier, Planner: &backgroundPlanner{host: m, background: bg}, Env: []string{mark}})
 	if err != nil {
 		return err
 	}
 	c := newCluster(m, cfg, file, self, loop)
-	c.outside = outside
+	c.outside, c.background = outside, bg
 	if cfg.Program != nil {
 		loop.Deliver = cfg.Program.Deliver
 		cfg.Program.Begin(self.ID, func(payload []byte) { m.Inject(Multicast{payload}) })
@@ -140,8 +141,8 @@ func Run(ctx context.Context, cfg Config) error {
 		"links", own, "token_ms", file.conf.Totem.Token.Milliseconds(), "stall_tolerance_ms", file.conf.StallTolerance().Milliseconds(), "same_boot", sameBoot, "version", cfg.Version)
 	life, end := context.WithCancel(context.Background())
 	defer end()
-	loop.Stepped, loop.Foresee = hasten(file.conf, cfg.Log), forecaster(m)
-	go trim(life)
+	loop.Stepped = hasten(file.conf, cfg.Log, bg)
+	go trim(life, bg)
 	c.keepDisks(life, watch, m)
 	markBoot(cfg.RunDir, boot)
 	outside.start()

@@ -29,7 +29,12 @@ func (c *Cluster) past(number int) (*ops.Transition, error) {
 	if p.Number != number {
 		return nil, c.notKept(number)
 	}
-	r := sched.Schedule(sched.Input{CIB: p.Input, Now: p.Started, Options: sched.Options{TransitionID: number}})
+	c.replaying.Lock()
+	defer c.replaying.Unlock()
+	var r *sched.Result
+	c.background.run(func() {
+		r = sched.Schedule(sched.Input{CIB: p.Input, Now: p.Started, Options: sched.Options{TransitionID: number}})
+	})
 	t := c.transition(&engine.Transition{Number: number, Trigger: p.Trigger, Started: p.Started, Ended: p.Ended, Outcome: p.Outcome, Failed: p.Failed,
 		Summary: engine.Changes(r), Actions: len(r.Graph.Actions)})
 	t.Key = fmt.Sprintf("%s-%d", p.Coordinator, number)

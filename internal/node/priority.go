@@ -17,7 +17,7 @@ const threadStarted = 100 * time.Millisecond
 // is not taken for a dead one (system.sched_rr, system.priority). Go starts
 // threads as it needs them; the loop calls check to have new ones get their priority.
 // A timer for that would wake several threads of an idle node.
-func hasten(c *conf.Config, log *slog.Logger) (check func()) {
+func hasten(c *conf.Config, log *slog.Logger, bg *background) (check func()) {
 	roundRobin := c.System.SchedRR != "no"
 	var refused atomic.Value
 	prefer := func() {
@@ -25,12 +25,12 @@ func hasten(c *conf.Config, log *slog.Logger) (check func()) {
 			log.Warn("the daemon could not get the priority that it asked for", "error", err)
 		}
 	}
-	prefer()
+	bg.reprioritize(prefer)
 	known := 0
 	return func() {
 		if threads, _ := runtime.ThreadCreateProfile(nil); threads != known {
 			known = threads
-			time.AfterFunc(threadStarted, prefer)
+			time.AfterFunc(threadStarted, func() { bg.reprioritize(prefer) })
 		}
 	}
 }

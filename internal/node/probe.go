@@ -41,7 +41,9 @@ func (p *prober) probe(s *ops.State) web.Probed {
 	if now := time.Now(); s.CIB != nil && now.Sub(p.planned) > lossAge {
 		pace := insight.PaceOf(s.CIB).Learn(s.Fencing)
 		pace.Detection = cmp.Or(s.Silence, p.cluster.file.Load().conf.LossTimeout())
-		p.planned, p.losses = now, insight.Survival(sched.Input{CIB: sched.Unreached(s.CIB), Now: now}, s, pace, s.Self).Nodes
+		p.cluster.background.run(func() {
+			p.planned, p.losses = now, insight.Survival(sched.Input{CIB: sched.Unreached(s.CIB), Now: now}, s, pace, s.Self).Nodes
+		})
 	}
 	out := web.Probed{Losses: p.losses}
 	settings, _ := disks.Load(os.Getenv, disks.Files()) // the daemon does not start with bad ones

@@ -42,6 +42,7 @@ type Setup struct {
 	SecretDir string         // of secret parameters, "" for the usual place
 	Group     Group          // an installed Corosync in the ring's place; nil: the ring
 	Remotes   Remotes        // connections to remote nodes; nil: none can be made
+	Planner   Planner        // nil: the loop plans itself, which only a simulation can afford
 	Inside    runner.Inside  // for the containers of bundles
 	// BuiltIn carries out what needs no installed agent; see runner.Config.
 	BuiltIn func(agent.Call) func(context.Context) (code int, said string)
@@ -77,6 +78,7 @@ func NewLoop(s Setup) (*Loop, error) {
 	dog := s.Host.WatchdogState()
 	ec.Watchdog, ec.Abandoned, ec.AbandonedSince = dog.Present, dog.Abandoned, dog.Since
 	ec.DiskTime, ec.NoSBD, ec.Elapsed = s.DiskTime, s.NoSBD, s.Elapsed
+	ec.AsyncPlanning = s.Planner != nil
 	if ec.Elapsed == nil {
 		ec.Elapsed = monotonic()
 	}

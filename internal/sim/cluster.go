@@ -48,6 +48,8 @@ type Options struct {
 	// RebootTime is how long a machine that is rebooted, as by a fence device, has no
 	// power; 0: five seconds.
 	RebootTime time.Duration
+	// PlanTime is how long the scheduler takes. With 0, nodes plan within a step of their loop.
+	PlanTime time.Duration
 	// GoOn has a broken law noted only; otherwise it ends the run.
 	GoOn bool
 	// Forgetful has nodes keep no past transitions on their disks: a long run of a
@@ -232,6 +234,7 @@ func (c *Cluster) bootFunc(id member.NodeID) func(*Machine, bool) (Daemon, error
 		loop, err := node.NewLoop(node.Setup{Self: id, Conf: list.conf, Key: key, Boot: fmt.Sprintf("%s-%d", m.Name, m.boots+m.afresh), SameBoot: sameBoot, Version: cmp.Or(c.opts.Version, "sim") + m.release, Features: m.features,
 			UUID: fmt.Sprintf("sim-%s-%d", m.Name, m.life), Parallel: 4, Host: m, Notes: &m.notes, Remotes: &connections{m, map[string]*connection{}}, Shared: c.shared, Forgetful: c.opts.Forgetful,
 			Log:     slog.New(&storyHandler{c.World, m.Name, c.opts.Log}),
+			Planner: c.plannerOf(m),
 			EndBoot: func() { m.ranAlready, m.afresh = false, m.afresh+1 },
 			Elapsed: func() time.Duration { return 0 }})
 		if err != nil {

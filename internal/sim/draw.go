@@ -42,6 +42,7 @@ type Profile struct {
 	Measured bool // with Extra: a cluster with the default token measures silence
 	Tolerant bool // with Extra: a cluster that does not measure silence has a stall tolerance, as new ones do
 	Names    bool // with Extra, without Rolling: host names come into the nodelist, and name servers fail
+	Planners bool // with Extra: planning takes time, and for a while seconds
 	Clients  int  // nothing but so many faults, and clients who write and read registers around each
 	Years    bool // a cluster that lives for long: failures expire within hours, rules name dates
 }

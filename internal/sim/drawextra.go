@@ -63,6 +63,9 @@ func (d *drawer) extend(s *Scenario) {
 	if d.profile.Names {
 		d.names(s, end)
 	}
+	if d.profile.Planners {
+		d.slowPlanners(s, end)
+	}
 	slices.SortStableFunc(s.Steps, func(a, b Step) int { return int(a.At - b.At) })
 	for i := range s.Steps {
 		s.Steps[i].Number = i + 1

@@ -57,6 +57,8 @@ const (
 
 	NamesHang Kind = "names" // no name server answers a machine [Node]
 
+	PlannerSlow Kind = "planner-slow" // the scheduler takes longer; needs Options.PlanTime [Node, By]
+
 	ClockStep  Kind = "clock-step"  // the wall clock jumps; repaired: it jumps back [Node, By]
 	ClockDrift Kind = "clock-drift" // the clocks run fast by By per second (slow, if negative) [Node, By]
 )
@@ -65,7 +67,7 @@ const (
 func Kinds() []Kind {
 	return []Kind{PowerLoss, Dead, Blackout, DaemonKill, PowerMid, DaemonMid, Leave, Shutdown, Freeze, Pause, LinkCut, Unplug, Loss, Duplicate, Reorder, Corrupt, Delay,
 		OpFails, OpHangs, OpSlow, OpLies, Crash, Silent, DeviceFails, DeviceSlow, DeviceLies,
-		DiskFull, DiskBroken, DiskUnread, DiskSlow, DiskHang, DiskTorn, NamesHang, ClockStep, ClockDrift}
+		DiskFull, DiskBroken, DiskUnread, DiskSlow, DiskHang, DiskTorn, NamesHang, ClockStep, ClockDrift, PlannerSlow}
 }
 
 // AllLinks, as Fault.Link, stands for every link of the node.
@@ -160,7 +162,7 @@ func (f Fault) spoils() bool {
 
 func (f Fault) needsNode() bool {
 	switch f.Kind {
-	case PowerLoss, Dead, DaemonKill, PowerMid, DaemonMid, Leave, Shutdown, Freeze, Pause, LinkCut, Unplug, DiskFull, DiskBroken, DiskUnread, DiskSlow, DiskHang, DiskTorn, NamesHang, ClockStep, ClockDrift:
+	case PowerLoss, Dead, DaemonKill, PowerMid, DaemonMid, Leave, Shutdown, Freeze, Pause, LinkCut, Unplug, DiskFull, DiskBroken, DiskUnread, DiskSlow, DiskHang, DiskTorn, NamesHang, ClockStep, ClockDrift, PlannerSlow:
 		return true
 	}
 	return false
@@ -290,6 +292,10 @@ func (c *Cluster) machineFault(m *Machine, f Fault, on bool) {
 		m.unplug(f.Link, on)
 	case NamesHang:
 		m.nameless = on
+	case PlannerSlow:
+		if m.planDelay = 0; on {
+			m.planDelay = f.By
+		}
 	case ClockStep:
 		c.struck.when(on, f.Kind)
 		m.Skew += map[bool]time.Duration{true: f.By, false: -f.By}[on]

@@ -85,7 +85,7 @@ func TestFaults(t *testing.T) {
 		DeviceFails: {{Kind: PowerLoss, Node: "n2"}}, DeviceSlow: {{Kind: PowerLoss, Node: "n2"}}, DiskTorn: {{Kind: PowerLoss, Node: "n3"}},
 		DiskUnread: {{Kind: DaemonKill, Node: "n2"}},
 	}
-	tried := map[Kind]bool{Silent: true, NamesHang: true} // by TestSimGuests and TestNamesHang
+	tried := map[Kind]bool{Silent: true, NamesHang: true, PlannerSlow: true} // by tests of their own
 	for _, f := range faults {
 		tried[f.Kind] = true
 		t.Run(f.String(), func(t *testing.T) {

@@ -246,7 +246,7 @@ func TestSimFound(t *testing.T) {
 			[]int{2, 3, 4, 6}, "link1 p0 c-p2-p0 o-u3-p0 l-u3 +stonith-enabled +dc-deadtime +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 	} {
 		p := Usual(x.like)
-		p.Tolerant = false // unless the case asks for it
+		p.Tolerant, p.Planners = false, false // unless the case asks for it
 		x.with(&p)
 		s := Draw(x.seed, p)
 		if x.only != nil {

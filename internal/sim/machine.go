@@ -48,6 +48,7 @@ type Machine struct {
 	held       []func()  // what agents would have done while the machine was frozen
 
 	unplugged []int         // links without carrier
+	planDelay time.Duration // added to Options.PlanTime
 	nameless  bool          // no name server answers it
 	apart     int           // faults that cut it off from everybody
 	asked     bool          // its daemon was asked to leave

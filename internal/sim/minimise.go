@@ -16,6 +16,7 @@ func Usual(seed uint64) Profile {
 		p.Remotes, p.Guests = seed%23 < 2, seed%23 == 2
 		p.Measured = seed%13 == 0
 		p.Tolerant = seed%3 != 0
+		p.Planners = seed%7 < 4
 		p.Names = seed%11 == 0 && !p.Rolling
 	}
 	return p

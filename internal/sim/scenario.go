@@ -266,7 +266,7 @@ func (c *Cluster) Mend() {
 		m.disk.hung = false
 		m.clock.run(c.Now, 1)
 		m.alarm = 0
-		m.Skew, m.nameless = 0, false
+		m.Skew, m.nameless, m.planDelay = 0, false, 0
 		m.Thaw()
 		m.dead, m.breaks, m.restarts = false, nil, m.halting
 		m.PowerOn()

@@ -82,3 +82,31 @@ func scheduling(roundRobin bool, priority string) (*unix.SchedAttr, error) {
 	}
 	return a, nil
 }
+
+// Priority is a thread's scheduling policy and priority. The zero value stands for an unknown one.
+type Priority struct{ attr *unix.SchedAttr }
+
+// ProcessPriority returns the priority of the process's main thread.
+func ProcessPriority() Priority {
+	attr, err := unix.SchedGetAttr(os.Getpid(), 0)
+	if err != nil {
+		return Priority{}
+	}
+	return Priority{&unix.SchedAttr{Policy: attr.Policy, Flags: attr.Flags, Nice: attr.Nice, Priority: attr.Priority}}
+}
+
+// Ordinary returns p without any advantage over other processes.
+func (p Priority) Ordinary() Priority {
+	if p.attr == nil {
+		return p
+	}
+	return Priority{&unix.SchedAttr{Flags: p.attr.Flags, Nice: max(p.attr.Nice, 0)}}
+}
+
+// Apply gives a thread the priority, if that is known.
+func (p Priority) Apply(thread int) error {
+	if p.attr == nil {
+		return nil
+	}
+	return os.NewSyscallError("sched_setattr", unix.SchedSetAttr(thread, p.attr, 0))
+}
