@@ -334,16 +334,20 @@ func TestBodiesSurviveTheWire(t *testing.T) {
 	if got, ok := readHello(h.append(nil)); !ok || fmt.Sprint(got) != fmt.Sprint(h) {
 		t.Errorf("hello %+v became %+v", h, got)
 	}
-	p := probe{link: 3, answer: true, seq: 1, sent: 2, echo: 3, delay: 4, got: 5, expected: 6, ages: []uint16{1, never}, keys: []uint32{9}, silence: 52}
+	p := probe{link: 3, answer: true, seq: 1, sent: 2, echo: 3, delay: 4, got: 5, expected: 6, ages: []uint16{1, never}, keys: []uint32{9}, silence: 52, tolerance: 8030}
 	b := p.append(nil)
 	if got, ok := readProbe(append(b, "of a later version"...)); !ok || fmt.Sprint(got) != fmt.Sprint(p) {
 		t.Errorf("probe %+v became %+v", p, got)
 	}
-	older := len(b) - 2 // ends before silence
+	older := len(b) - 6 // ends before silence
 	for n := range older {
 		if _, ok := readProbe(b[:n]); ok {
 			t.Errorf("a probe of %d bytes was read", n)
 		}
+	}
+	p.tolerance = 0
+	if got, ok := readProbe(b[:older+2]); !ok || fmt.Sprint(got) != fmt.Sprint(p) {
+		t.Errorf("a probe without a tolerance %+v became %+v", p, got)
 	}
 	p.silence = 0
 	if got, ok := readProbe(b[:older]); !ok || fmt.Sprint(got) != fmt.Sprint(p) {
