@@ -89,9 +89,9 @@ func (w *world) renewed() {
 	sent := w.tell.sent
 	w.before = 0
 	w.lease = sortedDown(w.tenure.promised)[w.m.majority()-1]
-	use := w.usable(w.lease - sent)
+	use := w.set.usable(w.lease-sent, w.m.StallTolerance)
 	w.stopBy = max(w.stopBy, sent+use)
-	w.tenure.renewAt = sent + min(w.set.Renewal, max(use-3*w.set.Timeout, use/2))
+	w.tenure.renewAt = sent + w.set.renewAfter(use, w.m.StallTolerance)
 	if w.phase == confirming {
 		w.phase, w.tenure.grantAt = holding, w.silent
 	}
@@ -99,13 +99,6 @@ func (w *world) renewed() {
 		w.record()
 	}
 	w.broadcast(Update, 0, w.term)
-}
-
-// usable is the part of a lease during which services may run. The rest
-// covers clocks that differ, and the time that services need to stop, as far as
-// acquire-after does not.
-func (w *world) usable(lease time.Duration) time.Duration {
-	return lease*9/10 - w.set.stopping()
 }
 
 // stopping is the part of a lease that is left for services to stop.
@@ -198,8 +191,8 @@ func (w *world) resume(was Memory) {
 		w.resumeManual(was)
 	default:
 		w.granted, w.stopBy = was.Granted, w.now()+max(was.Rest, 0)
-		w.lease = w.stopBy + w.set.stopping() + w.set.Expire/10 // nobody else is served before all has stopped here
-		if !was.Granted && !was.Had {                           // it waited for silent sites
+		w.lease = w.stopBy + w.m.StallTolerance + w.set.stopping() + w.set.Expire/10 // nobody else is served before all has stopped here
+		if !was.Granted && !was.Had {                                                // it waited for silent sites
 			w.silent = w.now() + w.set.span()
 		}
 		w.before, w.term = max(w.term, 1), w.term+leap

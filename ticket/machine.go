@@ -38,6 +38,8 @@ type Setup struct {
 	// Blank: the memory is old, was lost, or there never was one. For the length of a lease
 	// such a member votes only for what people ask for.
 	Blank bool
+	// StallTolerance is that of the site's cluster. It may be changed between steps.
+	StallTolerance time.Duration
 }
 
 // Memory is what a member must know of a ticket after a restart.

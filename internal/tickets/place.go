@@ -39,6 +39,8 @@ type recording struct {
 	ticket.Record
 	since time.Time
 	done  chan error
+
+	repeated bool // see repeatLate
 }
 
 // Tickets reads the states of the tickets, nil if there is none.
@@ -75,7 +77,7 @@ func orNone(e *cib.Elem, err error) (*cib.Elem, error) {
 
 // Record implements Place. States that come while others are written share the next write.
 func (c *Cluster) Record(ctx context.Context, r ticket.Record) error {
-	x := recording{r, time.Now(), make(chan error, 1)}
+	x := recording{Record: r, since: time.Now(), done: make(chan error, 1)}
 	c.mu.Lock()
 	c.waiting = append(c.waiting, x)
 	first := !c.writing
@@ -128,7 +130,10 @@ func (c *Cluster) writeAll(batch []recording) error {
 		states = append(states, ticket.StateElem(x.Record, all.ChildID("ticket_state", x.Ticket), time.Now()))
 	}
 	err = c.put(ctx, states...)
-	c.took = time.Since(begin)
+	if c.took = time.Since(begin); c.took > stalledWrite {
+		c.took = stalledWrite // a stall says nothing about the next write
+		c.repeatLate(batch)
+	}
 	return err
 }
 

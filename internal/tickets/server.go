@@ -57,10 +57,11 @@ type Server struct {
 
 // Config says how a member serves.
 type Config struct {
-	Conf   *Conf
-	Self   *ticket.Member
-	Memory []ticket.Memory
-	Blank  bool // see ticket.Setup
+	Conf           *Conf
+	Self           *ticket.Member
+	Memory         []ticket.Memory
+	Blank          bool          // see ticket.Setup
+	StallTolerance time.Duration // likewise
 	// PidFile tells "booth status" who serves; "" for none.
 	PidFile string
 	Place   Place
@@ -90,7 +91,7 @@ func Listen(ctx context.Context, cfg Config) (*Server, error) {
 	s := &Server{conf: cfg.Conf, place: cfg.Place, now: cfg.Now, log: cfg.Log, udp: udp, tcp: tcp, life: life, end: end, ended: make(chan struct{}), pidFile: cfg.PidFile,
 		work: make(chan func()), conns: map[uint64]chan ticket.Answer{}, lines: map[string]chan func(){}, foresees: make(chan struct{}, 1),
 		draining: map[string]bool{},
-		machine:  ticket.New(ticket.Setup{Config: cfg.Conf.Config, Self: cfg.Self.ID, Key: cfg.Conf.Key, Memory: cfg.Memory, Blank: cfg.Blank})}
+		machine:  ticket.New(ticket.Setup{Config: cfg.Conf.Config, Self: cfg.Self.ID, Key: cfg.Conf.Key, Memory: cfg.Memory, Blank: cfg.Blank, StallTolerance: cfg.StallTolerance})}
 	for _, n := range cfg.Conf.Notes {
 		s.log.Warn(n.Text, "event", "ticket", "file", cfg.Conf.Path, "line", n.Line)
 	}

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"log/slog"
 	"os"
+	"sync/atomic"
 	"time"
 
 	"mainstay/cib"
@@ -35,6 +36,10 @@ type Site struct {
 	read   time.Time // modification of the file that conf is
 	said   string    // the last trouble, so that it is logged once
 	server *Server
+
+	tolerance    time.Duration
+	toleranceDue time.Duration // when it is read again
+	warning      atomic.Value  // see StallWarning
 }
 
 // idle is how often a cluster without tickets is looked at.
@@ -108,6 +113,7 @@ func (s *Site) speak(ctx context.Context) error {
 	info, err := os.Stat(s.Path)
 	if err != nil {
 		s.silence()
+		s.warning.Store("")
 		if s.conf = nil; errors.Is(err, fs.ErrNotExist) && !s.Only {
 			return nil
 		}
@@ -120,6 +126,9 @@ func (s *Site) speak(ctx context.Context) error {
 		}
 		s.silence()
 		s.conf, s.read = conf, info.ModTime()
+	}
+	if err := s.followTolerance(ctx); err != nil {
+		return err
 	}
 	local, err := LocalAddrs()
 	if err != nil {
@@ -177,7 +186,7 @@ func (s *Site) begin(ctx context.Context, self *ticket.Member) error {
 		}
 		memory = append(memory, m)
 	}
-	server, err := Listen(ctx, Config{Conf: s.conf, Self: self, Memory: memory, Blank: len(memory) == 0,
+	server, err := Listen(ctx, Config{Conf: s.conf, Self: self, Memory: memory, Blank: len(memory) == 0, StallTolerance: s.tolerance,
 		PidFile: cmp.Or(s.PidFile, PidFile(s.conf.Name)), Place: s.Cluster, Now: s.Now, Log: s.Log})
 	if err != nil {
 		return err

@@ -24,7 +24,7 @@ const (
 
 // geo is the configuration that all members have; a lease is short, so that the test is.
 const geo = "site = " + ourSite + "\nsite = " + peerSite + "\narbitrator = " + thirdSite + "\n" +
-	"ticket = db\nexpire = 12\ntimeout = 1\nretries = 3\nacquire-after = 3\n"
+	"ticket = db\nexpire = 36\ntimeout = 2\nretries = 3\nacquire-after = 3\n"
 
 // TestTickets has a cluster share a ticket with a site that runs booth: the cluster keeps
 // it when the node dies that spoke for it, and the other site gets it when the whole
@@ -46,7 +46,7 @@ func TestTickets(t *testing.T) {
 	home := g.at(t, "db")
 
 	g.cutPower(t, speaker)
-	end := time.Now().Add(20 * time.Second) // longer than a lease
+	end := time.Now().Add(40 * time.Second) // longer than a lease
 	g.during(t, time.Until(end), "the death of the node that spoke", func() bool {
 		s, err := g.StatusOf(g.ctx, home)
 		return err == nil && place(s, "db") == home && !theirs()
