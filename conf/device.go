@@ -1,6 +1,7 @@
 package conf
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -61,14 +62,42 @@ func newDevice() *Device {
 
 // Heartbeat is how often the arbiter wants to hear from a node; it gives a node up
 // after one and a half. It is 0.8 times timeout if the file sets that, as Corosync
-// has it. By default it is as short as arbiters take, but longer than token: a
-// member that freezes must be out of the view before its vote can go to others.
+// has it. By default it is as short as arbiters take, but longer than token: without a
+// stall tolerance, a member that freezes must be out of the view before its vote can go to others.
 func (c *Config) Heartbeat() time.Duration {
 	d := c.Totem.Token * 6 / 5
 	if q := c.Quorum.Device; q != nil && q.Timeout > 0 {
 		d = q.Timeout * 4 / 5
 	}
 	return min(max(d, leastHeartbeat), mostHeartbeat)
+}
+
+// DeviceGrace is how long a partition that needs the device's vote keeps its resources after it
+// has lost the arbiter: the stall tolerance, and time to notice a dead connection and to make a new
+// one. The heartbeat does not grow with the tolerance, because the arbiter withholds its vote
+// until it has given up a node that is powered off.
+func (c *Config) DeviceGrace() time.Duration {
+	if c.StallTolerance() == 0 {
+		return 0
+	}
+	return c.StallTolerance() + 3*c.Heartbeat()
+}
+
+// DeviceWait is how long a new membership waits for the device's vote. The arbiter decides when
+// all partitions have reported, which may be a stall tolerance apart.
+func (c *Config) DeviceWait() time.Duration {
+	if d := c.Quorum.Device; d != nil && d.SyncTimeout != defaultSync {
+		return d.SyncTimeout
+	}
+	return max(defaultSync, c.DeviceGrace())
+}
+
+// DeviceWarning says how to raise a sync_timeout that ends before the stall tolerance, or is "".
+func (c *Config) DeviceWarning() string {
+	if c.DeviceWait() >= c.StallTolerance() {
+		return ""
+	}
+	return fmt.Sprintf("resources can stop if the quorum device's vote takes more than %v; remove sync_timeout from section quorum.device", c.DeviceWait())
 }
 
 // deviceKeys are the keys of quorum.device (corosync-qdevice(8)).

@@ -140,6 +140,12 @@ func (e *Engine) edit(in Request, b ops.Edit) {
 		return
 	}
 	status := next.Child("configuration") == e.replica.Root().Child("configuration")
+	// While the quorum device is unreachable the CIB still has quorum, but another partition may too.
+	durable := !status || next.Path("status", "tickets") != e.replica.Root().Path("status", "tickets")
+	if durable && !b.Force && e.votes.Pending && e.mayAct() {
+		e.emit(Reply{ID: id, Err: &replica.NoQuorumError{}})
+		return
+	}
 	e.ask(id, replica.Update{Base: b.Base, Edits: edits, Force: b.Force, User: in.User, Client: b.Client}, status || e.replica.Sick())
 }
 

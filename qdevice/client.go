@@ -23,6 +23,8 @@ type ClientConfig struct {
 	// Certificate says that there is one to show; without, TLS is not tried.
 	Certificate bool
 	Heuristics  CheckConfig
+	// Grace is for how long a lost connection is retried in quick succession.
+	Grace time.Duration
 }
 
 // CheckConfig says when a node's own checks run.
@@ -43,6 +45,12 @@ const (
 	leaseShare = 14 // tenths of a heartbeat
 	echoShare  = 4
 	hangShare  = 30
+)
+
+// Attempts during ClientConfig.Grace are short, or TCP's backoff would prolong a stall.
+const (
+	graceDial  = 1500 * time.Millisecond
+	graceRetry = 250 * time.Millisecond
 )
 
 // ClientState is where the client stands.
@@ -164,6 +172,7 @@ type Client struct {
 	echoAt  time.Duration   // Up
 	lease   time.Duration   // end of it; 0: none
 	checkAt time.Duration
+	graceTo time.Duration // end of ClientConfig.Grace
 	said    Verdict
 	confirm map[uint64]uint32 // number of a verdict → seq of the vote info that it answers
 	failed  string            // why it could not be reached last, so that it is said once
@@ -302,7 +311,11 @@ func (c *Client) askAgain() {
 func (c *Client) dial() {
 	c.state, c.stream, c.plain, c.seq = Dialing, nil, true, 0
 	c.giveUp = c.now + c.cfg.ConnectTimeout
-	c.emit(Dial{c.cfg.ConnectTimeout})
+	timeout := c.cfg.ConnectTimeout
+	if c.now < c.graceTo {
+		timeout = min(timeout, graceDial)
+	}
+	c.emit(Dial{timeout})
 }
 
 func (c *Client) connected() {
@@ -335,8 +348,14 @@ func (c *Client) lost(why string) {
 	if c.state == Idle || c.state == Retrying {
 		return
 	}
+	if c.state == Up {
+		c.graceTo = c.now + c.cfg.Grace
+	}
 	c.state, c.lease, c.echoes, c.checkAt = Retrying, 0, nil, 0
 	c.retryAt = c.now + c.cfg.Heartbeat
+	if c.now < c.graceTo {
+		c.retryAt = c.now + graceRetry
+	}
 	clear(c.confirm)
 	c.say(NoVote, 0)
 	if why != c.failed {

@@ -204,5 +204,7 @@ type Config struct {
 	DeviceVotes      int             // device.votes; 0: 1
 	DeviceMasterWins bool            // device.master_wins
 	DeviceWait       time.Duration   // device.sync_timeout; 0: 30 s
-	Saved            Saved
+	// DeviceGrace is how long quorum is Pending, not lost, when the device becomes unreachable.
+	DeviceGrace time.Duration
+	Saved       Saved
 }

@@ -40,6 +40,9 @@ func (m *Machine) deviceOf(id member.NodeID) (up bool, v Verdict) {
 		if m.device.Until > m.now && m.device.Ring == m.ring {
 			v = m.device.Verdict
 		}
+		if v == Granted && m.now < m.grace.withheldUntil {
+			v = Denied
+		}
 		return m.device.Until > m.now, v
 	}
 	p := m.voter(id).told
@@ -50,9 +53,10 @@ func (m *Machine) deviceOf(id member.NodeID) (up bool, v Verdict) {
 }
 
 // pending tells whether the device, which would decide, is yet to speak: somebody
-// reaches it and nobody was answered.
+// reaches it, or did until recently, and nobody was answered.
 func (m *Machine) pending(s State) bool {
-	if !s.Device.Alive || m.now >= m.waitUntil || !m.cfg.DeviceMasterWins && s.Votes+s.Device.Votes < s.Quorum {
+	awaited := s.Device.Alive && m.now < m.waitUntil || m.now < m.grace.until
+	if !awaited || !m.cfg.DeviceMasterWins && s.Votes+s.Device.Votes < s.Quorum {
 		return false
 	}
 	for _, id := range m.members {
@@ -84,6 +88,7 @@ func (m *Machine) recount(order bool) {
 		m.waiting = false
 	}
 	m.expected = max(m.expected, m.votes(), 1)
+	m.trackVote()
 	s := m.conclude()
 	if s.Quorate && m.allHeard() && !slices.Equal(m.last, m.members) {
 		m.last = slices.Clone(m.members)
@@ -181,6 +186,9 @@ func (m *Machine) conclude() State {
 		s.WhyNot = m.shortage(s)
 		if s.Pending = m.pending(s); s.Pending {
 			s.Until = m.waitUntil
+			if m.now < m.grace.until {
+				s.Until = m.grace.until
+			}
 		}
 	}
 	return s

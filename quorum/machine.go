@@ -38,6 +38,7 @@ type Machine struct {
 	device   Device
 	// waitUntil ends the wait for the device's verdict on this view (sync_timeout).
 	waitUntil time.Duration
+	grace     grace
 	saved     Saved
 }
 
@@ -81,7 +82,7 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 			m.voter(in.Node).votes = in.Votes
 		}
 	case Device:
-		m.device = in
+		m.deviceSaid(in)
 	case ForgetDevice:
 		if m.cfg.Device {
 			m.cfg.Device = false
@@ -120,8 +121,9 @@ func (m *Machine) Wake() time.Duration {
 	if m.cfg.Device {
 		sooner(m.device.Until)
 		if m.state.Pending {
-			sooner(m.waitUntil)
+			sooner(m.state.Until)
 		}
+		sooner(m.grace.withheldUntil)
 	}
 	return w
 }
@@ -162,6 +164,7 @@ func (m *Machine) onView(v View) {
 	m.members = slices.Clone(v.Members)
 	slices.Sort(m.members)
 	m.ring, m.waitUntil = v.Ring, m.now+m.cfg.DeviceWait
+	m.grace = grace{}
 	for i := range m.voters {
 		m.voters[i].told = nil
 	}
@@ -262,6 +265,7 @@ func (m *Machine) onConfigure(c Config) {
 	m.cfg.Nodes, m.cfg.Votes, m.cfg.TwoNode, m.cfg.ExpectedVotes = c.Nodes, c.Votes, c.TwoNode, c.ExpectedVotes
 	if c.Device == m.cfg.Device || !m.cfg.AutoTieBreaker && !m.cfg.LastManStanding && !m.cfg.TwoNode {
 		m.cfg.Device, m.cfg.DeviceVotes, m.cfg.DeviceWait = c.Device, c.DeviceVotes, c.DeviceWait
+		m.cfg.DeviceGrace = c.DeviceGrace
 	}
 	for i := range m.voters {
 		v := &m.voters[i]

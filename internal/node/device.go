@@ -78,7 +78,7 @@ func (a *arbiter) swap(d *device.Device, c *conf.Config) {
 // sameDevice tells whether two configurations need the same client.
 func sameDevice(x, y *conf.Config) bool {
 	return reflect.DeepEqual(x.Quorum.Device, y.Quorum.Device) && reflect.DeepEqual(ids(x), ids(y)) &&
-		x.Heartbeat() == y.Heartbeat() && x.Totem.ClusterName == y.Totem.ClusterName
+		x.Heartbeat() == y.Heartbeat() && x.DeviceGrace() == y.DeviceGrace() && x.Totem.ClusterName == y.Totem.ClusterName
 }
 
 func ids(c *conf.Config) []member.NodeID {
@@ -159,7 +159,7 @@ func DeviceClient(c *conf.Config, self member.NodeID) qdevice.ClientConfig {
 	net := c.Quorum.Device.Net
 	out := qdevice.ClientConfig{Cluster: c.Totem.ClusterName, Self: self, Nodes: ids(c), Version: c.Totem.ConfigVersion,
 		Algorithm: qdevice.FFSplit, TieBreaker: tieBreaker(net.TieBreaker), KeepActive: !net.ForgetActive,
-		Heartbeat: c.Heartbeat(), ConnectTimeout: orElse(net.ConnectTimeout, 8*time.Second),
+		Heartbeat: c.Heartbeat(), Grace: c.DeviceGrace(), ConnectTimeout: orElse(net.ConnectTimeout, 8*time.Second),
 		TLS: map[string]qdevice.TLS{"off": qdevice.TLSOff, "on": qdevice.TLSOn, "required": qdevice.TLSRequired}[net.TLS]}
 	if net.Algorithm == "lms" {
 		out.Algorithm = qdevice.LMS
