@@ -28,7 +28,8 @@ const (
 type (
 	// WatchdogArmed is an input: the stonith-watchdog-timeout that this node's watchdog now
 	// satisfies, 0 if none.
-	WatchdogArmed struct{ For time.Duration }
+	// Extension is the one that it was armed with, Timeout the one that the device accepted.
+	WatchdogArmed struct{ For, Extension, Timeout time.Duration }
 	// SBDState is an input: the state of this node's SBD watcher.
 	SBDState struct {
 		Unwatched bool
@@ -76,25 +77,24 @@ type arming struct {
 func newArming(cfg Config, watchdog time.Duration) arming {
 	a := arming{last: map[string]ArmingRecord{}, saved: cfg.Arming,
 		own: fence.Arming{NoWatchdog: watchdog == 0, WatchdogTimeout: watchdog, NoSBD: cfg.NoSBD}}
+	if watchdog > 0 && !OnCorosync(cfg.Conf) {
+		a.own.Extension = cfg.Conf.StallTolerance()
+	}
 	maps.Copy(a.last, cfg.Arming)
 	return a
 }
 
 func (e *Engine) armingOf(node string) fence.Arming { return e.arming.last[node].Arming }
 
-// armingForFencer is a node's report with its timeout extended as that of the fencer's setup is.
+// armingForFencer is a node's report, extended by at least the tolerance in force: this node may
+// have missed the latest one.
 func (e *Engine) armingForFencer(node string) fence.Arming {
 	a := e.armingOf(node)
-	a.WatchdogTimeout = e.watchdogWait(a.WatchdogTimeout)
-	return a
-}
-
-// watchdogWait is how long the fencer waits, given stonith-watchdog-timeout.
-func (e *Engine) watchdogWait(timeout time.Duration) time.Duration {
-	if timeout > 0 && e.group == nil { // the token and the consensus timeout are each longer by the tolerance
-		timeout += 2 * e.cfg.Conf.StallTolerance()
+	a.Extension = max(a.Extension, e.RemoteTolerance())
+	if _, isMember := e.cfg.Conf.ByName(node); isMember && e.group != nil {
+		a.Extension = 0 // Corosync has done the waiting
 	}
-	return timeout
+	return a
 }
 
 // armingChanged reports a change on this node.
@@ -103,9 +103,11 @@ func (e *Engine) armingChanged(in Input) {
 	switch in := in.(type) {
 	case WatchdogArmed:
 		a.NoWatchdog, a.WatchdogTimeout = in.For == 0, in.For
+		e.lifeline.armed = in
 	case SBDState:
 		a.NoSBD, a.LostDisks = in.Unwatched, in.LostDisks
 	}
+	a.Extension = e.extensionToReport()
 	if a != e.arming.own {
 		e.arming.own = a
 		e.reportArming(e.name, a)

@@ -328,6 +328,8 @@ type Engine struct {
 	takeovers takeovers
 	leaving   leaving
 	lifeline  lifeline
+	lease     lease
+	handover  handover
 	arming    arming
 	alarms    alarms
 	guests    guests
@@ -457,7 +459,7 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 		e.armingChanged(in)
 	case LinkState:
 		e.linkState(in)
-	case RemoteUp, RemoteNews, RemoteLeaves, RemoteDown:
+	case RemoteUp, RemoteNews, RemoteLeaves, RemoteOverdue, RemoteDown:
 		e.remoteIn(in)
 	default:
 		panic(fmt.Sprintf("engine: unknown input %T", in))

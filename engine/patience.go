@@ -22,9 +22,9 @@ const restartTime = 3 * time.Second
 // of quorum.
 func (e *Engine) patience() time.Duration {
 	if d := e.undecided(); d != 0 || !e.votes.Quorate && !e.panics() {
-		return d
+		return max(d, e.extensionLeft())
 	}
-	var wait time.Duration
+	wait := e.extensionLeft()
 	for _, n := range e.cfg.Conf.Nodes {
 		d := e.restarts[n.ID] - e.now.Mono
 		if e.audible[n.ID] && !e.isSuspect(n.ID) {
@@ -51,6 +51,7 @@ func (e *Engine) lost(id member.NodeID) bool {
 // paused notes that this process did not run for a while.
 func (e *Engine) paused(in Paused) {
 	e.note(Warning, "this process did not run for a while", "paused_ms", in.For.Milliseconds())
+	e.lease.resumed = e.now.Mono
 	e.measures.Pauses.Add(in.For)
 	e.ringIn(ring.Paused(in))
 }

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"time"
 
 	"mainstay/cib"
 	"mainstay/control"
@@ -54,6 +55,15 @@ func (RemoteDown) input() {}
 // higher has the connection.
 func (e *Engine) Term() uint64 { return max(e.view.Ring.Seq, e.cfg.RingSeq) }
 
+// RemoteTolerance is the stall tolerance of the connections to remote nodes, which an installed
+// Corosync does not cover.
+func (e *Engine) RemoteTolerance() time.Duration {
+	if e.group != nil && e.lifeline.mixedSince == 0 {
+		return e.cfg.Conf.StallTolerance()
+	}
+	return e.StallTolerance()
+}
+
 // remoteIn takes what a remote node says.
 func (e *Engine) remoteIn(in Input) {
 	switch in := in.(type) {
@@ -68,6 +78,8 @@ func (e *Engine) remoteIn(in Input) {
 		e.remoteSaid(in)
 	case RemoteLeaves:
 		e.drain(in)
+	case RemoteOverdue:
+		e.handOver(in.Node)
 	case RemoteDown:
 		e.remoteDown(in)
 	}

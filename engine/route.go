@@ -282,7 +282,6 @@ func (e *Engine) changed(x replica.Changed) {
 		e.registered = registered
 		setup := e.fenceSetup(x.New)
 		e.rely(setup)
-		setup.Watchdog = e.watchdogWait(setup.Watchdog)
 		e.fenceIn(setup)
 		e.arming.stale = true
 		e.declareWatchdog()

@@ -182,6 +182,7 @@ func (e *Engine) linkState(in LinkState) {
 	if !e.links.set(in.Link) {
 		return
 	}
+	e.trackOwnLinks(in.Number)
 	state := "down"
 	if in.Up {
 		state = "up"

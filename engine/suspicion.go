@@ -111,6 +111,7 @@ func (e *Engine) livenessIn(in Input) {
 	case ToleranceChanged:
 		e.suspicion.tolerance, e.dirty = in.Tolerance, true
 		e.configureRing()
+		e.armingChanged(in)
 	}
 }
 
@@ -214,6 +215,9 @@ func (e *Engine) fencingDelay(target string, planned time.Duration) time.Duratio
 		return -1
 	}
 	if q := e.cfg.Conf.Quorum; q.TwoNode && q.TwoNodeFenceDelay > 0 && n.ID < e.cfg.Self && planned == 0 && !e.delaysConfigured() {
+		if wait := e.lifeline.patience; wait > 0 { // this node's watchdog is not fed until it has won
+			return min(q.TwoNodeFenceDelay, e.baseTimeout(wait)/3)
+		}
 		return q.TwoNodeFenceDelay
 	}
 	return planned

@@ -3,9 +3,11 @@ package engine
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"mainstay/cib"
+	"mainstay/conf"
 	"mainstay/fence"
 	"mainstay/group"
 	"mainstay/replica"
@@ -22,22 +24,30 @@ type Watchdog struct {
 	Err        error
 }
 
-// lifeline is what decides about the watchdog.
+// lifeline decides whether the watchdog is fed.
 //
-// The others take a lost node for fenced stonith-watchdog-timeout after they asked,
-// which they do as soon as they have a view without it. By then it must be reset,
-// whatever happened to it. The worst is a daemon that stood still for just less than
-// the watchdog's timeout, believes on waking that nothing happened, and then needs
-// the token timeout and the consensus to find out: it is fed last that much later,
-// and reset one timeout after that. Therefore
+// Let W be stonith-watchdog-timeout, T the stall tolerance, and S = token + consensus. The base
+// timeout d satisfies 2d + S ≤ W whatever T is, so no tolerance keeps a node from starting.
 //
-//	stonith-watchdog-timeout ≥ 2 × timeout + token + consensus.
+// Without a tolerance, the others wait W after excluding a node. At worst its daemon stood still
+// for just under d, needs S to notice the exclusion, and is reset d later.
+//
+// With one, the device's timeout is d + T, which outlasts a stall, and it is fed for at most S
+// after the last renewal of the lease. A device with a shorter timeout is fed that much longer.
+// The renewal precedes the exclusion, so the reset follows that within S + d + T. A daemon that
+// starts in between arms the device for d once more. The others therefore wait W + T.
+//
+// A node extends its timeout only after its report of T (fence.Arming.Extension) was delivered,
+// and reports less only after it has shortened the timeout.
 type lifeline struct {
 	patience  time.Duration // stonith-watchdog-timeout, 0: the others do not count on a reset
 	stakes    bool          // this node had quorum, so it may run something
 	seeking   time.Duration // since when it looks for a view, 0: it has one
 	abandoned bool          // an earlier daemon left the watchdog
 	since     time.Duration // …at the latest then
+	armed     WatchdogArmed
+
+	mixedSince time.Duration // when a member that ignores extensions joined, 0: there is none
 }
 
 // usualWatchdog is the timeout where only the configuration file asks for a watchdog.
@@ -75,30 +85,81 @@ func (e *Engine) Watchdog(now time.Duration) Watchdog {
 		if w.Timeout = c.Timeout; w.Timeout == 0 {
 			w.Timeout = usualWatchdog
 		}
-		w.Live = true // it guards against a stuck daemon only
-		return w
 	default:
 		return Watchdog{}
 	}
-	w.Live = e.entitled(now) || !l.stakes
+	if c.Timeout == 0 {
+		w.Timeout += e.WatchdogExtension().Truncate(time.Second)
+	}
+	w.Live = l.patience == 0 || !l.stakes || e.entitled(now) // without patience it guards against a stuck daemon only
 	w.Overdue = l.abandoned && !w.Live && now-l.since > w.Timeout
 	return w
 }
 
-// entitled tells whether no other part of the cluster can be about to take over.
-func (e *Engine) entitled(now time.Duration) bool {
-	if !e.votes.Quorate || e.votes.Pending || e.lifeline.seeking != 0 && now-e.lifeline.seeking > e.StallTolerance()+e.consensus() {
-		return false
+// WatchdogExtension is the stall that the watchdog is to outlast.
+func (e *Engine) WatchdogExtension() time.Duration {
+	switch l := &e.lifeline; {
+	case e.WatchdogAsked() == 0:
+		return 0
+	case l.patience == 0:
+		return e.StallTolerance()
+	case !e.replica.Synced() || !e.entitled(e.now.Mono): // to set the timeout is to feed the device
+		return l.armed.Extension
 	}
-	if !e.cfg.Conf.Quorum.TwoNode {
-		return true
+	return min(e.StallTolerance(), e.armingOf(e.name).Extension)
+}
+
+// extensionToReport covers both the extension in use and the one that is wanted.
+func (e *Engine) extensionToReport() time.Duration {
+	if e.lifeline.patience == 0 {
+		return 0
 	}
-	for _, n := range e.cfg.Conf.Nodes { // both halves of two have quorum; who is not known to be off may fence us
-		if e.lost(n.ID) {
-			return false
+	return max(e.StallTolerance(), e.lifeline.armed.Extension)
+}
+
+// extensionFeature is the message version from which members wait for fence.Arming.Extension.
+const extensionFeature = 9
+
+// extensionLeft is how long the DC defers planning after an older release has joined. That member
+// would not wait for the extension of a node that is out of reach and cannot give it up.
+func (e *Engine) extensionLeft() time.Duration {
+	l := &e.lifeline
+	if l.patience == 0 || l.mixedSince == 0 {
+		return 0
+	}
+	var longest time.Duration
+	for name, r := range e.arming.last { //order: a maximum
+		if n, isMember := e.cfg.Conf.ByName(name); !isMember || e.lost(n.ID) {
+			longest = max(longest, r.Arming.Extension)
 		}
 	}
-	return true
+	return max(l.mixedSince+longest-e.now.Mono, 0)
+}
+
+// entitled tells whether the watchdog, if fed now, still resets this node before others take over.
+func (e *Engine) entitled(now time.Duration) bool {
+	l := &e.lifeline
+	if e.hasRival() {
+		return false
+	}
+	if e.StallTolerance() == 0 && l.armed.Extension == 0 {
+		return e.votes.Quorate && !e.votes.Pending && (l.seeking == 0 || now-l.seeking <= e.consensus())
+	}
+	window := e.cfg.Conf.Totem.Token + e.consensus()
+	if l.armed.Timeout > 0 {
+		window += max(e.baseTimeout(l.patience)+l.armed.Extension-l.armed.Timeout, 0)
+	}
+	return (e.votes.Quorate || e.votes.Pending) && e.leaseHolds(now, window)
+}
+
+// hasRival tells whether the other of two nodes, which has quorum too, is not known to be off.
+func (e *Engine) hasRival() bool {
+	return e.cfg.Conf.Quorum.TwoNode && slices.ContainsFunc(e.cfg.Conf.Nodes, func(n conf.Node) bool { return e.lost(n.ID) })
+}
+
+// baseTimeout is the longest device timeout that stonith-watchdog-timeout allows without an extension.
+func (e *Engine) baseTimeout(patience time.Duration) time.Duration {
+	return ((patience - e.cfg.Conf.Totem.Token - e.consensus()) / 2).Truncate(time.Second)
 }
 
 // consensus is how long the ring may look for a view after the token was lost.
@@ -112,7 +173,7 @@ func (e *Engine) consensus() time.Duration {
 // watchdogTimeout is the timeout that stonith-watchdog-timeout allows.
 func (e *Engine) watchdogTimeout(patience time.Duration) (time.Duration, error) {
 	slack := e.cfg.Conf.Totem.Token + e.consensus()
-	t := ((patience - slack) / 2).Truncate(time.Second)
+	t := e.baseTimeout(patience)
 	set := e.cfg.Conf.Watchdog.Timeout
 	switch {
 	case t < time.Second:
@@ -159,8 +220,11 @@ func (e *Engine) watchSelf() {
 	case l.seeking == 0:
 		l.seeking = e.now.Mono
 	}
-	if l.patience > 0 && e.entitled(e.now.Mono) {
-		l.stakes, l.abandoned = true, false
+	if l.patience > 0 || e.cfg.DiskTime > 0 {
+		e.renewLease()
+	}
+	if l.patience > 0 && e.votes.Quorate && !e.hasRival() {
+		l.stakes, l.abandoned = true, l.abandoned && !e.entitled(e.now.Mono)
 	}
 }
 
@@ -175,7 +239,15 @@ func (e *Engine) hasView() bool {
 
 // rely takes over what the cluster's configuration says of watchdogs; the coordinator
 // writes down that there are some, because fencing is possible then.
-func (e *Engine) rely(s fence.Setup) { e.lifeline.patience = patienceIn(s) }
+func (e *Engine) rely(s fence.Setup) {
+	l := &e.lifeline
+	l.patience = patienceIn(s)
+	if e.replica.Features() >= extensionFeature {
+		l.mixedSince = 0
+	} else if l.mixedSince == 0 {
+		l.mixedSince = e.now.Mono
+	}
+}
 
 // declareWatchdog has the coordinator keep the property have-watchdog.
 func (e *Engine) declareWatchdog() {

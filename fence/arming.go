@@ -18,6 +18,17 @@ type Arming struct {
 	WatchdogTimeout time.Duration `json:",omitempty"`
 	NoSBD           bool          `json:",omitempty"` // no process watches its slot
 	LostDisks       string        `json:",omitempty"` // SBD disks that it cannot read
+	// Extension is how much later than stonith-watchdog-timeout its watchdog may reset it,
+	// because it waits out stalls.
+	Extension time.Duration `json:",omitempty"`
+}
+
+// extension is how much longer than its limit a step has to wait for the target's watchdog.
+func (m *Machine) extension(s step, target string) time.Duration {
+	if !s.watchdog || m.cfg.Arming == nil {
+		return 0
+	}
+	return m.cfg.Arming(target).Extension
 }
 
 // unarmed says why a step would not fence a node, or "".

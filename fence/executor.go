@@ -79,7 +79,7 @@ func (m *Machine) execute(now time.Duration, r *request, s step, wall int64) {
 	}
 	m.runs = append(m.runs, x)
 	if s.watchdog {
-		x.stage, x.due = delayed, now+s.limit
+		x.stage, x.due = delayed, now+s.limit+m.extension(s, r.Target)
 		if r.Disarmed {
 			m.report(x, Attempted{Skip: true, Wall: wall, Output: "the node disarmed its watchdog when it left with services running: start its daemon again"})
 		}

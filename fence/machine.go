@@ -195,7 +195,7 @@ func (m *Machine) budget(r *request) time.Duration {
 // whether the device knows the target, to wait, and to act.
 func (m *Machine) allowance(r *request, s step) time.Duration {
 	base, limit := s.device.delays(r.Target)
-	return s.askTime() + max(base, limit) + max(r.Delay, 0) + s.patience() + grace
+	return s.askTime() + max(base, limit) + max(r.Delay, 0) + s.patience() + m.extension(s, r.Target) + grace
 }
 
 // attempt lets the next executor of the present step try, or goes on to the
@@ -350,7 +350,7 @@ func (m *Machine) waitAnew(now time.Duration, was []member.NodeID) {
 	for _, x := range m.runs {
 		if id := m.nodeID(x.target); x.step.watchdog && x.stage == delayed && id != 0 && (slices.Contains(was, id) || slices.Contains(m.members, id)) {
 			x.step.limit = max(x.step.limit, m.setup.Watchdog)
-			x.due = now + x.step.limit
+			x.due = now + x.step.limit + m.extension(x.step, x.target)
 		}
 	}
 	for _, r := range m.requests {

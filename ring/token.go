@@ -22,6 +22,8 @@ type visit struct {
 	busy    bool          // several members were sending, as seen last
 	left    time.Duration // when the token went on from here
 	asked   bool          // the token was asked for since
+
+	roundBegan time.Duration // see LastRound
 }
 
 // ringNow returns the ring whose token goes round, or nil.
@@ -50,6 +52,7 @@ func (m *Machine) onToken(p *peer, t *token) {
 	m.relayEvidence(t.ring, t.tseq)
 	m.stats.Tokens++
 	v := &m.visit
+	v.roundBegan = v.left
 	v.tseq, v.lone, v.pred = t.tseq, t.rest == m.self.id, from
 	v.busy = t.othersWaiting(r.index(m.self.id)) || t.active() > 1
 	v.acked = !v.busy

@@ -55,6 +55,18 @@ func (t Timeouts) Check() error {
 	return nil
 }
 
+// StallWarning says how to raise timeouts that reset a node within the stall tolerance, or is "".
+// A node cannot extend them by itself: every sender, Debian's sbd included, waits only for msgwait.
+func (t Timeouts) StallWarning(tolerance time.Duration) string {
+	// The watchdog is fed up to half a loop before a pause, and a loop after it.
+	have, need := t.Pace(0).Watchdog, (tolerance + t.Loop*3/2 + time.Second - 1).Truncate(time.Second)
+	if tolerance == 0 || t.Msgwait == 0 || have >= need {
+		return ""
+	}
+	return fmt.Sprintf("the SBD watchdog timeout of %v can reset this node in a pause shorter than %v; "+
+		"with the cluster stopped, run \"mainstay sbd -d DISK -1 %d create\" for each disk", have, tolerance, need/time.Second)
+}
+
 // Agree returns the timeouts that several disks have in common.
 func Agree(devices []string, headers []Header) (Timeouts, error) {
 	for i, h := range headers[1:] {

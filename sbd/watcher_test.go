@@ -257,3 +257,14 @@ func TestBeat(t *testing.T) {
 		}
 	}
 }
+
+func TestStallWarning(t *testing.T) {
+	const tolerance = 8030 * time.Millisecond
+	if got := DefaultTimeouts().StallWarning(tolerance); !strings.Contains(got, "-1 10 create") {
+		t.Errorf("default timeouts: %q", got)
+	}
+	raised := Timeouts{Watchdog: 10 * time.Second, Loop: time.Second, Msgwait: 20 * time.Second}
+	if got := raised.StallWarning(tolerance) + DefaultTimeouts().StallWarning(0) + (Timeouts{}).StallWarning(tolerance); got != "" {
+		t.Errorf("needless warning: %q", got)
+	}
+}

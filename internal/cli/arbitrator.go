@@ -62,10 +62,13 @@ func (a *app) arbitratorCommand() *cobra.Command {
 }
 
 // decideTickets has this cluster take part in the decisions about tickets, as long as the
-// node's daemon runs.
-func decideTickets(ctx context.Context, cfg node.Config, path string) {
-	s := tickets.Site{Cluster: &tickets.Cluster{Client: client.New(cfg.Socket, Name), Log: cfg.Log}, Path: path, Now: tickets.Local, Log: cfg.Log}
-	if err := s.Run(ctx); err != nil {
-		cfg.Log.Error("tickets are not watched", "event", "ticket", "error", err)
-	}
+// node's daemon runs. It does not block.
+func decideTickets(ctx context.Context, cfg node.Config, path string) *tickets.Site {
+	s := &tickets.Site{Cluster: &tickets.Cluster{Client: client.New(cfg.Socket, Name), Log: cfg.Log}, Path: path, Now: tickets.Local, Log: cfg.Log}
+	go func() {
+		if err := s.Run(ctx); err != nil {
+			cfg.Log.Error("tickets are not watched", "event", "ticket", "error", err)
+		}
+	}()
+	return s
 }

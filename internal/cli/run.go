@@ -63,7 +63,7 @@ func (a *app) runCommand() *cobra.Command {
 			defer context.AfterFunc(ctx, func() { tellSystemd(log, daemon.SdNotifyStopping) })()
 			go renewUnit(ctx, log)
 			go a.enrol(ctx, cfg, enrolPort)
-			go decideTickets(ctx, cfg, tickets)
+			cfg.TicketWarning = decideTickets(ctx, cfg, tickets).StallWarning
 			if err := node.Run(ctx, cfg); err != nil {
 				return cannotRun(ctx, log, began, err)
 			}

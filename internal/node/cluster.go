@@ -20,6 +20,7 @@ import (
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/replica"
+	"mainstay/sbd"
 	"mainstay/sched"
 	"mainstay/status"
 )
@@ -46,6 +47,8 @@ type Cluster struct {
 
 	asked   sync.Mutex // guards planner
 	planner sched.Planner
+
+	sbdTimeouts sbd.Timeouts // zero: this node has no SBD disks
 
 	arbiter *arbiter
 	outside *outside
@@ -118,9 +121,14 @@ func (c *Cluster) State() *ops.State {
 		names[p.ID] = p.Name
 	}
 	out.Coordinator = names[s.Coordinator]
-	now, _ := c.look(context.Background()) // without an answer what was published last is shown
+	now, err := c.look(context.Background()) // without an answer what was published last is shown
 	out.Silence, out.SilenceWhy = now.Silence, now.Why
 	reportTolerance(out, c.file.Load().conf, now)
+	c.reportShortTimeouts(out, now)
+	// An SBD watcher without its disks lives by this answer, and may be that of an older release.
+	if c.sbdTimeouts.Msgwait > 0 && (now.QuorumInDoubt || err != nil) {
+		out.Quorum.Pending = true
+	}
 	for _, id := range s.Suspects {
 		out.Suspects = append(out.Suspects, names[id])
 	}

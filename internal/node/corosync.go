@@ -41,7 +41,8 @@ func (l *Loop) links() Links {
 	if l.wire == nil {
 		return Links{}
 	}
-	return Links{States: l.wire.Links(), Lag: l.wire.KeyLag(), Silence: l.wire.Limit(), Why: l.wire.LimitReason(), SurvivedStall: l.wire.SurvivedStall()}
+	return Links{States: l.wire.Links(), Lag: l.wire.KeyLag(), Silence: l.wire.Limit(), Why: l.wire.LimitReason(), SurvivedStall: l.wire.SurvivedStall(),
+		Tolerance: l.wire.Tolerance(), Watchdog: l.guard.timeout, QuorumInDoubt: l.engine.QuorumInDoubt(l.host.Now())}
 }
 
 // outside is the connection to an installed Corosync; nil with the built-in ring.

@@ -26,9 +26,10 @@ const sbdPid = "/run/sbd.pid"
 // diskWatch is the process that watches sbd's disks. It is not part of this daemon: a
 // node whose daemon died is fenced all the same.
 type diskWatch struct {
-	time  time.Duration // that it takes to fence a node by them; 0: there are none
-	start func() error
-	log   *slog.Logger
+	time     time.Duration // that it takes to fence a node by them; 0: there are none
+	timeouts sbd.Timeouts  // on the disks
+	start    func() error
+	log      *slog.Logger
 
 	configured bool      // the settings name disks
 	watchdog   bool      // and a watchdog
@@ -90,7 +91,7 @@ func watchDisks(ctx context.Context, cfg Config, node string) (*diskWatch, error
 	if err != nil {
 		return nil, fmt.Errorf("sbd's disks: %w", err)
 	}
-	w.time, w.seen = sbd.FenceTime(t.Msgwait), time.Now()
+	w.timeouts, w.time, w.seen = t, sbd.FenceTime(t.Msgwait), time.Now()
 	return w, nil
 }
 

@@ -47,6 +47,8 @@ type Loop struct {
 	giveUp   []member.NodeID // suspects that are off; see tick
 	exit     string
 
+	remoteTolerance time.Duration // as Setup.Remotes knows it
+
 	// Publish is called after a step that changed what displays show.
 	Publish func(engine.State, []engine.Event)
 	// Stepped is called after each step of Run.
@@ -97,6 +99,9 @@ type Links struct {
 	Why     string          // that long
 
 	SurvivedStall time.Duration // the longest that is harmless at present
+	Tolerance     time.Duration // in force, 0: none
+	Watchdog      time.Duration // timeout of the device, 0: not armed
+	QuorumInDoubt bool          // see engine.QuorumInDoubt
 }
 
 // Stop asks the node to stop what it runs and to leave the cluster.
@@ -171,7 +176,7 @@ func (l *Loop) Feed(c host.Completion) {
 	case DeviceVote:
 		l.engineIn(engine.DeviceVote{Device: c.Device})
 		close(c.Counted)
-	case remote.Ended, remote.Up, remote.Told, remote.Leaves, remote.Down:
+	case remote.Ended, remote.Up, remote.Told, remote.Leaves, remote.Overdue, remote.Down:
 		l.remoteIn(c)
 	case settled, keyed:
 		l.Beside(c)
@@ -183,6 +188,7 @@ func (l *Loop) Feed(c host.Completion) {
 	l.tick()
 	l.failHungWrites()
 	l.watchdog()
+	l.shareTolerance()
 	l.publish()
 }
 

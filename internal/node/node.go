@@ -52,6 +52,8 @@ type Config struct {
 	Program Program
 	// Tickets, if not nil, answers the requests about tickets between sites.
 	Tickets func(context.Context, ops.Request) (any, error)
+	// TicketWarning, if not nil, names a ticket whose lease is too short for the stall tolerance.
+	TicketWarning func() string
 
 	find lookup // of addresses of host names; nil: as the system does
 }
@@ -122,7 +124,7 @@ func Run(ctx context.Context, cfg Config) error {
 		return err
 	}
 	c := newCluster(m, cfg, file, self, loop)
-	c.outside, c.background = outside, bg
+	c.outside, c.background, c.sbdTimeouts = outside, bg, watch.timeouts
 	if cfg.Program != nil {
 		loop.Deliver = cfg.Program.Deliver
 		cfg.Program.Begin(self.ID, func(payload []byte) { m.Inject(Multicast{payload}) })

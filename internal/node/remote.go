@@ -2,6 +2,7 @@ package node
 
 import (
 	"os"
+	"time"
 
 	"mainstay/agent"
 	"mainstay/conf"
@@ -16,6 +17,15 @@ import (
 type Remotes interface {
 	Run(tag uint64, c agent.Call, term uint64, id string)
 	Pass(node string, in lrm.Input)
+	SetTolerance(time.Duration)
+}
+
+// shareTolerance passes a change of the stall tolerance on to the remote nodes.
+func (l *Loop) shareTolerance() {
+	if t := l.engine.RemoteTolerance(); t != l.remoteTolerance && l.setup.Remotes != nil {
+		l.remoteTolerance = t
+		l.setup.Remotes.SetTolerance(t)
+	}
 }
 
 // remotes makes the connections of a real machine. Keys are read for each link, since a
@@ -35,6 +45,8 @@ func (l *Loop) remoteIn(c host.Completion) {
 		l.engineIn(engine.RemoteNews(c))
 	case remote.Leaves:
 		l.engineIn(engine.RemoteLeaves(c))
+	case remote.Overdue:
+		l.engineIn(engine.RemoteOverdue(c))
 	case remote.Down:
 		l.engineIn(engine.RemoteDown(c))
 	}

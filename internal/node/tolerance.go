@@ -1,6 +1,10 @@
 package node
 
 import (
+	"fmt"
+	"slices"
+	"strings"
+
 	"mainstay/conf"
 	"mainstay/engine"
 	"mainstay/ops"
@@ -20,4 +24,27 @@ func reportTolerance(out *ops.State, file *conf.Config, links Links) {
 		remedy = links.Why + `: upgrade it, or run "mainstay cluster reload" here`
 	}
 	out.StallWarning = consequence + "; " + remedy
+}
+
+// reportShortTimeouts adds warnings about the operator's timeouts that end before the tolerance.
+func (c *Cluster) reportShortTimeouts(out *ops.State, links Links) {
+	file := c.file.Load().conf
+	warnings := []string{out.StallWarning, watchdogWarning(file, links), file.DeviceWarning(), c.sbdTimeouts.StallWarning(links.Tolerance)}
+	if c.config.TicketWarning != nil {
+		warnings = append(warnings, c.config.TicketWarning())
+	}
+	out.StallWarning = strings.Join(slices.DeleteFunc(warnings, func(w string) bool { return w == "" }), "; also, ")
+}
+
+// watchdogWarning is "" if the watchdog outlasts a pause of the daemon and the token's next round.
+func watchdogWarning(file *conf.Config, links Links) string {
+	survived := links.Watchdog - file.Watchdog.Pretimeout - extendedFeeding - file.Totem.Token*2/3
+	if links.Watchdog == 0 || links.Tolerance == 0 || survived >= links.Tolerance {
+		return ""
+	}
+	remedy := "raise stonith-watchdog-timeout, or use a device that accepts a longer timeout"
+	if file.Watchdog.Timeout > 0 {
+		remedy = "remove watchdog_timeout from section resources and restart the daemon"
+	}
+	return fmt.Sprintf("the watchdog's timeout of %v can reset this node in a pause shorter than %v; %s", links.Watchdog, links.Tolerance, remedy)
 }

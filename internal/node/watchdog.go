@@ -10,15 +10,20 @@ import (
 
 // guard feeds the machine's watchdog from the loop: a loop that is stuck does not.
 type guard struct {
-	asked time.Duration // as armed; see engine.WatchdogAsked
-	armed bool
-	every time.Duration
-	next  time.Duration // when it wants food
-	hurt  bool          // it is known that it cannot be armed
+	asked     time.Duration // as armed; see engine.WatchdogAsked
+	extension time.Duration // likewise; see engine.WatchdogExtension
+	timeout   time.Duration // of the device
+	armed     bool
+	every     time.Duration
+	next      time.Duration // when it wants food
+	hurt      bool          // it is known that it cannot be armed
 }
 
 // feedings is how often it is fed in the time of its timeout.
 const feedings = 4
+
+// extendedFeeding is the longest interval with a stall tolerance: a stall may begin at its end.
+const extendedFeeding = 500 * time.Millisecond
 
 // prepareWatchdog arms the watchdog of a node that starts, or tells why it cannot run.
 func (l *Loop) prepareWatchdog() error {
@@ -29,7 +34,7 @@ func (l *Loop) prepareWatchdog() error {
 }
 
 func (l *Loop) armWatchdog() error {
-	l.guard.asked = l.engine.WatchdogAsked()
+	l.guard.asked, l.guard.extension = l.engine.WatchdogAsked(), l.engine.WatchdogExtension()
 	if l.guard.asked == 0 {
 		if l.guard.armed {
 			l.host.Disarm()
@@ -49,6 +54,9 @@ func (l *Loop) armWatchdog() error {
 		return err
 	}
 	l.guard.armed, l.guard.every, l.guard.next = true, timeout/feedings, l.host.Now()
+	if l.guard.timeout = timeout; l.guard.extension > 0 {
+		l.guard.every = min(l.guard.every, extendedFeeding)
+	}
 	return nil
 }
 
@@ -58,9 +66,9 @@ func (l *Loop) watchdog() {
 	if l.exit != "" {
 		return
 	}
-	if l.engine.WatchdogAsked() != l.guard.asked {
+	if l.engine.WatchdogAsked() != l.guard.asked || l.engine.WatchdogExtension() != l.guard.extension {
 		if err := l.armWatchdog(); err == nil {
-			l.engineIn(engine.WatchdogArmed{For: max(l.guard.asked, 0)})
+			l.engineIn(engine.WatchdogArmed{For: max(l.guard.asked, 0), Extension: l.guard.extension, Timeout: l.guard.timeout})
 		} else if !l.guard.hurt {
 			l.guard.hurt = true
 			l.log.Error("this node leaves the cluster: its watchdog cannot be used", "error", err)
@@ -91,7 +99,7 @@ func (l *Loop) hungry(is bool, w engine.Watchdog) {
 	}
 	l.starved = is
 	if is {
-		l.log.Error(fmt.Sprintf("the watchdog is not fed: this machine is reset in at most %v unless quorum returns", w.Timeout), "event", "watchdog")
+		l.log.Error(fmt.Sprintf("the watchdog is not fed: this machine is reset in at most %v unless quorum is confirmed", w.Timeout), "event", "watchdog")
 		return
 	}
 	l.log.Info("the watchdog is fed again", "event", "watchdog")

@@ -132,7 +132,7 @@ func (p *performance) inject(f Fault) {
 		p.until = max(p.until, p.Now+p.subject.Tolerance+2*p.subject.Token)
 	}
 	if len(p.All()) > len(p.Machines) { // a connection may be lost, which shows later
-		p.until = max(p.until, p.Now+sim.ConnectionLoss)
+		p.until = max(p.until, p.Now+sim.ConnectionLoss(p.subject.Tolerance))
 	}
 	if f.Kind == Witness {
 		p.tell("%s", f.Text())

@@ -11,9 +11,8 @@ import (
 
 // The times of Links, for the user of a Line.
 const (
-	Silence  = silence  // after which a link is broken
-	Patience = patience // after which a silent node is lost
-	Retry    = retry    // between two tries
+	Silence = silence // after which a link is broken
+	Retry   = retry   // between two tries
 )
 
 // Line is a member's end of a connection without sockets, goroutines and clocks: a simulator
@@ -25,14 +24,22 @@ type Line struct {
 }
 
 // NewLine makes the line that an operation asks for; see Links.Run. server feeds the Server.
-func NewLine(c agent.Call, term uint64, id string, server func(host.Completion)) *Line {
-	return &Line{link: newLink(c, term, id), server: server}
+func NewLine(c agent.Call, term uint64, id string, tolerance time.Duration, server func(host.Completion)) *Line {
+	x := &Line{link: newLink(c, term, id), server: server}
+	x.link.tolerance.Store(int64(tolerance))
+	return x
 }
+
+// SetTolerance is Links.SetTolerance.
+func (x *Line) SetTolerance(t time.Duration) { x.link.setTolerance(t) }
+
+// ReportsOverdue tells whether Overdue precedes the loss of this connection.
+func (x *Line) ReportsOverdue() bool { return x.link.reportsOverdue() }
 
 // Dial greets the server. If that accepts, the link before has ended.
 func (x *Line) Dial() error {
 	answer := make(chan welcome, 1)
-	x.server(greeting{x.link.hello, nil, answer})
+	x.server(greeting{x.link.greeting(), nil, answer})
 	x.there = <-answer
 	err := x.link.welcomed(&x.there.hello)
 	x.link.hello.Again = true

@@ -21,8 +21,8 @@ import (
 	"mainstay/lrm"
 )
 
-// patience is how long a remote node may be out of reach until it counts as lost: long
-// enough for its executor to be started again.
+// patience is how long a remote node may be out of reach at least until it counts as lost:
+// long enough for its executor to be started again.
 const patience = 8 * time.Second
 
 // retry is the pause between two attempts to connect.
@@ -64,8 +64,9 @@ type Links struct {
 	Log  *slog.Logger
 	API  func(node string) http.Handler // answers the users of a remote node; nil: nobody does
 
-	mu    sync.Mutex
-	links map[string]*link
+	mu        sync.Mutex
+	links     map[string]*link
+	tolerance time.Duration
 }
 
 // link is one connection, from its start to its stop.
@@ -79,8 +80,9 @@ type link struct {
 	leaves     bool  // it is on its way to another member
 	untold     error // why it was lost meanwhile
 	answering  atomic.Bool
-	dismissed  atomic.Bool // since its link was made
-	keys       string      // names those that it has
+	tolerance  atomic.Int64 // a time.Duration
+	dismissed  atomic.Bool  // since its link was made
+	keys       string       // names those that it has
 }
 
 // newLink makes the link that an operation asks for. A guest is not drained: it ends with the
@@ -111,6 +113,7 @@ func (l *Links) Run(tag uint64, c agent.Call, term uint64, id string) {
 		ctx, end := context.WithCancel(context.Background())
 		x := newLink(c, term, id)
 		x.end = end
+		x.tolerance.Store(int64(l.tolerance))
 		l.links[c.Rsc] = x
 		go l.start(ctx, x, tag, c.Timeout)
 		return
@@ -155,7 +158,7 @@ func (x *link) redial() time.Duration {
 	if x.dismissed.Swap(false) {
 		return 24 * time.Hour
 	}
-	return patience - silence
+	return LossTimeout(time.Duration(x.tolerance.Load())) - silence
 }
 
 // knock looks whether a remote node that left is back.
@@ -251,7 +254,7 @@ func (l *Links) start(ctx context.Context, x *link, tag uint64, limit time.Durat
 		}
 		x.hello.Again = true
 		l.Log.Warn("the link to a remote node broke", "node", x.node, "error", err)
-		c, from, err = l.reach(ctx, x, x.redial())
+		c, from, err = l.reconnect(ctx, x)
 	}
 	if ctx.Err() == nil {
 		l.mu.Lock()
@@ -379,7 +382,8 @@ func greet(c net.Conn, x *link) (*json.Decoder, error) {
 	if err := c.SetDeadline(time.Now().Add(silence)); err != nil {
 		return nil, err
 	}
-	if err := json.NewEncoder(c).Encode(frame{Hello: &x.hello}); err != nil {
+	h := x.greeting()
+	if err := json.NewEncoder(c).Encode(frame{Hello: &h}); err != nil {
 		return nil, err
 	}
 	from := json.NewDecoder(c)

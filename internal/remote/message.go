@@ -6,6 +6,7 @@ package remote
 
 import (
 	"fmt"
+	"time"
 
 	"mainstay/fence"
 	"mainstay/lrm"
@@ -24,6 +25,8 @@ type order struct {
 	Void    *lrm.Void    `json:",omitempty"`
 	Keys    [][]byte     `json:",omitempty"` // the cluster's, the newest first
 	Dismiss bool         `json:",omitempty"` // a node that leaves need not wait
+
+	Tolerance *time.Duration `json:",omitempty"` // replaces that of the hello
 }
 
 func wrap(in lrm.Input) order {

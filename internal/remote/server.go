@@ -47,11 +47,15 @@ type Server struct {
 	leaving leaving
 	exit    string // why it has ended
 
+	tolerance time.Duration // as the last member said
+
 	// The watchdog; see feedWatchdog.
 	meal      time.Duration // when it wants food, 0: there is none
 	abandoned bool          // by the process before this one, and no member was here since
 	since     time.Duration // …at the latest then
 	hungry    bool
+	extension time.Duration // the tolerance that it is armed for
+	shortfall time.Duration // by which the device's timeout is shorter than that needs
 
 	// Keep has to make this good.
 	changed bool
@@ -140,6 +144,7 @@ func (s *Server) Exited() (string, bool) { return s.exit, s.exit != "" }
 
 // Feed handles one completion.
 func (s *Server) Feed(c host.Completion) {
+	s.noticePause()
 	switch c := c.(type) {
 	case host.Timeout:
 		s.step(lrm.Tick{Wall: s.wall()})
@@ -193,12 +198,16 @@ func (s *Server) obey(c asked) {
 	if in := c.order.input(); in != nil {
 		s.step(in)
 	}
+	if t := c.order.Tolerance; t != nil && s.left == 0 && s.setTolerance(*t) {
+		s.tellHistory()
+	}
 	if c.order.Void != nil { // the CIB may be that of members who did not hear of all
 		s.tellHistory()
 	}
 }
 
 func (s *Server) tellHistory() {
+	s.cfg.Arming.Extension = s.extension
 	s.tell(news{LRM: string(s.lrm.History().AppendXML(nil, false)), Arming: s.cfg.Arming})
 }
 
@@ -206,7 +215,7 @@ func (s *Server) wall() int64 { return s.cfg.Host.Wall().Unix() }
 
 // there tells whether a member has the connection, or had it a moment ago.
 func (s *Server) there() bool {
-	return s.session != nil && (s.left == 0 || s.cfg.Host.Now()-s.left < patience)
+	return s.session != nil && (s.left == 0 || s.cfg.Host.Now()-s.left < LossTimeout(s.tolerance))
 }
 
 // greet lets a member have the connection: the one that has it already, when its link
@@ -226,8 +235,12 @@ func (s *Server) greet(g greeting) welcome {
 	s.hangUp, s.left, s.drains = g.hangUp, 0, h.Drains
 	s.way.cut()
 	s.link++
+	s.meal = min(s.meal, s.cfg.Host.Now()) // a starving watchdog is fed at once
 	s.again(known)
-	if known {
+	if rearmed := s.setTolerance(h.Tolerance); known {
+		if rearmed {
+			s.tellHistory()
+		}
 		return welcome{hello{Known: true}, s.session, s.link}
 	}
 	if s.lrm == nil || h.Node != s.name {

@@ -40,6 +40,8 @@ type hello struct {
 	// Knock asks for no connection, only whether the node is there and not one that Leaves.
 	Knock  bool `json:",omitempty"`
 	Leaves bool `json:",omitempty"`
+	// Tolerance is the cluster's stall tolerance; an older member has none.
+	Tolerance time.Duration `json:",omitempty"`
 }
 
 // session is what one end has said and heard. It outlives its links: what did not

@@ -11,6 +11,11 @@ import (
 // by then: it is fed for at most eight seconds after that word (a link is broken after three
 // of silence), is reset one timeout later, and another one later if this process was started
 // anew in between.
+//
+// A stall tolerance T adds T to the members' wait (fence.Arming.Extension), and less than T + 2 s
+// to the device's timeout. A new process arms it without that, so the reset comes within
+// 8 + (3 + T + 2) + 3 s of the last word, and the members act after 5 + 12 + T s. If the member
+// with the connection hangs, the next one connects after T and has 10 s to spare.
 const (
 	resetAfter = 3 * time.Second          // without food
 	feedEvery  = resetAfter / 4           //
@@ -37,6 +42,39 @@ func (s *Server) guard() error {
 	return nil
 }
 
+// extendWatchdog has the watchdog outlast a stall, and tells whether that changed its timeout.
+// Setting it feeds the device, so a member must be connected.
+func (s *Server) extendWatchdog(tolerance time.Duration) bool {
+	if s.meal == 0 || tolerance == s.extension {
+		return false
+	}
+	want := resetAfter
+	if tolerance > 0 { // whole seconds, and one more to connect again
+		want += (tolerance + 2*time.Second - 1).Truncate(time.Second)
+	}
+	got, err := s.cfg.Host.Arm(want, 0, true)
+	if err != nil {
+		s.cfg.Log.Error("cannot adapt the watchdog to the stall tolerance", "event", "watchdog", "error", err)
+		return false
+	}
+	s.extension, s.shortfall = tolerance, want-got
+	return true
+}
+
+// noticePause ends the link as of the start of a pause that only an extended watchdog survives.
+// Otherwise the link would count as alive, and feed the watchdog for a second extension.
+func (s *Server) noticePause() {
+	if s.extension == 0 || s.left != 0 || s.cfg.Host.Now()-s.meal <= silence {
+		return
+	}
+	if s.hangUp != nil {
+		s.hangUp()
+	}
+	s.left = s.meal
+	s.link++
+	s.way.cut()
+}
+
 // feedWatchdog feeds the watchdog when it is time, unless members may count on a reset.
 func (s *Server) feedWatchdog() {
 	now := s.cfg.Host.Now()
@@ -52,7 +90,7 @@ func (s *Server) feedWatchdog() {
 	case s.abandoned && now-s.since > overdue:
 		s.cfg.Host.Panic("the watchdog was not fed in time: the cluster may have taken over this node's services", true)
 		return
-	case s.abandoned, now-s.left > fedAlone:
+	case s.abandoned, now-s.left > fedAlone+s.shortfall:
 		if !s.hungry {
 			s.cfg.Log.Error("no member is connected and services run here: the watchdog is not fed any more, and resets this machine", "event", "watchdog")
 		}

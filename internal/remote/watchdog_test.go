@@ -86,3 +86,18 @@ func TestWatchdogAfterRestart(t *testing.T) {
 		t.Error("the machine lives on")
 	}
 }
+
+// A process that resumes after a long pause does not take its old link for a sign of the cluster.
+func TestWatchdogAfterPause(t *testing.T) {
+	const pause = 25 * time.Second
+	d := &dog{now: time.Hour, found: host.WatchdogState{Present: true}}
+	s := guarded(t, d, true)
+	s.left, s.way = 0, newWay(func() {})
+	s.setTolerance(30 * time.Second)
+	d.pass(s, time.Second)
+	d.now += pause
+	s.Feed(ended{s.link})
+	if ago := d.pass(s, time.Second); ago < pause {
+		t.Errorf("it was fed %v ago", ago)
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"mainstay/ops"
@@ -38,6 +39,8 @@ type way struct {
 	links chan net.Conn // brought by a member, for who waits
 	alone chan struct{} // says that there is no member to call
 
+	tolerance atomic.Int64 // a time.Duration
+
 	mu      sync.Mutex
 	present net.Conn // the link in use
 }
@@ -48,10 +51,13 @@ func newWay(call func()) *way {
 	return w
 }
 
+// timeout includes the time for which the cluster waits for a member that hangs.
+func (w *way) timeout() time.Duration { return unanswered + time.Duration(w.tolerance.Load()) }
+
 // RoundTrip implements http.RoundTripper. A request whose body can be had again goes to the
 // next member if the present one leaves before it answers.
 func (w *way) RoundTrip(r *http.Request) (*http.Response, error) {
-	for end := time.Now().Add(unanswered); ; {
+	for end := time.Now().Add(w.timeout()); ; {
 		answer, err := w.http.RoundTrip(r)
 		var told *ops.Problem
 		if err == nil || r.GetBody == nil || r.Context().Err() != nil || errors.As(err, &told) || time.Now().After(end) {
@@ -68,7 +74,7 @@ func (w *way) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // dial waits for a link that a member brings.
 func (w *way) dial(ctx context.Context, _, _ string) (net.Conn, error) {
-	ctx, end := context.WithTimeout(ctx, unanswered)
+	ctx, end := context.WithTimeout(ctx, w.timeout())
 	defer end()
 	again := time.NewTicker(recall)
 	defer again.Stop()

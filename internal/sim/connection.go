@@ -15,7 +15,8 @@ import (
 // connections are those of a daemon to outposts, as remote.Links has them; they end with it.
 type connections struct {
 	*Machine
-	to map[string]*connection
+	to        map[string]*connection
+	tolerance time.Duration
 }
 
 // connection is one to an outpost, from its start to its stop.
@@ -37,7 +38,9 @@ type connection struct {
 }
 
 // ConnectionLoss is how long a member takes at most to notice that a connection is lost.
-const ConnectionLoss = remote.Patience + 3*remote.Retry
+func ConnectionLoss(tolerance time.Duration) time.Duration {
+	return remote.LossTimeout(tolerance) + 3*remote.Retry
+}
 
 type linkState int
 
@@ -51,7 +54,7 @@ const (
 func (l *connections) Run(tag uint64, c agent.Call, term uint64, id string) {
 	have, res := l.to[c.Rsc], agent.Result{}
 	fresh := &connection{from: l.Machine, life: l.life, node: c.Rsc, tag: tag}
-	fresh.Line = remote.NewLine(c, term, id, func(in host.Completion) { fresh.post().feed(in) })
+	fresh.Line = remote.NewLine(c, term, id, l.tolerance, func(in host.Completion) { fresh.post().feed(in) })
 	up := have != nil && have.tag == 0 && have.state != closed
 	switch {
 	case up && have.Serves(c, term):
@@ -74,6 +77,15 @@ func (l *connections) Run(tag uint64, c agent.Call, term uint64, id string) {
 		have.Leave()
 	}
 	l.Inject(remote.Ended{Tag: tag, Result: res})
+}
+
+// SetTolerance implements node.Remotes.
+func (l *connections) SetTolerance(t time.Duration) {
+	l.tolerance = t
+	for _, n := range slices.Sorted(maps.Keys(l.to)) {
+		l.to[n].SetTolerance(t)
+		l.to[n].stir()
+	}
 }
 
 // Pass implements node.Remotes.
@@ -113,6 +125,9 @@ func (x *connection) dial(limit time.Duration) {
 	switch {
 	case x.state != dialling || x.from.life != x.life:
 	case !x.reaches() && w.Now < limit:
+		if left := limit - w.Now; x.tag == 0 && x.ReportsOverdue() && left <= remote.OverdueLead && left > remote.OverdueLead-remote.Retry {
+			x.from.Inject(remote.Overdue{Node: x.node})
+		}
 		x.from.after(remote.Retry, func() { x.dial(limit) })
 	case !x.reaches():
 		x.fail(os.ErrDeadlineExceeded)

@@ -23,6 +23,7 @@ type outpost struct {
 	silent  bool        // nothing gets in or out
 	holder  *connection // the last that it accepted
 	records []byte
+	guarded bool    // its executor feeds a watchdog
 	fenced  Fencing // the last since a member connected to it
 }
 
@@ -42,7 +43,7 @@ func (w *World) addOutpost(name, maker string, bootTime time.Duration) *outpost 
 // serve makes the executor.
 func (o *outpost) serve(m *Machine, _ bool) (Daemon, error) {
 	s := remote.NewServer(remote.ServerConfig{Host: m, Runner: runner.Config{Exists: m.Exists}, Parallel: 4,
-		Records: o, Boot: fmt.Sprint(m.boots), Log: slog.New(&storyHandler{m.world, m.Name, m.world.log})})
+		Watchdog: o.guarded, Records: o, Boot: fmt.Sprint(m.boots), Log: slog.New(&storyHandler{m.world, m.Name, m.world.log})})
 	return executor{s, o}, s.Begin()
 }
 

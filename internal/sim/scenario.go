@@ -145,7 +145,7 @@ func (c *Cluster) play(s Scenario) (problems []string) {
 	if what := c.unexplained(); what != "" && !c.rivals() {
 		out = append(out, what)
 	}
-	if out == nil && len(c.outposts) == 0 && !slices.Contains(s.shapes(), "watchdogs") {
+	if out == nil {
 		if what := c.checkStall(); what != "" {
 			out = append(out, what)
 		}

@@ -17,9 +17,10 @@ const (
 	daemonLog = "cat /var/log/mainstay/mainstay.log"
 	bitten    = "softdog: Initiating system reboot"
 
-	// The watchdogs of these tests bite after 20 s; a machine that lives for longer was spared.
+	// The watchdogs of these tests bite after 20 s, to which the daemon of a single node adds 8 s of
+	// stall tolerance. A machine that lives for longer was spared.
 	countOnWatchdogs = "mainstay crm configure property stonith-watchdog-timeout=49s"
-	spared           = 25 * time.Second
+	spared           = 32 * time.Second
 )
 
 // equip has machines run a script at each boot, and boots them.
@@ -54,7 +55,7 @@ func TestWatchdog(t *testing.T) {
 	g.complete(t)
 	l := g.lifeOf(t, "node1")
 	g.does(t, "node1", countOnWatchdogs)
-	g.shows(t, "node1", daemonLog+" | grep armed", `"timeout_ms":20000`)
+	g.shows(t, "node1", daemonLog+" | grep armed", `"timeout_ms":28000`)
 
 	g.does(t, "node1", "kill -KILL "+daemonPID)
 	g.during(t, spared, "the machine outlives its daemon", l.lasts)
@@ -80,7 +81,7 @@ func TestWatchdogRefused(t *testing.T) {
 	g.equip(t, "modprobe i6300esb", "node1") // it takes 2046 s at most
 	g.complete(t)
 	g.does(t, "node1", "mainstay crm configure property stonith-watchdog-timeout=10000s")
-	g.shows(t, "node1", daemonLog+" | grep armed", `"timeout_ms":1248000`)
+	g.shows(t, "node1", daemonLog+" | grep armed", `"timeout_ms":1250000`)
 }
 
 // TestWatchdogQuorum: a node that is cut off is reset before the others start its service.
