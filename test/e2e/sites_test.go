@@ -293,8 +293,8 @@ func (f *far) siteLost(t *testing.T, one, two *rig) {
 	one.cluster(t, 2*lease, "r-stop to run at the first site", func(s *ops.Status) bool { home = place(s, "r-stop"); return home != "" })
 	took := time.Since(lost)
 	t.Logf("loss of a site: its service runs elsewhere after %.1f s; the lease is %v", took.Seconds(), lease)
-	if took > lease+2*time.Second {
-		t.Errorf("it took %v, which is more than the lease and 2 s", took)
+	if took > lease+4*time.Second { // it may just have been renewed; then two timeouts, and the start
+		t.Errorf("it took %v, which is more than the lease and 4 s", took)
 	}
 }
 
