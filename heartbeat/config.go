@@ -23,7 +23,7 @@ func (s *Setup) Config(h Host) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "totem {\n\tversion: 2\n\tcluster_name: %s\n\tsecauth: on\n", s.Cluster)
 	if s.Dead > 0 {
-		fmt.Fprintf(&b, "\ttoken: %d\n", s.Dead/time.Millisecond)
+		fmt.Fprintf(&b, "\tstall_tolerance: %d\n", s.Dead/time.Millisecond)
 	}
 	for i := range links {
 		if s.Port != 0 && s.Port != usualPort {

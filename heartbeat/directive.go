@@ -12,7 +12,7 @@ import (
 
 // alone are directives whose meaning has no use here, with the reason.
 var alone = map[string]string{
-	"keepalive": "heartbeats follow from the token timeout",
+	"keepalive": "the heartbeat interval is fixed",
 	"warntime":  "late heartbeats are told in the log and in mainstay status",
 	"initdead":  "the first start waits until both have seen each other",
 	"deadping":  "the time follows from the agent's interval",
@@ -65,8 +65,8 @@ func (s *Setup) directive(name string, args []string) error {
 		if err != nil {
 			return err
 		}
-		s.Dead = min(max(d, 20*time.Millisecond), 10*time.Minute)
-		s.now("token: %d; without that line a node is missed after a second", s.Dead/time.Millisecond)
+		s.Dead = min(max(d, 500*time.Millisecond), 10*time.Minute)
+		s.now("stall_tolerance: %d", s.Dead/time.Millisecond)
 	case "auto_failback":
 		on, ok := truth(args[0])
 		if !ok {
