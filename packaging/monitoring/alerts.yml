@@ -108,7 +108,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.instance }} stands still again and again'
-          description: 'Its daemon did not run for half the token timeout or longer, {{ $value | humanize }} times within an hour. A longer pause gets the node fenced.'
+          description: 'Its daemon did not run for half the token timeout or longer, {{ $value | humanize }} times within an hour. A pause beyond the stall tolerance gets the node fenced.'
           runbook: docs/operations.md#a-node-stands-still
 
       - alert: MainstayAlarm

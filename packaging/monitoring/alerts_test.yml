@@ -143,7 +143,7 @@ tests:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
               summary: n1 stands still again and again
-              description: 'Its daemon did not run for half the token timeout or longer, 10 times within an hour. A longer pause gets the node fenced.'
+              description: 'Its daemon did not run for half the token timeout or longer, 10 times within an hour. A pause beyond the stall tolerance gets the node fenced.'
               runbook: docs/operations.md#a-node-stands-still
 
   - name: a link is down, and one to a node that is gone, which has an alert of its own
