@@ -59,7 +59,8 @@ class Cluster:
 
 def signal_all(node: Any, number: signal.Signals) -> None:
     # nsenter stops along with its child, and has to be continued too. So would the parent of init.
-    for pid in [*node.pids().keys() - {node.pid}, *(p.pid for p in node.spawned if p.poll() is None)]:
+    parents = [p.pid for p in node.spawned if number == signal.SIGCONT and p.poll() is None]
+    for pid in [*node.pids().keys() - {node.pid}, *parents]:
         with contextlib.suppress(ProcessLookupError):
             os.kill(pid, number)
 
