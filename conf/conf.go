@@ -100,19 +100,19 @@ func (n Node) linkNumbers() []int {
 
 // Quorum is the quorum section.
 type Quorum struct {
-	Provider          string
-	ExpectedVotes     int // 0: sum of the nodes' votes
-	TwoNode           bool
-	TwoNodeFenceDelay time.Duration // two_node_fence_delay
-	WaitForAll        *bool         // nil: as TwoNode
-	AutoTieBreaker    bool
-	TieBreakerNode    string // auto_tie_breaker_node: lowest, highest or a list of ids
-	LastManStanding   bool
-	Window            time.Duration // last_man_standing_window
-	AllowDownscale    bool
-	ExpectedTracking  bool
-	Device            *Device
-	votes             *int // of nodes without quorum_votes
+	Provider         string
+	ExpectedVotes    int // 0: sum of the nodes' votes
+	TwoNode          bool
+	PairFenceDelay   time.Duration // pair_fence_delay
+	WaitForAll       *bool         // nil: as TwoNode
+	AutoTieBreaker   bool
+	TieBreakerNode   string // auto_tie_breaker_node: lowest, highest or a list of ids
+	LastManStanding  bool
+	Window           time.Duration // last_man_standing_window
+	AllowDownscale   bool
+	ExpectedTracking bool
+	Device           *Device
+	votes            *int // of nodes without quorum_votes
 }
 
 // Logging is the logging section.

@@ -122,7 +122,7 @@ func (c *Config) formatQuorum(w *writer) {
 		w.text("votes", strconv.Itoa(*q.votes))
 	}
 	w.flag("two_node", q.TwoNode)
-	w.millis("two_node_fence_delay", q.TwoNodeFenceDelay)
+	w.millis("pair_fence_delay", q.PairFenceDelay)
 	if q.WaitForAll != nil {
 		w.text("wait_for_all", yes(*q.WaitForAll))
 	}

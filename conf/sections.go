@@ -44,10 +44,10 @@ func quorumKeys() []spec[Quorum] {
 			set: func(q *Quorum, v value) { q.votes = &v.n }, get: func(*Quorum) (string, string) { return "", "" }},
 		{name: "two_node", kind: yesNo, what: "one of two nodes is enough; fencing decides which",
 			set: func(q *Quorum, v value) { q.TwoNode = v.yes }, get: func(q *Quorum) (string, string) { return yes(q.TwoNode), "" }},
-		{name: "two_node_fence_delay", kind: millis, hi: mostToken,
+		{name: "pair_fence_delay", kind: millis, hi: mostToken,
 			what: "with two_node: ms that the node with the higher id waits before it fences the other, unless a fencing delay is configured or the other is known to be off",
-			set:  func(q *Quorum, v value) { q.TwoNodeFenceDelay = v.d },
-			get:  func(q *Quorum) (string, string) { return ms(q.TwoNodeFenceDelay), "" }},
+			set:  func(q *Quorum, v value) { q.PairFenceDelay = v.d },
+			get:  func(q *Quorum) (string, string) { return ms(q.PairFenceDelay), "" }},
 		{name: "wait_for_all", kind: yesNo, what: "a cluster that starts needs to see all nodes once",
 			set: func(q *Quorum, v value) { q.WaitForAll = &v.yes },
 			get: func(q *Quorum) (string, string) {

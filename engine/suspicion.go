@@ -214,11 +214,11 @@ func (e *Engine) fencingDelay(target string, planned time.Duration) time.Duratio
 	if at, off := e.suspicion.offAt[n.ID]; off && e.now.Mono-at < evidenceLifetime {
 		return -1
 	}
-	if q := e.cfg.Conf.Quorum; q.TwoNode && q.TwoNodeFenceDelay > 0 && n.ID < e.cfg.Self && planned == 0 && !e.delaysConfigured() {
+	if q := e.cfg.Conf.Quorum; q.TwoNode && q.PairFenceDelay > 0 && n.ID < e.cfg.Self && planned == 0 && !e.delaysConfigured() {
 		if wait := e.lifeline.patience; wait > 0 { // this node's watchdog is not fed until it has won
-			return min(q.TwoNodeFenceDelay, e.baseTimeout(wait)/3)
+			return min(q.PairFenceDelay, e.baseTimeout(wait)/3)
 		}
-		return q.TwoNodeFenceDelay
+		return q.PairFenceDelay
 	}
 	return planned
 }

@@ -33,7 +33,7 @@ const (
 	corosyncTotem  = "\tversion: 2\n\ttransport: knet\n\tcrypto_cipher: aes256\n\tcrypto_hash: sha256\n"
 	corosyncSystem = "system {\n\tengine: corosync\n}\n\n"
 	ownTotem       = "\tsecauth: on\n"
-	pairQuorum     = "\t# With two nodes, the higher id waits this long (ms), so that they do not fence each other.\n\ttwo_node_fence_delay: 10000\n"
+	pairQuorum     = "\t# With two nodes, the higher id waits this long (ms), so that they do not fence each other.\n\tpair_fence_delay: 10000\n"
 	ownSystem      = "system {\n\tconsole_port: 7630\n\tagents: built-in\n}\n\n"
 )
 

@@ -114,8 +114,8 @@ func TestConfigIsValid(t *testing.T) {
 		if c.Totem.ClusterName != "lab" || c.Engine != engine || len(c.Nodes) != 1 || c.Nodes[0].Name != "node1" || c.Links() != 2 || !c.Totem.Encrypted {
 			t.Errorf("%+v", c)
 		}
-		if c.StallTolerance() == 0 || c.Quorum.TwoNodeFenceDelay == 0 {
-			t.Errorf("%s: stall tolerance %v, fencing delay %v", engine, c.StallTolerance(), c.Quorum.TwoNodeFenceDelay)
+		if c.StallTolerance() == 0 || c.Quorum.PairFenceDelay == 0 {
+			t.Errorf("%s: stall tolerance %v, fencing delay %v", engine, c.StallTolerance(), c.Quorum.PairFenceDelay)
 		}
 	}
 }

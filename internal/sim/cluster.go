@@ -172,7 +172,7 @@ func plainConf(o Options) (*conf.Config, []byte, error) {
 	if nodes == 2 {
 		b.WriteString("quorum {\n provider: corosync_votequorum\n two_node: 1\n")
 		if o.Tolerance > 0 { // as init writes it
-			b.WriteString(" two_node_fence_delay: 10000\n")
+			b.WriteString(" pair_fence_delay: 10000\n")
 		}
 		b.WriteString("}\n")
 	}
