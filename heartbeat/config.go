@@ -32,7 +32,7 @@ func (s *Setup) Config(h Host) string {
 	}
 	b.WriteString("}\n\nquorum {\n\tprovider: corosync_votequorum\n")
 	if len(s.Nodes) == 2 {
-		b.WriteString("\ttwo_node: 1\n")
+		b.WriteString("\ttwo_node: 1\n\tpair_fence_delay: 10000\n")
 	}
 	b.WriteString("}\n\nnodelist {\n")
 	for i, n := range s.Nodes {

@@ -15,6 +15,7 @@ totem {
 quorum {
 	provider: corosync_votequorum
 	two_node: 1
+	pair_fence_delay: 10000
 }
 
 nodelist {
@@ -56,6 +57,7 @@ totem {
 quorum {
 	provider: corosync_votequorum
 	two_node: 1
+	pair_fence_delay: 10000
 }
 
 nodelist {

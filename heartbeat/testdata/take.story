@@ -25,9 +25,9 @@ auth 1
 ha.cf:2 logfacility local0
   the log goes to the journal
 ha.cf:3 keepalive 2
-  heartbeats follow from the token timeout
+  the heartbeat interval is fixed
 ha.cf:4 deadtime 30
-  token: 30000; without that line a node is missed after a second
+  stall_tolerance: 30000
 ha.cf:5 udpport 694
   port of the links
 ha.cf:6 ucast eth0 192.0.2.1
@@ -57,12 +57,13 @@ totem {
 	version: 2
 	cluster_name: heartbeat
 	secauth: on
-	token: 30000
+	stall_tolerance: 30000
 }
 
 quorum {
 	provider: corosync_votequorum
 	two_node: 1
+	pair_fence_delay: 10000
 }
 
 nodelist {
@@ -136,7 +137,7 @@ ha.cf:1 debugfile /var/log/ha-debug
 ha.cf:2 logfile /var/log/ha-log
   logfile
 ha.cf:3 deadtime 1500ms
-  token: 1500; without that line a node is missed after a second
+  stall_tolerance: 1500
 ha.cf:4 warntime 10
   late heartbeats are told in the log and in mainstay status
 ha.cf:5 initdead 120
@@ -166,7 +167,7 @@ totem {
 	version: 2
 	cluster_name: heartbeat
 	secauth: on
-	token: 1500
+	stall_tolerance: 1500
 	interface {
 		linknumber: 0
 		mcastport: 6940
@@ -176,6 +177,7 @@ totem {
 quorum {
 	provider: corosync_votequorum
 	two_node: 1
+	pair_fence_delay: 10000
 }
 
 nodelist {
