@@ -72,6 +72,7 @@ func (m *Mux) authentic(p *peer, link int, addr string, h header, body []byte) {
 	m.sign(p, link)
 	switch h.kind {
 	case kindData:
+		m.resumeWatching(p)
 		m.emit(Received{p.id, body})
 	case kindProbe:
 		in, ok := readProbe(body)

@@ -125,6 +125,15 @@ func (m *Mux) clearSuspicion(p *peer) {
 	}
 }
 
+// resumeWatching asks a lost peer that sends payloads whether it hears this node. The ring merges
+// on those payloads at once, and until the next greeting nothing would notice a new silence.
+func (m *Mux) resumeWatching(p *peer) {
+	if !p.heard && m.tolerance > 0 && m.now-p.asked >= suspectRetry {
+		p.asked = m.now
+		m.probe(p, p.all()&^m.down, true)
+	}
+}
+
 // giveUp passes the verdict on a suspect early. A peer that was heard since is not affected.
 func (m *Mux) giveUp(id member.NodeID) {
 	if p := m.peer(id); p != nil && p.suspected {

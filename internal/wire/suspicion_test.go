@@ -86,3 +86,19 @@ func TestShortestToleranceIsInForce(t *testing.T) {
 		}
 	}
 }
+
+// Payloads are enough for the ring to merge, so a second partition must be noticed from then on.
+func TestPartitionRightAfterMerge(t *testing.T) {
+	l := tolerantLab(t, 1, 2*time.Second)
+	partition := func(cut bool, length time.Duration) {
+		l.cutBoth(1, 2, 0, cut)
+		l.cutBoth(1, 2, 1, cut)
+		l.nodes[1].step(Outgoing{To: 2, Data: []byte("announcement")})
+		l.run(length)
+	}
+	partition(true, 20*time.Second+100*time.Millisecond)
+	partition(false, 5*time.Millisecond)
+	partition(true, 3*time.Second)
+	l.want(1, "silence 2", 2)
+	l.want(2, "silence 1", 2)
+}
