@@ -56,7 +56,7 @@ func (g *rig) halves(t *testing.T, nodes, round int) {
 	left, right := names[:nodes/2], names[nodes/2:]
 	begin := time.Now()
 	g.apart(t, left, right)
-	g.eventually(t, 30*time.Second, "one half to have quorum and the other not", func() bool {
+	g.eventually(t, 15*time.Second, "one half to have quorum and the other not", func() bool {
 		a, b := g.quorate(left), g.quorate(right)
 		if a > 0 && b > 0 {
 			t.Fatalf("both halves have quorum\n%s", g.describe())
