@@ -33,6 +33,7 @@ func ParseEnvironment(text string) (map[string]string, error) {
 		default:
 			if value, after, ok := readValue(rest[strings.IndexByte(rest, '=')+1:]); ok {
 				vars[name], next = value, after
+				err = swallowedSetting(rest[:len(rest)-len(after)])
 			} else {
 				err = errors.New("a quote is not closed; add the closing quote")
 			}
@@ -113,4 +114,15 @@ func readQuoted(b *strings.Builder, s string, quote byte) (rest string, closed b
 		}
 	}
 	return "", false
+}
+
+// swallowedSetting returns an error if the text of an assignment runs on into one of sbd's settings.
+func swallowedSetting(assignment string) error {
+	_, continued, _ := strings.Cut(assignment, "\n")
+	for line := range strings.Lines(continued) {
+		if name, _ := assignedName(line); strings.HasPrefix(name, "SBD_") {
+			return fmt.Errorf("the value includes the line that sets %s; add the closing quote, or remove the trailing backslash", name)
+		}
+	}
+	return nil
 }

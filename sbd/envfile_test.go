@@ -43,3 +43,11 @@ func FuzzParseEnvironment(f *testing.F) {
 		}
 	})
 }
+
+func TestSwallowedAssignment(t *testing.T) {
+	for _, text := range []string{"SBD_OPTS=\"-v\nSBD_DEVICE=\"/x\"\n", "X='\n\nexport SBD_DEVICE=/x\n# it's\n"} {
+		if _, err := ParseEnvironment(text); err == nil || !strings.HasPrefix(err.Error(), "line 1:") || !strings.Contains(err.Error(), "SBD_DEVICE") {
+			t.Errorf("%q: %v", text, err)
+		}
+	}
+}
