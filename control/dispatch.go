@@ -244,6 +244,9 @@ func (c *Control) fenced(in Fenced) {
 		}
 		return
 	}
+	if !slices.ContainsFunc(c.transit.InFlight(), func(a *graph.Action) bool { return a.Task == "stonith" && a.Node == in.Target }) {
+		return // no transition requested it, so there is nothing to retry
+	}
 	c.holds++
 	c.retrying[in.Target] = true
 	wait := min(time.Duration(c.holds)*2*time.Second, time.Minute)

@@ -36,3 +36,12 @@ func TestPriorityFencingDelay(t *testing.T) {
 	}
 	t.Error("n1 is not to be fenced")
 }
+
+func TestFailedOperatorFencingDelaysNothing(t *testing.T) {
+	c := New(Config{Self: 1, Name: "n1", Nodes: 2}, func() time.Duration { return 0 })
+	c.state = Idle
+	c.fenced(Fenced{Target: "n2", Action: "reboot"})
+	if c.hold != 0 || c.holds != 0 {
+		t.Errorf("back-off of %v after %d failures", c.hold, c.holds)
+	}
+}
