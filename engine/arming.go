@@ -30,6 +30,8 @@ type (
 	// satisfies, 0 if none.
 	// Extension is the one that it was armed with, Timeout the one that the device accepted.
 	WatchdogArmed struct{ For, Extension, Timeout time.Duration }
+	// SBDDisks is an input: the identities of the SBD disks that this node uses.
+	SBDDisks fence.DiskIDs
 	// SBDState is an input: the state of this node's SBD watcher.
 	SBDState struct {
 		Unwatched bool
@@ -38,6 +40,7 @@ type (
 )
 
 func (WatchdogArmed) input() {}
+func (SBDDisks) input()      {}
 func (SBDState) input()      {}
 
 // ArmingRecord is a report, with the ring in which it was delivered and its place among the node's reports.
@@ -104,6 +107,8 @@ func (e *Engine) armingChanged(in Input) {
 	case WatchdogArmed:
 		a.NoWatchdog, a.WatchdogTimeout = in.For == 0, in.For
 		e.lifeline.armed = in
+	case SBDDisks:
+		a.Disks = fence.DiskIDs(in)
 	case SBDState:
 		a.NoSBD, a.LostDisks = in.Unwatched, in.LostDisks
 	}

@@ -455,7 +455,7 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 		e.groupIn(in.In)
 	case Votes:
 		e.voted(in.State)
-	case WatchdogArmed, SBDState:
+	case WatchdogArmed, SBDState, SBDDisks:
 		e.armingChanged(in)
 	case LinkState:
 		e.linkState(in)

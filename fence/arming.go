@@ -18,6 +18,7 @@ type Arming struct {
 	WatchdogTimeout time.Duration `json:",omitempty"`
 	NoSBD           bool          `json:",omitempty"` // no process watches its slot
 	LostDisks       string        `json:",omitempty"` // SBD disks that it cannot read
+	Disks           DiskIDs       `json:",omitzero"`
 	// Extension is how much later than stonith-watchdog-timeout its watchdog may reset it,
 	// because it waits out stalls.
 	Extension time.Duration `json:",omitempty"`
@@ -60,7 +61,7 @@ func (m *Machine) Unarmed(target string, wall int64) string {
 	for _, level := range m.plan(&Request{Target: target, Action: cmp.Or(m.setup.Action, "reboot"), Wall: wall}, m.members) {
 		for _, s := range level {
 			// A device without a host list is not necessarily meant for remote nodes.
-			if why := m.unarmed(s, target); why != "" && (m.nodeID(target) != 0 || asks(s.device) == 0) {
+			if why := cmp.Or(m.unarmed(s, target), m.wrongDisks(s, target, s.run...)); why != "" && (m.nodeID(target) != 0 || asks(s.device) == 0) {
 				return why
 			}
 		}

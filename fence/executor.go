@@ -256,7 +256,10 @@ func (m *Machine) acted(now time.Duration, x *run, in Done) {
 	if in.Result.Status == agent.TimedOut && x.step.disrupts() { // killing the agent does not stop the device
 		m.holdUnknown(hold{target: x.target, device: x.step.device.ID, until: now + x.timeout()})
 	}
-	switch {
+	// The disks are compared after the write, so that an outdated report never withholds the message.
+	switch unseen := m.wrongDisks(x.step, x.target, m.cfg.Self); {
+	case succeeded(x.op, in.Result) && unseen != "":
+		m.report(x, Attempted{Output: unseen, Wall: in.Wall})
 	case succeeded(x.op, in.Result):
 		if x.id == "" {
 			m.reportLate(x, in.Wall)

@@ -229,7 +229,7 @@ func (m *Machine) attempt(now time.Duration, r *request, wall int64) {
 		r.level, r.step, r.turn = r.level+1, 0, 0
 	}
 	if r.reason == "" {
-		r.reason = fmt.Sprintf("no fence device is configured for %s", r.Target)
+		r.reason = m.noDevice(&r.Request)
 	}
 	m.conclude(r, false, 0, "", r.reason, wall)
 }

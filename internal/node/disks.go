@@ -121,6 +121,7 @@ func startWatch(ctx context.Context, cfg Config, node string, s sbd.Settings, en
 // keepDisks looks after sbd's disks and DRBD's, until ctx ends.
 func (c *Cluster) keepDisks(ctx context.Context, w *diskWatch, h host.Host) {
 	go w.keep(ctx, func(s engine.SBDState) { h.Inject(s) })
+	go c.reportDiskIDs(ctx, h)
 	go c.keepDRBD(ctx, drbdTools{"/"}, c.config.Log)
 }
 

@@ -169,7 +169,7 @@ func (l *Loop) Feed(c host.Completion) {
 		l.engineIn(engine.Multicast{Payload: c.Payload})
 	case Look:
 		c.Answer(l.links())
-	case engine.Group, engine.Votes, engine.Calm, engine.Trouble, engine.SBDState, engine.LinkState, engine.Forecast, engine.Computed:
+	case engine.Group, engine.Votes, engine.Calm, engine.Trouble, engine.SBDState, engine.SBDDisks, engine.LinkState, engine.Forecast, engine.Computed:
 		l.engineIn(c.(engine.Input))
 	case settings:
 		l.adopt(c)

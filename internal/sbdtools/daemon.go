@@ -67,6 +67,10 @@ func (c *call) watch(ctx context.Context) error {
 		}
 		defer os.Remove(c.pid)
 		defer os.Remove(c.pid + lostSuffix)
+		defer os.Remove(c.pid + watchedSuffix)
+		if err := c.writeWatchedDisks(); err != nil {
+			return err
+		}
 		w.Lost = func(lost []string) error { return writeLostDisks(c.pid, lost) }
 	}
 	// By SIGUSR1 people have sbd look for lost disks at once, which is done anyway. None of
