@@ -9,7 +9,7 @@ import (
 )
 
 // DiskIDs identifies SBD disks by the UUIDs in their headers, since paths differ between nodes.
-// It consists of strings so that reports stay comparable. What is not fully known is left out.
+// It consists of strings so that reports stay comparable. A list with an unknown disk is empty.
 type DiskIDs struct {
 	Watched string `json:",omitempty"` // UUIDs, separated by spaces
 	Written string `json:",omitempty"` // one line for each value of Device.SBDDisks
