@@ -37,13 +37,13 @@ func (r *Redactor) IsSecret(name string) bool {
 	}
 	name = strings.ReplaceAll(strings.ToLower(name), "-", "_")
 	for _, part := range [...]string{"passw", "passphrase", "secret", "token", "credential", "private", "community",
-		"api_key", "apikey", "access_key", "auth_key", "requirepass", "masterauth"} {
+		"api_key", "apikey", "access_key", "accesskey", "auth_key", "authkey", "encryption_key", "sst_auth", "requirepass", "masterauth"} {
 		if strings.Contains(name, part) {
 			return true
 		}
 	}
-	last := name[strings.LastIndexByte(name, '_')+1:]
-	return last == "pass" || last == "pwd" || last == "pw"
+	endsIn := func(suffix string) bool { return strings.HasSuffix(name, suffix) }
+	return endsIn("pw") || endsIn("pwd") || endsIn("pass") && !endsIn("bypass") && !endsIn("compass")
 }
 
 // AddValue makes r remove a value wherever it occurs in text, also if escaped for JSON.
@@ -78,12 +78,14 @@ func (r *Redactor) Text(text string) string {
 	return r.maskEmbedded(text)
 }
 
-type patternSet struct{ urlPassword, token, option, value, pair, tool *regexp.Regexp }
+type patternSet struct{ urlPassword, token, option, shortOption, member, value, pair, tool *regexp.Regexp }
 
 var patterns = sync.OnceValue(func() patternSet {
 	const value = `(?:\\".*?\\"|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|(?:[^\s"\\]|\\.)+)`
 	return patternSet{
-		urlPassword: regexp.MustCompile(`((?://|,)[^\s/:@,"]*:)[^\s/"]+@`),
+		urlPassword: regexp.MustCompile(`((?://|,)[^\s/:@,"]*:)(?:[^\s/"]+|[^\s"@]+)@`),
+		shortOption: regexp.MustCompile(`(\b(?:(?:mysql|mariadb)[\w-]* (?:[^\n;|&]*? )??-p|sshpass +-p *|ipmitool (?:[^\n;|&]*? )??-P *|redis-cli (?:[^\n;|&]*? )??-a +))` + value),
+		member:      regexp.MustCompile(`(["']([\w.-]+)\\?["']\s*:\s*)(\\".*?\\"|"(?:[^"\\\n]|\\.)*"|'[^'\n]*')`),
 		token:       regexp.MustCompile(`(mainstay(?:-[a-z]+)?1-)[\w-]{24,}`),
 		option:      regexp.MustCompile(`(--(?:[\w-]+-)?(?:passw(?:or)?d|secret) +)` + value),
 		value:       regexp.MustCompile(`^` + value),
@@ -104,6 +106,12 @@ func (r *Redactor) maskEmbedded(text string) string {
 	if strings.Contains(text, "--") {
 		text = patterns().option.ReplaceAllString(text, "${1}"+Mask)
 	}
+	if strings.Contains(text, " -") {
+		text = patterns().shortOption.ReplaceAllString(text, "${1}"+Mask)
+	}
+	if strings.ContainsAny(text, `"'`) {
+		text = r.maskMembers(text)
+	}
 	if !strings.Contains(text, "=") {
 		return text
 	}
@@ -114,6 +122,20 @@ func (r *Redactor) maskEmbedded(text string) string {
 		return pair
 	})
 	return r.maskAssignments(text)
+}
+
+// maskMembers masks the string of each "NAME": "VALUE" with a secret name. It keeps the
+// quotes, so that JSON stays valid, and descends into strings, which may quote more JSON.
+func (r *Redactor) maskMembers(text string) string {
+	return patterns().member.ReplaceAllStringFunc(text, func(member string) string {
+		m := patterns().member.FindStringSubmatch(member)
+		prefix, name, value := m[1], m[2], m[3]
+		if !r.IsSecret(name) {
+			return prefix + r.maskMembers(value)
+		}
+		quote := value[:strings.IndexAny(value, `"'`)+1]
+		return prefix + quote + Mask + quote
+	})
 }
 
 // maskAssignments masks the value of each NAME=VALUE with a secret name.

@@ -98,3 +98,21 @@ func TestDocument(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestSecretsInsideValues(t *testing.T) {
+	r := new(Redactor)
+	for _, value := range []string{"mysql -uroot -pSESAME", "mysqldump -pSESAME db", "ipmitool -U a -P SESAME", "sshpass -p SESAME ssh",
+		"redis-cli -a SESAME", `{"password": "SESAME"}`, `{"msg":"got {\"bindpw\": \"SESAME\"}"}`, "amqp://u:SES/AME@h1,u:SES/AME@h2/v",
+		"adminPass=SESAME", "authkey=SESAME", "bindpw=SESAME"} {
+		for _, got := range []string{r.Value("x", value), r.Log(value), r.Command("crm_resource -r a -p x -v '" + value + "'")} {
+			if strings.Contains(got, "SES") || strings.Contains(got, "AME") {
+				t.Errorf("%s is kept as %s", value, got)
+			}
+		}
+	}
+	for _, value := range []string{"ssh -p22 h", "mysql -P3306 -p db", `{"user": "u"}`, "http://h:80/a", "bypass=1"} {
+		if got := r.Value("x", value); got != value {
+			t.Errorf("%s became %s", value, got)
+		}
+	}
+}
