@@ -259,6 +259,9 @@ func (v *validator) pair(at *trail) {
 		v.clusterOption(at, name, value)
 		return
 	}
+	if name == string(option.BuiltIn) && at.up.up != nil {
+		v.builtIn(at, value)
+	}
 	if set.name != "meta_attributes" || at.up.up == nil {
 		return
 	}

@@ -107,7 +107,10 @@ type app struct {
 	seen    *cib.Elem // the document that was looked at last
 	wait    bool
 	timeout time.Duration
-	ended   <-chan error // of a node daemon that this command started
+
+	daemonWait time.Duration // for the daemon to start or stop; 0 for the default
+
+	ended <-chan error // of a node daemon that this command started
 }
 
 // groups of commands in the help page, in order.

@@ -197,3 +197,47 @@ func (s *crmShell) commitShadow(ctx context.Context, args crm.Arguments) error {
 func (s *crmShell) listAgents(ctx context.Context, args crm.Arguments) error {
 	return s.runTool(ctx, "crm_resource", "--list-agents", strings.Trim(args.Get("CLASS")+":"+args.Get("PROVIDER"), ":"))
 }
+
+// setFailCount changes recorded fail counts. They are kept per operation, so, as in crmsh,
+// a value other than 0 needs exactly one that matches.
+func (s *crmShell) setFailCount(ctx context.Context, args crm.Arguments) error {
+	count, err := cib.ParseScore(args.Get("VALUE"))
+	if err != nil || count < 0 {
+		return face.Failf(face.Usage, "failcount: %q is not a count", args.Get("VALUE"))
+	}
+	prefix, suffix := "fail-count-"+args.Get("RESOURCE")+"#", ""
+	if args.Has("OPERATION") {
+		prefix += args.Get("OPERATION") + "_"
+	}
+	if args.Has("INTERVAL") {
+		interval, err := cib.ParseDuration(args.Get("INTERVAL"))
+		if err != nil {
+			return face.Failf(face.Usage, "failcount: %v", err)
+		}
+		suffix = "_" + strconv.FormatInt(interval.Milliseconds(), 10)
+	}
+	root, err := s.CIB(ctx)
+	if err != nil {
+		return err
+	}
+	if _, err := intent.NeedResource(root, args.Get("RESOURCE")); err != nil {
+		return err
+	}
+	node, err := intent.NeedNode(root, args.Get("NODE"))
+	if err != nil {
+		return err
+	}
+	var matches []intent.Pair
+	if attributes, ok := intent.OfTransient(root, node); ok {
+		matches = slices.DeleteFunc(attributes.All(), func(p intent.Pair) bool {
+			return !strings.HasPrefix(p.Name, prefix) || !strings.HasSuffix(p.Name, suffix)
+		})
+	}
+	if count != 0 && len(matches) != 1 {
+		return face.Failf(face.Error, "failcount: %d recorded fail counts match\n  remedy: name the operation and interval of one failure on this node", len(matches))
+	}
+	for i := 0; err == nil && i < len(matches); i++ {
+		err = s.changeTransient(ctx, args["NODE"], matches[i].Name, "--update="+cib.FormatScore(count))
+	}
+	return err
+}

@@ -77,6 +77,9 @@ func crmResourceCommands() []crmAct {
 		{"resource", "cleanup [RESOURCE] [NODE] [force]", tool + "--cleanup --node=$NODE force?--force", nil},
 		{"resource", "refresh|reprobe [RESOURCE] [NODE] [force]", tool + "--refresh --node=$NODE force?--force", nil},
 		{"resource", "failcount RESOURCE show|get|delete NODE", "crm_failcount --resource=$RESOURCE --node=$NODE show?--query get?--query delete?--delete", nil},
+		{"resource", "failcount RESOURCE set NODE VALUE [OPERATION] [INTERVAL]", "", (*crmShell).setFailCount},
+		{"resource", "secret RESOURCE set NAME VALUE", "cibsecret set $RESOURCE $NAME $VALUE", nil},
+		{"resource", "secret RESOURCE stash|unstash|delete|show|check NAME", "cibsecret stash?stash unstash?unstash delete?delete show?get check?check $RESOURCE $NAME", nil},
 	}
 	for _, kind := range [][2]string{{"param", tool}, {"meta", tool + "--meta"}, {"utilization", tool + "--utilization"}} {
 		out = append(out,

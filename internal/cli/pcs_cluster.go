@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -158,6 +159,7 @@ func resolveHost(s *pcsShell, name string) ([]string, error) {
 // power starts, stops and so on daemons. Only this machine's is reached directly; the
 // members of the running cluster by it.
 func (s *pcsShell) power(e pcs.Power) error {
+	s.daemonWait = time.Duration(e.Seconds) * time.Second
 	self, err := os.Hostname()
 	if err != nil {
 		return fmt.Errorf("this machine's name: %w", err)
@@ -258,17 +260,18 @@ func (s *pcsShell) leave(c *client.Client) error {
 	if err := c.Tell(s.ctx, ops.Leave{}); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(s.ctx, leaveWait)
+	limit := cmp.Or(s.daemonWait, leaveWait)
+	ctx, cancel := context.WithTimeout(s.ctx, limit)
 	defer cancel()
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
 	for {
-		if _, err := c.Node(ctx); errors.Is(err, client.ErrNoDaemon) {
+		if _, err := c.Node(ctx); errors.Is(err, client.ErrNoDaemon) && ctx.Err() == nil {
 			return nil
 		}
 		select {
 		case <-ctx.Done():
-			return face.Failf(face.Timeout, "the daemon has not ended after %s; it goes on stopping what it runs", leaveWait)
+			return face.Failf(face.Timeout, "the daemon has not ended after %s; it goes on stopping what it runs", limit)
 		case <-tick.C:
 		}
 	}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -224,7 +225,8 @@ func (a *app) firstSettings(ctx context.Context) error {
 
 // awaitNode waits until the node's API answers with a CIB.
 func (a *app) awaitNode(ctx context.Context, c *client.Client) error {
-	ctx, cancel := context.WithTimeout(ctx, startWait)
+	limit := cmp.Or(a.daemonWait, startWait)
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
@@ -235,7 +237,7 @@ func (a *app) awaitNode(ctx context.Context, c *client.Client) error {
 		}
 		select {
 		case <-ctx.Done():
-			return face.Failf(face.Timeout, "the node daemon does not answer after %s: %v\n  remedy: see its log, %s", startWait, err, node.DefaultLog)
+			return face.Failf(face.Timeout, "the node daemon does not answer after %s: %v\n  remedy: see its log, %s", limit, err, node.DefaultLog)
 		case err := <-a.ended:
 			return face.Failf(face.Error, "the node daemon ended at once: %v\n  remedy: its log says why: %s", err, node.DefaultLog)
 		case <-tick.C:

@@ -17,6 +17,7 @@ type argumentRules struct {
 	changes     string            // if not empty, only calls with one of these do
 	commands    string            // of these, the tool carries out only one
 	needs       map[string]string // options that have an effect only beside one of some others
+	excludes    map[string]string // options that have no effect beside one of some others
 }
 
 // rulesOf returns the rules of a tool.
@@ -28,7 +29,8 @@ func rulesOf(tool string) argumentRules {
 	case "crm_error", "crm_report":
 		return argumentRules{readOnly: true, ownOperands: true}
 	case "attrd_updater":
-		return argumentRules{changes: "update old-update update-both update-delay delete refresh"}
+		const changes = "update old-update update-both update-delay delete"
+		return argumentRules{changes: changes + " refresh", excludes: map[string]string{"all": changes}}
 	case "crm_attribute", "crm_master", "crm_standby":
 		return argumentRules{changes: setAttribute, commands: setAttribute + " query get-value"}
 	case "crm_failcount":
@@ -46,7 +48,8 @@ func rulesOf(tool string) argumentRules {
 		const changes = "upgrade erase bump create modify patch replace delete delete-all"
 		const partial = "query create modify patch replace delete delete-all empty md5-sum md5-sum-versioned"
 		return argumentRules{ownOperands: true, changes: changes, commands: changes + " query empty md5-sum md5-sum-versioned",
-			needs: map[string]string{"scope": partial, "xpath": partial}}
+			needs:    map[string]string{"scope": partial, "xpath": partial},
+			excludes: map[string]string{"xml-text": "xml-file xml-pipe", "xml-pipe": "xml-file"}}
 	case "stonith_admin":
 		return argumentRules{changes: "register deregister register-level deregister-level fence unfence reboot confirm cleanup",
 			commands: commandNames(fencingCommands),
@@ -55,7 +58,7 @@ func rulesOf(tool string) argumentRules {
 		return argumentRules{ownOperands: true, commands: commandNames(resourceCommands),
 			changes: "cleanup refresh set-parameter delete-parameter move ban clear delete fail restart force-demote force-stop force-start force-promote",
 			needs: map[string]string{"node": "cleanup refresh move ban clear fail restart", "lifetime": "move ban",
-				"operation": "cleanup", "interval": "cleanup", "parameter-value": "set-parameter delete-parameter"}}
+				"operation": "cleanup", "interval": "cleanup", "parameter-value": "set-parameter"}}
 	}
 	return argumentRules{}
 }
@@ -91,12 +94,14 @@ func (f *flags) hasAny(names string) bool {
 	return slices.ContainsFunc(f.given, func(g givenOption) bool { return g.among(names) })
 }
 
+func (f *flags) calledByAgent() bool { return f.env.Getenv("OCF_RESOURCE_INSTANCE") != "" }
+
 // checkUnused refuses a change with an argument that would be dropped. Pacemaker's tools
 // accept such calls, so queries and resource agents only get a warning about operands:
 // failing a monitor over a stray word would stop a healthy resource.
 func (f *flags) checkUnused() error {
 	rules := rulesOf(f.env.Name)
-	strict := !rules.readOnly && (rules.changes == "" || f.hasAny(rules.changes)) && f.env.Getenv("OCF_RESOURCE_INSTANCE") == ""
+	strict := !rules.readOnly && (rules.changes == "" || f.hasAny(rules.changes)) && !f.calledByAgent()
 	for _, operand := range f.Args() {
 		switch {
 		case rules.ownOperands || operand == "": // an unset shell variable in quotes
@@ -110,7 +115,7 @@ func (f *flags) checkUnused() error {
 		return nil
 	}
 	for i, g := range f.given {
-		if needs, ok := rules.needs[g.name]; ok && g.value != "" && !f.hasAny(needs) {
+		if needs, ok := rules.needs[g.name]; g.value != "" && (ok && !f.hasAny(needs) || f.hasAny(rules.excludes[g.name])) {
 			return fmt.Errorf("--%s has no effect on this command", g.name)
 		}
 		if flag := f.Lookup(g.name); flag != nil && flag.Value.Type() == "boolfunc" && g.value != "true" {

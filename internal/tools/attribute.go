@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"regexp"
 	"slices"
@@ -113,6 +114,11 @@ func (o *attributeOptions) complete(f *flags) face.Code {
 		o.name = "master-" + rsc
 	}
 	o.section = o.lastSection(f)
+	clusterWide := slices.Contains([]string{"crm_config", "rsc_defaults", "op_defaults", "tickets"}, o.section)
+	// On a file, defaults need --node: the local host name is looked up otherwise.
+	if clusterWide && o.node != "" && (o.isSet || o.remove) && !f.calledByAgent() && !(o.ofNode() && f.env.CIBFile() != "") {
+		return f.usage("--node has no effect on %s, which applies to the whole cluster", o.section)
+	}
 	if _, err := regexp.Compile(o.pattern); err != nil {
 		f.env.Errorf("  the pattern matches nothing: %v\n", err)
 		o.pattern = `[^\s\S]`
@@ -186,7 +192,26 @@ func (o attributeOptions) runOn(ctx context.Context, env *face.Env) error {
 	if o.isSet || o.remove {
 		return o.change(ctx, env, root, h)
 	}
+	if !o.quiet {
+		o.warnAliasConflict(env, root)
+	}
 	return queryAttribute(env, o, h)
+}
+
+// warnAliasConflict warns if a cluster option has another value under its other name.
+// root is the CIB before the update.
+func (o attributeOptions) warnAliasConflict(env *face.Env, root *cib.Elem) {
+	if o.section != "crm_config" {
+		return
+	}
+	options := map[string]string{}
+	maps.Copy(options, cib.OptionsAsWritten(root))
+	if o.isSet {
+		options[o.name] = o.update
+	}
+	if conflict := cib.AliasConflict(options, o.name); conflict != "" {
+		env.Errorf("%s: warning: %s\n", env.Name, conflict)
+	}
 }
 
 // change sets or deletes what the options name. Of several pairs with one name, the user has
@@ -222,6 +247,9 @@ func (o attributeOptions) change(ctx context.Context, env *face.Env, root *cib.E
 	}
 	if face.CodeOf(err) == face.BadData {
 		err = &face.Failure{Code: face.BadConfig, Err: err}
+	}
+	if err == nil && o.isSet {
+		o.warnAliasConflict(env, root)
 	}
 	if err != nil || o.isSet {
 		return err

@@ -187,6 +187,9 @@ func (o *cibOptions) change(ctx context.Context, f *flags) error {
 	if code != face.OK {
 		return face.Silent(code)
 	}
+	if err := o.checkXPath(ctx, f); err != nil {
+		return err
+	}
 	e := cib.Edit{Op: op, Scope: o.scope, XPath: o.xpath}
 	if op == cib.OpUpgrade {
 		return o.upgradeCIB(ctx, env)
@@ -463,4 +466,33 @@ func (o *cibOptions) fetch(ctx context.Context, env *face.Env) (*cib.Elem, error
 		return nil, err
 	}
 	return web.Select(root, o.scope, o.xpath)
+}
+
+// checkXPath refuses a change in which --xpath would override another restriction. pcs
+// combines --scope and --xpath, so that is accepted if all matches are in the section.
+func (o *cibOptions) checkXPath(ctx context.Context, f *flags) error {
+	if o.xpath == "" || f.calledByAgent() {
+		return nil
+	}
+	if f.hasAny("delete delete-all") && f.hasAny("xml-text xml-file xml-pipe") {
+		return face.Silent(f.usage("XML input has no effect on a deletion by --xpath; nothing was changed"))
+	}
+	if o.scope == "" || o.scope == "all" {
+		return nil
+	}
+	root, err := f.env.CIB(ctx)
+	if err != nil {
+		return err
+	}
+	matches, err := cib.FindPlaces(root, o.xpath)
+	for _, match := range matches {
+		section := match
+		for section != nil && section.Elem.Name() != o.scope {
+			section = section.Up
+		}
+		if section == nil {
+			return face.Silent(f.usage("--xpath matches %s, which is outside --scope %s", match.Path(), o.scope))
+		}
+	}
+	return err
 }

@@ -248,6 +248,7 @@ func (s *Session) show(args []string) Reply {
 	case len(args) == 0:
 		return Reply{Text: Format(s.work)}
 	}
+	args = s.expandTypes(args)
 	var text strings.Builder
 	out, missing := FormatObjects(s.work, args...)
 	if xml {
@@ -263,6 +264,28 @@ func (s *Session) show(args []string) Reply {
 		r.Problems = append(r.Problems, s.noObject(name))
 	}
 	return r
+}
+
+// expandTypes replaces each type:KEYWORD by the names of the objects of that type. An unknown
+// type stays, and is reported as a missing object.
+func (s *Session) expandTypes(args []string) []string {
+	const types = "node primitive group clone ms bundle rsc_template location colocation order rsc_ticket " +
+		"property rsc_defaults op_defaults fencing_topology role user acl_target acl_group tag alert"
+	var names []string
+	refs := references(s.work)
+	for _, arg := range args {
+		keyword, ok := strings.CutPrefix(arg, "type:")
+		if !ok || !slices.Contains(strings.Fields(types), keyword) {
+			names = append(names, arg)
+			continue
+		}
+		for _, e := range Objects(s.work) {
+			if e.Name() == keyword || strings.Contains("\n"+formatObject(e, refs), "\n"+keyword+" ") { // comments may precede it
+				names = append(names, nameOf(e))
+			}
+		}
+	}
+	return names
 }
 
 // changed lists the objects that differ from what the cluster has.

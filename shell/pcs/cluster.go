@@ -119,7 +119,14 @@ func powerOf(verb string) func(*shell, []string) error {
 		if s.opt.has("all") && len(args) > 0 {
 			return fmt.Errorf("Cannot specify both --all and a list of nodes.")
 		}
-		s.effect = Power{Verb: verb, Nodes: args, All: s.opt.has("all")}
+		e := Power{Verb: verb, Nodes: args, All: s.opt.has("all")}
+		if s.opt.get("wait") != "" {
+			var err error
+			if e.Seconds, err = s.opt.waitSeconds(); err != nil {
+				return err
+			}
+		}
+		s.effect = e
 		return nil
 	}
 }

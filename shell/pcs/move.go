@@ -4,6 +4,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
+	"mainstay/intent"
 )
 
 // banWords are crm_resource's warning of a ban in pcs's words.
@@ -42,6 +46,9 @@ func placing(verb, path string) func(*shell, []string) error {
 		if s.exact(args[0]) == nil {
 			return s.refuse("bundle/clone/group/resource '%s' does not exist", args[0])
 		}
+		if err := s.checkPromoted(args[0]); err != nil && verb != "--clear" { // an existing ban must stay removable
+			return err
+		}
 		if i := slices.Index(flags, "--node"); i > 0 && s.node(flags[i+1]) == nil {
 			return s.refuse("Node '%s' does not appear to exist in configuration", flags[i+1])
 		}
@@ -52,6 +59,23 @@ func placing(verb, path string) func(*shell, []string) error {
 		s.warnLines(banWords.Replace(r.Err + r.Out))
 		return s.settle()
 	}
+}
+
+// checkPromoted refuses --promoted for a resource that has no promoted role.
+func (s *shell) checkPromoted(id string) error {
+	if !s.opt.has("promoted") && !s.opt.has("master") {
+		return nil
+	}
+	p, err := intent.NeedResource(s.root, id)
+	if err != nil {
+		return err
+	}
+	top := intent.Outermost(p).Elem
+	if top.Name() == "master" || top.Name() == "bundle" ||
+		top.Name() == "clone" && option.Promotable.Get(resolve.AsWritten(s.root).Resource(top.ID()).Meta()) {
+		return nil
+	}
+	return s.refuse("--promoted requires a promotable clone, and '%s' is not one", id)
 }
 
 // warnLines passes text on to standard error.
@@ -85,6 +109,9 @@ func (s resources) move(args []string) error {
 	}
 	if s.exact(args[0]) == nil {
 		return s.refuse("bundle/clone/group/resource '%s' does not exist", args[0])
+	}
+	if err := s.checkPromoted(args[0]); err != nil {
+		return err
 	}
 	flags := []string{"--move", "--passing", "--resource", args[0]}
 	if len(args) == 2 {

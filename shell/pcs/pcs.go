@@ -73,9 +73,10 @@ type (
 	// Power asks to start, stop, enable, disable, kill or destroy the cluster's
 	// daemon on nodes; without nodes and All it is this one.
 	Power struct {
-		Verb  string
-		Nodes []string
-		All   bool
+		Verb    string
+		Nodes   []string
+		All     bool
+		Seconds int // the N of --wait=N; 0 for the default
 	}
 	// Setup asks to write the configuration of a new cluster.
 	Setup struct {

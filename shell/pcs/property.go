@@ -91,6 +91,9 @@ func (s *shell) properties(args []string) error {
 	for _, name := range names {
 		s.print(" %s: %s\n", name, show[name])
 	}
+	if !unset {
+		s.warnAliasConflicts(names...)
+	}
 	s.nodeProperties(args)
 	return nil
 }
@@ -145,7 +148,23 @@ func (s properties) setProperty(args []string) error {
 		return err
 	}
 	s.putPairs("crm_config", "cluster_property_set", cib.BootstrapSet, ps)
+	var names []string
+	for _, p := range ps {
+		names = append(names, p.name)
+	}
+	s.warnAliasConflicts(names...)
 	return nil
+}
+
+// warnAliasConflicts warns once about each option that has different values under its two names.
+func (s *shell) warnAliasConflicts(names ...string) {
+	options, warned := cib.OptionsAsWritten(s.root), map[string]bool{}
+	for _, name := range names {
+		if conflict := cib.AliasConflict(options, name); conflict != "" && !warned[conflict] {
+			warned[conflict] = true
+			s.warn("Warning: %s", conflict)
+		}
+	}
 }
 
 // unsetProperty removes cluster options.
