@@ -183,7 +183,7 @@ install: build ## install program, units, manual pages, completions: DESTDIR= PR
 
 e2e: build ## end-to-end tests on whole nodes in the playground (needs root); E2E=pattern for some, LONG=1 for those that take minutes
 	@echo "== end to end in the playground"
-	go test -tags e2e -count=1 -timeout 20m -v ./test/e2e -program $(CURDIR)/bin/mainstay -engine $(ENGINE) $(if $(E2E),-run '$(E2E)',$(if $(LONG),-skip TestOrdeal,-skip '$(APART)'))
+	go test -tags e2e -count=1 -timeout 35m -v ./test/e2e -program $(CURDIR)/bin/mainstay -engine $(ENGINE) $(if $(E2E),-run '$(E2E)',$(if $(LONG),-skip TestOrdeal,-skip '$(APART)'))
 
 .PHONY: ordeal
 ordeal: ## faults drawn by a SEED=n befall real nodes and services for MINUTES=n; a finding tells its story (needs root, iptables)

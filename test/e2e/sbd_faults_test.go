@@ -25,7 +25,7 @@ func (g *rig) restartWithSbd(t *testing.T, node, disks string) {
 // mentions waits until the output of a command on node1 contains a text.
 func (g *rig) mentions(t *testing.T, command, text string) {
 	t.Helper()
-	g.says(t, time.Minute, "node1", "yes", "%s", fmt.Sprintf("%s 2>&1 | grep -q '%s' && echo yes", command, text))
+	g.says(t, time.Minute, "node1", "yes", "%s 2>&1 | grep -q '%s' && echo yes", command, text)
 }
 
 // A message in a slot that nobody watches fences nobody.
