@@ -137,7 +137,7 @@ func (e *Engine) requestFence(x control.Fence, reply uint64) {
 		Client: client, Timeout: x.Timeout, Delay: x.Delay, Wall: e.wall(), AwaitDevice: e.replica.AwaitsDevices()}, e.replica.Root(), e.view.Members)
 	if reply == 0 {
 		r.Ring, e.askedBare = e.view.Ring, !e.mayAct()
-		r.Delay = e.fencingDelay(x.Target, x.Delay)
+		r.Delay, r.ReportedOff = e.fencingDelay(x.Target, x.Delay), e.devicesReportingOff(x.Target)
 	}
 	e.multicast(message{Fence: &r})
 }

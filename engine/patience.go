@@ -77,7 +77,7 @@ func (f Foresee) Plan() Forecast { return Forecast(control.Foresee(f.view.CIB(),
 func (e *Engine) hears(id member.NodeID) {
 	e.audible[id] = true
 	delete(e.restarts, id)
-	delete(e.suspicion.offAt, id)
+	delete(e.suspicion.off, id)
 	delete(e.measures.silent, id)
 }
 

@@ -53,7 +53,7 @@ type poweredOff struct {
 type suspicion struct {
 	tolerance time.Duration
 	suspects  map[member.NodeID]suspect
-	offAt     map[member.NodeID]time.Duration // when a node was reported as powered off
+	off       map[member.NodeID]offReport
 	lostIn    map[member.NodeID]member.RingID // the membership in which the links last gave a node up
 	fencedIn  map[string]uint64               // the ring in which a node's last fencing was requested
 }
@@ -63,11 +63,16 @@ type suspect struct {
 	hostUp    bool
 }
 
+type offReport struct {
+	at      time.Duration
+	devices []string
+}
+
 // evidenceLifetime is how long a report that a node is off holds. Later it may have booted.
 const evidenceLifetime = 5 * time.Second
 
 func newSuspicion(cfg Config) suspicion {
-	return suspicion{tolerance: cfg.Conf.StallTolerance(), suspects: map[member.NodeID]suspect{}, offAt: map[member.NodeID]time.Duration{},
+	return suspicion{tolerance: cfg.Conf.StallTolerance(), suspects: map[member.NodeID]suspect{}, off: map[member.NodeID]offReport{},
 		lostIn: map[member.NodeID]member.RingID{}, fencedIn: map[string]uint64{}}
 }
 
@@ -200,8 +205,17 @@ func (e *Engine) reportedOff(from member.NodeID, x poweredOff) {
 	}
 	name := e.nameOf(x.Node)
 	e.eventAt(Warning, "suspect", fmt.Sprintf("%s is powered off according to %s (asked by %s)", name, strings.Join(x.Devices, ", "), e.nameOf(from)), "node", name)
-	e.suspicion.offAt[x.Node] = e.now.Mono
+	e.suspicion.off[x.Node] = offReport{e.now.Mono, x.Devices}
 	e.emit(GiveUp{x.Node})
+}
+
+// devicesReportingOff names the devices that have just reported a lost node as off, or nil.
+func (e *Engine) devicesReportingOff(target string) []string {
+	n, _ := e.cfg.Conf.ByName(target)
+	if r := e.suspicion.off[n.ID]; e.now.Mono-r.at < evidenceLifetime && !e.view.Has(n.ID) && e.replica.AwaitsDevices() {
+		return r.devices
+	}
+	return nil
 }
 
 // fencingDelay is the delay of the DC's request to fence a node, given the scheduler's. Delays
@@ -211,7 +225,7 @@ func (e *Engine) fencingDelay(target string, planned time.Duration) time.Duratio
 	if !ok || e.view.Has(n.ID) {
 		return planned
 	}
-	if at, off := e.suspicion.offAt[n.ID]; off && e.now.Mono-at < evidenceLifetime {
+	if e.devicesReportingOff(target) != nil {
 		return -1
 	}
 	if q := e.cfg.Conf.Quorum; q.TwoNode && q.PairFenceDelay > 0 && n.ID < e.cfg.Self && planned == 0 && !e.delaysConfigured() {

@@ -17,6 +17,9 @@ const metadata = "meta-data"
 // so one that was not asked yet is told to at once, and asked if it fails.
 func (m *Machine) examine(now time.Duration, x *run, wall int64) {
 	check := x.step.device.check()
+	if x.step.reportedOff {
+		check = checkNone
+	}
 	if x.facts == nil {
 		x.facts = m.known(x.step.device.Agent)
 	}

@@ -172,6 +172,9 @@ func (m *Machine) request(now time.Duration, in Request) {
 	}
 	r := &request{Request: in, knowers: knowers, closed: late, received: now}
 	r.plan = m.plan(&r.Request, members)
+	if level := m.evidenceLevel(in); level != nil {
+		r.plan = slices.Insert(r.plan, 0, level)
+	}
 	m.requests = append(m.requests, r)
 	m.record(Event{ID: in.ID, Target: in.Target, Action: in.Action, Origin: in.Origin, Client: in.Client, State: pending, Asked: in.Wall})
 	if in.Origin == m.cfg.Self {
@@ -206,6 +209,7 @@ func (m *Machine) attempt(now time.Duration, r *request, wall int64) {
 		if r.step == len(steps) {
 			last := steps[len(steps)-1]
 			m.conclude(r, true, r.by, last.device.ID, "", wall)
+			m.restorePower(now, r, wall)
 			return
 		}
 		if r.obsolete() {

@@ -22,6 +22,8 @@ type step struct {
 	least    time.Duration   // what it needs to cut a node off, whatever was set
 	optional bool            // its failure does not matter
 	watchdog bool
+
+	reportedOff bool // the device has just reported the target as off; see evidence.go
 }
 
 // timeout is how long the agent may take for an operation, all tries together.

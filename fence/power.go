@@ -45,6 +45,8 @@ const (
 	// firstRequery is the pause before the second round; it doubles with each further one. A device
 	// may take a moment to notice that the power is gone.
 	firstRequery = time.Second
+	// levelWait is how long a level may take before the next is asked too. A BMC without power does not answer.
+	levelWait = time.Second
 	// queryTimeout bounds a query whose answer has long ceased to matter.
 	queryTimeout = 20 * time.Second
 )
@@ -59,13 +61,12 @@ type powerChecks struct {
 
 // powerCheck asks about one suspect, in rounds. A round tries the levels in order until one answers.
 type powerCheck struct {
-	target  string
-	wall    int64 // for rules on device parameters
-	levels  plan
-	level   int
-	rounds  int
-	due     time.Duration // of the next round; 0 during a round
-	queries []*powerQuery // one for each device of the level
+	target string
+	wall   int64 // for rules on device parameters
+	levels plan
+	rounds int
+	due    time.Duration   // of the next round or, during one, the next level; 0: there is none
+	asked  [][]*powerQuery // in this round, by level and device
 }
 
 // powerQuery asks one device.
@@ -170,52 +171,58 @@ func (m *Machine) advancePowerChecks(now time.Duration) {
 		}
 	}
 	for _, c := range slices.Clone(p.checks) {
-		if c.due != 0 && c.due <= now {
+		if c.asked == nil && c.due <= now {
 			if p.refilled == nil {
 				p.refilled = map[string]time.Duration{}
 			}
 			p.refilled[c.target] = max(p.refilled[c.target], now) + queryInterval
-			c.due, c.level = 0, 0
+			m.askNextLevel(now, c)
 		}
-		for c.due == 0 && m.advanceLevel(now, c) {
+		for c.asked != nil && m.advanceRound(now, c) {
+			m.askNextLevel(now, c)
 		}
 	}
 	p.queries = slices.DeleteFunc(p.queries, func(q *powerQuery) bool { return q.orphan && q.tag == 0 })
 }
 
-// advanceLevel asks the devices of a check's present level and acts on their answers. It returns
-// true if the next level is to be asked.
-func (m *Machine) advanceLevel(now time.Duration, c *powerCheck) bool {
-	if c.queries == nil {
-		for _, s := range c.levels[c.level] {
-			c.queries = append(c.queries, &powerQuery{run: m.newRun(c.target, s, c.wall)})
+// advanceRound starts the queries that can run, and acts on the answers. It returns true if the
+// next level is to be asked.
+func (m *Machine) advanceRound(now time.Duration, c *powerCheck) bool {
+	var states []powerState
+	for _, level := range c.asked {
+		state, devices := powerOff, []string(nil)
+		for _, q := range level {
+			m.startQuery(q)
+			state, devices = min(state, q.result), append(devices, q.step.device.ID)
 		}
-		m.power.queries = append(m.power.queries, c.queries...)
+		if states = append(states, state); state == powerOff {
+			m.endPowerCheck(EndPowerCheck{Target: c.target})
+			m.emit(PoweredOff{c.target, devices})
+			return false
+		}
 	}
-	state, devices := powerOff, []string(nil)
-	for _, q := range c.queries {
-		m.startQuery(q)
-		state, devices = min(state, q.result), append(devices, q.step.device.ID)
+	if waiting := slices.Contains(states, powerPending); !slices.Contains(states, powerOn) && (waiting || c.due != 0) {
+		return c.due != 0 && (!waiting || now >= c.due)
 	}
-	if state == powerPending {
-		return false
-	}
-	for _, q := range c.queries {
+	for _, q := range slices.Concat(c.asked...) {
 		q.orphan = true
 	}
-	c.queries = nil
-	switch {
-	case state == powerOff:
-		m.endPowerCheck(EndPowerCheck{Target: c.target})
-		m.emit(PoweredOff{c.target, devices})
-	case state == powerUnknown && c.level+1 < len(c.levels):
-		c.level++
-		return true
-	default: // one round of the burst is kept for the next suspicion
-		c.due = max(now+firstRequery<<min(c.rounds, 4), m.power.nextRound(c.target, queryBurst-1))
-		c.rounds++
-	}
+	// One round of the burst is kept for the next suspicion.
+	c.asked, c.due = nil, max(now+firstRequery<<min(c.rounds, 4), m.power.nextRound(c.target, queryBurst-1))
+	c.rounds++
 	return false
+}
+
+// askNextLevel adds a level's queries to a round.
+func (m *Machine) askNextLevel(now time.Duration, c *powerCheck) {
+	var queries []*powerQuery
+	for _, s := range c.levels[len(c.asked)] {
+		queries = append(queries, &powerQuery{run: m.newRun(c.target, s, c.wall)})
+	}
+	c.asked, m.power.queries = append(c.asked, queries), append(m.power.queries, queries...)
+	if c.due = 0; len(c.asked) < len(c.levels) {
+		c.due = now + levelWait
+	}
 }
 
 // deviceInUse tells whether an agent of this node talks to a device. Many take one session at a time.

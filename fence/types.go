@@ -67,6 +67,8 @@ type (
 		// Disarmed says that the target left in order, and so disarmed its watchdog, with
 		// services running (maintenance).
 		Disarmed bool `json:",omitempty"`
+		// ReportedOff are the Devices of a recent PoweredOff. All members must know this field.
+		ReportedOff []string `json:",omitempty"`
 		// AwaitDevice says that all Members keep the request when its target rejoins, until
 		// the executor reports. Older releases drop it.
 		AwaitDevice bool `json:",omitempty"`

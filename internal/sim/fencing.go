@@ -196,9 +196,14 @@ func (a *Agents) press(w *World, b press) int {
 		return 0
 	}
 	if b.action == "on" {
-		t.PowerOn()
+		if !t.foundOff {
+			t.PowerOn()
+		} else if !t.powered {
+			t.restart()
+		}
 		return 0
 	}
+	t.foundOff = !t.powered && w.laws.tolerance > 0
 	if b.needless != "" && t.powered {
 		w.breakLaw("fenced without need", "%s", b.needless)
 	}

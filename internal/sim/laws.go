@@ -33,6 +33,7 @@ type viewName struct {
 
 // laws remembers what the checkers need.
 type laws struct {
+	tolerance time.Duration                    // for stalls
 	quietTime time.Duration                    // how long it may take a machine to notice that it has no quorum
 	wellTime  time.Duration                    // how long nothing may have troubled a machine that counts as well
 	held      replica.Recent[state, *cib.Elem] // by the first daemon that came so far
@@ -48,7 +49,7 @@ type laws struct {
 
 func newLaws(token, tolerance time.Duration) laws {
 	// The way back into a view may take two rounds of consensus and the time for which a node is kept out.
-	return laws{quietTime: 3*token + 2*tolerance, wellTime: 5*token + 2*tolerance, held: replica.Recent[state, *cib.Elem]{Limit: heldVersions}}
+	return laws{tolerance: tolerance, quietTime: 3*token + 2*tolerance, wellTime: 5*token + 2*tolerance, held: replica.Recent[state, *cib.Elem]{Limit: heldVersions}}
 }
 
 // read takes over what a configuration says of the laws.

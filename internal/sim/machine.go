@@ -71,6 +71,8 @@ type Machine struct {
 	knowers    map[string]int  // who knows of that: machine → life of its daemon
 	view       viewName        // of its daemon
 	seen       map[string]bool // services that its daemon has seen running
+
+	foundOff bool // it was off when it was fenced, so the "on" that follows stands for a reboot
 }
 
 // process is an agent under way.
