@@ -106,6 +106,7 @@ func (s *pcsShell) setup(e pcs.Setup) error {
 		}
 	}
 	if e.Start {
+		s.daemonWait = time.Duration(e.Seconds) * time.Second
 		return s.startHere()
 	}
 	return nil

@@ -109,6 +109,12 @@ func (s nodes) setup(args []string) error {
 	if s.opt.has("wait") && !e.Start {
 		return errors.New("Cannot specify '--wait' without specifying '--start'")
 	}
+	if s.opt.get("wait") != "" {
+		var err error
+		if e.Seconds, err = s.opt.waitSeconds(); err != nil {
+			return err
+		}
+	}
 	s.effect = e
 	return nil
 }

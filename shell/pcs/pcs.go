@@ -84,6 +84,7 @@ type (
 		Nodes         []SetupNode
 		Start, Enable bool
 		Force         bool
+		Seconds       int // to wait for the daemon; 0: the default
 	}
 	// SetupFile asks to write the configuration of a new cluster to a file, and to
 	// leave this machine as it is.
