@@ -55,14 +55,23 @@ func openLog(path string, debug bool, l conf.Logging) (*slog.Logger, error) {
 	}
 	if l.ToSyslog {
 		w, err := syslog.New(syslog.LOG_DAEMON|syslog.LOG_INFO, Name)
-		if err != nil && len(sinks) == 0 {
-			return nil, err // no system log here, and nothing else was asked for
+		if err != nil {
+			return logWithoutSyslog(sinks, options, err), nil
 		}
-		if err == nil {
-			sinks = append(sinks, logging.Sink{Writer: weighed{w}, Options: withoutTime(options)})
-		}
+		sinks = append(sinks, logging.Sink{Writer: weighed{w}, Options: withoutTime(options)})
 	}
 	return logging.New(sinks...), nil
+}
+
+// logWithoutSyslog falls back to standard error if there is no other sink. A restarted daemon
+// that refused to run would get its node fenced.
+func logWithoutSyslog(sinks []logging.Sink, options *slog.HandlerOptions, why error) *slog.Logger {
+	if len(sinks) == 0 {
+		sinks = append(sinks, logging.Sink{Writer: os.Stderr, JSON: true, Options: options})
+	}
+	log := logging.New(sinks...)
+	log.Warn("cannot connect to syslog; it is not used until the daemon restarts", "event", "log", "error", why)
+	return log
 }
 
 // weights are the system log's, as far as ours have a counterpart.

@@ -89,7 +89,11 @@ func (a *app) setTolerance(ctx context.Context, word string) error {
 func initialTolerance(flag string) (time.Duration, string, error) {
 	if flag != "" {
 		d, err := parseTolerance(flag)
-		return d, fmt.Sprintf("stall tolerance: %s\n", flag), err
+		line := fmt.Sprintf("stall tolerance: %s\n", flag)
+		if consequence, _ := conf.ShortToleranceWarning(d); d != 0 && consequence != "" {
+			line += "warning: " + consequence + "\n"
+		}
+		return d, line, err
 	}
 	d, line := cloudTolerance()
 	return d, line, nil

@@ -96,6 +96,8 @@ func TestStalls(t *testing.T) {
 		t.Errorf("signals or a frozen log and state directory changed the membership from %s to %s", ring, now)
 	}
 
+	// The nodes that boot below have no syslog.
+	g.sh(t, "node1", `printf 'logging {\nto_syslog: yes\n}\n' >>/etc/mainstay/cluster.conf && mainstay cluster reload`)
 	for range 2 {
 		victim := place(g.look(t), "app")
 		if err := g.PowerOff(victim); err != nil {
