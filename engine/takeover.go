@@ -85,6 +85,8 @@ func (e *Engine) takeoverIn(in takeover.Input) {
 		switch x := x.(type) {
 		case takeover.Run:
 			e.emit(Run{ofAddress | x.Tag, x.Call})
+		case takeover.Kill:
+			e.emit(Kill{ofAddress | x.Tag})
 		case takeover.Executed: // the executor may be in the middle of a step
 			e.takeovers.results = append(e.takeovers.results, x)
 		case takeover.Advertisement:

@@ -30,7 +30,7 @@ func (m *Machine) enqueue(j *job) {
 
 // limited tells whether a job counts against the node's limit. One of a connection to a
 // remote node starts no process, and may wait for a dead machine for minutes.
-func (j *job) limited() bool { return j.once() && j.Agent != agent.Connection() }
+func (j *job) limited() bool { return j.once() && !j.Unlimited && j.Agent != agent.Connection() }
 
 // pump starts the next job of a resource if it may run now: one at a time per
 // resource, and one-off jobs within the node's limit. Recurring jobs are not

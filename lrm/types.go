@@ -48,6 +48,8 @@ type (
 		Urgency Urgency `json:",omitzero"`
 		// ActionLimit acts like the input of that name. Remote nodes learn the limit from it.
 		ActionLimit int `json:",omitempty"`
+		// Unlimited exempts the operation from the node's limit.
+		Unlimited bool `json:",omitempty"`
 	}
 
 	// Cancel ends a recurring operation and erases its record; Key may be "".

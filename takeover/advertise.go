@@ -82,6 +82,12 @@ func (m *Machine) state(a *address) State {
 	return Idle
 }
 
+// InProgress reports whether this node takes part in a takeover of a resource, or did a moment ago.
+func (m *Machine) InProgress(rsc string, now time.Duration) bool {
+	a := m.addresses[rsc]
+	return a != nil && (a.claim != nil || a.yielding || now < a.sendUntil)
+}
+
 func (m *Machine) advertise(a *address) {
 	x := Advertisement{Rsc: a.id, State: m.state(a), Term: a.term}
 	if a.claim != nil {

@@ -111,6 +111,9 @@ func (r *trace) successors(t *testing.T) {
 	r.hear("n1", Owning, 1, 1)
 	r.wait(stopRetry)
 
+	r.begin(t, "n2", "is isolated, and needs no carrier")
+	r.on("both are silent", view("n1", "n3"))
+
 	r.begin(t, "n2", "cannot add the address")
 	r.failing = "start"
 	r.on("n1 is silent", view("n1"))

@@ -21,8 +21,10 @@ const (
 
 // operation is a running agent. An address has at most one.
 type operation struct {
-	op       string
-	executor *Execute // nil if it is the machine's own
+	op          string
+	executor    *Execute // nil if it is the machine's own
+	tag         uint64
+	interrupted bool // a monitor that was killed to remove the address
 }
 
 // RunOf finds the Run that carries out an Execute, so that it can be killed.
@@ -46,7 +48,11 @@ func (m *Machine) Busy() bool {
 
 // operate starts the most urgent operation.
 func (m *Machine) operate(a *address) {
-	if a.running != nil {
+	if r := a.running; r != nil {
+		if r.op == "monitor" && !r.interrupted && a.yielding && m.removalDue(a) { // it may be waiting for a carrier
+			r.interrupted = true
+			m.emit(Kill{r.tag})
+		}
 		return
 	}
 	switch {
@@ -56,7 +62,7 @@ func (m *Machine) operate(a *address) {
 		m.run(a, "start", a.call, nil)
 	case a.removed && !a.yielding:
 		m.run(a, "start", a.call, nil)
-	case (a.added && a.claim == nil || a.yielding && !a.removed) && !m.before(a.retryAt):
+	case m.removalDue(a):
 		m.run(a, "stop", a.call, nil)
 	case a.waiting != nil:
 		m.execute(a)
@@ -66,6 +72,10 @@ func (m *Machine) operate(a *address) {
 			m.run(a, "monitor", withParam(a.call, "arp_count_refresh", announcements), nil)
 		}
 	}
+}
+
+func (m *Machine) removalDue(a *address) bool {
+	return (a.added && a.claim == nil || a.yielding && !a.removed) && !m.before(a.retryAt)
 }
 
 // execute carries out the executor's operation. During a takeover, a real monitor would make the
@@ -89,9 +99,21 @@ func (m *Machine) run(a *address, op string, call agent.Call, executor *Execute)
 	if op == "start" && (a.optedIn() || executor == nil) && slices.ContainsFunc(call.Params, isIPv6) {
 		call = withParam(call, "nodad", "true") // detection takes a second, and would find the previous holder
 	}
+	if executor == nil && op != "stop" {
+		call = withoutCarrierWait(a, call)
+	}
 	m.tag++
-	a.running, m.runs[m.tag] = &operation{op, executor}, a
+	a.running, m.runs[m.tag] = &operation{op: op, executor: executor, tag: m.tag}, a
 	m.emit(Run{m.tag, call})
+}
+
+// withoutCarrierWait keeps the built-in agent from waiting for a carrier. A claim that would displace
+// the owner fails without one, so that the next successor acts. Anything else goes ahead.
+func withoutCarrierWait(a *address, call agent.Call) agent.Call {
+	if call.Op == "start" && a.claim != nil && !a.claim.offering {
+		return withParam(call, "CRM_meta_await_carrier", "false")
+	}
+	return withParam(call, "check_link_status", "false")
 }
 
 func withParam(call agent.Call, name, value string) agent.Call {
@@ -118,6 +140,8 @@ func (m *Machine) done(in Done) {
 	ended := a.running
 	a.running = nil
 	switch {
+	case ended.executor != nil && ended.interrupted: // like any monitor of a yielded address
+		m.emit(Executed{ended.executor.Tag, agent.Result{Status: agent.Done, RC: agent.OK}})
 	case ended.executor != nil:
 		m.executed(a, *ended.executor, in.Result)
 	case ended.op == "start":

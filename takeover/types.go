@@ -112,6 +112,8 @@ type (
 		Tag  uint64
 		Call agent.Call
 	}
+	// Kill ends a Run early. Done still follows.
+	Kill struct{ Tag uint64 }
 	// Executed is the result of an Execute.
 	Executed Done
 	// Advertisement is sent to all peers. It may be lost or reordered.
@@ -137,6 +139,7 @@ type (
 )
 
 func (Run) effect()           {}
+func (Kill) effect()          {}
 func (Executed) effect()      {}
 func (Advertisement) effect() {}
 func (Keep) effect()          {}

@@ -99,7 +99,11 @@ func (a *Agent) carrierDeadline(link int) time.Time {
 
 // awaitCarrier fails if the interface stays without carrier: no client can reach the address.
 func (a *Agent) awaitCarrier(ctx context.Context, s settings, link netlink.Link) error {
-	ctx, cancel := context.WithDeadline(ctx, a.carrierDeadline(link.Attrs().Index))
+	deadline := time.Now()
+	if !s.noCarrierWait {
+		deadline = a.carrierDeadline(link.Attrs().Index)
+	}
+	ctx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()

@@ -316,6 +316,7 @@ func TestUnusableAddressIsNotHealthy(t *testing.T) {
 	}{
 		{play{Params: "ip=10.9.0.9", Shell: "ip link set peer0 down", Ops: "start ! monitor recur stop start"}, "monitor: 0.*recur: 1.*stop: 0.*start: 1"},
 		{play{Params: "ip=10.9.0.9 check_link_status=false", Shell: "ip link set peer0 down", Ops: "start ! recur"}, "recur: 0"},
+		{play{Params: "ip=10.9.0.8 check_link_status=false", Shell: "ip link set peer0 down", Ops: "! start"}, "^start: 0"},
 		{play{Params: "ip=10.9.0.9 nic=eth0", Shell: "ip addr add 10.9.0.9/24 dev eth0; ip link set eth0 down", Ops: "! recur stop monitor"}, "recur: 1.*stop: 0.*monitor: 7"},
 		{play{Params: "ip=10.9.0.9 cidr_netmask=24", Shell: "ip addr add 10.9.0.9/24 dev eth1", Ops: "! recur"}, "left to the installed"},
 		{play{Params: "ip=10.9.0.9 cidr_netmask=99", Shell: "ip addr add 10.9.0.9/24 dev eth0", Ops: "! monitor stop monitor"}, "monitor: 6.*stop: 0.*monitor: 7"},
@@ -328,6 +329,18 @@ func TestUnusableAddressIsNotHealthy(t *testing.T) {
 				t.Errorf("want %s in\n%s", c.want, got)
 			}
 		})
+	}
+}
+
+func TestTakeoverDoesNotAwaitCarrier(t *testing.T) {
+	s, err := parse([]cib.Attr{{Name: "ip", Value: "10.9.0.9"}, {Name: "CRM_meta_await_carrier", Value: "false"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	// The link does not exist, so polling it would give another error.
+	link := &netlink.Dummy{LinkAttrs: netlink.LinkAttrs{Name: "eth9", Index: 1 << 30}}
+	if err := New(nil).awaitCarrier(t.Context(), s, link); err == nil || err.Error() != "interface eth9 has no carrier" {
+		t.Errorf("got %v", err)
 	}
 }
 

@@ -25,6 +25,7 @@ type settings struct {
 	noprefixroute bool
 	preferred     int  // life time in seconds; negative: for ever
 	checkLink     bool // an interface without carrier is a failure
+	noCarrierWait bool // and it is one at once; set by package takeover
 	useAddrLabel  bool
 	addrLabel     int
 
@@ -63,6 +64,7 @@ func parse(params []cib.Attr) (settings, error) {
 	}
 	s.nodad, s.noprefixroute = agent.IsTrue(given["nodad"]), agent.IsTrue(given["noprefixroute"])
 	s.checkLink, s.useAddrLabel = agent.IsTrue(cmp.Or(given["check_link_status"], "true")), agent.IsTrue(cmp.Or(given["lvs_ipv6_addrlabel"], "true"))
+	s.noCarrierWait = given["CRM_meta_await_carrier"] == "false"
 	interval := int(s.interval / time.Millisecond)
 	for _, n := range []struct {
 		name string

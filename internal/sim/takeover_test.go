@@ -215,3 +215,37 @@ func TestTakeoverConvergesAfterAnyFaults(t *testing.T) {
 		g.converge()
 	})
 }
+
+// The stop that confirms a takeover must not wait in the old holder's action queue.
+func TestTakeoverFromBusyNode(t *testing.T) {
+	eachSeed(t, func(t *testing.T, seed uint64) {
+		g := newAddressRig(t, seed, 3)
+		victim := g.holder
+		if seed%2 == 0 {
+			mustEdit(t, g.Cluster, propertyEdit("node-action-limit", "2"))
+		}
+		queueSlowStarts(t, g.Cluster, victim)
+		successor := g.lose(Freeze, victim)
+		g.Run(g.Now + 400*time.Millisecond)
+		g.Repair(Fault{Kind: Freeze, Node: victim})
+		g.Run(g.Now + 3*time.Minute) // the queue drains
+		g.keeps(successor)
+	})
+}
+
+// A monitor takes seconds if the interface has no carrier.
+func TestTakeoverInterruptsMonitor(t *testing.T) {
+	eachSeed(t, func(t *testing.T, seed uint64) {
+		g := newAddressRig(t, seed, 3)
+		victim := g.holder
+		g.Inject(Fault{Kind: OpSlow, Resource: "vip", Op: "monitor", Node: victim, Times: 1, By: 8 * time.Second})
+		g.Run(g.Now + 1500*time.Millisecond)
+		successor := g.lose(LinkCut, victim)
+		if g.Agents.Role("vip", victim) != Stopped {
+			g.failf("%s is isolated and keeps the address", victim)
+		}
+		g.Run(g.Now + 2*time.Second)
+		g.Repair(Fault{Kind: LinkCut, Node: victim, Link: AllLinks})
+		g.keeps(successor)
+	})
+}
