@@ -77,7 +77,7 @@ func (x *explainer) resource(id string) ops.Explanation {
 	}
 	out := x.part(top)
 	x.answer(top, &out)
-	out.Notes = slices.Concat(out.Notes, x.unmonitored(top), x.carrier(top))
+	out.Notes = append(out.Notes, slices.Concat(x.unmonitored(top), x.carrier(top))...) // never nil: the console needs a list
 	for _, s := range galera.Standstills(x.in.CIB) {
 		if find([]*status.Resource{top}, s.Resource) != nil {
 			out.Notes = append(out.Notes, ops.Remark{Text: s.Resource + ": " + s.Why(), Remedy: s.Cure()})
