@@ -101,7 +101,7 @@ func (s settings) nowhere() error {
 	return failed("%s connected to a network with %s: give one an address there, or set nic and cidr_netmask", where, s.ip)
 }
 
-// address is what the kernel is told about an IPv4 address.
+// address returns the netlink form of an IPv4 address.
 func (s settings) address(at place) *netlink.Addr {
 	bits := 8 * len(s.ip.AsSlice())
 	out := &netlink.Addr{IPNet: &net.IPNet{IP: s.ip.AsSlice(), Mask: net.CIDRMask(at.bits, bits)}}

@@ -158,7 +158,7 @@ type (
 		Data []byte
 	}
 	// Overdue says that nothing came from Node for half the time that makes it suspect or lost.
-	// It is told once for each silence; nothing follows if the node is heard in time.
+	// It is reported once for each silence; nothing follows if the node is heard in time.
 	Overdue struct{ Node member.NodeID }
 	// Suspect says that Node has missed its heartbeats. Cleared, Silence or Unreachable follows.
 	// It is repeated when HostUp changes.
