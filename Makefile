@@ -11,7 +11,7 @@ LDFLAGS := -s -w -X main.version=$(VERSION)
 
 # Packages whose goroutines touch the machine: the race detector watches these. The links have
 # none of their own; they and the rehearsals run under it in the tests of node and cli.
-HANDS   := $(shell go list ./internal/... 2>/dev/null | grep -Ev '/internal/(lint|sim|simulate|conformance|playground|wire|rehearse|console/ui)$$')
+HANDS   := $(shell go list ./internal/... 2>/dev/null | grep -Ev '/internal/(check/(lint|conformance)|lab/(sim|playground|rehearse)|compat/crmsimulate|adapter/wire|console/ui)$$')
 # Tests that run other programs and compare what they say: the race detector sees nothing there.
 PEERS    = AsThePeer|AsTheInstalledAgent|TestTester
 # Everything but the end-to-end tests, which need root and the playground.
@@ -95,7 +95,7 @@ story: ## story tests only; make story REWRITE=1 writes what they print (read th
 
 lint: ## the house's own rules: imports, purity, sizes, names, comments, order
 	@echo "== lint"
-	go test -count=1 ./internal/lint
+	go test -count=1 ./internal/check/lint
 
 race: ## tests of the hands under the race detector
 	@echo "== race detector on the hands"
@@ -103,7 +103,7 @@ race: ## tests of the hands under the race detector
 
 sim: sim-ring sim-today ## simulated rings and clusters: fixed seeds (SEEDS=n for how many, SEED=n for one, STEPS=n)
 	@echo "== simulator"
-	go test -count=1 -run 'TestSim' ./internal/sim -seeds $(SEEDS) $(if $(SEED),-seed $(SEED) -v)
+	go test -count=1 -run 'TestSim' ./internal/lab/sim -seeds $(SEEDS) $(if $(SEED),-seed $(SEED) -v)
 
 sim-today: build ## simulated clusters under FRESH=n seeds that depend on the day; a finding says how to play it again
 	@echo "== simulator, today's seeds"
@@ -133,12 +133,12 @@ years: build ## a thousand cluster-years (YEARS=n) from seed FROM=n on, quiet ti
 
 sim-mutants: ## plant faults in the deciders and play what is known to notice each (MUTANTS=ten, known, search FROM=n)
 	@echo "== planted faults"
-	go test -count=1 -timeout 30m -v -run 'TestSimMutants' ./internal/sim -mutants $(MUTANTS) -from $(FROM) | grep -v '^=== RUN'; exit $${PIPESTATUS[0]}
+	go test -count=1 -timeout 30m -v -run 'TestSimMutants' ./internal/lab/sim -mutants $(MUTANTS) -from $(FROM) | grep -v '^=== RUN'; exit $${PIPESTATUS[0]}
 
 sim-same: ## the same seed gives the same history: SEEDS=n FROM=n, on one core, on eight, and under the race detector
 	@echo "== simulator, determinism"
 	@rm -f bin/same.*; set -e -o pipefail; for how in 1:0 8:0 8:1; do echo "GOMAXPROCS=$${how%:*}, race detector $${how#*:}"; \
-	  CGO_ENABLED=$${how#*:} GOMAXPROCS=$${how%:*} go test $$([ $$how != 8:1 ] || echo -race) -count=1 -timeout 24h -v -run TestSimSame ./internal/sim -once -seeds $(SEEDS) -from $(FROM) \
+	  CGO_ENABLED=$${how#*:} GOMAXPROCS=$${how%:*} go test $$([ $$how != 8:1 ] || echo -race) -count=1 -timeout 24h -v -run TestSimSame ./internal/lab/sim -once -seeds $(SEEDS) -from $(FROM) \
 	    | sed -n 's/.*the histories/the histories/p' > bin/same.$$how; cat bin/same.$$how; done; \
 	cmp bin/same.1:0 bin/same.8:0; cmp bin/same.1:0 bin/same.8:1; test -s bin/same.1:0; rm -f bin/same.*; echo "== the same histories in all three"
 
@@ -155,7 +155,7 @@ sim-reach: ## what share of the deciders SEEDS=n random histories reach (FROM=n)
 
 bench-sim: ## how much faster than real time simulated clusters run, as time passes and per core
 	@echo "== simulator, speed"
-	go test -count=1 -run '^$$' -bench 'Sim' -benchtime 1x ./internal/sim
+	go test -count=1 -run '^$$' -bench 'Sim' -benchtime 1x ./internal/lab/sim
 
 .PHONY: console console-types browser
 console: ## bundle the web console's page anew; commit what it writes
@@ -220,7 +220,7 @@ DEATHS ?= 50
 colo: build bin/kernel ## a guest under QEMU's COLO lives through DEATHS=n of its host and other faults, also behind Nova's API (needs root, 20 minutes); SEEDS=n simulated ones first
 	@./.ci/deps qemu-utils cpio python3-novaclient
 	@echo "== virtual machines that survive their host"
-	go test -count=1 -timeout 24h -run '^TestGuest(Survives|HasOneSurvivor)$$' ./internal/sim -seeds $(SEEDS) $(if $(SEED),-seed $(SEED))
+	go test -count=1 -timeout 24h -run '^TestGuest(Survives|HasOneSurvivor)$$' ./internal/lab/sim -seeds $(SEEDS) $(if $(SEED),-seed $(SEED))
 	go test -tags e2e,colo -count=1 -timeout 2h -v ./test/e2e -run '$(or $(E2E),^TestColo)' -program $(CURDIR)/bin/mainstay -kernel $(CURDIR)/bin/kernel -deaths $(DEATHS)
 
 # Packages whose scripts drive a cluster beside the shells.
@@ -265,7 +265,7 @@ bench-remotes: build ## 200 remote nodes with 1,000 resources: memory, CPU, loss
 .PHONY: bench-members
 bench-members: build ## rings of up to 64 simulated members and of 32 real ones: packets, CPU, a death (needs root, gcc)
 	@sed 's/MaxMembers = 32/MaxMembers = 64/' ring/api.go > bin/ring64.txt; echo '{"Replace": {"ring/api.go": "bin/ring64.txt"}}' > bin/ring64.json
-	go test -count=1 -overlay bin/ring64.json -run '^$$' -bench Members -benchtime 1x ./internal/sim
+	go test -count=1 -overlay bin/ring64.json -run '^$$' -bench Members -benchtime 1x ./internal/lab/sim
 	bench/members
 
 bench-rehearse: build ## how long all single faults of 16 nodes and 200 resources take to rehearse
@@ -279,28 +279,28 @@ fuzz: ## each fuzz target for a while (FUZZTIME=10s)
 
 conformance: ## compare the scheduler with Pacemaker's regression cases (CASES=dir)
 	@echo "== conformance"
-	SCHEDULER_CASES=$(abspath $(CASES)) go test -count=1 -timeout 15m -v ./internal/conformance | sed -n '/cases  /,$$p'; exit $${PIPESTATUS[0]}
+	SCHEDULER_CASES=$(abspath $(CASES)) go test -count=1 -timeout 15m -v ./internal/check/conformance | sed -n '/cases  /,$$p'; exit $${PIPESTATUS[0]}
 
 .PHONY: lives
 lives: ## follow drawn clusters through faults and changes beside Pacemaker 3: PACEMAKER3=dir SEEDS=n FROM=n OUT=dir
 	$(if $(PACEMAKER3),,$(error name the directory with crm_simulate of Pacemaker 3: PACEMAKER3=dir))
 	$(if $(OUT),mkdir -p $(OUT))
-	go test -count=1 -timeout 24h -v -run 'TestLives$$' ./internal/conformance -differ.seeds $(SEEDS) -differ.seed $(FROM) -lives.peer $(abspath $(PACEMAKER3))/crm_simulate $(if $(OUT),-out $(abspath $(OUT)))
+	go test -count=1 -timeout 24h -v -run 'TestLives$$' ./internal/check/conformance -differ.seeds $(SEEDS) -differ.seed $(FROM) -lives.peer $(abspath $(PACEMAKER3))/crm_simulate $(if $(OUT),-out $(abspath $(OUT)))
 
 .PHONY: differ
 differ: ## plan random changes of cases beside the installed crm_simulate: CASES=dir SEEDS=n FROM=n OUT=dir NAMES=a,b PACEMAKER3=dir
 	@echo "== mutants of $(CASES), planned by us and by Pacemaker"
-	go test -count=1 -timeout 24h -v -run 'TestDiffer$$' ./internal/conformance -differ $(abspath $(CASES)) -differ.seeds $(SEEDS) -differ.seed $(FROM) $(if $(PACEMAKER3),-differ.peer $(abspath $(PACEMAKER3))/crm_simulate) $(if $(OUT),-out $(abspath $(OUT))) $(if $(NAMES),-names $(NAMES)) $(if $(SHRINK),-differ.shrink $(SHRINK))
+	go test -count=1 -timeout 24h -v -run 'TestDiffer$$' ./internal/check/conformance -differ $(abspath $(CASES)) -differ.seeds $(SEEDS) -differ.seed $(FROM) $(if $(PACEMAKER3),-differ.peer $(abspath $(PACEMAKER3))/crm_simulate) $(if $(OUT),-out $(abspath $(OUT))) $(if $(NAMES),-names $(NAMES)) $(if $(SHRINK),-differ.shrink $(SHRINK))
 
 .PHONY: documents
 documents: ## upgrades, digests and patches of the CIBs in DOCUMENTS=dir beside the installed Pacemaker's: CHANGES=n of each
 	@echo "== documents of $(DOCUMENTS)"
-	go test -count=1 -timeout 4h -v -run TestDocumentsAsThePeer ./internal/tools $(if $(DOCUMENTS),-documents $(abspath $(DOCUMENTS))) -documents.seeds $(CHANGES)
+	go test -count=1 -timeout 4h -v -run TestDocumentsAsThePeer ./internal/compat/crmtools $(if $(DOCUMENTS),-documents $(abspath $(DOCUMENTS))) -documents.seeds $(CHANGES)
 
 .PHONY: answers
 answers: ## random command lines, answered by Pacemaker's tools and by ours: SEED=n COUNT=n TOOL=name OUT=dir DOCUMENTS=dir PACEMAKER3=dir
 	@echo "== command lines from seed $(or $(SEED),1) on"
-	go test -count=1 -timeout 4h -v -run 'AnswersAsThePeer$$' ./internal/tools -answers.seed $(or $(SEED),1) -answers.count $(COUNT) $(if $(TOOL),-answers.tool $(TOOL)) $(if $(OUT),-answers.out $(abspath $(OUT))) $(if $(DOCUMENTS),-answers.documents $(abspath $(DOCUMENTS)))
+	go test -count=1 -timeout 4h -v -run 'AnswersAsThePeer$$' ./internal/compat/crmtools -answers.seed $(or $(SEED),1) -answers.count $(COUNT) $(if $(TOOL),-answers.tool $(TOOL)) $(if $(OUT),-answers.out $(abspath $(OUT))) $(if $(DOCUMENTS),-answers.documents $(abspath $(DOCUMENTS)))
 
 clean: ## remove what was built
 	rm -rf bin

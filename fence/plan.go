@@ -189,7 +189,7 @@ func (p *planner) step(d Device, action string) step {
 }
 
 // remoteReset is how long it may take until the watchdog of a lost remote node has surely
-// reset it; internal/remote has the arithmetic.
+// reset it; internal/adapter/remote has the arithmetic.
 const remoteReset = 12 * time.Second
 
 func (p *planner) watchdog(action string) step {

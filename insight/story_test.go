@@ -12,7 +12,7 @@ import (
 	"mainstay/cib"
 	"mainstay/insight"
 	"mainstay/intent"
-	"mainstay/internal/simulate"
+	"mainstay/internal/compat/crmsimulate"
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/sched"
@@ -154,7 +154,7 @@ func (s *stage) settle(root *cib.Elem) *cib.Elem {
 		if len(g.Work()) == 0 {
 			break
 		}
-		text := strings.ReplaceAll(simulate.Outcome(in, g).String(), `exec-time="0"`, `exec-time="300"`)
+		text := strings.ReplaceAll(crmsimulate.Outcome(in, g).String(), `exec-time="0"`, `exec-time="300"`)
 		var err error
 		if root, err = cib.Parse([]byte(text)); err != nil {
 			s.t.Fatal(err)

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mainstay/conf"
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
 	"mainstay/internal/face"
 	"mainstay/ops"
 )

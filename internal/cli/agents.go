@@ -12,8 +12,8 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
-	"mainstay/internal/playground"
-	"mainstay/internal/sbdtools"
+	"mainstay/internal/compat/sbdtools"
+	"mainstay/internal/lab/playground"
 )
 
 // agents looks for agents on this machine.

@@ -5,11 +5,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mainstay/internal/client"
+	"mainstay/internal/adapter/tickets"
+	"mainstay/internal/api/client"
 	"mainstay/internal/face"
-	"mainstay/internal/logging"
+	"mainstay/internal/host/logging"
 	"mainstay/internal/node"
-	"mainstay/internal/tickets"
 )
 
 // boothConf is the usual configuration of tickets.

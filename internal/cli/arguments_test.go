@@ -13,9 +13,9 @@ import (
 
 	"mainstay/cib"
 	"mainstay/conf"
+	"mainstay/internal/check/facetest"
+	"mainstay/internal/compat/crmtools"
 	"mainstay/internal/face"
-	"mainstay/internal/face/facetest"
-	"mainstay/internal/tools"
 	"mainstay/shell/crm"
 )
 
@@ -131,7 +131,7 @@ func checkToolArguments(t *testing.T) {
 		"sbd": "-d " + file + " create", "external-sbd": "off n",
 	}
 	messages := map[string]string{"cibsecret": "Usage", "booth-keygen": "usage", "corosync-cmapctl": "Set requires"}
-	for _, tool := range append(tools.Names(), faceNames()...) {
+	for _, tool := range append(crmtools.Names(), faceNames()...) {
 		message, ok := messages[tool]
 		if !ok {
 			message = "surplus"

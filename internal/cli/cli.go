@@ -13,15 +13,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"mainstay/cib"
-	shipped "mainstay/internal/agents"
-	"mainstay/internal/boothtools"
-	"mainstay/internal/corotools"
+	"mainstay/internal/compat/boothtools"
+	"mainstay/internal/compat/corotools"
+	"mainstay/internal/compat/crmsimulate"
+	"mainstay/internal/compat/crmtools"
+	"mainstay/internal/compat/sbdtools"
 	"mainstay/internal/face"
+	"mainstay/internal/lab/playground"
 	"mainstay/internal/plan"
-	"mainstay/internal/playground"
-	"mainstay/internal/sbdtools"
-	"mainstay/internal/simulate"
-	"mainstay/internal/tools"
+	"mainstay/internal/ra/shipped"
 )
 
 // Name is what the program is called when it is not called as a tool.
@@ -69,8 +69,8 @@ func commandLine(ctx context.Context, env *face.Env, args []string) face.Code {
 }
 
 // faces are the tools that live outside of package tools.
-func faces() map[string]tools.Tool {
-	all := map[string]tools.Tool{"crm_simulate": simulate.Tool}
+func faces() map[string]crmtools.Tool {
+	all := map[string]crmtools.Tool{"crm_simulate": crmsimulate.Tool}
 	for _, more := range []map[string]corotools.Tool{corotools.Tools(), boothtools.Tools(), sbdtools.Tools()} {
 		for name, t := range more {
 			all[name] = t
@@ -84,7 +84,7 @@ func faceNames() []string { return slices.Sorted(maps.Keys(faces())) }
 
 // lookup returns the tool, or the resource agent, that a program is called as; nil if
 // it is neither.
-func lookup(program string) tools.Tool {
+func lookup(program string) crmtools.Tool {
 	if a, ok := shipped.Lookup(program); ok {
 		return resourceAgent(a)
 	}
@@ -92,7 +92,7 @@ func lookup(program string) tools.Tool {
 	if name == shipped.FenceCompute {
 		return fenceCompute
 	}
-	if t := tools.Lookup(name); t != nil {
+	if t := crmtools.Lookup(name); t != nil {
 		return t
 	}
 	if t := executor(name); t != nil {

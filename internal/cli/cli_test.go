@@ -3,7 +3,7 @@ package cli
 import (
 	"testing"
 
-	"mainstay/internal/face/facetest"
+	"mainstay/internal/check/facetest"
 )
 
 // TestStories runs commands against a cluster in memory and compares what they

@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mainstay/internal/compat/crmtools"
 	"mainstay/internal/face"
-	"mainstay/internal/tools"
 )
 
 // commands lists the commands of the first level.
@@ -76,7 +76,7 @@ func (a *app) installToolsCommand() *cobra.Command {
 			if err := os.MkdirAll(args[0], 0o755); err != nil {
 				return &face.Failure{Code: face.CantCreate, Err: err}
 			}
-			return tools.Install(args[0], program, force, faceNames()...)
+			return crmtools.Install(args[0], program, force, faceNames()...)
 		},
 	}
 	c.Flags().BoolVar(&force, "force", false, "replace files of other programs")

@@ -8,9 +8,9 @@ import (
 
 	"mainstay/conf"
 	"mainstay/engine"
+	"mainstay/internal/adapter/setup"
 	"mainstay/internal/face"
 	"mainstay/internal/node"
-	"mainstay/internal/setup"
 )
 
 // The places of the node's own configuration file, in the order of looking.

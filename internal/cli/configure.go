@@ -12,7 +12,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/insight"
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
 	"mainstay/internal/face"
 	"mainstay/shell/crm"
 )

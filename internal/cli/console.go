@@ -19,12 +19,12 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
 	"mainstay/internal/console"
 	"mainstay/internal/console/dist"
 	"mainstay/internal/face"
+	"mainstay/internal/lab/rehearse"
 	"mainstay/internal/node"
-	"mainstay/internal/rehearse"
 	"mainstay/ops"
 	"mainstay/shell/crm"
 )

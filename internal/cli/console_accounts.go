@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"mainstay/internal/access"
-	"mainstay/internal/client"
+	"mainstay/internal/api/access"
+	"mainstay/internal/api/client"
 	"mainstay/internal/face"
 	"mainstay/ops"
 )

@@ -12,15 +12,15 @@ import (
 	"strconv"
 	"syscall"
 
+	"mainstay/internal/adapter/remote"
+	"mainstay/internal/adapter/runner"
+	"mainstay/internal/compat/crmtools"
 	"mainstay/internal/face"
-	"mainstay/internal/remote"
-	"mainstay/internal/runner"
-	"mainstay/internal/tools"
 )
 
 // executor is the program by the name of Pacemaker's executor, by which the containers of
 // bundles start it; nil if it is called otherwise.
-func executor(name string) tools.Tool {
+func executor(name string) crmtools.Tool {
 	if !slices.Contains(runner.Executors(), name) {
 		return nil
 	}

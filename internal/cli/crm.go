@@ -13,8 +13,8 @@ import (
 
 	"mainstay/cib"
 	"mainstay/intent"
+	"mainstay/internal/compat/crmsimulate"
 	"mainstay/internal/face"
-	"mainstay/internal/simulate"
 	"mainstay/shell/crm"
 )
 
@@ -357,7 +357,7 @@ func (s *crmShell) say(ctx context.Context, r crm.Reply) error {
 	case crm.Simulate:
 		env := *s.Env
 		env.Stdin = strings.NewReader(string(e.Root.AppendXML(nil, true)))
-		if code := simulate.Tool(ctx, &env, append([]string{"--simulate", "--xml-pipe"}, strings.Fields(e.Options)...)); code != face.OK {
+		if code := crmsimulate.Tool(ctx, &env, append([]string{"--simulate", "--xml-pipe"}, strings.Fields(e.Options)...)); code != face.OK {
 			return face.Silent(code)
 		}
 	case crm.Quit:

@@ -11,8 +11,8 @@ import (
 
 	"mainstay/cib"
 	"mainstay/insight"
+	"mainstay/internal/compat/crmtools"
 	"mainstay/internal/face"
-	"mainstay/internal/tools"
 	"mainstay/ops"
 	"mainstay/shell/crm"
 )
@@ -210,7 +210,7 @@ func (p *chronicle) one(ctx context.Context, args []string) error {
 		}
 		p.show("\n")
 	}
-	p.show("%s", tools.PastLog(t, p.zone))
+	p.show("%s", crmtools.PastLog(t, p.zone))
 	return nil
 }
 
@@ -242,7 +242,7 @@ func (p *chronicle) lines(ctx context.Context, list []ops.Transition, wanted fun
 		if err != nil {
 			return err
 		}
-		for line := range strings.Lines(tools.PastLog(t, p.zone)) {
+		for line := range strings.Lines(crmtools.PastLog(t, p.zone)) {
 			if wanted(t.Coordinator, line) {
 				p.show("%s", line)
 			}

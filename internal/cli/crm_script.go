@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"mainstay/internal/face"
-	"mainstay/internal/textfile"
+	"mainstay/internal/text/textfile"
 	"mainstay/shell/crm"
 )
 

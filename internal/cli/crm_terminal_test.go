@@ -12,8 +12,8 @@ import (
 
 	"github.com/creack/pty"
 
+	"mainstay/internal/check/facetest"
 	"mainstay/internal/face"
-	"mainstay/internal/face/facetest"
 )
 
 // typist is somebody at a terminal on which the crm shell runs.

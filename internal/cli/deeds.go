@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
 	"mainstay/ops"
 )
 

@@ -9,10 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mainstay/internal/adapter/remote"
 	"mainstay/internal/face"
-	"mainstay/internal/logging"
+	"mainstay/internal/host/logging"
 	"mainstay/internal/node"
-	"mainstay/internal/remote"
 	"mainstay/sbd"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"mainstay/engine"
 	"mainstay/insight"
-	"mainstay/internal/builtin"
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
+	"mainstay/internal/ra/inprocess"
 	"mainstay/ops"
 	"mainstay/sched"
 )
@@ -88,7 +88,7 @@ func (a *app) live(ctx context.Context, at string) (insight.Live, error) {
 			out.Doubts = append(out.Doubts, x.Text)
 		}
 	}
-	out.Fencing, out.History, out.BuiltIn = n.Fencing, n.History, builtin.Takes(n.BuiltIn)
+	out.Fencing, out.History, out.BuiltIn = n.Fencing, n.History, inprocess.Takes(n.BuiltIn)
 	out.Self, out.UnverifiedAgents = n.Self, n.UnverifiedAgents
 	if list, err := client.Do[[]ops.Deed](ctx, a.Client(), ops.ReadLog{Limit: deedsAsked}); err == nil { // who did it is a help, no need
 		out.Deeds = list

@@ -12,8 +12,8 @@ import (
 	"mainstay/cib"
 	"mainstay/galera"
 	"mainstay/intent"
-	shipped "mainstay/internal/agents"
 	"mainstay/internal/face"
+	"mainstay/internal/ra/shipped"
 )
 
 // galeraCommand is "mainstay galera …".

@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"mainstay/heartbeat"
+	"mainstay/internal/adapter/setup"
 	"mainstay/internal/face"
-	"mainstay/internal/setup"
 )
 
 // heartbeatDir is where Heartbeat has its files.

@@ -12,9 +12,9 @@ import (
 
 	"github.com/google/renameio/v2"
 
+	"mainstay/internal/adapter/setup"
 	"mainstay/internal/face"
 	"mainstay/internal/node"
-	"mainstay/internal/setup"
 )
 
 // joinRemote makes this machine a remote node of the cluster.

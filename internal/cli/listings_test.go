@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"mainstay/cib"
+	"mainstay/internal/check/facetest"
 	"mainstay/internal/face"
-	"mainstay/internal/face/facetest"
 )
 
 // listing is the text that a golden file of the crm language loads.

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"mainstay/conf"
-	"mainstay/internal/logging"
+	"mainstay/internal/adapter/setup"
+	"mainstay/internal/host/logging"
 	"mainstay/internal/node"
-	"mainstay/internal/setup"
 )
 
 // loggingOf is the logging section of a configuration file. Mistakes in

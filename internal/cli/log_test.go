@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"mainstay/conf"
-	"mainstay/internal/logging"
+	"mainstay/internal/host/logging"
 )
 
 func TestLogGoesWhereItIsToGo(t *testing.T) {

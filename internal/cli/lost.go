@@ -9,7 +9,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/insight"
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
 	"mainstay/internal/face"
 	"mainstay/ops"
 	"mainstay/shell/crm"

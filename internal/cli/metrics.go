@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mainstay/internal/client"
+	"mainstay/internal/api/apiserver"
+	"mainstay/internal/api/client"
 	"mainstay/internal/face"
-	"mainstay/internal/web"
 )
 
 // metricsPort is that of the exporter whose metrics a node tells, too, so that what
@@ -24,7 +24,7 @@ func (a *app) metricsCommand() *cobra.Command {
 		Use: "metrics", Short: "Tell Prometheus how this node and its cluster are", GroupID: "make",
 		Long: "Answer GET /metrics on a TCP port, and nothing else, until SIGTERM or SIGINT. The node's\n" +
 			"daemon may come and go meanwhile: mainstay_up tells whether it answers. This needs no\n" +
-			"rights but those of the group " + web.MetricsGroup + ", which may read metrics and do nothing.",
+			"rights but those of the group " + apiserver.MetricsGroup + ", which may read metrics and do nothing.",
 		Example: "  mainstay metrics\n  mainstay metrics --listen 192.0.2.1:9664",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -41,7 +41,7 @@ func (a *app) metricsCommand() *cobra.Command {
 			log := slog.New(slog.NewTextHandler(a.Stderr, nil))
 			log.Info("metrics are told", "address", l.Addr().String())
 			socket := cmp.Or(a.Socket, a.Getenv("MAINSTAY_SOCKET"), client.Socket)
-			if err := web.NewRelay(socket, log, a.Now).Serve(ctx, l); err != nil {
+			if err := apiserver.NewRelay(socket, log, a.Now).Serve(ctx, l); err != nil {
 				return face.Failf(face.Error, "%v", err)
 			}
 			return nil

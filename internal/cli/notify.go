@@ -12,7 +12,7 @@ import (
 	"github.com/coreos/go-systemd/v22/daemon"
 	"golang.org/x/sys/unix"
 
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
 	"mainstay/internal/face"
 )
 

@@ -7,9 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
 	"mainstay/internal/face"
-	"mainstay/internal/novafront"
+	"mainstay/internal/ra/novafront"
 )
 
 // novaFrontCommand stands before Nova's API.

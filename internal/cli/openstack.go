@@ -13,7 +13,7 @@ import (
 	"mainstay/cib/resolve"
 	"mainstay/insight"
 	"mainstay/intent"
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
 	"mainstay/internal/face"
 	"mainstay/ops"
 	"mainstay/shell/crm"

@@ -24,9 +24,9 @@ import (
 	"mainstay/conf"
 	"mainstay/insight"
 	"mainstay/intent"
-	"mainstay/internal/client"
+	"mainstay/internal/adapter/secret"
+	"mainstay/internal/api/client"
 	"mainstay/internal/face"
-	"mainstay/internal/secret"
 	"mainstay/ops"
 )
 

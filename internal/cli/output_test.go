@@ -8,8 +8,8 @@ import (
 	"syscall"
 	"testing"
 
+	"mainstay/internal/check/facetest"
 	"mainstay/internal/face"
-	"mainstay/internal/face/facetest"
 )
 
 // disk takes so many bytes.

@@ -18,9 +18,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"mainstay/heartbeat"
+	"mainstay/internal/adapter/setup"
 	"mainstay/internal/face"
 	"mainstay/internal/node"
-	"mainstay/internal/setup"
 )
 
 // pairOptions are the options of bm_ft.

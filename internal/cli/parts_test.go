@@ -13,10 +13,10 @@ import (
 
 	"mainstay/cib"
 	"mainstay/graph"
+	"mainstay/internal/api/apiserver"
+	"mainstay/internal/api/apiserver/fake"
+	"mainstay/internal/check/facetest"
 	"mainstay/internal/face"
-	"mainstay/internal/face/facetest"
-	"mainstay/internal/web"
-	"mainstay/internal/web/fake"
 	"mainstay/ops"
 	"mainstay/status"
 )
@@ -250,7 +250,7 @@ func TestStaleSocketIsReplaced(t *testing.T) {
 	}
 	l.(*net.UnixListener).SetUnlinkOnClose(false)
 	l.Close()
-	again, err := web.Listen(path, "")
+	again, err := apiserver.Listen(path, "")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,9 +16,9 @@ import (
 	"mainstay/cib"
 	"mainstay/cib/resolve"
 	"mainstay/graph"
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
+	"mainstay/internal/compat/crmsimulate"
 	"mainstay/internal/face"
-	"mainstay/internal/simulate"
 	"mainstay/shell/pcs"
 )
 
@@ -178,7 +178,7 @@ func (s *pcsShell) Call(tool string, args ...string) pcs.Called {
 
 // Foresee implements pcs.Cluster.
 func (s *pcsShell) Foresee(root *cib.Elem, play bool) (pcs.Foreseen, error) {
-	text, plan, err := simulate.Try(s.Env, root, play)
+	text, plan, err := crmsimulate.Try(s.Env, root, play)
 	if err != nil {
 		return pcs.Foreseen{}, fmt.Errorf("unable to simulate changes in CIB: %s", face.Describe(err))
 	}

@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"mainstay/conf"
-	"mainstay/internal/client"
+	"mainstay/internal/adapter/setup"
+	"mainstay/internal/api/client"
 	"mainstay/internal/face"
 	"mainstay/internal/node"
-	"mainstay/internal/setup"
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/shell/pcs"

@@ -9,7 +9,7 @@ import (
 
 	"mainstay/conf"
 	"mainstay/insight"
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
 	"mainstay/internal/face"
 	"mainstay/internal/plan"
 	"mainstay/ops"

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mainstay/internal/face"
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
 )
 
 // playgroundCommand is "mainstay playground …": whole nodes on this machine.

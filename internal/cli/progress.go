@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/term"
 
-	"mainstay/internal/rehearse"
+	"mainstay/internal/lab/rehearse"
 )
 
 // bar shows how far a rehearsal is, on standard error: a line that is drawn anew on a

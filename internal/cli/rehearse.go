@@ -14,9 +14,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"mainstay/cib"
+	"mainstay/internal/adapter/tickets"
 	"mainstay/internal/face"
-	"mainstay/internal/rehearse"
-	"mainstay/internal/tickets"
+	"mainstay/internal/lab/rehearse"
 	"mainstay/ticket"
 )
 

@@ -11,8 +11,8 @@ import (
 	"mainstay/cib/resolve"
 	"mainstay/errand"
 	"mainstay/intent"
+	"mainstay/internal/compat/crmtools"
 	"mainstay/internal/face"
-	"mainstay/internal/tools"
 	"mainstay/ops"
 	"mainstay/status"
 )
@@ -154,14 +154,14 @@ func (a *app) restart(ctx context.Context, id string) error {
 	if len(a.activeOn(root, rsc)) == 0 {
 		return face.Failf(face.Error, "resource %q runs nowhere\n  remedy: \"mainstay explain %s\" says why", id, id)
 	}
-	if err := tools.MayRestart(root, a.Now(), rsc); err != nil {
+	if err := crmtools.MayRestart(root, a.Now(), rsc); err != nil {
 		return err
 	}
 	r, err := a.carry(ctx, "restart of "+rsc, errand.RestartEdits(p, a.Now().Add(a.timeout)), 2*a.timeout)
 	if err != nil {
 		return err
 	}
-	return tools.Restarted(r, rsc)
+	return crmtools.Restarted(r, rsc)
 }
 
 // forgetCommand is cleanup and refresh.

@@ -9,14 +9,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	shipped "mainstay/internal/agents"
+	"mainstay/internal/compat/crmtools"
 	"mainstay/internal/face"
 	"mainstay/internal/host/linux"
-	"mainstay/internal/tools"
+	"mainstay/internal/ra/shipped"
 )
 
 // resourceAgent runs a resource agent that ships in this program.
-func resourceAgent(a shipped.Agent) tools.Tool {
+func resourceAgent(a shipped.Agent) crmtools.Tool {
 	return func(ctx context.Context, env *face.Env, args []string) face.Code {
 		call := shipped.Call{Env: env.Getenv, Cluster: shipped.Tools{}, Out: env.Stdout, Err: env.Stderr}
 		if units, ok := linux.NewUnits(slog.New(slog.NewTextHandler(env.Stderr, nil))); ok {
@@ -54,7 +54,7 @@ func (a *app) installAgentsCommand() *cobra.Command {
 				if err := os.MkdirAll(dir, 0o755); err != nil {
 					return &face.Failure{Code: face.CantCreate, Err: err}
 				}
-				kept, err := tools.Link(dir, program, false, []string{agent.Type})
+				kept, err := crmtools.Link(dir, program, false, []string{agent.Type})
 				if err != nil {
 					return err
 				}

@@ -12,11 +12,11 @@ import (
 	"golang.org/x/sys/unix"
 
 	"mainstay/conf"
-	"mainstay/internal/client"
+	"mainstay/internal/adapter/setup"
+	"mainstay/internal/api/client"
 	"mainstay/internal/face"
-	"mainstay/internal/logging"
+	"mainstay/internal/host/logging"
 	"mainstay/internal/node"
-	"mainstay/internal/setup"
 )
 
 // runCommand is the node daemon.

@@ -3,8 +3,8 @@ package cli
 import (
 	"github.com/spf13/cobra"
 
+	"mainstay/internal/compat/sbdtools"
 	"mainstay/internal/face"
-	"mainstay/internal/sbdtools"
 )
 
 // sbdCommand is "mainstay sbd …": the program sbd with its own options.

@@ -16,10 +16,10 @@ import (
 	"mainstay/cib"
 	"mainstay/conf"
 	"mainstay/intent"
-	"mainstay/internal/client"
+	"mainstay/internal/adapter/setup"
+	"mainstay/internal/api/client"
 	"mainstay/internal/face"
 	"mainstay/internal/node"
-	"mainstay/internal/setup"
 )
 
 // setupOptions are the flags of init, join and invite.

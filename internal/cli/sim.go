@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mainstay/internal/face"
-	"mainstay/internal/sim"
+	"mainstay/internal/lab/sim"
 )
 
 // simOptions are the flags of "sim".
@@ -44,7 +44,7 @@ func (a *app) simCommand() *cobra.Command {
 			"ARCHITECTURE.md are checked throughout; the exit code is 1 if one is broken. With\n" +
 			"--search, new seeds are played until one breaks a law.\n\n" +
 			"With --years, clusters of ten years each see faults, operators and upgrades as often as\n" +
-			"in a machine room (internal/sim/rates.go). Time in which a cluster is at rest is skipped.",
+			"in a machine room (internal/lab/sim/rates.go). Time in which a cluster is at rest is skipped.",
 		Example: "  mainstay sim --seed 1514\n  mainstay sim --seed 1514 --commit 722d603 --minimise\n" +
 			"  mainstay sim --seed 1514 --only 2,5 --drop n3,g1-0 --log\n  mainstay sim --seeds 100\n  mainstay sim --search 10m\n" +
 			"  mainstay sim --years 100\n  mainstay sim --years 10 --seed 7",

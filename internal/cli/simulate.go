@@ -10,8 +10,8 @@ import (
 
 	"mainstay/cib"
 	"mainstay/intent"
+	"mainstay/internal/compat/crmsimulate"
 	"mainstay/internal/face"
-	"mainstay/internal/simulate"
 )
 
 // simulateOptions are the flags of "simulate".
@@ -86,7 +86,7 @@ func (a *app) simulate(ctx context.Context, o simulateOptions) error {
 	}
 	env := *a.Env
 	env.Stdin = bytes.NewReader(root.AppendXML(nil, true))
-	if code := simulate.Tool(ctx, &env, args); code != face.OK {
+	if code := crmsimulate.Tool(ctx, &env, args); code != face.OK {
 		return face.Silent(code)
 	}
 	return nil

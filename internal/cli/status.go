@@ -13,9 +13,9 @@ import (
 	"mainstay/errand"
 	"mainstay/galera"
 	"mainstay/insight"
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
+	"mainstay/internal/compat/crmtools"
 	"mainstay/internal/face"
-	"mainstay/internal/tools"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/status"
@@ -94,7 +94,7 @@ func (o statusOptions) options() view.Options {
 }
 
 func (a *app) renderStatus(ctx context.Context, o statusOptions) (string, error) {
-	f, err := tools.Frame(ctx, a.Env, o.options())
+	f, err := crmtools.Frame(ctx, a.Env, o.options())
 	if err != nil {
 		return "", a.noConfigurationYet(ctx, err)
 	}
@@ -117,7 +117,7 @@ func (a *app) renderStatus(ctx context.Context, o statusOptions) (string, error)
 			f.Cluster.Notes = append(f.Cluster.Notes, status.Note{About: n.Node, Text: "if it dies now: " + n.Sentence})
 		}
 	}
-	return tools.Render(f, o.format, Name+" status", o.options(), view.Page{})
+	return crmtools.Render(f, o.format, Name+" status", o.options(), view.Page{})
 }
 
 // noConfigurationYet adds to the refusal of a node without a CIB what it knows:

@@ -14,8 +14,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mainstay/internal/adapter/tickets"
 	"mainstay/internal/face"
-	"mainstay/internal/tickets"
 	"mainstay/ops"
 	"mainstay/ticket"
 )

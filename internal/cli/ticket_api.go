@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"mainstay/internal/adapter/tickets"
 	"mainstay/internal/face"
-	"mainstay/internal/tickets"
 	"mainstay/ops"
 	"mainstay/ticket"
 )

@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mainstay/internal/adapter/tickets"
 	"mainstay/internal/face"
-	"mainstay/internal/tickets"
 	"mainstay/ticket"
 	"mainstay/ticket/outlook"
 )

@@ -10,8 +10,8 @@ import (
 
 	"mainstay/conf"
 	"mainstay/engine"
+	"mainstay/internal/adapter/setup"
 	"mainstay/internal/face"
-	"mainstay/internal/setup"
 )
 
 // toleranceCommand is "mainstay cluster tolerance".

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"mainstay/cib"
+	"mainstay/internal/compat/crmtools"
 	"mainstay/internal/face"
-	"mainstay/internal/tools"
 	"mainstay/sched"
 )
 
@@ -43,7 +43,7 @@ func (a *app) settle(ctx context.Context, wanted ...string) error {
 	if !a.wait {
 		return nil
 	}
-	r, err := tools.Await(ctx, a.Env, a.timeout)
+	r, err := crmtools.Await(ctx, a.Env, a.timeout)
 	if err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func (a *app) judge(r *sched.Result, wanted []string) error {
 
 // awaitIdle waits until the cluster is idle.
 func (a *app) awaitIdle(ctx context.Context) error {
-	_, err := tools.Await(ctx, a.Env, a.timeout)
+	_, err := crmtools.Await(ctx, a.Env, a.timeout)
 	return err
 }
 
@@ -85,7 +85,7 @@ func (a *app) carry(ctx context.Context, what string, edits []cib.Edit, limit ti
 	err := a.Carry(ctx, a.seen, edits)
 	var r *sched.Result
 	if err == nil {
-		r, err = tools.Await(ctx, a.Env, limit)
+		r, err = crmtools.Await(ctx, a.Env, limit)
 	}
 	if ctx.Err() != nil {
 		return nil, face.Failf(interrupted, "interrupted; the cluster ends the %s by itself, and \"mainstay status\" shows how far it is", what)

@@ -17,10 +17,10 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/sys/unix"
 
+	"mainstay/internal/adapter/witness"
 	"mainstay/internal/face"
-	"mainstay/internal/logging"
+	"mainstay/internal/host/logging"
 	"mainstay/internal/node"
-	"mainstay/internal/witness"
 	"mainstay/ops"
 	"mainstay/qdevice"
 )

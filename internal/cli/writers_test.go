@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"mainstay/cib"
+	"mainstay/internal/api/apiserver/fake"
+	"mainstay/internal/check/facetest"
 	"mainstay/internal/face"
-	"mainstay/internal/face/facetest"
-	"mainstay/internal/web/fake"
 	"mainstay/ops"
 )
 

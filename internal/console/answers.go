@@ -13,10 +13,10 @@ import (
 
 	"mainstay/agent"
 	"mainstay/insight"
-	"mainstay/internal/builtin"
-	"mainstay/internal/client"
+	"mainstay/internal/api/apiserver"
+	"mainstay/internal/api/client"
 	"mainstay/internal/plan"
-	"mainstay/internal/web"
+	"mainstay/internal/ra/inprocess"
 	"mainstay/ops"
 	"mainstay/sched"
 )
@@ -66,7 +66,7 @@ func read(r *http.Request, v any) error {
 	d := json.NewDecoder(r.Body)
 	d.DisallowUnknownFields()
 	if err := d.Decode(v); err != nil && !errors.Is(err, io.EOF) {
-		if refusal := web.Oversized(err); refusal != nil {
+		if refusal := apiserver.Oversized(err); refusal != nil {
 			return refusal
 		}
 		return ops.Problemf(ops.Invalid, "body of %s %s: %v", r.Method, r.URL.Path, err)
@@ -98,7 +98,7 @@ func (s *server) explain(r *http.Request, u *user) (any, error) {
 	}
 	var live insight.Live
 	if node != nil {
-		live.Fencing, live.History, live.BuiltIn = node.Fencing, node.History, builtin.Takes(node.BuiltIn)
+		live.Fencing, live.History, live.BuiltIn = node.Fencing, node.History, inprocess.Takes(node.BuiltIn)
 		live.Self, live.UnverifiedAgents = node.Self, node.UnverifiedAgents
 		for _, a := range node.Alarms {
 			if a.Kind == doubtful {

@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"mainstay/insight"
-	"mainstay/internal/access"
-	"mainstay/internal/client"
-	"mainstay/internal/redact"
-	"mainstay/internal/web"
+	"mainstay/internal/api/access"
+	"mainstay/internal/api/apiserver"
+	"mainstay/internal/api/client"
+	"mainstay/internal/text/redact"
 	"mainstay/ops"
 )
 
@@ -113,7 +113,7 @@ func (o *other) summary(ctx context.Context, now func() time.Time) (ops.Summary,
 		if denied(o.err) {
 			problem, pause = &ops.Problem{Kind: ops.Failed, Msg: o.cluster.Name + " refuses the share: it has expired or was revoked", Remedy: access.ShareRemedy}, refusedTime
 		} else if problem == nil {
-			problem = &ops.Problem{Kind: ops.Unavailable, Msg: "no node of " + o.cluster.Name + " tells its state", Remedy: web.AsProblem(o.err).Msg}
+			problem = &ops.Problem{Kind: ops.Unavailable, Msg: "no node of " + o.cluster.Name + " tells its state", Remedy: apiserver.AsProblem(o.err).Msg}
 		}
 		o.cluster.Addresses = slices.Concat(o.cluster.Addresses[1:], o.cluster.Addresses[:1])
 	}

@@ -16,7 +16,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
-	"mainstay/internal/access"
+	"mainstay/internal/api/access"
 	"mainstay/internal/face"
 	"mainstay/ops"
 )

@@ -22,12 +22,12 @@ import (
 	"mainstay/agent"
 	"mainstay/cib"
 	"mainstay/insight"
-	"mainstay/internal/access"
+	"mainstay/internal/api/access"
+	"mainstay/internal/api/apiserver"
+	"mainstay/internal/api/apiserver/fake"
 	"mainstay/internal/cli"
+	"mainstay/internal/compat/crmsimulate"
 	"mainstay/internal/console"
-	"mainstay/internal/simulate"
-	"mainstay/internal/web"
-	"mainstay/internal/web/fake"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/shell/crm"
@@ -48,7 +48,7 @@ type house struct {
 func settled(root *cib.Elem) *cib.Elem {
 	for range 5 {
 		in := sched.Input{CIB: root, Now: time.Now()}
-		root = simulate.Outcome(in, sched.Schedule(in).Graph)
+		root = crmsimulate.Outcome(in, sched.Schedule(in).Graph)
 	}
 	return root
 }
@@ -88,7 +88,7 @@ func open(t *testing.T, idle time.Duration) *house {
 		t.Fatal(err)
 	}
 	h.gate = access.New(access.Config{Self: "n1", Log: log, Now: time.Now, Keys: func() [][]byte { return [][]byte{key} },
-		Nodes: func() []string { return []string{"n1", "n2"} }, Open: func() (string, error) { return h.url, nil }, Account: web.AccountOf, Group: "haclient", Owner: web.Owner,
+		Nodes: func() []string { return []string{"n1", "n2"} }, Open: func() (string, error) { return h.url, nil }, Account: apiserver.AccountOf, Group: "haclient", Owner: apiserver.Owner,
 		Registry: registry, Authority: func() (*access.Authority, error) { return ca, nil },
 		Consoles: func() map[string]string { return map[string]string{"n1": h.url} },
 		Password: func(_ context.Context, _ string, password *string) error {
@@ -104,7 +104,7 @@ func open(t *testing.T, idle time.Duration) *house {
 	h.roots = x509.NewCertPool()
 	h.roots.AppendCertsFromPEM(ca.PEM())
 	ours, theirs := pair(t)
-	daemon := &http.Server{Handler: web.New(web.Config{Cluster: h.Cluster, Gate: h.gate}).ConsoleHandler(), Protocols: new(http.Protocols)}
+	daemon := &http.Server{Handler: apiserver.New(apiserver.Config{Cluster: h.Cluster, Gate: h.gate}).ConsoleHandler(), Protocols: new(http.Protocols)}
 	daemon.Protocols.SetUnencryptedHTTP2(true)
 	go daemon.Serve(&once{conn: ours, done: make(chan struct{})}) // ends with the test
 	port, err := net.Listen("tcp", "127.0.0.1:0")
@@ -225,7 +225,7 @@ func (b *browser) ask(method, path string, body, out any, without ...string) int
 // enter logs a user in by a link.
 func (b *browser) enter(h *house, user string, mode ops.Mode) ops.Session {
 	b.t.Helper()
-	who := web.AccountOf(user)
+	who := apiserver.AccountOf(user)
 	who.Groups = append(who.Groups, "haclient")
 	link, err := h.gate.Invite(who, mode)
 	if err != nil {
@@ -344,7 +344,7 @@ func TestProgram(t *testing.T) {
 	h := open(t, time.Minute)
 	b := h.browser(t)
 	b.Jar = nil
-	link, err := h.gate.Invite(web.AccountOf("root"), "")
+	link, err := h.gate.Invite(apiserver.AccountOf("root"), "")
 	if err != nil {
 		t.Fatal(err)
 	}

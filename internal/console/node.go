@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"mainstay/cib"
-	"mainstay/internal/client"
-	"mainstay/internal/web"
+	"mainstay/internal/api/apiserver"
+	"mainstay/internal/api/client"
 	"mainstay/ops"
 )
 
@@ -92,8 +92,8 @@ type caller struct {
 func (c caller) RoundTrip(r *http.Request) (*http.Response, error) {
 	r = r.Clone(r.Context())
 	r.Header.Set("Authorization", "Bearer "+c.token)
-	r.Header.Set(web.From, c.from)
-	r.Header.Set(web.Did, c.did)
+	r.Header.Set(apiserver.From, c.from)
+	r.Header.Set(apiserver.Did, c.did)
 	r.Header.Del("Cookie")
 	return c.node.RoundTrip(r)
 }
@@ -140,7 +140,7 @@ func (c caller) get(ctx context.Context, path, tag string) (body []byte, newTag 
 
 // errAway says that the daemon does not answer, unless it is the asker who left.
 func errAway(err error) error {
-	if refusal := web.Oversized(err); refusal != nil {
+	if refusal := apiserver.Oversized(err); refusal != nil {
 		return refusal
 	}
 	if errors.Is(err, context.Canceled) {

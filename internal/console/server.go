@@ -15,7 +15,7 @@ import (
 	"sync"
 	"time"
 
-	"mainstay/internal/web"
+	"mainstay/internal/api/apiserver"
 	"mainstay/ops"
 )
 
@@ -95,7 +95,7 @@ func (s *server) handler() http.Handler {
 			s.fail(w, r, err)
 			return
 		}
-		if err := web.LimitBody(w, r); err != nil {
+		if err := apiserver.LimitBody(w, r); err != nil {
 			s.fail(w, r, err)
 			return
 		}
@@ -113,7 +113,7 @@ func pass(w http.ResponseWriter, r *http.Request, u *user) error {
 		r.Body = http.NoBody // the daemon refuses every change, so there is nothing to buffer
 	}
 	body, err := io.ReadAll(r.Body)
-	if refusal := web.Oversized(err); refusal != nil {
+	if refusal := apiserver.Oversized(err); refusal != nil {
 		return refusal
 	} else if err != nil {
 		return ops.Problemf(ops.Invalid, "read the request: %v", err)
@@ -196,7 +196,7 @@ func (s *server) judged(h func(http.ResponseWriter, *http.Request, *user) error)
 		}()
 		u, err := s.user(r)
 		if err == nil && u.me.Mode == ops.ModeSummary && r.URL.Path != summaryPath {
-			err = web.OnlySummary()
+			err = apiserver.OnlySummary()
 		}
 		if err == nil {
 			err = h(w, r, u)
@@ -288,7 +288,7 @@ func (c caller) session(r *http.Request) (ops.Session, error) {
 		return out, err
 	}
 	if certificate := certificateOf(r); certificate != nil {
-		ask.Header.Set(web.Certificate, base64.StdEncoding.EncodeToString(certificate))
+		ask.Header.Set(apiserver.Certificate, base64.StdEncoding.EncodeToString(certificate))
 	}
 	answer, err := c.RoundTrip(ask)
 	if err != nil {
@@ -323,8 +323,8 @@ func (s *server) fail(w http.ResponseWriter, r *http.Request, err error) {
 		}{nobody.Problem, certificateOf(r) != nil})
 		return
 	}
-	p := web.AsProblem(err)
-	writeJSON(w, r, web.StatusOf(p.Kind), p)
+	p := apiserver.AsProblem(err)
+	writeJSON(w, r, apiserver.StatusOf(p.Kind), p)
 }
 
 // small is how many bytes are not worth to be compressed.

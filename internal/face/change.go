@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"mainstay/cib"
-	"mainstay/internal/web"
+	"mainstay/internal/api/apiserver"
 	"mainstay/ops"
 )
 
@@ -151,11 +151,11 @@ func commit(before *cib.Elem, edits []cib.Edit, stamp cib.Stamp) (*cib.Elem, err
 		return nil, err
 	}
 	if stamp.User != "" {
-		if err := cib.CheckWrite(before, root, web.AccountOf(stamp.User), edits...); err != nil {
+		if err := cib.CheckWrite(before, root, apiserver.AccountOf(stamp.User), edits...); err != nil {
 			return nil, &ops.Problem{Kind: ops.Denied, Msg: err.Error()}
 		}
 	}
-	return root, web.Refuse(before, root)
+	return root, apiserver.Refuse(before, root)
 }
 
 // editInput applies edits to the document that standard input has. The result is

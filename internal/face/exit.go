@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"mainstay/intent"
-	"mainstay/internal/client"
-	"mainstay/internal/web"
+	"mainstay/internal/api/apiserver"
+	"mainstay/internal/api/client"
 	"mainstay/ops"
 )
 
@@ -128,7 +128,7 @@ func CodeOf(err error) Code {
 	case errors.Is(err, client.ErrNoDaemon):
 		return Disconnected
 	}
-	p = web.AsProblem(err)
+	p = apiserver.AsProblem(err)
 	if p.Kind == ops.Internal {
 		return Error
 	}

@@ -21,9 +21,9 @@ import (
 	"golang.org/x/term"
 
 	"mainstay/cib"
-	"mainstay/internal/client"
-	"mainstay/internal/textfile"
-	"mainstay/internal/web"
+	"mainstay/internal/api/apiserver"
+	"mainstay/internal/api/client"
+	"mainstay/internal/text/textfile"
 	"mainstay/ops"
 )
 
@@ -138,7 +138,7 @@ func (e *Env) CIB(ctx context.Context) (*cib.Elem, error) {
 		if err != nil || e.asker() == "" {
 			return root, err
 		}
-		return web.Readable(root, e.asker())
+		return apiserver.Readable(root, e.asker())
 	}
 	return e.Client().CIB(ctx)
 }

@@ -13,7 +13,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/intent"
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
 	"mainstay/ops"
 )
 

@@ -1,7 +1,7 @@
 // Package host declares the seams between a node and the machine it runs on:
 // Clock, Net, Disk, Proc, Power, Watchdog and Rand. The node's loop asks for things
 // by calling a seam and hears of their end by Next; nothing blocks but Next.
-// host/linux is the real machine, internal/sim a simulated one.
+// host/linux is the real machine, internal/lab/sim a simulated one.
 package host
 
 import (

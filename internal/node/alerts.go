@@ -8,7 +8,7 @@ import (
 	"mainstay/alert"
 	"mainstay/cib"
 	"mainstay/engine"
-	"mainstay/internal/alerts"
+	"mainstay/internal/adapter/alerts"
 )
 
 // alerting has alert agents run for what happens on this node.

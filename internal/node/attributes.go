@@ -13,7 +13,7 @@ import (
 	"mainstay/attr"
 	"mainstay/cib"
 	"mainstay/engine"
-	"mainstay/internal/remote"
+	"mainstay/internal/adapter/remote"
 	"mainstay/ops"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"mainstay/cib"
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
 	"mainstay/ops"
 )
 

@@ -13,10 +13,10 @@ import (
 
 	"mainstay/cib"
 	"mainstay/engine"
-	"mainstay/internal/builtin"
+	"mainstay/internal/adapter/remote"
+	"mainstay/internal/api/apiserver"
 	"mainstay/internal/host"
-	"mainstay/internal/remote"
-	"mainstay/internal/web"
+	"mainstay/internal/ra/inprocess"
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/replica"
@@ -55,7 +55,7 @@ type Cluster struct {
 	links   *remote.Links // to remote nodes
 	chores  chores
 	find    lookup
-	agents  builtin.Installed
+	agents  inprocess.Installed
 	ended   chan struct{} // closed when the loop has ended
 }
 
@@ -105,7 +105,7 @@ func (c *Cluster) publish(s engine.State, events []engine.Event) {
 	c.ledger.follow(s, c.static.id)
 }
 
-// State implements web.Cluster.
+// State implements apiserver.Cluster.
 func (c *Cluster) State() *ops.State {
 	s := c.state.Load()
 	out := &ops.State{
@@ -154,7 +154,7 @@ func (c *Cluster) State() *ops.State {
 	return out
 }
 
-// CIB implements web.Cluster.
+// CIB implements apiserver.Cluster.
 func (c *Cluster) CIB() *cib.Elem { return c.state.Load().CIB }
 
 // lookTimeout is how long the loop may take to say what the links look like. It
@@ -244,7 +244,7 @@ func attributes(root *cib.Elem) []ops.Attribute {
 // statusPlanTimeout is how long the status waits for the reasons why resources are stopped.
 const statusPlanTimeout = 3 * time.Second
 
-// Status implements web.Cluster. Why something does not run is worked out only
+// Status implements apiserver.Cluster. Why something does not run is worked out only
 // if something does not, and for those who may read all that it hangs on.
 func (c *Cluster) Status(root *cib.Elem) (*status.Cluster, error) {
 	in := sched.Input{CIB: root, Now: time.Now()}
@@ -266,7 +266,7 @@ func (c *Cluster) Status(root *cib.Elem) (*status.Cluster, error) {
 	return out, nil
 }
 
-// Do implements web.Cluster.
+// Do implements apiserver.Cluster.
 func (c *Cluster) Do(ctx context.Context, user string, asked ops.Request) (any, error) {
 	switch r := asked.(type) {
 	case ops.Edit:
@@ -339,7 +339,7 @@ func (c *Cluster) edit(ctx context.Context, user string, r ops.Edit) (ops.Edited
 	if err != nil {
 		return edited(root), err
 	}
-	if err := web.Refuse(root, after); err != nil {
+	if err := apiserver.Refuse(root, after); err != nil {
 		return edited(root), err
 	}
 	if r.DryRun {

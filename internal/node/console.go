@@ -20,9 +20,9 @@ import (
 	"github.com/google/renameio/v2"
 	"golang.org/x/sys/unix"
 
-	"mainstay/internal/access"
-	"mainstay/internal/remote"
-	"mainstay/internal/web"
+	"mainstay/internal/adapter/remote"
+	"mainstay/internal/api/access"
+	"mainstay/internal/api/apiserver"
 	"mainstay/ops"
 )
 
@@ -74,7 +74,7 @@ func newConsole(c *Cluster) *console {
 	o := &console{cluster: c, port: port}
 	o.life, o.cancel = context.WithCancel(context.Background())
 	o.gate = access.New(access.Config{Self: c.static.self, Log: c.config.Log, Now: time.Now,
-		Keys: c.sessionKeys, Account: web.AccountOf, Group: c.config.Group, Owner: web.Owner, Password: access.UnixPassword,
+		Keys: c.sessionKeys, Account: apiserver.AccountOf, Group: c.config.Group, Owner: apiserver.Owner, Password: access.UnixPassword,
 		Registry: c.ledger.openRegistry(), Authority: c.authority, Consoles: c.consoles, Hash: hashApart, FindUser: c.users.find,
 		RootPassword: func() bool { return c.file.Load().conf.System.RootPassword },
 		Nodes: func() []string {
@@ -136,8 +136,8 @@ func (o *console) door() *access.Gate {
 }
 
 // api is what answers on the node's socket, to the console's process and to remote nodes.
-func (c *Cluster) api(links *remote.Links) *web.Server {
-	server := web.New(web.Config{Cluster: c, Log: c.config.Log, Gate: c.console.door(), Probe: newProber(c).probe,
+func (c *Cluster) api(links *remote.Links) *apiserver.Server {
+	server := apiserver.New(apiserver.Config{Cluster: c, Log: c.config.Log, Gate: c.console.door(), Probe: newProber(c).probe,
 		Deeds: func(d ops.Deed) { c.ledger.tell(entry{Deed: &d}) }})
 	if c.console != nil {
 		c.console.handler = server.ConsoleHandler()

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/internal/access"
+	"mainstay/internal/api/access"
 )
 
 func TestConsoleRenewal(t *testing.T) {

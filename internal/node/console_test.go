@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"testing"
 
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
 	"mainstay/ops"
 )
 

@@ -9,9 +9,9 @@ import (
 
 	"mainstay/conf"
 	"mainstay/engine"
-	"mainstay/internal/corosync"
+	"mainstay/internal/adapter/corosync"
+	"mainstay/internal/adapter/wire"
 	"mainstay/internal/host"
-	"mainstay/internal/wire"
 	"mainstay/member"
 	"mainstay/ops"
 )

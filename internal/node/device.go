@@ -14,7 +14,7 @@ import (
 
 	"mainstay/conf"
 	"mainstay/engine"
-	"mainstay/internal/device"
+	"mainstay/internal/adapter/device"
 	"mainstay/internal/host"
 	"mainstay/member"
 	"mainstay/qdevice"

@@ -12,9 +12,9 @@ import (
 	"mainstay/cib"
 	"mainstay/engine"
 	"mainstay/fence"
+	disks "mainstay/internal/adapter/sbd"
+	"mainstay/internal/compat/sbdtools"
 	"mainstay/internal/host"
-	disks "mainstay/internal/sbd"
-	"mainstay/internal/sbdtools"
 	"mainstay/sbd"
 )
 

@@ -14,9 +14,9 @@ import (
 	"golang.org/x/sys/unix"
 
 	"mainstay/engine"
+	disks "mainstay/internal/adapter/sbd"
+	"mainstay/internal/compat/sbdtools"
 	"mainstay/internal/host"
-	disks "mainstay/internal/sbd"
-	"mainstay/internal/sbdtools"
 	"mainstay/sbd"
 )
 

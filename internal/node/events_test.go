@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"mainstay/cib"
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
 )
 
 // stream follows a daemon's events by hand, as a browser does.

@@ -20,11 +20,11 @@ import (
 	"mainstay/conf"
 	"mainstay/engine"
 	"mainstay/fence"
-	"mainstay/internal/corotools"
+	"mainstay/internal/adapter/remote"
+	"mainstay/internal/adapter/runner"
+	"mainstay/internal/api/apiserver"
+	"mainstay/internal/compat/corotools"
 	"mainstay/internal/host/linux"
-	"mainstay/internal/remote"
-	"mainstay/internal/runner"
-	"mainstay/internal/web"
 )
 
 // RemoteConfig says where the executor of a remote node finds its things.
@@ -78,11 +78,11 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 		Runner: runner.Config{Exists: m.Exists, Env: []string{mark, "MAINSTAY_SOCKET=" + cfg.Socket},
 			ToolDir: installTools(cfg.RunDir, cfg.Log, slices.Sorted(maps.Keys(corotools.Tools())))},
 	})
-	api, err := web.Listen(cfg.Socket, cfg.Group)
+	api, err := apiserver.Listen(cfg.Socket, cfg.Group)
 	if err != nil {
 		return err
 	}
-	relay := web.PassOn(s.Members(), cfg.Log)
+	relay := apiserver.PassOn(s.Members(), cfg.Log)
 	defer relay.Close()
 	go func() {
 		if err := relay.Serve(api); !errors.Is(err, http.ErrServerClosed) {

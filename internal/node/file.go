@@ -15,7 +15,7 @@ import (
 	"mainstay/cib/option"
 	"mainstay/conf"
 	"mainstay/engine"
-	"mainstay/internal/setup"
+	"mainstay/internal/adapter/setup"
 	"mainstay/member"
 )
 

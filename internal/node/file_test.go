@@ -17,7 +17,7 @@ import (
 	"mainstay/cib"
 	"mainstay/conf"
 	"mainstay/engine"
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/replica"

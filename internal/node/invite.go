@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"mainstay/internal/setup"
+	"mainstay/internal/adapter/setup"
 	"mainstay/ops"
 )
 

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"mainstay/engine"
-	"mainstay/internal/access"
+	"mainstay/internal/api/access"
 	"mainstay/member"
 	"mainstay/ops"
 )

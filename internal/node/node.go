@@ -20,16 +20,16 @@ import (
 
 	"mainstay/conf"
 	"mainstay/engine"
-	"mainstay/internal/agents"
-	"mainstay/internal/boothtools"
-	"mainstay/internal/builtin"
-	"mainstay/internal/corotools"
+	disks "mainstay/internal/adapter/sbd"
+	"mainstay/internal/api/apiserver"
+	"mainstay/internal/compat/boothtools"
+	"mainstay/internal/compat/corotools"
+	"mainstay/internal/compat/crmtools"
+	"mainstay/internal/compat/sbdtools"
 	"mainstay/internal/host"
 	"mainstay/internal/host/linux"
-	disks "mainstay/internal/sbd"
-	"mainstay/internal/sbdtools"
-	"mainstay/internal/tools"
-	"mainstay/internal/web"
+	"mainstay/internal/ra/inprocess"
+	"mainstay/internal/ra/shipped"
 	"mainstay/member"
 	"mainstay/ops"
 )
@@ -129,7 +129,7 @@ func Run(ctx context.Context, cfg Config) error {
 		loop.Deliver = cfg.Program.Deliver
 		cfg.Program.Begin(self.ID, func(payload []byte) { m.Inject(Multicast{payload}) })
 	}
-	listener, err := web.Listen(cfg.Socket, cfg.Group)
+	listener, err := apiserver.Listen(cfg.Socket, cfg.Group)
 	if err != nil {
 		loop.release(false)
 		return err
@@ -180,7 +180,7 @@ func openMachine(cfg Config, c *conf.Config, own []string) (*linux.Machine, erro
 }
 
 // answer serves the API until the server is closed.
-func answer(s *web.Server, l net.Listener, log *slog.Logger) {
+func answer(s *apiserver.Server, l net.Listener, log *slog.Logger) {
 	if err := s.Serve(l); err != nil {
 		log.Error("the API ended", "error", err)
 	}
@@ -216,7 +216,7 @@ func linkTools(cfg Config, c *conf.Config) string {
 		more = nil // it has its own
 	}
 	more = slices.AppendSeq(more, maps.Keys(boothtools.Tools()))
-	more = append(slices.AppendSeq(more, maps.Keys(sbdtools.Tools())), agents.FenceCompute)
+	more = append(slices.AppendSeq(more, maps.Keys(sbdtools.Tools())), shipped.FenceCompute)
 	return installTools(cfg.RunDir, cfg.Log, more)
 }
 
@@ -228,7 +228,7 @@ func installTools(runDir string, log *slog.Logger, more []string) string {
 		err = os.MkdirAll(dir, 0o755)
 	}
 	if err == nil {
-		err = tools.Install(dir, self, true, more...)
+		err = crmtools.Install(dir, self, true, more...)
 	}
 	if err != nil {
 		log.Warn("agents use the tools that are installed, not this program's", "error", err)
@@ -262,8 +262,8 @@ func monotonic() func() time.Duration {
 const builtInAgents = "built-in"
 
 // builtIn makes the agents that the daemon does the work of.
-func builtIn(c *conf.Config, h host.Host) *builtin.Agents {
-	return builtin.New(c.System.Agents == builtInAgents, func(rsc string) { h.Inject(host.Stirred{About: rsc}) },
+func builtIn(c *conf.Config, h host.Host) *inprocess.Agents {
+	return inprocess.New(c.System.Agents == builtInAgents, func(rsc string) { h.Inject(host.Stirred{About: rsc}) },
 		func(ctx context.Context, change ops.SetAttribute) error {
 			_, err := inject(ctx, h, Call{User: "root", Body: change})
 			return err

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"mainstay/cib"
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
 	"mainstay/internal/host/linux"
 )
 

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 
 	"mainstay/engine"
-	"mainstay/internal/remote"
+	"mainstay/internal/adapter/remote"
 )
 
 // Notes keeps what may run on this node for the next daemon of this boot.

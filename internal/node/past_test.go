@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"mainstay/cib"
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
 	"mainstay/internal/face"
 )
 

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"mainstay/insight"
-	disks "mainstay/internal/sbd"
-	"mainstay/internal/web"
+	disks "mainstay/internal/adapter/sbd"
+	"mainstay/internal/api/apiserver"
 	"mainstay/ops"
 	"mainstay/sched"
 )
@@ -22,12 +22,12 @@ type prober struct {
 	mu      sync.Mutex
 	planned time.Time
 	losses  []ops.NodeLoss
-	headers map[string]*slowRead[web.Disk] // by path
+	headers map[string]*slowRead[apiserver.Disk] // by path
 	drbd    drbdProbe
 }
 
 func newProber(c *Cluster) *prober {
-	return &prober{cluster: c, headers: map[string]*slowRead[web.Disk]{}, drbd: drbdProbe{drbdTools: drbdTools{"/"}}}
+	return &prober{cluster: c, headers: map[string]*slowRead[apiserver.Disk]{}, drbd: drbdProbe{drbdTools: drbdTools{"/"}}}
 }
 
 const (
@@ -35,7 +35,7 @@ const (
 	readPatience = 2 * time.Second // for each of three disks at most; the relay waits 8 s
 )
 
-func (p *prober) probe(s *ops.State) web.Probed {
+func (p *prober) probe(s *ops.State) apiserver.Probed {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if now := time.Now(); s.CIB != nil && now.Sub(p.planned) > lossAge {
@@ -45,7 +45,7 @@ func (p *prober) probe(s *ops.State) web.Probed {
 			p.planned, p.losses = now, insight.Survival(sched.Input{CIB: sched.Unreached(s.CIB), Now: now}, s, pace, s.Self).Nodes
 		})
 	}
-	out := web.Probed{Losses: p.losses}
+	out := apiserver.Probed{Losses: p.losses}
 	settings, _ := disks.Load(os.Getenv, disks.Files()) // the daemon does not start with bad ones
 	p.probeDisks(&out, settings.Devices, readPatience)
 	p.drbd.probe(&out, drbdPatience)
@@ -53,23 +53,23 @@ func (p *prober) probe(s *ops.State) web.Probed {
 }
 
 // probeDisks adds the headers of sbd's disks.
-func (p *prober) probeDisks(out *web.Probed, paths []string, patience time.Duration) {
+func (p *prober) probeDisks(out *apiserver.Probed, paths []string, patience time.Duration) {
 	if len(paths) == 0 {
 		return
 	}
 	began := time.Now()
 	for _, path := range paths {
 		if p.headers[path] == nil {
-			p.headers[path] = new(slowRead[web.Disk])
+			p.headers[path] = new(slowRead[apiserver.Disk])
 		}
-		d := p.headers[path].await(patience, func() web.Disk {
+		d := p.headers[path].await(patience, func() apiserver.Disk {
 			t, err := disks.Common([]string{path}, math.MaxInt64)
-			return web.Disk{Readable: err == nil, Watchdog: t.Watchdog, Msgwait: t.Msgwait}
+			return apiserver.Disk{Readable: err == nil, Watchdog: t.Watchdog, Msgwait: t.Msgwait}
 		})
 		d.Path = path
 		out.Disks = append(out.Disks, d)
 	}
-	out.Scrapes = append(out.Scrapes, web.Scrape{Collector: "sbd", OK: true, Took: time.Since(began)})
+	out.Scrapes = append(out.Scrapes, apiserver.Scrape{Collector: "sbd", OK: true, Took: time.Since(began)})
 }
 
 // slowRead is a read that may hang in the kernel. It holds a thread then, so no second one

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"mainstay/drbd"
-	"mainstay/internal/web"
+	"mainstay/internal/api/apiserver"
 )
 
 // drbdProbe reads the state of DRBD for the metrics.
@@ -27,12 +27,12 @@ var splitBrainMark = sync.OnceValue(func() *regexp.Regexp {
 const drbdPatience = 1500 * time.Millisecond
 
 // probe adds DRBD's state.
-func (p *drbdProbe) probe(out *web.Probed, patience time.Duration) {
+func (p *drbdProbe) probe(out *apiserver.Probed, patience time.Duration) {
 	began := time.Now()
 	marks, _ := os.ReadDir(filepath.Join(p.root, "run/drbd/splitbrain")) // missing until the handler has run
 	for _, file := range marks {
 		if m := splitBrainMark().FindStringSubmatch(file.Name()); m != nil {
-			out.DRBD.SplitBrains = append(out.DRBD.SplitBrains, web.DRBDVolume{Resource: m[1], Volume: m[2]})
+			out.DRBD.SplitBrains = append(out.DRBD.SplitBrains, apiserver.DRBDVolume{Resource: m[1], Volume: m[2]})
 		}
 	}
 	if !p.loaded() {
@@ -42,5 +42,5 @@ func (p *drbdProbe) probe(out *web.Probed, patience time.Duration) {
 		list, _ := p.resources(context.Background()) // the scrape tells of a failure
 		return list
 	})
-	out.Scrapes = append(out.Scrapes, web.Scrape{Collector: "drbd", OK: out.DRBD.Resources != nil, Took: time.Since(began)})
+	out.Scrapes = append(out.Scrapes, apiserver.Scrape{Collector: "drbd", OK: out.DRBD.Resources != nil, Took: time.Since(began)})
 }

@@ -13,9 +13,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	disks "mainstay/internal/sbd"
-	"mainstay/internal/web"
-	"mainstay/internal/web/fake"
+	disks "mainstay/internal/adapter/sbd"
+	"mainstay/internal/api/apiserver"
+	"mainstay/internal/api/apiserver/fake"
 	"mainstay/ops"
 	"mainstay/sbd"
 )
@@ -48,7 +48,7 @@ func TestProbesAsTheExporter(t *testing.T) {
 		t.Fatal(err)
 	}
 	w := httptest.NewRecorder()
-	web.New(web.Config{Cluster: fake.New(nil, "n1"), Probe: func(*ops.State) (out web.Probed) {
+	apiserver.New(apiserver.Config{Cluster: fake.New(nil, "n1"), Probe: func(*ops.State) (out apiserver.Probed) {
 		p.probeDisks(&out, []string{"good", "blank", "missing"}, time.Minute)
 		p.drbd.probe(&out, time.Minute)
 		return out
@@ -64,7 +64,7 @@ func TestProbesAsTheExporter(t *testing.T) {
 
 func TestDRBDScrape(t *testing.T) {
 	for _, script := range []string{"echo exists -", "exit 20", "true", "echo exists resource name:r0"} {
-		var out web.Probed
+		var out apiserver.Probed
 		probedMachine(t, script).drbd.probe(&out, time.Minute)
 		if out.Scrapes[0].OK != (script == "echo exists -") || len(out.DRBD.SplitBrains) != 1 {
 			t.Errorf("%s: %+v", script, out)

@@ -14,10 +14,10 @@ import (
 	"mainstay/conf"
 	"mainstay/engine"
 	"mainstay/intent"
+	"mainstay/internal/adapter/setup"
+	"mainstay/internal/adapter/wire"
 	"mainstay/internal/host"
 	"mainstay/internal/host/linux"
-	"mainstay/internal/setup"
-	"mainstay/internal/wire"
 	"mainstay/member"
 	"mainstay/ops"
 )

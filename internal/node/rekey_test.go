@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
 	"mainstay/ops"
 )
 

@@ -7,9 +7,9 @@ import (
 	"mainstay/agent"
 	"mainstay/conf"
 	"mainstay/engine"
+	"mainstay/internal/adapter/remote"
+	"mainstay/internal/adapter/runner"
 	"mainstay/internal/host"
-	"mainstay/internal/remote"
-	"mainstay/internal/runner"
 	"mainstay/lrm"
 )
 

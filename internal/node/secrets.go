@@ -16,7 +16,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/engine"
-	"mainstay/internal/secret"
+	"mainstay/internal/adapter/secret"
 	"mainstay/member"
 	"mainstay/ops"
 )

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"mainstay/cib"
-	"mainstay/internal/client"
-	"mainstay/internal/secret"
+	"mainstay/internal/adapter/secret"
+	"mainstay/internal/api/client"
 	"mainstay/member"
 	"mainstay/ops"
 )

@@ -10,9 +10,9 @@ import (
 	"mainstay/agent"
 	"mainstay/conf"
 	"mainstay/engine"
+	"mainstay/internal/adapter/runner"
+	"mainstay/internal/adapter/wire"
 	"mainstay/internal/host"
-	"mainstay/internal/runner"
-	"mainstay/internal/wire"
 	"mainstay/member"
 )
 

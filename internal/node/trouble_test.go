@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"mainstay/engine"
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
 	"mainstay/ops"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"mainstay/engine"
-	"mainstay/internal/access"
+	"mainstay/internal/api/access"
 	"mainstay/ops"
 )
 

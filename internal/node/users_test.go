@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 
 	"mainstay/engine"
-	"mainstay/internal/web"
+	"mainstay/internal/api/apiserver"
 	"mainstay/member"
 	"mainstay/ops"
 )
@@ -29,11 +29,11 @@ func TestFindUser(t *testing.T) {
 		if groups, err := nodes[0].find(t.Context(), "ann"); err != nil || len(groups) != 1 {
 			t.Errorf("user of another node: %v, %v", groups, err)
 		}
-		if _, err := nodes[0].find(t.Context(), "bob"); web.AsProblem(err).Kind != ops.Denied {
+		if _, err := nodes[0].find(t.Context(), "bob"); apiserver.AsProblem(err).Kind != ops.Denied {
 			t.Errorf("user of no node: %v", err)
 		}
 		state.View.Members = append(state.View.Members, 3)
-		if _, err := nodes[0].find(t.Context(), "bob"); web.AsProblem(err).Kind != ops.Unavailable {
+		if _, err := nodes[0].find(t.Context(), "bob"); apiserver.AsProblem(err).Kind != ops.Unavailable {
 			t.Errorf("with a silent member: %v", err)
 		}
 		state.Features--

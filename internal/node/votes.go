@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"mainstay/conf"
-	"mainstay/internal/device"
+	"mainstay/internal/adapter/device"
 	"mainstay/ops"
 	"mainstay/quorum"
 )

@@ -13,13 +13,13 @@ import (
 	"mainstay/cib"
 	"mainstay/insight"
 	"mainstay/intent"
-	"mainstay/internal/web"
+	"mainstay/internal/api/apiserver"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/status"
 )
 
-// replica is the copy of a cluster; it implements web.Cluster.
+// replica is the copy of a cluster; it implements apiserver.Cluster.
 type replica struct {
 	user string
 	now  time.Time
@@ -33,7 +33,7 @@ type replica struct {
 	asked []ops.Request
 }
 
-// State implements web.Cluster.
+// State implements apiserver.Cluster.
 func (c *replica) State() *ops.State {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -42,19 +42,19 @@ func (c *replica) State() *ops.State {
 	return &s
 }
 
-// CIB implements web.Cluster.
+// CIB implements apiserver.Cluster.
 func (c *replica) CIB() *cib.Elem {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.root
 }
 
-// Status implements web.Cluster.
+// Status implements apiserver.Cluster.
 func (c *replica) Status(root *cib.Elem) (*status.Cluster, error) {
 	return sched.Unpack(sched.Input{CIB: root, Now: c.now}), nil
 }
 
-// Watch implements web.Cluster: nothing ever happens to a copy.
+// Watch implements apiserver.Cluster: nothing ever happens to a copy.
 func (c *replica) Watch(ctx context.Context, after string) (string, <-chan ops.Event) {
 	c.waits()
 	ch := make(chan ops.Event)
@@ -62,7 +62,7 @@ func (c *replica) Watch(ctx context.Context, after string) (string, <-chan ops.E
 	return after, ch
 }
 
-// Do implements web.Cluster.
+// Do implements apiserver.Cluster.
 func (c *replica) Do(_ context.Context, _ string, asked ops.Request) (any, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -101,7 +101,7 @@ func (c *replica) edit(q ops.Edit) (cib.Version, error) {
 	if err != nil {
 		return now, err
 	}
-	if err := web.Refuse(c.root, after); err != nil || q.DryRun {
+	if err := apiserver.Refuse(c.root, after); err != nil || q.DryRun {
 		return cib.VersionOf(after), err
 	}
 	c.root, c.asked = after, append(c.asked, q)
@@ -151,4 +151,4 @@ func (c *replica) attribute(q ops.SetAttribute) (*cib.Elem, error) {
 	return cib.Apply(c.root, pair.Edits)
 }
 
-var _ web.Cluster = (*replica)(nil)
+var _ apiserver.Cluster = (*replica)(nil)

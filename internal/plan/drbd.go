@@ -5,7 +5,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/drbd"
-	"mainstay/internal/web"
+	"mainstay/internal/api/apiserver"
 	"mainstay/ops"
 )
 
@@ -13,7 +13,7 @@ import (
 // generation and the amount: a plan is carried out only while its requests read the same, so
 // no more is lost than was shown.
 func (p *Plan) request(root *cib.Elem, r ops.Request) {
-	text := web.Describe(r)
+	text := apiserver.Describe(r)
 	q, _ := r.(ops.SetAttribute)
 	if name, is := drbd.Discards(q.Name); is && !q.Delete {
 		for _, s := range drbd.Find(root, name).Sides {

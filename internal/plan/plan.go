@@ -16,10 +16,10 @@ import (
 	"mainstay/errand"
 	"mainstay/insight"
 	"mainstay/intent"
-	"mainstay/internal/client"
+	"mainstay/internal/api/apiserver"
+	"mainstay/internal/api/client"
+	"mainstay/internal/compat/crmsimulate"
 	"mainstay/internal/face"
-	"mainstay/internal/simulate"
-	"mainstay/internal/web"
 	"mainstay/ops"
 	"mainstay/sched"
 )
@@ -170,7 +170,7 @@ func foresee(root *cib.Elem, now time.Time) []*sched.Result {
 			break
 		}
 		out = append(out, r)
-		root = simulate.Outcome(sched.Input{CIB: root, Now: now}, r.Graph)
+		root = crmsimulate.Outcome(sched.Input{CIB: root, Now: now}, r.Graph)
 		steps := errand.Next(errand.Input{CIB: root, Rest: errand.Idle, Now: now})
 		if len(steps) == 0 {
 			break
@@ -230,7 +230,7 @@ func (m Maker) call(ctx context.Context, c *replica, args []string, input string
 			err = ops.Problemf(ops.Internal, "the command broke down: %v", x)
 		}
 	}()
-	server := web.New(web.Config{Cluster: c})
+	server := apiserver.New(apiserver.Config{Cluster: c})
 	var stdout, stderr bytes.Buffer
 	env := &face.Env{Stdin: strings.NewReader(input), Stdout: &stdout, Stderr: &stderr, Getenv: func(string) string { return "" }, Now: m.Now, Version: m.Version,
 		Node: inside{server.HandlerFor(cmp.Or(m.User, "root"))}, Sealed: m.Sealed}

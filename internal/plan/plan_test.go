@@ -10,11 +10,11 @@ import (
 
 	"mainstay/cib"
 	"mainstay/insight"
+	"mainstay/internal/api/apiserver/fake"
+	"mainstay/internal/api/client"
 	"mainstay/internal/cli"
-	"mainstay/internal/client"
+	"mainstay/internal/compat/crmsimulate"
 	"mainstay/internal/plan"
-	"mainstay/internal/simulate"
-	"mainstay/internal/web/fake"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/shell/crm"
@@ -35,7 +35,7 @@ func cluster(t *testing.T, text string) *cib.Elem {
 	}
 	for range 5 {
 		in := sched.Input{CIB: root, Now: began}
-		root = simulate.Outcome(in, sched.Schedule(in).Graph)
+		root = crmsimulate.Outcome(in, sched.Schedule(in).Graph)
 	}
 	return root
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"mainstay/insight"
-	"mainstay/internal/client"
+	"mainstay/internal/api/client"
 	"mainstay/ops"
 )
 

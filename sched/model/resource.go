@@ -7,7 +7,7 @@ import (
 )
 
 // Resource is a resource: a primitive instance or a collection. Its fields stand by the
-// phase that finds them out; internal/lint knows which others may change them.
+// phase that finds them out; internal/check/lint knows which others may change them.
 type Resource struct {
 	Idx    int
 	ID     string // with instance number

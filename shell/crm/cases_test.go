@@ -18,7 +18,7 @@ var cases = flag.String("cases", os.Getenv("SCHEDULER_CASES"), "directory of the
 func TestCasesLoadAgain(t *testing.T) {
 	dir := *cases
 	if dir == "" {
-		dir = "../../internal/conformance/testdata/cases"
+		dir = "../../internal/check/conformance/testdata/cases"
 	}
 	files, err := filepath.Glob(filepath.Join(dir, "xml", "*.xml"))
 	if err != nil || len(files) == 0 {

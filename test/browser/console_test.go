@@ -15,7 +15,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"mainstay/cib"
-	"mainstay/internal/web/fake"
+	"mainstay/internal/api/apiserver/fake"
 	"mainstay/ops"
 )
 

@@ -14,9 +14,9 @@ import (
 	"mainstay/cib"
 	"mainstay/errand"
 	"mainstay/insight"
+	"mainstay/internal/api/apiserver/fake"
+	"mainstay/internal/compat/crmsimulate"
 	"mainstay/internal/face"
-	"mainstay/internal/simulate"
-	"mainstay/internal/web/fake"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/shell/crm"
@@ -96,7 +96,7 @@ func play(t *testing.T, root *cib.Elem, options ...string) *cib.Elem {
 	out := filepath.Join(t.TempDir(), "cib.xml")
 	var said bytes.Buffer
 	args := append([]string{"--xml-pipe", "--simulate", "--save-output", out, "--set-datetime", time.Now().Format(time.RFC3339)}, options...)
-	if code := simulate.Run(args, bytes.NewReader(root.AppendXML(nil, true)), &said, &said); code != 0 {
+	if code := crmsimulate.Run(args, bytes.NewReader(root.AppendXML(nil, true)), &said, &said); code != 0 {
 		t.Fatalf("crm_simulate %s: exit %d\n%s", strings.Join(options, " "), code, said.String())
 	}
 	next, err := face.OpenCIB(out)
@@ -111,7 +111,7 @@ func settle(root *cib.Elem) *cib.Elem {
 	for range 10 {
 		in := sched.Input{CIB: root, Now: time.Now()}
 		if r := sched.Schedule(in); len(r.Graph.Work()) > 0 {
-			root = simulate.Outcome(in, r.Graph)
+			root = crmsimulate.Outcome(in, r.Graph)
 			continue
 		}
 		steps := errand.Next(errand.Input{CIB: root, Rest: errand.Idle, Now: time.Now()})

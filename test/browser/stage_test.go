@@ -22,10 +22,10 @@ import (
 	"golang.org/x/sys/unix"
 
 	"mainstay/cib"
-	"mainstay/internal/access"
+	"mainstay/internal/api/access"
+	"mainstay/internal/api/apiserver"
+	"mainstay/internal/api/apiserver/fake"
 	"mainstay/internal/node"
-	"mainstay/internal/web"
-	"mainstay/internal/web/fake"
 	"mainstay/ops"
 )
 
@@ -43,7 +43,7 @@ type stage struct {
 	ahead   atomic.Int64 // how far the daemon's clock is
 }
 
-// Do implements web.Cluster.
+// Do implements apiserver.Cluster.
 func (s *stage) Do(ctx context.Context, user string, asked ops.Request) (any, error) {
 	switch asked.(type) {
 	case ops.ReadTickets, ops.ForeseeTicket, ops.ChangeTicket:
@@ -81,8 +81,8 @@ func raiseAt(t *testing.T, c *fake.Cluster, self string, others map[string]strin
 	registry, err := access.OpenRegistry(filepath.Join(t.TempDir(), "registry"), s.now, func([]access.Record) {})
 	check(t, err)
 	s.gate = access.New(access.Config{Self: self, Log: slog.New(slog.DiscardHandler), Now: s.now, Keys: func() [][]byte { return [][]byte{key} },
-		Nodes: func() []string { return []string{"node1", "node2", "node3"} }, Open: func() (string, error) { return s.url, nil }, Account: web.AccountOf,
-		Group: "haclient", Owner: web.Owner, Password: func(_ context.Context, _ string, password *string) error {
+		Nodes: func() []string { return []string{"node1", "node2", "node3"} }, Open: func() (string, error) { return s.url, nil }, Account: apiserver.AccountOf,
+		Group: "haclient", Owner: apiserver.Owner, Password: func(_ context.Context, _ string, password *string) error {
 			if password == nil {
 				return nil
 			}
@@ -91,7 +91,7 @@ func raiseAt(t *testing.T, c *fake.Cluster, self string, others map[string]strin
 		Registry: registry, Authority: func() (*access.Authority, error) { return authority, nil },
 		Consoles: func() map[string]string { return map[string]string{self: s.url} },
 		Tell:     func(string) {}})
-	api := web.New(web.Config{Cluster: s, Gate: s.gate, Deeds: c.Log})
+	api := apiserver.New(apiserver.Config{Cluster: s, Gate: s.gate, Deeds: c.Log})
 	t.Cleanup(func() { api.Close() })
 	certificate, err := authority.Issue(self, []string{"127.0.0.1"}, time.Now())
 	if err != nil {

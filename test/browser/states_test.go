@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/internal/web/fake"
+	"mainstay/internal/api/apiserver/fake"
 	"mainstay/ops"
 )
 

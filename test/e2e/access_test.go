@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
 )
 
 // tools is where a node's daemon links the tools.

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
 	"mainstay/ops"
 	"mainstay/status"
 )

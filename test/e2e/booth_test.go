@@ -19,7 +19,7 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/internal/tickets"
+	"mainstay/internal/adapter/tickets"
 	"mainstay/ticket"
 	"mainstay/ticket/outlook"
 )

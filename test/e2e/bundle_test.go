@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
 	"mainstay/ops"
 	"mainstay/status"
 )

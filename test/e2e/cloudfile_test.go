@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"mainstay/blueprint"
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
 )
 
 // description is a control plane on the playground's nodes.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
 )
 
 // firstThings makes a network, a volume and an instance by OpenStack's own library.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
 )
 
 // firstTolerant makes a fault-tolerant instance as ORBIT's users do. Its disk holds no system

@@ -16,7 +16,7 @@ import (
 	"github.com/vishvananda/netns"
 
 	"mainstay/colo"
-	"mainstay/internal/nova/novatest"
+	"mainstay/internal/ra/nova/novatest"
 )
 
 // serveIn has a handler answer at an address of a node.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"mainstay/examples"
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
 	"mainstay/ops"
 	"mainstay/status"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
 )
 
 // TestConfigure loads a text, goes on by a here-document, as scripts do, and loads what a

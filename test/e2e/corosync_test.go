@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
 	"mainstay/ops"
 )
 

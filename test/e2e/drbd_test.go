@@ -15,7 +15,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/drbd"
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
 	"mainstay/ops"
 	"mainstay/status"
 )

@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
 )
 
 var rounds = flag.Int("rounds", 6, "how often TestDurable ends every daemon or every machine right after an answer")

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/internal/nova/novatest"
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
+	"mainstay/internal/ra/nova/novatest"
 	"mainstay/ops"
 )
 

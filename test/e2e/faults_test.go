@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
 )
 
 // TestFaults does one thing after the other to one cluster. Before and after each

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/internal/nova/novatest"
+	"mainstay/internal/ra/nova/novatest"
 	"mainstay/ops"
 )
 

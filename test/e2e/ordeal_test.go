@@ -17,7 +17,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
 )
 
 var (

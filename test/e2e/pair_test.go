@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
 )
 
 // TestPair makes a pair of database machines with the command that once set up Heartbeat:

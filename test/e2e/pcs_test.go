@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
 )
 
 // documentAgents makes stand-ins for the OpenStack agents that a document's resources

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
 )
 
 // fileOf is where a node of the playground has its configuration file.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/internal/rehearse"
+	"mainstay/internal/lab/rehearse"
 	"mainstay/ops"
 )
 

@@ -23,7 +23,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"mainstay/examples"
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
 	"mainstay/ops"
 	"mainstay/status"
 )

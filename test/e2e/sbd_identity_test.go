@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
 )
 
 // SBD fences a node that watches the disk under another path, but not one that watches another disk.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
 )
 
 // TestInitAndJoin makes a cluster of three bare machines with the commands that an

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/internal/device/qnetd"
-	"mainstay/internal/playground"
+	"mainstay/internal/adapter/device/qnetd"
+	"mainstay/internal/lab/playground"
 	"mainstay/ops"
 )
 

@@ -18,9 +18,9 @@ import (
 	"mainstay/cib"
 	"mainstay/insight"
 	"mainstay/internal/cli"
+	"mainstay/internal/compat/crmsimulate"
 	"mainstay/internal/face"
 	"mainstay/internal/plan"
-	"mainstay/internal/simulate"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/shell/crm"
@@ -121,7 +121,7 @@ func (s *scene) simulate(args []string) {
 	s.save()
 	var out bytes.Buffer
 	args = append([]string{"-t", now.Format("2006-01-02 15:04:05Z"), "-x", s.file, "-O", s.file + ".after"}, args...)
-	if code := simulate.Run(args, strings.NewReader(""), &out, &out); code != 0 {
+	if code := crmsimulate.Run(args, strings.NewReader(""), &out, &out); code != 0 {
 		s.t.Fatalf("crm_simulate %v: exit code %d\n%s", args, code, out.String())
 	}
 	root, err := face.ReadCIB(s.file + ".after")

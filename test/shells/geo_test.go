@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/internal/playground"
+	"mainstay/internal/lab/playground"
 )
 
 // TestGeo has Debian's crmsh make the cluster a site among others, and have it join sites that

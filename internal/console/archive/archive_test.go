@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"mainstay/cib"
-	"mainstay/internal/client"
+	"mainstay/internal/api/apiserver/fake"
+	"mainstay/internal/api/client"
 	"mainstay/internal/face"
-	"mainstay/internal/web/fake"
 	"mainstay/ops"
 )
 

@@ -17,9 +17,9 @@ import (
 	"time"
 
 	"mainstay/cib"
-	"mainstay/internal/client"
-	"mainstay/internal/redact"
-	"mainstay/internal/web"
+	"mainstay/internal/api/apiserver"
+	"mainstay/internal/api/client"
+	"mainstay/internal/text/redact"
 	"mainstay/ops"
 )
 
@@ -71,7 +71,7 @@ func Collect(ctx context.Context, node *client.Client, state ops.State, now time
 			break
 		}
 		t, err := node.Transition(ctx, h.Key)
-		if err != nil && web.AsProblem(err).Kind != ops.NotFound {
+		if err != nil && apiserver.AsProblem(err).Kind != ops.NotFound {
 			return ops.ReportFile{}, err
 		}
 		if err == nil && t.Input != nil {

@@ -10,7 +10,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/graph"
-	"mainstay/internal/rehearse"
+	"mainstay/internal/lab/rehearse"
 	"mainstay/ops"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"mainstay/internal/logging"
+	"mainstay/internal/host/logging"
 )
 
 // initialPIDs names the first pid namespace of a Linux machine; the kernel gives

@@ -1,0 +1,234 @@
+package setup
+
+import (
+	"bytes"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+	"unicode/utf8"
+
+	"github.com/google/renameio/v2"
+
+	"mainstay/conf"
+	"mainstay/internal/text/textfile"
+	"mainstay/member"
+)
+
+// keyBytes is the length of a cluster key.
+const keyBytes = 256
+
+// A new file names the port of the console and who adds addresses, which an installed Corosync
+// would not understand in its own file. For Corosync it has what that needs in the totem section to encrypt, and tells
+// Mainstay to use it.
+const (
+	corosyncTotem  = "\tversion: 2\n\ttransport: knet\n\tcrypto_cipher: aes256\n\tcrypto_hash: sha256\n"
+	corosyncSystem = "system {\n\tengine: corosync\n}\n\n"
+	ownTotem       = "\tsecauth: on\n"
+	pairQuorum     = "\t# With two nodes, the higher id waits this long (ms), so that they do not fence each other.\n\tpair_fence_delay: 10000\n"
+	ownSystem      = "system {\n\tconsole_port: 7630\n\tagents: built-in\n}\n\n"
+)
+
+// NewConfig writes the configuration file of a cluster of one node; engine is
+// "ring" or "corosync". A tolerance of 0 leaves the stall tolerance at its default.
+func NewConfig(cluster, engine string, tolerance time.Duration, n conf.Node) string {
+	totem, system, toleranceKey := ownTotem, ownSystem, "stall_tolerance"
+	if engine == "corosync" { // only a stall shorter than its token is sure to change no membership
+		totem, system, toleranceKey = corosyncTotem, corosyncSystem, "token"
+	}
+	if tolerance != 0 {
+		totem += fmt.Sprintf("\t%s: %d\n", toleranceKey, tolerance.Milliseconds())
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "# Made by \"mainstay init\"; the syntax is corosync.conf's. Changes that \"mainstay join\"\n# makes are written on every node.\n"+
+		"totem {\n\tcluster_name: %s\n%s}\n\n%squorum {\n\tprovider: corosync_votequorum\n%s}\n\nnodelist {\n\tnode {\n\t\tname: %s\n\t\tnodeid: %d\n", cluster, totem, system, pairQuorum, n.Name, n.ID)
+	for i, a := range n.Addrs {
+		fmt.Fprintf(&b, "\t\tring%d_addr: %s\n", i, a)
+	}
+	b.WriteString("\t}\n}\n")
+	return b.String()
+}
+
+// ReadConfig reads a configuration file as people save it.
+func ReadConfig(name string) ([]byte, error) {
+	text, err := os.ReadFile(name)
+	if err != nil {
+		return nil, err
+	}
+	plain, err := textfile.Decode(text)
+	if err != nil && plain != nil { // in a comment any character will do
+		plain, err = textfile.Decode(latinComments(plain))
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return textfile.Plain(plain), nil
+}
+
+// latinComments makes UTF-8 of comments in an older encoding, most likely Latin-1.
+func latinComments(text []byte) []byte {
+	var out []byte
+	for line := range bytes.Lines(text) {
+		if !bytes.HasPrefix(bytes.TrimSpace(line), []byte("#")) || utf8.Valid(line) {
+			out = append(out, line...)
+			continue
+		}
+		for _, b := range line {
+			out = utf8.AppendRune(out, rune(b))
+		}
+	}
+	return out
+}
+
+// NewKey makes a cluster key.
+func NewKey() []byte {
+	b := make([]byte, keyBytes)
+	rand.Read(b) // never fails
+	return b
+}
+
+// ErrExists says that the machine is a node already.
+var ErrExists = errors.New("this machine has a cluster configuration already")
+
+// WriteFiles writes a node's configuration file and key, if there is one. Files that are there stay,
+// unless overwrite is set, and are an ErrExists.
+func WriteFiles(configFile, keyFile string, config string, key []byte, overwrite bool) error {
+	for _, name := range []string{configFile, keyFile} {
+		if _, err := os.Lstat(name); !overwrite && !errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("%w: %s", ErrExists, name)
+		}
+		if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
+			return fmt.Errorf("make the directory of %s: %w", name, err)
+		}
+	}
+	// The key first: a configuration without a key would look like a node. One that the
+	// cluster does not have must not stay, either.
+	err := os.Remove(keyFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		err = nil
+	}
+	if len(key) > 0 {
+		err = renameio.WriteFile(keyFile, key, 0o400)
+	}
+	if err != nil {
+		return fmt.Errorf("write the key: %w", err)
+	}
+	if err := renameio.WriteFile(configFile, []byte(config), 0o644); err != nil {
+		return fmt.Errorf("write the configuration: %w", err)
+	}
+	return nil
+}
+
+// nextID is the smallest id that no node has.
+func nextID(nodes []conf.Node) member.NodeID {
+	id := member.NodeID(1)
+	for taken := true; taken; {
+		taken = false
+		for _, n := range nodes {
+			if n.ID == id {
+				taken = true
+				id++
+			}
+		}
+	}
+	return id
+}
+
+// OwnAddrs guesses the addresses by which other nodes reach this machine: for each
+// given address of a peer, an own one in the same network, as many as it finds for the
+// first links without a gap; without peers, the machine's first address.
+func OwnAddrs(peers []string) ([]string, error) {
+	if len(peers) == 0 {
+		own, err := OwnLinks()
+		return own[:min(len(own), 1)], err
+	}
+	list, err := net.InterfaceAddrs()
+	if err != nil {
+		return nil, fmt.Errorf("list this machine's addresses: %w", err)
+	}
+	return matchAddrs(ipNets(list), peers), nil
+}
+
+func ipNets(list []net.Addr) []*net.IPNet {
+	var own []*net.IPNet
+	for _, a := range list {
+		if n, ok := a.(*net.IPNet); ok {
+			own = append(own, n)
+		}
+	}
+	return own
+}
+
+// inside are the names of network devices that lead to containers and virtual machines on
+// this machine, or through a tunnel, and not to other nodes.
+var inside = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^(docker|br-[0-9a-f]{12}$|virbr|veth|vnet|cni|flannel|cali|lxc|lxdbr|podman|nerdctl|kube|tun|tap|wg|tailscale|zt)`)
+})
+
+// OwnLinks finds the machine's address in each of its first two networks, for the links
+// of a new cluster: it holds together when one of them fails.
+func OwnLinks() ([]string, error) {
+	devices, err := net.Interfaces()
+	if err != nil {
+		return nil, fmt.Errorf("list this machine's network devices: %w", err)
+	}
+	var found []*net.IPNet
+	for _, d := range devices {
+		if d.Flags&net.FlagUp == 0 || inside().MatchString(d.Name) {
+			continue
+		}
+		list, err := d.Addrs()
+		if err != nil {
+			return nil, fmt.Errorf("list the addresses of %s: %w", d.Name, err)
+		}
+		found = append(found, ipNets(list)...)
+	}
+	return firstTwo(found), nil
+}
+
+// firstTwo are the first IPv4 addresses in two networks.
+func firstTwo(own []*net.IPNet) []string {
+	var out []string
+	var taken []*net.IPNet
+	for _, n := range own {
+		if n.IP.To4() == nil || !n.IP.IsGlobalUnicast() || slices.ContainsFunc(taken, func(o *net.IPNet) bool { return o.Contains(n.IP) || n.Contains(o.IP) }) {
+			continue
+		}
+		if ones, bits := n.Mask.Size(); ones == bits && len(own) > 1 {
+			continue // a service's address, not the machine's
+		}
+		out, taken = append(out, n.IP.String()), append(taken, n)
+		if len(out) == 2 {
+			break
+		}
+	}
+	return out
+}
+
+// matchAddrs is OwnAddrs for given addresses.
+func matchAddrs(own []*net.IPNet, peers []string) []string {
+	var out []string
+	for _, p := range peers {
+		ip := net.ParseIP(p)
+		found := ""
+		for _, n := range own {
+			if ip != nil && n.Contains(ip) && !n.IP.Equal(ip) {
+				found = n.IP.String()
+				break
+			}
+		}
+		if found == "" {
+			break
+		}
+		out = append(out, found)
+	}
+	return out
+}

@@ -1,0 +1,54 @@
+package apiserver
+
+import (
+	"time"
+
+	"mainstay/ops"
+)
+
+// Probed is what a node finds out only when it is asked for metrics.
+type Probed struct {
+	Losses  []ops.NodeLoss // of this node; none while it is not online
+	Disks   []Disk
+	DRBD    DRBD
+	Scrapes []Scrape
+}
+
+// Disk is a disk of sbd.
+type Disk struct {
+	Path              string
+	Readable          bool
+	Watchdog, Msgwait time.Duration
+}
+
+func probedMetrics(p Probed) string {
+	var b samples
+	b.family("survival_outage_seconds", "gauge", "Longest outage of a service that would come back, if this node died now.")
+	lost := make([]float64, len(p.Losses))
+	for i, l := range p.Losses {
+		longest := 0.0
+		for _, o := range l.Outages {
+			if lost[i] += truth(o.ForGood); !o.ForGood {
+				longest = max(longest, o.Seconds)
+			}
+		}
+		b.sample("survival_outage_seconds", longest, "node", l.Node)
+	}
+	b.family("survival_lost_services", "gauge", "Services that would stay away if this node died now.")
+	for i, l := range p.Losses {
+		b.sample("survival_lost_services", lost[i], "node", l.Node)
+	}
+	b.under = "ha_cluster_"
+	b.family("sbd_devices", "gauge", "Disks of sbd, by whether their header can be read; always 1.")
+	for _, d := range p.Disks {
+		b.sample("sbd_devices", 1, "device", d.Path, "status", map[bool]string{true: "healthy", false: "unhealthy"}[d.Readable])
+	}
+	b.family("sbd_timeouts", "gauge", "Timeouts in the header of a disk, in seconds.")
+	for _, d := range p.Disks {
+		if d.Readable {
+			b.sample("sbd_timeouts", d.Watchdog.Seconds(), "device", d.Path, "type", "watchdog")
+			b.sample("sbd_timeouts", d.Msgwait.Seconds(), "device", d.Path, "type", "msgwait")
+		}
+	}
+	return b.String()
+}

@@ -1,0 +1,35 @@
+package apiserver
+
+import (
+	"errors"
+	"net/http"
+	"strings"
+	"time"
+)
+
+// MetricsGroup may read a node's metrics, and gets nothing else from it.
+const MetricsGroup = "mainstay-metrics"
+
+// MetricsSocket is where a node tells its metrics and nothing else: beside the API's socket,
+// whose users may stop services.
+func MetricsSocket(api string) string { return strings.TrimSuffix(api, ".sock") + "-metrics.sock" }
+
+// ServeMetrics answers GET /metrics on a socket of its own until stop is called. A node that
+// cannot open it does its work all the same.
+func (s *Server) ServeMetrics(api string) (stop func() error) {
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET /metrics", s.serveMetrics)
+	h := &http.Server{Handler: mux, ErrorLog: s.http.ErrorLog, MaxHeaderBytes: maxAsked,
+		ReadTimeout: 10 * time.Second, WriteTimeout: time.Minute, IdleTimeout: 5 * time.Minute}
+	l, err := Listen(MetricsSocket(api), MetricsGroup)
+	if err != nil {
+		s.log.Warn("the metrics are only told on the API's socket", "error", err)
+		return h.Close
+	}
+	go func() {
+		if err := h.Serve(l); !errors.Is(err, http.ErrServerClosed) {
+			s.log.Error("the metrics' socket ended", "error", err)
+		}
+	}()
+	return h.Close
+}

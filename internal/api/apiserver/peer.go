@@ -1,0 +1,86 @@
+package apiserver
+
+import (
+	"context"
+	"net"
+	"net/http"
+	"os/user"
+	"strconv"
+
+	"golang.org/x/sys/unix"
+
+	"mainstay/ops"
+)
+
+// Owner is the user that, next to root, is never subject to ACLs: Pacemaker's.
+const Owner = "hacluster"
+
+type peerKey struct{}
+
+// withPeer puts the name of the user at the other end of a Unix socket into the
+// connection's context; it is "" for other sockets.
+func withPeer(ctx context.Context, c net.Conn) context.Context {
+	u, ok := c.(*net.UnixConn)
+	if !ok {
+		return ctx
+	}
+	raw, err := u.SyscallConn()
+	if err != nil {
+		return ctx
+	}
+	var cred *unix.Ucred
+	var credErr error
+	err = raw.Control(func(fd uintptr) {
+		cred, credErr = unix.GetsockoptUcred(int(fd), unix.SOL_SOCKET, unix.SO_PEERCRED)
+	})
+	if err != nil || credErr != nil {
+		return ctx
+	}
+	return context.WithValue(ctx, peerKey{}, userName(cred.Uid))
+}
+
+// userName returns the login name of a user id, or "uid:N".
+func userName(uid uint32) string {
+	id := strconv.FormatUint(uint64(uid), 10)
+	if uid == 0 {
+		return "root"
+	}
+	if u, err := user.LookupId(id); err == nil {
+		return u.Username
+	}
+	return "uid:" + id
+}
+
+// ActAs is the header by which root and the owner ask in the name of another user, to
+// see what that one may do.
+const ActAs = "Mainstay-User"
+
+// peerOf is the user at the other end of a request's connection, "" if unknown.
+func peerOf(r *http.Request) string {
+	name, _ := r.Context().Value(peerKey{}).(string)
+	return name
+}
+
+// UserOf returns the name of the user who sent a request, or "" if unknown.
+func UserOf(r *http.Request) string {
+	name := peerOf(r)
+	if as := r.Header.Get(ActAs); as != "" && (name == "root" || name == Owner) {
+		return as
+	}
+	return name
+}
+
+// permit refuses what the asking user may not do. Whoever can open the socket may
+// do everything, as long as the CIB does not enable ACLs; from then on they bind
+// everyone but root and the owner.
+func (s *Server) permit(r *http.Request) error {
+	name := UserOf(r)
+	if _, entering := visitorOf(r); name == "" && r.Method != http.MethodGet && !entering {
+		return &ops.Problem{Kind: ops.Denied, Msg: "a change needs a known user",
+			Remedy: "use the node's Unix socket"}
+	}
+	if who, bound := s.restricted(r); bound && !open(r) && !(r.Method == http.MethodGet && s.readsAll(who)) {
+		return refused(name)
+	}
+	return nil
+}

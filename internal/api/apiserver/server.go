@@ -1,0 +1,264 @@
+package apiserver
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"os/user"
+	"path/filepath"
+	"strconv"
+	"time"
+
+	"mainstay/cib"
+	"mainstay/internal/api/access"
+	"mainstay/ops"
+)
+
+// Config is what a server needs.
+type Config struct {
+	Cluster Cluster
+	Log     *slog.Logger            // nil: no log
+	Gate    *access.Gate            // of the console; nil: there is none
+	Deeds   func(ops.Deed)          // is told what users did; nil: nobody is
+	Probe   func(*ops.State) Probed // adds to the metrics; may be nil
+}
+
+// Server answers API requests about one node.
+type Server struct {
+	cluster Cluster
+	log     *slog.Logger
+	http    *http.Server
+	gate    *access.Gate
+	deeds   func(ops.Deed)
+	probe   func(*ops.State) Probed
+}
+
+// New makes a server; Serve starts it.
+func New(cfg Config) *Server {
+	s := &Server{cluster: cfg.Cluster, log: cfg.Log, gate: cfg.Gate, deeds: cfg.Deeds, probe: cfg.Probe}
+	if s.log == nil {
+		s.log = slog.New(slog.DiscardHandler)
+	}
+	s.http = &http.Server{
+		Handler:           s.routes(),
+		ConnContext:       withPeer,
+		ReadHeaderTimeout: 10 * time.Second,
+		ErrorLog:          slog.NewLogLogger(s.log.Handler(), slog.LevelDebug),
+	}
+	return s
+}
+
+// Handler returns the API as a handler, for tests and other listeners. Requests
+// that do not come over a Unix socket have no user and may only read.
+func (s *Server) Handler() http.Handler { return s.http.Handler }
+
+// Serve answers on a listener until Close; it returns nil then.
+func (s *Server) Serve(l net.Listener) error {
+	err := s.http.Serve(l)
+	if errors.Is(err, http.ErrServerClosed) {
+		return nil
+	}
+	return err
+}
+
+// Close ends all connections, watchers included.
+func (s *Server) Close() error { return s.http.Close() }
+
+// Listen opens the API's Unix socket. A socket that a dead process left behind is
+// replaced. It can be used by root and by the group, which must exist or be "".
+func Listen(path, group string) (net.Listener, error) {
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return nil, fmt.Errorf("make the socket's directory: %w", err)
+	}
+	if c, err := net.Dial("unix", path); err == nil {
+		c.Close()
+		return nil, fmt.Errorf("%s: another node daemon answers there; stop it first", path)
+	}
+	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return nil, fmt.Errorf("remove the old socket: %w", err)
+	}
+	l, err := net.Listen("unix", path)
+	if err != nil {
+		return nil, fmt.Errorf("listen on the API's socket: %w", err)
+	}
+	if err := restrict(path, group); err != nil {
+		l.Close()
+		return nil, err
+	}
+	return l, nil
+}
+
+// restrict gives a socket to root and one group.
+func restrict(path, group string) error {
+	if group != "" {
+		if g, err := user.LookupGroup(group); err == nil {
+			gid, err := strconv.Atoi(g.Gid)
+			if err != nil {
+				return fmt.Errorf("group %s has id %q: %w", group, g.Gid, err)
+			}
+			if err := os.Chown(path, -1, gid); err != nil {
+				return fmt.Errorf("give the socket to group %s: %w", group, err)
+			}
+		}
+	}
+	return os.Chmod(path, 0o660)
+}
+
+// routes serves what package ops lists, and what answers with something else than JSON.
+func (s *Server) routes() http.Handler {
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET /metrics", s.serveMetrics)
+	mux.HandleFunc("GET /v1/openapi.json", s.serveOpenAPI)
+	mux.HandleFunc("GET /v1/events", s.events)
+	for _, way := range ops.Routes() {
+		mux.HandleFunc(way.Method+" "+way.Path, s.answer(s.serve(way)))
+	}
+	return mux
+}
+
+// serveOpenAPI answers with the description of the API.
+func (s *Server) serveOpenAPI(w http.ResponseWriter, _ *http.Request) {
+	get := func(summary, kind string, schema map[string]any) map[string]any {
+		return map[string]any{"get": map[string]any{"summary": summary, "responses": map[string]any{"200": map[string]any{
+			"description": "Done.", "content": map[string]any{kind: map[string]any{"schema": schema}}}}}}
+	}
+	page, err := ops.OpenAPI("Mainstay node API",
+		"HTTP and JSON on the node's Unix socket /run/mainstay/api.sock. The user is the owner of the process at the other end of the socket.",
+		map[string]any{
+			"/metrics":         get("Prometheus metrics", "text/plain", map[string]any{"type": "string"}),
+			"/v1/openapi.json": get("This page", "application/json", map[string]any{"type": "object"}),
+			"/v1/events": get("Server-sent events: hello, cib, view, quorum, transition, fence, link, alarm; with the header Last-Event-ID, first those since that id",
+				"text/event-stream", map[string]any{"$ref": "#/components/schemas/Event"}),
+		})
+	if err != nil {
+		s.log.Error("the API's description does not encode", "error", err)
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.Write(page) // an error here means that the asker left
+}
+
+// answer turns a handler into HTTP: permission, body limit, encoding, errors.
+func (s *Server) answer(h handler) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if err := LimitBody(w, r); err != nil {
+			s.fail(w, r, err)
+			return
+		}
+		if err := s.permit(r); err != nil {
+			s.fail(w, r, err)
+			return
+		}
+		v, err := h(r)
+		if err != nil {
+			s.fail(w, r, err)
+			return
+		}
+		if e, ok := v.(*cib.Elem); ok {
+			tag := fmt.Sprintf("%q", fmt.Sprintf("%x", cib.Hash(e)))
+			w.Header().Set("ETag", tag)
+			if r.Header.Get("If-None-Match") == tag {
+				w.WriteHeader(http.StatusNotModified)
+				return
+			}
+			w.Header().Set("Content-Type", "application/xml")
+			w.Write(e.AppendXML(nil, true)) // an error here means that the asker left
+			return
+		}
+		writeJSON(w, http.StatusOK, v)
+	}
+}
+
+func writeJSON(w http.ResponseWriter, code int, v any) {
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(code)
+	json.NewEncoder(w).Encode(v) // an error here means that the asker left
+}
+
+// fail writes an error as a Problem.
+func (s *Server) fail(w http.ResponseWriter, r *http.Request, err error) {
+	p := AsProblem(err)
+	if p.Kind == ops.Internal {
+		s.log.Error("request failed", "method", r.Method, "path", r.URL.Path, "error", err)
+	}
+	writeJSON(w, StatusOf(p.Kind), p)
+}
+
+// AsProblem gives any error the form in which users see it.
+func AsProblem(err error) *ops.Problem {
+	var p *ops.Problem
+	var edit *cib.EditError
+	var syntax *cib.SyntaxError
+	switch {
+	case errors.As(err, &p):
+		return p
+	case errors.As(err, &edit):
+		return &ops.Problem{Kind: editKind(edit), Msg: err.Error()}
+	case errors.As(err, &syntax):
+		return &ops.Problem{Kind: ops.Invalid, Msg: err.Error(), Line: syntax.Line}
+	case errors.Is(err, context.DeadlineExceeded):
+		return &ops.Problem{Kind: ops.TimedOut, Msg: "no answer in time; whether it was done is not known",
+			Remedy: "look at the status, then try again"}
+	case errors.Is(err, context.Canceled):
+		return ops.Problemf(ops.Unavailable, "the request was cancelled")
+	}
+	return ops.Problemf(ops.Internal, "%v", err)
+}
+
+func editKind(e *cib.EditError) ops.ProblemKind {
+	switch {
+	case errors.Is(e, cib.ErrExists):
+		return ops.Exists
+	case errors.Is(e, cib.ErrNotFound):
+		return ops.NotFound
+	case errors.Is(e, cib.ErrOld):
+		return ops.Stale
+	}
+	return ops.Invalid
+}
+
+// decode reads a JSON body into v; an empty body leaves v as it is.
+func decode(r *http.Request, v any) error {
+	d := json.NewDecoder(r.Body)
+	d.DisallowUnknownFields()
+	err := d.Decode(v)
+	if err == nil || errors.Is(err, io.EOF) {
+		return nil
+	}
+	if refusal := Oversized(err); refusal != nil {
+		return refusal
+	}
+	var known *ops.Problem
+	var syntax *cib.SyntaxError
+	if errors.As(err, &known) || errors.As(err, &syntax) {
+		return err // it is about what the body carries, not about its form
+	}
+	return &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("body of %s %s: %v", r.Method, r.URL.Path, err),
+		Remedy: "GET /v1/openapi.json describes it"}
+}
+
+// StatusOf returns the HTTP status that stands for a kind of problem.
+func StatusOf(k ops.ProblemKind) int {
+	switch k {
+	case ops.Invalid:
+		return http.StatusBadRequest
+	case ops.Stale, ops.Exists:
+		return http.StatusConflict
+	case ops.NotFound:
+		return http.StatusNotFound
+	case ops.Denied:
+		return http.StatusForbidden
+	case ops.NoQuorum, ops.Unavailable:
+		return http.StatusServiceUnavailable
+	case ops.TimedOut:
+		return http.StatusGatewayTimeout
+	case ops.Failed:
+		return http.StatusBadGateway
+	}
+	return http.StatusInternalServerError
+}

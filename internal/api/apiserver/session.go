@@ -1,0 +1,221 @@
+package apiserver
+
+import (
+	"context"
+	"encoding/base64"
+	"net/http"
+	"slices"
+	"strings"
+
+	"mainstay/cib"
+	"mainstay/internal/api/access"
+	"mainstay/ops"
+)
+
+// Headers that are kept with what a request changes.
+const (
+	// From is the address of the browser; the console's process tells it.
+	From = "Mainstay-From"
+	// Did is the command line that the change is a part of.
+	Did = "Mainstay-Did"
+)
+
+// Certificate is the header in which the console's process passes the client certificate of a
+// login on: DER in base64.
+const Certificate = "Mainstay-Certificate"
+
+type visitorKey struct{}
+
+// ConsoleHandler is the API as the console's process gets it. That process is exposed and
+// has no rights of its own: nothing is allowed to it but to log somebody in, and what the
+// token of a session allows that a request carries.
+func (s *Server) ConsoleHandler() http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r.Header.Del(ActAs)
+		ctx := context.WithValue(r.Context(), peerKey{}, "")
+		if s.gate == nil {
+			s.fail(w, r, s.noConsole())
+			return
+		}
+		if r.Method == http.MethodPost && r.URL.Path == "/v1/session" {
+			s.http.Handler.ServeHTTP(w, r.WithContext(context.WithValue(ctx, visitorKey{}, access.Visitor{})))
+			return
+		}
+		token, _ := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
+		v, err := s.gate.Visitor(token)
+		if err == nil {
+			err = s.gate.CheckAddress(v, r.Header.Get(From))
+		}
+		if err == nil {
+			v, err = s.gate.Verify(r.Context(), v)
+		}
+		if err != nil && AsProblem(err).Kind != ops.Denied { // the session may still be valid
+			s.fail(w, r, err)
+			return
+		}
+		if err != nil {
+			writeJSON(w, http.StatusUnauthorized, AsProblem(err))
+			return
+		}
+		// The console's process makes the summary of these, and passes none of them on.
+		if v.Mode == ops.ModeSummary && !slices.Contains([]string{"/v1/session", "/v1/cib", "/v1/node"}, r.URL.Path) {
+			s.fail(w, r, OnlySummary())
+			return
+		}
+		if v.Mode != ops.ModeAll && r.Method != http.MethodGet && r.URL.Path != "/v1/session" {
+			s.fail(w, r, &ops.Problem{Kind: ops.Denied, Msg: "this session may only look", Remedy: "log in as somebody who may change things"})
+			return
+		}
+		ctx = context.WithValue(context.WithValue(ctx, visitorKey{}, v), peerKey{}, v.Name)
+		s.http.Handler.ServeHTTP(w, r.WithContext(ctx))
+	})
+}
+
+// OnlySummary refuses what the holder of a share asks besides the summary.
+func OnlySummary() error {
+	return &ops.Problem{Kind: ops.Denied, Msg: "a share gives access to the summary alone", Remedy: "log in as a user"}
+}
+
+// visitorOf is the session of a request that came by way of the console.
+func visitorOf(r *http.Request) (access.Visitor, bool) {
+	v, ok := r.Context().Value(visitorKey{}).(access.Visitor)
+	return v, ok
+}
+
+// accountOf is the user who asks, with the groups: those of the console session,
+// which may come from another node, those on the remote node that was asked, else those
+// on this machine.
+func accountOf(r *http.Request, name string) cib.Account {
+	if v, ok := visitorOf(r); ok {
+		return v.Account
+	}
+	if u, ok := remoteOf(r); ok && u.Name == name {
+		return u.Account
+	}
+	return AccountOf(name)
+}
+
+func (s *Server) noConsole() error {
+	return &ops.Problem{Kind: ops.Unavailable, Msg: "this node has no console",
+		Remedy: "write \"console_port: 7630\" into the section system of the configuration file, and start the daemon anew"}
+}
+
+// sessions answers what is about links and sessions.
+func (s *Server) sessions(r *http.Request, asked ops.Request) (any, error) {
+	if s.gate == nil {
+		return nil, s.noConsole()
+	}
+	v, visiting := visitorOf(r)
+	switch q := asked.(type) {
+	case ops.InviteUser:
+		name := UserOf(r)
+		if name == "" {
+			return nil, ops.Problemf(ops.Denied, "a link is made for a known user")
+		}
+		if v.Credential != "" { // the link's session would outlast a revocation
+			return nil, onSocket("a session that began with an account, certificate or token makes no links")
+		}
+		return s.gate.Invite(accountOf(r, name), q.Mode)
+	case ops.LogIn:
+		if !visiting {
+			return nil, &ops.Problem{Kind: ops.Invalid, Msg: "sessions are for the console; on this socket the user is known", Remedy: "ask without one"}
+		}
+		certificate, _ := base64.StdEncoding.DecodeString(r.Header.Get(Certificate)) // a damaged one matches no credential
+		out, err := s.gate.LogIn(r.Context(), q, access.Origin{Address: r.Header.Get(From), Certificate: certificate})
+		if err == nil {
+			v, err = s.gate.Visitor(out.Token)
+		}
+		out.Me = s.me(v)
+		return out, err
+	case ops.LogOut:
+		if visiting {
+			s.gate.LogOut(v)
+		}
+		return nil, nil
+	case ops.EndSession:
+		return nil, s.gate.End(q.ID, UserOf(r))
+	}
+	if !visiting {
+		name := UserOf(r)
+		return ops.Session{Me: s.me(access.Visitor{Account: accountOf(r, name), Mode: ops.ModeAll}), Codes: map[string]string{}}, nil
+	}
+	out, err := s.gate.Session(r.Context(), v)
+	out.Me = s.me(v)
+	return out, err
+}
+
+// registry answers what is about credentials and other clusters.
+func (s *Server) registry(r *http.Request, asked ops.Request) (any, error) {
+	if s.gate == nil {
+		return nil, s.noConsole()
+	}
+	switch asked.(type) {
+	case ops.IssueCredential, ops.AddAccount, ops.SetPassword:
+		if _, visiting := visitorOf(r); visiting { // a stolen session must not become a lasting one
+			return nil, onSocket("a session makes no credentials")
+		}
+	}
+	switch q := asked.(type) {
+	case ops.AddAccount:
+		return s.gate.AddAccount(r.Context(), q)
+	case ops.SetPassword:
+		return nil, s.gate.SetPassword(r.Context(), q.Name, q.Password)
+	case ops.RemoveAccount:
+		return nil, s.gate.RemoveAccount(q.Name)
+	case ops.IssueCredential:
+		return s.gate.Issue(accountOf(r, UserOf(r)), q)
+	case ops.RevokeCredential:
+		return nil, s.gate.Revoke(q.ID)
+	case ops.AddCluster:
+		return nil, s.gate.AddCluster(q.Share)
+	case ops.RemoveCluster:
+		return nil, s.gate.RemoveCluster(q.ID)
+	case ops.ListClusters:
+		return s.gate.Clusters(), nil
+	}
+	return s.gate.Credentials(), nil
+}
+
+func onSocket(why string) error {
+	return &ops.Problem{Kind: ops.Denied, Msg: why, Remedy: "run \"mainstay console\" in a shell on a node"}
+}
+
+// me tells a user what the access lists leave.
+func (s *Server) me(v access.Visitor) ops.Me {
+	out := ops.Me{User: v.Name, Mode: v.Mode, May: []string{}}
+	root := s.cluster.CIB()
+	switch {
+	case v.Mode == ops.ModeLook, v.Mode == ops.ModeSummary:
+		out.Why = "this session may only look"
+	case root == nil:
+		out.Why = "the node has no configuration yet"
+	case !cib.Restricted(root, v.Account):
+		out.May = []string{"configure", "operate"}
+	case cib.MayWrite(root, v.Account):
+		out.May, out.Why = []string{"configure"}, "only root and "+Owner+" may clean up, fence and set attributes while enable-acl is true"
+	default:
+		out.Why = "no role of " + v.Name + " lets anything be changed (acl_role, acl_target)" + writers(cib.Readable(root, v.Account))
+	}
+	return out
+}
+
+// writers names the roles that may change something, as far as a user may read them.
+func writers(readable *cib.Elem) string {
+	var names []string
+	for role := range readable.Path("configuration", "acls").Named("acl_role") {
+		if slices.ContainsFunc(role.Kids(), func(p *cib.Elem) bool { return p.Get("kind") == "write" }) {
+			names = append(names, role.ID())
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return "; ask for the role " + strings.Join(names, " or ")
+}
+
+// HandlerFor is the API for a user who is known already.
+func (s *Server) HandlerFor(user string) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		s.http.Handler.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), peerKey{}, user)))
+	})
+}

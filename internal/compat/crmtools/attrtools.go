@@ -1,0 +1,360 @@
+package crmtools
+
+import (
+	"context"
+	"errors"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"mainstay/cib"
+	"mainstay/intent"
+	"mainstay/internal/api/client"
+	"mainstay/internal/face"
+	"mainstay/ops"
+)
+
+// crmMaster is crm_master: promotion scores, as crm_attribute --promotion. Old
+// agents call it, and rely on the score being permanent unless they say otherwise.
+func crmMaster(ctx context.Context, env *face.Env, args []string) face.Code {
+	o := attributeOptions{byPromotion: true, lifetime: "forever"}
+	f := newFlags(env, "query, set or delete a resource's promotion score")
+	o.finer(f, args)
+	f.StringVarP(&o.promotion, "resource", "r", env.Getenv("OCF_RESOURCE_INSTANCE"), "which resource")
+	if code, done := o.parseScript(f, joinOptional(args, "-p", "--promotion")); done {
+		return code
+	}
+	o.hasDefault = f.Changed("default")
+	if o.promotion == "" {
+		env.Errorf("error: No resource specified\n  call it from an agent, or give -r\n")
+		return face.Error
+	}
+	return runScript(ctx, f, o)
+}
+
+// crmStandby is crm_standby: a node's standby attribute.
+func crmStandby(ctx context.Context, env *face.Env, args []string) face.Code {
+	o := attributeOptions{name: "standby"}
+	f := newFlags(env, "query, set or delete a node's standby state")
+	if code, done := o.parseScript(f, args); done {
+		return code
+	}
+	switch {
+	case o.lifetime != "":
+	case o.isSet:
+		o.lifetime = "forever"
+	case o.remove: // what holds until the node restarts goes, too
+		o.lifetime = "forever"
+		if code := runScript(ctx, f, o); code != face.OK && code != face.NoSuch {
+			return code
+		}
+		o.lifetime = "reboot"
+		if code := runScript(ctx, f, o); code != face.NoSuch { // as the peer has it: told, and no failure
+			return code
+		}
+		return face.OK
+	default:
+		o.def, o.hasDefault = "off", true
+		o.lifetime = standbyLifetime(ctx, env, o)
+	}
+	return runScript(ctx, f, o)
+}
+
+// parseScript reads the options of a tool that is a script around crm_attribute at the peer.
+func (o *attributeOptions) parseScript(f *flags, args []string) (face.Code, bool) {
+	f.BoolVarP(&o.query, "query", "G", false, "print the value")
+	f.StringVarP(&o.update, "update", "v", "", "set it to this value")
+	f.BoolVarP(&o.remove, "delete", "D", false, "delete it")
+	f.StringVarP(&o.node, "node", "N", "", "which node (default: this one)")
+	f.StringVarP(&o.lifetime, "lifetime", "l", o.lifetime, "reboot or forever")
+	f.BoolVarP(&o.quiet, "quiet", "q", false, "print only the value")
+	f.StringVarP(&o.id, "id", "i", "", "with this XML id")
+	o.oldNames(f)
+	code, done := f.parse(args)
+	if code == face.Usage { // as a script ends
+		code = face.Error
+	}
+	o.lastCommand(f)
+	return code, done
+}
+
+// runScript sets, deletes or tells the attribute.
+func runScript(ctx context.Context, f *flags, o attributeOptions) face.Code {
+	if code := o.complete(f); code != face.OK {
+		return code
+	}
+	f.env.Name = "crm_attribute" // does the work at the peer, and speaks
+	err := runAttribute(ctx, f.env, o)
+	if o.out != nil {
+		return o.out.finish(err)
+	}
+	return say(f.env, err)
+}
+
+// oldNames declares what options of scripts of long ago are called.
+func (o *attributeOptions) oldNames(f *flags) {
+	f.StringVarP(&o.node, "uname", "U", "", "")
+	f.StringVar(&o.update, "attr-value", "", "")
+	f.StringVar(&o.id, "attr-id", "", "")
+	f.BoolVar(&o.query, "get-value", false, "")
+	f.BoolVar(&o.remove, "delete-attr", false, "")
+	f.BoolVarP(&o.quiet, "old-quiet", "Q", false, "")
+	f.hide("uname", "attr-value", "attr-id", "get-value", "delete-attr", "old-quiet")
+}
+
+// standbyLifetime is where a node's standby attribute is: permanent, else transient.
+func standbyLifetime(ctx context.Context, env *face.Env, o attributeOptions) string {
+	root, err := env.Settings(ctx)
+	if err != nil {
+		return "reboot"
+	}
+	name, err := targetNode(ctx, env, o.node)
+	if err != nil {
+		return "reboot"
+	}
+	if p := intent.Node(root, name); p != nil {
+		if _, ok := intent.GetNode(p, intent.Params, "standby"); ok {
+			return "forever"
+		}
+	}
+	return "reboot"
+}
+
+// notConfigured names a resource or a node that the configuration lacks, "" if it has both.
+func notConfigured(ctx context.Context, env *face.Env, rsc, node string) string {
+	root, err := env.Settings(ctx)
+	switch {
+	case err != nil: // which the command itself will find out
+		return ""
+	case intent.Resource(root, rsc) == nil:
+		return "Resource '" + rsc + "'"
+	case intent.Node(root, node) != nil:
+		return ""
+	}
+	for state := range root.Child("status").Named("node_state") { // which the nodes of bundles have, too
+		if state.Get("uname") == node {
+			return ""
+		}
+	}
+	return "Node '" + node + "'"
+}
+
+// deletes tells whether the last command that was given is to delete.
+func deletes(f *flags) bool {
+	last := false
+	f.Visit(func(g *pflag.Flag) { // in the order of the command line
+		switch g.Name {
+		case "query", "get-value":
+			last = false
+		case "delete", "delete-attr":
+			last = true
+		}
+	})
+	return last
+}
+
+// crmFailcount is crm_failcount: how often a resource failed, per node.
+func crmFailcount(ctx context.Context, env *face.Env, args []string) face.Code {
+	var query, remove, quiet bool
+	var rsc, op, interval, node string
+	f := newFlags(env, "query or delete a resource's fail count")
+	f.BoolVarP(&query, "query", "G", false, "print the fail count")
+	f.BoolVarP(&remove, "delete", "D", false, "forget the failures")
+	f.StringVarP(&rsc, "resource", "r", "", "which resource")
+	f.StringVarP(&op, "operation", "n", "", "only this operation")
+	f.StringVarP(&interval, "interval", "I", "", "only the operation with this interval")
+	f.StringVarP(&node, "node", "N", "", "on this node (default: this one)")
+	f.BoolVarP(&quiet, "quiet", "q", false, "print only the number")
+	f.StringVarP(&node, "uname", "U", "", "")
+	f.StringP("lifetime", "l", "", "")
+	f.BoolVarP(&quiet, "old-quiet", "Q", false, "")
+	f.BoolVar(&query, "get-value", false, "")
+	f.BoolVar(&remove, "delete-attr", false, "")
+	f.String("attr-value", "", "")
+	f.String("attr-id", "", "")
+	f.hide("uname", "lifetime", "old-quiet", "get-value", "delete-attr", "attr-value", "attr-id")
+	if code, done := f.parse(args); done {
+		return code
+	}
+	remove = remove && deletes(f)
+	missing := ""
+	switch here := env.Getenv("OCF_RESKEY_CRM_meta_on_node") != "" || env.CIBFile() == ""; {
+	case !query && !remove:
+		missing = "must specify a command"
+	case rsc == "":
+		missing = "resource name required"
+	case node == "" && !here:
+		missing = "node name required"
+	}
+	if missing != "" {
+		env.Errorf("error: %s\n", missing)
+		env.Printf("%s", f.helpText())
+		return face.Usage
+	}
+	if d, err := cib.ParseDuration(interval); interval != "" && (err != nil || d < 0) {
+		env.Errorf("warning: Unrecognized interval, using 0\n")
+		interval = "0"
+	}
+	node, err := targetNode(ctx, env, node)
+	if err != nil {
+		return say(env, err)
+	}
+	if remove {
+		if what := notConfigured(ctx, env, rsc, node); what != "" {
+			env.Errorf("crm_resource: %s not found\nError performing operation: %s\n", what, exitText(face.NoSuch)) // which does the work at the peer
+			return face.NoSuch
+		}
+		if err := env.Client().Tell(ctx, forgetBody(rsc, node, op, interval)); err != nil {
+			return say(env, err)
+		}
+		env.Printf("Cleaned up %s on %s\n", rsc, node)
+		return face.OK
+	}
+	root, err := env.Settings(ctx)
+	if err != nil {
+		return say(env, err)
+	}
+	name := "fail-count-" + rsc
+	if op != "" {
+		name = failuresOf(rsc, op, interval)
+	}
+	env.Printf("%s", attributeLine(quiet, "status", name, failuresOn(env, root, node, rsc, op, interval)))
+	return face.OK
+}
+
+// failuresOn is the fail count on a node. One that there is not is told, and has none: that is no
+// failure, as the peer has it.
+func failuresOn(env *face.Env, root *cib.Elem, node, rsc, op, interval string) string {
+	p, err := intent.NeedNode(root, node)
+	if err != nil {
+		env.Errorf("crm_attribute: Could not map name=%s to a UUID\n  %v\n", node, err)
+		return ""
+	}
+	return cib.FormatScore(failures(root, p, rsc, op, interval))
+}
+
+// failures adds up the fail counts of a resource's operations on a node.
+func failures(root *cib.Elem, node *cib.Place, rsc, op, interval string) int {
+	h, ok := intent.OfTransient(root, node)
+	if !ok {
+		return 0
+	}
+	prefix := "fail-count-" + rsc
+	if op != "" {
+		prefix = failuresOf(rsc, op, interval)
+	}
+	sum := 0
+	for _, a := range h.All() {
+		if a.Name != prefix && !strings.HasPrefix(a.Name, prefix+"#") {
+			continue
+		}
+		if n, err := cib.ParseScore(a.Value); err == nil {
+			sum = cib.AddScores(sum, n)
+		}
+	}
+	return sum
+}
+
+// failuresOf is the attribute that counts the failures of one operation.
+func failuresOf(rsc, op, interval string) string {
+	d, err := cib.ParseDuration(interval)
+	if err != nil || d < 0 {
+		d = 0
+	}
+	return "fail-count-" + rsc + "#" + op + "_" + strconv.FormatInt(d.Milliseconds(), 10)
+}
+
+// crmNode is crm_node: who is who in the cluster.
+func crmNode(ctx context.Context, env *face.Env, args []string) face.Code {
+	var id, list, name, partition, quorum, quiet, force bool
+	var nameFor, remove string
+	f := newFlags(env, "low-level information on nodes")
+	f.BoolVarP(&id, "cluster-id", "i", false, "this node's id")
+	f.BoolVarP(&list, "list", "l", false, "all known nodes: id, name, state")
+	f.BoolVarP(&name, "name", "n", false, "this node's name")
+	f.BoolVarP(&partition, "partition", "p", false, "names of the members of this partition")
+	f.BoolVarP(&quorum, "quorum", "q", false, "1 if this partition has quorum, else 0")
+	f.StringVarP(&nameFor, "name-for-id", "N", "", "the name of the node with this id")
+	f.StringVarP(&remove, "remove", "R", "", "remove the stopped node with this name")
+	f.BoolVarP(&quiet, "quiet", "Q", false, "be brief")
+	f.BoolVarP(&force, "force", "f", false, "")
+	f.hide("force")
+	if code, done := f.parse(args); done {
+		return code
+	}
+	if own := env.Getenv("OCF_RESKEY_CRM_meta_on_node"); name && own != "" {
+		env.Printf("%s\n", own)
+		return face.OK
+	}
+	if !(id || list || name || partition || quorum) && nameFor == "" && remove == "" {
+		env.Errorf("%s", f.helpText())
+		return face.Usage
+	}
+	if remove != "" && !force {
+		env.Errorf("The supplied command is considered dangerous.  To prevent accidental destruction of the cluster, the --force flag is required in order to proceed.\n")
+		return face.Usage
+	}
+	var s *ops.State
+	var err error
+	if remove != "" {
+		err = env.Client().Tell(ctx, ops.RemoveNode{Node: remove})
+	} else {
+		s, err = env.Client().Node(ctx)
+	}
+	switch {
+	case errors.Is(err, client.ErrNoDaemon):
+		env.Errorf("error: Could not connect to controller: Connection refused\n")
+		return face.Disconnected
+	case err != nil || remove != "":
+		return say(env, err)
+	}
+	switch {
+	case id:
+		env.Printf("%s\n", s.SelfID)
+	case name:
+		env.Printf("%s\n", s.Self)
+	case list:
+		for _, p := range s.Peers {
+			env.Printf("%s %s %s\n", p.ID, p.Name, memberWord(p.Member))
+		}
+	case partition:
+		for _, p := range s.Peers {
+			if p.Member {
+				env.Printf("%s ", p.Name)
+			}
+		}
+		env.Printf("\n")
+	case quorum:
+		env.Printf("%d\n", oneIf(s.Quorum.Quorate))
+	default:
+		return nodeNamed(env, s, nameFor)
+	}
+	return face.OK
+}
+
+// nodeNamed tells the name of the node with an id.
+func nodeNamed(env *face.Env, s *ops.State, id string) face.Code {
+	for _, p := range s.Peers {
+		if p.ID.String() == id {
+			env.Printf("%s\n", p.Name)
+			return face.OK
+		}
+	}
+	env.Errorf("Node is not known to cluster\n")
+	return face.NoHost
+}
+
+func memberWord(in bool) string {
+	if in {
+		return "member"
+	}
+	return "lost"
+}
+
+func oneIf(b bool) int {
+	if b {
+		return 1
+	}
+	return 0
+}

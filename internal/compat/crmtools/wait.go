@@ -1,0 +1,220 @@
+package crmtools
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"mainstay/cib"
+	"mainstay/cib/option"
+	"mainstay/errand"
+	"mainstay/graph"
+	"mainstay/internal/api/client"
+	"mainstay/internal/face"
+	"mainstay/ops"
+	"mainstay/sched"
+)
+
+// waitLimit is how long crm_resource --wait waits, unless told.
+const waitLimit = time.Hour
+
+// poll is how often a waiter looks although nothing was announced: time alone may end a
+// wait (a failure expires).
+const poll = time.Second
+
+// quorumPatience is how long a waiter lets a partition without quorum find others.
+const quorumPatience = 15 * time.Second
+
+// shots is how many failures in turn to fence a node end a wait.
+const shots = 2
+
+// Await returns when the cluster has nothing left to do, with the plan that says so and
+// with the reasons for what does not run. It fails when the time is over, and as soon as
+// it is known that what is left will not be done.
+func Await(ctx context.Context, env *face.Env, limit time.Duration) (*sched.Result, error) {
+	w := waiter{env: env, began: env.Now()}
+	within, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	var events <-chan struct{}
+	if env.CIBFile() == "" {
+		events = nudges(within, env.Client())
+	}
+	tick := time.NewTicker(poll)
+	defer tick.Stop()
+	for {
+		root, err := env.CIB(within)
+		if err == nil {
+			if r := w.rest(root); r != nil {
+				return r, nil
+			}
+		} else if !transient(err) {
+			return nil, err
+		}
+		select {
+		case <-within.Done():
+			if ctx.Err() != nil {
+				return nil, ctx.Err()
+			}
+			return nil, w.late(limit, err)
+		case <-events:
+		case <-tick.C:
+			if err := w.hopeless(within); err != nil {
+				return nil, err
+			}
+			if err := w.carryOn(within, root); err != nil {
+				return nil, err
+			}
+		}
+	}
+}
+
+// waiter is what is known while the cluster is waited for.
+type waiter struct {
+	env     *face.Env
+	began   time.Time
+	alone   time.Time       // since when there is no quorum, zero: there is
+	work    []*graph.Action // that is left
+	errands []errand.Errand // that are under way
+	stalled int             // how often in turn nobody went on with them
+}
+
+// rest returns the plan if it leaves nothing to do. Without quorum a plan says nothing:
+// what should run waits for others.
+func (w *waiter) rest(root *cib.Elem) *sched.Result {
+	if root.Get("have-quorum") != "0" || option.NoQuorumPolicy.Get(cib.Options(root, w.env.Now())) == "ignore" {
+		w.alone = time.Time{}
+	} else if w.alone.IsZero() {
+		w.alone = w.env.Now()
+	}
+	in := sched.Input{CIB: sched.Unreached(root), Now: w.env.Now()}
+	w.work, w.errands = sched.Schedule(in).Graph.Work(), errand.List(root)
+	if len(w.work) > 0 || len(w.errands) > 0 || !w.alone.IsZero() {
+		return nil
+	}
+	in.Options.Reasons = true
+	return sched.Schedule(in)
+}
+
+// late says what was not done in time.
+func (w *waiter) late(limit time.Duration, err error) error {
+	var left []string
+	for _, e := range w.errands {
+		left = append(left, e.String())
+	}
+	for _, a := range w.work {
+		left = append(left, a.Key+" on "+a.Node)
+	}
+	msg := "waited " + limit.String() + " for the cluster to become idle; it goes on without being watched"
+	if err != nil && !errors.Is(err, context.DeadlineExceeded) {
+		msg += "; " + face.Describe(err)
+	}
+	if len(left) > 0 {
+		msg += "; still to do: " + strings.Join(left, ", ")
+	}
+	return face.Failf(face.Timeout, "%s", msg)
+}
+
+// hopeless says why what is left will not be done; nil if it may be.
+func (w *waiter) hopeless(ctx context.Context) error {
+	if w.env.CIBFile() != "" {
+		return nil
+	}
+	n, err := w.env.Client().Node(ctx)
+	if n == nil || err != nil { // the wait itself notices that nobody answers
+		return nil
+	}
+	if !w.alone.IsZero() && !n.Quorum.Quorate && w.env.Now().Sub(w.alone) >= quorumPatience {
+		return face.Failf(face.NoQuorum, "this partition has no quorum, so nothing is started here: %s", n.Quorum.WhyNot)
+	}
+	for _, a := range w.work {
+		if a.Task == "stonith" {
+			if err := w.unfenced(n, a.Node); err != nil {
+				return err
+			}
+		}
+	}
+	for _, al := range n.Alarms {
+		if al.Kind == "restless" && len(w.work) > 0 {
+			return face.Failf(face.Error, "%s", al.Text)
+		}
+	}
+	return nil
+}
+
+// asleep is after how many looks without progress errands are taken to be nobody's.
+const asleep = 5
+
+// carryOn makes the next step of errands itself if the coordinator does not: it may run
+// an older version, which does not know of them.
+func (w *waiter) carryOn(ctx context.Context, root *cib.Elem) error {
+	if root == nil || len(w.errands) == 0 || len(w.work) > 0 || !w.alone.IsZero() {
+		w.stalled = 0
+		return nil
+	}
+	if w.stalled++; w.stalled < asleep {
+		return nil
+	}
+	w.stalled = 0
+	var edits []cib.Edit
+	for _, s := range errand.Next(errand.Input{CIB: root, Rest: errand.Idle, Now: w.env.Now()}) {
+		edits = append(edits, s.Edits...)
+	}
+	return edit(ctx, w.env, edits)
+}
+
+// unfenced says that a node cannot be fenced, if that was tried in vain, again and now.
+func (w *waiter) unfenced(n *ops.State, node string) error {
+	tries := slices.DeleteFunc(slices.Clone(n.Fencing), func(f ops.Fencing) bool { return f.Node != node || !f.Done })
+	slices.SortStableFunc(tries, func(a, b ops.Fencing) int { return b.Ended.Compare(a.Ended) })
+	if len(tries) < shots || tries[0].Ended.Before(w.began.Truncate(time.Second)) ||
+		slices.ContainsFunc(tries[:shots], func(f ops.Fencing) bool { return f.OK }) {
+		return nil
+	}
+	return face.Failf(face.Error, "%s cannot be fenced, so what ran there is not started elsewhere: %s\n"+
+		"  remedy: repair its fence device; or see that it is off, and say so: \"mainstay fence confirm %s\"", node, tries[0].Output, node)
+}
+
+// transient tells whether an error may go away by itself: the node is between two
+// views, or a watcher's context ran out.
+func transient(err error) bool {
+	var p *ops.Problem
+	if errors.As(err, &p) {
+		return p.Kind == ops.Unavailable
+	}
+	return errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
+}
+
+// nudges turns events into nudges; it ends with ctx, or silently when the node goes away.
+func nudges(ctx context.Context, c *client.Client) <-chan struct{} {
+	nudge := make(chan struct{}, 1)
+	go func() {
+		for ctx.Err() == nil {
+			err := c.Watch(ctx, func(ops.Event) bool {
+				select {
+				case nudge <- struct{}{}:
+				default:
+				}
+				return true
+			})
+			if err != nil {
+				return // the waiter's ticker goes on
+			}
+		}
+	}()
+	return nudge
+}
+
+// awaitIdle is Await for those who need no more than its end.
+func awaitIdle(ctx context.Context, env *face.Env, limit time.Duration) error {
+	_, err := Await(ctx, env, limit)
+	return err
+}
+
+// atoi reads a number; what is none counts as 0.
+func atoi(s string) int {
+	n, _ := strconv.Atoi(s)
+	return n
+}

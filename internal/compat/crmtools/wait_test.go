@@ -1,0 +1,89 @@
+package crmtools
+
+import (
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"mainstay/cib"
+	"mainstay/errand"
+	"mainstay/graph"
+	"mainstay/intent"
+	"mainstay/internal/api/apiserver/fake"
+	"mainstay/internal/face"
+	"mainstay/ops"
+)
+
+// waiting is a waiter at a cluster that runs nothing, whose coordinator does not know of
+// errands.
+func waiting(t *testing.T) (*waiter, *fake.Cluster) {
+	t.Helper()
+	root, err := cib.Parse([]byte(`<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0" have-quorum="1"><configuration><crm_config/>` +
+		`<nodes><node id="1" uname="node1"/></nodes><resources><primitive id="db" class="ocf" provider="heartbeat" type="Dummy"/></resources><constraints/></configuration><status/></cib>`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := fake.New(root, "node1")
+	now := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
+	env := &face.Env{Stdout: io.Discard, Stderr: io.Discard, Socket: fake.Serve(t, c), Getenv: func(string) string { return "" }, Now: func() time.Time { return now }}
+	return &waiter{env: env, began: now}, c
+}
+
+// Where nobody carries errands on, who waits for them does.
+func TestCarryOn(t *testing.T) {
+	w, c := waiting(t)
+	if err := edit(t.Context(), w.env, errand.RestartEdits(intent.Resource(c.CIB(), "db"), w.began.Add(time.Hour))); err != nil {
+		t.Fatal(err)
+	}
+	for i := range asleep {
+		if len(errand.List(c.CIB())) != 1 {
+			t.Fatalf("it was carried on after %d looks", i)
+		}
+		w.rest(c.CIB())
+		if err := w.carryOn(t.Context(), c.CIB()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if left := errand.List(c.CIB()); len(left) > 0 {
+		t.Errorf("left: %v", left)
+	}
+}
+
+// A wait ends with the reason when what is left will not be done.
+func TestHopeless(t *testing.T) {
+	tried := func(ok bool, after time.Duration) ops.Fencing {
+		return ops.Fencing{Node: "node2", Done: true, OK: ok, Ended: time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC).Add(after), Output: "connection refused"}
+	}
+	for _, x := range []struct {
+		name, want string
+		code       face.Code
+		alone      time.Duration // since when there is no quorum
+		snap       func(*ops.State)
+	}{
+		{name: "all is well", snap: func(*ops.State) {}},
+		{name: "no quorum yet", alone: quorumPatience - time.Second, snap: func(s *ops.State) { s.Quorum = ops.Quorum{} }},
+		{"no quorum", "no quorum, so nothing is started here: two are missing", face.NoQuorum, quorumPatience, func(s *ops.State) { s.Quorum = ops.Quorum{WhyNot: "two are missing"} }},
+		{name: "failed once", snap: func(s *ops.State) { s.Fencing = []ops.Fencing{tried(false, time.Second)} }},
+		{name: "failed before", snap: func(s *ops.State) {
+			s.Fencing = []ops.Fencing{tried(false, -time.Minute), tried(false, -time.Hour)}
+		}},
+		{name: "succeeded between", snap: func(s *ops.State) { s.Fencing = []ops.Fencing{tried(true, 0), tried(false, time.Second)} }},
+		{"fails again", "node2 cannot be fenced, so what ran there is not started elsewhere: connection refused", face.Error, 0,
+			func(s *ops.State) {
+				s.Fencing = []ops.Fencing{tried(false, -time.Minute), tried(false, time.Second)}
+			}},
+		{"the same again and again", "no rest", face.Error, 0, func(s *ops.State) { s.Alarms = []ops.Alarm{{Kind: "restless", Text: "no rest"}} }},
+	} {
+		w, c := waiting(t)
+		c.Change(x.snap)
+		w.work = []*graph.Action{{Kind: graph.Cluster, Task: "stonith", Node: "node2"}}
+		if x.alone > 0 {
+			w.alone = w.began.Add(-x.alone)
+		}
+		err := w.hopeless(t.Context())
+		if face.CodeOf(err) != x.code || err != nil && !strings.Contains(err.Error(), x.want) {
+			t.Errorf("%s: %v", x.name, err)
+		}
+	}
+}

@@ -1,0 +1,246 @@
+package sbdtools
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"log/syslog"
+	"os"
+	"os/exec"
+	"os/signal"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	disks "mainstay/internal/adapter/sbd"
+	"mainstay/internal/api/client"
+	"mainstay/internal/host/linux"
+	"mainstay/internal/host/logging"
+	"mainstay/sbd"
+)
+
+// ButtonVariable names a file that gets the letter for the kernel in place of the
+// kernel's own reset button.
+const ButtonVariable = "MAINSTAY_SBD_BUTTON"
+
+// ResumeVariable, if set, starts the watcher with disks.Watch.Resume.
+const ResumeVariable = "MAINSTAY_SBD_RESUME"
+
+// readyFD is where a process in the background says that it watches.
+const readyFD = 3
+
+// watch is the daemon; without --foreground it returns when the disks are watched.
+func (c *call) watch(ctx context.Context) error {
+	w, err := c.configured()
+	if err != nil {
+		return err
+	}
+	if err := alone(c.pid); err != nil {
+		return err
+	}
+	if !c.foreground {
+		return c.background()
+	}
+	ready := os.NewFile(readyFD, "ready")
+	if _, err := ready.Stat(); err != nil || os.Getenv(backgroundVariable) == "" {
+		ready = nil
+	}
+	if w.Log, err = c.logger(); err != nil {
+		return err
+	}
+	defer logging.Flush(w.Log, logging.ExitWait)
+	w.Button.Log = w.Log
+	// Other tools look for a process of this name; it is a label, and no more.
+	_ = os.WriteFile("/proc/self/comm", []byte("sbd"), 0)
+	if !c.calm {
+		if err := linux.Hasten(true, ""); err != nil {
+			w.Log.Warn("the watch runs at the usual priority", "error", err)
+		}
+	}
+	if c.pid != "" {
+		if err := os.WriteFile(c.pid, fmt.Appendf(nil, "%10d\n", os.Getpid()), 0o644); err != nil {
+			return err
+		}
+		defer os.Remove(c.pid)
+		defer os.Remove(c.pid + lostSuffix)
+		defer os.Remove(c.pid + watchedSuffix)
+		if err := c.writeWatchedDisks(); err != nil {
+			return err
+		}
+		w.Lost = func(lost []string) error { return writeLostDisks(c.pid, lost) }
+	}
+	// By SIGUSR1 people have sbd look for lost disks at once, which is done anyway. None of
+	// these may end the watch: the watchdog would reset the machine.
+	signal.Ignore(syscall.SIGUSR1, syscall.SIGUSR2, syscall.SIGHUP, syscall.SIGPIPE)
+	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGINT)
+	defer stop()
+	err = w.Run(ctx, func() {
+		if ready != nil {
+			fmt.Fprintln(ready, "ready")
+			ready.Close()
+		}
+	})
+	if err != nil {
+		w.Log.Error("the watch ends", "event", "end", "error", err)
+	}
+	return err
+}
+
+// configured is the watch by settings and options; an option wins.
+func (c *call) configured() (*disks.Watch, error) {
+	s, err := disks.Load(c.env.Getenv, c.files)
+	if err != nil {
+		return nil, err
+	}
+	if len(c.devices) > 0 {
+		s.Devices = c.devices
+	}
+	if len(s.Devices) == 0 {
+		return nil, fmt.Errorf("no disk is named; give -d, or set SBD_DEVICE in %s. "+
+			"Without disks there is nothing to watch: the node's own daemon feeds the watchdog if stonith-watchdog-timeout is set", c.files[0])
+	}
+	if c.dog != "" {
+		s.Watchdog = c.dog
+	}
+	if c.watchdog > 1 {
+		s.Watchdog = sbd.NoWatchdog
+	}
+	if c.cluster > 0 {
+		s.Cluster = c.cluster == 1
+	}
+	if c.flags.Changed("start-mode") {
+		s.Clean = c.mode > 0
+	}
+	if c.action != "" {
+		if s.OnTimeout, err = sbd.ParseEnding(c.action); err != nil {
+			return nil, err
+		}
+	}
+	w := &disks.Watch{Node: c.node, Settings: s, Wait: time.Duration(c.wait) * time.Second, Crash: time.Duration(c.crash) * time.Second,
+		Button: disks.Button{Path: linux.Button, Dump: c.trace == 1, Harmless: c.trace > 1}}
+	w.Resume = c.env.Getenv(ResumeVariable) != ""
+	if b := c.env.Getenv(ButtonVariable); b != "" {
+		w.Button.Path = b
+	}
+	if c.patience >= 0 {
+		w.Patience = c.limit()
+	}
+	if s.Cluster {
+		w.Vouch = disks.Vouch(client.New(c.socket, "sbd"))
+	}
+	return w, nil
+}
+
+// alone refuses a second watch beside one that runs.
+func alone(pidFile string) error {
+	if pid := Running(pidFile); pid != 0 {
+		return fmt.Errorf("process %d watches the disks already (%s)", pid, pidFile)
+	}
+	return nil
+}
+
+// Running is the process that a file names and that watches disks, 0 if there is none.
+func Running(pidFile string) int {
+	text, err := os.ReadFile(pidFile)
+	if err != nil {
+		return 0
+	}
+	pid, err := strconv.Atoi(strings.TrimSpace(string(text)))
+	if err != nil || pid < 1 || pid == os.Getpid() {
+		return 0
+	}
+	line, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
+	if err != nil || !strings.Contains(string(line), "sbd") {
+		return 0
+	}
+	return pid
+}
+
+// backgroundVariable tells a process that somebody waits for its word.
+const backgroundVariable = "MAINSTAY_SBD_BACKGROUND"
+
+// background starts the watch apart from its caller, and waits until it watches.
+func (c *call) background() error {
+	program, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	from, to, err := os.Pipe()
+	if err != nil {
+		return err
+	}
+	defer from.Close()
+	args := slices.Concat([]string{"sbd", "--foreground"}, os.Args[1:])
+	if c.env.Name != "sbd" {
+		args = slices.Concat([]string{"sbd", "--foreground"}, os.Args[slices.Index(os.Args, "sbd")+1:])
+	}
+	if c.log == "" {
+		args = slices.Insert(args, 2, "--log", "system")
+	}
+	said, err := os.CreateTemp("", "sbd")
+	if err != nil {
+		return err
+	}
+	defer said.Close()
+	defer os.Remove(said.Name())
+	cmd := exec.Command(program)
+	cmd.Args, cmd.Dir, cmd.Stderr, cmd.ExtraFiles = args, "/", said, []*os.File{to}
+	cmd.Env = append(os.Environ(), backgroundVariable+"=1")
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	err = cmd.Start()
+	to.Close()
+	if err != nil {
+		return err
+	}
+	stop := make(chan os.Signal, 1)
+	signal.Notify(stop, syscall.SIGTERM, os.Interrupt)
+	go func() {
+		<-stop // the caller waits no longer
+		_ = cmd.Process.Kill()
+	}()
+	if word, _ := bufio.NewReader(from).ReadString('\n'); word != "" {
+		return cmd.Process.Release()
+	}
+	// It ended without a word, and has said why.
+	_ = cmd.Wait()
+	text, err := os.ReadFile(said.Name())
+	if err != nil {
+		return err
+	}
+	why, _, _ := strings.Cut(strings.TrimPrefix(string(text), "sbd: "), "\nsbd failed")
+	return errors.New(strings.TrimSpace(why))
+}
+
+// fallbackLog is for machines without a system log.
+const fallbackLog = "/var/log/mainstay/sbd.log"
+
+// logger writes where --log says: a file, "system", or standard error.
+func (c *call) logger() (*slog.Logger, error) {
+	if c.log == "" {
+		return logging.New(logging.Sink{Writer: c.env.Stderr}), nil
+	}
+	if c.log == "system" {
+		if to, err := syslog.New(syslog.LOG_DAEMON|syslog.LOG_INFO, "sbd"); err == nil {
+			return logging.New(logging.Sink{Writer: to}), nil
+		}
+		c.log = fallbackLog
+	}
+	f, err := logging.OpenFile(c.log)
+	if err != nil {
+		return nil, err
+	}
+	return logging.New(logging.Sink{Writer: f, JSON: true}), nil
+}
+
+// hostName is the sender of messages.
+func hostName() string {
+	name, err := os.Hostname()
+	if err != nil {
+		return "unknown"
+	}
+	return name
+}

@@ -1,0 +1,140 @@
+package shipped
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os/exec"
+	"strings"
+
+	"mainstay/cib"
+)
+
+// Tools is the Cluster that Pacemaker's tools speak of, or ours by their names.
+type Tools struct{}
+
+func tool(ctx context.Context, name string, args ...string) (string, error) {
+	out, err := exec.CommandContext(ctx, name, args...).Output()
+	var exit *exec.ExitError
+	if errors.As(err, &exit) {
+		err = fmt.Errorf("%w: %s", err, strings.TrimSpace(string(exit.Stderr)))
+	}
+	if err != nil {
+		return "", fmt.Errorf("%s %s: %w", name, strings.Join(args, " "), err)
+	}
+	return string(out), nil
+}
+
+// Say implements Cluster.
+func (Tools) Say(ctx context.Context, name, value string) error {
+	args := []string{"-n", name, "-D"}
+	if value != "" {
+		args = []string{"-n", name, "-U", value}
+	}
+	_, err := tool(ctx, "attrd_updater", args...)
+	return err
+}
+
+// noAttribute is the exit code of attrd_updater for an attribute that no node has.
+const noAttribute = 78
+
+// Said implements Cluster.
+func (Tools) Said(ctx context.Context, name string) (map[string]string, error) {
+	out, err := tool(ctx, "attrd_updater", "-n", name, "-Q", "-A")
+	if exit := new(exec.ExitError); errors.As(err, &exit) && exit.ExitCode() == noAttribute {
+		return nil, nil
+	}
+	said := map[string]string{}
+	for line := range strings.Lines(out) {
+		// Values are not escaped.
+		_, rest, _ := strings.Cut(strings.TrimSpace(line), `" host="`)
+		node, value, ok := strings.Cut(rest, `" value="`)
+		if !ok || !strings.HasSuffix(value, `"`) {
+			return nil, fmt.Errorf("attribute %s: cannot parse %q from attrd_updater", name, line)
+		}
+		if value = strings.TrimSuffix(value, `"`); value != "" { // empty: deleted
+			said[node] = value
+		}
+	}
+	return said, err
+}
+
+// Members implements Cluster.
+func (Tools) Members(ctx context.Context) ([]string, error) {
+	out, err := tool(ctx, "crm_node", "-l")
+	var members []string
+	for line := range strings.Lines(out) {
+		f := strings.Fields(line) // id, name, state
+		if len(f) < 2 {
+			return nil, fmt.Errorf("cannot parse %q from crm_node -l", line)
+		}
+		members = append(members, f[1])
+	}
+	if err == nil && len(members) == 0 {
+		err = errors.New("crm_node -l lists no nodes")
+	}
+	return members, err
+}
+
+// Node implements Cluster.
+func (Tools) Node(ctx context.Context) (string, error) {
+	out, err := tool(ctx, "crm_node", "-n")
+	if out = strings.TrimSpace(out); err == nil && out == "" {
+		err = errors.New("crm_node -n prints no node name")
+	}
+	return out, err
+}
+
+// Note implements Cluster.
+func (Tools) Note(ctx context.Context, node, name, value string) error {
+	args := []string{"--node", node, "--name", name, "--lifetime", "forever", "--delete"}
+	if value != "" {
+		args = append(args[:len(args)-1], "--update", value)
+	}
+	_, err := tool(ctx, "crm_attribute", args...)
+	return err
+}
+
+// Noted implements Cluster.
+func (Tools) Noted(ctx context.Context, name string) (map[string]string, error) {
+	out, err := tool(ctx, "cibadmin", "--query", "--scope", "nodes")
+	if err != nil {
+		return nil, err
+	}
+	nodes, err := cib.Parse([]byte(out))
+	if err != nil {
+		return nil, fmt.Errorf("nodes of the cluster: %w", err)
+	}
+	noted := map[string]string{}
+	for n := range nodes.Named("node") {
+		n.Walk(func(e *cib.Elem) bool {
+			if e.Name() == "nvpair" && e.Get("name") == name {
+				noted[n.Get("uname")] = e.Get("value")
+			}
+			return true
+		})
+	}
+	return noted, nil
+}
+
+// Unclean implements Cluster.
+func (Tools) Unclean(ctx context.Context) ([]string, error) {
+	out, err := tool(ctx, "crm_mon", "--one-shot", "--output-as", "xml", "--include", "none,nodes")
+	if err != nil {
+		return nil, err
+	}
+	status, err := cib.Parse([]byte(out))
+	if err != nil {
+		return nil, fmt.Errorf("status of the cluster: %w", err)
+	}
+	if status.Path("nodes", "node") == nil {
+		return nil, errors.New("crm_mon lists no nodes, so it is unknown which are fenced")
+	}
+	var unclean []string
+	for n := range status.Child("nodes").Named("node") {
+		if n.Get("unclean") == "true" {
+			unclean = append(unclean, n.Get("name"))
+		}
+	}
+	return unclean, nil
+}

@@ -1,0 +1,220 @@
+package shipped
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"mainstay/agent"
+	"mainstay/colo"
+	"mainstay/internal/api/client"
+	pairs "mainstay/internal/ra/keeper"
+	"mainstay/internal/ra/qemu"
+)
+
+// guests has the agents of virtual machines that survive their host.
+func guests() []service {
+	return []service{{names: []string{"mainstay/colo"}, title: "A virtual machine that survives its host", advice: "60 120 20 10 2",
+		about: "Runs a guest on two hosts at once, by QEMU's COLO. Clients hear the promoted instance. One of the others follows it and goes on in its " +
+			"place, with memory, disk and connections as they were; the rest are spares. It needs a promotable clone, fencing, and QEMU 7.2 or later. " +
+			"Put the disk image on one host: the file of that name on the others is overwritten.",
+		promotable: (*resource).protected, needs: "disk bridge mac network", own: []param{
+			{"disk", "string", "", "The guest's disk image, on a disk of each host's own. Never on shared storage: each host keeps a copy under this name."},
+			{"image", "string", "", "Image that disk is made of, on the host that has it, if the guest has never run. The copy counts towards the timeout of start."},
+			{"image_format", "string", "", "Format of image, as qemu-img names it. By default it is taken from Nova's disk.info or the file extension; other images must be raw or self-contained qcow2."},
+			{"format", "string", "qcow2", "Format of disk: qcow2 or raw."},
+			{"bridge", "string", "", "Bridge of the host that the guest's interface joins."},
+			{"mac", "string", "", "Hardware address of the guest's interface."},
+			{"network", "string", "", "Network for replication, as in 10.8.0.0/24. Memory and disk cross it in the clear and QEMU asks nobody who he is, so only the hosts may reach it."},
+			{"memory", "integer", "1024", "The guest's memory in MiB."},
+			{"cpus", "integer", "1", "The guest's processors."},
+			{"checkpoint", "integer", "2000", "Milliseconds between checkpoints at most. QEMU also makes one whenever the two guests answer differently."},
+			{"patience", "integer", "5", "Seconds after which a QEMU that does not answer counts as dead. After twice as many, replication that stands still counts as broken."},
+			{"shutdown_timeout", "integer", "60", "Seconds that the guest gets to shut down. Keep it below the timeouts of demote and stop."},
+			{"binary", "string", "qemu-system-x86_64", "QEMU's program. It must be of the same version on all hosts."},
+			{"accel", "string", "kvm", "QEMU's accelerator. The emulator, tcg, corrupts the secondary unless QEMU is patched."},
+			{"options", "string", "", "More arguments of QEMU, separated by blanks. Further disks and interfaces are not replicated."},
+			{"log", "string", "", "Log of the pair and of QEMU (default: colo-RESOURCE.log in /var/log/mainstay)."},
+		}},
+		{names: []string{"mainstay/NovaPairs"}, title: "Pairs of hosts for the instances of Nova whose flavor has ft:enabled", renamed: accountNames(),
+			takes: cloudAccount + "template instances_path disks", duty: (*resource).pairUp, note: pairsNote, advice: "20 20 60 10"}}
+}
+
+// protected carries out an operation on an instance of a protected guest. The instance is
+// its keeper, a process that this agent starts as its own operation "keep".
+func (r *resource) protected(ctx context.Context, op string) error {
+	r.name, _, _ = strings.Cut(r.name, ":")
+	k := &guestKeeper{program: &program{resource: r, file: r.pidFile()}, cluster: client.New(r.Env("MAINSTAY_SOCKET"), "colo")}
+	k.dir = strings.TrimSuffix(k.file, ".pid") + ".colo"
+	switch op {
+	case "validate-all":
+		_, err := k.validate(ctx)
+		return err
+	case "start":
+		return k.start(ctx)
+	case "keep":
+		return k.keep(ctx)
+	case "monitor", "status":
+		return k.monitor(ctx)
+	case "promote", "demote":
+		_, err := k.ask(ctx, colo.Request(op))
+		return err
+	case "stop":
+		return k.stop(ctx)
+	}
+	return failf(agent.Unimplemented, "colo has no operation %q", op)
+}
+
+// guestKeeper is the keeper of a guest, seen from outside.
+type guestKeeper struct {
+	*program
+	cluster *client.Client
+	dir     string
+}
+
+// guest reads the parameters.
+func (k *guestKeeper) guest() (qemu.Config, error) {
+	var wrong error
+	want := func(ok bool, name, what string) {
+		if !ok && wrong == nil {
+			wrong = failf(agent.NotConfigured, "%s of %s is %q; it must be %s", name, k.name, k.param(name), what)
+		}
+	}
+	number := func(name string) int {
+		n, err := strconv.ParseInt(k.param(name), 10, 32)
+		want(err == nil && n > 0, name, "a number above 0")
+		return int(n)
+	}
+	c := qemu.Config{Name: k.name, Binary: k.param("binary"), Options: strings.Fields(k.param("options")), Accel: k.param("accel"),
+		Memory: number("memory"), CPUs: number("cpus"), Disk: k.param("disk"), Format: k.param("format"), Bridge: k.param("bridge"), MAC: k.param("mac"), Network: k.param("network"),
+		Checkpoint: time.Duration(number("checkpoint")) * time.Millisecond, Patience: time.Duration(number("patience")) * time.Second,
+		Shutdown: time.Duration(number("shutdown_timeout")) * time.Second}
+	want(filepath.IsAbs(c.Disk), "disk", "the full path of an image")
+	want(c.Format == "qcow2" || c.Format == "raw", "format", "qcow2 or raw")
+	want(c.Bridge != "", "bridge", "the name of a bridge")
+	mac, _ := net.ParseMAC(c.MAC)
+	want(len(mac) == 6, "mac", "an address such as 52:54:00:12:34:56")
+	_, _, err := net.ParseCIDR(c.Network)
+	want(err == nil, "network", "a network such as 10.8.0.0/24")
+	return c, wrong
+}
+
+func (k *guestKeeper) validate(ctx context.Context) (qemu.Config, error) {
+	c, err := k.guest()
+	if err != nil {
+		return c, err
+	}
+	if err := c.Check(ctx); err != nil {
+		return c, failf(agent.NotInstalled, "%v", err)
+	}
+	return c, nil
+}
+
+func (k *guestKeeper) start(ctx context.Context) error {
+	if _, err := k.processes(ctx); err == nil {
+		return nil
+	}
+	if err := k.program.stop(ctx); err != nil { // an earlier QEMU may still run
+		return err
+	}
+	c, err := k.validate(ctx)
+	if err != nil {
+		return err
+	}
+	if !agent.IsTrue(k.Env("OCF_RESKEY_CRM_meta_promotable")) && k.Env("OCF_RESKEY_CRM_meta_promoted_max") == "" {
+		return failf(agent.NotConfigured, "%s is in no promotable clone; add: clone %[1]s-pair %[1]s meta promotable=true", k.name)
+	}
+	root, err := k.cluster.CIB(ctx)
+	if err != nil {
+		return err
+	}
+	if !colo.Fences(root) {
+		return failf(agent.NotConfigured, "%s needs fencing to decide which host goes on; add a fence device and set stonith-enabled=true", k.name)
+	}
+	view, err := colo.Read(root, k.name)
+	if err != nil {
+		return failf(agent.NotConfigured, "%v", err)
+	}
+	if image := k.param("image"); view.Record.Primary == "" && isFile(image) {
+		if err := c.Import(ctx, image, k.param("image_format")); err != nil {
+			return err
+		}
+	}
+	if err := k.spawn(); err != nil {
+		return err
+	}
+	for {
+		if _, err := k.ask(ctx, ""); err == nil || ctx.Err() != nil || len(k.ended) > 0 {
+			return err
+		}
+		time.Sleep(step)
+	}
+}
+
+func (k *guestKeeper) spawn() error {
+	name := k.param("log")
+	if name == "" {
+		name = "/var/log/mainstay/colo-" + k.name + ".log"
+	}
+	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
+		return fmt.Errorf("directory of the log: %w", err)
+	}
+	log, err := os.OpenFile(name, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o640)
+	if err != nil {
+		return fmt.Errorf("log: %w", err)
+	}
+	defer log.Close()
+	c := exec.Command(filepath.Join(k.Env("OCF_ROOT"), "resource.d/mainstay/colo"), "keep")
+	c.Dir, c.Stderr, c.SysProcAttr = "/", log, &syscall.SysProcAttr{Setsid: true}
+	return k.launch(c)
+}
+
+func (k *guestKeeper) keep(ctx context.Context) error {
+	c, err := k.guest()
+	if err != nil {
+		return err
+	}
+	node, err := k.cluster.Node(ctx)
+	if err != nil {
+		return err
+	}
+	ctx, stop := signal.NotifyContext(context.WithoutCancel(ctx), syscall.SIGTERM) // it outlives the timeout of start
+	defer stop()
+	return pairs.Run(ctx, k.cluster, node.Self, &qemu.Guest{Config: c, Dir: k.dir, Log: k.Err})
+}
+
+func (k *guestKeeper) ask(ctx context.Context, request colo.Request) (colo.Health, error) {
+	if _, err := k.processes(ctx); err != nil {
+		return colo.Health{}, err
+	}
+	return pairs.Ask(ctx, k.dir, request)
+}
+
+func (k *guestKeeper) monitor(ctx context.Context) error {
+	h, err := k.ask(ctx, "")
+	if code, why := h.Code(); err == nil && code != agent.OK {
+		return &failure{code, why}
+	}
+	return err
+}
+
+func (k *guestKeeper) stop(ctx context.Context) error {
+	if err := k.program.stop(ctx); err != nil {
+		return err
+	}
+	say, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	if err := errors.Join(pairs.Say(say, k.cluster, k.name, colo.Say{}), os.RemoveAll(k.dir)); err != nil {
+		fmt.Fprintf(k.Err, "%s: %v\n", k.name, err) // no reason to fail: that gets the node fenced
+	}
+	return nil
+}
