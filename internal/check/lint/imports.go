@@ -110,6 +110,7 @@ func house() map[string][]string {
 		"cmd/mainstay":          {"internal/cli"},
 		"test/e2e":              {everyone},
 		"test/shells":           {everyone},
+		"internal/check/need":   {},
 		"test/messages":         {"internal/node", "member"},
 		"packaging":             {}, "internal/check/lint": {"cib/option"}, "internal/adapter/tickets": append(hand(), "ticket", "ticket/outlook", "internal/api/client", "internal/text/textfile"), "internal/compat/boothtools": face("internal/face", "internal/adapter/tickets", "ticket"),
 	}

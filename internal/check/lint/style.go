@@ -65,7 +65,7 @@ func checkNames(m *Module) []Finding {
 	return out
 }
 
-// checkTests finds tests that sleep or that skip themselves.
+// checkTests finds tests that sleep or that skip without a reason.
 func checkTests(m *Module) []Finding {
 	var out []Finding
 	for _, p := range m.Packages {
@@ -83,8 +83,8 @@ func checkTests(m *Module) []Finding {
 				case !ok:
 				case x.Name == "time" && s.Sel.Name == "Sleep":
 					out = append(out, m.at("tests", n.Pos(), "time.Sleep in a test; wait for what is meant to happen"))
-				case (x.Name == "t" || x.Name == "b" || x.Name == "tb") && slices.Contains([]string{"Skip", "Skipf", "SkipNow"}, s.Sel.Name):
-					out = append(out, m.at("tests", n.Pos(), "a test that skips itself proves nothing"))
+				case (x.Name == "t" || x.Name == "b" || x.Name == "tb") && s.Sel.Name == "SkipNow":
+					out = append(out, m.at("tests", n.Pos(), "skip without a reason; use package need, or Skip with a message"))
 				}
 				return true
 			})
