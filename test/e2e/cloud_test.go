@@ -221,14 +221,16 @@ func (p *controlPlane) measure(t *testing.T, x trouble) {
 
 // TestCloud has happen to a control plane what happens to machines and services.
 func TestCloud(t *testing.T) {
+	pick := regexp.MustCompile(*faults)
+	picked := slices.DeleteFunc(troubles(), func(x trouble) bool { return !pick.MatchString(x.name) })
+	if len(picked) == 0 {
+		t.Fatalf("no fault matches -faults %q", *faults)
+	}
 	p := raise(t)
 	p.served(t)
 	fmt.Printf("%-44s %9s %9s %9s %9s %11s\n", "", "address", "token", "images", "rows", "failed")
-	pick := regexp.MustCompile(*faults)
-	for _, x := range troubles() {
-		if pick.MatchString(x.name) {
-			t.Run(x.name, func(t *testing.T) { p.measure(t, x) })
-		}
+	for _, x := range picked {
+		t.Run(x.name, func(t *testing.T) { p.measure(t, x) })
 	}
 	p.writer.Pause()
 	lostRows, err := p.writer.Lost(p.ctx)
@@ -241,6 +243,9 @@ func TestCloud(t *testing.T) {
 	fmt.Printf("%d of %d rows, %d of %d messages and %d of %d images lost\n", len(lostRows), len(acks), lostMessages, p.posted, lost, all)
 	if len(lostRows)+lostMessages > 0 {
 		t.Error("rows or messages that were acknowledged are missing")
+	}
+	if len(acks) == 0 || all == 0 {
+		t.Error("no row or no image was ever acknowledged, so the test could not detect a loss")
 	}
 }
 

@@ -38,8 +38,7 @@ var documentResources = []string{
 // looks at their status, and takes a node out again.
 func TestPcsDocument(t *testing.T) {
 	if *provide != "ring" {
-		t.Log("pcs cluster setup makes clusters with the ring of Mainstay's own")
-		return
+		t.Skip("pcs cluster setup always configures the ring engine")
 	}
 	r := open(t, playground.Options{Plain: true, Payload: []string{"/bin/sleep", "infinity"}})
 	g := &rig{Room: r, ctx: t.Context()}

@@ -24,9 +24,6 @@ func TestFace(t *testing.T) {
 	}
 	different := strings.Split(string(text), "\n")
 	for _, name := range []string{"pcs", "pcs-more", "pcs-wrong"} {
-		if *only != "" && *only != name {
-			continue
-		}
 		t.Run(name, func(t *testing.T) {
 			steps := readSession(t, name)
 			ours := make([]step, len(steps))

@@ -14,9 +14,6 @@ import (
 // TestGeo has Debian's crmsh make the cluster a site among others, and have it join sites that
 // there are. (It cannot make an arbitrator: Debian's systemd refuses to enable booth's unit.)
 func TestGeo(t *testing.T) {
-	if *only != "" || *record {
-		return
-	}
 	r, err := playground.Open(playground.Options{Plain: true, Systemd: true, Binary: build(t), Dir: *dir})
 	if err != nil {
 		t.Fatal(err)

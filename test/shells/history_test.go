@@ -11,9 +11,6 @@ import (
 // archive that crm_report made on each node. (Of Pacemaker 2.1.5 it finds no
 // transitions: its patterns are those of Pacemaker 1.)
 func TestHistory(t *testing.T) {
-	if *only != "" || *record {
-		return
-	}
 	var steps []step
 	want := map[int]string{}
 	run := func(command, says string) {

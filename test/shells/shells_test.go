@@ -29,7 +29,6 @@ var (
 	program = flag.String("program", "", "mainstay program to test (default: build it)")
 	dir     = flag.String("dir", "/var/tmp/mainstay-shells", "directory of the playground")
 	record  = flag.Bool("record", false, "run the sessions on real Pacemaker and record what it answers")
-	only    = flag.String("session", "", "run this session only, by the name of its file")
 )
 
 func TestMain(m *testing.M) {
@@ -69,10 +68,17 @@ type reply struct {
 // Pacemaker 2.1.5. With -record it records them. Each session has a fresh cluster;
 // there are several a shell, so that what is new can be recorded by itself.
 func TestShells(t *testing.T) {
-	for _, shell := range []string{"crmsh", "pcs", "crmsh-more", "pcs-more", "crmsh-daily", "pcs-daily", "crmsh-wrong", "pcs-wrong", "scripts", "keys", "fail"} {
-		if *only != "" && *only != shell {
-			continue
-		}
+	runSessions(t, "crmsh", "pcs")
+}
+
+// TestShellsExtended runs the sessions for which CI has no time.
+func TestShellsExtended(t *testing.T) {
+	runSessions(t, "crmsh-more", "pcs-more", "crmsh-daily", "pcs-daily", "crmsh-wrong", "pcs-wrong", "scripts", "keys", "fail")
+}
+
+// runSessions compares or records each named session in a subtest.
+func runSessions(t *testing.T, names ...string) {
+	for _, shell := range names {
 		t.Run(shell, func(t *testing.T) {
 			steps := readSession(t, shell)
 			file := filepath.Join("testdata", shell+".peer")

@@ -123,7 +123,7 @@ func TestFamily(t *testing.T) {
 // TestRewrite writes what our own cases print now, on demand.
 func TestRewrite(t *testing.T) {
 	if !*rewrite {
-		return
+		t.Skip("runs only with -rewrite")
 	}
 	names, err := Names("testdata/cases")
 	if err != nil {

@@ -217,7 +217,7 @@ func hunt(t *testing.T, program string, n, plant int, seed uint64) (uint64, stri
 // TestSimHunt is what TestSimMutants runs in a program with planted faults.
 func TestSimHunt(t *testing.T) {
 	if *hunted == 0 {
-		return
+		t.Skip("runs only as a subprocess of TestSimMutants")
 	}
 	look := planted()[*hunted-1].where
 	for s := *from; s < *from+huntLength; s++ {
