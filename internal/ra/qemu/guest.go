@@ -18,6 +18,7 @@ import (
 	"github.com/vishvananda/netlink"
 
 	"mainstay/colo"
+	"mainstay/internal/adapter/qmp"
 )
 
 // Config describes a guest. It must be the same on both hosts.
@@ -138,16 +139,16 @@ func (g *Guest) watch(ctx context.Context, p *process) string {
 	}
 }
 
-func (g *Guest) heard(m message) {
+func (g *Guest) heard(m qmp.Event) {
 	switch {
-	case m.Event == "RESUME":
+	case m.Name == "RESUME":
 		g.resumed.Add(1)
 		g.Tell(colo.Checkpoint{})
-	case m.Event == "COLO_EXIT" && m.Data.Reason == "error":
+	case m.Name == "COLO_EXIT" && m.Data.Reason == "error":
 		g.Tell(colo.Broken{Why: "a checkpoint failed"})
-	case m.Event == "QUORUM_REPORT_BAD" && m.Data.Node == "replication":
+	case m.Name == "QUORUM_REPORT_BAD" && m.Data.Node == "replication":
 		g.Tell(colo.Broken{Why: "the secondary's disk fails: " + m.Data.Error})
-	case m.Event == "QUORUM_REPORT_BAD" && g.doubled.Load():
+	case m.Name == "QUORUM_REPORT_BAD" && g.doubled.Load():
 		// The guest was told that the write is done, and only the secondary has it.
 		g.Tell(colo.Exited{Why: "the disk fails: " + m.Data.Error})
 	}
@@ -235,7 +236,7 @@ func (g *Guest) kill() {
 	}
 	g.unwatch()
 	g.qemu.kill()
-	<-g.qemu.gone
+	<-g.qemu.Done()
 	g.disconnect()
 	g.qemu, g.undo, g.rewrites = nil, nil, false
 	g.doubled.Store(false)

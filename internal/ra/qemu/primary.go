@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"mainstay/internal/adapter/qmp"
 )
 
 func removeObject(id string) command { return command{"object-del", object{"id": id}} }
@@ -91,7 +93,7 @@ func (g *Guest) connect(ctx context.Context, a address, ports ...int) error {
 		if err != nil {
 			return err
 		}
-		if failed := raw.Control(func(fd uintptr) { err = g.qemu.pass(ctx, linkName(port), fd) }); failed != nil || err != nil {
+		if failed := raw.Control(func(fd uintptr) { err = g.qemu.PassFD(ctx, linkName(port), fd) }); failed != nil || err != nil {
 			return errors.Join(failed, err)
 		}
 	}
@@ -267,7 +269,7 @@ func (g *Guest) dropJob(ctx context.Context) error {
 			return true, g.qemu.run(ctx, command{"job-dismiss", object{"id": "copy"}})
 		}
 		// QEMU refuses this if the job has just ended by itself.
-		if err := g.qemu.run(ctx, command{"job-cancel", object{"id": "copy"}}); errors.Is(err, errGone) {
+		if err := g.qemu.run(ctx, command{"job-cancel", object{"id": "copy"}}); errors.Is(err, qmp.ErrClosed) {
 			return false, err
 		}
 		return false, nil

@@ -15,11 +15,13 @@ import (
 	"time"
 
 	"github.com/vishvananda/netlink"
+
+	"mainstay/internal/adapter/qmp"
 )
 
 // process is a running QEMU.
 type process struct {
-	*monitor
+	monitor
 	cmd   *exec.Cmd
 	said  lastLine
 	ended chan struct{}
@@ -38,12 +40,12 @@ func (l *lastLine) Write(p []byte) (int, error) {
 
 // launch starts QEMU with a monitor that only this process can reach. QEMU ends with
 // this process: a guest that nobody watches would go on after another has taken over.
-func launch(ctx context.Context, binary string, args []string, log io.Writer, event func(message)) (*process, error) {
-	m, theirs, err := newMonitor(event)
+func launch(ctx context.Context, binary string, args []string, log io.Writer, event func(qmp.Event)) (*process, error) {
+	m, theirs, err := qmp.NewPair(event)
 	if err != nil {
 		return nil, fmt.Errorf("socket for QEMU's monitor: %w", err)
 	}
-	p := &process{monitor: m, ended: make(chan struct{})}
+	p := &process{monitor: monitor{m}, ended: make(chan struct{})}
 	p.cmd = exec.Command(binary, append([]string{"-nodefaults", "-no-user-config", "-display", "none",
 		"-chardev", "socket,id=monitor,fd=3", "-mon", "monitor,mode=control"}, args...)...)
 	p.cmd.ExtraFiles, p.cmd.Stderr, p.cmd.WaitDelay = []*os.File{theirs}, io.MultiWriter(&p.said, log), time.Second
@@ -63,7 +65,7 @@ func launch(ctx context.Context, binary string, args []string, log io.Writer, ev
 		return nil, fmt.Errorf("start QEMU: %w", err)
 	}
 	if err := p.run(ctx, command{"qmp_capabilities", object{"enable": []string{"oob"}}}); err != nil {
-		if p.kill(); errors.Is(err, errGone) {
+		if p.kill(); errors.Is(err, qmp.ErrClosed) {
 			return nil, errors.New(p.why())
 		}
 		return nil, err
@@ -100,7 +102,7 @@ func (c Config) Check(ctx context.Context) error {
 	if _, err := c.localAddress(); err != nil {
 		return err
 	}
-	p, err := launch(ctx, c.Binary, []string{"-machine", "none", "-accel", c.Accel}, io.Discard, func(message) {})
+	p, err := launch(ctx, c.Binary, []string{"-machine", "none", "-accel", c.Accel}, io.Discard, func(qmp.Event) {})
 	if err != nil {
 		return err
 	}
@@ -108,7 +110,7 @@ func (c Config) Check(ctx context.Context) error {
 	return p.capable(ctx)
 }
 
-func (m *monitor) capable(ctx context.Context) error {
+func (m monitor) capable(ctx context.Context) error {
 	var version struct{ QEMU struct{ Major, Minor int } }
 	var commands []struct{ Name string }
 	if err := errors.Join(m.query(ctx, "query-version", &version), m.query(ctx, "query-commands", &commands)); err != nil {

@@ -10,11 +10,12 @@ import (
 	"testing"
 
 	"mainstay/colo"
+	"mainstay/internal/adapter/qmp"
 )
 
 // scripted is a monitor whose QEMU answers commands from a table, and no others.
-func scripted(t *testing.T, answers map[string]string) *monitor {
-	m, theirs, err := newMonitor(func(message) {})
+func scripted(t *testing.T, answers map[string]string) monitor {
+	m, theirs, err := qmp.NewPair(func(qmp.Event) {})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -36,7 +37,7 @@ func scripted(t *testing.T, answers map[string]string) *monitor {
 			}
 		}
 	}()
-	return m
+	return monitor{m}
 }
 
 func TestUrgentCommandsOvertake(t *testing.T) {
@@ -47,10 +48,10 @@ func TestUrgentCommandsOvertake(t *testing.T) {
 	if err := m.urgent(t.Context(), command{name: "query-yank"}, &all); err != nil || len(all) != 1 {
 		t.Errorf("%v, %v", all, err)
 	}
-	if err := m.run(t.Context(), command{name: "cont"}); err == nil || err.Error() != "QEMU refuses cont: not now" {
+	if err := m.run(t.Context(), command{name: "cont"}); err == nil || err.Error() != "QEMU rejected cont: not now" {
 		t.Error(err)
 	}
-	if ended := m.run(t.Context(), command{name: "quit"}); !errors.Is(ended, errGone) || !errors.Is(<-stuck, errGone) {
+	if ended := m.run(t.Context(), command{name: "quit"}); !errors.Is(ended, qmp.ErrClosed) || !errors.Is(<-stuck, qmp.ErrClosed) {
 		t.Errorf("commands outlast QEMU: %v", ended)
 	}
 }
@@ -74,7 +75,7 @@ func TestWhoseDiskFails(t *testing.T) {
 	var told []colo.Event
 	g := &Guest{Tell: func(e colo.Event) { told = append(told, e) }}
 	fails := func(node string) {
-		m := message{Event: "QUORUM_REPORT_BAD"}
+		m := qmp.Event{Name: "QUORUM_REPORT_BAD"}
 		m.Data.Node, m.Data.Error = node, "full"
 		g.heard(m)
 	}

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/vishvananda/netlink"
+
+	"mainstay/internal/adapter/qmp"
 )
 
 // diskDir holds the files of the machine's own disks, in the node.
@@ -53,12 +55,12 @@ func Host(m Machine) (reset bool, err error) {
 	defer state.Close()
 	c := m.Image.command(context.Background(), m.Name, disks, taps, shares("/", "/var/log", m.Shared), []string{"-incoming", "fd:3"})
 	c.Stdout, c.Stderr, c.ExtraFiles = os.Stdout, os.Stderr, []*os.File{state}
-	qemu, err := start(c)
+	qemu, err := start(c, func(e qmp.Event) bool { return e.Name == "SHUTDOWN" })
 	if err != nil {
 		return false, err
 	}
 	defer qemu.Close()
-	end, err := qemu.await("SHUTDOWN")
+	end, err := qemu.await()
 	return end.Data.Reason == "guest-reset", err
 }
 

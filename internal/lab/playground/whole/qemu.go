@@ -3,16 +3,16 @@ package whole
 import (
 	"bufio"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"os/exec"
 	"slices"
 	"strings"
 	"syscall"
 	"time"
+
+	"mainstay/internal/adapter/qmp"
 )
 
 // The equipment of every machine.
@@ -66,55 +66,57 @@ func shares(root, log, shared string) []string {
 	return slices.Concat(share("root", root), share("log", log), share("shared", shared))
 }
 
-// monitor is the control connection (QMP) of a running QEMU.
+// monitor is the QMP connection to a running QEMU.
 type monitor struct {
-	*os.File
-	said *json.Decoder
+	*qmp.Client
+	matched chan qmp.Event
 }
 
-// message is what matters here of QEMU's answers and events.
-type message struct {
-	Event string
-	Data  struct{ Status, Reason string }
-	Error *struct{ Desc string }
-}
-
-// start starts QEMU with a monitor.
-func start(c *exec.Cmd) (*monitor, error) {
-	pair, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
+// start starts QEMU with a monitor that keeps the first event accepted by match.
+func start(c *exec.Cmd, match func(qmp.Event) bool) (*monitor, error) {
+	matched := make(chan qmp.Event, 1)
+	client, theirs, err := qmp.NewPair(func(e qmp.Event) {
+		if match(e) && len(matched) == 0 {
+			matched <- e
+		}
+	})
 	if err != nil {
 		return nil, err
 	}
-	ours, theirs := os.NewFile(uintptr(pair[0]), "monitor"), os.NewFile(uintptr(pair[1]), "monitor")
-	defer theirs.Close()
 	c.ExtraFiles = append(c.ExtraFiles, theirs)
 	c.Args = append(c.Args, "-chardev", fmt.Sprintf("socket,id=monitor,fd=%d", 2+len(c.ExtraFiles)), "-mon", "monitor,mode=control")
-	if err := c.Start(); err != nil {
-		return nil, errors.Join(err, ours.Close())
+	err = c.Start()
+	theirs.Close() // from here on, the client closes itself when QEMU exits
+	if err != nil {
+		return nil, err
 	}
-	m := &monitor{ours, json.NewDecoder(ours)}
-	m.send("qmp_capabilities", "{}")
+	m := &monitor{client, matched}
+	if err := m.execute("qmp_capabilities", nil); err != nil {
+		_, _ = c.Process.Kill(), c.Wait()
+		return nil, err
+	}
 	return m, nil
 }
 
-// send gives a command. If QEMU has ended or refuses it, await says so.
-func (m *monitor) send(command, arguments string) {
-	_, _ = fmt.Fprintf(m, `{"execute": %q, "arguments": %s}`, command, arguments)
+// execute runs a command. It ignores that QEMU has exited: await reports that, and the console
+// output has the reason.
+func (m *monitor) execute(command string, args qmp.Object) error {
+	if err := m.Execute(context.Background(), command, args, nil); !errors.Is(err, qmp.ErrClosed) {
+		return err
+	}
+	return nil
 }
 
-// await returns the next event of that name.
-func (m *monitor) await(event string) (message, error) {
-	for {
-		var msg message
-		if err := m.said.Decode(&msg); err != nil {
-			return msg, fmt.Errorf("QEMU has ended: %w", err)
+// await returns the matching event, even if QEMU exited right after sending it.
+func (m *monitor) await() (qmp.Event, error) {
+	select {
+	case e := <-m.matched:
+		return e, nil
+	case <-m.Done():
+		if len(m.matched) > 0 {
+			return <-m.matched, nil
 		}
-		if msg.Error != nil {
-			return msg, fmt.Errorf("QEMU: %s", msg.Error.Desc)
-		}
-		if msg.Event == event {
-			return msg, nil
-		}
+		return qmp.Event{}, qmp.ErrClosed
 	}
 }
 
@@ -125,7 +127,9 @@ func saveWhenReady(c *exec.Cmd) error {
 		return err
 	}
 	c.Stderr = c.Stdout
-	m, err := start(c)
+	m, err := start(c, func(e qmp.Event) bool {
+		return e.Name == "MIGRATION" && (e.Data.Status == "completed" || e.Data.Status == "failed")
+	})
 	if err != nil {
 		return err
 	}
@@ -139,18 +143,21 @@ func saveWhenReady(c *exec.Cmd) error {
 		said.WriteString(lines.Text() + "\n")
 	}
 	// The machine is saved while it runs, so that it runs as soon as it is loaded.
-	m.send("migrate-set-capabilities", `{"capabilities": [{"capability": "events", "state": true}]}`)
-	m.send("migrate", `{"uri": "exec:cat >state"}`)
-	for {
-		switch msg, err := m.await("MIGRATION"); {
-		case err != nil:
-			return err
-		case msg.Data.Status == "completed":
-			m.send("quit", "{}")
-			_, err := io.Copy(io.Discard, console) // cat has written all when its stderr is closed
-			return err
-		case msg.Data.Status == "failed":
-			return fmt.Errorf("QEMU could not write it; is the disk of %s full?", Cache)
-		}
+	if err := m.execute("migrate-set-capabilities", qmp.Object{"capabilities": []qmp.Object{{"capability": "events", "state": true}}}); err != nil {
+		return err
 	}
+	if err := m.execute("migrate", qmp.Object{"uri": "exec:cat >state"}); err != nil {
+		return err
+	}
+	switch end, err := m.await(); {
+	case err != nil:
+		return err
+	case end.Data.Status == "failed":
+		return fmt.Errorf("QEMU could not write it; is the disk of %s full?", Cache)
+	}
+	if err := m.execute("quit", nil); err != nil {
+		return err
+	}
+	_, err = io.Copy(io.Discard, console) // cat has written all when its stderr is closed
+	return err
 }
