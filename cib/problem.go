@@ -3,6 +3,8 @@ package cib
 import (
 	"strconv"
 	"strings"
+
+	"mainstay/editdist"
 )
 
 // Severity says how much a problem matters.
@@ -66,36 +68,9 @@ func HasErrors(ps []Problem) bool {
 func Nearest(word string, candidates []string) string {
 	best, bestDistance := "", min(len(word)/3+2, len(word))
 	for _, c := range candidates {
-		if d := distance(strings.ToLower(word), strings.ToLower(c), bestDistance); d < bestDistance && c != word {
+		if d := editdist.Distance(strings.ToLower(word), strings.ToLower(c), bestDistance); d < bestDistance && c != word {
 			best, bestDistance = c, d
 		}
 	}
 	return best
-}
-
-// distance counts the insertions, deletions, replacements and exchanges of
-// neighbours that turn a into b, giving up at limit.
-func distance(a, b string, limit int) int {
-	if len(a)-len(b) >= limit || len(b)-len(a) >= limit {
-		return limit
-	}
-	two, prev, cur := make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)
-	for j := range prev {
-		prev[j] = j
-	}
-	for i := 1; i <= len(a); i++ {
-		cur[0] = i
-		for j := 1; j <= len(b); j++ {
-			cost := 1
-			if a[i-1] == b[j-1] {
-				cost = 0
-			}
-			cur[j] = min(prev[j]+1, cur[j-1]+1, prev[j-1]+cost)
-			if i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1] {
-				cur[j] = min(cur[j], two[j-2]+1)
-			}
-		}
-		two, prev, cur = prev, cur, two
-	}
-	return prev[len(b)]
 }

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"mainstay/editdist"
 )
 
 // kind is what a key's value looks like.
@@ -176,7 +178,7 @@ func yes(v bool) string {
 func near(word string, known []string) string {
 	best, dist := "", 3
 	for _, k := range known {
-		if d := distance(word, k); d < dist && d < len(word) {
+		if d := editdist.Distance(word, k, dist); d < dist && d < len(word) {
 			best, dist = k, d
 		}
 	}
@@ -184,28 +186,4 @@ func near(word string, known []string) string {
 		return "remove it"
 	}
 	return "did you mean " + best + "?"
-}
-
-// distance is the number of letters to change, add or remove (Levenshtein).
-func distance(a, b string) int {
-	if len(a) > 64 || len(b) > 64 {
-		return 64
-	}
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := 1; i <= len(a); i++ {
-		left := row[0]
-		row[0] = i
-		for j := 1; j <= len(b); j++ {
-			d := left
-			if a[i-1] != b[j-1] {
-				d++
-			}
-			left = row[j]
-			row[j] = min(d, row[j]+1, row[j-1]+1)
-		}
-	}
-	return row[len(b)]
 }

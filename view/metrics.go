@@ -1,11 +1,12 @@
 package view
 
 import (
-	"fmt"
+	"math"
 	"slices"
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/promtext"
 	"mainstay/status"
 )
 
@@ -13,7 +14,7 @@ import (
 // are those of ClusterLabs' ha_cluster_exporter, so that its dashboards and
 // alerts keep working.
 func Metrics(f *Frame) string {
-	m := &metrics{seen: map[string]bool{}}
+	m := &metrics{promtext.Writer{Unique: true}}
 	c := f.Cluster
 	m.family("ha_cluster_pacemaker_nodes", "The nodes and their conditions; 1 means that the condition holds.")
 	for _, n := range sortedNodes(c) {
@@ -57,7 +58,7 @@ func Metrics(f *Frame) string {
 		m.sample("ha_cluster_corosync_quorum_votes", float64(q.Needed), "type", "quorum")
 	}
 	m.links(f.Links)
-	return m.b.String()
+	return m.String()
 }
 
 // preferences writes the location constraints that name a node and are no bans, such as the
@@ -74,45 +75,17 @@ func (m *metrics) preferences(root *cib.Elem, bans []status.Ban) {
 
 // metrics writes samples, each set of labels once: instances of a clone that
 // are stopped cannot be told apart.
-type metrics struct {
-	b    strings.Builder
-	seen map[string]bool
-}
+type metrics struct{ promtext.Writer }
 
-// family begins a metric.
-func (m *metrics) family(name, help string) {
-	fmt.Fprintf(&m.b, "# HELP %s %s\n# TYPE %s gauge\n", name, help, name)
-}
+// family begins a gauge.
+func (m *metrics) family(name, help string) { m.WriteFamily(name, "gauge", help) }
 
-// sample writes one value; labels are names and values in turn.
+// sample writes one value; a score of INFINITY becomes Inf.
 func (m *metrics) sample(name string, value float64, labels ...string) {
-	for i := 0; i+1 < len(labels); i += 2 {
-		name += either(i == 0, "{", ",") + labels[i] + `="` + escapeLabel(labels[i+1]) + `"`
+	if math.Abs(value) >= cib.Infinity {
+		value = math.Copysign(math.Inf(1), value)
 	}
-	if len(labels) > 0 {
-		name += "}"
-	}
-	if m.seen[name] {
-		return
-	}
-	m.seen[name] = true
-	m.b.WriteString(name + " " + number64(value) + "\n")
-}
-
-// escapeLabel escapes a label's value.
-func escapeLabel(s string) string {
-	return strings.NewReplacer(`\`, `\\`, "\n", `\n`, `"`, `\"`).Replace(s)
-}
-
-// number64 writes a number; what stands for infinity is written as such.
-func number64(v float64) string {
-	switch {
-	case v >= cib.Infinity:
-		return "+Inf"
-	case v <= -cib.Infinity:
-		return "-Inf"
-	}
-	return fmt.Sprintf("%g", v)
+	m.WriteSample(name, value, labels...)
 }
 
 func bit(b bool) float64 {

@@ -2,14 +2,13 @@ package apiserver
 
 import (
 	"cmp"
-	"fmt"
-	"strconv"
-	"strings"
+
+	"mainstay/promtext"
 )
 
 // samples writes metrics whose names begin with "mainstay_", or with something else.
 type samples struct {
-	strings.Builder
+	promtext.Writer
 	under string
 }
 
@@ -23,24 +22,10 @@ func (b *samples) gauge(name, help string, v float64) {
 
 // family begins a metric: a gauge, a counter or a summary.
 func (b *samples) family(name, kind, help string) {
-	fmt.Fprintf(b, "# HELP %[1]s %[2]s\n# TYPE %[1]s %[3]s\n", b.name(name), help, kind)
+	b.WriteFamily(b.name(name), kind, help)
 }
 
 // sample writes one value; labels are names and values in turn.
 func (b *samples) sample(name string, v float64, labels ...string) {
-	b.WriteString(b.name(name))
-	for i := 0; i+1 < len(labels); i += 2 {
-		sep := ","
-		if i == 0 {
-			sep = "{"
-		}
-		b.WriteString(sep + labels[i] + `="` + escaped.Replace(labels[i+1]) + `"`)
-	}
-	if len(labels) > 1 {
-		b.WriteByte('}')
-	}
-	b.WriteString(" " + strconv.FormatFloat(v, 'g', -1, 64) + "\n")
+	b.WriteSample(b.name(name), v, labels...)
 }
-
-// escaped writes the value of a label.
-var escaped = strings.NewReplacer(`\`, `\\`, "\n", `\n`, `"`, `\"`)

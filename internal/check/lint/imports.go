@@ -31,10 +31,10 @@ func allowed() map[string][]string {
 // a house of its own.
 func pure() map[string][]string {
 	return map[string][]string{
-		"member": {}, "cib/option": {}, "cib": {"cib/option"}, "cib/resolve": {"cib"}, "heap": {}, "jsonread": {}, "agent": {"cib"},
+		"member": {}, "cib/option": {}, "cib": {"cib/option", "editdist"}, "cib/resolve": {"cib"}, "heap": {}, "jsonread": {}, "editdist": {}, "promtext": {}, "agent": {"cib"},
 		"graph":  {"cib", "agent"},
 		"status": {"cib", "agent"},
-		"conf":   {"member"},
+		"conf":   {"member", "editdist"},
 		"ops":    {"member", "cib", "graph", "status"},
 
 		"ring": {"member"}, "group": {"member"}, "sbd": {}, "drbd": {"cib"}, "galera": {"cib"},
@@ -55,7 +55,7 @@ func pure() map[string][]string {
 		"engine":  slices.Concat(nouns, deciders, []string{"jsonread"}),
 
 		"intent":    {"cib"},
-		"view":      nouns,
+		"view":      slices.Concat(nouns, []string{"promtext"}),
 		"blueprint": nouns,
 		"shell/crm": slices.Concat(nouns, []string{"intent", "view", "blueprint"}),
 		"shell/pcs": slices.Concat(nouns, []string{"intent", "view", "blueprint"}),
@@ -80,7 +80,8 @@ func house() map[string][]string {
 		"internal/adapter/secret":       hand(),
 		"internal/ra/shipped":           append(hand(), "internal/ra/nova", "colo", "galera", "internal/api/client", "internal/ra/keeper", "internal/ra/qemu", "intent", "shell/crm"),
 		"internal/ra/novafront":         {"cib", "colo", "internal/api/client", "internal/ra/nova"},
-		"internal/ra/qemu":              {"colo"},
+		"internal/adapter/qmp":          {},
+		"internal/ra/qemu":              {"colo", "internal/adapter/qmp"},
 		"internal/ra/keeper":            {"colo", "ops", "internal/api/client", "internal/ra/qemu"},
 		"internal/adapter/alerts":       append(hand(), "alert"),
 		"internal/adapter/corosync":     append(hand(), "group", "quorum"),
@@ -91,7 +92,7 @@ func house() map[string][]string {
 		"internal/adapter/witness":      append(hand(), "qdevice", "internal/adapter/device"),
 		"internal/adapter/sbd":          append(hand(), "sbd", "internal/text/textfile", "internal/host/linux", "internal/api/client"), "internal/compat/sbdtools": face("internal/face", "internal/adapter/sbd", "sbd", "internal/host/linux"),
 		"internal/adapter/setup": face("internal/face", "internal/host", "internal/text/token"),
-		"internal/api/access":    append(hand(), "internal/text/token"), "internal/api/apiserver": slices.Concat(nouns, []string{"view", "drbd", "internal/api/access", "internal/text/redact"}),
+		"internal/api/access":    append(hand(), "internal/text/token"), "internal/api/apiserver": slices.Concat(nouns, []string{"view", "promtext", "drbd", "internal/api/access", "internal/text/redact"}),
 		"internal/api/apiserver/fake": slices.Concat(nouns, []string{"internal/api/apiserver"}),
 		"internal/api/client":         slices.Concat(nouns, []string{"internal/api/apiserver", "jsonread"}),
 		"internal/face":               face(),
@@ -102,7 +103,7 @@ func house() map[string][]string {
 		"internal/console/dist": {}, "internal/console/archive": face(),
 		"internal/compat/crmsimulate": slices.Concat(nouns, speakers, []string{"sched", "transit", "internal/face"}),
 		"internal/check/conformance":  slices.Concat(nouns, speakers, []string{"sched", "transit", "internal/compat/crmsimulate", "internal/face"}),
-		"internal/lab/playground":     face("internal/face", "blueprint", "internal/adapter/setup", "internal/host", "examples", "packaging", "internal/lab/playground/whole"), "internal/lab/playground/whole": {},
+		"internal/lab/playground":     face("internal/face", "blueprint", "internal/adapter/setup", "internal/host", "examples", "packaging", "internal/lab/playground/whole"), "internal/lab/playground/whole": {"internal/adapter/qmp"},
 		"internal/node":         {everyone, "-internal/cli", "-internal/lab/playground", "-internal/lab/sim"},
 		"internal/lab/sim":      {everyone, "-internal/cli", "-internal/lab/playground", "-internal/lab/rehearse"},
 		"internal/lab/rehearse": slices.Concat(nouns, []string{"sched", "sched/report", "control", "engine", "ticket", "insight", "internal/lab/sim"}),
