@@ -79,7 +79,7 @@ func checkFlags(c *cobra.Command, args []string) error {
 		return len(args) > 0
 	}
 	for _, r := range flagRules {
-		if c.CommandPath() != Name+" "+r.command || !given(r.flag) {
+		if c.CommandPath() != face.Program+" "+r.command || !given(r.flag) {
 			continue
 		}
 		if r.needs != "" && !given(r.needs) {

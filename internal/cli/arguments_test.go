@@ -46,18 +46,10 @@ func expectRefusal(t *testing.T, message string, line ...string) {
 }
 
 // TestEveryCommandRefusesSurplusArguments walks the commands of all front ends. Those of
-// pcs are walked in their own package.
+// pcs and of crm's other levels are walked in their own packages.
 func TestEveryCommandRefusesSurplusArguments(t *testing.T) {
 	t.Run("mainstay", func(t *testing.T) {
-		checkArgumentLimits(t, (&app{Env: argumentsEnv(t, new(strings.Builder))}).root())
-	})
-	t.Run("crm", func(t *testing.T) {
-		for _, c := range crmCommands() {
-			checkCrmForm(t, c)
-		}
-		for name, usage := range pastCommands {
-			expectRefusal(t, "usage", slices.Concat([]string{Name, "crm", "history", name}, fillUsage(name+" "+usage), []string{"--surplus"})...)
-		}
+		checkArgumentLimits(t, newRoot(newSession(argumentsEnv(t, new(strings.Builder)))))
 	})
 	t.Run("crm configure", func(t *testing.T) {
 		for _, name := range crm.NewSession(cib.Empty()).Complete("") {
@@ -88,36 +80,6 @@ func checkArgumentLimits(t *testing.T, c *cobra.Command) {
 	}
 }
 
-// fillUsage returns an argument for every part of a usage line.
-func fillUsage(usage string) []string {
-	var out []string
-	for _, part := range strings.Fields(usage)[1:] {
-		word, _, _ := strings.Cut(strings.Trim(part, "[]…"), "|")
-		out = append(out, word)
-	}
-	return out
-}
-
-func checkCrmForm(t *testing.T, c crmAct) {
-	args := fillUsage(c.usage)
-	bound, err := crm.Match(c.usage, args)
-	if err != nil {
-		t.Errorf("%s: %v", c.usage, err)
-	}
-	for _, a := range args {
-		if c.run == nil && a == strings.ToUpper(a) && !strings.Contains(strings.Join(c.expand(bound), " "), a) {
-			t.Errorf("%s: %s does not reach the tool", c.usage, a)
-		}
-	}
-	for _, name := range c.names() {
-		line := slices.Concat(strings.Fields(Name+" crm "+c.level), []string{name}, args)
-		expectRefusal(t, "", append(line, "--surplus")...)
-		if len(args) > 0 && !strings.Contains(c.usage, "…") {
-			expectRefusal(t, "usage", append(line, "surplus")...)
-		}
-	}
-}
-
 // checkToolArguments gives every tool a stray word. A tool that can change something is
 // listed with such a call and must refuse it; any other must at least name the word.
 func checkToolArguments(t *testing.T) {
@@ -131,7 +93,7 @@ func checkToolArguments(t *testing.T) {
 		"sbd": "-d " + file + " create", "external-sbd": "off n",
 	}
 	messages := map[string]string{"cibsecret": "Usage", "booth-keygen": "usage", "corosync-cmapctl": "Set requires"}
-	for _, tool := range append(crmtools.Names(), faceNames()...) {
+	for _, tool := range append(crmtools.Names(), compatibleToolNames()...) {
 		message, ok := messages[tool]
 		if !ok {
 			message = "surplus"

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"strings"
 	"testing"
 
 	"mainstay/internal/check/facetest"
@@ -9,3 +10,15 @@ import (
 // TestStories runs commands against a cluster in memory and compares what they
 // print and what they ask of it.
 func TestStories(t *testing.T) { facetest.Walk(t, "testdata", Run) }
+
+// TestBrief: who stays for long collects garbage as any daemon does.
+func TestIsShortLived(t *testing.T) {
+	for line, want := range map[string]bool{
+		"/usr/sbin/crm_simulate -x a.xml -S": true, "crm_verify -L": true, "crm_mon -1": true, "crm_mon --one-shot": true,
+		"crm_mon": false, "mainstay simulate": true, "mainstay run": false, "mainstay": false, "pacemakerd": false, "mainstay rehearse": false,
+	} {
+		if got := isShortLived(strings.Fields(line)); got != want {
+			t.Errorf("%s: brief is %v, want %v", line, got, want)
+		}
+	}
+}

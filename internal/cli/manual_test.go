@@ -7,19 +7,21 @@ import (
 	"strings"
 	"testing"
 
+	"mainstay/internal/cli/manual"
 	"mainstay/internal/face"
+	"mainstay/internal/text/roff"
 )
 
 // Every command has a manual page that tells its flags, and the overview names it.
 func TestManualPages(t *testing.T) {
-	a := &app{Env: &face.Env{Stdin: strings.NewReader(""), Stdout: &bytes.Buffer{}, Stderr: &bytes.Buffer{}, Getenv: func(string) string { return "" }}}
-	pages := manual(a.root())
-	for _, c := range a.commands() {
+	s := newSession(&face.Env{Stdin: strings.NewReader(""), Stdout: &bytes.Buffer{}, Stderr: &bytes.Buffer{}, Getenv: func(string) string { return "" }})
+	pages := manual.Pages(newRoot(s))
+	for _, c := range commands(s) {
 		if c.Hidden {
 			continue
 		}
 		page := pages["mainstay-"+c.Name()+".8"]
-		if !strings.Contains(page, escape(c.Short)) || !strings.Contains(pages["mainstay.8"], "\n.B "+escape(c.Name())+"\n") {
+		if !strings.Contains(page, roff.Escape(c.Short)) || !strings.Contains(pages["mainstay.8"], "\n.B "+roff.Escape(c.Name())+"\n") {
 			t.Errorf("%s is not described", c.Name())
 		}
 	}

@@ -8,10 +8,7 @@ import (
 	"testing"
 
 	"mainstay/blueprint"
-	"mainstay/cib"
-	"mainstay/conf"
 	"mainstay/internal/face"
-	"mainstay/shell/crm"
 )
 
 // cloudRoot is a folder with a description and some files of a node.
@@ -38,7 +35,7 @@ func TestOpenStackApply(t *testing.T) {
 	root, file := cloudRoot(t)
 	run := func(verb, node string) string {
 		t.Helper()
-		said, code := command(t, "", "mainstay", "openstack", verb, file, "--root", root, "--node", node)
+		said, code := runAt(t, "", "mainstay", "openstack", verb, file, "--root", root, "--node", node)
 		if code != face.OK {
 			t.Fatalf("%s: exit %d\n%s", verb, code, said)
 		}
@@ -109,39 +106,8 @@ func TestOpenStackComplains(t *testing.T) {
 		"this machine has no files of OpenStack":          {"check", "--root", t.TempDir()},
 		"glance-api.conf:4: error: rabbit_host: nobody":   {"check", "--root", root},
 	} {
-		if said, code := command(t, "", append([]string{"mainstay", "openstack"}, args...)...); code == face.OK || !strings.Contains(said, want) {
+		if said, code := runAt(t, "", append([]string{"mainstay", "openstack"}, args...)...); code == face.OK || !strings.Contains(said, want) {
 			t.Errorf("%v: exit %d, nothing says %q in\n%s", args, code, want, said)
-		}
-	}
-}
-
-// The cluster's part loads without a complaint, and has nothing left to do the second time.
-func TestOpenStackPart(t *testing.T) {
-	for _, more := range []string{"", "public: 203.0.113.5/24\n", "mode: active/passive\ndatabase_disk: /dev/a\nqueue_disk: /dev/b\n"} {
-		cloud, problems := blueprint.Parse([]byte(blueprint.Example+more), "f")
-		if conf.Failed(problems) {
-			t.Fatal(problems)
-		}
-		s := &cloudSite{cloud: cloud, root: cib.Empty()}
-		after, edits, err := s.part()
-		if err != nil || len(edits) == 0 {
-			t.Fatal(err)
-		}
-		if found := cib.Validate(after); cib.HasErrors(found) {
-			t.Errorf("%q: %v", more, found)
-		}
-		if s.runs("vip") {
-			t.Error("the address does not wait for the first setup")
-		}
-		started, err := setMeta(after, []string{"vip"}, "target-role", "Started")
-		if err != nil {
-			t.Fatal(err)
-		}
-		if s.root, err = cib.Apply(after, started); err != nil {
-			t.Fatal(err)
-		}
-		if again, edits, err := s.part(); err != nil || len(edits) > 0 || !s.runs("vip") {
-			t.Errorf("%q: the second time: %v\n%s", more, err, crm.Format(again))
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/face"
+	"mainstay/internal/plan/change"
 )
 
 // played runs a rehearsal in the repository's root and returns all that it writes.
@@ -74,7 +75,7 @@ func TestGuideIsRed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	doc := readChange(cib.Empty(), data, false).after.AppendXML(nil, true)
+	doc := change.Parse(cib.Empty(), data, false).After.AppendXML(nil, true)
 	if err := os.WriteFile(live, doc, 0o600); err != nil {
 		t.Fatal(err)
 	}

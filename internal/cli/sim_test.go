@@ -2,10 +2,12 @@ package cli
 
 import (
 	"bytes"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
 
+	"mainstay/internal/cli/manual"
 	"mainstay/internal/face"
 )
 
@@ -51,10 +53,6 @@ func TestSimPlaysParts(t *testing.T) {
 	if part != again || part == whole || !strings.Contains(part, "links, token") {
 		t.Errorf("played again:\n%s\n%s", part, again)
 	}
-	a := &app{Env: &face.Env{Version: "v1"}}
-	if got, want := a.replay(simOptions{seed: 3, only: []int{1, 2}, drop: []string{"link1", "n2"}}), "mainstay sim --seed 3 --commit v1 --only 1,2 --drop link1,n2"; got != want {
-		t.Errorf("the line is %q, want %q", got, want)
-	}
 }
 
 // A search tells the faults of all its seeds.
@@ -64,5 +62,24 @@ func TestSimCounts(t *testing.T) {
 		if code != face.OK || !strings.Contains(out, want) {
 			t.Errorf("exit %d, lacks %q:\n%s", code, want, out)
 		}
+	}
+}
+
+// The simulator is for developers. Help, completion and the manual do not offer it.
+func TestSimIsHidden(t *testing.T) {
+	named := regexp.MustCompile(`\bsim\b`)
+	for _, line := range []string{"mainstay --help", "mainstay __complete si"} {
+		out, code := runAt(t, "", strings.Fields(line)...)
+		if code != face.OK || named.MatchString(out) || !strings.Contains(out, "simulate") {
+			t.Errorf("%s: exit %d, want simulate and not sim:\n%s", line, code, out)
+		}
+	}
+	for name, page := range manual.Pages(newRoot(newSession(&face.Env{}))) {
+		if named.MatchString(name + " " + page) {
+			t.Errorf("%s mentions sim", name)
+		}
+	}
+	if out, code := simulated(t, "--help"); code != face.OK || !strings.Contains(out, "--seed") {
+		t.Errorf("sim --help: exit %d:\n%s", code, out)
 	}
 }

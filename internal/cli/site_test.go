@@ -10,6 +10,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/face"
+	"mainstay/internal/plan/change"
 )
 
 // atSite runs a command on a file that stands for this site's cluster.
@@ -26,7 +27,7 @@ func atSite(t *testing.T, cluster string, args ...string) (string, face.Code) {
 func written(t *testing.T, name, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), name)
-	doc := readChange(cib.Empty(), []byte(text), false).after
+	doc := change.Parse(cib.Empty(), []byte(text), false).After
 	if err := os.WriteFile(path, doc.AppendXML(nil, true), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -29,7 +29,7 @@ func create(id string) ops.Edit {
 }
 
 // command runs one command line against a cluster.
-func command(t *testing.T, socket string, args ...string) (said string, code face.Code) {
+func runAt(t *testing.T, socket string, args ...string) (said string, code face.Code) {
 	var out bytes.Buffer
 	env := &face.Env{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out, Now: facetest.Now, Socket: socket,
 		Getenv: func(name string) string { return map[string]string{"OCF_ROOT": t.TempDir()}[name] }}
@@ -79,7 +79,7 @@ func TestWhatOthersChangeStays(t *testing.T) {
 		for i := range args {
 			args[i] = strings.ReplaceAll(args[i], "~", " ")
 		}
-		said, code := command(t, fake.Serve(t, c), args...)
+		said, code := runAt(t, fake.Serve(t, c), args...)
 		meanwhile()
 		now := c.State().CIB
 		if code != face.OK || now.Path("configuration", "resources").ChildID("primitive", "theirs") == nil {
@@ -109,7 +109,7 @@ func TestWhatOthersChangeIsTold(t *testing.T) {
 			}
 		})
 	}
-	said, code := command(t, fake.Serve(t, c), "mainstay", "crm", "configure", "primitive", "mine", "ocf:pacemaker:Stateful")
+	said, code := runAt(t, fake.Serve(t, c), "mainstay", "crm", "configure", "primitive", "mine", "ocf:pacemaker:Stateful")
 	if code != face.Error || !strings.Contains(said, "others changed the same meanwhile") || !strings.Contains(said, "<primitive id=\"mine\">") {
 		t.Errorf("exit code %d:\n%s", code, said)
 	}
@@ -137,7 +137,7 @@ func TestManyWriters(t *testing.T) {
 			{"mainstay", "pcs", "-f", file, "resource", "create", "p" + id, "ocf:heartbeat:Dummy", "--force"},
 		} {
 			all.Go(func() {
-				if said, code := command(t, socket, args...); code != face.OK {
+				if said, code := runAt(t, socket, args...); code != face.OK {
 					t.Errorf("%s: exit code %d\n%s", strings.Join(args, " "), code, said)
 				}
 			})

@@ -15,10 +15,10 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"mainstay/cib"
+	"mainstay/internal/adapter/ticketctl"
 	"mainstay/internal/adapter/tickets"
 	"mainstay/internal/api/apiserver/fake"
 	"mainstay/internal/api/client"
-	"mainstay/internal/cli"
 	"mainstay/ops"
 )
 
@@ -141,7 +141,7 @@ func twoSites(t *testing.T) *stage {
 		t.Cleanup(member.Close)
 		if first == nil {
 			first = raise(t, c)
-			first.tickets = cli.TicketAPI(path, socket)
+			first.tickets = ticketctl.API(path, socket)
 		}
 	}
 	return first

@@ -2,6 +2,7 @@ package lint
 
 import (
 	"maps"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,6 +25,7 @@ func allowed() map[string][]string {
 	table := house()
 	maps.Copy(table, pure())
 	maps.Copy(table, scheduler())
+	maps.Copy(table, commandLine())
 	return table
 }
 
@@ -107,7 +109,6 @@ func house() map[string][]string {
 		"internal/node":         {everyone, "-internal/cli", "-internal/lab/playground", "-internal/lab/sim"},
 		"internal/lab/sim":      {everyone, "-internal/cli", "-internal/lab/playground", "-internal/lab/rehearse"},
 		"internal/lab/rehearse": slices.Concat(nouns, []string{"sched", "sched/report", "control", "engine", "ticket", "insight", "internal/lab/sim"}),
-		"internal/cli":          {everyone},
 		"cmd/mainstay":          {"internal/cli"},
 		"test/e2e":              {everyone},
 		"test/shells":           {everyone},
@@ -152,7 +153,7 @@ func checkImports(m *Module) []Finding {
 
 // permits tells whether a row lets its package import another one.
 func permits(row []string, to string) bool {
-	if slices.Contains(row, "-"+to) {
+	if slices.Contains(row, "-"+to) || slices.Contains(row, "-"+path.Dir(to)) { // an exclusion covers the packages one level below
 		return false
 	}
 	if strings.HasPrefix(to, "cib/") && slices.Contains(row, "cib") { // they say what a CIB means

@@ -16,10 +16,11 @@ import (
 	"mainstay/internal/face"
 )
 
-// offers lists what this build offers, sorted, a line each.
+// offers lists what this build offers, sorted, a line each. The help page omits "mainstay sim",
+// so that is asked by name.
 func offers(t *testing.T) []string {
 	p := &program{dir: t.TempDir()}
-	out := slices.Concat(p.commands("mainstay"), p.exitCodes(), p.tools(t), p.shells(t), p.keys(t), options(), api(t))
+	out := slices.Concat(p.commands("mainstay"), p.commands("mainstay sim"), p.exitCodes(), p.tools(t), p.shells(t), p.keys(t), options(), api(t))
 	slices.Sort(out)
 	return slices.Compact(out)
 }

@@ -1,0 +1,62 @@
+package openstack
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"mainstay/blueprint"
+	"mainstay/conf"
+	"mainstay/internal/face"
+)
+
+// cloudFiles are where a node has what "check" reads without FILE, in the order in which
+// services do.
+var cloudFiles = []string{
+	"/etc/haproxy/haproxy.cfg", "/etc/mysql/my.cnf", "/etc/mysql/conf.d/*.cnf", "/etc/mysql/mariadb.conf.d/*.cnf",
+	"/etc/keystone/keystone.conf", "/etc/glance/glance-api.conf", "/etc/placement/placement.conf", "/etc/nova/nova.conf",
+	"/etc/neutron/*.conf", "/etc/neutron/*.ini", "/etc/neutron/plugins/ml2/*.ini", "/etc/cinder/cinder.conf", "/etc/heat/heat.conf",
+	"/etc/ceilometer/ceilometer.conf", "/etc/openstack-dashboard/local_settings.py", "/etc/openstack-dashboard/local_settings.d/*.py",
+	"/etc/default/keystone", "/etc/default/*-api", "/etc/default/nova-api-metadata", "/etc/default/neutron-server",
+}
+
+// FormatProblem writes a problem with its remedy on a line of its own.
+func FormatProblem(p conf.Problem) string {
+	remedy := p.Remedy
+	p.Remedy = ""
+	return p.String() + "\n    remedy: " + remedy
+}
+
+// ReadSources reads the named files or, without names, the known service files below root.
+func (dep *Deployer) ReadSources(root string, names []string) ([]blueprint.Source, error) {
+	var out []blueprint.Source
+	for _, name := range names {
+		text, err := dep.Input(name)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, blueprint.Source{Path: name, Text: string(text)})
+	}
+	if len(names) > 0 {
+		return out, nil
+	}
+	for _, pattern := range cloudFiles {
+		found, _ := filepath.Glob(filepath.Join(root, pattern)) // the patterns are sound
+		for _, name := range found {
+			text, err := os.ReadFile(name)
+			if errors.Is(err, fs.ErrNotExist) {
+				continue // a link to nowhere
+			}
+			if err != nil {
+				return nil, &face.Failure{Code: face.NoInput, Err: err}
+			}
+			out = append(out, blueprint.Source{Path: name, Text: string(text), Sure: true})
+		}
+	}
+	if len(out) == 0 {
+		return nil, face.Failf(face.NoInput, "this machine has no files of OpenStack, HAProxy or MariaDB (%s …)\n  remedy: name the files to check", strings.Join(cloudFiles[:2], ", "))
+	}
+	return out, nil
+}

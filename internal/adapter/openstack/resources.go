@@ -1,0 +1,96 @@
+package openstack
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"mainstay/blueprint"
+	"mainstay/cib"
+	"mainstay/cib/resolve"
+	"mainstay/insight"
+	"mainstay/internal/face"
+	"mainstay/internal/face/session"
+	"mainstay/internal/plan/change"
+	"mainstay/shell/crm"
+)
+
+// mergeResources is the configuration with the cloud's part in it, and that part's edits.
+func (s *site) mergeResources() (*cib.Elem, []cib.Edit, error) {
+	own := change.Parse(cib.Empty(), []byte(s.cloud.Cluster(true)), false)
+	if own.Broken {
+		return nil, nil, fmt.Errorf("the cluster's part cannot be read: %v", own.Problems)
+	}
+	after, problems := blueprint.Merge(s.root, own.After)
+	for _, p := range problems {
+		return nil, nil, face.Failf(face.Exists, "%s\n  remedy: %s", p.Msg, p.Remedy)
+	}
+	if d := cib.DiffUnversioned(s.root, after); d != nil {
+		return after, []cib.Edit{{Op: cib.OpPatch, Elem: d}}, nil
+	}
+	return after, nil, nil
+}
+
+// printResourceChanges prints the changes to the CIB, and returns the number of lines.
+func (dep *Deployer) printResourceChanges(s *site) (lines int, err error) {
+	if s.root == nil {
+		if s.below == "" {
+			dep.Printf("no node daemon answers on this machine, so the cluster's part is not compared\n")
+		}
+		return 0, nil
+	}
+	after, _, err := s.mergeResources()
+	if err != nil {
+		return 0, err
+	}
+	diff := insight.Diff(crm.Format(s.root), crm.Format(after))
+	if len(diff) > 0 {
+		dep.Printf("the cluster's configuration\n")
+	}
+	for _, l := range diff {
+		dep.Printf("  %s\n", l)
+	}
+	return len(diff), nil
+}
+
+// validateResources rejects what the cluster would reject, before any file is written.
+func (dep *Deployer) validateResources(s *site) error {
+	if s.root == nil {
+		return nil
+	}
+	after, edits, err := s.mergeResources()
+	if err != nil || len(edits) == 0 {
+		return err
+	}
+	ch := &change.Change{After: after}
+	ch.Validate(s.root, dep.Catalog())
+	if slices.ContainsFunc(ch.Problems, func(p cib.Problem) bool { return strings.Contains(p.Msg, "is not installed") }) {
+		dep.Errorf("agents are linked by: mainstay install-agents /usr/lib/ocf/resource.d\n")
+	}
+	return dep.ReportProblems("the cluster's part", ch, session.LoadOptions{})
+}
+
+// loadResources gives the cluster what it lacks. Of nodes that do so at once, the second finds
+// nothing left to do.
+func (dep *Deployer) loadResources(ctx context.Context, s *site) error {
+	return dep.Again(ctx, func(e *face.Env) error {
+		root, err := e.CIB(ctx)
+		if err != nil {
+			return err
+		}
+		s.root = root
+		_, edits, err := s.mergeResources()
+		if err != nil || len(edits) == 0 {
+			return err
+		}
+		e.Printf("the cluster has the cloud's resources\n")
+		return e.Edit(ctx, root, edits)
+	})
+}
+
+// runs tells whether the cluster is to run a resource.
+func (s *site) runs(id string) bool {
+	r := resolve.AsWritten(s.root).Resource(id)
+	return r != nil && !r.Disabled()
+}

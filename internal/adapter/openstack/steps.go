@@ -1,0 +1,122 @@
+package openstack
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"mainstay/blueprint"
+	"mainstay/intent"
+	"mainstay/internal/face"
+	"mainstay/internal/plan/change"
+	"mainstay/ops"
+)
+
+// reprobe cleans up stopped resources, whose first probe may have run before their packages
+// were installed.
+func (dep *Deployer) reprobe(ctx context.Context, s *site, steps []blueprint.Step) error {
+	for _, step := range steps {
+		for _, id := range step.Start {
+			if s.runs(id) {
+				continue
+			}
+			if err := dep.Client().Tell(ctx, ops.Cleanup{Resource: id}); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// performStep does one step of a cloud's first start.
+func (dep *Deployer) performStep(ctx context.Context, s *site, step blueprint.Step) error {
+	if step.Before != "" && s.runs(step.Before) {
+		return nil
+	}
+	if len(step.Start) == 0 {
+		dep.Printf("%s\n", step.Title)
+		err := runStep(ctx, step)
+		for try := 1; try < step.Tries && err != nil && ctx.Err() == nil; try++ {
+			dep.Printf("%s, once more\n", step.Title)
+			err = runStep(ctx, step)
+		}
+		return err
+	}
+	var waiting []string
+	for _, id := range step.Start {
+		if !s.runs(id) {
+			waiting = append(waiting, id)
+		}
+	}
+	if len(waiting) == 0 {
+		return nil
+	}
+	dep.Printf("start %s\n", step.Title)
+	// Else a service starts where it was looked for already, and waits there for the others.
+	dep.Wait, dep.Timeout = true, cloudWait
+	if err := dep.AwaitIdle(ctx); err != nil {
+		return err
+	}
+	root, err := dep.CIB(ctx)
+	if err != nil {
+		return err
+	}
+	edits, err := change.SetMeta(root, waiting, "target-role", "Started")
+	if err != nil {
+		return err
+	}
+	if err := dep.Submit(ctx, edits, waiting...); err != nil {
+		return err
+	}
+	return dep.checkStarted(ctx, s, waiting)
+}
+
+// checkStarted fails if one of the resources runs nowhere, and names the nodes that lack one.
+func (dep *Deployer) checkStarted(ctx context.Context, s *site, ids []string) error {
+	var err error
+	if s.root, err = dep.CIB(ctx); err != nil {
+		return err
+	}
+	for _, id := range ids {
+		on := dep.ActiveOn(s.root, id)
+		if len(on) == 0 {
+			return face.Failf(face.Error, "%s did not start\n  remedy: \"mainstay explain %s\" has the reason; when it is mended, run the command again", id, id)
+		}
+		if s.cloud.Passive && !slices.Contains(on, s.node.Name) {
+			return face.Failf(face.Unsafe, "%s runs on %s, and the rest has to be done where it runs\n  remedy: run the same command there", id, strings.Join(on, " and "))
+		}
+		if at := intent.Resource(s.root, id); at.Elem.Name() == "clone" && len(on) < len(s.cloud.Nodes) {
+			dep.Errorf("warning: %s runs on %s only\n    remedy: \"mainstay explain %s\" has the reason\n", id, strings.Join(on, " and "), id)
+		}
+	}
+	return nil
+}
+
+// cloudWait is how long a group of a cloud's services may take to start.
+const cloudWait = 15 * time.Minute
+
+// runStep runs a command as its user. Its output is told only if it fails.
+func runStep(ctx context.Context, step blueprint.Step) error {
+	c := exec.CommandContext(ctx, step.Command[0], step.Command[1:]...)
+	c.Stdin = strings.NewReader(step.Input)
+	c.Env = append(os.Environ(), step.Env...)
+	if step.User != "" {
+		uid, gid, err := owner(step.User + ":" + step.User)
+		if err != nil {
+			return face.Failf(face.NotInstalled, "%s: %v\n  remedy: install its package", step.Title, err)
+		}
+		c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}}
+		c.Dir, c.Env = "/", append(c.Env, "HOME=/var/lib/"+step.User)
+	}
+	out, err := c.CombinedOutput()
+	if err == nil {
+		return nil
+	}
+	lines := strings.Split(strings.TrimSpace(string(out)), "\n")
+	return face.Failf(face.Error, "%s: %s: %v\n  %s\n  remedy: when that is mended, run the command again: it goes on with what is missing",
+		step.Title, step.Command[0], err, strings.Join(lines[max(0, len(lines)-8):], "\n  "))
+}

@@ -1,0 +1,50 @@
+package openstack
+
+import (
+	"context"
+	"os/exec"
+	"strings"
+
+	"mainstay/internal/face"
+)
+
+// queryUnits asks systemd which of the units it starts at boot, and which it does not have.
+// Without systemd there is neither.
+func queryUnits(ctx context.Context, units []string) (enabled, missing []string) {
+	out, err := exec.CommandContext(ctx, "systemctl", "list-unit-files", "--type=service", "--no-legend", "--no-pager").Output()
+	if err != nil {
+		return nil, nil
+	}
+	state := map[string]string{}
+	for l := range strings.Lines(string(out)) {
+		if f := strings.Fields(l); len(f) > 1 {
+			state[strings.TrimSuffix(f[0], ".service")] = f[1]
+		}
+	}
+	for _, u := range units {
+		switch state[u] {
+		case "enabled":
+			enabled = append(enabled, u)
+		case "":
+			missing = append(missing, u)
+		}
+	}
+	return enabled, missing
+}
+
+// disableUnits leaves the start of services to the cluster. Where it does not run them yet, they
+// stop: they run on settings that no other node has.
+func (dep *Deployer) disableUnits(ctx context.Context, s *site) error {
+	if len(s.enabled) == 0 {
+		return nil
+	}
+	args := []string{"disable"}
+	if !s.runs("vip") {
+		args = append(args, "--now")
+	}
+	if out, err := exec.CommandContext(ctx, "systemctl", append(args, s.enabled...)...).CombinedOutput(); err != nil {
+		return face.Failf(face.Error, "systemctl %s: %v\n%s", strings.Join(args, " "), err, out)
+	}
+	dep.Printf("from now on the cluster starts %s\n", strings.Join(s.enabled, ", "))
+	return nil
+}

@@ -1,0 +1,84 @@
+package provision
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+
+	"github.com/google/renameio/v2"
+
+	"mainstay/internal/adapter/setup"
+	"mainstay/internal/api/client"
+	"mainstay/internal/face"
+	"mainstay/ops"
+)
+
+// EditConfig changes the configuration file on all online nodes or, if no daemon runs here, on
+// this node alone.
+func (in *Installer) EditConfig(ctx context.Context, edit func([]byte) ([]byte, error)) (path string, alone bool, err error) {
+	file, err := in.Client().ConfigFile(ctx)
+	before, path := []byte(file.Text), file.Path
+	if alone = errors.Is(err, client.ErrNoDaemon); alone {
+		before, path, err = ReadConfig("")
+	}
+	if err != nil {
+		return "", false, err
+	}
+	after, err := edit(before)
+	if err != nil {
+		return "", false, face.Failf(face.Usage, "%v", err)
+	}
+	if err := renameio.WriteFile(path, after, 0o644); err != nil {
+		return "", false, &face.Failure{Code: face.CantCreate, Err: err}
+	}
+	if alone {
+		return path, true, nil
+	}
+	if err := in.Client().Tell(ctx, ops.Reload{}); err != nil {
+		return "", false, errors.Join(err, renameio.WriteFile(path, before, 0o644))
+	}
+	return path, false, nil
+}
+
+// ReportOfflineNodes lists the nodes that missed a change of the configuration file.
+func (in *Installer) ReportOfflineNodes(ctx context.Context) error {
+	s, err := in.Client().Node(ctx)
+	if err != nil {
+		return err
+	}
+	for _, p := range s.Peers {
+		if !p.Member {
+			in.Printf("%s is not a member now, and has not heard of it: run the same command there\n", p.Name)
+		}
+	}
+	return nil
+}
+
+// The places of the node's own configuration file, in the order of looking.
+const (
+	configFile    = "/etc/mainstay/cluster.conf"
+	CorosyncFile  = "/etc/corosync/corosync.conf"
+	configDefault = configFile + ", else " + CorosyncFile
+)
+
+// ReadConfig reads the node's configuration file. If name is "", it looks in the default
+// locations.
+func ReadConfig(name string) (text []byte, where string, err error) {
+	places := []string{name}
+	if name == "" {
+		places = []string{configFile, CorosyncFile}
+	}
+	for _, p := range places {
+		text, err = setup.ReadConfig(p)
+		if err == nil {
+			return text, p, nil
+		}
+		if !errors.Is(err, fs.ErrNotExist) {
+			break
+		}
+	}
+	if name == "" && errors.Is(err, fs.ErrNotExist) {
+		return nil, "", face.Failf(face.NoInput, "no configuration file (%s)\n  remedy: \"mainstay init\" makes one", configDefault)
+	}
+	return nil, "", &face.Failure{Code: face.NoInput, Err: err}
+}

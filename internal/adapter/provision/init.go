@@ -1,0 +1,100 @@
+package provision
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"mainstay/cib"
+	"mainstay/conf"
+	"mainstay/intent"
+	"mainstay/internal/adapter/setup"
+	"mainstay/internal/face"
+)
+
+// Init creates a cluster with this host as its first node, and prints an invitation for the
+// next.
+func (in *Installer) Init(ctx context.Context, o *Options) error {
+	if o.Engine != "ring" && o.Engine != "corosync" {
+		return face.Failf(face.Usage, "engine %q is not known\n  remedy: write ring or corosync", o.Engine)
+	}
+	found := len(o.Addrs) == 0
+	if found {
+		var err error
+		if o.Addrs, err = setup.OwnLinks(); err != nil {
+			return err
+		}
+		if len(o.Addrs) == 0 {
+			return face.Failf(face.NoHost, "this machine has no address that others could reach\n  remedy: give --addr")
+		}
+	}
+	tolerance, toleranceLine, err := initialTolerance(o.Tolerance)
+	if err != nil {
+		return err
+	}
+	text := setup.NewConfig(o.Cluster, o.Engine, tolerance, conf.Node{ID: 1, Name: o.Name, Addrs: o.Addrs})
+	if err := in.WriteFiles(o, text, setup.NewKey()); err != nil {
+		return err
+	}
+	o.AvoidConsolePort(text)
+	in.Printf("cluster %q: node %s (id 1) at %s\n%s", o.Cluster, o.Name, strings.Join(o.Addrs, ", "), toleranceLine)
+	if found && len(o.Addrs) > 1 {
+		in.Printf("two links: each further node needs an address in both networks, or make the cluster with --force --addr %s\n", o.Addrs[0])
+	}
+	token, err := Invitations(o.State, in.Now).Invite(o.Addrs, TokenPort(o), o.Valid)
+	if err != nil {
+		return err
+	}
+	hint := fmt.Sprintf("On the next machine, within %s:\n\n  mainstay join %s\n\n", o.Valid, token)
+	if o.StartMode == StartHere {
+		in.Printf("%s", hint)
+		go in.setDefaults(ctx)
+		return in.StartNode(ctx, o)
+	}
+	if err := in.StartNode(ctx, o); err != nil {
+		return err
+	}
+	if o.StartMode != StartNothing {
+		if err := in.setDefaults(ctx); err != nil {
+			return err
+		}
+	}
+	in.Printf("%s\"mainstay invite\" prints a token for each further machine.\n", hint)
+	return nil
+}
+
+// WriteFiles writes the configuration file and the authentication key.
+func (in *Installer) WriteFiles(o *Options, text string, key []byte) error {
+	err := setup.WriteFiles(o.ConfigFile(), o.KeyFile(), text, key, o.Force)
+	if errors.Is(err, setup.ErrExists) {
+		return face.Failf(face.Exists, "%v\n  remedy: --force overwrites it; to leave a cluster first: \"mainstay node remove\" on another member", err)
+	}
+	return err
+}
+
+// setDefaults waits for the new node and writes the defaults of new clusters into
+// its CIB, where everyone can see and change them.
+func (in *Installer) setDefaults(ctx context.Context) error {
+	c := in.Client()
+	in.Timeout = startWait
+	err := in.AwaitNode(ctx, c)
+	if err != nil {
+		return err
+	}
+	root, err := c.CIB(ctx)
+	if err != nil {
+		return err
+	}
+	var edits []cib.Edit
+	for _, d := range []struct{ name, value string }{{"resource-stickiness", "100"}, {"interleave", "true"}} {
+		if _, there := intent.GetOption(root, intent.RscDefaults, d.name); !there {
+			edits = append(edits, intent.SetOption(root, intent.RscDefaults, d.name, d.value).Edits...)
+		}
+	}
+	if len(edits) == 0 {
+		return nil
+	}
+	_, err = c.Edit(ctx, edits, nil)
+	return err
+}

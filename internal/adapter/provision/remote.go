@@ -1,0 +1,118 @@
+package provision
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/google/renameio/v2"
+
+	"mainstay/internal/adapter/setup"
+	"mainstay/internal/face"
+	"mainstay/internal/host/hostfs"
+	"mainstay/internal/host/systemd"
+	"mainstay/internal/node"
+	"mainstay/sbd"
+)
+
+// PacemakerSetting returns a setting of pacemaker_remoted, from the environment or from its
+// unit's environment file.
+func PacemakerSetting(getenv func(string) string, name string) string {
+	v := getenv(name)
+	for _, file := range []string{"/etc/default/pacemaker", "/etc/sysconfig/pacemaker"} {
+		if text, err := os.ReadFile(file); v == "" && err == nil {
+			v = sbd.ParseFile(string(text))[name]
+		}
+	}
+	return v
+}
+
+// JoinRemote makes this machine a remote node of the cluster.
+func (in *Installer) JoinRemote(ctx context.Context, token setup.Token, o *Options) error {
+	key := o.KeyFile()
+	switch {
+	case hostfs.Exists(o.ConfigFile()):
+		return face.Failf(face.Exists, "this machine is a member of a cluster: it has %s\n  remedy: remove it there (\"mainstay node remove\" on another member), then remove that file", o.ConfigFile())
+	case !o.Force && hostfs.Exists(key):
+		return face.Failf(face.Exists, "this machine has the key of a cluster already: %s\n  remedy: --force overwrites it", key)
+	case len(o.Addrs) > 1:
+		return face.Failf(face.Usage, "a remote node is reached at one address, and --addr has %d", len(o.Addrs))
+	}
+	j, err := setup.JoinRemote(ctx, token, o.Name, strings.Join(o.Addrs, ""), PacemakerSetting(in.Getenv, "PCMK_remote_port"))
+	if err != nil {
+		return fmt.Errorf("cannot join: %w", err)
+	}
+	if err := os.MkdirAll(filepath.Dir(key), 0o755); err != nil {
+		return &face.Failure{Code: face.CantCreate, Err: err}
+	}
+	if err := renameio.WriteFile(key, j.Key, 0o400); err != nil {
+		return &face.Failure{Code: face.CantCreate, Err: err}
+	}
+	if err := os.Remove(key + ".old"); err != nil && !errors.Is(err, fs.ErrNotExist) { // of another cluster
+		return &face.Failure{Code: face.CantCreate, Err: err}
+	}
+	in.Printf("remote node %s is let in; the cluster's key is %s\n", o.Name, key)
+	if err := in.startRemote(ctx, o); err != nil || o.StartMode == StartHere || o.StartMode == StartNothing {
+		return err
+	}
+	if err := in.awaitConnection(ctx, o); err != nil {
+		return err
+	}
+	in.Printf("a member is connected; give the cluster a fence device for %s, or its services wait when it is lost\n", o.Name)
+	return nil
+}
+
+// startRemote starts the executor; startHere returns when it ends.
+func (in *Installer) startRemote(ctx context.Context, o *Options) error {
+	args := []string{"remote"}
+	if o.Etc != "" {
+		args = append(args, "--key", o.KeyFile())
+	}
+	if o.State != node.DefaultStateDir {
+		args = append(args, "--state", o.State, "--run-dir", filepath.Join(o.State, "run"))
+	}
+	if in.Socket != "" {
+		args = append(args, "--socket", in.Socket)
+	}
+	switch o.StartMode {
+	case StartHere:
+		return in.Execute(ctx, args)
+	case StartSystemd:
+		if len(args) > 1 {
+			return face.Failf(face.Usage, "the systemd unit uses the default directories only\n  remedy: leave --etc, --state and --socket out, or use --foreground or --no-start")
+		}
+		return in.enableUnit(ctx, systemd.RemoteUnit, "restart")
+	case StartDetached:
+		return in.startDetached(append(args, "--log", remoteLog))
+	}
+	in.Printf("members try to connect for a while; start the node at once: %s %s\n", face.Program, strings.Join(args, " "))
+	return nil
+}
+
+// remoteLog is where an executor without systemd writes.
+const remoteLog = "/var/log/mainstay/remote.log"
+
+// awaitConnection waits until a member is connected: then it answers here.
+func (in *Installer) awaitConnection(ctx context.Context, o *Options) error {
+	ctx, cancel := context.WithTimeout(ctx, startWait)
+	defer cancel()
+	tick := time.NewTicker(100 * time.Millisecond)
+	defer tick.Stop()
+	for {
+		if _, err := in.Client().Node(ctx); err == nil {
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+			return face.Failf(face.Timeout, "%s is ready, but no member has connected to it within %s\n  remedy: on a member, \"mainstay explain %s\" says why", o.Name, startWait, o.Name)
+		case err := <-in.ended:
+			return face.Failf(face.Error, "\"mainstay remote\" ended at once: %v\n  remedy: its log says why: %s", err, remoteLog)
+		case <-tick.C:
+		}
+	}
+}

@@ -1,0 +1,169 @@
+package provision
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"time"
+
+	"mainstay/internal/api/client"
+	"mainstay/internal/face"
+	"mainstay/internal/host/hostfs"
+	"mainstay/internal/host/systemd"
+	"mainstay/internal/node"
+)
+
+// startWait is how long a new node may take until its API answers with a CIB.
+const startWait = 30 * time.Second
+
+// AwaitNode waits until the node's API answers with a CIB.
+func (in *Installer) AwaitNode(ctx context.Context, c *client.Client) error {
+	limit := cmp.Or(in.DaemonWait, startWait)
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	tick := time.NewTicker(100 * time.Millisecond)
+	defer tick.Stop()
+	for {
+		_, err := c.CIB(ctx)
+		if err == nil {
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+			return face.Failf(face.Timeout, "the node daemon does not answer after %s: %v\n  remedy: see its log, %s", limit, err, node.DefaultLog)
+		case err := <-in.ended:
+			return face.Failf(face.Error, "the node daemon ended at once: %v\n  remedy: its log says why: %s", err, node.DefaultLog)
+		case <-tick.C:
+		}
+	}
+}
+
+// StartMode is how the node daemon is started.
+type StartMode string
+
+// The start modes.
+const (
+	StartNothing  StartMode = ""
+	StartHere     StartMode = "here"       // in this process
+	StartSystemd  StartMode = "systemd"    // as a unit
+	StartDetached StartMode = "background" // where there is no systemd
+)
+
+// DefaultStartMode returns StartSystemd if systemd runs this host, and StartDetached
+// otherwise.
+func DefaultStartMode() StartMode {
+	if hostfs.Exists("/run/systemd/system") {
+		return StartSystemd
+	}
+	return StartDetached
+}
+
+// StartNode starts the node daemon. With StartHere it returns when the daemon exits.
+func (in *Installer) StartNode(ctx context.Context, o *Options) error {
+	if o.Engine == "corosync" {
+		if err := in.startCorosync(ctx, o); err != nil {
+			return err
+		}
+	}
+	switch o.StartMode {
+	case StartHere:
+		return in.Execute(ctx, in.runArgs(o))
+	case StartSystemd:
+		return in.startUnit(ctx, o)
+	case StartDetached:
+		return in.startDetached(in.runArgs(o))
+	}
+	in.Printf("start the node with: %s %s\n", face.Program, strings.Join(in.runArgs(o), " "))
+	return nil
+}
+
+// runArgs is the command that runs the node: options only where they are unusual.
+func (in *Installer) runArgs(o *Options) []string {
+	args := []string{"run"}
+	found := o.ConfigFile() == node.DefaultConfig || o.ConfigFile() == node.CorosyncConfig && !hostfs.Exists(node.DefaultConfig)
+	if !found {
+		args = append(args, "--config", o.ConfigFile())
+	}
+	if o.State != node.DefaultStateDir {
+		args = append(args, "--state", o.State, "--run-dir", filepath.Join(o.State, "run"))
+	}
+	if in.Socket != "" {
+		args = append(args, "--socket", in.Socket)
+	}
+	return append(args, "--name", o.Name)
+}
+
+// startCorosync starts the Corosync below a node, or again with its new file.
+func (in *Installer) startCorosync(ctx context.Context, o *Options) error {
+	commands := [][]string{{"corosync", "-c", o.ConfigFile()}}
+	switch o.StartMode {
+	case StartNothing:
+		in.Printf("start Corosync with: systemctl enable --now corosync\n")
+		return nil
+	case StartSystemd:
+		commands = [][]string{{"systemctl", "enable", "corosync"}, {"systemctl", "restart", "corosync"}}
+	}
+	for _, c := range commands {
+		if out, err := exec.CommandContext(ctx, c[0], c[1:]...).CombinedOutput(); err != nil {
+			return face.Failf(face.Error, "%s: %v: %s\n  remedy: install Corosync; its log has the cause", strings.Join(c, " "), err, out)
+		}
+	}
+	in.Printf("started Corosync\n")
+	return nil
+}
+
+func (in *Installer) startUnit(ctx context.Context, o *Options) error {
+	if len(in.runArgs(o)) > 3 {
+		return face.Failf(face.Usage, "the systemd unit uses the default directories only\n  remedy: leave --etc, --state and --socket out, or use --foreground or --no-start")
+	}
+	if o.Kept {
+		return in.enableUnit(ctx, systemd.NodeUnit, "start")
+	}
+	return in.enableUnit(ctx, systemd.NodeUnit, "restart") // a daemon that runs has read other files
+}
+
+// enableUnit has systemd start or restart a unit, now and with the machine.
+func (in *Installer) enableUnit(ctx context.Context, u systemd.Unit, start string) error {
+	program, err := os.Executable()
+	if err != nil {
+		return fmt.Errorf("cannot find the file of this program: %w", err)
+	}
+	wrote, err := u.Install(program)
+	if err != nil {
+		return &face.Failure{Code: face.CantCreate, Err: err}
+	}
+	if wrote {
+		in.Printf("wrote %s\n", u.File())
+	}
+	for _, args := range [][]string{{"daemon-reload"}, {"reenable", u.Name}, {start, u.Name}} {
+		if out, err := exec.CommandContext(ctx, "systemctl", args...).CombinedOutput(); err != nil {
+			return face.Failf(face.Error, "systemctl %s: %v: %s", strings.Join(args, " "), err, out)
+		}
+	}
+	in.Printf("started %s\n", u.Name)
+	return nil
+}
+
+// startDetached starts a daemon in a session of its own.
+func (in *Installer) startDetached(args []string) error {
+	program, err := os.Executable()
+	if err != nil {
+		return fmt.Errorf("cannot find the file of this program: %w", err)
+	}
+	c := exec.Command(program, args...)
+	c.Dir = "/"
+	c.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	if err := c.Start(); err != nil {
+		return face.Failf(face.Error, "start the node daemon: %v", err)
+	}
+	in.Printf("no systemd here: started \"%s %s\" in the background, pid %d\n", face.Program, strings.Join(args, " "), c.Process.Pid)
+	ended := make(chan error, 1)
+	go func() { ended <- c.Wait() }()
+	in.ended = ended
+	return nil
+}

@@ -1,0 +1,48 @@
+package provision
+
+import (
+	"fmt"
+	"os"
+	"time"
+
+	"mainstay/conf"
+	"mainstay/internal/adapter/setup"
+	"mainstay/internal/face"
+)
+
+// ParseTolerance parses a stall tolerance; "default" is 0.
+func ParseTolerance(word string) (time.Duration, error) {
+	if word == "default" {
+		return 0, nil
+	}
+	d, err := time.ParseDuration(word)
+	if err != nil || d < conf.MinStallTolerance || d > conf.MaxStallTolerance {
+		return 0, face.Failf(face.Usage, "%q is not a stall tolerance\n  remedy: give a duration with its unit from %v to %v, such as 30s, or \"default\"",
+			word, conf.MinStallTolerance, conf.MaxStallTolerance)
+	}
+	return d, nil
+}
+
+// initialTolerance is the stall tolerance that init writes, 0 for the default, and the line that says so.
+func initialTolerance(flag string) (time.Duration, string, error) {
+	if flag != "" {
+		d, err := ParseTolerance(flag)
+		line := fmt.Sprintf("stall tolerance: %s\n", flag)
+		if consequence, _ := conf.ShortToleranceWarning(d); d != 0 && consequence != "" {
+			line += "warning: " + consequence + "\n"
+		}
+		return d, line, err
+	}
+	d, line := CloudTolerance()
+	return d, line, nil
+}
+
+// CloudTolerance returns the stall tolerance that this host's cloud platform needs and a line
+// that explains it, or 0 and "".
+func CloudTolerance() (time.Duration, string) {
+	cloud, ok := setup.DetectCloud(os.DirFS(setup.DMIDir))
+	if !ok {
+		return 0, ""
+	}
+	return cloud.Tolerance, fmt.Sprintf("stall tolerance: %v, because maintenance on %s pauses machines; \"mainstay cluster tolerance\" changes it\n", cloud.Tolerance, cloud.Name)
+}

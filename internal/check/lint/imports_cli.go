@@ -1,0 +1,58 @@
+package lint
+
+import (
+	"maps"
+	"slices"
+)
+
+// commandLine is the import table of internal/cli and of the packages that do its commands' work.
+// Only internal/cli imports a command family.
+func commandLine() map[string][]string {
+	table := commandFamilies()
+	table["internal/cli"] = slices.AppendSeq(family("internal/adapter/remote", "internal/adapter/runner", "internal/cli/manual", "internal/compat/boothtools", "internal/compat/corotools", "internal/compat/crmsimulate", "internal/compat/crmtools", "internal/compat/sbdtools", "internal/host/linux", "internal/lab/playground", "internal/node/process", "internal/plan", "internal/ra/shipped"), maps.Keys(table))
+	maps.Copy(table, map[string][]string{
+		"internal/adapter/openstack": commandLogic("insight", "internal/adapter/secret", "internal/plan/change"),
+		"internal/adapter/provision": commandLogic("internal/adapter/setup", "internal/host/systemd", "internal/node", "sbd"),
+		"internal/adapter/ticketctl": commandLogic("internal/adapter/tickets", "ticket", "ticket/outlook"),
+		"internal/cli/command":       {"cib", "intent", "internal/face", "internal/face/session"},
+		"internal/cli/manual":        {"conf", "internal/face", "internal/text/roff"},
+		"internal/compat/bmft":       commandLogic("internal/adapter/provision", "internal/adapter/setup", "internal/node"),
+		"internal/compat/crmshell":   commandLogic("insight", "internal/compat/crmsimulate", "internal/compat/crmtools", "internal/plan/change", "internal/ra/catalog"),
+		"internal/compat/pcsshell":   commandLogic("internal/adapter/provision", "internal/adapter/setup", "internal/compat/crmsimulate", "internal/node"),
+		"internal/face/session":      {"cib", "intent", "internal/compat/crmtools", "internal/face", "internal/plan/change", "internal/ra/catalog", "ops", "sched", "status"},
+		"internal/host/hostfs":       {},
+		"internal/host/systemd":      {"internal/host/hostfs", "packaging"},
+		"internal/node/process":      {"conf", "internal/adapter/setup", "internal/api/client", "internal/face", "internal/host/logging", "internal/host/systemd", "internal/node"},
+		"internal/plan/change":       {"cib", "intent", "internal/ra/catalog", "sched", "shell/crm"},
+		"internal/ra/catalog":        {"agent", "cib", "internal/compat/sbdtools", "internal/host/hostfs", "internal/lab/playground"},
+		"internal/text/roff":         {},
+	})
+	return table
+}
+
+func commandFamilies() map[string][]string {
+	return map[string][]string{
+		"internal/cli/clustercmd":   family("engine", "internal/adapter/provision", "internal/adapter/setup", "internal/node"),
+		"internal/cli/configurecmd": family("insight", "internal/plan/change"),
+		"internal/cli/consolecmd":   family("internal/api/access", "internal/console", "internal/console/dist", "internal/lab/rehearse", "internal/node", "internal/node/process", "internal/plan/change"),
+		"internal/cli/daemoncmd":    family("internal/adapter/provision", "internal/adapter/remote", "internal/adapter/setup", "internal/adapter/ticketctl", "internal/adapter/tickets", "internal/host/systemd", "internal/node", "internal/node/process"),
+		"internal/cli/heartbeatcmd": family("internal/adapter/setup", "internal/compat/bmft"),
+		"internal/cli/inspectcmd":   family("drbd", "engine", "galera", "insight", "internal/compat/crmtools", "internal/plan", "internal/ra/inprocess"),
+		"internal/cli/labcmd":       family("internal/adapter/provision", "internal/adapter/tickets", "internal/compat/crmsimulate", "internal/lab/playground", "internal/lab/rehearse", "internal/lab/sim", "internal/node/process", "internal/plan/change", "internal/ra/catalog", "ticket"),
+		"internal/cli/nodecmd":      family("insight", "internal/adapter/provision", "internal/plan/change"),
+		"internal/cli/openstackcmd": family("internal/adapter/openstack", "internal/node/process", "internal/ra/novafront"),
+		"internal/cli/resourcecmd":  family("internal/compat/crmtools", "internal/plan/change"),
+		"internal/cli/shellcmd":     family("internal/compat/crmshell", "internal/compat/pcsshell", "internal/compat/sbdtools"),
+		"internal/cli/sitecmd":      family("insight", "internal/adapter/ticketctl", "internal/adapter/tickets", "internal/node/process", "internal/plan/change", "ticket/twin"),
+		"internal/cli/storagecmd":   family("drbd", "galera", "internal/node/process", "internal/ra/shipped"),
+		"internal/cli/witnesscmd":   family("internal/adapter/witness", "internal/node", "internal/node/process", "qdevice"),
+	}
+}
+
+// commandLogic is the row of a package that works on behalf of a command.
+func commandLogic(more ...string) []string {
+	return append(face("internal/face", "internal/face/session", "internal/host/hostfs"), more...)
+}
+
+// family is the row of a package that defines commands.
+func family(more ...string) []string { return append(commandLogic("internal/cli/command"), more...) }

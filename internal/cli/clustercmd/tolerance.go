@@ -1,0 +1,70 @@
+package clustercmd
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"mainstay/conf"
+	"mainstay/engine"
+	"mainstay/internal/adapter/provision"
+)
+
+// toleranceCommand is "mainstay cluster tolerance".
+func (a *app) toleranceCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "tolerance [DURATION|default]", Short: "Show or set how long a node or the network may stall",
+		Long: "A stall shorter than the tolerance causes no fencing, stop or demotion. A node that hangs\n" +
+			"is fenced after that time; one that its power device reports as off is fenced at once.\n" +
+			"The command sets totem.stall_tolerance on all members and removes totem.silence. The\n" +
+			"default is what Corosync would tolerate with the same file.",
+		Example: "  mainstay cluster tolerance 30s",
+		Args:    cobra.MaximumNArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return a.showTolerance(c.Context())
+			}
+			return a.setTolerance(c.Context(), args[0])
+		},
+	}
+}
+
+func (a *app) showTolerance(ctx context.Context) error {
+	s, err := a.Client().Node(ctx)
+	if err != nil {
+		return err
+	}
+	a.Printf("stall tolerance: %v\n", s.StallTolerance)
+	if s.SilenceWhy != "" {
+		a.Printf("reason: %s\n", s.SilenceWhy)
+	}
+	return nil
+}
+
+func (a *app) setTolerance(ctx context.Context, word string) error {
+	tolerance, err := provision.ParseTolerance(word)
+	if err != nil {
+		return err
+	}
+	var parsed *conf.Config
+	path, alone, err := a.installer.EditConfig(ctx, func(before []byte) ([]byte, error) {
+		after, err := conf.SetStallTolerance(before, tolerance)
+		if parsed, _ = conf.Parse(after, ""); engine.OnCorosync(parsed) {
+			return nil, fmt.Errorf("an installed Corosync detects node failures in this cluster\n  remedy: set totem.token in its file and run \"mainstay cluster reload\"")
+		}
+		return after, err
+	})
+	if err != nil {
+		return err
+	}
+	if consequence, _ := conf.ShortToleranceWarning(parsed.StallTolerance()); consequence != "" {
+		a.Printf("warning: %s\n", consequence)
+	}
+	if alone {
+		a.Printf("%s sets a stall tolerance of %v; no daemon runs here, so no other node was changed\n", path, parsed.StallTolerance())
+		return nil
+	}
+	a.Printf("the configuration file of all members sets a stall tolerance of %v\n", parsed.StallTolerance())
+	return a.installer.ReportOfflineNodes(ctx)
+}

@@ -1,0 +1,57 @@
+// Package command holds what the command families share: help groups, --wait, shell completion
+// and parent commands.
+package command
+
+import (
+	"github.com/spf13/cobra"
+
+	"mainstay/internal/face"
+	"mainstay/internal/face/session"
+)
+
+// Base is embedded by each command family. It adds the helpers that need cobra to a session.
+type Base struct{ *session.Session }
+
+// The groups under which "mainstay --help" lists the top-level commands.
+const (
+	GroupInspect = "inspect"
+	GroupManage  = "manage"
+	GroupSetup   = "setup"
+	GroupTest    = "test"
+)
+
+// Unknown returns the error for an unknown subcommand of c, with a suggestion if one is close.
+func Unknown(c *cobra.Command, name string) error {
+	c.SuggestionsMinimumDistance = 2
+	msg := "there is no command \"" + c.CommandPath() + " " + name + "\""
+	if near := c.SuggestionsFor(name); len(near) > 0 {
+		msg += "; did you mean \"" + c.CommandPath() + " " + near[0] + "\"?"
+	}
+	return face.Failf(face.Usage, "%s\n  remedy: see \"%s --help\"", msg, c.CommandPath())
+}
+
+// Family returns a command that only holds subcommands.
+func Family(group, use, short string, subs ...*cobra.Command) *cobra.Command {
+	c := &cobra.Command{
+		Use: use, Short: short, GroupID: group,
+		Args: cobra.ArbitraryArgs,
+		RunE: func(c *cobra.Command, args []string) error {
+			if len(args) > 0 {
+				return Unknown(c, args[0])
+			}
+			return c.Help()
+		},
+	}
+	c.AddCommand(subs...)
+	return c
+}
+
+// WaitFlags adds --wait and --timeout to c, and returns c.
+func (b *Base) WaitFlags(c *cobra.Command) *cobra.Command {
+	c.Flags().BoolVar(&b.Wait, "wait", false, "return when the cluster has nothing left to do")
+	c.Flags().DurationVar(&b.Timeout, "timeout", session.DefaultTimeout, "how long to wait; implies --wait")
+	c.PreRun = func(c *cobra.Command, _ []string) {
+		b.Wait = b.Wait || c.Flags().Changed("timeout") && !c.Flags().Changed("wait")
+	}
+	return c
+}

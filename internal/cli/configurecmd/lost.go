@@ -1,0 +1,119 @@
+package configurecmd
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"mainstay/cib"
+	"mainstay/insight"
+	"mainstay/internal/api/client"
+	"mainstay/internal/face"
+	"mainstay/ops"
+	"mainstay/shell/crm"
+)
+
+// configureLost is "mainstay configure lost".
+func (a *app) configureLost() *cobra.Command {
+	var merge, drop bool
+	c := &cobra.Command{
+		Use: "lost [NAME]", Short: "Show changes that gave way when partitions merged, and take them over or let them go",
+		Long: "A partition without quorum refuses changes. Changes forced there give way when it meets\n" +
+			"members that had quorum, and are kept on all of them. Without NAME they are listed.",
+		Example: "  mainstay configure lost\n  mainstay configure lost cib-0.42.0-1f0c9a3e\n  mainstay configure lost cib-0.42.0-1f0c9a3e --merge",
+		Args:    cobra.MaximumNArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			switch {
+			case len(args) == 0 && (merge || drop):
+				return face.Failf(face.Usage, "name one of them\n  remedy: \"mainstay configure lost\" lists them")
+			case len(args) == 0:
+				return a.listLost(c.Context())
+			case merge:
+				return a.mergeLost(c.Context(), args[0])
+			case drop:
+				return a.dropLost(c.Context(), args[0])
+			}
+			return a.showLost(c.Context(), args[0])
+		},
+	}
+	c.Flags().BoolVar(&merge, "merge", false, "make the changes again in the present configuration")
+	c.Flags().BoolVar(&drop, "drop", false, "drop them")
+	c.MarkFlagsMutuallyExclusive("merge", "drop")
+	return a.WaitFlags(c)
+}
+
+func (a *app) listLost(ctx context.Context) error {
+	all, err := client.Do[[]ops.Lost](ctx, a.Client(), ops.ListLost{})
+	if err != nil {
+		return err
+	}
+	if len(all) == 0 {
+		a.Printf("no changes gave way\n")
+	}
+	for _, l := range all {
+		a.Printf("%s  changed on %s without quorum, gave way on %s\n", l.Name, strings.Join(l.Nodes, " and "), l.Since.Local().Format(time.DateTime))
+	}
+	return nil
+}
+
+// lostCIB reads a configuration that gave way.
+func (a *app) lostCIB(ctx context.Context, name string) (ops.LostCIB, error) {
+	return client.Do[ops.LostCIB](ctx, a.Client(), ops.ReadLost{Name: name})
+}
+
+func (a *app) showLost(ctx context.Context, name string) error {
+	l, err := a.lostCIB(ctx, name)
+	if err != nil {
+		return err
+	}
+	if l.Base == nil {
+		a.Errorf("the state before these changes is unknown; this is the difference to the present configuration\n")
+		if l.Base, err = a.Client().CIB(ctx); err != nil {
+			return err
+		}
+	}
+	for _, line := range insight.Diff(crm.Format(l.Base), crm.Format(l.Config)) {
+		a.Printf("%s\n", line)
+	}
+	return nil
+}
+
+func (a *app) mergeLost(ctx context.Context, name string) error {
+	l, err := a.lostCIB(ctx, name)
+	if err != nil {
+		return err
+	}
+	if l.Base == nil {
+		return face.Failf(face.Unsafe, "the state before the changes of %s is unknown, so they cannot be told from later ones\n"+
+			"  remedy: look at it (mainstay configure lost %s), and make by hand what is missing", name, name)
+	}
+	now, err := a.Client().CIB(ctx)
+	if err != nil {
+		return err
+	}
+	merged, conflicts := cib.MergeChanges(l.Base, l.Config, now)
+	for _, c := range conflicts {
+		a.Errorf("left as it is now: %s\n", c)
+	}
+	if d := cib.DiffUnversioned(now, merged); d != nil {
+		at := cib.VersionOf(now)
+		if _, err := a.Client().Edit(ctx, []cib.Edit{{Op: cib.OpPatch, Elem: d}}, &at); err != nil {
+			return err
+		}
+	}
+	if len(conflicts) > 0 {
+		a.Printf("the rest is taken over; when you have dealt with these: mainstay configure lost %s --drop\n", name)
+		return a.Settle(ctx)
+	}
+	if err := a.Client().Tell(ctx, ops.DropLost{Name: name}); err != nil {
+		return err
+	}
+	a.Printf("the changes are taken over\n")
+	return a.Settle(ctx)
+}
+
+func (a *app) dropLost(ctx context.Context, name string) error {
+	return a.Client().Tell(ctx, ops.DropLost{Name: name})
+}

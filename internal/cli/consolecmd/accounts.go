@@ -1,0 +1,126 @@
+package consolecmd
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+
+	"mainstay/internal/api/access"
+	"mainstay/internal/api/client"
+	"mainstay/internal/cli/command"
+	"mainstay/internal/face"
+	"mainstay/internal/node/process"
+	"mainstay/ops"
+)
+
+const passwordHelp = "On a terminal it asks for the password twice; otherwise it reads one line of standard input."
+
+// consoleAccount is "mainstay console account …".
+func (a *app) consoleAccount() *cobra.Command {
+	return command.Family("", "account", "Names and passwords for the console that are valid on every node", a.accountAdd(),
+		&cobra.Command{
+			Use: "password NAME", Short: "Set the password of an account, and end its sessions", Args: cobra.ExactArgs(1),
+			Long:    "Sets the password of an account on all nodes, and ends its sessions.\n" + passwordHelp,
+			Example: "  mainstay console account password ann",
+			RunE: func(c *cobra.Command, args []string) error {
+				password, err := a.newPassword()
+				if err != nil {
+					return err
+				}
+				return a.Client().Tell(c.Context(), ops.SetPassword{Name: args[0], Password: password})
+			},
+		},
+		&cobra.Command{
+			Use: "remove NAME", Short: "Remove an account, and end its sessions", Args: cobra.ExactArgs(1),
+			Example: "  mainstay console account remove ann",
+			RunE: func(c *cobra.Command, args []string) error {
+				return a.Client().Tell(c.Context(), ops.RemoveAccount{Name: args[0]})
+			},
+		},
+		&cobra.Command{
+			Use: "list", Short: "List the accounts", Args: cobra.NoArgs,
+			Example: "  mainstay console account list",
+			RunE:    func(c *cobra.Command, _ []string) error { return a.listCredentials(c.Context(), ops.KindAccount) },
+		})
+}
+
+func (a *app) accountAdd() *cobra.Command {
+	look := false
+	c := &cobra.Command{
+		Use: "add NAME", Short: "Add an account for somebody who is no Unix user of the nodes", Args: cobra.ExactArgs(1),
+		Long:    "Adds an account on all nodes. With enable-acl=true it has the roles of the acl_target NAME.\n" + passwordHelp,
+		Example: "  mainstay console account add ann\n  mainstay console account add helpdesk --look < password.txt",
+		RunE: func(c *cobra.Command, args []string) error {
+			password, err := a.newPassword()
+			if err != nil {
+				return err
+			}
+			q := ops.AddAccount{Name: args[0], Password: password}
+			if look {
+				q.Mode = ops.ModeLook
+			}
+			made, err := client.Do[ops.Issued](c.Context(), a.Client(), q)
+			if err == nil {
+				a.Printf("%s can log in at %s and on every other node\n", made.User, made.URL)
+			}
+			return err
+		},
+	}
+	c.Flags().BoolVar(&look, "look", false, "its sessions can change nothing")
+	return c
+}
+
+// newPassword reads a password. It is never an argument, which ps and the log of users would show.
+func (a *app) newPassword() (string, error) {
+	in, ok := a.Stdin.(*os.File)
+	if !ok || !term.IsTerminal(int(in.Fd())) {
+		lines := bufio.NewScanner(a.Stdin)
+		if !lines.Scan() {
+			return "", face.Failf(face.Usage, "standard input has no password\n  remedy: write it there as one line, or run this on a terminal")
+		}
+		return lines.Text(), nil
+	}
+	// In raw mode Ctrl-C ends the read, so the terminal gets its echo back.
+	old, err := term.MakeRaw(int(in.Fd()))
+	if err != nil {
+		return "", fmt.Errorf("switch the terminal's echo off: %w", err)
+	}
+	defer term.Restore(int(in.Fd()), old)
+	screen := term.NewTerminal(struct {
+		io.Reader
+		io.Writer
+	}{in, a.Stderr}, "")
+	var typed [2]string
+	for i, prompt := range []string{"New password: ", "Repeat it: "} {
+		if typed[i], err = screen.ReadPassword(prompt); err != nil {
+			return "", face.Failf(face.Usage, "no password was given; nothing has changed")
+		}
+	}
+	if typed[0] != typed[1] {
+		return "", face.Failf(face.Usage, "the two passwords differ; nothing has changed")
+	}
+	return typed[0], nil
+}
+
+// consoleHash is the process that the daemon starts for each password of an account.
+func (a *app) consoleHash() *cobra.Command {
+	return &cobra.Command{
+		Use: "hash", Short: "Hash a password; the daemon runs this", Hidden: true, Args: cobra.NoArgs,
+		RunE: func(*cobra.Command, []string) error {
+			var s access.Salted
+			if err := json.NewDecoder(a.Stdin).Decode(&s); err != nil {
+				return face.Failf(face.Usage, "the node daemon runs this command\n  remedy: \"mainstay console account\" manages accounts")
+			}
+			if err := process.Confine(); err != nil {
+				return err
+			}
+			_, err := a.Stdout.Write(s.Hash())
+			return err
+		},
+	}
+}

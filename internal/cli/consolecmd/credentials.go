@@ -1,0 +1,165 @@
+package consolecmd
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+	"software.sslmate.com/src/go-pkcs12"
+
+	"mainstay/internal/api/client"
+	"mainstay/internal/face"
+	"mainstay/ops"
+)
+
+// issuing gives a command the flags of a new credential, and returns what asks for it.
+func (a *app) issuing(c *cobra.Command, kind ops.CredentialKind) func(name string) (ops.Issued, error) {
+	q, look, user := ops.IssueCredential{Kind: kind}, false, ""
+	c.Flags().IntVar(&q.Days, "days", 365, "how long it is valid")
+	c.Flags().StringSliceVar(&q.From, "from", nil, "valid only from these `addresses` and networks, such as 10.0.0.7,10.1.0.0/24")
+	if kind != ops.KindShare {
+		c.Flags().BoolVar(&look, "look", false, "its sessions can change nothing")
+		c.Flags().StringVar(&user, "user", "", "for this user, if root asks")
+	}
+	return func(name string) (ops.Issued, error) {
+		if q.Days == 0 { // the API would take its default
+			return ops.Issued{}, face.Failf(face.Usage, "--days 0: want 1 or more; every credential expires")
+		}
+		if c.Flags().Changed("from") && len(q.From) == 0 { // a script's empty variable must not lift the limit
+			return ops.Issued{}, face.Failf(face.Usage, "--from is empty: name addresses, or leave it out to allow all")
+		}
+		if q.Name = name; look {
+			q.Mode = ops.ModeLook
+		}
+		node := a.Client()
+		if user != "" {
+			node = node.As(user)
+		}
+		return client.Do[ops.Issued](c.Context(), node, q)
+	}
+}
+
+func (a *app) consoleCertificate() *cobra.Command {
+	c := &cobra.Command{
+		Use: "certificate NAME FILE", Short: "Make a client certificate that logs a browser or a program in", Args: cobra.ExactArgs(2),
+		Long: "Writes a certificate with its key to a new file: as PEM if FILE ends in .pem, else as PKCS #12,\n" +
+			"which browsers import with the password that is printed. NAME says what it is for.",
+		Example: "  mainstay console certificate laptop ann.p12 --user ann\n  mainstay console certificate wall wall.p12 --look",
+	}
+	issue := a.issuing(c, ops.KindCertificate)
+	c.RunE = func(_ *cobra.Command, args []string) error {
+		// The file comes first: a certificate that nobody got would stay in the list.
+		file, err := os.OpenFile(args[1], os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+		if err != nil {
+			return face.Failf(face.CantCreate, "%v\n  remedy: name a new file in a directory that you may write", err)
+		}
+		defer file.Close()
+		made, err := issue(args[0])
+		if err != nil {
+			return errors.Join(err, os.Remove(args[1]))
+		}
+		password, err := writeCertificate(file, []byte(made.Secret))
+		if err != nil {
+			err = errors.Join(err, os.Remove(args[1]), a.Client().Tell(c.Context(), ops.RevokeCredential{ID: made.ID}))
+			return face.Failf(face.IOError, "%v\n  remedy: make room, or name a file on another disk", err)
+		}
+		a.Printf("%s logs %s in at %s until %s\n", args[1], made.User, made.URL, made.Expires.Format(time.DateOnly))
+		if password != "" {
+			a.Printf("password for the import: %s\n", password)
+		}
+		return nil
+	}
+	return c
+}
+
+// writeCertificate writes PEM text in the format that the file's name asks for.
+func writeCertificate(file *os.File, text []byte) (password string, err error) {
+	if !strings.HasSuffix(file.Name(), ".pem") {
+		pair, err := tls.X509KeyPair(text, text)
+		if err != nil {
+			return "", err
+		}
+		password = rand.Text()
+		if text, err = pkcs12.Modern2023.Encode(pair.PrivateKey, pair.Leaf, nil, password); err != nil {
+			return "", err
+		}
+	}
+	_, err = file.Write(text)
+	return password, errors.Join(err, file.Sync())
+}
+
+func (a *app) consoleToken() *cobra.Command {
+	return a.printing(ops.KindToken, func(x ops.Issued) string { return x.URL }, &cobra.Command{
+		Use: "token NAME", Short: "Print a link that logs in again and again: for the wall, or for a program",
+		Long:    "Prints a link whose code is valid on every node until it expires or is revoked. Keep it like a\npassword. NAME says what it is for.",
+		Example: "  mainstay console token wall --look",
+	})
+}
+
+func (a *app) consoleShare() *cobra.Command {
+	return a.printing(ops.KindShare, func(x ops.Issued) string { return x.Secret }, &cobra.Command{
+		Use: "share NAME", Short: "Let the console of another cluster show a summary of this one",
+		Long:    "Prints a word to paste into the page Clusters of another cluster's console. It gives access to\nthe summary and nothing else. NAME says who gets it.",
+		Example: "  mainstay console share headquarters",
+	})
+}
+
+// printing completes a command that prints a new credential as one line.
+func (a *app) printing(kind ops.CredentialKind, line func(ops.Issued) string, c *cobra.Command) *cobra.Command {
+	issue := a.issuing(c, kind)
+	c.Args = cobra.ExactArgs(1)
+	c.RunE = func(_ *cobra.Command, args []string) error {
+		made, err := issue(args[0])
+		if err == nil {
+			a.Printf("%s\n", line(made))
+		}
+		return err
+	}
+	return c
+}
+
+func (a *app) consoleCredentials() *cobra.Command {
+	return &cobra.Command{
+		Use: "credentials", Short: "List the accounts, certificates, tokens and shares that are valid", Args: cobra.NoArgs,
+		Example: "  mainstay console credentials",
+		RunE:    func(c *cobra.Command, _ []string) error { return a.listCredentials(c.Context(), "") },
+	}
+}
+
+// listCredentials prints the credentials of one kind, or of all.
+func (a *app) listCredentials(ctx context.Context, kind ops.CredentialKind) error {
+	list, err := client.Do[[]ops.Credential](ctx, a.Client(), ops.ListCredentials{})
+	if err != nil {
+		return err
+	}
+	w := tabwriter.NewWriter(a.Stdout, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(w, "ID\tNAME\tKIND\tUSER\tMODE\tUNTIL\tFROM")
+	for _, x := range list {
+		until := x.Expires.Format(time.DateOnly)
+		if x.Kind == ops.KindAccount {
+			until = "-"
+		}
+		if kind == "" || x.Kind == kind {
+			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", x.ID, x.Name, x.Kind, x.User, x.Mode, until, cmp.Or(strings.Join(x.From, ","), "anywhere"))
+		}
+	}
+	return w.Flush()
+}
+
+func (a *app) consoleRevoke() *cobra.Command {
+	return &cobra.Command{
+		Use: "revoke ID", Short: "End a certificate, token or share, and its sessions, on all nodes", Args: cobra.ExactArgs(1),
+		Example: "  mainstay console revoke 5nuvir77rrln4bhp",
+		RunE: func(c *cobra.Command, args []string) error {
+			return a.Client().Tell(c.Context(), ops.RevokeCredential{ID: args[0]})
+		},
+	}
+}

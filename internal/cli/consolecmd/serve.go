@@ -1,0 +1,116 @@
+package consolecmd
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"log/slog"
+	"maps"
+	"net"
+	"os"
+	"runtime"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"mainstay/agent"
+	"mainstay/cib"
+	"mainstay/internal/console"
+	"mainstay/internal/console/dist"
+	"mainstay/internal/face"
+	"mainstay/internal/lab/rehearse"
+	"mainstay/internal/node"
+	"mainstay/internal/node/process"
+	"mainstay/internal/plan/change"
+	"mainstay/ops"
+	"mainstay/shell/crm"
+)
+
+// consoleIdle is how long the console's process waits for somebody.
+const consoleIdle = 10 * time.Minute
+
+// consoleServe is the process that the daemon starts when somebody comes.
+func (a *app) consoleServe() *cobra.Command {
+	return &cobra.Command{
+		Use: "serve", Short: "Serve the page; the daemon runs this", Hidden: true, Args: cobra.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error {
+			var start node.ConsoleStart
+			if err := json.NewDecoder(a.Stdin).Decode(&start); errors.Is(err, io.EOF) || start.Node == "" {
+				return face.Failf(face.Usage, "the node daemon runs this command when somebody opens the console\n  remedy: \"mainstay console open\" prints a link")
+			} else if err != nil {
+				return err
+			}
+			if err := process.Confine(); err != nil {
+				return err
+			}
+			port, err := net.FileListener(os.NewFile(node.ConsoleListener, "port"))
+			if err != nil {
+				return face.Failf(face.Error, "the console's port: %v", err)
+			}
+			way, err := net.FileConn(os.NewFile(node.ConsoleNode, "node"))
+			if err != nil {
+				return face.Failf(face.Error, "the way to the daemon: %v", err)
+			}
+			page, err := dist.New(slices.Sorted(maps.Values(start.Consoles))...)
+			if err != nil {
+				return err
+			}
+			return console.Serve(c.Context(), console.Config{Listener: port, Node: way, Certificate: start.Certificate, Own: start.Own, Version: a.Version, Token: start.Token,
+				Consoles: start.Consoles, Page: page, Log: slog.New(slog.NewTextHandler(a.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn})), Now: a.Now,
+				Idle: consoleIdle, Tools: a.consoleTools()})
+		},
+	}
+}
+
+// consoleTools is what the console has from the command line.
+func (a *app) consoleTools() console.Tools {
+	return console.Tools{Run: a.Program.Run, Agents: a.Catalog().List, Metadata: func(n agent.Name) *agent.Metadata { return a.Catalog().Metadata(n) }, Translate: a.translate, Rehearse: rehearseFaults}
+}
+
+// rehearseFaults simulates every single fault on a CIB, or only one, whose timeline it then
+// returns. It uses at most half of the CPUs.
+func rehearseFaults(ctx context.Context, root *cib.Elem, only string, told func(done, all int, playing []string)) (any, string, error) {
+	s, err := rehearse.NewSubject(root, rehearse.Machines{})
+	if err != nil {
+		return nil, "", err
+	}
+	o := rehearse.Options{Seed: 1, Phases: []rehearse.Phase{rehearse.Idle}, Alike: rehearse.DefaultAlike, Workers: max(1, runtime.GOMAXPROCS(0)/2),
+		Progress: func(p rehearse.Progress) { told(p.Done, p.All, p.Playing) }}
+	if only != "" {
+		c, err := s.ParseCase(only)
+		if err != nil {
+			return nil, "", err
+		}
+		o.Only = []rehearse.Case{c}
+	}
+	rep, err := rehearse.Run(ctx, s, o)
+	if err != nil || only == "" || len(rep.Rows) == 0 {
+		return rep, "", err
+	}
+	return rep, rep.Rows[0].Timeline(), nil
+}
+
+// translate reads a configuration as a change of a document, and writes it in the other
+// language, with what is wrong by line.
+func (a *app) translate(root *cib.Elem, q ops.Translate) ops.Translated {
+	out := ops.Translated{Problems: []ops.TextProblem{}}
+	after := root
+	if q.Text != "" {
+		ch := change.Parse(root, []byte(q.Text), q.Replace)
+		ch.Validate(root, a.Catalog().AllowMissing(true))
+		for _, p := range ch.Problems {
+			out.Problems = append(out.Problems, ops.TextProblem{Line: p.Line, Severity: p.Severity.String(), ID: p.ID, Text: p.Msg, Remedy: p.Remedy})
+		}
+		if after = ch.After; after == nil {
+			return out
+		}
+	}
+	if q.To == "xml" {
+		out.Text = after.Child("configuration").String()
+	} else {
+		out.Text = crm.Format(after)
+	}
+	return out
+}

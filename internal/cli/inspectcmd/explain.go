@@ -1,0 +1,204 @@
+package inspectcmd
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"mainstay/engine"
+	"mainstay/insight"
+	"mainstay/internal/api/client"
+	"mainstay/internal/cli/command"
+	"mainstay/internal/face/session"
+	"mainstay/internal/ra/inprocess"
+	"mainstay/ops"
+	"mainstay/sched"
+)
+
+// explainCommand tells why something is as it is.
+func (a *app) explainCommand() *cobra.Command {
+	at := ""
+	c := &cobra.Command{
+		Use: "explain NAME [NODE]", Short: "Explain why a resource or node is as it is, and what helps", GroupID: command.GroupInspect,
+		Long: "Says in one sentence why a resource runs where it does, or not at all: the root cause, the\n" +
+			"chain that leads there, and the command that helps. Each cure was tried on a copy of the\n" +
+			"cluster, and the line below it tells what the cluster does then. With NODE it tells what\n" +
+			"keeps the resource from there. NAME may also be an instance of a clone, a node, a constraint,\n" +
+			"a ticket, a template or a tag. --at judges the state that a past transition was planned from;\n" +
+			"\"mainstay history\" lists them.",
+		Example: "  mainstay explain vip__public\n  mainstay explain p_mysql node3\n  mainstay explain node2\n  mainstay explain p_mysql --at 12\n  CIB_file=cib.xml mainstay explain vip",
+		Args:    cobra.RangeArgs(1, 2), ValidArgsFunction: a.CompleteResourceNode,
+		RunE: func(c *cobra.Command, args []string) error {
+			in, err := a.situation(c.Context(), at)
+			if err != nil {
+				return err
+			}
+			live, err := a.live(c.Context(), at)
+			if err != nil {
+				return err
+			}
+			x, err := insight.Explain(in, args[0], strings.Join(args[1:], ""), live)
+			if err != nil {
+				return err
+			}
+			a.Printf("%s", formatExplanation(x))
+			return nil
+		},
+	}
+	c.Flags().StringVar(&at, "at", "", "judge the state before this transition (\"mainstay history\" lists them), not the present one")
+	return c
+}
+
+// situation is what the scheduler has to judge: the present state, or that before a
+// past transition.
+func (a *app) situation(ctx context.Context, at string) (sched.Input, error) {
+	in := sched.Input{Now: a.Now(), Options: sched.Options{Scores: true, Reasons: true}}
+	if at == "" {
+		root, err := a.CIB(ctx)
+		in.CIB = root
+		return in, err
+	}
+	t, err := a.Client().Transition(ctx, at)
+	if err != nil {
+		return in, err
+	}
+	if t.Input == nil {
+		return in, session.MissingInput(t)
+	}
+	in.CIB, in.Now = t.Input, t.Started
+	return in, nil
+}
+
+// auditDepth is how many audit log entries are searched for the change behind a state.
+const auditDepth = 200
+
+// live is what the running cluster knows besides its document. A file and the past know
+// nothing.
+func (a *app) live(ctx context.Context, at string) (insight.Live, error) {
+	var out insight.Live
+	if at != "" || a.CIBFile() != "" {
+		return out, nil
+	}
+	n, err := a.Client().Node(ctx)
+	if err != nil {
+		return out, err
+	}
+	for _, x := range n.Alarms {
+		if x.Kind == engine.DoubtAlarm {
+			out.Doubts = append(out.Doubts, x.Text)
+		}
+	}
+	out.Fencing, out.History, out.BuiltIn = n.Fencing, n.History, inprocess.Takes(n.BuiltIn)
+	out.Self, out.UnverifiedAgents = n.Self, n.UnverifiedAgents
+	if list, err := client.Do[[]ops.Deed](ctx, a.Client(), ops.ReadLog{Limit: auditDepth}); err == nil { // who did it is a help, no need
+		out.Deeds = list
+	}
+	return out, nil
+}
+
+// formatExplanation writes an explanation: the answer, what leads to it and what helps, then the scores.
+func formatExplanation(x ops.Explanation) string {
+	var b strings.Builder
+	b.WriteString(x.Answer + "\n")
+	if x.Why != nil {
+		writeObstacles(&b, x.Why)
+	}
+	for _, c := range x.Changes {
+		b.WriteString("on " + c.Node + " if " + c.Text + "\n")
+	}
+	for _, a := range x.Next {
+		b.WriteString("next: " + insight.Line(a) + "\n")
+	}
+	for _, d := range x.Waits {
+		b.WriteString("  but first: " + d + "\n")
+	}
+	for _, n := range x.Notes {
+		b.WriteString("note: " + n.Text + "\n")
+		if n.Remedy != "" {
+			b.WriteString("  remedy: " + n.Remedy + "\n")
+		}
+	}
+	for _, p := range x.Parts {
+		if p.Answer != "" { // of a template or a tag
+			b.WriteString("  " + p.Answer + "\n")
+		}
+	}
+	if len(x.Parts) > 0 && x.Parts[0].Answer != "" {
+		return b.String()
+	}
+	if len(x.Nodes)+len(x.General)+len(x.Parts) > 0 {
+		b.WriteString(x.Headline + "; its scores, and what they are made of:\n")
+		writeScores(&b, x, "")
+	}
+	return b.String()
+}
+
+// writeObstacles tells what is in the way, and what helps. A single one was named in the answer.
+func writeObstacles(b *strings.Builder, why *ops.Obstacles) {
+	if len(why.List) == 1 {
+		o := why.List[0]
+		for _, link := range o.About {
+			b.WriteString("  " + link + "\n")
+		}
+		writeFix(b, "", o)
+		return
+	}
+	help := "; any one of these cures would do"
+	if why.All {
+		help = "; all of this is in the way"
+	}
+	b.WriteString(why.Question + help + ":\n")
+	for _, o := range why.List {
+		for _, link := range o.About {
+			b.WriteString("  " + link + ", and\n")
+		}
+		b.WriteString("  " + o.Text + "\n")
+		writeFix(b, "    ", o)
+	}
+	if why.Then != "" {
+		b.WriteString("then " + why.Then + "\n")
+	}
+}
+
+func writeFix(b *strings.Builder, indent string, o ops.Obstacle) {
+	if o.Cure != "" {
+		b.WriteString(indent + "cure: " + o.Cure + "\n")
+	}
+	if o.Then != "" {
+		b.WriteString(indent + "then " + o.Then + "\n")
+	}
+}
+
+// writeScores tells the scores of a resource on each node, then of what it consists of.
+func writeScores(b *strings.Builder, x ops.Explanation, indent string) {
+	for _, r := range x.General {
+		b.WriteString(indent + "  " + reasonLine(r) + "\n")
+	}
+	for _, n := range x.Nodes {
+		mark, promotion := " ", ""
+		if n.Here {
+			mark = "*"
+		}
+		if n.Promotion != "" {
+			promotion = ", promotion " + n.Promotion
+		}
+		b.WriteString(indent + mark + " " + n.Node + ": " + cmp.Or(n.Score, "-") + promotion + "\n")
+		for _, r := range n.Reasons {
+			b.WriteString(indent + "      " + reasonLine(r) + "\n")
+		}
+	}
+	for _, k := range x.Parts {
+		b.WriteString(indent + "  " + k.Headline + "\n")
+		writeScores(b, k, indent+"  ")
+	}
+}
+
+// reasonLine tells one contribution: how much, what, from where.
+func reasonLine(r ops.ScoreReason) string {
+	if r.Amount == "" {
+		return r.Text
+	}
+	return r.Amount + "  " + r.Text
+}

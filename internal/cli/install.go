@@ -1,0 +1,82 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"mainstay/internal/cli/command"
+	"mainstay/internal/compat/crmtools"
+	"mainstay/internal/face"
+	"mainstay/internal/ra/shipped"
+)
+
+// installToolsCommand links the names of the tools to this program.
+func installToolsCommand() *cobra.Command {
+	var program string
+	force := false
+	c := &cobra.Command{
+		Use: "install-tools DIR", Short: "Link the names of Pacemaker's tools to this program", GroupID: command.GroupSetup,
+		Example: "  mainstay install-tools /usr/sbin",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			program, err := programPath(program)
+			if err != nil {
+				return err
+			}
+			if err := os.MkdirAll(args[0], 0o755); err != nil {
+				return &face.Failure{Code: face.CantCreate, Err: err}
+			}
+			return crmtools.Install(args[0], program, force, compatibleToolNames()...)
+		},
+	}
+	c.Flags().BoolVar(&force, "force", false, "replace files of other programs")
+	c.Flags().StringVar(&program, "program", "", "link to this path (default: where this program is)")
+	return c
+}
+
+// installAgentsCommand links the names of the agents to this program.
+func installAgentsCommand(env *face.Env) *cobra.Command {
+	var program string
+	c := &cobra.Command{
+		Use: "install-agents DIR", Short: "Link the resource agents that ship in this program", GroupID: command.GroupSetup,
+		Long:    "Files that are there already are left alone and named.",
+		Example: "  mainstay install-agents /usr/lib/ocf/resource.d",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			program, err := programPath(program)
+			if err != nil {
+				return err
+			}
+			for _, agent := range shipped.All() {
+				dir := filepath.Join(args[0], agent.Provider)
+				if err := os.MkdirAll(dir, 0o755); err != nil {
+					return &face.Failure{Code: face.CantCreate, Err: err}
+				}
+				kept, err := crmtools.Link(dir, program, false, []string{agent.Type})
+				if err != nil {
+					return err
+				}
+				for _, file := range kept {
+					env.Printf("left as it is: %s\n", file)
+				}
+			}
+			return nil
+		},
+	}
+	c.Flags().StringVar(&program, "program", "", "link to this path (default: where this program is)")
+	return c
+}
+
+// programPath is the path that links lead to: the one that was given, or this program's.
+func programPath(given string) (string, error) {
+	if given != "" {
+		return given, nil
+	}
+	path, err := os.Executable()
+	if err != nil {
+		return "", face.Failf(face.Error, "cannot find the file of this program: %v", err)
+	}
+	return path, nil
+}

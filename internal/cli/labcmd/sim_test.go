@@ -1,0 +1,17 @@
+package labcmd
+
+import (
+	"testing"
+
+	"mainstay/internal/cli/command"
+	"mainstay/internal/face"
+	"mainstay/internal/face/session"
+)
+
+func TestReplayLine(t *testing.T) {
+	a := &app{Base: command.Base{Session: &session.Session{Env: &face.Env{Version: "v1"}}}}
+	got := a.replay(simOptions{seed: 3, only: []int{1, 2}, drop: []string{"link1", "n2"}})
+	if want := "mainstay sim --seed 3 --commit v1 --only 1,2 --drop link1,n2"; got != want {
+		t.Errorf("the line is %q, want %q", got, want)
+	}
+}

@@ -1,0 +1,197 @@
+package nodecmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"mainstay/cib"
+	"mainstay/insight"
+	"mainstay/intent"
+	"mainstay/internal/cli/command"
+	"mainstay/internal/face"
+	"mainstay/internal/plan/change"
+	"mainstay/ops"
+)
+
+// nodeCommand is "mainstay node …".
+func (a *app) nodeCommand() *cobra.Command {
+	return command.Family(command.GroupManage, "node", "Standby, maintenance and attributes of nodes",
+		a.nodeAttrCommand("standby", "Move everything off nodes and start nothing there", "standby", "on"),
+		a.nodeAttrCommand("online", "Let nodes run resources again", "standby", ""),
+		a.nodeAttrCommand("maintenance", "Put nodes in maintenance: start, stop and recover nothing there", "maintenance", "true"),
+		a.nodeAttrCommand("ready", "End maintenance of nodes", "maintenance", ""),
+		a.attributeCommand(),
+		a.nodeListCommand(),
+		a.removeCommand(),
+		a.addressCommand(),
+	)
+}
+
+// nodeAttrCommand makes a command that sets (or, with value "", removes) a
+// permanent attribute of nodes.
+func (a *app) nodeAttrCommand(use, short, name, value string) *cobra.Command {
+	all := false
+	c := &cobra.Command{
+		Use: use + " [NODE...]", Short: short, Args: cobra.ArbitraryArgs, ValidArgsFunction: a.CompleteNodes,
+		Long:    short + ". Without a node: this one.",
+		Example: "  mainstay node " + use + " node2 --wait",
+		RunE: func(c *cobra.Command, args []string) error {
+			root, err := a.CIB(c.Context())
+			if err != nil {
+				return err
+			}
+			if args, err = a.ChooseNodes(c.Context(), root, args, all); err != nil {
+				return err
+			}
+			edits, err := change.SetNodeAttribute(root, args, name, value)
+			if err != nil {
+				return err
+			}
+			if err := a.Submit(c.Context(), edits); err != nil || name != "standby" || value == "" {
+				return err
+			}
+			return a.checkEvacuated(c.Context(), args)
+		},
+	}
+	c.Flags().BoolVar(&all, "all", false, "all nodes")
+	return a.WaitFlags(c)
+}
+
+// checkEvacuated fails if --wait was given and something still runs on one of the nodes.
+func (a *app) checkEvacuated(ctx context.Context, nodes []string) error {
+	if !a.Wait || a.CIBFile() != "" {
+		return nil
+	}
+	st, err := a.ClusterStatus(ctx)
+	if err != nil {
+		return err
+	}
+	for _, r := range st.Resources {
+		for _, n := range st.Active(r.ID, "") {
+			if slices.Contains(nodes, n) {
+				return face.Failf(face.Error, "%s did not leave %s\n  remedy: \"mainstay explain %s %s\" says why", r.ID, n, r.ID, n)
+			}
+		}
+	}
+	return nil
+}
+
+// attributeOptions are the flags of "node attribute".
+type attributeOptions struct {
+	transient, remove bool
+}
+
+// attributeCommand shows, sets and removes node attributes.
+func (a *app) attributeCommand() *cobra.Command {
+	var o attributeOptions
+	c := &cobra.Command{
+		Use: "attribute NODE [NAME[=VALUE]]", Short: "Show, set or remove attributes of a node",
+		Example: "  mainstay node attribute node1\n  mainstay node attribute node1 rack=7\n  mainstay node attribute node1 rack --delete",
+		Args:    cobra.RangeArgs(1, 2), ValidArgsFunction: a.CompleteNodes,
+		RunE: func(c *cobra.Command, args []string) error {
+			root, err := a.CIB(c.Context())
+			if err != nil {
+				return err
+			}
+			p, err := intent.NeedNode(root, args[0])
+			if err != nil {
+				return err
+			}
+			if o.remove && (len(args) == 1 || strings.Contains(args[1], "=")) {
+				return face.Failf(face.Usage, "--delete takes the name of an attribute, without a value")
+			}
+			if len(args) == 1 {
+				return a.showAttributes(c.Context(), p)
+			}
+			name, value, set := strings.Cut(args[1], "=")
+			if !set && !o.remove {
+				return a.showAttribute(root, p, name)
+			}
+			return a.setAttribute(c.Context(), root, p, name, value, o)
+		},
+	}
+	c.Flags().BoolVar(&o.transient, "transient", false, "make it transient: it goes when the node leaves the cluster")
+	c.Flags().BoolVar(&o.remove, "delete", false, "remove it")
+	return a.WaitFlags(c)
+}
+
+func (a *app) setAttribute(ctx context.Context, root *cib.Elem, p *cib.Place, name, value string, o attributeOptions) error {
+	if o.transient {
+		err := a.Client().Tell(ctx, ops.SetAttribute{Node: p.Elem.Get("uname"), Name: name, Value: value, Delete: o.remove, Sync: true})
+		if err != nil {
+			return err
+		}
+		return a.Settle(ctx)
+	}
+	if !o.remove {
+		return a.Submit(ctx, intent.SetNode(p, intent.Params, name, value).Edits)
+	}
+	pair, ok := intent.UnsetNode(p, intent.Params, name)
+	if !ok {
+		return noAttribute(p, name)
+	}
+	return a.Submit(ctx, pair.Edits)
+}
+
+func noAttribute(p *cib.Place, name string) error {
+	return face.Failf(face.NoSuch, "node %q has no attribute %q", p.Elem.Get("uname"), name)
+}
+
+func (a *app) showAttribute(root *cib.Elem, p *cib.Place, name string) error {
+	pair, ok := intent.GetTransient(root, p, name)
+	if !ok {
+		pair, ok = intent.GetNode(p, intent.Params, name)
+	}
+	if !ok {
+		return noAttribute(p, name)
+	}
+	a.Printf("%s\n", pair.Value)
+	return nil
+}
+
+func (a *app) showAttributes(ctx context.Context, p *cib.Place) error {
+	st, err := a.ClusterStatus(ctx)
+	if err != nil {
+		return err
+	}
+	for _, n := range st.Nodes {
+		if n.ID == p.Elem.ID() || n.Name == p.Elem.Get("uname") {
+			for _, at := range n.Attributes {
+				a.Printf("%s=%s\n", at.Name, at.Value)
+			}
+		}
+	}
+	return nil
+}
+
+// nodeListCommand lists nodes and their state.
+func (a *app) nodeListCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "list", Short: "List nodes: name, id, state, running resources", Args: cobra.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error {
+			st, err := a.ClusterStatus(c.Context())
+			if err != nil {
+				return err
+			}
+			for _, n := range st.Nodes {
+				a.Printf("%s\n", strings.TrimRight(fmt.Sprintf("%-16s %-6s %-28s %d", n.Name, n.ID, insight.NodeState(n), n.Running), " "))
+			}
+			return nil
+		},
+	}
+}
+
+// removeCommand takes a node out of the cluster.
+func (a *app) removeCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "remove NODE", Short: "Remove a node that has left from the cluster's configuration",
+		Args: cobra.ExactArgs(1), ValidArgsFunction: a.CompleteNodes,
+		RunE: func(c *cobra.Command, args []string) error {
+			return a.Client().Tell(c.Context(), ops.RemoveNode{Node: args[0]})
+		},
+	}
+}

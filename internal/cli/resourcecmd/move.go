@@ -1,0 +1,220 @@
+package resourcecmd
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"mainstay/cib"
+	"mainstay/errand"
+	"mainstay/intent"
+	"mainstay/internal/face"
+	"mainstay/internal/face/session"
+)
+
+// moveOptions are the flags of move and ban.
+type moveOptions struct {
+	pin      bool
+	promoted bool
+	lifetime time.Duration
+}
+
+// placing is the form of the constraint; its end is written in UTC.
+func (o moveOptions) placing(now time.Time) intent.Placing {
+	p := intent.Placing{Promoted: o.promoted}
+	if o.lifetime > 0 {
+		p.Until = now.Add(o.lifetime).UTC().Format(intent.TimeForm)
+	}
+	return p
+}
+
+// moveCommand moves a resource. The constraint that does it goes away afterwards:
+// a move is an act, not a rule.
+func (a *app) moveCommand() *cobra.Command {
+	var o moveOptions
+	c := &cobra.Command{
+		Use: "move RESOURCE [NODE]", Short: "Move a resource to another node; the move ends by itself",
+		Long: "Moves a resource to a node, or away from where it is if no node is given. The\n" +
+			"constraint that moves it is removed once it is there: stickiness holds it. With\n" +
+			"--pin, or if it would go back at once, the constraint stays until \"resource clear\".\n" +
+			"The cluster ends the move also if this command is interrupted.",
+		Example: "  mainstay resource move vip__public node2\n  mainstay resource move vip__public --lifetime 1h",
+		Args:    cobra.RangeArgs(1, 2), ValidArgsFunction: a.CompleteResourceNode,
+		RunE: func(c *cobra.Command, args []string) error {
+			node := ""
+			if len(args) > 1 {
+				node = args[1]
+			}
+			return a.move(c.Context(), args[0], node, o)
+		},
+	}
+	c.Flags().BoolVar(&o.pin, "pin", false, "keep the constraint until \"resource clear\"")
+	c.Flags().BoolVar(&o.promoted, "promoted", false, "move the promoted role only")
+	c.Flags().DurationVar(&o.lifetime, "lifetime", 0, "remove the constraint after this time")
+	c.Flags().DurationVar(&a.Timeout, "timeout", session.DefaultTimeout, "how long to wait for the move")
+	return c
+}
+
+func (a *app) move(ctx context.Context, id, node string, o moveOptions) error {
+	root, err := a.CIB(ctx)
+	if err != nil {
+		return err
+	}
+	p, err := intent.NeedResource(root, id)
+	if err != nil {
+		return err
+	}
+	rsc := movable(p).Elem.ID()
+	before := a.ActiveOn(root, rsc)
+	how := o.placing(a.Now())
+	passes := !o.pin && o.lifetime == 0 && a.CIBFile() == ""
+	if passes {
+		how = errand.Moving(o.promoted, a.Now().Add(a.Timeout))
+	}
+	edits, err := moveEdits(root, rsc, node, before, how)
+	if err != nil {
+		return err
+	}
+	if a.CIBFile() != "" {
+		return a.Submit(ctx, edits)
+	}
+	if passes && node != "" && slices.Equal(before, []string{node}) && !o.promoted {
+		a.Printf("%s is on %s already\n", rsc, node)
+		return nil
+	}
+	r, err := a.SubmitOperation(ctx, "move of "+rsc, edits, a.Timeout+grace)
+	if err != nil {
+		return err
+	}
+	return a.moved(ctx, rsc, node, before, r.Status.Active(rsc, ""), o)
+}
+
+// grace is what a waiter gives the cluster to end what was not done in time.
+const grace = 10 * time.Second
+
+// movable is what has to move for a resource to move: a group moves as a whole, a
+// clone's member through its clone.
+func movable(p *cib.Place) *cib.Place { return intent.Outermost(p) }
+
+// moveEdits leads a resource to a node or, without one, away from where it is.
+func moveEdits(root *cib.Elem, rsc, node string, on []string, how intent.Placing) ([]cib.Edit, error) {
+	if node != "" {
+		n, err := intent.NeedNode(root, node)
+		if err != nil {
+			return nil, err
+		}
+		return errand.MoveEdits(root, rsc, n.Elem.Get("uname"), false, how)
+	}
+	if len(on) == 0 {
+		return nil, face.Failf(face.Error, "resource %q is not running, so there is nothing to move\n  remedy: \"mainstay explain %s\" says why", rsc, rsc)
+	}
+	if len(on) > 1 {
+		return nil, face.Failf(face.Multiple, "resource %q is active on %d nodes (%s)\n  remedy: name the node to move it to, or use \"mainstay resource ban %s NODE\"",
+			rsc, len(on), strings.Join(on, " "), rsc)
+	}
+	return errand.MoveEdits(root, rsc, on[0], true, how)
+}
+
+// moved tells whether a resource arrived, and what is left of the move.
+func (a *app) moved(ctx context.Context, rsc, node string, before, now []string, o moveOptions) error {
+	root, err := a.Client().CIB(ctx)
+	if err != nil {
+		return err
+	}
+	edits, ids := intent.Clear(root, rsc, "")
+	arrived := len(now) > 0 && !slices.Equal(now, before)
+	if node != "" {
+		arrived = slices.Contains(now, node)
+	}
+	if !arrived {
+		if len(edits) > 0 {
+			_, err = a.Client().Edit(ctx, edits, nil)
+		}
+		return face.Failf(face.Error, "resource %q did not move: it is on %s%s\n  remedy: \"mainstay explain %s %s\" says why",
+			rsc, orNowhere(now), undone(err), rsc, node)
+	}
+	a.Printf("%s is on %s now\n", rsc, strings.Join(now, " "))
+	switch {
+	case o.lifetime > 0 || len(ids) == 0:
+	case o.pin:
+		a.Printf("pinned by %s until \"mainstay resource clear %s\"\n", strings.Join(ids, ", "), rsc)
+	default:
+		a.Printf("without the constraint it would go back at once, so %s stays until \"mainstay resource clear %s\"\n"+
+			"(a resource-stickiness above 0 holds resources where they are)\n", strings.Join(ids, ", "), rsc)
+	}
+	return nil
+}
+
+func undone(err error) string {
+	if err != nil {
+		return "; its constraint could not be removed: " + err.Error()
+	}
+	return "; its constraint is removed again"
+}
+
+func orNowhere(nodes []string) string {
+	if len(nodes) == 0 {
+		return "no node"
+	}
+	return strings.Join(nodes, " ")
+}
+
+// banCommand keeps a resource off a node.
+func (a *app) banCommand() *cobra.Command {
+	var o moveOptions
+	c := &cobra.Command{
+		Use: "ban RESOURCE NODE", Short: "Keep a resource off a node until \"resource clear\"",
+		Example: "  mainstay resource ban p_mysql node3 --lifetime 2h --wait",
+		Args:    cobra.ExactArgs(2), ValidArgsFunction: a.CompleteResourceNode,
+		RunE: func(c *cobra.Command, args []string) error {
+			root, err := a.CIB(c.Context())
+			if err != nil {
+				return err
+			}
+			p, err := intent.NeedResource(root, args[0])
+			if err != nil {
+				return err
+			}
+			n, err := intent.NeedNode(root, args[1])
+			if err != nil {
+				return err
+			}
+			e := intent.Ban(movable(p).Elem.ID(), n.Elem.Get("uname"), o.placing(a.Now()))
+			return a.Submit(c.Context(), []cib.Edit{intent.Put(root, e)})
+		},
+	}
+	c.Flags().BoolVar(&o.promoted, "promoted", false, "ban the promoted role only")
+	c.Flags().DurationVar(&o.lifetime, "lifetime", 0, "end the ban after this time")
+	return a.WaitFlags(c)
+}
+
+// clearCommand removes what move and ban left.
+func (a *app) clearCommand() *cobra.Command {
+	c := &cobra.Command{
+		Use: "clear RESOURCE [NODE]", Short: "Remove the constraints that move and ban made",
+		Args: cobra.RangeArgs(1, 2), ValidArgsFunction: a.CompleteResourceNode,
+		RunE: func(c *cobra.Command, args []string) error {
+			root, err := a.CIB(c.Context())
+			if err != nil {
+				return err
+			}
+			node := ""
+			if len(args) > 1 {
+				node = args[1]
+			}
+			rsc := args[0]
+			if p := intent.Resource(root, rsc); p != nil {
+				rsc = movable(p).Elem.ID()
+			}
+			edits, ids := intent.Clear(root, rsc, node)
+			for _, id := range ids {
+				a.Printf("removing %s\n", id)
+			}
+			return a.Submit(c.Context(), edits)
+		},
+	}
+	return a.WaitFlags(c)
+}

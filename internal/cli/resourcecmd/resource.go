@@ -1,0 +1,226 @@
+package resourcecmd
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"mainstay/cib/resolve"
+	"mainstay/errand"
+	"mainstay/intent"
+	"mainstay/internal/cli/command"
+	"mainstay/internal/compat/crmtools"
+	"mainstay/internal/face"
+	"mainstay/internal/face/session"
+	"mainstay/internal/plan/change"
+	"mainstay/ops"
+	"mainstay/status"
+)
+
+// resourceCommand is "mainstay resource …".
+func (a *app) resourceCommand() *cobra.Command {
+	return command.Family(command.GroupManage, "resource", "Start, stop, move and repair resources",
+		a.metaCommand("start", "Let resources run (target-role Started)", "target-role", "Started"),
+		a.metaCommand("stop", "Stop resources and keep them stopped (target-role Stopped)", "target-role", "Stopped"),
+		a.metaCommand("promote", "Let promotable clones have promoted instances (target-role Promoted)", "target-role", "Promoted"),
+		a.metaCommand("demote", "Keep all instances of promotable clones unpromoted (target-role Unpromoted)", "target-role", "Unpromoted"),
+		a.metaCommand("manage", "Let the cluster manage resources", "is-managed", "true"),
+		a.metaCommand("unmanage", "Leave resources alone: neither start, stop nor recover them", "is-managed", "false"),
+		a.restartCommand(),
+		a.moveCommand(),
+		a.banCommand(),
+		a.clearCommand(),
+		a.cleanupCommand("cleanup", "Forget failures, so that resources are tried again"),
+		a.cleanupCommand("refresh", "Forget all history: everything is probed again"),
+		a.listCommand(),
+		a.locateCommand(),
+	)
+}
+
+// metaCommand makes a command that sets one meta attribute of resources.
+func (a *app) metaCommand(use, short, name, value string) *cobra.Command {
+	c := &cobra.Command{
+		Use: use + " RESOURCE...", Short: short, Args: cobra.MinimumNArgs(1),
+		ValidArgsFunction: a.CompleteResources,
+		Example:           "  mainstay resource " + use + " p_mysql --wait",
+		RunE: func(c *cobra.Command, args []string) error {
+			root, err := a.CIB(c.Context())
+			if err != nil {
+				return err
+			}
+			edits, err := change.SetMeta(root, args, name, value)
+			if err != nil {
+				return err
+			}
+			if err := a.Submit(c.Context(), edits, args...); err != nil || value != "Stopped" {
+				return err
+			}
+			return a.checkStopped(c.Context(), args)
+		},
+	}
+	return a.WaitFlags(c)
+}
+
+// checkStopped fails if --wait was given and one of the resources runs all the same.
+func (a *app) checkStopped(ctx context.Context, ids []string) error {
+	if !a.Wait || a.CIBFile() != "" {
+		return nil
+	}
+	root, err := a.CIB(ctx)
+	if err != nil {
+		return err
+	}
+	for _, id := range ids {
+		if on := a.ActiveOn(root, id); len(on) > 0 {
+			return face.Failf(face.Error, "%s did not stop on %s\n  remedy: \"mainstay explain %s\" says why", id, strings.Join(on, ", "), id)
+		}
+	}
+	return nil
+}
+
+// restartCommand stops, waits, and starts again.
+func (a *app) restartCommand() *cobra.Command {
+	c := &cobra.Command{
+		Use: "restart RESOURCE", Short: "Stop a resource and what depends on it, then let them start again",
+		Long: "Stops a resource and what depends on it, then lets them start again. The cluster does\n" +
+			"so by itself, also if this command is interrupted.",
+		Args: cobra.ExactArgs(1), ValidArgsFunction: a.CompleteResources,
+		Example: "  mainstay resource restart p_haproxy",
+		RunE: func(c *cobra.Command, args []string) error {
+			return a.restart(c.Context(), args[0])
+		},
+	}
+	c.Flags().DurationVar(&a.Timeout, "timeout", session.DefaultTimeout, "how long to wait for the stop, and again for the start")
+	return c
+}
+
+func (a *app) restart(ctx context.Context, id string) error {
+	root, err := a.CIB(ctx)
+	if err != nil {
+		return err
+	}
+	p, err := intent.NeedResource(root, id)
+	if err != nil {
+		return err
+	}
+	p = intent.Outermost(p)
+	if resolve.AsWritten(root).Resource(p.Elem.ID()).Disabled() {
+		return face.Failf(face.Unsafe, "resource %q is meant to be stopped\n  remedy: \"mainstay resource start %s\"", id, id)
+	}
+	rsc := p.Elem.ID()
+	if len(a.ActiveOn(root, rsc)) == 0 {
+		return face.Failf(face.Error, "resource %q runs nowhere\n  remedy: \"mainstay explain %s\" says why", id, id)
+	}
+	if err := crmtools.MayRestart(root, a.Now(), rsc); err != nil {
+		return err
+	}
+	r, err := a.SubmitOperation(ctx, "restart of "+rsc, errand.RestartEdits(p, a.Now().Add(a.Timeout)), 2*a.Timeout)
+	if err != nil {
+		return err
+	}
+	return crmtools.Restarted(r, rsc)
+}
+
+// cleanupCommand is cleanup and refresh.
+func (a *app) cleanupCommand(use, short string) *cobra.Command {
+	var body ops.Cleanup
+	c := &cobra.Command{
+		Use: use + " [RESOURCE]", Short: short, Args: cobra.MaximumNArgs(1),
+		ValidArgsFunction: a.CompleteResources,
+		Example:           "  mainstay resource " + use + " p_mysql --node node2 --wait",
+		RunE: func(c *cobra.Command, args []string) error {
+			rsc := ""
+			root, err := a.Client().CIB(c.Context())
+			if err != nil {
+				return err
+			}
+			if len(args) > 0 {
+				p, err := intent.NeedRecorded(root, args[0])
+				if err != nil {
+					return err
+				}
+				rsc = p.Elem.ID()
+			}
+			if body.Node != "" {
+				if _, err := intent.NeedNode(root, body.Node); err != nil {
+					return err
+				}
+			}
+			body.Resource = rsc
+			var wish ops.Request = body
+			if use == "refresh" {
+				wish = ops.Refresh(body)
+			}
+			if err := a.Client().Tell(c.Context(), wish); err != nil {
+				return err
+			}
+			return a.Settle(c.Context())
+		},
+	}
+	c.Flags().StringVar(&body.Node, "node", "", "only on this node")
+	if use == "cleanup" {
+		c.Flags().StringVar(&body.Operation, "operation", "", "only failures of this operation")
+		c.Flags().StringVar(&body.Interval, "interval", "", "only failures of the operation with this interval")
+	}
+	return a.WaitFlags(c)
+}
+
+// listCommand lists what is configured and where it runs.
+func (a *app) listCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "list", Short: "List resources: id, agent, role, nodes", Args: cobra.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error {
+			st, err := a.ClusterStatus(c.Context())
+			if err != nil {
+				return err
+			}
+			for _, r := range st.Resources {
+				a.listResource(r, "")
+			}
+			return nil
+		},
+	}
+}
+
+func (a *app) listResource(r *status.Resource, indent string) {
+	what, role := r.Agent, string(r.Role)
+	if r.Kind != status.Primitive {
+		what, role = string(r.Kind), ""
+	}
+	nodes := make([]string, len(r.Places))
+	for i, p := range r.Places {
+		nodes[i] = p.Node
+	}
+	line := fmt.Sprintf("%s%-*s %-32s %-10s %s", indent, 28-len(indent), r.ID, what, role, strings.Join(nodes, " "))
+	a.Printf("%s\n", strings.TrimRight(line, " "))
+	for _, k := range r.Children {
+		a.listResource(k, indent+"  ")
+	}
+}
+
+// locateCommand prints where a resource is active.
+func (a *app) locateCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "locate RESOURCE", Short: "Print the nodes on which a resource is active, one per line",
+		Args: cobra.ExactArgs(1), ValidArgsFunction: a.CompleteResources,
+		RunE: func(c *cobra.Command, args []string) error {
+			root, err := a.CIB(c.Context())
+			if err != nil {
+				return err
+			}
+			if _, err := intent.NeedResource(root, args[0]); err != nil {
+				return err
+			}
+			nodes := a.ActiveOn(root, args[0])
+			for _, n := range nodes {
+				a.Printf("%s\n", n)
+			}
+			if len(nodes) == 0 {
+				return face.Failf(face.NoSuch, "resource %q is not running\n  remedy: \"mainstay explain %s\" says why", args[0], args[0])
+			}
+			return nil
+		},
+	}
+}

@@ -1,0 +1,118 @@
+package cli
+
+import (
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"mainstay/internal/cli/clustercmd"
+	"mainstay/internal/cli/command"
+	"mainstay/internal/cli/configurecmd"
+	"mainstay/internal/cli/consolecmd"
+	"mainstay/internal/cli/daemoncmd"
+	"mainstay/internal/cli/heartbeatcmd"
+	"mainstay/internal/cli/inspectcmd"
+	"mainstay/internal/cli/labcmd"
+	"mainstay/internal/cli/manual"
+	"mainstay/internal/cli/nodecmd"
+	"mainstay/internal/cli/openstackcmd"
+	"mainstay/internal/cli/resourcecmd"
+	"mainstay/internal/cli/shellcmd"
+	"mainstay/internal/cli/sitecmd"
+	"mainstay/internal/cli/storagecmd"
+	"mainstay/internal/cli/witnesscmd"
+	"mainstay/internal/face"
+	"mainstay/internal/face/session"
+)
+
+// groups of commands in the help page, in order.
+var groups = []*cobra.Group{
+	{ID: command.GroupInspect, Title: "Look:"},
+	{ID: command.GroupManage, Title: "Change:"},
+	{ID: command.GroupSetup, Title: "Make and run a cluster:"},
+	{ID: command.GroupTest, Title: "Rehearse:"},
+}
+
+// newRoot builds the command tree for a session.
+func newRoot(s *session.Session) *cobra.Command {
+	c := &cobra.Command{
+		Use:   face.Program,
+		Short: "Keep services running when machines, links and programs fail",
+		Long: "Mainstay keeps the services of a Linux cluster running when machines, links and\n" +
+			"programs fail. It is one program: node daemon, command line, and the tools that\n" +
+			"Pacemaker's users know.",
+		Example: "  mainstay status --watch\n" +
+			"  mainstay configure load examples/controllers.crm\n" +
+			"  mainstay explain vip__public\n" +
+			"  mainstay playground rehearse",
+		SilenceErrors: true,
+		SilenceUsage:  true,
+		Version:       s.Version,
+		Args:          cobra.ArbitraryArgs,
+		RunE: func(c *cobra.Command, args []string) error {
+			if len(args) > 0 {
+				return command.Unknown(c, args[0])
+			}
+			return c.Help()
+		},
+	}
+	c.SetIn(s.Stdin)
+	c.SetOut(s.Stdout)
+	c.SetErr(s.Stderr)
+	c.SetVersionTemplate(face.Program + " {{.Version}}\n")
+	c.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
+		return face.Failf(face.Usage, "%v\n  remedy: see \"%s --help\"", err, c.CommandPath())
+	})
+	c.AddGroup(groups...)
+	c.PersistentFlags().StringVar(&s.Socket, "socket", s.Socket, "the node daemon's API socket (default $MAINSTAY_SOCKET or /run/mainstay/api.sock)")
+	c.PersistentFlags().Bool("force", false, "make the change also where there is no quorum; it gives way if others went on meanwhile")
+	if err := c.PersistentFlags().MarkHidden("force"); err != nil { // a refused change names it
+		panic(err)
+	}
+	c.PersistentPreRun = func(c *cobra.Command, _ []string) {
+		// Some commands have a --force of their own, which means this as well.
+		s.Force = c.Flag("force").Value.String() == "true"
+	}
+	c.AddCommand(commands(s)...)
+	c.AddCommand(helpTopics()...)
+	c.SetHelpCommandGroupID(command.GroupInspect)
+	c.SetCompletionCommandGroupID(command.GroupSetup)
+	enforceArguments(c)
+	return c
+}
+
+// confined are the commands that may run against a stand-in for the node (face.Env.Node),
+// as for a plan. The others reach beyond the node's API.
+var confined = []string{"resource", "node", "fence", "configure", "crm", "pcs", "ticket", "drbd", "status", "explain", "history", "wait"}
+
+// commands returns the top-level commands.
+func commands(s *session.Session) []*cobra.Command {
+	all := slices.Concat(
+		inspectcmd.Commands(s),
+		resourcecmd.Commands(s),
+		nodecmd.Commands(s),
+		configurecmd.Commands(s),
+		shellcmd.Commands(s),
+		clustercmd.Commands(s),
+		heartbeatcmd.Commands(s),
+		daemoncmd.Commands(s),
+		witnesscmd.Commands(s),
+		sitecmd.Commands(s),
+		consolecmd.Commands(s),
+		openstackcmd.Commands(s),
+		storagecmd.Commands(s),
+		labcmd.Commands(s),
+		[]*cobra.Command{installToolsCommand(), installAgentsCommand(s.Env), manual.Command(), versionCommand(s.Env)},
+	)
+	if s.Node != nil {
+		return slices.DeleteFunc(all, func(c *cobra.Command) bool { return !slices.Contains(confined, c.Name()) })
+	}
+	return all
+}
+
+func versionCommand(env *face.Env) *cobra.Command {
+	return &cobra.Command{
+		Use: "version", Short: "Print the version", GroupID: command.GroupInspect, Args: cobra.NoArgs,
+		Run: func(*cobra.Command, []string) { env.Printf("%s %s\n", face.Program, env.Version) },
+	}
+}

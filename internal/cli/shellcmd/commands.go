@@ -1,0 +1,18 @@
+// Package shellcmd implements the commands that pass their arguments to a compatible front
+// end: crm, pcs and sbd.
+package shellcmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"mainstay/internal/cli/command"
+	"mainstay/internal/face/session"
+)
+
+type app struct{ command.Base }
+
+// Commands returns the top-level commands of this family.
+func Commands(s *session.Session) []*cobra.Command {
+	a := &app{Base: command.Base{Session: s}}
+	return []*cobra.Command{a.crmCommand(), a.pcsCommand(), a.sbdCommand()}
+}

@@ -1,0 +1,176 @@
+package sitecmd
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"mainstay/cib"
+	"mainstay/insight"
+	"mainstay/internal/cli/command"
+	"mainstay/internal/face"
+	"mainstay/internal/face/session"
+	"mainstay/internal/plan/change"
+	"mainstay/shell/crm"
+	"mainstay/ticket/twin"
+)
+
+// siteOptions are the flags of "site copy".
+type siteOptions struct {
+	set    []string
+	dryRun bool
+	load   session.LoadOptions
+}
+
+// siteCommand is "mainstay site …": the configurations of clusters that share tickets.
+func (a *app) siteCommand() *cobra.Command {
+	c := command.Family(command.GroupManage, "site", "Compare the configuration with another site's, and copy parts of it", a.siteDiff(), a.siteCopy())
+	c.Long = "Sites that share tickets should run the same services. FILE is what the other site prints\n" +
+		"with \"mainstay configure show -o xml\" or \"cibadmin --query\"; - is standard input. What\n" +
+		"belongs to a place is left alone: nodes and constraints about them, fence devices, and\n" +
+		"parameters that are addresses at both sites."
+	c.Example = "  ssh other-node mainstay configure show -o xml | mainstay site diff -"
+	return c
+}
+
+func (a *app) siteDiff() *cobra.Command {
+	return &cobra.Command{
+		Use: "diff FILE", Short: "Show what another site has configured differently",
+		Example: "  ssh other-node mainstay configure show -o xml | mainstay site diff -",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			here, there, err := a.bothSites(c.Context(), args[0])
+			if err != nil {
+				return err
+			}
+			a.printDifference(here, there)
+			return nil
+		},
+	}
+}
+
+// bothSites reads the cluster's configuration, and another one from a file.
+func (a *app) bothSites(ctx context.Context, file string) (here, there *cib.Elem, err error) {
+	text, err := a.Input(file)
+	if err != nil {
+		return nil, nil, err
+	}
+	if here, err = a.CIB(ctx); err != nil {
+		return nil, nil, err
+	}
+	ch := change.Parse(cib.Empty(), text, false)
+	if err := a.ReportProblems(file, ch, session.LoadOptions{Quiet: true}); err != nil {
+		return nil, nil, face.Failf(face.BadData, "%s is no configuration of another site", file)
+	}
+	return here, ch.After, nil
+}
+
+// printDifference prints object by object what differs.
+func (a *app) printDifference(here, there *cib.Elem) {
+	mine, own := twin.Common(here)
+	theirs, alien := twin.Common(there)
+	theirs = twin.Align(theirs, mine)
+	ids, restMine, restTheirs := twin.Objects(mine, theirs)
+	same := true
+	tell := func(what, x, y string) {
+		if x == y {
+			return
+		}
+		same = false
+		switch {
+		case y == "":
+			a.Printf("only here: %s", x)
+		case x == "":
+			a.Printf("only there: %s", y)
+		default:
+			a.Printf("%s (- here, + there):\n", what)
+			for _, l := range insight.Diff(x, y) {
+				a.Printf("  %s\n", l)
+			}
+		}
+	}
+	for _, id := range ids {
+		x, _ := crm.FormatObjects(mine, id)
+		y, _ := crm.FormatObjects(theirs, id)
+		tell(id, x, y)
+	}
+	tell("properties and defaults", crm.Format(restMine), crm.Format(restTheirs))
+	if same {
+		a.Printf("both sites have the same configuration\n")
+	}
+	if n := len(own) + len(alien); n > 0 {
+		a.Errorf("left out, as it belongs to a place: here %s; there %s\n", orNothing(own), orNothing(alien))
+	}
+}
+
+func orNothing(ids []string) string {
+	if len(ids) == 0 {
+		return "nothing"
+	}
+	return strings.Join(ids, ", ")
+}
+
+func (a *app) siteCopy() *cobra.Command {
+	var o siteOptions
+	c := &cobra.Command{
+		Use: "copy FILE ID...", Short: "Take objects over from another site, with the constraints that tie them",
+		Long: "Copies resources, constraints, tags, alerts and the like. With a resource come the templates\n" +
+			"that it uses, and the constraints whose other resources are here. An object that is here\n" +
+			"already is replaced, but for its addresses. All is shown first, and made as one change.",
+		Example: "  ssh other-node mainstay configure show -o xml > other.xml\n" +
+			"  mainstay site copy other.xml db-group --set vip.ip=192.0.2.80 --dry-run\n" +
+			"  mainstay site copy other.xml db-group --set vip.ip=192.0.2.80",
+		Args: cobra.MinimumNArgs(2),
+		RunE: func(c *cobra.Command, args []string) error { return a.copyFrom(c.Context(), args[0], args[1:], o) },
+	}
+	c.Flags().StringArrayVar(&o.set, "set", nil, "give a parameter another value here: RESOURCE.PARAMETER=VALUE; repeatable")
+	c.Flags().BoolVar(&o.dryRun, "dry-run", false, "only show what would change")
+	c.Flags().BoolVar(&o.load.Force, "force", false, "copy in spite of errors")
+	c.Flags().BoolVar(&o.load.MissingAgents, "missing-agents", false, "only warn of agents that this node lacks: other nodes have them")
+	return a.WaitFlags(c)
+}
+
+// copyFrom takes objects over, after showing what changes.
+func (a *app) copyFrom(ctx context.Context, file string, ids []string, o siteOptions) error {
+	values := map[string]string{}
+	for _, s := range o.set {
+		name, value, ok := strings.Cut(s, "=")
+		if !ok || !strings.Contains(name, ".") {
+			return face.Failf(face.Usage, "--set %s: write RESOURCE.PARAMETER=VALUE", s)
+		}
+		values[name] = value
+	}
+	here, there, err := a.bothSites(ctx, file)
+	if err != nil {
+		return err
+	}
+	taken, err := twin.Take(here, there, ids, values)
+	if err != nil {
+		return face.Failf(face.NoSuch, "%v", err)
+	}
+	ch := &change.Change{After: taken.After}
+	ch.Validate(here, a.Catalog().AllowMissing(o.load.MissingAgents))
+	if err := a.ReportProblems(file, ch, o.load); err != nil {
+		return err
+	}
+	for _, l := range insight.Diff(crm.Format(here), crm.Format(taken.After)) {
+		a.Printf("%s\n", l)
+	}
+	for _, n := range taken.Notes {
+		a.Errorf("note: %s\n", n)
+	}
+	d := cib.DiffUnversioned(here, taken.After)
+	if d == nil {
+		a.Printf("nothing differs\n")
+		return nil
+	}
+	if o.dryRun {
+		return nil
+	}
+	if err := a.Submit(ctx, []cib.Edit{{Op: cib.OpPatch, Elem: d}}); err != nil {
+		return fmt.Errorf("nothing was copied: %w", err)
+	}
+	return nil
+}

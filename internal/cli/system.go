@@ -1,8 +1,0 @@
-package cli
-
-import (
-	"os"
-)
-
-// executable is where this program is.
-func executable() (string, error) { return os.Executable() }

@@ -1,0 +1,102 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"maps"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"mainstay/internal/adapter/remote"
+	"mainstay/internal/adapter/runner"
+	"mainstay/internal/compat/boothtools"
+	"mainstay/internal/compat/corotools"
+	"mainstay/internal/compat/crmsimulate"
+	"mainstay/internal/compat/crmtools"
+	"mainstay/internal/compat/sbdtools"
+	"mainstay/internal/face"
+	"mainstay/internal/host/linux"
+	"mainstay/internal/ra/shipped"
+)
+
+// compatibleTools returns the tools that are implemented outside of package crmtools.
+func compatibleTools() map[string]crmtools.Tool {
+	all := map[string]crmtools.Tool{"crm_simulate": crmsimulate.Tool}
+	for _, more := range []map[string]corotools.Tool{corotools.Tools(), boothtools.Tools(), sbdtools.Tools()} {
+		for name, t := range more {
+			all[name] = t
+		}
+	}
+	return all
+}
+
+// compatibleToolNames returns their names, sorted.
+func compatibleToolNames() []string { return slices.Sorted(maps.Keys(compatibleTools())) }
+
+// lookupTool returns the tool, or the resource agent, that a program is called as; nil if
+// it is neither.
+func lookupTool(program string) crmtools.Tool {
+	if a, ok := shipped.Lookup(program); ok {
+		return resourceAgent(a)
+	}
+	name := filepath.Base(program)
+	if name == shipped.FenceCompute {
+		return fenceCompute
+	}
+	if t := crmtools.Lookup(name); t != nil {
+		return t
+	}
+	if t := executorTool(name); t != nil {
+		return t
+	}
+	return compatibleTools()[name]
+}
+
+// executorTool is the program by the name of Pacemaker's executor, by which the containers of
+// bundles start it; nil if it is called otherwise.
+func executorTool(name string) crmtools.Tool {
+	if !slices.Contains(runner.Executors(), name) {
+		return nil
+	}
+	return func(ctx context.Context, env *face.Env, _ []string) face.Code { // its options are about its log
+		port := cmp.Or(env.Getenv("PCMK_remote_port"), strconv.Itoa(remote.Port))
+		args := []string{"remote", "--listen", net.JoinHostPort(env.Getenv("PCMK_remote_address"), port)}
+		if key := env.Getenv(runner.KeyVariable); key != "" {
+			args = append(args, "--key", key)
+		}
+		env.Name = face.Program
+		return commandLine(ctx, env, args)
+	}
+}
+
+// isContainerInit reports whether this process is the remote executor and PID 1 of its
+// container.
+func isContainerInit(args []string) bool {
+	return os.Getpid() == 1 && (slices.Contains(runner.Executors(), filepath.Base(args[0])) || len(args) > 1 && args[1] == "remote")
+}
+
+// resourceAgent runs a resource agent that ships in this program.
+func resourceAgent(a shipped.Agent) crmtools.Tool {
+	return func(ctx context.Context, env *face.Env, args []string) face.Code {
+		call := shipped.Call{Env: env.Getenv, Cluster: shipped.Tools{}, Out: env.Stdout, Err: env.Stderr}
+		if units, ok := linux.NewUnits(slog.New(slog.NewTextHandler(env.Stderr, nil))); ok {
+			call.Units = units
+		}
+		return face.Code(a.Run(ctx, call, strings.Join(args, " ")))
+	}
+}
+
+// fenceCompute runs the fence agent that ships in this program.
+func fenceCompute(ctx context.Context, env *face.Env, args []string) face.Code {
+	err := shipped.FenceCall{In: env.Stdin, Args: args, Cluster: shipped.Tools{}, Out: env.Stdout, Err: env.Stderr}.Run(ctx)
+	if err != nil {
+		env.Errorf("%v\n", err)
+		return face.Error
+	}
+	return face.OK
+}

@@ -1,0 +1,130 @@
+package crmshell
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"mainstay/shell/crm"
+)
+
+// form is one form of a command. Its usage is also its grammar (see crm.Match), so that
+// no argument outside of it reaches the command.
+type form struct {
+	level, usage string
+	// argv calls a tool. A word with $PLACEHOLDER is repeated for each of its values, and
+	// so left out if there is none. KEYWORD?WORD is WORD if the keyword was given.
+	argv string
+	run  action // instead of argv
+}
+
+// action carries out a command that is more than one call of a tool.
+type action func(s *Shell, ctx context.Context, args crm.Arguments) error
+
+// names returns the command's name and its aliases.
+func (c form) names() []string { return strings.Split(strings.Fields(c.usage)[0], "|") }
+
+// usageAs returns the usage under one of these names.
+func (c form) usageAs(name string) string {
+	return strings.Join(append([]string{name}, strings.Fields(c.usage)[1:]...), " ")
+}
+
+// allForms are the commands of all levels but configure. The first form that fits is used.
+func allForms() []form {
+	return slices.Concat(resourceForms(), nodeForms(), []form{
+		{"", "status [OPTION…]", "", (*Shell).showStatus},
+		{"", "verify [scores]", "", (*Shell).verify},
+		{"", "report [OPTION…]", "crm_report $OPTION", nil},
+
+		{"cib", "new NAME [withstatus|force|--force|empty…]", "", (*Shell).newShadow},
+		{"cib", "use [NAME] [withstatus]", "", func(s *Shell, _ context.Context, args crm.Arguments) error { return s.use(args["NAME"]) }},
+		{"cib", "delete NAME", "crm_shadow --batch --force --delete=$NAME", nil},
+		{"cib", "reset NAME", "crm_shadow --batch --reset=$NAME", nil},
+		{"cib", "commit [NAME]", "", (*Shell).commitShadow},
+		{"cib", "diff", "crm_shadow --diff", nil},
+
+		{"ra", "classes", "crm_resource --list-standards", nil},
+		{"ra", "list CLASS [PROVIDER]", "", (*Shell).listAgents},
+		{"ra", "providers TYPE [ocf]", "crm_resource --list-ocf-alternatives=$TYPE", nil},
+		{"ra", "info|meta CLASS:PROVIDER:TYPE", "crm_resource --show-metadata=$CLASS:PROVIDER:TYPE", nil},
+
+		{"site", "ticket grant|revoke|delete TICKET", "crm_ticket --force --ticket=$TICKET grant?--grant revoke?--revoke delete?--cleanup", nil},
+		{"site", "ticket standby|activate TICKET", "crm_ticket --ticket=$TICKET standby?--standby activate?--activate", nil},
+		{"site", "ticket show|time TICKET", "crm_ticket --ticket=$TICKET show?--get-attr=granted time?--get-attr=last-granted", nil},
+	})
+}
+
+func resourceForms() []form {
+	const tool = "crm_resource --resource=$RESOURCE "
+	const place = " --node=$NODE --lifetime=$LIFETIME force?--force"
+	out := []form{
+		{"resource", "status|show|list", "crm_resource --list", nil},
+		{"resource", "status|show|list|locate RESOURCE…", "", forEachResource("--locate")},
+		{"resource", "start RESOURCE…", "", settingMeta("target-role", "Started")},
+		{"resource", "stop RESOURCE…", "", settingMeta("target-role", "Stopped")},
+		{"resource", "restart RESOURCE…", "", forEachResource("--restart")},
+		{"resource", "promote RESOURCE", "", settingMeta("target-role", "Promoted")},
+		{"resource", "demote RESOURCE", "", settingMeta("target-role", "Unpromoted")},
+		{"resource", "manage RESOURCE", "", settingMeta("is-managed", "true")},
+		{"resource", "unmanage RESOURCE", "", settingMeta("is-managed", "false")},
+		{"resource", "maintenance RESOURCE [BOOLEAN]", "", (*Shell).resourceMaintenance},
+		{"resource", "move|migrate RESOURCE [NODE] [LIFETIME] [force]", tool + "--quiet --move" + place, nil},
+		{"resource", "ban RESOURCE [NODE] [LIFETIME] [force]", tool + "--ban" + place, nil},
+		{"resource", "clear|unmove|unban|unmigrate RESOURCE [NODE]", tool + "--quiet --clear --node=$NODE", nil},
+		{"resource", "constraints RESOURCE", tool + "--constraints", nil},
+		{"resource", "operations [RESOURCE] [NODE]", tool + "--list-operations --node=$NODE", nil},
+		{"resource", "scores", "crm_simulate -sUL", nil},
+		{"resource", "cleanup [RESOURCE] [NODE] [force]", tool + "--cleanup --node=$NODE force?--force", nil},
+		{"resource", "refresh|reprobe [RESOURCE] [NODE] [force]", tool + "--refresh --node=$NODE force?--force", nil},
+		{"resource", "failcount RESOURCE show|get|delete NODE", "crm_failcount --resource=$RESOURCE --node=$NODE show?--query get?--query delete?--delete", nil},
+		{"resource", "failcount RESOURCE set NODE VALUE [OPERATION] [INTERVAL]", "", (*Shell).setFailCount},
+		{"resource", "secret RESOURCE set NAME VALUE", "cibsecret set $RESOURCE $NAME $VALUE", nil},
+		{"resource", "secret RESOURCE stash|unstash|delete|show|check NAME", "cibsecret stash?stash unstash?unstash delete?delete show?get check?check $RESOURCE $NAME", nil},
+	}
+	for _, kind := range [][2]string{{"param", tool}, {"meta", tool + "--meta"}, {"utilization", tool + "--utilization"}} {
+		out = append(out,
+			form{"resource", kind[0] + " RESOURCE set NAME VALUE", kind[1] + " --set-parameter=$NAME --parameter-value=$VALUE", nil},
+			form{"resource", kind[0] + " RESOURCE delete NAME", kind[1] + " --delete-parameter=$NAME", nil},
+			form{"resource", kind[0] + " RESOURCE show|get NAME", kind[1] + " --get-parameter=$NAME", nil})
+	}
+	return out
+}
+
+func nodeForms() []form {
+	out := []form{
+		{"node", "show|list", "crm_node --list", nil},
+		{"node", "show|list NODE", "", (*Shell).showNode},
+		{"node", "standby [NODE…] [--all] [reboot|forever]", "", settingNodeMode("standby", "on")},
+		{"node", "online [NODE…] [--all]", "", settingNodeMode("standby", "off")},
+		{"node", "maintenance [NODE…] [--all] [on|off]", "", settingNodeMode("maintenance", "on")},
+		{"node", "ready [NODE…] [--all]", "", settingNodeMode("maintenance", "off")},
+		{"node", "fence NODE", "stonith_admin --reboot=$NODE", nil},
+		{"node", "clearstate NODE", "stonith_admin --confirm=$NODE", nil},
+		{"node", "delete NODE", "crm_node --force --remove=$NODE", nil},
+	}
+	for _, kind := range [][2]string{{"attribute", "--type=nodes"}, {"utilization", "--utilization --type=nodes"}, {"status-attr", "--type=status"}} {
+		tool := "crm_attribute --node=$NODE --name=$NAME " + kind[1]
+		out = append(out,
+			form{"node", kind[0] + " NODE set NAME VALUE", tool + " --update=$VALUE", nil},
+			form{"node", kind[0] + " NODE delete NAME", tool + " --delete", nil},
+			form{"node", kind[0] + " NODE show|get NAME", tool + " --query", nil})
+	}
+	return out
+}
+
+// expand fills the arguments into the command line of the tool.
+func (c form) expand(args crm.Arguments) []string {
+	var out []string
+	for _, word := range strings.Fields(c.argv) {
+		if prefix, name, ok := strings.Cut(word, "$"); ok {
+			for _, value := range args[name] {
+				out = append(out, prefix+value)
+			}
+		} else if keyword, option, ok := strings.Cut(word, "?"); !ok {
+			out = append(out, word)
+		} else if args.Has(keyword) {
+			out = append(out, option)
+		}
+	}
+	return out
+}

@@ -1,0 +1,143 @@
+package crmshell
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"mainstay/internal/face"
+	"mainstay/internal/text/textfile"
+	"mainstay/shell/crm"
+)
+
+// options is what stands before the level.
+type options struct {
+	file, cib            string
+	force, wait, version bool
+}
+
+// parseOptions reads the options of crmsh that mean something here, up to the first word
+// of a command.
+func parseOptions(args []string) (options, []string, error) {
+	var o options
+	f := pflag.NewFlagSet("crm", pflag.ContinueOnError)
+	f.SetInterspersed(false)
+	f.SetOutput(io.Discard)
+	f.StringVarP(&o.file, "file", "f", "", "")
+	f.StringVarP(&o.cib, "cib", "c", "", "")
+	f.BoolVarP(&o.force, "force", "F", false, "")
+	f.BoolVarP(&o.wait, "wait", "w", false, "")
+	f.BoolVar(&o.version, "version", false, "")
+	// Colours and traces are not written anyway.
+	f.StringP("display", "D", "", "")
+	f.BoolP("debug", "d", false, "")
+	f.BoolP("regression-tests", "R", false, "")
+	if err := f.Parse(args); err != nil {
+		return o, nil, face.Failf(face.Usage, "crm: %v\n  remedy: see \"mainstay crm --help\"", err)
+	}
+	return o, f.Args(), nil
+}
+
+// script carries out commands one a line, as they come: a here-document, a pipe, a file.
+// A backslash at its end continues a line; where one is missing in a statement, its next
+// line tells. Changes that are not committed at the end are committed then.
+func (s *Shell) script(ctx context.Context, from io.Reader) error {
+	from, err := decoded(from)
+	if err != nil {
+		return err
+	}
+	in := bufio.NewScanner(from)
+	in.Buffer(nil, 1<<24)
+	var sts statements
+	whole, more := "", in.Scan()
+	for n, begun := 1, 1; more; n++ {
+		line := in.Text()
+		whole += line
+		more = in.Scan()
+		lost := more && s.level == "configure" && crm.Continues(in.Text()) && strings.TrimSpace(whole) != ""
+		if more && (crm.Unfinished(line) || lost) {
+			whole += "\n"
+			continue
+		}
+		if s.level != "configure" || !sts.add(whole, begun) {
+			s.define(ctx, &sts)
+			if err := s.line(ctx, whole); errors.Is(err, errLeave) {
+				break
+			} else if err != nil {
+				s.reportError(err)
+			}
+		}
+		whole, begun = "", n+1
+	}
+	s.define(ctx, &sts)
+	if err := in.Err(); err != nil {
+		return &face.Failure{Code: face.NoInput, Err: err}
+	}
+	return s.finish(ctx, nil)
+}
+
+// decoded reads lines in UTF-8. Only what is in UTF-16 has to be there as a whole first.
+func decoded(from io.Reader) (io.Reader, error) {
+	in := bufio.NewReader(from)
+	begin, _ := in.Peek(2) // an error comes again with the first line
+	if len(begin) < 2 || begin[0] != 0 && begin[1] != 0 && begin[0] < 0xfe {
+		if begin, _ = in.Peek(min(in.Buffered(), 3)); string(begin) == "\ufeff" {
+			_, _ = in.Discard(len(begin)) // they are buffered
+		}
+		return in, nil
+	}
+	text, err := io.ReadAll(in)
+	if err == nil {
+		text, err = textfile.Decode(text)
+	}
+	if err != nil {
+		return nil, &face.Failure{Code: face.NoInput, Err: err}
+	}
+	return strings.NewReader(string(text)), nil
+}
+
+// statements are those that follow each other without a command between them. They are
+// taken in together: one may name what a later one defines, and thousands take no longer
+// than a file of them.
+type statements struct {
+	text strings.Builder
+	line int // of the first one
+}
+
+// add takes a line in, unless it is a command.
+func (s *statements) add(line string, n int) bool {
+	blank := strings.TrimSpace(line) == "" || strings.HasPrefix(strings.TrimSpace(line), "#")
+	if !blank && !crm.IsStatement(line) {
+		return false
+	}
+	if s.text.Len() == 0 {
+		s.line = n
+	}
+	if !blank {
+		s.text.WriteString(line)
+	}
+	s.text.WriteByte('\n')
+	return true
+}
+
+// define takes the statements into the session. Those that are wrong are named and left out.
+func (s *Shell) define(ctx context.Context, sts *statements) {
+	if sts.text.Len() == 0 || s.pending == nil {
+		return
+	}
+	r := s.pending.Define(sts.text.String())
+	for i, p := range r.Problems {
+		if p.Line > 0 {
+			r.Problems[i].Msg = fmt.Sprintf("line %d: %s", p.Line+sts.line-1, p.Msg)
+		}
+	}
+	sts.text.Reset()
+	if err := s.handleReply(ctx, r); err != nil {
+		s.reportError(err)
+	}
+}

@@ -1,0 +1,14 @@
+package face
+
+import "fmt"
+
+// Program is the program's name when it does not run as one of the compatible tools.
+const Program = "mainstay"
+
+// Plural formats a count with a regular noun: "1 file", "2 files".
+func Plural(n int, what string) string {
+	if n == 1 {
+		return "1 " + what
+	}
+	return fmt.Sprintf("%d %ss", n, what)
+}

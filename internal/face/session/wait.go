@@ -1,0 +1,84 @@
+package session
+
+import (
+	"context"
+	"os"
+	"os/signal"
+	"slices"
+	"strings"
+	"time"
+
+	"mainstay/cib"
+	"mainstay/internal/compat/crmtools"
+	"mainstay/internal/face"
+	"mainstay/sched"
+)
+
+// DefaultTimeout is how long commands wait for the cluster by default.
+const DefaultTimeout = 5 * time.Minute
+
+// Settle waits until the cluster is idle, if Wait is set. It fails if one of the wanted
+// resources is not running; without any, it only reports inactive resources. The change must
+// already be in the CIB.
+func (s *Session) Settle(ctx context.Context, wanted ...string) error {
+	if !s.Wait {
+		return nil
+	}
+	r, err := crmtools.Await(ctx, s.Env, s.Timeout)
+	if err != nil {
+		return err
+	}
+	return s.reportInactive(r, wanted)
+}
+
+// reportInactive prints the resources that should run and do not, or fails if one of them is
+// wanted.
+func (s *Session) reportInactive(r *sched.Result, wanted []string) error {
+	var failed []string
+	for _, n := range sched.WhyNot(r) {
+		if slices.ContainsFunc(wanted, func(id string) bool { return r.Status.Holds(id, n.About) }) {
+			failed = append(failed, n.About+": "+n.Text)
+		}
+		if len(wanted) == 0 {
+			s.Errorf("%s: %s\n", n.About, n.Text)
+		}
+	}
+	if len(failed) > 0 {
+		return face.Failf(face.Error, "%s", strings.Join(failed, "\n"))
+	}
+	return nil
+}
+
+// AwaitIdle waits until the cluster is idle.
+func (s *Session) AwaitIdle(ctx context.Context) error {
+	_, err := crmtools.Await(ctx, s.Env, s.Timeout)
+	return err
+}
+
+// Interrupted is the exit code of a command that was ended by Ctrl-C.
+const Interrupted face.Code = 130
+
+// SubmitOperation starts a multi-step operation and waits for its end. Ctrl-C only ends the
+// wait: the cluster performs the remaining steps.
+func (s *Session) SubmitOperation(ctx context.Context, what string, edits []cib.Edit, limit time.Duration) (*sched.Result, error) {
+	ctx, stop := signal.NotifyContext(ctx, os.Interrupt)
+	defer stop()
+	err := s.Carry(ctx, s.Seen, edits)
+	var r *sched.Result
+	if err == nil {
+		r, err = crmtools.Await(ctx, s.Env, limit)
+	}
+	if ctx.Err() != nil {
+		return nil, face.Failf(Interrupted, "interrupted; the cluster ends the %s by itself, and \"mainstay status\" shows how far it is", what)
+	}
+	return r, err
+}
+
+// Submit applies edits to the CIB that was last read, and then calls Settle. An empty list of
+// edits is not an error.
+func (s *Session) Submit(ctx context.Context, edits []cib.Edit, wanted ...string) error {
+	if err := s.Carry(ctx, s.Seen, edits); err != nil || s.CIBFile() != "" {
+		return err
+	}
+	return s.Settle(ctx, wanted...)
+}

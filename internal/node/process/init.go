@@ -1,0 +1,39 @@
+package process
+
+import (
+	"errors"
+	"os"
+	"os/signal"
+	"syscall"
+
+	"mainstay/internal/face"
+)
+
+// RunInit acts as a container's PID 1: it runs this program again as a child, reaps orphaned
+// processes, and returns the child's exit code.
+func RunInit(env *face.Env) face.Code {
+	pid, err := syscall.ForkExec("/proc/self/exe", os.Args, &syscall.ProcAttr{Env: os.Environ(), Files: []uintptr{0, 1, 2}})
+	if err != nil {
+		env.Errorf("%s: %v\n", env.Name, err)
+		return face.Error
+	}
+	asked := make(chan os.Signal, 1)
+	signal.Notify(asked, syscall.SIGTERM, syscall.SIGINT)
+	go func() {
+		for range asked {
+			_ = syscall.Kill(pid, syscall.SIGTERM) // it may have ended already
+		}
+	}()
+	for {
+		var ws syscall.WaitStatus
+		dead, err := syscall.Wait4(-1, &ws, 0, nil)
+		switch {
+		case errors.Is(err, syscall.EINTR):
+		case err != nil:
+			env.Errorf("%s: %v\n", env.Name, err)
+			return face.Error
+		case dead == pid:
+			return face.Code(ws.ExitStatus())
+		}
+	}
+}

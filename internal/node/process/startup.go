@@ -1,0 +1,101 @@
+package process
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/coreos/go-systemd/v22/daemon"
+	"golang.org/x/sys/unix"
+
+	"mainstay/internal/api/client"
+	"mainstay/internal/face"
+	"mainstay/internal/host/systemd"
+)
+
+// readyStep is how often a daemon that starts looks whether its API answers.
+const readyStep = 10 * time.Millisecond
+
+// NotifyReady reports readiness to systemd once this process, and no other daemon, answers at
+// the API socket.
+func NotifyReady(ctx context.Context, log *slog.Logger, socket string) {
+	if os.Getenv("NOTIFY_SOCKET") == "" {
+		return
+	}
+	tick := time.NewTicker(readyStep)
+	defer tick.Stop()
+	for socketOwner(socket) != os.Getpid() {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+	}
+	// An error is an answer, too.
+	_, _ = client.New(socket, face.Program).Status(ctx)
+	systemd.Notify(log, daemon.SdNotifyReady)
+}
+
+// socketOwner returns the PID of the process that listens at a Unix socket, or 0.
+func socketOwner(socket string) int {
+	c, err := net.Dial("unix", socket)
+	if err != nil {
+		return 0
+	}
+	defer c.Close()
+	raw, err := c.(*net.UnixConn).SyscallConn()
+	if err != nil {
+		return 0
+	}
+	pid := 0
+	if err := raw.Control(func(fd uintptr) {
+		if cred, err := unix.GetsockoptUcred(int(fd), unix.SOL_SOCKET, unix.SO_PEERCRED); err == nil {
+			pid = int(cred.Pid)
+		}
+	}); err != nil {
+		return 0
+	}
+	return pid
+}
+
+// failurePace is how long a daemon lives at least that cannot run. systemd starts it
+// again at once, however often, because one that was killed has to be back at once.
+const failurePace = 2 * time.Second
+
+// FailStart logs why a daemon cannot run and returns the error to exit with. Under systemd it
+// first shows the reason in "systemctl status" and pauses, which limits the restart rate.
+func FailStart(ctx context.Context, log *slog.Logger, began time.Time, why error) error {
+	log.Error("the node daemon cannot run", "error", why)
+	if systemd.IsSupervisor() {
+		systemd.Notify(log, "STATUS="+strings.ReplaceAll(why.Error(), "\n", "; "))
+		select {
+		case <-ctx.Done():
+		case <-time.After(failurePace - time.Since(began)):
+		}
+	}
+	return face.Failf(face.Error, "%v", why)
+}
+
+// LockNode makes this process the only daemon of its node. It must be called before the
+// process touches the node's agents, jobs or files.
+func LockNode(state, socket string) (release func(), err error) {
+	if pid := socketOwner(socket); pid != 0 {
+		return nil, fmt.Errorf("another node daemon (pid %d) answers at %s; see \"systemctl status mainstay\", or end it first", pid, socket)
+	}
+	if err := os.MkdirAll(state, 0o750); err != nil {
+		return nil, err
+	}
+	dir, err := os.Open(state)
+	if err != nil {
+		return nil, err
+	}
+	if err := unix.Flock(int(dir.Fd()), unix.LOCK_EX|unix.LOCK_NB); err != nil {
+		dir.Close()
+		return nil, fmt.Errorf("another node daemon uses %s (%w); end it first, or give this one its own --state, --run-dir and --socket", state, err)
+	}
+	return func() { dir.Close() }, nil
+}

@@ -1,0 +1,206 @@
+// Package catalog finds the resource and fence agents that are installed on this host, reads
+// their metadata, and validates resources against it.
+package catalog
+
+import (
+	"bytes"
+	"context"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"mainstay/agent"
+	"mainstay/internal/compat/sbdtools"
+	"mainstay/internal/host/hostfs"
+)
+
+// Catalog is the set of agents installed on this host. The zero value has none.
+type Catalog struct {
+	ocf     string // directory of OCF providers
+	scripts string // of LSB scripts
+	fence   []string
+	units   []string
+	env     []string
+	missing bool // missing agents are only warnings
+}
+
+// AllowMissing returns a catalog whose Validate only warns about missing agents, which other
+// nodes may have.
+func (c Catalog) AllowMissing(missing bool) Catalog {
+	c.missing = missing
+	return c
+}
+
+// New returns the catalog of this host. It honours OCF_ROOT.
+func New(getenv func(string) string) Catalog {
+	root := getenv("OCF_ROOT")
+	if root == "" {
+		root = "/usr/lib/ocf"
+	}
+	return Catalog{
+		ocf: filepath.Join(root, "resource.d"), scripts: "/etc/init.d",
+		fence: []string{"/run/mainstay/tools", "/usr/sbin", "/sbin", "/usr/libexec/mainstay"},
+		units: []string{"/etc/systemd/system", "/run/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"},
+		env:   []string{"OCF_ROOT=" + root, "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "OCF_RA_VERSION_MAJOR=1", "OCF_RA_VERSION_MINOR=1", "LC_ALL=C"},
+	}
+}
+
+// metadataTime is how long an agent may take to describe itself.
+const metadataTime = 10 * time.Second
+
+// List returns the installed agents, sorted.
+func (c Catalog) List() []agent.Name {
+	var out []agent.Name
+	add := func(class, provider, dir string, is func(name string) (string, bool)) {
+		list, err := os.ReadDir(dir)
+		if err != nil {
+			return // nothing of that kind is installed
+		}
+		for _, f := range list {
+			if t, ok := is(f.Name()); ok {
+				out = append(out, agent.Name{Class: class, Provider: provider, Type: t})
+			}
+		}
+	}
+	plain := func(name string) (string, bool) { return name, !strings.HasPrefix(name, ".") && name != "README" }
+	providers, err := os.ReadDir(c.ocf)
+	if err == nil {
+		for _, p := range providers {
+			add("ocf", p.Name(), filepath.Join(c.ocf, p.Name()), plain)
+		}
+	}
+	add("lsb", "", c.scripts, plain)
+	add("service", "", c.scripts, plain)
+	if hostfs.Exists("/run/systemd/system") {
+		for _, d := range c.units {
+			add("systemd", "", d, func(name string) (string, bool) { return strings.CutSuffix(name, ".service") })
+		}
+	}
+	for _, d := range c.fence {
+		add("stonith", "", d, func(name string) (string, bool) {
+			return name, strings.HasPrefix(name, "fence_") && !slices.Contains([]string{"fence_legacy", "fence_sanlockd", "fence_watchdog"}, name)
+		})
+	}
+	out = append(out, agent.Name{Class: "stonith", Type: sbdtools.AgentType})
+	slices.SortFunc(out, func(a, b agent.Name) int { return strings.Compare(a.String(), b.String()) })
+	return slices.Compact(out)
+}
+
+// Find reports whether an agent is installed. If it is not, near is an installed agent with
+// nearly the same name, or "".
+func (c Catalog) Find(n agent.Name) (near string, ok bool) {
+	var dirs []string
+	switch n.Class {
+	case "ocf":
+		if n.Provider == "pacemaker" && n.Type == "remote" {
+			return "", true // the daemon itself is that one
+		}
+		dirs = []string{filepath.Join(c.ocf, n.Provider)}
+	case "lsb":
+		dirs = []string{c.scripts}
+	case "stonith":
+		if n.Type == sbdtools.AgentType {
+			return "", true
+		}
+		dirs = c.fence
+	case "systemd", "service":
+		return "", c.hasUnit(n.Type) || n.Class == "service" && hostfs.Exists(filepath.Join(c.scripts, n.Type))
+	default:
+		return "", true // others are for cib.Validate to judge
+	}
+	var names []string
+	for _, d := range dirs {
+		if hostfs.Exists(filepath.Join(d, n.Type)) {
+			return "", true
+		}
+		list, err := os.ReadDir(d)
+		if err != nil {
+			continue // no such provider here
+		}
+		for _, f := range list {
+			if n.Class != "stonith" || strings.HasPrefix(f.Name(), "fence_") {
+				names = append(names, f.Name())
+			}
+		}
+	}
+	return closeTo(n.Type, names), false
+}
+
+// closeTo returns the name that differs from a word by one letter only, or by its
+// case, or "": an agent that is merely not installed must not be taken for a misspelt
+// one, as cib.Nearest would.
+func closeTo(word string, names []string) string {
+	for _, n := range names {
+		a, b := strings.ToLower(word), strings.ToLower(n)
+		for a != "" && b != "" && a[0] == b[0] {
+			a, b = a[1:], b[1:]
+		}
+		for a != "" && b != "" && a[len(a)-1] == b[len(b)-1] {
+			a, b = a[:len(a)-1], b[:len(b)-1]
+		}
+		swapped := len(a) == 2 && len(b) == 2 && a[0] == b[1] && a[1] == b[0]
+		if len(word) > 3 && (len(a) <= 1 && len(b) <= 1 || swapped) {
+			return n
+		}
+	}
+	return ""
+}
+
+func (c Catalog) hasUnit(name string) bool {
+	if !strings.Contains(name, ".") {
+		name += ".service"
+	}
+	base := name
+	if stem, _, ok := strings.Cut(name, "@"); ok {
+		base = stem + "@" + filepath.Ext(name)
+	}
+	return slices.ContainsFunc(c.units, func(d string) bool {
+		return hostfs.Exists(filepath.Join(d, name)) || hostfs.Exists(filepath.Join(d, base))
+	})
+}
+
+// Metadata runs an OCF or fence agent to get its metadata. It returns nil if the agent
+// provides none.
+func (c Catalog) Metadata(n agent.Name) *agent.Metadata {
+	if n.Class == "stonith" && n.Type == sbdtools.AgentType {
+		m, err := agent.ParseMetadata([]byte(sbdtools.Metadata))
+		if err != nil {
+			return nil
+		}
+		return m
+	}
+	if strings.Contains(n.Provider+n.Type, "/") {
+		return nil // a name leads to agents and nowhere else
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), metadataTime)
+	defer cancel()
+	var cmd *exec.Cmd
+	switch n.Class {
+	case "ocf":
+		cmd = exec.CommandContext(ctx, filepath.Join(c.ocf, n.Provider, n.Type), "meta-data")
+	case "stonith":
+		for _, d := range c.fence {
+			if p := filepath.Join(d, n.Type); hostfs.Exists(p) {
+				cmd = exec.CommandContext(ctx, p, "-o", "metadata")
+				break
+			}
+		}
+	}
+	if cmd == nil {
+		return nil
+	}
+	cmd.Env = c.env
+	cmd.Stdin = bytes.NewReader(nil)
+	out, err := cmd.Output()
+	if err != nil {
+		return nil
+	}
+	m, err := agent.ParseMetadata(out)
+	if err != nil {
+		return nil
+	}
+	return m
+}

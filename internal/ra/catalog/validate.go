@@ -1,0 +1,105 @@
+package catalog
+
+import (
+	"strings"
+
+	"mainstay/agent"
+	"mainstay/cib"
+	"mainstay/internal/lab/playground"
+)
+
+// Validate checks new and changed resources against their agents. A missing agent is an error,
+// unless missing agents are allowed and its name does not look misspelt.
+func (c Catalog) Validate(before, after *cib.Elem) []cib.Problem {
+	var out []cib.Problem
+	seen := map[agent.Name]*agent.Metadata{}
+	known := map[string]*cib.Elem{}
+	before.Path("configuration", "resources").Walk(func(e *cib.Elem) bool {
+		if e.Name() == "primitive" || e.Name() == "template" {
+			known[e.ID()] = e
+		}
+		return true
+	})
+	after.Path("configuration", "resources").Walk(func(e *cib.Elem) bool {
+		if e.Name() != "primitive" && e.Name() != "template" || e.Get("type") == "" {
+			return true
+		}
+		old := known[e.ID()]
+		if old != nil && old.Equal(e) {
+			return true
+		}
+		n := agentOf(e)
+		near, ok := c.Find(n)
+		switch {
+		case !ok && near != "":
+			out = append(out, cib.Problem{ID: e.ID(), Severity: cib.Error, Msg: "resource " + e.ID() + ": there is no agent " + n.String(),
+				Remedy: "did you mean " + agent.Name{Class: n.Class, Provider: n.Provider, Type: near}.String() + "?"})
+		case !ok && (c.missing || n.Class == "systemd" || n.Class == "service" || old != nil && agentOf(old) == n):
+			out = append(out, cib.Problem{ID: e.ID(), Severity: cib.Warning, Msg: "resource " + e.ID() + ": agent " + n.String() + " is not installed on this node",
+				Remedy: "install it where the resource shall run; there it is reported as not installed until then"})
+		case !ok:
+			out = append(out, cib.Problem{ID: e.ID(), Severity: cib.Error, Msg: "resource " + e.ID() + ": agent " + n.String() + " is not installed on this node",
+				Remedy: installRemedy(n)})
+		case e.Get("template") == "" && e.Name() == "primitive":
+			if _, done := seen[n]; !done {
+				seen[n] = c.Metadata(n)
+			}
+			out = append(out, validateParameters(e, n, seen[n])...)
+		}
+		return true
+	})
+	return out
+}
+
+// installRemedy returns the remedy for an agent that is not installed.
+func installRemedy(n agent.Name) string {
+	if n.Type == playground.FenceAgentName {
+		return "only the machines of mainstay playground have that switch; name what cuts off yours, as examples/first.crm does with management boards, " +
+			"or try the configuration with mainstay playground FILE"
+	}
+	return "install it, or give --missing-agents if only other nodes have it"
+}
+
+// agentOf names the agent of a primitive or template.
+func agentOf(e *cib.Elem) agent.Name {
+	return agent.Name{Class: e.Get("class"), Provider: e.Get("provider"), Type: e.Get("type")}
+}
+
+// validateParameters compares a resource's parameters with those that its agent takes.
+func validateParameters(e *cib.Elem, n agent.Name, m *agent.Metadata) []cib.Problem {
+	if m == nil || len(m.Parameters) == 0 {
+		return nil
+	}
+	var known []string
+	for _, p := range m.Parameters {
+		known = append(known, p.Name)
+	}
+	var out []cib.Problem
+	given := map[string]bool{}
+	shared := false
+	for set := range e.Named("instance_attributes") {
+		shared = shared || set.Get("id-ref") != ""
+		for nv := range set.Named("nvpair") {
+			name := nv.Get("name")
+			given[name] = true
+			shared = shared || nv.Get("id-ref") != ""
+			if m.Parameter(name) != nil || n.Class == "stonith" || strings.HasPrefix(name, "trace_") || name == "" {
+				continue // fence agents also take what the cluster adds: pcmk_… and the like
+			}
+			p := cib.Problem{ID: e.ID(), Severity: cib.Error, Msg: "resource " + e.ID() + ": agent " + n.String() + " has no parameter " + name}
+			if near := cib.Nearest(name, known); near != "" {
+				p.Remedy = "did you mean " + near + "?"
+			} else {
+				p.Remedy = "it takes " + strings.Join(known, ", ")
+			}
+			out = append(out, p)
+		}
+	}
+	for _, p := range m.Parameters {
+		if p.Required && !p.HasDefault && !given[p.Name] && !shared && n.Class == "ocf" {
+			out = append(out, cib.Problem{ID: e.ID(), Severity: cib.Error, Msg: "resource " + e.ID() + ": agent " + n.String() + " needs parameter " + p.Name,
+				Remedy: strings.TrimSuffix("add params "+p.Name+"=… ("+p.Short+")", " ()")})
+		}
+	}
+	return out
+}
