@@ -1,7 +1,3 @@
-// Package node is the loop that makes an engine run on a machine: it takes what
-// the machine reports, feeds the links and the engine with it, and has the
-// machine do what they want. The loop itself decides nothing; it runs unchanged
-// on the real machine and on a simulated one.
 package node
 
 import (
@@ -61,8 +57,8 @@ type Loop struct {
 	Adopted func(*conf.Config)
 	// Rekey is called when the cluster agreed on another key; see engine.NewKey.
 	Rekey func(key []byte)
-	// Beside is called when something is done that the loop did not wait for.
-	Beside func(host.Completion)
+	// HandleResult is called with the value of an injected Result.
+	HandleResult func(value any)
 	// Deliver is called with the messages of programs, in the agreed order.
 	Deliver func(from member.NodeID, payload []byte)
 }
@@ -104,6 +100,10 @@ type Links struct {
 	QuorumInDoubt bool          // see engine.QuorumInDoubt
 }
 
+// Result carries the outcome of work on another goroutine back to the loop, which passes Value
+// to the hook HandleResult.
+type Result struct{ Value any }
+
 // Stop asks the node to stop what it runs and to leave the cluster.
 type Stop struct{}
 
@@ -120,6 +120,15 @@ func (l *Loop) Run() string {
 
 // Exited tells whether the node has left, and why.
 func (l *Loop) Exited() (string, bool) { return l.exit, l.exit != "" }
+
+// LeftCleanly reports whether the node shut down cleanly and left nothing for others to recover.
+func (l *Loop) LeftCleanly() bool { return l.left }
+
+// Abort gives up a loop that has not run. It disarms the watchdog, unless other nodes may depend on it.
+func (l *Loop) Abort() { l.release(false) }
+
+// State returns the engine's current state.
+func (l *Loop) State() engine.State { return l.engine.State() }
 
 // Wake is the time at which Feed wants a host.Timeout if nothing else happens
 // before; 0 if it wants none.
@@ -171,15 +180,15 @@ func (l *Loop) Feed(c host.Completion) {
 		c.Answer(l.links())
 	case engine.Group, engine.Votes, engine.Calm, engine.Trouble, engine.SBDState, engine.SBDDisks, engine.LinkState, engine.Forecast, engine.Computed:
 		l.engineIn(c.(engine.Input))
-	case settings:
+	case CorosyncSettings:
 		l.adopt(c)
 	case DeviceVote:
 		l.engineIn(engine.DeviceVote{Device: c.Device})
 		close(c.Counted)
 	case remote.Ended, remote.Up, remote.Told, remote.Leaves, remote.Overdue, remote.Down:
 		l.remoteIn(c)
-	case settled, keyed:
-		l.Beside(c)
+	case Result:
+		l.HandleResult(c.Value)
 	case Stop:
 		l.engineIn(engine.Shutdown{})
 	default:
@@ -359,7 +368,7 @@ func (l *Loop) end(x engine.Exit) {
 	l.release(x.Clean)
 	l.exit = x.Reason
 	if x.Clean { // what runs on was left to the operator
-		clearNotes(l.setup.Notes)
+		ClearNotes(l.setup.Notes)
 	}
 	if x.Afresh {
 		l.setup.EndBoot()
@@ -374,7 +383,7 @@ func (l *Loop) tag() host.Tag {
 // start runs an agent; what cannot be run ends at once.
 func (l *Loop) start(x engine.Run) {
 	if l.setup.Remotes != nil && runner.IsConnection(x.Call) {
-		l.setup.Remotes.Run(x.Tag, x.Call, l.engine.Term(), uuid(l.host))
+		l.setup.Remotes.Run(x.Tag, x.Call, l.engine.Term(), NewUUID(l.host))
 		return
 	}
 	cmd, err := l.runner.Command(x.Call)

@@ -1,17 +1,6 @@
 package node
 
-import (
-	"encoding/json"
-	"errors"
-	"io/fs"
-	"log/slog"
-	"net/url"
-	"os"
-	"path/filepath"
-
-	"mainstay/engine"
-	"mainstay/internal/adapter/remote"
-)
+import "mainstay/engine"
 
 // Notes keeps what may run on this node for the next daemon of this boot.
 type Notes interface {
@@ -22,56 +11,10 @@ type Notes interface {
 	SaveAttributes(engine.SavedAttributes)
 }
 
-// clearNotes removes all notes.
-func clearNotes(n Notes) {
+// ClearNotes removes all notes.
+func ClearNotes(n Notes) {
 	n.SaveAttributes(engine.SavedAttributes{})
 	for _, r := range n.All() {
 		n.Set(engine.Note{Rsc: r.Order.Rsc})
 	}
 }
-
-// noteFiles has a file for each note in the run directory. That is memory, so the loop does not wait.
-type noteFiles struct {
-	dir string
-	log *slog.Logger
-}
-
-// All implements Notes.
-func (n noteFiles) All() []engine.Running {
-	var out []engine.Running
-	names, _ := fs.Glob(os.DirFS(n.dir), "*.json") // the pattern is sound
-	for _, name := range names {
-		var r engine.Running
-		path := filepath.Join(n.dir, name)
-		text, err := os.ReadFile(path)
-		if err == nil {
-			err = json.Unmarshal(text, &r)
-		}
-		if err != nil || n.path(r.Order.Rsc) != path {
-			n.log.Warn("a state file is damaged and ignored", "file", path, "error", err)
-			continue
-		}
-		out = append(out, r)
-	}
-	return out
-}
-
-// Set implements Notes.
-func (n noteFiles) Set(x engine.Note) {
-	if err := n.set(x); err != nil {
-		n.log.Warn("the note of a resource could not be changed", "resource", x.Rsc, "error", err)
-	}
-}
-
-func (n noteFiles) set(x engine.Note) error {
-	if x.Running == nil {
-		return os.RemoveAll(n.path(x.Rsc))
-	}
-	text, err := json.Marshal(x.Running)
-	if err = errors.Join(err, os.MkdirAll(n.dir, 0o700)); err != nil {
-		return err
-	}
-	return remote.File(n.path(x.Rsc)).Store(text)
-}
-
-func (n noteFiles) path(rsc string) string { return filepath.Join(n.dir, url.PathEscape(rsc)+".json") }

@@ -1,14 +1,11 @@
 package node
 
 import (
-	"os"
 	"time"
 
 	"mainstay/agent"
-	"mainstay/conf"
 	"mainstay/engine"
 	"mainstay/internal/adapter/remote"
-	"mainstay/internal/adapter/runner"
 	"mainstay/internal/host"
 	"mainstay/lrm"
 )
@@ -28,12 +25,6 @@ func (l *Loop) shareTolerance() {
 	}
 }
 
-// remotes makes the connections of a real machine. Keys are read for each link, since a
-// running cluster can change them.
-func remotes(cfg Config, c *conf.Config, h host.Host) *remote.Links {
-	return &remote.Links{Log: cfg.Log, Tell: func(x any) { h.Inject(x) }, Keys: func() ([][]byte, error) { return readKeys(cfg, c) }}
-}
-
 // remoteIn takes what the connections tell.
 func (l *Loop) remoteIn(c host.Completion) {
 	switch c := c.(type) {
@@ -50,15 +41,4 @@ func (l *Loop) remoteIn(c host.Completion) {
 	case remote.Down:
 		l.engineIn(engine.RemoteDown(c))
 	}
-}
-
-// inside is what the containers of bundles are given. A cluster whose key stands in its
-// configuration has none to give.
-func inside(cfg Config, c *conf.Config) runner.Inside {
-	program, err := os.Executable()
-	key := keyPath(cfg, c)
-	if err != nil || key == "" {
-		return runner.Inside{}
-	}
-	return runner.Inside{Program: program, Key: key}
 }

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"net"
 	"strconv"
@@ -65,12 +66,12 @@ func NewLoop(s Setup) (*Loop, error) {
 	if err := checkOwnFile(s.ConfFile, s.Conf, ec.Saved); err != nil {
 		return nil, err
 	}
-	s.Conf = called(s.Conf, s.Self, namesIn(ec.Saved))
+	s.Conf = WithNames(s.Conf, s.Self, NamesFromCIB(ec.Saved))
 	ec.Self, ec.Conf, ec.Version, ec.UUID = s.Self, s.Conf, s.Version, s.UUID
 	ec.Features, ec.Shared, ec.Forgetful = s.Features, s.Shared, s.Forgetful
 	ec.Boot, ec.SameBoot, ec.Parallel, ec.Rand = s.Boot, s.SameBoot, s.Parallel, s.Host.Uint64
 	if !s.SameBoot {
-		clearNotes(s.Notes)
+		ClearNotes(s.Notes)
 	}
 	ec.Running, ec.Attributes = s.Notes.All(), s.Notes.Attributes()
 	ec.MTU = s.Conf.Totem.Payload()
@@ -80,7 +81,7 @@ func NewLoop(s Setup) (*Loop, error) {
 	ec.DiskTime, ec.NoSBD, ec.Elapsed = s.DiskTime, s.NoSBD, s.Elapsed
 	ec.AsyncPlanning = s.Planner != nil
 	if ec.Elapsed == nil {
-		ec.Elapsed = monotonic()
+		ec.Elapsed = func() time.Duration { return 0 }
 	}
 	e, err := engine.New(ec, engine.Time{Mono: s.Host.Now(), Wall: s.Host.Wall()})
 	if err != nil {
@@ -119,14 +120,14 @@ func wireConfig(s Setup) wire.Config {
 	}
 	for _, n := range s.Conf.Nodes {
 		p := wire.Peer{ID: n.ID}
-		p.Addrs = binds(s.Conf, n)
+		p.Addrs = LinkAddresses(s.Conf, n)
 		c.Peers = append(c.Peers, p)
 	}
 	return c
 }
 
-// binds are the addresses of a node's sockets, per link; "" if it is not on that link.
-func binds(c *conf.Config, self conf.Node) []string {
+// LinkAddresses returns the address and port of a node on each link, "" where it has none.
+func LinkAddresses(c *conf.Config, self conf.Node) []string {
 	var out []string
 	for i, a := range self.Addrs {
 		if a != "" {
@@ -145,7 +146,7 @@ func (l *Loop) rebind(c *conf.Config) {
 	if !ok || !real || l.group != nil {
 		return
 	}
-	if err := m.SetLinks(binds(c, self)); err != nil {
+	if err := m.SetLinks(LinkAddresses(c, self)); err != nil {
 		l.log.Error("the new addresses of this node cannot be used; it keeps the old ones", "error", err)
 	}
 }
@@ -154,6 +155,19 @@ func (l *Loop) rebind(c *conf.Config) {
 func (l *Loop) Configure(c *conf.Config) {
 	l.setup.Conf, l.token = c, c.Totem.Token
 	l.rebind(c)
-	l.wireIn(wire.Reconfigure{Config: wireConfig(l.setup)})
+	l.ReconfigureLinks()
 	l.engineIn(engine.Configure{Conf: c})
 }
+
+// NewUUID returns a random identifier in the format of a UUID.
+func NewUUID(r host.Rand) string {
+	a, b := r.Uint64(), r.Uint64()
+	return fmt.Sprintf("%08x-%04x-%04x-%04x-%012x", a>>32, a>>16&0xffff, a&0xffff, b>>48, b&0xffffffffffff)
+}
+
+// SetKeys replaces the authentication keys, the newest first. The links use them after the next
+// call of Configure or ReconfigureLinks.
+func (l *Loop) SetKeys(keys [][]byte) { l.setup.Key, l.setup.OldKeys = keys[0], keys[1:] }
+
+// ReconfigureLinks applies the current configuration and keys to the links.
+func (l *Loop) ReconfigureLinks() { l.wireIn(wire.Reconfigure{Config: wireConfig(l.setup)}) }

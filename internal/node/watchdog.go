@@ -22,8 +22,9 @@ type guard struct {
 // feedings is how often it is fed in the time of its timeout.
 const feedings = 4
 
-// extendedFeeding is the longest interval with a stall tolerance: a stall may begin at its end.
-const extendedFeeding = 500 * time.Millisecond
+// MaxFeedInterval is the longest interval between two watchdog resets while a stall tolerance is
+// in force. A stall may begin at the end of the interval.
+const MaxFeedInterval = 500 * time.Millisecond
 
 // prepareWatchdog arms the watchdog of a node that starts, or tells why it cannot run.
 func (l *Loop) prepareWatchdog() error {
@@ -55,7 +56,7 @@ func (l *Loop) armWatchdog() error {
 	}
 	l.guard.armed, l.guard.every, l.guard.next = true, timeout/feedings, l.host.Now()
 	if l.guard.timeout = timeout; l.guard.extension > 0 {
-		l.guard.every = min(l.guard.every, extendedFeeding)
+		l.guard.every = min(l.guard.every, MaxFeedInterval)
 	}
 	return nil
 }

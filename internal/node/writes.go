@@ -10,10 +10,11 @@ import (
 )
 
 // All members wait for each other's disks, so a disk that hangs must fail in bounded time. Once no
-// write has completed for diskTimeout, the loop reports the waiting writes as failed, and further
+// write has completed for DiskTimeout, the loop reports the waiting writes as failed, and further
 // ones too, until the disk responds.
 const (
-	diskTimeout = 5 * time.Second
+	// DiskTimeout is how long the disk may go without completing a write.
+	DiskTimeout = 5 * time.Second
 	// maxQueuedFiles bounds the derived files at the host, and the files held back from it.
 	maxQueuedFiles = 256
 )
@@ -51,7 +52,7 @@ func (l *Loop) write(x engine.Write) {
 		w.held = append(w.held, x)
 	default:
 		if w.deadline == 0 {
-			w.deadline = l.host.Now() + diskTimeout
+			w.deadline = l.host.Now() + DiskTimeout
 		}
 		t := l.tag()
 		w.ordered = append(w.ordered, orderedWrite{t, x.Tag})
@@ -90,7 +91,7 @@ func (l *Loop) diskResponded() {
 	held := w.held
 	w.hung, w.held, w.deadline = false, nil, 0
 	if len(w.ordered) > 0 {
-		w.deadline = l.host.Now() + diskTimeout
+		w.deadline = l.host.Now() + DiskTimeout
 	}
 	for _, x := range held {
 		l.write(x)
@@ -109,6 +110,6 @@ func (l *Loop) failHungWrites() {
 	for len(w.failed) > 0 {
 		tag := w.failed[0]
 		w.failed = w.failed[1:]
-		l.engineIn(engine.Written{Tag: tag, Err: fmt.Errorf("no write to the state directory has completed for %v", diskTimeout)})
+		l.engineIn(engine.Written{Tag: tag, Err: fmt.Errorf("no write to the state directory has completed for %v", DiskTimeout)})
 	}
 }

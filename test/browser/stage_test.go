@@ -25,7 +25,7 @@ import (
 	"mainstay/internal/api/access"
 	"mainstay/internal/api/apiserver"
 	"mainstay/internal/api/apiserver/fake"
-	"mainstay/internal/node"
+	"mainstay/internal/node/daemon"
 	"mainstay/ops"
 )
 
@@ -97,7 +97,7 @@ func raiseAt(t *testing.T, c *fake.Cluster, self string, others map[string]strin
 	if err != nil {
 		t.Fatal(err)
 	}
-	start, err := json.Marshal(node.ConsoleStart{Node: self, Version: "test", Certificate: certificate, Token: time.Second, Consoles: others})
+	start, err := json.Marshal(daemon.ConsoleStart{Node: self, Version: "test", Certificate: certificate, Token: time.Second, Consoles: others})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -28,11 +28,12 @@ import (
 	"golang.org/x/sys/unix"
 
 	"mainstay/internal/node"
+	"mainstay/internal/node/daemon"
 	"mainstay/member"
 )
 
 func main() {
-	cfg := node.Config{Version: "messages"}
+	cfg := daemon.Config{Version: "messages"}
 	nodes := flag.Int("nodes", 3, "how many nodes take part")
 	flag.StringVar(&cfg.ConfigFile, "config", node.DefaultConfig, "configuration file")
 	flag.StringVar(&cfg.StateDir, "state", node.DefaultStateDir, "state directory")
@@ -50,7 +51,7 @@ func main() {
 	if *profile != "" {
 		defer record(*profile)()
 	}
-	if err := node.Run(ctx, cfg); err != nil {
+	if err := daemon.Run(ctx, cfg); err != nil {
 		fmt.Fprintln(os.Stderr, "messages:", err)
 		os.Exit(1)
 	}
@@ -128,7 +129,7 @@ func now() int64 {
 	return ts.Nano()
 }
 
-// Begin implements node.Program.
+// Begin implements daemon.Program.
 func (p *program) Begin(self member.NodeID, multicast func([]byte)) {
 	p.self, p.multicast = self, multicast
 	close(p.begun)
@@ -171,7 +172,7 @@ func (p *program) message(kind byte, run uint32, seq uint64, size int) []byte {
 	return b
 }
 
-// Deliver implements node.Program.
+// Deliver implements daemon.Program.
 func (p *program) Deliver(from member.NodeID, b []byte) {
 	if len(b) < headerSize {
 		return

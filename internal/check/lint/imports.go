@@ -24,6 +24,7 @@ const everyone = "*"
 func allowed() map[string][]string {
 	table := house()
 	maps.Copy(table, pure())
+	maps.Copy(table, nodeRows())
 	maps.Copy(table, scheduler())
 	maps.Copy(table, commandLine())
 	return table
@@ -106,15 +107,41 @@ func house() map[string][]string {
 		"internal/compat/crmsimulate": slices.Concat(nouns, speakers, []string{"sched", "transit", "internal/face"}),
 		"internal/check/conformance":  slices.Concat(nouns, speakers, []string{"sched", "transit", "internal/compat/crmsimulate", "internal/face"}),
 		"internal/lab/playground":     face("internal/face", "blueprint", "internal/adapter/setup", "internal/host", "examples", "packaging", "internal/lab/playground/whole"), "internal/lab/playground/whole": {"internal/adapter/qmp"},
-		"internal/node":         {everyone, "-internal/cli", "-internal/lab/playground", "-internal/lab/sim"},
 		"internal/lab/sim":      {everyone, "-internal/cli", "-internal/lab/playground", "-internal/lab/rehearse"},
 		"internal/lab/rehearse": slices.Concat(nouns, []string{"sched", "sched/report", "control", "engine", "ticket", "insight", "internal/lab/sim"}),
 		"cmd/mainstay":          {"internal/cli"},
 		"test/e2e":              {everyone},
 		"test/shells":           {everyone},
 		"internal/check/need":   {},
-		"test/messages":         {"internal/node", "member"},
+		"test/messages":         {"internal/node", "internal/node/daemon", "member"},
 		"packaging":             {}, "internal/check/lint": {"cib/option"}, "internal/adapter/tickets": append(hand(), "ticket", "ticket/outlook", "internal/api/client", "internal/text/textfile"), "internal/compat/boothtools": face("internal/face", "internal/adapter/tickets", "ticket"),
+	}
+}
+
+// nodeRows is the table of the event loop and the services around it. The loop and the services do
+// not import each other; the daemon connects them.
+func nodeRows() map[string][]string {
+	const queue, lines = "internal/node/workqueue", "internal/node/linefile"
+	return map[string][]string{
+		"internal/node": {"agent", "cib", "conf", "engine", "lrm", "member", "ops", "qdevice", "quorum", "replica",
+			"internal/host", "internal/adapter/remote", "internal/adapter/runner", "internal/adapter/wire"},
+		queue:                      {},
+		lines:                      {},
+		"internal/node/audit":      {"engine", "member", "ops", "internal/api/access", queue, lines},
+		"internal/node/background": {"conf", "engine", "internal/host", "internal/host/linux", queue},
+		"internal/node/drbdwatch":  {"cib", "drbd", "ops"},
+		"internal/node/history":    {"cib", "engine", "member", "ops", queue, lines},
+		"internal/node/sbdwatch":   {"cib", "engine", "fence", "sbd", "internal/adapter/sbd", "internal/compat/sbdtools"},
+		"internal/node/secrets":    {"cib", "engine", "member", "ops", "internal/adapter/secret"},
+		"internal/node/users":      {"engine", "ops", "internal/api/access"},
+		"internal/node/daemon": slices.Concat(hand(), []string{
+			"alert", "attr", "drbd", "engine", "fence", "insight", "intent", "quorum", "replica", "sbd", "sched",
+			"internal/adapter/alerts", "internal/adapter/corosync", "internal/adapter/device", "internal/adapter/remote",
+			"internal/adapter/runner", "internal/adapter/sbd", "internal/adapter/setup", "internal/api/access", "internal/api/apiserver",
+			"internal/compat/boothtools", "internal/compat/corotools", "internal/compat/crmtools", "internal/compat/sbdtools",
+			"internal/host/linux", "internal/ra/inprocess", "internal/ra/shipped",
+			"internal/node", "internal/node/audit", "internal/node/background", "internal/node/drbdwatch", "internal/node/history",
+			"internal/node/sbdwatch", "internal/node/secrets", "internal/node/users", queue}),
 	}
 }
 

@@ -32,10 +32,10 @@ func commandLine() map[string][]string {
 
 func commandFamilies() map[string][]string {
 	return map[string][]string{
-		"internal/cli/clustercmd":   family("engine", "internal/adapter/provision", "internal/adapter/setup", "internal/node"),
+		"internal/cli/clustercmd":   family("engine", "internal/adapter/provision", "internal/adapter/setup", "internal/node", "internal/node/daemon"),
 		"internal/cli/configurecmd": family("insight", "internal/plan/change"),
-		"internal/cli/consolecmd":   family("internal/api/access", "internal/console", "internal/console/dist", "internal/lab/rehearse", "internal/node", "internal/node/process", "internal/plan/change"),
-		"internal/cli/daemoncmd":    family("internal/adapter/provision", "internal/adapter/remote", "internal/adapter/setup", "internal/adapter/ticketctl", "internal/adapter/tickets", "internal/host/systemd", "internal/node", "internal/node/process"),
+		"internal/cli/consolecmd":   family("internal/api/access", "internal/console", "internal/console/dist", "internal/lab/rehearse", "internal/node/daemon", "internal/node/process", "internal/plan/change"),
+		"internal/cli/daemoncmd":    family("internal/adapter/provision", "internal/adapter/remote", "internal/adapter/setup", "internal/adapter/ticketctl", "internal/adapter/tickets", "internal/host/systemd", "internal/node", "internal/node/daemon", "internal/node/process"),
 		"internal/cli/heartbeatcmd": family("internal/adapter/setup", "internal/compat/bmft"),
 		"internal/cli/inspectcmd":   family("drbd", "engine", "galera", "insight", "internal/compat/crmtools", "internal/plan", "internal/ra/inprocess"),
 		"internal/cli/labcmd":       family("internal/adapter/provision", "internal/adapter/tickets", "internal/compat/crmsimulate", "internal/lab/playground", "internal/lab/rehearse", "internal/lab/sim", "internal/node/process", "internal/plan/change", "internal/ra/catalog", "ticket"),

@@ -48,7 +48,7 @@ type waits struct {
 }
 
 // checkWaits follows the calls that start in the loop's own methods, and in what is given
-// to it to be called. It does not follow goroutines, and functions that are handed to
+// to it to be called by its package or one below. It does not follow goroutines, and functions that are handed to
 // others of ours, who may call them elsewhere. A comment "//wait: …" excuses a line.
 func (t *Typed) checkWaits() []Finding {
 	w := &waits{Typed: t, decls: map[*types.Func]*ast.FuncDecl{}, info: map[*types.Func]*types.Info{}, seen: map[ast.Node]bool{}}
@@ -78,9 +78,11 @@ func (t *Typed) checkWaits() []Finding {
 	for _, fn := range roots {
 		w.follow(fn, nil)
 	}
-	if p := t.byDir[loopPackage]; p != nil && t.Info[loopPackage] != nil {
-		for _, f := range p.Code() {
-			w.given(f, t.Info[loopPackage])
+	for _, p := range t.Packages {
+		if info := t.Info[p.Path]; info != nil && strings.HasPrefix(p.Path+"/", loopPackage+"/") {
+			for _, f := range p.Code() {
+				w.given(f, info)
+			}
 		}
 	}
 	return w.out

@@ -19,7 +19,18 @@ func TestRunbook(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	kinds := slices.Concat(raised(t, "../../../engine"), raised(t, "../../../internal/node"), linkAlarms(t))
+	kinds := slices.Concat(raised(t, "../../../engine"), linkAlarms(t))
+	services, err := filepath.Glob("../../../internal/node/*/*.go")
+	if err != nil || len(services) == 0 {
+		t.Fatalf("no packages below internal/node: %v", err)
+	}
+	dirs := []string{"../../../internal/node"}
+	for _, file := range services {
+		dirs = append(dirs, filepath.Dir(file))
+	}
+	for _, dir := range slices.Compact(dirs) {
+		kinds = append(kinds, raised(t, dir)...)
+	}
 	if len(kinds) < 15 {
 		t.Fatalf("only %d alarms were found in the code: %q", len(kinds), kinds)
 	}

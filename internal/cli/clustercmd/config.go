@@ -8,7 +8,7 @@ import (
 	"mainstay/internal/adapter/provision"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
-	"mainstay/internal/node"
+	"mainstay/internal/node/daemon"
 )
 
 // configCommand is "mainstay config …": the node's own file.
@@ -35,7 +35,7 @@ func (a *app) checkConfig(name string) error {
 	c, problems := engine.ParseConfig(text, name)
 	settings, _ := conf.Explain(text, name)
 	if !conf.Failed(problems) {
-		if p := node.KeyProblem(name, c); p != nil {
+		if p := daemon.KeyProblem(name, c); p != nil {
 			problems = append(problems, *p)
 		}
 	}

@@ -21,7 +21,7 @@ import (
 	"mainstay/internal/console/dist"
 	"mainstay/internal/face"
 	"mainstay/internal/lab/rehearse"
-	"mainstay/internal/node"
+	"mainstay/internal/node/daemon"
 	"mainstay/internal/node/process"
 	"mainstay/internal/plan/change"
 	"mainstay/ops"
@@ -36,7 +36,7 @@ func (a *app) consoleServe() *cobra.Command {
 	return &cobra.Command{
 		Use: "serve", Short: "Serve the page; the daemon runs this", Hidden: true, Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			var start node.ConsoleStart
+			var start daemon.ConsoleStart
 			if err := json.NewDecoder(a.Stdin).Decode(&start); errors.Is(err, io.EOF) || start.Node == "" {
 				return face.Failf(face.Usage, "the node daemon runs this command when somebody opens the console\n  remedy: \"mainstay console open\" prints a link")
 			} else if err != nil {
@@ -45,11 +45,11 @@ func (a *app) consoleServe() *cobra.Command {
 			if err := process.Confine(); err != nil {
 				return err
 			}
-			port, err := net.FileListener(os.NewFile(node.ConsoleListener, "port"))
+			port, err := net.FileListener(os.NewFile(daemon.ConsoleListener, "port"))
 			if err != nil {
 				return face.Failf(face.Error, "the console's port: %v", err)
 			}
-			way, err := net.FileConn(os.NewFile(node.ConsoleNode, "node"))
+			way, err := net.FileConn(os.NewFile(daemon.ConsoleNode, "node"))
 			if err != nil {
 				return face.Failf(face.Error, "the way to the daemon: %v", err)
 			}

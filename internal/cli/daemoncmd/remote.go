@@ -14,12 +14,13 @@ import (
 	"mainstay/internal/face"
 	"mainstay/internal/host/logging"
 	"mainstay/internal/node"
+	"mainstay/internal/node/daemon"
 	"mainstay/internal/node/process"
 )
 
 // remoteCommand is the executor of a machine that is no member.
 func (a *app) remoteCommand() *cobra.Command {
-	var cfg node.RemoteConfig
+	var cfg daemon.RemoteConfig
 	var logFile string
 	var debug bool
 	c := &cobra.Command{
@@ -45,7 +46,7 @@ func (a *app) remoteCommand() *cobra.Command {
 			if !c.Flags().Changed("listen") {
 				cfg.Listen = net.JoinHostPort(provision.PacemakerSetting(a.Getenv, "PCMK_remote_address"), cmp.Or(provision.PacemakerSetting(a.Getenv, "PCMK_remote_port"), strconv.Itoa(remote.Port)))
 			}
-			if err := node.RunRemote(ctx, cfg); err != nil {
+			if err := daemon.RunRemote(ctx, cfg); err != nil {
 				return process.FailStart(ctx, log, began, err)
 			}
 			return nil

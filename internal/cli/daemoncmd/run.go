@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/coreos/go-systemd/v22/daemon"
+	sdnotify "github.com/coreos/go-systemd/v22/daemon"
 	"github.com/spf13/cobra"
 
 	"mainstay/conf"
@@ -20,6 +20,7 @@ import (
 	"mainstay/internal/host/logging"
 	"mainstay/internal/host/systemd"
 	"mainstay/internal/node"
+	"mainstay/internal/node/daemon"
 	"mainstay/internal/node/process"
 )
 
@@ -28,7 +29,7 @@ const boothConf = tickets.Dir + "/booth.conf"
 
 // startTicketSite makes this cluster take part in ticket elections until ctx ends. It does not
 // block.
-func startTicketSite(ctx context.Context, cfg node.Config, path string) *tickets.Site {
+func startTicketSite(ctx context.Context, cfg daemon.Config, path string) *tickets.Site {
 	s := &tickets.Site{Cluster: &tickets.Cluster{Client: client.New(cfg.Socket, face.Program), Log: cfg.Log}, Path: path, Now: tickets.Local, Log: cfg.Log}
 	go func() {
 		if err := s.Run(ctx); err != nil {
@@ -40,7 +41,7 @@ func startTicketSite(ctx context.Context, cfg node.Config, path string) *tickets
 
 // runCommand is the node daemon.
 func (a *app) runCommand() *cobra.Command {
-	cfg := node.Config{Version: a.Version}
+	cfg := daemon.Config{Version: a.Version}
 	var logFile string
 	var debug bool
 	var enrolPort int
@@ -79,11 +80,11 @@ func (a *app) runCommand() *cobra.Command {
 			}
 			defer release()
 			go process.NotifyReady(ctx, log, cfg.Socket)
-			defer context.AfterFunc(ctx, func() { systemd.Notify(log, daemon.SdNotifyStopping) })()
+			defer context.AfterFunc(ctx, func() { systemd.Notify(log, sdnotify.SdNotifyStopping) })()
 			go systemd.UpgradeNodeUnit(ctx, log)
 			go a.enrol(ctx, cfg, enrolPort)
 			cfg.TicketWarning = startTicketSite(ctx, cfg, tickets).StallWarning
-			if err := node.Run(ctx, cfg); err != nil {
+			if err := daemon.Run(ctx, cfg); err != nil {
 				return process.FailStart(ctx, log, began, err)
 			}
 			return nil
@@ -104,7 +105,7 @@ func (a *app) runCommand() *cobra.Command {
 }
 
 // enrol answers machines that join by an invitation, while the daemon runs.
-func (a *app) enrol(ctx context.Context, cfg node.Config, port int) {
+func (a *app) enrol(ctx context.Context, cfg daemon.Config, port int) {
 	if port == 0 {
 		return
 	}

@@ -1,0 +1,254 @@
+// Package audit replicates the audit log to all cluster nodes and stores it on disk. The same
+// messages carry the console's shared state: whether it is enabled, ended sessions, and credentials.
+package audit
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"mainstay/engine"
+	"mainstay/internal/api/access"
+	"mainstay/internal/node/linefile"
+	"mainstay/internal/node/workqueue"
+	"mainstay/member"
+	"mainstay/ops"
+)
+
+// Log is this node's copy of the audit log. The node that serves a request multicasts its entry.
+// A node that joins receives only the most recent entries.
+type Log struct {
+	file  string
+	log   *slog.Logger
+	send  func(payload []byte)
+	queue *workqueue.Queue
+
+	// OnSessionEnded is called for each console session that has ended. It must not block.
+	OnSessionEnded func(session string)
+	// OnConsoleOpened is called on the work queue when the console is first enabled.
+	OnConsoleOpened func()
+
+	// registry is the console's, which has a file of its own; nil without a console.
+	registry *access.Registry
+
+	mu     sync.Mutex
+	list   []ops.Deed // oldest first
+	lines  int        // in the file
+	isOpen bool       // the console is
+	over   []string   // sessions that ended
+	view   []member.NodeID
+}
+
+const (
+	maxEntries     = 1000
+	maxShared      = 50 // how many a member that joins gets
+	entryPrefix    = "deeds\n"
+	registryPrefix = "registry\n"
+	registryFile   = "console.json"
+	fileName       = "deeds.jsonl"
+)
+
+// entry is a line of the file, and a message.
+type entry struct {
+	Deed  *ops.Deed `json:"deed,omitempty"`
+	Ended string    `json:"ended,omitempty"` // a session
+	Open  bool      `json:"open,omitempty"`  // the console is, from now on
+	// Missed and Over are for a member that was away: deeds, and sessions that ended.
+	Missed []ops.Deed `json:"missed,omitempty"`
+	Over   []string   `json:"over,omitempty"`
+}
+
+// Config is what a Log needs from the daemon.
+type Config struct {
+	Dir       string // state directory
+	Log       *slog.Logger
+	Multicast func(payload []byte) // must not block
+	Queue     *workqueue.Queue     // for disk writes
+}
+
+// New returns an empty Log. Set its callbacks, then call Load.
+func New(c Config) *Log {
+	return &Log{file: filepath.Join(c.Dir, fileName), log: c.Log, queue: c.Queue, send: c.Multicast,
+		OnSessionEnded: func(string) {}, OnConsoleOpened: func() {}}
+}
+
+// Load reads the entries that earlier daemons stored. It skips a line truncated by a power failure.
+func (l *Log) Load() {
+	text, err := os.ReadFile(l.file)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		l.log.Warn("what users did earlier cannot be read", "file", l.file, "error", err)
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	lines := bufio.NewScanner(bytes.NewReader(text))
+	lines.Buffer(nil, len(text)+1)
+	for lines.Scan() {
+		var e entry
+		if l.lines++; json.Unmarshal(lines.Bytes(), &e) == nil {
+			l.take(e)
+		}
+	}
+}
+
+// take adds an entry to what is in memory.
+func (l *Log) take(e entry) {
+	if e.Ended != "" {
+		e.Over = append(e.Over, e.Ended)
+	}
+	for _, session := range e.Over {
+		l.OnSessionEnded(session)
+		if !slices.Contains(l.over, session) {
+			l.over = append(l.over, session)
+		}
+	}
+	l.over = l.over[max(0, len(l.over)-maxEntries):]
+	if e.Open && !l.isOpen {
+		l.isOpen = true
+		l.queue.Add(l.OnConsoleOpened)
+	}
+	if e.Deed != nil {
+		e.Missed = append(e.Missed, *e.Deed)
+	}
+	for _, d := range e.Missed {
+		if !slices.Contains(l.list, d) {
+			l.list = append(l.list, d)
+		}
+	}
+	slices.SortStableFunc(l.list, func(a, b ops.Deed) int { return a.At.Compare(b.At) })
+	if more := len(l.list) - maxEntries; more > 0 {
+		l.list = slices.Clone(l.list[more:])
+	}
+}
+
+// Record adds a user's action to the log on all members.
+func (l *Log) Record(d ops.Deed) { l.tell(entry{Deed: &d}) }
+
+// EndSession ends a console session on all members.
+func (l *Log) EndSession(session string) { l.tell(entry{Ended: session}) }
+
+// tell has all members keep an entry, this one too.
+func (l *Log) tell(e entry) { l.multicast(entryPrefix, e) }
+
+func (l *Log) multicast(mark string, v any) {
+	text, err := json.Marshal(v)
+	if err != nil {
+		panic(err) // strings and times
+	}
+	l.send(append([]byte(mark), text...))
+}
+
+// OpenConsoles enables the console on all members, unless it is enabled already.
+func (l *Log) OpenConsoles() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !l.isOpen {
+		l.tell(entry{Open: true})
+	}
+}
+
+// Follow sends recent entries and the credentials to nodes that join. It runs on the event loop.
+func (l *Log) Follow(s engine.State, self member.NodeID) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !s.Synced {
+		return
+	}
+	joined := slices.ContainsFunc(s.View.Members, func(m member.NodeID) bool { return !slices.Contains(l.view, m) })
+	l.view = slices.Clone(s.View.Members)
+	if joined && l.registry != nil { // every member: the coordinator may be the one that was away
+		l.queue.Add(l.registry.Share)
+	}
+	if joined && s.Coordinator == self && (l.isOpen || len(l.list) > 0) {
+		l.tell(entry{Open: l.isOpen, Missed: l.list[max(0, len(l.list)-maxShared):], Over: l.over[max(0, len(l.over)-maxShared):]})
+	}
+}
+
+// Deliver handles a multicast message, and ignores those of other services. It runs on the event loop.
+func (l *Log) Deliver(payload []byte) {
+	if text, ours := bytes.CutPrefix(payload, []byte(registryPrefix)); ours && l.registry != nil {
+		text = slices.Clone(text)
+		l.queue.Add(func() { l.merge(text) })
+		return
+	}
+	text, ours := bytes.CutPrefix(payload, []byte(entryPrefix))
+	var e entry
+	if !ours || json.Unmarshal(text, &e) != nil {
+		return // of another program, or of a later version
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.take(e)
+	l.lines++
+	line := append(slices.Clone(text), '\n')
+	replace := l.lines > 2*maxEntries
+	if replace {
+		line, l.lines = l.whole(), 1
+	}
+	queued := l.queue.TryAdd(func() {
+		if err := linefile.Write(l.file, line, replace); err != nil {
+			l.log.Warn("what users did is not on the disk", "file", l.file, "error", err)
+		}
+	})
+	if !queued {
+		l.lines = 2 * maxEntries // the next write replaces the file
+	}
+}
+
+// OpenRegistry reads the console's credentials and starts replicating them.
+func (l *Log) OpenRegistry() *access.Registry {
+	var err error
+	l.registry, err = access.OpenRegistry(filepath.Join(filepath.Dir(l.file), registryFile), time.Now, func(list []access.Record) { l.multicast(registryPrefix, list) })
+	if err != nil {
+		l.log.Warn("the console's credentials cannot be read; the other members will tell them", "event", "console", "error", err)
+	}
+	return l.registry
+}
+
+// merge takes over records of a member's registry.
+func (l *Log) merge(text []byte) {
+	var list []access.Record
+	err := json.Unmarshal(text, &list)
+	if err == nil {
+		err = l.registry.Merge(list)
+	}
+	if err != nil {
+		l.log.Warn("a change of the console's credentials is not on the disk", "event", "console", "error", err)
+	}
+}
+
+// whole is the file as it begins anew: one line.
+func (l *Log) whole() []byte {
+	text, err := json.Marshal(entry{Open: l.isOpen, Missed: l.list, Over: l.over})
+	if err != nil {
+		panic(err) // strings and times
+	}
+	return append(text, '\n')
+}
+
+// Read returns the entries that match q, newest first.
+func (l *Log) Read(q ops.ReadLog) []ops.Deed {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	limit := q.Limit
+	if limit == 0 {
+		limit = 100
+	}
+	out := []ops.Deed{}
+	for _, d := range slices.Backward(l.list) {
+		about := q.Resource == "" || slices.ContainsFunc(strings.FieldsFunc(d.Did+" "+d.Changed, func(r rune) bool { return strings.ContainsRune(" \"'=;,()[]", r) }),
+			func(word string) bool { return word == q.Resource })
+		if about && (q.User == "" || d.User == q.User) && len(out) < limit {
+			out = append(out, d)
+		}
+	}
+	return out
+}

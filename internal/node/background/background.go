@@ -1,0 +1,130 @@
+// Package background keeps the scheduler and the garbage collector from delaying the event loop.
+// It manages the daemon's thread priorities and heap.
+package background
+
+import (
+	"log/slog"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"sync"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"mainstay/internal/host/linux"
+)
+
+// Runner runs long computations at ordinary priority in a real-time process.
+//
+// Lowering a thread is not enough. While the kernel keeps it waiting, it holds one of Go's
+// GOMAXPROCS processors, and a garbage collection would stop the event loop until it runs again.
+// So while there are such threads, the process has spare processors and automatic collection is
+// off. Whatever stops the world goes through withRaised, which lends them the daemon's priority.
+//
+// The event loop must not call its methods.
+type Runner struct {
+	log    *slog.Logger
+	warned sync.Once
+
+	mu        sync.Mutex
+	priority  linux.Priority // of the daemon
+	threads   []int
+	procs     int // GOMAXPROCS, and
+	gcPercent int // GOGC, to restore after the last thread
+}
+
+const (
+	spareProcs     = 2 // for the event loop, and for an agent that is being started
+	heapCheckEvery = 20 * time.Millisecond
+	minGarbage     = 32 << 20 // bytes that are worth a collection
+)
+
+// NewRunner returns a Runner. A process needs only one.
+func NewRunner(log *slog.Logger) *Runner { return &Runner{log: log} }
+
+// Run calls work on this goroutine, at ordinary priority. A nil Runner just calls it.
+func (b *Runner) Run(work func()) {
+	if b == nil {
+		work()
+		return
+	}
+	done := make(chan struct{})
+	defer close(done)
+	go b.collectUntil(done)
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	thread := unix.Gettid()
+	b.withRaised(func() { b.add(thread) })
+	defer b.withRaised(func() { b.remove(thread) })
+	work()
+}
+
+func (b *Runner) add(thread int) {
+	if len(b.threads) == 0 {
+		b.procs, b.gcPercent = runtime.GOMAXPROCS(0), debug.SetGCPercent(-1) // it waits for a running collection
+	}
+	b.threads = append(b.threads, thread)
+	runtime.GOMAXPROCS(max(b.procs, len(b.threads)+spareProcs))
+}
+
+func (b *Runner) remove(thread int) {
+	b.threads = slices.DeleteFunc(b.threads, func(t int) bool { return t == thread })
+	if len(b.threads) > 0 {
+		return
+	}
+	runtime.GOMAXPROCS(b.procs)
+	if b.gcPercent >= 0 {
+		debug.SetGCPercent(b.gcPercent)
+	}
+}
+
+// collectUntil stands in for automatic garbage collection.
+func (b *Runner) collectUntil(done <-chan struct{}) {
+	tick := time.NewTicker(heapCheckEvery)
+	defer tick.Stop()
+	for {
+		if h := readHeap(); h.objects > h.live+max(h.live/2, minGarbage) {
+			b.withRaised(runtime.GC)
+		}
+		select {
+		case <-done:
+			return
+		case <-tick.C:
+		}
+	}
+}
+
+// withRaised calls do while the background threads have the daemon's priority.
+func (b *Runner) withRaised(do func()) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.eachThread(b.priority.Apply)
+	do()
+	b.eachThread(b.priority.Ordinary().Apply)
+}
+
+// reprioritize calls a function that sets the priority of all threads, and exempts the background threads.
+func (b *Runner) reprioritize(set func()) {
+	b.withRaised(func() {
+		set()
+		b.priority = linux.ProcessPriority()
+	})
+}
+
+func (b *Runner) eachThread(set func(thread int) error) {
+	for _, thread := range b.threads {
+		if err := set(thread); err != nil {
+			b.warned.Do(func() { b.log.Warn("cannot change the priority of the scheduler's thread", "error", err) })
+		}
+	}
+}
+
+// ifIdle calls do unless a computation is running, and lets none begin meanwhile.
+func (b *Runner) ifIdle(do func()) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if len(b.threads) == 0 {
+		do()
+	}
+}

@@ -1,0 +1,34 @@
+package background
+
+import (
+	"runtime"
+	"sync/atomic"
+	"time"
+
+	"mainstay/conf"
+	"mainstay/internal/host/linux"
+)
+
+// threadStarted is after how long a thread that Go has counted is known to the kernel.
+const threadStarted = 100 * time.Millisecond
+
+// RaisePriority applies system.sched_rr and system.priority to this process, so that a busy node is
+// not declared lost. Go starts threads on demand; the loop calls check, which does not block, to
+// give new ones the same priority. A timer for that would wake several threads of an idle node.
+func (b *Runner) RaisePriority(c *conf.Config) (check func()) {
+	roundRobin := c.System.SchedRR != "no"
+	var refused atomic.Value
+	prefer := func() {
+		if err := linux.Hasten(roundRobin, c.System.Priority); err != nil && refused.Swap(err.Error()) != err.Error() {
+			b.log.Warn("the daemon could not get the priority that it asked for", "error", err)
+		}
+	}
+	b.reprioritize(prefer)
+	known := 0
+	return func() {
+		if threads, _ := runtime.ThreadCreateProfile(nil); threads != known {
+			known = threads
+			time.AfterFunc(threadStarted, func() { b.reprioritize(prefer) })
+		}
+	}
+}

@@ -1,0 +1,383 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"mainstay/cib"
+	"mainstay/engine"
+	"mainstay/internal/adapter/remote"
+	"mainstay/internal/api/apiserver"
+	"mainstay/internal/host"
+	"mainstay/internal/node"
+	"mainstay/internal/node/audit"
+	"mainstay/internal/node/background"
+	"mainstay/internal/node/history"
+	"mainstay/internal/node/secrets"
+	"mainstay/internal/node/users"
+	"mainstay/internal/node/workqueue"
+	"mainstay/internal/ra/inprocess"
+	"mainstay/member"
+	"mainstay/ops"
+	"mainstay/replica"
+	"mainstay/sbd"
+	"mainstay/sched"
+	"mainstay/status"
+)
+
+// Cluster is a running node as its API sees it: requests are injected into the
+// loop, questions are answered from what the loop last published.
+type Cluster struct {
+	background *background.Runner // for calls of the scheduler
+	replaying  sync.Mutex         // held while a past transition is planned again
+
+	host        host.Host
+	config      Config
+	static      static
+	file        atomic.Pointer[configFile]
+	state       atomic.Pointer[engine.State]
+	watch       *watchers
+	alerts      *alerting
+	secrets     *secrets.Replicator
+	transitions *history.Store
+	audit       *audit.Log
+	users       *users.Finder
+	console     *console // nil: the configuration has none
+	lonely      []byte   // signs sessions where there is no cluster key
+
+	asked   sync.Mutex // guards planner
+	planner sched.Planner
+
+	sbdTimeouts sbd.Timeouts // zero: this node has no SBD disks
+
+	arbiter *arbiter
+	outside *outside
+	links   *remote.Links   // to remote nodes
+	queue   workqueue.Queue // for disk writes
+	find    lookup
+	agents  inprocess.Installed
+	ended   chan struct{} // closed when the loop has ended
+}
+
+// static is what does not change while the daemon runs.
+type static struct {
+	cluster, self, build string
+	id                   member.NodeID
+	started              time.Time
+	builtIn              bool
+}
+
+// answerTimeout is how long a client waits for the cluster at most.
+const answerTimeout = 60 * time.Second
+
+// ask injects a request and waits for its reply, but not for ever.
+func (c *Cluster) ask(ctx context.Context, call node.Call) (engine.Reply, error) {
+	late := fmt.Errorf("the cluster did not answer within %v; whether the change was made is not known: look before you repeat it", answerTimeout)
+	ctx, cancel := context.WithTimeoutCause(ctx, answerTimeout, late)
+	defer cancel()
+	r, err := callLoop(ctx, c.host, call)
+	if context.Cause(ctx) == late && errors.Is(err, context.DeadlineExceeded) {
+		return r, late
+	}
+	return r, err
+}
+
+// callLoop hands the loop a request and waits for its reply as long as the asker does.
+func callLoop(ctx context.Context, h host.Host, call node.Call) (engine.Reply, error) {
+	ch := make(chan engine.Reply, 1)
+	call.Answer = func(r engine.Reply) { ch <- r }
+	h.Inject(call)
+	select {
+	case r := <-ch:
+		return r, r.Err
+	case <-ctx.Done():
+		return engine.Reply{}, ctx.Err()
+	}
+}
+
+// State implements apiserver.Cluster.
+func (c *Cluster) State() *ops.State {
+	s := c.state.Load()
+	out := &ops.State{
+		Taken: time.Now(), Cluster: c.static.cluster, Self: c.static.self, SelfID: c.static.id,
+		Build: c.static.build, Started: c.static.started, BuiltIn: c.static.builtIn, CIB: s.CIB, View: s.View,
+		Quorum: c.votes(s.Quorum),
+		Peers:  c.peers(), Measured: s.Measured, UnverifiedAgents: c.agents.Unverified(),
+	}
+	names := map[member.NodeID]string{}
+	for i := range out.Peers {
+		p := &out.Peers[i]
+		p.Member = s.View.Has(p.ID)
+		names[p.ID] = p.Name
+	}
+	out.Coordinator = names[s.Coordinator]
+	now, err := c.look(context.Background()) // without an answer what was published last is shown
+	out.Silence, out.SilenceWhy = now.Silence, now.Why
+	reportTolerance(out, c.file.Load().conf, now)
+	c.reportShortTimeouts(out, now)
+	// An SBD watcher without its disks lives by this answer, and may be that of an older release.
+	if c.sbdTimeouts.Msgwait > 0 && (now.QuorumInDoubt || err != nil) {
+		out.Quorum.Pending = true
+	}
+	for _, id := range s.Suspects {
+		out.Suspects = append(out.Suspects, names[id])
+	}
+	for _, l := range mergeLinks(s.Links, now) {
+		out.Links = append(out.Links, ops.Link{Node: names[l.Node], Link: l.Number, Addr: l.Addr, Up: l.Up, RTT: l.RTT, Loss: l.Loss, MTU: l.MTU})
+	}
+	out.Transition = ops.Running{Known: s.Coordinator == c.static.id, Number: s.Number,
+		Busy: s.Control != "idle" && s.Control != "not coordinator"}
+	for _, f := range slices.Backward(s.Fencing) {
+		out.Fencing = append(out.Fencing, engine.ShowFencing(f, func(id member.NodeID) string { return names[id] }))
+	}
+	for _, a := range s.Alarms {
+		if a.Remedy != "" {
+			a.Text += "; " + a.Remedy
+		}
+		out.Alarms = append(out.Alarms, a)
+	}
+	slices.SortStableFunc(out.Alarms, func(a, b ops.Alarm) int { return b.Since.Compare(a.Since) })
+	out.History = c.history()
+	out.History = out.History[:min(len(out.History), historyShown)]
+	out.Attributes = attributes(s.CIB)
+	out.Current = currentAttributes(out.Attributes, s.Attributes)
+	return out
+}
+
+// CIB implements apiserver.Cluster.
+func (c *Cluster) CIB() *cib.Elem { return c.state.Load().CIB }
+
+// lookTimeout is how long the loop may take to say what the links look like. It
+// ends before a display gives up; what was published last is shown then.
+const lookTimeout = time.Second
+
+// historyShown is how many transitions belong to a node's state.
+const historyShown = 100
+
+// history is what all coordinators did, newest first.
+func (c *Cluster) history() []ops.Transition {
+	var own []ops.Transition
+	for _, t := range c.state.Load().Transitions {
+		own = append(own, c.transition(t))
+	}
+	return c.transitions.List(own)
+}
+
+// look asks the loop what the links look like now.
+func (c *Cluster) look(ctx context.Context) (node.Links, error) {
+	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
+	defer cancel()
+	ch := make(chan node.Links, 1)
+	c.host.Inject(node.Look{Answer: func(l node.Links) { ch <- l }})
+	select {
+	case l := <-ch:
+		return l, nil
+	case <-ctx.Done():
+		return node.Links{}, ctx.Err()
+	}
+}
+
+// mergeLinks updates the published links with current measurements.
+func mergeLinks(links []engine.Link, now node.Links) []engine.Link {
+	out := slices.Clone(links)
+	for i := range out {
+		for _, s := range now.States {
+			if s.Node == out[i].Node && s.Number == out[i].Number {
+				out[i].Link = s
+			}
+		}
+	}
+	return out
+}
+
+func (c *Cluster) transition(t *engine.Transition) ops.Transition {
+	out := ops.Transition{Key: fmt.Sprintf("%s-%d", c.static.self, t.Number), Number: t.Number, Coordinator: c.static.self, Started: t.Started, Ended: t.Ended,
+		Trigger: t.Trigger, Outcome: t.Outcome, Actions: t.Actions, Failed: t.Failed}
+	for _, l := range t.Summary {
+		out.Summary = append(out.Summary, summaryText(l))
+	}
+	return out
+}
+
+func summaryText(l sched.SummaryLine) string {
+	s := []string{l.Verb}
+	for _, w := range []string{l.Action, l.Node, l.Resource} {
+		if w != "" {
+			s = append(s, w)
+		}
+	}
+	if l.Detail != "" {
+		s = append(s, "( "+l.Detail+" )")
+	}
+	if l.Reason != "" {
+		s = append(s, "due to "+l.Reason)
+	}
+	return strings.Join(s, " ")
+}
+
+// attributes are the transient attributes in the status section.
+func attributes(root *cib.Elem) []ops.Attribute {
+	var out []ops.Attribute
+	for ns := range root.Child("status").Named("node_state") {
+		for set := range ns.Child("transient_attributes").Named("instance_attributes") {
+			for nv := range set.Named("nvpair") {
+				out = append(out, ops.Attribute{Node: ns.Get("uname"), Name: nv.Get("name"), Value: nv.Get("value")})
+			}
+		}
+	}
+	slices.SortFunc(out, func(a, b ops.Attribute) int {
+		return strings.Compare(a.Node+"\x00"+a.Name, b.Node+"\x00"+b.Name)
+	})
+	return out
+}
+
+// statusPlanTimeout is how long the status waits for the reasons why resources are stopped.
+const statusPlanTimeout = 3 * time.Second
+
+// Status implements apiserver.Cluster. Why something does not run is worked out only
+// if something does not, and for those who may read all that it hangs on.
+func (c *Cluster) Status(root *cib.Elem) (*status.Cluster, error) {
+	in := sched.Input{CIB: root, Now: time.Now()}
+	if root != c.state.Load().CIB {
+		return sched.Unpack(in), nil
+	}
+	c.asked.Lock()
+	defer c.asked.Unlock()
+	out := c.planner.Unpack(in)
+	if sched.Idle(out.Resources) {
+		in.Options.Reasons = true
+		deadline := time.Now().Add(statusPlanTimeout)
+		c.background.Run(func() {
+			if res := c.planner.ScheduleUnless(in, func() bool { return time.Now().After(deadline) }); res != nil {
+				out.Notes = append(out.Notes, sched.WhyNot(res)...)
+			}
+		})
+	}
+	return out, nil
+}
+
+// Do implements apiserver.Cluster.
+func (c *Cluster) Do(ctx context.Context, user string, asked ops.Request) (any, error) {
+	switch r := asked.(type) {
+	case ops.Edit:
+		return c.edit(ctx, user, r)
+	case ops.ReadCIB:
+		reply, err := c.ask(ctx, node.Call{User: user, Body: r})
+		return reply.Body, err
+	case ops.Fence:
+		return c.fence(ctx, user, r)
+	case ops.ReadHistory:
+		return c.history(), nil
+	case ops.ReadTransition:
+		return c.recall(r.Key)
+	case ops.ReadConfig:
+		return ops.ConfigFile{Path: c.config.ConfigFile, Text: string(c.file.Load().text)}, nil
+	case ops.ReadLog:
+		return c.audit.Read(r), nil
+	case ops.InviteNode:
+		return c.inviteNode(r)
+	case ops.ReadAuthority:
+		return c.readAuthority()
+	case ops.ReadTickets, ops.ForeseeTicket, ops.ChangeTicket:
+		if c.config.Tickets == nil {
+			return nil, ops.Problemf(ops.Unavailable, "this daemon runs without tickets")
+		}
+		return c.config.Tickets(ctx, r)
+	case ops.ListLost:
+		return c.lost(), nil
+	case ops.ReadLost:
+		return c.readLost(r.Name)
+	}
+	return nil, c.change(ctx, user, asked)
+}
+
+// change carries out what is answered by nothing but that it was done.
+func (c *Cluster) change(ctx context.Context, user string, asked ops.Request) error {
+	switch r := asked.(type) {
+	case ops.AddNode:
+		return c.addNode(ctx, r.Node)
+	case ops.RemoveNode:
+		return c.removeNode(ctx, r.Node)
+	case ops.Reload:
+		return c.reload(ctx)
+	case ops.Rekey:
+		return c.rekey(ctx)
+	case ops.KeepSecrets:
+		return c.keepSecrets(ctx, r.Secrets)
+	case ops.JoinWitness:
+		return c.joinWitness(ctx, r)
+	case ops.RemoveDevice:
+		return c.removeDevice(ctx)
+	case ops.Kill:
+		return c.kill(ctx, user, r)
+	case ops.Leave:
+		c.host.Inject(node.Stop{})
+		return nil
+	case ops.DropLost:
+		return c.dropLost(ctx, user, r)
+	}
+	_, err := c.ask(ctx, node.Call{User: user, Body: asked})
+	return err
+}
+
+func (c *Cluster) edit(ctx context.Context, user string, r ops.Edit) (ops.Edited, error) {
+	root := c.state.Load().CIB
+	if err := replica.Fresh(root, r.Base); err != nil {
+		return edited(root), refusal(err)
+	}
+	after, _, err := cib.Commit(root, r.Edits, cib.Stamp{Origin: c.static.self, Client: r.Client, User: user, Wall: time.Now(), KeepStatus: true})
+	if err != nil {
+		return edited(root), err
+	}
+	if err := apiserver.Refuse(root, after); err != nil {
+		return edited(root), err
+	}
+	if r.DryRun {
+		return edited(after), nil
+	}
+	reply, err := c.ask(ctx, node.Call{User: user, Body: r, Tried: engine.Tried{Before: root, After: after}})
+	if err != nil {
+		return edited(c.state.Load().CIB), refusal(err)
+	}
+	return reply.Body.(ops.Edited), nil
+}
+
+func edited(root *cib.Elem) ops.Edited { return ops.Edited{Version: cib.VersionOf(root).String()} }
+
+// fence has a node fenced. How long it takes is the devices' to say: the delays
+// and time-outs of all that are tried. It ends by itself when the last has failed.
+func (c *Cluster) fence(ctx context.Context, user string, r ops.Fence) (ops.Fencing, error) {
+	reply, err := callLoop(ctx, c.host, node.Call{User: user, Body: r})
+	done, _ := reply.Body.(ops.Fencing)
+	return done, err
+}
+
+// recall returns a transition, with graph and input if this node planned it.
+func (c *Cluster) recall(key string) (*ops.Transition, error) {
+	t, known := history.Find(c.history(), key)
+	if known && t.Coordinator != c.static.self {
+		t.Input = c.transitions.ReadInput(t)
+		return &t, nil
+	}
+	number, err := t.Number, error(nil)
+	if !known { // it may be on the disk
+		if number, err = strconv.Atoi(strings.TrimPrefix(key, c.static.self+"-")); err != nil {
+			return nil, ops.Problemf(ops.NotFound, "there is no transition %q; \"mainstay history\" lists them", key)
+		}
+	}
+	for _, t := range slices.Backward(c.state.Load().Transitions) {
+		if t.Number == number {
+			out := c.transition(t)
+			out.Input, out.Graph = t.Input, t.Graph
+			return &out, nil
+		}
+	}
+	return c.past(number)
+}

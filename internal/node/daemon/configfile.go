@@ -1,0 +1,190 @@
+package daemon
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"net"
+	"net/netip"
+	"os"
+	"slices"
+	"strings"
+
+	"mainstay/conf"
+	"mainstay/engine"
+	"mainstay/internal/adapter/setup"
+	"mainstay/internal/node"
+)
+
+// configFile is a configuration file that was read.
+type configFile struct {
+	path  string
+	text  []byte
+	conf  *conf.Config
+	keys  [][]byte   // the newest first; nil: not encrypted
+	hosts node.Hosts // that its nodelist names
+}
+
+// newest is the cluster key in use; nil if packets are not encrypted.
+func (f configFile) newest() []byte {
+	if len(f.keys) == 0 {
+		return nil
+	}
+	return f.keys[0]
+}
+
+// older are the keys before it.
+func (f configFile) older() [][]byte {
+	if len(f.keys) == 0 {
+		return nil
+	}
+	return f.keys[1:]
+}
+
+// makeKey is how a cluster comes to protect its packets. Half of it cannot: those who do
+// and those who do not take no packets of each other.
+const makeKey = "stop all nodes, put the same key (corosync-keygen makes one) on each, write \"secauth: on\" into the totem section, and start them"
+
+// load reads the configuration and the key.
+func load(cfg Config) (configFile, error) {
+	f := configFile{path: cfg.ConfigFile}
+	var err error
+	if f.text, err = setup.ReadConfig(cfg.ConfigFile); err != nil {
+		return f, fmt.Errorf("configuration: %w; \"mainstay init\" makes one", err)
+	}
+	var problems []conf.Problem
+	f.conf, problems = engine.ParseConfig(f.text, cfg.ConfigFile)
+	var errs []error
+	for _, p := range problems {
+		switch p.Severity {
+		case conf.Error:
+			errs = append(errs, errors.New(p.String()))
+		case conf.Warning:
+			cfg.Log.Warn("configuration", "problem", p.String())
+		case conf.Info:
+			cfg.Log.Info("configuration", "problem", p.String())
+		}
+	}
+	if len(errs) > 0 {
+		return f, errors.Join(errs...)
+	}
+	if f.hosts, err = resolve(f.conf, nil, cfg.lookup()); err != nil {
+		return f, fmt.Errorf("%s: %w", cfg.ConfigFile, err)
+	}
+	f.conf = f.hosts.Place(f.conf, f.conf)
+	if engine.OnCorosync(f.conf) {
+		return f, nil // the links, and their key, are Corosync's
+	}
+	if f.keys, err = clusterKeys(cfg, f.conf); err == nil && f.keys == nil {
+		cfg.Log.Warn("packets between the nodes are not protected", "why", unprotected(cfg, f.conf),
+			"remedy", makeKey)
+	}
+	return f, err
+}
+
+// clusterKeys reads the keys that packets are protected with; nil if they are not.
+func clusterKeys(cfg Config, c *conf.Config) ([][]byte, error) {
+	if !c.Totem.Encrypted {
+		return nil, nil
+	}
+	keys, err := readKeys(cfg, c)
+	if c.Totem.KeyOptional && errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	return keys, err
+}
+
+// unprotected says why packets are not protected.
+func unprotected(cfg Config, c *conf.Config) string {
+	if !c.Totem.Encrypted {
+		return "the configuration says secauth: off"
+	}
+	return "the configuration asks for no protection, and there is no cluster key " + keyPath(cfg, c)
+}
+
+// KeyProblem tells what a daemon would miss that started with a configuration file;
+// nil: nothing.
+func KeyProblem(file string, c *conf.Config) *conf.Problem {
+	if engine.OnCorosync(c) {
+		return nil
+	}
+	cfg := Config{ConfigFile: file}
+	keys, err := clusterKeys(cfg, c)
+	p := &conf.Problem{File: file, Severity: conf.Warning, Key: "totem.keyfile"}
+	switch {
+	case err != nil:
+		p.Msg = "a daemon does not start with it: " + err.Error()
+	case keys == nil && c.Totem.Encrypted:
+		p.Msg = "packets are not protected: there is no cluster key " + keyPath(cfg, c)
+		p.Remedy = makeKey
+	default:
+		return nil
+	}
+	return p
+}
+
+// findSelf finds this machine in the nodelist: by name, or by an address that it has.
+// A node that the list does not name is called as the machine is.
+func findSelf(c *conf.Config, name string) (conf.Node, error) {
+	host, err := os.Hostname()
+	if err != nil {
+		return conf.Node{}, err
+	}
+	if name == "" {
+		name = host
+	}
+	for _, want := range []string{name, host} {
+		if n, ok := nodeNamed(c, want); ok {
+			return n, nil
+		}
+	}
+	have, err := net.InterfaceAddrs()
+	if err != nil {
+		return conf.Node{}, err
+	}
+	for i, n := range c.Nodes {
+		if name != host && !n.Unnamed { // it was asked for by name
+			continue
+		}
+		if !slices.ContainsFunc(n.Addrs, func(a string) bool { return isOwn(have, a) }) {
+			continue
+		}
+		if n.Unnamed {
+			c.Nodes[i].Name = name
+		}
+		return c.Nodes[i], nil
+	}
+	if name != host {
+		return conf.Node{}, fmt.Errorf("node %q is not in the nodelist", name)
+	}
+	return conf.Node{}, fmt.Errorf("this machine (%s) is not in the nodelist: neither its name nor one of its addresses stands there", host)
+}
+
+// nodeNamed finds a node by name. Where one side has a domain and the other has none,
+// the host's part decides, if it is one node's only.
+func nodeNamed(c *conf.Config, name string) (conf.Node, bool) {
+	if n, ok := c.ByName(name); ok {
+		return n, !n.Unnamed
+	}
+	short := func(s string) string { s, _, _ = strings.Cut(s, "."); return s }
+	var found []conf.Node
+	for _, n := range c.Nodes {
+		if !n.Unnamed && short(n.Name) == short(name) {
+			found = append(found, n)
+		}
+	}
+	if len(found) != 1 {
+		return conf.Node{}, false
+	}
+	return found[0], true
+}
+
+func isOwn(have []net.Addr, addr string) bool {
+	ip, err := netip.ParseAddr(addr)
+	return err == nil && slices.ContainsFunc(have, func(x net.Addr) bool { return ownAddr(x, ip) })
+}
+
+func ownAddr(x net.Addr, ip netip.Addr) bool {
+	p, err := netip.ParsePrefix(x.String())
+	return err == nil && p.Addr().Unmap() == ip.Unmap()
+}

@@ -1,0 +1,261 @@
+// Package daemon assembles the daemon of a real node around the event loop of package node: the
+// machine, the API, the console, the configuration file and keys, the quorum device client, and
+// the services in the neighbouring packages. services.go connects them to the loop. The package
+// also runs the executor of a remote node.
+package daemon
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"maps"
+	"net"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"mainstay/conf"
+	"mainstay/engine"
+	disks "mainstay/internal/adapter/sbd"
+	"mainstay/internal/api/apiserver"
+	"mainstay/internal/compat/boothtools"
+	"mainstay/internal/compat/corotools"
+	"mainstay/internal/compat/crmtools"
+	"mainstay/internal/compat/sbdtools"
+	"mainstay/internal/host"
+	"mainstay/internal/host/linux"
+	"mainstay/internal/node"
+	"mainstay/internal/node/background"
+	"mainstay/internal/node/sbdwatch"
+	"mainstay/internal/ra/inprocess"
+	"mainstay/internal/ra/shipped"
+	"mainstay/member"
+	"mainstay/ops"
+)
+
+// Config says where a node daemon finds its things.
+type Config struct {
+	ConfigFile string // cluster.conf
+	KeyFile    string // authkey; "" for the one beside ConfigFile
+	StateDir   string // CIB and history
+	RunDir     string // state that ends with the boot
+	SecretDir  string // secret parameters of resources; "" for the usual place
+	Socket     string // of the API
+	Group      string // that may use the socket, "" for root only
+	Name       string // of this node; "" to find it by host name and addresses
+	Version    string // of the software
+	EnrolPort  int    // for joining machines; 0: never open
+	Log        *slog.Logger
+	// Program, if not nil, is a program in this process that uses the cluster's
+	// ordered messages.
+	Program Program
+	// Tickets, if not nil, answers the requests about tickets between sites.
+	Tickets func(context.Context, ops.Request) (any, error)
+	// TicketWarning, if not nil, names a ticket whose lease is too short for the stall tolerance.
+	TicketWarning func() string
+
+	find lookup // of addresses of host names; nil: as the system does
+}
+
+// Program takes part in the cluster's ordered messages.
+type Program interface {
+	// Begin is called before the node runs. A payload given to multicast reaches
+	// Deliver on all members that have the program; it may be called from any
+	// goroutine, and keeps the payload.
+	Begin(self member.NodeID, multicast func(payload []byte))
+	// Deliver takes a message in the agreed order. It is called from the loop's
+	// goroutine and must neither block nor write to the payload.
+	Deliver(from member.NodeID, payload []byte)
+}
+
+// likeness begins the dc-version that the CIB tells: which Pacemaker's configuration and
+// tools this is like. Other programs compare it by numbers, and crmsh breaks down where
+// there are none.
+const likeness = "2.1.5-mainstay-"
+
+// Run is a node daemon: it returns when the node has left the cluster. When ctx
+// ends, the node first stops or hands over what it runs.
+func Run(ctx context.Context, cfg Config) error {
+	file, err := load(cfg)
+	if err != nil {
+		return err
+	}
+	self, err := findSelf(file.conf, cfg.Name)
+	if err != nil {
+		return err
+	}
+	if err := prepare(cfg); err != nil {
+		return err
+	}
+	own := node.LinkAddresses(file.conf, self)
+	if engine.OnCorosync(file.conf) {
+		own = nil
+	}
+	m, err := openMachine(cfg, file.conf, own)
+	if err != nil {
+		return err
+	}
+	defer m.Close()
+	boot, sameBoot := bootOf(cfg.RunDir, m)
+	mark := endOrphans(cfg)
+	watch, err := sbdwatch.Start(ctx, cfg.Log, cfg.Socket, self.Name)
+	if err != nil {
+		return err
+	}
+	outside := newOutside(cfg, file.conf, self, m)
+	links := remotes(cfg, file.conf, m)
+	bg := background.NewRunner(cfg.Log)
+	loop, err := node.NewLoop(node.Setup{Group: outside.group(), Remotes: links, Notes: noteFiles{filepath.Join(cfg.RunDir, "running"), cfg.Log},
+		Self: self.ID, Conf: file.conf, ConfFile: file.path, Key: file.newest(), OldKeys: file.older(), Boot: boot, SameBoot: sameBoot, Version: likeness + cfg.Version,
+		Parallel: 2 * runtime.NumCPU(), UUID: node.NewUUID(m), Log: cfg.Log, Host: m, DiskTime: watch.FenceTime(), NoSBD: watch.InitialState().Unwatched, ToolDir: linkTools(cfg, file.conf), SecretDir: cfg.SecretDir, Inside: inside(cfg, file.conf),
+		EndBoot: func() { unmarkBoot(cfg) }, BuiltIn: builtIn(file.conf, m).Carrier, Planner: background.NewPlanner(m, bg), Env: []string{mark}, Elapsed: readMonotonicClock})
+	if err != nil {
+		return err
+	}
+	c := newCluster(m, cfg, file, self, loop)
+	c.outside, c.background, c.sbdTimeouts = outside, bg, watch.Timeouts()
+	if cfg.Program != nil {
+		loop.Deliver = cfg.Program.Deliver
+		cfg.Program.Begin(self.ID, func(payload []byte) { m.Inject(node.Multicast{Payload: payload}) })
+	}
+	listener, err := apiserver.Listen(cfg.Socket, cfg.Group)
+	if err != nil {
+		loop.Abort()
+		return err
+	}
+	server := c.api(links)
+	defer server.Close()
+	go answer(server, listener, cfg.Log)
+	defer server.ServeMetrics(cfg.Socket)()
+	defer context.AfterFunc(ctx, func() { m.Inject(node.Stop{}) })()
+	cfg.Log.Info("node starts", "event", "start", "node", self.Name, "id", self.ID, "cluster", file.conf.Totem.ClusterName,
+		"links", own, "token_ms", file.conf.Totem.Token.Milliseconds(), "stall_tolerance_ms", file.conf.StallTolerance().Milliseconds(), "same_boot", sameBoot, "version", cfg.Version)
+	life, end := context.WithCancel(context.Background())
+	defer end()
+	loop.Stepped = bg.RaisePriority(file.conf)
+	go bg.TrimMemory(life)
+	c.watchStorage(life, watch)
+	markBoot(cfg.RunDir, boot)
+	outside.start()
+	why := loop.Run()
+	end()
+	watch.Stop(loop.LeftCleanly())
+	c.stop()
+	cfg.Log.Info("node ends", "event", "end", "why", why)
+	return nil
+}
+
+// endOrphans ends the agents of an earlier daemon. It returns the setting of the environment by which it knows them.
+func endOrphans(cfg Config) (mark string) {
+	mark = "MAINSTAY_SOCKET=" + cfg.Socket
+	if n := linux.EndOrphans(mark); n > 0 {
+		cfg.Log.Warn("agents of an earlier daemon were still running and are ended", "count", n)
+	}
+	return mark
+}
+
+// openMachine opens what the node has of its machine, on its own addresses.
+func openMachine(cfg Config, c *conf.Config, own []string) (*linux.Machine, error) {
+	jobs := filepath.Join(cfg.RunDir, "jobs")
+	if n := linux.EndJobs(jobs, cfg.Log); n > 0 {
+		cfg.Log.Warn("jobs of an earlier daemon were still in systemd's queue and are cancelled", "count", n)
+	}
+	m, err := linux.New(linux.Config{StateDir: cfg.StateDir, Binds: own, Log: cfg.Log,
+		Jobs: jobs, Watchdog: cmp.Or(c.Watchdog.Device, sbdwatch.FindWatchdog(os.Getenv, disks.Files())), WatchdogMark: filepath.Join(cfg.RunDir, "watchdog")})
+	if err != nil {
+		return nil, portTaken(err)
+	}
+	return m, nil
+}
+
+// answer serves the API until the server is closed.
+func answer(s *apiserver.Server, l net.Listener, log *slog.Logger) {
+	if err := s.Serve(l); err != nil {
+		log.Error("the API ended", "error", err)
+	}
+}
+
+// portTaken says what to do about a port of a link that another program has.
+func portTaken(err error) error {
+	if !errors.Is(err, unix.EADDRINUSE) {
+		return err
+	}
+	return fmt.Errorf("%w\n  remedy: if Corosync still runs here, \"systemctl disable --now pacemaker corosync\"; \"ss -lunp\" shows who else has the port", err)
+}
+
+// prepare makes the directories that the daemon and its agents expect.
+func prepare(cfg Config) error {
+	for _, d := range []struct {
+		path string
+		mode fs.FileMode
+	}{{cfg.StateDir, 0o750}, {cfg.RunDir, 0o755}, {"/run/resource-agents", 0o1755}} {
+		if err := os.MkdirAll(d.path, d.mode); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// linkTools links the names of the tools that agents call to this program, in a
+// directory of the daemon's own: on a machine that has Pacemaker's tools too,
+// agents must reach those of the cluster that runs them.
+func linkTools(cfg Config, c *conf.Config) string {
+	more := slices.Sorted(maps.Keys(corotools.Tools()))
+	if engine.OnCorosync(c) {
+		more = nil // it has its own
+	}
+	more = slices.AppendSeq(more, maps.Keys(boothtools.Tools()))
+	more = append(slices.AppendSeq(more, maps.Keys(sbdtools.Tools())), shipped.FenceCompute)
+	return installTools(cfg.RunDir, cfg.Log, more)
+}
+
+// installTools links Pacemaker's names and more to this program, in a directory for agents.
+func installTools(runDir string, log *slog.Logger, more []string) string {
+	dir := filepath.Join(runDir, "tools")
+	self, err := os.Executable()
+	if err == nil {
+		err = os.MkdirAll(dir, 0o755)
+	}
+	if err == nil {
+		err = crmtools.Install(dir, self, true, more...)
+	}
+	if err != nil {
+		log.Warn("agents use the tools that are installed, not this program's", "error", err)
+		return ""
+	}
+	return dir
+}
+
+// NewKey makes a cluster key.
+func NewKey() ([]byte, error) {
+	key := make([]byte, 2*minKey)
+	_, err := rand.Read(key)
+	return key, err
+}
+
+// readMonotonicClock reads the clock that measures how long planning takes.
+func readMonotonicClock() time.Duration {
+	var ts unix.Timespec
+	_ = unix.ClockGettime(unix.CLOCK_MONOTONIC, &ts)
+	return time.Duration(ts.Nano())
+}
+
+// builtInAgents is the value of system.agents that prefers them.
+const builtInAgents = "built-in"
+
+// builtIn makes the agents that the daemon does the work of.
+func builtIn(c *conf.Config, h host.Host) *inprocess.Agents {
+	return inprocess.New(c.System.Agents == builtInAgents, func(rsc string) { h.Inject(host.Stirred{About: rsc}) },
+		func(ctx context.Context, change ops.SetAttribute) error {
+			_, err := callLoop(ctx, h, node.Call{User: "root", Body: change})
+			return err
+		})
+}

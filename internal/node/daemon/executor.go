@@ -1,0 +1,112 @@
+package daemon
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"maps"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+
+	"mainstay/conf"
+	"mainstay/engine"
+	"mainstay/fence"
+	"mainstay/internal/adapter/remote"
+	"mainstay/internal/adapter/runner"
+	"mainstay/internal/api/apiserver"
+	"mainstay/internal/compat/corotools"
+	"mainstay/internal/host/linux"
+	"mainstay/internal/node/sbdwatch"
+)
+
+// RemoteConfig says where the executor of a remote node finds its things.
+type RemoteConfig struct {
+	KeyFile  string
+	StateDir string
+	RunDir   string // state that ends with the boot
+	Socket   string // for the cluster's tools
+	Group    string // that may use the socket, "" for root only
+	Listen   string // address and TCP port for the members
+	Watchdog string // device to feed, "": none
+	Log      *slog.Logger
+}
+
+// RunRemote runs the executor of a machine that is no member. When ctx ends, the node
+// leaves in order.
+func RunRemote(ctx context.Context, cfg RemoteConfig) error {
+	keys := func() ([][]byte, error) { return readKeys(Config{KeyFile: cfg.KeyFile}, &conf.Config{}) }
+	if _, err := keys(); errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("this machine has no cluster key (%s): get one with \"mainstay join --remote TOKEN\"; \"mainstay invite\" on a member prints a token", cfg.KeyFile)
+	} else if err != nil {
+		return err
+	}
+	l, err := net.Listen("tcp", cfg.Listen) // first of all: who has the port has the directories, too
+	if err != nil {
+		return fmt.Errorf("listen for members: %w", err)
+	}
+	defer l.Close()
+	if err := prepare(Config{StateDir: cfg.StateDir, RunDir: cfg.RunDir}); err != nil {
+		return err
+	}
+	mark := "MAINSTAY_REMOTE=" + cfg.StateDir
+	if n := linux.EndOrphans(mark); n > 0 {
+		cfg.Log.Warn("agents of an earlier process were still running and are ended", "count", n)
+	}
+	m, err := linux.New(linux.Config{StateDir: cfg.StateDir, Log: cfg.Log, Unit: "mainstay-remote.service",
+		Watchdog: cmp.Or(cfg.Watchdog, "off"), WatchdogMark: filepath.Join(cfg.RunDir, "remote-watchdog")})
+	if err != nil {
+		return err
+	}
+	defer m.Close()
+	arming := func(s engine.SBDState) fence.Arming {
+		return fence.Arming{NoWatchdog: cfg.Watchdog == "", NoSBD: s.Unwatched, LostDisks: s.LostDisks}
+	}
+	watch := sbdwatch.Observe(cfg.Log)
+	s := remote.NewServer(remote.ServerConfig{
+		Arming: arming(watch.InitialState()),
+		Keys:   keys, TakeKeys: func(keys [][]byte) error { return storeKeys(cfg.KeyFile, keys) },
+		Host: m, Parallel: 2 * runtime.NumCPU(), Log: cfg.Log, Watchdog: cfg.Watchdog != "",
+		Records: remote.File(filepath.Join(cfg.RunDir, "remote.json")), Boot: lifeOf("/proc"),
+		Runner: runner.Config{Exists: m.Exists, Env: []string{mark, "MAINSTAY_SOCKET=" + cfg.Socket},
+			ToolDir: installTools(cfg.RunDir, cfg.Log, slices.Sorted(maps.Keys(corotools.Tools())))},
+	})
+	api, err := apiserver.Listen(cfg.Socket, cfg.Group)
+	if err != nil {
+		return err
+	}
+	relay := apiserver.PassOn(s.Members(), cfg.Log)
+	defer relay.Close()
+	go func() {
+		if err := relay.Serve(api); !errors.Is(err, http.ErrServerClosed) {
+			cfg.Log.Error("the cluster's tools are not answered any more", "error", err)
+		}
+	}()
+	cfg.Log.Info("remote node waits for a member", "event", "start", "listen", l.Addr().String())
+	defer context.AfterFunc(ctx, func() { m.Inject(remote.Leave{}) })()
+	go watch.Supervise(ctx, func(s engine.SBDState) { m.Inject(arming(s)) })
+	return s.Run(context.WithoutCancel(ctx), l)
+}
+
+// lifeOf names the present life of a machine or container: that of its first process. It is
+// "" where that cannot be told.
+func lifeOf(proc string) string {
+	boot, err := os.ReadFile(filepath.Join(proc, "sys/kernel/random/boot_id"))
+	if err != nil {
+		return ""
+	}
+	stat, err := os.ReadFile(filepath.Join(proc, "1/stat"))
+	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
+	if err != nil || len(fields) < 20 {
+		return ""
+	}
+	return strings.TrimSpace(string(boot)) + "-" + fields[19] // when it started, in ticks since the boot
+}

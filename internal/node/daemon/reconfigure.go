@@ -1,0 +1,187 @@
+package daemon
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"github.com/google/renameio/v2"
+
+	"mainstay/conf"
+	"mainstay/engine"
+	"mainstay/internal/adapter/setup"
+	"mainstay/internal/node"
+	"mainstay/ops"
+)
+
+// learnNames has nodes that the file does not name be called as they said. It runs in
+// the loop.
+func (c *Cluster) learnNames(loop *node.Loop, s engine.State) {
+	have := *c.file.Load()
+	if next := node.WithNames(have.conf, c.static.id, node.NamesFromCIB(s.CIB)); next != have.conf {
+		have.conf = next
+		c.file.Store(&have)
+		loop.Configure(next)
+	}
+}
+
+// reconfigured takes over a configuration file that the cluster agreed on. It runs in
+// the loop, so what may wait is done beside it: the file is written, host names that
+// were not there before are looked up, and the key is read again. See settled.
+func (c *Cluster) reconfigured(loop *node.Loop, text string) {
+	parsed, problems := engine.ParseConfig([]byte(text), c.config.ConfigFile)
+	if conf.Failed(problems) {
+		c.config.Log.Error("the cluster agreed on a configuration that this node cannot read; it keeps its own", "problems", fmt.Sprint(problems))
+		return
+	}
+	have := *c.file.Load()
+	if parsed.Engine != have.conf.Engine {
+		c.config.Log.Warn("the provider of membership changes when the daemon is restarted", "key", "system.engine")
+		parsed.Engine = have.conf.Engine
+	}
+	parsed = node.WithNames(parsed, 0, node.NamesFromConfig(have.conf))
+	have.text, have.conf = []byte(text), have.hosts.Place(parsed, have.conf)
+	c.file.Store(&have)
+	loop.Configure(have.conf)
+	c.config.Log.Info("the configuration was changed", "event", "config", "nodes", len(parsed.Nodes))
+	c.queue.Add(func() { c.settle(have) })
+	if len(node.HostNames(parsed)) > 0 {
+		go c.search(have, parsed)
+	}
+}
+
+// settled is what was found for a configuration file while the loop went on; injected
+// into the loop.
+type settled struct {
+	text  []byte       // the file that it is about
+	raw   *conf.Config // what it says, if its host names were looked up
+	hosts node.Hosts
+	keys  [][]byte // nil: as they were
+}
+
+// searchAgain is the pause after host names were looked up in vain.
+const searchAgain = 5 * time.Second
+
+// search looks up the host names of a configuration, as long as some have no address and
+// it is in force; raw is what the file says.
+func (c *Cluster) search(f configFile, raw *conf.Config) {
+	for {
+		var err error
+		f.hosts, err = resolve(raw, f.hosts, c.find)
+		c.host.Inject(node.Result{Value: settled{text: f.text, raw: raw, hosts: f.hosts}})
+		if err == nil {
+			return
+		}
+		c.config.Log.Error("until their names have addresses, nodes are reached at those that they had, and new ones not at all", "error", err)
+		select {
+		case <-c.ended:
+			return
+		case <-time.After(searchAgain):
+		}
+		if !bytes.Equal(c.file.Load().text, f.text) {
+			return
+		}
+	}
+}
+
+// unwritten is the kind of the alarm about a configuration file that is not on the disk.
+const unwritten = "configuration file"
+
+// settle does for a configuration file what may take a while.
+func (c *Cluster) settle(f configFile) {
+	if err := renameio.WriteFile(c.config.ConfigFile, f.text, 0o644); err != nil {
+		c.config.Log.Error("the new configuration could not be written", "error", err, "file", filepath.Base(c.config.ConfigFile))
+		c.host.Inject(engine.Trouble{Alarm: ops.Alarm{Kind: unwritten, Source: c.static.self,
+			Text: "the configuration in force could not be written: " + err.Error(), Remedy: "make room, then run \"mainstay cluster reload\" on another node"}})
+	} else {
+		c.host.Inject(engine.Calm{Kind: unwritten})
+	}
+	s := settled{text: f.text}
+	if f.conf.Totem.Encrypted && len(f.keys) > 0 {
+		keys, err := readKeys(c.config, f.conf)
+		if err != nil {
+			c.config.Log.Error("the cluster key cannot be read; the present one stays in use", "error", err)
+		} else {
+			s.keys = keys
+			c.shareKeys(false)
+		}
+	}
+	c.host.Inject(node.Result{Value: s})
+	go c.outside.reload(c.config.Log)
+	go c.arbiter.configure(func() configFile { return *c.file.Load() })
+}
+
+// settled takes over what was found for the configuration in force. It runs in the loop.
+func (c *Cluster) settled(loop *node.Loop, s settled) {
+	have := *c.file.Load()
+	if !bytes.Equal(have.text, s.text) {
+		return // there is a newer one, which is being settled
+	}
+	if s.keys != nil {
+		have.keys = withPrevious(s.keys, have.keys[0])
+		loop.SetKeys(have.keys)
+	}
+	if s.raw != nil {
+		have.conf, have.hosts = node.WithNames(s.hosts.Place(s.raw, have.conf), 0, node.NamesFromConfig(have.conf)), s.hosts
+	}
+	c.file.Store(&have)
+	loop.Configure(have.conf)
+}
+
+// reload has all members take over this node's configuration file as it stands now.
+func (c *Cluster) reload(ctx context.Context) error {
+	text, err := setup.ReadConfig(c.config.ConfigFile)
+	if err != nil {
+		return &ops.Problem{Kind: ops.Invalid, Msg: err.Error()}
+	}
+	return c.spread(ctx, text)
+}
+
+// spread multicasts a configuration file if it can be used, and returns when it is on
+// this node's disk.
+func (c *Cluster) spread(ctx context.Context, text []byte) error {
+	if err := c.outside.ownFile(); err != nil {
+		return err
+	}
+	parsed, problems := engine.ParseConfig(text, c.config.ConfigFile)
+	if conf.Failed(problems) {
+		p := &ops.Problem{Kind: ops.Invalid, Msg: c.config.ConfigFile + " cannot be used", Remedy: "correct it; \"mainstay config check\" explains it"}
+		for _, x := range problems {
+			if x.Severity == conf.Error {
+				p.Details = append(p.Details, x.String())
+			}
+		}
+		return p
+	}
+	if c.outside == nil {
+		if err := c.mayStart(parsed); err != nil {
+			return err
+		}
+	}
+	_, err := c.ask(ctx, node.Call{Body: engine.Reconfigure{Text: string(text)}})
+	if err == nil {
+		c.queue.Wait(ctx)
+	}
+	return err
+}
+
+// mayStart refuses a configuration with which a daemon that ends now could not start
+// again, though it can be read.
+func (c *Cluster) mayStart(next *conf.Config) error {
+	have, view := c.file.Load(), c.state.Load().View
+	for _, n := range have.conf.Nodes {
+		if _, stays := next.Node(n.ID); !stays && view.Has(n.ID) {
+			return &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("node %s is a member, and not in the new nodelist", n.Name),
+				Remedy: "stop its daemon and run \"mainstay node remove " + n.Name + "\""}
+		}
+	}
+	if _, err := resolve(next, have.hosts, c.find); err != nil {
+		return &ops.Problem{Kind: ops.Invalid, Msg: err.Error()}
+	}
+	if _, err := clusterKeys(c.config, next); err != nil {
+		return &ops.Problem{Kind: ops.Invalid, Msg: err.Error()}
+	}
+	return nil
+}

@@ -1,0 +1,120 @@
+package daemon
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"time"
+
+	"mainstay/engine"
+	"mainstay/internal/node"
+	"mainstay/ops"
+)
+
+// rekeyed takes over a new cluster key beside the present one, or forgets the one
+// before the present. It runs in the loop; the key is used as soon as it is on the disk,
+// so that a node that ends has what the others speak.
+func (c *Cluster) rekeyed(key []byte) {
+	have := *c.file.Load()
+	path := keyPath(c.config, have.conf)
+	if len(have.keys) == 0 || path == "" {
+		c.config.Log.Error("the cluster agreed on a key, but this node has no key file; it keeps what it has")
+		return
+	}
+	c.queue.Add(func() {
+		var err error
+		if len(key) == 0 {
+			err = forgetOldKey(path)
+		} else {
+			err = writeKey(path, key, c.file.Load().keys[0])
+		}
+		if err != nil {
+			// In memory the change is made: who is left out of it cannot be a member.
+			c.config.Log.Error("the key file could not be written: write it by hand before this daemon ends", "error", err)
+		} else {
+			c.shareKeys(len(key) > 0)
+		}
+		c.host.Inject(node.Result{Value: keyed{key}})
+	})
+}
+
+// keyed is a cluster key that is on the disk, or, if it is empty, the word that the old
+// one is not; injected into the loop.
+type keyed struct{ key []byte }
+
+// keyed has the links use a key. It runs in the loop.
+func (c *Cluster) keyed(loop *node.Loop, k keyed) {
+	have := *c.file.Load()
+	if len(k.key) == 0 {
+		have.keys = have.keys[:1]
+	} else {
+		have.keys = [][]byte{k.key, have.keys[0]}
+	}
+	loop.SetKeys(have.keys)
+	c.file.Store(&have)
+	loop.ReconfigureLinks()
+	c.config.Log.Info("the cluster key was changed", "event", "key", "old_ones", len(have.keys)-1)
+}
+
+func (c *Cluster) rekey(ctx context.Context) error {
+	if err := c.mayRekey(); err != nil {
+		return err
+	}
+	key, err := NewKey()
+	if err != nil {
+		return err
+	}
+	if _, err := c.ask(ctx, node.Call{Body: engine.Rekey{Key: key}}); err != nil {
+		return err
+	}
+	if err := c.awaitKey(ctx, key); err != nil {
+		return err
+	}
+	_, err = c.ask(ctx, node.Call{Body: engine.Rekey{}})
+	return err
+}
+
+// mayRekey refuses what would leave a node behind.
+func (c *Cluster) mayRekey() error {
+	f := c.file.Load()
+	switch {
+	case engine.OnCorosync(f.conf):
+		return &ops.Problem{Kind: ops.Invalid, Msg: "the links and their key are Corosync's",
+			Remedy: "make a key with corosync-keygen, copy it to all nodes and run \"corosync-cfgtool -R\""}
+	case !f.conf.Totem.Encrypted:
+		return &ops.Problem{Kind: ops.Invalid, Msg: "packets are not encrypted, so there is no cluster key", Remedy: makeKey}
+	case keyPath(c.config, f.conf) == "":
+		return &ops.Problem{Kind: ops.Invalid, Msg: "the cluster key stands in the configuration file (totem.key)",
+			Remedy: "change it there and run \"mainstay cluster reload\""}
+	}
+	for _, n := range f.conf.Nodes {
+		if !c.state.Load().View.Has(n.ID) {
+			return &ops.Problem{Kind: ops.Unavailable, Msg: fmt.Sprintf("node %s is not a member, and would not get the new key", n.Name),
+				Remedy: "start it, or remove it from the cluster"}
+		}
+	}
+	return nil
+}
+
+// awaitKey waits until all members have the new key, this one first, and for as long
+// again as heartbeats take to tell everybody.
+func (c *Cluster) awaitKey(ctx context.Context, key []byte) error {
+	token := c.file.Load().conf.Totem.Token
+	tick := time.NewTicker(token / 4)
+	defer tick.Stop()
+	for had := 0; had < 3; {
+		select {
+		case <-ctx.Done():
+			return &ops.Problem{Kind: ops.TimedOut, Msg: "not all members use the new key; the old one is good, too", Remedy: "ask again"}
+		case <-tick.C:
+		}
+		own := bytes.Equal(c.file.Load().newest(), key)
+		l, err := c.look(ctx)
+		if own && err == nil && len(l.Lag) == 0 {
+			had++
+		} else {
+			had = 0
+		}
+	}
+	return nil
+}

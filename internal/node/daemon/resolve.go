@@ -1,0 +1,91 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"mainstay/conf"
+	"mainstay/internal/node"
+)
+
+// lookupTime bounds the search for host names.
+const lookupTime = 2 * time.Second
+
+// lookup finds the addresses of a host name, as net.Resolver.LookupNetIP does. It may
+// take its time, so the loop never calls it.
+type lookup func(ctx context.Context, network, host string) ([]netip.Addr, error)
+
+// resolve looks up the host names in a nodelist, as totem.ip_version says. They are looked
+// for again each time, but a name server that fails, or that gives the addresses in another
+// order, does not change those that are known.
+func resolve(file *conf.Config, known node.Hosts, find lookup) (node.Hosts, error) {
+	found, failed := node.Hosts{}, map[string]error{}
+	var mu sync.Mutex
+	var all sync.WaitGroup
+	for _, name := range node.HostNames(file) {
+		all.Go(func() {
+			a, err := find1(find, name, file.Totem.IPVersion, known[name])
+			mu.Lock()
+			defer mu.Unlock()
+			if failed[name] = err; a != "" {
+				found[name] = a
+			}
+		})
+	}
+	all.Wait()
+	var missing []string
+	for _, n := range file.Nodes {
+		for link, name := range n.Addrs {
+			if node.IsHostName(name) && found[name] == "" {
+				missing = append(missing, fmt.Sprintf("node %s: ring%d_addr %s: %v", n.Name, link, name, failed[name]))
+			}
+		}
+	}
+	if len(missing) > 0 {
+		return found, fmt.Errorf("host names in the nodelist have no address: %s; write addresses, or add the names to /etc/hosts", strings.Join(missing, "; "))
+	}
+	return found, nil
+}
+
+// find1 finds one address of the wanted kind (corosync.conf(5), ip_version); the one
+// that is known if it is among them, or if none can be found.
+func find1(find lookup, name, version, known string) (string, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), lookupTime)
+	defer cancel()
+	network := map[string]string{"ipv4": "ip4", "ipv6": "ip6"}[version]
+	if network == "" {
+		network = "ip"
+	}
+	found, err := find(ctx, network, name)
+	if err == nil && len(found) == 0 {
+		err = errors.New("no address was found")
+	}
+	if err != nil || slices.ContainsFunc(found, func(a netip.Addr) bool { return a.Unmap().String() == known }) {
+		return known, err
+	}
+	slices.SortStableFunc(found, func(a, b netip.Addr) int {
+		if x, y := a.Unmap().Is4(), b.Unmap().Is4(); x != y {
+			if x == (version == "ipv4-6") {
+				return -1
+			}
+			return 1
+		}
+		return 0
+	})
+	return found[0].Unmap().String(), nil
+}
+
+// lookup is how addresses are found: by the system, in /etc/hosts, then by name servers.
+func (c Config) lookup() lookup {
+	if c.find != nil {
+		return c.find
+	}
+	return net.DefaultResolver.LookupNetIP
+}

@@ -1,0 +1,97 @@
+package daemon
+
+import (
+	"context"
+
+	"mainstay/conf"
+	"mainstay/engine"
+	"mainstay/internal/host/linux"
+	"mainstay/internal/node"
+	"mainstay/internal/node/audit"
+	"mainstay/internal/node/drbdwatch"
+	"mainstay/internal/node/history"
+	"mainstay/internal/node/sbdwatch"
+	"mainstay/internal/node/secrets"
+	"mainstay/internal/node/users"
+	"mainstay/member"
+	"mainstay/ops"
+)
+
+// newCluster creates the services and connects them to the loop's hooks.
+func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, loop *node.Loop) *Cluster {
+	c := &Cluster{host: h, config: cfg, find: cfg.lookup(), ended: make(chan struct{}), static: static{cluster: file.conf.Totem.ClusterName, self: self.Name, build: cfg.Version, builtIn: file.conf.System.Agents == builtInAgents,
+		id: self.ID, started: h.Wall()}}
+	c.watch, c.alerts = newWatchers(c.static.started), newAlerts(cfg, h.Fork)
+	multicast := func(payload []byte) { h.Inject(node.Multicast{Payload: payload}) }
+	c.secrets = secrets.New(secrets.Config{Dir: cfg.SecretDir, Self: self.ID, Log: cfg.Log, Multicast: multicast, CIB: c.CIB})
+	c.transitions = history.Open(history.Config{Dir: cfg.StateDir, Self: self.Name, Log: cfg.Log, Multicast: multicast, Queue: &c.queue})
+	c.audit = audit.New(audit.Config{Dir: cfg.StateDir, Log: cfg.Log, Multicast: multicast, Queue: &c.queue})
+	c.users = users.NewFinder(multicast, c.state.Load, c.lookUpLocalGroups)
+	// A program of this process (Config.Program) has the members' messages for itself;
+	// then secrets and history stay on their node.
+	loop.Deliver = func(from member.NodeID, payload []byte) {
+		c.secrets.Deliver(from, payload)
+		c.transitions.Deliver(payload)
+		c.audit.Deliver(payload)
+		c.users.Deliver(payload)
+	}
+	c.file.Store(&file)
+	c.console = newConsole(c)
+	loop.Publish = func(s engine.State, events []engine.Event) {
+		c.publish(s, events)
+		c.learnNames(loop, s)
+	}
+	loop.Adopted = func(now *conf.Config) {
+		have := *c.file.Load()
+		have.conf = now
+		c.file.Store(&have)
+	}
+	loop.Reconfigure = func(text string) { c.reconfigured(loop, text) }
+	loop.Rekey = c.rekeyed
+	loop.HandleResult = func(x any) {
+		switch x := x.(type) {
+		case settled:
+			c.settled(loop, x)
+		case keyed:
+			c.keyed(loop, x)
+		}
+	}
+	c.arbiter = &arbiter{config: cfg, host: h, self: self.ID}
+	loop.Standing = c.arbiter.standing
+	c.arbiter.configure(func() configFile { return file })
+	c.publish(loop.State(), nil)
+	return c
+}
+
+// publish is called by the loop.
+func (c *Cluster) publish(s engine.State, events []engine.Event) {
+	c.state.Store(&s)
+	c.watch.tell(c.static.self, events)
+	c.alerts.tell(s.CIB, events)
+	c.secrets.Follow(s)
+	c.transitions.Follow(s, c.transition, c.static.id)
+	c.audit.Follow(s, c.static.id)
+}
+
+// watchStorage starts the goroutines that watch the SBD disks and DRBD until ctx ends.
+func (c *Cluster) watchStorage(ctx context.Context, w *sbdwatch.Watcher) {
+	go w.Supervise(ctx, func(s engine.SBDState) { c.host.Inject(s) })
+	go sbdwatch.ReportDiskIDs(ctx, c.CIB, func(ids engine.SBDDisks) { c.host.Inject(ids) })
+	go drbdwatch.Run(ctx, drbdwatch.Tools{Root: "/"}, drbdwatch.Config{Self: c.static.self, Log: c.config.Log, CIB: c.CIB, AwaitEvent: c.awaitEvent,
+		SetAttribute: func(ctx context.Context, change ops.SetAttribute) error {
+			_, err := c.ask(ctx, node.Call{User: "root", Body: change})
+			return err
+		}})
+}
+
+// stop ends what goes on beside the loop when that has ended.
+func (c *Cluster) stop() {
+	close(c.ended)
+	c.console.close()
+	c.outside.stop()
+	c.arbiter.stop()
+	c.alerts.close()
+	ctx, cancel := context.WithTimeout(context.Background(), node.DiskTimeout)
+	defer cancel()
+	c.queue.Wait(ctx)
+}

@@ -1,0 +1,172 @@
+// Package drbdwatch publishes the state of DRBD as node attributes, and runs the split-brain
+// repairs that an operator requests.
+package drbdwatch
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"mainstay/cib"
+	"mainstay/drbd"
+	"mainstay/ops"
+)
+
+// Tools runs DRBD's programs. Root is the root directory of the file system.
+type Tools struct{ Root string }
+
+const (
+	drbdPace     = 2 * time.Second  // between two steps of the keeper
+	drbdProgress = 10 * time.Second // between two looks at amounts, which change without an event
+	drbdAbsent   = 30 * time.Second // between two looks for the module while nothing happens
+	drbdTimeout  = time.Minute      // after which a program is killed
+)
+
+// Loaded reports whether the kernel module is loaded. If it is not, the programs would try to load it.
+func (t Tools) Loaded() bool {
+	_, err := os.Stat(filepath.Join(t.Root, "proc/drbd"))
+	return err == nil
+}
+
+func (t Tools) run(ctx context.Context, program string, args ...string) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, drbdTimeout)
+	defer cancel()
+	var said bytes.Buffer
+	c := exec.CommandContext(ctx, filepath.Join(t.Root, "sbin", program), args...)
+	c.Stderr = &said
+	out, err := c.Output()
+	if err != nil {
+		return "", fmt.Errorf("%s %s: %w: %s", program, strings.Join(args, " "), err, bytes.TrimSpace(said.Bytes()))
+	}
+	return string(out), nil
+}
+
+// ListResources returns the resources that are up. The list is nil only after an error.
+func (t Tools) ListResources(ctx context.Context) ([]drbd.Resource, error) {
+	text, err := t.run(ctx, "drbdsetup", "events2", "--now", "--statistics")
+	if err != nil {
+		return nil, err
+	}
+	if !drbd.Complete(text) {
+		return nil, errors.New("drbdsetup events2: the output is incomplete")
+	}
+	return drbd.Parse(text), nil
+}
+
+// stateCache knows the state of DRBD. It asks only when DRBD has told of a change, or for
+// the progress of a resource that is not whole.
+type stateCache struct {
+	Tools
+	listening, current atomic.Bool
+	seen               []drbd.Seen
+	at                 time.Time
+}
+
+// Write takes DRBD's events, each of which makes the last look old.
+func (w *stateCache) Write(p []byte) (int, error) {
+	w.current.Store(false)
+	return len(p), nil
+}
+
+// listen follows DRBD's events until their program ends. It begins by printing the present state.
+func (w *stateCache) listen(ctx context.Context) {
+	c := exec.CommandContext(ctx, filepath.Join(w.Root, "sbin/drbdsetup"), "events2")
+	c.Stdout, c.SysProcAttr = w, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	_ = c.Run() // look starts it again, and finds what is wrong
+	w.current.Store(false)
+	w.listening.Store(false)
+}
+
+func (w *stateCache) look(ctx context.Context) ([]drbd.Seen, error) {
+	if !w.listening.Swap(true) {
+		go w.listen(ctx)
+	}
+	moving := slices.ContainsFunc(w.seen, func(s drbd.Seen) bool { return s.Moving() })
+	if w.current.Swap(true) && (!moving || time.Since(w.at) < drbdProgress) {
+		return w.seen, nil
+	}
+	list, err := w.ListResources(ctx)
+	if err != nil {
+		w.current.Store(false)
+		return nil, err
+	}
+	w.seen, w.at = make([]drbd.Seen, len(list)), time.Now()
+	for i, r := range list {
+		if w.seen[i].Resource = r; r.Apart() {
+			w.seen[i].Generations, _ = w.run(ctx, "drbdadm", "get-gi", r.Name) // without a disk there are none
+		}
+	}
+	return w.seen, nil
+}
+
+// Config is what Run needs from the daemon.
+type Config struct {
+	Self string // name of this node
+	Log  *slog.Logger
+	// CIB returns the current CIB.
+	CIB func() *cib.Elem
+	// SetAttribute changes an attribute of this node.
+	SetAttribute func(context.Context, ops.SetAttribute) error
+	// AwaitEvent returns after the next cluster event, or after limit.
+	AwaitEvent func(ctx context.Context, limit time.Duration)
+}
+
+// Run carries out what a drbd.Keeper decides, until ctx ends.
+func Run(ctx context.Context, tools Tools, c Config) {
+	keeper, watch, told := drbd.Keeper{Self: c.Self}, stateCache{Tools: tools}, ""
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(drbdPace):
+		}
+		if !tools.Loaded() || c.CIB() == nil {
+			if len(watch.seen) > 0 && c.stepKeeper(ctx, &keeper, nil, tools) == nil { // the module was unloaded
+				watch.seen = nil
+			}
+			c.AwaitEvent(ctx, drbdAbsent) // as a rule an agent loads the module
+			continue
+		}
+		seen, err := watch.look(ctx)
+		if err == nil {
+			err = c.stepKeeper(ctx, &keeper, seen, tools)
+		} else if ctx.Err() == nil {
+			err = errors.Join(err, c.writeAttributes(ctx, keeper.Invalidate(c.CIB())))
+		}
+		if err != nil && ctx.Err() == nil && err.Error() != told {
+			c.Log.Warn("cannot update the state of DRBD", "error", err)
+		}
+		told = fmt.Sprint(err)
+	}
+}
+
+func (c Config) stepKeeper(ctx context.Context, keeper *drbd.Keeper, seen []drbd.Seen, tools Tools) error {
+	writes, calls := keeper.Step(c.CIB(), seen)
+	if err := c.writeAttributes(ctx, writes); err != nil {
+		return err
+	}
+	for _, args := range calls {
+		_, err := tools.run(ctx, "drbdadm", args...)
+		c.Log.Warn("an operator mends a split brain of DRBD", "event", "drbd", "drbdadm", strings.Join(args, " "), "error", err)
+	}
+	return nil
+}
+
+func (c Config) writeAttributes(ctx context.Context, writes []drbd.Write) error {
+	for _, w := range writes {
+		if err := c.SetAttribute(ctx, ops.SetAttribute{Name: w.Name, Value: w.Value, Delete: w.Value == ""}); err != nil {
+			return err
+		}
+	}
+	return nil
+}

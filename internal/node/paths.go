@@ -1,0 +1,14 @@
+package node
+
+// Paths of an installed system.
+const (
+	DefaultConfig   = "/etc/mainstay/cluster.conf"
+	CorosyncConfig  = "/etc/corosync/corosync.conf"
+	DefaultStateDir = "/var/lib/mainstay"
+	DefaultRunDir   = "/run/mainstay"
+	DefaultSocket   = "/run/mainstay/api.sock"
+	DefaultLog      = "/var/log/mainstay/mainstay.log"
+)
+
+// DeskDir is where a node keeps its invitations, below its state directory.
+const DeskDir = "enrol"

@@ -1,0 +1,186 @@
+// Package sbdwatch starts and supervises the process that watches the SBD disks, and reports its
+// state and the identity of the disks.
+package sbdwatch
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"log/slog"
+	"os"
+	"os/exec"
+	"strings"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"mainstay/engine"
+	disks "mainstay/internal/adapter/sbd"
+	"mainstay/internal/compat/sbdtools"
+	"mainstay/sbd"
+)
+
+// sbdPid is the file of the process that watches sbd's disks, the one of Debian's sbd too.
+const sbdPid = "/run/sbd.pid"
+
+// Watcher represents the process that watches the SBD disks. That process is separate from the
+// daemon, so that a node whose daemon has died can still be fenced.
+type Watcher struct {
+	time     time.Duration // that it takes to fence a node by them; 0: there are none
+	timeouts sbd.Timeouts  // on the disks
+	start    func() error
+	log      *slog.Logger
+
+	configured bool      // the settings name disks
+	watchdog   bool      // and a watchdog
+	seen       time.Time // when the watcher last ran
+	reported   engine.SBDState
+}
+
+// Observe observes a watcher that this process does not start, if there is one.
+func Observe(log *slog.Logger) *Watcher {
+	w := &Watcher{log: log}
+	if s, err := disks.Load(os.Getenv, disks.Files()); err == nil && len(s.Devices) > 0 { // otherwise state asks the process
+		w.configured, w.watchdog = true, s.Watchdog != sbd.NoWatchdog
+	}
+	w.reported = w.state(sbdtools.Running(sbdPid))
+	return w
+}
+
+// FenceTime returns how long fencing through the disks takes, 0 if this node has none.
+func (w *Watcher) FenceTime() time.Duration { return w.time }
+
+// Timeouts returns the timeouts stored on the disks, zero if this node has none.
+func (w *Watcher) Timeouts() sbd.Timeouts { return w.timeouts }
+
+// InitialState returns the state to assume until Supervise reports one. Call it before Supervise.
+func (w *Watcher) InitialState() engine.SBDState { return w.reported }
+
+// state is what the cluster has to know about the watcher with a process ID; 0 if none runs.
+func (w *Watcher) state(pid int) engine.SBDState {
+	if pid != 0 {
+		w.seen = time.Now()
+		return engine.SBDState{Unwatched: !w.configured && !sbdtools.HasDisks(pid), LostDisks: sbdtools.LostDisks(sbdPid, pid)}
+	}
+	// A watcher that was killed leaves its PID file and an armed watchdog, which resets the node.
+	if _, err := os.Stat(sbdPid); err == nil && w.watchdog && time.Since(w.seen) < cmp.Or(w.time, time.Minute) {
+		return w.reported
+	}
+	return engine.SBDState{Unwatched: true}
+}
+
+// FindWatchdog returns the watchdog device in the SBD settings: "off" if they disable it, and ""
+// for the default.
+func FindWatchdog(getenv func(string) string, files []string) string {
+	s, err := disks.Load(getenv, files)
+	switch {
+	case err != nil: // Start tells of it
+		return ""
+	case s.Watchdog == sbd.NoWatchdog:
+		return "off"
+	}
+	return s.Watchdog
+}
+
+// diskPatience bounds the look at the timeouts on a disk.
+const diskPatience = 10 * time.Second
+
+// Start starts the watcher if the SBD settings name disks and none is running. As with sbd, a node
+// that cannot be fenced must not join: the caller treats an error as fatal.
+func Start(ctx context.Context, log *slog.Logger, socket, node string) (*Watcher, error) {
+	s, err := disks.Load(os.Getenv, disks.Files())
+	if err != nil || len(s.Devices) == 0 {
+		return Observe(log), err
+	}
+	w := &Watcher{log: log, configured: true, watchdog: s.Watchdog != sbd.NoWatchdog,
+		start: func() error { return startWatch(ctx, log, socket, node, s, sbdtools.ResumeVariable+"=1") }}
+	if err := startWatch(ctx, log, socket, node, s); err != nil {
+		return nil, err
+	}
+	t, err := disks.Common(s.Devices, diskPatience)
+	if err != nil {
+		return nil, fmt.Errorf("sbd's disks: %w", err)
+	}
+	w.timeouts, w.time, w.seen = t, sbd.FenceTime(t.Msgwait), time.Now()
+	return w, nil
+}
+
+// startWatch returns when the disks are watched.
+func startWatch(ctx context.Context, log *slog.Logger, socket, node string, s sbd.Settings, env ...string) error {
+	if sbdtools.Running(sbdPid) != 0 {
+		return nil
+	}
+	program, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	log.Info("this node joins when sbd's disks are watched; until they are there it waits", "event", "disk", "disks", s.Devices)
+	c := exec.CommandContext(ctx, program)
+	c.Env = append(os.Environ(), env...)
+	c.Cancel = func() error { return c.Process.Signal(syscall.SIGTERM) } // it ends the watch that has not begun
+	// The socket is an option, not a variable: that marks agents, which end with the daemon.
+	c.Args = append([]string{"sbd", "-n", node, "-p", sbdPid, "--socket", socket}, strings.Fields(s.Options)...)
+	c.Args = append(c.Args, "watch")
+	if out, err := c.CombinedOutput(); err != nil {
+		return fmt.Errorf("this node cannot be fenced by sbd's disks, so it does not join: %s", strings.TrimSpace(string(out)))
+	}
+	log.Info("sbd's disks are watched", "event", "disk", "disks", s.Devices)
+	return nil
+}
+
+// watchChecked is how often the watch is looked for.
+const watchChecked = time.Second
+
+// Supervise restarts the watcher if it dies, and reports changes of its state, until ctx ends.
+func (w *Watcher) Supervise(ctx context.Context, report func(engine.SBDState)) {
+	every := watchChecked
+	if !w.configured { // most nodes never have a watcher
+		every *= 10
+	}
+	tick := time.NewTicker(every)
+	defer tick.Stop()
+	said := ""
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+		pid := sbdtools.Running(sbdPid)
+		if s := w.state(pid); s != w.reported {
+			w.reported = s
+			report(s)
+		}
+		if pid != 0 || w.start == nil {
+			said = ""
+			continue
+		}
+		if err := w.start(); err != nil && err.Error() != said {
+			said = err.Error()
+			w.log.Error("nobody watches sbd's disks", "event", "disk", "error", err)
+		}
+	}
+}
+
+// ours tells whether a process runs this program: the watch may be another's, that of the
+// sbd package.
+func ours(pid int) bool {
+	program, err := os.Executable()
+	if err != nil {
+		return false
+	}
+	runs, err := os.Readlink(fmt.Sprintf("/proc/%d/exe", pid))
+	return err == nil && strings.TrimSuffix(runs, " (deleted)") == program // that of before an upgrade
+}
+
+// Stop terminates the watcher if the node left cleanly and the watcher runs this program.
+func (w *Watcher) Stop(clean bool) {
+	pid := sbdtools.Running(sbdPid)
+	if w.start == nil || !clean || pid == 0 || !ours(pid) {
+		return
+	}
+	if err := unix.Kill(pid, syscall.SIGTERM); err != nil {
+		w.log.Warn("the watch of sbd's disks cannot be ended", "event", "disk", "pid", pid, "error", err)
+	}
+}
