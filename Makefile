@@ -77,7 +77,7 @@ TAGS         = e2e,machines,colo,openstack,browser,figures
 STATICCHECK ?= v0.8.2
 TYPESCRIPT  ?= 7.1.2
 
-.PHONY: vet staticcheck lint lint-scripts console-types
+.PHONY: vet staticcheck lint lint-scripts console-types api-check
 
 vet: ## Run go vet with all build tags
 	go vet -tags $(TAGS) ./...
@@ -94,6 +94,9 @@ lint-scripts: ## Check the shell and Python scripts
 
 console-types: ## Type-check the web console (needs npm)
 	npx --yes --package typescript@$(TYPESCRIPT) tsc --project internal/console/ui
+
+api-check: ## Check that the exported Go API is compatible with earlier releases (needs the git history)
+	@.ci/api-check
 
 ##@ Unit tests
 

@@ -295,7 +295,7 @@ func (v *validator) clusterOption(at *trail, name, value string) {
 		remedy = "did you mean " + near + "?"
 	}
 	if at.up.e.ID() == BootstrapSet {
-		v.report(at, at.e, Warning, "unknown cluster option "+name, remedy)
+		v.report(at, at.e, Warning, "unknown cluster option "+name, remedy).Code = CodeUnknownOption
 	}
 }
 

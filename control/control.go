@@ -27,6 +27,8 @@ type Config struct {
 	Name  string
 	Nodes int    // configured members
 	UUID  string // of this run of the daemon; stands in transition keys
+	// NodeLimit is the number of operations that one node may run at a time; 0 sets no limit.
+	NodeLimit int
 	// FirstNumber is the number of the first transition.
 	FirstNumber int
 	// Met is told what comes to the graph that is being driven, and how it is with that;
@@ -219,12 +221,12 @@ type Control struct {
 
 // New makes a control. clock measures how long planning takes; it decides nothing.
 func New(cfg Config, clock func() time.Duration) *Control {
-	return &Control{cfg: cfg, state: NotCoordinator, number: cfg.FirstNumber, clock: clock, transit: newTransit(), retrying: map[string]bool{}, recovering: map[string]bool{}}
+	return &Control{cfg: cfg, state: NotCoordinator, number: cfg.FirstNumber, clock: clock, transit: newTransit(cfg), retrying: map[string]bool{}, recovering: map[string]bool{}}
 }
 
 // newTransit makes what drives the graphs of one view.
-func newTransit() *transit.Machine {
-	return transit.New(transit.Config{LeaveLast: true, LookFirst: true, HandOverLast: true})
+func newTransit(cfg Config) *transit.Machine {
+	return transit.New(transit.Config{NodeLimit: cfg.NodeLimit, LeaveLast: true, LookFirst: true, HandOverLast: true})
 }
 
 // State tells what the control is about.
@@ -330,7 +332,7 @@ func (c *Control) leave() {
 // giveUp ends the transition whatever is under way.
 func (c *Control) giveUp(why string) {
 	c.emit(Ended{Number: c.number, Outcome: transit.Aborted, Reason: why, Failed: c.failed, At: c.now.Wall})
-	c.transit, c.late = newTransit(), 0
+	c.transit, c.late = newTransit(c.cfg), 0
 }
 
 func (c *Control) synced(in Synced) {

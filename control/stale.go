@@ -71,7 +71,7 @@ func invalidated(a *graph.Action, impact sched.Impact, root *cib.Elem) bool {
 
 // firstActions lists the actions that a graph begins with.
 func firstActions(start transit.Start) (first []*graph.Action) {
-	for _, e := range newTransit().Step(0, start) {
+	for _, e := range newTransit(Config{}).Step(0, start) {
 		if d, ok := e.(transit.Dispatch); ok {
 			first = append(first, d.Action)
 		}

@@ -75,14 +75,19 @@ func (e *Engine) setAttribute(in Request, b ops.SetAttribute) {
 	} else if b.KeepDelay {
 		set.Only = attr.Value
 	}
+	e.submitAttribute(in.ID, set, b.Sync)
+}
+
+// submitAttribute applies a change and replies: immediately, or with sync once every member has it.
+func (e *Engine) submitAttribute(id uint64, set attr.Set, sync bool) {
 	e.attrIn(set)
-	if !b.Sync {
-		e.emit(Reply{ID: in.ID})
+	if !sync {
+		e.emit(Reply{ID: id})
 		return
 	}
 	u := replica.Update{Attributes: e.batch.Attributes}
 	e.batch.Attributes = nil
-	e.ask(in.ID, u, true)
+	e.ask(id, u, true)
 }
 
 // isPrivate reports whether a request is for a private attribute. The request that creates an

@@ -27,6 +27,7 @@ type Tried struct{ Before, After *cib.Elem }
 
 // request begins to carry out a client's wish.
 func (e *Engine) request(in Request) {
+	in = e.upgradeRequest(in)
 	err := e.check(in.Body)
 	if err == nil {
 		switch b := in.Body.(type) { // what is answered when it has ended
@@ -38,6 +39,9 @@ func (e *Engine) request(in Request) {
 			return
 		case ops.SetAttribute:
 			e.setAttribute(in, b)
+			return
+		case SetAttribute:
+			e.setRawAttribute(in.ID, b)
 			return
 		case ops.Fence:
 			e.requestFence(control.Fence{Target: b.Node, Action: b.Action, Client: b.Client, Timeout: b.Timeout.Duration(), Delay: b.Delay.Duration()}, in.ID)

@@ -206,6 +206,7 @@ type State struct {
 	Alarms      []ops.Alarm
 	Fencing     []fence.Event
 	Transitions []*Transition
+	Activity    []lrm.Activity  // nil in a Snapshot
 	Suspects    []member.NodeID // members that do not respond
 	Leaving     bool
 	Lost        []ops.Lost
@@ -216,6 +217,14 @@ type State struct {
 
 // State returns the present state.
 func (e *Engine) State() State {
+	s := e.Snapshot()
+	s.Activity = e.Activities()
+	return s
+}
+
+// Snapshot is State without Activity. The event loop publishes it after every result, and that
+// list grows with the number of resources.
+func (e *Engine) Snapshot() State {
 	s := State{
 		CIB: e.replica.Root(), View: e.view, Synced: e.replica.Synced(), Quorum: e.votes,
 		Coordinator: e.replica.Coordinator(), Control: e.control.State(), Number: e.control.Number(),
@@ -227,8 +236,7 @@ func (e *Engine) State() State {
 	return s
 }
 
-// Activities lists the operations that run, wait and recur here. State leaves them out: it is
-// told after every result, and the list grows with the resources.
+// Activities lists the running, queued and recurring operations of this node.
 func (e *Engine) Activities() []lrm.Activity { return e.lrm.Activities() }
 
 // shownFencing is an entry of the history of fencing, for the client that asked for it.

@@ -1,6 +1,7 @@
 package lrm
 
 import (
+	"cmp"
 	"crypto/md5"
 	"encoding/hex"
 	"slices"
@@ -218,7 +219,7 @@ func (m *Machine) opElem(j *job, h record, d Done, call int, queued time.Duratio
 		{Name: "operation_key", Value: opKey(j.Rsc, h.op, h.interval)},
 		{Name: "operation", Value: h.op},
 		{Name: "crm-debug-origin", Value: "lrm"},
-		{Name: "crm_feature_set", Value: cib.HistoryFeatureSet},
+		{Name: "crm_feature_set", Value: cmp.Or(m.cfg.FeatureSet, cib.HistoryFeatureSet)},
 		{Name: "transition-key", Value: j.Key},
 		{Name: "transition-magic", Value: status + ":" + rc + ";" + j.Key},
 		{Name: "exit-reason", Value: d.Result.Reason},

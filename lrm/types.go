@@ -15,6 +15,8 @@ import (
 type Config struct {
 	NodeID   string // id of the node's <lrm> element: the decimal node id
 	NodeName string // on_node of the records
+	// FeatureSet is the crm_feature_set of the records; "" means cib.HistoryFeatureSet.
+	FeatureSet string
 	// Parallel is how many ordered operations may run at once on this node
 	// (twice the number of cores). 0 means 2.
 	Parallel int

@@ -128,7 +128,7 @@ func (l *Loop) LeftCleanly() bool { return l.left }
 func (l *Loop) Abort() { l.release(false) }
 
 // State returns the engine's current state.
-func (l *Loop) State() engine.State { return l.engine.State() }
+func (l *Loop) State() engine.State { return l.engine.Snapshot() }
 
 // Wake is the time at which Feed wants a host.Timeout if nothing else happens
 // before; 0 if it wants none.
@@ -424,6 +424,6 @@ func (l *Loop) publish() {
 		return
 	}
 	if dirty, events := l.engine.Changed(); dirty {
-		l.Publish(l.engine.State(), events)
+		l.Publish(l.engine.Snapshot(), events)
 	}
 }

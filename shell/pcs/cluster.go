@@ -239,7 +239,7 @@ func (s nodes) pushCIB(args []string) error {
 	}
 	switch doc.Name() {
 	case "cib":
-		s.effect = Push{Root: doc}
+		s.effect = Push{Root: doc, Config: true}
 	case "configuration":
 		s.root = s.root.Put(doc)
 	default:

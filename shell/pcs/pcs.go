@@ -69,7 +69,11 @@ type (
 	Save struct{ Name, Text string }
 	// Push asks to make the cluster's configuration that of a document, if that is not
 	// the older one.
-	Push struct{ Root *cib.Elem }
+	Push struct {
+		Root *cib.Elem
+		// Deprecated: Config is always true, because only the configuration is pushed.
+		Config bool
+	}
 	// Power asks to start, stop, enable, disable, kill or destroy the cluster's
 	// daemon on nodes; without nodes and All it is this one.
 	Power struct {
