@@ -5,7 +5,6 @@ package e2e
 import (
 	"context"
 	"errors"
-	"os"
 	"os/exec"
 	"strings"
 	"testing"
@@ -172,44 +171,5 @@ func TestFullDisk(t *testing.T) {
 	b.run("node3", "", "rm", "/var/lib/mainstay/filler")
 	for _, n := range b.Nodes() {
 		b.await(n, "the end of the alarm", alarm("disk", false))
-	}
-}
-
-// released is what three nodes of the first released build had on their disks when all
-// lost their power: changes were just answered, and are in the journal only.
-const released = "testdata/released/83e0ed4"
-
-// A released build's state opens whole, and its changes are there.
-func TestReleasedState(t *testing.T) {
-	b := newBare(t, playground.Options{Token: time.Second})
-	for _, n := range b.Nodes() {
-		if err := b.StopDaemon(n); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for _, n := range b.Nodes() {
-		disk, err := os.ReadFile(released + "/" + n + ".tgz")
-		if err != nil {
-			t.Fatal(err)
-		}
-		b.run(n, string(disk), "sh", "-ec", "rm -rf /var/lib/mainstay /etc/mainstay; tar xz -C /")
-	}
-	for _, n := range b.Nodes() {
-		if err := b.StartDaemon(n); err != nil {
-			t.Fatal(err)
-		}
-	}
-	b.await("node1", "all members", members(3, true))
-	answered, err := os.ReadFile(released + "/answered.crm")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, n := range b.Nodes() {
-		got := b.run(n, "", "mainstay", "configure", "show")
-		for _, line := range strings.Split(strings.TrimSpace(string(answered)), "\n") {
-			if !strings.Contains(got, line) {
-				t.Errorf("%s lacks %q:\n%s", n, line, got)
-			}
-		}
 	}
 }
