@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/internal/check/need"
 )
 
 func TestNames(t *testing.T) {
@@ -204,11 +205,12 @@ func TestInstalledAgents(t *testing.T) {
 	}
 	for _, s := range list {
 		t.Run(filepath.Base(s.path), func(t *testing.T) {
+			need.Programs(t, s.path)
 			cmd := exec.CommandContext(t.Context(), s.path, s.args...)
 			cmd.Env = append(os.Environ(), "OCF_ROOT=/usr/lib/ocf")
 			out, err := cmd.Output()
 			if err != nil {
-				t.Fatalf("%v (the packages resource-agents and fence-agents must be installed)", err)
+				t.Fatal(err)
 			}
 			m, err := ParseMetadata(out)
 			if err != nil {

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"mainstay/internal/check/need"
 )
 
 // TestFormatAsDate has date(1) write the same instants: every conversion, with the
@@ -21,6 +23,7 @@ func TestFormatAsDate(t *testing.T) {
 		}
 	}
 	formats = append(formats, "%H:%M:%S.%06N", "%Y-%m-%d,%H:%M:%S.%01N", "%3N", "%D %H:%M", "%:z", "%::z", "at %Ec or %Od", "é %%d", "%!", "%")
+	need.Files(t, "tzdata", "/usr/share/zoneinfo/Europe/Berlin")
 	zone, err := time.LoadLocation("Europe/Berlin")
 	if err != nil {
 		t.Fatal(err)

@@ -8,14 +8,17 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"mainstay/internal/check/need"
 )
 
 // promtool runs the checker of Debian's package prometheus.
 func promtool(t *testing.T, args ...string) {
 	t.Helper()
+	need.Programs(t, "promtool")
 	out, err := exec.Command("promtool", args...).CombinedOutput()
 	if err != nil {
-		t.Errorf("promtool %s: %v (\"make deps\" installs it)\n%s", strings.Join(args, " "), err, out)
+		t.Errorf("promtool %s: %v\n%s", strings.Join(args, " "), err, out)
 	}
 }
 

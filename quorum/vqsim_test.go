@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"mainstay/internal/check/need"
 	"mainstay/member"
 )
 
@@ -55,6 +56,7 @@ type peer struct {
 
 func newPeer(t *testing.T, votes []int, keys string) *peer {
 	t.Helper()
+	need.Programs(t, "corosync-vqsim")
 	var conf bytes.Buffer
 	conf.WriteString("totem {\nversion: 2\ncluster_name: lab\n}\nnodelist {\n")
 	for i, v := range votes {

@@ -20,6 +20,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"mainstay/internal/adapter/wire"
+	"mainstay/internal/check/need"
 	"mainstay/internal/host"
 	"mainstay/internal/host/linux"
 	"mainstay/member"
@@ -56,15 +57,12 @@ func self(role string) *exec.Cmd {
 	cmd := exec.Command("/proc/self/exe")
 	cmd.Env = append(os.Environ(), roleVariable+"="+role)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET, Pdeathsig: syscall.SIGKILL}
-	if os.Getuid() != 0 {
-		cmd.SysProcAttr.Cloneflags |= syscall.CLONE_NEWUSER
-		cmd.SysProcAttr.UidMappings = []syscall.SysProcIDMap{{HostID: os.Getuid(), Size: 1}}
-	}
 	return cmd
 }
 
 // TestNetwork runs each scenario in a network of its own.
 func TestNetwork(t *testing.T) {
+	need.Root(t)
 	for name := range scenarios() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -341,8 +339,6 @@ func cable(node, link int) string { return fmt.Sprintf("n%dl%d", node+1, link) }
 
 func (w *network) start(i int) error {
 	cmd := self("node")
-	cmd.SysProcAttr.Cloneflags &^= syscall.CLONE_NEWUSER
-	cmd.SysProcAttr.UidMappings = nil
 	cmd.Stderr = os.Stderr
 	in, err := cmd.StdinPipe()
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"mainstay/internal/adapter/device"
+	"mainstay/internal/check/need"
 	"mainstay/member"
 	"mainstay/qdevice"
 	"mainstay/quorum"
@@ -196,6 +197,7 @@ func devsPrint(t *testing.T, s *Store) []byte {
 // TestPeersRequestIsSigned: a request as the peer's tool makes it becomes a
 // certificate by which the witness knows the cluster.
 func TestPeersRequestIsSigned(t *testing.T) {
+	need.Programs(t, "openssl")
 	s := newStore(t)
 	dir := t.TempDir()
 	run := exec.Command("openssl", "req", "-new", "-newkey", "rsa:2048", "-nodes", "-keyout", filepath.Join(dir, "key"), "-subj", "/CN=lab", "-outform", "DER", "-out", filepath.Join(dir, "crq"))

@@ -89,7 +89,7 @@ func house() map[string][]string {
 		"internal/adapter/alerts":       append(hand(), "alert"),
 		"internal/adapter/corosync":     append(hand(), "group", "quorum"),
 		"internal/adapter/device":       append(hand(), "qdevice", "quorum", "internal/text/token"),
-		"internal/adapter/device/qnetd": {},
+		"internal/adapter/device/qnetd": {"internal/check/need"},
 		"internal/text/token":           {},
 		"internal/adapter/remote":       append(hand(), "fence", "jsonread", "lrm", "internal/adapter/runner"),
 		"internal/adapter/witness":      append(hand(), "qdevice", "internal/adapter/device"),

@@ -7,6 +7,8 @@ import (
 	"os"
 	"os/exec"
 	"testing"
+
+	"golang.org/x/sys/unix"
 )
 
 // Strict is the environment variable that turns an unmet requirement into a failure.
@@ -21,11 +23,15 @@ func Missing(t testing.TB, format string, args ...any) {
 	t.Skipf("needs "+format, args...)
 }
 
-// Root requires that the test runs as root.
+// Root requires root with CAP_SYS_ADMIN, which a container usually withholds.
 func Root(t testing.TB) {
 	t.Helper()
-	if os.Geteuid() != 0 {
-		Missing(t, "root")
+	var caps [2]unix.CapUserData
+	if err := unix.Capget(&unix.CapUserHeader{Version: unix.LINUX_CAPABILITY_VERSION_3}, &caps[0]); err != nil {
+		t.Fatalf("read the capabilities of this process: %v", err)
+	}
+	if os.Geteuid() != 0 || caps[0].Effective&(1<<unix.CAP_SYS_ADMIN) == 0 {
+		Missing(t, "root with CAP_SYS_ADMIN, to create namespaces and mounts")
 	}
 }
 

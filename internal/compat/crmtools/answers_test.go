@@ -60,6 +60,7 @@ type meeting struct {
 // TestAnswersAsThePeer draws command lines of all shapes about documents of all kinds, has the peer's
 // tools and ours carry them out, and tells how many answers are the same.
 func TestAnswersAsThePeer(t *testing.T) {
+	needPacemaker(t)
 	shapes := answerShapes(t)
 	known := map[string][]toolOption{}
 	for _, tool := range append(Names(), "crm_simulate") {

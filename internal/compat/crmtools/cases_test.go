@@ -29,6 +29,7 @@ func documents(t *testing.T) []string {
 }
 
 func TestDigestsAsThePeer(t *testing.T) {
+	needPacemaker(t)
 	names := documents(t)
 	for _, name := range names {
 		name, err := filepath.Abs(name)
@@ -50,6 +51,7 @@ func TestDigestsAsThePeer(t *testing.T) {
 // TestUpgradeAsThePeer compares what cibadmin --upgrade makes of documents. Those that
 // the peer refuses because its schemas are older or stricter are counted, not compared.
 func TestUpgradeAsThePeer(t *testing.T) {
+	needPacemaker(t)
 	names, refused := documents(t), 0
 	for _, name := range names {
 		text, err := os.ReadFile(name)

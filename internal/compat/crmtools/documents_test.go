@@ -37,6 +37,7 @@ func (c documentCounts) note(t *testing.T, what, file string, equal bool, format
 // TestDocumentsAsThePeer has Pacemaker's tools and ours upgrade documents, tell their
 // digests, and write and read differences between each and a random change of it.
 func TestDocumentsAsThePeer(t *testing.T) {
+	needPacemaker(t)
 	files := []string{"peer/cib.xml", "peer/empty.xml", "peer/sets.xml", "peer/new.xml", "peer/old.xml"}
 	if *documentDir != "" {
 		var err error

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"mainstay/cib"
+	"mainstay/internal/check/need"
 )
 
 // optionFacts are name, type, default and choices of each option in a daemon's metadata.
@@ -48,10 +49,12 @@ func withKnownDifferences(facts []string) []string {
 
 // crmsh and pcs learn from these which options there are, of what type, and what holds without them.
 func TestMetadataAsThePeers(t *testing.T) {
+	needPacemaker(t)
+	need.Files(t, "pacemaker", "/usr/lib/pacemaker/pacemaker-schedulerd")
 	for name := range daemons() {
 		peer, err := exec.CommandContext(t.Context(), "/usr/lib/pacemaker/"+name, "metadata").Output()
 		if err != nil {
-			t.Fatalf("this test compares with Pacemaker's daemons: install pacemaker (%v)", err)
+			t.Fatalf("%s metadata: %v", name, err)
 		}
 		ours, errs, rc := runOurs(t, t.TempDir(), []string{name, "metadata"})
 		if rc != 0 || errs != "" {

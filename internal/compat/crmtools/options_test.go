@@ -158,6 +158,7 @@ func remarks(t *testing.T) map[string][2]string {
 // TestOptionsAsThePeer asks the peer's tools and ours for every option, and compares
 // what is found with the page that tells users.
 func TestOptionsAsThePeer(t *testing.T) {
+	needPacemaker(t)
 	names := append(Names(), "crm_simulate")
 	slices.Sort(names)
 	notes, used := remarks(t), map[string]bool{}

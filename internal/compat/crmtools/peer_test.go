@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/internal/check/need"
 	"mainstay/internal/compat/crmsimulate"
 	"mainstay/internal/face"
 )
@@ -28,12 +29,24 @@ type answer struct {
 	kept          bool // the document is byte for byte what it was
 }
 
+// needPacemaker requires the Pacemaker release whose output the tools imitate.
+func needPacemaker(t *testing.T) {
+	t.Helper()
+	tool := filepath.Join(peerDir, "crm_resource")
+	need.Files(t, "pacemaker-cli-utils", tool)
+	out, err := exec.CommandContext(t.Context(), tool, "--version").Output()
+	if err != nil {
+		t.Fatalf("%s --version: %v", tool, err)
+	}
+	if version, _, _ := strings.Cut(string(out), "\n"); version != "Pacemaker 2.1.5" {
+		need.Missing(t, "Pacemaker 2.1.5; found %q", version)
+	}
+}
+
 // TestAsThePeer runs each command of peer/commands.txt and peer/bad.txt by Pacemaker's own tool and
 // by ours, on the same document.
 func TestAsThePeer(t *testing.T) {
-	if _, err := os.Stat(filepath.Join(peerDir, "crm_resource")); err != nil {
-		t.Fatalf("this test compares with Pacemaker's tools: install pacemaker-cli-utils (%v)", err)
-	}
+	needPacemaker(t)
 	var text []byte
 	for _, list := range []string{"commands.txt", "bad.txt"} {
 		more, err := os.ReadFile(filepath.Join("peer", list))

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"mainstay/internal/check/need"
 )
 
 // resultSchema is what Pacemaker's own clients, pcs among them, check answers in XML against.
@@ -15,9 +17,8 @@ const resultSchema = "/usr/share/pacemaker/api/api-result.rng"
 // Every answer in XML keeps to Pacemaker's schema, whatever the document has. Two are left out, because
 // Pacemaker's own do not: crmadmin --nodes, and crm_resource --list where there are no resources.
 func TestXMLKeepsToTheSchema(t *testing.T) {
-	if _, err := exec.LookPath("xmllint"); err != nil {
-		t.Fatalf("this test validates with xmllint: install libxml2-utils (%v)", err)
-	}
+	need.Programs(t, "xmllint")
+	need.Files(t, "pacemaker-common", resultSchema)
 	work := t.TempDir()
 	var files []string
 	texts := map[string]string{}

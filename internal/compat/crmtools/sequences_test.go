@@ -39,6 +39,7 @@ func TestAccessOfParts(t *testing.T) {
 
 // Pacemaker's tools, and so crmsh and pcs, still read a document of an old schema after a move.
 func TestPromotedInOldSchema(t *testing.T) {
+	needPacemaker(t)
 	for _, how := range []string{"--ban", "--move"} {
 		dir := onCopy(t, "offline.xml", "pacemaker-3.9", "pacemaker-3.5")
 		says(t, dir, "crm_resource -r one -N n2 --promoted "+how, "")
@@ -50,6 +51,7 @@ func TestPromotedInOldSchema(t *testing.T) {
 
 // A simulated outcome is at rest for both programs, until a parameter changes.
 func TestOutcomeHasDigests(t *testing.T) {
+	needPacemaker(t)
 	dir := onCopy(t, "offline.xml")
 	says(t, dir, "crm_simulate -LX", "Revised")
 	if out, _, rc := runPeer(t, dir, split("crm_simulate -LS")); rc != 0 || strings.Contains(out, "action:") {
@@ -72,6 +74,7 @@ func TestInjectedStartIsFatal(t *testing.T) {
 
 // Lines that need an environment, an input or a changed document, which the lists in peer/ cannot give.
 func TestSurroundingsAsThePeer(t *testing.T) {
+	needPacemaker(t)
 	for _, c := range []struct{ doc, old, now, line, rc string }{
 		{"acl", "", "", "CIB_user=lp crm_resource -r d1 -p fake -v x", "4"},
 		{"cib", "", "", "CIB_file=- cibadmin -Q -o nodes <cib.xml", "0"},

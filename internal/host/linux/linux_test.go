@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"mainstay/internal/check/need"
 	"mainstay/internal/host"
 )
 
@@ -137,9 +138,7 @@ func TestFailedWriteIsReported(t *testing.T) {
 }
 
 func TestWriteToAFullDisk(t *testing.T) {
-	if os.Getuid() != 0 {
-		t.Fatal("this test mounts a small file system and needs root")
-	}
+	need.Root(t)
 	dir := t.TempDir()
 	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=64k"); err != nil {
 		t.Fatal(err)

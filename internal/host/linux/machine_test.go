@@ -17,6 +17,7 @@ import (
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 
+	"mainstay/internal/check/need"
 	"mainstay/internal/host"
 )
 
@@ -58,15 +59,12 @@ func self(role string, namespaces uintptr) *exec.Cmd {
 	cmd := exec.Command("/proc/self/exe")
 	cmd.Env = append(os.Environ(), roleVariable+"="+role)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: namespaces}
-	if os.Getuid() != 0 && namespaces != 0 {
-		cmd.SysProcAttr.Cloneflags |= syscall.CLONE_NEWUSER
-		cmd.SysProcAttr.UidMappings = []syscall.SysProcIDMap{{HostID: os.Getuid(), Size: 1}}
-	}
 	return cmd
 }
 
 // TestPanicEndsANamespace: in a pid namespace of its own a node can only end that.
 func TestPanicEndsANamespace(t *testing.T) {
+	need.Root(t)
 	out, err := self("first process", syscall.CLONE_NEWPID).CombinedOutput()
 	var exit *exec.ExitError
 	if !errors.As(err, &exit) {
@@ -79,6 +77,7 @@ func TestPanicEndsANamespace(t *testing.T) {
 }
 
 func TestInterfacesAreWatched(t *testing.T) {
+	need.Root(t)
 	if out, err := self("watch", syscall.CLONE_NEWNET).CombinedOutput(); err != nil {
 		t.Errorf("%v: %s", err, out)
 	}

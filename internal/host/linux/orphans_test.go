@@ -7,11 +7,15 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"mainstay/internal/check/need"
 )
 
 // An agent that outlived its daemon is ended; a service that it started is not,
 // and neither is anything of somebody else.
 func TestEndOrphans(t *testing.T) {
+	need.Root(t)
+	need.Programs(t, "unshare", "mount")
 	mark := "MAINSTAY_SOCKET=" + t.TempDir()
 	begin := func(env string, attr *syscall.SysProcAttr) *exec.Cmd {
 		c := exec.Command("sleep", "100")

@@ -16,6 +16,7 @@ import (
 
 	godbus "github.com/godbus/dbus/v5"
 
+	"mainstay/internal/check/need"
 	"mainstay/internal/host"
 )
 
@@ -45,13 +46,14 @@ const managerPath = "/org/freedesktop/systemd1"
 // newFakeSystemd starts a bus and the manager on it.
 func newFakeSystemd(t *testing.T) *fakeSystemd {
 	t.Helper()
+	need.Programs(t, "dbus-daemon")
 	c := exec.Command("dbus-daemon", "--session", "--nofork", "--nopidfile", "--print-address", "--address=unix:path="+t.TempDir()+"/bus")
 	out, err := c.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := c.Start(); err != nil {
-		t.Fatalf("%v; install dbus", err)
+		t.Fatal(err)
 	}
 	t.Cleanup(func() {
 		_ = c.Process.Kill()

@@ -9,14 +9,14 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"mainstay/internal/check/need"
 )
 
 // TestMembersWithin finds processes of a pid namespace that was made in another one.
 func TestMembersWithin(t *testing.T) {
-	if os.Geteuid() != 0 {
-		t.Log("making a pid namespace needs root; nothing to look at")
-		return
-	}
+	need.Root(t)
+	need.Programs(t, "unshare")
 	c := exec.Command("/bin/sh", "-c", "unshare --pid --fork --kill-child sh -c 'echo ready; read x'; exit 0")
 	c.SysProcAttr = &unix.SysProcAttr{Cloneflags: unix.CLONE_NEWPID}
 	in, err := c.StdinPipe()

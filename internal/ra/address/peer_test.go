@@ -22,6 +22,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/internal/check/need"
 	"mainstay/internal/host"
 )
 
@@ -377,6 +378,8 @@ func TestTheft(t *testing.T) {
 // in plays the case in a network of its own.
 func (c play) in(t *testing.T) string {
 	t.Helper()
+	need.Root(t)
+	need.Programs(t, "ip", installed)
 	text, err := json.Marshal(c)
 	if err != nil {
 		t.Fatal(err)

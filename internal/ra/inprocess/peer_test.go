@@ -23,6 +23,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/internal/check/need"
 	"mainstay/internal/host"
 )
 
@@ -177,6 +178,8 @@ func outcome() error {
 // in plays the case with a network and mounts of its own.
 func (c play) in(t *testing.T, dir string) string {
 	t.Helper()
+	need.Root(t)
+	need.Programs(t, "ip", installed+"heartbeat/Route")
 	text, err := json.Marshal(c)
 	if err != nil {
 		t.Fatal(err)
@@ -290,6 +293,7 @@ func TestFilesystemWithoutWorkingAgent(t *testing.T) {
 }
 
 func TestUnverifiedAgents(t *testing.T) {
+	need.Files(t, "resource-agents", installed+"heartbeat/IPaddr2")
 	if got := new(Installed).scan(); got != nil {
 		t.Errorf("this machine's %v are unknown to releaseOf", got)
 	}
@@ -305,6 +309,8 @@ func TestUnverifiedAgents(t *testing.T) {
 // disk makes a disk with a file system, and the directory mnt.
 func disk(t *testing.T, dir string) string {
 	t.Helper()
+	need.Root(t)
+	need.Programs(t, "mkfs.ext4", "losetup")
 	device := ""
 	for _, args := range [][]string{{"mkdir", dir + "/mnt"}, {"truncate", "-s", "4M", dir + "/disk"}, {"mkfs.ext4", "-q", dir + "/disk"}, {"losetup", "--find", "--show", dir + "/disk"}} {
 		out, err := exec.Command(args[0], args[1:]...).CombinedOutput()

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"mainstay/internal/check/need"
 	"mainstay/ops"
 )
 
@@ -36,6 +37,7 @@ func tell(ctx context.Context, x ops.SetAttribute) error {
 }
 
 func TestPingAsTheInstalledAgent(t *testing.T) {
+	need.Programs(t, "ping", installed+"pacemaker/ping")
 	const (
 		up   = "!ip link set lo up,"
 		once = " attempts=1 timeout=1"

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"mainstay/internal/check/need"
 	"mainstay/internal/cli"
 	"mainstay/internal/face"
 	"mainstay/internal/ra/shipped"
@@ -105,6 +106,7 @@ func TestDocuments(t *testing.T) {
 
 // The agents do what ocf-tester of resource-agents expects of any.
 func TestTester(t *testing.T) {
+	need.Programs(t, "ocf-tester")
 	root := install(t)
 	server := httptest.NewServer(http.NotFoundHandler())
 	t.Cleanup(server.Close)
@@ -127,7 +129,7 @@ func TestTester(t *testing.T) {
 		}
 		out, err := exec.Command("ocf-tester", append(args, program)...).CombinedOutput()
 		if err != nil {
-			t.Errorf("%s: %v; if there is no ocf-tester, install resource-agents\n%s", c.name, err, out)
+			t.Errorf("%s: %v\n%s", c.name, err, out)
 		}
 	}
 }

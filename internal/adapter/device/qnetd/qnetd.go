@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"mainstay/internal/check/need"
 )
 
 // Server is a running corosync-qnetd.
@@ -40,6 +42,8 @@ corosync-qdevice-net-certutil -M -c "/etc/corosync/qnetd/nssdb/cluster-$2.crt"
 // cluster's own are (qdevice-net-node.p12 and the database).
 func Certificates(t testing.TB, dir, cluster string) string {
 	t.Helper()
+	need.Root(t)
+	need.Programs(t, "certutil", "corosync-qnetd-certutil", "corosync-qdevice-net-certutil")
 	for _, d := range []string{"qnetd", "qdevice"} {
 		if err := os.MkdirAll(filepath.Join(dir, d), 0o755); err != nil {
 			t.Fatal(err)
@@ -66,6 +70,7 @@ func Command(dir, host string, port int, tls string) *exec.Cmd {
 // the test.
 func Start(t testing.TB, dir, host, tls string) *Server {
 	t.Helper()
+	need.Programs(t, "corosync-qnetd")
 	l, err := net.Listen("tcp", net.JoinHostPort(host, "0"))
 	if err != nil {
 		t.Fatal(err)
