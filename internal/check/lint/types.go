@@ -23,26 +23,40 @@ type Typed struct {
 	errs  []Finding
 }
 
-// Exports asks the go command for the compiled export data of every package that
-// the module at root, and the packages named in more, depend on; by import path.
+// Exports asks the go command for the compiled export data of the other modules' packages that
+// the module at root, and the packages named in more, depend on; by import path. The module's
+// own packages are type-checked from source, so they are not compiled.
 func Exports(root string, more ...string) (map[string]string, error) {
-	args := []string{"list", "-e", "-export", "-deps", "-f", "{{.ImportPath}}\t{{.Export}}", "./..."}
-	cmd := exec.Command("go", append(args, more...)...)
-	cmd.Dir = root
-	var errs bytes.Buffer
-	cmd.Stderr = &errs
-	out, err := cmd.Output()
+	const foreign = "{{if not (and .Module .Module.Main)}}{{.ImportPath}}{{end}}"
+	deps, err := goList(root, append([]string{"-deps", "-f", foreign, "./..."}, more...))
 	if err != nil {
-		return nil, fmt.Errorf("go list -export: %w: %s", err, errs.Bytes())
+		return nil, err
+	}
+	out, err := goList(root, append([]string{"-export", "-f", "{{.ImportPath}}\t{{.Export}}"}, strings.Fields(deps)...))
+	if err != nil {
+		return nil, err
 	}
 	files := map[string]string{}
-	for line := range strings.Lines(string(out)) {
+	for line := range strings.Lines(out) {
 		p, file, ok := strings.Cut(strings.TrimSpace(line), "\t")
 		if ok && file != "" {
 			files[p] = file
 		}
 	}
 	return files, nil
+}
+
+// goList runs "go list" in dir.
+func goList(dir string, args []string) (string, error) {
+	cmd := exec.Command("go", append([]string{"list", "-e"}, args...)...)
+	cmd.Dir = dir
+	var errs bytes.Buffer
+	cmd.Stderr = &errs
+	out, err := cmd.Output()
+	if err != nil {
+		return "", fmt.Errorf("go list %s: %w: %s", args[0], err, errs.Bytes())
+	}
+	return string(out), nil
 }
 
 // Check type-checks the module; exports has the compiled packages of others.
