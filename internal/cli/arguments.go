@@ -83,7 +83,7 @@ func checkFlags(c *cobra.Command, args []string) error {
 			continue
 		}
 		if r.needs != "" && !given(r.needs) {
-			return fmt.Errorf("%s needs %s", r.flag, r.needs)
+			return fmt.Errorf("%s requires %s", r.flag, r.needs)
 		}
 		others := strings.Fields(r.excludes)
 		if i := slices.IndexFunc(others, given); i >= 0 {

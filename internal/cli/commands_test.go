@@ -51,7 +51,7 @@ func TestHistory(t *testing.T) {
 	}
 	out.Reset()
 	Run(t.Context(), env, []string{"mainstay", "history", "6"})
-	for _, want := range []string{"why:     node2 left", "outcome: complete: the configuration changed", "* Move vip ( node2 -> node1 )",
+	for _, want := range []string{"cause:   node2 left", "outcome: complete: the configuration changed", "* Move vip ( node2 -> node1 )",
 		"stonith-node2-reboot on node2: peer is no longer part of the cluster", "vip_start_0 on node1"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("transition 6 lacks %q:\n%s", want, out)
@@ -144,7 +144,7 @@ func TestClusterCommands(t *testing.T) {
 	if got := strings.Join(c.Asked(), ", "); got != "reload, rekey" {
 		t.Errorf("asked: %s", got)
 	}
-	for _, want := range []string{"node2  0     10.0.0.2  up     123µs       2.1 %  1400", "node3  1     10.1.0.3  DOWN", `"mtu": 1400`, "after 451ms of silence on all links: as measured"} {
+	for _, want := range []string{"node2  0     10.0.0.2  up     123µs       2.1 %  1400", "node3  1     10.1.0.3  DOWN", `"mtu": 1400`, "after 451ms without traffic on any link: as measured"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("lacks %q:\n%s", want, out)
 		}

@@ -260,7 +260,7 @@ func TestTerminalLevels(t *testing.T) {
 		t.Errorf("ra classes: %s", said)
 	}
 	p.enter("cd", "crm(live)")
-	if said := p.enter("nosuch", "crm(live)"); !strings.Contains(said, `there is no command "nosuch" here`) {
+	if said := p.enter("nosuch", "crm(live)"); !strings.Contains(said, `unknown command "nosuch" at this level`) {
 		t.Errorf("nosuch: %s", said)
 	}
 	p.key("quit\r")
@@ -318,7 +318,7 @@ func TestTerminalLosesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	before = document(t, env)
-	if said := p.enter("commit", configure); !strings.Contains(said, "ERROR") || !strings.Contains(said, "your changes are still here") {
+	if said := p.enter("commit", configure); !strings.Contains(said, "ERROR") || !strings.Contains(said, "your changes are still pending") {
 		t.Errorf("the commit is not refused: %s", said)
 	}
 	if document(t, env) != before {
@@ -352,7 +352,7 @@ func TestTerminalRescue(t *testing.T) {
 	p.key("\x04")
 	p.see("(y/n)? ")
 	p.key("\x04")
-	p.see("your changes are not committed")
+	p.see("your changes were not committed")
 	if code := <-p.code; code != face.Error {
 		t.Errorf("the shell ends with %d", code)
 	}

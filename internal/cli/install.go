@@ -17,7 +17,7 @@ func installToolsCommand() *cobra.Command {
 	var program string
 	force := false
 	c := &cobra.Command{
-		Use: "install-tools DIR", Short: "Link the names of Pacemaker's tools to this program", GroupID: command.GroupSetup,
+		Use: "install-tools DIR", Short: "Create symbolic links for the Pacemaker-compatible tools", GroupID: command.GroupSetup,
 		Example: "  mainstay install-tools /usr/sbin",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -31,8 +31,8 @@ func installToolsCommand() *cobra.Command {
 			return crmtools.Install(args[0], program, force, compatibleToolNames()...)
 		},
 	}
-	c.Flags().BoolVar(&force, "force", false, "replace files of other programs")
-	c.Flags().StringVar(&program, "program", "", "link to this path (default: where this program is)")
+	c.Flags().BoolVar(&force, "force", false, "replace existing files that belong to other programs")
+	c.Flags().StringVar(&program, "program", "", "target of the links (default: the path of this program)")
 	return c
 }
 
@@ -40,8 +40,8 @@ func installToolsCommand() *cobra.Command {
 func installAgentsCommand(env *face.Env) *cobra.Command {
 	var program string
 	c := &cobra.Command{
-		Use: "install-agents DIR", Short: "Link the resource agents that ship in this program", GroupID: command.GroupSetup,
-		Long:    "Files that are there already are left alone and named.",
+		Use: "install-agents DIR", Short: "Create symbolic links for the built-in resource agents", GroupID: command.GroupSetup,
+		Long:    "Create symbolic links in DIR for the built-in resource agents. Existing files\nare kept and listed.",
 		Example: "  mainstay install-agents /usr/lib/ocf/resource.d",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -59,13 +59,13 @@ func installAgentsCommand(env *face.Env) *cobra.Command {
 					return err
 				}
 				for _, file := range kept {
-					env.Printf("left as it is: %s\n", file)
+					env.Printf("kept existing file %s\n", file)
 				}
 			}
 			return nil
 		},
 	}
-	c.Flags().StringVar(&program, "program", "", "link to this path (default: where this program is)")
+	c.Flags().StringVar(&program, "program", "", "target of the links (default: the path of this program)")
 	return c
 }
 
@@ -76,7 +76,7 @@ func programPath(given string) (string, error) {
 	}
 	path, err := os.Executable()
 	if err != nil {
-		return "", face.Failf(face.Error, "cannot find the file of this program: %v", err)
+		return "", face.Failf(face.Error, "cannot determine the path of this program: %v", err)
 	}
 	return path, nil
 }

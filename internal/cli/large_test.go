@@ -83,7 +83,7 @@ func TestTooLarge(t *testing.T) {
 		text, says string
 	}{
 		{"primitive a Dummy description=" + strings.Repeat("x", 17<<20), "at most 16777216 are read at once"},
-		{"<configuration><resources><primitive id='a' class='ocf' provider='heartbeat' type='Dummy' description='" + strings.Repeat("x", 65<<20) + "'/></resources></configuration>", "a cluster takes at most 67108864"},
+		{"<configuration><resources><primitive id='a' class='ocf' provider='heartbeat' type='Dummy' description='" + strings.Repeat("x", 65<<20) + "'/></resources></configuration>", "the limit is 67108864"},
 	} {
 		out.Reset()
 		env.Stdin = strings.NewReader(c.text)

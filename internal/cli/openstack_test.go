@@ -42,7 +42,7 @@ func TestOpenStackApply(t *testing.T) {
 		return said
 	}
 	first := run("plan", "node2")
-	for _, want := range []string{"-[database] connection = mysql+pymysql://glance:********@old/glance", "+[DEFAULT] bind_host = 10.0.0.12", "files of node node2 would change",
+	for _, want := range []string{"-[database] connection = mysql+pymysql://glance:********@old/glance", "+[DEFAULT] bind_host = 10.0.0.12", "files on node node2 would change",
 		"glance-api.conf:4: error: rabbit_host"} {
 		if !strings.Contains(first, want) {
 			t.Errorf("the plan lacks %q:\n%s", want, first)
@@ -66,7 +66,7 @@ func TestOpenStackApply(t *testing.T) {
 	if said := run("apply", "node2"); strings.Contains(said, "wrote") {
 		t.Errorf("the second run wrote:\n%s", said)
 	}
-	if said := run("plan", "node2"); !strings.Contains(said, "has everything as") {
+	if said := run("plan", "node2"); !strings.Contains(said, "already matches") {
 		t.Errorf("the plan after it:\n%s", said)
 	}
 	if after := everyFile(t, root); after != before {
@@ -101,10 +101,10 @@ func everyFile(t *testing.T, root string) string {
 func TestOpenStackComplains(t *testing.T) {
 	root, file := cloudRoot(t)
 	for want, args := range map[string][]string{
-		"has no node \"node9\", only node1, node2, node3": {"plan", file, "--root", root, "--node", "node9"},
-		"no such file or directory":                       {"apply", file + "x", "--root", root},
-		"this machine has no files of OpenStack":          {"check", "--root", t.TempDir()},
-		"glance-api.conf:4: error: rabbit_host: nobody":   {"check", "--root", root},
+		"\"node9\" is not in the cloud description, which lists node1, node2, node3": {"plan", file, "--root", root, "--node", "node9"},
+		"no such file or directory":                                  {"apply", file + "x", "--root", root},
+		"no OpenStack, HAProxy or MariaDB configuration files found": {"check", "--root", t.TempDir()},
+		"glance-api.conf:4: error: rabbit_host: nobody":              {"check", "--root", root},
 	} {
 		if said, code := runAt(t, "", append([]string{"mainstay", "openstack"}, args...)...); code == face.OK || !strings.Contains(said, want) {
 			t.Errorf("%v: exit %d, nothing says %q in\n%s", args, code, want, said)

@@ -111,8 +111,8 @@ func TestProgressOnATerminal(t *testing.T) {
 	if got := screen(text); got != want {
 		t.Errorf("the terminal shows in the end\n%s\nwant\n%s", got, want)
 	}
-	for _, want := range []string{"\r\x1b[K" + strings.Repeat("░", 40) + " 0 of 20 rows: power:alpha@idle",
-		"██████████████", " 10 of 20 rows, about ", "s left: ", " 20 of 20 rows\r\x1b[K"} {
+	for _, want := range []string{"\r\x1b[K" + strings.Repeat("░", 40) + " 0 of 20 scenarios: power:alpha@idle",
+		"██████████████", " 10 of 20 scenarios, about ", "s left: ", " 20 of 20 scenarios\r\x1b[K"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the bar never shows %q:\n%q", want, text)
 		}
@@ -145,7 +145,7 @@ func TestProgressInAPipe(t *testing.T) {
 	if strings.ContainsAny(stdout+stderr, "\r\x1b█░") {
 		t.Errorf("a bar in a pipe:\n%q\n%q", stdout, stderr)
 	}
-	if strings.Contains(stdout, " of 20 rows") || strings.Count(stderr, " of 20 rows after ") != 10 || !strings.Contains(stderr, "\n20 of 20 rows after 10s\n") {
+	if strings.Contains(stdout, " of 20 scenarios") || strings.Count(stderr, " of 20 scenarios after ") != 10 || !strings.Contains(stderr, "\n20 of 20 scenarios after 10s\n") {
 		t.Errorf("standard error:\n%s\nstandard output:\n%s", stderr, stdout)
 	}
 	if _, stderr := piped(t, "--only", "power:alpha"); stderr != "" {

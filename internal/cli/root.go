@@ -27,20 +27,20 @@ import (
 
 // groups of commands in the help page, in order.
 var groups = []*cobra.Group{
-	{ID: command.GroupInspect, Title: "Look:"},
-	{ID: command.GroupManage, Title: "Change:"},
-	{ID: command.GroupSetup, Title: "Make and run a cluster:"},
-	{ID: command.GroupTest, Title: "Rehearse:"},
+	{ID: command.GroupInspect, Title: "Inspect the cluster:"},
+	{ID: command.GroupManage, Title: "Manage resources, nodes and configuration:"},
+	{ID: command.GroupSetup, Title: "Set up and run a cluster:"},
+	{ID: command.GroupTest, Title: "Preview and test:"},
 }
 
 // newRoot builds the command tree for a session.
 func newRoot(s *session.Session) *cobra.Command {
 	c := &cobra.Command{
 		Use:   face.Program,
-		Short: "Keep services running when machines, links and programs fail",
-		Long: "Mainstay keeps the services of a Linux cluster running when machines, links and\n" +
-			"programs fail. It is one program: node daemon, command line, and the tools that\n" +
-			"Pacemaker's users know.",
+		Short: "High-availability cluster manager, compatible with Pacemaker and Corosync",
+		Long: "Mainstay keeps the resources of a Linux cluster running when nodes, networks or\n" +
+			"applications fail. One program provides the node daemon, this command line, and\n" +
+			"the tools of Pacemaker and Corosync.",
 		Example: "  mainstay status --watch\n" +
 			"  mainstay configure load examples/controllers.crm\n" +
 			"  mainstay explain vip__public\n" +
@@ -64,8 +64,8 @@ func newRoot(s *session.Session) *cobra.Command {
 		return face.Failf(face.Usage, "%v\n  remedy: see \"%s --help\"", err, c.CommandPath())
 	})
 	c.AddGroup(groups...)
-	c.PersistentFlags().StringVar(&s.Socket, "socket", s.Socket, "the node daemon's API socket (default $MAINSTAY_SOCKET or /run/mainstay/api.sock)")
-	c.PersistentFlags().Bool("force", false, "make the change also where there is no quorum; it gives way if others went on meanwhile")
+	c.PersistentFlags().StringVar(&s.Socket, "socket", s.Socket, "path of the node daemon's API socket (default $MAINSTAY_SOCKET or /run/mainstay/api.sock)")
+	c.PersistentFlags().Bool("force", false, "apply the change even without quorum; it is superseded if a quorate partition continued meanwhile")
 	if err := c.PersistentFlags().MarkHidden("force"); err != nil { // a refused change names it
 		panic(err)
 	}

@@ -23,16 +23,16 @@ func simulated(t *testing.T, args ...string) (string, face.Code) {
 // An error in a flag is told with its name and what to write instead.
 func TestSimRefuses(t *testing.T) {
 	for _, x := range []struct{ says, args string }{
-		{"say which --seed to play", ""},
-		{"--only: there is no step 99; seed 3 has the steps 1 to ", "--seed 3 --only 99"},
-		{"--drop: seed 3 has no part \"n9\"\n  remedy: name some of n", "--seed 3 --drop n9"},
-		{"--minimise finds out itself what to leave out", "--seed 3 --minimise --only 1"},
-		{"--drop is about one history", "--seeds 2 --drop n1"},
-		{"--config is about one history", "--search 1s --config"},
+		{"one of --seed, --seeds, --search or --years is required", ""},
+		{"--only: step 99 does not exist; seed 3 has steps 1 to ", "--seed 3 --only 99"},
+		{"--drop: seed 3 has no part \"n9\"\n  remedy: choose from n", "--seed 3 --drop n9"},
+		{"--minimise cannot be combined with --only or --drop", "--seed 3 --minimise --only 1"},
+		{"--drop applies to a single run", "--seeds 2 --drop n1"},
+		{"--config applies to a single run", "--search 1s --config"},
 		{"--seeds must be at least 1", "--seeds 0"},
-		{"--search must be more than 0, not 0s", "--search 0s"},
-		{"--years must be more than 0, not 0", "--years 0"},
-		{"--seeds and --years do not go together", "--years 1 --seeds 3"},
+		{"--search must be greater than 0, not 0s", "--search 0s"},
+		{"--years must be greater than 0, not 0", "--years 0"},
+		{"--seeds cannot be combined with --years", "--years 1 --seeds 3"},
 		{"the seed was found with 0123abc", "--seed 3 --commit 0123abc"},
 	} {
 		if out, code := simulated(t, strings.Fields(x.args)...); code != face.Usage || !strings.Contains(out, x.says) {
@@ -45,7 +45,7 @@ func TestSimRefuses(t *testing.T) {
 // leaves out.
 func TestSimPlaysParts(t *testing.T) {
 	whole, code := simulated(t, "--seed", "3")
-	if code != face.OK || !strings.Contains(whole, "all laws held") || !strings.Contains(whole, "what struck: ") {
+	if code != face.OK || !strings.Contains(whole, "all invariants held") || !strings.Contains(whole, "faults injected: ") {
 		t.Fatalf("exit %d:\n%s", code, whole)
 	}
 	part, _ := simulated(t, "--seed", "3", "--only", "1,2", "--drop", "link1")
@@ -58,7 +58,7 @@ func TestSimPlaysParts(t *testing.T) {
 // A search tells the faults of all its seeds.
 func TestSimCounts(t *testing.T) {
 	out, code := simulated(t, "--seeds", "4", "--from", "10")
-	for _, want := range []string{"4 histories, ", "what struck: ", "; never: ", "wishes: standby ", "clusters with: "} {
+	for _, want := range []string{"4 runs, ", "what struck: ", "; never: ", "wishes: standby ", "clusters with: "} {
 		if code != face.OK || !strings.Contains(out, want) {
 			t.Errorf("exit %d, lacks %q:\n%s", code, want, out)
 		}

@@ -109,7 +109,7 @@ func testPlayground(t *testing.T, browser *chromium) {
 	b.carry("Standby", "s1 stops")
 	b.see("in standby here")
 	g.on("node1", `mainstay plan -- ticket revoke orders | grep 'revoke ticket orders from 127.0.0.1'
-		script -qc 'mainstay status' /dev/null | grep 'if it dies now'
+		script -qc 'mainstay status' /dev/null | grep 'if this node fails'
 		mainstay crm configure delete t`)
 
 	g.on("node2", "groupadd -f haclient; useradd -G haclient ann; useradd -G haclient -e 2001-01-01 old; printf 'ann:sesame\\nold:sesame\\n' | chpasswd")

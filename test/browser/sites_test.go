@@ -163,7 +163,7 @@ func testTickets(t *testing.T, c *chromium) {
 	b.see("s1 is down", "at another site") // s0 is not down
 	b.click("Sites")
 	b.carry("Revoke", "s0 stops on node1 at 127.0.8.2", "stays away")
-	b.see("No site has it", "it was revoked")
+	b.see("No site has it", "revoked")
 
 	b.click("Grant here …")
 	b.see("s1 starts on node1")

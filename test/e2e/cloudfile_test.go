@@ -37,15 +37,15 @@ func TestCloudFile(t *testing.T) {
 	}
 	for _, n := range g.Nodes() {
 		g.run(t, n, "mainstay", "openstack", "apply", "/root/cloud.conf")
-		if said := g.run(t, n, "mainstay", "openstack", "plan", "/root/cloud.conf"); !strings.Contains(said, "has everything as") {
+		if said := g.run(t, n, "mainstay", "openstack", "plan", "/root/cloud.conf"); !strings.Contains(said, "already matches") {
 			t.Errorf("%s is not done after apply:\n%s", n, said)
 		}
-		if said := g.run(t, n, "mainstay", "openstack", "check"); !strings.Contains(said, "nothing to complain about") {
+		if said := g.run(t, n, "mainstay", "openstack", "check"); !strings.Contains(said, "no problems found") {
 			t.Errorf("the files of %s:\n%s", n, said)
 		}
 	}
 	said, err := g.Exec(g.ctx, "node1", "mainstay", "openstack", "setup", "/root/cloud.conf")
-	if err != nil || !strings.Contains(string(said), "the cloud answers at 10.107.2.100") {
+	if err != nil || !strings.Contains(string(said), "OpenStack is available at 10.107.2.100") {
 		t.Fatalf("%v\n%s", err, said)
 	}
 	const ask = `. /etc/mainstay/openrc; openstack token issue -f value -c id`

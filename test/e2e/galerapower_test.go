@@ -126,7 +126,7 @@ func TestGaleraBootstrap(t *testing.T) {
 				}
 			}
 			health("200")
-			if said := o.refused(t, "node1", "mainstay", "galera", "bootstrap", "db", "--yes"); !strings.Contains(said, "is no Galera cluster that waits") {
+			if said := o.refused(t, "node1", "mainstay", "galera", "bootstrap", "db", "--yes"); !strings.Contains(said, "is not a Galera cluster that is waiting") {
 				t.Errorf("a cluster that runs: %s", said)
 			}
 			o.outage(t, "node3")
@@ -134,7 +134,7 @@ func TestGaleraBootstrap(t *testing.T) {
 			if said := o.sh(t, "node1", "mainstay explain db-clone"); !strings.Contains(said, "mainstay galera bootstrap db") {
 				t.Errorf("explain does not name the command:\n%s", said)
 			}
-			if said := o.sh(t, "node1", "mainstay galera bootstrap db-clone --yes"); !strings.Contains(said, "not heard of: node3") || !strings.Contains(said, "node2 starts the cluster") {
+			if said := o.sh(t, "node1", "mainstay galera bootstrap db-clone --yes"); !strings.Contains(said, "state unknown: node3") || !strings.Contains(said, "node2 will bootstrap the cluster") {
 				t.Errorf("bootstrap: %s", said)
 			}
 			o.says(t, time.Minute, "node1", "1 2", `mariadb -N -e "select n from shop.orders" | xargs`)

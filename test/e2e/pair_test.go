@@ -29,7 +29,7 @@ func TestPair(t *testing.T) {
 	if out, err := g.Exec(t.Context(), "node2", "/bin/sh", "-c", "mainstay bm_ft slave "+database); err == nil || !strings.Contains(err.Error()+string(out), "scp node1:/tmp/snapshot.db") {
 		t.Errorf("without a snapshot: %v\n%s", err, out)
 	}
-	if out := g.sh(t, "node1", "mainstay bm_ft master --init_dead=1 "+database); !strings.Contains(out, "Now run the same on node2") {
+	if out := g.sh(t, "node1", "mainstay bm_ft master --init_dead=1 "+database); !strings.Contains(out, "Run bm_ft with the same options on node2") {
 		t.Errorf("the first machine says:\n%s", out)
 	}
 	if _, err := g.ExecInput(t.Context(), "node2", []byte(g.sh(t, "node1", "cat /tmp/snapshot.db")), "/bin/sh", "-c", "cat >/tmp/snapshot.db"); err != nil {

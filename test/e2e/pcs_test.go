@@ -62,9 +62,9 @@ func TestPcsDocument(t *testing.T) {
 	for _, n := range []string{"node1", "node2", "node3"} {
 		g.run(t, n, "sh", "-c", documentAgents)
 	}
-	says(pcs("node1", "cluster auth node1 node2"), `^node1: Authorized$`, `^node2: Authorized by the token`)
+	says(pcs("node1", "cluster auth node1 node2"), `^node1: Authorized$`, `^node2: Authorized \(no password is needed`)
 	out := pcs("node1", "cluster setup --force mycluster node1 addr="+addr("node1")+" node2 addr="+addr("node2"))
-	says(out, `^node1: Succeeded$`, `^node2: within an hour of "pcs cluster start" here, run there: mainstay join mainstay1-`)
+	says(out, `^node1: Succeeded$`, `^node2: run "pcs cluster start" here, then run on that node within one hour: mainstay join mainstay1-`)
 	says(pcs("node1", "cluster start --all"), `^node1: Starting Cluster\.\.\.$`)
 	g.run(t, "node2", "mainstay", "join", "--force", "--name", "node2", "--addr", addr("node2"), tokenIn(t, out))
 	g.members(t, "node1", "node2")
@@ -91,7 +91,7 @@ func takeOut(t *testing.T, g *rig, pcs func(node, line string) string, says func
 	says(out, `^node3: within an hour, run there: mainstay join mainstay1-`)
 	g.run(t, "node3", "mainstay", "join", "--force", "--name", "node3", "--addr", addr("node3"), tokenIn(t, out))
 	g.members(t, "node1", "node2", "node3")
-	if text, err := g.Exec(t.Context(), "node1", "sh", "-c", "mainstay pcs cluster stop node3 2>&1"); err == nil || !strings.Contains(string(text), `node3: cannot be done from here: run "mainstay pcs cluster stop" there`) {
+	if text, err := g.Exec(t.Context(), "node1", "sh", "-c", "mainstay pcs cluster stop node3 2>&1"); err == nil || !strings.Contains(string(text), `node3: not possible from another node; run "mainstay pcs cluster stop" there`) {
 		t.Errorf("node3 is stopped from node1: %v\n%s", err, text)
 	}
 	says(pcs("node3", "cluster stop"), `^Stopping Cluster\.\.\.$`)

@@ -121,7 +121,7 @@ func TestPeoplesCluster(t *testing.T) {
 	if said := g.refused(t, "node1", "mainstay", "node", "remove", "node3"); !strings.Contains(said, "systemctl disable --now mainstay") {
 		t.Errorf("node remove of a living node: %s", said)
 	}
-	if said := g.refused(t, "node1", "mainstay", "witness", "status"); !strings.Contains(said, "has no witness") || !strings.Contains(said, "witness join") {
+	if said := g.refused(t, "node1", "mainstay", "witness", "status"); !strings.Contains(said, "has no quorum device") || !strings.Contains(said, "witness join") {
 		t.Errorf("witness status on a node: %s", said)
 	}
 }

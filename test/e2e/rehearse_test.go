@@ -66,7 +66,7 @@ func TestRehearseLive(t *testing.T) {
 		}
 	}
 	progress := g.sh(t, "node1", "mainstay rehearse --phases idle 2>&1 >/dev/null")
-	if !strings.Contains(progress, " rows") || strings.Contains(progress, "\r") {
+	if !strings.Contains(progress, " scenarios") || strings.Contains(progress, "\r") {
 		t.Errorf("progress where there is no terminal: %q", progress)
 	}
 

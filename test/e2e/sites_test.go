@@ -131,7 +131,7 @@ func (f *far) grant(t *testing.T, ticket, site string) {
 	})
 }
 
-var movedIn = regexp.MustCompile(`moved from \S+ to \S+: ([0-9.]+) s until all had stopped, ([0-9.]+) s more`)
+var movedIn = regexp.MustCompile(`moved from \S+ to \S+: resources stopped in ([0-9.]+) s, then the ticket had no owner for ([0-9.]+) s`)
 
 // move moves a ticket to a site and returns how long it took.
 func (f *far) move(t *testing.T, ticket, to string) time.Duration {
@@ -224,7 +224,7 @@ func (f *far) moves(t *testing.T, one, two *rig) {
 // refused moves a ticket to a site that cannot run what needs it.
 func (f *far) refused(t *testing.T, one, two *rig) {
 	out, err := one.Exec(t.Context(), "node1", "mainstay", "ticket", "move", "t-check", secondSite)
-	if err == nil || !strings.Contains(err.Error()+string(out), "before-acquire-handler refuses it") || !strings.Contains(err.Error()+string(out), firstSite+" has t-check again") {
+	if err == nil || !strings.Contains(err.Error()+string(out), "before-acquire-handler refuses it") || !strings.Contains(err.Error()+string(out), firstSite+" owns ticket t-check again") {
 		t.Errorf("%v\n%s", err, out)
 	}
 	if out, err := two.Exec(t.Context(), "node1", "mainstay", "ticket", "check", "t-check"); err == nil || !strings.Contains(string(out), "this is site 2") {

@@ -240,7 +240,7 @@ func (s *scene) ask(args []string) string {
 }
 
 // command finds the command in a cure.
-var command = regexp.MustCompile(`(?m)^ *cure: (?:.*: )?((?:mainstay|crm_ticket) .*)$`)
+var command = regexp.MustCompile(`(?m)^ *fix: (?:.*: )?((?:mainstay|crm_ticket) .*)$`)
 
 // cures runs each command that an answer proposes on a copy of the cluster, and tells what the
 // cluster does then.

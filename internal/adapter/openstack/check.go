@@ -56,7 +56,8 @@ func (dep *Deployer) ReadSources(root string, names []string) ([]blueprint.Sourc
 		}
 	}
 	if len(out) == 0 {
-		return nil, face.Failf(face.NoInput, "this machine has no files of OpenStack, HAProxy or MariaDB (%s …)\n  remedy: name the files to check", strings.Join(cloudFiles[:2], ", "))
+		return nil, face.Failf(face.NoInput, "no OpenStack, HAProxy or MariaDB configuration files found on this host (%s …)\n"+
+			"  remedy: specify the files to check", strings.Join(cloudFiles[:2], ", "))
 	}
 	return out, nil
 }

@@ -22,13 +22,13 @@ func (dep *Deployer) printNextSteps(file string, s *site, stale []string) {
 		}
 	}
 	if len(running) > 0 {
-		dep.Printf("these read their new settings when they start:\n")
+		dep.Printf("restart these resources to apply their new settings:\n")
 	}
 	for _, id := range running {
 		dep.Printf("  mainstay resource restart %s\n", id)
 	}
 	if slices.ContainsFunc(s.cloud.Setup(s.secrets), waits) {
-		dep.Printf("when every node has its files: mainstay openstack setup %s\n", file)
+		dep.Printf("after running apply on every node, run: mainstay openstack setup %s\n", file)
 	}
 }
 
@@ -40,7 +40,7 @@ func (dep *Deployer) Plan(ctx context.Context, file string, o Options) error {
 	}
 	changed := dep.printFileChanges(s)
 	for _, u := range s.enabled {
-		dep.Printf("%s.service would no longer start at boot: the cluster starts it\n", u)
+		dep.Printf("%s.service would be disabled at boot, because the cluster manages it\n", u)
 	}
 	part, err := dep.printResourceChanges(s)
 	if err != nil {
@@ -49,9 +49,9 @@ func (dep *Deployer) Plan(ctx context.Context, file string, o Options) error {
 	dep.warnOfConflicts(s)
 	switch {
 	case changed+part+len(s.enabled) == 0:
-		dep.Printf("node %s has everything as %s says\n", s.node.Name, file)
+		dep.Printf("node %s already matches %s\n", s.node.Name, file)
 	case changed > 0:
-		dep.Printf("%s of node %s would change\n", face.Plural(changed, "file"), s.node.Name)
+		dep.Printf("%s on node %s would change\n", face.Plural(changed, "file"), s.node.Name)
 	}
 	return nil
 }
@@ -96,7 +96,8 @@ func (dep *Deployer) Setup(ctx context.Context, file string, o Options) error {
 	case s.root == nil:
 		return client.ErrNoDaemon
 	case len(s.secrets.Seed) == 0 || intent.Resource(s.root, "vip") == nil:
-		return face.Failf(face.NotConfigured, "the cluster does not know this cloud yet\n  remedy: run \"mainstay openstack apply %s\" on every node", file)
+		return face.Failf(face.NotConfigured, "the OpenStack resources are not configured in the cluster yet\n"+
+			"  remedy: run \"mainstay openstack apply %s\" on every node", file)
 	}
 	steps := s.cloud.Setup(s.secrets)
 	if err := dep.reprobe(ctx, s, steps); err != nil {
@@ -107,6 +108,6 @@ func (dep *Deployer) Setup(ctx context.Context, file string, o Options) error {
 			return err
 		}
 	}
-	dep.Printf("the cloud answers at %s; . /etc/mainstay/openrc has the login of its first user\n", s.cloud.PublicHost())
+	dep.Printf("OpenStack is available at %s; source /etc/mainstay/openrc for the credentials of its first user\n", s.cloud.PublicHost())
 	return nil
 }

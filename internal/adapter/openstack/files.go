@@ -48,7 +48,7 @@ func (s *site) read() error {
 			return &face.Failure{Code: face.NoInput, Err: err}
 		}
 		if bytes.IndexByte(text, 0) >= 0 {
-			return face.Failf(face.BadData, "%s is no text in UTF-8\n  remedy: save it as such, or remove it", path)
+			return face.Failf(face.BadData, "%s is not a UTF-8 text file\n  remedy: convert it to UTF-8, or remove it", path)
 		}
 		s.files = append(s.files, cloudFile{File: f, path: path, have: string(text), want: f.Text(string(text)), there: err == nil})
 	}
@@ -66,7 +66,7 @@ func (dep *Deployer) printFileChanges(s *site) int {
 		changed++
 		dep.Printf("%s\n", f.path)
 		if f.Secret {
-			dep.Printf("  its content is secret\n")
+			dep.Printf("  (secret content not shown)\n")
 			continue
 		}
 		said := map[string]bool{}
@@ -90,7 +90,7 @@ func (dep *Deployer) warnOfConflicts(s *site) {
 			all = append(all, blueprint.Source{Path: f.path, Text: f.want, Sure: true})
 		}
 		if info, err := os.Stat(f.path); err == nil && f.Mode&0o007 == 0 && info.Mode()&0o007 != 0 {
-			dep.Errorf("%s: warning: everybody on this machine can read it, and it has passwords\n    remedy: chmod o= %s\n", f.path, f.path)
+			dep.Errorf("%s: warning: the file contains passwords and is world-readable\n    remedy: chmod o= %s\n", f.path, f.path)
 		}
 	}
 	for _, p := range blueprint.Check(all) {
@@ -102,11 +102,11 @@ func owner(names string) (uid, gid int, err error) {
 	name, group, _ := strings.Cut(names, ":")
 	u, err := user.Lookup(name)
 	if err != nil {
-		return 0, 0, fmt.Errorf("there is no user %s", name)
+		return 0, 0, fmt.Errorf("user %s not found", name)
 	}
 	g, err := user.LookupGroup(group)
 	if err != nil {
-		return 0, 0, fmt.Errorf("there is no group %s", group)
+		return 0, 0, fmt.Errorf("group %s not found", group)
 	}
 	uid, _ = strconv.Atoi(u.Uid) // numbers on every Linux
 	gid, _ = strconv.Atoi(g.Gid)
@@ -126,12 +126,12 @@ func (dep *Deployer) writeFiles(ctx context.Context, s *site) ([]string, error) 
 			}
 		}
 		if err := f.write(s.below != ""); err != nil {
-			return stale, &face.Failure{Code: face.CantCreate, Err: fmt.Errorf("%w\n  remedy: run the command again when that is mended: it goes on where it stopped", err)}
+			return stale, &face.Failure{Code: face.CantCreate, Err: fmt.Errorf("%w\n  remedy: fix the error and run the command again; it resumes where it stopped", err)}
 		}
 		dep.Printf("wrote %s\n", f.path)
 		if f.Path == blueprint.Balancer && s.below == "" && s.runs("haproxy-clone") {
 			if out, err := exec.CommandContext(ctx, "systemctl", "reload", "haproxy").CombinedOutput(); err != nil {
-				dep.Errorf("warning: HAProxy goes on with its old file: %v: %s\n", err, out)
+				dep.Errorf("warning: cannot reload HAProxy, which still uses its previous configuration: %v: %s\n", err, out)
 			}
 		}
 		for _, id := range f.Reads {
@@ -197,7 +197,8 @@ func validateHAProxy(ctx context.Context, f cloudFile) error {
 				why += "  " + strings.ReplaceAll(alert, "/dev/stdin", "line")
 			}
 		}
-		return face.Failf(face.BadConfig, "%s: HAProxy refuses what it would be:\n%s  remedy: correct the part that is not the cloud's", f.path, cmp.Or(why, string(out)))
+		return face.Failf(face.BadConfig, "%s: HAProxy rejects the new configuration:\n"+
+			"%s  remedy: correct the part of the file that Mainstay does not generate", f.path, cmp.Or(why, string(out)))
 	}
 	return nil // without HAProxy there is nobody to ask
 }

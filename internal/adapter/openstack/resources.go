@@ -20,7 +20,7 @@ import (
 func (s *site) mergeResources() (*cib.Elem, []cib.Edit, error) {
 	own := change.Parse(cib.Empty(), []byte(s.cloud.Cluster(true)), false)
 	if own.Broken {
-		return nil, nil, fmt.Errorf("the cluster's part cannot be read: %v", own.Problems)
+		return nil, nil, fmt.Errorf("cannot parse the generated cluster resources: %v", own.Problems)
 	}
 	after, problems := blueprint.Merge(s.root, own.After)
 	for _, p := range problems {
@@ -36,7 +36,7 @@ func (s *site) mergeResources() (*cib.Elem, []cib.Edit, error) {
 func (dep *Deployer) printResourceChanges(s *site) (lines int, err error) {
 	if s.root == nil {
 		if s.below == "" {
-			dep.Printf("no node daemon answers on this machine, so the cluster's part is not compared\n")
+			dep.Printf("the node daemon is not running on this host, so the cluster configuration was not compared\n")
 		}
 		return 0, nil
 	}
@@ -46,7 +46,7 @@ func (dep *Deployer) printResourceChanges(s *site) (lines int, err error) {
 	}
 	diff := insight.Diff(crm.Format(s.root), crm.Format(after))
 	if len(diff) > 0 {
-		dep.Printf("the cluster's configuration\n")
+		dep.Printf("cluster configuration\n")
 	}
 	for _, l := range diff {
 		dep.Printf("  %s\n", l)
@@ -66,9 +66,9 @@ func (dep *Deployer) validateResources(s *site) error {
 	ch := &change.Change{After: after}
 	ch.Validate(s.root, dep.Catalog())
 	if slices.ContainsFunc(ch.Problems, func(p cib.Problem) bool { return strings.Contains(p.Msg, "is not installed") }) {
-		dep.Errorf("agents are linked by: mainstay install-agents /usr/lib/ocf/resource.d\n")
+		dep.Errorf("install the built-in agents with: mainstay install-agents /usr/lib/ocf/resource.d\n")
 	}
-	return dep.ReportProblems("the cluster's part", ch, session.LoadOptions{})
+	return dep.ReportProblems("generated resources", ch, session.LoadOptions{})
 }
 
 // loadResources gives the cluster what it lacks. Of nodes that do so at once, the second finds
@@ -84,7 +84,7 @@ func (dep *Deployer) loadResources(ctx context.Context, s *site) error {
 		if err != nil || len(edits) == 0 {
 			return err
 		}
-		e.Printf("the cluster has the cloud's resources\n")
+		e.Printf("updated the OpenStack resources in the cluster configuration\n")
 		return e.Edit(ctx, root, edits)
 	})
 }

@@ -33,11 +33,12 @@ func (dep *Deployer) loadSecrets(ctx context.Context, s *site, draw bool) (bluep
 		out.Seed = have.Value
 		return out, nil
 	case !errors.Is(err, secret.ErrMissing):
-		return out, face.Failf(face.BadConfig, "%v\n  remedy: run \"cibsecret sync\" on another node of the cloud", err)
+		return out, face.Failf(face.BadConfig, "%v\n  remedy: run \"cibsecret sync\" on another controller node", err)
 	case !draw:
 		return out, nil
 	case s.root != nil && intent.Resource(s.root, "vip") != nil:
-		return out, face.Failf(face.NotConfigured, "the cloud has passwords already, and this node lacks them\n  remedy: run \"cibsecret sync\" on a node where \"mainstay openstack apply\" was run")
+		return out, face.Failf(face.NotConfigured, "the OpenStack passwords were already generated, but are missing on this node\n"+
+			"  remedy: run \"cibsecret sync\" on a node where \"mainstay openstack apply\" has run")
 	}
 	seed := rand.Text() + rand.Text()
 	if s.below != "" {
@@ -60,14 +61,14 @@ func (dep *Deployer) ownPasswords(c *blueprint.Cloud) (map[string]string, error)
 		return nil, err
 	}
 	if info, err := os.Stat(c.Own); err != nil || info.Mode()&0o077 != 0 {
-		return nil, face.Failf(face.Unsafe, "%s: others than its owner may read these passwords\n  remedy: chmod 600 %s", c.Own, c.Own)
+		return nil, face.Failf(face.Unsafe, "%s: the password file is accessible to group or others\n  remedy: chmod 600 %s", c.Own, c.Own)
 	}
 	own, problems := c.Passwords(text, c.Own)
 	for _, p := range problems {
 		dep.Errorf("%s\n", FormatProblem(p))
 	}
 	if conf.Failed(problems) {
-		return nil, face.Failf(face.BadData, "%s: the passwords cannot be used; nothing was changed", c.Own)
+		return nil, face.Failf(face.BadData, "%s: invalid password file; nothing was changed", c.Own)
 	}
 	return own, nil
 }

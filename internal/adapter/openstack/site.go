@@ -52,7 +52,7 @@ func (dep *Deployer) loadSite(ctx context.Context, file string, o Options, draw 
 		dep.Errorf("%s\n", FormatProblem(p))
 	}
 	if conf.Failed(problems) {
-		return nil, face.Failf(face.BadData, "%s describes no cloud; nothing was changed", file)
+		return nil, face.Failf(face.BadData, "%s is not a valid cloud description; nothing was changed", file)
 	}
 	s := &site{cloud: cloud, below: o.Root}
 	if o.Root == "" {
@@ -96,7 +96,8 @@ func (dep *Deployer) findNode(ctx context.Context, c *blueprint.Cloud, o Options
 		for _, n := range c.Nodes {
 			all = append(all, n.Name)
 		}
-		return n, face.Failf(face.NoSuch, "the description has no node %q, only %s\n  remedy: add it there, or say which one is meant: --node NAME", name, strings.Join(all, ", "))
+		return n, face.Failf(face.NoSuch, "node %q is not in the cloud description, which lists %s\n"+
+			"  remedy: add the node to the file, or select one with --node NAME", name, strings.Join(all, ", "))
 	}
 	return n, nil
 }
@@ -118,5 +119,5 @@ func (s *site) checkPackages() error {
 	if what == "" {
 		return nil
 	}
-	return face.Failf(face.NotInstalled, "%s\n  remedy: install the cloud's packages first: apt-get install --no-install-recommends %s", what, strings.Join(s.cloud.Packages(), " "))
+	return face.Failf(face.NotInstalled, "%s\n  remedy: install the required packages first: apt-get install --no-install-recommends %s", what, strings.Join(s.cloud.Packages(), " "))
 }

@@ -41,7 +41,7 @@ func (dep *Deployer) performStep(ctx context.Context, s *site, step blueprint.St
 		dep.Printf("%s\n", step.Title)
 		err := runStep(ctx, step)
 		for try := 1; try < step.Tries && err != nil && ctx.Err() == nil; try++ {
-			dep.Printf("%s, once more\n", step.Title)
+			dep.Printf("%s (retrying)\n", step.Title)
 			err = runStep(ctx, step)
 		}
 		return err
@@ -84,13 +84,13 @@ func (dep *Deployer) checkStarted(ctx context.Context, s *site, ids []string) er
 	for _, id := range ids {
 		on := dep.ActiveOn(s.root, id)
 		if len(on) == 0 {
-			return face.Failf(face.Error, "%s did not start\n  remedy: \"mainstay explain %s\" has the reason; when it is mended, run the command again", id, id)
+			return face.Failf(face.Error, "%s did not start\n  remedy: find the cause with \"mainstay explain %s\", fix it, and run the command again", id, id)
 		}
 		if s.cloud.Passive && !slices.Contains(on, s.node.Name) {
-			return face.Failf(face.Unsafe, "%s runs on %s, and the rest has to be done where it runs\n  remedy: run the same command there", id, strings.Join(on, " and "))
+			return face.Failf(face.Unsafe, "%s runs on %s, and the remaining steps must run on the same node\n  remedy: run this command on that node", id, strings.Join(on, " and "))
 		}
 		if at := intent.Resource(s.root, id); at.Elem.Name() == "clone" && len(on) < len(s.cloud.Nodes) {
-			dep.Errorf("warning: %s runs on %s only\n    remedy: \"mainstay explain %s\" has the reason\n", id, strings.Join(on, " and "), id)
+			dep.Errorf("warning: %s runs only on %s\n    remedy: find the cause with \"mainstay explain %s\"\n", id, strings.Join(on, " and "), id)
 		}
 	}
 	return nil
@@ -117,6 +117,6 @@ func runStep(ctx context.Context, step blueprint.Step) error {
 		return nil
 	}
 	lines := strings.Split(strings.TrimSpace(string(out)), "\n")
-	return face.Failf(face.Error, "%s: %s: %v\n  %s\n  remedy: when that is mended, run the command again: it goes on with what is missing",
+	return face.Failf(face.Error, "%s: %s: %v\n  %s\n  remedy: fix the error and run the command again; it resumes with the remaining steps",
 		step.Title, step.Command[0], err, strings.Join(lines[max(0, len(lines)-8):], "\n  "))
 }

@@ -45,6 +45,6 @@ func (dep *Deployer) disableUnits(ctx context.Context, s *site) error {
 	if out, err := exec.CommandContext(ctx, "systemctl", append(args, s.enabled...)...).CombinedOutput(); err != nil {
 		return face.Failf(face.Error, "systemctl %s: %v\n%s", strings.Join(args, " "), err, out)
 	}
-	dep.Printf("from now on the cluster starts %s\n", strings.Join(s.enabled, ", "))
+	dep.Printf("disabled at boot, because the cluster now manages them: %s\n", strings.Join(s.enabled, ", "))
 	return nil
 }

@@ -48,7 +48,7 @@ func (in *Installer) ReportOfflineNodes(ctx context.Context) error {
 	}
 	for _, p := range s.Peers {
 		if !p.Member {
-			in.Printf("%s is not a member now, and has not heard of it: run the same command there\n", p.Name)
+			in.Printf("%s is offline and did not receive the change; run the same command on that node\n", p.Name)
 		}
 	}
 	return nil
@@ -78,7 +78,7 @@ func ReadConfig(name string) (text []byte, where string, err error) {
 		}
 	}
 	if name == "" && errors.Is(err, fs.ErrNotExist) {
-		return nil, "", face.Failf(face.NoInput, "no configuration file (%s)\n  remedy: \"mainstay init\" makes one", configDefault)
+		return nil, "", face.Failf(face.NoInput, "configuration file not found (%s)\n  remedy: create one with \"mainstay init\"", configDefault)
 	}
 	return nil, "", &face.Failure{Code: face.NoInput, Err: err}
 }

@@ -17,7 +17,7 @@ import (
 // next.
 func (in *Installer) Init(ctx context.Context, o *Options) error {
 	if o.Engine != "ring" && o.Engine != "corosync" {
-		return face.Failf(face.Usage, "engine %q is not known\n  remedy: write ring or corosync", o.Engine)
+		return face.Failf(face.Usage, "unknown engine %q\n  remedy: specify ring or corosync", o.Engine)
 	}
 	found := len(o.Addrs) == 0
 	if found {
@@ -26,7 +26,7 @@ func (in *Installer) Init(ctx context.Context, o *Options) error {
 			return err
 		}
 		if len(o.Addrs) == 0 {
-			return face.Failf(face.NoHost, "this machine has no address that others could reach\n  remedy: give --addr")
+			return face.Failf(face.NoHost, "this host has no address that other nodes can reach\n  remedy: specify one with --addr")
 		}
 	}
 	tolerance, toleranceLine, err := initialTolerance(o.Tolerance)
@@ -40,13 +40,13 @@ func (in *Installer) Init(ctx context.Context, o *Options) error {
 	o.AvoidConsolePort(text)
 	in.Printf("cluster %q: node %s (id 1) at %s\n%s", o.Cluster, o.Name, strings.Join(o.Addrs, ", "), toleranceLine)
 	if found && len(o.Addrs) > 1 {
-		in.Printf("two links: each further node needs an address in both networks, or make the cluster with --force --addr %s\n", o.Addrs[0])
+		in.Printf("the cluster has two links, so every node needs an address in both networks; for a single link, run init again with --force --addr %s\n", o.Addrs[0])
 	}
 	token, err := Invitations(o.State, in.Now).Invite(o.Addrs, TokenPort(o), o.Valid)
 	if err != nil {
 		return err
 	}
-	hint := fmt.Sprintf("On the next machine, within %s:\n\n  mainstay join %s\n\n", o.Valid, token)
+	hint := fmt.Sprintf("Run this on the next node within %s:\n\n  mainstay join %s\n\n", o.Valid, token)
 	if o.StartMode == StartHere {
 		in.Printf("%s", hint)
 		go in.setDefaults(ctx)
@@ -60,7 +60,7 @@ func (in *Installer) Init(ctx context.Context, o *Options) error {
 			return err
 		}
 	}
-	in.Printf("%s\"mainstay invite\" prints a token for each further machine.\n", hint)
+	in.Printf("%sFor each additional node, create a token with \"mainstay invite\".\n", hint)
 	return nil
 }
 
@@ -68,7 +68,8 @@ func (in *Installer) Init(ctx context.Context, o *Options) error {
 func (in *Installer) WriteFiles(o *Options, text string, key []byte) error {
 	err := setup.WriteFiles(o.ConfigFile(), o.KeyFile(), text, key, o.Force)
 	if errors.Is(err, setup.ErrExists) {
-		return face.Failf(face.Exists, "%v\n  remedy: --force overwrites it; to leave a cluster first: \"mainstay node remove\" on another member", err)
+		return face.Failf(face.Exists, "%v\n"+
+			"  remedy: use --force to overwrite it; if this node belongs to a cluster, first run \"mainstay node remove\" on another node", err)
 	}
 	return err
 }

@@ -48,11 +48,11 @@ func (in *Installer) Invite(o *Options) error {
 	}
 	cfg, problems := conf.Parse(text, file)
 	if conf.Failed(problems) {
-		return face.Failf(face.BadConfig, "%s is not usable\n  remedy: see \"mainstay config check\"", file)
+		return face.Failf(face.BadConfig, "%s is invalid\n  remedy: run \"mainstay config check\" for details", file)
 	}
 	if len(o.Addrs) == 0 {
 		if o.Addrs = ownNode(cfg, o.Name); o.Addrs == nil {
-			return face.Failf(face.NoHost, "%s does not say which node this machine is\n  remedy: give --name or --addr", file)
+			return face.Failf(face.NoHost, "cannot find this host in the node list of %s\n  remedy: specify --name or --addr", file)
 		}
 	}
 	o.Port = setup.PortBeside(o.Port, cfg.System.Console)

@@ -65,7 +65,7 @@ func (o *Options) Complete() error {
 	if o.Name == "" {
 		host, err := os.Hostname()
 		if err != nil {
-			return face.Failf(face.Usage, "this machine's name: %v\n  remedy: give --name", err)
+			return face.Failf(face.Usage, "cannot determine the host name: %v\n  remedy: specify --name", err)
 		}
 		o.Name, _, _ = strings.Cut(host, ".")
 	}

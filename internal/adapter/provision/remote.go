@@ -37,11 +37,12 @@ func (in *Installer) JoinRemote(ctx context.Context, token setup.Token, o *Optio
 	key := o.KeyFile()
 	switch {
 	case hostfs.Exists(o.ConfigFile()):
-		return face.Failf(face.Exists, "this machine is a member of a cluster: it has %s\n  remedy: remove it there (\"mainstay node remove\" on another member), then remove that file", o.ConfigFile())
+		return face.Failf(face.Exists, "this host is already a cluster node: %s exists\n"+
+			"  remedy: run \"mainstay node remove\" on another cluster node, then delete that file", o.ConfigFile())
 	case !o.Force && hostfs.Exists(key):
-		return face.Failf(face.Exists, "this machine has the key of a cluster already: %s\n  remedy: --force overwrites it", key)
+		return face.Failf(face.Exists, "this host already has an authentication key: %s\n  remedy: use --force to overwrite it", key)
 	case len(o.Addrs) > 1:
-		return face.Failf(face.Usage, "a remote node is reached at one address, and --addr has %d", len(o.Addrs))
+		return face.Failf(face.Usage, "a remote node takes exactly one address, but --addr lists %d", len(o.Addrs))
 	}
 	j, err := setup.JoinRemote(ctx, token, o.Name, strings.Join(o.Addrs, ""), PacemakerSetting(in.Getenv, "PCMK_remote_port"))
 	if err != nil {
@@ -56,18 +57,18 @@ func (in *Installer) JoinRemote(ctx context.Context, token setup.Token, o *Optio
 	if err := os.Remove(key + ".old"); err != nil && !errors.Is(err, fs.ErrNotExist) { // of another cluster
 		return &face.Failure{Code: face.CantCreate, Err: err}
 	}
-	in.Printf("remote node %s is let in; the cluster's key is %s\n", o.Name, key)
+	in.Printf("remote node %s was added to the cluster; wrote the authentication key to %s\n", o.Name, key)
 	if err := in.startRemote(ctx, o); err != nil || o.StartMode == StartHere || o.StartMode == StartNothing {
 		return err
 	}
 	if err := in.awaitConnection(ctx, o); err != nil {
 		return err
 	}
-	in.Printf("a member is connected; give the cluster a fence device for %s, or its services wait when it is lost\n", o.Name)
+	in.Printf("a cluster node has connected; configure a fence device for %s, or its resources cannot be recovered when it fails\n", o.Name)
 	return nil
 }
 
-// startRemote starts the executor; startHere returns when it ends.
+// startRemote starts the executor. With StartHere it returns when the executor exits.
 func (in *Installer) startRemote(ctx context.Context, o *Options) error {
 	args := []string{"remote"}
 	if o.Etc != "" {
@@ -84,13 +85,14 @@ func (in *Installer) startRemote(ctx context.Context, o *Options) error {
 		return in.Execute(ctx, args)
 	case StartSystemd:
 		if len(args) > 1 {
-			return face.Failf(face.Usage, "the systemd unit uses the default directories only\n  remedy: leave --etc, --state and --socket out, or use --foreground or --no-start")
+			return face.Failf(face.Usage, "the systemd unit supports only the default directories\n"+
+				"  remedy: omit --etc, --state and --socket, or use --foreground or --no-start")
 		}
 		return in.enableUnit(ctx, systemd.RemoteUnit, "restart")
 	case StartDetached:
 		return in.startDetached(append(args, "--log", remoteLog))
 	}
-	in.Printf("members try to connect for a while; start the node at once: %s %s\n", face.Program, strings.Join(args, " "))
+	in.Printf("the cluster tries to connect only for a limited time; start the remote node now with: %s %s\n", face.Program, strings.Join(args, " "))
 	return nil
 }
 
@@ -109,9 +111,10 @@ func (in *Installer) awaitConnection(ctx context.Context, o *Options) error {
 		}
 		select {
 		case <-ctx.Done():
-			return face.Failf(face.Timeout, "%s is ready, but no member has connected to it within %s\n  remedy: on a member, \"mainstay explain %s\" says why", o.Name, startWait, o.Name)
+			return face.Failf(face.Timeout, "%s is running, but no cluster node connected to it within %s\n"+
+				"  remedy: run \"mainstay explain %s\" on a cluster node", o.Name, startWait, o.Name)
 		case err := <-in.ended:
-			return face.Failf(face.Error, "\"mainstay remote\" ended at once: %v\n  remedy: its log says why: %s", err, remoteLog)
+			return face.Failf(face.Error, "\"mainstay remote\" exited during start-up: %v\n  remedy: check its log, %s", err, remoteLog)
 		case <-tick.C:
 		}
 	}

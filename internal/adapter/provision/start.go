@@ -35,9 +35,9 @@ func (in *Installer) AwaitNode(ctx context.Context, c *client.Client) error {
 		}
 		select {
 		case <-ctx.Done():
-			return face.Failf(face.Timeout, "the node daemon does not answer after %s: %v\n  remedy: see its log, %s", limit, err, node.DefaultLog)
+			return face.Failf(face.Timeout, "timed out after %s waiting for the node daemon: %v\n  remedy: check its log, %s", limit, err, node.DefaultLog)
 		case err := <-in.ended:
-			return face.Failf(face.Error, "the node daemon ended at once: %v\n  remedy: its log says why: %s", err, node.DefaultLog)
+			return face.Failf(face.Error, "the node daemon exited during start-up: %v\n  remedy: check its log, %s", err, node.DefaultLog)
 		case <-tick.C:
 		}
 	}
@@ -110,7 +110,7 @@ func (in *Installer) startCorosync(ctx context.Context, o *Options) error {
 	}
 	for _, c := range commands {
 		if out, err := exec.CommandContext(ctx, c[0], c[1:]...).CombinedOutput(); err != nil {
-			return face.Failf(face.Error, "%s: %v: %s\n  remedy: install Corosync; its log has the cause", strings.Join(c, " "), err, out)
+			return face.Failf(face.Error, "%s: %v: %s\n  remedy: make sure that Corosync is installed, and check its log", strings.Join(c, " "), err, out)
 		}
 	}
 	in.Printf("started Corosync\n")
@@ -119,7 +119,8 @@ func (in *Installer) startCorosync(ctx context.Context, o *Options) error {
 
 func (in *Installer) startUnit(ctx context.Context, o *Options) error {
 	if len(in.runArgs(o)) > 3 {
-		return face.Failf(face.Usage, "the systemd unit uses the default directories only\n  remedy: leave --etc, --state and --socket out, or use --foreground or --no-start")
+		return face.Failf(face.Usage, "the systemd unit supports only the default directories\n"+
+			"  remedy: omit --etc, --state and --socket, or use --foreground or --no-start")
 	}
 	if o.Kept {
 		return in.enableUnit(ctx, systemd.NodeUnit, "start")
@@ -131,7 +132,7 @@ func (in *Installer) startUnit(ctx context.Context, o *Options) error {
 func (in *Installer) enableUnit(ctx context.Context, u systemd.Unit, start string) error {
 	program, err := os.Executable()
 	if err != nil {
-		return fmt.Errorf("cannot find the file of this program: %w", err)
+		return fmt.Errorf("cannot determine the path of this program: %w", err)
 	}
 	wrote, err := u.Install(program)
 	if err != nil {
@@ -153,15 +154,15 @@ func (in *Installer) enableUnit(ctx context.Context, u systemd.Unit, start strin
 func (in *Installer) startDetached(args []string) error {
 	program, err := os.Executable()
 	if err != nil {
-		return fmt.Errorf("cannot find the file of this program: %w", err)
+		return fmt.Errorf("cannot determine the path of this program: %w", err)
 	}
 	c := exec.Command(program, args...)
 	c.Dir = "/"
 	c.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := c.Start(); err != nil {
-		return face.Failf(face.Error, "start the node daemon: %v", err)
+		return face.Failf(face.Error, "cannot start the node daemon: %v", err)
 	}
-	in.Printf("no systemd here: started \"%s %s\" in the background, pid %d\n", face.Program, strings.Join(args, " "), c.Process.Pid)
+	in.Printf("systemd is not running; started \"%s %s\" in the background, pid %d\n", face.Program, strings.Join(args, " "), c.Process.Pid)
 	ended := make(chan error, 1)
 	go func() { ended <- c.Wait() }()
 	in.ended = ended

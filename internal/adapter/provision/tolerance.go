@@ -17,7 +17,7 @@ func ParseTolerance(word string) (time.Duration, error) {
 	}
 	d, err := time.ParseDuration(word)
 	if err != nil || d < conf.MinStallTolerance || d > conf.MaxStallTolerance {
-		return 0, face.Failf(face.Usage, "%q is not a stall tolerance\n  remedy: give a duration with its unit from %v to %v, such as 30s, or \"default\"",
+		return 0, face.Failf(face.Usage, "invalid stall tolerance %q\n  remedy: specify a duration from %v to %v, such as 30s, or \"default\"",
 			word, conf.MinStallTolerance, conf.MaxStallTolerance)
 	}
 	return d, nil
@@ -44,5 +44,5 @@ func CloudTolerance() (time.Duration, string) {
 	if !ok {
 		return 0, ""
 	}
-	return cloud.Tolerance, fmt.Sprintf("stall tolerance: %v, because maintenance on %s pauses machines; \"mainstay cluster tolerance\" changes it\n", cloud.Tolerance, cloud.Name)
+	return cloud.Tolerance, fmt.Sprintf("stall tolerance: %v, because host maintenance on %s pauses virtual machines; change it with \"mainstay cluster tolerance\"\n", cloud.Tolerance, cloud.Name)
 }

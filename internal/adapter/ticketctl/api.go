@@ -54,8 +54,8 @@ func (t *Client) answer(ctx context.Context, asked ops.Request) (any, error) {
 		case err := <-done:
 			return nil, err
 		case <-time.After(ticketPatience):
-			return nil, &ops.Problem{Kind: ops.TimedOut, Msg: "the sites are still at work on " + q.Ticket + ": services stop, or a site is silent",
-				Remedy: "they go on by themselves; \"mainstay ticket\" shows who has it"}
+			return nil, &ops.Problem{Kind: ops.TimedOut, Msg: "timed out waiting for ticket " + q.Ticket + ": resources are still stopping, or a site is unreachable",
+				Remedy: "the sites continue with the request; check the ticket's owner with \"mainstay ticket\""}
 		}
 	}
 	return t.list(ctx), nil
@@ -99,7 +99,7 @@ func (t *Client) preview(ctx context.Context, q ops.ForeseeTicket) (*ops.TicketP
 		out.Request += " from " + owner.Host
 		took = t.foresee(ctx, owner, q.Ticket, 0).addTo(out, owner)
 	case owner != nil && !q.Force:
-		return nil, &ops.Problem{Kind: ops.Exists, Msg: owner.Host + " has " + q.Ticket + " already", Remedy: "move the ticket, or revoke it first"}
+		return nil, &ops.Problem{Kind: ops.Exists, Msg: owner.Host + " already owns ticket " + q.Ticket, Remedy: "move the ticket, or revoke it first"}
 	}
 	leaving := len(out.Actions)
 	if q.Action != "revoke" {
@@ -108,7 +108,7 @@ func (t *Client) preview(ctx context.Context, q ops.ForeseeTicket) (*ops.TicketP
 			return nil, err
 		}
 		if owner != nil && owner.ID == site.ID {
-			return nil, ops.Problemf(ops.Exists, "%s is at %s already", q.Ticket, site.Host)
+			return nil, ops.Problemf(ops.Exists, "ticket %s is already granted to %s", q.Ticket, site.Host)
 		}
 		p := t.foresee(ctx, site, q.Ticket, ticket.IfGranted)
 		if p.err == nil && p.Unmet != "" {
@@ -118,7 +118,7 @@ func (t *Client) preview(ctx context.Context, q ops.ForeseeTicket) (*ops.TicketP
 		took += p.addTo(out, site)
 	}
 	if q.Force {
-		out.Warnings = append(out.Warnings, "--force does not wait for the other sites: if one still has the ticket, two sites run its services")
+		out.Warnings = append(out.Warnings, "--force does not wait for the other sites: if one of them still owns the ticket, its resources run at two sites")
 	}
 	for _, a := range out.Actions[:leaving] {
 		if a.Resource != "" {
@@ -132,9 +132,9 @@ func (t *Client) preview(ctx context.Context, q ops.ForeseeTicket) (*ops.TicketP
 func ticketOutage(service string, took time.Duration, returns bool) ops.Outage {
 	o := ops.Outage{Service: service, Assumed: []string{}, Phases: []ops.Phase{}}
 	if returns {
-		o.Seconds, o.Assumed = took.Seconds(), []string{"the change of site"}
+		o.Seconds, o.Assumed = took.Seconds(), []string{"the ticket handover"}
 	} else {
-		o.ForGood, o.Why = true, "no site says that it would start it"
+		o.ForGood, o.Why = true, "no site reports that it would start the resource"
 	}
 	return o
 }
@@ -142,7 +142,7 @@ func ticketOutage(service string, took time.Duration, returns bool) ops.Outage {
 // addTo adds what a site would do to a plan, and returns how long that takes.
 func (p prospect) addTo(plan *ops.TicketPlan, site *ticket.Member) time.Duration {
 	if p.err != nil {
-		plan.Warnings = append(plan.Warnings, "what "+site.Host+" would do is "+p.text())
+		plan.Warnings = append(plan.Warnings, "the actions at "+site.Host+" are "+p.text())
 		return 0
 	}
 	for _, s := range p.Steps {

@@ -17,7 +17,7 @@ func (t *Client) Check(ctx context.Context, names []string) error {
 	}
 	for _, n := range names {
 		if t.Conf.Ticket(n) == nil {
-			return face.Failf(face.NoSuch, "%s has no ticket %q", t.Conf.Path, n)
+			return face.Failf(face.NoSuch, "%s does not define ticket %q", t.Conf.Path, n)
 		}
 	}
 	if len(names) == 0 {
@@ -32,7 +32,7 @@ func (t *Client) Check(ctx context.Context, names []string) error {
 		}
 	}
 	if len(not) > 0 {
-		return face.Failf(face.Error, "%s could not take %s", site.Host, strings.Join(not, ", "))
+		return face.Failf(face.Error, "%s would not be able to acquire %s", site.Host, strings.Join(not, ", "))
 	}
 	return nil
 }
@@ -44,9 +44,9 @@ func (t *Client) couldTake(ctx context.Context, site *ticket.Member, s *ticket.S
 	for _, x := range []struct {
 		options uint32
 		what    string
-	}{{ticket.IfGranted, "a grant is refused"}, {ticket.IfGranted | ticket.IfLost, "the ticket is not taken over from a lost site"}} {
+	}{{ticket.IfGranted, "a grant would be refused"}, {ticket.IfGranted | ticket.IfLost, "the ticket would not fail over to this site"}} {
 		if p := t.foresee(ctx, site, s.Name, x.options); p.err == nil && p.Unmet != "" {
-			t.Printf("  %s does not hold: %s\n", p.Unmet, x.what)
+			t.Printf("  %s is not satisfied: %s\n", p.Unmet, x.what)
 			good = false
 		}
 	}

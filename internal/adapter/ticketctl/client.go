@@ -60,7 +60,7 @@ func (t *Client) site(name string) (*ticket.Member, error) {
 				known = append(known, m.Host)
 			}
 		}
-		return nil, face.Failf(face.NoSuch, "which site? %s has %s", t.Conf.Path, strings.Join(known, ", "))
+		return nil, face.Failf(face.NoSuch, "unknown or missing site: %s lists %s", t.Conf.Path, strings.Join(known, ", "))
 	}
 	return m, nil
 }
@@ -96,7 +96,7 @@ func (t *Client) queryMembers(ctx context.Context) []memberView {
 // owner is the site that has a ticket: the one that says so itself counts.
 func (t *Client) owner(ctx context.Context, name string) (*ticket.Member, error) {
 	if t.Conf.Ticket(name) == nil {
-		return nil, face.Failf(face.NoSuch, "%s has no ticket %q", t.Conf.Path, name)
+		return nil, face.Failf(face.NoSuch, "%s does not define ticket %q", t.Conf.Path, name)
 	}
 	var said string
 	answers := 0
@@ -113,18 +113,20 @@ func (t *Client) owner(ctx context.Context, name string) (*ticket.Member, error)
 		}
 	}
 	if said != "" {
-		return nil, face.Failf(face.Unavailable, "%s has %s, and does not answer\n  remedy: wait until its lease is over (\"mainstay ticket\" shows when)", said, name)
+		return nil, face.Failf(face.Unavailable, "%s owns ticket %s but is unreachable\n"+
+			"  remedy: wait until its lease expires; \"mainstay ticket\" shows the expiry time", said, name)
 	}
 	if 2*answers <= len(t.Conf.Members) { // only a majority is sure to know of every lease
-		return nil, face.Failf(face.Unavailable, "the owner of %s is unknown: only %d of %d members answered\n  remedy: \"mainstay ticket\" shows which members are unreachable",
+		return nil, face.Failf(face.Unavailable, "the owner of %s is unknown: only %d of %d members answered\n"+
+			"  remedy: run \"mainstay ticket\" to see which members are unreachable",
 			name, answers, len(t.Conf.Members))
 	}
-	return nil, face.Failf(face.NoSuch, "no site has %s", name)
+	return nil, face.Failf(face.NoSuch, "ticket %s is not granted to any site", name)
 }
 
 func (t *Client) grant(ctx context.Context, name string, site *ticket.Member) error {
 	if t.Conf.Ticket(name) == nil {
-		return face.Failf(face.NoSuch, "%s has no ticket %q", t.Conf.Path, name)
+		return face.Failf(face.NoSuch, "%s does not define ticket %q", t.Conf.Path, name)
 	}
 	options := uint32(ticket.Wait | ticket.WaitGrant)
 	if t.ForceGrant {
@@ -154,7 +156,7 @@ func (t *Client) revoke(ctx context.Context, name string, owner *ticket.Member) 
 func (t *Client) resultError(what, name string, site *ticket.Member, result ticket.Code, err error) error {
 	switch {
 	case err != nil:
-		return face.Failf(face.Timeout, "%s %s at %s: it is not known how it ended: %v\n  remedy: \"mainstay ticket\" shows who has it", what, name, site.Host, err)
+		return face.Failf(face.Timeout, "%s %s at %s: the outcome is unknown: %v\n  remedy: check the ticket's owner with \"mainstay ticket\"", what, name, site.Host, err)
 	case result != 0:
 		return face.Failf(face.Error, "%s %s at %s: %s", what, name, site.Host, tickets.Tell(result))
 	}

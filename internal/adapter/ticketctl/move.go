@@ -35,7 +35,7 @@ func (t *Client) foresee(ctx context.Context, site *ticket.Member, name string, 
 func (p prospect) text() string {
 	switch {
 	case p.err != nil:
-		return "not known: " + p.err.Error()
+		return "unknown: " + p.err.Error()
 	case len(p.Steps) == 0:
 		return "nothing"
 	}
@@ -76,11 +76,11 @@ func (t *Client) move(ctx context.Context, name, to string) error {
 		return err
 	}
 	if owner.ID == site.ID {
-		t.Printf("%s is at %s already\n", name, site.Host)
+		t.Printf("ticket %s is already granted to %s\n", name, site.Host)
 		return nil
 	}
 	if _, err := t.Conf.List(ctx, site); err != nil {
-		return face.Failf(face.Unavailable, "%s does not answer, so %s stays at %s: %v", site.Host, name, owner.Host, err)
+		return face.Failf(face.Unavailable, "%s is unreachable, so ticket %s stays at %s: %v", site.Host, name, owner.Host, err)
 	}
 	if err := t.plan(ctx, name, owner, site); err != nil || t.DryRun {
 		return err
@@ -95,7 +95,7 @@ func (t *Client) plan(ctx context.Context, name string, owner, site *ticket.Memb
 	both.Go(func() { stops = t.foresee(ctx, owner, name, 0) })
 	both.Go(func() { starts = t.foresee(ctx, site, name, ticket.IfGranted) })
 	both.Wait()
-	t.Printf("%s from %s to %s\n", name, owner.Host, site.Host)
+	t.Printf("move ticket %s from %s to %s\n", name, owner.Host, site.Host)
 	w := tabwriter.NewWriter(t.Stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintf(w, "  %s\t%s\n  %s\t%s\n", owner.Host, stops.text(), site.Host, starts.text())
 	if err := w.Flush(); err != nil {
@@ -107,16 +107,16 @@ func (t *Client) plan(ctx context.Context, name string, owner, site *ticket.Memb
 	if starts.Unmet != "" {
 		return unmet(site, name, starts.Unmet)
 	}
-	t.Printf("  services are away for about %s, and for the time without an owner: less than a second\n", seconds(stops.Took+starts.Took))
+	t.Printf("  expected downtime: about %s, plus less than a second for the handover\n", seconds(stops.Took+starts.Took))
 	if starts.Handler != "" {
-		t.Printf("  %s is asked first at %s\n", starts.Handler, site.Host)
+		t.Printf("  the handler %s must first succeed at %s\n", starts.Handler, site.Host)
 	}
 	return nil
 }
 
 // unmet says which condition keeps a site from taking a ticket.
 func unmet(site *ticket.Member, name, condition string) error {
-	return face.Failf(face.Error, "%s would not take %s: %s\n  remedy: \"geostore set -s %s -t %s NAME VALUE\" once the site is ready", site.Host, name, condition, site.Host, name)
+	return face.Failf(face.Error, "%s cannot acquire ticket %s: %s\n  remedy: when the site is ready, run \"geostore set -s %s -t %s NAME VALUE\"", site.Host, name, condition, site.Host, name)
 }
 
 // carryOver moves a ticket; one that the other site does not take goes back.
@@ -131,12 +131,12 @@ func (t *Client) carryOver(ctx context.Context, name string, owner, site *ticket
 	stopped := t.Now()
 	if err := t.take(ctx, name, owner, site); err != nil {
 		if back := t.grant(ctx, name, owner); back != nil {
-			return fmt.Errorf("%w\n  nobody has %s now, and it did not go back: %w", err, name, back)
+			return fmt.Errorf("%w\n  ticket %s now has no owner, because returning it to the previous site failed: %w", err, name, back)
 		}
-		return fmt.Errorf("%w\n  %s has %s again", err, owner.Host, name)
+		return fmt.Errorf("%w\n  %s owns ticket %s again", err, owner.Host, name)
 	}
 	end := t.Now()
-	t.Printf("%s moved from %s to %s: %.1f s until all had stopped, %.1f s more without an owner\n",
+	t.Printf("%s moved from %s to %s: resources stopped in %.1f s, then the ticket had no owner for %.1f s\n",
 		name, owner.Host, site.Host, stopped.Sub(begin).Seconds(), end.Sub(stopped).Seconds())
 	return nil
 }

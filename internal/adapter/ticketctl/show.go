@@ -17,7 +17,7 @@ import (
 func (t *Client) Show(ctx context.Context) error {
 	views := t.queryMembers(ctx)
 	w := tabwriter.NewWriter(t.Stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "TICKET\tSITE\tUNTIL\tWHY")
+	fmt.Fprintln(w, "TICKET\tOWNER\tEXPIRES\tREASON")
 	records := t.records(ctx)
 	for _, s := range t.Conf.Tickets {
 		best, record := holder(s.Name, views, records)
@@ -25,14 +25,14 @@ func (t *Client) Show(ctx context.Context) error {
 	}
 	w.Flush()
 	t.Printf("\n")
-	fmt.Fprintln(w, "MEMBER\tROLE\tSAYS")
+	fmt.Fprintln(w, "MEMBER\tROLE\tREPORTED OWNERS")
 	for _, v := range views {
 		var says []string
 		for _, s := range t.Conf.Tickets {
 			says = append(says, s.Name+": "+dash(v.lines[s.Name].Owner))
 		}
 		if v.err != nil {
-			says = []string{"does not answer: " + v.err.Error()}
+			says = []string{"unreachable: " + v.err.Error()}
 		}
 		role := map[bool]string{true: "site", false: "arbitrator"}[v.member.Site]
 		fmt.Fprintf(w, "%s\t%s\t%s\n", v.member.Host, role, strings.Join(says, ", "))
@@ -42,7 +42,8 @@ func (t *Client) Show(ctx context.Context) error {
 	}
 	for _, v := range views {
 		if v.other {
-			t.Errorf("warning: %s decides by other members, tickets or times than %s here has\n  remedy: put the same file on all members\n", v.member.Host, t.Conf.Path)
+			t.Errorf("warning: %s is configured with different members, tickets or timeouts than the local %s\n"+
+				"  remedy: install the same file on all members\n", v.member.Host, t.Conf.Path)
 		}
 	}
 	return nil
@@ -65,7 +66,7 @@ func holder(name string, views []memberView, records map[string]leaseRecord) (be
 		}
 	}
 	if best.Owner == "" {
-		return best, leaseRecord{why: map[string]string{"none": "it was revoked", "NONE": "it was never granted, or was lost"}[best.State]}
+		return best, leaseRecord{why: map[string]string{"none": "revoked", "NONE": "never granted, or lost"}[best.State]}
 	}
 	return best, records[name+" "+best.Owner]
 }

@@ -29,7 +29,7 @@ func (t *Client) Simulate(ctx context.Context, names []string) error {
 		}
 	}
 	if len(sites) == 0 {
-		t.Printf("no site has a ticket\n")
+		t.Printf("no ticket is granted\n")
 		return nil
 	}
 	for i, m := range sites {
@@ -57,22 +57,22 @@ func (t *Client) hasNow(address string, views []memberView) []*ticket.Settings {
 
 // simulateLoss tells what would happen without a site.
 func (t *Client) simulateLoss(ctx context.Context, lost *ticket.Member, views []memberView) error {
-	t.Printf("if %s were lost now:\n", lost.Host)
+	t.Printf("if %s fails now:\n", lost.Host)
 	has := t.hasNow(lost.Addr.String(), views)
 	left := slices.DeleteFunc(slices.Clone(views), func(v memberView) bool { return v.member.ID == lost.ID || v.err != nil })
 	w := tabwriter.NewWriter(t.Stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "TICKET\tGOES TO\tAFTER\tTHERE")
+	fmt.Fprintln(w, "TICKET\tNEW OWNER\tAFTER\tDETAILS")
 	for _, s := range has {
 		to, after, there := t.findSuccessor(ctx, s, lost, left)
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", s.Name, to, after, there)
 	}
 	if len(has) == 0 {
-		t.Printf("  it has no ticket\n")
+		t.Printf("  the site owns no tickets\n")
 	} else if err := w.Flush(); err != nil {
 		return face.Failf(face.IOError, "%v", err)
 	}
 	if need := len(t.Conf.Members)/2 + 1; len(left) == need {
-		t.Printf("  every member that is left would be needed: without one more, no site could keep a ticket\n")
+		t.Printf("  all remaining members would be needed for a majority: if another fails, no site can keep a ticket\n")
 	}
 	return nil
 }
@@ -81,10 +81,10 @@ func (t *Client) simulateLoss(ctx context.Context, lost *ticket.Member, views []
 // configuration.
 func (t *Client) findSuccessor(ctx context.Context, s *ticket.Settings, lost *ticket.Member, left []memberView) (to, after, there string) {
 	if s.Manual {
-		return "nobody", "-", "people decide (mode = manual): mainstay ticket grant " + s.Name + " SITE --force, once " + lost.Host + " is certainly down"
+		return "none", "-", "manual ticket (mode = manual): run mainstay ticket grant " + s.Name + " SITE --force after confirming that " + lost.Host + " is down"
 	}
 	if need := len(t.Conf.Members)/2 + 1; len(left) < need {
-		return "nobody", "-", fmt.Sprintf("only %d of %d members would answer, and %d have to", len(left), len(t.Conf.Members), need)
+		return "none", "-", fmt.Sprintf("only %d of %d members would be reachable, and %d are required", len(left), len(t.Conf.Members), need)
 	}
 	least, most := s.Takeover()
 	var not []string
@@ -94,19 +94,19 @@ func (t *Client) findSuccessor(ctx context.Context, s *ticket.Settings, lost *ti
 		}
 		p := t.foresee(ctx, &v.member, s.Name, ticket.IfGranted|ticket.IfLost)
 		if p.err == nil && p.Unmet != "" {
-			not = append(not, v.member.Host+" would not take it: "+p.Unmet)
+			not = append(not, v.member.Host+" cannot acquire it: "+p.Unmet)
 			continue
 		}
 		there = p.text()
 		if p.err == nil && p.Handler != "" {
-			there += ", if " + p.Handler + " agrees"
+			there += ", if " + p.Handler + " succeeds"
 		}
 		return v.member.Host, between(least, most), strings.Join(append([]string{there}, not...), "; ")
 	}
 	if not == nil {
-		not = []string{"no other site answers"}
+		not = []string{"no other site is reachable"}
 	}
-	return "nobody", "-", strings.Join(not, "; ")
+	return "none", "-", strings.Join(not, "; ")
 }
 
 // between writes a span of time.

@@ -12,33 +12,35 @@ import (
 
 // clusterCommand is "mainstay cluster …": what concerns all members at once.
 func (a *app) clusterCommand() *cobra.Command {
-	return command.Family(command.GroupManage, "cluster", "Give all members a changed configuration file, or a new key",
+	return command.Family(command.GroupManage, "cluster", "Reload cluster.conf, rotate the authentication key, or set the stall tolerance",
 		a.toleranceCommand(),
 		&cobra.Command{
-			Use: "reload", Short: "Give all members this node's present configuration file", Args: cobra.NoArgs,
-			Long: "Checks this node's configuration file, gives it to all members, and has them take it\n" +
-				"over while they run: nodes, addresses, links, timing, votes. Each member reads its key\n" +
-				"file again, too; packets under the key before are taken until the next reload.",
+			Use: "reload", Short: "Distribute this node's configuration file and reload it on all nodes", Args: cobra.NoArgs,
+			Long: "Validate this node's configuration file, copy it to all online nodes, and apply\n" +
+				"it without a restart: nodes, addresses, links, timeouts and votes. Each node\n" +
+				"also rereads its authentication key, and accepts packets that use the previous\n" +
+				"key until the next reload.",
 			RunE: func(c *cobra.Command, _ []string) error {
 				if err := a.Client().Tell(c.Context(), ops.Reload{}); err != nil {
 					return err
 				}
-				a.Printf("all members have this node's configuration file\n")
+				a.Printf("all online nodes have loaded this node's configuration file\n")
 				return nil
 			},
 		},
 		&cobra.Command{
-			Use: "rekey", Short: "Give all members a new cluster key while the cluster runs", Args: cobra.NoArgs,
-			Long: "Makes a new cluster key, gives it to all members and connected remote nodes over the\n" +
-				"encrypted links, and when all use it has them forget the old one. All nodes but the remote\n" +
-				"ones must be members. Anybody with the old key\n" +
-				"can read the new one: after a theft put a new key file on every node by hand (the old one\n" +
-				"beside it, as authkey.old), and run \"mainstay cluster reload\".",
+			Use: "rekey", Short: "Rotate the authentication key while the cluster runs", Args: cobra.NoArgs,
+			Long: "Generate a new authentication key, send it over the encrypted links to all\n" +
+				"cluster nodes and connected remote nodes, and retire the old key when all of\n" +
+				"them use the new one. All cluster nodes must be online.\n\n" +
+				"Anyone who has the old key can decrypt the new one in transit. If the key was\n" +
+				"compromised, copy a new key file to every node manually, keep the old one beside\n" +
+				"it as authkey.old, and run \"mainstay cluster reload\".",
 			RunE: func(c *cobra.Command, _ []string) error {
 				if err := a.Client().Tell(c.Context(), ops.Rekey{}); err != nil {
 					return err
 				}
-				a.Printf("all members use a new cluster key\n")
+				a.Printf("all cluster nodes now use the new authentication key\n")
 				return a.reportOfflineRemotes(c.Context())
 			},
 		})
@@ -52,7 +54,7 @@ func (a *app) reportOfflineRemotes(ctx context.Context) error {
 	}
 	for _, n := range now.Cluster.Nodes {
 		if n.Kind == status.Remote && !n.Online {
-			a.Printf("remote node %s was out of reach: run \"mainstay join --remote --force TOKEN\" there; \"mainstay invite\" prints a token\n", n.Name)
+			a.Printf("remote node %s was unreachable and did not get the new key; create a token with \"mainstay invite\" and run \"mainstay join --remote --force TOKEN\" on that node\n", n.Name)
 		}
 	}
 	return nil

@@ -13,9 +13,9 @@ import (
 
 // configCommand is "mainstay config …": the node's own file.
 func (a *app) configCommand() *cobra.Command {
-	return command.Family(command.GroupSetup, "config", "Check the node's own configuration file (corosync.conf syntax)",
+	return command.Family(command.GroupSetup, "config", "Check the local configuration file (corosync.conf syntax)",
 		&cobra.Command{
-			Use: "check [FILE]", Short: "Explain every setting in effect, and list errors", Args: cobra.MaximumNArgs(1),
+			Use: "check [FILE]", Short: "Validate the file and show the effective settings", Args: cobra.MaximumNArgs(1),
 			Example: "  mainstay config check\n  mainstay config check /etc/corosync/corosync.conf",
 			RunE: func(_ *cobra.Command, args []string) error {
 				name := ""
@@ -45,7 +45,7 @@ func (a *app) checkConfig(name string) error {
 		bad = bad || p.Severity == conf.Error
 	}
 	if bad {
-		return face.Failf(face.BadConfig, "%s is not usable\n  remedy: correct the errors above", name)
+		return face.Failf(face.BadConfig, "%s is invalid\n  remedy: correct the errors above", name)
 	}
 	a.Printf("%s: cluster %q, %d nodes, %d links\n\n%s", name, c.Totem.ClusterName, len(c.Nodes), len(c.LinkNumbers()), conf.Table(settings))
 	return nil

@@ -16,10 +16,10 @@ import (
 func (a *app) setupFlags(c *cobra.Command, o *provision.Options) *cobra.Command {
 	f := c.Flags()
 	f.StringVar(&o.Name, "name", "", "name of this node (default: the host name)")
-	f.StringSliceVar(&o.Addrs, "addr", nil, "addresses of this node, one per link, separated by commas (default: found)")
+	f.StringSliceVar(&o.Addrs, "addr", nil, "comma-separated addresses of this node, one per link (default: detected)")
 	f.BoolVar(&o.Force, "force", false, "overwrite an existing configuration")
-	f.BoolVar(&o.NoStart, "no-start", false, "write the files, start nothing")
-	f.BoolVar(&o.Foreground, "foreground", false, "run the node daemon in this terminal")
+	f.BoolVar(&o.NoStart, "no-start", false, "write the files, but do not start the daemon")
+	f.BoolVar(&o.Foreground, "foreground", false, "run the node daemon in the foreground")
 	a.placeFlags(c, o)
 	return c
 }
@@ -27,18 +27,18 @@ func (a *app) setupFlags(c *cobra.Command, o *provision.Options) *cobra.Command 
 // placeFlags say where files are; they are for tests and odd installations.
 func (a *app) placeFlags(c *cobra.Command, o *provision.Options) {
 	f := c.Flags()
-	f.StringVar(&o.Etc, "etc", "", "directory of configuration and key (default "+filepath.Dir(node.DefaultConfig)+"; on an installed Corosync "+filepath.Dir(node.CorosyncConfig)+")")
-	f.StringVar(&o.State, "state", node.DefaultStateDir, "directory of the node's state")
-	f.IntVar(&o.Port, "enrol-port", setup.Port, "TCP port for joining nodes")
+	f.StringVar(&o.Etc, "etc", "", "directory for the configuration file and authentication key (default "+filepath.Dir(node.DefaultConfig)+"; with --engine corosync, "+filepath.Dir(node.CorosyncConfig)+")")
+	f.StringVar(&o.State, "state", node.DefaultStateDir, "state directory of the node")
+	f.IntVar(&o.Port, "enrol-port", setup.Port, "TCP port on which new nodes join")
 }
 
 func (a *app) initCommand() *cobra.Command {
 	var o provision.Options
 	c := &cobra.Command{
-		Use: "init", Short: "Make a cluster: this machine is its first node", GroupID: command.GroupSetup,
-		Long: "Writes configuration and key, starts the node daemon, sets the defaults of a new\n" +
-			"cluster, and prints a join token for the next machine. On a machine in two networks\n" +
-			"the cluster gets a link in each.",
+		Use: "init", Short: "Create a cluster with this host as its first node", GroupID: command.GroupSetup,
+		Long: "Write the configuration file and authentication key, start the node daemon, set\n" +
+			"the resource defaults of a new cluster, and print a join token for the next\n" +
+			"node. If this host is in two networks, the cluster gets one link in each.",
 		Example: "  mainstay init --cluster shop --addr 10.0.0.1,10.1.0.1",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -49,9 +49,9 @@ func (a *app) initCommand() *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&o.Cluster, "cluster", "mainstay", "name of the cluster")
-	c.Flags().StringVar(&o.Engine, "engine", "ring", "provider of membership and messages: ring (built in) or corosync (installed on all nodes)")
-	c.Flags().StringVar(&o.Tolerance, "stall-tolerance", "", "how long a node or the network may stall without being fenced (default: about 8s; 30s on Azure and AWS, 20s on Google Cloud)")
-	c.Flags().DurationVar(&o.Valid, "valid", time.Hour, "how long the join token is good")
+	c.Flags().StringVar(&o.Engine, "engine", "ring", "membership and messaging layer: ring (built-in) or corosync (must be installed on all nodes)")
+	c.Flags().StringVar(&o.Tolerance, "stall-tolerance", "", "how long a node or the network may stall without causing fencing (default: about 8s; 30s on Azure and AWS, 20s on Google Cloud)")
+	c.Flags().DurationVar(&o.Valid, "valid", time.Hour, "lifetime of the join token")
 	return a.setupFlags(c, &o)
 }
 
@@ -59,19 +59,20 @@ func (a *app) joinCommand() *cobra.Command {
 	var o provision.Options
 	var remote bool
 	c := &cobra.Command{
-		Use: "join TOKEN", Short: "Join a cluster with the token that a member printed", GroupID: command.GroupSetup,
-		Long: "Asks the member that made the token to let this machine in, writes the configuration\n" +
-			"and key that it gets, and starts the node daemon. The member is known by the\n" +
-			"certificate that the token names; no ssh is needed.\n\n" +
-			"With --remote the machine becomes a remote node: it runs services and is no member. It\n" +
-			"gets the key, the configuration a resource ocf:pacemaker:remote, and \"mainstay remote\" is\n" +
+		Use: "join TOKEN", Short: "Join a cluster with a token from \"init\" or \"invite\"", GroupID: command.GroupSetup,
+		Long: "Contact the node that issued the token, write the configuration file and\n" +
+			"authentication key that it sends, and start the node daemon. The token\n" +
+			"identifies that node's certificate, so SSH is not needed.\n\n" +
+			"With --remote, this host becomes a remote node, which runs resources but does\n" +
+			"not take part in membership or quorum. It receives the key, an\n" +
+			"ocf:pacemaker:remote resource is added to the CIB, and \"mainstay remote\" is\n" +
 			"started.",
 		Example: "  mainstay join mainstay1-eyJhIjpbIjEwLjAuMC4xIl0s...\n  mainstay join --remote mainstay1-eyJhIjpbIjEwLjAuMC4xIl0s...",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			token, err := setup.ParseToken(args[0])
 			if err != nil {
-				return face.Failf(face.Usage, "%v\n  remedy: copy the whole token; \"mainstay invite\" on a member prints a new one", err)
+				return face.Failf(face.Usage, "%v\n  remedy: copy the complete token, or create a new one with \"mainstay invite\" on a cluster node", err)
 			}
 			if err := o.Complete(); err != nil {
 				return err
@@ -82,23 +83,23 @@ func (a *app) joinCommand() *cobra.Command {
 			return a.installer.Join(c.Context(), token, &o)
 		},
 	}
-	c.Flags().BoolVar(&remote, "remote", false, "as a remote node, which runs services and is no member")
+	c.Flags().BoolVar(&remote, "remote", false, "join as a remote node, which runs resources but has no vote")
 	return a.setupFlags(c, &o)
 }
 
 func (a *app) inviteCommand() *cobra.Command {
 	var o provision.Options
 	c := &cobra.Command{
-		Use: "invite", Short: "Print a token with which one more machine can join", GroupID: command.GroupSetup,
+		Use: "invite", Short: "Create a single-use token with which a new node can join", GroupID: command.GroupSetup,
 		Example: "  mainstay invite --valid 10m",
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			return a.installer.Invite(&o)
 		},
 	}
-	c.Flags().StringVar(&o.Name, "name", "", "name of this node (default: found by host name)")
-	c.Flags().StringSliceVar(&o.Addrs, "addr", nil, "addresses at which this node is reached")
-	c.Flags().DurationVar(&o.Valid, "valid", time.Hour, "how long the token is good")
+	c.Flags().StringVar(&o.Name, "name", "", "name of this node (default: matched by host name)")
+	c.Flags().StringSliceVar(&o.Addrs, "addr", nil, "addresses at which the new node can reach this node")
+	c.Flags().DurationVar(&o.Valid, "valid", time.Hour, "lifetime of the token")
 	a.placeFlags(c, &o)
 	return c
 }

@@ -14,11 +14,12 @@ import (
 // toleranceCommand is "mainstay cluster tolerance".
 func (a *app) toleranceCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "tolerance [DURATION|default]", Short: "Show or set how long a node or the network may stall",
-		Long: "A stall shorter than the tolerance causes no fencing, stop or demotion. A node that hangs\n" +
-			"is fenced after that time; one that its power device reports as off is fenced at once.\n" +
-			"The command sets totem.stall_tolerance on all members and removes totem.silence. The\n" +
-			"default is what Corosync would tolerate with the same file.",
+		Use: "tolerance [DURATION|default]", Short: "Show or set how long a node or the network may stall without fencing",
+		Long: "A stall shorter than the stall tolerance does not cause any fencing, stop or\n" +
+			"demotion. A node that hangs is fenced after that time; a node that its fence\n" +
+			"device reports as powered off is fenced immediately.\n\n" +
+			"The command sets totem.stall_tolerance on all nodes and removes totem.silence.\n" +
+			"The default is the stall that Corosync would tolerate with the same file.",
 		Example: "  mainstay cluster tolerance 30s",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -51,7 +52,8 @@ func (a *app) setTolerance(ctx context.Context, word string) error {
 	path, alone, err := a.installer.EditConfig(ctx, func(before []byte) ([]byte, error) {
 		after, err := conf.SetStallTolerance(before, tolerance)
 		if parsed, _ = conf.Parse(after, ""); engine.OnCorosync(parsed) {
-			return nil, fmt.Errorf("an installed Corosync detects node failures in this cluster\n  remedy: set totem.token in its file and run \"mainstay cluster reload\"")
+			return nil, fmt.Errorf("cannot set the stall tolerance: this cluster uses Corosync for failure detection\n" +
+				"  remedy: set totem.token in corosync.conf and run \"mainstay cluster reload\"")
 		}
 		return after, err
 	})
@@ -62,9 +64,9 @@ func (a *app) setTolerance(ctx context.Context, word string) error {
 		a.Printf("warning: %s\n", consequence)
 	}
 	if alone {
-		a.Printf("%s sets a stall tolerance of %v; no daemon runs here, so no other node was changed\n", path, parsed.StallTolerance())
+		a.Printf("%s now sets a stall tolerance of %v; the local daemon is not running, so no other node was changed\n", path, parsed.StallTolerance())
 		return nil
 	}
-	a.Printf("the configuration file of all members sets a stall tolerance of %v\n", parsed.StallTolerance())
+	a.Printf("the configuration file of all online nodes now sets a stall tolerance of %v\n", parsed.StallTolerance())
 	return a.installer.ReportOfflineNodes(ctx)
 }

@@ -23,7 +23,7 @@ const (
 // Unknown returns the error for an unknown subcommand of c, with a suggestion if one is close.
 func Unknown(c *cobra.Command, name string) error {
 	c.SuggestionsMinimumDistance = 2
-	msg := "there is no command \"" + c.CommandPath() + " " + name + "\""
+	msg := "unknown command \"" + c.CommandPath() + " " + name + "\""
 	if near := c.SuggestionsFor(name); len(near) > 0 {
 		msg += "; did you mean \"" + c.CommandPath() + " " + near[0] + "\"?"
 	}
@@ -48,8 +48,8 @@ func Family(group, use, short string, subs ...*cobra.Command) *cobra.Command {
 
 // WaitFlags adds --wait and --timeout to c, and returns c.
 func (b *Base) WaitFlags(c *cobra.Command) *cobra.Command {
-	c.Flags().BoolVar(&b.Wait, "wait", false, "return when the cluster has nothing left to do")
-	c.Flags().DurationVar(&b.Timeout, "timeout", session.DefaultTimeout, "how long to wait; implies --wait")
+	c.Flags().BoolVar(&b.Wait, "wait", false, "wait until the cluster is idle")
+	c.Flags().DurationVar(&b.Timeout, "timeout", session.DefaultTimeout, "maximum time to wait; implies --wait")
 	c.PreRun = func(c *cobra.Command, _ []string) {
 		b.Wait = b.Wait || c.Flags().Changed("timeout") && !c.Flags().Changed("wait")
 	}

@@ -21,14 +21,14 @@ import (
 
 // configureCommand is "mainstay configure …".
 func (a *app) configureCommand() *cobra.Command {
-	return command.Family(command.GroupManage, "configure", "Show, load, edit, compare and check the cluster's configuration",
+	return command.Family(command.GroupManage, "configure", "Show, load, edit, compare and validate the cluster configuration (CIB)",
 		a.configureShow(), a.configureLoad(), a.configureEdit(), a.configureDiff(), a.configureValidate(), a.configureLost())
 }
 
 func (a *app) configureShow() *cobra.Command {
 	var format string
 	c := &cobra.Command{
-		Use: "show [ID...]", Args: cobra.ArbitraryArgs, Short: "Print the configuration, or some objects of it",
+		Use: "show [ID...]", Args: cobra.ArbitraryArgs, Short: "Print the configuration, or selected objects",
 		Example:           "  mainstay configure show\n  mainstay configure show p_mysql vip__public\n  mainstay configure show -o xml > cib.xml",
 		ValidArgsFunction: a.CompleteResources,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -44,7 +44,7 @@ func (a *app) configureShow() *cobra.Command {
 			return nil
 		},
 	}
-	c.Flags().StringVarP(&format, "output", "o", "crm", "crm or xml")
+	c.Flags().StringVarP(&format, "output", "o", "crm", "output format: crm or xml")
 	return c
 }
 
@@ -52,7 +52,7 @@ func (a *app) configureShow() *cobra.Command {
 func showConfig(root *cib.Elem, format string, ids []string) (string, error) {
 	for _, id := range ids {
 		if len(objects(root, id)) == 0 {
-			return "", face.Failf(face.NoSuch, "no object %q in the configuration", id)
+			return "", face.Failf(face.NoSuch, "object %q not found in the configuration", id)
 		}
 	}
 	switch {
@@ -63,7 +63,7 @@ func showConfig(root *cib.Elem, format string, ids []string) (string, error) {
 		}
 		return text, nil
 	case format != "xml":
-		return "", face.Failf(face.Usage, "output format %q: want crm or xml", format)
+		return "", face.Failf(face.Usage, "invalid output format %q: expected crm or xml", format)
 	case len(ids) == 0:
 		return root.String(), nil
 	}
@@ -89,20 +89,20 @@ func objects(root *cib.Elem, id string) []*cib.Elem {
 }
 
 func (a *app) loadFlags(c *cobra.Command, o *session.LoadOptions) *cobra.Command {
-	c.Flags().BoolVar(&o.Replace, "replace", false, "replace the whole configuration: delete objects that the text lacks")
-	c.Flags().BoolVar(&o.Force, "force", false, "load in spite of errors")
-	c.Flags().BoolVar(&o.MissingAgents, "missing-agents", false, "only warn of agents that this node lacks: other nodes have them")
-	c.Flags().BoolVarP(&o.Quiet, "quiet", "q", false, "leave warnings out")
+	c.Flags().BoolVar(&o.Replace, "replace", false, "replace the whole configuration, deleting objects that are not in the file")
+	c.Flags().BoolVar(&o.Force, "force", false, "load the configuration despite errors")
+	c.Flags().BoolVar(&o.MissingAgents, "missing-agents", false, "treat agents that are not installed on this node as warnings")
+	c.Flags().BoolVarP(&o.Quiet, "quiet", "q", false, "suppress warnings")
 	return c
 }
 
 func (a *app) configureLoad() *cobra.Command {
 	var o session.LoadOptions
 	c := &cobra.Command{
-		Use: "load FILE", Short: "Load crm text or CIB XML into the cluster, all or nothing",
-		Long: "Reads a file (- is standard input) with crm configuration text or CIB XML, judges\n" +
-			"the configuration that would result, and makes the change as a whole. With an error\n" +
-			"nothing is changed.",
+		Use: "load FILE", Short: "Load crm text or CIB XML into the cluster atomically",
+		Long: "Read crm configuration text or CIB XML from FILE (- for standard input),\n" +
+			"validate the resulting configuration, and apply it as one change. If validation\n" +
+			"fails, nothing is changed.",
 		Example: "  mainstay configure load examples/first.crm --wait\n  mainstay configure load --replace cib.xml",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -119,14 +119,14 @@ func (a *app) configureLoad() *cobra.Command {
 func (a *app) configureEdit() *cobra.Command {
 	var o session.LoadOptions
 	c := &cobra.Command{
-		Use: "edit [ID...]", Args: cobra.ArbitraryArgs, Short: "Edit the configuration, or some objects of it, in $EDITOR",
+		Use: "edit [ID...]", Args: cobra.ArbitraryArgs, Short: "Edit the configuration, or selected objects, in $EDITOR",
 		ValidArgsFunction: a.CompleteResources,
 		RunE: func(c *cobra.Command, args []string) error {
 			return a.edit(c.Context(), args, o)
 		},
 	}
-	c.Flags().BoolVar(&o.Force, "force", false, "load in spite of errors")
-	c.Flags().BoolVar(&o.MissingAgents, "missing-agents", false, "only warn of agents that this node lacks: other nodes have them")
+	c.Flags().BoolVar(&o.Force, "force", false, "load the configuration despite errors")
+	c.Flags().BoolVar(&o.MissingAgents, "missing-agents", false, "treat agents that are not installed on this node as warnings")
 	return a.WaitFlags(c)
 }
 
@@ -157,11 +157,11 @@ func (a *app) edit(ctx context.Context, ids []string, o session.LoadOptions) err
 		a.Printf("no change\n")
 		return os.Remove(name)
 	case strings.TrimSpace(string(after)) == "":
-		return errors.Join(os.Remove(name), face.Failf(face.Error, "the text is empty; nothing was changed"))
+		return errors.Join(os.Remove(name), face.Failf(face.Error, "the edited file is empty; nothing was changed"))
 	}
 	o.Replace = len(ids) == 0
 	if err := a.Load(ctx, name, after, o); err != nil {
-		return fmt.Errorf("%w\n  your text is in %s", err, name)
+		return fmt.Errorf("%w\n  your edits are saved in %s", err, name)
 	}
 	return os.Remove(name)
 }
@@ -169,7 +169,7 @@ func (a *app) edit(ctx context.Context, ids []string, o session.LoadOptions) err
 func (a *app) configureDiff() *cobra.Command {
 	var o session.LoadOptions
 	c := &cobra.Command{
-		Use: "diff FILE", Short: "Show what loading a file would change, as text",
+		Use: "diff FILE", Short: "Show the changes that loading a file would make",
 		Example: "  mainstay configure diff examples/first.crm",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -198,9 +198,10 @@ func (a *app) configureDiff() *cobra.Command {
 func (a *app) configureValidate() *cobra.Command {
 	var o session.LoadOptions
 	c := &cobra.Command{
-		Use: "validate [FILE]", Short: "Check a file, or the running configuration, and list errors with their lines",
-		Long: "Judges the configuration that loading the file would make, or the running one if no\n" +
-			"file is given. Without a cluster the file is judged by itself.",
+		Use: "validate [FILE]", Short: "Validate a file or the live configuration",
+		Long: "Validate the configuration that loading FILE would produce, and list errors with\n" +
+			"their line numbers. Without FILE, validate the live configuration. If no cluster\n" +
+			"is running, validate the file on its own.",
 		Example: "  mainstay configure validate new.crm",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {

@@ -19,15 +19,17 @@ import (
 func (a *app) configureLost() *cobra.Command {
 	var merge, drop bool
 	c := &cobra.Command{
-		Use: "lost [NAME]", Short: "Show changes that gave way when partitions merged, and take them over or let them go",
-		Long: "A partition without quorum refuses changes. Changes forced there give way when it meets\n" +
-			"members that had quorum, and are kept on all of them. Without NAME they are listed.",
+		Use: "lost [NAME]", Short: "List, merge or discard changes that were superseded when partitions merged",
+		Long: "A partition without quorum rejects configuration changes. Changes made there\n" +
+			"with --force are superseded when it rejoins a partition that had quorum, and a\n" +
+			"copy is kept on all nodes. Without NAME, list these copies. With NAME, show the\n" +
+			"changes in one.",
 		Example: "  mainstay configure lost\n  mainstay configure lost cib-0.42.0-1f0c9a3e\n  mainstay configure lost cib-0.42.0-1f0c9a3e --merge",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			switch {
 			case len(args) == 0 && (merge || drop):
-				return face.Failf(face.Usage, "name one of them\n  remedy: \"mainstay configure lost\" lists them")
+				return face.Failf(face.Usage, "--merge and --drop require NAME\n  remedy: list the names with \"mainstay configure lost\"")
 			case len(args) == 0:
 				return a.listLost(c.Context())
 			case merge:
@@ -38,8 +40,8 @@ func (a *app) configureLost() *cobra.Command {
 			return a.showLost(c.Context(), args[0])
 		},
 	}
-	c.Flags().BoolVar(&merge, "merge", false, "make the changes again in the present configuration")
-	c.Flags().BoolVar(&drop, "drop", false, "drop them")
+	c.Flags().BoolVar(&merge, "merge", false, "apply the changes to the current configuration")
+	c.Flags().BoolVar(&drop, "drop", false, "discard the changes")
 	c.MarkFlagsMutuallyExclusive("merge", "drop")
 	return a.WaitFlags(c)
 }
@@ -50,10 +52,10 @@ func (a *app) listLost(ctx context.Context) error {
 		return err
 	}
 	if len(all) == 0 {
-		a.Printf("no changes gave way\n")
+		a.Printf("no superseded changes\n")
 	}
 	for _, l := range all {
-		a.Printf("%s  changed on %s without quorum, gave way on %s\n", l.Name, strings.Join(l.Nodes, " and "), l.Since.Local().Format(time.DateTime))
+		a.Printf("%s  changed on %s without quorum, superseded at %s\n", l.Name, strings.Join(l.Nodes, " and "), l.Since.Local().Format(time.DateTime))
 	}
 	return nil
 }
@@ -69,7 +71,7 @@ func (a *app) showLost(ctx context.Context, name string) error {
 		return err
 	}
 	if l.Base == nil {
-		a.Errorf("the state before these changes is unknown; this is the difference to the present configuration\n")
+		a.Errorf("the configuration before these changes is unknown; showing the difference from the current configuration\n")
 		if l.Base, err = a.Client().CIB(ctx); err != nil {
 			return err
 		}
@@ -86,8 +88,8 @@ func (a *app) mergeLost(ctx context.Context, name string) error {
 		return err
 	}
 	if l.Base == nil {
-		return face.Failf(face.Unsafe, "the state before the changes of %s is unknown, so they cannot be told from later ones\n"+
-			"  remedy: look at it (mainstay configure lost %s), and make by hand what is missing", name, name)
+		return face.Failf(face.Unsafe, "cannot merge %s: the configuration before these changes is unknown, so they cannot be distinguished from later changes\n"+
+			"  remedy: review them with \"mainstay configure lost %s\" and apply them manually", name, name)
 	}
 	now, err := a.Client().CIB(ctx)
 	if err != nil {
@@ -95,7 +97,7 @@ func (a *app) mergeLost(ctx context.Context, name string) error {
 	}
 	merged, conflicts := cib.MergeChanges(l.Base, l.Config, now)
 	for _, c := range conflicts {
-		a.Errorf("left as it is now: %s\n", c)
+		a.Errorf("conflict, not merged: %s\n", c)
 	}
 	if d := cib.DiffUnversioned(now, merged); d != nil {
 		at := cib.VersionOf(now)
@@ -104,13 +106,13 @@ func (a *app) mergeLost(ctx context.Context, name string) error {
 		}
 	}
 	if len(conflicts) > 0 {
-		a.Printf("the rest is taken over; when you have dealt with these: mainstay configure lost %s --drop\n", name)
+		a.Printf("merged the other changes; after resolving the conflicts, run: mainstay configure lost %s --drop\n", name)
 		return a.Settle(ctx)
 	}
 	if err := a.Client().Tell(ctx, ops.DropLost{Name: name}); err != nil {
 		return err
 	}
-	a.Printf("the changes are taken over\n")
+	a.Printf("merged the changes\n")
 	return a.Settle(ctx)
 }
 

@@ -18,14 +18,14 @@ import (
 	"mainstay/ops"
 )
 
-const passwordHelp = "On a terminal it asks for the password twice; otherwise it reads one line of standard input."
+const passwordHelp = "On a terminal, the password is prompted for twice. Otherwise it is read as one\nline from standard input."
 
 // consoleAccount is "mainstay console account …".
 func (a *app) consoleAccount() *cobra.Command {
-	return command.Family("", "account", "Names and passwords for the console that are valid on every node", a.accountAdd(),
+	return command.Family("", "account", "Manage console accounts, which are valid on all nodes", a.accountAdd(),
 		&cobra.Command{
-			Use: "password NAME", Short: "Set the password of an account, and end its sessions", Args: cobra.ExactArgs(1),
-			Long:    "Sets the password of an account on all nodes, and ends its sessions.\n" + passwordHelp,
+			Use: "password NAME", Short: "Set the password of an account and log out its sessions", Args: cobra.ExactArgs(1),
+			Long:    "Set the password of an account on all nodes, and log out its sessions.\n" + passwordHelp,
 			Example: "  mainstay console account password ann",
 			RunE: func(c *cobra.Command, args []string) error {
 				password, err := a.newPassword()
@@ -36,7 +36,7 @@ func (a *app) consoleAccount() *cobra.Command {
 			},
 		},
 		&cobra.Command{
-			Use: "remove NAME", Short: "Remove an account, and end its sessions", Args: cobra.ExactArgs(1),
+			Use: "remove NAME", Short: "Remove an account and log out its sessions", Args: cobra.ExactArgs(1),
 			Example: "  mainstay console account remove ann",
 			RunE: func(c *cobra.Command, args []string) error {
 				return a.Client().Tell(c.Context(), ops.RemoveAccount{Name: args[0]})
@@ -52,8 +52,8 @@ func (a *app) consoleAccount() *cobra.Command {
 func (a *app) accountAdd() *cobra.Command {
 	look := false
 	c := &cobra.Command{
-		Use: "add NAME", Short: "Add an account for somebody who is no Unix user of the nodes", Args: cobra.ExactArgs(1),
-		Long:    "Adds an account on all nodes. With enable-acl=true it has the roles of the acl_target NAME.\n" + passwordHelp,
+		Use: "add NAME", Short: "Add a console account that does not need a Unix user", Args: cobra.ExactArgs(1),
+		Long:    "Add an account on all nodes. With enable-acl=true, the account has the roles of\nthe acl_target NAME.\n" + passwordHelp,
 		Example: "  mainstay console account add ann\n  mainstay console account add helpdesk --look < password.txt",
 		RunE: func(c *cobra.Command, args []string) error {
 			password, err := a.newPassword()
@@ -71,7 +71,7 @@ func (a *app) accountAdd() *cobra.Command {
 			return err
 		},
 	}
-	c.Flags().BoolVar(&look, "look", false, "its sessions can change nothing")
+	c.Flags().BoolVar(&look, "look", false, "allow read-only access")
 	return c
 }
 
@@ -81,14 +81,15 @@ func (a *app) newPassword() (string, error) {
 	if !ok || !term.IsTerminal(int(in.Fd())) {
 		lines := bufio.NewScanner(a.Stdin)
 		if !lines.Scan() {
-			return "", face.Failf(face.Usage, "standard input has no password\n  remedy: write it there as one line, or run this on a terminal")
+			return "", face.Failf(face.Usage, "no password on standard input\n"+
+				"  remedy: pass it as one line on standard input, or run the command on a terminal")
 		}
 		return lines.Text(), nil
 	}
 	// In raw mode Ctrl-C ends the read, so the terminal gets its echo back.
 	old, err := term.MakeRaw(int(in.Fd()))
 	if err != nil {
-		return "", fmt.Errorf("switch the terminal's echo off: %w", err)
+		return "", fmt.Errorf("cannot disable terminal echo: %w", err)
 	}
 	defer term.Restore(int(in.Fd()), old)
 	screen := term.NewTerminal(struct {
@@ -96,13 +97,13 @@ func (a *app) newPassword() (string, error) {
 		io.Writer
 	}{in, a.Stderr}, "")
 	var typed [2]string
-	for i, prompt := range []string{"New password: ", "Repeat it: "} {
+	for i, prompt := range []string{"New password: ", "Retype password: "} {
 		if typed[i], err = screen.ReadPassword(prompt); err != nil {
-			return "", face.Failf(face.Usage, "no password was given; nothing has changed")
+			return "", face.Failf(face.Usage, "no password was entered; nothing was changed")
 		}
 	}
 	if typed[0] != typed[1] {
-		return "", face.Failf(face.Usage, "the two passwords differ; nothing has changed")
+		return "", face.Failf(face.Usage, "the passwords do not match; nothing was changed")
 	}
 	return typed[0], nil
 }
@@ -110,11 +111,11 @@ func (a *app) newPassword() (string, error) {
 // consoleHash is the process that the daemon starts for each password of an account.
 func (a *app) consoleHash() *cobra.Command {
 	return &cobra.Command{
-		Use: "hash", Short: "Hash a password; the daemon runs this", Hidden: true, Args: cobra.NoArgs,
+		Use: "hash", Short: "Hash a password (used internally by the node daemon)", Hidden: true, Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			var s access.Salted
 			if err := json.NewDecoder(a.Stdin).Decode(&s); err != nil {
-				return face.Failf(face.Usage, "the node daemon runs this command\n  remedy: \"mainstay console account\" manages accounts")
+				return face.Failf(face.Usage, "this command is used internally by the node daemon\n  remedy: manage accounts with \"mainstay console account\"")
 			}
 			if err := process.Confine(); err != nil {
 				return err

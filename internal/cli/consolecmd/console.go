@@ -10,7 +10,7 @@ import (
 
 // consoleCommand is "mainstay console …".
 func (a *app) consoleCommand() *cobra.Command {
-	return command.Family(command.GroupInspect, "console", "The web page of the cluster: links, accounts, certificates and tokens for it",
+	return command.Family(command.GroupInspect, "console", "Manage access to the web console: login links, accounts, certificates, tokens",
 		a.consoleOpen(), a.consoleAuthority(), a.consoleCertificate(), a.consoleToken(), a.consoleShare(), a.consoleCredentials(), a.consoleRevoke(),
 		a.consoleAccount(), a.consoleHash(), a.consoleServe())
 }
@@ -18,10 +18,11 @@ func (a *app) consoleCommand() *cobra.Command {
 func (a *app) consoleOpen() *cobra.Command {
 	look, user := false, ""
 	c := &cobra.Command{
-		Use: "open", Short: "Print a link into the web console that is good once, for a minute",
-		Long: "Prints a link into the web console, for you: who asks is known from the socket, and no\n" +
-			"password is needed. The first link of a cluster opens the console on all its nodes.",
-		Example: "  mainstay console open\n  mainstay console open --look        # for the wall: nothing can be changed",
+		Use: "open", Short: "Print a single-use login link that is valid for one minute",
+		Long: "Print a login link to the web console for the calling user, who is identified\n" +
+			"through the API socket and needs no password. Creating the first link enables\n" +
+			"the console on all nodes.",
+		Example: "  mainstay console open\n  mainstay console open --look        # read-only, for a wall display",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			q := ops.InviteUser{Mode: ops.ModeAll}
@@ -40,16 +41,16 @@ func (a *app) consoleOpen() *cobra.Command {
 			return nil
 		},
 	}
-	c.Flags().BoolVar(&look, "look", false, "nothing can be changed by this link")
-	c.Flags().StringVar(&user, "user", "", "for this user: root sees what somebody else may do")
+	c.Flags().BoolVar(&look, "look", false, "create a read-only link")
+	c.Flags().StringVar(&user, "user", "", "create the link for this user (root only)")
 	return c
 }
 
 func (a *app) consoleAuthority() *cobra.Command {
 	return &cobra.Command{
-		Use: "ca", Short: "Print the certificate by which browsers know the consoles of this cluster",
-		Long: "Prints the certificate of the cluster's own authority. A browser that has it among its\n" +
-			"authorities knows the console of each node. It is good for these nodes alone.",
+		Use: "ca", Short: "Print the console's CA certificate",
+		Long: "Print the certificate of the cluster's own CA. A browser that trusts it accepts\n" +
+			"the console of every node. The CA is valid only for these nodes.",
 		Example: "  mainstay console ca > cluster-ca.pem",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {

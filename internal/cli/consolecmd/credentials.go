@@ -23,18 +23,18 @@ import (
 // issuing gives a command the flags of a new credential, and returns what asks for it.
 func (a *app) issuing(c *cobra.Command, kind ops.CredentialKind) func(name string) (ops.Issued, error) {
 	q, look, user := ops.IssueCredential{Kind: kind}, false, ""
-	c.Flags().IntVar(&q.Days, "days", 365, "how long it is valid")
-	c.Flags().StringSliceVar(&q.From, "from", nil, "valid only from these `addresses` and networks, such as 10.0.0.7,10.1.0.0/24")
+	c.Flags().IntVar(&q.Days, "days", 365, "validity period in days")
+	c.Flags().StringSliceVar(&q.From, "from", nil, "accept logins only from these `addresses` and networks, such as 10.0.0.7,10.1.0.0/24")
 	if kind != ops.KindShare {
-		c.Flags().BoolVar(&look, "look", false, "its sessions can change nothing")
-		c.Flags().StringVar(&user, "user", "", "for this user, if root asks")
+		c.Flags().BoolVar(&look, "look", false, "allow read-only access")
+		c.Flags().StringVar(&user, "user", "", "issue the credential for this user (root only)")
 	}
 	return func(name string) (ops.Issued, error) {
 		if q.Days == 0 { // the API would take its default
-			return ops.Issued{}, face.Failf(face.Usage, "--days 0: want 1 or more; every credential expires")
+			return ops.Issued{}, face.Failf(face.Usage, "invalid --days 0: expected 1 or more, because every credential must expire")
 		}
 		if c.Flags().Changed("from") && len(q.From) == 0 { // a script's empty variable must not lift the limit
-			return ops.Issued{}, face.Failf(face.Usage, "--from is empty: name addresses, or leave it out to allow all")
+			return ops.Issued{}, face.Failf(face.Usage, "--from is empty: specify addresses, or omit the flag to allow all")
 		}
 		if q.Name = name; look {
 			q.Mode = ops.ModeLook
@@ -49,9 +49,10 @@ func (a *app) issuing(c *cobra.Command, kind ops.CredentialKind) func(name strin
 
 func (a *app) consoleCertificate() *cobra.Command {
 	c := &cobra.Command{
-		Use: "certificate NAME FILE", Short: "Make a client certificate that logs a browser or a program in", Args: cobra.ExactArgs(2),
-		Long: "Writes a certificate with its key to a new file: as PEM if FILE ends in .pem, else as PKCS #12,\n" +
-			"which browsers import with the password that is printed. NAME says what it is for.",
+		Use: "certificate NAME FILE", Short: "Create a client certificate for a browser or a program", Args: cobra.ExactArgs(2),
+		Long: "Write a client certificate and its key to a new file. The format is PEM if FILE\n" +
+			"ends in .pem, and otherwise PKCS #12, which browsers import with the printed\n" +
+			"password. NAME is a label for the certificate.",
 		Example: "  mainstay console certificate laptop ann.p12 --user ann\n  mainstay console certificate wall wall.p12 --look",
 	}
 	issue := a.issuing(c, ops.KindCertificate)
@@ -59,7 +60,7 @@ func (a *app) consoleCertificate() *cobra.Command {
 		// The file comes first: a certificate that nobody got would stay in the list.
 		file, err := os.OpenFile(args[1], os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 		if err != nil {
-			return face.Failf(face.CantCreate, "%v\n  remedy: name a new file in a directory that you may write", err)
+			return face.Failf(face.CantCreate, "%v\n  remedy: specify a new file in a writable directory", err)
 		}
 		defer file.Close()
 		made, err := issue(args[0])
@@ -69,11 +70,11 @@ func (a *app) consoleCertificate() *cobra.Command {
 		password, err := writeCertificate(file, []byte(made.Secret))
 		if err != nil {
 			err = errors.Join(err, os.Remove(args[1]), a.Client().Tell(c.Context(), ops.RevokeCredential{ID: made.ID}))
-			return face.Failf(face.IOError, "%v\n  remedy: make room, or name a file on another disk", err)
+			return face.Failf(face.IOError, "%v\n  remedy: free some disk space, or specify a file on another file system", err)
 		}
-		a.Printf("%s logs %s in at %s until %s\n", args[1], made.User, made.URL, made.Expires.Format(time.DateOnly))
+		a.Printf("wrote %s, a certificate for user %s at %s, valid until %s\n", args[1], made.User, made.URL, made.Expires.Format(time.DateOnly))
 		if password != "" {
-			a.Printf("password for the import: %s\n", password)
+			a.Printf("import password: %s\n", password)
 		}
 		return nil
 	}
@@ -98,16 +99,18 @@ func writeCertificate(file *os.File, text []byte) (password string, err error) {
 
 func (a *app) consoleToken() *cobra.Command {
 	return a.printing(ops.KindToken, func(x ops.Issued) string { return x.URL }, &cobra.Command{
-		Use: "token NAME", Short: "Print a link that logs in again and again: for the wall, or for a program",
-		Long:    "Prints a link whose code is valid on every node until it expires or is revoked. Keep it like a\npassword. NAME says what it is for.",
+		Use: "token NAME", Short: "Print a reusable login link, for a wall display or a program",
+		Long: "Print a login link whose token is valid on every node until it expires or is\n" +
+			"revoked. Protect it like a password. NAME is a label for the token.",
 		Example: "  mainstay console token wall --look",
 	})
 }
 
 func (a *app) consoleShare() *cobra.Command {
 	return a.printing(ops.KindShare, func(x ops.Issued) string { return x.Secret }, &cobra.Command{
-		Use: "share NAME", Short: "Let the console of another cluster show a summary of this one",
-		Long:    "Prints a word to paste into the page Clusters of another cluster's console. It gives access to\nthe summary and nothing else. NAME says who gets it.",
+		Use: "share NAME", Short: "Allow another cluster's console to show a summary of this cluster",
+		Long: "Print a share code to paste into the Clusters page of another cluster's console.\n" +
+			"The code gives access only to the summary. NAME is a label for its recipient.",
 		Example: "  mainstay console share headquarters",
 	})
 }
@@ -128,7 +131,7 @@ func (a *app) printing(kind ops.CredentialKind, line func(ops.Issued) string, c 
 
 func (a *app) consoleCredentials() *cobra.Command {
 	return &cobra.Command{
-		Use: "credentials", Short: "List the accounts, certificates, tokens and shares that are valid", Args: cobra.NoArgs,
+		Use: "credentials", Short: "List the valid accounts, certificates, tokens and shares", Args: cobra.NoArgs,
 		Example: "  mainstay console credentials",
 		RunE:    func(c *cobra.Command, _ []string) error { return a.listCredentials(c.Context(), "") },
 	}
@@ -141,7 +144,7 @@ func (a *app) listCredentials(ctx context.Context, kind ops.CredentialKind) erro
 		return err
 	}
 	w := tabwriter.NewWriter(a.Stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "ID\tNAME\tKIND\tUSER\tMODE\tUNTIL\tFROM")
+	fmt.Fprintln(w, "ID\tNAME\tKIND\tUSER\tMODE\tEXPIRES\tFROM")
 	for _, x := range list {
 		until := x.Expires.Format(time.DateOnly)
 		if x.Kind == ops.KindAccount {
@@ -156,7 +159,7 @@ func (a *app) listCredentials(ctx context.Context, kind ops.CredentialKind) erro
 
 func (a *app) consoleRevoke() *cobra.Command {
 	return &cobra.Command{
-		Use: "revoke ID", Short: "End a certificate, token or share, and its sessions, on all nodes", Args: cobra.ExactArgs(1),
+		Use: "revoke ID", Short: "Revoke a certificate, token or share on all nodes, and log out its sessions", Args: cobra.ExactArgs(1),
 		Example: "  mainstay console revoke 5nuvir77rrln4bhp",
 		RunE: func(c *cobra.Command, args []string) error {
 			return a.Client().Tell(c.Context(), ops.RevokeCredential{ID: args[0]})

@@ -34,11 +34,11 @@ const consoleIdle = 10 * time.Minute
 // consoleServe is the process that the daemon starts when somebody comes.
 func (a *app) consoleServe() *cobra.Command {
 	return &cobra.Command{
-		Use: "serve", Short: "Serve the page; the daemon runs this", Hidden: true, Args: cobra.NoArgs,
+		Use: "serve", Short: "Serve the web console (used internally by the node daemon)", Hidden: true, Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			var start daemon.ConsoleStart
 			if err := json.NewDecoder(a.Stdin).Decode(&start); errors.Is(err, io.EOF) || start.Node == "" {
-				return face.Failf(face.Usage, "the node daemon runs this command when somebody opens the console\n  remedy: \"mainstay console open\" prints a link")
+				return face.Failf(face.Usage, "this command is used internally by the node daemon\n  remedy: get a login link with \"mainstay console open\"")
 			} else if err != nil {
 				return err
 			}
@@ -47,11 +47,11 @@ func (a *app) consoleServe() *cobra.Command {
 			}
 			port, err := net.FileListener(os.NewFile(daemon.ConsoleListener, "port"))
 			if err != nil {
-				return face.Failf(face.Error, "the console's port: %v", err)
+				return face.Failf(face.Error, "cannot use the console's listening socket: %v", err)
 			}
 			way, err := net.FileConn(os.NewFile(daemon.ConsoleNode, "node"))
 			if err != nil {
-				return face.Failf(face.Error, "the way to the daemon: %v", err)
+				return face.Failf(face.Error, "cannot use the connection to the node daemon: %v", err)
 			}
 			page, err := dist.New(slices.Sorted(maps.Values(start.Consoles))...)
 			if err != nil {

@@ -23,25 +23,25 @@ const metricsPort = 9664
 func (a *app) metricsCommand() *cobra.Command {
 	var listen string
 	c := &cobra.Command{
-		Use: "metrics", Short: "Tell Prometheus how this node and its cluster are", GroupID: command.GroupSetup,
-		Long: "Answer GET /metrics on a TCP port, and nothing else, until SIGTERM or SIGINT. The node's\n" +
-			"daemon may come and go meanwhile: mainstay_up tells whether it answers. This needs no\n" +
-			"rights but those of the group " + apiserver.MetricsGroup + ", which may read metrics and do nothing.",
+		Use: "metrics", Short: "Serve Prometheus metrics", GroupID: command.GroupSetup,
+		Long: "Serve GET /metrics on a TCP port until SIGTERM or SIGINT. The exporter keeps\n" +
+			"running while the node daemon is down; mainstay_up shows whether it responds.\n" +
+			"The only privilege needed is membership in the group " + apiserver.MetricsGroup + ",\nwhich can only read metrics.",
 		Example: "  mainstay metrics\n  mainstay metrics --listen 192.0.2.1:9664",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			_, port, err := net.SplitHostPort(listen)
 			if _, bad := strconv.ParseUint(port, 10, 16); err != nil || bad != nil {
-				return face.Failf(face.Usage, "--listen %s: want ADDRESS:PORT, or :PORT for all addresses", listen)
+				return face.Failf(face.Usage, "invalid --listen %s: expected ADDRESS:PORT, or :PORT for all addresses", listen)
 			}
 			ctx, stop := process.SignalContext(c.Context())
 			defer stop()
 			l, err := new(net.ListenConfig).Listen(ctx, "tcp", listen)
 			if err != nil {
-				return face.Failf(face.Error, "%v\n  remedy: give another --listen; \"ss -ltnp\" shows who has the port", err)
+				return face.Failf(face.Error, "%v\n  remedy: choose another --listen address; \"ss -ltnp\" shows which process uses the port", err)
 			}
 			log := slog.New(slog.NewTextHandler(a.Stderr, nil))
-			log.Info("metrics are told", "address", l.Addr().String())
+			log.Info("serving metrics", "address", l.Addr().String())
 			socket := cmp.Or(a.Socket, a.Getenv("MAINSTAY_SOCKET"), client.Socket)
 			if err := apiserver.NewRelay(socket, log, a.Now).Serve(ctx, l); err != nil {
 				return face.Failf(face.Error, "%v", err)
@@ -49,6 +49,6 @@ func (a *app) metricsCommand() *cobra.Command {
 			return nil
 		},
 	}
-	c.Flags().StringVar(&listen, "listen", ":"+strconv.Itoa(metricsPort), "address and TCP port to answer at")
+	c.Flags().StringVar(&listen, "listen", ":"+strconv.Itoa(metricsPort), "address and TCP port to listen on")
 	return c
 }

@@ -24,13 +24,14 @@ func (a *app) remoteCommand() *cobra.Command {
 	var logFile string
 	var debug bool
 	c := &cobra.Command{
-		Use: "remote", Short: "Run services for a cluster on a machine that is no member", GroupID: command.GroupSetup,
-		Long: "Run the executor of a remote node in the foreground. A member of the cluster connects\n" +
-			"to it as soon as the configuration has a resource ocf:pacemaker:remote for this machine,\n" +
-			"and has it start, watch and stop services. On SIGTERM the cluster moves them away before\n" +
-			"this process ends; if it is killed, they go on.\n\n" +
-			"The machine needs the cluster's key, and nothing else of the cluster. Its tools work\n" +
-			"here, too: what they ask is answered by that member.",
+		Use: "remote", Short: "Run the remote node daemon (replaces pacemaker_remoted)", GroupID: command.GroupSetup,
+		Long: "Run the executor of a remote node in the foreground. When the CIB has an\n" +
+			"ocf:pacemaker:remote resource for this host, a cluster node connects and starts,\n" +
+			"monitors and stops resources here. On SIGTERM, the cluster moves the resources\n" +
+			"off this node before the process exits. If the process is killed, they keep\n" +
+			"running.\n\n" +
+			"This host needs only the cluster's authentication key. The command-line tools\n" +
+			"also work here; the connected cluster node answers their requests.",
 		Example: "  mainstay remote\n  mainstay remote --listen 10.0.0.7:3121",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -39,7 +40,7 @@ func (a *app) remoteCommand() *cobra.Command {
 			defer stop()
 			log, err := process.OpenLog(logFile, debug, process.ReadLogging(""))
 			if err != nil {
-				return face.Failf(face.Error, "log: %v", err)
+				return face.Failf(face.Error, "cannot open the log: %v", err)
 			}
 			defer logging.Flush(log, logging.ExitWait)
 			cfg.Log, cfg.Socket = log, cmp.Or(a.Socket, a.Getenv("MAINSTAY_SOCKET"), node.DefaultSocket)
@@ -53,13 +54,13 @@ func (a *app) remoteCommand() *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&cfg.KeyFile, "key", "/etc/mainstay/authkey", "cluster key")
-	f.StringVar(&cfg.StateDir, "state", node.DefaultStateDir+"/remote", "directory of this process")
-	f.StringVar(&cfg.RunDir, "run-dir", node.DefaultRunDir, "directory of state that ends with the boot")
-	f.StringVar(&cfg.Group, "group", "haclient", "group whose members may use the cluster's tools here besides root, if there is one of that name")
-	f.StringVar(&cfg.Listen, "listen", ":"+strconv.Itoa(remote.Port), "address and TCP port for the members; else PCMK_remote_address and PCMK_remote_port of the environment or /etc/default/pacemaker")
-	f.StringVar(&cfg.Watchdog, "watchdog", "", "feed this watchdog, as /dev/watchdog: it resets the machine when members have lost it and services run here")
-	f.StringVar(&logFile, "log", "-", "log file, JSON lines; - for standard error")
-	f.BoolVar(&debug, "debug", false, "log more")
+	f.StringVar(&cfg.KeyFile, "key", "/etc/mainstay/authkey", "authentication key file")
+	f.StringVar(&cfg.StateDir, "state", node.DefaultStateDir+"/remote", "state directory")
+	f.StringVar(&cfg.RunDir, "run-dir", node.DefaultRunDir, "directory for runtime state, which must not survive a reboot")
+	f.StringVar(&cfg.Group, "group", "haclient", "group that may use the cluster tools in addition to root, if it exists")
+	f.StringVar(&cfg.Listen, "listen", ":"+strconv.Itoa(remote.Port), "address and TCP port to listen on; if not given, PCMK_remote_address and PCMK_remote_port from the environment or /etc/default/pacemaker apply")
+	f.StringVar(&cfg.Watchdog, "watchdog", "", "watchdog device, such as /dev/watchdog, that resets this host if it loses the cluster while running resources")
+	f.StringVar(&logFile, "log", "-", "log file (JSON lines), or - for standard error")
+	f.BoolVar(&debug, "debug", false, "enable debug logging")
 	return c
 }

@@ -33,7 +33,7 @@ func startTicketSite(ctx context.Context, cfg daemon.Config, path string) *ticke
 	s := &tickets.Site{Cluster: &tickets.Cluster{Client: client.New(cfg.Socket, face.Program), Log: cfg.Log}, Path: path, Now: tickets.Local, Log: cfg.Log}
 	go func() {
 		if err := s.Run(ctx); err != nil {
-			cfg.Log.Error("tickets are not watched", "event", "ticket", "error", err)
+			cfg.Log.Error("ticket manager failed; this node no longer manages tickets", "event", "ticket", "error", err)
 		}
 	}()
 	return s
@@ -48,9 +48,9 @@ func (a *app) runCommand() *cobra.Command {
 	var tickets string
 	c := &cobra.Command{
 		Use: "run", Short: "Run the node daemon in the foreground", GroupID: command.GroupSetup,
-		Long: "Run the node daemon in the foreground until it is asked to leave the cluster\n" +
-			"(SIGTERM or SIGINT): then it first stops or hands over what it runs. A daemon\n" +
-			"that is killed leaves its services running and finds them again when it returns.",
+		Long: "Run the node daemon in the foreground. On SIGTERM or SIGINT, the daemon stops or\n" +
+			"moves its resources and then leaves the cluster. If it is killed, the resources\n" +
+			"keep running, and it resumes managing them when it restarts.",
 		Example: "  mainstay run\n  mainstay run --config /etc/corosync/corosync.conf --name node1",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -67,7 +67,7 @@ func (a *app) runCommand() *cobra.Command {
 			}
 			log, err := process.OpenLog(logFile, debug, process.ReadLogging(cfg.ConfigFile))
 			if err != nil {
-				return face.Failf(face.Error, "log: %v", err)
+				return face.Failf(face.Error, "cannot open the log: %v", err)
 			}
 			defer logging.Flush(log, logging.ExitWait)
 			if cfg.Socket = a.Socket; cfg.Socket == "" {
@@ -92,15 +92,15 @@ func (a *app) runCommand() *cobra.Command {
 	}
 	f := c.Flags()
 	f.StringVar(&cfg.ConfigFile, "config", "", "configuration file (default "+node.DefaultConfig+", else "+node.CorosyncConfig+")")
-	f.StringVar(&cfg.KeyFile, "key", "", "cluster key (default: authkey beside the configuration file)")
-	f.StringVar(&cfg.StateDir, "state", node.DefaultStateDir, "directory of the configuration and history")
-	f.StringVar(&cfg.RunDir, "run-dir", node.DefaultRunDir, "directory of state that ends with the boot")
-	f.StringVar(&cfg.Group, "group", "haclient", "group whose members may use the API besides root, if there is one of that name")
-	f.StringVar(&cfg.Name, "name", "", "name of this node (default: found by host name, then by address)")
-	f.IntVar(&enrolPort, "enrol-port", setup.Port, "TCP port for joining nodes, open while an invitation is valid; 0: never")
-	f.StringVar(&logFile, "log", node.DefaultLog, "log file, JSON lines; - for standard error; overrides the logging section of the configuration")
-	f.BoolVar(&debug, "debug", false, "log the reason of every planned action and each change of state")
-	f.StringVar(&tickets, "tickets", boothConf, "configuration of the tickets between sites, if there is one")
+	f.StringVar(&cfg.KeyFile, "key", "", "authentication key file (default: authkey in the directory of the configuration file)")
+	f.StringVar(&cfg.StateDir, "state", node.DefaultStateDir, "directory for the CIB and the history")
+	f.StringVar(&cfg.RunDir, "run-dir", node.DefaultRunDir, "directory for runtime state, which must not survive a reboot")
+	f.StringVar(&cfg.Group, "group", "haclient", "group that may use the API in addition to root, if it exists")
+	f.StringVar(&cfg.Name, "name", "", "name of this node (default: matched by host name, then by address)")
+	f.IntVar(&enrolPort, "enrol-port", setup.Port, "TCP port on which new nodes join, open only while an invitation is valid; 0 disables it")
+	f.StringVar(&logFile, "log", node.DefaultLog, "log file (JSON lines), or - for standard error; overrides the logging section of the configuration file")
+	f.BoolVar(&debug, "debug", false, "log the reason for every scheduled action, and every state change")
+	f.StringVar(&tickets, "tickets", boothConf, "booth configuration file for multi-site tickets, used if it exists")
 	return c
 }
 
@@ -120,7 +120,7 @@ func (a *app) enrol(ctx context.Context, cfg daemon.Config, port int) {
 	e := &setup.Enrolment{Desk: provision.Invitations(cfg.StateDir, a.Now), Cluster: client.New(cfg.Socket, face.Program),
 		ConfigFile: cfg.ConfigFile, KeyFile: key, Log: cfg.Log}
 	if err := e.Serve(ctx, port); err != nil {
-		cfg.Log.Error("joining nodes are not answered", "error", err)
+		cfg.Log.Error("join listener failed; new nodes cannot join", "error", err)
 	}
 }
 

@@ -23,17 +23,17 @@ const heartbeatDir = "/etc/ha.d"
 func (a *app) importCommand() *cobra.Command {
 	var to string
 	c := &cobra.Command{
-		Use: "import [DIR]", Short: "Take over a cluster that ran Heartbeat: ha.cf, haresources, authkeys", GroupID: command.GroupSetup,
-		Long: "Says what becomes of each line of Heartbeat's files in DIR (" + heartbeatDir + "), and prints\n" +
-			"the configuration and the resources of the new cluster. With --to it writes them\n" +
-			"into a directory, with a new key. Nothing else is changed.",
+		Use: "import [DIR]", Short: "Convert a Heartbeat configuration (ha.cf, haresources, authkeys)", GroupID: command.GroupSetup,
+		Long: "Convert the Heartbeat files in DIR (default " + heartbeatDir + "), explain how each line is\n" +
+			"translated, and print the new cluster.conf and resources. With --to, write them\n" +
+			"to a directory, together with a new authentication key. Nothing else is changed.",
 		Example: "  mainstay import --to /root/new",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			return a.importHeartbeat(c.Context(), append(args, heartbeatDir)[0], to)
 		},
 	}
-	c.Flags().StringVar(&to, "to", "", "directory for cluster.conf, authkey and resources.crm")
+	c.Flags().StringVar(&to, "to", "", "output directory for cluster.conf, authkey and resources.crm")
 	return c
 }
 
@@ -42,7 +42,7 @@ func (a *app) importHeartbeat(ctx context.Context, dir, to string) error {
 	for name, text := range map[string]*string{"ha.cf": &files.Main, "haresources": &files.Resources, "authkeys": &files.Keys} {
 		b, err := setup.ReadConfig(filepath.Join(dir, name))
 		if err != nil && (name == "ha.cf" || !errors.Is(err, fs.ErrNotExist)) {
-			return face.Failf(face.NoInput, "%v\n  remedy: name the directory with Heartbeat's files", err)
+			return face.Failf(face.NoInput, "%v\n  remedy: specify the directory that contains Heartbeat's files", err)
 		}
 		*text = string(b)
 	}
@@ -61,13 +61,14 @@ func (a *app) importHeartbeat(ctx context.Context, dir, to string) error {
 		return nil
 	}
 	if err := setup.WriteFiles(filepath.Join(to, "cluster.conf"), filepath.Join(to, "authkey"), config, setup.NewKey(), false); err != nil {
-		return face.Failf(face.CantCreate, "%v\n  remedy: name another directory", err)
+		return face.Failf(face.CantCreate, "%v\n  remedy: specify another directory", err)
 	}
 	if err := os.WriteFile(filepath.Join(to, "resources.crm"), []byte(resources), 0o600); err != nil {
 		return face.Failf(face.CantCreate, "%v", err)
 	}
-	a.Printf("\nOn every node: end Heartbeat (systemctl disable --now heartbeat), copy cluster.conf and authkey\n"+
-		"from %s to /etc/mainstay, and start Mainstay (systemctl enable --now mainstay). Then on one:\n\n"+
+	a.Printf("\n"+
+		"On every node, stop Heartbeat (systemctl disable --now heartbeat), copy cluster.conf and authkey\n"+
+		"from %s to /etc/mainstay, and start Mainstay (systemctl enable --now mainstay). Then run on one node:\n\n"+
 		"  mainstay configure load %s --wait\n", to, filepath.Join(to, "resources.crm"))
 	return nil
 }

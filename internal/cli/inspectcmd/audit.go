@@ -13,7 +13,7 @@ import (
 func (a *app) auditCommand() *cobra.Command {
 	var q ops.ReadLog
 	c := &cobra.Command{
-		Use: "users [RESOURCE|NODE]", Short: "Show who changed what, when and from where, on any node",
+		Use: "users [RESOURCE|NODE]", Aliases: []string{"audit"}, Short: "Show the audit log: who changed what, when, and from where",
 		Example: "  mainstay history users\n  mainstay history users db --user ann",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -28,7 +28,7 @@ func (a *app) auditCommand() *cobra.Command {
 				d := list[i]
 				from := d.Node
 				if d.From != "" {
-					from = d.From + " by " + d.Node
+					from = d.From + " via " + d.Node
 				}
 				what := d.Changed
 				if d.Did != "" {
@@ -36,14 +36,14 @@ func (a *app) auditCommand() *cobra.Command {
 				}
 				a.Printf("%s  %s on %s: %s", d.At.Local().Format(time.DateTime), d.User, from, what)
 				if d.Result != "ok" {
-					a.Printf("; refused: %s", d.Result)
+					a.Printf("; rejected: %s", d.Result)
 				}
 				a.Printf("\n")
 			}
 			return nil
 		},
 	}
-	c.Flags().StringVar(&q.User, "user", "", "only this user's")
-	c.Flags().IntVar(&q.Limit, "limit", 100, "how many at most")
+	c.Flags().StringVar(&q.User, "user", "", "show only changes made by this user")
+	c.Flags().IntVar(&q.Limit, "limit", 100, "maximum number of entries")
 	return c
 }

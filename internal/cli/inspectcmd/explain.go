@@ -21,13 +21,14 @@ import (
 func (a *app) explainCommand() *cobra.Command {
 	at := ""
 	c := &cobra.Command{
-		Use: "explain NAME [NODE]", Short: "Explain why a resource or node is as it is, and what helps", GroupID: command.GroupInspect,
-		Long: "Says in one sentence why a resource runs where it does, or not at all: the root cause, the\n" +
-			"chain that leads there, and the command that helps. Each cure was tried on a copy of the\n" +
-			"cluster, and the line below it tells what the cluster does then. With NODE it tells what\n" +
-			"keeps the resource from there. NAME may also be an instance of a clone, a node, a constraint,\n" +
-			"a ticket, a template or a tag. --at judges the state that a past transition was planned from;\n" +
-			"\"mainstay history\" lists them.",
+		Use: "explain NAME [NODE]", Short: "Explain the state of a resource or node, and how to fix it", GroupID: command.GroupInspect,
+		Long: "Explain why a resource runs where it does, or why it is stopped. The output\n" +
+			"gives the root cause, the chain of dependencies that leads to it, and a command\n" +
+			"that fixes it. Each fix is first simulated on a copy of the CIB, and the line\n" +
+			"below it shows the result.\n\n" +
+			"With NODE, explain what keeps the resource off that node. NAME can also be a\n" +
+			"clone instance, node, constraint, ticket, template or tag. With --at, explain\n" +
+			"the state before a past transition; \"mainstay history\" lists the transitions.",
 		Example: "  mainstay explain vip__public\n  mainstay explain p_mysql node3\n  mainstay explain node2\n  mainstay explain p_mysql --at 12\n  CIB_file=cib.xml mainstay explain vip",
 		Args:    cobra.RangeArgs(1, 2), ValidArgsFunction: a.CompleteResourceNode,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -47,7 +48,7 @@ func (a *app) explainCommand() *cobra.Command {
 			return nil
 		},
 	}
-	c.Flags().StringVar(&at, "at", "", "judge the state before this transition (\"mainstay history\" lists them), not the present one")
+	c.Flags().StringVar(&at, "at", "", "explain the state before this transition instead of the current state (see \"mainstay history\")")
 	return c
 }
 
@@ -106,13 +107,13 @@ func formatExplanation(x ops.Explanation) string {
 		writeObstacles(&b, x.Why)
 	}
 	for _, c := range x.Changes {
-		b.WriteString("on " + c.Node + " if " + c.Text + "\n")
+		b.WriteString("would run on " + c.Node + " if " + c.Text + "\n")
 	}
 	for _, a := range x.Next {
 		b.WriteString("next: " + insight.Line(a) + "\n")
 	}
 	for _, d := range x.Waits {
-		b.WriteString("  but first: " + d + "\n")
+		b.WriteString("  waiting for: " + d + "\n")
 	}
 	for _, n := range x.Notes {
 		b.WriteString("note: " + n.Text + "\n")
@@ -129,7 +130,7 @@ func formatExplanation(x ops.Explanation) string {
 		return b.String()
 	}
 	if len(x.Nodes)+len(x.General)+len(x.Parts) > 0 {
-		b.WriteString(x.Headline + "; its scores, and what they are made of:\n")
+		b.WriteString(x.Headline + "; scores by node:\n")
 		writeScores(&b, x, "")
 	}
 	return b.String()
@@ -145,9 +146,9 @@ func writeObstacles(b *strings.Builder, why *ops.Obstacles) {
 		writeFix(b, "", o)
 		return
 	}
-	help := "; any one of these cures would do"
+	help := "; any one of these fixes is enough"
 	if why.All {
-		help = "; all of this is in the way"
+		help = "; all of these must be fixed"
 	}
 	b.WriteString(why.Question + help + ":\n")
 	for _, o := range why.List {
@@ -164,7 +165,7 @@ func writeObstacles(b *strings.Builder, why *ops.Obstacles) {
 
 func writeFix(b *strings.Builder, indent string, o ops.Obstacle) {
 	if o.Cure != "" {
-		b.WriteString(indent + "cure: " + o.Cure + "\n")
+		b.WriteString(indent + "fix: " + o.Cure + "\n")
 	}
 	if o.Then != "" {
 		b.WriteString(indent + "then " + o.Then + "\n")

@@ -33,7 +33,7 @@ func TestExplainDoubt(t *testing.T) {
 		}
 		return formatExplanation(x)
 	}
-	if got := explain("db"); !strings.Contains(got, "next: Move db") || !strings.Contains(got, "but first: "+doubt+"\n") {
+	if got := explain("db"); !strings.Contains(got, "next: Move db") || !strings.Contains(got, "waiting for: "+doubt+"\n") {
 		t.Errorf("of what it ran:\n%s", got)
 	}
 	if got := explain("off"); strings.Contains(got, doubt) {

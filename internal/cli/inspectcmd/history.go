@@ -20,9 +20,9 @@ import (
 func (a *app) historyCommand() *cobra.Command {
 	input, actions, at := false, false, ""
 	c := &cobra.Command{
-		Use: "history [TRANSITION]", Short: "Show what the cluster did and why: transitions with their reasons", GroupID: command.GroupInspect,
-		Long: "Lists the transitions of all coordinators, newest last; with the name or the number of\n" +
-			"one, tells that in full.",
+		Use: "history [TRANSITION]", Short: "Show past transitions and their causes", GroupID: command.GroupInspect,
+		Long: "List the transitions that this and earlier DCs ran, newest last. With the name\n" +
+			"or number of a transition, show its details.",
 		Example: "  mainstay history\n  mainstay history node3-12\n  mainstay history node3-12 --input > before.xml\n  mainstay history --at 03:12\n  mainstay history diff 03:00",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -38,7 +38,7 @@ func (a *app) historyCommand() *cobra.Command {
 				return nil
 			}
 			if _, err := strconv.Atoi(args[0][strings.LastIndex(args[0], "-")+1:]); err != nil {
-				return face.Failf(face.Usage, "transition %q: want a name such as node3-12, or a number; \"mainstay history\" lists them", args[0])
+				return face.Failf(face.Usage, "invalid transition %q: expected a name such as node3-12, or a number; \"mainstay history\" lists them", args[0])
 			}
 			t, err := a.Client().Transition(c.Context(), args[0])
 			if err != nil {
@@ -55,10 +55,10 @@ func (a *app) historyCommand() *cobra.Command {
 			return a.printOutages(c.Context(), t)
 		},
 	}
-	c.Flags().BoolVar(&input, "input", false, "print the CIB that the transition was computed from")
-	c.Flags().StringVar(&at, "at", "", "show nodes and services as they were at a time (03:12, \"2026-12-18 03:12\") or before a transition")
+	c.Flags().BoolVar(&input, "input", false, "print the scheduler input (CIB) of the transition")
+	c.Flags().StringVar(&at, "at", "", "show the cluster status at a past time (03:12, \"2026-12-18 03:12\") or before a transition")
 	c.AddCommand(a.differenceCommand(), a.auditCommand())
-	c.Flags().BoolVar(&actions, "actions", false, "list every action with what it waits for")
+	c.Flags().BoolVar(&actions, "actions", false, "list every action with its dependencies")
 	return c
 }
 
@@ -93,7 +93,7 @@ func tookOf(t ops.Transition) string {
 // printTransition prints one transition in full.
 func (a *app) printTransition(t *ops.Transition, actions bool) {
 	a.Printf("Transition %s, %s, took %s\n", t.Key, t.Started.Local().Format("2006-01-02 15:04:05.000"), tookOf(*t))
-	a.Printf("  why:     %s\n  outcome: %s\n", t.Trigger, cmp.Or(t.Outcome, "running"))
+	a.Printf("  cause:   %s\n  outcome: %s\n", t.Trigger, cmp.Or(t.Outcome, "running"))
 	for _, f := range t.Failed {
 		a.Printf("  FAILED:  %s\n", f)
 	}
@@ -104,7 +104,7 @@ func (a *app) printTransition(t *ops.Transition, actions bool) {
 		}
 	}
 	if t.Graph == nil {
-		a.Printf("Actions: %d, listed on %s, which planned them\n", t.Actions, t.Coordinator)
+		a.Printf("Actions: %d (run this command on %s, the DC at the time, to list them)\n", t.Actions, t.Coordinator)
 		return
 	}
 	if len(t.Graph.Actions) == 0 {

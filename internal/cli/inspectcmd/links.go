@@ -27,7 +27,7 @@ func (a *app) showLinks(ctx context.Context, format string) error {
 	}
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "node\tlink\taddress\tstate\tround trip\tlost\tmtu")
+	fmt.Fprintln(w, "node\tlink\taddress\tstate\tround trip\tloss\tmtu")
 	for _, l := range n.Links {
 		fmt.Fprintf(w, "%s\t%d\t%s\t%s\n", l.Node, l.Link, l.Addr, formatLink(l))
 	}
@@ -35,7 +35,7 @@ func (a *app) showLinks(ctx context.Context, format string) error {
 		return err
 	}
 	if n.Silence > 0 {
-		fmt.Fprintf(&b, "\na node is lost after %v of silence on all links", n.Silence)
+		fmt.Fprintf(&b, "\na node is declared lost after %v without traffic on any link", n.Silence)
 		if n.SilenceWhy != "" {
 			fmt.Fprintf(&b, ": %s", n.SilenceWhy)
 		}

@@ -36,7 +36,8 @@ func (a *app) moment(ctx context.Context, at string) (*ops.Transition, error) {
 			}
 		}
 		if key == "" {
-			return nil, face.Failf(face.NoSuch, "nothing is known of %s: the history begins later\n  remedy: \"mainstay history\" lists it", at)
+			return nil, face.Failf(face.NoSuch, "no history for %s: the oldest recorded transition is later\n"+
+				"  remedy: list the transitions with \"mainstay history\"", at)
 		}
 	}
 	t, err := a.Client().Transition(ctx, key)
@@ -91,9 +92,9 @@ func (a *app) printOutages(ctx context.Context, t *ops.Transition) error {
 	}
 	for i, o := range now.Pace.Past(sched.Input{CIB: sched.Unreached(t.Input), Now: t.Started}) {
 		if i == 0 {
-			a.Printf("Away, by recorded times:\n")
+			a.Printf("Downtime, estimated from recorded operation times:\n")
 		}
-		a.Printf("  %s%s\n", strings.NewReplacer(" is away", " was away", " stays away", " stayed away").Replace(outageLine(o)), phases(o))
+		a.Printf("  %s%s\n", strings.NewReplacer(" is down", " was down", " stays down", " stayed down").Replace(outageLine(o)), phases(o))
 	}
 	return nil
 }
@@ -113,8 +114,9 @@ func phases(o ops.Outage) string {
 // differenceCommand compares two moments.
 func (a *app) differenceCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "diff FROM [TO]", Short: "Show what changed between two moments, or since one: services, nodes, configuration",
-		Long:    "Compares the states before two transitions; a time stands for the last one that had begun\nby then. Without TO it is the present state.",
+		Use: "diff FROM [TO]", Short: "Show how resources, nodes and configuration changed between two points in time",
+		Long: "Compare the cluster states before two transitions. A time selects the last\n" +
+			"transition that had started by then. TO defaults to the current state.",
 		Example: "  mainstay history diff node3-12 node3-20\n  mainstay history diff 03:00",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: func(c *cobra.Command, args []string) error {

@@ -21,10 +21,11 @@ func (a *app) planCommand() *cobra.Command {
 	var q ops.MakePlan
 	apply := false
 	c := &cobra.Command{
-		Use: "plan [--apply] -- COMMAND...", Short: "Show what a command would do, and how long each service would be away", GroupID: command.GroupTest,
-		Long: "Runs a command of mainstay, crm or pcs on a copy of the cluster's state and shows what the\n" +
-			"cluster would do: which services stop, move and start, why, and how long each is away, by\n" +
-			"recorded times. With --apply it asks, and then does what it showed, if nothing has changed.",
+		Use: "plan [--apply] -- COMMAND...", Short: "Preview the actions and downtime that a command would cause", GroupID: command.GroupTest,
+		Long: "Run a mainstay, crm or pcs command against a copy of the cluster state. Show\n" +
+			"which resources would stop, move and start, why, and for how long each would be\n" +
+			"down, based on recorded operation times. With --apply, ask for confirmation and\n" +
+			"then make the change, unless the plan has changed meanwhile." + command.PreviewHelp,
 		Example: "  mainstay plan -- resource move db node2\n  mainstay plan --apply -- crm configure delete vip\n  mainstay plan --down node1 -- pcs resource disable web",
 		Args:    cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -36,11 +37,11 @@ func (a *app) planCommand() *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.BoolVar(&apply, "apply", false, "ask, and then do what was shown")
-	f.StringSliceVar(&q.Suppose.Down, "down", nil, "suppose that these nodes are lost")
-	f.StringSliceVar(&q.Suppose.Up, "up", nil, "suppose that these nodes are back")
-	f.StringSliceVar(&q.Suppose.Standby, "standby", nil, "suppose that these nodes are in standby")
-	f.StringArrayVar(&q.Suppose.Fail, "fail", nil, "suppose that this RESOURCE[@NODE] is found dead")
+	f.BoolVar(&apply, "apply", false, "ask for confirmation, then apply the plan")
+	f.StringSliceVar(&q.Suppose.Down, "down", nil, "assume that these nodes have failed")
+	f.StringSliceVar(&q.Suppose.Up, "up", nil, "assume that these nodes are online")
+	f.StringSliceVar(&q.Suppose.Standby, "standby", nil, "assume that these nodes are in standby")
+	f.StringArrayVar(&q.Suppose.Fail, "fail", nil, "assume that this RESOURCE[@NODE] has failed")
 	return c
 }
 
@@ -59,12 +60,12 @@ func (a *app) plan(ctx context.Context, q ops.MakePlan, apply bool) error {
 		return nil
 	}
 	if a.CIBFile() != "" {
-		return face.Failf(face.Usage, "a plan for a file is not applied\n  remedy: run the command itself")
+		return face.Failf(face.Usage, "cannot apply a plan to a CIB file\n  remedy: run the command directly, without \"plan\"")
 	}
 	if shown.Refused != "" {
-		return face.Failf(face.NoQuorum, "this cannot be done: %s", shown.Refused)
+		return face.Failf(face.NoQuorum, "cannot apply the plan: %s", shown.Refused)
 	}
-	if err := a.Confirm("Do it?"); err != nil {
+	if err := a.Confirm("Apply this plan?"); err != nil {
 		return err
 	}
 	if now, err = a.snapshot(ctx); err != nil {
@@ -76,7 +77,8 @@ func (a *app) plan(ctx context.Context, q ops.MakePlan, apply bool) error {
 	}
 	if !insight.SameEffect(shown.Plan, again.Plan) {
 		a.printPlan(again.Plan)
-		return face.Failf(face.Old, "the cluster has changed, and the plan with it; nothing was done\n  remedy: look at the new plan, and try again")
+		return face.Failf(face.Old, "the cluster state changed, and the plan is now different; nothing was applied\n"+
+			"  remedy: review the new plan and run the command again")
 	}
 	_, err = again.Apply(ctx, a.Client())
 	return err
@@ -121,7 +123,7 @@ func (a *app) printPlan(p ops.Plan) {
 		}
 	}
 	for _, r := range p.Requests {
-		a.Printf("asks the cluster to %s\n", r)
+		a.Printf("request to the cluster: %s\n", r)
 	}
 	for _, x := range p.Actions {
 		a.Printf("%s\n", insight.Line(x))
@@ -138,15 +140,15 @@ func (a *app) printPlan(p ops.Plan) {
 // outageLine tells how long a service is away.
 func outageLine(o ops.Outage) string {
 	if o.ForGood {
-		line := o.Service + " stays away"
+		line := o.Service + " stays down"
 		if o.Why != "" {
 			line += ": " + o.Why
 		}
 		return line
 	}
-	line := o.Service + " is away for " + insight.Seconds(o.Seconds)
+	line := o.Service + " is down for about " + insight.Seconds(o.Seconds)
 	if len(o.Assumed) > 0 {
-		line += " (never measured here, so the usual time is taken: " + strings.Join(o.Assumed, ", ") + ")"
+		line += " (not yet measured in this cluster, so typical times are assumed for: " + strings.Join(o.Assumed, ", ") + ")"
 	}
 	return line
 }

@@ -20,7 +20,7 @@ func fit(text string, width, height int) []string {
 	if height > 0 && len(lines) > height {
 		lines = strings.Split(urgentFirst(text), "\n")
 		left := len(lines) - height + 1
-		lines = append(lines[:height-1:height-1], fmt.Sprintf("… %d more lines: \"%s status\" shows them all", left, face.Program))
+		lines = append(lines[:height-1:height-1], fmt.Sprintf("… %d more lines; run \"%s status\" to see them", left, face.Program))
 	}
 	if width > 0 {
 		for i := range lines {

@@ -39,7 +39,7 @@ type statusOptions struct {
 func (a *app) statusCommand() *cobra.Command {
 	var o statusOptions
 	c := &cobra.Command{
-		Use: "status", Short: "Show nodes, resources, failures, fencing, and why things do not run", GroupID: command.GroupInspect,
+		Use: "status", Short: "Show nodes, resources, failures and fencing, and why resources are stopped", GroupID: command.GroupInspect,
 		Example: "  mainstay status\n  mainstay status --watch\n  mainstay status -o json",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -59,23 +59,23 @@ func (a *app) statusCommand() *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.BoolVarP(&o.watch, "watch", "w", false, "keep running and show every change")
-	f.BoolVar(&o.links, "links", false, "show only this node's links to the other nodes: state, round trip, loss, MTU")
-	f.StringVarP(&o.format, "output", "o", "text", "text, json, xml or html")
-	f.BoolVarP(&o.view.Inactive, "inactive", "r", true, "show resources that run nowhere")
-	f.BoolVarP(&o.view.GroupByNode, "group-by-node", "n", false, "show resources below their nodes")
+	f.BoolVarP(&o.watch, "watch", "w", false, "keep running and refresh on every change")
+	f.BoolVar(&o.links, "links", false, "show only this node's links to its peers: state, round-trip time, loss, MTU")
+	f.StringVarP(&o.format, "output", "o", "text", "output format: text, json, xml or html")
+	f.BoolVarP(&o.view.Inactive, "inactive", "r", true, "show inactive resources")
+	f.BoolVarP(&o.view.GroupByNode, "group-by-node", "n", false, "group resources by node")
 	f.BoolVarP(&o.view.Brief, "brief", "b", false, "count resources instead of listing them")
-	f.BoolVarP(&o.view.Detail, "show-detail", "R", false, "show node ids and single clone instances")
-	f.BoolVarP(&o.view.Timing, "timing-details", "t", false, "show times in the operation history")
+	f.BoolVarP(&o.view.Detail, "show-detail", "R", false, "show node IDs and individual clone instances")
+	f.BoolVarP(&o.view.Timing, "timing-details", "t", false, "show timing details in the operation history")
 	f.BoolVarP(&o.operations, "operations", "O", false, "show the operation history")
 	f.BoolVarP(&o.failcounts, "failcounts", "f", false, "show fail counts")
 	f.BoolVarP(&o.attributes, "show-node-attributes", "A", false, "show node attributes")
 	f.BoolVarP(&o.bans, "neg-locations", "L", false, "show bans")
 	f.BoolVarP(&o.tickets, "tickets", "c", false, "show tickets")
-	f.BoolVar(&o.survival, "survival", false, "add what each node's death would cost now (default: on a terminal, in a small cluster)")
-	f.BoolVar(&o.plain, "plain", false, "only what crm_mon -1 shows")
-	f.StringVar(&o.view.Node, "node", "", "only this node")
-	f.StringVar(&o.view.Resource, "resource", "", "only this resource")
+	f.BoolVar(&o.survival, "survival", false, "show the impact of each node's failure (default: on a terminal, for small clusters)")
+	f.BoolVar(&o.plain, "plain", false, "show only what crm_mon -1 shows")
+	f.StringVar(&o.view.Node, "node", "", "show only this node")
+	f.StringVar(&o.view.Resource, "resource", "", "show only this resource")
 	return c
 }
 
@@ -115,7 +115,7 @@ func (a *app) renderStatus(ctx context.Context, o statusOptions) (string, error)
 			return "", err
 		}
 		for _, n := range insight.Survival(sched.Input{CIB: sched.Unreached(now.CIB), Now: a.Now()}, now.Node, now.Pace).Nodes {
-			f.Cluster.Notes = append(f.Cluster.Notes, status.Note{About: n.Node, Text: "if it dies now: " + n.Sentence})
+			f.Cluster.Notes = append(f.Cluster.Notes, status.Note{About: n.Node, Text: "if this node fails: " + n.Sentence})
 		}
 	}
 	return crmtools.Render(f, o.format, face.Program+" status", o.options(), view.Page{})
@@ -133,7 +133,7 @@ func (a *app) noConfigurationYet(ctx context.Context, err error) error {
 		return err
 	}
 	more := *p
-	more.Details = append(more.Details, fmt.Sprintf("view %s, quorate: %t %s", n.View, n.Quorum.Quorate, n.Quorum.WhyNot))
+	more.Details = append(more.Details, fmt.Sprintf("membership %s, quorate: %t %s", n.View, n.Quorum.Quorate, n.Quorum.WhyNot))
 	for _, l := range n.Links {
 		state := "down"
 		if l.Up {
@@ -163,7 +163,7 @@ func (a *app) watchStatus(ctx context.Context, o statusOptions) error {
 		if !errors.Is(err, client.ErrNoDaemon) {
 			return ignoreEnd(ctx, err)
 		}
-		a.paint(fmt.Sprintf("%s: %s\n(waiting for it to come back; %s)\n", face.Program, err, a.Now().Format(time.TimeOnly)))
+		a.paint(fmt.Sprintf("%s: %s\n(waiting for the daemon; %s)\n", face.Program, err, a.Now().Format(time.TimeOnly)))
 		select {
 		case <-ctx.Done():
 		case <-time.After(poll):

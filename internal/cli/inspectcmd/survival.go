@@ -12,10 +12,10 @@ import (
 // survivalCommand tells what each node's death would cost.
 func (a *app) survivalCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "survival", Short: "Tell what each node's death would cost now: services, seconds, what stays away", GroupID: command.GroupInspect, Args: cobra.NoArgs,
-		Long: "Works out, from where services run at this moment, what would be away for how long if a\n" +
-			"node died now, and what would not come back. \"mainstay rehearse\" plays more faults, from a\n" +
-			"cluster at rest. The exit code is 1 if something would stay away.",
+		Use: "survival", Short: "Show the downtime that each node's failure would cause right now", GroupID: command.GroupInspect, Args: cobra.NoArgs,
+		Long: "Based on where resources run now, show for each node which resources its failure\n" +
+			"would interrupt, for how long, and which would not recover. The exit code is 1\n" +
+			"if any resource would not recover." + command.PreviewHelp,
 		Example: "  mainstay survival",
 		RunE: func(c *cobra.Command, _ []string) error {
 			now, err := a.snapshot(c.Context())
@@ -25,7 +25,7 @@ func (a *app) survivalCommand() *cobra.Command {
 			s := insight.Survival(sched.Input{CIB: sched.Unreached(now.CIB), Now: a.Now()}, now.Node, now.Pace)
 			lost := false
 			for _, n := range s.Nodes {
-				a.Printf("if %s dies now: %s\n", n.Node, n.Sentence)
+				a.Printf("If %s fails: %s\n", n.Node, n.Sentence)
 				for _, o := range n.Outages {
 					a.Printf("  %s\n", outageLine(o))
 					lost = lost || o.ForGood

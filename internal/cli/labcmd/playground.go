@@ -18,10 +18,10 @@ import (
 func (a *app) playgroundCommand() *cobra.Command {
 	var o playground.Options
 	detach := false
-	c := command.Family(command.GroupTest, "playground [CONFIG]", "Whole cluster nodes on this machine, with a power switch")
-	c.Long = "Brings up whole nodes as namespaces over this machine's own root file system, joins\n" +
-		"them by two networks, loads CONFIG (crm text or CIB XML), and shows the cluster live\n" +
-		"until Ctrl-C. Needs root. Everything is removed at the end."
+	c := command.Family(command.GroupTest, "playground [CONFIG]", "Run a test cluster on this host, with simulated power and network failures")
+	c.Long = "Start cluster nodes in namespaces on top of this host's root file system,\n" +
+		"connect them by two networks, load CONFIG (crm text or CIB XML), and show the\n" +
+		"cluster status until Ctrl-C. Everything is removed on exit. Requires root."
 	c.Example = "  mainstay playground examples/controllers.crm\n" +
 		"  mainstay playground --detach --nodes 5\n" +
 		"  mainstay playground exec node1 -- mainstay status\n" +
@@ -40,16 +40,16 @@ func (a *app) playgroundCommand() *cobra.Command {
 		return playgroundError(playground.Up(c.Context(), o, detach))
 	}
 	f := c.Flags()
-	f.IntVar(&o.Nodes, "nodes", 3, "how many nodes")
-	f.DurationVar(&o.Token, "token", 0, "totem token of the cluster (0: the default)")
-	f.BoolVar(&o.Systemd, "systemd", false, "give each node a systemd of its own, which runs the daemon as its installed unit and resources of class systemd")
-	f.StringVar(&o.Engine, "engine", "ring", "provider of membership and messages: ring (built in) or corosync (installed)")
-	f.BoolVar(&o.Plain, "plain", false, "nodes without database and proxy")
-	f.StringVar(&o.Scenario, "scenario", "", "what the nodes run, without CONFIG: openstack is a control plane with identity, images, database and broker; drbd is MySQL on DRBD, on two whole machines")
-	f.BoolVar(&o.Full, "full", false, "with --scenario openstack: also Placement, Nova, Neutron and Cinder (12 GiB, a quarter of an hour on two cores)")
-	f.BoolVar(&o.Machines, "machines", false, "give each node a kernel of its own, in QEMU: for DRBD, watchdogs and shared disks")
-	f.BoolVar(&detach, "detach", false, "leave it running in the background")
-	c.PersistentFlags().StringVar(&o.Dir, "dir", "", "directory of the playground (default $MAINSTAY_PLAYGROUND or the usual place)")
+	f.IntVar(&o.Nodes, "nodes", 3, "number of nodes")
+	f.DurationVar(&o.Token, "token", 0, "token timeout (totem.token); 0 uses the default")
+	f.BoolVar(&o.Systemd, "systemd", false, "run systemd in each node, so that the daemon runs as a unit and systemd resources work")
+	f.StringVar(&o.Engine, "engine", "ring", "membership and messaging layer: ring (built-in) or corosync (must be installed)")
+	f.BoolVar(&o.Plain, "plain", false, "start nodes without the database and the proxy")
+	f.StringVar(&o.Scenario, "scenario", "", "predefined workload instead of CONFIG: openstack (control plane with identity, images, database and message broker) or drbd (MySQL on DRBD in two virtual machines)")
+	f.BoolVar(&o.Full, "full", false, "with --scenario openstack, add Placement, Nova, Neutron and Cinder (needs 12 GiB, and about 15 minutes on two cores)")
+	f.BoolVar(&o.Machines, "machines", false, "run each node as a QEMU virtual machine, for DRBD, watchdogs and shared disks")
+	f.BoolVar(&detach, "detach", false, "run the playground in the background")
+	c.PersistentFlags().StringVar(&o.Dir, "dir", "", "directory of the playground (default $MAINSTAY_PLAYGROUND, or a standard location)")
 	c.AddCommand(a.playgroundCommands(&o.Dir)...)
 	return c
 }
@@ -57,7 +57,7 @@ func (a *app) playgroundCommand() *cobra.Command {
 // playgroundError gives the absence of a playground its exit code.
 func playgroundError(err error) error {
 	if errors.Is(err, playground.ErrNone) {
-		return face.Failf(face.NoSuch, "%v\n  remedy: \"mainstay playground --detach\" makes one", err)
+		return face.Failf(face.NoSuch, "%v\n  remedy: start one with \"mainstay playground --detach\"", err)
 	}
 	return err
 }
@@ -72,28 +72,28 @@ func (a *app) playgroundCommands(dir *string) []*cobra.Command {
 	return []*cobra.Command{
 		a.playgroundExec(dir),
 		a.playgroundRehearse(dir),
-		command.Family("", "power", "Cut or restore a node's power",
-			nodeOf("off", "Cut a node's power: its processes and links are gone at once, its disk stays", func(n string) error { return playground.Power(*dir, n, false) }),
-			nodeOf("on", "Boot a node", func(n string) error { return playground.Power(*dir, n, true) })),
+		command.Family("", "power", "Power a node off or on",
+			nodeOf("off", "Power a node off abruptly; its disk is preserved", func(n string) error { return playground.Power(*dir, n, false) }),
+			nodeOf("on", "Power a node on", func(n string) error { return playground.Power(*dir, n, true) })),
 		command.Family("", "daemon", "Start or stop a node's daemon",
-			nodeOf("start", "Start it", func(n string) error { return playground.Daemon(*dir, n, true) }),
-			nodeOf("stop", "Stop a node's daemon; the node leaves the cluster in order", func(n string) error { return playground.Daemon(*dir, n, false) })),
-		{Use: "cut NODE LINK", Short: "Cut a link of a node (0 or 1)", Args: cobra.ExactArgs(2),
+			nodeOf("start", "Start a node's daemon", func(n string) error { return playground.Daemon(*dir, n, true) }),
+			nodeOf("stop", "Stop a node's daemon, so that the node leaves the cluster cleanly", func(n string) error { return playground.Daemon(*dir, n, false) })),
+		{Use: "cut NODE LINK", Short: "Disconnect one of a node's links (0 or 1)", Args: cobra.ExactArgs(2),
 			RunE: func(_ *cobra.Command, args []string) error {
 				n, err := strconv.Atoi(args[1])
 				if err != nil {
-					return face.Failf(face.Usage, "link %q: want 0 or 1", args[1])
+					return face.Failf(face.Usage, "invalid link %q: expected 0 or 1", args[1])
 				}
 				return playgroundError(playground.Cut(*dir, args[0], n))
 			}},
-		{Use: "heal [NODE]", Short: "Bring the links of a node, or of all, up again", Args: cobra.MaximumNArgs(1),
+		{Use: "heal [NODE]", Short: "Reconnect the links of one node, or of all nodes", Args: cobra.MaximumNArgs(1),
 			RunE: func(_ *cobra.Command, args []string) error {
 				return playgroundError(playground.Heal(*dir, append(args, "")[0]))
 			}},
-		nodeOf("freeze", "Stop every process of a node", func(n string) error { return playground.Freeze(*dir, n) }),
-		nodeOf("thaw", "Let a frozen node go on", func(n string) error { return playground.Thaw(*dir, n) }),
+		nodeOf("freeze", "Suspend all processes of a node", func(n string) error { return playground.Freeze(*dir, n) }),
+		nodeOf("thaw", "Resume a frozen node", func(n string) error { return playground.Thaw(*dir, n) }),
 		a.failFencing(dir),
-		{Use: "console", Short: "Print a link into the web console of the cluster", Args: cobra.NoArgs,
+		{Use: "console", Short: "Print a login link to the playground's web console", Args: cobra.NoArgs,
 			RunE: func(*cobra.Command, []string) error {
 				link, err := playground.Console(*dir)
 				if err != nil {
@@ -102,7 +102,7 @@ func (a *app) playgroundCommands(dir *string) []*cobra.Command {
 				a.Printf("%s\n", link)
 				return nil
 			}},
-		{Use: "status", Short: "Show the machines: power, links, processes", Args: cobra.NoArgs,
+		{Use: "status", Short: "Show the power state, links and processes of each node", Args: cobra.NoArgs,
 			RunE: func(*cobra.Command, []string) error {
 				r, err := playground.Status(*dir)
 				if err != nil {
@@ -111,12 +111,12 @@ func (a *app) playgroundCommands(dir *string) []*cobra.Command {
 				playground.WriteReport(a.Stdout, r)
 				return nil
 			}},
-		{Use: "down", Short: "End the playground and remove every trace of it", Args: cobra.NoArgs,
+		{Use: "down", Short: "Stop the playground and remove its files", Args: cobra.NoArgs,
 			RunE: func(*cobra.Command, []string) error {
 				if err := playground.Down(*dir); !errors.Is(err, playground.ErrNone) {
 					return err
 				}
-				a.Printf("there is no playground\n")
+				a.Printf("no playground is running\n")
 				return nil
 			}},
 	}
@@ -124,15 +124,15 @@ func (a *app) playgroundCommands(dir *string) []*cobra.Command {
 
 func (a *app) failFencing(dir *string) *cobra.Command {
 	var delay time.Duration
-	c := &cobra.Command{Use: "fail-fencing COUNT", Short: "Let the next requests of fence agents fail", Args: cobra.ExactArgs(1),
+	c := &cobra.Command{Use: "fail-fencing COUNT", Short: "Make the next COUNT fence agent requests fail", Args: cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			n, err := strconv.Atoi(args[0])
 			if err != nil {
-				return face.Failf(face.Usage, "count %q: want a number", args[0])
+				return face.Failf(face.Usage, "invalid count %q: expected a number", args[0])
 			}
 			return playgroundError(playground.FailFencing(*dir, n, delay))
 		}}
-	c.Flags().DurationVar(&delay, "delay", 0, "let each request take so much longer")
+	c.Flags().DurationVar(&delay, "delay", 0, "delay each request by this time")
 	return c
 }
 
@@ -167,11 +167,11 @@ func (a *app) execIn(ctx context.Context, dir, node string, args []string) error
 func (a *app) playgroundRehearse(dir *string) *cobra.Command {
 	var h playground.Rehearsal
 	c := &cobra.Command{
-		Use: "rehearse [CONFIG]", Short: "Cut the power of the node with a virtual IP, and measure the outage",
-		Long: "Cuts the power of the node that holds the public virtual IP while a client outside\n" +
-			"asks every 5 ms who has it and writes rows through it into the database. Prints when\n" +
-			"what happened, and whether rows that were acknowledged are missing. Uses the\n" +
-			"playground that is running, else makes one and removes it afterwards.",
+		Use: "rehearse [CONFIG]", Short: "Power off the node that has the virtual IP, and measure the outage",
+		Long: "Power off the node that has the public virtual IP, while an external client\n" +
+			"polls that address every 5 ms and writes rows to the database through it. Print\n" +
+			"a timeline, and report whether any acknowledged rows were lost. If no playground\n" +
+			"is running, a temporary one is created.",
 		Example: "  mainstay playground rehearse\n  mainstay playground rehearse --rounds 10 --token 1s",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -183,8 +183,8 @@ func (a *app) playgroundRehearse(dir *string) *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.IntVar(&h.Nodes, "nodes", 3, "how many nodes, if a playground is made")
-	f.DurationVar(&h.Token, "token", 0, "totem token, if a playground is made (0: the default)")
-	f.IntVar(&h.Rounds, "rounds", 1, "how often")
+	f.IntVar(&h.Nodes, "nodes", 3, "number of nodes, if a playground is created")
+	f.DurationVar(&h.Token, "token", 0, "token timeout, if a playground is created; 0 uses the default")
+	f.IntVar(&h.Rounds, "rounds", 1, "number of failovers")
 	return c
 }

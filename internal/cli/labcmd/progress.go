@@ -51,7 +51,7 @@ func (b *bar) show(p rehearse.Progress) {
 	}
 	if t := 10 * p.Done / p.All; t > b.tenth {
 		b.tenth = t
-		b.Errorf("%d of %d rows after %s\n", p.Done, p.All, b.Now().Sub(b.began).Round(100*time.Millisecond))
+		b.Errorf("%d of %d scenarios after %s\n", p.Done, p.All, b.Now().Sub(b.began).Round(100*time.Millisecond))
 	}
 }
 
@@ -61,7 +61,7 @@ func (b *bar) show(p rehearse.Progress) {
 func (b *bar) line(p rehearse.Progress) string {
 	width := min(barWidth, b.width/4)
 	full := width * p.Done / p.All
-	text := fmt.Sprintf("%s%s %d of %d rows", strings.Repeat("█", full), strings.Repeat("░", width-full), p.Done, p.All)
+	text := fmt.Sprintf("%s%s %d of %d scenarios", strings.Repeat("█", full), strings.Repeat("░", width-full), p.Done, p.All)
 	if left := b.left(p); left > 0 {
 		text += fmt.Sprintf(", about %s left", left)
 	}

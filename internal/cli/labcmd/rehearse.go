@@ -49,15 +49,17 @@ const defaultBudget = 500
 func (a *app) rehearseCommand() *cobra.Command {
 	var o rehearseOptions
 	c := &cobra.Command{
-		Use: "rehearse [CONFIG]", Short: "Simulate every fault on a configuration, and judge the outcome", GroupID: command.GroupTest,
-		Long: "Plays every single fault on a configuration (crm text or CIB XML; - is standard input;\n" +
-			"without CONFIG that of the running cluster), on simulated machines that run this\n" +
-			"program's own node loop: each node's power, links, daemon and disk, each service that\n" +
-			"dies, does not start or does not stop, each fence device. Nothing real is touched.\n\n" +
-			"Per fault it tells what stopped, what moved where, the longest outage, who was fenced\n" +
-			"and what did not come back, and, in red, what the configuration is to blame for. An\n" +
-			"outage that a monitor has to find counts from the monitor before: the worst case.\n\n" +
-			"Kinds of findings:\n" + findingsHelp(),
+		Use: "rehearse [CONFIG]", Short: "Simulate every single fault against a configuration, and report weaknesses", GroupID: command.GroupTest,
+		Long: "Simulate every single fault against CONFIG (crm text or CIB XML; - for standard\n" +
+			"input; default: the live configuration). The simulated nodes run the real daemon\n" +
+			"code, and the live cluster is not affected. The faults cover each node's power,\n" +
+			"links, daemon and disk, each resource that fails or cannot start or stop, and\n" +
+			"each fence device.\n\n" +
+			"Each row of the report is one scenario. It shows which resources stopped, moved\n" +
+			"or did not recover, the longest outage, and which nodes were fenced. Problems\n" +
+			"caused by the configuration are marked red. An outage that a monitor detects is\n" +
+			"counted from the previous monitor, which is the worst case.\n\n" +
+			"Kinds of findings:\n" + findingsHelp() + command.PreviewHelp,
 		Example: "  mainstay rehearse examples/controllers.crm --nodes node1,node2,node3\n" +
 			"  mainstay rehearse new.crm --conf /etc/corosync/corosync.conf --fail-on 'outage>30s,double-owner'\n" +
 			"  mainstay rehearse new.crm --explain power:node1\n" +
@@ -72,21 +74,21 @@ func (a *app) rehearseCommand() *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&o.conf, "conf", "", "corosync.conf with links, timeouts and quorum (default: this node's own with a running cluster, else one is assumed)")
-	f.StringVar(&o.tickets, "tickets", "", "booth.conf with the leases of tickets (default: this node's own with a running cluster, else the usual leases)")
-	f.StringSliceVar(&o.nodes, "nodes", nil, "names of the nodes (default: those that --conf or CONFIG names)")
-	f.StringSliceVar(&o.phases, "phases", []string{string(rehearse.Idle), string(rehearse.Recovery)}, "when single faults happen: idle, recovery (while another service is being recovered)")
-	f.BoolVar(&o.run.Pairs, "pairs", false, "play pairs of faults as well, the second during and after the recovery of the first")
-	f.IntVar(&o.run.Budget, "budget", defaultBudget, "pairs to play at most, drawn by --seed if there are more; 0: no limit")
+	f.StringVar(&o.conf, "conf", "", "corosync.conf that defines links, timeouts and quorum (default: the local file for the live cluster, otherwise typical settings)")
+	f.StringVar(&o.tickets, "tickets", "", "booth.conf that defines ticket leases (default: the local file for the live cluster, otherwise typical leases)")
+	f.StringSliceVar(&o.nodes, "nodes", nil, "node names (default: the nodes in --conf or CONFIG)")
+	f.StringSliceVar(&o.phases, "phases", []string{string(rehearse.Idle), string(rehearse.Recovery)}, "when to inject single faults: idle, recovery (while another resource is recovering)")
+	f.BoolVar(&o.run.Pairs, "pairs", false, "also simulate pairs of faults, with the second during and after recovery from the first")
+	f.IntVar(&o.run.Budget, "budget", defaultBudget, "maximum number of pairs, sampled with --seed; 0 for no limit")
 	f.DurationVar(&o.boot, "boot", rehearse.UsualBoot, "time from a node's reboot until its daemon runs again")
-	f.IntVar(&o.run.Alike, "alike", rehearse.DefaultAlike, "services to play per fault of those that differ by name only; 0: all")
-	f.Uint64Var(&o.run.Seed, "seed", 1, "seed of all random choices")
-	f.IntVar(&o.run.Workers, "jobs", runtime.GOMAXPROCS(0), "clusters to simulate at the same time")
-	f.StringSliceVar(&o.failOn, "fail-on", nil, "exit with 1 if a row shows one of these: outage>TIME, fenced, red, or a kind of finding")
-	f.StringArrayVar(&o.only, "only", nil, "play only this ROW, such as stop:db@idle; repeatable")
-	f.StringVar(&o.explain, "explain", "", "play this ROW alone and tell its story as a timeline")
-	f.BoolVar(&o.list, "list", false, "list the rows that would be played")
-	f.BoolVar(&o.json, "json", false, "write the result as JSON")
+	f.IntVar(&o.run.Alike, "alike", rehearse.DefaultAlike, "number of resources to test per fault among those that differ only in name; 0 for all")
+	f.Uint64Var(&o.run.Seed, "seed", 1, "random seed")
+	f.IntVar(&o.run.Workers, "jobs", runtime.GOMAXPROCS(0), "number of simulations to run in parallel")
+	f.StringSliceVar(&o.failOn, "fail-on", nil, "exit with 1 if a scenario meets one of these conditions: outage>TIME, fenced, red, or a kind of finding")
+	f.StringArrayVar(&o.only, "only", nil, "run only this scenario, such as stop:db@idle; can be repeated")
+	f.StringVar(&o.explain, "explain", "", "run only this scenario and print its timeline")
+	f.BoolVar(&o.list, "list", false, "list the scenarios without running them")
+	f.BoolVar(&o.json, "json", false, "print the result as JSON")
 	return c
 }
 
@@ -101,36 +103,36 @@ func (o rehearseOptions) check(said func(string) bool) error {
 		wrong  bool
 		remedy string
 	}{
-		{"fail-on", empty(o.failOn), "name conditions such as outage>30s,double-owner, or leave the flag out"},
-		{"phases", empty(o.phases), "name idle, recovery or both"},
-		{"nodes", empty(o.nodes), "name the nodes, such as n1,n2, or leave the flag out"},
-		{"only", empty(o.only), "name a row, such as stop:db@idle; --list shows them"},
-		{"explain", strings.TrimSpace(o.explain) == "", "name a row, such as stop:db@idle; --list shows them"},
+		{"fail-on", empty(o.failOn), "specify conditions such as outage>30s,double-owner, or omit the flag"},
+		{"phases", empty(o.phases), "specify idle, recovery or both"},
+		{"nodes", empty(o.nodes), "specify nodes such as n1,n2, or omit the flag"},
+		{"only", empty(o.only), "specify a scenario such as stop:db@idle; --list shows them"},
+		{"explain", strings.TrimSpace(o.explain) == "", "specify a scenario such as stop:db@idle; --list shows them"},
 	} {
 		if said(x.flag) && x.wrong {
-			return face.Failf(face.Usage, "--%s: a value is empty\n  remedy: %s", x.flag, x.remedy)
+			return face.Failf(face.Usage, "--%s: empty value\n  remedy: %s", x.flag, x.remedy)
 		}
 	}
 	for i, n := range o.nodes {
 		if slices.Contains(o.nodes[:i], n) {
-			return face.Failf(face.Usage, "--nodes: %s is named twice\n  remedy: give each node a name of its own", n)
+			return face.Failf(face.Usage, "--nodes: duplicate name %s\n  remedy: give each node a unique name", n)
 		}
 	}
 	switch {
 	case o.boot <= 0:
-		return face.Failf(face.Usage, "--boot must be more than 0, not %v", o.boot)
+		return face.Failf(face.Usage, "--boot must be greater than 0, not %v", o.boot)
 	case o.run.Workers < 1:
 		return face.Failf(face.Usage, "--jobs must be at least 1, not %d", o.run.Workers)
 	case o.run.Budget < 0:
-		return face.Failf(face.Usage, "--budget must be at least 0, not %d\n  remedy: 0 plays all pairs", o.run.Budget)
+		return face.Failf(face.Usage, "--budget must be at least 0, not %d\n  remedy: use 0 to simulate all pairs", o.run.Budget)
 	case o.run.Alike < 0:
-		return face.Failf(face.Usage, "--alike must be at least 0, not %d\n  remedy: 0 plays all services", o.run.Alike)
+		return face.Failf(face.Usage, "--alike must be at least 0, not %d\n  remedy: use 0 to test all resources", o.run.Alike)
 	case said("budget") && !o.run.Pairs:
-		return face.Failf(face.Usage, "--budget needs --pairs")
+		return face.Failf(face.Usage, "--budget requires --pairs")
 	}
 	for _, other := range []string{"only", "list", "pairs"} {
 		if o.explain != "" && said(other) {
-			return face.Failf(face.Usage, "--explain and --%s do not go together", other)
+			return face.Failf(face.Usage, "--explain cannot be combined with --%s", other)
 		}
 	}
 	return nil
@@ -153,7 +155,7 @@ func (a *app) runRehearsal(ctx context.Context, args []string, o rehearseOptions
 	}
 	for _, p := range o.phases {
 		if p != string(rehearse.Idle) && p != string(rehearse.Recovery) {
-			return face.Failf(face.Usage, "--phases: there is no phase %q\n  remedy: name idle, recovery or both", p)
+			return face.Failf(face.Usage, "--phases: unknown phase %q\n  remedy: specify idle, recovery or both", p)
 		}
 		o.run.Phases = append(o.run.Phases, rehearse.Phase(p))
 	}
@@ -210,7 +212,7 @@ func (a *app) loadSubject(ctx context.Context, args []string, o rehearseOptions)
 		ch := change.Parse(cib.Empty(), text, false)
 		ch.Validate(cib.Empty(), catalog.Catalog{}.AllowMissing(true))
 		if err := a.ReportProblems(args[0], ch, session.LoadOptions{Quiet: true}); err != nil {
-			return nil, face.Failf(face.BadData, "%s is not valid, so it is not rehearsed", args[0])
+			return nil, face.Failf(face.BadData, "cannot rehearse %s: the configuration is not valid", args[0])
 		}
 		root = ch.WithStatus(text)
 	} else {

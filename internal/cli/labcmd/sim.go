@@ -39,13 +39,15 @@ type simOptions struct {
 func (a *app) simCommand() *cobra.Command {
 	var o simOptions
 	c := &cobra.Command{
-		Use: "sim", Short: "Play a simulated cluster under faults, by its seed", Hidden: true, // a tool for developers
-		Long: "A seed determines a whole history: a cluster, its configuration, faults and operators'\n" +
-			"commands. The same build plays it the same way, byte for byte. The laws of\n" +
-			"ARCHITECTURE.md are checked throughout; the exit code is 1 if one is broken. With\n" +
-			"--search, new seeds are played until one breaks a law.\n\n" +
-			"With --years, clusters of ten years each see faults, operators and upgrades as often as\n" +
-			"in a machine room (internal/lab/sim/rates.go). Time in which a cluster is at rest is skipped.",
+		Use: "sim", Short: "Run the deterministic fault simulator (for developers)", Hidden: true, // a tool for developers
+		Long: "A seed determines a complete run: the cluster, its configuration, the faults and\n" +
+			"the operator actions. The same build always reproduces it exactly. The\n" +
+			"invariants in ARCHITECTURE.md are checked throughout, and the exit code is 1 if\n" +
+			"one is violated. With --search, new seeds are run until one violates an\n" +
+			"invariant.\n\n" +
+			"With --years, each cluster lives for ten simulated years, with faults, operator\n" +
+			"actions and upgrades at realistic rates (internal/lab/sim/rates.go). Idle time\n" +
+			"is skipped.",
 		Example: "  mainstay sim --seed 1514\n  mainstay sim --seed 1514 --commit 722d603 --minimise\n" +
 			"  mainstay sim --seed 1514 --only 2,5 --drop n3,g1-0 --log\n  mainstay sim --seeds 100\n  mainstay sim --search 10m\n" +
 			"  mainstay sim --years 100\n  mainstay sim --years 10 --seed 7",
@@ -71,19 +73,19 @@ func (a *app) simCommand() *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.Uint64Var(&o.seed, "seed", 0, "the history to play")
-	f.Uint64Var(&o.like, "like", 0, "the seed whose mix of faults, wishes and resources it has (default: its own)")
-	f.StringVar(&o.commit, "commit", "", "the build that found the seed; another one plays another history")
-	f.IntSliceVar(&o.only, "only", nil, "play these steps only, by their numbers")
-	f.StringSliceVar(&o.drop, "drop", nil, "leave out these parts of the cluster (nodes, links, resources, constraints, properties) and the steps about them")
-	f.BoolVar(&o.minimise, "minimise", false, "leave out every step and every part of the cluster that is not needed for the problem")
-	f.BoolVar(&o.config, "config", false, "show the cluster's configuration")
-	f.BoolVar(&o.log, "log", false, "show what the daemons log")
-	f.DurationVar(&o.search, "search", 0, "play new seeds for this time, or until one breaks a law")
-	f.Uint64Var(&o.seeds, "seeds", 0, "play this many seeds, from --seed or --from on, or until one breaks a law")
-	f.BoolVar(&o.goOn, "keep-going", false, "a search tells of each seed that breaks a law, and goes on")
-	f.Uint64Var(&o.from, "from", 0, "the first seed of a search (default: the time)")
-	f.Float64Var(&o.years, "years", 0, "simulate this many cluster-years, from --seed on; with --search, for its time at most")
+	f.Uint64Var(&o.seed, "seed", 0, "seed to run")
+	f.Uint64Var(&o.like, "like", 0, "use this seed's mix of faults, operator actions and resources (default: --seed)")
+	f.StringVar(&o.commit, "commit", "", "build that found the seed; other builds produce a different run")
+	f.IntSliceVar(&o.only, "only", nil, "run only the steps with these numbers")
+	f.StringSliceVar(&o.drop, "drop", nil, "omit these parts of the cluster (nodes, links, resources, constraints, properties) and their steps")
+	f.BoolVar(&o.minimise, "minimise", false, "omit all steps and parts of the cluster that are not needed to reproduce the failure")
+	f.BoolVar(&o.config, "config", false, "print the cluster configuration")
+	f.BoolVar(&o.log, "log", false, "print the daemons' logs")
+	f.DurationVar(&o.search, "search", 0, "run new seeds for this long, or until one violates an invariant")
+	f.Uint64Var(&o.seeds, "seeds", 0, "run this many seeds, starting at --seed or --from, or until one violates an invariant")
+	f.BoolVar(&o.goOn, "keep-going", false, "report each failing seed and continue the search")
+	f.Uint64Var(&o.from, "from", 0, "first seed of a search (default: derived from the current time)")
+	f.Float64Var(&o.years, "years", 0, "simulate this many cluster-years, starting at --seed; --search limits the real time")
 	return c
 }
 
@@ -92,21 +94,21 @@ func (o simOptions) check(said func(string) bool) error {
 	many := o.years > 0 || o.search > 0 || o.seeds > 0
 	switch {
 	case said("years") && !(o.years > 0):
-		return face.Failf(face.Usage, "--years must be more than 0, not %v", o.years)
+		return face.Failf(face.Usage, "--years must be greater than 0, not %v", o.years)
 	case said("search") && o.search <= 0:
-		return face.Failf(face.Usage, "--search must be more than 0, not %v", o.search)
+		return face.Failf(face.Usage, "--search must be greater than 0, not %v", o.search)
 	case said("seeds") && o.seeds == 0:
 		return face.Failf(face.Usage, "--seeds must be at least 1")
 	case o.years > 0 && o.seeds > 0:
-		return face.Failf(face.Usage, "--seeds and --years do not go together: --years plays as many seeds as it needs")
+		return face.Failf(face.Usage, "--seeds cannot be combined with --years, which runs as many seeds as it needs")
 	case o.goOn && (!many || o.years > 0):
-		return face.Failf(face.Usage, "--keep-going is for --seeds and --search, without --years")
+		return face.Failf(face.Usage, "--keep-going requires --seeds or --search, and cannot be combined with --years")
 	case !many && !said("seed"):
-		return face.Failf(face.Usage, "say which --seed to play, how many --seeds, or how long to --search")
+		return face.Failf(face.Usage, "one of --seed, --seeds, --search or --years is required")
 	}
 	for _, one := range []string{"only", "drop", "minimise", "config", "like"} {
 		if many && said(one) {
-			return face.Failf(face.Usage, "--%s is about one history; say which --seed, without --seeds, --search and --years", one)
+			return face.Failf(face.Usage, "--%s applies to a single run; use --seed without --seeds, --search or --years", one)
 		}
 	}
 	return nil
@@ -117,8 +119,8 @@ func (a *app) sameBuild(commit string) error {
 	if commit == "" || commit == a.Version || strings.HasPrefix(a.Version, commit) || strings.HasSuffix(a.Version, "-g"+commit) {
 		return nil
 	}
-	return face.Failf(face.Usage, "this is build %s; the seed was found with %s, where it stands for another history\n"+
-		"  remedy: git checkout %s && make build, or leave --commit out to see what this build makes of the seed", a.Version, commit, commit)
+	return face.Failf(face.Usage, "this is build %s, but the seed was found with %s, where it produces a different run\n"+
+		"  remedy: git checkout %s && make build, or omit --commit to run the seed with this build", a.Version, commit, commit)
 }
 
 // replay is the line that plays a scenario again.
@@ -144,13 +146,13 @@ func (a *app) replay(o simOptions) string {
 func smaller(s sim.Scenario, o simOptions) (sim.Scenario, error) {
 	for _, n := range o.only {
 		if n < 1 || n > len(s.Steps) {
-			return s, face.Failf(face.Usage, "--only: there is no step %d; seed %d has the steps 1 to %d", n, o.seed, len(s.Steps))
+			return s, face.Failf(face.Usage, "--only: step %d does not exist; seed %d has steps 1 to %d", n, o.seed, len(s.Steps))
 		}
 	}
 	parts := s.Parts()
 	for _, p := range o.drop {
 		if !slices.Contains(parts, p) {
-			return s, face.Failf(face.Usage, "--drop: seed %d has no part %q\n  remedy: name some of %s", o.seed, p, strings.Join(parts, ", "))
+			return s, face.Failf(face.Usage, "--drop: seed %d has no part %q\n  remedy: choose from %s", o.seed, p, strings.Join(parts, ", "))
 		}
 	}
 	if o.only != nil {
@@ -164,9 +166,9 @@ func (a *app) simSeed(o simOptions) error {
 	s.Options.Log = o.log
 	if o.minimise {
 		if o.only != nil || o.drop != nil {
-			return face.Failf(face.Usage, "--minimise finds out itself what to leave out; say it without --only and --drop")
+			return face.Failf(face.Usage, "--minimise cannot be combined with --only or --drop")
 		}
-		o.only, o.drop = s.Minimise(func(steps, parts int) { a.Errorf("%d steps and %d parts are left\n", steps, parts) })
+		o.only, o.drop = s.Minimise(func(steps, parts int) { a.Errorf("%d steps and %d parts remain\n", steps, parts) })
 	}
 	s, err := smaller(s, o)
 	if err != nil {
@@ -177,17 +179,17 @@ func (a *app) simSeed(o simOptions) error {
 		fmt.Fprintf(out, "%s\n", s.Options.CIB.AppendXML(nil, true))
 	}
 	r := s.Play()
-	fmt.Fprintf(out, "%d nodes on %d links, token %v; nodes, timings and resources: --config\n\n", s.Nodes(), s.Options.Links, s.Options.Token)
-	fmt.Fprintf(out, "Steps, by the time since it came up (%.3f s from the beginning):\n%s\n", r.Up.Seconds(), s.List())
-	fmt.Fprintf(out, "What happened, in seconds from the beginning:\n%s\n", r.Timeline)
-	fmt.Fprintf(out, "%d events in %v of simulated time; history %s\nwhat struck: %s\n", r.Events, r.Virtual.Round(time.Millisecond), r.Hash, r.Struck)
+	fmt.Fprintf(out, "%d nodes on %d links, token %v; use --config for nodes, timings and resources\n\n", s.Nodes(), s.Options.Links, s.Options.Token)
+	fmt.Fprintf(out, "Steps, timed from the end of start-up (at %.3f s):\n%s\n", r.Up.Seconds(), s.List())
+	fmt.Fprintf(out, "Timeline, in seconds from the start:\n%s\n", r.Timeline)
+	fmt.Fprintf(out, "%d events in %v of simulated time; run hash %s\nfaults injected: %s\n", r.Events, r.Virtual.Round(time.Millisecond), r.Hash, r.Struck)
 	return a.simVerdict(o, r)
 }
 
 // simVerdict tells what a history broke.
 func (a *app) simVerdict(o simOptions, r sim.Result) error {
 	if len(r.Problems) == 0 {
-		fmt.Fprintln(a.Stdout, "all laws held")
+		fmt.Fprintln(a.Stdout, "all invariants held")
 		return nil
 	}
 	for _, p := range r.Problems {
@@ -195,9 +197,9 @@ func (a *app) simVerdict(o simOptions, r sim.Result) error {
 	}
 	remedy := ""
 	if o.only == nil && o.drop == nil {
-		remedy = "\n  smaller: " + a.replay(o) + " --minimise"
+		remedy = "\n  minimise with: " + a.replay(o) + " --minimise"
 	}
-	return face.Failf(face.Error, "seed %d breaks a law; again: %s%s", o.seed, a.replay(o), remedy)
+	return face.Failf(face.Error, "seed %d violates an invariant; reproduce with: %s%s", o.seed, a.replay(o), remedy)
 }
 
 // simSearch plays seeds until there were enough, the time is over, a law is broken, or
@@ -233,13 +235,14 @@ func (a *app) simSearch(ctx context.Context, o simOptions) error {
 			}
 			found = append(found, a.simVerdict(one, r))
 		}
-		progress("%d histories up to seed %d, %d broke a law\n", mix.Histories, seed, len(found))
+		progress("%d runs up to seed %d, %d violated an invariant\n", mix.Histories, seed, len(found))
 	}
-	verdict, err := "all laws held", cmp.Or(found...)
+	verdict, err := "all invariants held", cmp.Or(found...)
 	if err != nil {
-		verdict = fmt.Sprintf("%d broke a law", len(found))
+		verdict = fmt.Sprintf("%d violated an invariant", len(found))
 	}
-	fmt.Fprintf(a.Stdout, "%d histories, %d faults and wishes, %.4f cluster-years of simulated time, %.0f times as fast as real time: %s\n%s%s",
+	fmt.Fprintf(a.Stdout, "%d runs, %d faults and operator actions, %.4f cluster-years of simulated time, %.0f times as fast as real time: %s\n"+
+		"%s%s",
 		mix.Histories, mix.Steps, float64(virtual)/float64(sim.Year), virtual.Seconds()/time.Since(began).Seconds(), verdict, mix, &guide)
 	return err
 }
@@ -278,7 +281,7 @@ func (a *app) simYears(ctx context.Context, o simOptions) error {
 	took := time.Since(began)
 	fmt.Fprintf(a.Stdout, "%s%v of real time, %.0f years an hour\n", sum, took.Round(time.Second), sum.Years/took.Hours())
 	if err == nil {
-		fmt.Fprintln(a.Stdout, "all laws held")
+		fmt.Fprintln(a.Stdout, "all invariants held")
 	}
 	return err
 }
@@ -289,6 +292,6 @@ func (a *app) lifeVerdict(seed uint64, r sim.Result, t sim.Totals) error {
 	for _, p := range r.Problems {
 		fmt.Fprintln(a.Stdout, p)
 	}
-	return face.Failf(face.Error, "seed %d breaks a law after %.1f years; again: mainstay sim --years %d --seed %d --commit %s",
+	return face.Failf(face.Error, "seed %d violates an invariant after %.1f years; reproduce with: mainstay sim --years %d --seed %d --commit %s",
 		seed, t.Years, sim.Generation/sim.Year, seed, a.Version)
 }

@@ -29,23 +29,24 @@ type simulateOptions struct {
 func (a *app) simulateCommand() *cobra.Command {
 	var o simulateOptions
 	c := &cobra.Command{
-		Use: "simulate", Short: "Preview what a fault or a new configuration would do", GroupID: command.GroupTest,
-		Long: "Takes the cluster's present state, makes the changes that you name, and shows what the\n" +
-			"cluster would do and where everything would be in the end. Nothing is touched.",
+		Use: "simulate", Short: "Show the scheduler's response to a given failure or a new configuration", GroupID: command.GroupTest,
+		Long: "Apply the given failures and configuration changes to a copy of the current\n" +
+			"cluster state, and show the resulting transition and final placement, as\n" +
+			"crm_simulate does. The cluster is not changed." + command.PreviewHelp,
 		Example: "  mainstay simulate --node-down node1\n  mainstay simulate --fail p_mysql --fail vip__public@node2\n" +
 			"  mainstay simulate --load new.crm\n  CIB_file=cib.xml mainstay simulate",
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return a.simulate(c.Context(), o) },
 	}
 	f := c.Flags()
-	f.StringSliceVar(&o.down, "node-down", nil, "these nodes vanish and are fenced")
-	f.StringSliceVar(&o.up, "node-up", nil, "these nodes come up")
-	f.StringSliceVar(&o.standby, "standby", nil, "these nodes are put in standby")
-	f.StringArrayVar(&o.fail, "fail", nil, "the monitor of this RESOURCE[@NODE] finds it stopped")
-	f.StringArrayVar(&o.ops, "op-fail", nil, "an operation fails while the plan is carried out, as crm_simulate's: RESOURCE_TASK_INTERVAL@NODE=RC")
+	f.StringSliceVar(&o.down, "node-down", nil, "simulate the failure and fencing of these nodes")
+	f.StringSliceVar(&o.up, "node-up", nil, "simulate these nodes coming online")
+	f.StringSliceVar(&o.standby, "standby", nil, "simulate putting these nodes in standby")
+	f.StringArrayVar(&o.fail, "fail", nil, "simulate a monitor that finds this RESOURCE[@NODE] stopped")
+	f.StringArrayVar(&o.ops, "op-fail", nil, "simulate an operation that fails during the transition: RESOURCE_TASK_INTERVAL@NODE=RC, as in crm_simulate")
 	f.StringVar(&o.load, "load", "", "load this configuration (crm text or CIB XML) first")
-	f.BoolVar(&o.replace, "replace", false, "let --load replace the configuration")
-	f.BoolVarP(&o.scores, "show-scores", "s", false, "show the scores")
+	f.BoolVar(&o.replace, "replace", false, "with --load, replace the configuration instead of updating it")
+	f.BoolVarP(&o.scores, "show-scores", "s", false, "show allocation scores")
 	for _, name := range []string{"node-down", "node-up", "standby"} {
 		if err := c.RegisterFlagCompletionFunc(name, a.CompleteNodes); err != nil {
 			panic(err) // the flags are declared above
@@ -125,12 +126,12 @@ func (a *app) failedMonitor(root *cib.Elem, what string) (string, error) {
 		return "", err
 	}
 	if p.Elem.Name() != "primitive" {
-		return "", face.Failf(face.Usage, "%q is a %s\n  remedy: name the resource in it that fails", id, p.Elem.Name())
+		return "", face.Failf(face.Usage, "%q is a %s\n  remedy: specify one of its primitive resources", id, p.Elem.Name())
 	}
 	if !named {
 		on := a.ActiveOn(root, p.Elem.ID())
 		if len(on) == 0 {
-			return "", face.Failf(face.Error, "resource %q runs nowhere, so its monitor cannot find it stopped\n  remedy: name a node: %s@NODE", id, id)
+			return "", face.Failf(face.Error, "cannot simulate a monitor failure: resource %q is not running\n  remedy: specify a node: %s@NODE", id, id)
 		}
 		node = on[0]
 	} else if _, err := intent.NeedNode(root, node); err != nil {

@@ -19,7 +19,7 @@ import (
 // Command returns the hidden command with which packages generate the manual pages.
 func Command() *cobra.Command {
 	return &cobra.Command{
-		Use: "manual DIR", Short: "Write the manual pages into a directory", Hidden: true, Args: cobra.ExactArgs(1),
+		Use: "manual DIR", Short: "Write the manual pages to a directory", Hidden: true, Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			pages := Pages(c.Root())
 			for _, name := range slices.Sorted(maps.Keys(pages)) {
@@ -97,8 +97,8 @@ func writeCommand(b *roff.Page, c *cobra.Command) {
 // configurationPage is the page of the configuration file.
 func configurationPage() string {
 	var b roff.Page
-	b.Head(face.Program+"-cluster.conf", "5", "nodes and links of a cluster")
-	b.Text("DESCRIPTION", "/etc/mainstay/cluster.conf, else /etc/corosync/corosync.conf, in the syntax of corosync.conf(5). \""+face.Program+" config check\" tells every setting in effect.")
+	b.Head(face.Program+"-cluster.conf", "5", "cluster nodes, links and quorum configuration")
+	b.Text("DESCRIPTION", "Mainstay reads /etc/mainstay/cluster.conf or, if that does not exist, /etc/corosync/corosync.conf. The syntax is that of corosync.conf(5). \""+face.Program+" config check\" shows the effective settings.")
 	section := ""
 	for _, k := range conf.Reference() {
 		if k.Section != section {

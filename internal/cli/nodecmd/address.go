@@ -11,11 +11,11 @@ import (
 // addressCommand changes a node's addresses while the cluster runs.
 func (a *app) addressCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "address NODE ADDRESS[,ADDRESS...]", Short: "Change the addresses of a node on all members, while they run",
-		Long: "Gives a node other addresses, one for each link, in the configuration file of all\n" +
-			"members, which speak to it there from then on. The machine has to have them already;\n" +
-			"take the old ones off it afterwards. Where no daemon runs, only this node's file is\n" +
-			"changed.",
+		Use: "address NODE ADDRESS[,ADDRESS...]", Short: "Change a node's addresses while the cluster runs",
+		Long: "Set a node's addresses, one per link, in the configuration file of all cluster\n" +
+			"nodes, which then use them immediately. Add the new addresses to the host first,\n" +
+			"and remove the old ones afterwards. If the local daemon is not running, only the\n" +
+			"local file is changed.",
 		Example: "  mainstay node address node2 10.0.0.22,10.1.0.22",
 		Args:    cobra.ExactArgs(2), ValidArgsFunction: a.CompleteNodes,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -32,10 +32,10 @@ func (a *app) changeAddress(c *cobra.Command, node string, addrs []string) error
 		return err
 	}
 	if alone {
-		a.Printf("%s has the new address of %s; no daemon runs here. Run the same command on a member, if there is one\n", path, node)
+		a.Printf("updated %s with the new address of %s. The local daemon is not running, so no other node was changed; run the same command on an online node, if there is one\n", path, node)
 		return nil
 	}
-	a.Printf("all members reach %s at %s\n", node, strings.Join(addrs, ", "))
+	a.Printf("all online nodes now reach %s at %s\n", node, strings.Join(addrs, ", "))
 	return a.installer.ReportOfflineNodes(c.Context())
 }
 

@@ -17,7 +17,7 @@ func (a *app) fenceCommand() *cobra.Command {
 	var yes bool
 	var timeout time.Duration
 	c := &cobra.Command{
-		Use: "fence NODE", Short: "Fence a node: power it off or reboot it by its fence device", GroupID: command.GroupManage,
+		Use: "fence NODE", Short: "Fence a node: reboot it or power it off through its fence device", GroupID: command.GroupManage,
 		Example: "  mainstay fence node3\n  mainstay fence node3 --action off\n  mainstay fence history",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: a.CompleteNodes,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -31,7 +31,7 @@ func (a *app) fenceCommand() *cobra.Command {
 			}
 			name := p.Elem.Get("uname")
 			if !yes {
-				if err := a.Confirm("Fence (" + action + ") node " + name + "? Its services are killed and start elsewhere."); err != nil {
+				if err := a.Confirm("Fence (" + action + ") node " + name + "? Its resources will be killed and recovered on other nodes."); err != nil {
 					return err
 				}
 			}
@@ -40,22 +40,22 @@ func (a *app) fenceCommand() *cobra.Command {
 				return err
 			}
 			if !e.OK {
-				return face.Failf(face.Error, "fencing (%s) of %s failed: %s\n  remedy: \"mainstay fence history\" shows every attempt", action, name, e.Output)
+				return face.Failf(face.Error, "fencing (%s) of %s failed: %s\n  remedy: review the attempts with \"mainstay fence history\"", action, name, e.Output)
 			}
 			a.Printf("%s: %s by %s\n", name, action, e.Device)
 			return nil
 		},
 	}
-	c.Flags().StringVar(&action, "action", "reboot", "off, reboot or on")
-	c.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask")
-	c.Flags().DurationVar(&timeout, "timeout", 150*time.Second, "how long one device may take")
+	c.Flags().StringVar(&action, "action", "reboot", "fencing action: off, reboot or on")
+	c.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
+	c.Flags().DurationVar(&timeout, "timeout", 150*time.Second, "timeout for each fence device")
 	c.AddCommand(a.fenceHistoryCommand(), a.confirmCommand())
 	return c
 }
 
 func (a *app) fenceHistoryCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "history [NODE]", Short: "Show the history of fencing: when, which node, by which device", Args: cobra.MaximumNArgs(1),
+		Use: "history [NODE]", Short: "Show the fencing history", Args: cobra.MaximumNArgs(1),
 		ValidArgsFunction: a.CompleteNodes,
 		RunE: func(c *cobra.Command, args []string) error {
 			s, err := a.Client().Node(c.Context())
@@ -73,7 +73,7 @@ func (a *app) fenceHistoryCommand() *cobra.Command {
 				case e.Done:
 					result, when = "failed", e.Ended
 				}
-				a.Printf("%s  %-6s %s of %s by %s on %s, asked by %s on %s\n", when.Local().Format(time.DateTime), result,
+				a.Printf("%s  %-6s %s of %s by %s on %s, requested by %s on %s\n", when.Local().Format(time.DateTime), result,
 					e.Action, e.Node, orDash(e.Device), orDash(e.Agent), orDash(e.Client), orDash(e.Origin))
 				if e.Output != "" && !e.OK {
 					a.Printf("    %s\n", e.Output)
@@ -95,19 +95,20 @@ func orDash(s string) string {
 func (a *app) confirmCommand() *cobra.Command {
 	var yes bool
 	c := &cobra.Command{
-		Use: "confirm NODE", Short: "Confirm that a node is off, after you checked it yourself", Args: cobra.ExactArgs(1),
-		Long: "Tells the cluster that a node is off although no device said so. Its resources are\n" +
-			"started elsewhere at once: if it still runs, data will be damaged.",
+		Use: "confirm NODE", Short: "Confirm manually that a node is powered off", Args: cobra.ExactArgs(1),
+		Long: "Declare a node fenced although no fence device has confirmed it. Its resources\n" +
+			"are recovered on other nodes immediately. Check first that the node is powered\n" +
+			"off: if it is still running, data will be corrupted.",
 		ValidArgsFunction: a.CompleteNodes,
 		RunE: func(c *cobra.Command, args []string) error {
 			if !yes {
-				if err := a.Confirm("Is node " + args[0] + " off, or cut off from all shared storage, for certain?"); err != nil {
+				if err := a.Confirm("Are you sure that node " + args[0] + " is powered off or isolated from all shared storage?"); err != nil {
 					return err
 				}
 			}
 			return a.Client().Tell(c.Context(), ops.ConfirmOff{Node: args[0]})
 		},
 	}
-	c.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask")
+	c.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
 	return c
 }

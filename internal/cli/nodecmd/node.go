@@ -19,11 +19,11 @@ import (
 
 // nodeCommand is "mainstay node …".
 func (a *app) nodeCommand() *cobra.Command {
-	return command.Family(command.GroupManage, "node", "Standby, maintenance and attributes of nodes",
-		a.nodeAttrCommand("standby", "Move everything off nodes and start nothing there", "standby", "on"),
-		a.nodeAttrCommand("online", "Let nodes run resources again", "standby", ""),
-		a.nodeAttrCommand("maintenance", "Put nodes in maintenance: start, stop and recover nothing there", "maintenance", "true"),
-		a.nodeAttrCommand("ready", "End maintenance of nodes", "maintenance", ""),
+	return command.Family(command.GroupManage, "node", "Manage standby, maintenance mode, attributes and addresses of nodes",
+		a.nodeAttrCommand("standby", "Put nodes in standby, which moves all resources off them", "standby", "on"),
+		a.nodeAttrCommand("online", "Take nodes out of standby", "standby", ""),
+		a.nodeAttrCommand("maintenance", "Put nodes in maintenance mode: do not start, stop or recover their resources", "maintenance", "true"),
+		a.nodeAttrCommand("ready", "Take nodes out of maintenance mode", "maintenance", ""),
 		a.attributeCommand(),
 		a.nodeListCommand(),
 		a.removeCommand(),
@@ -37,7 +37,7 @@ func (a *app) nodeAttrCommand(use, short, name, value string) *cobra.Command {
 	all := false
 	c := &cobra.Command{
 		Use: use + " [NODE...]", Short: short, Args: cobra.ArbitraryArgs, ValidArgsFunction: a.CompleteNodes,
-		Long:    short + ". Without a node: this one.",
+		Long:    short + ".\nNODE defaults to the local node.",
 		Example: "  mainstay node " + use + " node2 --wait",
 		RunE: func(c *cobra.Command, args []string) error {
 			root, err := a.CIB(c.Context())
@@ -57,7 +57,7 @@ func (a *app) nodeAttrCommand(use, short, name, value string) *cobra.Command {
 			return a.checkEvacuated(c.Context(), args)
 		},
 	}
-	c.Flags().BoolVar(&all, "all", false, "all nodes")
+	c.Flags().BoolVar(&all, "all", false, "apply to all nodes")
 	return a.WaitFlags(c)
 }
 
@@ -73,7 +73,7 @@ func (a *app) checkEvacuated(ctx context.Context, nodes []string) error {
 	for _, r := range st.Resources {
 		for _, n := range st.Active(r.ID, "") {
 			if slices.Contains(nodes, n) {
-				return face.Failf(face.Error, "%s did not leave %s\n  remedy: \"mainstay explain %s %s\" says why", r.ID, n, r.ID, n)
+				return face.Failf(face.Error, "%s is still running on %s\n  remedy: find the cause with \"mainstay explain %s %s\"", r.ID, n, r.ID, n)
 			}
 		}
 	}
@@ -89,7 +89,7 @@ type attributeOptions struct {
 func (a *app) attributeCommand() *cobra.Command {
 	var o attributeOptions
 	c := &cobra.Command{
-		Use: "attribute NODE [NAME[=VALUE]]", Short: "Show, set or remove attributes of a node",
+		Use: "attribute NODE [NAME[=VALUE]]", Short: "Show, set or delete node attributes",
 		Example: "  mainstay node attribute node1\n  mainstay node attribute node1 rack=7\n  mainstay node attribute node1 rack --delete",
 		Args:    cobra.RangeArgs(1, 2), ValidArgsFunction: a.CompleteNodes,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -102,7 +102,7 @@ func (a *app) attributeCommand() *cobra.Command {
 				return err
 			}
 			if o.remove && (len(args) == 1 || strings.Contains(args[1], "=")) {
-				return face.Failf(face.Usage, "--delete takes the name of an attribute, without a value")
+				return face.Failf(face.Usage, "--delete requires an attribute name without a value")
 			}
 			if len(args) == 1 {
 				return a.showAttributes(c.Context(), p)
@@ -114,8 +114,8 @@ func (a *app) attributeCommand() *cobra.Command {
 			return a.setAttribute(c.Context(), root, p, name, value, o)
 		},
 	}
-	c.Flags().BoolVar(&o.transient, "transient", false, "make it transient: it goes when the node leaves the cluster")
-	c.Flags().BoolVar(&o.remove, "delete", false, "remove it")
+	c.Flags().BoolVar(&o.transient, "transient", false, "use a transient attribute, which is cleared when the node leaves the cluster")
+	c.Flags().BoolVar(&o.remove, "delete", false, "delete the attribute")
 	return a.WaitFlags(c)
 }
 
@@ -171,7 +171,7 @@ func (a *app) showAttributes(ctx context.Context, p *cib.Place) error {
 // nodeListCommand lists nodes and their state.
 func (a *app) nodeListCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "list", Short: "List nodes: name, id, state, running resources", Args: cobra.NoArgs,
+		Use: "list", Short: "List nodes with their ID, state and number of running resources", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			st, err := a.ClusterStatus(c.Context())
 			if err != nil {
@@ -188,7 +188,7 @@ func (a *app) nodeListCommand() *cobra.Command {
 // removeCommand takes a node out of the cluster.
 func (a *app) removeCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "remove NODE", Short: "Remove a node that has left from the cluster's configuration",
+		Use: "remove NODE", Short: "Remove an offline node from the cluster configuration",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: a.CompleteNodes,
 		RunE: func(c *cobra.Command, args []string) error {
 			return a.Client().Tell(c.Context(), ops.RemoveNode{Node: args[0]})

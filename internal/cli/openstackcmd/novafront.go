@@ -18,10 +18,11 @@ import (
 func (a *app) novaFrontCommand() *cobra.Command {
 	var listen, nova, keystone string
 	c := &cobra.Command{
-		Use: "nova-front", Short: "Add the action \"failover\" to Nova's API", GroupID: command.GroupSetup,
-		Long: "Answer the server action \"failover\" of fault-tolerant instances, show their state, and pass\n" +
-			"everything else on to Nova, until SIGTERM or SIGINT. It speaks plain HTTP, as nova-api does\n" +
-			"behind a proxy. It needs no root and no account of the cloud, only the group haclient.",
+		Use: "nova-front", Short: "Run a proxy that adds a \"failover\" action to the Nova API", GroupID: command.GroupSetup,
+		Long: "Handle the server action \"failover\" for fault-tolerant instances, report their\n" +
+			"state, and forward all other requests to Nova, until SIGTERM or SIGINT. The\n" +
+			"proxy serves plain HTTP, like nova-api behind a load balancer. It needs\n" +
+			"membership in the group haclient, but neither root nor an OpenStack account.",
 		Example: "  mainstay nova-front --nova http://127.0.0.1:18774 --keystone http://192.0.2.80:5000/v3",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -32,19 +33,19 @@ func (a *app) novaFrontCommand() *cobra.Command {
 			}
 			log := slog.New(slog.NewTextHandler(a.Stderr, nil))
 			cluster := client.New(cmp.Or(a.Socket, a.Getenv("MAINSTAY_SOCKET")), "nova-front")
-			return process.ServeHTTP(c.Context(), a.Env, listen, "give another --listen, or move nova-api to another port", novafront.New(novaURL, keystoneURL, cluster, log))
+			return process.ServeHTTP(c.Context(), a.Env, listen, "choose another --listen address, or move nova-api to another port", novafront.New(novaURL, keystoneURL, cluster, log))
 		},
 	}
-	c.Flags().StringVar(&listen, "listen", ":8774", "address and TCP port to answer at")
-	c.Flags().StringVar(&nova, "nova", "", "where nova-api answers, without a version")
-	c.Flags().StringVar(&keystone, "keystone", "", "where Keystone answers, with /v3")
+	c.Flags().StringVar(&listen, "listen", ":8774", "address and TCP port to listen on")
+	c.Flags().StringVar(&nova, "nova", "", "URL of nova-api, without a version")
+	c.Flags().StringVar(&keystone, "keystone", "", "URL of Keystone, including /v3")
 	return c
 }
 
 func serviceURL(flag, text string) (*url.URL, error) {
 	u, err := url.Parse(text)
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return nil, face.Failf(face.Usage, "--%s %q: want http://HOST:PORT or https://HOST:PORT", flag, text)
+		return nil, face.Failf(face.Usage, "invalid --%s %q: expected http://HOST:PORT or https://HOST:PORT", flag, text)
 	}
 	return u, nil
 }

@@ -13,16 +13,18 @@ import (
 )
 
 func addFlags(o *openstack.Options, c *cobra.Command) *cobra.Command {
-	c.Flags().StringVar(&o.Node, "node", "", "write the files of this node (default: the one that this machine is)")
-	c.Flags().StringVar(&o.Root, "root", "", "work on the files below this folder, and leave machine and cluster alone")
+	c.Flags().StringVar(&o.Node, "node", "", "generate the files of this node (default: the local node)")
+	c.Flags().StringVar(&o.Root, "root", "", "work on files below this directory, without changing the host or the cluster")
 	return c
 }
 
 // openstackCommand is "mainstay openstack …".
 func (a *app) openstackCommand() *cobra.Command {
-	c := command.Family(command.GroupSetup, "openstack", "Make an OpenStack control plane of one short file", a.openstackPlan(), a.openstackApply(), a.openstackSetup(), a.openstackCheck())
+	c := command.Family(command.GroupSetup, "openstack", "Deploy a highly available OpenStack control plane from one file", a.openstackPlan(), a.openstackApply(), a.openstackSetup(), a.openstackCheck())
 	c.Long = "A short file describes the control plane:\n\n  " + strings.ReplaceAll(strings.TrimSpace(blueprint.Example), "\n", "\n  ") +
-		"\n\nOf it, each node gets the cloud's lines in its services' files, and the cluster its\nresources. docs/openstack.md has all keys, and the way from three machines to a token."
+		"\n\n" +
+		"From this file, Mainstay generates each service's settings on every node, and\n" +
+		"the cluster resources. docs/openstack.md lists all keys and has a walkthrough."
 	c.Example = "  mainstay openstack plan cloud.conf\n  mainstay openstack apply cloud.conf\n  mainstay openstack check"
 	return c
 }
@@ -30,7 +32,7 @@ func (a *app) openstackCommand() *cobra.Command {
 func (a *app) openstackPlan() *cobra.Command {
 	var o openstack.Options
 	return addFlags(&o, &cobra.Command{
-		Use: "plan FILE", Short: "Show what apply would change: every file of this node, and the cluster", Args: cobra.ExactArgs(1),
+		Use: "plan FILE", Short: "Show the changes that apply would make to this node's files and to the CIB", Args: cobra.ExactArgs(1),
 		Example: "  mainstay openstack plan cloud.conf",
 		RunE: func(c *cobra.Command, args []string) error {
 			return openstack.New(a.Session).Plan(c.Context(), args[0], o)
@@ -41,9 +43,10 @@ func (a *app) openstackPlan() *cobra.Command {
 func (a *app) openstackApply() *cobra.Command {
 	var o openstack.Options
 	return addFlags(&o, &cobra.Command{
-		Use: "apply FILE", Short: "Write the cloud's lines into this node's files, and its resources into the cluster", Args: cobra.ExactArgs(1),
-		Long: "Runs on each node. Lines that are not the cloud's, comments, order, owner and mode of the\n" +
-			"files stay. New resources wait for \"mainstay openstack setup\". Run again, it changes nothing.",
+		Use: "apply FILE", Short: "Write the generated settings on this node, and add the resources to the CIB", Args: cobra.ExactArgs(1),
+		Long: "Run this command on every node. It preserves other settings, comments, and the\n" +
+			"order, owner and mode of the files. New resources stay stopped until \"mainstay\n" +
+			"openstack setup\". The command is idempotent.",
 		Example: "  mainstay openstack apply cloud.conf",
 		RunE: func(c *cobra.Command, args []string) error {
 			return openstack.New(a.Session).Apply(c.Context(), args[0], o)
@@ -54,8 +57,9 @@ func (a *app) openstackApply() *cobra.Command {
 func (a *app) openstackSetup() *cobra.Command {
 	var o openstack.Options
 	return &cobra.Command{
-		Use: "setup FILE", Short: "Make databases, tables, users and the catalogue, and start the services: once, on one node", Args: cobra.ExactArgs(1),
-		Long:    "Runs when every node has its files by \"mainstay openstack apply\". After a failure, run it\nagain: it goes on with what is missing.",
+		Use: "setup FILE", Short: "Create the databases, users and service catalog, and start the services", Args: cobra.ExactArgs(1),
+		Long: "Run this command once, on one node, after \"mainstay openstack apply\" has run on\n" +
+			"every node. If it fails, run it again: it resumes with the remaining steps.",
 		Example: "  mainstay openstack setup cloud.conf",
 		RunE: func(c *cobra.Command, args []string) error {
 			return openstack.New(a.Session).Setup(c.Context(), args[0], o)
@@ -66,9 +70,10 @@ func (a *app) openstackSetup() *cobra.Command {
 func (a *app) openstackCheck() *cobra.Command {
 	root := ""
 	c := &cobra.Command{
-		Use: "check [FILE...]", Args: cobra.ArbitraryArgs, Short: "Find leftovers of old releases and common mistakes in OpenStack's, HAProxy's and MariaDB's files",
-		Long: "Without FILE it reads what this node has. Files that belong together are best checked\n" +
-			"together. The exit code is 1 if there is an error among what was found.",
+		Use: "check [FILE...]", Args: cobra.ArbitraryArgs, Short: "Check OpenStack, HAProxy and MariaDB files for obsolete settings and mistakes",
+		Long: "Without FILE, check the configuration files on this node. Check related files\n" +
+			"together, so that inconsistencies between them are found. The exit code is 1 if\n" +
+			"any finding is an error.",
 		Example: "  mainstay openstack check\n  mainstay openstack check /etc/haproxy/haproxy.cfg nova.conf",
 		RunE: func(_ *cobra.Command, args []string) error {
 			files, err := openstack.New(a.Session).ReadSources(root, args)
@@ -83,11 +88,11 @@ func (a *app) openstackCheck() *cobra.Command {
 			case conf.Failed(found):
 				return face.Silent(face.Error)
 			case len(found) == 0:
-				a.Printf("%s: nothing to complain about\n", face.Plural(len(files), "file"))
+				a.Printf("%s: no problems found\n", face.Plural(len(files), "file"))
 			}
 			return nil
 		},
 	}
-	c.Flags().StringVar(&root, "root", "", "read the files below this folder in place of the machine's")
+	c.Flags().StringVar(&root, "root", "", "read files below this directory instead of /")
 	return c
 }

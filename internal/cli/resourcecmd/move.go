@@ -36,11 +36,12 @@ func (o moveOptions) placing(now time.Time) intent.Placing {
 func (a *app) moveCommand() *cobra.Command {
 	var o moveOptions
 	c := &cobra.Command{
-		Use: "move RESOURCE [NODE]", Short: "Move a resource to another node; the move ends by itself",
-		Long: "Moves a resource to a node, or away from where it is if no node is given. The\n" +
-			"constraint that moves it is removed once it is there: stickiness holds it. With\n" +
-			"--pin, or if it would go back at once, the constraint stays until \"resource clear\".\n" +
-			"The cluster ends the move also if this command is interrupted.",
+		Use: "move RESOURCE [NODE]", Short: "Move a resource to another node without leaving a constraint",
+		Long: "Move a resource to NODE, or off its current node if NODE is omitted. The\n" +
+			"location constraint is removed when the resource has moved, and stickiness keeps\n" +
+			"it in place. With --pin, or if the resource would move back immediately, the\n" +
+			"constraint stays until \"resource clear\". The cluster completes the move even if\n" +
+			"this command is interrupted.",
 		Example: "  mainstay resource move vip__public node2\n  mainstay resource move vip__public --lifetime 1h",
 		Args:    cobra.RangeArgs(1, 2), ValidArgsFunction: a.CompleteResourceNode,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -52,9 +53,9 @@ func (a *app) moveCommand() *cobra.Command {
 		},
 	}
 	c.Flags().BoolVar(&o.pin, "pin", false, "keep the constraint until \"resource clear\"")
-	c.Flags().BoolVar(&o.promoted, "promoted", false, "move the promoted role only")
+	c.Flags().BoolVar(&o.promoted, "promoted", false, "move only the promoted role")
 	c.Flags().DurationVar(&o.lifetime, "lifetime", 0, "remove the constraint after this time")
-	c.Flags().DurationVar(&a.Timeout, "timeout", session.DefaultTimeout, "how long to wait for the move")
+	c.Flags().DurationVar(&a.Timeout, "timeout", session.DefaultTimeout, "maximum time to wait for the move")
 	return c
 }
 
@@ -82,7 +83,7 @@ func (a *app) move(ctx context.Context, id, node string, o moveOptions) error {
 		return a.Submit(ctx, edits)
 	}
 	if passes && node != "" && slices.Equal(before, []string{node}) && !o.promoted {
-		a.Printf("%s is on %s already\n", rsc, node)
+		a.Printf("%s is already running on %s\n", rsc, node)
 		return nil
 	}
 	r, err := a.SubmitOperation(ctx, "move of "+rsc, edits, a.Timeout+grace)
@@ -109,10 +110,11 @@ func moveEdits(root *cib.Elem, rsc, node string, on []string, how intent.Placing
 		return errand.MoveEdits(root, rsc, n.Elem.Get("uname"), false, how)
 	}
 	if len(on) == 0 {
-		return nil, face.Failf(face.Error, "resource %q is not running, so there is nothing to move\n  remedy: \"mainstay explain %s\" says why", rsc, rsc)
+		return nil, face.Failf(face.Error, "cannot move resource %q: it is not running\n  remedy: find the cause with \"mainstay explain %s\"", rsc, rsc)
 	}
 	if len(on) > 1 {
-		return nil, face.Failf(face.Multiple, "resource %q is active on %d nodes (%s)\n  remedy: name the node to move it to, or use \"mainstay resource ban %s NODE\"",
+		return nil, face.Failf(face.Multiple, "resource %q is active on %d nodes (%s)\n"+
+			"  remedy: specify the destination node, or use \"mainstay resource ban %s NODE\"",
 			rsc, len(on), strings.Join(on, " "), rsc)
 	}
 	return errand.MoveEdits(root, rsc, on[0], true, how)
@@ -133,17 +135,17 @@ func (a *app) moved(ctx context.Context, rsc, node string, before, now []string,
 		if len(edits) > 0 {
 			_, err = a.Client().Edit(ctx, edits, nil)
 		}
-		return face.Failf(face.Error, "resource %q did not move: it is on %s%s\n  remedy: \"mainstay explain %s %s\" says why",
+		return face.Failf(face.Error, "resource %q did not move: it is running on %s%s\n  remedy: find the cause with \"mainstay explain %s %s\"",
 			rsc, orNowhere(now), undone(err), rsc, node)
 	}
-	a.Printf("%s is on %s now\n", rsc, strings.Join(now, " "))
+	a.Printf("%s is now running on %s\n", rsc, strings.Join(now, " "))
 	switch {
 	case o.lifetime > 0 || len(ids) == 0:
 	case o.pin:
 		a.Printf("pinned by %s until \"mainstay resource clear %s\"\n", strings.Join(ids, ", "), rsc)
 	default:
-		a.Printf("without the constraint it would go back at once, so %s stays until \"mainstay resource clear %s\"\n"+
-			"(a resource-stickiness above 0 holds resources where they are)\n", strings.Join(ids, ", "), rsc)
+		a.Printf("the resource would move back without its constraint, so %s is kept until \"mainstay resource clear %s\"\n"+
+			"(set resource-stickiness above 0 to keep resources where they are)\n", strings.Join(ids, ", "), rsc)
 	}
 	return nil
 }
@@ -152,7 +154,7 @@ func undone(err error) string {
 	if err != nil {
 		return "; its constraint could not be removed: " + err.Error()
 	}
-	return "; its constraint is removed again"
+	return "; its constraint was removed"
 }
 
 func orNowhere(nodes []string) string {
@@ -166,7 +168,7 @@ func orNowhere(nodes []string) string {
 func (a *app) banCommand() *cobra.Command {
 	var o moveOptions
 	c := &cobra.Command{
-		Use: "ban RESOURCE NODE", Short: "Keep a resource off a node until \"resource clear\"",
+		Use: "ban RESOURCE NODE", Short: "Ban a resource from a node until \"resource clear\"",
 		Example: "  mainstay resource ban p_mysql node3 --lifetime 2h --wait",
 		Args:    cobra.ExactArgs(2), ValidArgsFunction: a.CompleteResourceNode,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -186,15 +188,15 @@ func (a *app) banCommand() *cobra.Command {
 			return a.Submit(c.Context(), []cib.Edit{intent.Put(root, e)})
 		},
 	}
-	c.Flags().BoolVar(&o.promoted, "promoted", false, "ban the promoted role only")
-	c.Flags().DurationVar(&o.lifetime, "lifetime", 0, "end the ban after this time")
+	c.Flags().BoolVar(&o.promoted, "promoted", false, "ban only the promoted role")
+	c.Flags().DurationVar(&o.lifetime, "lifetime", 0, "lift the ban after this time")
 	return a.WaitFlags(c)
 }
 
 // clearCommand removes what move and ban left.
 func (a *app) clearCommand() *cobra.Command {
 	c := &cobra.Command{
-		Use: "clear RESOURCE [NODE]", Short: "Remove the constraints that move and ban made",
+		Use: "clear RESOURCE [NODE]", Short: "Remove the constraints created by move and ban",
 		Args: cobra.RangeArgs(1, 2), ValidArgsFunction: a.CompleteResourceNode,
 		RunE: func(c *cobra.Command, args []string) error {
 			root, err := a.CIB(c.Context())

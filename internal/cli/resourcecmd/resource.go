@@ -21,19 +21,19 @@ import (
 
 // resourceCommand is "mainstay resource …".
 func (a *app) resourceCommand() *cobra.Command {
-	return command.Family(command.GroupManage, "resource", "Start, stop, move and repair resources",
-		a.metaCommand("start", "Let resources run (target-role Started)", "target-role", "Started"),
-		a.metaCommand("stop", "Stop resources and keep them stopped (target-role Stopped)", "target-role", "Stopped"),
-		a.metaCommand("promote", "Let promotable clones have promoted instances (target-role Promoted)", "target-role", "Promoted"),
-		a.metaCommand("demote", "Keep all instances of promotable clones unpromoted (target-role Unpromoted)", "target-role", "Unpromoted"),
-		a.metaCommand("manage", "Let the cluster manage resources", "is-managed", "true"),
-		a.metaCommand("unmanage", "Leave resources alone: neither start, stop nor recover them", "is-managed", "false"),
+	return command.Family(command.GroupManage, "resource", "Start, stop, move and clean up resources",
+		a.metaCommand("start", "Start resources (target-role=Started)", "target-role", "Started"),
+		a.metaCommand("stop", "Stop resources and keep them stopped (target-role=Stopped)", "target-role", "Stopped"),
+		a.metaCommand("promote", "Allow promotable clones to be promoted (target-role=Promoted)", "target-role", "Promoted"),
+		a.metaCommand("demote", "Demote all instances of promotable clones (target-role=Unpromoted)", "target-role", "Unpromoted"),
+		a.metaCommand("manage", "Return resources to cluster management (is-managed=true)", "is-managed", "true"),
+		a.metaCommand("unmanage", "Stop managing resources: do not start, stop or recover them (is-managed=false)", "is-managed", "false"),
 		a.restartCommand(),
 		a.moveCommand(),
 		a.banCommand(),
 		a.clearCommand(),
-		a.cleanupCommand("cleanup", "Forget failures, so that resources are tried again"),
-		a.cleanupCommand("refresh", "Forget all history: everything is probed again"),
+		a.cleanupCommand("cleanup", "Clear failures and fail counts, so that resources are retried"),
+		a.cleanupCommand("refresh", "Clear the operation history and probe resources again"),
 		a.listCommand(),
 		a.locateCommand(),
 	)
@@ -74,7 +74,7 @@ func (a *app) checkStopped(ctx context.Context, ids []string) error {
 	}
 	for _, id := range ids {
 		if on := a.ActiveOn(root, id); len(on) > 0 {
-			return face.Failf(face.Error, "%s did not stop on %s\n  remedy: \"mainstay explain %s\" says why", id, strings.Join(on, ", "), id)
+			return face.Failf(face.Error, "%s did not stop on %s\n  remedy: find the cause with \"mainstay explain %s\"", id, strings.Join(on, ", "), id)
 		}
 	}
 	return nil
@@ -83,16 +83,16 @@ func (a *app) checkStopped(ctx context.Context, ids []string) error {
 // restartCommand stops, waits, and starts again.
 func (a *app) restartCommand() *cobra.Command {
 	c := &cobra.Command{
-		Use: "restart RESOURCE", Short: "Stop a resource and what depends on it, then let them start again",
-		Long: "Stops a resource and what depends on it, then lets them start again. The cluster does\n" +
-			"so by itself, also if this command is interrupted.",
+		Use: "restart RESOURCE", Short: "Restart a resource and the resources that depend on it",
+		Long: "Stop a resource and the resources that depend on it, then start them again. The\n" +
+			"cluster completes the restart even if this command is interrupted.",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: a.CompleteResources,
 		Example: "  mainstay resource restart p_haproxy",
 		RunE: func(c *cobra.Command, args []string) error {
 			return a.restart(c.Context(), args[0])
 		},
 	}
-	c.Flags().DurationVar(&a.Timeout, "timeout", session.DefaultTimeout, "how long to wait for the stop, and again for the start")
+	c.Flags().DurationVar(&a.Timeout, "timeout", session.DefaultTimeout, "maximum time to wait for the stop, and again for the start")
 	return c
 }
 
@@ -107,11 +107,11 @@ func (a *app) restart(ctx context.Context, id string) error {
 	}
 	p = intent.Outermost(p)
 	if resolve.AsWritten(root).Resource(p.Elem.ID()).Disabled() {
-		return face.Failf(face.Unsafe, "resource %q is meant to be stopped\n  remedy: \"mainstay resource start %s\"", id, id)
+		return face.Failf(face.Unsafe, "cannot restart resource %q: its target-role is Stopped\n  remedy: start it with \"mainstay resource start %s\"", id, id)
 	}
 	rsc := p.Elem.ID()
 	if len(a.ActiveOn(root, rsc)) == 0 {
-		return face.Failf(face.Error, "resource %q runs nowhere\n  remedy: \"mainstay explain %s\" says why", id, id)
+		return face.Failf(face.Error, "resource %q is not running\n  remedy: find the cause with \"mainstay explain %s\"", id, id)
 	}
 	if err := crmtools.MayRestart(root, a.Now(), rsc); err != nil {
 		return err
@@ -159,10 +159,10 @@ func (a *app) cleanupCommand(use, short string) *cobra.Command {
 			return a.Settle(c.Context())
 		},
 	}
-	c.Flags().StringVar(&body.Node, "node", "", "only on this node")
+	c.Flags().StringVar(&body.Node, "node", "", "act only on this node")
 	if use == "cleanup" {
-		c.Flags().StringVar(&body.Operation, "operation", "", "only failures of this operation")
-		c.Flags().StringVar(&body.Interval, "interval", "", "only failures of the operation with this interval")
+		c.Flags().StringVar(&body.Operation, "operation", "", "clear only failures of this operation")
+		c.Flags().StringVar(&body.Interval, "interval", "", "clear only failures of the operation with this interval")
 	}
 	return a.WaitFlags(c)
 }
@@ -170,7 +170,7 @@ func (a *app) cleanupCommand(use, short string) *cobra.Command {
 // listCommand lists what is configured and where it runs.
 func (a *app) listCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "list", Short: "List resources: id, agent, role, nodes", Args: cobra.NoArgs,
+		Use: "list", Short: "List resources with their agent, role and nodes", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			st, err := a.ClusterStatus(c.Context())
 			if err != nil {
@@ -218,7 +218,7 @@ func (a *app) locateCommand() *cobra.Command {
 				a.Printf("%s\n", n)
 			}
 			if len(nodes) == 0 {
-				return face.Failf(face.NoSuch, "resource %q is not running\n  remedy: \"mainstay explain %s\" says why", args[0], args[0])
+				return face.Failf(face.NoSuch, "resource %q is not running\n  remedy: find the cause with \"mainstay explain %s\"", args[0], args[0])
 			}
 			return nil
 		},

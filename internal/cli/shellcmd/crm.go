@@ -13,11 +13,13 @@ import (
 // interactively.
 func (a *app) crmCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "crm [LEVEL [COMMAND...]]", Short: "The crm shell: configure, resource, node, status, cib, ra", GroupID: command.GroupManage,
-		Long: "Carries out one command of the crm shell, or, without one or with a level only, reads\n" +
-			"commands: from the terminal with completion, else from standard input or the file that\n" +
-			"-f names. Several commands of the configure level are committed together at its end.\n" +
-			"-F asks nothing, -w waits for the cluster after each command, -c works on a shadow copy.",
+		Use: "crm [LEVEL [COMMAND...]]", Short: "Run the crm shell (crmsh): configure, resource, node, status, cib, ra", GroupID: command.GroupManage,
+		Long: "Run one crm shell command. Without a command, or with only a level, read\n" +
+			"commands from the terminal (with completion), from standard input, or from the\n" +
+			"file given with -f. Commands of the configure level are committed together when\n" +
+			"that level is left.\n\n" +
+			"-F skips confirmations, -w waits for the cluster after each command, and -c\n" +
+			"selects a shadow CIB.",
 		Example: "  mainstay crm configure primitive vip ocf:heartbeat:IPaddr2 params ip=10.0.0.9\n" +
 			"  mainstay crm resource move vip node2\n  mainstay crm configure < statements.crm\n  mainstay crm",
 		DisableFlagParsing: true,

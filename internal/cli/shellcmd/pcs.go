@@ -14,9 +14,9 @@ import (
 // pcsCommand is "mainstay pcs …": the commands of pcs.
 func (a *app) pcsCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "pcs [-f FILE] [COMMAND...]", Short: "The commands of pcs 0.11 and 0.9: resource, constraint, stonith, node, cluster …", GroupID: command.GroupManage,
-		Long: "Carries out one command of pcs. With -f it works on a file with a CIB instead of the\n" +
-			"cluster. \"mainstay pcs AREA --help\" lists the commands of an area.",
+		Use: "pcs [-f FILE] [COMMAND...]", Short: "Run pcs commands (0.11 and 0.9 syntax): resource, constraint, stonith, cluster, …", GroupID: command.GroupManage,
+		Long: "Run one pcs command. With -f, work on a CIB file instead of the live cluster.\n" +
+			"\"mainstay pcs COMMAND --help\" lists the subcommands of COMMAND.",
 		Example: "  mainstay pcs resource create vip ocf:heartbeat:IPaddr2 ip=10.0.0.9 op monitor interval=10s\n" +
 			"  mainstay pcs constraint colocation add web with vip\n  mainstay pcs status",
 		DisableFlagParsing: true,

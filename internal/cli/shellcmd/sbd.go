@@ -11,10 +11,10 @@ import (
 // sbdCommand is "mainstay sbd …": the program sbd with its own options.
 func (a *app) sbdCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "sbd [OPTIONS] COMMAND", Short: "Fence nodes by messages on shared disks", GroupID: command.GroupSetup,
-		Long: "Make, read and watch the disks by which nodes fence each other. Options, output and exit\n" +
-			"codes are those of the program sbd, and so is what stands on the disks; \"mainstay sbd -h\"\n" +
-			"lists them. The node's daemon starts the watch where SBD_DEVICE is set.",
+		Use: "sbd [OPTIONS] COMMAND", Short: "Manage SBD, which fences nodes through shared disks", GroupID: command.GroupSetup,
+		Long: "Initialize, inspect and monitor SBD devices. Options, output, exit codes and the\n" +
+			"on-disk format are those of sbd(8); \"mainstay sbd -h\" lists the options. The\n" +
+			"node daemon starts the watcher if SBD_DEVICE is set.",
 		Example:            "  mainstay sbd -d /dev/disk/by-id/ID create\n  mainstay sbd list\n  mainstay sbd message node2 test",
 		DisableFlagParsing: true,
 		Args:               cobra.ArbitraryArgs,

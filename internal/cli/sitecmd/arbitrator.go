@@ -15,11 +15,11 @@ func (a *app) arbitratorCommand() *cobra.Command {
 	var config, dir, logFile string
 	var debug bool
 	c := &cobra.Command{
-		Use: "arbitrator", Short: "Vote on which site has a ticket, from a third place", GroupID: command.GroupSetup,
-		Long: "Run an arbitrator of booth.conf in the foreground: a member that votes and never has\n" +
-			"a ticket. It needs no cluster, little memory, and port 9929 by UDP and TCP; sites may run\n" +
-			"Mainstay or booth. Its promises are kept in --dir, which should outlive the machine's\n" +
-			"restarts.",
+		Use: "arbitrator", Short: "Run a booth arbitrator for a multi-site cluster", GroupID: command.GroupSetup,
+		Long: "Run an arbitrator from booth.conf in the foreground. An arbitrator votes in\n" +
+			"ticket elections but never owns a ticket. It runs outside any cluster and needs\n" +
+			"little memory and UDP and TCP port 9929. The sites can run Mainstay or booth.\n" +
+			"Its votes are stored in --dir, which should persist across reboots.",
 		Example: "  mainstay arbitrator\n  mainstay arbitrator --config /etc/booth/geo.conf",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -33,11 +33,12 @@ func (a *app) arbitratorCommand() *cobra.Command {
 			}
 			self, err := conf.HereAs(false, local)
 			if err != nil {
-				return face.Failf(face.BadConfig, "%s: no arbitrator has an address of this machine\n  remedy: add a line \"arbitrator = ADDRESS\", on all members", conf.Path)
+				return face.Failf(face.BadConfig, "%s: no arbitrator entry matches an address of this host\n"+
+					"  remedy: add the line \"arbitrator = ADDRESS\" on all sites and arbitrators", conf.Path)
 			}
 			log, err := process.OpenLog(logFile, debug, process.ReadLogging(""))
 			if err != nil {
-				return face.Failf(face.Error, "log: %v", err)
+				return face.Failf(face.Error, "cannot open the log: %v", err)
 			}
 			defer logging.Flush(log, logging.ExitWait)
 			ctx, stop := process.SignalContext(c.Context())
@@ -49,9 +50,9 @@ func (a *app) arbitratorCommand() *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVarP(&config, "config", "c", "", "configuration: a path, or a name in "+tickets.Dir+" (default booth)")
-	f.StringVar(&dir, "dir", tickets.StateDir, "directory of what was promised")
-	f.StringVar(&logFile, "log", "-", "log file, JSON lines; - for standard error")
-	f.BoolVar(&debug, "debug", false, "log more")
+	f.StringVarP(&config, "config", "c", "", "booth configuration: a path, or a name in "+tickets.Dir+" (default booth)")
+	f.StringVar(&dir, "dir", tickets.StateDir, "directory for the persistent election state")
+	f.StringVar(&logFile, "log", "-", "log file (JSON lines), or - for standard error")
+	f.BoolVar(&debug, "debug", false, "enable debug logging")
 	return c
 }

@@ -26,18 +26,18 @@ type siteOptions struct {
 
 // siteCommand is "mainstay site …": the configurations of clusters that share tickets.
 func (a *app) siteCommand() *cobra.Command {
-	c := command.Family(command.GroupManage, "site", "Compare the configuration with another site's, and copy parts of it", a.siteDiff(), a.siteCopy())
-	c.Long = "Sites that share tickets should run the same services. FILE is what the other site prints\n" +
-		"with \"mainstay configure show -o xml\" or \"cibadmin --query\"; - is standard input. What\n" +
-		"belongs to a place is left alone: nodes and constraints about them, fence devices, and\n" +
-		"parameters that are addresses at both sites."
+	c := command.Family(command.GroupManage, "site", "Compare the configuration with another site's, or copy objects from it", a.siteDiff(), a.siteCopy())
+	c.Long = "Sites that share tickets should define the same resources. FILE is the output of\n" +
+		"\"mainstay configure show -o xml\" or \"cibadmin --query\" at the other site, or -\n" +
+		"for standard input. Site-specific objects are ignored: nodes, constraints that\n" +
+		"name nodes, fence devices, and parameters that are addresses at both sites."
 	c.Example = "  ssh other-node mainstay configure show -o xml | mainstay site diff -"
 	return c
 }
 
 func (a *app) siteDiff() *cobra.Command {
 	return &cobra.Command{
-		Use: "diff FILE", Short: "Show what another site has configured differently",
+		Use: "diff FILE", Short: "Show how another site's configuration differs",
 		Example: "  ssh other-node mainstay configure show -o xml | mainstay site diff -",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -62,7 +62,7 @@ func (a *app) bothSites(ctx context.Context, file string) (here, there *cib.Elem
 	}
 	ch := change.Parse(cib.Empty(), text, false)
 	if err := a.ReportProblems(file, ch, session.LoadOptions{Quiet: true}); err != nil {
-		return nil, nil, face.Failf(face.BadData, "%s is no configuration of another site", file)
+		return nil, nil, face.Failf(face.BadData, "%s is not a valid cluster configuration", file)
 	}
 	return here, ch.After, nil
 }
@@ -101,7 +101,7 @@ func (a *app) printDifference(here, there *cib.Elem) {
 		a.Printf("both sites have the same configuration\n")
 	}
 	if n := len(own) + len(alien); n > 0 {
-		a.Errorf("left out, as it belongs to a place: here %s; there %s\n", orNothing(own), orNothing(alien))
+		a.Errorf("ignored site-specific objects: here %s; there %s\n", orNothing(own), orNothing(alien))
 	}
 }
 
@@ -115,20 +115,21 @@ func orNothing(ids []string) string {
 func (a *app) siteCopy() *cobra.Command {
 	var o siteOptions
 	c := &cobra.Command{
-		Use: "copy FILE ID...", Short: "Take objects over from another site, with the constraints that tie them",
-		Long: "Copies resources, constraints, tags, alerts and the like. With a resource come the templates\n" +
-			"that it uses, and the constraints whose other resources are here. An object that is here\n" +
-			"already is replaced, but for its addresses. All is shown first, and made as one change.",
+		Use: "copy FILE ID...", Short: "Copy objects from another site, with their constraints",
+		Long: "Copy resources, constraints, tags, alerts and other objects. A resource is\n" +
+			"copied with its templates, and with the constraints whose other resources exist\n" +
+			"at this site. An existing object is replaced, but keeps its addresses. The\n" +
+			"changes are shown first and applied atomically.",
 		Example: "  ssh other-node mainstay configure show -o xml > other.xml\n" +
 			"  mainstay site copy other.xml db-group --set vip.ip=192.0.2.80 --dry-run\n" +
 			"  mainstay site copy other.xml db-group --set vip.ip=192.0.2.80",
 		Args: cobra.MinimumNArgs(2),
 		RunE: func(c *cobra.Command, args []string) error { return a.copyFrom(c.Context(), args[0], args[1:], o) },
 	}
-	c.Flags().StringArrayVar(&o.set, "set", nil, "give a parameter another value here: RESOURCE.PARAMETER=VALUE; repeatable")
-	c.Flags().BoolVar(&o.dryRun, "dry-run", false, "only show what would change")
-	c.Flags().BoolVar(&o.load.Force, "force", false, "copy in spite of errors")
-	c.Flags().BoolVar(&o.load.MissingAgents, "missing-agents", false, "only warn of agents that this node lacks: other nodes have them")
+	c.Flags().StringArrayVar(&o.set, "set", nil, "override a parameter at this site: RESOURCE.PARAMETER=VALUE; can be repeated")
+	c.Flags().BoolVar(&o.dryRun, "dry-run", false, "show the changes without applying them")
+	c.Flags().BoolVar(&o.load.Force, "force", false, "copy despite errors")
+	c.Flags().BoolVar(&o.load.MissingAgents, "missing-agents", false, "treat agents that are not installed on this node as warnings")
 	return a.WaitFlags(c)
 }
 
@@ -138,7 +139,7 @@ func (a *app) copyFrom(ctx context.Context, file string, ids []string, o siteOpt
 	for _, s := range o.set {
 		name, value, ok := strings.Cut(s, "=")
 		if !ok || !strings.Contains(name, ".") {
-			return face.Failf(face.Usage, "--set %s: write RESOURCE.PARAMETER=VALUE", s)
+			return face.Failf(face.Usage, "invalid --set %s: expected RESOURCE.PARAMETER=VALUE", s)
 		}
 		values[name] = value
 	}
@@ -163,7 +164,7 @@ func (a *app) copyFrom(ctx context.Context, file string, ids []string, o siteOpt
 	}
 	d := cib.DiffUnversioned(here, taken.After)
 	if d == nil {
-		a.Printf("nothing differs\n")
+		a.Printf("no differences\n")
 		return nil
 	}
 	if o.dryRun {

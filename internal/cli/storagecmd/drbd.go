@@ -19,11 +19,12 @@ func (a *app) drbdCommand() *cobra.Command {
 	var yes bool
 	var limit time.Duration
 	mend := &cobra.Command{
-		Use: "mend RESOURCE", Short: "Show what each node of a split brain would lose, or mend it",
-		Long: "After a split brain each node has changes that the other lacks, and DRBD does not connect\n" +
-			"them. Without --discard this shows how much each has changed. With it, that node's changes are\n" +
-			"overwritten with the other's data; the daemons go on with that if this command is interrupted.\n" +
-			"RESOURCE is DRBD's name for it.",
+		Use: "mend RESOURCE", Aliases: []string{"repair"}, Short: "Inspect or resolve a DRBD split brain",
+		Long: "After a split brain, each node has changes that the other does not, and DRBD\n" +
+			"refuses to connect them. Without --discard, show how much data each node has\n" +
+			"changed. With --discard, overwrite that node's changes with its peer's data; the\n" +
+			"node daemons continue even if this command is interrupted. RESOURCE is the DRBD\n" +
+			"resource name.",
 		Example: "  mainstay drbd mend mysql\n  mainstay drbd mend mysql --discard node2",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -36,7 +37,7 @@ func (a *app) drbdCommand() *cobra.Command {
 				a.Printf("  %s\n", s.Loss())
 			}
 			if discard == "" {
-				a.Printf("to give up one node's changes: %s drbd mend %s --discard NODE\n", face.Program, m.Name)
+				a.Printf("to discard one node's changes, run: %s drbd mend %s --discard NODE\n", face.Program, m.Name)
 				return nil
 			}
 			w, err := m.Discard(discard)
@@ -44,7 +45,7 @@ func (a *app) drbdCommand() *cobra.Command {
 				return face.Failf(face.Unsafe, "%v", err)
 			}
 			if !yes {
-				if err := a.Confirm("Lose for good what was written to " + m.Name + " on " + discard + " since they parted?"); err != nil {
+				if err := a.Confirm("Permanently discard all data written to " + m.Name + " on " + discard + " since the split brain?"); err != nil {
 					return err
 				}
 			}
@@ -54,11 +55,11 @@ func (a *app) drbdCommand() *cobra.Command {
 			return a.awaitMirror(c.Context(), m.Name, limit)
 		},
 	}
-	mend.Flags().StringVar(&discard, "discard", "", "the node whose changes are lost")
-	mend.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask")
-	mend.Flags().DurationVar(&limit, "timeout", 10*time.Minute, "how long to wait for the resynchronization")
+	mend.Flags().StringVar(&discard, "discard", "", "node whose changes are discarded")
+	mend.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
+	mend.Flags().DurationVar(&limit, "timeout", 10*time.Minute, "maximum time to wait for the resynchronization")
 	_ = mend.RegisterFlagCompletionFunc("discard", a.CompleteNodes) // fails only for a flag that does not exist
-	return command.Family(command.GroupManage, "drbd", "Mend a split brain of DRBD", mend)
+	return command.Family(command.GroupManage, "drbd", "Recover from a DRBD split brain", mend)
 }
 
 // splitMirror returns a mirror that has a split brain.
@@ -70,9 +71,10 @@ func (a *app) splitMirror(ctx context.Context, name string) (drbd.Mirror, error)
 	m := drbd.Find(root, name)
 	switch {
 	case len(m.Sides) == 0:
-		err = face.Failf(face.NoSuch, "no member has a DRBD resource %q up\n  remedy: the notes of \"mainstay status\" name those that are", name)
+		err = face.Failf(face.NoSuch, "DRBD resource %q is not up on any online node\n"+
+			"  remedy: the notes in \"mainstay status\" list the DRBD resources that are up", name)
 	case len(m.Sides) != 2:
-		err = face.Failf(face.Unsafe, "%s: %s\n  remedy: this mends a resource that is up on exactly two members; start it on both", name, m.Sentence())
+		err = face.Failf(face.Unsafe, "%s: %s\n  remedy: start the resource on both nodes; it must be up on exactly two", name, m.Sentence())
 	case m.SplitUnknown():
 		err = face.Failf(face.Error, "cannot determine whether %s has a split brain: %s\n  remedy: check \"drbdadm get-gi %[1]s\" on both nodes", name, m.Sentence())
 	case !m.Split():
@@ -106,7 +108,8 @@ func (a *app) awaitMirror(ctx context.Context, name string, limit time.Duration)
 		}
 		m := drbd.Find(root, name)
 		if m.Split() && m.Sides[0].Discard+m.Sides[1].Discard == "" {
-			return face.Failf(face.Unsafe, "nothing was discarded, because the data of %s changed meanwhile\n  remedy: look again: %s drbd mend %s", name, face.Program, name)
+			return face.Failf(face.Unsafe, "nothing was discarded, because the data of %s changed in the meantime\n"+
+				"  remedy: review the new state with: %s drbd mend %s", name, face.Program, name)
 		}
 		if now := m.Sentence(); now != told && !m.Split() {
 			a.Printf("%s: %s\n", name, now)
@@ -119,7 +122,8 @@ func (a *app) awaitMirror(ctx context.Context, name string, limit time.Duration)
 		case <-ctx.Done():
 			return face.Silent(session.Interrupted)
 		case <-late:
-			return face.Failf(face.Timeout, "%s is not in sync after %s; the daemons go on\n  remedy: \"mainstay status\" shows how far it is; if the nodes do not connect, see to DRBD's network", name, limit)
+			return face.Failf(face.Timeout, "%s is not in sync after %s; recovery continues in the background\n"+
+				"  remedy: follow its progress with \"mainstay status\"; if the nodes do not connect, check the DRBD network", name, limit)
 		case <-news:
 		case <-tick.C:
 		}

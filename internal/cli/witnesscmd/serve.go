@@ -20,7 +20,7 @@ import (
 func (a *app) serveWitness(ctx context.Context, o *witnessOptions) error {
 	mode, ok := map[string]qdevice.TLS{"required": qdevice.TLSRequired, "off": qdevice.TLSOff}[o.tls]
 	if !ok {
-		return face.Failf(face.Usage, "--tls %s: want required or off", o.tls)
+		return face.Failf(face.Usage, "invalid --tls %s: expected required or off", o.tls)
 	}
 	store, err := a.store(o)
 	if err != nil {
@@ -28,7 +28,7 @@ func (a *app) serveWitness(ctx context.Context, o *witnessOptions) error {
 	}
 	log, err := process.OpenLog(o.logFile, o.debug, process.ReadLogging(""))
 	if err != nil {
-		return face.Failf(face.Error, "log: %v", err)
+		return face.Failf(face.Error, "cannot open the log: %v", err)
 	}
 	defer logging.Flush(log, logging.ExitWait)
 	s, err := witness.New(witness.Config{Store: store, TLS: mode, Now: bootTime, Log: log})
@@ -38,7 +38,7 @@ func (a *app) serveWitness(ctx context.Context, o *witnessOptions) error {
 	defer s.Close()
 	l, err := net.Listen("tcp", o.listen)
 	if err != nil {
-		return face.Failf(face.Error, "listen: %v", err)
+		return face.Failf(face.Error, "cannot listen: %v", err)
 	}
 	ctx, stop := process.SignalContext(ctx)
 	defer stop()
@@ -47,7 +47,7 @@ func (a *app) serveWitness(ctx context.Context, o *witnessOptions) error {
 	os.Remove(path) // of a process that is gone; if it is not, Listen fails below
 	look, err := net.Listen("unix", path)
 	if err != nil {
-		return face.Failf(face.Error, "status socket: %v", err)
+		return face.Failf(face.Error, "cannot create the status socket: %v", err)
 	}
 	defer look.Close()
 	go serveStatus(look, s)
@@ -73,7 +73,7 @@ func serveStatus(l net.Listener, s *witness.Server) {
 func bootTime() time.Duration {
 	var ts unix.Timespec
 	if err := unix.ClockGettime(unix.CLOCK_BOOTTIME, &ts); err != nil {
-		panic("witness: CLOCK_BOOTTIME cannot be read: " + err.Error())
+		panic("witness: cannot read CLOCK_BOOTTIME: " + err.Error())
 	}
 	return time.Duration(ts.Nano())
 }

@@ -24,23 +24,24 @@ func (a *app) showDeviceStatus(c *cobra.Command, dir string) error {
 	s, err := a.Client().Node(c.Context())
 	switch {
 	case errors.Is(err, client.ErrNoDaemon):
-		return face.Failf(face.Disconnected, "this machine is no witness (%s is not there), and no node either\n  remedy: start one with \"mainstay witness\"", dir)
+		return face.Failf(face.Disconnected, "this host is neither a quorum device server (%s does not exist) nor a running cluster node\n"+
+			"  remedy: start a server with \"mainstay witness\"", dir)
 	case err != nil:
 		return err
 	case s.Quorum.Device == nil:
-		return face.Failf(face.NoSuch, "this machine is a node, and its cluster has no witness\n"+
-			"  remedy: on a machine outside of the cluster run \"mainstay witness\" and \"mainstay witness invite\", and here \"mainstay witness join TOKEN\"")
+		return face.Failf(face.NoSuch, "this cluster has no quorum device\n"+
+			"  remedy: on a host outside the cluster, run \"mainstay witness\" and \"mainstay witness invite\"; then run \"mainstay witness join TOKEN\" here")
 	}
 	d := s.Quorum.Device
-	vote := "it gives this node no vote"
+	vote := "vote not granted to this node"
 	if d.Cast {
-		vote = "it gives this node its vote"
+		vote = "vote granted to this node"
 	}
-	a.Printf("this node asks the witness %s: %s, %s\n", d.Host, d.State, vote)
+	a.Printf("quorum device server %s: %s, %s\n", d.Host, d.State, vote)
 	if d.Failure != "" {
 		a.Printf("  last failure: %s\n", d.Failure)
 	}
-	a.Printf("\"mainstay witness status\" on %s shows all that it serves\n", d.Host)
+	a.Printf("run \"mainstay witness status\" on %s to see all of its clients\n", d.Host)
 	return nil
 }
 
@@ -55,8 +56,9 @@ const statusSocket = "status.sock"
 
 func (a *app) witnessStatus(o *witnessOptions) *cobra.Command {
 	return &cobra.Command{
-		Use: "status", Short: "Show the clusters that the witness knows, and their connected nodes", Args: cobra.NoArgs,
-		Long: "On the witness: the clusters that it knows, and their nodes. On a node: its\nconnection to the witness.",
+		Use: "status", Short: "Show the clusters and nodes that use the quorum device server", Args: cobra.NoArgs,
+		Long: "On the quorum device server, show the registered clusters and their connected\n" +
+			"nodes. On a cluster node, show its connection to the server.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if !isWitness(o.dir) {
 				return a.showDeviceStatus(c, o.dir)
@@ -86,7 +88,7 @@ func (a *app) witnessStatus(o *witnessOptions) *cobra.Command {
 func (a *app) showConnections(socket string) error {
 	c, err := net.Dial("unix", socket)
 	if errors.Is(err, os.ErrNotExist) || errors.Is(err, syscall.ECONNREFUSED) {
-		return face.Failf(face.Disconnected, "no witness serves here\n  remedy: start it with \"mainstay witness\"")
+		return face.Failf(face.Disconnected, "the quorum device server is not running on this host\n  remedy: start it with \"mainstay witness\"")
 	}
 	if err != nil {
 		return face.Failf(face.Error, "%v", err)
@@ -94,7 +96,7 @@ func (a *app) showConnections(socket string) error {
 	defer c.Close()
 	var seats []qdevice.Seat
 	if err := json.NewDecoder(c).Decode(&seats); err != nil {
-		return face.Failf(face.Error, "the witness's answer: %v", err)
+		return face.Failf(face.Error, "invalid response from the quorum device server: %v", err)
 	}
 	w := tabwriter.NewWriter(a.Stdout, 0, 0, 2, ' ', 0)
 	for _, s := range seats {

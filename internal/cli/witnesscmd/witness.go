@@ -31,23 +31,24 @@ type witnessOptions struct {
 func (a *app) witnessCommand() *cobra.Command {
 	o := &witnessOptions{}
 	c := &cobra.Command{
-		Use: "witness", Short: "Give clusters of two or four nodes a deciding vote from a third place", GroupID: command.GroupSetup,
-		Long: "Run an arbiter for quorum devices in the foreground: of a cluster that falls into equal\n" +
-			"parts, exactly one gets its vote. It needs no node of its own, little memory, and one\n" +
-			"TCP port; it watches any number of clusters, and speaks the protocol of corosync-qnetd,\n" +
-			"so that clusters with corosync-qdevice can use it, too.\n\n" +
-			"On the witness:  mainstay witness &  mainstay witness invite\n" +
-			"On one node:     mainstay witness join TOKEN",
+		Use: "witness", Aliases: []string{"qnetd", "qdevice"}, Short: "Run a quorum device server (qnetd), or add one to a cluster", GroupID: command.GroupSetup,
+		Long: "Run a quorum device server in the foreground. When a cluster splits into equal\n" +
+			"partitions, the server gives its vote to exactly one of them. It runs outside\n" +
+			"the cluster, needs little memory and one TCP port, and serves any number of\n" +
+			"clusters. It implements the corosync-qnetd protocol, so clusters that run\n" +
+			"corosync-qdevice can also use it.\n\n" +
+			"On the server:        mainstay witness &  mainstay witness invite\n" +
+			"On one cluster node:  mainstay witness join TOKEN",
 		Example: "  mainstay witness --listen :5403\n  mainstay witness invite --addr 192.0.2.9\n  mainstay witness join mainstay-witness1-…",
 		Args:    cobra.NoArgs,
 		RunE:    func(c *cobra.Command, _ []string) error { return a.serveWitness(c.Context(), o) },
 	}
 	f := c.PersistentFlags()
-	f.StringVar(&o.dir, "dir", filepath.Join(node.DefaultStateDir, "witness"), "directory of the witness's certificates and state")
-	f.StringVar(&o.listen, "listen", ":"+strconv.Itoa(qdevice.Port), "address and TCP port of the witness")
-	c.Flags().StringVar(&o.tls, "tls", "required", "TLS with nodes: required or off")
-	c.Flags().StringVar(&o.logFile, "log", "-", "log file, JSON lines; - for standard error")
-	c.Flags().BoolVar(&o.debug, "debug", false, "log more")
+	f.StringVar(&o.dir, "dir", filepath.Join(node.DefaultStateDir, "witness"), "directory for the server's certificates and state")
+	f.StringVar(&o.listen, "listen", ":"+strconv.Itoa(qdevice.Port), "address and TCP port of the server")
+	c.Flags().StringVar(&o.tls, "tls", "required", "TLS for connections from nodes: required or off")
+	c.Flags().StringVar(&o.logFile, "log", "-", "log file (JSON lines), or - for standard error")
+	c.Flags().BoolVar(&o.debug, "debug", false, "enable debug logging")
 	c.AddCommand(a.witnessInvite(o), a.witnessJoin(o), a.witnessLeave(), a.witnessSign(o), a.witnessStatus(o), a.witnessForget(o))
 	return c
 }
@@ -56,19 +57,19 @@ func (a *app) witnessCommand() *cobra.Command {
 func (a *app) store(o *witnessOptions) (*witness.Store, error) {
 	s := &witness.Store{Dir: o.dir, Now: a.Now}
 	if err := s.Init(); err != nil {
-		return nil, face.Failf(face.CantCreate, "the witness's directory: %v", err)
+		return nil, face.Failf(face.CantCreate, "cannot initialize the server's directory: %v", err)
 	}
 	return s, nil
 }
 
 func (a *app) witnessInvite(o *witnessOptions) *cobra.Command {
 	c := &cobra.Command{
-		Use: "invite [CLUSTER]", Short: "Print a token by which a cluster takes this witness", Args: cobra.MaximumNArgs(1),
+		Use: "invite [CLUSTER]", Short: "Create a token with which a cluster can register with this server", Args: cobra.MaximumNArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			_, port, err := net.SplitHostPort(o.listen)
 			n, bad := strconv.Atoi(port)
 			if err != nil || bad != nil {
-				return face.Failf(face.Usage, "--listen %s: want ADDRESS:PORT", o.listen)
+				return face.Failf(face.Usage, "invalid --listen %s: expected ADDRESS:PORT", o.listen)
 			}
 			store, err := a.store(o)
 			if err != nil {
@@ -78,7 +79,7 @@ func (a *app) witnessInvite(o *witnessOptions) *cobra.Command {
 				o.addrs = ownAddrs()
 			}
 			if len(o.addrs) == 0 {
-				return face.Failf(face.NoHost, "the address of this machine could not be found\n  remedy: give --addr")
+				return face.Failf(face.NoHost, "cannot detect an address of this host\n  remedy: specify one with --addr")
 			}
 			token, err := store.Invite(strings.Join(args, ""), o.addrs, n, o.valid)
 			if err != nil {
@@ -88,8 +89,8 @@ func (a *app) witnessInvite(o *witnessOptions) *cobra.Command {
 			return nil
 		},
 	}
-	c.Flags().StringSliceVar(&o.addrs, "addr", nil, "addresses at which this witness is reached (default: found)")
-	c.Flags().DurationVar(&o.valid, "valid", time.Hour, "how long the token is good")
+	c.Flags().StringSliceVar(&o.addrs, "addr", nil, "addresses at which clusters can reach this server (default: detected)")
+	c.Flags().DurationVar(&o.valid, "valid", time.Hour, "lifetime of the token")
 	return c
 }
 
@@ -110,27 +111,27 @@ func ownAddrs() []string {
 
 func (a *app) witnessJoin(o *witnessOptions) *cobra.Command {
 	c := &cobra.Command{
-		Use: "join TOKEN", Short: "Have this cluster take a witness as its quorum device", Args: cobra.ExactArgs(1),
-		Long: "Makes the witness know this cluster by its key, and writes the device into the\n" +
-			"configuration file of all members, which ask it from then on. two_node, which a device\n" +
-			"replaces, is taken out.",
+		Use: "join TOKEN", Short: "Add a quorum device to this cluster", Args: cobra.ExactArgs(1),
+		Long: "Register this cluster with the quorum device server that issued the token, and\n" +
+			"add the device to the configuration file of all nodes, which then connect to it.\n" +
+			"The two_node option is removed, because the quorum device replaces it.",
 		RunE: func(c *cobra.Command, args []string) error {
 			o.device.Token = args[0]
 			if err := a.Client().Tell(c.Context(), o.device); err != nil {
 				return err
 			}
-			a.Printf("the witness is this cluster's quorum device\n")
+			a.Printf("added the quorum device to this cluster\n")
 			return nil
 		},
 	}
-	c.Flags().StringVar(&o.device.Algorithm, "algorithm", "ffsplit", "ffsplit (vote for the larger part, half at least) or lms (vote for the last node)")
-	c.Flags().StringVar(&o.device.TieBreaker, "tie-breaker", "lowest", "of equal parts, vote for the one with this node: lowest, highest, or a node id")
+	c.Flags().StringVar(&o.device.Algorithm, "algorithm", "ffsplit", "ffsplit (vote for the largest partition with at least half of the nodes) or lms (last man standing)")
+	c.Flags().StringVar(&o.device.TieBreaker, "tie-breaker", "lowest", "node whose partition wins a tie: lowest, highest, or a node ID")
 	return c
 }
 
 func (a *app) witnessLeave() *cobra.Command {
 	return &cobra.Command{
-		Use: "leave", Short: "Take the quorum device out of this cluster's configuration", Args: cobra.NoArgs,
+		Use: "leave", Short: "Remove the quorum device from this cluster", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return a.Client().Tell(c.Context(), ops.RemoveDevice{}) },
 	}
 }
@@ -138,9 +139,12 @@ func (a *app) witnessLeave() *cobra.Command {
 func (a *app) witnessSign(o *witnessOptions) *cobra.Command {
 	return &cobra.Command{
 		Use: "sign CLUSTER REQUEST", Short: "Sign the certificate request of a cluster that runs corosync-qdevice", Args: cobra.ExactArgs(2),
-		Long: "REQUEST is what \"corosync-qdevice-net-certutil -r -n CLUSTER\" makes, where the witness's\n" +
-			"ca.pem was given to \"corosync-qdevice-net-certutil -i -c\" before. The certificate is\n" +
-			"written beside it, as cluster-CLUSTER.crt, for \"corosync-qdevice-net-certutil -M -c\".",
+		Long: "Sign the certificate request of a cluster that runs corosync-qdevice.\n\n" +
+			"On that cluster, first import this server's ca.pem with\n" +
+			"\"corosync-qdevice-net-certutil -i -c\", and create REQUEST with\n" +
+			"\"corosync-qdevice-net-certutil -r -n CLUSTER\". The certificate is written next\n" +
+			"to REQUEST as cluster-CLUSTER.crt. Import it with\n" +
+			"\"corosync-qdevice-net-certutil -M -c\".",
 		RunE: func(_ *cobra.Command, args []string) error {
 			store, err := a.store(o)
 			if err != nil {
@@ -166,7 +170,7 @@ func (a *app) witnessSign(o *witnessOptions) *cobra.Command {
 
 func (a *app) witnessForget(o *witnessOptions) *cobra.Command {
 	return &cobra.Command{
-		Use: "forget CLUSTER", Short: "Stop giving a cluster a vote", Args: cobra.ExactArgs(1),
+		Use: "forget CLUSTER", Short: "Unregister a cluster from this server", Args: cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			store, err := a.store(o)
 			if err != nil {

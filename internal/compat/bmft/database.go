@@ -42,11 +42,13 @@ ExecStartPost=/bin/sh -c 'at=$$(mariadb --defaults-file=` + otherClient + ` -N -
 func (p *pairing) replicate(ctx context.Context, o *Options, other heartbeat.Machine) error {
 	slave := o.Self == o.Slave
 	if _, err := os.Stat(o.Snapshot); slave && errors.Is(err, fs.ErrNotExist) {
-		return face.Failf(face.NoInput, "there are no data of the master in %s\n  remedy: scp %s:%s %s, once bm_ft has run there", o.Snapshot, o.Master.Name, o.Snapshot, o.Snapshot)
+		return face.Failf(face.NoInput, "the master's snapshot %s was not found\n"+
+			"  remedy: run bm_ft on the master, then copy the snapshot with: scp %s:%s %s", o.Snapshot, o.Master.Name, o.Snapshot, o.Snapshot)
 	}
 	offset := map[bool]int{false: 1, true: 2}[slave]
 	if err := os.WriteFile(o.Conf, fmt.Appendf(nil, databaseSettings, o.Self.ID, offset, o.Binlog, o.DatabaseName, o.Self.Address), 0o644); err != nil {
-		return face.Failf(face.CantCreate, "settings of the database: %v\n  remedy: install mariadb-server, or name another file with --mysql_cnf", err)
+		return face.Failf(face.CantCreate, "cannot write the database settings: %v\n"+
+			"  remedy: install mariadb-server, or specify another file with --mysql_cnf", err)
 	}
 	if err := runCommand(ctx, "systemctl", "restart", "mariadb"); err != nil {
 		return err
@@ -94,7 +96,7 @@ func (p *pairing) handOver(ctx context.Context, o *Options, other heartbeat.Mach
 		return err
 	}
 	if err := runCommand(ctx, "systemctl", "disable", "mariadb"); err != nil {
-		p.Errorf("warning: the machine itself may start the database when it boots, too: %v\n", err)
+		p.Errorf("warning: cannot disable the mariadb unit, so it may start at boot outside of the cluster's control: %v\n", err)
 	}
 	return runCommand(ctx, "systemctl", "stop", "mariadb")
 }
@@ -103,7 +105,7 @@ func (p *pairing) handOver(ctx context.Context, o *Options, other heartbeat.Mach
 func plainWords(words ...string) error {
 	for _, w := range words {
 		if w == "" || strings.ContainsAny(w, "'\"`\\\n\r;#/ \t%") {
-			return fmt.Errorf("%q has characters that a database would misread", w)
+			return fmt.Errorf("%q is empty or contains characters that are not allowed in database settings", w)
 		}
 	}
 	return nil
@@ -125,7 +127,7 @@ func runSQL(ctx context.Context, text string) error {
 	c := exec.CommandContext(ctx, "mariadb")
 	c.Stdin = strings.NewReader(text)
 	if out, err := c.CombinedOutput(); err != nil {
-		return face.Failf(face.Error, "the database refuses: %v: %s", err, strings.TrimSpace(string(out)))
+		return face.Failf(face.Error, "SQL statement failed: %v: %s", err, strings.TrimSpace(string(out)))
 	}
 	return nil
 }

@@ -44,7 +44,7 @@ const DefaultSecret = "ha_password"
 func (o *Options) Complete() (*heartbeat.Setup, error) {
 	for _, need := range [][2]string{{"master_ip", o.Master.Address}, {"master_name", o.Master.Name}, {"slave_ip", o.Slave.Address}, {"slave_name", o.Slave.Name}} {
 		if need[1] == "" {
-			return nil, fmt.Errorf("--%s is missing", need[0])
+			return nil, fmt.Errorf("--%s is required", need[0])
 		}
 	}
 	switch o.AutoFailback {
@@ -52,10 +52,10 @@ func (o *Options) Complete() (*heartbeat.Setup, error) {
 		o.Failback = true
 	case "off":
 	default:
-		return nil, fmt.Errorf("--auto_failback is %q; it is on or off", o.AutoFailback)
+		return nil, fmt.Errorf("invalid --auto_failback %q: expected on or off", o.AutoFailback)
 	}
 	if o.DeadSeconds != 0 && (o.DeadSeconds < 0.02 || o.DeadSeconds > 600) {
-		return nil, fmt.Errorf("--dead_time is %v; it is from 0.02 to 600 seconds", o.DeadSeconds)
+		return nil, fmt.Errorf("invalid --dead_time %v: expected 0.02 to 600 seconds", o.DeadSeconds)
 	}
 	o.Dead = time.Duration(o.DeadSeconds * float64(time.Second))
 	if o.LogDir != "" {
@@ -63,7 +63,7 @@ func (o *Options) Complete() (*heartbeat.Setup, error) {
 	}
 	if o.DatabaseName != "" {
 		if o.Address == "" {
-			return nil, errors.New("--bm_db wants a --common_ip, by which clients find the database")
+			return nil, errors.New("--bm_db requires --common_ip, the address at which clients reach the database")
 		}
 		if o.Password == "" {
 			o.Password = hex.EncodeToString(o.derive("replication", 16))
@@ -96,7 +96,7 @@ type pairing struct {
 func SetUp(ctx context.Context, run *session.Session, s *heartbeat.Setup, o *Options) error {
 	p := &pairing{Session: run, installer: provision.New(run)}
 	if o.Secret == DefaultSecret {
-		p.Errorf("warning: --auth_pass is not given, so anybody can make the keys of this pair\n")
+		p.Errorf("warning: --auth_pass is not set, so anyone can derive this pair's keys from the default password\n")
 	}
 	host := o.Host(findService)
 	config, resources := s.Config(host), s.Resources(host)
@@ -117,7 +117,7 @@ func SetUp(ctx context.Context, run *session.Session, s *heartbeat.Setup, o *Opt
 		other = o.Master
 	}
 	if o.DatabaseName != "" && hostfs.Exists(caughtUp) {
-		p.Printf("the database follows that of %s already and stays as it is; to load the snapshot anew, remove %s first\n", other.Name, caughtUp)
+		p.Printf("the database already replicates from %s and was not changed; to load the snapshot again, remove %s first\n", other.Name, caughtUp)
 	} else if o.DatabaseName != "" {
 		if err := p.replicate(ctx, o, other); err != nil {
 			return err
@@ -127,7 +127,7 @@ func SetUp(ctx context.Context, run *session.Session, s *heartbeat.Setup, o *Opt
 		return err
 	}
 	if !p.awaitQuorum(ctx, time.Duration(o.WaitSeconds*float64(time.Second))) {
-		p.Printf("%s is set up. Now run the same on %s; services start then.\n", o.Self.Name, other.Name)
+		p.Printf("%s is set up. Run bm_ft with the same options on %s to start the resources.\n", o.Self.Name, other.Name)
 		return nil
 	}
 	if err := p.installer.AwaitNode(ctx, p.Client()); err != nil {
@@ -136,7 +136,7 @@ func SetUp(ctx context.Context, run *session.Session, s *heartbeat.Setup, o *Opt
 	if err := p.Load(ctx, "resources", []byte(resources), session.LoadOptions{Quiet: true, MissingAgents: true}); err != nil {
 		return err
 	}
-	p.Printf("%s and %s are a pair; \"mainstay status\" shows what runs where\n", o.Master.Name, o.Slave.Name)
+	p.Printf("%s and %s now form a pair; run \"mainstay status\" to see where resources run\n", o.Master.Name, o.Slave.Name)
 	return nil
 }
 

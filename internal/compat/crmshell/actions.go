@@ -190,7 +190,7 @@ func (s *Shell) newShadow(ctx context.Context, args crm.Arguments) error {
 func (s *Shell) commitShadow(ctx context.Context, args crm.Arguments) error {
 	name := cmp.Or(args.Get("NAME"), s.Getenv("CIB_shadow"))
 	if name == "" {
-		return face.Failf(face.Usage, "commit: no shadow copy is in use\n  remedy: name one")
+		return face.Failf(face.Usage, "commit: no shadow CIB is in use\n  remedy: specify the name of a shadow CIB")
 	}
 	return s.runTool(ctx, "crm_shadow", "--batch", "--force", "--commit", name)
 }
@@ -204,7 +204,7 @@ func (s *Shell) listAgents(ctx context.Context, args crm.Arguments) error {
 func (s *Shell) setFailCount(ctx context.Context, args crm.Arguments) error {
 	count, err := cib.ParseScore(args.Get("VALUE"))
 	if err != nil || count < 0 {
-		return face.Failf(face.Usage, "failcount: %q is not a count", args.Get("VALUE"))
+		return face.Failf(face.Usage, "failcount: invalid value %q: expected a non-negative number", args.Get("VALUE"))
 	}
 	prefix, suffix := "fail-count-"+args.Get("RESOURCE")+"#", ""
 	if args.Has("OPERATION") {
@@ -235,7 +235,8 @@ func (s *Shell) setFailCount(ctx context.Context, args crm.Arguments) error {
 		})
 	}
 	if count != 0 && len(matches) != 1 {
-		return face.Failf(face.Error, "failcount: %d recorded fail counts match\n  remedy: name the operation and interval of one failure on this node", len(matches))
+		return face.Failf(face.Error, "failcount: %d recorded fail counts match, but exactly one is required\n"+
+			"  remedy: specify the operation and interval of a failure on this node", len(matches))
 	}
 	for i := 0; err == nil && i < len(matches); i++ {
 		err = s.changeTransient(ctx, args["NODE"], matches[i].Name, "--update="+cib.FormatScore(count))

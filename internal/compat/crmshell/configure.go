@@ -99,7 +99,7 @@ func (s *Shell) commit(ctx context.Context) error {
 		if s.terminal != nil {
 			s.reportError(err)
 			err = face.Silent(face.CodeOf(err))
-			s.Errorf("nothing is committed, and your changes are still here: \"show changed\" lists them, \"edit\" changes them, \"save FILE\" keeps them, \"refresh\" drops them\n")
+			s.Errorf("commit failed; your changes are still pending: use \"show changed\" to list them, \"edit\" to correct them, \"save FILE\" to save them, or \"refresh\" to discard them\n")
 		}
 		return err
 	}
@@ -147,7 +147,7 @@ func (s *Shell) editText(ctx context.Context, e crm.EditText) error {
 		if len(bytes.TrimSpace(text)) == 0 {
 			return errors.Join(err, os.Remove(name))
 		}
-		s.Errorf("nothing is changed; your text is in %s\n", name)
+		s.Errorf("nothing was changed; your edits are saved in %s\n", name)
 		return err
 	}
 }

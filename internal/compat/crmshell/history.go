@@ -178,7 +178,7 @@ func (p *historyLevel) find(ctx context.Context, which string) (*ops.Transition,
 		at = len(p.list) - 1 + n
 	}
 	if at < 0 {
-		return nil, face.Failf(face.NoSuch, "there is no transition %q\n  remedy: \"history transitions\" lists them", which)
+		return nil, face.Failf(face.NoSuch, "transition %q not found\n  remedy: list the transitions with \"history transitions\"", which)
 	}
 	return p.of.Transition(ctx, p.list[at].Key)
 }
@@ -194,7 +194,8 @@ func (p *historyLevel) one(ctx context.Context, args []string) error {
 		}
 	}
 	if how == "save" || how == "showdot" {
-		return face.Failf(face.Usage, "history transition %s: the input of a transition is kept by the node that planned it\n  remedy: \"mainstay history NAME --input\" prints it, for crm_simulate", how)
+		return face.Failf(face.Usage, "history transition %s is not supported\n"+
+			"  remedy: export the scheduler input for crm_simulate with \"mainstay history NAME --input\" on the node that was the DC", how)
 	}
 	t, err := p.find(ctx, which)
 	if err != nil {

@@ -40,11 +40,11 @@ func (s *Shell) command(ctx context.Context, level string, words []string) error
 	case len(usages) == 1:
 		return face.Failf(face.Usage, "%s: %v\n  usage: %s", words[0], mismatch, usages[0])
 	case len(usages) > 1:
-		return face.Failf(face.Usage, "%s: the arguments fit no form of the command\n  usage: %s", words[0], strings.Join(usages, "\n         "))
+		return face.Failf(face.Usage, "%s: invalid arguments\n  usage: %s", words[0], strings.Join(usages, "\n         "))
 	case near != "":
-		return face.Failf(face.Usage, "there is no command %q here; did you mean %q?", words[0], near)
+		return face.Failf(face.Usage, "unknown command %q at this level; did you mean %q?", words[0], near)
 	}
-	return face.Failf(face.Usage, "there is no command %q here\n  remedy: \"help\" lists them", words[0])
+	return face.Failf(face.Usage, "unknown command %q at this level\n  remedy: list the commands with \"help\"", words[0])
 }
 
 // matchUsage refuses words that do not fit the only form of a command.
@@ -86,7 +86,7 @@ func (s *Shell) use(args []string) error {
 	if len(args) > 0 && args[0] != "live" {
 		name = args[0]
 		if _, err := face.ReadCIB(face.ShadowFile(s.Getenv, name)); err != nil {
-			return face.Failf(face.NoSuch, "there is no shadow copy %q\n  remedy: \"cib new %s\" makes it", name, name)
+			return face.Failf(face.NoSuch, "shadow CIB %q not found\n  remedy: create it with \"cib new %s\"", name, name)
 		}
 	}
 	env := *s.Env
@@ -116,7 +116,7 @@ func (s *Shell) help(level string, names []string) error {
 		}
 	}
 	if len(names) > 0 && !found {
-		return face.Failf(face.Usage, "there is no help on %s here\n  remedy: \"help\" lists the commands", strings.Join(names, " "))
+		return face.Failf(face.Usage, "no help for %s at this level\n  remedy: list the commands with \"help\"", strings.Join(names, " "))
 	}
 	if len(names) == 0 {
 		s.Printf("  help [COMMAND]\n  ls\n  cd [..|../LEVEL]\n  up\n  quit\n")

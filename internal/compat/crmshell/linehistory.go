@@ -54,10 +54,10 @@ func (p *lineHistory) save() error {
 		return nil
 	}
 	if err := os.MkdirAll(filepath.Dir(p.file), 0o700); err != nil {
-		return fmt.Errorf("history: %w", err)
+		return fmt.Errorf("cannot save the command history: %w", err)
 	}
 	if err := os.WriteFile(p.file, []byte(strings.Join(p.lines, "\n")+"\n"), 0o600); err != nil {
-		return fmt.Errorf("history: %w", err)
+		return fmt.Errorf("cannot save the command history: %w", err)
 	}
 	return nil
 }

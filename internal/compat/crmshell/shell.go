@@ -79,7 +79,7 @@ func (s *Shell) run(ctx context.Context, args []string) error {
 		args = nil
 	}
 	if len(args) > 0 && o.file != "" {
-		return face.Failf(face.Usage, "crm: -f cannot be combined with a command\n  remedy: put the command into the file")
+		return face.Failf(face.Usage, "crm: -f cannot be combined with a command\n  remedy: add the command to the file")
 	}
 	if len(args) > 0 {
 		words := args
@@ -225,9 +225,9 @@ func (s *Shell) cd(ctx context.Context, path string) error {
 	case path == ".":
 		return nil
 	case !isLevel(target):
-		return face.Failf(face.Usage, "cd: there is no level %q\n  remedy: \"ls\" lists them", target)
+		return face.Failf(face.Usage, "cd: unknown level %q\n  remedy: list the levels with \"ls\"", target)
 	case target == path && s.level != "":
-		return face.Failf(face.Usage, "cd: there is no level %s in %s; did you mean \"cd ../%s\"?", target, s.level, target)
+		return face.Failf(face.Usage, "cd: level %s not found in %s; did you mean \"cd ../%s\"?", target, s.level, target)
 	}
 	if err := s.up(ctx); err != nil {
 		return err

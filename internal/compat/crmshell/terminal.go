@@ -244,7 +244,7 @@ func (s *Shell) interruptible(ctx context.Context, line string) error {
 }
 
 // errGone says that nobody answers any more.
-var errGone = errors.New("nobody answers")
+var errGone = errors.New("the terminal was closed")
 
 // ask asks the user a question of yes or no. Whoever presses Ctrl-C wants neither.
 func (s *Shell) ask(question string) (bool, error) {
@@ -276,7 +276,8 @@ func (s *Shell) rescue() error {
 	if err != nil {
 		return err
 	}
-	return face.Failf(face.Error, "your changes are not committed\n  remedy: they are in %s: \"mainstay crm configure load replace %s\"", name, name)
+	return face.Failf(face.Error, "your changes were not committed; they are saved in %s\n"+
+		"  remedy: apply them with \"mainstay crm configure load replace %s\"", name, name)
 }
 
 // tidy makes the names of a list unique and sorted, and leaves out those that do not

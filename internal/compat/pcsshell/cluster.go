@@ -33,14 +33,14 @@ func (s *shell) auth(nodes []string) error {
 	}
 	here, err := os.Hostname()
 	if err != nil {
-		return fmt.Errorf("this machine's name: %w", err)
+		return fmt.Errorf("cannot determine the host name: %w", err)
 	}
 	for _, n := range nodes {
 		if n == here || slices.Contains(members, n) {
 			s.Printf("%s: Authorized\n", n)
 			continue
 		}
-		s.Printf("%s: Authorized by the token that \"cluster setup\" prints for it: no password is needed\n", n)
+		s.Printf("%s: Authorized (no password is needed; \"cluster setup\" prints a join token for this node)\n", n)
 	}
 	return nil
 }
@@ -65,14 +65,14 @@ func (s *shell) members() ([]string, error) {
 func (s *shell) setup(e pcs.Setup) error {
 	here, err := os.Hostname()
 	if err != nil {
-		return fmt.Errorf("this machine's name: %w", err)
+		return fmt.Errorf("cannot determine the host name: %w", err)
 	}
 	if v := s.Getenv("MAINSTAY_NAME"); v != "" {
 		here = v
 	}
 	i := slices.IndexFunc(e.Nodes, func(n pcs.SetupNode) bool { return n.Name == here })
 	if i < 0 {
-		return fmt.Errorf("this machine, %s, is not among the nodes: run the command on one of them", here)
+		return fmt.Errorf("this host (%s) is not in the node list; run the command on one of the listed nodes", here)
 	}
 	own := e.Nodes[i]
 	if len(own.Addrs) == 0 {
@@ -88,7 +88,7 @@ func (s *shell) setup(e pcs.Setup) error {
 	tolerance, toleranceLine := provision.CloudTolerance()
 	text := setup.NewConfig(e.Name, "ring", tolerance, conf.Node{ID: 1, Name: own.Name, Addrs: own.Addrs})
 	if err := s.installer.WriteFiles(o, text, setup.NewKey()); err != nil {
-		return fmt.Errorf("%s: %s; --force overwrites it", own.Name, face.Describe(err))
+		return fmt.Errorf("%s: %s; use --force to overwrite it", own.Name, face.Describe(err))
 	}
 	o.AvoidConsolePort(text)
 	s.Printf("%s: Succeeded\n%s", own.Name, toleranceLine)
@@ -100,7 +100,7 @@ func (s *shell) setup(e pcs.Setup) error {
 		if err != nil {
 			return err
 		}
-		s.Printf("%s: within an hour of \"pcs cluster start\" here, run there: mainstay join %s%s\n", n.Name, token, strings.Join(append([]string{""}, n.Addrs...), " --addr "))
+		s.Printf("%s: run \"pcs cluster start\" here, then run on that node within one hour: mainstay join %s%s\n", n.Name, token, strings.Join(append([]string{""}, n.Addrs...), " --addr "))
 	}
 	if e.Enable {
 		if err := s.powerHere("enable", own.Name+": "); err != nil {
@@ -154,7 +154,7 @@ func resolveHost(s *shell, name string) ([]string, error) {
 		return nil, err
 	}
 	if len(own) == 0 {
-		return nil, fmt.Errorf("%s: no address that others could reach; give addr=ADDRESS behind its name", name)
+		return nil, fmt.Errorf("%s: no address found that other nodes can reach; add addr=ADDRESS after the node name", name)
 	}
 	return own, nil
 }
@@ -165,7 +165,7 @@ func (s *shell) power(e pcs.Power) error {
 	s.installer.DaemonWait = time.Duration(e.Seconds) * time.Second
 	self, err := os.Hostname()
 	if err != nil {
-		return fmt.Errorf("this machine's name: %w", err)
+		return fmt.Errorf("cannot determine the host name: %w", err)
 	}
 	if n, err := s.Client().Node(s.ctx); err == nil {
 		self = n.Self
@@ -213,7 +213,7 @@ func (s *shell) configured() ([]string, error) {
 	}
 	c, problems := conf.Parse(text, name)
 	if conf.Failed(problems) {
-		return nil, fmt.Errorf("%s is not usable; see \"mainstay config check\"", name)
+		return nil, fmt.Errorf("%s is invalid; run \"mainstay config check\" for details", name)
 	}
 	var out []string
 	for _, n := range c.Nodes {
@@ -274,7 +274,7 @@ func (s *shell) leave(c *client.Client) error {
 		}
 		select {
 		case <-ctx.Done():
-			return face.Failf(face.Timeout, "the daemon has not ended after %s; it goes on stopping what it runs", limit)
+			return face.Failf(face.Timeout, "timed out after %s waiting for the daemon to exit; it is still stopping resources", limit)
 		case <-tick.C:
 		}
 	}
@@ -287,11 +287,11 @@ func (s *shell) startHere() error {
 	}
 	here, err := os.Hostname()
 	if err != nil {
-		return fmt.Errorf("this machine's name: %w", err)
+		return fmt.Errorf("cannot determine the host name: %w", err)
 	}
 	o := &provision.Options{Name: here, Engine: "ring", Etc: s.Getenv("MAINSTAY_ETC"), State: node.DefaultStateDir, StartMode: provision.DefaultStartMode()}
 	if !hostfs.Exists(o.ConfigFile()) && !hostfs.Exists(provision.CorosyncFile) {
-		return errors.New("this machine has no cluster configuration: \"pcs cluster setup\" makes one, \"mainstay join\" fetches one")
+		return errors.New("this host has no cluster configuration; create one with \"pcs cluster setup\", or join a cluster with \"mainstay join\"")
 	}
 	if err := s.installer.StartNode(s.ctx, o); err != nil {
 		return err
@@ -307,7 +307,7 @@ func (s *shell) powerThere(verb, name string) error {
 	}
 	i := slices.IndexFunc(n.Peers, func(m ops.Node) bool { return m.Name == name })
 	if i < 0 {
-		return fmt.Errorf("it is no node of this cluster")
+		return fmt.Errorf("not a node of this cluster")
 	}
 	switch member := n.Peers[i].Member; {
 	case verb == "start" && member:
@@ -318,7 +318,7 @@ func (s *shell) powerThere(verb, name string) error {
 	case verb == "kill" && member:
 		return s.Client().Tell(s.ctx, ops.Kill{Node: name})
 	}
-	return fmt.Errorf("cannot be done from here: run \"mainstay pcs cluster %s\" there", verb)
+	return fmt.Errorf("not possible from another node; run \"mainstay pcs cluster %s\" on that node", verb)
 }
 
 // showFile prints the configuration file of the membership layer.
@@ -328,7 +328,7 @@ func (s *shell) showFile(name string) error {
 		return nil
 	}
 	if name != "" {
-		return fmt.Errorf("%s cannot be asked: no daemon runs here", name)
+		return fmt.Errorf("cannot query %s: the local node daemon is not running", name)
 	}
 	text, _, err := provision.ReadConfig("")
 	if err != nil {

@@ -81,7 +81,7 @@ func (s *shell) useFile(name string) error {
 		return nil
 	}
 	if s.Node != nil {
-		return errors.New("-f names a file, and this is about the cluster")
+		return errors.New("-f cannot be used here: this command must work on the live cluster")
 	}
 	s.file = name
 	if !hostfs.Exists(s.file) {
@@ -150,7 +150,7 @@ func (s *shell) Call(tool string, args ...string) pcs.Called {
 	env.Name, env.Stdin, env.Stdout, env.Stderr, env.Terminal = tool, strings.NewReader(""), &out, &errs, false
 	run := s.Program.Tool(tool)
 	if run == nil {
-		return pcs.Called{Err: "there is no tool " + tool, Code: 1}
+		return pcs.Called{Err: "unknown tool " + tool, Code: 1}
 	}
 	code := run(s.ctx, &env, args)
 	return pcs.Called{Out: out.String(), Err: errs.String(), Code: int(code)}
@@ -254,7 +254,7 @@ func (s *shell) effect(e pcs.Effect) error {
 	case pcs.Push, pcs.Own:
 	default:
 		if s.Node != nil {
-			return errors.New("this reaches beyond the configuration: run it in a shell on a node")
+			return errors.New("this command does more than change the CIB; run it in a shell on a cluster node")
 		}
 	}
 	switch e := e.(type) {
@@ -291,7 +291,8 @@ func (s *shell) pushWhole(e pcs.Push) error {
 			return err
 		}
 		if a, b := cib.VersionOf(e.Root), cib.VersionOf(base); a.Compare(b) < 0 {
-			return fmt.Errorf("Unable to push cib\nthe document has version %s, the cluster %s: \"--config\" pushes the configuration whatever the version", a, b)
+			return fmt.Errorf("Unable to push cib\n"+
+				"the file has version %s, which is older than the cluster's %s; use \"--config\" to push the configuration regardless of the version", a, b)
 		}
 		edits, err := difference(base, base.Put(e.Root.Child("configuration")))
 		if err != nil {
@@ -329,7 +330,7 @@ func (s *shell) editSection(scope string) error {
 	}
 	doc, err := cib.Parse(text)
 	if err != nil {
-		return fmt.Errorf("%w\n  your text is in %s", err, name)
+		return fmt.Errorf("%w\n  your edits are saved in %s", err, name)
 	}
 	next := root.Put(doc)
 	if scope != "configuration" {
@@ -340,7 +341,7 @@ func (s *shell) editSection(scope string) error {
 		err = s.Carry(s.ctx, root, edits)
 	}
 	if err != nil {
-		return fmt.Errorf("%w\n  your text is in %s", err, name)
+		return fmt.Errorf("%w\n  your edits are saved in %s", err, name)
 	}
 	s.Errorf("CIB updated\n")
 	return os.Remove(name)

@@ -37,7 +37,7 @@ func (s *Session) RunEditor(ctx context.Context, name string) error {
 	cmd := exec.CommandContext(ctx, "/bin/sh", "-c", editor+` "$1"`, "sh", name)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = s.Stdin, s.Stdout, s.Stderr
 	if err := cmd.Run(); err != nil {
-		return face.Failf(face.Error, "editor %q: %v; your text is in %s", editor, err, name)
+		return face.Failf(face.Error, "editor %q failed: %v; your edits are saved in %s", editor, err, name)
 	}
 	return nil
 }

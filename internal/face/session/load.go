@@ -34,7 +34,7 @@ func (s *Session) Load(ctx context.Context, name string, text []byte, o LoadOpti
 	}
 	if len(ch.Edits) == 0 {
 		if len(bytes.TrimSpace(text)) == 0 && !o.Quiet {
-			s.Errorf("%s: warning: the text is empty; nothing was changed\n", name)
+			s.Errorf("%s: warning: the input is empty; nothing was changed\n", name)
 		}
 		return nil
 	}

@@ -15,7 +15,8 @@ import (
 // MissingInput returns the error for a transition whose scheduler input is stored on another
 // node.
 func MissingInput(t *ops.Transition) error {
-	return face.Failf(face.NoSuch, "the input of transition %s is not kept here\n  remedy: run this on %s, which planned it", t.Key, t.Coordinator)
+	return face.Failf(face.NoSuch, "the scheduler input of transition %s is not stored on this node\n"+
+		"  remedy: run the command on %s, which was the DC at the time", t.Key, t.Coordinator)
 }
 
 // ActiveOn returns the nodes on which a resource is active, sorted.

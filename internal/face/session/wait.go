@@ -69,7 +69,7 @@ func (s *Session) SubmitOperation(ctx context.Context, what string, edits []cib.
 		r, err = crmtools.Await(ctx, s.Env, limit)
 	}
 	if ctx.Err() != nil {
-		return nil, face.Failf(Interrupted, "interrupted; the cluster ends the %s by itself, and \"mainstay status\" shows how far it is", what)
+		return nil, face.Failf(Interrupted, "interrupted; the cluster will complete the %s, and \"mainstay status\" shows its progress", what)
 	}
 	return r, err
 }

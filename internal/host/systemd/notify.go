@@ -13,6 +13,6 @@ func IsSupervisor() bool { return os.Getenv("INVOCATION_ID") != "" && os.Getppid
 // Notify sends a state to systemd with sd_notify, if systemd expects one.
 func Notify(log *slog.Logger, state string) {
 	if _, err := daemon.SdNotify(false, state); err != nil {
-		log.Warn("systemd cannot be told the state of the daemon", "state", state, "error", err)
+		log.Warn("cannot notify systemd", "state", state, "error", err)
 	}
 }

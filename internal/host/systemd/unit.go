@@ -24,10 +24,10 @@ func UpgradeNodeUnit(ctx context.Context, log *slog.Logger) {
 	wrote, err := NodeUnit.Install(program)
 	if err == nil && wrote {
 		err = exec.CommandContext(ctx, "systemctl", "daemon-reload").Run()
-		log.Info("the unit of an earlier release is replaced", "file", NodeUnit.File())
+		log.Info("replaced the systemd unit of an earlier release", "file", NodeUnit.File())
 	}
 	if err != nil {
-		log.Warn("the unit of an earlier release cannot be replaced; this node may be fenced when it is shut down", "file", NodeUnit.File(), "error", err)
+		log.Warn("cannot replace the systemd unit of an earlier release; this node may be fenced when it shuts down", "file", NodeUnit.File(), "error", err)
 	}
 }
 

@@ -19,7 +19,7 @@ func ServeHTTP(ctx context.Context, env *face.Env, address, remedy string, h htt
 	if err != nil {
 		return face.Failf(face.Error, "%v\n  remedy: %s", err, remedy)
 	}
-	env.Errorf("listening at %s\n", l.Addr())
+	env.Errorf("listening on %s\n", l.Addr())
 	server := &http.Server{Handler: h, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute}
 	defer context.AfterFunc(ctx, func() { server.Close() })()
 	if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {

@@ -71,7 +71,7 @@ func logWithoutSyslog(sinks []logging.Sink, options *slog.HandlerOptions, why er
 		sinks = append(sinks, logging.Sink{Writer: os.Stderr, JSON: true, Options: options})
 	}
 	log := logging.New(sinks...)
-	log.Warn("cannot connect to syslog; it is not used until the daemon restarts", "event", "log", "error", why)
+	log.Warn("cannot connect to syslog; logging to syslog is disabled until the daemon restarts", "event", "log", "error", why)
 	return log
 }
 

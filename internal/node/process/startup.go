@@ -84,7 +84,7 @@ func FailStart(ctx context.Context, log *slog.Logger, began time.Time, why error
 // process touches the node's agents, jobs or files.
 func LockNode(state, socket string) (release func(), err error) {
 	if pid := socketOwner(socket); pid != 0 {
-		return nil, fmt.Errorf("another node daemon (pid %d) answers at %s; see \"systemctl status mainstay\", or end it first", pid, socket)
+		return nil, fmt.Errorf("another node daemon (pid %d) is listening on %s; check \"systemctl status mainstay\", or stop it first", pid, socket)
 	}
 	if err := os.MkdirAll(state, 0o750); err != nil {
 		return nil, err
@@ -95,7 +95,7 @@ func LockNode(state, socket string) (release func(), err error) {
 	}
 	if err := unix.Flock(int(dir.Fd()), unix.LOCK_EX|unix.LOCK_NB); err != nil {
 		dir.Close()
-		return nil, fmt.Errorf("another node daemon uses %s (%w); end it first, or give this one its own --state, --run-dir and --socket", state, err)
+		return nil, fmt.Errorf("another node daemon is using %s (%w); stop it first, or run this one with its own --state, --run-dir and --socket", state, err)
 	}
 	return func() { dir.Close() }, nil
 }

@@ -42,7 +42,7 @@ func Parse(root *cib.Elem, text []byte, replace bool) *Change {
 		c.readCRM(root, string(text), replace)
 	}
 	if c.After != nil && c.After.Bytes() > cib.MaxBytes {
-		c.fail(cib.Problem{Msg: fmt.Sprintf("the configuration would have %d bytes; a cluster takes at most %d", c.After.Bytes(), cib.MaxBytes), Remedy: "leave something out, or make it shorter"})
+		c.fail(cib.Problem{Msg: fmt.Sprintf("the configuration would be %d bytes; the limit is %d", c.After.Bytes(), cib.MaxBytes), Remedy: "reduce the size of the configuration"})
 	}
 	if replace && c.After != nil {
 		if p := crm.Erasure(root, c.After); p != nil {
@@ -129,7 +129,7 @@ func (c *Change) readXML(text []byte, vocabulary string) []cib.Edit {
 	case "configuration":
 		return c.sectionEdits(doc)
 	case "status":
-		c.fail(cib.Problem{Line: doc.Line(), Msg: "the status section belongs to the cluster", Remedy: "load the configuration only"})
+		c.fail(cib.Problem{Line: doc.Line(), Msg: "cannot load a status section: the cluster maintains it", Remedy: "load only the configuration section"})
 		return nil
 	}
 	return []cib.Edit{{Op: cib.OpModify, Elem: doc}}
@@ -138,7 +138,7 @@ func (c *Change) readXML(text []byte, vocabulary string) []cib.Edit {
 // sectionEdits merges every section of a configuration.
 func (c *Change) sectionEdits(conf *cib.Elem) []cib.Edit {
 	if conf == nil {
-		c.fail(cib.Problem{Msg: "the document has no <configuration>"})
+		c.fail(cib.Problem{Msg: "the CIB has no <configuration> section"})
 		return nil
 	}
 	var edits []cib.Edit

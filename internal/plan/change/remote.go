@@ -21,7 +21,7 @@ func (c *Change) ValidateRemotes(before *cib.Elem) {
 		}
 		p := cib.Problem{ID: e.ID(), Line: lines[e.ID()], Severity: cib.Warning, Msg: remoteNote(e)}
 		if n := intent.Node(before, e.ID()); n != nil && n.Elem.Get("type") != "remote" {
-			p.Severity, p.Msg = cib.Error, "primitive "+e.ID()+": a member has this name, and a remote node is called as its resource: choose another one"
+			p.Severity, p.Msg = cib.Error, "primitive "+e.ID()+": a cluster node already has this name; a remote node takes the name of its resource, so choose another ID"
 		}
 		c.Problems = append(c.Problems, p)
 		return true
@@ -32,11 +32,11 @@ func (c *Change) ValidateRemotes(before *cib.Elem) {
 func remoteNote(e *cib.Elem) string {
 	switch {
 	case e.Name() == "bundle":
-		return "bundle " + e.ID() + ": its containers get \"mainstay remote\" in the place of pacemaker_remoted; the image needs the resource's agent"
+		return "bundle " + e.ID() + ": its containers run \"mainstay remote\" instead of pacemaker_remoted; the image must contain the resource agent"
 	case e.Get("type") == "remote" && e.Get("provider") == "pacemaker":
-		return "primitive " + e.ID() + ": \"mainstay remote\" has to run on that machine, in the place of pacemaker_remoted"
+		return "primitive " + e.ID() + ": the remote node must run \"mainstay remote\" instead of pacemaker_remoted"
 	}
-	return "primitive " + e.ID() + ": \"mainstay remote\" has to run in the machine, in the place of pacemaker_remoted"
+	return "primitive " + e.ID() + ": the guest node must run \"mainstay remote\" instead of pacemaker_remoted"
 }
 
 // remotes finds the resources that make remote and guest nodes, by id.

@@ -32,11 +32,11 @@ func (c Catalog) Validate(before, after *cib.Elem) []cib.Problem {
 		near, ok := c.Find(n)
 		switch {
 		case !ok && near != "":
-			out = append(out, cib.Problem{ID: e.ID(), Severity: cib.Error, Msg: "resource " + e.ID() + ": there is no agent " + n.String(),
+			out = append(out, cib.Problem{ID: e.ID(), Severity: cib.Error, Msg: "resource " + e.ID() + ": unknown agent " + n.String(),
 				Remedy: "did you mean " + agent.Name{Class: n.Class, Provider: n.Provider, Type: near}.String() + "?"})
 		case !ok && (c.missing || n.Class == "systemd" || n.Class == "service" || old != nil && agentOf(old) == n):
 			out = append(out, cib.Problem{ID: e.ID(), Severity: cib.Warning, Msg: "resource " + e.ID() + ": agent " + n.String() + " is not installed on this node",
-				Remedy: "install it where the resource shall run; there it is reported as not installed until then"})
+				Remedy: "install it on every node that may run the resource; until then, operations there fail with \"not installed\""})
 		case !ok:
 			out = append(out, cib.Problem{ID: e.ID(), Severity: cib.Error, Msg: "resource " + e.ID() + ": agent " + n.String() + " is not installed on this node",
 				Remedy: installRemedy(n)})
@@ -54,10 +54,9 @@ func (c Catalog) Validate(before, after *cib.Elem) []cib.Problem {
 // installRemedy returns the remedy for an agent that is not installed.
 func installRemedy(n agent.Name) string {
 	if n.Type == playground.FenceAgentName {
-		return "only the machines of mainstay playground have that switch; name what cuts off yours, as examples/first.crm does with management boards, " +
-			"or try the configuration with mainstay playground FILE"
+		return "this fence agent exists only in the playground; configure a real fence device (examples/first.crm uses BMCs), or test the configuration with \"mainstay playground FILE\""
 	}
-	return "install it, or give --missing-agents if only other nodes have it"
+	return "install the agent, or use --missing-agents if it is installed only on other nodes"
 }
 
 // agentOf names the agent of a primitive or template.
@@ -90,14 +89,14 @@ func validateParameters(e *cib.Elem, n agent.Name, m *agent.Metadata) []cib.Prob
 			if near := cib.Nearest(name, known); near != "" {
 				p.Remedy = "did you mean " + near + "?"
 			} else {
-				p.Remedy = "it takes " + strings.Join(known, ", ")
+				p.Remedy = "valid parameters are " + strings.Join(known, ", ")
 			}
 			out = append(out, p)
 		}
 	}
 	for _, p := range m.Parameters {
 		if p.Required && !p.HasDefault && !given[p.Name] && !shared && n.Class == "ocf" {
-			out = append(out, cib.Problem{ID: e.ID(), Severity: cib.Error, Msg: "resource " + e.ID() + ": agent " + n.String() + " needs parameter " + p.Name,
+			out = append(out, cib.Problem{ID: e.ID(), Severity: cib.Error, Msg: "resource " + e.ID() + ": agent " + n.String() + " requires parameter " + p.Name,
 				Remedy: strings.TrimSuffix("add params "+p.Name+"=… ("+p.Short+")", " ()")})
 		}
 	}

@@ -74,7 +74,7 @@ func TestInstallLeavesOthers(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 2 {
-		if code, said := mainstay(t, root, "install-agents", root, "--program", "/x/mainstay"); code != face.OK || said != "left as it is: "+theirs+"\n" {
+		if code, said := mainstay(t, root, "install-agents", root, "--program", "/x/mainstay"); code != face.OK || said != "kept existing file "+theirs+"\n" {
 			t.Errorf("exit code %d: %s", code, said)
 		}
 	}

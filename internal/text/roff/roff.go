@@ -46,18 +46,6 @@ func (b *Page) Synopsis(usage string) {
 	b.Line(".B %s", Escape(usage))
 }
 
-// Paragraphs writes running text; an empty line begins a paragraph.
-func (b *Page) Paragraphs(text string) {
-	for l := range strings.Lines(text) {
-		if l = strings.TrimSpace(l); l == "" {
-			l = ".PP"
-		} else {
-			l = Escape(l)
-		}
-		b.Line("%s", l)
-	}
-}
-
 // Text writes a section of running text, unless the text is empty.
 func (b *Page) Text(title, text string) {
 	if text != "" {
@@ -81,3 +69,18 @@ func (b *Page) Literal(title, text string) {
 
 // Item writes an entry of a definition list.
 func (b *Page) Item(name, text string) { b.Line(".TP\n.B %s\n%s", Escape(name), Escape(text)) }
+
+// Paragraphs writes running text. An empty line starts a paragraph, and indented lines keep
+// their layout.
+func (b *Page) Paragraphs(text string) {
+	for l := range strings.Lines(text) {
+		switch l = strings.TrimRight(l, " \n"); {
+		case l == "":
+			b.Line(".PP")
+		case l[0] == ' ':
+			b.Line(".nf\n%s\n.fi", Escape(l))
+		default:
+			b.Line("%s", Escape(l))
+		}
+	}
+}

@@ -17,10 +17,10 @@ mainstay status
 ----
 ----
 web does not run: this partition has no quorum, so it starts nothing (no-quorum-policy=stop)
-cure: bring back n2 and n3
+fix: bring back n2 and n3
 then web starts on n1
 next: Start web ( n1 ) due to no quorum (blocked)
-web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is stopped; scores by node:
   n1: 0
   n2: 0
       -INFINITY  the node is not in the cluster
@@ -61,10 +61,10 @@ ask
 mainstay explain web
 ----
 web does not run: this partition has no quorum, so it starts nothing (no-quorum-policy=freeze)
-cure: bring back n2 and n3
+fix: bring back n2 and n3
 then web starts on n1
 next: Start web ( n1 ) due to no quorum (blocked)
-web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is stopped; scores by node:
   n1: 0
   n2: 0
       -INFINITY  the node is not in the cluster
@@ -88,10 +88,10 @@ mainstay explain db
 mainstay explain n3
 ----
 db waits until n3, where it ran, is cut off: it vanished: no link to it answered any more; no fence device can cut n3 off
-cure: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
+fix: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
 then db starts on n2
 next: Move db ( n3 -> n2 )
-db (ocf:heartbeat:pgsql) is started on n3; its scores, and what they are made of:
+db (ocf:heartbeat:pgsql) is started on n3; scores by node:
 * n3: 100
       +100  location constraint [db-home]
       -INFINITY  the node is to be cut off first
@@ -100,7 +100,7 @@ db (ocf:heartbeat:pgsql) is started on n3; its scores, and what they are made of
 # mainstay fence confirm n3
 => db starts on n2; nothing else is touched
 n3 has to be cut off: it vanished: no link to it answered any more; no fence device can cut n3 off
-cure: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
+fix: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
 then db starts on n2
 next: Fence n3 ( reboot ) due to peer is no longer part of the cluster
 next: Move db ( n3 -> n2 )
@@ -116,9 +116,9 @@ ask
 mainstay explain web
 ----
 web does not run: fencing is enabled, and there is no fence device, so nothing may start
-cure: configure a fence device for every node; only in a test cluster without data that can be lost: mainstay crm configure property stonith-enabled=false
+fix: configure a fence device for every node; only in a test cluster without data that can be lost: mainstay crm configure property stonith-enabled=false
 then web starts on n1
-web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is stopped; scores by node:
   fencing is enabled, and there is no fence device
   n1: 0
   n2: 0
@@ -140,9 +140,9 @@ mainstay explain web
 mainstay explain db n2
 ----
 web does not run: no constraint allows web on n1, n2 and n3, and this cluster asks for one (symmetric-cluster=false)
-cure: mainstay crm configure location web-on-n1 web 0: n1
+fix: mainstay crm configure location web-on-n1 web 0: n1
 then web starts on n1
-web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is stopped; scores by node:
   n1: -
       -INFINITY  no constraint allows it there, and this cluster asks for one (symmetric-cluster=false)
   n2: -
@@ -152,9 +152,9 @@ web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
 # mainstay crm configure location web-on-n1 web 0: n1
 => web starts on n1; nothing else is touched
 db runs on n1, not on n2: no constraint allows db on n2, and this cluster asks for one (symmetric-cluster=false)
-cure: mainstay resource move db n2
+fix: mainstay resource move db n2
 then db moves from n1 to n2
-db (ocf:heartbeat:pgsql) is started on n1; its scores, and what they are made of:
+db (ocf:heartbeat:pgsql) is started on n1; scores by node:
   n2: -
       -INFINITY  no constraint allows it there, and this cluster asks for one (symmetric-cluster=false)
 # mainstay resource move db n2
@@ -173,9 +173,9 @@ ask
 mainstay explain big
 ----
 big does not run: big needs 3500 memory: n1 has 1096 of 4096 left beside small, n2 has 2048 of 2048 left
-cure: stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization n1 set memory 6500
+fix: stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization n1 set memory 6500
 then big starts on n1
-big (ocf:heartbeat:VirtualDomain) is stopped; its scores, and what they are made of:
+big (ocf:heartbeat:VirtualDomain) is stopped; scores by node:
   n1: 0
       -INFINITY  the node has not enough left of what it needs (utilization)
   n2: 0
@@ -203,15 +203,15 @@ mainstay explain n1
 ----
 web does not run: the health of n1 is bad: #health-smart=red
   the configuration forbids web on n2 [web-1]
-cure: mend that on n1; the health agent then sets the attribute to green
+fix: mend that on n1; the health agent then sets the attribute to green
 then web starts on n1
-web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  the node's health (node-health-strategy)
   n2: -INFINITY
       -INFINITY  location constraint [web-1]
 n1 takes no services: the health of n1 is bad: #health-smart=red
-cure: mend that on n1; the health agent then sets the attribute to green
+fix: mend that on n1; the health agent then sets the attribute to green
 then web starts on n1
 
 # The ticket is at the other site.
@@ -229,10 +229,10 @@ mainstay explain payments
 ----
 web does not run: db needs ticket payments, which this site does not have [db-needs-payments]
   web starts after db [web-db]
-cure: if booth manages it: mainstay ticket grant payments; else, once no other site uses it: crm_ticket --ticket payments --grant --force
+fix: if booth manages it: mainstay ticket grant payments; else, once no other site uses it: crm_ticket --ticket payments --grant --force
 then db starts on n1; web starts on n2
 next: Start web ( n1 ) due to the start of db, which cannot be done (blocked)
-web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is stopped; scores by node:
   -INFINITY  it waits for db
   n1: 0
   n2: 0
@@ -240,7 +240,7 @@ web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
 # crm_ticket --ticket payments --grant --force
 => db starts on n1; web starts on n2; nothing else is touched
 this site does not have ticket payments, which db needs
-cure: if booth manages it: mainstay ticket grant payments; else, once no other site uses it: crm_ticket --ticket payments --grant --force
+fix: if booth manages it: mainstay ticket grant payments; else, once no other site uses it: crm_ticket --ticket payments --grant --force
 then db starts on n1; web starts on n2
 
 # All nodes that may run it are in standby.
@@ -262,9 +262,9 @@ mainstay explain n1
 web does not run: n1 is in standby
   web runs only with ip [web-ip]
   the configuration forbids ip on n2 [never-2]
-cure: mainstay node online n1
+fix: mainstay node online n1
 then ip and web start on n1
-web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  it runs only with ip [web-ip]
       -INFINITY  the node is in standby
@@ -274,7 +274,7 @@ web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
 => ip starts on n1; web starts on n1; nothing else is touched
 never-2 keeps ip off n2; without it ip and web start on n2
 n1 takes no services: n1 is in standby
-cure: mainstay node online n1
+fix: mainstay node online n1
 then ip and web start on n1
 
 # Two services that exclude each other, and one node left.
@@ -292,9 +292,9 @@ mainstay explain b
 ----
 b does not run: n2 is in standby
   b must not run where a runs, which is on n1 [apart]
-cure: mainstay node online n2
+fix: mainstay node online n2
 then b starts on n2
-b (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+b (ocf:heartbeat:Dummy) is stopped; scores by node:
   n2: 0
       -INFINITY  the node is in standby
   n1: -INFINITY
@@ -315,7 +315,7 @@ mainstay explain n2
 mainstay explain n9
 ----
 web runs on n1: no other node has a better score
-web (ocf:heartbeat:nginx) is started on n1; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is started on n1; scores by node:
 * n1: 0
   n2: 0
   n3: 0

@@ -23,9 +23,9 @@ mainstay explain front
 mainstay explain front n2
 ----
 db does not run: start of db failed on n1 at 03:12:00: "cannot open /var/lib/pgsql/data: permission denied"; it failed on n2 and n3, too; a failed start is final for a node (start-failure-is-fatal)
-cure: mend what the agent complains of, then: mainstay resource cleanup db
+fix: mend what the agent complains of, then: mainstay resource cleanup db
 then db starts on n1; api and front start on n2
-db (ocf:heartbeat:pgsql) is stopped; its scores, and what they are made of:
+db (ocf:heartbeat:pgsql) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  it failed there as often as it may (migration-threshold)
   n2: -INFINITY
@@ -36,10 +36,10 @@ db (ocf:heartbeat:pgsql) is stopped; its scores, and what they are made of:
 => db starts on n1; api starts on n2; front starts on n2; nothing else is touched
 api does not run: start of db failed on n1 at 03:12:00: "cannot open /var/lib/pgsql/data: permission denied"; it failed on n2 and n3, too; a failed start is final for a node (start-failure-is-fatal)
   api starts after db [api-after-db]
-cure: mend what the agent complains of, then: mainstay resource cleanup db
+fix: mend what the agent complains of, then: mainstay resource cleanup db
 then db starts on n1; api and front start on n2
 next: Start api ( n1 ) due to the start of db, which cannot be done (blocked)
-api (ocf:heartbeat:anything) is stopped; its scores, and what they are made of:
+api (ocf:heartbeat:anything) is stopped; scores by node:
   -INFINITY  it waits for db
   n1: 0
   n2: 0
@@ -47,10 +47,10 @@ api (ocf:heartbeat:anything) is stopped; its scores, and what they are made of:
 front does not run: start of db failed on n1 at 03:12:00: "cannot open /var/lib/pgsql/data: permission denied"; it failed on n2 and n3, too; a failed start is final for a node (start-failure-is-fatal)
   front runs only with api [front-with-api]
   api starts after db [api-after-db]
-cure: mend what the agent complains of, then: mainstay resource cleanup db
+fix: mend what the agent complains of, then: mainstay resource cleanup db
 then db starts on n1; api and front start on n2
 next: Start front ( n1 ) due to colocation with api (blocked)
-front (ocf:heartbeat:IPaddr2) is stopped; its scores, and what they are made of:
+front (ocf:heartbeat:IPaddr2) is stopped; scores by node:
   -INFINITY  it runs only with api [front-with-api]
   n1: 0
   n2: -INFINITY
@@ -60,10 +60,10 @@ front (ocf:heartbeat:IPaddr2) is stopped; its scores, and what they are made of:
 front runs neither on n2 nor elsewhere: start of db failed on n1 at 03:12:00: "cannot open /var/lib/pgsql/data: permission denied"; it failed on n2 and n3, too; a failed start is final for a node (start-failure-is-fatal)
   front runs only with api [front-with-api]
   api starts after db [api-after-db]
-cure: mend what the agent complains of, then: mainstay resource cleanup db
+fix: mend what the agent complains of, then: mainstay resource cleanup db
 then db starts on n1; api and front start on n2
 next: Start front ( n1 ) due to colocation with api (blocked)
-front (ocf:heartbeat:IPaddr2) is stopped; its scores, and what they are made of:
+front (ocf:heartbeat:IPaddr2) is stopped; scores by node:
   -INFINITY  it runs only with api [front-with-api]
   n2: -INFINITY
       -INFINITY  it runs only with api [front-with-api]
@@ -85,14 +85,14 @@ ask
 mainstay explain web
 ----
 web does not run: n2 is in standby; start of web failed on n1 at 03:12:00: "Setup problem: couldn't find command: nginx"
-why it does not run; any one of these cures would do:
+why it does not run; any one of these fixes is enough:
   n2 is in standby
-    cure: mainstay node online n2
+    fix: mainstay node online n2
     then web starts on n2
   start of web failed on n1 at 03:12:00: "Setup problem: couldn't find command: nginx"
-    cure: install on n1 what the agent asks for, then: mainstay resource cleanup web
+    fix: install on n1 what the agent asks for, then: mainstay resource cleanup web
     then web starts on n1
-web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is stopped; scores by node:
   n2: 0
       -INFINITY  the node is in standby
   n1: -INFINITY
@@ -118,9 +118,9 @@ ask
 mainstay explain ip
 ----
 ip does not run: start of ip failed on n1 at 03:12:00: "[10.0.0.300] is not a valid IP address"
-cure: correct the parameters: mainstay crm configure edit ip, then: mainstay resource cleanup ip
+fix: correct the parameters: mainstay crm configure edit ip, then: mainstay resource cleanup ip
 then ip starts on n1
-ip (ocf:heartbeat:IPaddr2) is stopped; its scores, and what they are made of:
+ip (ocf:heartbeat:IPaddr2) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  it failed because of its configuration, which no node can help
       -INFINITY  it failed there as often as it may (migration-threshold)
@@ -152,9 +152,9 @@ mainstay explain web n1
 mainstay explain n1
 ----
 web runs on n2, although it prefers n1 [web-likes-n1]: monitor of web failed on n1 at 03:12:00: "nginx process died"; that was failure 2 there, and 2 are allowed (migration-threshold)
-cure: mend what the agent complains of, then: mainstay resource cleanup web
+fix: mend what the agent complains of, then: mainstay resource cleanup web
 then web moves from n2 to n1
-web (ocf:heartbeat:nginx) is started on n2; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is started on n2; scores by node:
 * n2: 0
   n3: 0
   n1: -INFINITY
@@ -163,9 +163,9 @@ web (ocf:heartbeat:nginx) is started on n2; its scores, and what they are made o
 # mainstay resource cleanup web
 => web moves from n2 to n1, away 1.0 s; nothing else is touched
 web runs on n2, not on n1: monitor of web failed on n1 at 03:12:00: "nginx process died"; that was failure 2 there, and 2 are allowed (migration-threshold)
-cure: mend what the agent complains of, then: mainstay resource cleanup web
+fix: mend what the agent complains of, then: mainstay resource cleanup web
 then web moves from n2 to n1
-web (ocf:heartbeat:nginx) is started on n2; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is started on n2; scores by node:
   n1: -INFINITY
       +100  location constraint [web-likes-n1]
       -INFINITY  it failed there as often as it may (migration-threshold)
@@ -195,9 +195,9 @@ mainstay status
 ----
 ----
 db is stuck on n1: stop of db failed on n1 at 03:12:00: "server does not shut down"; since then the cluster leaves it alone
-cure: mend what the agent complains of, then: mainstay resource cleanup db
+fix: mend what the agent complains of, then: mainstay resource cleanup db
 then fs and db move from n1 to n2
-db (ocf:heartbeat:pgsql) is started on n1, failed, blocked, unmanaged; its scores, and what they are made of:
+db (ocf:heartbeat:pgsql) is started on n1, failed, blocked, unmanaged; scores by node:
   n2: 0
 * n1: -INFINITY
       -INFINITY  it could not be stopped there
@@ -210,10 +210,10 @@ db (ocf:heartbeat:pgsql) is started on n1, failed, blocked, unmanaged; its score
 => fs moves from n1 to n2, away 2.0 s; db moves from n1 to n2, away 10.0 s; nothing else is touched
 fs is stuck on n1: stop of db failed on n1 at 03:12:00: "server does not shut down"; since then the cluster leaves it alone
   fs waits for db
-cure: mend what the agent complains of, then: mainstay resource cleanup db
+fix: mend what the agent complains of, then: mainstay resource cleanup db
 then fs and db move from n1 to n2
 next: Stop fs ( n1 ) due to the stop of db, which cannot be done (blocked)
-fs (ocf:heartbeat:Filesystem) is started on n1; its scores, and what they are made of:
+fs (ocf:heartbeat:Filesystem) is started on n1; scores by node:
   -INFINITY  it waits for db
   -INFINITY  it has to stop first where it is, and cannot
   n2: 0
@@ -221,9 +221,9 @@ fs (ocf:heartbeat:Filesystem) is started on n1; its scores, and what they are ma
 * n1: -INFINITY
       -INFINITY  the node is in standby
 store is stuck on n1: stop of db failed on n1 at 03:12:00: "server does not shut down"; since then the cluster leaves it alone
-cure: mend what the agent complains of, then: mainstay resource cleanup db
+fix: mend what the agent complains of, then: mainstay resource cleanup db
 then fs and db move from n1 to n2
-store (group) is active on n1; its scores, and what they are made of:
+store (group) is active on n1; scores by node:
 * n1: 0
   n2: 0
   n3: 0
@@ -283,8 +283,8 @@ mainstay status
 ----
 ----
 db is stuck on n1: monitor of db failed on n1 at 03:12:00: "replication is broken"; since then the cluster leaves it alone
-cure: mend what the agent complains of, then: mainstay resource cleanup db
-db (ocf:heartbeat:pgsql) is started on n1, failed, blocked, unmanaged; its scores, and what they are made of:
+fix: mend what the agent complains of, then: mainstay resource cleanup db
+db (ocf:heartbeat:pgsql) is started on n1, failed, blocked, unmanaged; scores by node:
 * n1: INFINITY
       +INFINITY  it runs there, and the cluster does not manage it
   n2: 0
@@ -325,9 +325,9 @@ ask
 mainstay explain db
 ----
 db does not run: monitor of db failed on n1 at 03:12:00: the agent gives no reason (exit code 1)
-cure: look into the log of n1 for what db died of, and mend that, then: mainstay resource cleanup db
+fix: look into the log of n1 for what db died of, and mend that, then: mainstay resource cleanup db
 then db starts on n1
-db (ocf:heartbeat:pgsql) is stopped; its scores, and what they are made of:
+db (ocf:heartbeat:pgsql) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  it failed, and is to stay stopped then (on-fail=stop)
   n2: -INFINITY
@@ -353,7 +353,7 @@ ask
 mainstay explain db
 ----
 db runs on n1: no other node has a better score; it was restarted there after its monitor failed at 03:12:00: it did not end in time (timeout)
-db (ocf:heartbeat:pgsql) is started on n1; its scores, and what they are made of:
+db (ocf:heartbeat:pgsql) is started on n1; scores by node:
 * n1: 0
   n2: 0
   n3: 0
@@ -377,9 +377,9 @@ mainstay explain db
 mainstay explain db n1
 ----
 db runs on n2, although it prefers n1 [db-likes-n1]: start of db failed on n1 at 03:12:00: "disk quota exceeded"; a failed start is final for a node (start-failure-is-fatal)
-cure: mend what the agent complains of, then: mainstay resource cleanup db
+fix: mend what the agent complains of, then: mainstay resource cleanup db
 then db moves from n2 to n1
-db (ocf:heartbeat:pgsql) is started on n2; its scores, and what they are made of:
+db (ocf:heartbeat:pgsql) is started on n2; scores by node:
 * n2: 100
       +100  it runs there, and stays if it can (resource-stickiness)
   n3: 0
@@ -389,9 +389,9 @@ db (ocf:heartbeat:pgsql) is started on n2; its scores, and what they are made of
 # mainstay resource cleanup db
 => db moves from n2 to n1, away 8.0 s; nothing else is touched
 db runs on n2, not on n1: start of db failed on n1 at 03:12:00: "disk quota exceeded"; a failed start is final for a node (start-failure-is-fatal)
-cure: mend what the agent complains of, then: mainstay resource cleanup db
+fix: mend what the agent complains of, then: mainstay resource cleanup db
 then db moves from n2 to n1
-db (ocf:heartbeat:pgsql) is started on n2; its scores, and what they are made of:
+db (ocf:heartbeat:pgsql) is started on n2; scores by node:
   n1: -INFINITY
       +500  location constraint [db-likes-n1]
       -INFINITY  it failed there as often as it may (migration-threshold)
@@ -411,9 +411,9 @@ ask
 mainstay explain db n3
 ----
 db runs on n1, not on n3: monitor of db failed on n3 at 03:12:00: a program that it needs is not installed (exit code 5)
-cure: install on n3 what the agent asks for, then: mainstay resource cleanup db
+fix: install on n3 what the agent asks for, then: mainstay resource cleanup db
 then db moves from n1 to n3
-db (ocf:heartbeat:pgsql) is started on n1; its scores, and what they are made of:
+db (ocf:heartbeat:pgsql) is started on n1; scores by node:
   n3: -INFINITY
       -INFINITY  its agent cannot even look there whether it runs
       +200  location constraint [db-n3]

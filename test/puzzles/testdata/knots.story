@@ -19,9 +19,9 @@ mainstay explain ip
 mainstay explain ip n1
 ----
 g runs on n2, although it prefers n1 [g-home]: monitor of app failed on n1 at 03:12:00: "out of memory"; one failure is enough to leave a node (migration-threshold=1)
-cure: mend what the agent complains of, then: mainstay resource cleanup app
+fix: mend what the agent complains of, then: mainstay resource cleanup app
 then ip and app move from n2 to n1
-g (group) is active on n2; its scores, and what they are made of:
+g (group) is active on n2; scores by node:
   n1: 100
       +100  location constraint [g-home]
 * n2: 0
@@ -41,18 +41,18 @@ g (group) is active on n2; its scores, and what they are made of:
 => ip moves from n2 to n1, away 0.1 s; app moves from n2 to n1, away 0.2 s; nothing else is touched
 ip runs on n2, although it prefers n1 [g-home]: monitor of app failed on n1 at 03:12:00: "out of memory"; one failure is enough to leave a node (migration-threshold=1)
   ip goes where app can run, too (group g)
-cure: mend what the agent complains of, then: mainstay resource cleanup app
+fix: mend what the agent complains of, then: mainstay resource cleanup app
 then ip and app move from n2 to n1
-ip (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+ip (ocf:heartbeat:Dummy) is started on n2; scores by node:
 * n2: 0
   n3: 0
   n1: -INFINITY
       +100  location constraint [g-home]
 ip runs on n2, not on n1: monitor of app failed on n1 at 03:12:00: "out of memory"; one failure is enough to leave a node (migration-threshold=1)
   ip goes where app can run, too (group g)
-cure: mend what the agent complains of, then: mainstay resource cleanup app
+fix: mend what the agent complains of, then: mainstay resource cleanup app
 then ip and app move from n2 to n1
-ip (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+ip (ocf:heartbeat:Dummy) is started on n2; scores by node:
   n1: -INFINITY
       +100  location constraint [g-home]
 
@@ -72,9 +72,9 @@ mainstay explain db n1
 ----
 db runs on n2, although it prefers n1 [db-home]: the configuration forbids report on n1 [report-off-n1]
   db goes where report can run, too [report-with-db]
-cure: if that is no longer wanted: mainstay crm configure delete report-off-n1
+fix: if that is no longer wanted: mainstay crm configure delete report-off-n1
 then db and report move from n2 to n1
-db (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+db (ocf:heartbeat:Dummy) is started on n2; scores by node:
 * n2: 0
   n3: 0
   n1: -INFINITY
@@ -83,9 +83,9 @@ db (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of
 => db moves from n2 to n1, away 0.1 s; report moves from n2 to n1, away 0.1 s; nothing else is touched
 db runs on n2, not on n1: the configuration forbids report on n1 [report-off-n1]
   db goes where report can run, too [report-with-db]
-cure: if that is no longer wanted: mainstay crm configure delete report-off-n1
+fix: if that is no longer wanted: mainstay crm configure delete report-off-n1
 then db and report move from n2 to n1
-db (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+db (ocf:heartbeat:Dummy) is started on n2; scores by node:
   n1: -INFINITY
       +100  location constraint [db-home]
 
@@ -110,9 +110,9 @@ mainstay explain apart
 ----
 c does not run: n3 is in standby
   c must not run where a runs, which is on n1 [apart]
-cure: mainstay node online n3
+fix: mainstay node online n3
 then c starts on n3
-c (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+c (ocf:heartbeat:Dummy) is stopped; scores by node:
   n3: 0
       -INFINITY  the node is in standby
   n1: -INFINITY
@@ -122,7 +122,7 @@ c (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
 # mainstay node online n3
 => c starts on n3; nothing else is touched
 a runs on n1: no other node has a better score
-a (ocf:heartbeat:Dummy) is started on n1; its scores, and what they are made of:
+a (ocf:heartbeat:Dummy) is started on n1; scores by node:
 * n1: 0
   n2: 0
   n3: -INFINITY
@@ -149,9 +149,9 @@ mainstay explain b
 mainstay explain a
 ----
 b does not run: b needs 6 memory: n1 has 2 of 8 left beside c, n2 has 2 of 8 left beside a
-cure: stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization n1 set memory 12
+fix: stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization n1 set memory 12
 then b starts on n1
-b (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+b (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: 0
       -INFINITY  the node has not enough left of what it needs (utilization)
   n2: 0
@@ -159,7 +159,7 @@ b (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
 # mainstay crm node utilization n1 set memory 12
 => b starts on n1; nothing else is touched
 a runs on n2, the only node that can take it (on n1: the node has not enough left of what it needs (utilization))
-a (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+a (ocf:heartbeat:Dummy) is started on n2; scores by node:
   n1: 0
       -INFINITY  the node has not enough left of what it needs (utilization)
 * n2: 0
@@ -180,9 +180,9 @@ mainstay explain b
 mainstay explain g
 ----
 b does not run: b needs 3 cpu: n1 has 1 of 4 left beside a
-cure: stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization n1 set cpu 6
+fix: stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization n1 set cpu 6
 then b starts on n1
-b (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+b (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: 0
       -INFINITY  the node has not enough left of what it needs (utilization)
   n2: -INFINITY
@@ -190,9 +190,9 @@ b (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
 # mainstay crm node utilization n1 set cpu 6
 => b starts on n1; nothing else is touched
 g runs on n1 without b: b needs 3 cpu: n1 has 1 of 4 left beside a
-cure: stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization n1 set cpu 6
+fix: stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization n1 set cpu 6
 then b starts on n1
-g (group) is active on n1; its scores, and what they are made of:
+g (group) is active on n1; scores by node:
 * n1: 0
   n2: 0
   a (ocf:heartbeat:Dummy) is started on n1
@@ -222,10 +222,10 @@ ask
 mainstay explain c
 ----
 c cannot start: orders c-d, d-c wait for each other: d before c before d
-cure: remove the order that is wrong; if it is this one: mainstay crm configure delete c-d
+fix: remove the order that is wrong; if it is this one: mainstay crm configure delete c-d
 then c starts on n3
 next: Start c ( n3 )
-c (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+c (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: 0
   n2: 0
   n3: 0
@@ -255,9 +255,9 @@ mainstay explain no-web
 ----
 web1 does not run: n3 is in standby
   the configuration forbids web1 on nodes where the name is not n3 [no-web]
-cure: mainstay node online n3
+fix: mainstay node online n3
 then web1 and web2 start on n3
-web1 (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+web1 (ocf:heartbeat:Dummy) is stopped; scores by node:
   n3: 0
       -INFINITY  the node is in standby
   n1: -INFINITY
@@ -267,9 +267,9 @@ web1 (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
 # mainstay node online n3
 => web1 starts on n3; web2 starts on n3; nothing else is touched
 job does not run: the configuration forbids job on nodes where the name is set [no-batch]
-cure: if that is no longer wanted: mainstay crm configure delete no-batch
+fix: if that is no longer wanted: mainstay crm configure delete no-batch
 then job starts on n1
-job (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+job (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  location constraint [no-batch]
   n2: -INFINITY
@@ -292,9 +292,9 @@ ask
 mainstay explain a
 ----
 a does not run: a is told to be stopped (target-role=Stopped in template base)
-cure: mainstay resource start a
+fix: mainstay resource start a
 then a starts on n1
-a (ocf:heartbeat:Dummy) is stopped, disabled; its scores, and what they are made of:
+a (ocf:heartbeat:Dummy) is stopped, disabled; scores by node:
   n1: -INFINITY
       -INFINITY  it is to be stopped (target-role)
   n2: -INFINITY
@@ -318,15 +318,15 @@ ask
 mainstay explain b
 ----
 b does not run: the configuration forbids b on nodes where the name is not n2 [b-only-n2]; the configuration forbids a on nodes where the name is not n1 [a-only-n1]
-why it does not run; any one of these cures would do:
+why it does not run; any one of these fixes is enough:
   the configuration forbids b on nodes where the name is not n2 [b-only-n2]
-    cure: if that is no longer wanted: mainstay crm configure delete b-only-n2
+    fix: if that is no longer wanted: mainstay crm configure delete b-only-n2
     then b starts on n1
   b runs only with a [b-with-a], and
   the configuration forbids a on nodes where the name is not n1 [a-only-n1]
-    cure: if that is no longer wanted: mainstay crm configure delete a-only-n1
+    fix: if that is no longer wanted: mainstay crm configure delete a-only-n1
     then a moves from n1 to n2; b starts on n2
-b (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+b (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  location constraint [b-only-n2]
   n2: -INFINITY
@@ -351,9 +351,9 @@ ask
 mainstay explain a
 ----
 a does not run: the configuration forbids a on nodes where storage is not set or storage is not ssd2 [fast]: n1 has storage=SSD, n2 has no storage
-cure: mend what sets storage
+fix: mend what sets storage
 then a starts on n1
-a (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+a (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  location constraint [fast]
   n2: -INFINITY
@@ -378,9 +378,9 @@ mainstay explain dbs
 mainstay explain dbs n2
 ----
 no instance of dbs is promoted: the agent of db does not allow its promotion: it has set master-db to -INFINITY on n1, -INFINITY on n2 and -1 on n3
-cure: look at the agent's messages there: it gives a promotion score once its data are good
+fix: look at the agent's messages there: it gives a promotion score once its data are good
 then db is promoted on n1
-dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
 * n2: 0
 * n3: 0
@@ -388,9 +388,9 @@ dbs (clone) is active on n1, active on n2, active on n3; its scores, and what th
   db (ocf:pacemaker:Stateful) is unpromoted on n2
   db (ocf:pacemaker:Stateful) is unpromoted on n3
 dbs runs on n2, but is not promoted there: the agent of db does not allow its promotion: it has set master-db to -INFINITY on n2
-cure: look at the agent's messages there: it gives a promotion score once its data are good
+fix: look at the agent's messages there: it gives a promotion score once its data are good
 then db is promoted on n2
-dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n2: 0
   db (ocf:pacemaker:Stateful) is unpromoted on n1
   db (ocf:pacemaker:Stateful) is unpromoted on n2
@@ -416,9 +416,9 @@ mainstay explain dbs
 mainstay explain dbs n1
 ----
 dbs runs on n2 and n3, promoted on n2, not on n1: promote of db failed on n1 at 03:12:00: "replication lag too large"; one failure is enough to leave a node (migration-threshold=1)
-cure: mend what the agent complains of, then: mainstay resource cleanup db
+fix: mend what the agent complains of, then: mainstay resource cleanup db
 then db is demoted on n2; db is promoted on n1
-dbs (clone) is active on n2, active on n3; its scores, and what they are made of:
+dbs (clone) is active on n2, active on n3; scores by node:
 * n2: 0
 * n3: 0
   n1: -INFINITY
@@ -429,9 +429,9 @@ dbs (clone) is active on n2, active on n3; its scores, and what they are made of
 # mainstay resource cleanup db
 => db:0 is demoted on n2; db:2 is promoted on n1; nothing else is touched
 dbs runs on n2 and n3, not on n1: promote of db failed on n1 at 03:12:00: "replication lag too large"; one failure is enough to leave a node (migration-threshold=1)
-cure: mend what the agent complains of, then: mainstay resource cleanup db
+fix: mend what the agent complains of, then: mainstay resource cleanup db
 then db is demoted on n2; db is promoted on n1
-dbs (clone) is active on n2, active on n3; its scores, and what they are made of:
+dbs (clone) is active on n2, active on n3; scores by node:
   n1: -INFINITY
       -INFINITY  it failed there as often as it may (migration-threshold)
   db (ocf:pacemaker:Stateful) is promoted on n2
@@ -460,9 +460,9 @@ mainstay explain dbs
 ----
 dbs runs on n1, but is not promoted there: the configuration forbids vip on n1 [vip-off-n1]
   dbs goes where vip can run, too [vip-with-db]
-cure: if that is no longer wanted: mainstay crm configure delete vip-off-n1
+fix: if that is no longer wanted: mainstay crm configure delete vip-off-n1
 then db is promoted on n1; db is demoted on n2; vip moves from n2 to n1
-dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
   db (ocf:pacemaker:Stateful) is unpromoted on n1
   db (ocf:pacemaker:Stateful) is promoted on n2
@@ -471,9 +471,9 @@ dbs (clone) is active on n1, active on n2, active on n3; its scores, and what th
 => db:0 is promoted on n1; db:1 is demoted on n2; vip moves from n2 to n1, away 0.1 s; nothing else is touched
 dbs runs on n1, n2 and n3, promoted on n2, although its agent prefers n1: the configuration forbids vip on n1 [vip-off-n1]
   dbs goes where vip can run, too [vip-with-db]
-cure: if that is no longer wanted: mainstay crm configure delete vip-off-n1
+fix: if that is no longer wanted: mainstay crm configure delete vip-off-n1
 then db is promoted on n1; db is demoted on n2; vip moves from n2 to n1
-dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
 * n2: 0
 * n3: 0
@@ -503,15 +503,15 @@ ask
 mainstay explain fs
 ----
 fs does not run: n1 is in standby; DRBD forbids the promoted role of drbd on n2 and n3, which missed writes while the nodes were apart [drbd-fence-by-handler-r0-ms]
-why it does not run; any one of these cures would do:
+why it does not run; any one of these fixes is enough:
   n1 is in standby
-    cure: mainstay node online n1
+    fix: mainstay node online n1
     then drbd is promoted on n1; fs starts on n1
   fs runs only with ms in role Promoted [fs-on-drbd], and
   DRBD forbids the promoted role of drbd on n2 and n3, which missed writes while the nodes were apart [drbd-fence-by-handler-r0-ms]
-    cure: bring the node with the newest data back and let DRBD connect; its handler lifts the ban after the resynchronization
+    fix: bring the node with the newest data back and let DRBD connect; its handler lifts the ban after the resynchronization
     then drbd is promoted on n2; fs starts on n2
-fs (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+fs (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  it runs only with ms [fs-on-drbd]
       -INFINITY  the node is in standby
@@ -538,9 +538,9 @@ ask
 mainstay explain a
 ----
 a still runs on n1, although it is told to be stopped: the whole cluster is in maintenance: it neither starts nor stops anything (maintenance-mode=true)
-cure: mainstay crm configure property maintenance-mode=false
+fix: mainstay crm configure property maintenance-mode=false
 then a stops on n1
-a (ocf:heartbeat:Dummy) is started on n1, unmanaged, disabled; its scores, and what they are made of:
+a (ocf:heartbeat:Dummy) is started on n1, unmanaged, disabled; scores by node:
 * n1: -INFINITY
       +INFINITY  it runs there, and the cluster does not manage it
       -INFINITY  it is to be stopped (target-role)
@@ -570,10 +570,10 @@ mainstay explain a
 ----
 a is stuck on n1: stop of b failed on n1 at 03:12:00: "device is busy"; since then the cluster leaves it alone
   a waits for b
-cure: mend what the agent complains of, then: mainstay resource cleanup b
+fix: mend what the agent complains of, then: mainstay resource cleanup b
 then a and b stop on n1
 next: Stop a ( n1 ) (blocked)
-a (ocf:heartbeat:Dummy) is started on n1, disabled; its scores, and what they are made of:
+a (ocf:heartbeat:Dummy) is started on n1, disabled; scores by node:
   -INFINITY  it waits for b
 * n1: -INFINITY
       -INFINITY  it is to be stopped (target-role)
@@ -599,9 +599,9 @@ ask
 mainstay explain b
 ----
 b is about to start on n1; that waits until n3 is cut off: it vanished: no link to it answered any more; no fence device can cut n3 off
-cure: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
+fix: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
 next: Start b ( n1 )
-b (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+b (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: 0
   n2: 0
   n3: 0
@@ -627,10 +627,10 @@ ask
 mainstay explain app
 ----
 app runs on n1; it is about to be restarted: db, which it depends on, starts anew; that waits until n3 is cut off: it vanished: no link to it answered any more; no fence device can cut n3 off
-cure: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
+fix: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
 then db starts on n2
 next: Restart app ( n1 ) due to the start of db
-app (ocf:heartbeat:Dummy) is started on n1; its scores, and what they are made of:
+app (ocf:heartbeat:Dummy) is started on n1; scores by node:
   db, which it depends on, starts anew
 * n1: 10
       +10  location constraint [app-home]
@@ -658,15 +658,15 @@ mainstay explain a
 mainstay explain a n3
 ----
 a does not run: n1 is in standby; n2 is in standby
-why it does not run; any one of these cures would do:
+why it does not run; any one of these fixes is enough:
   a node with a negative score is not used, and the configuration gives a the score -50 on n3 [rather-not], and
   n1 is in standby
-    cure: mainstay node online n1
+    fix: mainstay node online n1
     then a starts on n1
   n2 is in standby
-    cure: mainstay node online n2
+    fix: mainstay node online n2
     then a starts on n2
-a (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+a (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: 0
       -INFINITY  the node is in standby
   n2: 0
@@ -678,15 +678,15 @@ a (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
 # mainstay node online n2
 => a starts on n2; nothing else is touched
 a runs neither on n3 nor elsewhere: n1 is in standby; n2 is in standby
-why it does not run; any one of these cures would do:
+why it does not run; any one of these fixes is enough:
   a node with a negative score is not used, and the configuration gives a the score -50 on n3 [rather-not], and
   n1 is in standby
-    cure: mainstay node online n1
+    fix: mainstay node online n1
     then a starts on n1
   n2 is in standby
-    cure: mainstay node online n2
+    fix: mainstay node online n2
     then a starts on n2
-a (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+a (ocf:heartbeat:Dummy) is stopped; scores by node:
   n3: -50
       -50  location constraint [rather-not]
 
@@ -712,9 +712,9 @@ mainstay explain vm
 ----
 vm runs on n1, although it prefers n2 [vm-home]: start of dlm failed on n2 at 03:12:00: "no such module"; a failed start is final for a node (start-failure-is-fatal)
   vm runs only with dlms [vm-with-dlm]
-cure: mend what the agent complains of, then: mainstay resource cleanup dlm
+fix: mend what the agent complains of, then: mainstay resource cleanup dlm
 then dlm starts on n2; vm moves from n1 to n2
-vm (ocf:heartbeat:Dummy) is started on n1; its scores, and what they are made of:
+vm (ocf:heartbeat:Dummy) is started on n1; scores by node:
 * n1: 0
   n3: 0
   n2: -INFINITY
@@ -743,13 +743,13 @@ mainstay explain c
 b runs on n2: no other node has a better score
 note: b has no monitor operation that is enabled, so the cluster does not notice when it dies
   remedy: add "op monitor interval=10s": mainstay crm configure edit b
-b (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+b (ocf:heartbeat:Dummy) is started on n2; scores by node:
   n1: 0
 * n2: 0
   n3: 0
 c runs on n3, and would be neither moved nor recovered: c is not managed: the cluster neither starts nor stops it (is-managed=false)
-cure: mainstay resource manage c
-c (ocf:heartbeat:Dummy) is started on n3, unmanaged; its scores, and what they are made of:
+fix: mainstay resource manage c
+c (ocf:heartbeat:Dummy) is started on n3, unmanaged; scores by node:
 * n3: INFINITY
       +INFINITY  it runs there, and the cluster does not manage it
   n1: 0
@@ -770,9 +770,9 @@ ask
 mainstay explain b
 ----
 b does not run: g is not managed: the cluster neither starts nor stops it (is-managed=false in rsc_defaults)
-cure: mainstay resource manage g
+fix: mainstay resource manage g
 then a and b start on n1
-b (ocf:heartbeat:Dummy) is stopped, unmanaged; its scores, and what they are made of:
+b (ocf:heartbeat:Dummy) is stopped, unmanaged; scores by node:
   n1: -INFINITY
       -INFINITY  it runs only with a
   n2: -INFINITY
@@ -792,9 +792,9 @@ ask
 mainstay explain a
 ----
 a does not run: a is told to be stopped (target-role=Stopped while it is hours 0-5)
-cure: wait until that is over; or, if the rule is no longer wanted: mainstay resource start a
+fix: wait until that is over; or, if the rule is no longer wanted: mainstay resource start a
 then a starts on n1
-a (ocf:heartbeat:Dummy) is stopped, disabled; its scores, and what they are made of:
+a (ocf:heartbeat:Dummy) is stopped, disabled; scores by node:
   n1: -INFINITY
       -INFINITY  it is to be stopped (target-role)
   n2: -INFINITY
@@ -816,9 +816,9 @@ mainstay explain as
 mainstay explain a:3
 ----
 as runs on n1, n2 and n3 without a:3: as may have 1 instances on a node (clone-node-max), and has them on n1, n2 and n3
-cure: if it should have more: mainstay crm resource meta as set clone-node-max 2
+fix: if it should have more: mainstay crm resource meta as set clone-node-max 2
 then a starts on n1
-as (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+as (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
 * n2: 0
 * n3: 0
@@ -844,9 +844,9 @@ as (clone) is active on n1, active on n2, active on n3; its scores, and what the
 # mainstay crm resource meta as set clone-node-max 2
 => a:3 starts on n1; nothing else is touched
 a:3 does not run: as may have 1 instances on a node (clone-node-max), and has them on n1, n2 and n3
-cure: if it should have more: mainstay crm resource meta as set clone-node-max 2
+fix: if it should have more: mainstay crm resource meta as set clone-node-max 2
 then a starts on n1
-a:3 (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+a:3 (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -INFINITY
   n2: -INFINITY
   n3: -INFINITY
@@ -873,10 +873,10 @@ mainstay explain api2
 api2 does not run: n3 is in standby
   api2 starts after gals [api2-after]
   gals counts as started with 3 instances (clone-min), and has 2
-cure: mainstay node online n3
+fix: mainstay node online n3
 then gal starts on n3; api starts on n1; api2 starts on n2
 next: Start api2 ( n2 ) due to order api2-after, which needs more to be running (blocked)
-api2 (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+api2 (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: 0
   n2: 0
   n3: 0
@@ -898,14 +898,14 @@ ask
 mainstay explain b
 ----
 b runs on n2, although it prefers n1 [b-home]: b avoids a with score -200, and that runs on n1 [spread]; b-home 50 for n1 does not outweigh what speaks against that node
-why it does not run on n1; any one of these cures would do:
+why it does not run on n1; any one of these fixes is enough:
   b avoids a with score -200, and that runs on n1 [spread]
-    cure: mainstay resource move a
+    fix: mainstay resource move a
     then a moves from n1 to n2; b moves from n2 to n1
   b-home 50 for n1 does not outweigh what speaks against that node
-    cure: mainstay resource move b n1
+    fix: mainstay resource move b n1
     then a moves from n1 to n2; b moves from n2 to n1
-b (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+b (ocf:heartbeat:Dummy) is started on n2; scores by node:
 * n2: 0
   n3: 0
   n1: -150
@@ -933,10 +933,10 @@ mainstay explain a
 mainstay explain n2
 ----
 a waits until n2, where it ran, is cut off: a failed there, and could not be ended otherwise (its stop at 03:12:00: "cannot unmount"); power, the fence device for n2, is told to be stopped (target-role=Stopped)
-cure: mainstay resource start power
+fix: mainstay resource start power
 then n2 is cut off
 next: Recover a ( n2 -> n1 )
-a (ocf:heartbeat:Dummy) is started on n2, failed; its scores, and what they are made of:
+a (ocf:heartbeat:Dummy) is started on n2, failed; scores by node:
   n1: 0
   n3: 0
 * n2: -INFINITY
@@ -947,7 +947,7 @@ a (ocf:heartbeat:Dummy) is started on n2, failed; its scores, and what they are 
 # mainstay resource start power
 => n2 is cut off; power starts on n1; a is recovered from n2 to n3; nothing else is touched
 n2 has to be cut off: a failed there, and could not be ended otherwise (its stop at 03:12:00: "cannot unmount"); power, the fence device for n2, is told to be stopped (target-role=Stopped)
-cure: mainstay resource start power
+fix: mainstay resource start power
 then n2 is cut off
 next: Fence n2 ( reboot ) due to a failed there
 next: Recover a ( n2 -> n1 )
@@ -973,9 +973,9 @@ mainstay explain b
 ----
 b runs on n2, although it prefers n1 [b-home]: an operator's "resource move" still holds a on n2 [cli-prefer-a]
   b runs only with a [b-with-a]
-cure: mainstay resource clear a
+fix: mainstay resource clear a
 then a and b move from n2 to n1
-b (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+b (ocf:heartbeat:Dummy) is started on n2; scores by node:
 * n2: 0
   n1: -INFINITY
       +100  location constraint [b-home]
@@ -1004,9 +1004,9 @@ mainstay explain b
 mainstay explain b n1
 ----
 b runs on n2, although it prefers n1 [home]: an operator's "resource ban" or "move" still keeps g off n1 [cli-ban-g-on-n1]
-cure: mainstay resource clear g
+fix: mainstay resource clear g
 then a and b move from n2 to n1
-b (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+b (ocf:heartbeat:Dummy) is started on n2; scores by node:
 * n2: 0
   n1: -INFINITY
       -INFINITY  it runs only with a
@@ -1015,8 +1015,8 @@ b (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
 # mainstay resource clear g
 => a moves from n2 to n1, away 0.1 s; b moves from n2 to n1, away 0.2 s; nothing else is touched
 b runs on n2, not on n1: an operator's "resource ban" or "move" still keeps g off n1 [cli-ban-g-on-n1]
-cure: mainstay resource clear g
+fix: mainstay resource clear g
 then a and b move from n2 to n1
-b (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+b (ocf:heartbeat:Dummy) is started on n2; scores by node:
   n1: -INFINITY
       -INFINITY  it runs only with a

@@ -15,9 +15,9 @@ mainstay explain vip
 mainstay explain dbs n2
 ----
 no instance of dbs is promoted: the agent of db has not said that it may be promoted on any node (no attribute master-db)
-cure: look at the agent's messages there: it gives a promotion score once its data are good
+fix: look at the agent's messages there: it gives a promotion score once its data are good
 then db is promoted on n1; vip starts on n1
-dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
 * n2: 0
 * n3: 0
@@ -25,13 +25,13 @@ dbs (clone) is active on n1, active on n2, active on n3; its scores, and what th
   db (ocf:heartbeat:pgsql) is unpromoted on n2
   db (ocf:heartbeat:pgsql) is unpromoted on n3
 no instance of db is promoted: the agent of db has not said that it may be promoted on any node (no attribute master-db)
-cure: look at the agent's messages there: it gives a promotion score once its data are good
+fix: look at the agent's messages there: it gives a promotion score once its data are good
 then db is promoted on n1; vip starts on n1
 vip does not run: the agent of db has not said that it may be promoted on any node (no attribute master-db)
   vip runs only with dbs in role Promoted [vip-with-master]
-cure: look at the agent's messages there: it gives a promotion score once its data are good
+fix: look at the agent's messages there: it gives a promotion score once its data are good
 then db is promoted on n1; vip starts on n1
-vip (ocf:heartbeat:IPaddr2) is stopped; its scores, and what they are made of:
+vip (ocf:heartbeat:IPaddr2) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  it runs only with dbs [vip-with-master]
   n2: -INFINITY
@@ -39,9 +39,9 @@ vip (ocf:heartbeat:IPaddr2) is stopped; its scores, and what they are made of:
   n3: -INFINITY
       -INFINITY  it runs only with dbs [vip-with-master]
 dbs runs on n2, but is not promoted there: the agent of db has not said that it may be promoted on n2 (no attribute master-db)
-cure: look at the agent's messages there: it gives a promotion score once its data are good
+fix: look at the agent's messages there: it gives a promotion score once its data are good
 then db is promoted on n2; vip starts on n2
-dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n2: 0
   db (ocf:heartbeat:pgsql) is unpromoted on n1
   db (ocf:heartbeat:pgsql) is unpromoted on n2
@@ -67,7 +67,7 @@ mainstay explain dbs n2
 mainstay explain db:1
 ----
 dbs runs on n1, n2 and n3, promoted on n1
-dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
 * n2: 0
 * n3: 0
@@ -75,9 +75,9 @@ dbs (clone) is active on n1, active on n2, active on n3; its scores, and what th
   db (ocf:pacemaker:Stateful) is unpromoted on n2
   db (ocf:pacemaker:Stateful) is unpromoted on n3
 dbs runs on n2, but is not promoted there: db is promoted on n1, whose promotion score is 10; that of n2 is 5 (master-db)
-cure: mainstay resource move dbs n2 --promoted
+fix: mainstay resource move dbs n2 --promoted
 then db is demoted on n1; db is promoted on n2
-dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n2: 0
   db (ocf:pacemaker:Stateful) is promoted on n1
   db (ocf:pacemaker:Stateful) is unpromoted on n2
@@ -107,17 +107,17 @@ ask
 mainstay explain dbs
 ----
 no instance of dbs is promoted: the configuration forbids the promoted role of db on n1 [no-lead-1]; the configuration forbids the promoted role of db on n2 [no-lead-2]; the configuration forbids the promoted role of db on n3 [no-lead-3]
-why no instance is promoted; any one of these cures would do:
+why no instance is promoted; any one of these fixes is enough:
   the configuration forbids the promoted role of db on n1 [no-lead-1]
-    cure: if that is no longer wanted: mainstay crm configure delete no-lead-1
+    fix: if that is no longer wanted: mainstay crm configure delete no-lead-1
     then db is promoted on n1
   the configuration forbids the promoted role of db on n2 [no-lead-2]
-    cure: if that is no longer wanted: mainstay crm configure delete no-lead-2
+    fix: if that is no longer wanted: mainstay crm configure delete no-lead-2
     then db is promoted on n2
   the configuration forbids the promoted role of db on n3 [no-lead-3]
-    cure: if that is no longer wanted: mainstay crm configure delete no-lead-3
+    fix: if that is no longer wanted: mainstay crm configure delete no-lead-3
     then db is promoted on n3
-dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
 * n2: 0
 * n3: 0
@@ -147,9 +147,9 @@ ask
 mainstay explain dbs
 ----
 no instance of dbs is promoted: dbs may have 0 promoted instances (promoted-max)
-cure: if it should have more: mainstay crm resource meta dbs set promoted-max 1
+fix: if it should have more: mainstay crm resource meta dbs set promoted-max 1
 then db is promoted on n1
-dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
 * n2: 0
 * n3: 0
@@ -171,9 +171,9 @@ mainstay explain webs
 mainstay explain webs n3
 ----
 webs runs on n1 and n2, not on n3: webs may have 2 instances (clone-max), and has them on n1 and n2
-cure: if it should have more: mainstay crm resource meta webs set clone-max 3
+fix: if it should have more: mainstay crm resource meta webs set clone-max 3
 then web starts on n3
-webs (clone) is active on n1, active on n2; its scores, and what they are made of:
+webs (clone) is active on n1, active on n2; scores by node:
 * n1: 0
 * n2: 0
   n3: 0
@@ -183,9 +183,9 @@ webs (clone) is active on n1, active on n2; its scores, and what they are made o
 # mainstay crm resource meta webs set clone-max 3
 => web:2 starts on n3; nothing else is touched
 webs runs on n1 and n2, not on n3: webs may have 2 instances (clone-max), and has them on n1 and n2
-cure: if it should have more: mainstay crm resource meta webs set clone-max 3
+fix: if it should have more: mainstay crm resource meta webs set clone-max 3
 then web starts on n3
-webs (clone) is active on n1, active on n2; its scores, and what they are made of:
+webs (clone) is active on n1, active on n2; scores by node:
   n3: 0
   web (ocf:heartbeat:nginx) is started on n1
   web (ocf:heartbeat:nginx) is started on n2
@@ -209,9 +209,9 @@ mainstay explain fss n3
 ----
 fss runs on n1 and n2, not on n3: the configuration forbids dlms on n3 [no-dlm-3]
   fss starts after dlms [fs-after-dlm]
-cure: if that is no longer wanted: mainstay crm configure delete no-dlm-3
+fix: if that is no longer wanted: mainstay crm configure delete no-dlm-3
 then dlm and fs start on n3
-fss (clone) is active on n1, active on n2; its scores, and what they are made of:
+fss (clone) is active on n1, active on n2; scores by node:
 * n1: 0
 * n2: 0
   n3: 0
@@ -222,9 +222,9 @@ fss (clone) is active on n1, active on n2; its scores, and what they are made of
 => dlm:2 starts on n3; fs:2 starts on n3; nothing else is touched
 fss runs on n1 and n2, not on n3: the configuration forbids dlms on n3 [no-dlm-3]
   fss starts after dlms [fs-after-dlm]
-cure: if that is no longer wanted: mainstay crm configure delete no-dlm-3
+fix: if that is no longer wanted: mainstay crm configure delete no-dlm-3
 then dlm and fs start on n3
-fss (clone) is active on n1, active on n2; its scores, and what they are made of:
+fss (clone) is active on n1, active on n2; scores by node:
   n3: 0
   fs (ocf:heartbeat:Filesystem) is started on n1
   fs (ocf:heartbeat:Filesystem) is started on n2

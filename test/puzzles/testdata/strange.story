@@ -19,10 +19,10 @@ mainstay explain db n1
 mainstay explain power
 ----
 web runs on n2; it is about to be restarted: db, which it depends on, starts anew; that waits until n3 is cut off: it vanished: no link to it answered any more; power is to cut n3 off
-cure: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
+fix: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
 then db starts on n2
 next: Restart web ( n2 ) due to the start of db
-web (ocf:heartbeat:nginx) is started on n2; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is started on n2; scores by node:
   db, which it depends on, starts anew
   n1: 0
 * n2: 0
@@ -31,23 +31,23 @@ web (ocf:heartbeat:nginx) is started on n2; its scores, and what they are made o
 # mainstay fence confirm n3
 => db starts on n2; web restarts on n2, away 5.5 s; nothing else is touched
 db waits until n3, where it ran, is cut off: it vanished: no link to it answered any more; power is to cut n3 off
-cure: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
+fix: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
 then db starts on n2
 next: Move db ( n3 -> n2 )
-db (ocf:heartbeat:pgsql) is started on n3; its scores, and what they are made of:
+db (ocf:heartbeat:pgsql) is started on n3; scores by node:
 * n3: 100
       +100  location constraint [db-home]
       -INFINITY  the node is to be cut off first
   n1: 0
   n2: 0
 db waits until n3, where it ran, is cut off: it vanished: no link to it answered any more; power is to cut n3 off
-cure: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
+fix: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
 then db starts on n2
 next: Move db ( n3 -> n2 )
-db (ocf:heartbeat:pgsql) is started on n3; its scores, and what they are made of:
+db (ocf:heartbeat:pgsql) is started on n3; scores by node:
   n1: 0
 power runs on n1: no other node has a better score
-power (stonith:fence_ipmilan) is started on n1; its scores, and what they are made of:
+power (stonith:fence_ipmilan) is started on n1; scores by node:
 * n1: 0
   n2: 0
   n3: 0
@@ -76,9 +76,9 @@ mainstay explain edge
 ----
 web does not run: start of edge failed on n1 at 03:12:00: the agent gives no reason (exit code 1); it failed on n2, too; a failed start is final for a node (start-failure-is-fatal)
   edge is a remote node, to which nobody is connected
-cure: look into the log of n1 for what edge died of, and mend that, then: mainstay resource cleanup edge
+fix: look into the log of n1 for what edge died of, and mend that, then: mainstay resource cleanup edge
 then edge starts on n1; web starts on edge
-web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is stopped; scores by node:
   edge: INFINITY
       +INFINITY  location constraint [web-edge]
       -INFINITY  the node is not in the cluster
@@ -89,9 +89,9 @@ web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
 # mainstay resource cleanup edge
 => edge starts on n1; web starts on edge; nothing else is touched
 edge does not run: start of edge failed on n1 at 03:12:00: the agent gives no reason (exit code 1); it failed on n2, too; a failed start is final for a node (start-failure-is-fatal)
-cure: look into the log of n1 for what edge died of, and mend that, then: mainstay resource cleanup edge
+fix: look into the log of n1 for what edge died of, and mend that, then: mainstay resource cleanup edge
 then edge starts on n1; web starts on edge
-edge (ocf:pacemaker:remote) is stopped; its scores, and what they are made of:
+edge (ocf:pacemaker:remote) is stopped; scores by node:
   edge: -INFINITY
       -INFINITY  the node is not in the cluster
   n1: -INFINITY
@@ -114,10 +114,10 @@ mainstay explain guest
 ----
 web does not run: vm is told to be stopped (target-role=Stopped)
   guest is a guest node, which vm runs
-cure: mainstay resource start vm
+fix: mainstay resource start vm
 then vm and guest start on n1; web starts on guest
 next: Start web ( guest ) due to the start of guest, which cannot be done (blocked)
-web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is stopped; scores by node:
   -INFINITY  it waits for vm
   -INFINITY  it waits for guest
   guest: INFINITY
@@ -132,7 +132,7 @@ web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
 # mainstay resource start vm
 => vm starts on n1; web starts on guest; guest starts on n1; nothing else is touched
 guest takes no services: guest is not connected
-cure: see what explain says of vm
+fix: see what explain says of vm
 next: Start web ( guest ) due to the start of guest, which cannot be done (blocked)
 
 # A rule keeps it away during the day.
@@ -147,9 +147,9 @@ mainstay explain backup
 mainstay explain at-day
 ----
 backup does not run: the configuration forbids backup while it is earlier than 2026-12-24 [at-day]
-cure: wait until that is over; or, if it is no longer wanted: mainstay crm configure delete at-day
+fix: wait until that is over; or, if it is no longer wanted: mainstay crm configure delete at-day
 then backup starts on n1
-backup (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+backup (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  location constraint [at-day]
   n2: -INFINITY
@@ -176,9 +176,9 @@ ask
 mainstay explain db
 ----
 db does not run: monitor of db failed on n1 at 03:12:00: it was found stopped (exit code 7); one failure is enough to leave a node (migration-threshold=1); it is forgotten after 10m0s without another (failure-timeout)
-cure: look into the log of n1 for what db died of, and mend that, then: mainstay resource cleanup db
+fix: look into the log of n1 for what db died of, and mend that, then: mainstay resource cleanup db
 then db starts on n1
-db (ocf:heartbeat:pgsql) is stopped; its scores, and what they are made of:
+db (ocf:heartbeat:pgsql) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  it failed there as often as it may (migration-threshold)
 # mainstay resource cleanup db
@@ -205,9 +205,9 @@ mainstay explain web
 mainstay explain n1
 ----
 web runs on n2, although it prefers n1 [web-1]: n1 is in standby because something failed there (on-fail=standby)
-cure: mend what failed, then: mainstay resource cleanup --node n1
+fix: mend what failed, then: mainstay resource cleanup --node n1
 then db and web move from n2 to n1
-web (ocf:heartbeat:nginx) is started on n2; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is started on n2; scores by node:
   n1: 100
       +100  location constraint [web-1]
       -INFINITY  the node is in standby because something failed there (on-fail=standby)
@@ -215,7 +215,7 @@ web (ocf:heartbeat:nginx) is started on n2; its scores, and what they are made o
 # mainstay resource cleanup --node n1
 => db moves from n2 to n1, away 8.0 s; web moves from n2 to n1, away 1.0 s; nothing else is touched
 n1 takes no services: n1 is in standby because something failed there (on-fail=standby)
-cure: mend what failed, then: mainstay resource cleanup --node n1
+fix: mend what failed, then: mainstay resource cleanup --node n1
 then db and web move from n2 to n1
 
 # The ticket is in standby.
@@ -235,9 +235,9 @@ mainstay explain db
 mainstay explain T
 ----
 db does not run: db needs ticket T, which is in standby [db-T]
-cure: crm_ticket --ticket T --activate
+fix: crm_ticket --ticket T --activate
 then db starts on n1
-db (ocf:heartbeat:pgsql) is stopped; its scores, and what they are made of:
+db (ocf:heartbeat:pgsql) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  this site does not have the ticket [db-T]
   n2: -INFINITY
@@ -247,7 +247,7 @@ db (ocf:heartbeat:pgsql) is stopped; its scores, and what they are made of:
 # crm_ticket --ticket T --activate
 => db starts on n1; nothing else is touched
 this site has ticket T, in standby, which db needs
-cure: crm_ticket --ticket T --activate
+fix: crm_ticket --ticket T --activate
 then db starts on n1
 
 # A long chain, and its end is banned everywhere.
@@ -278,10 +278,10 @@ web does not run: the configuration forbids disk on nodes where san is not ok [o
   web starts after api [api-web]
   api starts after db [db-api]
   db runs only with disk [db-disk]
-cure: mend what sets san
+fix: mend what sets san
 then disk and db start on n1; api starts on n2; web starts on n3
 next: Start web ( n2 ) due to the start of api, which cannot be done (blocked)
-web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is stopped; scores by node:
   -INFINITY  it waits for api
   n1: 0
   n2: 0
@@ -308,9 +308,9 @@ mainstay explain together
 ----
 c does not run: a is told to be stopped (target-role=Stopped)
   c starts after a [row]
-cure: mainstay resource start a
+fix: mainstay resource start a
 then a, b and c start on n1
-c (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+c (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  it runs only with a [together]
   n2: -INFINITY
@@ -346,14 +346,14 @@ ask
 mainstay explain web
 ----
 web does not run: web is told to be stopped (target-role=Stopped); db is told to be stopped (target-role=Stopped)
-why it does not run; all of this is in the way:
+why it does not run; all of these must be fixed:
   web is told to be stopped (target-role=Stopped)
-    cure: mainstay resource start web
+    fix: mainstay resource start web
   web starts after db [db-web], and
   db is told to be stopped (target-role=Stopped)
-    cure: mainstay resource start db
+    fix: mainstay resource start db
 then db starts on n1; web starts on n2
-web (ocf:heartbeat:nginx) is stopped, disabled; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is stopped, disabled; scores by node:
   n1: -INFINITY
       -INFINITY  it is to be stopped (target-role)
   n2: -INFINITY
@@ -379,7 +379,7 @@ ask
 mainstay explain old
 ----
 old runs on n1, and is no longer configured; the cluster leaves it alone (stop-orphan-resources=false)
-old (ocf:heartbeat:Dummy) is started on n1, unmanaged, no longer configured; its scores, and what they are made of:
+old (ocf:heartbeat:Dummy) is started on n1, unmanaged, no longer configured; scores by node:
 * n1: -
       +INFINITY  it runs there, and the cluster does not manage it
 
@@ -401,13 +401,13 @@ mainstay explain web
 ----
 db has failed on n1, and is about to be recovered: its monitor failed at 03:12:00: it was found stopped (exit code 7)
 next: Recover db ( n1 )
-db (ocf:heartbeat:pgsql) is started on n1, failed; its scores, and what they are made of:
+db (ocf:heartbeat:pgsql) is started on n1, failed; scores by node:
 * n1: 0
   n2: 0
   n3: 0
 web runs on n2; it is about to be restarted: db, which it depends on, starts anew
 next: Restart web ( n2 ) due to the start of db
-web (ocf:heartbeat:nginx) is started on n2; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is started on n2; scores by node:
   db, which it depends on, starts anew
   n1: 0
 * n2: 0
@@ -429,20 +429,20 @@ mainstay explain n4
 mainstay explain web n4
 ----
 n4 has to be cut off: it has not been seen since the cluster started, and might run services; power is to cut n4 off
-cure: bring n4 back; or, once you have seen that it is off: mainstay fence confirm n4
+fix: bring n4 back; or, once you have seen that it is off: mainstay fence confirm n4
 next: Fence n4 ( reboot ) due to node is unclean
 note: this is to keep it from happening again
   remedy: start it, or remove it from the cluster if it is gone for good
 # mainstay fence confirm n4
 => no service is touched
 web runs on n2, not on n4: n4 vanished, and nothing has confirmed that it is off; both nodes are the same to web, and it is on n2 already
-why it does not run on n4; all of this is in the way:
+why it does not run on n4; all of these must be fixed:
   n4 vanished, and nothing has confirmed that it is off
-    cure: bring it back
+    fix: bring it back
   both nodes are the same to web, and it is on n2 already
-    cure: mainstay resource move web n4
+    fix: mainstay resource move web n4
 then web moves from n2 to n4
-web (ocf:heartbeat:nginx) is started on n2; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is started on n2; scores by node:
   n4: 0
       -INFINITY  the node is to be cut off first
 # mainstay resource move web n4
@@ -468,9 +468,9 @@ ask
 mainstay explain dbs
 ----
 no instance of dbs is promoted: this partition has no quorum, so it starts nothing (no-quorum-policy=demote)
-cure: bring back n2 and n3
+fix: bring back n2 and n3
 then db is promoted on n1
-dbs (clone) is active on n1; its scores, and what they are made of:
+dbs (clone) is active on n1; scores by node:
 * n1: 0
   n2: 0
   n3: 0
@@ -496,8 +496,8 @@ mainstay explain db
 mainstay explain web
 ----
 the start of db on n1 is under way since 03:12:00, and may take 2m0s
-db (ocf:heartbeat:pgsql) is started on n1; its scores, and what they are made of:
+db (ocf:heartbeat:pgsql) is started on n1; scores by node:
 * n1: 0
 web runs on n1: no other node has a better score
-web (ocf:heartbeat:nginx) is started on n1; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is started on n1; scores by node:
 * n1: 0

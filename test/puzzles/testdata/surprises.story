@@ -16,9 +16,9 @@ mainstay explain a n2
 mainstay explain n1
 ----
 a runs on n1, and would be neither moved nor recovered: a is not managed: the cluster neither starts nor stops it (is-managed=false)
-cure: mainstay resource manage a
+fix: mainstay resource manage a
 then a moves from n1 to n2
-a (ocf:heartbeat:Dummy) is started on n1, unmanaged; its scores, and what they are made of:
+a (ocf:heartbeat:Dummy) is started on n1, unmanaged; scores by node:
 * n1: INFINITY
       +INFINITY  it runs there, and the cluster does not manage it
       -INFINITY  the node is in standby
@@ -27,12 +27,12 @@ a (ocf:heartbeat:Dummy) is started on n1, unmanaged; its scores, and what they a
 # mainstay resource manage a
 => a moves from n1 to n2, away 0.1 s; nothing else is touched
 a runs on n1, not on n2: a is not managed: the cluster neither starts nor stops it (is-managed=false)
-cure: mainstay resource manage a
+fix: mainstay resource manage a
 then a moves from n1 to n2
-a (ocf:heartbeat:Dummy) is started on n1, unmanaged; its scores, and what they are made of:
+a (ocf:heartbeat:Dummy) is started on n1, unmanaged; scores by node:
   n2: 0
 n1 takes no services: n1 is in standby; a will stay there: mainstay explain a
-cure: mainstay node online n1
+fix: mainstay node online n1
 # mainstay node online n1
 => no service is touched
 
@@ -53,9 +53,9 @@ mainstay explain a
 mainstay explain a n2
 ----
 a runs on n1, and would be neither moved nor recovered: n1 is in maintenance
-cure: mainstay node ready n1
+fix: mainstay node ready n1
 then a moves from n1 to n2
-a (ocf:heartbeat:Dummy) is started on n1, unmanaged; its scores, and what they are made of:
+a (ocf:heartbeat:Dummy) is started on n1, unmanaged; scores by node:
 * n1: INFINITY
       +INFINITY  it runs there, and the cluster does not manage it
       -INFINITY  the node is in maintenance
@@ -65,9 +65,9 @@ a (ocf:heartbeat:Dummy) is started on n1, unmanaged; its scores, and what they a
 # mainstay node ready n1
 => a moves from n1 to n2, away 0.1 s; nothing else is touched
 a runs on n1, not on n2: n1 is in maintenance
-cure: mainstay node ready n1
+fix: mainstay node ready n1
 then a moves from n1 to n2
-a (ocf:heartbeat:Dummy) is started on n1, unmanaged; its scores, and what they are made of:
+a (ocf:heartbeat:Dummy) is started on n1, unmanaged; scores by node:
   n2: INFINITY
       +INFINITY  location constraint [cli-prefer-a]
 
@@ -86,7 +86,7 @@ ask
 mainstay explain a
 ----
 a runs on n1, or so it counts: its monitor failed at 03:12:00: it was found stopped (exit code 7); the cluster is told to ignore that (on-fail=ignore)
-a (ocf:heartbeat:Dummy) is started on n1; its scores, and what they are made of:
+a (ocf:heartbeat:Dummy) is started on n1; scores by node:
 * n1: 0
   n2: 0
   n3: 0
@@ -110,7 +110,7 @@ ask
 mainstay explain dbs
 ----
 dbs runs on n1, n2 and n3, promoted on n1; on n1 its monitor failed at 03:12:00: "read-only file system"
-dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
 * n2: 0
 * n3: 0
@@ -138,9 +138,9 @@ mainstay explain dbs
 mainstay explain vip
 ----
 no instance of dbs is promoted: dbs needs ticket site, which this site does not have [t-db]
-cure: if booth manages it: mainstay ticket grant site; else, once no other site uses it: crm_ticket --ticket site --grant --force
+fix: if booth manages it: mainstay ticket grant site; else, once no other site uses it: crm_ticket --ticket site --grant --force
 then db is promoted on n1; vip starts on n1
-dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+dbs (clone) is active on n1, active on n2, active on n3; scores by node:
   -INFINITY  this site does not have the ticket for the promoted role [t-db]
 * n1: 0
 * n2: 0
@@ -152,9 +152,9 @@ dbs (clone) is active on n1, active on n2, active on n3; its scores, and what th
 => db:0 is promoted on n1; vip starts on n1; nothing else is touched
 vip does not run: dbs needs ticket site, which this site does not have [t-db]
   vip runs only with dbs in role Promoted [c]
-cure: if booth manages it: mainstay ticket grant site; else, once no other site uses it: crm_ticket --ticket site --grant --force
+fix: if booth manages it: mainstay ticket grant site; else, once no other site uses it: crm_ticket --ticket site --grant --force
 then db is promoted on n1; vip starts on n1
-vip (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+vip (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  it runs only with dbs [c]
   n2: -INFINITY
@@ -177,9 +177,9 @@ mainstay explain db
 mainstay explain db n1
 ----
 db runs on n2, although it prefers n1 [db-home]: app-home 200 of app, which runs with db, for n2 is stronger than db-home 50 for n1
-cure: mainstay resource move db n1
+fix: mainstay resource move db n1
 then db and app move from n2 to n1
-db (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+db (ocf:heartbeat:Dummy) is started on n2; scores by node:
 * n2: 200
   n1: 50
       +50  location constraint [db-home]
@@ -187,9 +187,9 @@ db (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of
 # mainstay resource move db n1
 => db moves from n2 to n1, away 0.1 s; app moves from n2 to n1, away 0.1 s; nothing else is touched
 db runs on n2, not on n1: app-home 200 of app, which runs with db, for n2 is stronger than db-home 50 for n1
-cure: mainstay resource move db n1
+fix: mainstay resource move db n1
 then db and app move from n2 to n1
-db (ocf:heartbeat:Dummy) is started on n2; its scores, and what they are made of:
+db (ocf:heartbeat:Dummy) is started on n2; scores by node:
   n1: 50
       +50  location constraint [db-home]
 
@@ -208,10 +208,10 @@ mainstay explain c
 ----
 c does not run: b is told to be stopped (target-role=Stopped)
   c waits for b
-cure: mainstay resource start b
+fix: mainstay resource start b
 then b starts on n1; c starts on n2
 next: Start c ( n2 ) due to the start of g, which cannot be done (blocked)
-c (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+c (ocf:heartbeat:Dummy) is stopped; scores by node:
   -INFINITY  it waits for b
   n1: 0
   n2: 0
@@ -234,15 +234,15 @@ ask
 mainstay explain b
 ----
 b does not run: no constraint allows b on n1 and n3, and this cluster asks for one (symmetric-cluster=false); no constraint allows a on n2 and n3, and this cluster asks for one (symmetric-cluster=false)
-why it does not run; any one of these cures would do:
+why it does not run; any one of these fixes is enough:
   no constraint allows b on n1 and n3, and this cluster asks for one (symmetric-cluster=false)
-    cure: mainstay crm configure location b-on-n1 b 0: n1
+    fix: mainstay crm configure location b-on-n1 b 0: n1
     then b starts on n1
   b runs only with a [b-a], and
   no constraint allows a on n2 and n3, and this cluster asks for one (symmetric-cluster=false)
-    cure: mainstay crm configure location a-on-n2 a 0: n2
+    fix: mainstay crm configure location a-on-n2 a 0: n2
     then a moves from n1 to n2; b starts on n2
-b (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+b (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -
       -INFINITY  no constraint allows it there, and this cluster asks for one (symmetric-cluster=false)
   n2: -INFINITY
@@ -273,10 +273,10 @@ ask
 mainstay explain a
 ----
 a does not run: this partition has no quorum, so it starts nothing (no-quorum-policy=stop)
-cure: bring back n2
+fix: bring back n2
 then a starts on n1
 next: Start a ( n1 ) due to no quorum (blocked)
-a (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+a (ocf:heartbeat:Dummy) is stopped; scores by node:
   n2: 1
       +1  location constraint [h]
       -INFINITY  the node is not in the cluster
@@ -303,9 +303,9 @@ mainstay explain lvm
 mainstay explain base
 ----
 bases runs on n1 and n3, not on n2: start of dlm failed on n2 at 03:12:00: the agent gives no reason (exit code 1); a failed start is final for a node (start-failure-is-fatal)
-cure: look into the log of n2 for what dlm died of, and mend that, then: mainstay resource cleanup dlm
+fix: look into the log of n2 for what dlm died of, and mend that, then: mainstay resource cleanup dlm
 then dlm and lvm start on n2
-bases (clone) is active on n1, active on n3; its scores, and what they are made of:
+bases (clone) is active on n1, active on n3; scores by node:
 * n1: 0
 * n3: 0
   n2: -INFINITY
@@ -335,16 +335,16 @@ bases (clone) is active on n1, active on n3; its scores, and what they are made 
 => dlm:2 starts on n2; lvm:2 starts on n2; nothing else is touched
 lvm runs on n1 and n3, not on n2: start of dlm failed on n2 at 03:12:00: the agent gives no reason (exit code 1); a failed start is final for a node (start-failure-is-fatal)
   lvm starts after dlm in group base
-cure: look into the log of n2 for what dlm died of, and mend that, then: mainstay resource cleanup dlm
+fix: look into the log of n2 for what dlm died of, and mend that, then: mainstay resource cleanup dlm
 then dlm and lvm start on n2
 lvm runs on n1 and n3, not on n2: start of dlm failed on n2 at 03:12:00: the agent gives no reason (exit code 1); a failed start is final for a node (start-failure-is-fatal)
   lvm starts after dlm in group base
-cure: look into the log of n2 for what dlm died of, and mend that, then: mainstay resource cleanup dlm
+fix: look into the log of n2 for what dlm died of, and mend that, then: mainstay resource cleanup dlm
 then dlm and lvm start on n2
 bases runs on n1 and n3, not on n2: start of dlm failed on n2 at 03:12:00: the agent gives no reason (exit code 1); a failed start is final for a node (start-failure-is-fatal)
-cure: look into the log of n2 for what dlm died of, and mend that, then: mainstay resource cleanup dlm
+fix: look into the log of n2 for what dlm died of, and mend that, then: mainstay resource cleanup dlm
 then dlm and lvm start on n2
-bases (clone) is active on n1, active on n3; its scores, and what they are made of:
+bases (clone) is active on n1, active on n3; scores by node:
 * n1: 0
 * n3: 0
   n2: -INFINITY
@@ -388,17 +388,17 @@ mainstay explain a
 mainstay explain b
 ----
 a does not run: a needs 2 cpu: n1 has 1 of 1 left
-cure: stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization n1 set cpu 2
+fix: stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization n1 set cpu 2
 then a starts on n1
-a (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+a (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: 0
       -INFINITY  the node has not enough left of what it needs (utilization)
 # mainstay crm node utilization n1 set cpu 2
 => a starts on n1; nothing else is touched
 b does not run: b needs ticket site, which this site does not have [t]
-cure: if booth manages it: mainstay ticket grant site; else, once no other site uses it: crm_ticket --ticket site --grant --force
+fix: if booth manages it: mainstay ticket grant site; else, once no other site uses it: crm_ticket --ticket site --grant --force
 then b starts on n1
-b (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+b (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  this site does not have the ticket
 # crm_ticket --ticket site --grant --force
@@ -422,9 +422,9 @@ mainstay explain a n2
 ----
 a does not run: n1 is in standby
   a may run only on the nodes of only (resource-discovery=exclusive)
-cure: mainstay node online n1
+fix: mainstay node online n1
 then a starts on n1
-a (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+a (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: 10
       +10  location constraint [only]
       -INFINITY  the node is in standby
@@ -436,9 +436,9 @@ a (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
 => a starts on n1; nothing else is touched
 a runs neither on n2 nor elsewhere: n1 is in standby
   a may run only on the nodes of only (resource-discovery=exclusive)
-cure: mainstay node online n1
+fix: mainstay node online n1
 then a starts on n1
-a (ocf:heartbeat:Dummy) is stopped; its scores, and what they are made of:
+a (ocf:heartbeat:Dummy) is stopped; scores by node:
   n2: -INFINITY
       -INFINITY  a constraint confines it to other nodes (resource-discovery=exclusive)
 
@@ -457,8 +457,8 @@ ask
 mainstay explain a
 ----
 a runs on n1, although it prefers n2 [h]: its resource-stickiness is INFINITY, which no preference outweighs
-on n2 if resource-stickiness of a is ≤ 999999 (now INFINITY)
-a (ocf:heartbeat:Dummy) is started on n1; its scores, and what they are made of:
+would run on n2 if resource-stickiness of a is ≤ 999999 (now INFINITY)
+a (ocf:heartbeat:Dummy) is started on n1; scores by node:
 * n1: INFINITY
       +INFINITY  it runs there, and stays if it can (resource-stickiness)
   n2: INFINITY
@@ -484,9 +484,9 @@ mainstay explain dbs
 ----
 no instance of dbs is promoted: vip is told to be stopped (target-role=Stopped)
   dbs runs only with vip [lead-with-vip]
-cure: mainstay resource start vip
+fix: mainstay resource start vip
 then db is promoted on n1; vip starts on n1
-dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
 * n2: 0
 * n3: 0
@@ -515,9 +515,9 @@ mainstay explain dbs
 ----
 no instance of dbs is promoted: vip is told to be stopped (target-role=Stopped)
   dbs starts after vip [o]
-cure: mainstay resource start vip
+fix: mainstay resource start vip
 then db is promoted on n1; vip starts on n1
-dbs (clone) is active on n1, active on n2, active on n3; its scores, and what they are made of:
+dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
 * n2: 0
 * n3: 0
@@ -561,9 +561,9 @@ ask
 mainstay explain a
 ----
 a runs on n1, although an operator moved it to n2 [cli-prefer-a]: n2 is in standby
-cure: mainstay node online n2
+fix: mainstay node online n2
 then a moves from n1 to n2
-a (ocf:heartbeat:Dummy) is started on n1; its scores, and what they are made of:
+a (ocf:heartbeat:Dummy) is started on n1; scores by node:
   n2: INFINITY
       +INFINITY  location constraint [cli-prefer-a]
       -INFINITY  the node is in standby
@@ -588,7 +588,7 @@ ask
 mainstay explain a
 ----
 a runs on n3, the only node that can take it (on n1: location constraint [no1]; on n2: the node is in standby)
-a (ocf:heartbeat:Dummy) is started on n3; its scores, and what they are made of:
+a (ocf:heartbeat:Dummy) is started on n3; scores by node:
   n2: 0
       -INFINITY  the node is in standby
 * n3: 0

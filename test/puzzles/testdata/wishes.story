@@ -11,9 +11,9 @@ mainstay explain web
 mainstay explain site
 ----
 web does not run: site is told to be stopped (target-role=Stopped)
-cure: mainstay resource start site
+fix: mainstay resource start site
 then ip and web start on n1
-web (ocf:heartbeat:nginx) is stopped, disabled; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is stopped, disabled; scores by node:
   n1: -INFINITY
       -INFINITY  it runs only with ip
       -INFINITY  it is to be stopped (target-role)
@@ -26,9 +26,9 @@ web (ocf:heartbeat:nginx) is stopped, disabled; its scores, and what they are ma
 # mainstay resource start site
 => ip starts on n1; web starts on n1; nothing else is touched
 site does not run: site is told to be stopped (target-role=Stopped)
-cure: mainstay resource start site
+fix: mainstay resource start site
 then ip and web start on n1
-site (group), disabled; its scores, and what they are made of:
+site (group), disabled; scores by node:
   n1: 0
   n2: 0
   n3: 0
@@ -64,9 +64,9 @@ mainstay explain site
 ----
 web does not run: ip is told to be stopped (target-role=Stopped)
   web starts after ip in group site
-cure: mainstay resource start ip
+fix: mainstay resource start ip
 then ip and web start on n1
-web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  it runs only with ip
   n2: -INFINITY
@@ -76,9 +76,9 @@ web (ocf:heartbeat:nginx) is stopped; its scores, and what they are made of:
 # mainstay resource start ip
 => ip starts on n1; web starts on n1; nothing else is touched
 site does not run: ip is told to be stopped (target-role=Stopped)
-cure: mainstay resource start ip
+fix: mainstay resource start ip
 then ip and web start on n1
-site (group); its scores, and what they are made of:
+site (group); scores by node:
   n1: 0
   n2: 0
   n3: 0
@@ -108,9 +108,9 @@ ask
 mainstay explain web
 ----
 web does not run: web is told to be stopped (target-role=Stopped in rsc_defaults)
-cure: mainstay resource start web
+fix: mainstay resource start web
 then web starts on n1
-web (ocf:heartbeat:nginx) is stopped, disabled; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is stopped, disabled; scores by node:
   n1: -INFINITY
       -INFINITY  it is to be stopped (target-role)
   n2: -INFINITY
@@ -136,9 +136,9 @@ ask
 mainstay explain web
 ----
 web does not run: web is not managed: the cluster neither starts nor stops it (is-managed=false)
-cure: mainstay resource manage web
+fix: mainstay resource manage web
 then web is restarted on n1
-web (ocf:heartbeat:nginx) is stopped, unmanaged; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is stopped, unmanaged; scores by node:
   n1: 0
   n2: 0
   n3: 0
@@ -164,14 +164,14 @@ mainstay explain web
 mainstay explain n1
 ----
 web has failed on n1, and nobody starts it anew: monitor of web failed on n1 at 03:12:00: it was found stopped (exit code 7); n1 is in maintenance
-why it is not recovered; any one of these cures would do:
+why it is not recovered; any one of these fixes is enough:
   monitor of web failed on n1 at 03:12:00: it was found stopped (exit code 7)
-    cure: look into the log of n1 for what web died of, and mend that, then: mainstay resource cleanup web
+    fix: look into the log of n1 for what web died of, and mend that, then: mainstay resource cleanup web
     then web starts on n2
   n1 is in maintenance
-    cure: mainstay node ready n1
+    fix: mainstay node ready n1
     then web is restarted on n1
-web (ocf:heartbeat:nginx) is started on n1, failed, unmanaged; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is started on n1, failed, unmanaged; scores by node:
 * n1: INFINITY
       +INFINITY  it runs there, and the cluster does not manage it
       -INFINITY  the node is in maintenance
@@ -181,7 +181,7 @@ web (ocf:heartbeat:nginx) is started on n1, failed, unmanaged; its scores, and w
 # mainstay node ready n1
 => web is recovered on n1, away 1.0 s; nothing else is touched
 n1 takes no services: n1 is in maintenance; web will stay there: mainstay explain web
-cure: mainstay node ready n1
+fix: mainstay node ready n1
 then web is restarted on n1
 
 # The whole cluster is in maintenance.
@@ -194,9 +194,9 @@ ask
 mainstay explain web
 ----
 web does not run: the whole cluster is in maintenance: it neither starts nor stops anything (maintenance-mode=true)
-cure: mainstay crm configure property maintenance-mode=false
+fix: mainstay crm configure property maintenance-mode=false
 then web starts on n1
-web (ocf:heartbeat:nginx) is stopped, unmanaged; its scores, and what they are made of:
+web (ocf:heartbeat:nginx) is stopped, unmanaged; scores by node:
   n1: 0
   n2: 0
   n3: 0
@@ -215,9 +215,9 @@ ask
 mainstay explain api
 ----
 api does not run: all resources are told to be stopped (stop-all-resources=true)
-cure: mainstay crm configure property stop-all-resources=false
+fix: mainstay crm configure property stop-all-resources=false
 then web and api start on n1
-api (ocf:heartbeat:anything) is stopped; its scores, and what they are made of:
+api (ocf:heartbeat:anything) is stopped; scores by node:
   all resources are told to be stopped (stop-all-resources)
   n1: -INFINITY
       -INFINITY  it runs only with web [api-web]
@@ -242,9 +242,9 @@ mainstay explain db
 mainstay explain cli-ban-db-on-n1
 ----
 db does not run: an operator's "resource ban" or "move" still keeps db off n1 [cli-ban-db-on-n1]
-cure: mainstay resource clear db
+fix: mainstay resource clear db
 then db starts on n1
-db (ocf:heartbeat:pgsql) is stopped; its scores, and what they are made of:
+db (ocf:heartbeat:pgsql) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  location constraint [cli-ban-db-on-n1]
   n2: -INFINITY
@@ -268,9 +268,9 @@ mainstay explain db
 mainstay explain db n1
 ----
 db runs on n2, although it prefers n1 [db-likes-n1]: an operator's "resource move" still holds db on n2 [cli-prefer-db]
-cure: mainstay resource clear db
+fix: mainstay resource clear db
 then db moves from n2 to n1
-db (ocf:heartbeat:pgsql) is started on n2; its scores, and what they are made of:
+db (ocf:heartbeat:pgsql) is started on n2; scores by node:
 * n2: INFINITY
       +INFINITY  location constraint [cli-prefer-db]
   n1: 100
@@ -279,9 +279,9 @@ db (ocf:heartbeat:pgsql) is started on n2; its scores, and what they are made of
 # mainstay resource clear db
 => db moves from n2 to n1, away 8.0 s; nothing else is touched
 db runs on n2, not on n1: an operator's "resource move" still holds db on n2 [cli-prefer-db]
-cure: mainstay resource clear db
+fix: mainstay resource clear db
 then db moves from n2 to n1
-db (ocf:heartbeat:pgsql) is started on n2; its scores, and what they are made of:
+db (ocf:heartbeat:pgsql) is started on n2; scores by node:
   n1: 100
       +100  location constraint [db-likes-n1]
 
@@ -302,9 +302,9 @@ mainstay explain db
 mainstay explain db n2
 ----
 db runs on n1, although it prefers n2 [db-home]: stickiness 200 for n1 is stronger than db-home 100 for n2
-cure: mainstay resource move db n2
+fix: mainstay resource move db n2
 then db moves from n1 to n2
-db (ocf:heartbeat:pgsql) is started on n1; its scores, and what they are made of:
+db (ocf:heartbeat:pgsql) is started on n1; scores by node:
 * n1: 200
       +200  it runs there, and stays if it can (resource-stickiness)
   n2: 100
@@ -313,8 +313,8 @@ db (ocf:heartbeat:pgsql) is started on n1; its scores, and what they are made of
 # mainstay resource move db n2
 => db moves from n1 to n2, away 8.0 s; nothing else is touched
 db runs on n1, not on n2: stickiness 200 for n1 is stronger than db-home 100 for n2
-cure: mainstay resource move db n2
+fix: mainstay resource move db n2
 then db moves from n1 to n2
-db (ocf:heartbeat:pgsql) is started on n1; its scores, and what they are made of:
+db (ocf:heartbeat:pgsql) is started on n1; scores by node:
   n2: 100
       +100  location constraint [db-home]
