@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"slices"
@@ -69,7 +70,7 @@ func read(r *http.Request, v any) error {
 		if refusal := apiserver.Oversized(err); refusal != nil {
 			return refusal
 		}
-		return ops.Problemf(ops.Invalid, "body of %s %s: %v", r.Method, r.URL.Path, err)
+		return ops.Problemf(ops.Invalid, "invalid body of %s %s: %v", r.Method, r.URL.Path, err)
 	}
 	return nil
 }
@@ -145,7 +146,8 @@ func (s *server) transition(r *http.Request, u *user, key string) (*ops.Transiti
 	defer cancel()
 	t, err := client.Do[*ops.Transition](ctx, u.client(), ops.ReadTransition{Key: key})
 	if err == nil && t.Input == nil {
-		err = &ops.Problem{Kind: ops.NotFound, Msg: "the state before transition " + t.Key + " is not kept on this node", Remedy: "open the console of " + t.Coordinator + ", which planned it"}
+		err = &ops.Problem{Kind: ops.NotFound, Msg: fmt.Sprintf("the input of transition %s is not stored on this node", t.Key),
+			Remedy: fmt.Sprintf("open the console on %s, which was the DC", t.Coordinator)}
 	}
 	return t, err
 }
@@ -212,7 +214,8 @@ func (s *server) agent(r *http.Request, _ *user) (any, error) {
 	}
 	m := s.cfg.Metadata(name)
 	if m == nil {
-		return nil, &ops.Problem{Kind: ops.NotFound, Msg: "agent " + name.String() + " is not installed on this node, or does not describe itself", Remedy: "open the console of a node that has it"}
+		return nil, &ops.Problem{Kind: ops.NotFound, Msg: fmt.Sprintf("agent %s is not installed on this node or provides no metadata", name),
+			Remedy: "open the console on a node that has the agent"}
 	}
 	out := ops.Agent{Name: name.String(), Short: m.Short, Long: m.Long, Parameters: parameters(m), Actions: []ops.AgentAction{}}
 	for _, a := range m.Actions {
@@ -263,7 +266,7 @@ func (s *server) serveText(w http.ResponseWriter, r *http.Request, u *user) erro
 		return nil
 	}
 	if out.Text == "" {
-		return ops.Problemf(ops.Invalid, "the text cannot be read")
+		return ops.Problemf(ops.Invalid, "cannot parse the configuration")
 	}
 	w.Header().Set("Content-Type", "application/xml")
 	_, _ = io.WriteString(w, out.Text) // an error here means that the asker left

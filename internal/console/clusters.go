@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"net"
 	"net/http"
@@ -111,9 +112,9 @@ func (o *other) summary(ctx context.Context, now func() time.Time) (ops.Summary,
 			return o.answer, nil
 		}
 		if denied(o.err) {
-			problem, pause = &ops.Problem{Kind: ops.Failed, Msg: o.cluster.Name + " refuses the share: it has expired or was revoked", Remedy: access.ShareRemedy}, refusedTime
+			problem, pause = &ops.Problem{Kind: ops.Failed, Msg: fmt.Sprintf("%s rejected the share: it has expired or was revoked", o.cluster.Name), Remedy: access.ShareRemedy}, refusedTime
 		} else if problem == nil {
-			problem = &ops.Problem{Kind: ops.Unavailable, Msg: "no node of " + o.cluster.Name + " tells its state", Remedy: apiserver.AsProblem(o.err).Msg}
+			problem = &ops.Problem{Kind: ops.Unavailable, Msg: fmt.Sprintf("cannot get the status of %s from any of its nodes", o.cluster.Name), Remedy: apiserver.AsProblem(o.err).Msg}
 		}
 		o.cluster.Addresses = slices.Concat(o.cluster.Addresses[1:], o.cluster.Addresses[:1])
 	}

@@ -65,7 +65,7 @@ const (
 func Serve(ctx context.Context, cfg Config) error {
 	secure, err := access.Serving(cfg.Certificate, cfg.Own)
 	if err != nil {
-		return fmt.Errorf("the console's certificate: %w", err)
+		return fmt.Errorf("cannot load the console certificate: %w", err)
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -88,7 +88,7 @@ func Serve(ctx context.Context, cfg Config) error {
 		for !guests.gone(cfg.Idle) {
 			select {
 			case <-s.node.gone:
-				cfg.Log.Info("the daemon is gone, and the console ends")
+				cfg.Log.Info("lost the connection to the node daemon; stopping the console")
 				port.Close()
 				return
 			case <-ctx.Done():
@@ -100,7 +100,7 @@ func Serve(ctx context.Context, cfg Config) error {
 		port.Close()
 	}()
 	if err := port.ServeTLS(cfg.Listener, "", ""); !errors.Is(err, http.ErrServerClosed) {
-		return fmt.Errorf("serve the console: %w", err)
+		return fmt.Errorf("cannot serve the console: %w", err)
 	}
 	return nil
 }

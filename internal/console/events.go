@@ -34,7 +34,7 @@ func (h *hub) join(ctx context.Context, v *view, c caller, after string) (ch cha
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if len(h.pages) >= most {
-		return nil, nil, false, &ops.Problem{Kind: ops.Unavailable, Msg: fmt.Sprintf("%d pages of yours are open", most), Remedy: "close some"}
+		return nil, nil, false, &ops.Problem{Kind: ops.Unavailable, Msg: fmt.Sprintf("too many open console tabs: the limit is %d per user", most), Remedy: "close some tabs"}
 	}
 	if h.cancel == nil {
 		h.past = nil // nobody has listened since

@@ -120,28 +120,28 @@ func metaOptions() []ops.AgentParameter {
 	return out
 }
 
-const metaTexts = `target-role: what the cluster tries to reach: Started, Stopped, Unpromoted or Promoted
-resource-stickiness: how much it prefers to stay where it is
-migration-threshold: failures after which it leaves a node
-failure-timeout: time after which failures are forgotten
-priority: if not all can run, those with more stay
-is-managed: false: the cluster neither starts nor stops it
-maintenance: true: the cluster leaves it alone and does not monitor it
-critical: false: it may stay away if what it is tied to could run without it
-allow-migrate: move it live, without a stop
-multiple-active: what to do if it is found active on several nodes
-requires: what has to be true before it starts: quorum, fencing, unfencing or nothing
-allow-unhealthy-nodes: true: it may run on nodes whose health attributes say no
-promotable: its instances can be promoted
-promoted-max: instances that may be promoted at once
-promoted-node-max: the same on one node
-clone-max: instances in all
-clone-node-max: instances on one node
-clone-min: instances that must run before what depends on it starts
-interleave: true: what depends on it waits for the instance on the same node only
-ordered: start its instances one after the other
-notify: tell its instances of each other's starts and stops
-globally-unique: its instances are told apart
-remote-node: it brings a node of this name
-remote-addr: address of that node
-remote-port: port of that node`
+const metaTexts = `target-role: Desired state: Started, Stopped, Unpromoted or Promoted
+resource-stickiness: Score for staying on the current node
+migration-threshold: Number of failures after which the resource moves to another node
+failure-timeout: Time after which failures expire
+priority: If not all resources can run, those with a higher priority are kept active
+is-managed: If false, the cluster does not start or stop the resource
+maintenance: If true, the cluster does not manage or monitor the resource
+critical: If false, the resource is stopped rather than forcing the resources it is colocated with to move
+allow-migrate: Move the resource by live migration
+multiple-active: Action to take if the resource is active on more than one node
+requires: Condition for starting: quorum, fencing, unfencing or nothing
+allow-unhealthy-nodes: If true, the resource can run on nodes that fail their health checks
+promotable: Whether clone instances can be promoted
+promoted-max: Maximum number of promoted instances
+promoted-node-max: Maximum number of promoted instances per node
+clone-max: Maximum number of instances
+clone-node-max: Maximum number of instances per node
+clone-min: Number of instances that must run before dependent resources start
+interleave: If true, an instance waits only for the other clone's instance on the same node
+ordered: Start instances one at a time
+notify: Notify instances before and after other instances start or stop
+globally-unique: Whether each instance has a distinct identity
+remote-node: Name of the guest node that this resource provides
+remote-addr: Address of the guest node
+remote-port: Port of the guest node`

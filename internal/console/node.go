@@ -42,7 +42,7 @@ func newNode(conn net.Conn) *node {
 		case <-ctx.Done():
 		case <-n.gone:
 		}
-		return nil, errors.New("the node's daemon is gone")
+		return nil, errors.New("lost the connection to the node daemon")
 	}
 	n.Protocols = new(http.Protocols)
 	n.Protocols.SetUnencryptedHTTP2(true)
@@ -59,7 +59,7 @@ func (n *node) greet(ctx context.Context) error {
 	}
 	answer, err := n.RoundTrip(r)
 	if err != nil {
-		return fmt.Errorf("ask the node's daemon: %w", err)
+		return fmt.Errorf("cannot contact the node daemon: %w", err)
 	}
 	return answer.Body.Close()
 }
@@ -128,7 +128,7 @@ func (c caller) get(ctx context.Context, path, tag string) (body []byte, newTag 
 	if answer.StatusCode != http.StatusOK {
 		p := &ops.Problem{}
 		if json.Unmarshal(text, p) != nil || p.Msg == "" {
-			p = ops.Problemf(ops.Unavailable, "the node answered %s", answer.Status)
+			p = ops.Problemf(ops.Unavailable, "unexpected response from the node daemon: %s", answer.Status)
 		}
 		if answer.StatusCode == http.StatusUnauthorized {
 			return nil, "", &stranger{p}
@@ -146,7 +146,7 @@ func errAway(err error) error {
 	if errors.Is(err, context.Canceled) {
 		return err
 	}
-	return &ops.Problem{Kind: ops.Unavailable, Msg: fmt.Sprintf("the node's daemon does not answer: %v", err), Remedy: "open the console of another node"}
+	return &ops.Problem{Kind: ops.Unavailable, Msg: fmt.Sprintf("the node daemon is not responding: %v", err), Remedy: "open the console on another node"}
 }
 
 // askTime is how long the daemon may take for a question.

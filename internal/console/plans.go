@@ -53,7 +53,7 @@ func (p *plans) get(id, user string, now time.Time) (shown, error) {
 	defer p.mu.Unlock()
 	x, ok := p.list[id]
 	if !ok || x.user != user || now.Sub(x.at) > planTime {
-		return x, &ops.Problem{Kind: ops.NotFound, Msg: "this plan is not known any more", Remedy: "ask for it again"}
+		return x, &ops.Problem{Kind: ops.NotFound, Msg: "the preview has expired", Remedy: "preview the change again"}
 	}
 	return x, nil
 }
@@ -62,7 +62,7 @@ func (p *plans) get(id, user string, now time.Time) (shown, error) {
 type overtaken struct{ plan ops.Plan }
 
 // Error implements error.
-func (o *overtaken) Error() string { return "the cluster has changed, and the plan with it" }
+func (o *overtaken) Error() string { return "the cluster has changed since the preview" }
 
 func (s *server) plan(r *http.Request, u *user) (any, error) {
 	var q ops.MakePlan
@@ -111,7 +111,7 @@ func (s *server) apply(r *http.Request, u *user) (any, error) {
 		return nil, err
 	}
 	if now.Refused != "" {
-		return nil, ops.Problemf(ops.NoQuorum, "this cannot be done: %s", now.Refused)
+		return nil, ops.Problemf(ops.NoQuorum, "cannot apply the change: %s", now.Refused)
 	}
 	if !insight.SameEffect(before.Plan.Plan, now.Plan.Plan) {
 		return nil, &overtaken{now.Plan.Plan}

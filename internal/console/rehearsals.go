@@ -3,6 +3,7 @@ package console
 import (
 	"context"
 	"crypto/rand"
+	"fmt"
 	"net/http"
 	"slices"
 	"sync"
@@ -25,7 +26,7 @@ func (p *plays) get(id, user string) (ops.Rehearsal, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if id == "" || id != p.now.ID || user != p.user {
-		return ops.Rehearsal{}, &ops.Problem{Kind: ops.NotFound, Msg: "this rehearsal is not known any more", Remedy: "begin another one"}
+		return ops.Rehearsal{}, &ops.Problem{Kind: ops.NotFound, Msg: "rehearsal not found", Remedy: "start a new rehearsal"}
 	}
 	return p.now, nil
 }
@@ -35,7 +36,7 @@ func (p *plays) begin(user string, end context.CancelFunc) (ops.Rehearsal, error
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.end != nil && !p.now.Ended && p.user != user {
-		return ops.Rehearsal{}, &ops.Problem{Kind: ops.Unavailable, Msg: p.user + " rehearses on this node", Remedy: "wait for its end, or open the console of another node"}
+		return ops.Rehearsal{}, &ops.Problem{Kind: ops.Unavailable, Msg: fmt.Sprintf("%s is already running a rehearsal on this node", p.user), Remedy: "wait until it finishes, or open the console on another node"}
 	}
 	if p.end != nil {
 		p.end()
@@ -91,7 +92,7 @@ func (s *server) rehearse(r *http.Request, u *user) (any, error) {
 func (s *server) play(ctx context.Context, root *cib.Elem, only, id string) (report any, story string, err error) {
 	defer func() {
 		if x := recover(); x != nil {
-			err = ops.Problemf(ops.Internal, "the rehearsal broke down: %v", x)
+			err = ops.Problemf(ops.Internal, "internal error in the rehearsal: %v", x)
 		}
 	}()
 	return s.cfg.Rehearse(ctx, root, only, func(done, all int, playing []string) {
@@ -109,7 +110,7 @@ func (s *server) staged(root *cib.Elem, text string) (*cib.Elem, error) {
 	}
 	conf, err := cib.Parse([]byte(t.Text))
 	if err != nil {
-		return nil, ops.Problemf(ops.Invalid, "the text cannot be read: %v", err)
+		return nil, ops.Problemf(ops.Invalid, "cannot parse the configuration: %v", err)
 	}
 	return root.Put(conf), nil
 }

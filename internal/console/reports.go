@@ -65,5 +65,5 @@ func (s *server) report(id string, u *user) (opened, error) {
 			return o, nil
 		}
 	}
-	return opened{}, &ops.Problem{Kind: ops.NotFound, Msg: "this report is not open on this node", Remedy: "open its file again"}
+	return opened{}, &ops.Problem{Kind: ops.NotFound, Msg: "this report is not open on this node", Remedy: "open the report file again"}
 }

@@ -116,7 +116,7 @@ func pass(w http.ResponseWriter, r *http.Request, u *user) error {
 	if refusal := apiserver.Oversized(err); refusal != nil {
 		return refusal
 	} else if err != nil {
-		return ops.Problemf(ops.Invalid, "read the request: %v", err)
+		return ops.Problemf(ops.Invalid, "cannot read the request: %v", err)
 	}
 	ask, err := http.NewRequestWithContext(r.Context(), r.Method, "http://node"+r.URL.RequestURI(), bytes.NewReader(body))
 	if err != nil {
@@ -147,7 +147,7 @@ func ours(r *http.Request) error {
 		return nil
 	}
 	if r.Header.Get(ownHeader) == "" || r.Header.Get("Origin") != "https://"+r.Host {
-		return &ops.Problem{Kind: ops.Denied, Msg: "this request does not come from the console's own page", Remedy: "open the console itself"}
+		return &ops.Problem{Kind: ops.Denied, Msg: "cross-origin request refused", Remedy: "make the change from the console page"}
 	}
 	return nil
 }
@@ -190,8 +190,8 @@ func (s *server) judged(h func(http.ResponseWriter, *http.Request, *user) error)
 	return func(w http.ResponseWriter, r *http.Request) {
 		defer func() {
 			if x := recover(); x != nil {
-				s.cfg.Log.Error("an answer broke down", "path", r.URL.Path, "panic", x, "stack", string(debug.Stack()))
-				s.fail(w, r, ops.Problemf(ops.Internal, "the console cannot answer that: %v", x))
+				s.cfg.Log.Error("request handler panicked", "path", r.URL.Path, "panic", x, "stack", string(debug.Stack()))
+				s.fail(w, r, ops.Problemf(ops.Internal, "internal error in the console: %v", x))
 			}
 		}()
 		u, err := s.user(r)
@@ -211,7 +211,7 @@ func (s *server) judged(h func(http.ResponseWriter, *http.Request, *user) error)
 func (s *server) user(r *http.Request) (*user, error) {
 	token := tokenOf(r)
 	if token == "" {
-		return nil, &stranger{&ops.Problem{Kind: ops.Denied, Msg: "nobody is logged in", Remedy: "\"mainstay console open\" on a node prints a link"}}
+		return nil, &stranger{&ops.Problem{Kind: ops.Denied, Msg: "not logged in", Remedy: "run \"mainstay console open\" on a node to get a login link"}}
 	}
 	now := s.cfg.Now()
 	s.mu.Lock()
@@ -229,7 +229,7 @@ func (s *server) user(r *http.Request) (*user, error) {
 	}
 	var session ops.Session
 	if err := json.Unmarshal(text, &session); err != nil {
-		return nil, ops.Problemf(ops.Internal, "read the session: %v", err)
+		return nil, ops.Problemf(ops.Internal, "cannot decode the session: %v", err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -300,7 +300,7 @@ func (c caller) session(r *http.Request) (ops.Session, error) {
 	}
 	p := &ops.Problem{}
 	if err := json.NewDecoder(answer.Body).Decode(p); err != nil {
-		return out, ops.Problemf(ops.Unavailable, "the node answered %s", answer.Status)
+		return out, ops.Problemf(ops.Unavailable, "unexpected response from the node daemon: %s", answer.Status)
 	}
 	if answer.StatusCode == http.StatusUnauthorized {
 		return out, &stranger{p}
@@ -331,7 +331,7 @@ func (s *server) fail(w http.ResponseWriter, r *http.Request, err error) {
 const small = 1400
 
 func writeJSON(w http.ResponseWriter, r *http.Request, code int, v any) {
-	text, err := json.Marshal(v)
+	text, err := json.Marshal(withEmptyLists(v))
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return

@@ -84,7 +84,7 @@ func (v *view) ask(ctx context.Context, c caller) (insight.Sight, ops.Overview, 
 	}
 	state := &ops.State{}
 	if err := json.Unmarshal(text, state); err != nil {
-		return v.sight, v.overview, ops.Problemf(ops.Internal, "read the node's state: %v", err)
+		return v.sight, v.overview, ops.Problemf(ops.Internal, "cannot decode the node status: %v", err)
 	}
 	state.CIB = root
 	v.sight, v.tag = insight.See(&v.planner, sched.Input{CIB: root, Now: v.cfg.Now()}, state), tag

@@ -22,6 +22,7 @@ import (
 
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/cdproto/log"
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/cdproto/runtime"
@@ -32,14 +33,14 @@ var (
 	pictures = flag.String("pictures", "", "directory that gets a picture of each screen")
 	program  = flag.String("chromium", "chromium", "the browser")
 	// Nothing takes that long, however busy the machine is.
-	patience = flag.Duration("patience", 3*time.Minute, "how long a test waits for something to show")
+	patience = flag.Duration("patience", 90*time.Second, "how long a test waits for something to show")
 )
 
 // chromium is the one browser of all tests; each test has a tab of its own in it.
 type chromium struct {
 	ctx context.Context
 	// checked has the kinds of element that axe has seen, on each kind of screen.
-	checked map[string]bool
+	checked sync.Map
 }
 
 func launch(t *testing.T, more ...chromedp.ExecAllocatorOption) *chromium {
@@ -61,7 +62,7 @@ func launch(t *testing.T, more ...chromedp.ExecAllocatorOption) *chromium {
 	if err := chromedp.Do(ctx); err != nil {
 		t.Fatalf("start %s: %v", path, err)
 	}
-	return &chromium{ctx, map[string]bool{}}
+	return &chromium{ctx: ctx}
 }
 
 // tab is one open page.
@@ -152,13 +153,35 @@ func (b *tab) hear(event any) {
 		if e.Entry.Source == log.EntrySourceSecurity || strings.Contains(e.Entry.Text, "Content Security Policy") {
 			b.faults = append(b.faults, e.Entry.Text)
 		}
-	case *runtime.EventExceptionThrown:
+	case *runtime.EventConsoleAPICalled:
+		if e.Type == "error" || e.Type == "assert" {
+			b.faults = append(b.faults, "console."+string(e.Type)+" "+e.Args[0].Description+string(e.Args[0].Value))
+		}
+	case *runtime.EventExceptionThrown: // uncaught errors, errors caught by a panel, and unhandled rejections
 		text := e.ExceptionDetails.Text
 		if x := e.ExceptionDetails.Exception; x != nil {
 			text += " " + x.Description
 		}
 		b.faults = append(b.faults, text)
 	}
+}
+
+// takeFaults waits until the browser has reported an error that the test provoked, and forgets
+// all reports that contain the text.
+func (b *tab) takeFaults(text string) {
+	b.t.Helper()
+	for deadline := time.Now().Add(*patience); time.Now().Before(deadline); {
+		eval[bool](b, `new Promise(done => requestAnimationFrame(() => done(true)))`)
+		b.mu.Lock()
+		before := len(b.faults)
+		b.faults = slices.DeleteFunc(b.faults, func(f string) bool { return strings.Contains(f, text) })
+		found := len(b.faults) < before
+		b.mu.Unlock()
+		if found {
+			return
+		}
+	}
+	b.t.Fatalf("the browser did not report %q", text)
 }
 
 // must ends the test on an error, with a picture of what was there.
@@ -253,7 +276,7 @@ func (b *tab) gone(text string) {
 
 // named finds what can be clicked by the name that a reader would say, the innermost last.
 const named = `[...document.querySelectorAll("button, a, summary, input, select, [role=button]")]
-	.find(e => !e.disabled && e.getClientRects().length && (e.tagName === "SUMMARY" && e.innerText.startsWith(NAME) || [e.getAttribute("aria-label"), e.innerText?.trim(), e.innerText?.trim().split("\n")[0], e.labels?.[0]?.innerText.trim(), e.querySelector("text")?.textContent].includes(NAME)))`
+	.find(e => !e.disabled && e.getClientRects().length && (e.tagName === "SUMMARY" && e.innerText.startsWith(NAME) || [e.getAttribute("aria-label"), e.innerText?.trim(), e.innerText?.trim().split("\n")[0], e.labels?.[0]?.innerText.trim().split("\n")[0], e.querySelector("text")?.textContent].includes(NAME)))`
 
 // where waits until something of that name can be pressed, and returns its middle.
 func (b *tab) where(name string) (x, y float64) {
@@ -341,6 +364,13 @@ func (b *tab) press(keys string) {
 	b.do(chromedp.KeyEvent(keys))
 }
 
+// shortcut presses a key whose default action the page may prevent; press would type it anyway.
+func (b *tab) shortcut(key string) {
+	b.t.Helper()
+	tell(b, input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: "keyDown", Key: key, Text: key})
+	tell(b, input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: "keyUp", Key: key})
+}
+
 // picture keeps the whole page as a picture, if somebody wants it.
 func (b *tab) picture(name string) {
 	b.t.Helper()
@@ -365,9 +395,8 @@ func (b *tab) axe() {
 	b.t.Helper()
 	news := false
 	for _, kind := range eval[[]string](b, `[...new Set([...document.querySelectorAll("body *")].map(e => [e.parentElement.tagName, e.tagName, e.getAttribute("class")].join(" ")))]`) {
-		kind = fmt.Sprint(b.size, kind)
-		news = news || !b.browser.checked[kind]
-		b.browser.checked[kind] = true
+		_, seen := b.browser.checked.Swap(fmt.Sprint(b.size, kind), true)
+		news = news || !seen
 	}
 	if !news {
 		return

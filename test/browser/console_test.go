@@ -26,6 +26,10 @@ func TestConsole(t *testing.T) {
 		name string
 		test func(*testing.T, *chromium)
 	}{
+		// The longest come first.
+		{"playground", testPlayground},
+		{"playground pages", testEveryPage},
+		{"playground accounts", testAccounts},
 		{"states", testStates},
 		{"looks", testLooks},
 		{"first screen", testFirstScreen},
@@ -60,10 +64,17 @@ func TestConsole(t *testing.T) {
 		{"clusters", testClusters},
 		{"tickets", testTickets},
 		{"mirrors", testMirrors},
-		{"playground", testPlayground},
-		{"playground accounts", testAccounts},
+		{"slow replies", testSlowReplies},
+		{"failed action", testFailedAction},
+		{"broken panel", testBrokenPanel},
+		{"node attributes", testNodeAttributes},
+		{"switchover", testSwitchover},
+		{"large graph", testLargeGraph},
 	} {
-		t.Run(x.name, func(t *testing.T) { x.test(t, browser) })
+		t.Run(x.name, func(t *testing.T) {
+			t.Parallel() // most of a test's time is spent waiting
+			x.test(t, browser)
+		})
 	}
 }
 
@@ -93,18 +104,18 @@ func looks() []look {
 		{Trigger: "configuration changed by root (mainstay)", Summary: []string{"Move vip ( node2 -> node1 )", "Move web ( node2 -> node1 )"}, Actions: 9},
 	}}
 	return []look{
-		{name: "healthy", scene: healthy, see: []string{"All services run", "Quorum 3 of 3 votes", "if it dies,", "unpromoted"}},
-		{name: "down", scene: broken, see: []string{"are down", "start failed on node", "/srv/pg is not readable", "Try again", "kept off"}},
+		{name: "healthy", scene: healthy, see: []string{"All services run", "Quorum 3 of 3 votes", "If this node fails:", "unpromoted"}},
+		{name: "down", scene: broken, see: []string{"are down", "start failed on node", "/srv/pg is not readable", "Clean up", "until you clean up its failures"}},
 		{name: "facts", scene: scene{config: shop, nodes: 3, still: true, lost: "node2", change: func(n *ops.State) {
 			lose("node2")(n)
 			n.Fencing = []ops.Fencing{{ID: "1", Node: "node2", Action: "reboot", Origin: "node1", Client: "the cluster", Started: time.Now().Add(-12 * time.Second)},
 				{ID: "0", Node: "node2", Action: "reboot", Device: "power", Agent: "node1", Started: time.Now().Add(-time.Minute), Ended: time.Now().Add(-40 * time.Second), Done: true, Output: "connection refused"}}
-		}}, click: []string{"Fencing"}, see: []string{"connection refused", "under way"}},
+		}}, click: []string{"Fencing"}, see: []string{"connection refused", "in progress"}},
 		{name: "no-quorum", scene: scene{config: shop, nodes: 3, still: true, change: lose("node2", "node3")}, click: []string{"vip"}, see: []string{"No quorum", "has no quorum", "node2 and node3"}},
-		{name: "resource", scene: healthy, page: "#/resource/db", see: []string{"Why it is where it is", "Parameters", "pgdata", "Operations", "Share of its timeout", "stickiness", "it runs only with disk", "As configured"}},
-		{name: "why", scene: broken, page: "#/?of=db", see: []string{"db", "Why", "Try again"}},
-		{name: "history", scene: lived, page: "#/history/node1-2", see: []string{"Moment", "As it was before node1-2", "db_start_0 on node1"}},
-		{name: "configuration", scene: healthy, page: "#/configuration", see: []string{"Nothing is changed", "20"}},
+		{name: "resource", scene: healthy, page: "#/resource/db", see: []string{"Placement", "Parameters", "pgdata", "Operations", "Timeout used", "stickiness", "it runs only with disk", "Definition and constraints"}},
+		{name: "why", scene: broken, page: "#/?of=db", see: []string{"db", "Explain", "Clean up"}},
+		{name: "history", scene: lived, page: "#/history/node1-2", see: []string{"Point in time", "State before transition node1-2", "db_start_0 on node1"}},
+		{name: "configuration", scene: healthy, page: "#/configuration", see: []string{"No pending changes", "20"}},
 		{name: "relations", scene: healthy, page: "#/relations", see: []string{"front", "store"}},
 		{name: "log", scene: healthy, page: "#/log", see: []string{"log in", "127.0.0.1"}},
 		{name: "wall", scene: healthy, page: "#/wall", see: []string{"All services run"}},
@@ -164,47 +175,47 @@ func testAct(t *testing.T, browser *chromium) {
 	b := browser.open(t, s.link(t, "root", ops.ModeAll, ""), desk)
 	b.click("front")
 	b.click("Stop")
-	b.see("mainstay resource stop front", "stops", "Do it")
+	b.see("mainstay resource stop front", "stops", "Apply")
 	b.picture("plan")
 	b.axe()
-	b.click("Do it")
-	b.see("done after")
-	b.see("told to be stopped")
+	b.click("Apply")
+	b.see("completed in")
+	b.see("stopped (disabled)")
 	b.click("Start")
-	b.click("Do it")
-	b.gone("told to be stopped")
+	b.click("Apply")
+	b.gone("stopped (disabled)")
 
 	b.click("node2")
 	b.click("Standby")
 	b.see("mainstay node standby node2")
-	b.click("Do it")
-	b.click("Bring back")
-	b.click("Do it")
+	b.click("Apply")
+	b.click("Bring online")
+	b.click("Apply")
 	b.click("Standby")
-	b.click("Not now")
-	b.click("Log")
+	b.click("Cancel")
+	b.click("Audit log")
 	b.until(`document.querySelector(".log")?.innerText.includes("mainstay resource stop front")`)
 	b.picture("log")
 	b.axe()
 
 	// A change of the whole cluster has its plan, too.
 	b.click("More")
-	b.click("Maintenance of everything …")
-	b.see("maintenance-mode=true", "Do it")
+	b.click("Enable maintenance mode …")
+	b.see("maintenance-mode=true", "Apply")
 	b.picture("maintenance")
 	b.axe()
-	b.click("Do it")
+	b.click("Apply")
 	b.until(`!document.querySelector("dialog")`)
-	b.click("Now")
-	b.see("The whole cluster is in maintenance")
-	b.click("End maintenance")
-	b.click("Do it")
-	b.gone("The whole cluster is in maintenance")
+	b.click("Overview")
+	b.see("resources are not started, stopped or recovered")
+	b.click("Disable maintenance mode")
+	b.click("Apply")
+	b.gone("resources are not started, stopped or recovered")
 
 	// A session is ended from elsewhere.
 	other := browser.open(t, s.link(t, "root", ops.ModeAll, ""), desk)
 	other.see("All services run")
-	b.click("Log")
+	b.click("Audit log")
 	b.click("End this session")
 	other.see("Log in")
 }
@@ -218,9 +229,9 @@ func testTryAgain(t *testing.T, browser *chromium) {
 		b := browser.open(t, s.link(t, "root", ops.ModeAll, ""), at)
 		b.see("are down")
 		if at.phone {
-			b.click("Look only")
+			b.click("Read-only")
 		}
-		b.click("Try again")
+		b.click("Clean up")
 		b.see("cleanup db")
 		b.picture("try-again-" + name)
 	}
@@ -236,13 +247,13 @@ func testConfirm(t *testing.T, browser *chromium) {
 	b := browser.open(t, s.link(t, "root", ops.ModeAll, "#/?on=node2"), phone)
 	b.click("Allow changes")
 	b.see("has no quorum")
-	b.click("I saw it off …")
-	b.see("Only if you have seen yourself", "Type node2 to go on")
+	b.click("Confirm it is off …")
+	b.see("Confirm only if you have verified", "Type node2 to confirm")
 	b.until(`document.querySelector(".typed input:focus") && document.querySelector(".plan .main").disabled`)
 	b.picture("confirm")
 	b.press("node2")
-	b.click("Do it")
-	b.see("mainstay fence confirm node2", "done after")
+	b.click("Apply")
+	b.see("mainstay fence confirm node2", "completed in")
 	if asked := s.Asked(); !slices.Contains(asked, "confirm node2") {
 		t.Errorf("the cluster was asked %q", asked)
 	}
@@ -268,10 +279,10 @@ func testOvertaken(t *testing.T, browser *chromium) {
 	s := raise(t, scene{config: shop, nodes: 3}.cluster(t))
 	b := browser.open(t, s.link(t, "root", ops.ModeAll, "#/?of=front"), desk)
 	b.click("Stop")
-	b.see("Do it")
+	b.see("Apply")
 	change(t, s.Cluster, `<primitive id="web" class="systemd" type="nginx"><meta_attributes id="web-meta"><nvpair id="web-meta-role" name="target-role" value="Stopped"/></meta_attributes></primitive>`)
-	b.click("Do it")
-	b.see("The cluster changed meanwhile")
+	b.click("Apply")
+	b.see("The cluster has changed since the preview")
 }
 
 func change(t *testing.T, c *fake.Cluster, xml string) {
@@ -302,23 +313,23 @@ func testKeys(t *testing.T, browser *chromium) {
 	b.until(`document.querySelector(".panel")`)
 	b.press(".")
 	b.press(kb.Enter)
-	b.see("Do it")
-	b.click("Not now")
+	b.see("Apply")
+	b.click("Cancel")
 	b.press("?")
-	b.see("walk the matrix")
+	b.see("Move through the matrix")
 	b.press(kb.Escape)
-	b.gone("walk the matrix")
+	b.gone("Move through the matrix")
 	b.do(chromedp.KeyEvent("k", chromedp.KeyModifiers(chromedp.ModifierCtrl)))
 	b.until(`document.querySelector("dialog input:focus")`)
 	b.press("mainstay node standby node3\r")
-	b.see("Do it")
+	b.see("Apply")
 	b.picture("command-line")
 	b.axe()
 	eval[int](b, `document.activeElement.blur(), 0`)
 	b.press(kb.Escape)
 	b.until(`!document.querySelector("dialog") && document.querySelector(".panel")`)
-	for _, x := range [][2]string{{"History", "Download a report"}, {"Configuration", "Nothing is changed"}, {"Relations", "Arrows are orders"},
-		{"Rehearsal", "Every single fault"}, {"Clusters", "Show another cluster"}, {"Log", "log in"}} {
+	for _, x := range [][2]string{{"History", "Download a report"}, {"Configuration", "No pending changes"}, {"Relations", "Arrows show start order"},
+		{"Rehearsal", "every single failure"}, {"Clusters", "Add another cluster"}, {"Audit log", "log in"}} {
 		b.reach(x[0])
 		b.see(x[1])
 	}
@@ -383,7 +394,7 @@ func testMarkup(t *testing.T, browser *chromium) {
 	b.until(`document.querySelector(".panel")`)
 	for _, page := range []string{"resource/" + url.PathEscape("<img src=x onerror=alert(1)>"), "history/node1-1", "relations", "configuration", "clusters", "log", "wall"} {
 		b.visit("#/rehearsal")
-		b.see("Every single fault")
+		b.see("every single failure")
 		b.visit("#/" + page)
 		b.until(`/<img src|<script>/.test(document.querySelector("main").textContent + document.querySelector("textarea")?.value)`)
 		if eval[int](b, `document.querySelectorAll("body img, body script").length`) > 0 {
@@ -406,13 +417,13 @@ func testSilence(t *testing.T, browser *chromium) {
 	typing.click("pgdata")
 	s.daemon.Close()
 	// The field keeps the focus, so that nothing gets lost that somebody types.
-	typing.see("has not answered since")
+	typing.see("is not responding")
 	typing.press("x")
-	typing.until(`document.activeElement.value?.endsWith("x") || document.body.innerText.includes("serves this page now")`)
-	b.see("has not answered since", "Stay here")
+	typing.until(`document.activeElement.value?.endsWith("x") || document.body.innerText.includes("You are now connected")`)
+	b.see("is not responding", "Stay here")
 	b.picture("silent")
 	b.later(20 * time.Second) // nobody has to click
-	b.see("node1 did not answer any more", "All about db")
+	b.see("node1 stopped responding", "Details of db")
 }
 
 // The configuration is edited as text: a mistake is marked at its line, and what the text would
@@ -429,11 +440,11 @@ func testConfigure(t *testing.T, browser *chromium) {
 	b.do(chromedp.KeyEvent(" ", chromedp.KeyModifiers(chromedp.ModifierCtrl)))
 	b.text("group front web vip\n")
 	b.see("No problems found")
-	b.click("Show what it does")
-	b.see("Do it")
+	b.click("Preview")
+	b.see("Apply")
 	b.picture("configure")
-	b.click("Do it")
-	b.see("Nothing is changed")
+	b.click("Apply")
+	b.see("No pending changes")
 	b.until(`document.querySelector("textarea").value.includes("group front web vip")`)
 }
 
@@ -455,29 +466,29 @@ func testPlans(t *testing.T, browser *chromium) {
 	b.click("probes")
 	b.click("store")
 	b.click("probes runs with store")
-	b.see("colocation probes-with-store", "Do it")
+	b.see("colocation probes-with-store", "Apply")
 	b.picture("relate")
-	b.click("Not now")
+	b.click("Cancel")
 
-	b.click("Now")
+	b.click("Overview")
 	b.click("db")
-	b.click("All about db")
+	b.click("Details of db")
 	b.click("pgdata")
 	b.press("x")
-	b.click("Show what it does")
-	b.see("pcs resource update db", "Do it")
+	b.click("Preview")
+	b.see("pcs resource update db", "Apply")
 
-	b.click("Now")
+	b.click("Overview")
 	b.see("All services run")
-	b.gone("starts anew") // the plan stays behind with its page
-	b.drag("front on node1: started", "front on node3: not here")
-	b.see("mainstay resource move front node3", "comes here")
+	b.gone("will restart") // the plan stays behind with its page
+	b.drag("front on node1: started", "front on node3: not running")
+	b.see("mainstay resource move front node3", "will start")
 	b.picture("drag")
 
 	b.click("History")
 	b.click("node1-7")
 	b.see("10.0.0.99")
-	b.click("Put this configuration back …")
-	b.see("Do it")
+	b.click("Restore this configuration …")
+	b.see("Apply")
 	b.picture("put-back")
 }

@@ -21,13 +21,18 @@ type ground struct {
 	link string // that its start printed
 }
 
+// playground starts a cluster with three plain resources.
 func playground(t *testing.T) *ground {
+	return playgroundWith(t, many(3)+"rsc_defaults resource-stickiness=100\n")
+}
+
+func playgroundWith(t *testing.T, configuration string) *ground {
 	if os.Geteuid() != 0 {
 		t.Fatal("real nodes need root; -skip TestConsole/playground leaves them out")
 	}
 	g := &ground{t: t, dir: filepath.Join(t.TempDir(), "g")}
 	config := filepath.Join(t.TempDir(), "shop.crm")
-	check(t, os.WriteFile(config, []byte(many(3)+"rsc_defaults resource-stickiness=100\n"), 0o644))
+	check(t, os.WriteFile(config, []byte(configuration), 0o644))
 	said := g.run("--detach", "--plain", config)
 	t.Cleanup(func() { g.run("down") })
 	if g.link = regexp.MustCompile(`https://\S+`).FindString(said); g.link == "" {
@@ -93,12 +98,12 @@ func testPlayground(t *testing.T, browser *chromium) {
 	b.see("All services run", "3 of 3 votes")
 	g.on("node2", `curl -s --unix-socket /run/mainstay/api.sock http://node/metrics | grep '^mainstay_survival_outage_seconds{node="node2"} .*[1-9]'`)
 	g.on("node2", "mainstay resource stop s2")
-	b.see("told to be stopped")
-	b.click("Log")
+	b.see("stopped (disabled)")
+	b.click("Audit log")
 	b.see("mainstay resource stop s2")
 	b.click("More")
 	b.click("Add a node …")
-	b.click("Make a token")
+	b.click("Create an invitation")
 	b.see("mainstay join mainstay1-")
 	b.click("Close")
 
@@ -107,7 +112,7 @@ func testPlayground(t *testing.T, browser *chromium) {
 	b.click("Sites")
 	b.carry("Grant to 127.0.0.1", "s1 starts")
 	b.carry("Standby", "s1 stops")
-	b.see("in standby here")
+	b.see("In standby at this site")
 	g.on("node1", `mainstay plan -- ticket revoke orders | grep 'revoke ticket orders from 127.0.0.1'
 		script -qc 'mainstay status' /dev/null | grep 'if this node fails'
 		mainstay crm configure delete t`)
@@ -133,11 +138,11 @@ func testPlayground(t *testing.T, browser *chromium) {
 	g.on("node1", "crm_report --single-node --no-search --from 00:00 --dest /run/night")
 	b.click("History")
 	b.upload(g.fetch("node1", "/run/night.tar.*"))
-	b.see("This is a report", "night", "-input-1", "told to be stopped")
+	b.see("You are viewing a report", "night", "-input-1", "stopped (disabled)")
 	b.picture("crm-report")
 
 	// The page outlives its node. That node misses a revocation, and hears of it on its return.
-	b.click("Now")
+	b.click("Overview")
 	g.run("power", "off", "node1")
 	b.see("node1 is offline", "2 of 3 votes")
 	b.click("History")
@@ -147,7 +152,7 @@ func testPlayground(t *testing.T, browser *chromium) {
 	ann.see("this certificate has expired, was revoked")
 	ann.screens("certificate-revoked")
 	g.run("power", "on", "node1")
-	b.click("Now")
+	b.click("Overview")
 	b.see("3 of 3 votes")
 	b.gone("node1 is")
 	laptop.open(t, g.console("1"), desk).see("was revoked")

@@ -72,11 +72,11 @@ func states() []state {
 		{"all is well", scene{config: shop, nodes: 3}, []string{"All services run", "3 of 3 votes"}},
 		{"one node", scene{config: quiet, nodes: 1}, []string{"All services run", "db stays away"}},
 		{"nothing is configured", scene{nodes: 3}, []string{"Nothing is configured yet"}},
-		{"a service fails everywhere", broken, []string{"are down", "/srv/pg is not readable", "kept off"}},
+		{"a service fails everywhere", broken, []string{"are down", "/srv/pg is not readable", "until you clean up its failures"}},
 		{"a service failed and came back", scene{config: db + "property stonith-enabled=false", nodes: 3, faults: []string{"-i db_monitor_10000@node1=7"}}, []string{"monitor failed on node1", "not running"}},
-		{"a failure that expires", scene{config: quiet + "rsc_defaults failure-timeout=10min", nodes: 3, faults: []string{"-i db_monitor_10000@node1=7"}}, []string{"tried there again at"}},
-		{"a service starts", scene{config: quiet, nodes: 3, still: true, then: operation("db_start_0", "node1", "rc-code", "-1", "op-status", "-1", now, at(4*time.Second))}, []string{"starts", "at work"}},
-		{"a service is told to be stopped", scene{config: db + "property stonith-enabled=false\nprimitive off ocf:heartbeat:Dummy meta target-role=Stopped", nodes: 3}, []string{"told to be stopped"}},
+		{"a failure that expires", scene{config: quiet + "rsc_defaults failure-timeout=10min", nodes: 3, faults: []string{"-i db_monitor_10000@node1=7"}}, []string{"The failure expires at"}},
+		{"a service starts", scene{config: quiet, nodes: 3, still: true, then: operation("db_start_0", "node1", "rc-code", "-1", "op-status", "-1", now, at(4*time.Second))}, []string{"starting", "at work"}},
+		{"a service is told to be stopped", scene{config: db + "property stonith-enabled=false\nprimitive off ocf:heartbeat:Dummy meta target-role=Stopped", nodes: 3}, []string{"stopped (disabled)"}},
 		{"a service is left alone", scene{config: quiet + "primitive alone ocf:heartbeat:Dummy meta is-managed=false", nodes: 3}, []string{"unmanaged"}},
 		{"nobody may run it", scene{config: quiet + "location never db -inf: node1\nlocation never2 db -inf: node2\nlocation never3 db -inf: node3", nodes: 3}, []string{"db is down"}},
 		{"a stop failed", scene{config: quiet, nodes: 3, still: true, then: operation("db_start_0", "node1", "operation", "stop", "operation_key", "db_stop_0", "rc-code", "1")}, []string{"db", "stop failed on node1"}},
@@ -85,16 +85,16 @@ func states() []state {
 		{"a node is in standby", scene{config: quiet, nodes: 3, then: nodeAttribute("standby", "on")}, []string{"node2 is in standby"}},
 		{"a node is in maintenance", scene{config: quiet, nodes: 3, then: nodeAttribute("maintenance", "true")}, []string{"node2 is in maintenance"}},
 		{"a node is gone", scene{config: shop, nodes: 3, faults: []string{"-d node3"}, change: lose("node3")}, []string{"node3 is offline", "1 of 2 down"}},
-		{"a node is lost", scene{config: shop, nodes: 3, still: true, lost: "node2", change: lose("node2")}, []string{"node2 is lost", "not known"}},
+		{"a node is lost", scene{config: shop, nodes: 3, still: true, lost: "node2", change: lose("node2")}, []string{"node2 is lost", "unknown"}},
 		{"a node is being cut off", scene{config: shop, nodes: 3, still: true, lost: "node2", change: func(n *ops.State) {
 			lose("node2")(n)
 			n.Fencing = []ops.Fencing{{ID: "1", Node: "node2", Action: "reboot", Origin: "node1", Started: time.Now().Add(-12 * time.Second)}}
-		}}, []string{"cuts node2 off, for"}},
+		}}, []string{"in progress for node2"}},
 		{"a node cannot be cut off", scene{config: shop, nodes: 3, still: true, lost: "node2", change: func(n *ops.State) {
 			alarm("not confirmed off", "node2 cannot be confirmed off (power: connection refused); if it is off, mainstay fence confirm node2")(n)
 			lose("node2")(n)
-		}}, []string{"I saw that node2 is off", "connection refused"}},
-		{"no fencing", scene{config: quiet, nodes: 3}, []string{"two nodes may write to one disk"}},
+		}}, []string{"Confirm that node2 is off", "connection refused"}},
+		{"no fencing", scene{config: quiet, nodes: 3}, []string{"shared data is not protected"}},
 		{"no quorum", scene{config: shop, nodes: 3, still: true, change: lose("node2", "node3")}, []string{"No quorum: 1 of 3 votes, 2 needed"}},
 		{"a witness votes", scene{config: quiet, nodes: 2, change: witness(ops.Device{Votes: 1, Alive: true, Cast: true, Host: "arbiter"})}, []string{"All services run"}},
 		{"a witness is silent", scene{config: quiet, nodes: 2, change: witness(ops.Device{Votes: 1, Host: "arbiter", Failure: "connection refused"})}, []string{"All services run"}},
@@ -111,10 +111,10 @@ func states() []state {
 		{"a group is half there", scene{config: shop, nodes: 3, still: true, faults: []string{"-i web_monitor_10000@node1=7" + webNowhere, webNowhere, webNowhere, webNowhere}}, []string{"web is down"}},
 		{"it is no longer configured", scene{config: quiet, nodes: 3, still: true, then: func(text string) string {
 			return regexp.MustCompile(`(?s)<primitive id="db".*?</primitive>`).ReplaceAllString(text, "")
-		}}, []string{"no longer configured"}},
+		}}, []string{"orphaned"}},
 		{"a node's health is red", scene{config: quiet, nodes: 3, then: nodeAttribute("#health-disk", "red")}, []string{"node2"}},
-		{"a disabled group", scene{config: shop + "\nprimitive x ocf:heartbeat:Dummy\ngroup idle x meta target-role=Stopped", nodes: 3}, []string{"idle", "told to be stopped"}},
-		{"a service stops", scene{config: quiet, nodes: 3, still: true, then: operation("db_start_0", "node1", "operation", "stop", "operation_key", "db_stop_0", "rc-code", "-1", "op-status", "-1")}, []string{"stops"}},
+		{"a disabled group", scene{config: shop + "\nprimitive x ocf:heartbeat:Dummy\ngroup idle x meta target-role=Stopped", nodes: 3}, []string{"idle", "stopped (disabled)"}},
+		{"a service stops", scene{config: quiet, nodes: 3, still: true, then: operation("db_start_0", "node1", "operation", "stop", "operation_key", "db_stop_0", "rc-code", "-1", "op-status", "-1")}, []string{"stopping"}},
 		{"thirty services and more", scene{config: many(40), nodes: 3}, []string{"s39"}},
 		{"two fail in different ways", scene{config: quiet + "primitive web systemd:nginx op monitor interval=10s", nodes: 3, faults: []string{"-i db_monitor_10000@node1=7 -i web_monitor_10000@node2=1"}}, []string{"monitor failed on node1", "monitor failed on node2"}},
 	}

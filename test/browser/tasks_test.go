@@ -36,7 +36,7 @@ func (b *tab) carry(button string, plan ...string) {
 	b.t.Helper()
 	b.click(button)
 	b.see(plan...)
-	b.click("Do it")
+	b.click("Apply")
 	b.until(`!document.querySelector("section.plan")`)
 }
 
@@ -48,7 +48,7 @@ func testFacts(t *testing.T, browser *chromium) {
 		n.Links[0].Loss = 0.25
 	}}, "")
 	b.click("Quorum")
-	b.see("2 votes needed", "missing: node3", "witness arbiter: cannot be reached")
+	b.see("2 votes required", "Missing nodes: node3", "Quorum device arbiter: unreachable")
 	b.click("Links")
 	b.see("10.0.0.2 up 0.3 ms 25 %", "10.0.0.3 down")
 	b.screens("links")
@@ -62,24 +62,24 @@ func testMove(t *testing.T, browser *chromium) {
 		return fmt.Sprintf(`/web [\d.]+ s/.test(document.querySelectorAll(".matrix .loss")[%d]?.title)`, node-1)
 	}
 	b.until(costs(1) + " && !" + costs(3))
-	b.click("front on node3: not here")
+	b.click("front on node3: not running")
 	b.see("Why it does not run on node3", "front-left 50", "Then vip and web move from node1 to node3")
 	b.reach("Move to node3")
-	b.see("Away meanwhile")
-	b.reach("Do it")
+	b.see("Estimated downtime")
+	b.reach("Apply")
 	b.until(costs(3) + " && !" + costs(1))
 	if list := s.CIB().Path("configuration", "constraints"); len(list.Kids()) != 3 {
 		t.Errorf("the move left a constraint:\n%s", list)
 	}
-	b.carry("Leave alone", "resource unmanage front")
-	b.carry("Manage again", "resource manage front")
+	b.carry("Unmanage", "resource unmanage front")
+	b.carry("Manage", "resource manage front")
 	b.gone("unmanaged")
 	b.visit("#/?on=node2")
-	b.click("Cut off …")
-	b.see("node2 loses its power at once")
+	b.click("Fence …")
+	b.see("node2 is fenced immediately")
 	b.until(`document.querySelector(".typed input:focus")`)
 	b.press("node2")
-	b.click("Do it")
+	b.click("Apply")
 	b.until(`!document.querySelector("section.plan")`)
 	if asked := s.Asked(); !slices.Contains(asked, "fence node2 reboot") {
 		t.Errorf("the cluster was asked %q", asked)
@@ -91,21 +91,21 @@ func testPhone(t *testing.T, browser *chromium) {
 	s := raise(t, broken.cluster(t))
 	b := browser.open(t, s.link(t, "root", ops.ModeAll, ""), phone)
 	b.see("are down", "since", "/srv/pg is not readable")
-	b.click("Why")
-	b.see("This page only looks")
+	b.click("Explain")
+	b.see("This page is in read-only mode")
 	b.click("Allow changes")
 	b.sideways()
 	b.visit("#/")
 	b.until(`!document.querySelector(".panel")`)
-	b.carry("Try again", "cleanup db")
+	b.carry("Clean up", "cleanup db")
 	if asked := s.Asked(); !slices.Contains(asked, "cleanup db") {
 		t.Errorf("the cluster was asked %q", asked)
 	}
 	b.visit("#/?on=node3")
 	b.carry("Standby", "node standby node3")
 	b.sideways()
-	b.carry("Bring back", "node online node3")
-	b.gone("Bring back")
+	b.carry("Bring online", "node online node3")
+	b.gone("Bring online")
 }
 
 // The picture follows the cluster. Resources are tied by dragging, or by keys alone.
@@ -120,12 +120,12 @@ func testRelations(t *testing.T, browser *chromium) {
 	b.do(chromedp.MouseEvent(chromedp.MouseMoved, x, y))
 	b.see("+order probes-after-store")
 	b.do(chromedp.MouseEvent(chromedp.MouseMoved, 0, 0))
-	for _, name := range []string{"Close", "power", "store", "power runs with store", "Do it"} {
+	for _, name := range []string{"Close", "power", "store", "power runs with store", "Apply"} {
 		b.reach(name)
 	}
 	b.until(`document.querySelector("svg[role=group]").textContent.includes("power-with-store")`)
 	change(t, s.Cluster, `<group id="front"><meta_attributes id="m"><nvpair id="m-role" name="target-role" value="Stopped"/></meta_attributes></group>`)
-	b.see("does not run")
+	b.see("not running")
 }
 
 // incident is a cluster whose coordinator died a week ago.
@@ -146,17 +146,17 @@ func testPast(t *testing.T, browser *chromium) {
 	b.see("node1-4 configuration changed", "node2-4 node1 was lost Fence (reboot) node1 Move vip")
 	eval[int](b, `document.querySelector(".slider input").focus(), 0`)
 	b.press(kb.ArrowLeft)
-	b.see("As it was before node2-4", "detection", ", fencing", ", start", "unclean")
+	b.see("State before transition node2-4", "detection", ", fencing", ", start", "unclean")
 	b.screens("incident")
 	b.press(kb.ArrowLeft)
-	b.see("As it was before node1-4")
+	b.see("State before transition node1-4")
 	eval[int](b, `document.querySelector(".until select").focus(), 0`)
 	b.press(kb.ArrowDown)
 	b.see("unclean")
 	copied := browser.open(t, s.link(t, "root", ops.ModeAll, eval[string](b, "location.hash")), desk)
-	copied.see("As it was before node1-4", "unclean", "-location front-left front 77")
+	copied.see("State before transition node1-4", "unclean", "-location front-left front 77")
 	copied.click("vip")
-	copied.see("Why it was where it was before node1-4", "77")
+	copied.see("Placement before transition node1-4", "77")
 }
 
 // A user whose role reads all but a password sees the state, never the password, and is told
@@ -168,7 +168,7 @@ acl_target joe watcher
 property enable-acl=true
 `)
 	b := browser.open(t, s.link(t, "joe", ops.ModeAll, "#/resource/pdu"), desk)
-	b.see("runs on", "ask for the role operator", "10.0.0.200")
+	b.see("running on", "ask for the role operator", "10.0.0.200")
 	b.until(`[...document.querySelectorAll(".actions button")].every(e => e.disabled)`)
 	b.screens("role")
 	for _, path := range []string{"cib", "node", "status?cib=true", "overview", "history/node1-4", "difference?from=node1-4", "explain/pdu", "report"} {
@@ -202,7 +202,7 @@ func testWall(t *testing.T, browser *chromium) {
 
 	admin := browser.open(t, s.link(t, "root", ops.ModeAll, "#/log"), desk)
 	admin.click("Accounts, certificates and tokens")
-	admin.see("token of root, looks only")
+	admin.see("token for root, read-only")
 	admin.screens("credentials")
 	admin.click("Revoke …")
 	admin.click("Revoke hall")
@@ -216,9 +216,9 @@ func testOffline(t *testing.T, browser *chromium) {
 	s := raiseAt(t, c, "node1", map[string]string{"node2": next.url})
 	b := browser.open(t, s.link(t, "root", ops.ModeAll, "#/history"), desk)
 	b.also(next.url)
-	b.see("has done nothing yet")
+	b.see("No transitions are recorded")
 	tell(b, network.SetBlockedURLs, network.SetBlockedURLsParams{URLPatterns: []*network.BlockPattern{{URLPattern: "https://*:*/*", Block: true}}})
-	b.see("has not answered since")
+	b.see("is not responding")
 	b.later(20 * time.Second)
 	b.until(`performance.getEntriesByType("resource").filter(e => e.name.endsWith("/alive")).length > 2`)
 	for i, trigger := range []string{"node3 was lost", "node3 joined"} {
@@ -228,7 +228,7 @@ func testOffline(t *testing.T, browser *chromium) {
 	b.later(5 * time.Minute)
 	tell(b, network.SetBlockedURLs, network.SetBlockedURLsParams{URLPatterns: []*network.BlockPattern{}})
 	b.see("node3 was lost", "node3 joined")
-	b.gone("has not answered")
+	b.gone("is not responding")
 }
 
 // Without colours, no two states of a cell have the same shape.
@@ -241,7 +241,7 @@ func testGrey(t *testing.T, browser *chromium) {
 	b.see("unpromoted")
 	shapes := eval[map[string]string](b, `Object.fromEntries([...document.querySelectorAll(".mark:has(path)")].map(e => [e.innerText.trim(), e.querySelector("path").getAttribute("d")]))`)
 	seen := map[string]bool{"": true}
-	for _, word := range []string{"started", "promoted", "unpromoted", "failed", "not known"} {
+	for _, word := range []string{"started", "promoted", "unpromoted", "failed", "unknown"} {
 		if seen[shapes[word]] {
 			t.Errorf("%q has no shape of its own: %.20q", word, shapes)
 		}
@@ -250,15 +250,21 @@ func testGrey(t *testing.T, browser *chromium) {
 	b.picture("grey")
 }
 
-// The page's own texts come in German, and its longer words fit.
+// The page, the server's summaries, recipes and errors come in German, and the longer words fit.
 func testGerman(t *testing.T, browser *chromium) {
 	_, b := visit(t, browser, broken, "")
 	b.click("More")
 	eval[int](b, `document.querySelector("select:has([lang=de])").focus(), 0`)
 	b.press(kb.ArrowDown)
 	b.until(`document.documentElement?.lang === "de"`)
-	b.see("3 von 3 Stimmen", "fehlgeschlagen")
+	b.see("3 von 3 Stimmen", "fehlgeschlagen", "sind ausgefallen", "Bei Ausfall dieses Knotens: keine Ausfallzeit")
+	b.gone("are down")
 	b.screens("german")
-	b.click("Erneut versuchen")
-	b.see("Ausführen")
+	b.click("Bereinigen")
+	b.see("Anwenden", "db wird auf node")
+	b.visit("#/configuration")
+	b.click("Virtuelle IP-Adresse")
+	b.see("Präfixlänge")
+	b.visit("#/history?report=closed")
+	b.see("Dieser Bericht ist auf diesem Knoten nicht geöffnet")
 }

@@ -70,7 +70,7 @@ func TestOpenRefuses(t *testing.T) {
 	var huge bytes.Buffer
 	must(0, tar.NewWriter(&huge).WriteHeader(&tar.Header{Name: "cib.xml", Size: 1 << 40}))
 	for says, data := range map[string][]byte{ //order: each by itself
-		"no tar archive": []byte("text"), "no cib.xml": tarOf("notes", "x"), "more than 64 MiB": huge.Bytes(), "unexpected EOF": tarOf("cib.xml", "<cib/>")[:514],
+		"not a tar archive": []byte("text"), "neither cib.xml": tarOf("notes", "x"), "larger than 64 MiB": huge.Bytes(), "unexpected EOF": tarOf("cib.xml", "<cib/>")[:514],
 	} {
 		if _, err := Open(t.Context(), data); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("%v, want %q", err, says)

@@ -30,16 +30,16 @@ const (
 )
 
 const description = `Date: %s
-By: the console of Mainstay %s on %s
+By: Mainstay %s console on %s
 
 cib.xml       configuration and status
-node.json     the daemon: members, quorum, links, alarms, fencing
-users.json    changes and logins
-history.json  the transitions of all coordinators
-pengine/      the states that the latest transitions were planned from
+node.json     daemon status: membership, quorum, links, alarms, fencing
+users.json    audit log of changes and logins
+history.json  transition history of all DCs
+pengine/      scheduler inputs of the latest transitions
 
-The values of parameters that are named like secrets are blotted out.
-The nodes' logs are not in here; "crm_report --from TIME" on a node collects them.
+Values of parameters whose names suggest a secret are redacted.
+Node logs are not included; run "crm_report --from TIME" on a node to collect them.
 `
 
 // Collect makes a report of what a node tells its client.
@@ -79,7 +79,7 @@ func Collect(ctx context.Context, node *client.Client, state ops.State, now time
 		}
 	}
 	if err := errors.Join(w.err, w.to.Close(), packed.Close()); err != nil {
-		return ops.ReportFile{}, fmt.Errorf("write the report: %w", err)
+		return ops.ReportFile{}, fmt.Errorf("cannot write the report: %w", err)
 	}
 	return ops.ReportFile{Name: name + ".tar.gz", Archive: out.Bytes()}, nil
 }

@@ -76,7 +76,7 @@ func Open(ctx context.Context, data []byte) (*Report, error) {
 		}
 	}
 	if len(r.Transitions) == 0 {
-		return nil, unreadable(errors.New("it has no cib.xml and no input of the scheduler"))
+		return nil, unreadable(errors.New("the archive contains neither cib.xml nor scheduler inputs"))
 	}
 	last := map[string]int{stateFile: 1}
 	slices.SortStableFunc(r.Transitions, func(a, b ops.Transition) int {
@@ -86,14 +86,14 @@ func Open(ctx context.Context, data []byte) (*Report, error) {
 }
 
 func unreadable(err error) error {
-	return &ops.Problem{Kind: ops.Invalid, Msg: "the report cannot be read: " + err.Error(),
-		Remedy: "choose a .tar.gz or .tar.bz2 of the console or of crm_report; a shorter time (--from, --to) makes a smaller one"}
+	return &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("cannot read the report: %v", err),
+		Remedy: "select a .tar.gz or .tar.bz2 file created by the console or crm_report; use --from and --to to reduce its size"}
 }
 
 // extract returns the files that tell of the cluster's state.
 func extract(ctx context.Context, data []byte) ([]file, error) {
 	if len(data) > MaxFile {
-		return nil, fmt.Errorf("it is larger than %d MiB", MaxFile>>20)
+		return nil, fmt.Errorf("the file is larger than %d MiB", MaxFile>>20)
 	}
 	plain, err := unpack(data)
 	if err != nil {
@@ -105,18 +105,18 @@ func extract(ctx context.Context, data []byte) ([]file, error) {
 		h, err := from.Next()
 		switch {
 		case rest.N == 0:
-			return nil, fmt.Errorf("it unpacks to more than %d MiB", maxUnpacked>>20)
+			return nil, fmt.Errorf("the unpacked archive is larger than %d MiB", maxUnpacked>>20)
 		case errors.Is(err, io.EOF):
 			return out, nil
 		case err != nil:
-			return nil, fmt.Errorf("it is no tar archive, or a part of one (%w)", err)
+			return nil, fmt.Errorf("not a tar archive, or truncated (%w)", err)
 		}
 		base := path.Base(h.Name)
 		if h.Typeflag != tar.TypeReg || base != stateFile && base != historyFile && !strings.HasPrefix(base, "pe-") {
 			continue
 		}
 		if room -= min(h.Size, maxKept) + int64(len(h.Name)) + entryCost; room < 0 {
-			return nil, fmt.Errorf("its states take more than %d MiB", maxKept>>20)
+			return nil, fmt.Errorf("the scheduler inputs are larger than %d MiB in total", maxKept>>20)
 		}
 		f := file{path.Clean(h.Name), h.ModTime, make([]byte, h.Size)}
 		if _, err := io.ReadFull(from, f.data); err != nil {
@@ -161,7 +161,7 @@ func (f file) transition() (ops.Transition, bool) {
 	}
 	t := ops.Transition{Key: path.Base(f.name), Started: f.at}
 	if t.Key == stateFile {
-		t.Trigger = "the state when the report was made"
+		t.Trigger = "state when the report was created"
 	}
 	if m := inputPath().FindStringSubmatch(f.name); m != nil {
 		t.Coordinator, t.Key = m[1], strings.Join(m[1:], "-")
@@ -179,7 +179,7 @@ func (f file) transition() (ops.Transition, bool) {
 func (r *Report) Transition(key string) (*ops.Transition, error) {
 	at := slices.IndexFunc(r.Transitions, func(t ops.Transition) bool { return key == "" || t.Key == key })
 	if at < 0 {
-		return nil, ops.Problemf(ops.NotFound, "the report has no transition %q", key)
+		return nil, ops.Problemf(ops.NotFound, "transition %q not found in the report", key)
 	}
 	t := r.Transitions[at]
 	text, err := r.files[t.Key].read(MaxFile)
@@ -187,7 +187,7 @@ func (r *Report) Transition(key string) (*ops.Transition, error) {
 		t.Input, err = cib.Parse(text)
 	}
 	if err != nil {
-		return nil, ops.Problemf(ops.Invalid, "%s in the report: %v", r.files[t.Key].name, err)
+		return nil, ops.Problemf(ops.Invalid, "cannot parse %s in the report: %v", r.files[t.Key].name, err)
 	}
 	return &t, nil
 }

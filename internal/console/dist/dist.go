@@ -54,7 +54,7 @@ func New(consoles ...string) (*Page, error) {
 		return err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read the console's page: %w", err)
+		return nil, fmt.Errorf("cannot read the embedded console files: %w", err)
 	}
 	root := "/page/" + hex.EncodeToString(sum.Sum(nil))[:16]
 	p := &Page{policy: policyFor(consoles), files: map[string]file{}}
@@ -65,7 +65,7 @@ func New(consoles ...string) (*Page, error) {
 		}
 		packed, err := pack(text)
 		if err != nil {
-			return nil, fmt.Errorf("compress %s: %w", name, err)
+			return nil, fmt.Errorf("cannot compress %s: %w", name, err)
 		}
 		p.files[to] = file{kind: kindOf(name), plain: text, packed: packed}
 	}

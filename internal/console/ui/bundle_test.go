@@ -24,15 +24,21 @@ const (
 
 // TestBundle bundles the sources again: nobody commits a bundle that is old, or that was
 // made of something else.
+//
+// The entry points main.tsx and pages.ts share all code of the first screen, so esbuild puts it
+// into one chunk, app.js, which index.html loads directly.
 func TestBundle(t *testing.T) {
 	made := t.TempDir()
 	build := exec.Command("go", "tool", "-modfile=../../../tools.mod", "esbuild",
-		"main.tsx", "dagre.ts", "german.ts", "index.html", "icon.svg", "vendor/licences.txt", "--outdir="+made, "--entry-names=[name]",
-		"--bundle", "--external:*/dagre.js", "--external:*/german.js", "--format=esm", "--target=es2022", "--minify", "--charset=utf8", "--log-level=warning",
+		"main.tsx", "pages/pages.ts", "layout.ts", "german/german.ts", "index.html", "icon.svg", "vendor/licences.txt", "--outdir="+made, "--entry-names=[name]",
+		"--bundle", "--splitting", "--chunk-names=app", "--format=esm", "--target=es2022", "--minify", "--charset=utf8", "--log-level=warning",
 		"--jsx=automatic", "--jsx-import-source=preact",
 		"--loader:.css=text", "--loader:.html=copy", "--loader:.svg=copy", "--loader:.txt=copy")
 	if out, err := build.CombinedOutput(); err != nil || bytes.Contains(out, []byte("[WARNING]")) { // go itself tells of its downloads
 		t.Fatalf("esbuild: %v\n%s", err, out)
+	}
+	if err := os.Remove(filepath.Join(made, "main.js")); err != nil { // it only imports app.js
+		t.Fatal(err)
 	}
 	if *write {
 		if err := os.RemoveAll(bundle); err != nil {

@@ -25,6 +25,11 @@ export const commands = {
   unmanage: (r: string) => command({ mainstay: ["resource", "unmanage", r], crm: ["resource", "unmanage", r], pcs: ["resource", "unmanage", r] }),
   // crm's move leaves a constraint behind; ours ends by itself.
   move: (r: string, node: string) => command({ mainstay: ["resource", "move", r, node] }),
+  switchOver: (clone: string, node: string) => ["mainstay", "resource", "move", clone, node, "--promoted"],
+  setAttribute: (node: string, name: string, value: string, transient: boolean) => ["mainstay", "node", "attribute", node, `${name}=${value}`, ...(transient ? ["--transient"] : [])],
+  deleteAttribute: (node: string, name: string, transient: boolean) => ["mainstay", "node", "attribute", node, name, "--delete", ...(transient ? ["--transient"] : [])],
+  /** An empty value deletes the attribute. */
+  setUtilization: (node: string, name: string, value: string) => ["pcs", "node", "utilization", node, `${name}=${value}`],
   standby: (n: string) => command({ mainstay: ["node", "standby", n], crm: ["node", "standby", n], pcs: ["node", "standby", n] }),
   online: (n: string) => command({ mainstay: ["node", "online", n], crm: ["node", "online", n], pcs: ["node", "unstandby", n] }),
   maintenance: (n: string) => command({ mainstay: ["node", "maintenance", n], crm: ["node", "maintenance", n], pcs: ["node", "maintenance", n] }),

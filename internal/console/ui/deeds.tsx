@@ -2,7 +2,7 @@
 import { effect } from "@preact/signals"
 import { span } from "./format"
 import { Glyph } from "./glyph"
-import { deeds, settle } from "./plan"
+import { deeds, settle } from "./outcome"
 import { now, overview } from "./state"
 import { w } from "./words"
 
@@ -24,9 +24,9 @@ export function Strip() {
         <ul>
           {deeds.value.map((d) => (
             <li key={d.id}>
-              <Glyph of={d.ended ? "started" : "busy"} />
-              <code>{d.said}</code> {d.ended ? w.doneAfter(span(d.ended - d.began)) : w.for(span(now.value - d.began))}
-              {d.result && <small>{d.result}</small>}
+              <Glyph of={d.failure ? "failed" : d.ended ? "started" : "busy"} />
+              <code>{d.said}</code> {d.ended ? (d.failure ? w.failedAfter : w.doneAfter)(span(d.ended - d.began)) : w.for(span(now.value - d.began))}
+              {(d.failure || d.result) && <small>{d.failure || d.result}</small>}
             </li>
           ))}
         </ul>

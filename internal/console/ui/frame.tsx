@@ -20,7 +20,7 @@ const shown = ["", "history", "configuration", "relations", "rehearsal", "sites"
 
 export function Header() {
   const o = overview.value
-  const page = route.value.page === "resource" ? "" : route.value.page
+  const page = ["resource", "node"].includes(route.value.page) ? "" : route.value.page
   return (
     <header class="frame">
       <a class="skip" href="#content" onClick={(e) => { e.preventDefault(); document.getElementById("content")?.focus() }}>{w.skip}</a>
@@ -28,7 +28,7 @@ export function Header() {
       <nav>
         {shown.filter((p) => p !== "sites" || p === page || o?.tickets.length).map((p) => <a href={to(p)} aria-current={p === page ? "page" : undefined} key={p}>{w.pages[p]}</a>)}
       </nav>
-      {page === "" && (
+      {route.value.page === "" && (
         <input type="search" id="search" placeholder={w.search} aria-label={w.searchHint} value={search.value}
           onInput={(e) => (search.value = e.currentTarget.value)}
           onKeyDown={(e) => { if (e.key === "Escape") { search.value = ""; e.currentTarget.blur() } }} />
@@ -88,7 +88,7 @@ function Menu() {
             <button type="button" class="quiet" onClick={() => consider(commands.maintain(!overview.value?.maintenance))}>{overview.value?.maintenance ? w.endMaintenance : w.maintainAll}</button>
           </>
         )}
-        <button type="button" class="quiet" onClick={out}>{w.logOut} {overview.value?.me.user}</button>
+        <button type="button" class="quiet" onClick={out}>{w.logOut(overview.value?.me.user ?? "")}</button>
       </div>
     </details>
   )

@@ -6,7 +6,7 @@ import { Glyph } from "./glyph"
 import { soon } from "./live"
 import { problemOf } from "./plan"
 import { go, route, to } from "./route"
-import { entered, heard, now, offset, overview, stale, trouble } from "./state"
+import { entered, heard, now, offset, overview, silence, stale, trouble } from "./state"
 import { w } from "./words"
 import type { Session } from "./wire"
 
@@ -43,7 +43,7 @@ async function probe() {
   const list = Date.now() < codesUntil ? others().filter((n) => loopback(n.url) || !loopback(location.href)) : []
   const ask = (n: Console) => fetch(n.url + "/alive", { mode: "no-cors", signal: AbortSignal.timeout(2000) }).then(() => n)
   alive.value = await Promise.any(list.map(ask)).catch(() => undefined)
-  if (alive.value && stale.value && !stays.value && Date.now() - heard.value > patience) leaveFor(alive.value)
+  if (alive.value && stale.value && !stays.value && silence.value > patience) leaveFor(alive.value)
 }
 
 /** keepCodes has fresh codes at hand as long as somebody is logged in. */
@@ -96,12 +96,12 @@ export function Silence() {
     ) : null
   }
   const n = alive.value ?? others()[0]
-  const left = Math.ceil((patience - (now.value - offset.value - heard.value)) / 1000)
+  const left = Math.ceil((patience - silence.value) / 1000)
   return (
     <p class="banner down" role="alert">
       <Glyph of="warn" />
       <span>
-        {w.silent(o.self, clock(heard.value + offset.value, now.value))} {trouble.value}
+        {w.silent(o.self, clock(heard.value + offset.value, now.value))} {w.fromServer(trouble.value)}
         {n && alive.value && !stays.value && <span aria-hidden="true"> {w.goesOn(n.name, Math.max(0, left))}</span>}
       </span>
       {n && <button type="button" class="main" onClick={() => leaveFor(n)}>{w.goNow(n.name)}</button>}

@@ -1,7 +1,7 @@
 // Keeping the page true: an event says that something changed, then the whole state is asked
 // for. Nothing is patched together from events, so nothing drifts.
 import { get, post, Refusal } from "./api"
-import { entered, heard, offset, overview, survival, tick, trouble } from "./state"
+import { entered, failing, heard, latency, offset, overview, survival, tick, trouble, waitingSince } from "./state"
 import type { Overview, Survival } from "./wire"
 
 const kinds = ["cib", "view", "quorum", "transition", "fence", "link", "alarm"]
@@ -11,9 +11,10 @@ const least = 250
 const most = 2000
 /** Of the node's time, one page may take one part in so many. */
 const share = 8
+/** The pause after a slow reply is at most this long, in milliseconds. */
+const longestPause = 4000
 
 let asked = -Infinity // when the state was last asked for
-let took = 0
 let timer: ReturnType<typeof setTimeout> | undefined
 let again = false // something changed while a question was under way
 let certify = true // a client certificate may begin a session: not after a logout, and not twice in vain
@@ -22,20 +23,26 @@ let events: EventSource | undefined
 /** soon has the state asked for, at once if the last time is long enough ago. */
 export function soon() {
   again = true
-  timer ??= setTimeout(refresh, Math.max(0, asked + Math.max(least, took * share) - performance.now()))
+  const interval = Math.max(least, Math.min(latency.value * share, latency.value + longestPause))
+  timer ??= setTimeout(refresh, Math.max(0, asked + interval - performance.now()))
 }
 
 async function refresh() {
   again = false
   asked = performance.now()
+  waitingSince.value ||= Date.now()
   try {
-    take(await get<Overview>("/v1/overview"))
+    const o = await get<Overview>("/v1/overview")
+    latency.value = performance.now() - asked
+    waitingSince.value = 0
+    failing.value = false
+    take(o)
     trouble.value = ""
   } catch (e) {
     if (e instanceof Refusal && e.status === 401) return enter(e)
+    failing.value = true
     trouble.value = e instanceof Refusal ? e.message : ""
   }
-  took = performance.now() - asked
   timer = undefined
   if (again) soon()
 }
@@ -100,6 +107,7 @@ export function leave() {
   events?.close()
   certify = false
   timer = undefined
+  waitingSince.value = 0
   overview.value = survival.value = null
   entered.value = false
 }

@@ -1,24 +1,17 @@
 // The console's page: mounts the frame and the page that the address names.
+import { signal } from "@preact/signals"
 import { render, type ComponentType } from "preact"
 import { useEffect, useLayoutEffect } from "preact/hooks"
+import { Boundary } from "./boundary"
 import { follow, Strip } from "./deeds"
 import { Dialogs, Header, keys, sheets } from "./frame"
 import { arrive, keepCodes, Silence } from "./handover"
-import { german } from "./later"
+import * as later from "./later"
 import { Lists } from "./list"
 import { start } from "./live"
 import { Login } from "./login"
 import { Matrix } from "./matrixview"
 import { Mirrors } from "./mirrors"
-import ClustersPage from "./pages/clusters"
-import ConfigurationPage from "./pages/configuration"
-import HistoryPage from "./pages/history"
-import LogPage from "./pages/log"
-import RehearsalPage from "./pages/rehearsal"
-import RelationsPage from "./pages/relations"
-import ResourcePage from "./pages/resource"
-import SitesPage from "./pages/sites"
-import Wall from "./pages/wall"
 import { Panel } from "./panel"
 import { drop } from "./plan"
 import { Problems } from "./problems"
@@ -26,6 +19,7 @@ import { route } from "./route"
 import { entered, narrow, overview, stale, tongue, trouble } from "./state"
 import { Empty, Facts, Sentence } from "./top"
 import { translate, w } from "./words"
+import type { Overview } from "./wire"
 import base from "./style/base.css"
 import now from "./style/now.css"
 import others from "./style/pages.css"
@@ -36,60 +30,62 @@ const sheet = new CSSStyleSheet()
 sheet.replaceSync(base + now + panel + others)
 document.adoptedStyleSheets = [sheet]
 
-const pages: Record<string, ComponentType> = {
-  resource: ResourcePage, history: HistoryPage, configuration: ConfigurationPage, relations: RelationsPage, rehearsal: RehearsalPage, log: LogPage,
-  sites: SitesPage, clusters: ClustersPage,
-}
+/** pages has all pages but the overview, once their script is loaded. */
+const pages = signal<Record<string, ComponentType> | null>(null)
 
-function Now() {
-  const o = overview.value!
-  // Mirrors that need no look do not push the services out of sight.
-  const calm = o.mirrors.filter((m) => m.level === "ok" || m.level === "unknown")
-  return (
-    <>
-      <Sentence o={o} />
-      <Facts o={o} />
-      <Problems o={o} />
-      <Mirrors list={o.mirrors.filter((m) => !calm.includes(m))} />
-      {o.resources.length === 0 && <Empty />}
-      {narrow.value ? <Lists o={o} /> : <Matrix state={o} />}
-      <Mirrors list={calm} />
-    </>
-  )
-}
+/** loadPages fetches the other pages. Browsers remember a failed import, so only a reload can retry it. */
+const loadPages = () => later.pages().then((m) => void (pages.value = m.pages), () => route.value.page && !stale.value && location.reload())
+
+const healthy = (m: Overview["mirrors"][number]) => m.level === "ok" || m.level === "unknown"
+
+/** overviewPanels are the panels of the first screen, from top to bottom. Each fails on its own. */
+const overviewPanels: ComponentType<{ o: Overview }>[] = [
+  Sentence,
+  Facts,
+  Problems,
+  ({ o }) => <Mirrors list={o.mirrors.filter((m) => !healthy(m))} />,
+  ({ o }) => (o.resources.length === 0 ? <Empty /> : null),
+  ({ o }) => (narrow.value ? <Lists o={o} /> : <Matrix state={o} />),
+  ({ o }) => <Mirrors list={o.mirrors.filter(healthy)} />,
+]
+
+const Now = () => <>{overviewPanels.map((Part, i) => <Boundary key={i}><Part o={overview.value!} /></Boundary>)}</>
+const Loading = () => <p class="empty">{w.loading}</p>
 
 function App({ said }: { said: string }) {
   const o = overview.value
   const { page, args } = route.value
   useEffect(() => {
-    document.title = o ? `${o.cluster}: ${o.sentence}` : w.product
+    document.title = o ? `${o.cluster}: ${w.headline(o)}` : w.product
   }, [o])
+  useEffect(() => void (o && !pages.value && loadPages()), [!o, page, stale.value])
   // Another page begins at its top, not under the header.
   useLayoutEffect(() => scrollTo(0, 0), [page])
   // A plan belongs to where it was asked for: elsewhere its marks would look like the cluster's doing.
   useLayoutEffect(drop, [page, page === "configuration" ? "" : args.join("/")])
   if (entered.value === false) return <Login said={said || trouble.value} />
   if (!o) return <main class="waiting"><p>{trouble.value || w.waiting}</p></main>
-  if (page === "wall") return <main class={stale.value ? "old" : ""}><Silence /><Wall /></main>
-  const Page = pages[page] ?? Now
+  const Page = !page ? Now : pages.value ? (pages.value[page] ?? Now) : Loading
+  const content = <Boundary key={page === "resource" || page === "node" ? page + args[0] : page}><Page /></Boundary>
+  if (page === "wall") return <main class={stale.value ? "old" : ""}><Silence />{content}</main>
   return (
     <div class={stale.value ? "app old" : "app"}>
-      <Header />
-      <Silence />
+      <Boundary><Header /></Boundary>
+      <Boundary><Silence /></Boundary>
       <div class="body">
         <main id="content" tabIndex={-1}>
-          {Page !== Now && Page !== ResourcePage && <h1 class="unseen">{w.pages[page]}</h1>}
-          <Page key={page} />
+          {page && w.pages[page] && <h1 class="unseen">{w.pages[page]}</h1>}
+          {content}
         </main>
         <Panel />
       </div>
-      <Strip />
-      <Dialogs />
+      <Boundary><Strip /></Boundary>
+      <Boundary><Dialogs /></Boundary>
     </div>
   )
 }
 
-if (tongue.value === "de") await german().then((m) => translate("de", m.default), () => undefined) // else it stays English
+if (tongue.value === "de") await later.german().then((m) => translate("de", m.default), () => undefined) // else it stays English
 const said = await arrive()
 render(<App said={said} />, document.getElementById("page")!)
 keys()

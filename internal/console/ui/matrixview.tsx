@@ -110,13 +110,14 @@ function useFit(body: { current: HTMLElement | null }): boolean {
 }
 
 /** told is a node's state in words. */
-export const told = (n: NodeShown) => n.state.split(/, ?/).join(", ")
+export const told = (n: NodeShown) => w.nodeState(n)
 
 /** lossOf is what a node's death would cost. Until that is known, its place is kept: nothing must
     move away from under a finger when it comes. */
 export function lossOf(n: NodeShown): Pick<NodeLoss, "level" | "sentence"> | undefined {
   if (!survival.value) return n.online ? { level: "unknown", sentence: "…" } : undefined
-  return survival.value.nodes.find((x) => x.node === n.name)
+  const loss = survival.value.nodes.find((x) => x.node === n.name)
+  return loss && { level: loss.level, sentence: w.lossSummary(loss) }
 }
 
 /** NodeHead has a node's state, and what its death would cost. */
@@ -127,7 +128,7 @@ function NodeHead({ n, still }: { n: NodeShown; still: boolean }) {
     <>
       <span class="name">
         <Glyph of={n.level === "ok" ? "started" : n.standby ? "held" : (ofLevel[n.level] ?? "unknown")} />{n.name}
-        <span class="state" title={told(n)}>{n.state.startsWith("unclean,offline") ? "unclean" : told(n)}</span>
+        <span class="state" title={told(n)}>{n.state.startsWith("unclean,offline") ? w.unclean : told(n)}</span>
       </span>
       {loss && !still && (
         <span class={"loss " + loss.level} title={`${w.ifItDies} ${loss.sentence}`}>
@@ -184,7 +185,7 @@ function Line({ row, nodes, index, plan, still, then, changed, at }: LineProps) 
 
 /** Kind says in a word or two what a resource is, and if it is not to run. */
 export function Kind({ r }: { r: ResourceShown }) {
-  const kind = r.kind === "primitive" ? (r.agent ?? "").split(":").pop() : r.kind === "group" ? r.kind : `${r.kind} ${w.copies(r.members.length)}`
+  const kind = r.kind === "primitive" ? (r.agent ?? "").split(":").pop() : w.resourceKinds[r.kind] + (r.kind === "group" ? "" : ` ×${r.members.length}`)
   const extra = r.disabled ? w.disabled : r.orphan ? w.orphan : !r.managed ? w.unmanaged : r.elsewhere ? w.elsewhere : ""
   return <span class="kind">{kind}{extra && <b>{extra}</b>}</span>
 }
@@ -207,12 +208,12 @@ function Mark({ row, n, index, plan, still, framed, place }: MarkProps) {
   const c = cell(row, n, index)
   const next = plan.length ? ahead(plan, row, n.name) : ""
   const word = c.since ? `${c.word} ${span(now.value - Date.parse(c.since))}` : c.word
-  const name = w.cellHint(r.id, n.name, [word, next && w[next]].filter(Boolean).join(" "))
+  const name = w.cellHint(r.id, n.name, [word, next && w.ahead[next]].filter(Boolean).join(" "))
   const inside = (
     <>
       {c.shape && <Glyph of={c.shape} />}
       <span class="word">{word}</span>{" "}
-      {next && <span class="next">{w[next]}</span>}
+      {next && <span class="next">{w.ahead[next]}</span>}
     </>
   )
   const kind = `${c.level} ${next}${framed ? " framed" : ""}${n.online ? "" : " dark"}`

@@ -3,6 +3,7 @@
 import { useLayoutEffect, useRef } from "preact/hooks"
 import type { ComponentChildren } from "preact"
 import { at } from "./api"
+import { Boundary } from "./boundary"
 import { commands } from "./commands"
 import { useFetched } from "./fetched"
 import { known, span, words } from "./format"
@@ -47,7 +48,7 @@ function Sheet({ title, children }: { title: string; children: ComponentChildren
         <h2 ref={head} tabIndex={-1}>{title}</h2>
         <button type="button" class="quiet" onClick={() => pick("", "")} aria-label={w.close}><Glyph of="close" /></button>
       </header>
-      {children}
+      <Boundary>{children}</Boundary>
     </aside>
   )
 }
@@ -79,7 +80,7 @@ export function ResourceBody({ r, o, on, brief = false }: { r: ResourceShown; o:
       <Lock o={o} />
       <ResourceActions r={r} o={o} failed={failures.length > 0} />
       <PlanView />
-      {brief && !proposal.value && <Why r={r} on={on} version={o.version} />}
+      {brief && !proposal.value && <Boundary><Why r={r} on={on} version={o.version} /></Boundary>}
     </>
   )
 }
@@ -185,6 +186,7 @@ function ResourceActions({ r, o, failed }: { r: ResourceShown; o: Overview; fail
   // Where a group's member goes is decided for the group.
   const whole = above(o.resources, id)[0] ?? r
   const goals = whole.kind === "clone" ? [] : o.nodes.filter((n) => n.online && !n.standby && n.kind !== "guest" && !r.places.some((p) => p.node === n.name))
+  const successors = whole.places.some((p) => p.role === "Promoted") ? whole.places.filter((p) => p.role === "Unpromoted").map((p) => p.node) : []
   return (
     <div class="actions" role="group" aria-label={w.actions}>
       {failed && <Act main label={w.tryAgain} command={commands.cleanup(id)} />}
@@ -195,6 +197,12 @@ function ResourceActions({ r, o, failed }: { r: ResourceShown; o: Overview; fail
         <span class="goals">
           {w.moveTo}
           {goals.map((n) => <Act label={n.name} full={w.moveToNode(n.name)} command={commands.move(id, n.name)} key={n.name} />)}
+        </span>
+      )}
+      {successors.length > 0 && (
+        <span class="goals">
+          {w.promoteOn}
+          {successors.map((n) => <Act label={n} full={w.promoteOnNode(n)} command={commands.switchOver(whole.configured, n)} key={n} />)}
         </span>
       )}
       <details>
@@ -210,6 +218,16 @@ function ResourceActions({ r, o, failed }: { r: ResourceShown; o: Overview; fail
 }
 
 function Node({ n, o }: { n: NodeShown; o: Overview }) {
+  return (
+    <>
+      <NodeBody n={n} o={o} />
+      <p><a href={to("node", [n.name])}>{w.more(n.name)}</a></p>
+    </>
+  )
+}
+
+/** NodeBody has the state of a node, its actions, and the effect of its failure. */
+export function NodeBody({ n, o }: { n: NodeShown; o: Overview }) {
   const loss = survival.value?.nodes.find((x) => x.node === n.name)
   return (
     <>
@@ -230,7 +248,7 @@ function Node({ n, o }: { n: NodeShown; o: Overview }) {
       <PlanView />
       {loss && !proposal.value && (
         <section class="why">
-          <h3>{sentence(w.ifItDies, o)} {loss.sentence}</h3>
+          <h3>{w.ifItDies} {w.lossSummary(loss)}</h3>
           <Outages list={loss.outages} why />
           {loss.fence && <p class="faint">{w.cutOffBy(loss.fence)}</p>}
         </section>

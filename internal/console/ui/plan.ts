@@ -3,7 +3,8 @@ import { signal } from "@preact/signals"
 import { at, post, Refusal } from "./api"
 import { line } from "./format"
 import { soon } from "./live"
-import { now, overview } from "./state"
+import { track } from "./outcome"
+import { overview } from "./state"
 import { w } from "./words"
 import type { Applied, Plan, Problem } from "./wire"
 
@@ -29,18 +30,6 @@ export interface Proposal {
 
 /** proposal is the one change that is being considered. */
 export const proposal = signal<Proposal | null>(null)
-
-/** Deed is a change made from this page, kept in sight until its end. */
-export interface Deed {
-  id: number
-  said: string
-  began: number
-  ended?: number
-  result?: string
-  failed?: boolean
-}
-
-export const deeds = signal<Deed[]>([])
 
 /** inForce is the text that was last put into force from this page. */
 export const inForce = signal("")
@@ -78,9 +67,10 @@ export async function carryOut() {
   const p = proposal.value
   if (!p?.plan || p.state === "applying") return
   proposal.value = { ...p, state: "applying" }
+  const before = overview.value!
   try {
     const done = await post<Applied>(at`/v1/plans/${p.plan.id}/apply`, {})
-    deeds.value = [...deeds.value, { id: Date.now(), said: p.said, began: now.value, result: done.said }]
+    track(p.said, p.change.command ?? [], p.plan, done, before)
     if (p.change.text) inForce.value = p.change.text
     proposal.value = null
     soon()
@@ -88,15 +78,4 @@ export async function carryOut() {
     const newer = e instanceof Refusal && e.status === 409 && (e.body as Plan).actions ? (e.body as Plan) : undefined
     proposal.value = newer ? { ...p, plan: newer, state: "overtaken" } : { ...p, state: "refused", problem: problemOf(e) }
   }
-}
-
-/** settle ends the deeds that the cluster has nothing left to do for. */
-export function settle() {
-  const o = overview.value
-  if (!o || o.running.length || o.errands.length || deeds.value.every((d) => d.ended)) return
-  // As on a shell, a split brain is mended when the mirror is whole.
-  const mending = (d: Deed) => o.mirrors.some((m) => m.level !== "ok" && d.said.includes(` drbd mend ${m.name} `))
-  // The plan that follows a change takes the cluster a moment: what was asked for just now is not over.
-  const over = (d: Deed) => !d.ended && !mending(d) && Date.parse(o.at) - d.began > 1000
-  if (deeds.value.some(over)) deeds.value = deeds.value.map((d) => (over(d) ? { ...d, ended: Date.parse(o.at) } : d))
 }

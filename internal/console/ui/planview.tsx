@@ -31,8 +31,8 @@ export function Trouble({ problem }: { problem: Problem }) {
     <div class="trouble" role="alert">
       <Glyph of="warn" />
       <p>
-        {problem.message}
-        {problem.remedy && <small>{problem.remedy}</small>}
+        {w.fromServer(problem.message)}
+        {problem.remedy && <small>{w.fromServer(problem.remedy)}</small>}
       </p>
     </div>
   )
@@ -101,17 +101,18 @@ const told = 3
 
 /** Effects tells what a plan does; of a text, also which lines it changes. */
 function Effects({ plan, text = false }: { plan: Plan; text?: boolean }) {
+  const summary = w.planSummary(plan)
   // The name of a service that is not there yet is not to be spelled with a capital, either.
-  const fresh = plan.actions.some((a) => plan.sentence.startsWith(a.resource + " "))
+  const fresh = plan.actions.some((a) => summary.startsWith(a.resource + " "))
   const nothing = plan.actions.length === 0 && plan.fenced.length === 0
   return (
     <div class="effects">
-      {plan.sentence && <p class="sum">{fresh ? plan.sentence : sentence(plan.sentence, overview.value!)}</p>}
+      {plan.sentence && <p class="sum">{fresh ? summary : sentence(summary, overview.value!)}</p>}
       {plan.requests.length > 0 && <p>{w.asks(plan.requests.join(", "))}</p>}
       {plan.problems.map((x) => (
         <p class="trouble" key={x.line + x.text}>
           <Glyph of="warn" />
-          <span>{x.text}{x.remedy && <small>{x.remedy}</small>}</span>
+          <span>{w.fromServer(x.text)}{x.remedy && <small>{w.fromServer(x.remedy)}</small>}</span>
         </p>
       ))}
       {nothing && !plan.sentence && <p>{plan.diff ? w.changesOnly : w.nothingHappens}</p>}

@@ -50,7 +50,7 @@ export function Problems({ o }: { o: Overview }) {
         {new Set(o.failures.map((f) => base(f.resource))).size > 1 && <li><button type="button" disabled={locked.value !== ""} onClick={() => consider(commands.cleanupAll())}>{w.tryAllAgain}</button></li>}
         {gone.map((n) => <Gone n={n} key={n.name} />)}
         {o.alarms.map((a) => (
-          <Item shape="warn" key={a.kind + a.source} title={a.kind}
+          <Item shape="warn" key={a.kind + a.source} title={w.alarms[a.kind] ?? a.kind}
             note={`${w.since(ago(a.since, now.value))}${a.count > 1 ? ", " + w.times(a.count) : ""}`}
             act={a.kind === doubt && <SawItOff node={a.source} />}>
             <p>{a.text}</p>
@@ -131,7 +131,7 @@ function Alike({ list }: { list: FailureShown[] }) {
     <p class="failure">
       <span>{w.failedOn(f.task, nodes, times)}, {ago(f.at, now.value)}: </span>
       <q>{f.reason || f.text}</q>
-      <small>{again ? w.triedAgain(clock(again, now.value)) : f.banned ? w.keptOff(nodes) : f.remedy}</small>
+      <small>{again ? w.triedAgain(clock(again, now.value)) : f.banned ? w.keptOff(nodes) : w.fixAndCleanUp}</small>
     </p>
   )
 }

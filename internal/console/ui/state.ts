@@ -19,10 +19,23 @@ export const now = signal(Date.now())
 /** heard is when the node last told its state, by this machine's clock. */
 export const heard = signal(Date.now())
 
-/** quiet is how long a state may be shown before it is old. */
-const quiet = 5000
+/** waitingSince is when the oldest unanswered status request was sent, by this machine's clock; 0 if there is none. */
+export const waitingSince = signal(0)
 
-export const stale = computed(() => now.value - offset.value - heard.value > quiet)
+/** latency is how long the last successful status request took, in milliseconds. */
+export const latency = signal(0)
+
+/** failing is true while status requests end in an error, as opposed to being slow. */
+export const failing = signal(false)
+
+/** silence is how long the page has been waiting for the node, in milliseconds. Pauses between requests do not count. */
+export const silence = computed(() => (waitingSince.value ? now.value - offset.value - waitingSince.value : 0))
+
+/** A reply is overdue after the first of these times, or later if the node was slow before; at the second, the node counts as unreachable. */
+const overdue = 5000
+const unreachable = 15_000
+
+export const stale = computed(() => silence.value > (failing.value ? overdue / 2 : Math.min(unreachable, Math.max(overdue, 3 * latency.value))))
 
 /** trouble is why the last question had no answer. */
 export const trouble = signal("")
@@ -47,7 +60,7 @@ function kept<T extends string>(name: string, first: T) {
 /** dialect is the tool in whose words commands are shown. */
 export const dialect = kept<"mainstay" | "crm" | "pcs">("dialect", "mainstay")
 
-/** tongue is the language of the page's own texts. What the cluster says is English. */
+/** tongue is the language of the page. */
 export const tongue = kept<"en" | "de">("tongue", "en")
 
 /** hand is whether this page may change something. A phone in a pocket begins by looking. */
@@ -56,8 +69,9 @@ export const hand = kept<"look" | "act">("hand", small.matches ? "look" : "act")
 /** locked says why nothing can be changed, or "" if it can. */
 export const locked = computed<"" | "user" | "look" | "stale" | "quorum">(() => {
   const o = overview.value
-  if (!o || stale.value) return "stale"
-  if (o.me.mode === "look" || o.me.may.length === 0) return "user"
+  // A slow node locks nothing: it checks each plan against its current state anyway.
+  if (!o || (stale.value && failing.value) || silence.value > unreachable) return "stale"
+  if (o.me.mode === "look" || !o.me.may?.length) return "user"
   if (hand.value === "look") return "look"
   return o.quorum.quorate ? "" : "quorum"
 })

@@ -17,7 +17,7 @@ export function Sentence({ o }: { o: Overview }) {
   return (
     <h1 class={"sentence " + o.level}>
       <Glyph of={ofLevel[o.level] ?? "unknown"} size={22} />
-      <span>{sentence(o.sentence, o)}{when.length > 0 && <small>{when.join("; ")}</small>}</span>
+      <span>{sentence(w.headline(o), o)}{when.length > 0 && <small>{when.join("; ")}</small>}</span>
     </h1>
   )
 }

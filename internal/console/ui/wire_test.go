@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -14,18 +15,37 @@ import (
 	"mainstay/ops"
 )
 
-// TestWire writes the types of package ops as TypeScript has them: the compiler then finds
-// each place of the page that a change of the API breaks.
+// daemonRoutes are the routes of the node daemon that the page reads. The console passes their
+// responses through unchanged, so any list in them can be null. Its own responses never contain
+// null lists.
+var daemonRoutes = []string{
+	"GET /v1/attributes", "GET /v1/clusters", "GET /v1/credentials", "GET /v1/history", "GET /v1/log", "GET /v1/session", "GET /v1/tickets",
+	"POST /v1/nodes/invite",
+}
+
+// TestWire generates the page's types from the API's, so that the TypeScript compiler finds
+// every place that a change of the API breaks. It fails if wire.ts is out of date.
 func TestWire(t *testing.T) {
-	s := script{known: map[reflect.Type]string{}}
-	for _, shown := range []any{
-		ops.Overview{}, ops.Survival{}, ops.Plan{}, ops.Applied{}, ops.Explanation{}, ops.Timing{}, ops.Agent{}, ops.Translated{},
-		ops.Moment{}, ops.Difference{}, ops.Session{}, ops.Deed{}, ops.JoinToken{}, ops.Problem{}, ops.Forms{}, ops.Rehearsal{}, rehearse.Report{},
-		ops.Credential{}, ops.OtherCluster{}, ops.Summary{}, ops.Tickets{}, ops.ReportFile{}, ops.OpenedReport{},
-	} {
-		s.name(reflect.TypeOf(shown))
+	s := script{known: map[reflect.Type]string{}, nullLists: true}
+	var replies strings.Builder
+	add := func(way ops.Route) {
+		if way.Answer != nil {
+			fmt.Fprintf(&replies, "  %q: %s\n", way.Method+" "+way.Path, s.name(reflect.TypeOf(way.Answer)))
+		}
 	}
-	text := "// Made of package ops by \"make console\"; change it there.\n\n" + strings.Join(s.types, "\n")
+	for _, way := range ops.Routes() {
+		if slices.Contains(daemonRoutes, way.Method+" "+way.Path) {
+			add(way)
+		}
+	}
+	s.name(reflect.TypeFor[ops.Problem]())
+	s.nullLists = false
+	for _, way := range ops.ConsoleRoutes() {
+		add(way)
+	}
+	s.name(reflect.TypeFor[rehearse.Report]())
+	text := "// Generated from package ops by \"make console\". DO NOT EDIT.\n\n" + strings.Join(s.types, "\n") +
+		"\nexport interface Replies {\n" + replies.String() + "}\n"
 	if *write {
 		if err := os.WriteFile("wire.ts", []byte(text), 0o644); err != nil {
 			t.Fatal(err)
@@ -33,7 +53,7 @@ func TestWire(t *testing.T) {
 		return
 	}
 	if have, err := os.ReadFile("wire.ts"); err != nil || string(have) != text {
-		t.Errorf("wire.ts is not what package ops says (%v); %s", err, remedy)
+		t.Errorf("wire.ts is out of date (%v); %s", err, remedy)
 	}
 }
 
@@ -41,6 +61,8 @@ func TestWire(t *testing.T) {
 type script struct {
 	known map[reflect.Type]string
 	types []string
+	// nullLists is set while the types of the daemon's responses are declared.
+	nullLists bool
 }
 
 // name returns how TypeScript calls a Go type, as it looks in JSON.
@@ -51,6 +73,10 @@ func (s *script) name(t reflect.Type) string {
 	case reflect.TypeFor[*graph.Graph](), reflect.TypeFor[*cib.Version](): // nothing that the page looks at
 		return "unknown"
 	}
+	null := ""
+	if s.nullLists {
+		null = " | null"
+	}
 	switch t.Kind() {
 	case reflect.Pointer:
 		return s.name(t.Elem()) + " | null"
@@ -59,9 +85,9 @@ func (s *script) name(t reflect.Type) string {
 		if strings.Contains(of, " ") {
 			of = "(" + of + ")"
 		}
-		return of + "[]"
+		return of + "[]" + null
 	case reflect.Map:
-		return "Record<string, " + s.name(t.Elem()) + ">"
+		return "Record<string, " + s.name(t.Elem()) + ">" + null
 	case reflect.Struct:
 		if _, ok := s.known[t]; !ok {
 			s.known[t] = t.Name()
@@ -104,9 +130,6 @@ func (s *script) declare(t reflect.Type) {
 		kind := s.name(f.Type)
 		if values := f.Tag.Get("enum"); values != "" && kind == "string" {
 			kind = `"` + strings.ReplaceAll(values, ",", `" | "`) + `"`
-		}
-		if doc := f.Tag.Get("doc"); doc != "" {
-			fmt.Fprintf(&fields, "  /** %s */\n", doc)
 		}
 		fmt.Fprintf(&fields, "  %s: %s\n", name, kind)
 	}

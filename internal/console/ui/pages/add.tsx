@@ -35,7 +35,7 @@ export function Add({ forms }: { forms: Forms }) {
     <section class="form" aria-label={w.add}>
       <h2>{w.addService}</h2>
       <ul class="recipes">
-        {forms.recipes.map((r) => <li key={r.name}><button type="button" title={r.about} onClick={() => choose(r)}>{r.name}</button></li>)}
+        {forms.recipes.map((r) => <li key={r.name}><button type="button" title={w.fromServer(r.about)} onClick={() => choose(r)}>{w.fromServer(r.name)}</button></li>)}
       </ul>
       <AnyAgent agents={agents ?? []} forms={forms} />
       <h2>{w.addOther}</h2>
@@ -103,13 +103,13 @@ function Fill({ recipe: r, missing, onClose }: { recipe: Recipe; missing: string
   }
   return (
     <form class="form" onSubmit={submit}>
-      <h2>{r.name}</h2>
-      <p class="faint">{r.about}</p>
+      <h2>{w.fromServer(r.name)}</h2>
+      <p class="faint">{w.fromServer(r.about)}</p>
       {missing.length > 0 && <p class="trouble">{w.missingAgents(missing.join(", "))}</p>}
       <div class="fields">
         {r.fields.map((f) => (
           <label key={f.name}>
-            {f.label}
+            {w.fromServer(f.label)}
             <input name={f.name} defaultValue={f.value} placeholder={f.example && w.example(f.example)} required={!f.optional} spellcheck={false} autocapitalize="off" autocomplete="off" />
           </label>
         ))}

@@ -7,7 +7,7 @@ import { Glyph, ofLevel } from "../glyph"
 import { Line, Trouble, Twice } from "../planview"
 import { locked, now, overview } from "../state"
 import { w } from "../words"
-import type { OtherCluster, Summary } from "../wire"
+import type { OtherCluster, Replies, Summary } from "../wire"
 
 /** pace is the time between two questions, in milliseconds. */
 const pace = 3000
@@ -15,7 +15,7 @@ const pace = 3000
 export default function ClustersPage() {
   const task = useTask()
   const [share, setShare] = useState("")
-  const { value: others, problem } = useFetched<OtherCluster[]>("/v1/clusters", task.version, pace)
+  const { value: others, problem } = useFetched<Replies["GET /v1/clusters"]>("/v1/clusters", task.version, pace)
   const add = (e: SubmitEvent) => {
     e.preventDefault()
     task.run(() => post("/v1/clusters", { share }).then(() => setShare("")))
@@ -47,7 +47,7 @@ const summaryOf = (c: OtherCluster) => at`/v1/clusters/${c.id!}/summary`
 
 /** Others has the other clusters for the wall, all at once: none is out of sight when it fails. */
 export function Others() {
-  const { value } = useFetched<OtherCluster[]>("/v1/clusters", "", 10 * pace)
+  const { value } = useFetched<Replies["GET /v1/clusters"]>("/v1/clusters", "", 10 * pace)
   return value?.length ? <ul class="cards">{value.map((c) => <Card name={c.name} path={summaryOf(c)} key={c.id} />)}</ul> : null
 }
 
@@ -60,18 +60,18 @@ function Card({ name, path, onRemove }: { name: string; path: string; onRemove?:
       <Glyph of={ofLevel[level] ?? "unknown"} size={20} />
       <h2>{s ? <a href={s.address || "#/"}>{name}</a> : name}</h2>
       <p>
-        {s?.sentence ?? problem?.message ?? w.waiting}
+        {(s && (s.address ? s.sentence : w.headline(overview.value!))) ?? (problem ? w.fromServer(problem.message) : w.waiting)}
         <small>{known(s?.since) ? w.since(ago(s.since, now.value)) : problem?.remedy}</small>
       </p>
       <ul>
         {s?.nodes.map((n) => (
           <li class={n.level} key={n.name}>
-            <Glyph of={ofLevel[n.level] ?? "unknown"} size={12} /> <b>{n.name}</b> {n.state}
+            <Glyph of={ofLevel[n.level] ?? "unknown"} size={12} /> <b>{n.name}</b> {w.nodeState(n)}
             {n.loss && <small>{w.ifItDies} {n.loss}</small>}
           </li>
         ))}
       </ul>
-      {onRemove && !locked.value && <Twice label={w.remove} then={w.removeNamed(name)} onClick={onRemove} />}
+      {onRemove && !locked.value && <Twice label={w.remove} then={w.removeOf(name)} onClick={onRemove} />}
     </li>
   )
 }

@@ -2,6 +2,7 @@
 // What is wrong stands at its line, and the plan says what all changes together would do. Nothing
 // is in force before that.
 import { useEffect } from "preact/hooks"
+import { Boundary } from "../boundary"
 import { useFetched } from "../fetched"
 import { Glyph } from "../glyph"
 import { propose } from "../plan"
@@ -36,7 +37,7 @@ export default function ConfigurationPage() {
         <Lock o={o} />
         {refused.value && <Trouble problem={refused.value} />}
         <PlanView />
-        <Objects />
+        <Boundary><Objects /></Boundary>
       </div>
       {base.value && <Editor />}
     </div>
@@ -108,8 +109,8 @@ function Found({ list, onJump }: { list: TextProblem[]; onJump: (line: number) =
         <li class={p.severity === "error" ? "down" : "warn"} key={p.line + p.text}>
           <Glyph of={p.severity === "error" ? "failed" : "warn"} />
           <span>
-            {p.line > 0 && <button type="button" class="quiet" onClick={() => onJump(p.line)}>{w.atLine(p.line)}</button>} {p.text}
-            {p.remedy && <small>{p.remedy}</small>}
+            {p.line > 0 && <button type="button" class="quiet" onClick={() => onJump(p.line)}>{w.atLine(p.line)}</button>} {w.fromServer(p.text)}
+            {p.remedy && <small>{w.fromServer(p.remedy)}</small>}
           </span>
         </li>
       ))}

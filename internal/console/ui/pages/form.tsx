@@ -106,7 +106,7 @@ const names = (forms: Forms, e: Element) => forms.elements[e.tagName]?.fields.le
 
 /** Away takes a part out. */
 const Away = ({ of, act }: { of: string; act: () => void }) => (
-  <button type="button" class="quiet away" aria-label={`${w.remove} ${of}`} title={w.remove} onClick={() => change(act)}><Glyph of="close" size={12} /></button>
+  <button type="button" class="quiet away" aria-label={w.removeOf(of)} title={w.remove} onClick={() => change(act)}><Glyph of="close" size={12} /></button>
 )
 
 /** Fields are the attributes of an element. */
@@ -203,7 +203,7 @@ function Pairs({ tag, set, make, known, forms }: PairsProps) {
             <label title={p?.long}>
               <code>{name}</code>
               <Value value={pairs[i]?.getAttribute("value") ?? ""} options={choices} free={choices.length === 0} placeholder={p?.default ? w.defaults(p.default) : ""} onValue={(v) => put(name, v)} />
-              {p && <small>{p.short}{p.required && `, ${w.required}`}</small>}
+              {p && <small>{w.fromServer(p.short)}{p.required && `, ${w.required}`}</small>}
             </label>
             {pairs[i] && <Away of={name} act={() => pairs[i]!.remove()} />}
           </div>
@@ -212,7 +212,7 @@ function Pairs({ tag, set, make, known, forms }: PairsProps) {
       {rest.length > 0 ? (
         <select class="add" aria-label={label} value="" onChange={(x) => put(x.currentTarget.value, "")}>
           <option value="">{label}</option>
-          {rest.map((p) => <option value={p.name} key={p.name}>{p.name}{p.short && `: ${p.short}`}</option>)}
+          {rest.map((p) => <option value={p.name} key={p.name}>{p.name}{p.short && `: ${w.fromServer(p.short)}`}</option>)}
         </select>
       ) : <input class="add" aria-label={label} placeholder={label} value="" spellcheck={false} autocapitalize="off" onChange={(x) => { put(x.currentTarget.value.trim(), ""); x.currentTarget.value = "" }} />}
       {kids(set, "rule").map((r, i) => <fieldset key={i}><legend>{w.kinds["rule"]}</legend><Body e={r} forms={forms} /></fieldset>)}

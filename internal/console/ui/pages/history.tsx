@@ -12,7 +12,7 @@ import { go, report, route, to } from "../route"
 import { locked, now, overview } from "../state"
 import { w } from "../words"
 import { InReport, ReportButtons } from "./report"
-import type { Difference, Moment, OpenedReport, Problem, Transition } from "../wire"
+import type { Difference, Moment, OpenedReport, Problem, Replies, Transition } from "../wire"
 
 /** pause is how long, in milliseconds, the cluster rests between two incidents. */
 const pause = 60_000
@@ -40,9 +40,9 @@ function useVisit(): number {
 const moment = (key = "", until = "") => to("history", key ? [key] : [], { to: until, report: report.value })
 
 export default function HistoryPage() {
-  const own = useFetched<Transition[]>(report.value ? "" : "/v1/history?limit=300", overview.value!.version)
+  const own = useFetched<Replies["GET /v1/history"]>(report.value ? "" : "/v1/history?limit=300", overview.value!.version)
   const opened = useFetched<OpenedReport>(report.value && at`/v1/reports/${report.value}`)
-  const list = own.value ?? opened.value?.transitions
+  const list = own.value === null ? [] : own.value ?? opened.value?.transitions
   const problem = own.problem ?? opened.problem
   return (
     <div class="stack">

@@ -6,7 +6,7 @@ import { Glyph } from "../glyph"
 import { Trouble, Twice } from "../planview"
 import { locked, now, overview } from "../state"
 import { w } from "../words"
-import type { Credential, Deed } from "../wire"
+import type { Credential, Replies } from "../wire"
 
 /** pace is the time between two questions, in milliseconds: logins do not change the cluster's version. */
 const pace = 5000
@@ -23,7 +23,7 @@ function describe(c: Credential) {
 
 function Credentials() {
   const task = useTask()
-  const { value } = useFetched<Credential[]>("/v1/credentials", task.version, pace)
+  const { value } = useFetched<Replies["GET /v1/credentials"]>("/v1/credentials", task.version, pace)
   if (!value?.length) return null
   return (
     <details class="credentials">
@@ -44,10 +44,10 @@ function Credentials() {
 
 function Deeds() {
   const task = useTask()
-  const { value, problem } = useFetched<Deed[]>("/v1/log?limit=300", overview.value!.version + task.version, pace)
+  const { value, problem } = useFetched<Replies["GET /v1/log"]>("/v1/log?limit=300", overview.value!.version + task.version, pace)
   if (problem) return <Trouble problem={problem} />
-  if (!value) return null
-  if (value.length === 0) return <p class="empty">{w.noDeeds}</p>
+  if (value === undefined) return null
+  if (!value?.length) return <p class="empty">{w.noDeeds}</p>
   // A session goes on until somebody ends it, or nobody has used it for half a day.
   const ended = new Set(value.filter((d) => d.session && d.changed !== "log in").map((d) => d.session))
   return (

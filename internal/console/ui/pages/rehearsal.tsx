@@ -49,7 +49,7 @@ export default function RehearsalPage() {
       <div class="buttons">
         {changed.value && <button type="button" class="main" disabled={busy} onClick={() => begin(text.value)}>{w.rehearseChanges}</button>}
         <button type="button" class={changed.value ? "" : "main"} disabled={busy} onClick={() => begin("")}>{w.rehearseNow}</button>
-        {busy && <button type="button" onClick={() => remove(at`/v1/rehearsals/${p.id}`)}>{w.end}</button>}
+        {busy && <button type="button" onClick={() => remove(at`/v1/rehearsals/${p.id}`).catch((e) => (refused.value = problemOf(e)))}>{w.notNow}</button>}
       </div>
       {busy && <p role="status"><progress value={p.done} max={p.all || 1} aria-label={w.pages["rehearsal"]} /> {w.rehearses(p.done, p.all)}<small>{p.playing.join(", ")}</small></p>}
       {refused.value && <Trouble problem={refused.value} />}
@@ -80,7 +80,7 @@ function Row({ x }: { x: RehearsedRow }) {
   return (
     <li class={x.level === "red" ? "down" : ""}>
       <b><Glyph of={x.level === "red" ? "failed" : x.level === "yellow" ? "busy" : "started"} />{x.fault}</b>{" "}
-      {outages.length > 0 && <span>{w.away}: {outages.map((o) => w.wasAway(o.service, away(o.seconds))).join(", ")}</span>}
+      {outages.length > 0 && <span>{w.away}: {outages.map((o) => `${o.service} ${away(o.seconds)}`).join(", ")}</span>}
       {!outages.length && !x.down && !x.findings && <span class="faint">{x.stopped ? w.onlyCopies : w.nobodyNotices}</span>}
       {!x.findings && (x.down ?? []).map((d) => <p key={d.service}>{w.staysAway(d.service, d.why)}</p>)}
       {x.findings && <Findings list={x.findings} />}
@@ -106,5 +106,5 @@ function Story({ id }: { id: string }) {
 }
 
 const Findings = ({ list }: { list: NonNullable<RehearsedRow["findings"]> }) => (
-  <ul class="findings">{list.map((f, i) => <li key={i}><b>{[...(f.services ?? []), ...(f.nodes ?? [])].join(", ")}</b> {f.why}<small>{w.remedy}: {f.do}</small></li>)}</ul>
+  <ul class="findings">{list.map((f, i) => <li key={i}><b>{[...(f.services ?? []), ...(f.nodes ?? [])].join(", ")}</b> {f.why}<small>{w.cure}: {f.do}</small></li>)}</ul>
 )

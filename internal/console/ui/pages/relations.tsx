@@ -3,7 +3,6 @@
 import { useEffect, useMemo, useState } from "preact/hooks"
 import { Glyph, ofLevel } from "../glyph"
 import * as later from "../later"
-import { above } from "../matrix"
 import { drop, proposal, propose } from "../plan"
 import { PlanView } from "../planview"
 import { Lock } from "../panel"
@@ -11,101 +10,66 @@ import { pick } from "../route"
 import { configured, locked, narrow, overview } from "../state"
 import { w } from "../words"
 import { read } from "../xml"
-import { ties, wishes, type Tie, type Wish } from "./ties"
-import type Dagre from "@dagrejs/dagre"
-import type { Overview, ResourceShown } from "../wire"
-
-interface Box {
-  r: ResourceShown
-  x: number
-  y: number
-  width: number
-  height: number
-  wishes: Wish[]
-}
-
-interface Picture {
-  boxes: Box[]
-  lines: { tie: Tie; points: { x: number; y: number }[] }[]
-  width: number
-  height: number
-}
-
-const rowHeight = 20
-
-/** layout places the tied resources, from left to right, or down a phone; members of a group stand
-    in its box. */
-function layout(dagre: typeof Dagre, down: boolean, o: Overview, list: Tie[], places: Wish[]): Picture {
-  const g = new dagre.graphlib.Graph({ multigraph: false })
-  g.setGraph({ rankdir: down ? "TB" : "LR", nodesep: 18, ranksep: down ? 40 : 70, marginx: 8, marginy: 8 })
-  g.setDefaultEdgeLabel(() => ({}))
-  const outer = (id: string) => above(o.resources, id)[0]?.id ?? ""
-  const known = list.map((t) => ({ ...t, from: outer(t.from), to: outer(t.to) })).filter((t) => t.from && t.to && t.from !== t.to)
-  const boxes: Box[] = []
-  for (const r of o.resources) {
-    const mine = places.filter((p) => outer(p.resource) === r.id)
-    const members = r.kind === "group" ? r.members.length : 0
-    const longest = Math.max(r.id.length + 4, r.places.map((p) => p.node).join(", ").length + 6, ...r.members.map((m) => (r.kind === "group" ? m.id.length + 5 : 0)), ...mine.map((p) => p.node.length + p.score.length + 3))
-    const box = { r, x: 0, y: 0, width: Math.min(300, 30 + longest * 7.4), height: 34 + rowHeight * (1 + members + mine.length), wishes: mine }
-    boxes.push(box)
-    g.setNode(r.id, { width: box.width, height: box.height })
-  }
-  known.forEach((t) => g.setEdge(t.from, t.to))
-  dagre.layout(g)
-  for (const b of boxes) {
-    const at = g.node(b.r.id)
-    Object.assign(b, { x: at.x - b.width / 2, y: at.y - b.height / 2 })
-  }
-  const size = g.graph()
-  return { boxes, lines: known.map((tie) => ({ tie, points: g.edge(tie.from, tie.to).points })), width: size.width ?? 0, height: size.height ?? 0 }
-}
+import { ties, wishes, type Tie } from "./ties"
+import { useViewport } from "./viewport"
+import type * as Layout from "../layout"
+import type { Box, Picture } from "../layout"
+import type { ResourceShown } from "../wire"
 
 export default function RelationsPage() {
   const o = overview.value!
-  const [doc, setDoc] = useState<Document | null>(null)
-  const [dagre, setDagre] = useState<{ use: typeof Dagre } | null>(null)
-  const [first, setFirst] = useState("")
-  const [second, setSecond] = useState("")
+  const [doc, setDoc] = useState<Document | null | undefined>(undefined)
+  const [engine, setEngine] = useState<typeof Layout | null>(null)
+  const [search, setSearch] = useState("")
   useEffect(() => void read("/v1/cib?scope=constraints").then(setDoc), [configured.value])
   useEffect(() => {
     // If it is not there any more, the node was upgraded and has a newer page.
-    later.dagre().then((use) => setDagre({ use }), () => location.reload())
+    later.layout().then(setEngine, () => location.reload())
   }, [])
   const shape = o.resources.map((r) => r.id + r.members.length).join()
-  const picture = useMemo(() => dagre && doc && layout(dagre.use, narrow.value, o, ties(doc), wishes(doc)), [dagre, doc, shape, narrow.value])
-  const choose = (id: string) => {
-    if (!first || first === id) setFirst(first === id ? "" : id)
-    else setSecond(id)
-  }
-  const pair = (a: string, b: string) => {
-    setFirst(a)
-    setSecond(b)
-  }
-  const done = () => {
-    drop()
-    setFirst("")
-    setSecond("")
-  }
-  if (!picture) return null
+  const constraints = useMemo(() => doc && { ties: ties(doc), wishes: wishes(doc) }, [doc])
+  const picture = useMemo(
+    () => engine && constraints && engine.layout(o.resources, constraints.ties, constraints.wishes, { search, vertical: narrow.value, width: innerWidth - 50 }),
+    [engine, constraints, shape, search, narrow.value],
+  )
+  if (doc === null) return <p class="trouble" role="alert"><Glyph of="warn" />{w.noConstraints}</p>
+  return picture ? <Graph picture={picture} search={search} onSearch={setSearch} /> : <p class="empty">{w.loading}</p>
+}
+
+function Graph({ picture, search, onSearch }: { picture: Picture; search: string; onSearch: (text: string) => void }) {
+  const o = overview.value!
+  const [[first, second], select] = useState(["", ""])
+  const view = useViewport(picture, search)
+  const current = new Map(o.resources.map((r) => [r.id, r]))
+  const choose = (id: string) => select(first === id ? ["", ""] : first ? [first, id] : [id, ""])
   return (
     <div class="relations">
-      <p class="faint">{first && !second ? w.chooseSecond(first) : w.relationsHint}</p>
-      {picture.lines.length === 0 && <p>{w.noRelations}</p>}
+      <div class="buttons">
+        <input type="search" id="search" placeholder={w.findResource} aria-label={w.findResource} value={search} onInput={(e) => onSearch(e.currentTarget.value)} />
+        <span class="faint" role="status">{search && (picture.boxes.length ? w.shownOf(picture.boxes.length, o.resources.length) : w.nothingFound(search))}</span>
+        <span class="buttons zoom">
+          <button type="button" aria-label={w.zoomOut} onClick={() => view.zoom(1 / 1.25)}>−</button>
+          <span>{w.percent(view.scale)}</span>
+          <button type="button" aria-label={w.zoomIn} onClick={() => view.zoom(1.25)}>+</button>
+          <button type="button" onClick={view.fit}>{w.zoomFit}</button>
+        </span>
+      </div>
+      <p class="faint">{first && !second ? w.chooseSecond(first) : picture.lines.length || search ? w.relationsHint : w.noRelations}</p>
       <Lock o={o} />
-      {first && second && <Choice a={first} b={second} onClose={done} />}
-      <div class="scroller" tabIndex={0}>
-        <svg width={picture.width} height={picture.height} role="group" aria-label={w.pages["relations"]}>
+      {first && second && <Choice a={first} b={second} onClose={() => { drop(); select(["", ""]) }} />}
+      <div class="scroller" tabIndex={0} {...view.frame}>
+        <svg width={picture.width * view.scale} height={picture.height * view.scale} viewBox={`0 0 ${picture.width} ${picture.height}`} role="group" aria-label={w.pages["relations"]}>
           <defs>
             <marker id="arrow" viewBox="0 0 10 10" refX="9" refY="5" markerWidth="8" markerHeight="8" orient="auto-start-reverse"><path d="M0 0 10 5 0 10z" /></marker>
           </defs>
-          {picture.lines.map((l) => <Line {...l} key={l.tie.ids.join()} />)}
+          {picture.lines.map((l, i) => <Line {...l} key={i} />)}
           {picture.boxes.map((b) => (
-            <Node b={b} now={o.resources.find((r) => r.id === b.r.id) ?? b.r} chosen={b.r.id === first || b.r.id === second} onChoose={choose} onPair={pair} key={b.r.id} />
+            <Node b={b} now={current.get(b.r.id) ?? b.r} chosen={b.r.id === first || b.r.id === second} onChoose={choose} onPair={(x, y) => select([x, y])} key={b.r.id} />
           ))}
         </svg>
       </div>
       {/* The same for those who cannot see the picture. */}
-      <ul class="unseen">{picture.lines.map(({ tie: t }) => <li key={t.ids.join()}>{told(t)}</li>)}</ul>
+      <ul class="unseen">{picture.lines.map(({ tie }, i) => <li key={i}>{told(tie)}</li>)}</ul>
     </div>
   )
 }
@@ -144,18 +108,18 @@ interface NodeProps {
 }
 
 function Node({ b, now, chosen, onChoose, onPair }: NodeProps) {
-  const places = now.places.map((p) => p.node).join(", ")
+  const places = now.places.slice(0, 3).map((p) => p.node).join(", ") + (now.places.length > 3 ? ` +${now.places.length - 3}` : "")
   const lines = [places ? w.on(places) : w.notRunning, ...(b.r.kind === "group" ? b.r.members.map((m) => m.id) : []), ...b.wishes.map((x) => `${x.node}: ${x.score}`)]
   const act = () => (locked.value ? pick(b.r.configured, "") : onChoose(b.r.id))
   return (
-    <g class={"box " + now.level + (chosen ? " chosen" : "")} transform={`translate(${b.x} ${b.y})`} role="button" tabindex={0} aria-pressed={chosen} onClick={act}
+    <g class={"box " + now.level + (chosen ? " chosen" : "") + (b.match ? " match" : "")} transform={`translate(${b.x} ${b.y})`} role="button" tabindex={0} aria-pressed={chosen} onClick={act}
       onKeyDown={(e) => { if (e.key === "Enter" || e.key === " " || e.key === "c") { e.preventDefault(); act() } }}
       onPointerDown={() => (dragged = b.r.id)}
       onPointerUp={() => { if (dragged && dragged !== b.r.id && !locked.value) onPair(dragged, b.r.id); dragged = "" }}>
       <rect width={b.width} height={b.height} rx={6} />
-      <svg x={9} y={9} width={16} height={16}><Glyph of={now.level === "ok" ? "started" : (ofLevel[now.level] ?? "unknown")} /></svg>
+      <svg x={9} y={9} width={16} height={16}><Glyph of={now.level === "ok" ? (places ? "started" : "stopped") : (ofLevel[now.level] ?? "unknown")} /></svg>
       <text x={30} y={21} class="name">{b.r.id}</text>
-      {lines.map((l, i) => <text x={30} y={21 + rowHeight * (i + 1)} key={l}>{" " + l}</text>)}
+      {lines.map((l, i) => <text x={30} y={21 + b.lineHeight * (i + 1)} key={i}>{" " + l}</text>)}
     </g>
   )
 }

@@ -2,6 +2,7 @@
 import type { ComponentChildren } from "preact"
 import { useEffect, useState } from "preact/hooks"
 import { at, post } from "../api"
+import { Boundary } from "../boundary"
 import { useFetched } from "../fetched"
 import { ago, known, span } from "../format"
 import { Glyph } from "../glyph"
@@ -15,7 +16,7 @@ import { w } from "../words"
 import { read } from "../xml"
 import { InReport } from "./report"
 import { objects } from "./text"
-import type { Agent, Explanation, NodeScore, Timing, Transition, Translated } from "../wire"
+import type { Agent, Explanation, NodeScore, Replies, Timing, Translated } from "../wire"
 
 export default function ResourcePage() {
   const o = overview.value!
@@ -31,20 +32,20 @@ export default function ResourcePage() {
     <article class="resource">
       <h1 class="sentence"><span>{r.id}</span></h1>
       <div class="columns">
-        <div class="first"><ResourceBody r={r} o={o} /></div>
+        <div class="first"><Boundary><ResourceBody r={r} o={o} /></Boundary></div>
         <div>
-          <Places id={r.configured} version={o.version} then={then} />
-          <Operations id={r.configured} version={o.version} />
-          {r.agent && <Parameters id={r.configured} agent={r.agent} version={o.version} />}
-          <Text id={r.configured} version={o.version} />
-          <Touched id={r.configured} version={o.version} />
+          <Boundary><Places id={r.configured} version={o.version} then={then} /></Boundary>
+          <Boundary><Operations id={r.configured} version={o.version} /></Boundary>
+          {r.agent && <Boundary><Parameters id={r.configured} agent={r.agent} version={o.version} /></Boundary>}
+          <Boundary><Text id={r.configured} version={o.version} /></Boundary>
+          <Boundary><Touched id={r.configured} version={o.version} /></Boundary>
         </div>
       </div>
     </article>
   )
 }
 
-function Part({ title, children }: { title: string; children: ComponentChildren }) {
+export function Part({ title, children }: { title: string; children: ComponentChildren }) {
   return <section class="part"><h2>{title}</h2>{children}</section>
 }
 
@@ -181,7 +182,7 @@ function Text({ id, version }: { id: string; version: string }) {
 }
 
 function Touched({ id, version }: { id: string; version: string }) {
-  const { value } = useFetched<Transition[]>(at`/v1/history?limit=10&resource=${id}`, version)
+  const { value } = useFetched<Replies["GET /v1/history"]>(at`/v1/history?limit=10&resource=${id}`, version)
   if (!value?.length) return null
   return (
     <Part title={w.transitions}>

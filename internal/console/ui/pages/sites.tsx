@@ -15,18 +15,20 @@ export default function SitesPage() {
   const { value, problem } = useFetched<Tickets>("/v1/tickets", "", 2000)
   if (problem) return <Trouble problem={problem} />
   if (!value) return <p class="empty">{w.askingSites}</p>
-  const own = o.tickets.filter((t) => !value.tickets.some((l) => l.ticket === t.id))
-  if (value.tickets.length + own.length === 0) return <p class="empty">{w.noTickets}</p>
+  const leases = value.tickets ?? []
+  const members = value.members ?? []
+  const own = o.tickets.filter((t) => !leases.some((l) => l.ticket === t.id))
+  if (leases.length + own.length === 0) return <p class="empty">{w.noTickets}</p>
   return (
     <div class="stack slim">
       <Lock o={o} />
       <ul class="cards single">
-        {value.tickets.map((l) => <Leased l={l} members={value.members} here={o.tickets.find((t) => t.id === l.ticket)} key={l.ticket} />)}
+        {leases.map((l) => <Leased l={l} members={members} here={o.tickets.find((t) => t.id === l.ticket)} key={l.ticket} />)}
         {own.map((t) => <ByHand t={t} key={t.id} />)}
       </ul>
-      {value.members.length > 0 && <h2>{w.siteMembers}</h2>}
+      {members.length > 0 && <h2>{w.siteMembers}</h2>}
       <ul class="members">
-        {value.members.map((m) => (
+        {members.map((m) => (
           <li class={m.failure ? "down" : "ok"} key={m.host}>
             <Glyph of={m.failure ? "failed" : "started"} size={12} /> <b>{m.host}</b> {m.here ? w.thisSite : m.site ? w.site : w.arbitrator}, {m.failure ? w.witnessSilent : w.answers}
             <small>{m.failure}</small>
@@ -79,7 +81,7 @@ function ByHand({ t }: { t: TicketShown }) {
 }
 
 function Standby({ t }: { t: TicketShown }) {
-  if (t.standby) return <Act main label={w.bringBack} command={commands.ticketHere("activate", t.id)} />
+  if (t.standby) return <Act main label={w.activate} command={commands.ticketHere("activate", t.id)} />
   return t.granted ? <Act label={w.standby} command={commands.ticketHere("standby", t.id)} /> : null
 }
 

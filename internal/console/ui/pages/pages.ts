@@ -1,0 +1,16 @@
+// All pages but the overview, by the first part of their address. To list a page in the header,
+// also add it to frame.tsx and to "pages" in words.ts.
+import type { ComponentType } from "preact"
+import "../main" // makes the first screen a single chunk; see bundle_test.go
+import clusters from "./clusters"
+import configuration from "./configuration"
+import history from "./history"
+import log from "./log"
+import node from "./node"
+import rehearsal from "./rehearsal"
+import relations from "./relations"
+import resource from "./resource"
+import sites from "./sites"
+import wall from "./wall"
+
+export const pages: Record<string, ComponentType> = { clusters, configuration, history, log, node, rehearsal, relations, resource, sites, wall }
