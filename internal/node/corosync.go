@@ -58,10 +58,10 @@ func (l *Loop) adopt(s CorosyncSettings) {
 	next.Nodes, next.Totem.Token = s.Nodes, s.Token
 	next.Totem.TokenSet, next.Totem.CoefficientSet, next.Totem.TokenCoefficient = true, true, 0 // Corosync has added it
 	if _, listed := next.Node(l.setup.Self); !listed {
-		l.log.Error("this node is not in Corosync's node list any more; it goes on with the one it has", "event", "corosync")
+		l.log.Error("this node was removed from Corosync's nodelist; keeping the previous nodelist", "event", "corosync")
 		return
 	}
-	l.log.Info("Corosync's node list and token are taken over", "event", "corosync", "nodes", len(s.Nodes), "token_ms", s.Token/time.Millisecond)
+	l.log.Info("using Corosync's nodelist and token timeout", "event", "corosync", "nodes", len(s.Nodes), "token_ms", s.Token/time.Millisecond)
 	l.Configure(&next)
 	if l.Adopted != nil {
 		l.Adopted(&next)

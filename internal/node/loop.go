@@ -231,9 +231,9 @@ func (l *Loop) noticeJump() {
 	offset := time.Duration(l.host.Wall().UnixNano()) - l.host.Now()
 	by := offset - l.offset
 	if l.offset != 0 && (by > jump || by < -jump) {
-		l.log.Warn("the wall clock jumped", "event", "alarm", "kind", "clock jump", "by_ms", by.Milliseconds())
+		l.log.Warn("system clock jumped", "event", "alarm", "kind", "clock jump", "by_ms", by.Milliseconds())
 		l.engineIn(engine.Trouble{For: alarmTime, Alarm: ops.Alarm{Kind: "clock jump", Source: l.setup.node(),
-			Text: fmt.Sprintf("the wall clock moved by %v", by.Round(time.Millisecond)), Remedy: "check the time synchronisation"}})
+			Text: fmt.Sprintf("the system clock jumped by %v", by.Round(time.Millisecond)), Remedy: "check time synchronisation (NTP) on this node"}})
 		l.engineIn(engine.Jumped{})
 	}
 	l.offset = offset
@@ -307,7 +307,7 @@ func (l *Loop) engineIn(in engine.Input) {
 		case engine.GiveUp:
 			l.giveUp = append(l.giveUp, x.Node)
 		case engine.PutOut:
-			l.group.PutOut(x.Node, "its daemon does not answer")
+			l.group.PutOut(x.Node, "its daemon is not responding")
 		case engine.Run:
 			l.start(x)
 		case engine.Preload:

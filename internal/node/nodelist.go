@@ -29,8 +29,8 @@ func checkOwnFile(path string, c *conf.Config, saved *cib.Elem) error {
 	if len(members) < 2 {
 		return nil
 	}
-	return fmt.Errorf("%s makes this the only node of cluster %q, but its saved configuration is of cluster %q (%s), whose services it would start a second time\n"+
-		"  remedy: copy %[5]s or corosync.conf from another member; if this node is to run the services alone, write \"cluster_name: %[3]s\" into %[1]s",
+	return fmt.Errorf("%s defines a single-node cluster %q, but the saved CIB belongs to cluster %q (%s); this node could start resources that are already running there\n"+
+		"  remedy: copy %[5]s or corosync.conf from another cluster node; to run the resources on this node alone, set \"cluster_name: %[3]s\" in %[1]s",
 		path, c.Totem.ClusterName, was, strings.Join(members, ", "), DefaultConfig)
 }
 

@@ -31,9 +31,9 @@ func saved(h host.Host, log *slog.Logger, boot string) (engine.Config, []ops.Ala
 		if err != nil {
 			aside := fmt.Sprintf("damaged/cib-%d.xml", h.Wall().Unix())
 			h.Write(0, aside, file)
-			log.Error("the saved configuration is damaged and set aside", "event", "alarm", "error", err, "file", aside)
+			log.Error("the saved CIB is corrupt; keeping a copy and restoring the CIB from the other nodes", "event", "alarm", "error", err, "file", aside)
 			alarms = append(alarms, ops.Alarm{Kind: engine.DamagedAlarm, Source: engine.CIBFile,
-				Text: err.Error(), Remedy: "it is set aside as " + aside + "; the configuration is taken from the other nodes"})
+				Text: err.Error(), Remedy: "a copy of the corrupt file is kept as " + aside + "; the CIB is restored from the other nodes"})
 		} else {
 			c.Saved = root
 		}
@@ -45,13 +45,13 @@ func saved(h host.Host, log *slog.Logger, boot string) (engine.Config, []ops.Ala
 		return c, nil, err
 	}
 	if c.Guests, err = engine.DecodeGuests(file); err != nil {
-		log.Warn("a state file is damaged and ignored", "file", engine.GuestFile, "error", err)
+		log.Warn("ignoring a corrupt state file", "file", engine.GuestFile, "error", err)
 	}
 	if file, err = readSaved(h, engine.ArmingFile); err != nil {
 		return c, nil, err
 	}
 	if c.Arming, err = engine.DecodeArming(file); err != nil {
-		log.Warn("a state file is damaged and ignored", "file", engine.ArmingFile, "error", err)
+		log.Warn("ignoring a corrupt state file", "file", engine.ArmingFile, "error", err)
 	}
 	if c.RingSeq, err = reserveRings(h, log); err != nil {
 		return c, nil, err
@@ -78,7 +78,7 @@ func reserveRings(h host.Host, log *slog.Logger) (uint64, error) {
 		return 0, err
 	}
 	if err := h.Save(engine.RingFile, fmt.Appendf(nil, "%d\n", last+reserved)); err != nil {
-		log.Warn("ring names cannot be kept; they are numbered by the time of day", "file", engine.RingFile, "error", err)
+		log.Warn("cannot save the ring sequence number; deriving it from the system clock", "file", engine.RingFile, "error", err)
 		last = max(last, now)
 	}
 	return last, nil
@@ -91,8 +91,8 @@ func readSaved(h host.Host, name string) ([]byte, error) {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, nil
 	case err != nil:
-		return nil, fmt.Errorf("state file %s cannot be read: %w; repair the disk, or move the file away and start again: "+
-			"what it said is then taken from the other nodes, if there are any", name, err)
+		return nil, fmt.Errorf("cannot read state file %s: %w; repair the disk, or move the file away and restart the daemon "+
+			"to restore its contents from the other nodes, if any", name, err)
 	case file == nil: // it is empty
 		return []byte{}, nil
 	}
@@ -107,7 +107,7 @@ func savedNumber(h host.Host, log *slog.Logger, name string, instead uint64) (ui
 	}
 	n, err := engine.DecodeNumber(file)
 	if err != nil {
-		log.Warn("a state file is damaged and ignored", "file", name, "error", err)
+		log.Warn("ignoring a corrupt state file", "file", name, "error", err)
 		return instead, nil
 	}
 	return n, nil
@@ -120,7 +120,7 @@ func savedQuorum(h host.Host, log *slog.Logger, boot string) (quorum.Saved, erro
 	}
 	s, err := engine.DecodeQuorum(file, boot)
 	if err != nil {
-		log.Warn("a state file is damaged and ignored", "file", engine.QuorumFile, "error", err)
+		log.Warn("ignoring a corrupt state file", "file", engine.QuorumFile, "error", err)
 	}
 	return s, nil
 }
@@ -133,13 +133,13 @@ func savedLost(h host.Host, log *slog.Logger, c *engine.Config) error {
 		return err
 	}
 	if c.Lost, err = engine.DecodeLost(file); err != nil {
-		log.Warn("a state file is damaged and ignored", "file", engine.LostIndex, "error", err)
+		log.Warn("ignoring a corrupt state file", "file", engine.LostIndex, "error", err)
 	}
 	if file, err = readSaved(h, engine.BaseFile); err != nil || len(file) == 0 {
 		return err
 	}
 	if c.Base, err = replica.DecodeFile(file); err != nil {
-		log.Warn("a state file is damaged and ignored", "file", engine.BaseFile, "error", err)
+		log.Warn("ignoring a corrupt state file", "file", engine.BaseFile, "error", err)
 	}
 	return nil
 }

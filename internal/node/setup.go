@@ -147,7 +147,7 @@ func (l *Loop) rebind(c *conf.Config) {
 		return
 	}
 	if err := m.SetLinks(LinkAddresses(c, self)); err != nil {
-		l.log.Error("the new addresses of this node cannot be used; it keeps the old ones", "error", err)
+		l.log.Error("cannot bind to this node's new addresses; keeping the previous ones", "error", err)
 	}
 }
 

@@ -72,8 +72,8 @@ func (l *Loop) watchdog() {
 			l.engineIn(engine.WatchdogArmed{For: max(l.guard.asked, 0), Extension: l.guard.extension, Timeout: l.guard.timeout})
 		} else if !l.guard.hurt {
 			l.guard.hurt = true
-			l.log.Error("this node leaves the cluster: its watchdog cannot be used", "error", err)
-			l.engineIn(engine.Trouble{Alarm: ops.Alarm{Kind: "watchdog", Source: l.setup.node(), Text: err.Error(), Remedy: "see the text; then start the node again"}})
+			l.log.Error("cannot arm the watchdog; this node is leaving the cluster", "error", err)
+			l.engineIn(engine.Trouble{Alarm: ops.Alarm{Kind: "watchdog", Source: l.setup.node(), Text: err.Error(), Remedy: "fix the watchdog error, then start the node again"}})
 			l.engineIn(engine.Shutdown{})
 		}
 	}
@@ -87,7 +87,7 @@ func (l *Loop) watchdog() {
 		l.host.Feed(w.Stakes)
 		l.hungry(false, w)
 	case w.Overdue:
-		l.host.Panic("the watchdog was not fed in time: other nodes may have taken over this node's services", true)
+		l.host.Panic("the watchdog was not fed in time; other nodes may already have recovered this node's resources", true)
 	default:
 		l.hungry(true, w)
 	}
@@ -100,10 +100,10 @@ func (l *Loop) hungry(is bool, w engine.Watchdog) {
 	}
 	l.starved = is
 	if is {
-		l.log.Error(fmt.Sprintf("the watchdog is not fed: this machine is reset in at most %v unless quorum is confirmed", w.Timeout), "event", "watchdog")
+		l.log.Error(fmt.Sprintf("stopped feeding the watchdog; this node will be reset within %v unless quorum is confirmed", w.Timeout), "event", "watchdog")
 		return
 	}
-	l.log.Info("the watchdog is fed again", "event", "watchdog")
+	l.log.Info("resumed feeding the watchdog", "event", "watchdog")
 }
 
 // wakeWatchdog is when the watchdog wants food; 0: never.

@@ -38,7 +38,7 @@ func (l *Loop) write(x engine.Write) {
 	w := &l.writes
 	switch {
 	case x.Derived && w.derived >= maxQueuedFiles:
-		l.log.Warn("a file was not written because the disk is too slow", "file", x.Name)
+		l.log.Warn("skipped writing a file because the disk is too slow", "file", x.Name)
 	case x.Derived:
 		w.derived++
 		l.host.Keep(l.tag(), x.Name, x.Data)
@@ -46,7 +46,7 @@ func (l *Loop) write(x engine.Write) {
 		w.fail(&x.Tag)
 		w.held = slices.DeleteFunc(w.held, func(old engine.Write) bool { return old.Name == x.Name })
 		if len(w.held) == maxQueuedFiles {
-			l.log.Error("a file was not written because the disk hangs", "file", x.Name)
+			l.log.Error("skipped writing a file because the disk is not responding", "file", x.Name)
 			return
 		}
 		w.held = append(w.held, x)
@@ -81,7 +81,7 @@ func (l *Loop) written(c host.Written) {
 	case engineTag != 0:
 		l.engineIn(engine.Written{Tag: engineTag, Err: c.Err})
 	case c.Err != nil:
-		l.log.Error("a file could not be written", "error", c.Err)
+		l.log.Error("cannot write a state file", "error", c.Err)
 	}
 }
 

@@ -58,7 +58,7 @@ func TestPeoplesCluster(t *testing.T) {
 	for what, x := range map[string]struct{ from, to, want string }{
 		"33 nodes":                 {`nodelist \{\n`, "nodelist {\n" + many, "at most 32"},
 		"a name without address":   {`ring0_addr: 10\.107\.2\.13`, "ring0_addr: nowhere.invalid", "nowhere.invalid"},
-		"a member that is missing": {`(?s)    node \{\s*name: node3.*?\}\n`, "", "is a member, and not in the new nodelist"},
+		"a member that is missing": {`(?s)    node \{\s*name: node3.*?\}\n`, "", "is online but missing from the new nodelist"},
 	} {
 		g.rewrite(t, "node1", func(text string) string { return regexp.MustCompile(x.from).ReplaceAllString(text, x.to) })
 		if said := g.refused(t, "node1", "mainstay", "cluster", "reload"); !strings.Contains(said, x.want) {
@@ -155,10 +155,10 @@ func TestDebiansFile(t *testing.T) {
 	if _, err := g.Exec(g.ctx, "node1", append(where, "address", "node2.example.org", other(playground.Networks()[0].Address(2).String()))...); err != nil {
 		t.Errorf("a node without a name gets another address: %v", err)
 	}
-	if said := g.refused(t, "node1", append(where, "remove", "node3.example.org")...); !strings.Contains(said, "is a member") {
+	if said := g.refused(t, "node1", append(where, "remove", "node3.example.org")...); !strings.Contains(said, "while it is online") {
 		t.Errorf("a node without a name is removed: %s", said)
 	}
-	if log := g.run(t, "node2", "cat", "/tmp/d/log"); !strings.Contains(log, "packets between the nodes are not protected") || !strings.Contains(log, "corosync-keygen") {
+	if log := g.run(t, "node2", "cat", "/tmp/d/log"); !strings.Contains(log, "cluster traffic is not encrypted") || !strings.Contains(log, "corosync-keygen") {
 		t.Errorf("no warning:\n%s", log)
 	}
 }

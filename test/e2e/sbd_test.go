@@ -147,7 +147,7 @@ func TestSbdMissingDisk(t *testing.T) {
 	}
 	g.put(t, "node2", "/etc/default/sbd", "SBD_DEVICE=/dev/nowhere\n")
 	g.run(t, "node2", "systemctl", "restart", "--no-block", "mainstay")
-	g.says(t, time.Minute, "node2", "1", "grep -c 'until they are there it waits.*/dev/nowhere' /var/log/mainstay/mainstay.log")
+	g.says(t, time.Minute, "node2", "1", "grep -c 'waiting for the SBD disks.*/dev/nowhere' /var/log/mainstay/mainstay.log")
 	g.sh(t, "node2", "rm /etc/default/sbd; timeout 60 systemctl restart mainstay")
 	g.members(t, "node1", "node2", "node3")
 }

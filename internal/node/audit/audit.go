@@ -85,7 +85,7 @@ func New(c Config) *Log {
 func (l *Log) Load() {
 	text, err := os.ReadFile(l.file)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		l.log.Warn("what users did earlier cannot be read", "file", l.file, "error", err)
+		l.log.Warn("cannot read the audit log", "file", l.file, "error", err)
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -195,7 +195,7 @@ func (l *Log) Deliver(payload []byte) {
 	}
 	queued := l.queue.TryAdd(func() {
 		if err := linefile.Write(l.file, line, replace); err != nil {
-			l.log.Warn("what users did is not on the disk", "file", l.file, "error", err)
+			l.log.Warn("cannot write the audit log", "file", l.file, "error", err)
 		}
 	})
 	if !queued {
@@ -208,7 +208,7 @@ func (l *Log) OpenRegistry() *access.Registry {
 	var err error
 	l.registry, err = access.OpenRegistry(filepath.Join(filepath.Dir(l.file), registryFile), time.Now, func(list []access.Record) { l.multicast(registryPrefix, list) })
 	if err != nil {
-		l.log.Warn("the console's credentials cannot be read; the other members will tell them", "event", "console", "error", err)
+		l.log.Warn("cannot read the console credentials; they will be restored from the other nodes", "event", "console", "error", err)
 	}
 	return l.registry
 }
@@ -221,7 +221,7 @@ func (l *Log) merge(text []byte) {
 		err = l.registry.Merge(list)
 	}
 	if err != nil {
-		l.log.Warn("a change of the console's credentials is not on the disk", "event", "console", "error", err)
+		l.log.Warn("cannot save a change to the console credentials", "event", "console", "error", err)
 	}
 }
 

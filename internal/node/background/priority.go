@@ -20,7 +20,7 @@ func (b *Runner) RaisePriority(c *conf.Config) (check func()) {
 	var refused atomic.Value
 	prefer := func() {
 		if err := linux.Hasten(roundRobin, c.System.Priority); err != nil && refused.Swap(err.Error()) != err.Error() {
-			b.log.Warn("the daemon could not get the priority that it asked for", "error", err)
+			b.log.Warn("cannot set the configured process priority", "error", err)
 		}
 	}
 	b.reprioritize(prefer)

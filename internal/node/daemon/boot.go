@@ -34,6 +34,6 @@ func markBoot(runDir, boot string) {
 // unmarkBoot has the next daemon take the machine for one that has just booted.
 func unmarkBoot(cfg Config) {
 	if err := os.Remove(filepath.Join(cfg.RunDir, booted)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		cfg.Log.Error("this node could not note that it has left: start it only while the other nodes run", "error", err)
+		cfg.Log.Error("cannot record that this node left the cluster; restart it only while the other nodes are online", "error", err)
 	}
 }

@@ -79,7 +79,7 @@ const answerTimeout = 60 * time.Second
 
 // ask injects a request and waits for its reply, but not for ever.
 func (c *Cluster) ask(ctx context.Context, call node.Call) (engine.Reply, error) {
-	late := fmt.Errorf("the cluster did not answer within %v; whether the change was made is not known: look before you repeat it", answerTimeout)
+	late := fmt.Errorf("the cluster did not respond within %v; the change may or may not have been applied, so check before you retry", answerTimeout)
 	ctx, cancel := context.WithTimeoutCause(ctx, answerTimeout, late)
 	defer cancel()
 	r, err := callLoop(ctx, c.host, call)
@@ -287,7 +287,7 @@ func (c *Cluster) Do(ctx context.Context, user string, asked ops.Request) (any, 
 		return c.readAuthority()
 	case ops.ReadTickets, ops.ForeseeTicket, ops.ChangeTicket:
 		if c.config.Tickets == nil {
-			return nil, ops.Problemf(ops.Unavailable, "this daemon runs without tickets")
+			return nil, ops.Problemf(ops.Unavailable, "ticket support is not enabled in this daemon")
 		}
 		return c.config.Tickets(ctx, r)
 	case ops.ListLost:
@@ -369,7 +369,7 @@ func (c *Cluster) recall(key string) (*ops.Transition, error) {
 	number, err := t.Number, error(nil)
 	if !known { // it may be on the disk
 		if number, err = strconv.Atoi(strings.TrimPrefix(key, c.static.self+"-")); err != nil {
-			return nil, ops.Problemf(ops.NotFound, "there is no transition %q; \"mainstay history\" lists them", key)
+			return nil, ops.Problemf(ops.NotFound, "transition %q not found; list transitions with \"mainstay history\"", key)
 		}
 	}
 	for _, t := range slices.Backward(c.state.Load().Transitions) {

@@ -43,14 +43,14 @@ func (f configFile) older() [][]byte {
 
 // makeKey is how a cluster comes to protect its packets. Half of it cannot: those who do
 // and those who do not take no packets of each other.
-const makeKey = "stop all nodes, put the same key (corosync-keygen makes one) on each, write \"secauth: on\" into the totem section, and start them"
+const makeKey = "stop all nodes, install the same key on each (generate it with corosync-keygen), set \"secauth: on\" in the totem section, and start the nodes"
 
 // load reads the configuration and the key.
 func load(cfg Config) (configFile, error) {
 	f := configFile{path: cfg.ConfigFile}
 	var err error
 	if f.text, err = setup.ReadConfig(cfg.ConfigFile); err != nil {
-		return f, fmt.Errorf("configuration: %w; \"mainstay init\" makes one", err)
+		return f, fmt.Errorf("cannot read the configuration file: %w; to create a cluster, run \"mainstay init\"", err)
 	}
 	var problems []conf.Problem
 	f.conf, problems = engine.ParseConfig(f.text, cfg.ConfigFile)
@@ -76,7 +76,7 @@ func load(cfg Config) (configFile, error) {
 		return f, nil // the links, and their key, are Corosync's
 	}
 	if f.keys, err = clusterKeys(cfg, f.conf); err == nil && f.keys == nil {
-		cfg.Log.Warn("packets between the nodes are not protected", "why", unprotected(cfg, f.conf),
+		cfg.Log.Warn("cluster traffic is not encrypted or authenticated", "why", unprotected(cfg, f.conf),
 			"remedy", makeKey)
 	}
 	return f, err
@@ -97,9 +97,9 @@ func clusterKeys(cfg Config, c *conf.Config) ([][]byte, error) {
 // unprotected says why packets are not protected.
 func unprotected(cfg Config, c *conf.Config) string {
 	if !c.Totem.Encrypted {
-		return "the configuration says secauth: off"
+		return "the configuration sets secauth: off"
 	}
-	return "the configuration asks for no protection, and there is no cluster key " + keyPath(cfg, c)
+	return "the configuration does not require encryption, and no authentication key was found at " + keyPath(cfg, c)
 }
 
 // KeyProblem tells what a daemon would miss that started with a configuration file;
@@ -113,9 +113,9 @@ func KeyProblem(file string, c *conf.Config) *conf.Problem {
 	p := &conf.Problem{File: file, Severity: conf.Warning, Key: "totem.keyfile"}
 	switch {
 	case err != nil:
-		p.Msg = "a daemon does not start with it: " + err.Error()
+		p.Msg = "the daemon cannot start with this configuration: " + err.Error()
 	case keys == nil && c.Totem.Encrypted:
-		p.Msg = "packets are not protected: there is no cluster key " + keyPath(cfg, c)
+		p.Msg = "cluster traffic is not encrypted or authenticated: no authentication key was found at " + keyPath(cfg, c)
 		p.Remedy = makeKey
 	default:
 		return nil
@@ -157,7 +157,7 @@ func findSelf(c *conf.Config, name string) (conf.Node, error) {
 	if name != host {
 		return conf.Node{}, fmt.Errorf("node %q is not in the nodelist", name)
 	}
-	return conf.Node{}, fmt.Errorf("this machine (%s) is not in the nodelist: neither its name nor one of its addresses stands there", host)
+	return conf.Node{}, fmt.Errorf("this host (%s) is not in the nodelist: no entry matches its name or any of its addresses", host)
 }
 
 // nodeNamed finds a node by name. Where one side has a domain and the other has none,

@@ -36,12 +36,12 @@ func TestProtection(t *testing.T) {
 		want        string // in the log, or in the error
 	}{
 		{"corosync.conf", "crypto_cipher: none", false, 0, "corosync-keygen"},
-		{"corosync.conf", "", false, 0, "asks for no protection"},
+		{"corosync.conf", "", false, 0, "does not require encryption"},
 		{"corosync.conf", "crypto_cipher: none", true, 1, ""},
-		{"corosync.conf", "secauth: off", true, 0, "says secauth: off"},
-		{"corosync.conf", "secauth: on", false, -1, "cluster key"},
-		{"corosync.conf", "crypto_cipher: aes256\ncrypto_hash: sha256", false, -1, "cluster key"},
-		{"cluster.conf", "", false, -1, "cluster key"},
+		{"corosync.conf", "secauth: off", true, 0, "sets secauth: off"},
+		{"corosync.conf", "secauth: on", false, -1, "authentication key"},
+		{"corosync.conf", "crypto_cipher: aes256\ncrypto_hash: sha256", false, -1, "authentication key"},
+		{"cluster.conf", "", false, -1, "authentication key"},
 		{"cluster.conf", "", true, 1, ""},
 	} {
 		dir := t.TempDir()
@@ -61,7 +61,7 @@ func TestProtection(t *testing.T) {
 		if err != nil {
 			said = err.Error()
 		}
-		if (err != nil) != (x.keys < 0) || err == nil && len(f.keys) != x.keys || !strings.Contains(said, x.want) || x.want == "" && strings.Contains(said, "not protected") {
+		if (err != nil) != (x.keys < 0) || err == nil && len(f.keys) != x.keys || !strings.Contains(said, x.want) || x.want == "" && strings.Contains(said, "not encrypted") {
 			t.Errorf("%s with %q, key %v: %d keys, %v\n%s", x.file, x.totem, x.key, len(f.keys), err, said)
 		}
 		if p := KeyProblem(cfg.ConfigFile, f.conf); (p != nil) != (x.want != "" && x.totem != "secauth: off") {
@@ -191,7 +191,7 @@ func TestStockFile(t *testing.T) {
 		ctx, leave := context.WithCancel(t.Context())
 		leave()
 		err = Run(ctx, Config{ConfigFile: file, StateDir: dir, RunDir: filepath.Join(dir, "run"), Socket: filepath.Join(dir, "s"), Name: "t1", Log: slog.New(slog.DiscardHandler)})
-		if (err != nil) != x.refused || x.refused && !strings.Contains(err.Error(), `write "cluster_name: shop" into `+file) {
+		if (err != nil) != x.refused || x.refused && !strings.Contains(err.Error(), `set "cluster_name: shop" in `+file) {
 			t.Errorf("%+v: %v", x, err)
 		}
 	}

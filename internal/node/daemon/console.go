@@ -66,7 +66,7 @@ func newConsole(c *Cluster) *console {
 	if c.file.Load().keys == nil {
 		key, err := lonelyKey(c.config.StateDir)
 		if err != nil {
-			c.config.Log.Error("there is no console: sessions cannot be signed", "event", "console", "error", err)
+			c.config.Log.Error("web console disabled: cannot create the key that signs sessions", "event", "console", "error", err)
 			return nil
 		}
 		c.lonely = key
@@ -103,7 +103,7 @@ func (o *console) reopen() {
 			return
 		}
 		if try == 5 {
-			o.cluster.config.Log.Warn("the console is not open", "event", "console", "error", err)
+			o.cluster.config.Log.Warn("cannot start the web console", "event", "console", "error", err)
 			return
 		}
 		select {
@@ -190,10 +190,10 @@ func (o *console) open() error {
 	}
 	l, err := net.Listen("tcp", net.JoinHostPort("", strconv.Itoa(o.port)))
 	if err != nil {
-		return &ops.Problem{Kind: ops.Unavailable, Msg: fmt.Sprintf("open the console's port: %v", err), Remedy: "\"ss -ltnp\" shows who has it; console_port in the configuration file names another"}
+		return &ops.Problem{Kind: ops.Unavailable, Msg: fmt.Sprintf("cannot listen on the console port: %v", err), Remedy: "find the process that uses the port with \"ss -ltnp\", or change console_port in the configuration file"}
 	}
 	o.opened = l
-	o.cluster.config.Log.Info("the console is open", "event", "console", "port", o.port)
+	o.cluster.config.Log.Info("web console listening", "event", "console", "port", o.port)
 	go o.serve(l.(*net.TCPListener))
 	return nil
 }
@@ -223,7 +223,7 @@ func (o *console) serve(l *net.TCPListener) {
 	log := o.cluster.config.Log
 	port, err := l.File()
 	if err != nil {
-		log.Error("the console cannot be served", "event", "console", "error", err)
+		log.Error("cannot serve the web console", "event", "console", "error", err)
 		return
 	}
 	defer port.Close()
@@ -234,7 +234,7 @@ func (o *console) serve(l *net.TCPListener) {
 		}
 		began := time.Now()
 		if err := o.run(port); err != nil && o.life.Err() == nil {
-			log.Warn("the console's process failed", "event", "console", "error", err)
+			log.Warn("web console process failed", "event", "console", "error", err)
 		}
 		if time.Since(began) < consolePause {
 			select {
@@ -262,19 +262,19 @@ func await(port *os.File) error {
 func (o *console) run(port *os.File) error {
 	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0)
 	if err != nil {
-		return fmt.Errorf("make a socket for it: %w", err)
+		return fmt.Errorf("cannot create a socket for the console process: %w", err)
 	}
 	ours, theirs := os.NewFile(uintptr(pair[0]), "console"), os.NewFile(uintptr(pair[1]), "node")
 	defer theirs.Close()
 	conn, err := net.FileConn(ours)
 	ours.Close()
 	if err != nil {
-		return fmt.Errorf("make a socket for it: %w", err)
+		return fmt.Errorf("cannot create a socket for the console process: %w", err)
 	}
 	began, file := time.Now(), filepath.Join(filepath.Dir(o.cluster.config.ConfigFile), consoleCertificate)
 	own, err := ownCertificate(file)
 	if err != nil {
-		o.cluster.config.Log.Warn("the console shows the cluster's certificate in place of yours", "event", "console", "error", err)
+		o.cluster.config.Log.Warn("cannot load the custom console certificate; using one issued by the cluster CA", "event", "console", "error", err)
 	}
 	start, err := o.start(own)
 	if err != nil {
@@ -294,7 +294,7 @@ func (o *console) run(port *os.File) error {
 	c.ExtraFiles = []*os.File{port, theirs}
 	if err := c.Start(); err != nil {
 		conn.Close()
-		return fmt.Errorf("start it: %w", err)
+		return fmt.Errorf("cannot start the console process: %w", err)
 	}
 	theirs.Close()
 	server := &http.Server{Handler: o.handler, Protocols: new(http.Protocols), ReadHeaderTimeout: 10 * time.Second,
@@ -331,7 +331,7 @@ func hashApart(ctx context.Context, s access.Salted) ([]byte, error) {
 	}
 	hash, err := consoleChild(ctx, "hash", input).Output()
 	if err != nil {
-		return nil, &ops.Problem{Kind: ops.Unavailable, Msg: fmt.Sprintf("hash the password: %v", err), Remedy: "try again, or on another node"}
+		return nil, &ops.Problem{Kind: ops.Unavailable, Msg: fmt.Sprintf("cannot hash the password: %v", err), Remedy: "try again, or use another node"}
 	}
 	return hash, nil
 }
@@ -341,7 +341,7 @@ func (o *console) start(own []byte) ([]byte, error) {
 	c := o.cluster
 	cert, err := c.certificate()
 	if err != nil {
-		return nil, fmt.Errorf("its certificate: %w", err)
+		return nil, fmt.Errorf("cannot issue the console certificate: %w", err)
 	}
 	return json.Marshal(ConsoleStart{Node: c.static.self, Version: c.static.build, Certificate: cert, Own: own,
 		Token: c.file.Load().conf.Totem.Token, Consoles: c.consoles()})
@@ -351,7 +351,7 @@ func (o *console) start(own []byte) ([]byte, error) {
 func (c *Cluster) authority() (*access.Authority, error) {
 	keys := c.sessionKeys()
 	if c.console == nil || len(keys) == 0 {
-		return nil, &ops.Problem{Kind: ops.Unavailable, Msg: "this node has no console", Remedy: "write \"console_port: 7630\" into the section system of the configuration file, and start the daemon anew"}
+		return nil, &ops.Problem{Kind: ops.Unavailable, Msg: "the web console is not enabled on this node", Remedy: "set \"console_port: 7630\" in the system section of the configuration file, and restart the daemon"}
 	}
 	return access.NewAuthority(keys[0], c.static.cluster, c.hosts())
 }

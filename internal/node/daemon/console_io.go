@@ -58,7 +58,7 @@ func (l *lines) Write(text []byte) (int, error) {
 			line, rest = l.rest[:longestLine], l.rest[longestLine:]
 		}
 		if len(line) > 0 {
-			l.log.Warn("the console says", "event", "console", "text", string(line))
+			l.log.Warn("output from the web console process", "event", "console", "text", string(line))
 		}
 		l.rest = append([]byte(nil), rest...)
 	}

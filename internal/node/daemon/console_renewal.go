@@ -32,7 +32,7 @@ func ownCertificate(file string) ([]byte, error) {
 		return nil, err
 	}
 	if _, err := tls.X509KeyPair(text, text); err != nil {
-		return nil, fmt.Errorf("%s: %w; it needs the certificate and its key, as PEM", file, err)
+		return nil, fmt.Errorf("%s: %w; the file must contain the certificate and its private key in PEM format", file, err)
 	}
 	return text, nil
 }

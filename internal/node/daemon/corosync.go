@@ -77,7 +77,7 @@ func (o *outside) reload(log *slog.Logger) {
 		return
 	}
 	if err := o.Reload(); err != nil {
-		log.Error("corosync does not take over the changed configuration; run \"corosync-cfgtool -R\"", "error", err)
+		log.Error("cannot make Corosync reload the changed configuration; run \"corosync-cfgtool -R\"", "error", err)
 	}
 }
 
@@ -90,6 +90,6 @@ func (o *outside) ownFile() error {
 	if err == nil && path == o.reads {
 		return nil
 	}
-	return &ops.Problem{Kind: ops.Invalid, Msg: "membership is Corosync's, and it does not read " + o.file,
-		Remedy: "change " + o.reads + " on all nodes and run \"corosync-cfgtool -R\""}
+	return &ops.Problem{Kind: ops.Invalid, Msg: "Corosync manages membership on this node and does not read " + o.file,
+		Remedy: "edit " + o.reads + " on all nodes and run \"corosync-cfgtool -R\""}
 }

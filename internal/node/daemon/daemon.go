@@ -136,7 +136,7 @@ func Run(ctx context.Context, cfg Config) error {
 	go answer(server, listener, cfg.Log)
 	defer server.ServeMetrics(cfg.Socket)()
 	defer context.AfterFunc(ctx, func() { m.Inject(node.Stop{}) })()
-	cfg.Log.Info("node starts", "event", "start", "node", self.Name, "id", self.ID, "cluster", file.conf.Totem.ClusterName,
+	cfg.Log.Info("daemon starting", "event", "start", "node", self.Name, "id", self.ID, "cluster", file.conf.Totem.ClusterName,
 		"links", own, "token_ms", file.conf.Totem.Token.Milliseconds(), "stall_tolerance_ms", file.conf.StallTolerance().Milliseconds(), "same_boot", sameBoot, "version", cfg.Version)
 	life, end := context.WithCancel(context.Background())
 	defer end()
@@ -149,7 +149,7 @@ func Run(ctx context.Context, cfg Config) error {
 	end()
 	watch.Stop(loop.LeftCleanly())
 	c.stop()
-	cfg.Log.Info("node ends", "event", "end", "why", why)
+	cfg.Log.Info("daemon stopped", "event", "end", "why", why)
 	return nil
 }
 
@@ -157,7 +157,7 @@ func Run(ctx context.Context, cfg Config) error {
 func endOrphans(cfg Config) (mark string) {
 	mark = "MAINSTAY_SOCKET=" + cfg.Socket
 	if n := linux.EndOrphans(mark); n > 0 {
-		cfg.Log.Warn("agents of an earlier daemon were still running and are ended", "count", n)
+		cfg.Log.Warn("killed agent processes left over from the previous daemon", "count", n)
 	}
 	return mark
 }
@@ -166,7 +166,7 @@ func endOrphans(cfg Config) (mark string) {
 func openMachine(cfg Config, c *conf.Config, own []string) (*linux.Machine, error) {
 	jobs := filepath.Join(cfg.RunDir, "jobs")
 	if n := linux.EndJobs(jobs, cfg.Log); n > 0 {
-		cfg.Log.Warn("jobs of an earlier daemon were still in systemd's queue and are cancelled", "count", n)
+		cfg.Log.Warn("cancelled systemd jobs left over from the previous daemon", "count", n)
 	}
 	m, err := linux.New(linux.Config{StateDir: cfg.StateDir, Binds: own, Log: cfg.Log,
 		Jobs: jobs, Watchdog: cmp.Or(c.Watchdog.Device, sbdwatch.FindWatchdog(os.Getenv, disks.Files())), WatchdogMark: filepath.Join(cfg.RunDir, "watchdog")})
@@ -179,7 +179,7 @@ func openMachine(cfg Config, c *conf.Config, own []string) (*linux.Machine, erro
 // answer serves the API until the server is closed.
 func answer(s *apiserver.Server, l net.Listener, log *slog.Logger) {
 	if err := s.Serve(l); err != nil {
-		log.Error("the API ended", "error", err)
+		log.Error("API server failed", "error", err)
 	}
 }
 
@@ -188,7 +188,8 @@ func portTaken(err error) error {
 	if !errors.Is(err, unix.EADDRINUSE) {
 		return err
 	}
-	return fmt.Errorf("%w\n  remedy: if Corosync still runs here, \"systemctl disable --now pacemaker corosync\"; \"ss -lunp\" shows who else has the port", err)
+	return fmt.Errorf("%w\n"+
+		"  remedy: if Corosync is still running on this node, run \"systemctl disable --now pacemaker corosync\"; otherwise find the process that uses the port with \"ss -lunp\"", err)
 }
 
 // prepare makes the directories that the daemon and its agents expect.
@@ -228,7 +229,7 @@ func installTools(runDir string, log *slog.Logger, more []string) string {
 		err = crmtools.Install(dir, self, true, more...)
 	}
 	if err != nil {
-		log.Warn("agents use the tools that are installed, not this program's", "error", err)
+		log.Warn("cannot link the built-in cluster tools; agents will use the tools installed on the system", "error", err)
 		return ""
 	}
 	return dir

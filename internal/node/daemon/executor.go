@@ -45,13 +45,13 @@ type RemoteConfig struct {
 func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 	keys := func() ([][]byte, error) { return readKeys(Config{KeyFile: cfg.KeyFile}, &conf.Config{}) }
 	if _, err := keys(); errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("this machine has no cluster key (%s): get one with \"mainstay join --remote TOKEN\"; \"mainstay invite\" on a member prints a token", cfg.KeyFile)
+		return fmt.Errorf("authentication key %s not found; run \"mainstay invite\" on a cluster node to get a token, then \"mainstay join --remote TOKEN\" on this host", cfg.KeyFile)
 	} else if err != nil {
 		return err
 	}
 	l, err := net.Listen("tcp", cfg.Listen) // first of all: who has the port has the directories, too
 	if err != nil {
-		return fmt.Errorf("listen for members: %w", err)
+		return fmt.Errorf("cannot listen for connections from cluster nodes: %w", err)
 	}
 	defer l.Close()
 	if err := prepare(Config{StateDir: cfg.StateDir, RunDir: cfg.RunDir}); err != nil {
@@ -59,7 +59,7 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 	}
 	mark := "MAINSTAY_REMOTE=" + cfg.StateDir
 	if n := linux.EndOrphans(mark); n > 0 {
-		cfg.Log.Warn("agents of an earlier process were still running and are ended", "count", n)
+		cfg.Log.Warn("killed agent processes left over from the previous daemon", "count", n)
 	}
 	m, err := linux.New(linux.Config{StateDir: cfg.StateDir, Log: cfg.Log, Unit: "mainstay-remote.service",
 		Watchdog: cmp.Or(cfg.Watchdog, "off"), WatchdogMark: filepath.Join(cfg.RunDir, "remote-watchdog")})
@@ -87,10 +87,10 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 	defer relay.Close()
 	go func() {
 		if err := relay.Serve(api); !errors.Is(err, http.ErrServerClosed) {
-			cfg.Log.Error("the cluster's tools are not answered any more", "error", err)
+			cfg.Log.Error("API proxy failed; cluster commands no longer work on this remote node", "error", err)
 		}
 	}()
-	cfg.Log.Info("remote node waits for a member", "event", "start", "listen", l.Addr().String())
+	cfg.Log.Info("remote node started; waiting for a cluster node to connect", "event", "start", "listen", l.Addr().String())
 	defer context.AfterFunc(ctx, func() { m.Inject(remote.Leave{}) })()
 	go watch.Supervise(ctx, func(s engine.SBDState) { m.Inject(arming(s)) })
 	return s.Run(context.WithoutCancel(ctx), l)

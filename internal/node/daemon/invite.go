@@ -14,12 +14,12 @@ import (
 // inviteNode makes a token for one more machine, as "mainstay invite" does.
 func (c *Cluster) inviteNode(q ops.InviteNode) (any, error) {
 	if q.Minutes < 0 {
-		return nil, ops.Problemf(ops.Invalid, "an invitation for %d minutes: want 1 or more", q.Minutes)
+		return nil, ops.Problemf(ops.Invalid, "invalid invitation lifetime of %d minutes: expected 1 or more", q.Minutes)
 	}
 	f := c.file.Load().conf
 	port := setup.PortBeside(c.config.EnrolPort, f.System.Console)
 	if port == 0 {
-		return nil, &ops.Problem{Kind: ops.Unavailable, Msg: "this node answers no joining machines", Remedy: "start its daemon without --enrol-port 0"}
+		return nil, &ops.Problem{Kind: ops.Unavailable, Msg: "this node does not accept join requests", Remedy: "restart its daemon without --enrol-port 0"}
 	}
 	if port == setup.Port {
 		port = 0 // which the token need not say

@@ -51,7 +51,7 @@ func readKeys(cfg Config, c *conf.Config) ([][]byte, error) {
 	}
 	key, err := os.ReadFile(path)
 	if err != nil {
-		return nil, fmt.Errorf("cluster key: %w; copy it from another node, or make the cluster with \"mainstay init\"", err)
+		return nil, fmt.Errorf("cannot read the authentication key: %w; copy it from another node, or create a cluster with \"mainstay init\"", err)
 	}
 	if key, err = checkKey(path, key); err != nil {
 		return nil, err
@@ -65,7 +65,7 @@ func readKeys(cfg Config, c *conf.Config) ([][]byte, error) {
 		old, err = checkKey(path+oldSuffix, old)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("old cluster key: %w", err)
+		return nil, fmt.Errorf("previous authentication key: %w", err)
 	}
 	return append(keys, old), nil
 }
@@ -77,10 +77,10 @@ const keyMode = 0o400
 // it, so that a node that ends in between knows both when it is back.
 func writeKey(path string, fresh, present []byte) error {
 	if err := renameio.WriteFile(path+oldSuffix, present, keyMode); err != nil {
-		return fmt.Errorf("old cluster key: %w", err)
+		return fmt.Errorf("previous authentication key: %w", err)
 	}
 	if err := renameio.WriteFile(path, fresh, keyMode); err != nil {
-		return fmt.Errorf("cluster key: %w", err)
+		return fmt.Errorf("cannot write the authentication key: %w", err)
 	}
 	return nil
 }
@@ -95,7 +95,7 @@ func storeKeys(path string, keys [][]byte) error {
 		return writeKey(path, keys[0], keys[1])
 	}
 	if err := renameio.WriteFile(path, keys[0], keyMode); err != nil {
-		return fmt.Errorf("cluster key: %w", err)
+		return fmt.Errorf("cannot write the authentication key: %w", err)
 	}
 	return forgetOldKey(path)
 }
@@ -103,7 +103,7 @@ func storeKeys(path string, keys [][]byte) error {
 // forgetOldKey removes the key before the present one.
 func forgetOldKey(path string) error {
 	if err := os.Remove(path + oldSuffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("old cluster key: %w", err)
+		return fmt.Errorf("previous authentication key: %w", err)
 	}
 	return nil
 }
@@ -122,7 +122,7 @@ func withPrevious(keys [][]byte, previous []byte) [][]byte {
 
 func checkKey(where string, key []byte) ([]byte, error) {
 	if len(key) < minKey {
-		return nil, fmt.Errorf("cluster key %s: %d bytes are too few; it needs at least %d random bytes", where, len(key), minKey)
+		return nil, fmt.Errorf("authentication key %s is too short: it has %d bytes, and at least %d random bytes are required", where, len(key), minKey)
 	}
 	return key, nil
 }

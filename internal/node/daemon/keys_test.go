@@ -48,12 +48,12 @@ func TestReadKeys(t *testing.T) {
 	c.Totem.KeyFile = ""
 	want("in the file", "", young)
 	c.Totem.Key = "short"
-	want("short", "5 bytes are too few")
+	want("short", "too short: it has 5 bytes")
 	cfg.KeyFile = filepath.Join(dir, "authkey")
 	want("told on the command line", "", young, old)
 	if err := os.Chmod(filepath.Join(dir, "authkey.old"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	write("authkey.old", nil)
-	want("a torn old key", "old cluster key")
+	want("a torn old key", "previous authentication key")
 }

@@ -80,8 +80,8 @@ func (c *Cluster) removeNode(ctx context.Context, name string) error {
 	state := c.state.Load()
 	switch {
 	case inForce && state.View.Has(n.ID):
-		return &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("node %s is a member: stop its daemon first", name),
-			Remedy: fmt.Sprintf("on %s run \"systemctl disable --now mainstay\", which moves its services elsewhere; then ask again", name)}
+		return &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("cannot remove node %s while it is online: stop its daemon first", name),
+			Remedy: fmt.Sprintf("on %s, run \"systemctl disable --now mainstay\", which moves its resources to other nodes; then repeat this command", name)}
 	case inForce || !slices.Contains(intent.Nodes(state.CIB), name):
 		listed := name
 		if n.Unnamed {
@@ -92,7 +92,7 @@ func (c *Cluster) removeNode(ctx context.Context, name string) error {
 		}
 	}
 	if _, err := c.ask(ctx, node.Call{Body: ops.Edit{Edits: intent.WithoutNode(name), Client: "node remove"}}); err != nil {
-		return fmt.Errorf("node %s is out of the node list, but still in the CIB, so repeat the removal: %w", name, err)
+		return fmt.Errorf("node %s was removed from the nodelist but is still in the CIB; repeat the removal: %w", name, err)
 	}
 	return nil
 }
@@ -115,7 +115,7 @@ func (c *Cluster) unlist(ctx context.Context, name string, inForce bool) error {
 	err = c.spread(ctx, text)
 	var p *ops.Problem
 	if errors.As(err, &p) && c.outside.ownFile() != nil {
-		p.Remedy += "; then ask once more: the CIB forgets the node then"
+		p.Remedy += "; then repeat this command to remove the node from the CIB"
 	}
 	return err
 }

@@ -31,7 +31,7 @@ func (n noteFiles) All() []engine.Running {
 			err = json.Unmarshal(text, &r)
 		}
 		if err != nil || n.path(r.Order.Rsc) != path {
-			n.log.Warn("a state file is damaged and ignored", "file", path, "error", err)
+			n.log.Warn("ignoring a corrupt state file", "file", path, "error", err)
 			continue
 		}
 		out = append(out, r)
@@ -42,7 +42,7 @@ func (n noteFiles) All() []engine.Running {
 // Set implements node.Notes.
 func (n noteFiles) Set(x engine.Note) {
 	if err := n.set(x); err != nil {
-		n.log.Warn("the note of a resource could not be changed", "resource", x.Rsc, "error", err)
+		n.log.Warn("cannot save resource state for a daemon restart", "resource", x.Rsc, "error", err)
 	}
 }
 

@@ -124,7 +124,7 @@ func (a *arbiter) settings(file configFile) device.Config {
 	for _, x := range d.Heuristics.Exec {
 		words, err := device.Split(x.Command)
 		if err != nil {
-			a.config.Log.Warn("a check of this node is left out", "key", "quorum.device.heuristics.exec_"+x.Name, "error", err)
+			a.config.Log.Warn("ignoring an invalid quorum device heuristic", "key", "quorum.device.heuristics.exec_"+x.Name, "error", err)
 			continue
 		}
 		out.Checks.Commands = append(out.Checks.Commands, words)
@@ -174,22 +174,22 @@ func identity(cfg Config, file configFile) (of func() (*tls.Config, error), bare
 			return nil, err
 		}
 		if file.newest() == nil {
-			return nil, errors.New("a witness knows the cluster by its key, and this cluster has none")
+			return nil, errors.New("the quorum device server requires an authentication key, but this cluster does not have one")
 		}
 		return device.ClusterIdentity(file.conf.Totem.ClusterName, file.newest(), print)
 	})
 	_, err := load()
 	if errors.Is(err, fs.ErrNotExist) {
-		cfg.Log.Warn("there is no certificate for the quorum device; it is asked in plain text if it offers nothing else, and not at all if it does", "error", err)
+		cfg.Log.Warn("no client certificate found for the quorum device; it can connect only to a server that does not offer TLS", "error", err)
 		return nil, true
 	}
 	if err != nil {
-		cfg.Log.Warn("the certificate for the quorum device cannot be used", "error", err)
+		cfg.Log.Warn("cannot load the client certificate for the quorum device", "error", err)
 	}
 	return func() (*tls.Config, error) {
 		id, err := load()
 		if err != nil {
-			return nil, fmt.Errorf("certificate: %w", err)
+			return nil, fmt.Errorf("cannot load the client certificate: %w", err)
 		}
 		return id.TLS(), nil
 	}, err != nil

@@ -33,19 +33,19 @@ func (c *Cluster) learnNames(loop *node.Loop, s engine.State) {
 func (c *Cluster) reconfigured(loop *node.Loop, text string) {
 	parsed, problems := engine.ParseConfig([]byte(text), c.config.ConfigFile)
 	if conf.Failed(problems) {
-		c.config.Log.Error("the cluster agreed on a configuration that this node cannot read; it keeps its own", "problems", fmt.Sprint(problems))
+		c.config.Log.Error("cannot parse the configuration file received from the cluster; keeping the current configuration", "problems", fmt.Sprint(problems))
 		return
 	}
 	have := *c.file.Load()
 	if parsed.Engine != have.conf.Engine {
-		c.config.Log.Warn("the provider of membership changes when the daemon is restarted", "key", "system.engine")
+		c.config.Log.Warn("the new membership provider takes effect only after a daemon restart", "key", "system.engine")
 		parsed.Engine = have.conf.Engine
 	}
 	parsed = node.WithNames(parsed, 0, node.NamesFromConfig(have.conf))
 	have.text, have.conf = []byte(text), have.hosts.Place(parsed, have.conf)
 	c.file.Store(&have)
 	loop.Configure(have.conf)
-	c.config.Log.Info("the configuration was changed", "event", "config", "nodes", len(parsed.Nodes))
+	c.config.Log.Info("configuration file reloaded", "event", "config", "nodes", len(parsed.Nodes))
 	c.queue.Add(func() { c.settle(have) })
 	if len(node.HostNames(parsed)) > 0 {
 		go c.search(have, parsed)
@@ -74,7 +74,7 @@ func (c *Cluster) search(f configFile, raw *conf.Config) {
 		if err == nil {
 			return
 		}
-		c.config.Log.Error("until their names have addresses, nodes are reached at those that they had, and new ones not at all", "error", err)
+		c.config.Log.Error("cannot resolve host names in the nodelist; existing nodes keep their previous addresses, and new nodes are unreachable until their names resolve", "error", err)
 		select {
 		case <-c.ended:
 			return
@@ -92,9 +92,9 @@ const unwritten = "configuration file"
 // settle does for a configuration file what may take a while.
 func (c *Cluster) settle(f configFile) {
 	if err := renameio.WriteFile(c.config.ConfigFile, f.text, 0o644); err != nil {
-		c.config.Log.Error("the new configuration could not be written", "error", err, "file", filepath.Base(c.config.ConfigFile))
+		c.config.Log.Error("cannot save the new configuration file", "error", err, "file", filepath.Base(c.config.ConfigFile))
 		c.host.Inject(engine.Trouble{Alarm: ops.Alarm{Kind: unwritten, Source: c.static.self,
-			Text: "the configuration in force could not be written: " + err.Error(), Remedy: "make room, then run \"mainstay cluster reload\" on another node"}})
+			Text: "cannot save the active configuration file: " + err.Error(), Remedy: "free up disk space, then run \"mainstay cluster reload\" on another node"}})
 	} else {
 		c.host.Inject(engine.Calm{Kind: unwritten})
 	}
@@ -102,7 +102,7 @@ func (c *Cluster) settle(f configFile) {
 	if f.conf.Totem.Encrypted && len(f.keys) > 0 {
 		keys, err := readKeys(c.config, f.conf)
 		if err != nil {
-			c.config.Log.Error("the cluster key cannot be read; the present one stays in use", "error", err)
+			c.config.Log.Error("cannot read the authentication key; keeping the current key", "error", err)
 		} else {
 			s.keys = keys
 			c.shareKeys(false)
@@ -147,7 +147,7 @@ func (c *Cluster) spread(ctx context.Context, text []byte) error {
 	}
 	parsed, problems := engine.ParseConfig(text, c.config.ConfigFile)
 	if conf.Failed(problems) {
-		p := &ops.Problem{Kind: ops.Invalid, Msg: c.config.ConfigFile + " cannot be used", Remedy: "correct it; \"mainstay config check\" explains it"}
+		p := &ops.Problem{Kind: ops.Invalid, Msg: c.config.ConfigFile + " is invalid", Remedy: "run \"mainstay config check\" for details, and fix the errors"}
 		for _, x := range problems {
 			if x.Severity == conf.Error {
 				p.Details = append(p.Details, x.String())
@@ -173,7 +173,7 @@ func (c *Cluster) mayStart(next *conf.Config) error {
 	have, view := c.file.Load(), c.state.Load().View
 	for _, n := range have.conf.Nodes {
 		if _, stays := next.Node(n.ID); !stays && view.Has(n.ID) {
-			return &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("node %s is a member, and not in the new nodelist", n.Name),
+			return &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("node %s is online but missing from the new nodelist", n.Name),
 				Remedy: "stop its daemon and run \"mainstay node remove " + n.Name + "\""}
 		}
 	}

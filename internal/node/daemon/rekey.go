@@ -18,7 +18,7 @@ func (c *Cluster) rekeyed(key []byte) {
 	have := *c.file.Load()
 	path := keyPath(c.config, have.conf)
 	if len(have.keys) == 0 || path == "" {
-		c.config.Log.Error("the cluster agreed on a key, but this node has no key file; it keeps what it has")
+		c.config.Log.Error("cannot apply the cluster's new authentication key: this node does not use a key file")
 		return
 	}
 	c.queue.Add(func() {
@@ -30,7 +30,7 @@ func (c *Cluster) rekeyed(key []byte) {
 		}
 		if err != nil {
 			// In memory the change is made: who is left out of it cannot be a member.
-			c.config.Log.Error("the key file could not be written: write it by hand before this daemon ends", "error", err)
+			c.config.Log.Error("cannot update the authentication key file; copy it from another node before this daemon restarts", "error", err)
 		} else {
 			c.shareKeys(len(key) > 0)
 		}
@@ -53,7 +53,7 @@ func (c *Cluster) keyed(loop *node.Loop, k keyed) {
 	loop.SetKeys(have.keys)
 	c.file.Store(&have)
 	loop.ReconfigureLinks()
-	c.config.Log.Info("the cluster key was changed", "event", "key", "old_ones", len(have.keys)-1)
+	c.config.Log.Info("authentication keys updated", "event", "key", "old_ones", len(have.keys)-1)
 }
 
 func (c *Cluster) rekey(ctx context.Context) error {
@@ -79,18 +79,18 @@ func (c *Cluster) mayRekey() error {
 	f := c.file.Load()
 	switch {
 	case engine.OnCorosync(f.conf):
-		return &ops.Problem{Kind: ops.Invalid, Msg: "the links and their key are Corosync's",
-			Remedy: "make a key with corosync-keygen, copy it to all nodes and run \"corosync-cfgtool -R\""}
+		return &ops.Problem{Kind: ops.Invalid, Msg: "Corosync manages the links and the authentication key of this cluster",
+			Remedy: "generate a key with corosync-keygen, copy it to all nodes, and run \"corosync-cfgtool -R\""}
 	case !f.conf.Totem.Encrypted:
-		return &ops.Problem{Kind: ops.Invalid, Msg: "packets are not encrypted, so there is no cluster key", Remedy: makeKey}
+		return &ops.Problem{Kind: ops.Invalid, Msg: "cluster traffic is not encrypted, so no authentication key is in use", Remedy: makeKey}
 	case keyPath(c.config, f.conf) == "":
-		return &ops.Problem{Kind: ops.Invalid, Msg: "the cluster key stands in the configuration file (totem.key)",
-			Remedy: "change it there and run \"mainstay cluster reload\""}
+		return &ops.Problem{Kind: ops.Invalid, Msg: "the authentication key is set in the configuration file (totem.key)",
+			Remedy: "change totem.key and run \"mainstay cluster reload\""}
 	}
 	for _, n := range f.conf.Nodes {
 		if !c.state.Load().View.Has(n.ID) {
-			return &ops.Problem{Kind: ops.Unavailable, Msg: fmt.Sprintf("node %s is not a member, and would not get the new key", n.Name),
-				Remedy: "start it, or remove it from the cluster"}
+			return &ops.Problem{Kind: ops.Unavailable, Msg: fmt.Sprintf("node %s is offline and would not receive the new key", n.Name),
+				Remedy: "start the node, or remove it from the cluster"}
 		}
 	}
 	return nil
@@ -105,7 +105,7 @@ func (c *Cluster) awaitKey(ctx context.Context, key []byte) error {
 	for had := 0; had < 3; {
 		select {
 		case <-ctx.Done():
-			return &ops.Problem{Kind: ops.TimedOut, Msg: "not all members use the new key; the old one is good, too", Remedy: "ask again"}
+			return &ops.Problem{Kind: ops.TimedOut, Msg: "timed out waiting for all nodes to use the new key; the old key remains valid", Remedy: "repeat the command"}
 		case <-tick.C:
 		}
 		own := bytes.Equal(c.file.Load().newest(), key)

@@ -45,7 +45,7 @@ func TestRekey(t *testing.T) {
 	}
 	ds := []*daemon{c.start(1), c.start(2)}
 	ds[0].member(t, 2)
-	if err := ds[0].client().Tell(ctx, ops.Rekey{}); err == nil || !strings.Contains(err.Error(), "t3 is not a member") {
+	if err := ds[0].client().Tell(ctx, ops.Rekey{}); err == nil || !strings.Contains(err.Error(), "t3 is offline") {
 		t.Errorf("rekey without t3: %v", err)
 	}
 	ds = append(ds, c.start(3))
@@ -116,7 +116,7 @@ func TestReload(t *testing.T) {
 		}
 	}
 	write("totem { cluster_name: test }")
-	if err := ds[0].client().Tell(ctx, ops.Reload{}); err == nil || !strings.Contains(err.Error(), "cannot be used") {
+	if err := ds[0].client().Tell(ctx, ops.Reload{}); err == nil || !strings.Contains(err.Error(), "is invalid") {
 		t.Errorf("a bad file: %v", err)
 	}
 	changed := strings.Replace(string(text), "token: 1000", "token: 2500\n link_mode: active", 1)

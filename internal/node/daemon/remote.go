@@ -27,7 +27,7 @@ func (c *Cluster) shareKeys(wait bool) {
 		end()
 	}
 	if without := c.links.ShareKeys(ctx); wait && len(without) > 0 {
-		c.config.Log.Error("remote nodes did not take the new cluster key: copy it there, or they cannot be connected again", "nodes", without)
+		c.config.Log.Error("remote nodes did not receive the new authentication key; copy it to them, or they will be unable to reconnect", "nodes", without)
 	}
 }
 

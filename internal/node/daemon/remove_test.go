@@ -118,10 +118,10 @@ func TestRemoveNodeFromForeignFile(t *testing.T) {
 	err := c.removeNode(context.Background(), "c")
 	var p *ops.Problem
 	if !errors.As(err, &p) || !strings.Contains(p.Remedy, "another.conf on all nodes") || !strings.Contains(p.Remedy, "corosync-cfgtool -R") ||
-		!strings.Contains(p.Remedy, "ask once more") || len(h.files) > 0 || h.forgets > 0 {
+		!strings.Contains(p.Remedy, "repeat this command") || len(h.files) > 0 || h.forgets > 0 {
 		t.Errorf("%v, files %q, %d forgotten", err, h.files, h.forgets)
 	}
-	if err := c.outside.ownFile(); strings.Contains(fmt.Sprint(err.(*ops.Problem).Remedy), "once more") {
+	if err := c.outside.ownFile(); strings.Contains(fmt.Sprint(err.(*ops.Problem).Remedy), "repeat this command") {
 		t.Errorf("the remedy of others is changed: %v", err)
 	}
 	c, h = onCorosync(t, false, "a b", corosyncConf("a b c"))

@@ -43,5 +43,5 @@ func (c *Cluster) past(number int) (*ops.Transition, error) {
 }
 
 func (c *Cluster) notKept(number int) error {
-	return ops.Problemf(ops.NotFound, "transition %d is not kept on %s; \"mainstay history\" lists those that are", number, c.static.self)
+	return ops.Problemf(ops.NotFound, "transition %d is not stored on %s; list the available transitions with \"mainstay history\"", number, c.static.self)
 }

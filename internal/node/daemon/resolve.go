@@ -49,7 +49,7 @@ func resolve(file *conf.Config, known node.Hosts, find lookup) (node.Hosts, erro
 		}
 	}
 	if len(missing) > 0 {
-		return found, fmt.Errorf("host names in the nodelist have no address: %s; write addresses, or add the names to /etc/hosts", strings.Join(missing, "; "))
+		return found, fmt.Errorf("cannot resolve host names in the nodelist: %s; use IP addresses, or add the names to /etc/hosts", strings.Join(missing, "; "))
 	}
 	return found, nil
 }
@@ -65,7 +65,7 @@ func find1(find lookup, name, version, known string) (string, error) {
 	}
 	found, err := find(ctx, network, name)
 	if err == nil && len(found) == 0 {
-		err = errors.New("no address was found")
+		err = errors.New("no address found")
 	}
 	if err != nil || slices.ContainsFunc(found, func(a netip.Addr) bool { return a.Unmap().String() == known }) {
 		return known, err

@@ -26,8 +26,8 @@ func (f *configFile) private() bool {
 // keepSecrets has all members keep secrets; an empty list stands for all that this node has.
 func (c *Cluster) keepSecrets(ctx context.Context, list []ops.Secret) error {
 	if !c.file.Load().private() {
-		return &ops.Problem{Kind: ops.Failed, Msg: "the members' messages are not encrypted, so secrets do not travel among them",
-			Remedy: "encrypt them (totem.crypto_cipher in the configuration file), or give the command with --local on each node"}
+		return &ops.Problem{Kind: ops.Failed, Msg: "cannot distribute secrets: cluster traffic is not encrypted",
+			Remedy: "set totem.crypto_cipher in the configuration file, or run the command with --local on each node"}
 	}
 	return c.secrets.Store(ctx, list)
 }

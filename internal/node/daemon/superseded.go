@@ -23,7 +23,7 @@ func refusal(err error) error {
 	var quorum *replica.NoQuorumError
 	if errors.As(err, &quorum) {
 		return &ops.Problem{Kind: ops.NoQuorum, Msg: err.Error(),
-			Remedy: "make the change on a node with quorum; if this partition is all that is left, repeat it with --force"}
+			Remedy: "make the change on a node that has quorum; if this is the only surviving partition, repeat the command with --force"}
 	}
 	return err
 }
@@ -39,7 +39,7 @@ func (c *Cluster) lostNamed(name string) (ops.Lost, error) {
 			return l, nil
 		}
 	}
-	return ops.Lost{}, &ops.Problem{Kind: ops.NotFound, Msg: "no configuration " + name + " gave way", Remedy: "\"mainstay configure lost\" lists those that did"}
+	return ops.Lost{}, &ops.Problem{Kind: ops.NotFound, Msg: "superseded configuration " + name + " not found", Remedy: "list superseded configurations with \"mainstay configure lost\""}
 }
 
 // readLost reads a configuration that gave way from this node's disk.
@@ -59,7 +59,7 @@ func (c *Cluster) readLost(name string) (any, error) {
 func (c *Cluster) document(name string) (*cib.Elem, error) {
 	text, err := os.ReadFile(filepath.Join(c.config.StateDir, name))
 	if err != nil {
-		return nil, fmt.Errorf("read a configuration that gave way: %w", err)
+		return nil, fmt.Errorf("cannot read the superseded configuration: %w", err)
 	}
 	root, err := replica.DecodeFile(text)
 	if err != nil {

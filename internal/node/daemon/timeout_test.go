@@ -40,12 +40,12 @@ func TestHowLongClientsWait(t *testing.T) {
 			t.Errorf("fencing that took 140 s was answered with %+v, %v", e, err)
 		}
 		err = late(140*time.Second).change(t.Context(), "root", ops.ConfirmOff{Node: "n2"})
-		if err == nil || !strings.Contains(err.Error(), "did not answer within 1m0s") {
+		if err == nil || !strings.Contains(err.Error(), "did not respond within 1m0s") {
 			t.Errorf("an answer that took 140 s: %v", err)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		if err = late(140*time.Second).change(ctx, "root", ops.ConfirmOff{Node: "n2"}); !errors.Is(err, context.DeadlineExceeded) || strings.Contains(err.Error(), "answer") {
+		if err = late(140*time.Second).change(ctx, "root", ops.ConfirmOff{Node: "n2"}); !errors.Is(err, context.DeadlineExceeded) || strings.Contains(err.Error(), "respond") {
 			t.Errorf("the asker gave up after a second: %v", err)
 		}
 		if _, err = late(140*time.Second).fence(ctx, "", ops.Fence{Node: "n2"}); !errors.Is(err, context.DeadlineExceeded) {

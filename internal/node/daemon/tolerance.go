@@ -22,7 +22,7 @@ func reportTolerance(out *ops.State, file *conf.Config, links node.Links) {
 	case consequence == "" || engine.OnCorosync(file):
 		return
 	case file.SurvivedStall() >= conf.ShortStallTolerance:
-		remedy = links.Why + `: upgrade it, or run "mainstay cluster reload" here`
+		remedy = links.Why + `: upgrade that node, or run "mainstay cluster reload" on this node`
 	}
 	out.StallWarning = consequence + "; " + remedy
 }
@@ -45,7 +45,7 @@ func watchdogWarning(file *conf.Config, links node.Links) string {
 	}
 	remedy := "raise stonith-watchdog-timeout, or use a device that accepts a longer timeout"
 	if file.Watchdog.Timeout > 0 {
-		remedy = "remove watchdog_timeout from section resources and restart the daemon"
+		remedy = "remove watchdog_timeout from the resources section and restart the daemon"
 	}
-	return fmt.Sprintf("the watchdog's timeout of %v can reset this node in a pause shorter than %v; %s", links.Watchdog, links.Tolerance, remedy)
+	return fmt.Sprintf("the watchdog timeout of %v can reset this node during a stall shorter than the stall tolerance of %v; %s", links.Watchdog, links.Tolerance, remedy)
 }

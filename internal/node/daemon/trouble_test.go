@@ -39,7 +39,7 @@ func TestUnreadableFileEndsTheDaemon(t *testing.T) {
 			t.Fatal(err)
 		}
 		err := <-c.start(1).ended
-		if err == nil || !strings.Contains(err.Error(), "state file "+name+" cannot be read") || !strings.Contains(err.Error(), "move the file away") {
+		if err == nil || !strings.Contains(err.Error(), "cannot read state file "+name) || !strings.Contains(err.Error(), "move the file away") {
 			t.Errorf("%s: the daemon ended with %v", name, err)
 		}
 		if _, err := os.Stat(filepath.Join(dir, "run", booted)); err == nil {

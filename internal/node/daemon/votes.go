@@ -39,11 +39,11 @@ func (c *Cluster) votes(s quorum.State) ops.Quorum {
 func (c *Cluster) joinWitness(ctx context.Context, r ops.JoinWitness) error {
 	token, err := device.ParseToken(r.Token)
 	if err != nil {
-		return &ops.Problem{Kind: ops.Invalid, Msg: err.Error(), Remedy: "\"mainstay witness invite\" on the witness prints a token"}
+		return &ops.Problem{Kind: ops.Invalid, Msg: err.Error(), Remedy: "get a token by running \"mainstay witness invite\" on the quorum device server"}
 	}
 	file := c.file.Load()
 	if file.newest() == nil {
-		return &ops.Problem{Kind: ops.Invalid, Msg: "a witness knows the cluster by its key, and this cluster has none", Remedy: makeKey}
+		return &ops.Problem{Kind: ops.Invalid, Msg: "the quorum device server requires an authentication key, but this cluster does not have one", Remedy: makeKey}
 	}
 	n := conf.Net{Host: token.Addrs[0], Port: token.Port, Algorithm: r.Algorithm, TieBreaker: r.TieBreaker, TLS: "required",
 		Fingerprint: fmt.Sprintf("%x", token.Fingerprint)}
@@ -65,7 +65,7 @@ func (c *Cluster) joinWitness(ctx context.Context, r ops.JoinWitness) error {
 func (c *Cluster) removeDevice(ctx context.Context) error {
 	file := c.file.Load()
 	if file.conf.Quorum.Device == nil {
-		return ops.Problemf(ops.NotFound, "the configuration has no quorum device")
+		return ops.Problemf(ops.NotFound, "no quorum device is configured")
 	}
 	return c.spread(ctx, conf.RemoveDevice(file.text))
 }

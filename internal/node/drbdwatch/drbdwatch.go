@@ -144,7 +144,7 @@ func Run(ctx context.Context, tools Tools, c Config) {
 			err = errors.Join(err, c.writeAttributes(ctx, keeper.Invalidate(c.CIB())))
 		}
 		if err != nil && ctx.Err() == nil && err.Error() != told {
-			c.Log.Warn("cannot update the state of DRBD", "error", err)
+			c.Log.Warn("cannot update the DRBD state", "error", err)
 		}
 		told = fmt.Sprint(err)
 	}
@@ -157,7 +157,7 @@ func (c Config) stepKeeper(ctx context.Context, keeper *drbd.Keeper, seen []drbd
 	}
 	for _, args := range calls {
 		_, err := tools.run(ctx, "drbdadm", args...)
-		c.Log.Warn("an operator mends a split brain of DRBD", "event", "drbd", "drbdadm", strings.Join(args, " "), "error", err)
+		c.Log.Warn("ran drbdadm to resolve a DRBD split brain at an operator's request", "event", "drbd", "drbdadm", strings.Join(args, " "), "error", err)
 	}
 	return nil
 }

@@ -82,7 +82,7 @@ func Open(c Config) *Store {
 	h := &Store{file: filepath.Join(c.Dir, fileName), self: c.Self, log: c.Log, queue: c.Queue, send: c.Multicast,
 		inputs: inputs{dir: filepath.Join(c.Dir, "seen"), queue: c.Queue}}
 	if err := h.load(); err != nil {
-		h.log.Warn("the history of earlier transitions cannot be read", "file", h.file, "error", err)
+		h.log.Warn("cannot read the transition history", "file", h.file, "error", err)
 	}
 	return h
 }
@@ -227,7 +227,7 @@ func (h *Store) write(fresh []ops.Transition) {
 			}
 		}
 		if err := linefile.Write(h.file, text.Bytes(), replace); err != nil {
-			h.log.Warn("the history is not on the disk", "file", h.file, "error", err)
+			h.log.Warn("cannot write the transition history", "file", h.file, "error", err)
 		}
 	})
 	if !queued {

@@ -100,7 +100,7 @@ func Start(ctx context.Context, log *slog.Logger, socket, node string) (*Watcher
 	}
 	t, err := disks.Common(s.Devices, diskPatience)
 	if err != nil {
-		return nil, fmt.Errorf("sbd's disks: %w", err)
+		return nil, fmt.Errorf("cannot read the timeouts from the SBD disks: %w", err)
 	}
 	w.timeouts, w.time, w.seen = t, sbd.FenceTime(t.Msgwait), time.Now()
 	return w, nil
@@ -115,7 +115,7 @@ func startWatch(ctx context.Context, log *slog.Logger, socket, node string, s sb
 	if err != nil {
 		return err
 	}
-	log.Info("this node joins when sbd's disks are watched; until they are there it waits", "event", "disk", "disks", s.Devices)
+	log.Info("waiting for the SBD disks before joining the cluster", "event", "disk", "disks", s.Devices)
 	c := exec.CommandContext(ctx, program)
 	c.Env = append(os.Environ(), env...)
 	c.Cancel = func() error { return c.Process.Signal(syscall.SIGTERM) } // it ends the watch that has not begun
@@ -123,9 +123,9 @@ func startWatch(ctx context.Context, log *slog.Logger, socket, node string, s sb
 	c.Args = append([]string{"sbd", "-n", node, "-p", sbdPid, "--socket", socket}, strings.Fields(s.Options)...)
 	c.Args = append(c.Args, "watch")
 	if out, err := c.CombinedOutput(); err != nil {
-		return fmt.Errorf("this node cannot be fenced by sbd's disks, so it does not join: %s", strings.TrimSpace(string(out)))
+		return fmt.Errorf("cannot join the cluster: the SBD watcher did not start, so this node could not be fenced: %s", strings.TrimSpace(string(out)))
 	}
-	log.Info("sbd's disks are watched", "event", "disk", "disks", s.Devices)
+	log.Info("SBD watcher started", "event", "disk", "disks", s.Devices)
 	return nil
 }
 
@@ -158,7 +158,7 @@ func (w *Watcher) Supervise(ctx context.Context, report func(engine.SBDState)) {
 		}
 		if err := w.start(); err != nil && err.Error() != said {
 			said = err.Error()
-			w.log.Error("nobody watches sbd's disks", "event", "disk", "error", err)
+			w.log.Error("the SBD watcher is not running and cannot be restarted", "event", "disk", "error", err)
 		}
 	}
 }
@@ -181,6 +181,6 @@ func (w *Watcher) Stop(clean bool) {
 		return
 	}
 	if err := unix.Kill(pid, syscall.SIGTERM); err != nil {
-		w.log.Warn("the watch of sbd's disks cannot be ended", "event", "disk", "pid", pid, "error", err)
+		w.log.Warn("cannot stop the SBD watcher", "event", "disk", "pid", pid, "error", err)
 	}
 }

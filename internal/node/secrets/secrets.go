@@ -144,7 +144,7 @@ func (k *Replicator) carryOut() {
 		k.mu.Unlock()
 		err := k.take(p)
 		if err != nil {
-			k.log.Error("secrets could not be kept", "event", "secrets", "error", err)
+			k.log.Error("cannot store resource secrets", "event", "secrets", "error", err)
 		}
 		if p.ID != "" {
 			r := receipt{Node: k.self}
@@ -224,7 +224,7 @@ func (k *Replicator) Follow(s engine.State) {
 	go func() {
 		all, err := k.store.All()
 		if err != nil {
-			k.log.Error("secrets could not be read", "event", "secrets", "error", err)
+			k.log.Error("cannot read resource secrets", "event", "secrets", "error", err)
 		}
 		k.send(parcel{Secrets: all, Newer: true, Offer: true})
 	}()
@@ -249,11 +249,11 @@ func (k *Replicator) spread(ctx context.Context, list []secret.Secret) error {
 	defer k.mu.Unlock()
 	delete(k.waiting, id)
 	for _, m := range d.missing {
-		d.failed = append(d.failed, fmt.Sprintf("node %s did not confirm it", m))
+		d.failed = append(d.failed, fmt.Sprintf("node %s did not respond", m))
 	}
 	if len(d.failed) > 0 {
-		return &ops.Problem{Kind: ops.Failed, Msg: "not every member keeps the secrets: " + strings.Join(d.failed, "; "),
-			Remedy: "when that is repaired, \"cibsecret sync\" on this node"}
+		return &ops.Problem{Kind: ops.Failed, Msg: "cannot store the secrets on all nodes: " + strings.Join(d.failed, "; "),
+			Remedy: "fix the problem, then run \"cibsecret sync\" on this node"}
 	}
 	return nil
 }

@@ -19,7 +19,7 @@ func TestSecretsWithoutReceipt(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	if err := k.spread(ctx, nil); err == nil || !strings.Contains(err.Error(), "node 2 did not confirm it") || strings.Contains(err.Error(), "node 1") {
+	if err := k.spread(ctx, nil); err == nil || !strings.Contains(err.Error(), "node 2 did not respond") || strings.Contains(err.Error(), "node 1") {
 		t.Errorf("node 2 is silent: %v", err)
 	}
 }
