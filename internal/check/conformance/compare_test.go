@@ -120,11 +120,8 @@ func TestFamily(t *testing.T) {
 	}
 }
 
-// TestRewrite writes what our own cases print now, on demand.
-func TestRewrite(t *testing.T) {
-	if !*rewrite {
-		t.Skip("runs only with -rewrite")
-	}
+// rewriteOwnCases stores the current output of the cases in testdata/cases as the expected one.
+func rewriteOwnCases(t *testing.T) {
 	names, err := Names("testdata/cases")
 	if err != nil {
 		t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -66,6 +67,8 @@ func Expected(dir, name string) (Outputs, error) {
 		}
 		*part.into = string(text)
 	}
+	// Pacemaker 3.0.0 and earlier use the old name in the first line of every graph.
+	o.Exp = regexp.MustCompile(`^(<transition_graph [^>]*)stonith-timeout=`).ReplaceAllString(o.Exp, "${1}fencing-timeout=")
 	return o, nil
 }
 
@@ -131,6 +134,11 @@ func Run(dir, scratch string, only []string) ([]Case, error) {
 	names, err := Names(dir)
 	if err != nil {
 		return nil, err
+	}
+	for _, name := range only {
+		if !slices.Contains(names, name) {
+			return nil, fmt.Errorf("no case %q in %s", name, dir)
+		}
 	}
 	if only != nil {
 		names = slices.DeleteFunc(names, func(n string) bool { return !slices.Contains(only, n) })

@@ -3,6 +3,7 @@ package conformance
 import (
 	"flag"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -30,22 +31,18 @@ func printed(t *testing.T, dir string) bool {
 	return true
 }
 
-// TestCases runs the cases of a directory and fails when a rate falls below
-// the floor. Without -cases it runs those in testdata/cases.
+// TestCases compares the scheduler with recorded answers: those in the directory that -cases
+// names, or else those in testdata, where "printed" holds answers of Pacemaker 3.
 func TestCases(t *testing.T) {
-	dir := *cases
-	if dir == "" {
-		dir = "testdata/cases"
-		printed(t, "testdata/printed")
-	}
-	var only []string
-	if *names != "" {
-		only = strings.Split(*names, ",")
-	}
-	if printed(t, dir) {
+	if *cases == "" {
+		compareOwnCases(t)
 		return
 	}
-	list, err := Run(dir, t.TempDir(), only)
+	if printed(t, *cases) {
+		return
+	}
+	suite := findSuite(t, *cases)
+	list, err := Run(suite.Dir, t.TempDir(), suite.Names)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,14 +51,42 @@ func TestCases(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if *cases == "" {
-		if d := Differences(list); d != "" {
-			t.Errorf("our own cases differ:\n%s", d)
+	t.Logf("\n%s\nCases that differ, and at which levels:\n%s", Report(list), Differences(list))
+	t.Logf("compared %d cases in %s; they record the answers of %s", len(list), suite.Dir, suite.Release)
+	if len(suite.Disabled) > 0 {
+		t.Logf("left out because Pacemaker's cts-scheduler does not run them: %s", strings.Join(suite.Disabled, ", "))
+	}
+	for _, c := range list {
+		if c.Panic != "" {
+			t.Errorf("%s: %s", c.Name, c.Panic)
 		}
+	}
+	checkFloor(t, suite.Release, list)
+}
+
+// findSuite locates the cases under a path, and restricts them to -names.
+func findSuite(t *testing.T, path string) Suite {
+	suite, err := FindSuite(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if *names != "" {
+		suite.Names, suite.Disabled = strings.Split(*names, ","), nil
+	}
+	return suite
+}
+
+func checkFloor(t *testing.T, release Release, list []Case) {
+	if !slices.ContainsFunc(list, func(c Case) bool { return c.Agree[AText] }) {
+		t.Error("no case has the expected transition summary")
+	}
+	if release == Older {
+		t.Log("Mainstay follows Pacemaker 3, so differences are expected and no minimum rate applies")
+	}
+	if release == Older || *names != "" {
 		return
 	}
-	t.Logf("\n%s", Report(list))
-	text, err := os.ReadFile("floor.txt")
+	text, err := os.ReadFile(map[Release]string{Reference: "floor.txt", Release30: "floor-3.0.txt"}[release])
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,9 +94,23 @@ func TestCases(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if only == nil {
-		for _, b := range floor.Below(list) {
-			t.Error(b)
-		}
+	for _, b := range floor.Below(list) {
+		t.Error(b)
+	}
+}
+
+func compareOwnCases(t *testing.T) {
+	if *rewrite {
+		rewriteOwnCases(t)
+	}
+	if !printed(t, "testdata/printed") {
+		t.Error("testdata/printed has no cases")
+	}
+	list, err := Run("testdata/cases", t.TempDir(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if d := Differences(list); d != "" {
+		t.Errorf("our own cases differ:\n%s", d)
 	}
 }

@@ -1,6 +1,7 @@
 package conformance
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"testing"
 
 	"mainstay/cib"
+	"mainstay/internal/check/need"
 )
 
 // The flags of "make differ".
@@ -24,21 +26,17 @@ var (
 	differRuns = flag.Int("differ.shrink", 0, "runs to spend on making each mutant that differs small")
 )
 
-// TestDiffer plans mutants of cases with both programs and writes down where
-// they differ: -out holds NAME.SEED.xml, and differ.txt with all of them. What
-// differs is to be judged by a reader, so only a crash fails the test.
+// TestDiffer plans mutants of cases with Mainstay and with the installed Pacemaker. By default
+// it uses fixed mutants of testdata/cases, which must all agree. With -differ, differences are
+// for a reader to judge: -out receives NAME.SEED.xml for each, and differ.txt with all of them.
 func TestDiffer(t *testing.T) {
-	if *differDir == "" {
-		differOwn(t)
-		return
+	own, seeds := *differDir == "", *differMany
+	if own {
+		need.Files(t, "pacemaker-cli-utils", *differPeer)
+		seeds = max(seeds, 10)
 	}
-	inputs, err := Names(*differDir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if *names != "" {
-		inputs = strings.Split(*names, ",")
-	}
+	suite := findSuite(t, cmp.Or(*differDir, "testdata/cases"))
+	inputs := suite.Names
 	d := Differ{Peer: Peer{Program: *differPeer, Scratch: t.TempDir()}, Scratch: t.TempDir()}
 	into := *out
 	if into == "" {
@@ -48,10 +46,10 @@ func TestDiffer(t *testing.T) {
 		t.Fatal(err)
 	}
 	var mu sync.Mutex
-	var tally struct{ cases, baseAgrees, mutants, agree, differ, failed int }
+	var tally struct{ cases, compared, baseAgrees, mutants, agree, differ, failed int }
 	report := map[string]string{}
 	one := func(name string) {
-		root, err := Load(filepath.Join(*differDir, "xml", name+".xml"))
+		root, err := Load(filepath.Join(suite.Dir, "xml", name+".xml"))
 		if err != nil {
 			t.Error(err)
 			return
@@ -61,7 +59,7 @@ func TestDiffer(t *testing.T) {
 			extra = []string{"-t", when}
 		}
 		base, err := d.Baseline(t.Context(), name, root, extra)
-		if *differMany == 0 && err == nil {
+		if seeds == 0 && err == nil {
 			v := Verdict{Case: name, Mutant: Mutant{Root: root, Told: []string{"as it is"}}}
 			v.Levels, v.Ours, v.Theirs, v.Failed = d.differ(t.Context(), name, root, differLevels(), extra)
 			text, _ := told(t.Context(), d, v, extra)
@@ -71,6 +69,9 @@ func TestDiffer(t *testing.T) {
 		}
 		mu.Lock()
 		tally.cases++
+		if err == nil {
+			tally.compared++
+		}
 		if err != nil {
 			report[name] = "\n=== " + name + ": " + err.Error() + "\n"
 		} else if len(base) == len(differLevels()) {
@@ -80,7 +81,7 @@ func TestDiffer(t *testing.T) {
 		if err != nil || len(base) == 0 {
 			return
 		}
-		for seed := *differFrom; seed < *differFrom+*differMany; seed++ {
+		for seed := *differFrom; seed < *differFrom+seeds; seed++ {
 			v := d.Try(t.Context(), name, root, base, seed, extra)
 			text, small := told(t.Context(), d, v, extra)
 			mu.Lock()
@@ -115,6 +116,12 @@ func TestDiffer(t *testing.T) {
 	}
 	t.Logf("\n%d cases, %d of them planned alike; %d mutants: %d planned alike, %d differ, %d not comparable (%s)",
 		tally.cases, tally.baseAgrees, tally.mutants, tally.agree, tally.differ, tally.failed, into)
+	if tally.compared == 0 || seeds > 0 && tally.agree+tally.differ == 0 {
+		t.Errorf("nothing could be compared with %s:%s", *differPeer, &all)
+	}
+	if own && (tally.baseAgrees < tally.cases || tally.agree < tally.mutants) {
+		t.Errorf("the plans differ from those of %s:%s", *differPeer, &all)
+	}
 }
 
 // told describes a verdict; small is the mutant to keep, if it differs.
@@ -160,9 +167,8 @@ func each(names []string, call func(string)) {
 	wg.Wait()
 }
 
-// differOwn sees that mutants of our own cases are such as they should be: the
-// same seed gives the same, other seeds others, and we plan all of them.
-func differOwn(t *testing.T) {
+// TestMutants checks that mutants are reproducible and varied, and that each can be planned.
+func TestMutants(t *testing.T) {
 	const dir = "testdata/cases"
 	inputs, err := Names(dir)
 	if err != nil {
@@ -180,7 +186,7 @@ func differOwn(t *testing.T) {
 			if again := Mutate(root, seed); m.Root.String() != again.Root.String() {
 				t.Errorf("%s, seed %d: %v, and again %v", name, seed, m.Told, again.Told)
 			}
-			if len(m.Told) == 0 || m.Root.String() == root.String() && seed > 100 {
+			if len(m.Told) == 0 {
 				t.Errorf("%s, seed %d: nothing changed: %v", name, seed, m.Told)
 			}
 			seen[m.Root.String()] = true

@@ -18,14 +18,38 @@ import (
 
 var livesPeer = flag.String("lives.peer", "", "crm_simulate of Pacemaker 3, with whose plans ours are compared")
 
-// TestLives draws small clusters and follows each through some events. Without a peer it checks
-// that each step has a plan; "make lives" compares the plans, and writes the first step of each
-// life that differs to -out, made small, as a case for testdata/printed.
-func TestLives(t *testing.T) {
-	var seeds []string
+// lifeSeeds are the seeds of the random clusters.
+func lifeSeeds() (seeds []string) {
 	for i := range max(*differMany, 20) {
 		seeds = append(seeds, strconv.FormatUint(*differFrom+i, 10))
 	}
+	return seeds
+}
+
+// TestRandomClustersHavePlans checks that every step of TestLives has a plan that can be executed.
+func TestRandomClustersHavePlans(t *testing.T) {
+	each(lifeSeeds(), func(seed string) {
+		l := life{t, seed, t.TempDir()}
+		l.steps() // reports each step that has none
+	})
+}
+
+// livesFloor is the percentage of steps whose actions must equal Pacemaker 3's. It is 98 over
+// thousands of steps, but one differing cluster can cost a run of 20 seeds five points.
+const livesFloor = 90
+
+// TestLives follows small random clusters through some events, and compares each plan with
+// Pacemaker 3's. It writes the first differing step of each cluster to -out, minimized, as a
+// case for testdata/printed.
+func TestLives(t *testing.T) {
+	if *livesPeer == "" {
+		t.Skip("needs crm_simulate of Pacemaker 3: make lives PACEMAKER3=dir")
+	}
+	version, err := Peer{Program: *livesPeer}.run(t.Context(), []string{"--version"})
+	if err != nil || !strings.HasPrefix(version, "Pacemaker 3.") {
+		t.Fatalf("%s is not from Pacemaker 3: version %q, error %v", *livesPeer, version, err)
+	}
+	seeds := lifeSeeds()
 	levels := []Level{Cur, DRaw, AText, BSet, EEdge, CText, Dot, BSeq, EAttr}
 	var mu sync.Mutex
 	steps, alike := 0, map[Level]int{}
@@ -53,15 +77,15 @@ func TestLives(t *testing.T) {
 			}
 		}
 	})
-	if *livesPeer == "" {
-		return
-	}
 	if steps == 0 {
 		t.Fatalf("%s has planned nothing", *livesPeer)
 	}
 	t.Logf("the peer carries out its plan in %d of %d steps", steps, lifeSteps*len(seeds))
 	for _, level := range levels {
 		t.Logf("%-7s %d of %d alike, %.1f %%", level, alike[level], steps, 100*float64(alike[level])/float64(steps))
+	}
+	if 100*alike[BSet] < livesFloor*steps {
+		t.Errorf("only %d of %d steps have the same actions, want %d %%", alike[BSet], steps, livesFloor)
 	}
 }
 
@@ -122,9 +146,6 @@ func (l life) file(root *cib.Elem) string {
 
 // compare tells at which levels both plan alike; nil if the peer has no plan that it can carry out.
 func (l life) compare(root *cib.Elem) map[Level]bool {
-	if *livesPeer == "" {
-		return nil
-	}
 	graph, dot := filepath.Join(l.dir, "graph"), filepath.Join(l.dir, "dot")
 	args := []string{"-x", l.file(root), "-S", "-s", "-G", graph, "-D", dot}
 	ours := apart(tool(args), content(graph), content(dot))
