@@ -272,11 +272,13 @@ COUNT   ?= 1000
 
 .PHONY: conformance lives differ documents answers
 
-conformance: ## compare the scheduler with Pacemaker's regression cases (CASES=dir)
+conformance: ## Compare the scheduler with Pacemaker's regression cases: CASES=dir (a source tree or its tests) OUT=dir
+	$(if $(CASES),,$(error set CASES to a Pacemaker source tree or its test directory))
 	@echo "== conformance"
-	SCHEDULER_CASES=$(abspath $(CASES)) go test -count=1 -timeout 15m -v ./internal/check/conformance | sed -n '/cases  /,$$p'; exit $${PIPESTATUS[0]}
+	SCHEDULER_CASES=$(abspath $(CASES)) go test -count=1 -timeout 15m -v -failfast -run '^Test(Cases|MixUps)$$' \
+	  ./internal/check/conformance $(if $(OUT),-out $(abspath $(OUT)))
 
-lives: ## follow drawn clusters through faults and changes beside Pacemaker 3: PACEMAKER3=dir SEEDS=n FROM=n OUT=dir
+lives: ## Compare plans for random clusters under faults with Pacemaker 3: PACEMAKER3=dir SEEDS=n FROM=n OUT=dir
 	$(if $(PACEMAKER3),,$(error name the directory with crm_simulate of Pacemaker 3: PACEMAKER3=dir))
 	$(if $(OUT),mkdir -p $(OUT))
 	go test -count=1 -timeout 24h -v -run 'TestLives$$' ./internal/check/conformance -differ.seeds $(SEEDS) -differ.seed $(FROM) -lives.peer $(abspath $(PACEMAKER3))/crm_simulate $(if $(OUT),-out $(abspath $(OUT)))
@@ -301,41 +303,50 @@ answers: ## Compare the output of random command lines with Pacemaker's tools: S
 
 ##@ Benchmarks
 
-# The lab with Corosync and Pacemaker, for make bench.
-LAB ?= ../shared/lab
+# Rows of make bench: all, readme, or names separated by commas. ARGS passes further options
+# to the programs behind make bench, bench-ring and bench-sched; ARGS=--help lists them.
+ROWS ?= all
+REPS ?= 3
 
 .PHONY: bench bench-ring bench-sched bench-cib bench-sim bench-results bench-remotes bench-members bench-rehearse soak-links
 
-bench: deps build ## the figures: stalls, failover, cold start, idle cost, switchover
-	@./.ci/deps keepalived
-	./bench/run $(LAB)
+bench: build ## Measure stalls, failover, cold start and idle cost beside Pacemaker: ROWS=readme REPS=n (needs root)
+	@.ci/deps @bench
+	go build -o bin/compare ./bench/compare
+	$(SUDO) bin/compare -rows $(ROWS) -reps $(REPS) $(ARGS)
 
-bench-ring: deps build ## the ring's figures beside Corosync's (needs root)
-	./bench/ring --lab $(LAB)
+bench-ring: build ## Measure membership and messaging beside Corosync (needs root)
+	@.ci/deps @bench-ring
+	go build -o bin/messages ./test/messages
+	$(SUDO) bench/ring $(ARGS)
 
-bench-sched: deps build ## the scheduler's figures beside Pacemaker's
-	./bench/sched $(LAB)/gen_cib.py
+bench-sched: build ## Measure the scheduler beside Pacemaker's
+	@.ci/deps python3 pacemaker pacemaker-cli-utils
+	bench/sched $(ARGS)
 
-bench-cib: ## the CIB's figures: parse, update, diff, digest, in a tree of 100,000 elements
+bench-cib: ## Measure parsing, updates, diffs and digests of a CIB with 100,000 elements
 	@echo "== CIB, 100 nodes x 500 resources"
 	go test -count=1 -run '^$$' -bench . -benchmem ./cib
 
-bench-sim: ## how much faster than real time simulated clusters run, as time passes and per core
+bench-sim: ## Measure how much faster than real time simulated clusters run
 	@echo "== simulator, speed"
 	go test -count=1 -run '^$$' -bench 'Sim' -benchtime 1x ./internal/lab/sim
 
-bench-results: build ## a thousand results a second on three real nodes: updates, failover and CPU meanwhile (needs root, gcc)
-	bench/results --rate 1200
+bench-results: build ## Measure updates, failover and CPU at 1,200 operation results per second (needs root)
+	@.ci/deps @bench-scale
+	$(SUDO) bench/results --rate 1200
 
-bench-remotes: build ## 200 remote nodes with 1,000 resources: memory, CPU, loss of one and of a member (needs root, gcc)
-	bench/remotes
+bench-remotes: build ## Measure memory, CPU and failover with 200 remote nodes and 1,000 resources (needs root)
+	@.ci/deps @bench-scale fence-agents
+	$(SUDO) bench/remotes
 
-bench-members: build ## rings of up to 64 simulated members and of 32 real ones: packets, CPU, a death (needs root, gcc)
+bench-members: build ## Measure packets, CPU and failure detection with 64 simulated and 32 real members (needs root)
+	@.ci/deps @bench-scale
 	@sed 's/MaxMembers = 32/MaxMembers = 64/' ring/api.go > bin/ring64.txt; echo '{"Replace": {"ring/api.go": "bin/ring64.txt"}}' > bin/ring64.json
 	go test -count=1 -overlay bin/ring64.json -run '^$$' -bench Members -benchtime 1x ./internal/lab/sim
-	bench/members
+	$(SUDO) bench/members
 
-bench-rehearse: build ## how long all single faults of 16 nodes and 200 resources take to rehearse
+bench-rehearse: build ## Time a rehearsal of all single faults with 16 nodes and 200 resources
 	./bench/rehearse bin/mainstay --phases idle
 
 soak-links: build ## Check for false failure detection under loss, delay and load for MINUTES=n (needs root)

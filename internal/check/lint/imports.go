@@ -114,6 +114,7 @@ func house() map[string][]string {
 		"test/shells":           {everyone},
 		"internal/check/need":   {},
 		"test/messages":         {"internal/node", "internal/node/daemon", "member"},
+		"bench/compare":         {"internal/lab/playground"},
 		"packaging":             {}, "internal/check/lint": {"cib/option"}, "internal/adapter/tickets": append(hand(), "ticket", "ticket/outlook", "internal/api/client", "internal/text/textfile"), "internal/compat/boothtools": face("internal/face", "internal/adapter/tickets", "ticket"),
 	}
 }

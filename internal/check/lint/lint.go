@@ -49,10 +49,10 @@ type Package struct {
 }
 
 // Pure tells whether the package may neither touch the machine nor read a clock:
-// everything that is not below internal, cmd, test or examples.
+// everything that is not below internal, cmd, test, bench or examples.
 func (p *Package) Pure() bool {
 	top, _, _ := strings.Cut(p.Path, "/")
-	return !slices.Contains([]string{"internal", "cmd", "test", "examples", "."}, top)
+	return !slices.Contains([]string{"internal", "cmd", "test", "bench", "examples", "."}, top)
 }
 
 // Code returns the files that are not tests.
