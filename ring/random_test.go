@@ -27,7 +27,11 @@ func TestRandomFaults(t *testing.T) {
 	sum := tally{happened: map[string]int{}}
 	var took []time.Duration
 	slowest := 0
-	for seed := *flagFrom; seed < *flagFrom+int64(*flagSeeds) && !t.Failed(); seed++ {
+	count := int64(*flagSeeds)
+	if testing.Short() {
+		count = min(count, 20)
+	}
+	for seed := *flagFrom; seed < *flagFrom+count && !t.Failed(); seed++ {
 		s := runSeed(t, seed, nil)
 		sum.add(s)
 		took = append(took, s.convergence)

@@ -17,6 +17,9 @@ var (
 // when all is well again.
 func TestRandomFaults(t *testing.T) {
 	first, last := *flagFrom, *flagFrom+*flagSeeds-1
+	if testing.Short() {
+		last = min(last, first+49)
+	}
 	if *flagSeed != 0 {
 		first, last = *flagSeed, *flagSeed
 	}

@@ -26,7 +26,11 @@ func eachSeed(t *testing.T, test func(t *testing.T, seed uint64)) {
 		test(t, *seed)
 		return
 	}
-	for s := *from; s < *from+*seeds && !t.Failed(); s++ {
+	count := *seeds
+	if testing.Short() {
+		count = 1
+	}
+	for s := *from; s < *from+count && !t.Failed(); s++ {
 		test(t, s)
 	}
 }
