@@ -27,8 +27,12 @@ from=$PWD/testdata/colo; mkdir -p "$1/root/dev"; cd "$1"
 cp "$2"/boot/vmlinuz-* kernel
 gcc -O2 -static -o root/init "$from/guest.c"
 gcc -O2 -shared -fPIC -o emulator.so "$from/emulator.c"
-n=10; for module in virtio virtio_ring virtio_pci_modern_dev virtio_pci_legacy_dev virtio_pci virtio_blk failover net_failover virtio_net button evdev; do
-  cp "$(find "$2" -name $module.ko)" root/$((n += 1)).ko
+# The guest loads the modules in the order of their names. Their dependencies change with the kernel.
+release=$(ls "$2/lib/modules")
+[ -e "$2/lib/modules/$release/modules.dep" ] || depmod -b "$2" "$release"
+modprobe -C /dev/null -d "$2" -S "$release" --show-depends -a virtio_pci virtio_blk virtio_net button evdev >modules
+n=10; for module in $(awk '$1 == "insmod" && !seen[$2]++ { print $2 }' modules); do
+  cp "$module" root/$((n += 1)).ko
 done
 (cd root; find . | cpio --quiet -o -H newc) >initramfs
 cat >qemu <<'END'
