@@ -78,30 +78,30 @@ type rule struct {
 
 // rules are in the order in which they are asked; the first one that fits speaks.
 func rules() []rule {
-	const url = "transport_url = rabbit://USER:PASSWORD@HOST1:5672,USER:PASSWORD@HOST2:5672/ in [DEFAULT]"
-	const uwsgi = "the service runs in uWSGI, which does not read it: it listens on all addresses, also on those of the balancer"
-	const token = "nobody reads it any more, so tokens are checked with nobody, or by a Keystone on localhost"
+	const url = "set transport_url = rabbit://USER:PASSWORD@HOST1:5672,USER:PASSWORD@HOST2:5672/ in [DEFAULT]"
+	const uwsgi = "this option is ignored under uWSGI, so the service listens on all addresses, including those of the load balancer"
+	const token = "this obsolete option is ignored, so tokens are validated against localhost or cannot be validated at all"
 	return []rule{
 		{"rabbit_host rabbit_hosts rabbit_port rabbit_userid rabbit_password rabbit_virtual_host", "", "", conf.Error,
-			"nobody reads it any more, without a word: the service asks a broker on localhost", url},
-		{"rpc_backend notifier_strategy qpid_hostname qpid_hosts", "", "", conf.Warning, "nobody reads it any more", url},
-		{"rabbit_max_retries", "", "", conf.Warning, "nobody reads it any more; a service tries for ever", "delete the line"},
-		{"rabbit_durable_queues", "", "", conf.Warning, "nobody reads it any more", "amqp_durable_queues in [oslo_messaging_rabbit]"},
+			"this obsolete option is silently ignored, so the service connects to a message broker on localhost", url},
+		{"rpc_backend notifier_strategy qpid_hostname qpid_hosts", "", "", conf.Warning, "this obsolete option is ignored", url},
+		{"rabbit_max_retries", "", "", conf.Warning, "this obsolete option is ignored; services retry indefinitely", "delete the line"},
+		{"rabbit_durable_queues", "", "", conf.Warning, "this obsolete option is ignored", "use amqp_durable_queues in [oslo_messaging_rabbit]"},
 		{"auth_host auth_port auth_protocol admin_user admin_password admin_tenant_name identity_uri", "", "", conf.Error, token,
-			"auth_type, auth_url, username, password, project_name, user_domain_name and project_domain_name in [keystone_authtoken]"},
-		{"sql_connection", "", "", conf.Warning, "an old name that may go with the next release", "connection in [database]"},
-		{"connection slave_connection", "", `^mysql://`, conf.Error, "it needs a driver that Debian's services do not bring, so they do not start", "write mysql+pymysql://"},
-		{"connection", "", `^sqlite:`, conf.Error, "each node has a database of its own, which no other knows", "connection = mysql+pymysql://USER:PASSWORD@VIRTUAL-ADDRESS/NAME"},
-		{"bind_host public_bind_host admin_bind_host public_port admin_port", "keystone", "", conf.Warning, uwsgi, `DAEMON_ARGS="--http-socket ADDRESS:5000 --ini /etc/keystone/keystone-uwsgi.ini" in /etc/default/keystone`},
-		{"osapi_volume_listen", "cinder", "", conf.Warning, uwsgi, `DAEMON_ARGS="--http-socket ADDRESS:8776 --ini /etc/cinder/cinder-api-uwsgi.ini" in /etc/default/cinder-api`},
-		{"osapi_compute_listen metadata_listen", "nova", "", conf.Warning, uwsgi, `DAEMON_ARGS="--http-socket ADDRESS:8774 --ini /etc/nova/nova-api-uwsgi.ini" in /etc/default/nova-api`},
-		{"bind_host", "neutron", "", conf.Warning, uwsgi, `DAEMON_ARGS="--http-socket ADDRESS:9696 --ini /etc/neutron/neutron-api-uwsgi.ini" in /etc/default/neutron-server`},
-		{"registry_host registry_port", "", "", conf.Warning, "the registry is no longer a part of Glance", "delete the line"},
-		{"glance_api_servers glance_host", "nova", "", conf.Warning, "nobody reads it any more", "api_servers = http://ADDRESS:9292 in [glance], or the catalogue"},
-		{"neutron_url quantum_url neutron_admin_username neutron_admin_auth_url network_api_class", "", "", conf.Warning, "nobody reads it any more", "auth_url and the like in [neutron]"},
-		{"driver", "keystone", `^keystone\..*\.backends\.`, conf.Error, "Keystone does not find it and does not start", "driver = sql, or delete the line: that is the default"},
-		{"admin_token", "keystone", "", conf.Warning, "this word alone opens everything to everybody who knows it", "delete the line; keystone-manage bootstrap makes the first user"},
-		{"os_auth_url os_username os_password os_tenant_name", "ceilometer", "", conf.Warning, "nobody reads it any more", "auth_url and the like in [service_credentials]"},
+			"set auth_type, auth_url, username, password, project_name, user_domain_name and project_domain_name in [keystone_authtoken]"},
+		{"sql_connection", "", "", conf.Warning, "this name is deprecated and may be removed in the next release", "use connection in [database]"},
+		{"connection slave_connection", "", `^mysql://`, conf.Error, "this URL requires a driver that Debian's OpenStack packages do not install, so the service fails to start", "use mysql+pymysql://"},
+		{"connection", "", `^sqlite:`, conf.Error, "with SQLite, each node has a separate database that is not shared with the others", "set connection = mysql+pymysql://USER:PASSWORD@VIRTUAL-ADDRESS/NAME"},
+		{"bind_host public_bind_host admin_bind_host public_port admin_port", "keystone", "", conf.Warning, uwsgi, `set DAEMON_ARGS="--http-socket ADDRESS:5000 --ini /etc/keystone/keystone-uwsgi.ini" in /etc/default/keystone`},
+		{"osapi_volume_listen", "cinder", "", conf.Warning, uwsgi, `set DAEMON_ARGS="--http-socket ADDRESS:8776 --ini /etc/cinder/cinder-api-uwsgi.ini" in /etc/default/cinder-api`},
+		{"osapi_compute_listen metadata_listen", "nova", "", conf.Warning, uwsgi, `set DAEMON_ARGS="--http-socket ADDRESS:8774 --ini /etc/nova/nova-api-uwsgi.ini" in /etc/default/nova-api`},
+		{"bind_host", "neutron", "", conf.Warning, uwsgi, `set DAEMON_ARGS="--http-socket ADDRESS:9696 --ini /etc/neutron/neutron-api-uwsgi.ini" in /etc/default/neutron-server`},
+		{"registry_host registry_port", "", "", conf.Warning, "the registry has been removed from Glance", "delete the line"},
+		{"glance_api_servers glance_host", "nova", "", conf.Warning, "this obsolete option is ignored", "set api_servers = http://ADDRESS:9292 in [glance], or use the service catalog"},
+		{"neutron_url quantum_url neutron_admin_username neutron_admin_auth_url network_api_class", "", "", conf.Warning, "this obsolete option is ignored", "set auth_url and the related options in [neutron]"},
+		{"driver", "keystone", `^keystone\..*\.backends\.`, conf.Error, "Keystone cannot load this driver and fails to start", "set driver = sql, or delete the line to use that default"},
+		{"admin_token", "keystone", "", conf.Warning, "anyone who knows this token has full administrative access", "delete the line, and create the first user with keystone-manage bootstrap"},
+		{"os_auth_url os_username os_password os_tenant_name", "ceilometer", "", conf.Warning, "this obsolete option is ignored", "set auth_url and the related options in [service_credentials]"},
 	}
 }
 
@@ -145,17 +145,17 @@ func (r rule) fits(file, key, value string) bool {
 func (c *checker) urls(at Source, line int, key, value string) {
 	if strings.Contains(key, "auth") || strings.Contains(key, "keystone") {
 		if strings.Contains(value, "/v2.0") {
-			c.say(at, line, conf.Error, key, "write /v3 in its place", "Keystone has no /v2.0 any more and answers 404")
+			c.say(at, line, conf.Error, key, "use /v3 instead", "Keystone no longer supports /v2.0 and returns 404")
 		}
 		if strings.Contains(value, ":35357") {
-			c.say(at, line, conf.Error, key, "write :5000", "nothing listens on port 35357 any more")
+			c.say(at, line, conf.Error, key, "use port 5000", "Keystone no longer listens on port 35357")
 		}
 	}
 	if m := localServer().FindString(value); m != "" && !slices.ContainsFunc(c.balanced, func(b bind) bool { return b.address == "127.0.0.1" && b.port == 3306 }) {
-		c.say(at, line, conf.Warning, key, "the virtual address, or those of all brokers", "it is lost with this machine's server, though others go on")
+		c.say(at, line, conf.Warning, key, "use the virtual IP address, or list the addresses of all brokers", "the service depends on the server on this node and fails with it, even if other servers are running")
 	}
 	if m := placeholder().FindString(value); m != "" {
-		c.say(at, line, conf.Error, key, "write the real value", "%s was to be replaced", m)
+		c.say(at, line, conf.Error, key, "enter the actual value", "the placeholder %s has not been replaced", m)
 	}
 }
 
@@ -170,29 +170,29 @@ func (c *checker) together(at Source, f *ini, name string) {
 	}
 	const rabbit = "oslo_messaging_rabbit"
 	if is(rabbit, "rabbit_quorum_queue", "true") && is(rabbit, "rabbit_ha_queues", "true") {
-		c.say(at, f.find(rabbit, "rabbit_ha_queues")+1, conf.Error, "rabbit_ha_queues", "set it to false", "mirrored and quorum queues exclude each other")
+		c.say(at, f.find(rabbit, "rabbit_ha_queues")+1, conf.Error, "rabbit_ha_queues", "set it to false", "mirrored queues and quorum queues are mutually exclusive")
 	}
 	if _, ok := f.get("DEFAULT", "transport_url"); !ok && at.Sure && slices.Contains(brokerUsers, name) {
-		c.say(at, 0, conf.Error, "transport_url", "add transport_url = rabbit://… with the addresses of all brokers to [DEFAULT]", "it is missing, so the service asks a broker on localhost")
+		c.say(at, 0, conf.Error, "transport_url", "add transport_url = rabbit://… with the addresses of all brokers to [DEFAULT]", "this option is not set, so the service connects to a message broker on localhost")
 	}
 	if host, _ := f.get("DEFAULT", "host"); host == commonHost && name == "cinder.conf" {
 		for i, l := range f.lines {
 			if l.kind == entry && l.key == "volume_driver" && strings.HasSuffix(f.value(i), "LVMVolumeDriver") {
-				c.say(at, i+1, conf.Warning, l.key, "use a storage that all nodes reach; or set host in [DEFAULT] to each node's own name, and run cinder-volume on every node",
-					"its volumes are on this machine, and every node calls itself %s: after a failover they are not found", host)
+				c.say(at, i+1, conf.Warning, l.key, "use shared storage, or set host in [DEFAULT] to each node's own name and run cinder-volume on every node",
+					"LVM volumes are local to this node, but every node uses the host name %s, so the volumes are unavailable after a failover", host)
 			}
 		}
 	}
 	if name == "glance-api.conf" {
 		v, ok := f.get("DEFAULT", "bind_host")
 		if b := c.bound(9292); b != nil && (!ok || v == "0.0.0.0" || v == "::") {
-			c.say(at, f.find("DEFAULT", "bind_host")+1, conf.Error, "bind_host", "bind_host = this machine's own address",
-				"Glance listens on all addresses, HAProxy on %s:9292: the second to start fails", b.address)
+			c.say(at, f.find("DEFAULT", "bind_host")+1, conf.Error, "bind_host", "set bind_host to this node's own address",
+				"Glance listens on all addresses and HAProxy on %s:9292, so whichever starts second fails", b.address)
 		}
 	}
 	if v, ok := f.get("", "DAEMON_ARGS"); ok {
 		if m := everySocket().FindStringSubmatch(v); m != nil {
-			c.say(at, f.find("", "DAEMON_ARGS")+1, conf.Error, "DAEMON_ARGS", "write this machine's own address before the port", "the service listens on port %s of all addresses, where a balancer on the same machine cannot", m[1])
+			c.say(at, f.find("", "DAEMON_ARGS")+1, conf.Error, "DAEMON_ARGS", "add this node's own address before the port", "the service listens on port %s on all addresses, so a load balancer on the same node cannot bind that port", m[1])
 		}
 	}
 }
@@ -209,8 +209,8 @@ func (c *checker) unbound(files []Source) {
 			}) {
 				continue
 			}
-			c.say(files[at], 0, conf.Error, p.unit, `add DAEMON_ARGS="--http-socket ADDRESS:`+fmt.Sprint(p.number)+` --ini …" with this machine's own address to /etc/default/`+p.unit,
-				"it listens on all addresses, HAProxy on %s:%d: the second to start fails", b.address, p.number)
+			c.say(files[at], 0, conf.Error, p.unit, `add DAEMON_ARGS="--http-socket ADDRESS:`+fmt.Sprint(p.number)+` --ini …" with this node's own address to /etc/default/`+p.unit,
+				"the service listens on all addresses and HAProxy on %s:%d, so whichever starts second fails", b.address, p.number)
 		}
 	}
 }
@@ -234,7 +234,7 @@ func (c *checker) dashboard(at Source) {
 			c.urls(at, n, strings.ToLower(key), value)
 		}
 		if key == "SESSION_ENGINE" && strings.Contains(value, "backends.file") {
-			c.say(at, n, conf.Warning, key, `SESSION_ENGINE = "django.contrib.sessions.backends.signed_cookies"`, "the other nodes do not know the session, and ask for the password again")
+			c.say(at, n, conf.Warning, key, `set SESSION_ENGINE = "django.contrib.sessions.backends.signed_cookies"`, "sessions are not shared between nodes, so users must log in again when they reach another node")
 		}
 	}
 }

@@ -143,7 +143,7 @@ func (c *checker) bound(port int) *bind {
 }
 
 // gonePorts are those of services that OpenStack no longer has.
-var gonePorts = map[int]string{35357: "Keystone's second port", 9191: "Glance's registry", 8773: "Nova's EC2 API", 8777: "Ceilometer's API"}
+var gonePorts = map[int]string{35357: "Keystone's admin port", 9191: "Glance's registry", 8773: "Nova's EC2 API", 8777: "Ceilometer's API"}
 
 // balancer checks haproxy.cfg.
 func (c *checker) balancer(at Source) {
@@ -152,14 +152,14 @@ func (c *checker) balancer(at Source) {
 		return !slices.ContainsFunc(p.binds(), func(b bind) bool { return b.address == "<>" })
 	})
 	if len(open) > 0 {
-		c.say(at, open[0].line, conf.Error, open[0].name, "write the virtual address", "the address after bind was to be replaced, in %d sections", len(open))
+		c.say(at, open[0].line, conf.Error, open[0].name, "enter the virtual IP address", "the bind address is still a placeholder in %d sections", len(open))
 	}
 	c.shared(at, all)
 	for _, p := range all {
 		servers := p.servers()
 		for _, s := range servers {
 			if _, err := netip.ParseAddr(s.address); err != nil && dotted().MatchString(s.address) {
-				c.say(at, s.line, conf.Error, s.word[1], "correct it: HAProxy does not start with it", "%s is no address", s.address)
+				c.say(at, s.line, conf.Error, s.word[1], "correct the address, or HAProxy will fail to start", "invalid address %s", s.address)
 			}
 		}
 		port := 0
@@ -170,7 +170,7 @@ func (c *checker) balancer(at Source) {
 			}
 		}
 		if what := gonePorts[port]; what != "" {
-			c.say(at, p.line, conf.Warning, p.name, "delete the section", "%s no longer exists, so all its servers are down for ever", what)
+			c.say(at, p.line, conf.Warning, p.name, "delete the section", "%s no longer exists, so all servers in this section are permanently down", what)
 			continue
 		}
 		c.reach(at, p, port, servers)
@@ -194,7 +194,7 @@ func (c *checker) shared(at Source, all []*proxy) {
 				return b.port > 0 && o.port == b.port && o.by != p && (o.address == b.address || everywhere(o.address) || everywhere(b.address))
 			})
 			if i >= 0 {
-				c.say(at, before[i].by.line, conf.Error, before[i].by.name, "delete one of them", "section %s (line %d) listens on port %d, too: each gets a part of the requests", p.name, p.line, b.port)
+				c.say(at, before[i].by.line, conf.Error, before[i].by.name, "delete one of them", "section %s (line %d) also listens on port %d, so requests are split between the two", p.name, p.line, b.port)
 			}
 			before = append(before, taken{b, p})
 		}
@@ -205,10 +205,10 @@ func (c *checker) shared(at Source, all []*proxy) {
 func (c *checker) reach(at Source, p *proxy, port int, servers []server) {
 	for _, s := range servers {
 		if _, ours := knownPorts()[port]; ours && s.port != port && knownPorts()[s.port] != "" {
-			c.say(at, s.line, conf.Error, s.word[1], "write port "+strconv.Itoa(port), "users of port %d get %s", port, knownPorts()[s.port])
+			c.say(at, s.line, conf.Error, s.word[1], "use port "+strconv.Itoa(port), "requests to port %d are forwarded to %s", port, knownPorts()[s.port])
 		}
 		if !slices.Contains(s.options, "check") {
-			c.say(at, s.line, conf.Warning, s.word[1], "add check", "nobody looks whether it lives, so a dead server goes on getting requests")
+			c.say(at, s.line, conf.Warning, s.word[1], "add the \"check\" option", "the server has no health check, so it keeps receiving requests after it fails")
 		}
 	}
 }
@@ -236,22 +236,22 @@ func (c *checker) writers(at Source, p *proxy, servers []server) {
 		}
 	}
 	if _, sticks := p.get("stick", "on", "int(1)"); active > 1 && !sticks { // all clients stick to one
-		c.say(at, p.line, conf.Error, p.name, "add backup to every server but the first", "%d servers of Galera get writes at once: they refuse each other's transactions, which services see as deadlocks", active)
+		c.say(at, p.line, conf.Error, p.name, "add the \"backup\" option to every server except the first", "%d Galera servers receive writes at the same time, which causes transaction conflicts that services see as deadlocks", active)
 	}
 	if len(servers) > 0 && !slices.Contains(servers[0].options, "shutdown-sessions") {
-		c.say(at, p.line, conf.Warning, p.name, "add on-marked-down shutdown-sessions to default-server", "sessions stay with a server that is out of step")
+		c.say(at, p.line, conf.Warning, p.name, "add on-marked-down shutdown-sessions to default-server", "existing sessions stay connected to a server that is no longer synced")
 	}
 	for _, side := range []string{"client", "server"} {
 		t, ok := p.get("timeout", side)
 		if ok && len(t.word) > 2 && span(t.word[2]) < time.Hour {
 			c.say(at, t.line, conf.Error, "timeout "+side, "add timeout "+side+" 2h to section "+p.name,
-				"it cuts idle sessions of the database after %s, and services keep theirs for an hour: the next request fails", t.word[2])
+				"HAProxy closes idle database connections after %s, but services reuse them for an hour, so the next request fails", t.word[2])
 		}
 	}
 	for _, s := range servers {
 		if i := slices.Index(s.options, "port"); i >= 0 && i+1 < len(s.options) && s.options[i+1] == "9200" {
-			c.say(at, s.line, conf.Warning, s.word[1], "systemctl enable --now mainstay-galera-health on each server",
-				"port 9200 is asked for its health, and MariaDB does not answer there")
+			c.say(at, s.line, conf.Warning, s.word[1], "run \"systemctl enable --now mainstay-galera-health\" on each server",
+				"the health check uses port 9200, which MariaDB itself does not serve")
 			break
 		}
 	}

@@ -41,27 +41,27 @@ func (c *checker) database(files []Source) {
 	}
 	c.members(cluster)
 	if on := set["wsrep_on"].value; !slices.Contains([]string{"on", "1", "true"}, strings.ToLower(on)) {
-		say("wsrep_on", conf.Error, "wsrep_on = ON", "the server does not take part in the cluster")
+		say("wsrep_on", conf.Error, "set wsrep_on = ON", "the server does not join the Galera cluster")
 	}
 	if p := set["wsrep_provider"].value; p == "" || p == "none" {
-		say("wsrep_provider", conf.Error, "wsrep_provider = /usr/lib/galera/libgalera_smm.so", "without it nothing is replicated")
+		say("wsrep_provider", conf.Error, "set wsrep_provider = /usr/lib/galera/libgalera_smm.so", "replication is disabled without a provider")
 	}
 	switch at := set["bind_address"].value; at {
 	case "127.0.0.1", "localhost", "::1":
-		say("bind_address", conf.Error, "bind-address = this machine's own address", "only this machine reaches the server")
+		say("bind_address", conf.Error, "set bind-address to this node's own address", "the server is reachable only from this node")
 	case "", "*", "0.0.0.0", "::":
 		if b := c.bound(3306); b != nil {
-			say("bind_address", conf.Error, "bind-address = this machine's own address", "MariaDB listens on all addresses, HAProxy on "+b.address+":3306: the second to start fails")
+			say("bind_address", conf.Error, "set bind-address to this node's own address", "MariaDB listens on all addresses and HAProxy on "+b.address+":3306, so whichever starts second fails")
 		}
 	}
 	if v, ok := set["binlog_format"]; ok && !strings.EqualFold(v.value, "row") {
-		say("binlog_format", conf.Error, "binlog_format = ROW", "Galera replicates rows only")
+		say("binlog_format", conf.Error, "set binlog_format = ROW", "Galera supports only row-based replication")
 	}
 	if v, ok := set["innodb_autoinc_lock_mode"]; !ok || v.value != "2" {
-		say("innodb_autoinc_lock_mode", conf.Warning, "innodb_autoinc_lock_mode = 2", "other members' inserts can block each other for good")
+		say("innodb_autoinc_lock_mode", conf.Warning, "set innodb_autoinc_lock_mode = 2", "inserts on different Galera nodes can deadlock")
 	}
 	if v := set["wsrep_sst_method"].value; strings.HasPrefix(v, "xtrabackup") || v == "mysqldump" {
-		say("wsrep_sst_method", conf.Error, "rsync, or mariabackup with its package mariadb-backup", v+" does not work with this MariaDB: a member that was away does not come back")
+		say("wsrep_sst_method", conf.Error, "use rsync, or mariabackup (package mariadb-backup)", v+" does not work with this version of MariaDB, so a node that was offline cannot rejoin")
 	}
 }
 
@@ -72,10 +72,10 @@ func (c *checker) members(at placed) {
 	const key = "wsrep_cluster_address"
 	switch {
 	case !ok:
-		c.say(at.at, at.line, conf.Error, key, "gcomm://ADDRESS1,ADDRESS2,ADDRESS3", "%q is no cluster", at.value)
+		c.say(at.at, at.line, conf.Error, key, "use gcomm://ADDRESS1,ADDRESS2,ADDRESS3", "invalid cluster address %q", at.value)
 		return
 	case strings.Trim(list, ", ") == "":
-		c.say(at.at, at.line, conf.Error, key, "name all members: gcomm://ADDRESS1,ADDRESS2,ADDRESS3", "each start founds another cluster, and its data part from the others'")
+		c.say(at.at, at.line, conf.Error, key, "list all Galera nodes: gcomm://ADDRESS1,ADDRESS2,ADDRESS3", "an empty list bootstraps a new cluster at every start, so the data diverges from the other nodes")
 		return
 	}
 	have := map[string]bool{}
@@ -90,8 +90,8 @@ func (c *checker) members(at placed) {
 		}
 	}
 	if len(missing) > 0 {
-		c.say(at.at, at.line, conf.Error, key, "name all members, the same on every node", "HAProxy has %s as well: when only that server is left, this one does not find it", strings.Join(missing, " and "))
+		c.say(at.at, at.line, conf.Error, key, "list all Galera nodes, and use the same list on every node", "the list omits %s, which HAProxy uses; this server cannot join the cluster if only an omitted server is running", strings.Join(missing, " and "))
 	} else if len(have) == 1 {
-		c.say(at.at, at.line, conf.Warning, key, "name all members, the same on every node", "the server finds the cluster only while %s is up", strings.Trim(list, ", "))
+		c.say(at.at, at.line, conf.Warning, key, "list all Galera nodes, and use the same list on every node", "the server can join the cluster only while %s is up", strings.Trim(list, ", "))
 	}
 }

@@ -75,7 +75,7 @@ func keys() []key {
 			address, name, _ := strings.Cut(p.Value, " ")
 			r.cloud.Public = r.prefix(conf.Pair{Name: p.Name, Value: address, Line: p.Line})
 			if r.cloud.Host = strings.TrimSpace(name); !isHost(r.cloud.Host) {
-				r.fail(p.Line, p.Name, "write the address, a blank, and one name", "%q is no host name", r.cloud.Host)
+				r.fail(p.Line, p.Name, "specify the address, a space, and one host name", "invalid host name %q", r.cloud.Host)
 			}
 		}},
 		{"mode", func(r *reader, p conf.Pair) { r.cloud.Passive = r.choice(p, "active/active", "active/passive") == 1 }},
@@ -101,9 +101,9 @@ func Parse(text []byte, file string) (*Cloud, []conf.Problem) {
 		i := slices.IndexFunc(known, func(k key) bool { return k.name == p.Name })
 		switch {
 		case i < 0:
-			r.fail(p.Line, p.Name, "the keys are "+names(known), "unknown key")
+			r.fail(p.Line, p.Name, "valid keys are "+names(known), "unknown key")
 		case seen[p.Name] > 0:
-			r.fail(p.Line, p.Name, "delete one of them", "line %d has it, too", seen[p.Name])
+			r.fail(p.Line, p.Name, "delete one of them", "duplicate key, already set on line %d", seen[p.Name])
 		default:
 			known[i].read(r, p)
 		}
@@ -111,7 +111,7 @@ func Parse(text []byte, file string) (*Cloud, []conf.Problem) {
 	}
 	for _, s := range root.Sections {
 		if s.Name != "nodes" {
-			r.fail(s.Line, s.Name, "the only section is nodes", "unknown section")
+			r.fail(s.Line, s.Name, "the only valid section is \"nodes\"", "unknown section")
 			continue
 		}
 		r.nodes(s)
@@ -138,27 +138,27 @@ func (r *reader) whole(seen map[string]int) {
 		c.Services = slices.DeleteFunc(serviceNames(), func(s string) bool { return s == front })
 	}
 	if c.Passive && c.Has(front) {
-		r.fail(seen["services"], "services", "leave it out, or delete mode: active/passive", "%s needs the balancer of an active/active cloud", front)
+		r.fail(seen["services"], "services", "remove the service, or delete the line \"mode: active/passive\"", "%s requires the load balancer of an active/active cloud", front)
 	}
 	if seen["address"] == 0 {
-		r.fail(0, "address", "add a line such as address: 10.0.0.100/24", "the virtual address is missing")
+		r.fail(0, "address", "add a line such as address: 10.0.0.100/24", "the virtual IP address is required")
 	}
 	if len(c.Nodes) == 0 {
-		r.fail(0, "nodes", "add a section such as nodes { … } with a line NAME: ADDRESS for each controller", "there is no node")
+		r.fail(0, "nodes", "add a section such as nodes { … } with a line NAME: ADDRESS for each controller", "at least one node is required")
 	}
 	for _, n := range c.Nodes {
 		if n.Address == c.Address.Addr() || n.Address == c.Public.Addr() {
-			r.fail(seen["address"], "address", "take an address that no machine has", "%s belongs to node %s", n.Address, n.Name)
+			r.fail(seen["address"], "address", "choose an unused address", "%s belongs to node %s", n.Address, n.Name)
 		}
 	}
 	for name, d := range map[string]Disk{"database_disk": c.Database, "queue_disk": c.Queue} { //order: one of them at most is reported per line
 		switch {
 		case c.Passive && seen[name] == 0:
-			r.fail(0, name, fmt.Sprintf("add a line such as %s: /dev/mapper/san1, or %s: drbd /dev/vg0/data", name, name), "an active/passive cloud needs a disk that moves with its service")
+			r.fail(0, name, fmt.Sprintf("add a line such as %s: /dev/mapper/san1, or %s: drbd /dev/vg0/data", name, name), "an active/passive cloud requires a disk that fails over with the service")
 		case !c.Passive && seen[name] > 0:
-			r.fail(seen[name], name, "delete the line, or add mode: active/passive", "in an active/active cloud each node has its own data")
+			r.fail(seen[name], name, "delete the line, or add mode: active/passive", "not used in an active/active cloud, where each node stores its own data")
 		case d.Backing != "" && len(c.Nodes) != 2:
-			r.fail(seen[name], name, "name a disk that all nodes reach", "DRBD replicates between two nodes here, and there are %d", len(c.Nodes))
+			r.fail(seen[name], name, "specify a shared disk", "DRBD requires exactly two nodes, but %d are configured", len(c.Nodes))
 		}
 	}
 	slices.SortStableFunc(r.problems, func(x, y conf.Problem) int {
@@ -175,15 +175,15 @@ func (r *reader) nodes(s conf.Section) {
 		taken[n.Name], taken[n.Address.String()] = n.Name, n.Name
 	}
 	for _, sub := range s.Sections {
-		r.fail(sub.Line, "nodes."+sub.Name, "write NAME: ADDRESS", "a node is a line, not a section")
+		r.fail(sub.Line, "nodes."+sub.Name, "use NAME: ADDRESS", "a node must be a single line, not a section")
 	}
 	for _, p := range s.Keys {
 		words := strings.Fields(p.Value)
 		if !isHost(p.Name) || p.Name == "" {
-			r.fail(p.Line, "nodes", "use the name that the machine has", "%q is no host name", p.Name)
+			r.fail(p.Line, "nodes", "use the node's host name", "invalid host name %q", p.Name)
 		}
 		if len(words) == 0 || len(words) > 2 {
-			r.fail(p.Line, "nodes."+p.Name, "write NAME: ADDRESS, and if instances have a network of their own, its address there", "a node has one or two addresses")
+			r.fail(p.Line, "nodes."+p.Name, "use NAME: ADDRESS, optionally followed by the node's address on a separate instance network", "a node must have one or two addresses")
 			continue
 		}
 		n := Node{Name: p.Name, Address: r.addr(p, words[0])}
@@ -193,7 +193,7 @@ func (r *reader) nodes(s conf.Section) {
 		}
 		for _, what := range []string{n.Name, words[0]} {
 			if other := taken[what]; other != "" {
-				r.fail(p.Line, "nodes."+p.Name, "each node has a name and an address of its own", "%s is taken by node %s", what, other)
+				r.fail(p.Line, "nodes."+p.Name, "give each node a unique name and address", "%s is already used by node %s", what, other)
 			}
 			taken[what] = n.Name
 		}
@@ -204,7 +204,7 @@ func (r *reader) nodes(s conf.Section) {
 func (r *reader) addr(p conf.Pair, text string) netip.Addr {
 	a, err := netip.ParseAddr(text)
 	if err != nil || !a.Is4() || a.IsUnspecified() || a.IsLoopback() {
-		r.fail(p.Line, p.Name, "write one such as 10.0.0.11", "%q is no IPv4 address that other machines reach", text)
+		r.fail(p.Line, p.Name, "use an address such as 10.0.0.11", "invalid address %q: expected an IPv4 address that other nodes can reach", text)
 	}
 	return a
 }
@@ -212,7 +212,7 @@ func (r *reader) addr(p conf.Pair, text string) netip.Addr {
 func (r *reader) prefix(p conf.Pair) netip.Prefix {
 	out, err := netip.ParsePrefix(p.Value)
 	if err != nil || !out.Addr().Is4() || out.Addr() == out.Masked().Addr() && out.Bits() < 31 {
-		r.fail(p.Line, p.Name, "write one such as 10.0.0.100/24", "%q is no IPv4 address with the length of its network", p.Value)
+		r.fail(p.Line, p.Name, "use an address such as 10.0.0.100/24", "invalid address %q: expected an IPv4 host address with a prefix length", p.Value)
 	}
 	return out
 }
@@ -220,21 +220,21 @@ func (r *reader) prefix(p conf.Pair) netip.Prefix {
 func (r *reader) choice(p conf.Pair, options ...string) int {
 	i := slices.Index(options, strings.ToLower(p.Value))
 	if i < 0 {
-		r.fail(p.Line, p.Name, "write "+strings.Join(options, " or "), "%q is no such thing", p.Value)
+		r.fail(p.Line, p.Name, "use "+strings.Join(options, " or "), "invalid value %q", p.Value)
 	}
 	return i
 }
 
 func (r *reader) word(p conf.Pair) string {
 	if p.Value == "" || strings.ContainsFunc(p.Value, func(c rune) bool { return !strings.ContainsRune(wordLetters, c) }) {
-		r.fail(p.Line, p.Name, "use letters, digits, - and _", "%q cannot be a name here", p.Value)
+		r.fail(p.Line, p.Name, "use letters, digits, - and _", "invalid name %q", p.Value)
 	}
 	return p.Value
 }
 
 func (r *reader) link(p conf.Pair) string {
 	if p.Value == "" || !isHost(p.Value) {
-		r.fail(p.Line, p.Name, "write one such as eth0 or bond0.12", "%q is no name of an interface", p.Value)
+		r.fail(p.Line, p.Name, "use a name such as eth0 or bond0.12", "invalid interface name %q", p.Value)
 	}
 	return p.Value
 }
@@ -242,14 +242,14 @@ func (r *reader) link(p conf.Pair) string {
 func (r *reader) workers(p conf.Pair) int {
 	n, err := strconv.Atoi(p.Value)
 	if err != nil || n < 2 {
-		r.fail(p.Line, p.Name, "write 2 or more: one of them answers the balancer's checks", "%q is no such number", p.Value)
+		r.fail(p.Line, p.Name, "use 2 or more: one worker is reserved for the load balancer's health checks", "invalid number of workers %q", p.Value)
 	}
 	return n
 }
 
 func (r *reader) path(p conf.Pair) string {
 	if !strings.HasPrefix(p.Value, "/") || strings.ContainsFunc(p.Value, func(c rune) bool { return !strings.ContainsRune(wordLetters+"/.:+", c) }) {
-		r.fail(p.Line, p.Name, "write a path such as /srv/images, without blanks", "%q is no such path", p.Value)
+		r.fail(p.Line, p.Name, "use an absolute path without spaces, such as /srv/images", "invalid path %q", p.Value)
 	}
 	return strings.TrimSuffix(p.Value, "/")
 }
@@ -262,7 +262,7 @@ func (r *reader) disk(p conf.Pair, resource string) Disk {
 		words = words[1:]
 	}
 	if len(words) == 0 || len(words) > 2 {
-		r.fail(p.Line, p.Name, "write DEVICE, or drbd DEVICE, and the type of the file system if it is not xfs", "there is no disk in %q", p.Value)
+		r.fail(p.Line, p.Name, "use DEVICE or drbd DEVICE, optionally followed by the file system type (default xfs)", "invalid disk specification %q", p.Value)
 		return Disk{}
 	}
 	d := Disk{Device: r.path(conf.Pair{Name: p.Name, Value: words[0], Line: p.Line}), Type: "xfs"}
@@ -280,7 +280,7 @@ func (r *reader) services(p conf.Pair) {
 	asked := strings.Fields(strings.ReplaceAll(p.Value, ",", " "))
 	for _, s := range asked {
 		if !slices.Contains(all, s) {
-			r.fail(p.Line, p.Name, "there are "+strings.Join(all, ", "), "unknown service %q", s)
+			r.fail(p.Line, p.Name, "valid services are "+strings.Join(all, ", "), "unknown service %q", s)
 		}
 	}
 	for _, s := range all {
@@ -288,13 +288,13 @@ func (r *reader) services(p conf.Pair) {
 		case slices.Contains(asked, s):
 			r.cloud.Services = append(r.cloud.Services, s)
 		case s == "keystone":
-			r.fail(p.Line, p.Name, "add keystone", "every other service asks keystone")
+			r.fail(p.Line, p.Name, "add keystone", "all other services require keystone")
 		}
 	}
 	for _, s := range r.cloud.Services {
 		for _, need := range serviceOf(s).needs {
 			if !slices.Contains(asked, need) {
-				r.fail(p.Line, p.Name, "add "+need, "%s needs %s", s, need)
+				r.fail(p.Line, p.Name, "add "+need, "%s requires %s", s, need)
 			}
 		}
 	}

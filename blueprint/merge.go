@@ -68,7 +68,7 @@ func (m *merger) adopt(e *cib.Elem) *cib.Elem {
 		}
 		if k.Name() != want.Name() || k.Get("type") != want.Get("type") {
 			m.problems = append(m.problems, cib.Problem{ID: k.ID(), Severity: cib.Error,
-				Msg:    fmt.Sprintf("the cloud needs the name %s for %s, and another resource has it", k.ID(), described(want)),
+				Msg:    fmt.Sprintf("the OpenStack configuration needs the ID %s for %s, but another resource already uses it", k.ID(), described(want)),
 				Remedy: "rename that resource: mainstay crm configure rename " + k.ID() + " NEW-NAME"})
 			continue
 		}
@@ -88,7 +88,7 @@ func (m *merger) adopt(e *cib.Elem) *cib.Elem {
 
 func described(e *cib.Elem) string {
 	if t := e.Get("type"); t != "" {
-		return "its agent " + t
+		return "a resource of type " + t
 	}
 	return "a " + e.Name()
 }

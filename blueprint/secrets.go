@@ -60,9 +60,9 @@ func (c *Cloud) Passwords(text []byte, file string) (map[string]string, []conf.P
 		}
 		switch {
 		case !slices.Contains(known, p.Name):
-			bad("nobody of this cloud has such a password", "the names are "+strings.Join(known, ", "))
+			bad("unknown password name", "valid names are "+strings.Join(known, ", "))
 		case len(p.Value) < 8 || strings.ContainsFunc(p.Value, func(r rune) bool { return r <= ' ' || r > '~' || strings.ContainsRune("'\"`\\", r) }):
-			bad("some service would misread this password", "take at least 8 letters, digits and signs, but no blank, quote or backslash")
+			bad("the password is too short or contains characters that some services cannot parse", "use at least 8 printable ASCII characters, without spaces, quotes or backslashes")
 		}
 		out[p.Name] = p.Value
 	}

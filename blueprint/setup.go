@@ -25,17 +25,17 @@ type Step struct {
 func (c *Cloud) Setup(secrets Secrets) []Step {
 	s := &site{Cloud: c, secrets: secrets}
 	var out []Step
-	grants := Step{Title: "databases and their users", Command: []string{"mariadb"}, Input: s.grants()}
+	grants := Step{Title: "create the databases and database users", Command: []string{"mariadb"}, Input: s.grants()}
 	base := []string{"rabbitmq", "memcached"}
 	if c.Passive {
-		out = append(out, Step{Title: "address, disk and database", Start: append(c.addressNames(), "database-disk", "database")},
-			Step{Title: "broker and cache", Start: append([]string{"queue-disk"}, base...)}, grants)
+		out = append(out, Step{Title: "the virtual IP address, disk and database", Start: append(c.addressNames(), "database-disk", "database")},
+			Step{Title: "the message broker and cache", Start: append([]string{"queue-disk"}, base...)}, grants)
 	} else {
 		// Servers without data never found a cluster by themselves. The cluster starts the one
 		// that has some again, and the others copy them.
-		out = append(out, Step{Title: "the first data", Before: "galera-clone",
+		out = append(out, Step{Title: "initialize the Galera database", Before: "galera-clone",
 			Command: []string{"sh", "-ec", "test -e /var/lib/mysql/grastate.dat || { galera_new_cluster; systemctl stop mariadb; }"}},
-			Step{Title: "address, balancer, database, broker and cache", Start: append(append(c.addressNames(), "haproxy-clone", "galera-clone"), c.resources(base)...)}, grants)
+			Step{Title: "the virtual IP address, load balancer, database, message broker and cache", Start: append(append(c.addressNames(), "haproxy-clone", "galera-clone"), c.resources(base)...)}, grants)
 	}
 	for _, p := range c.chosen() {
 		out = append(out, s.tables(p)...)
@@ -91,25 +91,25 @@ func (s *site) tables(p service) []Step {
 	}
 	switch p.name {
 	case "keystone":
-		first := step("the first user, admin", "keystone-manage", "bootstrap", "--bootstrap-region-id", s.Region,
+		first := step("create the admin user", "keystone-manage", "bootstrap", "--bootstrap-region-id", s.Region,
 			"--bootstrap-admin-url", s.inner(5000)+"/v3", "--bootstrap-internal-url", s.inner(5000)+"/v3", "--bootstrap-public-url", s.outer("http", 5000)+"/v3")
 		first.Env = []string{"OS_BOOTSTRAP_PASSWORD=" + s.secrets.Of("admin")}
-		return []Step{step("keystone's tables", "keystone-manage", "db_sync"), first}
+		return []Step{step("migrate the keystone database", "keystone-manage", "db_sync"), first}
 	case "glance":
-		return []Step{step("glance's tables", "glance-manage", "db_sync")}
+		return []Step{step("migrate the glance database", "glance-manage", "db_sync")}
 	case "placement":
-		return []Step{step("placement's tables", "placement-manage", "db", "sync")}
+		return []Step{step("migrate the placement database", "placement-manage", "db", "sync")}
 	case "neutron":
-		return []Step{step("neutron's tables", "neutron-db-manage", "--config-file", "/etc/neutron/neutron.conf",
+		return []Step{step("migrate the neutron database", "neutron-db-manage", "--config-file", "/etc/neutron/neutron.conf",
 			"--config-file", "/etc/neutron/plugins/ml2/ml2_conf.ini", "upgrade", "heads")}
 	case "nova":
-		return []Step{step("nova's tables", "nova-manage", "api_db", "sync"), step("nova's cell 0", "nova-manage", "cell_v2", "map_cell0"),
-			step("nova's tables in the cells", "nova-manage", "db", "sync"),
-			step("nova's cell 1", "sh", "-c", "nova-manage cell_v2 list_cells | grep -q ' cell1 ' || nova-manage cell_v2 create_cell --name cell1")}
+		return []Step{step("migrate the nova API database", "nova-manage", "api_db", "sync"), step("map nova cell0", "nova-manage", "cell_v2", "map_cell0"),
+			step("migrate the nova cell databases", "nova-manage", "db", "sync"),
+			step("create nova cell1", "sh", "-c", "nova-manage cell_v2 list_cells | grep -q ' cell1 ' || nova-manage cell_v2 create_cell --name cell1")}
 	case "cinder":
-		return []Step{step("cinder's tables", "cinder-manage", "db", "sync")}
+		return []Step{step("migrate the cinder database", "cinder-manage", "db", "sync")}
 	case "heat":
-		return []Step{step("heat's tables", "heat-manage", "db_sync")}
+		return []Step{step("migrate the heat database", "heat-manage", "db_sync")}
 	}
 	return nil
 }
@@ -129,7 +129,7 @@ func (s *site) catalogue() Step {
 	if s.Has("heat") {
 		fmt.Fprintf(&b, "heat(%q)\n", s.secrets.Of("heat_domain_admin"))
 	}
-	return Step{Title: "users and catalogue", Tries: 3, Command: []string{"/usr/bin/python3", "-"}, Input: b.String(),
+	return Step{Title: "create the service users and the service catalog", Tries: 3, Command: []string{"/usr/bin/python3", "-"}, Input: b.String(),
 		Env: []string{"OS_AUTH_URL=" + s.inner(5000) + "/v3", "OS_REGION_NAME=" + s.Region, "OS_PASSWORD=" + s.secrets.Of("admin"),
 			"ANSWER_TIME=90"}} // seconds; the balancer gives up after a minute, and says so
 }
@@ -142,7 +142,7 @@ from keystoneclient.v3 import client
 region = os.environ["OS_REGION_NAME"]
 login = v3.Password(auth_url=os.environ["OS_AUTH_URL"], username="admin", password=os.environ["OS_PASSWORD"],
                     project_name="admin", user_domain_name="Default", project_domain_name="Default")
-# An answer that was lost with a moving address never comes.
+# Use a timeout: a response can be lost when the virtual IP address moves.
 keystone = client.Client(session=session.Session(auth=login, timeout=float(os.environ["ANSWER_TIME"])), region_name=region, interface="internal", connect_retries=10)
 
 

@@ -23,7 +23,7 @@ type Denied struct {
 
 // Error implements error.
 func (e *Denied) Error() string {
-	return fmt.Sprintf("%s may not %s %s; ask for a role that allows it (acl_role, acl_target)", e.Account, e.Verb, e.Path)
+	return fmt.Sprintf("permission denied: %s cannot %s %s; ask an administrator for an ACL role that allows it (acl_role, acl_target)", e.Account, e.Verb, e.Path)
 }
 
 // Restricted tells whether ACLs apply to an account: they are switched on

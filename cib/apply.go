@@ -48,11 +48,11 @@ func applyOne(root *Elem, ed Edit) (*Elem, *EditError) {
 		return applyAt(root, ed)
 	}
 	if ed.Elem == nil {
-		return nil, &EditError{Kind: ErrInvalid, Place: ed.Scope, Detail: "no element is given", Remedy: "give the element to " + string(ed.Op)}
+		return nil, &EditError{Kind: ErrInvalid, Place: ed.Scope, Detail: "an element is required", Remedy: "specify the element to " + string(ed.Op)}
 	}
 	if _, ok := sectionPath(ed.Scope); !ok {
-		return nil, &EditError{Kind: ErrInvalid, What: Label(ed.Elem), Place: strconv.Quote(ed.Scope), Detail: "there is no such section",
-			Remedy: "name one of configuration, crm_config, nodes, resources, constraints, rsc_defaults, op_defaults, fencing-topology, acls, tags, alerts, status"}
+		return nil, &EditError{Kind: ErrInvalid, What: Label(ed.Elem), Place: strconv.Quote(ed.Scope), Detail: "unknown section",
+			Remedy: "use one of configuration, crm_config, nodes, resources, constraints, rsc_defaults, op_defaults, fencing-topology, acls, tags, alerts, status"}
 	}
 	switch ed.Op {
 	case OpCreate:
@@ -63,13 +63,13 @@ func applyOne(root *Elem, ed Edit) (*Elem, *EditError) {
 		return replace(root, ed)
 	case OpDelete:
 		if ed.Elem.name == "cib" || ed.Elem.name == "configuration" {
-			return nil, &EditError{Kind: ErrInvalid, What: Label(ed.Elem), Detail: "it cannot be deleted as a whole", Remedy: "erase the configuration instead"}
+			return nil, &EditError{Kind: ErrInvalid, What: Label(ed.Elem), Detail: "this element cannot be deleted", Remedy: "erase the configuration instead"}
 		}
 		return remove(root, ed), nil
 	case OpDeleteAll:
-		return nil, &EditError{Kind: ErrInvalid, What: Label(ed.Elem), Detail: "delete-all needs an XPath"}
+		return nil, &EditError{Kind: ErrInvalid, What: Label(ed.Elem), Detail: "delete-all requires an XPath"}
 	}
-	return nil, &EditError{Kind: ErrInvalid, What: Label(ed.Elem), Detail: "there is no such operation"}
+	return nil, &EditError{Kind: ErrInvalid, What: Label(ed.Elem), Detail: "unknown operation"}
 }
 
 // erase empties everything but the root's attributes; the raised admin_epoch
@@ -96,8 +96,8 @@ func isSection(e *Elem, scope string) bool { return e.name == scope }
 func create(root *Elem, ed Edit) (*Elem, *EditError) {
 	scope := scopeOf(ed)
 	if scope == "cib" && ed.Elem.name != "cib" {
-		return nil, &EditError{Kind: ErrInvalid, What: position(ed.Elem), Detail: "its name does not tell where it belongs",
-			Remedy: "give the section or an XPath of its parent"}
+		return nil, &EditError{Kind: ErrInvalid, What: position(ed.Elem), Detail: "the section cannot be determined from the element name",
+			Remedy: "specify the section, or the XPath of the parent element"}
 	}
 	p, _ := sectionPlace(root, scope)
 	if !isSection(ed.Elem, scope) {
@@ -146,7 +146,7 @@ func createKids(p *Place, from *Elem) (*Elem, *EditError) {
 
 func addKid(p *Place, kid *Elem, place string) (*Elem, *EditError) {
 	if i := kidIndex(p.Elem.kids, kid.name, kid.ID()); i >= 0 {
-		return nil, &EditError{Kind: ErrExists, What: position(kid), Place: place, Remedy: "give it another id, or modify or replace the present one"}
+		return nil, &EditError{Kind: ErrExists, What: position(kid), Place: place, Remedy: "use a different id, or modify or replace the existing element"}
 	}
 	return p.Elem.Append(kid), nil
 }
@@ -165,13 +165,13 @@ func (e *Elem) setKid(i int, kid *Elem) *Elem {
 func modify(root *Elem, ed Edit) (*Elem, *EditError) {
 	scope := scopeOf(ed)
 	if ed.Op == OpUpdate && findIn(root, scope, ed.Elem) == nil {
-		return nil, missing(ed.Elem, scope, "create it, or allow the modification to create it")
+		return nil, missing(ed.Elem, scope, "create it first, or allow creation (cibadmin --allow-create)")
 	}
 	if p := findIn(root, scope, ed.Elem); p != nil {
 		return p.Set(merge(p.Elem, ed.Elem)), nil
 	}
 	if scope == "cib" {
-		return nil, missing(ed.Elem, "the configuration", "create it, or give the section to create it in")
+		return nil, missing(ed.Elem, "the configuration", "create it first, or specify the section to create it in")
 	}
 	p, _ := sectionPlace(root, scope)
 	if isSection(ed.Elem, scope) {
@@ -348,7 +348,7 @@ func replace(root *Elem, ed Edit) (*Elem, *EditError) {
 			}
 		}
 		if section == nil {
-			return nil, &EditError{Kind: ErrInvalid, What: Label(ed.Elem), Detail: "it has no <" + ed.Scope + ">"}
+			return nil, &EditError{Kind: ErrInvalid, What: Label(ed.Elem), Detail: "the input has no <" + ed.Scope + ">"}
 		}
 		ed.Elem = section
 	}
@@ -371,11 +371,11 @@ func replace(root *Elem, ed Edit) (*Elem, *EditError) {
 // content in its status section leaves the present status alone.
 func replaceAll(root, doc *Elem) (*Elem, *EditError) {
 	if VersionOf(doc).Compare(VersionOf(root)) < 0 {
-		return nil, &EditError{Kind: ErrOld, What: Label(doc), Detail: "version " + VersionOf(doc).String() + ", present " + VersionOf(root).String(),
-			Remedy: "fetch the present configuration, make the change there and load it again"}
+		return nil, &EditError{Kind: ErrOld, What: Label(doc), Detail: "version " + VersionOf(doc).String() + ", current version " + VersionOf(root).String(),
+			Remedy: "fetch the current configuration, repeat the change, and load it again"}
 	}
 	if doc.Child("configuration") == nil {
-		return nil, &EditError{Kind: ErrInvalid, What: Label(doc), Detail: "it has no <configuration>"}
+		return nil, &EditError{Kind: ErrInvalid, What: Label(doc), Detail: "the input has no <configuration>"}
 	}
 	if len(doc.Child("status").Kids()) == 0 {
 		if st := root.Child("status"); st != nil {

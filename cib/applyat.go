@@ -13,14 +13,14 @@ func applyAt(root *Elem, ed Edit) (*Elem, *EditError) {
 		if deleting {
 			return root, nil
 		}
-		return nil, &EditError{Kind: ErrNotFound, What: ed.XPath, Remedy: "check the path with a query"}
+		return nil, &EditError{Kind: ErrNotFound, What: ed.XPath, Remedy: "check the XPath with a query"}
 	}
 	if !deleting && ed.Elem == nil {
-		return nil, &EditError{Kind: ErrInvalid, What: ed.XPath, Detail: "no element is given", Remedy: "give the element to " + string(ed.Op)}
+		return nil, &EditError{Kind: ErrInvalid, What: ed.XPath, Detail: "an element is required", Remedy: "specify the element to " + string(ed.Op)}
 	}
 	p := places[0]
 	if deleting && p.Up == nil {
-		return nil, &EditError{Kind: ErrInvalid, What: ed.XPath, Detail: "the root cannot be deleted", Remedy: "erase the configuration instead"}
+		return nil, &EditError{Kind: ErrInvalid, What: ed.XPath, Detail: "the root element cannot be deleted", Remedy: "erase the configuration instead"}
 	}
 	switch ed.Op {
 	case OpCreate:
@@ -32,7 +32,7 @@ func applyAt(root *Elem, ed Edit) (*Elem, *EditError) {
 	case OpUpdate:
 		q := p.search(ed.Elem.name, ed.Elem.ID())
 		if q == nil {
-			return nil, missing(ed.Elem, p.Path(), "create it, or allow the modification to create it")
+			return nil, missing(ed.Elem, p.Path(), "create it first, or allow creation (cibadmin --allow-create)")
 		}
 		return q.Set(merge(q.Elem, ed.Elem)), nil
 	case OpModify:
@@ -44,7 +44,7 @@ func applyAt(root *Elem, ed Edit) (*Elem, *EditError) {
 	case OpDeleteAll:
 		return deleteAll(root, places), nil
 	}
-	return nil, &EditError{Kind: ErrInvalid, What: ed.XPath, Detail: "there is no such operation"}
+	return nil, &EditError{Kind: ErrInvalid, What: ed.XPath, Detail: "unknown operation"}
 }
 
 // modifyAt merges an element into the one at the place, or below it.

@@ -36,10 +36,10 @@ type Edit struct {
 
 // The kinds of EditError, for errors.Is.
 var (
-	ErrExists   = errors.New("it is already there")
-	ErrNotFound = errors.New("it is not there")
-	ErrOld      = errors.New("it is older than the present configuration")
-	ErrInvalid  = errors.New("it cannot be applied")
+	ErrExists   = errors.New("already exists")
+	ErrNotFound = errors.New("not found")
+	ErrOld      = errors.New("update is older than the current configuration")
+	ErrInvalid  = errors.New("invalid request")
 )
 
 // EditError tells which edit failed, on what, and what to do about it.

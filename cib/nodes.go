@@ -42,16 +42,16 @@ func MatchNodes(root *Elem, listed []ListedNode) (*Elem, []string) {
 		switch {
 		case ok && byName.ID != id:
 			n = n.With("id", byName.ID)
-			notes = append(notes, fmt.Sprintf("node %s has the id %s here, not %s", name, byName.ID, id))
+			notes = append(notes, fmt.Sprintf("node %s has id %s in this cluster; replacing id %s", name, byName.ID, id))
 		case !ok && known && named[id]:
-			notes = append(notes, fmt.Sprintf("node %s is left out: its id %s is that of %s, which has an entry of its own", name, id, byID.Name))
+			notes = append(notes, fmt.Sprintf("ignoring node %s: its id %s belongs to %s, which has its own entry", name, id, byID.Name))
 			continue
 		case !ok && known:
 			n = n.With("uname", byID.Name)
-			notes = append(notes, fmt.Sprintf("node %s is called %s here, not %s", id, byID.Name, name))
+			notes = append(notes, fmt.Sprintf("node %s is named %s in this cluster; replacing the name %s", id, byID.Name, name))
 		}
 		if taken[n.ID()] {
-			notes = append(notes, fmt.Sprintf("a second entry of node %s is left out", n.Get("uname")))
+			notes = append(notes, fmt.Sprintf("ignoring a duplicate entry for node %s", n.Get("uname")))
 			continue
 		}
 		taken[n.ID()] = true

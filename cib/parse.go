@@ -139,11 +139,11 @@ func (p *parser) badUTF8() error {
 	for i, r := range p.src {
 		if r == utf8.RuneError {
 			if _, n := utf8.DecodeRuneInString(p.src[i:]); n == 1 {
-				return p.fail(i, "byte 0x%02x is not UTF-8; convert the document to UTF-8", p.src[i])
+				return p.fail(i, "invalid UTF-8 byte 0x%02x; convert the XML to UTF-8", p.src[i])
 			}
 		}
 	}
-	return p.fail(0, "not UTF-8")
+	return p.fail(0, "invalid UTF-8")
 }
 
 // document reads everything, one piece of markup or text after another.
@@ -169,7 +169,7 @@ func (p *parser) document() error {
 		return &SyntaxError{e.Line(), "<" + e.name + "> is never closed"}
 	}
 	if p.root == nil {
-		return p.fail(0, "there is no element in the document")
+		return p.fail(0, "the XML has no root element")
 	}
 	return nil
 }
@@ -178,7 +178,7 @@ func (p *parser) document() error {
 func (p *parser) markup() error {
 	rest := p.src[p.at:]
 	if len(rest) < 2 {
-		return p.fail(p.at, "the document ends after <")
+		return p.fail(p.at, "unexpected end of input after <")
 	}
 	switch rest[1] {
 	case '/':
@@ -203,14 +203,14 @@ func (p *parser) markup() error {
 func (p *parser) skip(end, what string) error {
 	n := strings.Index(p.src[p.at+2:], end)
 	if n < 0 {
-		return p.fail(p.at, "the %s is never closed", what)
+		return p.fail(p.at, "unterminated %s", what)
 	}
 	body := p.src[p.at+2 : p.at+2+n]
 	if strings.HasPrefix(body, "xml ") {
 		if _, enc, ok := strings.Cut(body, "encoding="); ok {
 			enc = strings.ToLower(strings.Trim(strings.Fields(enc + " x")[0], `"'`))
 			if enc != "utf-8" && enc != "us-ascii" && enc != "ascii" && enc != "utf8" {
-				return p.fail(p.at, "encoding %q is not supported; convert the document to UTF-8", enc)
+				return p.fail(p.at, "unsupported encoding %q; convert the XML to UTF-8", enc)
 			}
 		}
 	}
@@ -222,7 +222,7 @@ func (p *parser) comment() error {
 	start := p.at + len("<!--")
 	n := strings.Index(p.src[start:], "--")
 	if n < 0 {
-		return p.fail(p.at, "the comment is never closed")
+		return p.fail(p.at, "unterminated comment")
 	}
 	if !strings.HasPrefix(p.src[start+n:], "-->") {
 		return p.fail(start+n, "-- is not allowed within a comment")
@@ -244,7 +244,7 @@ func (p *parser) cdata() error {
 	start := p.at + len("<![CDATA[")
 	n := strings.Index(p.src[start:], "]]>")
 	if n < 0 {
-		return p.fail(p.at, "the CDATA section is never closed")
+		return p.fail(p.at, "unterminated CDATA section")
 	}
 	body := p.src[start : start+n]
 	if i := badChar(body); i >= 0 {
@@ -282,7 +282,7 @@ func (p *parser) doctype() error {
 			}
 		}
 	}
-	return p.fail(p.at, "DOCTYPE is never closed")
+	return p.fail(p.at, "unterminated DOCTYPE")
 }
 
 // text reads character data between two pieces of markup.
@@ -314,7 +314,7 @@ func (p *parser) addText(at int, s string) error {
 		return nil
 	}
 	if len(p.open) == 0 {
-		return p.fail(at, "text outside of the document")
+		return p.fail(at, "unexpected text outside the root element")
 	}
 	top := &p.open[len(p.open)-1]
 	top.text = append(top.text, s)
@@ -332,11 +332,11 @@ func (p *parser) endTag() error {
 		i++
 	}
 	if i >= len(p.src) || p.src[i] != '>' {
-		return p.fail(p.at, "</%s is not closed by >", name)
+		return p.fail(p.at, "missing > after </%s", name)
 	}
 	n := len(p.open) - 1
 	if n < 0 {
-		return p.fail(p.at, "</%s> closes an element that is not open", name)
+		return p.fail(p.at, "end tag </%s> has no matching start tag", name)
 	}
 	if e := p.open[n].e; e.name != name {
 		return p.fail(p.at, "</%s> found where </%s> was expected: <%s> was opened on line %d", name, e.name, e.name, e.Line())

@@ -49,10 +49,10 @@ func (p *parser) startTag() error {
 		i++
 	}
 	if len(p.open) == 0 && p.root != nil {
-		return p.fail(p.at, "a second root element <%s>", src[start:i])
+		return p.fail(p.at, "unexpected second root element <%s>", src[start:i])
 	}
 	if len(p.open) >= maxDepth {
-		return p.fail(p.at, "elements are nested more than %d deep", maxDepth)
+		return p.fail(p.at, "elements are nested more than %d levels deep", maxDepth)
 	}
 	e := p.newElem(src[start:i], p.at)
 	i, err := p.attributes(e, i)
@@ -82,7 +82,7 @@ func (p *parser) attributes(e *Elem, i int) (int, error) {
 			i++
 		}
 		if i >= len(src) {
-			return i, p.fail(p.at, "the document ends within <%s>", e.name)
+			return i, p.fail(p.at, "unexpected end of input in <%s>", e.name)
 		}
 		if src[i] == '>' || src[i] == '/' {
 			break
@@ -91,7 +91,7 @@ func (p *parser) attributes(e *Elem, i int) (int, error) {
 			return i, p.fail(i, "expected an attribute or > in <%s>, found %q", e.name, firstRune(src[i:]))
 		}
 		if blank == i {
-			return i, p.fail(i, "white space is missing before an attribute of <%s>", e.name)
+			return i, p.fail(i, "missing whitespace before an attribute of <%s>", e.name)
 		}
 		var a Attr
 		var err error
@@ -112,7 +112,7 @@ func (p *parser) attribute(e *Elem, i int) (Attr, int, error) {
 	name := src[start:i]
 	for k := range p.attrs {
 		if p.attrs[k].Name == name {
-			return Attr{}, i, p.fail(start, "attribute %s of <%s> is given twice", name, e.name)
+			return Attr{}, i, p.fail(start, "duplicate attribute %s in <%s>", name, e.name)
 		}
 	}
 	for i < len(src) && isSpace(src[i]) {
@@ -142,11 +142,11 @@ func (p *parser) attribute(e *Elem, i int) (Attr, int, error) {
 func (p *parser) oddValue(e *Elem, name string, from int, quote byte) (Attr, int, error) {
 	n := strings.IndexByte(p.src[from:], quote)
 	if n < 0 {
-		return Attr{}, from, p.fail(from, "the value of attribute %s of <%s> is never closed by %c", name, e.name, quote)
+		return Attr{}, from, p.fail(from, "the value of attribute %s of <%s> has no closing %c", name, e.name, quote)
 	}
 	raw := p.src[from : from+n]
 	if j := strings.IndexByte(raw, '<'); j >= 0 {
-		return Attr{}, from, p.fail(from+j, "< in the value of attribute %s of <%s>; write &lt;, or is a quote missing?", name, e.name)
+		return Attr{}, from, p.fail(from+j, "unescaped < in the value of attribute %s of <%s>; use &lt;, or check for a missing quote", name, e.name)
 	}
 	if j := badChar(raw); j >= 0 {
 		return Attr{}, from, p.fail(from+j, "character 0x%02x is not allowed in XML", raw[j])
@@ -210,15 +210,15 @@ func unescape(s string) (out string, bad int, msg string) {
 		b.WriteString(rest[:amp])
 		semi := strings.IndexByte(rest[amp:], ';')
 		if semi < 0 {
-			return "", off + amp, "& that begins no reference; write &amp;"
+			return "", off + amp, "unescaped &; use &amp;"
 		}
 		ref := rest[amp+1 : amp+semi]
 		r, ok := reference(ref)
 		if !ok {
 			if len(ref) > 12 || strings.ContainsAny(ref, " \n\"'<>=") {
-				return "", off + amp, "& that begins no reference; write &amp;"
+				return "", off + amp, "unescaped &; use &amp;"
 			}
-			return "", off + amp, "unknown reference &" + ref + ";; write a & as &amp;"
+			return "", off + amp, "unknown entity reference &" + ref + ";; escape & as &amp;"
 		}
 		b.WriteRune(r)
 		off += amp + semi + 1

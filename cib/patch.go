@@ -36,7 +36,7 @@ func Patch(root, diff *Elem) (*Elem, error) {
 			set = p.root.Get("crm_feature_set")
 		}
 		if got := VersionedDigest(p.root, set); got != want {
-			return nil, fmt.Errorf("the result has digest %s, the patch promises %s; fetch the whole configuration", got, want)
+			return nil, fmt.Errorf("digest mismatch: the result has %s, but the patch expects %s; fetch the full configuration", got, want)
 		}
 	}
 	return p.root, nil
@@ -47,7 +47,7 @@ func Patch(root, diff *Elem) (*Elem, error) {
 // count on, hears that it is old.
 func patchEdit(root, diff *Elem) (*Elem, *EditError) {
 	if err := cmp.Or(checkSource(root, diff), checkTarget(diff)); err != nil {
-		return nil, &EditError{Kind: ErrOld, What: Label(diff), Detail: err.Error(), Remedy: "make the change against the present configuration again"}
+		return nil, &EditError{Kind: ErrOld, What: Label(diff), Detail: err.Error(), Remedy: "repeat the change against the current configuration"}
 	}
 	out, err := Patch(root, diff)
 	if err != nil {
@@ -62,7 +62,7 @@ func checkSource(root, diff *Elem) error {
 		return nil
 	}
 	if want, have := VersionOf(src), VersionOf(root); want != have {
-		return fmt.Errorf("the patch is for version %s, the present one is %s", want, have)
+		return fmt.Errorf("the patch applies to version %s, but the current version is %s", want, have)
 	}
 	return nil
 }
@@ -73,7 +73,7 @@ func checkTarget(diff *Elem) error {
 		return nil
 	}
 	if from, to := VersionOf(v.Child("source")), VersionOf(v.Child("target")); to.Compare(from) <= 0 {
-		return fmt.Errorf("the patch leads from version %s to %s, which is not newer", from, to)
+		return fmt.Errorf("the patch does not increase the version (from %s to %s)", from, to)
 	}
 	return nil
 }
@@ -124,7 +124,7 @@ func (p *patcher) change(c *Elem) error {
 
 func (p *patcher) find(path string) (*Place, error) {
 	if !strings.HasPrefix(path, "/") {
-		return nil, fmt.Errorf("%q is not a path from the root", path)
+		return nil, fmt.Errorf("%q is not an absolute path", path)
 	}
 	if at := p.quick(path); at != nil {
 		return at, nil
@@ -134,7 +134,7 @@ func (p *patcher) find(path string) (*Place, error) {
 		return nil, err
 	}
 	if len(places) == 0 {
-		return nil, fmt.Errorf("there is no %s", path)
+		return nil, fmt.Errorf("%s not found", path)
 	}
 	return places[0], nil
 }
@@ -223,7 +223,7 @@ func (p *patcher) delete(path string, position int) error {
 			return err
 		}
 		if position >= len(at.Elem.kids) || at.Elem.kids[position].name != CommentName {
-			return fmt.Errorf("there is no comment at position %d of %s", position, parent)
+			return fmt.Errorf("no comment found at position %d of %s", position, parent)
 		}
 		p.root = at.Kid(position).Set(nil)
 		return nil
@@ -233,7 +233,7 @@ func (p *patcher) delete(path string, position int) error {
 		return err
 	}
 	if at.Up == nil {
-		return fmt.Errorf("the root cannot be deleted")
+		return fmt.Errorf("cannot delete the root element")
 	}
 	p.root = at.Set(nil)
 	return nil
@@ -286,7 +286,7 @@ func (p *patcher) placeIn(parent string, group []placing) error {
 			return err
 		}
 		if at.Up == nil {
-			return fmt.Errorf("the root cannot be moved")
+			return fmt.Errorf("cannot move the root element")
 		}
 		group[i].kid = at.Elem
 		p.root = at.Set(nil)

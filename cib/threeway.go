@@ -28,10 +28,10 @@ func (m *threeWay) merge(base, theirs, ours *Elem, in string) *Elem {
 	case ours.Equal(base):
 		return theirs
 	case theirs == nil:
-		m.conflict(in, "%s was removed there, and changed here", Label(ours))
+		m.conflict(in, "%s was removed by your change, but modified in the cluster", Label(ours))
 		return ours
 	case ours == nil:
-		m.conflict(in, "%s was changed there, and removed here", Label(theirs))
+		m.conflict(in, "%s was modified by your change, but removed from the cluster", Label(theirs))
 		return nil
 	}
 	if _, ok := ours.Lookup("id"); ok {
@@ -45,7 +45,7 @@ func (m *threeWay) merge(base, theirs, ours *Elem, in string) *Elem {
 			continue
 		} else if now != was || is != had {
 			if out.Get(a.Name) == now && a.Value == want { // said once
-				m.conflict(in, "%s is %q there, and %q here", a.Name, want, now)
+				m.conflict(in, "%s is %q in your change, but %q in the cluster", a.Name, want, now)
 			}
 			continue
 		}

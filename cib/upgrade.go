@@ -58,9 +58,9 @@ func schemaMajor(name string) (int, error) {
 	case number == "next":
 		return 4, nil
 	case !ok || err != nil:
-		return 0, fmt.Errorf("validate-with=%q names no known vocabulary; the known ones are pacemaker-1.0 to %s", name, ValidateWith)
+		return 0, fmt.Errorf("unknown schema version in validate-with=%q: expected pacemaker-1.0 to %s", name, ValidateWith)
 	case n > 4:
-		return 0, fmt.Errorf("validate-with=%q is newer than %s, the newest that is known here", name, ValidateWith)
+		return 0, fmt.Errorf("validate-with=%q is newer than the latest supported schema version, %s", name, ValidateWith)
 	}
 	return n, nil
 }

@@ -31,14 +31,14 @@ func Convert(root *Elem) (*Elem, []Problem) {
 			i := slices.IndexFunc(formerOptions, func(f formerOption) bool { return f.name == name })
 			switch {
 			case slices.Contains(goneOptions, name):
-				notes = append(notes, Problem{Line: nv.Line(), ID: set.ID(), Severity: Warning, Msg: name + " means nothing any more", Remedy: "it is left out"})
+				notes = append(notes, Problem{Line: nv.Line(), ID: set.ID(), Severity: Warning, Msg: name + " is obsolete", Remedy: "the option was dropped"})
 			case i >= 0:
 				f := formerOptions[i]
-				remedy := fmt.Sprintf("it is converted; write \"%s %s=%s\"", f.section, f.now, nv.Get("value"))
+				remedy := fmt.Sprintf("the option was converted; use \"%s %s=%s\" instead", f.section, f.now, nv.Get("value"))
 				if f.isSet(conf) {
-					remedy = "it is left out, because one is set there; change that one"
+					remedy = "the option was dropped because its replacement is already set; change the replacement instead"
 				}
-				notes = append(notes, Problem{Line: nv.Line(), ID: set.ID(), Severity: Warning, Msg: fmt.Sprintf("%s is now %s in %s", name, f.now, f.section), Remedy: remedy})
+				notes = append(notes, Problem{Line: nv.Line(), ID: set.ID(), Severity: Warning, Msg: fmt.Sprintf("%s has been replaced by %s in %s", name, f.now, f.section), Remedy: remedy})
 			}
 		}
 	}

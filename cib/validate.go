@@ -24,7 +24,7 @@ func Validate(root *Elem) []Problem {
 		return v.out
 	}
 	if _, err := schemaMajor(root.Get("validate-with")); err != nil {
-		v.report(nil, root, Error, err.Error(), "name one of these, or none")
+		v.report(nil, root, Error, err.Error(), "use a supported version, or \"none\"")
 	}
 	at := &trail{e: conf, up: &trail{e: root}}
 	for _, s := range []string{"crm_config", "nodes", "resources", "constraints"} {
@@ -121,7 +121,7 @@ func (v *validator) element(at *trail) {
 			if near := Nearest(k.name, sh.kids); near != "" {
 				remedy = "did you mean <" + near + ">?"
 			}
-			v.report(here, k, Error, fmt.Sprintf("%s does not belong into %s", Label(k), Label(e)), remedy)
+			v.report(here, k, Error, fmt.Sprintf("%s is not allowed in %s", Label(k), Label(e)), remedy)
 			continue
 		}
 		if id := k.ID(); id != "" && !shapes()[k.name].refs {
@@ -140,7 +140,7 @@ func (v *validator) attributes(at *trail, sh shape) {
 			if near := Nearest(a.Name, sh.attrs); near != "" {
 				remedy = "did you mean " + near + "?"
 			}
-			v.report(at, e, Warning, fmt.Sprintf("%s has an unknown attribute %s; it is kept, but means nothing", Label(e), a.Name), remedy)
+			v.report(at, e, Warning, fmt.Sprintf("%s has an unknown attribute %s, which is kept but has no effect", Label(e), a.Name), remedy)
 		}
 	}
 	if e.Get("id-ref") != "" {
@@ -149,21 +149,21 @@ func (v *validator) attributes(at *trail, sh shape) {
 	}
 	for _, n := range sh.need {
 		if e.Get(n) == "" {
-			v.report(at, e, Error, fmt.Sprintf("%s has no %s", Label(e), n), "give it one")
+			v.report(at, e, Error, fmt.Sprintf("%s has no %s", Label(e), n), "add the attribute")
 		}
 	}
 	if slices.Contains(sh.attrs, "id-ref") && e.ID() == "" && e.name != "operations" {
-		v.report(at, e, Error, fmt.Sprintf("%s has no id", described(e)), "give it one")
+		v.report(at, e, Error, fmt.Sprintf("%s has no id", described(e)), "add the attribute")
 	}
 	id := e.ID()
 	if id == "" || sh.refs || sh.anyID {
 		return
 	}
 	if !isName(id) {
-		v.report(at, e, Error, fmt.Sprintf("%s: %q is not a valid id", Label(e), id), "an id begins with a letter or _ and has only letters, digits, - _ and .")
+		v.report(at, e, Error, fmt.Sprintf("%s: %q is not a valid id", Label(e), id), "an id must start with a letter or _ and contain only letters, digits, '-', '_' and '.'")
 	}
 	if first := v.ids[id]; first != e {
-		v.report(at, e, Error, fmt.Sprintf("id %q of %s is already taken by %s", id, described(e), position(first)), "give one of the two another id")
+		v.report(at, e, Error, fmt.Sprintf("id %q of %s is already used by %s", id, described(e), position(first)), "change one of the two ids")
 	}
 }
 
@@ -190,9 +190,9 @@ func (v *validator) idRef(at *trail) {
 	ref := at.e.Get("id-ref")
 	switch to := v.ids[ref]; {
 	case to == nil:
-		v.report(at, at.e, Error, fmt.Sprintf("<%s id-ref=%q>: there is no element of that id", at.e.name, ref), "correct the reference, or define it")
+		v.report(at, at.e, Error, fmt.Sprintf("<%s id-ref=%q>: referenced element not found", at.e.name, ref), "correct the reference, or define the element")
 	case to.name != at.e.name:
-		v.report(at, at.e, Error, fmt.Sprintf("<%s id-ref=%q> refers to %s, which is of another kind", at.e.name, ref, Label(to)), "")
+		v.report(at, at.e, Error, fmt.Sprintf("<%s id-ref=%q> refers to %s, which is a different type of element", at.e.name, ref, Label(to)), "")
 	}
 }
 
@@ -208,7 +208,7 @@ func (v *validator) values(at *trail) {
 		v.rule(at)
 	case "acl_permission":
 		if !slices.Contains([]string{"read", "write", "deny"}, e.Get("kind")) {
-			v.report(at, e, Error, fmt.Sprintf("%s: unknown kind %q", Label(e), e.Get("kind")), "write read, write or deny")
+			v.report(at, e, Error, fmt.Sprintf("%s: unknown kind %q", Label(e), e.Get("kind")), "use read, write or deny")
 		}
 	case "cluster_property_set", "instance_attributes", "meta_attributes", "utilization", "rsc_colocation", "rsc_location":
 		v.score(at, "score")
@@ -218,11 +218,11 @@ func (v *validator) values(at *trail) {
 		v.oneOf(at, "type", "member", "ping", "remote", "normal")
 	case "tag":
 		if len(e.kids) == 0 {
-			v.report(at, e, Error, Label(e)+" is empty", "put an <obj_ref> into it, or remove it")
+			v.report(at, e, Error, Label(e)+" is empty", "add an <obj_ref>, or remove the tag")
 		}
 	case "role", "role_ref":
 		if to := v.ids[e.ID()]; e.ID() != "" && (to == nil || to.name != "acl_role") {
-			v.report(at, e, Error, fmt.Sprintf("%s: there is no role %s", Label(at.up.e), e.ID()), "define the role, or correct the name")
+			v.report(at, e, Error, fmt.Sprintf("%s: role %s not found", Label(at.up.e), e.ID()), "define the role, or correct the name")
 		}
 	}
 }
@@ -230,7 +230,7 @@ func (v *validator) values(at *trail) {
 // oneOf checks that an attribute, if it is there, has one of the values that it may have.
 func (v *validator) oneOf(at *trail, name string, values ...string) {
 	if s, ok := at.e.Lookup(name); ok && s != "" && !slices.Contains(values, s) {
-		v.report(at, at.e, Error, fmt.Sprintf("%s: unknown %s %q", Label(at.e), name, s), "write one of "+strings.Join(values, ", "))
+		v.report(at, at.e, Error, fmt.Sprintf("%s: unknown %s %q", Label(at.e), name, s), "use one of "+strings.Join(values, ", "))
 	}
 }
 
@@ -252,7 +252,7 @@ func (v *validator) pair(at *trail) {
 		return
 	}
 	if name == "" {
-		v.report(at, e, Error, Label(e)+" has no name", "give it one")
+		v.report(at, e, Error, Label(e)+" has no name", "add the attribute")
 		return
 	}
 	if set.name == "cluster_property_set" {
@@ -351,7 +351,7 @@ func (v *validator) opValues(at *trail) {
 	}
 	for _, n := range []string{"id", "name", "interval"} {
 		if _, ok := e.Lookup(n); !ok && n != "id" {
-			v.report(at, e, Error, fmt.Sprintf("operation %s of %s has no %s", e.Get("name"), ownerOf(at.up), n), "give it one")
+			v.report(at, e, Error, fmt.Sprintf("operation %s of %s has no %s", e.Get("name"), ownerOf(at.up), n), "add the attribute")
 		}
 	}
 	for o := range option.Operation.All() {
@@ -362,9 +362,9 @@ func (v *validator) opValues(at *trail) {
 	interval := e.Get("interval")
 	if d, err := ParseDuration(interval); e.Get("name") == "monitor" && (interval == "" || err == nil && d == 0) {
 		if interval == "" {
-			interval = "without a value"
+			interval = "(empty)"
 		}
-		v.report(at, e, Warning, fmt.Sprintf("monitor of %s has interval %s and will not be repeated", ownerOf(at.up), interval), "give it an interval such as 10s")
+		v.report(at, e, Warning, fmt.Sprintf("the monitor operation of %s has interval %s and will not recur", ownerOf(at.up), interval), "set an interval such as 10s")
 	}
 }
 
@@ -372,13 +372,13 @@ func (v *validator) rule(at *trail) {
 	e := at.e
 	v.score(at, "score")
 	if op := e.Get("boolean-op"); op != "" && op != "and" && op != "or" {
-		v.report(at, e, Error, fmt.Sprintf("%s: boolean-op %q is neither and nor or", Label(e), op), "")
+		v.report(at, e, Error, fmt.Sprintf("%s: invalid boolean-op %q: expected \"and\" or \"or\"", Label(e), op), "")
 	}
 	if role := e.Get("role"); role != "" && !knownRole(role) {
 		v.report(at, e, Error, fmt.Sprintf("%s: unknown role %q", Label(e), role), roleRemedy(role))
 	}
 	if e.Get("id-ref") == "" && len(e.kids) == 0 {
-		v.report(at, e, Error, Label(e)+" has no expression", "add one")
+		v.report(at, e, Error, Label(e)+" has no expression", "add an expression")
 	}
 }
 
@@ -390,5 +390,5 @@ func roleRemedy(role string) string {
 	if near := Nearest(role, []string{"Started", "Stopped", "Promoted", "Unpromoted"}); near != "" {
 		return "did you mean " + near + "?"
 	}
-	return "the roles are Started, Promoted, Unpromoted, Stopped"
+	return "use Started, Promoted, Unpromoted or Stopped"
 }

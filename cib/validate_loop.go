@@ -26,7 +26,7 @@ func (v *validator) orderLoops(conf *trail) {
 	}
 	section := conf.e.Child("constraints")
 	c := section.ChildID("rsc_order", id)
-	v.report(&trail{c, &trail{section, conf}}, c, Warning, text, "remove one of these orders")
+	v.report(&trail{c, &trail{section, conf}}, c, Warning, text, "remove one of these order constraints")
 }
 
 // OrderLoop finds orders of a configuration that wait for each other, so
@@ -217,7 +217,7 @@ func (g *orderGraph) tell(loop []edge) string {
 	}
 	names = append(names, names[0])
 	if len(orders) == 1 {
-		return fmt.Sprintf("order %s waits for itself: %s", orders[0], strings.Join(names, " before "))
+		return fmt.Sprintf("order constraint %s forms a cycle: %s", orders[0], strings.Join(names, " before "))
 	}
-	return fmt.Sprintf("orders %s wait for each other: %s", strings.Join(orders, ", "), strings.Join(names, " before "))
+	return fmt.Sprintf("order constraints %s form a cycle: %s", strings.Join(orders, ", "), strings.Join(names, " before "))
 }

@@ -25,7 +25,7 @@ func (v *validator) resource(at *trail) {
 			v.primitive(here)
 		case "group":
 			if k.Child("primitive") == nil {
-				v.report(here, k, Error, "group "+k.ID()+" is empty", "put a primitive into it, or remove it")
+				v.report(here, k, Error, "group "+k.ID()+" is empty", "add a primitive, or remove the group")
 			}
 			v.resource(here)
 		case "clone", "master":
@@ -46,7 +46,7 @@ func (v *validator) clone(at *trail) {
 		}
 	}
 	if n != 1 {
-		v.report(at, at.e, Error, fmt.Sprintf("%s %s contains %d resources", at.e.name, at.e.ID(), n), "a clone contains one primitive or one group")
+		v.report(at, at.e, Error, fmt.Sprintf("%s %s contains %d resources", at.e.name, at.e.ID(), n), "a clone must contain exactly one primitive or group")
 	}
 }
 
@@ -58,7 +58,7 @@ func (v *validator) bundle(at *trail) {
 		}
 	}
 	if engines != 1 {
-		v.report(at, at.e, Error, fmt.Sprintf("bundle %s has %d container engines", at.e.ID(), engines), "give it one docker or podman element")
+		v.report(at, at.e, Error, fmt.Sprintf("bundle %s has %d container engines", at.e.ID(), engines), "use exactly one docker or podman element")
 	}
 }
 
@@ -72,14 +72,14 @@ func (v *validator) primitive(at *trail) {
 			if near := Nearest(template, v.named("template")); near != "" {
 				remedy = "did you mean " + near + "?"
 			}
-			v.report(at, e, Error, fmt.Sprintf("%s: there is no template %s", e.ID(), template), remedy)
+			v.report(at, e, Error, fmt.Sprintf("%s: template %s not found", e.ID(), template), remedy)
 		}
 	case e.Get("class") == "" || e.Get("type") == "":
-		v.report(at, e, Error, Label(e)+" does not name its agent", "give it class and type, and provider for ocf")
+		v.report(at, e, Error, Label(e)+" does not specify a resource agent", "set class and type, and also provider for class ocf")
 	case e.Get("class") == "ocf" && e.Get("provider") == "":
-		v.report(at, e, Error, Label(e)+" is of class ocf but has no provider", "add provider=\"heartbeat\", or the agent's own")
+		v.report(at, e, Error, Label(e)+" has class ocf but no provider", "add the agent's provider, such as provider=\"heartbeat\"")
 	case !slices.Contains([]string{"ocf", "lsb", "systemd", "upstart", "service", "stonith", "nagios", "heartbeat"}, e.Get("class")):
-		v.report(at, e, Error, fmt.Sprintf("%s: unknown class of agents %q", Label(e), e.Get("class")), "the classes are ocf, systemd, lsb, service, stonith")
+		v.report(at, e, Error, fmt.Sprintf("%s: unknown resource class %q", Label(e), e.Get("class")), "use ocf, systemd, lsb, service or stonith")
 	}
 	v.operations(at)
 }
@@ -116,7 +116,7 @@ func (v *validator) operations(at *trail) {
 				severity = Warning
 			}
 			v.report(&trail{op, &trail{ops, at}}, op, severity,
-				fmt.Sprintf("%s has two operations %s with interval %s", at.e.ID(), op.Get("name"), op.Get("interval")), "give one of the two another interval, or remove it")
+				fmt.Sprintf("%s has two %s operations with interval %s", at.e.ID(), op.Get("name"), op.Get("interval")), "change the interval of one of them, or remove it")
 			continue
 		}
 		seen[key] = op
@@ -139,7 +139,7 @@ func (v *validator) needResource(at *trail, what, ref string) {
 	if near := Nearest(ref, v.names); near != "" {
 		remedy = "did you mean " + near + "?"
 	}
-	v.report(at, at.e, Error, fmt.Sprintf("%s: there is no resource %s", what, ref), remedy)
+	v.report(at, at.e, Error, fmt.Sprintf("%s: resource %s not found", what, ref), remedy)
 }
 
 // constraints checks what constraints refer to and whether they can hold.
@@ -166,7 +166,7 @@ func (v *validator) constraints(conf *trail) {
 			}
 		}
 		if kind, relates := strings.CutPrefix(c.name, "rsc_"); sets > 0 && members == 1 && relates && (kind == "order" || kind == "colocation") {
-			v.report(at, c, Warning, fmt.Sprintf("%s %s names only one resource, and has no effect", kind, c.ID()), "name a second one, or remove it")
+			v.report(at, c, Warning, fmt.Sprintf("%s %s refers to only one resource and has no effect", kind, c.ID()), "add a second resource, or remove the constraint")
 		}
 	}
 	tags := conf.e.Child("tags")
@@ -181,7 +181,7 @@ func (v *validator) constraints(conf *trail) {
 
 func (v *validator) set(at *trail, c *Elem) {
 	if at.e.Get("id-ref") == "" && at.e.Child("resource_ref") == nil {
-		v.report(at, at.e, Error, fmt.Sprintf("a resource set of %s is empty", c.ID()), "name its resources")
+		v.report(at, at.e, Error, fmt.Sprintf("a resource set of %s is empty", c.ID()), "add resources to the set")
 	}
 	for r := range at.e.Named("resource_ref") {
 		v.needResource(&trail{r, at}, c.ID(), r.ID())
@@ -213,28 +213,28 @@ func (v *validator) location(at *trail) {
 	if rsc := c.Get("rsc"); rsc != "" {
 		v.needResource(at, "location "+c.ID(), rsc)
 	} else if c.Get("rsc-pattern") == "" && c.Child("resource_set") == nil {
-		v.report(at, c, Error, "location "+c.ID()+" is for no resource", "name one by rsc, rsc-pattern or a resource set")
+		v.report(at, c, Error, "location "+c.ID()+" does not specify a resource", "add rsc, rsc-pattern or a resource set")
 	}
 	v.roleOf(at, "role")
 	if c.Get("node") != "" && c.Get("score") == "" && c.Get("score-attribute") == "" {
-		v.report(at, c, Error, "location "+c.ID()+" has no score", "give it one, such as INFINITY")
+		v.report(at, c, Error, "location "+c.ID()+" has no score", "add a score such as INFINITY")
 	}
 	if d := c.Get("resource-discovery"); d != "" && !slices.Contains([]string{"always", "never", "exclusive"}, d) {
-		v.report(at, c, Error, fmt.Sprintf("location %s: resource-discovery %q is unknown", c.ID(), d), "write always, never or exclusive")
+		v.report(at, c, Error, fmt.Sprintf("location %s: invalid resource-discovery %q", c.ID(), d), "use always, never or exclusive")
 	}
 	node := c.Get("node")
 	if node != "" && len(v.nodes) > 0 && !v.nodes[node] && !v.remoteNode(node) {
-		remedy := "it will count when a node of that name joins"
+		remedy := "the constraint takes effect when a node with that name joins"
 		if near := Nearest(node, v.nodeNames()); near != "" {
 			remedy = "did you mean " + near + "?"
 		}
-		v.report(at, c, Warning, fmt.Sprintf("location %s: there is no node %s", c.ID(), node), remedy)
+		v.report(at, c, Warning, fmt.Sprintf("location %s: unknown node %s", c.ID(), node), remedy)
 	}
 	if node == "" && c.Child("rule") == nil && c.Child("lifetime") == nil {
-		v.report(at, c, Error, "location "+c.ID()+" names neither a node nor a rule", "")
+		v.report(at, c, Error, "location "+c.ID()+" requires a node or a rule", "")
 	}
 	if _, scored := c.Lookup("score"); node != "" && !scored && c.Child("rule") == nil && c.Get("score-attribute") != "" {
-		v.report(at, c, Error, fmt.Sprintf("location %s has no score for node %s", c.ID(), node), "only a rule takes its score from a node attribute")
+		v.report(at, c, Error, fmt.Sprintf("location %s has no score for node %s", c.ID(), node), "score-attribute is supported only in rules")
 	}
 }
 
@@ -261,11 +261,11 @@ func (v *validator) colocation(at *trail) {
 	}
 	rsc, with := c.Get("rsc"), c.Get("with-rsc")
 	if rsc == "" || with == "" {
-		v.report(at, c, Error, "colocation "+c.ID()+" needs rsc and with-rsc, or resource sets", "")
+		v.report(at, c, Error, "colocation "+c.ID()+" requires rsc and with-rsc, or resource sets", "")
 		return
 	}
 	if rsc == with {
-		v.report(at, c, Error, fmt.Sprintf("colocation %s puts %s with itself", c.ID(), rsc), "name two resources")
+		v.report(at, c, Error, fmt.Sprintf("colocation %s colocates %s with itself", c.ID(), rsc), "specify two different resources")
 	}
 	v.needResource(at, "colocation "+c.ID(), rsc)
 	v.needResource(at, "colocation "+c.ID(), with)
@@ -277,7 +277,7 @@ func (v *validator) order(at *trail) {
 	c := at.e
 	v.bools(at, "symmetrical", "require-all")
 	if k, ok := c.Lookup("kind"); ok && !slices.Contains([]string{"Mandatory", "Optional", "Serialize"}, k) {
-		remedy := "write Mandatory, Optional or Serialize"
+		remedy := "use Mandatory, Optional or Serialize"
 		if near := Nearest(k, []string{"Mandatory", "Optional", "Serialize"}); near != "" {
 			remedy = "did you mean " + near + "?"
 		}
@@ -288,17 +288,17 @@ func (v *validator) order(at *trail) {
 	}
 	first, then := c.Get("first"), c.Get("then")
 	if first == "" || then == "" {
-		v.report(at, c, Error, "order "+c.ID()+" needs first and then, or resource sets", "")
+		v.report(at, c, Error, "order "+c.ID()+" requires \"first\" and \"then\", or resource sets", "")
 		return
 	}
 	if first == then && c.Get("first-action") == c.Get("then-action") {
-		v.report(at, c, Error, fmt.Sprintf("order %s puts %s before itself", c.ID(), first), "name two resources")
+		v.report(at, c, Error, fmt.Sprintf("order %s orders %s before itself", c.ID(), first), "specify two different resources")
 	}
 	v.needResource(at, "order "+c.ID(), first)
 	v.needResource(at, "order "+c.ID(), then)
 	for _, n := range []string{"first-action", "then-action"} {
 		if a := c.Get(n); a != "" && !slices.Contains([]string{"start", "stop", "promote", "demote", "notify"}, a) {
-			v.report(at, c, Error, fmt.Sprintf("order %s: unknown %s %q", c.ID(), n, a), "the actions are start, stop, promote, demote")
+			v.report(at, c, Error, fmt.Sprintf("order %s: unknown %s %q", c.ID(), n, a), "use start, stop, promote or demote")
 		}
 	}
 }
@@ -308,11 +308,11 @@ func (v *validator) ticket(at *trail) {
 	if rsc := c.Get("rsc"); rsc != "" {
 		v.needResource(at, "rsc_ticket "+c.ID(), rsc)
 	} else if c.Child("resource_set") == nil {
-		v.report(at, c, Error, "rsc_ticket "+c.ID()+" is for no resource", "")
+		v.report(at, c, Error, "rsc_ticket "+c.ID()+" does not specify a resource", "")
 	}
 	v.roleOf(at, "rsc-role")
 	if p := c.Get("loss-policy"); p != "" && !slices.Contains([]string{"stop", "demote", "fence", "freeze"}, p) {
-		v.report(at, c, Error, fmt.Sprintf("rsc_ticket %s: unknown loss-policy %q", c.ID(), p), "write stop, demote, fence or freeze")
+		v.report(at, c, Error, fmt.Sprintf("rsc_ticket %s: unknown loss-policy %q", c.ID(), p), "use stop, demote, fence or freeze")
 	}
 }
 
@@ -330,11 +330,11 @@ func (v *validator) fencing(conf *trail) {
 			case to == nil || !slices.Contains([]string{"primitive", "clone", "group", "master"}, to.name):
 				v.needResource(at, "fencing-level "+l.ID(), d)
 			case to.name == "primitive" && to.Get("class") != "stonith" && to.Get("template") == "":
-				v.report(at, l, Warning, fmt.Sprintf("fencing-level %s: %s is not a fence device", l.ID(), d), "name a primitive of class stonith")
+				v.report(at, l, Warning, fmt.Sprintf("fencing-level %s: %s is not a fence device", l.ID(), d), "specify a primitive of class stonith")
 			}
 		}
 		if l.Get("target") == "" && l.Get("target-pattern") == "" && l.Get("target-attribute") == "" {
-			v.report(at, l, Error, "fencing-level "+l.ID()+" has no target", "give it target, target-pattern or target-attribute")
+			v.report(at, l, Error, "fencing-level "+l.ID()+" has no target", "set target, target-pattern or target-attribute")
 		}
 	}
 	v.unfenced(conf)
@@ -353,7 +353,7 @@ func (v *validator) unfenced(conf *trail) {
 		return !fence
 	})
 	if any && !fence {
-		v.report(conf, conf.e.Child("resources"), Warning, "there is no fence device, so no resource may start",
-			"define one of class stonith; or, if data may be lost, set stonith-enabled=false")
+		v.report(conf, conf.e.Child("resources"), Warning, "no fence device is configured, so no resource can start",
+			"add a resource of class stonith, or set stonith-enabled=false if you accept the risk of data loss")
 	}
 }

@@ -37,7 +37,7 @@ func FindPlaces(root *Elem, xpath string) ([]*Place, error) {
 	top := &Place{Elem: root}
 	v := x.eval(xctx{node: xnode{doc: true}, top: top, pos: 1, size: 1})
 	if v.kind != xNodes {
-		return nil, &XPathError{XPath: xpath, Msg: "it does not select elements"}
+		return nil, &XPathError{XPath: xpath, Msg: "the expression does not select elements"}
 	}
 	var out []*Place
 	var last *Elem
@@ -64,7 +64,7 @@ type XPathError struct {
 
 // Error implements error.
 func (e *XPathError) Error() string {
-	return "XPath " + strconv.Quote(e.XPath) + ": at " + strconv.Itoa(e.Offset) + ": " + e.Msg
+	return "XPath " + strconv.Quote(e.XPath) + ": at offset " + strconv.Itoa(e.Offset) + ": " + e.Msg
 }
 
 // xnode is one node of a node set: the document, an element, one of its

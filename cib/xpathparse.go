@@ -23,7 +23,7 @@ func parseXPath(src string) (xexpr, error) {
 		return nil, err
 	}
 	if p.space(); p.at < len(p.src) {
-		return nil, p.fail("expected the end, found " + strconv.Quote(p.src[p.at:]))
+		return nil, p.fail("expected the end of the expression, found " + strconv.Quote(p.src[p.at:]))
 	}
 	return x, nil
 }
@@ -66,7 +66,7 @@ func (p *xparser) expr() (xexpr, error) {
 	p.depth++
 	defer func() { p.depth-- }()
 	if p.depth > xmaxDepth {
-		return nil, p.fail("nested too deeply")
+		return nil, p.fail("the expression is nested too deeply")
 	}
 	return p.level(0)
 }
@@ -108,13 +108,13 @@ func (p *xparser) operator(ops []string) string {
 func (p *xparser) operand() (xexpr, error) {
 	p.space()
 	if p.at >= len(p.src) {
-		return nil, p.fail("expected a path or a value, found the end")
+		return nil, p.fail("unexpected end of expression: expected a path or a value")
 	}
 	switch c := p.src[p.at]; {
 	case c == '\'' || c == '"':
 		end := strings.IndexByte(p.src[p.at+1:], c)
 		if end < 0 {
-			return nil, p.fail("the quote is never closed")
+			return nil, p.fail("unterminated string")
 		}
 		s := p.src[p.at+1 : p.at+1+end]
 		p.at += end + 2
@@ -138,7 +138,7 @@ func (p *xparser) numeral() (xexpr, error) {
 	}
 	n, err := strconv.ParseFloat(p.src[start:p.at], 64)
 	if err != nil {
-		return nil, p.fail("not a number: " + p.src[start:p.at])
+		return nil, p.fail("invalid number: " + p.src[start:p.at])
 	}
 	return xliteral{xvalue{kind: xNumber, n: n}}, nil
 }
@@ -181,7 +181,7 @@ func (p *xparser) call() (xexpr, bool, error) {
 		args = append(args, x)
 	}
 	if len(args) < arity[0] || len(args) > arity[1] {
-		return nil, false, p.fail(name + "() does not take " + strconv.Itoa(len(args)) + " arguments")
+		return nil, false, p.fail(name + "() does not accept " + strconv.Itoa(len(args)) + " arguments")
 	}
 	return xcall{name, args}, true, nil
 }
@@ -325,7 +325,7 @@ func (p *xparser) nodeTest(s *xstep) error {
 		case "comment", "text", "node":
 			s.name = "#" + name
 		default:
-			return p.fail("there is no function " + name + "() here")
+			return p.fail("unsupported function " + name + "()")
 		}
 	}
 	return nil

@@ -60,7 +60,7 @@ func (s *Setup) links(h Host) [][]string {
 		seen = append(seen, m.Device)
 		l, missing := s.link(h, m.Device, len(out) == 0)
 		if missing != "" {
-			s.tell(m.note, true, "the address of %s on %s is not known here; add ring%d_addr", missing, m.Device, len(out))
+			s.tell(m.note, true, "cannot determine the address of %s on %s; add ring%d_addr", missing, m.Device, len(out))
 			continue
 		}
 		s.tell(m.note, false, "link %d: %s", len(out), strings.Join(l, ", "))
@@ -68,7 +68,7 @@ func (s *Setup) links(h Host) [][]string {
 	}
 	for _, m := range s.Media {
 		if s.Notes[m.note].Now == "" {
-			s.tell(m.note, false, "the same link")
+			s.tell(m.note, false, "part of the same link")
 		}
 	}
 	if len(out) == 0 { // names are addresses, too

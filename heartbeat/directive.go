@@ -12,17 +12,17 @@ import (
 
 // alone are directives whose meaning has no use here, with the reason.
 var alone = map[string]string{
-	"keepalive": "the heartbeat interval is fixed",
-	"warntime":  "late heartbeats are told in the log and in mainstay status",
-	"initdead":  "the first start waits until both have seen each other",
-	"deadping":  "the time follows from the agent's interval",
-	"baud":      "there are no serial links",
-	"realtime":  "the daemon asks for what it needs", "rtprio": "the daemon asks for what it needs",
-	"debug": "log levels are set in the section logging", "use_logd": "the log goes to the journal",
-	"logfacility": "the log goes to the journal", "conn_logd_time": "the log goes to the journal", "debugfile": "there is one log",
-	"apiauth": "the API knows its users", "autojoin": "nodes join with a token", "hopfudge": "nothing", "msgfmt": "nothing", "hbgenmethod": "nothing",
-	"uuidfrom": "nothing", "compression": "nothing", "compression_threshold": "nothing", "traditional_compression": "nothing", "coredumps": "nothing",
-	"enable_time_adjust": "nothing", "memreserve": "nothing", "cluster": "nothing",
+	"keepalive": "ignored: the heartbeat interval is fixed",
+	"warntime":  "ignored: late heartbeats are reported in the log and by mainstay status",
+	"initdead":  "ignored: at the first start, the cluster waits until both nodes have joined",
+	"deadping":  "ignored: the timeout is derived from the ping resource's monitor interval",
+	"baud":      "ignored: serial links are not supported",
+	"realtime":  "ignored: the daemon sets its own scheduling priority", "rtprio": "ignored: the daemon sets its own scheduling priority",
+	"debug": "ignored: set log levels in the logging section", "use_logd": "ignored: logs go to the journal",
+	"logfacility": "ignored: logs go to the journal", "conn_logd_time": "ignored: logs go to the journal", "debugfile": "ignored: debug messages go to the main log",
+	"apiauth": "ignored: the API authenticates users itself", "autojoin": "ignored: nodes join with an invitation", "hopfudge": "ignored", "msgfmt": "ignored", "hbgenmethod": "ignored",
+	"uuidfrom": "ignored", "compression": "ignored", "compression_threshold": "ignored", "traditional_compression": "ignored", "coredumps": "ignored",
+	"enable_time_adjust": "ignored", "memreserve": "ignored", "cluster": "ignored",
 }
 
 // hostName is how a node can be called, scriptName how a script.
@@ -40,26 +40,26 @@ func (s *Setup) directive(name string, args []string) error {
 		return nil
 	}
 	if len(args) == 0 {
-		return fmt.Errorf("%q has no value", name)
+		return fmt.Errorf("%q requires a value", name)
 	}
 	switch name {
 	case "node":
 		for _, n := range args {
 			if !hostName().MatchString(n) {
-				return fmt.Errorf("%q is no host name", n)
+				return fmt.Errorf("invalid host name %q", n)
 			}
 			if s.member(n) == "" {
 				s.Nodes = append(s.Nodes, n)
 			}
 		}
-		s.now("nodes of the cluster")
+		s.now("cluster nodes")
 	case "udpport":
 		n, err := strconv.Atoi(args[0])
 		if err != nil || n < 1 || n > 65535 {
-			return fmt.Errorf("%q is no port", args[0])
+			return fmt.Errorf("invalid port %q", args[0])
 		}
 		s.Port = n
-		s.now("port of the links")
+		s.now("UDP port of the cluster links")
 	case "deadtime":
 		d, err := span(args[0])
 		if err != nil {
@@ -70,13 +70,13 @@ func (s *Setup) directive(name string, args []string) error {
 	case "auto_failback":
 		on, ok := truth(args[0])
 		if !ok {
-			return fmt.Errorf("%q is neither on nor off", args[0])
+			return fmt.Errorf("invalid value %q: expected on or off", args[0])
 		}
 		s.Failback = on
-		s.now("resource-stickiness: services %s", map[bool]string{true: "go back to their node when it returns", false: "stay where they are"}[on])
+		s.now("resource-stickiness: resources %s", map[bool]string{true: "fail back when their preferred node rejoins", false: "do not fail back"}[on])
 	case "logfile":
 		if !strings.HasPrefix(args[0], "/") || strings.ContainsAny(args[0], "{}") {
-			return fmt.Errorf("%q is no path of a file", args[0])
+			return fmt.Errorf("invalid file path %q", args[0])
 		}
 		s.Log = args[0]
 		s.now("logfile")
@@ -102,10 +102,10 @@ func (s *Setup) around(name string, args []string) error {
 	switch name {
 	case "ucast", "ucast6":
 		if len(args) != 2 {
-			return fmt.Errorf("%s wants a device and an address", name)
+			return fmt.Errorf("%s requires a device and an address", name)
 		}
 		if _, err := netip.ParseAddr(args[1]); err != nil {
-			return fmt.Errorf("%q is no address", args[1])
+			return fmt.Errorf("invalid address %q", args[1])
 		}
 		s.Media = append(s.Media, Medium{Device: args[0], Peer: args[1], note: len(s.Notes) - 1})
 	case "bcast":
@@ -115,31 +115,31 @@ func (s *Setup) around(name string, args []string) error {
 	case "mcast", "mcast6":
 		s.Media = append(s.Media, Medium{Device: args[0], note: len(s.Notes) - 1})
 	case "serial":
-		s.open("there are no serial links; give the nodes a second network, or a witness")
+		s.open("serial links are not supported; add a second network or a quorum device (mainstay witness)")
 	case "ping":
 		s.Pinged = append(s.Pinged, args...)
-		s.now("resource ping")
+		s.now("resource \"ping\"")
 	case "ping_group":
 		s.Pinged = append(s.Pinged, args[1:]...)
-		s.now("resource ping")
+		s.now("resource \"ping\"")
 	case "respawn":
 		if s.Leaves = s.Leaves || strings.HasSuffix(args[len(args)-1], "/ipfail"); strings.HasSuffix(args[len(args)-1], "/ipfail") {
-			s.now("a location: resources stay where the outside is reached")
+			s.now("location constraint: resources prefer nodes that can reach the ping targets")
 			return nil
 		}
-		s.open("make a systemd unit of it, enabled on both nodes: %s", strings.Join(args[min(1, len(args)-1):], " "))
+		s.open("create a systemd unit for this command and enable it on both nodes: %s", strings.Join(args[min(1, len(args)-1):], " "))
 	case "watchdog":
-		s.open("the daemon feeds it if stonith-watchdog-timeout is set")
+		s.open("set stonith-watchdog-timeout to make the daemon use the watchdog")
 	case "stonith", "stonith_host":
 		s.Fences = true
-		s.open("define the device anew, \"mainstay crm ra list stonith\" shows the agents")
+		s.open("configure the fence device again; \"mainstay crm ra list stonith\" lists the fence agents")
 	case "crm", "pacemaker":
 		if on, ok := truth(args[0]); on || !ok {
-			return fmt.Errorf("this cluster ran Pacemaker, and haresources had no effect; load its CIB with \"mainstay configure load --replace cib.xml\"")
+			return fmt.Errorf("this cluster ran Pacemaker and did not use haresources; load its CIB with \"mainstay configure load --replace cib.xml\"")
 		}
-		s.now("nothing")
+		s.now("ignored")
 	default:
-		s.open("not known here")
+		s.open("unknown directive")
 	}
 	return nil
 }

@@ -38,17 +38,17 @@ type Database struct {
 func (p *Pair) Setup() (*Setup, error) {
 	for _, m := range []Machine{p.Master, p.Slave} {
 		if !hostName().MatchString(m.Name) {
-			return nil, fmt.Errorf("%q is no host name", m.Name)
+			return nil, fmt.Errorf("invalid host name %q", m.Name)
 		}
 		if _, err := netip.ParseAddr(m.Address); err != nil {
-			return nil, fmt.Errorf("%q is no address of %s", m.Address, m.Name)
+			return nil, fmt.Errorf("invalid address %q for %s", m.Address, m.Name)
 		}
 	}
 	switch {
 	case strings.EqualFold(p.Master.Name, p.Slave.Name) || p.Master.Address == p.Slave.Address:
-		return nil, fmt.Errorf("master and slave are the same machine")
+		return nil, fmt.Errorf("master and slave must be different machines")
 	case p.Service == "" && p.Address == "":
-		return nil, fmt.Errorf("nothing is to move: give --nova_compute, or --common_ip")
+		return nil, fmt.Errorf("--nova_compute or --common_ip is required")
 	}
 	s := &Setup{Cluster: "bm_ft", Nodes: []string{p.Master.Name, p.Slave.Name}, Port: p.Port, Dead: p.Dead, Failback: p.Failback, Log: p.Log, Database: p.Database}
 	s.Notes = []Note{{Text: "link"}, {Text: "services"}}
@@ -56,13 +56,13 @@ func (p *Pair) Setup() (*Setup, error) {
 	g := Group{Owner: p.Master.Name, note: 1}
 	if p.Address != "" {
 		if _, err := netip.ParseAddr(strings.Split(p.Address, "/")[0]); err != nil {
-			return nil, fmt.Errorf("%q is no address", p.Address)
+			return nil, fmt.Errorf("invalid address %q", p.Address)
 		}
 		g.Items = append(g.Items, Item{Name: "IPaddr", Args: []string{p.Address}})
 	}
 	if p.Service != "" {
 		if !scriptName().MatchString(p.Service) {
-			return nil, fmt.Errorf("%q is no name of a service", p.Service)
+			return nil, fmt.Errorf("invalid service name %q", p.Service)
 		}
 		g.Items = append(g.Items, Item{Name: p.Service})
 	}

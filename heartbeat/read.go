@@ -114,7 +114,7 @@ func lines(text string) []line {
 func Read(f Files) (*Setup, error) {
 	for _, file := range [][2]string{{mainFile, f.Main}, {listFile, f.Resources}, {keyFile, f.Keys}} {
 		if at := strings.IndexFunc(file[1], strange); at >= 0 {
-			return nil, &Error{file[0], 1 + strings.Count(file[1][:at], "\n"), fmt.Sprintf("there is a character that no text has, %q; remove it", file[1][at])}
+			return nil, &Error{file[0], 1 + strings.Count(file[1][:at], "\n"), fmt.Sprintf("invalid character %q; remove it", file[1][at])}
 		}
 	}
 	s := &Setup{Cluster: "heartbeat", Failback: true}
@@ -126,33 +126,33 @@ func Read(f Files) (*Setup, error) {
 		}
 	}
 	if len(s.Nodes) == 0 {
-		return nil, &Error{mainFile, 1, "there is no line \"node NAME …\"; is this Heartbeat's ha.cf?"}
+		return nil, &Error{mainFile, 1, "no \"node NAME …\" line found; check that this is Heartbeat's ha.cf"}
 	}
 	for _, l := range lines(f.Resources) {
 		words := strings.Fields(l.text)
 		s.note(listFile, l, "")
 		if len(words) < 2 {
-			return nil, &Error{listFile, l.number, fmt.Sprintf("%q is a node without resources", l.text)}
+			return nil, &Error{listFile, l.number, fmt.Sprintf("no resources are listed for node %q", l.text)}
 		}
 		owner := s.member(words[0])
 		if owner == "" {
-			return nil, &Error{listFile, l.number, fmt.Sprintf("%q is no node of ha.cf, which has %s", words[0], strings.Join(s.Nodes, ", "))}
+			return nil, &Error{listFile, l.number, fmt.Sprintf("unknown node %q: ha.cf lists %s", words[0], strings.Join(s.Nodes, ", "))}
 		}
 		g := Group{Owner: owner, note: len(s.Notes) - 1}
 		for _, w := range words[1:] {
 			it := item(w)
 			if len(it.Args) > 0 && strings.HasSuffix(strings.Split(it.Args[0], "/")[0], ":") {
-				return nil, &Error{listFile, l.number, fmt.Sprintf("%q is the address of a network, which no machine has", w)}
+				return nil, &Error{listFile, l.number, fmt.Sprintf("%q is a network address, not a host address", w)}
 			}
 			if !scriptName().MatchString(it.Name) {
-				return nil, &Error{listFile, l.number, fmt.Sprintf("%q is neither an address nor the name of a script", w)}
+				return nil, &Error{listFile, l.number, fmt.Sprintf("invalid resource %q: expected an IP address or a script name", w)}
 			}
 			g.Items = append(g.Items, it)
 		}
 		s.Groups = append(s.Groups, g)
 	}
 	for _, l := range lines(f.Keys) {
-		s.note(keyFile, l, "a new key, which also encrypts")
+		s.note(keyFile, l, "replaced by a new authentication key, which also encrypts traffic")
 	}
 	return s, nil
 }
@@ -210,7 +210,7 @@ func span(text string) (time.Duration, error) {
 	n, err := strconv.ParseFloat(digits, 64)
 	unit := map[string]time.Duration{"": time.Second, "s": time.Second, "ms": time.Millisecond}[text[len(digits):]]
 	if err != nil || n <= 0 || n > 1e6 || unit == 0 {
-		return 0, fmt.Errorf("%q is no time; write seconds, or milliseconds with \"ms\"", text)
+		return 0, fmt.Errorf("invalid duration %q: expected seconds, or milliseconds with the suffix \"ms\"", text)
 	}
 	return time.Duration(n * float64(unit)), nil
 }

@@ -48,9 +48,9 @@ func (s *Setup) Resources(h Host) string {
 	}
 	fmt.Fprintf(w, "rsc_defaults resource-stickiness=%s\n", map[bool]string{true: "0", false: "INFINITY"}[s.Failback])
 	if !s.Fences {
-		w.WriteString("# Heartbeat ran without fencing. A node that only seems dead goes on writing: define a device, and drop this line.\n")
+		w.WriteString("# Heartbeat ran without fencing. An unresponsive node may still write to shared data: configure a fence device, then remove the next line.\n")
 	} else {
-		w.WriteString("# Define the fence devices, and drop this line.\n")
+		w.WriteString("# Configure the fence devices, then remove the next line.\n")
 	}
 	w.WriteString("property stonith-enabled=false\n")
 	return w.String()
@@ -110,14 +110,14 @@ func (w *writer) group(g Group) {
 	if all != "" && w.s.Leaves {
 		fmt.Fprintf(w, "location %s %s rule pingd: defined pingd\n", w.name(all+"-outside"), all)
 	}
-	w.s.tell(g.note, false, "%s, on %s if that is there", strings.Join(append(disks, members...), ", "), g.Owner)
+	w.s.tell(g.note, false, "%s, preferring node %s", strings.Join(append(disks, members...), ", "), g.Owner)
 }
 
 // disk writes a mirrored disk, which is promoted where the rest of its group runs.
 func (w *writer) disk(it Item, g Group) string {
 	resource := strings.Join(it.Args, "")
 	if resource == "" {
-		w.s.tell(g.note, true, "%s does not name its resource; fill in drbd_resource", it.Name)
+		w.s.tell(g.note, true, "%s does not specify a DRBD resource; set drbd_resource", it.Name)
 	}
 	id := w.name("drbd-" + resource)
 	both := w.name(id + "-both")
@@ -139,7 +139,7 @@ func (w *writer) primitive(it Item, g Group) string {
 		fmt.Fprintf(w, "primitive %s ocf:heartbeat:%s", id, it.Name)
 		for i, a := range it.Args {
 			if i >= len(names) {
-				w.s.tell(g.note, true, "%s has an argument too many, %q", it.Name, a)
+				w.s.tell(g.note, true, "%s has an extra argument %q", it.Name, a)
 				break
 			}
 			if i == 0 {
@@ -163,18 +163,18 @@ func (w *writer) unit(it Item, g Group) string {
 		names = append(names, n)
 	}
 	if len(it.Args) > 0 {
-		w.s.tell(g.note, true, "no agent takes the arguments of %s (%s); put them into the service's own settings", it.Name, strings.Join(it.Args, ", "))
+		w.s.tell(g.note, true, "cannot convert the arguments of %s (%s); move them to the service's own configuration", it.Name, strings.Join(it.Args, ", "))
 	}
 	for _, n := range names {
 		if u := w.h.Unit(n); u != "" {
 			if n != it.Name {
-				w.s.tell(g.note, false, "%s is called %s here", it.Name, n)
+				w.s.tell(g.note, false, "%s is named %s on this system", it.Name, n)
 			}
 			return u
 		}
 	}
 	last := names[len(names)-1]
-	w.s.tell(g.note, true, "there is no service %s on this machine: install it, name the right one, or copy a script of your own to /etc/init.d", last)
+	w.s.tell(g.note, true, "service %s not found on this machine: install it, correct the name, or copy your own script to /etc/init.d", last)
 	return "systemd:" + last
 }
 
@@ -193,7 +193,7 @@ func (w *writer) address(text string, g Group) string {
 			of = &broadcast
 		}
 		if *of != "" && p != "" {
-			w.s.tell(g.note, true, "%s of %s is one value too many", p, parts[0])
+			w.s.tell(g.note, true, "unexpected extra value %s for address %s", p, parts[0])
 			continue
 		}
 		*of = p

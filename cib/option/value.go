@@ -110,7 +110,7 @@ func ParseDuration(s string) (time.Duration, error) {
 }
 
 func durationError(s string) error {
-	return valueError{s, "a duration: expected a number with one of the units us, ms, s, min, h (none means seconds), or ISO 8601 such as PT1M30S"}
+	return valueError{s, "a duration: expected a number with an optional unit (us, ms, s, min, h; default s), or an ISO 8601 duration such as PT1M30S"}
 }
 
 func durationUnit(u string) (time.Duration, bool) {

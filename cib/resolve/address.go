@@ -68,7 +68,7 @@ func (c *Config) StatelessAddresses() (addresses []StatelessAddress, problems []
 		a := related.describe(r, accepted)
 		a.Disruptive = a.Disruptive || rebalances
 		if i := slices.IndexFunc(a.With, (*Resource).isSingle); i >= 0 {
-			report(r, cib.Warning, "must run with "+a.With[i].ID+", which moves only when a node is lost", "clone "+a.With[i].ID+", or remove the attribute")
+			report(r, cib.Warning, "must run with "+a.With[i].ID+", which moves only after its node is declared lost", "clone "+a.With[i].ID+", or remove the attribute")
 		}
 		addresses = append(addresses, a)
 	}
@@ -79,7 +79,7 @@ func (c *Config) StatelessAddresses() (addresses []StatelessAddress, problems []
 func (x *relations) objection(r *Resource) (text, remedy string) {
 	switch e := r.Elem(); {
 	case !IsAddressAgent(e.Get("class"), e.Get("provider"), e.Get("type")):
-		return "is not an ocf:heartbeat:IPaddr2 address", "set the attribute on such addresses only"
+		return "is not an ocf:heartbeat:IPaddr2 address", "set the attribute only on IPaddr2 resources"
 	case !r.isSingle():
 		return "is part of a clone or bundle", "remove the attribute"
 	}
@@ -98,11 +98,11 @@ func (x *relations) objection(r *Resource) (text, remedy string) {
 	case found == r:
 		return what, "remove the attribute"
 	case found.isPromotable():
-		what = "has a promoted role"
+		what = "is promotable"
 	case found.isStorage():
-		what = "is storage"
+		what = "is a storage resource"
 	}
-	return fmt.Sprintf("%s ties it to %s, which %s", via, found.ID, what), "remove the attribute: such an address must not move before fencing"
+	return fmt.Sprintf("%s ties it to %s, which %s", via, found.ID, what), "remove the attribute: this address must not move before its node is fenced"
 }
 
 // describe collects what constrains an address and those that move with it.

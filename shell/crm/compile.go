@@ -27,7 +27,7 @@ const MaxText = 16 << 20
 // Error. Faults that the CIB had before are not reported.
 func Load(text string, cur *cib.Elem, mode Mode) (*cib.Elem, []cib.Edit, []cib.Problem) {
 	if len(text) > MaxText {
-		return nil, nil, []cib.Problem{{Severity: cib.Error, Msg: fmt.Sprintf("the text has %d bytes; at most %d are read at once", len(text), MaxText), Remedy: "load it in parts, or as XML"}}
+		return nil, nil, []cib.Problem{{Severity: cib.Error, Msg: fmt.Sprintf("the input is %d bytes; the limit is %d", len(text), MaxText), Remedy: "load it in parts, or as XML"}}
 	}
 	sts, problems := Parse(text)
 	if cib.HasErrors(problems) {
@@ -220,7 +220,7 @@ func (c *compiler) unique(sts []Statement) []Statement {
 			}
 		default:
 			if line, twice := first[space(st.Kind)+st.ID]; twice {
-				c.fail(st.Line, st.ID, fmt.Sprintf("%s %s: the name is already taken on line %d", st.Kind, st.ID, line), "give one of the two another name")
+				c.fail(st.Line, st.ID, fmt.Sprintf("%s %s: the ID is already used on line %d", st.Kind, st.ID, line), "rename one of the two")
 				continue
 			}
 			first[space(st.Kind)+st.ID] = st.Line
@@ -247,7 +247,7 @@ func (c *compiler) foldMonitors(out, monitors []Statement) []Statement {
 		if i < 0 {
 			old := findResource(c.cur.Path("configuration", "resources"), m.ID)
 			if old == nil || old.Name() != "primitive" {
-				c.fail(m.Line, m.ID, fmt.Sprintf("monitor: there is no primitive %s", m.ID), c.suggest(m.ID, out))
+				c.fail(m.Line, m.ID, fmt.Sprintf("monitor: primitive %s not found", m.ID), c.suggest(m.ID, out))
 				continue
 			}
 			out = append(out, Statement{Line: m.Line, Kind: "primitive", ID: m.ID, Elem: old})
@@ -303,7 +303,7 @@ func (c *compiler) checkRemoved() {
 	slices.Sort(ids)
 	for _, id := range ids {
 		if !known[id] {
-			c.fail(c.removed[id], id, "delete: there is no object "+id, c.suggest(id, nil))
+			c.fail(c.removed[id], id, "delete: object "+id+" not found", c.suggest(id, nil))
 		}
 	}
 }

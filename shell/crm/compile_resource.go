@@ -186,15 +186,15 @@ func (f *forest) claim(id string, r *rsc, child string) bool {
 		if r.st == nil {
 			return false // it was deleted, or replaced away
 		}
-		f.c.fail(line, id, fmt.Sprintf("%s %s: there is no resource %s", r.st.Kind, id, child), f.suggest(child))
+		f.c.fail(line, id, fmt.Sprintf("%s %s: resource %s not found", r.st.Kind, id, child), f.suggest(child))
 		return false
 	}
 	if k.parent != "" {
 		if r.st == nil && f.all[k.parent].st != nil {
-			f.c.fail(f.all[k.parent].st.Line, id, fmt.Sprintf("%s cannot go into %s: it is in %s", child, k.parent, id), "redefine "+id+" without it in the same text")
+			f.c.fail(f.all[k.parent].st.Line, id, fmt.Sprintf("cannot add %s to %s: it is already in %s", child, k.parent, id), "redefine "+id+" without it in the same input")
 			return false
 		}
-		f.c.fail(line, id, fmt.Sprintf("%s is in both %s and %s", child, k.parent, id), "a resource can be in one group or clone only")
+		f.c.fail(line, id, fmt.Sprintf("%s is in both %s and %s", child, k.parent, id), "a resource can belong to only one group or clone")
 		return false
 	}
 	if !mayContain(r.head.Name(), k.head.Name()) {

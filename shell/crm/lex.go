@@ -90,7 +90,7 @@ func (l *lexer) checkCharacters() {
 		bad := strings.IndexFunc(line, func(r rune) bool { return r < 0x20 && r != '\t' || r == 0xFFFE || r == 0xFFFF })
 		switch {
 		case !utf8.ValidString(line):
-			l.problems = append(l.problems, cib.Problem{Line: n + 1, Severity: cib.Error, Msg: "this line is not UTF-8", Remedy: "convert the text to UTF-8"})
+			l.problems = append(l.problems, cib.Problem{Line: n + 1, Severity: cib.Error, Msg: "the line is not valid UTF-8", Remedy: "convert the input to UTF-8"})
 		case bad >= 0:
 			l.problems = append(l.problems, cib.Problem{Line: n + 1, Severity: cib.Error, Msg: fmt.Sprintf("character 0x%02x is not allowed", line[bad]), Remedy: "remove it"})
 		}
@@ -211,7 +211,7 @@ func (l *lexer) joinLost(st *logical) bool {
 	}
 	l.problems = append(l.problems, cib.Problem{Line: last, Severity: cib.Warning,
 		Msg:    "a backslash is missing at the end of this line: " + first + " on line " + itoa(st.line) + " continues " + naming(prev.toks),
-		Remedy: "it was read as if the backslash were there; add it"})
+		Remedy: "the lines were joined anyway; add the backslash"})
 	prev.toks = append(prev.toks, st.toks...)
 	return true
 }

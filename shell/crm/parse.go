@@ -82,7 +82,7 @@ func (p *parser) statement() (*Statement, *cib.Problem) {
 	word := p.toks[0]
 	kind, known := kinds[word.text]
 	if !known {
-		remedy := "a statement begins with one of " + strings.Join(keywords(), " ")
+		remedy := "a statement must start with one of: " + strings.Join(keywords(), " ")
 		if near := cib.Nearest(word.text, keywords()); near != "" {
 			remedy = "did you mean " + near + "?"
 		}
@@ -156,13 +156,13 @@ func (p *parser) problem(t token, msg, remedy string) *cib.Problem {
 // unexpected says what was found where something else was expected.
 func (p *parser) unexpected(t token, expected string) *cib.Problem {
 	if t.text == "" && !t.quoted {
-		return p.problem(t, p.toks[0].text+": the statement ends where "+expected+" is expected", "")
+		return p.problem(t, p.toks[0].text+": unexpected end of statement: expected "+expected, "")
 	}
 	remedy := ""
 	if near := cib.Nearest(t.text, slices.Sorted(maps.Keys(clauseWords))); near != "" && !strings.Contains(t.text, "=") {
 		remedy = "did you mean " + near + "?"
 	}
-	return p.problem(t, fmt.Sprintf("%s: found %q where %s is expected", p.toks[0].text, t.text, expected), remedy)
+	return p.problem(t, fmt.Sprintf("%s: unexpected %q: expected %s", p.toks[0].text, t.text, expected), remedy)
 }
 
 // id reads an identifier.
@@ -173,7 +173,7 @@ func (p *parser) id(what string) (string, *cib.Problem) {
 	}
 	if !validID(t.text) {
 		return "", p.problem(t, fmt.Sprintf("%s: %q is not a valid %s", p.toks[0].text, t.text, what),
-			"an identifier begins with a letter or _ and has only letters, digits, - _ and .")
+			"an identifier must start with a letter or _ and contain only letters, digits, '-', '_' and '.'")
 	}
 	p.at++
 	return t.text, nil
@@ -236,7 +236,7 @@ func (p *parser) score() (cib.Attr, bool, *cib.Problem) {
 		return attr("score", s), true, nil
 	}
 	if !validID(strings.TrimPrefix(word, "#")) {
-		return cib.Attr{}, false, p.problem(t, fmt.Sprintf("%s: %q is not a score", p.toks[0].text, word), "write a number, inf or -inf")
+		return cib.Attr{}, false, p.problem(t, fmt.Sprintf("%s: %q is not a score", p.toks[0].text, word), "use a number, inf or -inf")
 	}
 	return attr("score-attribute", word), true, nil
 }

@@ -53,7 +53,7 @@ func (p *parser) bundle() (*Statement, *cib.Problem) {
 	}
 	if !slices.ContainsFunc(kids, func(k *cib.Elem) bool { return slices.Contains(engines, k.Name()) }) {
 		t, _ := p.peek()
-		return nil, p.unexpected(t, "docker or podman with the image")
+		return nil, p.unexpected(t, "docker or podman with an image")
 	}
 	st.Elem = e.WithKids(kids)
 	return st, nil
@@ -89,7 +89,7 @@ func (p *parser) alert() (*Statement, *cib.Problem) {
 	}
 	path, more := p.peek()
 	if !more {
-		return nil, p.unexpected(path, "the path of the alert program")
+		return nil, p.unexpected(path, "the path of the alert agent")
 	}
 	p.at++
 	e := cib.New("alert", attr("id", id), attr("path", path.text))

@@ -64,11 +64,11 @@ func (p *parser) location() (*Statement, *cib.Problem) {
 	if at, _ := p.peek(); !ok {
 		return nil, p.unexpected(at, "SCORE: NODE or rule")
 	} else if score.Name != "score" {
-		return nil, p.problem(at, fmt.Sprintf("location %s: %q is not a score", id, score.Value), "write a number, inf or -inf before the colon")
+		return nil, p.problem(at, fmt.Sprintf("location %s: %q is not a score", id, score.Value), "use a number, inf or -inf before the colon")
 	}
 	node, more := p.peek()
 	if !more {
-		return nil, p.unexpected(node, "the name of a node")
+		return nil, p.unexpected(node, "a node name")
 	}
 	p.at++
 	return &Statement{ID: id, Elem: e.With("score", score.Value).With("node", node.text).WithKids(kids)}, nil
@@ -77,12 +77,12 @@ func (p *parser) location() (*Statement, *cib.Problem) {
 func (p *parser) locationOption(e *cib.Elem, at token, name, value string) (*cib.Elem, *cib.Problem) {
 	if name == "role" {
 		if !knownRole(value) {
-			return nil, p.problem(at, fmt.Sprintf("location %s: unknown role %q", e.ID(), value), "the roles are Started, Promoted, Unpromoted, Stopped")
+			return nil, p.problem(at, fmt.Sprintf("location %s: unknown role %q", e.ID(), value), "use Started, Promoted, Unpromoted or Stopped")
 		}
 		return e.With("role", roleWord(value)), nil
 	}
 	if !slices.Contains([]string{"always", "never", "exclusive"}, value) {
-		return nil, p.problem(at, fmt.Sprintf("location %s: resource-discovery %q is unknown", e.ID(), value), "write always, never or exclusive")
+		return nil, p.problem(at, fmt.Sprintf("location %s: invalid resource-discovery %q", e.ID(), value), "use always, never or exclusive")
 	}
 	return e.With("resource-discovery", value), nil
 }
@@ -104,11 +104,11 @@ func (p *parser) member(what string) (member, *cib.Problem) {
 	switch {
 	case what == "role" && has:
 		if !knownRole(word) {
-			return member{}, p.problem(t, fmt.Sprintf("%s: unknown role %q of %s", p.toks[0].text, word, id), "the roles are Started, Promoted, Unpromoted, Stopped")
+			return member{}, p.problem(t, fmt.Sprintf("%s: unknown role %q for %s", p.toks[0].text, word, id), "use Started, Promoted, Unpromoted or Stopped")
 		}
 		word = roleWord(word)
 	case has && !slices.Contains([]string{"start", "stop", "promote", "demote"}, word):
-		return member{}, p.problem(t, fmt.Sprintf("%s: unknown action %q of %s", p.toks[0].text, word, id), "the actions are start, stop, promote, demote")
+		return member{}, p.problem(t, fmt.Sprintf("%s: unknown action %q for %s", p.toks[0].text, word, id), "use start, stop, promote or demote")
 	}
 	return member{id, word, t.line}, nil
 }
@@ -151,7 +151,7 @@ func (p *parser) oneSet(what string, open token, closer string) ([]*cib.Elem, *c
 		t, more := p.peek()
 		if !more {
 			if closer != "" {
-				return nil, p.problem(open, fmt.Sprintf("%s: the set opened by %s is never closed", p.toks[0].text, open.text), "write "+closer+" after its last resource")
+				return nil, p.problem(open, fmt.Sprintf("%s: the set opened by %s is never closed", p.toks[0].text, open.text), "add "+closer+" after its last resource")
 			}
 			break
 		}
@@ -170,7 +170,7 @@ func (p *parser) oneSet(what string, open token, closer string) ([]*cib.Elem, *c
 				continue
 			}
 			if closer != "" {
-				return nil, p.problem(t, p.toks[0].text+": sets cannot be nested", "close the set by "+closer+" first")
+				return nil, p.problem(t, p.toks[0].text+": sets cannot be nested", "close the set with "+closer+" first")
 			}
 			break
 		}
@@ -194,7 +194,7 @@ func (p *parser) oneSet(what string, open token, closer string) ([]*cib.Elem, *c
 		runs[len(runs)-1] = append(runs[len(runs)-1], m)
 	}
 	if len(runs)+len(within) == 0 {
-		return nil, p.problem(open, p.toks[0].text+": an empty set", "name its resources")
+		return nil, p.problem(open, p.toks[0].text+": empty resource set", "add resources to the set")
 	}
 	var out []*cib.Elem
 	for _, run := range runs {
@@ -274,7 +274,7 @@ func (p *parser) colocation() (*Statement, *cib.Problem) {
 	if !ok {
 		score = attr("score", "INFINITY")
 	} else if score.Name != "score" {
-		return nil, p.problem(at, fmt.Sprintf("colocation %s: %q is not a score", id, score.Value), "write a number, inf or -inf before the colon")
+		return nil, p.problem(at, fmt.Sprintf("colocation %s: %q is not a score", id, score.Value), "use a number, inf or -inf before the colon")
 	}
 	e := cib.New("rsc_colocation", attr("id", id), score)
 	sets, err := p.sets("role", "")
@@ -317,7 +317,7 @@ func (p *parser) enough(sets []*cib.Elem, what string) *cib.Problem {
 		return nil
 	}
 	t, _ := p.peek()
-	return p.problem(t, what+" names no resource", "name those that it is about")
+	return p.problem(t, what+" does not specify any resources", "list the resources that it applies to")
 }
 
 // order reads ID [KIND:|SCORE:] FIRST THEN | SETS [symmetrical=BOOL].
@@ -381,7 +381,7 @@ func (p *parser) orderKind(id string) (string, *cib.Problem) {
 	}
 	score, ok := scoreWord(word)
 	if !ok {
-		remedy := "write Mandatory, Optional or Serialize"
+		remedy := "use Mandatory, Optional or Serialize"
 		if near := cib.Nearest(word, []string{"Mandatory", "Optional", "Serialize"}); near != "" {
 			remedy = "did you mean " + near + "?"
 		}
@@ -413,7 +413,7 @@ func (p *parser) ticket() (*Statement, *cib.Problem) {
 	at, _ := p.peek()
 	if _, policy, ok := p.option("loss-policy"); ok {
 		if !slices.Contains([]string{"stop", "demote", "fence", "freeze"}, policy) {
-			return nil, p.problem(at, fmt.Sprintf("rsc_ticket %s: unknown loss-policy %q", id, policy), "write stop, demote, fence or freeze")
+			return nil, p.problem(at, fmt.Sprintf("rsc_ticket %s: unknown loss-policy %q", id, policy), "use stop, demote, fence or freeze")
 		}
 		e = e.With("loss-policy", policy)
 	}

@@ -74,7 +74,7 @@ func (p *parser) topology() (*Statement, *cib.Problem) {
 		if rest, isAttr := strings.CutPrefix(t.text, "attr:"); isAttr {
 			name, value, ok := strings.Cut(rest, "=")
 			if !ok {
-				return nil, p.problem(t, fmt.Sprintf("fencing_topology: %q names no value", t.text), "write attr:NAME=VALUE")
+				return nil, p.problem(t, fmt.Sprintf("fencing_topology: missing value in %q", t.text), "use attr:NAME=VALUE")
 			}
 			target, more, index = attr("target-attribute", name), []cib.Attr{attr("target-value", value)}, 0
 			continue
@@ -85,7 +85,7 @@ func (p *parser) topology() (*Statement, *cib.Problem) {
 		}
 		for _, d := range strings.Split(t.text, ",") {
 			if !validID(d) {
-				return nil, p.problem(t, fmt.Sprintf("fencing_topology: %q is not a list of fence devices", t.text), "separate devices that must all succeed by commas without blanks")
+				return nil, p.problem(t, fmt.Sprintf("fencing_topology: %q is not a list of fence devices", t.text), "separate the devices of one level with commas, without spaces")
 			}
 		}
 		index++
@@ -140,7 +140,7 @@ func (p *parser) permissions() ([]*cib.Elem, *cib.Problem) {
 				return nil, p.unexpected(s, "xpath:, ref:, tag:, attribute: or one of meta: params: utilization: location: property node nodeattr nodeutil status cib")
 			}
 			if _, twice := e.Lookup(a.Name); twice {
-				return nil, p.problem(s, fmt.Sprintf("%s: a second %s in one permission", p.toks[0].text, a.Name), "write "+t.text+" again before it")
+				return nil, p.problem(s, fmt.Sprintf("%s: duplicate %s in one permission", p.toks[0].text, a.Name), "repeat "+t.text+" before it to start a new permission")
 			}
 			e = e.With(a.Name, a.Value)
 			p.at++
@@ -148,7 +148,7 @@ func (p *parser) permissions() ([]*cib.Elem, *cib.Problem) {
 		}
 		if n == 0 {
 			s, _ := p.peek()
-			return nil, p.unexpected(s, "what may be "+map[string]string{"read": "read", "write": "written", "deny": "denied"}[t.text])
+			return nil, p.unexpected(s, "the target of the "+t.text+" permission")
 		}
 		out = append(out, e)
 	}
@@ -216,7 +216,7 @@ func (p *parser) target() (*Statement, *cib.Problem) {
 	kind := p.toks[0].text
 	t, more := p.peek()
 	if !more {
-		return nil, p.unexpected(t, "an account")
+		return nil, p.unexpected(t, "a user or group name")
 	}
 	p.at++
 	e := cib.New(kind, attr("id", t.text))
@@ -235,7 +235,7 @@ func (p *parser) target() (*Statement, *cib.Problem) {
 func (p *parser) user() (*Statement, *cib.Problem) {
 	t, more := p.peek()
 	if !more {
-		return nil, p.unexpected(t, "an account")
+		return nil, p.unexpected(t, "a user or group name")
 	}
 	p.at++
 	e := cib.New("acl_target", attr("id", t.text))
@@ -246,8 +246,8 @@ func (p *parser) user() (*Statement, *cib.Problem) {
 		}
 		role, ok := strings.CutPrefix(r.text, "role:")
 		if !ok {
-			return nil, p.problem(r, fmt.Sprintf("user %s: rules for a single user are no longer possible", t.text),
-				"write the rules as a role, and acl_target "+t.text+" with the name of that role")
+			return nil, p.problem(r, fmt.Sprintf("user %s: per-user rules are no longer supported", t.text),
+				"define the rules in a role, then add acl_target "+t.text+" with the name of that role")
 		}
 		p.at++
 		e = e.Append(cib.New("role", attr("id", role)))
@@ -260,7 +260,7 @@ func (p *parser) tag() (*Statement, *cib.Problem) {
 	t, more := p.peek()
 	id := strings.TrimSuffix(t.text, ":")
 	if !more || !validID(id) {
-		return nil, p.unexpected(t, "the name of a tag")
+		return nil, p.unexpected(t, "a tag name")
 	}
 	p.at++
 	e := cib.New("tag", attr("id", id))
@@ -296,7 +296,7 @@ func (p *parser) delete() (*Statement, *cib.Problem) {
 	}
 	if len(st.removes) == 0 {
 		t, _ := p.peek()
-		return nil, p.unexpected(t, "the name of an object")
+		return nil, p.unexpected(t, "an object name")
 	}
 	return st, nil
 }
@@ -309,11 +309,11 @@ func (p *parser) xml() (*Statement, *cib.Problem) {
 	}
 	e, err := cib.Parse([]byte(body))
 	if err != nil {
-		return nil, p.problem(p.toks[0], "xml: "+err.Error(), "write one XML element, each line but its last ending in a backslash")
+		return nil, p.problem(p.toks[0], "xml: "+err.Error(), "enter a single XML element, and end every line except the last with a backslash")
 	}
 	kind, ok := xmlKinds[e.Name()]
 	if !ok {
-		return nil, p.problem(p.toks[0], fmt.Sprintf("xml: <%s> is not an object of a configuration", e.Name()), "")
+		return nil, p.problem(p.toks[0], fmt.Sprintf("xml: <%s> is not a configuration object", e.Name()), "")
 	}
 	id := e.ID()
 	switch e.Name() {
@@ -321,13 +321,13 @@ func (p *parser) xml() (*Statement, *cib.Problem) {
 		id = e.Get("uname")
 	case "rsc_defaults", "op_defaults":
 		if len(e.Kids()) != 1 {
-			return nil, p.problem(p.toks[0], fmt.Sprintf("xml: <%s> needs one set of attributes", e.Name()), "")
+			return nil, p.problem(p.toks[0], fmt.Sprintf("xml: <%s> must contain exactly one attribute set", e.Name()), "")
 		}
 		e = e.Kids()[0]
 		id = e.ID()
 	}
 	if id == "" && e.Name() != "fencing-topology" {
-		return nil, p.problem(p.toks[0], fmt.Sprintf("xml: <%s> has no id", e.Name()), "give it an id")
+		return nil, p.problem(p.toks[0], fmt.Sprintf("xml: <%s> has no id", e.Name()), "add an id attribute")
 	}
 	st := &Statement{Kind: kind, ID: id, Elem: e, nodeID: ""}
 	if e.Name() == "node" {

@@ -19,12 +19,12 @@ func (p *parser) node() (*Statement, *cib.Problem) {
 	}
 	t, more := p.peek()
 	if !more {
-		return nil, p.unexpected(t, "the name of a node")
+		return nil, p.unexpected(t, "a node name")
 	}
 	p.at++
 	name, kind, typed := strings.Cut(t.text, ":")
 	if typed && !slices.Contains([]string{"normal", "member", "ping", "remote"}, kind) {
-		return nil, p.problem(t, fmt.Sprintf("node %s: unknown type %q", name, kind), "a node is of type member, remote or ping")
+		return nil, p.problem(t, fmt.Sprintf("node %s: unknown type %q", name, kind), "use member, remote or ping")
 	}
 	st.ID = name
 	e := cib.New("node", attr("uname", name))
@@ -62,7 +62,7 @@ func (p *parser) node() (*Statement, *cib.Problem) {
 func (p *parser) agentType() ([]cib.Attr, *cib.Problem) {
 	t, more := p.peek()
 	if !more {
-		return nil, p.unexpected(t, "an agent such as ocf:heartbeat:IPaddr2")
+		return nil, p.unexpected(t, "a resource agent such as ocf:heartbeat:IPaddr2")
 	}
 	p.at++
 	if ref, ok := strings.CutPrefix(t.text, "@"); ok {
@@ -71,23 +71,23 @@ func (p *parser) agentType() ([]cib.Attr, *cib.Problem) {
 	class, rest, two := strings.Cut(t.text, ":")
 	if !two {
 		if !validID(t.text) {
-			return nil, p.problem(t, fmt.Sprintf("%s: %q is not an agent", p.toks[0].text, t.text), "write CLASS:PROVIDER:TYPE such as ocf:heartbeat:IPaddr2, or @TEMPLATE")
+			return nil, p.problem(t, fmt.Sprintf("%s: invalid resource agent %q", p.toks[0].text, t.text), "use CLASS:PROVIDER:TYPE, such as ocf:heartbeat:IPaddr2, or @TEMPLATE")
 		}
 		return []cib.Attr{attr("class", "ocf"), attr("provider", "heartbeat"), attr("type", t.text)}, nil
 	}
 	if class != "ocf" {
 		if !slices.Contains([]string{"lsb", "systemd", "upstart", "service", "stonith", "nagios", "heartbeat"}, class) {
-			remedy := "the classes are ocf, systemd, lsb, service, stonith"
+			remedy := "use ocf, systemd, lsb, service or stonith"
 			if near := cib.Nearest(class, []string{"ocf", "systemd", "lsb", "service", "stonith"}); near != "" {
 				remedy = "did you mean " + near + "?"
 			}
-			return nil, p.problem(t, fmt.Sprintf("%s: unknown class of agents %q in %s", p.toks[0].text, class, t.text), remedy)
+			return nil, p.problem(t, fmt.Sprintf("%s: unknown resource class %q in %s", p.toks[0].text, class, t.text), remedy)
 		}
 		return []cib.Attr{attr("class", class), attr("type", rest)}, nil
 	}
 	provider, typ, three := strings.Cut(rest, ":")
 	if !three || provider == "" || typ == "" {
-		return nil, p.problem(t, fmt.Sprintf("%s: %q names no provider", p.toks[0].text, t.text), "write ocf:PROVIDER:TYPE, for example ocf:heartbeat:"+rest)
+		return nil, p.problem(t, fmt.Sprintf("%s: missing provider in %q", p.toks[0].text, t.text), "use ocf:PROVIDER:TYPE, for example ocf:heartbeat:"+rest)
 	}
 	return []cib.Attr{attr("class", "ocf"), attr("provider", provider), attr("type", typ)}, nil
 }
@@ -212,13 +212,13 @@ func (p *parser) op() (*cib.Elem, *cib.Problem) {
 		p.at++
 		if !slices.Contains(opNames, n) {
 			if slices.ContainsFunc(loose, func(nv *cib.Elem) bool { return nv.Get("name") == n }) {
-				return nil, p.problem(t, fmt.Sprintf("%s: %s of operation %s is given twice", p.toks[0].text, n, name), "remove one of the two")
+				return nil, p.problem(t, fmt.Sprintf("%s: duplicate %s in operation %s", p.toks[0].text, n, name), "remove one of the two")
 			}
 			loose = append(loose, cib.New("nvpair", attr("name", n), attr("value", v)))
 			continue
 		}
 		if _, twice := op.Lookup(n); twice {
-			return nil, p.problem(t, fmt.Sprintf("%s: %s of operation %s is given twice", p.toks[0].text, n, name), "remove one of the two")
+			return nil, p.problem(t, fmt.Sprintf("%s: duplicate %s in operation %s", p.toks[0].text, n, name), "remove one of the two")
 		}
 		if n == "role" {
 			v = roleWord(v)
@@ -256,7 +256,7 @@ func (p *parser) monitor() (*Statement, *cib.Problem) {
 	p.at++
 	rsc, role, _ := strings.Cut(t.text, ":")
 	if !validID(rsc) {
-		return nil, p.problem(t, fmt.Sprintf("monitor: %q is not a resource name", rsc), "")
+		return nil, p.problem(t, fmt.Sprintf("monitor: invalid resource name %q", rsc), "")
 	}
 	op := cib.New("op", attr("name", "monitor"))
 	when, more := p.peek()

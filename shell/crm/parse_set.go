@@ -138,7 +138,7 @@ func (p *parser) rule(inSet bool) (*cib.Elem, *cib.Problem) {
 		r = r.With("score", "INFINITY")
 	}
 	if inSet && score.Name == "score-attribute" {
-		return nil, p.problem(start, fmt.Sprintf("%s: %q is not a score", p.toks[0].text, score.Value), "only rules of location constraints take a score from a node attribute")
+		return nil, p.problem(start, fmt.Sprintf("%s: %q is not a score", p.toks[0].text, score.Value), "a node attribute can be used as a score only in location rules")
 	}
 	var kids []*cib.Elem
 	op := ""
@@ -153,7 +153,7 @@ func (p *parser) rule(inSet bool) (*cib.Elem, *cib.Problem) {
 			break
 		}
 		if op != "" && op != t.text {
-			return nil, p.problem(t, p.toks[0].text+": and and or are mixed in one rule", "write one rule for each, or join all expressions by the same word")
+			return nil, p.problem(t, p.toks[0].text+": cannot mix \"and\" and \"or\" in one rule", "use separate rules, or join all expressions with the same operator")
 		}
 		op = t.text
 		p.at++
@@ -177,7 +177,7 @@ func (p *parser) expression() (*cib.Elem, *cib.Problem) {
 	case "defined", "not_defined":
 		a, more := p.peek()
 		if !more {
-			return nil, p.unexpected(a, "the name of a node attribute")
+			return nil, p.unexpected(a, "a node attribute name")
 		}
 		p.at++
 		return cib.New("expression", attr("operation", t.text), attr("attribute", a.text)), nil

@@ -54,7 +54,7 @@ func (c *compiler) resolveIn(e *cib.Elem, byID map[string]*cib.Elem, lines map[s
 func (c *compiler) resolveOne(e *cib.Elem, ref string, byID map[string]*cib.Elem, line int) *cib.Elem {
 	to := byID[ref]
 	if to == nil {
-		c.fail(line, "", fmt.Sprintf("$id-ref=%s: there is no object or set of that name", ref), "")
+		c.fail(line, "", fmt.Sprintf("$id-ref=%s: no object or set has that ID", ref), "")
 		return e
 	}
 	if to.Name() == e.Name() {
@@ -63,6 +63,6 @@ func (c *compiler) resolveOne(e *cib.Elem, ref string, byID map[string]*cib.Elem
 	if set := to.Child(e.Name()); set != nil && set.ID() != "" {
 		return e.With("id-ref", set.ID())
 	}
-	c.fail(line, "", fmt.Sprintf("$id-ref=%s: %s has no %s that could be referred to", ref, ref, e.Name()), "name a set with $id=, and refer to that")
+	c.fail(line, "", fmt.Sprintf("$id-ref=%s: %s has no %s to refer to", ref, ref, e.Name()), "give the set an ID with $id=, and refer to that ID")
 	return e
 }

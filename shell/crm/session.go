@@ -103,30 +103,30 @@ type command struct {
 // commands are those that are not statements.
 func commands() map[string]command {
 	return map[string]command{
-		"show":         {"show [xml] [changed] [NAME…]", "show the configuration, or some objects", (*Session).show},
-		"edit":         {"edit [NAME…]", "edit the configuration, or some objects, as text", (*Session).edit},
-		"delete":       {"delete [--force] NAME… [--force]", "remove objects", (*Session).remove},
-		"rename":       {"rename OLD NEW", "give an object another name, also wherever it is referred to", (*Session).rename},
+		"show":         {"show [xml] [changed] [NAME…]", "show the configuration or selected objects", (*Session).show},
+		"edit":         {"edit [NAME…]", "edit the configuration or selected objects in a text editor", (*Session).edit},
+		"delete":       {"delete [--force] NAME… [--force]", "delete objects", (*Session).remove},
+		"rename":       {"rename OLD NEW", "rename an object and update all references to it", (*Session).rename},
 		"modgroup":     {"modgroup GROUP add|remove RSC [before|after] [RSC]", "change the members of a group", (*Session).modgroup},
 		"set":          {"set ID.[OP.[INTERVAL.]]NAME VALUE", "set one attribute", (*Session).set},
 		"get_property": {"get_property NAME…", "show the value of cluster options", (*Session).getProperty},
-		"load":         {"load [xml] update|replace|push FILE", "read a configuration from a file", (*Session).load},
-		"save":         {"save [xml] FILE [NAME…]", "write the configuration to a file", (*Session).save},
-		"verify":       {"verify", "check the configuration", (*Session).verify},
-		"simulate":     {"simulate" + simulateWords, "show what would happen", (*Session).simulate},
-		"ptest":        {"ptest" + simulateWords, "the same as simulate", (*Session).simulate},
-		"commit":       {"commit [force|replace…]", "send the changes to the cluster", (*Session).commit},
-		"refresh":      {"refresh", "drop the changes and read what the cluster has", func(*Session, []string) Reply { return Reply{Effect: Refresh{}} }},
-		"erase":        {"erase [nodes]", "remove everything but the nodes, or only the nodes", (*Session).erase},
-		"upgrade":      {"upgrade [force]", "bring the configuration to the newest vocabulary", (*Session).upgrade},
-		"schema":       {"schema", "show the vocabulary of the configuration", (*Session).schema},
+		"load":         {"load [xml] update|replace|push FILE", "load a configuration from a file", (*Session).load},
+		"save":         {"save [xml] FILE [NAME…]", "save the configuration to a file", (*Session).save},
+		"verify":       {"verify", "check the configuration for errors", (*Session).verify},
+		"simulate":     {"simulate" + simulateWords, "preview the effect of the pending changes", (*Session).simulate},
+		"ptest":        {"ptest" + simulateWords, "alias for simulate", (*Session).simulate},
+		"commit":       {"commit [force|replace…]", "commit the pending changes to the cluster", (*Session).commit},
+		"refresh":      {"refresh", "discard the pending changes and reload the CIB", func(*Session, []string) Reply { return Reply{Effect: Refresh{}} }},
+		"erase":        {"erase [nodes]", "remove everything except the nodes, or only the nodes", (*Session).erase},
+		"upgrade":      {"upgrade [force]", "upgrade the configuration to the latest schema version", (*Session).upgrade},
+		"schema":       {"schema", "show the schema version of the configuration", (*Session).schema},
 		"help":         {"help [COMMAND…]", "list the commands", (*Session).help},
 		"up":           {"up", "leave this level", (*Session).quit},
-		"end":          {"end", "the same as up", (*Session).quit},
-		"cd":           {"cd [LEVEL]", "leave this level, maybe for another", (*Session).quit},
-		"exit":         {"exit", "leave the shell", (*Session).quit},
-		"quit":         {"quit", "leave the shell", (*Session).quit},
-		"bye":          {"bye", "leave the shell", (*Session).quit},
+		"end":          {"end", "alias for up", (*Session).quit},
+		"cd":           {"cd [LEVEL]", "leave this level, or change to another level", (*Session).quit},
+		"exit":         {"exit", "exit the shell", (*Session).quit},
+		"quit":         {"quit", "exit the shell", (*Session).quit},
+		"bye":          {"bye", "exit the shell", (*Session).quit},
 	}
 }
 
@@ -199,7 +199,7 @@ func (s *Session) Edited(e EditText, text string) Reply {
 		return Reply{}
 	}
 	if strings.TrimSpace(text) == "" {
-		return failed("the text is empty; nothing is changed", "to remove objects, \"delete NAME\"; to remove everything, \"erase\"")
+		return failed("the input is empty; nothing was changed", "use \"delete NAME\" to remove an object, or \"erase\" to remove everything")
 	}
 	if len(e.Names) == 0 {
 		return s.Loaded(text, Replace)
@@ -315,7 +315,7 @@ func (s *Session) names() []string {
 }
 
 func (s *Session) noObject(name string) cib.Problem {
-	p := cib.Problem{Severity: cib.Error, ID: name, Msg: "there is no object " + name}
+	p := cib.Problem{Severity: cib.Error, ID: name, Msg: "object " + name + " not found"}
 	if near := cib.Nearest(name, s.names()); near != "" {
 		p.Remedy = "did you mean " + near + "?"
 	}
@@ -339,7 +339,7 @@ func (s *Session) getProperty(args []string) Reply {
 		v, _ := option.Lookup(option.Text(name), cib.OptionsAsWritten(s.work))
 		if v == "" {
 			if _, known := cib.ClusterOption(name); !known {
-				return failed("there is no cluster option "+name, "")
+				return failed("unknown cluster option "+name, "")
 			}
 		}
 		b.WriteString(v + "\n")
@@ -434,7 +434,7 @@ func (s *Session) help(args []string) Reply {
 		case isStatement:
 			b.WriteString(form + "\n")
 		default:
-			return failed("there is no help on "+n, "\"help\" lists commands and statements")
+			return failed("no help available for "+n, "run \"help\" to list commands and statements")
 		}
 	}
 	if len(args) == 0 {

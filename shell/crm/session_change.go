@@ -15,7 +15,7 @@ var referring = []string{"rsc", "with-rsc", "first", "then", "template", "refere
 func (s *Session) rename(args []string) Reply {
 	old, name := args[0], args[1]
 	if !validID(name) {
-		return failed(fmt.Sprintf("rename: %q is not a valid name", name), "a name begins with a letter or _ and has only letters, digits, - _ and .")
+		return failed(fmt.Sprintf("rename: %q is not a valid name", name), "a name must start with a letter or _ and contain only letters, digits, '-', '_' and '.'")
 	}
 	taken, found := false, false
 	s.work.Child("configuration").Walk(func(e *cib.Elem) bool {
@@ -29,7 +29,7 @@ func (s *Session) rename(args []string) Reply {
 	case !found:
 		return Reply{Problems: []cib.Problem{s.noObject(old)}}
 	case taken:
-		return failed("rename: the name "+name+" is already taken", "choose another one")
+		return failed("rename: the name "+name+" is already in use", "choose a different name")
 	}
 	conf := renamed(s.work.Child("configuration"), old, name)
 	return s.take(s.work.Put(conf))
@@ -78,7 +78,7 @@ func (s *Session) modgroup(args []string) Reply {
 	usage := "usage: " + commands()["modgroup"].usage
 	group := findResource(s.work.Path("configuration", "resources"), args[0])
 	if group == nil || group.Name() != "group" {
-		return failed("modgroup: there is no group "+args[0], s.noObject(args[0]).Remedy)
+		return failed("modgroup: group "+args[0]+" not found", s.noObject(args[0]).Remedy)
 	}
 	var members []string
 	for p := range group.Named("primitive") {
@@ -100,7 +100,7 @@ func (s *Session) modgroup(args []string) Reply {
 		if len(args) == 5 {
 			i := slices.Index(members, args[4])
 			if i < 0 || args[3] != "before" && args[3] != "after" {
-				return failed(fmt.Sprintf("modgroup: %s %s: no such place in %s", args[3], args[4], args[0]), usage)
+				return failed(fmt.Sprintf("modgroup: invalid position \"%s %s\" in group %s", args[3], args[4], args[0]), usage)
 			}
 			if place = i; args[3] == "after" {
 				place = i + 1
@@ -138,7 +138,7 @@ func (s *Session) set(args []string) Reply {
 	rest := parts[n+1:]
 	next := setIn(at.Elem, rest, args[1])
 	if next == nil {
-		return failed(fmt.Sprintf("set: %s has no %s", at.Elem.ID(), strings.Join(rest, ".")), "an attribute must be there already; define it by a statement")
+		return failed(fmt.Sprintf("set: %s has no %s", at.Elem.ID(), strings.Join(rest, ".")), "set changes only existing attributes; use \"edit\" to add one")
 	}
 	return s.take(at.Set(next))
 }

@@ -87,7 +87,7 @@ func (d *deletion) containers(resources *cib.Elem, named []string) []string {
 			if !left && !slices.Contains(named, e.ID()) {
 				d.gone[e.ID()] = true
 				out = append(out, e.ID())
-				d.tell("%s:%s has nothing left, and is deleted", kindOfElem(e), e.ID())
+				d.tell("empty %s:%s deleted", kindOfElem(e), e.ID())
 				more = true
 			}
 			return true

@@ -64,8 +64,8 @@ func (s *Session) taken(sts []Statement) []cib.Problem {
 			continue
 		}
 		if old := there[space(st.Kind)+st.ID]; old != nil {
-			out = append(out, cib.Problem{Line: st.Line, ID: st.ID, Severity: cib.Error, Msg: fmt.Sprintf("%s %s: there is already a %s of that name", st.Kind, st.ID, kindOfElem(old)),
-				Remedy: fmt.Sprintf("choose another name; to change what is there, \"edit %s\", \"set %s.NAME VALUE\", or \"load update FILE\"", st.ID, st.ID)})
+			out = append(out, cib.Problem{Line: st.Line, ID: st.ID, Severity: cib.Error, Msg: fmt.Sprintf("%s %s: a %s with that ID already exists", st.Kind, st.ID, kindOfElem(old)),
+				Remedy: fmt.Sprintf("choose a different ID, or change the existing object with \"edit %s\", \"set %s.NAME VALUE\" or \"load update FILE\"", st.ID, st.ID)})
 		}
 	}
 	return out
@@ -88,12 +88,12 @@ func Erasure(before, after *cib.Elem) *cib.Problem {
 	loss := fmt.Sprintf("%d resources", resources)
 	switch resources {
 	case 0:
-		loss = "all that is configured"
+		loss = "the entire configuration"
 	case 1:
 		loss = "1 resource"
 	}
-	return &cib.Problem{Severity: cib.Error, Msg: "the text defines nothing; it would delete " + loss,
-		Remedy: "check where the text comes from; --force deletes all the same"}
+	return &cib.Problem{Severity: cib.Error, Msg: "the input defines no objects; loading it would delete " + loss,
+		Remedy: "check the input, or use --force to load it anyway"}
 }
 
 // defines tells whether a configuration says more than the cluster itself writes.

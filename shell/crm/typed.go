@@ -58,19 +58,19 @@ func (m *mender) line(line string, n int) string {
 		case invisible(r) && before >= 0x80 && next >= 0x80 && !slip(before) && !slip(next):
 			// It joins letters or signs, as in many scripts.
 		case invisible(r) && m.quote != 0:
-			m.warn(n, fmt.Sprintf("there is an invisible character (%U) in the quoted text", r), "remove it, if it came with copying")
+			m.warn(n, fmt.Sprintf("quoted text contains an invisible character (%U)", r), "remove it if it was pasted by accident")
 		case exoticBlank(r) && m.quote != 0 && !strings.Contains(line[:i], "description="):
-			m.warn(n, fmt.Sprintf("there is a %s in the quoted text", blankName(r)), "make it a plain blank, or remove it, if it came with copying")
+			m.warn(n, fmt.Sprintf("quoted text contains a %s", blankName(r)), "remove it or replace it with a regular space if it was pasted by accident")
 		case m.quote != 0:
 		case invisible(r):
-			m.warn(n, fmt.Sprintf("an invisible character (%U) is left out", r), "it came with copying; type the word again")
+			m.warn(n, fmt.Sprintf("ignoring an invisible character (%U)", r), "it was probably pasted by accident; retype the word")
 			text = ""
 		case exoticBlank(r):
-			m.warn(n, fmt.Sprintf("a %s is read as a blank", blankName(r)), "it came with copying; type a blank")
+			m.warn(n, fmt.Sprintf("treating a %s as a regular space", blankName(r)), "it was probably pasted by accident; replace it with a regular space")
 			text = " "
 		case before == ' ' || before == '\t' || before == '=':
 			if word := typographic(line[i:]); word > 0 {
-				m.warn(n, fmt.Sprintf("%c is no quote here, and is read as \"", r), "write \" or '")
+				m.warn(n, fmt.Sprintf("treating the typographic quote %c as \"", r), "use \" or '")
 				_, last := utf8.DecodeLastRuneInString(line[i : i+word])
 				text = Quote(line[i+size : i+word-last])
 				size = word
@@ -115,5 +115,5 @@ func blankName(r rune) string {
 	if r == '\u00a0' || r == '\u202f' {
 		return "no-break space"
 	}
-	return fmt.Sprintf("blank of another kind (%U)", r)
+	return fmt.Sprintf("Unicode space (%U)", r)
 }

@@ -67,7 +67,7 @@ func (s *shell) checkArguments(c *command, args []string) error {
 	}
 	for _, name := range pcsdOptions {
 		if s.opt.has(name) {
-			s.warn("Warning: '--%s' has no effect: there is no pcsd", name)
+			s.warn("Warning: '--%s' has no effect: Mainstay does not use pcsd", name)
 		}
 	}
 	return nil

@@ -72,7 +72,7 @@ func (s nodes) setup(args []string) error {
 	}
 	e := Setup{Name: name, Start: s.opt.has("start"), Enable: s.opt.has("enable"), Force: s.opt.has("force")}
 	if len(name) > 15 {
-		s.doubt("Cluster name '%s' is too long: at most 15 characters go into the names of GFS2 file systems", name)
+		s.doubt("Cluster name '%s' is too long: GFS2 file system names allow at most 15 characters", name)
 	}
 	for i, a := range args {
 		switch v, ok := strings.CutPrefix(a, "addr="); {
@@ -80,7 +80,7 @@ func (s nodes) setup(args []string) error {
 			n := &e.Nodes[len(e.Nodes)-1]
 			n.Addrs = append(n.Addrs, v)
 		case slices.Contains([]string{"transport", "totem", "quorum", "link", "crypto", "compression"}, a):
-			return fmt.Errorf("cluster setup: '%s' is not done here; \"mainstay config check\" explains every setting, which the configuration file takes in corosync.conf's words", strings.Join(args[i:], " "))
+			return fmt.Errorf("cluster setup: '%s' is not supported; set these options in the configuration file, which uses corosync.conf syntax, and verify them with \"mainstay config check\"", strings.Join(args[i:], " "))
 		case strings.Contains(a, "="):
 			return fmt.Errorf("Unexpected option '%s'", a)
 		case slices.ContainsFunc(e.Nodes, func(n SetupNode) bool { return n.Name == a }):
@@ -186,7 +186,7 @@ func (s nodes) showCIB(args []string) error {
 	}
 	e := sectionOf(s.root, scope)
 	if e == nil {
-		return fmt.Errorf("unable to get cib, the section '%s' is not in it", scope)
+		return fmt.Errorf("unable to get cib, section '%s' not found", scope)
 	}
 	if len(rest) == 0 {
 		s.print("%s", e.String())
@@ -232,10 +232,10 @@ func (s nodes) pushCIB(args []string) error {
 	switch {
 	case scope != "" && doc.Name() == "cib":
 		if doc = sectionOf(doc, scope); doc == nil {
-			return fmt.Errorf("unable to push cib, the section '%s' is not in %s", scope, rest[0])
+			return fmt.Errorf("unable to push cib, section '%s' not found in %s", scope, rest[0])
 		}
 	case scope != "" && doc.Name() != scope:
-		return fmt.Errorf("unable to push cib, %s holds '%s', not '%s'", rest[0], doc.Name(), scope)
+		return fmt.Errorf("unable to push cib, %s contains '%s', expected '%s'", rest[0], doc.Name(), scope)
 	}
 	switch doc.Name() {
 	case "cib":

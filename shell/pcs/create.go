@@ -185,7 +185,7 @@ func (s *shell) findAgent(c *creation, word string) error {
 		case 0:
 			s.fault("Unable to find agent '%s', try specifying its full name", word)
 			if strings.Contains(word, "=") {
-				s.warn("Hint: '%s' stands where the name of the resource belongs, and '%s' where the agent does: write a name before the agent.", c.id, word)
+				s.warn("Hint: '%s' was read as the resource ID and '%s' as the agent. Specify a resource ID before the agent.", c.id, word)
 			}
 			return errSaid
 		case 1:

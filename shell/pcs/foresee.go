@@ -203,7 +203,7 @@ func relocating(forReal bool) func(*shell, []string) error {
 				continue
 			}
 			if r := s.call("cibadmin", "--delete", "--xml-text", `<rsc_location id="`+p.ID()+`"/>`); r.Code != 0 {
-				return fmt.Errorf("unable to remove the constraint %s: \"pcs resource relocate clear\" does\n%s", p.ID(), strings.TrimSpace(r.Err+r.Out))
+				return fmt.Errorf("unable to remove the constraint %s, run \"pcs resource relocate clear\" to remove it\n%s", p.ID(), strings.TrimSpace(r.Err+r.Out))
 			}
 		}
 		if waited.Code != 0 {

@@ -208,7 +208,7 @@ func (s constraints) deleteOrders(args []string) error {
 	}
 	for _, id := range args {
 		if !slices.ContainsFunc(s.conf("constraints").Kids(), func(c *cib.Elem) bool { return c.Name() == "rsc_order" && names(c, id) }) {
-			s.warn("Warning: '%s' is in no ordering constraint", id)
+			s.warn("Warning: '%s' is not in any ordering constraint", id)
 		}
 	}
 	s.putConf(s.conf("constraints").WithKids(kept))

@@ -148,8 +148,8 @@ func by[T ~struct{ *shell }](run func(T, []string) error) func(*shell, []string)
 
 // The ways to fail that have no message of their own.
 var (
-	errSaid = errors.New("said already") // with the closing line that pcs has for several errors
-	errDone = errors.New("exit code 1")  // without it
+	errSaid = errors.New("error already reported") // with the closing line that pcs has for several errors
+	errDone = errors.New("exit code 1")            // without it
 )
 
 // exitCode ends a command with the exit code of what it ran, about which all is said.

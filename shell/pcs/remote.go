@@ -27,7 +27,7 @@ func (s building) addRemote(args []string) error {
 	if s.opt.has("f") {
 		return nil // an invitation would change the running cluster
 	}
-	s.effect = Own{Before: fmt.Sprintf("%s: within an hour, run there: mainstay join --remote --name %s ", name, name), Args: []string{"invite"}}
+	s.effect = Own{Before: fmt.Sprintf("%s: run this on the node within an hour: mainstay join --remote --name %s ", name, name), Args: []string{"invite"}}
 	return nil
 }
 

@@ -9,34 +9,34 @@ import (
 // otherwise, each with what to do instead. A path stands for all that begins with it,
 // as far as no longer one is a command.
 var elsewhere = []struct{ path, instead string }{
-	{"booth", "sites, arbitrators and tickets are lines of /etc/booth/booth.conf, which is to be the same on all members; the nodes need no resource for it"},
-	{"client", "there is no pcsd to be known to: root and the group haclient may use the cluster's socket, \"pcs acl\" says what for"},
-	{"cluster authkey", "\"mainstay cluster rekey\" gives all members a new key while the cluster runs"},
-	{"cluster config update", "edit the configuration file, see \"mainstay config check\", then \"mainstay cluster reload\" has all members take it over"},
-	{"cluster config uuid", "a cluster is known by its name and key; it needs no other mark"},
-	{"cluster destroy", "\"pcs cluster stop\", then remove /etc/mainstay and /var/lib/mainstay of this machine; the others forget it by \"mainstay node remove NODE\""},
-	{"cluster link", "links are the ringN_addr of each node in the configuration file (up to eight); \"mainstay cluster reload\" has all members take them over"},
-	{"cluster node add-guest", "\"pcs resource update RESOURCE meta remote-node=NAME\" makes a resource a guest node; /etc/pacemaker/authkey has to be the same there"},
-	{"cluster node delete-guest", "\"pcs resource meta RESOURCE remote-node=\" makes it an ordinary resource again"},
-	{"cluster node remove-guest", "\"pcs resource meta RESOURCE remote-node=\" makes it an ordinary resource again"},
-	{"cluster pcsd-status", "there is no pcsd; \"mainstay status --links\" tells who reaches whom"},
-	{"cluster uidgid", "no program speaks to the membership layer directly; root and the group haclient may use the cluster's socket"},
-	{"config backup", "\"pcs cluster cib FILE\" saves the configuration; the membership's is a file of its own, the same on all nodes"},
-	{"config checkpoint", "every plan is kept with the configuration it was made for: \"mainstay history\" lists them"},
-	{"config restore", "\"pcs cluster cib-push --config FILE\" restores a configuration that \"pcs cluster cib FILE\" saved"},
-	{"dr", "tickets move services between sites, see \"mainstay ticket\"; \"mainstay site\" compares their configurations"},
-	{"host deauth", "nodes are not known by passwords; \"mainstay node remove NODE\" has the cluster forget one"},
-	{"pcsd", "there is no pcsd: nodes trust each other by the cluster's key, its console by its own certificate"},
-	{"qdevice", "\"mainstay witness\" is an arbiter, an installed corosync-qnetd is set up by its own tools"},
-	{"quorum device add", "\"mainstay witness invite\" on the arbiter and \"mainstay witness join TOKEN\" here, or quorum { device { … } } in the configuration file and \"mainstay cluster reload\""},
-	{"quorum device", "\"corosync-quorumtool\" shows the device's vote, \"mainstay witness leave\" takes it out, the configuration file has its settings"},
-	{"quorum unblock", "wait_for_all is a setting of the configuration file: change it there and start the nodes that are to go on"},
-	{"quorum update", "edit quorum { … } in the configuration file, then \"mainstay cluster reload\" has all members take it over"},
-	{"status booth", "\"pcs booth status\" tells what the members say, \"mainstay ticket\" more of it"},
-	{"status pcsd", "there is no pcsd; \"mainstay status --links\" tells who reaches whom"},
-	{"status qdevice", "\"mainstay witness status\" on the arbiter tells which clusters it knows"},
-	{"stonith sbd", "the daemon feeds the watchdog itself: set stonith-watchdog-timeout, and resources { watchdog_device } in the configuration file"},
-	{"stonith update-scsi-devices", "\"pcs stonith update ID devices=…\" changes them; what runs is unfenced anew"},
+	{"booth", "define sites, arbitrators and tickets in /etc/booth/booth.conf, which must be identical on all booth members; no booth resource is needed"},
+	{"client", "Mainstay does not use pcsd; root and members of the haclient group can use the cluster socket, and \"pcs acl\" sets their permissions"},
+	{"cluster authkey", "use \"mainstay cluster rekey\" to replace the authentication key while the cluster is running"},
+	{"cluster config update", "edit the configuration file, verify it with \"mainstay config check\", and apply it to all nodes with \"mainstay cluster reload\""},
+	{"cluster config uuid", "a cluster is identified by its name and authentication key, and does not need a UUID"},
+	{"cluster destroy", "run \"pcs cluster stop\" and delete /etc/mainstay and /var/lib/mainstay on this node, then run \"mainstay node remove NODE\" on a remaining node"},
+	{"cluster link", "set ringN_addr for each node in the configuration file (up to eight links), then run \"mainstay cluster reload\""},
+	{"cluster node add-guest", "use \"pcs resource update RESOURCE meta remote-node=NAME\" to make a resource a guest node; the guest needs the same /etc/pacemaker/authkey"},
+	{"cluster node delete-guest", "use \"pcs resource meta RESOURCE remote-node=\" to turn a guest node back into an ordinary resource"},
+	{"cluster node remove-guest", "use \"pcs resource meta RESOURCE remote-node=\" to turn a guest node back into an ordinary resource"},
+	{"cluster pcsd-status", "Mainstay does not use pcsd; use \"mainstay status --links\" to show connectivity between nodes"},
+	{"cluster uidgid", "programs do not connect to the membership layer directly; root and members of the haclient group can use the cluster socket"},
+	{"config backup", "use \"pcs cluster cib FILE\" to save the CIB, and copy the cluster configuration file, which is the same on all nodes"},
+	{"config checkpoint", "use \"mainstay history\" to list past transitions; each is stored with its configuration"},
+	{"config restore", "use \"pcs cluster cib-push --config FILE\" to restore a configuration saved with \"pcs cluster cib FILE\""},
+	{"dr", "use \"mainstay ticket\" to move resources between sites, and \"mainstay site\" to compare the sites' configurations"},
+	{"host deauth", "nodes do not authenticate with passwords; use \"mainstay node remove NODE\" to remove a node"},
+	{"pcsd", "Mainstay does not use pcsd; nodes authenticate with the cluster's authentication key, and the console has its own certificate"},
+	{"qdevice", "use \"mainstay witness\" to run a quorum device server, or set up corosync-qnetd with its own tools"},
+	{"quorum device add", "run \"mainstay witness invite\" on the quorum device server and \"mainstay witness join TOKEN\" on this node, or add quorum { device { … } } to the configuration file and run \"mainstay cluster reload\""},
+	{"quorum device", "use \"corosync-quorumtool\" to show the quorum device's vote and \"mainstay witness leave\" to remove the device; its settings are in the configuration file"},
+	{"quorum unblock", "change wait_for_all in the configuration file, then start the nodes that should form the cluster"},
+	{"quorum update", "edit quorum { … } in the configuration file, then apply it to all nodes with \"mainstay cluster reload\""},
+	{"status booth", "use \"pcs booth status\", or \"mainstay ticket\" for more detail"},
+	{"status pcsd", "Mainstay does not use pcsd; use \"mainstay status --links\" to show connectivity between nodes"},
+	{"status qdevice", "run \"mainstay witness status\" on the quorum device server to list its clusters"},
+	{"stonith sbd", "the daemon feeds the watchdog itself; set the cluster option stonith-watchdog-timeout, and resources { watchdog_device } in the configuration file"},
+	{"stonith update-scsi-devices", "use \"pcs stonith update ID devices=…\" to change the devices; active nodes are then unfenced again"},
 }
 
 // elsewhereCommands answer what is done in another way.
@@ -49,7 +49,7 @@ func elsewhereCommands() []command {
 	}
 	for _, e := range elsewhere {
 		out = append(out, command{path: e.path, usage: "-", apart: true, unsupported: true, run: func(*shell, []string) error {
-			return fmt.Errorf("pcs %s is not done here: %s", e.path, e.instead)
+			return fmt.Errorf("pcs %s is not supported: %s", e.path, e.instead)
 		}})
 	}
 	return out
@@ -61,7 +61,7 @@ func (s *shell) addNode(args []string) error {
 		return usageError{"cluster node add"}
 	}
 	if strings.Contains(args[0], "=") {
-		return fmt.Errorf("the name of the node is missing before '%s'", args[0])
+		return fmt.Errorf("a node name is required before '%s'", args[0])
 	}
 	join := "mainstay join "
 	for _, a := range args[1:] {
@@ -72,9 +72,9 @@ func (s *shell) addNode(args []string) error {
 		join += "--addr " + addr + " "
 	}
 	if s.opt.has("wait") {
-		s.warn("Warning: '--wait' has no effect: the node joins when the printed command is run there")
+		s.warn("Warning: '--wait' has no effect: the node joins when you run the printed command on it")
 	}
-	s.effect = Own{Before: args[0] + ": within an hour, run there: " + join, Args: []string{"invite"}}
+	s.effect = Own{Before: args[0] + ": run this on the node within an hour: " + join, Args: []string{"invite"}}
 	return nil
 }
 

@@ -60,7 +60,7 @@ func booth(ctx context.Context, env *face.Env, args []string) face.Code {
 	c.args = f.Args()
 	switch {
 	case c.about:
-		env.Printf("booth %s\nMainstay %s answers in its place\n", peerVersion, env.Version)
+		env.Printf("booth %s\nProvided by Mainstay %s\n", peerVersion, env.Version)
 		return face.OK
 	case c.help, len(c.args) == 0, c.args[0] == "help":
 		env.Printf("%s\n%s", usage, f.FlagUsages())
@@ -95,26 +95,25 @@ func booth(ctx context.Context, env *face.Env, args []string) face.Code {
 	return c.fail("unknown command %q\n%s", command, usage)
 }
 
-const usage = `booth list | peers | status                    look
-booth grant | revoke [OPTIONS] TICKET          change who has a ticket
-geostore set | get | delete | list [OPTIONS] [NAME [VALUE]]
-boothd daemon [OPTIONS]                        take part in the decisions
-`
+const usage = "booth list | peers | status                    show tickets, peers or daemon status\n" +
+	"booth grant | revoke [OPTIONS] TICKET          grant or revoke a ticket\n" +
+	"geostore set | get | delete | list [OPTIONS] [NAME [VALUE]]\n" +
+	"boothd daemon [OPTIONS]                        run the booth daemon\n"
 
 func (c *call) flags() *pflag.FlagSet {
 	f := pflag.NewFlagSet(c.env.Name, pflag.ContinueOnError)
 	f.SetOutput(io.Discard)
 	f.SortFlags = false
-	f.StringVarP(&c.config, "config", "c", "", "configuration: a path, or a name in "+tickets.Dir)
-	f.StringVarP(&c.site, "site", "s", "", "member to ask, \"other\" for the other one of two sites")
+	f.StringVarP(&c.config, "config", "c", "", "configuration file: a path, or a name in "+tickets.Dir)
+	f.StringVarP(&c.site, "site", "s", "", "site or arbitrator to contact; \"other\" selects the other of two sites")
 	f.StringVarP(&c.ticket, "ticket", "t", "", "ticket")
-	f.BoolVarP(&c.atOnce, "force", "F", false, "grant: do not wait for sites that are silent; a manual ticket: although another site has it")
-	f.BoolVarP(&c.wait, "wait", "w", false, "wait for the end")
-	f.BoolVarP(&c.waitGrant, "wait-commit", "C", false, "grant: wait until the cluster has the ticket")
+	f.BoolVarP(&c.atOnce, "force", "F", false, "grant: do not wait for unreachable sites; grant a manual ticket even if another site holds it")
+	f.BoolVarP(&c.wait, "wait", "w", false, "wait for the request to complete")
+	f.BoolVarP(&c.waitGrant, "wait-commit", "C", false, "grant: wait until the ticket is committed to the CIB")
 	f.BoolVarP(&c.foreground, "foreground", "S", false, "daemon: stay in the foreground")
-	f.BoolVarP(&c.debug, "debug", "D", false, "daemon: log more")
-	f.StringVarP(&c.lock, "lockfile", "l", "", "daemon: file that tells who runs")
-	f.BoolVarP(&c.help, "help", "h", false, "show this text")
+	f.BoolVarP(&c.debug, "debug", "D", false, "daemon: enable debug logging")
+	f.StringVarP(&c.lock, "lockfile", "l", "", "daemon: path of the lock file")
+	f.BoolVarP(&c.help, "help", "h", false, "show this help")
 	f.BoolVar(&c.about, "version", false, "show the version")
 	return f
 }
@@ -143,7 +142,7 @@ const patience = 10 * time.Second
 func (c *call) show(ctx context.Context, what ticket.Code) face.Code {
 	m := c.member()
 	if m == nil {
-		c.fail("%s is no member of this configuration", c.site)
+		c.fail("%s is not a site or arbitrator in this configuration", c.site)
 		return noMember
 	}
 	ctx, cancel := context.WithTimeout(ctx, patience)
@@ -162,7 +161,7 @@ func (c *call) text(ctx context.Context, m *ticket.Member, msg ticket.Message) f
 		return true
 	})
 	if err != nil {
-		return c.fail("%s does not answer: %v", m.Host, err)
+		return c.fail("no response from %s: %v", m.Host, err)
 	}
 	return code
 }
@@ -175,12 +174,12 @@ func (c *call) name() (string, error) {
 	}
 	if name == "" {
 		if len(c.conf.Tickets) != 1 {
-			return "", errors.New("which ticket? The configuration has more than one, or none")
+			return "", errors.New("a ticket name is required unless exactly one ticket is configured")
 		}
 		return c.conf.Tickets[0].Name, nil
 	}
 	if c.conf.Ticket(name) == nil {
-		return "", fmt.Errorf("there is no ticket %q in %s", name, c.conf.Path)
+		return "", fmt.Errorf("ticket %q not found in %s", name, c.conf.Path)
 	}
 	return name, nil
 }
@@ -193,7 +192,7 @@ func (c *call) change(ctx context.Context, command string) face.Code {
 	}
 	m := c.member()
 	if m == nil || !m.Site {
-		return c.fail("only a site can be asked to %s a ticket: name one with -s", command)
+		return c.fail("only a site can %s a ticket: specify one with -s", command)
 	}
 	var options uint32
 	if c.atOnce {
@@ -217,7 +216,7 @@ func (c *call) change(ctx context.Context, command string) face.Code {
 	})
 	switch {
 	case err != nil:
-		return c.fail("%s does not say how it ended: %v", m.Host, err)
+		return c.fail("no result received from %s: %v", m.Host, err)
 	case result == ticket.More, result == ticket.Pending, result == 0, result == ticket.NotGranted:
 		c.env.Errorf("%s: %s: %s\n", c.env.Name, name, tickets.Tell(result))
 		return face.OK
@@ -233,7 +232,7 @@ func (c *call) attribute(ctx context.Context, command string) face.Code {
 	case !known:
 		return c.fail("unknown command %q\n%s", command, usage)
 	case len(c.args) != want:
-		return c.fail("%s takes %d arguments\n%s", command, want, usage)
+		return c.fail("%s requires %d arguments\n%s", command, want, usage)
 	}
 	name, err := c.name()
 	if err != nil {
@@ -241,7 +240,7 @@ func (c *call) attribute(ctx context.Context, command string) face.Code {
 	}
 	m := c.member()
 	if m == nil || !m.Site {
-		return c.fail("only a site has attributes: name one with -s")
+		return c.fail("only sites have attributes: specify one with -s")
 	}
 	values := append(c.args, "", "")
 	ctx, cancel := context.WithTimeout(ctx, patience)
@@ -296,7 +295,7 @@ func keygen(_ context.Context, env *face.Env, args []string) face.Code {
 	}
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if errors.Is(err, fs.ErrExist) {
-		env.Errorf("%s: %s is there already; move it away first\n", env.Name, path)
+		env.Errorf("%s: %s already exists; move or delete it first\n", env.Name, path)
 		return failed
 	}
 	if err == nil {

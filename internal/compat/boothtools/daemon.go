@@ -63,7 +63,7 @@ func (c *call) daemon(ctx context.Context) face.Code {
 func (c *call) background(ctx context.Context) face.Code {
 	path, err := exec.LookPath(os.Args[0]) // not where its link leads: agents look for a process of this name
 	if err != nil {
-		return c.fail("where is this program: %v", err)
+		return c.fail("cannot locate the executable: %v", err)
 	}
 	cmd := exec.Command(path, "daemon", "-S", "-c", c.conf.Path)
 	for option, value := range map[string]string{"-s": c.site, "-l": c.lock} {
@@ -95,9 +95,9 @@ func (c *call) background(ctx context.Context) face.Code {
 		}
 		select {
 		case err := <-ended:
-			return c.fail("the daemon ended at once: %v; \"%s\" shows why", err, strings.Join(cmd.Args, " "))
+			return c.fail("the daemon exited immediately: %v; run \"%s\" to see why", err, strings.Join(cmd.Args, " "))
 		case <-ctx.Done():
-			return c.fail("the daemon does not answer")
+			return c.fail("the daemon is not responding")
 		case <-every.C:
 		}
 	}

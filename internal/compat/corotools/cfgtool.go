@@ -88,9 +88,9 @@ func cfgChange(ctx context.Context, env *face.Env, s *ops.State, command byte, a
 		}
 		env.Printf("Done\n")
 	case 'L':
-		ourWord(env, "log files are written line by line and need not be reopened; after a rotation that moves them use copytruncate")
+		ourWord(env, "log files are written line by line and are not reopened; rotate them with copytruncate")
 	case 'r':
-		ourWord(env, "links come back by themselves as soon as packets arrive; nothing was reset")
+		ourWord(env, "links recover automatically when traffic resumes; nothing was reset")
 	case 'H':
 		env.Printf("Shutting down corosync\n")
 		if err := env.Client().Tell(ctx, ops.Leave{}); err != nil {

@@ -19,11 +19,11 @@ usage:  corosync-cmapctl [-b] [-DdghsqTCt] [-p filename] [-m map] [params...]
     -b show binary values
 
     -m select map to use
-          'icmap', the default, has the configuration and what runs now, 'stats' the links.
+          'icmap' (default) contains configuration and runtime keys; 'stats' contains link statistics.
 Set key:
     corosync-cmapctl -s key_name type value
-        (here: quorum.cancel_wait_for_all and quorum.expected_votes; the rest is set in the
-        configuration file, see corosync-cfgtool -R)
+        (only quorum.cancel_wait_for_all and quorum.expected_votes; set other keys in the
+        configuration file and reload it with corosync-cfgtool -R)
 
 Get key:
     corosync-cmapctl [-b] -g key_name...
@@ -108,13 +108,13 @@ func runCmap(ctx context.Context, env *face.Env, command byte, which string, qui
 		for _, n := range names {
 			env.Errorf("Can't delete key %s. Error CS_ERR_ACCESS\n", n)
 		}
-		ourWord(env, "keys are taken out of the configuration file, and corosync-cfgtool -R has all members read it")
+		ourWord(env, "remove the key from the configuration file, then run corosync-cfgtool -R to reload it on all nodes")
 		return failed
 	case 'p':
-		ourWord(env, "keys are set in the configuration file, and corosync-cfgtool -R has all members read it")
+		ourWord(env, "set keys in the configuration file, then run corosync-cfgtool -R to reload it on all nodes")
 		return failed
 	case 'C':
-		ourWord(env, "counters are not set back; what counts is how they change")
+		ourWord(env, "counters cannot be reset; compare successive readings instead")
 		return face.OK
 	}
 	found := len(names) == 0
@@ -171,7 +171,7 @@ func setKey(ctx context.Context, env *face.Env, args []string) face.Code {
 		c.Expected = &n
 	default:
 		env.Errorf("Failed to set key %s. Error CS_ERR_ACCESS\n", args[0])
-		ourWord(env, "keys are set in the configuration file, and corosync-cfgtool -R has all members read it")
+		ourWord(env, "set keys in the configuration file, then run corosync-cfgtool -R to reload it on all nodes")
 		return failed
 	}
 	if err := env.Client().Tell(ctx, c); err != nil {

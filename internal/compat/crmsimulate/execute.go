@@ -50,7 +50,7 @@ func (s *session) execute(res *sched.Result) *cib.Elem {
 			case transit.Finished:
 				s.stuck = e.Outcome == transit.Stopped && e.Failed == 0
 			case transit.Refused:
-				s.out.remark("The plan cannot be carried out: " + e.Reason)
+				s.out.remark("Cannot execute the transition: " + e.Reason)
 			}
 		}
 	}

@@ -81,48 +81,48 @@ func (u *unknownFormat) Error() string {
 
 // declare names the options.
 func (o *options) declare(f *pflag.FlagSet) *string {
-	f.BoolVarP(&o.run, "run", "R", false, "plan what the cluster will do with the input")
-	f.BoolVarP(&o.execute, "simulate", "S", false, "plan, pretend to carry the plan out, and show the outcome")
-	f.BoolVarP(&o.inPlace, "in-place", "X", false, "as --simulate, and store the outcome in the input file")
+	f.BoolVarP(&o.run, "run", "R", false, "run the scheduler on the input and show the resulting transition")
+	f.BoolVarP(&o.execute, "simulate", "S", false, "like --run, then simulate the transition and show the resulting status")
+	f.BoolVarP(&o.inPlace, "in-place", "X", false, "like --simulate, and write the result back to the input file")
 	f.BoolVarP(&o.attrs, "show-attrs", "A", false, "show node attributes")
-	f.BoolVarP(&o.failCounts, "show-failcounts", "c", false, "show failure counts")
-	f.BoolVarP(&o.scores, "show-scores", "s", false, "show the scores of the placement")
-	f.BoolVarP(&o.utilization, "show-utilization", "U", false, "show the utilization of the nodes")
-	f.StringVarP(&o.profile, "profile", "P", "", "time the planning of every XML file in this directory")
-	f.IntVarP(&o.repeat, "repeat", "N", 1, "with --profile, how often to plan each file")
-	f.BoolVarP(&o.pending, "pending", "j", false, "show operations under way")
+	f.BoolVarP(&o.failCounts, "show-failcounts", "c", false, "show fail counts")
+	f.BoolVarP(&o.scores, "show-scores", "s", false, "show placement scores")
+	f.BoolVarP(&o.utilization, "show-utilization", "U", false, "show node utilization")
+	f.StringVarP(&o.profile, "profile", "P", "", "time the scheduler on every XML file in this directory")
+	f.IntVarP(&o.repeat, "repeat", "N", 1, "number of runs per file (with --profile)")
+	f.BoolVarP(&o.pending, "pending", "j", false, "show pending operations")
 	f.StringArrayVarP(&o.up, "node-up", "u", nil, "bring a node online")
 	f.StringArrayVarP(&o.down, "node-down", "d", nil, "take a node offline")
-	f.StringArrayVarP(&o.fail, "node-fail", "f", nil, "let a node fail")
-	f.StringArrayVarP(&o.inject, "op-inject", "i", nil, "let an operation have failed: RSC_TASK_INTERVALms@NODE=RC")
-	f.StringArrayVarP(&o.failing, "op-fail", "F", nil, "let an operation fail when it is carried out")
-	f.StringVarP(&o.date, "set-datetime", "t", "", "the time, in ISO 8601")
-	f.StringVarP(&o.quorum, "quorum", "q", "", "whether the partition has quorum")
-	f.StringVarP(&o.watchdog, "watchdog", "w", "", "whether there is a watchdog device")
+	f.StringArrayVarP(&o.fail, "node-fail", "f", nil, "simulate a node failure")
+	f.StringArrayVarP(&o.inject, "op-inject", "i", nil, "inject an operation result: RSC_TASK_INTERVALms@NODE=RC")
+	f.StringArrayVarP(&o.failing, "op-fail", "F", nil, "make an operation fail during the simulation")
+	f.StringVarP(&o.date, "set-datetime", "t", "", "simulate at this date and time (ISO 8601)")
+	f.StringVarP(&o.quorum, "quorum", "q", "", "set whether the partition has quorum")
+	f.StringVarP(&o.watchdog, "watchdog", "w", "", "set whether a watchdog device is available")
 	f.StringArrayVarP(&o.grant, "ticket-grant", "g", nil, "grant a ticket")
 	f.StringArrayVarP(&o.revoke, "ticket-revoke", "r", nil, "revoke a ticket")
-	f.StringArrayVarP(&o.standby, "ticket-standby", "b", nil, "make a ticket standby")
+	f.StringArrayVarP(&o.standby, "ticket-standby", "b", nil, "put a ticket in standby")
 	f.StringArrayVarP(&o.active, "ticket-activate", "e", nil, "activate a ticket")
 	f.StringVarP(&o.saveInput, "save-input", "I", "", "save the input to this file")
-	f.StringVarP(&o.saveOutput, "save-output", "O", "", "save the outcome to this file")
+	f.StringVarP(&o.saveOutput, "save-output", "O", "", "save the resulting CIB to this file")
 	f.StringVarP(&o.saveGraph, "save-graph", "G", "", "save the transition graph (XML) to this file")
 	f.StringVarP(&o.saveDot, "save-dotfile", "D", "", "save the transition graph (DOT) to this file")
-	f.BoolVarP(&o.allActions, "all-actions", "a", false, "show in the DOT graph also actions that are not to be done")
-	f.BoolVarP(&o.live, "live-check", "L", false, "take the input from the running cluster")
-	f.StringVarP(&o.file, "xml-file", "x", "", "take the input from this file")
-	f.BoolVarP(&o.pipe, "xml-pipe", "p", false, "take the input from standard input")
-	f.BoolVarP(&o.quiet, "quiet", "Q", false, "only the essential output")
-	f.CountVarP(&o.verbose, "verbose", "V", "say more; may be repeated")
+	f.BoolVarP(&o.allActions, "all-actions", "a", false, "include actions that will not be executed in the DOT graph")
+	f.BoolVarP(&o.live, "live-check", "L", false, "read the CIB from the running cluster")
+	f.StringVarP(&o.file, "xml-file", "x", "", "read the CIB from this file")
+	f.BoolVarP(&o.pipe, "xml-pipe", "p", false, "read the CIB from standard input")
+	f.BoolVarP(&o.quiet, "quiet", "Q", false, "print only essential output")
+	f.CountVarP(&o.verbose, "verbose", "V", "increase verbosity; may be repeated")
 	f.BoolVarP(&o.version, "version", "$", false, "print the version")
-	f.StringVar(&o.outputTo, "output-to", "", "write to this file")
-	f.BoolVar(&o.fancy, "text-fancy", false, "write lists with titles, also beside scores")
-	return f.String("output-as", "text", "text or xml")
+	f.StringVar(&o.outputTo, "output-to", "", "write the output to this file")
+	f.BoolVar(&o.fancy, "text-fancy", false, "print list headings even when scores are shown")
+	return f.String("output-as", "text", "output format: text or xml")
 }
 
 // check refuses combinations that mean nothing.
 func (o *options) check() error {
 	if o.repeat < 1 {
-		return face.Failf(face.Usage, "--repeat %d: want at least 1", o.repeat)
+		return face.Failf(face.Usage, "invalid --repeat %d: expected at least 1", o.repeat)
 	}
 	if o.inPlace || len(o.failing) > 0 {
 		o.execute = true
@@ -134,10 +134,10 @@ func (o *options) check() error {
 		}
 	}
 	if n > 1 {
-		return face.Failf(face.Usage, "--xml-file, --xml-pipe and --live-check exclude each other")
+		return face.Failf(face.Usage, "--xml-file, --xml-pipe and --live-check are mutually exclusive")
 	}
 	if _, err := cib.ParseBool(o.quorum); o.quorum != "" && err != nil {
-		return face.Failf(face.Usage, "--quorum %s: want true or false", o.quorum)
+		return face.Failf(face.Usage, "invalid --quorum %s: expected true or false", o.quorum)
 	}
 	for _, spec := range o.failing {
 		if _, err := parseOp(spec); err != nil {
@@ -173,7 +173,7 @@ func parseOp(spec string) (opSpec, error) {
 		}
 	}
 	if err != nil || ms < 0 || rsc == "" || task == "" {
-		return opSpec{}, fmt.Errorf("Invalid operation spec: %s: want RSC_TASK_INTERVAL@NODE=RC, as in vip_monitor_10000@n1=7", spec)
+		return opSpec{}, fmt.Errorf("Invalid operation spec: %s: expected RSC_TASK_INTERVAL@NODE=RC, such as vip_monitor_10000@n1=7", spec)
 	}
 	return opSpec{rsc, task, ms, node, rc}, nil
 }
@@ -195,9 +195,9 @@ Usage: crm_simulate [options]
 
 %s
 Examples:
-  crm_simulate -x cib.xml -S                         plan, pretend, show the outcome
-  crm_simulate -L -S -d n1                           what if n1 were switched off
-  crm_simulate -L -S -i vip_monitor_10000@n2=7       what if vip's monitor found it gone on n2
+  crm_simulate -x cib.xml -S                         simulate the transition and show the result
+  crm_simulate -L -S -d n1                           simulate taking n1 offline
+  crm_simulate -L -S -i vip_monitor_10000@n2=7       simulate a monitor failure of vip on n2
   crm_simulate -x cib.xml -S -F vip_start_0@n2=1 -O after.xml
 `, f.FlagUsages())
 }

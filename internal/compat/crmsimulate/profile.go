@@ -15,7 +15,7 @@ import (
 func profile(env *face.Env, o *options) error {
 	files, err := filepath.Glob(filepath.Join(o.profile, "*.xml"))
 	if err != nil || len(files) == 0 {
-		return face.Failf(face.NoInput, "--profile %s: there are no XML files", o.profile)
+		return face.Failf(face.NoInput, "--profile %s: no XML files found", o.profile)
 	}
 	slices.Sort(files)
 	env.Printf("Timings:\n")

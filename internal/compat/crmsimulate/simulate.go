@@ -80,7 +80,7 @@ func run(ctx context.Context, env *face.Env, o *options) error {
 		env.Printf("%s", usage())
 		return nil
 	case o.version:
-		env.Printf("Pacemaker 2.1.5\nMainstay %s answers in its place\n", env.Version)
+		env.Printf("Pacemaker 2.1.5\nProvided by Mainstay %s\n", env.Version)
 		return nil
 	case o.profile != "":
 		return profile(env, o)
@@ -101,7 +101,7 @@ func run(ctx context.Context, env *face.Env, o *options) error {
 		s.out = newTextOutput(o, stdout, env.Stderr)
 	}
 	if o.inPlace && o.file == "" && (o.pipe || env.CIBFile() == "") {
-		return face.Failf(face.Usage, "--in-place needs its input from --xml-file, $CIB_file or a shadow copy: there is no file to write the outcome to")
+		return face.Failf(face.Usage, "--in-place requires an input file: use --xml-file, $CIB_file or a shadow CIB")
 	}
 	var err error
 	if s.root, err = s.load(ctx); err != nil {
@@ -109,7 +109,7 @@ func run(ctx context.Context, env *face.Env, o *options) error {
 	}
 	err = s.simulate()
 	if werr := s.out.finish(face.CodeOf(err)); werr != nil && err == nil && stdout != env.Stdout { // of which Complete tells
-		err = face.Failf(face.IOError, "write %s: %w", o.outputTo, werr)
+		err = face.Failf(face.IOError, "cannot write %s: %w", o.outputTo, werr)
 	}
 	return err
 }
@@ -142,7 +142,7 @@ func (s *session) load(ctx context.Context) (*cib.Elem, error) {
 		return nil, err
 	}
 	if root.Name() != "cib" {
-		return nil, face.Failf(face.BadData, "%s: the root element is <%s>, want <cib>", name, root.Name())
+		return nil, face.Failf(face.BadData, "%s: the root element is <%s>, expected <cib>", name, root.Name())
 	}
 	if err := orderActions(root); err != nil {
 		if s.o.file == "" && !s.o.pipe {
@@ -173,7 +173,7 @@ func orderActions(root *cib.Elem) error {
 	for c := range root.Path("configuration", "constraints").Named("rsc_order") {
 		for _, name := range []string{"first-action", "then-action"} {
 			if v, ok := c.Lookup(name); ok && !slices.Contains([]string{"start", "stop", "promote", "demote"}, v) {
-				return fmt.Errorf("order %s: there is no %s %q; want start, stop, promote or demote", c.ID(), name, v)
+				return fmt.Errorf("order %s: invalid %s %q: expected start, stop, promote or demote", c.ID(), name, v)
 			}
 		}
 	}
@@ -332,10 +332,10 @@ func (s *session) save(name string, write func(io.Writer) error) error {
 	}
 	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
-		return face.Failf(face.CantCreate, "save: %w", err)
+		return face.Failf(face.CantCreate, "cannot save the file: %w", err)
 	}
 	if err = errors.Join(write(file), file.Close()); err != nil {
-		return face.Failf(face.CantCreate, "save: %w", err)
+		return face.Failf(face.CantCreate, "cannot save the file: %w", err)
 	}
 	return nil
 }

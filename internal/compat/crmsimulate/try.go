@@ -15,7 +15,7 @@ import (
 func Try(env *face.Env, root *cib.Elem, play bool) (string, *graph.Graph, error) {
 	root, err := cib.Upgrade(root)
 	if err != nil {
-		return "", nil, fmt.Errorf("plan for the document: %w", err)
+		return "", nil, fmt.Errorf("cannot compute a transition for the CIB: %w", err)
 	}
 	if root.Child("status") == nil {
 		root = root.Append(cib.New("status"))

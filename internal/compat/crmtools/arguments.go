@@ -119,7 +119,7 @@ func (f *flags) checkUnused() error {
 			return fmt.Errorf("--%s has no effect on this command", g.name)
 		}
 		if flag := f.Lookup(g.name); flag != nil && flag.Value.Type() == "boolfunc" && g.value != "true" {
-			return fmt.Errorf("--%s takes no value", g.name)
+			return fmt.Errorf("--%s does not accept a value", g.name)
 		}
 		for _, earlier := range f.given[:i] {
 			switch {

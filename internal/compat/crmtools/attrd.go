@@ -24,30 +24,30 @@ type attrdOptions struct {
 
 func (o *attrdOptions) declare(f *flags) {
 	f.StringVarP(&o.change.Name, "name", "n", "", "attribute")
-	f.FuncP("pattern", "P", "all attributes whose name matches this regular expression", func(text string) (err error) {
+	f.FuncP("pattern", "P", "select all attributes whose names match this regular expression", func(text string) (err error) {
 		o.pattern, err = regexp.Compile(text)
 		return err
 	})
 	for _, c := range [][4]string{
-		{"update", "U", "=", "set to this value"},
+		{"update", "U", "=", "set the attribute to this value"},
 		{"old-update", "v", "=", ""},
-		{"update-both", "B", "=", "set to this value and use this dampening from now on (-d)"},
-		{"update-delay", "Y", "", "use this dampening from now on (-d)"},
-		{"delete", "D", "", "delete it"},
+		{"update-both", "B", "=", "set the attribute to this value and change its dampening delay (-d)"},
+		{"update-delay", "Y", "", "change the attribute's dampening delay (-d)"},
+		{"delete", "D", "", "delete the attribute"},
 		{"refresh", "R", "", "write all dampened values to the CIB now"},
 	} {
 		f.command(c, func(value string) { o.command, o.change.Value = c[1], value })
 	}
-	f.BoolP("query", "Q", false, "print its value (default)") // scripts also use it for "quiet" in updates
-	f.StringVarP(&o.delay, "delay", "d", "", "dampening; without -B or -Y, only if the attribute has none yet")
-	f.StringVarP(&o.change.Set, "set", "s", "", "attribute set")
-	f.StringVarP(&o.change.Node, "node", "N", "", "of this node (default: this one)")
-	f.BoolVarP(&o.all, "all", "A", false, "of all nodes (with -Q)")
-	f.BoolVarP(&o.change.Private, "private", "p", false, "if this creates the attribute, never write it to the CIB")
+	f.BoolP("query", "Q", false, "print the attribute's value (default)") // scripts also use it for "quiet" in updates
+	f.StringVarP(&o.delay, "delay", "d", "", "dampening delay; without -B or -Y, applies only if the attribute has no delay yet")
+	f.StringVarP(&o.change.Set, "set", "s", "", "ID of the attribute set")
+	f.StringVarP(&o.change.Node, "node", "N", "", "target node (default: the local node)")
+	f.BoolVarP(&o.all, "all", "A", false, "show the values on all nodes (with -Q)")
+	f.BoolVarP(&o.change.Private, "private", "p", false, "create the attribute as private, so that it is never written to the CIB")
 	f.StringP("lifetime", "l", "", "ignored")
 	f.BoolP("quiet", "q", false, "ignored")
 	f.StringP("section", "S", "", "")
-	f.StringVarP(&o.wait, "wait", "W", "no", "local or cluster: return when all nodes have the value")
+	f.StringVarP(&o.wait, "wait", "W", "no", "local or cluster: wait until all nodes have the value")
 	f.hide("old-update", "section", "quiet")
 }
 

@@ -33,12 +33,12 @@ func crmAttribute(ctx context.Context, env *face.Env, args []string) face.Code {
 	var o attributeOptions
 	f := newFlags(env, "query and update cluster options and node attributes")
 	o.finer(f, args)
-	f.StringVarP(&o.id, "id", "i", "", "with this XML id")
-	f.StringVarP(&o.update, "update", "v", "", "set to this value")
-	f.BoolVarP(&o.remove, "delete", "D", false, "delete it")
-	f.BoolVarP(&o.query, "query", "G", false, "print its value")
-	f.StringVarP(&o.lifetime, "lifetime", "l", "", "reboot or forever")
-	f.StringVarP(&o.node, "node", "N", "", "of this node")
+	f.StringVarP(&o.id, "id", "i", "", "XML ID of the attribute")
+	f.StringVarP(&o.update, "update", "v", "", "set the attribute to this value")
+	f.BoolVarP(&o.remove, "delete", "D", false, "delete the attribute")
+	f.BoolVarP(&o.query, "query", "G", false, "print the attribute's value")
+	f.StringVarP(&o.lifetime, "lifetime", "l", "", "lifetime of the node attribute: reboot or forever")
+	f.StringVarP(&o.node, "node", "N", "", "target node")
 	f.BoolVarP(&o.quiet, "quiet", "q", false, "print only the value")
 	o.oldNames(f)
 	f.StringVar(&o.name, "attr-name", "", "")
@@ -58,14 +58,14 @@ func crmAttribute(ctx context.Context, env *face.Env, args []string) face.Code {
 // finer declares what the scripts around crm_attribute lack at the peer.
 func (o *attributeOptions) finer(f *flags, args []string) {
 	o.out = f.withOutput(args)
-	f.StringVarP(&o.name, "name", "n", "", "attribute or option")
-	f.StringVarP(&o.pattern, "pattern", "P", "", "all attributes that match this pattern")
-	f.StringVarP(&o.promotion, "promotion", "p", "", "promotion score of this resource ($OCF_RESOURCE_INSTANCE)")
+	f.StringVarP(&o.name, "name", "n", "", "name of the attribute or option")
+	f.StringVarP(&o.pattern, "pattern", "P", "", "select all attributes whose names match this pattern")
+	f.StringVarP(&o.promotion, "promotion", "p", "", "select the promotion score of this resource (default: $OCF_RESOURCE_INSTANCE)")
 	f.optional("promotion", "\x00")
-	f.StringVarP(&o.setName, "set-name", "s", "", "within the set with this XML id")
-	f.StringVarP(&o.def, "default", "d", "", "print this if there is no value")
-	f.StringVarP(&o.section, "type", "t", "", "crm_config, rsc_defaults, op_defaults, nodes or status")
-	f.BoolVarP(&o.utilization, "utilization", "z", false, "utilization of the node")
+	f.StringVarP(&o.setName, "set-name", "s", "", "XML ID of the attribute set")
+	f.StringVarP(&o.def, "default", "d", "", "value to print if the attribute is not set")
+	f.StringVarP(&o.section, "type", "t", "", "CIB section: crm_config, rsc_defaults, op_defaults, nodes or status")
+	f.BoolVarP(&o.utilization, "utilization", "z", false, "select a utilization attribute of the node")
 }
 
 // lastCommand decides between setting, deleting and asking: of several, the last counts.
@@ -120,7 +120,7 @@ func (o *attributeOptions) complete(f *flags) face.Code {
 		return f.usage("--node has no effect on %s, which applies to the whole cluster", o.section)
 	}
 	if _, err := regexp.Compile(o.pattern); err != nil {
-		f.env.Errorf("  the pattern matches nothing: %v\n", err)
+		f.env.Errorf("  invalid pattern: %v\n", err)
 		o.pattern = `[^\s\S]`
 	}
 	if o.pattern != "" {
@@ -142,7 +142,7 @@ func (o attributeOptions) nameless(env *face.Env) error {
 	case o.remove:
 		return o.complain(env, face.Usage, "Error: must specify attribute name or pattern to delete")
 	case o.isSet:
-		return o.complain(env, face.Software, "Error performing operation: Invalid argument\n  name the attribute with -n")
+		return o.complain(env, face.Software, "Error performing operation: Invalid argument\n  specify the attribute name with -n")
 	}
 	return nil
 }
@@ -367,7 +367,7 @@ type noOptions struct{ section string }
 
 // Error implements error.
 func (n *noOptions) Error() string {
-	return fmt.Sprintf("no options in section %q: want crm_config, rsc_defaults, op_defaults, tickets, nodes or status", n.section)
+	return fmt.Sprintf("invalid section %q: expected crm_config, rsc_defaults, op_defaults, tickets, nodes or status", n.section)
 }
 
 func within(h intent.Holder, o attributeOptions) intent.Holder {
@@ -385,7 +385,7 @@ func queryAttribute(env *face.Env, o attributeOptions, h intent.Holder) error {
 	}
 	if len(hits) == 0 {
 		if !o.hasDefault || o.pattern != "" && len(h.All()) > 0 {
-			return face.Failf(face.NoSuch, "no %s named %q", o.section, o.name)
+			return face.Failf(face.NoSuch, "%s attribute %q not found", o.section, o.name)
 		}
 		hits = []intent.Pair{{Name: cmp.Or(o.name, o.pattern), Value: o.def}}
 	}

@@ -21,13 +21,13 @@ func crmMaster(ctx context.Context, env *face.Env, args []string) face.Code {
 	o := attributeOptions{byPromotion: true, lifetime: "forever"}
 	f := newFlags(env, "query, set or delete a resource's promotion score")
 	o.finer(f, args)
-	f.StringVarP(&o.promotion, "resource", "r", env.Getenv("OCF_RESOURCE_INSTANCE"), "which resource")
+	f.StringVarP(&o.promotion, "resource", "r", env.Getenv("OCF_RESOURCE_INSTANCE"), "resource ID")
 	if code, done := o.parseScript(f, joinOptional(args, "-p", "--promotion")); done {
 		return code
 	}
 	o.hasDefault = f.Changed("default")
 	if o.promotion == "" {
-		env.Errorf("error: No resource specified\n  call it from an agent, or give -r\n")
+		env.Errorf("error: No resource specified\n  run this command from a resource agent, or specify -r\n")
 		return face.Error
 	}
 	return runScript(ctx, f, o)
@@ -64,12 +64,12 @@ func crmStandby(ctx context.Context, env *face.Env, args []string) face.Code {
 // parseScript reads the options of a tool that is a script around crm_attribute at the peer.
 func (o *attributeOptions) parseScript(f *flags, args []string) (face.Code, bool) {
 	f.BoolVarP(&o.query, "query", "G", false, "print the value")
-	f.StringVarP(&o.update, "update", "v", "", "set it to this value")
-	f.BoolVarP(&o.remove, "delete", "D", false, "delete it")
-	f.StringVarP(&o.node, "node", "N", "", "which node (default: this one)")
-	f.StringVarP(&o.lifetime, "lifetime", "l", o.lifetime, "reboot or forever")
+	f.StringVarP(&o.update, "update", "v", "", "set the attribute to this value")
+	f.BoolVarP(&o.remove, "delete", "D", false, "delete the attribute")
+	f.StringVarP(&o.node, "node", "N", "", "target node (default: the local node)")
+	f.StringVarP(&o.lifetime, "lifetime", "l", o.lifetime, "lifetime of the attribute: reboot or forever")
 	f.BoolVarP(&o.quiet, "quiet", "q", false, "print only the value")
-	f.StringVarP(&o.id, "id", "i", "", "with this XML id")
+	f.StringVarP(&o.id, "id", "i", "", "XML ID of the attribute")
 	o.oldNames(f)
 	code, done := f.parse(args)
 	if code == face.Usage { // as a script ends
@@ -160,11 +160,11 @@ func crmFailcount(ctx context.Context, env *face.Env, args []string) face.Code {
 	var rsc, op, interval, node string
 	f := newFlags(env, "query or delete a resource's fail count")
 	f.BoolVarP(&query, "query", "G", false, "print the fail count")
-	f.BoolVarP(&remove, "delete", "D", false, "forget the failures")
-	f.StringVarP(&rsc, "resource", "r", "", "which resource")
-	f.StringVarP(&op, "operation", "n", "", "only this operation")
-	f.StringVarP(&interval, "interval", "I", "", "only the operation with this interval")
-	f.StringVarP(&node, "node", "N", "", "on this node (default: this one)")
+	f.BoolVarP(&remove, "delete", "D", false, "clear the fail count")
+	f.StringVarP(&rsc, "resource", "r", "", "resource ID")
+	f.StringVarP(&op, "operation", "n", "", "select only this operation")
+	f.StringVarP(&interval, "interval", "I", "", "select only the operation with this interval")
+	f.StringVarP(&node, "node", "N", "", "target node (default: the local node)")
 	f.BoolVarP(&quiet, "quiet", "q", false, "print only the number")
 	f.StringVarP(&node, "uname", "U", "", "")
 	f.StringP("lifetime", "l", "", "")
@@ -269,15 +269,15 @@ func failuresOf(rsc, op, interval string) string {
 func crmNode(ctx context.Context, env *face.Env, args []string) face.Code {
 	var id, list, name, partition, quorum, quiet, force bool
 	var nameFor, remove string
-	f := newFlags(env, "low-level information on nodes")
-	f.BoolVarP(&id, "cluster-id", "i", false, "this node's id")
-	f.BoolVarP(&list, "list", "l", false, "all known nodes: id, name, state")
-	f.BoolVarP(&name, "name", "n", false, "this node's name")
-	f.BoolVarP(&partition, "partition", "p", false, "names of the members of this partition")
-	f.BoolVarP(&quorum, "quorum", "q", false, "1 if this partition has quorum, else 0")
-	f.StringVarP(&nameFor, "name-for-id", "N", "", "the name of the node with this id")
+	f := newFlags(env, "show low-level node information")
+	f.BoolVarP(&id, "cluster-id", "i", false, "print the ID of the local node")
+	f.BoolVarP(&list, "list", "l", false, "list the ID, name and state of all known nodes")
+	f.BoolVarP(&name, "name", "n", false, "print the name of the local node")
+	f.BoolVarP(&partition, "partition", "p", false, "list the members of this partition")
+	f.BoolVarP(&quorum, "quorum", "q", false, "print 1 if this partition has quorum, otherwise 0")
+	f.StringVarP(&nameFor, "name-for-id", "N", "", "print the name of the node with this ID")
 	f.StringVarP(&remove, "remove", "R", "", "remove the stopped node with this name")
-	f.BoolVarP(&quiet, "quiet", "Q", false, "be brief")
+	f.BoolVarP(&quiet, "quiet", "Q", false, "print less output")
 	f.BoolVarP(&force, "force", "f", false, "")
 	f.hide("force")
 	if code, done := f.parse(args); done {

@@ -31,19 +31,19 @@ var cibCommands = []struct {
 	option [4]string
 	call   string
 }{
-	{[4]string{"upgrade", "u", "", "bring the configuration to the newest syntax"}, "cib_upgrade"},
+	{[4]string{"upgrade", "u", "", "upgrade the configuration to the latest schema version"}, "cib_upgrade"},
 	{[4]string{"query", "Q", "", "print the CIB"}, "cib_query"},
 	{[4]string{"erase", "E", "", "erase the configuration"}, "cib_erase"},
-	{[4]string{"bump", "B", "", "raise the epoch"}, "cib_bump"},
-	{[4]string{"create", "C", "", "create an element (which must not be there)"}, "cib_create"},
-	{[4]string{"modify", "M", "", "update an element (which must be there, but for -c)"}, "cib_modify"},
-	{[4]string{"patch", "P", "", "apply a diff of crm_diff(8)"}, "cib_apply_diff"},
-	{[4]string{"replace", "R", "", "replace an element and all below it"}, "cib_replace"},
+	{[4]string{"bump", "B", "", "increment the epoch"}, "cib_bump"},
+	{[4]string{"create", "C", "", "create an element; fails if it already exists"}, "cib_create"},
+	{[4]string{"modify", "M", "", "update an element; fails if it does not exist, unless -c is given"}, "cib_modify"},
+	{[4]string{"patch", "P", "", "apply a patch created by crm_diff(8)"}, "cib_apply_diff"},
+	{[4]string{"replace", "R", "", "replace an element and its children"}, "cib_replace"},
 	{[4]string{"delete", "D", "", "delete the first element that matches"}, "cib_delete"},
 	{[4]string{"delete-all", "d", "", "delete all elements that match --xpath"}, "cib_delete"},
 	{[4]string{"empty", "a", "", "print an empty CIB"}, "cib_noop"},
-	{[4]string{"md5-sum", "5", "", "print the digest of a CIB on disk"}, "cib_noop"},
-	{[4]string{"md5-sum-versioned", "6", "", "print the digest of a CIB on the wire"}, "cib_noop"},
+	{[4]string{"md5-sum", "5", "", "print the on-disk digest of a CIB"}, "cib_noop"},
+	{[4]string{"md5-sum-versioned", "6", "", "print the versioned (on-the-wire) digest of a CIB"}, "cib_noop"},
 }
 
 // cibadmin is cibadmin: query and edit the CIB.
@@ -58,20 +58,20 @@ func cibadmin(ctx context.Context, env *face.Env, args []string) face.Code {
 		})
 	}
 	f.StringVarP(&o.text, "xml-text", "X", "", "XML")
-	f.StringVarP(&o.file, "xml-file", "x", "", "file with XML")
-	f.BoolVarP(&o.pipe, "xml-pipe", "p", false, "XML from standard input")
+	f.StringVarP(&o.file, "xml-file", "x", "", "read XML from this file")
+	f.BoolVarP(&o.pipe, "xml-pipe", "p", false, "read XML from standard input")
 	f.StringVarP(&o.scope, "scope", "o", "", "section")
-	f.StringVarP(&o.xpath, "xpath", "A", "", "XPath instead of a section")
-	f.BoolVarP(&o.nodePath, "node-path", "e", false, "print the paths of what matches")
-	f.BoolVarP(&o.noChildren, "no-children", "n", false, "print elements without what is in them")
-	f.BoolVarP(&o.allowCreate, "allow-create", "c", false, "let --modify create")
-	f.BoolVarP(&o.forced, "force", "f", false, "do what is dangerous")
+	f.StringVarP(&o.xpath, "xpath", "A", "", "select elements by XPath instead of by section")
+	f.BoolVarP(&o.nodePath, "node-path", "e", false, "print the paths of the matching elements")
+	f.BoolVarP(&o.noChildren, "no-children", "n", false, "print elements without their children")
+	f.BoolVarP(&o.allowCreate, "allow-create", "c", false, "allow --modify to create a missing element")
+	f.BoolVarP(&o.forced, "force", "f", false, "allow dangerous commands")
 	f.BoolP("local", "l", false, "")
 	f.BoolP("sync-call", "s", false, "")
 	f.StringP("timeout", "t", "", "")
-	f.StringVarP(&env.User, "user", "U", "", "with the permissions of this user (asked as root or hacluster)")
+	f.StringVarP(&env.User, "user", "U", "", "act with the permissions of this user (root and hacluster only)")
 	f.StringP("node", "N", "", "")
-	f.StringVarP(&o.marking, "show-access", "S", "", "with -Q and -U: mark what the user may read and write, by text, color or namespace")
+	f.StringVarP(&o.marking, "show-access", "S", "", "show the user's read and write access as text, color or namespace (with -Q and -U)")
 	f.optional("show-access", "auto")
 	f.hide("local", "sync-call", "timeout", "node")
 	if code, done := f.parse(args); done {
@@ -233,7 +233,7 @@ func (o *cibOptions) change(ctx context.Context, f *flags) error {
 	}
 	err := edit(ctx, env, []cib.Edit{e})
 	if op == cib.OpModify && e.Scope == "" && e.XPath == "" && face.CodeOf(err) == face.NoSuch { // it would stand beside the sections
-		return &ops.Problem{Kind: ops.Invalid, Msg: "the configuration would not be valid", Details: []string{"  " + err.Error()}}
+		return &ops.Problem{Kind: ops.Invalid, Msg: "the resulting configuration would be invalid", Details: []string{"  " + err.Error()}}
 	}
 	if op == cib.OpCreate && face.CodeOf(err) == face.Exists {
 		env.Printf("%s", document(failedUpdate(e.Elem)))
@@ -255,8 +255,8 @@ func keepsStatus(ctx context.Context, env *face.Env, e cib.Edit) error {
 	if len(places) == 0 || places[0].Elem.Name() != "status" {
 		return nil
 	}
-	return &ops.Problem{Kind: ops.Invalid, Msg: "the configuration would not be valid", Details: []string{
-		"  section status must be there; to empty it, use --replace --xml-text '<status/>'"}}
+	return &ops.Problem{Kind: ops.Invalid, Msg: "the resulting configuration would be invalid", Details: []string{
+		"  the status section is required; to empty it, use --replace --xml-text '<status/>'"}}
 }
 
 // notOlder refuses a change that brings a whole document with a version before the present one.
@@ -266,7 +266,7 @@ func notOlder(ctx context.Context, env *face.Env, elem *cib.Elem) error {
 	}
 	now, err := env.CIB(ctx)
 	if err == nil && cib.VersionOf(elem).Compare(cib.VersionOf(now)) < 0 {
-		return ops.Problemf(ops.Stale, "the text has version %s, the configuration %s", cib.VersionOf(elem), cib.VersionOf(now))
+		return ops.Problemf(ops.Stale, "the input has version %s, but the current configuration has version %s", cib.VersionOf(elem), cib.VersionOf(now))
 	}
 	return err
 }
@@ -414,7 +414,7 @@ func (o *cibOptions) print(ctx context.Context, f *flags) error {
 			return err
 		}
 		if len(places) == 0 {
-			return ops.Problemf(ops.NotFound, "nothing matches %s", o.xpath)
+			return ops.Problemf(ops.NotFound, "no element matches %s", o.xpath)
 		}
 		for _, p := range places {
 			if o.noChildren { // then the peer prints ids

@@ -34,7 +34,7 @@ func (o *cibOptions) showAccess(ctx context.Context, f *flags) error {
 	}
 	if user == "root" || user == "hacluster" {
 		return face.Failf(face.BadConfig, "Could not evaluate access per request (%s, error: Already in requested state)\n"+
-			"  access lists do not apply to root and hacluster; name another user", user)
+			"  ACLs do not apply to root and hacluster; specify another user", user)
 	}
 	caller := *f.env
 	caller.User = "" // the caller reads with their own rights, to see what the user is denied
@@ -48,7 +48,7 @@ func (o *cibOptions) showAccess(ctx context.Context, f *flags) error {
 		return err
 	}
 	if len(parts) == 0 {
-		return ops.Problemf(ops.NotFound, "nothing matches %s", path)
+		return ops.Problemf(ops.NotFound, "no element matches %s", path)
 	}
 	f.env.Printf("%s", view.Access(root, parts, apiserver.AccountOf(user), how, o.noChildren))
 	return nil

@@ -17,28 +17,28 @@ import (
 	"mainstay/ops"
 )
 
-const secretHelp = `cibsecret - keep sensitive parameters of resources out of the CIB
+const secretHelp = `cibsecret - keep sensitive resource parameters out of the CIB
 
 Usage: cibsecret [options] COMMAND [RESOURCE PARAMETER [VALUE]]
 
 Commands:
-  set RESOURCE PARAMETER [VALUE]  store a value on all members; without VALUE it is read
-                                  from standard input, and no process list shows it
-  get RESOURCE PARAMETER          print the value that this node has
-  check RESOURCE PARAMETER        compare it with its MD5 sum
-  stash RESOURCE PARAMETER        make a secret of a value that stands in the CIB
-  unstash RESOURCE PARAMETER      put a secret's value into the CIB
+  set RESOURCE PARAMETER [VALUE]  store a secret on all nodes; without VALUE, read it
+                                  from standard input to keep it out of the process list
+  get RESOURCE PARAMETER          print the value stored on this node
+  check RESOURCE PARAMETER        verify the value against its MD5 checksum
+  stash RESOURCE PARAMETER        move a value from the CIB to the secret store
+  unstash RESOURCE PARAMETER      move a secret back into the CIB
   delete RESOURCE PARAMETER       remove the parameter and its value
-  sync                            give all members the secrets of this node
+  sync                            copy this node's secrets to all nodes
 
 Options:
-  -C         neither read nor write the CIB
-  --local    on this node only, past the daemon
-  --help     show this text
+  -C         do not read or write the CIB
+  --local    act on this node only, bypassing the daemon
+  --help     show this help
   --version  show the version
 
-The CIB has lrm:// in a secret's place. Each node has the values in files that root
-alone can read, below ` + secret.Dir + `.
+The CIB contains lrm:// in place of each secret. Every node stores the values in files
+that only root can read, under ` + secret.Dir + `.
 `
 
 // Exit codes of Pacemaker's that no other tool has a use for.
@@ -69,7 +69,7 @@ func cibsecret(ctx context.Context, env *face.Env, args []string) face.Code {
 			env.Printf("%s", secretHelp)
 			return face.OK
 		case "--version":
-			env.Printf("Pacemaker %s\nMainstay %s answers in its place\n", peerVersion, env.Version)
+			env.Printf("Pacemaker %s\nProvided by Mainstay %s\n", peerVersion, env.Version)
 			return face.OK
 		default:
 			return c.usage(face.Usage)
@@ -117,7 +117,7 @@ func (c *secretCommand) readValue(given []string) error {
 		c.value = strings.TrimSuffix(string(text), "\n")
 	}
 	if !utf8.ValidString(c.value) {
-		return errors.New("the value is no text in UTF-8")
+		return errors.New("the value is not valid UTF-8")
 	}
 	return nil
 }
@@ -172,7 +172,7 @@ func (c *secretCommand) set(ctx context.Context) error {
 		return err
 	}
 	if !slices.Contains([]string{"", secret.Mark, c.value}, have) {
-		return face.Failf(face.BadConfig, "the CIB has another value for %s parameter %s; please delete it first, or stash it", c.resource, c.parameter)
+		return face.Failf(face.BadConfig, "the CIB contains a different value for %s parameter %s; delete or stash it first", c.resource, c.parameter)
 	}
 	return c.hide(ctx, at, c.value)
 }

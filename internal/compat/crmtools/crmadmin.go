@@ -19,16 +19,16 @@ import (
 func crmadmin(ctx context.Context, env *face.Env, args []string) face.Code {
 	var node, kinds, command string
 	var quiet, bash bool
-	f := newFlags(env, "query the controller of the cluster")
+	f := newFlags(env, "query the cluster controller")
 	r := f.withOutput(args)
-	f.command([4]string{"status", "S", "=", "state of the controller on a node"}, func(v string) { command, node = "status", v })
-	f.command([4]string{"pacemakerd", "P", "", "state of the local daemon"}, func(string) { command = "pacemakerd" })
-	f.command([4]string{"dc_lookup", "D", "", "name of the coordinator"}, func(string) { command = "dc" })
-	f.command([4]string{"nodes", "N", "?", "names of nodes: all, cluster, guest or remote"}, func(v string) { command, kinds = "nodes", v })
-	f.StringP("timeout", "t", "30s", "how long to wait")
-	f.BoolVarP(&bash, "bash-export", "B", false, "nodes as shell commands")
+	f.command([4]string{"status", "S", "=", "show the state of the controller on a node"}, func(v string) { command, node = "status", v })
+	f.command([4]string{"pacemakerd", "P", "", "show the state of the local daemon"}, func(string) { command = "pacemakerd" })
+	f.command([4]string{"dc_lookup", "D", "", "show the name of the DC"}, func(string) { command = "dc" })
+	f.command([4]string{"nodes", "N", "?", "list nodes of this type: all, cluster, guest or remote"}, func(v string) { command, kinds = "nodes", v })
+	f.StringP("timeout", "t", "30s", "time to wait for a response")
+	f.BoolVarP(&bash, "bash-export", "B", false, "print nodes as shell export commands")
 	f.StringP("ipc-name", "i", "", "")
-	f.BoolVarP(&quiet, "quiet", "q", false, "only what was asked for")
+	f.BoolVarP(&quiet, "quiet", "q", false, "print only the requested value")
 	f.hide("ipc-name")
 	if code, done := f.parse(joinOptional(args, "-N", "--nodes")); done {
 		return code

@@ -12,17 +12,17 @@ import (
 func crmDiff(_ context.Context, env *face.Env, args []string) face.Code {
 	var oldFile, oldText, newFile, newText string
 	var patch, asCIB, unversioned, stdin bool
-	f := newFlags(env, "compare two configurations, or apply a difference to one")
-	f.StringVarP(&oldFile, "original", "o", "", "file with the original")
-	f.StringVarP(&oldText, "original-string", "O", "", "the original")
-	f.StringVarP(&newFile, "new", "n", "", "file to compare it with")
-	f.StringVarP(&newText, "new-string", "N", "", "text to compare it with")
-	f.FuncP("patch", "p", "file with a difference to apply", func(name string) error {
+	f := newFlags(env, "compare two configurations, or apply a patch to one")
+	f.StringVarP(&oldFile, "original", "o", "", "read the original XML from this file")
+	f.StringVarP(&oldText, "original-string", "O", "", "use this string as the original XML")
+	f.StringVarP(&newFile, "new", "n", "", "compare the original with the XML in this file")
+	f.StringVarP(&newText, "new-string", "N", "", "compare the original with this XML string")
+	f.FuncP("patch", "p", "apply the patch in this file to the original", func(name string) error {
 		patch, newFile = true, name
 		return nil
 	})
-	f.BoolVarP(&asCIB, "cib", "c", false, "they are CIBs: tell versions and digest")
-	f.BoolVarP(&unversioned, "no-version", "u", false, "leave versions out")
+	f.BoolVarP(&asCIB, "cib", "c", false, "treat the inputs as CIBs and include versions and a digest")
+	f.BoolVarP(&unversioned, "no-version", "u", false, "omit versions from the patch")
 	f.BoolVarP(&stdin, "stdin", "s", false, "")
 	f.hide("stdin")
 	if code, done := f.parse(args); done {
@@ -51,7 +51,7 @@ func crmDiff(_ context.Context, env *face.Env, args []string) face.Code {
 		return applyPatch(env, before, after, asCIB)
 	}
 	if before.Name() != after.Name() {
-		env.Errorf("The documents have different roots: <%s> and <%s>\n", before.Name(), after.Name())
+		env.Errorf("The inputs have different root elements: <%s> and <%s>\n", before.Name(), after.Name())
 		return face.BadData
 	}
 	d := cib.Diff(before, after)

@@ -12,12 +12,12 @@ import (
 // crmError is crm_error: what a code means.
 func crmError(_ context.Context, env *face.Env, args []string) face.Code {
 	var name, list, exit, rc bool
-	f := newFlags(env, "say what an error code means")
+	f := newFlags(env, "describe an error code")
 	r := f.withOutput(args)
-	f.BoolVarP(&name, "name", "n", false, "show the name of the code with its meaning")
-	f.BoolVarP(&list, "list", "l", false, "show all codes (also if none is given)")
-	f.command([4]string{"exit", "X", "", "an exit code of a tool"}, func(string) { exit, rc = true, false })
-	f.command([4]string{"rc", "r", "", "the result of a function"}, func(string) { exit, rc = false, true })
+	f.BoolVarP(&name, "name", "n", false, "show the code's name as well as its description")
+	f.BoolVarP(&list, "list", "l", false, "list all codes (default if no code is given)")
+	f.command([4]string{"exit", "X", "", "interpret the code as a tool's exit status"}, func(string) { exit, rc = true, false })
+	f.command([4]string{"rc", "r", "", "interpret the code as a function's return code"}, func(string) { exit, rc = false, true })
 	if code, done := f.parse(args); done {
 		return code
 	}

@@ -41,14 +41,14 @@ func newFlagsFor(env *face.Env, about, help string) *flags {
 	f := &flags{FlagSet: pflag.NewFlagSet(env.Name, pflag.ContinueOnError), env: env, about: about}
 	f.SetOutput(io.Discard)
 	f.SortFlags = false
-	f.BoolVarP(&f.help, "help", help, false, "show this text")
+	f.BoolVarP(&f.help, "help", help, false, "show this help")
 	if help != "?" {
 		f.BoolVarP(&f.help, "help-too", "?", false, "")
 		f.hide("help-too")
 	}
-	f.BoolVar(&f.helpAll, "help-all", false, "show this text")
+	f.BoolVar(&f.helpAll, "help-all", false, "show this help")
 	f.BoolVarP(&f.version, "version", "$", false, "show the version")
-	f.CountP("verbose", "V", "say more (accepted for compatibility)")
+	f.CountP("verbose", "V", "increase verbosity (accepted for compatibility)")
 	return f
 }
 
@@ -94,7 +94,7 @@ func (f *flags) parse(args []string) (code face.Code, done bool) {
 	case err != nil:
 		return f.misread(err, args), true
 	case f.version:
-		f.env.Printf("Pacemaker %s\nMainstay %s answers in its place\n", peerVersion, f.env.Version)
+		f.env.Printf("Pacemaker %s\nProvided by Mainstay %s\n", peerVersion, f.env.Version)
 		return face.OK, true
 	}
 	if err := f.checkUnused(); err != nil {

@@ -22,17 +22,17 @@ func iso8601(_ context.Context, env *face.Env, args []string) face.Code {
 	o := isoOptions{env: env}
 	var now bool
 	var date, period, duration, expected string
-	f := newFlags(env, "show and read ISO 8601 dates and times")
-	f.BoolVarP(&now, "now", "n", false, "the present time")
+	f := newFlags(env, "parse and display ISO 8601 dates and times")
+	f.BoolVarP(&now, "now", "n", false, "show the current date and time")
 	f.StringVarP(&date, "date", "d", "", "a date")
-	f.StringVarP(&period, "period", "p", "", "a period: start/end, start/duration or duration/end")
+	f.StringVarP(&period, "period", "p", "", "parse a period: start/end, start/duration or duration/end")
 	f.StringVarP(&duration, "duration", "D", "", "a duration")
-	f.StringVarP(&expected, "expected", "E", "", "fail if the result is not this text")
-	f.BoolVarP(&o.seconds, "seconds", "s", false, "in seconds since the year 0")
-	f.BoolVarP(&o.epoch, "epoch", "S", false, "in seconds since 1970")
-	f.BoolVarP(&o.local, "local", "L", false, "with the offset that it was given with, or in local time")
-	f.BoolVarP(&o.ordinal, "ordinal", "O", false, "with the day of the year")
-	f.BoolVarP(&o.week, "week", "W", false, "with the week of the year")
+	f.StringVarP(&expected, "expected", "E", "", "fail unless the result equals this text")
+	f.BoolVarP(&o.seconds, "seconds", "s", false, "show the result in seconds since year 0")
+	f.BoolVarP(&o.epoch, "epoch", "S", false, "show the result in seconds since 1970")
+	f.BoolVarP(&o.local, "local", "L", false, "show the result with its original UTC offset, or in local time")
+	f.BoolVarP(&o.ordinal, "ordinal", "O", false, "show the result as an ordinal date (day of the year)")
+	f.BoolVarP(&o.week, "week", "W", false, "show the result as a week date")
 	if code, done := f.parse(args); done {
 		return code
 	}
@@ -186,7 +186,7 @@ func parseSpan(text string) (span, error) {
 			n = n*10 + int(rest[i]-'0')
 		}
 		if i == 0 || i == len(rest) || !s.add(sign*n, rest[i], clock) {
-			return s, fmt.Errorf("%q: a number and a unit are missing at %q", text, rest)
+			return s, fmt.Errorf("invalid duration %q: expected a number and a unit at %q", text, rest)
 		}
 		rest, parts = rest[i+1:], parts+1
 	}

@@ -24,7 +24,7 @@ func daemons() map[string]Tool {
 // describeOptions answers "metadata" for one of them. Nothing else is done by that name.
 func describeOptions(_ context.Context, env *face.Env, args []string) face.Code {
 	if len(args) != 1 || args[0] != "metadata" {
-		env.Errorf("%s: only \"metadata\" is answered here\n  remedy: \"mainstay run\" is the daemon\n", env.Name)
+		env.Errorf("%s: only the \"metadata\" command is supported\n  remedy: start the daemon with \"mainstay run\"\n", env.Name)
 		return face.Usage
 	}
 	about, specs := daemonOptions(env.Name)
@@ -44,7 +44,7 @@ func english(name, text string) *cib.Elem { return element(name, "lang", "en").W
 
 // optionElem describes an option in the format of OCF metadata.
 func optionElem(spec option.Spec) *cib.Elem {
-	about := cmp.Or(spec.Help, "accepted, and without effect here")
+	about := cmp.Or(spec.Help, "accepted for compatibility; has no effect")
 	long := about
 	if len(spec.Choices) > 0 {
 		long += "  Allowed values: " + strings.Join(spec.Choices, ", ")
@@ -64,13 +64,13 @@ func optionElem(spec option.Spec) *cib.Elem {
 func daemonOptions(name string) (string, []option.Spec) {
 	switch name {
 	case "pacemaker-based":
-		return "Options of the configuration store", clusterOptionsOf(option.Based)
+		return "CIB manager options", clusterOptionsOf(option.Based)
 	case "pacemaker-controld":
-		return "Options of the controller", clusterOptionsOf(option.Controld)
+		return "Controller options", clusterOptionsOf(option.Controld)
 	case "pacemaker-schedulerd":
-		return "Options of the scheduler", clusterOptionsOf(option.Schedulerd)
+		return "Scheduler options", clusterOptionsOf(option.Schedulerd)
 	}
-	return "Parameters that every fence device has", fencingParameters()
+	return "Parameters common to all fence devices", fencingParameters()
 }
 
 func clusterOptionsOf(daemon option.Daemons) []option.Spec {
@@ -80,20 +80,20 @@ func clusterOptionsOf(daemon option.Daemons) []option.Spec {
 // fencingParameters are those that every fence device has besides its agent's own.
 func fencingParameters() []option.Spec {
 	specs := []option.Spec{
-		{Name: "pcmk_host_argument", Default: "port", Help: "Parameter by which the agent is told which node; none if it needs no such"},
-		{Name: "pcmk_host_map", Help: "Names of nodes and of their ports: node1:1;node2:2,3"},
+		{Name: "pcmk_host_argument", Default: "port", Help: "Agent parameter that receives the target node; \"none\" if the agent does not need one"},
+		{Name: "pcmk_host_map", Help: "Mapping of node names to ports, such as node1:1;node2:2,3"},
 		{Name: "pcmk_host_list", Help: "Nodes that the device can fence"},
-		{Name: "pcmk_host_check", Default: "dynamic-list", Help: "How to find out which nodes it can fence: dynamic-list, static-list, status or none"},
-		{Name: "pcmk_delay_max", Type: option.TypeDuration, Default: "0s", Help: "Longest random delay before fencing"},
-		{Name: "pcmk_delay_base", Default: "0s", Help: "Fixed delay before fencing, or one for each node: node1:1s;node2:5"},
-		{Name: "pcmk_action_limit", Type: option.TypeInt, Default: "1", Help: "How many actions the device can do at once; -1 is any number"},
+		{Name: "pcmk_host_check", Default: "dynamic-list", Help: "How to determine which nodes the device can fence: dynamic-list, static-list, status or none"},
+		{Name: "pcmk_delay_max", Type: option.TypeDuration, Default: "0s", Help: "Maximum random delay before fencing"},
+		{Name: "pcmk_delay_base", Default: "0s", Help: "Fixed delay before fencing; can be set per node, as in node1:1s;node2:5"},
+		{Name: "pcmk_action_limit", Type: option.TypeInt, Default: "1", Help: "Maximum number of concurrent actions on the device; -1 means no limit"},
 	}
 	for _, action := range []string{"reboot", "off", "on", "list", "monitor", "status"} {
 		prefix := "pcmk_" + action
 		specs = append(specs,
-			option.Spec{Name: prefix + "_action", Default: action, Help: "What the agent calls the action " + action},
-			option.Spec{Name: prefix + "_timeout", Type: option.TypeDuration, Default: "60s", Help: "How long the action " + action + " may take, instead of stonith-timeout"},
-			option.Spec{Name: prefix + "_retries", Type: option.TypeInt, Default: "2", Help: "How often the action " + action + " is tried"})
+			option.Spec{Name: prefix + "_action", Default: action, Help: "Agent action to run for " + action},
+			option.Spec{Name: prefix + "_timeout", Type: option.TypeDuration, Default: "60s", Help: "Timeout for the " + action + " action; overrides stonith-timeout"},
+			option.Spec{Name: prefix + "_retries", Type: option.TypeInt, Default: "2", Help: "Maximum number of attempts for the " + action + " action"})
 	}
 	return specs
 }

@@ -34,14 +34,14 @@ const background = "MAINSTAY_CRM_MON_BACKGROUND"
 
 // declare adds the options of a sink to crm_mon's.
 func (s *sink) declare(f *flags) {
-	f.BoolVarP(&s.daemonize, "daemonize", "d", false, "go on in the background (needs --output-to or --external-agent)")
-	f.StringVarP(&s.pidFile, "pid-file", "p", "/tmp/ClusterMon.pid", "file for the process id of the daemon")
+	f.BoolVarP(&s.daemonize, "daemonize", "d", false, "run in the background (requires --output-to or --external-agent)")
+	f.StringVarP(&s.pidFile, "pid-file", "p", "/tmp/ClusterMon.pid", "path of the daemon's PID file")
 	f.StringVar(&s.file, "output-to", "", "file to write to instead of standard output")
 	f.StringVar(&s.page, "as-html", "", "")
 	f.hide("as-html")
-	f.StringVarP(&s.agent, "external-agent", "E", "", "program to run after each operation (its environment says which: CRM_notify_…)")
-	f.StringVarP(&s.recipient, "external-recipient", "e", "", "who the program shall tell (CRM_notify_recipient)")
-	f.BoolVarP(&s.fencing, "watch-fencing", "W", false, "run the program after each fencing, too")
+	f.StringVarP(&s.agent, "external-agent", "E", "", "program to run after each operation; details are passed in CRM_notify_* variables")
+	f.StringVarP(&s.recipient, "external-recipient", "e", "", "recipient to pass to the external agent (CRM_notify_recipient)")
+	f.BoolVarP(&s.fencing, "watch-fencing", "W", false, "also run the external agent after each fencing action")
 }
 
 // oldOutput replaces "-h FILE", an older form of "--as-html=FILE". A -h alone asks for help.
@@ -61,7 +61,7 @@ func oldOutput(args []string) []string {
 // check says what is missing for a daemon, if one is asked for.
 func (s *sink) check() error {
 	if s.daemonize && s.file == "" && s.agent == "" {
-		return errors.New("--daemonize needs --output-to=FILE or --external-agent=PROGRAM")
+		return errors.New("--daemonize requires --output-to=FILE or --external-agent=PROGRAM")
 	}
 	return nil
 }
@@ -74,7 +74,7 @@ func (s *sink) detach(env *face.Env, args []string) (parent bool, err error) {
 	}
 	exe, err := os.Executable()
 	if err != nil {
-		return true, fmt.Errorf("find this program: %w", err)
+		return true, fmt.Errorf("cannot locate the executable: %w", err)
 	}
 	null, err := os.OpenFile(os.DevNull, os.O_RDWR, 0)
 	if err != nil {
@@ -84,13 +84,13 @@ func (s *sink) detach(env *face.Env, args []string) (parent bool, err error) {
 	c := &exec.Cmd{Path: exe, Args: append([]string{env.Name}, args...), Env: append(os.Environ(), background+"=1"),
 		Dir: "/", Stdin: null, Stdout: null, Stderr: null, SysProcAttr: &syscall.SysProcAttr{Setsid: true}}
 	if err := c.Start(); err != nil {
-		return true, fmt.Errorf("go to the background: %w", err)
+		return true, fmt.Errorf("cannot start the background process: %w", err)
 	}
 	// The file is written here, before the parent ends, so that whoever started it
 	// finds the process at once.
 	if err := face.Save(s.pidFile, []byte(strconv.Itoa(c.Process.Pid)+"\n"), 0o644); err != nil {
 		_ = c.Process.Kill()
-		return true, fmt.Errorf("write the process id: %w", err)
+		return true, fmt.Errorf("cannot write the PID file: %w", err)
 	}
 	return true, c.Process.Release()
 }

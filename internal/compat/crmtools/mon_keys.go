@@ -28,29 +28,29 @@ func monKeys() []monKey {
 	option := func(key byte, about string, of func(o *monOptions) *bool) monKey {
 		return monKey{key, about, func(o *monOptions) bool { return *of(o) }, func(o *monOptions) { *of(o) = !*of(o) }}
 	}
-	operations := section('o', "what each node did", view.Operations)
+	operations := section('o', "show the operation history", view.Operations)
 	operations.flip = func(o *monOptions) {
 		o.view.Sections[view.Operations] = !o.view.Sections[view.Operations]
 		o.view.Timing = o.view.Timing && o.view.Sections[view.Operations]
 	}
-	timing := option('t', "what each node did, with times", func(o *monOptions) *bool { return &o.view.Timing })
+	timing := option('t', "show the operation history with timings", func(o *monOptions) *bool { return &o.view.Timing })
 	timing.flip = func(o *monOptions) {
 		o.view.Timing = !o.view.Timing
 		o.view.Sections[view.Operations] = o.view.Timing || o.view.Sections[view.Operations]
 	}
 	return []monKey{
 		section('c', "tickets", view.Tickets),
-		section('f', "fail counts", view.Failcounts),
-		option('n', "resources below their nodes", func(o *monOptions) *bool { return &o.view.GroupByNode }),
+		section('f', "show fail counts", view.Failcounts),
+		option('n', "group resources by node", func(o *monOptions) *bool { return &o.view.GroupByNode }),
 		operations,
-		option('r', "resources that run nowhere, too", func(o *monOptions) *bool { return &o.view.Inactive }),
+		option('r', "include inactive resources", func(o *monOptions) *bool { return &o.view.Inactive }),
 		timing,
-		section('A', "node attributes", view.Attributes),
+		section('A', "show node attributes", view.Attributes),
 		section('L', "bans", view.Bans),
-		option('D', "no headers", func(o *monOptions) *bool { return &o.view.HideHeaders }),
-		option('R', "node ids, clone instances", func(o *monOptions) *bool { return &o.view.Detail }),
-		option('b', "counts instead of lists", func(o *monOptions) *bool { return &o.view.Brief }),
-		option('j', "operations under way", func(o *monOptions) *bool { return &o.view.Pending }),
+		option('D', "hide headers", func(o *monOptions) *bool { return &o.view.HideHeaders }),
+		option('R', "show node IDs and clone instances", func(o *monOptions) *bool { return &o.view.Detail }),
+		option('b', "show resource counts instead of lists", func(o *monOptions) *bool { return &o.view.Brief }),
+		option('j', "show pending operations", func(o *monOptions) *bool { return &o.view.Pending }),
 	}
 }
 
@@ -73,11 +73,12 @@ func (o *monOptions) press(key byte) {
 // keyHelp lists the keys, with a star before what is shown.
 func (o *monOptions) keyHelp() string {
 	var b strings.Builder
-	b.WriteString("Keys that change what is shown\n\n")
+	b.WriteString("Press a key to toggle a display option\n\n")
 	for _, k := range monKeys() {
 		fmt.Fprintf(&b, "%c %c: \t%s\n", map[bool]byte{true: '*', false: ' '}[k.on(o)], k.key, k.about)
 	}
-	fmt.Fprintf(&b, "%s m: \thistory of fencing: 0 none, 1 failures and pending, 2 successes, too, 3 all of it\n\nAny other key goes back.\n", o.fencing)
+	fmt.Fprintf(&b, "%s m: \tfencing history level: 0 none, 1 failed and pending, 2 also successful, 3 full history\n\n"+
+		"Press any other key to return.\n", o.fencing)
 	return b.String()
 }
 

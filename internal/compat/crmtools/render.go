@@ -18,5 +18,5 @@ func Render(f *view.Frame, format, request string, opt view.Options, page view.P
 	case "html":
 		return view.HTML(f, opt, page), nil
 	}
-	return "", face.Failf(face.Usage, "output format %q: want text, xml, json or html", format)
+	return "", face.Failf(face.Usage, "invalid output format %q: expected text, xml, json or html", format)
 }

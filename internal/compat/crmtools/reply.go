@@ -40,7 +40,7 @@ func (f *flags) withOutput(args []string) *reply {
 	r := &reply{env: f.env, request: request(f.env.Name, args)}
 	f.StringVar(&r.format, "output-as", "text", "output format: text or xml")
 	f.StringVar(&r.to, "output-to", "", "output file (\"-\" is standard output)")
-	f.Bool("text-fancy", false, "more highly formatted text")
+	f.Bool("text-fancy", false, "use richer text formatting")
 	f.out = r
 	return r
 }
@@ -59,9 +59,9 @@ func request(name string, args []string) string {
 // withHTML adds the options of tools that can answer with a page, too.
 func (r *reply) withHTML(f *flags) {
 	r.html, r.page.Title = true, r.request
-	f.BoolVar(&r.page.CGI, "html-cgi", false, "with the header that a web server expects of a program (with --output-as=html)")
-	f.StringVar(&r.page.Stylesheet, "html-stylesheet", "", "address of a style sheet (with --output-as=html)")
-	f.StringVar(&r.page.Title, "html-title", r.request, "title of the page (with --output-as=html)")
+	f.BoolVar(&r.page.CGI, "html-cgi", false, "add a CGI header (with --output-as=html)")
+	f.StringVar(&r.page.Stylesheet, "html-stylesheet", "", "URL of a style sheet (with --output-as=html)")
+	f.StringVar(&r.page.Title, "html-title", r.request, "page title (with --output-as=html)")
 }
 
 // xml tells whether the answer is a document, made whole at the end: XML or a page.

@@ -45,7 +45,7 @@ type reportOptions struct {
 // their logs above all, each collects by itself when it is called over ssh.
 func crmReport(ctx context.Context, env *face.Env, args []string) face.Code {
 	var o reportOptions
-	f := newFlags(env, "archive what is needed to report a problem of the cluster")
+	f := newFlags(env, "collect logs and cluster state for a problem report")
 	from, to := o.declare(f)
 	if code, done := f.parse(args); done {
 		return code
@@ -65,7 +65,7 @@ func crmReport(ctx context.Context, env *face.Env, args []string) face.Code {
 	}
 	for _, pattern := range slices.Concat(o.hide, o.marks) {
 		if _, err := regexp.Compile("(?i:" + pattern + ")"); err != nil { // it would hide nothing, or find nothing
-			return f.usage("%q is not a pattern: %v", pattern, err)
+			return f.usage("invalid pattern %q: %v", pattern, err)
 		}
 	}
 	for _, a := range f.Args() {
@@ -82,18 +82,18 @@ func crmReport(ctx context.Context, env *face.Env, args []string) face.Code {
 
 // declare adds the options.
 func (o *reportOptions) declare(f *flags) (from, to *string) {
-	from = f.StringP("from", "f", "", "time before the problem")
-	to = f.StringP("to", "t", "", "time after the problem (default: now)")
+	from = f.StringP("from", "f", "", "start of the period to collect")
+	to = f.StringP("to", "t", "", "end of the period to collect (default: now)")
 	f.StringVar(&o.dest, "dest", "", "file or directory to write, without extension")
-	f.BoolVarP(&o.plain, "as-directory", "d", false, "leave a directory instead of an archive")
-	f.StringArrayVarP(&o.hide, "sanitize", "p", nil, "pattern of names whose values are blotted out, besides passw.*")
-	f.StringArrayVarP(&o.nodes, "nodes", "n", nil, "names of the nodes (default: those of the cluster)")
-	f.BoolVarP(&o.alone, "single-node", "S", false, "from this node only")
-	f.StringArrayVarP(&o.logs, "logfile", "l", nil, "log to collect, too")
-	f.BoolVarP(&o.noSearch, "no-search", "M", false, "only the logs that are named")
-	f.StringArrayVarP(&o.marks, "analysis", "L", nil, "pattern of what is wrong in logs, besides CRIT: and ERROR:")
-	f.StringVarP(&o.user, "user", "u", "root", "user on the other nodes")
-	f.StringVarP(&o.rsh, "rsh", "e", "ssh -T", "command that runs a command on another node")
+	f.BoolVarP(&o.plain, "as-directory", "d", false, "create a directory instead of an archive")
+	f.StringArrayVarP(&o.hide, "sanitize", "p", nil, "redact the values of names that match this pattern, in addition to passw.*")
+	f.StringArrayVarP(&o.nodes, "nodes", "n", nil, "nodes to collect from (default: all cluster nodes)")
+	f.BoolVarP(&o.alone, "single-node", "S", false, "collect from the local node only")
+	f.StringArrayVarP(&o.logs, "logfile", "l", nil, "additional log file to collect")
+	f.BoolVarP(&o.noSearch, "no-search", "M", false, "collect only the specified log files")
+	f.StringArrayVarP(&o.marks, "analysis", "L", nil, "pattern to search for in the logs, in addition to CRIT: and ERROR:")
+	f.StringVarP(&o.user, "user", "u", "root", "user for logging in to other nodes")
+	f.StringVarP(&o.rsh, "rsh", "e", "ssh -T", "remote shell command for reaching other nodes")
 	f.BoolVar(&o.toPipe, "to-standard-output", false, "")
 	for _, name := range []string{"cluster c", "max-depth D", "cts T"} {
 		long, short, _ := strings.Cut(name, " ")
@@ -214,10 +214,10 @@ func writeTree(dir string, parts map[string][]byte) error {
 	for name, text := range parts {
 		to := filepath.Join(dir, name)
 		if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
-			return fmt.Errorf("write the report: %w", err)
+			return fmt.Errorf("cannot write the report: %w", err)
 		}
 		if err := os.WriteFile(to, text, 0o600); err != nil {
-			return fmt.Errorf("write the report: %w", err)
+			return fmt.Errorf("cannot write the report: %w", err)
 		}
 	}
 	return nil
@@ -234,24 +234,24 @@ func writeArchive(ctx context.Context, name string, parts map[string][]byte, now
 	}
 	out, err := os.OpenFile(name, os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o600)
 	if err != nil {
-		return name, fmt.Errorf("write the report: %w", err)
+		return name, fmt.Errorf("cannot write the report: %w", err)
 	}
 	defer out.Close()
 	if missing != nil {
 		z := gzip.NewWriter(out)
 		if err := errors.Join(writeTar(z, top, parts, now), z.Close()); err != nil {
-			return name, fmt.Errorf("write the report: %w", err)
+			return name, fmt.Errorf("cannot write the report: %w", err)
 		}
 		return name, nil
 	}
 	c := exec.CommandContext(ctx, bzip, "-9c")
 	var text bytes.Buffer
 	if err := writeTar(&text, top, parts, now); err != nil {
-		return name, fmt.Errorf("write the report: %w", err)
+		return name, fmt.Errorf("cannot write the report: %w", err)
 	}
 	c.Stdin, c.Stdout = &text, out
 	if err := c.Run(); err != nil {
-		return name, fmt.Errorf("compress the report: %w", err)
+		return name, fmt.Errorf("cannot compress the report: %w", err)
 	}
 	return name, nil
 }

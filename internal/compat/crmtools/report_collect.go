@@ -130,8 +130,8 @@ func (o *reportOptions) others(ctx context.Context, env *face.Env, host string, 
 		}
 		more, err := o.ask(ctx, n)
 		if err != nil {
-			env.Errorf("%s: nothing was collected from %s: %v\n", env.Name, n, err)
-			parts[n+"/missing.txt"] = fmt.Appendf(nil, "nothing was collected: %v\n", err)
+			env.Errorf("%s: cannot collect data from %s: %v\n", env.Name, n, err)
+			parts[n+"/missing.txt"] = fmt.Appendf(nil, "cannot collect data: %v\n", err)
 			continue
 		}
 		mergeParts(parts, more, n) // blotted there
@@ -144,7 +144,7 @@ func (o *reportOptions) ask(ctx context.Context, node string) (map[string][]byte
 	defer cancel()
 	argv := strings.Fields(o.rsh)
 	if len(argv) == 0 {
-		return nil, errors.New("no command to reach it by (--rsh)")
+		return nil, errors.New("the remote shell command (--rsh) is empty")
 	}
 	if path.Base(argv[0]) == "ssh" {
 		argv = append(argv, "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-l", o.user)
@@ -180,13 +180,13 @@ func readTar(from io.Reader) (map[string][]byte, error) {
 			return parts, nil
 		}
 		if err != nil {
-			return nil, fmt.Errorf("what it sent is no report: %w", err)
+			return nil, fmt.Errorf("the node sent an invalid report: %w", err)
 		}
 		if !filepath.IsLocal(h.Name) || !strings.Contains(h.Name, "/") {
-			return nil, fmt.Errorf("what it sent is no report: it has a file %q", h.Name)
+			return nil, fmt.Errorf("the node sent an invalid report: unexpected file %q", h.Name)
 		}
 		if parts[h.Name], err = io.ReadAll(io.LimitReader(r, 2*maxReportFile)); err != nil {
-			return nil, fmt.Errorf("read what it sent: %w", err)
+			return nil, fmt.Errorf("cannot read the node's report: %w", err)
 		}
 	}
 }

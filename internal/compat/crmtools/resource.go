@@ -42,39 +42,39 @@ type resourceOptions struct {
 // shorthand, whether it has a value ("?": it may), and what it is.
 var resourceCommands = [][4]string{
 	{"list", "L", "", "list all resources with their state"},
-	{"list-raw", "l", "", "list the ids of all instances"},
-	{"list-operations", "O", "", "list the operations that are active"},
+	{"list-raw", "l", "", "list the IDs of all resource instances"},
+	{"list-operations", "O", "", "list active operations"},
 	{"list-all-operations", "o", "", "list all operations in the history"},
-	{"list-standards", "", "", "list the classes of agents"},
+	{"list-standards", "", "", "list the supported resource agent standards"},
 	{"list-ocf-providers", "", "", "list the providers of OCF agents"},
-	{"list-agents", "", "=", "list the agents of a class, or of class:provider"},
+	{"list-agents", "", "=", "list the agents of a standard, or of standard:provider"},
 	{"list-ocf-alternatives", "", "=", "list the providers of an OCF agent"},
 	{"show-metadata", "", "=", "print the metadata of class:provider:type"},
-	{"query-xml", "q", "", "print the configuration of a resource, templates expanded"},
-	{"query-xml-raw", "w", "", "print the configuration of a resource as it is written"},
-	{"get-parameter", "g", "=", "print a parameter"},
-	{"locate", "W", "", "print where a resource runs"},
-	{"constraints", "a", "", "print what places a resource"},
-	{"stack", "A", "", "as --constraints --recursive"},
-	{"why", "Y", "", "say why resources do not run"},
-	{"validate", "", "?", "have the agent check its configuration"},
-	{"cleanup", "C", "", "forget failures"},
-	{"refresh", "R", "", "forget the history; look again"},
+	{"query-xml", "q", "", "print a resource's XML with templates expanded"},
+	{"query-xml-raw", "w", "", "print a resource's XML without expanding templates"},
+	{"get-parameter", "g", "=", "print the value of a parameter"},
+	{"locate", "W", "", "show where a resource is running"},
+	{"constraints", "a", "", "show the location and colocation constraints of a resource"},
+	{"stack", "A", "", "same as --constraints --recursive"},
+	{"why", "Y", "", "explain why resources are not running"},
+	{"validate", "", "?", "validate a resource's configuration with its agent"},
+	{"cleanup", "C", "", "clear failed operations and fail counts"},
+	{"refresh", "R", "", "clear the operation history and probe again"},
 	{"set-parameter", "p", "=", "set a parameter (-v)"},
 	{"delete-parameter", "d", "=", "delete a parameter"},
-	{"move", "M", "", "make a constraint that moves a resource"},
-	{"ban", "B", "", "make a constraint that keeps a resource off a node"},
-	{"clear", "U", "", "remove such constraints"},
+	{"move", "M", "", "move a resource by creating a location constraint"},
+	{"ban", "B", "", "ban a resource from a node by creating a location constraint"},
+	{"clear", "U", "", "remove the constraints created by --move and --ban"},
 	{"delete", "D", "", "delete a resource from the configuration (-t)"},
-	{"fail", "F", "", "tell the cluster that a resource failed"},
-	{"restart", "", "", "restart a resource and what depends on it"},
-	{"wait", "", "", "return when the cluster has nothing left to do"},
-	{"digests", "", "", "print the digests by which changes of parameters are noticed"},
-	{"force-demote", "", "", "demote a resource here, past the cluster"},
-	{"force-stop", "", "", "stop a resource here, past the cluster"},
-	{"force-start", "", "", "start a resource here, past the cluster"},
-	{"force-promote", "", "", "promote a resource here, past the cluster"},
-	{"force-check", "", "?", "check a resource here, past the cluster"},
+	{"fail", "F", "", "mark a resource as failed"},
+	{"restart", "", "", "restart a resource and its dependents"},
+	{"wait", "", "", "wait until the cluster is idle"},
+	{"digests", "", "", "print the digests used to detect parameter changes"},
+	{"force-demote", "", "", "demote a resource locally, bypassing the cluster"},
+	{"force-stop", "", "", "stop a resource locally, bypassing the cluster"},
+	{"force-start", "", "", "start a resource locally, bypassing the cluster"},
+	{"force-promote", "", "", "promote a resource locally, bypassing the cluster"},
+	{"force-check", "", "?", "check a resource locally, bypassing the cluster"},
 }
 
 // crmResource is crm_resource: look at resources and act on them.
@@ -109,34 +109,34 @@ func (o *resourceOptions) declare(f *flags) {
 			o.takesPairs = o.takesPairs || o.executes() || o.command == "digests"
 		})
 	}
-	f.StringVarP(&o.value, "parameter-value", "v", "", "value (with -p)")
-	f.command([4]string{"meta", "m", "", "a meta attribute instead of a parameter"}, func(string) { o.meta, o.utilization = true, false })
-	f.command([4]string{"utilization", "z", "", "a utilization instead of a parameter"}, func(string) { o.meta, o.utilization = false, true })
-	f.StringVarP(&o.setName, "set-name", "s", "", "in the set with this XML id")
-	f.StringVarP(&o.pairID, "nvpair", "i", "", "the pair with this XML id")
+	f.StringVarP(&o.value, "parameter-value", "v", "", "value to set (with -p)")
+	f.command([4]string{"meta", "m", "", "select a meta attribute instead of a parameter"}, func(string) { o.meta, o.utilization = true, false })
+	f.command([4]string{"utilization", "z", "", "select a utilization attribute instead of a parameter"}, func(string) { o.meta, o.utilization = false, true })
+	f.StringVarP(&o.setName, "set-name", "s", "", "XML ID of the attribute set")
+	f.StringVarP(&o.pairID, "nvpair", "i", "", "XML ID of the nvpair")
 	f.BoolVar(&o.recursive, "recursive", false, "follow colocations (with -p, -a)")
-	f.StringVarP(&o.lifetime, "lifetime", "u", "", "how long the constraint holds (ISO 8601 duration)")
-	f.BoolVar(&o.promoted, "promoted", false, "for the promoted role only")
+	f.StringVarP(&o.lifetime, "lifetime", "u", "", "lifetime of the constraint (ISO 8601 duration)")
+	f.BoolVar(&o.promoted, "promoted", false, "apply only to the promoted role")
 	f.BoolVar(&o.promoted, "master", false, "")
-	f.BoolVarP(&o.expired, "expired", "e", false, "only constraints whose time is over (with -U)")
+	f.BoolVarP(&o.expired, "expired", "e", false, "remove only expired constraints (with -U)")
 	f.StringVarP(&o.rsc, "resource", "r", "", "resource")
 	f.StringVarP(&o.node, "node", "N", "", "node")
 	f.StringVarP(&o.node, "host", "H", "", "")
-	f.StringVarP(&o.kindOf, "resource-type", "t", "", "element of the resource (with -D)")
-	f.StringVarP(&o.operation, "operation", "n", "", "failures of this operation only (with -C)")
-	f.StringVarP(&o.interval, "interval", "I", "", "of the operation with this interval only (with -C)")
+	f.StringVarP(&o.kindOf, "resource-type", "t", "", "XML element type of the resource, such as primitive (with -D)")
+	f.StringVarP(&o.operation, "operation", "n", "", "clear failures of this operation only (with -C)")
+	f.StringVarP(&o.interval, "interval", "I", "", "clear failures of the operation with this interval only (with -C)")
 	f.StringVar(&o.class, "class", "", "class of the agent (with --validate, --force-…)")
 	f.StringVar(&o.agent, "agent", "", "type of the agent (with --validate, --force-…)")
 	f.StringVar(&o.provider, "provider", "", "provider of the agent (with --validate, --force-…)")
-	f.Func("option", "NAME=VALUE, a parameter (with --validate, --force-…)", func(x string) error {
+	f.Func("option", "agent parameter as NAME=VALUE (with --validate, --force-…)", func(x string) error {
 		if o.options = append(o.options, x); !strings.Contains(x, "=") {
-			return errors.New("want NAME=VALUE")
+			return errors.New("expected NAME=VALUE")
 		}
 		return nil
 	})
 	f.StringVarP(&o.timeout, "timeout", "T", "", "how long to wait (with --wait, --restart, --force-…)")
-	f.BoolVarP(&o.force, "force", "f", false, "do it in spite of doubts")
-	f.BoolVarP(&o.quiet, "quiet", "Q", false, "say less")
+	f.BoolVarP(&o.force, "force", "f", false, "override safety checks")
+	f.BoolVarP(&o.quiet, "quiet", "Q", false, "print less output")
 	f.BoolVar(&o.passing, "passing", false, "")
 	f.hide("master", "host", "passing")
 }

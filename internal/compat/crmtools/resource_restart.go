@@ -34,7 +34,7 @@ func (o *resourceOptions) restart(ctx context.Context, w *world, p *cib.Place) e
 		return fail(face.NoSuch)
 	}
 	if o.env.CIBFile() != "" {
-		return refuse(face.Disconnected, "a file runs nothing that could be restarted")
+		return refuse(face.Disconnected, "cannot restart a resource in a CIB file; a running cluster is required")
 	}
 	if err := MayRestart(w.root, o.env.Now(), o.rsc); err != nil {
 		return err
@@ -57,7 +57,7 @@ func (o *resourceOptions) restart(ctx context.Context, w *world, p *cib.Place) e
 	}
 	if before, now := running(w.c.Resources), running(r.Status.Resources); len(now) < len(before) {
 		missing := slices.DeleteFunc(before, func(x string) bool { return slices.Contains(now, x) })
-		return refuse(face.Error, "not running again: %s\n  remedy: \"crm_resource --why --resource %s\"", missing, o.rsc)
+		return refuse(face.Error, "resources did not start again: %s\n  remedy: run \"crm_resource --why --resource %s\"", missing, o.rsc)
 	}
 	return nil
 }
@@ -68,7 +68,7 @@ func MayRestart(root *cib.Elem, now time.Time, rsc string) error {
 	r := sched.Schedule(sched.Input{CIB: root, Now: now})
 	for _, a := range r.Graph.Work() {
 		if a.Task == "stonith" {
-			return face.Failf(face.Unsafe, "%s is to be fenced first: until then nothing starts, so %s would stay stopped", a.Node, rsc)
+			return face.Failf(face.Unsafe, "nothing can start until %s is fenced, so %s would stay stopped", a.Node, rsc)
 		}
 	}
 	left := ""
@@ -78,7 +78,7 @@ func MayRestart(root *cib.Elem, now time.Time, rsc string) error {
 		}
 	})
 	if left != "" {
-		return face.Failf(face.Unsafe, "the cluster leaves %s alone: it is not managed, or it failed to stop\n  remedy: \"mainstay explain %s\" says why", left, left)
+		return face.Failf(face.Unsafe, "cannot restart %s: it is unmanaged or failed to stop\n  remedy: run \"mainstay explain %s\" for details", left, left)
 	}
 	return nil
 }
@@ -88,7 +88,7 @@ func Restarted(r *sched.Result, rsc string) error {
 	var failed []string
 	r.Status.Within(rsc, func(x *status.Resource) {
 		if x.Blocked && len(x.Places) > 0 {
-			failed = append(failed, x.ID+": it did not stop on "+x.Places[0].Node)
+			failed = append(failed, x.ID+": failed to stop on "+x.Places[0].Node)
 		}
 	})
 	for _, n := range sched.WhyNot(r) {

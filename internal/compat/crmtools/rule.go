@@ -22,12 +22,12 @@ func crmRule(ctx context.Context, env *face.Env, args []string) face.Code {
 	var check bool
 	var text, date string
 	var rules []string
-	f := newFlags(env, "evaluate rules of the configuration")
+	f := newFlags(env, "evaluate rules in the configuration")
 	r := f.withOutput(args)
 	f.BoolVarP(&check, "check", "c", false, "check whether a rule is in effect")
-	f.StringVarP(&text, "xml-text", "X", "", "a document to take the rule from; - for standard input")
-	f.StringVarP(&date, "date", "d", "", "at this date, instead of now")
-	f.StringArrayVarP(&rules, "rule", "r", nil, "id of the rule; may be repeated")
+	f.StringVarP(&text, "xml-text", "X", "", "read the rule from this CIB XML; - reads standard input")
+	f.StringVarP(&date, "date", "d", "", "evaluate at this date instead of now")
+	f.StringArrayVarP(&rules, "rule", "r", nil, "ID of the rule; may be repeated")
 	if code, done := f.parse(args); done {
 		return code
 	}

@@ -27,20 +27,20 @@ type shadowOptions struct {
 // a file that all tools work on while $CIB_shadow names it.
 func crmShadow(ctx context.Context, env *face.Env, args []string) face.Code {
 	o := &shadowOptions{env: env}
-	f := newFlags(env, "try changes of the configuration on a copy")
+	f := newFlags(env, "test configuration changes on a shadow copy of the CIB")
 	for _, c := range [][4]string{
-		{"which", "w", "", "name the active copy"}, {"display", "p", "", "print the active copy"},
-		{"edit", "E", "", "edit the active copy with $EDITOR"}, {"diff", "d", "", "print the changes in the active copy"},
-		{"file", "F", "", "print where the active copy is"}, {"create", "c", "=", "make a copy of the configuration"},
-		{"create-empty", "e", "=", "make a copy that is empty"}, {"commit", "C", "=", "put a copy in the place of the configuration"},
-		{"delete", "D", "=", "delete a copy"}, {"reset", "r", "=", "copy the configuration anew"}, {"switch", "s", "=", "use another copy"},
+		{"which", "w", "", "print the name of the active shadow copy"}, {"display", "p", "", "print the active shadow copy"},
+		{"edit", "E", "", "edit the active shadow copy with $EDITOR"}, {"diff", "d", "", "show the changes in the active shadow copy"},
+		{"file", "F", "", "print the path of the active shadow copy"}, {"create", "c", "=", "create a shadow copy of the cluster's configuration"},
+		{"create-empty", "e", "=", "create an empty shadow copy"}, {"commit", "C", "=", "replace the cluster's configuration with a shadow copy"},
+		{"delete", "D", "=", "delete a shadow copy"}, {"reset", "r", "=", "recreate a shadow copy from the cluster's configuration"}, {"switch", "s", "=", "switch to another shadow copy"},
 	} {
 		f.command(c, func(v string) { o.command, o.name = c[0], v })
 	}
-	f.BoolVarP(&o.force, "force", "f", false, "do it in spite of doubts")
+	f.BoolVarP(&o.force, "force", "f", false, "override safety checks")
 	f.BoolVarP(&o.batch, "batch", "b", false, "do not start a shell")
-	f.BoolVarP(&o.all, "all", "a", false, "with --commit: the status, too")
-	f.StringVarP(&o.validateWith, "validate-with", "v", "", "with --create-empty: the vocabulary")
+	f.BoolVarP(&o.all, "all", "a", false, "also commit the status section (with --commit)")
+	f.StringVarP(&o.validateWith, "validate-with", "v", "", "schema version to use (with --create-empty)")
 	if code, done := f.parse(args); done {
 		return code
 	}

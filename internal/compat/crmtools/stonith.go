@@ -34,47 +34,47 @@ type fencingOptions struct {
 
 // fencingCommands are the options that choose what stonith_admin does.
 var fencingCommands = [][4]string{
-	{"register", "R", "=", "use a device (-a, -o) besides those of the configuration, until the cluster stops"},
-	{"deregister", "D", "=", "do not use a device any more"},
-	{"register-level", "r", "=", "use a level of the topology (-i, -v) for NODE, @PATTERN or ATTRIBUTE=VALUE"},
-	{"deregister-level", "d", "=", "do not use a level any more (-i)"},
+	{"register", "R", "=", "register a fence device (-a, -o) outside the CIB, until the cluster stops"},
+	{"deregister", "D", "=", "deregister a fence device"},
+	{"register-level", "r", "=", "register a fencing level (-i, -v) for NODE, @PATTERN or ATTRIBUTE=VALUE"},
+	{"deregister-level", "d", "=", "deregister a fencing level (-i)"},
 	{"list", "l", "=", "list the devices that can fence a node"},
-	{"list-registered", "L", "", "list all devices that are in use"},
-	{"list-installed", "I", "", "list the fence agents that are installed"},
+	{"list-registered", "L", "", "list all registered fence devices"},
+	{"list-installed", "I", "", "list the installed fence agents"},
 	{"list-targets", "s", "=", "list the targets of a device"},
 	{"metadata", "M", "", "print the metadata of an agent (-a)"},
-	{"query", "Q", "=", "check a device"},
-	{"history", "H", "=", "show how a node was fenced (* for all)"},
-	{"last", "h", "=", "tell when a node was last fenced"},
-	{"validate", "K", "", "check the parameters of an agent (-a, -o)"},
-	{"fence", "F", "=", "fence a node: off"},
-	{"unfence", "U", "=", "unfence a node: on"},
-	{"reboot", "B", "=", "fence a node: reboot"},
-	{"confirm", "C", "=", "tell the cluster that a node is off"},
+	{"query", "Q", "=", "check the status of a fence device"},
+	{"history", "H", "=", "show the fencing history of a node (* for all nodes)"},
+	{"last", "h", "=", "show when a node was last fenced"},
+	{"validate", "K", "", "validate the parameters of a fence agent (-a, -o)"},
+	{"fence", "F", "=", "fence a node by turning it off"},
+	{"unfence", "U", "=", "unfence a node"},
+	{"reboot", "B", "=", "fence a node by rebooting it"},
+	{"confirm", "C", "=", "confirm to the cluster that a node is powered off"},
 }
 
 // stonithAdmin is stonith_admin: fence devices, fencing and its history.
 func stonithAdmin(ctx context.Context, env *face.Env, args []string) face.Code {
 	o := &fencingOptions{}
-	f := newFlagsFor(env, "look at fencing and fence nodes", "?")
+	f := newFlagsFor(env, "fence nodes and inspect fence devices", "?")
 	o.f, o.reply = f, f.withOutput(args)
 	o.withHTML(f)
 	for _, c := range fencingCommands {
 		f.command(c, func(v string) { o.command, o.arg = c[0], v })
 	}
-	f.BoolVarP(&o.cleanup, "cleanup", "c", false, "forget the history (with -H)")
-	f.BoolVarP(&o.broadcast, "broadcast", "b", false, "of all nodes: it is the same on all")
+	f.BoolVarP(&o.cleanup, "cleanup", "c", false, "clear the fencing history (with -H)")
+	f.BoolVarP(&o.broadcast, "broadcast", "b", false, "use the history of all nodes (it is identical on every node)")
 	f.StringVarP(&o.agent, "agent", "a", "", "agent")
-	f.StringArrayVarP(&o.options, "option", "o", nil, "NAME=VALUE, a parameter")
-	f.StringArrayVarP(&o.environment, "env-option", "e", nil, "a parameter from the environment")
-	f.StringP("tag", "T", "", "a remark for logs")
-	f.StringArrayVarP(&o.devices, "device", "v", nil, "device of a level")
+	f.StringArrayVarP(&o.options, "option", "o", nil, "device parameter as NAME=VALUE")
+	f.StringArrayVarP(&o.environment, "env-option", "e", nil, "read a device parameter from this environment variable")
+	f.StringP("tag", "T", "", "tag for log messages")
+	f.StringArrayVarP(&o.devices, "device", "v", nil, "fence device to include in the level")
 	f.IntVarP(&o.index, "index", "i", 0, "level")
 	f.StringVarP(&o.timeout, "timeout", "t", "", "how long to wait (default 120 s)")
-	f.IntVarP(&o.delay, "delay", "y", 0, "seconds to wait before the fencing, besides the delays of the devices; -1 for none at all")
-	f.BoolVarP(&o.nodeID, "as-node-id", "n", false, "the node is given by its id (with -h)")
-	f.StringVar(&o.tolerance, "tolerance", "", "do nothing if the same was done less than this long ago")
-	f.BoolVarP(&o.quiet, "quiet", "q", false, "say less")
+	f.IntVarP(&o.delay, "delay", "y", 0, "seconds to wait before fencing, in addition to device delays; -1 disables all delays")
+	f.BoolVarP(&o.nodeID, "as-node-id", "n", false, "interpret the node as a node ID (with -h)")
+	f.StringVar(&o.tolerance, "tolerance", "", "do nothing if the same action succeeded within this time")
+	f.BoolVarP(&o.quiet, "quiet", "q", false, "print less output")
 	if code, done := f.parse(args); done {
 		return code
 	}

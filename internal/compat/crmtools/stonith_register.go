@@ -47,7 +47,7 @@ func (o *fencingOptions) registerLevel(ctx context.Context) error {
 	if o.command == "register-level" {
 		name = "fencing-level"
 		if o.index < 1 || o.index > 9 || len(o.devices) == 0 {
-			return refuse(face.Usage, "--register-level needs --index from 1 to 9 and at least one --device")
+			return refuse(face.Usage, "--register-level requires an --index from 1 to 9 and at least one --device")
 		}
 	}
 	e := element(name, "index", itoa(o.index))

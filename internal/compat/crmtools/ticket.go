@@ -32,10 +32,10 @@ func crmTicket(ctx context.Context, env *face.Env, args []string) face.Code {
 	o := &ticketOptions{f: f, env: env}
 	for _, c := range [][4]string{
 		{"info", "l", "", "show tickets"}, {"details", "L", "", "show tickets with their attributes"},
-		{"raw", "w", "", "show the ids of tickets"}, {"query-xml", "q", "", "print the state of tickets as XML"},
+		{"raw", "w", "", "list ticket IDs"}, {"query-xml", "q", "", "print the state of tickets as XML"},
 		{"constraints", "c", "", "print the constraints that depend on tickets"},
 		{"get-attr", "G", "=", "print an attribute"}, {"set-attr", "S", "=", "set an attribute (-v)"},
-		{"delete-attr", "D", "=", "delete an attribute"}, {"cleanup", "C", "", "delete all state of a ticket here"},
+		{"delete-attr", "D", "=", "delete an attribute"}, {"cleanup", "C", "", "delete all state of a ticket at this site"},
 	} {
 		f.command(c, func(v string) {
 			switch c[0] {
@@ -48,12 +48,12 @@ func crmTicket(ctx context.Context, env *face.Env, args []string) face.Code {
 		})
 	}
 	for _, c := range [][4]string{{"grant", "g", "", "grant a ticket to this site"}, {"revoke", "r", "", "revoke a ticket from this site"},
-		{"standby", "s", "", "make a ticket standby here"}, {"activate", "a", "", "make a ticket active here"}} {
+		{"standby", "s", "", "put a ticket in standby at this site"}, {"activate", "a", "", "activate a ticket at this site"}} {
 		f.command(c, func(string) { o.choose("change", ""); o.changes = append(o.changes, c[0]) })
 	}
-	f.StringArrayVarP(&o.values, "attr-value", "v", nil, "value (with -S); both may be repeated")
-	f.StringVarP(&o.def, "default", "d", "", "print this if there is no value (with -G)")
-	f.BoolVarP(&o.force, "force", "f", false, "do it in spite of doubts")
+	f.StringArrayVarP(&o.values, "attr-value", "v", nil, "value to set (with -S); both options may be repeated")
+	f.StringVarP(&o.def, "default", "d", "", "value to print if the attribute is not set (with -G)")
+	f.BoolVarP(&o.force, "force", "f", false, "override safety checks")
 	f.StringVarP(&o.ticket, "ticket", "t", "", "ticket")
 	f.StringP("set-name", "n", "", "")
 	f.StringP("nvpair", "i", "", "")

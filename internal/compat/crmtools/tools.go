@@ -62,7 +62,7 @@ func Names() []string { return slices.Sorted(maps.Keys(all())) }
 func Install(dir, program string, force bool, more ...string) error {
 	kept, err := Link(dir, program, force, append(Names(), more...))
 	if err == nil && len(kept) > 0 {
-		err = face.Failf(face.Exists, "not ours, left alone: %s\n  remedy: --force replaces them", strings.Join(kept, " "))
+		err = face.Failf(face.Exists, "skipped files that do not belong to Mainstay: %s\n  remedy: use --force to replace them", strings.Join(kept, " "))
 	}
 	return err
 }
@@ -75,7 +75,7 @@ func Link(dir, program string, force bool, names []string) (kept []string, err e
 		old, err := os.Readlink(link)
 		if ours := err == nil && filepath.Base(old) == filepath.Base(program); ours || force {
 			if err := os.Remove(link); err != nil && !errors.Is(err, fs.ErrNotExist) {
-				return nil, fmt.Errorf("replace the link: %w", err)
+				return nil, fmt.Errorf("cannot replace the link: %w", err)
 			}
 		}
 		if _, err := os.Lstat(link); err == nil {
@@ -83,7 +83,7 @@ func Link(dir, program string, force bool, names []string) (kept []string, err e
 			continue
 		}
 		if err := os.Symlink(program, link); err != nil {
-			return nil, fmt.Errorf("link the name: %w", err)
+			return nil, fmt.Errorf("cannot create the link: %w", err)
 		}
 	}
 	return kept, nil

@@ -21,11 +21,11 @@ func crmVerify(ctx context.Context, env *face.Env, args []string) face.Code {
 	var file, text, save string
 	f := newFlags(env, "check a configuration for errors")
 	r := f.withOutput(args)
-	f.BoolVarP(&live, "live-check", "L", false, "the configuration of the running cluster")
-	f.StringVarP(&file, "xml-file", "x", "", "the configuration in this file")
-	f.BoolVarP(&pipe, "xml-pipe", "p", false, "the configuration on standard input")
-	f.StringVarP(&text, "xml-text", "X", "", "this configuration")
-	f.StringVarP(&save, "save-xml", "S", "", "write what was checked to this file")
+	f.BoolVarP(&live, "live-check", "L", false, "check the configuration of the running cluster")
+	f.StringVarP(&file, "xml-file", "x", "", "check the configuration in this file")
+	f.BoolVarP(&pipe, "xml-pipe", "p", false, "check the configuration on standard input")
+	f.StringVarP(&text, "xml-text", "X", "", "check the configuration in this XML string")
+	f.StringVarP(&save, "save-xml", "S", "", "save the checked XML to this file")
 	if code, done := f.parse(args); done {
 		return code
 	}
@@ -149,14 +149,14 @@ func (v verification) judge(root *cib.Elem) error {
 	}
 	if unfenced(resolve.New(upgraded, v.env.Now())) {
 		v.say(1, "fencing", "error", "Resource start-up disabled since no STONITH resources have been defined")
-		v.say(1, "fencing", "error", "configure a fence device, or switch fencing off with stonith-enabled=false if no data is shared")
+		v.say(1, "fencing", "error", "configure a fence device, or set stonith-enabled=false if the nodes share no data")
 		return v.invalid()
 	}
 	if hasStatus && slices.ContainsFunc(res.Status.Nodes, func(n status.Node) bool { return n.Unclean }) {
 		return v.doubt("Warnings found during check: config may not be valid")
 	}
 	if !res.Status.FencingEnabled {
-		v.say(2, "fencing", "warning", "nodes that vanish are not fenced (stonith-enabled is false)")
+		v.say(2, "fencing", "warning", "lost nodes will not be fenced (stonith-enabled is false)")
 	}
 	return nil
 }

@@ -107,12 +107,12 @@ func (w *waiter) late(limit time.Duration, err error) error {
 	for _, a := range w.work {
 		left = append(left, a.Key+" on "+a.Node)
 	}
-	msg := "waited " + limit.String() + " for the cluster to become idle; it goes on without being watched"
+	msg := "timed out after " + limit.String() + " waiting for the cluster to become idle; the cluster continues in the background"
 	if err != nil && !errors.Is(err, context.DeadlineExceeded) {
 		msg += "; " + face.Describe(err)
 	}
 	if len(left) > 0 {
-		msg += "; still to do: " + strings.Join(left, ", ")
+		msg += "; pending actions: " + strings.Join(left, ", ")
 	}
 	return face.Failf(face.Timeout, "%s", msg)
 }
@@ -127,7 +127,7 @@ func (w *waiter) hopeless(ctx context.Context) error {
 		return nil
 	}
 	if !w.alone.IsZero() && !n.Quorum.Quorate && w.env.Now().Sub(w.alone) >= quorumPatience {
-		return face.Failf(face.NoQuorum, "this partition has no quorum, so nothing is started here: %s", n.Quorum.WhyNot)
+		return face.Failf(face.NoQuorum, "this partition has no quorum and cannot start resources: %s", n.Quorum.WhyNot)
 	}
 	for _, a := range w.work {
 		if a.Task == "stonith" {
@@ -173,8 +173,8 @@ func (w *waiter) unfenced(n *ops.State, node string) error {
 		slices.ContainsFunc(tries[:shots], func(f ops.Fencing) bool { return f.OK }) {
 		return nil
 	}
-	return face.Failf(face.Error, "%s cannot be fenced, so what ran there is not started elsewhere: %s\n"+
-		"  remedy: repair its fence device; or see that it is off, and say so: \"mainstay fence confirm %s\"", node, tries[0].Output, node)
+	return face.Failf(face.Error, "cannot fence %s, so its resources cannot be recovered: %s\n"+
+		"  remedy: repair the fence device, or make sure that the node is powered off and run \"mainstay fence confirm %s\"", node, tries[0].Output, node)
 }
 
 // transient tells whether an error may go away by itself: the node is between two

@@ -46,7 +46,8 @@ func fenceWatchdog(_ context.Context, env *face.Env, args []string) face.Code {
 		env.Printf("%s", watchdogMetadata)
 		return face.OK
 	}
-	env.Errorf("Watchdog fencing may be initiated only by the cluster, not this agent.\n  only \"metadata\" is answered here\n")
+	env.Errorf("Watchdog fencing may be initiated only by the cluster, not this agent.\n" +
+		"  only the \"metadata\" action is supported\n")
 	return face.Error
 }
 
@@ -69,14 +70,14 @@ func agentOptionText(err error) string {
 
 // watchdogMetadata is what fence_watchdog says of itself.
 const watchdogMetadata = `<?xml version="1.0" ?>
-<resource-agent name="fence_watchdog" shortdesc="A node's own watchdog">
-<longdesc>Stands for the watchdog of each node, by which a node that must be gone resets itself. The agent only describes itself; the node daemon counts on the watchdog.</longdesc>
+<resource-agent name="fence_watchdog" shortdesc="Watchdog self-fencing">
+<longdesc>Represents each node's watchdog, which resets the node when it must be fenced. This agent only provides metadata; the node daemon performs watchdog fencing.</longdesc>
 <vendor-url></vendor-url>
 <parameters>
 	<parameter name="action" required="1">
 		<getopt mixed="-o, --action=[action]" />
 		<content type="string" default="metadata" />
-		<shortdesc lang="en">What to do</shortdesc>
+		<shortdesc lang="en">Fencing action</shortdesc>
 	</parameter>
 	<parameter name="nodename" required="0">
 		<getopt mixed="-N, --nodename" />

@@ -26,7 +26,7 @@ func runAgent(ctx context.Context, env *face.Env, args []string) face.Code {
 	if len(args) == 2 && args[0] == "-o" {
 		p["action"] = args[1]
 	} else if len(args) > 0 {
-		env.Errorf("external/sbd: unexpected arguments %q; give -o ACTION, or NAME=VALUE lines on standard input\n", args)
+		env.Errorf("external/sbd: unexpected arguments %q; use -o ACTION, or pass NAME=VALUE lines on standard input\n", args)
 		return face.Error
 	} else {
 		lines := bufio.NewScanner(env.Stdin)
@@ -59,7 +59,7 @@ func (c *call) fence(ctx context.Context, p map[string]string) error {
 		return err
 	}
 	if len(paths) == 0 {
-		return fmt.Errorf("no disk is named; set the device's parameter sbd_device, or SBD_DEVICE in %s on every node", c.files[0])
+		return fmt.Errorf("no SBD device specified; set the fence device's sbd_device parameter, or SBD_DEVICE in %s on every node", c.files[0])
 	}
 	how := map[string]sbd.Message{"reboot": sbd.Reset, "off": sbd.Off}
 	switch a := p["action"]; a {
@@ -70,7 +70,7 @@ func (c *call) fence(ctx context.Context, p map[string]string) error {
 	case "reboot", "off":
 		node := p["port"]
 		if node == "" {
-			return fmt.Errorf("no node is named; give port=NAME")
+			return fmt.Errorf("no target node specified; set port=NAME")
 		}
 		m := how[a]
 		if yes, err := cib.ParseBool(p["crashdump"]); err == nil && yes {
@@ -78,7 +78,7 @@ func (c *call) fence(ctx context.Context, p map[string]string) error {
 		}
 		return disks.Tell(ctx, paths, node, sbd.Mail{Message: m, From: hostName()}, c.limit())
 	default:
-		return fmt.Errorf("it cannot do that; it knows reboot, off, monitor and list")
+		return fmt.Errorf("unsupported action: expected reboot, off, monitor or list")
 	}
 }
 
@@ -94,7 +94,7 @@ func healthy(paths []string, c *call) error {
 		good++
 	}
 	if good < sbd.Needed(len(paths)) {
-		return fmt.Errorf("%d of %d disks can be used, %d are needed: %w", good, len(paths), sbd.Needed(len(paths)), last)
+		return fmt.Errorf("only %d of %d SBD devices are usable, but %d must be: %w", good, len(paths), sbd.Needed(len(paths)), last)
 	}
 	return nil
 }
@@ -132,24 +132,24 @@ func (c *call) names(paths []string) error {
 
 // Metadata is what external/sbd says of itself.
 const Metadata = `<?xml version="1.0"?>
-<resource-agent name="external/sbd" shortdesc="fence nodes by messages on shared disks">
-<longdesc lang="en">A message on one to three shared disks tells a node to reset itself. Every node watches its slot there; one that cannot is reset by its watchdog.</longdesc>
+<resource-agent name="external/sbd" shortdesc="Fence nodes through shared storage (SBD)">
+<longdesc lang="en">Fences a node by writing a reset message to its slot on one to three shared disks. Each node monitors its slot; a node that cannot do so is reset by its watchdog.</longdesc>
 <parameters>
 	<parameter name="sbd_device" unique="1" required="0">
 		<content type="string"/>
-		<shortdesc lang="en">Disks, with a semicolon between; unset: SBD_DEVICE of each node's settings</shortdesc>
+		<shortdesc lang="en">Semicolon-separated list of SBD devices; defaults to each node's SBD_DEVICE setting</shortdesc>
 	</parameter>
 	<parameter name="crashdump" required="0">
 		<content type="boolean" default="false"/>
-		<shortdesc lang="en">Have the node write a crash dump in place of a reset</shortdesc>
+		<shortdesc lang="en">Trigger a crash dump instead of a reset</shortdesc>
 	</parameter>
 	<parameter name="timeout_bypass" required="0">
 		<content type="boolean" default="false"/>
-		<shortdesc lang="en">Taken and ignored: the device gets as long as its disks need</shortdesc>
+		<shortdesc lang="en">Ignored: the fencing timeout is derived from the timeouts on the disks</shortdesc>
 	</parameter>
 	<parameter name="port" required="0">
 		<content type="string"/>
-		<shortdesc lang="en">Node to fence; the cluster sets it</shortdesc>
+		<shortdesc lang="en">Node to fence; set by the cluster</shortdesc>
 	</parameter>
 </parameters>
 <actions>

@@ -43,7 +43,7 @@ func (c *call) create(context.Context) error {
 		paths = sbd.Devices(c.env.Getenv("SBD_DEVICE"))
 	}
 	if len(paths) == 0 {
-		c.env.Errorf("sbd: no disk is named; give -d\n")
+		c.env.Errorf("sbd: no SBD device specified; use -d\n")
 	}
 	t, err := c.wanted()
 	if err != nil {
@@ -158,7 +158,7 @@ func (c *call) allocate(context.Context) error {
 	for _, p := range paths {
 		c.env.Printf("Trying to allocate slot for %s on device %s.\n", name, p)
 		if len(c.args) < 2 || name == "" {
-			return errors.New("no node is named")
+			return errors.New("a node name is required")
 		}
 		d, err := disks.Open(p, c.limit())
 		if err != nil {
@@ -179,7 +179,7 @@ func (c *call) allocate(context.Context) error {
 
 func (c *call) message(ctx context.Context) error {
 	if len(c.args) < 3 {
-		return errors.New("want: message NODE MESSAGE")
+		return errors.New("usage: message NODE MESSAGE")
 	}
 	m, err := sbd.ParseMessage(c.args[2])
 	if err != nil {
@@ -247,5 +247,6 @@ func (c *call) listDogs(class, dev string) error {
 
 // test would reset the machine.
 func (c *call) test(context.Context) error {
-	return face.Failf(face.Error, "this program resets no machine to test its watchdog\n  remedy: stop the cluster here, then \"wdctl\" shows the device and \"echo 1 > /dev/watchdog\" starts it: the machine must reset")
+	return face.Failf(face.Error, "test-watchdog is not supported, because it would reset this machine\n"+
+		"  remedy: stop the cluster on this node, check the device with \"wdctl\", then arm it with \"echo 1 > /dev/watchdog\"; the machine should reset")
 }

@@ -58,7 +58,7 @@ func (c *call) watch(ctx context.Context) error {
 	_ = os.WriteFile("/proc/self/comm", []byte("sbd"), 0)
 	if !c.calm {
 		if err := linux.Hasten(true, ""); err != nil {
-			w.Log.Warn("the watch runs at the usual priority", "error", err)
+			w.Log.Warn("cannot set real-time priority; the SBD watcher runs at normal priority", "error", err)
 		}
 	}
 	if c.pid != "" {
@@ -85,7 +85,7 @@ func (c *call) watch(ctx context.Context) error {
 		}
 	})
 	if err != nil {
-		w.Log.Error("the watch ends", "event", "end", "error", err)
+		w.Log.Error("SBD watcher exiting", "event", "end", "error", err)
 	}
 	return err
 }
@@ -100,8 +100,8 @@ func (c *call) configured() (*disks.Watch, error) {
 		s.Devices = c.devices
 	}
 	if len(s.Devices) == 0 {
-		return nil, fmt.Errorf("no disk is named; give -d, or set SBD_DEVICE in %s. "+
-			"Without disks there is nothing to watch: the node's own daemon feeds the watchdog if stonith-watchdog-timeout is set", c.files[0])
+		return nil, fmt.Errorf("no SBD device specified; use -d, or set SBD_DEVICE in %s. "+
+			"Diskless SBD does not need this daemon: the node daemon feeds the watchdog when stonith-watchdog-timeout is set", c.files[0])
 	}
 	if c.dog != "" {
 		s.Watchdog = c.dog
@@ -138,7 +138,7 @@ func (c *call) configured() (*disks.Watch, error) {
 // alone refuses a second watch beside one that runs.
 func alone(pidFile string) error {
 	if pid := Running(pidFile); pid != 0 {
-		return fmt.Errorf("process %d watches the disks already (%s)", pid, pidFile)
+		return fmt.Errorf("the SBD watcher is already running as process %d (%s)", pid, pidFile)
 	}
 	return nil
 }

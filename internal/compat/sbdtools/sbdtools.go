@@ -68,11 +68,11 @@ func Program(ctx context.Context, env *face.Env, args []string) face.Code {
 	for _, d := range c.devices {
 		if !strings.HasPrefix(d, "/") {
 			env.Errorf("Invalid device: %s\n", d)
-			return c.fail(fmt.Errorf("%q is no absolute path", d))
+			return c.fail(fmt.Errorf("%q is not an absolute path", d))
 		}
 	}
 	if len(c.node) > sbd.MaxName {
-		return c.fail(fmt.Errorf("node name %q is longer than %d bytes; give a shorter one with -n, here and to the fence device (pcmk_host_map)", c.node, sbd.MaxName))
+		return c.fail(fmt.Errorf("node name %q is longer than %d bytes; set a shorter name with -n, and map it in the fence device's pcmk_host_map", c.node, sbd.MaxName))
 	}
 	if c.node == "" {
 		name, err := os.Hostname()
@@ -90,7 +90,7 @@ func Program(ctx context.Context, env *face.Env, args []string) face.Code {
 	do, known := map[string]func(context.Context) error{"create": c.create, "list": c.list, "dump": c.dump, "allocate": c.allocate,
 		"message": c.message, "watch": c.watch, "query-watchdog": c.query, "test-watchdog": c.test}[c.args[0]]
 	if !known {
-		return c.usage("there is no command %q", c.args[0])
+		return c.usage("unknown command %q", c.args[0])
 	}
 	if err := c.checkUnused(); err != nil {
 		return c.fail(err)
@@ -115,7 +115,7 @@ func (s seconds) Type() string   { return "seconds" }
 func (s seconds) Set(text string) error {
 	n, err := strconv.ParseUint(strings.TrimLeft(text, " "), 10, 31)
 	if err != nil {
-		return fmt.Errorf("%q is no number of seconds", text)
+		return fmt.Errorf("%q is not a valid number of seconds", text)
 	}
 	*s.to = int(n)
 	return nil
@@ -128,7 +128,7 @@ func (f filled) String() string { return "" }
 func (f filled) Type() string   { return "text" }
 func (f filled) Set(text string) error {
 	if text == "" {
-		return errors.New("it is empty")
+		return errors.New("the value must not be empty")
 	}
 	f.set(text)
 	return nil
@@ -146,44 +146,44 @@ func (c *call) define() {
 		if !slices.Contains(c.devices, s) {
 			c.devices = append(c.devices, s)
 		}
-	}}, "device", "d", "disk, an absolute path; up to three times (default $SBD_DEVICE)")
+	}}, "device", "d", "absolute path of an SBD device; may be given up to three times (default $SBD_DEVICE)")
 	f.VarP(filled{func(s string) { c.node = s }}, "node", "n", "name of this node (default: its host name)")
 	for i, name := range []string{"watchdog", "allocate", "loop", "msgwait"} {
 		c.timeouts[i] = -1
-		number(&c.timeouts[i], name, strconv.Itoa(i+1), "create: timeout that all nodes keep")
+		number(&c.timeouts[i], name, strconv.Itoa(i+1), "create: timeout to store in the header, used by all nodes")
 	}
-	number(&c.patience, "patience", "I", "how long a disk may take for an answer")
-	f.CountVarP(&c.watchdog, "use-watchdog", "W", "watch: once: use the watchdog, which is the default; twice: do not")
+	number(&c.patience, "patience", "I", "I/O timeout for SBD devices")
+	f.CountVarP(&c.watchdog, "use-watchdog", "W", "watch: use the watchdog (default); specify twice to disable")
 	f.VarP(filled{func(s string) { c.dog = s }}, "watchdog-device", "w", "watch: watchdog device; /dev/null for none")
-	f.CountVarP(&c.cluster, "cluster", "P", "watch: once: live on without disks while the cluster is whole, which is the default; twice: do not")
-	number(&c.mode, "start-mode", "S", "watch: 1: do not start on a node that was fenced")
-	number(&c.wait, "wait", "s", "watch: how long to wait for disks that are not there")
-	f.VarP(filled{func(s string) { c.pid = s }}, "pidfile", "p", "watch: file for the number of the process")
-	f.VarP(filled{func(s string) { c.action = s }}, "timeout-action", "r", "watch: [no]flush and reboot, off or crashdump, with a comma between")
-	f.CountVarP(&c.trace, "trace", "Z", "watch: once: dump in place of a reset; twice: log it only")
-	number(&c.crash, "crash-timeout", "C", "watch: timeout of the watchdog during a crash dump; 0, the default, stops it")
+	f.CountVarP(&c.cluster, "cluster", "P", "watch: survive the loss of SBD devices while the cluster is healthy (default); specify twice to disable")
+	number(&c.mode, "start-mode", "S", "watch: 1 prevents startup on a node that was fenced")
+	number(&c.wait, "wait", "s", "watch: time to wait for missing devices")
+	f.VarP(filled{func(s string) { c.pid = s }}, "pidfile", "p", "watch: path of the PID file")
+	f.VarP(filled{func(s string) { c.action = s }}, "timeout-action", "r", "watch: comma-separated timeout action: [no]flush, and reboot, off or crashdump")
+	f.CountVarP(&c.trace, "trace", "Z", "watch: trigger a crash dump instead of a reset; specify twice to only log it")
+	number(&c.crash, "crash-timeout", "C", "watch: watchdog timeout during a crash dump; 0 (default) disables the watchdog")
 	f.BoolVar(&c.foreground, "foreground", false, "watch: stay in the foreground, and log to standard error")
-	f.StringVar(&c.socket, "socket", c.env.Getenv("MAINSTAY_SOCKET"), "watch: where the node's daemon answers")
-	f.StringVar(&c.log, "log", "", "watch: file for the log (default: the system log)")
-	f.BoolVarP(&c.calm, "no-realtime", "R", false, "watch: run at the usual priority")
-	f.CountVarP(new(int), "verbose", "v", "taken and ignored, like the next ones")
+	f.StringVar(&c.socket, "socket", c.env.Getenv("MAINSTAY_SOCKET"), "watch: socket of the node daemon")
+	f.StringVar(&c.log, "log", "", "watch: log file (default: the system log)")
+	f.BoolVarP(&c.calm, "no-realtime", "R", false, "watch: do not use real-time priority")
+	f.CountVarP(new(int), "verbose", "v", "ignored, like the following options; accepted for compatibility")
 	f.BoolVarP(new(bool), "keep-timeout", "T", false, "")
 	f.BoolVarP(new(bool), "direct", "D", false, "")
 	f.BoolVarP(new(bool), "check", "c", false, "")
 	number(new(int), "latency", "5", "")
 	number(new(int), "dampening", "t", "")
 	number(new(int), "failures", "F", "")
-	f.BoolVarP(&c.help, "help", "h", false, "show this text")
+	f.BoolVarP(&c.help, "help", "h", false, "show this help")
 }
 
 const commands = `sbd [OPTIONS] COMMAND
-  create                 make a new, empty disk; what is on it is lost
+  create                 initialize a device, overwriting its contents
   list                   show the slots: number, node, message, sender
   dump                   show the header: version, timeouts
-  allocate NODE          give a node a slot
-  message NODE MESSAGE   write test, reset, off, crashdump, exit or clear into its slot
-  watch                  obey the messages for this node
-  query-watchdog         list the watchdogs of this machine
+  allocate NODE          allocate a slot for a node
+  message NODE MESSAGE   send test, reset, off, crashdump, exit or clear to a node
+  watch                  monitor this node's slot and act on its messages
+  query-watchdog         list the watchdog devices on this machine
 `
 
 func (c *call) text() string { return commands + c.flags.FlagUsages() }
@@ -215,7 +215,7 @@ func (c *call) disks() ([]string, error) {
 	}
 	s, err := disks.Load(c.env.Getenv, c.files)
 	if err == nil && len(s.Devices) == 0 {
-		c.env.Errorf("sbd: no disk is named; give -d, or set SBD_DEVICE in %s\n", c.files[0])
+		c.env.Errorf("sbd: no SBD device specified; use -d, or set SBD_DEVICE in %s\n", c.files[0])
 	}
 	return s.Devices, err
 }

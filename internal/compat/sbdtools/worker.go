@@ -57,7 +57,7 @@ func awaitWorker(ctx context.Context) (face.Code, error) {
 	defer context.AfterFunc(ctx, func() { from.Close() })()
 	var code [1]byte
 	if _, err := from.Read(code[:]); err != nil {
-		return 0, fmt.Errorf("ended without a result: %w", err)
+		return 0, fmt.Errorf("exited without a result: %w", err)
 	}
 	exited := make(chan error, 1)
 	go func() { exited <- cmd.Wait() }()
