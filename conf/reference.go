@@ -18,8 +18,9 @@ type Key struct {
 // Reference lists every key, in the order of the sections in a file.
 func Reference() []Key {
 	c := build([]byte("totem {\nversion: 2\n}\nnodelist {\nnode {\nring0_addr: 192.0.2.1\nnodeid: 1\nname: n\n}\n}\n"+
-		"quorum {\ndevice {\nmodel: net\nnet {\nhost: 192.0.2.9\n}\n}\n}\n"), "").c
+		"quorum {\ndevice {\nmodel: net\nnet {\nhost: 192.0.2.9\n}\n}\n}\n"), OwnFile).c
 	link, device := c.Interface(0), c.Quorum.Device
+	device.Model, device.Net.Host = "", "" // the sample needs them, but they have no default
 	out := keysOf("totem", totemKeys(), &c.Totem)
 	out = append(out, keysOf("totem.interface", interfaceKeys(), &link)...)
 	out = append(out, keysOf("nodelist.node", nodeKeys(), nil)...)
@@ -28,7 +29,7 @@ func Reference() []Key {
 	out = append(out, keysOf("quorum.device", deviceKeys(), device)...)
 	out = append(out, keysOf("quorum.device.net", netKeys(), &device.Net)...)
 	out = append(out, keysOf("quorum.device.heuristics", heuristicsKeys(), &device.Heuristics)...)
-	out = append(out, Key{Section: "quorum.device.heuristics", Name: "exec_NAME", Values: "command", What: "a command that has to succeed"})
+	out = append(out, Key{Section: "quorum.device.heuristics", Name: "exec_NAME", Values: "command", What: "heuristics command that must succeed"})
 	out = append(out, keysOf("logging", loggingKeys(), &c.Logging)...)
 	out = append(out, keysOf("system", systemKeys(), &c.System)...)
 	return append(out, keysOf("resources", watchdogKeys(), &c.Watchdog)...)
@@ -55,10 +56,10 @@ func (s spec[T]) values() string {
 	switch s.kind {
 	case number:
 		switch s.hi {
-		case s.lo:
-			return strconv.Itoa(s.lo)
 		case 0:
 			return "a number"
+		case s.lo:
+			return strconv.Itoa(s.lo)
 		}
 		return strconv.Itoa(s.lo) + " to " + strconv.Itoa(s.hi)
 	case millis:
