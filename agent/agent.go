@@ -25,7 +25,7 @@ func ParseName(s string) (Name, error) {
 	w := strings.Split(s, ":")
 	for _, p := range w {
 		if p == "" {
-			return Name{}, fmt.Errorf("agent %q: want class:provider:type or class:type", s)
+			return Name{}, fmt.Errorf("invalid agent %q: expected class:provider:type or class:type", s)
 		}
 	}
 	switch len(w) {
@@ -33,13 +33,13 @@ func ParseName(s string) (Name, error) {
 		return Name{"ocf", "heartbeat", w[0]}, nil
 	case 2:
 		if w[0] == "ocf" {
-			return Name{}, fmt.Errorf("agent %q: an ocf agent needs a provider, as in ocf:heartbeat:%s", s, w[1])
+			return Name{}, fmt.Errorf("invalid agent %q: an OCF agent requires a provider, for example ocf:heartbeat:%s", s, w[1])
 		}
 		return Name{Class: w[0], Type: w[1]}, nil
 	case 3:
 		return Name{w[0], w[1], w[2]}, nil
 	}
-	return Name{}, fmt.Errorf("agent %q: want class:provider:type or class:type", s)
+	return Name{}, fmt.Errorf("invalid agent %q: expected class:provider:type or class:type", s)
 }
 
 // Code is an OCF return code (OCF Resource Agent API 1.1, section 3.4, and

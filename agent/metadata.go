@@ -56,14 +56,14 @@ type Action struct {
 func ParseMetadata(doc []byte) (*Metadata, error) {
 	from, to := bytes.IndexByte(doc, '<'), bytes.LastIndexByte(doc, '>')
 	if from < 0 || to < from {
-		return nil, fmt.Errorf("agent metadata: no XML in %d bytes", len(doc))
+		return nil, fmt.Errorf("agent metadata: no XML found in %d bytes of output", len(doc))
 	}
 	root, err := cib.Parse(doc[from : to+1])
 	if err != nil {
 		return nil, fmt.Errorf("agent metadata: %w", err)
 	}
 	if root.Name() != "resource-agent" {
-		return nil, fmt.Errorf("agent metadata: root element is <%s>, want <resource-agent>", root.Name())
+		return nil, fmt.Errorf("agent metadata: root element is <%s>, expected <resource-agent>", root.Name())
 	}
 	m := &Metadata{
 		Name:         root.Get("name"),

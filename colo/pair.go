@@ -205,7 +205,7 @@ func (p *Pair) unfit() error {
 	case r.Primary == "" && !p.cfg.Disk:
 		return fmt.Errorf("%s has no disk image of the guest", me)
 	case r.Primary == me && p.view.Heir():
-		return fmt.Errorf("the guest still runs on %s, which has to take over", r.Secondary)
+		return fmt.Errorf("the guest is still running on %s, which must take over", r.Secondary)
 	case r.Primary == "" || r.Primary == me:
 		return nil
 	case r.Secondary != me || !r.InStep:

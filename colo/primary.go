@@ -75,15 +75,15 @@ func (p *Pair) accompany() {
 	h := p.view.Host(p.pair.Secondary)
 	switch {
 	case p.view.Quorate && h.Presence == Off:
-		p.part(h.Name + " is off")
+		p.part(h.Name + " is powered off")
 	case h.Word.Part != "" && h.Word.Offer != p.pair.Offer: // a daemon that is back has no word at first
-		p.part("QEMU ended on " + h.Name)
+		p.part("QEMU exited on " + h.Name)
 	case p.phase == Inviting && p.now >= p.due:
-		p.part(h.Name + " starts no QEMU")
+		p.part(h.Name + " did not start QEMU in time")
 	case p.phase == Protected && p.now >= p.due:
-		p.part("checkpoints do not reach " + h.Name)
+		p.part("checkpoints are not reaching " + h.Name)
 	case p.phase == Copying && p.view.Quorate && h.Presence == Lost:
-		p.part(h.Name + " vanished")
+		p.part(h.Name + " is unreachable")
 	case p.record(p.pair) && p.phase == Inviting && h.Word.Part == Secondary:
 		p.do(Copying, Do{Op: Protect, Address: h.Word.Address})
 	}

@@ -33,7 +33,7 @@ func ParseRecord(text string) (Record, error) {
 	f := fields(text)
 	r := Record{Primary: f["primary"], Secondary: f["secondary"], Offer: number(f["offer"]), Size: number(f["size"]), InStep: f["in-step"] == "true"}
 	if r.String() != text {
-		return Record{}, fmt.Errorf("%q is no record of a pair; set it to primary=NODE, naming the host with the newest disk", text)
+		return Record{}, fmt.Errorf("invalid COLO pair record %q; set it to primary=NODE, where NODE is the host with the newest disk", text)
 	}
 	return r, nil
 }

@@ -52,10 +52,10 @@ func (b *builder) build(root *section) {
 	b.c.Quorum = Quorum{Provider: "corosync_votequorum", Window: 10 * time.Second}
 	for _, e := range root.keys {
 		if e.name == "compatibility" {
-			b.say(e.line, Info, e.name, "it can be removed", "not needed: there is one version of the protocol")
+			b.say(e.line, Info, e.name, "you can remove it", "not needed: there is only one protocol version")
 			continue
 		}
-		b.say(e.line, Warning, e.name, "put it into its section", "a key outside of any section is ignored")
+		b.say(e.line, Warning, e.name, "move it into the appropriate section", "a key outside a section is ignored")
 	}
 	for _, s := range root.subs {
 		switch s.name {
@@ -73,14 +73,14 @@ func (b *builder) build(root *section) {
 			b.watchdog(s)
 		default:
 			if why, ok := retired[s.name]; ok {
-				b.say(s.line, Info, s.name, "it can be removed", "not needed: %s", why)
+				b.say(s.line, Info, s.name, "you can remove it", "not needed: %s", why)
 				continue
 			}
 			sev := Warning
 			if slices.Contains(sectionNames, strings.ToLower(s.name)) {
 				sev = Error // as Corosync has it: what it says would be lost
 			}
-			b.say(s.line, sev, s.name, near(s.name, sectionNames), "this section is not known and is ignored")
+			b.say(s.line, sev, s.name, near(s.name, sectionNames), "unknown section is ignored")
 		}
 	}
 	b.finish()
@@ -88,12 +88,12 @@ func (b *builder) build(root *section) {
 
 // strange reports a section that is not known where it stands.
 func (b *builder) strange(s *section, path string, known []string) {
-	b.say(s.line, Warning, path+"."+s.name, near(s.name, known), "this section is not known and is ignored")
+	b.say(s.line, Warning, path+"."+s.name, near(s.name, known), "unknown section is ignored")
 }
 
 // unknown reports a key that is not known where it stands.
 func (b *builder) unknown(e entry, path string, known []string) {
-	b.say(e.line, Warning, path+"."+e.name, near(e.name, known), "this key is not known and is ignored")
+	b.say(e.line, Warning, path+"."+e.name, near(e.name, known), "unknown key is ignored")
 }
 
 // finish looks at what can only be judged when all is read.
@@ -101,8 +101,8 @@ func (b *builder) finish() {
 	c := b.c
 	b.protection()
 	if c.Totem.Encrypted && c.Totem.Key != "" && c.Totem.KeyFile == "" {
-		b.say(b.lines["totem.key"], Warning, "totem.key", "write it to a file that only root may read, and name that with keyfile",
-			"everybody who may read this file has the cluster key")
+		b.say(b.lines["totem.key"], Warning, "totem.key", "move the key to a file that only root can read, and set keyfile to its path",
+			"anyone who can read this file can read the authentication key")
 	}
 	for i := range c.Nodes {
 		if c.Nodes[i].Votes < 0 {
@@ -149,12 +149,12 @@ func (b *builder) withoutNodes() {
 		return
 	}
 	if len(b.bound) == 0 {
-		b.say(0, Error, "nodelist", "add a nodelist with a node section (name, nodeid, ring0_addr) for each node", "the file names no nodes")
+		b.say(0, Error, "nodelist", "add a nodelist with a node section (name, nodeid, ring0_addr) for each node", "no nodes are defined")
 		return
 	}
 	for _, f := range b.bound {
-		b.say(f.line, Error, "nodelist", "add a nodelist with a node section (name, nodeid, ring"+strconv.Itoa(f.Link)+"_addr) for each node, with its address in that network",
-			"the file finds its nodes by multicast on network %s; here nodes are listed by address", f.BindNet)
+		b.say(f.line, Error, "nodelist", "add a nodelist with a node section (name, nodeid, ring"+strconv.Itoa(f.Link)+"_addr) for each node, using its address on that network",
+			"multicast discovery on network %s is not supported; nodes must be listed by address", f.BindNet)
 	}
 }
 
@@ -171,7 +171,7 @@ func (b *builder) memberSections(s *section, link int) {
 			case e.name != "memberaddr":
 				b.unknown(e, "totem.interface.member", []string{"memberaddr"})
 			case badAddr(e.value) != "":
-				b.say(e.line, Error, "totem.interface.member.memberaddr", "write an IP address or a host name, without a port", "%q %s", e.value, badAddr(e.value))
+				b.say(e.line, Error, "totem.interface.member.memberaddr", "use an IP address or a host name, without a port", "%q %s", e.value, badAddr(e.value))
 			case link >= 0 && link < MaxLinks:
 				b.listed[link] = append(b.listed[link], e)
 			}
@@ -201,8 +201,8 @@ func (b *builder) fromMembers() bool {
 		b.nodeLines = append(b.nodeLines, placed{n.ID, n.Name, e.line})
 		b.c.Nodes = append(b.c.Nodes, n)
 	}
-	b.say(first[0].line, Warning, "nodelist", "write a nodelist with name, nodeid and ring0_addr for each node; the nodes' names in the cluster follow from it",
-		"the nodes are taken from the member sections, numbered in their order, and named by their addresses")
+	b.say(first[0].line, Warning, "nodelist", "add a nodelist with name, nodeid and ring0_addr for each node; it determines the node names in the cluster",
+		"nodes are read from the member sections, numbered in order and named after their addresses")
 	return true
 }
 
@@ -211,10 +211,10 @@ func (b *builder) duplicates() {
 	ids, names := map[member.NodeID]int{}, map[string]int{}
 	for _, n := range b.nodeLines {
 		if first, twice := ids[n.id]; twice {
-			b.say(n.line, Error, "nodelist.node.nodeid", "give each node a number of its own", "nodeid %s appears twice, also in line %d", n.id, first)
+			b.say(n.line, Error, "nodelist.node.nodeid", "give each node a unique nodeid", "duplicate nodeid %s (also on line %d)", n.id, first)
 		}
 		if first, twice := names[n.name]; twice && n.name != "" {
-			b.say(n.line, Error, "nodelist.node.name", "give each node a name of its own", "name %q appears twice, also in line %d", n.name, first)
+			b.say(n.line, Error, "nodelist.node.name", "give each node a unique name", "duplicate name %q (also on line %d)", n.name, first)
 		}
 		ids[n.id], names[n.name] = n.line, n.line
 	}
@@ -225,7 +225,7 @@ func (b *builder) duplicates() {
 			key = ip.Unmap().String()
 		}
 		if first, twice := addrs[key]; twice {
-			b.say(a.line, Error, "nodelist.node.ring"+strconv.Itoa(a.link)+"_addr", "give each link of each node an address of its own", "address %s appears twice, also in line %d", a.addr, first)
+			b.say(a.line, Error, "nodelist.node.ring"+strconv.Itoa(a.link)+"_addr", "use a unique address for each link of each node", "duplicate address %s (also on line %d)", a.addr, first)
 			continue
 		}
 		addrs[key] = a.line
@@ -244,11 +244,11 @@ func (b *builder) sameLinks() {
 			continue
 		}
 		i := slices.IndexFunc(b.nodeLines, func(p placed) bool { return p.id == n.ID })
-		msg := fmt.Sprintf("node %s has %d addresses, others have %d", n.Name, len(have), len(links))
+		msg := fmt.Sprintf("node %s has %d addresses, but other nodes have %d", n.Name, len(have), len(links))
 		if len(have) == len(links) {
-			msg = fmt.Sprintf("node %s is on links %s, others are on %s", n.Name, numbers(have), numbers(links))
+			msg = fmt.Sprintf("node %s uses links %s, but other nodes use %s", n.Name, numbers(have), numbers(links))
 		}
-		b.say(b.nodeLines[i].line, Error, "nodelist.node", "give it an address on every link, or remove the link from all nodes", "%s", msg)
+		b.say(b.nodeLines[i].line, Error, "nodelist.node", "give the node an address on every link, or remove the link from all nodes", "%s", msg)
 	}
 	family := map[int]bool{} // link → is IPv4
 	for _, a := range b.claimed {
@@ -258,7 +258,7 @@ func (b *builder) sameLinks() {
 		}
 		is4 := ip.Unmap().Is4()
 		if first, ok := family[a.link]; ok && first != is4 {
-			b.say(a.line, Error, "nodelist.node.ring"+strconv.Itoa(a.link)+"_addr", "use one kind of address on each link", "link %d has IPv4 and IPv6 addresses", a.link)
+			b.say(a.line, Error, "nodelist.node.ring"+strconv.Itoa(a.link)+"_addr", "use one address family per link", "link %d mixes IPv4 and IPv6 addresses", a.link)
 			return
 		}
 		family[a.link] = is4
@@ -295,11 +295,11 @@ func (b *builder) strayInterfaces(links []int) {
 		}
 		at := b.lines["totem.interface."+strconv.Itoa(link)+".linknumber"] + b.lines["totem.interface."+strconv.Itoa(link)+".ringnumber"]
 		if !slices.Contains(links, link) {
-			b.say(at, Warning, "totem.interface", "add ring"+strconv.Itoa(link)+"_addr to every node, or remove the section", "link %d is described, but no node is on it", link)
+			b.say(at, Warning, "totem.interface", "add ring"+strconv.Itoa(link)+"_addr to every node, or remove the section", "link %d is configured, but no node has an address on it", link)
 		}
 		if f.PingInterval > 0 && f.PingTimeout > 0 && f.PingTimeout <= f.PingInterval {
 			b.say(b.lines["totem.interface."+strconv.Itoa(link)+".knet_ping_timeout"], Warning, "totem.interface.knet_ping_timeout",
-				"make it at least three times knet_ping_interval, or remove both", "%v is not more than knet_ping_interval %v; the defaults of both are used", f.PingTimeout, f.PingInterval)
+				"set it to at least three times knet_ping_interval, or remove both keys", "%v must be greater than knet_ping_interval (%v); using the defaults for both", f.PingTimeout, f.PingInterval)
 			f.PingInterval, f.PingTimeout = 0, 0
 			b.c.Totem.Interfaces[link] = f
 		}
@@ -317,13 +317,13 @@ func (b *builder) timing() {
 		d   *time.Duration
 	}{{"token_retransmit", &t.TokenRetransmit}, {"hold", &t.Hold}, {"join", &t.Join}} {
 		if *x.d >= t.Token {
-			b.say(b.lines["totem."+x.key], Warning, "totem."+x.key, "remove it: it follows from token", "%v is not less than token %v; the default is used", *x.d, t.Token)
+			b.say(b.lines["totem."+x.key], Warning, "totem."+x.key, "remove it; the default is derived from token", "%v must be less than token (%v); using the default", *x.d, t.Token)
 			*x.d = 0
 		}
 	}
 	b.checkTolerance()
 	if t.Consensus > 0 && t.Consensus < t.Token*6/5 && len(b.c.Nodes) != 2 {
-		b.say(b.lines["totem.consensus"], Info, "totem.consensus", "remove it: it follows from token", "%v is less than 1.2 * token, which Corosync recommends", t.Consensus)
+		b.say(b.lines["totem.consensus"], Info, "totem.consensus", "remove it; the default is derived from token", "%v is less than 1.2 * token, the minimum that Corosync recommends", t.Consensus)
 	}
 }
 
@@ -335,11 +335,11 @@ func (b *builder) votes() {
 		if len(nodes) == 1 {
 			sev = Info // the second may come
 		}
-		b.say(b.lines["quorum.two_node"], sev, "quorum.two_node", "remove it", "two_node is set, but the nodelist has %d nodes; it is switched off", len(nodes))
+		b.say(b.lines["quorum.two_node"], sev, "quorum.two_node", "remove it", "two_node is set, but the nodelist has %d nodes; two_node is disabled", len(nodes))
 		q.TwoNode = false
 	}
 	if q.TwoNode && q.ExpectedVotes != 0 && q.ExpectedVotes != 2 {
-		b.say(b.lines["quorum.expected_votes"], Error, "quorum.expected_votes", "remove expected_votes", "two_node is set, so 2 votes are expected, not %d", q.ExpectedVotes)
+		b.say(b.lines["quorum.expected_votes"], Error, "quorum.expected_votes", "remove expected_votes", "two_node requires expected_votes to be 2, not %d", q.ExpectedVotes)
 	}
 	sum, uneven := 0, false
 	for _, n := range nodes {
@@ -350,19 +350,19 @@ func (b *builder) votes() {
 		b.say(0, Error, "nodelist.node.quorum_votes", "give at least one node a vote", "no node has a vote")
 	}
 	if q.ExpectedVotes != 0 && len(nodes) > 0 && q.ExpectedVotes < sum {
-		b.say(b.lines["quorum.expected_votes"], Warning, "quorum.expected_votes", "remove it: the nodelist says it",
-			"%d votes are expected, but the nodes have %d: two halves could both have a majority", q.ExpectedVotes, sum)
+		b.say(b.lines["quorum.expected_votes"], Warning, "quorum.expected_votes", "remove it; the default is derived from the nodelist",
+			"expected_votes is %d, but the nodes have %d votes in total: two partitions could both have quorum", q.ExpectedVotes, sum)
 	}
 	if q.LastManStanding && uneven {
-		b.say(b.lines["quorum.last_man_standing"], Warning, "quorum.last_man_standing", "give each node one vote, or remove it", "it needs nodes with one vote each; it is switched off")
+		b.say(b.lines["quorum.last_man_standing"], Warning, "quorum.last_man_standing", "give each node one vote, or remove this key", "this option requires one vote per node and is disabled")
 		q.LastManStanding = false
 	}
 	if q.TieBreakerNode != "" && !q.AutoTieBreaker {
-		b.say(b.lines["quorum.auto_tie_breaker_node"], Warning, "quorum.auto_tie_breaker_node", "write auto_tie_breaker: yes", "it has no effect without auto_tie_breaker")
+		b.say(b.lines["quorum.auto_tie_breaker_node"], Warning, "quorum.auto_tie_breaker_node", "set auto_tie_breaker: yes", "this key has no effect without auto_tie_breaker")
 	}
 	b.tieBreaker()
 	if len(nodes) > MaxNodes && b.c.Engine == "ring" {
-		b.say(b.nodeLines[MaxNodes].line, Error, "nodelist", "remove nodes, or split the cluster", "the list has %d nodes; a cluster has at most %d", len(nodes), MaxNodes)
+		b.say(b.nodeLines[MaxNodes].line, Error, "nodelist", "remove nodes, or split the cluster", "the nodelist has %d nodes; the limit is %d", len(nodes), MaxNodes)
 	}
 	if q.Device == nil {
 		return
@@ -372,7 +372,7 @@ func (b *builder) votes() {
 		on  bool
 	}{{"auto_tie_breaker", q.AutoTieBreaker}, {"last_man_standing", q.LastManStanding}, {"two_node", q.TwoNode}} {
 		if x.on {
-			b.say(b.lines["quorum."+x.key], Error, "quorum."+x.key, "remove it, or the device section", "it cannot be combined with a quorum device")
+			b.say(b.lines["quorum."+x.key], Error, "quorum."+x.key, "remove either this key or the device section", "this option cannot be combined with a quorum device")
 		}
 	}
 	b.checkDevice(sum, uneven)
@@ -382,7 +382,7 @@ func (b *builder) votes() {
 func (b *builder) tieBreaker() {
 	list := b.c.Quorum.TieBreakerNode
 	if b.c.Quorum.AutoTieBreaker && len(b.c.Nodes)%2 == 1 {
-		b.say(b.lines["quorum.auto_tie_breaker"], Warning, "quorum.auto_tie_breaker", "remove it", "%d nodes do not fall into equal halves; it decides nothing", len(b.c.Nodes))
+		b.say(b.lines["quorum.auto_tie_breaker"], Warning, "quorum.auto_tie_breaker", "remove it", "this option has no effect: %d nodes cannot split into equal halves", len(b.c.Nodes))
 	}
 	if list == "" || list == "lowest" || list == "highest" {
 		return
@@ -391,7 +391,7 @@ func (b *builder) tieBreaker() {
 		id, err := member.ParseNodeID(w)
 		_, listed := b.c.Node(id)
 		if err != nil || !listed {
-			b.say(b.lines["quorum.auto_tie_breaker_node"], Warning, "quorum.auto_tie_breaker_node", "write lowest, highest, or node ids of the nodelist", "%q is not a node id of the nodelist", w)
+			b.say(b.lines["quorum.auto_tie_breaker_node"], Warning, "quorum.auto_tie_breaker_node", "use lowest, highest, or node IDs from the nodelist", "%q is not a node ID in the nodelist", w)
 		}
 	}
 }

@@ -103,52 +103,52 @@ func (c *Config) DeviceWarning() string {
 // deviceKeys are the keys of quorum.device (corosync-qdevice(8)).
 func deviceKeys() []spec[Device] {
 	return []spec[Device]{
-		{name: "model", kind: word, words: []string{"net"}, what: "kind of device: a host in the network",
+		{name: "model", kind: word, words: []string{"net"}, what: "type of quorum device; net uses a quorum device server (qnetd)",
 			set: func(d *Device, v value) { d.Model = v.text }, get: func(d *Device) (string, string) { return d.Model, "" }},
-		{name: "votes", kind: number, hi: 100_000, what: "votes of the device",
+		{name: "votes", kind: number, hi: 100_000, what: "number of votes that the quorum device provides",
 			set: func(d *Device, v value) { d.Votes, d.votesSet = v.n, true },
 			get: func(d *Device) (string, string) {
 				if d.Net.Algorithm == "lms" {
-					return strconv.Itoa(d.Votes), "one less than the nodes have"
+					return strconv.Itoa(d.Votes), "total node votes minus 1"
 				}
-				return strconv.Itoa(d.Votes), "what ffsplit needs"
+				return strconv.Itoa(d.Votes), "1 with ffsplit; total node votes minus 1 with lms"
 			}},
-		{name: "timeout", kind: millis, lo: 1, hi: mostToken, what: "the arbiter hears from the node every 0.8 times that",
+		{name: "timeout", kind: millis, lo: 1, hi: mostToken, what: "the node sends a heartbeat to the quorum device server every 0.8 * timeout ms",
 			set: func(d *Device, v value) { d.Timeout = v.d },
 			get: func(d *Device) (string, string) {
 				if d.Timeout == 0 {
-					return "adaptive", "1.2 * token, at least 1000, between two heartbeats"
+					return "adaptive", "a heartbeat every 1.2 * token ms, at least 1000"
 				}
 				return ms(d.Timeout), ""
 			}},
-		{name: "sync_timeout", kind: millis, lo: 1, hi: mostToken, what: "how long a new view waits for the device's vote where that decides",
+		{name: "sync_timeout", kind: millis, lo: 1, hi: mostToken, what: "time in ms that a new membership waits for the quorum device's vote when quorum depends on it",
 			set: func(d *Device, v value) { d.SyncTimeout = v.d }, get: func(d *Device) (string, string) { return ms(d.SyncTimeout), "" }},
-		gone[Device]("master_wins", "it belongs to quorum disks (cman)"),
+		gone[Device]("master_wins", "it applies only to cman quorum disks"),
 	}
 }
 
 // netKeys are the keys of quorum.device.net.
 func netKeys() []spec[Net] {
 	return []spec[Net]{
-		{name: "host", what: "the arbiter: a host with corosync-qnetd or \"mainstay witness\"",
+		{name: "host", what: "address of the quorum device server, which runs corosync-qnetd or \"mainstay witness\"; required",
 			set: func(n *Net, v value) { n.Host = v.text }, get: func(n *Net) (string, string) { return n.Host, "" }},
-		{name: "port", kind: number, lo: 1, hi: 65535, what: "its TCP port",
+		{name: "port", kind: number, lo: 1, hi: 65535, what: "TCP port of the quorum device server",
 			set: func(n *Net, v value) { n.Port = v.n }, get: func(n *Net) (string, string) { return strconv.Itoa(n.Port), "" }},
-		{name: "algorithm", kind: word, words: []string{"ffsplit", "lms"}, what: "ffsplit gives the vote to the larger part, lms to the last node that is left",
+		{name: "algorithm", kind: word, words: []string{"ffsplit", "lms"}, what: "ffsplit gives the vote to the larger partition; lms gives it to the last remaining node",
 			set: func(n *Net, v value) { n.Algorithm = v.text }, get: func(n *Net) (string, string) { return n.Algorithm, "" }},
-		{name: "tie_breaker", what: "of equal parts, the one with this node gets the vote: lowest, highest, or a node id",
+		{name: "tie_breaker", what: "if partitions are equal, the one with this node gets the vote: lowest, highest, or a node ID",
 			set: func(n *Net, v value) { n.TieBreaker = v.text }, get: func(n *Net) (string, string) { return n.TieBreaker, "" }},
-		{name: "tls", kind: word, words: []string{"on", "off", "required"}, what: "TLS to the arbiter: where it offers it and there is a certificate, never, or always",
+		{name: "tls", kind: word, words: []string{"on", "off", "required"}, what: "TLS to the server: on (if the server offers it and a certificate is installed), off, or required",
 			set: func(n *Net, v value) { n.TLS = v.text }, get: func(n *Net) (string, string) { return n.TLS, "" }},
-		{name: "connect_timeout", kind: millis, lo: 1000, hi: 120_000, what: "ms in which the arbiter has to answer",
+		{name: "connect_timeout", kind: millis, lo: 1000, hi: 120_000, what: "time in ms to wait for the server to respond when connecting",
 			set: func(n *Net, v value) { n.ConnectTimeout = v.d },
 			get: func(n *Net) (string, string) { return orDefault(n.ConnectTimeout, 8*time.Second, "") }},
-		{name: "force_ip_version", kind: word, words: []string{"0", "4", "6"}, what: "address family of the host: 4, 6, or 0 for either",
+		{name: "force_ip_version", kind: word, words: []string{"0", "4", "6"}, what: "IP version used to reach the server: 4, 6, or 0 for either",
 			set: func(n *Net, v value) { n.IPVersion, _ = strconv.Atoi(v.text) },
 			get: func(n *Net) (string, string) { return strconv.Itoa(n.IPVersion), "" }},
-		{name: "keep_active_partition_tie_breaker", kind: yesNo, what: "of equal parts the one that had the vote before is preferred",
+		{name: "keep_active_partition_tie_breaker", kind: yesNo, what: "if partitions are equal, prefer the one that had the vote before",
 			set: func(n *Net, v value) { n.ForgetActive = !v.yes }, get: func(n *Net) (string, string) { return yes(!n.ForgetActive), "" }},
-		{name: "fingerprint", what: "SHA-256 of the certificate of a Mainstay witness, which knows this cluster by its key",
+		{name: "fingerprint", what: "SHA-256 fingerprint of the certificate of a \"mainstay witness\" server, which identifies this cluster by its key",
 			set: func(n *Net, v value) { n.Fingerprint = v.text }, get: func(n *Net) (string, string) { return n.Fingerprint, "" }},
 	}
 }
@@ -156,15 +156,15 @@ func netKeys() []spec[Net] {
 // heuristicsKeys are the keys of quorum.device.heuristics, beside exec_NAME.
 func heuristicsKeys() []spec[Heuristics] {
 	return []spec[Heuristics]{
-		{name: "mode", kind: word, words: []string{"off", "sync", "on"}, what: "when the node checks itself: never, when the view changes, or regularly too",
+		{name: "mode", kind: word, words: []string{"off", "sync", "on"}, what: "when to run heuristics: off (never), sync (on membership changes), or on (also periodically)",
 			set: func(h *Heuristics, v value) { h.Mode = v.text }, get: func(h *Heuristics) (string, string) { return h.Mode, "" }},
-		{name: "timeout", kind: millis, lo: 1000, hi: 120_000, what: "ms in which regular checks have to succeed",
+		{name: "timeout", kind: millis, lo: 1000, hi: 120_000, what: "timeout in ms for periodic heuristics",
 			set: func(h *Heuristics, v value) { h.Timeout = v.d },
 			get: func(h *Heuristics) (string, string) { return orDefault(h.Timeout, 5*time.Second, "") }},
-		{name: "sync_timeout", kind: millis, lo: 1000, hi: 120_000, what: "the same when the view changed",
+		{name: "sync_timeout", kind: millis, lo: 1000, hi: 120_000, what: "timeout in ms for heuristics after a membership change",
 			set: func(h *Heuristics, v value) { h.SyncTimeout = v.d },
 			get: func(h *Heuristics) (string, string) { return orDefault(h.SyncTimeout, 15*time.Second, "") }},
-		{name: "interval", kind: millis, lo: 1000, hi: 3_600_000, what: "ms between two regular checks",
+		{name: "interval", kind: millis, lo: 1000, hi: 3_600_000, what: "interval in ms between periodic heuristics",
 			set: func(h *Heuristics, v value) { h.Interval = v.d },
 			get: func(h *Heuristics) (string, string) { return orDefault(h.Interval, 30*time.Second, "") }},
 	}
@@ -186,11 +186,11 @@ func (b *builder) device(s *section, d *Device) {
 		}
 	}
 	if d.Model == "" && !Failed(b.problems[at:]) {
-		b.say(s.line, Warning, "quorum.device.model", "write model: net, or remove the section", "the device has no model and is ignored")
+		b.say(s.line, Warning, "quorum.device.model", "set model: net, or remove the section", "the quorum device has no model and is ignored")
 		b.c.Quorum.Device = nil
 	}
 	if d.Model == "net" && d.Net.Host == "" {
-		b.say(s.line, Error, "quorum.device.net.host", "add net { host: ADDRESS } to the device section", "the device's host is not named")
+		b.say(s.line, Error, "quorum.device.net.host", "add net { host: ADDRESS } to the device section", "the quorum device host is required")
 	}
 }
 
@@ -203,7 +203,7 @@ func (b *builder) heuristics(s *section, h *Heuristics) {
 		case !ok:
 			rest.keys = append(rest.keys, e)
 		case e.value == "":
-			b.say(e.line, Error, "quorum.device.heuristics."+e.name, "write a command with its path, or remove the key", "the value is missing")
+			b.say(e.line, Error, "quorum.device.heuristics."+e.name, "specify a command with its full path, or remove the key", "the value is missing")
 		default:
 			b.lines["quorum.device.heuristics."+e.name] = e.line
 			h.Exec = slices.DeleteFunc(h.Exec, func(x Exec) bool { return x.Name == name })
@@ -213,7 +213,7 @@ func (b *builder) heuristics(s *section, h *Heuristics) {
 	slices.SortFunc(h.Exec, func(x, y Exec) int { return strings.Compare(x.Name, y.Name) })
 	read(b, &rest, "quorum.device.heuristics", heuristicsKeys(), h)
 	if h.Mode != "off" && len(h.Exec) == 0 {
-		b.say(s.line, Warning, "quorum.device.heuristics.mode", "add exec_NAME: COMMAND, or remove the section", "there is no command to check with")
+		b.say(s.line, Warning, "quorum.device.heuristics.mode", "add exec_NAME: COMMAND, or remove the section", "no heuristics command is configured")
 	}
 }
 
@@ -232,29 +232,29 @@ func (b *builder) checkDevice(sum int, uneven bool) {
 	}
 	switch {
 	case b.c.Totem.ClusterName == "":
-		b.say(b.deviceLine, Error, "totem.cluster_name", "add cluster_name to the totem section", "a quorum device tells clusters by their names, and this one has none")
+		b.say(b.deviceLine, Error, "totem.cluster_name", "add cluster_name to the totem section", "a quorum device requires a cluster name")
 	case !lms && uneven:
-		b.say(line("net.algorithm"), Error, "quorum.device.net.algorithm", "give each node one vote, or write algorithm: lms", "ffsplit needs nodes with one vote each")
+		b.say(line("net.algorithm"), Error, "quorum.device.net.algorithm", "give each node one vote, or set algorithm: lms", "ffsplit requires one vote per node")
 	case !lms && d.Votes != 1:
-		b.say(line("votes"), Error, "quorum.device.votes", "write votes: 1", "ffsplit needs a device with one vote")
+		b.say(line("votes"), Error, "quorum.device.votes", "set votes: 1", "ffsplit requires the quorum device to have one vote")
 	case lms && len(b.c.Nodes) > 2:
-		b.say(line("net.algorithm"), Info, "quorum.device.net.algorithm", "write algorithm: ffsplit if a majority of the nodes is to go on without it", "with lms the cluster needs all its nodes while the arbiter is not there")
+		b.say(line("net.algorithm"), Info, "quorum.device.net.algorithm", "set algorithm: ffsplit if a majority of nodes should keep quorum without the server", "with lms, the cluster needs all its nodes for quorum while the quorum device server is unreachable")
 	}
 	if lms && d.Votes != most {
-		b.say(line("votes"), Warning, "quorum.device.votes", "remove it: it follows from the nodes' votes", "with lms the device needs %d votes for the last node to go on", most)
+		b.say(line("votes"), Warning, "quorum.device.votes", "remove it; the default is derived from the nodes' votes", "with lms, the quorum device needs %d votes for the last node to keep quorum", most)
 	}
 	if t := d.Net.TieBreaker; t != "lowest" && t != "highest" {
 		id, err := member.ParseNodeID(t)
 		if _, known := b.c.Node(id); err != nil || !known {
-			b.say(line("net.tie_breaker"), Error, "quorum.device.net.tie_breaker", "write lowest, highest, or a node id of the nodelist", "%q is not a node id of the nodelist", t)
+			b.say(line("net.tie_breaker"), Error, "quorum.device.net.tie_breaker", "use lowest, highest, or a node ID from the nodelist", "%q is not a node ID in the nodelist", t)
 		}
 	}
 	if beat := b.c.Heartbeat(); beat*5/6 < b.c.Totem.Token {
-		b.say(line("timeout"), Warning, "quorum.device.timeout", "remove it: it follows from token",
-			"a heartbeat of %v is short for a token of %v: the vote of a member that freezes may go to others while it is still counted", beat, b.c.Totem.Token)
+		b.say(line("timeout"), Warning, "quorum.device.timeout", "remove it; the default is derived from token",
+			"a heartbeat interval of %v is too short for a token timeout of %v: if a node stalls, its vote may go to another partition while the node still counts it", beat, b.c.Totem.Token)
 	}
 	if f := d.Net.Fingerprint; f != "" && !isFingerprint(f) {
-		b.say(line("net.fingerprint"), Error, "quorum.device.net.fingerprint", "copy it from \"mainstay witness status\"", "%q is not a SHA-256 in hexadecimal", f)
+		b.say(line("net.fingerprint"), Error, "quorum.device.net.fingerprint", "copy it from \"mainstay witness status\"", "%q is not a hexadecimal SHA-256 fingerprint", f)
 	}
 }
 

@@ -27,18 +27,18 @@ func (c Change) String() string {
 
 // restart says of the settings that no reload takes over what they need.
 var restart = []struct{ prefix, why string }{
-	{"totem.cluster_name", "all nodes have to be stopped: nodes of another cluster's name are not understood"},
-	{"totem.secauth", "all nodes have to be stopped: they must all protect their packets, or none"},
-	{"totem.keyfile", "the key is read when the daemon starts"},
-	{"totem.key", "the key is read when the daemon starts"},
-	{"quorum.wait_for_all", "it is read when the daemon starts"},
-	{"quorum.auto_tie_breaker", "it is read when the daemon starts"},
-	{"quorum.last_man_standing", "it is read when the daemon starts"},
-	{"quorum.allow_downscale", "it is read when the daemon starts"},
-	{"quorum.expected_votes_tracking", "it is read when the daemon starts"},
-	{"logging.", "it is read when the daemon starts"},
-	{"system.", "it is read when the daemon starts"},
-	{"resources.", "it is read when the daemon starts"},
+	{"totem.cluster_name", "all nodes must be stopped: nodes with different cluster names cannot communicate"},
+	{"totem.secauth", "all nodes must be stopped: encryption must be on for all nodes or for none"},
+	{"totem.keyfile", "the key is read only when the daemon starts"},
+	{"totem.key", "the key is read only when the daemon starts"},
+	{"quorum.wait_for_all", "this setting is read only when the daemon starts"},
+	{"quorum.auto_tie_breaker", "this setting is read only when the daemon starts"},
+	{"quorum.last_man_standing", "this setting is read only when the daemon starts"},
+	{"quorum.allow_downscale", "this setting is read only when the daemon starts"},
+	{"quorum.expected_votes_tracking", "this setting is read only when the daemon starts"},
+	{"logging.", "this setting is read only when the daemon starts"},
+	{"system.", "this setting is read only when the daemon starts"},
+	{"resources.", "this setting is read only when the daemon starts"},
 }
 
 // Diff tells what differs between two configurations, and what of it running
@@ -69,10 +69,10 @@ func change(key, from, to string, before, after *Config) Change {
 		}
 	}
 	if rest, ok := strings.CutPrefix(key, "nodelist.node."); ok && strings.Contains(rest, ".ring") && from != "" && to != "" {
-		c.Live, c.Why = false, "the node with this address has to be restarted"
+		c.Live, c.Why = false, "the node with this address must be restarted"
 	}
 	if strings.HasSuffix(key, ".mcastport") && before.Links() == after.Links() {
-		c.Live, c.Why = false, "all nodes have to be restarted"
+		c.Live, c.Why = false, "all nodes must be restarted"
 	}
 	return c
 }

@@ -14,7 +14,7 @@ import (
 func AddNode(text []byte, n Node) ([]byte, error) {
 	c, problems := Parse(text, "configuration")
 	if Failed(problems) {
-		return nil, fmt.Errorf("the present configuration has errors: %v", problems)
+		return nil, fmt.Errorf("the current configuration has errors: %v", problems)
 	}
 	if n.Addrs = c.OnLinks(n.Addrs); n.Addrs == nil {
 		return nil, fmt.Errorf("node %s needs one address for each link; the cluster has %d links", n.Name, len(c.LinkNumbers()))
@@ -24,7 +24,7 @@ func AddNode(text []byte, n Node) ([]byte, error) {
 			return text, nil
 		}
 		if have.Name == n.Name || have.ID == n.ID {
-			return nil, fmt.Errorf("node %s (id %s) is in the nodelist already, with addresses %v; remove it first", have.Name, have.ID, have.Addrs)
+			return nil, fmt.Errorf("node %s (ID %s) is already in the nodelist with addresses %v; remove it first", have.Name, have.ID, have.Addrs)
 		}
 	}
 	lines, nodes := nodesIn(text)
@@ -69,7 +69,7 @@ func RemoveNode(text []byte, name string) ([]byte, error) {
 func SetAddress(text []byte, name string, addrs []string) ([]byte, error) {
 	c, problems := Parse(text, "configuration")
 	if Failed(problems) {
-		return nil, fmt.Errorf("the present configuration has errors: %v", problems)
+		return nil, fmt.Errorf("the current configuration has errors: %v", problems)
 	}
 	to := c.OnLinks(addrs)
 	if to == nil {
@@ -89,7 +89,7 @@ func SetAddress(text []byte, name string, addrs []string) ([]byte, error) {
 		}
 		after := []byte(strings.Join(lines, "\n"))
 		if _, problems := Parse(after, "configuration"); Failed(problems) {
-			return nil, fmt.Errorf("the configuration with these addresses has errors: %v", problems)
+			return nil, fmt.Errorf("these addresses make the configuration invalid: %v", problems)
 		}
 		return after, nil
 	}

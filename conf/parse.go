@@ -89,32 +89,32 @@ func (r *reader) tree(text []byte) *section {
 		case strings.HasSuffix(line, "{"):
 			name := strings.TrimSpace(strings.TrimSuffix(line, "{"))
 			if name == "" {
-				r.say(n, Error, "", "write the section's name before the brace", "a section without a name")
+				r.say(n, Error, "", "add the section name before the brace", "section has no name")
 			}
 			s := &section{name: name, line: n}
 			top.subs = append(top.subs, s)
 			open = append(open, s)
 		case line == "}":
 			if len(open) == 1 {
-				r.say(n, Error, "", "remove it", "a closing brace without an open section")
+				r.say(n, Error, "", "remove it", "unexpected closing brace")
 				continue
 			}
 			open = open[:len(open)-1]
 		default:
 			key, value, ok := strings.Cut(line, ":")
 			if strings.ContainsAny(key, "{}") {
-				r.say(n, Error, "", "end the line after the brace", "a brace in the middle of a line")
+				r.say(n, Error, "", "start a new line after the brace", "unexpected brace in the middle of a line")
 				continue
 			}
 			if !ok {
-				r.say(n, Error, "", `write "key: value", "section {" or "}"`, "%q is neither a key nor a section", line)
+				r.say(n, Error, "", `use "key: value", "section {" or "}"`, "cannot parse %q as a key or a section", line)
 				continue
 			}
 			top.keys = append(top.keys, entry{strings.TrimSpace(key), strings.TrimSpace(value), n})
 		}
 	}
 	for _, s := range open[1:] {
-		r.say(s.line, Error, s.name, "add the missing brace", "the section is never closed")
+		r.say(s.line, Error, s.name, "add the missing brace", "section is not closed")
 	}
 	return root
 }

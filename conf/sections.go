@@ -14,15 +14,15 @@ import (
 // nodeKeys are the keys of nodelist.node; ringX_addr is read elsewhere.
 func nodeKeys() []spec[Node] {
 	return []spec[Node]{
-		{name: "nodeid", what: "number of the node", set: func(*Node, value) {}, get: func(n *Node) (string, string) { return n.ID.String(), "its place in the list" }},
-		{name: "name", blank: true, what: "name of the node, as its host name is",
+		{name: "nodeid", what: "unique node ID", set: func(*Node, value) {}, get: func(n *Node) (string, string) { return n.ID.String(), "position in the nodelist" }},
+		{name: "name", blank: true, what: "node name, which should match its host name",
 			set: func(n *Node, v value) { n.Name = v.text }, get: func(n *Node) (string, string) {
 				if n.Unnamed {
-					return "(uname -n)", "as the machine says"
+					return "(uname -n)", "reported by the node"
 				}
-				return n.Name, "its address"
+				return n.Name, "the node's address"
 			}},
-		{name: "quorum_votes", kind: number, hi: 1000, what: "votes of the node",
+		{name: "quorum_votes", kind: number, hi: 1000, what: "number of votes that the node has",
 			set: func(n *Node, v value) { n.Votes = v.n }, get: func(n *Node) (string, string) { return strconv.Itoa(n.Votes), "" }},
 	}
 }
@@ -30,35 +30,35 @@ func nodeKeys() []spec[Node] {
 // quorumKeys are the keys of the quorum section (votequorum(5)).
 func quorumKeys() []spec[Quorum] {
 	return []spec[Quorum]{
-		{name: "provider", what: "quorum is the majority of votes",
+		{name: "provider", what: "quorum provider; quorum is always a majority of votes",
 			set: func(*Quorum, value) {}, get: func(q *Quorum) (string, string) { return q.Provider, "" }},
-		{name: "expected_votes", kind: number, lo: 1, hi: 100_000, what: "votes of the whole cluster",
+		{name: "expected_votes", kind: number, lo: 1, hi: 100_000, what: "total number of votes in the cluster",
 			set: func(q *Quorum, v value) { q.ExpectedVotes = v.n },
 			get: func(q *Quorum) (string, string) {
 				if q.ExpectedVotes == 0 {
-					return "sum", "the votes of the nodelist"
+					return "sum", "total votes in the nodelist"
 				}
 				return strconv.Itoa(q.ExpectedVotes), ""
 			}},
-		{name: "votes", kind: number, hi: 1000, what: "votes of nodes without quorum_votes (older form)",
+		{name: "votes", kind: number, hi: 1000, what: "votes for nodes that do not set quorum_votes (legacy)",
 			set: func(q *Quorum, v value) { q.votes = &v.n }, get: func(*Quorum) (string, string) { return "", "" }},
-		{name: "two_node", kind: yesNo, what: "one of two nodes is enough; fencing decides which",
+		{name: "two_node", kind: yesNo, what: "in a two-node cluster, one node keeps quorum; fencing decides which one survives",
 			set: func(q *Quorum, v value) { q.TwoNode = v.yes }, get: func(q *Quorum) (string, string) { return yes(q.TwoNode), "" }},
 		{name: "pair_fence_delay", kind: millis, hi: mostToken,
-			what: "with two_node: ms that the node with the higher id waits before it fences the other, unless a fencing delay is configured or the other is known to be off",
+			what: "with two_node, time in ms that the node with the higher ID waits before fencing its peer, unless a fencing delay is configured or the peer is known to be off",
 			set:  func(q *Quorum, v value) { q.PairFenceDelay = v.d },
 			get:  func(q *Quorum) (string, string) { return ms(q.PairFenceDelay), "" }},
-		{name: "wait_for_all", kind: yesNo, what: "a cluster that starts needs to see all nodes once",
+		{name: "wait_for_all", kind: yesNo, what: "after a cluster start, withhold quorum until all nodes have been online at the same time",
 			set: func(q *Quorum, v value) { q.WaitForAll = &v.yes },
 			get: func(q *Quorum) (string, string) {
 				if q.WaitForAll == nil {
-					return yes(q.TwoNode), "as two_node"
+					return yes(q.TwoNode), "same as two_node"
 				}
 				return yes(*q.WaitForAll), ""
 			}},
-		{name: "auto_tie_breaker", kind: yesNo, what: "of two equal halves one goes on",
+		{name: "auto_tie_breaker", kind: yesNo, what: "if the cluster splits into equal halves, one half keeps quorum",
 			set: func(q *Quorum, v value) { q.AutoTieBreaker = v.yes }, get: func(q *Quorum) (string, string) { return yes(q.AutoTieBreaker), "" }},
-		{name: "auto_tie_breaker_node", what: "of equal halves, the one with this node goes on: lowest, highest, or node ids in order of preference",
+		{name: "auto_tie_breaker_node", what: "the half with this node keeps quorum: lowest, highest, or node IDs in order of preference",
 			set: func(q *Quorum, v value) { q.TieBreakerNode = v.text },
 			get: func(q *Quorum) (string, string) {
 				if !q.AutoTieBreaker && q.TieBreakerNode == "" {
@@ -69,13 +69,13 @@ func quorumKeys() []spec[Quorum] {
 				}
 				return q.TieBreakerNode, ""
 			}},
-		{name: "last_man_standing", kind: yesNo, what: "after a loss that left a majority, the rest counts anew",
+		{name: "last_man_standing", kind: yesNo, what: "recalculate expected votes after nodes are lost, if the remaining nodes have quorum",
 			set: func(q *Quorum, v value) { q.LastManStanding = v.yes }, get: func(q *Quorum) (string, string) { return yes(q.LastManStanding), "" }},
-		{name: "last_man_standing_window", kind: millis, lo: 1, hi: 86_400_000, what: "ms after the loss until it does",
+		{name: "last_man_standing_window", kind: millis, lo: 1, hi: 86_400_000, what: "time in ms after a node is lost before expected votes are recalculated",
 			set: func(q *Quorum, v value) { q.Window = v.d }, get: func(q *Quorum) (string, string) { return ms(q.Window), "" }},
-		{name: "allow_downscale", kind: yesNo, what: "nodes that leave in order are not expected until they come back",
+		{name: "allow_downscale", kind: yesNo, what: "reduce expected votes when a node shuts down cleanly, until it rejoins",
 			set: func(q *Quorum, v value) { q.AllowDownscale = v.yes }, get: func(q *Quorum) (string, string) { return yes(q.AllowDownscale), "" }},
-		{name: "expected_votes_tracking", kind: yesNo, what: "the highest expected votes ever seen are kept on disk",
+		{name: "expected_votes_tracking", kind: yesNo, what: "store the highest expected votes ever seen on disk",
 			set: func(q *Quorum, v value) { q.ExpectedTracking = v.yes },
 			get: func(q *Quorum) (string, string) {
 				if q.AllowDownscale && !q.ExpectedTracking {
@@ -88,17 +88,17 @@ func quorumKeys() []spec[Quorum] {
 
 // loggingKeys are the keys of the logging section.
 func loggingKeys() []spec[Logging] {
-	const structured = "every line is structured and carries its time"
+	const structured = "log lines are always structured and timestamped"
 	return []spec[Logging]{
-		{name: "to_logfile", kind: yesNo, what: "lines go to logfile",
+		{name: "to_logfile", kind: yesNo, what: "write log messages to logfile",
 			set: func(l *Logging, v value) { l.ToFile = v.yes }, get: func(l *Logging) (string, string) { return yes(l.ToFile), "" }},
-		{name: "logfile", what: "the log file",
+		{name: "logfile", what: "path of the log file",
 			set: func(l *Logging, v value) { l.File = v.text }, get: func(l *Logging) (string, string) { return l.File, "" }},
-		{name: "to_syslog", kind: yesNo, what: "lines go to the system log",
+		{name: "to_syslog", kind: yesNo, what: "write log messages to syslog",
 			set: func(l *Logging, v value) { l.ToSyslog = v.yes }, get: func(l *Logging) (string, string) { return yes(l.ToSyslog), "" }},
-		{name: "to_stderr", kind: yesNo, what: "lines go to standard error, so to the journal under systemd",
+		{name: "to_stderr", kind: yesNo, what: "write log messages to standard error (the journal, under systemd)",
 			set: func(l *Logging, v value) { l.ToStderr = v.yes }, get: func(l *Logging) (string, string) { return yes(l.ToStderr), "" }},
-		{name: "debug", kind: word, words: []string{"on", "off", "trace", "yes", "no", "1", "0", "true", "false"}, what: "also log lines of level debug",
+		{name: "debug", kind: word, words: []string{"on", "off", "trace", "yes", "no", "1", "0", "true", "false"}, what: "include debug messages",
 			set: func(l *Logging, v value) {
 				l.Debug = slices.Contains([]string{"on", "trace", "yes", "1", "true"}, v.text)
 			}, get: func(l *Logging) (string, string) { return yes(l.Debug), "" }},
@@ -106,42 +106,42 @@ func loggingKeys() []spec[Logging] {
 		gone[Logging]("fileline", structured),
 		gone[Logging]("function_name", structured),
 		gone[Logging]("tags", structured),
-		gone[Logging]("blackbox", "the history of transitions and the system log are kept"),
-		gone[Logging]("syslog_facility", "the facility is daemon"),
-		gone[Logging]("syslog_priority", "each line has its own level; see debug"),
-		gone[Logging]("logfile_priority", "each line has its own level; see debug"),
+		gone[Logging]("blackbox", "use the transition history and the system log instead"),
+		gone[Logging]("syslog_facility", "the facility is always daemon"),
+		gone[Logging]("syslog_priority", "each message has its own level; see debug"),
+		gone[Logging]("logfile_priority", "each message has its own level; see debug"),
 	}
 }
 
 // systemKeys are the keys of the system section.
 func systemKeys() []spec[System] {
 	return []spec[System]{
-		{name: "engine", kind: word, words: []string{"ring", "corosync"}, what: "provider of membership and messages: the built-in ring, or an installed Corosync",
+		{name: "engine", kind: word, words: []string{"ring", "corosync"}, what: "membership and messaging layer: the built-in ring protocol, or an installed Corosync",
 			set: func(s *System, v value) { s.engine = v.text }, get: func(s *System) (string, string) { return either2(s.engine, "ring"), "" }},
-		{name: "sched_rr", kind: word, words: []string{"yes", "no", "maybe"}, what: "realtime scheduling, so that a busy node is not lost",
+		{name: "sched_rr", kind: word, words: []string{"yes", "no", "maybe"}, what: "use real-time scheduling, so that a busy node is not declared lost",
 			set: func(s *System, v value) { s.SchedRR = v.text }, get: func(s *System) (string, string) { return either2(s.SchedRR, "yes"), "" }},
-		{name: "priority", what: "priority as of nice(1): max, min or a number; if sched_rr is no",
+		{name: "priority", what: "nice(1) priority if sched_rr is no: max, min or a number",
 			set: func(s *System, v value) { s.Priority = v.text }, get: func(s *System) (string, string) { return s.Priority, "" }},
-		{name: "agents", kind: word, words: []string{"installed", "built-in"}, what: "built-in: the daemon itself does the usual work of IPaddr2, Filesystem, Route and ping, without a shell; see agents.md",
+		{name: "agents", kind: word, words: []string{"installed", "built-in"}, what: "with built-in, the daemon runs common IPaddr2, Filesystem, Route and ping operations itself, without a shell; see agents.md",
 			set: func(s *System, v value) { s.Agents = v.text }, get: func(s *System) (string, string) { return either2(s.Agents, "installed"), "" }},
-		{name: "console_port", kind: number, hi: 65535, what: "TCP port of the web console, which opens with the first link (mainstay console open); new clusters have 7630",
+		{name: "console_port", kind: number, hi: 65535, what: "TCP port of the web console, which starts listening when the first login link is created (mainstay console open); new clusters use 7630",
 			set: func(s *System, v value) { s.Console = v.n }, get: func(s *System) (string, string) {
 				if s.Console == 0 {
 					return "", ""
 				}
 				return strconv.Itoa(s.Console), ""
 			}},
-		{name: "console_root_password", kind: yesNo, what: "root may log in to the web console by password",
+		{name: "console_root_password", kind: yesNo, what: "allow root to log in to the web console with a password",
 			set: func(s *System, v value) { s.RootPassword = v.yes }, get: func(s *System) (string, string) {
 				if !s.RootPassword {
 					return "", ""
 				}
 				return "yes", ""
 			}},
-		gone[System]("state_dir", "state is kept in /var/lib/mainstay; \"mainstay run --state\" changes that"),
-		gone[System]("move_to_root_cgroup", "the daemon stays in the control group of its unit"),
-		gone[System]("qb_ipc_type", "clients speak HTTP over a Unix socket"),
-		gone[System]("allow_knet_handle_fallback", "links need no privileges"),
+		gone[System]("state_dir", "state is stored in /var/lib/mainstay; use \"mainstay run --state\" to change this"),
+		gone[System]("move_to_root_cgroup", "the daemon stays in the cgroup of its systemd unit"),
+		gone[System]("qb_ipc_type", "clients use HTTP over a Unix socket"),
+		gone[System]("allow_knet_handle_fallback", "links do not require privileges"),
 	}
 }
 
@@ -154,11 +154,11 @@ func watchdogKeys() []spec[Watchdog] {
 		return strconv.Itoa(int(d / time.Second))
 	}
 	return []spec[Watchdog]{
-		{name: "watchdog_device", blank: true, what: "the device that resets this machine when the daemon does not feed it; unset: /dev/watchdog, if the cluster option stonith-watchdog-timeout is set; off: none",
+		{name: "watchdog_device", blank: true, what: "watchdog device that resets this node if the daemon stops feeding it, or off; if unset, /dev/watchdog is used when the cluster option stonith-watchdog-timeout is set",
 			set: func(w *Watchdog, v value) { w.Device = v.text }, get: func(w *Watchdog) (string, string) { return w.Device, "" }},
-		{name: "watchdog_timeout", kind: number, lo: 1, hi: 120, what: "seconds that the daemon may be silent before the reset; unset: as stonith-watchdog-timeout and token allow, else 6",
+		{name: "watchdog_timeout", kind: number, lo: 1, hi: 120, what: "seconds without being fed after which the watchdog resets the node; if unset, derived from stonith-watchdog-timeout and token, or else 6",
 			set: func(w *Watchdog, v value) { w.Timeout = time.Duration(v.n) * time.Second }, get: func(w *Watchdog) (string, string) { return secs(w.Timeout), "" }},
-		{name: "watchdog_pretimeout", kind: number, lo: 0, hi: 119, what: "seconds before the reset at which the kernel runs its pretimeout governor (a crash dump)",
+		{name: "watchdog_pretimeout", kind: number, lo: 0, hi: 119, what: "seconds before the reset at which the kernel runs its pretimeout governor (for example, to take a crash dump)",
 			set: func(w *Watchdog, v value) { w.Pretimeout = time.Duration(v.n) * time.Second }, get: func(w *Watchdog) (string, string) { return secs(w.Pretimeout), "" }},
 	}
 }
@@ -172,13 +172,13 @@ func either2(s, def string) string {
 
 // retired explains the sections that have no meaning here.
 var retired = map[string]string{
-	"service": "Corosync 1 started Pacemaker by it; the daemon here is both",
-	"amf":     "the Availability Management Framework is gone since Corosync 2",
-	"aisexec": "the daemon runs as root, as its agents need",
-	"uidgid":  "access is by the group of the API socket and by ACLs",
-	"nozzle":  "a network device over the links is not offered; use a tunnel of the system's",
-	"event":   "the event service is gone since Corosync 2",
-	"cluster": "it belongs to cman",
+	"service": "Corosync 1 used this section to start Pacemaker; the Mainstay daemon replaces both",
+	"amf":     "the Availability Management Framework was removed in Corosync 2",
+	"aisexec": "the daemon always runs as root, which resource agents require",
+	"uidgid":  "access is controlled by the group of the API socket and by ACLs",
+	"nozzle":  "nozzle devices are not supported; use an operating system tunnel instead",
+	"event":   "the event service was removed in Corosync 2",
+	"cluster": "this section applies only to cman",
 }
 
 // sectionNames are the sections at the top of a file.
@@ -205,7 +205,7 @@ func (b *builder) peculiar(s *section) {
 		switch e.name {
 		case "transport":
 			if e.value != "knet" {
-				b.say(e.line, Warning, "totem.transport", "write knet or remove it", "links are unicast whatever the transport; %q is read as knet", e.value)
+				b.say(e.line, Warning, "totem.transport", "set it to knet or remove it", "links always use unicast; %q is treated as knet", e.value)
 			}
 		case "crypto_cipher":
 			b.cipher = e.value
@@ -234,10 +234,10 @@ func (b *builder) protection() {
 	switch {
 	case line == 0:
 	case t.KeyOptional:
-		b.say(line, Warning, "totem.crypto_cipher", "stop all nodes, put the same key (corosync-keygen makes one) on each, write \"secauth: on\" and start them",
-			"packets are protected only if there is a cluster key")
+		b.say(line, Warning, "totem.crypto_cipher", "stop all nodes, install the same key on each (create it with corosync-keygen), set \"secauth: on\" and start them again",
+			"traffic is encrypted only if an authentication key is installed")
 	case t.Encrypted:
-		b.say(line, Info, "totem.crypto_cipher", "it can be removed beside \"secauth: on\"", "the cipher is always AES-256-GCM")
+		b.say(line, Info, "totem.crypto_cipher", "you can remove it if \"secauth: on\" is set", "the cipher is always AES-256-GCM")
 	}
 }
 
@@ -251,7 +251,7 @@ func (b *builder) iface(s *section) {
 	path := "totem.interface"
 	if have, twice := b.c.Totem.Interfaces[f.Link]; twice {
 		f = have
-		b.say(s.line, Warning, path+".linknumber", "write one interface section for each link, with its linknumber", "link %d is described twice; of a key that stands in both the later one counts", f.Link)
+		b.say(s.line, Warning, path+".linknumber", "use one interface section per link, each with its linknumber", "link %d is configured twice; if both sections set a key, the later value is used", f.Link)
 	}
 	at := len(b.problems)
 	lines := b.lines
@@ -278,7 +278,7 @@ func (b *builder) quorum(s *section) {
 	read(b, s, "quorum", quorumKeys(), q)
 	for _, e := range s.keys {
 		if e.name == "provider" && e.value != "corosync_votequorum" && e.value != "" {
-			b.say(e.line, Warning, "quorum.provider", "write corosync_votequorum", "quorum is the majority of votes whatever the provider; %q is read as corosync_votequorum", e.value)
+			b.say(e.line, Warning, "quorum.provider", "set it to corosync_votequorum", "quorum is always a majority of votes; %q is treated as corosync_votequorum", e.value)
 		}
 	}
 	for _, sub := range s.subs {
@@ -293,7 +293,7 @@ func (b *builder) quorum(s *section) {
 
 func (b *builder) nodelist(s *section) {
 	for _, e := range s.keys {
-		b.say(e.line, Warning, "nodelist."+e.name, "put it into a node section", "a key outside of a node section is ignored")
+		b.say(e.line, Warning, "nodelist."+e.name, "move it into a node section", "a key outside a node section is ignored")
 	}
 	place := 0
 	for _, sub := range s.subs {
@@ -314,17 +314,17 @@ func (b *builder) node(s *section, place int) {
 		link, isAddr := ringAddr(e.name)
 		switch {
 		case isAddr && (link < 0 || link >= MaxLinks):
-			b.say(e.line, Error, "nodelist.node."+e.name, "number the links from 0 to 7", "there are at most %d links", MaxLinks)
+			b.say(e.line, Error, "nodelist.node."+e.name, "number the links from 0 to 7", "at most %d links are supported", MaxLinks)
 		case isAddr:
 			if why := badAddr(e.value); why != "" {
-				b.say(e.line, Error, "nodelist.node."+e.name, "write an IP address or a host name, without a port", "%q %s", e.value, why)
+				b.say(e.line, Error, "nodelist.node."+e.name, "use an IP address or a host name, without a port", "%q %s", e.value, why)
 			}
 			addrs[link] = e.value
 			b.claimed = append(b.claimed, claim{e.value, link, e.line})
 		case e.name == "nodeid":
 			id, err := member.ParseNodeID(e.value)
 			if err != nil {
-				b.say(e.line, Error, "nodelist.node.nodeid", "give the node a number of its own", "%v", err)
+				b.say(e.line, Error, "nodelist.node.nodeid", "give the node a unique numeric ID", "%v", err)
 			}
 			n.ID = id
 			rest.keys = append(rest.keys, e)
@@ -357,13 +357,13 @@ func (b *builder) addNode(s *section, n Node, place int, lines map[string]int) {
 	if n.ID == 0 {
 		n.ID = member.NodeID(place)
 		if lines["nodelist.node.nodeid"] == 0 {
-			b.say(s.line, Warning, "nodelist.node.nodeid", "write nodeid: "+n.ID.String(), "the node has no nodeid; its place in the list is taken")
+			b.say(s.line, Warning, "nodelist.node.nodeid", "set nodeid: "+n.ID.String(), "the node has no nodeid; using its position in the nodelist")
 		}
 	}
 	if n.Name == "" && len(n.Addrs) > 0 {
 		if n.Name = n.FirstAddr(); isIP(n.Name) {
 			n.Unnamed = true
-			b.say(s.line, Warning, "nodelist.node.name", "write name: HOSTNAME", "the node has no name; it is called as \"uname -n\" says there")
+			b.say(s.line, Warning, "nodelist.node.name", "set name: HOSTNAME", "the node has no name; using the output of \"uname -n\" on that node")
 		}
 	}
 	b.nodeLines = append(b.nodeLines, placed{n.ID, n.Name, s.line})
@@ -392,15 +392,15 @@ func badAddr(a string) string {
 		return ""
 	}
 	if a == "" {
-		return "is no address"
+		return "is not an address"
 	}
 	for _, r := range a {
 		if !(r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '-' || r == '.' || r == '_') {
-			return "is neither an IP address nor a host name"
+			return "is not a valid IP address or host name"
 		}
 	}
 	if strings.Trim(a, "0123456789.") == "" {
-		return "is not an IP address"
+		return "is not a valid IP address"
 	}
 	return ""
 }
@@ -409,13 +409,13 @@ func (b *builder) logging(s *section) {
 	read(b, s, "logging", loggingKeys(), &b.c.Logging)
 	for _, sub := range s.subs {
 		if sub.name == "logger_subsys" || sub.name == "logger" {
-			b.say(sub.line, Info, "logging."+sub.name, "it can be removed", "not needed: lines are told apart by their keys")
+			b.say(sub.line, Info, "logging."+sub.name, "it can be removed", "not needed: filter log messages by their keys instead")
 			continue
 		}
 		b.strange(sub, "logging", []string{"logger_subsys"})
 	}
 	if l := &b.c.Logging; l.ToFile && l.File == "" {
-		b.say(s.line, Warning, "logging.logfile", "add logfile: /var/log/mainstay.log", "to_logfile is set, but no logfile is named; it is switched off")
+		b.say(s.line, Warning, "logging.logfile", "add logfile: /var/log/mainstay.log", "to_logfile is set, but logfile is not; logging to a file is disabled")
 		l.ToFile = false
 	}
 }
@@ -425,13 +425,13 @@ func (b *builder) system(s *section) {
 	if e := b.c.System.engine; e != "" {
 		b.c.Engine = e
 		if e == "corosync" {
-			b.say(b.lines["system.engine"], Info, "system.engine", "change them as its manual page says; what is set here is what it reads, if this is its file",
-				"an installed Corosync does membership, messages and votes: totem, quorum and addresses in nodelist are its settings")
+			b.say(b.lines["system.engine"], Info, "system.engine", "change them as described in corosync.conf(5); changes here take effect only if Corosync reads this file",
+				"an installed Corosync provides membership, messaging and quorum, so totem, quorum and the nodelist addresses are Corosync settings")
 		}
 	}
 	if p := b.c.System.Priority; p != "" && p != "max" && p != "min" {
 		if n, err := strconv.Atoi(p); err != nil || n < -20 || n > 19 {
-			b.say(b.lines["system.priority"], Error, "system.priority", "write max, min, or a number from -20 to 19", "%q is not a priority", p)
+			b.say(b.lines["system.priority"], Error, "system.priority", "use max, min, or a number from -20 to 19", "invalid priority %q", p)
 		}
 	}
 }
@@ -439,10 +439,10 @@ func (b *builder) system(s *section) {
 func (b *builder) watchdog(s *section) {
 	read(b, s, "resources", watchdogKeys(), &b.c.Watchdog)
 	for _, sub := range s.subs {
-		b.say(sub.line, Info, "resources."+sub.name, "it can be removed", "not needed: memory and load are watched by agents such as ocf:pacemaker:SysInfo")
+		b.say(sub.line, Info, "resources."+sub.name, "it can be removed", "not needed: monitor memory and load with an agent such as ocf:pacemaker:SysInfo")
 	}
 	w := b.c.Watchdog
 	if w.Timeout > 0 && w.Pretimeout >= w.Timeout {
-		b.say(b.lines["resources.watchdog_pretimeout"], Error, "resources.watchdog_pretimeout", "make it smaller than watchdog_timeout", "the warning has to come before the reset")
+		b.say(b.lines["resources.watchdog_pretimeout"], Error, "resources.watchdog_pretimeout", "set it to less than watchdog_timeout", "the pretimeout must occur before the reset")
 	}
 }

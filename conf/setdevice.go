@@ -23,7 +23,7 @@ func SetDevice(text []byte, n Net) ([]byte, error) {
 	lines := without(strings.Split(string(text), "\n"), "quorum.device", "quorum.two_node")
 	after := []byte(strings.Join(into(lines, "quorum", section...), "\n"))
 	if _, problems := Parse(after, "configuration"); Failed(problems) {
-		return nil, fmt.Errorf("the configuration with this device has errors: %v", problems)
+		return nil, fmt.Errorf("this quorum device makes the configuration invalid: %v", problems)
 	}
 	return after, nil
 }

@@ -64,7 +64,7 @@ func read[T any](b *builder, s *section, path string, specs []spec[T], into *T) 
 		}
 		k := specs[i]
 		if line, twice := seen[e.name]; twice && !k.gone {
-			b.say(e.line, Warning, path+"."+e.name, "remove one of them", "the key is in line %d, too; this one counts", line)
+			b.say(e.line, Warning, path+"."+e.name, "remove one of them", "duplicate key (also on line %d); this value is used", line)
 		}
 		seen[e.name] = e.line
 		v, ok := parse(b, e, path, k)
@@ -76,7 +76,7 @@ func read[T any](b *builder, s *section, path string, specs []spec[T], into *T) 
 			if bad == "" {
 				bad = Info
 			}
-			b.say(e.line, bad, path+"."+e.name, "it can be removed", "not needed: %s", k.what)
+			b.say(e.line, bad, path+"."+e.name, "you can remove it", "not needed: %s", k.what)
 			continue
 		}
 		b.lines[path+"."+e.name] = e.line
@@ -99,7 +99,7 @@ func parse[T any](b *builder, e entry, path string, k spec[T]) (v value, ok bool
 	v.text = e.value
 	bad := func(remedy, format string, args ...any) (value, bool) {
 		if strings.Contains(e.value, "#") {
-			remedy += "; a comment needs a line of its own"
+			remedy += "; comments must be on their own line"
 		}
 		b.say(e.line, Error, path+"."+e.name, remedy, format, args...)
 		return v, false
@@ -110,13 +110,13 @@ func parse[T any](b *builder, e entry, path string, k spec[T]) (v value, ok bool
 		v.n, v.d = n, time.Duration(n)*time.Millisecond
 		switch {
 		case err != nil && k.kind == millis:
-			return bad("write a number without a unit; it counts milliseconds", "%q is not a number of milliseconds", e.value)
+			return bad("use a number of milliseconds, without a unit", "%q is not a number of milliseconds", e.value)
 		case err != nil:
-			return bad("write a number", "%q is not a number", e.value)
+			return bad("use a number", "%q is not a number", e.value)
 		case n == 0 && k.lo > 0 && k.name != "version":
 			return v, false // it stands for the default
 		case n < k.lo || k.hi > 0 && n > k.hi:
-			return bad(fmt.Sprintf("write a number %s", rangeText(k.lo, k.hi)), "%d is out of range", n)
+			return bad(fmt.Sprintf("use a number %s", rangeText(k.lo, k.hi)), "%d is out of range", n)
 		}
 	case yesNo:
 		switch strings.ToLower(e.value) {
@@ -124,7 +124,7 @@ func parse[T any](b *builder, e entry, path string, k spec[T]) (v value, ok bool
 			v.yes = true
 		case "0", "no", "off", "false":
 		default:
-			return bad("write yes or no", "%q is neither yes nor no", e.value)
+			return bad("use yes or no", "%q is not yes or no", e.value)
 		}
 	case word:
 		v.text = strings.ToLower(e.value)
@@ -132,14 +132,14 @@ func parse[T any](b *builder, e entry, path string, k spec[T]) (v value, ok bool
 			v.text = on
 		}
 		if !slices.Contains(k.words, v.text) {
-			return bad("write "+choice(k.words), "%q is not a value of this key", e.value)
+			return bad("use "+choice(k.words), "invalid value %q", e.value)
 		}
 	case text:
 		if e.value == "" && k.blank {
 			return v, false
 		}
 		if e.value == "" && !k.gone {
-			return bad("write a value, or remove the key", "the value is missing")
+			return bad("specify a value, or remove the key", "the value is missing")
 		}
 	}
 	return v, true
@@ -159,7 +159,7 @@ func choice(words []string) string {
 
 func rangeText(lo, hi int) string {
 	if hi == 0 {
-		return fmt.Sprintf("from %d", lo)
+		return fmt.Sprintf("of at least %d", lo)
 	}
 	return fmt.Sprintf("from %d to %d", lo, hi)
 }

@@ -104,7 +104,7 @@ func indentOf(lines []string) string {
 func toleranceKeys() []spec[Totem] {
 	return []spec[Totem]{
 		{name: "stall_tolerance", kind: millis, lo: int(MinStallTolerance.Milliseconds()), hi: int(MaxStallTolerance.Milliseconds()),
-			what: "ms for which a node or the network may stall before anything is fenced, stopped or demoted",
+			what: "time in ms for which a node or the network can stall before anything is fenced, stopped or demoted",
 			set:  func(t *Totem, v value) { t.Tolerance = v.d },
 			get: func(t *Totem) (string, string) {
 				if t.effectiveTolerance == 0 {
@@ -113,11 +113,11 @@ func toleranceKeys() []spec[Totem] {
 				return ms(t.effectiveTolerance), "Corosync's token + consensus"
 			}},
 		{name: "silence", kind: word, words: []string{"token", "measured"},
-			what: "turns the stall tolerance off: a silent node is lost after token ms, or with measured and no token key, as much sooner as measurements allow",
+			what: "disables the stall tolerance: an unresponsive node is declared lost after the token timeout or, with measured and no token key, as early as the measured latency allows",
 			set:  func(t *Totem, v value) { t.Measured, t.SilenceSet = v.text == "measured", true },
 			get:  func(t *Totem) (string, string) { return t.silenceValue(), "" }},
 		{name: "silence_margin", kind: millis, lo: 100, hi: 1000,
-			what: "ms by which a heartbeat may be late before its node is suspected; with silence: measured, before it is lost",
+			what: "time in ms by which a heartbeat can be late before the node is suspected or, with silence: measured, declared lost",
 			set:  func(t *Totem, v value) { t.SilenceMargin = v.d },
 			get:  func(t *Totem) (string, string) { return orDefault(t.SilenceMargin, defaultMargin, "") }},
 	}
@@ -151,10 +151,10 @@ func (b *builder) checkTolerance() {
 	case t.SilenceSet && t.Tolerance > 0:
 		say("silence", Warning, "remove it", "stall_tolerance is set, so this key has no effect")
 	case t.Measured && t.TokenSet:
-		say("silence", Info, "remove token, or this key", "token is set, so a node is lost after that silence, whatever is measured")
+		say("silence", Info, "remove either token or this key", "token is set, so a node is declared lost after the token timeout regardless of measurements")
 	}
 	if t.SilenceMargin != 0 && t.effectiveTolerance == 0 && !t.MeasuresSilence() {
-		say("silence_margin", Info, "remove it, or the silence key", "a node is lost after token, so this key has no effect")
+		say("silence_margin", Info, "remove either this key or the silence key", "a node is declared lost after the token timeout, so this key has no effect")
 	}
 	if consequence, remedy := ShortToleranceWarning(b.c.SurvivedStall()); consequence != "" {
 		for _, key := range []string{"stall_tolerance", "silence", "token"} {

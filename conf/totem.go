@@ -28,31 +28,31 @@ func totemKeys() []spec[Totem] {
 // identityKeys are about who may speak.
 func identityKeys() []spec[Totem] {
 	return []spec[Totem]{
-		{name: "version", kind: number, lo: 2, hi: 2, what: "version of the syntax; there is one",
+		{name: "version", kind: number, lo: 2, hi: 2, what: "configuration format version; must be 2",
 			set: func(*Totem, value) {}, get: func(*Totem) (string, string) { return "2", "" }},
-		{name: "cluster_name", what: "name of the cluster; nodes of another name are not understood",
+		{name: "cluster_name", what: "cluster name; nodes with different cluster names cannot communicate",
 			set: func(t *Totem, v value) { t.ClusterName = v.text }, get: func(t *Totem) (string, string) { return t.ClusterName, "" }},
-		{name: "config_version", kind: number, what: "version of this file, for people and tools; a node with another one is let in",
+		{name: "config_version", kind: number, what: "version of this file, for information only; a node with a different version can still join",
 			set: func(t *Totem, v value) { t.ConfigVersion = uint64(v.n) },
 			get: func(t *Totem) (string, string) { return strconv.FormatUint(t.ConfigVersion, 10), "" }},
-		{name: "transport", what: "how packets travel: always unicast UDP on all links",
+		{name: "transport", what: "network transport; all links always use unicast UDP",
 			set: func(*Totem, value) {}, get: func(t *Totem) (string, string) { return t.Transport, "" }},
-		{name: "secauth", kind: yesNo, what: "packets are protected with AES-256-GCM unless this says off",
+		{name: "secauth", kind: yesNo, what: "encrypt and authenticate cluster traffic with AES-256-GCM; in a corosync.conf, the default is on only if an authentication key exists",
 			set: func(t *Totem, v value) { t.Encrypted = v.yes }, get: func(t *Totem) (string, string) {
 				if t.KeyOptional {
-					return "auto", "as there is a cluster key"
+					return "auto", "on if an authentication key exists"
 				}
 				return yes(t.Encrypted), ""
 			}},
-		{name: "keyfile", what: "the cluster key, the same on all nodes",
+		{name: "keyfile", what: "path of the authentication key, which must be the same on all nodes",
 			set: func(t *Totem, v value) { t.KeyFile = v.text },
 			get: func(t *Totem) (string, string) {
 				if t.KeyFile == "" && t.Encrypted && t.Key == "" {
-					return "authkey", "the file beside this one"
+					return "authkey", "authkey in the directory of this file"
 				}
 				return t.KeyFile, ""
 			}},
-		{name: "key", what: "the cluster key itself; keyfile counts if both are there",
+		{name: "key", what: "the authentication key itself; keyfile takes precedence",
 			set: func(t *Totem, v value) { t.Key = v.text },
 			get: func(t *Totem) (string, string) {
 				if t.Key == "" {
@@ -66,15 +66,15 @@ func identityKeys() []spec[Totem] {
 // linkKeys are about how packets travel.
 func linkKeys() []spec[Totem] {
 	return []spec[Totem]{
-		{name: "link_mode", kind: word, words: []string{"passive", "active", "rr"}, what: "how several links are used: the best one, all at once, or in turns",
+		{name: "link_mode", kind: word, words: []string{"passive", "active", "rr"}, what: "how multiple links are used: passive (the best link), active (all links), or rr (round robin)",
 			set: func(t *Totem, v value) { t.LinkMode = v.text }, get: func(t *Totem) (string, string) { return t.LinkMode, "" }},
-		{name: "rrp_mode", kind: word, words: []string{"none", "active", "passive"}, what: "older name of link_mode",
+		{name: "rrp_mode", kind: word, words: []string{"none", "active", "passive"}, what: "legacy name for link_mode",
 			set: func(t *Totem, v value) {
 				if v.text == "active" && t.LinkMode == "passive" {
 					t.LinkMode = "active"
 				}
 			}, get: func(*Totem) (string, string) { return "", "" }},
-		{name: "ip_version", kind: word, words: []string{"ipv4", "ipv6", "ipv4-6", "ipv6-4"}, what: "address family of host names in the nodelist",
+		{name: "ip_version", kind: word, words: []string{"ipv4", "ipv6", "ipv4-6", "ipv6-4"}, what: "IP version used to resolve host names in the nodelist",
 			set: func(t *Totem, v value) { t.IPVersion = v.text },
 			get: func(t *Totem) (string, string) {
 				if t.IPVersion == "" {
@@ -82,9 +82,9 @@ func linkKeys() []spec[Totem] {
 				}
 				return t.IPVersion, ""
 			}},
-		{name: "netmtu", kind: number, lo: 1100, hi: wholeMTU, what: "largest packet in bytes, all headers included",
+		{name: "netmtu", kind: number, lo: 1100, hi: wholeMTU, what: "maximum packet size in bytes, including all headers",
 			set: setMTU, get: totemMTU},
-		{name: "knet_mtu", kind: number, hi: wholeMTU, what: "largest packet in bytes, all headers included; 0: as netmtu",
+		{name: "knet_mtu", kind: number, hi: wholeMTU, what: "maximum packet size in bytes, including all headers; 0 uses netmtu",
 			set: setMTU, get: func(*Totem) (string, string) { return "", "" }},
 	}
 }
@@ -93,38 +93,38 @@ func linkKeys() []spec[Totem] {
 func timeKeys() []spec[Totem] {
 	return []spec[Totem]{
 		{name: "token", kind: millis, lo: leastToken, hi: mostToken,
-			what: "token timeout in ms; sets the pace of the ring protocol and, as in Corosync, the default stall_tolerance, for which its default is 3000",
+			what: "token timeout in ms; sets the timing of the ring protocol and, as in Corosync, the default stall_tolerance (which assumes 3000 if token is unset)",
 			set:  func(t *Totem, v value) { t.Token, t.TokenSet = v.d, true },
 			get:  func(t *Totem) (string, string) { return ms(t.Token), "" }},
-		{name: "token_coefficient", kind: millis, hi: mostToken, what: "ms added to token for each node beyond two; for stall_tolerance its default is 650, as in Corosync",
+		{name: "token_coefficient", kind: millis, hi: mostToken, what: "time in ms added to token for each node beyond two; the default stall_tolerance assumes 650 if this is unset, as in Corosync",
 			set: func(t *Totem, v value) { t.TokenCoefficient, t.CoefficientSet = v.d, true }, get: func(t *Totem) (string, string) { return ms(t.TokenCoefficient), "" }},
-		{name: "token_retransmit", kind: millis, lo: 1, hi: mostToken, what: "ms after which the token is sent again",
+		{name: "token_retransmit", kind: millis, lo: 1, hi: mostToken, what: "time in ms after which the token is retransmitted",
 			set: func(t *Totem, v value) { t.TokenRetransmit = v.d },
 			get: func(t *Totem) (string, string) { return orDefault(t.TokenRetransmit, t.Token/5, "token / 5") }},
-		{name: "hold", kind: millis, lo: 1, hi: mostToken, what: "ms for which an idle token rests",
+		{name: "hold", kind: millis, lo: 1, hi: mostToken, what: "time in ms for which the token is held when the ring is idle",
 			set: func(t *Totem, v value) { t.Hold = v.d },
 			get: func(t *Totem) (string, string) { return orDefault(t.Hold, t.Token/3, "token / 3") }},
-		{name: "join", kind: millis, lo: 1, hi: mostToken, what: "ms between two attempts to form a view; beyond 16 nodes the default rises to 200",
+		{name: "join", kind: millis, lo: 1, hi: mostToken, what: "interval in ms between attempts to form a membership; above 16 nodes the default rises to 200",
 			set: func(t *Totem, v value) { t.Join = v.d },
 			get: func(t *Totem) (string, string) {
 				return orDefault(t.Join, min(50*time.Millisecond, t.Token/4), "50, or token / 4 if that is less")
 			}},
-		{name: "consensus", kind: millis, lo: 1, hi: mostToken, what: "ms to wait for agreement on a view when nothing proves that a node is gone",
+		{name: "consensus", kind: millis, lo: 1, hi: mostToken, what: "time in ms to wait for consensus on a new membership when there is no proof that a node is down",
 			set: func(t *Totem, v value) { t.Consensus = v.d },
 			get: func(t *Totem) (string, string) { return orDefault(t.Consensus, t.Token*6/5, "1.2 * token") }},
-		{name: "merge", kind: millis, lo: 1, hi: mostToken, what: "ms between two calls for nodes outside of the view",
+		{name: "merge", kind: millis, lo: 1, hi: mostToken, what: "interval in ms between probes for nodes outside the membership",
 			set: func(t *Totem, v value) { t.Merge = v.d },
 			get: func(t *Totem) (string, string) { return orDefault(t.Merge, 200*time.Millisecond, "") }},
-		{name: "window_size", kind: number, lo: 1, hi: 4096, what: "packets that may be sent in one rotation of the token",
+		{name: "window_size", kind: number, lo: 1, hi: 4096, what: "maximum number of packets sent per token rotation",
 			set: func(t *Totem, v value) { t.WindowSize = v.n },
 			get: func(t *Totem) (string, string) { return strconv.Itoa(either(t.WindowSize, 64)), "" }},
-		{name: "max_messages", kind: number, lo: 1, hi: 4096, what: "packets that a node may send on one visit of the token",
+		{name: "max_messages", kind: number, lo: 1, hi: 4096, what: "maximum number of packets that one node sends each time it holds the token",
 			set: func(t *Totem, v value) { t.MaxMessages = v.n },
 			get: func(t *Totem) (string, string) {
 				if t.MaxMessages > 0 {
 					return strconv.Itoa(t.MaxMessages), ""
 				}
-				return strconv.Itoa(either(t.WindowSize, 64)), "as window_size"
+				return strconv.Itoa(either(t.WindowSize, 64)), "same as window_size"
 			}},
 	}
 }
@@ -132,38 +132,38 @@ func timeKeys() []spec[Totem] {
 // goneKeys are those that have no effect here.
 func goneKeys() []spec[Totem] {
 	return []spec[Totem]{
-		gone[Totem]("vsftype", "views are filtered by quorum alone"),
-		gone[Totem]("threads", "encryption needs no threads of its own"),
-		gone[Totem]("clear_node_high_bit", "node ids are written in the nodelist"),
-		gone[Totem]("nodeid", "node ids are written in the nodelist"),
+		gone[Totem]("vsftype", "only quorum decides which partition is primary"),
+		gone[Totem]("threads", "encryption does not use separate threads"),
+		gone[Totem]("clear_node_high_bit", "node IDs are set in the nodelist"),
+		gone[Totem]("nodeid", "node IDs are set in the nodelist"),
 		gone[Totem]("crypto_model", "AES-256-GCM is built in"),
 		gone[Totem]("crypto_type", "AES-256-GCM is built in"),
-		gone[Totem]("crypto_hash", "AES-256-GCM authenticates too"),
-		{name: "crypto_cipher", what: "the cipher is always AES-256-GCM; only \"secauth: off\" switches it off",
+		gone[Totem]("crypto_hash", "AES-256-GCM also authenticates packets"),
+		{name: "crypto_cipher", what: "the cipher is always AES-256-GCM; only \"secauth: off\" disables it",
 			set: func(*Totem, value) {}, get: func(*Totem) (string, string) { return "", "" }},
-		gone[Totem]("crypto_compat", "there is one format of packets"),
-		gone[Totem]("token_retransmits_before_loss_const", "retransmission follows from token; token_retransmit changes it"),
-		gone[Totem]("token_warning", "the worst gap is always measured and shown"),
-		gone[Totem]("fail_recv_const", "a member that receives nothing is cut out by time"),
-		gone[Totem]("seqno_unchanged_const", "an idle token rests at once"),
-		gone[Totem]("heartbeat_failures_allowed", "every link is always watched by heartbeats"),
-		gone[Totem]("max_network_delay", "delays are measured"),
-		gone[Totem]("miss_count_const", "what is missing is asked for at once"),
-		gone[Totem]("send_join", "attempts to form a view are not sent in bursts"),
-		gone[Totem]("downcheck", "the links are watched all the time"),
+		gone[Totem]("crypto_compat", "there is only one packet format"),
+		gone[Totem]("token_retransmits_before_loss_const", "retransmission is derived from token; use token_retransmit to change it"),
+		gone[Totem]("token_warning", "the longest token delay is always measured and reported"),
+		gone[Totem]("fail_recv_const", "a node that receives no messages is removed after a timeout"),
+		gone[Totem]("seqno_unchanged_const", "the token is held as soon as the ring is idle"),
+		gone[Totem]("heartbeat_failures_allowed", "all links are always monitored with heartbeats"),
+		gone[Totem]("max_network_delay", "network delay is measured automatically"),
+		gone[Totem]("miss_count_const", "missing messages are requested immediately"),
+		gone[Totem]("send_join", "join messages are not sent in bursts"),
+		gone[Totem]("downcheck", "links are monitored continuously"),
 		gone[Totem]("knet_compression_model", "packets are not compressed"),
 		gone[Totem]("knet_compression_threshold", "packets are not compressed"),
 		gone[Totem]("knet_compression_level", "packets are not compressed"),
-		gone[Totem]("knet_pmtud_interval", "packets fit every Ethernet; netmtu changes that"),
+		gone[Totem]("knet_pmtud_interval", "packets fit a standard Ethernet MTU; use netmtu to change the size"),
 		gone[Totem]("block_unlisted_ips", "packets from unlisted addresses are always dropped and reported"),
-		gone[Totem]("cancel_token_hold_on_retransmit", "an idle token moves as soon as there is work"),
-		gone[Totem]("cluster_uuid", "clusters are told apart by name and key"),
-		gone[Totem]("ip_dscp", "packets carry no DSCP mark"),
-		gone[Totem]("rrp_problem_count_timeout", "links are watched by heartbeats; see knet_ping_timeout"),
-		gone[Totem]("rrp_problem_count_threshold", "links are watched by heartbeats; see knet_ping_timeout"),
-		gone[Totem]("rrp_problem_count_mcast_threshold", "links are watched by heartbeats; see knet_ping_timeout"),
-		gone[Totem]("rrp_token_expired_timeout", "links are watched by heartbeats; see knet_ping_timeout"),
-		gone[Totem]("rrp_autorecovery_check_timeout", "links come back by themselves"),
+		gone[Totem]("cancel_token_hold_on_retransmit", "a held token is released as soon as there is something to send"),
+		gone[Totem]("cluster_uuid", "clusters are identified by name and key"),
+		gone[Totem]("ip_dscp", "packets are not marked with DSCP"),
+		gone[Totem]("rrp_problem_count_timeout", "links are monitored with heartbeats; see knet_ping_timeout"),
+		gone[Totem]("rrp_problem_count_threshold", "links are monitored with heartbeats; see knet_ping_timeout"),
+		gone[Totem]("rrp_problem_count_mcast_threshold", "links are monitored with heartbeats; see knet_ping_timeout"),
+		gone[Totem]("rrp_token_expired_timeout", "links are monitored with heartbeats; see knet_ping_timeout"),
+		gone[Totem]("rrp_autorecovery_check_timeout", "links recover automatically"),
 	}
 }
 
@@ -179,7 +179,7 @@ func setMTU(t *Totem, v value) {
 
 func totemMTU(t *Totem) (string, string) {
 	if t.MTU == 0 {
-		return "1500", "any Ethernet"
+		return "1500", "1500, the standard Ethernet MTU"
 	}
 	return strconv.Itoa(t.MTU), ""
 }
@@ -193,29 +193,29 @@ func either(n, def int) int {
 
 // interfaceKeys are the keys of totem.interface.
 func interfaceKeys() []spec[Interface] {
-	const unicast = "nodes speak to each other by unicast UDP"
+	const unicast = "nodes communicate over unicast UDP"
 	link := func(f *Interface, v value) { f.Link = v.n }
 	none := func(*Interface) (string, string) { return "", "" }
 	return []spec[Interface]{
-		{name: "linknumber", kind: number, hi: MaxLinks - 1, what: "the link that this section is about", set: link, get: none},
-		{name: "ringnumber", kind: number, hi: MaxLinks - 1, what: "older name of linknumber", set: link, get: none},
+		{name: "linknumber", kind: number, hi: MaxLinks - 1, what: "number of the link that this section configures", set: link, get: none},
+		{name: "ringnumber", kind: number, hi: MaxLinks - 1, what: "legacy name for linknumber", set: link, get: none},
 		{name: "mcastport", kind: number, lo: 1, hi: 65535, what: "UDP port of the link",
 			set: func(f *Interface, v value) { f.Port = v.n },
 			get: func(f *Interface) (string, string) {
 				return strconv.Itoa(either(f.Port, DefaultPort+f.Link)), "5405 + link"
 			}},
-		{name: "knet_link_priority", kind: number, hi: 255, what: "in passive mode the working link with the highest one is used",
+		{name: "knet_link_priority", kind: number, hi: 255, what: "in passive mode, the working link with the highest priority is used",
 			set: func(f *Interface, v value) { f.Priority = v.n },
 			get: func(f *Interface) (string, string) { return strconv.Itoa(f.Priority), "" }},
-		{name: "knet_ping_interval", kind: millis, lo: 1, hi: mostToken, what: "ms between two heartbeats on the link",
+		{name: "knet_ping_interval", kind: millis, lo: 1, hi: mostToken, what: "interval in ms between heartbeats on the link",
 			set: func(f *Interface, v value) { f.PingInterval = v.d },
 			get: func(f *Interface) (string, string) {
 				if f.PingInterval == 0 {
-					return "adaptive", "token / 4, links take turns"
+					return "adaptive", "token / 4, alternating between links"
 				}
 				return ms(f.PingInterval), ""
 			}},
-		{name: "knet_ping_timeout", kind: millis, lo: 1, hi: mostToken, what: "ms without a heartbeat after which the link counts as down",
+		{name: "knet_ping_timeout", kind: millis, lo: 1, hi: mostToken, what: "time in ms without a heartbeat after which the link is marked down",
 			set: func(f *Interface, v value) { f.PingTimeout = v.d },
 			get: func(f *Interface) (string, string) {
 				if f.PingTimeout == 0 {
@@ -223,15 +223,15 @@ func interfaceKeys() []spec[Interface] {
 				}
 				return ms(f.PingTimeout), ""
 			}},
-		{name: "knet_pong_count", kind: number, lo: 1, hi: 100, what: "heartbeats that must be answered before a link that was down is used",
+		{name: "knet_pong_count", kind: number, lo: 1, hi: 100, what: "number of heartbeat replies required before a link is marked up again",
 			set: func(f *Interface, v value) { f.PongCount = v.n },
 			get: func(f *Interface) (string, string) { return strconv.Itoa(either(f.PongCount, 2)), "" }},
-		{name: "bindnetaddr", what: "network of the link; here the nodelist says the addresses",
+		{name: "bindnetaddr", what: "network address of the link; node addresses come from the nodelist instead",
 			set: func(f *Interface, v value) { f.BindNet = v.text }, get: none},
 		gone[Interface]("mcastaddr", unicast),
 		gone[Interface]("broadcast", unicast),
 		gone[Interface]("ttl", unicast),
-		gone[Interface]("knet_transport", "links are UDP"),
-		gone[Interface]("knet_ping_precision", "latency is smoothed over the last heartbeats"),
+		gone[Interface]("knet_transport", "links always use UDP"),
+		gone[Interface]("knet_ping_precision", "latency is averaged over recent heartbeats"),
 	}
 }

@@ -283,7 +283,7 @@ func (c *Control) Step(now Time, in Input) []Effect {
 		if c.state != NotCoordinator && c.transit.Active() == nil { // its end is followed by a plan
 			c.rounds.begin()
 			c.cancelJob()
-			c.want("the wall clock was set")
+			c.want("the system clock changed")
 		}
 	case Tick:
 		c.tick()
@@ -350,7 +350,7 @@ func (c *Control) synced(in Synced) {
 	if in.New && len(in.View.Members) < c.cfg.Nodes {
 		c.settle = c.now.Mono + c.duration(option.DCDeadtime)
 		c.become(Settling)
-		c.emit(Note{"info", fmt.Sprintf("a new cluster: waiting for %d of %d nodes", c.cfg.Nodes-len(in.View.Members), c.cfg.Nodes)})
+		c.emit(Note{"info", fmt.Sprintf("new cluster: waiting for %d of %d nodes to join", c.cfg.Nodes-len(in.View.Members), c.cfg.Nodes)})
 		return
 	}
 	if in.Patience > 0 {
@@ -415,7 +415,7 @@ func (c *Control) tick() {
 	if c.recheck != 0 && c.now.Mono >= c.recheck {
 		c.recheck = 0
 		c.rounds.begin()
-		c.want("time has passed")
+		c.want("the recheck timer expired")
 	}
 }
 
@@ -477,7 +477,7 @@ func (c *Control) adopt(j *job, res *sched.Result) {
 
 // begin starts a transition. If some actions are stale, it is aborted once the others have begun.
 func (c *Control) begin(j *job, res *sched.Result, stale func(*graph.Action) bool) {
-	change := cmp.Or(c.trigger, "the CIB changed during planning")
+	change := cmp.Or(c.trigger, "the CIB changed while the scheduler was running")
 	c.number++
 	c.failed, c.basis, c.trigger = nil, j.basis, ""
 	res.Graph.ID = c.number
@@ -523,11 +523,11 @@ func (c *Control) run(in transit.Input) {
 			c.trigger = "action " + e.Action.Key + " on " + e.Action.Node + " failed"
 		case transit.Expired:
 			c.failed = append(c.failed, e.Action.Key+" on "+e.Action.Node)
-			c.trigger = "node " + e.Action.Node + " did not answer"
-			c.emit(Note{"error", fmt.Sprintf("%s was ordered on %s and no answer came in %v", e.Action.Key, e.Action.Node, e.After)})
+			c.trigger = "node " + e.Action.Node + " did not respond"
+			c.emit(Note{"error", fmt.Sprintf("action %s on %s returned no result within %v", e.Action.Key, e.Action.Node, e.After)})
 			c.expired(e.Action)
 		case transit.Refused:
-			c.emit(Note{"error", "the plan is refused: " + e.Reason})
+			c.emit(Note{"error", "cannot run the transition: " + e.Reason})
 			c.become(Idle)
 		case transit.Finished:
 			c.finished(e)

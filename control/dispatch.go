@@ -37,7 +37,7 @@ func (c *Control) dispatch(d transit.Dispatch) {
 	case a.Task == "lrm_delete" && a.Rsc != nil: // the node may be off: nobody is asked
 		c.emit(Submit{replica.Update{Wall: c.now.Wall.Unix(), Completes: []string{key.String()}, Erasures: []replica.Erasure{{Node: a.Node, Rsc: a.Rsc.ID}}}})
 	default:
-		c.emit(Note{"warning", "an action that this version does not know is taken as done: " + a.Key})
+		c.emit(Note{"warning", "treating an action unknown to this version as completed: " + a.Key})
 		c.run(transit.Completed{Action: a.ID, Status: agent.Done, RC: target(a)})
 	}
 }
@@ -123,13 +123,13 @@ func (c *Control) changed(in Changed) {
 	case in.Config:
 		c.reconfigured("the configuration changed" + by(u))
 	case len(u.Edits) > 0:
-		c.want("the status was edited" + by(u))
+		c.want("the status section was edited" + by(u))
 	case u.Quorate != nil:
 		c.want("quorum changed")
 	case len(u.Left) > 0 && c.transit.Active() == nil:
 		c.want("node " + u.Left[0] + " left")
 	case len(u.Gone) > 0 && c.transit.Active() == nil:
-		c.want("node " + u.Gone[0] + " is known to run nothing")
+		c.want("node " + u.Gone[0] + " is confirmed to be running no resources")
 	}
 	for _, r := range u.Records {
 		c.record(r)
@@ -145,7 +145,7 @@ func (c *Control) changed(in Changed) {
 		c.want(fmt.Sprintf("attribute %s of %s changed", u.Attributes[0].Name, u.Attributes[0].Node))
 	}
 	if len(u.Erasures) > 0 && len(u.Completes) == 0 && (c.transit.Active() == nil || c.outdated() && slices.ContainsFunc(u.Erasures, unplanned)) {
-		c.want("history was cleaned up" + by(u))
+		c.want("operation history was cleaned up" + by(u))
 	}
 }
 
@@ -172,11 +172,11 @@ var wishes = []string{"standby", "maintenance", "terminate"}
 func by(u *replica.Update) string {
 	switch {
 	case u.User != "" && u.Client != "":
-		return " by " + u.User + " with " + u.Client
+		return " by " + u.User + " using " + u.Client
 	case u.User != "":
 		return " by " + u.User
 	case u.Client != "":
-		return " with " + u.Client
+		return " using " + u.Client
 	}
 	return ""
 }
@@ -216,7 +216,7 @@ func (c *Control) record(rec replica.Record) {
 		return
 	}
 	if r.status != agent.Cancelled && rec.Last == "" && c.outdated() && !c.probesAgain(r) {
-		c.want(fmt.Sprintf("%s on %s ended by itself (%d)", r.key, r.node, r.rc))
+		c.want(fmt.Sprintf("%s on %s returned an unscheduled result (%d)", r.key, r.node, r.rc))
 	}
 }
 
@@ -252,7 +252,7 @@ func (c *Control) fenced(in Fenced) {
 	wait := min(time.Duration(c.holds)*2*time.Second, time.Minute)
 	c.hold = c.now.Mono + wait
 	c.rounds.begin()
-	c.emit(Note{"error", fmt.Sprintf("fencing %s failed: %s; it is tried again in %v", in.Target, in.Reason, wait)})
+	c.emit(Note{"error", fmt.Sprintf("fencing of %s failed: %s; retrying in %v", in.Target, in.Reason, wait)})
 	c.run(transit.Fenced{Target: in.Target, OK: false, Reason: in.Reason})
-	c.want("fencing " + in.Target + " failed")
+	c.want("fencing of " + in.Target + " failed")
 }

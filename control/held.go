@@ -23,12 +23,12 @@ func (c *Control) setHeld(nodes []string) {
 	for _, node := range before {
 		if !slices.Contains(nodes, node) && slices.Contains(c.avoided, node) {
 			c.rounds.begin()
-			c.want("fencing of " + node + " has ended")
+			c.want("fencing of " + node + " finished")
 		}
 	}
 	for _, node := range nodes {
 		if !slices.Contains(before, node) && activatesUnfenced(c.transit.Active(), node) {
-			c.want("fencing of " + node + " has begun")
+			c.want("fencing of " + node + " started")
 		}
 	}
 }

@@ -51,7 +51,7 @@ func (c *Control) overtakeFor(g *graph.Graph) {
 	if slices.ContainsFunc(firstActions(transit.Start{Graph: g}), func(a *graph.Action) bool { return !concerned(busy, a) }) {
 		c.queued = queued
 		c.rounds.unfinished()
-		c.giveUp("something else is to be done")
+		c.giveUp("other actions are waiting")
 		c.become(Idle)
 	}
 }

@@ -33,7 +33,7 @@ func (k Key) String() string {
 func ParseKey(s string) (Key, error) {
 	w := strings.SplitN(s, ":", 4)
 	if len(w) != 4 {
-		return Key{}, fmt.Errorf("transition key %q: want action:transition:target-rc:uuid", s)
+		return Key{}, fmt.Errorf("invalid transition key %q: expected action:transition:target-rc:uuid", s)
 	}
 	var n [3]int
 	for i := range n {

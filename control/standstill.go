@@ -13,7 +13,7 @@ import (
 // where it runs for as long as the pause lasts.
 
 // standstill is the trigger of such a plan.
-const standstill = "the cluster does not come to rest, so what runs stays in place"
+const standstill = "transition loop detected; keeping running resources in place"
 
 // planStandstill repeats a job with a pinned CIB.
 func (c *Control) planStandstill(j job) {

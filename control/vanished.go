@@ -12,7 +12,7 @@ func (c *Control) inputWith(queued []queuedOrder) *cib.Elem {
 	root := withQueued(c.unfenced(), queued)
 	root, err := replica.Applied(root, replica.Update{Attributes: vanished(c.root), Erasures: append(c.astray(), recovered(root)...)})
 	if err != nil {
-		panic("control: an attribute that is there cannot be deleted: " + err.Error())
+		panic("control: cannot delete an existing attribute: " + err.Error())
 	}
 	if !c.unproven && root.Get("have-quorum") == "0" { // for no-quorum-policy=fence: quorum was had, and lost
 		root = c.spared(root.With("no-quorum-panic", "1"))

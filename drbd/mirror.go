@@ -114,7 +114,7 @@ func (m Mirror) Sentence() string {
 			text += " " + s.Connection
 		}
 		if s.Suspended {
-			text += " (writes wait)"
+			text += " (I/O suspended)"
 		}
 		sides = append(sides, text)
 	}
@@ -123,27 +123,27 @@ func (m Mirror) Sentence() string {
 
 func (m Mirror) verdict() string {
 	if m.Split() {
-		return "split brain: " + m.mend() + " shows what each would lose"
+		return "split brain: " + m.mend() + " shows what each node would lose"
 	}
 	for _, s := range m.Sides {
 		switch {
 		case s.Connection == unknown:
-			return "cannot query DRBD on " + s.Node + ": see the daemon's log there"
+			return "cannot query DRBD on " + s.Node + ": check the daemon's log on that node"
 		case s.Syncing:
-			return fmt.Sprintf("%s resynchronizes, %d%% in sync, at least %s to go", s.Node, s.Done, amount(s.Behind))
+			return fmt.Sprintf("%s is resynchronizing, %d%% in sync, at least %s remaining", s.Node, s.Done, amount(s.Behind))
 		case s.Connection == standAlone:
-			return fmt.Sprintf("not mirrored, and %s does not try to connect: drbdadm connect %s there", s.Node, m.Name)
+			return fmt.Sprintf("not replicating, and %s is not trying to connect: run drbdadm connect %s on that node", s.Node, m.Name)
 		}
 	}
 	switch {
 	case m.Whole():
 		return "connected"
 	case slices.ContainsFunc(m.Sides, func(s Side) bool { return s.Connection != connected }):
-		return "not mirrored, the nodes are not connected"
+		return "not replicating: the nodes are not connected"
 	case len(m.Sides) == 1:
-		return "connected to a node that is no member"
+		return "connected to a peer that is not a cluster member"
 	}
-	return "connected, but not mirrored"
+	return "connected, but not replicating"
 }
 
 func (m Mirror) mend() string { return "mainstay drbd mend " + m.Name }
@@ -163,25 +163,25 @@ func amount(kib int64) string {
 // helps. It returns "" if nothing does.
 func (m Mirror) Hindrance(node string) (why, cure string) {
 	if m.Split() {
-		return "DRBD resource " + m.Name + " has a split brain", "choose whose changes to give up: " + m.mend()
+		return "DRBD resource " + m.Name + " has a split brain", "choose which node's changes to discard: " + m.mend()
 	}
 	for _, s := range m.Sides {
 		if node != "" && s.Node != node {
 			continue
 		}
 		disk := fmt.Sprintf("the disk of DRBD resource %s on %s is %s", m.Name, s.Node, s.Disk)
-		const force = "bring the peer back and let DRBD connect; if it is gone for good, give up what only it has with drbdadm primary --force "
+		const force = "bring the peer back online and let DRBD reconnect; if the peer is permanently lost, discard the writes that only it has with drbdadm primary --force "
 		switch {
 		case s.Syncing:
-			return fmt.Sprintf("%s, %d%% in sync", disk, s.Done), "wait until it has resynchronized"
+			return fmt.Sprintf("%s, %d%% in sync", disk, s.Done), "wait for resynchronization to finish"
 		case s.Disk == "Outdated":
-			return disk + ": its peer went on without it", force + m.Name
+			return disk + ": its peer continued without it", force + m.Name
 		case s.Disk == "Consistent":
-			return disk + ": it has not met its peer, which may have newer data", force + m.Name
+			return disk + ": it has not connected to its peer, which may have newer data", force + m.Name
 		case s.Disk == "Inconsistent":
-			return disk + ": it was never synchronized, or not to the end", "bring a node with good data back and let DRBD connect"
+			return disk + ": it has not been fully synchronized", "bring a node with up-to-date data back online and let DRBD reconnect"
 		case s.Disk == "Diskless" || s.Disk == "Failed":
-			return disk + ": DRBD has no working disk there", "mend or replace the disk, then drbdadm attach " + m.Name + " there"
+			return disk + ": DRBD has no working disk on that node", "repair or replace the disk, then run drbdadm attach " + m.Name + " on that node"
 		}
 	}
 	return "", ""
@@ -191,9 +191,9 @@ func (m Mirror) Hindrance(node string) (why, cure string) {
 // written, and after a crash all that may have been.
 func (s Side) Loss() string {
 	if s.Role == primary {
-		return fmt.Sprintf("%s is Primary and has changed at least %s since they parted", s.Node, amount(s.Behind))
+		return fmt.Sprintf("%s is Primary and has changed at least %s since the split", s.Node, amount(s.Behind))
 	}
-	return fmt.Sprintf("%s is %s and has changed up to %s since they parted", s.Node, s.Role, amount(s.Behind))
+	return fmt.Sprintf("%s is %s and has changed up to %s since the split", s.Node, s.Role, amount(s.Behind))
 }
 
 // Discard returns the attribute that has a node give its changes up, or says why it cannot.
@@ -202,9 +202,10 @@ func (m Mirror) Discard(node string) (Write, error) {
 	s := m.side(node)
 	switch {
 	case s == nil:
-		return Write{}, fmt.Errorf("DRBD resource %s is not up on %s\n  remedy: \"%s\" names its nodes", m.Name, node, m.mend())
+		return Write{}, fmt.Errorf("DRBD resource %s is not up on %s\n  remedy: run \"%s\" to list its nodes", m.Name, node, m.mend())
 	case s.Role == primary:
-		return Write{}, fmt.Errorf("%s is Primary for %s, so its data are in use\n  remedy: demote it first, with \"mainstay resource ban CLONE %s --promoted\"", node, m.Name, node)
+		return Write{}, fmt.Errorf("%s is Primary for %s, so its data is in use\n"+
+			"  remedy: demote it first with \"mainstay resource ban CLONE %s --promoted\"", node, m.Name, node)
 	}
 	return Write{discardPrefix + m.Name, s.Generation}, nil
 }

@@ -181,11 +181,11 @@ func (e *Engine) reviewArming() {
 			continue
 		}
 		if why := e.fence.Unarmed(node, e.wall()); why != "" {
-			raise(ops.Alarm{Kind: UnarmedAlarm, Source: node, Text: why + ", so it cannot be fenced that way",
+			raise(ops.Alarm{Kind: UnarmedAlarm, Source: node, Text: why + ", so it cannot self-fence",
 				Remedy: "set SBD_DEVICE in /etc/default/sbd or configure the watchdog on that node, and restart its daemon"})
 		}
 		if lost := e.armingOf(node).LostDisks; lost != "" {
-			raise(ops.Alarm{Kind: SBDDiskAlarm, Source: node, Text: node + " cannot read SBD disk " + lost, Remedy: "restore its access to the storage"})
+			raise(ops.Alarm{Kind: SBDDiskAlarm, Source: node, Text: node + " cannot read SBD disk " + lost, Remedy: "restore the node's access to the storage"})
 		}
 	}
 	e.saveArming()

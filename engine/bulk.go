@@ -95,7 +95,7 @@ func (e *Engine) piece(from member.NodeID, p piece) {
 	}
 	payload, err := inflate(whole)
 	if err != nil {
-		panic("engine: a large message of node " + from.String() + " cannot be put together: " + err.Error())
+		panic("engine: cannot reassemble a large message from node " + from.String() + ": " + err.Error())
 	}
 	e.deliver(from, payload)
 }
@@ -134,10 +134,10 @@ func (e *Engine) checkSize(edits []replica.WireEdit) error {
 	}
 	limit, why := MaxChange, ""
 	if e.replica.Features() < piecesFeature {
-		limit, why = ring.MaxPayload/2, " while a member of this cluster runs an older version"
+		limit, why = ring.MaxPayload/2, " while a cluster node runs an older version"
 	}
 	if size <= limit {
 		return nil
 	}
-	return fmt.Errorf("the change has %d bytes, at most %d go in one%s: make it in parts", size, limit, why)
+	return fmt.Errorf("the update is %d bytes, but the limit is %d%s: split it into smaller updates", size, limit, why)
 }

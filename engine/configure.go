@@ -80,7 +80,7 @@ type savedQuorum struct {
 func encodeSaved(s quorum.Saved, boot string) []byte {
 	b, err := json.Marshal(savedQuorum{s, boot})
 	if err != nil {
-		panic("engine: encoding the quorum's state failed: " + err.Error())
+		panic("engine: cannot encode the quorum state: " + err.Error())
 	}
 	return append(b, '\n')
 }
@@ -104,7 +104,7 @@ func DecodeQuorum(file []byte, boot string) (quorum.Saved, error) {
 func DecodeNumber(file []byte) (uint64, error) {
 	line, whole := strings.CutSuffix(string(file), "\n")
 	if !whole {
-		return 0, fmt.Errorf("number %q: the line has no end", line)
+		return 0, fmt.Errorf("invalid number %q: missing newline", line)
 	}
 	return strconv.ParseUint(strings.TrimSpace(line), 10, 64)
 }

@@ -25,7 +25,7 @@ func (e *Engine) deliver(from member.NodeID, payload []byte) {
 	}
 	m, err := e.cfg.Shared.decode(payload)
 	if err != nil {
-		e.note(Error, "a message is not understood", "from", e.nameOf(from), "error", err)
+		e.note(Error, "cannot decode a cluster message", "from", e.nameOf(from), "error", err)
 		return
 	}
 	if from != e.cfg.Self && routine(m) {
@@ -93,7 +93,7 @@ func (e *Engine) dispatch(from member.NodeID, m *message) {
 	case m.Lost != nil:
 		e.lostNews(*m.Lost)
 	default:
-		e.note(Warning, "a message of a kind that this version does not know is ignored", "from", e.nameOf(from))
+		e.note(Warning, "ignoring a message of a type unknown to this version", "from", e.nameOf(from))
 	}
 }
 
@@ -108,8 +108,8 @@ func (e *Engine) replyOwn(from member.NodeID, request uint64, err error) {
 // sent: the operator meant it for all, and the sender may be alone by now.
 func (e *Engine) newConfig(from member.NodeID, c nodeConfig) {
 	if lost := slices.DeleteFunc(slices.Clone(c.For), e.view.Has); len(lost) > 0 {
-		e.replyOwn(from, c.Seq, &ops.Problem{Kind: ops.Unavailable, Msg: "the configuration file was not changed: the cluster lost " + e.names(lost) + " meanwhile",
-			Remedy: "look at the cluster's status and ask again"})
+		e.replyOwn(from, c.Seq, &ops.Problem{Kind: ops.Unavailable, Msg: "the configuration file was not changed: the cluster lost contact with " + e.names(lost) + " during the update",
+			Remedy: "check the cluster status and try again"})
 		return
 	}
 	e.emit(NewConfig{c.Text})
@@ -147,13 +147,13 @@ func (e *Engine) requestFence(x control.Fence, reply uint64) {
 // view is synced it waits.
 func (e *Engine) fenceAsked(r fence.Request) {
 	if !r.Ring.IsZero() && r.Ring != e.view.Ring {
-		e.note(Info, "a fencing request of an earlier view is void", "from", e.nameOf(r.Origin), "target", r.Target)
+		e.note(Info, "ignoring a fencing request from an earlier membership", "from", e.nameOf(r.Origin), "target", r.Target)
 		return
 	}
 	if !r.Ring.IsZero() && r.Action != "on" && slices.ContainsFunc(e.cutOff, func(c cutOff) bool { return c.node == r.Target && c.ring == e.view.Ring }) {
 		return // it crossed the news that this is done
 	}
-	e.event("fence", fmt.Sprintf("%s of %s is asked for by %s", r.Action, r.Target, e.nameOf(r.Origin)),
+	e.event("fence", fmt.Sprintf("fencing (%s) of %s requested by %s", r.Action, r.Target, e.nameOf(r.Origin)),
 		"target", r.Target, "action", r.Action, "origin", e.nameOf(r.Origin))
 	if r.Action != "on" {
 		e.asked[r.ID] = e.view.Ring.Seq
@@ -206,7 +206,7 @@ func (e *Engine) fenced(x fence.Outcome) {
 		delete(e.fencing, x.ID)
 		var err error
 		if !x.OK {
-			err = fmt.Errorf("fencing %s failed: %s", x.Target, x.Reason)
+			err = fmt.Errorf("fencing of %s failed: %s", x.Target, x.Reason)
 		}
 		e.emit(Reply{ID: id, Err: err, Body: e.shownFencing(x.ID)})
 	}
@@ -230,7 +230,7 @@ func (e *Engine) withdrawn(w fence.Withdraw) {
 		shown.Done, shown.OK, shown.Output, shown.Ended = true, w.Met, w.Reason, time.Unix(w.Wall, 0)
 		r := Reply{ID: e.fencing[id], Body: shown}
 		if !w.Met {
-			r.Err = fmt.Errorf("fencing was given up: %s", w.Reason)
+			r.Err = fmt.Errorf("fencing was cancelled: %s", w.Reason)
 		}
 		delete(e.fencing, id)
 		e.emit(r)

@@ -28,7 +28,7 @@ func (e *Engine) errands() bool {
 	}
 	begun, due := e.errand.Poll(in)
 	for _, x := range begun {
-		e.event("errand", x.String()+" is under way: "+x.Outlook(time.UTC), "errand", x.String(), "until", x.Until.UTC().Format(time.RFC3339))
+		e.event("errand", x.String()+" is in progress: "+x.Outlook(time.UTC), "errand", x.String(), "until", x.Until.UTC().Format(time.RFC3339))
 	}
 	if !due {
 		return false

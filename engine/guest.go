@@ -124,7 +124,7 @@ func (e *Engine) keepGuests(rsc string, now ...Guest) {
 	}
 	text, err := json.Marshal(e.guests.list)
 	if err != nil {
-		panic("engine: the list of guests cannot be written: " + err.Error())
+		panic("engine: cannot encode the list of guest nodes: " + err.Error())
 	}
 	e.emit(Write{Name: GuestFile, Data: text})
 }

@@ -51,7 +51,7 @@ func (e *Engine) handOver(connection string) {
 		!slices.ContainsFunc(e.links.list, func(l Link) bool { return l.Up }) {
 		return
 	}
-	e.eventAt(Warning, "link", fmt.Sprintf("remote node %s is unreachable while link %d is down; moving its connection to another member", connection, h.link),
+	e.eventAt(Warning, "link", fmt.Sprintf("remote node %s is unreachable while link %d is down; moving its connection to another cluster node", connection, h.link),
 		"node", connection, "link", h.link)
 	h.connections = append(h.connections, connection)
 	e.banConnection(connection, true)

@@ -78,7 +78,7 @@ func (e *Engine) planned(x control.Planned) {
 		"transition", x.Number, "trigger", x.Trigger, "actions", t.Actions, "took_us", x.Took.Microseconds(), "foreseen", x.Foreseen)
 	for _, a := range x.Result.Graph.Actions {
 		if a.Kind != graph.Pseudo {
-			e.note(Debug, "an action is planned", "transition", x.Number, "action", a.Key, "node", a.Node, "reason", a.Reason)
+			e.note(Debug, "action scheduled", "transition", x.Number, "action", a.Key, "node", a.Node, "reason", a.Reason)
 		}
 	}
 }
@@ -159,13 +159,13 @@ func ReadPast(text []byte) (*Past, error) {
 	}
 	p := &Past{Coordinator: doc.Get("coordinator"), Trigger: doc.Get("trigger"), Outcome: doc.Get("outcome"), Input: doc.Child("cib")}
 	if doc.Name() != "transition" || p.Input == nil {
-		return nil, fmt.Errorf("a <%s> is not a transition", doc.Name())
+		return nil, fmt.Errorf("expected <transition>, found <%s>", doc.Name())
 	}
 	if failed := doc.Get("failed"); failed != "" {
 		p.Failed = strings.Split(failed, failedSeparator)
 	}
 	if p.Number, err = strconv.Atoi(doc.Get("number")); err != nil {
-		return nil, fmt.Errorf("number of a transition: %w", err)
+		return nil, fmt.Errorf("invalid transition number: %w", err)
 	}
 	if p.Started, err = time.Parse(time.RFC3339Nano, doc.Get("started")); err != nil {
 		return nil, fmt.Errorf("transition %d: %w", p.Number, err)

@@ -19,16 +19,16 @@ func (e *Engine) inherit(before *cib.Elem) {
 	own := e.lrm.History().Child("lrm_resources")
 	var ran []string
 	for history := range before.Named("lrm_resource") {
-		id, did := history.ID(), "may have run"
+		id, did := history.ID(), "may have been running"
 		if own.ChildID("lrm_resource", id) != nil {
 			continue
 		}
 		if replica.Holds(history) {
-			ran, did = append(ran, id), "still ran"
+			ran, did = append(ran, id), "was still running"
 		}
 		if removed(e.replica.Root(), id) && !e.connected[id] && history.Get("class") != "stonith" {
-			e.eventAt(Warning, "abandoned", id+" was removed from the configuration, and "+did+" when the daemon restarted: "+
-				"stop it by hand, or configure it again", "resource", id)
+			e.eventAt(Warning, "abandoned", id+" was removed from the configuration but "+did+" when the daemon restarted: "+
+				"stop it manually, or add it to the configuration again", "resource", id)
 		}
 	}
 	if len(ran) > 0 {

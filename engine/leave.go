@@ -40,7 +40,7 @@ func (e *Engine) shutdown() {
 	e.leaving.asked = true
 	e.leaving.deadline = e.now.Mono + escalation
 	e.leaving.wake = e.leaving.deadline
-	e.note(Info, "this node is asked to leave: its resources are stopped or moved first")
+	e.note(Info, "shutdown requested; stopping or moving this node's resources first")
 	e.leaveSynced()
 }
 
@@ -84,7 +84,7 @@ func (e *Engine) leaveAgain() {
 // that the node knows that it was heard before it cuts its links: who is merely
 // gone would be fenced.
 func (e *Engine) goodbye(from member.NodeID, g goodbye) {
-	e.event("goodbye", g.Node+" leaves", "node", g.Node)
+	e.event("goodbye", g.Node+" is leaving the cluster", "node", g.Node)
 	if g.Clean {
 		e.replicaIn(replica.Agreed{Update: replica.Update{Left: []string{g.Node}}})
 	}
@@ -125,11 +125,11 @@ func (e *Engine) leaveTick() {
 	}
 	if e.leaving.said {
 		e.ringIn(ring.Leave{})
-		e.exit("left without being heard")
+		e.exit("left the cluster without acknowledgement from the other nodes")
 		e.leaving.wake = e.now.Mono + grace
 		return
 	}
-	e.note(Error, "resources did not stop in time; this node leaves all the same")
+	e.note(Error, "resources did not stop in time; leaving the cluster anyway")
 	e.sayGoodbye(false)
 }
 

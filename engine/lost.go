@@ -45,7 +45,7 @@ func DecodeLost(file []byte) ([]ops.Lost, error) {
 		return nil, nil
 	}
 	if err := json.Unmarshal(file, &out); err != nil {
-		return nil, fmt.Errorf("list of lost configurations: %w", err)
+		return nil, fmt.Errorf("list of superseded configurations: %w", err)
 	}
 	return out, nil
 }
@@ -82,7 +82,7 @@ func (e *Engine) lostNews(n lostNews) {
 	}
 	text, err := json.Marshal(e.gaveWay)
 	if err != nil {
-		panic("engine: the list of lost configurations cannot be written: " + err.Error())
+		panic("engine: cannot encode the list of superseded configurations: " + err.Error())
 	}
 	e.emit(Write{Name: LostIndex, Data: text})
 	e.dirty = true
@@ -90,8 +90,8 @@ func (e *Engine) lostNews(n lostNews) {
 
 func (e *Engine) warnOfLost(l ops.Lost) {
 	e.alarms.raise(ops.Alarm{Kind: LostAlarm, Source: l.Name,
-		Text:   fmt.Sprintf("changes made on %s while it had no quorum gave way to those of the members with quorum", strings.Join(l.Nodes, " and ")),
-		Remedy: fmt.Sprintf("look at them with: mainstay configure lost %s; take them over with --merge, or let them go with --drop", l.Name)}, Time{e.now.Mono, l.Since})
+		Text:   fmt.Sprintf("configuration changes made on %s without quorum were superseded by the quorate partition's configuration", strings.Join(l.Nodes, " and ")),
+		Remedy: fmt.Sprintf("review them with \"mainstay configure lost %s\"; add --merge to apply them or --drop to discard them", l.Name)}, Time{e.now.Mono, l.Since})
 }
 
 // keepBase saves what the configuration was before changes that may have to give way.

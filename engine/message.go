@@ -101,7 +101,7 @@ func encode(m message) []byte {
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)
 	if err := e.Encode(m); err != nil {
-		panic("engine: encoding an own message failed: " + err.Error())
+		panic("engine: cannot encode a message: " + err.Error())
 	}
 	return b.Bytes()
 }
@@ -109,7 +109,7 @@ func encode(m message) []byte {
 func decode(payload []byte) (message, error) {
 	m, err := jsonread.As[message](payload)
 	if err != nil {
-		return m, fmt.Errorf("agreed message: %w", err)
+		return m, fmt.Errorf("cluster message: %w", err)
 	}
 	return m, nil
 }

@@ -50,7 +50,7 @@ func (e *Engine) lost(id member.NodeID) bool {
 
 // paused notes that this process did not run for a while.
 func (e *Engine) paused(in Paused) {
-	e.note(Warning, "this process did not run for a while", "paused_ms", in.For.Milliseconds())
+	e.note(Warning, "the daemon stalled", "paused_ms", in.For.Milliseconds())
 	e.lease.resumed = e.now.Mono
 	e.measures.Pauses.Add(in.For)
 	e.ringIn(ring.Paused(in))

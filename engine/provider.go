@@ -67,7 +67,7 @@ func (c *closedGroup) Step(now time.Duration, in ring.Input) []ring.Effect {
 	case ring.Configure, ring.Paused, ring.Isolated:
 		// Corosync has its own configuration, and watches itself and its links.
 	default:
-		panic(fmt.Sprintf("engine: %T has no meaning for a group", in))
+		panic(fmt.Sprintf("engine: unexpected input %T for a process group", in))
 	}
 	return nil
 }
@@ -95,7 +95,7 @@ func (c *closedGroup) feed(now time.Duration, in group.Input) []ring.Effect {
 			}
 			out = append(out, ring.Gone{})
 		default:
-			panic(fmt.Sprintf("engine: unknown effect %T of the group", x))
+			panic(fmt.Sprintf("engine: unknown process group effect %T", x))
 		}
 	}
 	return out
@@ -130,7 +130,7 @@ func (e *Engine) hear(nodes []member.NodeID) {
 func (e *Engine) loneVotes() {
 	if e.group != nil && e.group.State() == group.Alone {
 		s := e.votes
-		s.Quorate, s.Votes, s.WhyNot = false, 0, "Corosync does not run on this node; start it: systemctl start corosync"
+		s.Quorate, s.Votes, s.WhyNot = false, 0, "Corosync is not running on this node; start it with: systemctl start corosync"
 		e.voted(s)
 	}
 }

@@ -63,7 +63,7 @@ func (e *Engine) begin(in Request) error {
 	switch b := in.Body.(type) {
 	case ops.ConfirmOff:
 		if e.isMember(b.Node) {
-			return fmt.Errorf("%[1]s is a member of the cluster, so it is not off; to cut it off: mainstay fence %[1]s", b.Node)
+			return fmt.Errorf("%[1]s is an active cluster member, so it cannot be confirmed as off; to fence it, run: mainstay fence %[1]s", b.Node)
 		}
 		e.multicast(message{Confirm: &fence.Confirm{Target: b.Node, Client: in.User, Wall: e.wall()}})
 	case ops.ForgetFencing:
@@ -81,7 +81,7 @@ func (e *Engine) begin(in Request) error {
 	case ops.Kill:
 		return e.killDaemon(b.Node)
 	default:
-		return fmt.Errorf("nothing carries out a request %T", b)
+		return fmt.Errorf("unsupported request type %T", b)
 	}
 	return nil
 }
@@ -116,7 +116,7 @@ func (e *Engine) known(node string) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("there is no node named %q in this cluster", node)
+	return fmt.Errorf("node %q not found in this cluster", node)
 }
 
 func (e *Engine) edit(in Request, b ops.Edit) {
@@ -176,7 +176,7 @@ func (e *Engine) answered(x replica.Answered) {
 		delete(e.reads, x.Seq)
 		r.Body = e.replica.Root()
 		if r.Err == nil && (!e.votes.Quorate || e.votes.Pending) {
-			r.Body, r.Err = nil, errors.New("this partition has no quorum: others may have gone on without it")
+			r.Body, r.Err = nil, errors.New("this partition has no quorum, so its state may be out of date")
 		}
 	}
 	e.emit(r)
@@ -187,7 +187,7 @@ func (e *Engine) answered(x replica.Answered) {
 // members that have taken over new addresses could not pass the token to one that waits for it.
 func (e *Engine) tellAll(request uint64, m message) {
 	if e.leaving.said {
-		e.emit(Reply{ID: request, Err: &ops.Problem{Kind: ops.Unavailable, Msg: "this node is leaving the cluster", Remedy: "ask another member"}})
+		e.emit(Reply{ID: request, Err: &ops.Problem{Kind: ops.Unavailable, Msg: "this node is leaving the cluster", Remedy: "send the request to another cluster node"}})
 		return
 	}
 	e.multicast(m)

@@ -48,7 +48,7 @@ func (e *Engine) done(in Done) {
 	case ofGuest:
 		e.regained(tag, in.Result)
 	default:
-		panic(fmt.Sprintf("engine: a run with the unknown tag %x ended", in.Tag))
+		panic(fmt.Sprintf("engine: an operation with unknown tag %x finished", in.Tag))
 	}
 }
 
@@ -67,7 +67,7 @@ func (e *Engine) written(in Written) {
 		return
 	case ofReplica:
 	default:
-		panic(fmt.Sprintf("engine: a write with the unknown tag %x ended", in.Tag))
+		panic(fmt.Sprintf("engine: a write with unknown tag %x finished", in.Tag))
 	}
 	if in.Err != nil {
 		e.sickDisk(e.name, in.Err.Error())
@@ -96,7 +96,7 @@ func (e *Engine) sickDisk(node, trouble string) {
 		e.alarms.end(diskAlarm, node)
 		return
 	}
-	e.alarms.raise(ops.Alarm{Kind: diskAlarm, Source: node, Text: "the disk of " + node + " cannot be written: " + trouble, Remedy: "make room or repair it"}, e.now)
+	e.alarms.raise(ops.Alarm{Kind: diskAlarm, Source: node, Text: "cannot write to the disk on " + node + ": " + trouble, Remedy: "free up disk space or repair the disk"}, e.now)
 }
 
 // ringSeq is the ring's sequence on its way to the disk. Without it a daemon that
@@ -335,7 +335,7 @@ func (e *Engine) inSync(x replica.InSync) {
 	e.held = nil
 	e.remoteEarly()
 	e.expectAgain()
-	e.event("synced", fmt.Sprintf("%s coordinates", e.nameOf(x.Coordinator)), "coordinator", e.nameOf(x.Coordinator))
+	e.event("synced", fmt.Sprintf("%s is the DC", e.nameOf(x.Coordinator)), "coordinator", e.nameOf(x.Coordinator))
 	if !e.mayAct() && !e.votes.Pending || e.askedBare { // before the first plan, which may ask anew
 		e.withdraw()
 	}
@@ -370,7 +370,7 @@ func (e *Engine) spare(x replica.InSync) {
 			asked, known := e.asked[f.ID]
 			booted := !h.SameBoot && (h.Fresh || known && h.Joined > asked)
 			if booted && f.State == "pending" && f.Target == e.nameOf(m) && !e.fence.Rejoined(f.ID) {
-				e.multicast(message{Withdraw: &fence.Withdraw{ID: f.ID, Met: f.Action != "on", Reason: "the node has booted since", Wall: e.wall()}})
+				e.multicast(message{Withdraw: &fence.Withdraw{ID: f.ID, Met: f.Action != "on", Reason: "the node has rebooted since the request", Wall: e.wall()}})
 			}
 		}
 	}
@@ -398,7 +398,7 @@ func (e *Engine) controlIn(in control.Input) {
 			e.ended(x)
 		case control.Became:
 			e.dirty = true
-			e.note(Debug, "the coordinator's state changed", "from", x.From, "to", x.To)
+			e.note(Debug, "DC state changed", "from", x.From, "to", x.To)
 		case control.Restless:
 			e.multicast(message{Unrest: &unrest{Plan: x.Plan}})
 		case control.Note:

@@ -91,7 +91,7 @@ func (e *Engine) adoptRemoved() {
 	for _, rsc := range slices.Sorted(maps.Keys(e.notes.inherited)) {
 		r := e.notes.inherited[rsc]
 		if e.lrm.Running(rsc) == nil && cib.VersionOf(e.replica.Root()).Compare(r.Version) >= 0 && removed(e.replica.Root(), rsc) {
-			e.note(Info, "a resource that is no longer configured ran when the daemon restarted", "resource", rsc)
+			e.note(Info, "a removed resource was still running when the daemon restarted", "resource", rsc)
 			e.lrmIn(lrm.Adopt{Order: r.Order, Wall: e.wall()})
 			e.flushBatch() // ahead of a wish to leave
 		}

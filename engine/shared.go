@@ -103,7 +103,7 @@ func (s *Shared) decode(payload []byte) (message, error) {
 		if m, have := s.given.Get(n); err == nil && have {
 			return *m, nil
 		}
-		return message{}, fmt.Errorf("message %s is forgotten", payload)
+		return message{}, fmt.Errorf("message %s is no longer cached", payload)
 	}
 	key := uint64(len(payload))<<32 | uint64(crc32.ChecksumIEEE(payload))
 	if r, ok := s.read.Get(key); ok && bytes.Equal(r.payload, payload) {

@@ -107,7 +107,7 @@ func (a *alarms) over(which func(alarm) bool) bool {
 	a.list = slices.DeleteFunc(a.list, func(x alarm) bool {
 		gone := which(x)
 		if gone {
-			a.tell(Info, x.Alarm, "it is over")
+			a.tell(Info, x.Alarm, "alarm cleared")
 		}
 		return gone
 	})

@@ -97,7 +97,7 @@ func (e *Engine) livenessIn(in Input) {
 	case Cleared:
 		if s, ok := e.suspicion.suspects[in.Node]; ok && e.view.Has(in.Node) {
 			name, silence := e.nameOf(in.Node), (e.now.Mono - s.lastHeard).Round(time.Millisecond)
-			e.event("suspect", fmt.Sprintf("%s responds again after %v", name, silence), "node", name, "silent_ms", silence.Milliseconds())
+			e.event("suspect", fmt.Sprintf("%s is responding again after %v", name, silence), "node", name, "silent_ms", silence.Milliseconds())
 		}
 		delete(e.measures.silent, in.Node)
 		e.endSuspicion(in.Node, false)
@@ -133,7 +133,7 @@ func (e *Engine) suspect(in Suspect) {
 		e.emit(GiveUp{in.Node})
 		return
 	case !e.isSuspect(in.Node) && e.view.Has(in.Node):
-		e.eventAt(Warning, "suspect", fmt.Sprintf("%s does not respond; waiting up to %v unless its power device reports it off", name, e.StallTolerance()), "node", name)
+		e.eventAt(Warning, "suspect", fmt.Sprintf("%s is not responding; waiting up to %v unless its fence device reports that it is powered off", name, e.StallTolerance()), "node", name)
 	}
 	e.suspicion.suspects[in.Node] = suspect{e.now.Mono - in.For, in.HostUp}
 	e.measures.silence(in.Node, e.now.Mono-in.For)
@@ -204,7 +204,7 @@ func (e *Engine) reportedOff(from member.NodeID, x poweredOff) {
 		return
 	}
 	name := e.nameOf(x.Node)
-	e.eventAt(Warning, "suspect", fmt.Sprintf("%s is powered off according to %s (asked by %s)", name, strings.Join(x.Devices, ", "), e.nameOf(from)), "node", name)
+	e.eventAt(Warning, "suspect", fmt.Sprintf("%s is powered off according to %s (queried by %s)", name, strings.Join(x.Devices, ", "), e.nameOf(from)), "node", name)
 	e.suspicion.off[x.Node] = offReport{e.now.Mono, x.Devices}
 	e.emit(GiveUp{x.Node})
 }

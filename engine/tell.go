@@ -50,13 +50,13 @@ func (e *Engine) alert(x alert.Event) { e.remember(Event{At: e.now, Alert: &x}) 
 // node that only just started has nothing to tell alert agents: it finds its peers,
 // which were there before.
 func (e *Engine) viewed(x ring.Install) {
-	level, text := Info, fmt.Sprintf("view %s: %s", x.View.Ring, e.names(x.View.Members))
+	level, text := Info, fmt.Sprintf("membership %s: %s", x.View.Ring, e.names(x.View.Members))
 	lost := slices.DeleteFunc(slices.Clone(x.Left), func(id member.NodeID) bool { return slices.Contains(x.Goodbye, id) })
 	if len(lost) > 0 {
 		level, text = Warning, text+"; LOST: "+e.names(lost)
 	}
 	if len(x.Goodbye) > 0 {
-		text += "; left in order: " + e.names(x.Goodbye)
+		text += "; shut down cleanly: " + e.names(x.Goodbye)
 	}
 	e.eventAt(level, "view", text, "ring", x.View.Ring.String(), "members", e.names(x.View.Members), "left", e.names(x.Left),
 		"joined", e.names(x.Joined), "quorate", e.votes.Quorate)
@@ -80,7 +80,7 @@ func (e *Engine) counted(was, s quorum.State) {
 	level, verdict := Info, "this partition has quorum"
 	switch {
 	case s.Pending:
-		verdict = "whether this partition has quorum is not decided yet"
+		verdict = "quorum is not decided yet"
 	case !s.Quorate:
 		level, verdict = Warning, "this partition has NO QUORUM"
 	}
@@ -94,7 +94,7 @@ func (e *Engine) fencingOver(x fence.Outcome) {
 	if !x.OK {
 		level, verdict = Warning, "FAILED: "+x.Reason
 	}
-	e.eventAt(level, "fenced", fmt.Sprintf("%s of %s %s", x.Action, x.Target, verdict),
+	e.eventAt(level, "fenced", fmt.Sprintf("fencing (%s) of %s %s", x.Action, x.Target, verdict),
 		"target", x.Target, "action", x.Action, "ok", x.OK, "device", x.Device, "by", e.nameOf(x.By), "reason", x.Reason)
 	f := alert.Fence{ID: x.ID, Target: x.Target, Action: x.Action, Client: x.Client, Origin: e.nameOf(x.Origin), OK: x.OK, Reason: x.Reason}
 	if x.By != 0 {

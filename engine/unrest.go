@@ -18,7 +18,7 @@ func (e *Engine) restless(from member.NodeID, plan string) {
 	e.dirty = true
 	e.alarms.clear(unrestAlarm)
 	if plan != "" {
-		e.alarms.raise(ops.Alarm{Kind: unrestAlarm, Text: "the cluster does not come to rest, it carried out the same again and again: " + plan,
-			Remedy: "it waits until something changes; see with mainstay history what asked for it, and change that, often a rule on an attribute that the resource itself sets, a resource-stickiness below the scores of colocations, or an optional colocation with a promoted role that lacks influence=false"}, e.now)
+		e.alarms.raise(ops.Alarm{Kind: unrestAlarm, Text: "transition loop: the cluster keeps repeating the same actions: " + plan,
+			Remedy: "the actions are paused until something changes; find the trigger with \"mainstay history\" and fix it. Common causes: a rule on an attribute that the resource itself sets, resource-stickiness lower than the colocation scores, or an optional colocation with a promoted role without influence=false"}, e.now)
 	}
 }

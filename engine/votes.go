@@ -27,7 +27,7 @@ const appliedWithin = time.Second
 // changeVotes changes what is counted, if all of it can be done.
 func (e *Engine) changeVotes(v ops.ChangeVotes) error {
 	if e.group != nil {
-		return ops.Problemf(ops.Invalid, "Corosync counts the votes of this cluster; ask its own /usr/sbin/corosync-quorumtool")
+		return ops.Problemf(ops.Invalid, "Corosync manages quorum in this cluster; use its /usr/sbin/corosync-quorumtool")
 	}
 	node := cmp.Or(v.Node, e.cfg.Self)
 	if v.Votes != nil && !e.view.Has(node) {
@@ -59,7 +59,7 @@ func (e *Engine) killDaemon(name string) error {
 			return nil
 		}
 	}
-	return ops.Problemf(ops.NotFound, "there is no member named %q", name)
+	return ops.Problemf(ops.NotFound, "%q is not a cluster member", name)
 }
 
 // ballot changes the votes as all members do.
@@ -70,7 +70,7 @@ func (e *Engine) ballot(b ballot) {
 	case !b.Kill:
 		e.quorumIn(quorum.SetVotes{Node: b.Node, Votes: b.Votes})
 	case b.Node == e.cfg.Self:
-		e.emit(Exit{Reason: "an operator had this daemon end"})
+		e.emit(Exit{Reason: "an operator terminated the daemon"})
 	}
 }
 
@@ -136,8 +136,8 @@ func (e *Engine) unlike() []ops.Alarm {
 	own, others := e.quorum.Unlike()
 	for _, p := range others {
 		out = append(out, ops.Alarm{Kind: UnlikeAlarm, Source: e.nameOf(p.Node), Since: e.viewAt, Last: e.now.Wall, Count: 1,
-			Text:   fmt.Sprintf("the configuration file of %s counts %d votes, that of %s counts %d", e.nameOf(p.Node), p.Configured, e.name, own),
-			Remedy: "run mainstay cluster reload on a node whose file is right"})
+			Text:   fmt.Sprintf("the configuration file on %s has %d votes in total, but the one on %s has %d", e.nameOf(p.Node), p.Configured, e.name, own),
+			Remedy: "run \"mainstay cluster reload\" on a node that has the correct file"})
 	}
 	return out
 }
@@ -168,7 +168,7 @@ func (e *Engine) settled() {
 func (e *Engine) withdraw() {
 	why := "quorum was lost"
 	if e.askedBare = false; e.mayAct() && e.votes.Quorate {
-		why = "quorum is back"
+		why = "quorum was regained"
 	}
 	e.multicast(message{Withdraw: &fence.Withdraw{Origin: e.cfg.Self, Reason: why, Wall: e.wall()}})
 }

@@ -177,10 +177,10 @@ func (e *Engine) watchdogTimeout(patience time.Duration) (time.Duration, error) 
 	set := e.cfg.Conf.Watchdog.Timeout
 	switch {
 	case t < time.Second:
-		return 0, fmt.Errorf("stonith-watchdog-timeout of %v is too short: with a token timeout of %v it takes at least %v until a machine is surely reset",
+		return 0, fmt.Errorf("stonith-watchdog-timeout of %v is too short: with a token timeout of %v, a node needs at least %v to be reliably reset",
 			patience, e.cfg.Conf.Totem.Token, slack+2*time.Second)
 	case set > t:
-		return 0, fmt.Errorf("watchdog_timeout of %v is too long for stonith-watchdog-timeout of %v: at most %v, or set stonith-watchdog-timeout to %v",
+		return 0, fmt.Errorf("watchdog_timeout of %v is too long for a stonith-watchdog-timeout of %v: reduce it to %v or less, or set stonith-watchdog-timeout to %v",
 			set, patience, t, 2*set+slack)
 	case set > 0:
 		t = set
@@ -189,10 +189,10 @@ func (e *Engine) watchdogTimeout(patience time.Duration) (time.Duration, error) 
 }
 
 // errNoWatchdog is why a node cannot be part of a cluster that counts on watchdogs.
-var errNoWatchdog = errors.New("stonith-watchdog-timeout is set, so the others would take this node for reset when they lose it, but this machine has no watchdog device; load its driver (modprobe softdog, where there is no hardware), or name it with watchdog_device in section resources")
+var errNoWatchdog = errors.New("stonith-watchdog-timeout is set, but this node has no watchdog device, so other nodes would wrongly assume that it was reset when they lose contact; load the watchdog driver (modprobe softdog if there is no hardware watchdog), or set watchdog_device in the resources section")
 
 // errDisks is why a node that is fenced by disk has no watchdog of its own to offer.
-var errDisks = errors.New("stonith-watchdog-timeout cannot be used with sbd's disks (SBD_DEVICE): the watchdog is fed by what is read there; unset stonith-watchdog-timeout, or set it to 0, and fence by a device stonith:fence_sbd or stonith:external/sbd")
+var errDisks = errors.New("stonith-watchdog-timeout cannot be used with disk-based SBD (SBD_DEVICE), where disk access controls the watchdog; unset stonith-watchdog-timeout or set it to 0, and configure a stonith:fence_sbd or stonith:external/sbd fence device")
 
 // CheckWatchdog tells why this machine cannot do what is asked of its watchdog.
 func (e *Engine) CheckWatchdog() error { return e.checkPatience(e.lifeline.patience) }

@@ -64,9 +64,9 @@ func (e Errand) String() string {
 func (e Errand) Outlook(place *time.Location) string {
 	end := e.Until.In(place).Format("15:04:05")
 	if e.Kind == Restart {
-		return "it is being restarted, and may start again once it has stopped, at " + end + " at the latest"
+		return "it is being restarted and can start again once it has stopped, or at " + end + " at the latest"
 	}
-	return "it is being moved; its constraint goes once it is there, at " + end + " at the latest"
+	return "it is being moved; the temporary constraint is removed when the move completes, or at " + end + " at the latest"
 }
 
 // role is the role that the errand is about, "" for any.

@@ -48,7 +48,7 @@ func next(list []Errand, in Input) []Step {
 			continue
 		}
 		if e.Kind == Stay {
-			out = append(out, Step{Errand: e, Edits: e.end(), Why: "its time is over"})
+			out = append(out, Step{Errand: e, Edits: e.end(), Why: "its lifetime has expired"})
 			continue
 		}
 		if now == nil {
@@ -65,7 +65,7 @@ func next(list []Errand, in Input) []Step {
 			continue
 		}
 		if over && !reached {
-			s.Why = "its time is over: " + s.Why
+			s.Why = "timed out: " + s.Why
 		}
 		out = append(out, s)
 	}
@@ -88,10 +88,10 @@ func (s *Step) started(now *status.Cluster) bool {
 		on = slices.DeleteFunc(on, func(x string) bool { return x != n })
 	}
 	if len(on) > 0 {
-		s.Why = "it did not stop on " + strings.Join(on, " ") + ", and goes on"
+		s.Why = "it did not stop on " + strings.Join(on, " ") + " and keeps running"
 		return false
 	}
-	s.Why = "it has stopped, and may start again"
+	s.Why = "it has stopped and can start again"
 	return true
 }
 
@@ -111,18 +111,18 @@ func (s *Step) moved(now *status.Cluster, in Input) bool {
 	e := s.Errand
 	on := now.Active(e.Resource, e.role())
 	if slices.Contains(on, e.Node) == e.Away || len(on) == 0 {
-		s.Why = "it did not move: it is on " + strings.Join(on, " ")
+		s.Why = "it did not move and is running on " + strings.Join(on, " ")
 		if len(on) == 0 {
-			s.Why = "it did not move: it runs nowhere"
+			s.Why = "it did not move and is not running on any node"
 		}
 		return false
 	}
-	s.Why = "it is on " + strings.Join(on, " ") + " now"
+	s.Why = "it is running on " + strings.Join(on, " ") + " now"
 	if e.goesBack(in, s.Edits) {
 		stay := place(e.Resource, e.Node, e.Away, intent.Placing{Promoted: e.Promoted})
 		stay.Op = cib.OpCreate
 		s.Edits = append(s.Edits, stay)
-		s.Why += ", and would go back without its constraint, which therefore stays"
+		s.Why += "; the constraint is kept because the resource would otherwise move back"
 	}
 	return true
 }

@@ -96,12 +96,12 @@ func (m *Machine) unable(x *run) string {
 	if x.facts != nil {
 		on := x.facts.Action("on")
 		if on == nil {
-			return "its agent cannot switch a node on"
+			return "the fence agent cannot power a node on"
 		}
 		itself = on.OnTarget || on.Automatic && m.present(x.target)
 	}
 	if itself && own != 0 && own != m.cfg.Self {
-		return "only the node itself can do that"
+		return "only the target node itself can run this action"
 	}
 	return ""
 }
@@ -114,13 +114,13 @@ func (m *Machine) answered(now time.Duration, x *run, in Done) {
 	case good && (x.op == "status" || listed(res.Output, x.step.device.plug(x.target))):
 		m.hold(now, x)
 	case good:
-		m.report(x, Attempted{Skip: true, Output: "it does not list the node", Wall: in.Wall})
+		m.report(x, Attempted{Skip: true, Output: "the device does not list the node as a target", Wall: in.Wall})
 	case x.op == "status": // it may not know the node, or be out of reach from here alone
-		m.report(x, Attempted{Output: "it does not tell the node's status: " + explain(res), Wall: in.Wall})
+		m.report(x, Attempted{Output: "the device did not report the node's status: " + explain(res), Wall: in.Wall})
 	case x.step.device.check() == checkAuto && x.facts.Action("status") != nil:
 		m.begins(now, x, asking, "status")
 	default:
-		m.report(x, Attempted{Output: "it could not list whom it can fence: " + explain(res), Wall: in.Wall})
+		m.report(x, Attempted{Output: "the device could not list its targets: " + explain(res), Wall: in.Wall})
 	}
 }
 

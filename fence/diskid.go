@@ -51,7 +51,7 @@ func (m *Machine) wrongDisks(s step, target string, executors ...member.NodeID) 
 		if len(watched) == 0 || len(written) == 0 || slices.ContainsFunc(written, func(id string) bool { return slices.Contains(watched, id) }) {
 			return ""
 		}
-		why = fmt.Sprintf("%s watches none of the SBD disks that device %s writes", target, s.device.ID)
+		why = fmt.Sprintf("%s does not monitor any of the SBD disks that device %s writes to", target, s.device.ID)
 	}
 	return why
 }

@@ -81,7 +81,7 @@ func (m *Machine) execute(now time.Duration, r *request, s step, wall int64) {
 	if s.watchdog {
 		x.stage, x.due = delayed, now+s.limit+m.extension(s, r.Target)
 		if r.Disarmed {
-			m.report(x, Attempted{Skip: true, Wall: wall, Output: "the node disarmed its watchdog when it left with services running: start its daemon again"})
+			m.report(x, Attempted{Skip: true, Wall: wall, Output: "the node disarmed its watchdog when it left the cluster with resources still running: start its daemon again"})
 		}
 		return
 	}
@@ -146,7 +146,7 @@ func (m *Machine) awake(now time.Duration, x *run, wall int64) {
 	if x.step.watchdog {
 		a := Attempted{OK: true, Wall: wall}
 		if m.present(x.target) {
-			a.OK, a.Output = false, "the node is still a member: its watchdog has not ended it"
+			a.OK, a.Output = false, "the node is still a cluster member: its watchdog has not reset it"
 		} else if why := m.unarmed(x.step, x.target); why != "" { // it was back in between
 			a.OK, a.Skip, a.Output = false, true, why
 		}

@@ -51,7 +51,7 @@ type request struct {
 const grace = 5 * time.Second
 
 // unheard is the verdict on an executor that said nothing.
-const unheard = "the node did not report in time"
+const unheard = "the node running the fence device did not report a result in time"
 
 // New makes a Machine without devices and requests.
 func New(cfg Config) *Machine {
@@ -85,7 +85,7 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 		m.attempted(now, in)
 	case Expired:
 		if r := m.find(in.ID); r != nil {
-			m.conclude(r, false, 0, "", "it took too long; last: "+orNothing(r.reason), in.Wall)
+			m.conclude(r, false, 0, "", "timed out; last error: "+orNothing(r.reason), in.Wall)
 		}
 	case Prepare:
 		m.prepare(now, in)
@@ -166,7 +166,7 @@ func (m *Machine) request(now time.Duration, in Request) {
 		if !late && !r.closed && r.Target == in.Target && (r.Action == in.Action || r.Action == "off" && in.Action == "reboot") {
 			r.merged = append(r.merged, in)
 			m.record(Event{ID: in.ID, Target: in.Target, Action: in.Action, Origin: in.Origin, Client: in.Client,
-				State: pending, Reason: "waits for " + r.ID, Asked: in.Wall})
+				State: pending, Reason: "waiting for " + r.ID, Asked: in.Wall})
 			return
 		}
 	}
@@ -224,7 +224,7 @@ func (m *Machine) attempt(now time.Duration, r *request, wall int64) {
 			return
 		}
 		if len(s.run) == 0 && !s.optional {
-			r.reason = fmt.Sprintf("no member may run device %s", s.device.ID)
+			r.reason = fmt.Sprintf("no cluster node is allowed to run fence device %s", s.device.ID)
 		}
 		if s.optional {
 			r.step, r.turn = r.step+1, 0
@@ -246,7 +246,7 @@ func (m *Machine) begin(now time.Duration, r *request, s step, wall int64) {
 		r.patient = now + m.allowance(r, s)
 	}
 	if s.watchdog && m.nodeID(r.Target) == m.cfg.Self {
-		m.emit(SelfFence{Reason: fmt.Sprintf("this node is to be fenced by its watchdog (asked by %s)", r.Client), Reboot: r.Action == "reboot"})
+		m.emit(SelfFence{Reason: fmt.Sprintf("this node must self-fence with its watchdog (requested by %s)", r.Client), Reboot: r.Action == "reboot"})
 	}
 	if by == m.cfg.Self {
 		m.execute(now, r, s, wall)
@@ -328,8 +328,8 @@ func (m *Machine) view(now time.Duration, in View) {
 			r.rejoined, r.closed = false, false
 		}
 	}
-	m.bereave(left, "who asked for it left the cluster", in.Wall)
-	const why = "who asked for it left the cluster"
+	m.bereave(left, "the requesting node left the cluster", in.Wall)
+	const why = "the requesting node left the cluster"
 	for _, r := range slices.Clone(m.requests) {
 		if slices.Contains(in.Joined, m.nodeID(r.Target)) && !m.rejoin(now, r, in.Wall) {
 			m.conclude(r, false, 0, "", memberAgain, in.Wall)
@@ -341,7 +341,7 @@ func (m *Machine) view(now time.Duration, in View) {
 		}
 		s := r.plan[r.level][r.step]
 		if by := s.run[r.turn]; left(by) {
-			r.reason = fmt.Sprintf("%s of device %s: node %s left the cluster while it ran it", s.action, s.device.ID, by)
+			r.reason = fmt.Sprintf("%s of device %s: node %s left the cluster while running the action", s.action, s.device.ID, by)
 			r.turn++
 			m.attempt(now, r, in.Wall)
 		}
@@ -435,7 +435,7 @@ func (m *Machine) withdraw(now time.Duration, in Withdraw) {
 func (m *Machine) confirm(in Confirm) {
 	why := "confirmed by " + orOperator(in.Client)
 	if m.present(in.Target) {
-		m.emit(Outcome{Target: in.Target, Action: "off", Client: in.Client, Reason: "the node is a member of the cluster: it is not off", Wall: in.Wall})
+		m.emit(Outcome{Target: in.Target, Action: "off", Client: in.Client, Reason: "the node is an active cluster member, so it cannot be confirmed as off", Wall: in.Wall})
 		return
 	}
 	found := false

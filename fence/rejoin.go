@@ -6,7 +6,7 @@ import (
 )
 
 // memberAgain is why the DC's request against a node that has rejoined is given up.
-const memberAgain = "the node is a member again"
+const memberAgain = "the node has rejoined the cluster"
 
 // rejoin handles the return of a request's target, and reports whether the request goes on. An
 // operator's does. The DC no longer needs its own, since the node reports what it runs; but only
@@ -62,7 +62,7 @@ func (m *Machine) reportLate(x *run, wall int64) {
 		return
 	}
 	e := Event{ID: q.ID + ".late", Target: x.target, Action: x.step.action, Origin: q.Origin, Client: q.Client, By: m.cfg.Self,
-		Device: x.step.device.ID, State: success, Reason: "the device acted after the request was given up", Asked: q.Wall, Completed: wall}
+		Device: x.step.device.ID, State: success, Reason: "the fence device completed the action after the request was cancelled", Asked: q.Wall, Completed: wall}
 	m.emit(Announce{Remember{[]Event{e}}})
 	m.emit(LateOutcome{ID: e.ID, Target: e.Target, Action: e.Action, Origin: e.Origin, Client: e.Client, By: e.By, Device: e.Device,
 		OK: true, Reason: e.Reason, Wall: wall, Restarted: m.restartedSince(x.target, x.began)})

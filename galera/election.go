@@ -113,12 +113,12 @@ func (s Survey) Unaccounted() []string {
 // Newest is the member whose data win. The error says what an operator has to do first.
 func (s Survey) Newest() (Member, error) {
 	if len(s.Data) == 0 {
-		return Member{}, fmt.Errorf("no member has data of a cluster; found it once by hand (galera_new_cluster), and stop it again%s", s.unheard())
+		return Member{}, fmt.Errorf("no node has Galera cluster data; bootstrap the cluster manually once (galera_new_cluster), then stop it again%s", s.unheard())
 	}
 	best := s.Data[0]
 	for _, m := range s.Data[1:] {
 		if m.History != best.History {
-			return Member{}, fmt.Errorf("%s and %s have data of different clusters; empty the data directory of the wrong one%s",
+			return Member{}, fmt.Errorf("%s and %s have data from different Galera clusters; empty the data directory on the node with the wrong data%s",
 				min(best.Node, m.Node), max(best.Node, m.Node), s.unheard())
 		}
 	}
@@ -128,7 +128,7 @@ func (s Survey) Newest() (Member, error) {
 func (s Survey) unheard() string {
 	text := ""
 	if len(s.Missing) > 0 {
-		text = "; not heard of: " + strings.Join(s.Missing, ", ")
+		text = "; no report from: " + strings.Join(s.Missing, ", ")
 	}
 	if len(s.Unknown) > 0 {
 		text += "; position unknown: " + strings.Join(s.Unknown, ", ")
@@ -168,17 +168,17 @@ func (e Election) Decide() (Choice, string) {
 	rivals := strings.Join(slices.DeleteFunc(slices.Clone(e.Founders), func(m string) bool { return m == e.Me }), ", ")
 	switch {
 	case len(e.Servers) > 0:
-		return Join, e.Servers[0] + " runs"
+		return Join, e.Servers[0] + " is running"
 	case rivals != "" && mine:
-		return Yield, rivals + " founds, too"
+		return Yield, rivals + " is also bootstrapping"
 	case rivals != "":
-		return Wait, rivals + " founds the cluster"
+		return Wait, rivals + " is bootstrapping the cluster"
 	case len(e.Unknown) > 0 && !e.Approved:
-		return unless(mine, Wait), strings.Join(e.Unknown, ", ") + " may have newer data, at an unknown position"
+		return unless(mine, Wait), strings.Join(e.Unknown, ", ") + " may have newer data (position unknown)"
 	case len(e.Unfenced) > 0 && !e.Approved:
 		return unless(mine, Wait), strings.Join(e.Unfenced, ", ") + " is not fenced and may still accept writes"
 	case len(e.Missing) > 0 && e.Waited < e.Window && !e.Approved:
-		return Wait, fmt.Sprintf("%s may have newer data; waiting %v more", strings.Join(e.Missing, ", "), (e.Window - e.Waited).Round(time.Second))
+		return Wait, fmt.Sprintf("%s may have newer data; waiting another %v", strings.Join(e.Missing, ", "), (e.Window - e.Waited).Round(time.Second))
 	}
 	best, err := e.Newest()
 	if err != nil {

@@ -110,16 +110,16 @@ func (s Standstill) said(state *cib.Elem) string {
 
 // Why says what the cluster waits for.
 func (s Standstill) Why() string {
-	return fmt.Sprintf("no server runs, because %s may have newer data than %s", strings.Join(s.Unaccounted(), ", "), s.Data[0].Node)
+	return fmt.Sprintf("no Galera server is running because %s may have newer data than %s", strings.Join(s.Unaccounted(), ", "), s.Data[0].Node)
 }
 
 // Cure says how an operator ends the wait.
 func (s Standstill) Cure() string {
-	fix := "bring " + strings.Join(s.Missing, ", ") + " back"
+	fix := "bring " + strings.Join(s.Missing, ", ") + " back online"
 	if len(s.Unknown) > 0 {
 		fix = "let crash recovery finish on " + strings.Join(s.Unknown, ", ") + " (if it failed, repair the server and clean up the resource)"
 	}
-	return fmt.Sprintf("%s, or give those data up: mainstay galera bootstrap %s", fix, s.Resource)
+	return fmt.Sprintf("%s, or discard that data with: mainstay galera bootstrap %s", fix, s.Resource)
 }
 
 // Approval lists the attributes that have a member found the cluster now, in the order of setting them.

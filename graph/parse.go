@@ -15,13 +15,13 @@ func Parse(doc []byte) (*Graph, error) {
 		return nil, fmt.Errorf("transition graph: %w", err)
 	}
 	if root.Name() != "transition_graph" {
-		return nil, fmt.Errorf("transition graph: root is <%s>, want <transition_graph>", root.Name())
+		return nil, fmt.Errorf("transition graph: root element is <%s>, expected <transition_graph>", root.Name())
 	}
 	g := &Graph{}
 	for _, a := range root.Attrs() {
 		if a.Name == "transition_id" {
 			if g.ID, err = strconv.Atoi(a.Value); err != nil {
-				return nil, fmt.Errorf("transition graph: transition_id %q is no number", a.Value)
+				return nil, fmt.Errorf("transition graph: transition_id %q is not a number", a.Value)
 			}
 			continue
 		}
@@ -53,7 +53,7 @@ func (g *Graph) addSynapse(syn *cib.Elem) error {
 			}
 			id, err := strconv.Atoi(k.ID())
 			if err != nil {
-				return fmt.Errorf("trigger id %q is no number", k.ID())
+				return fmt.Errorf("trigger id %q is not a number", k.ID())
 			}
 			inputs = append(inputs, id)
 		}
@@ -86,11 +86,11 @@ func parseAction(e *cib.Elem) (*Action, error) {
 	case "crm_event":
 		a.Kind = Cluster
 	default:
-		return nil, fmt.Errorf("<%s> is no action", e.Name())
+		return nil, fmt.Errorf("<%s> is not an action", e.Name())
 	}
 	var err error
 	if a.ID, err = strconv.Atoi(e.ID()); err != nil {
-		return nil, fmt.Errorf("action id %q is no number", e.ID())
+		return nil, fmt.Errorf("action id %q is not a number", e.ID())
 	}
 	if p := e.Child("primitive"); p != nil {
 		a.Rsc = &Rsc{ID: p.ID(), LongID: p.Get("long-id"), Class: p.Get("class"), Provider: p.Get("provider"), Type: p.Get("type")}

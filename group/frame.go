@@ -42,7 +42,7 @@ type fragment struct {
 func encodeState(s state) []byte {
 	b, err := json.Marshal(s)
 	if err != nil {
-		panic("group: encoding an own state failed: " + err.Error())
+		panic("group: cannot encode the local state: " + err.Error())
 	}
 	return append([]byte{kindState}, b...)
 }
@@ -60,26 +60,26 @@ func encodeFragment(f fragment) []byte {
 // decode reads a frame: a state or a fragment.
 func decode(b []byte) (any, error) {
 	if len(b) == 0 {
-		return nil, errors.New("an empty message")
+		return nil, errors.New("empty message")
 	}
 	kind, b := b[0], b[1:]
 	switch kind {
 	case kindState:
 		var s state
 		if err := json.Unmarshal(b, &s); err != nil {
-			return nil, fmt.Errorf("a state: %w", err)
+			return nil, fmt.Errorf("invalid state message: %w", err)
 		}
 		return s, nil
 	case kindFragment:
 		if len(b) < fragmentHeader {
-			return nil, fmt.Errorf("a fragment of %d bytes", len(b))
+			return nil, fmt.Errorf("truncated fragment (%d bytes)", len(b))
 		}
 		f := fragment{View: member.RingID{Rep: member.NodeID(binary.BigEndian.Uint32(b)), Seq: binary.BigEndian.Uint64(b[4:])},
 			Offset: binary.BigEndian.Uint32(b[12:]), Size: binary.BigEndian.Uint32(b[16:]), Data: b[fragmentHeader:]}
 		if f.Size > MaxPayload || uint64(f.Offset)+uint64(len(f.Data)) > uint64(f.Size) {
-			return nil, fmt.Errorf("a fragment of %d bytes at %d of %d", len(f.Data), f.Offset, f.Size)
+			return nil, fmt.Errorf("invalid fragment: %d bytes at offset %d in a message of %d bytes", len(f.Data), f.Offset, f.Size)
 		}
 		return f, nil
 	}
-	return nil, fmt.Errorf("a message of the unknown kind %d", kind)
+	return nil, fmt.Errorf("unknown message type %d", kind)
 }

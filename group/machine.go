@@ -143,11 +143,11 @@ func (m *Machine) twice() {
 	other := m.procs[i]
 	if !m.view.Ring.IsZero() {
 		m.state = Departed
-		m.emit(Gone{fmt.Sprintf("another daemon runs on this node as process %d and has taken this one's place; stop one of them", other.PID)})
+		m.emit(Gone{fmt.Sprintf("another daemon (process %d) is running on this node and has replaced this one; stop one of them", other.PID)})
 		return
 	}
 	if !m.waits {
-		m.note(Error, "another daemon runs on this node; this one waits for its end", "pid", other.PID)
+		m.note(Error, "another daemon is running on this node; waiting for it to exit", "pid", other.PID)
 	}
 	m.waits, m.state = true, Outside
 }
@@ -168,7 +168,7 @@ func (m *Machine) sayState() {
 func (m *Machine) received(in Received) {
 	frame, err := decode(in.Data)
 	if err != nil {
-		m.note(Warning, "a message of the group is not understood", "from", in.From.String(), "error", err)
+		m.note(Warning, "cannot decode a process group message", "from", in.From.String(), "error", err)
 		return
 	}
 	switch f := frame.(type) {
@@ -308,7 +308,7 @@ func (m *Machine) tick() {
 			m.sayState()
 		}
 	default:
-		panic("group: a wait ended in state " + m.state.String())
+		panic("group: unexpected timeout in state " + m.state.String())
 	}
 }
 
@@ -331,7 +331,7 @@ func (m *Machine) putOut() {
 	m.asked = false
 	for _, p := range m.members() {
 		if _, ok := m.states[p]; !ok {
-			m.note(Error, "the daemon of a node does not answer; its cluster engine is ended, so that the others can go on", "node", p.Node, "pid", p.PID)
+			m.note(Error, "a node's daemon is not responding; killing Corosync on that node so that the other nodes can continue", "node", p.Node, "pid", p.PID)
 			m.emit(PutOut{p.Node})
 		}
 	}

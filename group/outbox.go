@@ -48,7 +48,7 @@ func (o *outbox) arrived() {
 
 func (m *Machine) submit(payload []byte) {
 	if len(payload) > MaxPayload {
-		m.note(Error, "a message is too large and was dropped", "bytes", len(payload), "limit", MaxPayload)
+		m.note(Error, "dropped a message that is too large", "bytes", len(payload), "limit", MaxPayload)
 		return
 	}
 	m.outbox.queue = append(m.outbox.queue, payload)
@@ -82,7 +82,7 @@ func (m *Machine) assemble(from member.NodeID, f fragment) {
 	whole := f.Data
 	if len(f.Data) < int(f.Size) {
 		if int(f.Offset) != len(m.partials[from]) {
-			m.note(Error, "a fragment does not fit and was dropped", "from", from, "offset", f.Offset)
+			m.note(Error, "dropped an out-of-sequence fragment", "from", from, "offset", f.Offset)
 			return
 		}
 		m.partials[from] = append(m.partials[from], f.Data...)

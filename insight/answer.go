@@ -46,31 +46,31 @@ func (x *explainer) ask(r *status.Resource) (ask whatif.Ask, question, state str
 	switch {
 	case r.Promotable && here && !promoted(r) && len(at) > 0, r.Promotable && here && !slices.Contains(x.r.Status.Active(r.ID, status.Promoted), x.node):
 		ask.Promoted = true
-		return ask, "why it is not promoted on " + x.node, r.ID + " runs on " + x.node + ", but is not promoted there"
+		return ask, "why it is not promoted on " + x.node, r.ID + " is running on " + x.node + " but is not promoted there"
 	case x.node != "" && len(at) > 0:
-		return ask, "why it does not run on " + x.node, r.ID + " runs on " + all(at) + ", not on " + x.node
+		return ask, "why it is not running on " + x.node, r.ID + " is running on " + all(at) + ", not on " + x.node
 	case x.node != "" && !(whatif.Ask{Resource: r.ID}).Met(x.r):
-		return whatif.Ask{Resource: r.ID}, "why it does not run", r.ID + " runs neither on " + x.node + " nor elsewhere"
+		return whatif.Ask{Resource: r.ID}, "why it is not running", r.ID + " is not running on " + x.node + " or on any other node"
 	case x.node != "":
-		return ask, "why it does not run on " + x.node, r.ID + " does not run on " + x.node
+		return ask, "why it is not running on " + x.node, r.ID + " is not running on " + x.node
 	}
 	free := whatif.Ask{Resource: r.ID, Free: true}
 	switch {
 	case len(at) > 0 && !free.Met(x.r) && !x.awaitsPromotion(r):
-		return free, "why it is stuck", r.ID + " is stuck on " + all(at)
+		return free, "why it is blocked", r.ID + " is blocked on " + all(at)
 	case len(at) > 0 && r.TargetRole == status.Stopped && ask.Met(x.r):
 		ask.Stopped = true
-		return ask, "why it is not stopped", r.ID + " still runs on " + all(at) + ", although it is told to be stopped"
+		return ask, "why it is not stopped", r.ID + " is still running on " + all(at) + ", although its target-role is Stopped"
 	case (r.Kind == status.Group || r.Kind == status.Clone && r.Unique) && len(at) > 0 && ask.Met(x.r) && len(x.missing(r)) > 0:
 		missing := x.missing(r)
-		return whatif.Ask{Resource: missing[0]}, "why " + missing[0] + " does not run", r.ID + " runs on " + all(at) + " without " + all(missing)
+		return whatif.Ask{Resource: missing[0]}, "why " + missing[0] + " is not running", r.ID + " is running on " + all(at) + " without " + all(missing)
 	case r.Promotable && !r.Disabled && len(at) > 0 && !promoted(r):
 		ask.Promoted = true
 		return ask, "why no instance is promoted", "no instance of " + r.ID + " is promoted"
 	case r.Kind == status.Primitive && r.Failed && len(at) > 0 && !ask.Met(x.r):
-		return ask, "why it is not recovered", r.ID + " has failed on " + all(at) + ", and nobody starts it anew"
+		return ask, "why it is not being recovered", r.ID + " has failed on " + all(at) + " and is not being recovered"
 	}
-	return ask, "why it does not run", r.ID + " does not run"
+	return ask, "why it is not running", r.ID + " is not running"
 }
 
 // awaitsPromotion tells whether the first promotion of a clone is planned and cannot be done.
@@ -120,7 +120,7 @@ func (x *explainer) doer(object string) string {
 	apart := func(c rune) bool { return strings.ContainsRune(" ;,:='\"[]@/", c) }
 	for _, d := range x.live.Deeds {
 		if object != "" && d.Result == "ok" && slices.Contains(strings.FieldsFunc(d.Did+" "+d.Changed, apart), object) {
-			return fmt.Sprintf("; its last change, at %s by %s on %s: %s", x.clock(d.At.Unix()), d.User, d.Node, cmp.Or(d.Did, d.Changed))
+			return fmt.Sprintf("; last changed at %s by %s on %s: %s", x.clock(d.At.Unix()), d.User, d.Node, cmp.Or(d.Did, d.Changed))
 		}
 	}
 	return ""
@@ -152,13 +152,13 @@ func (x *explainer) vetoes(r *status.Resource) string {
 			general = append(general, s.Sentence())
 		} else if s.Node != "" && !told[s.Node] {
 			told[s.Node] = true
-			there = append(there, "on "+s.Node+" "+s.Sentence())
+			there = append(there, "on "+s.Node+", "+s.Sentence())
 		}
 	}
 	if text := strings.Join(append(general, there...), "; "); text != "" {
 		return text
 	}
-	return "no node is left for it"
+	return "no node is eligible to run it"
 }
 
 // within tells whether a resource has another one inside.
@@ -172,7 +172,7 @@ func (x *explainer) busy(r *status.Resource, out *ops.Explanation) bool {
 		if a.Verb == "monitor" || a.Verb == "notify" || x.node != "" && a.Node != x.node || r.BaseID != plainID(a.Resource) && !within(r, plainID(a.Resource)) {
 			continue
 		}
-		out.Answer = fmt.Sprintf("the %s of %s on %s is under way since %s, and may take %s", a.Verb, a.Resource, a.Node, x.clock(a.Since.Unix()), a.Timeout.Duration())
+		out.Answer = fmt.Sprintf("the %s of %s on %s has been in progress since %s (timeout %s)", a.Verb, a.Resource, a.Node, x.clock(a.Since.Unix()), a.Timeout.Duration())
 		return true
 	}
 	return false
@@ -184,15 +184,15 @@ func (x *explainer) twice(r *status.Resource, out *ops.Explanation) bool {
 		return false
 	}
 	at := x.r.Status.Active(r.ID, "")
-	out.Answer = r.ID + " was found on " + all(at) + " at once; "
+	out.Answer = r.ID + " is active on " + all(at) + " at the same time; "
 	if !r.Blocked {
-		out.Answer += "the cluster is about to end that (multiple-active)"
+		out.Answer += "the cluster is about to recover it (multiple-active)"
 		return true
 	}
-	out.Answer += "the cluster leaves it alone (multiple-active=block)"
+	out.Answer += "the cluster takes no action (multiple-active=block)"
 	command := "mainstay resource refresh " + r.BaseID
-	out.Why = &ops.Obstacles{Question: "why it is stuck", List: []ops.Obstacle{{About: []string{}, Text: "it must run on one node only",
-		Cure: "stop it by hand on all nodes but one, then: " + command, Command: command}}}
+	out.Why = &ops.Obstacles{Question: "why it is blocked", List: []ops.Obstacle{{About: []string{}, Text: "it must run on only one node",
+		Cure: "stop it manually on all nodes but one, then run: " + command, Command: command}}}
 	return true
 }
 

@@ -308,11 +308,11 @@ func (s *service) outage() (ops.Outage, bool) {
 	out.ForGood, out.Why = true, s.why
 	switch {
 	case s.disabled:
-		out.Why = "it is told to be stopped"
+		out.Why = "it is disabled (target-role=Stopped)"
 	case s.promoted:
-		out.Why = "no other instance may be promoted"
+		out.Why = "no other instance can be promoted"
 	case s.why == "":
-		out.Why = "no node may run it"
+		out.Why = "no node is eligible to run it"
 	}
 	return out, was
 }

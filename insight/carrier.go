@@ -48,7 +48,7 @@ func (x *explainer) describeCarrier(r *status.Resource, agentType string, enable
 	if len(r.Places) > 0 {
 		node = r.Places[0].Node
 	}
-	installed := "the installed agent " + agentType + " runs " + r.BaseID
+	installed := "the installed agent " + agentType + " manages " + r.BaseID
 	for _, n := range x.r.Status.Nodes {
 		if n.Name == node && n.Kind != status.Member {
 			return installed + ": remote and guest nodes have no built-in agents"
@@ -56,11 +56,11 @@ func (x *explainer) describeCarrier(r *status.Resource, agentType string, enable
 	}
 	switch {
 	case node == x.live.Self && slices.Contains(x.live.UnverifiedAgents, agentType):
-		return installed + " on " + node + ": it is modified, or a version that the built-in has not been compared with"
+		return installed + " on " + node + ": the agent is modified, or the built-in agent has not been verified against this version"
 	case !enabled:
-		return installed + "; with the meta attribute built-in=true the daemon does its work, without a shell"
+		return installed + "; set the meta-attribute built-in=true to use the daemon's built-in agent, which needs no shell"
 	}
-	text := "the daemon's built-in " + agentType + " starts, stops and monitors " + r.BaseID + ", in place of the installed agent"
+	text := "the daemon's built-in " + agentType + " starts, stops and monitors " + r.BaseID + " instead of the installed agent"
 	if agentType == "Filesystem" {
 		text = "the daemon's built-in Filesystem starts and monitors " + r.BaseID + ", and the installed agent stops it"
 	}

@@ -106,7 +106,7 @@ func (x *explainer) unmonitored(r *status.Resource) []ops.Remark {
 	if operations.Get("id-ref") != "" {
 		return nil
 	}
-	return []ops.Remark{{Text: r.BaseID + " has no monitor operation that is enabled, so the cluster does not notice when it dies",
+	return []ops.Remark{{Text: r.BaseID + " has no enabled monitor operation, so the cluster cannot detect when it fails",
 		Remedy: "add \"op monitor interval=10s\": mainstay crm configure edit " + r.BaseID}}
 }
 

@@ -1,6 +1,7 @@
 package insight
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -61,13 +62,13 @@ func whyAway(o ops.Outage, quorate, unfenced bool) string {
 	case !o.ForGood:
 		return ""
 	case !quorate:
-		return "the nodes that are left have no quorum"
+		return "the remaining nodes have no quorum"
 	case unfenced:
-		return "no device can cut the node off, and before that nothing starts elsewhere"
+		return "no fence device can fence the node, and resources cannot be recovered until it is fenced"
 	case o.Why != "":
 		return o.Why
 	}
-	return "no other node may run it"
+	return "no other node is eligible to run it"
 }
 
 // Lose is the document when a node has just vanished.
@@ -129,37 +130,37 @@ func staysQuorate(s *ops.State, name string) bool {
 	return left >= s.Quorum.Needed
 }
 
-// lossSentence sums outages up: "db away 1.4 s, vip 1.1 s; all comes back".
+// lossSentence sums outages up: "db stays down; vip is down for about 1.1 s, then recovers".
 func lossSentence(list []ops.Outage) string {
-	var gone, away []string
+	var gone []string
+	var brief []ops.Outage
 	for _, o := range list {
 		if o.ForGood {
 			gone = append(gone, o.Service)
 		} else {
-			away = append(away, fmt.Sprintf("%s %s", o.Service, Seconds(o.Seconds)))
+			brief = append(brief, o)
 		}
 	}
 	var parts []string
 	if len(gone) > 0 {
 		parts = append(parts, few(gone)+stays(len(gone)))
 	}
-	if len(away) > 0 {
-		parts = append(parts, "away: "+few(away))
+	switch len(brief) {
+	case 0:
+	case 1:
+		parts = append(parts, fmt.Sprintf("%s is down for about %s, then recovers", brief[0].Service, Seconds(brief[0].Seconds)))
+	default:
+		timed := each(brief, func(o ops.Outage) string { return fmt.Sprintf("%s (about %s)", o.Service, Seconds(o.Seconds)) })
+		parts = append(parts, few(timed)+" go down, then recover")
 	}
-	if len(gone) == 0 {
-		if len(away) == 0 {
-			return "no service is away"
-		}
-		parts = append(parts, "all comes back")
-	}
-	return strings.Join(parts, "; ")
+	return cmp.Or(strings.Join(parts, "; "), "no resource goes down")
 }
 
 func stays(n int) string {
 	if n == 1 {
-		return " stays away"
+		return " stays down"
 	}
-	return " stay away"
+	return " stay down"
 }
 
 // Seconds writes a time as people say it.

@@ -47,18 +47,18 @@ func (x *explainer) moving(r *status.Resource) string {
 // that; else what brought it there.
 func (x *explainer) fine(r *status.Resource, out *ops.Explanation) string {
 	at := x.r.Status.Active(r.ID, "")
-	state := r.ID + " runs on " + all(at)
+	state := r.ID + " is running on " + all(at)
 	if lead := x.r.Status.Active(r.ID, status.Promoted); r.Promotable && len(lead) > 0 {
 		state += ", promoted on " + all(lead)
 	}
 	switch {
 	case r.Orphan && len(at) > 0:
 		if len(x.next(r.ID)) > 0 {
-			return state + ", and is about to be stopped: it is no longer configured"
+			return state + " and is about to be stopped because it is no longer configured"
 		}
-		return state + ", and is no longer configured; the cluster leaves it alone (stop-orphan-resources=false)"
+		return state + " but is no longer configured; the cluster does not stop it (stop-orphan-resources=false)"
 	case r.Failed && len(at) > 0 && len(x.next(r.ID)) > 0:
-		return r.ID + " has failed on " + all(at) + ", and is about to be recovered" + x.history(r)
+		return r.ID + " has failed on " + all(at) + " and is about to be recovered" + x.history(r)
 	case len(at) == 0:
 		return r.ID + " is about to start" + x.soon(r)
 	case x.anew(r) != "":
@@ -94,13 +94,13 @@ func (x *explainer) chosen(r *status.Resource, here string, out *ops.Explanation
 		if r.FailIgnored {
 			return x.history(r)
 		}
-		return cmp.Or(x.drawn(r, here), x.drawn(whole, here), x.lastLeft(r, here), ": no other node has a better score") + x.history(r)
+		return cmp.Or(x.drawn(r, here), x.drawn(whole, here), x.lastLeft(r, here), ": no other node has a higher score") + x.history(r)
 	}
-	if out.Why = x.obstaclesOf("why it does not run on "+liked, whatif.Why(x.in, whatif.Ask{Resource: r.ID, Node: liked})); out.Why != nil {
+	if out.Why = x.obstaclesOf("why it is not running on "+liked, whatif.Why(x.in, whatif.Ask{Resource: r.ID, Node: liked})); out.Why != nil {
 		return text + ": " + roots(out.Why)
 	}
 	if slices.ContainsFunc(x.reasons(r), func(s sched.Reason) bool { return s.Kind == report.CauseStickiness && s.Amount >= cib.Infinity }) {
-		text += ": its resource-stickiness is INFINITY, which no preference outweighs"
+		text += ": its resource-stickiness is INFINITY, which overrides any location preference"
 	}
 	return text
 }
@@ -122,7 +122,7 @@ func (x *explainer) lastLeft(r *status.Resource, here string) string {
 	if len(vetoes) == 0 || len(vetoes) > shownAtOnce {
 		return ""
 	}
-	return ", the only node that can take it (" + strings.Join(vetoes, "; ") + ")"
+	return ", the only eligible node (" + strings.Join(vetoes, "; ") + ")"
 }
 
 // placedAs is the resource whose preferences count for one: its group, if it has none itself.
@@ -143,10 +143,10 @@ func (x *explainer) unmanaged(r *status.Resource, out *ops.Explanation) string {
 	if ask.Met(x.r) {
 		return ""
 	}
-	if out.Why = x.obstaclesOf("why the cluster leaves it alone", whatif.Why(x.in, ask)); out.Why == nil {
-		return ", and would be neither moved nor recovered"
+	if out.Why = x.obstaclesOf("why the cluster does not manage it", whatif.Why(x.in, ask)); out.Why == nil {
+		return ", but the cluster will not move or recover it"
 	}
-	return ", and would be neither moved nor recovered: " + roots(out.Why)
+	return ", but the cluster will not move or recover it: " + roots(out.Why)
 }
 
 // soon tells where a resource is about to start.
@@ -197,13 +197,13 @@ func (x *explainer) drawn(r *status.Resource, here string) string {
 		switch {
 		case s.Node != here && (s.Kind != report.CauseTogether || s.Amount > -cib.Infinity):
 		case s.Kind == report.CauseLocation && strings.HasPrefix(s.Source, "cli-prefer-"):
-			return ": an operator's \"resource move\" holds it there [" + s.Source + "]"
+			return ": a constraint created by \"resource move\" keeps it there [" + s.Source + "]"
 		case s.Kind == report.CauseLocation && s.Amount > 0:
-			return ": the configuration prefers that node [" + s.Source + "]"
+			return ": a location constraint prefers that node [" + s.Source + "]"
 		case s.Kind == report.CauseTogether && s.Node != here && !strings.HasPrefix(s.Source, "#"):
-			return ", where " + s.With + " is [" + s.Source + "]"
+			return ", because it is colocated with " + s.With + " [" + s.Source + "]"
 		case s.Kind == report.CauseTogether && s.Node != here:
-			return ", where " + s.With + " is, which it has to be with"
+			return ", because it is colocated with " + s.With
 		}
 	}
 	return ""
@@ -224,9 +224,9 @@ func (x *explainer) history(r *status.Resource) string {
 	}
 	what, failed, ignored := " was restarted there", false, false
 	x.r.Status.Within(r.ID, func(k *status.Resource) { failed, ignored = failed || k.Failed, ignored || k.FailIgnored })
-	switch happened := fmt.Sprintf("its %s failed at %s: %s", last.Task, x.clock(last.LastChange), whatif.Words(last)); {
+	switch happened := fmt.Sprintf("its %s operation failed at %s: %s", last.Task, x.clock(last.LastChange), whatif.Words(last)); {
 	case ignored:
-		return ", or so it counts: " + happened + "; the cluster is told to ignore that (on-fail=ignore)"
+		return " according to the cluster, but " + happened + "; the failure is ignored (on-fail=ignore)"
 	case r.Failed:
 		return ": " + happened
 	case failed:
@@ -235,9 +235,9 @@ func (x *explainer) history(r *status.Resource) string {
 		what = " was recovered on " + last.Node
 	}
 	if at := x.r.Status.Active(r.ID, ""); !slices.Contains(at, last.Node) {
-		what = " left " + last.Node
+		what = " moved off " + last.Node
 	}
-	return fmt.Sprintf("; it%s after its %s failed at %s: %s", what, last.Task, x.clock(last.LastChange), whatif.Words(last))
+	return fmt.Sprintf("; it%s after its %s operation failed at %s: %s", what, last.Task, x.clock(last.LastChange), whatif.Words(last))
 }
 
 // lastMove is what the cluster did last with a resource, if it remembers that.
@@ -248,7 +248,7 @@ func (x *explainer) lastMove(r *status.Resource) string {
 		}
 		for _, line := range t.Summary {
 			if slices.ContainsFunc(strings.Fields(line), func(w string) bool { return plainID(w) == r.BaseID }) {
-				return fmt.Sprintf("; last, at %s: %s (%s; mainstay explain %s --at %s)", x.clock(t.Started.Unix()), strings.Join(strings.Fields(line), " "), t.Trigger, r.BaseID, t.Key)
+				return fmt.Sprintf("; last action at %s: %s (%s; see mainstay explain %s --at %s)", x.clock(t.Started.Unix()), strings.Join(strings.Fields(line), " "), t.Trigger, r.BaseID, t.Key)
 			}
 		}
 	}
@@ -269,7 +269,7 @@ func (x *explainer) spared(r *status.Resource, at []string, out *ops.Explanation
 		if slices.Contains(at, n.Name) || n.Kind != status.Member {
 			continue
 		}
-		why := x.obstaclesOf("why it does not run on "+n.Name, whatif.Why(x.in, whatif.Ask{Resource: r.ID, Node: n.Name}))
+		why := x.obstaclesOf("why it is not running on "+n.Name, whatif.Why(x.in, whatif.Ask{Resource: r.ID, Node: n.Name}))
 		if why != nil {
 			out.Why = why
 			return ", not on " + n.Name + ": " + roots(why)

@@ -129,7 +129,7 @@ func Line(a ops.PlannedAction) string {
 // PlanSentence sums a plan up: "vip moves to node2, away 0.3 s; nothing else is touched".
 func PlanSentence(actions []ops.PlannedAction, outages []ops.Outage) string {
 	if len(actions) == 0 {
-		return "no service is touched"
+		return "no resources are affected"
 	}
 	if len(actions) > shownAtOnce {
 		return fmt.Sprintf("%s; %s", counts(actions), lossSentence(outages))
@@ -139,24 +139,24 @@ func PlanSentence(actions []ops.PlannedAction, outages []ops.Outage) string {
 		part := deedOf(a)
 		for _, o := range outages {
 			if o.Service == plainID(a.Resource) && !o.ForGood {
-				part += ", away " + Seconds(o.Seconds)
+				part += " (down for about " + Seconds(o.Seconds) + ")"
 			}
 		}
 		parts = append(parts, part)
 	}
-	return strings.Join(parts, "; ") + "; nothing else is touched"
+	return strings.Join(parts, "; ") + "; nothing else is affected"
 }
 
 // deedOf tells an action as a sentence does.
 func deedOf(a ops.PlannedAction) string {
 	said := map[string]string{"start": "starts", "stop": "stops", "restart": "restarts", "move": "moves", "migrate": "migrates", "promote": "is promoted",
-		"demote": "is demoted", "re-promote": "is demoted and promoted again", "recover": "is recovered", "reload": "takes its new parameters over"}[a.Verb]
+		"demote": "is demoted", "re-promote": "is demoted and promoted again", "recover": "is recovered", "reload": "is reloaded"}[a.Verb]
 	text := a.Resource + " " + said
 	switch {
 	case a.Verb == "fence":
-		text = a.From + " is cut off"
+		text = a.From + " is fenced"
 	case a.Verb == "shutdown":
-		text = a.From + " leaves"
+		text = a.From + " shuts down"
 	case a.From != "" && a.To != "" && a.From != a.To:
 		text += " from " + a.From + " to " + a.To
 	case a.To != "":
@@ -165,7 +165,7 @@ func deedOf(a ops.PlannedAction) string {
 		text += " on " + a.From
 	}
 	if a.Blocked {
-		text += ", but cannot at present"
+		text += " (currently blocked)"
 	}
 	return text
 }
@@ -180,7 +180,7 @@ func counts(actions []ops.PlannedAction) string {
 		}
 	}
 	for i, v := range verbs {
-		said := map[string]string{"fence": "cut off", "promote": "promoted", "demote": "demoted", "recover": "recovered"}[v]
+		said := map[string]string{"fence": "fenced", "promote": "promoted", "demote": "demoted", "recover": "recovered"}[v]
 		verbs[i] = fmt.Sprintf("%d %s", n[v], cmp.Or(said, v))
 	}
 	return strings.Join(verbs, ", ")
@@ -218,7 +218,7 @@ func Compare(from, to sched.Input) ops.Difference {
 		out.Moved = appendMoved(out.Moved, r, &status.Resource{ID: r.ID, Role: status.Stopped})
 	}
 	for _, n := range b.Nodes {
-		before := "not there"
+		before := "absent"
 		for _, o := range a.Nodes {
 			if o.Name == n.Name {
 				before = NodeState(o)

@@ -19,7 +19,7 @@ const leastSlots = 2
 // operation only when it begins, so this is inferred: the action depends on nothing, has not
 // begun, and its node is busy.
 func (x *explainer) queues(r *status.Resource) (waits []string) {
-	slots, limit := leastSlots, "two for each processor, unless node-action-limit is set"
+	slots, limit := leastSlots, "two per CPU, unless node-action-limit is set"
 	if n := option.NodeActionLimit.Get(cib.Options(x.in.CIB, x.in.Now)); n > 0 {
 		slots, limit = n, fmt.Sprintf("node-action-limit=%d", n)
 	}
@@ -28,7 +28,7 @@ func (x *explainer) queues(r *status.Resource) (waits []string) {
 			continue
 		}
 		if busy := busyResources(x.in.CIB, a.Node); len(busy) >= slots && !slices.Contains(busy, a.Rsc.ID) {
-			waits = append(waits, fmt.Sprintf("the %s of %s is in the action queue of %s, which is busy with %s (concurrent operations: %s)",
+			waits = append(waits, fmt.Sprintf("the %s of %s is queued on %s, which is busy with %s (limit on concurrent operations: %s)",
 				a.Task, a.Rsc.ID, a.Node, few(busy), limit))
 		}
 	}

@@ -160,14 +160,14 @@ func (s Sight) failures() []ops.FailureShown {
 			x.ForgetAt = &at
 		}
 		x.Command = "mainstay resource cleanup " + x.Resource + " --node " + x.Node
-		x.Remedy = "mend the cause"
+		x.Remedy = "fix the cause"
 		switch {
 		case x.Banned && x.ForgetAt == nil:
-			x.Remedy += ", then clean up: before that it is not tried on " + x.Node + " again"
+			x.Remedy += ", then clean up the resource; until then it cannot run on " + x.Node
 		case x.Banned:
-			x.Remedy += "; it is tried on " + x.Node + " again when the failure expires, or at once after a cleanup"
+			x.Remedy += "; the resource can run on " + x.Node + " again when the failure expires or is cleaned up"
 		default:
-			x.Remedy += " if it comes again; a cleanup forgets the failure"
+			x.Remedy += " if the failure recurs; a cleanup clears it"
 		}
 		out = append(out, x)
 	}

@@ -21,7 +21,7 @@ func conclude(o *ops.Overview) {
 		case !n.Online && !n.Pending:
 			gone = append(gone, n.Name)
 		case n.Standby, n.Maintenance:
-			spared = append(spared, n.Name+" is in "+map[bool]string{true: "standby", false: "maintenance"}[n.Standby])
+			spared = append(spared, n.Name+" is in "+map[bool]string{true: "standby", false: "maintenance mode"}[n.Standby])
 		}
 	}
 	split, unmirrored := mirrorsAt(o, ops.LevelDown), mirrorsAt(o, ops.LevelWarn, ops.LevelBusy)
@@ -29,7 +29,7 @@ func conclude(o *ops.Overview) {
 	case !o.Quorum.Quorate:
 		o.Level, o.Sentence = ops.LevelDown, noQuorum(o.Quorum)
 	case len(o.Resources) == 0:
-		o.Level, o.Sentence = ops.LevelUnknown, "nothing is configured yet, or nothing that you may see"
+		o.Level, o.Sentence = ops.LevelUnknown, "no resources are configured, or you do not have permission to see them"
 	case len(down) > 0 && len(unclean) == 0:
 		o.Level, o.Sentence = ops.LevelDown, downSentence(o, down)
 		o.Since, o.Next = firstDown(down), nextTry(o, down)
@@ -38,33 +38,33 @@ func conclude(o *ops.Overview) {
 	case len(split) > 0:
 		o.Level, o.Sentence = ops.LevelWarn, "DRBD has a split brain in "+few(split)
 	case o.Maintenance:
-		o.Level, o.Sentence = ops.LevelWarn, "the cluster is in maintenance: it leaves all services alone"
+		o.Level, o.Sentence = ops.LevelWarn, "the cluster is in maintenance mode: no resources are managed"
 	case cutting(o) != "":
-		o.Level, o.Sentence = ops.LevelBusy, cutting(o)+" is being cut off"
+		o.Level, o.Sentence = ops.LevelBusy, cutting(o)+" is being fenced"
 	case len(o.Running) > 0 || len(busy) > 0:
-		o.Level, o.Sentence = ops.LevelBusy, "the cluster is at work"
+		o.Level, o.Sentence = ops.LevelBusy, "actions are in progress"
 		if len(o.Running) > 0 {
 			o.Sentence += ": " + few(each(o.Running, func(a ops.RunningAction) string { return a.Verb + " of " + a.Resource + " on " + a.Node }))
 			o.Since = &o.Running[0].Since
 		}
 	case len(gone) > 0:
-		o.Level, o.Sentence = ops.LevelWarn, "all services run; "+few(gone)+isAre(len(gone))+" offline"
+		o.Level, o.Sentence = ops.LevelWarn, "all resources are running; "+few(gone)+isAre(len(gone))+" offline"
 	case len(warn) > 0:
-		o.Level, o.Sentence = ops.LevelWarn, "all services run; "+troubled(warn)
+		o.Level, o.Sentence = ops.LevelWarn, "all resources are running; "+troubled(warn)
 	case len(spared) > 0:
-		o.Level, o.Sentence = ops.LevelWarn, "all services run; "+few(spared)
+		o.Level, o.Sentence = ops.LevelWarn, "all resources are running; "+few(spared)
 	case len(o.Alarms) > 0:
-		o.Level, o.Sentence = ops.LevelWarn, "all services run; "+o.Alarms[0].Text
+		o.Level, o.Sentence = ops.LevelWarn, "all resources are running; "+o.Alarms[0].Text
 	case len(unmirrored) > 0:
-		o.Level, o.Sentence = ops.LevelWarn, "all services run; DRBD does not mirror "+few(unmirrored)+" in full"
+		o.Level, o.Sentence = ops.LevelWarn, "all resources are running; DRBD is not fully replicating "+few(unmirrored)
 	default:
-		o.Level, o.Sentence = ops.LevelOK, "all services run"
+		o.Level, o.Sentence = ops.LevelOK, "all resources are running"
 	}
 }
 
 // lostSentence tells of nodes that vanished, what ran there, and what is done about it.
 func lostSentence(o *ops.Overview, unclean []string) string {
-	text := few(unclean) + isAre(len(unclean)) + " lost"
+	text := few(unclean) + isAre(len(unclean)) + " unclean"
 	var ran []string
 	var walk func(list []ops.ResourceShown)
 	walk = func(list []ops.ResourceShown) {
@@ -78,15 +78,15 @@ func lostSentence(o *ops.Overview, unclean []string) string {
 	}
 	walk(o.Resources)
 	if len(ran) > 0 {
-		text += " with " + few(ran)
+		text += ", which affects " + few(ran)
 	}
 	for i, f := range o.Fencings {
 		if f.State == "pending" && slices.Contains(unclean, f.Node) {
 			o.Since = &o.Fencings[i].Started
-			return text + "; " + f.Node + " is being cut off, and then others take over"
+			return text + "; " + f.Node + " is being fenced, after which other nodes take over"
 		}
 	}
-	return text + "; others take over when that is confirmed off"
+	return text + "; other nodes take over once fencing is confirmed"
 }
 
 func each[T any](list []T, say func(T) string) []string {
@@ -151,7 +151,7 @@ func troubled(warn []ops.ResourceShown) string {
 	case !slices.ContainsFunc(warn, func(r ops.ResourceShown) bool { return !r.Orphan }):
 		return names + isAre(len(warn)) + " no longer configured"
 	}
-	return names + " failed lately"
+	return names + " failed recently"
 }
 
 // abandoned tells whether something failed and the cluster leaves it so: it is blocked, or
@@ -162,9 +162,9 @@ func abandoned(r ops.ResourceShown) bool {
 
 // abandonedSentence tells of a service that failed and is left so.
 func abandonedSentence(o *ops.Overview, r ops.ResourceShown) string {
-	text := r.ID + " has failed, and the cluster does not manage it"
+	text := r.ID + " has failed and is unmanaged"
 	if r.Blocked {
-		text = r.ID + " has failed, and the cluster leaves it alone until that is cleaned up"
+		text = r.ID + " has failed and is blocked until the failure is cleaned up"
 	}
 	for _, f := range o.Failures {
 		if f.Resource == r.Configured {

@@ -101,7 +101,7 @@ func (x *explainer) instance(id, name string) ops.Explanation {
 func (x *explainer) machine(name string) ops.Explanation {
 	i := slices.IndexFunc(x.r.Status.Nodes, func(n status.Node) bool { return n.Name == name })
 	if i < 0 {
-		return blank(name, name+" has no state")
+		return blank(name, name+" has no recorded state")
 	}
 	n := x.r.Status.Nodes[i]
 	out := blank(name, "node "+name+" is "+NodeState(n))
@@ -126,22 +126,22 @@ func (x *explainer) machineAnswer(n status.Node, runs []string, out *ops.Explana
 			continue
 		}
 		o := x.cutOff(n.Name)
-		out.Why = &ops.Obstacles{Question: "how it is cut off", List: []ops.Obstacle{o}}
-		out.Notes = append(out.Notes, ops.Remark{Text: "this is to keep it from happening again", Remedy: p.Kind.Cure(p.Resource)})
-		return fmt.Sprintf("%s has to be cut off: %s; %s", n.Name, x.peril(p), o.Text)
+		out.Why = &ops.Obstacles{Question: "how it will be fenced", List: []ops.Obstacle{o}}
+		out.Notes = append(out.Notes, ops.Remark{Text: "to prevent this from happening again", Remedy: p.Kind.Cure(p.Resource)})
+		return fmt.Sprintf("%s must be fenced: %s; %s", n.Name, x.peril(p), o.Text)
 	}
 	why := whatif.Node(x.in, n.Name)
 	if len(why.Either) > 0 {
-		out.Why = x.obstaclesOf("why it takes no services", why)
-		text := fmt.Sprintf("%s takes no services: %s", n.Name, roots(out.Why))
+		out.Why = x.obstaclesOf("why it cannot run resources", why)
+		text := fmt.Sprintf("%s cannot run resources: %s", n.Name, roots(out.Why))
 		if len(runs) > 0 && len(out.Next) == 0 && n.Online {
-			text += "; " + few(runs) + " will stay there: mainstay explain " + runs[0]
+			text += "; " + few(runs) + " will stay there; see mainstay explain " + runs[0]
 		}
 		return text
 	}
-	text := n.Name + " is fine, and runs nothing"
+	text := n.Name + " is healthy and is running no resources"
 	if len(runs) > 0 {
-		text = n.Name + " is fine, and runs " + all(runs)
+		text = n.Name + " is healthy and is running " + all(runs)
 	}
 	if away := x.avoided(n.Name); away != "" {
 		text += "; " + away
@@ -160,7 +160,7 @@ func (x *explainer) avoided(node string) string {
 	if out == nil {
 		return ""
 	}
-	return all(out) + " failed there and stay" + map[bool]string{true: "s"}[len(out) == 1] + " away: mainstay explain " + out[0] + " " + node
+	return all(out) + " failed there and" + isAre(len(out)) + " banned from the node; see mainstay explain " + out[0] + " " + node
 }
 
 // lastFencing tells when, by what and why a node was cut off last.
@@ -169,7 +169,7 @@ func (x *explainer) lastFencing(node string) string {
 		if f.Node != node || !f.Done || !f.OK {
 			continue
 		}
-		text := fmt.Sprintf("; it was cut off at %s by %s, asked for by %s on %s", x.clock(f.Ended.Unix()), f.Device, f.Client, f.Origin)
+		text := fmt.Sprintf("; it was fenced at %s by %s at the request of %s on %s", x.clock(f.Ended.Unix()), f.Device, f.Client, f.Origin)
 		for _, t := range x.live.History {
 			for _, line := range t.Summary {
 				if why, ok := strings.CutPrefix(line, "Fence"); ok && strings.Contains(why, " "+node+" ") && !t.Started.After(f.Started) {
@@ -186,12 +186,12 @@ func (x *explainer) lastFencing(node string) string {
 
 // ticket explains which resources a ticket holds, and whether this site has it.
 func (x *explainer) ticket(name string) ops.Explanation {
-	state := "this site does not have ticket " + name
+	state := "ticket " + name + " is not granted to this site"
 	for _, t := range x.r.Status.Tickets {
 		if t.ID == name && t.Granted {
-			state = "this site has ticket " + name
+			state = "ticket " + name + " is granted to this site"
 			if t.Standby {
-				state += ", in standby"
+				state += " but is in standby"
 			}
 		}
 	}
@@ -202,10 +202,10 @@ func (x *explainer) ticket(name string) ops.Explanation {
 			needs = append(needs, d.Resource)
 		}
 	}
-	out.Answer = state + ", and no resource needs it"
+	out.Answer = state + ", and no resource depends on it"
 	if len(needs) > 0 {
-		out.Answer = state + ", which " + all(needs) + " need" + map[bool]string{true: "s"}[len(needs) == 1]
-		if why := x.obstaclesOf("why "+needs[0]+" does not run", whatif.Why(x.in, whatif.Ask{Resource: needs[0]})); why != nil {
+		out.Answer = state + "; " + all(needs) + " depend" + map[bool]string{true: "s"}[len(needs) == 1] + " on it"
+		if why := x.obstaclesOf("why "+needs[0]+" is not running", whatif.Why(x.in, whatif.Ask{Resource: needs[0]})); why != nil {
 			out.Why = why
 		}
 	}
@@ -220,9 +220,9 @@ func (x *explainer) constraint(c *cib.Elem) ops.Explanation {
 	effect := x.after(in.CIB)
 	out.Answer = c.ID() + " " + asks(c)
 	if effect == "" {
-		out.Answer += "; without it nothing would be different now"
+		out.Answer += "; removing it would change nothing right now"
 	} else {
-		out.Answer += "; without it " + effect
+		out.Answer += "; without it, " + effect
 	}
 	return out
 }
@@ -231,7 +231,7 @@ func (x *explainer) constraint(c *cib.Elem) ops.Explanation {
 func asks(c *cib.Elem) string {
 	score := c.Get("score")
 	n, err := cib.ParseScore(score)
-	placed := cmp.Or(all(whatif.Resources(c)), "resources named like "+c.Get("rsc-pattern"))
+	placed := cmp.Or(all(whatif.Resources(c)), "resources matching "+c.Get("rsc-pattern"))
 	role := func(name string) string {
 		if v := c.Get(name); v != "" {
 			return " (" + v + ")"
@@ -246,29 +246,29 @@ func asks(c *cib.Elem) string {
 		}
 		return strings.Join(parts, ", and ")
 	case c.Name() == "rsc_location" && err == nil && n <= -cib.Infinity:
-		return "keeps " + placed + role("role") + " off " + c.Get("node")
+		return "bans " + placed + role("role") + " from " + c.Get("node")
 	case c.Name() == "rsc_location" && err == nil && n < 0:
-		return "pushes " + placed + role("role") + " away from " + c.Get("node") + " with score " + score
+		return "makes " + placed + role("role") + " avoid " + c.Get("node") + " with score " + score
 	case c.Name() == "rsc_location":
-		return "draws " + placed + role("role") + " to " + c.Get("node") + " with score " + score
+		return "makes " + placed + role("role") + " prefer " + c.Get("node") + " with score " + score
 	case c.Name() == "rsc_ticket":
-		return "lets " + all(whatif.Resources(c)) + " run only where ticket " + c.Get("ticket") + " is"
+		return "allows " + all(whatif.Resources(c)) + " to run only where ticket " + c.Get("ticket") + " is granted"
 	case c.Child("resource_set") != nil && c.Name() == "rsc_order":
 		return "starts " + all(whatif.Resources(c)) + " in this order"
 	case c.Child("resource_set") != nil && err == nil && n < 0:
-		return "keeps " + all(whatif.Resources(c)) + " apart"
+		return "keeps " + all(whatif.Resources(c)) + " on different nodes"
 	case c.Child("resource_set") != nil:
-		return "keeps " + all(whatif.Resources(c)) + " together"
+		return "keeps " + all(whatif.Resources(c)) + " on the same node"
 	case c.Name() == "rsc_order":
 		return ordered(c)
 	case err == nil && n <= -cib.Infinity:
-		return "keeps " + c.Get("rsc") + " away from " + c.Get("with-rsc")
+		return "keeps " + c.Get("rsc") + " and " + c.Get("with-rsc") + " on different nodes"
 	case err == nil && n < 0:
-		return "pushes " + c.Get("rsc") + " away from where " + c.Get("with-rsc") + " is, with score " + score
+		return "makes " + c.Get("rsc") + " avoid the node where " + c.Get("with-rsc") + " is running, with score " + score
 	case err == nil && n < cib.Infinity:
-		return "draws " + c.Get("rsc") + " to where " + c.Get("with-rsc") + " is, with score " + score
+		return "makes " + c.Get("rsc") + " prefer the node where " + c.Get("with-rsc") + " is running, with score " + score
 	}
-	return "lets " + c.Get("rsc") + role("rsc-role") + " run only where " + c.Get("with-rsc") + role("with-rsc-role") + " does"
+	return "allows " + c.Get("rsc") + role("rsc-role") + " to run only where " + c.Get("with-rsc") + role("with-rsc-role") + " is running"
 }
 
 // ordered says what an order of two resources asks for.
@@ -283,10 +283,10 @@ func (x *explainer) stands(e *cib.Elem) ops.Explanation {
 	ids := resolve.New(x.in.CIB, x.in.Now).Expand(e.ID())
 	out := blank(e.ID(), e.Name()+" "+e.ID())
 	if len(ids) == 0 {
-		out.Answer = "nothing uses " + e.Name() + " " + e.ID()
+		out.Answer = "no resource uses " + e.Name() + " " + e.ID()
 		return out
 	}
-	out.Answer = e.Name() + " " + e.ID() + " stands for " + all(ids)
+	out.Answer = e.Name() + " " + e.ID() + " applies to " + all(ids)
 	for _, id := range ids {
 		if intent.Resource(x.in.CIB, id) != nil {
 			out.Parts = append(out.Parts, x.resource(id))

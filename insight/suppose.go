@@ -30,7 +30,7 @@ func Forget(root *cib.Elem, rsc, node string) *cib.Elem {
 // node, where it runs.
 func Die(root *cib.Elem, rsc *cib.Elem, node string, now time.Time) (*cib.Elem, error) {
 	if rsc.Name() != "primitive" {
-		return nil, fmt.Errorf("%s is a %s: name the resource in it that fails", rsc.ID(), rsc.Name())
+		return nil, fmt.Errorf("%s is a %s: specify which of its primitives fails", rsc.ID(), rsc.Name())
 	}
 	interval := "10000"
 	for op := range rsc.Child("operations").Named("op") {
@@ -57,7 +57,7 @@ func Die(root *cib.Elem, rsc *cib.Elem, node string, now time.Time) (*cib.Elem, 
 			return root.Put(section.Put(state.Put(lrm.Put(list.Put(r.Put(op)))))), nil
 		}
 	}
-	return nil, fmt.Errorf("%s does not run there, so it cannot die", rsc.ID())
+	return nil, fmt.Errorf("cannot simulate failure: %s is not running on that node", rsc.ID())
 }
 
 // lastCall is the number of the latest operation in a history.

@@ -58,8 +58,8 @@ func (x *explainer) circles(r *status.Resource, out *ops.Explanation) bool {
 	in.CIB = whatif.Without(in.CIB, id)
 	if after := sched.Schedule(in); !caught(after.Graph) {
 		command := "mainstay crm configure delete " + id
-		out.Why = &ops.Obstacles{Question: "why it does not start", List: []ops.Obstacle{{About: []string{}, Text: text,
-			Cure: "remove the order that is wrong; if it is this one: " + command, Command: command, Then: r.ID + " starts on " + all(whatif.Place(after, r.ID))}}}
+		out.Why = &ops.Obstacles{Question: "why it cannot start", List: []ops.Obstacle{{About: []string{}, Text: text,
+			Cure: "remove the incorrect order constraint, for example: " + command, Command: command, Then: r.ID + " starts on " + all(whatif.Place(after, r.ID))}}}
 	}
 	return true
 }
@@ -76,8 +76,8 @@ func (x *explainer) lost(r *status.Resource, out *ops.Explanation) bool {
 		return false
 	}
 	o := x.cutOff(peril.Node)
-	out.Answer = fmt.Sprintf("%s waits until %s, where it ran, is cut off: %s; %s", r.ID, peril.Node, x.peril(*peril), o.Text)
-	out.Why = &ops.Obstacles{Question: "why nobody takes over yet", List: []ops.Obstacle{o}}
+	out.Answer = fmt.Sprintf("%s cannot be recovered until %s, where it was running, is fenced: %s; %s", r.ID, peril.Node, x.peril(*peril), o.Text)
+	out.Why = &ops.Obstacles{Question: "why it has not been recovered yet", List: []ops.Obstacle{o}}
 	return true
 }
 
@@ -87,8 +87,8 @@ func (x *explainer) afterFencing(r *status.Resource, out *ops.Explanation) {
 	for _, p := range x.r.Perils {
 		if awaited(x.r.Graph, r, func(a *graph.Action) bool { return a.Task == "stonith" && a.Node == p.Node }) != nil {
 			o := x.cutOff(p.Node)
-			out.Answer += fmt.Sprintf("; that waits until %s is cut off: %s; %s", p.Node, x.peril(p), o.Text)
-			out.Why = &ops.Obstacles{Question: "why it waits", List: []ops.Obstacle{o}}
+			out.Answer += fmt.Sprintf("; this must wait until %s is fenced: %s; %s", p.Node, x.peril(p), o.Text)
+			out.Why = &ops.Obstacles{Question: "why it is waiting", List: []ops.Obstacle{o}}
 			return
 		}
 	}
@@ -99,7 +99,7 @@ func (x *explainer) peril(p report.Peril) string {
 	text := p.Kind.Words(p.Resource)
 	for i, f := range slices.Backward(x.r.Status.Failures) {
 		if f.Node == p.Node && plainID(f.Resource) == plainID(p.Resource) {
-			return fmt.Sprintf("%s (its %s at %s: %s)", text, f.Task, x.clock(f.LastChange), whatif.Words(&x.r.Status.Failures[i]))
+			return fmt.Sprintf("%s (%s operation at %s: %s)", text, f.Task, x.clock(f.LastChange), whatif.Words(&x.r.Status.Failures[i]))
 		}
 	}
 	return text
@@ -123,33 +123,33 @@ func (x *explainer) cutOff(node string) ops.Obstacle {
 	devices := fence.FromCIB(x.in.CIB).At(x.in.Now.Unix(), nil)
 	list := each(devices.UsableFor(node), func(d fence.Device) string { return d.ID })
 	confirm := "mainstay fence confirm " + node
-	o := ops.Obstacle{About: []string{}, Command: confirm, Cure: "bring " + node + " back; or, once you have seen that it is off: " + confirm,
+	o := ops.Obstacle{About: []string{}, Command: confirm, Cure: "bring " + node + " back online, or verify that it is powered off and run: " + confirm,
 		Then: x.after(Off(x.in.CIB, node))}
 	if slices.ContainsFunc(x.r.Status.Nodes, func(n status.Node) bool { return n.Name == node && n.Online }) {
-		o.Cure = "if nothing else does it, switch " + node + " off, then: " + confirm
+		o.Cure = "if fencing does not complete, power " + node + " off manually, then run: " + confirm
 	}
 	switch stopped := stoppedDevice(devices, node); {
 	case !devices.Enabled:
-		o.Text = "fencing is switched off, so nothing can cut " + node + " off"
+		o.Text = "fencing is disabled, so the cluster cannot fence " + node
 	case len(list) == 0 && devices.Watchdog > 0:
-		o.Text = fmt.Sprintf("%s is believed to be off %s after it fell silent, by its own watchdog", node, devices.Watchdog)
+		o.Text = fmt.Sprintf("%s is assumed to have been reset by its watchdog %s after it stopped responding", node, devices.Watchdog)
 	case len(list) == 0 && stopped != "":
-		o.Text = stopped + ", the fence device for " + node + ", is told to be stopped (target-role=Stopped)" + x.doer(stopped)
+		o.Text = stopped + ", the fence device for " + node + ", is disabled (target-role=Stopped)" + x.doer(stopped)
 		o.Command = "mainstay resource start " + stopped
-		o.Cure, o.Then = o.Command, node+" is cut off"
+		o.Cure, o.Then = o.Command, node+" is fenced"
 	case len(list) == 0 && len(devices.For(node)) > 0:
 		banned := devices.For(node)[0].ID
-		o.Text = "location constraints allow no other node to use " + banned + ", the fence device for " + node
+		o.Text = "location constraints prevent all other nodes from using " + banned + ", the fence device for " + node
 	case len(list) == 0:
-		o.Text = "no fence device can cut " + node + " off"
+		o.Text = "no fence device can fence " + node
 	case x.r.Status.Quorate:
-		o.Text = few(list) + " is to cut " + node + " off"
+		o.Text = few(list) + " will fence " + node
 	default:
-		o.Text = "this partition has no quorum, so it may not cut " + node + " off"
+		o.Text = "this partition has no quorum, so it cannot fence " + node
 	}
 	for _, f := range x.live.Fencing {
 		if f.Node == node && f.Done && !f.OK {
-			o.Text += fmt.Sprintf("; %s tried at %s and failed: %s", f.Device, f.Ended.Format("15:04:05"), f.Output)
+			o.Text += fmt.Sprintf("; an attempt with %s failed at %s: %s", f.Device, f.Ended.Format("15:04:05"), f.Output)
 			break
 		}
 	}

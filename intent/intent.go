@@ -19,7 +19,7 @@ type NotFound struct {
 
 // Error implements error.
 func (e *NotFound) Error() string {
-	msg := fmt.Sprintf("no %s %q in the configuration", e.Kind, e.Name)
+	msg := fmt.Sprintf("%s %q not found in the configuration", e.Kind, e.Name)
 	if e.Near != "" {
 		msg += fmt.Sprintf("; did you mean %q?", e.Near)
 	}

@@ -79,7 +79,7 @@ func Resume(cfg Config, now time.Duration, k Kept) (*Machine, error) {
 	m := New(cfg)
 	history, err := cib.Parse([]byte(k.LRM))
 	if err != nil {
-		return nil, fmt.Errorf("kept history: %w", err)
+		return nil, fmt.Errorf("saved operation history: %w", err)
 	}
 	m.inherit(history)
 	for _, o := range k.Running {

@@ -198,7 +198,7 @@ func (m *Machine) doubted(j *job, r agent.Result) agent.Result {
 		return r
 	}
 	if m.ran[j.Rsc] && j.Op == "monitor" && r.Status == agent.Done && r.RC.Unfit() {
-		r.Reason = strings.TrimSuffix("it ran here, and now the agent says '"+r.RC.String()+"': "+r.Reason, ": ")
+		r.Reason = strings.TrimSuffix("the resource was running on this node, but the agent now reports '"+r.RC.String()+"': "+r.Reason, ": ")
 		r.RC = agent.GenericError
 	}
 	if j.Op != "stop" && r.Status == agent.Done && (r.RC == agent.OK || r.RC == agent.RunningPromoted) {

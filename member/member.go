@@ -21,7 +21,7 @@ func (id NodeID) String() string { return strconv.FormatUint(uint64(id), 10) }
 func ParseNodeID(s string) (NodeID, error) {
 	v, err := strconv.ParseUint(s, 10, 32)
 	if err != nil || v == 0 {
-		return 0, fmt.Errorf("node id %q: want a number from 1 to 4294967295", s)
+		return 0, fmt.Errorf("invalid node ID %q: expected a number from 1 to 4294967295", s)
 	}
 	return NodeID(v), nil
 }

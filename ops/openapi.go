@@ -46,7 +46,7 @@ func (d *describer) operation(r Route) object {
 	default:
 		done["content"] = content("application/json", d.schema(reflect.TypeOf(r.Answer)))
 	}
-	problem := object{"description": "A problem: what, where and what to do.", "content": content("application/json", d.schema(reflect.TypeFor[Problem]()))}
+	problem := object{"description": "An error, with its location and a suggested remedy.", "content": content("application/json", d.schema(reflect.TypeFor[Problem]()))}
 	out := object{"summary": r.Doc, "responses": object{"200": done, "default": problem}}
 	var params []object
 	for _, p := range Params(r.Request) {

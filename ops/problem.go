@@ -50,8 +50,8 @@ func Problemf(kind ProblemKind, format string, args ...any) *Problem {
 
 // StaleProblem refuses an edit that was made against a configuration that has changed.
 func StaleProblem(base, now cib.Version) *Problem {
-	return &Problem{Kind: Stale, Msg: fmt.Sprintf("the configuration is at %s by now, not at %s", now, base),
-		Remedy: "look at the changes and try again", Now: &now}
+	return &Problem{Kind: Stale, Msg: fmt.Sprintf("the configuration has changed: it is now at version %s, not %s", now, base),
+		Remedy: "review the changes and try again", Now: &now}
 }
 
 // IsStale tells whether an edit was refused because its base is an old configuration. A
@@ -63,6 +63,6 @@ func IsStale(err error) bool {
 
 // TooLarge refuses a change that carries more than MaxChange.
 func TooLarge() *Problem {
-	return &Problem{Kind: Invalid, Msg: fmt.Sprintf("the change is too large: at most %d MiB of XML go in one", MaxChange>>20),
-		Remedy: "make it in parts"}
+	return &Problem{Kind: Invalid, Msg: fmt.Sprintf("the update is too large: the limit is %d MiB of XML", MaxChange>>20),
+		Remedy: "split it into smaller updates"}
 }

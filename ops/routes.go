@@ -22,57 +22,57 @@ type Route struct {
 // Routes is the table of all requests, in the order in which manuals list them.
 func Routes() []Route {
 	return []Route{
-		{"GET", "/v1/status", ReadStatus{}, Status{}, "The state of the cluster and of the node asked"},
-		{"GET", "/v2/status", ReadDisplay{}, json.RawMessage{}, "The state of the cluster as \"mainstay status --json\" prints it"},
-		{"GET", "/v1/node", ReadNode{}, State{}, "The state of the node's daemon, also while it has no configuration"},
-		{"GET", "/v1/cib", ReadCIB{}, &cib.Elem{}, "The CIB, a section of it, or what an XPath selects"},
-		{"POST", "/v1/cib", Edit{}, Edited{}, "Change the CIB; answers once every member has it on disk. A base that is no longer current is refused with 409 and what changed."},
-		{"GET", "/v1/attributes", ReadAttributes{}, []Attribute{}, "Transient node attributes"},
+		{"GET", "/v1/status", ReadStatus{}, Status{}, "Get the state of the cluster and of this node"},
+		{"GET", "/v2/status", ReadDisplay{}, json.RawMessage{}, "Get the cluster state in the format of \"mainstay status --json\""},
+		{"GET", "/v1/node", ReadNode{}, State{}, "Get the state of this node's daemon, even if it has no configuration yet"},
+		{"GET", "/v1/cib", ReadCIB{}, &cib.Elem{}, "Get the CIB, one of its sections, or the result of an XPath query"},
+		{"POST", "/v1/cib", Edit{}, Edited{}, "Update the CIB; returns once every member has written it to disk. If the base version is out of date, returns 409 with the changes since then."},
+		{"GET", "/v1/attributes", ReadAttributes{}, []Attribute{}, "List transient node attributes"},
 		{"POST", "/v1/attributes", SetAttribute{}, nil, "Set or delete a transient node attribute"},
 		{"POST", "/v1/attributes/flush", FlushAttributes{}, nil, "Write dampened attributes to the CIB now"},
-		{"POST", "/v1/resources/{id}/cleanup", Cleanup{}, nil, "Forget a resource's failures"},
-		{"POST", "/v1/cleanup", Cleanup{}, nil, "Forget failures of all resources"},
-		{"POST", "/v1/resources/{id}/refresh", Refresh{}, nil, "Forget a resource's history"},
-		{"POST", "/v1/refresh", Refresh{}, nil, "Forget all history; everything is probed again"},
-		{"GET", "/v1/history", ReadHistory{}, []Transition{}, "The transitions of all coordinators, newest first"},
-		{"GET", "/v1/history/{number}", ReadTransition{}, Transition{}, "One transition with the CIB that it was planned from; the node that planned it has its graph, too"},
-		{"POST", "/v1/nodes", AddNode{}, nil, "Add a node to every member's configuration"},
-		{"POST", "/v1/nodes/invite", InviteNode{}, JoinToken{}, "A token with which one more machine can join"},
-		{"DELETE", "/v1/nodes/{name}", RemoveNode{}, nil, "Remove a node that is not a member"},
-		{"POST", "/v1/nodes/{name}/fence", Fence{}, Fencing{}, "Fence a node; answers when that has ended"},
-		{"POST", "/v1/nodes/{name}/confirm", ConfirmOff{}, nil, "Record an operator's word that a node is off"},
-		{"POST", "/v1/nodes/{name}/kill", Kill{}, nil, "End the daemon of a member at once"},
-		{"DELETE", "/v1/fencing", ForgetFencing{}, nil, "Drop what has ended from the history of fencing"},
-		{"POST", "/v1/leave", Leave{}, nil, "Have this node stop what it runs and leave the cluster"},
-		{"POST", "/v1/quorum", ChangeVotes{}, nil, "Change what is counted for quorum: expected votes, votes of a node, the device, waiting for all"},
-		{"POST", "/v1/device", JoinWitness{}, nil, "Take a witness as the cluster's quorum device"},
-		{"DELETE", "/v1/device", RemoveDevice{}, nil, "Take the quorum device out of the configuration"},
-		{"GET", "/v1/config", ReadConfig{}, ConfigFile{}, "The configuration file that the node uses"},
-		{"POST", "/v1/reload", Reload{}, nil, "Give all members this node's present configuration file"},
-		{"POST", "/v1/rekey", Rekey{}, nil, "Give all members a new cluster key while the cluster runs"},
-		{"GET", "/v1/lost", ListLost{}, []Lost{}, "Configurations that gave way when partitions merged"},
-		{"GET", "/v1/lost/{name}", ReadLost{}, LostCIB{}, "One of them, and what it was before it went its own way"},
-		{"DELETE", "/v1/lost/{name}", DropLost{}, nil, "Let it go, on all members"},
-		{"POST", "/v1/secrets", KeepSecrets{}, nil, "Have all members keep secret parameters of resources; none is ever told"},
-		{"GET", "/v1/tickets", ReadTickets{}, Tickets{}, "The site and the lease of each ticket, and which members answer"},
-		{"GET", "/v1/tickets/{name}/{action}", ForeseeTicket{}, TicketPlan{}, "Foretell what the sites would do after a grant, revoke or move"},
-		{"POST", "/v1/tickets/{name}/{action}", ChangeTicket{}, nil, "Grant, revoke or move a ticket; after 45 s the answer is 504, and the change goes on"},
-		{"POST", "/v1/console/links", InviteUser{}, Invitation{}, "A link into the console for the asking user, good once"},
-		{"GET", "/v1/console/authority", ReadAuthority{}, Authority{}, "The certificate by which browsers know the nodes' consoles"},
-		{"POST", "/v1/session", LogIn{}, Session{}, "Begin a session in the console"},
-		{"GET", "/v1/session", ReadSession{}, Session{}, "The user and the rights of a session"},
-		{"DELETE", "/v1/session", LogOut{}, nil, "End a session on all nodes"},
-		{"DELETE", "/v1/sessions/{id}", EndSession{}, nil, "End somebody's session on all nodes"},
-		{"POST", "/v1/credentials", IssueCredential{}, Issued{}, "A client certificate, token or share for the asking user; on the socket only"},
-		{"GET", "/v1/credentials", ListCredentials{}, []Credential{}, "The accounts, certificates, tokens and shares that are valid"},
-		{"DELETE", "/v1/credentials/{id}", RevokeCredential{}, nil, "End a credential and its sessions on all nodes"},
-		{"POST", "/v1/accounts", AddAccount{}, Issued{}, "Add a cluster account for the console; on the socket only"},
-		{"POST", "/v1/accounts/{name}/password", SetPassword{}, nil, "Set the password of an account and end its sessions; on the socket only"},
-		{"DELETE", "/v1/accounts/{name}", RemoveAccount{}, nil, "Remove an account and end its sessions"},
-		{"POST", "/v1/clusters", AddCluster{}, nil, "Have the console show another cluster"},
-		{"GET", "/v1/clusters", ListClusters{}, []OtherCluster{}, "The other clusters that the console shows"},
-		{"DELETE", "/v1/clusters/{id}", RemoveCluster{}, nil, "Have the console no longer show a cluster"},
-		{"GET", "/v1/log", ReadLog{}, []Deed{}, "Changes and logins of users, newest first"},
+		{"POST", "/v1/resources/{id}/cleanup", Cleanup{}, nil, "Clear the failures of a resource"},
+		{"POST", "/v1/cleanup", Cleanup{}, nil, "Clear the failures of all resources"},
+		{"POST", "/v1/resources/{id}/refresh", Refresh{}, nil, "Clear the operation history of a resource"},
+		{"POST", "/v1/refresh", Refresh{}, nil, "Clear all operation history and probe all resources again"},
+		{"GET", "/v1/history", ReadHistory{}, []Transition{}, "List the transitions of all DCs, newest first"},
+		{"GET", "/v1/history/{number}", ReadTransition{}, Transition{}, "Get a transition and its input CIB; the node that scheduled it also returns the transition graph"},
+		{"POST", "/v1/nodes", AddNode{}, nil, "Add a node to the configuration on all members"},
+		{"POST", "/v1/nodes/invite", InviteNode{}, JoinToken{}, "Create an invitation token that lets one node join"},
+		{"DELETE", "/v1/nodes/{name}", RemoveNode{}, nil, "Remove a node that is not currently a member"},
+		{"POST", "/v1/nodes/{name}/fence", Fence{}, Fencing{}, "Fence a node and wait for the result"},
+		{"POST", "/v1/nodes/{name}/confirm", ConfirmOff{}, nil, "Manually confirm that a node is powered off"},
+		{"POST", "/v1/nodes/{name}/kill", Kill{}, nil, "Terminate a member's daemon immediately"},
+		{"DELETE", "/v1/fencing", ForgetFencing{}, nil, "Clear completed entries from the fencing history"},
+		{"POST", "/v1/leave", Leave{}, nil, "Stop this node's resources and leave the cluster"},
+		{"POST", "/v1/quorum", ChangeVotes{}, nil, "Change quorum settings at run time: expected votes, node votes, the quorum device, or wait_for_all"},
+		{"POST", "/v1/device", JoinWitness{}, nil, "Add a \"mainstay witness\" server as the quorum device"},
+		{"DELETE", "/v1/device", RemoveDevice{}, nil, "Remove the quorum device from the configuration"},
+		{"GET", "/v1/config", ReadConfig{}, ConfigFile{}, "Get the configuration file that this node is using"},
+		{"POST", "/v1/reload", Reload{}, nil, "Distribute this node's current configuration file to all members"},
+		{"POST", "/v1/rekey", Rekey{}, nil, "Replace the authentication key on all members while the cluster is running"},
+		{"GET", "/v1/lost", ListLost{}, []Lost{}, "List configurations that were superseded when partitions merged"},
+		{"GET", "/v1/lost/{name}", ReadLost{}, LostCIB{}, "Get a superseded configuration and the version from which it diverged"},
+		{"DELETE", "/v1/lost/{name}", DropLost{}, nil, "Discard a superseded configuration on all members"},
+		{"POST", "/v1/secrets", KeepSecrets{}, nil, "Store secret resource parameters on all members; secrets are never returned"},
+		{"GET", "/v1/tickets", ReadTickets{}, Tickets{}, "List each ticket's site and lease, and the reachable booth members"},
+		{"GET", "/v1/tickets/{name}/{action}", ForeseeTicket{}, TicketPlan{}, "Preview what each site would do after a grant, revoke or move"},
+		{"POST", "/v1/tickets/{name}/{action}", ChangeTicket{}, nil, "Grant, revoke or move a ticket; returns 504 after 45 s while the change continues"},
+		{"POST", "/v1/console/links", InviteUser{}, Invitation{}, "Create a single-use console login link for the calling user"},
+		{"GET", "/v1/console/authority", ReadAuthority{}, Authority{}, "Get the console's CA certificate"},
+		{"POST", "/v1/session", LogIn{}, Session{}, "Log in to the console"},
+		{"GET", "/v1/session", ReadSession{}, Session{}, "Get the user and permissions of the current session"},
+		{"DELETE", "/v1/session", LogOut{}, nil, "Log out of the current session on all nodes"},
+		{"DELETE", "/v1/sessions/{id}", EndSession{}, nil, "Revoke a session on all nodes"},
+		{"POST", "/v1/credentials", IssueCredential{}, Issued{}, "Issue a client certificate, token or share link for the calling user (Unix socket only)"},
+		{"GET", "/v1/credentials", ListCredentials{}, []Credential{}, "List valid accounts, certificates, tokens and share links"},
+		{"DELETE", "/v1/credentials/{id}", RevokeCredential{}, nil, "Revoke a credential and its sessions on all nodes"},
+		{"POST", "/v1/accounts", AddAccount{}, Issued{}, "Add a console account to the cluster (Unix socket only)"},
+		{"POST", "/v1/accounts/{name}/password", SetPassword{}, nil, "Set an account's password and revoke its sessions (Unix socket only)"},
+		{"DELETE", "/v1/accounts/{name}", RemoveAccount{}, nil, "Remove an account and revoke its sessions"},
+		{"POST", "/v1/clusters", AddCluster{}, nil, "Add another cluster to the console"},
+		{"GET", "/v1/clusters", ListClusters{}, []OtherCluster{}, "List the other clusters shown in the console"},
+		{"DELETE", "/v1/clusters/{id}", RemoveCluster{}, nil, "Remove a cluster from the console"},
+		{"GET", "/v1/log", ReadLog{}, []Deed{}, "Get the audit log of changes and logins, newest first"},
 	}
 }
 
@@ -80,27 +80,27 @@ func Routes() []Route {
 // Routes, which it passes on to its node.
 func ConsoleRoutes() []Route {
 	return []Route{
-		{"GET", "/v1/overview", ReadOverview{}, Overview{}, "The state of the cluster as the first screen tells it"},
-		{"GET", "/v1/explain/{resource}", Explain{}, Explanation{}, "Why a resource is where it is, and what would move it"},
-		{"POST", "/v1/plans", MakePlan{}, Plan{}, "Foretell the effect of a command, a text or a fault, and how long each service would be away"},
-		{"POST", "/v1/plans/{id}/apply", ApplyPlan{}, Applied{}, "Carry out a plan; 409 with the new plan if it would do something else by now"},
-		{"GET", "/v1/survival", ReadSurvival{}, Survival{}, "The cost of each node's death, as things stand now"},
-		{"GET", "/v1/timings/{resource}", ReadTimings{}, []Timing{}, "How long a resource's operations took, newest first"},
-		{"GET", "/v1/agents", ListAgents{}, []string{}, "The agents that are installed on the node"},
-		{"GET", "/v1/agents/{name}", ReadAgent{}, Agent{}, "An agent's description and parameters"},
-		{"GET", "/v1/forms", ReadForms{}, Forms{}, "The parts of each kind of object of a configuration, and recipes for whole services"},
-		{"GET", "/v1/completions", Complete{}, []string{}, "How a command line may go on: candidates for its last word"},
-		{"POST", "/v1/rehearsals", Rehearse{}, Rehearsal{}, "Play every fault on a copy of the cluster"},
-		{"GET", "/v1/rehearsals/{id}", ReadRehearsal{}, Rehearsal{}, "How far a rehearsal is, and what came out"},
-		{"DELETE", "/v1/rehearsals/{id}", EndRehearsal{}, nil, "End a rehearsal"},
-		{"POST", "/v1/text", Translate{}, Translated{}, "Turn crm text into XML or back, with what is wrong by line"},
-		{"GET", "/v1/moments/{key}", ReadMoment{}, Moment{}, "The state of the cluster at a past moment"},
-		{"GET", "/v1/difference", Compare{}, Difference{}, "The changes between two moments"},
-		{"GET", "/v1/report", MakeReport{}, ReportFile{}, "A report for support: configuration, state and history"},
-		{"POST", "/v1/reports", OpenReport{}, OpenedReport{}, "Open a report of any cluster"},
-		{"GET", "/v1/reports/{id}", ReadReport{}, OpenedReport{}, "The transitions of an opened report"},
-		{"GET", "/v1/summary", ReadSummary{}, Summary{}, "The state of the cluster in a few lines"},
-		{"GET", "/v1/clusters/{id}/summary", ReadSummaryOf{}, Summary{}, "The same of another cluster"},
+		{"GET", "/v1/overview", ReadOverview{}, Overview{}, "Get the cluster state shown on the console's overview page"},
+		{"GET", "/v1/explain/{resource}", Explain{}, Explanation{}, "Explain a resource's placement and what would change it"},
+		{"POST", "/v1/plans", MakePlan{}, Plan{}, "Preview the effect of a command, configuration text or failure, including each resource's expected downtime"},
+		{"POST", "/v1/plans/{id}/apply", ApplyPlan{}, Applied{}, "Apply a plan; returns 409 with a new plan if its effect has changed"},
+		{"GET", "/v1/survival", ReadSurvival{}, Survival{}, "Predict the impact of each node's failure in the current state"},
+		{"GET", "/v1/timings/{resource}", ReadTimings{}, []Timing{}, "List the durations of a resource's operations, newest first"},
+		{"GET", "/v1/agents", ListAgents{}, []string{}, "List the agents installed on this node"},
+		{"GET", "/v1/agents/{name}", ReadAgent{}, Agent{}, "Get an agent's description and parameters"},
+		{"GET", "/v1/forms", ReadForms{}, Forms{}, "Get the form fields for each type of configuration object, and templates for complete services"},
+		{"GET", "/v1/completions", Complete{}, []string{}, "List completions for the last word of a command line"},
+		{"POST", "/v1/rehearsals", Rehearse{}, Rehearsal{}, "Start a rehearsal, which simulates each failure on a copy of the cluster"},
+		{"GET", "/v1/rehearsals/{id}", ReadRehearsal{}, Rehearsal{}, "Get the progress and results of a rehearsal"},
+		{"DELETE", "/v1/rehearsals/{id}", EndRehearsal{}, nil, "Stop a rehearsal"},
+		{"POST", "/v1/text", Translate{}, Translated{}, "Convert between crm syntax and XML, reporting errors by line"},
+		{"GET", "/v1/moments/{key}", ReadMoment{}, Moment{}, "Get the cluster state at a past point in time"},
+		{"GET", "/v1/difference", Compare{}, Difference{}, "Compare two points in time"},
+		{"GET", "/v1/report", MakeReport{}, ReportFile{}, "Create a support report with configuration, state and history"},
+		{"POST", "/v1/reports", OpenReport{}, OpenedReport{}, "Open a support report from any cluster"},
+		{"GET", "/v1/reports/{id}", ReadReport{}, OpenedReport{}, "List the transitions in an opened report"},
+		{"GET", "/v1/summary", ReadSummary{}, Summary{}, "Get a short summary of the cluster state"},
+		{"GET", "/v1/clusters/{id}/summary", ReadSummaryOf{}, Summary{}, "Get a short summary of another cluster's state"},
 	}
 }
 
@@ -119,7 +119,7 @@ func RouteOf(r Request) (Route, error) {
 			return way, nil
 		}
 	}
-	return Route{}, fmt.Errorf("no route for a request %T with these fields", r)
+	return Route{}, fmt.Errorf("no route matches request %T with these fields", r)
 }
 
 // Body tells whether a request has fields that travel in the body.
@@ -182,11 +182,11 @@ func Fill(r any, value func(name string, path bool) string) error {
 				n, err = 0, nil
 			}
 			if err != nil || n < 0 {
-				return Problemf(Invalid, "%s %q: want a number", name, text)
+				return Problemf(Invalid, "invalid %s %q: expected a number", name, text)
 			}
 			f.SetInt(int64(n))
 		default:
-			panic("ops: a field of kind " + f.Kind().String() + " in a URL")
+			panic("ops: unsupported field kind " + f.Kind().String() + " in a URL")
 		}
 	}
 	return nil

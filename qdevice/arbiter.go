@@ -206,7 +206,7 @@ func (a *Arbiter) tick() {
 	for _, c := range slices.Clone(a.clients) {
 		if a.now >= c.deadline() {
 			if c.up {
-				a.emit(Note{true, fmt.Sprintf("cluster %s: node %s is silent and given up", c.cluster, c.node)})
+				a.emit(Note{true, fmt.Sprintf("cluster %s: node %s is not responding; disconnecting it", c.cluster, c.node)})
 			}
 			a.drop(c)
 		}

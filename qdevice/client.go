@@ -275,7 +275,7 @@ func (c *Client) tick() {
 		}
 	case Dialing, Greeting, Securing, Joining:
 		if c.now >= c.giveUp {
-			c.hangup("no answer in " + c.cfg.ConnectTimeout.String())
+			c.hangup("no response within " + c.cfg.ConnectTimeout.String())
 		}
 	case Up:
 		c.tickUp()
@@ -284,7 +284,7 @@ func (c *Client) tick() {
 
 func (c *Client) tickUp() {
 	if len(c.echoes) > 0 && c.now >= c.echoes[0]+c.cfg.Heartbeat*hangShare/10 {
-		c.hangup("heartbeats are not answered")
+		c.hangup("no response to heartbeats")
 		return
 	}
 	if c.now >= c.echoAt {
@@ -360,7 +360,7 @@ func (c *Client) lost(why string) {
 	c.say(NoVote, 0)
 	if why != c.failed {
 		c.failed = why
-		c.emit(Note{true, "the quorum device is not reached: " + why})
+		c.emit(Note{true, "cannot reach the quorum device server: " + why})
 	}
 }
 
@@ -445,7 +445,7 @@ func (c *Client) reconfigure(cfg ClientConfig) {
 	same := was
 	same.Nodes, same.Version = c.cfg.Nodes, c.cfg.Version
 	if !same.equal(c.cfg) && c.state != Idle && c.state != Retrying {
-		c.hangup("its settings changed")
+		c.hangup("the quorum device settings changed")
 		c.retryAt = c.now
 		return
 	}

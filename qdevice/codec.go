@@ -19,7 +19,7 @@ const (
 const MaxMessage = 32768
 
 // ErrTooLong says that a message is longer than MaxMessage.
-var ErrTooLong = errors.New("qdevice: a message is too long")
+var ErrTooLong = errors.New("qdevice: message is too long")
 
 // Append writes a message behind dst. Options are in the order of their numbers.
 func (m *Message) Append(dst []byte) []byte {
@@ -148,11 +148,11 @@ func Cut(stream []byte) (m Message, n int, err error) {
 func each(list []byte, f func(o Option, value []byte) error) error {
 	for len(list) > 0 {
 		if len(list) < optHeader {
-			return errors.New("qdevice: an option is cut off")
+			return errors.New("qdevice: truncated option")
 		}
 		o, size := Option(binary.BigEndian.Uint16(list)), int(binary.BigEndian.Uint16(list[2:]))
 		if len(list) < optHeader+size {
-			return fmt.Errorf("qdevice: option %d is cut off", o)
+			return fmt.Errorf("qdevice: option %d is truncated", o)
 		}
 		if err := f(o, list[optHeader:optHeader+size]); err != nil {
 			return err
@@ -185,7 +185,7 @@ func sizes(o Option) (bytes int, fixed bool) {
 // have more.
 func (m *Message) read(o Option, v []byte) error {
 	if want, fixed := sizes(o); fixed && len(v) != want {
-		return fmt.Errorf("qdevice: option %d has %d bytes, want %d", o, len(v), want)
+		return fmt.Errorf("qdevice: option %d has %d bytes, expected %d", o, len(v), want)
 	}
 	if o >= options {
 		return nil
@@ -250,14 +250,14 @@ func (m *Message) readByte(o Option, b byte) error {
 	case OptKeepActive:
 		m.KeepActive = b == 1
 	case OptNodeState:
-		return errors.New("qdevice: a node state outside of a node")
+		return errors.New("qdevice: node state option outside a node entry")
 	}
-	return within("yes or no", b, 0, 1)
+	return within("boolean", b, 0, 1)
 }
 
 func within(what string, b, lo, hi byte) error {
 	if b < lo || b > hi {
-		return fmt.Errorf("qdevice: %s has the value %d", what, b)
+		return fmt.Errorf("qdevice: invalid %s value %d", what, b)
 	}
 	return nil
 }
@@ -291,7 +291,7 @@ func (m *Message) readNode(v []byte) error {
 	var n NodeInfo
 	err := each(v, func(o Option, v []byte) error {
 		if want, fixed := sizes(o); fixed && len(v) != want {
-			return fmt.Errorf("qdevice: option %d of a node has %d bytes, want %d", o, len(v), want)
+			return fmt.Errorf("qdevice: node option %d has %d bytes, expected %d", o, len(v), want)
 		}
 		switch o {
 		case OptNode:
@@ -305,7 +305,7 @@ func (m *Message) readNode(v []byte) error {
 		return nil
 	})
 	if err == nil && n.Node == 0 {
-		err = errors.New("qdevice: a node without a number")
+		err = errors.New("qdevice: node entry has no node ID")
 	}
 	m.Nodes = append(m.Nodes, n)
 	return err

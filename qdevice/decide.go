@@ -41,7 +41,7 @@ func (a *Arbiter) crown(k *cluster) {
 	g := Grant{k.name, k.ring, k.winners, k.grant.Heartbeat}
 	if g.Ring != k.grant.Ring || !slices.Equal(g.Members, k.grant.Members) {
 		k.grant = g
-		a.emit(Note{false, fmt.Sprintf("cluster %s: the vote goes to %v (ring %s)", k.name, k.winners, k.ring)})
+		a.emit(Note{false, fmt.Sprintf("cluster %s: vote granted to %v (ring %s)", k.name, k.winners, k.ring)})
 		a.keep()
 	}
 	for _, c := range clients {

@@ -38,7 +38,7 @@ func (a *Arbiter) refuse(c *client, m *Message, code ErrorCode) {
 		r = r.With(OptSeq)
 	}
 	a.reply(c, r)
-	a.emit(Note{true, fmt.Sprintf("cluster %s, node %s: refused: %s", c.cluster, c.node, code)})
+	a.emit(Note{true, fmt.Sprintf("cluster %s, node %s: request rejected: %s", c.cluster, c.node, code)})
 	a.drop(c)
 }
 
@@ -109,7 +109,7 @@ func (a *Arbiter) preinit(c *client, m *Message) ErrorCode {
 // known takes what the certificate says.
 func (a *Arbiter) known(c *client, cluster string) {
 	if c.cluster != cluster || cluster == "" {
-		a.emit(Note{true, fmt.Sprintf("a node says that it is of cluster %s, but its certificate is for %q", c.cluster, cluster)})
+		a.emit(Note{true, fmt.Sprintf("a node claims to belong to cluster %s, but its certificate is for %q", c.cluster, cluster)})
 		a.drop(c)
 		return
 	}
@@ -155,7 +155,7 @@ func (a *Arbiter) init(c *client, m *Message) ErrorCode {
 		r = r.With(OptSeq)
 	}
 	a.reply(c, r)
-	a.emit(Note{false, fmt.Sprintf("cluster %s: node %s is here", c.cluster, c.node)})
+	a.emit(Note{false, fmt.Sprintf("cluster %s: node %s connected", c.cluster, c.node)})
 	return NoError
 }
 

@@ -259,13 +259,13 @@ const (
 
 // String says it to people.
 func (c ErrorCode) String() string {
-	texts := []string{"no error", "a message that it needs is not supported", "an option that it needs is not supported",
-		"it wants TLS", "it does not support the message", "the message is too long", "preinit has to come first",
-		"an option is missing", "the message comes at the wrong time", "the message is malformed", "it has an error of its own",
-		"init has to come first", "it does not support the algorithm", "it does not accept the heartbeat interval",
-		"the algorithm does not know the message", "other nodes of the cluster have another tie breaker",
-		"other nodes of the cluster have another algorithm", "a node of the same cluster name and number is connected already",
-		"it does not accept the list of nodes", "it does not accept the list of members"}
+	texts := []string{"no error", "a required message type is not supported", "a required option is not supported",
+		"TLS is required", "unsupported message type", "message too long", "preinit must be sent first",
+		"a required option is missing", "unexpected message", "malformed message", "internal server error",
+		"init must be sent first", "unsupported algorithm", "invalid heartbeat interval",
+		"the algorithm does not support this message", "the tie breaker differs from that of other cluster nodes",
+		"the algorithm differs from that of other cluster nodes", "a node with the same cluster name and node ID is already connected",
+		"invalid configured node list", "invalid membership list"}
 	if int(c) < len(texts) {
 		return texts[c]
 	}

@@ -20,7 +20,7 @@ func (c *Client) data(b []byte) {
 		}
 		c.stream = c.stream[n:]
 		if c.state == Securing {
-			c.hangup("it speaks before TLS is agreed on")
+			c.hangup("the server sent data before the TLS handshake completed")
 			return
 		}
 		c.message(&m)
@@ -31,13 +31,13 @@ func (c *Client) data(b []byte) {
 func (c *Client) message(m *Message) {
 	switch {
 	case m.Type == ServerError:
-		c.hangup("it says: " + m.Error.String())
+		c.hangup("the server returned an error: " + m.Error.String())
 	case m.Type == PreinitReply && c.state == Greeting:
 		c.greeted(m)
 	case m.Type == InitReply && c.state == Joining:
 		c.joined(m)
 	case c.state != Up:
-		c.hangup(fmt.Sprintf("%s while %s", m.Type, c.state))
+		c.hangup(fmt.Sprintf("unexpected %s message in state %s", m.Type, c.state))
 	case m.Type == EchoReply:
 		c.echoed(m.Seq)
 	case m.Type == EchoRequest:
@@ -57,11 +57,11 @@ func (c *Client) greeted(m *Message) {
 	want := c.cfg.TLS != TLSOff && c.cfg.Certificate
 	switch {
 	case c.cfg.TLS == TLSRequired && m.TLS == TLSOff:
-		c.hangup("it offers no TLS, and tls: required asks for it")
+		c.hangup("the server does not offer TLS, but tls: required is set")
 	case c.cfg.TLS != TLSOff && m.TLS != TLSOff && !want, c.cfg.TLS == TLSRequired && !want:
-		c.hangup("it offers TLS, but this node has no certificate for it: put one there and run \"mainstay cluster reload\", or write tls: off")
+		c.hangup("the server offers TLS, but this node has no client certificate: install one and run \"mainstay cluster reload\", or set tls: off")
 	case m.TLS == TLSRequired && !want:
-		c.hangup("it wants TLS, and the configuration says tls: off")
+		c.hangup("the server requires TLS, but tls: off is set")
 	case m.TLS != TLSOff && want:
 		c.plain = false
 		c.request(Message{Type: StartTLS})
@@ -89,11 +89,11 @@ func (c *Client) join() {
 // joined sends what the arbiter decides by.
 func (c *Client) joined(m *Message) {
 	if m.Error != NoError {
-		c.hangup("it says: " + m.Error.String())
+		c.hangup("the server returned an error: " + m.Error.String())
 		return
 	}
 	if !slices.Contains(m.Algorithms, c.cfg.Algorithm) {
-		c.hangup("it does not offer the algorithm " + c.cfg.Algorithm.String())
+		c.hangup("the server does not support the algorithm " + c.cfg.Algorithm.String())
 		return
 	}
 	c.state, c.echo, c.echoes, c.list = Up, 0, nil, Message{}
@@ -103,7 +103,7 @@ func (c *Client) joined(m *Message) {
 	if c.plain {
 		way = "without TLS"
 	}
-	c.emit(Note{false, "the quorum device is reached, " + way})
+	c.emit(Note{false, "connected to the quorum device server " + way})
 	if slices.Contains(m.Options, OptKeepActive) {
 		c.request(Message{Type: SetOption, KeepActive: c.cfg.KeepActive}.With(OptKeepActive))
 	}
@@ -131,7 +131,7 @@ func (c *Client) echoed(seq uint32) {
 // answered: what a node finds in its buffers after a pause counts for nothing.
 func (c *Client) voted(m *Message, confirm uint32) {
 	if m.Has(OptError) && m.Error != NoError {
-		c.hangup("it says: " + m.Error.String())
+		c.hangup("the server returned an error: " + m.Error.String())
 		return
 	}
 	current := !m.Has(OptRing) || m.Ring == c.view.Ring

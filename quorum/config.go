@@ -26,34 +26,34 @@ func (c Config) Validate() []error {
 			errs = append(errs, fmt.Errorf("quorum: "+format, args...))
 		}
 	}
-	bad(c.Self == 0, "the id of this node is 0")
-	bad(c.ExpectedVotes < 0, "expected_votes is %d, want 1 or more", c.ExpectedVotes)
-	bad(len(c.Nodes) == 0 && c.ExpectedVotes == 0, "neither a nodelist nor expected_votes: one of them must tell how many votes there are")
+	bad(c.Self == 0, "this node's ID must not be 0")
+	bad(c.ExpectedVotes < 0, "expected_votes is %d, but must be at least 1", c.ExpectedVotes)
+	bad(len(c.Nodes) == 0 && c.ExpectedVotes == 0, "either a nodelist or expected_votes is required")
 	sum, asymmetric := 0, false
 	for i, n := range c.Nodes {
-		bad(n.ID == 0, "a node of the nodelist has no nodeid")
-		bad(n.Votes < 0, "quorum_votes of node %d is %d, want 0 or more", n.ID, n.Votes)
-		bad(slices.ContainsFunc(c.Nodes[:i], func(o Node) bool { return o.ID == n.ID }), "node %d is twice in the nodelist", n.ID)
+		bad(n.ID == 0, "a node in the nodelist has no nodeid")
+		bad(n.Votes < 0, "quorum_votes of node %d is %d, but must not be negative", n.ID, n.Votes)
+		bad(slices.ContainsFunc(c.Nodes[:i], func(o Node) bool { return o.ID == n.ID }), "node %d appears twice in the nodelist", n.ID)
 		sum += n.Votes
 		asymmetric = asymmetric || n.Votes != 1
 	}
-	bad(len(c.Nodes) > 0 && sum == 0, "no node has a vote: give quorum_votes to some")
-	bad(c.Votes != nil && *c.Votes < 0, "votes is %d, want 0 or more", deref(c.Votes))
+	bad(len(c.Nodes) > 0 && sum == 0, "no node has a vote: set quorum_votes on at least one node")
+	bad(c.Votes != nil && *c.Votes < 0, "votes is %d, but must not be negative", deref(c.Votes))
 	expected := c.configuredExpected()
-	bad(c.TwoNode && (expected != 2 || len(c.Nodes) > 2), "two_node needs expected_votes to be 2 (it is %d) and two nodes in the nodelist (there are %d)", expected, len(c.Nodes))
-	bad(c.TwoNode && c.AutoTieBreaker, "two_node and auto_tie_breaker exclude each other: two_node leaves the decision to fencing")
-	bad(c.TwoNode && c.LastManStanding, "two_node and last_man_standing exclude each other: two_node lets the last of two stand already")
-	bad(c.TwoNode && c.Device, "two_node and device exclude each other: with a device, leave two_node out")
-	bad(c.LastManStanding && asymmetric, "last_man_standing needs quorum_votes of every node to be 1")
-	bad(c.LastManStanding && c.Device, "last_man_standing and device exclude each other")
-	bad(c.AutoTieBreaker && c.Device, "auto_tie_breaker and device exclude each other")
-	bad(!c.AutoTieBreaker && c.TieBreaker != Lowest, "auto_tie_breaker_node is of no use without auto_tie_breaker")
-	bad(c.TieBreaker == Listed && len(c.TieBreakerNodes) == 0, "auto_tie_breaker_node names no node: want lowest, highest or node ids")
-	bad(c.Window < 0, "last_man_standing_window is %v, want more than 0", c.Window)
-	bad(c.Device && c.DeviceVotes < 0, "device.votes is %d, want 0 or more", c.DeviceVotes)
+	bad(c.TwoNode && (expected != 2 || len(c.Nodes) > 2), "two_node requires expected_votes to be 2 (found %d) and two nodes in the nodelist (found %d)", expected, len(c.Nodes))
+	bad(c.TwoNode && c.AutoTieBreaker, "two_node and auto_tie_breaker are mutually exclusive: with two_node, fencing breaks the tie")
+	bad(c.TwoNode && c.LastManStanding, "two_node and last_man_standing are mutually exclusive: two_node already lets a single node keep quorum")
+	bad(c.TwoNode && c.Device, "two_node and device are mutually exclusive: remove two_node when using a quorum device")
+	bad(c.LastManStanding && asymmetric, "last_man_standing requires quorum_votes to be 1 on every node")
+	bad(c.LastManStanding && c.Device, "last_man_standing and device are mutually exclusive")
+	bad(c.AutoTieBreaker && c.Device, "auto_tie_breaker and device are mutually exclusive")
+	bad(!c.AutoTieBreaker && c.TieBreaker != Lowest, "auto_tie_breaker_node requires auto_tie_breaker")
+	bad(c.TieBreaker == Listed && len(c.TieBreakerNodes) == 0, "auto_tie_breaker_node lists no nodes: expected lowest, highest or node IDs")
+	bad(c.Window < 0, "last_man_standing_window is %v, but must be greater than 0", c.Window)
+	bad(c.Device && c.DeviceVotes < 0, "device.votes is %d, but must not be negative", c.DeviceVotes)
 	for _, id := range c.TieBreakerNodes {
 		known := slices.ContainsFunc(c.Nodes, func(n Node) bool { return n.ID == id })
-		bad(len(c.Nodes) > 0 && !known, "auto_tie_breaker_node names node %d, which is not in the nodelist", id)
+		bad(len(c.Nodes) > 0 && !known, "auto_tie_breaker_node refers to node %d, which is not in the nodelist", id)
 	}
 	return errs
 }
@@ -62,13 +62,13 @@ func (c Config) Validate() []error {
 func (c Config) Warnings() []string {
 	var out []string
 	if c.LastManStanding && !c.waitForAll() {
-		out = append(out, "quorum: last_man_standing without wait_for_all: a part that starts alone may count itself down to a cluster; set wait_for_all: 1")
+		out = append(out, "quorum: last_man_standing without wait_for_all: a partition that starts alone could lower its expected votes and gain quorum; set wait_for_all: 1")
 	}
 	if c.TwoNode && !c.waitForAll() {
-		out = append(out, "quorum: two_node with wait_for_all: 0: two nodes that start without seeing each other fence each other; leave wait_for_all out")
+		out = append(out, "quorum: two_node with wait_for_all: 0: two nodes that start without contact will fence each other; remove wait_for_all")
 	}
 	if c.AllowDownscale {
-		out = append(out, "quorum: allow_downscale counts on nodes being stopped one after the other; see expected_votes_tracking")
+		out = append(out, "quorum: allow_downscale assumes that nodes are stopped one at a time; see expected_votes_tracking")
 	}
 	return out
 }

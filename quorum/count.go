@@ -73,11 +73,11 @@ func (m *Machine) CheckExpected(n int) error {
 	votes := m.votes()
 	switch {
 	case n < 1:
-		return fmt.Errorf("expected votes %d: want 1 or more", n)
+		return fmt.Errorf("invalid expected votes %d: must be at least 1", n)
 	case n < votes:
-		return fmt.Errorf("expected votes %d: the members present have %d already", n, votes)
+		return fmt.Errorf("invalid expected votes %d: the current members already have %d votes", n, votes)
 	case n/2+1 > max(votes, m.state.Votes):
-		return fmt.Errorf("expected votes %d: %d would be needed and only %d are present, so that the cluster would lose its quorum", n, n/2+1, votes)
+		return fmt.Errorf("cannot set expected votes to %d: the cluster would lose quorum (%d votes needed, %d present)", n, n/2+1, votes)
 	}
 	return nil
 }
@@ -173,11 +173,11 @@ func (m *Machine) conclude() State {
 	}
 	switch {
 	case len(m.members) == 0:
-		s.WhyNot = "there is no view of the members yet"
+		s.WhyNot = "no membership has formed yet"
 	case m.waiting:
-		s.WhyNot = fmt.Sprintf("wait_for_all: %d of %d votes were seen at once so far, %s; cancel waiting if the others cannot come", s.Votes, s.Expected, m.absent())
+		s.WhyNot = fmt.Sprintf("wait_for_all: %d of %d votes are present; %s; cancel the wait if the other nodes cannot join", s.Votes, s.Expected, m.absent())
 	case m.cfg.AllowDownscale && !m.allHeard():
-		s.WhyNot = "allow_downscale: the members are asked how many votes they expect"
+		s.WhyNot = "allow_downscale: waiting for the members to report their expected votes"
 	default:
 		s.Quorate = s.Votes >= s.Quorum || m.masterWins(s) || m.winsTie(s)
 		if s.Quorate {
@@ -259,9 +259,9 @@ func (m *Machine) absent() string {
 		}
 	}
 	if len(names) == 0 {
-		return "all known nodes are here"
+		return "all known nodes are present"
 	}
-	return "absent: node " + strings.Join(names, ", ")
+	return "missing: node " + strings.Join(names, ", ")
 }
 
 // shortage says why the votes are not enough.
@@ -269,17 +269,17 @@ func (m *Machine) shortage(s State) string {
 	why := fmt.Sprintf("%d of %d votes are present and %d are needed; %s", s.Votes, s.Expected, s.Quorum, m.absent())
 	if m.cfg.AutoTieBreaker && s.Votes*2 == s.Expected {
 		if b := m.agreedBreaker(); b != 0 {
-			return why + fmt.Sprintf("; half would do where the tie breaker is, which is node %d", b)
+			return why + fmt.Sprintf("; half of the votes is enough only for the partition with the tie-breaker node %d", b)
 		}
-		return why + "; half would do for nodes that were quorate before"
+		return why + "; half of the votes is enough only for nodes that already had quorum"
 	}
 	switch {
 	case m.pending(s):
-		why += "; the quorum device is asked"
+		why += "; waiting for the quorum device's vote"
 	case s.Device.Configured && !s.Device.Alive:
-		why += "; the quorum device is not reachable"
+		why += "; the quorum device is unreachable"
 	case s.Device.Configured && !s.Device.Cast:
-		why += "; the quorum device gives its vote to others or to nobody"
+		why += "; the quorum device is not voting for this partition"
 	}
 	return why
 }

@@ -29,15 +29,15 @@ func DecodeFile(file []byte) (*cib.Elem, error) {
 		sum := sha256.Sum256(doc)
 		want := seal + hex.EncodeToString(sum[:]) + " -->"
 		if got := string(bytes.TrimSpace(file[at:])); got != want {
-			return nil, fmt.Errorf("the file is damaged: its digest does not match its content")
+			return nil, fmt.Errorf("the file is corrupt: its digest does not match its content")
 		}
 	}
 	root, err := cib.Parse(doc)
 	if err != nil {
-		return nil, fmt.Errorf("the file is damaged: %w", err)
+		return nil, fmt.Errorf("the file is corrupt: %w", err)
 	}
 	if root.Name() != "cib" {
-		return nil, fmt.Errorf("the file holds <%s>, not <cib>", root.Name())
+		return nil, fmt.Errorf("the file's root element is <%s>, expected <cib>", root.Name())
 	}
 	if root.Child("status") == nil {
 		root = root.Append(cib.New("status"))

@@ -74,7 +74,7 @@ func (k Kept) regain(judge func(*cib.Elem, time.Duration) *cib.Elem, after time.
 	}
 	e, err := cib.Parse([]byte(k.Tickets))
 	if err != nil {
-		panic("replica: tickets that were read do not parse: " + err.Error())
+		panic("replica: cannot parse the saved tickets: " + err.Error())
 	}
 	k.Tickets = string(judge(e, after).AppendXML(nil, false))
 	return &k

@@ -144,7 +144,7 @@ type NoQuorumError struct{}
 
 // Error implements error.
 func (*NoQuorumError) Error() string {
-	return "this partition has no quorum, so the others may have gone on without it and the change would give way to theirs"
+	return "this partition has no quorum, so the change could be superseded by the configuration of a quorate partition"
 }
 
 // mayChange tells whether an update may change what members without quorum cannot

@@ -121,7 +121,7 @@ func (r *Replica) graft(ns *cib.Elem, name, xml string) *cib.Elem {
 	if xml != "" {
 		e, err := r.cfg.Shared.parse(xml)
 		if err != nil {
-			panic("replica: a member's head holds broken XML: " + err.Error())
+			panic("replica: a member's CIB header contains invalid XML: " + err.Error())
 		}
 		kid = e
 	}

@@ -38,7 +38,7 @@ func (r *Replica) written(in Written) []Effect {
 	if in.Err != nil {
 		// A document that is not on disk is not acknowledged by this node; the write is tried again.
 		r.dirty, r.unsigned = r.dirty || !r.light, true
-		out := []Effect{Note{"error", fmt.Sprintf("the configuration could not be written to disk: %v", in.Err)}}
+		out := []Effect{Note{"error", fmt.Sprintf("cannot write the configuration to disk: %v", in.Err)}}
 		if r.sick[r.cfg.Self] == "" {
 			out = append(out, Multicast{Body: Persisted{Ring: r.view.Ring, Index: r.onDisk, Trouble: in.Err.Error()}})
 		}
@@ -93,7 +93,7 @@ func (r *Replica) answer(out []Effect) []Effect {
 		case w.index > safe:
 			left = append(left, w)
 		case short != nil && w.index > 0 && w.kept:
-			out = append(out, Answered{Seq: w.seq, Err: fmt.Errorf("the change is in force, but would not outlive a power loss of all: %w", short)})
+			out = append(out, Answered{Seq: w.seq, Err: fmt.Errorf("the change is in effect, but would be lost if all nodes lost power: %w", short)})
 		default:
 			out = append(out, Answered{Seq: w.seq, Version: w.version})
 		}
@@ -117,7 +117,7 @@ func (r *Replica) Writable() error {
 			who = append(who, r.nameOf(m)+" ("+t+")")
 		}
 	}
-	return fmt.Errorf("the disk cannot be written on %s; make room or repair it", strings.Join(who, " and "))
+	return fmt.Errorf("cannot write to the disk on %s; free up disk space or repair the disk", strings.Join(who, " and "))
 }
 
 // abandon answers the waiting clients when a view took on another CIB than the one
@@ -125,9 +125,9 @@ func (r *Replica) Writable() error {
 // nothing of the configuration was lost.
 func (r *Replica) abandon(out []Effect, status bool) []Effect {
 	if status {
-		return r.giveUp(out, "the members changed before all had the change, and it may be lost; look and try again", func(w wait) bool { return w.status })
+		return r.giveUp(out, "the membership changed before all nodes received the change, so it may be lost; check whether it was applied and try again", func(w wait) bool { return w.status })
 	}
-	return r.giveUp(out, "the partitions merged and the other side's configuration won; the change is kept with the lost configuration",
+	return r.giveUp(out, "the partitions merged and the other partition's configuration took precedence; the change is saved in the superseded configuration (see \"mainstay configure lost\")",
 		func(wait) bool { return true })
 }
 

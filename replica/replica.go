@@ -349,7 +349,7 @@ func (r *Replica) apply(u *Update) []Effect {
 		if u.Origin == r.cfg.Self && u.Seq != 0 {
 			return []Effect{Answered{Seq: u.Seq, Err: err}}
 		}
-		return []Effect{Note{"info", fmt.Sprintf("an update of node %s changed nothing: %v", u.Origin, err)}}
+		return []Effect{Note{"info", fmt.Sprintf("an update from node %s was not applied: %v", u.Origin, err)}}
 	}
 	r.root = root
 	r.saw(u)
@@ -464,7 +464,7 @@ type StaleError struct{ Base, Have cib.Version }
 
 // Error implements error.
 func (e *StaleError) Error() string {
-	return fmt.Sprintf("the configuration changed meanwhile: the edit was made against version %d.%d, it is now %d.%d; look at the change and try again",
+	return fmt.Sprintf("the configuration changed concurrently: the edit is based on version %d.%d, but the current version is %d.%d; review the changes and try again",
 		e.Base.AdminEpoch, e.Base.Epoch, e.Have.AdminEpoch, e.Have.Epoch)
 }
 

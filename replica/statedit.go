@@ -78,7 +78,7 @@ func nodeID(root *cib.Elem, name string) (string, bool) {
 func applyRecord(root *cib.Elem, r Record, parse func(string) (*cib.Elem, error)) (*cib.Elem, error) {
 	id, ok := nodeID(root, r.Node)
 	if !ok {
-		return nil, fmt.Errorf("operation record of %s: no node named %q", r.Rsc, r.Node)
+		return nil, fmt.Errorf("operation record of %s: node %q not found", r.Rsc, r.Node)
 	}
 	op, err := parse(r.Op)
 	if err != nil {
@@ -104,7 +104,7 @@ func applyRecord(root *cib.Elem, r Record, parse func(string) (*cib.Elem, error)
 func applyAttribute(root *cib.Elem, a Attribute) (*cib.Elem, error) {
 	id, ok := nodeID(root, a.Node)
 	if !ok {
-		return nil, fmt.Errorf("attribute %s: no node named %q", a.Name, a.Node)
+		return nil, fmt.Errorf("attribute %s: node %q not found", a.Name, a.Node)
 	}
 	set := a.Set
 	if set == "" {

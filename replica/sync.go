@@ -212,11 +212,11 @@ func (r *Replica) partFrom(in PartFrom) []Effect {
 	}
 	doc, err := io.ReadAll(flate.NewReader(bytes.NewReader(slices.Concat(r.parts...))))
 	if err != nil {
-		panic("replica: the CIB of node " + r.holder.String() + " does not decompress: " + err.Error())
+		panic("replica: the CIB from node " + r.holder.String() + " cannot be decompressed: " + err.Error())
 	}
 	root, err := cib.Parse(doc)
 	if err != nil {
-		panic("replica: the CIB of node " + r.holder.String() + " does not parse: " + err.Error())
+		panic("replica: the CIB from node " + r.holder.String() + " cannot be parsed: " + err.Error())
 	}
 	old := r.root
 	r.root = r.cfg.Shared.same(root)
@@ -225,7 +225,7 @@ func (r *Replica) partFrom(in PartFrom) []Effect {
 	r.lineage = won
 	if lost {
 		out = append(out, r.yield(old), Note{"warning", fmt.Sprintf(
-			"this node's configuration %s gave way to %s of %s; what was lost is kept",
+			"this node's configuration %s was superseded by %s from %s; a copy of it has been saved",
 			cib.VersionOf(old), cib.VersionOf(root), r.nameOf(r.holder))})
 		out = r.abandon(out, false)
 	} else {
@@ -254,7 +254,7 @@ func (r *Replica) agree(out []Effect, replaced bool) []Effect {
 	r.index, r.dirty = 1, r.dirty || replaced || config || !sameTickets(old, root)
 	r.lineage = r.lineage.add(root, false)
 	if r.yields() {
-		out = r.giveUp(out, "quorum was lost before all members had the change, and the others may go on without it; look and try again",
+		out = r.giveUp(out, "quorum was lost before all members received the change, so it may be lost; check whether it was applied and try again",
 			func(w wait) bool { return !w.force })
 	}
 	out = append(out,

@@ -71,7 +71,7 @@ func (m *Machine) strikeGuests(c *commit) {
 	for _, g := range m.gather.who {
 		p := m.peer(g.id)
 		if p != nil && p.joinAt >= m.gather.began && !m.cur.seats.hasID(g.id) && c.place(g.id) < 0 && p.shunUntil <= m.now {
-			m.strike(p, "it asked for a view and is not in it")
+			m.strike(p, "it asked to join but is not in the new membership")
 		}
 	}
 }
@@ -129,7 +129,7 @@ func (m *Machine) expected(p *peer, c *commit) {
 		return
 	}
 	m.highSeq = max(m.highSeq, c.ring.Seq)
-	m.startGather("a view is formed with this node: "+c.ring.String(), p)
+	m.startGather("a new membership includes this node: "+c.ring.String(), p)
 }
 
 // nextRound takes a commit token that came round to us again.

@@ -58,21 +58,21 @@ func (c Config) Validate() error {
 	c = c.withDefaults()
 	switch {
 	case c.Self == 0:
-		return fmt.Errorf("ring: node id of this node is 0")
+		return fmt.Errorf("ring: this node's ID must not be 0")
 	case slices.Contains(c.Nodes, 0):
-		return fmt.Errorf("ring: node id 0 among the nodes")
+		return fmt.Errorf("ring: the node list contains node ID 0")
 	case len(c.Nodes) > MaxMembers:
-		return fmt.Errorf("ring: %d nodes, want at most %d", len(c.Nodes), MaxMembers)
+		return fmt.Errorf("ring: %d nodes, but the limit is %d", len(c.Nodes), MaxMembers)
 	case c.Token < minToken:
-		return fmt.Errorf("ring: token %v, want at least %v", c.Token, minToken)
+		return fmt.Errorf("ring: token %v must be at least %v", c.Token, minToken)
 	case c.MTU < minMTU || c.MTU > maxMTU:
-		return fmt.Errorf("ring: mtu %d, want %d to %d", c.MTU, minMTU, maxMTU)
+		return fmt.Errorf("ring: mtu %d must be between %d and %d", c.MTU, minMTU, maxMTU)
 	case c.Hold >= c.Token:
-		return fmt.Errorf("ring: hold %v, want less than token %v", c.Hold, c.Token)
+		return fmt.Errorf("ring: hold %v must be less than token %v", c.Hold, c.Token)
 	case c.Retransmit >= c.Token:
-		return fmt.Errorf("ring: token_retransmit %v, want less than token %v", c.Retransmit, c.Token)
+		return fmt.Errorf("ring: token_retransmit %v must be less than token %v", c.Retransmit, c.Token)
 	case c.Window < 1 || c.MaxMessages < 1:
-		return fmt.Errorf("ring: window_size %d, max_messages %d: want at least 1", c.Window, c.MaxMessages)
+		return fmt.Errorf("ring: window_size %d and max_messages %d must be at least 1", c.Window, c.MaxMessages)
 	}
 	return nil
 }

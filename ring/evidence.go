@@ -102,7 +102,7 @@ func (m *Machine) strike(p *peer, why string) {
 	}
 	p.shunUntil = m.now + min(maxShun, long)
 	p.strikes++
-	m.note(Warning, "node is kept out: "+why, "node", p.id, "for", p.shunUntil-m.now)
+	m.note(Warning, "node temporarily excluded from the membership: "+why, "node", p.id, "for", p.shunUntil-m.now)
 }
 
 // needed tells whether those who are left without a peer are no majority. To be without
@@ -155,7 +155,7 @@ func (m *Machine) blocked(p *peer, theirs []member.NodeID, who []member.NodeID) 
 func (m *Machine) onSilence(id member.NodeID) {
 	if p := m.peer(id); p != nil && !p.silent {
 		p.silent = true
-		m.lost(p, "node is silent on every link")
+		m.lost(p, "node is not responding on any link")
 	}
 }
 
@@ -169,7 +169,7 @@ func (m *Machine) countFlap(s seat) {
 		return
 	}
 	if p.flapped(m.new(p)); p.flaps > 1 && !m.needed(p) {
-		m.strike(p, "it comes and goes")
+		m.strike(p, "it keeps joining and leaving")
 	}
 }
 
@@ -279,7 +279,7 @@ func (m *Machine) invite(id member.NodeID) {
 func (m *Machine) onUnreachable(id member.NodeID) {
 	if p := m.peer(id); p != nil && !p.refuses {
 		p.refuses = true
-		m.lost(p, "node refuses packets")
+		m.lost(p, "node is rejecting packets")
 	}
 }
 
@@ -291,7 +291,7 @@ func (m *Machine) onGoodbye(p *peer, g goodbye) {
 	p.inc = g.inc
 	if !p.left {
 		p.left = true
-		m.lost(p, "node leaves")
+		m.lost(p, "node is leaving")
 	}
 }
 
@@ -341,8 +341,8 @@ func (m *Machine) meet(p *peer, inc uint64) {
 			m.proposalChanged()
 		}
 	case m.memberOfRing(id) && known:
-		m.note(Info, "node was started anew", "node", id)
-		m.startGather("node was started anew")
+		m.note(Info, "node restarted", "node", id)
+		m.startGather("node restarted")
 	}
 }
 

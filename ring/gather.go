@@ -38,7 +38,7 @@ func (m *Machine) startGather(why string, appeared ...*peer) {
 		base = m.gather.who.alive()
 	}
 	if m.born != m.now || m.cur != nil {
-		m.note(Info, "members are gathered", "why", why, "state", m.state.String())
+		m.note(Info, "forming a new membership", "why", why, "state", m.state.String())
 	}
 	suspect := m.blame()
 	m.stats.Gathers++
@@ -146,7 +146,7 @@ func (m *Machine) onJoin(p *peer, j *join) {
 	}
 	m.highSeq = max(m.highSeq, j.ringSeq)
 	if m.state != Gathering {
-		m.startGather("node "+p.id.String()+" gathers", p)
+		m.startGather("node "+p.id.String()+" is forming a new membership", p)
 	}
 	m.absorb(p, j)
 }
@@ -188,7 +188,7 @@ func (m *Machine) absorb(p *peer, j *join) {
 	}
 	if p.id == m.gather.suspect && !j.paused {
 		m.gather.suspect = 0
-		m.strike(p, "it does not take the token")
+		m.strike(p, "it is not accepting the token")
 		m.fail(p)
 		m.proposalChanged()
 		m.checkConsensus()
@@ -318,13 +318,13 @@ func (m *Machine) noConsensus() {
 		m.checkConsensus()
 		return
 	}
-	guilty, why := m.idle(), "it does not take part in forming a view"
+	guilty, why := m.idle(), "it is not taking part in forming the membership"
 	if len(guilty) == 0 {
-		guilty, why = m.contested(), "there is no agreement about it"
+		guilty, why = m.contested(), "the other nodes disagree on whether it is reachable"
 	}
 	if len(guilty) == 0 {
 		if p := m.peer(m.gather.who.alive()[0].id); p != nil {
-			guilty, why = []*peer{p}, "it does not form the ring"
+			guilty, why = []*peer{p}, "it failed to form the ring"
 		}
 	}
 	for _, p := range guilty {

@@ -45,9 +45,9 @@ func (m *Machine) onPaused(in Paused) {
 	if !in.Missed {
 		return
 	}
-	m.note(Warning, "this process was paused", "for", in.For)
+	m.note(Warning, "the daemon stalled", "for", in.For)
 	m.paused = true
-	m.startGather("this process was paused")
+	m.startGather("the daemon stalled")
 	m.paused = false
 }
 
@@ -55,12 +55,12 @@ func (m *Machine) onPaused(in Paused) {
 func (m *Machine) onConfigure(c Config) {
 	c.Self, c.Incarnation, c.Seq, c.MTU = m.cfg.Self, m.cfg.Incarnation, m.cfg.Seq, m.cfg.MTU
 	if !slices.Contains(c.Nodes, c.Self) && len(c.Nodes) > 0 {
-		m.note(Warning, "this node is not configured any more and leaves")
+		m.note(Warning, "this node was removed from the configuration; leaving the cluster")
 		m.onLeave()
 		return
 	}
 	if err := c.Validate(); err != nil {
-		m.note(Error, "new configuration is not used", "error", err)
+		m.note(Error, "cannot apply the new configuration", "error", err)
 		return
 	}
 	for _, timer := range []int{timerToken, timerConsensus} {
@@ -87,7 +87,7 @@ const retireAfter = 50 * time.Millisecond
 func (m *Machine) retire() {
 	for _, p := range m.peers {
 		if p.retired && m.involved(p.id) {
-			m.startGather("a node was taken out of the configuration")
+			m.startGather("a node was removed from the configuration")
 			return
 		}
 	}

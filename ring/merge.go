@@ -69,7 +69,7 @@ func (m *Machine) onAnnounce(p *peer, a *announce) {
 	if m.blocked(p, a.claims, a.who) {
 		return
 	}
-	m.startGather("another view appeared: "+a.ring.String(), p)
+	m.startGather("discovered another partition: "+a.ring.String(), p)
 }
 
 // leftBehind gathers at once if a member of the view announces a later one in
@@ -86,7 +86,7 @@ func (m *Machine) leftBehind(p *peer, a *announce) {
 		}
 	}
 	m.highSeq = max(m.highSeq, a.ring.Seq)
-	m.startGather("the others went on without this node: "+a.ring.String(), p)
+	m.startGather("the other nodes formed a membership without this node: "+a.ring.String(), p)
 	m.gather.suspect = 0 // it was right not to take the token
 }
 

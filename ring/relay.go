@@ -71,8 +71,8 @@ func (m *Machine) relayAgain() {
 		return
 	}
 	if m.onProbation(r) {
-		m.strike(m.peer(r.to), "it does not take the token, again")
-		m.startGather("a node on probation does not take the token")
+		m.strike(m.peer(r.to), "it failed to accept the token again")
+		m.startGather("a previously excluded node is not accepting the token")
 		return
 	}
 	r.tries++

@@ -60,7 +60,7 @@ func (m *Machine) holdEnds() {
 // onSubmit takes a message to be sent.
 func (m *Machine) onSubmit(in Submit) {
 	if len(in.Payload) > MaxPayload {
-		m.note(Error, "message is too large and was dropped", "bytes", len(in.Payload), "limit", MaxPayload)
+		m.note(Error, "dropped a message that is too large", "bytes", len(in.Payload), "limit", MaxPayload)
 		return
 	}
 	m.stats.Submitted++

@@ -81,8 +81,8 @@ func (m *Machine) watchLag(p *peer, aru, seq uint64) {
 	}
 	if p.lagSeen++; m.now-p.lagSince > m.cfg.Tolerance+m.cfg.Token && p.lagSeen >= 10 {
 		p.lagSince = 0
-		m.strike(p, "it does not receive what is sent")
-		m.startGather("a member does not receive what is sent")
+		m.strike(p, "it is not receiving messages")
+		m.startGather("a member is not receiving messages")
 	}
 }
 
@@ -285,5 +285,5 @@ func (m *Machine) patience() time.Duration {
 // tokenLost gives the token up.
 func (m *Machine) tokenLost() {
 	m.stats.TokenLosses++
-	m.startGather("the token is lost")
+	m.startGather("the token was lost")
 }

@@ -35,7 +35,7 @@ func ParseEnvironment(text string) (map[string]string, error) {
 				vars[name], next = value, after
 				err = swallowedSetting(rest[:len(rest)-len(after)])
 			} else {
-				err = errors.New("a quote is not closed; add the closing quote")
+				err = errors.New("unterminated quote; add the closing quote")
 			}
 		}
 		if err != nil && first == nil {

@@ -55,9 +55,9 @@ func NewHeader(uuid [16]byte, sector int, t Timeouts) Header {
 
 // Errors of disks that hold something else.
 var (
-	ErrNoHeader = errors.New("there is no sbd header on it; \"sbd -d DEVICE create\" writes one, and overwrites what is there")
-	ErrNoSlot   = errors.New("it has no slot on this disk")
-	ErrFull     = errors.New("all slots are taken")
+	ErrNoHeader = errors.New("no SBD header found; \"sbd -d DEVICE create\" initializes the device and overwrites its contents")
+	ErrNoSlot   = errors.New("the node has no slot on this disk")
+	ErrFull     = errors.New("all slots are in use")
 )
 
 // ParseHeader reads the first sector of a disk whose sectors have a size.
@@ -66,14 +66,14 @@ func ParseHeader(b []byte, sector int) (Header, error) {
 		return Header{}, ErrNoHeader
 	}
 	if b[8] != major {
-		return Header{}, fmt.Errorf("its header has version %d, known is %d", b[8], major)
+		return Header{}, fmt.Errorf("unsupported SBD header version %d (expected %d)", b[8], major)
 	}
 	u := func(at int) uint32 { return binary.BigEndian.Uint32(b[at:]) }
 	sec := func(at int) time.Duration { return time.Duration(u(at)) * time.Second }
 	h := Header{Minor: b[0x20], UUID: [16]byte(b[0x21:0x31]), Slots: int(b[9]), SectorSize: int(u(0x0c)),
 		Timeouts: Timeouts{Watchdog: sec(0x10), Allocate: sec(0x14), Loop: sec(0x18), Msgwait: sec(0x1c)}}
 	if h.SectorSize != sector {
-		return Header{}, fmt.Errorf("its header speaks of sectors of %d bytes, the disk has %d", h.SectorSize, sector)
+		return Header{}, fmt.Errorf("the SBD header specifies a sector size of %d bytes, but the disk uses %d", h.SectorSize, sector)
 	}
 	return h, nil
 }
@@ -135,7 +135,7 @@ func ParseMessage(s string) (Message, error) {
 	if i := slices.Index(words, s); i >= 0 {
 		return Message(i), nil
 	}
-	return 0, fmt.Errorf("there is no message %q; the messages are %s", s, strings.Join(words, ", "))
+	return 0, fmt.Errorf("unknown message %q: expected one of %s", s, strings.Join(words, ", "))
 }
 
 // Fences tells whether a message ends the node that it is for.

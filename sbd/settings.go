@@ -64,7 +64,7 @@ func ReadSettings(get func(name string) string) (Settings, error) {
 	if d := get("SBD_WATCHDOG_DEV"); d != "" {
 		s.Watchdog = d
 	}
-	wrong := func(name, want string) error { return fmt.Errorf("%s is %q; want %s", name, get(name), want) }
+	wrong := func(name, want string) error { return fmt.Errorf("invalid %s %q: expected %s", name, get(name), want) }
 	if v := get("SBD_PACEMAKER"); v != "" {
 		yes, ok := truth(v)
 		if !ok {
@@ -133,7 +133,7 @@ func ParseEnding(s string) (Ending, error) {
 		case "crashdump":
 			e.Message = Crashdump
 		default:
-			return e, fmt.Errorf("%q is no timeout action; want flush or noflush, and reboot, off or crashdump, with a comma between them", s)
+			return e, fmt.Errorf("invalid timeout action %q: expected flush or noflush, and reboot, off or crashdump, separated by a comma", s)
 		}
 	}
 	return e, nil

@@ -44,11 +44,11 @@ func (p Pace) Beat() time.Duration { return min(p.Loop/2, p.Watchdog/4) }
 func (t Timeouts) Check() error {
 	switch {
 	case t.Watchdog < time.Second:
-		return fmt.Errorf("a watchdog timeout of %v cannot be kept; use at least 1 s, better %v", t.Watchdog, DefaultTimeouts().Watchdog)
+		return fmt.Errorf("a watchdog timeout of %v is too short; use at least 1 s (recommended: %v)", t.Watchdog, DefaultTimeouts().Watchdog)
 	case t.Loop < time.Second:
-		return fmt.Errorf("a loop timeout of %v cannot be kept; use %v", t.Loop, DefaultTimeouts().Loop)
+		return fmt.Errorf("a loop timeout of %v is too short; use %v", t.Loop, DefaultTimeouts().Loop)
 	case t.Msgwait < 2*t.Watchdog:
-		return fmt.Errorf("msgwait of %v is too short for a watchdog timeout of %v: the others would take over while the node may still run; "+
+		return fmt.Errorf("msgwait of %v is too short for a watchdog timeout of %v: other nodes could take over while the node is still running; "+
 			"use msgwait %v (-4 %d) or watchdog %v (-1 %d)", t.Msgwait, t.Watchdog, 2*t.Watchdog, 2*t.Watchdog/time.Second,
 			(t.Msgwait / 2).Truncate(time.Second), t.Msgwait/2/time.Second)
 	}
@@ -71,7 +71,7 @@ func (t Timeouts) StallWarning(tolerance time.Duration) string {
 func Agree(devices []string, headers []Header) (Timeouts, error) {
 	for i, h := range headers[1:] {
 		if h.Timeouts != headers[0].Timeouts {
-			return Timeouts{}, fmt.Errorf("%s has the timeouts %s, %s has %s; they must be the same on all disks: create one of them again",
+			return Timeouts{}, fmt.Errorf("timeouts differ between disks: %s has %s, but %s has %s; recreate one of them with matching timeouts",
 				devices[0], headers[0].Timeouts, devices[i+1], h.Timeouts)
 		}
 	}
@@ -93,7 +93,7 @@ func FenceTime(msgwait time.Duration) time.Duration {
 func MayStart(node string, devices []string, found []Mail, clean bool) error {
 	for i, m := range found {
 		if clean && m.Message.Fences() {
-			return fmt.Errorf("this node was fenced (%s from %s on %s), and SBD_STARTMODE=clean keeps it out; let it in with: sbd -d %s message %s clear",
+			return fmt.Errorf("this node was fenced (%s from %s on %s), and SBD_STARTMODE=clean prevents it from starting; to allow it, run: sbd -d %s message %s clear",
 				m.Message, m.From, devices[i], devices[i], node)
 		}
 	}

@@ -137,9 +137,9 @@ func (w *Watcher) Step(now time.Duration, in Input) []Effect {
 // why says for what reason nobody fed the watchdog.
 func (w *Watcher) why(now, idle time.Duration) string {
 	if w.state == starving {
-		return fmt.Sprintf("%d of %d sbd disks can be read for %v, and the cluster does not vouch for this node", w.readable(now), len(w.seen), idle.Round(time.Second))
+		return fmt.Sprintf("only %d of %d SBD disks have been readable for %v, and the cluster state does not allow this node to run without them", w.readable(now), len(w.seen), idle.Round(time.Second))
 	}
-	return fmt.Sprintf("this node stood still for %v, longer than its watchdog timeout of %v", idle.Round(time.Second/10), w.cfg.Pace.Watchdog)
+	return fmt.Sprintf("this node stalled for %v, longer than its watchdog timeout of %v", idle.Round(time.Second/10), w.cfg.Pace.Watchdog)
 }
 
 func (w *Watcher) end(how Ending, reason string) []Effect {
@@ -154,12 +154,12 @@ func (w *Watcher) read(r Read) []Effect {
 			return nil
 		}
 		w.lost[r.Disk] = true
-		return []Effect{Note{true, fmt.Sprintf("%s cannot be read: %v", name, r.Err)}}
+		return []Effect{Note{true, fmt.Sprintf("cannot read %s: %v", name, r.Err)}}
 	}
 	var out []Effect
 	if w.lost[r.Disk] {
 		w.lost[r.Disk] = false
-		out = append(out, Note{false, name + " can be read again"})
+		out = append(out, Note{false, name + " is readable again"})
 	}
 	w.seen[r.Disk] = max(w.seen[r.Disk], r.Began)
 	news := w.mail[r.Disk] != r.Mail
@@ -177,7 +177,7 @@ func (w *Watcher) read(r Read) []Effect {
 	case r.Mail.Message == Test:
 		return append(out, Note{false, "received " + said}, Erase{r.Disk})
 	case news:
-		return append(out, Note{true, fmt.Sprintf("message %d from %s on %s is unknown and ignored", r.Mail.Message, r.Mail.From, name)})
+		return append(out, Note{true, fmt.Sprintf("ignoring unknown message %d from %s on %s", r.Mail.Message, r.Mail.From, name)})
 	}
 	return out
 }
@@ -206,9 +206,9 @@ func (w *Watcher) live(now time.Duration) []Effect {
 	if is != w.state {
 		w.state = is
 		out = append(out, Note{is != byDisks, []string{
-			"enough disks can be read again",
-			fmt.Sprintf("%d of %d disks can be read; this node lives because the cluster is whole, and cannot be fenced by disk", n, len(w.seen)),
-			fmt.Sprintf("%d of %d disks can be read and the cluster does not vouch for this node: it is reset in %v unless they return", n, len(w.seen), w.cfg.Pace.Watchdog),
+			"enough disks are readable again",
+			fmt.Sprintf("only %d of %d disks are readable; this node keeps running because the cluster is healthy, but it cannot be fenced through SBD", n, len(w.seen)),
+			fmt.Sprintf("only %d of %d disks are readable, and the cluster state does not allow this node to run without them: it will be reset in %v unless they recover", n, len(w.seen), w.cfg.Pace.Watchdog),
 		}[is]})
 	}
 	if is != starving {

@@ -16,13 +16,13 @@ func (p *planner) finish() *Result {
 		return res
 	}
 	if id, text := cib.OrderLoop(p.Conf, true); id != "" {
-		p.Warn(id, text+": none of them starts", "remove one of these orders")
+		p.Warn(id, text+": none of them can start", "remove one of these order constraints")
 	}
 	stay := map[string]bool{}
 	for _, a := range loop {
 		if a.Task == "migrate_to" || a.Task == "migrate_from" {
 			stay[a.Rsc.ID] = true
-			p.Warn(a.Rsc.ID, "its live migration would wait for itself: it is stopped and started instead", "see which orders and colocations tie it to what comes to its node")
+			p.Warn(a.Rsc.ID, "live migration would cause an ordering loop; the resource is stopped and started instead", "check the order and colocation constraints between it and the resources that are moving to its node")
 		}
 	}
 	res.Warnings = p.Warnings

@@ -89,7 +89,7 @@ func (m *Machine) claimReason(a *address) string {
 	case rank > 0 && !a.claimantLost && m.inMinority(m.silentOrOverdue):
 		return "" // if the whole network stalls, only the first successor acts
 	case m.silent(owner):
-		return owner + " does not respond"
+		return owner + " is not responding"
 	}
 	return owner + " has lost contact with the majority"
 }
@@ -120,7 +120,7 @@ func (m *Machine) lasted(holds bool, deadline *time.Duration, period time.Durati
 func (m *Machine) releaseReason(a *address) string {
 	switch winner := a.findPeer(func(p peerState) bool { return m.outranks(p, a.claim) }); {
 	case winner != "":
-		return winner + " holds it"
+		return winner + " holds the address"
 	case m.cluster.Leaving:
 		return "the node is shutting down"
 	case a.optedIn() && !slices.Equal(a.plan.Call.Params, a.call.Params):
@@ -132,9 +132,9 @@ func (m *Machine) releaseReason(a *address) string {
 	case a.plan.Unmanaged:
 		return ""
 	case !slices.Contains(a.plan.Eligible, m.cfg.Self):
-		return "it may no longer run here"
+		return "it is no longer allowed on this node"
 	case m.lasted(a.plan.Owner == "", &a.claim.abandonAt, abandonAfter):
-		return "the scheduler does not start it"
+		return "the scheduler has not started it"
 	}
 	return ""
 }
@@ -159,9 +159,9 @@ func (m *Machine) reviewOwnership(a *address) {
 	case claimant != "":
 		m.report(a, "releases", claimant+" has taken it over")
 	case yielding:
-		m.report(a, "releases", "contact with the majority is lost")
+		m.report(a, "releases", "this node has lost contact with the majority")
 	default:
-		m.report(a, "takes back", "the cluster still places it here")
+		m.report(a, "takes back", "the cluster still assigns it to this node")
 	}
 	a.yielding = yielding
 }

@@ -149,7 +149,7 @@ func (m *Machine) done(in Done) {
 	case ended.op == "stop":
 		m.stopped(a, in.Result)
 	case a.claim != nil && in.Result.Status == agent.Done && in.Result.RC == agent.NotRunning:
-		m.report(a, "restores", "it has disappeared from its interface")
+		m.report(a, "restores", "the address disappeared from its interface")
 		m.run(a, "start", a.call, nil)
 	}
 	m.update(a)

@@ -111,7 +111,7 @@ func (w *world) askGrant(conn uint64, options uint32) {
 		}
 		return
 	}
-	w.m.do(Say{Ticket: w.set.Name, Text: "somebody asks for it"})
+	w.m.do(Say{Ticket: w.set.Name, Text: "grant requested"})
 	w.stand(ByPerson)
 }
 
@@ -135,7 +135,7 @@ func (w *world) askRevoke(conn uint64, msg *Message) {
 		w.m.result(conn, NotGranted, w.about())
 		return
 	}
-	w.m.do(Say{Ticket: w.set.Name, Text: "somebody revokes it"})
+	w.m.do(Say{Ticket: w.set.Name, Text: "revoke requested"})
 	w.fulfil(Failed) // who asked for it before
 	w.wish = wish{clients: []client{{conn: conn, options: msg.Options}}}
 	if w.heir = Nobody; msg.Options&HandOver != 0 {
@@ -165,7 +165,7 @@ func (w *world) askOutlook(conn uint64, options uint32) {
 // foreseen passes on what it would do.
 func (m *Machine) foreseen(in Foreseen) {
 	if in.Err != nil {
-		m.do(Say{Warn: true, Text: "what would happen with the ticket cannot be told: " + in.Err.Error()})
+		m.do(Say{Warn: true, Text: "cannot predict the effect of the ticket change: " + in.Err.Error()})
 		m.result(in.Conn, Failed, nil)
 		return
 	}

@@ -162,22 +162,22 @@ func (r *confReader) split(l string) (key, value string, err error) {
 	key, value, ok := strings.Cut(l, "=")
 	key, value = strings.TrimSpace(key), strings.TrimSpace(value)
 	if !ok || key == "" {
-		return "", "", r.errorf("write KEY = VALUE", "%q is no setting", l)
+		return "", "", r.errorf("use KEY = VALUE", "cannot parse %q as a setting", l)
 	}
 	if value != "" && (value[0] == '"' || value[0] == '\'') {
 		inside, rest, closed := strings.Cut(value[1:], value[:1])
 		if rest = strings.TrimSpace(rest); !closed || rest != "" && rest[0] != '#' {
-			return "", "", r.errorf("end the value with the quote that it begins with", "%s: the value does not end where it should", key)
+			return "", "", r.errorf("end the value with a matching quote", "%s: unterminated quote, or text after the closing quote", key)
 		}
 		value = inside
 	} else if strings.Contains(value, " #") {
-		return "", "", r.errorf("put the comment on a line of its own, or the value in quotes", "%s: a comment behind a value without quotes is part of the value", key)
+		return "", "", r.errorf("move the comment to its own line, or quote the value", "%s: a comment after an unquoted value is treated as part of the value", key)
 	}
 	if value == "" {
-		return "", "", r.errorf("give it a value, or take the line out", "%s has no value", key)
+		return "", "", r.errorf("specify a value, or remove the line", "%s has no value", key)
 	}
 	if len(value) > maxValue {
-		return "", "", r.errorf("shorten it: installed booth daemons do not take more", "%s: the value has %d characters, at most %d go", key, len(value), maxValue)
+		return "", "", r.errorf("shorten it: booth does not accept longer values", "%s: the value has %d characters; the limit is %d", key, len(value), maxValue)
 	}
 	return key, value, nil
 }
@@ -197,9 +197,9 @@ func (r *confReader) set(key, value string) error {
 	case slices.Contains(globalKeys, key):
 		return r.global(value)
 	case !slices.Contains(ticketKeys, key):
-		return r.errorf("known are "+strings.Join(append(append([]string{"ticket"}, globalKeys...), ticketKeys...), ", "), "unknown key %q", key)
+		return r.errorf("valid keys are "+strings.Join(append(append([]string{"ticket"}, globalKeys...), ticketKeys...), ", "), "unknown key %q", key)
 	case r.open == nil:
-		return r.errorf("put it below a line \"ticket = NAME\", or below \"ticket = "+defaultsName+"\" for all", "%s belongs to a ticket", key)
+		return r.errorf("move it below a \"ticket = NAME\" line, or below \"ticket = "+defaultsName+"\" to apply it to all tickets", "%s is only valid in a ticket section", key)
 	}
 	return r.ofTicket(value)
 }
@@ -220,11 +220,11 @@ func (r *confReader) global(value string) error {
 		}
 		r.port = uint16(n)
 		if len(r.conf.Members) > 0 {
-			r.note("port holds only for the members below it")
+			r.note("port applies only to the members listed after it")
 		}
 	case "transport":
 		if !strings.EqualFold(value, "udp") {
-			r.note("transport %s does not work with any daemon; UDP is used", value)
+			r.note("transport %s is not supported by Mainstay or booth; using UDP", value)
 		}
 	case "authfile":
 		r.conf.AuthFile = value
@@ -246,7 +246,7 @@ func (r *confReader) global(value string) error {
 func (r *confReader) number(value string, low, high int) (int, error) {
 	n, err := strconv.Atoi(value)
 	if err != nil || n < low || n > high {
-		return 0, r.errorf(fmt.Sprintf("give a whole number from %d to %d", low, high), "%s = %s", r.key, value)
+		return 0, r.errorf(fmt.Sprintf("use an integer from %d to %d", low, high), "%s = %s", r.key, value)
 	}
 	return n, nil
 }
@@ -259,7 +259,7 @@ func (r *confReader) duration(value string) (time.Duration, error) {
 	}
 	n, err := strconv.ParseUint(digits, 10, 31)
 	if err != nil {
-		return 0, r.errorf("give whole seconds, such as 600, or milliseconds, such as 1500ms", "%s = %s is no time", r.key, value)
+		return 0, r.errorf("use whole seconds, such as 600, or milliseconds, such as 1500ms", "%s = %s is not a valid duration", r.key, value)
 	}
 	d := time.Duration(n) * unit
 	r.conf.Millis = r.conf.Millis || d%time.Second != 0
@@ -269,7 +269,7 @@ func (r *confReader) duration(value string) (time.Duration, error) {
 func (r *confReader) ticket(name string) error {
 	if name == defaultsName {
 		if len(r.tickets) > 0 {
-			return r.errorf("move it above the first ticket", "%s comes after tickets that need it", defaultsName)
+			return r.errorf("move it above the first ticket", "%s must come before all other tickets", defaultsName)
 		}
 		r.open = &r.defaults
 		return nil
@@ -278,10 +278,10 @@ func (r *confReader) ticket(name string) error {
 		return !(c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '-' || c == '/')
 	})
 	if odd || len(name) >= nameSize {
-		return r.errorf("use letters, digits, - and /, at most 63", "%q cannot be a ticket's name", name)
+		return r.errorf("use at most 63 letters, digits, - and /", "invalid ticket name %q", name)
 	}
 	if i := slices.IndexFunc(r.tickets, func(t *draft) bool { return t.Name == name }); i >= 0 {
-		return r.errorf("take one of them out", "ticket %s is there already, in line %d", name, r.tickets[i].line)
+		return r.errorf("remove one of them", "ticket %s is already defined on line %d", name, r.tickets[i].line)
 	}
 	t := r.defaults
 	t.Prereqs = slices.Clone(t.Prereqs)
@@ -293,7 +293,7 @@ func (r *confReader) ticket(name string) error {
 func (r *confReader) ofTicket(value string) error {
 	t, err := r.open, error(nil)
 	if t == &r.defaults && slices.Contains([]string{"renewal-freq", "acquire-after", "before-acquire-handler", "attr-prereq"}, r.key) {
-		r.note("%s holds for all tickets here; installed booth daemons forget it in %s", r.key, defaultsName)
+		r.note("Mainstay applies %s to all tickets, but booth ignores it in %s", r.key, defaultsName)
 	}
 	switch r.key {
 	case "expire":
@@ -314,12 +314,12 @@ func (r *confReader) ofTicket(value string) error {
 	case "attr-prereq":
 		f := strings.Fields(value)
 		if len(f) != 4 || f[0] != "auto" && f[0] != "manual" || f[2] != "eq" && f[2] != "ne" {
-			return r.errorf("write auto or manual, a name, eq or ne, and a value", "attr-prereq = %s", value)
+			return r.errorf("use the form: auto|manual NAME eq|ne VALUE", "attr-prereq = %s", value)
 		}
 		t.Prereqs = append(t.Prereqs, Prereq{Manual: f[0] == "manual", Name: f[1], Equal: f[2] == "eq", Value: f[3]})
 	case "mode":
 		if t.Manual = strings.EqualFold(value, "manual"); !t.Manual && !strings.EqualFold(value, "automatic") && !strings.EqualFold(value, "auto") {
-			r.note("mode = %s means automatic; only \"manual\" is something else", value)
+			r.note("mode = %s is treated as automatic; the only other mode is \"manual\"", value)
 		}
 	}
 	return err
@@ -336,14 +336,14 @@ func (r *confReader) finish() (*Config, error) {
 			t.Renewal = t.Expire / 2
 		}
 		if t.Timeout <= 0 || t.Expire <= 0 {
-			return nil, r.errorf("give it more than 0", "ticket %s: expire and timeout must not be 0", t.Name)
+			return nil, r.errorf("use a value greater than 0", "ticket %s: expire and timeout must not be 0", t.Name)
 		}
 		if tries := t.Timeout * time.Duration(t.Retries+1); !t.Manual && tries >= t.Renewal {
-			return nil, r.errorf("make expire or renewal-freq longer, or timeout or retries smaller",
-				"ticket %s: to try %d times for %v each takes %v, and the lease is to be renewed every %v", t.Name, t.Retries+1, t.Timeout, tries, t.Renewal)
+			return nil, r.errorf("increase expire or renewal-freq, or decrease timeout or retries",
+				"ticket %s: %d attempts of %v each take %v, but the lease must be renewed every %v", t.Name, t.Retries+1, t.Timeout, tries, t.Renewal)
 		}
 		if !t.Manual && t.Renewal >= t.Expire {
-			return nil, r.errorf("leave renewal-freq out: half of expire is its default", "ticket %s: renewed every %v, a lease of %v is over before", t.Name, t.Renewal, t.Expire)
+			return nil, r.errorf("remove renewal-freq; it defaults to half of expire", "ticket %s: the renewal interval (%v) must be shorter than the lease (%v)", t.Name, t.Renewal, t.Expire)
 		}
 		c.Tickets = append(c.Tickets, t.Settings)
 	}
@@ -356,9 +356,9 @@ func (r *confReader) finish() (*Config, error) {
 	}
 	switch {
 	case sites == 0:
-		return nil, r.errorf("add a line \"site = ADDRESS\" for each cluster", "there is no site")
+		return nil, r.errorf("add a line \"site = ADDRESS\" for each cluster", "no site is configured")
 	case len(c.Members) > MaxMembers:
-		return nil, r.errorf("take some out", "there are %d members, at most %d go", len(c.Members), MaxMembers)
+		return nil, r.errorf("remove some sites or arbitrators", "%d members are configured; the limit is %d", len(c.Members), MaxMembers)
 	}
 	return c, c.distinct()
 }
@@ -378,7 +378,7 @@ func (c *Config) distinct() error {
 	for i, m := range c.Members {
 		for _, o := range c.Members[:i] {
 			if m.Addr.IsValid() && o.Addr.IsValid() && m.ID == o.ID {
-				return &ConfError{Line: m.Line, Msg: fmt.Sprintf("%s cannot be told from %s in line %d", m.Host, o.Host, o.Line), Remedy: "give each member an address of its own"}
+				return &ConfError{Line: m.Line, Msg: fmt.Sprintf("%s has the same member ID as %s on line %d", m.Host, o.Host, o.Line), Remedy: "give each member a unique address"}
 			}
 		}
 	}

@@ -207,7 +207,7 @@ func (w *world) nextRound() {
 		w.elect()
 		return
 	}
-	w.m.do(Say{Warn: true, Ticket: w.set.Name, Text: "not granted: a majority of the members did not answer"})
+	w.m.do(Say{Warn: true, Ticket: w.set.Name, Text: "not granted: a majority of the members did not respond"})
 	w.rest(Failed)
 	if w.leader != Nobody && !w.revoked {
 		w.standAt = w.now() + w.set.Timeout

@@ -328,7 +328,7 @@ func (m *Machine) reject(from int, err error) {
 		return
 	}
 	if p.Auth++; p.Auth == 1 {
-		m.do(Say{Warn: true, Text: m.Config.Members[from].Host + " does not sign with our key: is authfile the same file on all members?"})
+		m.do(Say{Warn: true, Text: m.Config.Members[from].Host + " failed authentication; check that authfile is identical on all members"})
 	}
 }
 

@@ -30,7 +30,7 @@ func (w *world) resumeManual(was Memory) {
 		return
 	}
 	w.leader, w.claim, w.claimAt = Nobody, make([]bool, len(w.m.Config.Members)), w.now()+w.set.Timeout
-	w.m.do(Say{Warn: true, Ticket: w.set.Name, Text: "this site had it before all its nodes were down; it takes it back when all other sites say that they do not have it, or when somebody grants it"})
+	w.m.do(Say{Warn: true, Ticket: w.set.Name, Text: "this site held the ticket before all its nodes went down; it will reacquire the ticket when all other sites confirm that they do not hold it, or when an operator grants it"})
 }
 
 // askOwner asks again whom the others take for the owner; the first time is at the start.

@@ -73,7 +73,7 @@ func (w *world) repeat() {
 	t.tries++
 	needed := t.cmd != Vote && t.cmd != Update && t.yes < w.m.majority()
 	if t.tries > w.set.Retries && w.set.Manual && w.phase == holding && !w.granted {
-		w.m.do(Say{Warn: true, Ticket: w.set.Name, Text: "not granted: not every site agreed; if they are down, the grant can be forced"})
+		w.m.do(Say{Warn: true, Ticket: w.set.Name, Text: "not granted: not all sites agreed; if they are down, you can force the grant"})
 		w.fulfil(Failed)
 		w.leave(ByPerson)
 		return
@@ -105,7 +105,7 @@ func (w *world) stand(why Code) {
 		return
 	}
 	if p := w.unmet(why == ByPerson); p != nil {
-		w.unfit(BadPrereq, fmt.Errorf("%s does not hold", p))
+		w.unfit(BadPrereq, fmt.Errorf("prerequisite %s is not met", p))
 		return
 	}
 	w.phase = checking
@@ -146,7 +146,7 @@ func (w *world) checked(err error) {
 	case w.phase == checking:
 		w.elect()
 	case w.phase == holding && err != nil:
-		w.m.do(Say{Warn: true, Ticket: w.set.Name, Text: "given up, another site may take it: " + err.Error()})
+		w.m.do(Say{Warn: true, Ticket: w.set.Name, Text: "released, so another site can acquire it: " + err.Error()})
 		w.leave(CheckFailed)
 	}
 }
@@ -154,7 +154,7 @@ func (w *world) checked(err error) {
 // unfit ends an attempt of a site that could not run what needs the ticket. By itself it
 // tries again, as long as nobody else has it.
 func (w *world) unfit(why Code, err error) {
-	w.m.do(Say{Warn: true, Ticket: w.set.Name, Text: "not taken: " + err.Error()})
+	w.m.do(Say{Warn: true, Ticket: w.set.Name, Text: "not acquired: " + err.Error()})
 	w.rest(why)
 	if !w.revoked && w.why != ByPerson {
 		w.standAt = w.now() + w.set.Timeout

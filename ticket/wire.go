@@ -166,8 +166,8 @@ const (
 
 // Errors of messages that are not taken.
 var (
-	ErrFormat = errors.New("not a message of this protocol")
-	ErrDigest = errors.New("the signature is missing or wrong")
+	ErrFormat = errors.New("not a valid booth message")
+	ErrDigest = errors.New("missing or invalid signature")
 )
 
 // Encode makes the bytes of a message, signed if there is a key.
@@ -270,7 +270,7 @@ func Decode(b, key []byte) (*Message, error) {
 		m.Body, m.Ticket = AttrBody, textOf(body[:nameSize])
 		m.Name, m.Value = textOf(body[nameSize:2*nameSize]), textOf(body[2*nameSize:])
 	default:
-		return nil, fmt.Errorf("%w: a body of %d bytes", ErrFormat, len(body))
+		return nil, fmt.Errorf("%w: unexpected body size of %d bytes", ErrFormat, len(body))
 	}
 	return m, nil
 }
@@ -325,10 +325,11 @@ func Key(file []byte) ([]byte, error) {
 	}
 	switch {
 	case len(key) < minKeySize:
-		return nil, fmt.Errorf("the key has %d bytes, at least %d are needed\n  remedy: make another with booth-keygen, the same for all members", len(key), minKeySize)
+		return nil, fmt.Errorf("the key is %d bytes; the minimum is %d\n"+
+			"  remedy: generate a new key with booth-keygen and copy it to all members", len(key), minKeySize)
 	case key[0] == 0:
-		return nil, errors.New("the key begins with a zero byte: installed booth daemons sign nothing with it, and do not say so" +
-			"\n  remedy: make another with booth-keygen, the same for all members")
+		return nil, errors.New("the key begins with a zero byte, which makes booth silently skip signing\n" +
+			"  remedy: generate a new key with booth-keygen and copy it to all members")
 	}
 	return key, nil
 }

@@ -253,7 +253,7 @@ func (w *world) succeed(msg *Message) {
 		return
 	}
 	w.turned = msg.Term
-	w.m.do(Say{Ticket: w.set.Name, Text: "somebody moves it here"})
+	w.m.do(Say{Ticket: w.set.Name, Text: "move to this site requested"})
 	w.wishes(false)
 	w.stand(ByPerson)
 }
@@ -300,7 +300,7 @@ func (w *world) recorded(in Recorded) {
 	after := w.after
 	w.recordSeq, w.after = 0, nil
 	if in.Err != nil { // what waited for it is asked again by others, or tried again
-		w.m.do(Say{Warn: true, Ticket: w.set.Name, Text: "its state could not be written down: " + in.Err.Error()})
+		w.m.do(Say{Warn: true, Ticket: w.set.Name, Text: "cannot save the ticket state: " + in.Err.Error()})
 		w.rewrite = w.now() + w.set.Timeout
 		return
 	}

@@ -68,7 +68,7 @@ func (m *Machine) Wake() time.Duration {
 func (m *Machine) Step(now time.Duration, in Input) []Effect {
 	if s, ok := in.(Start); ok {
 		if m.run != nil {
-			return []Effect{Refused{Reason: "a transition is active"}}
+			return []Effect{Refused{Reason: "another transition is in progress"}}
 		}
 		r, err := newRun(m.cfg, s)
 		if err != nil {

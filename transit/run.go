@@ -61,7 +61,7 @@ func newRun(cfg Config, s Start) (*run, error) {
 	r.flying = heap.New(func(a, b *step) bool { return a.deadline < b.deadline }, func(s *step, place int) { s.place = place })
 	for i, a := range g.Actions {
 		if _, dup := r.byID[a.ID]; dup {
-			return nil, fmt.Errorf("action %d stands twice in the graph", a.ID)
+			return nil, fmt.Errorf("action %d appears twice in the graph", a.ID)
 		}
 		r.byID[a.ID] = i
 	}
@@ -71,7 +71,7 @@ func newRun(cfg Config, s Start) (*run, error) {
 			if j, ok := r.byID[id]; ok {
 				r.steps[j].next = append(r.steps[j].next, i)
 			} else if !slices.ContainsFunc(g.Never, func(n *graph.Action) bool { return n.ID == id }) {
-				return nil, fmt.Errorf("action %d waits for %d, which the graph lacks", a.ID, id)
+				return nil, fmt.Errorf("action %d depends on action %d, which is not in the graph", a.ID, id)
 			}
 		}
 	}
@@ -301,7 +301,7 @@ func (r *run) expire() {
 		r.out = append(r.out, Expired{Action: a, After: timeoutOf(a) + r.delay})
 		r.failing++
 		r.land(i, failed)
-		r.abortAt(Infinity, "nobody answered for "+a.Key+onNode(a))
+		r.abortAt(Infinity, "no result received for "+a.Key+onNode(a))
 	}
 }
 

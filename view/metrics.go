@@ -16,7 +16,7 @@ import (
 func Metrics(f *Frame) string {
 	m := &metrics{promtext.Writer{Unique: true}}
 	c := f.Cluster
-	m.family("ha_cluster_pacemaker_nodes", "The nodes and their conditions; 1 means that the condition holds.")
+	m.family("ha_cluster_pacemaker_nodes", "Status of each node; 1 if the status applies.")
 	for _, n := range sortedNodes(c) {
 		for _, st := range nodeConditions(n) {
 			m.sample("ha_cluster_pacemaker_nodes", 1, "node", n.Name, "status", st, "type", string(n.Kind))
@@ -28,15 +28,15 @@ func Metrics(f *Frame) string {
 			m.sample("ha_cluster_pacemaker_node_attributes", 1, "name", a.Name, "node", n.Name, "value", a.Value)
 		}
 	}
-	m.family("ha_cluster_pacemaker_resources", "Resource instances and their conditions; 1 means that the condition holds.")
+	m.family("ha_cluster_pacemaker_resources", "Status of each resource instance; 1 if the status applies.")
 	m.resources(c.Resources, "", "")
 	m.family("ha_cluster_pacemaker_stonith_enabled", "Whether fencing is enabled.")
 	m.sample("ha_cluster_pacemaker_stonith_enabled", bit(c.FencingEnabled))
-	m.family("ha_cluster_pacemaker_fail_count", "Failures of a resource on a node; +Inf for INFINITY.")
+	m.family("ha_cluster_pacemaker_fail_count", "Fail count of a resource on a node; +Inf for INFINITY.")
 	for _, fc := range c.FailCounts {
 		m.sample("ha_cluster_pacemaker_fail_count", infinite(fc.Count), "node", fc.Node, "resource", fc.Resource)
 	}
-	m.family("ha_cluster_pacemaker_migration_threshold", "Failures after which a resource leaves a node.")
+	m.family("ha_cluster_pacemaker_migration_threshold", "Number of failures after which a resource is moved off a node.")
 	for _, fc := range c.FailCounts {
 		if fc.Threshold > 0 {
 			m.sample("ha_cluster_pacemaker_migration_threshold", infinite(fc.Threshold), "node", fc.Node, "resource", fc.Resource)
@@ -51,7 +51,7 @@ func Metrics(f *Frame) string {
 	m.family("ha_cluster_corosync_quorate", "Whether this node's partition has quorum.")
 	m.sample("ha_cluster_corosync_quorate", bit(c.Quorate))
 	if q := f.Quorum; q != nil {
-		m.family("ha_cluster_corosync_quorum_votes", "Votes of this node's partition.")
+		m.family("ha_cluster_corosync_quorum_votes", "Quorum votes in this node's partition.")
 		m.sample("ha_cluster_corosync_quorum_votes", float64(q.Votes), "type", "total_votes")
 		m.sample("ha_cluster_corosync_quorum_votes", float64(q.Expected), "type", "expected_votes")
 		m.sample("ha_cluster_corosync_quorum_votes", float64(max(q.Highest, q.Expected)), "type", "highest_expected")
@@ -167,15 +167,15 @@ func (m *metrics) links(list []Link) {
 	if len(list) == 0 {
 		return
 	}
-	m.family("mainstay_link_up", "Whether a link to a peer works.")
+	m.family("mainstay_link_up", "Whether the link to a peer is up.")
 	for _, l := range list {
 		m.sample("mainstay_link_up", bit(l.Up), "link", itoa(l.Link), "node", l.Node)
 	}
-	m.family("mainstay_link_rtt_seconds", "Round trip time of a link.")
+	m.family("mainstay_link_rtt_seconds", "Round-trip time of a link.")
 	for _, l := range list {
 		m.sample("mainstay_link_rtt_seconds", l.RTT.Seconds(), "link", itoa(l.Link), "node", l.Node)
 	}
-	m.family("mainstay_link_loss_ratio", "Share of packets lost on a link.")
+	m.family("mainstay_link_loss_ratio", "Fraction of packets lost on a link.")
 	for _, l := range list {
 		m.sample("mainstay_link_loss_ratio", l.Loss, "link", itoa(l.Link), "node", l.Node)
 	}

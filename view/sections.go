@@ -394,7 +394,7 @@ func (s *screen) connections() {
 			s.out.item(linkLine(l))
 		}
 		if s.f.Silence > 0 {
-			s.out.item("a node is lost after " + s.f.Silence.String() + " of silence")
+			s.out.item("a node is declared lost after " + s.f.Silence.String() + " without a response")
 		}
 		s.out.close()
 	}

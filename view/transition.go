@@ -172,7 +172,7 @@ func planVerb(a *graph.Action) string {
 	case "stonith":
 		return "fence " + a.Node + " (" + fencingAction(a) + ")"
 	case "do_shutdown":
-		return "shut the cluster down"
+		return "shut down cluster services"
 	case "monitor":
 		if iv > 0 {
 			return "monitor " + what + " every " + millis(iv)
@@ -181,13 +181,13 @@ func planVerb(a *graph.Action) string {
 	case "cancel":
 		return "stop monitoring " + what + " every " + millis(iv)
 	case "clear_failcount":
-		return "forget the failures of " + what
+		return "clear the fail count of " + what
 	case "delete", "lrm_delete":
-		return "forget the history of " + what
+		return "clear the operation history of " + what
 	case "migrate_to":
-		return "move " + what + " live to " + a.Attr("CRM_meta_migrate_target")
+		return "live-migrate " + what + " to " + a.Attr("CRM_meta_migrate_target")
 	case "migrate_from":
-		return "take " + what + " over from " + a.Attr("CRM_meta_migrate_source")
+		return "complete the migration of " + what + " from " + a.Attr("CRM_meta_migrate_source")
 	case "notify":
 		kind := a.Attr("CRM_meta_notify_type") + "-" + a.Attr("CRM_meta_notify_operation")
 		return strings.TrimSuffix("notify "+what+" ("+strings.Trim(kind, "-")+")", " ()")

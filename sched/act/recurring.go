@@ -41,13 +41,13 @@ func (p *Maker) recurringOps(r *model.Resource) []*cib.Elem {
 		every, err := cib.ParseDuration(op.Get("interval"))
 		iv, name := every.Milliseconds(), op.Get("name")
 		if err != nil && op.Get("interval") != "" {
-			p.Warn(op.ID(), "interval "+err.Error()+"; the operation is not repeated", "correct the interval")
+			p.Warn(op.ID(), "interval "+err.Error()+"; the operation will not recur", "correct the interval")
 		}
 		if iv <= 0 {
 			continue
 		}
 		if name == "start" || name == "stop" || name == "promote" || name == "demote" {
-			p.Reject(op.ID(), name+" cannot be repeated: the operation and its settings are ignored", "set its interval to 0")
+			p.Reject(op.ID(), name+" cannot be a recurring operation; the operation and its settings are ignored", "set its interval to 0")
 			continue
 		}
 		if p.opsNamed(r, name, iv) > 1 {

@@ -25,7 +25,7 @@ func (p *Binder) unpackColocation(e *cib.Elem) {
 		return
 	}
 	if p.manifold(e.Get("rsc")) && p.manifold(e.Get("with-rsc")) {
-		p.Warn(e.ID(), "a colocation of one tag or template with another is ignored", "use resource sets")
+		p.Warn(e.ID(), "colocation between two tags or templates is not supported and is ignored", "use resource sets")
 		return
 	}
 	deps, prims := p.refs(e.ID(), e.Get("rsc")), p.refs(e.ID(), e.Get("with-rsc"))
@@ -41,7 +41,7 @@ func (p *Binder) unpackColocation(e *cib.Elem) {
 
 func (p *Binder) colocate(e *cib.Elem, id string, d, w *model.Resource, dr, pr model.Role, score int) {
 	if d == w {
-		p.Warn(e.ID(), d.ID+" is to be where it is itself: that is ignored", "name another resource or remove the constraint")
+		p.Warn(e.ID(), d.ID+" cannot be colocated with itself; the constraint is ignored", "specify another resource or remove the constraint")
 		return
 	}
 	infl := d.Critical

@@ -52,7 +52,7 @@ func (p *Binder) Read(e *cib.Elem) {
 		return
 	}
 	if e.ID() == "" {
-		p.Warn("", e.Name()+" without id is ignored", "give it an id")
+		p.Warn("", e.Name()+" has no id and is ignored", "add an id")
 		return
 	}
 	if !resolve.InForce(e, &cib.Facts{Now: p.Now, Find: p.settings.Find, Next: &p.Recheck}) {
@@ -68,7 +68,7 @@ func (p *Binder) Read(e *cib.Elem) {
 	case "rsc_ticket":
 		p.unpackTicketCons(e)
 	default:
-		p.Warn(e.ID(), "unknown kind of constraint "+e.Name(), "remove it")
+		p.Warn(e.ID(), "unknown constraint type "+e.Name(), "remove it")
 	}
 }
 
@@ -103,7 +103,7 @@ func (p *Binder) refs(cons, id string) []*model.Resource {
 		return append(p.slabs.rscs.List(1), r)
 	}
 	if _, ok := p.Tagged[id]; !ok {
-		p.Warn(cons, "constraint names "+id+", which does not exist", "define it or remove the constraint")
+		p.Warn(cons, "constraint refers to "+id+", which does not exist", "define it or remove the constraint")
 		return nil
 	}
 	var out []*model.Resource
@@ -111,7 +111,7 @@ func (p *Binder) refs(cons, id string) []*model.Resource {
 		if r := p.lookup(x); r != nil {
 			out = append(out, r)
 		} else {
-			p.Warn(cons, "tag "+id+" names "+x+", which does not exist", "remove the reference")
+			p.Warn(cons, "tag "+id+" refers to "+x+", which does not exist", "remove the reference")
 		}
 	}
 	return out
@@ -121,7 +121,7 @@ func (p *Binder) refs(cons, id string) []*model.Resource {
 func (p *Binder) scoreOf(id, text string) int {
 	n, err := cib.ParseScore(text)
 	if err != nil && text != "" {
-		p.Warn(id, err.Error()+"; "+cib.FormatScore(n)+" is used", "correct the score")
+		p.Warn(id, err.Error()+"; "+cib.FormatScore(n)+" is used instead", "correct the score")
 	}
 	return n
 }

@@ -30,7 +30,7 @@ func (p *Binder) unpackLocation(e *cib.Elem) {
 func (p *Binder) patternLocation(e *cib.Elem, pattern string) {
 	compiled, err := resolve.CompilePattern(pattern)
 	if err != nil {
-		p.Reject(e.ID(), "rsc-pattern is not a regular expression: "+err.Error(), "correct the pattern")
+		p.Reject(e.ID(), "rsc-pattern is not a valid regular expression: "+err.Error(), "correct the pattern")
 		return
 	}
 	p.About.Pattern = true

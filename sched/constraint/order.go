@@ -33,7 +33,7 @@ func (p *Binder) unpackOrder(e *cib.Elem) {
 // simpleOrder adds one ordering and, if it is symmetric, its inverse.
 func (p *Binder) simpleOrder(e *cib.Elem, f *model.Resource, firstTask string, t *model.Resource, thenTask, kind string, sym symmetry) {
 	if f == t && firstTask == thenTask {
-		p.Warn(e.ID(), f.ID+" cannot "+firstTask+" after itself: that is ignored", "name another resource or remove the constraint")
+		p.Warn(e.ID(), f.ID+" cannot "+firstTask+" after itself; the constraint is ignored", "specify another resource or remove the constraint")
 		return
 	}
 	flags := kindFlags(kind, firstTask, sym)
@@ -47,7 +47,7 @@ func (p *Binder) simpleOrder(e *cib.Elem, f *model.Resource, firstTask string, t
 	}
 	fi, ti := model.InvertTask(firstTask), model.InvertTask(thenTask)
 	if fi == "" || ti == "" {
-		p.Warn(e.ID(), "order cannot be inverted", "set symmetrical=false")
+		p.Warn(e.ID(), "the order constraint cannot be inverted", "set symmetrical=false")
 		return
 	}
 	p.agenda.OrderTasks(t, ti, f, fi, kindFlags(kind, firstTask, inverse))
@@ -94,7 +94,7 @@ func (p *Binder) orderKindOf(e *cib.Elem) string {
 		}
 		return "Mandatory"
 	}
-	p.Warn(e.ID(), "order kind "+e.Get("kind")+" is unknown; Mandatory is used", "use Mandatory, Optional or Serialize")
+	p.Warn(e.ID(), "unknown order kind "+e.Get("kind")+"; using Mandatory", "use Mandatory, Optional or Serialize")
 	return "Mandatory"
 }
 

@@ -31,7 +31,7 @@ func (p *Binder) readSets(e *cib.Elem) []*rscSet {
 			set.members = append(set.members, p.refs(e.ID(), ref.ID())...)
 		}
 		if s.Child("resource_ref") == nil {
-			p.Warn(s.ID(), "the set has no members and is ignored", "name resources in it or remove it")
+			p.Warn(s.ID(), "the resource set is empty and is ignored", "add resources to the set or remove it")
 		}
 		p.CheckRole(s.ID(), s.Get("role"))
 		out = append(out, set)

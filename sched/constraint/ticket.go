@@ -10,7 +10,7 @@ import (
 func (p *Binder) unpackTicketCons(e *cib.Elem) {
 	t := p.Ticket(e.Get("ticket"))
 	if e.Get("ticket") == "" {
-		p.Warn(e.ID(), "rsc_ticket without ticket is ignored", "name a ticket")
+		p.Warn(e.ID(), "rsc_ticket has no ticket attribute and is ignored", "specify a ticket")
 		return
 	}
 	if sets := p.readSets(e); sets != nil {
@@ -32,7 +32,7 @@ func (p *Binder) addTicket(e *cib.Elem, t *model.Ticket, r *model.Resource, rl m
 	}
 	c := &model.TicketBond{ID: e.ID(), Rsc: r, Ticket: t, Role: rl, Policy: resolve.LossPolicy(e, rl == model.RolePromoted)}
 	if c.Policy == "fence" && !p.Options.Fencing {
-		p.Reject(e.ID(), "loss-policy is to fence but fencing is disabled: stop is used", "enable fencing or choose another loss-policy")
+		p.Reject(e.ID(), "loss-policy is fence, but fencing is disabled; using stop", "enable fencing or choose another loss-policy")
 		c.Policy = "stop"
 	}
 	r.Tickets = append(r.Tickets, c)

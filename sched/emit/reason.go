@@ -14,12 +14,12 @@ func (p *Writer) reasonOf(a *model.Action) string {
 	}
 	switch a.Task {
 	case "stonith":
-		return "the state of " + model.NodeName(a.Node) + " is not known"
+		return "the state of " + model.NodeName(a.Node) + " is unknown"
 	case "do_shutdown":
-		return model.NodeName(a.Node) + " asks to leave"
+		return model.NodeName(a.Node) + " is shutting down"
 	}
 	if a.Rsc == nil {
-		return "the plan needs it"
+		return "the transition requires it"
 	}
 	switch a.Task {
 	case "monitor":
@@ -29,56 +29,56 @@ func (p *Writer) reasonOf(a *model.Action) string {
 	case "stop":
 		return p.whyStop(a.Rsc, a.Node)
 	case "promote":
-		return "its promoted role belongs on " + model.NodeName(a.Node)
+		return "the promoted role is assigned to " + model.NodeName(a.Node)
 	case "demote":
 		return p.whyDemote(a.Rsc, a.Node)
 	case "migrate_to", "migrate_from":
-		return "it moves to " + model.NodeName(a.Rsc.AssignedTo) + " while it runs"
+		return "it is moving to " + model.NodeName(a.Rsc.AssignedTo) + " by live migration"
 	case "reload", "reload-agent":
 		return "its parameters have changed"
 	case "notify":
-		return "the instances of " + a.Rsc.Uber(false).ID + " are told what happens"
+		return "the instances of " + a.Rsc.Uber(false).ID + " must be notified"
 	case "cancel":
-		return "the operation is not wanted there any more"
+		return "the operation is no longer needed there"
 	case "delete":
-		return "its history there is of no use"
+		return "its operation history there is obsolete"
 	case "lrm_delete":
-		return "its lock to " + model.NodeName(a.Node) + " has ended"
+		return "its shutdown lock on " + model.NodeName(a.Node) + " has ended"
 	case "clear_failcount":
-		return "its failures no longer count"
+		return "its failures have expired or no longer apply"
 	}
 	if a.Interval > 0 {
-		return "it is due while the resource runs there"
+		return "the operation recurs while the resource is running there"
 	}
-	return "the plan needs it"
+	return "the transition requires it"
 }
 
 func whyMonitor(a *model.Action) string {
 	r, n := a.Rsc, model.NodeName(a.Node)
 	switch {
 	case a.Interval == 0 && len(r.RunningOn) > 0 && r.IsOn(a.Node):
-		return "its state on " + n + " is to be looked at again"
+		return "its state on " + n + " must be probed again"
 	case a.Interval == 0:
 		if a.Node != nil {
 			return probeReason(a.Node)
 		}
-		return "whether it runs is not known"
+		return "its state is unknown"
 	case a.Node != r.AssignedTo || r.NextRole <= model.RoleStopped:
-		return "it is watched that it stays stopped on " + n
+		return "it must stay stopped on " + n
 	}
 	if s := r.ActOn("start", a.Node); s != nil && !s.Optional {
-		return "it is started on " + n
+		return "it is starting on " + n
 	}
 	if r.NextRole != r.Role {
-		return "its role on " + n + " changes"
+		return "its role on " + n + " is changing"
 	}
-	return "it runs on " + n + " and nothing watches it"
+	return "it is running on " + n + " and is not being monitored"
 }
 
 // probeReason is why something is looked for on a node; it is said of every resource.
 func probeReason(n *model.Node) string {
 	if n.Unknown == "" {
-		n.Unknown = "whether it runs on " + n.Name + " is not known"
+		n.Unknown = "its state on " + n.Name + " is unknown"
 	}
 	return n.Unknown
 }
@@ -92,10 +92,10 @@ func (p *Writer) whyStart(r *model.Resource, n *model.Node) string {
 	}
 	for _, from := range r.RunningOn {
 		if from != n {
-			return "it moves from " + from.Name
+			return "it is moving from " + from.Name
 		}
 	}
-	return "it runs nowhere and " + model.NodeName(n) + " is its best place"
+	return "it is stopped and " + model.NodeName(n) + " is the best available node"
 }
 
 func (p *Writer) whyStop(r *model.Resource, n *model.Node) string {
@@ -103,13 +103,13 @@ func (p *Writer) whyStop(r *model.Resource, n *model.Node) string {
 	to := r.AssignedTo
 	switch {
 	case r.Removed:
-		return "it is not configured any more"
+		return "it is no longer configured"
 	case limited && target == model.RoleStopped:
 		return "target-role is Stopped"
 	case to == nil && !p.Quorate && p.Options.NoQuorum != "ignore":
 		return "no quorum"
 	case n != nil && n != to && n.Shutdown:
-		return n.Name + " asks to leave"
+		return n.Name + " is shutting down"
 	case n != nil && n != to && (n.Standby || n.StandbyOnFail):
 		return n.Name + " is in standby"
 	case n != nil && n != to && n.Unclean:
@@ -121,13 +121,13 @@ func (p *Writer) whyStop(r *model.Resource, n *model.Node) string {
 	case to != nil && cannotStart(r) != "":
 		return cannotStart(r)
 	case len(r.RunningOn) > 1:
-		return "it runs on more than one node"
+		return "it is active on more than one node"
 	case to == nil:
-		return "no node may run it"
+		return "no node is eligible to run it"
 	case to != n:
-		return "it moves to " + to.Name
+		return "it is moving to " + to.Name
 	}
-	return "it is started anew after what it depends on"
+	return "it must restart after a resource that it depends on"
 }
 
 // cannotStart is why a resource cannot start again.
@@ -140,9 +140,9 @@ func cannotStart(r *model.Resource) string {
 
 func whither(to *model.Node) string {
 	if to == nil {
-		return " and no node may run it"
+		return " and no node is eligible to run it"
 	}
-	return " and moves to " + to.Name
+	return " and is moving to " + to.Name
 }
 
 func (p *Writer) whyDemote(r *model.Resource, n *model.Node) string {
@@ -152,7 +152,7 @@ func (p *Writer) whyDemote(r *model.Resource, n *model.Node) string {
 	case r.Failed:
 		return "it failed on " + model.NodeName(n)
 	case r.NextRole == model.RolePromoted:
-		return "it is promoted anew after what it depends on"
+		return "it must be promoted again after a resource that it depends on"
 	}
-	return "its promoted role belongs elsewhere"
+	return "the promoted role is not assigned to this node"
 }

@@ -107,7 +107,7 @@ func (w *World) RecheckAt(unix int64) {
 // CheckRole reports a role that does not exist; it counts as none.
 func (w *World) CheckRole(id, text string) {
 	if text != "" && ParseRole(text) == RoleUnknown {
-		w.Warn(id, "role "+text+" does not exist and is ignored", "use Started, Promoted, Unpromoted or Stopped")
+		w.Warn(id, "unknown role "+text+" is ignored", "use Started, Promoted, Unpromoted or Stopped")
 	}
 }
 

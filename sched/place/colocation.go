@@ -34,7 +34,7 @@ func (p *Placer) followPrimary(r *model.Resource, c *model.Colocation, stopIfFai
 		saved = p.takeTable(r.Allowed.Rows())
 	}
 	if c.Explicit && c.Prim.Assigning && c.Prim.Kind == model.Primitive {
-		p.Warn(c.ID, "the colocation of "+c.Dep.ID+" with "+c.Prim.ID+" closes a loop, which is broken here", "remove one colocation of the loop")
+		p.Warn(c.ID, "the colocation of "+c.Dep.ID+" with "+c.Prim.ID+" creates a loop; the scheduler breaks the loop at this constraint", "remove one of the colocation constraints in the loop")
 	}
 	if c.Prim.Unassigned {
 		p.Place(c.Prim, nil, stopIfFail)
@@ -247,7 +247,7 @@ func (p *Placer) groupFollows(dep, prim *model.Resource, c *model.Colocation) {
 		return
 	}
 	if c.Score >= cib.Infinity {
-		p.Warn(c.ID, "a group whose members are not colocated cannot be colocated with INFINITY", "use a finite score")
+		p.Warn(c.ID, "a non-colocated group cannot have a mandatory (INFINITY) colocation with another resource", "use a finite score")
 		return
 	}
 	for _, m := range dep.Kids {
@@ -269,7 +269,7 @@ func (p *Placer) followGroup(dep, prim *model.Resource, c *model.Colocation) {
 		return
 	}
 	if c.Score >= cib.Infinity {
-		p.Warn(c.ID, "nothing can be colocated with INFINITY with a group whose members are not colocated", "use a finite score")
+		p.Warn(c.ID, "a resource cannot have a mandatory (INFINITY) colocation with a non-colocated group", "use a finite score")
 		return
 	}
 	for _, m := range prim.Kids {

@@ -25,7 +25,7 @@ func PlainReason(text string) string {
 	case "node availability": // Pacemaker says this of every stop, whatever caused it
 		return ""
 	case "being multiply active":
-		return "running on several nodes at once"
+		return "being active on multiple nodes"
 	case "resource definition change":
 		return "changed parameters"
 	case "quorum freeze":
@@ -34,11 +34,11 @@ func PlainReason(text string) string {
 	how, rest, _ := strings.Cut(text, " ")
 	what, task, _ := strings.Cut(rest, " ")
 	if _, order, ok := strings.Cut(what, "one-or-more:"); ok {
-		return "order " + order + ", which needs more to be running"
+		return "order constraint " + order + ", which requires more resources to be running"
 	}
 	nouns := map[string]string{"start": "start", "running": "start", "stop": "stop", "stopped": "stop", "promote": "promotion", "promoted": "promotion",
 		"demote": "demotion", "demoted": "demotion", "monitor": "probe"}
-	ending, known := map[string]string{"required": "", "unrunnable": ", which cannot be done", "unmigrateable": ", which is no live migration"}[how]
+	ending, known := map[string]string{"required": "", "unrunnable": ", which is blocked", "unmigrateable": ", which is not a live migration"}[how]
 	if !known || nouns[task] == "" {
 		return text
 	}

@@ -15,7 +15,7 @@ func (p *Reader) ExpandTemplate(e *cib.Elem) *cib.Elem {
 	}
 	t := p.Templates[ref]
 	if t == nil {
-		p.Warn(e.ID(), "template "+ref+" does not exist", "define the template or name another")
+		p.Warn(e.ID(), "template "+ref+" does not exist", "define the template or refer to an existing one")
 		return e
 	}
 	k := p.memo.of(e)

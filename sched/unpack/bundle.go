@@ -18,7 +18,7 @@ func (p *Unpacker) readBundle(e *cib.Elem) *bundleConf {
 		}
 	}
 	if b.engine == nil {
-		p.Warn(b.id, "the bundle has no container technology that is known", "add <podman> or <docker>")
+		p.Warn(b.id, "the bundle does not specify a supported container runtime", "add <podman> or <docker>")
 		return nil
 	}
 	b.promoted = value.Count(either2(b.engine, "promoted-max", "masters"), 0)
@@ -40,11 +40,11 @@ func (p *Unpacker) readBundle(e *cib.Elem) *bundleConf {
 		return b
 	}
 	if b.ipStart == "" && b.controlPort == "" {
-		p.Reject(b.id, "what runs inside of the containers cannot be reached", "set ip-range-start or control-port in <network>")
+		p.Reject(b.id, "the cluster cannot reach the resource inside the containers", "set ip-range-start or control-port in <network>")
 		return nil
 	}
 	if b.ipStart == "" && b.perHost > 1 {
-		p.Warn(b.id, "several replicas on a host need addresses of their own", "set ip-range-start or replicas-per-host=1")
+		p.Warn(b.id, "multiple replicas on one host need separate IP addresses", "set ip-range-start or replicas-per-host=1")
 		b.perHost = 1
 	}
 	control := orDefault(b.controlPort, remotePort)

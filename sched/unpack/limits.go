@@ -16,7 +16,7 @@ const (
 // atMost limits a number of copies and says so.
 func (p *Unpacker) atMost(id, name string, n, limit int) int {
 	if n > limit {
-		p.Warn(id, name+" is "+cib.FormatScore(n)+": "+strconv.Itoa(limit)+" is used", "set "+name+" to as many as there can be")
+		p.Warn(id, name+" is "+cib.FormatScore(n)+": "+strconv.Itoa(limit)+" is used instead", "set "+name+" to the number that is actually needed")
 		return limit
 	}
 	return n

@@ -135,7 +135,7 @@ func (p *Unpacker) unpackCloneMeta(r *model.Resource) {
 	c.NodeMax = option.CloneNodeMax.Get(m)
 	r.Unique = option.GloballyUnique.GetOr(m, c.NodeMax > 1)
 	if !r.Unique && c.NodeMax > 1 {
-		p.Reject(r.ID, "clone-node-max is ignored: an anonymous clone has one instance on a node", "remove it, or set globally-unique=true")
+		p.Reject(r.ID, "clone-node-max is ignored: an anonymous clone can have only one instance per node", "remove it, or set globally-unique=true")
 		c.NodeMax = 1
 	}
 	c.Max = p.atMost(r.ID, "clone-max", option.CloneMax.GetOr(m, p.knownNodes()), maxInstances)
@@ -147,16 +147,16 @@ func (p *Unpacker) unpackCloneMeta(r *model.Resource) {
 
 // unpackThreshold reads how many failures on a node a resource bears there.
 func (p *Unpacker) unpackThreshold(r *model.Resource, v string) {
-	const fix = "set it to how many failures are borne, or remove it"
+	const fix = "set it to the number of failures after which the resource should move, or remove it"
 	r.Threshold = cib.Infinity
 	if v == "" || v == "default" {
 		return
 	}
 	switch n, err := cib.ParseScore(v); {
 	case err != nil:
-		p.Warn(r.ID, "migration-threshold "+v+" is no number and is ignored", fix)
+		p.Warn(r.ID, "migration-threshold "+v+" is not a number and is ignored", fix)
 	case n < 0: // the peer's outcome
-		p.Reject(r.ID, "migration-threshold "+v+" is negative: 1 is used", fix)
+		p.Reject(r.ID, "migration-threshold "+v+" is negative; using 1", fix)
 		r.Threshold = 1
 	default:
 		r.Threshold = n

@@ -51,7 +51,7 @@ func (p *Unpacker) noQuorumPolicy(policy string) string {
 	switch {
 	case policy != "fence":
 	case !p.Options.Fencing:
-		p.Warn("", "no-quorum-policy is to fence but fencing is disabled: stop is used", "enable fencing or choose another no-quorum-policy")
+		p.Warn("", "no-quorum-policy requires fencing, but fencing is disabled; using stop", "enable fencing or choose another no-quorum-policy")
 		return "stop"
 	case !p.Quorate && !value.True(p.Root.Get("no-quorum-panic")):
 		return "stop"

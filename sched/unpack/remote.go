@@ -77,7 +77,7 @@ func (p *Unpacker) implyConnection(guest *model.Resource, name string) {
 		return
 	}
 	if p.ByRsc[name] != nil {
-		p.Warn(guest.ID, "remote-node "+name+" is also the id of a resource: the guest node is never connected", "give the node a name of its own")
+		p.Warn(guest.ID, "remote-node "+name+" is also a resource ID, so the cluster cannot connect to the guest node", "give the guest node a unique name")
 		return
 	}
 	m := guest.Meta

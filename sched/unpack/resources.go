@@ -126,14 +126,14 @@ func (p *Unpacker) makeInstances(r *model.Resource) {
 		}
 	}
 	if r.Clone.Child == nil {
-		p.Warn(r.ID, "clone has nothing to clone", "put a primitive or a group into it")
+		p.Warn(r.ID, "the clone contains no resource", "add a primitive or a group to it")
 		return
 	}
 	if r.Promotable && !p.allOfClass(r.Clone.Child, "ocf") {
-		p.Reject(r.ID, "it cannot be promoted: only OCF agents know roles", "remove promotable, or use an OCF agent")
+		p.Reject(r.ID, "the clone cannot be promotable: only OCF agents support roles", "remove promotable, or use an OCF agent")
 	}
 	if r.Unique && !p.allOfClass(r.Clone.Child, "ocf", "stonith") {
-		p.Reject(r.ID, "globally-unique is ignored: only OCF agents and fence devices can tell instances apart", "remove globally-unique")
+		p.Reject(r.ID, "globally-unique is ignored: only OCF agents and fence devices support unique instances", "remove globally-unique")
 		r.Unique, r.Clone.NodeMax = false, 1
 		r.Clone.Max = min(r.Clone.Max, p.knownNodes())
 	}

@@ -38,7 +38,7 @@ func Difference(before, after *sched.Result) string {
 	}
 	var parts []string
 	if fenced != nil {
-		parts = append(parts, plural(fenced, "is", "are")+" cut off")
+		parts = append(parts, plural(fenced, "is", "are")+" fenced")
 	}
 	for _, d := range order {
 		one, many, _ := strings.Cut(d.verb, "|")

@@ -44,7 +44,7 @@ func (q *question) followers(needs []relation) []relation {
 func (q *question) behind() map[string][]relation {
 	out := map[string][]relation{}
 	follows := func(id, lead, tie string) {
-		out[lead] = append(out[lead], relation{id: id, about: []string{lead + " goes where " + id + " can run, too" + tie}})
+		out[lead] = append(out[lead], relation{id: id, about: []string{lead + " prefers a node where " + id + " can also run" + tie}})
 	}
 	q.in.CIB.Path("configuration", "resources").Walk(func(e *cib.Elem) bool {
 		if e.Name() != "group" {

@@ -29,30 +29,30 @@ func (q *question) locations(of relation) []Obstacle {
 		if leads(c.Get("role")) || leads(rule.Get("role")) {
 			what = "the promoted role of " + id
 		}
-		verdict := "the configuration forbids " + what
+		verdict := "a location constraint bans " + what
 		if score > -cib.Infinity {
-			verdict = fmt.Sprintf("a node with a negative score is not used, and the configuration gives %s the score %d", what, score)
+			verdict = fmt.Sprintf("a location constraint excludes %s with the negative score %d", what, score)
 		}
 		o := Obstacle{Text: fmt.Sprintf("%s on %s [%s]", verdict, list(nodes), c.ID()),
-			First: "if that is no longer wanted", Command: "mainstay crm configure delete " + c.ID(), Harm: Override,
+			First: "if the constraint is no longer needed", Command: "mainstay crm configure delete " + c.ID(), Harm: Override,
 			remove: func(root *cib.Elem) *cib.Elem { return dropped(root, c.ID()) }}
 		switch {
 		case strings.HasPrefix(c.ID(), "cli-ban-"):
-			o.Text = fmt.Sprintf("an operator's \"resource ban\" or \"move\" still keeps %s off %s [%s]", what, list(nodes), c.ID())
+			o.Text = fmt.Sprintf("a constraint left by \"resource ban\" or \"resource move\" keeps %s off %s [%s]", what, list(nodes), c.ID())
 			o.First, o.Command, o.Harm, o.Object = "", "mainstay resource clear "+id, Wish, id
 			o.remove = func(root *cib.Elem) *cib.Elem { return cleared(root, id) }
 		case strings.HasPrefix(c.ID(), drbd.BanPrefix): // deleting it would promote old data
-			o.Text = fmt.Sprintf("DRBD forbids %s on %s, which missed writes while the nodes were apart [%s]", what, list(nodes), c.ID())
-			o.First, o.Command, o.Harm = "bring the node with the newest data back and let DRBD connect; its handler lifts the ban after the resynchronization", "", Outside
+			o.Text = fmt.Sprintf("DRBD bans %s on %s, which missed writes while replication was interrupted [%s]", what, list(nodes), c.ID())
+			o.First, o.Command, o.Harm = "bring the node with the newest data back online and let DRBD reconnect; the DRBD handler removes the ban after resynchronization", "", Outside
 		case rule != nil:
 			o.Text = fmt.Sprintf("%s on nodes where %s [%s]", verdict, Condition(rule), c.ID())
 			if len(attributesOf(rule)) == 0 {
 				o.Text = fmt.Sprintf("%s while %s [%s]", verdict, Condition(rule), c.ID())
-				o.First = "wait until that is over; or, if it is no longer wanted"
+				o.First = "wait until the rule no longer applies or, if the constraint is no longer needed"
 			}
 			if values := q.values(rule, nodes); values != "" {
 				o.Text += ": " + values
-				o.First, o.Command, o.Harm = "mend what sets "+list(attributesOf(rule))+q.setter(attributesOf(rule)), "", Outside
+				o.First, o.Command, o.Harm = "fix the condition that sets "+list(attributesOf(rule))+q.setter(attributesOf(rule)), "", Outside
 			}
 		}
 		out = append(out, o)
@@ -141,7 +141,7 @@ func Condition(rule *cib.Elem) string {
 func comparison(e *cib.Elem) string {
 	name := e.Get("attribute")
 	if name == "#uname" {
-		name = "the name"
+		name = "the node name"
 	}
 	verbs := map[string]string{"eq": "is", "ne": "is not", "lt": "is below", "lte": "is at most", "gt": "is above", "gte": "is at least",
 		"defined": "is set", "not_defined": "is not set"}
@@ -153,9 +153,9 @@ func dates(e *cib.Elem) string {
 	start, end := e.Get("start"), e.Get("end")
 	switch e.Get("operation") {
 	case "gt":
-		return "it is later than " + start
+		return "the date is after " + start
 	case "lt":
-		return "it is earlier than " + end
+		return "the date is before " + end
 	case "date_spec":
 		var parts []string
 		for _, a := range e.Child("date_spec").Attrs() {
@@ -163,12 +163,12 @@ func dates(e *cib.Elem) string {
 				parts = append(parts, a.Name+" "+a.Value)
 			}
 		}
-		return "it is " + strings.Join(parts, ", ")
+		return "the date matches " + strings.Join(parts, ", ")
 	}
 	if end == "" {
-		return "it is later than " + start
+		return "the date is after " + start
 	}
-	return "it is between " + start + " and " + end
+	return "the date is between " + start + " and " + end
 }
 
 func attributesOf(rule *cib.Elem) []string {
@@ -220,7 +220,7 @@ func (q *question) setter(names []string) string {
 				}
 			}
 			if slices.Contains(names, name) {
-				out = ": " + e.ID() + " counts there which hosts it reaches"
+				out = ": " + e.ID() + " sets it from the number of hosts that it can reach"
 			}
 		}
 		return true
@@ -241,7 +241,7 @@ func (q *question) closed(of relation) []Obstacle {
 		return nil
 	}
 	where := nodes[0]
-	return []Obstacle{{Text: fmt.Sprintf("no constraint allows %s on %s, and this cluster asks for one (symmetric-cluster=false)", id, list(nodes)),
+	return []Obstacle{{Text: fmt.Sprintf("no location constraint allows %s on %s, and this is an opt-in cluster (symmetric-cluster=false)", id, list(nodes)),
 		Command: fmt.Sprintf("mainstay crm configure location %s-on-%s %s 0: %s", id, where, id, where), Harm: Wish,
 		remove: func(root *cib.Elem) *cib.Elem { return biased(root, id, where, "0") }}}
 }
@@ -265,7 +265,7 @@ func (q *question) confined(of relation) []Obstacle {
 		return nil
 	}
 	id, where := of.id, q.base.Reasons[i].Node
-	return []Obstacle{{Text: fmt.Sprintf("%s may run only on the nodes of %s (resource-discovery=exclusive)", id, list(ids)), First: "if it can run on " + where + ", too",
+	return []Obstacle{{Text: fmt.Sprintf("%s can run only on the nodes listed in %s (resource-discovery=exclusive)", id, list(ids)), First: "if it can also run on " + where,
 		Command: fmt.Sprintf("mainstay crm configure location %s-on-%s %s resource-discovery=exclusive 0: %s", id, where, id, where), Harm: Override,
 		remove: func(root *cib.Elem) *cib.Elem {
 			return biased(root, id, where, "0", cib.Attr{Name: "resource-discovery", Value: "exclusive"})

@@ -30,7 +30,7 @@ func (q *question) failed(of relation) []Obstacle {
 	if last == nil && nodes == nil {
 		return nil
 	}
-	o := Obstacle{Text: id + " failed", First: "mend the cause, then", Command: "mainstay resource cleanup " + id, Harm: Repair,
+	o := Obstacle{Text: id + " failed", First: "fix the cause, then run", Command: "mainstay resource cleanup " + id, Harm: Repair,
 		remove: func(root *cib.Elem) *cib.Elem { return Forget(root, id, q.node) }}
 	if nodes != nil {
 		o.Text += " on " + list(nodes)
@@ -38,10 +38,10 @@ func (q *question) failed(of relation) []Obstacle {
 	if last != nil {
 		o.Text = fmt.Sprintf("%s of %s failed on %s%s: %s", last.Task, id, last.Node, q.at(last.LastChange), Words(last))
 		if more := without(nodes, last.Node); len(more) > 0 {
-			o.Text += "; it failed on " + list(more) + ", too"
+			o.Text += "; it also failed on " + list(more)
 		}
 		o.First, o.Harm = q.mend(id, last)
-		o.First += ", then"
+		o.First += ", then run"
 	}
 	if n := q.count(id); n != "" {
 		o.Text += n
@@ -74,22 +74,22 @@ func (q *question) count(id string) string {
 	out := ""
 	for _, f := range q.base.Status.FailCounts {
 		if base(f.Resource) == id && f.Threshold > 0 && f.Count >= f.Threshold && f.Count < cib.Infinity && out == "" && (q.node == "" || f.Node == q.node) {
-			out = fmt.Sprintf("; that was failure %d there, and %d are allowed (migration-threshold)", f.Count, f.Threshold)
+			out = fmt.Sprintf("; its fail count there is %d, and the limit is %d (migration-threshold)", f.Count, f.Threshold)
 			if f.Threshold == 1 {
-				out = "; one failure is enough to leave a node (migration-threshold=1)"
+				out = "; a single failure bans it from the node (migration-threshold=1)"
 			}
 		}
 	}
 	if last, _ := q.failuresOf(id); last != nil && last.Task == "start" && out == "" && last.RC != notInstalled && last.RC != notConfigured {
-		out = "; a failed start is final for a node (start-failure-is-fatal)"
+		out = "; a failed start bans it from the node (start-failure-is-fatal)"
 	}
 	q.base.Status.Within(id, func(r *status.Resource) {
 		if r.Blocked && base(r.BaseID) == id {
-			out = "; since then the cluster leaves it alone"
+			out = "; it has been blocked since then"
 		}
 	})
 	if d := option.FailureTimeout.Get(q.config().Resource(id).Meta()); d > 0 {
-		out += fmt.Sprintf("; it is forgotten after %s without another (failure-timeout)", d)
+		out += fmt.Sprintf("; the failure expires after %s without further failures (failure-timeout)", d)
 	}
 	return out
 }
@@ -98,25 +98,25 @@ func (q *question) count(id string) string {
 func (q *question) mend(id string, f *status.Failure) (string, Harm) {
 	switch {
 	case f.Status == timedOut:
-		return fmt.Sprintf("look why %s takes so long on %s, or give its %s more time", id, f.Node, f.Task), Repair
+		return fmt.Sprintf("find out why %s is slow on %s, or increase its %s timeout", id, f.Node, f.Task), Repair
 	case f.RC == notInstalled:
-		return "install on " + f.Node + " what the agent asks for", Outside
+		return "install the software that the agent requires on " + f.Node, Outside
 	case f.RC == noRight:
-		return "give the agent the rights that it asks for on " + f.Node, Outside
+		return "grant the agent the permissions that it needs on " + f.Node, Outside
 	case f.RC == notConfigured, f.RC == badArgument:
-		return "correct the parameters: mainstay crm configure edit " + id, Repair
+		return "correct the parameters with \"mainstay crm configure edit " + id + `"`, Repair
 	}
 	if f.ExitReason == "" {
-		return "look into the log of " + f.Node + " for what " + id + " died of, and mend that", Repair
+		return "check the log on " + f.Node + " to find out why " + id + " failed, and fix the cause", Repair
 	}
-	return "mend what the agent complains of", Repair
+	return "fix the error that the agent reported", Repair
 }
 
 // Words are what is known of a failure: the agent's own, else its exit code.
 func Words(f *status.Failure) string {
 	switch {
 	case f.Status == timedOut && f.ExitReason == "":
-		return "it did not end in time (timeout)"
+		return "the operation timed out"
 	case f.ExitReason != "":
 		return fmt.Sprintf("%q", f.ExitReason)
 	}
@@ -125,8 +125,8 @@ func Words(f *status.Failure) string {
 
 // codes are exit codes in words that need no manual.
 var codes = map[int]string{
-	1: "the agent gives no reason", badArgument: "a parameter is wrong", 3: "the agent does not know how", noRight: "the agent lacks a right",
-	notInstalled: "a program that it needs is not installed", notConfigured: "a parameter is missing or wrong", 7: "it was found stopped",
+	1: "unspecified error", badArgument: "invalid parameter", 3: "the agent does not implement this action", noRight: "insufficient privileges",
+	notInstalled: "required software is not installed", notConfigured: "a parameter is missing or invalid", 7: "it was not running",
 }
 
 func (q *question) at(sec int64) string {

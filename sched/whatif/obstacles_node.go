@@ -20,27 +20,27 @@ func (q *question) nodes(_ relation) []Obstacle {
 		at := &atNode{q: q, name: n.Name}
 		switch {
 		case n.Kind != status.Member && !n.Online:
-			at.add(n.Name+" is not connected", "see what explain says of "+cmp.Or(n.Container, n.Name), "", Outside, at.online)
+			at.add(n.Name+" is not connected", "run mainstay explain "+cmp.Or(n.Container, n.Name), "", Outside, at.online)
 		case !n.Online && n.Unclean:
-			at.add(n.Name+" vanished, and nothing has confirmed that it is off", "bring it back", "", Outside, at.online)
+			at.add(n.Name+" is unreachable and has not been confirmed as fenced", "bring the node back online", "", Outside, at.online)
 		case n.Pending:
-			at.add(n.Name+" is about to join", "wait until it has joined; if that takes minutes, look at its log", "", Outside, at.online)
+			at.add(n.Name+" is still joining the cluster", "wait for it to join; if that takes minutes, check its log", "", Outside, at.online)
 		case !n.Online:
-			at.add(n.Name+" is not in the cluster", "start it: systemctl start mainstay on "+n.Name, "", Outside, at.online)
+			at.add(n.Name+" is offline", "run \"systemctl start mainstay\" on "+n.Name, "", Outside, at.online)
 		case n.Shutdown:
-			at.add(n.Name+" is leaving the cluster", "wait until it has left, and start it again", "", Outside, at.free("shutdown"))
+			at.add(n.Name+" is shutting down", "wait for the shutdown to finish, then start it again", "", Outside, at.free("shutdown"))
 		}
 		switch {
 		case n.StandbyOnFail:
-			at.add(n.Name+" is in standby because something failed there (on-fail=standby)", "mend what failed, then", "mainstay resource cleanup --node "+n.Name, Repair, at.clean)
+			at.add(n.Name+" is in standby because an operation failed there (on-fail=standby)", "fix the cause of the failure, then run", "mainstay resource cleanup --node "+n.Name, Repair, at.clean)
 		case n.Standby && !n.Pending:
 			at.add(n.Name+" is in standby", "", "mainstay node online "+n.Name, Wish, at.free("standby"))
 		}
 		if n.Maintenance {
-			at.add(n.Name+" is in maintenance", "", "mainstay node ready "+n.Name, Wish, at.free("maintenance"))
+			at.add(n.Name+" is in maintenance mode", "", "mainstay node ready "+n.Name, Wish, at.free("maintenance"))
 		}
 		if bad := sickness(q.in.CIB, n.Name); bad != "" {
-			at.add("the health of "+n.Name+" is bad: "+bad, "mend that on "+n.Name+"; the health agent then sets the attribute to green", "", Outside, at.free("#health"))
+			at.add("node "+n.Name+" is unhealthy: "+bad, "fix the problem on "+n.Name+"; the health agent then sets the attribute to green", "", Outside, at.free("#health"))
 		}
 		out = append(out, at.found...)
 	}
@@ -112,11 +112,11 @@ func (q *question) options(_ relation) []Obstacle {
 				lost = append(lost, n.Name)
 			}
 		}
-		cure := "bring back " + list(lost)
+		cure := "restore contact with " + list(lost)
 		if lost == nil {
-			cure = "bring back the nodes that are lost"
+			cure = "bring the missing nodes back online"
 		}
-		out = append(out, Obstacle{Text: "this partition has no quorum, so it starts nothing (no-quorum-policy=" + option.Raw(option.NoQuorumPolicy, options) + ")",
+		out = append(out, Obstacle{Text: "this partition has no quorum, so it cannot start resources (no-quorum-policy=" + option.Raw(option.NoQuorumPolicy, options) + ")",
 			First: cure, Harm: Outside, remove: func(root *cib.Elem) *cib.Elem { return root.With("have-quorum", "1") }})
 	}
 	for _, o := range []struct {
@@ -124,11 +124,11 @@ func (q *question) options(_ relation) []Obstacle {
 		text, first string
 		harm        Harm
 	}{
-		{option.StopAllResources, "all resources are told to be stopped (stop-all-resources=true)", "", Wish},
-		{option.MaintenanceMode, "the whole cluster is in maintenance: it neither starts nor stops anything (maintenance-mode=true)", "", Wish},
-		{option.FencingEnabled, "fencing is enabled, and there is no fence device, so nothing may start",
-			"configure a fence device for every node; only in a test cluster without data that can be lost", Override},
-		{option.StartFailureIsFatal, "a single failed start bans a resource from a node (start-failure-is-fatal=true)", "if it should try again there", Override},
+		{option.StopAllResources, "the cluster is configured to stop all resources (stop-all-resources=true)", "", Wish},
+		{option.MaintenanceMode, "the cluster is in maintenance mode and does not start or stop resources (maintenance-mode=true)", "", Wish},
+		{option.FencingEnabled, "fencing is enabled but no fence device is configured, so no resource can start",
+			"configure a fence device for every node or, only in a test cluster with no valuable data, disable fencing", Override},
+		{option.StartFailureIsFatal, "a single failed start bans a resource from a node (start-failure-is-fatal=true)", "to allow retries on the same node", Override},
 	} {
 		if !o.key.Get(options) {
 			continue

@@ -32,7 +32,7 @@ func (q *question) capacity(of relation) []Obstacle {
 		for n := range q.in.CIB.Path("configuration", "nodes").Named("node") {
 			has, used, by := q.room(n, nv.Get("name"))
 			if (q.node == "" || n.Get("uname") == q.node) && has-used < need {
-				free = append(free, fmt.Sprintf("%s has %d of %d left%s", n.Get("uname"), has-used, has, by))
+				free = append(free, fmt.Sprintf("%s has %d of %d free%s", n.Get("uname"), has-used, has, by))
 				if best == "" || has-used > most-need {
 					best, most = n.Get("uname"), used+need
 				}
@@ -40,7 +40,7 @@ func (q *question) capacity(of relation) []Obstacle {
 		}
 		if free != nil {
 			out = append(out, Obstacle{Text: fmt.Sprintf("%s needs %d %s: %s", id, need, nv.Get("name"), strings.Join(free, ", ")),
-				First:   "stop something less important, or give what runs a higher priority; if the node has more in truth",
+				First:   "stop a less important resource, or give this one a higher priority; if the node actually has more capacity",
 				Command: fmt.Sprintf("mainstay crm node utilization %s set %s %d", best, nv.Get("name"), most), Harm: Outside,
 				remove: func(root *cib.Elem) *cib.Elem { return roomier(root, best, nv.Get("name"), most) }})
 		}
@@ -97,7 +97,7 @@ func (q *question) room(node *cib.Elem, name string) (has, used int, by string) 
 		users = append(users[:2], fmt.Sprintf("%d more", len(users)-2))
 	}
 	if users != nil {
-		by = " beside " + list(users)
+		by = " after placing " + list(users)
 	}
 	return value(node), used, by
 }
@@ -114,7 +114,7 @@ func (q *question) relations(of relation) []Obstacle {
 			}
 		}
 		for _, l := range constraintNeeds(c, id) {
-			out = append(out, Obstacle{Text: l.about[0], First: "if " + id + " can do without " + l.id, Command: "mainstay crm configure delete " + c.ID(), Harm: Override,
+			out = append(out, Obstacle{Text: l.about[0], First: "if " + id + " does not need " + l.id, Command: "mainstay crm configure delete " + c.ID(), Harm: Override,
 				link: true, remove: func(root *cib.Elem) *cib.Elem { return dropped(root, c.ID()) }})
 		}
 	}
@@ -127,13 +127,13 @@ func (q *question) rival(c *cib.Elem, id, other string, score int) []Obstacle {
 	if len(at) == 0 || q.node != "" && !slices.Contains(at, q.node) {
 		return nil
 	}
-	text := fmt.Sprintf("%s must not run where %s runs, which is on %s [%s]", id, other, list(at), c.ID())
+	text := fmt.Sprintf("%s must not run on the same node as %s, which is running on %s [%s]", id, other, list(at), c.ID())
 	if score > -cib.Infinity {
-		text = fmt.Sprintf("%s avoids %s with score %d, and that runs on %s [%s]", id, other, score, list(at), c.ID())
+		text = fmt.Sprintf("%s avoids %s (score %d), which is running on %s [%s]", id, other, score, list(at), c.ID())
 	}
 	return []Obstacle{
 		{Text: text, Command: "mainstay resource move " + other, Harm: Wish, remove: func(root *cib.Elem) *cib.Elem { return biased(root, other, at[0], "-INFINITY") }},
-		{Text: text, First: "if both may run on one node", Command: "mainstay crm configure delete " + c.ID(), Harm: Override,
+		{Text: text, First: "if both can run on the same node", Command: "mainstay crm configure delete " + c.ID(), Harm: Override,
 			remove: func(root *cib.Elem) *cib.Elem { return dropped(root, c.ID()) }},
 	}
 }
@@ -165,7 +165,7 @@ func (q *question) elsewhere(of relation) []Obstacle {
 		Command: "mainstay resource move " + id + " " + q.node, Harm: Wish, mild: true,
 		remove: func(root *cib.Elem) *cib.Elem { return biased(root, id, q.node, "INFINITY") }}
 	if held != "" {
-		o.Text = fmt.Sprintf("an operator's \"resource move\" still holds %s on %s [%s]", id, at[0], held)
+		o.Text = fmt.Sprintf("a constraint left by \"resource move\" keeps %s on %s [%s]", id, at[0], held)
 		o.mild = false
 		o.Command, o.remove = "mainstay resource clear "+id, func(root *cib.Elem) *cib.Elem { return cleared(root, id) }
 	}
@@ -177,23 +177,23 @@ func (q *question) compared(id, at string) string {
 	here, there := q.preference(id, at), q.preference(id, q.node)
 	for _, f := range q.behind()[id] {
 		if pull := q.preference(f.id, at); here == "" && pull != "" && f.about != nil {
-			here = pull + " of " + f.id + ", which runs with " + id + ","
+			here = pull + " of " + f.id + ", which is colocated with " + id + ","
 		}
 	}
 	for _, r := range q.base.Reasons {
 		if r.Kind == report.CauseClosed && base(r.Resource) == id && r.Node == q.node {
-			return fmt.Sprintf("no constraint allows %s on %s, and this cluster asks for one (symmetric-cluster=false)", id, q.node)
+			return fmt.Sprintf("no location constraint allows %s on %s, and this is an opt-in cluster (symmetric-cluster=false)", id, q.node)
 		}
 	}
 	switch {
 	case here == "" && there == "":
-		return fmt.Sprintf("both nodes are the same to %s, and it is on %s already", id, at)
+		return fmt.Sprintf("both nodes have the same score for %s, and it is already on %s", id, at)
 	case there == "":
-		return fmt.Sprintf("%s speaks for %s, and nothing for %s", here, at, q.node)
+		return fmt.Sprintf("%s favors %s, and nothing favors %s", here, at, q.node)
 	case here == "":
-		return fmt.Sprintf("%s for %s does not outweigh what speaks against that node", there, q.node)
+		return fmt.Sprintf("%s for %s does not outweigh the negative scores on that node", there, q.node)
 	}
-	return fmt.Sprintf("%s for %s is stronger than %s for %s", here, at, there, q.node)
+	return fmt.Sprintf("%s for %s outweighs %s for %s", here, at, there, q.node)
 }
 
 // heldBy is the constraint that a move left behind and that holds a resource on a node.

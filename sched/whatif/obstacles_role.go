@@ -30,11 +30,11 @@ func (q *question) promotion(of relation) []Obstacle {
 			refused = append(refused, cib.FormatScore(score)+" on "+n.Name)
 		}
 	}
-	text := fmt.Sprintf("the agent of %s has not said that it may be promoted on %s (no attribute %s)", id, cmp.Or(q.node, "any node"), name)
+	text := fmt.Sprintf("the agent of %s has not set a promotion score on %s (attribute %s is missing)", id, cmp.Or(q.node, "any node"), name)
 	if refused != nil {
-		text = fmt.Sprintf("the agent of %s does not allow its promotion: it has set %s to %s", id, name, list(refused))
+		text = fmt.Sprintf("the agent of %s does not allow promotion: it has set %s to %s", id, name, list(refused))
 	}
-	return []Obstacle{{Text: cmp.Or(why, text), First: cmp.Or(cure, "look at the agent's messages there: it gives a promotion score once its data are good"), Harm: Outside,
+	return []Obstacle{{Text: cmp.Or(why, text), First: cmp.Or(cure, "check the agent's log messages on that node; the agent sets a promotion score once its data is up to date"), Harm: Outside,
 		remove: func(root *cib.Elem) *cib.Elem { return withAttribute(root, q.node, name, "1000000") }}}
 }
 
@@ -58,7 +58,7 @@ func (q *question) outscored(id string, scores map[string]int) []Obstacle {
 		return nil
 	}
 	clone := family(q.base.Status.Resources, id)[0]
-	return []Obstacle{{Text: fmt.Sprintf("%s is promoted on %s, whose promotion score is %d; that of %s is %d (master-%s)", id, at, scores[at], q.node, scores[q.node], id),
+	return []Obstacle{{Text: fmt.Sprintf("%s is promoted on %s, which has promotion score %d; %s has %d (master-%s)", id, at, scores[at], q.node, scores[q.node], id),
 		Command: "mainstay resource move " + clone + " " + q.node + " --promoted", Harm: Wish, mild: true,
 		remove: func(root *cib.Elem) *cib.Elem {
 			return biased(root, clone, q.node, "INFINITY", cib.Attr{Name: "role", Value: string(status.Promoted)})
@@ -114,24 +114,24 @@ func (q *question) copies(of relation) []Obstacle {
 			return
 		}
 		o := Obstacle{Text: fmt.Sprintf(text, id, n), Harm: Override, Command: fmt.Sprintf("mainstay crm resource meta %s set %s %d", id, name, n+1),
-			First: "if it should have more", remove: func(root *cib.Elem) *cib.Elem { return withMeta(root, id, name, strconv.Itoa(n+1)) }}
+			First: "to allow more instances", remove: func(root *cib.Elem) *cib.Elem { return withMeta(root, id, name, strconv.Itoa(n+1)) }}
 		if len(at) > 0 {
-			o.Text += ", and has them on " + list(at)
+			o.Text += ", already placed on " + list(at)
 		}
 		out = append(out, o)
 	}
 	if of.lead {
-		limit(option.PromotedMax, "%s may have %d promoted instances (promoted-max)", status.Promoted)
+		limit(option.PromotedMax, "%s is limited to %d promoted instance(s) (promoted-max)", status.Promoted)
 	} else {
-		limit(option.CloneMax, "%s may have %d instances (clone-max)", "")
+		limit(option.CloneMax, "%s is limited to %d instance(s) (clone-max)", "")
 	}
 	if option.GloballyUnique.GetOr(meta, option.CloneNodeMax.Get(meta) > 1) && !of.lead {
-		limit(option.CloneNodeMax, "%s may have %d instances on a node (clone-node-max)", "")
+		limit(option.CloneNodeMax, "%s is limited to %d instance(s) per node (clone-node-max)", "")
 	}
 	running := len(q.base.Status.Active(id, ""))
 	if least := option.CloneMin.Get(meta); running > 0 && running < least {
-		out = append(out, Obstacle{Text: fmt.Sprintf("%s counts as started with %d instances (clone-min), and has %d", id, least, running), Harm: Override,
-			First: "if fewer will do", Command: fmt.Sprintf("mainstay crm resource meta %s set clone-min %d", id, running),
+		out = append(out, Obstacle{Text: fmt.Sprintf("%s needs %d running instances to count as started (clone-min), but has %d", id, least, running), Harm: Override,
+			First: "if fewer instances are enough", Command: fmt.Sprintf("mainstay crm resource meta %s set clone-min %d", id, running),
 			remove: func(root *cib.Elem) *cib.Elem { return withMeta(root, id, "clone-min", strconv.Itoa(running)) }})
 	}
 	return out

@@ -22,10 +22,10 @@ func (q *question) wishes(of relation) []Obstacle {
 		spec                  option.Spec
 		bad, good, text, verb string
 	}{
-		{option.SpecOf(option.TargetRole), option.Stopped, option.Started, "%s is told to be stopped (target-role=%s)", "start"},
-		{option.SpecOf(option.TargetRole), option.Unpromoted, option.Promoted, "%s is told not to be promoted (target-role=%s)", "promote"},
-		{option.SpecOf(option.IsManaged), "false", "true", "%s is not managed: the cluster neither starts nor stops it (is-managed=%s)", "manage"},
-		{option.SpecOf(option.Maintenance), "true", "false", "%s is in maintenance: the cluster neither starts nor stops it (maintenance=%s)", "manage"},
+		{option.SpecOf(option.TargetRole), option.Stopped, option.Started, "%s is disabled (target-role=%s)", "start"},
+		{option.SpecOf(option.TargetRole), option.Unpromoted, option.Promoted, "%s is configured to stay unpromoted (target-role=%s)", "promote"},
+		{option.SpecOf(option.IsManaged), "false", "true", "%s is unmanaged, so the cluster does not start or stop it (is-managed=%s)", "manage"},
+		{option.SpecOf(option.Maintenance), "true", "false", "%s is in maintenance mode, so the cluster does not start or stop it (maintenance=%s)", "manage"},
 	} {
 		s, _ := r.Setting(w.spec) // the empty value is invalid
 		if value, err := w.spec.Normalize(s.Value); err != nil || value != w.bad {
@@ -34,7 +34,7 @@ func (q *question) wishes(of relation) []Obstacle {
 		o := Obstacle{Text: fmt.Sprintf(w.text, id, s.Value+describeOrigin(s)), Command: "mainstay resource " + w.verb + " " + id, Harm: Wish, Object: id,
 			remove: func(root *cib.Elem) *cib.Elem { return withMeta(root, id, w.spec.Name, w.good) }}
 		if s.Set.Child("rule") != nil {
-			o.First = "wait until that is over; or, if the rule is no longer wanted"
+			o.First = "wait until the rule no longer applies or, if the rule is no longer needed"
 		}
 		out = append(out, o)
 	}
@@ -79,12 +79,12 @@ func (q *question) tickets(of relation) []Obstacle {
 		if d.Resource != id || granted && !standby {
 			continue
 		}
-		o := Obstacle{Text: fmt.Sprintf("%s needs ticket %s, which this site does not have [%s]", id, ticket, d.Constraint),
-			First:   "if booth manages it: mainstay ticket grant " + ticket + "; else, once no other site uses it",
+		o := Obstacle{Text: fmt.Sprintf("%s requires ticket %s, which is not granted to this site [%s]", id, ticket, d.Constraint),
+			First:   "if booth manages the ticket, run \"mainstay ticket grant " + ticket + "\"; otherwise, make sure that no other site holds it and run",
 			Command: "crm_ticket --ticket " + ticket + " --grant --force", Harm: Outside,
 			remove: func(root *cib.Elem) *cib.Elem { return grant(root, ticket) }}
 		if granted {
-			o.Text = fmt.Sprintf("%s needs ticket %s, which is in standby [%s]", id, ticket, d.Constraint)
+			o.Text = fmt.Sprintf("%s requires ticket %s, which is in standby [%s]", id, ticket, d.Constraint)
 			o.First, o.Command, o.Harm = "", "crm_ticket --ticket "+ticket+" --activate", Wish
 		}
 		out = append(out, o)
@@ -125,8 +125,8 @@ func (q *question) locks(of relation) []Obstacle {
 			continue
 		}
 		where := q.lockedTo(id)
-		out = append(out, Obstacle{Text: fmt.Sprintf("%s waits for %s, where it ran, to come back (shutdown-lock)", id, where),
-			First: "start " + where + "; or, to let it run elsewhere", Command: "mainstay resource refresh " + id + " --node " + where, Harm: Wish,
+		out = append(out, Obstacle{Text: fmt.Sprintf("%s is locked to %s until that node rejoins (shutdown-lock)", id, where),
+			First: "start " + where + " or, to let the resource run elsewhere", Command: "mainstay resource refresh " + id + " --node " + where, Harm: Wish,
 			remove: func(root *cib.Elem) *cib.Elem { return withProperty(root, "shutdown-lock", "false") }})
 	}
 	return out
@@ -150,5 +150,5 @@ func (q *question) removed(of relation) []Obstacle {
 	if named(q.in.CIB, id) != nil || !slices.ContainsFunc(q.base.Reasons, func(r report.Reason) bool { return r.Kind == report.CauseRemoved && base(r.Resource) == id }) {
 		return nil
 	}
-	return []Obstacle{{Text: id + " is no longer configured", First: "configure it again", Harm: Wish, remove: func(root *cib.Elem) *cib.Elem { return root }}}
+	return []Obstacle{{Text: id + " is no longer configured", First: "add it to the configuration again", Harm: Wish, remove: func(root *cib.Elem) *cib.Elem { return root }}}
 }

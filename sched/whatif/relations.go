@@ -50,9 +50,9 @@ func (q *question) hosts() []relation {
 		switch {
 		case n.Online || n.Kind == status.Member || q.node != "" && n.Name != q.node:
 		case n.Container != "":
-			out = append(out, relation{id: n.Container, about: []string{n.Name + " is a guest node, which " + n.Container + " runs"}})
+			out = append(out, relation{id: n.Container, about: []string{n.Name + " is a guest node provided by " + n.Container}})
 		default:
-			out = append(out, relation{id: n.Name, about: []string{n.Name + " is a remote node, to which nobody is connected"}})
+			out = append(out, relation{id: n.Name, about: []string{n.Name + " is a remote node that is not connected"}})
 		}
 	}
 	return out
@@ -112,9 +112,9 @@ func (q *question) waits(id string, known []relation) []relation {
 		if there := func(x relation) bool { return x.id == with }; slices.ContainsFunc(known, there) || slices.ContainsFunc(out, there) {
 			continue
 		}
-		how := id + " waits for " + with
+		how := id + " is waiting for " + with
 		if r.Kind == report.CauseTogether {
-			how = id + " runs only with " + with
+			how = id + " must be colocated with " + with
 		}
 		out = append(out, relation{id: with, about: []string{how}})
 	}
@@ -129,13 +129,13 @@ func constraintNeeds(c *cib.Elem, id string) []relation {
 			return nil
 		}
 		if c.Get("rsc") == id {
-			how := id + " runs only with " + c.Get("with-rsc")
+			how := id + " must be colocated with " + c.Get("with-rsc")
 			if role := c.Get("with-rsc-role"); role != "" {
 				how += " in role " + role
 			}
 			return []relation{{id: c.Get("with-rsc"), about: []string{how + " [" + c.ID() + "]"}, lead: leads(c.Get("with-rsc-role"))}}
 		}
-		return setNeeds(c, id, " runs only with ")
+		return setNeeds(c, id, " must be colocated with ")
 	case "rsc_order":
 		if kind := c.Get("kind"); kind != "" && kind != "Mandatory" {
 			return nil

@@ -11,7 +11,7 @@ import (
 func (q *question) nodeState() []Change {
 	var out []Change
 	for _, c := range []struct{ name, text string }{
-		{"standby", " is not in standby"}, {"maintenance", " is not in maintenance"},
+		{"standby", " is not in standby"}, {"maintenance", " is not in maintenance mode"},
 	} {
 		if q.holds(q.withoutAttribute(func(name string) bool { return name == c.name })) {
 			out = append(out, Change{q.node, "node " + q.node + c.text})
@@ -89,7 +89,7 @@ func (q *question) failures() []Change {
 	})
 	q.in = in
 	if q.holds(root) {
-		return []Change{{q.resource, "its failures on " + q.node + " are forgotten (mainstay resource cleanup " + q.resource + ")"}}
+		return []Change{{q.resource, "its failures on " + q.node + " are cleared (mainstay resource cleanup " + q.resource + ")"}}
 	}
 	return nil
 }

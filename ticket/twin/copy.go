@@ -32,7 +32,7 @@ func Take(here, there *cib.Elem, ids []string, set map[string]string) (*Copy, er
 	for _, id := range ids {
 		switch err := c.choose(id); {
 		case err != nil && slices.Contains(own, id):
-			return nil, fmt.Errorf("%s belongs to the nodes of the other site, so it is not copied", id)
+			return nil, fmt.Errorf("cannot copy %s: it is specific to the other site's nodes", id)
 		case err != nil:
 			return nil, err
 		}
@@ -66,7 +66,7 @@ func (c *copier) choose(id string) error {
 			return c.put(section, e)
 		}
 	}
-	return fmt.Errorf("the other site has no %q\n  remedy: \"mainstay site diff\" lists what it has", id)
+	return fmt.Errorf("%q not found at the other site\n  remedy: run \"mainstay site diff\" to list its objects", id)
 }
 
 // resource tells whether an element is a resource or a template.
@@ -113,7 +113,7 @@ func (c *copier) set(values map[string]string) error {
 	})
 	c.chosen = whole.Path("configuration", "resources").Kids()
 	for _, name := range sorted(left) {
-		return fmt.Errorf("there is no parameter %s in what is copied\n  remedy: write RESOURCE.PARAMETER=VALUE", name)
+		return fmt.Errorf("parameter %s not found in the copied objects\n  remedy: use RESOURCE.PARAMETER=VALUE", name)
 	}
 	return nil
 }
@@ -143,7 +143,7 @@ func (c *copier) put(section string, e *cib.Elem) error {
 	}
 	for _, k := range kids {
 		if id := inBoth(k, e); section == "resources" && id != "" {
-			return fmt.Errorf("%s is part of %s at the other site, and of %s here\n  remedy: take it out of %s first", id, e.ID(), k.ID(), k.ID())
+			return fmt.Errorf("%s is part of %s at the other site, but part of %s here\n  remedy: remove it from %s first", id, e.ID(), k.ID(), k.ID())
 		}
 	}
 	c.out.Taken = append(c.out.Taken, e.ID())
@@ -175,7 +175,7 @@ func (c *copier) tie() error {
 			continue
 		}
 		if i := slices.IndexFunc(about, func(id string) bool { return !here[id] }); i >= 0 {
-			c.note("%s is not copied: there is no %s here", x.ID(), about[i])
+			c.note("%s is not copied: %s does not exist at this site", x.ID(), about[i])
 			continue
 		}
 		if err := c.put("constraints", x); err != nil {
@@ -209,16 +209,16 @@ func (c *copier) look(here *cib.Elem) {
 		name, value := rsc+"."+nv.Get("name"), nv.Get("value")
 		switch {
 		case strings.HasPrefix(value, "lrm://"):
-			c.note("%s is a secret, which is not copied: cibsecret set %s %s", name, rsc, nv.Get("name"))
+			c.note("%s is a secret and is not copied; set it with: cibsecret set %s %s", name, rsc, nv.Get("name"))
 		case isAddress(value) && !was[rsc]:
-			c.note("%s=%s is what the other site has; for another address: --set %s=ADDRESS", name, value, name)
+			c.note("%s=%s is the other site's address; to use a different one, add --set %s=ADDRESS", name, value, name)
 		}
 		return nv
 	})
 	tied := c.ticketed()
 	for _, r := range c.chosen {
 		if r.Name() != "template" && r.Name() != "clone" && r.Name() != "master" && r.Name() != "bundle" && !within(r, tied) {
-			c.note("no ticket ties %s to one site, so it runs at both: mainstay crm configure rsc_ticket NAME TICKET: %s", r.ID(), r.ID())
+			c.note("%s does not depend on a ticket, so it will run at both sites; to prevent this, run: mainstay crm configure rsc_ticket NAME TICKET: %s", r.ID(), r.ID())
 		}
 	}
 }
