@@ -97,8 +97,8 @@ func (e *Env) Carry(ctx context.Context, from *cib.Elem, edits []cib.Edit) error
 		}
 		merged, conflicts := cib.MergeChanges(from, mine, now)
 		if len(conflicts) > 0 {
-			return &ops.Problem{Kind: ops.Stale, Details: conflicts, Msg: "others changed the same meanwhile, so nothing was changed (there: in your change, here: in the cluster)",
-				Remedy: "look at what is there now, and make the change again"}
+			return &ops.Problem{Kind: ops.Stale, Details: conflicts, Msg: "your change conflicts with a concurrent change, so nothing was changed",
+				Remedy: "review the current configuration, then make the change again"}
 		}
 		d := cib.DiffUnversioned(now, merged)
 		if d == nil {

@@ -25,7 +25,7 @@ func Compress(text []byte) ([]byte, error) {
 		err = w.Close()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("compress by bzip2: %w", err)
+		return nil, fmt.Errorf("compress with bzip2: %w", err)
 	}
 	return out.Bytes(), nil
 }
@@ -34,7 +34,7 @@ func Compress(text []byte) ([]byte, error) {
 func decompressing(from io.Reader) (io.Reader, error) {
 	r, err := bzip2.NewReader(from, nil)
 	if err != nil {
-		return nil, fmt.Errorf("decompress by bzip2: %w", err)
+		return nil, fmt.Errorf("decompress with bzip2: %w", err)
 	}
 	return r, nil
 }

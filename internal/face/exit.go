@@ -55,29 +55,29 @@ type Meaning struct {
 func Meanings() []Meaning {
 	return []Meaning{
 		{OK, "OK", "done"},
-		{Error, "ERROR", "tried, and it did not work; the message says why"},
-		{BadParam, "INVALID_PARAM", "a parameter of the resource or option is wrong"},
-		{Denied, "INSUFFICIENT_PRIV", "this user may not do that"},
-		{NotInstalled, "NOT_INSTALLED", "a program that is needed is not installed"},
-		{NotConfigured, "NOT_CONFIGURED", "something is not configured, or wrongly"},
-		{Usage, "USAGE", "the command line is wrong; see --help"},
+		{Error, "ERROR", "the operation failed; see the error message"},
+		{BadParam, "INVALID_PARAM", "invalid resource parameter or option value"},
+		{Denied, "INSUFFICIENT_PRIV", "permission denied"},
+		{NotInstalled, "NOT_INSTALLED", "a required program is not installed"},
+		{NotConfigured, "NOT_CONFIGURED", "required configuration is missing or invalid"},
+		{Usage, "USAGE", "invalid command line; see --help"},
 		{BadData, "DATAERR", "the configuration or input is malformed or invalid; nothing was changed"},
-		{NoInput, "NOINPUT", "an input file is not there or cannot be read"},
-		{NoHost, "NOHOST", "no such host"},
-		{Unavailable, "UNAVAILABLE", "the node cannot answer yet"},
-		{Software, "SOFTWARE", "an internal error"},
-		{CantCreate, "CANTCREAT", "a file cannot be created"},
-		{IOError, "IOERR", "reading or writing failed"},
-		{Protocol, "PROTOCOL", "what was asked for has no name here"},
-		{BadConfig, "CONFIG", "a document or the node's own configuration file is wrong"},
-		{Disconnected, "DISCONNECT", "no node daemon answers on this machine"},
-		{Old, "OLD", "the change was made against an old version; look and try again"},
-		{NoSuch, "NOSUCH", "no such node, resource, attribute or element"},
-		{NoQuorum, "QUORUM", "this partition has no quorum, so it may not act"},
-		{Unsafe, "UNSAFE", "refused because it would be unsafe; --force, if there is one, overrides"},
-		{Exists, "EXISTS", "it exists already"},
-		{Multiple, "MULTIPLE", "several things match; say which"},
-		{Timeout, "TIMEOUT", "not finished in time; the outcome is unknown"},
+		{NoInput, "NOINPUT", "an input file is missing or unreadable"},
+		{NoHost, "NOHOST", "host not found"},
+		{Unavailable, "UNAVAILABLE", "the node is not ready yet"},
+		{Software, "SOFTWARE", "internal error"},
+		{CantCreate, "CANTCREAT", "cannot create a file"},
+		{IOError, "IOERR", "I/O error"},
+		{Protocol, "PROTOCOL", "the requested CIB section does not exist"},
+		{BadConfig, "CONFIG", "the CIB or the node's configuration file is invalid"},
+		{Disconnected, "DISCONNECT", "cannot connect to the node daemon on this machine"},
+		{Old, "OLD", "the change is based on an outdated CIB version; review it and try again"},
+		{NoSuch, "NOSUCH", "node, resource, attribute or element not found"},
+		{NoQuorum, "QUORUM", "this partition does not have quorum"},
+		{Unsafe, "UNSAFE", "refused as unsafe; override with --force where the command supports it"},
+		{Exists, "EXISTS", "the object already exists"},
+		{Multiple, "MULTIPLE", "more than one object matches; be more specific"},
+		{Timeout, "TIMEOUT", "timed out; the outcome is unknown"},
 	}
 }
 
@@ -171,7 +171,8 @@ func Describe(err error) string {
 	if !errors.As(err, &p) {
 		b.WriteString(err.Error())
 		if errors.Is(err, client.ErrNoDaemon) {
-			b.WriteString("\n  remedy: start it with \"mainstay run\" (or its systemd unit), or make a cluster with \"mainstay init\"")
+			b.WriteString("\n" +
+				"  remedy: start the daemon with \"mainstay run\" (or its systemd unit), or create a cluster with \"mainstay init\"")
 		}
 		return b.String()
 	}

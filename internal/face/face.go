@@ -294,7 +294,7 @@ func (e *Env) Outside(what string) error {
 	if !e.Sealed {
 		return nil
 	}
-	return Failf(Denied, "%s is out of reach here\n  remedy: run the command in a shell on a node", what)
+	return Failf(Denied, "%s is not accessible here\n  remedy: run the command in a shell on a node", what)
 }
 
 // Confirm asks a question that must be answered with yes; it fails when there is
@@ -303,7 +303,7 @@ func (e *Env) Confirm(question string) error {
 	e.Errorf("%s [yes/no] ", question)
 	line, err := bufio.NewReader(e.Stdin).ReadString('\n')
 	if err != nil && line == "" {
-		return Failf(Unsafe, "no answer; give --yes if you are sure")
+		return Failf(Unsafe, "confirmation required; use --yes to proceed without a prompt")
 	}
 	if a := strings.ToLower(strings.TrimSpace(line)); a != "yes" && a != "y" {
 		return Failf(Unsafe, "not confirmed; nothing was done")

@@ -24,7 +24,7 @@ func (e *Env) Complete(run func() Code) Code {
 	if path := (&fs.PathError{}); errors.As(why, &path) {
 		why = path.Err
 	}
-	e.Errorf("%s: write the output: %v\n", e.Name, why)
+	e.Errorf("%s: cannot write output: %v\n", e.Name, why)
 	return IOError
 }
 

@@ -127,7 +127,7 @@ func (c *replica) effect(asked ops.Request) (*cib.Elem, error) {
 		}
 		return c.root, nil
 	}
-	return nil, &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("what this command does cannot be foretold (%T)", asked), Remedy: "run it in a shell on a node"}
+	return nil, &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("cannot predict the effect of this command (%T)", asked), Remedy: "run it in a shell on a node"}
 }
 
 // attribute sets a transient attribute.

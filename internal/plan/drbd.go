@@ -20,8 +20,8 @@ func (p *Plan) request(root *cib.Elem, r ops.Request) {
 			if s.Node == q.Node {
 				text += ", up to " + s.Amount()
 				p.Problems = append(p.Problems, ops.TextProblem{Severity: "warning",
-					Text:   fmt.Sprintf("The changes that %s made to %s since the nodes parted are lost for good", s.Node, name),
-					Remedy: "DRBD knows blocks, not files or rows: copy what you need from " + s.Node + " first"})
+					Text:   fmt.Sprintf("The changes that %s made to %s since the split brain will be lost permanently", s.Node, name),
+					Remedy: "DRBD cannot merge files or rows: copy any data that you need from " + s.Node + " first"})
 			}
 		}
 	}

@@ -62,7 +62,7 @@ var commands = map[string][]string{
 const commandTime = 20 * time.Second
 
 // errWaits ends a command that has nothing left to ask.
-var errWaits = errors.New("it waits for the cluster")
+var errWaits = errors.New("the command waits for the cluster")
 
 // Make tells what a change would do now.
 func (m Maker) Make(ctx context.Context, now Now, q ops.MakePlan) (*Plan, error) {
@@ -73,7 +73,7 @@ func (m Maker) Make(ctx context.Context, now Now, q ops.MakePlan) (*Plan, error)
 	words, input := q.Command, strings.Repeat("yes\n", 10) // the plan is the question
 	switch {
 	case q.Text != "" && len(words) > 0:
-		return nil, ops.Problemf(ops.Invalid, "a plan is for a command or for a text, not for both")
+		return nil, ops.Problemf(ops.Invalid, "specify either a command or configuration text to plan, not both")
 	case q.Text != "":
 		words, input = []string{"mainstay", "configure", "load", "-", "--missing-agents"}, q.Text
 		if q.Replace {
@@ -123,10 +123,10 @@ func (m Maker) judge(out *Plan, c *replica, now Now, words []string, q ops.MakeP
 	}
 	out.Empty = len(asked) == 0
 	if supposed {
-		out.Refused = "it supposes what has not happened"
+		out.Refused = "the plan is based on a hypothetical cluster state"
 	}
 	if q := c.state.Quorum; !q.Quorate && q.Needed > 0 && !slices.ContainsFunc(asked, worksAlone) {
-		out.Refused = cmp.Or(q.WhyNot, "this side has no quorum")
+		out.Refused = cmp.Or(q.WhyNot, "this partition does not have quorum")
 	}
 	return out
 }
@@ -146,7 +146,7 @@ func cuts(asked []ops.Request) []ops.Fence {
 // switched off, the scheduler would not do it.
 func (p *Plan) cut(list []ops.Fence) {
 	for _, f := range list {
-		a := ops.PlannedAction{Verb: "fence", From: f.Node, Detail: f.Action, Reason: "you ask for it"}
+		a := ops.PlannedAction{Verb: "fence", From: f.Node, Detail: f.Action, Reason: "requested by the operator"}
 		p.Actions = slices.DeleteFunc(p.Actions, func(o ops.PlannedAction) bool { return o.Verb == "fence" && o.From == f.Node })
 		p.Actions = slices.Insert(p.Actions, 0, a)
 		if !slices.Contains(p.Fenced, f.Node) {
@@ -227,7 +227,7 @@ var questions = sync.OnceValue(func() *regexp.Regexp {
 func (m Maker) call(ctx context.Context, c *replica, args []string, input string) (out, errs string, code face.Code, err error) {
 	defer func() {
 		if x := recover(); x != nil {
-			err = ops.Problemf(ops.Internal, "the command broke down: %v", x)
+			err = ops.Problemf(ops.Internal, "internal error in the command: %v", x)
 		}
 	}()
 	server := apiserver.New(apiserver.Config{Cluster: c})
@@ -242,11 +242,11 @@ func (m Maker) call(ctx context.Context, c *replica, args []string, input string
 func plannable(words []string) error {
 	areas, known := commands[words[0]]
 	if !known {
-		return &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("%q is no command line: it begins with mainstay, crm or pcs", Line(words))}
+		return &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("invalid command %q: it must begin with mainstay, crm or pcs", Line(words))}
 	}
 	if len(words) < 2 || !slices.Contains(areas, words[1]) {
-		return &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("%q cannot be planned", Line(words)),
-			Remedy: "what can: " + words[0] + " " + strings.Join(areas, ", ")}
+		return &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("cannot plan %q", Line(words)),
+			Remedy: "use one of these commands: " + words[0] + " " + strings.Join(areas, ", ")}
 	}
 	return nil
 }
@@ -256,7 +256,7 @@ func plannable(words []string) error {
 func (p *Plan) Apply(ctx context.Context, node *client.Client) (string, error) {
 	base, err := cib.ParseVersion(p.Base)
 	if err != nil {
-		return "", fmt.Errorf("version of the plan: %w", err)
+		return "", fmt.Errorf("invalid CIB version in the plan: %w", err)
 	}
 	for _, r := range p.asked {
 		switch q := r.(type) {
@@ -267,7 +267,7 @@ func (p *Plan) Apply(ctx context.Context, node *client.Client) (string, error) {
 				return "", err
 			}
 			if base, err = cib.ParseVersion(done.Version); err != nil {
-				return "", fmt.Errorf("answer of the node: %w", err)
+				return "", fmt.Errorf("invalid response from the node: %w", err)
 			}
 		case ops.Fence:
 			done, err := client.Do[ops.Fencing](ctx, node, q)

@@ -18,7 +18,7 @@ func (p *Plan) askSites(ctx context.Context, node *client.Client) error {
 			continue
 		}
 		if node == nil {
-			return &ops.Problem{Kind: ops.Invalid, Msg: "the plan for a ticket needs the running sites", Remedy: "ask on a node, without CIB_file"}
+			return &ops.Problem{Kind: ops.Invalid, Msg: "planning a ticket change requires a connection to the live sites", Remedy: "run the command on a cluster node, without CIB_file"}
 		}
 		told, err := client.Do[ops.TicketPlan](ctx, node, ops.ForeseeTicket(q))
 		if err != nil {

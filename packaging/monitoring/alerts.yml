@@ -1,20 +1,20 @@
-# Alert rules for Prometheus. docs/monitoring.md says how to use them; "runbook" names the
-# section of docs/operations.md that helps. Targets of one cluster need a common label
-# "cluster" if Prometheus watches several.
+# Alert rules for Prometheus. See docs/monitoring.md for setup. "runbook" links to the
+# relevant section of docs/operations.md. If Prometheus monitors several clusters, give
+# all targets of a cluster the same "cluster" label.
 #
-# severity: critical wakes somebody, warning waits until the morning.
+# severity: critical should page an operator; warning can wait until working hours.
 groups:
   - name: mainstay
     rules:
-      # Only nodes with quorum know what runs: one that is cut off sees nothing but itself.
+      # Use only nodes with quorum: a partitioned node does not know what runs elsewhere.
       - alert: MainstayServiceAway
         expr: max by (cluster, service) (mainstay_service_running and on (job, instance) mainstay_quorate == 1) == 0
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.service }} does not run'
-          description: 'The cluster has not brought it back for a minute. "mainstay explain {{ $labels.service }}" on a node says why, and what helps.'
+          summary: '{{ $labels.service }} is not running'
+          description: 'The resource has been down for more than a minute. Run "mainstay explain {{ $labels.service }}" on a node to see the cause and the fix.'
           runbook: docs/operations.md#a-service-is-away
 
       - alert: MainstayNotConfirmedOff
@@ -22,8 +22,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: 'A lost node cannot be confirmed off, and its services wait for that'
-          description: '"mainstay status" names the node, and the fence device that fails.'
+          summary: 'A lost node cannot be fenced, which blocks the recovery of its resources'
+          description: 'Run "mainstay status" to see the node and the failing fence device.'
           runbook: docs/operations.md#not-confirmed-off
 
       - alert: MainstayNoQuorum
@@ -32,8 +32,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: 'No node has quorum, so the cluster starts nothing'
-          description: '"mainstay status" says which nodes and votes are missing.'
+          summary: 'No node has quorum, so the cluster cannot start resources'
+          description: 'Run "mainstay status" to see which nodes and votes are missing.'
           runbook: docs/operations.md#no-quorum
 
       - alert: MainstayNodeMissing
@@ -43,7 +43,7 @@ groups:
           severity: warning
         annotations:
           summary: 'A node is missing from the cluster'
-          description: 'The services may run, but the next loss may cost more than this one. "mainstay status" names the nodes that are missing.'
+          description: 'Resources may still be running, but redundancy is reduced. Run "mainstay status" to see which nodes are missing.'
           runbook: docs/operations.md#a-node-is-missing
 
       - alert: MainstayDaemonAway
@@ -52,8 +52,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'The cluster daemon on {{ $labels.instance }} does not answer'
-          description: '"systemctl status mainstay" there says why.'
+          summary: 'The cluster daemon on {{ $labels.instance }} is not responding'
+          description: 'Run "systemctl status mainstay" on that node to see the cause.'
           runbook: docs/operations.md#the-daemon-does-not-start
 
       - alert: MainstayFailover
@@ -61,8 +61,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.node }} was lost, and the others took its services over'
-          description: '"mainstay history" tells what happened, mainstay_failover_seconds how long it took.'
+          summary: '{{ $labels.node }} was lost and its resources failed over to other nodes'
+          description: 'Run "mainstay history" to see what happened. The metric mainstay_failover_seconds shows how long it took.'
           runbook: docs/operations.md#a-node-is-missing
 
       - alert: MainstayFencingFails
@@ -70,8 +70,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'A fencing of {{ $labels.node }} failed'
-          description: 'If the node dies now, its services may wait for an operator. "mainstay fence history" has what the device said.'
+          summary: 'Fencing of {{ $labels.node }} failed'
+          description: 'If the node fails now, its resources may not recover without manual intervention. Run "mainstay fence history" to see the output of the fence device.'
           runbook: docs/operations.md#not-confirmed-off
 
       - alert: MainstayResourceFailed
@@ -80,7 +80,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.resource }} failed on {{ $labels.node }}'
-          description: '"mainstay status" has what its agent said. Forget the failure when the cause is mended: mainstay resource cleanup {{ $labels.resource }}.'
+          description: 'Run "mainstay status" to see the error that the agent reported. After fixing the cause, clear the failure with: mainstay resource cleanup {{ $labels.resource }}.'
           runbook: docs/operations.md#a-service-failed
 
       - alert: MainstayOperationSlow
@@ -89,7 +89,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.operation }} of {{ $labels.resource }} took {{ $value | humanizePercentage }} of its timeout'
-          description: 'Once it takes longer, the cluster counts it as failed, and fences the node if it is a stop.'
+          description: 'An operation that exceeds its timeout fails. If a stop operation fails, the cluster fences the node.'
           runbook: docs/operations.md#an-operation-is-slow
 
       - alert: MainstayLinkDown
@@ -99,7 +99,7 @@ groups:
           severity: warning
         annotations:
           summary: 'Link {{ $labels.link }} to {{ $labels.node }} is down'
-          description: 'The node is reached over another link; the loss of that one would cost the node.'
+          description: 'The node is still reachable on another link. If that link also fails, the node will be declared lost.'
           runbook: docs/operations.md#a-link-is-down
 
       - alert: MainstayPaused
@@ -107,8 +107,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} stands still again and again'
-          description: 'Its daemon did not run for half the token timeout or longer, {{ $value | humanize }} times within an hour. A pause beyond the stall tolerance gets the node fenced.'
+          summary: '{{ $labels.instance }} stalls repeatedly'
+          description: 'The daemon stalled for at least half the token timeout {{ $value | humanize }} times in the last hour. A node that stalls for longer than the stall tolerance is fenced.'
           runbook: docs/operations.md#a-node-stands-still
 
       - alert: MainstayAlarm
@@ -117,8 +117,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'The cluster raises the alarm "{{ $labels.kind }}"'
-          description: '"mainstay status" has its text and the remedy.'
+          summary: 'Cluster alarm "{{ $labels.kind }}" is active'
+          description: 'Run "mainstay status" to see the details and the fix.'
           runbook: 'docs/operations.md#{{ reReplaceAll " " "-" $labels.kind }}'
 
       - alert: MainstayForgottenNode
@@ -128,5 +128,5 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.node }} has been in {{ $labels.status }} for a day'
-          description: 'It takes over nothing meanwhile. Back into service: mainstay node online {{ $labels.node }}, or mainstay node ready {{ $labels.node }} after maintenance.'
+          description: 'No resources can fail over to this node. To return it to service, run: mainstay node online {{ $labels.node }}, or mainstay node ready {{ $labels.node }} after maintenance.'
           runbook: docs/operations.md#every-day

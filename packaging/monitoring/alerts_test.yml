@@ -18,8 +18,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, cluster: a, service: db}
             exp_annotations:
-              summary: db does not run
-              description: 'The cluster has not brought it back for a minute. "mainstay explain db" on a node says why, and what helps.'
+              summary: db is not running
+              description: 'The resource has been down for more than a minute. Run "mainstay explain db" on a node to see the cause and the fix.'
               runbook: docs/operations.md#a-service-is-away
       - {eval_time: 5m, alertname: MainstayNoQuorum}
 
@@ -38,8 +38,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: a, node: n2}
             exp_annotations:
-              summary: n2 was lost, and the others took its services over
-              description: '"mainstay history" tells what happened, mainstay_failover_seconds how long it took.'
+              summary: n2 was lost and its resources failed over to other nodes
+              description: 'Run "mainstay history" to see what happened. The metric mainstay_failover_seconds shows how long it took.'
               runbook: docs/operations.md#a-node-is-missing
       - {eval_time: 3m, alertname: MainstayNodeMissing}
       - eval_time: 8m
@@ -48,7 +48,7 @@ tests:
           - exp_labels: {severity: warning, cluster: a}
             exp_annotations:
               summary: A node is missing from the cluster
-              description: 'The services may run, but the next loss may cost more than this one. "mainstay status" names the nodes that are missing.'
+              description: 'Resources may still be running, but redundancy is reduced. Run "mainstay status" to see which nodes are missing.'
               runbook: docs/operations.md#a-node-is-missing
 
   - name: all of one cluster without quorum, another with it
@@ -64,16 +64,16 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, cluster: a}
             exp_annotations:
-              summary: No node has quorum, so the cluster starts nothing
-              description: '"mainstay status" says which nodes and votes are missing.'
+              summary: No node has quorum, so the cluster cannot start resources
+              description: 'Run "mainstay status" to see which nodes and votes are missing.'
               runbook: docs/operations.md#no-quorum
       - eval_time: 6m
         alertname: MainstayDaemonAway
         exp_alerts:
           - exp_labels: {severity: warning, cluster: b, instance: m3}
             exp_annotations:
-              summary: The cluster daemon on m3 does not answer
-              description: '"systemctl status mainstay" there says why.'
+              summary: The cluster daemon on m3 is not responding
+              description: 'Run "systemctl status mainstay" on that node to see the cause.'
               runbook: docs/operations.md#the-daemon-does-not-start
 
   - name: alarms name their section; the one that services wait for wakes people
@@ -88,16 +88,16 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: a, kind: clock jump}
             exp_annotations:
-              summary: The cluster raises the alarm "clock jump"
-              description: '"mainstay status" has its text and the remedy.'
+              summary: Cluster alarm "clock jump" is active
+              description: 'Run "mainstay status" to see the details and the fix.'
               runbook: docs/operations.md#clock-jump
       - eval_time: 0m
         alertname: MainstayNotConfirmedOff
         exp_alerts:
           - exp_labels: {severity: critical, cluster: a}
             exp_annotations:
-              summary: A lost node cannot be confirmed off, and its services wait for that
-              description: '"mainstay status" names the node, and the fence device that fails.'
+              summary: A lost node cannot be fenced, which blocks the recovery of its resources
+              description: 'Run "mainstay status" to see the node and the failing fence device.'
               runbook: docs/operations.md#not-confirmed-off
 
   - name: slow operations, failures, fencings that fail, pauses
@@ -119,7 +119,7 @@ tests:
           - exp_labels: {severity: warning, resource: db, operation: stop}
             exp_annotations:
               summary: stop of db took 90% of its timeout
-              description: 'Once it takes longer, the cluster counts it as failed, and fences the node if it is a stop.'
+              description: 'An operation that exceeds its timeout fails. If a stop operation fails, the cluster fences the node.'
               runbook: docs/operations.md#an-operation-is-slow
       - eval_time: 5m
         alertname: MainstayResourceFailed
@@ -127,23 +127,23 @@ tests:
           - exp_labels: {severity: warning, resource: db, node: n2}
             exp_annotations:
               summary: db failed on n2
-              description: '"mainstay status" has what its agent said. Forget the failure when the cause is mended: mainstay resource cleanup db.'
+              description: 'Run "mainstay status" to see the error that the agent reported. After fixing the cause, clear the failure with: mainstay resource cleanup db.'
               runbook: docs/operations.md#a-service-failed
       - eval_time: 5m
         alertname: MainstayFencingFails
         exp_alerts:
           - exp_labels: {severity: warning, node: n2}
             exp_annotations:
-              summary: A fencing of n2 failed
-              description: 'If the node dies now, its services may wait for an operator. "mainstay fence history" has what the device said.'
+              summary: Fencing of n2 failed
+              description: 'If the node fails now, its resources may not recover without manual intervention. Run "mainstay fence history" to see the output of the fence device.'
               runbook: docs/operations.md#not-confirmed-off
       - eval_time: 10m
         alertname: MainstayPaused
         exp_alerts:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
-              summary: n1 stands still again and again
-              description: 'Its daemon did not run for half the token timeout or longer, 10 times within an hour. A pause beyond the stall tolerance gets the node fenced.'
+              summary: n1 stalls repeatedly
+              description: 'The daemon stalled for at least half the token timeout 10 times in the last hour. A node that stalls for longer than the stall tolerance is fenced.'
               runbook: docs/operations.md#a-node-stands-still
 
   - name: a link is down, and one to a node that is gone, which has an alert of its own
@@ -160,7 +160,7 @@ tests:
           - exp_labels: {severity: warning, node: n2, link: '1'}
             exp_annotations:
               summary: Link 1 to n2 is down
-              description: 'The node is reached over another link; the loss of that one would cost the node.'
+              description: 'The node is still reachable on another link. If that link also fails, the node will be declared lost.'
               runbook: docs/operations.md#a-link-is-down
 
   - name: a node that was forgotten in standby
@@ -175,5 +175,5 @@ tests:
           - exp_labels: {severity: warning, node: n2, status: standby}
             exp_annotations:
               summary: n2 has been in standby for a day
-              description: 'It takes over nothing meanwhile. Back into service: mainstay node online n2, or mainstay node ready n2 after maintenance.'
+              description: 'No resources can fail over to this node. To return it to service, run: mainstay node online n2, or mainstay node ready n2 after maintenance.'
               runbook: docs/operations.md#every-day

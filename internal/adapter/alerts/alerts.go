@@ -76,13 +76,13 @@ func (r *Runner) Start(calls []alert.Call) {
 		select {
 		case r.waiting <- c:
 			if r.dropped > 0 && len(r.waiting) <= cap(r.waiting)/2 {
-				r.cfg.Log.Warn("alerts are sent again", "event", "alert", "not_sent", r.dropped)
+				r.cfg.Log.Warn("alert delivery resumed", "event", "alert", "not_sent", r.dropped)
 				r.dropped = 0
 			}
 		default:
 			r.dropped++
 			if r.dropped == 1 {
-				r.cfg.Log.Warn("alerts are not sent for now: too many agents are under way", "event", "alert", "alert", c.Alert, "waiting", r.cfg.Waiting)
+				r.cfg.Log.Warn("dropping alerts: too many alert agents are running", "event", "alert", "alert", c.Alert, "waiting", r.cfg.Waiting)
 			}
 		}
 	}
@@ -111,11 +111,11 @@ func (r *Runner) run(c alert.Call) {
 	case err == nil:
 		return
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):
-		err = fmt.Errorf("it did not end within %v and was ended", c.Timeout)
+		err = fmt.Errorf("killed after a timeout of %v", c.Timeout)
 	case ctx.Err() != nil:
-		err = errors.New("it was ended, because the daemon ends")
+		err = errors.New("killed because the daemon is shutting down")
 	}
-	r.cfg.Log.Warn("an alert agent failed", "event", "alert", "alert", c.Alert, "agent", c.Path, "error", err, "said", said)
+	r.cfg.Log.Warn("alert agent failed", "event", "alert", "alert", c.Alert, "agent", c.Path, "error", err, "said", said)
 }
 
 // command starts the agent in a process group of its own and waits for it.
@@ -158,7 +158,7 @@ func credential(users []string) (*syscall.Credential, error) {
 		}
 		return &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid), Groups: []uint32{uint32(gid)}}, nil
 	}
-	return nil, fmt.Errorf("no user %s exists; alert agents do not run as root", strings.Join(users, " or "))
+	return nil, fmt.Errorf("user %s not found; alert agents never run as root", strings.Join(users, " or "))
 }
 
 // tail keeps the last of what an agent says.

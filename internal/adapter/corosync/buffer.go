@@ -56,7 +56,7 @@ func openBuffer(path string) (*buffer, error) {
 	b := &buffer{head: head}
 	if len(head) < headerMin {
 		b.close()
-		return nil, fmt.Errorf("%s-header: %d bytes are too few", path, len(head))
+		return nil, fmt.Errorf("%s-header: too short (%d bytes)", path, len(head))
 	}
 	if b.data, err = mapFile(path + "-data"); err != nil {
 		b.close()
@@ -65,7 +65,7 @@ func openBuffer(path string) (*buffer, error) {
 	b.words = atomic.LoadUint32(b.at(atWords))
 	if b.words < spareWords || int(b.words)*4 != len(b.data) {
 		b.close()
-		return nil, fmt.Errorf("%s: %d words in a file of %d bytes", path, b.words, len(b.data))
+		return nil, fmt.Errorf("%s: invalid buffer size: %d words in a file of %d bytes", path, b.words, len(b.data))
 	}
 	return b, nil
 }
@@ -120,13 +120,13 @@ func (b *buffer) copyOut(at uint32, p []byte) {
 }
 
 // errFull says that there is no room for a chunk now.
-var errFull = errors.New("no room in the buffer")
+var errFull = errors.New("IPC buffer is full")
 
 // write puts a chunk in and counts it. It fails with errFull.
 func (b *buffer) write(p []byte) error {
 	w, r := atomic.LoadUint32(b.at(atWrite)), atomic.LoadUint32(b.at(atRead))
 	if w >= b.words || r >= b.words {
-		return fmt.Errorf("a buffer of %d words is at %d and %d", b.words, w, r)
+		return fmt.Errorf("corrupt IPC buffer of %d words: write offset %d, read offset %d", b.words, w, r)
 	}
 	used := (w + b.words - r) % b.words
 	if uint64(used)+chunkHeader+uint64(len(p)+3)/4+spareWords > uint64(b.words) {
@@ -146,17 +146,17 @@ func (b *buffer) write(p []byte) error {
 func (b *buffer) read() ([]byte, error) {
 	r := atomic.LoadUint32(b.at(atRead))
 	if r >= b.words {
-		return nil, fmt.Errorf("a buffer of %d words is at %d", b.words, r)
+		return nil, fmt.Errorf("corrupt IPC buffer of %d words: read offset %d", b.words, r)
 	}
 	if !b.take() {
 		return nil, nil
 	}
 	if mark := atomic.LoadUint32(b.word(r + 1)); mark != markReady {
-		return nil, fmt.Errorf("a chunk with the mark %x", mark)
+		return nil, fmt.Errorf("corrupt IPC buffer: invalid chunk marker %x", mark)
 	}
 	size := atomic.LoadUint32(b.word(r))
 	if int(size) > len(b.data)-4*chunkHeader {
-		return nil, fmt.Errorf("a chunk of %d bytes in a buffer of %d", size, len(b.data))
+		return nil, fmt.Errorf("corrupt IPC buffer: chunk of %d bytes in a buffer of %d bytes", size, len(b.data))
 	}
 	p := make([]byte, size)
 	b.copyOut(r+chunkHeader, p)

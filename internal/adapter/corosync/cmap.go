@@ -59,7 +59,7 @@ func (c *conn) get(key string) (value, error) {
 	case kind == typeString:
 		return value{text: cString(b)}, nil
 	}
-	return value{}, fmt.Errorf("key %s: a value of type %d and %d bytes", key, kind, size)
+	return value{}, fmt.Errorf("key %s: invalid value (type %d, %d bytes)", key, kind, size)
 }
 
 // keys lists the keys with a prefix.
@@ -166,7 +166,7 @@ func nodesOf(keys []string, values map[string]value) ([]conf.Node, error) {
 	for _, i := range order {
 		n := *at[i]
 		if n.ID == 0 {
-			return nil, fmt.Errorf("corosync's node list: node %s has no nodeid; write one into its node section of corosync.conf", i)
+			return nil, fmt.Errorf("node %s in the Corosync nodelist has no nodeid; add one to its node section in corosync.conf", i)
 		}
 		if n.Name == "" { // as package conf has it
 			n.Name = n.FirstAddr()

@@ -68,7 +68,7 @@ func parseCPG(p []byte) (group.Input, error) {
 		members := r.number()
 		r.skip(16) // how many joined, how many left
 		if members > maxAddresses {
-			return nil, fmt.Errorf("corosync: a group of %d processes", members)
+			return nil, fmt.Errorf("corosync: too many processes in the CPG group (%d)", members)
 		}
 		x := group.Changed{}
 		for range members {
@@ -81,7 +81,7 @@ func parseCPG(p []byte) (group.Input, error) {
 		x := group.Ring{ID: member.RingID{Rep: node, Seq: r.long()}}
 		n := r.u32()
 		if n > maxAddresses {
-			return nil, fmt.Errorf("corosync: a ring of %d nodes", n)
+			return nil, fmt.Errorf("corosync: too many nodes in the ring (%d)", n)
 		}
 		for range n {
 			x.Nodes = append(x.Nodes, member.NodeID(r.u32()))

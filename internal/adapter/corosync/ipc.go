@@ -60,7 +60,7 @@ type conn struct {
 // this machine's Corosync has them.
 func dial(sockets, service string) (*conn, error) {
 	if strconv.IntSize != 64 {
-		return nil, errors.New("an installed Corosync can be used on 64-bit machines only; write engine: ring")
+		return nil, errors.New("engine corosync requires a 64-bit machine; set engine: ring")
 	}
 	name := "@" + service + strings.Repeat("\x00", sunPath-1-len(service))
 	if _, err := os.Stat(socketFiles); err == nil && sockets == "" {
@@ -72,7 +72,7 @@ func dial(sockets, service string) (*conn, error) {
 	s, err := net.DialUnix("unix", nil, &net.UnixAddr{Name: name, Net: "unix"})
 	if err != nil {
 		if errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, fs.ErrNotExist) {
-			return nil, fmt.Errorf("corosync does not run on this machine (nobody listens for %s); start it: systemctl start corosync", service)
+			return nil, fmt.Errorf("corosync is not running on this machine (cannot connect to its %s service); start it with: systemctl start corosync", service)
 		}
 		return nil, fmt.Errorf("corosync, service %s: %w", service, err)
 	}
@@ -101,7 +101,7 @@ func (c *conn) greet() error {
 	}
 	b := make([]byte, welcomeSize)
 	if n, err := io.ReadFull(c.sock, b); err != nil && n < replyHeader {
-		return fmt.Errorf("it closed the connection: it lets only root, and who its uidgid files name, talk to it (%w)", err)
+		return fmt.Errorf("connection closed: Corosync accepts only root and the users listed in its uidgid files (%w)", err)
 	}
 	w, err := parseWelcome(b)
 	if err != nil {
@@ -124,17 +124,17 @@ type welcome struct{ request, response, event string }
 func parseWelcome(b []byte) (welcome, error) {
 	var w welcome
 	if len(b) < welcomeSize {
-		return w, fmt.Errorf("a greeting of %d bytes", len(b))
+		return w, fmt.Errorf("handshake response is too short (%d bytes)", len(b))
 	}
 	e := int32(binary.NativeEndian.Uint32(b[16:]))
 	if e == -int32(syscall.EAGAIN) {
-		return w, errors.New("it is still starting")
+		return w, errors.New("Corosync is still starting")
 	}
 	if e < 0 {
-		return w, fmt.Errorf("it refuses the connection: %w", syscall.Errno(-e))
+		return w, fmt.Errorf("connection rejected: %w", syscall.Errno(-e))
 	}
 	if t := binary.NativeEndian.Uint32(b[24:]); t != bySharedMem {
-		return w, errors.New("it wants to talk by sockets; remove system.qb_ipc_type from its configuration, so that it uses shared memory")
+		return w, errors.New("socket IPC is not supported; remove system.qb_ipc_type from corosync.conf so that Corosync uses shared memory")
 	}
 	for i, to := range []*string{&w.request, &w.response, &w.event} {
 		at := replyHeader + 16 + i*pathMax
@@ -193,7 +193,7 @@ func (c *conn) put(p []byte) error {
 		return errGone
 	}
 	if len(p) > maxMessage {
-		return fmt.Errorf("a request of %d bytes is too large", len(p))
+		return fmt.Errorf("request is too large (%d bytes)", len(p))
 	}
 	for pause := firstRetry; ; pause = min(2*pause, lastRetry) {
 		err := errFull
@@ -273,7 +273,7 @@ func (c *conn) askOnce(r *request) (*reply, error) {
 	}
 	// An answer that comes later would be taken for that of another request.
 	c.hangUp()
-	return nil, fmt.Errorf("corosync, service %s: no answer to request %d within %v", c.service, r.id, answerTimeout)
+	return nil, fmt.Errorf("corosync, service %s: no response to request %d within %v", c.service, r.id, answerTimeout)
 }
 
 // next waits for the next event.

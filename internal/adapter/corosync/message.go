@@ -58,7 +58,7 @@ type reply struct {
 }
 
 // errShort says that an answer ends too early.
-var errShort = errors.New("corosync: an answer is shorter than it must be")
+var errShort = errors.New("corosync: truncated response")
 
 // parseReply reads the header; a code other than success is an error.
 func parseReply(p []byte) (*reply, error) {
@@ -146,11 +146,11 @@ func (c code) Error() string {
 	case codeTryAgain:
 		return "corosync is busy, try again"
 	case codeAccess:
-		return "corosync does not allow that"
+		return "corosync: permission denied"
 	case codeNotExist:
-		return "corosync does not know that"
+		return "corosync: not found"
 	case codeExist:
-		return "corosync has that already"
+		return "corosync: already exists"
 	}
-	return fmt.Sprintf("corosync answers with error %d", uint32(c))
+	return fmt.Sprintf("corosync returned error %d", uint32(c))
 }

@@ -127,7 +127,7 @@ func (p *Provider) PutOut(node member.NodeID, why string) {
 			err = s.cfg.kill(node, why)
 		}
 		if err != nil {
-			p.cfg.Log.Error("a node could not be put out", "node", node, "error", err)
+			p.cfg.Log.Error("cannot remove node from the Corosync membership", "node", node, "error", err)
 		}
 	}()
 }
@@ -161,7 +161,7 @@ func (p *Provider) run(ctx context.Context) {
 			p.serve(ctx, s)
 			if ctx.Err() == nil {
 				p.cfg.Tell(Group{group.Lost{}})
-				err = errors.New("corosync has ended, or closed the connection; this node is in no view until it runs again")
+				err = errors.New("corosync exited or closed the connection; this node is not a cluster member until Corosync is running again")
 			}
 		}
 		if err != nil {

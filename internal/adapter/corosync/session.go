@@ -31,7 +31,7 @@ func open(c Config) (*session, error) {
 		var err error
 		if *x.to, err = dial(c.sockets, x.service); err != nil {
 			if x.service == "votequorum" && s.cpg != nil {
-				err = fmt.Errorf("corosync does not count votes: write provider: corosync_votequorum into the quorum section of corosync.conf (%w)", err)
+				err = fmt.Errorf("corosync has no quorum provider: set provider: corosync_votequorum in the quorum section of corosync.conf (%w)", err)
 			}
 			s.close()
 			return nil, err
@@ -57,7 +57,7 @@ func (s *session) check() error {
 		return err
 	}
 	if id != s.config.Self {
-		return fmt.Errorf("corosync says that this machine is node %s, the configuration file that it is node %s; give both the same node list", id, s.config.Self)
+		return fmt.Errorf("this machine is node %s in Corosync but node %s in the configuration file; use the same nodelist in both", id, s.config.Self)
 	}
 	if err := s.settings(); err != nil {
 		return err
@@ -67,7 +67,7 @@ func (s *session) check() error {
 	}
 	counts, err := s.quorum.trackQuorum()
 	if err == nil && !counts {
-		err = errors.New("corosync does not count votes: write provider: corosync_votequorum into the quorum section of corosync.conf")
+		err = errors.New("corosync has no quorum provider: set provider: corosync_votequorum in the quorum section of corosync.conf")
 	}
 	return err
 }
@@ -99,7 +99,7 @@ func (s *session) conns() []*conn { return []*conn{s.cpg, s.quorum, s.cmap, s.cf
 // failed ends the session because of an error.
 func (s *session) failed(err error) {
 	if err != nil && !errors.Is(err, errGone) {
-		s.config.Log.Error("the connection to Corosync is given up", "error", err)
+		s.config.Log.Error("closing the connection to Corosync after an error", "error", err)
 	}
 	s.hangUp()
 }
@@ -160,7 +160,7 @@ func (s *session) readVotes() error {
 			return err
 		}
 		if state.Quorate = x.quorate; !x.quorate {
-			state.WhyNot = fmt.Sprintf("Corosync counts %d of %d votes, %d are needed", state.Votes, state.Expected, state.Quorum)
+			state.WhyNot = fmt.Sprintf("Corosync has %d of %d votes; quorum requires %d", state.Votes, state.Expected, state.Quorum)
 		}
 		s.config.Tell(Votes{state})
 		s.config.Tell(Group{group.Counted{Ring: x.ring, Quorate: x.quorate}})
@@ -182,7 +182,7 @@ func (s *session) readMap() error {
 			continue
 		}
 		if err := s.settings(); err != nil {
-			s.config.Log.Error("corosync's new node list cannot be used; the present one stays", "error", err)
+			s.config.Log.Error("cannot use the new Corosync nodelist; keeping the current one", "error", err)
 		}
 	}
 }
@@ -208,7 +208,7 @@ func (s *session) watchLinks() {
 			links, err := s.cfg.links(n)
 			if err != nil {
 				if !errors.Is(err, errGone) {
-					s.config.Log.Debug("the links to a node are not known", "node", n, "error", err)
+					s.config.Log.Debug("cannot read the link status of a node", "node", n, "error", err)
 				}
 				continue
 			}

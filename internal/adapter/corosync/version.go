@@ -34,7 +34,7 @@ func checkVersion(of func(pid int) (string, error), c *net.UnixConn) error {
 	}
 	text, err := of(pid)
 	if err != nil {
-		return fmt.Errorf("the version of Corosync on this machine cannot be told, so nothing is asked of it: %w", err)
+		return fmt.Errorf("cannot determine the Corosync version on this machine; not connecting: %w", err)
 	}
 	v, err := parseVersion(text)
 	if err != nil {
@@ -45,7 +45,7 @@ func checkVersion(of func(pid int) (string, error), c *net.UnixConn) error {
 			if n > oldest[i] {
 				break
 			}
-			return fmt.Errorf("corosync %s runs on this machine; an installed Corosync can be used from version %s on: upgrade it on all nodes, or take \"engine: corosync\" out of the configuration", v, oldest)
+			return fmt.Errorf("corosync %s is too old: version %s or later is required; upgrade Corosync on all nodes, or remove \"engine: corosync\" from the configuration", v, oldest)
 		}
 	}
 	return nil
@@ -63,7 +63,7 @@ func daemonOf(c *net.UnixConn) (int, error) {
 		return 0, err
 	}
 	if failed != nil {
-		return 0, fmt.Errorf("corosync's process: %w", failed)
+		return 0, fmt.Errorf("cannot identify the corosync process: %w", failed)
 	}
 	return int(cred.Pid), nil
 }
@@ -80,7 +80,7 @@ func runningVersion(pid int) (string, error) {
 			return "", err
 		}
 		if path = strings.TrimSuffix(path, " (deleted)"); filepath.Base(path) != "corosync" {
-			return "", fmt.Errorf("%s listens in its place", path)
+			return "", fmt.Errorf("the Corosync socket belongs to %s", path)
 		}
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), answerTimeout)
@@ -99,7 +99,7 @@ var versionLine = sync.OnceValue(func() *regexp.Regexp {
 func parseVersion(text string) (version, error) {
 	m := versionLine().FindStringSubmatch(text)
 	if m == nil {
-		return version{}, fmt.Errorf("corosync does not tell its version: %.100q", text)
+		return version{}, fmt.Errorf("cannot parse the Corosync version from %.100q", text)
 	}
 	var v version
 	for i := range v {

@@ -7,7 +7,7 @@ import (
 )
 
 // errBER says that an encoding is damaged.
-var errBER = errors.New("damaged encoding")
+var errBER = errors.New("invalid BER encoding")
 
 // node is one element of a BER encoding (X.690): a tag, and bytes or elements.
 type node struct {

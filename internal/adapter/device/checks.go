@@ -40,7 +40,7 @@ func (d *Device) check(changed bool) {
 	for i, err := range errs {
 		if err != nil {
 			passed = false
-			d.cfg.Log.Warn("a check of this node failed", "event", "heuristics", "command", strings.Join(d.cfg.Checks.Commands[i], " "), "error", err)
+			d.cfg.Log.Warn("quorum device heuristic failed on this node", "event", "heuristics", "command", strings.Join(d.cfg.Checks.Commands[i], " "), "error", err)
 		}
 	}
 	d.put(0, qdevice.Checked{Passed: passed}, nil)
@@ -73,7 +73,7 @@ func Split(line string) ([]string, error) {
 		}
 	}
 	if quoted || escaped {
-		return nil, fmt.Errorf("command %q: a quote is not closed", line)
+		return nil, fmt.Errorf("command %q: unterminated quote", line)
 	}
 	if begun {
 		words = append(words, word.String())

@@ -276,7 +276,7 @@ func (d *Device) listen(gen int, conn net.Conn, began qdevice.ClientInput) {
 			d.secure(gen, conn)
 			return
 		case errors.Is(err, io.EOF):
-			d.put(gen, qdevice.Closed{Why: "the arbiter closed the connection"}, nil)
+			d.put(gen, qdevice.Closed{Why: "the quorum device server closed the connection"}, nil)
 			return
 		default:
 			d.put(gen, qdevice.Closed{Why: err.Error()}, nil)

@@ -61,7 +61,7 @@ type EnrolRequest struct {
 // the witness answered, and its fingerprint.
 func Enrol(ctx context.Context, t Token, cluster string, key []byte) (host, fingerprint string, err error) {
 	if t.Cluster != "" && t.Cluster != cluster {
-		return "", "", fmt.Errorf("this token is for cluster %q, and this one is %q", t.Cluster, cluster)
+		return "", "", fmt.Errorf("the token is for cluster %q, but this cluster is %q", t.Cluster, cluster)
 	}
 	id, err := ClusterIdentity(cluster, key, t.Fingerprint)
 	if err != nil {
@@ -87,9 +87,9 @@ func Enrol(ctx context.Context, t Token, cluster string, key []byte) (host, fing
 		text, _ := io.ReadAll(io.LimitReader(resp.Body, 4096)) // it is only for the message
 		resp.Body.Close()
 		if resp.StatusCode != http.StatusOK {
-			return "", "", fmt.Errorf("the witness refuses: %s", strings.TrimSpace(string(text)))
+			return "", "", fmt.Errorf("the quorum device server rejected the request: %s", strings.TrimSpace(string(text)))
 		}
 		return a, hex.EncodeToString(t.Fingerprint), nil
 	}
-	return "", "", fmt.Errorf("the witness is not reached: %w", errors.Join(errs...))
+	return "", "", fmt.Errorf("cannot reach the quorum device server: %w", errors.Join(errs...))
 }

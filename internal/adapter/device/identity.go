@@ -55,7 +55,7 @@ func LoadIdentity(dirs ...string) (*Identity, error) {
 			return id, err
 		}
 	}
-	return nil, fmt.Errorf("a certificate for the quorum device in %v: %w", dirs, fs.ErrNotExist)
+	return nil, fmt.Errorf("cannot find a quorum device certificate in %v: %w", dirs, fs.ErrNotExist)
 }
 
 func fromPEM(dir string) (*Identity, error) {
@@ -69,7 +69,7 @@ func fromPEM(dir string) (*Identity, error) {
 	}
 	pool := x509.NewCertPool()
 	if !pool.AppendCertsFromPEM(ca) {
-		return nil, fmt.Errorf("%s holds no certificate", filepath.Join(dir, CAFile))
+		return nil, fmt.Errorf("%s contains no certificate", filepath.Join(dir, CAFile))
 	}
 	return &Identity{Certificate: cert, CA: pool}, nil
 }
@@ -97,7 +97,7 @@ func fromP12(path string) (*Identity, error) {
 		}
 	}
 	if len(cas) == 0 || id.Certificate.Leaf == nil {
-		return nil, fmt.Errorf("%s does not hold both a CA's and a cluster's certificate: export it anew with corosync-qdevice-net-certutil -M", path)
+		return nil, fmt.Errorf("%s must contain both the CA certificate and the cluster certificate; export it again with corosync-qdevice-net-certutil -M", path)
 	}
 	return id, nil
 }
@@ -138,9 +138,9 @@ func fromNSS(dir string) (*Identity, error) {
 	cmd.WaitDelay = time.Second
 	if said, err := cmd.CombinedOutput(); err != nil {
 		if errors.Is(err, exec.ErrNotFound) {
-			return nil, fmt.Errorf("the certificate is in the database %s, and pk12util, which reads it, is not installed: apt install libnss3-tools", dir)
+			return nil, fmt.Errorf("cannot read the certificate from the NSS database %s: pk12util is not installed; install it with: apt install libnss3-tools", dir)
 		}
-		return nil, fmt.Errorf("the database %s gives no certificate of the cluster (%w: %s); have \"pcs quorum device add\" or corosync-qdevice-net-certutil put one there", dir, err, bytes.TrimSpace(said))
+		return nil, fmt.Errorf("cannot export the cluster certificate from the NSS database %s (%w: %s); create it with \"pcs quorum device add\" or corosync-qdevice-net-certutil", dir, err, bytes.TrimSpace(said))
 	}
 	return fromP12(out)
 }
@@ -155,7 +155,7 @@ func exists(name string) bool {
 func ClusterIdentity(cluster string, key, fingerprint []byte) (*Identity, error) {
 	seed, err := hkdf.Key(sha256.New, key, nil, "mainstay witness client "+cluster, ed25519.SeedSize)
 	if err != nil {
-		return nil, fmt.Errorf("derive the key for the witness: %w", err)
+		return nil, fmt.Errorf("derive the quorum device key: %w", err)
 	}
 	private := ed25519.NewKeyFromSeed(seed)
 	// The same on all nodes, so that the witness can know it by its public key.
@@ -164,7 +164,7 @@ func ClusterIdentity(cluster string, key, fingerprint []byte) (*Identity, error)
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}
 	der, err := x509.CreateCertificate(nil, t, t, private.Public(), private)
 	if err != nil {
-		return nil, fmt.Errorf("make the certificate for the witness: %w", err)
+		return nil, fmt.Errorf("create the quorum device certificate: %w", err)
 	}
 	return &Identity{Certificate: tls.Certificate{Certificate: [][]byte{der}, PrivateKey: private}, Fingerprint: fingerprint}, nil
 }
@@ -174,7 +174,7 @@ func ClusterIdentity(cluster string, key, fingerprint []byte) (*Identity, error)
 func ParseFingerprint(s string) ([]byte, error) {
 	b, err := hex.DecodeString(string(bytes.ReplaceAll([]byte(s), []byte(":"), nil)))
 	if err != nil || len(b) != sha256.Size {
-		return nil, fmt.Errorf("%q is not the SHA-256 fingerprint of a certificate (64 hexadecimal digits)", s)
+		return nil, fmt.Errorf("invalid certificate fingerprint %q: expected SHA-256 (64 hexadecimal digits)", s)
 	}
 	return b, nil
 }
@@ -195,12 +195,12 @@ func (id *Identity) TLS() *tls.Config {
 
 func (id *Identity) verify(s tls.ConnectionState) error {
 	if len(s.PeerCertificates) == 0 {
-		return errors.New("the arbiter shows no certificate")
+		return errors.New("the quorum device server presented no certificate")
 	}
 	leaf := s.PeerCertificates[0]
 	if id.Fingerprint != nil {
 		if sum := sha256.Sum256(leaf.Raw); !bytes.Equal(sum[:], id.Fingerprint) {
-			return fmt.Errorf("the arbiter's certificate has the fingerprint %x, and the configuration says %x", sum, id.Fingerprint)
+			return fmt.Errorf("the certificate of the quorum device server has fingerprint %x, but %x is configured", sum, id.Fingerprint)
 		}
 		return nil
 	}
@@ -209,10 +209,10 @@ func (id *Identity) verify(s tls.ConnectionState) error {
 		o.Intermediates.AddCert(c)
 	}
 	if _, err := leaf.Verify(o); err != nil {
-		return fmt.Errorf("the arbiter's certificate: %w", err)
+		return fmt.Errorf("cannot verify the certificate of the quorum device server: %w", err)
 	}
 	if leaf.Subject.CommonName != qdevice.ServerName {
-		return fmt.Errorf("the arbiter's certificate is for %q, want %q", leaf.Subject.CommonName, qdevice.ServerName)
+		return fmt.Errorf("the certificate of the quorum device server is issued to %q, expected %q", leaf.Subject.CommonName, qdevice.ServerName)
 	}
 	return nil
 }

@@ -26,7 +26,7 @@ const (
 func private(key []byte, end string) (ed25519.PrivateKey, error) {
 	seed, err := hkdf.Key(sha256.New, key, nil, end, ed25519.SeedSize)
 	if err != nil {
-		return nil, fmt.Errorf("cluster key: %w", err)
+		return nil, fmt.Errorf("authentication key: %w", err)
 	}
 	return ed25519.NewKeyFromSeed(seed), nil
 }
@@ -50,7 +50,7 @@ func secure(keys Keys, own, other string, speaks ...string) (*tls.Config, error)
 		return nil, err
 	}
 	if len(known) == 0 {
-		return nil, errors.New("remote nodes know the cluster by its key, and this cluster has none")
+		return nil, errors.New("remote nodes require an authentication key, but this cluster has none")
 	}
 	cert, err := certificate(known[0], own)
 	if err != nil {
@@ -66,7 +66,7 @@ func secure(keys Keys, own, other string, speaks ...string) (*tls.Config, error)
 					return nil
 				}
 			}
-			return errors.New("the other side has another cluster key")
+			return errors.New("the peer uses a different authentication key")
 		},
 	}, nil
 }

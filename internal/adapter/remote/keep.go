@@ -72,7 +72,7 @@ func (s *Server) keep() {
 		err = s.cfg.Records.Store(text)
 	}
 	if err != nil {
-		s.cfg.Log.Error("a restart of this process would lose what it knows", "error", err)
+		s.cfg.Log.Error("cannot save state; it will be lost if this process restarts", "error", err)
 	}
 	s.session.release(s.done)
 }
@@ -89,7 +89,7 @@ func (s *Server) resume() error {
 		err = json.Unmarshal(text, &k)
 	}
 	if err != nil {
-		return fmt.Errorf("records of the process before this one: %w", err)
+		return fmt.Errorf("read the state saved by the previous process: %w", err)
 	}
 	if k.Boot != s.cfg.Boot {
 		return nil // nothing of that time is left
@@ -100,7 +100,7 @@ func (s *Server) resume() error {
 	}
 	s.session, s.id, s.term, s.done = k.Session.restore(), k.ID, k.Term, k.Session.Heard
 	s.begun, s.left, s.drains = k.LRM.Begun, s.cfg.Host.Now(), k.Drains
-	s.cfg.Log.Info("this process goes on where the one before it ended", "event", "resumed", "node", k.Node, "begun", len(s.begun))
+	s.cfg.Log.Info("resumed from the state saved by the previous process", "event", "resumed", "node", k.Node, "begun", len(s.begun))
 	return nil
 }
 

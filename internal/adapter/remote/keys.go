@@ -24,7 +24,7 @@ func markOf(keys [][]byte) string {
 func (l *Links) keysOrder() (order, string) {
 	keys, err := l.Keys()
 	if err != nil {
-		l.Log.Error("remote nodes do not get the cluster's keys", "error", err)
+		l.Log.Error("cannot send the authentication keys to remote nodes", "error", err)
 		return order{}, ""
 	}
 	return order{Keys: keys}, markOf(keys)
@@ -97,7 +97,7 @@ func (s *Server) takeKeys(keys [][]byte) {
 		return
 	}
 	if err := s.cfg.TakeKeys(keys); err != nil {
-		s.cfg.Log.Error("the cluster's new key could not be stored: members will not be known here after the next break of the connection", "error", err)
+		s.cfg.Log.Error("cannot store the new authentication key; cluster nodes will fail to authenticate when they next reconnect", "error", err)
 		return
 	}
 	s.cfg.Host.Inject(keyed{markOf(keys)})

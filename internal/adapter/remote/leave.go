@@ -23,7 +23,7 @@ const (
 func (s *Server) beginToLeave() {
 	if now := s.cfg.Host.Now(); s.leaving.next == 0 {
 		s.leaving = leaving{next: now, deadline: now + escalation}
-		s.cfg.Log.Info("this node is asked to leave: its resources are stopped or moved first")
+		s.cfg.Log.Info("shutdown requested; waiting for this node's resources to stop or move")
 	}
 }
 
@@ -32,13 +32,13 @@ func (s *Server) leave() {
 	switch now := s.cfg.Host.Now(); {
 	case s.leaving.next == 0:
 	case !s.there():
-		s.exit = "no member is connected"
+		s.exit = "no cluster node is connected"
 	case s.left != 0 && s.lrm.Idle():
 		s.exit = "left the cluster"
 	case !s.drains, s.leaving.dismissed:
-		s.exit = "the cluster leaves its services as they are"
+		s.exit = "the cluster is leaving this node's resources as they are"
 	case now >= s.leaving.deadline:
-		s.exit = "its services did not stop in time"
+		s.exit = "timed out waiting for resources to stop"
 	case now >= s.leaving.next:
 		s.leaving.next = now + remind
 		s.tell(news{Leaves: true})

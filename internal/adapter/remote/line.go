@@ -75,13 +75,13 @@ func (x *Line) Carry(tell func(any)) bool {
 	if len(orders) > 0 && there.take(orders[0]) {
 		o, err := jsonread.As[order](orders[0].Body)
 		if err != nil {
-			panic("remote: an own order is not understood: " + err.Error())
+			panic("remote: cannot decode a locally encoded request: " + err.Error())
 		}
 		x.server(asked{there, orders[0].Seq, o})
 	}
 	if len(told) > 0 && here.take(told[0]) {
 		if _, err := x.link.hear(told[0].Body, tell); err != nil {
-			panic("remote: own news are not understood: " + err.Error())
+			panic("remote: cannot decode a locally encoded report: " + err.Error())
 		}
 		here.release(told[0].Seq)
 		there.take(frame{Ack: told[0].Seq})

@@ -135,7 +135,7 @@ func (l *Links) Run(tag uint64, c agent.Call, term uint64, id string) {
 		}
 	case "monitor":
 		if have == nil || !have.up {
-			res = agent.Result{RC: agent.NotRunning, Reason: "there is no connection to remote node " + c.Rsc}
+			res = agent.Result{RC: agent.NotRunning, Reason: "not connected to remote node " + c.Rsc}
 		}
 	}
 	l.Tell(Ended{tag, res})
@@ -253,7 +253,7 @@ func (l *Links) start(ctx context.Context, x *link, tag uint64, limit time.Durat
 			return
 		}
 		x.hello.Again = true
-		l.Log.Warn("the link to a remote node broke", "node", x.node, "error", err)
+		l.Log.Warn("lost the connection to a remote node", "node", x.node, "error", err)
 		c, from, err = l.reconnect(ctx, x)
 	}
 	if ctx.Err() == nil {
@@ -268,14 +268,14 @@ func (l *Links) start(ctx context.Context, x *link, tag uint64, limit time.Durat
 func (x *link) failed(tag uint64, err error, tell func(any)) {
 	moved := errors.Is(err, errMoved)
 	if tag != 0 {
-		res := agent.Result{RC: agent.GenericError, Reason: fmt.Sprintf("remote node %s cannot be connected: %v", x.node, err)}
+		res := agent.Result{RC: agent.GenericError, Reason: fmt.Sprintf("cannot connect to remote node %s: %v", x.node, err)}
 		if moved {
 			res.Status = agent.Cancelled
 		}
 		tell(Ended{tag, res})
 	}
 	if tag == 0 || moved {
-		tell(Down{x.node, fmt.Sprintf("the connection to remote node %s is lost: %v", x.node, err), moved})
+		tell(Down{x.node, fmt.Sprintf("lost the connection to remote node %s: %v", x.node, err), moved})
 	}
 }
 
@@ -292,7 +292,7 @@ func (l *Links) news(ctx context.Context, x *link, text json.RawMessage) {
 	n, err := x.hear(text, l.Tell)
 	switch {
 	case err != nil:
-		l.Log.Error("a remote node is not understood", "node", x.node, "error", err)
+		l.Log.Error("cannot decode a message from a remote node", "node", x.node, "error", err)
 	case n.Call:
 		go l.answer(ctx, x)
 	case n.Keys != "":
@@ -324,7 +324,7 @@ func (x *link) hear(text json.RawMessage, tell func(any)) (news, error) {
 }
 
 // errMoved refuses a member whose connection another one has taken over.
-var errMoved = errors.New("another member has the connection by now")
+var errMoved = errors.New("another cluster node has taken over the connection")
 
 // reach tries to connect until it succeeds, or until the limit has passed.
 func (l *Links) reach(ctx context.Context, x *link, limit time.Duration) (net.Conn, *json.Decoder, error) {
@@ -398,11 +398,11 @@ func greet(c net.Conn, x *link) (*json.Decoder, error) {
 func (x *link) welcomed(h *hello) error {
 	switch {
 	case h == nil:
-		return errors.New("it does not speak as a remote node does")
+		return errors.New("unexpected handshake: the peer is not a Mainstay remote node")
 	case h.Moved:
 		return errMoved
 	case h.Leaves:
-		return errors.New("it is leaving")
+		return errors.New("the remote node is shutting down")
 	case !h.Known:
 		if x.hello.Again { // it has booted, and the coordinator plans anew
 			x.session.void()

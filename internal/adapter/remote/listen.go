@@ -25,7 +25,7 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 	for s.exit == "" {
 		s.Feed(s.cfg.Host.Next(s.Wake()))
 	}
-	s.cfg.Log.Info("remote node ends", "event", "stop", "why", s.exit)
+	s.cfg.Log.Info("remote node daemon exiting", "event", "stop", "why", s.exit)
 	return nil
 }
 
@@ -35,13 +35,13 @@ func (s *Server) accept(ctx context.Context, l net.Listener) {
 		c, err := l.Accept()
 		if err != nil {
 			if ctx.Err() == nil {
-				s.cfg.Log.Error("no more members can connect", "error", err)
+				s.cfg.Log.Error("listener failed; cluster nodes cannot connect", "error", err)
 			}
 			return
 		}
 		go func() {
 			if err := s.serve(ctx, c); err != nil && ctx.Err() == nil {
-				s.cfg.Log.Warn("a link ended", "from", c.RemoteAddr().String(), "error", err)
+				s.cfg.Log.Warn("connection closed", "from", c.RemoteAddr().String(), "error", err)
 			}
 		}()
 	}
@@ -81,7 +81,7 @@ func (s *Server) speak(ctx context.Context, c net.Conn) error {
 		return err
 	}
 	if f.Hello == nil || f.Hello.Node == "" {
-		return fmt.Errorf("it did not say for which node it comes")
+		return fmt.Errorf("the handshake does not include a node name")
 	}
 	answer := make(chan welcome, 1)
 	s.cfg.Host.Inject(greeting{*f.Hello, func() { c.Close() }, answer})
@@ -98,7 +98,7 @@ func (s *Server) speak(ctx context.Context, c net.Conn) error {
 	return w.session.carry(ctx, c, from, func(seq uint64, text json.RawMessage) {
 		o, err := jsonread.As[order](text)
 		if err != nil {
-			s.cfg.Log.Error("an order is not understood", "error", err)
+			s.cfg.Log.Error("cannot decode a request from the cluster", "error", err)
 		}
 		if o.Keys != nil {
 			s.takeKeys(o.Keys) // here, since a disk may take its time

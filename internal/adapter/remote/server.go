@@ -105,7 +105,7 @@ func (s *Server) Members() http.RoundTripper { return s.way }
 // Begin takes up what the process before this one left.
 func (s *Server) Begin() error {
 	if err := s.resume(); err != nil {
-		s.cfg.Log.Error("members look anew for what runs here", "error", err)
+		s.cfg.Log.Error("cannot restore saved state; the cluster will probe this node's resources again", "error", err)
 	}
 	if err := s.guard(); err != nil {
 		return fmt.Errorf("watchdog: %w", err)
@@ -178,7 +178,7 @@ func (s *Server) Feed(c host.Completion) {
 	case Leave:
 		s.beginToLeave()
 	case stop:
-		s.exit = "it was told to end at once"
+		s.exit = "immediate exit requested"
 	}
 	s.leave()
 	s.keep()
@@ -251,7 +251,7 @@ func (s *Server) greet(g greeting) welcome {
 	s.step(lrm.Void{Any: true})
 	s.news = nil // the history has it
 	s.tellHistory()
-	s.cfg.Log.Info("a member has the connection", "event", "connected", "node", h.Node, "term", h.Term)
+	s.cfg.Log.Info("cluster node connected", "event", "connected", "node", h.Node, "term", h.Term)
 	return welcome{hello{}, s.session, s.link}
 }
 

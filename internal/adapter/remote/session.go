@@ -71,7 +71,7 @@ func (s *session) add(bodies ...any) {
 	for _, b := range bodies {
 		text, err := json.Marshal(b)
 		if err != nil {
-			panic("remote: encoding an own message failed: " + err.Error())
+			panic("remote: cannot encode message: " + err.Error())
 		}
 		s.said++
 		s.unheard = append(s.unheard, frame{Seq: s.said, Body: text})
@@ -204,7 +204,7 @@ func (s *session) carry(ctx context.Context, c net.Conn, from *json.Decoder, del
 		}
 		var f frame
 		if err := from.Decode(&f); err != nil {
-			return fmt.Errorf("link: %w", err)
+			return fmt.Errorf("connection: %w", err)
 		}
 		if s.take(f) {
 			deliver(f.Seq, f.Body)

@@ -30,7 +30,7 @@ func (s *Server) guard() error {
 	}
 	found := s.cfg.Host.WatchdogState()
 	if !found.Present {
-		return errors.New("there is no such device: load its driver (modprobe softdog, where there is no hardware), or name another device")
+		return errors.New("device not found: load its driver (modprobe softdog if the machine has no hardware watchdog), or specify another device")
 	}
 	if _, err := s.cfg.Host.Arm(resetAfter, 0, true); err != nil {
 		return err
@@ -88,11 +88,11 @@ func (s *Server) feedWatchdog() {
 	case linked, !stakes:
 		s.abandoned = false
 	case s.abandoned && now-s.since > overdue:
-		s.cfg.Host.Panic("the watchdog was not fed in time: the cluster may have taken over this node's services", true)
+		s.cfg.Host.Panic("the watchdog was not fed in time: the cluster may have recovered this node's resources elsewhere", true)
 		return
 	case s.abandoned, now-s.left > fedAlone+s.shortfall:
 		if !s.hungry {
-			s.cfg.Log.Error("no member is connected and services run here: the watchdog is not fed any more, and resets this machine", "event", "watchdog")
+			s.cfg.Log.Error("resources are active but no cluster node is connected; no longer feeding the watchdog, which will reset this machine", "event", "watchdog")
 		}
 		s.hungry = true
 		return

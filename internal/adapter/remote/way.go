@@ -89,11 +89,11 @@ func (w *way) dial(ctx context.Context, _, _ string) (net.Conn, error) {
 			return c, nil
 		case <-again.C:
 		case <-w.alone:
-			return nil, &ops.Problem{Kind: ops.Unavailable, Msg: "no member of the cluster is connected to this remote node",
-				Remedy: "on a member, \"mainstay explain NODE\" says why; NODE is what the cluster calls this machine"}
+			return nil, &ops.Problem{Kind: ops.Unavailable, Msg: "no cluster node is connected to this remote node",
+				Remedy: "run \"mainstay explain NODE\" on a cluster node, where NODE is this machine's name in the cluster"}
 		case <-ctx.Done():
-			return nil, &ops.Problem{Kind: ops.Unavailable, Msg: "the member that is connected to this remote node does not answer",
-				Remedy: "ask on a member; all of them need a release that answers remote nodes"}
+			return nil, &ops.Problem{Kind: ops.Unavailable, Msg: "the cluster node connected to this remote node is not responding",
+				Remedy: "run the command on a cluster node; all cluster nodes must run a release that accepts requests from remote nodes"}
 		}
 	}
 }
@@ -143,7 +143,7 @@ func (l *Links) answer(ctx context.Context, x *link) {
 	defer x.answering.Store(false)
 	c, err := open(ctx, x, l.Keys, asking)
 	if err != nil {
-		l.Log.Warn("the users of a remote node cannot be answered", "node", x.node, "error", err)
+		l.Log.Warn("cannot serve API requests from a remote node", "node", x.node, "error", err)
 		return
 	}
 	at := &single{conn: c, end: make(chan struct{})}

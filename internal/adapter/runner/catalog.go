@@ -157,7 +157,7 @@ func (c *Catalog) unit(n agent.Name) ([]byte, error) {
 		}
 		return agent.UnitMetadata(n.Type, description), nil
 	}
-	return nil, fmt.Errorf("agent %s: no unit %s: %w", n, unitName(n.Type), fs.ErrNotExist)
+	return nil, fmt.Errorf("agent %s: unit %s not found: %w", n, unitName(n.Type), fs.ErrNotExist)
 }
 
 // Run carries a call out and waits for its end. Its caller bypasses the cluster.
@@ -170,7 +170,7 @@ func (c *Catalog) Run(ctx context.Context, call agent.Call) agent.Result {
 		return Failed(err)
 	}
 	if cmd.Path == "" {
-		return agent.Result{Status: agent.NotSupported, RC: agent.Unimplemented, Reason: "units are started by the cluster or by systemctl"}
+		return agent.Result{Status: agent.NotSupported, RC: agent.Unimplemented, Reason: "systemd units can be run only by the cluster or by systemctl"}
 	}
 	ctx, cancel := context.WithTimeout(ctx, call.Timeout)
 	defer cancel()

@@ -10,9 +10,9 @@ func connection(c agent.Call) error {
 	case "stop", "migrate_to":
 		return &Refusal{agent.Done, agent.OK, ""}
 	case "monitor":
-		return &Refusal{agent.Done, agent.NotRunning, "there is no connection to remote node " + c.Rsc}
+		return &Refusal{agent.Done, agent.NotRunning, "not connected to remote node " + c.Rsc}
 	}
-	return &Refusal{agent.Done, agent.GenericError, "remote node " + c.Rsc + " cannot be connected from here"}
+	return &Refusal{agent.Done, agent.GenericError, "cannot connect to remote node " + c.Rsc + " from here"}
 }
 
 // IsConnection tells whether a call is about the connection to a remote node, not about its agent.
@@ -25,22 +25,22 @@ func IsConnection(c agent.Call) bool {
 const connectionMetadata = `<?xml version="1.0"?>
 <resource-agent name="remote" version="1.1">
   <version>1.1</version>
-  <longdesc lang="en">The connection to a machine that runs services and is no member of the cluster. "mainstay remote" has to run there.</longdesc>
+  <longdesc lang="en">Connection to a remote node: a machine that runs resources but is not a cluster node. "mainstay remote" must be running on it.</longdesc>
   <shortdesc lang="en">Connection to a remote node</shortdesc>
   <parameters>
     <parameter name="server" unique-group="address">
-      <longdesc lang="en">Address or host name of the machine; the name of the resource if it is not set</longdesc>
+      <longdesc lang="en">Address or host name of the remote node (default: the resource ID)</longdesc>
       <shortdesc lang="en">Address</shortdesc>
       <content type="string"/>
     </parameter>
     <parameter name="port" unique-group="address">
-      <longdesc lang="en">TCP port of the machine</longdesc>
+      <longdesc lang="en">TCP port of the remote node</longdesc>
       <shortdesc lang="en">Port</shortdesc>
       <content type="integer" default="3121"/>
     </parameter>
     <parameter name="reconnect_interval" reloadable="1">
-      <longdesc lang="en">Time after a loss, and the fencing, until the connection is tried again</longdesc>
-      <shortdesc lang="en">Pause after a loss</shortdesc>
+      <longdesc lang="en">Time to wait before reconnecting after the remote node is lost and fenced</longdesc>
+      <shortdesc lang="en">Reconnect interval</shortdesc>
       <content type="string" default="0"/>
     </parameter>
   </parameters>

@@ -99,7 +99,7 @@ func checkFences(c agent.Call, action string) error {
 	}
 	// "on" is allowed: topologies for redundant power supplies end with such devices.
 	if a := strings.ToLower(strings.TrimSpace(action)); a != "reboot" && a != "on" && !cutsOff(a) {
-		return refuse("action " + action + " in place of " + c.Op)
+		return refuse("action " + action + " instead of " + c.Op)
 	}
 	for _, name := range []string{"help", "version"} {
 		if agent.IsTrue(c.Param(name)) {

@@ -34,7 +34,7 @@ func initOp(c agent.Call) (string, error) {
 	case "reload-agent":
 		return "reload", nil
 	}
-	return "", &Refusal{agent.Done, agent.Unimplemented, fmt.Sprintf("agent %s has no operation %q", c.Name, c.Op)}
+	return "", &Refusal{agent.Done, agent.Unimplemented, fmt.Sprintf("agent %s does not support operation %q", c.Name, c.Op)}
 }
 
 // lsbCode translates an exit code: of "status" by its own table, of the other
@@ -88,7 +88,7 @@ func unitResult(c agent.Call, x host.Exited, res agent.Result) agent.Result {
 	case missing && c.Op == "stop": // what is unknown and does not run is stopped
 		res.RC = agent.OK
 	case missing:
-		res.Status, res.RC, res.Reason = agent.NoAgent, agent.NotInstalled, "no unit "+unitName(c.Name.Type)
+		res.Status, res.RC, res.Reason = agent.NoAgent, agent.NotInstalled, "unit not found: "+unitName(c.Name.Type)
 	case c.Op != "monitor" && c.Op != "status":
 		if res.RC = lsbCode(c.Op, x.Code); res.RC != agent.OK {
 			res.Reason = said

@@ -77,7 +77,7 @@ type Refusal struct {
 func (r *Refusal) Error() string { return r.Reason }
 
 func notInstalled(n agent.Name, place string) error {
-	return &Refusal{agent.NoAgent, agent.NotInstalled, fmt.Sprintf("agent %s is not installed: no %s", n, place)}
+	return &Refusal{agent.NoAgent, agent.NotInstalled, fmt.Sprintf("agent %s is not installed: %s not found", n, place)}
 }
 
 // Failed is the result of a call for which Command returned an error.
@@ -119,11 +119,11 @@ func checkName(n agent.Name) error {
 	}
 	for _, s := range []string{n.Provider, n.Type} {
 		if strings.ContainsAny(s, "/\x00") || s == "." || s == ".." {
-			return &Refusal{agent.FatalError, agent.NotConfigured, fmt.Sprintf("agent %s: bad name", n)}
+			return &Refusal{agent.FatalError, agent.NotConfigured, fmt.Sprintf("agent %s: invalid name", n)}
 		}
 	}
 	if n.Type == "" {
-		return &Refusal{agent.FatalError, agent.NotConfigured, fmt.Sprintf("agent %s: no type", n)}
+		return &Refusal{agent.FatalError, agent.NotConfigured, fmt.Sprintf("agent %s: type is required", n)}
 	}
 	return nil
 }
@@ -152,7 +152,7 @@ func (r *Runner) Result(c agent.Call, x host.Exited) agent.Result {
 		return failedStart(c, x, res)
 	case x.Signal != 0:
 		res.Status, res.RC = agent.ExecError, agent.GenericError
-		res.Reason = fmt.Sprintf("the agent was ended by signal %d", x.Signal)
+		res.Reason = fmt.Sprintf("the agent was killed by signal %d", x.Signal)
 		return res
 	}
 	switch r.class(c.Name) {

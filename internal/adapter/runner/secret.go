@@ -30,7 +30,7 @@ func (r *Runner) Command(c agent.Call) (host.Cmd, error) {
 		case c.Op == "stop": // as with Pacemaker: a service that could not be stopped would get its node fenced
 			return cmd, nil
 		}
-		return cmd, &Refusal{agent.Done, agent.BadArgs, fmt.Sprintf("Unable to load CIB secrets: %v; \"cibsecret sync\" on another node copies them", err)}
+		return cmd, &Refusal{agent.Done, agent.BadArgs, fmt.Sprintf("Unable to load CIB secrets: %v; run \"cibsecret sync\" on another node to copy them here", err)}
 	}), nil
 }
 

@@ -26,7 +26,7 @@ type Button struct {
 // check refuses a button that is not there.
 func (b Button) check() error {
 	if b.Path == "" {
-		return errors.New("no button to stop this machine by was named")
+		return errors.New("no SysRq trigger is configured for self-fencing")
 	}
 	return nil
 }
@@ -64,7 +64,7 @@ func soon(do func()) {
 // press stops the machine. It returns if that is not meant, or failed.
 func (b Button) press(e sbd.End) error {
 	soon(func() {
-		b.Log.Error("this machine is stopped at once", "event", "panic", "how", e.How.Message.String(), "reason", e.Reason)
+		b.Log.Error("self-fencing: stopping this machine immediately", "event", "panic", "how", e.How.Message.String(), "reason", e.Reason)
 		logging.Flush(b.Log, linux.LogWait)
 	})
 	if b.Harmless {
@@ -80,5 +80,5 @@ func (b Button) press(e sbd.End) error {
 	if b.Path != linux.Button {
 		return os.WriteFile(b.Path, []byte{l}, 0o600)
 	}
-	return fmt.Errorf("the machine could not be stopped: %w", linux.Stop(l, e.Reason))
+	return fmt.Errorf("cannot stop this machine: %w", linux.Stop(l, e.Reason))
 }

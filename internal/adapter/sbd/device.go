@@ -26,7 +26,7 @@ type Device struct {
 }
 
 // errSlow is the error of a disk that does not answer.
-var errSlow = errors.New("it does not answer in time")
+var errSlow = errors.New("I/O timed out")
 
 // Open opens a disk; a regular file will do. Patience bounds each reading and writing.
 func Open(path string, patience time.Duration) (*Device, error) { return open(path, patience, 0) }
@@ -74,7 +74,7 @@ func openNow(path string, flags int) (*Device, error) {
 	d := &Device{Path: path, size: sbd.MinSector}
 	d.block = st.Mode()&os.ModeDevice != 0 && st.Mode()&os.ModeCharDevice == 0
 	if !d.block && !st.Mode().IsRegular() {
-		return nil, fmt.Errorf("%s is neither a disk nor a file", path)
+		return nil, fmt.Errorf("%s is not a block device or a regular file", path)
 	}
 	if d.block {
 		flags |= unix.O_DIRECT
@@ -88,7 +88,7 @@ func openNow(path string, flags int) (*Device, error) {
 	}
 	if d.block {
 		if d.size, err = unix.IoctlGetInt(int(d.file.Fd()), unix.BLKSSZGET); err != nil {
-			return nil, errors.Join(fmt.Errorf("%s: size of its sectors: %w", path, err), d.file.Close())
+			return nil, errors.Join(fmt.Errorf("%s: read the sector size: %w", path, err), d.file.Close())
 		}
 	}
 	return d, nil
@@ -131,7 +131,7 @@ func (d *Device) do(first, count int, data []byte) ([]byte, error) {
 func (d *Device) move(at int64, size int, data []byte) ([]byte, error) {
 	page, err := unix.Mmap(-1, 0, size, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_ANON|unix.MAP_PRIVATE)
 	if err != nil {
-		return nil, fmt.Errorf("memory for %s: %w", d.Path, err)
+		return nil, fmt.Errorf("allocate an I/O buffer for %s: %w", d.Path, err)
 	}
 	defer func() { _ = unix.Munmap(page) }() // it was mapped above
 	if data != nil {
@@ -220,7 +220,7 @@ func Create(path string, t sbd.Timeouts, patience time.Duration, begun func(sbd.
 	begun(h)
 	// The header comes last: a disk that is too small, or a cut of the power, leaves none.
 	if err := d.write(0, make([]byte, h.Sectors()*d.size)); err != nil {
-		return fmt.Errorf("%s: its slots cannot be written (it needs %d bytes): %w", path, h.Sectors()*d.size, err)
+		return fmt.Errorf("%s: cannot write the SBD slots (%d bytes required): %w", path, h.Sectors()*d.size, err)
 	}
 	return d.write(0, h.Sector())
 }

@@ -45,7 +45,7 @@ func Load(getenv func(string) string, files []string) (sbd.Settings, error) {
 		return v
 	})
 	if err != nil {
-		return s, fmt.Errorf("sbd's settings (%s, or the environment): %w", files[0], err)
+		return s, fmt.Errorf("invalid SBD settings (in %s or the environment): %w", files[0], err)
 	}
 	return s, nil
 }
@@ -96,7 +96,7 @@ func Tell(ctx context.Context, paths []string, node string, m sbd.Mail, patience
 		}
 	}
 	if reached < sbd.Needed(len(paths)) {
-		return errors.Join(fmt.Errorf("%q for %s is on %d of %d disks, %d are needed", m.Message, node, reached, len(paths), sbd.Needed(len(paths))), errors.Join(errs...))
+		return errors.Join(fmt.Errorf("message %q for %s was written to only %d of %d disks; %d required", m.Message, node, reached, len(paths), sbd.Needed(len(paths))), errors.Join(errs...))
 	}
 	if !m.Message.Fences() {
 		return nil

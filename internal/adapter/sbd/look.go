@@ -49,7 +49,7 @@ func (w *Watch) reopen(i int, known bool) (*Device, error) {
 	}
 	h, err := d.Header()
 	if err == nil && h.Timeouts != w.times {
-		err = fmt.Errorf("its timeouts are %s, the others have %s", h.Timeouts, w.times)
+		err = fmt.Errorf("this disk has timeouts %s, but the other disks have %s", h.Timeouts, w.times)
 	}
 	var s sbd.Slot
 	if err == nil {
@@ -76,7 +76,7 @@ func (w *Watch) clearStale(d *Device, s sbd.Slot) error {
 	}
 	for i := range w.healthy {
 		if other := w.Settings.Devices[i]; s.Message.Fences() && other != d.Path && !w.healthy[i].Load() {
-			return fmt.Errorf("it holds the message %q, which may be current while %s cannot be read", s.Message, other)
+			return fmt.Errorf("the slot contains message %q, which may still be valid; cannot verify it while %s is unreadable", s.Message, other)
 		}
 	}
 	return d.Send(s.Number, sbd.Mail{})
@@ -92,7 +92,7 @@ func (d *Device) own(slot int, node string) (sbd.Mail, error) {
 		return sbd.Mail{}, err
 	}
 	if name, used := sbd.ParseName(b[:d.size]); !used || !sbd.Same(name, node) {
-		return sbd.Mail{}, fmt.Errorf("slot %d is no longer this node's; it belongs to %q", slot, name)
+		return sbd.Mail{}, fmt.Errorf("slot %d no longer belongs to this node; it now belongs to %q", slot, name)
 	}
 	return sbd.ParseMail(b[d.size:]), nil
 }

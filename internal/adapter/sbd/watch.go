@@ -68,7 +68,7 @@ func (w *Watch) Run(ctx context.Context, ready func()) error {
 	if w.Vouch != nil {
 		go w.ask(ctx, inputs)
 	}
-	w.Log.Info("the disks are watched", "event", "start", "node", w.Node, "disks", w.Settings.Devices, "timeouts", w.times.String())
+	w.Log.Info("monitoring SBD disks", "event", "start", "node", w.Node, "disks", w.Settings.Devices, "timeouts", w.times.String())
 	late := time.AfterFunc(w.Settings.Delay.Of(w.times.Msgwait), ready)
 	defer late.Stop()
 	return w.loop(ctx, inputs)
@@ -90,7 +90,9 @@ func (w *Watch) loop(ctx context.Context, inputs <-chan sbd.Input) error {
 		var in sbd.Input = sbd.Tick{}
 		select {
 		case <-ctx.Done():
-			soon(func() { w.Log.Info("the watch ends; from now on this node cannot be fenced by disk", "event", "end") })
+			soon(func() {
+				w.Log.Info("SBD monitoring stopped; this node can no longer be fenced through the disks", "event", "end")
+			})
 			return nil
 		case in = <-inputs:
 		case <-tick.C:
@@ -109,7 +111,7 @@ func (w *Watch) loop(ctx context.Context, inputs <-chan sbd.Input) error {
 				default: // nobody has read the last hundred
 				}
 			case sbd.Leave:
-				soon(func() { w.Log.Info("the watch ends", "event", "end", "reason", e.Reason) })
+				soon(func() { w.Log.Info("SBD monitoring stopped", "event", "end", "reason", e.Reason) })
 				return nil
 			case sbd.End:
 				w.spare(e.How.Message)
@@ -130,7 +132,7 @@ func (w *Watch) spare(how sbd.Message) {
 	if w.Crash == 0 {
 		w.dog.Disarm()
 	} else if _, err := w.dog.Arm(w.Crash); err != nil {
-		w.Log.Warn("the watchdog may cut the crash dump short", "event", "watchdog", "error", err)
+		w.Log.Warn("the watchdog may interrupt the crash dump", "event", "watchdog", "error", err)
 	}
 }
 
@@ -161,20 +163,21 @@ func (w *Watch) erase(i int) {
 		err = d.Send(int(w.slots[i].Load()), sbd.Mail{})
 	}
 	if err != nil {
-		w.Log.Warn("a message cannot be erased", "event", "disk", "error", err)
+		w.Log.Warn("cannot clear SBD message", "event", "disk", "error", err)
 	}
 }
 
 // arm starts the watchdog, if one is wanted.
 func (w *Watch) arm() error {
 	if w.Settings.Watchdog == "" || w.Settings.Watchdog == sbd.NoWatchdog {
-		w.Log.Warn("there is no watchdog: if this process is stopped or killed, this node cannot be fenced by disk", "event", "watchdog")
+		w.Log.Warn("no watchdog configured: if this process hangs or is killed, this node cannot be fenced through the disks", "event", "watchdog")
 		return nil
 	}
 	dog := linux.NewDog(w.Settings.Watchdog, w.Log)
 	got, err := dog.Arm(w.pace.Watchdog)
 	if err != nil {
-		return fmt.Errorf("%w\n  remedy: SBD_WATCHDOG_DEV names the device (\"modprobe softdog\" makes one), and \"sbd -1 SECONDS create\" sets its timeout", err)
+		return fmt.Errorf("%w\n"+
+			"  remedy: set SBD_WATCHDOG_DEV to a watchdog device (\"modprobe softdog\" creates one), and set its timeout with \"sbd -1 SECONDS create\"", err)
 	}
 	w.dog, w.pace.Watchdog = dog, min(got, w.pace.Watchdog)
 	return nil
@@ -184,7 +187,7 @@ func (w *Watch) arm() error {
 func (w *Watch) prepare(ctx context.Context) error {
 	n := len(w.Settings.Devices)
 	if n == 0 || n > sbd.MaxDevices {
-		return fmt.Errorf("%d disks are named, want 1 to %d; set SBD_DEVICE to them, with a semicolon between", n, sbd.MaxDevices)
+		return fmt.Errorf("%d SBD disks are configured, expected 1 to %d; list them in SBD_DEVICE, separated by semicolons", n, sbd.MaxDevices)
 	}
 	w.devices, w.slots, w.healthy = make([]*Device, n), make([]atomic.Int32, n), make([]atomic.Bool, n)
 	headers, err := w.gather(ctx)
@@ -205,7 +208,7 @@ func (w *Watch) prepare(ctx context.Context) error {
 		if w.pace.Watchdog < time.Second || w.pace.Loop <= 0 {
 			return err
 		}
-		w.Log.Warn("the disks' timeouts are wrong; this node keeps to what the others count on", "event", "disk", "error", err, "watchdog", w.pace.Watchdog.String())
+		w.Log.Warn("SBD timeouts are inconsistent; using a shorter watchdog timeout", "event", "disk", "error", err, "watchdog", w.pace.Watchdog.String())
 	}
 	var mail []sbd.Mail
 	for i, d := range w.devices {
@@ -265,7 +268,7 @@ func (w *Watch) gather(ctx context.Context) ([]sbd.Header, error) {
 			return headers, nil
 		}
 		if time.Since(begin) >= w.Wait {
-			return nil, fmt.Errorf("%d of %d disks can be used, %d are needed to start: %w", len(headers), len(w.devices), sbd.Needed(len(w.devices)), errors.Join(errs...))
+			return nil, fmt.Errorf("only %d of %d disks are usable; %d required to start: %w", len(headers), len(w.devices), sbd.Needed(len(w.devices)), errors.Join(errs...))
 		}
 		select {
 		case <-ctx.Done():

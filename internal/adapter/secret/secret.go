@@ -44,16 +44,16 @@ type Secret struct {
 
 // The ways in which a secret can be unusable.
 var (
-	ErrMissing  = errors.New("not kept on this node")
-	ErrUnsigned = errors.New("without its MD5 sum")
-	ErrMismatch = errors.New("other than its MD5 sum says")
+	ErrMissing  = errors.New("not stored on this node")
+	ErrUnsigned = errors.New("MD5 checksum is missing")
+	ErrMismatch = errors.New("MD5 checksum does not match")
 )
 
 // path is the file of a secret. Names that would leave the directory have none.
 func (s Store) path(resource, parameter string) (string, error) {
 	for _, n := range []string{resource, parameter} {
 		if n == "" || n == "." || n == ".." || strings.ContainsAny(n, "/\x00") || strings.HasSuffix(n, signature) {
-			return "", fmt.Errorf("%q cannot name a secret", n)
+			return "", fmt.Errorf("invalid name %q for a secret", n)
 		}
 	}
 	return filepath.Join(s.Dir, resource, parameter), nil
@@ -71,7 +71,7 @@ func (s Store) Get(resource, parameter string) (Secret, error) {
 		if errors.Is(err, fs.ErrNotExist) {
 			err = what
 		}
-		return x, fmt.Errorf("the secret %s of %s: %w", parameter, resource, err)
+		return x, fmt.Errorf("secret %s of resource %s: %w", parameter, resource, err)
 	}
 	text, err := os.ReadFile(path)
 	if err != nil {

@@ -65,7 +65,7 @@ func (e *Enrolment) Serve(ctx context.Context, port int) error {
 	for ctx.Err() == nil {
 		if e.Desk.awaitOpen(ctx) {
 			if err := e.serveWhileOpen(ctx, port); err != nil {
-				e.Log.Warn("joining nodes cannot be answered", "error", err)
+				e.Log.Warn("join listener failed; new nodes cannot join", "error", err)
 			}
 		}
 		select {
@@ -137,7 +137,7 @@ func (e *Enrolment) serveOn(ctx context.Context, l net.Listener, cert tls.Certif
 	})
 	defer stop()
 	if err := s.ServeTLS(l, "", ""); !errors.Is(err, http.ErrServerClosed) {
-		return fmt.Errorf("answer joining nodes: %w", err)
+		return fmt.Errorf("serve join requests: %w", err)
 	}
 	return nil
 }
@@ -147,7 +147,7 @@ func (e *Enrolment) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	reply, err := e.join(r)
 	if err != nil {
 		p := apiserver.AsProblem(err)
-		e.Log.Warn("a machine was not let in", "address", r.RemoteAddr, "error", p.Msg)
+		e.Log.Warn("join request rejected", "address", r.RemoteAddr, "error", p.Msg)
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(http.StatusForbidden)
 		json.NewEncoder(w).Encode(p) // an error here means that the asker left
@@ -160,17 +160,17 @@ func (e *Enrolment) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (e *Enrolment) join(r *http.Request) (*joinReply, error) {
 	admit, known := map[string]func(context.Context, joinRequest, string) (*joinReply, error){joinPath: e.admit, remotePath: e.admitRemote}[r.URL.Path]
 	if r.Method != http.MethodPost || !known {
-		return nil, ops.Problemf(ops.NotFound, "this port answers POST %s and %s only", joinPath, remotePath)
+		return nil, ops.Problemf(ops.NotFound, "this port accepts only POST %s and %s", joinPath, remotePath)
 	}
 	var q joinRequest
 	if err := json.NewDecoder(http.MaxBytesReader(nil, r.Body, 64<<10)).Decode(&q); err != nil {
-		return nil, ops.Problemf(ops.Invalid, "request: %v", err)
+		return nil, ops.Problemf(ops.Invalid, "invalid request: %v", err)
 	}
 	e.one.Lock()
 	defer e.one.Unlock()
 	if !e.Desk.known(q.Secret) {
-		return nil, &ops.Problem{Kind: ops.Denied, Msg: "this invitation is not known here, was used, or has expired",
-			Remedy: "\"mainstay invite\" on a member prints a new one"}
+		return nil, &ops.Problem{Kind: ops.Denied, Msg: "the invitation is unknown, already used or expired",
+			Remedy: "run \"mainstay invite\" on a cluster node to create a new one"}
 	}
 	host, _, err := net.SplitHostPort(r.RemoteAddr)
 	if err != nil {
@@ -183,15 +183,15 @@ func (e *Enrolment) join(r *http.Request) (*joinReply, error) {
 func (e *Enrolment) admit(ctx context.Context, q joinRequest, from string) (*joinReply, error) {
 	text, err := ReadConfig(e.ConfigFile)
 	if err != nil {
-		return nil, fmt.Errorf("read this member's configuration: %w", err)
+		return nil, fmt.Errorf("read this cluster node's configuration: %w", err)
 	}
 	c, problems := conf.Parse(text, e.ConfigFile)
 	if conf.Failed(problems) {
-		return nil, fmt.Errorf("this member's configuration: %v", problems)
+		return nil, fmt.Errorf("this cluster node's configuration is invalid: %v", problems)
 	}
 	key, err := os.ReadFile(e.KeyFile)
 	if err != nil && !(errors.Is(err, fs.ErrNotExist) && (c.Totem.KeyOptional || !c.Totem.Encrypted)) {
-		return nil, fmt.Errorf("read the cluster's key: %w", err)
+		return nil, fmt.Errorf("read the authentication key: %w", err)
 	}
 	peer, err := newcomer(c, q, from)
 	if err != nil {
@@ -209,7 +209,7 @@ func (e *Enrolment) admit(ctx context.Context, q joinRequest, from string) (*joi
 	if err := e.Desk.spend(q.Secret); err != nil {
 		return nil, err
 	}
-	e.Log.Info("a node was let in", "node", peer.Name, "id", peer.ID, "addresses", peer.Addrs)
+	e.Log.Info("join request accepted", "node", peer.Name, "id", peer.ID, "addresses", peer.Addrs)
 	return &joinReply{Config: string(text), Key: key, ID: uint32(peer.ID)}, nil
 }
 
@@ -221,11 +221,11 @@ func newcomer(c *conf.Config, q joinRequest, from string) (ops.Node, error) {
 		addrs = []string{from}
 	}
 	if q.Name == "" {
-		return ops.Node{}, ops.Problemf(ops.Invalid, "the joining machine gave no name")
+		return ops.Node{}, ops.Problemf(ops.Invalid, "the join request has no node name")
 	}
 	links := c.LinkNumbers()
 	if len(addrs) != len(links) {
-		return ops.Node{}, &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("the cluster has %d links, but node %s gave %d addresses", len(links), q.Name, len(addrs)),
+		return ops.Node{}, &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("the cluster has %d links, but node %s specified %d addresses", len(links), q.Name, len(addrs)),
 			Remedy: "join with --addr and one address per link, separated by commas"}
 	}
 	addrs = c.OnLinks(addrs)
@@ -233,8 +233,8 @@ func newcomer(c *conf.Config, q joinRequest, from string) (ops.Node, error) {
 	if n, there := c.ByName(q.Name); there {
 		for i, a := range n.Addrs {
 			if a != addrs[i] {
-				return ops.Node{}, &ops.Problem{Kind: ops.Exists, Msg: fmt.Sprintf("there is a node %q with address %s already", q.Name, a),
-					Remedy: "join with another --name, or remove the old one: mainstay node remove " + q.Name}
+				return ops.Node{}, &ops.Problem{Kind: ops.Exists, Msg: fmt.Sprintf("node %q already exists with address %s", q.Name, a),
+					Remedy: "join with a different --name, or remove the existing node: mainstay node remove " + q.Name}
 			}
 		}
 		id = n.ID
@@ -242,7 +242,7 @@ func newcomer(c *conf.Config, q joinRequest, from string) (ops.Node, error) {
 	for _, n := range c.Nodes {
 		for i, a := range n.Addrs {
 			if n.Name != q.Name && i < len(addrs) && a == addrs[i] {
-				return ops.Node{}, ops.Problemf(ops.Exists, "address %s belongs to node %q", a, n.Name)
+				return ops.Node{}, ops.Problemf(ops.Exists, "address %s is already used by node %q", a, n.Name)
 			}
 		}
 	}

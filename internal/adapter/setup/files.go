@@ -33,8 +33,9 @@ const (
 	corosyncTotem  = "\tversion: 2\n\ttransport: knet\n\tcrypto_cipher: aes256\n\tcrypto_hash: sha256\n"
 	corosyncSystem = "system {\n\tengine: corosync\n}\n\n"
 	ownTotem       = "\tsecauth: on\n"
-	pairQuorum     = "\t# With two nodes, the higher id waits this long (ms), so that they do not fence each other.\n\tpair_fence_delay: 10000\n"
-	ownSystem      = "system {\n\tconsole_port: 7630\n\tagents: built-in\n}\n\n"
+	pairQuorum     = "\t# In a two-node cluster, the node with the higher ID delays fencing by this many ms to avoid a fence race.\n" +
+		"\tpair_fence_delay: 10000\n"
+	ownSystem = "system {\n\tconsole_port: 7630\n\tagents: built-in\n}\n\n"
 )
 
 // NewConfig writes the configuration file of a cluster of one node; engine is
@@ -48,7 +49,7 @@ func NewConfig(cluster, engine string, tolerance time.Duration, n conf.Node) str
 		totem += fmt.Sprintf("\t%s: %d\n", toleranceKey, tolerance.Milliseconds())
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "# Made by \"mainstay init\"; the syntax is corosync.conf's. Changes that \"mainstay join\"\n# makes are written on every node.\n"+
+	fmt.Fprintf(&b, "# Created by \"mainstay init\", in corosync.conf syntax. \"mainstay join\" updates\n# this file on every node.\n"+
 		"totem {\n\tcluster_name: %s\n%s}\n\n%squorum {\n\tprovider: corosync_votequorum\n%s}\n\nnodelist {\n\tnode {\n\t\tname: %s\n\t\tnodeid: %d\n", cluster, totem, system, pairQuorum, n.Name, n.ID)
 	for i, a := range n.Addrs {
 		fmt.Fprintf(&b, "\t\tring%d_addr: %s\n", i, a)
@@ -96,7 +97,7 @@ func NewKey() []byte {
 }
 
 // ErrExists says that the machine is a node already.
-var ErrExists = errors.New("this machine has a cluster configuration already")
+var ErrExists = errors.New("this machine already has a cluster configuration")
 
 // WriteFiles writes a node's configuration file and key, if there is one. Files that are there stay,
 // unless overwrite is set, and are an ErrExists.
@@ -106,7 +107,7 @@ func WriteFiles(configFile, keyFile string, config string, key []byte, overwrite
 			return fmt.Errorf("%w: %s", ErrExists, name)
 		}
 		if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
-			return fmt.Errorf("make the directory of %s: %w", name, err)
+			return fmt.Errorf("create the directory for %s: %w", name, err)
 		}
 	}
 	// The key first: a configuration without a key would look like a node. One that the
@@ -119,7 +120,7 @@ func WriteFiles(configFile, keyFile string, config string, key []byte, overwrite
 		err = renameio.WriteFile(keyFile, key, 0o400)
 	}
 	if err != nil {
-		return fmt.Errorf("write the key: %w", err)
+		return fmt.Errorf("write the authentication key: %w", err)
 	}
 	if err := renameio.WriteFile(configFile, []byte(config), 0o644); err != nil {
 		return fmt.Errorf("write the configuration: %w", err)
@@ -178,7 +179,7 @@ var inside = sync.OnceValue(func() *regexp.Regexp {
 func OwnLinks() ([]string, error) {
 	devices, err := net.Interfaces()
 	if err != nil {
-		return nil, fmt.Errorf("list this machine's network devices: %w", err)
+		return nil, fmt.Errorf("list this machine's network interfaces: %w", err)
 	}
 	var found []*net.IPNet
 	for _, d := range devices {

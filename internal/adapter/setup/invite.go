@@ -87,7 +87,7 @@ func (d *Desk) spend(secret []byte) error {
 	}
 	i := find(list, secret)
 	if i < 0 {
-		return errors.New("the invitation was used in the meantime")
+		return errors.New("the invitation has already been used")
 	}
 	return d.store(append(list[:i], list[i+1:]...))
 }
@@ -154,11 +154,11 @@ func (d *Desk) certificate() (tls.Certificate, error) {
 		}
 	}
 	if err != nil {
-		return tls.Certificate{}, fmt.Errorf("certificate for joining nodes: %w", err)
+		return tls.Certificate{}, fmt.Errorf("join listener certificate: %w", err)
 	}
 	cert, err := tls.X509KeyPair(text, text)
 	if err != nil {
-		return tls.Certificate{}, fmt.Errorf("certificate for joining nodes: %s: %w", name, err)
+		return tls.Certificate{}, fmt.Errorf("join listener certificate: %s: %w", name, err)
 	}
 	return cert, nil
 }
@@ -168,13 +168,13 @@ func (d *Desk) certificate() (tls.Certificate, error) {
 func newCertificate(now time.Time) ([]byte, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, fmt.Errorf("make a key: %w", err)
+		return nil, fmt.Errorf("generate a key: %w", err)
 	}
 	t := x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "mainstay"},
 		NotBefore: now.Add(-time.Hour), NotAfter: now.AddDate(20, 0, 0)}
 	der, err := x509.CreateCertificate(rand.Reader, &t, &t, key.Public(), key)
 	if err != nil {
-		return nil, fmt.Errorf("make a certificate: %w", err)
+		return nil, fmt.Errorf("create a certificate: %w", err)
 	}
 	private, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {

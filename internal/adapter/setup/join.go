@@ -26,14 +26,14 @@ type Joined struct {
 }
 
 // ErrStranger says that whoever answered is not the member that gave the token.
-var ErrStranger = errors.New("another machine answers there, not the member that made this token: its certificate differs")
+var ErrStranger = errors.New("certificate mismatch: the machine at that address is not the cluster node that issued this token")
 
 // Join asks the member that a token names to let this machine in. Addrs are this
 // machine's, one per link; none leaves it to the member, if there is one link.
 func Join(ctx context.Context, t Token, name string, addrs []string) (*Joined, error) {
 	j, err := join(ctx, t, joinPath, joinRequest{Secret: t.Secret, Name: name, Addrs: addrs})
 	if err == nil && j.Config == "" {
-		return nil, errors.New("the member's answer has no configuration")
+		return nil, errors.New("the cluster node's response contains no configuration")
 	}
 	return j, err
 }
@@ -114,18 +114,18 @@ func ask(ctx context.Context, c *http.Client, url string, body []byte) (*Joined,
 	defer resp.Body.Close()
 	text, err := io.ReadAll(io.LimitReader(resp.Body, 8<<20))
 	if err != nil {
-		return nil, fmt.Errorf("answer of %s: %w", url, err)
+		return nil, fmt.Errorf("read the response from %s: %w", url, err)
 	}
 	if resp.StatusCode != http.StatusOK {
 		p := &ops.Problem{}
 		if json.Unmarshal(text, p) != nil || p.Msg == "" {
-			return nil, fmt.Errorf("%s answered %s", url, resp.Status)
+			return nil, fmt.Errorf("%s returned %s", url, resp.Status)
 		}
 		return nil, p
 	}
 	var reply joinReply
 	if err := json.Unmarshal(text, &reply); err != nil {
-		return nil, fmt.Errorf("the answer of %s cannot be read: %w", url, err)
+		return nil, fmt.Errorf("cannot parse the response from %s: %w", url, err)
 	}
 	return &Joined{Config: reply.Config, Key: reply.Key}, nil
 }

@@ -30,7 +30,7 @@ func JoinRemote(ctx context.Context, t Token, name, addr, port string) (*Joined,
 	j, err := join(ctx, t, remotePath, q)
 	var refused *ops.Problem
 	if errors.As(err, &refused) && refused.Kind == ops.NotFound {
-		return nil, &ops.Problem{Kind: ops.Unavailable, Msg: "the member that made this token has a release that lets no remote nodes in", Remedy: "upgrade the members first"}
+		return nil, &ops.Problem{Kind: ops.Unavailable, Msg: "the cluster node that issued this token runs a release that cannot add remote nodes", Remedy: "upgrade the cluster nodes first"}
 	}
 	return j, err
 }
@@ -40,16 +40,16 @@ func JoinRemote(ctx context.Context, t Token, name, addr, port string) (*Joined,
 func (e *Enrolment) admitRemote(ctx context.Context, q joinRequest, from string) (*joinReply, error) {
 	text, err := ReadConfig(e.ConfigFile)
 	if err != nil {
-		return nil, fmt.Errorf("read this member's configuration: %w", err)
+		return nil, fmt.Errorf("read this cluster node's configuration: %w", err)
 	}
 	key, err := os.ReadFile(e.KeyFile)
 	if err != nil {
-		return nil, fmt.Errorf("remote nodes are known by the cluster's key: %w", err)
+		return nil, fmt.Errorf("remote nodes require the cluster's authentication key: %w", err)
 	}
 	c, _ := conf.Parse(text, e.ConfigFile)
 	if _, member := c.ByName(q.Name); member {
-		return nil, &ops.Problem{Kind: ops.Exists, Msg: fmt.Sprintf("there is a member %q", q.Name),
-			Remedy: "join with another --name, or remove the old one: mainstay node remove " + q.Name}
+		return nil, &ops.Problem{Kind: ops.Exists, Msg: fmt.Sprintf("a cluster node named %q already exists", q.Name),
+			Remedy: "join with a different --name, or remove the existing node: mainstay node remove " + q.Name}
 	}
 	if len(q.Addrs) > 0 {
 		from = q.Addrs[0]
@@ -62,7 +62,7 @@ func (e *Enrolment) admitRemote(ctx context.Context, q joinRequest, from string)
 	if err := e.Desk.spend(q.Secret); err != nil {
 		return nil, err
 	}
-	e.Log.Info("a remote node was let in", "node", q.Name, "address", from)
+	e.Log.Info("remote node join request accepted", "node", q.Name, "address", from)
 	return &joinReply{Key: key}, nil
 }
 
@@ -79,7 +79,7 @@ func (e *Enrolment) connect(ctx context.Context, name, addr, port string) error 
 		edit := cib.Edit{Op: cib.OpCreate, Scope: "resources", Elem: connection(name, addr, port)}
 		return e.Cluster.Tell(ctx, ops.Edit{Edits: []cib.Edit{edit}, Client: "mainstay"})
 	case have.Elem.Get("provider") != "pacemaker" || have.Elem.Get("type") != "remote":
-		return &ops.Problem{Kind: ops.Exists, Msg: fmt.Sprintf("there is a resource %q, which is no remote node", name), Remedy: "join with another --name"}
+		return &ops.Problem{Kind: ops.Exists, Msg: fmt.Sprintf("resource %q already exists and is not a remote node", name), Remedy: "join with a different --name"}
 	}
 	return e.Cluster.Tell(ctx, ops.Cleanup{Resource: name}) // it may have been tried in vain
 }

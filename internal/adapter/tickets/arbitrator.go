@@ -26,7 +26,7 @@ func Arbitrate(ctx context.Context, a Arbitrator) error {
 	f := &File{Path: filepath.Join(cmp.Or(a.Dir, StateDir), a.Conf.Name+".json")}
 	memory, blank, err := f.Load()
 	if err != nil {
-		a.Log.Warn("what was promised is forgotten, so only grants by people get a vote for the length of a lease",
+		a.Log.Warn("cannot read saved votes; voting only for manual grants for one lease period",
 			"event", "ticket", "file", f.Path, "error", err)
 	}
 	s, err := Listen(ctx, Config{Conf: a.Conf, Self: a.Self, Memory: memory, Blank: blank, Place: f, Now: Local, Log: a.Log,

@@ -37,11 +37,11 @@ func (c *Conf) Ask(ctx context.Context, m *ticket.Member, msg ticket.Message, ea
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
-			return fmt.Errorf("%s ended the connection: %w", m.Host, err)
+			return fmt.Errorf("%s closed the connection: %w", m.Host, err)
 		}
 		answer, text, err := ticket.DecodeAnswer(b, c.Key)
 		if err != nil {
-			return fmt.Errorf("answer of %s: %w", m.Host, err)
+			return fmt.Errorf("response from %s: %w", m.Host, err)
 		}
 		if each(answer, text) {
 			return nil
@@ -83,7 +83,7 @@ func (c *Conf) settle(ctx context.Context, m *ticket.Member, msg ticket.Message,
 			break
 		}
 		if m = c.Member(last.Leader); m == nil {
-			return 0, fmt.Errorf("the ticket is with a site that this configuration does not have (%#x)", uint32(last.Leader))
+			return 0, fmt.Errorf("the ticket is held by a site that is not in this configuration (%#x)", uint32(last.Leader))
 		}
 	}
 	return last.Result, nil
@@ -94,7 +94,7 @@ func (c *Conf) settle(ctx context.Context, m *ticket.Member, msg ticket.Message,
 func Local() ticket.Time {
 	var ts unix.Timespec
 	if err := unix.ClockGettime(unix.CLOCK_BOOTTIME, &ts); err != nil {
-		panic("tickets: CLOCK_BOOTTIME cannot be read: " + err.Error())
+		panic("tickets: cannot read CLOCK_BOOTTIME: " + err.Error())
 	}
 	return ticket.Time{Mono: time.Duration(ts.Nano()), Wall: time.Now()}
 }
@@ -109,19 +109,19 @@ func (c *Conf) Limit(name string) time.Duration {
 func Tell(result ticket.Code) string {
 	text, known := map[ticket.Code]string{
 		0:                  "done",
-		ticket.More:        "begun; \"booth list\" will show the outcome",
-		ticket.Pending:     "won; the cluster gets it when the silent sites have answered, or can no longer have it",
-		ticket.Granted:     "a site has it already: revoke it there first",
-		ticket.NotGranted:  "no site has it",
-		ticket.BadArgument: "the member does not know this ticket or command",
-		ticket.BadAuth:     "the member refuses the signature: authfile has to be the same file, and the clocks have to agree within maxtimeskew",
-		ticket.BadHandler:  "before-acquire-handler refuses it at that site; its log has the program's output",
-		ticket.BadPrereq:   "an attr-prereq of that site does not hold: see \"geostore list\" there",
-		ticket.Failed:      "it could not be done: too few members answer, or another decision is under way",
-		ticket.NoAttribute: "there is no such attribute",
+		ticket.More:        "in progress; run \"booth list\" to see the result",
+		ticket.Pending:     "election won; the ticket will be granted once the unreachable sites respond or their leases expire",
+		ticket.Granted:     "the ticket is already granted to a site; revoke it there first",
+		ticket.NotGranted:  "the ticket is not granted to any site",
+		ticket.BadArgument: "unknown ticket or command",
+		ticket.BadAuth:     "authentication failed: all sites and arbitrators must use the same authfile, and their clocks must agree within maxtimeskew",
+		ticket.BadHandler:  "before-acquire-handler failed at that site; see the site's log for its output",
+		ticket.BadPrereq:   "an attr-prereq is not met at that site; run \"geostore list\" there",
+		ticket.Failed:      "the request failed: too few sites and arbitrators responded, or another election is in progress",
+		ticket.NoAttribute: "attribute not found",
 	}[result]
 	if !known {
-		return "the member answers " + result.String()
+		return "unexpected response " + result.String()
 	}
 	return text
 }
@@ -176,9 +176,9 @@ func parseList(text string) (map[string]Line, error) {
 // Why says in words why a site got a ticket.
 func Why(reason ticket.Code) string {
 	return map[ticket.Code]string{
-		ticket.ByPerson:    "somebody granted it",
-		ticket.LeaseOver:   "the site that had it was lost",
-		ticket.SteppedDown: "the site that had it gave it up",
-		ticket.OwnAgain:    "it had it before, and was away",
+		ticket.ByPerson:    "granted by an operator",
+		ticket.LeaseOver:   "the previous holder was lost",
+		ticket.SteppedDown: "the previous holder released it",
+		ticket.OwnAgain:    "reacquired after the site was offline",
 	}[reason]
 }

@@ -65,7 +65,7 @@ func Load(ctx context.Context, path string) (*Conf, error) {
 			err = c.Locate(m.Host, found[0].Unmap())
 		}
 		if err != nil {
-			return nil, fmt.Errorf("%s:%d: %s is no address, and its name cannot be looked up: %w\n  remedy: write the address", path, m.Line, m.Host, err)
+			return nil, fmt.Errorf("%s:%d: cannot resolve %s: %w\n  remedy: use an IP address", path, m.Line, m.Host, err)
 		}
 	}
 	out := &Conf{Config: c, Path: path}
@@ -87,7 +87,7 @@ func readKey(path string) ([]byte, error) {
 		return nil, fmt.Errorf("authfile: %w", err)
 	}
 	if info.Mode().Perm()&0o077 != 0 {
-		return nil, fmt.Errorf("authfile %s can be read by others than its owner\n  remedy: chmod 600 %s", path, path)
+		return nil, fmt.Errorf("authfile %s is accessible to users other than its owner\n  remedy: chmod 600 %s", path, path)
 	}
 	text := make([]byte, 4096)
 	n, _ := f.Read(text) // nothing is too short a key
@@ -114,7 +114,7 @@ func LocalAddrs() ([]netip.Prefix, error) {
 }
 
 // ErrNotHere says that no member's address is on this machine.
-var ErrNotHere = errors.New("no site and no arbitrator of the configuration has an address of this machine")
+var ErrNotHere = errors.New("none of this machine's addresses is configured as a site or an arbitrator")
 
 // Here finds the member that this machine speaks for, a site before an arbitrator.
 func (c *Conf) Here(local []netip.Prefix) (*ticket.Member, error) {

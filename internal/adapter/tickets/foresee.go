@@ -19,7 +19,7 @@ type Prospect struct {
 }
 
 // ErrNoProspect says that a member cannot tell: it runs an installed booth daemon.
-var ErrNoProspect = errors.New("it runs booth, which does not tell")
+var ErrNoProspect = errors.New("the site runs booth, which does not support previews")
 
 // foresee has the cluster answer a client.
 func (s *Server) foresee(f ticket.Foresee) {
@@ -61,7 +61,7 @@ func (c *Conf) Foresee(ctx context.Context, site *ticket.Member, name string, op
 		case a.Cmd == ticket.AnswerSealed:
 			out = &Prospect{}
 			if wrong = json.Unmarshal([]byte(text), out); wrong != nil {
-				wrong = fmt.Errorf("the answer cannot be read: %w", wrong)
+				wrong = fmt.Errorf("cannot parse the response: %w", wrong)
 			}
 		case a.Result == ticket.BadArgument:
 			wrong = ErrNoProspect

@@ -80,7 +80,7 @@ func Listen(ctx context.Context, cfg Config) (*Server, error) {
 	at := netip.AddrPortFrom(cfg.Self.Addr, cfg.Self.Port)
 	udp, err := net.ListenUDP("udp", net.UDPAddrFromAddrPort(at))
 	if err != nil {
-		return nil, fmt.Errorf("%w\n  remedy: another booth daemon may run here; \"ss -lunp\" shows who has the port", err)
+		return nil, fmt.Errorf("%w\n  remedy: check whether another booth daemon is running; \"ss -lunp\" shows which process uses the port", err)
 	}
 	tcp, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(at))
 	if err != nil {
@@ -96,12 +96,12 @@ func Listen(ctx context.Context, cfg Config) (*Server, error) {
 		s.log.Warn(n.Text, "event", "ticket", "file", cfg.Conf.Path, "line", n.Line)
 	}
 	if cfg.Conf.Key == nil {
-		s.log.Warn("messages are not signed: whoever reaches the port can grant and revoke tickets; set authfile", "event", "ticket")
+		s.log.Warn("booth messages are not authenticated: anyone who can reach the port can grant and revoke tickets; set authfile", "event", "ticket")
 	}
 	if err := s.tellStatus(cfg.Self); err != nil {
 		s.log.Warn("\"booth status\" will not find this daemon", "event", "ticket", "error", err)
 	}
-	s.log.Info("serves tickets", "event", "ticket", "address", at, "site", cfg.Self.Site)
+	s.log.Info("ticket manager listening", "event", "ticket", "address", at, "site", cfg.Self.Site)
 	return s, nil
 }
 
@@ -172,7 +172,7 @@ func (s *Server) step(in ticket.Input) {
 		switch e := e.(type) {
 		case ticket.Send:
 			if _, err := s.udp.WriteToUDPAddrPort(e.Data, e.To); err != nil {
-				s.log.Debug("a member cannot be reached", "event", "ticket", "address", e.To, "error", err)
+				s.log.Debug("cannot send to a site or arbitrator", "event", "ticket", "address", e.To, "error", err)
 			}
 		case ticket.Answer:
 			s.answer(e)
@@ -227,8 +227,8 @@ func (s *Server) queue(name string, f func()) bool {
 
 // Why a state is not written down.
 var (
-	errLate = errors.New("it took so long that the lease is over")
-	errBusy = errors.New("earlier ones still wait")
+	errLate = errors.New("the lease expired before the grant was recorded")
+	errBusy = errors.New("too many earlier requests are still pending")
 )
 
 // record writes a state down. A grant is good for the time it had when it was decided.
@@ -266,7 +266,7 @@ func (s *Server) drain(name string) {
 
 func (s *Server) change(c ticket.Change) {
 	if err := s.place.Change(s.life, c); err != nil {
-		s.log.Error("an attribute could not be changed", "event", "ticket", "ticket", c.Ticket, "name", c.Name, "error", err)
+		s.log.Error("cannot update ticket attribute", "event", "ticket", "ticket", c.Ticket, "name", c.Name, "error", err)
 	}
 }
 

@@ -93,7 +93,7 @@ func (s *Site) watch(ctx context.Context) (*cib.Elem, error) {
 	}
 	var failures []error // one must not keep the other tickets granted
 	for _, name := range s.guard.Look(asked, tickets) {
-		s.Log.Warn("the lease is over, so the cluster gives the ticket up", "event", "ticket", "ticket", name)
+		s.Log.Warn("lease expired; revoking the ticket from this cluster", "event", "ticket", "ticket", name)
 		if err := s.Cluster.Revoke(ctx, name); err != nil {
 			failures = append(failures, fmt.Errorf("revoke %s: %w", name, err))
 		}
@@ -155,7 +155,7 @@ func (s *Site) speak(ctx context.Context) error {
 }
 
 // errTaken is for the log.
-var errTaken = errors.New("a booth-site resource is there to speak for this site; without one, the nodes would do so themselves")
+var errTaken = errors.New("a booth-site resource manages this site's tickets, so the built-in ticket manager is not used")
 
 // taken reports whether a cluster resource other than this process runs a member.
 func (s *Site) taken(ctx context.Context) (bool, error) {
@@ -174,7 +174,7 @@ func (s *Site) begin(ctx context.Context, self *ticket.Member) error {
 	asked := s.Now()
 	tickets, err := s.Cluster.Agreed(ctx)
 	if err != nil {
-		return fmt.Errorf("this node does not speak for the site yet: %w", err)
+		return fmt.Errorf("cannot start the ticket manager on this node yet: %w", err)
 	}
 	s.guard.Look(asked, tickets) // it may be more than there was before
 	now := s.Now().Mono

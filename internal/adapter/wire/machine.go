@@ -77,7 +77,7 @@ func timingOf(cfg Config) timing {
 // New makes the links of a node.
 func New(cfg Config) (*Mux, error) {
 	if cfg.Rand == nil {
-		return nil, errors.New("wire: no source of random numbers")
+		return nil, errors.New("wire: a random number source is required")
 	}
 	m := &Mux{epoch: nonzero(cfg.Rand)}
 	if err := m.configure(cfg); err != nil {
@@ -99,17 +99,17 @@ func nonzero(rand func() uint64) uint64 {
 func (c Config) validate() error {
 	switch {
 	case c.Self == 0:
-		return errors.New("wire: node id of this node is 0")
+		return errors.New("wire: the local node ID must not be 0")
 	case !c.Plain && len(c.Keys) == 0:
-		return errors.New("wire: no cluster key")
+		return errors.New("wire: an authentication key is required")
 	case len(c.Keys) > maxKeys:
-		return fmt.Errorf("wire: %d cluster keys, want at most %d", len(c.Keys), maxKeys)
+		return fmt.Errorf("wire: %d authentication keys, expected at most %d", len(c.Keys), maxKeys)
 	case !slices.Contains([]Mode{"", Passive, Active, RoundRobin}, c.Mode):
-		return fmt.Errorf("wire: link mode %q, want %s, %s or %s", c.Mode, Passive, Active, RoundRobin)
+		return fmt.Errorf("wire: invalid link mode %q: expected %s, %s or %s", c.Mode, Passive, Active, RoundRobin)
 	}
 	for _, p := range c.Peers {
 		if len(p.Addrs) > MaxLinks {
-			return fmt.Errorf("wire: node %s has %d links, want at most %d", p.ID, len(p.Addrs), MaxLinks)
+			return fmt.Errorf("wire: node %s has %d links, expected at most %d", p.ID, len(p.Addrs), MaxLinks)
 		}
 	}
 	return nil
@@ -253,7 +253,7 @@ func (m *Mux) Epoch() uint64 { return m.epoch }
 func (m *Mux) reconfigure(cfg Config) {
 	cfg.Self, cfg.Cluster, cfg.Plain, cfg.Rand = m.cfg.Self, m.cfg.Cluster, m.cfg.Plain, m.cfg.Rand
 	if err := m.configure(cfg); err != nil {
-		m.emit(Alarm{Kind: BadConfig, Count: 1, Text: err.Error() + "; the links go on as they were", Stands: true})
+		m.emit(Alarm{Kind: BadConfig, Count: 1, Text: err.Error() + "; keeping the current link configuration", Stands: true})
 		return
 	}
 	m.emit(Over{Kind: BadConfig})

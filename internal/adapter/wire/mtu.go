@@ -157,7 +157,7 @@ func (m *Mux) settledMTU(p *peer, i int) {
 	if u.narrow() != u.alarmed {
 		u.alarmed = u.narrow()
 		if u.alarmed {
-			m.alarm(Narrow, x.addr, "packets of %d bytes do not arrive at node %s over link %d, those of %d bytes do; larger ones are sent in pieces: set the MTU of the network right on all hosts and switches, or netmtu in the configuration",
+			m.alarm(Narrow, x.addr, "packets of %d bytes do not reach node %s on link %d, but packets of %d bytes do; larger messages are being fragmented: correct the MTU on all hosts and switches, or set netmtu in the configuration",
 				m.cfg.MTU+Overhead+48, p.id, i, u.found+Overhead+48)
 		} else {
 			m.over(Narrow, x.addr)

@@ -19,7 +19,7 @@ func (m *Mux) incoming(link int, addr string, data []byte) {
 	p := m.peer(h.from)
 	m.touched = p
 	if p == nil {
-		m.alarm(UnknownNode, addr, "node id %d is not in the nodelist of this node", h.from)
+		m.alarm(UnknownNode, addr, "node ID %d is not in this node's nodelist", h.from)
 		return
 	}
 	if h.to != 0 && h.to != m.cfg.Self {
@@ -58,7 +58,7 @@ func (m *Mux) inSession(p *peer, link int, addr string, h header, data []byte) {
 		}
 		body, ok := s.open(data, headerSize, h)
 		if !ok {
-			m.alarm(Damaged, addr, "a packet was changed on its way, or somebody forges packets")
+			m.alarm(Damaged, addr, "packet failed authentication: it was corrupted in transit or forged")
 			return
 		}
 		p.seen.mark(h.counter)
@@ -77,13 +77,13 @@ func (m *Mux) authentic(p *peer, link int, addr string, h header, body []byte) {
 	case kindProbe:
 		in, ok := readProbe(body)
 		if !ok {
-			m.alarm(Damaged, addr, "a heartbeat could not be read")
+			m.alarm(Damaged, addr, "received a malformed heartbeat")
 			return
 		}
 		m.onProbe(p, link, in)
 	case kindPiece:
 		if !m.takePiece(p, body) {
-			m.alarm(Damaged, addr, "a piece of a payload could not be read")
+			m.alarm(Damaged, addr, "received a malformed message fragment")
 		}
 	case kindBye:
 		m.bye(p)
@@ -93,12 +93,12 @@ func (m *Mux) authentic(p *peer, link int, addr string, h header, body []byte) {
 // openHello checks a hello; it has a key of its own, since it comes before the session.
 func (m *Mux) openHello(addr string, h header, k *clusterKey, data []byte) ([]byte, bool) {
 	if len(data) < headerSize+helloClear {
-		m.alarm(Damaged, addr, "a hello is cut off")
+		m.alarm(Damaged, addr, "received a truncated handshake packet")
 		return nil, false
 	}
 	body, ok := k.hello.open(data, headerSize+helloClear, h)
 	if !ok {
-		m.alarm(Damaged, addr, "a hello was changed on its way, or somebody forges packets")
+		m.alarm(Damaged, addr, "handshake packet failed authentication: it was corrupted in transit or forged")
 	}
 	return body, ok
 }
@@ -107,26 +107,26 @@ func (m *Mux) openHello(addr string, h header, k *clusterKey, data []byte) ([]by
 func (m *Mux) foreign(addr string, data []byte) {
 	if len(data) > 2 && data[0] == 'M' && data[1] == 'S' {
 		if data[2] != version {
-			m.alarm(Foreign, addr, "packets of version %d of the protocol; this node speaks version %d", data[2], version)
+			m.alarm(Foreign, addr, "received packets with protocol version %d; this node uses version %d", data[2], version)
 			return
 		}
-		m.alarm(Damaged, addr, "a packet is cut off")
+		m.alarm(Damaged, addr, "received a truncated packet")
 		return
 	}
-	m.alarm(Foreign, addr, "packets of another program (an old Corosync?) come in on the cluster's port")
+	m.alarm(Foreign, addr, "received packets from another program on the cluster port (is Corosync still running on the sender?)")
 }
 
 // wrongKey reports a packet under a key that we do not have.
 func (m *Mux) wrongKey(addr string, h header, data []byte) {
 	switch {
 	case h.kind == kindHello && len(data) >= headerSize+helloClear && binary.BigEndian.Uint32(data[headerSize:]) != m.tag:
-		m.alarm(WrongCluster, addr, "a node of another cluster: its cluster_name is not %q", m.cfg.Cluster)
+		m.alarm(WrongCluster, addr, "the sender belongs to another cluster: its cluster_name is not %q", m.cfg.Cluster)
 	case h.key == plainID:
-		m.alarm(NotSealed, addr, "a node sends plain packets (it has no cluster key, or says secauth: off), this one protects them; give all nodes the same key")
+		m.alarm(NotSealed, addr, "the sender does not encrypt its packets (it has no authentication key, or secauth: off), but this node does; use the same key on all nodes")
 	case m.cfg.Plain:
-		m.alarm(Sealed, addr, "a node protects its packets, this one does not (it has no cluster key, or says secauth: off); give all nodes the same key")
+		m.alarm(Sealed, addr, "the sender encrypts its packets, but this node does not (it has no authentication key, or secauth: off); use the same key on all nodes")
 	default:
-		m.alarm(WrongKey, addr, "a node has another cluster key: copy this cluster's key file to it")
+		m.alarm(WrongKey, addr, "the sender uses a different authentication key; copy this cluster's key file to it")
 	}
 }
 
@@ -138,17 +138,17 @@ func (m *Mux) myself(addr string, h header, data []byte) {
 		return
 	}
 	if _, ok := m.openHello(addr, h, k, data); ok {
-		m.alarm(DuplicateID, addr, "another machine says that it is node %s, as this one: give it a nodeid of its own", m.cfg.Self)
+		m.alarm(DuplicateID, addr, "another machine is using this node's ID %s; give it a unique nodeid", m.cfg.Self)
 	}
 }
 
 // elsewhere takes a peer's packet from an address that is not in the nodelist.
 func (m *Mux) elsewhere(p *peer, addr string, h header, k *clusterKey, data []byte) {
 	if h.kind != kindHello {
-		m.alarm(UnknownAddress, addr, "packets in the name of node %s, whose addresses in the nodelist are others", p.id)
+		m.alarm(UnknownAddress, addr, "received packets for node ID %s from an address that the nodelist does not list for that node", p.id)
 		return
 	}
 	if _, ok := m.openHello(addr, h, k, data); ok {
-		m.alarm(DuplicateID, addr, "a machine at this address says that it is node %s, which has another address: correct the nodelist, or give the machine a nodeid of its own", p.id)
+		m.alarm(DuplicateID, addr, "the machine at this address claims to be node %s, which has a different address; correct the nodelist, or give the machine a unique nodeid", p.id)
 	}
 }

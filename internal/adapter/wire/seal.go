@@ -46,11 +46,11 @@ func newKey(secret []byte, cluster string) (*clusterKey, error) {
 		return &clusterKey{id: plainID, salt: salt, hello: plain, send: plain}, nil
 	}
 	if len(secret) < 16 {
-		return nil, fmt.Errorf("wire: the cluster key has %d bytes, want at least 16", len(secret))
+		return nil, fmt.Errorf("wire: the authentication key is %d bytes, expected at least 16", len(secret))
 	}
 	prk, err := hkdf.Extract(sha256.New, secret, []byte(protocol+"\x00"+cluster))
 	if err != nil {
-		return nil, fmt.Errorf("wire: deriving from the cluster key: %w", err)
+		return nil, fmt.Errorf("wire: derive keys from the authentication key: %w", err)
 	}
 	k := &clusterKey{prk: prk}
 	k.id = binary.BigEndian.Uint32(k.expand("id", 4)) | 1 // never plainID

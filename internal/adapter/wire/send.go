@@ -49,7 +49,7 @@ func (h *history) push(s sent) {
 // get the same packet.
 func (m *Mux) outgoing(to member.NodeID, data []byte) {
 	if len(data) > MaxPayload {
-		m.emit(Alarm{Kind: BadConfig, Count: 1, Text: "a payload is larger than a datagram can be, and is dropped"})
+		m.emit(Alarm{Kind: BadConfig, Count: 1, Text: "dropped a message that exceeds the maximum datagram size"})
 		return
 	}
 	if to != 0 {

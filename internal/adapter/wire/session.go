@@ -109,7 +109,7 @@ func (m *Mux) answerHello(p *peer, link int, k *clusterKey) {
 func (m *Mux) onHello(p *peer, link int, addr string, h header, k *clusterKey, body []byte) {
 	in, ok := readHello(body)
 	if !ok {
-		m.alarm(Damaged, addr, "a hello could not be read")
+		m.alarm(Damaged, addr, "received a malformed handshake packet")
 		return
 	}
 	if h.epoch == p.epoch {
@@ -144,9 +144,9 @@ func (m *Mux) onHello(p *peer, link int, addr string, h header, k *clusterKey, b
 func (m *Mux) accept(p *peer, link int, addr string, h header, in hello) {
 	switch {
 	case slices.Contains(p.retired[:], h.epoch):
-		m.alarm(DuplicateID, addr, "two machines take turns to be node %s: stop one of them, or give it a nodeid of its own", p.id)
+		m.alarm(DuplicateID, addr, "two machines are using node ID %s; stop one of them, or give it a unique nodeid", p.id)
 	case p.changed[2] != 0 && m.now-p.changed[2] < flapPeriod:
-		m.alarm(DuplicateID, addr, "node %s started four times within %v: its daemon ends again and again (see its log), or two machines are that node and one of them needs a nodeid of its own",
+		m.alarm(DuplicateID, addr, "node %s started four times within %v: either its daemon keeps exiting (see its log), or two machines share its nodeid",
 			p.id, (m.now - p.changed[2]).Round(time.Second))
 	}
 	p.retire()

@@ -161,9 +161,9 @@ func (m *Mux) LimitReason() string {
 	case m.cfg.Pause == 0 || worst == 0:
 		return ""
 	case worst == unknown:
-		return fmt.Sprintf("a member does not measure, or was started less than %.0f minutes ago", acquaintance.Minutes())
+		return fmt.Sprintf("a node does not report heartbeat delays, or started less than %.0f minutes ago", acquaintance.Minutes())
 	default:
-		return fmt.Sprintf("a live one was silent for %v lately", worst)
+		return fmt.Sprintf("a healthy node recently sent no heartbeat for %v", worst)
 	}
 }
 

@@ -70,7 +70,7 @@ func New(cfg Config) (*Server, error) {
 	}
 	grants, err := cfg.Store.Grants()
 	if err != nil {
-		cfg.Log.Warn("earlier decisions cannot be read; they only break ties", "error", err)
+		cfg.Log.Warn("cannot read saved votes; they are used only to break ties", "error", err)
 	}
 	life, end := context.WithCancel(context.Background())
 	s := &Server{cfg: cfg, cert: cert, life: life, end: end, work: make(chan func()), conns: map[qdevice.Conn]*conn{},
@@ -164,7 +164,7 @@ func (s *Server) step(in qdevice.ArbiterInput) {
 			}
 		case qdevice.Keep:
 			if err := s.cfg.Store.KeepGrants(e.Granted); err != nil {
-				s.cfg.Log.Error("a decision could not be written down; after a restart it does not break ties", "error", err)
+				s.cfg.Log.Error("cannot save vote; it will not be used to break ties after a restart", "error", err)
 			}
 		case qdevice.Note:
 			level := slog.LevelInfo
@@ -267,7 +267,7 @@ func (s *Server) read(c *conn, secured <-chan net.Conn) {
 	}
 	t, err := s.handshake(c, <-secured)
 	if err != nil {
-		s.cfg.Log.Warn("TLS with a node failed", "address", c.plain.RemoteAddr(), "error", err)
+		s.cfg.Log.Warn("TLS handshake with a node failed", "address", c.plain.RemoteAddr(), "error", err)
 		return
 	}
 	buf := make([]byte, 16<<10)
@@ -302,7 +302,7 @@ func oneMessage(r io.Reader) ([]byte, error) {
 func (s *Server) handshake(c *conn, secure net.Conn) (net.Conn, error) {
 	t, ok := secure.(*tls.Conn)
 	if !ok {
-		return nil, errors.New("it was refused")
+		return nil, errors.New("connection rejected")
 	}
 	c.plain.SetReadDeadline(time.Now().Add(writeTimeout))
 	if err := t.HandshakeContext(s.life); err != nil {
@@ -352,11 +352,11 @@ func (s *Server) admit(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	if err != nil {
-		s.cfg.Log.Warn("a cluster was not taken in", "event", "enrol", "address", r.RemoteAddr, "error", err)
+		s.cfg.Log.Warn("cluster enrollment rejected", "event", "enrol", "address", r.RemoteAddr, "error", err)
 		http.Error(w, err.Error(), http.StatusForbidden)
 		return
 	}
-	s.cfg.Log.Info("a cluster was taken in", "event", "enrol", "cluster", q.Cluster, "address", r.RemoteAddr)
+	s.cfg.Log.Info("cluster enrolled", "event", "enrol", "cluster", q.Cluster, "address", r.RemoteAddr)
 }
 
 // oneListener is a listener of one connection that is there already.

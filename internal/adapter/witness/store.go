@@ -139,7 +139,7 @@ func sign(t *x509.Certificate, now time.Time, parent *x509.Certificate, public, 
 	t.SerialNumber, t.NotBefore, t.NotAfter = serial, now.Add(-time.Hour), now.Add(lifetime)
 	der, err := x509.CreateCertificate(rand.Reader, t, parent, public, signer)
 	if err != nil {
-		return nil, fmt.Errorf("make a certificate: %w", err)
+		return nil, fmt.Errorf("create a certificate: %w", err)
 	}
 	return x509.ParseCertificate(der)
 }
@@ -190,7 +190,7 @@ func (s *Store) SignRequest(cluster string, request []byte) ([]byte, error) {
 		err = req.CheckSignature()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("the certificate request: %w", err)
+		return nil, fmt.Errorf("invalid certificate request: %w", err)
 	}
 	ca, err := tls.LoadX509KeyPair(s.path(caFile), s.path(caKeyFile))
 	if err != nil {
@@ -236,7 +236,7 @@ func (s *Store) invites() ([]invite, error) {
 }
 
 // errNotInvited is said to whoever has no good token.
-var errNotInvited = errors.New("this token is not known here, was used, is for another cluster, or has expired; \"mainstay witness invite\" prints a new one")
+var errNotInvited = errors.New("the token is unknown, already used, expired or for another cluster; run \"mainstay witness invite\" to create a new one")
 
 // Admit takes a cluster in: it will be known by its public key. The secret is good
 // no more.
@@ -255,7 +255,7 @@ func (s *Store) admit(secret []byte, cluster string, cert *x509.Certificate) err
 		return errNotInvited
 	}
 	if cluster == "" || cluster != cert.Subject.CommonName || strings.ContainsAny(cluster, "/\x00") || strings.HasPrefix(cluster, ".") {
-		return fmt.Errorf("the cluster calls itself %q, and its certificate is for %q", cluster, cert.Subject.CommonName)
+		return fmt.Errorf("invalid cluster name %q: the certificate is issued to %q", cluster, cert.Subject.CommonName)
 	}
 	if err := s.write(invitesFile, slices.Delete(list, i, i+1)); err != nil {
 		return err

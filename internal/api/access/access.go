@@ -106,7 +106,7 @@ const entrance = "/#/enter?code="
 // modeOf checks the mode that a user asks for.
 func modeOf(mode ops.Mode) (ops.Mode, error) {
 	if mode != "" && mode != ops.ModeAll && mode != ops.ModeLook {
-		return "", ops.Problemf(ops.Invalid, "mode %q: want look or all", mode)
+		return "", ops.Problemf(ops.Invalid, "invalid mode %q: expected look or all", mode)
 	}
 	return cmp.Or(mode, ops.ModeAll), nil
 }
@@ -155,10 +155,10 @@ func (g *Gate) LogIn(ctx context.Context, q ops.LogIn, from Origin) (ops.Session
 		err = g.CheckAddress(v, from.Address)
 	}
 	if err != nil {
-		g.cfg.Log.Warn("nobody was let into the console", "event", "console", "user", q.User, "address", from.Address, "why", err.Error())
+		g.cfg.Log.Warn("console login failed", "event", "console", "user", q.User, "address", from.Address, "why", err.Error())
 		return ops.Session{}, err
 	}
-	g.cfg.Log.Info("a session in the console begins", "event", "console", "user", v.Name, "address", from.Address, "mode", v.Mode, "session", v.Session)
+	g.cfg.Log.Info("console session started", "event", "console", "user", v.Name, "address", from.Address, "mode", v.Mode, "session", v.Session)
 	return g.session(v, true)
 }
 
@@ -181,8 +181,8 @@ func (g *Gate) enter(ctx context.Context, q ops.LogIn, from Origin) (Visitor, er
 			err = errSpent
 		}
 		if err != nil {
-			return v, &ops.Problem{Kind: ops.Denied, Msg: "this link is not known here, was used, or has expired",
-				Remedy: "\"mainstay console open\" on the node prints a new one"}
+			return v, &ops.Problem{Kind: ops.Denied, Msg: "this login link is unknown, already used or expired",
+				Remedy: "run \"mainstay console open\" on the node to get a new link"}
 		}
 		v.Account, v.Mode, v.Credential, v.revision = cib.Account{Name: p.User, Groups: p.Groups}, p.Mode, p.Credential, p.Revision
 		if p.Session != "" { // it goes on from another node
@@ -221,7 +221,7 @@ func (g *Gate) judge(ctx context.Context, v *Visitor, q ops.LogIn) error {
 		return errWrong()
 	}
 	if q.User == "root" && (g.cfg.RootPassword == nil || !g.cfg.RootPassword()) {
-		return &ops.Problem{Kind: ops.Denied, Msg: "root does not come in by password", Remedy: "\"mainstay console open\" on a node prints a link; console_root_password in the configuration file allows the password"}
+		return &ops.Problem{Kind: ops.Denied, Msg: "password login is disabled for root", Remedy: "run \"mainstay console open\" on a node to get a login link, or enable console_root_password in the configuration file"}
 	}
 	if list := g.accounts(q.User); len(list) > 0 {
 		return g.enterAccount(ctx, v, list, q)
@@ -230,7 +230,7 @@ func (g *Gate) judge(ctx context.Context, v *Visitor, q ops.LogIn) error {
 		return err
 	}
 	if q.NewPassword != "" {
-		return &ops.Problem{Kind: ops.Invalid, Msg: q.User + " is a Unix user, whose password the console does not change", Remedy: "run passwd on each node"}
+		return &ops.Problem{Kind: ops.Invalid, Msg: q.User + " is a Unix user; the console cannot change Unix passwords", Remedy: "run passwd on each node"}
 	}
 	v.Account = g.cfg.Account(q.User)
 	return g.admit(v.Account)
@@ -252,19 +252,19 @@ func (g *Gate) admit(who cib.Account) error {
 	if who.Name == "root" || who.Name == g.cfg.Owner || g.cfg.Group != "" && slices.Contains(who.Groups, g.cfg.Group) {
 		return nil
 	}
-	return &ops.Problem{Kind: ops.Denied, Msg: "user " + who.Name + " is not in group " + g.cfg.Group, Remedy: "usermod -aG " + g.cfg.Group + " " + who.Name + " on the node"}
+	return &ops.Problem{Kind: ops.Denied, Msg: "user " + who.Name + " is not in group " + g.cfg.Group, Remedy: "run \"usermod -aG " + g.cfg.Group + " " + who.Name + "\" on the node"}
 }
 
 // errWrong says no more than it must: whether there is such a user is nobody's business.
 func errWrong() error {
-	return &ops.Problem{Kind: ops.Denied, Msg: "user or password is wrong", Remedy: "\"mainstay console open\" on a node prints a link that needs none"}
+	return &ops.Problem{Kind: ops.Denied, Msg: "incorrect user name or password", Remedy: "run \"mainstay console open\" on a node to get a login link that needs no password"}
 }
 
 // Visitor returns whose token it is; the problem is of kind Denied if it is nobody's.
 func (g *Gate) Visitor(token string) (Visitor, error) {
 	p, err := g.read(token, session)
 	if err != nil || g.isSpent(p.ID) {
-		return Visitor{}, &ops.Problem{Kind: ops.Denied, Msg: "nobody is logged in, or the session has ended", Remedy: "log in, or open a new link: mainstay console open"}
+		return Visitor{}, &ops.Problem{Kind: ops.Denied, Msg: "not logged in, or the session has ended", Remedy: "log in, or get a new login link with: mainstay console open"}
 	}
 	return Visitor{Account: cib.Account{Name: p.User, Groups: p.Groups}, Mode: p.Mode, Session: p.ID, Credential: p.Credential, revision: p.Revision,
 		Begun: time.Unix(p.Begun, 0), Expires: time.Unix(p.Expires, 0)}, nil
@@ -318,14 +318,14 @@ func (g *Gate) LogOut(v Visitor) {
 // End ends a session of which only its name is known; by is who wants that.
 func (g *Gate) End(session, by string) error {
 	if raw, err := idCode.DecodeString(strings.ToUpper(session)); err != nil || len(raw) != idSize {
-		return &ops.Problem{Kind: ops.NotFound, Msg: "there is no session " + strconv.Quote(session), Remedy: "GET /v1/log names those that began"}
+		return &ops.Problem{Kind: ops.NotFound, Msg: "unknown session " + strconv.Quote(session), Remedy: "find session IDs with GET /v1/log"}
 	}
 	g.end(session, by)
 	return nil
 }
 
 func (g *Gate) end(session, by string) {
-	g.cfg.Log.Info("a session in the console ends", "event", "console", "user", by, "session", session)
+	g.cfg.Log.Info("console session ended", "event", "console", "user", by, "session", session)
 	g.Ended(session)
 	g.cfg.Tell(session)
 }

@@ -75,11 +75,11 @@ func (g *Gate) AddAccount(ctx context.Context, q ops.AddAccount) (ops.Issued, er
 func (g *Gate) checkName(name string) error {
 	switch {
 	case !accountName().MatchString(name):
-		return ops.Problemf(ops.Invalid, "name %q: want a lower-case letter, then up to 31 of a-z 0-9 _ . -", name)
+		return ops.Problemf(ops.Invalid, "invalid name %q: expected a lower-case letter followed by up to 31 characters from a-z 0-9 _ . -", name)
 	case name == "root" || name == g.cfg.Owner || g.cfg.Account(name).Groups != nil:
 		return &ops.Problem{Kind: ops.Exists, Msg: name + " is the name of a Unix user", Remedy: "choose another name"}
 	case len(g.accounts(name)) > 0:
-		return &ops.Problem{Kind: ops.Exists, Msg: "account " + name + " exists", Remedy: "\"mainstay console account password " + name + "\" sets its password"}
+		return &ops.Problem{Kind: ops.Exists, Msg: "account " + name + " already exists", Remedy: "run \"mainstay console account password " + name + "\" to change its password"}
 	}
 	return nil
 }
@@ -115,7 +115,7 @@ func (g *Gate) RemoveAccount(name string) error {
 }
 
 func noAccount(name string) error {
-	return &ops.Problem{Kind: ops.NotFound, Msg: "there is no account " + strconv.Quote(name), Remedy: "\"mainstay console account list\" shows them"}
+	return &ops.Problem{Kind: ops.NotFound, Msg: "unknown account " + strconv.Quote(name), Remedy: "list the accounts with \"mainstay console account list\""}
 }
 
 // accounts are the records of a name. Two partitions may each have added one: the first counts.
@@ -128,7 +128,7 @@ func (c *Grant) isAccount() bool { return c != nil && c.Kind == ops.KindAccount 
 // withPassword is the next revision of an account.
 func (g *Gate) withPassword(ctx context.Context, c Grant, password string) (Record, error) {
 	if n := utf8.RuneCountInString(password); n < shortestPassword || n > longestPassword {
-		return Record{}, ops.Problemf(ops.Invalid, "the new password of %s: want %d to %d characters", c.User, shortestPassword, longestPassword)
+		return Record{}, ops.Problemf(ops.Invalid, "the new password for %s must be %d to %d characters long", c.User, shortestPassword, longestPassword)
 	}
 	// The clock orders changes in two partitions; the count, those on a node whose clock is behind.
 	c.Salt, c.Revision = newID(), max(c.Revision+1, g.cfg.Now().UnixNano())

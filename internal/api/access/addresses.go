@@ -13,7 +13,7 @@ const maxNetworks = 16
 // networks checks a list of addresses and networks, and writes each as a network.
 func networks(list []string) ([]string, error) {
 	if len(list) > maxNetworks {
-		return nil, ops.Problemf(ops.Invalid, "from: %d addresses, want %d at most; a network such as 10.0.0.0/24 counts as one", len(list), maxNetworks)
+		return nil, ops.Problemf(ops.Invalid, "from: %d addresses exceed the limit of %d; a network such as 10.0.0.0/24 counts as one", len(list), maxNetworks)
 	}
 	var out []string
 	for _, text := range list {
@@ -22,7 +22,7 @@ func networks(list []string) ([]string, error) {
 			network = netip.PrefixFrom(a, a.BitLen())
 		}
 		if !network.IsValid() || network.Addr().Is4In6() {
-			return nil, ops.Problemf(ops.Invalid, "from %q: want an address or a network, such as 10.0.0.7, 10.0.0.0/24 or fd00::/64", text)
+			return nil, ops.Problemf(ops.Invalid, "from: invalid value %q: expected an address or a network, such as 10.0.0.7, 10.0.0.0/24 or fd00::/64", text)
 		}
 		out = append(out, network.Masked().String())
 	}
@@ -42,7 +42,7 @@ func within(networks []string, address string) bool {
 func (g *Gate) CheckAddress(v Visitor, address string) error {
 	if c := g.grant(v.Credential); c != nil && len(c.From) > 0 && !within(c.From, address) {
 		return &ops.Problem{Kind: ops.Denied, Msg: "this " + string(c.Kind) + " is not valid from " + address,
-			Remedy: "\"mainstay console credentials\" on a node lists its addresses"}
+			Remedy: "run \"mainstay console credentials\" on a node to see the allowed addresses"}
 	}
 	return nil
 }

@@ -36,7 +36,7 @@ const served = 800 * 24 * time.Hour
 func NewAuthority(secret []byte, cluster string, hosts []string) (*Authority, error) {
 	key, err := keyFrom(secret)
 	if err != nil {
-		return nil, fmt.Errorf("the key of the cluster's certificates: %w", err)
+		return nil, fmt.Errorf("derive the cluster's CA key: %w", err)
 	}
 	names, addrs := split(hosts)
 	t := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "Mainstay cluster " + cluster},
@@ -48,7 +48,7 @@ func NewAuthority(secret []byte, cluster string, hosts []string) (*Authority, er
 	}
 	der, err := x509.CreateCertificate(rand.Reader, t, t, key.Public(), steady{key})
 	if err != nil {
-		return nil, fmt.Errorf("the cluster's certificate: %w", err)
+		return nil, fmt.Errorf("create the cluster's CA certificate: %w", err)
 	}
 	cert, err := x509.ParseCertificate(der)
 	return &Authority{key, cert, cluster}, err
@@ -74,7 +74,7 @@ func keyFrom(secret []byte) (*ecdsa.PrivateKey, error) {
 			return key, nil
 		}
 	}
-	return nil, errors.New("no number of the cluster key makes one")
+	return nil, errors.New("the authentication key does not yield a valid private key")
 }
 
 // split tells names from addresses. This machine itself is among them: consoles are reached
@@ -117,17 +117,17 @@ func (a *Authority) IssueClient(name string, now, until time.Time) ([]byte, erro
 func (a *Authority) issue(t *x509.Certificate, now time.Time) ([]byte, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, fmt.Errorf("make a key: %w", err)
+		return nil, fmt.Errorf("generate a key: %w", err)
 	}
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 120))
 	if err != nil {
-		return nil, fmt.Errorf("make a serial number: %w", err)
+		return nil, fmt.Errorf("generate a serial number: %w", err)
 	}
 	t.SerialNumber, t.KeyUsage = serial, x509.KeyUsageDigitalSignature
 	t.NotBefore = now.Add(-24 * time.Hour) // clocks differ
 	der, err := x509.CreateCertificate(rand.Reader, t, a.cert, key.Public(), a.key)
 	if err != nil {
-		return nil, fmt.Errorf("the certificate of %s: %w", t.Subject.CommonName, err)
+		return nil, fmt.Errorf("create a certificate for %s: %w", t.Subject.CommonName, err)
 	}
 	private, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {

@@ -16,7 +16,7 @@ const (
 	sharePrefix  = "mainstay-share1-"
 	longestShare = 8 << 10
 	// ShareRemedy tells where a share comes from.
-	ShareRemedy = "run \"mainstay console share NAME\" on a node of the other cluster, and add what it prints"
+	ShareRemedy = "run \"mainstay console share NAME\" on a node of the other cluster, and add the share token that it prints"
 )
 
 // share writes as one word all that another cluster's console needs to ask this one.
@@ -30,13 +30,13 @@ func readShare(word string, now time.Time) (ops.OtherCluster, error) {
 	var c ops.OtherCluster
 	wrong := ""
 	if len(word) > longestShare {
-		wrong = "not a share: it is too long"
+		wrong = "invalid share token: too long"
 	} else if err := token.Read(sharePrefix, "share", word, &c); err != nil {
 		wrong = err.Error()
 	} else if c.Token == "" || c.Fingerprint == "" || len(c.Addresses) == 0 || slices.ContainsFunc(c.Addresses, notConsole) {
-		wrong = "the share is damaged: it lacks a token, a fingerprint or the addresses of consoles"
+		wrong = "invalid share token: the credential, fingerprint or console addresses are missing"
 	} else if !now.Before(c.Expires) {
-		wrong = "the share expired on " + c.Expires.Format(time.DateOnly)
+		wrong = "the share token expired on " + c.Expires.Format(time.DateOnly)
 	} else {
 		return c, nil
 	}
@@ -90,5 +90,5 @@ func (g *Gate) RemoveCluster(id string) error {
 
 // NoCluster says that no other cluster has this ID.
 func NoCluster(id string) error {
-	return &ops.Problem{Kind: ops.NotFound, Msg: "the console shows no cluster " + strconv.Quote(id), Remedy: "GET /v1/clusters lists their ids"}
+	return &ops.Problem{Kind: ops.NotFound, Msg: "unknown cluster " + strconv.Quote(id), Remedy: "find cluster IDs with GET /v1/clusters"}
 }

@@ -104,13 +104,13 @@ func (g *Gate) describe(who cib.Account, q ops.IssueCredential) (ops.Credential,
 	case err != nil:
 		return c, err
 	case q.Name == "" || len(q.Name) > longestName || strings.ContainsFunc(q.Name, unicode.IsControl):
-		return c, ops.Problemf(ops.Invalid, "name %q: want one line of 1 to %d bytes that says what the credential is for", q.Name, longestName)
+		return c, ops.Problemf(ops.Invalid, "invalid name %q: expected one line of 1 to %d bytes describing the credential's purpose", q.Name, longestName)
 	case q.Days < 0 || q.Days > mostDays:
-		return c, ops.Problemf(ops.Invalid, "days %d: want 1 to %d", q.Days, mostDays)
+		return c, ops.Problemf(ops.Invalid, "invalid number of days %d: expected 1 to %d", q.Days, mostDays)
 	case q.Kind == ops.KindShare:
 		c.Mode = ops.ModeSummary
 	case q.Kind != ops.KindCertificate && q.Kind != ops.KindToken:
-		return c, ops.Problemf(ops.Invalid, "kind %q: want certificate, token or share", q.Kind)
+		return c, ops.Problemf(ops.Invalid, "invalid kind %q: expected certificate, token or share", q.Kind)
 	}
 	c.Expires = g.cfg.Now().UTC().Truncate(time.Second).AddDate(0, 0, cmp.Or(q.Days, usualDays))
 	return c, g.admit(who)
@@ -140,7 +140,7 @@ func (g *Gate) Credentials() []ops.Credential {
 func (g *Gate) Revoke(id string) error {
 	r := g.cfg.Registry.find(id)
 	if r.Grant == nil {
-		return &ops.Problem{Kind: ops.NotFound, Msg: "there is no credential " + strconv.Quote(id), Remedy: "\"mainstay console credentials\" lists their ids"}
+		return &ops.Problem{Kind: ops.NotFound, Msg: "unknown credential " + strconv.Quote(id), Remedy: "find credential IDs with \"mainstay console credentials\""}
 	}
 	return g.cfg.Registry.remove(r)
 }
@@ -153,6 +153,6 @@ func (g *Gate) present(ctx context.Context, v Visitor, as, secret string) (Visit
 			return g.verify(ctx, v, 0)
 		}
 	}
-	return v, &ops.Problem{Kind: ops.Denied, Msg: "this " + as + "has expired, was revoked, or was not made with the cluster's present key",
-		Remedy: "\"mainstay console " + strings.TrimSpace(as) + "\" on a node makes a new one"}
+	return v, &ops.Problem{Kind: ops.Denied, Msg: "this " + as + "has expired, was revoked, or was not issued with the cluster's current authentication key",
+		Remedy: "run \"mainstay console " + strings.TrimSpace(as) + "\" on a node to create a new one"}
 }

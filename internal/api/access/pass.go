@@ -39,20 +39,20 @@ type pass struct {
 }
 
 var (
-	errSpent  = errors.New("it was used before, or is another node's")
-	errForged = errors.New("it was not made by this cluster")
-	errOver   = errors.New("it has expired")
+	errSpent  = errors.New("already used, or issued by another node")
+	errForged = errors.New("not issued by this cluster")
+	errOver   = errors.New("expired")
 )
 
 // sign writes a pass as one word: what it says, and the signature.
 func (g *Gate) sign(p pass) (string, error) {
 	keys := g.cfg.Keys()
 	if len(keys) == 0 {
-		return "", ops.Problemf(ops.Unavailable, "this node has no key to sign sessions with")
+		return "", ops.Problemf(ops.Unavailable, "this node has no key for signing sessions")
 	}
 	text, err := json.Marshal(p)
 	if err != nil {
-		return "", fmt.Errorf("write a pass: %w", err)
+		return "", fmt.Errorf("encode the session token: %w", err)
 	}
 	mac, err := seal(keys[0], text)
 	if err != nil {
@@ -86,7 +86,7 @@ func (g *Gate) read(word string, want kind) (pass, error) {
 func seal(key, text []byte) ([]byte, error) {
 	own, err := hkdf.Key(sha256.New, key, nil, "mainstay console session", sha256.Size)
 	if err != nil {
-		return nil, fmt.Errorf("derive the key of sessions: %w", err)
+		return nil, fmt.Errorf("derive the session key: %w", err)
 	}
 	mac := hmac.New(sha256.New, own)
 	mac.Write(text)

@@ -54,7 +54,7 @@ func UnixPassword(ctx context.Context, user string, password *string) error {
 		return err
 	}
 	if code == accountExpired || code == passwordOld || code == passwordInactive {
-		return &ops.Problem{Kind: ops.Denied, Msg: "the account or the password of " + user + " has expired", Remedy: "passwd, chage and usermod on the node renew it"}
+		return &ops.Problem{Kind: ops.Denied, Msg: "the account or password of " + user + " has expired", Remedy: "renew it on the node with passwd, chage or usermod"}
 	}
 	return nil
 }
@@ -88,9 +88,9 @@ func check(ctx context.Context, user, what, input string) (int, error) {
 		case errors.As(err, &exit) && exit.ExitCode() >= 0:
 			return exit.ExitCode(), nil
 		case err != nil:
-			return 0, ops.Problemf(ops.Unavailable, "ask %s about user %s: %v", path, user, err)
+			return 0, ops.Problemf(ops.Unavailable, "cannot run %s for user %s: %v", path, user, err)
 		}
 		return 0, nil
 	}
-	return 0, &ops.Problem{Kind: ops.Unavailable, Msg: "this node cannot check passwords: there is no unix_chkpwd", Remedy: "install libpam-modules-bin, or come in by a link: mainstay console open"}
+	return 0, &ops.Problem{Kind: ops.Unavailable, Msg: "this node cannot check passwords: unix_chkpwd is not installed", Remedy: "install libpam-modules-bin, or get a login link with: mainstay console open"}
 }

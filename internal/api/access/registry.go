@@ -119,8 +119,8 @@ func (r *Registry) find(id string) Record {
 
 func (r *Registry) add(x Record) error {
 	if len(slices.DeleteFunc(r.records(), Record.removed)) >= maxRecords {
-		return &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("the console has %d credentials and clusters, and takes no more", maxRecords),
-			Remedy: "\"mainstay console revoke\" ends those that nobody uses"}
+		return &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("the console has reached its limit of %d credentials and clusters", maxRecords),
+			Remedy: "revoke unused credentials with \"mainstay console revoke\""}
 	}
 	return r.put(x)
 }

@@ -31,8 +31,8 @@ func (g *Gate) mayTry(user, from string) error {
 	now := g.cfg.Now()
 	for _, at := range places(user, from) {
 		if left := g.slow[at].until.Sub(now); left > 0 {
-			return &ops.Problem{Kind: ops.Denied, Msg: fmt.Sprintf("too many wrong passwords; the next try is taken in %d s", int(left/time.Second)+1),
-				Remedy: "wait, or come in by a link: mainstay console open"}
+			return &ops.Problem{Kind: ops.Denied, Msg: fmt.Sprintf("too many failed login attempts; try again in %d s", int(left/time.Second)+1),
+				Remedy: "wait, or get a login link with: mainstay console open"}
 		}
 	}
 	// Counted as wrong until it proves right: tries at the same time are no way around.

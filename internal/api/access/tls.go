@@ -54,7 +54,7 @@ func Pinned(pin string) *tls.Config {
 		VerifyConnection: func(s tls.ConnectionState) error {
 			chain := s.PeerCertificates
 			if len(chain) != 2 || fingerprint(chain[1]) != pin {
-				return errors.New("its certificate is not the one that the share names; a cluster with a new key needs a new share")
+				return errors.New("the certificate does not match the share token; create a new share token if that cluster's authentication key has changed")
 			}
 			roots := x509.NewCertPool()
 			roots.AddCert(chain[1])

@@ -74,8 +74,8 @@ func (s *Server) readsAll(who cib.Account) bool {
 
 // refused says that the access lists forbid something.
 func refused(name string) error {
-	return &ops.Problem{Kind: ops.Denied, Msg: "user " + strconv.Quote(name) + " is not permitted to do that while enable-acl is true",
-		Remedy: "ask as root or " + Owner + ", or for a role that allows it (acl_role, acl_target)"}
+	return &ops.Problem{Kind: ops.Denied, Msg: "user " + strconv.Quote(name) + " is not permitted to do this while enable-acl is true",
+		Remedy: "run the command as root or " + Owner + ", or request an ACL role that allows it (acl_role, acl_target)"}
 }
 
 // visible is what the asker of a request may see of the CIB.

@@ -67,7 +67,7 @@ func (s *Server) deed(r *http.Request, asked ops.Request, answer any, err error)
 	}
 	d = redactDeed(s.redactor(asked), d)
 	d.Did, d.Changed, d.Result = short(d.Did), short(d.Changed), short(d.Result)
-	s.log.Info("a user made a request", "event", "user", "user", d.User, "address", d.From, "command", d.Did, "request", d.Changed, "version", d.Version, "result", d.Result)
+	s.log.Info("user request", "event", "user", "user", d.User, "address", d.From, "command", d.Did, "request", d.Changed, "version", d.Version, "result", d.Result)
 	s.deeds(d)
 }
 
@@ -132,7 +132,7 @@ func Describe(asked ops.Request) string {
 	case ops.RemoveNode:
 		return words("remove node", q.Node)
 	case ops.Kill:
-		return words("end the daemon of", q.Node)
+		return words("stop the daemon on", q.Node)
 	case ops.ChangeVotes:
 		return "change votes"
 	case ops.JoinWitness, ops.RemoveDevice:
@@ -148,15 +148,15 @@ func Describe(asked ops.Request) string {
 func describeAccess(asked ops.Request) string {
 	switch q := asked.(type) {
 	case ops.InviteUser:
-		return "make a link into the console"
+		return "create a console login link"
 	case ops.IssueCredential:
 		return words("issue", string(q.Kind), q.Name)
 	case ops.RevokeCredential:
 		return words("revoke credential", q.ID)
 	case ops.AddCluster:
-		return "show another cluster"
+		return "add a cluster to the console"
 	case ops.RemoveCluster:
-		return "stop showing another cluster"
+		return "remove a cluster from the console"
 	case ops.AddAccount:
 		return words("add account", q.Name)
 	case ops.SetPassword:

@@ -46,7 +46,7 @@ func (s *Server) events(w http.ResponseWriter, r *http.Request) {
 			}
 			data, err := json.Marshal(e)
 			if err != nil {
-				s.log.Error("event does not encode", "error", err)
+				s.log.Error("cannot encode event", "error", err)
 				continue
 			}
 			if e.ID != "" {

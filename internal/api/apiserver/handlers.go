@@ -105,7 +105,7 @@ func (s *Server) check(asked ops.Request) (ops.Request, error) {
 	switch q := asked.(type) {
 	case ops.SetAttribute:
 		if q.Name == "" {
-			err = ops.Problemf(ops.Invalid, "an attribute needs a name")
+			err = ops.Problemf(ops.Invalid, "an attribute name is required")
 		}
 	case ops.Cleanup:
 		q.Interval, err = inMillis(q.Interval)
@@ -115,7 +115,7 @@ func (s *Server) check(asked ops.Request) (ops.Request, error) {
 		return q, err
 	case ops.AddNode:
 		if q.Name == "" || len(q.Addrs) == 0 {
-			err = ops.Problemf(ops.Invalid, "a new node needs a name and at least one address")
+			err = ops.Problemf(ops.Invalid, "a new node requires a name and at least one address")
 		}
 	case ops.ConfirmOff:
 		err = s.needNode(q.Node)
@@ -125,7 +125,7 @@ func (s *Server) check(asked ops.Request) (ops.Request, error) {
 		err = ticketAction(q.Action)
 	case ops.ChangeVotes:
 		if q.Expected != nil && *q.Expected < 1 || q.Votes != nil && *q.Votes < 0 {
-			err = ops.Problemf(ops.Invalid, "expected votes are 1 or more, votes 0 or more")
+			err = ops.Problemf(ops.Invalid, "expected votes must be at least 1, and votes must not be negative")
 		}
 	}
 	return asked, err
@@ -133,7 +133,7 @@ func (s *Server) check(asked ops.Request) (ops.Request, error) {
 
 func ticketAction(action string) error {
 	if !slices.Contains([]string{"grant", "revoke", "move"}, action) {
-		return ops.Problemf(ops.Invalid, "action %q: want grant, revoke or move", action)
+		return ops.Problemf(ops.Invalid, "invalid action %q: expected grant, revoke or move", action)
 	}
 	return nil
 }
@@ -145,7 +145,7 @@ func inMillis(interval string) (string, error) {
 	}
 	d, err := cib.ParseDuration(interval)
 	if err != nil {
-		return "", ops.Problemf(ops.Invalid, "interval: %v", err)
+		return "", ops.Problemf(ops.Invalid, "invalid interval: %v", err)
 	}
 	return strconv.FormatInt(d.Milliseconds(), 10), nil
 }
@@ -154,7 +154,7 @@ func inMillis(interval string) (string, error) {
 func (s *Server) present() (*cib.Elem, error) {
 	root := s.cluster.CIB()
 	if root == nil {
-		return nil, &ops.Problem{Kind: ops.Unavailable, Msg: "the node has no configuration yet: it is still looking for the other nodes",
+		return nil, &ops.Problem{Kind: ops.Unavailable, Msg: "this node has no CIB yet: it is still looking for the other nodes",
 			Remedy: "try again in a moment"}
 	}
 	return root, nil
@@ -208,7 +208,7 @@ func (s *Server) status(r *http.Request, q ops.ReadStatus) (ops.Status, error) {
 		return out, err
 	}
 	if out.Cluster, err = s.cluster.Status(root); err != nil {
-		return out, ops.Problemf(ops.Internal, "read the state of the cluster: %v", err)
+		return out, ops.Problemf(ops.Internal, "cannot read the cluster status: %v", err)
 	}
 	if q.NoHistory {
 		root = cib.WithoutHistory(root)
@@ -289,7 +289,7 @@ func (s *Server) fence(r *http.Request, q ops.Fence) (any, error) {
 		q.Action = "reboot"
 	}
 	if !slices.Contains([]string{"on", "off", "reboot"}, q.Action) {
-		return nil, ops.Problemf(ops.Invalid, "fence action %q: want off, reboot or on", q.Action)
+		return nil, ops.Problemf(ops.Invalid, "invalid fence action %q: expected off, reboot or on", q.Action)
 	}
 	if q.Timeout <= 0 {
 		q.Timeout = ops.InMillis(fenceTimeout)
@@ -311,5 +311,5 @@ func (s *Server) needNode(name string) error {
 			return nil
 		}
 	}
-	return ops.Problemf(ops.NotFound, "there is no node named %q in this cluster", name)
+	return ops.Problemf(ops.NotFound, "node %q not found in this cluster", name)
 }

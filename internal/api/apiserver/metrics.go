@@ -50,17 +50,17 @@ func (s *Server) serveMetrics(w http.ResponseWriter, _ *http.Request) {
 func nodeMetrics(snap *ops.State) string {
 	var b samples
 	b.gauge("quorate", "Whether this partition has quorum.", truth(snap.Quorum.Quorate))
-	b.gauge("members", "Members of the present view.", float64(len(snap.View.Members)))
-	b.gauge("nodes", "Configured nodes.", float64(len(snap.Peers)))
-	b.gauge("coordinator", "Whether this node coordinates.", truth(snap.Coordinator == snap.Self && snap.Self != ""))
-	b.gauge("transition_busy", "Whether a transition is under way, as far as this node knows.", truth(snap.Transition.Busy))
-	b.gauge("cib_epoch", "Epoch of the configuration.", float64(cib.VersionOf(snap.CIB).Epoch))
-	b.gauge("alarms", "Alarms that stand.", float64(len(snap.Alarms)))
+	b.gauge("members", "Number of nodes in the current membership.", float64(len(snap.View.Members)))
+	b.gauge("nodes", "Number of configured nodes.", float64(len(snap.Peers)))
+	b.gauge("coordinator", "Whether this node is the DC.", truth(snap.Coordinator == snap.Self && snap.Self != ""))
+	b.gauge("transition_busy", "Whether a transition is in progress, as seen by this node.", truth(snap.Transition.Busy))
+	b.gauge("cib_epoch", "Epoch of the CIB.", float64(cib.VersionOf(snap.CIB).Epoch))
+	b.gauge("alarms", "Number of active alarms.", float64(len(snap.Alarms)))
 	b.alarms(snap.Alarms)
 	b.gauge("stall_tolerance_seconds", "Longest node or network stall that causes no fencing, stop or demotion.", snap.StallTolerance.Seconds())
-	b.gauge("suspect_nodes", "Members that have missed their heartbeats and are not lost yet.", float64(len(snap.Suspects)))
-	b.gauge("silence_limit_seconds", "Silence on every link after which a node is lost, at present.", snap.Silence.Seconds())
-	b.gauge("start_time_seconds", "When the daemon started, in Unix seconds.", float64(snap.Started.Unix()))
+	b.gauge("suspect_nodes", "Number of nodes that have missed heartbeats but are not yet declared lost.", float64(len(snap.Suspects)))
+	b.gauge("silence_limit_seconds", "Current failure-detection timeout: a node is declared lost after this long without a heartbeat on any link.", snap.Silence.Seconds())
+	b.gauge("start_time_seconds", "Start time of the daemon, in Unix seconds.", float64(snap.Started.Unix()))
 	return b.String()
 }
 
@@ -70,7 +70,7 @@ func (b *samples) alarms(list []ops.Alarm) {
 	for _, a := range list {
 		kinds[a.Kind]++
 	}
-	b.family("alarm", "gauge", "Alarms that stand, by kind; docs/operations.md has a section about each.")
+	b.family("alarm", "gauge", "Active alarms by kind; docs/operations.md describes each kind.")
 	for _, kind := range slices.Sorted(maps.Keys(kinds)) {
 		b.sample("alarm", float64(kinds[kind]), "kind", kind)
 	}
@@ -81,10 +81,10 @@ func processMetrics() string {
 	var b samples
 	list := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/sched/goroutines:goroutines"}}
 	metrics.Read(list)
-	b.gauge("memory_bytes", "Memory that the daemon has from the operating system.", float64(list[0].Value.Uint64()))
-	b.gauge("goroutines", "Goroutines of the daemon.", float64(list[1].Value.Uint64()))
+	b.gauge("memory_bytes", "Memory that the daemon has obtained from the operating system.", float64(list[0].Value.Uint64()))
+	b.gauge("goroutines", "Number of goroutines in the daemon.", float64(list[1].Value.Uint64()))
 	if fds, err := os.ReadDir("/proc/self/fd"); err == nil {
-		b.gauge("open_fds", "Open files of the daemon.", float64(len(fds)))
+		b.gauge("open_fds", "Number of open file descriptors in the daemon.", float64(len(fds)))
 	}
 	return b.String()
 }

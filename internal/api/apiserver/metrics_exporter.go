@@ -14,7 +14,7 @@ import (
 // with what only a node knows.
 func exporterMetrics(s *ops.State, c *status.Cluster) string {
 	b := samples{under: "ha_cluster_"}
-	b.family("pacemaker_config_last_change", "gauge", "When the configuration was changed, in Unix seconds.")
+	b.family("pacemaker_config_last_change", "gauge", "Time of the last configuration change, in Unix seconds.")
 	if at, err := time.Parse(time.ANSIC, c.LastChange); err == nil {
 		b.sample("pacemaker_config_last_change", float64(at.Unix()))
 	}
@@ -39,11 +39,11 @@ type Scrape struct {
 
 func scrapeMetrics(list []Scrape) string {
 	b := samples{under: "ha_cluster_scrape_"}
-	b.family("success", "gauge", "Whether a source of metrics could be read.")
+	b.family("success", "gauge", "Whether a collector succeeded.")
 	for _, s := range list {
 		b.sample("success", truth(s.OK), "collector", s.Collector)
 	}
-	b.family("duration_seconds", "gauge", "How long it took to read a source of metrics.")
+	b.family("duration_seconds", "gauge", "Duration of a collector's scrape.")
 	for _, s := range list {
 		b.sample("duration_seconds", s.Took.Seconds(), "collector", s.Collector)
 	}
@@ -64,9 +64,9 @@ func (b *samples) rings(s *ops.State) {
 		faulty[i] = slices.ContainsFunc(s.Links, func(l ops.Link) bool { return l.Link == i && !l.Up && isMember(s, l.Node) })
 		errors += int(truth(faulty[i]))
 	}
-	b.family("corosync_ring_errors", "gauge", "Links over which some member is not reached.")
+	b.family("corosync_ring_errors", "gauge", "Number of links on which at least one member is unreachable.")
 	b.sample("corosync_ring_errors", float64(errors))
-	b.family("corosync_rings", "gauge", "Whether all members are reached over a link.")
+	b.family("corosync_rings", "gauge", "Whether all members are reachable on a link.")
 	for i, addr := range own {
 		b.sample("corosync_rings", truth(!faulty[i]), "ring_id", fmt.Sprint(s.View.Ring), "node_id", s.SelfID.String(), "number", strconv.Itoa(i), "address", addr)
 	}

@@ -11,9 +11,9 @@ import (
 func measuredMetrics(s *ops.State) string {
 	var b samples
 	m := s.Measured
-	b.tally("pause_seconds", "Times that the daemon did not run for half the token timeout, or for long enough to be missed, as on a stopped machine.", m.Pauses)
-	b.tally("planning_seconds", "Plans that this node made as the coordinator.", m.Plans)
-	b.family("token_losses_total", "counter", "Times that the token of the membership did not come.")
+	b.tally("pause_seconds", "Daemon stalls, such as those of a paused machine, that lasted half the token timeout or long enough for other nodes to notice.", m.Pauses)
+	b.tally("planning_seconds", "Duration of the scheduler runs on this node as DC.", m.Plans)
+	b.family("token_losses_total", "counter", "Number of times that the membership token was lost.")
 	b.sample("token_losses_total", float64(m.TokenLosses))
 	b.fencings(s)
 	b.failovers(s)
@@ -36,11 +36,11 @@ func (b *samples) fencings(s *ops.State) {
 			list = append(list, ops.FencingTimes{Node: p.Name})
 		}
 	}
-	b.family("fencing_seconds", "summary", "Fencings of a node that worked, from the request to the confirmation.")
+	b.family("fencing_seconds", "summary", "Duration of successful fencing operations, from request to confirmation.")
 	for _, f := range list {
 		b.tally("fencing_seconds", "", f.Worked, "node", f.Node)
 	}
-	b.family("fencing_failures_total", "counter", "Fencings of a node that failed.")
+	b.family("fencing_failures_total", "counter", "Number of failed fencing operations.")
 	for _, f := range list {
 		b.sample("fencing_failures_total", float64(f.Failed.Count), "node", f.Node)
 	}
@@ -48,7 +48,7 @@ func (b *samples) fencings(s *ops.State) {
 
 func (b *samples) failovers(s *ops.State) {
 	list := s.Measured.Failovers
-	b.family("failovers_total", "counter", "Losses of a node that this one dealt with as the coordinator.")
+	b.family("failovers_total", "counter", "Number of node failures that this node handled as DC.")
 	for _, p := range s.Peers {
 		count := 0
 		for _, f := range list {
@@ -58,14 +58,14 @@ func (b *samples) failovers(s *ops.State) {
 		}
 		b.sample("failovers_total", float64(count), "node", p.Name)
 	}
-	b.family("failover_seconds", "gauge", "Phases of the last failover of a node; the sum is how long its services were away.")
+	b.family("failover_seconds", "gauge", "Duration of each phase of a node's last failover; the sum is the downtime of its resources.")
 	for _, f := range list {
 		b.sample("failover_seconds", f.Detection.Seconds(), "node", f.Node, "phase", "detection")
 		b.sample("failover_seconds", f.Decision.Seconds(), "node", f.Node, "phase", "decision")
 		b.sample("failover_seconds", f.Fencing.Seconds(), "node", f.Node, "phase", "fencing")
 		b.sample("failover_seconds", f.Start.Seconds(), "node", f.Node, "phase", "start")
 	}
-	b.family("failover_timestamp_seconds", "gauge", "When the node of the last failover was heard for the last time, in Unix seconds.")
+	b.family("failover_timestamp_seconds", "gauge", "Time of the last contact with the failed node in the last failover, in Unix seconds.")
 	for _, f := range list {
 		b.sample("failover_timestamp_seconds", float64(f.Lost.UnixMilli())/1000, "node", f.Node)
 	}

@@ -38,11 +38,11 @@ func operationMetrics(root *cib.Elem) string {
 	})
 	keys := slices.SortedFunc(maps.Keys(worst), func(a, b [2]string) int { return cmp.Or(cmp.Compare(a[0], b[0]), cmp.Compare(a[1], b[1])) })
 	var b samples
-	b.family("operation_seconds", "gauge", "How long the recorded run of an operation took that came closest to its timeout.")
+	b.family("operation_seconds", "gauge", "Duration of the recorded run of an operation that came closest to its timeout.")
 	for _, k := range keys {
 		b.sample("operation_seconds", worst[k].took.Seconds(), "resource", k[0], "operation", k[1])
 	}
-	b.family("operation_timeout_seconds", "gauge", "How long that operation may take.")
+	b.family("operation_timeout_seconds", "gauge", "Timeout of that operation.")
 	for _, k := range keys {
 		b.sample("operation_timeout_seconds", worst[k].limit.Seconds(), "resource", k[0], "operation", k[1])
 	}

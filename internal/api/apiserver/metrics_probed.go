@@ -23,7 +23,7 @@ type Disk struct {
 
 func probedMetrics(p Probed) string {
 	var b samples
-	b.family("survival_outage_seconds", "gauge", "Longest outage of a service that would come back, if this node died now.")
+	b.family("survival_outage_seconds", "gauge", "Longest predicted outage of a resource that would recover if this node failed now.")
 	lost := make([]float64, len(p.Losses))
 	for i, l := range p.Losses {
 		longest := 0.0
@@ -34,16 +34,16 @@ func probedMetrics(p Probed) string {
 		}
 		b.sample("survival_outage_seconds", longest, "node", l.Node)
 	}
-	b.family("survival_lost_services", "gauge", "Services that would stay away if this node died now.")
+	b.family("survival_lost_services", "gauge", "Number of resources that would not recover if this node failed now.")
 	for i, l := range p.Losses {
 		b.sample("survival_lost_services", lost[i], "node", l.Node)
 	}
 	b.under = "ha_cluster_"
-	b.family("sbd_devices", "gauge", "Disks of sbd, by whether their header can be read; always 1.")
+	b.family("sbd_devices", "gauge", "SBD disks, labelled by whether their header is readable; always 1.")
 	for _, d := range p.Disks {
 		b.sample("sbd_devices", 1, "device", d.Path, "status", map[bool]string{true: "healthy", false: "unhealthy"}[d.Readable])
 	}
-	b.family("sbd_timeouts", "gauge", "Timeouts in the header of a disk, in seconds.")
+	b.family("sbd_timeouts", "gauge", "Timeouts in the header of an SBD disk, in seconds.")
 	for _, d := range p.Disks {
 		if d.Readable {
 			b.sample("sbd_timeouts", d.Watchdog.Seconds(), "device", d.Path, "type", "watchdog")

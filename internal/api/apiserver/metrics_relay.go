@@ -82,13 +82,13 @@ func (r *Relay) tell() []byte {
 	switch {
 	case why == r.away:
 	case why == "":
-		r.log.Info("the node answers")
+		r.log.Info("node daemon is responding")
 	default:
-		r.log.Warn("the node tells no metrics", "error", why)
+		r.log.Warn("cannot get metrics from the node daemon", "error", why)
 	}
 	r.away = why
 	var b samples
-	b.gauge("up", "Whether the node's daemon answers.", truth(err == nil))
+	b.gauge("up", "Whether the node daemon is responding.", truth(err == nil))
 	r.told, r.taken = append(text, b.String()...), r.now()
 	return r.told
 }
@@ -98,14 +98,14 @@ func (r *Relay) tell() []byte {
 func (r *Relay) ask() ([]byte, error) {
 	resp, err := r.node.Get("http://node/metrics")
 	if errors.Is(err, fs.ErrPermission) {
-		return nil, fmt.Errorf("%w; run this as user %s, and start a daemon anew that ran before there was such a group", err, MetricsGroup)
+		return nil, fmt.Errorf("%w; run this command as user %s, and restart the node daemon if it started before that group existed", err, MetricsGroup)
 	}
 	if err != nil {
 		return nil, err
 	}
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("the node answers %s", resp.Status)
+		return nil, fmt.Errorf("the node daemon returned %s", resp.Status)
 	}
 	var b bytes.Buffer
 	if _, err := io.Copy(&b, http.MaxBytesReader(nil, resp.Body, maxTold)); err != nil {

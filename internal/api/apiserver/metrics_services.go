@@ -22,7 +22,7 @@ func serviceMetrics(root *cib.Elem, c *status.Cluster) string {
 		w.walk(c.Resources)
 	}
 	var b samples
-	b.family("service_running", "gauge", "Whether a service that should run does so on a node that is there.")
+	b.family("service_running", "gauge", "Whether a resource that should be running is running on an online node.")
 	for _, id := range slices.Sorted(maps.Keys(w.running)) {
 		up := w.running[id]
 		b.sample("service_running", truth(up), "service", id)

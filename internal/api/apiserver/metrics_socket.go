@@ -23,12 +23,12 @@ func (s *Server) ServeMetrics(api string) (stop func() error) {
 		ReadTimeout: 10 * time.Second, WriteTimeout: time.Minute, IdleTimeout: 5 * time.Minute}
 	l, err := Listen(MetricsSocket(api), MetricsGroup)
 	if err != nil {
-		s.log.Warn("the metrics are only told on the API's socket", "error", err)
+		s.log.Warn("cannot open the metrics socket; metrics are available only on the API socket", "error", err)
 		return h.Close
 	}
 	go func() {
 		if err := h.Serve(l); !errors.Is(err, http.ErrServerClosed) {
-			s.log.Error("the metrics' socket ended", "error", err)
+			s.log.Error("metrics listener failed", "error", err)
 		}
 	}()
 	return h.Close

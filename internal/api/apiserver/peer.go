@@ -76,7 +76,7 @@ func UserOf(r *http.Request) string {
 func (s *Server) permit(r *http.Request) error {
 	name := UserOf(r)
 	if _, entering := visitorOf(r); name == "" && r.Method != http.MethodGet && !entering {
-		return &ops.Problem{Kind: ops.Denied, Msg: "a change needs a known user",
+		return &ops.Problem{Kind: ops.Denied, Msg: "changes require an authenticated user",
 			Remedy: "use the node's Unix socket"}
 	}
 	if who, bound := s.restricted(r); bound && !open(r) && !(r.Method == http.MethodGet && s.readsAll(who)) {

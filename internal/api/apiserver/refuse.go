@@ -34,5 +34,5 @@ func Refuse(before, after *cib.Elem) error {
 	if details == nil {
 		return nil
 	}
-	return &ops.Problem{Kind: ops.Invalid, Msg: "the configuration would not be valid", Details: details}
+	return &ops.Problem{Kind: ops.Invalid, Msg: "the resulting configuration would be invalid", Details: details}
 }

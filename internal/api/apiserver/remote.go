@@ -38,8 +38,8 @@ func PassOn(way http.RoundTripper, log *slog.Logger) *http.Server {
 		ErrorHandler: func(w http.ResponseWriter, r *http.Request, err error) {
 			p := AsProblem(err)
 			if p.Kind == ops.Internal { // the link broke
-				p = &ops.Problem{Kind: ops.Unavailable, Msg: "the member that was asked went away before it answered: " + err.Error(),
-					Remedy: "look whether it was done, then try again"}
+				p = &ops.Problem{Kind: ops.Unavailable, Msg: "lost the connection to the cluster node before it responded: " + err.Error(),
+					Remedy: "check whether the request took effect before you retry it"}
 			}
 			writeJSON(w, StatusOf(p.Kind), p)
 		},
@@ -80,10 +80,10 @@ func (s *Server) RemoteHandler(node string) http.Handler {
 		who, err := url.ParseQuery(r.Header.Get(asker))
 		switch {
 		case err != nil:
-			s.fail(w, r, ops.Problemf(ops.Invalid, "who asks on remote node %s cannot be read: %v", node, err))
+			s.fail(w, r, ops.Problemf(ops.Invalid, "cannot identify the user on remote node %s: %v", node, err))
 			return
 		case r.URL.Path == "/metrics":
-			s.fail(w, r, ofMembers(node, "metrics are told by members"))
+			s.fail(w, r, ofMembers(node, "only cluster nodes serve metrics"))
 			return
 		}
 		user := remoteUser{cib.Account{Name: who.Get("name"), Groups: who["group"]}, node}
@@ -113,20 +113,20 @@ func onRemote(r *http.Request, asked ops.Request) (ops.Request, error) {
 		return q, nil
 	case ops.ChangeVotes:
 		if q.Votes != nil && q.Node == 0 {
-			return nil, ofMembers(from.node, "a remote node has no votes")
+			return nil, ofMembers(from.node, "remote nodes have no votes")
 		}
 	case ops.Leave:
-		return nil, &ops.Problem{Kind: ops.Invalid, Msg: from.node + " is a remote node, and no member that could leave",
-			Remedy: "\"mainstay node standby " + from.node + "\" moves its services away"}
+		return nil, &ops.Problem{Kind: ops.Invalid, Msg: from.node + " is a remote node; only cluster nodes can leave the membership",
+			Remedy: "run \"mainstay node standby " + from.node + "\" to move its resources to other nodes"}
 	case ops.Reload:
-		return nil, ofMembers(from.node, "only members have a configuration file that could be read again")
+		return nil, ofMembers(from.node, "only cluster nodes have a configuration file to reload")
 	}
 	return asked, nil
 }
 
 // ofMembers refuses what a remote node cannot answer.
 func ofMembers(node, why string) error {
-	return &ops.Problem{Kind: ops.Invalid, Msg: node + " is a remote node: " + why, Remedy: "ask on a member"}
+	return &ops.Problem{Kind: ops.Invalid, Msg: node + " is a remote node: " + why, Remedy: "run the command on a cluster node"}
 }
 
 // seenFrom is the state of the daemon as it is told to who asks: on a remote node, "this

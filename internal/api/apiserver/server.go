@@ -74,18 +74,18 @@ func (s *Server) Close() error { return s.http.Close() }
 // replaced. It can be used by root and by the group, which must exist or be "".
 func Listen(path, group string) (net.Listener, error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		return nil, fmt.Errorf("make the socket's directory: %w", err)
+		return nil, fmt.Errorf("create the socket directory: %w", err)
 	}
 	if c, err := net.Dial("unix", path); err == nil {
 		c.Close()
-		return nil, fmt.Errorf("%s: another node daemon answers there; stop it first", path)
+		return nil, fmt.Errorf("%s is in use by another node daemon; stop that daemon first", path)
 	}
 	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return nil, fmt.Errorf("remove the old socket: %w", err)
 	}
 	l, err := net.Listen("unix", path)
 	if err != nil {
-		return nil, fmt.Errorf("listen on the API's socket: %w", err)
+		return nil, fmt.Errorf("listen on the API socket: %w", err)
 	}
 	if err := restrict(path, group); err != nil {
 		l.Close()
@@ -100,10 +100,10 @@ func restrict(path, group string) error {
 		if g, err := user.LookupGroup(group); err == nil {
 			gid, err := strconv.Atoi(g.Gid)
 			if err != nil {
-				return fmt.Errorf("group %s has id %q: %w", group, g.Gid, err)
+				return fmt.Errorf("group %s has invalid ID %q: %w", group, g.Gid, err)
 			}
 			if err := os.Chown(path, -1, gid); err != nil {
-				return fmt.Errorf("give the socket to group %s: %w", group, err)
+				return fmt.Errorf("change the socket's group to %s: %w", group, err)
 			}
 		}
 	}
@@ -129,15 +129,15 @@ func (s *Server) serveOpenAPI(w http.ResponseWriter, _ *http.Request) {
 			"description": "Done.", "content": map[string]any{kind: map[string]any{"schema": schema}}}}}}
 	}
 	page, err := ops.OpenAPI("Mainstay node API",
-		"HTTP and JSON on the node's Unix socket /run/mainstay/api.sock. The user is the owner of the process at the other end of the socket.",
+		"HTTP and JSON on the node's Unix socket /run/mainstay/api.sock. Requests run as the user who owns the connecting process.",
 		map[string]any{
 			"/metrics":         get("Prometheus metrics", "text/plain", map[string]any{"type": "string"}),
-			"/v1/openapi.json": get("This page", "application/json", map[string]any{"type": "object"}),
-			"/v1/events": get("Server-sent events: hello, cib, view, quorum, transition, fence, link, alarm; with the header Last-Event-ID, first those since that id",
+			"/v1/openapi.json": get("This OpenAPI document", "application/json", map[string]any{"type": "object"}),
+			"/v1/events": get("Server-sent events: hello, cib, view, quorum, transition, fence, link, alarm. Set the Last-Event-ID header to replay the events since that ID",
 				"text/event-stream", map[string]any{"$ref": "#/components/schemas/Event"}),
 		})
 	if err != nil {
-		s.log.Error("the API's description does not encode", "error", err)
+		s.log.Error("cannot encode the OpenAPI document", "error", err)
 	}
 	w.Header().Set("Content-Type", "application/json")
 	w.Write(page) // an error here means that the asker left
@@ -202,8 +202,8 @@ func AsProblem(err error) *ops.Problem {
 	case errors.As(err, &syntax):
 		return &ops.Problem{Kind: ops.Invalid, Msg: err.Error(), Line: syntax.Line}
 	case errors.Is(err, context.DeadlineExceeded):
-		return &ops.Problem{Kind: ops.TimedOut, Msg: "no answer in time; whether it was done is not known",
-			Remedy: "look at the status, then try again"}
+		return &ops.Problem{Kind: ops.TimedOut, Msg: "the request timed out; it may or may not have taken effect",
+			Remedy: "check the cluster status before you retry"}
 	case errors.Is(err, context.Canceled):
 		return ops.Problemf(ops.Unavailable, "the request was cancelled")
 	}
@@ -238,8 +238,8 @@ func decode(r *http.Request, v any) error {
 	if errors.As(err, &known) || errors.As(err, &syntax) {
 		return err // it is about what the body carries, not about its form
 	}
-	return &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("body of %s %s: %v", r.Method, r.URL.Path, err),
-		Remedy: "GET /v1/openapi.json describes it"}
+	return &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("invalid request body for %s %s: %v", r.Method, r.URL.Path, err),
+		Remedy: "see GET /v1/openapi.json for the expected format"}
 }
 
 // StatusOf returns the HTTP status that stands for a kind of problem.

@@ -63,7 +63,7 @@ func (s *Server) ConsoleHandler() http.Handler {
 			return
 		}
 		if v.Mode != ops.ModeAll && r.Method != http.MethodGet && r.URL.Path != "/v1/session" {
-			s.fail(w, r, &ops.Problem{Kind: ops.Denied, Msg: "this session may only look", Remedy: "log in as somebody who may change things"})
+			s.fail(w, r, &ops.Problem{Kind: ops.Denied, Msg: "this session is read-only", Remedy: "log in as a user with write access"})
 			return
 		}
 		ctx = context.WithValue(context.WithValue(ctx, visitorKey{}, v), peerKey{}, v.Name)
@@ -73,7 +73,7 @@ func (s *Server) ConsoleHandler() http.Handler {
 
 // OnlySummary refuses what the holder of a share asks besides the summary.
 func OnlySummary() error {
-	return &ops.Problem{Kind: ops.Denied, Msg: "a share gives access to the summary alone", Remedy: "log in as a user"}
+	return &ops.Problem{Kind: ops.Denied, Msg: "a share token gives access only to the cluster summary", Remedy: "log in as a user"}
 }
 
 // visitorOf is the session of a request that came by way of the console.
@@ -96,8 +96,8 @@ func accountOf(r *http.Request, name string) cib.Account {
 }
 
 func (s *Server) noConsole() error {
-	return &ops.Problem{Kind: ops.Unavailable, Msg: "this node has no console",
-		Remedy: "write \"console_port: 7630\" into the section system of the configuration file, and start the daemon anew"}
+	return &ops.Problem{Kind: ops.Unavailable, Msg: "the console is not enabled on this node",
+		Remedy: "add \"console_port: 7630\" to the system section of the configuration file, and restart the daemon"}
 }
 
 // sessions answers what is about links and sessions.
@@ -110,15 +110,15 @@ func (s *Server) sessions(r *http.Request, asked ops.Request) (any, error) {
 	case ops.InviteUser:
 		name := UserOf(r)
 		if name == "" {
-			return nil, ops.Problemf(ops.Denied, "a link is made for a known user")
+			return nil, ops.Problemf(ops.Denied, "a login link requires an authenticated user")
 		}
 		if v.Credential != "" { // the link's session would outlast a revocation
-			return nil, onSocket("a session that began with an account, certificate or token makes no links")
+			return nil, onSocket("a session opened with an account, certificate or token cannot create login links")
 		}
 		return s.gate.Invite(accountOf(r, name), q.Mode)
 	case ops.LogIn:
 		if !visiting {
-			return nil, &ops.Problem{Kind: ops.Invalid, Msg: "sessions are for the console; on this socket the user is known", Remedy: "ask without one"}
+			return nil, &ops.Problem{Kind: ops.Invalid, Msg: "sessions apply only to the console; the Unix socket identifies the user directly", Remedy: "send the request without a session"}
 		}
 		certificate, _ := base64.StdEncoding.DecodeString(r.Header.Get(Certificate)) // a damaged one matches no credential
 		out, err := s.gate.LogIn(r.Context(), q, access.Origin{Address: r.Header.Get(From), Certificate: certificate})
@@ -152,7 +152,7 @@ func (s *Server) registry(r *http.Request, asked ops.Request) (any, error) {
 	switch asked.(type) {
 	case ops.IssueCredential, ops.AddAccount, ops.SetPassword:
 		if _, visiting := visitorOf(r); visiting { // a stolen session must not become a lasting one
-			return nil, onSocket("a session makes no credentials")
+			return nil, onSocket("credentials cannot be created from a console session")
 		}
 	}
 	switch q := asked.(type) {
@@ -186,15 +186,15 @@ func (s *Server) me(v access.Visitor) ops.Me {
 	root := s.cluster.CIB()
 	switch {
 	case v.Mode == ops.ModeLook, v.Mode == ops.ModeSummary:
-		out.Why = "this session may only look"
+		out.Why = "this session is read-only"
 	case root == nil:
-		out.Why = "the node has no configuration yet"
+		out.Why = "this node has no CIB yet"
 	case !cib.Restricted(root, v.Account):
 		out.May = []string{"configure", "operate"}
 	case cib.MayWrite(root, v.Account):
 		out.May, out.Why = []string{"configure"}, "only root and "+Owner+" may clean up, fence and set attributes while enable-acl is true"
 	default:
-		out.Why = "no role of " + v.Name + " lets anything be changed (acl_role, acl_target)" + writers(cib.Readable(root, v.Account))
+		out.Why = "user " + v.Name + " has no ACL role with write permission (acl_role, acl_target)" + writers(cib.Readable(root, v.Account))
 	}
 	return out
 }
@@ -210,7 +210,7 @@ func writers(readable *cib.Elem) string {
 	if len(names) == 0 {
 		return ""
 	}
-	return "; ask for the role " + strings.Join(names, " or ")
+	return "; request the role " + strings.Join(names, " or ")
 }
 
 // HandlerFor is the API for a user who is known already.

@@ -25,7 +25,7 @@ import (
 const Socket = "/run/mainstay/api.sock"
 
 // ErrNoDaemon says that no node daemon answers on this machine.
-var ErrNoDaemon = errors.New("no node daemon answers on this machine")
+var ErrNoDaemon = errors.New("cannot connect to the node daemon on this machine")
 
 // Client talks to one node. It is safe for concurrent use.
 type Client struct {
@@ -197,7 +197,7 @@ func (c *Client) json(ctx context.Context, method, path string, in, out any) err
 		err = jsonread.From(body, out)
 	}
 	if err != nil {
-		return fmt.Errorf("answer to %s %s: %w", method, path, err)
+		return fmt.Errorf("read the response to %s %s: %w", method, path, err)
 	}
 	return nil
 }
@@ -234,7 +234,7 @@ func (c *Client) do(ctx context.Context, method, path string, in any) (io.ReadCl
 	defer resp.Body.Close()
 	p := &ops.Problem{}
 	if err := json.NewDecoder(resp.Body).Decode(p); err != nil || p.Msg == "" {
-		return nil, fmt.Errorf("%s %s: node answered %s", method, path, resp.Status)
+		return nil, fmt.Errorf("%s %s: the node returned %s", method, path, resp.Status)
 	}
 	return nil, p
 }

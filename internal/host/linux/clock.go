@@ -23,7 +23,7 @@ func (c *clock) look() {
 	var ts unix.Timespec
 	_, _, errno := unix.RawSyscall(unix.SYS_CLOCK_GETTIME, unix.CLOCK_BOOTTIME, uintptr(unsafe.Pointer(&ts)), 0)
 	if errno != 0 {
-		panic("linux: CLOCK_BOOTTIME cannot be read: " + errno.Error())
+		panic("linux: cannot read CLOCK_BOOTTIME: " + errno.Error())
 	}
 	boot := time.Duration(ts.Nano())
 	// The time between the two readings must not make the clock go back or creep.

@@ -233,7 +233,7 @@ func (d *disk) settle() error {
 // path is the place of a file; names must not leave the directory.
 func (d *disk) path(name string) (string, error) {
 	if !filepath.IsLocal(name) {
-		return "", fmt.Errorf("file name %q leaves the state directory", name)
+		return "", fmt.Errorf("file name %q is outside the state directory", name)
 	}
 	return filepath.Join(d.dir, name), nil
 }

@@ -133,7 +133,7 @@ func (j *journal) recover() (map[string][]byte, error) {
 			return newest, err
 		}
 		if err != nil {
-			return nil, fmt.Errorf("put %s of the journal in place: %w", name, err)
+			return nil, fmt.Errorf("restore %s from the journal: %w", name, err)
 		}
 	}
 	if err := os.Remove(path); err != nil {
@@ -156,7 +156,7 @@ func (j *journal) open() error {
 	}
 	f, err := os.OpenFile(filepath.Join(j.dir, journalFile), os.O_RDWR|os.O_CREATE, 0o640)
 	if err != nil {
-		return fmt.Errorf("make the journal: %w", err)
+		return fmt.Errorf("create the journal: %w", err)
 	}
 	_, err = f.WriteAt(make([]byte, journalSize), 0)
 	if err == nil {
@@ -166,7 +166,7 @@ func (j *journal) open() error {
 		err = syncDir(j.dir)
 	}
 	if err != nil {
-		return errors.Join(fmt.Errorf("make the journal: %w", err), f.Close(), removeIfThere(f.Name()))
+		return errors.Join(fmt.Errorf("create the journal: %w", err), f.Close(), removeIfThere(f.Name()))
 	}
 	j.file = f
 	return nil
@@ -195,10 +195,10 @@ func (j *journal) void() error {
 		return nil
 	}
 	if _, err := j.file.WriteAt(make([]byte, recordHeadLen), 0); err != nil {
-		return fmt.Errorf("void the journal: %w", err)
+		return fmt.Errorf("invalidate the journal: %w", err)
 	}
 	if err := unix.Fdatasync(int(j.file.Fd())); err != nil {
-		return fmt.Errorf("void the journal: %w", err)
+		return fmt.Errorf("invalidate the journal: %w", err)
 	}
 	j.at = 0
 	j.seq++ // what stands behind the next record is not its continuation

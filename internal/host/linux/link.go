@@ -88,11 +88,11 @@ func openLink(number int, bind string, q *queue, log *slog.Logger) (*link, error
 	lc := net.ListenConfig{Control: l.tune}
 	conn, err := lc.ListenPacket(context.Background(), network, bind)
 	if errors.Is(err, unix.EADDRINUSE) {
-		return nil, fmt.Errorf("link %d: another program has UDP port %d of %s, most likely Corosync (\"ss -lunp sport = :%d\" names it); end it for good, as with \"systemctl disable --now pacemaker corosync\", or set another mcastport in section totem, interface, on all nodes",
+		return nil, fmt.Errorf("link %d: UDP port %d on %s is in use by another program, probably Corosync (check with \"ss -lunp sport = :%d\"); disable that program, for example with \"systemctl disable --now pacemaker corosync\", or set a different mcastport in the totem interface section on all nodes",
 			number, ap.Port(), ap.Addr(), ap.Port())
 	}
 	if err != nil {
-		return nil, fmt.Errorf("link %d cannot be opened on %s: %w", number, bind, err)
+		return nil, fmt.Errorf("cannot open link %d on %s: %w", number, bind, err)
 	}
 	// The socket itself, out of the sight of Go's poller; see poll.
 	l.fd, err = own(conn.(*net.UDPConn))
@@ -101,7 +101,7 @@ func openLink(number int, bind string, q *queue, log *slog.Logger) (*link, error
 		return nil, fmt.Errorf("link %d: %w", number, err)
 	}
 	if !here(ap.Addr()) {
-		log.Warn("the address of a link is not on this machine", "event", "link", "link", number, "address", bind)
+		log.Warn("link address is not configured on this machine", "event", "link", "link", number, "address", bind)
 	}
 	return l, nil
 }

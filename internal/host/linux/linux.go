@@ -107,7 +107,7 @@ func (m *Machine) Now() time.Duration { return m.clock.now() }
 func (m *Machine) Uint64() uint64 {
 	var b [8]byte
 	if _, err := rand.Read(b[:]); err != nil {
-		panic("linux: no random numbers: " + err.Error())
+		panic("linux: cannot read random numbers: " + err.Error())
 	}
 	return binary.NativeEndian.Uint64(b[:])
 }

@@ -36,14 +36,14 @@ const Button = "/proc/sysrq-trigger"
 // Panic implements host.Power. It does not return: if everything fails, the daemon
 // ends, so that at least it decides nothing more.
 func (m *Machine) Panic(reason string, reboot bool) {
-	m.cfg.Log.Error("this machine is stopped at once", "event", "panic", "reason", reason, "reboot", reboot)
+	m.cfg.Log.Error("self-fencing: stopping this machine immediately", "event", "panic", "reason", reason, "reboot", reboot)
 	letter := byte(ButtonOff)
 	if reboot {
 		letter = ButtonReset
 	}
 	logging.Flush(m.cfg.Log, LogWait)
 	Flush()
-	fmt.Fprintln(os.Stderr, "the machine could not be stopped:", Stop(letter, reason))
+	fmt.Fprintln(os.Stderr, "cannot stop this machine:", Stop(letter, reason))
 	os.Exit(70)
 }
 
@@ -69,7 +69,7 @@ func Stop(letter byte, reason string) error {
 	ns, err := os.Readlink("/proc/self/ns/pid")
 	first := err != nil || ns == initialPIDs
 	if underTest() && (first || os.Getppid() != 1) {
-		return errors.New("this is a test, which must not stop the machine that it runs on")
+		return errors.New("refusing to stop the machine from a test")
 	}
 	how := unix.LINUX_REBOOT_CMD_RESTART
 	if letter == ButtonOff {
@@ -77,7 +77,7 @@ func Stop(letter byte, reason string) error {
 	}
 	var failed error
 	if err == nil && first {
-		_ = os.WriteFile("/dev/kmsg", []byte("<0>mainstay: this machine is stopped: "+reason+"\n"), 0) // best effort
+		_ = os.WriteFile("/dev/kmsg", []byte("<0>mainstay: self-fencing: "+reason+"\n"), 0) // best effort
 		if failed = os.WriteFile(Button, []byte{letter}, 0); failed == nil {
 			time.Sleep(time.Second) // power off takes the kernel a moment
 		}

@@ -76,7 +76,7 @@ func (p *procs) command(tag host.Tag, x *process, c host.Cmd) {
 	}
 	k, err := p.spawn(x, c)
 	if err != nil {
-		p.finish(tag, host.Exited{Tag: tag, Code: -1, Err: fmt.Errorf("%s cannot be started: %w", c.Path, err)})
+		p.finish(tag, host.Exited{Tag: tag, Code: -1, Err: fmt.Errorf("cannot start %s: %w", c.Path, err)})
 		return
 	}
 	var once sync.Once
@@ -212,7 +212,7 @@ func (p *procs) wait(x *process) host.Exited {
 	p.mu.Unlock()
 	ws, err := reap(pid)
 	if err != nil {
-		e.Err = fmt.Errorf("the end of process %d was missed: %w", pid, err)
+		e.Err = fmt.Errorf("cannot get the exit status of process %d: %w", pid, err)
 		return e
 	}
 	if ws.Signaled() {

@@ -26,7 +26,7 @@ const (
 func Hasten(roundRobin bool, priority string) error {
 	var errs []error
 	if err := unix.Mlockall(unix.MCL_CURRENT | unix.MCL_FUTURE | unix.MCL_ONFAULT); err != nil {
-		errs = append(errs, fmt.Errorf("memory cannot be kept from being swapped out: %w", err))
+		errs = append(errs, fmt.Errorf("cannot lock memory: %w", err))
 	}
 	attr, err := scheduling(roundRobin, priority)
 	if attr != nil {
@@ -51,9 +51,9 @@ func schedule(attr *unix.SchedAttr, set func(thread int, attr *unix.SchedAttr, f
 		case err == nil, errors.Is(err, unix.ESRCH):
 		case attr.Policy == unix.SCHED_RR:
 			nice := &unix.SchedAttr{Size: unix.SizeofSchedAttr, Flags: unix.SCHED_FLAG_RESET_ON_FORK, Nice: niceMost}
-			return errors.Join(fmt.Errorf("realtime scheduling is refused (%w), so the highest nice value has to do", err), schedule(nice, set))
+			return errors.Join(fmt.Errorf("cannot enable realtime scheduling (%w); using the highest nice priority instead", err), schedule(nice, set))
 		default:
-			return fmt.Errorf("scheduling cannot be changed: %w", err)
+			return fmt.Errorf("cannot change the scheduling policy: %w", err)
 		}
 	}
 	return nil
@@ -76,7 +76,7 @@ func scheduling(roundRobin bool, priority string) (*unix.SchedAttr, error) {
 	default:
 		n, err := strconv.Atoi(priority)
 		if err != nil || n < niceMost || n > niceLeast {
-			return nil, fmt.Errorf("priority %q: want max, min, or a number from %d to %d", priority, niceMost, niceLeast)
+			return nil, fmt.Errorf("invalid priority %q: expected max, min, or a number from %d to %d", priority, niceMost, niceLeast)
 		}
 		a.Nice = int32(n)
 	}

@@ -152,7 +152,7 @@ func (u *units) achieved(ctx context.Context, m *manager, unit, action, result s
 type unknownAction string
 
 func (a unknownAction) Error() string {
-	return fmt.Sprintf("a systemd unit knows start, stop, restart, reload and status, not %q", string(a))
+	return fmt.Sprintf("unsupported action %q for a systemd unit: expected start, stop, restart, reload or status", string(a))
 }
 
 // manager is systemd's manager. It starts itself anew when it is upgraded, and may
@@ -195,7 +195,7 @@ func (m *manager) dial() error {
 	m.close()
 	conn, err := dbus.NewConnection(func() (*godbus.Conn, error) { return dialSystemd(m.life) })
 	if err != nil {
-		return fmt.Errorf("systemd cannot be reached on this machine: %w", err)
+		return fmt.Errorf("cannot connect to systemd: %w", err)
 	}
 	m.conn = conn
 	return nil
@@ -241,7 +241,7 @@ func (m *manager) state(ctx context.Context, unit string) (dbus.UnitStatus, erro
 	return s, m.ask(ctx, func(ctx context.Context, conn *dbus.Conn) error {
 		list, err := conn.ListUnitsByNamesContext(ctx, []string{unit})
 		if err == nil && len(list) != 1 {
-			err = fmt.Errorf("systemd tells nothing of %s", unit)
+			err = fmt.Errorf("systemd returned no status for %s", unit)
 		}
 		if err == nil {
 			s = list[0]

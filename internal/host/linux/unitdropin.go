@@ -72,7 +72,7 @@ func (u *units) adopt(ctx context.Context, m *manager, unit string) {
 		err = u.reload(ctx, m)
 	}
 	if err != nil {
-		u.log.Warn("systemd may stop the unit before the cluster does when this machine shuts down", "unit", unit, "error", err)
+		u.log.Warn("cannot install systemd drop-in; at shutdown, systemd may stop the unit before the cluster does", "unit", unit, "error", err)
 	}
 }
 
@@ -90,7 +90,7 @@ func (u *units) disown(ctx context.Context, m *manager, units ...string) {
 		return
 	}
 	if err := u.reload(ctx, m); err != nil {
-		u.log.Warn("systemd does not read its units again", "error", err)
+		u.log.Warn("systemd daemon-reload failed", "error", err)
 	}
 }
 

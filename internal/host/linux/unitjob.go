@@ -29,7 +29,7 @@ func (u *units) order(ctx context.Context, m *manager, unit, action string) (str
 			return result, nil
 		case <-ctx.Done():
 			u.cancel(job)
-			return "", fmt.Errorf("systemd: %s of %s took too long", action, unit)
+			return "", fmt.Errorf("systemd: %s of %s timed out", action, unit)
 		case <-tick.C:
 		}
 		if lost = lost || !m.conn.Connected(); !lost {
@@ -78,7 +78,7 @@ func (u *units) begun(job int, unit string) func() {
 		err = os.WriteFile(name, []byte(unit+"\n"), 0o600)
 	}
 	if err != nil {
-		u.log.Warn("a job of systemd cannot be noted; it would outlive this daemon", "unit", unit, "error", err)
+		u.log.Warn("cannot record systemd job; it will not be cancelled if this daemon exits", "unit", unit, "error", err)
 	}
 	return func() { _ = os.Remove(name) } // a job that is gone cannot be cancelled twice
 }
@@ -93,14 +93,14 @@ func (u *units) cancel(jobs ...int) {
 	defer stop()
 	bus, err := godbus.ConnectSystemBus(godbus.WithContext(ctx))
 	if err != nil {
-		u.log.Warn("jobs of systemd cannot be cancelled", "error", err)
+		u.log.Warn("cannot cancel systemd jobs", "error", err)
 		return
 	}
 	defer bus.Close()
 	manager := bus.Object("org.freedesktop.systemd1", "/org/freedesktop/systemd1")
 	for _, j := range jobs {
 		if err := manager.CallWithContext(ctx, "org.freedesktop.systemd1.Manager.CancelJob", 0, uint32(j)).Err; err != nil {
-			u.log.Debug("a job of systemd was over already", "job", j, "error", err)
+			u.log.Debug("systemd job has already finished", "job", j, "error", err)
 		}
 	}
 }
@@ -125,7 +125,7 @@ func EndJobs(dir string, log *slog.Logger) int {
 	}
 	(&units{log: log}).cancel(jobs...)
 	if err := os.RemoveAll(dir); err != nil {
-		log.Warn("noted jobs cannot be forgotten", "error", err)
+		log.Warn("cannot delete saved systemd job records", "error", err)
 	}
 	return len(jobs)
 }

@@ -20,7 +20,7 @@ func (m *manager) verifyStarted(ctx context.Context, unit string) error {
 	if p, err := m.serviceProperties(ctx, unit); err == nil && s.ActiveState == "inactive" && p["Type"] == "oneshot" && p["RemainAfterExit"] == false {
 		return nil // such a unit never becomes active
 	}
-	return fmt.Errorf("%s is %s after its start; see \"systemctl status %[1]s\"", unit, s.ActiveState)
+	return fmt.Errorf("%s is %s after being started; see \"systemctl status %[1]s\"", unit, s.ActiveState)
 }
 
 func (m *manager) serviceProperties(ctx context.Context, unit string) (p map[string]any, err error) {
@@ -41,7 +41,7 @@ func (m *manager) awaitStopped(ctx context.Context, unit string) error {
 			return err
 		}
 		if !stopped(s) {
-			return fmt.Errorf("%s is %s after its stop; a socket, timer or other unit may have started it again", unit, s.ActiveState)
+			return fmt.Errorf("%s is %s after being stopped; a socket, timer or other unit may have started it again", unit, s.ActiveState)
 		}
 		if err = m.checkProcessesGone(ctx, s); !errors.Is(err, errProcessesRemain) {
 			return err

@@ -28,7 +28,7 @@ type watch struct {
 // the links find out by themselves, only later.
 func newWatch(put func(host.Completion), log *slog.Logger) *watch {
 	w := &watch{put: put, log: log, done: make(chan struct{})}
-	fail := func(err error) { log.Warn("network interfaces are not watched", "error", err) }
+	fail := func(err error) { log.Warn("cannot monitor network interfaces", "error", err) }
 	links, addrs := make(chan netlink.LinkUpdate, 64), make(chan netlink.AddrUpdate, 64)
 	if err := netlink.LinkSubscribeWithOptions(links, w.done, netlink.LinkSubscribeOptions{ErrorCallback: w.lost}); err != nil {
 		fail(err)
@@ -47,7 +47,7 @@ func (w *watch) lost(err error) {
 	select {
 	case <-w.done:
 	default:
-		w.log.Debug("news of network interfaces were lost", "error", err)
+		w.log.Debug("missed network interface notifications", "error", err)
 		w.look()
 	}
 }
@@ -102,7 +102,7 @@ func (w *watch) look() {
 	}
 	running, err := interfaces()
 	if err != nil {
-		w.log.Debug("network interfaces cannot be listed", "error", err)
+		w.log.Debug("cannot list network interfaces", "error", err)
 		return
 	}
 	for i, a := range w.addrs {

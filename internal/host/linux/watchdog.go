@@ -110,10 +110,10 @@ func (w *watchdog) arm(timeout, pretimeout time.Duration, relied bool) (time.Dur
 		_, _, again := w.timer.configure(int(w.timeout/time.Second), 0) // it is fed as before, until the node has left
 		return 0, errors.Join(fmt.Errorf("watchdog %s: %w", w.path, err), again)
 	case pretimeout > 0 && pre == 0:
-		w.log.Warn("the watchdog knows no pretimeout", "device", w.path)
+		w.log.Warn("watchdog does not support a pretimeout", "device", w.path)
 	}
 	w.timeout = time.Duration(got) * time.Second
-	w.log.Info("the watchdog is armed", "event", "watchdog", "device", w.path, "timeout_ms", w.timeout.Milliseconds(), "pretimeout_s", pre)
+	w.log.Info("watchdog armed", "event", "watchdog", "device", w.path, "timeout_ms", w.timeout.Milliseconds(), "pretimeout_s", pre)
 	return w.timeout, nil
 }
 
@@ -124,7 +124,7 @@ const shortest = 2
 // shorter one resets sooner than the others count on.
 func (w *watchdog) set(timeout, pretimeout int, relied bool) (got, pre int, err error) {
 	if relied && !w.timer.outlives() {
-		return 0, 0, errors.New("the kernel stops it when the daemon dies, so the other nodes cannot rely on it; load its driver with nowayout=1, or use another device (resources.watchdog_device, SBD_WATCHDOG_DEV)")
+		return 0, 0, errors.New("the kernel disarms this device when the daemon dies, so other nodes cannot rely on it; load its driver with nowayout=1, or use another device (resources.watchdog_device, SBD_WATCHDOG_DEV)")
 	}
 	for t := timeout; ; t /= 2 {
 		got, pre, err = w.timer.configure(t, pretimeout)
@@ -133,7 +133,7 @@ func (w *watchdog) set(timeout, pretimeout int, relied bool) (got, pre int, err 
 		}
 	}
 	if err == nil && got > timeout {
-		err = fmt.Errorf("its shortest timeout is %d s, wanted are %d s; set stonith-watchdog-timeout higher", got, timeout)
+		err = fmt.Errorf("the device's minimum timeout is %d s, but %d s is required; increase stonith-watchdog-timeout", got, timeout)
 	}
 	return got, pre, err
 }
@@ -185,7 +185,7 @@ func (w *watchdog) feed(stakes bool) {
 	}
 	if stakes {
 		if err := w.note(fed); err != nil {
-			w.log.Error("the watchdog is not fed, because that cannot be noted", "error", err)
+			w.log.Error("not feeding the watchdog: cannot write its state file", "error", err)
 			return
 		}
 	}
@@ -215,7 +215,7 @@ func (w *watchdog) run(t timer, food <-chan time.Time, ended chan<- struct{}) {
 		}
 		err := t.feed()
 		if err != nil && !failed {
-			w.log.Error("the watchdog cannot be fed", "device", w.path, "error", err)
+			w.log.Error("cannot feed the watchdog", "device", w.path, "error", err)
 		}
 		failed = err != nil
 	}
@@ -230,14 +230,14 @@ func (w *watchdog) disarm() {
 	close(w.food)
 	<-w.ended
 	if err := w.timer.disarm(); err != nil {
-		w.log.Error("the watchdog cannot be disarmed", "device", w.path, "error", err)
+		w.log.Error("cannot disarm the watchdog", "device", w.path, "error", err)
 	} else {
-		w.log.Info("the watchdog is disarmed", "event", "watchdog", "device", w.path)
+		w.log.Info("watchdog disarmed", "event", "watchdog", "device", w.path)
 	}
 	w.timer, w.noted = nil, ""
 	if w.mark != "" {
 		if err := os.Remove(w.mark); err != nil && !errors.Is(err, os.ErrNotExist) {
-			w.log.Error("a mark cannot be removed", "file", w.mark, "error", err)
+			w.log.Error("cannot remove the watchdog state file", "file", w.mark, "error", err)
 		}
 	}
 }

@@ -20,9 +20,9 @@ func openTimer(path string) (timer, error) {
 	fd, err := unix.Open(path, unix.O_WRONLY|unix.O_CLOEXEC, 0)
 	switch {
 	case errors.Is(err, unix.EBUSY):
-		return nil, fmt.Errorf("watchdog %s is in use by another program (sbd, watchdogd, or systemd with RuntimeWatchdogSec); only one can feed it", path)
+		return nil, fmt.Errorf("watchdog %s is in use by another program (sbd, watchdogd, or systemd with RuntimeWatchdogSec); only one program can use it", path)
 	case err != nil:
-		return nil, fmt.Errorf("watchdog %s: %w; load its driver (modprobe softdog, where there is no hardware), or name another in resources.watchdog_device or SBD_WATCHDOG_DEV", path, err)
+		return nil, fmt.Errorf("watchdog %s: %w; load its driver (modprobe softdog if the machine has no hardware watchdog), or set another device in resources.watchdog_device or SBD_WATCHDOG_DEV", path, err)
 	}
 	f := os.NewFile(uintptr(fd), path)
 	info, err := unix.IoctlGetWatchdogInfo(fd)
@@ -35,11 +35,11 @@ func openTimer(path string) (timer, error) {
 func (d *deviceTimer) configure(timeout, pretimeout int) (int, int, error) {
 	fd := int(d.file.Fd())
 	if err := unix.IoctlSetPointerInt(fd, unix.WDIOC_SETTIMEOUT, timeout); err != nil && err != unix.EOPNOTSUPP && err != unix.ENOTTY {
-		return 0, 0, fmt.Errorf("timeout of %d s: %w", timeout, err)
+		return 0, 0, fmt.Errorf("cannot set a timeout of %d s: %w", timeout, err)
 	}
 	got, err := unix.IoctlGetInt(fd, unix.WDIOC_GETTIMEOUT)
 	if err != nil {
-		return 0, 0, fmt.Errorf("its timeout cannot be read: %w", err)
+		return 0, 0, fmt.Errorf("cannot read the timeout: %w", err)
 	}
 	if d.info.Options&optPretimeout == 0 {
 		return got, 0, nil
@@ -73,7 +73,7 @@ func (d *deviceTimer) noWayOut() bool {
 func (d *deviceTimer) disarm() error {
 	var stuck, err error
 	if d.noWayOut() {
-		stuck = errors.New("its driver was loaded with nowayout, so this machine will be reset unless a daemon starts soon")
+		stuck = errors.New("the driver was loaded with nowayout, so this machine will reset unless the daemon restarts soon")
 	}
 	if d.info.Options&optMagicClose != 0 {
 		_, err = d.file.Write([]byte("V"))

@@ -22,8 +22,8 @@ const (
 
 // metadata describes the agent as fence agents do.
 const metadata = `<?xml version="1.0" ?>
-<resource-agent name="fence_playground" shortdesc="power switch of the playground">
-<longdesc>fence_playground presses the power switch of a playground: it cuts a node's links and ends all its processes at one stroke, and boots it again.</longdesc>
+<resource-agent name="fence_playground" shortdesc="Fence agent for playground nodes">
+<longdesc>fence_playground controls the simulated power switch of a playground. Powering a node off disconnects its links and kills all its processes at once; powering it on boots it again.</longdesc>
 <vendor-url></vendor-url>
 <parameters>
 	<parameter name="action" unique="0" required="1">
@@ -49,7 +49,7 @@ const metadata = `<?xml version="1.0" ?>
 	<parameter name="login_timeout" unique="0" required="0">
 		<getopt mixed="--login-timeout=[seconds]"/>
 		<content type="second" default="30"/>
-		<shortdesc lang="en">Wait this long for the power switch</shortdesc>
+		<shortdesc lang="en">Seconds to wait for the power switch to respond</shortdesc>
 	</parameter>
 </parameters>
 <actions>
@@ -91,7 +91,7 @@ func fenceParams(args []string, stdin io.Reader) (map[string]string, error) {
 		}
 		if !joined {
 			if i++; i == len(args) {
-				return nil, fmt.Errorf("option %s needs a value", name)
+				return nil, fmt.Errorf("option %s requires a value", name)
 			}
 			value = args[i]
 		}
@@ -153,7 +153,7 @@ func fenceDo(p map[string]string, stdout io.Writer) (int, error) {
 		return fenceOK, err
 	case "status", "on", "off", "reboot":
 		if node == "" {
-			return fenceBad, fmt.Errorf("no node is named; give plug=NAME")
+			return fenceBad, fmt.Errorf("a node name is required; specify plug=NAME")
 		}
 		state, err := ask(a + " " + node)
 		if err == nil && state == "off" {
@@ -169,7 +169,7 @@ func fenceDo(p map[string]string, stdout io.Writer) (int, error) {
 func askSwitch(socket, line string, timeout time.Duration) (string, error) {
 	c, err := net.DialTimeout("unix", socket, timeout)
 	if err != nil {
-		return "", fmt.Errorf("the power switch does not answer: %w", err)
+		return "", fmt.Errorf("the power switch is not responding: %w", err)
 	}
 	defer c.Close()
 	if err := c.SetDeadline(time.Now().Add(timeout)); err != nil {
@@ -180,7 +180,7 @@ func askSwitch(socket, line string, timeout time.Duration) (string, error) {
 	}
 	answer, err := bufio.NewReader(c).ReadString('\n')
 	if err != nil {
-		return "", fmt.Errorf("the power switch does not answer: %w", err)
+		return "", fmt.Errorf("the power switch is not responding: %w", err)
 	}
 	answer = strings.TrimSpace(answer)
 	if rest, ok := strings.CutPrefix(answer, "error "); ok {

@@ -68,7 +68,7 @@ func chooseBase(asked string) (base, error) {
 		}
 		errs = append(errs, fmt.Errorf("%s: %w", dir, err))
 	}
-	return b, fmt.Errorf("no directory can hold the nodes' disks; name one on an ordinary file system with --dir\n%w", errors.Join(errs...))
+	return b, fmt.Errorf("cannot find a suitable directory for the nodes' disks; use --dir to specify one on a regular file system\n%w", errors.Join(errs...))
 }
 
 func (b base) path(names ...string) string {

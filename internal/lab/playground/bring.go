@@ -42,7 +42,7 @@ func (r *Room) Bring(ctx context.Context) error {
 	go func() { data <- r.fillStorage() }()
 	err := r.PowerOn()
 	if err == nil {
-		r.step("power", "%d nodes are on", len(r.machines))
+		r.step("power", "%d nodes powered on", len(r.machines))
 	}
 	if err := errors.Join(err, <-data); err != nil {
 		return err
@@ -50,7 +50,7 @@ func (r *Room) Bring(ctx context.Context) error {
 	if r.opts.Payload[0] != programPath {
 		return nil
 	}
-	if err := r.WaitFor(ctx, r.patience(formTimeout), "all nodes to be online", func(s *ops.Status) bool { return online(s) == len(r.machines) }); err != nil {
+	if err := r.WaitFor(ctx, r.patience(formTimeout), "all nodes to come online", func(s *ops.Status) bool { return online(s) == len(r.machines) }); err != nil {
 		return errors.Join(err, r.lastWords())
 	}
 	r.step("cluster", "all nodes are online and quorate")
@@ -70,13 +70,13 @@ func (r *Room) Bring(ctx context.Context) error {
 	} else if text == nil {
 		return nil
 	} else {
-		what = pick(r.opts.Scenario == "", "the example of three controllers", "scenario "+r.opts.Scenario)
+		what = pick(r.opts.Scenario == "", "the three-controller example", "scenario "+r.opts.Scenario)
 	}
 	if err := r.Load(ctx, text); err != nil {
 		return err
 	}
 	r.step("loaded", "%s", what)
-	err = r.WaitFor(ctx, r.patience(loadTimeout), "all resources to be where they belong", func(s *ops.Status) bool { return settled(s) })
+	err = r.WaitFor(ctx, r.patience(loadTimeout), "all resources to start", func(s *ops.Status) bool { return settled(s) })
 	if err == nil {
 		r.step("running", "%s", r.summary(ctx))
 	}
@@ -89,7 +89,7 @@ func (r *Room) lastWords() error {
 	for _, m := range r.machines {
 		upper, _ := layerDirs(m.plan.Dir, "/")
 		if text, _ := os.ReadFile(upper + consoleLog); len(text) > 0 {
-			errs = append(errs, fmt.Errorf("%s said:\n%s", m.name, lastLines(text)))
+			errs = append(errs, fmt.Errorf("console log of %s:\n%s", m.name, lastLines(text)))
 		}
 	}
 	return errors.Join(errs...)
@@ -101,13 +101,13 @@ func (r *Room) fillStorage() error {
 		return nil
 	}
 	if !hasDatabase() {
-		r.step("database", "left out: MariaDB is not installed (apt-get install mariadb-server)")
+		r.step("database", "skipped: MariaDB is not installed (apt-get install mariadb-server)")
 		return nil
 	}
 	if err := makeDatabase(r.base); err != nil {
 		return fmt.Errorf("database: %w", err)
 	}
-	r.step("database", "a fresh one is on the shared storage")
+	r.step("database", "created on shared storage")
 	return nil
 }
 
@@ -128,7 +128,7 @@ func (r *Room) anyNode() (string, error) {
 			return m.name, nil
 		}
 	}
-	return "", errors.New("no node is on")
+	return "", errors.New("no node is powered on")
 }
 
 // Client talks to the daemon of a node.
@@ -138,7 +138,7 @@ func (r *Room) Client(node string) (*client.Client, error) {
 		return nil, err
 	}
 	if h.PID == 0 || h.Frozen {
-		return nil, fmt.Errorf("%s is off or frozen", node)
+		return nil, fmt.Errorf("%s is powered off or frozen", node)
 	}
 	return client.New(h.inside(apiSocket), "playground"), nil
 }
@@ -153,7 +153,7 @@ func (r *Room) StatusOf(ctx context.Context, node string) (*ops.Status, error) {
 		return nil, err
 	}
 	if h.PID == 0 || h.Frozen {
-		return nil, fmt.Errorf("%s is off or frozen", node)
+		return nil, fmt.Errorf("%s is powered off or frozen", node)
 	}
 	return h.status(ctx)
 }
@@ -240,7 +240,7 @@ func anyActive(list []*status.Resource) bool {
 func (r *Room) summary(ctx context.Context) string {
 	s, err := r.Look(ctx)
 	if err != nil || s.Cluster == nil {
-		return "no node answers"
+		return "no node is responding"
 	}
 	out := ""
 	for _, res := range s.Cluster.Resources {
@@ -248,5 +248,5 @@ func (r *Room) summary(ctx context.Context) string {
 			out += fmt.Sprintf("%s on %s, ", res.ID, res.Places[0].Node)
 		}
 	}
-	return fmt.Sprintf("%scoordinator %s", out, s.Node.Coordinator)
+	return fmt.Sprintf("%sDC %s", out, s.Node.Coordinator)
 }

@@ -90,7 +90,7 @@ func (c *cloud) packages() ([]string, error) {
 // cloudOptions completes the options for the scenario, or says what is missing.
 func (o Options) cloudOptions() (Options, error) {
 	if o.Config != "" {
-		return o, errors.New("scenario openstack brings its own configuration; load yours afterwards with: mainstay playground exec node1 -- mainstay configure load FILE")
+		return o, errors.New("scenario openstack uses its own configuration; load yours afterwards with: mainstay playground exec node1 -- mainstay configure load FILE")
 	}
 	needed, err := newCloud(o).packages()
 	if err != nil {
@@ -100,7 +100,7 @@ func (o Options) cloudOptions() (Options, error) {
 	installed, _ := exec.Command("dpkg-query", append([]string{"-W", "-f", "${db:Status-Status} ${Package}\n"}, needed...)...).Output()
 	missing := slices.DeleteFunc(needed, func(p string) bool { return strings.Contains("\n"+string(installed), "\ninstalled "+p+"\n") })
 	if len(missing) > 0 {
-		return o, fmt.Errorf("scenario openstack: this machine lacks %s; install what is missing with: apt-get install --no-install-recommends %s",
+		return o, fmt.Errorf("scenario openstack requires %s; install the missing packages with: apt-get install --no-install-recommends %s",
 			strings.Join(missing, ", "), strings.Join(missing, " "))
 	}
 	o.Systemd, o.Plain = true, true
@@ -127,7 +127,7 @@ func (r *Room) raiseCloud(ctx context.Context) error {
 			return err
 		}
 	}
-	r.step("applied", "each node has the files of %s", cloudDescription)
+	r.step("applied", "generated each node's service settings from %s", cloudDescription)
 	first := nodeName(1)
 	if err := r.execTo(ctx, first, nil, &steps{room: r, what: "setup"}, "mainstay", "openstack", "setup", cloudDescription); err != nil {
 		return err
@@ -136,16 +136,16 @@ func (r *Room) raiseCloud(ctx context.Context) error {
 		return err
 	}
 	if r.cloud.Full {
-		r.step("compute", "each node becomes a compute node")
+		r.step("compute", "configuring each node as a compute node")
 		if _, err := r.Exec(ctx, first, "/bin/sh", "-ec", "mainstay configure load "+cloudCompute+"; "+mapHosts(len(r.machines))); err != nil {
 			return err
 		}
 	}
-	if err := r.WaitFor(ctx, cloudTimeout, "the services to run on all nodes", r.CloudWhole); err != nil {
+	if err := r.WaitFor(ctx, cloudTimeout, "the services to start on all nodes", r.CloudWhole); err != nil {
 		return err
 	}
 	r.step("running", "%s", r.summary(ctx))
-	r.step("cloud", "ask for a token: mainstay playground exec node1 -- sh -c '. /etc/mainstay/openrc; openstack token issue'")
+	r.step("cloud", "to request a token, run: mainstay playground exec node1 -- sh -c '. /etc/mainstay/openrc; openstack token issue'")
 	return nil
 }
 

@@ -93,7 +93,7 @@ func (c *CloudClient) Token(ctx context.Context) (string, error) {
 	}
 	token := h.Get("X-Subject-Token")
 	if token == "" {
-		return "", errors.New("the answer has no token")
+		return "", errors.New("the response contains no token")
 	}
 	return token, nil
 }

@@ -59,7 +59,7 @@ func Down(dir string) error {
 	if err != nil && !errors.Is(err, ErrNone) {
 		return err
 	}
-	if err := poll(time.Minute, "the machine room to end", func() bool { return !b.running() }); err != nil {
+	if err := poll(time.Minute, "the playground supervisor to exit", func() bool { return !b.running() }); err != nil {
 		return err
 	}
 	asked := err == nil
@@ -106,7 +106,7 @@ func orderly(dir string, q request) error {
 
 // WriteReport tells a report to people.
 func WriteReport(w io.Writer, r *Report) {
-	fmt.Fprintf(w, "playground in %s, machine room pid %d, up %s\n", r.Dir, r.PID, time.Since(r.Started).Round(time.Second))
+	fmt.Fprintf(w, "playground in %s, supervisor pid %d, up %s\n", r.Dir, r.PID, time.Since(r.Started).Round(time.Second))
 	for _, h := range r.Nodes {
 		note := ""
 		if h.Frozen {
@@ -117,5 +117,5 @@ func WriteReport(w io.Writer, r *Report) {
 		}
 		fmt.Fprintf(w, "  %-8s %s%s\n", h.Name, h.Power, note)
 	}
-	fmt.Fprintf(w, "client outside: nsenter --net=%s\n", r.Client)
+	fmt.Fprintf(w, "external client: nsenter --net=%s\n", r.Client)
 }

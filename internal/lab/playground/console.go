@@ -35,11 +35,11 @@ func (r *Room) consoles(ctx context.Context) {
 		r.door.Store(int64(port))
 		var link string
 		if link, err = r.consoleLink(ctx); err == nil {
-			r.step("console", "%s (good once, for a minute; \"mainstay playground console\" prints another)", link)
+			r.step("console", "%s (single-use, valid for one minute; run \"mainstay playground console\" for a new link)", link)
 		}
 	}
 	if err != nil {
-		r.step("console", "left out: %v", err)
+		r.step("console", "skipped: %v", err)
 	}
 }
 
@@ -47,7 +47,7 @@ func (r *Room) consoles(ctx context.Context) {
 func (r *Room) consoleLink(ctx context.Context) (string, error) {
 	port := r.door.Load()
 	if port == 0 {
-		return "", errors.New("this playground has no web console that this machine can reach")
+		return "", errors.New("this playground has no web console reachable from this machine")
 	}
 	node, err := r.anyNode()
 	if err != nil {
@@ -106,7 +106,7 @@ func (r *Room) forward() (int, error) {
 		}
 		return port, nil
 	}
-	return 0, fmt.Errorf("a port for the web console: %w", err)
+	return 0, fmt.Errorf("cannot open a port for the web console: %w", err)
 }
 
 // join passes everything on between a browser and the first of these nodes that is on, until one

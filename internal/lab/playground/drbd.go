@@ -60,11 +60,11 @@ property stonith-enabled=true stonith-action=off priority-fencing-delay=10s
 // drbdOptions are the options of that scenario.
 func (o Options) drbdOptions() (Options, error) {
 	if o.Config != "" || o.Plain {
-		return o, fmt.Errorf("scenario %s brings its own configuration and database: leave out the file and --plain", ScenarioDRBD)
+		return o, fmt.Errorf("scenario %s uses its own configuration and database; omit the configuration file and --plain", ScenarioDRBD)
 	}
 	for _, need := range [][2]string{{"drbdadm", "drbd-utils"}, {"mkfs.xfs", "xfsprogs"}, {"udevadm", "udev"}, {"mariadbd", "mariadb-server"}} {
 		if _, err := exec.LookPath(need[0]); err != nil {
-			return o, fmt.Errorf("scenario %s needs %s (apt-get install %s): %w", ScenarioDRBD, need[0], need[1], err)
+			return o, fmt.Errorf("scenario %s requires %s (apt-get install %s): %w", ScenarioDRBD, need[0], need[1], err)
 		}
 	}
 	o.Nodes, o.Machines = 2, true
@@ -118,7 +118,7 @@ mkfs.xfs -q -K /dev/drbd/by-res/$0; mount /dev/drbd/by-res/$0 /mnt; `+fill+`; um
 	if err != nil {
 		return err
 	}
-	r.step("drbd", "%s is on both nodes", resource)
+	r.step("drbd", "created %s on both nodes", resource)
 	return both(`drbdadm down $0`)
 }
 

@@ -66,10 +66,10 @@ func (h Health) command(ctx context.Context, args []string) *exec.Cmd {
 // start starts a command inside of a node.
 func (h Health) start(cmd func() *exec.Cmd) (*exec.Cmd, error) {
 	if h.PID == 0 {
-		return nil, fmt.Errorf("%s is off; boot it with: mainstay playground power on %s", h.Name, h.Name)
+		return nil, fmt.Errorf("%s is powered off; start it with: mainstay playground power on %s", h.Name, h.Name)
 	}
 	if h.Frozen {
-		return nil, fmt.Errorf("%s is frozen; let it go on with: mainstay playground thaw %s", h.Name, h.Name)
+		return nil, fmt.Errorf("%s is frozen; resume it with: mainstay playground thaw %s", h.Name, h.Name)
 	}
 	dir, err := group{h.Group}.open()
 	if err != nil {
@@ -86,7 +86,7 @@ func (h Health) start(cmd func() *exec.Cmd) (*exec.Cmd, error) {
 	var c *exec.Cmd
 	return c, onOwnThread(func() error {
 		if err := unix.Unshare(unix.CLONE_FS); err != nil {
-			return explain("leave the thread's file system context", err)
+			return explain("unshare the thread's file system context", err)
 		}
 		if err := unix.Setns(pidfd, unix.CLONE_NEWNS|unix.CLONE_NEWPID|unix.CLONE_NEWNET|unix.CLONE_NEWUTS|unix.CLONE_NEWIPC|unix.CLONE_NEWCGROUP); err != nil {
 			return explain("enter "+h.Name, err)
@@ -182,7 +182,7 @@ func Exec(ctx context.Context, dir, node string, args []string) (int, error) {
 		args = args[1:]
 	}
 	if len(args) == 0 {
-		return 1, errors.New("no command is given; for example: mainstay playground exec node1 -- ip addr")
+		return 1, errors.New("a command is required, for example: mainstay playground exec node1 -- ip addr")
 	}
 	h, err := healthOf(dir, node)
 	if err != nil {
@@ -214,7 +214,7 @@ func healthOf(dir, node string) (Health, error) {
 			return h, nil
 		}
 	}
-	return Health{}, fmt.Errorf("there is no node %q", node)
+	return Health{}, fmt.Errorf("unknown node %q", node)
 }
 
 // Processes lists the processes of a node whose program has that name (at most 15
@@ -240,7 +240,7 @@ func (r *Room) Processes(node, comm string) []int {
 func (r *Room) Path(node, path string) (string, error) {
 	h, err := r.HealthOf(node)
 	if err == nil && h.PID == 0 {
-		err = fmt.Errorf("%s is off", node)
+		err = fmt.Errorf("%s is powered off", node)
 	}
 	return h.inside(path), err
 }

@@ -84,7 +84,7 @@ func removeGroup(dir string) {
 	}
 	// Whether there was anything to kill does not matter; rmdir tells the end.
 	_ = os.WriteFile(filepath.Join(dir, "cgroup.kill"), []byte("1"), 0)
-	_ = poll(2*time.Second, "the group to become empty", func() bool {
+	_ = poll(2*time.Second, "the cgroup to become empty", func() bool {
 		err := removeGroups(dir)
 		return err == nil || errors.Is(err, fs.ErrNotExist)
 	})
@@ -188,7 +188,7 @@ func poll(timeout time.Duration, what string, done func() bool) error {
 	end := time.Now().Add(timeout)
 	for !done() {
 		if time.Now().After(end) {
-			return fmt.Errorf("gave up after %v waiting for %s", timeout, what)
+			return fmt.Errorf("timed out after %v waiting for %s", timeout, what)
 		}
 		time.Sleep(pollStep)
 	}

@@ -37,13 +37,13 @@ func (h *hub) build() (err error) {
 		return err
 	}
 	if h.wires, err = netlink.NewHandleAt(netns.NsHandle(h.ns.fd()), unix.NETLINK_ROUTE); err != nil {
-		return explain("talk to the kernel about links", err)
+		return explain("open a netlink socket", err)
 	}
 	for _, n := range Networks() {
 		off := false
 		br := &netlink.Bridge{LinkAttrs: netlink.LinkAttrs{Name: n.Nic}, MulticastSnooping: &off}
 		if err := h.wires.LinkAdd(br); err != nil {
-			return explain("make bridge "+n.Nic, err)
+			return explain("create bridge "+n.Nic, err)
 		}
 		if err := h.wires.LinkSetUp(br); err != nil {
 			return fmt.Errorf("bridge %s: %w", n.Nic, err)
@@ -60,7 +60,7 @@ func port(machine string, n Network) string { return fmt.Sprintf("%s.%d", machin
 func (h *hub) plug(machine string, number int, to space) error {
 	inside, err := netlink.NewHandleAt(netns.NsHandle(to.fd()), unix.NETLINK_ROUTE)
 	if err != nil {
-		return explain("talk to the kernel about links", err)
+		return explain("open a netlink socket", err)
 	}
 	defer inside.Close()
 	if lo, err := inside.LinkByName("lo"); err == nil {

@@ -63,7 +63,7 @@ func runInit() error {
 	in := json.NewDecoder(p.room)
 	var w word
 	if err := in.Decode(&w); err != nil || w.Plan == nil {
-		return fmt.Errorf("no plan from the machine room: %w", err)
+		return fmt.Errorf("no boot plan received from the playground supervisor: %w", err)
 	}
 	p.payload.args = w.Plan.Payload
 	for _, args := range w.Plan.Beside {

@@ -108,7 +108,7 @@ func (m *machine) spawn() error {
 	}
 	if err := cmd.Start(); err != nil {
 		ours.Close()
-		return explain("make namespaces", errno(err))
+		return explain("create namespaces", errno(err))
 	}
 	m.init, m.room, m.replies, m.exited = cmd, ours, json.NewDecoder(ours), make(chan struct{})
 	go func(done chan struct{}) {
@@ -147,7 +147,7 @@ func (m *machine) introduce() error {
 	}
 	w, err := answer(m.room, m.replies, bootTimeout)
 	if err != nil {
-		return fmt.Errorf("pid 1 does not answer, see %s/console.log: %w", m.plan.Dir, err)
+		return fmt.Errorf("the node's init process is not responding; see %s/console.log: %w", m.plan.Dir, err)
 	}
 	if w.Op != "mounted" {
 		return errors.New(w.Err)
@@ -179,7 +179,7 @@ func answer(room *os.File, replies *json.Decoder, timeout time.Duration) (word, 
 	}
 	err := replies.Decode(&w)
 	if errors.Is(err, io.EOF) {
-		err = errors.New("it ended")
+		err = errors.New("the process exited")
 	}
 	return w, err
 }
@@ -210,7 +210,7 @@ func (m *machine) off() error {
 	select {
 	case <-m.exited:
 	case <-time.After(bootTimeout):
-		return fmt.Errorf("%s does not die", m.name)
+		return fmt.Errorf("timed out powering off %s", m.name)
 	}
 	if m.frozen && m.group.dir != "" {
 		if err := m.group.freeze(false); err != nil {
@@ -239,7 +239,7 @@ func (m *machine) freeze(on bool) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.init == nil {
-		return fmt.Errorf("%s is off", m.name)
+		return fmt.Errorf("%s is powered off", m.name)
 	}
 	if m.frozen == on {
 		return nil
@@ -272,7 +272,7 @@ func (m *machine) daemon(run bool) error {
 	room, replies := m.room, m.replies
 	m.mu.Unlock()
 	if room == nil {
-		return fmt.Errorf("%s is off", m.name)
+		return fmt.Errorf("%s is powered off", m.name)
 	}
 	if run {
 		return tell(room, "start")
@@ -283,7 +283,7 @@ func (m *machine) daemon(run bool) error {
 	// The power may be cut while this waits: then the answer is an error.
 	w, err := answer(room, replies, daemonTimeout)
 	if err == nil && w.Op != "stopped" {
-		err = fmt.Errorf("unexpected word %q of pid 1", w.Op)
+		err = fmt.Errorf("unexpected message %q from the node's init process", w.Op)
 	}
 	return err
 }

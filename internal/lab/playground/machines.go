@@ -45,7 +45,7 @@ func inMachine(args []string) []string {
 func runHost(args []string) (int, error) {
 	var m whole.Machine
 	if len(args) != 1 || json.Unmarshal([]byte(args[0]), &m) != nil {
-		return 1, errors.New("this command is given by mainstay playground --machines only")
+		return 1, errors.New("this command is internal to mainstay playground --machines")
 	}
 	reset, err := whole.Host(m)
 	if reset {

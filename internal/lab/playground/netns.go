@@ -16,7 +16,7 @@ func newNetns() (space, error) {
 	var ns space
 	err := onOwnThread(func() error {
 		if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
-			return explain("make a network namespace", err)
+			return explain("create a network namespace", err)
 		}
 		f, err := os.Open("/proc/thread-self/ns/net")
 		ns.file = f
@@ -69,7 +69,7 @@ func onOwnThread(f func() error) error {
 func explain(what string, err error) error {
 	switch err {
 	case unix.EPERM, unix.EACCES:
-		return fmt.Errorf("%s: %w; the playground needs root, and in a container --privileged (or CAP_SYS_ADMIN and CAP_NET_ADMIN)", what, err)
+		return fmt.Errorf("%s: %w; the playground requires root and, in a container, --privileged (or CAP_SYS_ADMIN and CAP_NET_ADMIN)", what, err)
 	case unix.ENOSPC, unix.EUSERS:
 		return fmt.Errorf("%s: %w; raise the limits in /proc/sys/user/max_*_namespaces", what, err)
 	case unix.ENOSYS, unix.EINVAL:

@@ -42,7 +42,7 @@ func (o outsider) look(ctx context.Context) (*ops.Status, error) {
 		return nil, err
 	}
 	var any *ops.Status
-	errs := []error{errors.New("no node answers")}
+	errs := []error{errors.New("no node is responding")}
 	for _, h := range nodes {
 		s, err := h.status(ctx)
 		if err != nil {
@@ -67,7 +67,7 @@ func (h Health) status(ctx context.Context) (*ops.Status, error) {
 	defer c.Close()
 	s, err := c.Status(ctx)
 	if err == nil && (s.Cluster == nil || s.Node == nil) {
-		err = fmt.Errorf("%s knows no cluster yet", h.Name)
+		err = fmt.Errorf("%s has no cluster status yet", h.Name)
 	}
 	return s, err
 }
@@ -83,7 +83,7 @@ func (o outsider) coordinator(ctx context.Context) string {
 
 // settled waits until the cluster has nothing to do.
 func (o outsider) settled(ctx context.Context, limit time.Duration) error {
-	return o.wait(ctx, limit, "the cluster to come to rest", settled)
+	return o.wait(ctx, limit, "the cluster to settle", settled)
 }
 
 // whole waits until every node is back and the cluster has nothing to do.
@@ -92,7 +92,7 @@ func (o outsider) whole(ctx context.Context, limit time.Duration) error {
 	if err != nil {
 		return err
 	}
-	return o.wait(ctx, limit, "every node to be back", func(s *ops.Status) bool {
+	return o.wait(ctx, limit, "all nodes to rejoin", func(s *ops.Status) bool {
 		return online(s) == len(rep.Nodes) && settled(s)
 	})
 }
@@ -113,7 +113,7 @@ func (o outsider) wait(ctx context.Context, limit time.Duration, what string, ok
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("gave up after %v waiting for %s: %w", limit, what, errors.Join(err, ctx.Err()))
+			return fmt.Errorf("timed out after %v waiting for %s: %w", limit, what, errors.Join(err, ctx.Err()))
 		case <-tick.C:
 		}
 	}

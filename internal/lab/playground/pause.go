@@ -26,7 +26,7 @@ func (h Rehearsal) pause(ctx context.Context) error {
 			node = r.Places[0].Node
 		}
 	}
-	fmt.Fprintf(h.Out, "\n%s is paused for %v; the stall tolerance is %v\n", node, length, before.Node.StallTolerance)
+	fmt.Fprintf(h.Out, "\npausing %s for %v; the stall tolerance is %v\n", node, length, before.Node.StallTolerance)
 	began := time.Now()
 	if err := Freeze(h.Dir, node); err != nil {
 		return err
@@ -43,7 +43,7 @@ func (h Rehearsal) pause(ctx context.Context) error {
 		return err
 	}
 	if harm := StallHarm(before, after, began); harm != "" {
-		return fmt.Errorf("the pause of %s was not harmless: %s", node, harm)
+		return fmt.Errorf("pausing %s disrupted the cluster: %s", node, harm)
 	}
 	fmt.Fprintf(h.Out, "%s is still a member; nothing was fenced, stopped or moved\n", node)
 	return nil

@@ -94,13 +94,13 @@ func nodeName(n int) string { return fmt.Sprintf("node%d", n) }
 // Errors that callers may want to tell apart.
 var (
 	ErrNone    = errors.New("no playground is running; start one with: mainstay playground")
-	ErrRunning = errors.New("a playground is running already; end it with: mainstay playground down")
+	ErrRunning = errors.New("a playground is already running; stop it with: mainstay playground down")
 )
 
 // scenario sets what the scenario implies.
 func (o Options) scenario() (Options, error) {
 	if o.Full && o.Scenario != ScenarioOpenStack {
-		return o, errors.New("--full belongs to --scenario openstack")
+		return o, errors.New("--full requires --scenario openstack")
 	}
 	switch o.Scenario {
 	case "":
@@ -110,7 +110,7 @@ func (o Options) scenario() (Options, error) {
 	case ScenarioDRBD:
 		return o.drbdOptions()
 	}
-	return o, fmt.Errorf("scenario %q: want %s or %s", o.Scenario, ScenarioOpenStack, ScenarioDRBD)
+	return o, fmt.Errorf("unknown scenario %q: expected %s or %s", o.Scenario, ScenarioOpenStack, ScenarioDRBD)
 }
 
 // defaults fills in what was left open, and refuses what cannot be.
@@ -119,7 +119,7 @@ func (o Options) defaults() (Options, error) {
 		o.Nodes = DefaultNodes
 	}
 	if o.Nodes < 1 || o.Nodes > MaxNodes {
-		return o, fmt.Errorf("%d nodes: a playground has 1 to %d", o.Nodes, MaxNodes)
+		return o, fmt.Errorf("invalid number of nodes %d: expected 1 to %d", o.Nodes, MaxNodes)
 	}
 	switch o.Engine {
 	case "", engineRing:
@@ -129,14 +129,14 @@ func (o Options) defaults() (Options, error) {
 			return o, fmt.Errorf("engine corosync: Corosync is not installed (apt-get install corosync): %w", err)
 		}
 	default:
-		return o, fmt.Errorf("engine %q: want %s or %s", o.Engine, engineRing, engineCorosync)
+		return o, fmt.Errorf("unknown engine %q: expected %s or %s", o.Engine, engineRing, engineCorosync)
 	}
 	o, err := o.scenario()
 	if err != nil {
 		return o, err
 	}
 	if o.Machines && o.Systemd {
-		return o, errors.New("whole machines have no systemd: leave out --machines, or --systemd and the scenario openstack")
+		return o, errors.New("virtual machines do not run systemd: --machines cannot be combined with --systemd or --scenario openstack")
 	}
 	if o.Machines && o.Token == 0 {
 		o.Token = machineToken
@@ -150,7 +150,7 @@ func (o Options) defaults() (Options, error) {
 	if o.Binary == "" {
 		exe, err := os.Executable()
 		if err != nil {
-			return o, fmt.Errorf("find this program's own file: %w", err)
+			return o, fmt.Errorf("locate the mainstay executable: %w", err)
 		}
 		o.Binary = exe
 	}

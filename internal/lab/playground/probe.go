@@ -169,7 +169,7 @@ func (p *Probe) WaitFor(ctx context.Context, since time.Time, ok func(node strin
 		}
 		select {
 		case <-ctx.Done():
-			return Answer{}, fmt.Errorf("no other node answered for %s: %w", p.addr, ctx.Err())
+			return Answer{}, fmt.Errorf("no other node took over %s: %w", p.addr, ctx.Err())
 		case <-tick.C:
 		}
 	}

@@ -84,7 +84,7 @@ func Rehearse(ctx context.Context, h Rehearsal) error {
 		if err == nil {
 			err = h.run(ctx)
 		}
-		r.step("down", "removing everything")
+		r.step("down", "removing the playground")
 		return errors.Join(err, r.Close())
 	} else if err != nil {
 		return err
@@ -96,7 +96,8 @@ func Rehearse(ctx context.Context, h Rehearsal) error {
 func (h Rehearsal) run(ctx context.Context) error {
 	bad := []error{h.pause(ctx)}
 	for i := 1; i <= h.Rounds; i++ {
-		fmt.Fprintf(h.Out, "\nrehearsal %d of %d: a client asks every %v who has %s, and writes rows through %s:3306\n",
+		fmt.Fprintf(h.Out, "\n"+
+			"failover test %d of %d: every %v a client checks which node holds %s; it also writes database rows through %s:3306\n",
 			i, h.Rounds, h.Step, h.Address, h.Address)
 		r, err := h.Cut(ctx)
 		if err != nil {
@@ -112,10 +113,10 @@ func (h Rehearsal) run(ctx context.Context) error {
 func (r *Round) Verdict() error {
 	var errs []error
 	if r.Lost > 0 {
-		errs = append(errs, fmt.Errorf("%d rows that were acknowledged are missing", r.Lost))
+		errs = append(errs, fmt.Errorf("%d acknowledged rows are missing", r.Lost))
 	}
 	if r.Overlap > 0 {
-		errs = append(errs, fmt.Errorf("two nodes answered for the address at once, %d times", r.Overlap))
+		errs = append(errs, fmt.Errorf("two nodes held the address at the same time (seen %d times)", r.Overlap))
 	}
 	return errors.Join(errs...)
 }
@@ -139,7 +140,7 @@ func (h Rehearsal) Cut(ctx context.Context) (*Round, error) {
 	}
 	ns, err := openNetns(rep.Client)
 	if err != nil {
-		return nil, fmt.Errorf("the client's network: %w", err)
+		return nil, fmt.Errorf("client network: %w", err)
 	}
 	defer ns.close()
 	probe, err := startProbe(ns, h.network(), h.Address, h.Step)
@@ -156,7 +157,7 @@ func (h Rehearsal) Cut(ctx context.Context) (*Round, error) {
 	defer cancel()
 	begin := time.Now()
 	if _, err := writer.WaitAck(limit, begin); err != nil {
-		return nil, fmt.Errorf("before the cut: %w", err)
+		return nil, fmt.Errorf("before the power cut: %w", err)
 	}
 	return h.watchCut(ctx, probe, writer)
 }
@@ -180,11 +181,11 @@ func (h Rehearsal) watchCut(ctx context.Context, probe *Probe, writer *Writer) (
 	}
 	r := &Round{Victim: probe.Owner(ownerWindow)}
 	if r.Victim == "" {
-		return nil, fmt.Errorf("no node answers for %s", h.Address)
+		return nil, fmt.Errorf("no node is responding at %s", h.Address)
 	}
 	far := outsider{dir: h.Dir}
 	r.Coordinator = far.coordinator(ctx) == r.Victim
-	fmt.Fprintf(h.Out, "%s has it; its power is cut now\n", r.Victim)
+	fmt.Fprintf(h.Out, "%s holds the address; cutting its power\n", r.Victim)
 	cut := time.Now()
 	if err := Power(h.Dir, r.Victim, false); err != nil {
 		return nil, err
@@ -198,13 +199,13 @@ func (h Rehearsal) watchCut(ctx context.Context, probe *Probe, writer *Writer) (
 	r.Successor, r.Answered = a.Node, a.At.Sub(cut)
 	row, err := writer.WaitAck(limit, a.At)
 	if err != nil {
-		return nil, fmt.Errorf("after the cut: %w", err)
+		return nil, fmt.Errorf("after the power cut: %w", err)
 	}
 	r.Row = row.At.Sub(cut)
 	if err := far.settled(ctx, returnLimit); err != nil {
 		return nil, err
 	}
-	fmt.Fprintf(h.Out, "%s has it now; the power of %s is restored\n", r.Successor, r.Victim)
+	fmt.Fprintf(h.Out, "%s now holds the address; restoring power to %s\n", r.Successor, r.Victim)
 	if err := Power(h.Dir, r.Victim, true); err != nil {
 		return nil, err
 	}
@@ -245,17 +246,17 @@ func (h Rehearsal) count(ctx context.Context, r *Round, cut time.Time, probe *Pr
 func WriteRound(w io.Writer, r *Round) {
 	who := r.Victim
 	if r.Coordinator {
-		who += " (the coordinator)"
+		who += " (the DC)"
 	}
-	fmt.Fprintf(w, "\npower cut of %s; %s took over\n", who, r.Successor)
+	fmt.Fprintf(w, "\n%s lost power; %s took over\n", who, r.Successor)
 	fmt.Fprintf(w, "  %-37s %10s %10s\n", "", "took", "after")
 	before := time.Duration(0)
 	for _, p := range []struct {
 		name string
 		at   time.Duration
-	}{{"detection: a view without it", r.Detected}, {"decision: what to do is planned", r.Planned},
-		{"fencing: it is confirmed off", r.Fenced}, {"start: the address answers elsewhere", r.Answered},
-		{"start: its agent reports success", r.Started}} {
+	}{{"detection: node declared lost", r.Detected}, {"decision: recovery scheduled", r.Planned},
+		{"fencing: power-off confirmed", r.Fenced}, {"start: address responds on new node", r.Answered},
+		{"start: agent reports success", r.Started}} {
 		if p.at == 0 {
 			fmt.Fprintf(w, "  %-37s %10s %10s\n", p.name, "-", "-")
 			continue
@@ -264,9 +265,9 @@ func WriteRound(w io.Writer, r *Round) {
 		before = p.at
 	}
 	fmt.Fprintf(w, "  %-37s %8.3f s\n", "total outage of the address", r.Outage.Seconds())
-	fmt.Fprintf(w, "  %-37s %8.3f s\n", "longest time without a new row", r.RowOutage.Seconds())
+	fmt.Fprintf(w, "  %-37s %8.3f s\n", "longest database write outage", r.RowOutage.Seconds())
 	fmt.Fprintf(w, "  %-37s %8d\n", "rows acknowledged", r.Acked)
-	fmt.Fprintf(w, "  %-37s %8d\n", "writes that failed meanwhile", r.Failed)
+	fmt.Fprintf(w, "  %-37s %8d\n", "writes failed during the outage", r.Failed)
 	fmt.Fprintf(w, "  %-37s %8d\n", "rows lost", r.Lost)
-	fmt.Fprintf(w, "  %-37s %8d\n", "answers of two owners at once", r.Overlap)
+	fmt.Fprintf(w, "  %-37s %8d\n", "replies from two nodes at once", r.Overlap)
 }

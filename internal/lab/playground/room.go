@@ -72,10 +72,10 @@ func Open(o Options) (*Room, error) {
 func (r *Room) furnish() error {
 	left, err := r.base.clear()
 	if err != nil {
-		return fmt.Errorf("remove what an earlier playground left: %w", err)
+		return fmt.Errorf("clean up after an earlier playground: %w", err)
 	}
 	if left {
-		r.step("cleared", "what an earlier playground left in %s", r.base.dir)
+		r.step("cleared", "removed the files of an earlier playground from %s", r.base.dir)
 	}
 	for _, d := range []string{"room", "san", "bin"} {
 		if err := os.MkdirAll(r.base.path(d), 0o755); err != nil {
@@ -83,7 +83,7 @@ func (r *Room) furnish() error {
 		}
 	}
 	if err := copyProgram(r.opts.Binary, r.base.path("bin", "mainstay")); err != nil {
-		return fmt.Errorf("the nodes' program: %w", err)
+		return fmt.Errorf("copy the mainstay executable for the nodes: %w", err)
 	}
 	if r.hub, err = newHub(r.opts.Nodes, r.opts.Machines); err != nil {
 		return err
@@ -247,7 +247,7 @@ func (r *Room) Dir() string { return r.base.dir }
 func (r *Room) machine(name string) (*machine, error) {
 	i := slices.IndexFunc(r.machines, func(m *machine) bool { return m.name == name })
 	if i < 0 {
-		return nil, fmt.Errorf("there is no node %q; the nodes are %v", name, r.Nodes())
+		return nil, fmt.Errorf("unknown node %q; the nodes are %v", name, r.Nodes())
 	}
 	return r.machines[i], nil
 }
@@ -311,7 +311,7 @@ func (r *Room) link(node string, link int, up bool) error {
 	}
 	nets := Networks()
 	if link < 0 || link >= len(nets) {
-		return fmt.Errorf("there is no link %d; links are 0 (%s) and 1 (%s)", link, nets[0].Nic, nets[1].Nic)
+		return fmt.Errorf("unknown link %d: expected 0 (%s) or 1 (%s)", link, nets[0].Nic, nets[1].Nic)
 	}
 	return m.link(nets[link], up)
 }

@@ -213,7 +213,7 @@ func pivot(root string) error {
 		return explain("change the root directory", err)
 	}
 	if err := unix.Unmount(".", unix.MNT_DETACH); err != nil {
-		return explain("let go of the machine's root directory", err)
+		return explain("unmount the host's root directory", err)
 	}
 	return os.Chdir("/")
 }
@@ -255,7 +255,7 @@ func (f file) own() error {
 // overlayWorks tries whether dir can hold the upper layer of an overlay of "/".
 func overlayWorks(dir string) error {
 	if os.Geteuid() != 0 {
-		return fmt.Errorf("the playground needs root; try: sudo mainstay playground")
+		return fmt.Errorf("the playground requires root; run: sudo mainstay playground")
 	}
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
@@ -267,7 +267,7 @@ func overlayWorks(dir string) error {
 	defer os.RemoveAll(trial)
 	return onOwnThread(func() error {
 		if err := unix.Unshare(unix.CLONE_FS | unix.CLONE_NEWNS); err != nil {
-			return explain("make a mount namespace", err)
+			return explain("create a mount namespace", err)
 		}
 		if err := unix.Mount("none", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
 			return explain("make mounts private", err)

@@ -155,7 +155,7 @@ func (s *session) ask(ctx context.Context, sql string, limit time.Duration) ([]s
 	late := time.NewTimer(limit)
 	defer late.Stop()
 	if _, err := fmt.Fprintf(s.in, "%s; SELECT '%s';\n", sql, over); err != nil {
-		return nil, fmt.Errorf("the connection is gone: %w", err)
+		return nil, fmt.Errorf("connection lost: %w", err)
 	}
 	var rows []string
 	for {
@@ -170,7 +170,7 @@ func (s *session) ask(ctx context.Context, sql string, limit time.Duration) ([]s
 			}
 			rows = append(rows, line)
 		case <-late.C:
-			return nil, fmt.Errorf("no answer within %v", limit)
+			return nil, fmt.Errorf("no response within %v", limit)
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}

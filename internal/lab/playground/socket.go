@@ -86,7 +86,7 @@ func (r *Room) obey(q request) (*Report, error) {
 		r.leave()
 		return nil, nil
 	}
-	return nil, fmt.Errorf("the machine room does not know %q", q.Op)
+	return nil, fmt.Errorf("unknown playground request %q", q.Op)
 }
 
 // Report tells the state of all machines.
@@ -115,11 +115,11 @@ func (b base) ask(q request) (*Report, error) {
 		return nil, err
 	}
 	if err := json.NewEncoder(c).Encode(q); err != nil {
-		return nil, fmt.Errorf("ask the machine room: %w", err)
+		return nil, fmt.Errorf("send a request to the playground supervisor: %w", err)
 	}
 	var a reply
 	if err := json.NewDecoder(c).Decode(&a); err != nil {
-		return nil, fmt.Errorf("the machine room does not answer: %w", err)
+		return nil, fmt.Errorf("the playground supervisor is not responding: %w", err)
 	}
 	if a.Err != "" {
 		return nil, errors.New(a.Err)
@@ -182,7 +182,7 @@ func (r *Room) press(verb, node string) (string, error) {
 			r.work.Go(func() { r.comeBack(m) })
 		}
 	default:
-		return "", fmt.Errorf("the power switch does not know %q", verb)
+		return "", fmt.Errorf("unknown power switch command %q", verb)
 	}
 	return "ok", errors.Join(err, r.save())
 }
@@ -206,10 +206,10 @@ func (r *Room) comeBack(m *machine) {
 		return
 	}
 	if err := errors.Join(m.restore(), r.save()); err != nil {
-		r.step("switch", "%s stays off: %v", m.name, err)
+		r.step("switch", "cannot power on %s: %v", m.name, err)
 		return
 	}
-	r.step("switch", "%s boots", m.name)
+	r.step("switch", "%s is booting", m.name)
 }
 
 // mishap is the failure or the delay that was asked for.
@@ -224,7 +224,7 @@ func (r *Room) mishap() error {
 		time.Sleep(f.Delay)
 	}
 	if f.Fail > 0 {
-		return errors.New("the power switch was told to fail")
+		return errors.New("injected power switch failure")
 	}
 	return nil
 }

@@ -34,9 +34,9 @@ func Up(ctx context.Context, o Options, detach bool) error {
 		return errors.Join(err, r.Close())
 	}
 	r.consoles(ctx)
-	r.step("up", "Ctrl-C ends it; another terminal: mainstay playground exec node1 -- mainstay status")
+	r.step("up", "press Ctrl-C to stop; in another terminal, try: mainstay playground exec node1 -- mainstay status")
 	err = r.watch(ctx)
-	r.step("down", "removing everything")
+	r.step("down", "removing the playground")
 	return errors.Join(err, r.Close())
 }
 
@@ -61,7 +61,7 @@ func (o Options) detach() error {
 	err = c.Start()
 	pw.Close()
 	if err != nil {
-		return fmt.Errorf("start the machine room: %w", err)
+		return fmt.Errorf("start the playground supervisor: %w", err)
 	}
 	lines := bufio.NewScanner(pr)
 	for lines.Scan() {
@@ -70,14 +70,14 @@ func (o Options) detach() error {
 		}
 		fmt.Fprintln(o.Out, lines.Text())
 	}
-	return fmt.Errorf("the playground did not come up: %w", c.Wait())
+	return fmt.Errorf("the playground failed to start: %w", c.Wait())
 }
 
 // runRoom is the machine room in the background.
 func runRoom(args []string) error {
 	var o Options
 	if len(args) != 1 {
-		return errors.New("this command is given by mainstay playground --detach only")
+		return errors.New("this command is internal to mainstay playground --detach")
 	}
 	if err := json.Unmarshal([]byte(args[0]), &o); err != nil {
 		return err

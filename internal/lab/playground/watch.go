@@ -35,7 +35,7 @@ func (r *Room) watch(ctx context.Context) error {
 		}
 		before = now
 		if r.terminal() {
-			fmt.Fprint(r.opts.Out, "\x1b[H\x1b[2J", now, "\nCtrl-C ends the playground.\n")
+			fmt.Fprint(r.opts.Out, "\x1b[H\x1b[2J", now, "\nPress Ctrl-C to stop the playground.\n")
 		} else {
 			r.step("now", "%s", r.summary(ctx))
 		}
@@ -66,7 +66,7 @@ func (r *Room) picture(ctx context.Context) string {
 	}
 	s, err := r.Look(ctx)
 	if err != nil {
-		return out + "\n\nno node answers\n"
+		return out + "\n\nno node is responding\n"
 	}
 	sections := view.DefaultSections()
 	delete(sections, view.Times) // a clock would be a change each time

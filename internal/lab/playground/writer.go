@@ -36,7 +36,7 @@ func (r *Room) StartWriter(addr netip.AddrPort, step time.Duration) (*Writer, er
 
 func startWriter(ns space, addr netip.AddrPort, step time.Duration) (*Writer, error) {
 	if _, err := exec.LookPath(sqlClient); err != nil {
-		return nil, fmt.Errorf("rows are written by MariaDB's client: install mariadb-client (%w)", err)
+		return nil, fmt.Errorf("the write test requires the MariaDB client; install mariadb-client (%w)", err)
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	w := &Writer{db: &database{ns: ns, addr: addr}, stop: stop}

@@ -35,16 +35,16 @@ func ParseConditions(list []string) ([]Condition, error) {
 		kind, limit, has := strings.Cut(strings.TrimSpace(text), ">")
 		c := Condition{Kind: strings.TrimSpace(kind)}
 		if !slices.Contains(known, c.Kind) {
-			hint := "one of " + strings.Join(known, ", ")
+			hint := "use one of " + strings.Join(known, ", ")
 			if near := cib.Nearest(c.Kind, known); near != "" {
 				hint = "did you mean " + near + "?"
 			}
-			return nil, fmt.Errorf("condition %q is not known\n  remedy: %s", text, hint)
+			return nil, fmt.Errorf("unknown condition %q\n  remedy: %s", text, hint)
 		}
 		if has {
 			d, err := cib.ParseDuration(strings.TrimSpace(limit))
 			if err != nil || d < 0 || c.Kind != "outage" {
-				return nil, fmt.Errorf("condition %q: only outage takes a limit, a time span such as outage>30s", text)
+				return nil, fmt.Errorf("invalid condition %q: only outage accepts a limit, which must be a duration, as in outage>30s", text)
 			}
 			c.Limit = d
 		}
@@ -88,10 +88,10 @@ func (c Condition) of(r *Row) string {
 	case "outage":
 		for _, o := range r.Outages {
 			if o.Lasts {
-				return o.Service + " was away for good"
+				return o.Service + " did not recover"
 			}
 			if time.Duration(o.Long) > c.Limit {
-				return fmt.Sprintf("%s was away for %s", o.Service, o.Long)
+				return fmt.Sprintf("%s was down for %s", o.Service, o.Long)
 			}
 		}
 		return ""

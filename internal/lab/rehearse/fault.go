@@ -50,33 +50,33 @@ func (f Fault) String() string {
 func (f Fault) Text() string {
 	on := f.On
 	if on == Coordinator {
-		on = "the coordinator"
+		on = "the DC"
 	}
 	switch f.Kind {
 	case Power:
-		return on + " loses its power"
+		return on + " loses power"
 	case Isolate:
 		return "all links of " + on + " are cut"
 	case Link:
 		return fmt.Sprintf("link %d of %s is cut", f.Link, on)
 	case Daemon:
-		return "the node daemon of " + on + " is killed"
+		return "the node daemon on " + on + " is killed"
 	case Disk:
 		return "the disk of " + on + " is full"
 	case Monitor:
-		return on + " dies"
+		return on + " fails"
 	case Start:
-		return on + " dies and does not start again there"
+		return on + " fails and cannot restart on the same node"
 	case Stop:
 		return on + " fails and cannot be stopped"
 	case Fence:
-		return "fence device " + on + " fails when a node loses its power"
+		return "fence device " + on + " fails when a node loses power"
 	case Witness:
-		return "the witness " + on + " cannot be reached"
+		return "the quorum device server " + on + " is unreachable"
 	case Ticket:
-		return "ticket " + on + " goes to another site"
+		return "ticket " + on + " moves to another site"
 	case Site:
-		return "the site that has ticket " + on + " is lost"
+		return "the site that holds ticket " + on + " is lost"
 	}
 	return f.String()
 }
@@ -121,13 +121,13 @@ func (c Case) Text() string {
 	first, last := c.Faults[0].Text(), c.Faults[len(c.Faults)-1].Text()
 	switch {
 	case len(c.Faults) == 1 && c.Phase == Recovery:
-		return last + " while another service is being recovered"
+		return last + " while another resource is being recovered"
 	case len(c.Faults) == 1:
 		return last
 	case c.Phase == Recovery:
-		return first + "; while that is being recovered, " + last
+		return first + "; during recovery, " + last
 	}
-	return first + "; later, while that lasts, " + last
+	return first + "; later, before that is repaired, " + last
 }
 
 // Faults lists every single fault of a subject.
@@ -217,14 +217,14 @@ func (s *Subject) ParseCase(id string) (Case, error) {
 		c.Faults = append(c.Faults, f)
 	}
 	if len(c.Faults) > 2 {
-		return c, fmt.Errorf("row %q: at most two faults are played together", id)
+		return c, fmt.Errorf("invalid row %q: at most two faults can be combined", id)
 	}
 	c.Phase = Phase(phase)
 	if phase == "" {
 		c.Phase = []Phase{Idle, Recovery}[len(c.Faults)-1]
 	}
 	if !slices.Contains([]Phase{Idle, Recovery, Degraded}[len(c.Faults)-1:len(c.Faults)+1], c.Phase) {
-		return c, fmt.Errorf("row %q: there is no phase %q for %s\n  remedy: write %s", id, phase,
+		return c, fmt.Errorf("invalid row %q: unknown phase %q for %s\n  remedy: use %s", id, phase,
 			[]string{"one fault", "a pair"}[len(c.Faults)-1], []string{"@idle or @recovery", "@recovery or @degraded"}[len(c.Faults)-1])
 	}
 	return c, nil
@@ -236,12 +236,12 @@ func (s *Subject) parseFault(text string) (Fault, error) {
 	if n, ok := strings.CutPrefix(kind, string(Link)); ok {
 		l, err := strconv.Atoi(n)
 		if err != nil {
-			return f, fmt.Errorf("fault %q names no link; write link0:NODE", text)
+			return f, fmt.Errorf("fault %q requires a link number, as in link0:NODE", text)
 		}
 		f.Kind, f.Link = Link, l
 	}
 	if !slices.Contains(s.Faults(), f) {
-		return f, fmt.Errorf("there is no fault %q in this configuration\n  remedy: --list shows every row", text)
+		return f, fmt.Errorf("unknown fault %q for this configuration\n  remedy: use --list to show all rows", text)
 	}
 	return f, nil
 }

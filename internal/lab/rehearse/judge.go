@@ -17,24 +17,24 @@ func (s *Subject) doubled() (why, do string) {
 	every := "configure a fence device for every node and set stonith-enabled=true"
 	switch {
 	case !s.Fencing:
-		why = "fencing is off (stonith-enabled=false), so a node that lost touch with the other took over what still ran there"
+		why = "fencing is disabled (stonith-enabled=false), so after losing contact, one node took over resources that were still running on the other"
 		do = every
 		if s.Policy == "ignore" {
-			why += ", and no-quorum-policy=ignore lets each side of a split do so"
+			why += ", and no-quorum-policy=ignore allows every partition to do so"
 			do += "; then remove no-quorum-policy=ignore"
 			if len(s.Nodes) == 2 {
-				do += ": what it is meant for with two nodes, two_node: 1 in corosync.conf does safely"
+				do += ": for two nodes, two_node: 1 in corosync.conf is the safe replacement"
 			}
 		}
 	case len(s.Devices) == 0:
-		why = "fencing is on, but there is no fence device, so it was started elsewhere without being confirmed stopped"
+		why = "fencing is enabled but no fence device is configured, so the resource was started elsewhere without a confirmed stop"
 		do = every
 	case s.Policy == "ignore":
-		why = "no-quorum-policy=ignore lets each side of a split go on"
+		why = "no-quorum-policy=ignore allows every partition to run resources"
 		do = "remove no-quorum-policy=ignore"
 	default:
-		why = "the cluster started it elsewhere before it was stopped"
-		do = "see --explain: if no fence device lied, report it as a bug of Mainstay"
+		why = "the cluster started the resource elsewhere before it had stopped"
+		do = "run with --explain; unless a fence device falsely reported success, report this as a Mainstay bug"
 	}
 	return why, do
 }
@@ -45,8 +45,8 @@ func (st *stage) why(v Service) Down {
 	d := Down{Service: v.ID, kind: EndlessOutage}
 	res := st.plan()
 	if res == nil {
-		d.Why = fmt.Sprintf("none of the %d nodes is left", len(st.subject.Nodes))
-		d.fix = "only one more node, with power and network of its own, would still be there"
+		d.Why = fmt.Sprintf("all %d nodes are down", len(st.subject.Nodes))
+		d.fix = "add another node with independent power and network"
 		return d
 	}
 	if st.unwatched(v, res, &d) || st.fenceless(&d) || st.minority(res, &d) || st.unfenced(v, res, &d) || st.blocked(v, res, &d) {
@@ -68,7 +68,7 @@ func (st *stage) why(v Service) Down {
 	if d.Why == "" {
 		d.Why = st.failedOn(v)
 	}
-	d.Why = cmp.Or(downFirst(d.Why, res.Status.Nodes), "the cluster does not say why")
+	d.Why = cmp.Or(downFirst(d.Why, res.Status.Nodes), "the scheduler reported no reason")
 	d.remedy(causes)
 	return d
 }
@@ -128,8 +128,8 @@ func (st *stage) fenceless(d *Down) bool {
 	if !st.subject.Fencing || len(st.subject.Devices) > 0 || st.subject.Watchdog {
 		return false
 	}
-	d.Why = "fencing is on (stonith-enabled=true, the default), and there is no fence device, so the cluster starts nothing"
-	d.fix = "configure a fence device for every node; stonith-enabled=false would start it without, and let it run twice one day"
+	d.Why = "fencing is enabled (stonith-enabled=true, the default) but no fence device is configured, so the cluster starts no resources"
+	d.fix = "configure a fence device for every node; stonith-enabled=false would also start the resource, but risks running it on two nodes at once"
 	return true
 }
 
@@ -141,17 +141,17 @@ func (d *Down) remedy(causes []sched.Cause) {
 	switch {
 	case has(report.CauseCapacity), has(report.CauseCopies):
 		d.kind = NoRoom
-		d.fix = "give the nodes more capacity, or let less important services stop first (priority)"
+		d.fix = "add node capacity, or set priority so that less important resources stop first"
 	case slices.ContainsFunc(causes, sched.Cause.Failure):
-		d.fix = "let it run on another node, or let failures expire (failure-timeout) so that it is tried again"
+		d.fix = "allow the resource on another node, or set failure-timeout so that the cluster retries after its failures expire"
 	case has(report.CauseLocation), has(report.CauseClosed):
-		d.fix = "let it run on another node: a location constraint keeps it from the nodes that are left"
+		d.fix = "allow the resource on another node: a location constraint bans it from the remaining nodes"
 	case has(report.CauseTogether), has(report.CauseApart), has(report.CauseOrder):
-		d.fix = "repair what it depends on, or make the dependency optional (a score below INFINITY)"
+		d.fix = "fix the resource that it depends on, or make the constraint optional (a score below INFINITY)"
 	case has(report.CausePromotion):
-		d.fix = "let another instance be promoted: raise clone-max, or look why it has no promotion score"
+		d.fix = "allow another instance to be promoted: increase clone-max, or check why the other instances have no promotion score"
 	default:
-		d.fix = "see --explain for what the cluster decided"
+		d.fix = "run with --explain to see the cluster's decisions"
 	}
 }
 
@@ -163,11 +163,11 @@ func (st *stage) unwatched(v Service, res *sched.Result, d *Down) bool {
 	for _, at := range places(res.Status.Resources, v.ID) {
 		if r, ok := st.role(v, at); ok && !r && !st.unclean(res, at) {
 			d.kind = Unwatched
-			d.Why = fmt.Sprintf("its failure on %s went unnoticed: it has no recurring monitor", at)
-			d.fix = fmt.Sprintf("give %s a monitor: op monitor interval=10s", v.ID)
+			d.Why = fmt.Sprintf("its failure on %s was not detected because it has no recurring monitor", at)
+			d.fix = fmt.Sprintf("add a monitor operation to %s: op monitor interval=10s", v.ID)
 			if v.Monitored {
-				d.kind, d.Why = EndlessOutage, fmt.Sprintf("the cluster believes that %s still has it", at)
-				d.fix = "see --explain for what the cluster decided"
+				d.kind, d.Why = EndlessOutage, fmt.Sprintf("the cluster still considers it active on %s", at)
+				d.fix = "run with --explain to see the cluster's decisions"
 			}
 			return true
 		}
@@ -228,13 +228,13 @@ func (st *stage) unfenced(v Service, res *sched.Result, d *Down) bool {
 		covering := st.subject.covering(n.Name)
 		switch {
 		case len(st.subject.Devices) == 0:
-			d.Why = fmt.Sprintf("%s is lost and must be cut off first, but no fence device is configured", n.Name)
+			d.Why = fmt.Sprintf("%s is lost and must be fenced first, but no fence device is configured", n.Name)
 			d.fix = "configure a fence device for every node"
 		case len(covering) == 0:
-			d.Why = fmt.Sprintf("%s is lost and must be cut off first, but no fence device covers it", n.Name)
-			d.fix = fmt.Sprintf("configure a fence device whose pcmk_host_list has %s", n.Name)
+			d.Why = fmt.Sprintf("%s is lost and must be fenced first, but no fence device can fence it", n.Name)
+			d.fix = fmt.Sprintf("configure a fence device whose pcmk_host_list includes %s", n.Name)
 		default:
-			d.Why = fmt.Sprintf("%s is lost and must be cut off first, but %s could not do it", n.Name, names(covering))
+			d.Why = fmt.Sprintf("%s is lost and must be fenced first, but %s failed to fence it", n.Name, names(covering))
 			d.fix = secondWay
 		}
 		return true
@@ -264,16 +264,16 @@ func (st *stage) minority(res *sched.Result, d *Down) bool {
 			on++
 		}
 	}
-	d.Why = fmt.Sprintf("%d of %d nodes are left, which is no quorum (no-quorum-policy=%s)", on, len(st.subject.Nodes), st.subject.Policy)
+	d.Why = fmt.Sprintf("quorum is lost with %d of %d nodes remaining (no-quorum-policy=%s)", on, len(st.subject.Nodes), st.subject.Policy)
 	d.fix = "add a node or a quorum device, so that the loss of one node leaves a majority"
 	if lost := len(st.subject.Nodes) - on; lost > 1 {
 		d.fix = fmt.Sprintf("add nodes or a quorum device, so that the loss of %d nodes leaves a majority", lost)
 	}
 	switch {
 	case st.subject.Witness != "":
-		d.fix = "add nodes, so that the loss of so many leaves a majority, also without the witness"
+		d.fix = "add nodes, so that a majority remains after this failure even without the quorum device"
 	case len(st.subject.Nodes) == 2:
-		d.fix = "set two_node: 1 in the quorum section of corosync.conf, with fencing on"
+		d.fix = "set two_node: 1 in the quorum section of corosync.conf, and keep fencing enabled"
 	}
 	return true
 }
@@ -291,9 +291,9 @@ func (st *stage) follows(v Service, res *sched.Result, d *Down) bool {
 			continue
 		}
 		if st.blocked(o, res, &x) {
-			d.Why, d.fix = fmt.Sprintf("it depends on %s, and of that: %s", o.ID, x.Why), x.fix
+			d.Why, d.fix = fmt.Sprintf("it depends on %s, which is blocked: %s", o.ID, x.Why), x.fix
 			if !dependent {
-				d.Why = fmt.Sprintf("it cannot be started again before %s, which is with it in group %s, is stopped, and of that: %s", o.ID, v.Group, x.Why)
+				d.Why = fmt.Sprintf("it cannot restart until %s, also in group %s, has stopped, but that resource is blocked: %s", o.ID, v.Group, x.Why)
 			}
 			return true
 		}
@@ -312,10 +312,10 @@ func (st *stage) blocked(v Service, res *sched.Result, d *Down) bool {
 	if !find(res.Status.Resources) {
 		return false
 	}
-	d.Why = "it could not be stopped, so the cluster does not know whether it still runs and must leave it alone"
-	d.fix = "fencing would settle that: configure a fence device for every node and set stonith-enabled=true"
+	d.Why = "its stop operation failed, so the cluster cannot tell whether it is still running and does not recover it"
+	d.fix = "configure a fence device for every node and set stonith-enabled=true, so that the cluster can recover from a failed stop"
 	if st.subject.Fencing {
-		d.fix = "leave on-fail of its stop operation at fence"
+		d.fix = "use the default on-fail=fence for its stop operation"
 	}
 	return true
 }
@@ -333,14 +333,14 @@ func (p *performance) judge(r *Row) {
 	}
 	if v, n := p.restless(); v != "" {
 		r.add(Finding{Kind: Restless, Services: []string{v},
-			Why: fmt.Sprintf("it started and stopped %d times, and would have gone on", n),
-			Do:  "set migration-threshold, so that it moves to another node after some failures"})
+			Why: fmt.Sprintf("it started and stopped %d times and was still restarting when the simulation ended", n),
+			Do:  "set migration-threshold, so that it moves to another node after repeated failures"})
 	} else if !r.Settled && len(r.Findings) == 0 && len(r.Fenced) == 0 {
-		r.add(Finding{Kind: Restless, Why: "the cluster still had something to do when nothing changed any more", Do: "see --explain for what it tried"})
+		r.add(Finding{Kind: Restless, Why: "the cluster kept scheduling actions although nothing else was changing", Do: "run with --explain to see the actions"})
 	}
 	for _, f := range r.Fenced {
 		if (!f.OK || f.failing && !r.Settled) && !slices.ContainsFunc(r.Findings, func(x Finding) bool { return x.Kind == NotFenced }) {
-			r.add(Finding{Kind: NotFenced, Nodes: []string{f.Node}, Why: "no device could cut it off", Do: secondWay})
+			r.add(Finding{Kind: NotFenced, Nodes: []string{f.Node}, Why: "no fence device could fence it", Do: secondWay})
 		}
 	}
 	for _, d := range r.NotAgain {
@@ -359,7 +359,7 @@ func (p *performance) judge(r *Row) {
 }
 
 // secondWay is what to do about a fence device that is alone.
-const secondWay = "give it a second way: another fence device at level 2 of fencing_topology, or a watchdog (stonith-watchdog-timeout)"
+const secondWay = "add a fallback: another fence device at level 2 of fencing_topology, or a watchdog (stonith-watchdog-timeout)"
 
 // away is the longest outage of a service.
 func (r *Row) away(service string) Seconds {
@@ -404,10 +404,10 @@ func (f Finding) Subject() string {
 // looped is the finding that a node is fenced again and again.
 func (p *performance) looped(node string, n int) Finding {
 	f := Finding{Kind: FenceLoop, Nodes: []string{node}}
-	f.Why = fmt.Sprintf("it was fenced %d times: each time it came back, the same happened again", n)
-	f.Do = "let fencing switch off rather than reboot (stonith-action=off), or do not start the cluster at boot"
+	f.Why = fmt.Sprintf("it was fenced %d times: the same failure recurred each time it rebooted", n)
+	f.Do = "power nodes off instead of rebooting them (stonith-action=off), or do not start the cluster at boot"
 	if len(p.subject.Nodes) == 2 {
-		f.Do = "set wait_for_all: 1 (two_node implies it), so that a node that boots alone does not fence the other; " + f.Do
+		f.Do = "set wait_for_all: 1 (implied by two_node), so that a node that boots alone does not fence its peer; " + f.Do
 	}
 	return f
 }

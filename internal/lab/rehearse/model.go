@@ -99,7 +99,7 @@ func (s *stand) bundle(e *cib.Elem) *cib.Elem {
 // stands says aloud what is played in place of what.
 func (s *Subject) stands(by *stand) {
 	for _, b := range by.bundles {
-		s.assume("bundle %s is played as a clone of %s with %s; its containers start and stop with it, their addresses and ports are not played",
+		s.assume("bundle %s is simulated as a clone of %s with %s; its containers start and stop with it, and their addresses and ports are not simulated",
 			b.id, b.inside, number(b.replicas, "replica"))
 		s.contained = append(s.contained, b.inside)
 	}

@@ -147,9 +147,9 @@ func (p *performance) observe(c Case) *Row {
 
 // fault tells the case in words, with the names of who it was about.
 func (p *performance) fault(c Case) string {
-	text := strings.ReplaceAll(c.Text(), "the coordinator", "the coordinator ("+p.lead+")")
+	text := strings.ReplaceAll(c.Text(), "the DC", "the DC ("+p.lead+")")
 	if p.other != "" {
-		text = strings.Replace(text, "another service", p.other, 1)
+		text = strings.Replace(text, "another resource", p.other, 1)
 	}
 	return text
 }
@@ -239,7 +239,7 @@ func (p *performance) afterwards(r *Row) {
 		var d Down
 		if res != nil && p.owner(v.ID) != "" && p.blocked(v, res, &d) {
 			d.Service = v.ID
-			d.Why = "its stop failed, so the cluster leaves it alone: it runs on, but would not be started again"
+			d.Why = "its stop operation failed, so it is blocked: it is still running, but the cluster would not restart it"
 			r.NotAgain = append(r.NotAgain, d)
 		}
 	}

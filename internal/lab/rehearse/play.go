@@ -83,7 +83,7 @@ func (p *performance) disturb(c Case) {
 			return
 		}
 		p.other = v
-		p.tell("%s dies on %s", v, p.owner(v))
+		p.tell("%s fails on %s", v, p.owner(v))
 		p.crash(sim.Fault{Kind: sim.Crash, Resource: v, Node: p.owner(v)})
 	}
 	limit := max(p.until, p.Now+p.subject.Tolerance+3*p.subject.Token+5*time.Second)
@@ -146,7 +146,7 @@ func (p *performance) inject(f Fault) {
 	}
 	means := p.means(f)
 	if means == nil {
-		p.tell("%s: no node is left for this fault", f.Text())
+		p.tell("%s: skipped, because no node remains for this fault", f.Text())
 		return
 	}
 	p.tell("%s%s", f.Text(), where(f, means))
@@ -351,7 +351,7 @@ func (p *performance) repair() {
 		m.PowerOn()
 		m.StartDaemon()
 	}
-	p.tell("everything is repaired")
+	p.tell("all faults are repaired")
 	p.settle(repairLimit)
 }
 

@@ -120,15 +120,15 @@ const (
 // Findings lists the kinds of findings with what they mean.
 func Findings() [][2]string {
 	return [][2]string{
-		{DoubleOwner, "a service ran on more nodes at once than it may"},
-		{EndlessOutage, "a service does not come back while the fault lasts"},
-		{NeverRuns, "a service does not run even without a fault"},
-		{Unwatched, "a service died and nobody noticed"},
-		{NoRoom, "the nodes that are left have no room for a service"},
-		{FenceLoop, "a node is fenced again and again"},
-		{NotFenced, "a lost node could not be cut off"},
-		{NeedsOperator, "a service stays away even when the fault is repaired, until somebody cleans up"},
-		{Restless, "the cluster never comes to an end with it"},
+		{DoubleOwner, "a resource was active on more nodes than allowed"},
+		{EndlessOutage, "a resource does not recover while the fault lasts"},
+		{NeverRuns, "a resource does not run even without a fault"},
+		{Unwatched, "a resource failure was not detected"},
+		{NoRoom, "the remaining nodes do not have enough capacity for a resource"},
+		{FenceLoop, "a node is fenced repeatedly"},
+		{NotFenced, "a lost node could not be fenced"},
+		{NeedsOperator, "a resource stays down after the fault is repaired, until an operator cleans it up"},
+		{Restless, "the cluster never settles (transition loop)"},
 	}
 }
 

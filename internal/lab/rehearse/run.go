@@ -53,8 +53,8 @@ func Run(ctx context.Context, s *Subject, o Options) (*Report, error) {
 	if cases == nil {
 		faults, left := s.Unlike(s.Faults(), o.Alike)
 		if left > 0 {
-			rep.Skipped = append(rep.Skipped, fmt.Sprintf("%d faults were not played: each is of a service like %d others that were, with the same agent, "+
-				"operations, options and constraints (--alike 0 plays all)", left, o.Alike))
+			rep.Skipped = append(rep.Skipped, fmt.Sprintf("%d faults were skipped: each affects a resource equivalent to %d simulated ones, with the same agent, "+
+				"operations, options and constraints (use --alike 0 to simulate all)", left, o.Alike))
 		}
 		cases = Singles(faults, o.Phases)
 		if o.Pairs {
@@ -88,7 +88,7 @@ func Run(ctx context.Context, s *Subject, o Options) (*Report, error) {
 	}
 	long := s.chain()
 	if long > 1 && len(cases) > 1 {
-		rep.Skipped = append(rep.Skipped, fmt.Sprintf("a cluster of this size plays %d rows one after the other; played alone, a row may differ by seconds and by who coordinates", long))
+		rep.Skipped = append(rep.Skipped, fmt.Sprintf("at this cluster size, %d rows share one simulation; a row simulated alone may differ by a few seconds and in which node is DC", long))
 	}
 	var err error
 	if rep.AtRest, err = work(ctx, s, o, len(cases), long, play); err != nil {
@@ -166,9 +166,9 @@ func (rep *Report) conclude() {
 	}
 	switch {
 	case len(rep.AtRest) > 0 && len(rep.Rows) == 0:
-		rep.Skipped = append(rep.Skipped, "nothing runs even without a fault, so no fault was played")
+		rep.Skipped = append(rep.Skipped, "no resource runs even without a fault, so no faults were simulated")
 	case void > 0:
-		rep.Skipped = append(rep.Skipped, number(void, "row")+" could not be played: what the fault is about does not run")
+		rep.Skipped = append(rep.Skipped, number(void, "row")+" skipped: the affected resource is not running")
 	}
 }
 
@@ -223,7 +223,7 @@ func (rep *Report) sample(pairs []Case, o Options) []Case {
 	for i, k := range order {
 		out[i] = pairs[k]
 	}
-	rep.Skipped = append(rep.Skipped, fmt.Sprintf("%d of %d pairs of faults were drawn by seed %d; %d were not played (--budget 0 plays all)",
+	rep.Skipped = append(rep.Skipped, fmt.Sprintf("%d of %d fault pairs were sampled with seed %d; %d were skipped (use --budget 0 to simulate all)",
 		len(out), len(pairs), o.Seed, len(pairs)-len(out)))
 	return out
 }

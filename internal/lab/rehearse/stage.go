@@ -51,7 +51,8 @@ func newStage(s *Subject, seed uint64) (*stage, error) {
 	st := &stage{Cluster: cluster, subject: s}
 	st.Boot()
 	if !st.settle(formLimit) {
-		return nil, fmt.Errorf("the cluster does not come to rest within %v of starting, before any fault\n  remedy: look at it with \"mainstay simulate\"", formLimit)
+		return nil, fmt.Errorf("the cluster did not settle within %v of starting, before any fault was injected\n"+
+			"  remedy: inspect the configuration with \"mainstay simulate\"", formLimit)
 	}
 	st.rest = st.present()
 	st.epoch = st.config()

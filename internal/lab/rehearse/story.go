@@ -37,7 +37,7 @@ func changed(c sim.Change) string {
 	case sim.Promoted:
 		return fmt.Sprintf("%s is promoted on %s", c.Service, c.Machine)
 	}
-	return fmt.Sprintf("%s runs on %s", c.Service, c.Machine)
+	return fmt.Sprintf("%s is running on %s", c.Service, c.Machine)
 }
 
 func pressedText(f sim.Fencing) string {
@@ -111,7 +111,7 @@ func taskOf(e sim.Entry) string {
 
 // viewText tells of a new membership.
 func viewText(e sim.Entry) string {
-	text := fmt.Sprintf("in touch: %v", arg(e, "members"))
+	text := fmt.Sprintf("members: %v", arg(e, "members"))
 	if left := fmt.Sprint(arg(e, "left")); left != "" && left != "[]" {
 		text += "; lost: " + left
 	}
@@ -127,9 +127,9 @@ func operationText(e sim.Entry) string {
 		return ""
 	}
 	rsc, op := keyOf(e), taskOf(e)
-	text := fmt.Sprintf("%s: the %s of %s fails", e.Node, op, rsc)
+	text := fmt.Sprintf("%s: %s of %s fails", e.Node, op, rsc)
 	if rc := fmt.Sprint(arg(e, "rc")); rc == "7" {
-		text = fmt.Sprintf("%s: the %s of %s finds it stopped", e.Node, op, rsc)
+		text = fmt.Sprintf("%s: %s of %s returns \"not running\"", e.Node, op, rsc)
 	}
 	return text
 }
@@ -152,25 +152,25 @@ func (r *Row) Timeline() string {
 // Verdict tells in sentences what came of a row.
 func (r *Row) Verdict() string {
 	if !r.Played() {
-		return "nothing was played: what the fault is about does not run\n"
+		return "nothing was simulated: the affected resource is not running\n"
 	}
 	var b strings.Builder
 	for _, o := range r.Outages {
 		if !o.Lasts {
-			fmt.Fprintf(&b, "%s was away for %s\n", o.Service, o.Long)
+			fmt.Fprintf(&b, "%s was down for %s\n", o.Service, o.Long)
 		}
 	}
 	for _, m := range r.Moved {
 		fmt.Fprintf(&b, "%s moved from %s to %s\n", m.Service, m.From, m.To)
 	}
 	for _, d := range r.Down {
-		fmt.Fprintf(&b, "%s did not come back: %s\n", d.Service, d.Why)
+		fmt.Fprintf(&b, "%s did not recover: %s\n", d.Service, d.Why)
 	}
 	for _, f := range r.Findings {
-		fmt.Fprintf(&b, "RED  %s: %s\n     why: %s\n     do:  %s\n", f.Kind, f.about(), f.Why, f.Do)
+		fmt.Fprintf(&b, "RED  %s: %s\n     why: %s\n     fix: %s\n", f.Kind, f.about(), f.Why, f.Do)
 	}
 	if b.Len() == 0 {
-		return "no service noticed\n"
+		return "no resource was affected\n"
 	}
 	return b.String()
 }

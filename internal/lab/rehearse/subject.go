@@ -81,14 +81,14 @@ func NewSubject(root *cib.Elem, m Machines) (*Subject, error) {
 	s.inventory()
 	s.tickets(m.Tickets)
 	if len(s.Services) == 0 {
-		return nil, errors.New("the configuration has no resources, so there is nothing to rehearse")
+		return nil, errors.New("nothing to rehearse: the configuration has no resources")
 	}
 	s.timings(root)
 	if ids := s.failing(root); len(ids) > 0 {
-		s.assume("%s failed on record; it is played as if the cause were repaired", counted(ids))
+		s.assume("the recorded failures of %s are ignored, as if their cause had been fixed", counted(ids))
 	}
 	if m.Boot == 0 && s.Fencing && len(s.Devices) > 0 {
-		s.assume("a node that is fenced is back after %v; --boot says otherwise", s.Boot)
+		s.assume("a fenced node reboots in %v; use --boot to change this", s.Boot)
 	}
 	return s, nil
 }
@@ -102,7 +102,7 @@ func (s *Subject) machines(root *cib.Elem, m Machines) error {
 	text := m.Conf
 	if text == nil {
 		text = slices.Concat([]byte(assumedTotem), assumedQuorum(names), assumedNodelist(names, ids, assumedLinks))
-		s.assume("%d links join the nodes, the stall tolerance is the default%s; --conf FILE takes your corosync.conf", assumedLinks, twoNodeText(len(names)))
+		s.assume("%d links connect the nodes, the stall tolerance is the default%s; use --conf FILE to load your corosync.conf", assumedLinks, twoNodeText(len(names)))
 	}
 	file := cmp.Or(m.File, "corosync.conf")
 	c, problems := conf.Parse(text, file)
@@ -127,7 +127,7 @@ func (s *Subject) machines(root *cib.Elem, m Machines) error {
 		}
 	}
 	if len(s.Nodes) < 2 {
-		return fmt.Errorf("%d node cannot take over from another\n  remedy: name at least two nodes with --nodes", len(s.Nodes))
+		return fmt.Errorf("cannot simulate failover with %d node\n  remedy: specify at least two nodes with --nodes", len(s.Nodes))
 	}
 	return nil
 }
@@ -149,7 +149,7 @@ func (s *Subject) named(root *cib.Elem) (names []string, ids map[string]int) {
 		return names, ids
 	}
 	if names = mentioned(root); len(names) > 1 {
-		s.assume("the nodes are those that the configuration mentions: %s", strings.Join(names, ", "))
+		s.assume("the nodes are those mentioned in the configuration: %s", strings.Join(names, ", "))
 		return names, ids
 	}
 	for i := 1; len(names) < assumedNodes; i++ {
@@ -157,7 +157,7 @@ func (s *Subject) named(root *cib.Elem) (names []string, ids map[string]int) {
 			names = append(names, n)
 		}
 	}
-	s.assume("the configuration names no nodes; it is played on %d, --nodes says otherwise", assumedNodes)
+	s.assume("the configuration names no nodes, so %d are simulated; use --nodes to change this", assumedNodes)
 	return names, ids
 }
 
@@ -258,7 +258,7 @@ func (s *Subject) bare(root *cib.Elem) *cib.Elem {
 		case k.Get("type") == "remote":
 			kept = append(kept, k)
 		case k.Name() == "node":
-			s.assume("%s is in the CIB but not in the nodelist; it is left out", k.Get("uname"))
+			s.assume("%s is ignored because it is in the CIB but not in the nodelist", k.Get("uname"))
 		}
 	}
 	config = config.Put(cib.New("nodes").WithKids(kept))

@@ -10,7 +10,7 @@ import (
 // kind and reason once with the rows that show it.
 func (rep *Report) Table() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%d nodes (%s), %s, seed %d\n", len(rep.Nodes), strings.Join(rep.Nodes, ", "), number(rep.Services, "service"), rep.Seed)
+	fmt.Fprintf(&b, "%d nodes (%s), %s, seed %d\n", len(rep.Nodes), strings.Join(rep.Nodes, ", "), number(rep.Services, "resource"), rep.Seed)
 	for _, a := range rep.Assumed {
 		fmt.Fprintf(&b, "assumed: %s\n", a)
 	}
@@ -25,7 +25,7 @@ func (rep *Report) Table() string {
 
 // columns of the table.
 func columns() []string {
-	return []string{"", "FAULT", "STOPPED", "MOVED", "LONGEST OUTAGE", "FENCED", "DID NOT COME BACK", "FINDINGS"}
+	return []string{"", "FAULT", "STOPPED", "MOVED", "LONGEST OUTAGE", "FENCED", "NOT RECOVERED", "FINDINGS"}
 }
 
 func (rep *Report) rows(b *strings.Builder) {
@@ -100,7 +100,7 @@ func outageText(list []Outage) string {
 	text := list[0].Service + " " + list[0].Long.String()
 	for _, o := range list {
 		if o.Lasts {
-			return o.Service + " for good"
+			return o.Service + " indefinitely"
 		}
 	}
 	return text
@@ -178,9 +178,9 @@ func (rep *Report) findings(b *strings.Builder) {
 	for _, g := range list {
 		fmt.Fprintf(b, "RED  %s: %s\n     why: %s\n", strings.Join(g.kinds, ", "), g.about(), g.whys[0])
 		if n := len(g.whys) - 1; n > 0 {
-			fmt.Fprintf(b, "          (that is %s; %d more alike)\n", g.rows[0], n)
+			fmt.Fprintf(b, "          (in row %s; %d more are similar)\n", g.rows[0], n)
 		}
-		fmt.Fprintf(b, "     do:  %s\n     in:  %s\n", g.Do, counted(g.rows))
+		fmt.Fprintf(b, "     fix: %s\n     in:  %s\n", g.Do, counted(g.rows))
 	}
 	if len(list) > 0 {
 		b.WriteString("\n")
@@ -215,10 +215,10 @@ func (rep *Report) summary() string {
 	}
 	text := ""
 	if n := len(rep.Rows) - count[Void]; n > 0 {
-		text = fmt.Sprintf("%s: %d ok, %d in which a service or an instance was away for a while, %d red\n", number(n, "row"), count[Green], count[Yellow], count[Red])
+		text = fmt.Sprintf("%s: %d ok, %d with a temporary outage of a resource or instance, %d red\n", number(n, "row"), count[Green], count[Yellow], count[Red])
 	}
 	if slices.ContainsFunc(rep.Rows, func(r *Row) bool { return len(r.Outages) > 0 }) {
-		text += "an outage that a monitor has to find counts from the monitor before: the worst case\n"
+		text += "outages detected by a monitor are worst-case values, measured from the previous monitor run\n"
 	}
 	for _, t := range rep.Skipped {
 		text += t + "\n"

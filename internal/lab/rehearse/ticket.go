@@ -28,7 +28,7 @@ func (s *Subject) tickets(conf *ticket.Config) {
 	if len(s.Tickets) == 0 {
 		return
 	}
-	s.assume("this site has the tickets that its services need (%s), and the other sites are like it", strings.Join(s.Tickets, ", "))
+	s.assume("this site holds the tickets that its resources require (%s), and the other sites are configured identically", strings.Join(s.Tickets, ", "))
 	usual, err := ticket.ParseConf("booth", "site = 192.0.2.1\nticket = usual\n")
 	if err != nil {
 		panic("rehearse: " + err.Error())
@@ -46,7 +46,7 @@ func (s *Subject) tickets(conf *ticket.Config) {
 	}
 	if len(guessed) > 0 {
 		_, most := usual.Tickets[0].Takeover()
-		s.assume("the tickets of a lost site are taken over after %v, as usual; --tickets FILE takes your booth.conf (%s)", most, strings.Join(guessed, ", "))
+		s.assume("the tickets of a lost site fail over after the default of %v; use --tickets FILE to load your booth.conf (%s)", most, strings.Join(guessed, ", "))
 	}
 }
 
@@ -113,13 +113,13 @@ func (p *performance) handOver(f Fault) {
 	p.tell("%s", f.Text())
 	if f.Kind == Site {
 		p.lease = p.subject.takeover[f.On]
-		p.tell("this site has the ticket after at most %v, which count, though the story goes on at once", p.lease)
+		p.tell("this site acquires the ticket within %v; the wait counts towards the outage but is skipped in this timeline", p.lease)
 		p.give(f.On, true)
 		return
 	}
 	p.give(f.On, false)
 	p.leftOver(f.On)
-	p.tell("what needed it has stopped; the other site gets the ticket, and starts as this one would")
+	p.tell("the dependent resources have stopped; the other site acquires the ticket and is assumed to start them as this site would")
 	p.give(f.On, true)
 }
 
@@ -133,7 +133,7 @@ func (p *performance) leftOver(t string) {
 			tied := slices.Contains([]string{v.ID, v.Clone, v.Group}, d.Resource)
 			if at := p.owner(v.ID); tied && at != "" && (!d.PromotedOnly || p.Agents.Role(v.ID, at) == sim.Promoted) {
 				p.runsOn = append(p.runsOn, Finding{Kind: DoubleOwner, Services: []string{v.ID}, Nodes: []string{at, "the other site"}, Lasts: true,
-					Why: fmt.Sprintf("loss-policy=%s lets it run on when ticket %s has gone to another site, which starts it, too", d.LossPolicy, t),
+					Why: fmt.Sprintf("loss-policy=%s keeps the resource running after ticket %s has moved to another site, which also starts it", d.LossPolicy, t),
 					Do:  "set loss-policy to stop, demote or fence"})
 			}
 		}

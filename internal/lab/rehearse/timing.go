@@ -43,11 +43,11 @@ func (s *Subject) timings(root *cib.Elem) {
 	}
 	switch {
 	case told == 0:
-		s.assume("operations take as long as is usual for their agents; a CIB with history (cibadmin --query) tells how long they take here")
+		s.assume("operations take the typical time for their agents; use a CIB with operation history (cibadmin --query) for measured times")
 	case assumed > 0:
-		s.assume("operations take as long as the history of %s records; for %d without one, and for operations that never ran, as long as is usual for their agents", number(told, "service"), assumed)
+		s.assume("operation times come from the history of %s; typical times are used for %d without history and for operations that never ran", number(told, "resource"), assumed)
 	default:
-		s.assume("operations take as long as the history records; those that never ran, as long as is usual for their agents")
+		s.assume("operation times come from the history; typical times are used for operations that never ran")
 	}
 }
 

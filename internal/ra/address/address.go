@@ -123,7 +123,7 @@ func failed(format string, args ...any) error {
 	return &failure{code: agent.GenericError, why: fmt.Sprintf(format, args...)}
 }
 
-var errUnexpectedAssignment = errors.New("the address is present with another interface, prefix length or label")
+var errUnexpectedAssignment = errors.New("the address is already assigned with a different interface, prefix length or label")
 
 func wrong(format string, args ...any) error {
 	return &failure{code: agent.NotConfigured, why: fmt.Sprintf(format, args...)}
@@ -146,7 +146,7 @@ func (a *Agent) start(ctx context.Context, s settings) error {
 		return err
 	}
 	if at.link.Attrs().EncapType == "infiniband" {
-		return errors.New("announcements on InfiniBand need the installed agent")
+		return errors.New("announcing an address on InfiniBand requires the installed IPaddr2 agent")
 	}
 	if at.link.Attrs().Flags&unix.IFF_UP == 0 {
 		if err := netlink.LinkSetUp(at.link); err != nil {
@@ -184,7 +184,7 @@ func (a *Agent) monitor(ctx context.Context, s settings, needCarrier bool) error
 	case have == nil:
 		return &failure{code: agent.NotRunning}
 	case have.Flags&unix.IFA_F_DADFAILED != 0:
-		return failed("another machine of the network has %s already", s.ip)
+		return failed("address %s is already in use by another machine on the network", s.ip)
 	case !needCarrier && !have.expected:
 		return nil // it answers on this node, so it must be stopped here before it starts elsewhere
 	case !have.expected:

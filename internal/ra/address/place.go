@@ -27,7 +27,7 @@ func (s settings) namedLink() (netlink.Link, error) {
 	link, err := netlink.LinkByName(s.nic)
 	if errors.As(err, new(netlink.LinkNotFoundError)) {
 		// The agent calls this a wrong configuration, which bars the address from all nodes.
-		return nil, &failure{code: agent.NotInstalled, why: fmt.Sprintf("there is no interface %s here; \"ip link\" lists those that there are", s.nic)}
+		return nil, &failure{code: agent.NotInstalled, why: fmt.Sprintf("interface %s not found; list the interfaces with \"ip link\"", s.nic)}
 	}
 	return link, err
 }
@@ -38,7 +38,7 @@ func (s settings) choose() (place, error) {
 	at := place{bits: s.bits}
 	switch {
 	case s.nic == "" && s.ip.IsLinkLocalUnicast():
-		return at, wrong("%s can be on any interface: set nic", s.ip)
+		return at, wrong("nic is required for the link-local address %s", s.ip)
 	case s.nic != "":
 		link, err := s.namedLink()
 		if err != nil {
@@ -48,7 +48,7 @@ func (s settings) choose() (place, error) {
 	}
 	routes, err := consistentDump(netlink.RouteList, at.link, s.family())
 	if err != nil {
-		return at, fmt.Errorf("this machine's routes cannot be listed: %w", err)
+		return at, fmt.Errorf("cannot list routes: %w", err)
 	}
 	var best *netlink.Route
 	for i, r := range routes {
@@ -66,7 +66,7 @@ func (s settings) choose() (place, error) {
 		return at, nil
 	case at.link == nil:
 		if at.link, err = netlink.LinkByIndex(best.LinkIndex); err != nil {
-			return at, fmt.Errorf("the interface for %s is gone: %w", s.ip, err)
+			return at, fmt.Errorf("the interface for %s no longer exists: %w", s.ip, err)
 		}
 	}
 	at.metric = best.Priority
@@ -92,13 +92,13 @@ func last(n *net.IPNet) netip.Addr {
 
 // nowhere is the error that nothing says where an address belongs.
 func (s settings) nowhere() error {
-	where := "no interface"
+	where := "no interface is"
 	if s.nic != "" {
 		where = s.nic + " is not"
 	} else {
 		where += " is"
 	}
-	return failed("%s connected to a network with %s: give one an address there, or set nic and cidr_netmask", where, s.ip)
+	return failed("%s connected to a network that contains %s; assign an address in that network, or set nic and cidr_netmask", where, s.ip)
 }
 
 // address returns the netlink form of an IPv4 address.
@@ -140,15 +140,15 @@ func (s settings) unique(ctx context.Context) error {
 		case err != nil:
 			return err
 		case have == nil:
-			return fmt.Errorf("%s vanished from its interface", s.ip)
+			return fmt.Errorf("%s disappeared from its interface", s.ip)
 		case have.Flags&unix.IFA_F_DADFAILED != 0:
-			return failed("another machine of the network has %s already", s.ip)
+			return failed("address %s is already in use by another machine on the network", s.ip)
 		case have.Flags&unix.IFA_F_TENTATIVE == 0:
 			return nil
 		}
 		select {
 		case <-ctx.Done():
-			return failed("the kernel still looks whether another machine has %s; nodad=true goes without", s.ip)
+			return failed("duplicate address detection for %s did not finish in time; set nodad=true to skip it", s.ip)
 		case <-tick.C:
 		}
 	}

@@ -41,11 +41,11 @@ func parse(params []cib.Attr) (settings, error) {
 		given[p.Name] = strings.TrimSpace(p.Value)
 	}
 	if given["ip"] == "" {
-		return s, wrong("the parameter ip is missing")
+		return s, wrong("parameter ip is required")
 	}
 	ip, err := netip.ParseAddr(given["ip"])
 	if err != nil || ip.Zone() != "" {
-		return s, impossible("ip=%s is no address; a network goes into cidr_netmask, an interface into nic", given["ip"])
+		return s, impossible("invalid ip=%s: expected an IP address; put the prefix length in cidr_netmask and the interface in nic", given["ip"])
 	}
 	s.ip = ip.Unmap()
 	s.nic, s.label, _ = strings.Cut(given["nic"], ":")
@@ -53,14 +53,14 @@ func parse(params []cib.Attr) (settings, error) {
 		s.label = given["iflabel"]
 	}
 	if name := s.nic + ":" + s.label; s.label != "" && s.ip.Is4() && len(name) >= unix.IFNAMSIZ {
-		return s, wrong("the label %s is too long: interface, colon and label have %d characters at most", name, unix.IFNAMSIZ-1)
+		return s, wrong("label %s is too long: INTERFACE:LABEL is limited to %d characters", name, unix.IFNAMSIZ-1)
 	}
 	if s.bits, err = netmask(given["cidr_netmask"], s.ip); err != nil {
 		return s, err
 	}
 	s.broadcast = given["broadcast"]
 	if b := net.ParseIP(s.broadcast); s.broadcast != "" && s.broadcast != "+" && s.broadcast != "-" && b.To4() == nil {
-		return s, impossible("broadcast=%s is neither an IPv4 address nor + or -", s.broadcast)
+		return s, impossible("invalid broadcast=%s: expected an IPv4 address, + or -", s.broadcast)
 	}
 	s.nodad, s.noprefixroute = agent.IsTrue(given["nodad"]), agent.IsTrue(given["noprefixroute"])
 	s.checkLink, s.useAddrLabel = agent.IsTrue(cmp.Or(given["check_link_status"], "true")), agent.IsTrue(cmp.Or(given["lvs_ipv6_addrlabel"], "true"))
@@ -76,7 +76,7 @@ func parse(params []cib.Attr) (settings, error) {
 			continue
 		}
 		if *n.into, err = strconv.Atoi(text); err != nil || *n.into < 0 {
-			return s, wrong("%s=%s is not a number from 0 on", n.name, text)
+			return s, wrong("invalid %s=%s: expected a non-negative integer", n.name, text)
 		}
 	}
 	s.interval = time.Duration(interval) * time.Millisecond
@@ -95,7 +95,7 @@ func netmask(text string, ip netip.Addr) (int, error) {
 	}
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 1 || n > ip.BitLen() {
-		return 0, impossible("cidr_netmask=%s is not a number from 1 to %d", text, ip.BitLen())
+		return 0, impossible("invalid cidr_netmask=%s: expected a number from 1 to %d", text, ip.BitLen())
 	}
 	return n, nil
 }

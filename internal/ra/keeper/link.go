@@ -99,7 +99,7 @@ func (l *link) look(ctx context.Context) colo.View {
 func (l *link) fine(err error) bool {
 	if err != nil && err.Error() != l.problem {
 		l.problem = err.Error()
-		l.log.Warn("the cluster cannot be asked", "error", err)
+		l.log.Warn("cannot query the cluster", "error", err)
 	}
 	return err == nil
 }
@@ -117,7 +117,7 @@ func (l *link) post(ctx context.Context, e colo.Effect) error {
 		}
 		edit, ok := e.(colo.Write).Edit(root, l.resource)
 		if !ok {
-			return errors.New("another host has changed the record of the pair")
+			return errors.New("another host has changed the state record of the COLO pair")
 		}
 		// Other pairs write too, most of all when a host has died.
 		if _, err = l.cluster.Edit(ctx, edit.Edits, edit.Base); !ops.IsStale(err) {

@@ -56,7 +56,7 @@ func serve(ctx context.Context, l net.Listener, questions chan<- question) {
 func Ask(ctx context.Context, dir string, request colo.Request) (colo.Health, error) {
 	conn, err := new(net.Dialer).DialContext(ctx, "unix", socket(dir))
 	if err != nil {
-		return colo.Health{}, fmt.Errorf("the guest's keeper does not answer: %w", err)
+		return colo.Health{}, fmt.Errorf("the guest's supervisor process is not responding: %w", err)
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
@@ -66,7 +66,7 @@ func Ask(ctx context.Context, dir string, request colo.Request) (colo.Health, er
 	}
 	switch {
 	case err != nil:
-		return r.Health, fmt.Errorf("the guest's keeper does not answer: %w", cmp.Or(ctx.Err(), err))
+		return r.Health, fmt.Errorf("the guest's supervisor process is not responding: %w", cmp.Or(ctx.Err(), err))
 	case r.Refusal != "":
 		return r.Health, errors.New(r.Refusal)
 	}

@@ -47,7 +47,7 @@ func (c *Cloud) Evacuate(ctx context.Context, h Host, since time.Time) (Progress
 	}
 	list, err := servers.ExtractServers(pages)
 	if err != nil {
-		return Progress{}, fmt.Errorf("list of the instances of %s: %w", h.Name, err)
+		return Progress{}, fmt.Errorf("parse the instance list of %s: %w", h.Name, err)
 	}
 	if len(list) == 0 {
 		return Progress{}, nil
@@ -114,13 +114,13 @@ func sort(list []servers.Server, chosen choice, since, now time.Time) (move []se
 			p.Under++
 		case !chosen.has(s): // as its owner wants it
 		case dropped && (s.VmState == "stopped" || now.Sub(since) > enough): // a reset would have a stopped one started
-			p.leave(s, "Nova does not go on with its evacuation")
+			p.leave(s, "its evacuation has stalled in Nova")
 		case s.VmState == "stopped" && properties(s)[Tolerance] != nil:
 			// A pair runs it. Nova would boot a fresh copy with the pair's addresses, and stop it only then.
 		case !slices.Contains([]string{"active", "stopped", "error"}, s.VmState):
-			p.leave(s, "Nova does not evacuate what is "+s.VmState)
+			p.leave(s, "Nova cannot evacuate an instance in state "+s.VmState)
 		case tried && now.Sub(since) > enough:
-			p.leave(s, "Nova found no place for it")
+			p.leave(s, "Nova found no host for it")
 		case tried && now.Sub(s.Updated) < again:
 			p.Under++
 		default:
@@ -148,12 +148,12 @@ func (c *Cloud) choice(ctx context.Context) (choice, error) {
 	}
 	kinds, err := flavors.ExtractFlavors(pages)
 	if err != nil {
-		return out, fmt.Errorf("list of flavors: %w", err)
+		return out, fmt.Errorf("parse the flavor list: %w", err)
 	}
 	out.flavors = slices.ContainsFunc(kinds, func(f flavors.Flavor) bool { return strings.EqualFold(f.ExtraSpecs[Evacuable], "true") })
 	glance, err := openstack.NewImageV2(c.client, c.where)
 	if err != nil {
-		return out, fmt.Errorf("find Glance in the catalogue: %w", plain(err))
+		return out, fmt.Errorf("find Glance in the service catalog: %w", plain(err))
 	}
 	pages, err = images.List(glance, images.ListOpts{Tags: []string{Evacuable}}).AllPages(ctx)
 	if err != nil {
@@ -161,7 +161,7 @@ func (c *Cloud) choice(ctx context.Context) (choice, error) {
 	}
 	marked, err := images.ExtractImages(pages)
 	if err != nil {
-		return out, fmt.Errorf("list of images: %w", err)
+		return out, fmt.Errorf("parse the image list: %w", err)
 	}
 	for _, i := range marked {
 		out.images = append(out.images, i.ID)

@@ -43,7 +43,7 @@ type Cloud struct {
 func Open(ctx context.Context, a Account) (*Cloud, error) {
 	client, err := openstack.NewClient(a.URL)
 	if err != nil {
-		return nil, fmt.Errorf("address of Keystone: %w", err)
+		return nil, fmt.Errorf("invalid Keystone URL: %w", err)
 	}
 	if a.Insecure {
 		transport := http.DefaultTransport.(*http.Transport).Clone()
@@ -55,7 +55,7 @@ func Open(ctx context.Context, a Account) (*Cloud, error) {
 		Scope: &gophercloud.AuthScope{ProjectName: a.Project, DomainName: a.ProjectDomain},
 	}, gophercloud.EndpointOpts{})
 	if gophercloud.ResponseCodeIs(err, http.StatusUnauthorized) {
-		return nil, fmt.Errorf("Keystone at %s does not let %s into project %s: user, password or project is wrong", a.URL, a.User, a.Project)
+		return nil, fmt.Errorf("Keystone at %s rejected user %s for project %s: check the user name, password and project", a.URL, a.User, a.Project)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("log in: %w", plain(err))
@@ -63,7 +63,7 @@ func Open(ctx context.Context, a Account) (*Cloud, error) {
 	c := &Cloud{client: client, where: gophercloud.EndpointOpts{
 		Region: a.Region, Availability: gophercloud.Availability(strings.TrimSuffix(a.Endpoint, "URL"))}}
 	if c.compute, err = openstack.NewComputeV2(client, c.where); err != nil {
-		return nil, fmt.Errorf("find Nova in the catalogue: %w", plain(err))
+		return nil, fmt.Errorf("find Nova in the service catalog: %w", plain(err))
 	}
 	c.compute.Microversion = microversion
 	return c, nil
@@ -75,11 +75,11 @@ func plain(err error) error {
 	if !errors.As(err, &code) {
 		var where *url.Error
 		if errors.As(err, &where) {
-			return fmt.Errorf("%s does not answer: %w", where.URL, where.Err)
+			return fmt.Errorf("%s is not responding: %w", where.URL, where.Err)
 		}
 		return err
 	}
-	return fmt.Errorf("%s answers %d: %s", code.URL, code.Actual, faultMessage(code))
+	return fmt.Errorf("%s returned %d: %s", code.URL, code.Actual, faultMessage(code))
 }
 
 // faultMessage returns the message of an OpenStack error response, or else the status text.
@@ -112,7 +112,7 @@ func (c *Cloud) Hosts(ctx context.Context) ([]Host, error) {
 	}
 	list, err := services.ExtractServices(pages)
 	if err != nil {
-		return nil, fmt.Errorf("list of compute hosts: %w", err)
+		return nil, fmt.Errorf("parse the compute host list: %w", err)
 	}
 	var out []Host
 	for _, s := range list {
@@ -142,7 +142,7 @@ func (o off) ToServiceUpdateMap() (map[string]any, error) {
 // SetOff tells Nova whether a host is off. No instance is started on one that is.
 func (c *Cloud) SetOff(ctx context.Context, h Host, is bool) error {
 	if err := services.Update(ctx, c.compute, h.id, off(is)).Err; err != nil {
-		return fmt.Errorf("tell Nova whether %s is off: %w", h.Name, plain(err))
+		return fmt.Errorf("set forced_down for %s in Nova: %w", h.Name, plain(err))
 	}
 	return nil
 }

@@ -49,7 +49,7 @@ func (c *Cloud) Tolerant(ctx context.Context) ([]Tolerant, error) {
 	}
 	var list []listed
 	if err := servers.ExtractServersInto(pages, &list); err != nil {
-		return nil, fmt.Errorf("list of instances: %w", err)
+		return nil, fmt.Errorf("parse the instance list: %w", err)
 	}
 	var out []Tolerant
 	for _, s := range list {

@@ -20,7 +20,7 @@ func (f *Front) annotate(r *http.Response) error {
 	}
 	root, err := f.cluster.CIB(r.Request.Context())
 	if err != nil {
-		f.log.Warn("The cluster cannot be asked", "error", err)
+		f.log.Warn("cannot query the cluster", "error", err)
 		return nil
 	}
 	body, err := io.ReadAll(r.Body)

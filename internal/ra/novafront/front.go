@@ -66,7 +66,7 @@ func (f *Front) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxAction))
 	if err != nil {
-		f.refuse(w, &fault{http.StatusBadRequest, "The request cannot be read: " + err.Error()})
+		f.refuse(w, &fault{http.StatusBadRequest, "Cannot read the request: " + err.Error()})
 		return
 	}
 	r.Body = io.NopCloser(bytes.NewReader(body))
@@ -107,7 +107,7 @@ func (f *Front) lookUp(ctx context.Context, token, path string) (instance, *faul
 	var shown struct{ Server instance }
 	refusal := f.get(ctx, "Nova", f.nova.JoinPath((&url.URL{Path: path}).EscapedPath()), token, &shown)
 	if refusal == nil && shown.Server.ID == "" {
-		refusal = f.silent("Nova", fmt.Errorf("the response for %q has no instance", path))
+		refusal = f.silent("Nova", fmt.Errorf("the response for %q contains no instance", path))
 	}
 	return shown.Server, refusal
 }
@@ -134,7 +134,7 @@ func (f *Front) failover(ctx context.Context, token, path string) *fault {
 	case v.Record.Primary == "":
 		return &fault{http.StatusBadRequest, fmt.Sprintf("Instance %s is not fault-tolerant. Its flavor needs the property ft:enabled.", server.ID)}
 	case !v.Heir():
-		return &fault{http.StatusNotFound, fmt.Sprintf("Instance %s has no secondary at present. Try again when its ft_status is primary.", server.ID)}
+		return &fault{http.StatusNotFound, fmt.Sprintf("Instance %s currently has no secondary. Try again when its ft_status is primary.", server.ID)}
 	}
 	if edits := colo.Failover(root, resource, v.Record); edits != nil {
 		if _, err := f.cluster.Edit(ctx, edits, nil); err != nil {
@@ -163,7 +163,7 @@ func (f *Front) authorize(ctx context.Context, token string, server instance) (u
 		return slices.ContainsFunc(t.Roles, func(r named) bool { return strings.EqualFold(r.Name, role) })
 	}
 	if t.Project.ID == "" || !has("admin") && !(has("member") && t.Project.ID == server.Project) {
-		return "", &fault{http.StatusForbidden, "A failover needs the role admin, or the role member in the instance's project."}
+		return "", &fault{http.StatusForbidden, "Failover requires the admin role, or the member role in the instance's project."}
 	}
 	return t.User.Name, nil
 }
@@ -193,7 +193,7 @@ func (f *Front) guard(ctx context.Context, token, path string, action map[string
 	case err != nil || unpaired(server.ID):
 		return nil
 	}
-	return &fault{http.StatusConflict, fmt.Sprintf("Instance %s runs on a pair of hosts. It can be failed over, locked and deleted.", server.ID)}
+	return &fault{http.StatusConflict, fmt.Sprintf("Instance %s is fault-tolerant and runs on two hosts. Only failover, lock and delete are supported.", server.ID)}
 }
 
 // get asks a service with the caller's token. Keystone reads it from the second header.
@@ -213,9 +213,9 @@ func (f *Front) get(ctx context.Context, who string, at *url.URL, token string, 
 	case http.StatusOK:
 		err = json.NewDecoder(got.Body).Decode(answer)
 	case http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound:
-		return &fault{got.StatusCode, fmt.Sprintf("%s answers %s for %s.", who, got.Status, at.Path)}
+		return &fault{got.StatusCode, fmt.Sprintf("%s returned %s for %s.", who, got.Status, at.Path)}
 	default:
-		err = fmt.Errorf("%s answers %s", at, got.Status)
+		err = fmt.Errorf("%s returned %s", at, got.Status)
 	}
 	if err != nil {
 		return f.silent(who, err)
@@ -231,8 +231,8 @@ type fault struct {
 
 // silent logs why somebody could not be asked, which is not the caller's business.
 func (f *Front) silent(who string, err error) *fault {
-	f.log.Warn(who+" cannot be asked", "error", err)
-	return &fault{http.StatusServiceUnavailable, who + " cannot be asked at present. Try again later."}
+	f.log.Warn(who+" is unavailable", "error", err)
+	return &fault{http.StatusServiceUnavailable, who + " is currently unavailable. Try again later."}
 }
 
 // refuse answers in Nova's form.

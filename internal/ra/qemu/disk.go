@@ -30,7 +30,7 @@ func (c Config) Import(ctx context.Context, image, format string) error {
 	}
 	if format == "" {
 		if format, err = imageFormat(image); err != nil {
-			return fmt.Errorf("the format of %s is unknown: %w; set image_format", image, err)
+			return fmt.Errorf("cannot determine the format of %s: %w; set image_format", image, err)
 		}
 	}
 	if err := os.MkdirAll(filepath.Dir(c.Disk), 0o700); err != nil {
@@ -59,7 +59,7 @@ func (c Config) makeCopy(ctx context.Context, size uint64) error {
 
 func makeImage(ctx context.Context, file string, args ...string) error {
 	if out, err := exec.CommandContext(ctx, "qemu-img", args...).CombinedOutput(); err != nil {
-		return fmt.Errorf("make %s: %w: %s", file, err, strings.TrimSpace(string(out)))
+		return fmt.Errorf("create %s: %w: %s", file, err, strings.TrimSpace(string(out)))
 	}
 	return nil
 }

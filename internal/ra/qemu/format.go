@@ -58,13 +58,13 @@ func selfContainedFormat(image string) (string, error) {
 	defer f.Close()
 	var header [featuresAt + 8]byte
 	if _, err := io.ReadFull(f, header[:]); err != nil {
-		return "", fmt.Errorf("read its header: %w", err)
+		return "", fmt.Errorf("read the image header: %w", err)
 	}
 	switch field := binary.BigEndian.Uint64; {
 	case string(header[:4]) != "QFI\xfb":
 		return "raw", nil
 	case field(header[backingFileAt:]) != 0, field(header[featuresAt:])&externalDataFile != 0:
-		return "", errors.New("it has a qcow2 header that refers to other files")
+		return "", errors.New("the qcow2 header refers to other files")
 	}
 	return "qcow2", nil
 }

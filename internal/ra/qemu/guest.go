@@ -59,7 +59,7 @@ type Guest struct {
 func (g *Guest) Do(ctx context.Context, d colo.Do) (done colo.Done) {
 	if d.Op != colo.Protect && d.Op != colo.Shutdown { // they take as long as the guest is large
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeoutCause(ctx, 6*g.Patience, errors.New("QEMU does not answer"))
+		ctx, cancel = context.WithTimeoutCause(ctx, 6*g.Patience, errors.New("QEMU is not responding"))
 		defer cancel()
 	}
 	switch d.Op {
@@ -134,7 +134,7 @@ func (g *Guest) watch(ctx context.Context, p *process) string {
 		ping, cancel := context.WithTimeout(ctx, g.Patience)
 		err := p.urgent(ping, command{name: "query-yank"}, nil)
 		if cancel(); errors.Is(err, context.DeadlineExceeded) {
-			return fmt.Sprintf("QEMU did not answer for %v", g.Patience)
+			return fmt.Sprintf("QEMU did not respond for %v", g.Patience)
 		}
 	}
 }
@@ -147,10 +147,10 @@ func (g *Guest) heard(m qmp.Event) {
 	case m.Name == "COLO_EXIT" && m.Data.Reason == "error":
 		g.Tell(colo.Broken{Why: "a checkpoint failed"})
 	case m.Name == "QUORUM_REPORT_BAD" && m.Data.Node == "replication":
-		g.Tell(colo.Broken{Why: "the secondary's disk fails: " + m.Data.Error})
+		g.Tell(colo.Broken{Why: "disk error on the secondary: " + m.Data.Error})
 	case m.Name == "QUORUM_REPORT_BAD" && g.doubled.Load():
 		// The guest was told that the write is done, and only the secondary has it.
-		g.Tell(colo.Exited{Why: "the disk fails: " + m.Data.Error})
+		g.Tell(colo.Exited{Why: "disk error: " + m.Data.Error})
 	}
 }
 
@@ -188,7 +188,7 @@ func (g *Guest) serve(ctx context.Context) (uint64, error) {
 			return d.Inserted.Image.Size, nil
 		}
 	}
-	return 0, errors.Join(errors.New("QEMU does not tell the size of the disk"), err)
+	return 0, errors.Join(errors.New("cannot get the disk size from QEMU"), err)
 }
 
 // raise sets the guest's interface up, on no bridge yet. This cannot wait for a takeover:
@@ -224,7 +224,7 @@ func (g *Guest) shutdown(ctx context.Context) {
 		select {
 		case <-g.qemu.ended:
 		case <-ctx.Done():
-			fmt.Fprintf(g.Log, "the guest did not shut down within %v, and is switched off\n", g.Shutdown)
+			fmt.Fprintf(g.Log, "the guest did not shut down within %v; powering it off\n", g.Shutdown)
 		}
 	}
 	g.kill()

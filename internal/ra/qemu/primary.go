@@ -57,7 +57,7 @@ func (g *Guest) protect(ctx context.Context, to string) error {
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	stuck := time.AfterFunc(2*g.Patience, func() { cancel(fmt.Errorf("nothing reached %s for %v", a.host, 2*g.Patience)) })
+	stuck := time.AfterFunc(2*g.Patience, func() { cancel(fmt.Errorf("replication to %s made no progress for %v", a.host, 2*g.Patience)) })
 	defer stuck.Stop()
 	var last uint64
 	progress := func(bytes uint64) {
@@ -136,7 +136,7 @@ func (g *Guest) copyDisk(ctx context.Context, a address, progress func(uint64)) 
 		return await(ctx, func() (bool, error) {
 			j, err := g.job(ctx)
 			if progress(j.Done); j.Error != "" {
-				err = fmt.Errorf("copy of the disk: %s", j.Error)
+				err = fmt.Errorf("disk copy failed: %s", j.Error)
 			}
 			return j.Status == status, err
 		})
@@ -224,7 +224,7 @@ func (g *Guest) copyMemory(ctx context.Context, progress func(uint64)) error {
 		var m migration
 		err := g.qemu.query(ctx, "query-migrate", &m)
 		if progress(m.RAM.Transferred); m.Status == "failed" {
-			err = fmt.Errorf("copy of the memory failed: %s", m.Why)
+			err = fmt.Errorf("memory copy failed: %s", m.Why)
 		}
 		return m.Status == "colo" && g.resumed.Load() >= before+2, err // once to begin, once after the checkpoint
 	})

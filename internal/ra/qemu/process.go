@@ -43,7 +43,7 @@ func (l *lastLine) Write(p []byte) (int, error) {
 func launch(ctx context.Context, binary string, args []string, log io.Writer, event func(qmp.Event)) (*process, error) {
 	m, theirs, err := qmp.NewPair(event)
 	if err != nil {
-		return nil, fmt.Errorf("socket for QEMU's monitor: %w", err)
+		return nil, fmt.Errorf("create the QEMU monitor socket: %w", err)
 	}
 	p := &process{monitor: monitor{m}, ended: make(chan struct{})}
 	p.cmd = exec.Command(binary, append([]string{"-nodefaults", "-no-user-config", "-display", "none",
@@ -82,7 +82,7 @@ func (p *process) kill() {
 
 // why tells how a QEMU ended.
 func (p *process) why() string {
-	return strings.TrimSuffix(fmt.Sprintf("QEMU ended (%v): %s", p.cmd.ProcessState, p.said.text), ": ")
+	return strings.TrimSuffix(fmt.Sprintf("QEMU exited (%v): %s", p.cmd.ProcessState, p.said.text), ": ")
 }
 
 // The oldest QEMU whose COLO this package was tried with. It needs commands out of band and
@@ -93,11 +93,11 @@ const oldestMajor, oldestMinor = 7, 2
 func (c Config) Check(ctx context.Context) error {
 	for _, program := range []string{c.Binary, "qemu-img"} {
 		if _, err := exec.LookPath(program); err != nil {
-			return fmt.Errorf("there is no program %s; install qemu-system-x86 and qemu-utils", program)
+			return fmt.Errorf("program %s not found; install qemu-system-x86 and qemu-utils", program)
 		}
 	}
 	if link, err := netlink.LinkByName(c.Bridge); err != nil || link.Type() != "bridge" {
-		return fmt.Errorf("this host has no bridge %s; make it, or keep the resource off the host", c.Bridge)
+		return fmt.Errorf("bridge %s not found on this host; create it, or ban the resource from this host", c.Bridge)
 	}
 	if _, err := c.localAddress(); err != nil {
 		return err
@@ -117,11 +117,11 @@ func (m monitor) capable(ctx context.Context) error {
 		return err
 	}
 	if v := version.QEMU; cmp.Or(cmp.Compare(v.Major, oldestMajor), cmp.Compare(v.Minor, oldestMinor)) < 0 {
-		return fmt.Errorf("QEMU %d.%d is too old for a pair; install %d.%d or later", v.Major, v.Minor, oldestMajor, oldestMinor)
+		return fmt.Errorf("QEMU %d.%d is too old for COLO; install %d.%d or later", v.Major, v.Minor, oldestMajor, oldestMinor)
 	}
 	for _, need := range []string{"x-colo-lost-heartbeat", "query-colo-status", "x-blockdev-change", "yank"} {
 		if !slices.Contains(commands, struct{ Name string }{need}) {
-			return fmt.Errorf("this QEMU has no command %s; install one that is built with replication", need)
+			return fmt.Errorf("this QEMU does not support the command %s; install a build with replication enabled", need)
 		}
 	}
 	return nil

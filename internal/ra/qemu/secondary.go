@@ -35,7 +35,7 @@ func parseAddress(text string) (address, error) {
 		}
 	}
 	if err != nil || len(f) != 1+len(address{}.ports) {
-		return address{}, fmt.Errorf("%q is no address of a secondary", text)
+		return address{}, fmt.Errorf("invalid secondary address %q", text)
 	}
 	return address{f[0], [4]string(f[1:])}, nil
 }
@@ -57,7 +57,7 @@ func (c Config) localAddress() (string, error) {
 			return ip.IP.String(), nil
 		}
 	}
-	return "", fmt.Errorf("this host has no address in network %s; give it one, or keep the resource off it", c.Network)
+	return "", fmt.Errorf("this host has no address in network %s; assign one, or ban the resource from this host", c.Network)
 }
 
 // freeAddress picks ports that are free now. If one is taken before QEMU has it, the

@@ -136,7 +136,7 @@ func (r *resource) run(ctx context.Context, kind, op string) error {
 	case "validate-all":
 		return r.validate(ctx)
 	}
-	return failf(agent.Unimplemented, "%s has no operation %q", kind, op)
+	return failf(agent.Unimplemented, "%s does not support operation %q", kind, op)
 }
 
 // resource is one service of this node and the parameters that it is run with.
@@ -160,7 +160,7 @@ func (r *resource) param(name string) string {
 func (r *resource) port(name string) (int, error) {
 	n, err := strconv.Atoi(r.param(name))
 	if err != nil || n < 0 || n > 65535 {
-		return 0, failf(agent.NotConfigured, "%s is %q; it must be a port", name, r.param(name))
+		return 0, failf(agent.NotConfigured, "invalid %s %q: expected a port number", name, r.param(name))
 	}
 	return n, nil
 }
@@ -221,7 +221,7 @@ func (r *resource) start(ctx context.Context) error {
 		return nil
 	}
 	if codeOf(err) == agent.NotRunning {
-		return failf(agent.GenericError, "%s ended soon after its start; see its log", r.name)
+		return failf(agent.GenericError, "%s exited shortly after starting; see its log", r.name)
 	}
 	return err
 }

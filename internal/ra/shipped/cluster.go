@@ -71,7 +71,7 @@ func (Tools) Members(ctx context.Context) ([]string, error) {
 		members = append(members, f[1])
 	}
 	if err == nil && len(members) == 0 {
-		err = errors.New("crm_node -l lists no nodes")
+		err = errors.New("crm_node -l listed no nodes")
 	}
 	return members, err
 }
@@ -80,7 +80,7 @@ func (Tools) Members(ctx context.Context) ([]string, error) {
 func (Tools) Node(ctx context.Context) (string, error) {
 	out, err := tool(ctx, "crm_node", "-n")
 	if out = strings.TrimSpace(out); err == nil && out == "" {
-		err = errors.New("crm_node -n prints no node name")
+		err = errors.New("crm_node -n printed no node name")
 	}
 	return out, err
 }
@@ -103,7 +103,7 @@ func (Tools) Noted(ctx context.Context, name string) (map[string]string, error) 
 	}
 	nodes, err := cib.Parse([]byte(out))
 	if err != nil {
-		return nil, fmt.Errorf("nodes of the cluster: %w", err)
+		return nil, fmt.Errorf("list the cluster nodes: %w", err)
 	}
 	noted := map[string]string{}
 	for n := range nodes.Named("node") {
@@ -125,10 +125,10 @@ func (Tools) Unclean(ctx context.Context) ([]string, error) {
 	}
 	status, err := cib.Parse([]byte(out))
 	if err != nil {
-		return nil, fmt.Errorf("status of the cluster: %w", err)
+		return nil, fmt.Errorf("read the cluster status: %w", err)
 	}
 	if status.Path("nodes", "node") == nil {
-		return nil, errors.New("crm_mon lists no nodes, so it is unknown which are fenced")
+		return nil, errors.New("cannot determine which nodes are fenced: crm_mon listed no nodes")
 	}
 	var unclean []string
 	for n := range status.Child("nodes").Named("node") {

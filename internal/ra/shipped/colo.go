@@ -23,29 +23,29 @@ import (
 
 // guests has the agents of virtual machines that survive their host.
 func guests() []service {
-	return []service{{names: []string{"mainstay/colo"}, title: "A virtual machine that survives its host", advice: "60 120 20 10 2",
-		about: "Runs a guest on two hosts at once, by QEMU's COLO. Clients hear the promoted instance. One of the others follows it and goes on in its " +
-			"place, with memory, disk and connections as they were; the rest are spares. It needs a promotable clone, fencing, and QEMU 7.2 or later. " +
-			"Put the disk image on one host: the file of that name on the others is overwritten.",
+	return []service{{names: []string{"mainstay/colo"}, title: "Fault-tolerant virtual machine (QEMU COLO)", advice: "60 120 20 10 2",
+		about: "Runs a guest on two hosts at once with QEMU COLO. The promoted instance serves clients. One unpromoted instance replicates it and takes over after a " +
+			"failure, with memory, disk and network connections intact; any others are spares. Requires a promotable clone, fencing, and QEMU 7.2 or later. " +
+			"Put the disk image on one host only: the file at the same path on the other hosts is overwritten.",
 		promotable: (*resource).protected, needs: "disk bridge mac network", own: []param{
-			{"disk", "string", "", "The guest's disk image, on a disk of each host's own. Never on shared storage: each host keeps a copy under this name."},
-			{"image", "string", "", "Image that disk is made of, on the host that has it, if the guest has never run. The copy counts towards the timeout of start."},
+			{"disk", "string", "", "Path of the guest's disk image on each host's local storage. Never use shared storage: each host keeps its own copy at this path."},
+			{"image", "string", "", "Source image from which disk is created, on the host that has it, if the guest has never run. Copying counts towards the start timeout."},
 			{"image_format", "string", "", "Format of image, as qemu-img names it. By default it is taken from Nova's disk.info or the file extension; other images must be raw or self-contained qcow2."},
-			{"format", "string", "qcow2", "Format of disk: qcow2 or raw."},
-			{"bridge", "string", "", "Bridge of the host that the guest's interface joins."},
-			{"mac", "string", "", "Hardware address of the guest's interface."},
-			{"network", "string", "", "Network for replication, as in 10.8.0.0/24. Memory and disk cross it in the clear and QEMU asks nobody who he is, so only the hosts may reach it."},
+			{"format", "string", "qcow2", "Format of the disk image: qcow2 or raw."},
+			{"bridge", "string", "", "Host bridge to which the guest's network interface is attached."},
+			{"mac", "string", "", "MAC address of the guest's network interface."},
+			{"network", "string", "", "Replication network, such as 10.8.0.0/24. Memory and disk contents cross it without encryption or authentication, so only the hosts must have access to it."},
 			{"memory", "integer", "1024", "The guest's memory in MiB."},
-			{"cpus", "integer", "1", "The guest's processors."},
-			{"checkpoint", "integer", "2000", "Milliseconds between checkpoints at most. QEMU also makes one whenever the two guests answer differently."},
-			{"patience", "integer", "5", "Seconds after which a QEMU that does not answer counts as dead. After twice as many, replication that stands still counts as broken."},
-			{"shutdown_timeout", "integer", "60", "Seconds that the guest gets to shut down. Keep it below the timeouts of demote and stop."},
-			{"binary", "string", "qemu-system-x86_64", "QEMU's program. It must be of the same version on all hosts."},
-			{"accel", "string", "kvm", "QEMU's accelerator. The emulator, tcg, corrupts the secondary unless QEMU is patched."},
-			{"options", "string", "", "More arguments of QEMU, separated by blanks. Further disks and interfaces are not replicated."},
-			{"log", "string", "", "Log of the pair and of QEMU (default: colo-RESOURCE.log in /var/log/mainstay)."},
+			{"cpus", "integer", "1", "Number of virtual CPUs."},
+			{"checkpoint", "integer", "2000", "Maximum interval between checkpoints, in milliseconds. QEMU also takes a checkpoint whenever the output of the two guests differs."},
+			{"patience", "integer", "5", "Seconds after which an unresponsive QEMU is considered failed. Replication is considered failed after stalling for twice as long."},
+			{"shutdown_timeout", "integer", "60", "Seconds to wait for the guest to shut down. Keep this below the demote and stop timeouts."},
+			{"binary", "string", "qemu-system-x86_64", "QEMU executable. All hosts must have the same version."},
+			{"accel", "string", "kvm", "QEMU accelerator. Emulation (tcg) corrupts the secondary unless QEMU is patched."},
+			{"options", "string", "", "Additional QEMU arguments, separated by spaces. Additional disks and network interfaces are not replicated."},
+			{"log", "string", "", "Log file for replication and QEMU (default: colo-RESOURCE.log in /var/log/mainstay)."},
 		}},
-		{names: []string{"mainstay/NovaPairs"}, title: "Pairs of hosts for the instances of Nova whose flavor has ft:enabled", renamed: accountNames(),
+		{names: []string{"mainstay/NovaPairs"}, title: "Creates COLO pairs for Nova instances whose flavor has ft:enabled", renamed: accountNames(),
 			takes: cloudAccount + "template instances_path disks", duty: (*resource).pairUp, note: pairsNote, advice: "20 20 60 10"}}
 }
 
@@ -71,7 +71,7 @@ func (r *resource) protected(ctx context.Context, op string) error {
 	case "stop":
 		return k.stop(ctx)
 	}
-	return failf(agent.Unimplemented, "colo has no operation %q", op)
+	return failf(agent.Unimplemented, "colo does not support operation %q", op)
 }
 
 // guestKeeper is the keeper of a guest, seen from outside.
@@ -86,23 +86,23 @@ func (k *guestKeeper) guest() (qemu.Config, error) {
 	var wrong error
 	want := func(ok bool, name, what string) {
 		if !ok && wrong == nil {
-			wrong = failf(agent.NotConfigured, "%s of %s is %q; it must be %s", name, k.name, k.param(name), what)
+			wrong = failf(agent.NotConfigured, "parameter %s of %s has invalid value %q: expected %s", name, k.name, k.param(name), what)
 		}
 	}
 	number := func(name string) int {
 		n, err := strconv.ParseInt(k.param(name), 10, 32)
-		want(err == nil && n > 0, name, "a number above 0")
+		want(err == nil && n > 0, name, "a positive integer")
 		return int(n)
 	}
 	c := qemu.Config{Name: k.name, Binary: k.param("binary"), Options: strings.Fields(k.param("options")), Accel: k.param("accel"),
 		Memory: number("memory"), CPUs: number("cpus"), Disk: k.param("disk"), Format: k.param("format"), Bridge: k.param("bridge"), MAC: k.param("mac"), Network: k.param("network"),
 		Checkpoint: time.Duration(number("checkpoint")) * time.Millisecond, Patience: time.Duration(number("patience")) * time.Second,
 		Shutdown: time.Duration(number("shutdown_timeout")) * time.Second}
-	want(filepath.IsAbs(c.Disk), "disk", "the full path of an image")
+	want(filepath.IsAbs(c.Disk), "disk", "the absolute path of an image")
 	want(c.Format == "qcow2" || c.Format == "raw", "format", "qcow2 or raw")
 	want(c.Bridge != "", "bridge", "the name of a bridge")
 	mac, _ := net.ParseMAC(c.MAC)
-	want(len(mac) == 6, "mac", "an address such as 52:54:00:12:34:56")
+	want(len(mac) == 6, "mac", "a MAC address such as 52:54:00:12:34:56")
 	_, _, err := net.ParseCIDR(c.Network)
 	want(err == nil, "network", "a network such as 10.8.0.0/24")
 	return c, wrong
@@ -131,14 +131,14 @@ func (k *guestKeeper) start(ctx context.Context) error {
 		return err
 	}
 	if !agent.IsTrue(k.Env("OCF_RESKEY_CRM_meta_promotable")) && k.Env("OCF_RESKEY_CRM_meta_promoted_max") == "" {
-		return failf(agent.NotConfigured, "%s is in no promotable clone; add: clone %[1]s-pair %[1]s meta promotable=true", k.name)
+		return failf(agent.NotConfigured, "%s must be in a promotable clone; add: clone %[1]s-pair %[1]s meta promotable=true", k.name)
 	}
 	root, err := k.cluster.CIB(ctx)
 	if err != nil {
 		return err
 	}
 	if !colo.Fences(root) {
-		return failf(agent.NotConfigured, "%s needs fencing to decide which host goes on; add a fence device and set stonith-enabled=true", k.name)
+		return failf(agent.NotConfigured, "%s requires fencing to decide which host continues after a failure; add a fence device and set stonith-enabled=true", k.name)
 	}
 	view, err := colo.Read(root, k.name)
 	if err != nil {
@@ -166,11 +166,11 @@ func (k *guestKeeper) spawn() error {
 		name = "/var/log/mainstay/colo-" + k.name + ".log"
 	}
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
-		return fmt.Errorf("directory of the log: %w", err)
+		return fmt.Errorf("create the log directory: %w", err)
 	}
 	log, err := os.OpenFile(name, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o640)
 	if err != nil {
-		return fmt.Errorf("log: %w", err)
+		return fmt.Errorf("open the log: %w", err)
 	}
 	defer log.Close()
 	c := exec.Command(filepath.Join(k.Env("OCF_ROOT"), "resource.d/mainstay/colo"), "keep")

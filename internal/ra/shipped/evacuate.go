@@ -37,7 +37,7 @@ func accountNames() map[string]string {
 func (r *resource) account() (nova.Account, error) {
 	for _, name := range []string{"auth_url", "cloud_user", "cloud_password", "tenant_name"} {
 		if r.param(name) == "" {
-			return nova.Account{}, failf(agent.NotConfigured, "%s is not set: an administrator of the cloud has to ask Nova", r.service.called(name))
+			return nova.Account{}, failf(agent.NotConfigured, "%s is required: the agent needs OpenStack administrator credentials to call Nova", r.service.called(name))
 		}
 	}
 	return nova.Account{URL: r.param("auth_url"), User: r.param("cloud_user"), Password: r.param("cloud_password"), Project: r.param("tenant_name"),
@@ -75,10 +75,10 @@ func (p *presence) check(context.Context) error {
 
 func (p *presence) start(context.Context) error {
 	if err := os.MkdirAll(filepath.Dir(p.pidFile()), 0o755); err != nil {
-		return fmt.Errorf("directory of agents: %w", err)
+		return fmt.Errorf("create the agent state directory: %w", err)
 	}
 	if err := os.WriteFile(p.pidFile(), nil, 0o644); err != nil {
-		return fmt.Errorf("file of the resource: %w", err)
+		return fmt.Errorf("resource state file: %w", err)
 	}
 	return nil
 }
@@ -90,7 +90,7 @@ func (p *presence) stop(ctx context.Context) error {
 		}
 	}
 	if err := os.Remove(p.pidFile()); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return fmt.Errorf("file of the resource: %w", err)
+		return fmt.Errorf("resource state file: %w", err)
 	}
 	return nil
 }
@@ -123,11 +123,11 @@ func (r *resource) evacuate(ctx context.Context) error {
 	var errs error
 	for i, node := range slices.Sorted(maps.Keys(off)) {
 		if i > 0 && work.Err() != nil {
-			progress = append(progress, "others are next")
+			progress = append(progress, "more nodes are queued")
 			break
 		}
 		if slices.Contains(unclean, node) {
-			progress = append(progress, node+": is not known to be off yet")
+			progress = append(progress, node+": waiting for fencing to be confirmed")
 			continue
 		}
 		told, err := r.relieve(work, cloud, hosts, node, off[node])
@@ -155,10 +155,10 @@ func (r *resource) relieve(ctx context.Context, cloud *nova.Cloud, hosts []nova.
 	}
 	host, known := nova.Find(hosts, node, r.param("domain"))
 	if !known {
-		return "is no compute host of Nova", r.Cluster.Note(ctx, node, evacuateNote, "")
+		return "not a Nova compute host", r.Cluster.Note(ctx, node, evacuateNote, "")
 	}
 	if !host.Off && host.Up && host.Seen.After(since.Add(time.Minute)) {
-		return "nova-compute was started there before its instances were evacuated; they stay", r.Cluster.Note(ctx, node, evacuateNote, "")
+		return "nova-compute restarted before the instances were evacuated; they remain on this host", r.Cluster.Note(ctx, node, evacuateNote, "")
 	}
 	if !host.Off {
 		if err := cloud.SetOff(ctx, host, true); err != nil {
@@ -166,17 +166,17 @@ func (r *resource) relieve(ctx context.Context, cloud *nova.Cloud, hosts []nova.
 		}
 	}
 	if time.Since(since) < delay {
-		return "waits for evacuate_delay", nil
+		return "waiting for evacuate_delay", nil
 	}
 	if r.justTookOver(since) {
-		return "waits for earlier requests to end", nil
+		return "waiting for earlier requests to finish", nil
 	}
 	p, err := cloud.Evacuate(ctx, host, since)
 	switch {
 	case err != nil:
 		return "", err
 	case !p.Done():
-		return fmt.Sprintf("%d instances on their way", p.Begun+p.Under), nil
+		return fmt.Sprintf("evacuating %d instances", p.Begun+p.Under), nil
 	case time.Since(since) < hold:
 		return "evacuated", nil
 	}
@@ -203,9 +203,9 @@ func remaining(left []string) string {
 	case len(left) == 0:
 		return ""
 	case len(left) > some:
-		return fmt.Sprintf("%d instances stay there, as %s", len(left), strings.Join(left[:some], ", "))
+		return fmt.Sprintf("%d instances were not evacuated, including %s", len(left), strings.Join(left[:some], ", "))
 	}
-	return "stays there: " + strings.Join(left, ", ")
+	return "not evacuated: " + strings.Join(left, ", ")
 }
 
 // delays are how long after a node's end its instances are left alone, and the node is held back.
@@ -213,7 +213,7 @@ func (r *resource) delays() (evacuate, hold time.Duration, err error) {
 	for name, d := range map[string]*time.Duration{"evacuate_delay": &evacuate, "evacuation_delay": &hold} {
 		n, err := strconv.Atoi(r.param(name))
 		if err != nil || n < 0 {
-			return 0, 0, failf(agent.NotConfigured, "%s is %q; it must be a number of seconds", name, r.param(name))
+			return 0, 0, failf(agent.NotConfigured, "invalid %s %q: expected a number of seconds", name, r.param(name))
 		}
 		*d = time.Duration(n) * time.Second
 	}
@@ -233,9 +233,9 @@ func (r *resource) released(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			if err != nil {
-				return failf(agent.GenericError, "it cannot be told whether instances of this node are being evacuated: %v", err)
+				return failf(agent.GenericError, "cannot determine whether this node's instances are being evacuated: %v", err)
 			}
-			return failf(agent.GenericError, "the instances of this node are still being evacuated, or somebody else told Nova that it is off")
+			return failf(agent.GenericError, "this node's instances are still being evacuated, or the host was forced down in Nova outside the cluster")
 		case <-tick.C:
 		}
 	}

@@ -27,7 +27,7 @@ type FenceCall struct {
 
 // fenceCompute is its row, apart from the resource agents.
 func fenceCompute() service {
-	return service{title: "Has the instances of a compute node evacuated that another device has switched off",
+	return service{title: "Requests evacuation of a compute node that another fence device has powered off",
 		takes: cloudAccount + "record_only plug", renamed: accountNames()}
 }
 
@@ -71,7 +71,7 @@ func (c FenceCall) Run(ctx context.Context) error {
 		_, err := r.account()
 		return err
 	default:
-		return fmt.Errorf("it cannot do %q; it knows off, on and monitor", action)
+		return fmt.Errorf("unsupported action %q: expected off, on or monitor", action)
 	}
 }
 
@@ -80,7 +80,7 @@ func (c FenceCall) Run(ctx context.Context) error {
 func (r *resource) cutOff(ctx context.Context) error {
 	node := r.param("plug")
 	if node == "" {
-		return fmt.Errorf("no node is named; give plug=NAME")
+		return fmt.Errorf("a node name is required; specify plug=NAME")
 	}
 	if err := r.Cluster.Note(ctx, node, evacuateNote, time.Now().UTC().Format(time.RFC3339)); err != nil {
 		return err
@@ -91,7 +91,7 @@ func (r *resource) cutOff(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	if err := r.forceDown(ctx, node); err != nil {
-		fmt.Fprintf(r.Err, "Nova will be told later that %s is off: %v\n", node, err)
+		fmt.Fprintf(r.Err, "cannot mark %s as down in Nova now; this will be retried later: %v\n", node, err)
 	}
 	return nil
 }
@@ -103,7 +103,7 @@ func (r *resource) forceDown(ctx context.Context, node string) error {
 	}
 	host, known := nova.Find(hosts, node, r.param("domain"))
 	if !known {
-		return fmt.Errorf("Nova has no compute host %s", node)
+		return fmt.Errorf("compute host %s not found in Nova", node)
 	}
 	return cloud.SetOff(ctx, host, true)
 }
@@ -117,6 +117,6 @@ func fenceMetadata() []byte {
 		actions = actions.Append(cib.New("action", cib.Attr{Name: "name", Value: name}))
 	}
 	return cib.New("resource-agent", cib.Attr{Name: "name", Value: FenceCompute}, cib.Attr{Name: "shortdesc", Value: s.title}).
-		Append(cib.New("longdesc").WithText(s.title+". By itself it fences nobody: it stands behind the node's power in the same level of the fencing topology."),
+		Append(cib.New("longdesc").WithText(s.title+". This agent does not fence the node itself: list it after the node's power fence device in the same fencing topology level."),
 			s.described(), actions).AppendXML([]byte("<?xml version=\"1.0\"?>\n"), true)
 }

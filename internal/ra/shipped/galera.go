@@ -79,7 +79,7 @@ func (d *database) start(ctx context.Context) error {
 func (d *database) join(ctx context.Context, me string, data galera.DataDir) error {
 	at, known := data.Position()
 	if !known && !data.Incomplete() {
-		return failf(agent.GenericError, "%s --wsrep-recover finds no position; repair the data, or remove %s to have it overwritten",
+		return failf(agent.GenericError, "%s --wsrep-recover found no position; repair the data, or remove %s so that a state transfer overwrites it",
 			d.param("binary"), d.dataFile(savedStateFile))
 	}
 	if !known {
@@ -152,13 +152,13 @@ func (d *database) dropPassed(ctx context.Context, me string, data *galera.DataD
 
 // errLeaving ends a start that still waits when its node is asked to leave. That is no failure, which
 // would bar the resource from the node after its return; the stop comes next.
-var errLeaving = errors.New("the node is asked to leave")
+var errLeaving = errors.New("the node is shutting down")
 
 // window is how long a member with newer data may take to boot.
 func (r *resource) window() (time.Duration, error) {
 	seconds, err := strconv.Atoi(r.param("master_timeout"))
 	if err != nil || seconds < 0 {
-		return 0, failf(agent.NotConfigured, "master_timeout is %q; it must be a number of seconds", r.param("master_timeout"))
+		return 0, failf(agent.NotConfigured, "invalid master_timeout %q: expected a number of seconds", r.param("master_timeout"))
 	}
 	return time.Duration(seconds) * time.Second, nil
 }
@@ -256,7 +256,7 @@ func (d *database) directories() error {
 			err = os.Chown(dir, int(as.Uid), int(as.Gid))
 		}
 		if err != nil {
-			return fmt.Errorf("directory of the %s: %w", name, err)
+			return fmt.Errorf("create the %s directory: %w", name, err)
 		}
 	}
 	return nil
@@ -306,9 +306,9 @@ func (r *resource) synced(ctx context.Context, pids []int) error {
 		}
 		return errTransferring
 	case err != nil:
-		return failf(agent.GenericError, "%s runs, but does not answer: %v", r.name, err)
+		return failf(agent.GenericError, "%s is running but not responding: %v", r.name, err)
 	}
-	return failf(agent.GenericError, "%s runs, but is not in step with its cluster: %s", r.name, s.Words)
+	return failf(agent.GenericError, "%s is running but not synced with its Galera cluster: %s", r.name, s.Words)
 }
 
 // copies reports whether a process runs an SST script. Its name may be that of the shell.

@@ -70,12 +70,12 @@ func (p *GaleraPort) verdict(ctx context.Context) (int, string) {
 	defer cancel()
 	switch s, err := p.Ask(ctx); {
 	case err != nil:
-		return http.StatusServiceUnavailable, "the server does not answer: " + err.Error()
+		return http.StatusServiceUnavailable, "the server is not responding: " + err.Error()
 	case !s.Synced && !(s.Donor && p.Donor):
-		return http.StatusServiceUnavailable, "the server is not in step: " + s.Words
+		return http.StatusServiceUnavailable, "the server is not synced: " + s.Words
 	case s.ReadOnly:
 		return http.StatusServiceUnavailable, "the server is read-only"
 	default:
-		return http.StatusOK, "the server is in step: " + s.Words
+		return http.StatusOK, "the server is synced: " + s.Words
 	}
 }

@@ -38,7 +38,7 @@ func (r *resource) healthy(ctx context.Context, pids []int) error {
 			continue
 		}
 		if !slices.ContainsFunc(open, func(s socket) bool { return s.state == established && int(s.remote.Port()) == port }) {
-			return failf(agent.GenericError, "%s runs, but none of its processes is connected to port %d (%s)", r.name, port, name)
+			return failf(agent.GenericError, "%s is running, but none of its processes is connected to port %d (%s)", r.name, port, name)
 		}
 	}
 	if s.listens != "" {
@@ -69,7 +69,7 @@ func (r *resource) address(open []socket, port int) (netip.AddrPort, error) {
 		}
 		return s.local, nil
 	}
-	return netip.AddrPort{}, failf(agent.GenericError, "%s runs, but does not listen on port %d", r.name, port)
+	return netip.AddrPort{}, failf(agent.GenericError, "%s is running but not listening on port %d", r.name, port)
 }
 
 // answers asks the service for a page. Any answer will do but one that tells of a fault
@@ -92,7 +92,7 @@ func (r *resource) answers(ctx context.Context, open []socket) error {
 	}
 	at, err := url.Parse(page)
 	if err != nil {
-		return failf(agent.NotConfigured, "url: %v", err)
+		return failf(agent.NotConfigured, "invalid url: %v", err)
 	}
 	at.Path, at.RawQuery = "/v3/auth/tokens", ""
 	return r.ask(ctx, http.MethodPost, at.String(), body)
@@ -104,7 +104,7 @@ func (r *resource) ask(ctx context.Context, method, page string, body []byte) er
 	defer cancel()
 	q, err := http.NewRequestWithContext(ctx, method, page, bytes.NewReader(body))
 	if err != nil {
-		return failf(agent.NotConfigured, "url: %v", err)
+		return failf(agent.NotConfigured, "invalid url: %v", err)
 	}
 	q.Header.Set("Content-Type", "application/json")
 	client := http.Client{
@@ -118,13 +118,13 @@ func (r *resource) ask(ctx context.Context, method, page string, body []byte) er
 			err = where.Err
 		}
 		if errors.Is(err, context.DeadlineExceeded) {
-			err = errors.New("no answer in time")
+			err = errors.New("timed out")
 		}
-		return failf(agent.GenericError, "%s runs, but does not answer at %s: %v", r.name, page, err)
+		return failf(agent.GenericError, "%s is running but not responding at %s: %v", r.name, page, err)
 	}
 	defer a.Body.Close()
 	if a.StatusCode >= http.StatusInternalServerError {
-		return failf(agent.GenericError, "%s answers %s at %s", r.name, a.Status, page)
+		return failf(agent.GenericError, "%s returned %s for %s", r.name, a.Status, page)
 	}
 	return nil
 }
@@ -144,7 +144,7 @@ func (r *resource) login() ([]byte, error) {
 		"scope":    object{"project": object{"name": project, "domain": domain}},
 	}})
 	if err != nil {
-		return nil, fmt.Errorf("request for a token: %w", err)
+		return nil, fmt.Errorf("token request: %w", err)
 	}
 	return body, nil
 }

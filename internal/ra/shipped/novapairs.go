@@ -45,7 +45,7 @@ func (r *resource) pairUp(ctx context.Context) error {
 		return err
 	}
 	if root.Path("configuration", "resources").ChildID("template", r.param("template")) == nil {
-		return failf(agent.NotConfigured, "there is no template %s; add: rsc_template %[1]s ocf:mainstay:colo params bridge=… network=…", r.param("template"))
+		return failf(agent.NotConfigured, "template %s not found; add: rsc_template %[1]s ocf:mainstay:colo params bridge=… network=…", r.param("template"))
 	}
 	base, edits := cib.VersionOf(root), dissolved(ctx, cloud, root, instances)
 	var unpaired []string
@@ -80,11 +80,11 @@ var instanceID = sync.OnceValue(func() *regexp.Regexp {
 // pair adds the resource of an instance to a CIB.
 func (r *resource) pair(root *cib.Elem, hosts []nova.Host, i nova.Tolerant) (*cib.Elem, []cib.Edit, error) {
 	if len(i.MACs) != 1 {
-		return nil, nil, fmt.Errorf("it has %d network interfaces, and a pair has one", len(i.MACs))
+		return nil, nil, fmt.Errorf("the instance has %d network interfaces, but COLO requires exactly one", len(i.MACs))
 	}
 	mac, err := net.ParseMAC(i.MACs[0])
 	if err != nil || !instanceID().MatchString(i.ID) {
-		return nil, nil, errors.New("its id or hardware address is malformed")
+		return nil, nil, errors.New("the instance's ID or MAC address is malformed")
 	}
 	first, second, err := pairOfHosts(root, hosts, i.Host, r.param("domain"))
 	if err != nil {
@@ -97,7 +97,7 @@ location %[1]s-hosts %[1]s-pair rule -inf: #uname ne %[8]s and #uname ne %s
 		crm.Quote(path.Join(r.param("instances_path"), i.ID, "disk")), mac, i.Memory, i.CPUs, first, second)
 	next, edits, problems := crm.Load(text, root, crm.Update)
 	if cib.HasErrors(problems) {
-		return nil, nil, fmt.Errorf("its resource is refused: %v", problems)
+		return nil, nil, fmt.Errorf("the generated resource is invalid: %v", problems)
 	}
 	return next, edits, nil
 }
@@ -125,9 +125,9 @@ func pairOfHosts(root *cib.Elem, hosts []nova.Host, home, domain string) (first,
 	}
 	switch {
 	case first == "":
-		err = fmt.Errorf("its host %s is no member of the cluster", home)
+		err = fmt.Errorf("the instance's host %s is not a cluster node", home)
 	case second == "":
-		err = errors.New("no other member is a compute host that is up")
+		err = errors.New("no other cluster node is an available compute host")
 	}
 	return first, second, err
 }

@@ -19,61 +19,61 @@ const brokerPort = "amqp_server_port"
 
 // known describes every parameter that a service may take.
 func known() []param {
-	const unit = " systemd's unit decides this itself"
-	const fuel = "Accepted for configurations of Fuel; "
-	const replica = "Accepted for configurations of ocf:heartbeat:mysql; a member of a Galera cluster has none."
+	const unit = " ignored when the systemd unit is used"
+	const fuel = "Accepted for compatibility with Fuel; "
+	const replica = "Accepted for compatibility with ocf:heartbeat:mysql; ignored for Galera."
 	return append(evacuationParams(), []param{
-		{"binary", "string", "", "Program of the service. If it is given, it runs instead of systemd's unit."},
-		{"config", "string", "", "Configuration file of the service. A file that exists and is not the usual one has the program run instead of systemd's unit."},
-		{"user", "string", "", "User that the program runs as;" + unit + "."},
-		{"pid", "string", "", "File that keeps the program's process number (default: the resource's name, in the directory for agents)."},
-		{"additional_parameters", "string", "", "More arguments of the program;" + unit + "."},
+		{"binary", "string", "", "Executable of the service. If set, the agent runs it instead of the systemd unit."},
+		{"config", "string", "", "Configuration file of the service. If this is an existing file other than the default, the agent runs the executable instead of the systemd unit."},
+		{"user", "string", "", "User to run the executable as;" + unit + "."},
+		{"pid", "string", "", "PID file (default: named after the resource, in the agent state directory)."},
+		{"additional_parameters", "string", "", "Additional command-line arguments;" + unit + "."},
 
-		{"os_username", "string", "", "User for a token. Keystone is asked for one if user, password and tenant are given; other services are judged without."},
+		{"os_username", "string", "", "User for the token check. The Keystone monitor requests a token if user, password and tenant are set; other services are monitored without a token."},
 		{"os_password", "string", "", "Password of os_username."},
 		{"os_tenant_name", "string", "", "Project of os_username."},
-		{"os_auth_url", "string", "", "Accepted, not needed: the agent asks the service on its own node."},
-		{"keystone_get_token_url", "string", "", "Accepted, not needed: the agent asks the service on its own node."},
-		{"client_binary", "string", "", "Client of the service. Only a database is asked with it."},
-		{"url", "string", "", "Page that must be answered without a server error (default: one of the service, where its own processes listen)."},
+		{"os_auth_url", "string", "", "Ignored: the agent checks the service on the local node."},
+		{"keystone_get_token_url", "string", "", "Ignored: the agent checks the service on the local node."},
+		{"client_binary", "string", "", "Client executable. Used only to query databases."},
+		{"url", "string", "", "URL that must respond without a server error (default: a URL of the service at the address on which it listens)."},
 
-		{brokerPort, "integer", "5672", "Port of the message broker that the service must be connected to; 0 for none."},
-		{"database_server_port", "integer", "3306", "Port of the database that the service must be connected to; 0 for none."},
-		{"zeromq", "boolean", "false", "The service uses ZeroMQ, so there is no broker to be connected to."},
-		{"multibackend", "boolean", "false", "Accepted, not needed: the connections of all processes count."},
-		{"plugin_config", "string", "", "Second configuration file of the program;" + unit + "."},
-		{"agent_config", "string", "", "Configuration file of the agent, besides config;" + unit + "."},
-		{"neutron_server_port", "integer", "9696", "Accepted, not needed."},
+		{brokerPort, "integer", "5672", "Message broker port to which the service must be connected; 0 disables the check."},
+		{"database_server_port", "integer", "3306", "Database port to which the service must be connected; 0 disables the check."},
+		{"zeromq", "boolean", "false", "The service uses ZeroMQ; skip the message broker check."},
+		{"multibackend", "boolean", "false", "Ignored: the connections of all processes are checked."},
+		{"plugin_config", "string", "", "Additional configuration file;" + unit + "."},
+		{"agent_config", "string", "", "Agent configuration file, in addition to config;" + unit + "."},
+		{"neutron_server_port", "integer", "9696", "Accepted for compatibility; ignored."},
 		{"console_port", "integer", "6080", "Port that the service must listen on."},
 		{"web", "string", "", "Directory of the web client;" + unit + "."},
 
 		{"username", "string", "", fuel + "Neutron's user."},
 		{"password", "string", "", fuel + "Neutron's password."},
 		{"tenant", "string", "", fuel + "Neutron's project."},
-		{"quantum_server_port", "integer", "9696", fuel + "port of the server."},
-		{"external_bridge", "string", "", fuel + "the service's configuration names the bridge."},
-		{"integration_bridge", "string", "br-int", fuel + "bridges are left as they are."},
-		{"segmentation_bridge", "string", "br-tun", fuel + "bridges are left as they are."},
-		{"debug", "boolean", "false", fuel + "the service's configuration decides it."},
-		{"syslog", "boolean", "false", fuel + "the service's configuration decides it."},
-		{"log_file", "string", "", fuel + "the service's configuration decides it."},
-		{"check_state_reports", "boolean", "false", fuel + "reports are not looked at."},
-		{"state_reports_file", "string", "", fuel + "reports are not looked at."},
-		{"state_reports_timeout", "integer", "60", fuel + "reports are not looked at."},
-		{"remove_artifacts_on_stop_start", "boolean", "true", fuel + "networks are left as they are."},
-		{"dummy", "string", "", fuel + "it has no meaning."},
+		{"quantum_server_port", "integer", "9696", fuel + "port of the Neutron server."},
+		{"external_bridge", "string", "", fuel + "set the bridge in the service's configuration."},
+		{"integration_bridge", "string", "br-int", fuel + "the agent does not modify bridges."},
+		{"segmentation_bridge", "string", "br-tun", fuel + "the agent does not modify bridges."},
+		{"debug", "boolean", "false", fuel + "set this in the service's configuration."},
+		{"syslog", "boolean", "false", fuel + "set this in the service's configuration."},
+		{"log_file", "string", "", fuel + "set this in the service's configuration."},
+		{"check_state_reports", "boolean", "false", fuel + "state reports are not checked."},
+		{"state_reports_file", "string", "", fuel + "state reports are not checked."},
+		{"state_reports_timeout", "integer", "60", fuel + "state reports are not checked."},
+		{"remove_artifacts_on_stop_start", "boolean", "true", fuel + "the agent does not modify networks."},
+		{"dummy", "string", "", fuel + "ignored."},
 
-		{"datadir", "string", "", "Directory of the database."},
-		{"socket", "string", "", "Socket of the database."},
-		{"test_user", "string", "", "User that asks the database for its state."},
+		{"datadir", "string", "", "Data directory of the database."},
+		{"socket", "string", "", "Unix socket of the database."},
+		{"test_user", "string", "", "Database user for status queries."},
 		{"test_passwd", "string", "", "Password of test_user."},
-		{"master_timeout", "integer", "", "Seconds that a member with newer data may take to boot after all have stopped. A server waits two thirds of its start's timeout at most."},
-		{"members", "string", "", "Nodes that have the database (default: all of the cluster)."},
-		{"group", "string", "", "Accepted, not needed: it is the user's."},
-		{"log", "string", "", "Log of the database."},
-		{"test_table", "string", "", "Accepted, not needed: the state is asked for."},
-		{"test_conf", "string", "", "Accepted; see test_user."},
-		{"enable_creation", "boolean", "", "Accepted; a database is never made."},
+		{"master_timeout", "integer", "", "Seconds to wait for a node with newer data to boot after all nodes have stopped. The wait is limited to two thirds of the start timeout."},
+		{"members", "string", "", "Nodes that run the database (default: all cluster nodes)."},
+		{"group", "string", "", "Ignored: the user's group is used."},
+		{"log", "string", "", "Log file of the database."},
+		{"test_table", "string", "", "Ignored: the agent queries the Galera status instead."},
+		{"test_conf", "string", "", "Accepted for compatibility; see test_user."},
+		{"enable_creation", "boolean", "", "Ignored: the agent never creates a database."},
 		{"replication_user", "string", "", replica},
 		{"replication_passwd", "string", "", replica},
 		{"replication_port", "integer", "3306", replica},
@@ -86,25 +86,25 @@ func known() []param {
 // evacuationParams describes those that have to do with compute nodes.
 func evacuationParams() []param {
 	return []param{
-		{"auth_url", "string", "", "Address of Keystone."},
-		{"cloud_user", "string", "", "An administrator of the cloud."},
+		{"auth_url", "string", "", "Keystone URL."},
+		{"cloud_user", "string", "", "OpenStack administrator user name."},
 		{"cloud_password", "string", "", "The administrator's password."},
 		{"tenant_name", "string", "", "The administrator's project."},
-		{"user_domain", "string", "Default", "Keystone's domain of the administrator."},
-		{"project_domain", "string", "Default", "Keystone's domain of the project."},
-		{"domain", "string", "", "Domain behind the cluster's names of nodes in Nova's names of hosts; any will do if it is not given."},
-		{"region_name", "string", "", "Region of the cloud."},
-		{"endpoint_type", "string", "internalURL", "Which of Nova's addresses to use: internalURL, publicURL or adminURL."},
-		{"insecure", "boolean", "false", "Believe whoever answers to be the cloud, whatever certificate he has."},
-		{"no_shared_storage", "boolean", "false", "Accepted, not needed: Nova finds out itself."},
-		{"evacuate_delay", "integer", "0", "Seconds after the fencing before instances are evacuated, as storage may need to let go of the host."},
-		{"evacuation_delay", "integer", "", "Seconds after the fencing for which the host is held back at least: longer than service_down_time of Nova, which takes it for alive until then."},
-		{"verbose", "boolean", "false", "Accepted, not needed."},
-		{"record_only", "boolean", "false", "Do not tell Nova at once that the node is off: NovaEvacuate does so a little later."},
-		{"template", "string", "ft", "Resource template of ocf:mainstay:colo with bridge, network and operations for the pairs."},
-		{"instances_path", "string", "/var/lib/nova/instances", "Where Nova keeps the disks of instances."},
-		{"disks", "string", "/var/lib/guests", "Where the pairs keep theirs."},
-		{"plug", "string", "", "The node."},
+		{"user_domain", "string", "Default", "Keystone domain of the administrator."},
+		{"project_domain", "string", "Default", "Keystone domain of the project."},
+		{"domain", "string", "", "DNS domain appended to cluster node names to form Nova host names. If unset, any domain matches."},
+		{"region_name", "string", "", "OpenStack region."},
+		{"endpoint_type", "string", "internalURL", "Nova endpoint type: internalURL, publicURL or adminURL."},
+		{"insecure", "boolean", "false", "Do not verify TLS certificates."},
+		{"no_shared_storage", "boolean", "false", "Ignored: Nova detects shared storage itself."},
+		{"evacuate_delay", "integer", "0", "Seconds to wait after fencing before evacuating instances, so that storage can release the host."},
+		{"evacuation_delay", "integer", "", "Minimum seconds after fencing before the host can return to service. Must exceed Nova's service_down_time, during which Nova still considers the host up."},
+		{"verbose", "boolean", "false", "Accepted for compatibility; ignored."},
+		{"record_only", "boolean", "false", "Do not mark the node as down in Nova immediately; NovaEvacuate does so shortly afterwards."},
+		{"template", "string", "ft", "Resource template of type ocf:mainstay:colo that defines the bridge, network and operations for the pairs."},
+		{"instances_path", "string", "/var/lib/nova/instances", "Directory in which Nova stores instance disks."},
+		{"disks", "string", "/var/lib/guests", "Directory in which the COLO pairs store their disks."},
+		{"plug", "string", "", "Name of the node."},
 	}
 }
 
@@ -245,21 +245,21 @@ func (a Agent) about() string {
 	if s.bare() {
 		return cmp.Or(s.about, s.title+".")
 	}
-	out := "Runs " + s.title + ", by "
+	out := "Runs " + s.title + ", using "
 	if len(s.units) > 0 {
-		out += strings.Join(s.units, ".service and ") + ".service where systemd has it, else by "
+		out += strings.Join(s.units, ".service and ") + ".service if installed, otherwise "
 	}
-	out += "the program " + s.binary + "."
+	out += "the executable " + s.binary + "."
 	switch {
 	case s.galera:
-		out += " It is a member of a Galera cluster. When all members have stopped, the one with the newest data founds the cluster again."
+		out += " The server is a member of a Galera cluster. After all members have stopped, the one with the newest data bootstraps the cluster."
 	case s.port != 0:
-		out += " It is healthy if it answers over HTTP."
+		out += " The monitor checks that it responds over HTTP."
 	case s.listens != "":
-		out += " It is healthy if it listens on its port."
+		out += " The monitor checks that it listens on its port."
 	}
 	if len(s.peers) > 0 {
-		out += " One of its processes must be connected to what " + strings.Join(s.peers, " and ") + " names."
+		out += " One of its processes must be connected to the port set in " + strings.Join(s.peers, " and in ") + "."
 	}
 	return out
 }

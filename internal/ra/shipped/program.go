@@ -38,11 +38,11 @@ func isFile(path string) bool {
 
 func (p *program) check(context.Context) error {
 	if _, err := exec.LookPath(p.param("binary")); err != nil {
-		return failf(agent.NotInstalled, "there is no program %s; set %s to the one of this machine", p.param("binary"), p.service.called("binary"))
+		return failf(agent.NotInstalled, "program %s not found; set %s to its path on this machine", p.param("binary"), p.service.called("binary"))
 	}
 	for _, file := range p.configs() {
 		if !isFile(file) {
-			return failf(agent.NotInstalled, "there is no configuration file %s", file)
+			return failf(agent.NotInstalled, "configuration file %s not found", file)
 		}
 	}
 	_, err := p.credential()
@@ -64,7 +64,7 @@ func (p *program) configs() []string {
 func (p *program) credential() (*syscall.Credential, error) {
 	u, err := user.Lookup(p.param("user"))
 	if err != nil {
-		return nil, failf(agent.NotInstalled, "there is no user %q", p.param("user"))
+		return nil, failf(agent.NotInstalled, "user %q not found", p.param("user"))
 	}
 	uid, err1 := strconv.ParseUint(u.Uid, 10, 32)
 	gid, err2 := strconv.ParseUint(u.Gid, 10, 32)
@@ -101,7 +101,7 @@ func (p *program) start(ctx context.Context) error {
 // launch starts a command that leads a session, and keeps its number.
 func (p *program) launch(c *exec.Cmd) error {
 	if err := os.MkdirAll(filepath.Dir(p.file), 0o755); err != nil {
-		return fmt.Errorf("directory of the pid file: %w", err)
+		return fmt.Errorf("create the pid file directory: %w", err)
 	}
 	if err := c.Start(); err != nil {
 		return fmt.Errorf("start %s: %w", p.param("binary"), err)
@@ -182,13 +182,13 @@ func (p *program) processes(context.Context) ([]int, error) {
 		return nil, err
 	}
 	if len(pids) == 0 && p.ended != nil {
-		return nil, failf(agent.GenericError, "%s ended at once (%v); see its log", p.param("binary"), <-p.ended)
+		return nil, failf(agent.GenericError, "%s exited immediately (%v); see its log", p.param("binary"), <-p.ended)
 	}
 	if len(pids) == 0 {
 		return nil, failf(agent.NotRunning, "")
 	}
 	if pids[0] != first {
-		return nil, failf(agent.GenericError, "the first process of %s ended; %d others are left", p.name, len(pids))
+		return nil, failf(agent.GenericError, "the main process of %s has exited; %d other processes remain", p.name, len(pids))
 	}
 	return pids, nil
 }
@@ -223,7 +223,7 @@ func (p *program) stop(ctx context.Context) error {
 		}
 		select {
 		case <-ctx.Done():
-			return failf(agent.GenericError, "%d processes of %s do not end", len(pids), p.name)
+			return failf(agent.GenericError, "%d processes of %s did not exit", len(pids), p.name)
 		case <-patience.C:
 			sig = syscall.SIGKILL
 		case <-tick.C:

@@ -78,24 +78,24 @@ func compute() []service {
 			binary: name, config: novaConf, user: "nova", takes: takes, peers: both}
 	}
 	return []service{
-		{names: []string{"openstack/NovaEvacuate"}, title: "Evacuation of instances whose host was fenced", renamed: accountNames(), takes: cloudAccount + "evacuate_delay evacuation_delay=120 verbose",
+		{names: []string{"openstack/NovaEvacuate"}, title: "Evacuates instances from fenced compute hosts", renamed: accountNames(), takes: cloudAccount + "evacuate_delay evacuation_delay=120 verbose",
 			duty: (*resource).evacuate, note: progressNote, advice: "20 20 60 10"},
-		{names: []string{"openstack/nova-compute-wait"}, title: "Holds Nova's compute node back while its former instances are evacuated", renamed: accountNames(), takes: cloudAccount + "evacuation_delay",
+		{names: []string{"openstack/nova-compute-wait"}, title: "Delays the start of nova-compute until the host's instances are evacuated", renamed: accountNames(), takes: cloudAccount + "evacuation_delay",
 			waits: true, advice: "600 20 20 20"},
-		{names: []string{"openstack/NovaCompute"}, title: "Nova's compute node, held back while its former instances are evacuated", units: []string{"nova-compute"},
+		{names: []string{"openstack/NovaCompute"}, title: "Nova's compute service, delayed until the host's instances are evacuated", units: []string{"nova-compute"},
 			binary: "nova-compute", config: novaConf, user: "nova", renamed: accountNames(), takes: cloudAccount + "evacuation_delay amqp_server_port", peers: both[:1], waits: true, advice: "600 300 30 20"},
 		{names: []string{"openstack/nova-api"}, title: "Nova's API", units: []string{"nova-api"},
 			binary: "nova-api", config: novaConf, user: "nova", takes: login + "url", port: 8774, path: "/"},
-		{names: []string{"openstack/nova-api-metadata"}, title: "Nova's metadata for instances", units: []string{"nova-api-metadata"},
+		{names: []string{"openstack/nova-api-metadata"}, title: "Nova's metadata API", units: []string{"nova-api-metadata"},
 			binary: "nova-api-metadata", config: novaConf, user: "nova", takes: login + "url", port: 8775, path: "/"},
 		nova("nova-scheduler", "Nova's scheduler", "nova-scheduler"),
 		nova("nova-conductor", "Nova's conductor", "nova-conductor"),
-		nova("nova-cert", "Nova's certificates, part of OpenStack until 2017"),
-		nova("nova-consoleauth", "Nova's console tokens, part of OpenStack until 2019"),
-		nova("nova-network", "Nova's own network, part of OpenStack until 2018"),
+		nova("nova-cert", "Nova's certificate service, part of OpenStack until 2017"),
+		nova("nova-consoleauth", "Nova's console authentication service, part of OpenStack until 2019"),
+		nova("nova-network", "Nova's legacy networking, part of OpenStack until 2018"),
 		{names: []string{"openstack/nova-novnc", "openstack/nova-vnc", "openstack/nova-novncproxy"}, title: "Nova's VNC console", units: []string{"nova-novncproxy"},
 			binary: "nova-novncproxy", config: novaConf, user: "nova", takes: login + "console_port web=/usr/share/novnc", listens: "console_port"},
-		{names: []string{"openstack/nova-compute"}, title: "Nova's compute node", units: []string{"nova-compute"},
+		{names: []string{"openstack/nova-compute"}, title: "Nova's compute service", units: []string{"nova-compute"},
 			binary: "nova-compute", config: novaConf, user: "nova", takes: login + "amqp_server_port", peers: both[:1]},
 	}
 }
@@ -149,7 +149,7 @@ func fuel() []service {
 		neutron("neutron-metadata-agent", "Neutron's metadata agent", "agent_config=/etc/neutron/metadata_agent.ini", "mirantis/quantum-agent-metadata", "fuel/neutron-metadata-agent"),
 		neutron("neutron-openvswitch-agent", "Neutron's Open vSwitch agent", "plugin_config=/etc/neutron/plugins/ml2/openvswitch_agent.ini",
 			"pacemaker/quantum-agent-ovs", "mirantis/quantum-agent-ovs", "fuel/neutron-ovs-agent"),
-		plain("nova-compute", "Nova's compute node", novaConf, "nova", "", "fuel/nova-compute"),
+		plain("nova-compute", "Nova's compute service", novaConf, "nova", "", "fuel/nova-compute"),
 		plain("heat-engine", "Heat's engine", heatConf, "heat", "", "fuel/heat-engine"),
 		plain("ceilometer-agent-central", "Ceilometer's central agent", ceilometerConf, "ceilometer", brokerPort, "fuel/ceilometer-agent-central"),
 		plain("ceilometer-agent-compute", "Ceilometer's compute agent", ceilometerConf, "ceilometer", brokerPort, "fuel/ceilometer-agent-compute"),
@@ -166,7 +166,7 @@ func databases() []service {
 		takes: "client_binary=mariadb datadir=/var/lib/mysql socket=/run/mysqld/mysqld.sock test_user=root test_passwd master_timeout=300 members " +
 			"log=/var/log/mysql/error.log group test_table test_conf enable_creation replication_user replication_passwd replication_port max_slave_lag evict_outdated_slaves reader_attribute",
 		advice: "450 150 30 20"},
-		{names: []string{"mainstay/galera-limit"}, title: "Starts a cluster of ocf:heartbeat:galera that has waited long enough for a missing member",
+		{names: []string{"mainstay/galera-limit"}, title: "Bootstraps an ocf:heartbeat:galera cluster when the wait for a missing member times out",
 			takes: "master_timeout=300", duty: (*resource).limitWaits, note: waitsNote, advice: "20 20 30 10"}}
 }
 
@@ -180,7 +180,7 @@ func others() []service {
 			binary: "heat-engine", config: heatConf, user: "heat", takes: login + "amqp_server_port zeromq", peers: broker},
 		{names: []string{"openstack/ceilometer-agent-central"}, title: "Ceilometer's central agent", units: []string{"ceilometer-agent-central"},
 			binary: "ceilometer-agent-central", config: ceilometerConf, user: "ceilometer", takes: login + "amqp_server_port", peers: broker},
-		{names: []string{"openstack/horizon"}, title: "Horizon, with the web server that it shares", units: []string{"apache2"},
+		{names: []string{"openstack/horizon"}, title: "Horizon and its web server", units: []string{"apache2"},
 			binary: "apache2", config: "/etc/apache2/apache2.conf", user: "root", args: []string{"-DFOREGROUND"}, configFlag: "-f",
 			takes: "url", port: 80, path: "/horizon/"},
 	}

@@ -16,7 +16,7 @@ func (u *units) check(ctx context.Context) error {
 		if state, err := u.Units.Act(ctx, unit, "status"); err != nil {
 			return err
 		} else if state == "not-found" {
-			return failf(agent.NotInstalled, "there is no unit %s.service; install its package, or set %s", unit, u.service.called("binary"))
+			return failf(agent.NotInstalled, "unit %s.service not found; install its package, or set %s", unit, u.service.called("binary"))
 		}
 	}
 	return nil
@@ -68,5 +68,5 @@ func (u *units) processes(ctx context.Context) ([]int, error) {
 	case len(u.service.units):
 		return nil, failf(agent.NotRunning, "")
 	}
-	return nil, failf(agent.GenericError, "only a part of %s runs: %s", u.name, strings.Join(down, ", "))
+	return nil, failf(agent.GenericError, "%s is only partly running: %s", u.name, strings.Join(down, ", "))
 }

@@ -94,7 +94,7 @@ func unicodeText(text []byte) ([]byte, error) {
 
 func fromUTF16(text []byte, order binary.ByteOrder) ([]byte, error) {
 	if len(text)%2 != 0 {
-		return nil, &Error{Msg: "this text in UTF-16 ends within a character", Remedy: "copy the file again, or save it as UTF-8"}
+		return nil, &Error{Msg: "truncated UTF-16 text: the last character is incomplete", Remedy: "copy the file again, or save it as UTF-8"}
 	}
 	units := make([]uint16, len(text)/2)
 	for i := range units {
@@ -109,7 +109,7 @@ func fromUTF16(text []byte, order binary.ByteOrder) ([]byte, error) {
 
 func fromUTF32(text []byte, order binary.ByteOrder) ([]byte, error) {
 	if len(text)%4 != 0 {
-		return nil, &Error{Msg: "this text in UTF-32 ends within a character", Remedy: "copy the file again, or save it as UTF-8"}
+		return nil, &Error{Msg: "truncated UTF-32 text: the last character is incomplete", Remedy: "copy the file again, or save it as UTF-8"}
 	}
 	out := make([]byte, 0, len(text)/4)
 	for i := 0; i < len(text); i += 4 {
@@ -163,10 +163,10 @@ func lineEnds(text []byte) []byte {
 // check finds what no text has.
 func check(text []byte) error {
 	if bytes.HasPrefix(text, []byte{0x1f, 0x8b}) {
-		return &Error{Msg: "this is compressed by gzip", Remedy: "unpack it by gunzip"}
+		return &Error{Msg: "the input is compressed with gzip", Remedy: "decompress it with gunzip"}
 	}
 	if i := bytes.IndexByte(text, 0); i >= 0 {
-		return at(text, i, "a zero byte: this is no text, or was damaged", "save it again as text in UTF-8")
+		return at(text, i, "unexpected NUL byte: the input is binary or corrupt", "save it again as UTF-8 text")
 	}
 	if utf8.Valid(text) {
 		return nil
@@ -181,9 +181,9 @@ func check(text []byte) error {
 	}
 	meant := ""
 	if text[i] >= 0xa0 {
-		meant = fmt.Sprintf(" (%q, if this was saved in Latin-1)", rune(text[i]))
+		meant = fmt.Sprintf(" (%q in Latin-1)", rune(text[i]))
 	}
-	return at(text, i, fmt.Sprintf("byte 0x%02x is no UTF-8%s", text[i], meant),
+	return at(text, i, fmt.Sprintf("invalid UTF-8 byte 0x%02x%s", text[i], meant),
 		"save it as UTF-8, or convert it: iconv -f WINDOWS-1252 -t UTF-8 FILE")
 }
 

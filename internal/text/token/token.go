@@ -23,14 +23,14 @@ func Write(prefix string, v any) string {
 func Read(prefix, kind, word string, v any) error {
 	body, ok := strings.CutPrefix(strings.Join(strings.Fields(word), ""), prefix)
 	if !ok {
-		return fmt.Errorf("not a %s: it must begin with %q", kind, prefix)
+		return fmt.Errorf("invalid %s: it must begin with %q", kind, prefix)
 	}
 	text, err := base64.RawURLEncoding.DecodeString(body)
 	if err == nil {
 		err = json.Unmarshal(text, v)
 	}
 	if err != nil {
-		return fmt.Errorf("the %s is damaged (copied in part?): %w", kind, err)
+		return fmt.Errorf("the %s is corrupt (was it copied completely?): %w", kind, err)
 	}
 	return nil
 }

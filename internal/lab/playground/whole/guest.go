@@ -63,7 +63,7 @@ func wake() (Machine, error) {
 	}
 	defer c.Close()
 	if err := json.NewDecoder(c).Decode(&g); err != nil {
-		return g.Machine, fmt.Errorf("the node's greeting: %w", err)
+		return g.Machine, fmt.Errorf("read the node's boot parameters: %w", err)
 	}
 	now := unix.NsecToTimeval(g.Now.UnixNano())
 	errs := []error{unix.Settimeofday(&now), unix.Sethostname([]byte(g.Machine.Name)), reseed(g.Seed)}

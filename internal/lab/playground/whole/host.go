@@ -35,7 +35,7 @@ func Host(m Machine) (reset bool, err error) {
 		return false, err
 	}
 	if err := install(diskDir); err != nil {
-		return false, fmt.Errorf("make the system disk: %w", err)
+		return false, fmt.Errorf("create the system disk: %w", err)
 	}
 	disks, err := drives(diskDir, m.Shared)
 	if err != nil {
@@ -43,7 +43,7 @@ func Host(m Machine) (reset bool, err error) {
 	}
 	taps, err := m.wire()
 	if err != nil {
-		return false, fmt.Errorf("connect the machine: %w", err)
+		return false, fmt.Errorf("connect the virtual machine to the network: %w", err)
 	}
 	if err := errors.Join(serve("tcp", greetingAddr, m.greeter()), serve("tcp", outwardAddr, forward("unix", m.Outward))); err != nil {
 		return false, err
@@ -74,7 +74,7 @@ func (m Machine) greeter() func(net.Conn) {
 	})
 	return func(c net.Conn) {
 		if err := errors.Join(json.NewEncoder(c).Encode(greeting{m, time.Now(), rand.Text()}), open()); err != nil {
-			fmt.Fprintln(os.Stderr, "greet the machine:", err)
+			fmt.Fprintln(os.Stderr, "cannot send boot parameters to the virtual machine:", err)
 		}
 	}
 }
@@ -85,7 +85,7 @@ func (m Machine) wire() ([]string, error) {
 	for n := range nics {
 		tap := &netlink.Tuntap{LinkAttrs: netlink.LinkAttrs{Name: fmt.Sprintf("tap%d", n)}, Mode: netlink.TUNTAP_MODE_TAP}
 		if err := netlink.LinkAdd(tap); err != nil {
-			return nil, fmt.Errorf("make a tap (is there a /dev/net/tun?): %w", err)
+			return nil, fmt.Errorf("create a tap device (does /dev/net/tun exist?): %w", err)
 		}
 		var err error
 		if n < len(m.Nics) {
@@ -109,7 +109,7 @@ func bridge(tap netlink.Link, name string) error {
 		return err
 	})
 	if err != nil {
-		return fmt.Errorf("cable %s: %w", name, err)
+		return fmt.Errorf("interface %s: %w", name, err)
 	}
 	snoop := false
 	br := &netlink.Bridge{LinkAttrs: netlink.LinkAttrs{Name: "to-" + name}, MulticastSnooping: &snoop}

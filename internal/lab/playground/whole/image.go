@@ -52,11 +52,11 @@ func (i Image) Modules() string { return filepath.Join(Cache, "kernel/lib/module
 func Prepare(step func(string)) (Image, error) {
 	var i Image
 	if runtime.GOARCH != "amd64" {
-		return i, fmt.Errorf("whole machines run this machine's programs on Debian's kernel for amd64, and this is %s", runtime.GOARCH)
+		return i, fmt.Errorf("virtual machines require an amd64 host, but this host is %s", runtime.GOARCH)
 	}
 	for _, need := range [][2]string{{qemuProgram, "qemu-system-x86"}, {busybox, "busybox-static"}, {"depmod", "kmod"}, {"mke2fs", "e2fsprogs"}} {
 		if _, err := exec.LookPath(need[0]); err != nil {
-			return i, fmt.Errorf("whole machines need %s (apt-get install %s): %w", need[0], need[1], err)
+			return i, fmt.Errorf("virtual machines require %s (apt-get install %s): %w", need[0], need[1], err)
 		}
 	}
 	lock, err := lockCache()
@@ -65,7 +65,7 @@ func Prepare(step func(string)) (Image, error) {
 	}
 	defer lock.Close()
 	if i.Release, err = kernel(step); err != nil {
-		return i, fmt.Errorf("the machines' kernel: %w", err)
+		return i, fmt.Errorf("prepare the virtual machine kernel: %w", err)
 	}
 	cpuinfo, err := os.ReadFile("/proc/cpuinfo")
 	if err != nil {
@@ -83,9 +83,9 @@ func Prepare(step func(string)) (Image, error) {
 	if _, err := os.Stat(i.State); err == nil {
 		return i, nil
 	}
-	step("booting " + i.Release + " once, to save its state in " + Cache)
+	step("booting " + i.Release + " once to save a snapshot in " + Cache)
 	if err := i.save(options); err != nil {
-		return i, fmt.Errorf("save the state of a machine: %w", err)
+		return i, fmt.Errorf("save the virtual machine snapshot: %w", err)
 	}
 	return i, nil
 }
@@ -141,10 +141,10 @@ func kernel(step func(string)) (string, error) {
 	text, err := output("", "apt-cache", "depends", kernelPackage)
 	m := kernelDependency().FindStringSubmatch(text)
 	if m == nil {
-		return "", errors.Join(fmt.Errorf("apt does not know %s; on Debian, run apt-get update", kernelPackage), err)
+		return "", errors.Join(fmt.Errorf("apt cannot find package %s; on Debian, run apt-get update", kernelPackage), err)
 	}
 	release := m[1]
-	step("fetching and unpacking linux-image-" + release)
+	step("downloading and unpacking linux-image-" + release)
 	work, err := os.MkdirTemp(Cache, "unpack-")
 	if err != nil {
 		return "", err
@@ -153,7 +153,7 @@ func kernel(step func(string)) (string, error) {
 	// Since Debian 13 the modules are below /usr.
 	const script = `apt-get download "linux-image-$0" && dpkg-deb -x ./*.deb kernel && { [ -d kernel/lib ] || ln -s usr/lib kernel/lib; } && depmod -b kernel "$0"`
 	if _, err := output(work, "sh", "-c", script, release); err != nil {
-		return "", fmt.Errorf("%w; apt-get update may help", err)
+		return "", fmt.Errorf("%w; try apt-get update", err)
 	}
 	return release, os.Rename(filepath.Join(work, "kernel"), filepath.Join(Cache, "kernel"))
 }

@@ -138,7 +138,7 @@ func saveWhenReady(c *exec.Cmd) error {
 	var said strings.Builder
 	for lines := bufio.NewScanner(console); !strings.Contains(said.String(), "ready to be saved"); {
 		if !lines.Scan() {
-			return fmt.Errorf("it did not boot (is %s that of busybox-static?):\n%s", busybox, said.String())
+			return fmt.Errorf("the virtual machine did not boot (is %s from busybox-static?):\n%s", busybox, said.String())
 		}
 		said.WriteString(lines.Text() + "\n")
 	}
@@ -153,7 +153,7 @@ func saveWhenReady(c *exec.Cmd) error {
 	case err != nil:
 		return err
 	case end.Data.Status == "failed":
-		return fmt.Errorf("QEMU could not write it; is the disk of %s full?", Cache)
+		return fmt.Errorf("QEMU could not write the snapshot; is the file system of %s full?", Cache)
 	}
 	if err := m.execute("quit", nil); err != nil {
 		return err

@@ -53,7 +53,7 @@ func Relay(args []string) (int, error) {
 		return err
 	})
 	if err != nil {
-		return 1, fmt.Errorf("the machine has not booted; see the node's console.log: %w", err)
+		return 1, fmt.Errorf("the virtual machine has not booted; see the node's console.log: %w", err)
 	}
 	defer c.Close()
 	signals := make(chan os.Signal, 1)
@@ -79,7 +79,7 @@ func relay(c io.ReadWriter, args []string, stdin io.Reader, stdout, stderr io.Wr
 	for in := json.NewDecoder(c); ; {
 		var f frame
 		if err := in.Decode(&f); err != nil {
-			return 1, fmt.Errorf("the machine does not answer any more: %w", err)
+			return 1, fmt.Errorf("the virtual machine stopped responding: %w", err)
 		}
 		if f.Exit != nil {
 			return *f.Exit, nil
