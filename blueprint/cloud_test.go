@@ -55,30 +55,30 @@ func TestParse(t *testing.T) {
 
 func TestParseComplains(t *testing.T) {
 	for text, want := range map[string]string{
-		passive + "services: keystone nova-front": "needs the balancer",
-		"":                                                "the virtual address is missing",
-		"address: 10.0.0.1/24\n":                          "there is no node",
-		Example + "adress: 10.0.0.1/24\n":                 "adress: unknown key; the keys are address",
-		Example + "address: 10.0.0.101/24":                "address: line 1 has it, too",
-		"address: 10.0.0.0/24\n":                          `"10.0.0.0/24" is no IPv4 address with the length of its network`,
-		"address: fd00::1/64\n":                           "is no IPv4 address",
-		Example + "services: glance\n":                    "every other service asks keystone",
-		Example + "services: keystone nova":               "nova needs placement",
+		passive + "services: keystone nova-front": "requires the load balancer",
+		"":                                                "the virtual IP address is required",
+		"address: 10.0.0.1/24\n":                          "at least one node is required",
+		Example + "adress: 10.0.0.1/24\n":                 "adress: unknown key; valid keys are address",
+		Example + "address: 10.0.0.101/24":                "address: duplicate key, already set on line 1",
+		"address: 10.0.0.0/24\n":                          `invalid address "10.0.0.0/24": expected an IPv4 host address with a prefix length`,
+		"address: fd00::1/64\n":                           "expected an IPv4 host address",
+		Example + "services: glance\n":                    "all other services require keystone",
+		Example + "services: keystone nova":               "nova requires placement",
 		Example + "services: keystone sahara\n":           `unknown service "sahara"`,
-		Example + "mode: active":                          "write active/active or active/passive",
-		Example + "mode: active/passive":                  "database_disk: an active/passive cloud needs a disk",
-		Example + "queue_disk: /dev/sda":                  "in an active/active cloud each node has its own data",
-		Example + "images: /srv/my images":                "is no such path",
-		Example + "public: 10.0.0.9/24 a b":               `"a b" is no host name`,
-		Example + "nodes {\nnode1: 10.0.0.14\n}":          "node1 is taken by node node1",
-		Example + "nodes {\nnode4: 10.0.0.13\n}":          "10.0.0.13 is taken by node node3",
+		Example + "mode: active":                          "use active/active or active/passive",
+		Example + "mode: active/passive":                  "database_disk: an active/passive cloud requires a disk",
+		Example + "queue_disk: /dev/sda":                  "not used in an active/active cloud",
+		Example + "images: /srv/my images":                "invalid path",
+		Example + "public: 10.0.0.9/24 a b":               `invalid host name "a b"`,
+		Example + "nodes {\nnode1: 10.0.0.14\n}":          "node1 is already used by node node1",
+		Example + "nodes {\nnode4: 10.0.0.13\n}":          "10.0.0.13 is already used by node node3",
 		Example + "nodes {\nnode4: 10.0.0.100\n}":         "10.0.0.100 belongs to node node4",
-		Example + "nodes {\nnode4\n}":                     "neither a key nor a section",
-		Example + "nodes {\nnode4: 127.0.0.1\n}":          "is no IPv4 address that other machines reach",
-		Example + "nodes {\nnode 4: 10.0.0.14\n}":         `"node 4" is no host name`,
+		Example + "nodes {\nnode4\n}":                     "as a key or a section",
+		Example + "nodes {\nnode4: 127.0.0.1\n}":          "expected an IPv4 address that other nodes can reach",
+		Example + "nodes {\nnode 4: 10.0.0.14\n}":         `invalid host name "node 4"`,
 		Example + "node {\nnode4: 10.0.0.14\n}":           "node: unknown section",
-		strings.Replace(Example, "}", "", 1):              "the section is never closed",
-		strings.Replace(passive, "}", "n: 1.2.3.4\n}", 1): "DRBD replicates between two nodes here, and there are 3",
+		strings.Replace(Example, "}", "", 1):              "section is not closed",
+		strings.Replace(passive, "}", "n: 1.2.3.4\n}", 1): "DRBD requires exactly two nodes, but 3 are configured",
 	} {
 		_, problems := Parse([]byte(text), "f")
 		if said := fmt.Sprint(problems); !conf.Failed(problems) || !strings.Contains(said, want) {
@@ -170,7 +170,7 @@ func TestMergeKeepsTheOperators(t *testing.T) {
 		t.Errorf("the second time changes it: %s", again)
 	}
 	_, problems = Merge(parse(`<primitive id="vip" class="ocf" provider="heartbeat" type="apache"/>`, ""), part)
-	if len(problems) != 1 || !strings.Contains(problems[0].Msg, "another resource has it") {
+	if len(problems) != 1 || !strings.Contains(problems[0].Msg, "another resource already uses it") {
 		t.Errorf("%v", problems)
 	}
 }
@@ -188,7 +188,7 @@ func TestOwnPasswords(t *testing.T) {
 			t.Errorf("%s", text)
 		}
 	}
-	for text, want := range map[string]string{"nova: 12345678": "the names are admin", "admin: it's mine": "misread", "admin: short": "misread", "admin": "neither a key"} {
+	for text, want := range map[string]string{"nova: 12345678": "valid names are admin", "admin: it's mine": "too short or contains characters", "admin: short": "too short or contains characters", "admin": "as a key or a section"} {
 		if _, problems := c.Passwords([]byte(text), "f"); !strings.Contains(fmt.Sprint(problems), want) || strings.Contains(fmt.Sprint(problems), "mine") {
 			t.Errorf("%q: %v", text, problems)
 		}

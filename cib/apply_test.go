@@ -170,7 +170,7 @@ func TestApplyIsAtomic(t *testing.T) {
 	if !errors.As(err, &fault) || fault.Index != 1 || got != root {
 		t.Fatalf("%v, root kept: %v", err, got == root)
 	}
-	for _, part := range []string{`<group id="G">`, "resources", "already there", "another id"} {
+	for _, part := range []string{`<group id="G">`, "resources", "already exists", "a different id"} {
 		if !strings.Contains(err.Error(), part) {
 			t.Errorf("%q does not say %q", err, part)
 		}

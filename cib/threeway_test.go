@@ -21,9 +21,9 @@ func TestMergeChanges(t *testing.T) {
 		{"another attribute of the same", `<a id="1" x="0" y="0"/>`, `<a id="1" x="1"/>`, `<a id="1" x="0" y="0" z="3"/>`, `<a id="1" x="1" z="3"/>`, ""},
 		{"the same change", `<a id="1"/>`, `<a id="1" x="1"/>`, `<a id="1" x="1"/>`, `<a id="1" x="1"/>`, ""},
 		{"removed there", `<a id="1"/><a id="2"/>`, `<a id="2"/>`, `<a id="1"/><a id="2"/><a id="3"/>`, `<a id="2"/><a id="3"/>`, ""},
-		{"the same attribute", `<a id="1"/>`, `<a id="1" x="1"/>`, `<a id="1" x="2"/>`, `<a id="1" x="2"/>`, `x is "1" there, and "2" here (in <a id="1">)`},
-		{"removed there, changed here", `<a id="1"/>`, ``, `<a id="1" x="2"/>`, `<a id="1" x="2"/>`, `<a id="1"> was removed there, and changed here`},
-		{"changed there, removed here", `<a id="1"/>`, `<a id="1" x="2"/>`, ``, ``, `<a id="1"> was changed there, and removed here`},
+		{"the same attribute", `<a id="1"/>`, `<a id="1" x="1"/>`, `<a id="1" x="2"/>`, `<a id="1" x="2"/>`, `x is "1" in your change, but "2" in the cluster (in <a id="1">)`},
+		{"removed there, changed here", `<a id="1"/>`, ``, `<a id="1" x="2"/>`, `<a id="1" x="2"/>`, `<a id="1"> was removed by your change, but modified in the cluster`},
+		{"changed there, removed here", `<a id="1"/>`, `<a id="1" x="2"/>`, ``, ``, `<a id="1"> was modified by your change, but removed from the cluster`},
 	} {
 		got, conflicts := MergeChanges(doc(c.base), doc(c.changed), doc(c.now))
 		if want := doc(c.want); !got.Equal(want) {

@@ -33,7 +33,7 @@ func TestOptionWarnings(t *testing.T) {
 	for want, root := range map[string]*Elem{
 		"[]":                              withOptionSets("fencing-watchdog-timeout=60 stonith-timeout=1min fencing-timeout=60s"),
 		"stonith-enabled=true is ignored": withOptionSets("fencing-enabled=false", "stonith-enabled=true"),
-		"there is no fence device":        withOptionSets("stonith-enabled=false fencing-enabled=true"),
+		"no fence device is configured":   withOptionSets("stonith-enabled=false fencing-enabled=true"),
 		"depends on a rule":               withOptionSets("dated stonith-watchdog-timeout=60"),
 	} {
 		if got := fmt.Sprint(Validate(root)); !strings.Contains(got, want) {

@@ -4,7 +4,7 @@ pair service=openstack-nova-compute
 :0 link
   link 0: 192.0.2.1, 192.0.2.2
 :0 services
-  openstack-nova-compute is called nova-compute here; openstack-nova-compute, on alpha if that is there
+  openstack-nova-compute is named nova-compute on this system; openstack-nova-compute, preferring node alpha
 --
 totem {
 	version: 2
@@ -35,7 +35,7 @@ primitive openstack-nova-compute systemd:nova-compute \
   op monitor interval=30s timeout=60s op start interval=0 timeout=120s op stop interval=0 timeout=120s
 location openstack-nova-compute-on-alpha openstack-nova-compute 100: alpha
 rsc_defaults resource-stickiness=0
-# Heartbeat ran without fencing. A node that only seems dead goes on writing: define a device, and drop this line.
+# Heartbeat ran without fencing. An unresponsive node may still write to shared data: configure a fence device, then remove the next line.
 property stonith-enabled=false
 ----
 ----
@@ -46,7 +46,7 @@ pair address=192.0.2.101 database
 :0 link
   link 0: 192.0.2.1, 192.0.2.2
 :0 services
-  ip-192.0.2.101, on alpha if that is there
+  ip-192.0.2.101, preferring node alpha
 --
 totem {
 	version: 2
@@ -83,19 +83,19 @@ colocation ip-192.0.2.101-with-databases inf: ip-192.0.2.101 databases
 order databases-before-ip-192.0.2.101 inf: databases ip-192.0.2.101
 location ip-192.0.2.101-on-alpha ip-192.0.2.101 100: alpha
 rsc_defaults resource-stickiness=0
-# Heartbeat ran without fencing. A node that only seems dead goes on writing: define a device, and drop this line.
+# Heartbeat ran without fencing. An unresponsive node may still write to shared data: configure a fence device, then remove the next line.
 property stonith-enabled=false
 ----
 ----
 
 pair
 ----
-nothing is to move: give --nova_compute, or --common_ip
+--nova_compute or --common_ip is required
 
 pair slave=alpha address=192.0.2.101
 ----
-master and slave are the same machine
+master and slave must be different machines
 
 pair address=nowhere
 ----
-"nowhere" is no address
+invalid address "nowhere"

@@ -23,35 +23,35 @@ auth 1
 ----
 ----
 ha.cf:2 logfacility local0
-  the log goes to the journal
+  ignored: logs go to the journal
 ha.cf:3 keepalive 2
-  the heartbeat interval is fixed
+  ignored: the heartbeat interval is fixed
 ha.cf:4 deadtime 30
   stall_tolerance: 30000
 ha.cf:5 udpport 694
-  port of the links
+  UDP port of the cluster links
 ha.cf:6 ucast eth0 192.0.2.1
   link 0: 192.0.2.1, 192.0.2.2
 ha.cf:7 ucast eth0 192.0.2.2
-  the same link
+  part of the same link
 ha.cf:8 auto_failback on
-  resource-stickiness: services go back to their node when it returns
+  resource-stickiness: resources fail back when their preferred node rejoins
 ha.cf:9 node alpha
-  nodes of the cluster
+  cluster nodes
 ha.cf:10 node beta
-  nodes of the cluster
+  cluster nodes
 ha.cf:11 ping 192.0.2.254
-  resource ping
+  resource "ping"
 ha.cf:12 respawn hacluster /usr/lib/heartbeat/ipfail
-  a location: resources stay where the outside is reached
+  location constraint: resources prefer nodes that can reach the ping targets
 haresources:1 alpha 192.0.2.110/24/eth0/192.0.2.255 Filesystem::/dev/sda1::/data::ext4 httpd MailTo::ops@example.org
-  httpd is called apache2 here; ip-192.0.2.110, filesystem, httpd, mailto, on alpha if that is there
+  httpd is named apache2 on this system; ip-192.0.2.110, filesystem, httpd, mailto, preferring node alpha
 haresources:3 beta IPaddr::192.0.2.111 mysqld
-  mysqld is called mariadb here; ip-192.0.2.111, mysqld, on beta if that is there
+  mysqld is named mariadb on this system; ip-192.0.2.111, mysqld, preferring node beta
 authkeys:1 auth …
-  a new key, which also encrypts
+  replaced by a new authentication key, which also encrypts traffic
 authkeys:2 1 …
-  a new key, which also encrypts
+  replaced by a new authentication key, which also encrypts traffic
 --
 totem {
 	version: 2
@@ -106,7 +106,7 @@ primitive ping ocf:pacemaker:ping \
   op monitor interval=5s timeout=60s
 clone everywhere-ping ping
 rsc_defaults resource-stickiness=0
-# Heartbeat ran without fencing. A node that only seems dead goes on writing: define a device, and drop this line.
+# Heartbeat ran without fencing. An unresponsive node may still write to shared data: configure a fence device, then remove the next line.
 property stonith-enabled=false
 ----
 ----
@@ -133,35 +133,35 @@ alpha IPv6addr::2001:db8::1/64 192.0.2.9/24/eth0:1
 ----
 ----
 ha.cf:1 debugfile /var/log/ha-debug
-  there is one log
+  ignored: debug messages go to the main log
 ha.cf:2 logfile /var/log/ha-log
   logfile
 ha.cf:3 deadtime 1500ms
   stall_tolerance: 1500
 ha.cf:4 warntime 10
-  late heartbeats are told in the log and in mainstay status
+  ignored: late heartbeats are reported in the log and by mainstay status
 ha.cf:5 initdead 120
-  the first start waits until both have seen each other
+  ignored: at the first start, the cluster waits until both nodes have joined
 ha.cf:6 udpport 6940
-  port of the links
+  UDP port of the cluster links
 ha.cf:7 serial /dev/ttyS0
-  TO DO: there are no serial links; give the nodes a second network, or a witness
+  TO DO: serial links are not supported; add a second network or a quorum device (mainstay witness)
 ha.cf:8 bcast eth0 eth1
-  TO DO: link 0: 192.0.2.1, 192.0.2.2; the address of alpha on eth1 is not known here; add ring1_addr
+  TO DO: link 0: 192.0.2.1, 192.0.2.2; cannot determine the address of alpha on eth1; add ring1_addr
 ha.cf:9 auto_failback off
-  resource-stickiness: services stay where they are
+  resource-stickiness: resources do not fail back
 ha.cf:10 stonith_host * baytech …
-  TO DO: define the device anew, "mainstay crm ra list stonith" shows the agents
+  TO DO: configure the fence device again; "mainstay crm ra list stonith" lists the fence agents
 ha.cf:11 watchdog /dev/watchdog
-  TO DO: the daemon feeds it if stonith-watchdog-timeout is set
+  TO DO: set stonith-watchdog-timeout to make the daemon use the watchdog
 ha.cf:12 node alpha beta
-  nodes of the cluster
+  cluster nodes
 haresources:1 BETA drbddisk::r0 Filesystem::/dev/drbd0::/srv::ext3 own-script::first::second
-  TO DO: no agent takes the arguments of own-script (first, second); put them into the service's own settings; there is no service own-script on this machine: install it, name the right one, or copy a script of your own to /etc/init.d; drbd-r0-both, filesystem, own-script, on beta if that is there
+  TO DO: cannot convert the arguments of own-script (first, second); move them to the service's own configuration; service own-script not found on this machine: install it, correct the name, or copy your own script to /etc/init.d; drbd-r0-both, filesystem, own-script, preferring node beta
 haresources:2 alpha drbddisk::r1
-  drbd-r1-both, on alpha if that is there
+  drbd-r1-both, preferring node alpha
 haresources:3 alpha IPv6addr::2001:db8::1/64 192.0.2.9/24/eth0:1
-  ip-2001-db8--1, ip-192.0.2.9, on alpha if that is there
+  ip-2001-db8--1, ip-192.0.2.9, preferring node alpha
 --
 totem {
 	version: 2
@@ -225,7 +225,7 @@ primitive ip-192.0.2.9 ocf:heartbeat:IPaddr2 \
 group services-alpha ip-2001-db8--1 ip-192.0.2.9
 location services-alpha-on-alpha services-alpha 100: alpha
 rsc_defaults resource-stickiness=INFINITY
-# Define the fence devices, and drop this line.
+# Configure the fence devices, then remove the next line.
 property stonith-enabled=false
 ----
 ----
@@ -235,14 +235,14 @@ take
 node alpha beta
 deadtime soon
 ----
-ha.cf:2: "soon" is no time; write seconds, or milliseconds with "ms"
+ha.cf:2: invalid duration "soon": expected seconds, or milliseconds with the suffix "ms"
 
 take
 == ha.cf
 node alpha
 crm respawn
 ----
-ha.cf:2: this cluster ran Pacemaker, and haresources had no effect; load its CIB with "mainstay configure load --replace cib.xml"
+ha.cf:2: this cluster ran Pacemaker and did not use haresources; load its CIB with "mainstay configure load --replace cib.xml"
 
 take
 == ha.cf
@@ -250,10 +250,10 @@ node alpha
 == haresources
 delta 192.0.2.1
 ----
-haresources:1: "delta" is no node of ha.cf, which has alpha
+haresources:1: unknown node "delta": ha.cf lists alpha
 
 take
 == ha.cf
 auto_failback on
 ----
-ha.cf:1: there is no line "node NAME …"; is this Heartbeat's ha.cf?
+ha.cf:1: no "node NAME …" line found; check that this is Heartbeat's ha.cf

@@ -11,20 +11,20 @@ import (
 // and a warning names the character; what is quoted stays as it is.
 func TestCopiedText(t *testing.T) {
 	for _, c := range []struct{ params, value, warning string }{
-		{"fake=“10.0.0.9”", "10.0.0.9", "“ is no quote here"},
-		{"fake=„a b“", "a b", "„ is no quote here"},
-		{"fake=‘a \"b\"’ state=1", `a "b"`, "‘ is no quote here"},
+		{"fake=“10.0.0.9”", "10.0.0.9", "treating the typographic quote “"},
+		{"fake=„a b“", "a b", "treating the typographic quote „"},
+		{"fake=‘a \"b\"’ state=1", `a "b"`, "treating the typographic quote ‘"},
 		{"fake=it’s", "it’s", ""},
 		{"fake=“open", "“open", ""},
-		{"fake=10.0.0.8\u00a0state=24", "10.0.0.8", "no-break space is read as a blank"},
-		{"fake=10.0.0.7\u200b", "10.0.0.7", "invisible character (U+200B) is left out"},
+		{"fake=10.0.0.8\u00a0state=24", "10.0.0.8", "treating a no-break space as a regular space"},
+		{"fake=10.0.0.7\u200b", "10.0.0.7", "ignoring an invisible character (U+200B)"},
 		{"\ufeffparams fake=1", "1", "invisible character (U+FEFF)"},
 		{"fake=👩\u200d🔧", "👩\u200d🔧", ""},
 		{"fake=\"“x” y’s\"", "“x” y’s", ""},
 		{"fake='“x”'", "“x”", ""},
-		{"fake=\"1\u200b\"", "1\u200b", "invisible character (U+200B) in the quoted text"},
-		{"fake=\"1\u00a0\"", "1\u00a0", "no-break space in the quoted text"},
-		{"fake=\"\\\" “x” \\\\\" state=“y”", "\" “x” \\", "“ is no quote here"},
+		{"fake=\"1\u200b\"", "1\u200b", "quoted text contains an invisible character (U+200B)"},
+		{"fake=\"1\u00a0\"", "1\u00a0", "quoted text contains a no-break space"},
+		{"fake=\"\\\" “x” \\\\\" state=“y”", "\" “x” \\", "treating the typographic quote “"},
 		{"fake=\"a\n“b” c\" state=1", "a\n“b” c", ""},
 	} {
 		text := "primitive a Dummy params " + strings.TrimPrefix(c.params, "params ")

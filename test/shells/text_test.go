@@ -296,7 +296,7 @@ func compareText(t *testing.T, name string, theirs, ours map[string]string, tota
 
 // refused are texts of crmsh's that it does not read itself, or that are an error here:
 // a cluster option that nobody knows, names or operations that are there twice.
-var refused = regexp.MustCompile(`<meta_attributes> is not an object|\$id-ref=|"/\S+" is not an agent|unknown cluster option|set twice in one list|has two operations|is not a boolean`)
+var refused = regexp.MustCompile(`<meta_attributes> is not a configuration object|\$id-ref=|invalid resource agent "/\S+"|unknown cluster option|set twice in one list|has two \S+ operations|is not a boolean`)
 
 // modern are statements in old words, which are loaded as what they mean today.
 var modern = regexp.MustCompile(`^ms |role=(Master|Slave)\b`)

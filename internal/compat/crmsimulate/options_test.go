@@ -24,11 +24,11 @@ func TestParseOp(t *testing.T) {
 		"vip_monitor_0@n1":       "found 2 fields",
 		"vip_monitor_0@=1":       "found 1 fields",
 		"vip_monitor_10s@n1=not": "found 2 fields",
-		"vip@n1=1":               "want RSC_TASK_INTERVAL@NODE=RC",
-		"vip_monitor_x@n1=1":     "want RSC_TASK",
-		"vip_monitor_-1@n1=1":    "want RSC_TASK",
-		"monitor_0@n1=1":         "want RSC_TASK",
-		"_monitor_0@n1=1":        "want RSC_TASK",
+		"vip@n1=1":               "expected RSC_TASK_INTERVAL@NODE=RC",
+		"vip_monitor_x@n1=1":     "expected RSC_TASK",
+		"vip_monitor_-1@n1=1":    "expected RSC_TASK",
+		"monitor_0@n1=1":         "expected RSC_TASK",
+		"_monitor_0@n1=1":        "expected RSC_TASK",
 	} {
 		if _, err := parseOp(spec); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: error %v, want %q", spec, err, want)
@@ -48,11 +48,11 @@ func TestParseOptions(t *testing.T) {
 	for args, want := range map[string]string{
 		"--what":          "Unknown option --what",
 		"-x":              "Missing argument for -x",
-		"-x a -p":         "exclude each other",
+		"-x a -p":         "mutually exclusive",
 		"-x a -F nothing": "found 1 fields",
 		"--output-as=pdf": "Unknown output format",
 		"--repeat=0":      "at least 1",
-		"-q perhaps":      "want true or false",
+		"-q perhaps":      "expected true or false",
 	} {
 		if _, err := parse(strings.Fields(args)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: error %v, want %q", args, err, want)

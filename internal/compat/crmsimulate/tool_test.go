@@ -213,7 +213,7 @@ func TestBadInput(t *testing.T) {
 	}{
 		{[]string{"-x", filepath.Join(dir, "none.xml")}, face.NoInput, "none.xml"},
 		{[]string{"-x", put("text.xml", "hello")}, face.BadData, "text.xml"},
-		{[]string{"-x", put("other.xml", "<other/>")}, face.BadData, "want <cib>"},
+		{[]string{"-x", put("other.xml", "<other/>")}, face.BadData, "expected <cib>"},
 		{[]string{"-x", input, "-t", "soon"}, face.Usage, "--set-datetime"},
 		{[]string{"-x", input, "-i", "db_monitor_0@n1=7"}, face.OK, "Invalid resource name: db"},
 		{[]string{"-x", input, "-R", "-G", filepath.Join(dir, "no", "graph")}, face.CantCreate, "save"},

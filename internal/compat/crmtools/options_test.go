@@ -26,52 +26,52 @@ const optionsPage = "../../../docs/tool-options.md"
 const forAllTools = `
 ## All tools
 
-| | Pacemaker 2.1.5 | here | why |
+| Case | Pacemaker 2.1.5 | Mainstay | Reason |
 | --- | --- | --- | --- |
-| a document that its schema does not allow | 78, also for queries | shown and changed as far as it is understood, and every change must leave it valid | at 3 a.m. a cluster with a fault in its configuration must be seen |
-| a value that an option cannot have (is-managed=Stopped) | taken, and ignored later | refused, 78 | whoever set it believes that it holds |
-| a document of a newer feature set than 3.16.1 | 76 for every change | taken | members of several versions work side by side |
-| a user whom access lists show nothing | an empty answer, or a crash | "Permission denied", 4 | an empty cluster looks like a lost one |
-| an operation that has been under way for longer than the resource's failure-timeout | forgotten, with what it started | shown | whoever waits for a slow start must see it |
-| crm_attribute -v that would make the document invalid | "Unknown error 1016", 78 | names the error, 78; for a section without options (constraints) 105 | the number tells nobody what to do |
-| crm_mon on a shadow copy that does not exist | an error, and 0 | the same error, and 105 | a script must notice |
-| acl_group with a user's primary group | does not apply | applies | the user is in that group, as id(1) says |
-| a document that is no XML | repaired, or taken in part | refused, 78 | |
-| crm_resource -p with # in the name | 78: it makes an invalid id of it | set | agents have such parameters |
-| NAME=VALUE for crm_resource | ends at the first blank; an error names the first option | taken whole; an error names the word | |
-| crm_mon -h without a file | "Missing argument", 64 | help | |
-| attrd_updater -d with what is no duration | taken | refused, 64 | the value would be written at once |
-| a colocation or order of a resource with itself | taken | refused, 78 | it has no effect, and another resource was meant |
-| a tag that names a resource which is not there, or deleting one that a tag names | taken | refused, 78 | constraints on the tag would be ignored from then on |
-| cibadmin -C with an id that a nested element has | changes that element | refused, 78 | --create does not overwrite |
-| a user who may not read validate-with | is warned that validation is off | is not | it is on |
-| crm_resource -z -p on a bundle or group | changes its primitives, then fails with 78 | 78, and nothing is changed | a command that fails changes nothing |
-| crm_resource -m -d on a group whose members have the attribute | deletes the first that it finds | deletes all | -m -p sets all |
-| iso8601 -p from a time with an offset to one in UTC | the offset is lost | it counts | |
-| a clone's "Stopped" list with symmetric-cluster=false | only the nodes on which its agent is missing, if there are any | every node on which it was probed | the list does not shrink by a failure |
-| guest and remote nodes after crm_simulate -u -S | shown as cluster nodes that are offline | shown as what they are | as without -u |
-| crm_simulate -i for a node that is not known | makes the node | "Invalid node name" | a misspelt name would show a plan for another cluster |
-| cibadmin -C with an element that its section cannot hold; -P with a patch for a later version | 70; 1 | 78; 103, each with what is wrong | the codes of other invalid and stale changes |
-| cibadmin with a section or path that is not there; crm_attribute -D with such a section | 78, after the element was put at the top; 0 | 70 or 105; 76, each with the name | the name is what is wrong |
-| crm_resource -W and -g of a group with unmanaged members, or of a clone with several instances on a node | a node counts once for each of them | each node counts once | scripts count the lines |
-| crm_resource -M and -B without -N, for a resource that needs no fencing (a fence device, a connection) or is unmanaged on a lost node | may say "active in 0 locations", 64 | bans it where it runs | -W names that node |
-| crm_resource -W, -O and -o with the plain name of a unique clone's primitive | 105, or nothing | all instances | -g and -p take that name, too |
-| crm_resource --digests of an anonymous clone | uses the node's history only if the named instance has it | uses the node's history | the number of an instance means nothing |
-| crm_resource -W and -Y -N of a member of a cloned group | the nodes of the whole clone; its first instance only | where that member runs | a stopped member must not be called running |
-| a probe that said "not installed" longer ago than failure-timeout | still counts | has expired | as in Pacemaker 3 |
-| crm_simulate -p -X | 66, without a word | 64, and says why | there is no file to write to |
-| crm_simulate -X on a document with acl_user | keeps the old elements | writes it upgraded | it is planned that way |
-| crm_master --uname, crmadmin -N=remote | 64; no nodes | as -N; as -N remote | the help offers both |
-| cibadmin -C or -M with a section that the document lacks (alerts) | an error for some | makes the section | an optional section is as good as an empty one |
-| the attributes of a ticket | in the order of a hash table | in that of the document | |
-| an instance of an anonymous clone whose history has a number | shown with that number in some places | shown without | the number means nothing |
-| crm_verify with what is deprecated but works (score of an order, restart-type), or has no effect (symmetrical with Serialize) | 78 | 0 | a valid configuration passes |
-| crm_verify with clone-node-max above 1 and no globally-unique | 78 | 0 | as in Pacemaker 3, it makes the clone unique |
-| crm_rule with several rules | the exit code of the last | that of the last which is not in effect | 0 says that all are |
-| a change with a stray word, a second command or target, or a restriction that it cannot apply | the surplus is ignored | refused, 64, except in resource agents ([arguments](tools.md#arguments)) | the change would not be the one that was asked for |
-| several queries in one line, or several mistakes | one of them counts | the last query counts, and another mistake may be named | |
-| help | | in our words | |
-| -V | log messages of the libraries | nothing more | |
+| A CIB that fails schema validation | Exit code 78, even for queries | Shows and edits the parts that it can parse; every change must leave the CIB valid | Operators must be able to inspect a cluster that has a configuration error |
+| An invalid option value (is-managed=Stopped) | Accepted, then ignored | Rejected (78) | The user would assume that the value is in effect |
+| A CIB with a feature set newer than 3.16.1 | Every change fails (76) | Accepted | Nodes of different versions can run in one cluster |
+| A user whose ACLs allow reading nothing | Empty output, or a crash | "Permission denied" (4) | Empty output looks as if the configuration had been lost |
+| An operation pending for longer than the resource's failure-timeout | Discarded, along with the resource it started | Shown | A slow start must remain visible |
+| crm_attribute -v that would make the CIB invalid | "Unknown error 1016" (78) | Describes the error (78); 105 for a section without options, such as constraints | The error number alone does not help |
+| crm_mon on a shadow copy that does not exist | Prints an error and exits with 0 | Prints the same error and exits with 105 | Scripts must detect the failure |
+| acl_group for a user's primary group | Does not apply | Applies | The user belongs to that group, as id(1) shows |
+| Malformed XML | Repaired, or partly accepted | Rejected (78) | |
+| crm_resource -p with # in the name | Generates an invalid ID and fails (78) | Sets the parameter | Some agents have such parameters |
+| NAME=VALUE arguments of crm_resource | The value ends at the first space; errors name the first option | The whole value is used; errors name the invalid argument | |
+| crm_mon -h without a file | "Missing argument" (64) | Shows the help | |
+| attrd_updater -d with an invalid duration | Accepted | Rejected (64) | The value would be written without any delay |
+| Colocating or ordering a resource with itself | Accepted | Rejected (78) | The constraint has no effect and is probably a typo |
+| A tag that refers to a missing resource, or deleting a tagged resource | Accepted | Rejected (78) | Constraints on the tag would be ignored afterwards |
+| cibadmin -C with the ID of an existing nested element | Modifies that element | Rejected (78) | --create must not overwrite |
+| A user who cannot read validate-with | Warns that validation is disabled | No warning | Validation is enabled |
+| crm_resource -z -p on a bundle or group | Changes its primitives, then fails (78) | Fails (78) and changes nothing | A failed command must not change anything |
+| crm_resource -m -d on a group whose members have the attribute | Deletes the first match | Deletes all matches | -m -p sets the attribute on all of them |
+| iso8601 -p from a time with an offset to a time in UTC | Drops the offset | Applies the offset | |
+| A clone's "Stopped" list with symmetric-cluster=false | Lists only the nodes where the agent is missing, if there are any | Lists every node where the clone was probed | A failure should not shorten the list |
+| Guest and remote nodes after crm_simulate -u -S | Shown as offline cluster nodes | Shown as guest and remote nodes | Consistent with the output without -u |
+| crm_simulate -i for an unknown node | Creates the node | "Invalid node name" | A typo would simulate a different cluster |
+| cibadmin -C with an element that is not allowed in the section; -P with a patch for a later version | 70; 1 | 78; 103, each with an explanation | Other invalid and stale changes use these exit codes |
+| cibadmin with a section or path that does not exist; crm_attribute -D with such a section | 78, after adding the element at the top level; 0 | 70 or 105; 76, each naming the section or path | The error should identify the wrong name |
+| crm_resource -W and -g for a group with unmanaged members, or a clone with several instances on a node | Counts a node once per member or instance | Counts each node once | Scripts count the lines |
+| crm_resource -M and -B without -N, for a resource that does not require fencing (a fence device or remote connection) or is unmanaged on a lost node | May report "active in 0 locations" (64) | Bans the resource from its current node | -W reports that node |
+| crm_resource -W, -O and -o with the base name of a unique clone's primitive | 105, or no output | Shows all instances | -g and -p also accept that name |
+| crm_resource --digests for an anonymous clone | Uses the node's history only if it belongs to the named instance | Always uses the node's history | Instance numbers of anonymous clones are arbitrary |
+| crm_resource -W and -Y -N for a member of a cloned group | Reports the nodes of the whole clone; checks only the first instance | Reports where that member is running | A stopped member must not be reported as running |
+| A "not installed" probe result older than failure-timeout | Still applies | Expires | Matches Pacemaker 3 |
+| crm_simulate -p -X | Fails silently (66) | Fails with an explanation (64) | There is no file to write to |
+| crm_simulate -X on a CIB with acl_user | Keeps the obsolete elements | Writes the upgraded CIB | The scheduler uses the upgraded CIB |
+| crm_master --uname; crmadmin -N=remote | 64; lists no nodes | Same as -N; same as -N remote | The help documents both forms |
+| cibadmin -C or -M with a section that is missing from the CIB, such as alerts | Fails for some sections | Creates the section | A missing optional section is equivalent to an empty one |
+| Order of ticket attributes | Hash table order | CIB order | |
+| An anonymous clone instance whose history has an instance number | Sometimes shown with that number | Shown without the number | The number is arbitrary |
+| crm_verify with settings that are deprecated but work (score in an order constraint, restart-type) or have no effect (symmetrical with Serialize) | 78 | 0 | A valid configuration should pass |
+| crm_verify with clone-node-max above 1 and no globally-unique | 78 | 0 | As in Pacemaker 3, this makes the clone unique |
+| crm_rule with several rules | Returns the exit code of the last rule | Returns the exit code of the last rule that is not in effect | 0 means that all rules are in effect |
+| A modifying command with an extra argument, a second command or target, or a restriction that does not apply | Ignores the extra input | Rejected (64), except in resource agents ([arguments](tools.md#arguments)) | The change would differ from the one requested |
+| Several queries, or several mistakes, on one command line | Uses one of them | Uses the last query, and may report a different mistake | |
+| Help text | | Worded differently | |
+| -V | Prints library log messages | Prints nothing extra | |
 `
 
 // toolOption is one that a tool of the peer has.
@@ -165,7 +165,7 @@ func TestOptionsAsThePeer(t *testing.T) {
 	count := map[string]int{}
 	var rows strings.Builder
 	for _, tool := range names {
-		fmt.Fprintf(&rows, "\n## %s\n\n| option | here | |\n| --- | --- | --- |\n", tool)
+		fmt.Fprintf(&rows, "\n## %s\n\n| Option | In Mainstay | Notes |\n| --- | --- | --- |\n", tool)
 		for _, o := range peersOptions(t, tool) {
 			name := strings.TrimLeft(o.long, "-")
 			if name == "" {
@@ -175,7 +175,7 @@ func TestOptionsAsThePeer(t *testing.T) {
 			used[tool+" "+name] = remarked
 			here := "same"
 			if remarked {
-				here = map[string]string{"different": "different on purpose", "ignored": "accepted, has no effect", "missing": "not there"}[note[0]]
+				here = map[string]string{"different": "intentionally different", "ignored": "accepted but ignored", "missing": "not supported"}[note[0]]
 			}
 			count[here]++
 			fmt.Fprintf(&rows, "| `%s` | %s | %s |\n", o, here, note[1])
@@ -191,10 +191,10 @@ func TestOptionsAsThePeer(t *testing.T) {
 			t.Errorf("options.txt: %s: the peer has no such option", key)
 		}
 	}
-	page := fmt.Sprintf("# Options of Pacemaker's tools, one by one\n\nEvery option that the tools of Pacemaker %s name in their help, and what becomes of it here: %d are the same,\n"+
-		"%d different on purpose, %d accepted without effect, %d not there. A test asks both programs and compares this page\n"+
-		"(`go test ./internal/compat/crmtools -run OptionsAsThePeer`). How the tools differ beyond single options: [tools.md](tools.md).\n%s%s",
-		peerVersion, count["same"], count["different on purpose"], count["accepted, has no effect"], count["not there"], forAllTools, rows.String())
+	page := fmt.Sprintf("# Pacemaker tool options\n\nThis page lists every option in the help of the Pacemaker %s tools and how Mainstay handles it: %d behave the same,\n"+
+		"%d differ intentionally, %d are accepted but ignored, and %d are not supported. A test checks this page against both implementations\n"+
+		"(`go test ./internal/compat/crmtools -run OptionsAsThePeer`). For other differences, see [tools.md](tools.md). Numbers in the tables are exit codes.\n%s%s",
+		peerVersion, count["same"], count["intentionally different"], count["accepted but ignored"], count["not supported"], forAllTools, rows.String())
 	if *rewriteOptions {
 		if err := os.WriteFile(optionsPage, []byte(page), 0o644); err != nil {
 			t.Fatal(err)

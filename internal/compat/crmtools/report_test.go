@@ -36,7 +36,7 @@ func TestReport(t *testing.T) {
 	for _, args := range [][]string{{"-p", "secret("}, {"-p", `\Qsecret`}, {"-L", "[wrong"}} {
 		out.Reset()
 		args = append(args, "-f", "10:00", "-S", filepath.Join(dir, "x"))
-		if code := crmReport(t.Context(), env, args); code != face.Usage || !strings.Contains(out.String(), "is not a pattern") {
+		if code := crmReport(t.Context(), env, args); code != face.Usage || !strings.Contains(out.String(), "invalid pattern") {
 			t.Errorf("%v: exit code %d: %s", args, code, out.String())
 		}
 	}
@@ -67,7 +67,7 @@ func TestReport(t *testing.T) {
 		t.Fatalf("exit code %d: %s", code, out.String())
 	}
 	parts := unpack(t, filepath.Join(dir, "report"))
-	if !strings.Contains(out.String(), "nothing was collected from away") || !strings.Contains(parts["report/away/missing.txt"], "no route") {
+	if !strings.Contains(out.String(), "cannot collect data from away") || !strings.Contains(parts["report/away/missing.txt"], "no route") {
 		t.Errorf("a node that cannot be reached is not told of: %s", out.String())
 	}
 	if parts["report/far/journal.log"] != "crit: it broke\n" || len(strings.Fields(parts["report/members.txt"])) != 3 {

@@ -63,13 +63,13 @@ func TestHopeless(t *testing.T) {
 	}{
 		{name: "all is well", snap: func(*ops.State) {}},
 		{name: "no quorum yet", alone: quorumPatience - time.Second, snap: func(s *ops.State) { s.Quorum = ops.Quorum{} }},
-		{"no quorum", "no quorum, so nothing is started here: two are missing", face.NoQuorum, quorumPatience, func(s *ops.State) { s.Quorum = ops.Quorum{WhyNot: "two are missing"} }},
+		{"no quorum", "no quorum and cannot start resources: two are missing", face.NoQuorum, quorumPatience, func(s *ops.State) { s.Quorum = ops.Quorum{WhyNot: "two are missing"} }},
 		{name: "failed once", snap: func(s *ops.State) { s.Fencing = []ops.Fencing{tried(false, time.Second)} }},
 		{name: "failed before", snap: func(s *ops.State) {
 			s.Fencing = []ops.Fencing{tried(false, -time.Minute), tried(false, -time.Hour)}
 		}},
 		{name: "succeeded between", snap: func(s *ops.State) { s.Fencing = []ops.Fencing{tried(true, 0), tried(false, time.Second)} }},
-		{"fails again", "node2 cannot be fenced, so what ran there is not started elsewhere: connection refused", face.Error, 0,
+		{"fails again", "cannot fence node2, so its resources cannot be recovered: connection refused", face.Error, 0,
 			func(s *ops.State) {
 				s.Fencing = []ops.Fencing{tried(false, -time.Minute), tried(false, time.Second)}
 			}},

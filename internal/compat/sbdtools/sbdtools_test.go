@@ -103,12 +103,12 @@ func TestBadLines(t *testing.T) {
 		"explode":                         `"explode"`,
 		"-d disk list":                    "Invalid device: disk",
 		"-d DISK -1 x create":             `"x"`,
-		"-d DISK list":                    "no sbd header",
+		"-d DISK list":                    "no SBD header",
 		"-d DISK message n":               "message NODE MESSAGE",
 		"-d DISK message n kill":          `"kill"`,
 		"-d DISK -r explode list":         `"explode"`,
-		"-d DISK test-watchdog":           "resets no machine",
-		"-d DISK --foreground -s 0 watch": "no sbd header",
+		"-d DISK test-watchdog":           "test-watchdog is not supported",
+		"-d DISK --foreground -s 0 watch": "no SBD header",
 	} {
 		_, errs, code := b.run("sbd", "", strings.Fields(strings.ReplaceAll(args, "DISK", disk))...)
 		if code != face.Error || !strings.Contains(errs, want) {
