@@ -60,18 +60,18 @@ func TestCommands(t *testing.T) {
 	now := plan.Now{CIB: cluster(t, two)}
 	m := maker(true)
 	for _, c := range []struct{ line, sentence, asks string }{
-		{"mainstay resource stop db", "db stops on n1; nothing else is touched", ""},
-		{"crm resource stop db", "db stops on n1; nothing else is touched", ""},
-		{"pcs resource disable db", "db stops on n1; nothing else is touched", ""},
-		{"mainstay resource move db n3", "db moves from n1 to n3, away 0.1 s; nothing else is touched", ""},
-		{"mainstay resource restart db", "db restarts on n1, away 0.1 s; nothing else is touched", ""},
+		{"mainstay resource stop db", "db stops on n1; nothing else is affected", ""},
+		{"crm resource stop db", "db stops on n1; nothing else is affected", ""},
+		{"pcs resource disable db", "db stops on n1; nothing else is affected", ""},
+		{"mainstay resource move db n3", "db moves from n1 to n3 (down for about 0.1 s); nothing else is affected", ""},
+		{"mainstay resource restart db", "db restarts on n1 (down for about 0.1 s); nothing else is affected", ""},
 		{"mainstay node standby n2", "vip moves from n2 to", ""},
 		{"crm node standby n2", "vip moves from n2 to", ""},
 		{"pcs node standby n2", "vip moves from n2 to", ""},
-		{"mainstay fence n1 --yes", "n1 is cut off; db moves from n1 to", "fence n1 reboot"},
-		{"mainstay resource cleanup db", "no service is touched", "clean up db"},
-		{"mainstay resource start db", "no service is touched", ""},
-		{"crm configure delete vip", "vip stops on n2; nothing else is touched", ""},
+		{"mainstay fence n1 --yes", "n1 is fenced; db moves from n1 to", "fence n1 reboot"},
+		{"mainstay resource cleanup db", "no resources are affected", "clean up db"},
+		{"mainstay resource start db", "no resources are affected", ""},
+		{"crm configure delete vip", "vip stops on n2; nothing else is affected", ""},
 	} {
 		p, err := m.Make(t.Context(), now, ops.MakePlan{Command: words(c.line)})
 		if err != nil {

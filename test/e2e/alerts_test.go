@@ -76,8 +76,8 @@ alert gone "/usr/local/bin/gone" select nodes
 	g.told(t, rest, "trap", "192.0.2.7")
 	for _, n := range rest {
 		g.eventually(t, time.Minute, "the log of "+n+" to tell which agents failed", func() bool {
-			log := g.sh(t, n, "grep 'an alert agent failed' /var/log/mainstay/mainstay.log || true")
-			return strings.Contains(log, "/usr/local/bin/gone") && strings.Contains(log, "did not end within 1s")
+			log := g.sh(t, n, "grep 'alert agent failed' /var/log/mainstay/mainstay.log || true")
+			return strings.Contains(log, "/usr/local/bin/gone") && strings.Contains(log, "killed after a timeout of 1s")
 		})
 		if all := g.sh(t, n, "cat /var/alerts/all"); strings.Contains(all, "shape") || strings.Count(all, "desc=lost") != 1 {
 			t.Errorf("%s was told too much:\n%s", n, all)

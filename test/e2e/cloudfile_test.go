@@ -75,7 +75,7 @@ func TestCatalogueUnanswered(t *testing.T) {
 		t.Fatal(problems)
 	}
 	steps := cloud.Setup(blueprint.Secrets{Seed: []byte("seed")})
-	step := steps[slices.IndexFunc(steps, func(s blueprint.Step) bool { return s.Title == "users and catalogue" })]
+	step := steps[slices.IndexFunc(steps, func(s blueprint.Step) bool { return s.Title == "create the service users and the service catalog" })]
 	c := exec.CommandContext(t.Context(), step.Command[0], step.Command[1:]...)
 	c.Env = slices.Concat(os.Environ(), step.Env, []string{"OS_AUTH_URL=http://" + silent.Addr().String() + "/v3", "ANSWER_TIME=1"})
 	c.Stdin = strings.NewReader(step.Input)

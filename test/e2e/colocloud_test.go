@@ -49,7 +49,7 @@ func TestPairedCloud(t *testing.T) {
 	}
 	id, c := shown("node1", "id"), g.call(t)
 	pair := g.failsOver(t, c, nova, id)
-	if out, err := g.Exec(g.ctx, "node1", "sh", "-c", nova+" reboot --hard till 2>&1"); !strings.Contains(string(out), "runs on a pair of hosts") {
+	if out, err := g.Exec(g.ctx, "node1", "sh", "-c", nova+" reboot --hard till 2>&1"); !strings.Contains(string(out), "is fault-tolerant and runs on two hosts") {
 		t.Errorf("nova reboot: %v\n%s", err, out)
 	}
 

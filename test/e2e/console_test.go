@@ -92,7 +92,7 @@ func TestConsole(t *testing.T) {
 		t.Errorf("the same link again: %d", got)
 	}
 	var o ops.Overview
-	if got := b.ask("GET", "/v1/overview", nil, &o); got != http.StatusOK || o.Sentence != "all services run" || len(o.Nodes) != 3 {
+	if got := b.ask("GET", "/v1/overview", nil, &o); got != http.StatusOK || o.Sentence != "all resources are running" || len(o.Nodes) != 3 {
 		t.Fatalf("the overview: %d %+v", got, o)
 	}
 	from := o.Resources[0].Places[0].Node

@@ -118,7 +118,7 @@ func corosyncMissing(t *testing.T, g *rig) {
 			return false
 		}
 		for _, a := range s.Node.Alarms {
-			if strings.Contains(a.Text, "corosync does not run on this machine") && strings.Contains(a.Text, "systemctl start corosync") {
+			if strings.Contains(a.Text, "corosync is not running on this machine") && strings.Contains(a.Text, "systemctl start corosync") {
 				return true
 			}
 		}

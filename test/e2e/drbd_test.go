@@ -160,12 +160,12 @@ func TestDRBDSplitBrain(t *testing.T) {
 	if err := g.Cut(stale, 0); err != nil {
 		t.Fatal(err)
 	}
-	g.shows(t, stale, "mainstay explain ms_drbd_mysql "+stale, "DRBD forbids the promoted role", "missed writes")
+	g.shows(t, stale, "mainstay explain ms_drbd_mysql "+stale, "DRBD bans the promoted role", "missed writes")
 	g.keepsRows(t, time.Now())
-	g.shows(t, stale, "mainstay status | grep DRBD", "not mirrored")
+	g.shows(t, stale, "mainstay status | grep DRBD", "not replicating")
 	g.cutPower(t, primary)
 	g.reaches(t, "the primary to be fenced", func(s *ops.Status) bool { return g.Cuts() > 0 && calm(s) && place(s, "p_mysql") == "" })
-	g.shows(t, stale, "mainstay explain p_mysql", "p_mysql does not run", "DRBD forbids the promoted role")
+	g.shows(t, stale, "mainstay explain p_mysql", "p_mysql is not running", "DRBD bans the promoted role")
 	if role := g.does(t, stale, "drbdadm role mysql"); role != "Secondary/Unknown" {
 		t.Fatalf("the node with old data is %s", role)
 	}

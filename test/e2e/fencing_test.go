@@ -154,13 +154,13 @@ func TestFenceAgents(t *testing.T) {
 	if err := g.PowerOff("node2"); err != nil {
 		t.Fatal(err)
 	}
-	const doubt = "node2 cannot be confirmed off since "
+	const doubt = "fencing of node2 has been unconfirmed since "
 	g.eventually(t, time.Minute, "the alarm that node2 may run", func() bool { return strings.Contains(g.run(t, "node1", "mainstay", "status"), doubt) })
 	if p := place(g.look(t), "work"); p != "node2" && p != "" {
 		t.Errorf("the service runs on %s, though nobody knows that node2 is off", p)
 	}
 	for _, c := range [][]string{{"status"}, {"explain", "work"}} {
-		if out := g.run(t, "node1", append([]string{"mainstay"}, c...)...); !strings.Contains(out, doubt) || !strings.Contains(out, "if it is off, mainstay fence confirm node2") {
+		if out := g.run(t, "node1", append([]string{"mainstay"}, c...)...); !strings.Contains(out, doubt) || !strings.Contains(out, "verify that the node is powered off, then run: mainstay fence confirm node2") {
 			t.Errorf("%s does not say what is wrong and what to do:\n%s", c[0], out)
 		}
 	}

@@ -137,7 +137,7 @@ func (c *crashSite) withCorruption(t *testing.T) {
 	c.await(t, "node1", "mainstay status | grep -q 'because node3 may have newer data.*let crash recovery finish'")
 	c.sh(t, "node1", "mainstay galera bootstrap p_mysql --yes")
 	c.cluster(t, fuelDatabase.limit, "two servers to run", func(s *ops.Status) bool { return calm(s) && started("p_mysql", 2)(s) })
-	c.await(t, "node1", "mainstay status | grep -q 'finds no position'")
+	c.await(t, "node1", "mainstay status | grep -q 'found no position'")
 	c.sh(t, "node3", "grep -qx damaged /var/lib/mysql/ib_logfile0 && rm /var/lib/mysql/grastate.dat && mainstay resource cleanup p_mysql")
 	c.verifyRows(t)
 }

@@ -88,7 +88,7 @@ func TestPcsDocument(t *testing.T) {
 func takeOut(t *testing.T, g *rig, pcs func(node, line string) string, says func(got string, patterns ...string), addr func(string) string) {
 	t.Helper()
 	out := pcs("node1", "cluster node add node3")
-	says(out, `^node3: within an hour, run there: mainstay join mainstay1-`)
+	says(out, `^node3: run this on the node within an hour: mainstay join mainstay1-`)
 	g.run(t, "node3", "mainstay", "join", "--force", "--name", "node3", "--addr", addr("node3"), tokenIn(t, out))
 	g.members(t, "node1", "node2", "node3")
 	if text, err := g.Exec(t.Context(), "node1", "sh", "-c", "mainstay pcs cluster stop node3 2>&1"); err == nil || !strings.Contains(string(text), `node3: not possible from another node; run "mainstay pcs cluster stop" there`) {
@@ -100,5 +100,5 @@ func takeOut(t *testing.T, g *rig, pcs func(node, line string) string, says func
 	if nodes := g.run(t, "node2", "mainstay", "pcs", "status", "nodes"); strings.Contains(nodes, "node3") {
 		t.Errorf("node3 is still there:\n%s", nodes)
 	}
-	says(g.run(t, "node1", "sh", "-c", "mainstay pcs booth setup 2>&1 || true"), `^Error: pcs booth is not done here: `)
+	says(g.run(t, "node1", "sh", "-c", "mainstay pcs booth setup 2>&1 || true"), `^Error: pcs booth is not supported: `)
 }

@@ -56,7 +56,7 @@ func TestPeoplesCluster(t *testing.T) {
 		many += fmt.Sprintf("node {\nname: x%d\nnodeid: %d\nquorum_votes: 0\nring0_addr: 10.107.9.%[1]d\nring1_addr: 172.18.99.%[1]d\n}\n", i+1, i+100)
 	}
 	for what, x := range map[string]struct{ from, to, want string }{
-		"33 nodes":                 {`nodelist \{\n`, "nodelist {\n" + many, "at most 32"},
+		"33 nodes":                 {`nodelist \{\n`, "nodelist {\n" + many, "the limit is 32"},
 		"a name without address":   {`ring0_addr: 10\.107\.2\.13`, "ring0_addr: nowhere.invalid", "nowhere.invalid"},
 		"a member that is missing": {`(?s)    node \{\s*name: node3.*?\}\n`, "", "is online but missing from the new nodelist"},
 	} {

@@ -38,9 +38,9 @@ func TestSbdUnwatchedSlot(t *testing.T) {
 	g.restartWithSbd(t, "node3", disk)
 	g.cluster(t, time.Minute, "all nodes", allOnline)
 	g.load(t, fmt.Sprintf(diskFence, "external/sbd"))
-	g.mentions(t, "mainstay status", "node2 does not watch its SBD slot")
+	g.mentions(t, "mainstay status", "node2 is not monitoring its SBD slot")
 	g.isolate(t, "node2")
-	g.mentions(t, "mainstay status", "node2 cannot be confirmed off.*does not watch")
+	g.mentions(t, "mainstay status", "fencing of node2 has been unconfirmed.*is not monitoring")
 
 	// The watcher that replaces a dead one obeys the message that came in between.
 	g.sh(t, "node3", "touch /run/this-boot; kill -STOP $(cat /run/sbd.pid)")
@@ -104,7 +104,7 @@ fencing_topology node2: stuck disk
 func TestSbdRemoteNode(t *testing.T) {
 	r := openRemote(t, remoteSite+"primitive disk stonith:external/sbd params sbd_device=/srv/san/disk pcmk_host_list=node3\n", remoteRig.serve)
 	g := &rig{Room: r.Room, ctx: t.Context()}
-	g.mentions(t, "mainstay status", "node3 does not watch its SBD slot")
+	g.mentions(t, "mainstay status", "node3 is not monitoring its SBD slot")
 	g.sh(t, "node3", "d=/srv/san/disk; truncate -s 1M $d; mainstay sbd -d $d create; mainstay sbd -d $d -w /dev/null -p /run/sbd.pid watch")
-	g.says(t, time.Minute, "node1", "0", "mainstay status | grep -c 'does not watch' || true")
+	g.says(t, time.Minute, "node1", "0", "mainstay status | grep -c 'is not monitoring' || true")
 }

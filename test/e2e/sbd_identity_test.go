@@ -19,7 +19,7 @@ func TestSbdOtherDisk(t *testing.T) {
 	g.restartWithSbd(t, "node3", "/srv/san/alias")
 	g.cluster(t, time.Minute, "all nodes", allOnline)
 	g.load(t, fmt.Sprintf(diskFence, "external/sbd params sbd_device=/srv/san/a pcmk_reboot_timeout=30"))
-	g.mentions(t, "mainstay status", "node2 watches none of the SBD disks")
-	g.sh(t, "node1", "! mainstay fence node2 --yes >/run/fence.out 2>&1 && grep 'watches none' /run/fence.out")
+	g.mentions(t, "mainstay status", "node2 does not monitor any of the SBD disks")
+	g.sh(t, "node1", "! mainstay fence node2 --yes >/run/fence.out 2>&1 && grep 'does not monitor any' /run/fence.out")
 	g.sh(t, "node1", "mainstay fence node3 --yes")
 }

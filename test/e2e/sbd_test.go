@@ -93,13 +93,13 @@ func (g *rig) disksAreLost(t *testing.T, disks []string) {
 	before := pids()
 	g.sh(t, "node1", "for d in %s; do cp $d $d.kept; dd if=/dev/zero of=$d bs=512 count=1 conv=notrunc 2>/dev/null; done", strings.Join(disks, " "))
 	g.eventually(t, 30*time.Second, "the loss to be noticed", func() bool {
-		out, err := g.Exec(g.ctx, "node2", "grep", "-c", "lives because the cluster is whole", "/var/log/mainstay/sbd.log")
+		out, err := g.Exec(g.ctx, "node2", "grep", "-c", "keeps running because the cluster is healthy", "/var/log/mainstay/sbd.log")
 		return err == nil && len(out) > 0
 	})
 	g.during(t, 12*time.Second, "all nodes live without disks", func() bool { return pids() == before })
 	g.sh(t, "node1", "for d in %s; do dd if=$d.kept of=$d bs=512 count=1 conv=notrunc 2>/dev/null; done", strings.Join(disks, " "))
 	g.eventually(t, 30*time.Second, "the disks to be watched again", func() bool {
-		out, err := g.Exec(g.ctx, "node2", "grep", "-c", "enough disks can be read again", "/var/log/mainstay/sbd.log")
+		out, err := g.Exec(g.ctx, "node2", "grep", "-c", "enough disks are readable again", "/var/log/mainstay/sbd.log")
 		return err == nil && len(out) > 0
 	})
 }
@@ -180,7 +180,7 @@ func TestSbdMixed(t *testing.T) {
 	g.says(t, 30*time.Second, "node1", "clear", "mainstay sbd list | awk '$2 == \"node3\" { print $3 }'")
 
 	// A watcher that starts takes a message in its slot for an old one.
-	g.says(t, 30*time.Second, "node2", "1", "grep -c 'the disks are watched' /var/log/mainstay/sbd.log")
+	g.says(t, 30*time.Second, "node2", "1", "grep -c 'monitoring SBD disks' /var/log/mainstay/sbd.log")
 	h, err := g.HealthOf("node2")
 	if err != nil {
 		t.Fatal(err)

@@ -224,7 +224,7 @@ func (f *far) moves(t *testing.T, one, two *rig) {
 // refused moves a ticket to a site that cannot run what needs it.
 func (f *far) refused(t *testing.T, one, two *rig) {
 	out, err := one.Exec(t.Context(), "node1", "mainstay", "ticket", "move", "t-check", secondSite)
-	if err == nil || !strings.Contains(err.Error()+string(out), "before-acquire-handler refuses it") || !strings.Contains(err.Error()+string(out), firstSite+" owns ticket t-check again") {
+	if err == nil || !strings.Contains(err.Error()+string(out), "before-acquire-handler failed") || !strings.Contains(err.Error()+string(out), firstSite+" owns ticket t-check again") {
 		t.Errorf("%v\n%s", err, out)
 	}
 	if out, err := two.Exec(t.Context(), "node1", "mainstay", "ticket", "check", "t-check"); err == nil || !strings.Contains(string(out), "this is site 2") {
@@ -315,7 +315,7 @@ func TestHundredTickets(t *testing.T) {
 	one.sh(t, speaker, "for i in $(seq 1 %d); do mainstay ticket grant t$i %s || exit 1; done", count-1, firstSite)
 	busy := one.burns(t, speaker, span)
 	t.Logf("the daemon takes %.2f %% of a core with one ticket, %.2f %% with %d, each renewed twice a minute", 100*idle, 100*busy, count)
-	if out := one.run(t, speaker, "mainstay", "ticket"); strings.Count(out, "somebody granted it") != count {
+	if out := one.run(t, speaker, "mainstay", "ticket"); strings.Count(out, "granted by an operator") != count {
 		t.Errorf("not all tickets were kept:\n%s", out)
 	}
 	if busy-idle > 0.01 {

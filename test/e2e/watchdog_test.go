@@ -50,7 +50,7 @@ func (l life) bitten(t *testing.T) {
 // an orderly stop costs the machine; a daemon that stands still does.
 func TestWatchdog(t *testing.T) {
 	g := openMachines(t, playground.Options{Nodes: 1, Plain: true})
-	g.shows(t, "node1", countOnWatchdogs, "this machine has no watchdog device")
+	g.shows(t, "node1", countOnWatchdogs, "this node has no watchdog device")
 	g.equip(t, "modprobe softdog", "node1")
 	g.complete(t)
 	l := g.lifeOf(t, "node1")
@@ -62,9 +62,9 @@ func TestWatchdog(t *testing.T) {
 	if err := g.StopDaemon("node1"); err != nil {
 		t.Fatal(err)
 	}
-	g.shows(t, "node1", daemonLog+" | grep armed", "the watchdog is disarmed")
+	g.shows(t, "node1", daemonLog+" | grep armed", "watchdog disarmed")
 	g.during(t, spared, "the machine outlives an orderly stop", l.lasts)
-	g.shows(t, "node1", "rmmod softdog; mainstay run --log - || echo exit $?", "this machine has no watchdog device", "exit 1")
+	g.shows(t, "node1", "rmmod softdog; mainstay run --log - || echo exit $?", "this node has no watchdog device", "exit 1")
 
 	g.does(t, "node1", "modprobe softdog")
 	if err := g.StartDaemon("node1"); err != nil {
@@ -145,7 +145,7 @@ func TestSbdWatchdog(t *testing.T) {
 	t.Log("without its disks it lives while the cluster is whole, and no longer")
 	l = serves()
 	g.does(t, "node2", pullDisks)
-	g.shows(t, "node2", "tail -n5 /var/log/mainstay/sbd.log", "lives because the cluster is whole")
+	g.shows(t, "node2", "tail -n5 /var/log/mainstay/sbd.log", "keeps running because the cluster is healthy")
 	g.during(t, spared, "node2 lives without disks", l.lasts)
 	g.isolate(t, "node2")
 	l.succeeded(t)

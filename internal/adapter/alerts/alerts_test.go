@@ -74,7 +74,7 @@ func TestFailuresAreTold(t *testing.T) {
 	}{
 		"exit code": {alert.Call{Alert: "a", Path: script(t, "echo no route >&2; exit 3"), Timeout: time.Minute}, `error="exit status 3" said="no route"`},
 		"missing":   {alert.Call{Alert: "a", Path: "/nonexistent/agent", Timeout: time.Minute}, "no such file or directory"},
-		"too long":  {alert.Call{Alert: "a", Path: script(t, "sleep 600 & wait"), Timeout: 50 * time.Millisecond}, "did not end within 50ms"},
+		"too long":  {alert.Call{Alert: "a", Path: script(t, "sleep 600 & wait"), Timeout: 50 * time.Millisecond}, "killed after a timeout of 50ms"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r, log := newRunner(t, 1, 1)
@@ -104,7 +104,7 @@ func TestManyAlerts(t *testing.T) {
 	if n := len(ran) / 2; err != nil || n < 3 || n > 4 {
 		t.Errorf("%d agents ran (%v), want the 3 that may wait and perhaps one under way", n, err)
 	}
-	if n := strings.Count(log.String(), "too many agents"); n != 1 {
+	if n := strings.Count(log.String(), "too many alert agents"); n != 1 {
 		t.Errorf("the log says it %d times, want once: %s", n, log)
 	}
 }

@@ -97,7 +97,7 @@ func (c *client) see(t *testing.T, what string, ok func() bool) {
 func TestProvider(t *testing.T) {
 	sockets := t.TempDir()
 	c := newClient(t, sockets, 1)
-	c.see(t, "that nobody is there", func() bool { return len(c.troubles) == 1 && strings.Contains(c.troubles[0], "does not run") })
+	c.see(t, "that nobody is there", func() bool { return len(c.troubles) == 1 && strings.Contains(c.troubles[0], "is not running") })
 	d := startFake(t, sockets, 4)
 	c.see(t, "a view", func() bool { return len(c.views) == 1 })
 	if v := c.views[0]; v.String() != "1.40001{1}" {
@@ -138,7 +138,7 @@ func TestProvider(t *testing.T) {
 		return slices.Equal(d.killed, []uint32{2})
 	})
 	d.stop()
-	c.see(t, "the end", func() bool { return c.lost == 1 && strings.Contains(c.troubles[len(c.troubles)-1], "does not run") })
+	c.see(t, "the end", func() bool { return c.lost == 1 && strings.Contains(c.troubles[len(c.troubles)-1], "is not running") })
 	if err := c.Reload(); err == nil {
 		t.Error("a reload without a daemon")
 	}
@@ -152,7 +152,7 @@ func TestMisfits(t *testing.T) {
 		self       member.NodeID
 		change     func(*fakeDaemon)
 	}{
-		{"another node id", "corosync says that this machine is node 1, the configuration file that it is node 2", 2, func(*fakeDaemon) {}},
+		{"another node id", "this machine is node 1 in Corosync but node 2 in the configuration file", 2, func(*fakeDaemon) {}},
 		{"no quorum provider", "provider: corosync_votequorum", 1, func(d *fakeDaemon) { d.quorum = typeFree }},
 	} {
 		t.Run(x.name, func(t *testing.T) {

@@ -9,10 +9,10 @@ import (
 // TestOldDaemon: a Corosync that would not survive a request is not asked anything.
 func TestOldDaemon(t *testing.T) {
 	for _, x := range []struct{ says, want string }{
-		{"Corosync Cluster Engine, version '2.4.6'\nCopyright (c) 2006-2009 Red Hat, Inc.\n", "corosync 2.4.6 runs on this machine"},
-		{"Corosync Cluster Engine, version '3.0.4'\n", "from version 3.1.0 on"},
-		{"Corosync Cluster Engine, version '3.0.99.1-a2b3'\n", "corosync 3.0.99 runs"},
-		{"something else", "does not tell its version"},
+		{"Corosync Cluster Engine, version '2.4.6'\nCopyright (c) 2006-2009 Red Hat, Inc.\n", "corosync 2.4.6 is too old"},
+		{"Corosync Cluster Engine, version '3.0.4'\n", "version 3.1.0 or later is required"},
+		{"Corosync Cluster Engine, version '3.0.99.1-a2b3'\n", "corosync 3.0.99 is too old"},
+		{"something else", "cannot parse the Corosync version"},
 	} {
 		sockets := t.TempDir()
 		d := startFake(t, sockets, 4)
@@ -38,7 +38,7 @@ func TestVersions(t *testing.T) {
 
 // TestAnotherProgram: who is not Corosync is not run to tell its version.
 func TestAnotherProgram(t *testing.T) {
-	if out, err := runningVersion(os.Getpid()); err == nil || !strings.Contains(err.Error(), "listens in its place") {
+	if out, err := runningVersion(os.Getpid()); err == nil || !strings.Contains(err.Error(), "the Corosync socket belongs to") {
 		t.Errorf("%q %v", out, err)
 	}
 }

@@ -172,7 +172,7 @@ func TestDatabase(t *testing.T) {
 	if err := os.Remove(filepath.Join(bare, P12File)); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := LoadIdentity(bare); err == nil || errors.Is(err, fs.ErrNotExist) || !strings.Contains(err.Error(), "gives no certificate") {
+	if _, err := LoadIdentity(bare); err == nil || errors.Is(err, fs.ErrNotExist) || !strings.Contains(err.Error(), "cannot export the cluster certificate") {
 		t.Errorf("a database without the cluster's certificate: %v", err)
 	}
 }
@@ -192,7 +192,7 @@ func TestNeverPlain(t *testing.T) {
 	})
 	v.view(8, 1, 2)
 	v.want(t, 8, ".+")
-	if got := v.devs[1].Status(); !strings.Contains(got.Failure, "no certificate") {
+	if got := v.devs[1].Status(); !strings.Contains(got.Failure, "no client certificate") {
 		t.Errorf("the node without a certificate: %+v", got)
 	}
 }

@@ -146,7 +146,7 @@ func TestStartTwice(t *testing.T) {
 func TestForeignKey(t *testing.T) {
 	m := newMember("b")
 	m.start(serve(t), 1, "m")
-	if e := await[Ended](t, m); e.Result.RC == agent.OK || e.Result.Reason != "remote node far cannot be connected: the other side has another cluster key" {
+	if e := await[Ended](t, m); e.Result.RC == agent.OK || e.Result.Reason != "cannot connect to remote node far: the peer uses a different authentication key" {
 		t.Errorf("%+v", e.Result)
 	}
 }

@@ -99,11 +99,11 @@ func TestUnits(t *testing.T) {
 		{"monitor", host.Exited{Stdout: []byte("inactive\n"), Code: 3}, agent.NotRunning, ""},
 		{"monitor", host.Exited{Stdout: []byte("failed\n"), Code: 3}, agent.NotRunning, ""},
 		{"monitor", host.Exited{Stdout: []byte("activating\n"), Code: 3}, agent.GenericError, "the unit is activating"},
-		{"monitor", host.Exited{Stdout: []byte("not-found"), Code: 4}, agent.NotInstalled, "no unit x.service"},
+		{"monitor", host.Exited{Stdout: []byte("not-found"), Code: 4}, agent.NotInstalled, "unit not found: x.service"},
 		// a systemd that cannot be asked has not said that the unit is down
 		{"monitor", host.Exited{Code: 1, Stderr: []byte("no bus\n")}, agent.GenericError, "no bus"},
 		{"start", host.Exited{Code: 1, Stderr: []byte("a\nJob failed\n")}, agent.GenericError, "Job failed"},
-		{"start", host.Exited{Code: 1, Stderr: []byte("Unit x.service not found.\n")}, agent.NotInstalled, "no unit x.service"},
+		{"start", host.Exited{Code: 1, Stderr: []byte("Unit x.service not found.\n")}, agent.NotInstalled, "unit not found: x.service"},
 		{"stop", host.Exited{}, agent.OK, ""},
 		{"stop", host.Exited{Code: 1, Stderr: []byte("Unit x.service not found.\n")}, agent.GenericError, "Unit x.service not found."},
 		{"monitor", host.Exited{Code: 1, Stderr: []byte("bus not found")}, agent.GenericError, "bus not found"},

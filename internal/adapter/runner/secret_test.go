@@ -26,7 +26,7 @@ func TestMissingSecret(t *testing.T) {
 			continue
 		}
 		res := r.Result(c, host.Exited{Code: -1, Err: err})
-		if res.Status != agent.Done || res.RC != agent.BadArgs || !strings.HasPrefix(res.Reason, "Unable to load CIB secrets: the secret passwd of db: not kept on this node") {
+		if res.Status != agent.Done || res.RC != agent.BadArgs || !strings.HasPrefix(res.Reason, "Unable to load CIB secrets: secret passwd of resource db: not stored on this node") {
 			t.Errorf("%s: %+v", op, res)
 		}
 	}

@@ -182,11 +182,11 @@ func TestWatchStarts(t *testing.T) {
 		t.Error("an orderly end stops the machine")
 	}
 	_, ended, _ = watching(t, disks, func(w *Watch) { w.Button.Path = "" })
-	if err := <-ended; err == nil || !strings.Contains(err.Error(), "no button") {
+	if err := <-ended; err == nil || !strings.Contains(err.Error(), "no SysRq trigger") {
 		t.Errorf("no button is named: %v", err)
 	}
 	_, ended, _ = watching(t, []string{disks[0], "/nonexistent"}, func(*Watch) {})
-	if err := <-ended; err == nil || !strings.Contains(err.Error(), "1 of 2 disks can be used, 2 are needed") {
+	if err := <-ended; err == nil || !strings.Contains(err.Error(), "only 1 of 2 disks are usable; 2 required") {
 		t.Errorf("one of two disks is missing: %v", err)
 	}
 }

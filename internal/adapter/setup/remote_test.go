@@ -37,7 +37,7 @@ func TestJoinRemote(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, want := range map[string]string{"node1": "there is a member", "web": "which is no remote node"} {
+	for name, want := range map[string]string{"node1": "a cluster node named", "web": "is not a remote node"} {
 		if _, err := JoinRemote(t.Context(), m.invite(t), name, "", ""); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", name, err)
 		}

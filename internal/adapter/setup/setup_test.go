@@ -181,13 +181,13 @@ func TestRefusals(t *testing.T) {
 		says  string
 		wait  time.Duration
 	}{
-		{"used", used, "node3", nil, "was used", 0},
-		{"forged", forged, "node3", nil, "not known here", 0},
-		{"no name", m.invite(t), "", nil, "no name", 0},
+		{"used", used, "node3", nil, "already used", 0},
+		{"forged", forged, "node3", nil, "invitation is unknown", 0},
+		{"no name", m.invite(t), "", nil, "no node name", 0},
 		{"too many addresses", m.invite(t), "node3", []string{"127.0.0.3", "127.0.1.3"}, "1 links", 0},
 		{"another's name", m.invite(t), "node2", []string{"127.0.0.9"}, "node \"node2\"", 0},
-		{"another's address", m.invite(t), "node3", []string{"127.0.0.2"}, "belongs to node \"node2\"", 0},
-		{"another member", other, "node3", nil, "certificate differs", 0},
+		{"another's address", m.invite(t), "node3", []string{"127.0.0.2"}, "already used by node \"node2\"", 0},
+		{"another member", other, "node3", nil, "certificate mismatch", 0},
 		{"expired", expired, "node3", nil, "expired", 2 * time.Hour},
 	} {
 		m.now = m.now.Add(c.wait)

@@ -283,13 +283,13 @@ func TestReconfigureAddsAndRemovesNodes(t *testing.T) {
 
 func TestNewRefusesBadConfigurations(t *testing.T) {
 	for want, change := range map[string]func(*Config){
-		"random":      func(c *Config) { c.Rand = nil },
-		"id of this":  func(c *Config) { c.Self = 0 },
-		"no cluster":  func(c *Config) { c.Keys = nil },
-		"5 cluster":   func(c *Config) { c.Keys = slices.Repeat([][]byte{labKey}, 5) },
-		"at least 16": func(c *Config) { c.Keys = [][]byte{[]byte("short")} },
-		"link mode":   func(c *Config) { c.Mode = "both" },
-		"9 links":     func(c *Config) { c.Peers[1].Addrs = make([]string, 9) },
+		"random":           func(c *Config) { c.Rand = nil },
+		"node ID must":     func(c *Config) { c.Self = 0 },
+		"key is required":  func(c *Config) { c.Keys = nil },
+		"5 authentication": func(c *Config) { c.Keys = slices.Repeat([][]byte{labKey}, 5) },
+		"at least 16":      func(c *Config) { c.Keys = [][]byte{[]byte("short")} },
+		"link mode":        func(c *Config) { c.Mode = "both" },
+		"9 links":          func(c *Config) { c.Peers[1].Addrs = make([]string, 9) },
 	} {
 		c := labConfig(1, 2, 1)
 		c.Rand = func() uint64 { return 1 }

@@ -77,11 +77,11 @@ func TestTokenCountsUntilAllKnow(t *testing.T) {
 	l.limits(0, calmLimit)
 
 	l.run(20 * time.Millisecond)
-	if why, want := l.nodes[1].mux.LimitReason(), "a live one was silent for 151ms lately"; why != want {
+	if why, want := l.nodes[1].mux.LimitReason(), "a healthy node recently sent no heartbeat for 151ms"; why != want {
 		t.Errorf("the reason is %q, want %q", why, want)
 	}
 	l.measure(0, 3) // as an older version
-	if why := l.nodes[1].mux.LimitReason(); !strings.HasPrefix(why, "a member does not measure") {
+	if why := l.nodes[1].mux.LimitReason(); !strings.HasPrefix(why, "a node does not report heartbeat delays") {
 		t.Errorf("the reason is %q", why)
 	}
 	l.limits(time.Second, time.Second)

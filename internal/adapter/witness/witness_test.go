@@ -139,7 +139,7 @@ func TestClustersAreTakenIn(t *testing.T) {
 		if _, print, err := device.Enrol(t.Context(), token, cluster, key); err != nil || print != fingerprint(t, store) {
 			t.Fatal(print, err)
 		}
-		if _, _, err := device.Enrol(t.Context(), token, cluster, key); err == nil || !strings.Contains(err.Error(), "was used") {
+		if _, _, err := device.Enrol(t.Context(), token, cluster, key); err == nil || !strings.Contains(err.Error(), "already used") {
 			t.Errorf("a token was good twice: %v", err)
 		}
 	}

@@ -40,10 +40,10 @@ func TestConsoleWay(t *testing.T) {
 		code                            int
 		has                             string
 	}{
-		{"a stranger reads", "", "GET", "/v1/cib", "", 401, "nobody is logged in"},
-		{"a stranger looks at the metrics", "", "GET", "/metrics", "", 401, "nobody is logged in"},
-		{"a stranger asks for a link", "", "POST", "/v1/console/links", "{}", 401, "nobody is logged in"},
-		{"a stranger changes", "x.y", "POST", "/v1/cib", change, 401, "nobody is logged in"},
+		{"a stranger reads", "", "GET", "/v1/cib", "", 401, "not logged in"},
+		{"a stranger looks at the metrics", "", "GET", "/metrics", "", 401, "not logged in"},
+		{"a stranger asks for a link", "", "POST", "/v1/console/links", "{}", 401, "not logged in"},
+		{"a stranger changes", "x.y", "POST", "/v1/cib", change, 401, "not logged in"},
 		{"root reads", root, "GET", "/v1/cib", "", 200, `id="b"`},
 		{"root changes", root, "POST", "/v1/cib", change, 200, "version"},
 		{"joe reads his part", joe, "GET", "/v1/cib", "", 200, `id="a"`},
@@ -51,8 +51,8 @@ func TestConsoleWay(t *testing.T) {
 		{"joe changes his part", joe, "POST", "/v1/cib", change, 200, "version"},
 		{"joe is told what he may", joe, "GET", "/v1/session", "", 200, `"may":["configure"]`},
 		{"the wall reads", wall, "GET", "/v1/cib", "", 200, `id="b"`},
-		{"the wall changes", wall, "POST", "/v1/cib", change, 403, "may only look"},
-		{"the wall makes a link", wall, "POST", "/v1/console/links", "{}", 403, "may only look"},
+		{"the wall changes", wall, "POST", "/v1/cib", change, 403, "is read-only"},
+		{"the wall makes a link", wall, "POST", "/v1/console/links", "{}", 403, "is read-only"},
 	} {
 		r := httptest.NewRequest(q.method, q.path, strings.NewReader(q.body))
 		r.Header.Set("Authorization", "Bearer "+q.token)

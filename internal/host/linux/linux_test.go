@@ -82,7 +82,7 @@ func TestAddressInUseIsNamed(t *testing.T) {
 	newMachine(t, a)
 	_, err := New(Config{StateDir: t.TempDir(), Binds: []string{a}, Log: slog.New(slog.DiscardHandler)})
 	host, port, _ := strings.Cut(a, ":")
-	if err == nil || !strings.Contains(err.Error(), "UDP port "+port+" of "+host) {
+	if err == nil || !strings.Contains(err.Error(), "UDP port "+port+" on "+host) {
 		t.Errorf("error %v does not name %s", err, a)
 	}
 }

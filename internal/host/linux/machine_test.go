@@ -187,7 +187,7 @@ func TestRealtimeRefused(t *testing.T) {
 		nice[thread] = a.Nice
 		return nil
 	})
-	if !errors.Is(err, unix.EPERM) || strings.Contains(err.Error(), "cannot") || nice[os.Getpid()] != niceMost {
+	if !errors.Is(err, unix.EPERM) || strings.Contains(err.Error(), "cannot change the scheduling policy") || nice[os.Getpid()] != niceMost {
 		t.Errorf("%v, nice by thread %v", err, nice)
 	}
 }
@@ -430,7 +430,7 @@ func TestUnitWithoutSystemd(t *testing.T) {
 	m := newMachine(t)
 	m.Start(7, host.Cmd{Unit: "nginx.service", UnitAction: "start"})
 	x := next[host.Exited](t, m)
-	if x.Tag != 7 || x.Code == 0 || !strings.Contains(string(x.Stderr), "systemd cannot be reached") {
+	if x.Tag != 7 || x.Code == 0 || !strings.Contains(string(x.Stderr), "cannot connect to systemd") {
 		t.Errorf("%+v %s", x, x.Stderr)
 	}
 }

@@ -233,7 +233,7 @@ func TestUnits(t *testing.T) {
 		{"gone.service", "status", 0, "active", "", ""},
 		{"gone.service", "stop", 0, "done", "", "stop gone.service"},
 		{"gone.service", "status", 4, "not-found", "", ""},
-		{"web.service", "promote", 3, "", "not \"promote\"", ""},
+		{"web.service", "promote", 3, "", "unsupported action \"promote\"", ""},
 	} {
 		tag++
 		m.Start(tag, host.Cmd{Unit: x.unit, UnitAction: x.action})

@@ -162,8 +162,8 @@ func TestWatchdogRefuses(t *testing.T) {
 		{"takes it", &fakeTimer{most: 8}, true, false, 8 * time.Second, ""},
 		{"takes half", &fakeTimer{most: 5}, true, false, 4 * time.Second, ""},
 		{"takes nothing", &fakeTimer{most: 1}, true, false, 0, "invalid argument"},
-		{"too slow", &fakeTimer{least: 60}, true, false, 0, "set stonith-watchdog-timeout higher"},
-		{"too slow, lives at stake", &fakeTimer{least: 60}, true, true, 0, "set stonith-watchdog-timeout higher"},
+		{"too slow", &fakeTimer{least: 60}, true, false, 0, "increase stonith-watchdog-timeout"},
+		{"too slow, lives at stake", &fakeTimer{least: 60}, true, true, 0, "increase stonith-watchdog-timeout"},
 		{"ends with the daemon", &fakeTimer{mortal: true}, true, false, 0, "nowayout=1"},
 		{"ends with the daemon, which nobody minds", &fakeTimer{mortal: true}, false, false, 8 * time.Second, ""},
 	} {

@@ -165,7 +165,7 @@ func fakeSwitch(t *testing.T, answers map[string]string) string {
 
 func TestFenceAgent(t *testing.T) {
 	s := fakeSwitch(t, map[string]string{"list": "ok node1 node2", "status node1": "ok on", "status node2": "ok off",
-		"reboot node1": "ok", "off node9": `error there is no node "node9"`})
+		"reboot node1": "ok", "off node9": `error unknown node "node9"`})
 	for _, c := range []struct {
 		name, stdin string
 		args        []string
@@ -180,12 +180,12 @@ func TestFenceAgent(t *testing.T) {
 		{"reboot is the default", "plug=node1\n", nil, 0, "", ""},
 		{"options", "", []string{"--action=status", "-n", "node2", "--socket=" + s}, 2, "", ""},
 		{"comments and unknown names", "# hello\nnonsense\naction=reboot\nnodename=node1\nverbose=1\n", nil, 0, "", ""},
-		{"no such node", "action=off\nplug=node9\n", nil, 1, "", "there is no node"},
-		{"no node", "action=off\n", nil, 1, "", "no node is named"},
+		{"no such node", "action=off\nplug=node9\n", nil, 1, "", "unknown node"},
+		{"no node", "action=off\n", nil, 1, "", "a node name is required"},
 		{"no such action", "action=explode\nplug=node1\n", nil, 1, "", "unknown action"},
 		{"unknown option", "", []string{"-x"}, 1, "", "unknown option"},
-		{"option without value", "", []string{"-o"}, 1, "", "needs a value"},
-		{"no switch", "action=monitor\nsocket=/no/such/socket\n", nil, 1, "", "does not answer"},
+		{"option without value", "", []string{"-o"}, 1, "", "requires a value"},
+		{"no switch", "action=monitor\nsocket=/no/such/socket\n", nil, 1, "", "is not responding"},
 	} {
 		stdin := c.stdin
 		if !strings.Contains(stdin, "socket=") {
@@ -213,7 +213,7 @@ func TestWriteRound(t *testing.T) {
 	WriteRound(&out, &Round{Victim: "node2", Successor: "node3", Coordinator: true, Detected: 900 * time.Millisecond,
 		Planned: 901 * time.Millisecond, Fenced: 950 * time.Millisecond, Answered: 1100 * time.Millisecond,
 		Outage: 1102 * time.Millisecond, Acked: 77})
-	for _, want := range []string{"node2 (the coordinator); node3 took over", "0.049 s    0.950 s", "1.102 s", "rows acknowledged"} {
+	for _, want := range []string{"node2 (the DC) lost power; node3 took over", "0.049 s    0.950 s", "1.102 s", "rows acknowledged"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("no %q in\n%s", want, &out)
 		}

@@ -55,7 +55,7 @@ func TestStandIn(t *testing.T) {
 		t.Errorf("the start of db takes %v: its container takes no time", s.Models["db"].Took["start"])
 	}
 	said := strings.Join(s.Assumed, "\n")
-	for _, want := range []string{"bundle dbs is played as a clone of db with 2 replicas", "bundle box"} {
+	for _, want := range []string{"bundle dbs is simulated as a clone of db with 2 replicas", "bundle box"} {
 		if !strings.Contains(said, want) {
 			t.Errorf("assumed lacks %q:\n%s", want, said)
 		}

@@ -103,10 +103,10 @@ func TestHistoryTellsTimes(t *testing.T) {
 	if got := s.Models["db"].Took["monitor"]; got != 90*time.Millisecond {
 		t.Errorf("a monitor of db takes %v", got)
 	}
-	if !slices.ContainsFunc(s.Assumed, func(a string) bool { return strings.Contains(a, "history of 2 services records; for 2 without one") }) {
+	if !slices.ContainsFunc(s.Assumed, func(a string) bool { return strings.Contains(a, "history of 2 resources; typical times are used for 2 without history") }) {
 		t.Errorf("assumed: %q", s.Assumed)
 	}
-	if !slices.Contains(s.Assumed, "web failed on record; it is played as if the cause were repaired") {
+	if !slices.Contains(s.Assumed, "the recorded failures of web are ignored, as if their cause had been fixed") {
 		t.Errorf("nobody says that web failed: %q", s.Assumed)
 	}
 	if kids := s.CIB.Child("status").Kids(); len(kids) > 0 {
@@ -146,8 +146,8 @@ func TestConditions(t *testing.T) {
 		{ID: "d", Level: Green},
 	}}
 	want := [][]string{
-		{"a: db was away for 31.0 s", "c: db was away for good"}, {"c: two"}, {"a: n1 was fenced"}, {"c: double-owner"},
-		{"a: db was away for 31.0 s", "b: db was away for 29.0 s", "c: db was away for good"},
+		{"a: db was down for 31.0 s", "c: db did not recover"}, {"c: two"}, {"a: n1 was fenced"}, {"c: double-owner"},
+		{"a: db was down for 31.0 s", "b: db was down for 29.0 s", "c: db did not recover"},
 	}
 	for i, c := range list {
 		if d := cmp.Diff(want[i], c.Broken(rep)); d != "" {
@@ -179,8 +179,8 @@ func TestTwoNodesThatIgnoreQuorum(t *testing.T) {
 	}
 	table := rep.Table()
 	for _, want := range []string{"RED  isolate:node1@idle", "RED  double-owner: p_ip_mysql, p_fs_mysql, +6 on node1 and node2 at once",
-		"why: fencing is off (stonith-enabled=false)", "no-quorum-policy=ignore lets each side of a split do so",
-		"do:  configure a fence device for every node and set stonith-enabled=true; then remove no-quorum-policy=ignore", "two_node: 1"} {
+		"why: fencing is disabled (stonith-enabled=false)", "no-quorum-policy=ignore allows every partition to do so",
+		"fix: configure a fence device for every node and set stonith-enabled=true; then remove no-quorum-policy=ignore", "two_node: 1"} {
 		if !strings.Contains(table, want) {
 			t.Errorf("the table lacks %q:\n%s", want, table)
 		}
@@ -189,7 +189,7 @@ func TestTwoNodesThatIgnoreQuorum(t *testing.T) {
 		t.Errorf("--fail-on double-owner finds %v", bad)
 	}
 	story := rep.Rows[0].Timeline()
-	for _, want := range []string{"all links of node1 are cut", "in touch: node2; lost: node1", "p_mysql runs on node2"} {
+	for _, want := range []string{"all links of node1 are cut", "members: node2; lost: node1", "p_mysql is running on node2"} {
 		if !strings.Contains(story, want) {
 			t.Errorf("the story lacks %q:\n%s", want, story)
 		}
@@ -222,7 +222,7 @@ location here db 100: n1
 	if len(r.Fenced) != 1 || len(r.Moved) != 0 || time.Duration(r.Lasted) < s.Boot {
 		t.Errorf("fenced %v, moved %v, after %s:\n%s", r.Fenced, r.Moved, r.Lasted, r.Timeline())
 	}
-	away, home := strings.Index(r.Timeline(), "db runs on n3"), strings.LastIndex(r.Timeline(), "db runs on n1")
+	away, home := strings.Index(r.Timeline(), "db is running on n3"), strings.LastIndex(r.Timeline(), "db is running on n1")
 	if away < 0 || home < away {
 		t.Errorf("it did not go away and home:\n%s", r.Timeline())
 	}
@@ -262,7 +262,7 @@ func TestPairsAreSampledAloud(t *testing.T) {
 	s := subject(t, three, Machines{})
 	rep := &Report{}
 	got := rep.sample(Pairs(s.Faults()), Options{Seed: 1, Budget: 7})
-	if len(got) != 7 || len(rep.Skipped) != 1 || !strings.Contains(rep.Skipped[0], "7 of ") || !strings.Contains(rep.summary(), "were not played") {
+	if len(got) != 7 || len(rep.Skipped) != 1 || !strings.Contains(rep.Skipped[0], "7 of ") || !strings.Contains(rep.summary(), "were skipped") {
 		t.Errorf("%d pairs; %q", len(got), rep.Skipped)
 	}
 	again := (&Report{}).sample(Pairs(s.Faults()), Options{Seed: 1, Budget: 7})

@@ -22,7 +22,7 @@ func (p *performance) narrate() []entry {
 	for _, t := range p.Transitions(p.start) {
 		for _, s := range t.Summary {
 			if line := decided(s.Verb, s.Resource, s.Node, s.Detail, s.Reason); line != "" {
-				out = append(out, entry{t.At, t.Node + " decides: " + line})
+				out = append(out, entry{t.At, t.Node + " schedules: " + line})
 			}
 		}
 	}

@@ -30,11 +30,11 @@ func TestSites(t *testing.T) {
 		fenced      int
 		says        string
 	}{
-		{"stop", "ticket:geo", Yellow, [2]time.Duration{4 * time.Second, 7 * time.Second}, 0, "db was away"},
-		{"fence", "ticket:geo", Yellow, [2]time.Duration{4 * time.Second, 20 * time.Second}, 1, "db was away"},
-		{"stop", "site:geo", Yellow, [2]time.Duration{78 * time.Second, 82 * time.Second}, 0, "db was away"},
-		{"stop", "ticket:cold", Red, [2]time.Duration{}, 0, "loss-policy=freeze lets it run on"},
-		{"stop", "power:coordinator+site:geo@degraded", Yellow, [2]time.Duration{78 * time.Second, 90 * time.Second}, 1, "db was away"},
+		{"stop", "ticket:geo", Yellow, [2]time.Duration{4 * time.Second, 7 * time.Second}, 0, "db was down"},
+		{"fence", "ticket:geo", Yellow, [2]time.Duration{4 * time.Second, 20 * time.Second}, 1, "db was down"},
+		{"stop", "site:geo", Yellow, [2]time.Duration{78 * time.Second, 82 * time.Second}, 0, "db was down"},
+		{"stop", "ticket:cold", Red, [2]time.Duration{}, 0, "loss-policy=freeze keeps the resource running"},
+		{"stop", "power:coordinator+site:geo@degraded", Yellow, [2]time.Duration{78 * time.Second, 90 * time.Second}, 1, "db was down"},
 	} {
 		s := subject(t, strings.Replace(geoText, "%POLICY%", x.policy, 1), Machines{Tickets: conf})
 		c, err := s.ParseCase(x.row)

@@ -70,8 +70,8 @@ func TestErrands(t *testing.T) {
 	if !c.Settle(10*time.Second) || slices.Contains(c.Agents.Owners("vm"), home) {
 		t.Errorf("vm is still on %s", home)
 	}
-	for _, text := range []string{"restart of pg is under way", "restart of pg: it has stopped, and may start again event=", "move of vm away from " + home + ": it is on ",
-		"trigger=the configuration changed with the restart of pg"} {
+	for _, text := range []string{"restart of pg is in progress", "restart of pg: it has stopped and can start again event=", "move of vm away from " + home + ": it is running on ",
+		"trigger=the configuration changed by the restart of pg"} {
 		if n := strings.Count(c.Story(), text); n != 1 {
 			t.Errorf("%q is in the story %d times", text, n)
 		}

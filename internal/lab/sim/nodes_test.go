@@ -122,7 +122,7 @@ func TestReconfigureWhileCutOff(t *testing.T) {
 	var answer error
 	c.Ask("n2", engine.Reconfigure{Text: string(c.confText) + "# changed\n"}, func(r engine.Reply) { answer = r.Err })
 	c.Run(c.Now + time.Second)
-	if answer == nil || !strings.Contains(answer.Error(), "lost n1 n3") || strings.Contains(string(c.Machine("n2").disk.files[confFile]), "# changed") {
+	if answer == nil || !strings.Contains(answer.Error(), "lost contact with n1 n3") || strings.Contains(string(c.Machine("n2").disk.files[confFile]), "# changed") {
 		t.Errorf("the answer is %v, the file\n%s", answer, c.Machine("n2").disk.files[confFile])
 	}
 }

@@ -127,7 +127,7 @@ func TestActionLimitIsAppliedAndExplained(t *testing.T) {
 		}
 		return strings.Join(x.Waits, "\n")
 	}
-	if got := waits(); !strings.Contains(got, "action queue of n2, which is busy with slow0 (concurrent operations: node-action-limit=1)") {
+	if got := waits(); !strings.Contains(got, "queued on n2, which is busy with slow0 (limit on concurrent operations: node-action-limit=1)") {
 		t.Errorf("slow1 waits for %q", got)
 	}
 	mustEdit(t, c, propertyEdit("node-action-limit", "30"))

@@ -104,7 +104,7 @@ func pausesInPlace(t *testing.T, c *Cluster, steps []Step) bool {
 	}
 	for _, p := range c.plans {
 		for _, a := range p.last.Graph.Work() {
-			if a.Key == "p1-c_demote_0" && strings.Contains(p.last.Trigger, "stays in place") {
+			if a.Key == "p1-c_demote_0" && strings.Contains(p.last.Trigger, "keeping running resources in place") {
 				t.Fatalf("plan %d demotes p1 on %s during the pause", p.last.Number, a.Node)
 			}
 		}

@@ -203,7 +203,7 @@ func TestErrors(t *testing.T) {
 	s := httptest.NewServer(novatest.New(0))
 	t.Cleanup(s.Close)
 	a := nova.Account{URL: s.URL, User: novatest.User, Password: "wronge", Project: novatest.Project, UserDomain: "Default", ProjectDomain: "Default"}
-	if _, err := nova.Open(t.Context(), a); err == nil || !strings.Contains(err.Error(), "does not let admin into project admin") || strings.Contains(err.Error(), "wronge") {
+	if _, err := nova.Open(t.Context(), a); err == nil || !strings.Contains(err.Error(), "rejected user admin for project admin") || strings.Contains(err.Error(), "wronge") {
 		t.Errorf("wrong password: %v", err)
 	}
 	away := httptest.NewServer(http.HandlerFunc(novatest.Away))
@@ -213,7 +213,7 @@ func TestErrors(t *testing.T) {
 		t.Errorf("no answer: %v", err)
 	}
 	a.URL = "::"
-	if _, err := nova.Open(t.Context(), a); err == nil || !strings.Contains(err.Error(), "address of Keystone") {
+	if _, err := nova.Open(t.Context(), a); err == nil || !strings.Contains(err.Error(), "invalid Keystone URL") {
 		t.Errorf("no address: %v", err)
 	}
 }

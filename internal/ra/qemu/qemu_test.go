@@ -61,7 +61,7 @@ func TestUnfitQEMUIsRefused(t *testing.T) {
 	for _, c := range []struct {
 		major, minor   int
 		commands, want string
-	}{{7, 2, all, "<nil>"}, {8, 0, all, "<nil>"}, {6, 2, all, "6.2 is too old"}, {7, 1, all, "install 7.2"}, {8, 1, `{"name": "yank"}`, "no command x-colo"}} {
+	}{{7, 2, all, "<nil>"}, {8, 0, all, "<nil>"}, {6, 2, all, "6.2 is too old"}, {7, 1, all, "install 7.2"}, {8, 1, `{"name": "yank"}`, "does not support the command x-colo"}} {
 		m := scripted(t, map[string]string{"query-commands": `"return": [` + c.commands + `]`,
 			"query-version": fmt.Sprintf(`"return": {"qemu": {"major": %d, "minor": %d}}`, c.major, c.minor)})
 		if err := m.capable(t.Context()); !strings.Contains(fmt.Sprint(err), c.want) {
@@ -83,7 +83,7 @@ func TestWhoseDiskFails(t *testing.T) {
 	g.doubled.Store(true)
 	fails("replication")
 	fails("own")
-	if !slices.Equal(told, []colo.Event{colo.Broken{Why: "the secondary's disk fails: full"}, colo.Exited{Why: "the disk fails: full"}}) {
+	if !slices.Equal(told, []colo.Event{colo.Broken{Why: "disk error on the secondary: full"}, colo.Exited{Why: "disk error: full"}}) {
 		t.Errorf("%#v", told)
 	}
 }

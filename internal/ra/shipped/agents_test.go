@@ -132,7 +132,7 @@ func TestWorkersLeft(t *testing.T) {
 	for s.run("monitor") == agent.OK { // the kernel takes a moment
 	}
 	s.want("monitor", agent.GenericError)
-	if !strings.Contains(s.err.String(), "ocf-exit-reason:the first process of p_scheduler ended") {
+	if !strings.Contains(s.err.String(), "ocf-exit-reason:the main process of p_scheduler has exited") {
 		t.Errorf("said %q", &s.err)
 	}
 	s.env["OCF_RESKEY_CRM_meta_timeout"] = "60000"
@@ -200,7 +200,7 @@ func TestFailures(t *testing.T) {
 	s.env["OCF_RESKEY_additional_parameters"] = "stand-in 127.0.0.1:x"
 	s.env["OCF_RESKEY_binary"] = "/bin/false"
 	s.want("start", agent.GenericError)
-	if !strings.Contains(s.err.String(), "/bin/false ended at once (exit status 1)") {
+	if !strings.Contains(s.err.String(), "/bin/false exited immediately (exit status 1)") {
 		t.Errorf("said %q", &s.err)
 	}
 	s.env["OCF_RESKEY_binary"] = "nova-of-another-machine"

@@ -18,9 +18,9 @@ func TestColoNamesWhatIsWrong(t *testing.T) {
 		code        agent.Code
 		want        string
 	}{
-		{"disk", "vm.qcow2", agent.NotConfigured, "full path"}, {"format", "vmdk", agent.NotConfigured, "qcow2 or raw"},
+		{"disk", "vm.qcow2", agent.NotConfigured, "absolute path"}, {"format", "vmdk", agent.NotConfigured, "qcow2 or raw"},
 		{"mac", "52:54", agent.NotConfigured, "mac of colo"}, {"network", "10.8.0.1", agent.NotConfigured, "10.8.0.0/24"},
-		{"memory", "2G", agent.NotConfigured, "a number"}, {"binary", "/no/qemu", agent.NotInstalled, "install qemu"},
+		{"memory", "2G", agent.NotConfigured, "a positive integer"}, {"binary", "/no/qemu", agent.NotInstalled, "install qemu"},
 	} {
 		o := newOffice(t, novatest.New(0))
 		for name, value := range map[string]string{"disk": "/vm.qcow2", "bridge": "br0", "mac": "52:54:00:12:34:56", "network": "10.8.0.0/24"} {
@@ -65,7 +65,7 @@ func TestNovaPairs(t *testing.T) {
 	if got := cloud.Journal(); !slices.Equal(got, []string{"a is stopped", "b is stopped"}) {
 		t.Errorf("Nova did %q", got)
 	}
-	if want := "unplugged: it has 0 network interfaces, and a pair has one; remote: its host far is no member of the cluster"; o.board.said != want {
+	if want := "unplugged: the instance has 0 network interfaces, but COLO requires exactly one; remote: the instance's host far is not a cluster node"; o.board.said != want {
 		t.Errorf("said %q", o.board.said)
 	}
 }

@@ -99,12 +99,12 @@ func TestEvacuation(t *testing.T) {
 	}
 	o.board.unclean = []string{"compute1"}
 	o.want("NovaEvacuate", "monitor", agent.OK)
-	if got := cloud.Journal(); !slices.Equal(got, []string{"compute1 is off: true"}) || !strings.Contains(o.board.said, "not known to be off") {
+	if got := cloud.Journal(); !slices.Equal(got, []string{"compute1 is off: true"}) || !strings.Contains(o.board.said, "waiting for fencing to be confirmed") {
 		t.Errorf("before the fencing is confirmed: %q %q", got, o.board.said)
 	}
 	o.board.unclean = nil
 	o.want("NovaEvacuate", "monitor", agent.OK)
-	if o.board.said != "compute1: 2 instances on their way" {
+	if o.board.said != "compute1: evacuating 2 instances" {
 		t.Errorf("said %q", o.board.said)
 	}
 	o.env["OCF_RESKEY_CRM_meta_timeout"] = "100"
@@ -116,7 +116,7 @@ func TestEvacuation(t *testing.T) {
 	for o.board.notes["compute1"] != "" && !t.Failed() {
 		o.want("NovaEvacuate", "monitor", agent.OK)
 	}
-	if o.board.said != "compute1: stays there: compute1-3 (compute1-3): Nova does not evacuate what is paused" {
+	if o.board.said != "compute1: not evacuated: compute1-3 (compute1-3): Nova cannot evacuate an instance in state paused" {
 		t.Errorf("after the end: %q", o.board.said)
 	}
 	o.want("nova-compute-wait", "start", agent.OK)
@@ -168,13 +168,13 @@ func TestFenceCompute(t *testing.T) {
 	away := httptest.NewServer(http.HandlerFunc(novatest.Away))
 	t.Cleanup(away.Close)
 	o.env["OCF_RESKEY_auth_url"] = away.URL
-	if err := o.fence("off"); err != nil || !strings.Contains(o.said.String(), "Nova will be told later") {
+	if err := o.fence("off"); err != nil || !strings.Contains(o.said.String(), "this will be retried later") {
 		t.Errorf("%v, said %q", err, &o.said)
 	}
 	if _, err := time.Parse(time.RFC3339, o.board.notes["compute1"]); err != nil {
 		t.Error(err)
 	}
-	if err := o.fence("reboot"); err == nil || !strings.Contains(err.Error(), "it knows off, on and monitor") {
+	if err := o.fence("reboot"); err == nil || !strings.Contains(err.Error(), "expected off, on or monitor") {
 		t.Errorf("reboot: %v", err)
 	}
 	o.said.Reset()
@@ -204,7 +204,7 @@ func TestEvacuationOfOthers(t *testing.T) {
 	}
 	o.env["OCF_RESKEY_password"], o.env["OCF_RESKEY_CRM_meta_timeout"] = "wronge", "100"
 	o.want("NovaEvacuate", "monitor", agent.GenericError)
-	if !strings.Contains(o.said.String(), "does not let admin into") || strings.Contains(o.said.String(), "wronge") {
+	if !strings.Contains(o.said.String(), "rejected user admin for") || strings.Contains(o.said.String(), "wronge") {
 		t.Errorf("said %q", &o.said)
 	}
 	o.env["OCF_RESKEY_auth_url"] = ""
@@ -217,7 +217,7 @@ func TestEvacuationTakenOver(t *testing.T) {
 	o.board.notes["compute1"] = time.Now().Add(-30 * time.Second).Format(time.RFC3339)
 	o.want("NovaEvacuate", "start", agent.OK)
 	o.want("NovaEvacuate", "monitor", agent.OK)
-	if o.board.said != "compute1: waits for earlier requests to end" {
+	if o.board.said != "compute1: waiting for earlier requests to finish" {
 		t.Errorf("said %q", o.board.said)
 	}
 }

@@ -121,7 +121,7 @@ func TestAnswers(t *testing.T) {
 	closed, _ := net.Listen("tcp", "127.0.0.1:0")
 	port := closed.Addr().(*net.TCPAddr).Port
 	_ = closed.Close()
-	if code, said := run(t, service{units: []string{"api"}, port: port}, d, "monitor", nil); code != agent.GenericError || !strings.Contains(said, "does not listen on port") {
+	if code, said := run(t, service{units: []string{"api"}, port: port}, d, "monitor", nil); code != agent.GenericError || !strings.Contains(said, "not listening on port") {
 		t.Errorf("nobody listens: %d %s", code, said)
 	}
 }
@@ -146,7 +146,7 @@ func TestReasonWhenTimeIsOver(t *testing.T) {
 	port, _ := api(t, http.StatusServiceUnavailable)
 	d := &busy{systemd: systemd{units: map[string]string{"api": "active"}}}
 	code, said := run(t, service{units: []string{"api"}, port: port, path: "/healthcheck"}, d, "monitor", nil)
-	if code != agent.GenericError || !strings.Contains(said, "answers 503 Service Unavailable") {
+	if code != agent.GenericError || !strings.Contains(said, "returned 503 Service Unavailable") {
 		t.Errorf("exit code %d, %s", code, said)
 	}
 }

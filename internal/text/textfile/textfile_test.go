@@ -54,10 +54,10 @@ func TestNoText(t *testing.T) {
 		line, column int
 		msg, remedy  string
 	}{
-		{"Latin-1", "a\r\n# é B\xfcro\n", 2, 6, `byte 0xfc is no UTF-8 ('ü'`, "iconv"},
-		{"zero byte", "name\x00\n", 1, 5, "zero byte", "UTF-8"},
+		{"Latin-1", "a\r\n# é B\xfcro\n", 2, 6, `invalid UTF-8 byte 0xfc ('ü'`, "iconv"},
+		{"zero byte", "name\x00\n", 1, 5, "NUL byte", "UTF-8"},
 		{"gzip", "\x1f\x8b\x08\x00", 0, 0, "gzip", "gunzip"},
-		{"UTF-16 cut off", "\xff\xfea\x00b", 0, 0, "ends within a character", "copy the file again"},
+		{"UTF-16 cut off", "\xff\xfea\x00b", 0, 0, "the last character is incomplete", "copy the file again"},
 	} {
 		_, err := Decode([]byte(c.saved))
 		var e *Error
