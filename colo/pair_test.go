@@ -141,7 +141,7 @@ func TestPromotion(t *testing.T) {
 		"of a secondary's disk":     {record: Record{"b", "a", 9, 512, true}, b: Host{Presence: Off}, did: []Op{Boot}},
 		"of half a copy":            {record: Record{"b", "a", 9, 512, false}, b: up, refusal: "newest state is on b"},
 		"of a stale disk":           {record: Record{Primary: "b"}, b: up, refusal: "newest state is on b"},
-		"beside a living secondary": {record: Record{"a", "b", 7, 512, true}, b: heir, refusal: "still runs on b"},
+		"beside a living secondary": {record: Record{"a", "b", 7, 512, true}, b: heir, refusal: "still running on b"},
 		"beside a lost primary":     {record: Record{"b", "a", 9, 512, true}},
 		"beside a running primary":  {record: Record{Primary: "a"}, b: Host{Presence: Up, Word: Word{Part: Primary}}},
 	} {

@@ -59,19 +59,19 @@ func TestParse(t *testing.T) {
 
 func TestProblemsNameThePlaceAndTheRemedy(t *testing.T) {
 	for _, c := range []struct{ edit, want string }{
-		{"token: 1000|token: 1s", `f:5: error: totem.token: "1s" is not a number of milliseconds; write a number without a unit`},
-		{"token: 1000|tokn: 1000", `f:5: warning: totem.tokn: this key is not known and is ignored; did you mean token?`},
-		{"nodeid: 2|nodeid: 1", `f:18: error: nodelist.node.nodeid: nodeid 1 appears twice, also in line 12`},
-		{"ring0_addr: 10.0.0.2|ring0_addr: 10.0.0.1", `address 10.0.0.1 appears twice`},
-		{"ring0_addr: 10.0.0.2|# nothing", `f:12: error: nodelist.node: node n2 has 1 addresses, others have 2`},
-		{"totem {|totem { token: 5000", `f:2: error: a brace in the middle of a line`},
-		{"totem {|Totem {", `f:2: error: Totem: this section is not known and is ignored; did you mean totem?`},
-		{"name: n2|name n2", `f:13: error: "name n2" is neither a key nor a section`},
-		{"quorum {|quorum {\n two_node: maybe", `"maybe" is neither yes nor no`},
-		{"wait_for_all: 1\n}|wait_for_all: 1", `quorum: the section is never closed`},
+		{"token: 1000|token: 1s", `f:5: error: totem.token: "1s" is not a number of milliseconds; use a number of milliseconds, without a unit`},
+		{"token: 1000|tokn: 1000", `f:5: warning: totem.tokn: unknown key is ignored; did you mean token?`},
+		{"nodeid: 2|nodeid: 1", `f:18: error: nodelist.node.nodeid: duplicate nodeid 1 (also on line 12)`},
+		{"ring0_addr: 10.0.0.2|ring0_addr: 10.0.0.1", `duplicate address 10.0.0.1`},
+		{"ring0_addr: 10.0.0.2|# nothing", `f:12: error: nodelist.node: node n2 has 1 addresses, but other nodes have 2`},
+		{"totem {|totem { token: 5000", `f:2: error: unexpected brace in the middle of a line`},
+		{"totem {|Totem {", `f:2: error: Totem: unknown section is ignored; did you mean totem?`},
+		{"name: n2|name n2", `f:13: error: cannot parse "name n2" as a key or a section`},
+		{"quorum {|quorum {\n two_node: maybe", `"maybe" is not yes or no`},
+		{"wait_for_all: 1\n}|wait_for_all: 1", `quorum: section is not closed`},
 		{"nodelist {|nodelists {", `did you mean nodelist?`},
-		{"provider: corosync_votequorum|provider: x", `"x" is read as corosync_votequorum`},
-		{"token: 1000|secauth: perhaps", `"perhaps" is neither yes nor no`},
+		{"provider: corosync_votequorum|provider: x", `"x" is treated as corosync_votequorum`},
+		{"token: 1000|secauth: perhaps", `"perhaps" is not yes or no`},
 	} {
 		from, to, _ := strings.Cut(c.edit, "|")
 		_, ps := Parse([]byte(strings.Replace(three, from, to, 1)), "f")
@@ -120,7 +120,7 @@ func TestMulticastEraFile(t *testing.T) {
 	for _, p := range ps {
 		said += p.String() + "\n"
 	}
-	if !strings.Contains(said, "multicast on network 10.107.0.8") || !strings.Contains(said, "ring0_addr") {
+	if !strings.Contains(said, "multicast discovery on network 10.107.0.8") || !strings.Contains(said, "ring0_addr") {
 		t.Errorf("the missing nodelist is not explained:\n%s", said)
 	}
 	c, ps := Parse([]byte(fuel+"nodelist {\n node {\n name: a\n nodeid: 1\n ring0_addr: 10.107.0.8\n }\n}\n"), "corosync.conf")
@@ -196,7 +196,7 @@ func TestMembersBecomeNodes(t *testing.T) {
 		t.Fatalf("%v\n%+v", ps, c.Nodes)
 	}
 	all := fmt.Sprint(ps)
-	for _, want := range []string{"compatibility: not needed", "the nodes are taken from the member sections", "read as corosync_votequorum", "logging.logger: not needed", "event: not needed"} {
+	for _, want := range []string{"compatibility: not needed", "nodes are read from the member sections", "treated as corosync_votequorum", "logging.logger: not needed", "event: not needed"} {
 		if !strings.Contains(all, want) {
 			t.Errorf("not said: %s\n%s", want, all)
 		}
@@ -206,7 +206,7 @@ func TestMembersBecomeNodes(t *testing.T) {
 		t.Error("an address with a port was taken")
 	}
 	short := strings.Replace(text, "member {\nmemberaddr: 10.0.1.2\n}\n", "", 1)
-	if _, ps := Parse([]byte(short), "f"); !Failed(ps) || !strings.Contains(fmt.Sprint(ps), "others have 2") {
+	if _, ps := Parse([]byte(short), "f"); !Failed(ps) || !strings.Contains(fmt.Sprint(ps), "other nodes have 2") {
 		t.Errorf("a node on one link only: %v", ps)
 	}
 }

@@ -23,32 +23,32 @@ func TestDeviceSettings(t *testing.T) {
 	for _, c := range []struct{ device, want string }{
 		{host + "algorithm: lms\n}", ""},
 		{host + "}\nvotes: 1", ""},
-		{host + "}\nvotes: 2", `f:22: error: quorum.device.votes: ffsplit needs a device with one vote; write votes: 1`},
-		{host + "algorithm: lms\n}\nvotes: 3", `warning: quorum.device.votes: with lms the device needs 1 votes`},
-		{host + "algorithm: test\n}", `"test" is not a value of this key; write ffsplit or lms`},
-		{host + "tie_breaker: 3\n}", `"3" is not a node id of the nodelist; write lowest, highest, or a node id`},
+		{host + "}\nvotes: 2", `f:22: error: quorum.device.votes: ffsplit requires the quorum device to have one vote; set votes: 1`},
+		{host + "algorithm: lms\n}\nvotes: 3", `warning: quorum.device.votes: with lms, the quorum device needs 1 votes`},
+		{host + "algorithm: test\n}", `invalid value "test"; use ffsplit or lms`},
+		{host + "tie_breaker: 3\n}", `"3" is not a node ID in the nodelist; use lowest, highest, or a node ID`},
 		{host + "tie_breaker: 2\n}", ""},
-		{host + "tls: maybe\n}", `write on, off or required`},
+		{host + "tls: maybe\n}", `use on, off or required`},
 		{host + "port: 70000\n}", `70000 is out of range`},
-		{host + "force_ip_version: 5\n}", `write 0, 4 or 6`},
-		{host + "fingerprint: 12\n}", `"12" is not a SHA-256`},
+		{host + "force_ip_version: 5\n}", `use 0, 4 or 6`},
+		{host + "fingerprint: 12\n}", `"12" is not a hexadecimal SHA-256`},
 		{host + "keep_active_partition_tie_breaker: off\n}", ""},
-		{host + "}\ntimeout: 900", `warning: quorum.device.timeout: a heartbeat of 1s is short for a token of 1s`},
-		{host + "}\nheuristics {\nmode: on\n}", `warning: quorum.device.heuristics.mode: there is no command`},
+		{host + "}\ntimeout: 900", `warning: quorum.device.timeout: a heartbeat interval of 1s is too short for a token timeout of 1s`},
+		{host + "}\nheuristics {\nmode: on\n}", `warning: quorum.device.heuristics.mode: no heuristics command`},
 		{host + "}\nheuristics {\nmode: sync\nexec_a:\n}", `error: quorum.device.heuristics.exec_a: the value is missing`},
 		{host + "}\nheuristics {\nmode: sync\nexec_a: /bin/true\ninterval: 5\n}", `5 is out of range`},
-		{"model: disk\n", `"disk" is not a value of this key; write net`},
+		{"model: disk\n", `invalid value "disk"; use net`},
 	} {
 		_, got := withDevice(t, c.device)
 		if c.want == "" && got != "" || !strings.Contains(got, c.want) {
 			t.Errorf("%s: want %q in\n%s", c.device, c.want, got)
 		}
 	}
-	if _, ps := Parse([]byte(strings.Replace(two, "cluster_name: lab", "", 1)+"quorum {\ndevice {\n"+host+"}\n}\n}"), "f"); !strings.Contains(fmt.Sprint(ps), "tells clusters by their names") {
+	if _, ps := Parse([]byte(strings.Replace(two, "cluster_name: lab", "", 1)+"quorum {\ndevice {\n"+host+"}\n}\n}"), "f"); !strings.Contains(fmt.Sprint(ps), "requires a cluster name") {
 		t.Errorf("no cluster name: %v", ps)
 	}
 	uneven := strings.Replace(two, "nodeid: 2", "nodeid: 2\nquorum_votes: 2", 1)
-	if _, ps := Parse([]byte(strings.Replace(uneven, "provider:", "device {\n"+host+"}\n}\nprovider:", 1)), "f"); !strings.Contains(fmt.Sprint(ps), "ffsplit needs nodes with one vote each") {
+	if _, ps := Parse([]byte(strings.Replace(uneven, "provider:", "device {\n"+host+"}\n}\nprovider:", 1)), "f"); !strings.Contains(fmt.Sprint(ps), "ffsplit requires one vote per node") {
 		t.Errorf("uneven votes: %v", ps)
 	}
 }

@@ -164,7 +164,7 @@ nozzle {
 func TestEveryKeyOfTheManualIsAnswered(t *testing.T) {
 	c, ps := Parse([]byte(manual), "f")
 	for _, p := range ps {
-		if p.Severity == Error || strings.Contains(p.Msg, "not known") {
+		if p.Severity == Error || strings.Contains(p.Msg, "unknown") {
 			t.Error(p)
 		}
 	}
@@ -287,51 +287,51 @@ quorum {
 
 func TestContradictionsAreFound(t *testing.T) {
 	for _, c := range []struct{ edit, want string }{
-		{"cluster_name: lab|token: 10", `f:2: error: totem.token: 10 is out of range; write a number from 20 to 600000`},
-		{"cluster_name: lab|silence: measured\n token: 1000", `f:2: info: totem.silence: token is set, so a node is lost after that silence`},
-		{"cluster_name: lab|silence_margin: 100\n silence: token", `f:2: info: totem.silence_margin: a node is lost after token`},
-		{"cluster_name: lab|silence: 300", `f:2: error: totem.silence: "300" is not a value of this key; write token or measured`},
-		{"cluster_name: lab|token: 1000 # ms", `a comment needs a line of its own`},
-		{"cluster_name: lab|hold: 2000", `f:2: warning: totem.hold: 2s is not less than token 1s; the default is used`},
-		{"cluster_name: lab|token_retransmit: 1000", `totem.token_retransmit: 1s is not less than token 1s`},
+		{"cluster_name: lab|token: 10", `f:2: error: totem.token: 10 is out of range; use a number from 20 to 600000`},
+		{"cluster_name: lab|silence: measured\n token: 1000", `f:2: info: totem.silence: token is set, so a node is declared lost after the token timeout`},
+		{"cluster_name: lab|silence_margin: 100\n silence: token", `f:2: info: totem.silence_margin: a node is declared lost after the token timeout`},
+		{"cluster_name: lab|silence: 300", `f:2: error: totem.silence: invalid value "300"; use token or measured`},
+		{"cluster_name: lab|token: 1000 # ms", `comments must be on their own line`},
+		{"cluster_name: lab|hold: 2000", `f:2: warning: totem.hold: 2s must be less than token (1s); using the default`},
+		{"cluster_name: lab|token_retransmit: 1000", `totem.token_retransmit: 1s must be less than token (1s)`},
 		{"cluster_name: lab|cluster_name:", `f:2: error: totem.cluster_name: the value is missing`},
-		{"cluster_name: lab|cluster_name: lab\n cluster_name: bal", `f:3: warning: totem.cluster_name: the key is in line 2, too; this one counts`},
-		{"cluster_name: lab|link_mode: both", `"both" is not a value of this key; write passive, active or rr`},
-		{"cluster_name: lab|transport: udpu", `warning: totem.transport: links are unicast`},
+		{"cluster_name: lab|cluster_name: lab\n cluster_name: bal", `f:3: warning: totem.cluster_name: duplicate key (also on line 2); this value is used`},
+		{"cluster_name: lab|link_mode: both", `invalid value "both"; use passive, active or rr`},
+		{"cluster_name: lab|transport: udpu", `warning: totem.transport: links always use unicast`},
 		{"cluster_name: lab|version: 1", `1 is out of range`},
-		{"cluster_name: lab|crypto_cipher: none", `f:2: warning: totem.crypto_cipher: packets are protected only if there is a cluster key`},
-		{"cluster_name: lab|key: abc", `f:2: warning: totem.key: everybody who may read this file has the cluster key`},
-		{"cluster_name: lab|interface {\n ringnumber: 0\n }\n interface {\n linknumber: 0\n }", `f:5: warning: totem.interface.linknumber: link 0 is described twice`},
-		{"cluster_name: lab|interface {\n linknumber: 8\n }", `8 is out of range; write a number from 0 to 7`},
-		{"cluster_name: lab|interface {\n linknumber: 3\n }", `f:3: warning: totem.interface: link 3 is described, but no node is on it; add ring3_addr`},
-		{"cluster_name: lab|interface {\n knet_ping_interval: 900\n knet_ping_timeout: 800\n }", `f:4: warning: totem.interface.knet_ping_timeout: 800ms is not more than`},
+		{"cluster_name: lab|crypto_cipher: none", `f:2: warning: totem.crypto_cipher: traffic is encrypted only if an authentication key is installed`},
+		{"cluster_name: lab|key: abc", `f:2: warning: totem.key: anyone who can read this file can read the authentication key`},
+		{"cluster_name: lab|interface {\n ringnumber: 0\n }\n interface {\n linknumber: 0\n }", `f:5: warning: totem.interface.linknumber: link 0 is configured twice`},
+		{"cluster_name: lab|interface {\n linknumber: 8\n }", `8 is out of range; use a number from 0 to 7`},
+		{"cluster_name: lab|interface {\n linknumber: 3\n }", `f:3: warning: totem.interface: link 3 is configured, but no node has an address on it; add ring3_addr`},
+		{"cluster_name: lab|interface {\n knet_ping_interval: 900\n knet_ping_timeout: 800\n }", `f:4: warning: totem.interface.knet_ping_timeout: 800ms must be greater than`},
 		{"cluster_name: lab|interfaces {\n }", `did you mean interface?`},
-		{"ring0_addr: 10.0.0.2|ring0_addr: 10.0.0.1", `f:13: error: nodelist.node.ring0_addr: address 10.0.0.1 appears twice, also in line 8`},
-		{"ring0_addr: 10.0.0.2|ring0_addr: ::ffff:10.0.0.1", `address ::ffff:10.0.0.1 appears twice`},
-		{"ring0_addr: 10.0.0.2|ring0_addr: fe80::2", `link 0 has IPv4 and IPv6 addresses`},
-		{"ring0_addr: 10.0.0.2|ring0_addr: 10.0.0.2:5405", `"10.0.0.2:5405" is neither an IP address nor a host name`},
-		{"ring0_addr: 10.0.0.2|ring0_addr: 10.0.0.256", `"10.0.0.256" is not an IP address`},
-		{"ring0_addr: 10.0.0.2|ring0_addr: 10.0.0.2\n ring1_addr: 10.0.1.2", `f:5: error: nodelist.node: node a has 1 addresses, others have 2`},
-		{"ring0_addr: 10.0.0.2|ring9_addr: 10.0.0.2", `f:13: error: nodelist.node.ring9_addr: there are at most 8 links`},
-		{"nodeid: 2|nodeid: 0", `node id "0": want a number from 1`},
+		{"ring0_addr: 10.0.0.2|ring0_addr: 10.0.0.1", `f:13: error: nodelist.node.ring0_addr: duplicate address 10.0.0.1 (also on line 8)`},
+		{"ring0_addr: 10.0.0.2|ring0_addr: ::ffff:10.0.0.1", `duplicate address ::ffff:10.0.0.1`},
+		{"ring0_addr: 10.0.0.2|ring0_addr: fe80::2", `link 0 mixes IPv4 and IPv6 addresses`},
+		{"ring0_addr: 10.0.0.2|ring0_addr: 10.0.0.2:5405", `"10.0.0.2:5405" is not a valid IP address or host name`},
+		{"ring0_addr: 10.0.0.2|ring0_addr: 10.0.0.256", `"10.0.0.256" is not a valid IP address`},
+		{"ring0_addr: 10.0.0.2|ring0_addr: 10.0.0.2\n ring1_addr: 10.0.1.2", `f:5: error: nodelist.node: node a has 1 addresses, but other nodes have 2`},
+		{"ring0_addr: 10.0.0.2|ring9_addr: 10.0.0.2", `f:13: error: nodelist.node.ring9_addr: at most 8 links are supported`},
+		{"nodeid: 2|nodeid: 0", `invalid node ID "0": expected a number from 1`},
 		{"nodeid: 2|nodid: 2", `did you mean nodeid?`},
-		{"name: b|name: a", `f:10: error: nodelist.node.name: name "a" appears twice, also in line 5`},
-		{"name: b|# no name", `f:10: warning: nodelist.node.name: the node has no name; it is called as "uname -n" says there; write name: HOSTNAME`},
-		{"provider: corosync_votequorum|two_node: 1\n expected_votes: 3", `two_node is set, so 2 votes are expected, not 3`},
-		{"provider: corosync_votequorum|expected_votes: 1", `1 votes are expected, but the nodes have 2`},
+		{"name: b|name: a", `f:10: error: nodelist.node.name: duplicate name "a" (also on line 5)`},
+		{"name: b|# no name", `f:10: warning: nodelist.node.name: the node has no name; using the output of "uname -n" on that node; set name: HOSTNAME`},
+		{"provider: corosync_votequorum|two_node: 1\n expected_votes: 3", `two_node requires expected_votes to be 2, not 3`},
+		{"provider: corosync_votequorum|expected_votes: 1", `expected_votes is 1, but the nodes have 2`},
 		{"provider: corosync_votequorum|votes: 0", `no node has a vote`},
-		{"provider: corosync_votequorum|votes: 3\n last_man_standing: 1", `it needs nodes with one vote each`},
-		{"provider: corosync_votequorum|auto_tie_breaker_node: lowest", `it has no effect without auto_tie_breaker`},
-		{"provider: corosync_votequorum|auto_tie_breaker: 1\n auto_tie_breaker_node: 1 3", `f:18: warning: quorum.auto_tie_breaker_node: "3" is not a node id of the nodelist`},
-		{"provider: corosync_votequorum|device {\n }", `the device has no model`},
-		{"provider: corosync_votequorum|device {\n model: net\n }", `the device's host is not named`},
-		{"provider: corosync_votequorum|two_node: 1\n device {\n model: net\n net {\n host: x\n }\n }", `quorum.two_node: it cannot be combined with a quorum device`},
-		{"provider: corosync_votequorum|device {\n model: net\n net {\n hots: x\n }\n }", `quorum.device.net.hots: this key is not known and is ignored; did you mean host?`},
-		{"quorum {|logging {\n to_logfile: yes\n }\nquorum {", `f:16: warning: logging.logfile: to_logfile is set, but no logfile is named`},
-		{"quorum {|system {\n priority: fast\n }\nquorum {", `f:17: error: system.priority: "fast" is not a priority`},
-		{"quorum {|system {\n engine: corosync\n }\nquorum {", `f:17: info: system.engine: an installed Corosync does membership`},
+		{"provider: corosync_votequorum|votes: 3\n last_man_standing: 1", `this option requires one vote per node`},
+		{"provider: corosync_votequorum|auto_tie_breaker_node: lowest", `this key has no effect without auto_tie_breaker`},
+		{"provider: corosync_votequorum|auto_tie_breaker: 1\n auto_tie_breaker_node: 1 3", `f:18: warning: quorum.auto_tie_breaker_node: "3" is not a node ID in the nodelist`},
+		{"provider: corosync_votequorum|device {\n }", `the quorum device has no model`},
+		{"provider: corosync_votequorum|device {\n model: net\n }", `the quorum device host is required`},
+		{"provider: corosync_votequorum|two_node: 1\n device {\n model: net\n net {\n host: x\n }\n }", `quorum.two_node: this option cannot be combined with a quorum device`},
+		{"provider: corosync_votequorum|device {\n model: net\n net {\n hots: x\n }\n }", `quorum.device.net.hots: unknown key is ignored; did you mean host?`},
+		{"quorum {|logging {\n to_logfile: yes\n }\nquorum {", `f:16: warning: logging.logfile: to_logfile is set, but logfile is not`},
+		{"quorum {|system {\n priority: fast\n }\nquorum {", `f:17: error: system.priority: invalid priority "fast"`},
+		{"quorum {|system {\n engine: corosync\n }\nquorum {", `f:17: info: system.engine: an installed Corosync provides membership`},
 		{"quorum {|qourum {", `did you mean quorum?`},
-		{"nodelist {|token: 5\nnodelist {", `f:4: warning: token: a key outside of any section is ignored`},
+		{"nodelist {|token: 5\nnodelist {", `f:4: warning: token: a key outside a section is ignored`},
 	} {
 		from, to, _ := strings.Cut(c.edit, "|")
 		text := strings.Replace(two, from, to, 1)
@@ -397,16 +397,16 @@ func TestDiff(t *testing.T) {
 		{"cluster_name: lab|cluster_name: lab\nconfig_version: 3", ""},
 		{"cluster_name: lab|cluster_name: lab\ntoken: 2000", "totem.stall_tolerance: 6600 → 4400\ntotem.token: 1000 → 2000\ntotem.token_retransmit: 200 → 400\n" +
 			"totem.hold: 333 → 666\ntotem.consensus: 1200 → 2400"},
-		{"cluster_name: lab|cluster_name: bal", "totem.cluster_name: lab → bal (all nodes have to be stopped: nodes of another cluster's name are not understood)"},
-		{"cluster_name: lab|cluster_name: lab\nsecauth: off", "totem.secauth: auto → no (all nodes have to be stopped: they must all protect their packets, or none)\n" +
-			"totem.keyfile: authkey → (none) (the key is read when the daemon starts)"},
-		{"provider: corosync_votequorum|two_node: 1", "quorum.two_node: no → yes\nquorum.wait_for_all: no → yes (it is read when the daemon starts)"},
+		{"cluster_name: lab|cluster_name: bal", "totem.cluster_name: lab → bal (all nodes must be stopped: nodes with different cluster names cannot communicate)"},
+		{"cluster_name: lab|cluster_name: lab\nsecauth: off", "totem.secauth: auto → no (all nodes must be stopped: encryption must be on for all nodes or for none)\n" +
+			"totem.keyfile: authkey → (none) (the key is read only when the daemon starts)"},
+		{"provider: corosync_votequorum|two_node: 1", "quorum.two_node: no → yes\nquorum.wait_for_all: no → yes (this setting is read only when the daemon starts)"},
 		{"nodeid: 2|nodeid: 2\nquorum_votes: 3", "nodelist.node.b.quorum_votes: 1 → 3"},
-		{"ring0_addr: 10.0.0.2|ring0_addr: 10.0.0.7", "nodelist.node.b.ring0_addr: 10.0.0.2 → 10.0.0.7 (the node with this address has to be restarted)"},
+		{"ring0_addr: 10.0.0.2|ring0_addr: 10.0.0.7", "nodelist.node.b.ring0_addr: 10.0.0.2 → 10.0.0.7 (the node with this address must be restarted)"},
 		{"name: b|name: c", "nodelist.node.b.nodeid: 2 → (none)\nnodelist.node.b.name: b → (none)\nnodelist.node.b.quorum_votes: 1 → (none)\n" +
 			"nodelist.node.b.ring0_addr: 10.0.0.2 → (none)\nnodelist.node.c.nodeid: (none) → 2\nnodelist.node.c.name: (none) → c\n" +
 			"nodelist.node.c.quorum_votes: (none) → 1\nnodelist.node.c.ring0_addr: (none) → 10.0.0.2"},
-		{"cluster_name: lab|cluster_name: lab\ninterface {\nmcastport: 7000\n}", "totem.interface.0.mcastport: 5405 → 7000 (all nodes have to be restarted)"},
+		{"cluster_name: lab|cluster_name: lab\ninterface {\nmcastport: 7000\n}", "totem.interface.0.mcastport: 5405 → 7000 (all nodes must be restarted)"},
 	} {
 		from, to, _ := strings.Cut(c.edit, "|")
 		before, _ := Parse([]byte(two), "f")

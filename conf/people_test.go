@@ -141,7 +141,7 @@ func TestTooManyNodes(t *testing.T) {
 		if Failed(ps) != (i+1 > MaxNodes) {
 			t.Fatalf("%d nodes: %v", i+1, ps)
 		}
-		if i+1 > MaxNodes && !strings.Contains(fmt.Sprint(ps), "at most 32") {
+		if i+1 > MaxNodes && !strings.Contains(fmt.Sprint(ps), "the limit is 32") {
 			t.Errorf("the limit is not named: %v", ps)
 		}
 	}

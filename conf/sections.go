@@ -90,7 +90,7 @@ func quorumKeys() []spec[Quorum] {
 func loggingKeys() []spec[Logging] {
 	const structured = "log lines are always structured and timestamped"
 	return []spec[Logging]{
-		{name: "to_logfile", kind: yesNo, what: "write log messages to logfile",
+		{name: "to_logfile", kind: yesNo, what: "write log messages to logfile; if no destination is enabled, the daemon logs to /var/log/mainstay/mainstay.log",
 			set: func(l *Logging, v value) { l.ToFile = v.yes }, get: func(l *Logging) (string, string) { return yes(l.ToFile), "" }},
 		{name: "logfile", what: "path of the log file",
 			set: func(l *Logging, v value) { l.File = v.text }, get: func(l *Logging) (string, string) { return l.File, "" }},

@@ -176,7 +176,7 @@ func by(u *replica.Update) string {
 	case u.User != "":
 		return " by " + u.User
 	case u.Client != "":
-		return " using " + u.Client
+		return " by " + u.Client
 	}
 	return ""
 }

@@ -30,7 +30,7 @@ func (s *stage) told() (plans []string, notes int) {
 		case Restless:
 			plans = append(plans, e.Plan)
 		case Note:
-			if strings.Contains(e.Text, "does not come to rest") {
+			if strings.Contains(e.Text, "transition loop detected") {
 				notes++
 			}
 		}

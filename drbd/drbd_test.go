@@ -68,10 +68,10 @@ const (
 func TestMirror(t *testing.T) {
 	for _, c := range []struct{ a, b, sentence, hindrance string }{
 		{leads, follows, "a Primary UpToDate, b Secondary UpToDate; connected", ""},
-		{leads, "role:Secondary disk:Inconsistent connection:Connected done:40 out-of-sync:262144", "b resynchronizes, 40% in sync, at least 256.0 MiB to go", "is Inconsistent, 40% in sync"},
-		{leads, "role:Secondary disk:Diskless connection:Connected", "connected, but not mirrored", "no working disk"},
-		{wentOn, "role:Secondary disk:Outdated connection:Connecting generation:10 parent:0", "a does not try to connect", "its peer went on without it"},
-		{leads + " lost", "role:Secondary disk:Consistent connection:Connecting", "b Secondary Consistent Connecting; not mirrored", "may have newer data"},
+		{leads, "role:Secondary disk:Inconsistent connection:Connected done:40 out-of-sync:262144", "b is resynchronizing, 40% in sync, at least 256.0 MiB remaining", "is Inconsistent, 40% in sync"},
+		{leads, "role:Secondary disk:Diskless connection:Connected", "connected, but not replicating", "no working disk"},
+		{wentOn, "role:Secondary disk:Outdated connection:Connecting generation:10 parent:0", "a is not trying to connect", "its peer continued without it"},
+		{leads + " lost", "role:Secondary disk:Consistent connection:Connecting", "b Secondary Consistent Connecting; not replicating", "may have newer data"},
 		{wentOn, strayed, "split brain: mainstay drbd mend mysql", "split brain"},
 		{"generation:10,A0 parent:0,20", "generation:10,B0 parent:0,20", "split brain", "split brain"},
 	} {

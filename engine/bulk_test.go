@@ -57,7 +57,7 @@ func TestLargeChange(t *testing.T) {
 func TestTooLargeChange(t *testing.T) {
 	r := newRig(t)
 	r.step(1, Request{ID: 7, Body: describe(strings.Repeat("x", MaxChange+1))})
-	if a := r.nodes[1].replies[7]; a.Err == nil || !strings.Contains(a.Err.Error(), "in parts") {
+	if a := r.nodes[1].replies[7]; a.Err == nil || !strings.Contains(a.Err.Error(), "smaller updates") {
 		t.Errorf("answered %v", a.Err)
 	}
 }

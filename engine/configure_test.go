@@ -18,9 +18,9 @@ func TestParseConfig(t *testing.T) {
 	for quorum, want := range map[string]string{
 		"last_man_standing: 1":            "last_man_standing without wait_for_all",
 		"two_node: 1\n wait_for_all: 0":   "fence each other",
-		"allow_downscale: 1":              "allow_downscale counts on",
+		"allow_downscale: 1":              "allow_downscale assumes",
 		"provider: corosync_votequorum":   "",
-		"two_node: 1\n expected_votes: 3": "2 votes are expected",
+		"two_node: 1\n expected_votes: 3": "requires expected_votes to be 2",
 	} {
 		_, ps := ParseConfig([]byte(nodes+"quorum {\n "+quorum+"\n}\n"), "f")
 		said := fmt.Sprint(ps)

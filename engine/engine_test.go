@@ -305,7 +305,7 @@ func TestNothingRecoversWithoutFencing(t *testing.T) {
 	if r.owner() != 0 {
 		t.Fatalf("db runs on %s, and %s may still be alive", r.owner(), at)
 	}
-	want := fmt.Sprintf("n%[1]s cannot be confirmed off since 22:13 (switch: connection refused); if it is off, mainstay fence confirm n%[1]s", at)
+	want := fmt.Sprintf("fencing of n%[1]s has been unconfirmed since 22:13 (switch: connection refused); verify that the node is powered off, then run: mainstay fence confirm n%[1]s", at)
 	doubts := func(id member.NodeID) (text string) {
 		for _, a := range r.nodes[id].e.State().Alarms {
 			text += a.Text + "; " + a.Remedy

@@ -19,7 +19,7 @@ func TestConfirmOfAMember(t *testing.T) {
 	if r.owner() != at {
 		t.Errorf("db moved from n%s to n%s", at, r.owner())
 	}
-	if err := r.nodes[id].replies[1].Err; err == nil || !strings.Contains(err.Error(), "is a member") {
+	if err := r.nodes[id].replies[1].Err; err == nil || !strings.Contains(err.Error(), "is an active cluster member") {
 		t.Errorf("answered: %v", err)
 	}
 	if ns := r.state(id, at.String()); ns.Get("expected") != "member" || ns.Child("lrm") == nil {

@@ -47,12 +47,12 @@ func TestParse(t *testing.T) {
 
 func TestParseRefuses(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
-		{"transition_graph", "graph", "want <transition_graph>"},
+		{"transition_graph", "graph", "expected <transition_graph>"},
 		{`transition_id="7"`, `transition_id="x"`, "transition_id"},
 		{`priority="1000000"`, `priority="much"`, "priority"},
 		{`<rsc_op id="4"`, `<rsc_op id="four"`, "four"},
 		{`<trigger><pseudo_event id="2"`, `<trigger><pseudo_event id=""`, "trigger id"},
-		{`<crm_event id="3" operation="stonith" operation_key="stonith-n3-off" on_node`, `<other id="3" on_node`, "is no action"},
+		{`<crm_event id="3" operation="stonith" operation_key="stonith-n3-off" on_node`, `<other id="3" on_node`, "is not an action"},
 	} {
 		if _, err := Parse([]byte(strings.ReplaceAll(sample, c.old, c.new))); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s → %s: error %v, want %q", c.old, c.new, err, c.want)

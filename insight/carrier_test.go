@@ -40,10 +40,10 @@ func TestCarrierDependsOnTheNode(t *testing.T) {
 	x := &explainer{live: Live{Self: "n1", UnverifiedAgents: []string{"Route"}},
 		r: &sched.Result{Status: &status.Cluster{Nodes: []status.Node{{Name: "far", Kind: status.Remote}}}}}
 	for _, c := range [][3]string{
-		{"n1", "Route", "installed agent Route runs r on n1: it is modified"},
+		{"n1", "Route", "installed agent Route manages r on n1: the agent is modified"},
 		{"n1", "Filesystem", "the installed agent stops it"},
 		{"n2", "Route", "unless the agent on n2"},
-		{"far", "IPaddr2", "installed agent IPaddr2 runs r: remote"},
+		{"far", "IPaddr2", "installed agent IPaddr2 manages r: remote"},
 	} {
 		r := &status.Resource{BaseID: "r", Places: []status.Place{{Node: c[0]}}}
 		if got := x.describeCarrier(r, c[1], true); !strings.Contains(got, c[2]) {

@@ -188,7 +188,7 @@ func (s *stage) tellPlan(b *strings.Builder, after *cib.Elem) {
 func tell(b *strings.Builder, list []ops.Outage) {
 	for _, o := range list {
 		if o.ForGood {
-			fmt.Fprintf(b, "  %s stays away: %s\n", o.Service, o.Why)
+			fmt.Fprintf(b, "  %s stays down: %s\n", o.Service, o.Why)
 		} else {
 			fmt.Fprintf(b, "  %s is away %s, assumed %q, %v\n", o.Service, insight.Seconds(o.Seconds), o.Assumed, o.Phases)
 		}

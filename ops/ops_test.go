@@ -80,7 +80,7 @@ func TestEditAsJSON(t *testing.T) {
 		`{"edits":[{"op":"create","xml":"<a/>"},{"op":"create","xml":"<a"}]}`: "edit 2: ",
 		`{"base":"1.2"}`: "base: ",
 		`{"edit":[]}`:    `"edit"`,
-		`{"edits":[{"op":"create","xml":"` + strings.Repeat("x", MaxChange+1) + `"}]}`: "at most 64 MiB",
+		`{"edits":[{"op":"create","xml":"` + strings.Repeat("x", MaxChange+1) + `"}]}`: "the limit is 64 MiB",
 	} {
 		if err := json.Unmarshal([]byte(body), &e); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("%.60s: %v, want one that says %q", body, err, says)

@@ -40,7 +40,7 @@ func TestHeader(t *testing.T) {
 			t.Errorf("a header with %d at %d is taken", v, at)
 		}
 	}
-	if _, err := ParseHeader(b, 4096); err == nil || !strings.Contains(err.Error(), "sectors of 512 bytes, the disk has 4096") {
+	if _, err := ParseHeader(b, 4096); err == nil || !strings.Contains(err.Error(), "sector size of 512 bytes, but the disk uses 4096") {
 		t.Errorf("another size of sectors: %v", err)
 	}
 }
@@ -110,7 +110,7 @@ func TestSettings(t *testing.T) {
 	}
 	for _, bad := range []string{"SBD_PACEMAKER=maybe", "SBD_STARTMODE=never", "SBD_DELAY_START=soon", "SBD_TIMEOUT_ACTION=explode"} {
 		name, value, _ := strings.Cut(bad, "=")
-		if _, err := read(bad); err == nil || !strings.Contains(err.Error(), name) || !strings.Contains(err.Error(), value) || !strings.Contains(err.Error(), "want") {
+		if _, err := read(bad); err == nil || !strings.Contains(err.Error(), name) || !strings.Contains(err.Error(), value) || !strings.Contains(err.Error(), "expected") {
 			t.Errorf("%s: %v", bad, err)
 		}
 	}

@@ -97,7 +97,7 @@ func TestOneOfThreeDisksIsLost(t *testing.T) {
 	b.broken[1] = true
 	b.pass(time.Minute)
 	b.lives(t)
-	b.said(t, "disk2 cannot be read: input/output error")
+	b.said(t, "cannot read disk2: input/output error")
 	b.mail[2] = Mail{Reset, "node2"}
 	b.pass(2 * time.Second)
 	b.ends(t, Reset, "received reset from node2 on disk3")
@@ -110,7 +110,7 @@ func TestOneOfTwoDisksIsLost(t *testing.T) {
 	b.lives(t)
 	b.broken[1] = true
 	b.pass(time.Minute)
-	b.ends(t, Reset, "0 of 2 sbd disks")
+	b.ends(t, Reset, "0 of 2 SBD disks")
 }
 
 func TestAllDisksAreLostWhileTheClusterIsWhole(t *testing.T) {
@@ -118,11 +118,11 @@ func TestAllDisksAreLostWhileTheClusterIsWhole(t *testing.T) {
 	b.broken = []bool{true, true, true}
 	b.pass(time.Hour)
 	b.lives(t)
-	b.said(t, "lives because the cluster is whole")
+	b.said(t, "keeps running because the cluster is healthy")
 	b.broken = make([]bool, 3)
 	b.pass(time.Minute)
 	b.lives(t)
-	b.said(t, "enough disks can be read again")
+	b.said(t, "enough disks are readable again")
 }
 
 // TestAllDisksAreLostAndThenTheCluster: a message that this node cannot read is obeyed
@@ -135,7 +135,7 @@ func TestAllDisksAreLostAndThenTheCluster(t *testing.T) {
 	b.whole = false
 	parted := b.now
 	b.pass(time.Minute)
-	b.ends(t, Reset, "the cluster does not vouch")
+	b.ends(t, Reset, "the cluster state does not allow")
 	if took := b.now - parted; took > DefaultTimeouts().Msgwait {
 		t.Errorf("it ended %v after it was on its own, the others wait for %v", took, DefaultTimeouts().Msgwait)
 	}
@@ -180,7 +180,7 @@ func TestPausedNode(t *testing.T) {
 		b.now += pause
 		fed := b.fed
 		b.take(Tick{})
-		b.ends(t, Reset, "stood still")
+		b.ends(t, Reset, "stalled")
 		if b.end.How.Flush != flush || b.fed != fed {
 			t.Errorf("after %v: %+v, fed at %v", pause, b.end, b.fed)
 		}

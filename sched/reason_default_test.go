@@ -47,17 +47,17 @@ func TestEveryActionHasAReason(t *testing.T) {
 		want                                   map[string]string
 	}{
 		{"nothing is known", "", "", "", "1", "", map[string]string{
-			"db_monitor_0 n1": "whether it runs on n1 is not known", "db_start_0 n1": "it runs nowhere and n1 is its best place",
-			"db_monitor_5000 n1": "it is started on n1"}},
+			"db_monitor_0 n1": "its state on n1 is unknown", "db_start_0 n1": "it is stopped and n1 is the best available node",
+			"db_monitor_5000 n1": "it is starting on n1"}},
 		{"stopped by the operator", `<nvpair id="x" name="target-role" value="Stopped"/>`, ran(started + monitored), stopped, "1", "",
 			map[string]string{"db_stop_0 n1": "target-role is Stopped"}},
 		{"no quorum", "", ran(started + monitored), stopped, "0", "", map[string]string{"db_stop_0 n1": "no quorum"}},
 		{"standby", "", ran(started + monitored), stopped, "1", standby,
-			map[string]string{"db_stop_0 n1": "n1 is in standby", "db_start_0 n2": "it moves from n1"}},
+			map[string]string{"db_stop_0 n1": "n1 is in standby", "db_start_0 n2": "it is moving from n1"}},
 		{"failed", "", ran(started + record("monitor", 5000, 0, 7)), stopped, "1", "",
 			map[string]string{"db_stop_0 n1": "it failed on n1", "db_start_0 n1": "it failed on n1"}},
-		{"unwatched", "", ran(started), stopped, "1", "", map[string]string{"db_monitor_5000 n1": "it runs on n1 and nothing watches it"}},
-		{"twice", "", ran(started), ran(started), "1", "", map[string]string{"db_stop_0 n2": "it runs on more than one node"}},
+		{"unwatched", "", ran(started), stopped, "1", "", map[string]string{"db_monitor_5000 n1": "it is running on n1 and is not being monitored"}},
+		{"twice", "", ran(started), ran(started), "1", "", map[string]string{"db_stop_0 n2": "it is active on more than one node"}},
 	} {
 		res := reasonWorld(t, c.meta, c.lrm1, c.lrm2, c.quorum, c.attrs1)
 		got := map[string]string{}

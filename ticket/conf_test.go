@@ -45,19 +45,19 @@ func TestConfErrors(t *testing.T) {
 		line int
 		says string
 	}{
-		{"site 10.0.0.1", 1, "no setting"},
-		{members + "expire = 5", 4, "belongs to a ticket"},
+		{"site 10.0.0.1", 1, "as a setting"},
+		{members + "expire = 5", 4, "only valid in a ticket section"},
 		{members + "ticket = a_b", 4, "name"},
-		{members + "ticket = a\nticket = a", 5, "in line 4"},
-		{members + "ticket = a\nexpire = 10m", 5, "no time"},
+		{members + "ticket = a\nticket = a", 5, "on line 4"},
+		{members + "ticket = a\nexpire = 10m", 5, "not a valid duration"},
 		{members + "ticket = a\nexpire = 600 # ten minutes", 5, "comment"},
-		{members + "ticket = a\nexpire = 60", 4, "to try 11 times"},
+		{members + "ticket = a\nexpire = 60", 4, "11 attempts"},
 		{members + "ticket = a\nretries = 2", 5, "retries"},
 		{members + "ticket = a\nexpires = 2", 5, "unknown key"},
-		{members + "site = 10.99.0.1", 4, "cannot be told"},
+		{members + "site = 10.99.0.1", 4, "same member ID"},
 		{"arbitrator = 10.99.0.1", 0, "no site"},
-		{"authfile = " + strings.Repeat("x", 65), 1, "at most 64"},
-		{"site = 'x", 1, "does not end"},
+		{"authfile = " + strings.Repeat("x", 65), 1, "the limit is 64"},
+		{"site = 'x", 1, "unterminated quote"},
 	} {
 		_, err := ParseConf("x", c.text)
 		var e *ConfError

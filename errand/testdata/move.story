@@ -29,7 +29,7 @@ under way: move of vip to n2 until 03:09:05
 
 next idle
 ----
-move of vip to n2: it is on n2 now
+move of vip to n2: it is running on n2 now
 
 show
 ----
@@ -45,7 +45,7 @@ under way: move of vip away from n2 until 03:09:05
 
 next held
 ----
-move of vip away from n2: it is on n3 now
+move of vip away from n2: it is running on n3 now
 
 show
 ----
@@ -64,7 +64,7 @@ under way: move of vip to n2 until 03:09:05
 
 next idle
 ----
-move of vip to n2: it is on n2 now, and would go back without its constraint, which therefore stays
+move of vip to n2: it is running on n2 now; the constraint is kept because the resource would otherwise move back
 
 show
 ----
@@ -78,7 +78,7 @@ under way: move of vip to n3 until 03:09:05
 
 next idle
 ----
-move of vip to n3: it did not move: it is on n2
+move of vip to n3: it did not move and is running on n2
 
 leave vip n2
 ----
@@ -90,7 +90,7 @@ under way: move of vip away from n2 until 03:09:05
 
 next busy 6m
 ----
-move of vip away from n2: its time is over: it did not move: it runs nowhere
+move of vip away from n2: timed out: it did not move and is not running on any node
 
 # What a person gave a lifetime is taken away when that is over.
 raw
@@ -102,7 +102,7 @@ next idle
 
 next busy 56m
 ----
-stay of vip to n3: its time is over
+stay of vip to n3: its lifetime has expired
 
 show
 ----

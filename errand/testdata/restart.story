@@ -21,7 +21,7 @@ under way: restart of db until 03:09:05
 
 next idle
 ----
-restart of db: it did not stop on n1, and goes on
+restart of db: it did not stop on n1 and keeps running
 
 restart db
 ----
@@ -33,7 +33,7 @@ under way: restart of db until 03:09:05
 
 next held
 ----
-restart of db: it has stopped, and may start again
+restart of db: it has stopped and can start again
 
 show
 ----
@@ -63,7 +63,7 @@ under way: restart of db until 03:09:05
 
 next busy
 ----
-restart of db: it has stopped, and may start again
+restart of db: it has stopped and can start again
 
 # Somebody stops it for good meanwhile.
 is db n1
@@ -83,7 +83,7 @@ under way: restart of db until 03:09:05
 
 next idle
 ----
-restart of db: it has stopped, and may start again
+restart of db: it has stopped and can start again
 
 show
 ----
@@ -111,7 +111,7 @@ under way: restart of db until 03:09:05
 
 next busy 5m
 ----
-restart of db: its time is over: it did not stop on n2, and goes on
+restart of db: timed out: it did not stop on n2 and keeps running
 
 show
 ----
@@ -155,12 +155,12 @@ under way: restart of c on n2 until 03:09:05
 
 next held
 ----
-restart of c on n2: it has stopped, and may start again
+restart of c on n2: it has stopped and can start again
 under way: restart of g until 03:09:05
 
 next idle
 ----
-restart of g: it did not stop on n1, and goes on
+restart of g: it did not stop on n1 and keeps running
 
 show
 ----

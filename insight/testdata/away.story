@@ -16,42 +16,42 @@ location db-lead dbs role=Promoted 100: n3
 
 overview
 ----
-ok: all services run
+ok: all resources are running
 
 survival
 ----
-n1 ok, fenced by "power": no service is away
-n2 ok, fenced by "power": away: haproxy 3.6 s and vip 3.3 s; all comes back
+n1 ok, fenced by "power": no resource goes down
+n2 ok, fenced by "power": haproxy (about 3.6 s) and vip (about 3.3 s) go down, then recover
   haproxy is away 3.6 s, assumed ["fencing"], [{detection 1} {fencing 2} {stop 0.3} {start 0.3}]
   vip is away 3.3 s, assumed ["fencing"], [{detection 1} {fencing 2} {start 0.3}]
-n3 down, fenced by "power": dbs stays away
-  dbs stays away: no other instance may be promoted
+n3 down, fenced by "power": dbs stays down
+  dbs stays down: no other instance can be promoted
 
 set vip target-role Stopped
 ----
-vip stops on n2; haproxy stops on n2; nothing else is touched
+vip stops on n2; haproxy stops on n2; nothing else is affected
 Stop vip ( n2 )
 Stop haproxy ( n2 )
-  vip stays away: it is told to be stopped
-  haproxy stays away: no node may run it
+  vip stays down: it is disabled (target-role=Stopped)
+  haproxy stays down: no node is eligible to run it
   -	op monitor interval=10s
   +	op monitor interval=10s \
   +	meta target-role=Stopped
 
 set front target-role Stopped
 ----
-vip stops on n2; haproxy stops on n2; nothing else is touched
+vip stops on n2; haproxy stops on n2; nothing else is affected
 Stop vip ( n2 )
 Stop haproxy ( n2 )
-  vip stays away: it is told to be stopped
-  haproxy stays away: it is told to be stopped
+  vip stays down: it is disabled (target-role=Stopped)
+  haproxy stays down: it is disabled (target-role=Stopped)
   -group front vip haproxy
   +group front vip haproxy \
   +	meta target-role=Stopped
 
 standby n2
 ----
-2 move, 2 stop; away: haproxy 1.2 s and vip 0.4 s; all comes back
+2 move, 2 stop; haproxy (about 1.2 s) and vip (about 0.4 s) go down, then recover
 Move vip ( n2 -> n3 )
 Move haproxy ( n2 -> n3 )
 Stop web:1 ( n2 )
@@ -64,7 +64,7 @@ Stop db:1 ( Unpromoted n2 )
 
 die haproxy
 ----
-haproxy is recovered on n2, away 0.8 s; nothing else is touched
+haproxy is recovered on n2 (down for about 0.8 s); nothing else is affected
 Recover haproxy ( n2 )
   haproxy is away 0.8 s, assumed [], [{stop 0.5} {start 0.3}]
 
@@ -80,11 +80,11 @@ vanished n2
 
 overview
 ----
-down: n2 is lost with vip, haproxy, web and 1 more; others take over when that is confirmed off
+down: n2 is unclean, which affects vip, haproxy, web and 1 more; other nodes take over once fencing is confirmed
 
 vanished n2 fencing
 ----
 
 overview
 ----
-down: n2 is lost with vip, haproxy, web and 1 more; n2 is being cut off, and then others take over
+down: n2 is unclean, which affects vip, haproxy, web and 1 more; n2 is being fenced, after which other nodes take over

@@ -11,11 +11,11 @@ location any-1 any 10: n1
 
 survival
 ----
-n1 down, fenced by "": only stays away; away: any 1.3 s
-  only stays away: no node may run it
+n1 down, fenced by "": only stays down; any is down for about 1.3 s, then recovers
+  only stays down: no node is eligible to run it
   any is away 1.3 s, assumed [], [{detection 1} {start 0.3}]
-n2 ok, fenced by "": no service is away
-n3 ok, fenced by "": no service is away
+n2 ok, fenced by "": no resource goes down
+n3 ok, fenced by "": no resource goes down
 
 # Two nodes are left of three: the next death takes the quorum.
 gone n3
@@ -26,16 +26,16 @@ without n3
 
 overview
 ----
-warn: all services run; n3 is offline
+warn: all resources are running; n3 is offline
 
 survival
 ----
-n1 down, fenced by "": only and any stay away
-  only stays away: the nodes that are left have no quorum
-  any stays away: the nodes that are left have no quorum
-n2 down, fenced by "": only and any stay away
-  only stays away: the nodes that are left have no quorum
-  any stays away: the nodes that are left have no quorum
+n1 down, fenced by "": only and any stay down
+  only stays down: the remaining nodes have no quorum
+  any stays down: the remaining nodes have no quorum
+n2 down, fenced by "": only and any stay down
+  only stays down: the remaining nodes have no quorum
+  any stays down: the remaining nodes have no quorum
 
 without n2 n3
 ----
@@ -52,5 +52,5 @@ primitive any ocf:heartbeat:Dummy
 
 overview
 ----
-down: any is down: fencing is enabled, and there is no fence device
-any does not run: fencing is enabled, and there is no fence device
+down: any is down: fencing is enabled, but no fence device is configured
+any does not run: fencing is enabled, but no fence device is configured

@@ -12,8 +12,8 @@ order db-first Mandatory: db front
 overview
 ----
 down: vip and web are down
-vip does not run: db is told to be stopped (target-role=Stopped)
-web does not run: db is told to be stopped (target-role=Stopped)
+vip does not run: db is disabled (target-role=Stopped)
+web does not run: db is disabled (target-role=Stopped)
 
 # Its stop failed, and nothing can cut the node off: the cluster leaves it alone.
 cluster
@@ -27,8 +27,8 @@ failed db
 
 overview
 ----
-down: db has failed, and the cluster leaves it alone until that is cleaned up: monitor on n1: supposed
-monitor of db on n1: not running "supposed", count 0; mend the cause if it comes again; a cleanup forgets the failure
+down: db has failed and is blocked until the failure is cleaned up: monitor on n1: supposed
+monitor of db on n1: not running "supposed", count 0; fix the cause if the failure recurs; a cleanup clears it
 
 # Nobody manages it, and it does not run.
 cluster
@@ -39,8 +39,8 @@ primitive web ocf:heartbeat:nginx op monitor interval=10s
 
 overview
 ----
-down: db is down: db is not managed: the cluster neither starts nor stops it (is-managed=false)
-db does not run: db is not managed: the cluster neither starts nor stops it (is-managed=false)
+down: db is down: db is unmanaged, so the cluster does not start or stop it (is-managed=false)
+db does not run: db is unmanaged, so the cluster does not start or stop it (is-managed=false)
 
 # Somebody has a node cut off that is up.
 cluster
@@ -53,4 +53,4 @@ fencing n2
 
 overview
 ----
-busy: n2 is being cut off
+busy: n2 is being fenced

@@ -38,7 +38,7 @@ func PlainReason(text string) string {
 	}
 	nouns := map[string]string{"start": "start", "running": "start", "stop": "stop", "stopped": "stop", "promote": "promotion", "promoted": "promotion",
 		"demote": "demotion", "demoted": "demotion", "monitor": "probe"}
-	ending, known := map[string]string{"required": "", "unrunnable": ", which is blocked", "unmigrateable": ", which is not a live migration"}[how]
+	ending, known := map[string]string{"required": "", "unrunnable": ", which cannot run", "unmigrateable": ", which is not a live migration"}[how]
 	if !known || nouns[task] == "" {
 		return text
 	}

@@ -21,7 +21,7 @@ Start z (a)
   z_start_0 a <- z_monitor_0 a, z_monitor_0 b
   z_monitor_0 b
   z_monitor_0 a
-warning c3: the colocation of z with x closes a loop, which is broken here; remove one colocation of the loop
+warning c3: the colocation of z with x creates a loop; the scheduler breaks the loop at this constraint; remove one of the colocation constraints in the loop
 
 # Two that each must be with the other.
 plan
@@ -41,7 +41,7 @@ Start y (b)
   y_start_0 b <- y_monitor_0 a, y_monitor_0 b
   y_monitor_0 b
   y_monitor_0 a
-warning c2: the colocation of y with x closes a loop, which is broken here; remove one colocation of the loop
+warning c2: the colocation of y with x creates a loop; the scheduler breaks the loop at this constraint; remove one of the colocation constraints in the loop
 
 # A colocation with itself.
 plan
@@ -53,7 +53,7 @@ colocation c x x INFINITY
 Start x (a)
   x_start_0 a <- x_monitor_0 a
   x_monitor_0 a
-warning c: x is to be where it is itself: that is ignored; name another resource or remove the constraint
+warning c: x cannot be colocated with itself; the constraint is ignored; specify another resource or remove the constraint
 
 # An order of something with itself.
 plan
@@ -65,7 +65,7 @@ order o x x
 Start x (a)
   x_start_0 a <- x_monitor_0 a
   x_monitor_0 a
-warning o: x cannot start after itself: that is ignored; name another resource or remove the constraint
+warning o: x cannot start after itself; the constraint is ignored; specify another resource or remove the constraint
 
 # A colocation with nothing.
 plan
@@ -77,7 +77,7 @@ colocation c x gone INFINITY
 Start x (a)
   x_start_0 a <- x_monitor_0 a
   x_monitor_0 a
-warning c: constraint names gone, which does not exist; define it or remove the constraint
+warning c: constraint refers to gone, which does not exist; define it or remove the constraint
 
 # A ticket for nothing.
 plan
@@ -89,7 +89,7 @@ ticket t gone site
 Start x (a)
   x_start_0 a <- x_monitor_0 a
   x_monitor_0 a
-warning t: constraint names gone, which does not exist; define it or remove the constraint
+warning t: constraint refers to gone, which does not exist; define it or remove the constraint
 
 # A location on a node that is not there is of no use, and does no harm.
 plan
@@ -113,7 +113,7 @@ raw constraints <rsc_colocation id="c" score="INFINITY"><resource_set id="s"/></
 Start x (a)
   x_start_0 a <- x_monitor_0 a
   x_monitor_0 a
-warning s: the set has no members and is ignored; name resources in it or remove it
+warning s: the resource set is empty and is ignored; add resources to the set or remove it
 
 # A set without members between two others separates them.
 plan
@@ -129,7 +129,7 @@ Start y (a)
   x_monitor_0 a
   y_start_0 a <- y_monitor_0 a
   y_monitor_0 a
-warning s2: the set has no members and is ignored; name resources in it or remove it
+warning s2: the resource set is empty and is ignored; add resources to the set or remove it
 
 # A score that is no number, in a colocation.
 plan
@@ -148,7 +148,7 @@ Start y (b)
   y_start_0 b <- y_monitor_0 a, y_monitor_0 b
   y_monitor_0 b
   y_monitor_0 a
-warning c: "lots" is not a score: expected an integer, INFINITY or -INFINITY; 0 is used; correct the score
+warning c: "lots" is not a score: expected an integer, INFINITY or -INFINITY; 0 is used instead; correct the score
 
 # A role that does not exist, in a location.
 plan
@@ -161,7 +161,7 @@ Start x (b)
   x_start_0 b <- x_monitor_0 a, x_monitor_0 b
   x_monitor_0 b
   x_monitor_0 a
-warning l: role Boss does not exist and is ignored; use Started, Promoted, Unpromoted or Stopped
+warning l: unknown role Boss is ignored; use Started, Promoted, Unpromoted or Stopped
 
 # A role that does not exist, as target-role.
 plan
@@ -172,7 +172,7 @@ rsc x target-role=Boss
 Start x (a)
   x_start_0 a <- x_monitor_0 a
   x_monitor_0 a
-warning x: role Boss does not exist and is ignored; use Started, Promoted, Unpromoted or Stopped
+warning x: unknown role Boss is ignored; use Started, Promoted, Unpromoted or Stopped
 
 # A kind of order that does not exist.
 plan
@@ -188,7 +188,7 @@ Start y (a)
   x_monitor_0 a
   y_start_0 a <- y_monitor_0 a, x_start_0 a
   y_monitor_0 a
-warning o: order kind Sometimes is unknown; Mandatory is used; use Mandatory, Optional or Serialize
+warning o: unknown order kind Sometimes; using Mandatory; use Mandatory, Optional or Serialize
 
 # An order of a task that has no opposite.
 plan
@@ -204,7 +204,7 @@ Start y (a)
   x_monitor_0 a
   y_start_0 a <- y_monitor_0 a
   y_monitor_0 a <- x_monitor_0 a
-warning o: order cannot be inverted; set symmetrical=false
+warning o: the order constraint cannot be inverted; set symmetrical=false
 
 # A number that is no number, as migration-threshold.
 plan
@@ -217,7 +217,7 @@ Start x (a)
   x_start_0 a <- x_monitor_0 a, x_monitor_0 b
   x_monitor_0 b
   x_monitor_0 a
-warning x: migration-threshold some is no number and is ignored; set it to how many failures are borne, or remove it
+warning x: migration-threshold some is not a number and is ignored; set it to the number of failures after which the resource should move, or remove it
 
 # A time that is no time, as interval: the monitor never runs.
 plan
@@ -228,7 +228,7 @@ rsc x mon=soon
 Start x (a)
   x_start_0 a <- x_monitor_0 a
   x_monitor_0 a
-warning x-mon-soon: interval "soon" is not a duration: expected a number with one of the units us, ms, s, min, h (none means seconds), or ISO 8601 such as PT1M30S; the operation is not repeated; correct the interval
+warning x-mon-soon: interval "soon" is not a duration: expected a number with an optional unit (us, ms, s, min, h; default s), or an ISO 8601 duration such as PT1M30S; the operation will not recur; correct the interval
 
 # Two operations with the same name and interval: neither is run, and it is said.
 plan
@@ -248,7 +248,7 @@ option stonith-enabled false
 nodes a
 raw resources <clone id="c"/>
 ----
-warning c: clone has nothing to clone; put a primitive or a group into it
+warning c: the clone contains no resource; add a primitive or a group to it
 
 # A constraint without an id.
 plan
@@ -260,7 +260,7 @@ raw constraints <rsc_location rsc="x" node="a" score="100"/>
 Start x (a)
   x_start_0 a <- x_monitor_0 a
   x_monitor_0 a
-warning : rsc_location without id is ignored; give it an id
+warning : rsc_location has no id and is ignored; add an id
 
 # A constraint of a kind that nobody knows.
 plan
@@ -272,7 +272,7 @@ raw constraints <rsc_friendship id="f" rsc="x" with="y"/>
 Start x (a)
   x_start_0 a <- x_monitor_0 a
   x_monitor_0 a
-warning f: unknown kind of constraint rsc_friendship; remove it
+warning f: unknown constraint type rsc_friendship; remove it
 
 # A ticket constraint without a ticket.
 plan
@@ -284,7 +284,7 @@ raw constraints <rsc_ticket id="t" rsc="x"/>
 Start x (a)
   x_start_0 a <- x_monitor_0 a
   x_monitor_0 a
-warning t: rsc_ticket without ticket is ignored; name a ticket
+warning t: rsc_ticket has no ticket attribute and is ignored; specify a ticket
 
 # A pattern that is not one.
 plan
@@ -296,7 +296,7 @@ raw constraints <rsc_location id="l" rsc-pattern="(" node="a" score="-INFINITY"/
 Start x (a)
   x_start_0 a <- x_monitor_0 a
   x_monitor_0 a
-warning l: rsc-pattern is not a regular expression: error parsing regexp: missing closing ): `(`; correct the pattern
+warning l: rsc-pattern is not a valid regular expression: error parsing regexp: missing closing ): `(`; correct the pattern
 
 # More instances than anybody can use.
 plan
@@ -310,7 +310,7 @@ Start x:0 (a)
   x:0_monitor_0 a
   c_running_0 (milestone) <- x:0_start_0 a, c_start_0
   c_start_0 (milestone) <- x:0_monitor_0 a
-warning c: clone-max is INFINITY: 1000 is used; set clone-max to as many as there can be
+warning c: clone-max is INFINITY: 1000 is used instead; set clone-max to the number that is actually needed
 
 # A group without members.
 plan
@@ -330,7 +330,7 @@ ran x a start 0
 ----
 Stop x (a) due to no quorum
   x_stop_0 a
-warning : no-quorum-policy is to fence but fencing is disabled: stop is used; enable fencing or choose another no-quorum-policy
+warning : no-quorum-policy requires fencing, but fencing is disabled; using stop; enable fencing or choose another no-quorum-policy
 
 # Two orders that wait for each other: neither begins, the others do.
 plan
@@ -351,7 +351,7 @@ Start z (a)
   y_monitor_0 a
   z_start_0 a <- z_monitor_0 a
   z_monitor_0 a
-warning o: orders o, p wait for each other: y before x before y: none of them starts; remove one of these orders
+warning o: order constraints o, p form a cycle: y before x before y: none of them can start; remove one of these order constraints
 
 # Three, by way of a group.
 plan
@@ -375,7 +375,7 @@ Start y (a)
   x_monitor_0 a
   y_start_0 a <- y_monitor_0 a, z_start_0 a, x_start_0 a, g_start_0
   y_monitor_0 a
-warning p: orders p, o wait for each other: y before g before z before y: none of them starts; remove one of these orders
+warning p: order constraints p, o form a cycle: y before g before z before y: none of them can start; remove one of these order constraints
 
 # An Optional order counts, too, when both are to begin at once.
 # Once one of them runs, it does not.
@@ -393,7 +393,7 @@ Start y (a)
   x_monitor_0 a
   y_start_0 a <- y_monitor_0 a, x_start_0 a
   y_monitor_0 a
-warning o: orders o, p wait for each other: y before x before y: none of them starts; remove one of these orders
+warning o: order constraints o, p form a cycle: y before x before y: none of them can start; remove one of these order constraints
 
 # A negative migration-threshold is 1, as ever.
 plan
@@ -408,7 +408,7 @@ attr a last-failure-x#monitor_10000 1699990000
 Move x (a -> b)
   x_start_0 b <- x_stop_0 a
   x_stop_0 a
-warning x: migration-threshold -1 is negative: 1 is used; set it to how many failures are borne, or remove it
+warning x: migration-threshold -1 is negative; using 1; set it to the number of failures after which the resource should move, or remove it
 
 # One that is no number is none.
 plan
@@ -420,7 +420,7 @@ ran x b monitor 7
 attr a fail-count-x#monitor_10000 5
 attr a last-failure-x#monitor_10000 1699990000
 ----
-warning x: migration-threshold often is no number and is ignored; set it to how many failures are borne, or remove it
+warning x: migration-threshold often is not a number and is ignored; set it to the number of failures after which the resource should move, or remove it
 
 # A guest node that is named like a resource cannot have a connection, which takes the node's name.
 plan
@@ -431,4 +431,4 @@ rsc vm remote-node=vm
 Start vm (a)
   vm_start_0 a <- vm_monitor_0 a
   vm_monitor_0 a
-warning vm: remote-node vm is also the id of a resource: the guest node is never connected; give the node a name of its own
+warning vm: remote-node vm is also a resource ID, so the cluster cannot connect to the guest node; give the guest node a unique name

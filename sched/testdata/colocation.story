@@ -85,7 +85,7 @@ Start one (a)
 Start two (a)
   one_start_0 a
   two_start_0 a
-warning c1: the colocation of two with one closes a loop, which is broken here; remove one colocation of the loop
+warning c1: the colocation of two with one creates a loop; the scheduler breaks the loop at this constraint; remove one of the colocation constraints in the loop
 
 # Mandatory colocations count before others, whatever their order.
 scores
@@ -316,7 +316,7 @@ Start x (a)
 Start y (a)
   x_start_0 a
   y_start_0 a
-warning c2: the colocation of y with x closes a loop, which is broken here; remove one colocation of the loop
+warning c2: the colocation of y with x creates a loop; the scheduler breaks the loop at this constraint; remove one of the colocation constraints in the loop
 
 # A colocation with nothing is reported and ignored.
 plan
@@ -328,7 +328,7 @@ ran x a monitor 7
 ----
 Start x (a)
   x_start_0 a
-warning c: constraint names nobody, which does not exist; define it or remove the constraint
+warning c: constraint refers to nobody, which does not exist; define it or remove the constraint
 
 # One tag with another says nothing.
 plan
@@ -353,7 +353,7 @@ Start z (a)
   x_start_0 a
   y_start_0 b
   z_start_0 a
-warning c: a colocation of one tag or template with another is ignored; use resource sets
+warning c: colocation between two tags or templates is not supported and is ignored; use resource sets
 
 # Of several that must be with something, all alike, the ids say who is heard first.
 scores

@@ -120,7 +120,7 @@ rsc ip mon=10s
 ran ip a monitor 7
 ran ip b monitor 7
 ----
-ip on : 0 unmanaged  fencing is enabled, and there is no fence device
+ip on : 0 unmanaged  fencing is enabled, but no fence device is configured
 
 # priority-fencing-delay: the fencing of the lost half that matters more waits.
 attributes

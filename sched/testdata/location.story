@@ -24,7 +24,7 @@ ran ip b monitor 7
 location l ip b 100
 ----
 ip on b: 100 location l location constraint
-ip on a: 200 stickiness resource-stickiness it runs there, and stays if it can (resource-stickiness)
+ip on a: 200 stickiness resource-stickiness it is already running there (resource-stickiness)
 
 # A ban beats stickiness.
 plan
@@ -64,7 +64,7 @@ location l nobody a 10
 ----
 Start ip (a)
   ip_start_0 a
-warning l: constraint names nobody, which does not exist; define it or remove the constraint
+warning l: constraint refers to nobody, which does not exist; define it or remove the constraint
 
 # A score that is no number counts as nothing.
 plan
@@ -77,7 +77,7 @@ ran db b monitor 7
 ----
 Start db (a)
   db_start_0 a
-warning l: "much" is not a score: expected an integer, INFINITY or -INFINITY; 0 is used; correct the score
+warning l: "much" is not a score: expected an integer, INFINITY or -INFINITY; 0 is used instead; correct the score
 
 # A ban beats any preference.
 plan

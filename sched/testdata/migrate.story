@@ -148,7 +148,7 @@ Move vm (b -> c)
   db_stop_0 a <- vm_stop_0 b
   vm_start_0 c <- db_start_0 b, vm_stop_0 b
   vm_stop_0 b
-warning vm: its live migration would wait for itself: it is stopped and started instead; see which orders and colocations tie it to what comes to its node
+warning vm: live migration would cause an ordering loop; the resource is stopped and started instead; check the order and colocation constraints between it and the resources that are moving to its node
 
 # The resource went to b. That b was probed before, in the same transition, says nothing
 # else, though the clock of b is ahead: it arrives there and is started nowhere else.

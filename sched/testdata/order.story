@@ -191,7 +191,7 @@ ran x a monitor 7
 ----
 Start x (a)
   x_start_0 a
-warning o: constraint names nobody, which does not exist; define it or remove the constraint
+warning o: constraint refers to nobody, which does not exist; define it or remove the constraint
 
 # What cannot start because of a colocation keeps what waits for it stopped, too: with
 # a restart behind it the same plan came up for ever.

@@ -257,7 +257,7 @@ Start ip (a)
   dbs_running_0 (milestone) <- db:0_start_0 a, dbs_start_0
   dbs_start_0 (milestone) <- db:0_monitor_0 a, db:0_monitor_0 b
   ip_start_0 a
-warning c: constraint names db, which does not exist; define it or remove the constraint
+warning c: constraint refers to db, which does not exist; define it or remove the constraint
 
 # Once a history has it, it means the clone.
 plan

@@ -72,7 +72,7 @@ Start ip (b)
   ip_start_0 b <- ip_monitor_0 a, ip_monitor_0 b
   ip_monitor_0 b
   ip_monitor_0 a
-warning l: tag t names gone, which does not exist; remove the reference
+warning l: tag t refers to gone, which does not exist; remove the reference
 
 # A template in a constraint stands for what is made of it.
 plan

@@ -45,4 +45,4 @@ raw resources <primitive id="v1" template="vm"/>
 Start ip (a)
   ip_start_0 a <- ip_monitor_0 a
   ip_monitor_0 a
-warning v1: template vm does not exist; define the template or name another
+warning v1: template vm does not exist; define the template or refer to an existing one

@@ -70,7 +70,7 @@ ticket t x east loss-policy=fence
 ----
 Stop x (a) due to node availability
   x_stop_0 a
-warning t: loss-policy is to fence but fencing is disabled: stop is used; enable fencing or choose another loss-policy
+warning t: loss-policy is fence, but fencing is disabled; using stop; enable fencing or choose another loss-policy
 
 # A group loses its ticket.
 plan

@@ -107,7 +107,7 @@ func (q *question) mend(id string, f *status.Failure) (string, Harm) {
 		return "correct the parameters with \"mainstay crm configure edit " + id + `"`, Repair
 	}
 	if f.ExitReason == "" {
-		return "check the log on " + f.Node + " to find out why " + id + " failed, and fix the cause", Repair
+		return "check the log on " + f.Node + " to find out why " + id + " failed, fix the cause", Repair
 	}
 	return "fix the error that the agent reported", Repair
 }

@@ -189,7 +189,7 @@ func (q *question) compared(id, at string) string {
 	case here == "" && there == "":
 		return fmt.Sprintf("both nodes have the same score for %s, and it is already on %s", id, at)
 	case there == "":
-		return fmt.Sprintf("%s favors %s, and nothing favors %s", here, at, q.node)
+		return fmt.Sprintf("%s is preferred because of %s, and nothing favors %s", at, strings.TrimSuffix(here, ","), q.node)
 	case here == "":
 		return fmt.Sprintf("%s for %s does not outweigh the negative scores on that node", there, q.node)
 	}

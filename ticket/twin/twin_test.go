@@ -66,9 +66,9 @@ func TestTake(t *testing.T) {
 		ids                     []string
 	}{
 		{"with template and ties", vip("192.0.2.1"), "dbs db tie with", "db.passwd is a secret", []string{"db"}},
-		{"without what is not here", "", "dbs db tie", "with is not copied: there is no vip here", []string{"db"}},
-		{"an address of the other site", "", "vip", "vip.ip=198.51.100.1 is what the other site has", []string{"vip"}},
-		{"a service for both sites", "", "vip", "no ticket ties vip to one site", []string{"vip"}},
+		{"without what is not here", "", "dbs db tie", "with is not copied: vip does not exist at this site", []string{"db"}},
+		{"an address of the other site", "", "vip", "vip.ip=198.51.100.1 is the other site's address", []string{"vip"}},
+		{"a service for both sites", "", "vip", "vip does not depend on a ticket", []string{"vip"}},
 		{"all", "", "dbs db vip tie with", "", []string{"db", "vip"}},
 	} {
 		got, err := Take(site(t, x.here, ""), there, x.ids, nil)
@@ -99,10 +99,10 @@ func TestTakeRefuses(t *testing.T) {
 		set  map[string]string
 		says string
 	}{
-		{site(t, "", ""), "power", nil, "power belongs to the nodes of the other site"},
-		{site(t, "", ""), "web", nil, `the other site has no "web"`},
-		{site(t, "", ""), "vip", map[string]string{"vip.nic": "eth0"}, "there is no parameter vip.nic"},
-		{inGroup, "vip", nil, "vip is part of vip at the other site, and of g here"},
+		{site(t, "", ""), "power", nil, "cannot copy power: it is specific to the other site's nodes"},
+		{site(t, "", ""), "web", nil, `"web" not found at the other site`},
+		{site(t, "", ""), "vip", map[string]string{"vip.nic": "eth0"}, "parameter vip.nic not found"},
+		{inGroup, "vip", nil, "vip is part of vip at the other site, but part of g here"},
 	} {
 		if _, err := Take(x.here, there, []string{x.id}, x.set); err == nil || !strings.Contains(err.Error(), x.says) {
 			t.Errorf("%s: %v, want %q", x.id, err, x.says)

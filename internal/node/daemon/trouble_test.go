@@ -73,7 +73,7 @@ func TestDamagedFileIsHealed(t *testing.T) {
 	a, b := c.start(1), c.start(2)
 	a.member(t, 2)
 	b.member(t, 2)
-	b.alarmed(t, "the file is damaged")
+	b.alarmed(t, "the file is corrupt")
 	aside, err := os.ReadDir(filepath.Join(dir, "damaged"))
 	if err != nil || len(aside) != 1 {
 		t.Errorf("the damaged file was not set aside: %v %v", aside, err)

@@ -11,8 +11,8 @@ offline a
 run disk:0 b
 attr b master-disk 1000
 ----
-DRBD forbids the promoted role of disk on b, which missed writes while the nodes were apart [drbd-fence-by-handler-r0-disks]
-    bring the node with the newest data back and let DRBD connect; its handler lifts the ban after the resynchronization
+DRBD bans the promoted role of disk on b, which missed writes while replication was interrupted [drbd-fence-by-handler-r0-disks]
+    bring the node with the newest data back online and let DRBD reconnect; the DRBD handler removes the ban after resynchronization
     disk is promoted on b
 
 # The agent gives no score to a disk that is outdated.
@@ -27,6 +27,6 @@ offline a
 run disk:0 b
 attr b drbd-state-r0 role:Secondary disk:Outdated connection:Connecting
 ----
-the disk of DRBD resource r0 on b is Outdated: its peer went on without it
-    bring the peer back and let DRBD connect; if it is gone for good, give up what only it has with drbdadm primary --force r0
+the disk of DRBD resource r0 on b is Outdated: its peer continued without it
+    bring the peer back online and let DRBD reconnect; if the peer is permanently lost, discard the writes that only it has with drbdadm primary --force r0
     disk is promoted on b

@@ -5,7 +5,7 @@ node b
 property stonith-enabled=false
 primitive web ocf:heartbeat:Dummy meta target-role=Stopped
 ----
-web is told to be stopped (target-role=Stopped)
+web is disabled (target-role=Stopped)
     mainstay resource start web
     web starts on a
 
@@ -18,7 +18,7 @@ primitive vip ocf:heartbeat:Dummy meta target-role=Stopped
 primitive web ocf:heartbeat:Dummy
 colocation web-with-vip inf: web vip
 ----
-web runs only with vip [web-with-vip]; vip is told to be stopped (target-role=Stopped)
+web must be colocated with vip [web-with-vip]; vip is disabled (target-role=Stopped)
     mainstay resource start vip
     vip and web start on a
 
@@ -34,8 +34,8 @@ state:
 error db a start 1 cannot bind: address already in use
 error db b start 1 cannot bind: address already in use
 ----
-web starts after db [db-web]; start of db failed on a at 21:56:40: "cannot bind: address already in use"; it failed on b, too; a failed start is final for a node (start-failure-is-fatal)
-    mend what the agent complains of, then: mainstay resource cleanup db
+web starts after db [db-web]; start of db failed on a at 21:56:40: "cannot bind: address already in use"; it also failed on b; a failed start bans it from the node (start-failure-is-fatal)
+    fix the error that the agent reported, then run: mainstay resource cleanup db
     db starts on a; web starts on b
 
 # An earlier member of its group.
@@ -50,7 +50,7 @@ state:
 error fs a start 5 the file system tools are not installed
 ----
 web starts after ip in group g; ip starts after fs in group g; start of fs failed on a at 21:56:40: "the file system tools are not installed"
-    install on a what the agent asks for, then: mainstay resource cleanup fs
+    install the software that the agent requires on a, then run: mainstay resource cleanup fs
     fs, ip and web start on a
 
 # Fencing is on and there is no device.
@@ -59,8 +59,8 @@ node a
 node b
 primitive web ocf:heartbeat:Dummy
 ----
-fencing is enabled, and there is no fence device, so nothing may start
-    configure a fence device for every node; only in a test cluster without data that can be lost: mainstay crm configure property stonith-enabled=false
+fencing is enabled but no fence device is configured, so no resource can start
+    configure a fence device for every node or, only in a test cluster with no valuable data, disable fencing: mainstay crm configure property stonith-enabled=false
     web starts on a
 
 # A partition without quorum.
@@ -75,8 +75,8 @@ noquorum
 offline b
 offline c
 ----
-this partition has no quorum, so it starts nothing (no-quorum-policy=stop)
-    bring back b and c
+this partition has no quorum, so it cannot start resources (no-quorum-policy=stop)
+    restore contact with b and c
     web starts on a
 
 # The only node that may run it is in standby.
@@ -87,7 +87,7 @@ property stonith-enabled=false
 primitive web ocf:heartbeat:Dummy
 location never-b web -inf: b
 ----
-the configuration forbids web on b [never-b]; a is in standby
+a location constraint bans web on b [never-b]; a is in standby
     mainstay node online a
     web starts on a
 
@@ -101,11 +101,11 @@ location cli-ban-web-on-a web -inf: a
 state:
 offline b
 ----
-an operator's "resource ban" or "move" still keeps web off a [cli-ban-web-on-a]
+a constraint left by "resource ban" or "resource move" keeps web off a [cli-ban-web-on-a]
     mainstay resource clear web
     web starts on a
-b is not in the cluster
-    start it: systemctl start mainstay on b
+b is offline
+    run "systemctl start mainstay" on b
     web starts on b
 
 # A rule on what ping sees.
@@ -121,8 +121,8 @@ state:
 attr a pingd 0
 attr b pingd 0
 ----
-the configuration forbids web on nodes where pingd is not set or pingd is below 1 [connected]: a has pingd=0, b has pingd=0
-    mend what sets pingd: ping counts there which hosts it reaches
+a location constraint bans web on nodes where pingd is not set or pingd is below 1 [connected]: a has pingd=0, b has pingd=0
+    fix the condition that sets pingd: ping sets it from the number of hosts that it can reach
     web starts on a
 
 # A ticket that this site does not have.
@@ -132,8 +132,8 @@ property stonith-enabled=false
 primitive web ocf:heartbeat:Dummy
 rsc_ticket web-needs-T T: web loss-policy=stop
 ----
-web needs ticket T, which this site does not have [web-needs-T]
-    if booth manages it: mainstay ticket grant T; else, once no other site uses it: crm_ticket --ticket T --grant --force
+web requires ticket T, which is not granted to this site [web-needs-T]
+    if booth manages the ticket, run "mainstay ticket grant T"; otherwise, make sure that no other site holds it and run: crm_ticket --ticket T --grant --force
     web starts on a
 
 # An opt-in cluster that nobody opted into.
@@ -143,7 +143,7 @@ node b
 property stonith-enabled=false symmetric-cluster=false
 primitive web ocf:heartbeat:Dummy
 ----
-no constraint allows web on a and b, and this cluster asks for one (symmetric-cluster=false)
+no location constraint allows web on a and b, and this is an opt-in cluster (symmetric-cluster=false)
     mainstay crm configure location web-on-a web 0: a
     web starts on a
 
@@ -153,7 +153,7 @@ node a
 property stonith-enabled=false maintenance-mode=true
 primitive web ocf:heartbeat:Dummy
 ----
-the whole cluster is in maintenance: it neither starts nor stops anything (maintenance-mode=true)
+the cluster is in maintenance mode and does not start or stop resources (maintenance-mode=true)
     mainstay crm configure property maintenance-mode=false
     web starts on a
 
@@ -167,8 +167,8 @@ primitive big ocf:heartbeat:Dummy utilization memory=3500
 state:
 run small a
 ----
-big needs 3500 memory: a has 1096 of 4096 left beside small, b has 2048 of 2048 left
-    stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization a set memory 6500
+big needs 3500 memory: a has 1096 of 4096 free after placing small, b has 2048 of 2048 free
+    stop a less important resource, or give this one a higher priority; if the node actually has more capacity: mainstay crm node utilization a set memory 6500
     big starts on a
 
 # The disk of one node is bad, the other is full of something that it must not meet.
@@ -184,8 +184,8 @@ state:
 run other b
 attr a #health-disk red
 ----
-web must not run where other runs, which is on b [apart]; the health of a is bad: #health-disk=red
-    mend that on a; the health agent then sets the attribute to green
+web must not run on the same node as other, which is running on b [apart]; node a is unhealthy: #health-disk=red
+    fix the problem on a; the health agent then sets the attribute to green
     web starts on a
 
 # It prefers where it is.
@@ -199,7 +199,7 @@ location likes-a ip 50: a
 state:
 run ip a
 ----
-likes-a 50 and stickiness 100 speaks for a, and nothing for b
+a is preferred because of likes-a 50 and stickiness 100, and nothing favors b
     mainstay resource move ip b
     ip moves from a to b
 
@@ -216,10 +216,10 @@ state:
 run ip a
 run web a
 ----
-stickiness 100 speaks for a, and nothing for b
+a is preferred because of stickiness 100, and nothing favors b
     mainstay resource move web b
     ip and web move from a to b
-web runs only with ip [web-ip]; stickiness 100 speaks for a, and nothing for b
+web must be colocated with ip [web-ip]; a is preferred because of stickiness 100, and nothing favors b
     mainstay resource move ip b
     ip and web move from a to b
 
@@ -234,10 +234,10 @@ run ip a
 fail ip b 2
 ----
 ----
-and ip failed on b; that was failure 2 there, and 2 are allowed (migration-threshold)
-    mend the cause, then: mainstay resource cleanup ip
+and ip failed on b; its fail count there is 2, and the limit is 2 (migration-threshold)
+    fix the cause, then run: mainstay resource cleanup ip
     
-and both nodes are the same to ip, and it is on a already
+and both nodes have the same score for ip, and it is already on a
     mainstay resource move ip b
     
 ----
@@ -254,8 +254,8 @@ state:
 run db:0 a
 run db:1 b
 ----
-the agent of db has not said that it may be promoted on any node (no attribute master-db)
-    look at the agent's messages there: it gives a promotion score once its data are good
+the agent of db has not set a promotion score on any node (attribute master-db is missing)
+    check the agent's log messages on that node; the agent sets a promotion score once its data is up to date
     db is promoted on a
 
 # Somebody keeps it from being promoted.
@@ -270,7 +270,7 @@ run db:0 a
 run db:1 b
 attr a master-db 10
 ----
-dbs is told not to be promoted (target-role=Unpromoted)
+dbs is configured to stay unpromoted (target-role=Unpromoted)
     mainstay resource promote dbs
     db is promoted on a
 
@@ -289,10 +289,10 @@ property stonith-enabled=false stop-all-resources=true
 primitive web ocf:heartbeat:Dummy meta target-role=Stopped
 ----
 ----
-and web is told to be stopped (target-role=Stopped)
+and web is disabled (target-role=Stopped)
     mainstay resource start web
     
-and all resources are told to be stopped (stop-all-resources=true)
+and the cluster is configured to stop all resources (stop-all-resources=true)
     mainstay crm configure property stop-all-resources=false
     
 ----
@@ -318,7 +318,7 @@ state:
 run ip a
 run web a
 ----
-home 100 and near 7 and stickiness 20 speaks for a, and nothing for b
+a is preferred because of home 100 and near 7 and stickiness 20, and nothing favors b
     mainstay resource move shop b
     ip and web move from a to b
 
@@ -334,7 +334,7 @@ state:
 run ip a
 run web a
 ----
-home 100 speaks for a, and nothing for b
+a is preferred because of home 100, and nothing favors b
     mainstay resource move shop b
     ip and web move from a to b
 
@@ -352,10 +352,10 @@ run ip a
 run web a
 ----
 ----
-and an operator's "resource move" still holds ip on a [cli-prefer-ip]
+and a constraint left by "resource move" keeps ip on a [cli-prefer-ip]
     mainstay resource clear ip
     
-and home 100 and cli-prefer-ip INFINITY speaks for a, and nothing for b
+and a is preferred because of home 100 and cli-prefer-ip INFINITY, and nothing favors b
     mainstay resource move shop b
     
 ----
