@@ -18,7 +18,7 @@ func TestTimeline(t *testing.T) {
 	}
 	rest := r.Timeline
 	for _, want := range []string{"view 1.1: n1 n2 n3, with quorum", "because the membership changed", "start db (", "STEP 4: freeze n2", ": n1 n3, with quorum",
-		"fence (reboot) n2 because of peer is no longer part of the cluster", "n2 loses power: fenced", "n1: reboot of n2 succeeded by n", " is started"} {
+		"fence (reboot) n2 because of peer is no longer part of the cluster", "n2 loses power: fenced", "n1: fencing (reboot) of n2 succeeded by n", " is started"} {
 		_, after, ok := strings.Cut(rest, want)
 		if !ok {
 			t.Fatalf("no %q in what is left of\n%s", want, r.Timeline)
