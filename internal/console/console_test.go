@@ -271,7 +271,7 @@ func TestMove(t *testing.T) {
 		t.Errorf("the session: %+v", s)
 	}
 	var o ops.Overview
-	if got := b.ask("GET", "/v1/overview", nil, &o); got != 200 || o.Level != ops.LevelOK || o.Sentence != "all services run" || o.Me.User != "root" || o.Addresses["n2"] == "" {
+	if got := b.ask("GET", "/v1/overview", nil, &o); got != 200 || o.Level != ops.LevelOK || o.Sentence != "all resources are running" || o.Me.User != "root" || o.Addresses["n2"] == "" {
 		t.Fatalf("%d %+v", got, o)
 	}
 	var lost ops.Survival

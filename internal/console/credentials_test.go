@@ -39,7 +39,7 @@ func TestShare(t *testing.T) {
 	list := here.gate.Clusters()
 	var s ops.Summary
 	b.want(http.StatusOK, "GET", "/v1/clusters/"+list[0].ID+"/summary", nil, &s)
-	if len(list) != 1 || s.Sentence != "all services run" || s.Address != there.url || s.Nodes[0].Loss == "" {
+	if len(list) != 1 || s.Sentence != "all resources are running" || s.Address != there.url || s.Nodes[0].Loss == "" {
 		t.Errorf("%d clusters; %+v", len(list), s)
 	}
 	holder := there.browser(t)

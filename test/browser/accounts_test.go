@@ -32,7 +32,7 @@ func testAccounts(t *testing.T, browser *chromium) {
 	second.press("w\r")
 	second.see("3 of 3 votes")
 	second.visit("#/resource/s0")
-	second.see("running on", "no role of eve lets anything be changed")
+	second.see("running on", "user eve has no ACL role with write permission")
 	first.see("Change my password")
 
 	g.on("node2", "mainstay console account remove eve")

@@ -104,7 +104,7 @@ func looks() []look {
 		{Trigger: "configuration changed by root (mainstay)", Summary: []string{"Move vip ( node2 -> node1 )", "Move web ( node2 -> node1 )"}, Actions: 9},
 	}}
 	return []look{
-		{name: "healthy", scene: healthy, see: []string{"All services run", "Quorum 3 of 3 votes", "If this node fails:", "unpromoted"}},
+		{name: "healthy", scene: healthy, see: []string{"All resources are running", "Quorum 3 of 3 votes", "If this node fails:", "unpromoted"}},
 		{name: "down", scene: broken, see: []string{"are down", "start failed on node", "/srv/pg is not readable", "Clean up", "until you clean up its failures"}},
 		{name: "facts", scene: scene{config: shop, nodes: 3, still: true, lost: "node2", change: func(n *ops.State) {
 			lose("node2")(n)
@@ -112,13 +112,13 @@ func looks() []look {
 				{ID: "0", Node: "node2", Action: "reboot", Device: "power", Agent: "node1", Started: time.Now().Add(-time.Minute), Ended: time.Now().Add(-40 * time.Second), Done: true, Output: "connection refused"}}
 		}}, click: []string{"Fencing"}, see: []string{"connection refused", "in progress"}},
 		{name: "no-quorum", scene: scene{config: shop, nodes: 3, still: true, change: lose("node2", "node3")}, click: []string{"vip"}, see: []string{"No quorum", "has no quorum", "node2 and node3"}},
-		{name: "resource", scene: healthy, page: "#/resource/db", see: []string{"Placement", "Parameters", "pgdata", "Operations", "Timeout used", "stickiness", "it runs only with disk", "Definition and constraints"}},
+		{name: "resource", scene: healthy, page: "#/resource/db", see: []string{"Placement", "Parameters", "pgdata", "Operations", "Timeout used", "stickiness", "it must be colocated with disk", "Definition and constraints"}},
 		{name: "why", scene: broken, page: "#/?of=db", see: []string{"db", "Explain", "Clean up"}},
 		{name: "history", scene: lived, page: "#/history/node1-2", see: []string{"Point in time", "State before transition node1-2", "db_start_0 on node1"}},
 		{name: "configuration", scene: healthy, page: "#/configuration", see: []string{"No pending changes", "20"}},
 		{name: "relations", scene: healthy, page: "#/relations", see: []string{"front", "store"}},
 		{name: "log", scene: healthy, page: "#/log", see: []string{"log in", "127.0.0.1"}},
-		{name: "wall", scene: healthy, page: "#/wall", see: []string{"All services run"}},
+		{name: "wall", scene: healthy, page: "#/wall", see: []string{"All resources are running"}},
 	}
 }
 
@@ -152,7 +152,7 @@ func testLooks(t *testing.T, browser *chromium) {
 func testFirstScreen(t *testing.T, browser *chromium) {
 	s := raise(t, scene{config: shop, nodes: 3}.cluster(t))
 	b := browser.open(t, s.link(t, "root", ops.ModeAll, ""), desk)
-	b.see("All services run")
+	b.see("All resources are running")
 	b.do(chromedp.Reload())
 	b.until(`performance.getEntriesByType("navigation")[0]?.type === "reload" && document.querySelector(".sentence")`)
 	sum := eval[struct {
@@ -214,7 +214,7 @@ func testAct(t *testing.T, browser *chromium) {
 
 	// A session is ended from elsewhere.
 	other := browser.open(t, s.link(t, "root", ops.ModeAll, ""), desk)
-	other.see("All services run")
+	other.see("All resources are running")
 	b.click("Audit log")
 	b.click("End this session")
 	other.see("Log in")
@@ -263,7 +263,7 @@ func testConfirm(t *testing.T, browser *chromium) {
 func testLive(t *testing.T, browser *chromium) {
 	s := raise(t, scene{config: shop, nodes: 3}.cluster(t))
 	b := browser.open(t, s.link(t, "root", ops.ModeAll, ""), desk)
-	b.see("All services run")
+	b.see("All resources are running")
 	edit, err := cib.Parse([]byte(`<primitive id="extra" class="ocf" provider="heartbeat" type="Dummy"/>`))
 	if err != nil {
 		t.Fatal(err)
@@ -300,7 +300,7 @@ func change(t *testing.T, c *fake.Cluster, xml string) {
 func testKeys(t *testing.T, browser *chromium) {
 	s := raise(t, scene{config: shop, nodes: 3}.cluster(t))
 	b := browser.open(t, s.link(t, "root", ops.ModeAll, ""), desk)
-	b.see("All services run")
+	b.see("All resources are running")
 	b.press("/")
 	b.press("cach")
 	b.gone("front")
@@ -339,7 +339,7 @@ func testKeys(t *testing.T, browser *chromium) {
 func testLook(t *testing.T, browser *chromium) {
 	s := raise(t, scene{config: shop, nodes: 3}.cluster(t))
 	b := browser.open(t, s.link(t, "root", ops.ModeLook, "#/?of=db"), desk)
-	b.see("this session may only look")
+	b.see("this session is read-only")
 	b.until(`[...document.querySelectorAll(".actions button")].every(e => e.disabled)`)
 	b.picture("look-only")
 }
@@ -411,7 +411,7 @@ func testSilence(t *testing.T, browser *chromium) {
 	s := raiseAt(t, c, "node1", map[string]string{"node2": next.url})
 	b := browser.open(t, s.link(t, "root", ops.ModeAll, "#/?of=db"), desk)
 	b.also(next.url)
-	b.see("All services run")
+	b.see("All resources are running")
 	typing := browser.open(t, s.link(t, "root", ops.ModeAll, "#/resource/db"), desk)
 	typing.also(next.url)
 	typing.click("pgdata")
@@ -479,7 +479,7 @@ func testPlans(t *testing.T, browser *chromium) {
 	b.see("pcs resource update db", "Apply")
 
 	b.click("Overview")
-	b.see("All services run")
+	b.see("All resources are running")
 	b.gone("will restart") // the plan stays behind with its page
 	b.drag("front on node1: started", "front on node3: not running")
 	b.see("mainstay resource move front node3", "will start")

@@ -66,7 +66,7 @@ func (g *ground) firstStates(browser *chromium) (ms []int) {
 		tell(b, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: `
 			new MutationObserver(() => document.querySelector(".sentence") && (window.first ??= performance.now())).observe(document, { subtree: true, childList: true })`})
 		b.do(chromedp.Navigate(strings.TrimSpace(g.run("console"))))
-		b.see("All services run")
+		b.see("All resources are running")
 		ms = append(ms, eval[int](b, "Math.round(first)"))
 	}
 	began := time.Now()

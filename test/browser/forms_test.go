@@ -173,7 +173,7 @@ func testRehearsal(t *testing.T, browser *chromium) {
 	s := raise(t, scene{config: shop, nodes: 3}.cluster(t))
 	b := browser.open(t, s.link(t, "root", ops.ModeAll, "#/rehearsal"), desk)
 	b.click("Rehearse the current configuration")
-	b.see("failures simulated:", "node1 loses its power")
+	b.see("failures simulated:", "node1 loses power")
 	b.click("Timeline")
 	b.see("0.000 s")
 	b.picture("rehearsal")

@@ -29,7 +29,7 @@ func testMirrors(t *testing.T, c *chromium) {
 	s, b := visit(t, c, scene{config: many(2), nodes: 2}, "")
 	state := func(node, value string) { s.attribute(t, node, "drbd-state-mysql", value) }
 	const apart = " disk:UpToDate connection:StandAlone parent:A0 "
-	b.see("All services run")
+	b.see("All resources are running")
 	b.gone("DRBD")
 
 	state("node1", "role:Primary"+apart+"generation:B0 out-of-sync:64")
@@ -39,14 +39,14 @@ func testMirrors(t *testing.T, c *chromium) {
 
 	guest := c.open(t, s.link(t, "root", ops.ModeLook, ""), desk)
 	guest.click("Resolve …")
-	guest.see("up to 8.0 MiB", "this session may only look")
+	guest.see("up to 8.0 MiB", "this session is read-only")
 	guest.until(`document.querySelector(".losses button").disabled`)
 
 	b.click("Resolve …")
-	b.see("node1 is Primary and has changed at least 64 KiB", "node2 is Secondary and has changed up to 8.0 MiB", "so its data are in use", "demote it first")
+	b.see("node1 is Primary and has changed at least 64 KiB", "node2 is Secondary and has changed up to 8.0 MiB", "so its data is in use", "demote it first")
 	b.gone("Discard the changes on node1")
 	b.click("Discard the changes on node2 …")
-	b.see("mainstay drbd mend mysql --discard node2", "generation C0", "lost for good")
+	b.see("mainstay drbd mend mysql --discard node2", "generation C0", "will be lost permanently")
 	b.until(`document.querySelector(".typed input:focus") && document.querySelector(".plan .main").disabled`)
 	b.press("node2")
 	b.screens("drbd-mend")
@@ -69,12 +69,12 @@ func testMirrors(t *testing.T, c *chromium) {
 	state("node2", "role:Secondary disk:Inconsistent connection:Connected done:40 out-of-sync:4096")
 	b.until(`document.querySelector("dialog progress")?.value === 40`)
 	b.click("Close")
-	b.see("node2 resynchronizes, 40% in sync", "DRBD does not mirror mysql")
+	b.see("node2 is resynchronizing, 40% in sync", "DRBD is not fully replicating mysql")
 	b.screens("drbd-progress")
 	b.gone("completed in")
 	state("node2", "role:Secondary disk:UpToDate connection:Connected")
 	b.see("node2 Secondary UpToDate Connected", "completed in")
-	b.gone("does not mirror")
+	b.gone("is not fully replicating")
 	b.picture("drbd-whole")
 	b.click("Audit log")
 	b.see("mainstay drbd mend mysql --discard node2")

@@ -95,7 +95,7 @@ func certified(t *testing.T, file, password string) *chromium {
 func testPlayground(t *testing.T, browser *chromium) {
 	g := playground(t)
 	b := browser.open(t, g.link, desk)
-	b.see("All services run", "3 of 3 votes")
+	b.see("All resources are running", "3 of 3 votes")
 	g.on("node2", `curl -s --unix-socket /run/mainstay/api.sock http://node/metrics | grep '^mainstay_survival_outage_seconds{node="node2"} .*[1-9]'`)
 	g.on("node2", "mainstay resource stop s2")
 	b.see("stopped (disabled)")

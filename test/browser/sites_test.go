@@ -93,14 +93,14 @@ func testClusters(t *testing.T, c *chromium) {
 		b.press("\r")
 	}
 	paste("nonsense")
-	b.see("not a share")
+	b.see("invalid share")
 	var others []*stage
 	for _, name := range []string{"billing", "depot"} {
 		s := raise(t, called(name, healthy).cluster(t))
 		share, err := s.gate.Issue(cib.Account{Name: "root"}, ops.IssueCredential{Name: "shop", Kind: ops.KindShare})
 		check(t, err)
 		paste(share.Secret)
-		b.see(name + " all services run")
+		b.see(name + " all resources are running")
 		b.until(`document.querySelector('a[href="` + s.url + `"]')`)
 		others = append(others, s)
 	}
@@ -110,7 +110,7 @@ func testClusters(t *testing.T, c *chromium) {
 	b.until(`[...document.querySelectorAll(".cards > li")].map(e => e.className).join() === "ok,down,unknown"`)
 	b.screens("clusters")
 	b.visit("#/wall")
-	b.see("All services run", "are down", "cannot get the status of depot")
+	b.see("All resources are running", "are down", "cannot get the status of depot")
 	b.screens("wall-clusters")
 	b.visit("#/clusters")
 	check(t, others[0].gate.Revoke(others[0].gate.Credentials()[0].ID))

@@ -69,23 +69,23 @@ func states() []state {
 	now := "last-rc-change"
 	at := func(d time.Duration) string { return strconv.FormatInt(time.Now().Add(-d).Unix(), 10) }
 	return []state{
-		{"all is well", scene{config: shop, nodes: 3}, []string{"All services run", "3 of 3 votes"}},
-		{"one node", scene{config: quiet, nodes: 1}, []string{"All services run", "db stays away"}},
-		{"nothing is configured", scene{nodes: 3}, []string{"Nothing is configured yet"}},
+		{"all is well", scene{config: shop, nodes: 3}, []string{"All resources are running", "3 of 3 votes"}},
+		{"one node", scene{config: quiet, nodes: 1}, []string{"All resources are running", "db stays down"}},
+		{"nothing is configured", scene{nodes: 3}, []string{"No resources are configured"}},
 		{"a service fails everywhere", broken, []string{"are down", "/srv/pg is not readable", "until you clean up its failures"}},
 		{"a service failed and came back", scene{config: db + "property stonith-enabled=false", nodes: 3, faults: []string{"-i db_monitor_10000@node1=7"}}, []string{"monitor failed on node1", "not running"}},
 		{"a failure that expires", scene{config: quiet + "rsc_defaults failure-timeout=10min", nodes: 3, faults: []string{"-i db_monitor_10000@node1=7"}}, []string{"The failure expires at"}},
-		{"a service starts", scene{config: quiet, nodes: 3, still: true, then: operation("db_start_0", "node1", "rc-code", "-1", "op-status", "-1", now, at(4*time.Second))}, []string{"starting", "at work"}},
+		{"a service starts", scene{config: quiet, nodes: 3, still: true, then: operation("db_start_0", "node1", "rc-code", "-1", "op-status", "-1", now, at(4*time.Second))}, []string{"starting", "are in progress"}},
 		{"a service is told to be stopped", scene{config: db + "property stonith-enabled=false\nprimitive off ocf:heartbeat:Dummy meta target-role=Stopped", nodes: 3}, []string{"stopped (disabled)"}},
 		{"a service is left alone", scene{config: quiet + "primitive alone ocf:heartbeat:Dummy meta is-managed=false", nodes: 3}, []string{"unmanaged"}},
 		{"nobody may run it", scene{config: quiet + "location never db -inf: node1\nlocation never2 db -inf: node2\nlocation never3 db -inf: node3", nodes: 3}, []string{"db is down"}},
 		{"a stop failed", scene{config: quiet, nodes: 3, still: true, then: operation("db_start_0", "node1", "operation", "stop", "operation_key", "db_stop_0", "rc-code", "1")}, []string{"db", "stop failed on node1"}},
 		{"one of a clone is promoted", scene{config: shop, nodes: 3, still: true, then: operation("cache_start_0", "node1", "operation", "promote", "operation_key", "cache_promote_0")}, []string{"promoted"}},
-		{"the cluster is in maintenance", scene{config: shop, nodes: 3, then: replace(`name="stonith-enabled" value="true"/>`, `name="stonith-enabled" value="true"/><nvpair id="m" name="maintenance-mode" value="true"/>`)}, []string{"it leaves all services alone"}},
+		{"the cluster is in maintenance", scene{config: shop, nodes: 3, then: replace(`name="stonith-enabled" value="true"/>`, `name="stonith-enabled" value="true"/><nvpair id="m" name="maintenance-mode" value="true"/>`)}, []string{"no resources are managed"}},
 		{"a node is in standby", scene{config: quiet, nodes: 3, then: nodeAttribute("standby", "on")}, []string{"node2 is in standby"}},
 		{"a node is in maintenance", scene{config: quiet, nodes: 3, then: nodeAttribute("maintenance", "true")}, []string{"node2 is in maintenance"}},
 		{"a node is gone", scene{config: shop, nodes: 3, faults: []string{"-d node3"}, change: lose("node3")}, []string{"node3 is offline", "1 of 2 down"}},
-		{"a node is lost", scene{config: shop, nodes: 3, still: true, lost: "node2", change: lose("node2")}, []string{"node2 is lost", "unknown"}},
+		{"a node is lost", scene{config: shop, nodes: 3, still: true, lost: "node2", change: lose("node2")}, []string{"node2 is unclean", "unknown"}},
 		{"a node is being cut off", scene{config: shop, nodes: 3, still: true, lost: "node2", change: func(n *ops.State) {
 			lose("node2")(n)
 			n.Fencing = []ops.Fencing{{ID: "1", Node: "node2", Action: "reboot", Origin: "node1", Started: time.Now().Add(-12 * time.Second)}}
@@ -96,14 +96,14 @@ func states() []state {
 		}}, []string{"Confirm that node2 is off", "connection refused"}},
 		{"no fencing", scene{config: quiet, nodes: 3}, []string{"shared data is not protected"}},
 		{"no quorum", scene{config: shop, nodes: 3, still: true, change: lose("node2", "node3")}, []string{"No quorum: 1 of 3 votes, 2 needed"}},
-		{"a witness votes", scene{config: quiet, nodes: 2, change: witness(ops.Device{Votes: 1, Alive: true, Cast: true, Host: "arbiter"})}, []string{"All services run"}},
-		{"a witness is silent", scene{config: quiet, nodes: 2, change: witness(ops.Device{Votes: 1, Host: "arbiter", Failure: "connection refused"})}, []string{"All services run"}},
+		{"a witness votes", scene{config: quiet, nodes: 2, change: witness(ops.Device{Votes: 1, Alive: true, Cast: true, Host: "arbiter"})}, []string{"All resources are running"}},
+		{"a witness is silent", scene{config: quiet, nodes: 2, change: witness(ops.Device{Votes: 1, Host: "arbiter", Failure: "connection refused"})}, []string{"All resources are running"}},
 		{"a link is down", scene{config: quiet, nodes: 3, change: func(n *ops.State) { n.Links[1].Up = false }}, []string{"Links 1 of 2 down"}},
 		{"no links", scene{config: quiet, nodes: 1}, []string{"Links none"}},
 		{"the disk is full", scene{config: quiet, nodes: 3, change: alarm("disk", "node2 cannot write its state: no space left on device; make room in /var/lib/mainstay")}, []string{"no space left on device", "3 times"}},
 		{"the clock jumped", scene{config: quiet, nodes: 3, change: alarm("clock jump", "the clock of node2 was set by 62 s; check the time synchronisation")}, []string{"set by 62 s"}},
 		{"a foreign key", scene{config: quiet, nodes: 3, change: alarm("wrong-key", "packets from 10.0.0.9 have another key")}, []string{"another key"}},
-		{"sixteen nodes", scene{config: shop, nodes: 16}, []string{"All services run", "node16"}},
+		{"sixteen nodes", scene{config: shop, nodes: 16}, []string{"All resources are running", "node16"}},
 		{"a ticket is not here", scene{config: quiet + "primitive t ocf:heartbeat:Dummy\nrsc_ticket t-here siteA: t loss-policy=stop", nodes: 3}, []string{"t is down"}},
 		{"names full of markup", scene{config: shop, nodes: 3, still: true, then: replace(`uname="node2"`, `uname="&lt;img src=x onerror=alert(1)&gt;"`)}, []string{"<img src=x onerror=alert(1)>"}},
 		{"a reason full of markup", scene{config: quiet, nodes: 3, faults: []string{"-i db_monitor_10000@node1=7"}, then: replace(`exit-reason=""`, `exit-reason="&lt;b&gt;bold&lt;/b&gt; &amp;amp;"`)}, []string{"<b>bold</b> &amp;"}},
@@ -128,7 +128,7 @@ func testStates(t *testing.T, browser *chromium) {
 	c.Settle = nil
 	s := raise(t, c)
 	b := browser.open(t, s.link(t, "root", ops.ModeAll, ""), desk)
-	b.see("All services run")
+	b.see("All resources are running")
 	for _, x := range all {
 		t.Run(x.name, func(t *testing.T) {
 			b.t = t

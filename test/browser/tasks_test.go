@@ -63,7 +63,7 @@ func testMove(t *testing.T, browser *chromium) {
 	}
 	b.until(costs(1) + " && !" + costs(3))
 	b.click("front on node3: not running")
-	b.see("Why it does not run on node3", "front-left 50", "Then vip and web move from node1 to node3")
+	b.see("Why it is not running on node3", "front-left 50", "Then vip and web move from node1 to node3")
 	b.reach("Move to node3")
 	b.see("Estimated downtime")
 	b.reach("Apply")
@@ -168,7 +168,7 @@ acl_target joe watcher
 property enable-acl=true
 `)
 	b := browser.open(t, s.link(t, "joe", ops.ModeAll, "#/resource/pdu"), desk)
-	b.see("running on", "ask for the role operator", "10.0.0.200")
+	b.see("running on", "request the role operator", "10.0.0.200")
 	b.until(`[...document.querySelectorAll(".actions button")].every(e => e.disabled)`)
 	b.screens("role")
 	for _, path := range []string{"cib", "node", "status?cib=true", "overview", "history/node1-4", "difference?from=node1-4", "explain/pdu", "report"} {
@@ -190,7 +190,7 @@ func testWall(t *testing.T, browser *chromium) {
 	token, err := s.gate.Issue(cib.Account{Name: "root"}, ops.IssueCredential{Name: "hall", Kind: ops.KindToken, Mode: ops.ModeLook})
 	check(t, err)
 	b := browser.open(t, token.URL+"&then=%23/wall", desk)
-	b.see("All services run")
+	b.see("All resources are running")
 	for range 16 {
 		s.ahead.Add(int64(11 * time.Hour))
 		b.do(chromedp.Reload())

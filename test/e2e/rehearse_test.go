@@ -39,7 +39,9 @@ func TestRehearseLive(t *testing.T) {
 	x := rehearsed
 	g := x.open(t)
 	row, assumed := g.rehearse(t, "power:node2")
-	if slices.ContainsFunc(assumed, func(a string) bool { return strings.Contains(a, "links connect") || strings.Contains(a, "names no nodes") }) {
+	if slices.ContainsFunc(assumed, func(a string) bool {
+		return strings.Contains(a, "links connect") || strings.Contains(a, "names no nodes")
+	}) {
 		t.Errorf("a running cluster is known, and yet assumed: %q", assumed)
 	}
 	var slow time.Duration

@@ -207,7 +207,9 @@ func TestSlow(t *testing.T) {
 		_, err := h.gates["n1"].LogIn(t.Context(), ops.LogIn{User: user, Password: password}, Origin{Address: from})
 		return err
 	}
-	waits := func(err error) bool { return err != nil && strings.Contains(err.Error(), "too many failed login attempts") }
+	waits := func(err error) bool {
+		return err != nil && strings.Contains(err.Error(), "too many failed login attempts")
+	}
 	for i := range freeTries + 1 {
 		if err := try("ann", "?", "10.0.0.9"); waits(err) {
 			t.Errorf("try %d has to wait", i+1)

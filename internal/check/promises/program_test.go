@@ -173,7 +173,7 @@ func (p *program) keys(t *testing.T) []string {
 			path = path[:len(path)-1]
 		default:
 			name, _, isKey := strings.Cut(line, ":")
-			if key := strings.Join(append(path, name), "."); isKey && !strings.Contains(said, key+": this key is not known") {
+			if key := strings.Join(append(path, name), "."); isKey && !strings.Contains(said, key+": unknown key is ignored") {
 				out = append(out, "key "+key)
 			}
 		}

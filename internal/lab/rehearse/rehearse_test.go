@@ -103,7 +103,9 @@ func TestHistoryTellsTimes(t *testing.T) {
 	if got := s.Models["db"].Took["monitor"]; got != 90*time.Millisecond {
 		t.Errorf("a monitor of db takes %v", got)
 	}
-	if !slices.ContainsFunc(s.Assumed, func(a string) bool { return strings.Contains(a, "history of 2 resources; typical times are used for 2 without history") }) {
+	if !slices.ContainsFunc(s.Assumed, func(a string) bool {
+		return strings.Contains(a, "history of 2 resources; typical times are used for 2 without history")
+	}) {
 		t.Errorf("assumed: %q", s.Assumed)
 	}
 	if !slices.Contains(s.Assumed, "the recorded failures of web are ignored, as if their cause had been fixed") {

@@ -16,16 +16,16 @@ mainstay explain web
 mainstay status
 ----
 ----
-web does not run: this partition has no quorum, so it starts nothing (no-quorum-policy=stop)
-fix: bring back n2 and n3
+web is not running: this partition has no quorum, so it cannot start resources (no-quorum-policy=stop)
+fix: restore contact with n2 and n3
 then web starts on n1
 next: Start web ( n1 ) due to no quorum (blocked)
 web (ocf:heartbeat:nginx) is stopped; scores by node:
   n1: 0
   n2: 0
-      -INFINITY  the node is not in the cluster
+      -INFINITY  the node is offline
   n3: 0
-      -INFINITY  the node is not in the cluster
+      -INFINITY  the node is offline
 Cluster Summary:
   * Stack: unknown
   * Current DC: n1 (version unknown) - partition WITHOUT quorum
@@ -60,16 +60,16 @@ settle
 ask
 mainstay explain web
 ----
-web does not run: this partition has no quorum, so it starts nothing (no-quorum-policy=freeze)
-fix: bring back n2 and n3
+web is not running: this partition has no quorum, so it cannot start resources (no-quorum-policy=freeze)
+fix: restore contact with n2 and n3
 then web starts on n1
 next: Start web ( n1 ) due to no quorum (blocked)
 web (ocf:heartbeat:nginx) is stopped; scores by node:
   n1: 0
   n2: 0
-      -INFINITY  the node is not in the cluster
+      -INFINITY  the node is offline
   n3: 0
-      -INFINITY  the node is not in the cluster
+      -INFINITY  the node is offline
 
 # A node vanished, and no device can cut it off.
 cluster
@@ -87,25 +87,25 @@ ask
 mainstay explain db
 mainstay explain n3
 ----
-db waits until n3, where it ran, is cut off: it vanished: no link to it answered any more; no fence device can cut n3 off
-fix: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
+db cannot be recovered until n3, where it was running, is fenced: it stopped responding on all links; no fence device can fence n3
+fix: bring n3 back online, or verify that it is powered off and run: mainstay fence confirm n3
 then db starts on n2
 next: Move db ( n3 -> n2 )
 db (ocf:heartbeat:pgsql) is started on n3; scores by node:
 * n3: 100
       +100  location constraint [db-home]
-      -INFINITY  the node is to be cut off first
+      -INFINITY  the node is unclean and must be fenced first
   n1: 0
   n2: 0
 # mainstay fence confirm n3
-=> db starts on n2; nothing else is touched
-n3 has to be cut off: it vanished: no link to it answered any more; no fence device can cut n3 off
-fix: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
+=> db starts on n2; nothing else is affected
+n3 must be fenced: it stopped responding on all links; no fence device can fence n3
+fix: bring n3 back online, or verify that it is powered off and run: mainstay fence confirm n3
 then db starts on n2
 next: Fence n3 ( reboot ) due to peer is no longer part of the cluster
 next: Move db ( n3 -> n2 )
-note: this is to keep it from happening again
-  remedy: look at its power, its kernel's log and the network
+note: to prevent this from happening again
+  remedy: check the node's power, its kernel log and the network
 
 # Fencing is enabled, and no device is there.
 cluster
@@ -115,16 +115,16 @@ primitive web ocf:heartbeat:nginx op monitor interval=10s
 ask
 mainstay explain web
 ----
-web does not run: fencing is enabled, and there is no fence device, so nothing may start
-fix: configure a fence device for every node; only in a test cluster without data that can be lost: mainstay crm configure property stonith-enabled=false
+web is not running: fencing is enabled but no fence device is configured, so no resource can start
+fix: configure a fence device for every node or, only in a test cluster with no valuable data, disable fencing: mainstay crm configure property stonith-enabled=false
 then web starts on n1
 web (ocf:heartbeat:nginx) is stopped; scores by node:
-  fencing is enabled, and there is no fence device
+  fencing is enabled, but no fence device is configured
   n1: 0
   n2: 0
   n3: 0
 # mainstay crm configure property stonith-enabled=false
-=> web starts on n1; nothing else is touched
+=> web starts on n1; nothing else is affected
 
 # An opt-in cluster.
 cluster
@@ -139,26 +139,26 @@ ask
 mainstay explain web
 mainstay explain db n2
 ----
-web does not run: no constraint allows web on n1, n2 and n3, and this cluster asks for one (symmetric-cluster=false)
+web is not running: no location constraint allows web on n1, n2 and n3, and this is an opt-in cluster (symmetric-cluster=false)
 fix: mainstay crm configure location web-on-n1 web 0: n1
 then web starts on n1
 web (ocf:heartbeat:nginx) is stopped; scores by node:
   n1: -
-      -INFINITY  no constraint allows it there, and this cluster asks for one (symmetric-cluster=false)
+      -INFINITY  no location constraint allows it there, and this is an opt-in cluster (symmetric-cluster=false)
   n2: -
-      -INFINITY  no constraint allows it there, and this cluster asks for one (symmetric-cluster=false)
+      -INFINITY  no location constraint allows it there, and this is an opt-in cluster (symmetric-cluster=false)
   n3: -
-      -INFINITY  no constraint allows it there, and this cluster asks for one (symmetric-cluster=false)
+      -INFINITY  no location constraint allows it there, and this is an opt-in cluster (symmetric-cluster=false)
 # mainstay crm configure location web-on-n1 web 0: n1
-=> web starts on n1; nothing else is touched
-db runs on n1, not on n2: no constraint allows db on n2, and this cluster asks for one (symmetric-cluster=false)
+=> web starts on n1; nothing else is affected
+db is running on n1, not on n2: no location constraint allows db on n2, and this is an opt-in cluster (symmetric-cluster=false)
 fix: mainstay resource move db n2
 then db moves from n1 to n2
 db (ocf:heartbeat:pgsql) is started on n1; scores by node:
   n2: -
-      -INFINITY  no constraint allows it there, and this cluster asks for one (symmetric-cluster=false)
+      -INFINITY  no location constraint allows it there, and this is an opt-in cluster (symmetric-cluster=false)
 # mainstay resource move db n2
-=> db moves from n1 to n2, away 8.0 s; nothing else is touched
+=> db moves from n1 to n2 (down for about 8.0 s); nothing else is affected
 
 # No node has enough memory.
 cluster
@@ -172,16 +172,16 @@ primitive big ocf:heartbeat:VirtualDomain utilization memory=3500
 ask
 mainstay explain big
 ----
-big does not run: big needs 3500 memory: n1 has 1096 of 4096 left beside small, n2 has 2048 of 2048 left
-fix: stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization n1 set memory 6500
+big is not running: big needs 3500 memory: n1 has 1096 of 4096 free after placing small, n2 has 2048 of 2048 free
+fix: stop a less important resource, or give this one a higher priority; if the node actually has more capacity: mainstay crm node utilization n1 set memory 6500
 then big starts on n1
 big (ocf:heartbeat:VirtualDomain) is stopped; scores by node:
   n1: 0
-      -INFINITY  the node has not enough left of what it needs (utilization)
+      -INFINITY  the node does not have enough free capacity (utilization)
   n2: 0
-      -INFINITY  the node has not enough left of what it needs (utilization)
+      -INFINITY  the node does not have enough free capacity (utilization)
 # mainstay crm node utilization n1 set memory 6500
-=> big starts on n1; nothing else is touched
+=> big starts on n1; nothing else is affected
 
 # The node's health.
 cluster
@@ -201,17 +201,17 @@ ask
 mainstay explain web
 mainstay explain n1
 ----
-web does not run: the health of n1 is bad: #health-smart=red
-  the configuration forbids web on n2 [web-1]
-fix: mend that on n1; the health agent then sets the attribute to green
+web is not running: node n1 is unhealthy: #health-smart=red
+  a location constraint bans web on n2 [web-1]
+fix: fix the problem on n1; the health agent then sets the attribute to green
 then web starts on n1
 web (ocf:heartbeat:nginx) is stopped; scores by node:
   n1: -INFINITY
-      -INFINITY  the node's health (node-health-strategy)
+      -INFINITY  node health (node-health-strategy)
   n2: -INFINITY
       -INFINITY  location constraint [web-1]
-n1 takes no services: the health of n1 is bad: #health-smart=red
-fix: mend that on n1; the health agent then sets the attribute to green
+n1 cannot run resources: node n1 is unhealthy: #health-smart=red
+fix: fix the problem on n1; the health agent then sets the attribute to green
 then web starts on n1
 
 # The ticket is at the other site.
@@ -227,20 +227,20 @@ ask
 mainstay explain web
 mainstay explain payments
 ----
-web does not run: db needs ticket payments, which this site does not have [db-needs-payments]
+web is not running: db requires ticket payments, which is not granted to this site [db-needs-payments]
   web starts after db [web-db]
-fix: if booth manages it: mainstay ticket grant payments; else, once no other site uses it: crm_ticket --ticket payments --grant --force
+fix: if booth manages the ticket, run "mainstay ticket grant payments"; otherwise, make sure that no other site holds it and run: crm_ticket --ticket payments --grant --force
 then db starts on n1; web starts on n2
-next: Start web ( n1 ) due to the start of db, which cannot be done (blocked)
+next: Start web ( n1 ) due to the start of db, which cannot run (blocked)
 web (ocf:heartbeat:nginx) is stopped; scores by node:
-  -INFINITY  it waits for db
+  -INFINITY  it is waiting for db
   n1: 0
   n2: 0
   n3: 0
 # crm_ticket --ticket payments --grant --force
-=> db starts on n1; web starts on n2; nothing else is touched
-this site does not have ticket payments, which db needs
-fix: if booth manages it: mainstay ticket grant payments; else, once no other site uses it: crm_ticket --ticket payments --grant --force
+=> db starts on n1; web starts on n2; nothing else is affected
+ticket payments is not granted to this site; db depends on it
+fix: if booth manages the ticket, run "mainstay ticket grant payments"; otherwise, make sure that no other site holds it and run: crm_ticket --ticket payments --grant --force
 then db starts on n1; web starts on n2
 
 # All nodes that may run it are in standby.
@@ -259,21 +259,21 @@ mainstay explain web
 mainstay explain never-2
 mainstay explain n1
 ----
-web does not run: n1 is in standby
-  web runs only with ip [web-ip]
-  the configuration forbids ip on n2 [never-2]
+web is not running: n1 is in standby
+  web must be colocated with ip [web-ip]
+  a location constraint bans ip on n2 [never-2]
 fix: mainstay node online n1
 then ip and web start on n1
 web (ocf:heartbeat:nginx) is stopped; scores by node:
   n1: -INFINITY
-      -INFINITY  it runs only with ip [web-ip]
+      -INFINITY  it must be colocated with ip [web-ip]
       -INFINITY  the node is in standby
   n2: -INFINITY
-      -INFINITY  it runs only with ip [web-ip]
+      -INFINITY  it must be colocated with ip [web-ip]
 # mainstay node online n1
-=> ip starts on n1; web starts on n1; nothing else is touched
-never-2 keeps ip off n2; without it ip and web start on n2
-n1 takes no services: n1 is in standby
+=> ip starts on n1; web starts on n1; nothing else is affected
+never-2 bans ip from n2; without it, ip and web start on n2
+n1 cannot run resources: n1 is in standby
 fix: mainstay node online n1
 then ip and web start on n1
 
@@ -290,17 +290,17 @@ colocation apart -inf: b a
 ask
 mainstay explain b
 ----
-b does not run: n2 is in standby
-  b must not run where a runs, which is on n1 [apart]
+b is not running: n2 is in standby
+  b must not run on the same node as a, which is running on n1 [apart]
 fix: mainstay node online n2
 then b starts on n2
 b (ocf:heartbeat:Dummy) is stopped; scores by node:
   n2: 0
       -INFINITY  the node is in standby
   n1: -INFINITY
-      -INFINITY  it must not run with a [apart]
+      -INFINITY  it must not run on the same node as a [apart]
 # mainstay node online n2
-=> b starts on n2; nothing else is touched
+=> b starts on n2; nothing else is affected
 
 # Nothing is wrong.
 cluster
@@ -314,13 +314,13 @@ mainstay explain wbe
 mainstay explain n2
 mainstay explain n9
 ----
-web runs on n1: no other node has a better score
+web is running on n1: no other node has a higher score
 web (ocf:heartbeat:nginx) is started on n1; scores by node:
 * n1: 0
   n2: 0
   n3: 0
-mainstay: no resource, node, constraint or ticket "wbe" in the configuration; did you mean "web"?
+mainstay: resource, node, constraint or ticket "wbe" not found in the configuration; did you mean "web"?
 exit code 105
-n2 is fine, and runs nothing
-mainstay: no resource, node, constraint or ticket "n9" in the configuration; did you mean "n1"?
+n2 is healthy and is running no resources
+mainstay: resource, node, constraint or ticket "n9" not found in the configuration; did you mean "n1"?
 exit code 105

@@ -22,51 +22,51 @@ mainstay explain api
 mainstay explain front
 mainstay explain front n2
 ----
-db does not run: start of db failed on n1 at 03:12:00: "cannot open /var/lib/pgsql/data: permission denied"; it failed on n2 and n3, too; a failed start is final for a node (start-failure-is-fatal)
-fix: mend what the agent complains of, then: mainstay resource cleanup db
+db is not running: start of db failed on n1 at 03:12:00: "cannot open /var/lib/pgsql/data: permission denied"; it also failed on n2 and n3; a failed start bans it from the node (start-failure-is-fatal)
+fix: fix the error that the agent reported, then run: mainstay resource cleanup db
 then db starts on n1; api and front start on n2
 db (ocf:heartbeat:pgsql) is stopped; scores by node:
   n1: -INFINITY
-      -INFINITY  it failed there as often as it may (migration-threshold)
+      -INFINITY  its fail count there has reached migration-threshold
   n2: -INFINITY
-      -INFINITY  it failed there as often as it may (migration-threshold)
+      -INFINITY  its fail count there has reached migration-threshold
   n3: -INFINITY
-      -INFINITY  it failed there as often as it may (migration-threshold)
+      -INFINITY  its fail count there has reached migration-threshold
 # mainstay resource cleanup db
-=> db starts on n1; api starts on n2; front starts on n2; nothing else is touched
-api does not run: start of db failed on n1 at 03:12:00: "cannot open /var/lib/pgsql/data: permission denied"; it failed on n2 and n3, too; a failed start is final for a node (start-failure-is-fatal)
+=> db starts on n1; api starts on n2; front starts on n2; nothing else is affected
+api is not running: start of db failed on n1 at 03:12:00: "cannot open /var/lib/pgsql/data: permission denied"; it also failed on n2 and n3; a failed start bans it from the node (start-failure-is-fatal)
   api starts after db [api-after-db]
-fix: mend what the agent complains of, then: mainstay resource cleanup db
+fix: fix the error that the agent reported, then run: mainstay resource cleanup db
 then db starts on n1; api and front start on n2
-next: Start api ( n1 ) due to the start of db, which cannot be done (blocked)
+next: Start api ( n1 ) due to the start of db, which cannot run (blocked)
 api (ocf:heartbeat:anything) is stopped; scores by node:
-  -INFINITY  it waits for db
+  -INFINITY  it is waiting for db
   n1: 0
   n2: 0
   n3: 0
-front does not run: start of db failed on n1 at 03:12:00: "cannot open /var/lib/pgsql/data: permission denied"; it failed on n2 and n3, too; a failed start is final for a node (start-failure-is-fatal)
-  front runs only with api [front-with-api]
+front is not running: start of db failed on n1 at 03:12:00: "cannot open /var/lib/pgsql/data: permission denied"; it also failed on n2 and n3; a failed start bans it from the node (start-failure-is-fatal)
+  front must be colocated with api [front-with-api]
   api starts after db [api-after-db]
-fix: mend what the agent complains of, then: mainstay resource cleanup db
+fix: fix the error that the agent reported, then run: mainstay resource cleanup db
 then db starts on n1; api and front start on n2
 next: Start front ( n1 ) due to colocation with api (blocked)
 front (ocf:heartbeat:IPaddr2) is stopped; scores by node:
-  -INFINITY  it runs only with api [front-with-api]
+  -INFINITY  it must be colocated with api [front-with-api]
   n1: 0
   n2: -INFINITY
-      -INFINITY  it runs only with api [front-with-api]
+      -INFINITY  it must be colocated with api [front-with-api]
   n3: -INFINITY
-      -INFINITY  it runs only with api [front-with-api]
-front runs neither on n2 nor elsewhere: start of db failed on n1 at 03:12:00: "cannot open /var/lib/pgsql/data: permission denied"; it failed on n2 and n3, too; a failed start is final for a node (start-failure-is-fatal)
-  front runs only with api [front-with-api]
+      -INFINITY  it must be colocated with api [front-with-api]
+front is not running on n2 or on any other node: start of db failed on n1 at 03:12:00: "cannot open /var/lib/pgsql/data: permission denied"; it also failed on n2 and n3; a failed start bans it from the node (start-failure-is-fatal)
+  front must be colocated with api [front-with-api]
   api starts after db [api-after-db]
-fix: mend what the agent complains of, then: mainstay resource cleanup db
+fix: fix the error that the agent reported, then run: mainstay resource cleanup db
 then db starts on n1; api and front start on n2
 next: Start front ( n1 ) due to colocation with api (blocked)
 front (ocf:heartbeat:IPaddr2) is stopped; scores by node:
-  -INFINITY  it runs only with api [front-with-api]
+  -INFINITY  it must be colocated with api [front-with-api]
   n2: -INFINITY
-      -INFINITY  it runs only with api [front-with-api]
+      -INFINITY  it must be colocated with api [front-with-api]
 
 # The program of the agent is not installed on one node, and the other is in standby.
 cluster
@@ -84,24 +84,24 @@ said web n1 Setup problem: couldn't find command: nginx
 ask
 mainstay explain web
 ----
-web does not run: n2 is in standby; start of web failed on n1 at 03:12:00: "Setup problem: couldn't find command: nginx"
-why it does not run; any one of these fixes is enough:
+web is not running: n2 is in standby; start of web failed on n1 at 03:12:00: "Setup problem: couldn't find command: nginx"
+why it is not running; any one of these fixes is enough:
   n2 is in standby
     fix: mainstay node online n2
     then web starts on n2
   start of web failed on n1 at 03:12:00: "Setup problem: couldn't find command: nginx"
-    fix: install on n1 what the agent asks for, then: mainstay resource cleanup web
+    fix: install the software that the agent requires on n1, then run: mainstay resource cleanup web
     then web starts on n1
 web (ocf:heartbeat:nginx) is stopped; scores by node:
   n2: 0
       -INFINITY  the node is in standby
   n1: -INFINITY
-      -INFINITY  it failed there in a way that trying again on the same node cannot help
-      -INFINITY  it failed there as often as it may (migration-threshold)
+      -INFINITY  it failed there with a hard error, which a retry on the same node cannot fix
+      -INFINITY  its fail count there has reached migration-threshold
 # mainstay node online n2
-=> web starts on n2; nothing else is touched
+=> web starts on n2; nothing else is affected
 # mainstay resource cleanup web
-=> web starts on n1; nothing else is touched
+=> web starts on n1; nothing else is affected
 
 # A parameter is wrong: no node can help.
 cluster
@@ -117,19 +117,19 @@ said ip n1 [10.0.0.300] is not a valid IP address
 ask
 mainstay explain ip
 ----
-ip does not run: start of ip failed on n1 at 03:12:00: "[10.0.0.300] is not a valid IP address"
-fix: correct the parameters: mainstay crm configure edit ip, then: mainstay resource cleanup ip
+ip is not running: start of ip failed on n1 at 03:12:00: "[10.0.0.300] is not a valid IP address"
+fix: correct the parameters with "mainstay crm configure edit ip", then run: mainstay resource cleanup ip
 then ip starts on n1
 ip (ocf:heartbeat:IPaddr2) is stopped; scores by node:
   n1: -INFINITY
-      -INFINITY  it failed because of its configuration, which no node can help
-      -INFINITY  it failed there as often as it may (migration-threshold)
+      -INFINITY  it failed with a configuration error, which prevents it from running on any node
+      -INFINITY  its fail count there has reached migration-threshold
   n2: -INFINITY
-      -INFINITY  it failed because of its configuration, which no node can help
+      -INFINITY  it failed with a configuration error, which prevents it from running on any node
   n3: -INFINITY
-      -INFINITY  it failed because of its configuration, which no node can help
+      -INFINITY  it failed with a configuration error, which prevents it from running on any node
 # mainstay resource cleanup ip
-=> ip starts on n1; nothing else is touched
+=> ip starts on n1; nothing else is affected
 
 # It failed a few times, and was moved away: migration-threshold.
 cluster
@@ -151,25 +151,25 @@ mainstay explain web
 mainstay explain web n1
 mainstay explain n1
 ----
-web runs on n2, although it prefers n1 [web-likes-n1]: monitor of web failed on n1 at 03:12:00: "nginx process died"; that was failure 2 there, and 2 are allowed (migration-threshold)
-fix: mend what the agent complains of, then: mainstay resource cleanup web
+web is running on n2, although it prefers n1 [web-likes-n1]: monitor of web failed on n1 at 03:12:00: "nginx process died"; its fail count there is 2, and the limit is 2 (migration-threshold)
+fix: fix the error that the agent reported, then run: mainstay resource cleanup web
 then web moves from n2 to n1
 web (ocf:heartbeat:nginx) is started on n2; scores by node:
 * n2: 0
   n3: 0
   n1: -INFINITY
       +100  location constraint [web-likes-n1]
-      -INFINITY  it failed there as often as it may (migration-threshold)
+      -INFINITY  its fail count there has reached migration-threshold
 # mainstay resource cleanup web
-=> web moves from n2 to n1, away 1.0 s; nothing else is touched
-web runs on n2, not on n1: monitor of web failed on n1 at 03:12:00: "nginx process died"; that was failure 2 there, and 2 are allowed (migration-threshold)
-fix: mend what the agent complains of, then: mainstay resource cleanup web
+=> web moves from n2 to n1 (down for about 1.0 s); nothing else is affected
+web is running on n2, not on n1: monitor of web failed on n1 at 03:12:00: "nginx process died"; its fail count there is 2, and the limit is 2 (migration-threshold)
+fix: fix the error that the agent reported, then run: mainstay resource cleanup web
 then web moves from n2 to n1
 web (ocf:heartbeat:nginx) is started on n2; scores by node:
   n1: -INFINITY
       +100  location constraint [web-likes-n1]
-      -INFINITY  it failed there as often as it may (migration-threshold)
-n1 is fine, and runs nothing; web failed there and stays away: mainstay explain web n1
+      -INFINITY  its fail count there has reached migration-threshold
+n1 is healthy and is running no resources; web failed there and is banned from the node; see mainstay explain web n1
 
 # The stop failed and there is no fencing: it is blocked.
 cluster
@@ -194,42 +194,42 @@ mainstay explain store
 mainstay status
 ----
 ----
-db is stuck on n1: stop of db failed on n1 at 03:12:00: "server does not shut down"; since then the cluster leaves it alone
-fix: mend what the agent complains of, then: mainstay resource cleanup db
+db is blocked on n1: stop of db failed on n1 at 03:12:00: "server does not shut down"; it has been blocked since then
+fix: fix the error that the agent reported, then run: mainstay resource cleanup db
 then fs and db move from n1 to n2
 db (ocf:heartbeat:pgsql) is started on n1, failed, blocked, unmanaged; scores by node:
   n2: 0
 * n1: -INFINITY
-      -INFINITY  it could not be stopped there
-      +INFINITY  it runs there, and the cluster does not manage it
-      -INFINITY  it failed there as often as it may (migration-threshold)
+      -INFINITY  it failed to stop there
+      +INFINITY  it is running there and is unmanaged
+      -INFINITY  its fail count there has reached migration-threshold
       -INFINITY  the node is in standby
   n3: -INFINITY
-      -INFINITY  it runs only with fs
+      -INFINITY  it must be colocated with fs
 # mainstay resource cleanup db
-=> fs moves from n1 to n2, away 2.0 s; db moves from n1 to n2, away 10.0 s; nothing else is touched
-fs is stuck on n1: stop of db failed on n1 at 03:12:00: "server does not shut down"; since then the cluster leaves it alone
-  fs waits for db
-fix: mend what the agent complains of, then: mainstay resource cleanup db
+=> fs moves from n1 to n2 (down for about 2.0 s); db moves from n1 to n2 (down for about 10.0 s); nothing else is affected
+fs is blocked on n1: stop of db failed on n1 at 03:12:00: "server does not shut down"; it has been blocked since then
+  fs is waiting for db
+fix: fix the error that the agent reported, then run: mainstay resource cleanup db
 then fs and db move from n1 to n2
-next: Stop fs ( n1 ) due to the stop of db, which cannot be done (blocked)
+next: Stop fs ( n1 ) due to the stop of db, which cannot run (blocked)
 fs (ocf:heartbeat:Filesystem) is started on n1; scores by node:
-  -INFINITY  it waits for db
-  -INFINITY  it has to stop first where it is, and cannot
+  -INFINITY  it is waiting for db
+  -INFINITY  it must first stop on its current node, but cannot
   n2: 0
   n3: 0
 * n1: -INFINITY
       -INFINITY  the node is in standby
-store is stuck on n1: stop of db failed on n1 at 03:12:00: "server does not shut down"; since then the cluster leaves it alone
-fix: mend what the agent complains of, then: mainstay resource cleanup db
+store is blocked on n1: stop of db failed on n1 at 03:12:00: "server does not shut down"; it has been blocked since then
+fix: fix the error that the agent reported, then run: mainstay resource cleanup db
 then fs and db move from n1 to n2
 store (group) is active on n1; scores by node:
 * n1: 0
   n2: 0
   n3: 0
   fs (ocf:heartbeat:Filesystem) is started on n1
-    -INFINITY  it waits for db
-    -INFINITY  it has to stop first where it is, and cannot
+    -INFINITY  it is waiting for db
+    -INFINITY  it must first stop on its current node, but cannot
     n2: 0
     n3: 0
   * n1: -INFINITY
@@ -237,12 +237,12 @@ store (group) is active on n1; scores by node:
   db (ocf:heartbeat:pgsql) is started on n1, failed, blocked, unmanaged
     n2: 0
   * n1: -INFINITY
-        -INFINITY  it could not be stopped there
-        +INFINITY  it runs there, and the cluster does not manage it
-        -INFINITY  it failed there as often as it may (migration-threshold)
+        -INFINITY  it failed to stop there
+        +INFINITY  it is running there and is unmanaged
+        -INFINITY  its fail count there has reached migration-threshold
         -INFINITY  the node is in standby
     n3: -INFINITY
-        -INFINITY  it runs only with fs
+        -INFINITY  it must be colocated with fs
 Cluster Summary:
   * Stack: unknown
   * Current DC: n1 (version unknown) - partition with quorum
@@ -282,15 +282,15 @@ mainstay explain db
 mainstay status
 ----
 ----
-db is stuck on n1: monitor of db failed on n1 at 03:12:00: "replication is broken"; since then the cluster leaves it alone
-fix: mend what the agent complains of, then: mainstay resource cleanup db
+db is blocked on n1: monitor of db failed on n1 at 03:12:00: "replication is broken"; it has been blocked since then
+fix: fix the error that the agent reported, then run: mainstay resource cleanup db
 db (ocf:heartbeat:pgsql) is started on n1, failed, blocked, unmanaged; scores by node:
 * n1: INFINITY
-      +INFINITY  it runs there, and the cluster does not manage it
+      +INFINITY  it is running there and is unmanaged
   n2: 0
   n3: 0
 # mainstay resource cleanup db
-=> no service is touched
+=> no resources are affected
 Cluster Summary:
   * Stack: unknown
   * Current DC: n1 (version unknown) - partition with quorum
@@ -324,18 +324,18 @@ settle
 ask
 mainstay explain db
 ----
-db does not run: monitor of db failed on n1 at 03:12:00: the agent gives no reason (exit code 1)
-fix: look into the log of n1 for what db died of, and mend that, then: mainstay resource cleanup db
+db is not running: monitor of db failed on n1 at 03:12:00: unspecified error (exit code 1)
+fix: check the log on n1 to find out why db failed, fix the cause, then run: mainstay resource cleanup db
 then db starts on n1
 db (ocf:heartbeat:pgsql) is stopped; scores by node:
   n1: -INFINITY
-      -INFINITY  it failed, and is to stay stopped then (on-fail=stop)
+      -INFINITY  it failed and must stay stopped (on-fail=stop)
   n2: -INFINITY
-      -INFINITY  it failed, and is to stay stopped then (on-fail=stop)
+      -INFINITY  it failed and must stay stopped (on-fail=stop)
   n3: -INFINITY
-      -INFINITY  it failed, and is to stay stopped then (on-fail=stop)
+      -INFINITY  it failed and must stay stopped (on-fail=stop)
 # mainstay resource cleanup db
-=> db starts on n1; nothing else is touched
+=> db starts on n1; nothing else is affected
 
 # The monitor timed out and the service was restarted in place.
 cluster
@@ -352,7 +352,7 @@ timeout db n1
 ask
 mainstay explain db
 ----
-db runs on n1: no other node has a better score; it was restarted there after its monitor failed at 03:12:00: it did not end in time (timeout)
+db is running on n1: no other node has a higher score; it was restarted there after its monitor operation failed at 03:12:00: the operation timed out
 db (ocf:heartbeat:pgsql) is started on n1; scores by node:
 * n1: 0
   n2: 0
@@ -376,25 +376,25 @@ ask
 mainstay explain db
 mainstay explain db n1
 ----
-db runs on n2, although it prefers n1 [db-likes-n1]: start of db failed on n1 at 03:12:00: "disk quota exceeded"; a failed start is final for a node (start-failure-is-fatal)
-fix: mend what the agent complains of, then: mainstay resource cleanup db
+db is running on n2, although it prefers n1 [db-likes-n1]: start of db failed on n1 at 03:12:00: "disk quota exceeded"; a failed start bans it from the node (start-failure-is-fatal)
+fix: fix the error that the agent reported, then run: mainstay resource cleanup db
 then db moves from n2 to n1
 db (ocf:heartbeat:pgsql) is started on n2; scores by node:
 * n2: 100
-      +100  it runs there, and stays if it can (resource-stickiness)
+      +100  it is already running there (resource-stickiness)
   n3: 0
   n1: -INFINITY
       +500  location constraint [db-likes-n1]
-      -INFINITY  it failed there as often as it may (migration-threshold)
+      -INFINITY  its fail count there has reached migration-threshold
 # mainstay resource cleanup db
-=> db moves from n2 to n1, away 8.0 s; nothing else is touched
-db runs on n2, not on n1: start of db failed on n1 at 03:12:00: "disk quota exceeded"; a failed start is final for a node (start-failure-is-fatal)
-fix: mend what the agent complains of, then: mainstay resource cleanup db
+=> db moves from n2 to n1 (down for about 8.0 s); nothing else is affected
+db is running on n2, not on n1: start of db failed on n1 at 03:12:00: "disk quota exceeded"; a failed start bans it from the node (start-failure-is-fatal)
+fix: fix the error that the agent reported, then run: mainstay resource cleanup db
 then db moves from n2 to n1
 db (ocf:heartbeat:pgsql) is started on n2; scores by node:
   n1: -INFINITY
       +500  location constraint [db-likes-n1]
-      -INFINITY  it failed there as often as it may (migration-threshold)
+      -INFINITY  its fail count there has reached migration-threshold
 
 # The probe failed on a node because of a broken installation.
 cluster
@@ -410,12 +410,12 @@ settle -F db_monitor_0@n3=5
 ask
 mainstay explain db n3
 ----
-db runs on n1, not on n3: monitor of db failed on n3 at 03:12:00: a program that it needs is not installed (exit code 5)
-fix: install on n3 what the agent asks for, then: mainstay resource cleanup db
+db is running on n1, not on n3: monitor of db failed on n3 at 03:12:00: required software is not installed (exit code 5)
+fix: install the software that the agent requires on n3, then run: mainstay resource cleanup db
 then db moves from n1 to n3
 db (ocf:heartbeat:pgsql) is started on n1; scores by node:
   n3: -INFINITY
-      -INFINITY  its agent cannot even look there whether it runs
+      -INFINITY  its probe failed there
       +200  location constraint [db-n3]
 # mainstay resource cleanup db
-=> db moves from n1 to n3, away 8.0 s; nothing else is touched
+=> db moves from n1 to n3 (down for about 8.0 s); nothing else is affected

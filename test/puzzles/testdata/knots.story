@@ -18,8 +18,8 @@ mainstay explain g
 mainstay explain ip
 mainstay explain ip n1
 ----
-g runs on n2, although it prefers n1 [g-home]: monitor of app failed on n1 at 03:12:00: "out of memory"; one failure is enough to leave a node (migration-threshold=1)
-fix: mend what the agent complains of, then: mainstay resource cleanup app
+g is running on n2, although it prefers n1 [g-home]: monitor of app failed on n1 at 03:12:00: "out of memory"; a single failure bans it from the node (migration-threshold=1)
+fix: fix the error that the agent reported, then run: mainstay resource cleanup app
 then ip and app move from n2 to n1
 g (group) is active on n2; scores by node:
   n1: 100
@@ -34,23 +34,23 @@ g (group) is active on n2; scores by node:
   app (ocf:heartbeat:Dummy) is started on n2
   * n2: 0
     n1: -INFINITY
-        -INFINITY  it failed there as often as it may (migration-threshold)
+        -INFINITY  its fail count there has reached migration-threshold
     n3: -INFINITY
-        -INFINITY  it runs only with ip
+        -INFINITY  it must be colocated with ip
 # mainstay resource cleanup app
-=> ip moves from n2 to n1, away 0.1 s; app moves from n2 to n1, away 0.2 s; nothing else is touched
-ip runs on n2, although it prefers n1 [g-home]: monitor of app failed on n1 at 03:12:00: "out of memory"; one failure is enough to leave a node (migration-threshold=1)
-  ip goes where app can run, too (group g)
-fix: mend what the agent complains of, then: mainstay resource cleanup app
+=> ip moves from n2 to n1 (down for about 0.1 s); app moves from n2 to n1 (down for about 0.2 s); nothing else is affected
+ip is running on n2, although it prefers n1 [g-home]: monitor of app failed on n1 at 03:12:00: "out of memory"; a single failure bans it from the node (migration-threshold=1)
+  ip prefers a node where app can also run (group g)
+fix: fix the error that the agent reported, then run: mainstay resource cleanup app
 then ip and app move from n2 to n1
 ip (ocf:heartbeat:Dummy) is started on n2; scores by node:
 * n2: 0
   n3: 0
   n1: -INFINITY
       +100  location constraint [g-home]
-ip runs on n2, not on n1: monitor of app failed on n1 at 03:12:00: "out of memory"; one failure is enough to leave a node (migration-threshold=1)
-  ip goes where app can run, too (group g)
-fix: mend what the agent complains of, then: mainstay resource cleanup app
+ip is running on n2, not on n1: monitor of app failed on n1 at 03:12:00: "out of memory"; a single failure bans it from the node (migration-threshold=1)
+  ip prefers a node where app can also run (group g)
+fix: fix the error that the agent reported, then run: mainstay resource cleanup app
 then ip and app move from n2 to n1
 ip (ocf:heartbeat:Dummy) is started on n2; scores by node:
   n1: -INFINITY
@@ -70,9 +70,9 @@ ask
 mainstay explain db
 mainstay explain db n1
 ----
-db runs on n2, although it prefers n1 [db-home]: the configuration forbids report on n1 [report-off-n1]
-  db goes where report can run, too [report-with-db]
-fix: if that is no longer wanted: mainstay crm configure delete report-off-n1
+db is running on n2, although it prefers n1 [db-home]: a location constraint bans report on n1 [report-off-n1]
+  db prefers a node where report can also run [report-with-db]
+fix: if the constraint is no longer needed: mainstay crm configure delete report-off-n1
 then db and report move from n2 to n1
 db (ocf:heartbeat:Dummy) is started on n2; scores by node:
 * n2: 0
@@ -80,10 +80,10 @@ db (ocf:heartbeat:Dummy) is started on n2; scores by node:
   n1: -INFINITY
       +100  location constraint [db-home]
 # mainstay crm configure delete report-off-n1
-=> db moves from n2 to n1, away 0.1 s; report moves from n2 to n1, away 0.1 s; nothing else is touched
-db runs on n2, not on n1: the configuration forbids report on n1 [report-off-n1]
-  db goes where report can run, too [report-with-db]
-fix: if that is no longer wanted: mainstay crm configure delete report-off-n1
+=> db moves from n2 to n1 (down for about 0.1 s); report moves from n2 to n1 (down for about 0.1 s); nothing else is affected
+db is running on n2, not on n1: a location constraint bans report on n1 [report-off-n1]
+  db prefers a node where report can also run [report-with-db]
+fix: if the constraint is no longer needed: mainstay crm configure delete report-off-n1
 then db and report move from n2 to n1
 db (ocf:heartbeat:Dummy) is started on n2; scores by node:
   n1: -INFINITY
@@ -108,26 +108,26 @@ mainstay explain c
 mainstay explain a
 mainstay explain apart
 ----
-c does not run: n3 is in standby
-  c must not run where a runs, which is on n1 [apart]
+c is not running: n3 is in standby
+  c must not run on the same node as a, which is running on n1 [apart]
 fix: mainstay node online n3
 then c starts on n3
 c (ocf:heartbeat:Dummy) is stopped; scores by node:
   n3: 0
       -INFINITY  the node is in standby
   n1: -INFINITY
-      -INFINITY  it must not run with a [apart-0]
+      -INFINITY  it must not run on the same node as a [apart-0]
   n2: -INFINITY
-      -INFINITY  it must not run with b [apart-0]
+      -INFINITY  it must not run on the same node as b [apart-0]
 # mainstay node online n3
-=> c starts on n3; nothing else is touched
-a runs on n1: no other node has a better score
+=> c starts on n3; nothing else is affected
+a is running on n1: no other node has a higher score
 a (ocf:heartbeat:Dummy) is started on n1; scores by node:
 * n1: 0
   n2: 0
   n3: -INFINITY
       -INFINITY  the node is in standby
-apart keeps a, b and c apart; without it c starts on n1
+apart keeps a, b and c on different nodes; without it, c starts on n1
 
 # A service with a higher priority took the room.
 cluster
@@ -148,20 +148,20 @@ ask
 mainstay explain b
 mainstay explain a
 ----
-b does not run: b needs 6 memory: n1 has 2 of 8 left beside c, n2 has 2 of 8 left beside a
-fix: stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization n1 set memory 12
+b is not running: b needs 6 memory: n1 has 2 of 8 free after placing c, n2 has 2 of 8 free after placing a
+fix: stop a less important resource, or give this one a higher priority; if the node actually has more capacity: mainstay crm node utilization n1 set memory 12
 then b starts on n1
 b (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: 0
-      -INFINITY  the node has not enough left of what it needs (utilization)
+      -INFINITY  the node does not have enough free capacity (utilization)
   n2: 0
-      -INFINITY  the node has not enough left of what it needs (utilization)
+      -INFINITY  the node does not have enough free capacity (utilization)
 # mainstay crm node utilization n1 set memory 12
-=> b starts on n1; nothing else is touched
-a runs on n2, the only node that can take it (on n1: the node has not enough left of what it needs (utilization))
+=> b starts on n1; nothing else is affected
+a is running on n2, the only eligible node (on n1: the node does not have enough free capacity (utilization))
 a (ocf:heartbeat:Dummy) is started on n2; scores by node:
   n1: 0
-      -INFINITY  the node has not enough left of what it needs (utilization)
+      -INFINITY  the node does not have enough free capacity (utilization)
 * n2: 0
 
 # Each member of a group fits, the group does not.
@@ -179,18 +179,18 @@ ask
 mainstay explain b
 mainstay explain g
 ----
-b does not run: b needs 3 cpu: n1 has 1 of 4 left beside a
-fix: stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization n1 set cpu 6
+b is not running: b needs 3 cpu: n1 has 1 of 4 free after placing a
+fix: stop a less important resource, or give this one a higher priority; if the node actually has more capacity: mainstay crm node utilization n1 set cpu 6
 then b starts on n1
 b (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: 0
-      -INFINITY  the node has not enough left of what it needs (utilization)
+      -INFINITY  the node does not have enough free capacity (utilization)
   n2: -INFINITY
-      -INFINITY  it runs only with a
+      -INFINITY  it must be colocated with a
 # mainstay crm node utilization n1 set cpu 6
-=> b starts on n1; nothing else is touched
-g runs on n1 without b: b needs 3 cpu: n1 has 1 of 4 left beside a
-fix: stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization n1 set cpu 6
+=> b starts on n1; nothing else is affected
+g is running on n1 without b: b needs 3 cpu: n1 has 1 of 4 free after placing a
+fix: stop a less important resource, or give this one a higher priority; if the node actually has more capacity: mainstay crm node utilization n1 set cpu 6
 then b starts on n1
 g (group) is active on n1; scores by node:
 * n1: 0
@@ -200,9 +200,9 @@ g (group) is active on n1; scores by node:
     n2: 0
   b (ocf:heartbeat:Dummy) is stopped
     n1: 0
-        -INFINITY  the node has not enough left of what it needs (utilization)
+        -INFINITY  the node does not have enough free capacity (utilization)
     n2: -INFINITY
-        -INFINITY  it runs only with a
+        -INFINITY  it must be colocated with a
 
 # Two orders wait for each other.
 cluster
@@ -221,8 +221,8 @@ configure order d-c Mandatory: d c
 ask
 mainstay explain c
 ----
-c cannot start: orders c-d, d-c wait for each other: d before c before d
-fix: remove the order that is wrong; if it is this one: mainstay crm configure delete c-d
+c cannot start: order constraints c-d, d-c form a cycle: d before c before d
+fix: remove the incorrect order constraint, for example: mainstay crm configure delete c-d
 then c starts on n3
 next: Start c ( n3 )
 c (ocf:heartbeat:Dummy) is stopped; scores by node:
@@ -230,7 +230,7 @@ c (ocf:heartbeat:Dummy) is stopped; scores by node:
   n2: 0
   n3: 0
 # mainstay crm configure delete c-d
-=> c starts on n3; d starts on n1; nothing else is touched
+=> c starts on n3; d starts on n1; nothing else is affected
 
 # A ban is written with a pattern, and a tag.
 cluster
@@ -253,8 +253,8 @@ mainstay explain web1
 mainstay explain job
 mainstay explain no-web
 ----
-web1 does not run: n3 is in standby
-  the configuration forbids web1 on nodes where the name is not n3 [no-web]
+web1 is not running: n3 is in standby
+  a location constraint bans web1 on nodes where the node name is not n3 [no-web]
 fix: mainstay node online n3
 then web1 and web2 start on n3
 web1 (ocf:heartbeat:Dummy) is stopped; scores by node:
@@ -265,9 +265,9 @@ web1 (ocf:heartbeat:Dummy) is stopped; scores by node:
   n2: -INFINITY
       -INFINITY  location constraint [no-web]
 # mainstay node online n3
-=> web1 starts on n3; web2 starts on n3; nothing else is touched
-job does not run: the configuration forbids job on nodes where the name is set [no-batch]
-fix: if that is no longer wanted: mainstay crm configure delete no-batch
+=> web1 starts on n3; web2 starts on n3; nothing else is affected
+job is not running: a location constraint bans job on nodes where the node name is set [no-batch]
+fix: if the constraint is no longer needed: mainstay crm configure delete no-batch
 then job starts on n1
 job (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -INFINITY
@@ -278,8 +278,8 @@ job (ocf:heartbeat:Dummy) is stopped; scores by node:
       -INFINITY  location constraint [no-batch]
       -INFINITY  the node is in standby
 # mainstay crm configure delete no-batch
-=> job starts on n1; nothing else is touched
-no-web gives resources named like ^web the score -INFINITY where the name is not n3; without it web1 starts on n1; web2 starts on n2
+=> job starts on n1; nothing else is affected
+no-web gives resources matching ^web the score -INFINITY where the node name is not n3; without it, web1 starts on n1; web2 starts on n2
 
 # The template says that it is to be stopped.
 cluster
@@ -291,18 +291,18 @@ primitive a @base
 ask
 mainstay explain a
 ----
-a does not run: a is told to be stopped (target-role=Stopped in template base)
+a is not running: a is disabled (target-role=Stopped in template base)
 fix: mainstay resource start a
 then a starts on n1
 a (ocf:heartbeat:Dummy) is stopped, disabled; scores by node:
   n1: -INFINITY
-      -INFINITY  it is to be stopped (target-role)
+      -INFINITY  it is disabled (target-role)
   n2: -INFINITY
-      -INFINITY  it is to be stopped (target-role)
+      -INFINITY  it is disabled (target-role)
   n3: -INFINITY
-      -INFINITY  it is to be stopped (target-role)
+      -INFINITY  it is disabled (target-role)
 # mainstay resource start a
-=> a starts on n1; nothing else is touched
+=> a starts on n1; nothing else is affected
 
 # Two constraints contradict each other.
 cluster
@@ -317,26 +317,26 @@ colocation b-with-a inf: b a
 ask
 mainstay explain b
 ----
-b does not run: the configuration forbids b on nodes where the name is not n2 [b-only-n2]; the configuration forbids a on nodes where the name is not n1 [a-only-n1]
-why it does not run; any one of these fixes is enough:
-  the configuration forbids b on nodes where the name is not n2 [b-only-n2]
-    fix: if that is no longer wanted: mainstay crm configure delete b-only-n2
+b is not running: a location constraint bans b on nodes where the node name is not n2 [b-only-n2]; a location constraint bans a on nodes where the node name is not n1 [a-only-n1]
+why it is not running; any one of these fixes is enough:
+  a location constraint bans b on nodes where the node name is not n2 [b-only-n2]
+    fix: if the constraint is no longer needed: mainstay crm configure delete b-only-n2
     then b starts on n1
-  b runs only with a [b-with-a], and
-  the configuration forbids a on nodes where the name is not n1 [a-only-n1]
-    fix: if that is no longer wanted: mainstay crm configure delete a-only-n1
+  b must be colocated with a [b-with-a], and
+  a location constraint bans a on nodes where the node name is not n1 [a-only-n1]
+    fix: if the constraint is no longer needed: mainstay crm configure delete a-only-n1
     then a moves from n1 to n2; b starts on n2
 b (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  location constraint [b-only-n2]
   n2: -INFINITY
-      -INFINITY  it runs only with a [b-with-a]
+      -INFINITY  it must be colocated with a [b-with-a]
   n3: -INFINITY
       -INFINITY  location constraint [b-only-n2]
 # mainstay crm configure delete b-only-n2
-=> b starts on n1; nothing else is touched
+=> b starts on n1; nothing else is affected
 # mainstay crm configure delete a-only-n1
-=> a moves from n1 to n2, away 0.1 s; b starts on n2; nothing else is touched
+=> a moves from n1 to n2 (down for about 0.1 s); b starts on n2; nothing else is affected
 
 # The attribute that a rule asks for has a typing error.
 cluster
@@ -350,8 +350,8 @@ location fast a rule -inf: not_defined storage or storage ne ssd2
 ask
 mainstay explain a
 ----
-a does not run: the configuration forbids a on nodes where storage is not set or storage is not ssd2 [fast]: n1 has storage=SSD, n2 has no storage
-fix: mend what sets storage
+a is not running: a location constraint bans a on nodes where storage is not set or storage is not ssd2 [fast]: n1 has storage=SSD, n2 has no storage
+fix: fix the condition that sets storage
 then a starts on n1
 a (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -INFINITY
@@ -377,8 +377,8 @@ ask
 mainstay explain dbs
 mainstay explain dbs n2
 ----
-no instance of dbs is promoted: the agent of db does not allow its promotion: it has set master-db to -INFINITY on n1, -INFINITY on n2 and -1 on n3
-fix: look at the agent's messages there: it gives a promotion score once its data are good
+no instance of dbs is promoted: the agent of db does not allow promotion: it has set master-db to -INFINITY on n1, -INFINITY on n2 and -1 on n3
+fix: check the agent's log messages on that node; the agent sets a promotion score once its data is up to date
 then db is promoted on n1
 dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
@@ -387,8 +387,8 @@ dbs (clone) is active on n1, active on n2, active on n3; scores by node:
   db (ocf:pacemaker:Stateful) is unpromoted on n1
   db (ocf:pacemaker:Stateful) is unpromoted on n2
   db (ocf:pacemaker:Stateful) is unpromoted on n3
-dbs runs on n2, but is not promoted there: the agent of db does not allow its promotion: it has set master-db to -INFINITY on n2
-fix: look at the agent's messages there: it gives a promotion score once its data are good
+dbs is running on n2 but is not promoted there: the agent of db does not allow promotion: it has set master-db to -INFINITY on n2
+fix: check the agent's log messages on that node; the agent sets a promotion score once its data is up to date
 then db is promoted on n2
 dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n2: 0
@@ -415,25 +415,25 @@ ask
 mainstay explain dbs
 mainstay explain dbs n1
 ----
-dbs runs on n2 and n3, promoted on n2, not on n1: promote of db failed on n1 at 03:12:00: "replication lag too large"; one failure is enough to leave a node (migration-threshold=1)
-fix: mend what the agent complains of, then: mainstay resource cleanup db
+dbs is running on n2 and n3, promoted on n2, not on n1: promote of db failed on n1 at 03:12:00: "replication lag too large"; a single failure bans it from the node (migration-threshold=1)
+fix: fix the error that the agent reported, then run: mainstay resource cleanup db
 then db is demoted on n2; db is promoted on n1
 dbs (clone) is active on n2, active on n3; scores by node:
 * n2: 0
 * n3: 0
   n1: -INFINITY
-      -INFINITY  it failed there as often as it may (migration-threshold)
+      -INFINITY  its fail count there has reached migration-threshold
   db (ocf:pacemaker:Stateful) is promoted on n2
   db (ocf:pacemaker:Stateful) is unpromoted on n3
   db (ocf:pacemaker:Stateful) is stopped
 # mainstay resource cleanup db
-=> db:0 is demoted on n2; db:2 is promoted on n1; nothing else is touched
-dbs runs on n2 and n3, not on n1: promote of db failed on n1 at 03:12:00: "replication lag too large"; one failure is enough to leave a node (migration-threshold=1)
-fix: mend what the agent complains of, then: mainstay resource cleanup db
+=> db:0 is demoted on n2; db:2 is promoted on n1; nothing else is affected
+dbs is running on n2 and n3, not on n1: promote of db failed on n1 at 03:12:00: "replication lag too large"; a single failure bans it from the node (migration-threshold=1)
+fix: fix the error that the agent reported, then run: mainstay resource cleanup db
 then db is demoted on n2; db is promoted on n1
 dbs (clone) is active on n2, active on n3; scores by node:
   n1: -INFINITY
-      -INFINITY  it failed there as often as it may (migration-threshold)
+      -INFINITY  its fail count there has reached migration-threshold
   db (ocf:pacemaker:Stateful) is promoted on n2
   db (ocf:pacemaker:Stateful) is unpromoted on n3
   db (ocf:pacemaker:Stateful) is stopped
@@ -458,9 +458,9 @@ ask
 mainstay explain dbs n1
 mainstay explain dbs
 ----
-dbs runs on n1, but is not promoted there: the configuration forbids vip on n1 [vip-off-n1]
-  dbs goes where vip can run, too [vip-with-db]
-fix: if that is no longer wanted: mainstay crm configure delete vip-off-n1
+dbs is running on n1 but is not promoted there: a location constraint bans vip on n1 [vip-off-n1]
+  dbs prefers a node where vip can also run [vip-with-db]
+fix: if the constraint is no longer needed: mainstay crm configure delete vip-off-n1
 then db is promoted on n1; db is demoted on n2; vip moves from n2 to n1
 dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
@@ -468,10 +468,10 @@ dbs (clone) is active on n1, active on n2, active on n3; scores by node:
   db (ocf:pacemaker:Stateful) is promoted on n2
   db (ocf:pacemaker:Stateful) is unpromoted on n3
 # mainstay crm configure delete vip-off-n1
-=> db:0 is promoted on n1; db:1 is demoted on n2; vip moves from n2 to n1, away 0.1 s; nothing else is touched
-dbs runs on n1, n2 and n3, promoted on n2, although its agent prefers n1: the configuration forbids vip on n1 [vip-off-n1]
-  dbs goes where vip can run, too [vip-with-db]
-fix: if that is no longer wanted: mainstay crm configure delete vip-off-n1
+=> db:0 is promoted on n1; db:1 is demoted on n2; vip moves from n2 to n1 (down for about 0.1 s); nothing else is affected
+dbs is running on n1, n2 and n3, promoted on n2, although its agent prefers n1: a location constraint bans vip on n1 [vip-off-n1]
+  dbs prefers a node where vip can also run [vip-with-db]
+fix: if the constraint is no longer needed: mainstay crm configure delete vip-off-n1
 then db is promoted on n1; db is demoted on n2; vip moves from n2 to n1
 dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
@@ -502,25 +502,25 @@ settle
 ask
 mainstay explain fs
 ----
-fs does not run: n1 is in standby; DRBD forbids the promoted role of drbd on n2 and n3, which missed writes while the nodes were apart [drbd-fence-by-handler-r0-ms]
-why it does not run; any one of these fixes is enough:
+fs is not running: n1 is in standby; DRBD bans the promoted role of drbd on n2 and n3, which missed writes while replication was interrupted [drbd-fence-by-handler-r0-ms]
+why it is not running; any one of these fixes is enough:
   n1 is in standby
     fix: mainstay node online n1
     then drbd is promoted on n1; fs starts on n1
-  fs runs only with ms in role Promoted [fs-on-drbd], and
-  DRBD forbids the promoted role of drbd on n2 and n3, which missed writes while the nodes were apart [drbd-fence-by-handler-r0-ms]
-    fix: bring the node with the newest data back and let DRBD connect; its handler lifts the ban after the resynchronization
+  fs must be colocated with ms in role Promoted [fs-on-drbd], and
+  DRBD bans the promoted role of drbd on n2 and n3, which missed writes while replication was interrupted [drbd-fence-by-handler-r0-ms]
+    fix: bring the node with the newest data back online and let DRBD reconnect; the DRBD handler removes the ban after resynchronization
     then drbd is promoted on n2; fs starts on n2
 fs (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -INFINITY
-      -INFINITY  it runs only with ms [fs-on-drbd]
+      -INFINITY  it must be colocated with ms [fs-on-drbd]
       -INFINITY  the node is in standby
   n2: -INFINITY
-      -INFINITY  it runs only with ms [fs-on-drbd]
+      -INFINITY  it must be colocated with ms [fs-on-drbd]
   n3: -INFINITY
-      -INFINITY  it runs only with ms [fs-on-drbd]
+      -INFINITY  it must be colocated with ms [fs-on-drbd]
 # mainstay node online n1
-=> drbd:2 is promoted on n1; fs starts on n1; nothing else is touched
+=> drbd:2 is promoted on n1; fs starts on n1; nothing else is affected
 
 # It was told to stop and still runs: the cluster is in maintenance.
 cluster
@@ -537,19 +537,19 @@ settle
 ask
 mainstay explain a
 ----
-a still runs on n1, although it is told to be stopped: the whole cluster is in maintenance: it neither starts nor stops anything (maintenance-mode=true)
+a is still running on n1, although its target-role is Stopped: the cluster is in maintenance mode and does not start or stop resources (maintenance-mode=true)
 fix: mainstay crm configure property maintenance-mode=false
 then a stops on n1
 a (ocf:heartbeat:Dummy) is started on n1, unmanaged, disabled; scores by node:
 * n1: -INFINITY
-      +INFINITY  it runs there, and the cluster does not manage it
-      -INFINITY  it is to be stopped (target-role)
+      +INFINITY  it is running there and is unmanaged
+      -INFINITY  it is disabled (target-role)
   n2: -INFINITY
-      -INFINITY  it is to be stopped (target-role)
+      -INFINITY  it is disabled (target-role)
   n3: -INFINITY
-      -INFINITY  it is to be stopped (target-role)
+      -INFINITY  it is disabled (target-role)
 # mainstay crm configure property maintenance-mode=false
-=> a stops on n1; nothing else is touched
+=> a stops on n1; nothing else is affected
 
 # It was told to stop and still runs: what comes after it could not be stopped.
 cluster
@@ -568,21 +568,21 @@ said b n1 device is busy
 ask
 mainstay explain a
 ----
-a is stuck on n1: stop of b failed on n1 at 03:12:00: "device is busy"; since then the cluster leaves it alone
-  a waits for b
-fix: mend what the agent complains of, then: mainstay resource cleanup b
+a is blocked on n1: stop of b failed on n1 at 03:12:00: "device is busy"; it has been blocked since then
+  a is waiting for b
+fix: fix the error that the agent reported, then run: mainstay resource cleanup b
 then a and b stop on n1
 next: Stop a ( n1 ) (blocked)
 a (ocf:heartbeat:Dummy) is started on n1, disabled; scores by node:
-  -INFINITY  it waits for b
+  -INFINITY  it is waiting for b
 * n1: -INFINITY
-      -INFINITY  it is to be stopped (target-role)
+      -INFINITY  it is disabled (target-role)
   n2: -INFINITY
-      -INFINITY  it is to be stopped (target-role)
+      -INFINITY  it is disabled (target-role)
   n3: -INFINITY
-      -INFINITY  it is to be stopped (target-role)
+      -INFINITY  it is disabled (target-role)
 # mainstay resource cleanup b
-=> a stops on n1; b stops on n1; nothing else is touched
+=> a stops on n1; b stops on n1; nothing else is affected
 
 # A node vanished with nothing on it, and a new service does not start.
 cluster
@@ -598,16 +598,16 @@ configure primitive b ocf:heartbeat:Dummy op monitor interval=10s
 ask
 mainstay explain b
 ----
-b is about to start on n1; that waits until n3 is cut off: it vanished: no link to it answered any more; no fence device can cut n3 off
-fix: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
+b is about to start on n1; this must wait until n3 is fenced: it stopped responding on all links; no fence device can fence n3
+fix: bring n3 back online, or verify that it is powered off and run: mainstay fence confirm n3
 next: Start b ( n1 )
 b (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: 0
   n2: 0
   n3: 0
-      -INFINITY  the node is to be cut off first
+      -INFINITY  the node is unclean and must be fenced first
 # mainstay fence confirm n3
-=> b starts on n1; nothing else is touched
+=> b starts on n1; nothing else is affected
 
 # What depends on a service of a lost node waits, too.
 cluster
@@ -626,19 +626,19 @@ lose n3
 ask
 mainstay explain app
 ----
-app runs on n1; it is about to be restarted: db, which it depends on, starts anew; that waits until n3 is cut off: it vanished: no link to it answered any more; no fence device can cut n3 off
-fix: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
+app is running on n1; it is about to be restarted: it depends on db, which is starting or restarting; this must wait until n3 is fenced: it stopped responding on all links; no fence device can fence n3
+fix: bring n3 back online, or verify that it is powered off and run: mainstay fence confirm n3
 then db starts on n2
 next: Restart app ( n1 ) due to the start of db
 app (ocf:heartbeat:Dummy) is started on n1; scores by node:
-  db, which it depends on, starts anew
+  it depends on db, which is starting or restarting
 * n1: 10
       +10  location constraint [app-home]
   n2: 0
   n3: 0
-      -INFINITY  the node is to be cut off first
+      -INFINITY  the node is unclean and must be fenced first
 # mainstay fence confirm n3
-=> db starts on n2; app restarts on n1, away 0.1 s; nothing else is touched
+=> db starts on n2; app restarts on n1 (down for about 0.1 s); nothing else is affected
 
 # A negative preference with a finite score keeps it off the last node.
 cluster
@@ -657,9 +657,9 @@ ask
 mainstay explain a
 mainstay explain a n3
 ----
-a does not run: n1 is in standby; n2 is in standby
-why it does not run; any one of these fixes is enough:
-  a node with a negative score is not used, and the configuration gives a the score -50 on n3 [rather-not], and
+a is not running: n1 is in standby; n2 is in standby
+why it is not running; any one of these fixes is enough:
+  a location constraint excludes a with the negative score -50 on n3 [rather-not], and
   n1 is in standby
     fix: mainstay node online n1
     then a starts on n1
@@ -674,12 +674,12 @@ a (ocf:heartbeat:Dummy) is stopped; scores by node:
   n3: -50
       -50  location constraint [rather-not]
 # mainstay node online n1
-=> a starts on n1; nothing else is touched
+=> a starts on n1; nothing else is affected
 # mainstay node online n2
-=> a starts on n2; nothing else is touched
-a runs neither on n3 nor elsewhere: n1 is in standby; n2 is in standby
-why it does not run; any one of these fixes is enough:
-  a node with a negative score is not used, and the configuration gives a the score -50 on n3 [rather-not], and
+=> a starts on n2; nothing else is affected
+a is not running on n3 or on any other node: n1 is in standby; n2 is in standby
+why it is not running; any one of these fixes is enough:
+  a location constraint excludes a with the negative score -50 on n3 [rather-not], and
   n1 is in standby
     fix: mainstay node online n1
     then a starts on n1
@@ -710,18 +710,18 @@ said dlm n2 no such module
 ask
 mainstay explain vm
 ----
-vm runs on n1, although it prefers n2 [vm-home]: start of dlm failed on n2 at 03:12:00: "no such module"; a failed start is final for a node (start-failure-is-fatal)
-  vm runs only with dlms [vm-with-dlm]
-fix: mend what the agent complains of, then: mainstay resource cleanup dlm
+vm is running on n1, although it prefers n2 [vm-home]: start of dlm failed on n2 at 03:12:00: "no such module"; a failed start bans it from the node (start-failure-is-fatal)
+  vm must be colocated with dlms [vm-with-dlm]
+fix: fix the error that the agent reported, then run: mainstay resource cleanup dlm
 then dlm starts on n2; vm moves from n1 to n2
 vm (ocf:heartbeat:Dummy) is started on n1; scores by node:
 * n1: 0
   n3: 0
   n2: -INFINITY
       +100  location constraint [vm-home]
-      -INFINITY  it runs only with dlms [vm-with-dlm]
+      -INFINITY  it must be colocated with dlms [vm-with-dlm]
 # mainstay resource cleanup dlm
-=> dlm:2 starts on n2; vm moves from n1 to n2, away 0.1 s; nothing else is touched
+=> dlm:2 starts on n2; vm moves from n1 to n2 (down for about 0.1 s); nothing else is affected
 
 # It runs, but nobody watches it.
 cluster
@@ -740,22 +740,22 @@ ask
 mainstay explain b
 mainstay explain c
 ----
-b runs on n2: no other node has a better score
-note: b has no monitor operation that is enabled, so the cluster does not notice when it dies
+b is running on n2: no other node has a higher score
+note: b has no enabled monitor operation, so the cluster cannot detect when it fails
   remedy: add "op monitor interval=10s": mainstay crm configure edit b
 b (ocf:heartbeat:Dummy) is started on n2; scores by node:
   n1: 0
 * n2: 0
   n3: 0
-c runs on n3, and would be neither moved nor recovered: c is not managed: the cluster neither starts nor stops it (is-managed=false)
+c is running on n3, but the cluster will not move or recover it: c is unmanaged, so the cluster does not start or stop it (is-managed=false)
 fix: mainstay resource manage c
 c (ocf:heartbeat:Dummy) is started on n3, unmanaged; scores by node:
 * n3: INFINITY
-      +INFINITY  it runs there, and the cluster does not manage it
+      +INFINITY  it is running there and is unmanaged
   n1: 0
   n2: 0
 # mainstay resource manage c
-=> no service is touched
+=> no resources are affected
 
 # By default nothing is managed.
 cluster
@@ -769,18 +769,18 @@ group g a b
 ask
 mainstay explain b
 ----
-b does not run: g is not managed: the cluster neither starts nor stops it (is-managed=false in rsc_defaults)
+b is not running: g is unmanaged, so the cluster does not start or stop it (is-managed=false in rsc_defaults)
 fix: mainstay resource manage g
 then a and b start on n1
 b (ocf:heartbeat:Dummy) is stopped, unmanaged; scores by node:
   n1: -INFINITY
-      -INFINITY  it runs only with a
+      -INFINITY  it must be colocated with a
   n2: -INFINITY
-      -INFINITY  it runs only with a
+      -INFINITY  it must be colocated with a
   n3: -INFINITY
-      -INFINITY  it runs only with a
+      -INFINITY  it must be colocated with a
 # mainstay resource manage g
-=> a starts on n1; b starts on n1; nothing else is touched
+=> a starts on n1; b starts on n1; nothing else is affected
 
 # A rule stops it at night.
 cluster
@@ -791,18 +791,18 @@ primitive a ocf:heartbeat:Dummy meta 2: rule date spec hours=0-5 target-role=Sto
 ask
 mainstay explain a
 ----
-a does not run: a is told to be stopped (target-role=Stopped while it is hours 0-5)
-fix: wait until that is over; or, if the rule is no longer wanted: mainstay resource start a
+a is not running: a is disabled (target-role=Stopped while the date matches hours 0-5)
+fix: wait until the rule no longer applies or, if the rule is no longer needed: mainstay resource start a
 then a starts on n1
 a (ocf:heartbeat:Dummy) is stopped, disabled; scores by node:
   n1: -INFINITY
-      -INFINITY  it is to be stopped (target-role)
+      -INFINITY  it is disabled (target-role)
   n2: -INFINITY
-      -INFINITY  it is to be stopped (target-role)
+      -INFINITY  it is disabled (target-role)
   n3: -INFINITY
-      -INFINITY  it is to be stopped (target-role)
+      -INFINITY  it is disabled (target-role)
 # mainstay resource start a
-=> a starts on n1; nothing else is touched
+=> a starts on n1; nothing else is affected
 
 # A clone has more instances than nodes.
 cluster
@@ -815,8 +815,8 @@ ask
 mainstay explain as
 mainstay explain a:3
 ----
-as runs on n1, n2 and n3 without a:3: as may have 1 instances on a node (clone-node-max), and has them on n1, n2 and n3
-fix: if it should have more: mainstay crm resource meta as set clone-node-max 2
+as is running on n1, n2 and n3 without a:3: as is limited to 1 instance(s) per node (clone-node-max), already placed on n1, n2 and n3
+fix: to allow more instances: mainstay crm resource meta as set clone-node-max 2
 then a starts on n1
 as (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
@@ -824,17 +824,17 @@ as (clone) is active on n1, active on n2, active on n3; scores by node:
 * n3: 0
   a:0 (ocf:heartbeat:Dummy) is started on n1
   * n1: 1
-        +1  it runs there, and stays if it can (resource-stickiness)
+        +1  it is already running there (resource-stickiness)
     n2: 0
     n3: 0
   a:1 (ocf:heartbeat:Dummy) is started on n2
   * n2: 1
-        +1  it runs there, and stays if it can (resource-stickiness)
+        +1  it is already running there (resource-stickiness)
     n3: 0
     n1: -INFINITY
   a:2 (ocf:heartbeat:Dummy) is started on n3
   * n3: 1
-        +1  it runs there, and stays if it can (resource-stickiness)
+        +1  it is already running there (resource-stickiness)
     n1: -INFINITY
     n2: -INFINITY
   a:3 (ocf:heartbeat:Dummy) is stopped
@@ -842,9 +842,9 @@ as (clone) is active on n1, active on n2, active on n3; scores by node:
     n2: -INFINITY
     n3: -INFINITY
 # mainstay crm resource meta as set clone-node-max 2
-=> a:3 starts on n1; nothing else is touched
-a:3 does not run: as may have 1 instances on a node (clone-node-max), and has them on n1, n2 and n3
-fix: if it should have more: mainstay crm resource meta as set clone-node-max 2
+=> a:3 starts on n1; nothing else is affected
+a:3 is not running: as is limited to 1 instance(s) per node (clone-node-max), already placed on n1, n2 and n3
+fix: to allow more instances: mainstay crm resource meta as set clone-node-max 2
 then a starts on n1
 a:3 (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -INFINITY
@@ -870,19 +870,19 @@ settle
 ask
 mainstay explain api2
 ----
-api2 does not run: n3 is in standby
+api2 is not running: n3 is in standby
   api2 starts after gals [api2-after]
-  gals counts as started with 3 instances (clone-min), and has 2
+  gals needs 3 running instances to count as started (clone-min), but has 2
 fix: mainstay node online n3
 then gal starts on n3; api starts on n1; api2 starts on n2
-next: Start api2 ( n2 ) due to order api2-after, which needs more to be running (blocked)
+next: Start api2 ( n2 ) due to order constraint api2-after, which requires more resources to be running (blocked)
 api2 (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: 0
   n2: 0
   n3: 0
       -INFINITY  the node is in standby
 # mainstay node online n3
-=> gal:2 starts on n3; api starts on n1; api2 starts on n2; nothing else is touched
+=> gal:2 starts on n3; api starts on n1; api2 starts on n2; nothing else is affected
 
 # It would rather not be with another, and therefore left its home.
 cluster
@@ -897,12 +897,12 @@ colocation spread -200: b a
 ask
 mainstay explain b
 ----
-b runs on n2, although it prefers n1 [b-home]: b avoids a with score -200, and that runs on n1 [spread]; b-home 50 for n1 does not outweigh what speaks against that node
-why it does not run on n1; any one of these fixes is enough:
-  b avoids a with score -200, and that runs on n1 [spread]
+b is running on n2, although it prefers n1 [b-home]: b avoids a (score -200), which is running on n1 [spread]; b-home 50 for n1 does not outweigh the negative scores on that node
+why it is not running on n1; any one of these fixes is enough:
+  b avoids a (score -200), which is running on n1 [spread]
     fix: mainstay resource move a
     then a moves from n1 to n2; b moves from n2 to n1
-  b-home 50 for n1 does not outweigh what speaks against that node
+  b-home 50 for n1 does not outweigh the negative scores on that node
     fix: mainstay resource move b n1
     then a moves from n1 to n2; b moves from n2 to n1
 b (ocf:heartbeat:Dummy) is started on n2; scores by node:
@@ -910,11 +910,11 @@ b (ocf:heartbeat:Dummy) is started on n2; scores by node:
   n3: 0
   n1: -150
       +50  location constraint [b-home]
-      -200  where a is counts [spread]
+      -200  colocation with a [spread]
 # mainstay resource move a
-=> a moves from n1 to n2, away 0.1 s; b moves from n2 to n1, away 0.1 s; nothing else is touched
+=> a moves from n1 to n2 (down for about 0.1 s); b moves from n2 to n1 (down for about 0.1 s); nothing else is affected
 # mainstay resource move b n1
-=> a moves from n1 to n2, away 0.1 s; b moves from n2 to n1, away 0.1 s; nothing else is touched
+=> a moves from n1 to n2 (down for about 0.1 s); b moves from n2 to n1 (down for about 0.1 s); nothing else is affected
 
 # The only fence device is disabled, and the stop failed.
 cluster
@@ -932,27 +932,27 @@ ask
 mainstay explain a
 mainstay explain n2
 ----
-a waits until n2, where it ran, is cut off: a failed there, and could not be ended otherwise (its stop at 03:12:00: "cannot unmount"); power, the fence device for n2, is told to be stopped (target-role=Stopped)
+a cannot be recovered until n2, where it was running, is fenced: a failed there, and recovering it requires fencing (stop operation at 03:12:00: "cannot unmount"); power, the fence device for n2, is disabled (target-role=Stopped)
 fix: mainstay resource start power
-then n2 is cut off
+then n2 is fenced
 next: Recover a ( n2 -> n1 )
 a (ocf:heartbeat:Dummy) is started on n2, failed; scores by node:
   n1: 0
   n3: 0
 * n2: -INFINITY
-      -INFINITY  it could not be stopped there
+      -INFINITY  it failed to stop there
       +1  location constraint [h]
-      -INFINITY  it failed there as often as it may (migration-threshold)
-      -INFINITY  the node is to be cut off first
+      -INFINITY  its fail count there has reached migration-threshold
+      -INFINITY  the node is unclean and must be fenced first
 # mainstay resource start power
-=> n2 is cut off; power starts on n1; a is recovered from n2 to n3; nothing else is touched
-n2 has to be cut off: a failed there, and could not be ended otherwise (its stop at 03:12:00: "cannot unmount"); power, the fence device for n2, is told to be stopped (target-role=Stopped)
+=> n2 is fenced; power starts on n1; a is recovered from n2 to n3; nothing else is affected
+n2 must be fenced: a failed there, and recovering it requires fencing (stop operation at 03:12:00: "cannot unmount"); power, the fence device for n2, is disabled (target-role=Stopped)
 fix: mainstay resource start power
-then n2 is cut off
+then n2 is fenced
 next: Fence n2 ( reboot ) due to a failed there
 next: Recover a ( n2 -> n1 )
-note: this is to keep it from happening again
-  remedy: mend what made a fail
+note: to prevent this from happening again
+  remedy: fix the cause of the failure of a
 
 # It runs on its second choice because an operator moved its partner.
 cluster
@@ -971,19 +971,19 @@ settle
 ask
 mainstay explain b
 ----
-b runs on n2, although it prefers n1 [b-home]: an operator's "resource move" still holds a on n2 [cli-prefer-a]
-  b runs only with a [b-with-a]
+b is running on n2, although it prefers n1 [b-home]: a constraint left by "resource move" keeps a on n2 [cli-prefer-a]
+  b must be colocated with a [b-with-a]
 fix: mainstay resource clear a
 then a and b move from n2 to n1
 b (ocf:heartbeat:Dummy) is started on n2; scores by node:
 * n2: 0
   n1: -INFINITY
       +100  location constraint [b-home]
-      -INFINITY  it runs only with a [b-with-a]
+      -INFINITY  it must be colocated with a [b-with-a]
   n3: -INFINITY
-      -INFINITY  it runs only with a [b-with-a]
+      -INFINITY  it must be colocated with a [b-with-a]
 # mainstay resource clear a
-=> a moves from n2 to n1, away 0.1 s; b moves from n2 to n1, away 0.1 s; nothing else is touched
+=> a moves from n2 to n1 (down for about 0.1 s); b moves from n2 to n1 (down for about 0.1 s); nothing else is affected
 
 # A ban of the group keeps its last member away.
 cluster
@@ -1003,20 +1003,20 @@ ask
 mainstay explain b
 mainstay explain b n1
 ----
-b runs on n2, although it prefers n1 [home]: an operator's "resource ban" or "move" still keeps g off n1 [cli-ban-g-on-n1]
+b is running on n2, although it prefers n1 [home]: a constraint left by "resource ban" or "resource move" keeps g off n1 [cli-ban-g-on-n1]
 fix: mainstay resource clear g
 then a and b move from n2 to n1
 b (ocf:heartbeat:Dummy) is started on n2; scores by node:
 * n2: 0
   n1: -INFINITY
-      -INFINITY  it runs only with a
+      -INFINITY  it must be colocated with a
   n3: -INFINITY
-      -INFINITY  it runs only with a
+      -INFINITY  it must be colocated with a
 # mainstay resource clear g
-=> a moves from n2 to n1, away 0.1 s; b moves from n2 to n1, away 0.2 s; nothing else is touched
-b runs on n2, not on n1: an operator's "resource ban" or "move" still keeps g off n1 [cli-ban-g-on-n1]
+=> a moves from n2 to n1 (down for about 0.1 s); b moves from n2 to n1 (down for about 0.2 s); nothing else is affected
+b is running on n2, not on n1: a constraint left by "resource ban" or "resource move" keeps g off n1 [cli-ban-g-on-n1]
 fix: mainstay resource clear g
 then a and b move from n2 to n1
 b (ocf:heartbeat:Dummy) is started on n2; scores by node:
   n1: -INFINITY
-      -INFINITY  it runs only with a
+      -INFINITY  it must be colocated with a

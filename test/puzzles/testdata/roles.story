@@ -14,8 +14,8 @@ mainstay explain db
 mainstay explain vip
 mainstay explain dbs n2
 ----
-no instance of dbs is promoted: the agent of db has not said that it may be promoted on any node (no attribute master-db)
-fix: look at the agent's messages there: it gives a promotion score once its data are good
+no instance of dbs is promoted: the agent of db has not set a promotion score on any node (attribute master-db is missing)
+fix: check the agent's log messages on that node; the agent sets a promotion score once its data is up to date
 then db is promoted on n1; vip starts on n1
 dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
@@ -24,22 +24,22 @@ dbs (clone) is active on n1, active on n2, active on n3; scores by node:
   db (ocf:heartbeat:pgsql) is unpromoted on n1
   db (ocf:heartbeat:pgsql) is unpromoted on n2
   db (ocf:heartbeat:pgsql) is unpromoted on n3
-no instance of db is promoted: the agent of db has not said that it may be promoted on any node (no attribute master-db)
-fix: look at the agent's messages there: it gives a promotion score once its data are good
+no instance of db is promoted: the agent of db has not set a promotion score on any node (attribute master-db is missing)
+fix: check the agent's log messages on that node; the agent sets a promotion score once its data is up to date
 then db is promoted on n1; vip starts on n1
-vip does not run: the agent of db has not said that it may be promoted on any node (no attribute master-db)
-  vip runs only with dbs in role Promoted [vip-with-master]
-fix: look at the agent's messages there: it gives a promotion score once its data are good
+vip is not running: the agent of db has not set a promotion score on any node (attribute master-db is missing)
+  vip must be colocated with dbs in role Promoted [vip-with-master]
+fix: check the agent's log messages on that node; the agent sets a promotion score once its data is up to date
 then db is promoted on n1; vip starts on n1
 vip (ocf:heartbeat:IPaddr2) is stopped; scores by node:
   n1: -INFINITY
-      -INFINITY  it runs only with dbs [vip-with-master]
+      -INFINITY  it must be colocated with dbs [vip-with-master]
   n2: -INFINITY
-      -INFINITY  it runs only with dbs [vip-with-master]
+      -INFINITY  it must be colocated with dbs [vip-with-master]
   n3: -INFINITY
-      -INFINITY  it runs only with dbs [vip-with-master]
-dbs runs on n2, but is not promoted there: the agent of db has not said that it may be promoted on n2 (no attribute master-db)
-fix: look at the agent's messages there: it gives a promotion score once its data are good
+      -INFINITY  it must be colocated with dbs [vip-with-master]
+dbs is running on n2 but is not promoted there: the agent of db has not set a promotion score on n2 (attribute master-db is missing)
+fix: check the agent's log messages on that node; the agent sets a promotion score once its data is up to date
 then db is promoted on n2; vip starts on n2
 dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n2: 0
@@ -66,7 +66,7 @@ mainstay explain dbs
 mainstay explain dbs n2
 mainstay explain db:1
 ----
-dbs runs on n1, n2 and n3, promoted on n1
+dbs is running on n1, n2 and n3, promoted on n1
 dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
 * n2: 0
@@ -74,7 +74,7 @@ dbs (clone) is active on n1, active on n2, active on n3; scores by node:
   db (ocf:pacemaker:Stateful) is promoted on n1
   db (ocf:pacemaker:Stateful) is unpromoted on n2
   db (ocf:pacemaker:Stateful) is unpromoted on n3
-dbs runs on n2, but is not promoted there: db is promoted on n1, whose promotion score is 10; that of n2 is 5 (master-db)
+dbs is running on n2 but is not promoted there: db is promoted on n1, which has promotion score 10; n2 has 5 (master-db)
 fix: mainstay resource move dbs n2 --promoted
 then db is demoted on n1; db is promoted on n2
 dbs (clone) is active on n1, active on n2, active on n3; scores by node:
@@ -83,8 +83,8 @@ dbs (clone) is active on n1, active on n2, active on n3; scores by node:
   db (ocf:pacemaker:Stateful) is unpromoted on n2
   db (ocf:pacemaker:Stateful) is unpromoted on n3
 # mainstay resource move dbs n2 --promoted
-=> db:0 is demoted on n1; db:1 is promoted on n2; nothing else is touched
-db runs on n1, n2 and n3, promoted on n1
+=> db:0 is demoted on n1; db:1 is promoted on n2; nothing else is affected
+db is running on n1, n2 and n3, promoted on n1
 
 # The promoted role is banned by a constraint on roles.
 cluster
@@ -106,16 +106,16 @@ settle
 ask
 mainstay explain dbs
 ----
-no instance of dbs is promoted: the configuration forbids the promoted role of db on n1 [no-lead-1]; the configuration forbids the promoted role of db on n2 [no-lead-2]; the configuration forbids the promoted role of db on n3 [no-lead-3]
+no instance of dbs is promoted: a location constraint bans the promoted role of db on n1 [no-lead-1]; a location constraint bans the promoted role of db on n2 [no-lead-2]; a location constraint bans the promoted role of db on n3 [no-lead-3]
 why no instance is promoted; any one of these fixes is enough:
-  the configuration forbids the promoted role of db on n1 [no-lead-1]
-    fix: if that is no longer wanted: mainstay crm configure delete no-lead-1
+  a location constraint bans the promoted role of db on n1 [no-lead-1]
+    fix: if the constraint is no longer needed: mainstay crm configure delete no-lead-1
     then db is promoted on n1
-  the configuration forbids the promoted role of db on n2 [no-lead-2]
-    fix: if that is no longer wanted: mainstay crm configure delete no-lead-2
+  a location constraint bans the promoted role of db on n2 [no-lead-2]
+    fix: if the constraint is no longer needed: mainstay crm configure delete no-lead-2
     then db is promoted on n2
-  the configuration forbids the promoted role of db on n3 [no-lead-3]
-    fix: if that is no longer wanted: mainstay crm configure delete no-lead-3
+  a location constraint bans the promoted role of db on n3 [no-lead-3]
+    fix: if the constraint is no longer needed: mainstay crm configure delete no-lead-3
     then db is promoted on n3
 dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
@@ -125,11 +125,11 @@ dbs (clone) is active on n1, active on n2, active on n3; scores by node:
   db (ocf:pacemaker:Stateful) is unpromoted on n2
   db (ocf:pacemaker:Stateful) is unpromoted on n3
 # mainstay crm configure delete no-lead-1
-=> db:0 is promoted on n1; nothing else is touched
+=> db:0 is promoted on n1; nothing else is affected
 # mainstay crm configure delete no-lead-2
-=> db:1 is promoted on n2; nothing else is touched
+=> db:1 is promoted on n2; nothing else is affected
 # mainstay crm configure delete no-lead-3
-=> db:2 is promoted on n3; nothing else is touched
+=> db:2 is promoted on n3; nothing else is affected
 
 # promoted-max=0.
 cluster
@@ -146,8 +146,8 @@ settle
 ask
 mainstay explain dbs
 ----
-no instance of dbs is promoted: dbs may have 0 promoted instances (promoted-max)
-fix: if it should have more: mainstay crm resource meta dbs set promoted-max 1
+no instance of dbs is promoted: dbs is limited to 0 promoted instance(s) (promoted-max)
+fix: to allow more instances: mainstay crm resource meta dbs set promoted-max 1
 then db is promoted on n1
 dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
@@ -157,7 +157,7 @@ dbs (clone) is active on n1, active on n2, active on n3; scores by node:
   db (ocf:pacemaker:Stateful) is unpromoted on n2
   db (ocf:pacemaker:Stateful) is unpromoted on n3
 # mainstay crm resource meta dbs set promoted-max 1
-=> db:0 is promoted on n1; nothing else is touched
+=> db:0 is promoted on n1; nothing else is affected
 
 # A clone that runs on two of three nodes.
 cluster
@@ -170,8 +170,8 @@ ask
 mainstay explain webs
 mainstay explain webs n3
 ----
-webs runs on n1 and n2, not on n3: webs may have 2 instances (clone-max), and has them on n1 and n2
-fix: if it should have more: mainstay crm resource meta webs set clone-max 3
+webs is running on n1 and n2, not on n3: webs is limited to 2 instance(s) (clone-max), already placed on n1 and n2
+fix: to allow more instances: mainstay crm resource meta webs set clone-max 3
 then web starts on n3
 webs (clone) is active on n1, active on n2; scores by node:
 * n1: 0
@@ -181,9 +181,9 @@ webs (clone) is active on n1, active on n2; scores by node:
   web (ocf:heartbeat:nginx) is started on n2
   web (ocf:heartbeat:nginx) is stopped, no longer configured
 # mainstay crm resource meta webs set clone-max 3
-=> web:2 starts on n3; nothing else is touched
-webs runs on n1 and n2, not on n3: webs may have 2 instances (clone-max), and has them on n1 and n2
-fix: if it should have more: mainstay crm resource meta webs set clone-max 3
+=> web:2 starts on n3; nothing else is affected
+webs is running on n1 and n2, not on n3: webs is limited to 2 instance(s) (clone-max), already placed on n1 and n2
+fix: to allow more instances: mainstay crm resource meta webs set clone-max 3
 then web starts on n3
 webs (clone) is active on n1, active on n2; scores by node:
   n3: 0
@@ -207,9 +207,9 @@ ask
 mainstay explain fss
 mainstay explain fss n3
 ----
-fss runs on n1 and n2, not on n3: the configuration forbids dlms on n3 [no-dlm-3]
+fss is running on n1 and n2, not on n3: a location constraint bans dlms on n3 [no-dlm-3]
   fss starts after dlms [fs-after-dlm]
-fix: if that is no longer wanted: mainstay crm configure delete no-dlm-3
+fix: if the constraint is no longer needed: mainstay crm configure delete no-dlm-3
 then dlm and fs start on n3
 fss (clone) is active on n1, active on n2; scores by node:
 * n1: 0
@@ -219,10 +219,10 @@ fss (clone) is active on n1, active on n2; scores by node:
   fs (ocf:heartbeat:Filesystem) is started on n2
   fs (ocf:heartbeat:Filesystem) is stopped
 # mainstay crm configure delete no-dlm-3
-=> dlm:2 starts on n3; fs:2 starts on n3; nothing else is touched
-fss runs on n1 and n2, not on n3: the configuration forbids dlms on n3 [no-dlm-3]
+=> dlm:2 starts on n3; fs:2 starts on n3; nothing else is affected
+fss is running on n1 and n2, not on n3: a location constraint bans dlms on n3 [no-dlm-3]
   fss starts after dlms [fs-after-dlm]
-fix: if that is no longer wanted: mainstay crm configure delete no-dlm-3
+fix: if the constraint is no longer needed: mainstay crm configure delete no-dlm-3
 then dlm and fs start on n3
 fss (clone) is active on n1, active on n2; scores by node:
   n3: 0

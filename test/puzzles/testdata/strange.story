@@ -18,40 +18,40 @@ mainstay explain db
 mainstay explain db n1
 mainstay explain power
 ----
-web runs on n2; it is about to be restarted: db, which it depends on, starts anew; that waits until n3 is cut off: it vanished: no link to it answered any more; power is to cut n3 off
-fix: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
+web is running on n2; it is about to be restarted: it depends on db, which is starting or restarting; this must wait until n3 is fenced: it stopped responding on all links; power will fence n3
+fix: bring n3 back online, or verify that it is powered off and run: mainstay fence confirm n3
 then db starts on n2
 next: Restart web ( n2 ) due to the start of db
 web (ocf:heartbeat:nginx) is started on n2; scores by node:
-  db, which it depends on, starts anew
+  it depends on db, which is starting or restarting
   n1: 0
 * n2: 0
   n3: 0
-      -INFINITY  the node is to be cut off first
+      -INFINITY  the node is unclean and must be fenced first
 # mainstay fence confirm n3
-=> db starts on n2; web restarts on n2, away 5.5 s; nothing else is touched
-db waits until n3, where it ran, is cut off: it vanished: no link to it answered any more; power is to cut n3 off
-fix: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
+=> db starts on n2; web restarts on n2 (down for about 5.5 s); nothing else is affected
+db cannot be recovered until n3, where it was running, is fenced: it stopped responding on all links; power will fence n3
+fix: bring n3 back online, or verify that it is powered off and run: mainstay fence confirm n3
 then db starts on n2
 next: Move db ( n3 -> n2 )
 db (ocf:heartbeat:pgsql) is started on n3; scores by node:
 * n3: 100
       +100  location constraint [db-home]
-      -INFINITY  the node is to be cut off first
+      -INFINITY  the node is unclean and must be fenced first
   n1: 0
   n2: 0
-db waits until n3, where it ran, is cut off: it vanished: no link to it answered any more; power is to cut n3 off
-fix: bring n3 back; or, once you have seen that it is off: mainstay fence confirm n3
+db cannot be recovered until n3, where it was running, is fenced: it stopped responding on all links; power will fence n3
+fix: bring n3 back online, or verify that it is powered off and run: mainstay fence confirm n3
 then db starts on n2
 next: Move db ( n3 -> n2 )
 db (ocf:heartbeat:pgsql) is started on n3; scores by node:
   n1: 0
-power runs on n1: no other node has a better score
+power is running on n1: no other node has a higher score
 power (stonith:fence_ipmilan) is started on n1; scores by node:
 * n1: 0
   n2: 0
   n3: 0
-      -INFINITY  the node is to be cut off first
+      -INFINITY  the node is unclean and must be fenced first
 
 # Nobody can connect to a remote node.
 cluster
@@ -74,30 +74,30 @@ ask
 mainstay explain web
 mainstay explain edge
 ----
-web does not run: start of edge failed on n1 at 03:12:00: the agent gives no reason (exit code 1); it failed on n2, too; a failed start is final for a node (start-failure-is-fatal)
-  edge is a remote node, to which nobody is connected
-fix: look into the log of n1 for what edge died of, and mend that, then: mainstay resource cleanup edge
+web is not running: start of edge failed on n1 at 03:12:00: unspecified error (exit code 1); it also failed on n2; a failed start bans it from the node (start-failure-is-fatal)
+  edge is a remote node that is not connected
+fix: check the log on n1 to find out why edge failed, fix the cause, then run: mainstay resource cleanup edge
 then edge starts on n1; web starts on edge
 web (ocf:heartbeat:nginx) is stopped; scores by node:
   edge: INFINITY
       +INFINITY  location constraint [web-edge]
-      -INFINITY  the node is not in the cluster
+      -INFINITY  the node is offline
   n1: -INFINITY
       -INFINITY  location constraint [web-n1]
   n2: -INFINITY
       -INFINITY  location constraint [web-n2]
 # mainstay resource cleanup edge
-=> edge starts on n1; web starts on edge; nothing else is touched
-edge does not run: start of edge failed on n1 at 03:12:00: the agent gives no reason (exit code 1); it failed on n2, too; a failed start is final for a node (start-failure-is-fatal)
-fix: look into the log of n1 for what edge died of, and mend that, then: mainstay resource cleanup edge
+=> edge starts on n1; web starts on edge; nothing else is affected
+edge is not running: start of edge failed on n1 at 03:12:00: unspecified error (exit code 1); it also failed on n2; a failed start bans it from the node (start-failure-is-fatal)
+fix: check the log on n1 to find out why edge failed, fix the cause, then run: mainstay resource cleanup edge
 then edge starts on n1; web starts on edge
 edge (ocf:pacemaker:remote) is stopped; scores by node:
   edge: -INFINITY
-      -INFINITY  the node is not in the cluster
+      -INFINITY  the node is offline
   n1: -INFINITY
-      -INFINITY  it failed there as often as it may (migration-threshold)
+      -INFINITY  its fail count there has reached migration-threshold
   n2: -INFINITY
-      -INFINITY  it failed there as often as it may (migration-threshold)
+      -INFINITY  its fail count there has reached migration-threshold
 
 # A guest node, and the virtual machine that it is was stopped.
 cluster
@@ -112,17 +112,17 @@ ask
 mainstay explain web
 mainstay explain guest
 ----
-web does not run: vm is told to be stopped (target-role=Stopped)
-  guest is a guest node, which vm runs
+web is not running: vm is disabled (target-role=Stopped)
+  guest is a guest node provided by vm
 fix: mainstay resource start vm
 then vm and guest start on n1; web starts on guest
-next: Start web ( guest ) due to the start of guest, which cannot be done (blocked)
+next: Start web ( guest ) due to the start of guest, which cannot run (blocked)
 web (ocf:heartbeat:nginx) is stopped; scores by node:
-  -INFINITY  it waits for vm
-  -INFINITY  it waits for guest
+  -INFINITY  it is waiting for vm
+  -INFINITY  it is waiting for guest
   guest: INFINITY
       +INFINITY  location constraint [web-guest]
-      -INFINITY  the node is not in the cluster
+      -INFINITY  the node is offline
   n1: -INFINITY
       -INFINITY  location constraint [web-not-members]
   n2: -INFINITY
@@ -130,10 +130,10 @@ web (ocf:heartbeat:nginx) is stopped; scores by node:
   n3: -INFINITY
       -INFINITY  location constraint [web-not-members]
 # mainstay resource start vm
-=> vm starts on n1; web starts on guest; guest starts on n1; nothing else is touched
-guest takes no services: guest is not connected
-fix: see what explain says of vm
-next: Start web ( guest ) due to the start of guest, which cannot be done (blocked)
+=> vm starts on n1; web starts on guest; guest starts on n1; nothing else is affected
+guest cannot run resources: guest is not connected
+fix: run mainstay explain vm
+next: Start web ( guest ) due to the start of guest, which cannot run (blocked)
 
 # A rule keeps it away during the day.
 cluster
@@ -146,8 +146,8 @@ ask
 mainstay explain backup
 mainstay explain at-day
 ----
-backup does not run: the configuration forbids backup while it is earlier than 2026-12-24 [at-day]
-fix: wait until that is over; or, if it is no longer wanted: mainstay crm configure delete at-day
+backup is not running: a location constraint bans backup while the date is before 2026-12-24 [at-day]
+fix: wait until the rule no longer applies or, if the constraint is no longer needed: mainstay crm configure delete at-day
 then backup starts on n1
 backup (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -INFINITY
@@ -157,8 +157,8 @@ backup (ocf:heartbeat:Dummy) is stopped; scores by node:
   n3: -INFINITY
       -INFINITY  location constraint [at-day]
 # mainstay crm configure delete at-day
-=> backup starts on n1; nothing else is touched
-at-day gives backup the score -INFINITY where it is earlier than 2026-12-24; without it backup starts on n1
+=> backup starts on n1; nothing else is affected
+at-day gives backup the score -INFINITY where the date is before 2026-12-24; without it, backup starts on n1
 
 # The failure expires by itself.
 cluster
@@ -175,14 +175,14 @@ settle
 ask
 mainstay explain db
 ----
-db does not run: monitor of db failed on n1 at 03:12:00: it was found stopped (exit code 7); one failure is enough to leave a node (migration-threshold=1); it is forgotten after 10m0s without another (failure-timeout)
-fix: look into the log of n1 for what db died of, and mend that, then: mainstay resource cleanup db
+db is not running: monitor of db failed on n1 at 03:12:00: it was not running (exit code 7); a single failure bans it from the node (migration-threshold=1); the failure expires after 10m0s without further failures (failure-timeout)
+fix: check the log on n1 to find out why db failed, fix the cause, then run: mainstay resource cleanup db
 then db starts on n1
 db (ocf:heartbeat:pgsql) is stopped; scores by node:
   n1: -INFINITY
-      -INFINITY  it failed there as often as it may (migration-threshold)
+      -INFINITY  its fail count there has reached migration-threshold
 # mainstay resource cleanup db
-=> db starts on n1; nothing else is touched
+=> db starts on n1; nothing else is affected
 
 # on-fail=standby.
 cluster
@@ -204,18 +204,18 @@ ask
 mainstay explain web
 mainstay explain n1
 ----
-web runs on n2, although it prefers n1 [web-1]: n1 is in standby because something failed there (on-fail=standby)
-fix: mend what failed, then: mainstay resource cleanup --node n1
+web is running on n2, although it prefers n1 [web-1]: n1 is in standby because an operation failed there (on-fail=standby)
+fix: fix the cause of the failure, then run: mainstay resource cleanup --node n1
 then db and web move from n2 to n1
 web (ocf:heartbeat:nginx) is started on n2; scores by node:
   n1: 100
       +100  location constraint [web-1]
-      -INFINITY  the node is in standby because something failed there (on-fail=standby)
+      -INFINITY  the node is in standby because an operation failed there (on-fail=standby)
 * n2: 0
 # mainstay resource cleanup --node n1
-=> db moves from n2 to n1, away 8.0 s; web moves from n2 to n1, away 1.0 s; nothing else is touched
-n1 takes no services: n1 is in standby because something failed there (on-fail=standby)
-fix: mend what failed, then: mainstay resource cleanup --node n1
+=> db moves from n2 to n1 (down for about 8.0 s); web moves from n2 to n1 (down for about 1.0 s); nothing else is affected
+n1 cannot run resources: n1 is in standby because an operation failed there (on-fail=standby)
+fix: fix the cause of the failure, then run: mainstay resource cleanup --node n1
 then db and web move from n2 to n1
 
 # The ticket is in standby.
@@ -234,19 +234,19 @@ ask
 mainstay explain db
 mainstay explain T
 ----
-db does not run: db needs ticket T, which is in standby [db-T]
+db is not running: db requires ticket T, which is in standby [db-T]
 fix: crm_ticket --ticket T --activate
 then db starts on n1
 db (ocf:heartbeat:pgsql) is stopped; scores by node:
   n1: -INFINITY
-      -INFINITY  this site does not have the ticket [db-T]
+      -INFINITY  the ticket is not granted to this site [db-T]
   n2: -INFINITY
-      -INFINITY  this site does not have the ticket [db-T]
+      -INFINITY  the ticket is not granted to this site [db-T]
   n3: -INFINITY
-      -INFINITY  this site does not have the ticket [db-T]
+      -INFINITY  the ticket is not granted to this site [db-T]
 # crm_ticket --ticket T --activate
-=> db starts on n1; nothing else is touched
-this site has ticket T, in standby, which db needs
+=> db starts on n1; nothing else is affected
+ticket T is granted to this site but is in standby; db depends on it
 fix: crm_ticket --ticket T --activate
 then db starts on n1
 
@@ -274,15 +274,15 @@ settle
 ask
 mainstay explain web
 ----
-web does not run: the configuration forbids disk on nodes where san is not ok [off]: n1 has san=broken, n2 has san=broken, n3 has san=broken
+web is not running: a location constraint bans disk on nodes where san is not ok [off]: n1 has san=broken, n2 has san=broken, n3 has san=broken
   web starts after api [api-web]
   api starts after db [db-api]
-  db runs only with disk [db-disk]
-fix: mend what sets san
+  db must be colocated with disk [db-disk]
+fix: fix the condition that sets san
 then disk and db start on n1; api starts on n2; web starts on n3
-next: Start web ( n2 ) due to the start of api, which cannot be done (blocked)
+next: Start web ( n2 ) due to the start of api, which cannot run (blocked)
 web (ocf:heartbeat:nginx) is stopped; scores by node:
-  -INFINITY  it waits for api
+  -INFINITY  it is waiting for api
   n1: 0
   n2: 0
   n3: 0
@@ -306,29 +306,29 @@ mainstay explain shop
 mainstay explain row
 mainstay explain together
 ----
-c does not run: a is told to be stopped (target-role=Stopped)
+c is not running: a is disabled (target-role=Stopped)
   c starts after a [row]
 fix: mainstay resource start a
 then a, b and c start on n1
 c (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -INFINITY
-      -INFINITY  it runs only with a [together]
+      -INFINITY  it must be colocated with a [together]
   n2: -INFINITY
-      -INFINITY  it runs only with a [together]
+      -INFINITY  it must be colocated with a [together]
   n3: -INFINITY
-      -INFINITY  it runs only with a [together]
+      -INFINITY  it must be colocated with a [together]
 # mainstay resource start a
-=> a starts on n1; b starts on n1; c starts on n1; nothing else is touched
-template dummy stands for a, b and c
-  a does not run: a is told to be stopped (target-role=Stopped)
-  b does not run: a is told to be stopped (target-role=Stopped)
-  c does not run: a is told to be stopped (target-role=Stopped)
-tag shop stands for a, b and c
-  a does not run: a is told to be stopped (target-role=Stopped)
-  b does not run: a is told to be stopped (target-role=Stopped)
-  c does not run: a is told to be stopped (target-role=Stopped)
-row starts a, b and c in this order; without it nothing would be different now
-together keeps c, b and a together; without it nothing would be different now
+=> a starts on n1; b starts on n1; c starts on n1; nothing else is affected
+template dummy applies to a, b and c
+  a is not running: a is disabled (target-role=Stopped)
+  b is not running: a is disabled (target-role=Stopped)
+  c is not running: a is disabled (target-role=Stopped)
+tag shop applies to a, b and c
+  a is not running: a is disabled (target-role=Stopped)
+  b is not running: a is disabled (target-role=Stopped)
+  c is not running: a is disabled (target-role=Stopped)
+row starts a, b and c in this order; removing it would change nothing right now
+together keeps c, b and a on the same node; removing it would change nothing right now
 
 # Two causes at once: a wish and a failure.
 cluster
@@ -345,25 +345,25 @@ configure primitive web ocf:heartbeat:nginx op monitor interval=10s meta target-
 ask
 mainstay explain web
 ----
-web does not run: web is told to be stopped (target-role=Stopped); db is told to be stopped (target-role=Stopped)
-why it does not run; all of these must be fixed:
-  web is told to be stopped (target-role=Stopped)
+web is not running: web is disabled (target-role=Stopped); db is disabled (target-role=Stopped)
+why it is not running; all of these must be fixed:
+  web is disabled (target-role=Stopped)
     fix: mainstay resource start web
   web starts after db [db-web], and
-  db is told to be stopped (target-role=Stopped)
+  db is disabled (target-role=Stopped)
     fix: mainstay resource start db
 then db starts on n1; web starts on n2
 web (ocf:heartbeat:nginx) is stopped, disabled; scores by node:
   n1: -INFINITY
-      -INFINITY  it is to be stopped (target-role)
+      -INFINITY  it is disabled (target-role)
   n2: -INFINITY
-      -INFINITY  it is to be stopped (target-role)
+      -INFINITY  it is disabled (target-role)
   n3: -INFINITY
-      -INFINITY  it is to be stopped (target-role)
+      -INFINITY  it is disabled (target-role)
 # mainstay resource start web
-=> web starts on n1, but cannot at present; nothing else is touched
+=> web starts on n1 (currently blocked); nothing else is affected
 # mainstay resource start db
-=> db starts on n1; nothing else is touched
+=> db starts on n1; nothing else is affected
 
 # It is no longer configured, and runs.
 cluster
@@ -378,10 +378,10 @@ delete old
 ask
 mainstay explain old
 ----
-old runs on n1, and is no longer configured; the cluster leaves it alone (stop-orphan-resources=false)
+old is running on n1 but is no longer configured; the cluster does not stop it (stop-orphan-resources=false)
 old (ocf:heartbeat:Dummy) is started on n1, unmanaged, no longer configured; scores by node:
 * n1: -
-      +INFINITY  it runs there, and the cluster does not manage it
+      +INFINITY  it is running there and is unmanaged
 
 # It was found dead just now: it is about to be started anew, and what depends on it.
 cluster
@@ -399,16 +399,16 @@ ask
 mainstay explain db
 mainstay explain web
 ----
-db has failed on n1, and is about to be recovered: its monitor failed at 03:12:00: it was found stopped (exit code 7)
+db has failed on n1 and is about to be recovered: its monitor operation failed at 03:12:00: it was not running (exit code 7)
 next: Recover db ( n1 )
 db (ocf:heartbeat:pgsql) is started on n1, failed; scores by node:
 * n1: 0
   n2: 0
   n3: 0
-web runs on n2; it is about to be restarted: db, which it depends on, starts anew
+web is running on n2; it is about to be restarted: it depends on db, which is starting or restarting
 next: Restart web ( n2 ) due to the start of db
 web (ocf:heartbeat:nginx) is started on n2; scores by node:
-  db, which it depends on, starts anew
+  it depends on db, which is starting or restarting
   n1: 0
 * n2: 0
   n3: 0
@@ -428,25 +428,25 @@ ask
 mainstay explain n4
 mainstay explain web n4
 ----
-n4 has to be cut off: it has not been seen since the cluster started, and might run services; power is to cut n4 off
-fix: bring n4 back; or, once you have seen that it is off: mainstay fence confirm n4
+n4 must be fenced: it has not been seen since the cluster started and might be running resources; power will fence n4
+fix: bring n4 back online, or verify that it is powered off and run: mainstay fence confirm n4
 next: Fence n4 ( reboot ) due to node is unclean
-note: this is to keep it from happening again
-  remedy: start it, or remove it from the cluster if it is gone for good
+note: to prevent this from happening again
+  remedy: start the node, or remove it from the cluster if it is permanently gone
 # mainstay fence confirm n4
-=> no service is touched
-web runs on n2, not on n4: n4 vanished, and nothing has confirmed that it is off; both nodes are the same to web, and it is on n2 already
-why it does not run on n4; all of these must be fixed:
-  n4 vanished, and nothing has confirmed that it is off
-    fix: bring it back
-  both nodes are the same to web, and it is on n2 already
+=> no resources are affected
+web is running on n2, not on n4: n4 is unreachable and has not been confirmed as fenced; both nodes have the same score for web, and it is already on n2
+why it is not running on n4; all of these must be fixed:
+  n4 is unreachable and has not been confirmed as fenced
+    fix: bring the node back online
+  both nodes have the same score for web, and it is already on n2
     fix: mainstay resource move web n4
 then web moves from n2 to n4
 web (ocf:heartbeat:nginx) is started on n2; scores by node:
   n4: 0
-      -INFINITY  the node is to be cut off first
+      -INFINITY  the node is unclean and must be fenced first
 # mainstay resource move web n4
-=> n4 is cut off; nothing else is touched
+=> n4 is fenced; nothing else is affected
 
 # Without quorum services are demoted.
 cluster
@@ -467,8 +467,8 @@ settle
 ask
 mainstay explain dbs
 ----
-no instance of dbs is promoted: this partition has no quorum, so it starts nothing (no-quorum-policy=demote)
-fix: bring back n2 and n3
+no instance of dbs is promoted: this partition has no quorum, so it cannot start resources (no-quorum-policy=demote)
+fix: restore contact with n2 and n3
 then db is promoted on n1
 dbs (clone) is active on n1; scores by node:
 * n1: 0
@@ -495,9 +495,9 @@ ask
 mainstay explain db
 mainstay explain web
 ----
-the start of db on n1 is under way since 03:12:00, and may take 2m0s
+the start of db on n1 has been in progress since 03:12:00 (timeout 2m0s)
 db (ocf:heartbeat:pgsql) is started on n1; scores by node:
 * n1: 0
-web runs on n1: no other node has a better score
+web is running on n1: no other node has a higher score
 web (ocf:heartbeat:nginx) is started on n1; scores by node:
 * n1: 0

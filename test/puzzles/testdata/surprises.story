@@ -15,26 +15,26 @@ mainstay explain a
 mainstay explain a n2
 mainstay explain n1
 ----
-a runs on n1, and would be neither moved nor recovered: a is not managed: the cluster neither starts nor stops it (is-managed=false)
+a is running on n1, but the cluster will not move or recover it: a is unmanaged, so the cluster does not start or stop it (is-managed=false)
 fix: mainstay resource manage a
 then a moves from n1 to n2
 a (ocf:heartbeat:Dummy) is started on n1, unmanaged; scores by node:
 * n1: INFINITY
-      +INFINITY  it runs there, and the cluster does not manage it
+      +INFINITY  it is running there and is unmanaged
       -INFINITY  the node is in standby
   n2: 0
   n3: 0
 # mainstay resource manage a
-=> a moves from n1 to n2, away 0.1 s; nothing else is touched
-a runs on n1, not on n2: a is not managed: the cluster neither starts nor stops it (is-managed=false)
+=> a moves from n1 to n2 (down for about 0.1 s); nothing else is affected
+a is running on n1, not on n2: a is unmanaged, so the cluster does not start or stop it (is-managed=false)
 fix: mainstay resource manage a
 then a moves from n1 to n2
 a (ocf:heartbeat:Dummy) is started on n1, unmanaged; scores by node:
   n2: 0
-n1 takes no services: n1 is in standby; a will stay there: mainstay explain a
+n1 cannot run resources: n1 is in standby; a will stay there; see mainstay explain a
 fix: mainstay node online n1
 # mainstay node online n1
-=> no service is touched
+=> no resources are affected
 
 # Its node is in maintenance, and it runs there; an operator moved it.
 cluster
@@ -52,19 +52,19 @@ ask
 mainstay explain a
 mainstay explain a n2
 ----
-a runs on n1, and would be neither moved nor recovered: n1 is in maintenance
+a is running on n1, but the cluster will not move or recover it: n1 is in maintenance mode
 fix: mainstay node ready n1
 then a moves from n1 to n2
 a (ocf:heartbeat:Dummy) is started on n1, unmanaged; scores by node:
 * n1: INFINITY
-      +INFINITY  it runs there, and the cluster does not manage it
-      -INFINITY  the node is in maintenance
+      +INFINITY  it is running there and is unmanaged
+      -INFINITY  the node is in maintenance mode
   n2: INFINITY
       +INFINITY  location constraint [cli-prefer-a]
   n3: 0
 # mainstay node ready n1
-=> a moves from n1 to n2, away 0.1 s; nothing else is touched
-a runs on n1, not on n2: n1 is in maintenance
+=> a moves from n1 to n2 (down for about 0.1 s); nothing else is affected
+a is running on n1, not on n2: n1 is in maintenance mode
 fix: mainstay node ready n1
 then a moves from n1 to n2
 a (ocf:heartbeat:Dummy) is started on n1, unmanaged; scores by node:
@@ -85,7 +85,7 @@ settle
 ask
 mainstay explain a
 ----
-a runs on n1, or so it counts: its monitor failed at 03:12:00: it was found stopped (exit code 7); the cluster is told to ignore that (on-fail=ignore)
+a is running on n1 according to the cluster, but its monitor operation failed at 03:12:00: it was not running (exit code 7); the failure is ignored (on-fail=ignore)
 a (ocf:heartbeat:Dummy) is started on n1; scores by node:
 * n1: 0
   n2: 0
@@ -109,7 +109,7 @@ said db n1 read-only file system
 ask
 mainstay explain dbs
 ----
-dbs runs on n1, n2 and n3, promoted on n1; on n1 its monitor failed at 03:12:00: "read-only file system"
+dbs is running on n1, n2 and n3, promoted on n1; on n1 its monitor operation failed at 03:12:00: "read-only file system"
 dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
 * n2: 0
@@ -137,11 +137,11 @@ ask
 mainstay explain dbs
 mainstay explain vip
 ----
-no instance of dbs is promoted: dbs needs ticket site, which this site does not have [t-db]
-fix: if booth manages it: mainstay ticket grant site; else, once no other site uses it: crm_ticket --ticket site --grant --force
+no instance of dbs is promoted: dbs requires ticket site, which is not granted to this site [t-db]
+fix: if booth manages the ticket, run "mainstay ticket grant site"; otherwise, make sure that no other site holds it and run: crm_ticket --ticket site --grant --force
 then db is promoted on n1; vip starts on n1
 dbs (clone) is active on n1, active on n2, active on n3; scores by node:
-  -INFINITY  this site does not have the ticket for the promoted role [t-db]
+  -INFINITY  the ticket for the promoted role is not granted to this site [t-db]
 * n1: 0
 * n2: 0
 * n3: 0
@@ -149,18 +149,18 @@ dbs (clone) is active on n1, active on n2, active on n3; scores by node:
   db (ocf:pacemaker:Stateful) is unpromoted on n2
   db (ocf:pacemaker:Stateful) is unpromoted on n3
 # crm_ticket --ticket site --grant --force
-=> db:0 is promoted on n1; vip starts on n1; nothing else is touched
-vip does not run: dbs needs ticket site, which this site does not have [t-db]
-  vip runs only with dbs in role Promoted [c]
-fix: if booth manages it: mainstay ticket grant site; else, once no other site uses it: crm_ticket --ticket site --grant --force
+=> db:0 is promoted on n1; vip starts on n1; nothing else is affected
+vip is not running: dbs requires ticket site, which is not granted to this site [t-db]
+  vip must be colocated with dbs in role Promoted [c]
+fix: if booth manages the ticket, run "mainstay ticket grant site"; otherwise, make sure that no other site holds it and run: crm_ticket --ticket site --grant --force
 then db is promoted on n1; vip starts on n1
 vip (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -INFINITY
-      -INFINITY  it runs only with dbs [c]
+      -INFINITY  it must be colocated with dbs
   n2: -INFINITY
-      -INFINITY  it runs only with dbs [c]
+      -INFINITY  it must be colocated with dbs
   n3: -INFINITY
-      -INFINITY  it runs only with dbs [c]
+      -INFINITY  it must be colocated with dbs
 
 # A preference pulls a follower, and the follower pulls it.
 cluster
@@ -176,7 +176,7 @@ ask
 mainstay explain db
 mainstay explain db n1
 ----
-db runs on n2, although it prefers n1 [db-home]: app-home 200 of app, which runs with db, for n2 is stronger than db-home 50 for n1
+db is running on n2, although it prefers n1 [db-home]: app-home 200 of app, which is colocated with db, for n2 outweighs db-home 50 for n1
 fix: mainstay resource move db n1
 then db and app move from n2 to n1
 db (ocf:heartbeat:Dummy) is started on n2; scores by node:
@@ -185,8 +185,8 @@ db (ocf:heartbeat:Dummy) is started on n2; scores by node:
       +50  location constraint [db-home]
   n3: 0
 # mainstay resource move db n1
-=> db moves from n2 to n1, away 0.1 s; app moves from n2 to n1, away 0.1 s; nothing else is touched
-db runs on n2, not on n1: app-home 200 of app, which runs with db, for n2 is stronger than db-home 50 for n1
+=> db moves from n2 to n1 (down for about 0.1 s); app moves from n2 to n1 (down for about 0.1 s); nothing else is affected
+db is running on n2, not on n1: app-home 200 of app, which is colocated with db, for n2 outweighs db-home 50 for n1
 fix: mainstay resource move db n1
 then db and app move from n2 to n1
 db (ocf:heartbeat:Dummy) is started on n2; scores by node:
@@ -206,18 +206,18 @@ order g-c Mandatory: g c
 ask
 mainstay explain c
 ----
-c does not run: b is told to be stopped (target-role=Stopped)
-  c waits for b
+c is not running: b is disabled (target-role=Stopped)
+  c is waiting for b
 fix: mainstay resource start b
 then b starts on n1; c starts on n2
-next: Start c ( n2 ) due to the start of g, which cannot be done (blocked)
+next: Start c ( n2 ) due to the start of g, which cannot run (blocked)
 c (ocf:heartbeat:Dummy) is stopped; scores by node:
-  -INFINITY  it waits for b
+  -INFINITY  it is waiting for b
   n1: 0
   n2: 0
   n3: 0
 # mainstay resource start b
-=> b starts on n1; c starts on n2; nothing else is touched
+=> b starts on n1; c starts on n2; nothing else is affected
 
 # An opt-in cluster, where two partners are allowed on different nodes.
 cluster
@@ -233,27 +233,27 @@ colocation b-a inf: b a
 ask
 mainstay explain b
 ----
-b does not run: no constraint allows b on n1 and n3, and this cluster asks for one (symmetric-cluster=false); no constraint allows a on n2 and n3, and this cluster asks for one (symmetric-cluster=false)
-why it does not run; any one of these fixes is enough:
-  no constraint allows b on n1 and n3, and this cluster asks for one (symmetric-cluster=false)
+b is not running: no location constraint allows b on n1 and n3, and this is an opt-in cluster (symmetric-cluster=false); no location constraint allows a on n2 and n3, and this is an opt-in cluster (symmetric-cluster=false)
+why it is not running; any one of these fixes is enough:
+  no location constraint allows b on n1 and n3, and this is an opt-in cluster (symmetric-cluster=false)
     fix: mainstay crm configure location b-on-n1 b 0: n1
     then b starts on n1
-  b runs only with a [b-a], and
-  no constraint allows a on n2 and n3, and this cluster asks for one (symmetric-cluster=false)
+  b must be colocated with a [b-a], and
+  no location constraint allows a on n2 and n3, and this is an opt-in cluster (symmetric-cluster=false)
     fix: mainstay crm configure location a-on-n2 a 0: n2
     then a moves from n1 to n2; b starts on n2
 b (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -
-      -INFINITY  no constraint allows it there, and this cluster asks for one (symmetric-cluster=false)
+      -INFINITY  no location constraint allows it there, and this is an opt-in cluster (symmetric-cluster=false)
   n2: -INFINITY
       +1  location constraint [b-n2]
-      -INFINITY  it runs only with a [b-a]
+      -INFINITY  it must be colocated with a [b-a]
   n3: -
-      -INFINITY  no constraint allows it there, and this cluster asks for one (symmetric-cluster=false)
+      -INFINITY  no location constraint allows it there, and this is an opt-in cluster (symmetric-cluster=false)
 # mainstay crm configure location b-on-n1 b 0: n1
-=> b starts on n1; nothing else is touched
+=> b starts on n1; nothing else is affected
 # mainstay crm configure location a-on-n2 a 0: n2
-=> a moves from n1 to n2, away 0.1 s; b starts on n2; nothing else is touched
+=> a moves from n1 to n2 (down for about 0.1 s); b starts on n2; nothing else is affected
 
 # Two nodes, one is lost, and quorum with it.
 cluster
@@ -272,14 +272,14 @@ inject -q no
 ask
 mainstay explain a
 ----
-a does not run: this partition has no quorum, so it starts nothing (no-quorum-policy=stop)
-fix: bring back n2
+a is not running: this partition has no quorum, so it cannot start resources (no-quorum-policy=stop)
+fix: restore contact with n2
 then a starts on n1
 next: Start a ( n1 ) due to no quorum (blocked)
 a (ocf:heartbeat:Dummy) is stopped; scores by node:
   n2: 1
       +1  location constraint [h]
-      -INFINITY  the node is not in the cluster
+      -INFINITY  the node is offline
   n1: 0
 
 # A clone of a group whose first member failed on one node.
@@ -302,71 +302,71 @@ mainstay explain lvm n2
 mainstay explain lvm
 mainstay explain base
 ----
-bases runs on n1 and n3, not on n2: start of dlm failed on n2 at 03:12:00: the agent gives no reason (exit code 1); a failed start is final for a node (start-failure-is-fatal)
-fix: look into the log of n2 for what dlm died of, and mend that, then: mainstay resource cleanup dlm
+bases is running on n1 and n3, not on n2: start of dlm failed on n2 at 03:12:00: unspecified error (exit code 1); a failed start bans it from the node (start-failure-is-fatal)
+fix: check the log on n2 to find out why dlm failed, fix the cause, then run: mainstay resource cleanup dlm
 then dlm and lvm start on n2
 bases (clone) is active on n1, active on n3; scores by node:
 * n1: 0
 * n3: 0
   n2: -INFINITY
-      -INFINITY  it failed there as often as it may (migration-threshold)
+      -INFINITY  its fail count there has reached migration-threshold
   base:0 (group) is active on n1
   * n1: 0
     n3: 0
     n2: -INFINITY
-        -INFINITY  it failed there as often as it may (migration-threshold)
+        -INFINITY  its fail count there has reached migration-threshold
     dlm (ocf:heartbeat:Dummy) is started on n1
     lvm (ocf:heartbeat:Dummy) is started on n1
   base:1 (group) is active on n3
   * n3: 0
     n1: -INFINITY
     n2: -INFINITY
-        -INFINITY  it failed there as often as it may (migration-threshold)
+        -INFINITY  its fail count there has reached migration-threshold
     dlm (ocf:heartbeat:Dummy) is started on n3
     lvm (ocf:heartbeat:Dummy) is started on n3
   base:2 (group)
     n1: -INFINITY
     n2: -INFINITY
-        -INFINITY  it failed there as often as it may (migration-threshold)
+        -INFINITY  its fail count there has reached migration-threshold
     n3: -INFINITY
     dlm (ocf:heartbeat:Dummy) is stopped
     lvm (ocf:heartbeat:Dummy) is stopped
 # mainstay resource cleanup dlm
-=> dlm:2 starts on n2; lvm:2 starts on n2; nothing else is touched
-lvm runs on n1 and n3, not on n2: start of dlm failed on n2 at 03:12:00: the agent gives no reason (exit code 1); a failed start is final for a node (start-failure-is-fatal)
+=> dlm:2 starts on n2; lvm:2 starts on n2; nothing else is affected
+lvm is running on n1 and n3, not on n2: start of dlm failed on n2 at 03:12:00: unspecified error (exit code 1); a failed start bans it from the node (start-failure-is-fatal)
   lvm starts after dlm in group base
-fix: look into the log of n2 for what dlm died of, and mend that, then: mainstay resource cleanup dlm
+fix: check the log on n2 to find out why dlm failed, fix the cause, then run: mainstay resource cleanup dlm
 then dlm and lvm start on n2
-lvm runs on n1 and n3, not on n2: start of dlm failed on n2 at 03:12:00: the agent gives no reason (exit code 1); a failed start is final for a node (start-failure-is-fatal)
+lvm is running on n1 and n3, not on n2: start of dlm failed on n2 at 03:12:00: unspecified error (exit code 1); a failed start bans it from the node (start-failure-is-fatal)
   lvm starts after dlm in group base
-fix: look into the log of n2 for what dlm died of, and mend that, then: mainstay resource cleanup dlm
+fix: check the log on n2 to find out why dlm failed, fix the cause, then run: mainstay resource cleanup dlm
 then dlm and lvm start on n2
-bases runs on n1 and n3, not on n2: start of dlm failed on n2 at 03:12:00: the agent gives no reason (exit code 1); a failed start is final for a node (start-failure-is-fatal)
-fix: look into the log of n2 for what dlm died of, and mend that, then: mainstay resource cleanup dlm
+bases is running on n1 and n3, not on n2: start of dlm failed on n2 at 03:12:00: unspecified error (exit code 1); a failed start bans it from the node (start-failure-is-fatal)
+fix: check the log on n2 to find out why dlm failed, fix the cause, then run: mainstay resource cleanup dlm
 then dlm and lvm start on n2
 bases (clone) is active on n1, active on n3; scores by node:
 * n1: 0
 * n3: 0
   n2: -INFINITY
-      -INFINITY  it failed there as often as it may (migration-threshold)
+      -INFINITY  its fail count there has reached migration-threshold
   base:0 (group) is active on n1
   * n1: 0
     n3: 0
     n2: -INFINITY
-        -INFINITY  it failed there as often as it may (migration-threshold)
+        -INFINITY  its fail count there has reached migration-threshold
     dlm (ocf:heartbeat:Dummy) is started on n1
     lvm (ocf:heartbeat:Dummy) is started on n1
   base:1 (group) is active on n3
   * n3: 0
     n1: -INFINITY
     n2: -INFINITY
-        -INFINITY  it failed there as often as it may (migration-threshold)
+        -INFINITY  its fail count there has reached migration-threshold
     dlm (ocf:heartbeat:Dummy) is started on n3
     lvm (ocf:heartbeat:Dummy) is started on n3
   base:2 (group)
     n1: -INFINITY
     n2: -INFINITY
-        -INFINITY  it failed there as often as it may (migration-threshold)
+        -INFINITY  its fail count there has reached migration-threshold
     n3: -INFINITY
     dlm (ocf:heartbeat:Dummy) is stopped
     lvm (ocf:heartbeat:Dummy) is stopped
@@ -387,22 +387,22 @@ ask
 mainstay explain a
 mainstay explain b
 ----
-a does not run: a needs 2 cpu: n1 has 1 of 1 left
-fix: stop something less important, or give what runs a higher priority; if the node has more in truth: mainstay crm node utilization n1 set cpu 2
+a is not running: a needs 2 cpu: n1 has 1 of 1 free
+fix: stop a less important resource, or give this one a higher priority; if the node actually has more capacity: mainstay crm node utilization n1 set cpu 2
 then a starts on n1
 a (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: 0
-      -INFINITY  the node has not enough left of what it needs (utilization)
+      -INFINITY  the node does not have enough free capacity (utilization)
 # mainstay crm node utilization n1 set cpu 2
-=> a starts on n1; nothing else is touched
-b does not run: b needs ticket site, which this site does not have [t]
-fix: if booth manages it: mainstay ticket grant site; else, once no other site uses it: crm_ticket --ticket site --grant --force
+=> a starts on n1; nothing else is affected
+b is not running: b requires ticket site, which is not granted to this site [t]
+fix: if booth manages the ticket, run "mainstay ticket grant site"; otherwise, make sure that no other site holds it and run: crm_ticket --ticket site --grant --force
 then b starts on n1
 b (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -INFINITY
-      -INFINITY  this site does not have the ticket
+      -INFINITY  the ticket is not granted to this site
 # crm_ticket --ticket site --grant --force
-=> b starts on n1; nothing else is touched
+=> b starts on n1; nothing else is affected
 
 # A constraint confines it to a node that is in standby.
 cluster
@@ -420,8 +420,8 @@ ask
 mainstay explain a
 mainstay explain a n2
 ----
-a does not run: n1 is in standby
-  a may run only on the nodes of only (resource-discovery=exclusive)
+a is not running: n1 is in standby
+  a can run only on the nodes listed in only (resource-discovery=exclusive)
 fix: mainstay node online n1
 then a starts on n1
 a (ocf:heartbeat:Dummy) is stopped; scores by node:
@@ -429,18 +429,18 @@ a (ocf:heartbeat:Dummy) is stopped; scores by node:
       +10  location constraint [only]
       -INFINITY  the node is in standby
   n2: -INFINITY
-      -INFINITY  a constraint confines it to other nodes (resource-discovery=exclusive)
+      -INFINITY  a constraint restricts it to other nodes (resource-discovery=exclusive)
   n3: -INFINITY
-      -INFINITY  a constraint confines it to other nodes (resource-discovery=exclusive)
+      -INFINITY  a constraint restricts it to other nodes (resource-discovery=exclusive)
 # mainstay node online n1
-=> a starts on n1; nothing else is touched
-a runs neither on n2 nor elsewhere: n1 is in standby
-  a may run only on the nodes of only (resource-discovery=exclusive)
+=> a starts on n1; nothing else is affected
+a is not running on n2 or on any other node: n1 is in standby
+  a can run only on the nodes listed in only (resource-discovery=exclusive)
 fix: mainstay node online n1
 then a starts on n1
 a (ocf:heartbeat:Dummy) is stopped; scores by node:
   n2: -INFINITY
-      -INFINITY  a constraint confines it to other nodes (resource-discovery=exclusive)
+      -INFINITY  a constraint restricts it to other nodes (resource-discovery=exclusive)
 
 # Stickiness is INFINITY and the preference, too.
 cluster
@@ -456,11 +456,11 @@ settle
 ask
 mainstay explain a
 ----
-a runs on n1, although it prefers n2 [h]: its resource-stickiness is INFINITY, which no preference outweighs
+a is running on n1, although it prefers n2 [h]: its resource-stickiness is INFINITY, which overrides any location preference
 would run on n2 if resource-stickiness of a is ≤ 999999 (now INFINITY)
 a (ocf:heartbeat:Dummy) is started on n1; scores by node:
 * n1: INFINITY
-      +INFINITY  it runs there, and stays if it can (resource-stickiness)
+      +INFINITY  it is already running there (resource-stickiness)
   n2: INFINITY
       +INFINITY  location constraint [h]
   n3: 0
@@ -482,8 +482,8 @@ settle
 ask
 mainstay explain dbs
 ----
-no instance of dbs is promoted: vip is told to be stopped (target-role=Stopped)
-  dbs runs only with vip [lead-with-vip]
+no instance of dbs is promoted: vip is disabled (target-role=Stopped)
+  dbs must be colocated with vip [lead-with-vip]
 fix: mainstay resource start vip
 then db is promoted on n1; vip starts on n1
 dbs (clone) is active on n1, active on n2, active on n3; scores by node:
@@ -494,7 +494,7 @@ dbs (clone) is active on n1, active on n2, active on n3; scores by node:
   db (ocf:pacemaker:Stateful) is unpromoted on n2
   db (ocf:pacemaker:Stateful) is unpromoted on n3
 # mainstay resource start vip
-=> db:0 is promoted on n1; vip starts on n1; nothing else is touched
+=> db:0 is promoted on n1; vip starts on n1; nothing else is affected
 
 # The promotion is ordered after something that is stopped.
 cluster
@@ -513,7 +513,7 @@ settle
 ask
 mainstay explain dbs
 ----
-no instance of dbs is promoted: vip is told to be stopped (target-role=Stopped)
+no instance of dbs is promoted: vip is disabled (target-role=Stopped)
   dbs starts after vip [o]
 fix: mainstay resource start vip
 then db is promoted on n1; vip starts on n1
@@ -525,7 +525,7 @@ dbs (clone) is active on n1, active on n2, active on n3; scores by node:
   db (ocf:pacemaker:Stateful) is unpromoted on n2
   db (ocf:pacemaker:Stateful) is unpromoted on n3
 # mainstay resource start vip
-=> db:0 is promoted on n1; vip starts on n1; nothing else is touched
+=> db:0 is promoted on n1; vip starts on n1; nothing else is affected
 
 # An order waits for a stop.
 cluster
@@ -543,7 +543,7 @@ settle
 ask
 mainstay explain o
 ----
-o starts c after a has stopped; without it nothing would be different now
+o starts c after a has stopped; removing it would change nothing right now
 
 # An operator moved it to a node in standby.
 cluster
@@ -560,7 +560,7 @@ settle
 ask
 mainstay explain a
 ----
-a runs on n1, although an operator moved it to n2 [cli-prefer-a]: n2 is in standby
+a is running on n1, although an operator moved it to n2 [cli-prefer-a]: n2 is in standby
 fix: mainstay node online n2
 then a moves from n1 to n2
 a (ocf:heartbeat:Dummy) is started on n1; scores by node:
@@ -570,7 +570,7 @@ a (ocf:heartbeat:Dummy) is started on n1; scores by node:
 * n1: 0
   n3: 0
 # mainstay node online n2
-=> a moves from n1 to n2, away 0.1 s; nothing else is touched
+=> a moves from n1 to n2 (down for about 0.1 s); nothing else is affected
 
 # It runs on the only node that is left for it.
 cluster
@@ -587,7 +587,7 @@ settle
 ask
 mainstay explain a
 ----
-a runs on n3, the only node that can take it (on n1: location constraint [no1]; on n2: the node is in standby)
+a is running on n3, the only eligible node (on n1: location constraint [no1]; on n2: the node is in standby)
 a (ocf:heartbeat:Dummy) is started on n3; scores by node:
   n2: 0
       -INFINITY  the node is in standby

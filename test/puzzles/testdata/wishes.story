@@ -10,22 +10,22 @@ ask
 mainstay explain web
 mainstay explain site
 ----
-web does not run: site is told to be stopped (target-role=Stopped)
+web is not running: site is disabled (target-role=Stopped)
 fix: mainstay resource start site
 then ip and web start on n1
 web (ocf:heartbeat:nginx) is stopped, disabled; scores by node:
   n1: -INFINITY
-      -INFINITY  it runs only with ip
-      -INFINITY  it is to be stopped (target-role)
+      -INFINITY  it must be colocated with ip
+      -INFINITY  it is disabled (target-role)
   n2: -INFINITY
-      -INFINITY  it runs only with ip
-      -INFINITY  it is to be stopped (target-role)
+      -INFINITY  it must be colocated with ip
+      -INFINITY  it is disabled (target-role)
   n3: -INFINITY
-      -INFINITY  it runs only with ip
-      -INFINITY  it is to be stopped (target-role)
+      -INFINITY  it must be colocated with ip
+      -INFINITY  it is disabled (target-role)
 # mainstay resource start site
-=> ip starts on n1; web starts on n1; nothing else is touched
-site does not run: site is told to be stopped (target-role=Stopped)
+=> ip starts on n1; web starts on n1; nothing else is affected
+site is not running: site is disabled (target-role=Stopped)
 fix: mainstay resource start site
 then ip and web start on n1
 site (group), disabled; scores by node:
@@ -34,21 +34,21 @@ site (group), disabled; scores by node:
   n3: 0
   ip (ocf:heartbeat:IPaddr2) is stopped, disabled
     n1: -INFINITY
-        -INFINITY  it is to be stopped (target-role)
+        -INFINITY  it is disabled (target-role)
     n2: -INFINITY
-        -INFINITY  it is to be stopped (target-role)
+        -INFINITY  it is disabled (target-role)
     n3: -INFINITY
-        -INFINITY  it is to be stopped (target-role)
+        -INFINITY  it is disabled (target-role)
   web (ocf:heartbeat:nginx) is stopped, disabled
     n1: -INFINITY
-        -INFINITY  it runs only with ip
-        -INFINITY  it is to be stopped (target-role)
+        -INFINITY  it must be colocated with ip
+        -INFINITY  it is disabled (target-role)
     n2: -INFINITY
-        -INFINITY  it runs only with ip
-        -INFINITY  it is to be stopped (target-role)
+        -INFINITY  it must be colocated with ip
+        -INFINITY  it is disabled (target-role)
     n3: -INFINITY
-        -INFINITY  it runs only with ip
-        -INFINITY  it is to be stopped (target-role)
+        -INFINITY  it must be colocated with ip
+        -INFINITY  it is disabled (target-role)
 
 # A member of a group is stopped, and the one behind it with it.
 cluster
@@ -62,20 +62,20 @@ ask
 mainstay explain web
 mainstay explain site
 ----
-web does not run: ip is told to be stopped (target-role=Stopped)
+web is not running: ip is disabled (target-role=Stopped)
   web starts after ip in group site
 fix: mainstay resource start ip
 then ip and web start on n1
 web (ocf:heartbeat:nginx) is stopped; scores by node:
   n1: -INFINITY
-      -INFINITY  it runs only with ip
+      -INFINITY  it must be colocated with ip
   n2: -INFINITY
-      -INFINITY  it runs only with ip
+      -INFINITY  it must be colocated with ip
   n3: -INFINITY
-      -INFINITY  it runs only with ip
+      -INFINITY  it must be colocated with ip
 # mainstay resource start ip
-=> ip starts on n1; web starts on n1; nothing else is touched
-site does not run: ip is told to be stopped (target-role=Stopped)
+=> ip starts on n1; web starts on n1; nothing else is affected
+site is not running: ip is disabled (target-role=Stopped)
 fix: mainstay resource start ip
 then ip and web start on n1
 site (group); scores by node:
@@ -84,18 +84,18 @@ site (group); scores by node:
   n3: 0
   ip (ocf:heartbeat:IPaddr2) is stopped, disabled
     n1: -INFINITY
-        -INFINITY  it is to be stopped (target-role)
+        -INFINITY  it is disabled (target-role)
     n2: -INFINITY
-        -INFINITY  it is to be stopped (target-role)
+        -INFINITY  it is disabled (target-role)
     n3: -INFINITY
-        -INFINITY  it is to be stopped (target-role)
+        -INFINITY  it is disabled (target-role)
   web (ocf:heartbeat:nginx) is stopped
     n1: -INFINITY
-        -INFINITY  it runs only with ip
+        -INFINITY  it must be colocated with ip
     n2: -INFINITY
-        -INFINITY  it runs only with ip
+        -INFINITY  it must be colocated with ip
     n3: -INFINITY
-        -INFINITY  it runs only with ip
+        -INFINITY  it must be colocated with ip
 
 # All by default stopped: rsc_defaults.
 cluster
@@ -107,18 +107,18 @@ primitive web ocf:heartbeat:nginx op monitor interval=10s
 ask
 mainstay explain web
 ----
-web does not run: web is told to be stopped (target-role=Stopped in rsc_defaults)
+web is not running: web is disabled (target-role=Stopped in rsc_defaults)
 fix: mainstay resource start web
 then web starts on n1
 web (ocf:heartbeat:nginx) is stopped, disabled; scores by node:
   n1: -INFINITY
-      -INFINITY  it is to be stopped (target-role)
+      -INFINITY  it is disabled (target-role)
   n2: -INFINITY
-      -INFINITY  it is to be stopped (target-role)
+      -INFINITY  it is disabled (target-role)
   n3: -INFINITY
-      -INFINITY  it is to be stopped (target-role)
+      -INFINITY  it is disabled (target-role)
 # mainstay resource start web
-=> web starts on n1; nothing else is touched
+=> web starts on n1; nothing else is affected
 
 # Unmanaged: it is down and the cluster leaves it alone.
 cluster
@@ -135,7 +135,7 @@ settle
 ask
 mainstay explain web
 ----
-web does not run: web is not managed: the cluster neither starts nor stops it (is-managed=false)
+web is not running: web is unmanaged, so the cluster does not start or stop it (is-managed=false)
 fix: mainstay resource manage web
 then web is restarted on n1
 web (ocf:heartbeat:nginx) is stopped, unmanaged; scores by node:
@@ -143,7 +143,7 @@ web (ocf:heartbeat:nginx) is stopped, unmanaged; scores by node:
   n2: 0
   n3: 0
 # mainstay resource manage web
-=> web is recovered on n1; nothing else is touched
+=> web is recovered on n1; nothing else is affected
 
 # Maintenance of a node: a service on it died.
 cluster
@@ -163,24 +163,24 @@ ask
 mainstay explain web
 mainstay explain n1
 ----
-web has failed on n1, and nobody starts it anew: monitor of web failed on n1 at 03:12:00: it was found stopped (exit code 7); n1 is in maintenance
-why it is not recovered; any one of these fixes is enough:
-  monitor of web failed on n1 at 03:12:00: it was found stopped (exit code 7)
-    fix: look into the log of n1 for what web died of, and mend that, then: mainstay resource cleanup web
+web has failed on n1 and is not being recovered: monitor of web failed on n1 at 03:12:00: it was not running (exit code 7); n1 is in maintenance mode
+why it is not being recovered; any one of these fixes is enough:
+  monitor of web failed on n1 at 03:12:00: it was not running (exit code 7)
+    fix: check the log on n1 to find out why web failed, fix the cause, then run: mainstay resource cleanup web
     then web starts on n2
-  n1 is in maintenance
+  n1 is in maintenance mode
     fix: mainstay node ready n1
     then web is restarted on n1
 web (ocf:heartbeat:nginx) is started on n1, failed, unmanaged; scores by node:
 * n1: INFINITY
-      +INFINITY  it runs there, and the cluster does not manage it
-      -INFINITY  the node is in maintenance
+      +INFINITY  it is running there and is unmanaged
+      -INFINITY  the node is in maintenance mode
   n2: 0
 # mainstay resource cleanup web
-=> web starts on n2; nothing else is touched
+=> web starts on n2; nothing else is affected
 # mainstay node ready n1
-=> web is recovered on n1, away 1.0 s; nothing else is touched
-n1 takes no services: n1 is in maintenance; web will stay there: mainstay explain web
+=> web is recovered on n1 (down for about 1.0 s); nothing else is affected
+n1 cannot run resources: n1 is in maintenance mode; web will stay there; see mainstay explain web
 fix: mainstay node ready n1
 then web is restarted on n1
 
@@ -193,7 +193,7 @@ primitive web ocf:heartbeat:nginx op monitor interval=10s
 ask
 mainstay explain web
 ----
-web does not run: the whole cluster is in maintenance: it neither starts nor stops anything (maintenance-mode=true)
+web is not running: the cluster is in maintenance mode and does not start or stop resources (maintenance-mode=true)
 fix: mainstay crm configure property maintenance-mode=false
 then web starts on n1
 web (ocf:heartbeat:nginx) is stopped, unmanaged; scores by node:
@@ -201,7 +201,7 @@ web (ocf:heartbeat:nginx) is stopped, unmanaged; scores by node:
   n2: 0
   n3: 0
 # mainstay crm configure property maintenance-mode=false
-=> web starts on n1; nothing else is touched
+=> web starts on n1; nothing else is affected
 
 # stop-all-resources was left on.
 cluster
@@ -214,19 +214,19 @@ colocation api-web inf: api web
 ask
 mainstay explain api
 ----
-api does not run: all resources are told to be stopped (stop-all-resources=true)
+api is not running: the cluster is configured to stop all resources (stop-all-resources=true)
 fix: mainstay crm configure property stop-all-resources=false
 then web and api start on n1
 api (ocf:heartbeat:anything) is stopped; scores by node:
-  all resources are told to be stopped (stop-all-resources)
+  the cluster is configured to stop all resources (stop-all-resources)
   n1: -INFINITY
-      -INFINITY  it runs only with web [api-web]
+      -INFINITY  it must be colocated with web [api-web]
   n2: -INFINITY
-      -INFINITY  it runs only with web [api-web]
+      -INFINITY  it must be colocated with web [api-web]
   n3: -INFINITY
-      -INFINITY  it runs only with web [api-web]
+      -INFINITY  it must be colocated with web [api-web]
 # mainstay crm configure property stop-all-resources=false
-=> web starts on n1; api starts on n1; nothing else is touched
+=> web starts on n1; api starts on n1; nothing else is affected
 
 # A forgotten ban of a colleague after "crm resource move".
 cluster
@@ -241,7 +241,7 @@ ask
 mainstay explain db
 mainstay explain cli-ban-db-on-n1
 ----
-db does not run: an operator's "resource ban" or "move" still keeps db off n1 [cli-ban-db-on-n1]
+db is not running: a constraint left by "resource ban" or "resource move" keeps db off n1 [cli-ban-db-on-n1]
 fix: mainstay resource clear db
 then db starts on n1
 db (ocf:heartbeat:pgsql) is stopped; scores by node:
@@ -252,8 +252,8 @@ db (ocf:heartbeat:pgsql) is stopped; scores by node:
   n3: -INFINITY
       -INFINITY  location constraint [cli-ban-db-on-n3]
 # mainstay resource clear db
-=> db starts on n1; nothing else is touched
-cli-ban-db-on-n1 keeps db off n1; without it db starts on n1
+=> db starts on n1; nothing else is affected
+cli-ban-db-on-n1 bans db from n1; without it, db starts on n1
 
 # A forgotten cli-prefer holds it on its node.
 cluster
@@ -267,7 +267,7 @@ ask
 mainstay explain db
 mainstay explain db n1
 ----
-db runs on n2, although it prefers n1 [db-likes-n1]: an operator's "resource move" still holds db on n2 [cli-prefer-db]
+db is running on n2, although it prefers n1 [db-likes-n1]: a constraint left by "resource move" keeps db on n2 [cli-prefer-db]
 fix: mainstay resource clear db
 then db moves from n2 to n1
 db (ocf:heartbeat:pgsql) is started on n2; scores by node:
@@ -277,8 +277,8 @@ db (ocf:heartbeat:pgsql) is started on n2; scores by node:
       +100  location constraint [db-likes-n1]
   n3: 0
 # mainstay resource clear db
-=> db moves from n2 to n1, away 8.0 s; nothing else is touched
-db runs on n2, not on n1: an operator's "resource move" still holds db on n2 [cli-prefer-db]
+=> db moves from n2 to n1 (down for about 8.0 s); nothing else is affected
+db is running on n2, not on n1: a constraint left by "resource move" keeps db on n2 [cli-prefer-db]
 fix: mainstay resource clear db
 then db moves from n2 to n1
 db (ocf:heartbeat:pgsql) is started on n2; scores by node:
@@ -301,18 +301,18 @@ ask
 mainstay explain db
 mainstay explain db n2
 ----
-db runs on n1, although it prefers n2 [db-home]: stickiness 200 for n1 is stronger than db-home 100 for n2
+db is running on n1, although it prefers n2 [db-home]: stickiness 200 for n1 outweighs db-home 100 for n2
 fix: mainstay resource move db n2
 then db moves from n1 to n2
 db (ocf:heartbeat:pgsql) is started on n1; scores by node:
 * n1: 200
-      +200  it runs there, and stays if it can (resource-stickiness)
+      +200  it is already running there (resource-stickiness)
   n2: 100
       +100  location constraint [db-home]
   n3: 0
 # mainstay resource move db n2
-=> db moves from n1 to n2, away 8.0 s; nothing else is touched
-db runs on n1, not on n2: stickiness 200 for n1 is stronger than db-home 100 for n2
+=> db moves from n1 to n2 (down for about 8.0 s); nothing else is affected
+db is running on n1, not on n2: stickiness 200 for n1 outweighs db-home 100 for n2
 fix: mainstay resource move db n2
 then db moves from n1 to n2
 db (ocf:heartbeat:pgsql) is started on n1; scores by node:
