@@ -123,7 +123,7 @@ func TestStatusWithoutConfiguration(t *testing.T) {
 	if code := Run(t.Context(), env, []string{"mainstay", "status"}); code != face.Unavailable {
 		t.Errorf("exit %d, want %d", code, face.Unavailable)
 	}
-	for _, want := range []string{"no configuration yet", "waiting for all", "link 0 to node2 (10.0.0.2) is down", "another key", "remedy"} {
+	for _, want := range []string{"no CIB yet", "waiting for all", "link 0 to node2 (10.0.0.2) is down", "another key", "remedy"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("lacks %q:\n%s", want, out)
 		}
@@ -182,7 +182,7 @@ func TestInitAndJoin(t *testing.T) {
 	if code := run(append([]string{"invite"}, one...)...); code != face.OK || !strings.HasPrefix(out.String(), "mainstay1-") {
 		t.Errorf("invite: exit %d: %s", code, &out)
 	}
-	if code := run("join", token[:30]); code != face.Usage || !strings.Contains(out.String(), "damaged") {
+	if code := run("join", token[:30]); code != face.Usage || !strings.Contains(out.String(), "corrupt") {
 		t.Errorf("join with half a token: exit %d: %s", code, &out)
 	}
 	if code := run("join", "--etc", dir+"/1/etc", token); code != face.Exists {

@@ -22,7 +22,7 @@ func TestImport(t *testing.T) {
 		}
 	}
 	out, code := atSite(t, "", "import", from, "--to", to)
-	if code != face.OK || !strings.Contains(out, "services stay where they are") {
+	if code != face.OK || !strings.Contains(out, "resources do not fail back") {
 		t.Fatalf("exit %d:\n%s", code, out)
 	}
 	text, err := os.ReadFile(filepath.Join(to, "cluster.conf"))
@@ -47,15 +47,15 @@ func TestImport(t *testing.T) {
 func TestPairOptions(t *testing.T) {
 	all := []string{"bm_ft", "master", "--master_ip=192.0.2.1", "--master_name=alpha", "--slave_ip=192.0.2.2", "--slave_name=beta"}
 	for want, more := range map[string][]string{
-		"nothing is to move":               nil,
-		"unknown flag: --nova":             {"--nova=x"},
-		"requires --common_ip":             {"--bm_db=nova_bm"},
-		"expected on or off":               {"--auto_failback=maybe", "--common_ip=192.0.2.9"},
-		"expected 0.02 to 600":             {"--dead_time=1000", "--common_ip=192.0.2.9"},
-		"not allowed in database settings": {"--bm_db=a'b", "--common_ip=192.0.2.9"},
-		"master and slave are the same":    {"--slave_name=alpha", "--common_ip=192.0.2.9"},
-		"--slave_ip is required":           {"--slave_ip="},
-		"the role of this node: \"master":  {"slave"},
+		"--nova_compute or --common_ip is required": nil,
+		"unknown flag: --nova":                      {"--nova=x"},
+		"requires --common_ip":                      {"--bm_db=nova_bm"},
+		"expected on or off":                        {"--auto_failback=maybe", "--common_ip=192.0.2.9"},
+		"expected 0.02 to 600":                      {"--dead_time=1000", "--common_ip=192.0.2.9"},
+		"not allowed in database settings":          {"--bm_db=a'b", "--common_ip=192.0.2.9"},
+		"master and slave must be different":        {"--slave_name=alpha", "--common_ip=192.0.2.9"},
+		"--slave_ip is required":                    {"--slave_ip="},
+		"the role of this node: \"master":           {"slave"},
 	} {
 		if out, code := atSite(t, "", append(all[:len(all):len(all)], more...)...); code != face.BadParam || !strings.Contains(out, want) {
 			t.Errorf("%v: exit %d, want %q in\n%s", more, code, want, out)

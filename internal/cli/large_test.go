@@ -82,7 +82,7 @@ func TestTooLarge(t *testing.T) {
 	for _, c := range []struct {
 		text, says string
 	}{
-		{"primitive a Dummy description=" + strings.Repeat("x", 17<<20), "at most 16777216 are read at once"},
+		{"primitive a Dummy description=" + strings.Repeat("x", 17<<20), "the limit is 16777216"},
 		{"<configuration><resources><primitive id='a' class='ocf' provider='heartbeat' type='Dummy' description='" + strings.Repeat("x", 65<<20) + "'/></resources></configuration>", "the limit is 67108864"},
 	} {
 		out.Reset()

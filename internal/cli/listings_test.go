@@ -85,11 +85,11 @@ func TestListings(t *testing.T) {
 		{"properties", listing(t, "guide-properties"), true, ""},
 		{"mysql", listing(t, "guide-mysql"), true, "a backslash is missing at the end of this line: config=/etc/mysql/my.cnf"},
 		{"services", services, true, ""},
-		{"API group", services + apiGroup, false, "there is no resource p_glance-registry"},
+		{"API group", services + apiGroup, false, "resource p_glance-registry not found"},
 		{"API group mended", strings.Replace(services+apiGroup, " p_glance-registry", "", 1), true, ""},
-		{"network group", services + networkGroup, false, "there is no resource p_neutron-metadata_agent"},
+		{"network group", services + networkGroup, false, "resource p_neutron-metadata_agent not found"},
 		{"network group mended", strings.Replace(services+networkGroup, "metadata_agent\n", "metadata-agent\n", 1), true, ""},
-		{"rabbitmq", rabbitmq, false, "there is no resource p_ip_rabbitmq"},
+		{"rabbitmq", rabbitmq, false, "resource p_ip_rabbitmq not found"},
 		{"rabbitmq mended", strings.Replace(rabbitmq, "p_ip_rabbitmp", "p_ip_rabbitmq", 1), true, ""},
 	} {
 		var first *cib.Elem

@@ -102,9 +102,9 @@ func TestOpenStackComplains(t *testing.T) {
 	root, file := cloudRoot(t)
 	for want, args := range map[string][]string{
 		"\"node9\" is not in the cloud description, which lists node1, node2, node3": {"plan", file, "--root", root, "--node", "node9"},
-		"no such file or directory":                                  {"apply", file + "x", "--root", root},
-		"no OpenStack, HAProxy or MariaDB configuration files found": {"check", "--root", t.TempDir()},
-		"glance-api.conf:4: error: rabbit_host: nobody":              {"check", "--root", root},
+		"no such file or directory":                                   {"apply", file + "x", "--root", root},
+		"no OpenStack, HAProxy or MariaDB configuration files found":  {"check", "--root", t.TempDir()},
+		"glance-api.conf:4: error: rabbit_host: this obsolete option": {"check", "--root", root},
 	} {
 		if said, code := runAt(t, "", append([]string{"mainstay", "openstack"}, args...)...); code == face.OK || !strings.Contains(said, want) {
 			t.Errorf("%v: exit %d, nothing says %q in\n%s", args, code, want, said)

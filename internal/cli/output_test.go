@@ -39,7 +39,7 @@ func TestFullDisk(t *testing.T) {
 			env := &face.Env{Stdin: strings.NewReader(""), Stdout: &left, Stderr: &errs, Now: facetest.Now,
 				Getenv: func(name string) string { return map[string]string{"CIB_file": doc}[name] }}
 			code := Run(t.Context(), env, strings.Fields(line))
-			full := code == face.IOError && strings.Count(errs.String(), "write the output: no space left on device") == 1
+			full := code == face.IOError && strings.Count(errs.String(), "cannot write output: no space left on device") == 1
 			if full != (room < 10) {
 				t.Errorf("%s with room for %d bytes: exit code %d\n%s", line, room, code, errs.String())
 			}

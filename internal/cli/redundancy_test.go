@@ -16,9 +16,9 @@ func TestRedundancyModels(t *testing.T) {
 	}{
 		{"active-passive", "--only", "power:node1", []string{"shop → node2"}},
 		{"n-plus-1", "--only", "power:node2", []string{"mail → node4"}},
-		{"n-plus-1", "--explain", "isolate:node2", []string{"mail runs on node4", "everything is repaired", "mail moved from node2 to node4"}},
+		{"n-plus-1", "--explain", "isolate:node2", []string{"mail is running on node4", "all faults are repaired", "mail moved from node2 to node4"}},
 		{"n-plus-m", "--only", "power:node1+power:node2", []string{"shop → node4, mail → node5"}},
-		{"n-to-1", "--explain", "isolate:node1", []string{"shop runs on node4", "everything is repaired", "move shop (node4 -> node1)", "shop runs on node1"}},
+		{"n-to-1", "--explain", "isolate:node1", []string{"shop is running on node4", "all faults are repaired", "move shop (node4 -> node1)", "shop is running on node1"}},
 		{"n-to-n", "--only", "power:node1", []string{"mail → node3, wiki2 → node2"}},
 	} {
 		args := []string{"examples/redundancy-" + x.file + ".crm", x.how, x.row}

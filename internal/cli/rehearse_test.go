@@ -68,7 +68,7 @@ func TestManualShowsWhatIsPrinted(t *testing.T) {
 // fail a gate, with the sentence that says why and what to do, however it is asked for.
 func TestGuideIsRed(t *testing.T) {
 	t.Chdir("../..")
-	const why, do = "no-quorum-policy=ignore lets each side of a split do so", "configure a fence device for every node and set stonith-enabled=true"
+	const why, do = "no-quorum-policy=ignore allows every partition to do so", "configure a fence device for every node and set stonith-enabled=true"
 	guide := "examples/ha-guide-controller.crm"
 	live := filepath.Join(t.TempDir(), "live.xml")
 	data, err := os.ReadFile(guide)
@@ -87,7 +87,7 @@ func TestGuideIsRed(t *testing.T) {
 		{face.OK, []string{"RED  isolate:node1@idle", why, do}, []string{guide, "--only", "isolate:node1"}},
 		{face.OK, []string{"RED  isolate:node1@idle", why, do}, []string{live, "--only", "isolate:node1"}},
 		{face.OK, []string{`"level": "red"`, `"kind": "double-owner"`, why, do}, []string{guide, "--only", "isolate:node1", "--json"}},
-		{face.OK, []string{"p_mysql runs on node2", "double-owner", why, do}, []string{guide, "--explain", "isolate:node1"}},
+		{face.OK, []string{"p_mysql is running on node2", "double-owner", why, do}, []string{guide, "--explain", "isolate:node1"}},
 		{face.Error, []string{"--fail-on double-owner: isolate:node1@idle: "}, []string{guide, "--only", "isolate:node1", "--fail-on", "double-owner"}},
 		{face.Error, []string{"--fail-on red: isolate:node1@idle: "}, []string{guide, "--only", "isolate:node1", "--fail-on", "red"}},
 		{face.OK, []string{"ok  daemon:node1@idle"}, []string{guide, "--only", "daemon:node1", "--fail-on", "double-owner,red"}},
@@ -115,15 +115,15 @@ func TestRehearseRefuses(t *testing.T) {
 		args []string
 	}{
 		{face.Usage, "--fail-on: empty value", []string{"--fail-on", ""}},
-		{face.Usage, `--fail-on: condition "tripped" is not known`, []string{"--fail-on", "tripped"}},
+		{face.Usage, `--fail-on: unknown condition "tripped"`, []string{"--fail-on", "tripped"}},
 		{face.Usage, "--phases: empty value", []string{"--phases", ""}},
 		{face.Usage, `--phases: unknown phase "late"`, []string{"--phases", "late"}},
 		{face.Usage, "--nodes: empty value", []string{"--nodes", "a,,b"}},
 		{face.Usage, "--nodes: duplicate name a", []string{"--nodes", "a,b,a"}},
 		{face.Usage, "--explain: empty value", []string{"--explain", ""}},
 		{face.Usage, "--explain cannot be combined with --only", []string{"--explain", "power:node1", "--only", "power:node2"}},
-		{face.NoSuch, `--explain: there is no fault "power:node9"`, []string{"--explain", "power:node9"}},
-		{face.NoSuch, "--only: row \"power:node1@degraded\": there is no phase \"degraded\" for one fault\n  remedy: write @idle or @recovery", []string{"--only", "power:node1@degraded"}},
+		{face.NoSuch, `--explain: unknown fault "power:node9"`, []string{"--explain", "power:node9"}},
+		{face.NoSuch, "--only: invalid row \"power:node1@degraded\": unknown phase \"degraded\" for one fault\n  remedy: use @idle or @recovery", []string{"--only", "power:node1@degraded"}},
 		{face.Usage, "--boot must be greater than 0, not 0s", []string{"--boot", "0"}},
 		{face.Usage, "--jobs must be at least 1, not 0", []string{"--jobs", "0"}},
 		{face.Usage, "--budget must be at least 0, not -1", []string{"--pairs", "--budget", "-1"}},

@@ -78,7 +78,7 @@ func TestSiteCopy(t *testing.T) {
 		args []string
 	}{
 		{face.Usage, "invalid --set vip: expected RESOURCE.PARAMETER=VALUE", []string{"vip", "--set", "vip"}},
-		{face.NoSuch, "power belongs to the nodes of the other site", []string{"power"}},
+		{face.NoSuch, "cannot copy power: it is specific to the other site's nodes", []string{"power"}},
 	} {
 		if out, code := atSite(t, here, append([]string{"site", "copy", there}, x.args...)...); code != x.code || !strings.Contains(out, x.says) {
 			t.Errorf("%v: exit %d\n%s", x.args, code, out)

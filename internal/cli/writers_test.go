@@ -110,7 +110,7 @@ func TestWhatOthersChangeIsTold(t *testing.T) {
 		})
 	}
 	said, code := runAt(t, fake.Serve(t, c), "mainstay", "crm", "configure", "primitive", "mine", "ocf:pacemaker:Stateful")
-	if code != face.Error || !strings.Contains(said, "others changed the same meanwhile") || !strings.Contains(said, "<primitive id=\"mine\">") {
+	if code != face.Error || !strings.Contains(said, "conflicts with a concurrent change") || !strings.Contains(said, "<primitive id=\"mine\">") {
 		t.Errorf("exit code %d:\n%s", code, said)
 	}
 }

@@ -58,7 +58,7 @@ func (l Level) mark() string {
 	case Red:
 		return "RED"
 	case Yellow:
-		return "away"
+		return "warn"
 	}
 	return "ok"
 }
