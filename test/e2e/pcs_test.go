@@ -91,7 +91,7 @@ func takeOut(t *testing.T, g *rig, pcs func(node, line string) string, says func
 	says(out, `^node3: run this on the node within an hour: mainstay join mainstay1-`)
 	g.run(t, "node3", "mainstay", "join", "--force", "--name", "node3", "--addr", addr("node3"), tokenIn(t, out))
 	g.members(t, "node1", "node2", "node3")
-	if text, err := g.Exec(t.Context(), "node1", "sh", "-c", "mainstay pcs cluster stop node3 2>&1"); err == nil || !strings.Contains(string(text), `node3: not possible from another node; run "mainstay pcs cluster stop" there`) {
+	if text, err := g.Exec(t.Context(), "node1", "sh", "-c", "mainstay pcs cluster stop node3 2>&1"); err == nil || !strings.Contains(string(text), `node3: not possible from another node; run "mainstay pcs cluster stop" on that node`) {
 		t.Errorf("node3 is stopped from node1: %v\n%s", err, text)
 	}
 	says(pcs("node3", "cluster stop"), `^Stopping Cluster\.\.\.$`)
