@@ -1,16 +1,17 @@
-// Package examples holds configurations to start from, also for programs that
-// bring one up without having the files at hand.
+// Package examples embeds sample configurations, so that programs can load them
+// without the source tree.
 package examples
 
-import _ "embed" // the files beside this one
+import _ "embed" // for go:embed
 
-// Controllers is controllers.crm: three controllers with virtual IPs, proxy and
-// database, as Fuel deploys them.
+// Controllers is controllers.crm: three controllers with virtual IPs, HAProxy and
+// MariaDB, in the layout that Fuel deploys.
 //
 //go:embed controllers.crm
 var Controllers []byte
 
-// Fuel is fuel.crm: the listing of the Fuel document as it stands there.
+// Fuel is fuel.crm: the controller resources that Fuel deploys, with the playground's
+// fence device.
 //
 //go:embed fuel.crm
 var Fuel []byte

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"net"
 	"net/http"
-	"os"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -47,21 +47,14 @@ func (g *rig) serveIn(t *testing.T, node, address string, h http.Handler) {
 	t.Cleanup(func() { server.Close() })
 }
 
-// source reads a file of the repository.
-func source(t *testing.T, file string) string {
-	t.Helper()
-	text, err := os.ReadFile("../../" + file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
-}
-
 // pairInstances loads the example for a cloud, and gives every node the client's extension.
 func (g *rig) pairInstances(t *testing.T, keystone, password string) {
 	t.Helper()
+	// The playground has its own fence device, and no BMCs.
+	bmcs := regexp.MustCompile(`(?m)^primitive bmc\d .*\n(  .*\n)*`)
+	text := bmcs.ReplaceAllString(source(t, "examples/fault-tolerant-instances.crm"), "")
 	g.load(t, strings.NewReplacer("192.0.2.80:5000", keystone, `"secret"`, password,
-		`bridge="br0" network="10.8.0.0/24"`, guestHost).Replace(source(t, "examples/fault-tolerant-instances.crm")))
+		`bridge="br0" network="10.8.0.0/24"`, guestHost).Replace(text))
 	for _, n := range g.Nodes() {
 		g.put(t, n, "/tmp/client/mainstay_python_novaclient_ext.py", source(t, "packaging/mainstay_python_novaclient_ext.py"))
 	}

@@ -78,8 +78,8 @@ func badConfigurations(t *testing.T, g *rig) {
 	}
 }
 
-// TestFuel loads the listing of the Fuel document as it stands: the agents that this
-// machine lacks are reported, and do not disturb the others.
+// TestFuel loads the Fuel example: agents that are not installed on this machine are
+// reported, and do not disturb the other resources.
 func TestFuel(t *testing.T) {
 	r := open(t, playground.Options{Plain: true, Token: time.Second})
 	text := append([]byte("property stonith-enabled=false\n"), examples.Fuel...)

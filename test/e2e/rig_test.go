@@ -89,6 +89,16 @@ func build(t *testing.T) string {
 	return out
 }
 
+// source reads a file of the repository.
+func source(t *testing.T, file string) string {
+	t.Helper()
+	text, err := os.ReadFile("../../" + file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
 // open makes a playground that ends with the test.
 func open(t *testing.T, o playground.Options) *playground.Room {
 	t.Helper()

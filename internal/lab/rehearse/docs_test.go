@@ -53,7 +53,7 @@ func TestManual(t *testing.T) {
 	}
 }
 
-// The manual tells what becomes of each example.
+// Every example starts all of its resources, and the manual lists the results of its rehearsal.
 func TestManualOnExamples(t *testing.T) {
 	data, err := os.ReadFile("../../../docs/rehearse.md")
 	if err != nil {
@@ -73,6 +73,12 @@ func TestManualOnExamples(t *testing.T) {
 		rep, err := Run(t.Context(), subject(t, string(text), Machines{}), Options{Seed: 1, Phases: []Phase{Idle}, Alike: 3})
 		if err != nil {
 			t.Fatalf("%s: %v", f, err)
+		}
+		for _, down := range rep.AtRest {
+			t.Errorf("%s: %s does not start: %s", f, down.Service, down.Why)
+		}
+		if rep.Services == 0 || len(rep.Rows) == 0 {
+			t.Errorf("%s: %d resources, %d faults simulated", f, rep.Services, len(rep.Rows))
 		}
 		count, kinds := map[Level]int{}, map[string]bool{}
 		for _, list := range [][]Finding{rep.Findings, findings(rep.Rows)} {
