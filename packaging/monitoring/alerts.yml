@@ -15,7 +15,7 @@ groups:
         annotations:
           summary: '{{ $labels.service }} is not running'
           description: 'The resource has been down for more than a minute. Run "mainstay explain {{ $labels.service }}" on a node to see the cause and the fix.'
-          runbook: docs/operations.md#a-service-is-away
+          runbook: docs/operations.md#a-resource-is-down
 
       - alert: MainstayNotConfirmedOff
         expr: max by (cluster) (mainstay_alarm{kind="not confirmed off"}) > 0
@@ -81,7 +81,7 @@ groups:
         annotations:
           summary: '{{ $labels.resource }} failed on {{ $labels.node }}'
           description: 'Run "mainstay status" to see the error that the agent reported. After fixing the cause, clear the failure with: mainstay resource cleanup {{ $labels.resource }}.'
-          runbook: docs/operations.md#a-service-failed
+          runbook: docs/operations.md#a-resource-failed
 
       - alert: MainstayOperationSlow
         expr: max by (cluster, resource, operation) (mainstay_operation_seconds / mainstay_operation_timeout_seconds) > 0.8
@@ -109,7 +109,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} stalls repeatedly'
           description: 'The daemon stalled for at least half the token timeout {{ $value | humanize }} times in the last hour. A node that stalls for longer than the stall tolerance is fenced.'
-          runbook: docs/operations.md#a-node-stands-still
+          runbook: docs/operations.md#a-node-stalls
 
       - alert: MainstayAlarm
         expr: max by (cluster, kind) (mainstay_alarm{kind!="not confirmed off"}) > 0
@@ -129,4 +129,4 @@ groups:
         annotations:
           summary: '{{ $labels.node }} has been in {{ $labels.status }} for a day'
           description: 'No resources can fail over to this node. To return it to service, run: mainstay node online {{ $labels.node }}, or mainstay node ready {{ $labels.node }} after maintenance.'
-          runbook: docs/operations.md#every-day
+          runbook: docs/operations.md#routine-tasks

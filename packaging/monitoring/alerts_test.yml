@@ -20,7 +20,7 @@ tests:
             exp_annotations:
               summary: db is not running
               description: 'The resource has been down for more than a minute. Run "mainstay explain db" on a node to see the cause and the fix.'
-              runbook: docs/operations.md#a-service-is-away
+              runbook: docs/operations.md#a-resource-is-down
       - {eval_time: 5m, alertname: MainstayNoQuorum}
 
   - name: a failover of seconds wakes nobody
@@ -128,7 +128,7 @@ tests:
             exp_annotations:
               summary: db failed on n2
               description: 'Run "mainstay status" to see the error that the agent reported. After fixing the cause, clear the failure with: mainstay resource cleanup db.'
-              runbook: docs/operations.md#a-service-failed
+              runbook: docs/operations.md#a-resource-failed
       - eval_time: 5m
         alertname: MainstayFencingFails
         exp_alerts:
@@ -144,7 +144,7 @@ tests:
             exp_annotations:
               summary: n1 stalls repeatedly
               description: 'The daemon stalled for at least half the token timeout 10 times in the last hour. A node that stalls for longer than the stall tolerance is fenced.'
-              runbook: docs/operations.md#a-node-stands-still
+              runbook: docs/operations.md#a-node-stalls
 
   - name: a link is down, and one to a node that is gone, which has an alert of its own
     interval: 1m
@@ -176,4 +176,4 @@ tests:
             exp_annotations:
               summary: n2 has been in standby for a day
               description: 'No resources can fail over to this node. To return it to service, run: mainstay node online n2, or mainstay node ready n2 after maintenance.'
-              runbook: docs/operations.md#every-day
+              runbook: docs/operations.md#routine-tasks
