@@ -275,7 +275,7 @@ COUNT   ?= 1000
 conformance: ## Compare the scheduler with Pacemaker's regression cases: CASES=dir (a source tree or its tests) OUT=dir
 	$(if $(CASES),,$(error set CASES to a Pacemaker source tree or its test directory))
 	@echo "== conformance"
-	SCHEDULER_CASES=$(abspath $(CASES)) go test -count=1 -timeout 15m -v -failfast -run '^Test(Cases|MixUps)$$' \
+	SCHEDULER_CASES=$(abspath $(CASES)) $(GOTEST) -count=1 -timeout 15m -v -failfast -run '^Test(Cases|MixUps)$$' \
 	  ./internal/check/conformance $(if $(OUT),-out $(abspath $(OUT)))
 
 lives: ## Compare plans for random clusters under faults with Pacemaker 3: PACEMAKER3=dir SEEDS=n FROM=n OUT=dir

@@ -10,10 +10,14 @@ import (
 	"testing"
 
 	"mainstay/agent"
+	"mainstay/internal/check/need"
 )
 
 // TestCatalogOfThisMachine lists what Debian's packages brought.
 func TestCatalogOfThisMachine(t *testing.T) {
+	need.Files(t, "resource-agents", "/usr/lib/ocf/resource.d/heartbeat/Dummy")
+	need.Files(t, "pacemaker-resource-agents", "/usr/lib/ocf/resource.d/pacemaker/Dummy")
+	need.Files(t, "fence-agents", "/usr/sbin/fence_dummy")
 	c := NewCatalog(Config{})
 	if got := c.Classes(); !slices.Contains(got, "ocf") || !slices.Contains(got, "stonith") {
 		t.Errorf("classes: %v", got)

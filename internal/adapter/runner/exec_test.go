@@ -14,6 +14,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/internal/check/need"
 	"mainstay/internal/host"
 )
 
@@ -106,6 +107,8 @@ func rscTmp(t *testing.T) string {
 
 // TestDummies drives Debian's own agents through a life.
 func TestDummies(t *testing.T) {
+	need.Files(t, "resource-agents", "/usr/lib/ocf/resource.d/heartbeat/Dummy")
+	need.Files(t, "pacemaker-resource-agents", "/usr/lib/ocf/resource.d/pacemaker/Dummy")
 	for _, provider := range []string{"heartbeat", "pacemaker"} {
 		t.Run(provider, func(t *testing.T) {
 			dir := t.TempDir()
@@ -142,6 +145,7 @@ func TestDummies(t *testing.T) {
 
 // TestEnvironment lets Debian's Dummy show what it was given.
 func TestEnvironment(t *testing.T) {
+	need.Files(t, "pacemaker-resource-agents", "/usr/lib/ocf/resource.d/pacemaker/Dummy")
 	dir := t.TempDir()
 	m := newMachine(t, Config{Env: []string{rscTmp(t)}, ToolDir: "/opt/tools"})
 	dump := filepath.Join(dir, "env")
@@ -283,6 +287,7 @@ esac
 
 // TestFenceDummy presses the switch of Debian's dummy.
 func TestFenceDummy(t *testing.T) {
+	need.Files(t, "fence-agents", "/usr/sbin/fence_dummy")
 	m := newMachine(t, Config{})
 	file := filepath.Join(t.TempDir(), "switch")
 	name := agent.Name{Class: "stonith", Type: "fence_dummy"}

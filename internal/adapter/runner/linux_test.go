@@ -9,6 +9,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/internal/check/need"
 	"mainstay/internal/host"
 	"mainstay/internal/host/linux"
 	"mainstay/lrm"
@@ -97,6 +98,7 @@ func (n *node) op(o lrm.Order) *cib.Elem {
 // TestLifeOnTheRealMachine starts, watches, breaks, and stops Debian's Dummy,
 // beside an agent that hangs.
 func TestLifeOnTheRealMachine(t *testing.T) {
+	need.Files(t, "pacemaker-resource-agents", "/usr/lib/ocf/resource.d/pacemaker/Dummy")
 	dir := t.TempDir()
 	script(t, dir, "hang", "#!/bin/sh\nexec tail -f /dev/null\n")
 	n := newNode(t, Config{Env: []string{rscTmp(t)}, InitDir: dir})

@@ -6,10 +6,13 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"mainstay/internal/check/need"
 )
 
 // An overlay is also what a raw disk looks like after its guest has written a qcow2 header to it.
 func TestImportFollowsBackingFilesOnlyIfDeclared(t *testing.T) {
+	need.Programs(t, "qemu-img")
 	const backed, external = "backing_file=base,backing_fmt=raw", "data_file=data"
 	content := bytes.Repeat([]byte("host"), 1024)
 	for _, c := range []struct {
