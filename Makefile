@@ -41,11 +41,11 @@ demo: build ## Run three nodes with real services through a stall and a power fa
 	@.ci/deps @demo
 	@$(SUDO) bin/mainstay playground rehearse
 
-test: build ## Run the unit tests and a short end-to-end suite; FULL=1 uses the full seed counts (needs root)
+test: build ## Run the unit tests and a short end-to-end suite; FULL=1 uses all seeds and faults (needs root)
 	@.ci/deps @test $(if $(FULL),@peers)
 	@$(MAKE) unit $(if $(FULL),,SHORT=1)
 	@echo "== end-to-end tests"
-	$(call e2e,e2e,20m,quick)
+	$(call e2e,e2e,20m,quick) $(if $(FULL),,-test.short)
 	@echo "== the tests passed$(if $(FULL),,; make test-all runs everything that CI runs)"
 
 build: ## Build bin/mainstay, a static binary
@@ -136,10 +136,16 @@ MUTANTS  ?= known
 # The state machines whose coverage sim-reach reports.
 MACHINES  = engine control lrm fence transit replica ring quorum
 
-.PHONY: sim sim-seeds sim-today sim-ring sim-ring-night soak years mutants mutants-all sim-mutants sim-same sim-reach
+# The simulation tests that run once for each seed.
+SEEDED    = $(shell awk -F '[ \050]' '/^func / { name = $$2 } /eachSeed/ && name ~ /^TestSim/ { print name }' internal/lab/sim/*_test.go | sort -u)
+
+.PHONY: sim sim-scenarios sim-seeds sim-today sim-ring sim-ring-night soak years mutants mutants-all sim-mutants sim-same sim-reach
 
 sim: sim-ring sim-today ## Simulate rings and clusters: SEEDS=n seeds, or SEED=n alone
 	$(GOTEST) -count=1 -timeout 24h -run TestSim ./internal/lab/sim -seeds $(SEEDS) $(if $(SEED),-seed $(SEED) -v)
+
+sim-scenarios: ## Run the seeded simulation tests with SEEDS=n seeds, starting at FROM=n
+	$(GOTEST) -count=1 -timeout 24h -run '^($(subst $(space),|,$(SEEDED)))$$' ./internal/lab/sim -seeds $(SEEDS) -from $(FROM)
 
 sim-seeds: build ## Simulate clusters under random faults: FRESH=n seeds, starting at FROM=n
 	bin/mainstay sim --seeds $(FRESH) --from $(FROM)

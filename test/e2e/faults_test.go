@@ -14,34 +14,38 @@ import (
 func TestFaults(t *testing.T) {
 	g := newRig(t, playground.Options{}, 5*time.Millisecond)
 	for _, c := range []struct {
-		name string
-		do   func(*testing.T, *rig)
+		name  string
+		do    func(*testing.T, *rig)
+		short bool // also runs with -short
 	}{
-		{"services run", servicesRun},
-		{"power cut of the owner of the address", cutOwner},
-		{"power cut of the coordinator", cutCoordinator},
-		{"power cut of a node that runs neither", cutBystander},
-		{"power cut of two nodes at once", cutTwo},
-		{"power cut of all", cutAll},
-		{"daemon killed", daemonKilled},
-		{"daemon stopped and started", daemonStopped},
-		{"one link cut", oneLinkCut},
-		{"both links cut", bothLinksCut},
-		{"both links cut while fencing fails", isolatedUnfenced},
-		{"short freeze", shortFreeze},
-		{"long freeze", longFreeze},
-		{"service killed", serviceKilled},
-		{"monitor fails until the threshold", threshold},
-		{"start fails", startFails},
-		{"monitor hangs", monitorHangs},
-		{"stop fails", stopFails},
-		{"fence device fails the first time", fenceFailsOnce},
-		{"standby and online", standby},
-		{"move and clear", moveAndClear},
-		{"maintenance mode", maintenance},
-		{"configuration changed while a transition runs", changeWhileBusy},
-		{"bad configurations", badConfigurations},
+		{"services run", servicesRun, true},
+		{"power cut of the owner of the address", cutOwner, true},
+		{"power cut of the coordinator", cutCoordinator, true},
+		{"power cut of a node that runs neither", cutBystander, false},
+		{"power cut of two nodes at once", cutTwo, false},
+		{"power cut of all", cutAll, true},
+		{"daemon killed", daemonKilled, true},
+		{"daemon stopped and started", daemonStopped, false},
+		{"one link cut", oneLinkCut, false},
+		{"both links cut", bothLinksCut, true},
+		{"both links cut while fencing fails", isolatedUnfenced, false},
+		{"short freeze", shortFreeze, true},
+		{"long freeze", longFreeze, false},
+		{"service killed", serviceKilled, false},
+		{"monitor fails until the threshold", threshold, true},
+		{"start fails", startFails, true},
+		{"monitor hangs", monitorHangs, false},
+		{"stop fails", stopFails, true},
+		{"fence device fails the first time", fenceFailsOnce, false},
+		{"standby and online", standby, false},
+		{"move and clear", moveAndClear, false},
+		{"maintenance mode", maintenance, false},
+		{"configuration changed while a transition runs", changeWhileBusy, false},
+		{"bad configurations", badConfigurations, true},
 	} {
+		if testing.Short() && !c.short {
+			continue
+		}
 		t.Run(c.name, func(t *testing.T) {
 			g.whole(t)
 			begin := time.Now()

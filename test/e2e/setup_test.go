@@ -52,7 +52,7 @@ func TestInitAndJoin(t *testing.T) {
 			t.Errorf("key of %s: %s", n, mode)
 		}
 	}
-	if _, err := g.ExecInput(t.Context(), "node2", []byte("property stonith-enabled=false\nprimitive d ocf:pacemaker:Dummy op monitor interval=1s\n"),
+	if _, err := g.ExecInput(t.Context(), "node2", []byte("property stonith-enabled=false\nprimitive d ocf:heartbeat:Dummy op monitor interval=1s\n"),
 		"mainstay", "configure", "load", "-", "--wait", "--timeout", "30s"); err != nil {
 		t.Fatal(err)
 	}

@@ -19,6 +19,7 @@ func TestVerifyWithoutStatus(t *testing.T) {
 
 // A setting that the scheduler has to ignore fails the check, as it does with the peer.
 func TestVerifyImpossibleSettings(t *testing.T) {
+	needPacemaker(t)
 	const doc = `<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0" have-quorum="1"><configuration>
 	<crm_config><cluster_property_set id="s"><nvpair id="s1" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>
 	<nodes><node id="1" uname="n1"/></nodes>
@@ -51,6 +52,7 @@ func TestVerifyImpossibleSettings(t *testing.T) {
 }
 
 func TestVerifyPromotableNeedsOCF(t *testing.T) {
+	needPacemaker(t)
 	const doc = `<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0"><configuration>
 	<crm_config><cluster_property_set id="s"><nvpair id="s1" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>
 	<nodes><node id="1" uname="n1"/></nodes><resources><clone id="c">

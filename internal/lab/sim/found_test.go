@@ -12,7 +12,7 @@ func TestSimFound(t *testing.T) {
 	guests := func(p *Profile) { p.Guests, p.Remotes, p.Names = true, false, false }
 	remotes := func(p *Profile) { p.Guests, p.Remotes, p.Names = false, true, false }
 	moving := func(p *Profile) { p.Moving = true }
-	for _, x := range []struct {
+	for i, x := range []struct {
 		seed, like uint64
 		with       func(*Profile)
 		was        string
@@ -245,6 +245,9 @@ func TestSimFound(t *testing.T) {
 		{832000077, 832000000, drawn, "a frozen partition started the services of a leaving remote node that it could neither reach nor fence",
 			[]int{2, 3, 4, 6}, "link1 p0 c-p2-p0 o-u3-p0 l-u3 +stonith-enabled +dc-deadtime +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 	} {
+		if testing.Short() && i%5 != 0 {
+			continue
+		}
 		p := Usual(x.like)
 		p.Tolerant, p.Planners = false, false // unless the case asks for it
 		x.with(&p)

@@ -237,6 +237,7 @@ func TestRoutesAsTheInstalledAgent(t *testing.T) {
 
 // TestFileSystemsAsTheInstalledAgent plays on a disk in a file.
 func TestFileSystemsAsTheInstalledAgent(t *testing.T) {
+	need.Programs(t, installed+"heartbeat/Filesystem", "modprobe", "fuser", "fsck")
 	for i, c := range []play{
 		{Steps: "monitor,start,start,monitor,stop,stop,monitor", Left: "stop stop"},
 		{Params: "options=ro,noatime", Steps: "start,monitor,stop", Left: "stop"},

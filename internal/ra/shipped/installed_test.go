@@ -106,7 +106,7 @@ func TestDocuments(t *testing.T) {
 
 // The agents do what ocf-tester of resource-agents expects of any.
 func TestTester(t *testing.T) {
-	need.Programs(t, "ocf-tester")
+	need.Programs(t, "ocf-tester", "xmllint")
 	root := install(t)
 	server := httptest.NewServer(http.NotFoundHandler())
 	t.Cleanup(server.Close)
