@@ -84,7 +84,40 @@ func (m *threeWay) kids(base, theirs, ours *Elem, in string) []*Elem {
 		}
 		out = slices.Insert(out, at, e)
 	}
+	if isReordered(base, theirs) && !isReordered(base, ours) {
+		takeOrder(out, theirs)
+	}
 	return out
+}
+
+func indexOfKid(parent, kid *Elem) int {
+	return slices.IndexFunc(parent.Kids(), func(k *Elem) bool { return sameThing(k, kid) })
+}
+
+// isReordered reports whether the children that two elements share are in a different order.
+func isReordered(base, changed *Elem) bool {
+	var positions []int
+	for _, k := range changed.Kids() {
+		if at := indexOfKid(base, k); at >= 0 {
+			positions = append(positions, at)
+		}
+	}
+	return !slices.IsSorted(positions)
+}
+
+// takeOrder sorts the children that a model also has as it does; the others keep their places.
+func takeOrder(kids []*Elem, model *Elem) {
+	var slots []int
+	var shared []*Elem
+	for i, k := range kids {
+		if indexOfKid(model, k) >= 0 {
+			slots, shared = append(slots, i), append(shared, k)
+		}
+	}
+	slices.SortStableFunc(shared, func(a, b *Elem) int { return indexOfKid(model, a) - indexOfKid(model, b) })
+	for i, at := range slots {
+		kids[at] = shared[i]
+	}
 }
 
 func sameThing(a, b *Elem) bool {

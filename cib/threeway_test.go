@@ -19,6 +19,7 @@ func TestMergeChanges(t *testing.T) {
 		{"both added", `<a id="1"/>`, `<a id="1"/><a id="2"/>`, `<a id="1"/><a id="3"/>`, `<a id="1"/><a id="2"/><a id="3"/>`, ""},
 		{"each changed another thing", `<a id="1"/><a id="2"/>`, `<a id="1" x="1"/><a id="2"/>`, `<a id="1"/><a id="2" y="2"/>`, `<a id="1" x="1"/><a id="2" y="2"/>`, ""},
 		{"another attribute of the same", `<a id="1" x="0" y="0"/>`, `<a id="1" x="1"/>`, `<a id="1" x="0" y="0" z="3"/>`, `<a id="1" x="1" z="3"/>`, ""},
+		{"reordered and extended", `<a id="1"/><a id="2"/>`, `<a id="2"/><a id="1"/>`, `<a id="1"/><a id="2"/><a id="3"/>`, `<a id="2"/><a id="1"/><a id="3"/>`, ""},
 		{"the same change", `<a id="1"/>`, `<a id="1" x="1"/>`, `<a id="1" x="1"/>`, `<a id="1" x="1"/>`, ""},
 		{"removed there", `<a id="1"/><a id="2"/>`, `<a id="2"/>`, `<a id="1"/><a id="2"/><a id="3"/>`, `<a id="2"/><a id="3"/>`, ""},
 		{"the same attribute", `<a id="1"/>`, `<a id="1" x="1"/>`, `<a id="1" x="2"/>`, `<a id="1" x="2"/>`, `x is "1" in your change, but "2" in the cluster (in <a id="1">)`},

@@ -28,7 +28,7 @@ func (e *Engine) doubts() []ops.Alarm {
 		if since.Format(time.DateOnly) != e.now.Wall.Format(time.DateOnly) {
 			form = "2006-01-02 15:04"
 		}
-		out = append(out, ops.Alarm{Kind: DoubtAlarm, Text: fmt.Sprintf("fencing of %s has been unconfirmed since %s (%s)", n.Name, since.Format(form), why),
+		out = append(out, ops.Alarm{Kind: DoubtAlarm, Source: n.Name, Text: fmt.Sprintf("fencing of %s has been unconfirmed since %s (%s)", n.Name, since.Format(form), why),
 			Remedy: fmt.Sprintf("verify that the node is powered off, then run: mainstay fence confirm %s", n.Name), Since: since, Last: e.now.Wall, Count: 1})
 	}
 	return out

@@ -112,7 +112,7 @@ func (s Sight) Overview() ops.Overview {
 	standby := excuse(out.Resources, s.leasedElsewhere(), false)
 	conclude(&out)
 	if standby {
-		out.Sentence = strings.Replace(out.Sentence, "all resources are running", "all resources are running, except those whose ticket is not granted to this site", 1)
+		out.Sentence = strings.Replace(out.Sentence, "resources are running", "resources are running, except those whose ticket is not granted to this site", 1)
 	}
 	return out
 }

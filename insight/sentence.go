@@ -24,6 +24,7 @@ func conclude(o *ops.Overview) {
 			spared = append(spared, n.Name+" is in "+map[bool]string{true: "standby", false: "maintenance mode"}[n.Standby])
 		}
 	}
+	running := runningSentence(o.Resources)
 	split, unmirrored := mirrorsAt(o, ops.LevelDown), mirrorsAt(o, ops.LevelWarn, ops.LevelBusy)
 	switch {
 	case !o.Quorum.Quorate:
@@ -48,18 +49,44 @@ func conclude(o *ops.Overview) {
 			o.Since = &o.Running[0].Since
 		}
 	case len(gone) > 0:
-		o.Level, o.Sentence = ops.LevelWarn, "all resources are running; "+few(gone)+isAre(len(gone))+" offline"
+		o.Level, o.Sentence = ops.LevelWarn, running+"; "+few(gone)+isAre(len(gone))+" offline"
 	case len(warn) > 0:
-		o.Level, o.Sentence = ops.LevelWarn, "all resources are running; "+troubled(warn)
+		o.Level, o.Sentence = ops.LevelWarn, running+"; "+troubled(warn)
 	case len(spared) > 0:
-		o.Level, o.Sentence = ops.LevelWarn, "all resources are running; "+few(spared)
+		o.Level, o.Sentence = ops.LevelWarn, running+"; "+few(spared)
 	case len(o.Alarms) > 0:
-		o.Level, o.Sentence = ops.LevelWarn, "all resources are running; "+o.Alarms[0].Text
+		o.Level, o.Sentence = ops.LevelWarn, running+"; "+o.Alarms[0].Text
 	case len(unmirrored) > 0:
-		o.Level, o.Sentence = ops.LevelWarn, "all resources are running; DRBD is not fully replicating "+few(unmirrored)
+		o.Level, o.Sentence = ops.LevelWarn, running+"; DRBD is not fully replicating "+few(unmirrored)
 	default:
-		o.Level, o.Sentence = ops.LevelOK, "all resources are running"
+		o.Level, o.Sentence = ops.LevelOK, running
 	}
+}
+
+// runningSentence describes resources of which none is down: they run, or are stopped on purpose.
+func runningSentence(list []ops.ResourceShown) string {
+	stopped := disabledNames(list)
+	if len(stopped) == 0 {
+		return "all resources are running"
+	}
+	text := few(stopped) + isAre(len(stopped)) + " stopped (disabled)"
+	if slices.ContainsFunc(list, func(r ops.ResourceShown) bool { return len(r.Places) > 0 }) {
+		text += "; all other resources are running"
+	}
+	return text
+}
+
+// disabledNames lists the resources that are stopped on purpose. A group that is stopped as a
+// whole stands for its members.
+func disabledNames(list []ops.ResourceShown) (names []string) {
+	for _, r := range list {
+		if r.Disabled && len(r.Places) == 0 {
+			names = append(names, r.ID)
+		} else if r.Kind == "group" {
+			names = append(names, disabledNames(r.Members)...)
+		}
+	}
+	return names
 }
 
 // lostSentence tells of nodes that vanished, what ran there, and what is done about it.

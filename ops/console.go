@@ -17,6 +17,7 @@ type (
 		Command []string `json:"command,omitempty" doc:"words of a command line that begins with mainstay, crm or pcs"`
 		Text    string   `json:"text,omitempty" doc:"configuration to load, as crm text or XML"`
 		Replace bool     `json:"replace,omitempty" doc:"the text takes the place of the configuration"`
+		Base    string   `json:"base,omitempty" doc:"with replace: the XML configuration that the text was made from; changes made since are kept, and a conflict is refused with 409"`
 		Suppose Suppose  `json:"suppose,omitzero" doc:"what is supposed to have happened before"`
 	}
 	// ApplyPlan carries out a plan as it was shown. If the same change would do something else
@@ -42,6 +43,7 @@ type (
 	Rehearse struct {
 		Text string `json:"text,omitempty" doc:"whole configuration to play it on, as crm text or XML; empty: the present one"`
 		Only string `json:"only,omitempty" doc:"id of a row: play that fault alone, and tell its story"`
+		Base string `json:"base,omitempty" doc:"the XML configuration that the text was made from; changes made since are kept"`
 	}
 	// ReadRehearsal asks how far a rehearsal is, and what came out.
 	ReadRehearsal struct {
@@ -60,6 +62,8 @@ type (
 		Text    string `json:"text,omitempty" doc:"crm text or XML; empty: the present configuration"`
 		To      string `json:"to,omitempty" enum:"crm,xml" doc:"default: crm"`
 		Replace bool   `json:"replace,omitempty" doc:"judge the text as the whole configuration, not as a part"`
+		Base    string `json:"base,omitempty" doc:"the XML configuration that the text was made from; default: the current one"`
+		Merge   string `json:"merge,omitempty" enum:"text,cluster" doc:"return the text merged with the changes made since base; names the side that wins a conflict"`
 	}
 	// ReadMoment asks for the state at a past moment.
 	ReadMoment struct {
@@ -322,6 +326,8 @@ type Rehearsal struct {
 type Translated struct {
 	Text     string        `json:"text" doc:"empty if what was sent cannot be read"`
 	Problems []TextProblem `json:"problems" doc:"by line"`
+	Base     string        `json:"base,omitempty" doc:"the current configuration as XML, if the request had no text or asked for a merge"`
+	Conflict string        `json:"conflict,omitempty" doc:"objects that both the cluster (-) and the text (+) changed since base"`
 }
 
 // Moment is the state of the cluster at a past time.

@@ -122,6 +122,7 @@ type ResourceShown struct {
 	Promotable bool            `json:"promotable"`
 	Pending    string          `json:"pending,omitempty" doc:"what is under way: Starting, Stopping …"`
 	Why        string          `json:"why,omitempty" doc:"why it does not run"`
+	Cause      string          `json:"cause,omitempty" doc:"if it is down: the stopped or failed resource that it depends on, directly or indirectly"`
 	DownSince  *time.Time      `json:"down_since" doc:"null if it runs, or if that is not known"`
 	Members    []ResourceShown `json:"members" doc:"members of a group, instances of a clone"`
 }

@@ -65,6 +65,8 @@ type Session struct {
 	Token string `json:"token,omitempty" doc:"absent in a browser: it is in a cookie there"`
 	// Codes let the page go on at another node when this one dies.
 	Codes map[string]string `json:"codes" doc:"for POST /v1/session at the other nodes, by node; each is good once, for two minutes"`
+	// DraftKey lets the page take unapplied edits to another node without exposing them.
+	DraftKey string `json:"draft_key,omitempty" doc:"AES key in base64 with which the page encrypts unapplied edits; the same for a user on all nodes"`
 }
 
 // Deed is something that a user did.

@@ -93,7 +93,11 @@ func (x *relations) addConstraint(e *cib.Elem) {
 		if sequential, err := cib.ParseBool(set.Get("sequential")); sequential || err != nil {
 			x.addSequence(relationKind(e, set), members)
 		}
-		x.add(relationKind(e, nil), previous, members)
+		if e.Name() == "rsc_colocation" { // each set is placed with the next one
+			x.add(relationKind(e, nil), members, previous)
+		} else {
+			x.add(relationKind(e, nil), previous, members)
+		}
 		previous = members
 	}
 }

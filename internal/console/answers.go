@@ -31,6 +31,7 @@ func (s *server) answers() map[string]answer {
 		"POST /v1/plans/{id}/apply":     s.apply,
 		"GET /v1/survival":              s.thinking(s.survival),
 		"GET /v1/timings/{resource}":    s.timings,
+		"GET /v1/nodes/{name}/log":      s.nodeLog,
 		"GET /v1/agents":                s.agents,
 		"GET /v1/agents/{name}":         s.agent,
 		"GET /v1/forms":                 s.forms,
@@ -255,7 +256,7 @@ func (s *server) serveText(w http.ResponseWriter, r *http.Request, u *user) erro
 		if err != nil {
 			return nil, err
 		}
-		return s.cfg.Translate(now.CIB, q), nil
+		return s.translate(now.CIB, q)
 	})(r, u)
 	if err != nil {
 		return err

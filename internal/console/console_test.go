@@ -37,10 +37,11 @@ import (
 // house is a console in front of a fake cluster, joined as the daemon joins them.
 type house struct {
 	*fake.Cluster
-	gate  *access.Gate
-	url   string
-	roots *x509.CertPool
-	ended chan error
+	gate    *access.Gate
+	url     string
+	roots   *x509.CertPool
+	ended   chan error
+	logFile string
 	// rehearse stands for the simulator.
 	rehearse func(ctx context.Context, only string, told func(done, all int, playing []string)) (any, string, error)
 }
@@ -74,7 +75,7 @@ func open(t *testing.T, idle time.Duration) *house {
 	for _, name := range []string{"n1", "n2", "n3"} {
 		root = insight.Return(root, name)
 	}
-	h := &house{Cluster: fake.New(settled(root), "n1", "n2", "n3"), ended: make(chan error, 1)}
+	h := &house{Cluster: fake.New(settled(root), "n1", "n2", "n3"), ended: make(chan error, 1), logFile: filepath.Join(t.TempDir(), "log")}
 	h.Settle = settled
 	h.Unpack = func(root *cib.Elem) *status.Cluster { return sched.Unpack(sched.Input{CIB: root, Now: time.Now()}) }
 	log := slog.New(slog.DiscardHandler)
@@ -104,7 +105,7 @@ func open(t *testing.T, idle time.Duration) *house {
 	h.roots = x509.NewCertPool()
 	h.roots.AppendCertsFromPEM(ca.PEM())
 	ours, theirs := pair(t)
-	daemon := &http.Server{Handler: apiserver.New(apiserver.Config{Cluster: h.Cluster, Gate: h.gate}).ConsoleHandler(), Protocols: new(http.Protocols)}
+	daemon := &http.Server{Handler: apiserver.New(apiserver.Config{Cluster: h.Cluster, Gate: h.gate, LogFile: h.logFile}).ConsoleHandler(), Protocols: new(http.Protocols)}
 	daemon.Protocols.SetUnencryptedHTTP2(true)
 	go daemon.Serve(&once{conn: ours, done: make(chan struct{})}) // ends with the test
 	port, err := net.Listen("tcp", "127.0.0.1:0")
@@ -117,7 +118,7 @@ func open(t *testing.T, idle time.Duration) *house {
 			Consoles: map[string]string{"n1": h.url, "n2": "https://10.0.0.2:7630"}, Log: log, Now: time.Now, Idle: idle,
 			Page: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "the page") }),
 			Tools: console.Tools{Run: cli.Run, Agents: func() []agent.Name { return nil }, Metadata: func(agent.Name) *agent.Metadata { return nil },
-				Translate: func(root *cib.Elem, _ ops.Translate) ops.Translated { return ops.Translated{Text: crm.Format(root)} },
+				Translate: translate,
 				Rehearse: func(ctx context.Context, _ *cib.Elem, only string, told func(int, int, []string)) (any, string, error) {
 					return h.rehearse(ctx, only, told)
 				}}})

@@ -101,7 +101,7 @@ func (s *server) daemon(r *http.Request, name string) []ops.AgentParameter {
 		return nil
 	}
 	return slices.DeleteFunc(parameters(m), func(p ops.AgentParameter) bool {
-		return strings.HasPrefix(p.Short, "accepted, and without effect") || p.Short == "set by the cluster"
+		return strings.HasPrefix(p.Short, "accepted for compatibility") || p.Short == "set by the cluster"
 	})
 }
 

@@ -70,7 +70,7 @@ func TestForms(t *testing.T) {
 			t.Errorf("options of kind %s: %+v", kind, forms.Options[kind])
 		}
 		for _, p := range forms.Options[kind] {
-			if _, known := cib.MetaOption(p.Name); p.Short == "" || kind == "meta" && !known {
+			if _, known := cib.MetaOption(p.Name); p.Short == "" || strings.Contains(p.Short, "no effect") || p.Name == "dc-version" || kind == "meta" && !known {
 				t.Errorf("option %s: %+v", kind, p)
 			}
 		}

@@ -87,7 +87,11 @@ func (s *server) make(ctx context.Context, u *user, q ops.MakePlan) (shown, erro
 	if err != nil {
 		return shown{}, err
 	}
-	p, err := s.maker(u).Make(ctx, plan.Now{CIB: now.CIB, Node: now.Node, Pace: u.view.pace(now), Real: u.client()}, q)
+	rebased, err := s.rebasePlan(now.CIB, q)
+	if err != nil {
+		return shown{}, err
+	}
+	p, err := s.maker(u).Make(ctx, plan.Now{CIB: now.CIB, Node: now.Node, Pace: u.view.pace(now), Real: u.client()}, rebased)
 	if err != nil {
 		return shown{}, err
 	}

@@ -65,7 +65,7 @@ func (s *server) rehearse(r *http.Request, u *user) (any, error) {
 	}
 	root := now.CIB
 	if q.Text != "" {
-		if root, err = s.staged(root, q.Text); err != nil {
+		if root, _, err = s.mergeDraft(root, q.Text, q.Base); err != nil {
 			return nil, err
 		}
 	}
@@ -98,21 +98,6 @@ func (s *server) play(ctx context.Context, root *cib.Elem, only, id string) (rep
 	return s.cfg.Rehearse(ctx, root, only, func(done, all int, playing []string) {
 		s.plays.tell(id, func(x *ops.Rehearsal) { x.Done, x.All, x.Playing = done, all, slices.Clone(playing) })
 	})
-}
-
-// staged is the cluster with another configuration: what operations took here stays known.
-func (s *server) staged(root *cib.Elem, text string) (*cib.Elem, error) {
-	t := s.cfg.Translate(root, ops.Translate{Text: text, To: "xml", Replace: true})
-	for _, p := range t.Problems {
-		if p.Severity == "error" {
-			return nil, &ops.Problem{Kind: ops.Invalid, Msg: p.Text, Remedy: p.Remedy}
-		}
-	}
-	conf, err := cib.Parse([]byte(t.Text))
-	if err != nil {
-		return nil, ops.Problemf(ops.Invalid, "cannot parse the configuration: %v", err)
-	}
-	return root.Put(conf), nil
 }
 
 func (s *server) rehearsal(r *http.Request, u *user) (any, error) {

@@ -89,6 +89,7 @@ func (v *view) ask(ctx context.Context, c caller) (insight.Sight, ops.Overview, 
 	state.CIB = root
 	v.sight, v.tag = insight.See(&v.planner, sched.Input{CIB: root, Now: v.cfg.Now()}, state), tag
 	v.overview = v.sight.Overview()
+	markCauses(&v.overview, root)
 	for name, at := range v.cfg.Consoles { //order: each by itself
 		if name != state.Self {
 			v.overview.Addresses[name] = at

@@ -122,6 +122,9 @@ func (m Maker) judge(out *Plan, c *replica, now Now, words []string, q ops.MakeP
 		}
 	}
 	out.Empty = len(asked) == 0
+	for _, a := range InvalidAddresses(now.CIB, c.CIB()) {
+		out.Problems, out.Refused = append(out.Problems, a.TextProblem), "the change contains an invalid address"
+	}
 	if supposed {
 		out.Refused = "the plan is based on a hypothetical cluster state"
 	}

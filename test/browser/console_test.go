@@ -68,6 +68,10 @@ func TestConsole(t *testing.T) {
 		{"failed action", testFailedAction},
 		{"broken panel", testBrokenPanel},
 		{"node attributes", testNodeAttributes},
+		{"concurrent edits", testConcurrentEdits},
+		{"draft hand-over", testDraftHandOver},
+		{"invalid address", testInvalidAddress},
+		{"causes", testCauses},
 		{"switchover", testSwitchover},
 		{"large graph", testLargeGraph},
 	} {
@@ -180,7 +184,7 @@ func testAct(t *testing.T, browser *chromium) {
 	b.axe()
 	b.click("Apply")
 	b.see("completed in")
-	b.see("stopped (disabled)")
+	b.see("front is stopped (disabled); all other resources are running")
 	b.click("Start")
 	b.click("Apply")
 	b.gone("stopped (disabled)")
@@ -253,7 +257,7 @@ func testConfirm(t *testing.T, browser *chromium) {
 	b.picture("confirm")
 	b.press("node2")
 	b.click("Apply")
-	b.see("mainstay fence confirm node2", "completed in")
+	b.until(`document.querySelector(".strip")?.innerText.includes("mainstay fence confirm node2")`)
 	if asked := s.Asked(); !slices.Contains(asked, "confirm node2") {
 		t.Errorf("the cluster was asked %q", asked)
 	}
@@ -301,9 +305,10 @@ func testKeys(t *testing.T, browser *chromium) {
 	s := raise(t, scene{config: shop, nodes: 3}.cluster(t))
 	b := browser.open(t, s.link(t, "root", ops.ModeAll, ""), desk)
 	b.see("All resources are running")
-	b.press("/")
+	b.shortcut("/")
 	b.press("cach")
 	b.gone("front")
+	b.see("caches")
 	b.press(kb.Escape)
 	b.see("front")
 	eval[int](b, `document.querySelector('[data-cell="1 0"]').focus(), 0`)
@@ -374,10 +379,10 @@ func testLarge(t *testing.T, browser *chromium) {
 	eval[int](b, `scrollTo(0, 1e6), 0`)
 	b.see("service-998")
 	b.until(`document.querySelector(".matrix thead").getBoundingClientRect().top > 0`) // the nodes' names stay in sight
-	b.press("/")
+	b.shortcut("/")
 	b.press("service-500")
 	b.gone("service-998")
-	b.see("service-500")
+	b.until(`document.querySelector(".matrix tbody").innerText.includes("service-500")`)
 }
 
 // Names full of markup stay text.

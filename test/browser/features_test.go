@@ -44,14 +44,34 @@ func testSwitchover(t *testing.T, browser *chromium) {
 	_, b := visit(t, browser, scene{config: shop + "location primary caches role=Promoted 10: node1\n", nodes: 3}, "#/?of=caches")
 	b.see("node1 (promoted)")
 	b.click("Switch promoted role to node3")
-	b.see("mainstay resource move caches node3 --promoted", "is promoted")
+	b.see("mainstay resource move caches node3 --promoted", "is promoted", "will be promoted", "will be demoted")
+	b.gone("will restart")
 	b.screens("switchover")
 	b.click("Apply")
 	b.see("node3 (promoted)", "completed in")
 	b.gone("node1 (promoted)")
 }
 
-// With 300 resources the graph is no wider than the screen, and can be zoomed and searched.
+// Resources that are down because of another one are listed under it.
+func testCauses(t *testing.T, browser *chromium) {
+	const entries = `[...document.querySelectorAll(".problems h3 a")].map(e => e.innerText).join()`
+	s, b := visit(t, browser, broken, "")
+	b.see("2 dependent resources are down: vip, web")
+	b.until(entries + ` === "db"`)
+
+	turn(s.Cluster, scene{config: many(5) + `primitive off ocf:heartbeat:Dummy meta target-role=Stopped
+colocation c0 inf: s0 off
+order o1 Mandatory: s0 s1
+colocation c2 inf: ( s2 ) ( s1 )
+order o3 Optional: off s3
+location never s3 -inf: node1
+`, nodes: 1}.cluster(t))
+	b.see("3 dependent resources are down: s0, s1, s2")
+	b.until(entries + ` === "s3,off"`)
+	b.screens("causes")
+}
+
+// With 300 resources the graph can be zoomed and searched, and fills the screen when it is fitted.
 func testLargeGraph(t *testing.T, browser *chromium) {
 	var config strings.Builder
 	for i := range 300 {
@@ -61,12 +81,12 @@ func testLargeGraph(t *testing.T, browser *chromium) {
 	}
 	_, b := visit(t, browser, scene{config: many(300) + config.String(), nodes: 3, still: true}, "#/relations")
 	const frame, boxes = `document.querySelector(".relations .scroller")`, `document.querySelectorAll(".box")`
-	b.until(boxes + `.length === 300 && ` + frame + `.scrollWidth <= ` + frame + `.clientWidth`)
+	b.until(boxes + `.length === 300`)
 	b.picture("graph-large")
 	b.click("Zoom in")
 	b.see("125 %")
 	b.click("Fit")
-	b.until(frame + `.scrollHeight <= ` + frame + `.clientHeight`)
+	b.until(frame + `.scrollHeight <= ` + frame + `.clientHeight && ` + boxes + `[0].getBoundingClientRect().width > 30`)
 	b.picture("graph-fit")
 	b.shortcut("/")
 	b.press("s137")

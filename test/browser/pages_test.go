@@ -39,6 +39,7 @@ func testEveryPage(t *testing.T, browser *chromium) {
 		b.visit("#/node/" + node)
 		b.until(`document.querySelector("h1")?.innerText === ` + quote(node))
 		b.see("master-db", "If this node fails:")
+		b.until(`document.querySelector(".entries .INFO")`)
 	}
 	b.screens("real-node")
 	for _, page := range [][2]string{
@@ -59,4 +60,19 @@ func testEveryPage(t *testing.T, browser *chromium) {
 	successor := eval[string](b, `document.querySelector(".goals button").innerText`)
 	b.carry("Switch promoted role to "+successor, "is promoted")
 	b.see(successor+" (promoted)", "completed in")
+
+	// A node that cannot be fenced is confirmed off from the alarm, also while another panel is open.
+	g.run("fail-fencing", "1000")
+	g.run("power", "off", "node3")
+	b.see("Its state on node3 is unknown", "2 dependent resources are down: a, b")
+	b.click("Confirm that node3 is off …")
+	b.see("mainstay fence confirm node3")
+	b.until(`document.querySelector(".typed input:focus")`)
+	b.screens("real-confirm")
+	b.press("node3")
+	b.click("Apply")
+	b.see("node3: offline")
+	b.visit("#/?of=web")
+	b.see("running on node")
+	b.gone("running on node3")
 }

@@ -11,6 +11,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/base32"
+	"encoding/base64"
 	"log/slog"
 	"slices"
 	"strconv"
@@ -296,6 +297,13 @@ func (g *Gate) session(v Visitor, token bool) (ops.Session, error) {
 		if out.Token, err = g.sign(p); err != nil {
 			return out, err
 		}
+	}
+	if keys := g.cfg.Keys(); len(keys) > 0 && v.Mode == ops.ModeAll {
+		key, err := seal(keys[0], []byte("draft key of "+v.Name)) // not JSON, so it signs no pass
+		if err != nil {
+			return out, err
+		}
+		out.DraftKey = base64.StdEncoding.EncodeToString(key)
 	}
 	for _, node := range g.cfg.Nodes() {
 		if node == g.cfg.Self {

@@ -62,3 +62,17 @@ func Pinned(pin string) *tls.Config {
 			return err
 		}}
 }
+
+// PinnedToIssuer is Pinned for the CA that issued a node's own certificate (PEM, with the key):
+// it accepts the other nodes of the same cluster.
+func PinnedToIssuer(issued []byte) (*tls.Config, error) {
+	ours, err := tls.X509KeyPair(issued, issued)
+	if err != nil {
+		return nil, err
+	}
+	authority, err := x509.ParseCertificate(ours.Certificate[len(ours.Certificate)-1])
+	if err != nil {
+		return nil, err
+	}
+	return Pinned(fingerprint(authority)), nil
+}

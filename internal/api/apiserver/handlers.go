@@ -78,6 +78,8 @@ func (s *Server) reply(r *http.Request, asked ops.Request) (any, error) {
 		return s.display(r)
 	case ops.ReadNode:
 		return s.node(r)
+	case ops.ReadDaemonLog:
+		return s.daemonLog(r, q)
 	case ops.ReadAttributes:
 		return s.attributes(q)
 	case ops.ReadHistory:

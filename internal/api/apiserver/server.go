@@ -27,6 +27,7 @@ type Config struct {
 	Gate    *access.Gate            // of the console; nil: there is none
 	Deeds   func(ops.Deed)          // is told what users did; nil: nobody is
 	Probe   func(*ops.State) Probed // adds to the metrics; may be nil
+	LogFile string                  // the daemon's log; empty if it does not log to a file
 }
 
 // Server answers API requests about one node.
@@ -37,11 +38,12 @@ type Server struct {
 	gate    *access.Gate
 	deeds   func(ops.Deed)
 	probe   func(*ops.State) Probed
+	logFile string
 }
 
 // New makes a server; Serve starts it.
 func New(cfg Config) *Server {
-	s := &Server{cluster: cfg.Cluster, log: cfg.Log, gate: cfg.Gate, deeds: cfg.Deeds, probe: cfg.Probe}
+	s := &Server{cluster: cfg.Cluster, log: cfg.Log, gate: cfg.Gate, deeds: cfg.Deeds, probe: cfg.Probe, logFile: cfg.LogFile}
 	if s.log == nil {
 		s.log = slog.New(slog.DiscardHandler)
 	}

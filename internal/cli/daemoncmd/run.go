@@ -65,7 +65,9 @@ func (a *app) runCommand() *cobra.Command {
 			if !c.Flags().Changed("log") {
 				logFile = ""
 			}
-			log, err := process.OpenLog(logFile, debug, process.ReadLogging(cfg.ConfigFile))
+			section := process.ReadLogging(cfg.ConfigFile)
+			cfg.LogFile = process.LogFile(logFile, section)
+			log, err := process.OpenLog(logFile, debug, section)
 			if err != nil {
 				return face.Failf(face.Error, "cannot open the log: %v", err)
 			}

@@ -1,6 +1,7 @@
 // When the node that serves the page falls silent, the page goes on at another one.
 import { effect, signal } from "@preact/signals"
 import { get, post } from "./api"
+import { lost, pack, receive, takeKey } from "./draft"
 import { clock } from "./format"
 import { Glyph } from "./glyph"
 import { soon } from "./live"
@@ -48,7 +49,7 @@ async function probe() {
 
 /** keepCodes has fresh codes at hand as long as somebody is logged in. */
 export function keepCodes() {
-  const renew = () => get<Session>("/v1/session").then((s) => { codes = s.codes ?? {}; codesUntil = Date.now() + codeTime }, () => undefined)
+  const renew = () => get<Session>("/v1/session").then((s) => { codes = s.codes ?? {}; codesUntil = Date.now() + codeTime; return takeKey(s.draft_key) }, () => undefined)
   let timer = 0
   effect(() => {
     clearInterval(timer)
@@ -58,13 +59,18 @@ export function keepCodes() {
   })
   setInterval(() => {
     if (stale.value) return probe()
-    stays.value = false
+    stays.value = heldBack.value = false
     alive.value = undefined
   }, 1000)
 }
 
-function leaveFor(n: Console) {
-  location.replace(`${n.url}/${to("enter", [], { code: codes[n.name] ?? "", from: overview.value?.self ?? "", then: location.hash })}`)
+/** heldBack is true after the page did not switch because the user's edits would have been lost. */
+const heldBack = signal(false)
+
+async function leaveFor(n: Console) {
+  const draft = await pack()
+  if (draft === null && !heldBack.value) return void (heldBack.value = stays.value = true)
+  location.replace(`${n.url}/${to("enter", [], { code: codes[n.name] ?? "", from: overview.value?.self ?? "", then: location.hash, draft: draft ?? "" })}`)
 }
 
 export const cameFrom = signal("")
@@ -75,6 +81,7 @@ export async function arrive(): Promise<string> {
   if (page !== "enter") return ""
   // The code goes out of the address first, so that nobody copies it or comes back to it.
   go(query.get("then") || to(""), true)
+  if (query.has("draft")) receive(query.get("draft")!)
   cameFrom.value = query.get("from") ?? ""
   try {
     await post<Session>("/v1/session", { code: query.get("code") })
@@ -89,9 +96,10 @@ export function Silence() {
   const o = overview.value
   if (!o) return null
   if (!stale.value) {
-    return cameFrom.value ? (
+    return cameFrom.value || lost.value ? (
       <p class="banner" role="status">
-        {w.cameFrom(cameFrom.value, o.self)} <button type="button" onClick={() => (cameFrom.value = "")}>{w.close}</button>
+        {cameFrom.value && w.cameFrom(cameFrom.value, o.self)} {lost.value && w.draftLost}
+        <button type="button" onClick={() => { cameFrom.value = ""; lost.value = false }}>{w.close}</button>
       </p>
     ) : null
   }
@@ -101,7 +109,7 @@ export function Silence() {
     <p class="banner down" role="alert">
       <Glyph of="warn" />
       <span>
-        {w.silent(o.self, clock(heard.value + offset.value, now.value))} {w.fromServer(trouble.value)}
+        {w.silent(o.self, clock(heard.value + offset.value, now.value))} {w.fromServer(trouble.value)} {heldBack.value && w.draftStays}
         {n && alive.value && !stays.value && <span aria-hidden="true"> {w.goesOn(n.name, Math.max(0, left))}</span>}
       </span>
       {n && <button type="button" class="main" onClick={() => leaveFor(n)}>{w.goNow(n.name)}</button>}

@@ -46,7 +46,10 @@ export function layout(resources: ResourceShown[], allTies: Tie[], wishes: Wish[
     .filter((t) => t.from && t.to && t.from !== t.to && (matches.has(t.from) || matches.has(t.to)))
   const shown = new Set([...matches, ...ties.flatMap((t) => [t.from, t.to])])
   const boxes = resources.filter((r) => shown.has(r.id)).map((r) => measure(r, wishes.filter((x) => top.get(x.resource) === r.id), text !== "" && matches.has(r.id)))
-  return pack(components(boxes, ties).map((c) => arrange(c.boxes, c.ties, options.vertical)), options.width)
+  const parts = components(boxes, ties).map((c) => arrange(c.boxes, c.ties, options.vertical))
+  const area = parts.reduce((sum, p) => sum + (p.width + 2 * margin) * (p.height + 2 * margin), 0)
+  // A large graph takes the shape of the screen, so that it is still legible when zoomed to fit.
+  return pack(parts, Math.max(options.width, Math.sqrt(area * (options.vertical ? 0.6 : 2.2))))
 }
 
 function measure(r: ResourceShown, wishes: Wish[], match: boolean): Box {
@@ -83,7 +86,7 @@ function arrange(boxes: Box[], ties: Tie[], vertical: boolean): Picture {
   }
 }
 
-/** pack fills rows of the screen's width, so that the picture mostly scrolls in one direction. */
+/** pack fills rows of the given width. */
 function pack(parts: Picture[], width: number): Picture {
   const out: Picture = { boxes: [], lines: [], width: margin, height: margin }
   let [x, y] = [margin, margin]

@@ -4,6 +4,7 @@ import { render, type ComponentType } from "preact"
 import { useEffect, useLayoutEffect } from "preact/hooks"
 import { Boundary } from "./boundary"
 import { follow, Strip } from "./deeds"
+import { keepDraft } from "./draft"
 import { Dialogs, Header, keys, sheets } from "./frame"
 import { arrive, keepCodes, Silence } from "./handover"
 import * as later from "./later"
@@ -92,4 +93,5 @@ keys()
 sheets()
 follow()
 keepCodes()
+keepDraft()
 start()

@@ -149,10 +149,10 @@ function partly(r: ResourceShown, node: string): string {
 }
 
 /** Ahead is what a plan would do to each cell: the matrix shows it before anything happens. */
-export function ahead(actions: PlannedAction[], row: Row, node: string): "comes" | "goes" | "again" | "" {
+export function ahead(actions: PlannedAction[], row: Row, node: string): keyof typeof w.ahead | "" {
   for (const a of actions) {
     if (!row.names.has(a.resource) && !row.names.has(base(a.resource))) continue
-    if (a.from === node && a.to === node) return "again"
+    if (a.from === node && a.to === node) return a.verb === "promote" || a.verb === "demote" || a.verb === "reload" ? a.verb : "again"
     if (a.to === node) return "comes"
     if (a.from === node) return "goes"
   }

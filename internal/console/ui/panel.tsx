@@ -38,7 +38,9 @@ function Sheet({ title, children }: { title: string; children: ComponentChildren
     const before = document.activeElement as HTMLElement | null
     if (!proposal.value) head.current?.focus({ preventScroll: !narrow.value })
     return () => {
-      drop()
+      // The button that opened the next panel may have asked for a plan already.
+      const next = picked.peek()
+      if (!proposal.peek()?.change.command?.includes(next.resource || next.node)) drop()
       before?.focus({ preventScroll: true })
     }
   }, [])
@@ -71,8 +73,8 @@ export function ResourceBody({ r, o, on, brief = false }: { r: ResourceShown; o:
   return (
     <>
       <p class={"state " + r.level}>
-        <Glyph of={r.level === "ok" ? "started" : (ofLevel[r.level] ?? "unknown")} />
-        {here ? w.runsOn(here) : r.disabled ? w.disabled : w.notRunning}
+        <Glyph of={r.level === "ok" ? (here ? "started" : "stopped") : (ofLevel[r.level] ?? "unknown")} />
+        {here ? (r.failed ? w.failedAt : w.runsOn)(here) : r.disabled ? w.disabled : w.notRunning}
         {known(r.down_since) && `, ${w.downFor(span(now.value - Date.parse(r.down_since)))}`}
         <Kind r={r} />
       </p>

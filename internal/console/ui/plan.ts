@@ -13,6 +13,8 @@ export interface Change {
   command?: string[]
   text?: string
   replace?: boolean
+  /** base: the configuration that the text was made from; later changes by others are kept */
+  base?: string
 }
 
 export interface Proposal {

@@ -12,13 +12,8 @@ import { w } from "./words"
 import type { ComponentChildren } from "preact"
 import type { FailureShown, NodeShown, Overview, ResourceShown } from "./wire"
 
-/** sick lists the services that do not run as they should, innermost first. */
-function sick(list: ResourceShown[]): ResourceShown[] {
-  return list.flatMap((r) => {
-    const inner = r.kind === "group" ? sick(r.members) : []
-    return inner.length ? inner : r.level === "down" || r.level === "warn" ? [r] : []
-  })
-}
+/** units lists what can be a problem: the members of a group one by one, and a clone as a whole. */
+const units = (list: ResourceShown[]): ResourceShown[] => list.flatMap((r) => (r.kind === "group" && r.members.length ? units(r.members) : [r]))
 
 const about = (r: ResourceShown, f: FailureShown): boolean =>
   base(r.id) === base(f.resource) || r.configured === base(f.resource) || r.members.some((m) => about(m, f))
@@ -26,11 +21,14 @@ const about = (r: ResourceShown, f: FailureShown): boolean =>
 export function Problems({ o }: { o: Overview }) {
   // Causes come before what only follows from them.
   const failed = (r: ResourceShown) => (o.failures.some((f) => about(r, f)) ? 0 : 1)
-  const down = sick(o.resources).sort((a, b) => failed(a) - failed(b))
-  // Those that wait for the same thing are told once.
+  const all = units(o.resources)
+  const dependents = (r: ResourceShown) => all.filter((x) => x.cause === r.id)
+  const origins = new Set(all.map((r) => r.cause))
+  const down = all.filter((r) => !r.cause && (r.level === "down" || r.level === "warn" || origins.has(r.id))).sort((a, b) => failed(a) - failed(b))
+  // Resources that are down for the same reason share an entry.
   const causes = new Map<string, ResourceShown[]>()
   for (const r of down) {
-    const cause = failed(r) && r.why ? r.level + r.why : r.id
+    const cause = failed(r) && r.why && !r.disabled ? r.level + r.why : r.id
     causes.set(cause, [...(causes.get(cause) ?? []), r])
   }
   const rest = o.failures.filter((f) => !down.some((r) => about(r, f)))
@@ -41,7 +39,7 @@ export function Problems({ o }: { o: Overview }) {
       <h2 id="problems">{w.problems}</h2>
       <ul>
         {o.maintenance && <Item shape="held" title={w.maintenance} act={<button type="button" class="main" disabled={locked.value !== ""} onClick={() => consider(commands.maintain(false))}>{w.endMaintenance}</button>} />}
-        {[...causes.values()].map((all) => <Sick all={all} failures={o.failures.filter((f) => about(all[0]!, f))} key={all[0]!.id} />)}
+        {[...causes.values()].map((same) => <Sick all={same} dependents={same.flatMap(dependents)} failures={o.failures.filter((f) => about(same[0]!, f))} key={same[0]!.id} />)}
         {rest.map((f) => (
           <Item shape="warn" key={f.resource + f.node + f.task} title={f.resource} act={<Again r={f.resource} list={[f]} />}>
             <Failures list={[f]} />
@@ -87,15 +85,22 @@ function Item(p: { shape: Shape; title: ComponentChildren; note?: string; act?: 
   )
 }
 
-function Sick({ all, failures }: { all: ResourceShown[]; failures: FailureShown[] }) {
+/** Names links to resources; of many, only to the first. */
+const Names = ({ list }: { list: ResourceShown[] }) => (
+  <>{list.slice(0, 20).map((x, i) => <>{i > 0 && ", "}<a href={to("resource", [x.configured])}>{x.id}</a></>)}{list.length > 20 && " …"}</>
+)
+
+function Sick({ all, dependents, failures }: { all: ResourceShown[]; dependents: ResourceShown[]; failures: FailureShown[] }) {
   const r = all[0]!
-  const since = known(r.down_since) ? w.downFor(span(now.value - Date.parse(r.down_since))) : r.level === "down" ? w.downWord : ""
+  const since = r.disabled ? w.disabled : known(r.down_since) ? w.downFor(span(now.value - Date.parse(r.down_since))) : r.level === "down" ? w.downWord : ""
   const open = () => pick(r.configured, "")
   return (
-    <Item shape={r.level === "down" ? "failed" : "warn"} title={all.map((x, i) => <>{i > 0 && ", "}<a href={to("resource", [x.configured])}>{x.id}</a></>)} note={since}
+    <Item shape={r.level === "down" ? "failed" : "warn"} title={<Names list={all} />} note={since}
       act={<><Again r={r.configured} list={failures} /><button type="button" class={failures.length ? "" : "quiet"} onClick={open}>{w.whyNot}</button></>}>
+      {r.level === "ok" && r.places.length > 0 && <p>{w.stranded(r.places.map((p) => p.node).join(", "))}</p>}
       {r.why && failures.length === 0 && <p>{r.why}</p>}
       <Failures list={failures} />
+      {dependents.length > 0 && <p class="dependents">{w.dependents(dependents.length)} <Names list={dependents} /></p>}
     </Item>
   )
 }

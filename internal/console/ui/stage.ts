@@ -1,7 +1,7 @@
 // The configuration that somebody works on. It is one text: the editor, the forms and the recipes
 // all change that, and nothing of it is in force before its plan was seen. It outlives the page:
 // whoever looks something up finds it as it was.
-import { computed, signal } from "@preact/signals"
+import { batch, computed, signal } from "@preact/signals"
 import { post } from "./api"
 import { drop, inForce, problemOf, proposal } from "./plan"
 import { parse } from "./xml"
@@ -10,8 +10,12 @@ import type { Problem, TextProblem, Translated } from "./wire"
 export type Language = "crm" | "xml"
 
 export const text = signal("")
-/** base is the text in force. */
+/** base is the text as it was when editing began, and origin the same as XML. Only the differences
+    to it are applied, so it must not change while there are any. */
 export const base = signal("")
+export const origin = signal("")
+/** conflict shows where others changed the same things, as a diff. */
+export const conflict = signal("")
 export const language = signal<Language>("crm")
 export const problems = signal<TextProblem[]>([])
 export const refused = signal<Problem | null>(null)
@@ -54,19 +58,22 @@ export function settled(): Promise<void> {
   return work
 }
 
-const ask = (to: Language, from: string) =>
-  post<Translated>("/v1/text", { to, text: from, replace: from !== "" }).then((t) => ((refused.value = null), t), (e) => ((refused.value = problemOf(e)), null))
+/** ask translates a text, or without one the configuration that it is based on; by default that is the origin. */
+const ask = (to: Language, from: string, more: { base?: string; merge?: string } = {}) =>
+  post<Translated>("/v1/text", { to, text: from, replace: from !== "", base: origin.value, ...more }).then((t) => ((refused.value = null), t), (e) => ((refused.value = problemOf(e)), null))
 
 /** judge looks for mistakes, by line. */
 async function judge(valid: () => boolean) {
   const t = changed.value ? await ask(language.value, text.value) : null
-  if (valid()) problems.value = t?.problems ?? []
+  if (!valid()) return
+  problems.value = t?.problems ?? []
+  conflict.value = t?.conflict ?? ""
 }
 
 /** look judges the text, and has the forms follow it. */
 const look = (wait = still) =>
   later(async (valid) => {
-    const [doc] = await Promise.all([parse(text.value), judge(valid)])
+    const [doc] = await Promise.all([parse(text.value, origin.value), judge(valid)])
     if (!valid()) return
     readable.value = !!doc
     if (doc) shown.value = { doc }
@@ -99,18 +106,58 @@ export function change(act: (doc: Document) => void) {
 /** live is an element that is changed in place: who draws it is drawn again. */
 export const live = <T>(e: T): T => (shown.value, e)
 
+/** staged is the change to preview or rehearse. */
+export const staged = () => ({ text: text.value, base: origin.value })
+
 /** follow takes over what is in force. A text that somebody works on stays as it is. */
 export async function follow(): Promise<void> {
   await settled()
-  const t = await ask(language.value, "")
+  const asked = language.value
+  const t = await ask(asked, "", { base: "" })
   if (!t) return
-  const keep = !!waiting || (changed.value && text.value !== inForce.value) // else it is in force now, in the node's spelling
-  overtaken.value = keep && t.text !== base.value
-  base.value = t.text
-  if (keep) return
+  if (asked !== language.value) return follow()
+  const applied = text.value === inForce.value // then it is in force now, in the node's spelling
+  const keep = origin.value !== "" && (!!waiting || (changed.value && !applied))
+  overtaken.value = keep && t.base !== origin.value
+  if (keep) return waiting ? undefined : shown.value ? later(judge, 0) : look(0)
   made.clear()
-  text.value = t.text
+  inForce.value = ""
+  start(t.text, t.text, t.base ?? "")
+}
+
+function start(next: string, from: string, fromXML: string) {
+  batch(() => {
+    text.value = next
+    base.value = from
+    origin.value = fromXML
+  })
   look(0)
+}
+
+/** merge brings the changes of others into the text. The named side wins where both changed the same thing. */
+export async function merge(winner: "text" | "cluster"): Promise<void> {
+  await settled()
+  const mine = text.value
+  const merged = await ask(language.value, mine, { merge: winner })
+  const from = merged?.base && (await ask(language.value, "", { base: merged.base }))
+  if (!from || text.value !== mine) return
+  drop()
+  overtaken.value = false
+  start(merged.text, from.text, merged.base!)
+}
+
+export interface Draft {
+  text: string
+  base: string
+  origin: string
+  language: Language
+}
+
+/** restore continues with the edits from before a reload or from another node. */
+export function restore(d: Draft) {
+  language.value = d.language
+  start(d.text, d.base, d.origin)
+  return follow()
 }
 
 /** undo goes back to what is in force. */

@@ -59,6 +59,7 @@ export interface Session extends Me {
   node: string
   token?: string
   codes: Record<string, string> | null
+  draft_key?: string
 }
 
 export interface Credential {
@@ -160,6 +161,7 @@ export interface ResourceShown {
   promotable: boolean
   pending?: string
   why?: string
+  cause?: string
   down_since: string | null
   members: ResourceShown[]
 }
@@ -424,6 +426,13 @@ export interface Timing {
   ok: boolean
 }
 
+export interface LogEntry {
+  at: string
+  level: string
+  message: string
+  details: string
+}
+
 export interface AgentParameter {
   name: string
   type: string
@@ -498,6 +507,8 @@ export interface Rehearsal {
 export interface Translated {
   text: string
   problems: TextProblem[]
+  base?: string
+  conflict?: string
 }
 
 export interface Moment {
@@ -625,6 +636,7 @@ export interface Replies {
   "POST /v1/plans/{id}/apply": Applied
   "GET /v1/survival": Survival
   "GET /v1/timings/{resource}": Timing[]
+  "GET /v1/nodes/{name}/log": LogEntry[]
   "GET /v1/agents": string[]
   "GET /v1/agents/{name}": Agent
   "GET /v1/forms": Forms

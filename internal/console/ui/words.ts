@@ -9,7 +9,7 @@ const english = {
   headline: (o: Overview) => o.sentence,
   planSummary: (p: Plan) => p.sentence,
   lossSummary: (l: NodeLoss) => l.sentence,
-  nodeState: (n: { state: string }) => n.state.split(/, ?/).join(", "),
+  nodeState: (n: { state: string }) => n.state.split(/, ?/).map((s) => (s === "coordinator" ? "DC" : s)).join(", "),
   /** An error, a remedy, a recipe or an option description from the console's server. */
   fromServer: (text: string) => text,
 
@@ -61,7 +61,7 @@ const english = {
   crashed: "This panel cannot be displayed because of an error in the console. The cluster is not affected.",
   retry: "Retry",
   lookMode: "Read-only",
-  actMode: "Changes allowed",
+  actMode: "Read-write",
   switchMode: "Switch between read-only mode and allowing changes",
   close: "Close",
   copy: "Copy",
@@ -141,6 +141,8 @@ const english = {
   triedAgain: (clock: string) => `The failure expires at ${clock}.`,
   keptOff: (node: string) => `The resource cannot run on ${node} until you clean up its failures.`,
   fixAndCleanUp: "Fix the cause if the failure recurs. A cleanup resets the fail count.",
+  stranded: (nodes: string) => `Its state on ${nodes} is unknown. It cannot be recovered until fencing succeeds.`,
+  dependents: (n: number) => `${plural(n, "dependent resource is", "dependent resources are")} down:`,
   times: (n: number) => `${n} times`,
   since: (t: string) => `since ${t}`,
   gone: (node: string, state: string) => `${node}: ${state}`,
@@ -150,6 +152,7 @@ const english = {
     "not confirmed off": "Fencing not confirmed", "different node lists": "Node lists differ", "changes gave way": "Configuration changes superseded",
     restless: "Transition loop", disk: "Cannot write to disk", "damaged configuration": "Corrupt CIB", "self-fencing not armed": "Self-fencing not armed",
     "sbd disk": "SBD disk unavailable", "fencing in progress": "Fencing in progress", "clock jump": "System clock jumped", watchdog: "Watchdog problem",
+    corosync: "Corosync problem", "configuration file": "Configuration file problem",
   } as Record<string, string>,
 
   // Matrix.
@@ -162,10 +165,11 @@ const english = {
   fold: "Collapse group",
   unfold: "Expand group",
   cellHint: (resource: string, node: string, word: string) => `${resource} on ${node}: ${word || "not running"}`,
-  ahead: { comes: "will start", goes: "will stop", again: "will restart" },
+  ahead: { comes: "will start", goes: "will stop", again: "will restart", promote: "will be promoted", demote: "will be demoted", reload: "will reload" },
 
   // Side panel.
   runsOn: (places: string) => `running on ${places}`,
+  failedAt: (places: string) => `failed on ${places}`,
   notRunning: "not running",
   whyNot: "Explain",
   wouldGo: (node: string, change: string) => `It would move to ${node} if ${change}.`,
@@ -289,6 +293,11 @@ const english = {
   setAttribute: "Set attribute",
   editNamed: (name: string) => `Edit ${name}`,
   deleteNamed: (name: string) => `Delete ${name}`,
+  daemonLog: "Daemon log",
+  logFilter: "Filter",
+  logLevel: "Lowest level",
+  logLevels: { debug: "debug", info: "info", warn: "warning", error: "error" },
+  noEntries: "No matching entries at the end of the log.",
 
   // History.
   nothingYet: "No transitions are recorded.",
@@ -311,7 +320,13 @@ const english = {
   problemsIn: (n: number) => plural(n, "problem"),
   noProblems: "No problems found.",
   atLine: (n: number) => `line ${n}`,
-  changedMeanwhile: "The configuration has changed since you started editing.",
+  changedMeanwhile: "The configuration has changed since you started editing. Your edits will be merged with those changes.",
+  mergeNow: "Merge now",
+  conflict: "Your edits conflict with changes made since you started editing. Lines with − show the cluster's version, lines with + show yours.",
+  keepMine: "Keep my version",
+  keepTheirs: "Keep the cluster's version",
+  draftLost: "Your unapplied configuration edits could not be restored.",
+  draftStays: "Your unapplied configuration edits cannot be transferred. Copy them before you switch.",
   object: "Object",
   addSomething: "New object …",
   addService: "Add a resource",

@@ -18,7 +18,7 @@ function fetched(method: string, path: string, body?: unknown): Promise<Document
 export const read = (path: string) => fetched("GET", path)
 
 /** parse reads a whole configuration, whatever language it is written in. */
-export const parse = (text: string) => fetched("POST", "/v1/text", { text, to: "xml", replace: true })
+export const parse = (text: string, base: string) => fetched("POST", "/v1/text", { text, base, to: "xml", replace: true })
 
 /** attributes are those of an element, as a record. */
 export const attributes = (e: Element): Record<string, string> => Object.fromEntries([...e.attributes].map((a) => [a.name, a.value]))

@@ -54,6 +54,7 @@ type Config struct {
 	Version    string // of the software
 	EnrolPort  int    // for joining machines; 0: never open
 	Log        *slog.Logger
+	LogFile    string // to which Log writes, for the API; "" if there is none
 	// Program, if not nil, is a program in this process that uses the cluster's
 	// ordered messages.
 	Program Program

@@ -38,11 +38,7 @@ func OpenLog(path string, debug bool, l conf.Logging) (*slog.Logger, error) {
 	if debug || path == "" && l.Debug {
 		options.Level = slog.LevelDebug
 	}
-	if path != "" {
-		l = conf.Logging{ToFile: path != "-", File: path, ToStderr: path == "-"}
-	} else if !l.ToFile && !l.ToSyslog && !l.ToStderr {
-		l.ToFile, l.File = true, node.DefaultLog
-	}
+	l = destinations(path, l)
 	var sinks []logging.Sink
 	if l.ToStderr {
 		sinks = append(sinks, logging.Sink{Writer: os.Stderr, JSON: true, Options: options})
@@ -108,4 +104,22 @@ func withoutTime(o *slog.HandlerOptions) *slog.HandlerOptions {
 		}
 		return a
 	}}
+}
+
+// destinations applies the --log flag and the default file to the logging section.
+func destinations(path string, l conf.Logging) conf.Logging {
+	if path != "" {
+		l = conf.Logging{ToFile: path != "-", File: path, ToStderr: path == "-"}
+	} else if !l.ToFile && !l.ToSyslog && !l.ToStderr {
+		l.ToFile, l.File = true, node.DefaultLog
+	}
+	return l
+}
+
+// LogFile returns the file to which OpenLog writes, or "" if it writes to none.
+func LogFile(path string, l conf.Logging) string {
+	if l = destinations(path, l); l.ToFile {
+		return l.File
+	}
+	return ""
 }

@@ -38,7 +38,7 @@ export default {
   waiting: "Clusterstatus wird geladen …", loading: "Wird geladen …",
   crashed: "Dieser Bereich kann wegen eines Fehlers in der Konsole nicht angezeigt werden. Der Cluster ist nicht betroffen.",
   retry: "Erneut versuchen",
-  lookMode: "Nur lesen", actMode: "Änderungen erlaubt", switchMode: "Schreibschutz ein- oder ausschalten",
+  lookMode: "Nur lesen", actMode: "Schreibzugriff", switchMode: "Schreibschutz ein- oder ausschalten",
   close: "Schließen", copy: "Kopieren", copied: "Kopiert", help: "Tastenkürzel",
   addNode: "Knoten hinzufügen …", addNodeHow: "Installieren Sie Mainstay auf dem neuen Rechner und führen Sie dort diesen Befehl aus:", addNodeAsk: "Einladung erstellen",
   addNodeUntil: (clock) => `Die Einladung gilt für einen Rechner bis ${clock}. Behandeln Sie sie wie ein Passwort.`,
@@ -74,22 +74,25 @@ export default {
   triedAgain: (clock) => `Der Fehler verfällt um ${clock}.`,
   keptOff: (node) => `Die Ressource kann auf ${node} erst wieder laufen, wenn Sie ihre Fehler bereinigen.`,
   fixAndCleanUp: "Beheben Sie die Ursache, falls der Fehler erneut auftritt. Das Bereinigen setzt den Fehlerzähler zurück.",
+  stranded: (nodes) => `Der Zustand auf ${nodes} ist unbekannt. Die Ressource kann erst nach erfolgreichem Fencing wiederhergestellt werden.`,
+  dependents: (n) => `${plural(n, "abhängige Ressource ist", "abhängige Ressourcen sind")} ausgefallen:`,
   times: (n) => `${n}-mal`, since: (t) => `seit ${t}`, gone: (node, state) => `${node}: ${state}`,
   sawItOff: (node) => `Bestätigen, dass ${node} aus ist …`,
   alarms: {
     "not confirmed off": "Fencing nicht bestätigt", "different node lists": "Knotenlisten weichen ab", "changes gave way": "Konfigurationsänderungen überschrieben",
     restless: "Transitionsschleife", disk: "Datenträger nicht beschreibbar", "damaged configuration": "CIB beschädigt", "self-fencing not armed": "Self-Fencing nicht aktiv",
     "sbd disk": "SBD-Datenträger nicht verfügbar", "fencing in progress": "Fencing läuft", "clock jump": "Sprung der Systemzeit", watchdog: "Watchdog-Problem",
+    corosync: "Corosync-Problem", "configuration file": "Problem mit der Konfigurationsdatei",
   },
 
   // Matrix.
   matrix: "Ressourcen und Knoten", resource: "Ressource", nodes: "Knoten", resources: "Ressourcen", ifItDies: "Bei Ausfall dieses Knotens:",
   services: (n) => plural(n, "Ressource", "Ressourcen"), fold: "Gruppe zuklappen", unfold: "Gruppe aufklappen",
   cellHint: (resource, node, word) => `${resource} auf ${node}: ${word || "läuft nicht"}`,
-  ahead: { comes: "wird gestartet", goes: "wird gestoppt", again: "wird neu gestartet" },
+  ahead: { comes: "wird gestartet", goes: "wird gestoppt", again: "wird neu gestartet", promote: "wird hochgestuft", demote: "wird herabgestuft", reload: "wird neu geladen" },
 
   // Side panel.
-  runsOn: (places) => `läuft auf ${places}`, notRunning: "läuft nicht", whyNot: "Erklären",
+  runsOn: (places) => `läuft auf ${places}`, failedAt: (places) => `auf ${places} fehlgeschlagen`, notRunning: "läuft nicht", whyNot: "Erklären",
   wouldGo: (node, change) => `Bedingung für einen Wechsel nach ${node}: ${change}.`, cutOffBy: (device) => `Fencing-Gerät: ${device}`,
   allInTheWay: "Alle folgenden Ursachen müssen behoben werden:", anyWouldDo: "Es genügt, eine der folgenden Ursachen zu beheben:", cure: "Abhilfe", then: (what) => `Ergebnis: ${what}.`,
   showPlan: "Vorschau", on: (node) => `auf ${node}`, more: (what) => `Details zu ${what}`,
@@ -139,6 +142,8 @@ export default {
   attributes: "Knotenattribute", noAttributes: "Es sind keine Attribute gesetzt.", value: "Wert", lifetime: "Gültigkeit",
   lifetimes: { permanent: "dauerhaft", transient: "bis zum Neustart", utilization: "Kapazität" },
   setAttribute: "Attribut setzen", editNamed: (name) => `${name} bearbeiten`, deleteNamed: (name) => `${name} löschen`,
+  daemonLog: "Daemon-Log", logFilter: "Filter", logLevel: "Niedrigste Stufe", noEntries: "Keine passenden Einträge am Ende des Logs.",
+  logLevels: { debug: "Debug", info: "Info", warn: "Warnung", error: "Fehler" },
 
   // History.
   nothingYet: "Es sind keine Transitionen aufgezeichnet.", moment: "Zeitpunkt", momentHint: "Wählen Sie eine Transition, um den Clusterzustand davor zu sehen.",
@@ -148,7 +153,11 @@ export default {
   // Configuration.
   editText: "Konfigurationstext", language: "Format", undo: "Verwerfen", unchanged: "Keine ausstehenden Änderungen.",
   problemsIn: (n) => plural(n, "Problem", "Probleme"), noProblems: "Keine Probleme gefunden.", atLine: (n) => `Zeile ${n}`,
-  changedMeanwhile: "Die Konfiguration wurde geändert, seit Sie mit der Bearbeitung begonnen haben.",
+  changedMeanwhile: "Die Konfiguration wurde geändert, seit Sie mit der Bearbeitung begonnen haben. Ihre Änderungen werden damit zusammengeführt.",
+  mergeNow: "Jetzt zusammenführen", keepMine: "Meine Version behalten", keepTheirs: "Version des Clusters behalten",
+  conflict: "Ihre Änderungen stehen im Konflikt mit zwischenzeitlichen Änderungen. Zeilen mit − zeigen die Version des Clusters, Zeilen mit + Ihre Version.",
+  draftLost: "Ihre nicht angewendeten Konfigurationsänderungen konnten nicht wiederhergestellt werden.",
+  draftStays: "Ihre nicht angewendeten Konfigurationsänderungen können nicht übertragen werden. Kopieren Sie sie vor dem Wechsel.",
   object: "Objekt", addSomething: "Neues Objekt …", addService: "Ressource hinzufügen", addOther: "Anderes Objekt hinzufügen", anyAgent: "Ressourcenagent", make: "Anlegen",
   add: "Hinzufügen …", addTo: (what) => `Zu ${what} hinzufügen`, addOption: (kind) => `Weitere ${kind} …`, addMember: "Mitglied hinzufügen …",
   members: "Mitglieder in Startreihenfolge", earlier: "Nach oben", remove: "Entfernen", removeOf: (what) => `${what} entfernen`, name: "Name",

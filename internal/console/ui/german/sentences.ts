@@ -47,8 +47,8 @@ export function headline(o: Overview): string {
 const duration = (seconds: number) => (seconds < 120 ? `${comma(seconds.toFixed(seconds < 10 ? 1 : 0))} s` : `${Math.round(seconds / 60)} min`)
 
 function downtime(list: Outage[]): string {
-  const brief = list.filter((o) => !o.for_good).map((o) => `${o.service} etwa ${duration(o.seconds)}`)
-  return clauses(say(list.filter((o) => o.for_good).map((o) => o.service), "bleibt ausgefallen", "bleiben ausgefallen"), brief.length ? "Ausfallzeit: " + few(brief) : "")
+  const brief = list.filter((o) => !o.for_good).map((o) => `${o.service} (${duration(o.seconds)})`)
+  return clauses(say(list.filter((o) => o.for_good).map((o) => o.service), "bleibt ausgefallen", "bleiben ausgefallen"), brief.length ? "geschätzte Ausfallzeit für " + few(brief) : "")
 }
 
 export const lossSummary = (l: NodeLoss) => (l.level === "unknown" ? "Auswirkung unbekannt" : downtime(l.outages) || (l.level === "ok" ? "keine Ausfallzeit" : "keine automatische Übernahme"))

@@ -1,14 +1,15 @@
 // What can be added to the configuration: whole services by recipe, a service of any agent, and all
 // other objects.
 import { useState } from "preact/hooks"
-import { at, get } from "../api"
+import { at, get, post } from "../api"
 import { useFetched } from "../fetched"
-import { propose } from "../plan"
-import { change, edit, language, shown, speak, text } from "../stage"
+import { problemOf, propose } from "../plan"
+import { Trouble } from "../planview"
+import { change, edit, language, origin, shown, speak, staged, text } from "../stage"
 import { w } from "../words"
 import { open } from "./form"
 import { add, create, kids } from "./objects"
-import type { Agent, Forms, Recipe } from "../wire"
+import type { Agent, Forms, Problem, Recipe, Translated } from "../wire"
 
 /** others are the objects besides services, in the order in which they are wanted. */
 const others = ["rsc_location", "rsc_order", "rsc_colocation", "group", "clone", "bundle", "fencing-level", "rsc_ticket", "tag", "alert", "acl_role", "acl_target", "acl_group", "template"]
@@ -93,12 +94,21 @@ function fill(r: Recipe, values: FormData): string {
 }
 
 function Fill({ recipe: r, missing, onClose }: { recipe: Recipe; missing: string[]; onClose: () => void }) {
+  const [problem, setProblem] = useState<Problem | null>(null)
   const submit = async (e: SubmitEvent) => {
     e.preventDefault()
     const more = fill(r, new FormData(e.currentTarget as HTMLFormElement))
     if (language.value !== "crm") await speak("crm")
-    edit(text.value.trimEnd() + "\n" + more)
-    propose({ text: text.value, replace: true })
+    const before = text.value.trimEnd() + "\n"
+    // A mistake in a field is corrected in that field, so nothing is staged until the values are valid.
+    const wrong = await post<Translated>("/v1/text", { text: before + more, base: origin.value, replace: true }).then((t) => {
+      const p = t.problems.find((x) => x.severity === "error")
+      return p ? { kind: "invalid", message: p.text, remedy: p.remedy } : null
+    }, problemOf)
+    setProblem(wrong)
+    if (wrong) return
+    edit(before + more)
+    propose({ ...staged(), replace: true })
     onClose() // it stands in the text now, and is not to be added twice
   }
   return (
@@ -114,6 +124,7 @@ function Fill({ recipe: r, missing, onClose }: { recipe: Recipe; missing: string
           </label>
         ))}
       </div>
+      {problem && <Trouble problem={problem} />}
       <div class="buttons"><button class="main">{w.showPlan}</button><button type="button" onClick={onClose}>{w.close}</button></div>
     </form>
   )

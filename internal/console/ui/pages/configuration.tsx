@@ -6,10 +6,10 @@ import { Boundary } from "../boundary"
 import { useFetched } from "../fetched"
 import { Glyph } from "../glyph"
 import { propose } from "../plan"
-import { PlanView, Trouble } from "../planview"
+import { Diff, PlanView, Trouble } from "../planview"
 import { Lock } from "../panel"
 import { route, to } from "../route"
-import { base, changed, edit, follow, language, overtaken, problems, readable, refused, settled, shown, speak, text, undo, type Language } from "../stage"
+import { base, changed, conflict, edit, follow, language, merge, overtaken, problems, readable, refused, settled, shown, speak, staged, text, undo, type Language } from "../stage"
 import { configured, locked, narrow, overview } from "../state"
 import { w } from "../words"
 import { Add } from "./add"
@@ -27,13 +27,13 @@ export default function ConfigurationPage() {
     <div class="configuration">
       <div class="beside">
         <div class="tools">
-          <button type="button" class="main" disabled={!changed.value || wrong || locked.value !== ""} onClick={show}>{w.showPlan}</button>
+          <button type="button" class="main" disabled={!changed.value || wrong || conflict.value !== "" || locked.value !== ""} onClick={show}>{w.showPlan}</button>
           {changed.value && <button type="button" onClick={undo}>{w.undo}</button>}
           {changed.value && <a href={to("rehearsal")}>{w.rehearseIt}</a>}
-          <p class="faint" role="status">{!changed.value ? w.unchanged : problems.value.length ? w.problemsIn(problems.value.length) : w.noProblems}</p>
+          <p class="faint" role="status">{!changed.value ? w.unchanged : problems.value.length ? w.problemsIn(problems.value.length) : conflict.value ? "" : w.noProblems}</p>
         </div>
         <Found list={problems.value} onJump={jump} />
-        {changed.value && overtaken.value && <p class="trouble"><Glyph of="warn" />{w.changedMeanwhile}</p>}
+        {changed.value && <Concurrent />}
         <Lock o={o} />
         {refused.value && <Trouble problem={refused.value} />}
         <PlanView />
@@ -44,9 +44,24 @@ export default function ConfigurationPage() {
   )
 }
 
+/** Concurrent reports changes that others made since editing began. */
+function Concurrent() {
+  if (!conflict.value && !overtaken.value) return null
+  return (
+    <div class="effects">
+      <p class="trouble" role="status"><Glyph of="warn" />{conflict.value ? w.conflict : w.changedMeanwhile}</p>
+      {conflict.value && <Diff text={conflict.value} />}
+      <div class="buttons">
+        <button type="button" onClick={() => merge("text")}>{conflict.value ? w.keepMine : w.mergeNow}</button>
+        {conflict.value && <button type="button" onClick={() => merge("cluster")}>{w.keepTheirs}</button>}
+      </div>
+    </div>
+  )
+}
+
 async function show() {
   await settled()
-  propose({ text: text.value, replace: true })
+  propose({ ...staged(), replace: true })
 }
 
 /** Objects has the form of the object that was chosen, or what can be added. */

@@ -1,4 +1,4 @@
-// One node: its state, actions and attributes.
+// One node: its state, actions, attributes and log.
 import { useEffect, useState } from "preact/hooks"
 import { Boundary } from "../boundary"
 import { commands } from "../commands"
@@ -11,6 +11,7 @@ import { route } from "../route"
 import { configured, locked, overview } from "../state"
 import { w } from "../words"
 import { read } from "../xml"
+import { NodeLog } from "./nodelog"
 import { Part } from "./resource"
 import type { Replies } from "../wire"
 
@@ -26,6 +27,7 @@ export default function NodePage() {
         <div class="first"><h2 class="unseen">{w.actions}</h2><Boundary><NodeBody n={n} o={o} /></Boundary></div>
         <div>
           <Boundary><Attributes node={name} /></Boundary>
+          {n.kind === "member" && <Boundary><NodeLog node={name} /></Boundary>}
         </div>
       </div>
     </article>
@@ -59,7 +61,7 @@ function change(node: string, a: Attribute, remove = false) {
 
 function Attributes({ node }: { node: string }) {
   const permanent = usePermanent(node)
-  const { value, problem } = useFetched<Replies["GET /v1/attributes"]>("/v1/attributes", overview.value!.version)
+  const { value, problem } = useFetched<Replies["GET /v1/attributes"]>("/v1/attributes", overview.value!.version, 3000) // dampened values are not in the CIB yet
   const [form, setForm] = useState<Attribute>({ name: "", value: "", lifetime: "permanent" })
   if (!permanent) return null
   const list = [...permanent, ...(value ?? []).filter((a) => a.node === node && !a.deleted).map((a): Attribute => ({ name: a.name, value: a.value, lifetime: "transient" }))]

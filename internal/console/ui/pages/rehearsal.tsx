@@ -7,29 +7,29 @@ import { away } from "../format"
 import { Glyph } from "../glyph"
 import { problemOf } from "../plan"
 import { Trouble } from "../planview"
-import { changed, text } from "../stage"
+import { changed, staged } from "../stage"
 import { w } from "../words"
 import type { Problem, RehearsedReport, RehearsedRow, Rehearsal } from "../wire"
 
 /** It goes on while other pages are looked at. */
 const play = signal<Rehearsal | null>(null)
 const refused = signal<Problem | null>(null)
-/** played is the text that it was made of; empty: what was in force. */
-let played = ""
+/** played is the change that was rehearsed; empty: the current configuration. */
+let played = {}
 
 /** pause is how long, in milliseconds, the page waits before it asks again how far it is. */
 const pause = 500
 
 /** follow asks for a rehearsal, and then how far it is until it has ended. */
-async function follow(text: string, only: string, told: (r: Rehearsal) => void) {
-  let r = await post<Rehearsal>("/v1/rehearsals", { text, only })
+async function follow(change: object, only: string, told: (r: Rehearsal) => void) {
+  let r = await post<Rehearsal>("/v1/rehearsals", { ...change, only })
   for (told(r); !r.ended; told(r)) {
     await new Promise((done) => setTimeout(done, pause))
     r = await get<Rehearsal>(at`/v1/rehearsals/${r.id}`)
   }
 }
 
-async function begin(of: string) {
+async function begin(of: object) {
   refused.value = play.value = null // the last result is not one of this text
   played = of
   try {
@@ -47,8 +47,8 @@ export default function RehearsalPage() {
     <div class="rehearsal">
       <p class="faint">{w.rehearsalHint}</p>
       <div class="buttons">
-        {changed.value && <button type="button" class="main" disabled={busy} onClick={() => begin(text.value)}>{w.rehearseChanges}</button>}
-        <button type="button" class={changed.value ? "" : "main"} disabled={busy} onClick={() => begin("")}>{w.rehearseNow}</button>
+        {changed.value && <button type="button" class="main" disabled={busy} onClick={() => begin(staged())}>{w.rehearseChanges}</button>}
+        <button type="button" class={changed.value ? "" : "main"} disabled={busy} onClick={() => begin({})}>{w.rehearseNow}</button>
         {busy && <button type="button" onClick={() => remove(at`/v1/rehearsals/${p.id}`).catch((e) => (refused.value = problemOf(e)))}>{w.notNow}</button>}
       </div>
       {busy && <p role="status"><progress value={p.done} max={p.all || 1} aria-label={w.pages["rehearsal"]} /> {w.rehearses(p.done, p.all)}<small>{p.playing.join(", ")}</small></p>}

@@ -1,0 +1,23 @@
+package resolve
+
+import (
+	"slices"
+
+	"mainstay/cib"
+)
+
+// Prerequisites returns a function that lists the primitives and bundles on which a resource
+// depends directly: through its group, a mandatory order or a mandatory colocation.
+func (c *Config) Prerequisites() func(id string) []*Resource {
+	x := c.relations()
+	return func(id string) (out []*Resource) {
+		for _, r := range x.primitives[id] {
+			for _, rel := range x.of[r] {
+				if (rel.ordered || rel.score >= cib.Infinity) && slices.Contains(rel.then, r) {
+					out = append(out, rel.first...)
+				}
+			}
+		}
+		return out
+	}
+}
