@@ -61,7 +61,7 @@ func api(t *testing.T) []string {
 // TestAPIPage compares the tables of routes in docs/api.md with the routes: those of a node,
 // then those of the console; -write writes them.
 func TestAPIPage(t *testing.T) {
-	const page, header = "../../../docs/api.md", "parameters, fields of the body |\n| --- | --- | --- |\n"
+	const page, header = "../../../docs/api.md", "Query parameters and body fields |\n| --- | --- | --- |\n"
 	text, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
