@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"mainstay/internal/check/need"
 	"mainstay/internal/face"
 )
 
@@ -29,6 +30,7 @@ func many(n int) string {
 // The cost of a change grows with the configuration, not with its square. Memory is
 // measured: it is the same on a busy machine.
 func TestCostGrowsWithSize(t *testing.T) {
+	need.Files(t, "resource-agents", "/usr/lib/ocf/resource.d/heartbeat/Dummy")
 	for _, c := range []struct {
 		name  string
 		args  []string

@@ -51,7 +51,7 @@ func newRunner(t *testing.T, atOnce, waiting int) (*Runner, *journal) {
 func TestAgentGetsItsEnvironment(t *testing.T) {
 	out := filepath.Join(t.TempDir(), "out")
 	r, log := newRunner(t, 2, 10)
-	r.Start([]alert.Call{{Alert: "a", Path: script(t, `echo "$1|$CRM_alert_kind|$(ps -o pgid= -p $$ | tr -d ' ')|$$" > "$OUT"`),
+	r.Start([]alert.Call{{Alert: "a", Path: script(t, `echo "$1|$CRM_alert_kind|$(cut -d' ' -f5 /proc/$$/stat)|$$" > "$OUT"`),
 		Env: []string{"CRM_alert_kind=node", "OUT=" + out}, Timeout: time.Minute}})
 	r.Close()
 	text, err := os.ReadFile(out)

@@ -17,6 +17,14 @@ const Owner = "hacluster"
 
 type peerKey struct{}
 
+// identifyClients returns withPeer, unless every client is to count as the given user.
+func identifyClients(user string) func(context.Context, net.Conn) context.Context {
+	if user == "" {
+		return withPeer
+	}
+	return func(ctx context.Context, _ net.Conn) context.Context { return context.WithValue(ctx, peerKey{}, user) }
+}
+
 // withPeer puts the name of the user at the other end of a Unix socket into the
 // connection's context; it is "" for other sockets.
 func withPeer(ctx context.Context, c net.Conn) context.Context {

@@ -27,7 +27,10 @@ type Config struct {
 	Gate    *access.Gate            // of the console; nil: there is none
 	Deeds   func(ops.Deed)          // is told what users did; nil: nobody is
 	Probe   func(*ops.State) Probed // adds to the metrics; may be nil
-	LogFile string                  // the daemon's log; empty if it does not log to a file
+	// User, if set, is the user of every client, whatever its credentials. It is for servers
+	// that stand in for a cluster in tests.
+	User    string
+	LogFile string // the daemon's log; empty if it does not log to a file
 }
 
 // Server answers API requests about one node.
@@ -49,7 +52,7 @@ func New(cfg Config) *Server {
 	}
 	s.http = &http.Server{
 		Handler:           s.routes(),
-		ConnContext:       withPeer,
+		ConnContext:       identifyClients(cfg.User),
 		ReadHeaderTimeout: 10 * time.Second,
 		ErrorLog:          slog.NewLogLogger(s.log.Handler(), slog.LevelDebug),
 	}

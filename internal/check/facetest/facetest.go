@@ -128,7 +128,7 @@ func (s *story) begin(doc string, offline bool) string {
 	s.socket = filepath.Join(s.dir, "api"+strconv.Itoa(s.n)+".sock")
 	l, err := apiserver.Listen(s.socket, "")
 	s.must(err)
-	server := apiserver.New(apiserver.Config{Cluster: s.cluster})
+	server := apiserver.New(apiserver.Config{Cluster: s.cluster, User: "root"})
 	done := make(chan error, 1)
 	go func() { done <- server.Serve(l) }()
 	s.t.Cleanup(func() {

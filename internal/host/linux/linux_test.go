@@ -167,6 +167,7 @@ func TestWriteToAFullDisk(t *testing.T) {
 // TestStartWithAFullDisk: a daemon that was killed while the disk was full starts, knows
 // what it had acknowledged, and says of each write at once how it went.
 func TestStartWithAFullDisk(t *testing.T) {
+	need.Root(t)
 	dir := t.TempDir()
 	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=2m"); err != nil {
 		t.Fatal(err)

@@ -136,6 +136,7 @@ func watchRole() error {
 }
 
 func TestHasten(t *testing.T) {
+	need.Root(t)
 	if out, err := self("hasten", 0).CombinedOutput(); err != nil {
 		t.Errorf("%v: %s", err, out)
 	}

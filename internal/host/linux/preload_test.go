@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"mainstay/internal/check/need"
 	"mainstay/internal/host"
 )
 
@@ -20,6 +21,7 @@ const echoing = "#!/usr/bin/python3\nimport os, sys\nprint(os.getpid(), sys.stdi
 // preloading has a script loaded; the spare is nil if it was not.
 func preloading(t *testing.T, text string) (*Machine, host.Cmd, *spare) {
 	t.Helper()
+	need.Programs(t, "/usr/bin/python3")
 	c := host.Cmd{Path: filepath.Join(t.TempDir(), "agent"), Stdin: []byte("action=off")}
 	if err := os.WriteFile(c.Path, []byte(text), 0o755); err != nil {
 		t.Fatal(err)

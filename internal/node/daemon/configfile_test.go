@@ -18,6 +18,7 @@ import (
 	"mainstay/conf"
 	"mainstay/engine"
 	"mainstay/internal/api/client"
+	"mainstay/internal/check/need"
 	"mainstay/internal/node"
 	"mainstay/member"
 	"mainstay/ops"
@@ -167,6 +168,7 @@ func TestDeadNames(t *testing.T) {
 // TestStockFile: a member that has lost its cluster.conf does not run the cluster's
 // services alone by the corosync.conf that a distribution installs.
 func TestStockFile(t *testing.T) {
+	need.Root(t)
 	const two = `<node id="1" uname="t1"/><node id="2" uname="t2"/>`
 	for _, x := range []struct {
 		file, cluster, nodes string

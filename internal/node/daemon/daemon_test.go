@@ -13,6 +13,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/api/client"
+	"mainstay/internal/check/need"
 	"mainstay/internal/host/linux"
 )
 
@@ -71,6 +72,7 @@ func newTestCluster(t *testing.T, nodes int) *testCluster {
 
 func (c *testCluster) start(i int) *daemon {
 	c.t.Helper()
+	need.Root(c.t) // the daemon creates /run/resource-agents
 	name := fmt.Sprintf("t%d", i)
 	dir := filepath.Join(c.dir, name)
 	ctx, cancel := context.WithCancel(context.Background())

@@ -15,7 +15,7 @@ func Serve(t testing.TB, c *Cluster) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := apiserver.New(apiserver.Config{Cluster: c})
+	s := apiserver.New(apiserver.Config{Cluster: c, User: "root"})
 	done := make(chan error, 1)
 	go func() { done <- s.Serve(l) }()
 	t.Cleanup(func() {

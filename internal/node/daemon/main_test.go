@@ -1,0 +1,17 @@
+package daemon
+
+import (
+	"fmt"
+	"os"
+	"testing"
+)
+
+// The daemon starts the console by executing its own binary as "mainstay". Here that is the
+// test binary, which would otherwise run all tests again.
+func TestMain(m *testing.M) {
+	if os.Args[0] == "mainstay" {
+		fmt.Fprintln(os.Stderr, "the test binary does not include the console")
+		os.Exit(1)
+	}
+	os.Exit(m.Run())
+}
