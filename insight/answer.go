@@ -1,7 +1,6 @@
 package insight
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -27,7 +26,7 @@ func (x *explainer) answer(r *status.Resource, out *ops.Explanation) {
 		}
 		return
 	}
-	out.Why = x.obstaclesOf(question, whatif.Why(x.in, ask))
+	out.Why = x.why(question, ask)
 	if out.Why != nil {
 		out.Answer = state + ": " + roots(out.Why)
 		return
@@ -57,20 +56,36 @@ func (x *explainer) ask(r *status.Resource) (ask whatif.Ask, question, state str
 	free := whatif.Ask{Resource: r.ID, Free: true}
 	switch {
 	case len(at) > 0 && !free.Met(x.r) && !x.awaitsPromotion(r):
-		return free, "why it is blocked", r.ID + " is blocked on " + all(at)
+		return free, "why it is blocked", r.ID + " is blocked on " + all(blockedOn(r, at))
 	case len(at) > 0 && r.TargetRole == status.Stopped && ask.Met(x.r):
 		ask.Stopped = true
 		return ask, "why it is not stopped", r.ID + " is still running on " + all(at) + ", although its target-role is Stopped"
 	case (r.Kind == status.Group || r.Kind == status.Clone && r.Unique) && len(at) > 0 && ask.Met(x.r) && len(x.missing(r)) > 0:
 		missing := x.missing(r)
 		return whatif.Ask{Resource: missing[0]}, "why " + missing[0] + " is not running", r.ID + " is running on " + all(at) + " without " + all(missing)
-	case r.Promotable && !r.Disabled && len(at) > 0 && !promoted(r):
+	case r.Promotable && r.TargetRole != status.Stopped && len(at) > 0 && !promoted(r):
 		ask.Promoted = true
 		return ask, "why no instance is promoted", "no instance of " + r.ID + " is promoted"
 	case r.Kind == status.Primitive && r.Failed && len(at) > 0 && !ask.Met(x.r):
 		return ask, "why it is not being recovered", r.ID + " has failed on " + all(at) + " and is not being recovered"
 	}
 	return ask, "why it is not running", r.ID + " is not running"
+}
+
+// blockedOn returns the nodes of the blocked instances of a clone, or at if there are none.
+func blockedOn(r *status.Resource, at []string) []string {
+	var nodes []string
+	for _, k := range primitives(r.Children) {
+		for _, p := range k.Places {
+			if k.Blocked && !slices.Contains(nodes, p.Node) {
+				nodes = append(nodes, p.Node)
+			}
+		}
+	}
+	if nodes == nil {
+		return at
+	}
+	return nodes
 }
 
 // awaitsPromotion tells whether the first promotion of a clone is planned and cannot be done.
@@ -94,36 +109,6 @@ func (x *explainer) missing(whole *status.Resource) []string {
 
 func promoted(r *status.Resource) bool {
 	return slices.ContainsFunc(r.Places, func(p status.Place) bool { return p.Role == status.Promoted }) || slices.ContainsFunc(r.Children, promoted)
-}
-
-// obstaclesOf shows what keeps something from being as it should, nil if that is not known.
-func (x *explainer) obstaclesOf(question string, why whatif.Answer) *ops.Obstacles {
-	out := &ops.Obstacles{Question: question, All: len(why.All) > 0, Then: why.Then, List: []ops.Obstacle{}}
-	list := why.Either
-	if out.All {
-		list = why.All
-	}
-	for _, o := range list {
-		if o.Harm == whatif.Wish {
-			o.Text += x.doer(o.Object)
-		}
-		out.List = append(out.List, ops.Obstacle{About: append([]string{}, o.About...), Text: o.Text, Cure: o.Cure(), Command: o.Command, Then: o.Then})
-	}
-	if len(out.List) == 0 {
-		return nil
-	}
-	return out
-}
-
-// doer tells who changed something last, if that is known.
-func (x *explainer) doer(object string) string {
-	apart := func(c rune) bool { return strings.ContainsRune(" ;,:='\"[]@/", c) }
-	for _, d := range x.live.Deeds {
-		if object != "" && d.Result == "ok" && slices.Contains(strings.FieldsFunc(d.Did+" "+d.Changed, apart), object) {
-			return fmt.Sprintf("; last changed at %s by %s on %s: %s", x.clock(d.At.Unix()), d.User, d.Node, cmp.Or(d.Did, d.Changed))
-		}
-	}
-	return ""
 }
 
 // roots names the causes in a sentence.
@@ -158,7 +143,7 @@ func (x *explainer) vetoes(r *status.Resource) string {
 	if text := strings.Join(append(general, there...), "; "); text != "" {
 		return text
 	}
-	return "no node is eligible to run it"
+	return "no cause was found; compare the scores by node"
 }
 
 // within tells whether a resource has another one inside.
@@ -190,10 +175,22 @@ func (x *explainer) twice(r *status.Resource, out *ops.Explanation) bool {
 		return true
 	}
 	out.Answer += "the cluster takes no action (multiple-active=block)"
-	command := "mainstay resource refresh " + r.BaseID
-	out.Why = &ops.Obstacles{Question: "why it is blocked", List: []ops.Obstacle{{About: []string{}, Text: "it must run on only one node",
-		Cure: "stop it manually on all nodes but one, then run: " + command, Command: command}}}
+	o, stopped := ops.Obstacle{About: []string{}, Text: "it must run on only one node"}, x.in.CIB
+	for _, node := range at[1:] {
+		stopped = withoutHistory(stopped, r.BaseID, node)
+	}
+	x.propose(&o, stopped, "stop it manually on all nodes but one, then run", "mainstay resource refresh "+r.BaseID,
+		func(_ *cib.Elem, after *sched.Result) bool { return whatif.Ask{Resource: r.ID, Free: true}.Met(after) })
+	out.Why = &ops.Obstacles{Question: "why it is blocked", List: []ops.Obstacle{o}}
 	return true
+}
+
+// withoutHistory removes the operation history of a resource on a node.
+func withoutHistory(root *cib.Elem, id, node string) *cib.Elem {
+	return withState(root, node, func(e *cib.Elem) *cib.Elem {
+		lrm := e.Child("lrm")
+		return e.Put(lrm.Put(lrm.Child("lrm_resources").Drop(func(r *cib.Elem) bool { return plainID(r.ID()) == id })))
+	})
 }
 
 // after tells what the cluster would do with another document that it does not do now.

@@ -7,7 +7,6 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
-	"mainstay/cib/resolve"
 	"mainstay/galera"
 	"mainstay/ops"
 	"mainstay/sched"
@@ -27,6 +26,11 @@ type Live struct {
 	// built-in may replace there.
 	Self             string
 	UnverifiedAgents []string
+	// Past says that the CIB is not the current one, so that later Deeds do not apply.
+	Past bool
+	// Run tests the command of each fix; a file and the past have it too. If it is nil, commands
+	// are untested, and no effect is claimed for them.
+	Run whatif.Runner
 }
 
 // Explain tells why something is as it is, and what would change that: a resource, an instance
@@ -77,7 +81,7 @@ func (x *explainer) resource(id string) ops.Explanation {
 	}
 	out := x.part(top)
 	x.answer(top, &out)
-	out.Notes = append(out.Notes, slices.Concat(x.unmonitored(top), x.carrier(top))...) // never nil: the console needs a list
+	out.Notes = append(out.Notes, slices.Concat(x.remarks(top, out.Why), x.carrier(top))...) // never nil: the console needs a list
 	for _, s := range galera.Standstills(x.in.CIB) {
 		if find([]*status.Resource{top}, s.Resource) != nil {
 			out.Notes = append(out.Notes, ops.Remark{Text: s.Resource + ": " + s.Why(), Remedy: s.Cure()})
@@ -89,25 +93,6 @@ func (x *explainer) resource(id string) ops.Explanation {
 	}
 	out.Waits = append(out.Waits, x.queues(top)...)
 	return out
-}
-
-// unmonitored remarks on a resource whose death nobody would notice.
-func (x *explainer) unmonitored(r *status.Resource) []ops.Remark {
-	p := resolve.New(x.in.CIB, x.in.Now).Resource(r.BaseID)
-	if len(r.Places) == 0 || p.Elem().Name() != "primitive" || p.IsFenceDevice() {
-		return nil
-	}
-	operations := p.Elem().Child("operations")
-	for op := range operations.Named("op") {
-		if on, err := cib.ParseBool(cmp.Or(op.Get("enabled"), "true")); op.Get("name") == "monitor" && (on || err != nil) {
-			return nil
-		}
-	}
-	if operations.Get("id-ref") != "" {
-		return nil
-	}
-	return []ops.Remark{{Text: r.BaseID + " has no enabled monitor operation, so the cluster cannot detect when it fails",
-		Remedy: "add \"op monitor interval=10s\": mainstay crm configure edit " + r.BaseID}}
 }
 
 // find finds a resource by its own or its configured id.
@@ -165,9 +150,9 @@ func (x *explainer) changes(top *status.Resource, out *ops.Explanation) {
 
 // next is what the scheduler would do now with a resource or its instances.
 func (x *explainer) next(id string) []ops.PlannedAction {
-	out := []ops.PlannedAction{}
+	out, r := []ops.PlannedAction{}, find(x.r.Status.Resources, id)
 	for _, l := range x.r.Summary {
-		if !l.Leave && (l.Resource == id || strings.HasPrefix(l.Resource, id+":")) {
+		if !l.Leave && (l.Resource == id || strings.HasPrefix(l.Resource, id+":") || r != nil && within(r, plainID(l.Resource))) {
 			out = append(out, planned(l))
 		}
 	}

@@ -167,12 +167,19 @@ func placesOf(r *status.Resource) []ops.PlaceShown {
 	return out
 }
 
+// ownMaintenance reports whether only its meta-attribute puts a resource in maintenance mode.
+func (s Sight) ownMaintenance(r *status.Resource) bool {
+	return r.Maintenance && !s.Cluster.Maintenance && !slices.ContainsFunc(s.Cluster.Nodes, func(n status.Node) bool {
+		return n.Maintenance && slices.Contains(s.Cluster.Active(r.ID, ""), n.Name)
+	})
+}
+
 func (s Sight) resources(list []*status.Resource, l runLog) []ops.ResourceShown {
 	out := []ops.ResourceShown{}
 	for _, r := range list {
 		x := ops.ResourceShown{ID: r.ID, Configured: r.BaseID, Kind: string(r.Kind), Agent: r.Agent, Role: string(r.Role), Target: string(r.TargetRole),
 			Places: placesOf(r), Managed: r.Managed, Disabled: r.Disabled, Blocked: r.Blocked, Failed: r.Failed && !r.FailIgnored, Orphan: r.Orphan,
-			Promotable: r.Promotable, Pending: r.Pending, Members: s.resources(r.Children, l)}
+			Maintenance: s.ownMaintenance(r), Promotable: r.Promotable, Pending: r.Pending, Members: s.resources(r.Children, l)}
 		if r.Kind != status.Primitive {
 			x.Places = together(x.Members)
 			x.Role = highest(x.Places)

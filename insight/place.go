@@ -28,17 +28,49 @@ func (x *explainer) anew(r *status.Resource) string {
 // moving says where a resource is about to move, and what drives it from where it is.
 func (x *explainer) moving(r *status.Resource) string {
 	for _, l := range x.r.Summary {
-		if l.Resource != r.ID || l.To == "" || l.From == "" || l.To == l.From {
+		if l.Resource != r.ID && (r.Kind != status.Group || !within(r, l.Resource)) || l.To == "" || l.From == "" || l.To == l.From {
 			continue
 		}
 		text := "; it is about to move to " + l.To
 		why := ""
-		for _, s := range x.reasons(r) {
+		for _, s := range slices.Concat(x.reasons(r), x.locationReasons(r), x.reasons(cmp.Or(find(r.Children, l.Resource), r))) {
 			if s.Node == l.From && s.Amount <= -cib.Infinity && (why == "" || s.Kind.Node()) { // what holds for all counts most
 				why = ": on " + l.From + ", " + s.Sentence()
 			}
 		}
+		if why == "" {
+			why = ": " + whatif.WhyMoving(x.in, x.r, r.ID, l.From, l.To)
+		}
 		return text + why
+	}
+	return ""
+}
+
+// changingRole says which instance of a clone is about to be recovered or promoted, and why.
+func (x *explainer) changingRole(r *status.Resource) string {
+	lead := x.r.Status.Active(r.ID, status.Promoted)
+	for _, l := range x.r.Summary {
+		switch ours := plainID(l.Resource) == r.BaseID || within(r, plainID(l.Resource)); {
+		case !ours || l.Leave || l.Blocked || !r.Promotable:
+		case l.Verb == "Recover":
+			return "; the instance on " + l.From + " has failed and is about to be recovered" + x.history(r)
+		case l.ToRole == status.Promoted && len(lead) == 1 && l.To != "" && l.To != lead[0]:
+			return "; it is about to be promoted on " + l.To + " instead: " + whatif.WhyPromoting(x.in, x.r, r.ID, lead[0], l.To)
+		}
+	}
+	return ""
+}
+
+// threshold says why a failure did not move a resource off its node.
+func (x *explainer) threshold(f *status.Failure) string {
+	for _, c := range x.r.Status.FailCounts {
+		switch {
+		case c.Resource != f.Resource || c.Node != f.Node || c.Count == 0:
+		case c.Threshold == 0 || c.Threshold >= cib.Infinity:
+			return "; such failures never move it, because migration-threshold is not set"
+		case c.Count < c.Threshold:
+			return fmt.Sprintf("; it moves when its fail count there (%d) reaches migration-threshold (%d)", c.Count, c.Threshold)
+		}
 	}
 	return ""
 }
@@ -61,6 +93,8 @@ func (x *explainer) fine(r *status.Resource, out *ops.Explanation) string {
 		return r.ID + " has failed on " + all(at) + " and is about to be recovered" + x.history(r)
 	case len(at) == 0:
 		return r.ID + " is about to start" + x.soon(r)
+	case x.changingRole(r) != "":
+		return state + x.changingRole(r)
 	case x.anew(r) != "":
 		return state + x.anew(r)
 	case x.moving(r) != "":
@@ -96,7 +130,7 @@ func (x *explainer) chosen(r *status.Resource, here string, out *ops.Explanation
 		}
 		return cmp.Or(x.drawn(r, here), x.drawn(whole, here), x.lastLeft(r, here), ": no other node has a higher score") + x.history(r)
 	}
-	if out.Why = x.obstaclesOf("why it is not running on "+liked, whatif.Why(x.in, whatif.Ask{Resource: r.ID, Node: liked})); out.Why != nil {
+	if out.Why = x.why("why it is not running on "+liked, whatif.Ask{Resource: r.ID, Node: liked}); out.Why != nil {
 		return text + ": " + roots(out.Why)
 	}
 	if slices.ContainsFunc(x.reasons(r), func(s sched.Reason) bool { return s.Kind == report.CauseStickiness && s.Amount >= cib.Infinity }) {
@@ -143,7 +177,7 @@ func (x *explainer) unmanaged(r *status.Resource, out *ops.Explanation) string {
 	if ask.Met(x.r) {
 		return ""
 	}
-	if out.Why = x.obstaclesOf("why the cluster does not manage it", whatif.Why(x.in, ask)); out.Why == nil {
+	if out.Why = x.why("why the cluster does not manage it", ask); out.Why == nil {
 		return ", but the cluster will not move or recover it"
 	}
 	return ", but the cluster will not move or recover it: " + roots(out.Why)
@@ -160,8 +194,8 @@ func (x *explainer) soon(r *status.Resource) string {
 // likes is how much the configuration draws a resource to a node.
 func (x *explainer) likes(r *status.Resource, node string) int {
 	sum := 0
-	for _, s := range x.reasons(r) {
-		if s.Node == node && s.Kind == report.CauseLocation && s.Amount > 0 && !strings.HasPrefix(s.Source, "cli-prefer-") {
+	for _, s := range x.locationReasons(r) {
+		if s.Node == node && s.Amount > 0 && !strings.HasPrefix(s.Source, "cli-prefer-") {
 			sum = cib.AddScores(sum, s.Amount)
 		}
 	}
@@ -171,12 +205,24 @@ func (x *explainer) likes(r *status.Resource, node string) int {
 // liked is the node to which the configuration draws a resource most, and the constraint.
 func (x *explainer) liked(r *status.Resource) (node, source string) {
 	best := 0
-	for _, s := range x.reasons(r) {
-		if s.Kind == report.CauseLocation && s.Amount > 0 && x.likes(r, s.Node) > best {
+	for _, s := range x.locationReasons(r) {
+		if s.Amount > 0 && x.likes(r, s.Node) > best {
 			best, node, source = x.likes(r, s.Node), s.Node, s.Source
 		}
 	}
 	return node, source
+}
+
+// locationReasons returns the location scores of a resource. Those of a group are its members'.
+func (x *explainer) locationReasons(r *status.Resource) []sched.Reason {
+	if r.Kind != status.Group {
+		return slices.DeleteFunc(x.reasons(r), func(s sched.Reason) bool { return s.Kind != report.CauseLocation })
+	}
+	var out []sched.Reason
+	for _, member := range r.Children {
+		out = append(out, x.locationReasons(member)...)
+	}
+	return out
 }
 
 // reasons are those of a resource and of the first of its parts, which speaks for a group.
@@ -197,11 +243,11 @@ func (x *explainer) drawn(r *status.Resource, here string) string {
 		switch {
 		case s.Node != here && (s.Kind != report.CauseTogether || s.Amount > -cib.Infinity):
 		case s.Kind == report.CauseLocation && strings.HasPrefix(s.Source, "cli-prefer-"):
-			return ": a constraint created by \"resource move\" keeps it there [" + s.Source + "]"
+			return ": a constraint created by \"resource move\" keeps it there [" + s.Source + "]" + x.author(s.Source)
 		case s.Kind == report.CauseLocation && s.Amount > 0:
-			return ": a location constraint prefers that node [" + s.Source + "]"
+			return ": a location constraint prefers that node [" + s.Source + "]" + x.author(s.Source)
 		case s.Kind == report.CauseTogether && s.Node != here && !strings.HasPrefix(s.Source, "#"):
-			return ", because it is colocated with " + s.With + " [" + s.Source + "]"
+			return ", because it is colocated with " + whatif.Partner(x.in.CIB, s.Source, s.With) + " [" + s.Source + "]"
 		case s.Kind == report.CauseTogether && s.Node != here:
 			return ", because it is colocated with " + s.With
 		}
@@ -234,10 +280,13 @@ func (x *explainer) history(r *status.Resource) string {
 	case r.Promotable: // it may have been demoted only
 		what = " was recovered on " + last.Node
 	}
+	stays := ""
 	if at := x.r.Status.Active(r.ID, ""); !slices.Contains(at, last.Node) {
 		what = " moved off " + last.Node
+	} else if r.Kind != status.Clone && !r.Promotable {
+		stays = x.threshold(last)
 	}
-	return fmt.Sprintf("; it%s after its %s operation failed at %s: %s", what, last.Task, x.clock(last.LastChange), whatif.Words(last))
+	return fmt.Sprintf("; it%s after its %s operation failed at %s: %s%s", what, last.Task, x.clock(last.LastChange), whatif.Words(last), stays)
 }
 
 // lastMove is what the cluster did last with a resource, if it remembers that.
@@ -269,18 +318,42 @@ func (x *explainer) spared(r *status.Resource, at []string, out *ops.Explanation
 		if slices.Contains(at, n.Name) || n.Kind != status.Member {
 			continue
 		}
-		why := x.obstaclesOf("why it is not running on "+n.Name, whatif.Why(x.in, whatif.Ask{Resource: r.ID, Node: n.Name}))
+		why := x.why("why it is not running on "+n.Name, whatif.Ask{Resource: r.ID, Node: n.Name})
 		if why != nil {
 			out.Why = why
 			return ", not on " + n.Name + ": " + roots(why)
 		}
 	}
 	if best := x.passedOver(r); best != "" {
-		if out.Why = x.obstaclesOf("why it is not promoted on "+best, whatif.Why(x.in, whatif.Ask{Resource: r.ID, Node: best, Promoted: true})); out.Why != nil {
+		if out.Why = x.why("why it is not promoted on "+best, whatif.Ask{Resource: r.ID, Node: best, Promoted: true}); out.Why != nil {
 			return ", although its agent prefers " + best + ": " + roots(out.Why)
 		}
 	}
+	if node, source := x.preferredForPromotion(r); node != "" {
+		if out.Why = x.why("why it is not promoted on "+node, whatif.Ask{Resource: r.ID, Node: node, Promoted: true}); out.Why != nil {
+			return ", although it prefers promotion on " + node + " [" + source + "]: " + roots(out.Why)
+		}
+	}
+	if why := whatif.WhyPromoted(x.in, x.r, r.ID); why != "" {
+		return ": " + why + x.history(r)
+	}
 	return x.history(r)
+}
+
+// preferredForPromotion returns the node with the best location score for the promoted role and
+// its constraint, unless the clone is promoted there.
+func (x *explainer) preferredForPromotion(r *status.Resource) (node, source string) {
+	best, lead := 0, x.r.Status.Active(r.ID, status.Promoted)
+	for _, s := range x.r.Reasons {
+		ours := plainID(s.Resource) == r.BaseID || within(r, plainID(s.Resource))
+		if ours && s.Kind == report.CauseRoleLocation && (s.Amount > best || s.Amount == best && slices.Contains(lead, s.Node)) {
+			best, node, source = s.Amount, s.Node, s.Source
+		}
+	}
+	if best == 0 || len(lead) == 0 || slices.Contains(lead, node) {
+		return "", ""
+	}
+	return node, source
 }
 
 // passedOver is a node with a better promotion score than all that are promoted, "" if there is none.

@@ -130,7 +130,7 @@ func (x *explainer) machineAnswer(n status.Node, runs []string, out *ops.Explana
 		out.Notes = append(out.Notes, ops.Remark{Text: "to prevent this from happening again", Remedy: p.Kind.Cure(p.Resource)})
 		return fmt.Sprintf("%s must be fenced: %s; %s", n.Name, x.peril(p), o.Text)
 	}
-	why := whatif.Node(x.in, n.Name)
+	why := whatif.Explainer{Run: x.live.Run}.Node(x.in, n.Name)
 	if len(why.Either) > 0 {
 		out.Why = x.obstaclesOf("why it cannot run resources", why)
 		text := fmt.Sprintf("%s cannot run resources: %s", n.Name, roots(out.Why))
@@ -205,7 +205,7 @@ func (x *explainer) ticket(name string) ops.Explanation {
 	out.Answer = state + ", and no resource depends on it"
 	if len(needs) > 0 {
 		out.Answer = state + "; " + all(needs) + " depend" + map[bool]string{true: "s"}[len(needs) == 1] + " on it"
-		if why := x.obstaclesOf("why "+needs[0]+" is not running", whatif.Why(x.in, whatif.Ask{Resource: needs[0]})); why != nil {
+		if why := x.why("why "+needs[0]+" is not running", whatif.Ask{Resource: needs[0]}); why != nil {
 			out.Why = why
 		}
 	}
@@ -219,11 +219,15 @@ func (x *explainer) constraint(c *cib.Elem) ops.Explanation {
 	in.CIB = whatif.Without(in.CIB, c.ID())
 	effect := x.after(in.CIB)
 	out.Answer = c.ID() + " " + asks(c)
+	if expiry := whatif.Expiry(c, x.in.Now); expiry != "" {
+		out.Answer += "; it " + expiry
+	}
 	if effect == "" {
 		out.Answer += "; removing it would change nothing right now"
 	} else {
 		out.Answer += "; without it, " + effect
 	}
+	out.Answer += x.author(c.ID())
 	return out
 }
 

@@ -26,6 +26,23 @@ func Forget(root *cib.Elem, rsc, node string) *cib.Elem {
 	return root
 }
 
+// Refresh is like Forget, and also releases shutdown locks, which are part of the history.
+func Refresh(root *cib.Elem, rsc, node string) *cib.Elem {
+	ids := []string{rsc}
+	if p := intent.Resource(root, rsc); p != nil {
+		p.Elem.Walk(func(e *cib.Elem) bool {
+			if e.Name() == "primitive" {
+				ids = append(ids, e.ID())
+			}
+			return true
+		})
+	}
+	for _, id := range ids {
+		root = whatif.Unlock(root, id, node)
+	}
+	return Forget(root, rsc, node)
+}
+
 // Die is the document when the monitor of a primitive has found it dead on a node; without a
 // node, where it runs.
 func Die(root *cib.Elem, rsc *cib.Elem, node string, now time.Time) (*cib.Elem, error) {

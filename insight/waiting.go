@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/fence"
 	"mainstay/graph"
 	"mainstay/ops"
@@ -54,13 +55,13 @@ func (x *explainer) circles(r *status.Resource, out *ops.Explanation) bool {
 		return false
 	}
 	out.Answer = r.ID + " cannot start: " + text
-	in := x.in
-	in.CIB = whatif.Without(in.CIB, id)
-	if after := sched.Schedule(in); !caught(after.Graph) {
-		command := "mainstay crm configure delete " + id
-		out.Why = &ops.Obstacles{Question: "why it cannot start", List: []ops.Obstacle{{About: []string{}, Text: text,
-			Cure: "remove the incorrect order constraint, for example: " + command, Command: command, Then: r.ID + " starts on " + all(whatif.Place(after, r.ID))}}}
+	o := ops.Obstacle{About: []string{}, Text: text}
+	x.propose(&o, x.in.CIB, "remove the incorrect order constraint, for example", "mainstay crm configure delete "+id,
+		func(_ *cib.Elem, after *sched.Result) bool { return !caught(after.Graph) })
+	if o.Then == "" && o.Command != "" && x.live.Run != nil { // the start was planned before too, but could never run
+		o.Then = r.ID + " can start"
 	}
+	out.Why = &ops.Obstacles{Question: "why it cannot start", List: []ops.Obstacle{o}}
 	return true
 }
 
@@ -72,7 +73,7 @@ func (x *explainer) lost(r *status.Resource, out *ops.Explanation) bool {
 			peril = &x.r.Perils[i]
 		}
 	}
-	if peril == nil || r.Kind == status.Clone && x.node != peril.Node {
+	if peril == nil || r.Kind == status.Clone && x.node != peril.Node && !slices.Contains(x.r.Status.Active(r.ID, status.Promoted), peril.Node) {
 		return false
 	}
 	o := x.cutOff(peril.Node)
@@ -122,11 +123,13 @@ func stoppedDevice(s fence.Setup, node string) string {
 func (x *explainer) cutOff(node string) ops.Obstacle {
 	devices := fence.FromCIB(x.in.CIB).At(x.in.Now.Unix(), nil)
 	list := each(devices.UsableFor(node), func(d fence.Device) string { return d.ID })
-	confirm := "mainstay fence confirm " + node
-	o := ops.Obstacle{About: []string{}, Command: confirm, Cure: "bring " + node + " back online, or verify that it is powered off and run: " + confirm,
-		Then: x.after(Off(x.in.CIB, node))}
+	o := ops.Obstacle{About: []string{}}
+	first, command := "bring "+node+" back online, or verify that it is powered off and run", "mainstay fence confirm "+node
+	works := func(_ *cib.Elem, after *sched.Result) bool {
+		return !slices.ContainsFunc(after.Perils, func(p report.Peril) bool { return p.Node == node })
+	}
 	if slices.ContainsFunc(x.r.Status.Nodes, func(n status.Node) bool { return n.Name == node && n.Online }) {
-		o.Cure = "if fencing does not complete, power " + node + " off manually, then run: " + confirm
+		first = "if fencing does not complete, power " + node + " off manually, then run"
 	}
 	switch stopped := stoppedDevice(devices, node); {
 	case !devices.Enabled:
@@ -134,9 +137,11 @@ func (x *explainer) cutOff(node string) ops.Obstacle {
 	case len(list) == 0 && devices.Watchdog > 0:
 		o.Text = fmt.Sprintf("%s is assumed to have been reset by its watchdog %s after it stopped responding", node, devices.Watchdog)
 	case len(list) == 0 && stopped != "":
-		o.Text = stopped + ", the fence device for " + node + ", is disabled (target-role=Stopped)" + x.doer(stopped)
-		o.Command = "mainstay resource start " + stopped
-		o.Cure, o.Then = o.Command, node+" is fenced"
+		o.Text = stopped + ", the fence device for " + node + ", is disabled (target-role=Stopped)" + x.author(x.settingID(stopped, option.SpecOf(option.TargetRole)))
+		first, command = "", "mainstay resource start "+stopped
+		works = func(root *cib.Elem, _ *sched.Result) bool {
+			return len(fence.FromCIB(root).At(x.in.Now.Unix(), nil).UsableFor(node)) > 0
+		}
 	case len(list) == 0 && len(devices.For(node)) > 0:
 		banned := devices.For(node)[0].ID
 		o.Text = "location constraints prevent all other nodes from using " + banned + ", the fence device for " + node
@@ -146,6 +151,9 @@ func (x *explainer) cutOff(node string) ops.Obstacle {
 		o.Text = few(list) + " will fence " + node
 	default:
 		o.Text = "this partition has no quorum, so it cannot fence " + node
+	}
+	if x.propose(&o, x.in.CIB, first, command, works); first == "" && o.Command != "" && x.live.Run != nil {
+		o.Then = node + " can be fenced"
 	}
 	for _, f := range x.live.Fencing {
 		if f.Node == node && f.Done && !f.OK {

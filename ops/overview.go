@@ -125,6 +125,8 @@ type ResourceShown struct {
 	Cause      string          `json:"cause,omitempty" doc:"if it is down: the stopped or failed resource that it depends on, directly or indirectly"`
 	DownSince  *time.Time      `json:"down_since" doc:"null if it runs, or if that is not known"`
 	Members    []ResourceShown `json:"members" doc:"members of a group, instances of a clone"`
+
+	Maintenance bool `json:"maintenance,omitempty" doc:"the resource itself is in maintenance mode, and its nodes and the cluster are not"`
 }
 
 // FailureShown is a failed operation with what it means.

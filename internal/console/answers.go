@@ -93,12 +93,18 @@ func (s *server) survival(r *http.Request, u *user) (any, error) {
 // doubtful is the kind of the alarms about nodes that cannot be confirmed off.
 const doubtful = "not confirmed off"
 
+// auditDepth is how many audit log entries are searched for the change behind a state.
+const auditDepth = 1000
+
 func (s *server) explain(r *http.Request, u *user) (any, error) {
 	in, node, err := s.situation(r, u, r.URL.Query().Get("at"))
 	if err != nil {
 		return nil, err
 	}
-	var live insight.Live
+	live := insight.Live{Run: s.maker(u).Runner(r.Context(), node, in.Now), Past: node == nil}
+	if reportOf(r) == "" { // a report may come from another cluster
+		live.Deeds, _ = client.Do[[]ops.Deed](r.Context(), u.client(), ops.ReadLog{Limit: auditDepth}) // ACLs may hide the log
+	}
 	if node != nil {
 		live.Fencing, live.History, live.BuiltIn = node.Fencing, node.History, inprocess.Takes(node.BuiltIn)
 		live.Self, live.UnverifiedAgents = node.Self, node.UnverifiedAgents

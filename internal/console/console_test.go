@@ -105,7 +105,7 @@ func open(t *testing.T, idle time.Duration) *house {
 	h.roots = x509.NewCertPool()
 	h.roots.AppendCertsFromPEM(ca.PEM())
 	ours, theirs := pair(t)
-	daemon := &http.Server{Handler: apiserver.New(apiserver.Config{Cluster: h.Cluster, Gate: h.gate, LogFile: h.logFile}).ConsoleHandler(), Protocols: new(http.Protocols)}
+	daemon := &http.Server{Handler: apiserver.New(apiserver.Config{Cluster: h.Cluster, Deeds: h.Log, Gate: h.gate, LogFile: h.logFile}).ConsoleHandler(), Protocols: new(http.Protocols)}
 	daemon.Protocols.SetUnencryptedHTTP2(true)
 	go daemon.Serve(&once{conn: ours, done: make(chan struct{})}) // ends with the test
 	port, err := net.Listen("tcp", "127.0.0.1:0")

@@ -114,7 +114,7 @@ func (c *replica) effect(asked ops.Request) (*cib.Elem, error) {
 	case ops.Cleanup:
 		return insight.Forget(c.root, q.Resource, q.Node), nil
 	case ops.Refresh:
-		return insight.Forget(c.root, q.Resource, q.Node), nil
+		return insight.Refresh(c.root, q.Resource, q.Node), nil
 	case ops.ConfirmOff:
 		return insight.Off(c.root, q.Node), nil
 	case ops.ForgetFencing, ops.ChangeTicket:

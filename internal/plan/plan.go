@@ -70,7 +70,10 @@ func (m Maker) Make(ctx context.Context, now Now, q ops.MakePlan) (*Plan, error)
 	if err != nil {
 		return nil, err
 	}
-	words, input := q.Command, strings.Repeat("yes\n", 10) // the plan is the question
+	words, input := q.Command, strings.Repeat("yes\n", 10)                                    // the plan is the question
+	if len(words) > 1 && words[0] == "mainstay" && (words[1] == "crm" || words[1] == "pcs") { // as "explain" prints them
+		words = words[1:]
+	}
 	switch {
 	case q.Text != "" && len(words) > 0:
 		return nil, ops.Problemf(ops.Invalid, "specify either a command or configuration text to plan, not both")
@@ -198,15 +201,19 @@ func worksAlone(r ops.Request) bool {
 
 // run runs a command against the copy and returns what it said.
 func (m Maker) run(ctx context.Context, c *replica, words []string, input string) (string, error) {
+	if words[0] != "mainstay" {
+		words = append([]string{"mainstay"}, words...)
+	}
+	return m.runTool(ctx, c, words, input)
+}
+
+// runTool is run for the program under any of its names.
+func (m Maker) runTool(ctx context.Context, c *replica, args []string, input string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, commandTime)
 	defer cancel()
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	c.waits = func() { stop(errWaits) }
-	args := words
-	if words[0] != "mainstay" {
-		args = append([]string{"mainstay"}, words...)
-	}
 	out, errs, code, err := m.call(ctx, c, args, input)
 	said := strings.TrimSpace(questions().ReplaceAllString(errs, "") + out)
 	switch {

@@ -24,6 +24,7 @@ var (
 	openings  = &finder{find: (*question).closed}
 	confines  = &finder{find: (*question).confined}
 	removed   = &finder{find: (*question).removed}
+	spellings = &finder{find: (*question).typos}
 	ties      = &finder{find: (*question).relations}
 	likings   = &finder{find: (*question).elsewhere}
 	nodes     = &finder{once: true, find: (*question).nodes}
@@ -72,7 +73,7 @@ func finderOf(c report.Cause) *finder {
 // obstacles lists everything that may be in the way, each with its cure.
 func (q *question) obstacles() []Obstacle {
 	var out []Obstacle
-	order := []*finder{}
+	order := []*finder{spellings}
 	for _, c := range report.Causes() {
 		if f := finderOf(c); f != likings && !slices.Contains(order, f) {
 			order = append(order, f)

@@ -1,6 +1,7 @@
 package whatif
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -34,13 +35,12 @@ func (q *question) locations(of relation) []Obstacle {
 			verdict = fmt.Sprintf("a location constraint excludes %s with the negative score %d", what, score)
 		}
 		o := Obstacle{Text: fmt.Sprintf("%s on %s [%s]", verdict, list(nodes), c.ID()),
-			First: "if the constraint is no longer needed", Command: "mainstay crm configure delete " + c.ID(), Harm: Override,
+			First: "if the constraint is no longer needed", Command: "mainstay crm configure delete " + c.ID(), Harm: Override, Source: c.ID(),
 			remove: func(root *cib.Elem) *cib.Elem { return dropped(root, c.ID()) }}
 		switch {
 		case strings.HasPrefix(c.ID(), "cli-ban-"):
-			o.Text = fmt.Sprintf("a constraint left by \"resource ban\" or \"resource move\" keeps %s off %s [%s]", what, list(nodes), c.ID())
-			o.First, o.Command, o.Harm, o.Object = "", "mainstay resource clear "+id, Wish, id
-			o.remove = func(root *cib.Elem) *cib.Elem { return cleared(root, id) }
+			o.Text = fmt.Sprintf("a constraint left by \"resource ban\" or \"resource move\" keeps %s off %s [%s]", strings.TrimSuffix(what, id)+cmp.Or(c.Get("rsc"), id), list(nodes), c.ID())
+			q.clearing(&o, c, nodes[0])
 		case strings.HasPrefix(c.ID(), drbd.BanPrefix): // deleting it would promote old data
 			o.Text = fmt.Sprintf("DRBD bans %s on %s, which missed writes while replication was interrupted [%s]", what, list(nodes), c.ID())
 			o.First, o.Command, o.Harm = "bring the node with the newest data back online and let DRBD reconnect; the DRBD handler removes the ban after resynchronization", "", Outside
@@ -52,7 +52,12 @@ func (q *question) locations(of relation) []Obstacle {
 			}
 			if values := q.values(rule, nodes); values != "" {
 				o.Text += ": " + values
+				o.Source = "" // the attribute changed, not the constraint
 				o.First, o.Command, o.Harm = "fix the condition that sets "+list(attributesOf(rule))+q.setter(attributesOf(rule)), "", Outside
+				if ping, idle := q.idleSetter(rule, nodes); idle != nil {
+					o.Text += "; " + ping + ", which sets it, is not running on " + list(idle)
+					o.First = "make " + ping + " run on every node, as a clone; see mainstay explain " + ping + " " + idle[0]
+				}
 			}
 		}
 		out = append(out, o)
@@ -86,14 +91,21 @@ func (q *question) negative(id, node string) bool {
 	})
 }
 
-// cleared is the document without what moves and bans left behind.
-func cleared(root *cib.Elem, id string) *cib.Elem {
-	return rewrite(root, func(e *cib.Elem) *cib.Elem {
-		if e.Name() == "rsc_location" && e.Get("rsc") == id && strings.HasPrefix(e.ID(), "cli-") {
-			return nil
+// clearing completes an obstacle whose cause is a constraint left by a move or ban. The fix
+// removes no other constraint.
+func (q *question) clearing(o *Obstacle, c *cib.Elem, node string) {
+	id := c.Get("rsc")
+	o.First, o.Command, o.Harm, o.Object, o.Source = "", "mainstay resource clear "+id, Wish, id, c.ID()
+	o.fallbacks = []string{"mainstay crm configure delete " + c.ID()}
+	o.remove = func(root *cib.Elem) *cib.Elem { return dropped(root, c.ID()) }
+	for other := range q.in.CIB.Path("configuration", "constraints").Named("rsc_location") {
+		if other != c && other.Get("rsc") == id && strings.HasPrefix(other.ID(), "cli-") {
+			o.Command = "mainstay resource clear " + id + " " + node
 		}
-		return e
-	})
+	}
+	if expiry := Expiry(c, q.in.Now); expiry != "" {
+		o.Text += "; it " + expiry
+	}
 }
 
 // byID finds an element of a constraint.
@@ -174,7 +186,7 @@ func dates(e *cib.Elem) string {
 func attributesOf(rule *cib.Elem) []string {
 	var out []string
 	rule.Walk(func(e *cib.Elem) bool {
-		if a := e.Get("attribute"); e.Name() == "expression" && a != "" && !slices.Contains(out, a) {
+		if a := cmp.Or(e.Get("attribute"), e.Get("score-attribute")); (e.Name() == "expression" || e.Name() == "rule") && a != "" && !slices.Contains(out, a) {
 			out = append(out, a)
 		}
 		return true
@@ -210,21 +222,41 @@ func attribute(c *status.Cluster, node, name string) string {
 
 // setter names the resource whose agent sets one of some attributes.
 func (q *question) setter(names []string) string {
-	out := ""
-	q.in.CIB.Path("configuration", "resources").Walk(func(e *cib.Elem) bool {
-		if e.Get("type") == "ping" || e.Get("type") == "pingd" {
-			name := "pingd"
-			for nv := range e.Child("instance_attributes").Named("nvpair") {
-				if nv.Get("name") == "name" {
-					name = nv.Get("value")
-				}
-			}
-			if slices.Contains(names, name) {
-				out = ": " + e.ID() + " sets it from the number of hosts that it can reach"
+	pinged := q.pingAttributes()
+	for _, name := range names {
+		if id := pinged[name]; id != "" {
+			return ": " + id + " sets it from the number of hosts that it can reach"
+		}
+	}
+	return ""
+}
+
+// idleSetter returns the ping resource that sets an attribute of a rule, and those of some nodes
+// on which it is not running.
+func (q *question) idleSetter(rule *cib.Elem, nodes []string) (ping string, idle []string) {
+	pinged := q.pingAttributes()
+	for _, name := range attributesOf(rule) {
+		if ping = pinged[name]; ping == "" {
+			continue
+		}
+		for _, node := range nodes {
+			if !slices.Contains(Place(q.base, ping), node) {
+				idle = append(idle, node)
 			}
 		}
-		return true
-	})
+		break
+	}
+	return ping, idle
+}
+
+// pingAttributes maps the attributes that ping resources set to those resources.
+func (q *question) pingAttributes() map[string]string {
+	out := map[string]string{}
+	for _, r := range q.config().Resources() {
+		if kind := r.Elem().Get("type"); kind == "ping" || kind == "pingd" {
+			out[cmp.Or(r.Params(nil)["name"], "pingd")] = r.ID
+		}
+	}
 	return out
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/cib/option"
+	"mainstay/sched/report"
 	"mainstay/status"
 )
 
@@ -23,9 +24,22 @@ const (
 // timedOut is the state of an operation that took too long.
 const timedOut = 2
 
-// failed are the failures of a resource, in the words of its agent.
+// failed finds the failures of a resource. A failed stop counts on any node, because it keeps the
+// resource from starting or being promoted elsewhere.
 func (q *question) failed(of relation) []Obstacle {
-	id := of.id
+	out := q.failedHere(of.id)
+	for _, f := range q.base.Status.Failures {
+		if q.node != "" && f.Node != q.node && base(f.Resource) == of.id && (f.Task == "stop" || f.Task == "demote") {
+			there := *q
+			there.node = f.Node
+			out = append(out, there.failedHere(of.id)...)
+		}
+	}
+	return out
+}
+
+// failedHere describes the failures of a resource on the node in question, or on all.
+func (q *question) failedHere(id string) []Obstacle {
 	last, nodes := q.failuresOf(id)
 	if last == nil && nodes == nil {
 		return nil
@@ -83,6 +97,11 @@ func (q *question) count(id string) string {
 	if last, _ := q.failuresOf(id); last != nil && last.Task == "start" && out == "" && last.RC != notInstalled && last.RC != notConfigured {
 		out = "; a failed start bans it from the node (start-failure-is-fatal)"
 	}
+	for _, r := range q.base.Reasons {
+		if base(r.Resource) == id && (r.Kind == report.CauseFailStop || r.Kind == report.CauseFailMove) {
+			out = "; " + r.Sentence()
+		}
+	}
 	q.base.Status.Within(id, func(r *status.Resource) {
 		if r.Blocked && base(r.BaseID) == id {
 			out = "; it has been blocked since then"
@@ -133,11 +152,16 @@ func (q *question) at(sec int64) string {
 	if sec == 0 {
 		return ""
 	}
-	t, format := time.Unix(sec, 0).In(q.in.Now.Location()), time.DateTime
-	if t.Format(time.DateOnly) == q.in.Now.Format(time.DateOnly) {
-		format = time.TimeOnly
+	return formatTime(time.Unix(sec, 0), q.in.Now)
+}
+
+// formatTime returns " at TIME", with the date unless it is today's.
+func formatTime(t, now time.Time) string {
+	t = t.In(now.Location())
+	if t.Format(time.DateOnly) == now.Format(time.DateOnly) {
+		return " at " + t.Format(time.TimeOnly)
 	}
-	return " at " + t.Format(format)
+	return " at " + t.Format(time.DateTime)
 }
 
 // Forget takes the history and the fail counts of a resource away, on one node or on all,

@@ -2,6 +2,7 @@ package whatif
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"mainstay/cib"
@@ -30,14 +31,14 @@ func (q *question) nodes(_ relation) []Obstacle {
 		case n.Shutdown:
 			at.add(n.Name+" is shutting down", "wait for the shutdown to finish, then start it again", "", Outside, at.free("shutdown"))
 		}
-		switch {
-		case n.StandbyOnFail:
-			at.add(n.Name+" is in standby because an operation failed there (on-fail=standby)", "fix the cause of the failure, then run", "mainstay resource cleanup --node "+n.Name, Repair, at.clean)
-		case n.Standby && !n.Pending:
-			at.add(n.Name+" is in standby", "", "mainstay node online "+n.Name, Wish, at.free("standby"))
+		if n.StandbyOnFail {
+			at.addFailStandby()
+		}
+		if n.Standby && !n.Pending {
+			at.addMode("standby", " is in standby", "online")
 		}
 		if n.Maintenance {
-			at.add(n.Name+" is in maintenance mode", "", "mainstay node ready "+n.Name, Wish, at.free("maintenance"))
+			at.addMode("maintenance", " is in maintenance mode", "ready")
 		}
 		if bad := sickness(q.in.CIB, n.Name); bad != "" {
 			at.add("node "+n.Name+" is unhealthy: "+bad, "fix the problem on "+n.Name+"; the health agent then sets the attribute to green", "", Outside, at.free("#health"))
@@ -60,6 +61,58 @@ func (a *atNode) add(text, first, command string, harm Harm, remove func(*questi
 		there.node, there.in.CIB = a.name, root
 		return remove(&there)
 	}})
+}
+
+// addMode adds standby or maintenance. The attribute can be permanent, transient or both, and
+// each has its own command.
+func (a *atNode) addMode(name, text, verb string) {
+	permanent, transient := pairIn(a.q.nodeElem(a.name), name), (*cib.Elem)(nil)
+	for s := range a.q.in.CIB.Child("status").Named("node_state") {
+		if s.Get("uname") == a.name {
+			transient = pairIn(s.Child("transient_attributes"), name)
+		}
+	}
+	set := func(nv *cib.Elem) bool { on, err := cib.ParseBool(nv.Get("value")); return on && err == nil }
+	remove := func(owner string) func(*question) *cib.Elem {
+		return func(there *question) *cib.Elem {
+			return rewrite(there.in.CIB, func(e *cib.Elem) *cib.Elem {
+				if e.Name() == owner && e.Get("uname") == a.name {
+					return drop(e, name)
+				}
+				return e
+			})
+		}
+	}
+	if set(transient) {
+		a.add(a.name+text+" until it leaves the cluster (transient attribute)", "", "mainstay node attribute "+a.name+" "+name+" --delete --transient", Wish, remove("node_state"))
+	}
+	if set(permanent) || permanent != nil && !set(transient) && !a.q.failStandby(a.name) { // a set with a rule may override the first value
+		a.add(a.name+text, "", "mainstay node "+verb+" "+a.name, Wish, remove("node"))
+		a.found[len(a.found)-1].Source = permanent.ID()
+	}
+	if permanent == nil && !set(transient) && name == "maintenance" { // a remote node whose connection is unmanaged
+		a.add(a.name+text, "run mainstay explain on its connection resource", "", Outside, a.free(name))
+	}
+}
+
+func (q *question) failStandby(node string) bool {
+	return slices.ContainsFunc(q.base.Status.Nodes, func(n status.Node) bool { return n.Name == node && n.StandbyOnFail })
+}
+
+// addFailStandby adds the failure that put the node in standby.
+func (a *atNode) addFailStandby() {
+	text, command := "an operation failed there", "mainstay resource cleanup --node "+a.name
+	var fallbacks []string
+	for i, f := range a.q.base.Status.Failures {
+		for op := range a.q.config().Resource(base(f.Resource)).Elem().Child("operations").Named("op") {
+			if f.Node == a.name && op.Get("name") == f.Task && strings.EqualFold(op.Get("on-fail"), "standby") && fallbacks == nil {
+				text = f.Task + " of " + base(f.Resource) + " failed there" + a.q.at(f.LastChange) + ": " + Words(&a.q.base.Status.Failures[i])
+				command, fallbacks = "mainstay resource cleanup "+base(f.Resource)+" --node "+a.name, []string{command}
+			}
+		}
+	}
+	a.add(a.name+" is in standby (on-fail=standby) because "+text, "fix the cause of the failure, then run", command, Repair, a.clean)
+	a.found[len(a.found)-1].fallbacks = fallbacks
 }
 
 func (a *atNode) online(there *question) *cib.Elem { return there.online() }
@@ -130,13 +183,14 @@ func (q *question) options(_ relation) []Obstacle {
 			"configure a fence device for every node or, only in a test cluster with no valuable data, disable fencing", Override},
 		{option.StartFailureIsFatal, "a single failed start bans a resource from a node (start-failure-is-fatal=true)", "to allow retries on the same node", Override},
 	} {
-		if !o.key.Get(options) {
+		if !o.key.Get(options) || o.key == option.FencingEnabled && q.config().HasFenceDevice() {
 			continue
 		}
 		spec := option.SpecOf(o.key)
 		name, _, _ := spec.Lookup(options) // setting an alias of this name could have no effect
 		name = cmp.Or(name, spec.ShellName())
 		out = append(out, Obstacle{Text: o.text, First: o.first, Command: "mainstay crm configure property " + name + "=false", Harm: o.harm, Object: name,
+			Source: pairIn(q.in.CIB.Path("configuration", "crm_config"), name).ID(),
 			remove: func(root *cib.Elem) *cib.Elem { return withProperty(root, name, "false") }})
 	}
 	return out

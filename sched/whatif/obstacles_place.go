@@ -9,8 +9,6 @@ import (
 
 	"mainstay/cib"
 	"mainstay/cib/option"
-	"mainstay/sched"
-	"mainstay/sched/report"
 	"mainstay/status"
 )
 
@@ -115,7 +113,7 @@ func (q *question) relations(of relation) []Obstacle {
 		}
 		for _, l := range constraintNeeds(c, id) {
 			out = append(out, Obstacle{Text: l.about[0], First: "if " + id + " does not need " + l.id, Command: "mainstay crm configure delete " + c.ID(), Harm: Override,
-				link: true, remove: func(root *cib.Elem) *cib.Elem { return dropped(root, c.ID()) }})
+				Source: c.ID(), link: true, remove: func(root *cib.Elem) *cib.Elem { return dropped(root, c.ID()) }})
 		}
 	}
 	return out
@@ -123,19 +121,30 @@ func (q *question) relations(of relation) []Obstacle {
 
 // rival is what is to be apart from a resource, and runs where that could.
 func (q *question) rival(c *cib.Elem, id, other string, score int) []Obstacle {
-	at := Place(q.base, other)
+	at, own, doing := Place(q.base, other), id, "running"
+	ownRole, otherRole := roleIn(c, id), roleIn(c, other)
+	if ownRole != "" {
+		own += " in role " + ownRole
+	}
+	if otherRole != "" {
+		at, doing = q.base.Status.Active(other, status.Role(otherRole)), strings.ToLower(otherRole)
+	}
 	if len(at) == 0 || q.node != "" && !slices.Contains(at, q.node) {
 		return nil
 	}
-	text := fmt.Sprintf("%s must not run on the same node as %s, which is running on %s [%s]", id, other, list(at), c.ID())
+	text := fmt.Sprintf("%s must not run on the same node as %s, which is %s on %s [%s]", own, other, doing, list(at), c.ID())
 	if score > -cib.Infinity {
-		text = fmt.Sprintf("%s avoids %s (score %d), which is running on %s [%s]", id, other, score, list(at), c.ID())
+		text = fmt.Sprintf("%s avoids %s (score %d), which is %s on %s [%s]", own, other, score, doing, list(at), c.ID())
 	}
-	return []Obstacle{
-		{Text: text, Command: "mainstay resource move " + other, Harm: Wish, remove: func(root *cib.Elem) *cib.Elem { return biased(root, other, at[0], "-INFINITY") }},
-		{Text: text, First: "if both can run on the same node", Command: "mainstay crm configure delete " + c.ID(), Harm: Override,
-			remove: func(root *cib.Elem) *cib.Elem { return dropped(root, c.ID()) }},
+	out := []Obstacle{{Text: text, First: "if both can run on the same node", Command: "mainstay crm configure delete " + c.ID(), Harm: Override, Source: c.ID(),
+		remove: func(root *cib.Elem) *cib.Elem { return dropped(root, c.ID()) }}}
+	if len(Place(q.base, other)) == 1 { // a clone on several nodes cannot be moved away
+		out = append(out, Obstacle{Text: text, Command: "mainstay resource move " + other, Harm: Wish, Source: c.ID(), evicts: true,
+			fallbacks: []string{"mainstay resource ban " + other + " " + at[0]}, // a move also lifts its other bans
+
+			remove: func(root *cib.Elem) *cib.Elem { return biased(root, other, at[0], "-INFINITY") }})
 	}
+	return out
 }
 
 // biased gives a resource a score on a node.
@@ -154,87 +163,49 @@ func biased(root *cib.Elem, id, node, score string, more ...cib.Attr) *cib.Elem 
 func (q *question) elsewhere(of relation) []Obstacle {
 	id := of.id
 	at := Place(q.base, id)
-	if q.node == "" || q.promoted || len(at) == 0 || slices.Contains(at, q.node) || len(at) > 1 {
+	if q.node == "" || q.promoted || len(at) == 0 || slices.Contains(at, q.node) || len(at) > 1 || q.followsRole(id) {
 		return nil
 	}
 	held := q.heldBy(id, at[0])
 	if g := q.whole(id); g != nil && g.ID() != id && slices.Equal(Place(q.base, g.ID()), at) && held != "cli-prefer-"+id {
 		return nil // the cure of its group moves it
 	}
-	o := Obstacle{Text: q.compared(id, at[0]),
+	describe := func(q *question) string { return q.compareNodes(id, at[0]) }
+	o := Obstacle{Text: describe(q), describe: describe,
 		Command: "mainstay resource move " + id + " " + q.node, Harm: Wish, mild: true,
 		remove: func(root *cib.Elem) *cib.Elem { return biased(root, id, q.node, "INFINITY") }}
 	if held != "" {
-		o.Text = fmt.Sprintf("a constraint left by \"resource move\" keeps %s on %s [%s]", id, at[0], held)
+		move := o
+		o.describe, o.Text = nil, fmt.Sprintf("a constraint left by \"resource move\" keeps %s on %s [%s]", id, at[0], held)
 		o.mild = false
-		o.Command, o.remove = "mainstay resource clear "+id, func(root *cib.Elem) *cib.Elem { return cleared(root, id) }
+		q.clearing(&o, q.in.CIB.Path("configuration", "constraints").ChildID("rsc_location", held), at[0])
+		return []Obstacle{o, move} // if stickiness also holds it, only a move helps
 	}
 	return []Obstacle{o}
 }
 
-// compared tells what speaks for the node that a resource is on, and for the other one.
-func (q *question) compared(id, at string) string {
-	here, there := q.preference(id, at), q.preference(id, q.node)
-	for _, f := range q.behind()[id] {
-		if pull := q.preference(f.id, at); here == "" && pull != "" && f.about != nil {
-			here = pull + " of " + f.id + ", which is colocated with " + id + ","
+// followsRole reports whether the role of a clone instance decides where a resource runs.
+func (q *question) followsRole(id string) bool {
+	unit := q.unit(id)
+	for c := range q.in.CIB.Path("configuration", "constraints").Named("rsc_colocation") {
+		if mandatory(c) && leads(c.Get("with-rsc-role")) && slices.ContainsFunc(family(q.base.Status.Resources, c.Get("rsc")), func(x string) bool { return slices.Contains(unit, x) }) {
+			return true
 		}
 	}
-	for _, r := range q.base.Reasons {
-		if r.Kind == report.CauseClosed && base(r.Resource) == id && r.Node == q.node {
-			return fmt.Sprintf("no location constraint allows %s on %s, and this is an opt-in cluster (symmetric-cluster=false)", id, q.node)
-		}
-	}
-	switch {
-	case here == "" && there == "":
-		return fmt.Sprintf("both nodes have the same score for %s, and it is already on %s", id, at)
-	case there == "":
-		return fmt.Sprintf("%s is preferred because of %s, and nothing favors %s", at, strings.TrimSuffix(here, ","), q.node)
-	case here == "":
-		return fmt.Sprintf("%s for %s does not outweigh the negative scores on that node", there, q.node)
-	}
-	return fmt.Sprintf("%s for %s outweighs %s for %s", here, at, there, q.node)
+	return false
 }
 
 // heldBy is the constraint that a move left behind and that holds a resource on a node.
 func (q *question) heldBy(id, node string) string {
 	for _, r := range q.base.Reasons {
-		if base(r.Resource) == id && r.Node == node && strings.HasPrefix(r.Source, "cli-prefer-") {
-			return r.Source
+		if base(r.Resource) != id || r.Node != node || !strings.Contains(r.Source, "-") {
+			continue
+		}
+		for c := range q.in.CIB.Path("configuration", "constraints").Named("rsc_location") {
+			if strings.HasPrefix(c.ID(), "cli-prefer-") && byID(c, r.Source) != nil { // with a lifetime, the source is its rule
+				return c.ID()
+			}
 		}
 	}
 	return ""
-}
-
-// preference tells what speaks for a node; for a group, also what its members bring along.
-func (q *question) preference(id, node string) string {
-	var members, sources []string
-	if e := named(q.in.CIB, id); e != nil && e.Name() == "group" {
-		members = primitives(q.base.Status.Resources, id, false)
-	}
-	amounts := map[string]int{}
-	for _, r := range q.base.Reasons {
-		ours := base(r.Resource) == id || slices.Contains(members, r.Resource) && !slices.Contains(members, r.With)
-		if !ours || r.Node != node || r.Amount <= 0 {
-			continue
-		}
-		source := cmp.Or(sourceOf(r), r.Kind.String())
-		if amounts[source] == 0 {
-			sources = append(sources, source)
-		} else if r.Kind != report.CauseStickiness {
-			continue // a group hands its constraints down
-		}
-		amounts[source] += r.Amount
-	}
-	for i, source := range sources {
-		sources[i] += " " + cib.FormatScore(min(amounts[source], cib.Infinity))
-	}
-	return strings.Join(sources, " and ")
-}
-
-func sourceOf(r sched.Reason) string {
-	if r.Kind == report.CauseStickiness {
-		return ""
-	}
-	return r.Source
 }

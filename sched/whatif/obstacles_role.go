@@ -3,39 +3,82 @@ package whatif
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"mainstay/cib"
 	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 	"mainstay/drbd"
 	"mainstay/status"
 )
 
-// promotion is what the agents say of who may be promoted.
+// promotion finds instances whose agent does not allow promotion, or that another one outranks.
 func (q *question) promotion(of relation) []Obstacle {
 	id := of.id
-	if e := named(q.in.CIB, id); e == nil || e.Name() != "primitive" || !of.lead {
+	if e := named(q.in.CIB, id); e == nil || e.Name() != "primitive" || !of.lead || !q.setsScore(id) {
 		return nil
 	}
 	name := "master-" + id
 	scores := PromotionScores(q.base.Status, id)
 	why, cure := drbd.Of(q.in.CIB, named(q.in.CIB, id)).Hindrance(q.node)
-	var refused []string
+	placed := Place(q.base, id)
+	var refused, missing, nodes []string
 	for _, n := range q.base.Status.Nodes {
 		switch score, given := scores[n.Name]; {
-		case q.node != "" && n.Name != q.node:
-		case given && score >= 0 && (why == "" || q.node == ""):
-			return q.outscored(id, scores)
+		case q.node != "" && n.Name != q.node, q.node == "" && len(placed) > 0 && !slices.Contains(placed, n.Name):
+		case given && score >= 0 && q.node == "":
+		case given && score >= 0 && why == "":
+			return q.outscored(id)
 		case given:
-			refused = append(refused, cib.FormatScore(score)+" on "+n.Name)
+			refused, nodes = append(refused, cib.FormatScore(score)+" on "+n.Name), append(nodes, n.Name)
+		default:
+			missing, nodes = append(missing, n.Name), append(nodes, n.Name)
 		}
 	}
-	text := fmt.Sprintf("the agent of %s has not set a promotion score on %s (attribute %s is missing)", id, cmp.Or(q.node, "any node"), name)
+	if nodes == nil {
+		return nil
+	}
+	if len(scores) == 0 && q.node == "" {
+		missing = []string{"any node"}
+	}
+	text := fmt.Sprintf("the agent of %s has not set a promotion score on %s (attribute %s is missing%s)", id, list(missing), name, q.misnamedScore(id))
 	if refused != nil {
 		text = fmt.Sprintf("the agent of %s does not allow promotion: it has set %s to %s", id, name, list(refused))
+		if missing != nil {
+			text += ", and has not set it on " + list(missing)
+		}
 	}
 	return []Obstacle{{Text: cmp.Or(why, text), First: cmp.Or(cure, "check the agent's log messages on that node; the agent sets a promotion score once its data is up to date"), Harm: Outside,
-		remove: func(root *cib.Elem) *cib.Elem { return withAttribute(root, q.node, name, "1000000") }}}
+		remove: func(root *cib.Elem) *cib.Elem {
+			for _, node := range nodes {
+				root = withAttribute(root, node, name, "1000000")
+			}
+			return root
+		}}}
+}
+
+// setsScore reports whether a primitive is expected to set promotion scores. In a cloned group,
+// one member with a score or a monitor for the promoted role does so for all.
+func (q *question) setsScore(id string) bool {
+	stateful := func(r *resolve.Resource) bool {
+		promoted, _, _ := monitoredRoles(r)
+		return promoted || len(PromotionScores(q.base.Status, r.ID)) > 0
+	}
+	r := q.config().Resource(id)
+	return r != nil && (stateful(r) || r.Parent == nil || !slices.ContainsFunc(q.relatives(r.Parent.ID), func(k *resolve.Resource) bool {
+		return k.Elem().Name() == "primitive" && stateful(k)
+	}))
+}
+
+// misnamedScore mentions a promotion score that is named after the clone instead of the primitive.
+func (q *question) misnamedScore(id string) string {
+	for r := q.config().Resource(id).Parent; r != nil; r = r.Parent {
+		if len(PromotionScores(q.base.Status, r.ID)) > 0 {
+			return "; master-" + r.ID + " is set, but has no effect"
+		}
+	}
+	return ""
 }
 
 // PromotionScores maps nodes to the promotion score that the agent of a resource has set there.
@@ -43,7 +86,7 @@ func PromotionScores(c *status.Cluster, id string) map[string]int {
 	scores := map[string]int{}
 	for _, n := range c.Nodes {
 		for _, a := range n.Attributes {
-			if v, err := cib.ParseScore(a.Value); a.Name == "master-"+id && err == nil {
+			if v, err := cib.ParseScore(a.Value); base(a.Name) == "master-"+id && err == nil {
 				scores[n.Name] = v
 			}
 		}
@@ -52,13 +95,14 @@ func PromotionScores(c *status.Cluster, id string) map[string]int {
 }
 
 // outscored is that the node in question could be promoted, and another one is.
-func (q *question) outscored(id string, scores map[string]int) []Obstacle {
+func (q *question) outscored(id string) []Obstacle {
 	at := q.promotedOn(id)
 	if q.node == "" || at == "" || at == q.node {
 		return nil
 	}
 	clone := family(q.base.Status.Resources, id)[0]
-	return []Obstacle{{Text: fmt.Sprintf("%s is promoted on %s, which has promotion score %d; %s has %d (master-%s)", id, at, scores[at], q.node, scores[q.node], id),
+	describe := func(q *question) string { return q.comparePromotion(clone, at, q.node) }
+	return []Obstacle{{Text: describe(q), describe: describe,
 		Command: "mainstay resource move " + clone + " " + q.node + " --promoted", Harm: Wish, mild: true,
 		remove: func(root *cib.Elem) *cib.Elem {
 			return biased(root, clone, q.node, "INFINITY", cib.Attr{Name: "role", Value: string(status.Promoted)})
@@ -114,7 +158,7 @@ func (q *question) copies(of relation) []Obstacle {
 			return
 		}
 		o := Obstacle{Text: fmt.Sprintf(text, id, n), Harm: Override, Command: fmt.Sprintf("mainstay crm resource meta %s set %s %d", id, name, n+1),
-			First: "to allow more instances", remove: func(root *cib.Elem) *cib.Elem { return withMeta(root, id, name, strconv.Itoa(n+1)) }}
+			Source: pairIn(e, name).ID(), First: "to allow more instances", remove: func(root *cib.Elem) *cib.Elem { return withMeta(root, id, name, strconv.Itoa(n+1)) }}
 		if len(at) > 0 {
 			o.Text += ", already placed on " + list(at)
 		}

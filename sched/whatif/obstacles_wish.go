@@ -19,20 +19,26 @@ func (q *question) wishes(of relation) []Obstacle {
 		return nil
 	}
 	for _, w := range []struct {
-		spec                  option.Spec
-		bad, good, text, verb string
+		spec                     option.Spec
+		bad, good, text, command string
 	}{
-		{option.SpecOf(option.TargetRole), option.Stopped, option.Started, "%s is disabled (target-role=%s)", "start"},
-		{option.SpecOf(option.TargetRole), option.Unpromoted, option.Promoted, "%s is configured to stay unpromoted (target-role=%s)", "promote"},
-		{option.SpecOf(option.IsManaged), "false", "true", "%s is unmanaged, so the cluster does not start or stop it (is-managed=%s)", "manage"},
-		{option.SpecOf(option.Maintenance), "true", "false", "%s is in maintenance mode, so the cluster does not start or stop it (maintenance=%s)", "manage"},
+		{option.SpecOf(option.TargetRole), option.Stopped, option.Started, "%s is disabled (target-role=%s)", "resource start %s"},
+		{option.SpecOf(option.TargetRole), option.Unpromoted, option.Promoted, "%s is configured to stay unpromoted (target-role=%s)", "resource promote %s"},
+		{option.SpecOf(option.IsManaged), "false", "true", "%s is unmanaged, so the cluster does not start or stop it (is-managed=%s)", "resource manage %s"},
+		{option.SpecOf(option.Maintenance), "true", "false", "%s is in maintenance mode, so the cluster does not start or stop it (maintenance=%s)", "crm resource maintenance %s off"},
 	} {
 		s, _ := r.Setting(w.spec) // the empty value is invalid
 		if value, err := w.spec.Normalize(s.Value); err != nil || value != w.bad {
 			continue
 		}
-		o := Obstacle{Text: fmt.Sprintf(w.text, id, s.Value+describeOrigin(s)), Command: "mainstay resource " + w.verb + " " + id, Harm: Wish, Object: id,
+		o := Obstacle{Text: fmt.Sprintf(w.text, id, s.Value+describeOrigin(s)), Command: "mainstay " + fmt.Sprintf(w.command, id), Harm: Wish, Object: id,
 			remove: func(root *cib.Elem) *cib.Elem { return withMeta(root, id, w.spec.Name, w.good) }}
+		if nv := pairIn(s.Set, s.Name); nv != nil {
+			o.Source = nv.ID()
+			if s.Owner.ID() == id { // a template or a default affects other resources too
+				o.fallbacks = []string{cibadminCommand("delete", nv)}
+			}
+		}
 		if s.Set.Child("rule") != nil {
 			o.First = "wait until the rule no longer applies or, if the rule is no longer needed"
 		}
@@ -127,9 +133,24 @@ func (q *question) locks(of relation) []Obstacle {
 		where := q.lockedTo(id)
 		out = append(out, Obstacle{Text: fmt.Sprintf("%s is locked to %s until that node rejoins (shutdown-lock)", id, where),
 			First: "start " + where + " or, to let the resource run elsewhere", Command: "mainstay resource refresh " + id + " --node " + where, Harm: Wish,
-			remove: func(root *cib.Elem) *cib.Elem { return withProperty(root, "shutdown-lock", "false") }})
+			remove: func(root *cib.Elem) *cib.Elem { return Unlock(root, id, where) }})
 	}
 	return out
+}
+
+// Unlock removes the shutdown lock of a resource, or of all, on a node, or on all.
+func Unlock(root *cib.Elem, id, node string) *cib.Elem {
+	return rewrite(root, func(e *cib.Elem) *cib.Elem {
+		if e.Name() != "node_state" || node != "" && e.Get("uname") != node {
+			return e
+		}
+		return below(e, func(x *cib.Elem) *cib.Elem {
+			if x.Name() == "lrm_resource" && x.Get("shutdown-lock") != "" && (id == "" || base(x.ID()) == id) {
+				return x.Without("shutdown-lock")
+			}
+			return x
+		})
+	})
 }
 
 // lockedTo is the one node from which a lock does not keep a resource.

@@ -1,7 +1,9 @@
 package whatif
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"mainstay/cib"
 	"mainstay/cib/option"
@@ -15,27 +17,26 @@ type relation struct {
 	about []string // link by link
 	whole bool     // it is what another one is a part of: its other parts do not matter
 	lead  bool     // it is needed in the promoted role
+
+	forPromotion bool // only the promoted role of the dependent needs it
 }
 
 // needs lists the resource, what it is part of, and everything that it cannot do without:
 // by group, colocation or order.
 func (q *question) needs() []relation {
-	out, seen := []relation{{id: base(q.resource), lead: q.promoted}}, []string{base(q.resource)}
+	out := []relation{{id: base(q.resource), lead: q.promoted}}
 	for _, h := range q.hosts() {
 		if h.id != q.resource {
-			out, seen = append(out, h), append(seen, h.id)
+			out = append(out, h)
 		}
 	}
 	for i := 0; i < len(out); i++ {
 		for _, l := range q.links(out[i]) {
-			if !slices.Contains(seen, l.id) {
-				seen = append(seen, l.id)
-				about := out[i].about
-				if l.about != nil {
-					about = append(slices.Clone(about), l.about...)
-				}
-				part := l.about == nil // a part is needed in the same role
-				out = append(out, relation{l.id, about, l.whole, l.lead || part && out[i].lead})
+			l.lead = l.lead || l.about == nil && out[i].lead // a part is needed in the same role
+			// A clone that is needed running can also be needed promoted.
+			if !slices.ContainsFunc(out, func(r relation) bool { return r.id == l.id && (r.lead || !l.lead) }) {
+				l.about = slices.Concat(out[i].about, l.about)
+				out = append(out, l)
 			}
 		}
 	}
@@ -48,6 +49,9 @@ func (q *question) hosts() []relation {
 	var out []relation
 	for _, n := range q.base.Status.Nodes {
 		switch {
+		case n.Online && n.Kind != status.Member && n.Maintenance:
+			host := cmp.Or(n.Container, n.Name)
+			out = append(out, relation{id: host, about: []string{"resources on " + n.Name + " are managed only while the resource " + host + " is"}})
 		case n.Online || n.Kind == status.Member || q.node != "" && n.Name != q.node:
 		case n.Container != "":
 			out = append(out, relation{id: n.Container, about: []string{n.Name + " is a guest node provided by " + n.Container}})
@@ -94,7 +98,9 @@ func (q *question) links(of relation) []relation {
 	}
 	for _, c := range q.in.CIB.Path("configuration", "constraints").Kids() {
 		for _, l := range constraintNeeds(c, id) {
-			add(l.id, l.about[0], l.lead)
+			if of.lead || !l.forPromotion {
+				add(l.id, l.about[0], l.lead)
+			}
 		}
 	}
 	return append(out, q.waits(id, out)...)
@@ -123,51 +129,127 @@ func (q *question) waits(id string, known []relation) []relation {
 
 // constraintNeeds lists what a resource needs by one constraint.
 func constraintNeeds(c *cib.Elem, id string) []relation {
-	switch c.Name() {
-	case "rsc_colocation":
-		if score, err := cib.ParseScore(c.Get("score")); err == nil && score < cib.Infinity {
-			return nil
+	var out []relation
+	switch kind := c.Get("kind"); {
+	case c.Name() == "rsc_colocation" && mandatory(c):
+		for _, with := range primaries(c, id) {
+			own, role := roleIn(c, id), roleIn(c, with)
+			how := id + inRole(own) + " must be colocated with " + with + inRole(role) + " [" + c.ID() + "]"
+			out = append(out, relation{id: with, about: []string{how}, lead: leads(role), forPromotion: leads(own)})
 		}
-		if c.Get("rsc") == id {
-			how := id + " must be colocated with " + c.Get("with-rsc")
-			if role := c.Get("with-rsc-role"); role != "" {
-				how += " in role " + role
+	case c.Name() == "rsc_order" && (kind == "" || kind == "Mandatory"):
+		for _, first := range predecessors(c, id) {
+			lead, own, how := actionIn(c, first) == "promote", actionIn(c, id) == "promote", id+" starts after "+first
+			if own {
+				how = id + " is promoted after " + first + " starts"
 			}
-			return []relation{{id: c.Get("with-rsc"), about: []string{how + " [" + c.ID() + "]"}, lead: leads(c.Get("with-rsc-role"))}}
-		}
-		return setNeeds(c, id, " must be colocated with ")
-	case "rsc_order":
-		if kind := c.Get("kind"); kind != "" && kind != "Mandatory" {
-			return nil
-		}
-		if c.Get("then") == id {
-			lead := c.Get("first-action") == "promote"
-			how := " starts after " + c.Get("first")
 			if lead {
-				how += " is promoted"
+				how = strings.TrimSuffix(how, " starts") + " is promoted"
 			}
-			return []relation{{id: c.Get("first"), about: []string{id + how + " [" + c.ID() + "]"}, lead: lead}}
+			out = append(out, relation{id: first, about: []string{how + " [" + c.ID() + "]"}, lead: lead, forPromotion: own && !lead})
 		}
-		return setNeeds(c, id, " starts after ")
+	}
+	return out
+}
+
+// mandatory reports whether a colocation has the score INFINITY.
+func mandatory(c *cib.Elem) bool {
+	score, err := cib.ParseScore(cmp.Or(c.Get("score"), c.Child("resource_set").Get("score")))
+	return err != nil || score >= cib.Infinity
+}
+
+// setOf returns the resource set of a constraint that lists a resource, or nil.
+func setOf(c *cib.Elem, id string) *cib.Elem {
+	for set := range c.Named("resource_set") {
+		if set.ChildID("resource_ref", id) != nil {
+			return set
+		}
 	}
 	return nil
+}
+
+// roleIn returns Promoted or Unpromoted if a colocation applies only to that role of a resource.
+func roleIn(c *cib.Elem, id string) string {
+	role := setOf(c, id).Get("role")
+	switch id {
+	case c.Get("rsc"):
+		role = c.Get("rsc-role")
+	case c.Get("with-rsc"):
+		role = c.Get("with-rsc-role")
+	}
+	if role = option.ParseRole(role); role == option.Promoted || role == option.Unpromoted {
+		return role
+	}
+	return ""
+}
+
+func inRole(role string) string {
+	if role == "" {
+		return ""
+	}
+	return " in role " + role
+}
+
+// Partner names a resource of a colocation constraint, with its role if the constraint has one.
+func Partner(root *cib.Elem, constraint, id string) string {
+	return id + inRole(roleIn(root.Path("configuration", "constraints").ChildID("rsc_colocation", constraint), id))
+}
+
+// actionIn returns the action of a resource that an order constraint applies to.
+func actionIn(c *cib.Elem, id string) string {
+	switch id {
+	case c.Get("first"):
+		return c.Get("first-action")
+	case c.Get("then"):
+		return cmp.Or(c.Get("then-action"), c.Get("first-action"))
+	}
+	return setOf(c, id).Get("action")
 }
 
 // leads tells whether a role is the promoted one.
 func leads(role string) bool { return option.ParseRole(role) == option.Promoted }
 
-// setNeeds lists what comes before a resource in the sets of a constraint.
-func setNeeds(c *cib.Elem, id, how string) []relation {
-	var out []relation
+// primaries lists the resources that a colocation makes a resource follow: the members before it
+// in its set, and the members of later sets.
+func primaries(c *cib.Elem, id string) []string {
+	if c.Get("rsc") == id {
+		return []string{c.Get("with-rsc")}
+	}
+	within, _, later := splitSets(c, id)
+	return append(within, later...)
+}
+
+// predecessors lists the resources that an order constraint puts before a resource.
+func predecessors(c *cib.Elem, id string) []string {
+	if c.Get("then") == id {
+		return []string{c.Get("first")}
+	}
+	within, earlier, _ := splitSets(c, id)
+	return append(earlier, within...)
+}
+
+// splitSets returns the members before a resource in its set, if that is sequential, and the
+// members of the sets before and after it.
+func splitSets(c *cib.Elem, id string) (within, earlier, later []string) {
+	own := setOf(c, id)
+	if own == nil {
+		return nil, nil, nil
+	}
+	passed := false
 	for set := range c.Named("resource_set") {
-		for ref := range set.Named("resource_ref") {
-			if ref.ID() == id {
-				return out
+		members := Resources(set)
+		switch sequential, err := cib.ParseBool(set.Get("sequential")); {
+		case set == own:
+			if passed = true; sequential || err != nil {
+				within = members[:slices.Index(members, id)]
 			}
-			out = append(out, relation{id: ref.ID(), about: []string{id + how + ref.ID() + " [" + c.ID() + "]"}})
+		case passed:
+			later = append(later, members...)
+		default:
+			earlier = append(earlier, members...)
 		}
 	}
-	return nil
+	return within, earlier, later
 }
 
 // Resources lists the resources that a constraint is about.

@@ -89,7 +89,7 @@ func (q *question) failures() []Change {
 	})
 	q.in = in
 	if q.holds(root) {
-		return []Change{{q.resource, "its failures on " + q.node + " are cleared (mainstay resource cleanup " + q.resource + ")"}}
+		return []Change{{q.resource, "its failures on " + q.node + " are cleaned up"}}
 	}
 	return nil
 }

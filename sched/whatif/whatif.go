@@ -36,6 +36,8 @@ type question struct {
 	base     *sched.Result
 	last     *sched.Result // of the change that was tried last
 	runs     int
+	run      Runner
+	commands int // how many were run
 	goal     func(*sched.Result) bool
 	resolved *resolve.Config // see config
 }
@@ -129,6 +131,11 @@ func (q *question) holds(root *cib.Elem) bool {
 	if q.runs++; q.runs > maxRuns || root == q.in.CIB {
 		return false
 	}
+	return q.reaches(root)
+}
+
+// reaches is holds without the limit on scheduler runs.
+func (q *question) reaches(root *cib.Elem) bool {
 	in := q.in
 	in.CIB = root
 	q.last = q.planner.Schedule(in)

@@ -3,6 +3,7 @@ package whatif
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"mainstay/cib"
 	"mainstay/sched"
@@ -27,10 +28,20 @@ type Obstacle struct {
 	Object string
 	// Then is what the cluster does once the obstacle is gone, as was seen on a copy.
 	Then string
+	// Source is the id of the configuration element that is the cause, if there is one.
+	Source string
+	// Verified says that Command was run on a copy, and that Then is its effect.
+	Verified bool
 
+	// describe returns Text for a state in which other obstacles are gone; it may be nil.
+	describe  func(*question) string
+	fallbacks []string // commands to try if Command does not work
+
+	evicts bool // its fix forces another resource off a node
+	typo   bool // it is a guess at a misspelt name
 	mild   bool // it is no veto: another node is merely liked better
 	link   bool // it is a link in the chain to other obstacles, and likely to be right
-	state  bool // it is the state of a node, which does not tell why the others will not do
+	state  bool // it does not say why the other nodes will not do, so it needs the constraints as context
 	remove func(root *cib.Elem) *cib.Elem
 }
 
@@ -140,10 +151,13 @@ func places(list []*status.Resource, id string) []status.Place {
 
 // Why looks for what keeps a resource from what is asked. It removes obstacles on a copy and
 // asks the scheduler each time: what it answers was seen to help. The answer is empty if
-// nothing is in the way or nothing helps.
-func Why(in sched.Input, ask Ask) Answer {
+// nothing is in the way or nothing helps. Its commands are untested; see Explainer.
+func Why(in sched.Input, ask Ask) Answer { return Explainer{}.Why(in, ask) }
+
+// Why is like the function Why, and tests each command.
+func (e Explainer) Why(in sched.Input, ask Ask) Answer {
 	in.Options.Reasons, in.Options.Scores = true, true
-	q := &question{in: in, planner: new(sched.Planner), resource: ask.Resource, node: ask.Node, promoted: ask.Promoted}
+	q := &question{in: in, planner: new(sched.Planner), resource: ask.Resource, node: ask.Node, promoted: ask.Promoted, run: e.Run}
 	q.base = q.planner.Schedule(in)
 	var others []string
 	if !ask.Stopped && !ask.Managed { // these may stop what needs it, and rightly
@@ -161,18 +175,64 @@ func Why(in sched.Input, ask Ask) Answer {
 	slices.SortStableFunc(all, func(a, b Obstacle) int {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(len(a.About), len(b.About)))
 	})
+	if out := q.answer(all); out.Either != nil || out.All != nil || ask.Node != "" || others == nil {
+		return out
+	}
+	others = nil // it can run only at the expense of another resource
+	out := q.answer(all)
+	for _, list := range [][]Obstacle{out.Either, out.All} {
+		for i := range list {
+			if list[i].Command != "" {
+				list[i].First = strings.TrimSuffix("if other resources may stop, "+list[i].First, ", ")
+			}
+		}
+	}
+	return out
+}
+
+// answer selects the obstacles whose removal reaches the goal.
+func (q *question) answer(all []Obstacle) Answer {
 	var out Answer
 	for _, o := range all {
-		if q.holds(o.remove(q.in.CIB)) && !slices.ContainsFunc(out.Either, func(e Obstacle) bool { return e.Cure() == o.Cure() }) {
+		if !slices.ContainsFunc(out.Either, o.repeats) && q.holds(o.remove(q.in.CIB)) {
 			o.Then = q.effect()
 			out.Either = append(out.Either, o)
 		}
 	}
-	if out.Either == nil {
-		out.All, out.Then = q.together(all)
+	if slices.ContainsFunc(out.Either, func(o Obstacle) bool { return !o.link }) {
+		return Answer{Either: q.verifyEach(mild(out.Either))}
 	}
-	out.Either = mild(out.Either)
-	return out
+	if out.Either != nil { // giving up a dependency is the last resort
+		all = slices.DeleteFunc(slices.Clone(all), func(o Obstacle) bool { return o.link })
+	}
+	// A guessed correction or a forced move can itself be in the way.
+	for _, skip := range []func(Obstacle) bool{
+		func(Obstacle) bool { return false }, func(o Obstacle) bool { return o.typo }, func(o Obstacle) bool { return o.typo || o.mild || o.evicts },
+	} {
+		if need := q.together(slices.DeleteFunc(slices.Clone(all), skip)); need != nil {
+			q.describeRemaining(need)
+			return Answer{All: need, Then: q.verifyAll(need)}
+		}
+	}
+	return Answer{Either: q.verifyEach(out.Either)}
+}
+
+// describeRemaining rewords score comparisons so that they leave out the other obstacles in the list.
+func (q *question) describeRemaining(list []Obstacle) {
+	for i, o := range list {
+		if o.describe == nil {
+			continue
+		}
+		in := q.in
+		in.CIB = removeAll(in.CIB, slices.Delete(slices.Clone(list), i, i+1))
+		in.Options.Reasons, in.Options.Scores = true, true
+		list[i].Text = o.describe(&question{in: in, resource: q.resource, node: q.node, base: sched.Schedule(in)})
+	}
+}
+
+// repeats reports whether an obstacle adds nothing to one that is already listed.
+func (o Obstacle) repeats(listed Obstacle) bool {
+	return o.Cure() == listed.Cure() && (o.Command != "" || o.Text == listed.Text) || o.mild && o.Text == listed.Text
 }
 
 // rank orders obstacles: vetoes before likings, mild cures before harmful ones.
@@ -185,13 +245,10 @@ func rank(o Obstacle) int {
 
 // mild leaves out cures that override a configuration where a milder one helps. If all that
 // remains is the state of nodes, what was left out becomes their chain: it tells why the
-// resource depends on these nodes.
+// resource depends on these nodes. The list must have an obstacle that is not a link.
 func mild(list []Obstacle) []Obstacle {
-	if slices.ContainsFunc(list, func(o Obstacle) bool { return !o.link }) {
-		list = slices.DeleteFunc(list, func(o Obstacle) bool { return o.link })
-	}
-	if len(list) == 0 || list[0].Harm == Override {
-		return list
+	if list[slices.IndexFunc(list, func(o Obstacle) bool { return !o.link })].Harm == Override {
+		return slices.DeleteFunc(list, func(o Obstacle) bool { return o.link })
 	}
 	var kept []Obstacle
 	var chain []string
@@ -212,27 +269,22 @@ func mild(list []Obstacle) []Obstacle {
 	return kept
 }
 
-// together finds a smallest set of obstacles that must go together, and what comes of it: it
-// removes all, then puts back each that does not matter, the most harmful first.
-func (q *question) together(all []Obstacle) ([]Obstacle, string) {
-	without := func(list []Obstacle) bool {
-		root := q.in.CIB
-		for _, o := range list {
-			root = o.remove(root)
-		}
-		return q.holds(root)
+// together finds a minimal set of obstacles that must be removed together: it removes all, then
+// puts back each that does not matter, the most harmful first.
+func (q *question) together(all []Obstacle) []Obstacle {
+	if !q.holds(removeAll(q.in.CIB, all)) {
+		return nil
 	}
-	if !without(all) {
-		return nil, ""
-	}
-	need := slices.Clone(all)
+	need := all
 	for i := len(need) - 1; i >= 0; i-- {
-		if fewer := slices.Delete(slices.Clone(need), i, i+1); without(fewer) {
+		if fewer := slices.Delete(slices.Clone(need), i, i+1); q.holds(removeAll(q.in.CIB, fewer)) {
 			need = fewer
 		}
 	}
-	without(need)
-	return need, q.effect()
+	if q.runs > maxRuns { // the set may contain obstacles that do not matter
+		return nil
+	}
+	return need
 }
 
 // running lists what runs when a plan is carried out: a cure must stop nothing else.
@@ -247,9 +299,12 @@ func running(r *sched.Result) []string {
 }
 
 // Node tells why a node takes no services: each of the obstacles, of which none may be there.
-func Node(in sched.Input, name string) Answer {
+func Node(in sched.Input, name string) Answer { return Explainer{}.Node(in, name) }
+
+// Node is like the function Node, and tests each command.
+func (e Explainer) Node(in sched.Input, name string) Answer {
 	in.Options.Reasons, in.Options.Scores = true, true
-	q := &question{in: in, planner: new(sched.Planner), node: name}
+	q := &question{in: in, planner: new(sched.Planner), node: name, run: e.Run}
 	q.base = q.planner.Schedule(in)
 	q.goal = func(*sched.Result) bool { return true }
 	q.in.Options.Reasons, q.in.Options.Scores = false, false
@@ -261,6 +316,7 @@ func Node(in sched.Input, name string) Answer {
 		}
 		out.Either = append(out.Either, o)
 	}
+	q.verifyGone(out.Either, func(after *question) []Obstacle { return after.nodes(relation{}) })
 	return out
 }
 

@@ -32,6 +32,7 @@ var now = time.Date(2026, 11, 21, 3, 12, 0, 0, time.UTC)
 // brings it up; then "after" takes what befalls the cluster, a line each:
 //
 //	configure TEXT            an operator adds this to the configuration
+//	run COMMAND               an operator runs a command
 //	delete ID                 a primitive is taken out of it
 //	inject ARGS               as crm_simulate has it: -d NODE, -i OP@NODE=RC, -q no, -r TICKET
 //	settle [ARGS]             the cluster does what it plans; -F OP@NODE=RC lets an operation fail
@@ -39,8 +40,12 @@ var now = time.Date(2026, 11, 21, 3, 12, 0, 0, time.UTC)
 //	timeout RSC NODE          the failure there was that it took too long
 //	underway RSC NODE TASK    its last operation there has not ended
 //	attribute NODE NAME VALUE a transient attribute
+//	lock RSC NODE             the node has shut down cleanly, and the resource is locked to it
 //	lose NODE                 it vanishes
 //	off NODE                  it is confirmed off
+//
+// In public.story, each configuration was written for this test after the symptom in its source,
+// and the expected answer was noted before the first run. The first-try verdicts are model-labelled.
 //
 // "ask" runs commands, and each cure that they print, on a copy, to see what it does.
 func TestPuzzles(t *testing.T) {
@@ -145,6 +150,10 @@ func (s *scene) befall(line string) {
 	switch word {
 	case "configure":
 		s.configure(rest)
+	case "run":
+		if said := s.runOnFile(rest); said != "" {
+			s.t.Fatalf("%s: %s", rest, said)
+		}
 	case "delete":
 		s.root = rewrite(s.root, func(e *cib.Elem) *cib.Elem {
 			if e.Name() != "resources" {
@@ -170,6 +179,8 @@ func (s *scene) befall(line string) {
 		})
 	case "attribute":
 		s.attribute(args[0], args[1], args[2])
+	case "lock":
+		s.lock(args[0], args[1])
 	case "lose":
 		s.root = insight.Lose(s.root, args[0])
 	case "off":
@@ -194,6 +205,18 @@ func (s *scene) failures(rsc, node string, change func(*cib.Elem) *cib.Elem) {
 	if changed == 0 {
 		s.t.Fatalf("%s has not failed on %s", rsc, node)
 	}
+}
+
+func (s *scene) lock(rsc, node string) {
+	s.root = rewrite(s.root, func(e *cib.Elem) *cib.Elem {
+		if e.Name() != "node_state" || e.Get("uname") != node {
+			return e
+		}
+		e = e.With("in_ccm", "false").With("crmd", "offline").With("join", "down").With("expected", "down")
+		history := e.Path("lrm", "lrm_resources")
+		locked := history.ChildID("lrm_resource", rsc).With("shutdown-lock", fmt.Sprint(now.Unix()))
+		return e.Put(e.Child("lrm").Put(history.Put(locked))).Drop(func(k *cib.Elem) bool { return k.Name() == "transient_attributes" })
+	})
 }
 
 func (s *scene) attribute(node, name, value string) {
@@ -240,7 +263,7 @@ func (s *scene) ask(args []string) string {
 }
 
 // command finds the command in a cure.
-var command = regexp.MustCompile(`(?m)^ *fix: (?:.*: )?((?:mainstay|crm_ticket) .*)$`)
+var command = regexp.MustCompile(`(?m)^ *(?:fix|remedy): (?:.*: )?((?:mainstay|crm_ticket|cibadmin) .*)$`)
 
 // cures runs each command that an answer proposes on a copy of the cluster, and tells what the
 // cluster does then.
@@ -251,26 +274,48 @@ func (s *scene) cures(answer string) string {
 			continue
 		}
 		s.tried[m[1]] = true
-		fmt.Fprintf(&out, "# %s\n=> %s\n", m[1], s.carryOut(strings.Fields(strings.ReplaceAll(m[1], "'", ""))))
+		fmt.Fprintf(&out, "# %s\n=> %s\n", m[1], s.carryOut(m[1]))
 	}
 	return out.String()
 }
 
-func (s *scene) carryOut(words []string) string {
-	if words[0] == "crm_ticket" {
+// shellWords splits a command line whose only special characters are single quotes.
+func shellWords(line string) []string {
+	var words []string
+	for i, part := range strings.Split(line, "'") {
+		if i%2 == 1 {
+			words = append(words, part)
+		} else {
+			words = append(words, strings.Fields(part)...)
+		}
+	}
+	return words
+}
+
+// runOnFile runs a command with CIB_file, and returns its output if it fails.
+func (s *scene) runOnFile(line string) string {
+	s.save()
+	if said := s.ask(shellWords(line)); strings.Contains(said, "exit code") {
+		return said
+	}
+	root, err := face.ReadCIB(s.file)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	s.root = root
+	return ""
+}
+
+func (s *scene) carryOut(line string) string {
+	words := shellWords(line)
+	if words[0] != "mainstay" {
 		before := s.root
 		defer func() { s.root = before; s.save() }()
-		if said := s.ask(words); strings.Contains(said, "exit code") {
+		if said := s.runOnFile(line); said != "" {
+			s.t.Errorf("%s: %s", line, said)
 			return said
 		}
-		root, err := face.ReadCIB(s.file)
-		if err != nil {
-			s.t.Fatal(err)
-		}
-		return insight.PlanFor(before, root, now, insight.PaceOf(before), sched.Schedule(sched.Input{CIB: root, Now: now})).Sentence
-	}
-	if words[1] == "crm" {
-		words = words[1:]
+		return insight.PlanFor(before, s.root, now, insight.PaceOf(before), sched.Schedule(sched.Input{CIB: s.root, Now: now})).Sentence
 	}
 	m := plan.Maker{Run: cli.Run, Version: "test", Now: func() time.Time { return now }}
 	p, err := m.Make(s.t.Context(), plan.Now{CIB: s.root, Pace: insight.PaceOf(s.root)}, ops.MakePlan{Command: words})

@@ -105,7 +105,7 @@ func Describe(asked ops.Request) string {
 				list = append(list, patched(e.Elem)...)
 				continue
 			}
-			list = append(list, strings.TrimSpace(string(e.Op)+" "+place(e)))
+			list = append(list, strings.TrimSpace(string(e.Op)+" "+place(e))+mergedPairs(e))
 		}
 		return strings.Join(list, "; ")
 	case ops.SetAttribute:
@@ -182,6 +182,24 @@ func place(e cib.Edit) string {
 		return before + "@value…"
 	}
 	return cmp.Or(e.XPath, e.Scope)
+}
+
+// mergedPairs names the nvpairs that an edit merges into an element, so that the log shows which
+// change set an attribute.
+func mergedPairs(e cib.Edit) string {
+	var pairs []string
+	if e.Op == cib.OpModify && e.Elem != nil {
+		e.Elem.Walk(func(k *cib.Elem) bool {
+			if k != e.Elem && k.Name() == "nvpair" {
+				pairs = append(pairs, object(k))
+			}
+			return true
+		})
+	}
+	if pairs == nil {
+		return ""
+	}
+	return ": " + strings.Join(pairs, ", ")
 }
 
 // object names an element as people do: "primitive db".

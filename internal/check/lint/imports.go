@@ -44,7 +44,7 @@ func pure() map[string][]string {
 		"quorum":       {"member"},
 		"qdevice":      {"member"},
 		"replica":      {"cib", "member"},
-		"sched/whatif": {"cib", "drbd", "sched", "sched/report", "status"},
+		"sched/whatif": {"cib", "drbd", "editdist", "sched", "sched/report", "status"},
 		"transit":      {"cib", "agent", "graph", "heap"},
 		"lrm":          {"cib", "agent", "heap"},
 		"fence":        {"member", "cib", "agent"},

@@ -12,6 +12,7 @@ import (
 	"mainstay/internal/api/client"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face/session"
+	"mainstay/internal/plan"
 	"mainstay/internal/ra/inprocess"
 	"mainstay/ops"
 	"mainstay/sched"
@@ -24,8 +25,8 @@ func (a *app) explainCommand() *cobra.Command {
 		Use: "explain NAME [NODE]", Short: "Explain the state of a resource or node, and how to fix it", GroupID: command.GroupInspect,
 		Long: "Explain why a resource runs where it does, or why it is stopped. The output\n" +
 			"gives the root cause, the chain of dependencies that leads to it, and a command\n" +
-			"that fixes it. Each fix is first simulated on a copy of the CIB, and the line\n" +
-			"below it shows the result.\n\n" +
+			"that fixes it. Each printed command is first run on a copy of the CIB, and the\n" +
+			"line below it shows the result.\n\n" +
 			"With NODE, explain what keeps the resource off that node. NAME can also be a\n" +
 			"clone instance, node, constraint, ticket, template or tag. With --at, explain\n" +
 			"the state before a past transition; \"mainstay history\" lists the transitions.",
@@ -36,7 +37,7 @@ func (a *app) explainCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			live, err := a.live(c.Context(), at)
+			live, err := a.live(c.Context(), in, at != "")
 			if err != nil {
 				return err
 			}
@@ -73,13 +74,19 @@ func (a *app) situation(ctx context.Context, at string) (sched.Input, error) {
 }
 
 // auditDepth is how many audit log entries are searched for the change behind a state.
-const auditDepth = 200
+const auditDepth = 1000
 
-// live is what the running cluster knows besides its document. A file and the past know
-// nothing.
-func (a *app) live(ctx context.Context, at string) (insight.Live, error) {
-	var out insight.Live
-	if at != "" || a.CIBFile() != "" {
+// live is what the running cluster knows besides its CIB. Of the past, it knows only the audit log.
+func (a *app) live(ctx context.Context, in sched.Input, past bool) (insight.Live, error) {
+	m := plan.Maker{Run: a.Program.Run, Version: a.Version}
+	out := insight.Live{Run: m.Runner(ctx, nil, in.Now), Past: past}
+	if a.CIBFile() != "" {
+		return out, nil
+	}
+	if list, err := client.Do[[]ops.Deed](ctx, a.Client(), ops.ReadLog{Limit: auditDepth}); err == nil { // ACLs may hide the log
+		out.Deeds = list
+	}
+	if past {
 		return out, nil
 	}
 	n, err := a.Client().Node(ctx)
@@ -92,10 +99,7 @@ func (a *app) live(ctx context.Context, at string) (insight.Live, error) {
 		}
 	}
 	out.Fencing, out.History, out.BuiltIn = n.Fencing, n.History, inprocess.Takes(n.BuiltIn)
-	out.Self, out.UnverifiedAgents = n.Self, n.UnverifiedAgents
-	if list, err := client.Do[[]ops.Deed](ctx, a.Client(), ops.ReadLog{Limit: auditDepth}); err == nil { // who did it is a help, no need
-		out.Deeds = list
-	}
+	out.Self, out.UnverifiedAgents, out.Run = n.Self, n.UnverifiedAgents, m.Runner(ctx, n, in.Now)
 	return out, nil
 }
 

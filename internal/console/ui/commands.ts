@@ -22,6 +22,7 @@ export const commands = {
   stop: (r: string) => command({ mainstay: ["resource", "stop", r], crm: ["resource", "stop", r], pcs: ["resource", "disable", r] }),
   restart: (r: string) => command({ mainstay: ["resource", "restart", r], crm: ["resource", "restart", r], pcs: ["resource", "restart", r] }),
   manage: (r: string) => command({ mainstay: ["resource", "manage", r], crm: ["resource", "manage", r], pcs: ["resource", "manage", r] }),
+  endMaintenance: (r: string) => ["crm", "resource", "maintenance", r, "off"],
   unmanage: (r: string) => command({ mainstay: ["resource", "unmanage", r], crm: ["resource", "unmanage", r], pcs: ["resource", "unmanage", r] }),
   // crm's move leaves a constraint behind; ours ends by itself.
   move: (r: string, node: string) => command({ mainstay: ["resource", "move", r, node] }),

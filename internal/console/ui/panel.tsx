@@ -194,7 +194,7 @@ function ResourceActions({ r, o, failed }: { r: ResourceShown; o: Overview; fail
       {failed && <Act main label={w.tryAgain} command={commands.cleanup(id)} />}
       {r.disabled ? <Act main label={w.start} command={commands.start(id)} /> : <Act label={w.stop} command={commands.stop(id)} />}
       {active && <Act label={w.restart} command={commands.restart(id)} />}
-      {r.managed ? <Act label={w.unmanage} command={commands.unmanage(id)} /> : <Act main label={w.manage} command={commands.manage(id)} />}
+      {r.managed ? <Act label={w.unmanage} command={commands.unmanage(id)} /> : <Act main label={w.manage} command={r.maintenance ? commands.endMaintenance(id) : commands.manage(id)} />}
       {goals.length > 0 && active && (
         <span class="goals">
           {w.moveTo}

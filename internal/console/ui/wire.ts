@@ -164,6 +164,7 @@ export interface ResourceShown {
   cause?: string
   down_since: string | null
   members: ResourceShown[]
+  maintenance?: boolean
 }
 
 export interface FailureShown {

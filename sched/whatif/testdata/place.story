@@ -83,7 +83,7 @@ run ip a
 fail ip b 2
 ----
 now on [a]
-on b if its failures on b are cleared (mainstay resource cleanup ip)
+on b if its failures on b are cleaned up
 
 # It is told to be stopped.
 for ip a

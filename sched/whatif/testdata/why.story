@@ -199,7 +199,7 @@ location likes-a ip 50: a
 state:
 run ip a
 ----
-a is preferred because of likes-a 50 and stickiness 100, and nothing favors b
+a is preferred because of stickiness 100 and score 50 [likes-a], and nothing favors b
     mainstay resource move ip b
     ip moves from a to b
 
@@ -216,11 +216,8 @@ state:
 run ip a
 run web a
 ----
-a is preferred because of stickiness 100, and nothing favors b
+a is preferred because of stickiness 200 (100 each from ip and web), and nothing favors b
     mainstay resource move web b
-    ip and web move from a to b
-web must be colocated with ip [web-ip]; a is preferred because of stickiness 100, and nothing favors b
-    mainstay resource move ip b
     ip and web move from a to b
 
 # It failed there once too often.
@@ -318,7 +315,7 @@ state:
 run ip a
 run web a
 ----
-a is preferred because of home 100 and near 7 and stickiness 20, and nothing favors b
+a is preferred because of stickiness 20 (10 each from ip and web), score 100 [home] and score 7 [near], and nothing favors b
     mainstay resource move shop b
     ip and web move from a to b
 
@@ -334,7 +331,7 @@ state:
 run ip a
 run web a
 ----
-a is preferred because of home 100, and nothing favors b
+a is preferred because of score 100 [home], and nothing favors b
     mainstay resource move shop b
     ip and web move from a to b
 
@@ -355,7 +352,7 @@ run web a
 and a constraint left by "resource move" keeps ip on a [cli-prefer-ip]
     mainstay resource clear ip
     
-and a is preferred because of home 100 and cli-prefer-ip INFINITY, and nothing favors b
+and a is preferred because of score 100 [home], and nothing favors b
     mainstay resource move shop b
     
 ----

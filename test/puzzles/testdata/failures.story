@@ -223,6 +223,7 @@ fs (ocf:heartbeat:Filesystem) is started on n1; scores by node:
 store is blocked on n1: stop of db failed on n1 at 03:12:00: "server does not shut down"; it has been blocked since then
 fix: fix the error that the agent reported, then run: mainstay resource cleanup db
 then fs and db move from n1 to n2
+next: Stop fs ( n1 ) due to the stop of db, which cannot run (blocked)
 store (group) is active on n1; scores by node:
 * n1: 0
   n2: 0
@@ -324,7 +325,7 @@ settle
 ask
 mainstay explain db
 ----
-db is not running: monitor of db failed on n1 at 03:12:00: unspecified error (exit code 1)
+db is not running: monitor of db failed on n1 at 03:12:00: unspecified error (exit code 1); it failed and must stay stopped (on-fail=stop)
 fix: check the log on n1 to find out why db failed, fix the cause, then run: mainstay resource cleanup db
 then db starts on n1
 db (ocf:heartbeat:pgsql) is stopped; scores by node:
@@ -352,7 +353,7 @@ timeout db n1
 ask
 mainstay explain db
 ----
-db is running on n1: no other node has a higher score; it was restarted there after its monitor operation failed at 03:12:00: the operation timed out
+db is running on n1: no other node has a higher score; it was restarted there after its monitor operation failed at 03:12:00: the operation timed out; such failures never move it, because migration-threshold is not set
 db (ocf:heartbeat:pgsql) is started on n1; scores by node:
 * n1: 0
   n2: 0

@@ -223,7 +223,7 @@ mainstay explain c
 ----
 c cannot start: order constraints c-d, d-c form a cycle: d before c before d
 fix: remove the incorrect order constraint, for example: mainstay crm configure delete c-d
-then c starts on n3
+then c can start
 next: Start c ( n3 )
 c (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: 0
@@ -353,11 +353,15 @@ mainstay explain a
 a is not running: a location constraint bans a on nodes where storage is not set or storage is not ssd2 [fast]: n1 has storage=SSD, n2 has no storage
 fix: fix the condition that sets storage
 then a starts on n1
+note: n2 has the attribute "storge", but location constraint fast tests "storage"
+  remedy: if you meant storage: mainstay node attribute n2 storage=ssd
 a (ocf:heartbeat:Dummy) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  location constraint [fast]
   n2: -INFINITY
       -INFINITY  location constraint [fast]
+# mainstay node attribute n2 storage=ssd
+=> no resources are affected
 
 # The agent forbids the promotion: its score is -INFINITY.
 cluster
@@ -742,11 +746,13 @@ mainstay explain c
 ----
 b is running on n2: no other node has a higher score
 note: b has no enabled monitor operation, so the cluster cannot detect when it fails
-  remedy: add "op monitor interval=10s": mainstay crm configure edit b
+  remedy: mainstay crm configure monitor b 10s
 b (ocf:heartbeat:Dummy) is started on n2; scores by node:
   n1: 0
 * n2: 0
   n3: 0
+# mainstay crm configure monitor b 10s
+=> no resources are affected
 c is running on n3, but the cluster will not move or recover it: c is unmanaged, so the cluster does not start or stop it (is-managed=false)
 fix: mainstay resource manage c
 c (ocf:heartbeat:Dummy) is started on n3, unmanaged; scores by node:
@@ -897,12 +903,12 @@ colocation spread -200: b a
 ask
 mainstay explain b
 ----
-b is running on n2, although it prefers n1 [b-home]: b avoids a (score -200), which is running on n1 [spread]; b-home 50 for n1 does not outweigh the negative scores on that node
+b is running on n2, although it prefers n1 [b-home]: b avoids a (score -200), which is running on n1 [spread]; n1 has a negative score for b: score 50 [b-home] and score -200 from the colocation with a [spread]
 why it is not running on n1; any one of these fixes is enough:
   b avoids a (score -200), which is running on n1 [spread]
     fix: mainstay resource move a
     then a moves from n1 to n2; b moves from n2 to n1
-  b-home 50 for n1 does not outweigh the negative scores on that node
+  n1 has a negative score for b: score 50 [b-home] and score -200 from the colocation with a [spread]
     fix: mainstay resource move b n1
     then a moves from n1 to n2; b moves from n2 to n1
 b (ocf:heartbeat:Dummy) is started on n2; scores by node:
@@ -934,7 +940,7 @@ mainstay explain n2
 ----
 a cannot be recovered until n2, where it was running, is fenced: a failed there, and recovering it requires fencing (stop operation at 03:12:00: "cannot unmount"); power, the fence device for n2, is disabled (target-role=Stopped)
 fix: mainstay resource start power
-then n2 is fenced
+then n2 can be fenced
 next: Recover a ( n2 -> n1 )
 a (ocf:heartbeat:Dummy) is started on n2, failed; scores by node:
   n1: 0
@@ -948,7 +954,7 @@ a (ocf:heartbeat:Dummy) is started on n2, failed; scores by node:
 => n2 is fenced; power starts on n1; a is recovered from n2 to n3; nothing else is affected
 n2 must be fenced: a failed there, and recovering it requires fencing (stop operation at 03:12:00: "cannot unmount"); power, the fence device for n2, is disabled (target-role=Stopped)
 fix: mainstay resource start power
-then n2 is fenced
+then n2 can be fenced
 next: Fence n2 ( reboot ) due to a failed there
 next: Recover a ( n2 -> n1 )
 note: to prevent this from happening again

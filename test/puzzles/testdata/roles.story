@@ -66,7 +66,7 @@ mainstay explain dbs
 mainstay explain dbs n2
 mainstay explain db:1
 ----
-dbs is running on n1, n2 and n3, promoted on n1
+dbs is running on n1, n2 and n3, promoted on n1: n1 has the higher promotion score: 10 from the agent (master-db), against 5 from the agent (master-db) on n2
 dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
 * n2: 0
@@ -74,7 +74,7 @@ dbs (clone) is active on n1, active on n2, active on n3; scores by node:
   db (ocf:pacemaker:Stateful) is promoted on n1
   db (ocf:pacemaker:Stateful) is unpromoted on n2
   db (ocf:pacemaker:Stateful) is unpromoted on n3
-dbs is running on n2 but is not promoted there: db is promoted on n1, which has promotion score 10; n2 has 5 (master-db)
+dbs is running on n2 but is not promoted there: n1 has the higher promotion score: 10 from the agent (master-db), against 5 from the agent (master-db) on n2
 fix: mainstay resource move dbs n2 --promoted
 then db is demoted on n1; db is promoted on n2
 dbs (clone) is active on n1, active on n2, active on n3; scores by node:
@@ -84,7 +84,7 @@ dbs (clone) is active on n1, active on n2, active on n3; scores by node:
   db (ocf:pacemaker:Stateful) is unpromoted on n3
 # mainstay resource move dbs n2 --promoted
 => db:0 is demoted on n1; db:1 is promoted on n2; nothing else is affected
-db is running on n1, n2 and n3, promoted on n1
+db is running on n1, n2 and n3, promoted on n1: n1 has the higher promotion score: 10 from the agent (master-db), against 5 from the agent (master-db) on n2
 
 # The promoted role is banned by a constraint on roles.
 cluster

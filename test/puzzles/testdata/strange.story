@@ -158,7 +158,7 @@ backup (ocf:heartbeat:Dummy) is stopped; scores by node:
       -INFINITY  location constraint [at-day]
 # mainstay crm configure delete at-day
 => backup starts on n1; nothing else is affected
-at-day gives backup the score -INFINITY where the date is before 2026-12-24; without it, backup starts on n1
+at-day gives backup the score -INFINITY where the date is before 2026-12-24; it expires at 2026-12-24 00:00:00; without it, backup starts on n1
 
 # The failure expires by itself.
 cluster
@@ -204,18 +204,18 @@ ask
 mainstay explain web
 mainstay explain n1
 ----
-web is running on n2, although it prefers n1 [web-1]: n1 is in standby because an operation failed there (on-fail=standby)
-fix: fix the cause of the failure, then run: mainstay resource cleanup --node n1
+web is running on n2, although it prefers n1 [web-1]: n1 is in standby (on-fail=standby) because monitor of db failed there at 03:12:00: it was not running (exit code 7)
+fix: fix the cause of the failure, then run: mainstay resource cleanup db --node n1
 then db and web move from n2 to n1
 web (ocf:heartbeat:nginx) is started on n2; scores by node:
   n1: 100
       +100  location constraint [web-1]
       -INFINITY  the node is in standby because an operation failed there (on-fail=standby)
 * n2: 0
-# mainstay resource cleanup --node n1
+# mainstay resource cleanup db --node n1
 => db moves from n2 to n1 (down for about 8.0 s); web moves from n2 to n1 (down for about 1.0 s); nothing else is affected
-n1 cannot run resources: n1 is in standby because an operation failed there (on-fail=standby)
-fix: fix the cause of the failure, then run: mainstay resource cleanup --node n1
+n1 cannot run resources: n1 is in standby (on-fail=standby) because monitor of db failed there at 03:12:00: it was not running (exit code 7)
+fix: fix the cause of the failure, then run: mainstay resource cleanup db --node n1
 then db and web move from n2 to n1
 
 # The ticket is in standby.
@@ -307,7 +307,7 @@ mainstay explain row
 mainstay explain together
 ----
 c is not running: a is disabled (target-role=Stopped)
-  c starts after a [row]
+  c must be colocated with a [together]
 fix: mainstay resource start a
 then a, b and c start on n1
 c (ocf:heartbeat:Dummy) is stopped; scores by node:

@@ -109,7 +109,8 @@ said db n1 read-only file system
 ask
 mainstay explain dbs
 ----
-dbs is running on n1, n2 and n3, promoted on n1; on n1 its monitor operation failed at 03:12:00: "read-only file system"
+dbs is running on n1, n2 and n3, promoted on n1: n1 has the higher promotion score: 10 from the agent (master-db), against 5 from the agent (master-db) on n2; on n1 its monitor operation failed at 03:12:00: "read-only file system"
+next: Re-promote db:0 ( Promoted n1 )
 dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
 * n2: 0
@@ -176,7 +177,7 @@ ask
 mainstay explain db
 mainstay explain db n1
 ----
-db is running on n2, although it prefers n1 [db-home]: app-home 200 of app, which is colocated with db, for n2 outweighs db-home 50 for n1
+db is running on n2, although it prefers n1 [db-home]: score 200 of the colocated app [app-home] for n2 outweighs score 50 [db-home] for n1
 fix: mainstay resource move db n1
 then db and app move from n2 to n1
 db (ocf:heartbeat:Dummy) is started on n2; scores by node:
@@ -186,7 +187,7 @@ db (ocf:heartbeat:Dummy) is started on n2; scores by node:
   n3: 0
 # mainstay resource move db n1
 => db moves from n2 to n1 (down for about 0.1 s); app moves from n2 to n1 (down for about 0.1 s); nothing else is affected
-db is running on n2, not on n1: app-home 200 of app, which is colocated with db, for n2 outweighs db-home 50 for n1
+db is running on n2, not on n1: score 200 of the colocated app [app-home] for n2 outweighs score 50 [db-home] for n1
 fix: mainstay resource move db n1
 then db and app move from n2 to n1
 db (ocf:heartbeat:Dummy) is started on n2; scores by node:
@@ -483,7 +484,7 @@ ask
 mainstay explain dbs
 ----
 no instance of dbs is promoted: vip is disabled (target-role=Stopped)
-  dbs must be colocated with vip [lead-with-vip]
+  dbs in role Promoted must be colocated with vip [lead-with-vip]
 fix: mainstay resource start vip
 then db is promoted on n1; vip starts on n1
 dbs (clone) is active on n1, active on n2, active on n3; scores by node:
@@ -514,9 +515,10 @@ ask
 mainstay explain dbs
 ----
 no instance of dbs is promoted: vip is disabled (target-role=Stopped)
-  dbs starts after vip [o]
+  dbs is promoted after vip starts [o]
 fix: mainstay resource start vip
 then db is promoted on n1; vip starts on n1
+next: Promote db:0 ( Unpromoted -> Promoted n1 ) due to the start of vip, which cannot run (blocked)
 dbs (clone) is active on n1, active on n2, active on n3; scores by node:
 * n1: 0
 * n2: 0

@@ -241,9 +241,17 @@ ask
 mainstay explain db
 mainstay explain cli-ban-db-on-n1
 ----
-db is not running: a constraint left by "resource ban" or "resource move" keeps db off n1 [cli-ban-db-on-n1]
-fix: mainstay resource clear db
-then db starts on n1
+db is not running: a constraint left by "resource ban" or "resource move" keeps db off n1 [cli-ban-db-on-n1]; a constraint left by "resource ban" or "resource move" keeps db off n2 [cli-ban-db-on-n2]; a constraint left by "resource ban" or "resource move" keeps db off n3 [cli-ban-db-on-n3]
+why it is not running; any one of these fixes is enough:
+  a constraint left by "resource ban" or "resource move" keeps db off n1 [cli-ban-db-on-n1]
+    fix: mainstay resource clear db n1
+    then db starts on n1
+  a constraint left by "resource ban" or "resource move" keeps db off n2 [cli-ban-db-on-n2]
+    fix: mainstay resource clear db n2
+    then db starts on n2
+  a constraint left by "resource ban" or "resource move" keeps db off n3 [cli-ban-db-on-n3]
+    fix: mainstay resource clear db n3
+    then db starts on n3
 db (ocf:heartbeat:pgsql) is stopped; scores by node:
   n1: -INFINITY
       -INFINITY  location constraint [cli-ban-db-on-n1]
@@ -251,8 +259,12 @@ db (ocf:heartbeat:pgsql) is stopped; scores by node:
       -INFINITY  location constraint [cli-ban-db-on-n2]
   n3: -INFINITY
       -INFINITY  location constraint [cli-ban-db-on-n3]
-# mainstay resource clear db
+# mainstay resource clear db n1
 => db starts on n1; nothing else is affected
+# mainstay resource clear db n2
+=> db starts on n2; nothing else is affected
+# mainstay resource clear db n3
+=> db starts on n3; nothing else is affected
 cli-ban-db-on-n1 bans db from n1; without it, db starts on n1
 
 # A forgotten cli-prefer holds it on its node.
@@ -301,7 +313,7 @@ ask
 mainstay explain db
 mainstay explain db n2
 ----
-db is running on n1, although it prefers n2 [db-home]: stickiness 200 for n1 outweighs db-home 100 for n2
+db is running on n1, although it prefers n2 [db-home]: stickiness 200 for n1 outweighs score 100 [db-home] for n2
 fix: mainstay resource move db n2
 then db moves from n1 to n2
 db (ocf:heartbeat:pgsql) is started on n1; scores by node:
@@ -312,7 +324,7 @@ db (ocf:heartbeat:pgsql) is started on n1; scores by node:
   n3: 0
 # mainstay resource move db n2
 => db moves from n1 to n2 (down for about 8.0 s); nothing else is affected
-db is running on n1, not on n2: stickiness 200 for n1 outweighs db-home 100 for n2
+db is running on n1, not on n2: stickiness 200 for n1 outweighs score 100 [db-home] for n2
 fix: mainstay resource move db n2
 then db moves from n1 to n2
 db (ocf:heartbeat:pgsql) is started on n1; scores by node:
