@@ -108,3 +108,29 @@ func Empty(attrs ...Attr) *Elem {
 	conf := New("configuration").WithKids([]*Elem{New("crm_config"), New("nodes"), New("resources"), New("constraints")})
 	return root.withAttrs(attrs...).WithKids([]*Elem{conf, New("status")})
 }
+
+// Number names the version of the configuration: the epoch, or ADMIN_EPOCH.EPOCH if admin_epoch
+// is not 0.
+func (v Version) Number() string {
+	if v.AdminEpoch == 0 {
+		return strconv.Itoa(v.Epoch)
+	}
+	return strconv.Itoa(v.AdminEpoch) + "." + strconv.Itoa(v.Epoch)
+}
+
+// ParseVersionNumber parses what Number or String returns. NumUpdates is always 0.
+func ParseVersionNumber(s string) (Version, error) {
+	full := s
+	switch strings.Count(s, ".") {
+	case 0:
+		full = "0." + s + ".0"
+	case 1:
+		full = s + ".0"
+	}
+	v, err := ParseVersion(full)
+	if err != nil {
+		return Version{}, fmt.Errorf("invalid configuration version %q: expected EPOCH or ADMIN_EPOCH.EPOCH", s)
+	}
+	v.NumUpdates = 0
+	return v, nil
+}

@@ -51,6 +51,8 @@ func Routes() []Route {
 		{"GET", "/v1/config", ReadConfig{}, ConfigFile{}, "Get the configuration file that this node is using"},
 		{"POST", "/v1/reload", Reload{}, nil, "Distribute this node's current configuration file to all members"},
 		{"POST", "/v1/rekey", Rekey{}, nil, "Replace the authentication key on all members while the cluster is running"},
+		{"GET", "/v1/versions", ListVersions{}, []ConfigVersion{}, "The versions of the configuration that this node has stored, newest first"},
+		{"GET", "/v1/versions/{version}", ReadVersion{}, StoredVersion{}, "One stored version of the configuration"},
 		{"GET", "/v1/lost", ListLost{}, []Lost{}, "List configurations that were superseded when partitions merged"},
 		{"GET", "/v1/lost/{name}", ReadLost{}, LostCIB{}, "Get a superseded configuration and the version from which it diverged"},
 		{"DELETE", "/v1/lost/{name}", DropLost{}, nil, "Discard a superseded configuration on all members"},

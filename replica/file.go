@@ -44,3 +44,13 @@ func DecodeFile(file []byte) (*cib.Elem, error) {
 	}
 	return root, nil
 }
+
+// ConfigurationOnly returns a CIB without runtime state: its status section is empty, and it has
+// no record of quorum, DC or granted tickets. A node that starts from it has no claim to have had
+// quorum, so it adopts the CIB of any member that has one.
+func ConfigurationOnly(root *cib.Elem) *cib.Elem {
+	for _, name := range []string{lineageAttr, "have-quorum", "dc-uuid"} {
+		root = root.Without(name)
+	}
+	return root.Drop(func(e *cib.Elem) bool { return e.Name() == "status" }).Append(cib.New("status")).With("num_updates", "0")
+}

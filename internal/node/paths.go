@@ -12,3 +12,11 @@ const (
 
 // DeskDir is where a node keeps its invitations, below its state directory.
 const DeskDir = "enrol"
+
+// Entries of the state directory.
+const (
+	// VersionsDir holds the recent versions of the configuration.
+	VersionsDir = "versions"
+	// CloudFile is a copy of the OpenStack description that was last applied, kept for backups.
+	CloudFile = "openstack.conf"
+)

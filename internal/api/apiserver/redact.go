@@ -54,6 +54,9 @@ func (s *Server) redactResponse(req *http.Request, response any) any {
 			t.Graph = &g
 		}
 		return &t
+	case ops.StoredVersion:
+		v.Config = s.redactor(nil).Document(v.Config)
+		return v
 	case ops.LostCIB:
 		r := s.redactor(nil)
 		v.Config, v.Base = r.Document(v.Config), r.Document(v.Base)

@@ -27,6 +27,8 @@ func (c *secretCluster) Do(_ context.Context, _ string, r ops.Request) (any, err
 	case ops.ReadTransition:
 		actions := []*graph.Action{{Attrs: []cib.Attr{{Name: "passwd", Value: "sesame1"}}}}
 		return &ops.Transition{Input: c.CIB(), Graph: &graph.Graph{Actions: actions, Never: actions}}, nil
+	case ops.ReadVersion:
+		return ops.StoredVersion{Config: c.CIB()}, nil
 	case ops.ReadLost:
 		return ops.LostCIB{Config: c.CIB()}, nil
 	case ops.ReadLog:
@@ -55,7 +57,7 @@ func TestViewOnlySessionSeesNoSecret(t *testing.T) {
 	if w := get(ops.ModeLook, "/v1/cib?xpath=//nvpair[@value='sesame1']"); w.Code != 404 {
 		t.Errorf("an XPath confirms the password: %d", w.Code)
 	}
-	for _, path := range []string{"/v1/cib", "/v1/node", "/v1/attributes", "/v1/history/1", "/v1/lost/a"} {
+	for _, path := range []string{"/v1/cib", "/v1/node", "/v1/attributes", "/v1/history/1", "/v1/lost/a", "/v1/versions/1"} {
 		if !strings.Contains(get(ops.ModeAll, path).Body.String(), "sesame") {
 			t.Errorf("%s is redacted for a session that edits the configuration", path)
 		}

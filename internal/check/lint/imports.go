@@ -134,6 +134,7 @@ func nodeRows() map[string][]string {
 		"internal/node/history":    {"cib", "engine", "member", "ops", queue, lines},
 		"internal/node/sbdwatch":   {"cib", "engine", "fence", "sbd", "internal/adapter/sbd", "internal/compat/sbdtools"},
 		"internal/node/secrets":    {"cib", "engine", "member", "ops", "internal/adapter/secret"},
+		"internal/node/versions":   {"cib", "engine", "member", "ops", "replica"},
 		"internal/node/users":      {"engine", "ops", "internal/api/access"},
 		"internal/node/daemon": slices.Concat(hand(), []string{
 			"alert", "attr", "drbd", "engine", "fence", "insight", "intent", "quorum", "replica", "sbd", "sched",
@@ -142,7 +143,7 @@ func nodeRows() map[string][]string {
 			"internal/compat/boothtools", "internal/compat/corotools", "internal/compat/crmtools", "internal/compat/sbdtools",
 			"internal/host/linux", "internal/ra/inprocess", "internal/ra/shipped",
 			"internal/node", "internal/node/audit", "internal/node/background", "internal/node/drbdwatch", "internal/node/history",
-			"internal/node/sbdwatch", "internal/node/secrets", "internal/node/users", queue}),
+			"internal/node/sbdwatch", "internal/node/secrets", "internal/node/users", "internal/node/versions", queue}),
 	}
 }
 

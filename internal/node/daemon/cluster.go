@@ -22,6 +22,7 @@ import (
 	"mainstay/internal/node/history"
 	"mainstay/internal/node/secrets"
 	"mainstay/internal/node/users"
+	"mainstay/internal/node/versions"
 	"mainstay/internal/node/workqueue"
 	"mainstay/internal/ra/inprocess"
 	"mainstay/member"
@@ -49,6 +50,7 @@ type Cluster struct {
 	transitions *history.Store
 	audit       *audit.Log
 	users       *users.Finder
+	versions    *versions.Store
 	console     *console // nil: the configuration has none
 	lonely      []byte   // signs sessions where there is no cluster key
 
@@ -290,6 +292,10 @@ func (c *Cluster) Do(ctx context.Context, user string, asked ops.Request) (any, 
 			return nil, ops.Problemf(ops.Unavailable, "ticket support is not enabled in this daemon")
 		}
 		return c.config.Tickets(ctx, r)
+	case ops.ListVersions:
+		return c.versions.List()
+	case ops.ReadVersion:
+		return c.versions.Read(r.Version)
 	case ops.ListLost:
 		return c.lost(), nil
 	case ops.ReadLost:

@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"context"
+	"path/filepath"
 
 	"mainstay/conf"
 	"mainstay/engine"
@@ -13,6 +14,7 @@ import (
 	"mainstay/internal/node/sbdwatch"
 	"mainstay/internal/node/secrets"
 	"mainstay/internal/node/users"
+	"mainstay/internal/node/versions"
 	"mainstay/member"
 	"mainstay/ops"
 )
@@ -26,6 +28,7 @@ func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, l
 	c.secrets = secrets.New(secrets.Config{Dir: cfg.SecretDir, Self: self.ID, Log: cfg.Log, Multicast: multicast, CIB: c.CIB})
 	c.transitions = history.Open(history.Config{Dir: cfg.StateDir, Self: self.Name, Log: cfg.Log, Multicast: multicast, Queue: &c.queue})
 	c.audit = audit.New(audit.Config{Dir: cfg.StateDir, Log: cfg.Log, Multicast: multicast, Queue: &c.queue})
+	c.versions = versions.New(filepath.Join(cfg.StateDir, node.VersionsDir), cfg.Log)
 	c.users = users.NewFinder(multicast, c.state.Load, c.lookUpLocalGroups)
 	// A program of this process (Config.Program) has the members' messages for itself;
 	// then secrets and history stay on their node.
@@ -68,6 +71,7 @@ func (c *Cluster) publish(s engine.State, events []engine.Event) {
 	c.state.Store(&s)
 	c.watch.tell(c.static.self, events)
 	c.alerts.tell(s.CIB, events)
+	c.versions.Follow(s)
 	c.secrets.Follow(s)
 	c.transitions.Follow(s, c.transition, c.static.id)
 	c.audit.Follow(s, c.static.id)
@@ -93,5 +97,6 @@ func (c *Cluster) stop() {
 	c.alerts.close()
 	ctx, cancel := context.WithTimeout(context.Background(), node.DiskTimeout)
 	defer cancel()
+	c.queue.Add(c.versions.Flush)
 	c.queue.Wait(ctx)
 }

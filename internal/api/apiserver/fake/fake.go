@@ -38,6 +38,7 @@ type Cluster struct {
 	watchers []chan ops.Event
 	kept     []ops.Transition
 	lost     []ops.LostCIB
+	versions []ops.StoredVersion // newest first
 	deeds    []ops.Deed
 }
 
@@ -165,6 +166,10 @@ func (c *Cluster) Do(_ context.Context, user string, asked ops.Request) (any, er
 		return c.snap.History, nil
 	case ops.ReadTransition:
 		return c.transition(r.Key)
+	case ops.ListVersions:
+		return c.listVersions(), nil
+	case ops.ReadVersion:
+		return c.readVersion(r.Version)
 	case ops.ListLost:
 		return c.listLost(), nil
 	case ops.ReadLost:
