@@ -11,7 +11,8 @@ func commandLine() map[string][]string {
 	table := commandFamilies()
 	table["internal/cli"] = slices.AppendSeq(family("internal/adapter/remote", "internal/adapter/runner", "internal/cli/manual", "internal/compat/boothtools", "internal/compat/corotools", "internal/compat/crmsimulate", "internal/compat/crmtools", "internal/compat/sbdtools", "internal/host/linux", "internal/lab/playground", "internal/node/process", "internal/plan", "internal/ra/shipped"), maps.Keys(table))
 	maps.Copy(table, map[string][]string{
-		"internal/adapter/openstack": commandLogic("insight", "internal/adapter/secret", "internal/plan/change"),
+		"internal/adapter/backup":    commandLogic("engine", "internal/adapter/sbd", "internal/adapter/secret", "internal/adapter/tickets", "internal/node", "replica", "ticket"),
+		"internal/adapter/openstack": commandLogic("insight", "internal/adapter/secret", "internal/node", "internal/plan/change"),
 		"internal/adapter/provision": commandLogic("internal/adapter/setup", "internal/host/systemd", "internal/node", "sbd"),
 		"internal/adapter/ticketctl": commandLogic("internal/adapter/tickets", "ticket", "ticket/outlook"),
 		"internal/cli/command":       {"cib", "intent", "internal/face", "internal/face/session"},
@@ -19,7 +20,7 @@ func commandLine() map[string][]string {
 		"internal/compat/bmft":       commandLogic("internal/adapter/provision", "internal/adapter/setup", "internal/node"),
 		"internal/compat/crmshell":   commandLogic("insight", "internal/compat/crmsimulate", "internal/compat/crmtools", "internal/plan/change", "internal/ra/catalog"),
 		"internal/compat/pcsshell":   commandLogic("internal/adapter/provision", "internal/adapter/setup", "internal/compat/crmsimulate", "internal/node"),
-		"internal/face/session":      {"cib", "intent", "internal/compat/crmtools", "internal/face", "internal/plan/change", "internal/ra/catalog", "ops", "sched", "status"},
+		"internal/face/session":      {"cib", "intent", "internal/api/client", "internal/compat/crmtools", "internal/face", "internal/plan/change", "internal/ra/catalog", "ops", "sched", "status"},
 		"internal/host/hostfs":       {},
 		"internal/host/systemd":      {"internal/host/hostfs", "packaging"},
 		"internal/node/process":      {"conf", "internal/adapter/setup", "internal/api/client", "internal/face", "internal/host/logging", "internal/host/systemd", "internal/node"},
@@ -32,6 +33,7 @@ func commandLine() map[string][]string {
 
 func commandFamilies() map[string][]string {
 	return map[string][]string{
+		"internal/cli/backupcmd":    family("engine", "internal/adapter/backup", "internal/adapter/provision", "internal/adapter/secret", "internal/adapter/setup", "internal/host/linux", "internal/node", "internal/node/process", "replica"),
 		"internal/cli/clustercmd":   family("engine", "internal/adapter/provision", "internal/adapter/setup", "internal/node", "internal/node/daemon"),
 		"internal/cli/configurecmd": family("insight", "internal/plan/change"),
 		"internal/cli/consolecmd":   family("internal/api/access", "internal/console", "internal/console/dist", "internal/lab/rehearse", "internal/node/daemon", "internal/node/process", "internal/plan/change"),

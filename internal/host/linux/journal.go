@@ -215,3 +215,18 @@ func (j *journal) remove() error {
 	j.file = nil
 	return errors.Join(err, removeIfThere(path), syncDir(j.dir))
 }
+
+// ReadState returns the newest contents of a file in a state directory, which may be in the
+// journal after a crash. It changes nothing.
+func ReadState(dir, name string) ([]byte, error) {
+	text, err := os.ReadFile(filepath.Join(dir, journalFile))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	for _, r := range slices.Backward(decodeJournal(text)) {
+		if r.name == name {
+			return r.data, nil
+		}
+	}
+	return os.ReadFile(filepath.Join(dir, name))
+}
