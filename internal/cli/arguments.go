@@ -60,12 +60,23 @@ func (v *singleValue) Set(text string) error {
 type flagRule struct{ command, flag, needs, excludes string }
 
 var flagRules = []flagRule{
+	{command: "configure rollback", flag: "--dry-run", excludes: "--wait --timeout"},
 	{command: "history", flag: "--at", excludes: "TRANSITION"},
 	{command: "history", flag: "--input", needs: "TRANSITION", excludes: "--actions"},
 	{command: "history", flag: "--actions", needs: "TRANSITION"},
-	{command: "init", flag: "--no-start", excludes: "--foreground"},
-	{command: "join", flag: "--no-start", excludes: "--foreground"},
+	{command: "init", flag: "--no-start", excludes: "--foreground --wait --timeout"},
+	{command: "init", flag: "--foreground", excludes: "--wait --timeout"},
+	{command: "join", flag: "--no-start", excludes: "--foreground --wait --timeout"},
+	{command: "join", flag: "--foreground", excludes: "--wait --timeout"},
+	{command: "openstack apply", flag: "--root", excludes: "--wait --timeout"},
+	{command: "plan", flag: "--wait", needs: "--apply"},
+	{command: "plan", flag: "--timeout", needs: "--apply"},
 	{command: "playground", flag: "--full", needs: "--scenario"},
+	{command: "restore", flag: "--verify", excludes: "--force --external --start --root"},
+	{command: "restore", flag: "--start", excludes: "--root"},
+	{command: "restore", flag: "--name", needs: "--start"},
+	{command: "restore", flag: "--wait", needs: "--start"},
+	{command: "restore", flag: "--timeout", needs: "--start"},
 	{command: "simulate", flag: "--replace", needs: "--load"},
 	{command: "status", flag: "--links", excludes: "--watch --node --resource --survival"},
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mainstay/internal/cli/backupcmd"
 	"mainstay/internal/cli/clustercmd"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/cli/configurecmd"
@@ -77,6 +78,7 @@ func newRoot(s *session.Session) *cobra.Command {
 	c.AddCommand(helpTopics()...)
 	c.SetHelpCommandGroupID(command.GroupInspect)
 	c.SetCompletionCommandGroupID(command.GroupSetup)
+	addWaitFlags(s, c)
 	enforceArguments(c)
 	return c
 }
@@ -94,6 +96,7 @@ func commands(s *session.Session) []*cobra.Command {
 		configurecmd.Commands(s),
 		shellcmd.Commands(s),
 		clustercmd.Commands(s),
+		backupcmd.Commands(s),
 		heartbeatcmd.Commands(s),
 		daemoncmd.Commands(s),
 		witnesscmd.Commands(s),

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+	"os"
 )
 
 // Complete runs a command and makes sure that its output went where it was sent: a backup
@@ -42,4 +43,21 @@ func (o *output) Write(text []byte) (int, error) {
 	n, err := o.to.Write(text)
 	o.err = err
 	return n, err
+}
+
+// RestrictOutput makes standard output private to its owner, if it is a regular file.
+func (e *Env) RestrictOutput() error {
+	to := e.Stdout
+	if o, ok := to.(*output); ok {
+		to = o.to
+	}
+	f, ok := to.(*os.File)
+	if !ok {
+		return nil
+	}
+	info, err := f.Stat()
+	if err != nil || !info.Mode().IsRegular() {
+		return err
+	}
+	return f.Chmod(0o600)
 }

@@ -14,6 +14,7 @@ import (
 	"mainstay/insight"
 	"mainstay/intent"
 	"mainstay/internal/api/apiserver"
+	"mainstay/internal/api/client"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/status"
@@ -23,6 +24,7 @@ import (
 type replica struct {
 	user string
 	now  time.Time
+	real *client.Client // for what the copy does not hold; may be nil
 	// waits is called when the command begins to wait for the cluster: then it has asked
 	// for all that it will.
 	waits func()
@@ -63,7 +65,7 @@ func (c *replica) Watch(ctx context.Context, after string) (string, <-chan ops.E
 }
 
 // Do implements apiserver.Cluster.
-func (c *replica) Do(_ context.Context, _ string, asked ops.Request) (any, error) {
+func (c *replica) Do(ctx context.Context, _ string, asked ops.Request) (any, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch q := asked.(type) {
@@ -71,6 +73,11 @@ func (c *replica) Do(_ context.Context, _ string, asked ops.Request) (any, error
 		return c.root, nil
 	case ops.ReadHistory:
 		return c.state.History, nil
+	case ops.ReadVersion:
+		if c.real == nil {
+			return nil, ops.Problemf(ops.Unavailable, "earlier versions are available only in a running cluster")
+		}
+		return client.Do[ops.StoredVersion](ctx, c.real, q)
 	case ops.ListLost:
 		return []ops.Lost{}, nil
 	case ops.Edit:

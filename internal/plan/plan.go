@@ -83,7 +83,7 @@ func (m Maker) Make(ctx context.Context, now Now, q ops.MakePlan) (*Plan, error)
 			words = append(words, "--replace")
 		}
 	}
-	c := &replica{user: m.User, now: m.Now(), root: start}
+	c := &replica{user: m.User, now: m.Now(), root: start, real: now.Real}
 	if now.Node != nil {
 		c.state = *now.Node
 	}

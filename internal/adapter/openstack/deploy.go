@@ -1,13 +1,16 @@
 package openstack
 
 import (
+	"cmp"
 	"context"
+	"path/filepath"
 	"slices"
 
 	"mainstay/blueprint"
 	"mainstay/intent"
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
+	"mainstay/internal/node"
 )
 
 // printNextSteps prints what is left to do after Apply.
@@ -79,6 +82,7 @@ func (dep *Deployer) Apply(ctx context.Context, file string, o Options) error {
 	if o.Root != "" {
 		return nil
 	}
+	dep.recordDescription(s)
 	if err := dep.loadResources(ctx, s); err != nil {
 		return err
 	}
@@ -110,4 +114,12 @@ func (dep *Deployer) Setup(ctx context.Context, file string, o Options) error {
 	}
 	dep.Printf("OpenStack is available at %s; source /etc/mainstay/openrc for the credentials of its first user\n", s.cloud.PublicHost())
 	return nil
+}
+
+// recordDescription keeps a copy of the description where "mainstay backup" finds it.
+func (dep *Deployer) recordDescription(s *site) {
+	path := filepath.Join(cmp.Or(dep.Getenv("MAINSTAY_STATE"), node.DefaultStateDir), node.CloudFile)
+	if err := face.Save(path, s.text, 0o600); err != nil {
+		dep.Errorf("warning: backups of this node will not contain the cloud description: %v\n", err)
+	}
 }

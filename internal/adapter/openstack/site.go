@@ -32,6 +32,7 @@ type Options struct {
 // site is a node of a described cloud: how its files are, and how they should be.
 type site struct {
 	cloud   *blueprint.Cloud
+	text    []byte // of the description
 	node    blueprint.Node
 	secrets blueprint.Secrets
 	below   string // folder that stands for the machine
@@ -54,7 +55,7 @@ func (dep *Deployer) loadSite(ctx context.Context, file string, o Options, draw 
 	if conf.Failed(problems) {
 		return nil, face.Failf(face.BadData, "%s is not a valid cloud description; nothing was changed", file)
 	}
-	s := &site{cloud: cloud, below: o.Root}
+	s := &site{cloud: cloud, text: text, below: o.Root}
 	if o.Root == "" {
 		s.root, err = dep.CIB(ctx)
 		if errors.Is(err, client.ErrNoDaemon) && !draw {

@@ -39,12 +39,16 @@ type Options struct {
 	Foreground    bool
 	Valid         time.Duration
 	Etc, State    string
+	File          string // the configuration file, if Etc and Engine do not determine it
 	Port          int
 }
 
 // ConfigFile returns the path of the configuration file: Corosync's own if Corosync provides
 // membership.
 func (o *Options) ConfigFile() string {
+	if o.File != "" {
+		return o.File
+	}
 	usual := node.DefaultConfig
 	if o.Engine == "corosync" {
 		usual = node.CorosyncConfig

@@ -21,8 +21,9 @@ import (
 
 // configureCommand is "mainstay configure …".
 func (a *app) configureCommand() *cobra.Command {
-	return command.Family(command.GroupManage, "configure", "Show, load, edit, compare and validate the cluster configuration (CIB)",
-		a.configureShow(), a.configureLoad(), a.configureEdit(), a.configureDiff(), a.configureValidate(), a.configureLost())
+	return command.Family(command.GroupManage, "configure", "Show, load, edit, validate and roll back the cluster configuration (CIB)",
+		a.configureShow(), a.configureLoad(), a.configureEdit(), a.configureDiff(), a.configureValidate(), a.configureLost(),
+		a.configureVersions(), a.configureRollback())
 }
 
 func (a *app) configureShow() *cobra.Command {

@@ -1,0 +1,251 @@
+package configurecmd
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"mainstay/cib"
+	"mainstay/insight"
+	"mainstay/intent"
+	"mainstay/internal/api/client"
+	"mainstay/internal/face"
+	"mainstay/internal/face/session"
+	"mainstay/internal/plan/change"
+	"mainstay/ops"
+	"mainstay/shell/crm"
+)
+
+type versionsOptions struct {
+	limit  int
+	diff   bool
+	format string
+}
+
+// configureVersions is "mainstay configure versions".
+func (a *app) configureVersions() *cobra.Command {
+	var o versionsOptions
+	c := &cobra.Command{
+		Use: "versions", Short: "List earlier versions of the configuration, with author and changes", Args: cobra.NoArgs,
+		Long: "List the versions that this node has stored, oldest first. A node stores up to\n" +
+			"200 versions, but not those that were replaced while it was offline.",
+		Example: "  mainstay configure versions --diff --limit 5\n  mainstay configure versions diff 41\n  mainstay configure rollback 41",
+		RunE:    func(c *cobra.Command, _ []string) error { return a.listVersions(c.Context(), o) },
+	}
+	c.Flags().IntVar(&o.limit, "limit", 20, "maximum number of versions; 0 lists all")
+	c.Flags().BoolVar(&o.diff, "diff", false, "show the changes of each version")
+	c.Flags().StringVarP(&o.format, "output", "o", "text", "output format: text or json")
+	c.AddCommand(a.versionsShow(), &cobra.Command{
+		Use: "diff FROM [TO]", Short: "Show the changes between two versions (default TO: the live configuration)", Args: cobra.RangeArgs(1, 2),
+		RunE: func(c *cobra.Command, args []string) error {
+			return a.diffVersions(c.Context(), args[0], append(args, liveVersion)[1], "")
+		},
+	})
+	return c
+}
+
+func (a *app) versionsShow() *cobra.Command {
+	var format string
+	c := &cobra.Command{
+		Use: "show VERSION [ID...]", Short: "Print a version of the configuration, or selected objects", Args: cobra.MinimumNArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			root, err := a.readVersion(c.Context(), args[0])
+			if err != nil {
+				return err
+			}
+			text, err := showConfig(root, format, args[1:])
+			a.Printf("%s", text)
+			return err
+		},
+	}
+	c.Flags().StringVarP(&format, "output", "o", "crm", "output format: crm or xml")
+	return c
+}
+
+const liveVersion = "live"
+
+func (a *app) readVersion(ctx context.Context, number string) (*cib.Elem, error) {
+	if number == liveVersion {
+		return a.CIB(ctx)
+	}
+	v, err := a.ReadVersion(ctx, number)
+	return v.Config, err
+}
+
+func (a *app) diffVersions(ctx context.Context, from, to, indent string) error {
+	var texts [2]string
+	for i, number := range []string{from, to} {
+		root, err := a.readVersion(ctx, number)
+		if err != nil {
+			return err
+		}
+		texts[i] = crm.Format(root)
+	}
+	for _, line := range insight.Diff(texts[0], texts[1]) {
+		a.Printf("%s%s\n", indent, line)
+	}
+	return nil
+}
+
+func (a *app) listVersions(ctx context.Context, o versionsOptions) error {
+	switch {
+	case o.format != "text" && o.format != "json":
+		return face.Failf(face.Usage, "invalid output format %q: expected text or json", o.format)
+	case o.format == "json" && o.diff:
+		return face.Failf(face.Usage, "--diff cannot be combined with --output json")
+	case o.limit < 0:
+		return face.Failf(face.Usage, "--limit must not be negative")
+	}
+	all, err := a.ListVersions(ctx)
+	if err != nil {
+		return err
+	}
+	shown := all[:min(len(all), cmp.Or(o.limit, len(all)))]
+	if o.format == "json" {
+		return json.NewEncoder(a.Stdout).Encode(shown)
+	}
+	if len(all) == 0 {
+		a.Printf("no versions are stored on this node\n")
+	}
+	log, err := client.Do[[]ops.Deed](ctx, a.Client(), ops.ReadLog{Limit: 1000})
+	if err != nil {
+		return err
+	}
+	for i, v := range slices.Backward(shown) {
+		a.Printf("%5s  %s  %s\n", v.Version, v.Time.Local().Format(time.DateTime), describeVersion(v, log))
+		if i+1 == len(all) {
+			continue
+		}
+		if !follows(v.Version, all[i+1].Version) {
+			a.Printf("       (this node did not record the versions between %s and %s)\n", all[i+1].Version, v.Version)
+		}
+		if o.diff {
+			if err := a.diffVersions(ctx, all[i+1].Version, v.Version, "       "); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// follows reports whether no version can be missing between two numbers.
+func follows(later, earlier string) bool {
+	x, errX := cib.ParseVersionNumber(later)
+	y, errY := cib.ParseVersionNumber(earlier)
+	return errX != nil || errY != nil || x.AdminEpoch != y.AdminEpoch || x.Epoch == y.Epoch+1
+}
+
+// describeVersion names the author and, if the audit log still has it, the command.
+func describeVersion(v ops.ConfigVersion, log []ops.Deed) string {
+	text := "the cluster"
+	if v.User+v.Client != "" {
+		what := v.Client
+		// The log is newest first, and a later request that changed nothing has the same version.
+		for _, d := range log {
+			at, err := cib.ParseVersion(d.Version)
+			if err == nil && at.NumUpdates == 0 && at.Number() == v.Version && d.User == v.User && d.At.Sub(v.Time).Abs() < 2*time.Minute {
+				what = cmp.Or(d.Did, d.Client+": "+d.Changed)
+			}
+		}
+		text = cmp.Or(v.User, "an unknown user") + " on " + v.Node + ": " + what
+	}
+	if !v.Quorate {
+		text += " (without quorum)"
+	}
+	return text
+}
+
+type rollbackOptions struct {
+	session.LoadOptions
+	exact, yes, dryRun bool
+}
+
+// configureRollback is "mainstay configure rollback".
+func (a *app) configureRollback() *cobra.Command {
+	var o rollbackOptions
+	c := &cobra.Command{
+		Use: "rollback VERSION", Short: "Return to an earlier version of the configuration, after a preview", Args: cobra.ExactArgs(1),
+		Long: "Show the changes, and the actions that they would cause, and ask for\n" +
+			"confirmation. The rollback is an ordinary change: it creates a new version and\n" +
+			"can itself be undone.\n\n" +
+			"The node list is not rolled back. Neither are the records in which agents track\n" +
+			"the newest copy of their data, such as DRBD's fencing constraints, unless you\n" +
+			"specify --exact.",
+		Example: "  mainstay configure rollback 41 --dry-run\n  mainstay configure rollback 41 --yes --wait",
+		RunE:    func(c *cobra.Command, args []string) error { return a.rollBack(c.Context(), args[0], o) },
+	}
+	f := c.Flags()
+	f.BoolVar(&o.dryRun, "dry-run", false, "only show the preview")
+	f.BoolVarP(&o.yes, "yes", "y", false, "do not ask for confirmation")
+	f.BoolVar(&o.exact, "exact", false, "also roll back the records of agents; this can promote a stale replica")
+	f.BoolVar(&o.Force, "force", false, "roll back despite errors")
+	f.BoolVar(&o.MissingAgents, "missing-agents", false, "treat agents that are not installed on this node as warnings")
+	f.BoolVarP(&o.Quiet, "quiet", "q", false, "suppress warnings")
+	return a.WaitFlags(c)
+}
+
+func (a *app) rollBack(ctx context.Context, number string, o rollbackOptions) error {
+	if a.CIBFile() != "" {
+		return face.Failf(face.Usage, "cannot roll back a CIB file\n  remedy: unset CIB_file and CIB_shadow")
+	}
+	old, err := a.ReadVersion(ctx, number)
+	if err != nil {
+		return err
+	}
+	root, err := a.CIB(ctx)
+	if err != nil {
+		return err
+	}
+	after, kept, err := intent.Rollback(root, old.Config, o.exact)
+	if err != nil {
+		return &face.Failure{Code: face.BadData, Err: err}
+	}
+	ch := &change.Change{After: after}
+	ch.Validate(root, a.Catalog().AllowMissing(o.MissingAgents))
+	if err := a.ReportProblems("version "+old.Version, ch, o.LoadOptions); err != nil {
+		return err
+	}
+	if len(kept) > 0 && !o.Quiet {
+		a.Errorf("note: these records of resource agents keep their current state (see --exact): %s\n", strings.Join(kept, ", "))
+	}
+	patch := cib.DiffUnversioned(root, after)
+	if patch == nil {
+		a.Printf("nothing to roll back: the configuration already matches version %s\n", old.Version)
+		return a.Settle(ctx)
+	}
+	if a.Node == nil { // otherwise this is the preview
+		if err := a.previewRollback(ctx, old.Version, o); err != nil {
+			return err
+		}
+	}
+	if o.dryRun {
+		return nil
+	}
+	if !o.yes {
+		if err := a.Confirm("Roll back to version " + old.Version + "?"); err != nil {
+			return err
+		}
+	}
+	return a.Submit(ctx, []cib.Edit{{Op: cib.OpPatch, Elem: patch}})
+}
+
+// previewRollback runs the rollback on a copy of the cluster. Problems are already reported.
+func (a *app) previewRollback(ctx context.Context, number string, o rollbackOptions) error {
+	line := []string{face.Program, "plan", "--", "configure", "rollback", number, "--yes", "--quiet", "--missing-agents"}
+	if o.exact {
+		line = append(line, "--exact")
+	}
+	if o.Force {
+		line = append(line, "--force")
+	}
+	env := *a.Env
+	if code := a.Program.Run(ctx, &env, line); code != face.OK {
+		return face.Failf(code, "the preview failed; nothing was changed")
+	}
+	return nil
+}
