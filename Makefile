@@ -232,7 +232,7 @@ record-shells: build ## Record what Pacemaker answers in the sessions of make sh
 
 browser: build ## Test the web console in Chromium; PICTURES=dir saves screenshots
 	@.ci/deps @browser
-	@$(call as_root,browser figures,30m) -run $(call select,browser) \
+	@$(call as_root,browser figures,30m) -parallel 3 -run $(call select,browser) \
 	  ./test/browser -program $(PROGRAM) $(if $(PICTURES),-pictures $(abspath $(PICTURES)))
 
 machines: build ## Test DRBD, watchdogs and SBD in QEMU, then run make colo: CUTS=n (an hour without KVM)

@@ -33,8 +33,9 @@ func testNodeAttributes(t *testing.T, browser *chromium) {
 	b.fill("Value", "9")
 	b.carry("Set attribute", "mainstay node attribute node2 rack=9")
 	b.see("rack 9 permanent")
-	for _, name := range []string{"rack", "cpu", "warm"} {
-		b.carry("Delete "+name, name)
+	for _, x := range [][2]string{{"rack", "node2 rack --delete"}, {"cpu", "utilization node2 cpu="}, {"warm", "node2 warm --delete --transient"}} {
+		b.carry("Delete "+x[0], x[1])
+		b.until(`!document.querySelector('[aria-label="Delete ` + x[0] + `"]')`) // the rows below move up
 	}
 	b.see("No attributes are set")
 }

@@ -59,11 +59,11 @@ func testFacts(t *testing.T, browser *chromium) {
 func testMove(t *testing.T, browser *chromium) {
 	s, b := visit(t, browser, scene{config: shop, nodes: 3}, "")
 	costs := func(node int) string {
-		return fmt.Sprintf(`/web [\d.]+ s/.test(document.querySelectorAll(".matrix .loss")[%d]?.title)`, node-1)
+		return fmt.Sprintf(`/web \(about [\d.]+ s/.test(document.querySelectorAll(".matrix .loss")[%d]?.title)`, node-1)
 	}
 	b.until(costs(1) + " && !" + costs(3))
 	b.click("front on node3: not running")
-	b.see("Why it is not running on node3", "front-left 50", "Then vip and web move from node1 to node3")
+	b.see("Why it is not running on node3", "score 50 [front-left]", "Result: vip and web move from node1 to node3")
 	b.reach("Move to node3")
 	b.see("Estimated downtime")
 	b.reach("Apply")

@@ -80,8 +80,8 @@ function Row({ x }: { x: RehearsedRow }) {
   return (
     <li class={x.level === "red" ? "down" : ""}>
       <b><Glyph of={x.level === "red" ? "failed" : x.level === "yellow" ? "busy" : "started"} />{x.fault}</b>{" "}
-      {outages.length > 0 && <span>{w.away}: {outages.map((o) => `${o.service} ${away(o.seconds)}`).join(", ")}</span>}
-      {!outages.length && !x.down && !x.findings && <span class="faint">{x.stopped ? w.onlyCopies : w.nobodyNotices}</span>}
+      {outages.length > 0 && <span>– {w.away}: {outages.map((o) => `${o.service} ${away(o.seconds)}`).join(", ")}</span>}
+      {!outages.length && !x.down && !x.findings && <span class="faint">– {x.stopped ? w.onlyCopies : w.nobodyNotices}</span>}
       {!x.findings && (x.down ?? []).map((d) => <p key={d.service}>{w.staysAway(d.service, d.why)}</p>)}
       {x.findings && <Findings list={x.findings} />}
       <Story id={x.id} />
@@ -106,5 +106,5 @@ function Story({ id }: { id: string }) {
 }
 
 const Findings = ({ list }: { list: NonNullable<RehearsedRow["findings"]> }) => (
-  <ul class="findings">{list.map((f, i) => <li key={i}><b>{[...(f.services ?? []), ...(f.nodes ?? [])].join(", ")}</b> {f.why}<small>{w.cure}: {f.do}</small></li>)}</ul>
+  <ul class="findings">{list.map((f, i) => <li key={i}>{(f.services || f.nodes) && <b>{[...(f.services ?? []), ...(f.nodes ?? [])].join(", ")}: </b>}{f.why}<small>{w.cure}: {f.do}</small></li>)}</ul>
 )
