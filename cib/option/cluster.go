@@ -49,6 +49,7 @@ const (
 	FencingAction            Choice   = "fencing-action"
 	FencingTimeout           Duration = "fencing-timeout"
 	FencingWatchdogTimeout   Duration = "fencing-watchdog-timeout"
+	FencingCheckInterval     Duration = "fencing-check-interval"
 	HaveWatchdog             Bool     = "have-watchdog"
 	ConcurrentFencing        Bool     = "concurrent-fencing"
 	StartupFencing           Bool     = "startup-fencing"
@@ -73,6 +74,8 @@ func fencingOptions() []Spec {
 			Help: "timeout for a fencing action"},
 		{Name: string(FencingWatchdogTimeout), Alias: "stonith-watchdog-timeout", Type: TypeDuration, Default: "0", Daemons: Controld,
 			Help: "time after which a lost node is assumed to have been reset by its watchdog; 0: disable watchdog fencing"},
+		{Name: string(FencingCheckInterval), Type: TypeDuration, Default: "1h",
+			Help: "how often the nodes query each fence device for mainstay doctor; 0: never"},
 		{Name: string(HaveWatchdog), Type: TypeBool, Default: "false", Daemons: Schedulerd,
 			Help: "set by the cluster when every node has a watchdog"},
 		{Name: string(ConcurrentFencing), Type: TypeBool, Default: "true", Daemons: Schedulerd,
