@@ -71,9 +71,10 @@ type armingReport struct {
 type arming struct {
 	own         fence.Arming
 	last, saved map[string]ArmingRecord
-	joined      bool        // the membership has members that may lack reports
-	alarms      []ops.Alarm // as of the last review
-	stale       bool        // a review is due
+	published   map[string]ArmingRecord // a copy of last as of the last review; never changed
+	joined      bool                    // the membership has members that may lack reports
+	alarms      []ops.Alarm             // as of the last review
+	stale       bool                    // a review is due
 }
 
 // newArming relies on the daemon not starting unless it can arm the watchdog that the saved CIB asks for.
@@ -162,7 +163,7 @@ func (e *Engine) reviewArming() {
 	if !a.stale || !e.replica.Synced() {
 		return
 	}
-	a.stale, e.dirty = false, true
+	a.stale, e.dirty, a.published = false, true, maps.Clone(a.last)
 	nodes := map[string]bool{}
 	for n := range e.replica.Root().Path("configuration", "nodes").Named("node") {
 		nodes[n.Get("uname")] = true

@@ -53,6 +53,7 @@ func (e *Engine) paused(in Paused) {
 	e.note(Warning, "the daemon stalled", "paused_ms", in.For.Milliseconds())
 	e.lease.resumed = e.now.Mono
 	e.measures.Pauses.Add(in.For)
+	e.dirty = true
 	e.ringIn(ring.Paused(in))
 }
 

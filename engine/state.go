@@ -209,6 +209,7 @@ type State struct {
 	Activity    []lrm.Activity  // nil in a Snapshot
 	Suspects    []member.NodeID // members that do not respond
 	Leaving     bool
+	Arming      map[string]ArmingRecord // the last report of each node
 	Lost        []ops.Lost
 	Measured    ops.Measured
 	Features    int              // message version that the membership speaks
@@ -231,6 +232,7 @@ func (e *Engine) Snapshot() State {
 		Suspects: e.suspectMembers(), Links: e.links.list, Alarms: slices.Concat(e.alarms.standing(), e.doubts(), e.heldAlarms(), e.arming.alarms, e.unlike()),
 		Fencing: e.fence.History(), Transitions: e.history.kept, Leaving: e.leaving.asked, Lost: e.gaveWay, Measured: e.measured(),
 		Features:   e.replica.Features(),
+		Arming:     e.arming.published,
 		Attributes: e.attr.Attributes(),
 	}
 	return s

@@ -163,6 +163,11 @@ func (e *Engine) suspectMembers() []member.NodeID {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(e.suspicion.suspects)), func(id member.NodeID) bool { return !e.view.Has(id) })
 }
 
+// FencingLikely reports whether fence devices are in use or may be needed at any moment.
+func (e *Engine) FencingLikely() bool {
+	return !e.replica.Synced() || len(e.suspectMembers()) > 0 || e.fence.Busy()
+}
+
 // endSuspicion notes that a suspect is back, or lost.
 func (e *Engine) endSuspicion(id member.NodeID, lost bool) {
 	if e.isSuspect(id) {

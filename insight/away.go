@@ -276,6 +276,9 @@ func (s *service) begins(l sched.SummaryLine, course map[deed]span, late time.Du
 		task = "promote"
 	}
 	x, starts := course[deed{plainID(l.Resource), a.To, task}]
+	if !starts && l.FromRole == status.Promoted && l.From == l.To { // a restarted instance is promoted by the next transition
+		x, starts = course[deed{plainID(l.Resource), a.To, "start"}]
+	}
 	if !s.counts(l.ToRole) || l.Blocked || !starts {
 		return
 	}

@@ -7,41 +7,25 @@ import (
 	"strings"
 
 	"mainstay/cib"
-	"mainstay/fence"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/status"
 )
 
-// Survival works out what each member's death would cost now. The node's state tells the
-// votes; without it the death costs no quorum. Names in only leave the other members out.
+// Survival predicts the outages that each member's failure would cause now. The node's state
+// supplies the votes and, in Facts, the results of the readiness checks; without them quorum,
+// fence devices and agents are assumed to hold. Names in only leave the other members out.
 func Survival(in sched.Input, node *ops.State, pace *Pace, only ...string) ops.Survival {
 	out := ops.Survival{Version: cib.VersionOf(in.CIB).String(), At: in.Now, Nodes: []ops.NodeLoss{}}
-	devices := fence.FromCIB(in.CIB).At(in.Now.Unix(), nil)
-	planner := new(sched.Planner) // most is the same for each node
-	before := planner.Unpack(in)
-	for _, n := range before.Nodes {
+	p := newPredictor(in, node, pace)
+	for _, n := range p.before.Nodes {
 		if !n.Online || n.Kind != status.Member || n.Unclean || len(only) > 0 && !slices.Contains(only, n.Name) {
 			continue
 		}
-		loss := ops.NodeLoss{Node: n.Name, Level: LevelOf(nil)}
-		for _, d := range devices.UsableFor(n.Name) {
-			if loss.Fence == "" && devices.Enabled {
-				loss.Fence = d.ID
-			}
+		loss := p.predict(n.Name)
+		if loss.Sentence = lossSentence(loss.Outages); loss.Level == ops.LevelUnknown {
+			loss.Sentence = uncertainSentence(loss)
 		}
-		after := in
-		after.CIB = Lose(in.CIB, n.Name)
-		quorate := staysQuorate(node, n.Name)
-		if !quorate {
-			after.CIB = after.CIB.With("have-quorum", "0")
-		}
-		loss.Outages = pace.Outages(before, n.Name, planner.Schedule(after))
-		loss.Level = LevelOf(loss.Outages)
-		for i := range loss.Outages {
-			loss.Outages[i].Why = whyAway(loss.Outages[i], quorate, devices.Enabled && loss.Fence == "")
-		}
-		loss.Sentence = lossSentence(loss.Outages)
 		out.Nodes = append(out.Nodes, loss)
 	}
 	slices.SortFunc(out.Nodes, func(a, b ops.NodeLoss) int { return strings.Compare(a.Node, b.Node) })
@@ -54,21 +38,6 @@ func LevelOf(list []ops.Outage) ops.Level {
 		return ops.LevelDown
 	}
 	return ops.LevelOK
-}
-
-// whyAway says why a service does not come back after a node's death.
-func whyAway(o ops.Outage, quorate, unfenced bool) string {
-	switch {
-	case !o.ForGood:
-		return ""
-	case !quorate:
-		return "the remaining nodes have no quorum"
-	case unfenced:
-		return "no fence device can fence the node, and resources cannot be recovered until it is fenced"
-	case o.Why != "":
-		return o.Why
-	}
-	return "no other node is eligible to run it"
 }
 
 // Lose is the document when a node has just vanished.
@@ -112,22 +81,6 @@ func withState(root *cib.Elem, node string, change func(*cib.Elem) *cib.Elem) *c
 		}
 	}
 	return root.Put(section.WithKids(kids))
-}
-
-// staysQuorate tells whether the others have quorum when a node dies.
-func staysQuorate(s *ops.State, name string) bool {
-	if s == nil || s.Quorum.Needed == 0 {
-		return true
-	}
-	left := s.Quorum.Votes
-	for _, p := range s.Peers {
-		for _, v := range s.Quorum.Voters {
-			if p.Name == name && v.Node == p.ID {
-				left -= v.Votes
-			}
-		}
-	}
-	return left >= s.Quorum.Needed
 }
 
 // lossSentence sums outages up: "db stays down; vip is down for about 1.1 s, then recovers".

@@ -227,6 +227,7 @@ type NodeLoss struct {
 	Outages  []Outage `json:"outages" doc:"longest first"`
 	Fence    string   `json:"fence" doc:"device that would cut it off; empty: none"`
 	Sentence string   `json:"sentence" doc:"db away 1.4 s, all comes back"`
+	Doubts   []string `json:"doubts,omitempty" doc:"why the outcome may be worse than predicted"`
 }
 
 // Timing is how one operation went.

@@ -35,6 +35,7 @@ type State struct {
 	Attributes  []Attribute   `json:"attributes" doc:"transient ones, by node and name"`
 	Current     []Attribute   `json:"-"` // Attributes overlaid with private, dampened and deleted values; nil: the same
 	Measured    Measured      `json:"-"`
+	Facts       *Facts        `json:"-"` // for predictions, from ReadFacts; nil: they rest on the configuration alone
 
 	StallTolerance   time.Duration `json:"stall_tolerance_ns,omitempty" doc:"the longest node or network stall that causes no fencing, stop or demotion"`
 	StallWarning     string        `json:"stall_warning,omitempty" doc:"consequence and fix, if that tolerance is short"`

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"time"
 
+	"mainstay/ops"
 	"mainstay/status"
 )
 
@@ -27,6 +28,7 @@ type jsonDoc struct {
 	Links      []jsonLink      `json:"links"`
 	Notes      []jsonNote      `json:"notes"`
 	Alarms     []string        `json:"alarms"`
+	Findings   []ops.Finding   `json:"findings,omitempty"`
 }
 
 type jsonCluster struct {
@@ -195,6 +197,7 @@ func JSON(f *Frame) string {
 	})
 	doc.Notes = each(c.Notes, func(n status.Note) jsonNote { return jsonNote(n) })
 	doc.Alarms = each(f.Alarms, func(a string) string { return a })
+	doc.Findings = f.Findings
 	text, err := json.MarshalIndent(doc, "", "  ")
 	if err != nil { // only NaN and infinite numbers cannot be written
 		return `{"version": 1, "error": "` + err.Error() + `"}` + "\n"

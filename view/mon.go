@@ -45,6 +45,7 @@ func (s *screen) show() {
 	s.fencingRest()
 	s.notes()
 	s.connections()
+	s.findings()
 }
 
 // clusterSummary is the block on the cluster as a whole.

@@ -8,21 +8,23 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/ops"
 	"mainstay/status"
 )
 
 // Frame is everything that a display may show at one instant.
 type Frame struct {
-	Cluster *status.Cluster
-	Now     time.Time     // "Last updated"; its location is used for all times
-	CIB     *cib.Elem     // for the operation history; may be nil
-	Daemon  string        // state of the cluster manager, "running"; "" if unknown
-	Fencing []Fencing     // newest first
-	Links   []Link        // of this node to its peers
-	Silence time.Duration // after which a node is lost; 0 if not known
-	Quorum  *Quorum       // nil if unknown
-	Alarms  []string      // what the node wants its operator to know
-	Notes   []status.Note // about the membership; Pacemaker's tools leave them out
+	Cluster  *status.Cluster
+	Now      time.Time     // "Last updated"; its location is used for all times
+	CIB      *cib.Elem     // for the operation history; may be nil
+	Daemon   string        // state of the cluster manager, "running"; "" if unknown
+	Fencing  []Fencing     // newest first
+	Links    []Link        // of this node to its peers
+	Silence  time.Duration // after which a node is lost; 0 if not known
+	Quorum   *Quorum       // nil if unknown
+	Alarms   []string      // what the node wants its operator to know
+	Notes    []status.Note // about the membership; Pacemaker's tools leave them out
+	Findings []ops.Finding // of mainstay doctor, most urgent first
 }
 
 // DropPending removes the operations that are under way from the frame's resources.

@@ -87,7 +87,7 @@ func (s *server) survival(r *http.Request, u *user) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return u.view.survival(at), nil
+	return u.view.survival(r.Context(), u.caller, at), nil
 }
 
 // doubtful is the kind of the alarms about nodes that cannot be confirmed off.

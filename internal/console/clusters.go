@@ -31,7 +31,7 @@ func (s *server) summary(r *http.Request, u *user) (any, error) {
 	}
 	losses := map[string]string{}
 	if insight.QuickSurvival(at.Cluster) { // the asker takes a slow node for a silent one
-		for _, n := range u.view.survival(at).Nodes {
+		for _, n := range u.view.survival(r.Context(), u.caller, at).Nodes {
 			losses[n.Node] = n.Sentence
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"reflect"
 	"sync"
 	"time"
 
@@ -36,8 +37,9 @@ type view struct {
 
 // costKey is what the cost of a loss depends on.
 type costKey struct {
-	root          [16]byte
-	votes, needed int
+	root   [16]byte
+	quorum ops.Quorum
+	facts  *ops.Facts
 }
 
 // How often the daemon is asked: after something happened, and otherwise for what is measured.
@@ -120,13 +122,14 @@ func (v *view) pace(s insight.Sight) *insight.Pace {
 }
 
 // survival works out what each node's death would cost, unless nothing has changed.
-func (v *view) survival(s insight.Sight) ops.Survival {
+func (v *view) survival(ctx context.Context, c caller, s insight.Sight) ops.Survival {
+	state := c.client().WithFacts(ctx, s.Node)
 	v.losses.Lock()
 	defer v.losses.Unlock()
-	key := costKey{cib.Hash(s.CIB), s.Node.Quorum.Votes, s.Node.Quorum.Needed}
-	if v.cost.Nodes == nil || key != v.costOf {
+	key := costKey{cib.Hash(s.CIB), state.Quorum, state.Facts}
+	if v.cost.Nodes == nil || !reflect.DeepEqual(key, v.costOf) {
 		in := sched.Input{CIB: sched.Unreached(s.CIB), Now: s.Now}
-		v.cost, v.costOf = insight.Survival(in, s.Node, v.pace(s)), key
+		v.cost, v.costOf = insight.Survival(in, state, v.pace(s)), key
 	}
 	return v.cost
 }

@@ -6,7 +6,8 @@
 //
 //   - [Setup] supplies the machine and the adapters: [Notes], [Planner], [Remotes] and [Group].
 //   - Any goroutine may pass a message to Inject of the host: [Call], [Multicast], [Look], [Stop],
-//     [DeviceVote], [CorosyncSettings], [Result], or an engine input that [Loop.Feed] lists.
+//     [DeviceVote], [DeviceCheck], [CorosyncSettings], [Result], or an engine input that
+//     [Loop.Feed] lists.
 //   - The loop calls the hooks, which are the exported fields of [Loop]. Set them before it runs.
 //   - The methods of [Loop] may be called from a hook, and before or after [Loop.Run].
 //

@@ -37,6 +37,7 @@ type Loop struct {
 	nextTag  host.Tag
 	runs     map[host.Tag]run // agents under way
 	tags     map[uint64]host.Tag
+	checks   []runningCheck
 	writes   diskWrites
 	calls    map[uint64]func(engine.Reply)
 	nextCall uint64
@@ -176,6 +177,8 @@ func (l *Loop) Feed(c host.Completion) {
 		l.engineIn(engine.Request{ID: l.nextCall, User: c.User, Body: c.Body, Tried: c.Tried})
 	case Multicast:
 		l.engineIn(engine.Multicast{Payload: c.Payload})
+	case DeviceCheck:
+		l.startCheck(c)
 	case Look:
 		c.Answer(l.links())
 	case engine.Group, engine.Votes, engine.Calm, engine.Trouble, engine.SBDState, engine.SBDDisks, engine.LinkState, engine.Forecast, engine.Computed:
@@ -195,6 +198,7 @@ func (l *Loop) Feed(c host.Completion) {
 		panic(fmt.Sprintf("node: unknown completion %T", c))
 	}
 	l.tick()
+	l.yieldChecks()
 	l.failHungWrites()
 	l.watchdog()
 	l.shareTolerance()
@@ -406,6 +410,9 @@ func (l *Loop) preload(x engine.Preload) {
 }
 
 func (l *Loop) exited(c host.Exited) {
+	if l.checkExited(c) {
+		return
+	}
 	r, ok := l.runs[c.Tag]
 	if !ok {
 		panic(fmt.Sprintf("node: a command ended that was not started: tag %d", c.Tag))

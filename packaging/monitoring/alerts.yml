@@ -121,6 +121,36 @@ groups:
           description: 'Run "mainstay status" to see the details and the fix.'
           runbook: 'docs/operations.md#{{ reReplaceAll " " "-" $labels.kind }}'
 
+      - alert: MainstayFailoverAtRisk
+        expr: max by (cluster, id) (mainstay_finding{level="critical",acknowledged="false"} and on (job, instance) mainstay_quorate == 1)
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'A node failure may leave resources down: {{ $labels.id }}'
+          description: 'Run "mainstay doctor" on a node to see the consequence and the fix.'
+          runbook: docs/doctor.md#critical
+
+      - alert: MainstayReadinessUnknown
+        expr: max by (cluster, id) (mainstay_finding{level="unknown",acknowledged="false"} and on (job, instance) mainstay_quorate == 1)
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A readiness check has no result: {{ $labels.id }}'
+          description: 'Run "mainstay doctor" on a node to see the consequence and the fix.'
+          runbook: docs/doctor.md#unknown
+
+      - alert: MainstayReadinessWarning
+        expr: max by (cluster, id) (mainstay_finding{level="warning",acknowledged="false"} and on (job, instance) mainstay_quorate == 1)
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A readiness check found a problem: {{ $labels.id }}'
+          description: 'Run "mainstay doctor" on a node to see the consequence and the fix.'
+          runbook: docs/doctor.md#warning
+
       - alert: MainstayForgottenNode
         expr: max by (cluster, node, status) (ha_cluster_pacemaker_nodes{status=~"standby|maintenance"}) == 1
         for: 1d

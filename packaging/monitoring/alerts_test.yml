@@ -2,6 +2,43 @@
 rule_files: [alerts.yml]
 evaluation_interval: 1m
 tests:
+  - name: findings raise alerts, unless they are acknowledged or from a node without quorum
+    interval: 1m
+    input_series:
+      - {series: 'mainstay_quorate{cluster="a",instance="n1"}', values: '1x40'}
+      - {series: 'mainstay_quorate{cluster="a",instance="n2"}', values: '0x40'}
+      - {series: 'mainstay_finding{cluster="a",instance="n1",id="quorum-device-unreachable",level="critical",acknowledged="false"}', values: '1x40'}
+      - {series: 'mainstay_finding{cluster="a",instance="n1",id="no-failover:backup",level="critical",acknowledged="true"}', values: '1x40'}
+      - {series: 'mainstay_finding{cluster="a",instance="n2",id="no-quorum",level="critical",acknowledged="false"}', values: '1x40'}
+      - {series: 'mainstay_finding{cluster="a",instance="n1",id="not-checked:n3",level="unknown",acknowledged="false"}', values: '1x40'}
+      - {series: 'mainstay_finding{cluster="a",instance="n1",id="config-differs",level="warning",acknowledged="false"}', values: '1x40'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: MainstayFailoverAtRisk}
+      - eval_time: 6m
+        alertname: MainstayFailoverAtRisk
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: a, id: 'quorum-device-unreachable'}
+            exp_annotations:
+              summary: 'A node failure may leave resources down: quorum-device-unreachable'
+              description: 'Run "mainstay doctor" on a node to see the consequence and the fix.'
+              runbook: docs/doctor.md#critical
+      - eval_time: 31m
+        alertname: MainstayReadinessUnknown
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: a, id: 'not-checked:n3'}
+            exp_annotations:
+              summary: 'A readiness check has no result: not-checked:n3'
+              description: 'Run "mainstay doctor" on a node to see the consequence and the fix.'
+              runbook: docs/doctor.md#unknown
+      - eval_time: 31m
+        alertname: MainstayReadinessWarning
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: a, id: 'config-differs'}
+            exp_annotations:
+              summary: 'A readiness check found a problem: config-differs'
+              description: 'Run "mainstay doctor" on a node to see the consequence and the fix.'
+              runbook: docs/doctor.md#warning
+
   - name: a service is away; the node that is cut off thinks so of all of them
     interval: 30s
     input_series:

@@ -64,6 +64,7 @@ func TestConsole(t *testing.T) {
 		{"clusters", testClusters},
 		{"tickets", testTickets},
 		{"mirrors", testMirrors},
+		{"readiness", testReadiness},
 		{"slow replies", testSlowReplies},
 		{"failed action", testFailedAction},
 		{"broken panel", testBrokenPanel},

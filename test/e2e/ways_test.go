@@ -92,6 +92,7 @@ func (w way) configuration() string {
 	b.WriteString(`<configuration><crm_config><cluster_property_set id="o">`)
 	pair("o-1", "stonith-enabled", "true")
 	pair("o-2", "stonith-timeout", "20s")
+	pair("o-3", "fencing-check-interval", "0") // the minutes are to have the fencer's calls only
 	b.WriteString(`</cluster_property_set></crm_config><nodes><node id="1" uname="node1"/><node id="2" uname="node2"/><node id="3" uname="node3"><instance_attributes id="n">`)
 	pair("n-1", "rack", "seven")
 	b.WriteString(`</instance_attributes></node></nodes><resources>`)

@@ -45,10 +45,11 @@ type Device struct {
 	end    context.CancelFunc
 	done   chan struct{}
 
-	mu     sync.Mutex
-	waits  []input // not handled yet
-	bell   chan struct{}
-	status Status
+	mu           sync.Mutex
+	waits        []input // not handled yet
+	bell         chan struct{}
+	status       Status
+	serverExpiry time.Time // as of the last handshake
 
 	conn net.Conn // of the loop's goroutine, as is the rest
 	gen  int      // of the connection; what comes from an older one is void
@@ -285,6 +286,21 @@ func (d *Device) listen(gen int, conn net.Conn, began qdevice.ClientInput) {
 	}
 }
 
+// CertificateExpiry returns when the client's and the server's certificates expire; zero if there
+// is none, or it has not been seen yet.
+func (d *Device) CertificateExpiry() (client, server time.Time) {
+	if d.cfg.TLS != nil {
+		if cfg, err := d.cfg.TLS(); err == nil && cfg.GetClientCertificate != nil {
+			if c, err := cfg.GetClientCertificate(nil); err == nil && c.Leaf != nil {
+				client = c.Leaf.NotAfter
+			}
+		}
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return client, d.serverExpiry
+}
+
 // secure does the client's side of TLS.
 func (d *Device) secure(gen int, plain net.Conn) {
 	cfg, err := d.cfg.TLS()
@@ -293,6 +309,9 @@ func (d *Device) secure(gen int, plain net.Conn) {
 		conn := tls.Client(plain, cfg)
 		if err = conn.HandshakeContext(d.life); err == nil {
 			plain.SetDeadline(time.Time{})
+			d.mu.Lock()
+			d.serverExpiry = conn.ConnectionState().PeerCertificates[0].NotAfter // a client's handshake fails without one
+			d.mu.Unlock()
 			d.put(gen, qdevice.Secured{}, conn)
 			return
 		}

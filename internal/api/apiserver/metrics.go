@@ -42,7 +42,7 @@ func (s *Server) serveMetrics(w http.ResponseWriter, _ *http.Request) {
 	if s.probe != nil {
 		probed = s.probe(snap)
 	}
-	fmt.Fprint(w, probedMetrics(probed)+drbdMetrics(probed.DRBD)+scrapeMetrics(append(scrapes, probed.Scrapes...)))
+	fmt.Fprint(w, probedMetrics(probed)+findingMetrics(probed.Findings)+drbdMetrics(probed.DRBD)+scrapeMetrics(append(scrapes, probed.Scrapes...)))
 	fmt.Fprint(w, nodeMetrics(snap)+measuredMetrics(snap)+processMetrics())
 }
 

@@ -8,10 +8,11 @@ import (
 
 // Probed is what a node finds out only when it is asked for metrics.
 type Probed struct {
-	Losses  []ops.NodeLoss // of this node; none while it is not online
-	Disks   []Disk
-	DRBD    DRBD
-	Scrapes []Scrape
+	Losses   []ops.NodeLoss // of this node; none while it is not online
+	Findings *ops.Findings
+	Disks    []Disk
+	DRBD     DRBD
+	Scrapes  []Scrape
 }
 
 // Disk is a disk of sbd.

@@ -57,6 +57,10 @@ func (s *Server) redactResponse(req *http.Request, response any) any {
 	case ops.StoredVersion:
 		v.Config = s.redactor(nil).Document(v.Config)
 		return v
+	case ops.Findings:
+		return redactFindings(s.redactor(nil), v)
+	case *ops.Facts:
+		return redactFacts(s.redactor(nil), v)
 	case ops.LostCIB:
 		r := s.redactor(nil)
 		v.Config, v.Base = r.Document(v.Config), r.Document(v.Base)

@@ -64,6 +64,8 @@ func pure() map[string][]string {
 		"shell/pcs": slices.Concat(nouns, []string{"intent", "view", "blueprint"}),
 		"insight":   slices.Concat(nouns, []string{"sched", "sched/report", "sched/whatif", "drbd", "galera", "errand", "fence", "intent", "shell/crm"}),
 
+		"doctor": slices.Concat(nouns, []string{"sched", "fence", "insight", "intent"}),
+
 		"heartbeat": {},
 	}
 }
@@ -96,7 +98,7 @@ func house() map[string][]string {
 		"internal/adapter/sbd":          append(hand(), "sbd", "internal/text/textfile", "internal/host/linux", "internal/api/client"), "internal/compat/sbdtools": face("internal/face", "internal/adapter/sbd", "sbd", "internal/host/linux"),
 		"internal/adapter/setup": face("internal/face", "internal/host", "internal/text/token"),
 		"internal/api/access":    append(hand(), "internal/text/token"), "internal/api/apiserver": slices.Concat(nouns, []string{"view", "promtext", "drbd", "internal/api/access", "internal/text/redact"}),
-		"internal/api/apiserver/fake": slices.Concat(nouns, []string{"internal/api/apiserver"}),
+		"internal/api/apiserver/fake": slices.Concat(nouns, []string{"internal/api/apiserver", "doctor"}),
 		"internal/api/client":         slices.Concat(nouns, []string{"internal/api/apiserver", "jsonread"}),
 		"internal/face":               face(),
 		"internal/check/facetest":     face("internal/face", "internal/api/apiserver/fake", "internal/compat/crmsimulate"),
@@ -130,6 +132,8 @@ func nodeRows() map[string][]string {
 		lines:                      {},
 		"internal/node/audit":      {"engine", "member", "ops", "internal/api/access", queue, lines},
 		"internal/node/background": {"conf", "engine", "internal/host", "internal/host/linux", queue},
+		"internal/node/checkup":    {"agent", "cib", "doctor", "engine", "fence", "member", "ops", "internal/adapter/runner", "internal/adapter/secret"},
+		"internal/node/confsync":   {"engine", "member"},
 		"internal/node/drbdwatch":  {"cib", "drbd", "ops"},
 		"internal/node/history":    {"cib", "engine", "member", "ops", queue, lines},
 		"internal/node/sbdwatch":   {"cib", "engine", "fence", "sbd", "internal/adapter/sbd", "internal/compat/sbdtools"},
@@ -143,7 +147,8 @@ func nodeRows() map[string][]string {
 			"internal/compat/boothtools", "internal/compat/corotools", "internal/compat/crmtools", "internal/compat/sbdtools",
 			"internal/host/linux", "internal/ra/inprocess", "internal/ra/shipped",
 			"internal/node", "internal/node/audit", "internal/node/background", "internal/node/drbdwatch", "internal/node/history",
-			"internal/node/sbdwatch", "internal/node/secrets", "internal/node/users", "internal/node/versions", queue}),
+			"internal/node/sbdwatch", "internal/node/secrets", "internal/node/users", "internal/node/versions", queue,
+			"doctor", "internal/adapter/secret", "internal/node/checkup", "internal/node/confsync"}),
 	}
 }
 

@@ -70,13 +70,15 @@ func TestMetricsPage(t *testing.T) {
 // helps, and for one that docs/monitoring.md does not name.
 func TestAlertsHaveSections(t *testing.T) {
 	var anchors []string
-	for line := range strings.Lines(read(t, "docs/operations.md")) {
-		if title, ok := strings.CutPrefix(strings.TrimLeft(line, "#"), " "); ok && strings.HasPrefix(line, "#") {
-			anchors = append(anchors, strings.ReplaceAll(strings.ToLower(strings.TrimSpace(title)), " ", "-"))
+	for _, file := range []string{"docs/operations.md", "docs/doctor.md"} {
+		for line := range strings.Lines(read(t, file)) {
+			if title, ok := strings.CutPrefix(strings.TrimLeft(line, "#"), " "); ok && strings.HasPrefix(line, "#") {
+				anchors = append(anchors, file+"#"+strings.ReplaceAll(strings.ToLower(strings.TrimSpace(title)), " ", "-"))
+			}
 		}
 	}
 	// The kind of an alarm is the title of its section, see TestRunbook.
-	anchors = append(anchors, `{{ reReplaceAll " " "-" $labels.kind }}'`)
+	anchors = append(anchors, `'docs/operations.md#{{ reReplaceAll " " "-" $labels.kind }}'`)
 	page := read(t, "docs/monitoring.md")
 	rules := strings.Split(read(t, "packaging/monitoring/alerts.yml"), "- alert: ")[1:]
 	if len(rules) < 10 {
@@ -86,8 +88,8 @@ func TestAlertsHaveSections(t *testing.T) {
 		name, _, _ := strings.Cut(rule, "\n")
 		_, runbook, _ := strings.Cut(rule, "runbook: ")
 		runbook, _, _ = strings.Cut(runbook, "\n")
-		if _, anchor, _ := strings.Cut(runbook, "docs/operations.md#"); !slices.Contains(anchors, anchor) {
-			t.Errorf("%s: docs/operations.md has no section for %q", name, runbook)
+		if !slices.Contains(anchors, runbook) {
+			t.Errorf("%s: there is no section for %q", name, runbook)
 		}
 		if !strings.Contains(page, "`"+name+"`") {
 			t.Errorf("docs/monitoring.md does not name %s", name)

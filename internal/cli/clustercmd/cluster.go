@@ -41,16 +41,19 @@ func (a *app) clusterCommand() *cobra.Command {
 					return err
 				}
 				a.Printf("all cluster nodes now use the new authentication key\n")
-				return a.reportOfflineRemotes(c.Context())
+				return a.reportOldKeyHolders(c.Context())
 			},
 		})
 }
 
-// reportOfflineRemotes lists the remote nodes that were unreachable when the key changed.
-func (a *app) reportOfflineRemotes(ctx context.Context) error {
+// reportOldKeyHolders names those that did not get the new key: a witness, and unreachable remote nodes.
+func (a *app) reportOldKeyHolders(ctx context.Context) error {
 	now, err := a.Client().Status(ctx)
 	if err != nil {
 		return err
+	}
+	if now.Node.Quorum.Device != nil {
+		a.Printf("a \"mainstay witness\" server does not know the new key; run \"mainstay witness invite\" on it and \"mainstay witness join TOKEN\" here before any daemon restarts\n")
 	}
 	for _, n := range now.Cluster.Nodes {
 		if n.Kind == status.Remote && !n.Online {

@@ -1,5 +1,5 @@
 // Package inspectcmd implements the commands that report on the cluster: status, explain,
-// history, survival, plan and wait.
+// history, doctor, survival, plan and wait.
 package inspectcmd
 
 import (
@@ -14,5 +14,5 @@ type app struct{ command.Base }
 // Commands returns the top-level commands of this family.
 func Commands(s *session.Session) []*cobra.Command {
 	a := &app{Base: command.Base{Session: s}}
-	return []*cobra.Command{a.statusCommand(), a.explainCommand(), a.historyCommand(), a.survivalCommand(), a.planCommand(), a.waitCommand()}
+	return []*cobra.Command{a.statusCommand(), a.explainCommand(), a.historyCommand(), a.doctorCommand(), a.survivalCommand(), a.planCommand(), a.waitCommand()}
 }

@@ -18,7 +18,6 @@ import (
 	"mainstay/internal/compat/crmtools"
 	"mainstay/internal/face"
 	"mainstay/ops"
-	"mainstay/sched"
 	"mainstay/status"
 	"mainstay/view"
 )
@@ -110,13 +109,16 @@ func (a *app) renderStatus(ctx context.Context, o statusOptions) (string, error)
 		f.Cluster.Notes = append(f.Cluster.Notes, status.Note{About: s.Resource, Text: s.Why() + "; " + s.Cure()})
 	}
 	if o.survival || o.unasked && insight.QuickSurvival(f.Cluster) {
-		now, err := a.snapshot(ctx)
+		survival, err := a.predictSurvival(ctx)
 		if err != nil {
 			return "", err
 		}
-		for _, n := range insight.Survival(sched.Input{CIB: sched.Unreached(now.CIB), Now: a.Now()}, now.Node, now.Pace).Nodes {
+		for _, n := range survival.Nodes {
 			f.Cluster.Notes = append(f.Cluster.Notes, status.Note{About: n.Node, Text: "if this node fails: " + n.Sentence})
 		}
+	}
+	if !o.plain && o.format != "xml" {
+		f.Findings = a.openFindings(ctx)
 	}
 	return crmtools.Render(f, o.format, face.Program+" status", o.options(), view.Page{})
 }

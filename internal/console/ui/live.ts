@@ -83,7 +83,7 @@ const stakes = (o: Overview) => o.version + members(o)
 let weighing = false
 
 /** weigh asks what each node's death would cost. Until that is known, nothing is said of it. */
-async function weigh(): Promise<void> {
+export async function weigh(): Promise<void> {
   if (weighing || !overview.value) return
   const before = stakes(overview.value)
   weighing = true

@@ -16,6 +16,7 @@ import { Mirrors } from "./mirrors"
 import { Panel } from "./panel"
 import { drop } from "./plan"
 import { Problems } from "./problems"
+import { Readiness } from "./readiness"
 import { route } from "./route"
 import { entered, narrow, overview, stale, tongue, trouble } from "./state"
 import { Empty, Facts, Sentence } from "./top"
@@ -47,6 +48,7 @@ const overviewPanels: ComponentType<{ o: Overview }>[] = [
   ({ o }) => <Mirrors list={o.mirrors.filter((m) => !healthy(m))} />,
   ({ o }) => (o.resources.length === 0 ? <Empty /> : null),
   ({ o }) => (narrow.value ? <Lists o={o} /> : <Matrix state={o} />),
+  Readiness,
   ({ o }) => <Mirrors list={o.mirrors.filter(healthy)} />,
 ]
 

@@ -1,5 +1,29 @@
 // Generated from package ops by "make console". DO NOT EDIT.
 
+export interface Finding {
+  id: string
+  check: string
+  subject: string
+  severity: "warning" | "unknown" | "critical"
+  summary: string
+  consequence: string
+  fix: string
+  acknowledged: boolean
+}
+
+export interface Acknowledgement {
+  id: string
+  reason: string
+  until: string | null
+}
+
+export interface Findings {
+  at: string
+  severity: "ok" | "warning" | "unknown" | "critical"
+  findings: Finding[] | null
+  acknowledgements: Acknowledgement[] | null
+}
+
 export interface Attribute {
   node: string
   name: string
@@ -407,6 +431,7 @@ export interface NodeLoss {
   outages: Outage[]
   fence: string
   sentence: string
+  doubts?: string[]
 }
 
 export interface Survival {
@@ -623,6 +648,7 @@ export interface RehearsedReport {
 }
 
 export interface Replies {
+  "GET /v1/doctor": Findings
   "GET /v1/attributes": Attribute[] | null
   "GET /v1/history": Transition[] | null
   "POST /v1/nodes/invite": JoinToken

@@ -134,6 +134,11 @@ const english = {
 
   // Problems.
   problems: "Problems",
+  readiness: "Failover readiness",
+  readinessUnknown: "Failover readiness is unknown: the findings could not be loaded.",
+  moreFindings: (n: number) => `More findings (${n})`,
+  acknowledged: "acknowledged",
+  severities: { critical: "critical", unknown: "unknown", warning: "warning" } as Record<string, string>,
   noneRuns: "No resources are configured.",
   downFor: (span: string) => `down for ${span}`,
   downWord: "down",
@@ -153,6 +158,7 @@ const english = {
     restless: "Transition loop", disk: "Cannot write to disk", "damaged configuration": "Corrupt CIB", "self-fencing not armed": "Self-fencing not armed",
     "sbd disk": "SBD disk unavailable", "fencing in progress": "Fencing in progress", "clock jump": "System clock jumped", watchdog: "Watchdog problem",
     corosync: "Corosync problem", "configuration file": "Configuration file problem",
+    "quorum device": "Quorum device unreachable",
   } as Record<string, string>,
 
   // Matrix.

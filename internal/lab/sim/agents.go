@@ -23,7 +23,8 @@ type Agents struct {
 	active   map[string][]string        // machine → services that are not stopped there, sorted
 	faults   map[opKey]*OpFault
 	devices  map[string]*DeviceFault // fence device → what is wrong with it
-	tables   map[string]*table       // service → the database behind it
+	latent   map[latentFault]bool
+	tables   map[string]*table // service → the database behind it
 	services services
 	moves    int      // role changes
 	touched  []string // services whose roles changed since they were checked
@@ -34,6 +35,11 @@ type Agents struct {
 
 // opKey names an operation of a resource on a machine ("": on any).
 type opKey struct{ rsc, op, machine string }
+
+// latentFault goes unnoticed until an agent or a fence device is needed. It is one of: an agent
+// that is missing on a machine, a device that rejects a machine's login, and a device that has no
+// plug for a target.
+type latentFault struct{ agent, device, machine, target string }
 
 // Model is how long a resource's operations take.
 type Model struct {
@@ -74,7 +80,7 @@ func (f OpFault) kind() Kind {
 
 func newAgents() Agents {
 	return Agents{Models: map[string]Model{}, Default: usual(), roles: map[string]map[string]Role{}, active: map[string][]string{}, faults: map[opKey]*OpFault{},
-		devices: map[string]*DeviceFault{}, tables: map[string]*table{}}
+		devices: map[string]*DeviceFault{}, latent: map[latentFault]bool{}, tables: map[string]*table{}}
 }
 
 // Break makes an operation of a resource misbehave on a machine ("": on any).

@@ -57,6 +57,7 @@ func (a *Agents) beginFence(m *Machine, p *process) {
 	if t := w.named(b.target); t != nil {
 		b.needless = w.needless(t, m)
 	}
+	b.rejected = b.action != "metadata" && a.latent[latentFault{device: b.device, machine: m.Name}] || a.latent[latentFault{device: b.device, target: b.target}]
 	took := pressTime
 	f := a.devices[b.device]
 	if f != nil && f.Times != 0 && b.switches() {
@@ -134,6 +135,7 @@ func (w *World) checkPendingFencing(m *Machine, op call) {
 type press struct {
 	action, target, device string
 	fail, lie, bare        bool
+	rejected               bool   // by a latent fault
 	needless               string // why there was no reason to, when it began
 }
 
@@ -169,7 +171,9 @@ func (a *Agents) listing(w *World, b press) string {
 	}
 	var out strings.Builder
 	for _, m := range w.Physical() {
-		out.WriteString(m.Name + ",\n")
+		if !a.latent[latentFault{device: b.device, target: m.Name}] {
+			out.WriteString(m.Name + ",\n")
+		}
 	}
 	return out.String()
 }
@@ -178,7 +182,7 @@ func (a *Agents) listing(w *World, b press) string {
 func (a *Agents) press(w *World, b press) int {
 	t := w.named(b.target)
 	switch {
-	case b.lacks():
+	case b.lacks() || b.rejected:
 		return 1
 	case b.action == "status" && t != nil && !t.powered:
 		return 2

@@ -382,7 +382,9 @@ func (m *Machine) finish(p *process, x host.Exited) {
 
 // Exists implements host.Proc: every agent is installed, an init script only for a
 // resource that names it.
-func (m *Machine) Exists(path string) bool { return m.world.Agents.installed(path) }
+func (m *Machine) Exists(path string) bool {
+	return m.world.Agents.installed(path) && !m.world.Agents.latent[latentFault{agent: path, machine: m.Name}]
+}
 
 // Panic implements host.Power.
 func (m *Machine) Panic(reason string, reboot bool) {

@@ -19,6 +19,8 @@ import (
 	"mainstay/internal/node"
 	"mainstay/internal/node/audit"
 	"mainstay/internal/node/background"
+	"mainstay/internal/node/checkup"
+	"mainstay/internal/node/confsync"
 	"mainstay/internal/node/history"
 	"mainstay/internal/node/secrets"
 	"mainstay/internal/node/users"
@@ -51,6 +53,8 @@ type Cluster struct {
 	audit       *audit.Log
 	users       *users.Finder
 	versions    *versions.Store
+	checkup     *checkup.Service
+	syncer      *confsync.Syncer
 	console     *console // nil: the configuration has none
 	lonely      []byte   // signs sessions where there is no cluster key
 
@@ -296,6 +300,10 @@ func (c *Cluster) Do(ctx context.Context, user string, asked ops.Request) (any, 
 		return c.versions.List()
 	case ops.ReadVersion:
 		return c.versions.Read(r.Version)
+	case ops.ReadFindings:
+		return c.readFindings(ctx, r), nil
+	case ops.ReadFacts:
+		return c.readFacts()
 	case ops.ListLost:
 		return c.lost(), nil
 	case ops.ReadLost:
@@ -313,6 +321,8 @@ func (c *Cluster) change(ctx context.Context, user string, asked ops.Request) er
 		return c.removeNode(ctx, r.Node)
 	case ops.Reload:
 		return c.reload(ctx)
+	case ops.RepeatChecks:
+		return c.checkup.RepeatChecks(ctx)
 	case ops.Rekey:
 		return c.rekey(ctx)
 	case ops.KeepSecrets:

@@ -144,6 +144,7 @@ func Run(ctx context.Context, cfg Config) error {
 	loop.Stepped = bg.RaisePriority(file.conf)
 	go bg.TrimMemory(life)
 	c.watchStorage(life, watch)
+	go c.runChecks(life)
 	markBoot(cfg.RunDir, boot)
 	outside.start()
 	why := loop.Run()

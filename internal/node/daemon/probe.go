@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"cmp"
+	"context"
 	"math"
 	"os"
 	"sync"
@@ -42,11 +43,17 @@ func (p *prober) probe(s *ops.State) apiserver.Probed {
 	if now := time.Now(); s.CIB != nil && now.Sub(p.planned) > lossAge {
 		pace := insight.PaceOf(s.CIB).Learn(s.Fencing)
 		pace.Detection = cmp.Or(s.Silence, p.cluster.file.Load().conf.LossTimeout())
+		checked := *s
+		checked.Facts = p.cluster.checkup.Facts(s)
 		p.cluster.background.Run(func() {
-			p.planned, p.losses = now, insight.Survival(sched.Input{CIB: sched.Unreached(s.CIB), Now: now}, s, pace, s.Self).Nodes
+			p.planned, p.losses = now, insight.Survival(sched.Input{CIB: sched.Unreached(s.CIB), Now: now}, &checked, pace, s.Self).Nodes
 		})
 	}
 	out := apiserver.Probed{Losses: p.losses}
+	if s.CIB != nil {
+		findings := p.cluster.checkup.RecentFindings(context.Background())
+		out.Findings = &findings
+	}
 	settings, _ := disks.Load(os.Getenv, disks.Files()) // the daemon does not start with bad ones
 	p.probeDisks(&out, settings.Devices, readPatience)
 	p.drbd.probe(&out, drbdPatience)

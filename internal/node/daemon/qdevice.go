@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -34,6 +35,7 @@ type arbiter struct {
 	mu     sync.Mutex
 	device *device.Device // nil: none is configured
 	used   *conf.Config
+	key    []byte // see witnessKey
 	last   engine.Standing
 }
 
@@ -44,22 +46,30 @@ func (a *arbiter) configure(newest func() configFile) {
 	defer a.one.Unlock()
 	file := newest()
 	c := file.conf
-	if a.used != nil && sameDevice(a.used, c) && !a.bare {
+	if a.used != nil && sameDevice(a.used, c) && !a.needsNewKey(file) && !a.bare {
 		return
 	}
 	var next *device.Device
-	a.swap(nil, c)
+	a.swap(nil, file)
 	if c.Quorum.Device != nil && !engine.OnCorosync(c) {
 		next = device.Start(a.settings(file))
-		a.swap(next, c)
+		a.swap(next, file)
 	}
 }
 
+// needsNewKey reports whether the client is to restart with the key from a rekey. The witness may
+// not know that key yet, so this waits until quorum does not depend on its vote.
+func (a *arbiter) needsNewKey(file configFile) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return !bytes.Equal(a.key, witnessKey(file)) && len(a.last.View.Members) == len(file.conf.Nodes)
+}
+
 // swap puts another client in the place of the present one, which is ended.
-func (a *arbiter) swap(d *device.Device, c *conf.Config) {
+func (a *arbiter) swap(d *device.Device, file configFile) {
 	a.mu.Lock()
 	old := a.device
-	a.device, a.used = d, c
+	a.device, a.used, a.key = d, file.conf, witnessKey(file)
 	a.stand(a.last)
 	a.mu.Unlock()
 	if old != nil {

@@ -30,11 +30,11 @@ func (c *Cluster) learnNames(loop *node.Loop, s engine.State) {
 // reconfigured takes over a configuration file that the cluster agreed on. It runs in
 // the loop, so what may wait is done beside it: the file is written, host names that
 // were not there before are looked up, and the key is read again. See settled.
-func (c *Cluster) reconfigured(loop *node.Loop, text string) {
+func (c *Cluster) reconfigured(loop *node.Loop, text string) (usable bool) {
 	parsed, problems := engine.ParseConfig([]byte(text), c.config.ConfigFile)
 	if conf.Failed(problems) {
 		c.config.Log.Error("cannot parse the configuration file received from the cluster; keeping the current configuration", "problems", fmt.Sprint(problems))
-		return
+		return false
 	}
 	have := *c.file.Load()
 	if parsed.Engine != have.conf.Engine {
@@ -50,6 +50,7 @@ func (c *Cluster) reconfigured(loop *node.Loop, text string) {
 	if len(node.HostNames(parsed)) > 0 {
 		go c.search(have, parsed)
 	}
+	return true
 }
 
 // settled is what was found for a configuration file while the loop went on; injected

@@ -9,6 +9,7 @@ import (
 	"mainstay/internal/host/linux"
 	"mainstay/internal/node"
 	"mainstay/internal/node/audit"
+	"mainstay/internal/node/confsync"
 	"mainstay/internal/node/drbdwatch"
 	"mainstay/internal/node/history"
 	"mainstay/internal/node/sbdwatch"
@@ -30,6 +31,7 @@ func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, l
 	c.audit = audit.New(audit.Config{Dir: cfg.StateDir, Log: cfg.Log, Multicast: multicast, Queue: &c.queue})
 	c.versions = versions.New(filepath.Join(cfg.StateDir, node.VersionsDir), cfg.Log)
 	c.users = users.NewFinder(multicast, c.state.Load, c.lookUpLocalGroups)
+	c.checkup, c.syncer = c.newCheckup(multicast), c.newSyncer(file, multicast)
 	// A program of this process (Config.Program) has the members' messages for itself;
 	// then secrets and history stay on their node.
 	loop.Deliver = func(from member.NodeID, payload []byte) {
@@ -37,6 +39,8 @@ func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, l
 		c.transitions.Deliver(payload)
 		c.audit.Deliver(payload)
 		c.users.Deliver(payload)
+		c.checkup.Deliver(from, payload)
+		c.syncer.Deliver(from, payload)
 	}
 	c.file.Store(&file)
 	c.console = newConsole(c)
@@ -49,7 +53,11 @@ func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, l
 		have.conf = now
 		c.file.Store(&have)
 	}
-	loop.Reconfigure = func(text string) { c.reconfigured(loop, text) }
+	loop.Reconfigure = func(text string) {
+		if c.reconfigured(loop, text) {
+			c.syncer.Reloaded([]byte(text))
+		}
+	}
 	loop.Rekey = c.rekeyed
 	loop.HandleResult = func(x any) {
 		switch x := x.(type) {
@@ -57,7 +65,10 @@ func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, l
 			c.settled(loop, x)
 		case keyed:
 			c.keyed(loop, x)
+		case confsync.Update:
+			c.catchUp(loop, x)
 		}
+		c.checkup.Recheck() // the file or the keys have changed
 	}
 	c.arbiter = &arbiter{config: cfg, host: h, self: self.ID}
 	loop.Standing = c.arbiter.standing
@@ -75,6 +86,8 @@ func (c *Cluster) publish(s engine.State, events []engine.Event) {
 	c.secrets.Follow(s)
 	c.transitions.Follow(s, c.transition, c.static.id)
 	c.audit.Follow(s, c.static.id)
+	c.checkup.Follow(s)
+	c.syncer.Follow(s)
 }
 
 // watchStorage starts the goroutines that watch the SBD disks and DRBD until ctx ends.

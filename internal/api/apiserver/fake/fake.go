@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/doctor"
 	"mainstay/internal/api/apiserver"
 	"mainstay/member"
 	"mainstay/ops"
@@ -40,6 +41,7 @@ type Cluster struct {
 	lost     []ops.LostCIB
 	versions []ops.StoredVersion // newest first
 	deeds    []ops.Deed
+	findings []ops.Finding
 }
 
 // New makes a cluster of nodes named node1, node2, … around a document.
@@ -118,6 +120,13 @@ func (c *Cluster) Log(d ops.Deed) {
 	c.deeds = append([]ops.Deed{d}, c.deeds...)
 }
 
+// SetFindings sets what ReadFindings returns, apart from acknowledgements.
+func (c *Cluster) SetFindings(list ...ops.Finding) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.findings = list
+}
+
 func (c *Cluster) note(words ...string) { c.asked = append(c.asked, strings.Join(words, " ")) }
 
 // State implements apiserver.Cluster.
@@ -170,6 +179,12 @@ func (c *Cluster) Do(_ context.Context, user string, asked ops.Request) (any, er
 		return c.listVersions(), nil
 	case ops.ReadVersion:
 		return c.readVersion(r.Version)
+	case ops.ReadFindings:
+		return doctor.Conclude(c.snap.CIB, time.Unix(2000, 0), c.findings), nil
+	case ops.ReadFacts:
+		return c.snap.Facts, nil
+	case ops.RepeatChecks:
+		c.note("repeat checks")
 	case ops.ListLost:
 		return c.listLost(), nil
 	case ops.ReadLost:

@@ -69,6 +69,8 @@ export default {
   sinceFor: (clock, span) => `seit ${clock} (${span})`, nextTry: (clock) => `nächster Versuch um ${clock}`,
 
   // Problems.
+  readiness: "Failover-Bereitschaft", readinessUnknown: "Die Failover-Bereitschaft ist unbekannt: Die Befunde konnten nicht geladen werden.",
+  moreFindings: (n) => `Weitere Befunde (${n})`, acknowledged: "quittiert", severities: { critical: "kritisch", unknown: "unbekannt", warning: "Warnung" },
   problems: "Probleme", noneRuns: "Es sind keine Ressourcen konfiguriert.", downFor: (span) => `seit ${span} ausgefallen`, downWord: "ausgefallen",
   failedOn: (task, node, n) => `${task} auf ${node}${n > 1 && n < 1000000 ? ` ${n}-mal` : ""} fehlgeschlagen`,
   triedAgain: (clock) => `Der Fehler verfällt um ${clock}.`,
@@ -83,6 +85,7 @@ export default {
     restless: "Transitionsschleife", disk: "Datenträger nicht beschreibbar", "damaged configuration": "CIB beschädigt", "self-fencing not armed": "Self-Fencing nicht aktiv",
     "sbd disk": "SBD-Datenträger nicht verfügbar", "fencing in progress": "Fencing läuft", "clock jump": "Sprung der Systemzeit", watchdog: "Watchdog-Problem",
     corosync: "Corosync-Problem", "configuration file": "Problem mit der Konfigurationsdatei",
+    "quorum device": "Quorum-Gerät nicht erreichbar",
   },
 
   // Matrix.

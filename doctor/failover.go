@@ -1,0 +1,130 @@
+package doctor
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"mainstay/insight"
+	"mainstay/ops"
+	"mainstay/status"
+)
+
+const repeatChecks = `run "mainstay doctor --refresh"`
+
+func (d *diagnosis) checkMembership() {
+	q := d.state.Quorum
+	if !q.Quorate {
+		d.report(NoQuorum, "", fmt.Sprintf("this partition has no quorum (%d of %d votes, %d needed)", q.Votes, q.Expected, q.Needed),
+			"It applies no-quorum-policy, and its findings say nothing about the other nodes.", "Start or reconnect the missing nodes.")
+	}
+	if len(d.state.Peers) == 1 {
+		d.report(SingleNode, "", "the cluster has only one node", "All resources stay down if it fails.", `Add a node with "mainstay invite".`)
+	}
+	if d.cluster.Maintenance {
+		d.report(Maintenance, "", "the cluster is in maintenance mode", "No resource is recovered if it or its node fails.",
+			"End maintenance mode when the work is done.")
+	}
+	for _, n := range d.cluster.Nodes {
+		switch {
+		case n.Kind == status.Guest:
+		case n.Unclean && d.cluster.FencingEnabled:
+			d.report(FencingPending, n.Name, n.Name+" has not been fenced yet", "Its resources cannot be recovered until it is.",
+				fmt.Sprintf(`If "mainstay fence history" shows failures, power it off and run "mainstay fence confirm %s".`, n.Name))
+		case !n.Online && n.Kind == status.Member:
+			d.report(NodeOffline, n.Name, n.Name+" is offline", "It cannot take over resources, vote or fence other nodes.",
+				fmt.Sprintf(`Start it, or run "mainstay node remove %s".`, n.Name))
+		}
+	}
+}
+
+func (d *diagnosis) checkQuorumDevice() {
+	q := d.state.Quorum
+	if q.Device == nil {
+		return
+	}
+	var unreached []string
+	why := q.Device.Failure
+	for _, n := range d.state.Peers {
+		if !slices.ContainsFunc(q.Voters, func(v ops.Voter) bool { return v.Node == n.ID && !v.DeviceAlive }) {
+			continue
+		}
+		unreached = append(unreached, n.Name)
+		if f := d.facts.Node(n.Name); f != nil && f.DeviceFailure != "" {
+			why = f.DeviceFailure
+		}
+	}
+	if len(unreached) > 0 {
+		d.report(DeviceUnreachable, "", strings.TrimSuffix(fmt.Sprintf("quorum device %s is unreachable from %s: %s", q.Device.Host, joinNames(unreached), why), ": "),
+			"These nodes do not get its vote, so a node failure can cost quorum.",
+			`Restore the server or the route to it. After "mainstay cluster rekey", repeat "mainstay witness join".`)
+	}
+	if slices.ContainsFunc(d.facts.Nodes, func(n ops.NodeFacts) bool { return n.DeviceOldKey }) {
+		d.report(DeviceOldKey, "", "the witness knows the cluster by a retired authentication key",
+			"It rejects each node after that node's next restart or reload.", `Run "mainstay witness invite" on the witness, and "mainstay witness join" here.`)
+	}
+	if votes := q.Expected - q.Device.Votes; votes%2 == 1 && q.Device.Votes == 1 {
+		d.report(DeviceOddNodes, "", fmt.Sprintf("the quorum device adds one vote to an odd number (%d)", votes),
+			"It adds no fault tolerance, and while it is unreachable the cluster tolerates one node failure less.", `Run "mainstay witness remove".`)
+	}
+}
+
+func (d *diagnosis) checkFencing() {
+	if !d.cluster.FencingEnabled {
+		d.report(FencingDisabled, "", "fencing is disabled", "After a network failure a resource can run on two nodes and corrupt its data.",
+			"Configure a fence device or a watchdog, and set stonith-enabled=true.")
+	}
+	for _, f := range d.facts.Devices {
+		d.report(FenceDeviceFailing, f.Device+":"+f.Node, fmt.Sprintf("fence device %s fails on %s: %s", f.Device, f.Node, f.Error),
+			f.Node+" cannot fence with it; fencing is delayed or impossible.", "Correct its address and credentials or the route to it, then "+repeatChecks+".")
+	}
+	for _, o := range d.facts.Fencing {
+		why := strings.Join(o.Problems, "; ")
+		switch {
+		case len(d.state.Peers) == 1 && o.Node == d.state.Self: // see SingleNode
+		case o.Level == ops.LevelDown:
+			d.report(Unfenceable, o.Node, o.Node+" cannot be fenced: "+why,
+				fmt.Sprintf(`If it fails, its resources stay down until an operator runs "mainstay fence confirm %s".`, o.Node),
+				"Configure or repair a fence device that another node can use for it, then "+repeatChecks+".")
+		case o.Level == ops.LevelUnknown:
+			d.report(FencingUnverified, o.Node, "it is unknown whether "+o.Node+" can be fenced: "+why,
+				"If fencing fails, its resources stay down.", "To check the devices now, "+repeatChecks+".")
+		case why != "":
+			d.report(FencingDegraded, o.Node, "one method of fencing "+o.Node+" would fail: "+why,
+				"Fencing takes longer and depends on "+o.Device+".", "Repair or remove that method, then "+repeatChecks+".")
+		}
+		if o.LostDisks != "" {
+			d.report(SBDDiskUnreadable, o.Node, o.Node+" has lost access to SBD disk "+o.LostDisks,
+				"Without a majority of its disks, the node resets itself when it loses quorum.", "Restore its access to the storage.")
+		}
+	}
+}
+
+// checkFailover reports what "mainstay survival" predicts. If quorum or fencing is the cause, one
+// finding about the node stands for all its resources.
+func (d *diagnosis) checkFailover() {
+	if !d.state.Quorum.Quorate || len(d.state.Peers) == 1 || d.cluster.Maintenance {
+		return
+	}
+	for _, loss := range insight.Survival(d.in, d.state, insight.PaceOf(d.in.CIB)).Nodes {
+		node := loss.Node
+		if insight.QuorumWithout(d.state, node) == ops.LevelDown && d.cluster.NoQuorumPolicy != "ignore" {
+			d.report(QuorumAtRisk, node, "the cluster loses quorum if "+node+" fails", "The remaining nodes recover nothing, and apply no-quorum-policy="+d.cluster.NoQuorumPolicy+".",
+				"Bring back the missing nodes or the quorum device, or add one.")
+			continue
+		}
+		if d.seen[string(Unfenceable)+":"+node] {
+			continue
+		}
+		for _, o := range loss.Outages {
+			if o.ForGood {
+				d.report(NoFailover, o.Service, fmt.Sprintf("%s cannot fail over: %s", o.Service, o.Why), "It stays down if "+node+" fails.",
+					fmt.Sprintf(`Make another node eligible; "mainstay explain %s" shows what excludes each.`, o.Service))
+			}
+		}
+		if loss.Level == ops.LevelUnknown && !d.seen[string(FencingUnverified)+":"+node] {
+			d.report(FailoverUncertain, node, "recovery from a failure of "+node+" is uncertain: "+joinNames(loss.Doubts),
+				"Its resources may recover late or not at all.", "Resolve the cause, then "+repeatChecks+".")
+		}
+	}
+}

@@ -1,0 +1,89 @@
+package doctor
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"mainstay/cib"
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
+	"mainstay/insight"
+	"mainstay/intent"
+)
+
+// checkBans reports nodes that an earlier command or failure still excludes.
+func (d *diagnosis) checkBans() {
+	for _, c := range intent.Temporary(d.state.CIB) {
+		if rsc, node := c.Get("rsc"), c.Get("node"); strings.HasPrefix(c.ID(), "cli-ban-") && node != "" { // one that expires has a rule instead
+			d.report(ForgottenBan, rsc+":"+node, fmt.Sprintf("%s is banned from %s with no end date (%s)", rsc, node, c.ID()),
+				rsc+" cannot fail over to "+node+".", fmt.Sprintf(`Run "mainstay resource clear %s".`, rsc))
+		}
+	}
+	for _, f := range d.cluster.FailCounts {
+		rsc := baseID(f.Resource)
+		if (f.Count >= cib.Infinity || f.Threshold > 0 && f.Count >= f.Threshold) && d.config.Resource(rsc) != nil {
+			d.report(FailCount, rsc+":"+f.Node, fmt.Sprintf("the fail count of %s on %s (%s) has reached its migration-threshold", rsc, f.Node, option.FormatScore(min(f.Count, cib.Infinity))),
+				rsc+" cannot fail over to "+f.Node+".", fmt.Sprintf(`Fix the cause, then run "mainstay resource cleanup %s --node %s".`, rsc, f.Node))
+		}
+	}
+}
+
+func (d *diagnosis) checkOperations() {
+	for _, r := range d.config.Resources() {
+		if r.Elem().Name() == "primitive" && isPromotable(r) && !r.Disabled() {
+			d.checkRoleMonitors(r)
+		}
+	}
+	durations := insight.Durations(d.state.CIB)
+	slices.SortStableFunc(durations, func(a, b insight.Duration) int { return int((b.Took - a.Took).Milliseconds()) })
+	for _, x := range durations {
+		r := d.config.Resource(x.Resource)
+		isProbe := x.Task == "monitor" && x.Interval == 0
+		if r == nil || isProbe || x.Took < time.Second/2 {
+			continue
+		}
+		timeout := r.Operation(x.Task, x.Interval).Timeout
+		if limit, err := cib.ParseDuration(r.Params(nil)["pcmk_monitor_timeout"]); r.IsFenceDevice() && err == nil && limit > 0 {
+			timeout = limit
+		}
+		if x.Took <= timeout*4/5 {
+			continue
+		}
+		consequence := "If it takes slightly longer, it counts as failed."
+		if x.Task == "stop" {
+			consequence = "If it takes slightly longer, it counts as failed and the node is fenced."
+		}
+		d.report(TightTimeout, r.ID+":"+x.Task, fmt.Sprintf("%s of %s took %v on %s; its timeout is %v", x.Task, r.ID, x.Took, x.Node, timeout),
+			consequence, fmt.Sprintf("Raise the timeout to at least %v.", (2*x.Took).Round(time.Second)))
+	}
+}
+
+func isPromotable(r *resolve.Resource) bool {
+	for r = r.Parent; r != nil; r = r.Parent {
+		if kind := r.Elem().Name(); kind == "master" || kind == "clone" && option.Promotable.Get(r.Meta()) {
+			return true
+		}
+	}
+	return false
+}
+
+func (d *diagnosis) checkRoleMonitors(r *resolve.Resource) {
+	monitored := map[string]bool{}
+	for _, op := range r.Operations() {
+		switch {
+		case op.Name != "monitor" || op.Interval == 0 || op.Role == option.Stopped:
+		case op.Role == option.Promoted:
+			monitored[option.Promoted] = true
+		default:
+			monitored[option.Unpromoted] = true
+		}
+	}
+	for _, role := range []string{option.Promoted, option.Unpromoted} {
+		if !monitored[role] {
+			d.report(MonitorMissing, r.ID+":"+role, fmt.Sprintf("%s has no recurring monitor for the %s role", r.ID, role),
+				"A failure of an instance in that role goes unnoticed.", fmt.Sprintf("Add a monitor operation with role=%s and an interval that no other monitor has.", role))
+		}
+	}
+}

@@ -1,0 +1,32 @@
+package apiserver
+
+import (
+	"mainstay/internal/text/redact"
+	"mainstay/ops"
+)
+
+// Findings and facts quote the error messages of fence agents.
+
+func redactFindings(r *redact.Redactor, report ops.Findings) ops.Findings {
+	report.Findings = redactEach(r, report.Findings, func(r *redact.Redactor, f ops.Finding) ops.Finding {
+		f.Summary = r.Text(f.Summary)
+		return f
+	})
+	return report
+}
+
+func redactFacts(r *redact.Redactor, facts *ops.Facts) *ops.Facts {
+	if facts == nil {
+		return nil
+	}
+	out := *facts
+	out.Fencing = redactEach(r, out.Fencing, func(r *redact.Redactor, o ops.FenceOutlook) ops.FenceOutlook {
+		o.Problems = redactEach(r, o.Problems, (*redact.Redactor).Text)
+		return o
+	})
+	out.Devices = redactEach(r, out.Devices, func(r *redact.Redactor, d ops.DeviceFailure) ops.DeviceFailure {
+		d.Error = r.Text(d.Error)
+		return d
+	})
+	return &out
+}

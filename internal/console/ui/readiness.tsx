@@ -1,0 +1,51 @@
+// The findings of "mainstay doctor": what would keep the cluster from recovering from a node failure.
+import { useEffect } from "preact/hooks"
+import { useFetched } from "./fetched"
+import { Glyph } from "./glyph"
+import { weigh } from "./live"
+import { w } from "./words"
+import type { Finding, Findings } from "./wire"
+
+/** pace is the time between two requests, in milliseconds. */
+const pace = 5000
+/** unfolded is how many findings are shown without a click. */
+const unfolded = 5
+
+export function Readiness() {
+  const { value, problem } = useFetched<Findings>("/v1/doctor?recent=true", "", pace)
+  const all = value?.findings ?? []
+  const ids = all.map((f) => f.id).join()
+  // The predictions for node failures depend on the same checks.
+  useEffect(() => void (value && weigh()), [ids])
+  if (problem && problem.kind !== "denied") return <p class="faint">{w.readinessUnknown}</p>
+  if (all.length === 0) return null
+  const first = all.filter((f) => !f.acknowledged).slice(0, unfolded)
+  const rest = all.filter((f) => !first.includes(f))
+  return (
+    <section class="readiness" aria-labelledby="readiness">
+      <h2 id="readiness">{w.readiness}</h2>
+      <List findings={first} />
+      {rest.length > 0 && <details><summary>{w.moreFindings(rest.length)}</summary><List findings={rest} /></details>}
+    </section>
+  )
+}
+
+function List({ findings }: { findings: Finding[] }) {
+  if (findings.length === 0) return null
+  return (
+    <div class="problems">
+      <ul>
+        {findings.map((f) => (
+          <li key={f.id} class={f.severity === "critical" && !f.acknowledged ? "down" : "warn"}>
+            <Glyph of={f.acknowledged ? "held" : f.severity === "critical" ? "failed" : f.severity === "unknown" ? "unknown" : "warn"} />
+            <div>
+              <h3><span lang="en">{f.summary}</span> <small>{f.acknowledged ? w.acknowledged : w.severities[f.severity]}</small></h3>
+              <p lang="en">{f.consequence} {f.fix}</p>
+              <p class="faint"><code>mainstay doctor {f.acknowledged ? "unack" : "ack"} {f.id}</code></p>
+            </div>
+          </li>
+        ))}
+      </ul>
+    </div>
+  )
+}

@@ -1,0 +1,261 @@
+// Package checkup runs a member's readiness checks beside the event loop, exchanges the results
+// with the other members, and answers requests for findings. Package doctor interprets them.
+//
+// Results travel in ordered multicast messages, which members of older releases ignore.
+package checkup
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"mainstay/agent"
+	"mainstay/cib"
+	"mainstay/doctor"
+	"mainstay/engine"
+	"mainstay/fence"
+	"mainstay/member"
+	"mainstay/ops"
+)
+
+// Config is what a Service needs from the daemon.
+type Config struct {
+	Self      fence.Node // ID and name
+	Log       *slog.Logger
+	Multicast func(payload []byte) // must not block
+	State     func() *ops.State
+	Host      func() doctor.Host // returns one for a single round, which may cache
+	// Describe adds what only the daemon knows about its files, keys and certificates.
+	Describe func(*ops.NodeFacts)
+	// SecretVersion changes whenever a secret does.
+	SecretVersion func(resource, parameter string) time.Time
+	// RunAgent runs a fence agent, or reports the call as cancelled.
+	RunAgent   func(context.Context, agent.Call) agent.Result
+	Background func(work func()) // runs a computation at ordinary priority
+	// Raise reports a change of an alarm to the event loop.
+	Raise func(engine.Input)
+}
+
+const (
+	// roundInterval is how often the local facts are gathered, unless something changes earlier.
+	roundInterval = time.Minute
+	// An unchanged report is repeated after repeatInterval, and expires after reportLifetime.
+	repeatInterval = 5 * time.Minute
+	reportLifetime = 12 * time.Minute
+	// rejoinGrace is how long a report outlives its membership: its daemon may have been replaced.
+	rejoinGrace = 30 * time.Second
+	stallWindow = 24 * time.Hour
+)
+
+// Service is one member's checks.
+type Service struct {
+	cfg                   Config
+	wakeFacts, wakeDevice chan struct{}
+	evaluation            evaluation
+
+	mu         sync.Mutex
+	state      engine.State // as last published by the loop
+	stalls     stalls
+	reports    map[member.NodeID]received
+	claims     map[string]claim // by device
+	claimsSeen int              // of this node
+	refresh    string           // ID of the latest request to repeat all checks
+	gathered   string           // the latest for which the local facts were gathered
+	changed    chan struct{}    // closed and replaced when a message arrives
+	required   *doctor.Requirements
+	own        message // the next report
+	sent       []byte
+	sentAt     time.Time
+}
+
+// message is a multicast message. Exactly one of Report, Claim, Release and Refresh is set.
+type message struct {
+	Report *doctor.Report `json:",omitempty"`
+	// Refreshed, with Report, is the latest Refresh for which all checks have been repeated.
+	Refreshed string `json:",omitempty"`
+	Claim     string `json:",omitempty"` // device
+	Release   string `json:",omitempty"`
+	Refresh   string `json:",omitempty"`
+}
+
+type received struct {
+	doctor.Report
+	refreshed string
+	expires   time.Time
+}
+
+const messagePrefix = "doctor\n"
+
+// New returns a Service that checks nothing until Run is called.
+func New(cfg Config) *Service {
+	return &Service{cfg: cfg, wakeFacts: make(chan struct{}, 1), wakeDevice: make(chan struct{}, 1), changed: make(chan struct{}),
+		reports: map[member.NodeID]received{}, claims: map[string]claim{}, own: message{Report: &doctor.Report{}}}
+}
+
+// Run runs the checks until ctx ends.
+func (s *Service) Run(ctx context.Context) {
+	go s.checkDevices(ctx)
+	s.gatherFacts(ctx)
+}
+
+func wake(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}
+
+func encode(m message) []byte {
+	payload, err := json.Marshal(m)
+	if err != nil {
+		panic("checkup: cannot encode a message: " + err.Error())
+	}
+	return append([]byte(messagePrefix), payload...)
+}
+
+// Deliver handles a multicast message, and ignores those of other services. It runs on the event loop.
+func (s *Service) Deliver(from member.NodeID, payload []byte) {
+	text, ours := bytes.CutPrefix(payload, []byte(messagePrefix))
+	if !ours {
+		return
+	}
+	var m message
+	if err := json.Unmarshal(text, &m); err != nil {
+		s.cfg.Log.Warn("ignoring an invalid readiness report", "from", from, "error", err)
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	now := time.Now()
+	switch {
+	case m.Report != nil:
+		s.reports[from] = received{*m.Report, m.Refreshed, now.Add(reportLifetime)}
+		wake(s.wakeDevice) // a failure there may call for a check here
+	case m.Claim != "":
+		if !s.claims[m.Claim].until.After(now) {
+			s.claims[m.Claim] = claim{from, now.Add(claimLifetime)}
+		}
+		if from == s.cfg.Self.ID {
+			s.claimsSeen++
+		}
+	case m.Release != "" && s.claims[m.Release].node == from:
+		delete(s.claims, m.Release)
+	case m.Refresh != "":
+		s.refresh = m.Refresh
+		wake(s.wakeFacts)
+	}
+	close(s.changed)
+	s.changed = make(chan struct{})
+}
+
+// Follow notices what calls for a new round. It runs on the event loop after most steps.
+func (s *Service) Follow(now engine.State) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	before := s.state
+	s.state = now
+	s.stalls.follow(before, now, time.Now())
+	if now.View.Ring != before.View.Ring {
+		s.startMembership(now.View)
+	}
+	sameState := func(a, b engine.Link) bool { return a.Up == b.Up }
+	if now.View.Ring != before.View.Ring || now.Synced != before.Synced || now.Quorum.Device != before.Quorum.Device ||
+		now.CIB.Child("configuration") != before.CIB.Child("configuration") || cib.Registered(now.CIB) != cib.Registered(before.CIB) ||
+		!slices.EqualFunc(now.Links, before.Links, sameState) {
+		wake(s.wakeFacts)
+	}
+}
+
+// Recheck starts a round soon. It does not block.
+func (s *Service) Recheck() { wake(s.wakeFacts) }
+
+func (s *Service) startMembership(v member.View) {
+	limit := time.Now().Add(rejoinGrace)
+	for id, r := range s.reports {
+		if !v.Has(id) {
+			delete(s.reports, id)
+		} else if r.expires.After(limit) {
+			r.expires = limit
+			s.reports[id] = r
+		}
+	}
+	clear(s.claims)
+	s.sent = nil
+}
+
+// publish multicasts this node's report if it is new or due. The caller holds the lock.
+func (s *Service) publish() {
+	payload := encode(s.own)
+	if s.own.Report.Facts.Node == "" || bytes.Equal(payload, s.sent) && time.Since(s.sentAt) < repeatInterval {
+		return
+	}
+	s.sent, s.sentAt = payload, time.Now()
+	s.cfg.Multicast(payload)
+}
+
+// currentReports omits those that have expired. The caller holds the lock.
+func (s *Service) currentReports() doctor.Reports {
+	out := doctor.Reports{}
+	for id, r := range s.reports {
+		if time.Now().Before(r.expires) {
+			out[id] = r.Report
+		}
+	}
+	return out
+}
+
+// await returns when done, which is called with the lock held, reports true or ctx ends.
+func (s *Service) await(ctx context.Context, done func() bool) bool {
+	for {
+		s.mu.Lock()
+		ok, changed := done(), s.changed
+		s.mu.Unlock()
+		if ok {
+			return true
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return false
+		}
+	}
+}
+
+// refreshTimeout ends before the API gives up on a request.
+const refreshTimeout = 50 * time.Second
+
+// RepeatChecks has all members repeat their checks, and waits for this node and all others that
+// report at all.
+func (s *Service) RepeatChecks(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, refreshTimeout)
+	defer cancel()
+	id := fmt.Sprintf("%s.%d", s.cfg.Self.ID, time.Now().UnixNano())
+	s.cfg.Multicast(encode(message{Refresh: id}))
+	delivered, late := false, []string{s.cfg.Self.Name}
+	if s.await(ctx, func() bool {
+		// A later request supersedes this one, and serves as well.
+		if delivered = delivered || s.refresh == id; !delivered {
+			return false
+		}
+		late = nil
+		if _, reported := s.reports[s.cfg.Self.ID]; !reported {
+			late = []string{s.cfg.Self.Name}
+		}
+		for _, node := range slices.Sorted(maps.Keys(s.reports)) {
+			if r := s.reports[node]; r.refreshed != s.refresh {
+				late = append(late, r.Facts.Node)
+			}
+		}
+		return len(late) == 0
+	}) {
+		return nil
+	}
+	return &ops.Problem{Kind: ops.TimedOut, Msg: "the checks are still running on " + strings.Join(late, ", "), Remedy: `run "mainstay doctor" again later`}
+}

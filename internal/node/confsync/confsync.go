@@ -1,0 +1,220 @@
+// Package confsync brings the configuration file of a node up to date when it rejoins after
+// missing a "cluster reload".
+//
+// Each node records the lineage of its file. It accepts another file only if that one's lineage
+// shows that it replaced the node's own, and only if nobody has edited the node's own since. In all
+// other cases the files stay as they are, and "mainstay doctor" reports the difference.
+package confsync
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/google/renameio/v2"
+
+	"mainstay/engine"
+	"mainstay/member"
+)
+
+// lineageFile is in the state directory. It is optional.
+const lineageFile = "config-lineage.json"
+
+// Config is what a Syncer needs from the daemon.
+type Config struct {
+	Self      member.NodeID
+	StateDir  string
+	Text      []byte // of the file in use
+	Log       *slog.Logger
+	Multicast func(payload []byte) // must not block
+	Queue     func(work func())    // runs disk work in order, after the pending writes of the file
+	Nodes     func() int           // counts the configured nodes
+	// ReadFile returns the file on disk and when it was modified.
+	ReadFile func() ([]byte, time.Time, error)
+	// Validate returns why this node could not use a file. It may block.
+	Validate func(text []byte) error
+	// Propose passes an update to the event loop, which applies it if Accept agrees.
+	Propose func(Update)
+}
+
+// Update is a newer file that is safe to apply.
+type Update struct {
+	Text     string
+	lineage  lineage
+	replaces revision
+}
+
+// Syncer is one member's part in the exchange. Its methods run on the event loop.
+type Syncer struct {
+	cfg Config
+
+	mu      sync.Mutex
+	text    []byte
+	digest  string // of text; it differs from the head of the lineage if the file was edited locally
+	lineage lineage
+	view    member.View
+	quorate bool
+	digests map[member.NodeID]string // as announced in this membership
+}
+
+// message announces a member's file. With For, it offers the file to a member that is behind.
+type message struct {
+	Digest  string
+	Lineage lineage
+	For     member.NodeID `json:",omitempty"`
+	Text    string        `json:",omitempty"`
+}
+
+const messagePrefix = "confsync\n"
+
+// Open reads the lineage from the state directory, or starts one.
+func Open(cfg Config) *Syncer {
+	s := &Syncer{cfg: cfg, text: cfg.Text, digest: digestOf(cfg.Text), digests: map[member.NodeID]string{}}
+	saved, err := os.ReadFile(filepath.Join(cfg.StateDir, lineageFile))
+	if err == nil {
+		err = json.Unmarshal(saved, &s.lineage)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		cfg.Log.Warn("cannot read the history of the configuration file; starting a new one", "error", err)
+	}
+	if err != nil || len(s.lineage) == 0 {
+		s.setLineage(lineage{{Digest: s.digest}})
+	}
+	return s
+}
+
+func (s *Syncer) edited() bool { return s.digest != s.lineage.head().Digest }
+
+func (s *Syncer) setLineage(l lineage) {
+	s.lineage = l
+	s.cfg.Queue(func() {
+		text, err := json.Marshal(l)
+		if err == nil {
+			//wait: the queue runs this on another goroutine
+			err = renameio.WriteFile(filepath.Join(s.cfg.StateDir, lineageFile), text, 0o600)
+		}
+		if err != nil {
+			s.cfg.Log.Warn("cannot save the history of the configuration file", "error", err)
+		}
+	})
+}
+
+func (s *Syncer) send(m message) {
+	m.Digest, m.Lineage = s.digest, s.lineage
+	payload, err := json.Marshal(m)
+	if err != nil {
+		panic("confsync: cannot encode a message: " + err.Error())
+	}
+	s.cfg.Multicast(append([]byte(messagePrefix), payload...))
+}
+
+// Follow announces this node's file in each new membership, unless that has only lost members.
+func (s *Syncer) Follow(now engine.State) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.quorate = now.Quorum.Quorate; !now.Synced || now.View.Ring == s.view.Ring {
+		return
+	}
+	shrunk := len(now.View.Members) < len(s.view.Members) && !slices.ContainsFunc(now.View.Members, func(id member.NodeID) bool { return !s.view.Has(id) })
+	s.view = now.View
+	clear(s.digests)
+	if !shrunk {
+		s.send(message{})
+	}
+}
+
+// Reloaded records a file that the members have just agreed on.
+func (s *Syncer) Reloaded(text []byte) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.text, s.digest = text, digestOf(text)
+	s.setLineage(s.lineage.extend(s.digest, time.Now(), s.quorate))
+	clear(s.digests)
+	s.send(message{})
+}
+
+// Deliver handles a multicast message, and ignores those of other services.
+func (s *Syncer) Deliver(from member.NodeID, payload []byte) {
+	text, ours := bytes.CutPrefix(payload, []byte(messagePrefix))
+	var m message
+	if !ours || json.Unmarshal(text, &m) != nil || len(m.Lineage) == 0 {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.digests[from] = m.Digest
+	own, theirs := s.lineage.head(), m.Lineage.head()
+	switch theyEdited := m.Digest != theirs.Digest; {
+	case m.Digest == s.digest && !theyEdited && theirs.Number > own.Number:
+		s.setLineage(m.Lineage) // the same file, with a longer history
+	case s.edited() && s.allAgree():
+		s.setLineage(s.lineage.extend(s.digest, time.Now(), true)) // the same edit was made on every node
+	case m.Digest == s.digest || s.edited() || theyEdited:
+	case m.For == 0 && s.lineage.supersedes(theirs):
+		s.send(message{For: from, Text: string(s.text)})
+	case m.For == s.cfg.Self && m.Lineage.supersedes(own) && digestOf([]byte(m.Text)) == m.Digest:
+		go s.consider(Update{m.Text, m.Lineage, own})
+	}
+}
+
+func (s *Syncer) allAgree() bool {
+	agree := 0
+	for _, digest := range s.digests {
+		if digest == s.digest {
+			agree++
+		}
+	}
+	return agree == s.cfg.Nodes()
+}
+
+// consider does the checks that need the disk or the name service.
+func (s *Syncer) consider(u Update) {
+	invalid := s.cfg.Validate([]byte(u.Text))
+	s.cfg.Queue(func() {
+		s.mu.Lock()
+		outdated := s.lineage.head() != u.replaces
+		s.mu.Unlock()
+		if outdated { // several members make the same offer
+			return
+		}
+		if err := errors.Join(invalid, s.checkUntouched(u)); err != nil {
+			s.cfg.Log.Warn("the cluster has a newer configuration file, but this node keeps its own", "event", "config", "reason", err)
+			return
+		}
+		s.cfg.Propose(u)
+	})
+}
+
+func (s *Syncer) checkUntouched(u Update) error {
+	text, modified, err := s.cfg.ReadFile()
+	switch {
+	case err != nil:
+		return fmt.Errorf("cannot read the local file: %w", err)
+	case digestOf(text) != u.replaces.Digest:
+		return errors.New("the local file has been edited")
+	case u.replaces.Number == 0 && modified.After(u.lineage.head().Applied): // it may have been restored deliberately
+		return errors.New("the local file was written after the cluster's")
+	}
+	return nil
+}
+
+// Accept reports whether an update is still current, and if so records it. The caller then applies it.
+func (s *Syncer) Accept(u Update) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.lineage.head() != u.replaces {
+		return false
+	}
+	s.text, s.digest = []byte(u.Text), u.lineage.head().Digest
+	s.setLineage(u.lineage)
+	s.send(message{}) // another member may have a newer one still
+	return true
+}

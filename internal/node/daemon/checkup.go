@@ -1,0 +1,184 @@
+package daemon
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/tls"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"mainstay/agent"
+	"mainstay/conf"
+	"mainstay/doctor"
+	"mainstay/engine"
+	"mainstay/fence"
+	"mainstay/internal/adapter/runner"
+	"mainstay/internal/adapter/secret"
+	"mainstay/internal/adapter/setup"
+	"mainstay/internal/node"
+	"mainstay/internal/node/checkup"
+	"mainstay/internal/node/confsync"
+	"mainstay/internal/ra/inprocess"
+	"mainstay/ops"
+)
+
+// newCheckup creates the service behind "mainstay doctor".
+func (c *Cluster) newCheckup(multicast func([]byte)) *checkup.Service {
+	secrets := secret.Store{Dir: cmp.Or(c.config.SecretDir, secret.Dir)}
+	agents := runner.Config{Node: c.static.self, ToolDir: filepath.Join(c.config.RunDir, "tools"), SecretDir: secrets.Dir}
+	return checkup.New(checkup.Config{Self: fence.Node{ID: c.static.id, Name: c.static.self}, Log: c.config.Log, Multicast: multicast,
+		State: c.State, Describe: c.describeFiles, RunAgent: c.runDeviceCheck,
+		Host:       func() doctor.Host { return checkup.NewHost(agents, inprocess.Takes(c.static.builtIn), "/") },
+		Background: func(work func()) { c.background.Run(work) },
+		Raise:      func(in engine.Input) { c.host.Inject(in) },
+		SecretVersion: func(resource, parameter string) time.Time {
+			s, _ := secrets.Get(resource, parameter) // a missing one is reported separately
+			return s.Changed
+		}})
+}
+
+// runChecks returns when ctx ends.
+func (c *Cluster) runChecks(ctx context.Context) {
+	if c.config.Program == nil { // a program has the multicast channel to itself
+		c.checkup.Run(ctx)
+	}
+}
+
+// killGrace is how long a check waits for an agent that was killed; one can hang in the kernel.
+const killGrace = 10 * time.Second
+
+func (c *Cluster) runDeviceCheck(ctx context.Context, call agent.Call) agent.Result {
+	done := make(chan agent.Result, 1)
+	c.host.Inject(node.DeviceCheck{Call: call, Answer: func(r agent.Result) { done <- r }})
+	timer := time.NewTimer(call.Timeout + killGrace)
+	defer timer.Stop()
+	select {
+	case r := <-done:
+		return r
+	case <-timer.C:
+		return agent.Result{Status: agent.TimedOut, RC: agent.GenericError}
+	case <-ctx.Done():
+		return agent.Result{Status: agent.Cancelled}
+	}
+}
+
+// describeFiles compares the files on disk with what the daemon uses.
+func (c *Cluster) describeFiles(f *ops.NodeFacts) {
+	ctx, cancel := context.WithTimeout(context.Background(), node.DiskTimeout)
+	defer cancel()
+	c.queue.Wait(ctx) // a reload or rekey may be on its way to the disk
+	file := c.file.Load()
+	f.Settings = confsync.SettingsDigest(file.text)
+	switch text, err := setup.ReadConfig(c.config.ConfigFile); {
+	case err != nil:
+		f.FileProblem = "cannot read the configuration file: " + err.Error()
+	case c.outside != nil: // Corosync reloads the file without this daemon
+		f.Settings = confsync.SettingsDigest(text)
+	case confsync.SettingsDigest(text) != f.Settings:
+		f.FileProblem = c.config.ConfigFile + " has been edited but not reloaded"
+	}
+	if file.keys != nil {
+		f.KeyProblem = c.checkKeys(ctx, file)
+	}
+	f.DeviceOldKey, f.Certificates = c.arbiter.describeCredentials(file.newest())
+	if text, err := ownCertificate(filepath.Join(filepath.Dir(c.config.ConfigFile), consoleCertificate)); err == nil && c.console != nil {
+		if pair, err := tls.X509KeyPair(text, text); err == nil {
+			f.Certificates = append(f.Certificates, ops.Certificate{Use: doctor.ConsoleCertificate, Expires: pair.Leaf.NotAfter})
+		}
+	}
+}
+
+func (c *Cluster) checkKeys(ctx context.Context, file *configFile) string {
+	switch keys, err := readKeys(c.config, file.conf); {
+	case err != nil:
+		return err.Error()
+	case !bytes.Equal(keys[0], file.newest()):
+		return "the authentication key on disk is not the one in use"
+	}
+	if links, err := c.look(ctx); err == nil && len(file.keys) > 1 {
+		for _, id := range links.Lag {
+			if n, ok := file.conf.Node(id); ok && c.state.Load().View.Has(id) {
+				return n.Name + " does not use this node's newest authentication key"
+			}
+		}
+	}
+	return ""
+}
+
+// describeCredentials reports whether the client authenticates with another key than the given
+// one, and lists the certificates that it depends on.
+func (a *arbiter) describeCredentials(key []byte) (oldKey bool, certificates []ops.Certificate) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.device == nil {
+		return false, nil
+	}
+	client, server := a.device.CertificateExpiry()
+	if !client.IsZero() {
+		certificates = append(certificates, ops.Certificate{Use: doctor.DeviceClientCertificate, Expires: client})
+	}
+	if !server.IsZero() && a.key == nil { // a pinned certificate is accepted whatever its dates
+		certificates = append(certificates, ops.Certificate{Use: doctor.DeviceServerCertificate, Expires: server})
+	}
+	return a.key != nil && !bytes.Equal(a.key, key), certificates
+}
+
+// witnessKey returns the key from which the client's certificate derives, or nil.
+func witnessKey(file configFile) []byte {
+	if d := file.conf.Quorum.Device; d == nil || d.Net.Fingerprint == "" {
+		return nil
+	}
+	return file.newest()
+}
+
+func (c *Cluster) readFindings(ctx context.Context, r ops.ReadFindings) ops.Findings {
+	if r.Recent {
+		return c.checkup.RecentFindings(ctx)
+	}
+	return c.checkup.Findings()
+}
+
+func (c *Cluster) readFacts() (*ops.Facts, error) {
+	state := c.State()
+	if state.CIB == nil {
+		return nil, ops.Problemf(ops.Unavailable, "the node has no configuration yet")
+	}
+	return c.checkup.Facts(state), nil
+}
+
+// newSyncer creates the service that catches up with missed reloads.
+func (c *Cluster) newSyncer(file configFile, multicast func([]byte)) *confsync.Syncer {
+	if engine.OnCorosync(file.conf) || c.config.Program != nil { // the file, or the multicast channel, is not ours
+		multicast = func([]byte) {}
+	}
+	return confsync.Open(confsync.Config{Self: c.static.id, StateDir: c.config.StateDir, Text: file.text, Log: c.config.Log,
+		Multicast: multicast, Queue: c.queue.Add,
+		Nodes:   func() int { return len(c.file.Load().conf.Nodes) },
+		Propose: func(u confsync.Update) { c.host.Inject(node.Result{Value: u}) },
+		ReadFile: func() ([]byte, time.Time, error) {
+			info, err := os.Stat(c.config.ConfigFile)
+			if err != nil {
+				return nil, time.Time{}, err
+			}
+			text, err := setup.ReadConfig(c.config.ConfigFile)
+			return text, info.ModTime(), err
+		},
+		Validate: func(text []byte) error {
+			parsed, problems := engine.ParseConfig(text, c.config.ConfigFile)
+			if conf.Failed(problems) {
+				return fmt.Errorf("invalid file: %v", problems)
+			}
+			return c.mayStart(parsed)
+		}})
+}
+
+// catchUp applies a file that this node missed. It runs on the event loop.
+func (c *Cluster) catchUp(loop *node.Loop, u confsync.Update) {
+	if c.syncer.Accept(u) {
+		c.config.Log.Info("adopting the configuration file that was reloaded while this node was offline", "event", "config")
+		c.reconfigured(loop, u.Text)
+	}
+}

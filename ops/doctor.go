@@ -1,0 +1,146 @@
+package ops
+
+import (
+	"slices"
+	"time"
+)
+
+// Requests about readiness for failover.
+type (
+	// ReadFindings asks what would keep the cluster from recovering from a node failure.
+	ReadFindings struct {
+		Recent bool `json:"-" query:"recent" doc:"true: respond promptly; a large cluster may return an earlier result"`
+	}
+	// ReadFacts asks for the results of the checks that the nodes run.
+	ReadFacts struct{}
+	// RepeatChecks has all members repeat their checks, and waits for the results.
+	RepeatChecks struct{}
+)
+
+// Severity grades a finding.
+type Severity string
+
+// The severities.
+const (
+	SeverityCritical Severity = "critical" // one node failure would leave resources down
+	SeverityUnknown  Severity = "unknown"  // a check has no result
+	SeverityWarning  Severity = "warning"
+	SeverityOK       Severity = "ok" // of a whole report only
+)
+
+// Severities lists the severities of findings, the most urgent first. Unknown precedes warning
+// because it may hide a critical finding.
+func Severities() []Severity { return []Severity{SeverityCritical, SeverityUnknown, SeverityWarning} }
+
+// Findings is the report of "mainstay doctor". Lists are never null.
+type Findings struct {
+	At               time.Time         `json:"at"`
+	Severity         Severity          `json:"severity" enum:"ok,warning,unknown,critical" doc:"of the most urgent finding that is not acknowledged"`
+	Findings         []Finding         `json:"findings" doc:"most urgent first, including acknowledged ones"`
+	Acknowledgements []Acknowledgement `json:"acknowledgements" doc:"all that are in force, whether or not their finding is present"`
+}
+
+// Open lists the findings that are not acknowledged.
+func (f Findings) Open() []Finding {
+	return slices.DeleteFunc(slices.Clone(f.Findings), func(x Finding) bool { return x.Acknowledged })
+}
+
+// Finding is one problem, or one thing that could not be checked.
+type Finding struct {
+	ID           string   `json:"id" doc:"stable: the check, and after a colon its subject if it has one"`
+	Check        string   `json:"check"`
+	Subject      string   `json:"subject" doc:"node, resource or device; empty: the cluster"`
+	Severity     Severity `json:"severity" enum:"warning,unknown,critical"`
+	Summary      string   `json:"summary"`
+	Consequence  string   `json:"consequence"`
+	Fix          string   `json:"fix"`
+	Acknowledged bool     `json:"acknowledged"`
+}
+
+// Acknowledgement keeps a finding out of exit codes, status and alerts.
+type Acknowledgement struct {
+	ID     string     `json:"id" doc:"of the finding"`
+	Reason string     `json:"reason"`
+	Until  *time.Time `json:"until" doc:"null: until it is removed"`
+}
+
+// Facts are the current results of the nodes' checks.
+type Facts struct {
+	Nodes   []NodeFacts     `json:"nodes" doc:"members that have reported recently"`
+	Fencing []FenceOutlook  `json:"fencing" doc:"for each online cluster node and remote node; empty if fencing is disabled"`
+	Devices []DeviceFailure `json:"failing_devices"`
+}
+
+// Node returns the facts of a node, or nil if it has not reported.
+func (f *Facts) Node(name string) *NodeFacts {
+	if i := slices.IndexFunc(f.Nodes, func(n NodeFacts) bool { return n.Node == name }); i >= 0 {
+		return &f.Nodes[i]
+	}
+	return nil
+}
+
+// FenceOutlook predicts whether the other nodes could fence a node.
+type FenceOutlook struct {
+	Node      string   `json:"node"`
+	Level     Level    `json:"level" enum:"ok,down,unknown" doc:"down: it cannot be fenced"`
+	Device    string   `json:"device" doc:"that would fence it; empty: none"`
+	Problems  []string `json:"problems,omitempty" doc:"why methods of fencing it would fail, or are unverified"`
+	LostDisks string   `json:"lost_disks,omitempty" doc:"SBD disks that it cannot read"`
+}
+
+// DeviceFailure is a fence device that failed its check on a node.
+type DeviceFailure struct {
+	Device string `json:"device"`
+	Node   string `json:"node"`
+	Error  string `json:"error"`
+}
+
+// NodeFacts is what one member found out about itself.
+type NodeFacts struct {
+	Node  string `json:"node"`
+	Build string `json:"build"`
+
+	Settings      string `json:"settings" doc:"digest of the configuration file in use, without comments and layout"`
+	FileProblem   string `json:"file_problem,omitempty" doc:"how the file on disk differs from the one in use"`
+	KeyProblem    string `json:"key_problem,omitempty" doc:"how the authentication key on disk differs from the one in use"`
+	LinksDown     []Link `json:"links_down,omitempty" doc:"to other members"`
+	DeviceFailure string `json:"device_failure,omitempty" doc:"why it is not connected to the quorum device"`
+	DeviceOldKey  bool   `json:"device_old_key,omitempty" doc:"it authenticates to the quorum device with a retired key"`
+	Watchdog      string `json:"watchdog,omitempty" doc:"why its watchdog does not work"`
+
+	StallTolerance Millis        `json:"stall_tolerance_ms"`
+	StallWarning   string        `json:"stall_warning,omitempty" doc:"timeouts that are shorter than the stall tolerance"`
+	LongestStall   Millis        `json:"longest_stall_ms,omitempty" doc:"that it observed in the last 24 hours"`
+	Certificates   []Certificate `json:"certificates,omitempty"`
+
+	ResourcesChecked bool              `json:"resources_checked" doc:"false: it has not checked the current resources yet"`
+	Resources        []ResourceProblem `json:"resource_problems,omitempty"`
+}
+
+// Certificate is a certificate that a node relies on.
+type Certificate struct {
+	Use     string    `json:"use" enum:"console,quorum-device-client,quorum-device-server"`
+	Expires time.Time `json:"expires"`
+}
+
+// ResourceProblem is something that resources need and a node lacks, or a unit that starts at boot.
+type ResourceProblem struct {
+	Kind      ResourceProblemKind `json:"kind" enum:"agent-missing,unit-missing,secret-missing,unit-enabled"`
+	Name      string              `json:"name" doc:"of the agent or unit; for a secret, RESOURCE:PARAMETER"`
+	Detail    string              `json:"detail"`
+	Resources []string            `json:"resources"`
+}
+
+// ResourceProblemKind is also the name of the check that reports the problem.
+type ResourceProblemKind string
+
+// The kinds of ResourceProblem.
+const (
+	AgentMissing  ResourceProblemKind = "agent-missing"
+	UnitMissing   ResourceProblemKind = "unit-missing"
+	SecretMissing ResourceProblemKind = "secret-missing"
+	UnitEnabled   ResourceProblemKind = "unit-enabled"
+)
+
+// PreventsStart reports whether the resources cannot start on the node.
+func (p ResourceProblem) PreventsStart() bool { return p.Kind != UnitEnabled }
