@@ -519,8 +519,9 @@ func (c *Control) run(in transit.Input) {
 		case transit.Passed:
 			c.passed(e.Action)
 		case transit.Failed:
-			c.failed = append(c.failed, e.Action.Key+" on "+e.Action.Node)
-			c.trigger = "action " + e.Action.Key + " on " + e.Action.Node + " failed"
+			if c.trigger = e.Describe(); !e.Discovered() {
+				c.failed = append(c.failed, e.Action.Key+" on "+e.Action.Node)
+			}
 		case transit.Expired:
 			c.failed = append(c.failed, e.Action.Key+" on "+e.Action.Node)
 			c.trigger = "node " + e.Action.Node + " did not respond"

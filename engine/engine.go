@@ -56,6 +56,7 @@ type Config struct {
 	AbandonedSince time.Duration
 	Base           *cib.Elem        // of the configuration, found in BaseFile; nil: none
 	Lost           []ops.Lost       // found in LostIndex
+	Fencing        fence.Remember   // found in FencingFile
 	Guests         []Guest          // found in GuestFile
 	Running        []Running        // noted by the daemon before
 	Attributes     *SavedAttributes // by the daemon before; nil: none
@@ -64,6 +65,8 @@ type Config struct {
 	Rand           func() uint64
 	// Elapsed measures how long planning takes; no decision depends on it.
 	Elapsed func() time.Duration
+	// LastHeard returns when the links last heard a node. It may be nil; no decision depends on it.
+	LastHeard func(member.NodeID) (at time.Duration, known bool)
 	// AsyncPlanning has the caller run the scheduler (see Compute), so that Step never does.
 	AsyncPlanning bool
 }
@@ -346,6 +349,8 @@ type Engine struct {
 	links     links
 	history   history
 	measures  measures
+	liveness  liveness
+	fenceLog  fenceLog
 	events    []Event
 	dirty     bool
 }
@@ -360,6 +365,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 		clients: map[uint64]uint64{}, reads: map[uint64]bool{}, audible: map[member.NodeID]bool{}, connected: map[string]bool{}, fencing: map[string]uint64{}, unfencing: map[string]control.Fence{}, asked: map[string]uint64{}, links: newLinks(cfg.Conf, cfg.Self)}
 	e.restarts = map[member.NodeID]time.Duration{}
 	e.suspicion = newSuspicion(cfg)
+	e.liveness = liveness{lost: map[member.NodeID]Absence{}, claims: map[string]advertisedClaim{}}
 	e.dismissing = map[string]bool{}
 	e.knocks.at = map[uint64]string{}
 	e.listing.connecting = map[string]bool{}
@@ -388,6 +394,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 	e.inheritNotes(e.resumeClaims(cfg.Running))
 	e.inheritGuests()
 	e.fence = fence.New(fence.Config{Self: cfg.Self, Rand: cfg.Rand, DiskTime: cfg.DiskTime, Metadata: e.lrm.Metadata, Arming: e.armingForFencer})
+	e.restoreFencing()
 	e.attr = e.newAttributeMachine()
 	return e, nil
 }

@@ -34,6 +34,9 @@ type loss struct {
 	defied                          bool          // a fencing failed
 }
 
+// awaitsFencing reports whether fencing has failed and not succeeded since.
+func (l loss) awaitsFencing() bool { return l.defied && l.off == 0 }
+
 // silence notes since when a node is not heard.
 func (m *measures) silence(id member.NodeID, since time.Duration) {
 	if m.silent == nil {
@@ -83,7 +86,7 @@ func (m *measures) plan(now Time, x control.Planned) {
 		return l.plan == 0 && x.Trigger != control.MembershipChanged && !fences(x.Result.Graph, l.node)
 	})
 	m.losses = slices.DeleteFunc(m.losses, func(l loss) bool {
-		over := l.rested != 0 && now.Mono-l.rested > settledAfter && !fences(x.Result.Graph, l.node)
+		over := !l.awaitsFencing() && l.rested != 0 && now.Mono-l.rested > settledAfter && !fences(x.Result.Graph, l.node)
 		if over { // what was left to do then could not be done
 			m.keep(l)
 		}
@@ -121,7 +124,17 @@ func (m *measures) withdraw(history []fence.Event) {
 func (m *measures) fenced(now Time, x fence.Outcome) {
 	asked, known := m.asked[x.Target]
 	delete(m.asked, x.Target)
-	if !known || x.Action == "on" {
+	if x.Action == "on" {
+		return
+	}
+	for i := range m.losses { // an operator's confirmation needs no request
+		if l := &m.losses[i]; l.node == x.Target && x.OK {
+			l.off, l.rested = now.Mono, 0
+		} else if l.node == x.Target && known {
+			l.defied = true
+		}
+	}
+	if !known {
 		return
 	}
 	at, found := slices.BinarySearchFunc(m.Fencings, x.Target, func(f ops.FencingTimes, node string) int { return strings.Compare(f.Node, node) })
@@ -133,13 +146,6 @@ func (m *measures) fenced(now Time, x fence.Outcome) {
 		m.Fencings[at].Failed.Add(now.Mono - asked)
 	} else {
 		m.Fencings[at].Worked.Add(now.Mono - asked)
-	}
-	for i := range m.losses {
-		if l := &m.losses[i]; l.node == x.Target && x.OK {
-			l.off = now.Mono
-		} else if l.node == x.Target {
-			l.defied = true
-		}
 	}
 }
 
@@ -167,7 +173,7 @@ func (m *measures) finish(now Time, x control.Ended) {
 	}
 	rest := m.losses[:0]
 	for _, l := range m.losses {
-		if l.plan == 0 {
+		if l.plan == 0 || l.awaitsFencing() {
 			rest = append(rest, l)
 			continue
 		}

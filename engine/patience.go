@@ -54,6 +54,7 @@ func (e *Engine) paused(in Paused) {
 	e.lease.resumed = e.now.Mono
 	e.measures.Pauses.Add(in.For)
 	e.dirty = true
+	e.noteStall(in.For)
 	e.ringIn(ring.Paused(in))
 }
 

@@ -67,7 +67,7 @@ func (e *Engine) begin(in Request) error {
 		}
 		e.multicast(message{Confirm: &fence.Confirm{Target: b.Node, Client: in.User, Wall: e.wall()}})
 	case ops.ForgetFencing:
-		e.multicast(message{Forget: &fence.Forget{Target: b.Node}})
+		e.multicast(message{Forget: &fence.Forget{Target: b.Node, Wall: e.wall()}})
 	case ops.Cleanup:
 		e.forget(clean{Node: b.Node, Rsc: b.Resource, FailuresOnly: true, Failure: replica.Failure{Op: b.Operation, Interval: b.Interval}})
 	case ops.Refresh:

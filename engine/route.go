@@ -183,6 +183,8 @@ func (e *Engine) install(x ring.Install) {
 	e.loneVotes()
 	e.quorumIn(quorum.View{Ring: x.View.Ring, Members: x.View.Members, Goodbye: x.Goodbye, Provisional: true})
 	e.stand()
+	e.fenceLog.joined = e.fenceLog.joined || len(x.Joined) > 0
+	e.noteLost(x)
 	e.measures.lose(e.now, x, e.nameOf)
 	e.viewed(x)
 	e.fenceIn(fence.View{Members: x.View.Members, Left: x.Left, Joined: x.Joined, Wall: e.wall()})
@@ -348,17 +350,6 @@ func (e *Engine) inSync(x replica.InSync) {
 	e.leaveSynced()
 }
 
-// shareFencing tells joiners what was fenced before.
-func (e *Engine) shareFencing(x replica.InSync) {
-	joined := false
-	for _, m := range x.View.Members {
-		joined = joined || x.Heads[m].Fresh
-	}
-	if past := e.fence.History(); joined && x.Coordinator == e.cfg.Self && len(past) > 0 {
-		e.multicast(message{Remember: &fence.Remember{Events: past}})
-	}
-}
-
 // spare takes back what was asked against nodes that have booted since: nothing
 // of what they ran before is left. Each member that knows of a request does so, since
 // the coordinator may be the very node that has booted.
@@ -450,6 +441,7 @@ func (e *Engine) executed(node string, x lrm.Effect) {
 		if x.Status == agent.Cancelled { // the coordinator must first know why
 			e.flushBatch()
 		}
+		e.reportNotifyFailure(node, x)
 		e.batch.Completes = append(e.batch.Completes, x.Key)
 	default:
 		panic(fmt.Sprintf("engine: unknown effect %T", x))
@@ -522,6 +514,7 @@ func (e *Engine) fenceIn(in fence.Input) {
 		}
 	}
 	e.updateHeld()
+	e.saveFencing()
 }
 
 func (e *Engine) announce(m fence.Message) {

@@ -208,6 +208,9 @@ type State struct {
 	Transitions []*Transition
 	Activity    []lrm.Activity  // nil in a Snapshot
 	Suspects    []member.NodeID // members that do not respond
+	Absent      []Absence       // those, and the nodes that were lost
+	Claims      []Claim
+	Stalled     time.Time // see noteStall
 	Leaving     bool
 	Arming      map[string]ArmingRecord // the last report of each node
 	Lost        []ops.Lost
@@ -234,6 +237,7 @@ func (e *Engine) Snapshot() State {
 		Features:   e.replica.Features(),
 		Arming:     e.arming.published,
 		Attributes: e.attr.Attributes(),
+		Absent:     e.listAbsences(), Claims: e.listClaims(), Stalled: e.liveness.stalled,
 	}
 	return s
 }

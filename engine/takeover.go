@@ -56,6 +56,7 @@ func (e *Engine) resumeClaims(notes []Running) (others []Running) {
 
 func (e *Engine) packetIn(in Packet) {
 	if a, ok := takeover.Decode(in.Data); ok {
+		e.noteClaim(e.nameOf(in.From), a)
 		e.takeoverIn(takeover.Received{From: e.nameOf(in.From), Advertisement: a})
 		return
 	}
@@ -90,6 +91,7 @@ func (e *Engine) takeoverIn(in takeover.Input) {
 		case takeover.Executed: // the executor may be in the middle of a step
 			e.takeovers.results = append(e.takeovers.results, x)
 		case takeover.Advertisement:
+			e.noteClaim(e.name, x)
 			if e.group == nil {
 				e.emit(Send{Data: x.Encode()})
 			}

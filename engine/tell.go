@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"mainstay/agent"
 	"mainstay/alert"
 	"mainstay/cib"
 	"mainstay/control"
@@ -184,4 +185,18 @@ func (e *Engine) operated(node string, x lrm.Record) {
 	if told, ok := alert.OfOperation(e.now.Wall, node, x.Rsc, op, key.Target); ok {
 		e.alert(told)
 	}
+}
+
+// reportNotifyFailure logs a notification that failed. It leaves no record in the CIB and the
+// transition goes on, so this is the only trace of the time that it cost.
+func (e *Engine) reportNotifyFailure(node string, x lrm.Answer) {
+	if x.Op != "notify" || x.Status == agent.Cancelled || x.Status == agent.Done && x.RC == agent.OK {
+		return
+	}
+	result := x.Status.String()
+	if x.Status == agent.Done {
+		result = x.RC.String()
+	}
+	e.eventAt(Warning, "operation", fmt.Sprintf("notify of %s on %s failed: %s", x.Rsc, node, result),
+		"resource", x.Rsc, "node", node, "rc", int(x.RC), "op_status", int(x.Status), "transition_key", x.Key)
 }

@@ -50,20 +50,52 @@ func (m *Machine) forget(target string) {
 
 // remember merges the history of others: what is unknown here is added, in the
 // order of asking, and what is known from others only ends as they say.
-func (m *Machine) remember(events []Event) {
-	for _, e := range events {
-		known := slices.IndexFunc(m.history, func(h Event) bool { return h.ID == e.ID })
-		switch {
-		case known < 0:
-			m.record(e)
-		case e.State != pending && m.foreign(m.history[known]):
-			m.note(e.ID, func(h *Event) { *h = e })
+func (m *Machine) remember(in Remember) {
+	m.history = slices.Clone(m.history)
+	for _, f := range in.Cleared {
+		if m.noteCleared(f) {
+			m.history = slices.DeleteFunc(m.history, f.covers)
 		}
 	}
-	m.history = slices.Clone(m.history)
+	for _, e := range in.Events {
+		known := slices.IndexFunc(m.history, func(h Event) bool { return h.ID == e.ID })
+		switch {
+		case known >= 0 && e.State != pending && m.foreign(m.history[known]):
+			m.history[known] = e
+		case known < 0 && !slices.ContainsFunc(m.cleared, func(f Forget) bool { return f.covers(e) }):
+			m.history = append(m.history, e)
+		}
+	}
 	slices.SortStableFunc(m.history, func(a, b Event) int {
 		return cmp.Or(cmp.Compare(a.Asked, b.Asked), cmp.Compare(a.ID, b.ID))
 	})
+	excess := len(m.history) - maxHistory
+	m.history = slices.DeleteFunc(m.history, func(e Event) bool {
+		if e.State == pending || excess <= 0 {
+			return false
+		}
+		excess--
+		return true
+	})
+}
+
+// Cleared lists when the history was last cleared, for each target. The caller must not change it.
+func (m *Machine) Cleared() []Forget { return m.cleared }
+
+// noteCleared remembers a Forget, and reports whether it is later than those known.
+func (m *Machine) noteCleared(f Forget) bool {
+	includes := func(a, b Forget) bool { return (a.Target == "" || a.Target == b.Target) && a.Wall >= b.Wall }
+	if f.Wall == 0 || slices.ContainsFunc(m.cleared, func(old Forget) bool { return includes(old, f) }) {
+		return false
+	}
+	m.cleared = append(slices.DeleteFunc(slices.Clone(m.cleared), func(old Forget) bool { return includes(f, old) }), f)
+	m.cleared = m.cleared[max(0, len(m.cleared)-maxHistory):]
+	return true
+}
+
+// covers reports whether an event had ended before the history was cleared.
+func (f Forget) covers(e Event) bool {
+	return e.State != pending && e.Completed < f.Wall && (f.Target == "" || e.Target == f.Target)
 }
 
 // foreign tells whether an entry is of a request that is under way and not known
@@ -98,6 +130,6 @@ func (m *Machine) tell(r *request, ids ...string) {
 		}
 	}
 	if r.told = append(r.told, ids...); len(ended) > 0 {
-		m.emit(Announce{Remember{ended}})
+		m.emit(Announce{Remember{Events: ended}})
 	}
 }

@@ -20,6 +20,7 @@ type Machine struct {
 	facts    map[agent.Name]*agent.Metadata // of agents that were asked here
 	power    powerChecks
 	history  []Event
+	cleared  []Forget // the latest of each target
 	holds    holds
 	started  map[member.NodeID]time.Duration // when the members' daemons did
 	out      []Effect
@@ -81,6 +82,7 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 		m.confirm(in)
 	case Forget:
 		m.forget(in.Target)
+		m.noteCleared(in)
 	case Attempted:
 		m.attempted(now, in)
 	case Expired:
@@ -99,7 +101,7 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 	case Setup:
 		m.setup = in
 	case Remember:
-		m.remember(in.Events)
+		m.remember(in)
 	case Holds:
 		m.receiveHolds(now, in)
 	case Synced:

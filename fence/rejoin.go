@@ -63,7 +63,7 @@ func (m *Machine) reportLate(x *run, wall int64) {
 	}
 	e := Event{ID: q.ID + ".late", Target: x.target, Action: x.step.action, Origin: q.Origin, Client: q.Client, By: m.cfg.Self,
 		Device: x.step.device.ID, State: success, Reason: "the fence device completed the action after the request was cancelled", Asked: q.Wall, Completed: wall}
-	m.emit(Announce{Remember{[]Event{e}}})
+	m.emit(Announce{Remember{Events: []Event{e}}})
 	m.emit(LateOutcome{ID: e.ID, Target: e.Target, Action: e.Action, Origin: e.Origin, Client: e.Client, By: e.By, Device: e.Device,
 		OK: true, Reason: e.Reason, Wall: wall, Restarted: m.restartedSince(x.target, x.began)})
 }

@@ -109,7 +109,10 @@ type (
 
 	// Forget takes what has ended out of the history (agreed): that of one Target,
 	// or all of it if Target is empty.
-	Forget struct{ Target string }
+	Forget struct {
+		Target string
+		Wall   int64 `json:",omitempty"` // 0 from older releases
+	}
 
 	// Prepare says that a request is likely to come For a while, with the cluster's
 	// stonith-action (local). It never leads to the press of a switch.
@@ -129,7 +132,11 @@ type (
 
 	// Remember takes over history of members that were here before: on joining, and
 	// when what was under way then ends.
-	Remember struct{ Events []Event }
+	Remember struct {
+		Events []Event
+		// Cleared are the latest Forgets, so that a node that missed one does not undo it.
+		Cleared []Forget `json:",omitempty"`
+	}
 )
 
 // Peer is a member, and how long its daemon has been running.

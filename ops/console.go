@@ -184,7 +184,7 @@ type PlannedAction struct {
 // Outage is how long a service would be away.
 type Outage struct {
 	Service  string   `json:"service"`
-	Seconds  float64  `json:"seconds"`
+	Seconds  float64  `json:"seconds" doc:"an estimate; GET /v1/availability has measured outages"`
 	Measured bool     `json:"measured" doc:"from recorded times alone"`
 	Assumed  []string `json:"assumed" doc:"what never was measured here: its start, fencing; the usual time is taken"`
 	ForGood  bool     `json:"for_good" doc:"it does not come back by itself"`
@@ -338,7 +338,7 @@ type Moment struct {
 	Nodes      []NodeShown     `json:"nodes"`
 	Resources  []ResourceShown `json:"resources"`
 	Failures   []FailureShown  `json:"failures"`
-	Outages    []Outage        `json:"outages" doc:"for how long services were away then, by the times that are recorded since"`
+	Outages    []Outage        `json:"outages" doc:"estimated from recorded operation times"`
 }
 
 // Difference is what changed between two moments.

@@ -40,6 +40,8 @@ func Routes() []Route {
 		{"POST", "/v1/refresh", Refresh{}, nil, "Clear all operation history and probe all resources again"},
 		{"GET", "/v1/history", ReadHistory{}, []Transition{}, "List the transitions of all DCs, newest first"},
 		{"GET", "/v1/history/{number}", ReadTransition{}, Transition{}, "Get a transition and its input CIB; the node that scheduled it also returns the transition graph"},
+		{"GET", "/v1/availability", ReadAvailability{}, Availability{}, "Get the measured uptime and the incidents of a period"},
+		{"POST", "/v1/nodes/{name}/report", CollectReport{}, ReportFile{}, "Collect a member's part of a support report (root on a member only)"},
 		{"POST", "/v1/nodes", AddNode{}, nil, "Add a node to the configuration on all members"},
 		{"POST", "/v1/nodes/invite", InviteNode{}, JoinToken{}, "Create an invitation token that lets one node join"},
 		{"DELETE", "/v1/nodes/{name}", RemoveNode{}, nil, "Remove a node that is not currently a member"},

@@ -19,6 +19,24 @@ type discovery struct {
 	parked  map[int][]int  // by island: steps that wait for them
 }
 
+// Discovered reports whether the action is a probe that worked, and only found the resource in
+// another state than the plan assumed.
+func (f Failed) Discovered() bool {
+	return isProbe(f.Action) && agent.Judge("monitor", true, f.Status, f.RC, agent.Code(f.Action.TargetRC())) == agent.None
+}
+
+// Describe says what happened to the action.
+func (f Failed) Describe() string {
+	a := f.Action
+	switch {
+	case !f.Discovered():
+		return "action " + a.Key + onNode(a) + " failed"
+	case f.RC == agent.NotRunning:
+		return "probe " + a.Key + onNode(a) + " found the resource stopped"
+	}
+	return "probe " + a.Key + onNode(a) + " found the resource running"
+}
+
 // refute aborts the graph for a failed action: at once or, for a discovery, after the last probe.
 func (r *run) refute(f Failed, priority int, why string) {
 	running := isProbe(f.Action) && f.Status == agent.Done && (f.RC == agent.OK || f.RC == agent.RunningPromoted)

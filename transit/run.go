@@ -200,7 +200,7 @@ func (r *run) fail(i int, f Failed) {
 		return
 	}
 	r.land(i, failed)
-	r.refute(f, min(a.Priority+1, Infinity), "action "+a.Key+onNode(a)+" failed")
+	r.refute(f, min(a.Priority+1, Infinity), f.Describe())
 }
 
 // land ends a step that was under way.

@@ -53,6 +53,12 @@ func saved(h host.Host, log *slog.Logger, boot string) (engine.Config, []ops.Ala
 	if c.Arming, err = engine.DecodeArming(file); err != nil {
 		log.Warn("ignoring a corrupt state file", "file", engine.ArmingFile, "error", err)
 	}
+	if file, err = readSaved(h, engine.FencingFile); err == nil {
+		c.Fencing, err = engine.DecodeFencing(file)
+	}
+	if err != nil { // no decision depends on it
+		log.Warn("ignoring a corrupt state file", "file", engine.FencingFile, "error", err)
+	}
 	if c.RingSeq, err = reserveRings(h, log); err != nil {
 		return c, nil, err
 	}

@@ -83,11 +83,14 @@ func NewLoop(s Setup) (*Loop, error) {
 	if ec.Elapsed == nil {
 		ec.Elapsed = func() time.Duration { return 0 }
 	}
+	var links *wire.Mux
+	if s.Group == nil {
+		ec.LastHeard = func(id member.NodeID) (time.Duration, bool) { return links.LastHeard(id) }
+	}
 	e, err := engine.New(ec, engine.Time{Mono: s.Host.Now(), Wall: s.Host.Wall()})
 	if err != nil {
 		return nil, err
 	}
-	var links *wire.Mux
 	if s.Group == nil {
 		if links, err = wire.New(wireConfig(s)); err != nil {
 			return nil, err

@@ -36,6 +36,20 @@ groups:
           description: 'Run "mainstay status" to see which nodes and votes are missing.'
           runbook: docs/operations.md#no-quorum
 
+      # A node that is off has no metrics, only the series "up". It is recognized by the job name
+      # "mainstay", or under another name for a day after its last response.
+      - alert: MainstayClusterDown
+        expr: |
+          group by (cluster) (mainstay_up or up{job="mainstay"} or (up and on (job, instance) max_over_time(mainstay_up[1d])))
+          unless on (cluster) mainstay_up == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'No cluster daemon responds, so no resource is monitored or recovered'
+          description: 'Check whether the nodes are powered on and reachable, then run "systemctl status mainstay" on them.'
+          runbook: docs/operations.md#the-daemon-does-not-start
+
       - alert: MainstayNodeMissing
         expr: max by (cluster) (mainstay_members) < max by (cluster) (mainstay_nodes)
         for: 5m

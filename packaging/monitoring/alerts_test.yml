@@ -214,3 +214,36 @@ tests:
               summary: n2 has been in standby for a day
               description: 'No resources can fail over to this node. To return it to service, run: mainstay node online n2, or mainstay node ready n2 after maintenance.'
               runbook: docs/operations.md#routine-tasks
+
+  - name: dead clusters, by their daemons (a) or their power (b, c); one node suffices (d); other jobs do not count (e)
+    interval: 1m
+    input_series:
+      - {series: 'mainstay_up{cluster="a",job="mainstay",instance="a1"}', values: '1 1 0x20'}
+      - {series: 'mainstay_up{cluster="a",job="mainstay",instance="a2"}', values: '1 1 0x20'}
+      - {series: 'up{cluster="b",job="mainstay",instance="b1"}', values: '1 1 0x20'}
+      - {series: 'mainstay_up{cluster="b",job="mainstay",instance="b1"}', values: '1 1 stale'}
+      - {series: 'up{cluster="c",job="ha",instance="c1"}', values: '1 1 0x20'}
+      - {series: 'mainstay_up{cluster="c",job="ha",instance="c1"}', values: '1 1 stale'}
+      - {series: 'up{cluster="d",job="mainstay",instance="d1"}', values: '0x22'}
+      - {series: 'mainstay_up{cluster="d",job="mainstay",instance="d2"}', values: '1x22'}
+      - {series: 'up{cluster="e",job="node",instance="e1"}', values: '0x22'}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: MainstayClusterDown}
+      - eval_time: 20m
+        alertname: MainstayClusterDown
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: a}
+            exp_annotations:
+              summary: No cluster daemon responds, so no resource is monitored or recovered
+              description: 'Check whether the nodes are powered on and reachable, then run "systemctl status mainstay" on them.'
+              runbook: docs/operations.md#the-daemon-does-not-start
+          - exp_labels: {severity: critical, cluster: b}
+            exp_annotations:
+              summary: No cluster daemon responds, so no resource is monitored or recovered
+              description: 'Check whether the nodes are powered on and reachable, then run "systemctl status mainstay" on them.'
+              runbook: docs/operations.md#the-daemon-does-not-start
+          - exp_labels: {severity: critical, cluster: c}
+            exp_annotations:
+              summary: No cluster daemon responds, so no resource is monitored or recovered
+              description: 'Check whether the nodes are powered on and reachable, then run "systemctl status mainstay" on them.'
+              runbook: docs/operations.md#the-daemon-does-not-start

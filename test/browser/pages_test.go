@@ -42,6 +42,9 @@ func testEveryPage(t *testing.T, browser *chromium) {
 		b.until(`document.querySelector(".entries .INFO")`)
 	}
 	b.screens("real-node")
+	b.visit("#/availability")
+	b.see("Timeline", "dbs", "Unobserved")
+	b.screens("real-availability")
 	for _, page := range [][2]string{
 		{"history", "Point in time"}, {"configuration", "Add a resource"}, {"relations", "pair starts after web"}, {"rehearsal", "every single failure"},
 		{"sites", "ticket"}, {"clusters", "If this node fails:"}, {"log", "log in"}, {"wall", "unpromoted"},

@@ -29,6 +29,14 @@ const (
 // Tolerance is the stall tolerance in force, 0 if there is no suspicion phase.
 func (m *Mux) Tolerance() time.Duration { return m.tolerance }
 
+// LastHeard returns the time of a peer's last sign of life, if there was one.
+func (m *Mux) LastHeard(id member.NodeID) (time.Duration, bool) {
+	if p := m.peer(id); p != nil && p.heardAt != 0 {
+		return p.heardAt, true
+	}
+	return 0, false
+}
+
 // SurvivedStall is the longest stall after which no peer gives this node up.
 func (m *Mux) SurvivedStall() time.Duration {
 	if m.tolerance > 0 {

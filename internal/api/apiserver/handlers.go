@@ -86,6 +86,11 @@ func (s *Server) reply(r *http.Request, asked ops.Request) (any, error) {
 		return s.history(r, q)
 	case ops.Fence:
 		return s.fence(r, q)
+	case ops.CollectReport: // it has the node's journal and process list
+		_, console := visitorOf(r)
+		if _, remote := remoteOf(r); console || remote || peerOf(r) != "root" || UserOf(r) != "root" {
+			return nil, ops.Problemf(ops.Denied, "only root on a cluster node can collect a report from another node")
+		}
 	case ops.InviteUser, ops.LogIn, ops.ReadSession, ops.LogOut, ops.EndSession:
 		return s.sessions(r, q)
 	case ops.IssueCredential, ops.ListCredentials, ops.RevokeCredential, ops.AddCluster, ops.ListClusters, ops.RemoveCluster,

@@ -27,6 +27,9 @@ const Socket = "/run/mainstay/api.sock"
 // ErrNoDaemon says that no node daemon answers on this machine.
 var ErrNoDaemon = errors.New("cannot connect to the node daemon on this machine")
 
+// ErrNoRoute says that the daemon does not know a request, because it is of an older release.
+var ErrNoRoute = errors.New("the node daemon does not support this request; restart it if it was upgraded")
+
 // Client talks to one node. It is safe for concurrent use.
 type Client struct {
 	http   *http.Client
@@ -234,6 +237,9 @@ func (c *Client) do(ctx context.Context, method, path string, in any) (io.ReadCl
 	defer resp.Body.Close()
 	p := &ops.Problem{}
 	if err := json.NewDecoder(resp.Body).Decode(p); err != nil || p.Msg == "" {
+		if resp.StatusCode == http.StatusNotFound {
+			return nil, fmt.Errorf("%s %s: the node returned %s: %w", method, path, resp.Status, ErrNoRoute)
+		}
 		return nil, fmt.Errorf("%s %s: the node returned %s", method, path, resp.Status)
 	}
 	return nil, p

@@ -64,7 +64,8 @@ func pure() map[string][]string {
 		"shell/pcs": slices.Concat(nouns, []string{"intent", "view", "blueprint"}),
 		"insight":   slices.Concat(nouns, []string{"sched", "sched/report", "sched/whatif", "drbd", "galera", "errand", "fence", "intent", "shell/crm"}),
 
-		"doctor": slices.Concat(nouns, []string{"sched", "fence", "insight", "intent"}),
+		"doctor":       slices.Concat(nouns, []string{"sched", "fence", "insight", "intent"}),
+		"availability": {"cib", "ops", "status"},
 
 		"heartbeat": {},
 	}
@@ -139,6 +140,8 @@ func nodeRows() map[string][]string {
 		"internal/node/sbdwatch":   {"cib", "engine", "fence", "sbd", "internal/adapter/sbd", "internal/compat/sbdtools"},
 		"internal/node/secrets":    {"cib", "engine", "member", "ops", "internal/adapter/secret"},
 		"internal/node/versions":   {"cib", "engine", "member", "ops", "replica"},
+		"internal/node/outages":    {"availability", "cib", "engine", "member", "ops", "sched", "status", queue, lines},
+		"internal/node/support":    {"member", "ops"},
 		"internal/node/users":      {"engine", "ops", "internal/api/access"},
 		"internal/node/daemon": slices.Concat(hand(), []string{
 			"alert", "attr", "drbd", "engine", "fence", "insight", "intent", "quorum", "replica", "sbd", "sched",
@@ -148,7 +151,7 @@ func nodeRows() map[string][]string {
 			"internal/host/linux", "internal/ra/inprocess", "internal/ra/shipped",
 			"internal/node", "internal/node/audit", "internal/node/background", "internal/node/drbdwatch", "internal/node/history",
 			"internal/node/sbdwatch", "internal/node/secrets", "internal/node/users", "internal/node/versions", queue,
-			"doctor", "internal/adapter/secret", "internal/node/checkup", "internal/node/confsync"}),
+			"doctor", "internal/adapter/secret", "internal/node/checkup", "internal/node/confsync", "internal/node/outages", "internal/node/support"}),
 	}
 }
 

@@ -39,7 +39,7 @@ func commandFamilies() map[string][]string {
 		"internal/cli/consolecmd":   family("internal/api/access", "internal/console", "internal/console/dist", "internal/lab/rehearse", "internal/node/daemon", "internal/node/process", "internal/plan/change"),
 		"internal/cli/daemoncmd":    family("internal/adapter/provision", "internal/adapter/remote", "internal/adapter/setup", "internal/adapter/ticketctl", "internal/adapter/tickets", "internal/host/systemd", "internal/node", "internal/node/daemon", "internal/node/process"),
 		"internal/cli/heartbeatcmd": family("internal/adapter/setup", "internal/compat/bmft"),
-		"internal/cli/inspectcmd":   family("doctor", "drbd", "engine", "galera", "insight", "internal/compat/crmtools", "internal/plan", "internal/ra/inprocess"),
+		"internal/cli/inspectcmd":   family("availability", "doctor", "drbd", "engine", "galera", "insight", "internal/compat/crmtools", "internal/plan", "internal/ra/inprocess"),
 		"internal/cli/labcmd":       family("internal/adapter/provision", "internal/adapter/tickets", "internal/compat/crmsimulate", "internal/lab/playground", "internal/lab/rehearse", "internal/lab/sim", "internal/node/process", "internal/plan/change", "internal/ra/catalog", "ticket"),
 		"internal/cli/nodecmd":      family("insight", "internal/adapter/provision", "internal/plan/change"),
 		"internal/cli/openstackcmd": family("internal/adapter/openstack", "internal/node/process", "internal/ra/novafront"),

@@ -14,5 +14,5 @@ type app struct{ command.Base }
 // Commands returns the top-level commands of this family.
 func Commands(s *session.Session) []*cobra.Command {
 	a := &app{Base: command.Base{Session: s}}
-	return []*cobra.Command{a.statusCommand(), a.explainCommand(), a.historyCommand(), a.doctorCommand(), a.survivalCommand(), a.planCommand(), a.waitCommand()}
+	return []*cobra.Command{a.statusCommand(), a.explainCommand(), a.historyCommand(), a.availabilityCommand(), a.doctorCommand(), a.survivalCommand(), a.planCommand(), a.waitCommand()}
 }

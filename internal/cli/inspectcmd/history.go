@@ -2,6 +2,7 @@ package inspectcmd
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"strconv"
 	"strings"
@@ -34,8 +35,7 @@ func (a *app) historyCommand() *cobra.Command {
 				if err != nil {
 					return err
 				}
-				a.listHistory(list)
-				return nil
+				return a.listHistory(c.Context(), list)
 			}
 			if _, err := strconv.Atoi(args[0][strings.LastIndex(args[0], "-")+1:]); err != nil {
 				return face.Failf(face.Usage, "invalid transition %q: expected a name such as node3-12, or a number; \"mainstay history\" lists them", args[0])
@@ -63,7 +63,14 @@ func (a *app) historyCommand() *cobra.Command {
 }
 
 // listHistory prints one line per transition, oldest first.
-func (a *app) listHistory(list []ops.Transition) {
+func (a *app) listHistory(ctx context.Context, list []ops.Transition) error {
+	if len(list) == 0 {
+		return nil
+	}
+	measured, err := a.readMeasured(ctx, list[len(list)-1].Started)
+	if err != nil {
+		return err
+	}
 	for i := len(list) - 1; i >= 0; i-- {
 		t := list[i]
 		failed := ""
@@ -71,8 +78,9 @@ func (a *app) listHistory(list []ops.Transition) {
 			failed = "; FAILED: " + strings.Join(t.Failed, ", ")
 		}
 		a.Printf("%-10s  %s  %6s  %-10s  %3d actions  %s%s\n", t.Key, t.Started.Local().Format("2006-01-02 15:04:05"),
-			tookOf(t), outcomeOf(t), t.Actions, t.Trigger, failed)
+			tookOf(t), outcomeOf(t), t.Actions, t.Trigger, failed+summarizeDowntime(t, measured))
 	}
+	return nil
 }
 
 func outcomeOf(t ops.Transition) string {

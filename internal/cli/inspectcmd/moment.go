@@ -80,11 +80,10 @@ func (a *app) showMoment(ctx context.Context, at string) error {
 	return nil
 }
 
-// printOutages prints the downtime of the resources that a transition recovered, from recorded
-// operation times.
+// printOutages prints the downtime around a transition: as measured, or else as an estimate.
 func (a *app) printOutages(ctx context.Context, t *ops.Transition) error {
-	if t.Input == nil {
-		return nil
+	if observed, err := a.printMeasured(ctx, *t); err != nil || observed || t.Input == nil {
+		return err
 	}
 	now, err := a.snapshot(ctx)
 	if err != nil {
@@ -92,9 +91,9 @@ func (a *app) printOutages(ctx context.Context, t *ops.Transition) error {
 	}
 	for i, o := range now.Pace.Past(sched.Input{CIB: sched.Unreached(t.Input), Now: t.Started}) {
 		if i == 0 {
-			a.Printf("Downtime, estimated from recorded operation times:\n")
+			a.Printf("Downtime was not measured. Estimate from recorded operation times, without delays or retries:\n")
 		}
-		a.Printf("  %s%s\n", strings.NewReplacer(" is down", " was down", " stays down", " stayed down").Replace(outageLine(o)), phases(o))
+		a.Printf("  %s%s\n", strings.NewReplacer(" is down", " would be down", " stays down", " would stay down").Replace(outageLine(o)), phases(o))
 	}
 	return nil
 }

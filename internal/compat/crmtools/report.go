@@ -38,11 +38,12 @@ type reportOptions struct {
 	nodes             []string
 	plain, alone      bool
 	noSearch, toPipe  bool
+	preferShell       bool
 }
 
 // crmReport is crm_report: an archive of what is needed to understand a problem. Nodes
 // hold the same configuration and state, which this one tells; what else they have,
-// their logs above all, each collects by itself when it is called over ssh.
+// their logs above all, each collects by itself when it is asked through the cluster, or over ssh.
 func crmReport(ctx context.Context, env *face.Env, args []string) face.Code {
 	var o reportOptions
 	f := newFlags(env, "collect logs and cluster state for a problem report")
@@ -53,6 +54,7 @@ func crmReport(ctx context.Context, env *face.Env, args []string) face.Code {
 	if *from == "" {
 		return f.usage("you have to specify a start time with --from")
 	}
+	o.preferShell = f.Changed("rsh") || f.Changed("user")
 	var err error
 	if o.from, err = reportTime(*from, env.Now()); err != nil {
 		return f.usage("%v", err)
@@ -193,6 +195,7 @@ func (o *reportOptions) gather(ctx context.Context, env *face.Env, host string) 
 			put(file[1], text)
 		}
 	}
+	parts[host+"/availability.json"] = o.readAvailability(ctx, env)
 	put("sysinfo.txt", sysinfo(ctx))
 	for name, text := range o.logTexts(ctx, host) {
 		put(name, text)

@@ -128,7 +128,7 @@ func (o *reportOptions) others(ctx context.Context, env *face.Env, host string, 
 		if n == host {
 			continue
 		}
-		more, err := o.ask(ctx, n)
+		more, err := o.collectFrom(ctx, env, n)
 		if err != nil {
 			env.Errorf("%s: cannot collect data from %s: %v\n", env.Name, n, err)
 			parts[n+"/missing.txt"] = fmt.Appendf(nil, "cannot collect data: %v\n", err)

@@ -34,6 +34,8 @@ By: Mainstay %s console on %s
 
 cib.xml       configuration and status
 node.json     daemon status: membership, quorum, links, alarms, fencing
+fencing.json  fencing history
+availability.json  measured uptime and incidents of the last 30 days
 users.json    audit log of changes and logins
 history.json  transition history of all DCs
 pengine/      scheduler inputs of the latest transitions
@@ -52,6 +54,10 @@ func Collect(ctx context.Context, node *client.Client, state ops.State, now time
 	if err != nil {
 		return ops.ReportFile{}, err
 	}
+	measured, err := client.Do[ops.Availability](ctx, node, ops.ReadAvailability{})
+	if err != nil {
+		return ops.ReportFile{}, err
+	}
 	var out bytes.Buffer
 	packed := gzip.NewWriter(&out)
 	name := "report-" + url.PathEscape(state.Cluster) + now.UTC().Format("-20060102-150405")
@@ -64,6 +70,8 @@ func Collect(ctx context.Context, node *client.Client, state ops.State, now time
 		state.Fencing[i].Output = w.secrets.Text(f.Output)
 	}
 	w.json("node.json", state)
+	w.json("fencing.json", state.Fencing)
+	w.json("availability.json", measured)
 	w.json("users.json", deeds)
 	w.json(historyFile, history)
 	for _, h := range history {

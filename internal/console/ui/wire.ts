@@ -46,6 +46,53 @@ export interface Transition {
   graph?: unknown
 }
 
+export interface Period {
+  from: string
+  to: string
+  state: "up" | "unplanned" | "planned" | "unobserved"
+}
+
+export interface ResourceAvailability {
+  resource: string
+  uptime_seconds: number
+  unplanned_seconds: number
+  planned_seconds: number
+  unobserved_seconds: number
+  uptime_percent: number
+  availability_percent: number | null
+  unplanned_incidents: number
+  planned_incidents: number
+  timeline: Period[] | null
+}
+
+export interface Phase {
+  name: "detection" | "fencing" | "stop" | "start"
+  seconds: number
+}
+
+export interface Incident {
+  resource: string
+  earliest: string
+  start: string
+  end: string
+  seconds: number
+  max_seconds: number
+  ongoing: boolean
+  recovered: boolean
+  planned: boolean
+  cause: "node-lost" | "failure" | "dependency" | "rescheduled" | "ticket" | "found-stopped" | "disabled" | "standby" | "shutdown" | "configuration"
+  node?: string
+  detail?: string
+  phases?: Phase[] | null
+}
+
+export interface Availability {
+  from: string
+  to: string
+  resources: ResourceAvailability[] | null
+  incidents: Incident[] | null
+}
+
 export interface JoinToken {
   token: string
   command: string
@@ -381,11 +428,6 @@ export interface Explanation {
   parts: Explanation[]
 }
 
-export interface Phase {
-  name: "detection" | "fencing" | "stop" | "start"
-  seconds: number
-}
-
 export interface Outage {
   service: string
   seconds: number
@@ -651,6 +693,7 @@ export interface Replies {
   "GET /v1/doctor": Findings
   "GET /v1/attributes": Attribute[] | null
   "GET /v1/history": Transition[] | null
+  "GET /v1/availability": Availability
   "POST /v1/nodes/invite": JoinToken
   "GET /v1/tickets": Tickets
   "GET /v1/session": Session

@@ -43,7 +43,7 @@ const english = {
   // Frame.
   product: "Mainstay",
   pages: {
-    "": "Overview", history: "History", relations: "Relations", configuration: "Configuration", rehearsal: "Rehearsal", sites: "Sites",
+    "": "Overview", history: "History", availability: "Availability", relations: "Relations", configuration: "Configuration", rehearsal: "Rehearsal", sites: "Sites",
     clusters: "Clusters", log: "Audit log", wall: "Wall display",
   } as Record<string, string>,
   skip: "Skip to content",
@@ -222,6 +222,20 @@ const english = {
     quorum: (votes: string, missing: string) => `This partition has no quorum (${votes}), so changes are disabled. Missing nodes: ${missing || "none"}.`,
   },
   unlock: "Allow changes",
+
+  availability: {
+    resource: "Resource", timeline: "Timeline", uptime: "Uptime", empty: "Nothing is recorded for this period.", measured: "Measured downtime",
+    legend: "Uptime is a share of the whole period. Availability leaves out planned and unobserved time.",
+    percent: (value: string) => `${value}%`,
+    incidents: (shown: number, all: number) => (shown < all ? `The latest ${shown} of ${all} incidents` : `Incidents (${all})`),
+    ongoing: (time: string) => `${time} so far`,
+    atLeast: (time: string) => `at least ${time}`,
+    states: { up: "Up", unplanned: "Unplanned", planned: "Planned", unobserved: "Unobserved" },
+    causes: {
+      "node-lost": "Node lost", failure: "Resource failed", dependency: "Another failure", rescheduled: "Moved or stopped by the scheduler", ticket: "Ticket received",
+      "found-stopped": "Found stopped after an unobserved period", disabled: "Disabled", standby: "Standby", shutdown: "Node shut down", configuration: "Configuration changed",
+    },
+  },
 
   // Previews.
   asking: "Calculating the preview …",

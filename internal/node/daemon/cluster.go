@@ -22,7 +22,9 @@ import (
 	"mainstay/internal/node/checkup"
 	"mainstay/internal/node/confsync"
 	"mainstay/internal/node/history"
+	"mainstay/internal/node/outages"
 	"mainstay/internal/node/secrets"
+	"mainstay/internal/node/support"
 	"mainstay/internal/node/users"
 	"mainstay/internal/node/versions"
 	"mainstay/internal/node/workqueue"
@@ -55,8 +57,11 @@ type Cluster struct {
 	versions    *versions.Store
 	checkup     *checkup.Service
 	syncer      *confsync.Syncer
-	console     *console // nil: the configuration has none
-	lonely      []byte   // signs sessions where there is no cluster key
+	outages     *outages.Service
+	support     *support.Collector
+	fork        func(start func() error) error // starts a program in turn with the agents
+	console     *console                       // nil: the configuration has none
+	lonely      []byte                         // signs sessions where there is no cluster key
 
 	asked   sync.Mutex // guards planner
 	planner sched.Planner
@@ -117,6 +122,7 @@ func (c *Cluster) State() *ops.State {
 		Quorum: c.votes(s.Quorum),
 		Peers:  c.peers(), Measured: s.Measured, UnverifiedAgents: c.agents.Unverified(),
 	}
+	out.Measured.Failovers = c.outages.Failovers(s.Measured.Failovers)
 	names := map[member.NodeID]string{}
 	for i := range out.Peers {
 		p := &out.Peers[i]
@@ -283,6 +289,10 @@ func (c *Cluster) Do(ctx context.Context, user string, asked ops.Request) (any, 
 		return c.history(), nil
 	case ops.ReadTransition:
 		return c.recall(r.Key)
+	case ops.ReadAvailability:
+		return c.outages.Read(ctx, r)
+	case ops.CollectReport:
+		return c.fetchReport(ctx, r)
 	case ops.ReadConfig:
 		return ops.ConfigFile{Path: c.config.ConfigFile, Text: string(c.file.Load().text)}, nil
 	case ops.ReadLog:

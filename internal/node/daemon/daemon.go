@@ -121,8 +121,8 @@ func Run(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return err
 	}
-	c := newCluster(m, cfg, file, self, loop)
-	c.outside, c.background, c.sbdTimeouts = outside, bg, watch.Timeouts()
+	c := newCluster(m, cfg, file, self, loop, bg)
+	c.outside, c.sbdTimeouts = outside, watch.Timeouts()
 	if cfg.Program != nil {
 		loop.Deliver = cfg.Program.Deliver
 		cfg.Program.Begin(self.ID, func(payload []byte) { m.Inject(node.Multicast{Payload: payload}) })

@@ -3,17 +3,21 @@ package daemon
 import (
 	"context"
 	"path/filepath"
+	"time"
 
 	"mainstay/conf"
 	"mainstay/engine"
 	"mainstay/internal/host/linux"
 	"mainstay/internal/node"
 	"mainstay/internal/node/audit"
+	"mainstay/internal/node/background"
 	"mainstay/internal/node/confsync"
 	"mainstay/internal/node/drbdwatch"
 	"mainstay/internal/node/history"
+	"mainstay/internal/node/outages"
 	"mainstay/internal/node/sbdwatch"
 	"mainstay/internal/node/secrets"
+	"mainstay/internal/node/support"
 	"mainstay/internal/node/users"
 	"mainstay/internal/node/versions"
 	"mainstay/member"
@@ -21,8 +25,8 @@ import (
 )
 
 // newCluster creates the services and connects them to the loop's hooks.
-func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, loop *node.Loop) *Cluster {
-	c := &Cluster{host: h, config: cfg, find: cfg.lookup(), ended: make(chan struct{}), static: static{cluster: file.conf.Totem.ClusterName, self: self.Name, build: cfg.Version, builtIn: file.conf.System.Agents == builtInAgents,
+func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, loop *node.Loop, bg *background.Runner) *Cluster {
+	c := &Cluster{host: h, fork: h.Fork, background: bg, config: cfg, find: cfg.lookup(), ended: make(chan struct{}), static: static{cluster: file.conf.Totem.ClusterName, self: self.Name, build: cfg.Version, builtIn: file.conf.System.Agents == builtInAgents,
 		id: self.ID, started: h.Wall()}}
 	c.watch, c.alerts = newWatchers(c.static.started), newAlerts(cfg, h.Fork)
 	multicast := func(payload []byte) { h.Inject(node.Multicast{Payload: payload}) }
@@ -41,8 +45,14 @@ func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, l
 		c.users.Deliver(payload)
 		c.checkup.Deliver(from, payload)
 		c.syncer.Deliver(from, payload)
+		c.outages.Deliver(from, payload)
+		c.support.Deliver(from, payload)
 	}
 	c.file.Store(&file)
+	c.support = support.New(support.Config{Self: self.ID, Multicast: multicast, Collect: c.collectReport})
+	c.outages = outages.Start(outages.Config{Dir: cfg.StateDir, Self: self.ID, Log: cfg.Log, Now: h.Wall, Multicast: multicast, Queue: &c.queue, Background: bg.Run,
+		LossTimeout: func() time.Duration { return c.file.Load().conf.LossTimeout() },
+		Poll:        func(done func()) { h.Inject(node.Result{Value: poll{done}}) }})
 	c.console = newConsole(c)
 	loop.Publish = func(s engine.State, events []engine.Event) {
 		c.publish(s, events)
@@ -67,6 +77,9 @@ func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, l
 			c.keyed(loop, x)
 		case confsync.Update:
 			c.catchUp(loop, x)
+		case poll:
+			c.outages.Sample(loop.State())
+			x.done()
 		}
 		c.checkup.Recheck() // the file or the keys have changed
 	}
@@ -76,6 +89,9 @@ func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, l
 	c.publish(loop.State(), nil)
 	return c
 }
+
+// poll asks the loop to confirm its state to the availability recorder.
+type poll struct{ done func() }
 
 // publish is called by the loop.
 func (c *Cluster) publish(s engine.State, events []engine.Event) {
@@ -88,6 +104,7 @@ func (c *Cluster) publish(s engine.State, events []engine.Event) {
 	c.audit.Follow(s, c.static.id)
 	c.checkup.Follow(s)
 	c.syncer.Follow(s)
+	c.outages.Follow(s)
 }
 
 // watchStorage starts the goroutines that watch the SBD disks and DRBD until ctx ends.
@@ -108,6 +125,7 @@ func (c *Cluster) stop() {
 	c.outside.stop()
 	c.arbiter.stop()
 	c.alerts.close()
+	c.outages.Close()
 	ctx, cancel := context.WithTimeout(context.Background(), node.DiskTimeout)
 	defer cancel()
 	c.queue.Add(c.versions.Flush)

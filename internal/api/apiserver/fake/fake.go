@@ -22,6 +22,8 @@ import (
 
 // Cluster implements apiserver.Cluster.
 type Cluster struct {
+	// Availability is the response to ReadAvailability.
+	Availability ops.Availability
 	// Unpack fills Status; it may be nil for an empty status.
 	Unpack func(*cib.Elem) *status.Cluster
 	// Settle, if set, does after each change what a live cluster would do.
@@ -171,6 +173,10 @@ func (c *Cluster) Do(_ context.Context, user string, asked ops.Request) (any, er
 		return c.config, nil
 	case ops.ReadLog:
 		return c.deeds, nil
+	case ops.ReadAvailability:
+		return c.Availability, nil
+	case ops.CollectReport:
+		return nil, ops.Problemf(ops.NotFound, "%s is not a member of the cluster", r.Node)
 	case ops.ReadHistory:
 		return c.snap.History, nil
 	case ops.ReadTransition:

@@ -25,7 +25,7 @@ export default {
   // Frame.
   product: "Mainstay",
   pages: {
-    "": "Übersicht", history: "Verlauf", relations: "Beziehungen", configuration: "Konfiguration", rehearsal: "Simulation", sites: "Standorte",
+    "": "Übersicht", history: "Verlauf", availability: "Verfügbarkeit", relations: "Beziehungen", configuration: "Konfiguration", rehearsal: "Simulation", sites: "Standorte",
     clusters: "Cluster", log: "Audit-Log", wall: "Wandanzeige",
   },
   skip: "Zum Inhalt springen", search: "Suchen", searchHint: "Ressourcen, Agenten und Knoten suchen",
@@ -116,6 +116,20 @@ export default {
     quorum: (votes, missing) => `Diese Partition hat kein Quorum (${votes}), daher sind Änderungen gesperrt. Fehlende Knoten: ${missing || "keine"}.`,
   },
   unlock: "Änderungen erlauben",
+
+  availability: {
+    resource: "Ressource", timeline: "Zeitleiste", uptime: "Laufzeit", empty: "Für diesen Zeitraum gibt es keine Aufzeichnungen.", measured: "Gemessene Ausfallzeit",
+    legend: "Die Laufzeit bezieht sich auf den ganzen Zeitraum. Die Verfügbarkeit lässt geplante und nicht beobachtete Zeit aus.",
+    percent: (value) => `${value.replace(".", ",")} %`,
+    incidents: (shown, all) => (shown < all ? `Die letzten ${shown} von ${all} Ausfällen` : `Ausfälle (${all})`),
+    ongoing: (time) => `bisher ${time}`,
+    atLeast: (time) => `mindestens ${time}`,
+    states: { up: "In Betrieb", unplanned: "Ungeplant", planned: "Geplant", unobserved: "Nicht beobachtet" },
+    causes: {
+      "node-lost": "Knoten ausgefallen", failure: "Ressource ausgefallen", dependency: "Folge eines anderen Ausfalls", rescheduled: "Vom Scheduler verschoben oder gestoppt", ticket: "Ticket erhalten",
+      "found-stopped": "Nach nicht beobachteter Zeit gestoppt vorgefunden", disabled: "Deaktiviert", standby: "Standby", shutdown: "Knoten heruntergefahren", configuration: "Konfiguration geändert",
+    },
+  },
 
   // Previews.
   asking: "Vorschau wird berechnet …", plan: "Vorschau der Änderung", asks: (what) => `Aufträge an den Cluster: ${what}.`,

@@ -11,6 +11,7 @@ import { Diff, Outages, PlanView, Trouble } from "../planview"
 import { go, report, route, to } from "../route"
 import { locked, now, overview } from "../state"
 import { w } from "../words"
+import { Measured } from "./availability"
 import { InReport, ReportButtons } from "./report"
 import type { Difference, Moment, OpenedReport, Problem, Replies, Transition } from "../wire"
 
@@ -123,10 +124,11 @@ function Then({ of, list }: { of: string; list: Transition[] }) {
     get<Transition>(at`/v1/history/${of}`).then((t) => propose({ text: t.input ?? "", replace: true }), (e) => refuse(problemOf(e)))
   if (problem) return <Trouble problem={problem} />
   if (!value) return null
+  const estimate = <Outages list={value.outages} title={w.wereAway} why />
   return (
     <>
       <h2>{of === "cib.xml" ? w.atReport : w.before(of)} <small>{ago(value.transition.started, now.value)}</small></h2>
-      <Outages list={value.outages} title={w.wereAway} why />
+      {report.value ? estimate : <Measured during={value.transition}>{estimate}</Measured>}
       <Matrix state={value} still then={of} />
       <label class="until">
         {w.compareWith}

@@ -2,6 +2,7 @@
 // also add it to frame.tsx and to "pages" in words.ts.
 import type { ComponentType } from "preact"
 import "../main" // makes the first screen a single chunk; see bundle_test.go
+import availability from "./availability"
 import clusters from "./clusters"
 import configuration from "./configuration"
 import history from "./history"
@@ -13,4 +14,4 @@ import resource from "./resource"
 import sites from "./sites"
 import wall from "./wall"
 
-export const pages: Record<string, ComponentType> = { clusters, configuration, history, log, node, rehearsal, relations, resource, sites, wall }
+export const pages: Record<string, ComponentType> = { availability, clusters, configuration, history, log, node, rehearsal, relations, resource, sites, wall }

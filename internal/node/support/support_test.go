@@ -1,0 +1,44 @@
+package support
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"mainstay/member"
+	"mainstay/ops"
+)
+
+func TestFetch(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		archives := map[string][]byte{"large": bytes.Repeat([]byte("abc"), chunkSize), "huge": make([]byte, MaxArchive+1)}
+		var nodes [2]*Collector
+		for i := range nodes {
+			self := member.NodeID(i + 1)
+			nodes[i] = New(Config{Self: self,
+				Multicast: func(payload []byte) {
+					for _, n := range nodes {
+						n.Deliver(self, payload)
+					}
+				},
+				Collect: func(_ context.Context, q ops.CollectReport) ([]byte, error) {
+					if q.Sanitize[0] == "broken" {
+						return nil, errors.New("no space")
+					}
+					return archives[q.Sanitize[0]], nil
+				}})
+		}
+		for _, c := range []struct {
+			from       member.NodeID
+			name, want string
+		}{{2, "large", ""}, {1, "large", ""}, {2, "broken", "no space"}, {2, "huge", "the limit is"}, {3, "large", "no response"}} {
+			got, err := nodes[0].Fetch(t.Context(), c.from, ops.CollectReport{Sanitize: []string{c.name}})
+			if c.want == "" && (err != nil || !bytes.Equal(got, archives[c.name])) || c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)) {
+				t.Errorf("%+v: got %d bytes, %v", c, len(got), err)
+			}
+		}
+	})
+}
