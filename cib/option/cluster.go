@@ -127,7 +127,7 @@ func schedulerOptions() []Spec {
 		{Name: string(EnableStartupProbes), Type: TypeBool, Default: "true", Daemons: Schedulerd,
 			Help: "probe for active resources when a node joins"},
 		{Name: string(ShutdownLock), Type: TypeBool, Default: "false", Daemons: Controld | Schedulerd,
-			Help: "keep the resources of a cleanly shut down node stopped until it rejoins"},
+			Help: "in simulations, keep the resources of a cleanly shut down node stopped until it rejoins; not supported on a running cluster"},
 		{Name: string(ShutdownLockLimit), Type: TypeDuration, Default: "0", Daemons: Schedulerd,
 			Help: "maximum duration of a shutdown lock; 0: no limit"},
 		{Name: string(ClusterDelay), Type: TypeDuration, Default: "60s", Daemons: Schedulerd,
