@@ -9,6 +9,34 @@ import (
 // that came with "+"; unchanged ones are left out.
 func Diff(a, b string) []string { return diffBetween(nil, splitLines(a), splitLines(b), fewPairs) }
 
+// DiffConfig is Diff for configurations in crm syntax. Indented lines belong to the object above
+// them. If only those differ, the object's first line precedes them, marked with a space.
+func DiffConfig(a, b string) []string {
+	var out []string
+	shown := ""
+	for _, d := range diffBetween(nil, qualifyLines(a), qualifyLines(b), fewPairs) {
+		object, line, _ := strings.Cut(d[1:], "\n")
+		if object != shown && strings.HasPrefix(line, "\t") {
+			out = append(out, " "+object+` \`)
+		}
+		out, shown = append(out, d[:1]+line), object
+	}
+	return out
+}
+
+// qualifyLines prefixes each line with the first line of its object and a newline, so that
+// equal lines of different objects do not match.
+func qualifyLines(text string) []string {
+	lines, object := splitLines(text), ""
+	for i, line := range lines {
+		if !strings.HasPrefix(line, "\t") {
+			object = strings.TrimSuffix(line, ` \`)
+		}
+		lines[i] = object + "\n" + line
+	}
+	return lines
+}
+
 // fewPairs is how many pairs of lines are compared one by one; more cost too much.
 const fewPairs = 1 << 20
 

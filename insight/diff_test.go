@@ -50,3 +50,18 @@ func TestDiffLines(t *testing.T) {
 		}
 	}
 }
+
+func TestDiffConfigNamesTheObject(t *testing.T) {
+	const a, b = "primitive a Dummy \\\n", "primitive b Dummy \\\n"
+	for _, c := range []struct{ name, from, to, want string }{
+		{"equal", a + "\tparams x=1\n", a + "\tparams x=1\n", ""},
+		{"parameter", a + "\tparams x=1\n" + b + "\tparams x=1\n", a + "\tparams x=1\n" + b + "\tparams x=2\n",
+			" " + b + "-\tparams x=1\n+\tparams x=2"},
+		{"new object", a + "\tparams x=1\n", a + "\tparams x=1\n" + b + "\tparams x=1\n", "+" + b + "+\tparams x=1"},
+		{"first parameter", "primitive a Dummy\n", a + "\tparams x=1\n", "-primitive a Dummy\n+" + a + "+\tparams x=1"},
+	} {
+		if got := strings.Join(DiffConfig(c.from, c.to), "\n"); got != c.want {
+			t.Errorf("%s: got\n%s\nwant\n%s", c.name, got, c.want)
+		}
+	}
+}

@@ -29,7 +29,7 @@ func PlanFor(before, after *cib.Elem, at time.Time, pace *Pace, plans ...*sched.
 	out := ops.Plan{Base: cib.VersionOf(before).String(), Requests: []string{}, Actions: actions, Outages: pace.Outages(was, gone, plans...),
 		Fenced: []string{}, Problems: []ops.TextProblem{}}
 	if before.Child("configuration") != after.Child("configuration") {
-		out.Diff = strings.Join(Diff(crm.Format(before), crm.Format(after)), "\n")
+		out.Diff = strings.Join(DiffConfig(crm.Format(before), crm.Format(after)), "\n")
 	}
 	for _, a := range out.Actions {
 		if a.Verb == "fence" {
@@ -203,7 +203,7 @@ func SameEffect(a, b ops.Plan) bool {
 func Compare(from, to sched.Input) ops.Difference {
 	a, b := sched.Unpack(from), sched.Unpack(to)
 	out := ops.Difference{From: cib.VersionOf(from.CIB).String(), To: cib.VersionOf(to.CIB).String(), Moved: []ops.PlannedAction{}, Nodes: []string{},
-		Diff: strings.Join(Diff(crm.Format(from.CIB), crm.Format(to.CIB)), "\n")}
+		Diff: strings.Join(DiffConfig(crm.Format(from.CIB), crm.Format(to.CIB)), "\n")}
 	was := instances(a.Resources, nil)
 	for _, r := range instances(b.Resources, nil) {
 		i := slices.IndexFunc(was, func(o *status.Resource) bool { return o.ID == r.ID })

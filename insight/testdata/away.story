@@ -34,6 +34,7 @@ Stop vip ( n2 )
 Stop haproxy ( n2 )
   vip stays down: it is disabled (target-role=Stopped)
   haproxy stays down: no node is eligible to run it
+   primitive vip IPaddr2 \
   -	op monitor interval=10s
   +	op monitor interval=10s \
   +	meta target-role=Stopped
