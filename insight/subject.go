@@ -133,6 +133,7 @@ func (x *explainer) machineAnswer(n status.Node, runs []string, out *ops.Explana
 	why := whatif.Explainer{Run: x.live.Run}.Node(x.in, n.Name)
 	if len(why.Either) > 0 {
 		out.Why = x.obstaclesOf("why it cannot run resources", why)
+		out.Why.All = len(why.Either) > 1 // each one alone keeps resources off the node
 		text := fmt.Sprintf("%s cannot run resources: %s", n.Name, roots(out.Why))
 		if len(runs) > 0 && len(out.Next) == 0 && n.Online {
 			text += "; " + few(runs) + " will stay there; see mainstay explain " + runs[0]

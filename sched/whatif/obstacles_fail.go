@@ -118,6 +118,8 @@ func (q *question) mend(id string, f *status.Failure) (string, Harm) {
 	switch {
 	case f.Status == timedOut:
 		return fmt.Sprintf("find out why %s is slow on %s, or increase its %s timeout", id, f.Node, f.Task), Repair
+	case strings.HasPrefix(f.ExitReason, "Unable to load CIB secrets"):
+		return `run "cibsecret sync" on a node that has the secret, or store it again with "cibsecret set ` + id + ` PARAMETER"`, Repair
 	case f.RC == notInstalled:
 		return "install the software that the agent requires on " + f.Node, Outside
 	case f.RC == noRight:

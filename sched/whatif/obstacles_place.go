@@ -57,12 +57,20 @@ func roomier(root *cib.Elem, node, name string, much int) *cib.Elem {
 		if e.Name() != "node" || e.Get("uname") != node {
 			return e
 		}
-		return below(e, func(x *cib.Elem) *cib.Elem {
+		defined := false
+		e = below(e, func(x *cib.Elem) *cib.Elem {
 			if x.Name() == "nvpair" && x.Get("name") == name {
+				defined = true
 				return x.With("value", strconv.Itoa(much))
 			}
 			return x
 		})
+		if defined {
+			return e
+		}
+		id := "whatif-" + node + "-" + name
+		pair := cib.New("nvpair").With("id", id+"-value").With("name", name).With("value", strconv.Itoa(much))
+		return e.Append(cib.New("utilization").With("id", id).Append(pair))
 	})
 }
 

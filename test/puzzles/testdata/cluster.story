@@ -324,3 +324,75 @@ exit code 105
 n2 is healthy and is running no resources
 mainstay: resource, node, constraint or ticket "n9" not found in the configuration; did you mean "n1"?
 exit code 105
+
+# No node defines the capacity that the resource needs.
+cluster
+node 1: n1
+node 2: n2 utilization memory=2048
+property stonith-enabled=false placement-strategy=utilization
+primitive app ocf:heartbeat:Dummy op monitor interval=10s utilization cpu=4
+----
+
+ask
+mainstay explain app
+----
+app is not running: app needs 4 cpu: n1 has 0 of 0 free, n2 has 0 of 0 free
+fix: stop a less important resource, or give this one a higher priority; if the node actually has more capacity: mainstay crm node utilization n1 set cpu 4
+then app starts on n1
+app (ocf:heartbeat:Dummy) is stopped; scores by node:
+  n1: 0
+      -INFINITY  the node does not have enough free capacity (utilization)
+  n2: 0
+      -INFINITY  the node does not have enough free capacity (utilization)
+# mainstay crm node utilization n1 set cpu 4
+=> app starts on n1; nothing else is affected
+
+# Each of two causes keeps resources off the node, so one fix is not enough.
+cluster
+node 1: n1 attributes standby=on maintenance=on
+node 2: n2
+property stonith-enabled=false
+primitive app ocf:heartbeat:Dummy op monitor interval=10s
+----
+
+ask
+mainstay explain n1
+----
+n1 cannot run resources: n1 is in standby; n1 is in maintenance mode
+why it cannot run resources; all of these must be fixed:
+  n1 is in standby
+    fix: mainstay node online n1
+  n1 is in maintenance mode
+    fix: mainstay node ready n1
+# mainstay node online n1
+=> no resources are affected
+# mainstay node ready n1
+=> no resources are affected
+
+# A secret parameter is missing, as after a restore from an archive of pcs.
+cluster
+property stonith-enabled=false
+----
+
+after
+configure primitive db ocf:heartbeat:Dummy params passwd="lrm://" op monitor interval=10s
+settle -F db_start_0@n1=6
+said db n1 Unable to load CIB secrets: secret passwd of resource db: not stored on this node
+----
+
+ask
+mainstay explain db
+----
+db is not running: start of db failed on n1 at 03:12:00: "Unable to load CIB secrets: secret passwd of resource db: not stored on this node"
+fix: run "cibsecret sync" on a node that has the secret, or store it again with "cibsecret set db PARAMETER", then run: mainstay resource cleanup db
+then db starts on n1
+db (ocf:heartbeat:Dummy) is stopped; scores by node:
+  n1: -INFINITY
+      -INFINITY  it failed with a configuration error, which prevents it from running on any node
+      -INFINITY  its fail count there has reached migration-threshold
+  n2: -INFINITY
+      -INFINITY  it failed with a configuration error, which prevents it from running on any node
+  n3: -INFINITY
+      -INFINITY  it failed with a configuration error, which prevents it from running on any node
+# mainstay resource cleanup db
+=> db starts on n1; nothing else is affected
