@@ -89,9 +89,19 @@ func (e *Engine) lostNews(n lostNews) {
 }
 
 func (e *Engine) warnOfLost(l ops.Lost) {
-	e.alarms.raise(ops.Alarm{Kind: LostAlarm, Source: l.Name,
-		Text:   fmt.Sprintf("configuration changes made on %s without quorum were superseded by the quorate partition's configuration", strings.Join(l.Nodes, " and ")),
-		Remedy: fmt.Sprintf("review them with \"mainstay configure lost %s\"; add --merge to apply them or --drop to discard them", l.Name)}, Time{e.now.Mono, l.Since})
+	e.alarms.raise(describeLost(l), Time{e.now.Mono, l.Since})
+}
+
+// describeLost returns the alarm for a superseded configuration. One without a base cannot be
+// merged, and may have had quorum, for example before the other nodes were restored from a backup.
+func describeLost(l ops.Lost) ops.Alarm {
+	how, next := "", "apply those that you need manually, then add --drop to discard the copy"
+	if l.Based {
+		how, next = " without quorum", "add --merge to apply them or --drop to discard them"
+	}
+	return ops.Alarm{Kind: LostAlarm, Source: l.Name,
+		Text:   fmt.Sprintf("configuration changes made on %s%s were superseded by the quorate partition's configuration", strings.Join(l.Nodes, " and "), how),
+		Remedy: fmt.Sprintf("review them with \"mainstay configure lost %s\"; %s", l.Name, next)}
 }
 
 // keepBase saves what the configuration was before changes that may have to give way.
