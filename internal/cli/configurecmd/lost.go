@@ -55,7 +55,11 @@ func (a *app) listLost(ctx context.Context) error {
 		a.Printf("no superseded changes\n")
 	}
 	for _, l := range all {
-		a.Printf("%s  changed on %s without quorum, superseded at %s\n", l.Name, strings.Join(l.Nodes, " and "), l.Since.Local().Format(time.DateTime))
+		where := strings.Join(l.Nodes, " and ")
+		if l.Based {
+			where += " without quorum"
+		}
+		a.Printf("%s  changed on %s, superseded at %s\n", l.Name, where, l.Since.Local().Format(time.DateTime))
 	}
 	return nil
 }
@@ -76,7 +80,7 @@ func (a *app) showLost(ctx context.Context, name string) error {
 			return err
 		}
 	}
-	for _, line := range insight.Diff(crm.Format(l.Base), crm.Format(l.Config)) {
+	for _, line := range insight.DiffConfig(crm.Format(l.Base), crm.Format(l.Config)) {
 		a.Printf("%s\n", line)
 	}
 	return nil

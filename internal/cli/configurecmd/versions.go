@@ -86,7 +86,7 @@ func (a *app) diffVersions(ctx context.Context, from, to, indent string) error {
 		}
 		texts[i] = crm.Format(root)
 	}
-	for _, line := range insight.Diff(texts[0], texts[1]) {
+	for _, line := range insight.DiffConfig(texts[0], texts[1]) {
 		a.Printf("%s%s\n", indent, line)
 	}
 	return nil
@@ -152,7 +152,11 @@ func describeVersion(v ops.ConfigVersion, log []ops.Deed) string {
 				what = cmp.Or(d.Did, d.Client+": "+d.Changed)
 			}
 		}
-		text = cmp.Or(v.User, "an unknown user") + " on " + v.Node + ": " + what
+		author := cmp.Or(v.User, "an unknown user")
+		if v.User == "" && strings.HasPrefix(v.Client, "the ") { // a step of a move or restart
+			author = "the cluster"
+		}
+		text = author + " on " + v.Node + ": " + what
 	}
 	if !v.Quorate {
 		text += " (without quorum)"
