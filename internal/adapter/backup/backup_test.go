@@ -151,8 +151,13 @@ func TestGapsAreReported(t *testing.T) {
 	if err := errors.Join(os.Remove(s.Locate(s.Path(cloudName))), os.Remove(s.Locate("/srv/booth.key"))); err != nil {
 		t.Fatal(err)
 	}
+	putFiles(t, s.Layout, map[string]string{"/etc/app/app.conf": "x"})
+	if err := os.Symlink("missing", s.Locate("/etc/app/dangling")); err != nil {
+		t.Fatal(err)
+	}
+	s.Include = append(s.Include, "/etc/app")
 	warnings := strings.Join(must(Collect(s))(t).Warnings, "\n")
-	for _, want := range []string{"secret passwd of resource db", "/srv/booth.key", "cloud description"} {
+	for _, want := range []string{"/etc/app/dangling", "secret passwd of resource db", "/srv/booth.key", "cloud description"} {
 		if !strings.Contains(warnings, want) {
 			t.Errorf("no warning about %s:\n%s", want, warnings)
 		}

@@ -155,7 +155,9 @@ func (c *collector) addTree(path string) bool {
 		case e.IsDir():
 			c.addTree(sub)
 		case path != tickets.Dir || filepath.Ext(sub) != ".example": // those belong to booth's package
-			c.addFile(c.nameOf(sub), sub)
+			if !c.addFile(c.nameOf(sub), sub) {
+				c.warn("%s refers to a file that does not exist and was skipped", sub)
+			}
 		}
 	}
 	return true
