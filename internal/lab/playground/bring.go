@@ -16,6 +16,7 @@ import (
 const (
 	formTimeout = time.Minute
 	loadTimeout = 3 * time.Minute
+	idleTimeout = 15 * time.Second // longer than the usual delays of node attributes
 )
 
 // patience stretches a timeout for processors that are emulated.
@@ -76,11 +77,39 @@ func (r *Room) Bring(ctx context.Context) error {
 		return err
 	}
 	r.step("loaded", "%s", what)
-	err = r.WaitFor(ctx, r.patience(loadTimeout), "all resources to start", func(s *ops.Status) bool { return settled(s) })
-	if err == nil {
-		r.step("running", "%s", r.summary(ctx))
+	return r.waitForResources(ctx)
+}
+
+// waitForResources waits until the loaded resources run. A user's configuration may contain some
+// that cannot, for example without a ticket, so there it is enough that the cluster stays idle.
+func (r *Room) waitForResources(ctx context.Context) error {
+	var idle idleTimer
+	started := false
+	err := r.WaitFor(ctx, r.patience(loadTimeout), "all resources to start", func(s *ops.Status) bool {
+		started = settled(s)
+		return started || r.opts.Config != "" && idle.observe(s, time.Now()) >= r.patience(idleTimeout)
+	})
+	if err != nil {
+		return err
 	}
-	return err
+	r.step("running", "%s", r.summary(ctx))
+	if !started {
+		r.step("stopped", "some resources cannot start; run \"mainstay status\" in a node for the reasons")
+	}
+	return nil
+}
+
+// idleTimer measures how long a cluster has been idle.
+type idleTimer struct{ since time.Time }
+
+// observe records a status, and returns the time for which no action has been seen in progress.
+func (t *idleTimer) observe(s *ops.Status, now time.Time) time.Duration {
+	busy := !s.Cluster.Quorate || s.Cluster.DC == "" || s.Node.Transition.Busy
+	s.Cluster.Each(func(res *status.Resource) { busy = busy || res.Pending != "" })
+	if busy || t.since.IsZero() {
+		t.since = now
+	}
+	return now.Sub(t.since)
 }
 
 // lastWords is the end of what each node's programs printed; their files go with the playground.
