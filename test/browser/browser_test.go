@@ -322,7 +322,22 @@ func (b *tab) drag(from, to string) {
 // click presses what has that name, with the mouse, as soon as it can be pressed.
 func (b *tab) click(name string) {
 	b.t.Helper()
-	b.do(chromedp.MouseClickXY(b.where(name)))
+	// The page is live, so the target can move before the click arrives. Such a click is
+	// swallowed and repeated.
+	find := strings.ReplaceAll(named, "NAME", quote(name))
+	for range 5 {
+		x, y := b.where(name)
+		eval[bool](b, `window.aim?.abort(), window.aim = new AbortController(), addEventListener("click", e => {
+			window.missed = !`+find+`?.contains(e.target)
+			if (window.missed) e.stopImmediatePropagation(), e.preventDefault()
+		}, { capture: true, once: true, signal: window.aim.signal }), window.missed = true`)
+		b.do(chromedp.MouseClickXY(x, y))
+		// An error means that the click left the page.
+		if missed, _ := chromedp.Run(b.ctx, chromedp.Evaluate[bool](`window.missed === true`)); !missed {
+			return
+		}
+	}
+	b.must(fmt.Errorf("cannot click %q: it is covered or keeps moving", name))
 }
 
 // reach presses what has that name by keys alone: Tab until it has the focus, then Enter.

@@ -25,6 +25,17 @@ func testSlowReplies(t *testing.T, browser *chromium) {
 	if eval[bool](b, `window.locked`) {
 		t.Error("the page locked its buttons although every request was answered")
 	}
+
+	// The late reply to one change does not close the preview of the next.
+	b.click("Unmanage")
+	b.where("Apply")
+	b.intercept("/v1/plans/", `ask => new Promise(done => window.release = done).then(ask)`)
+	b.click("Apply")
+	b.click("Stop")
+	b.see("mainstay resource stop db")
+	eval[int](b, `window.release(), 0`)
+	b.until(`document.querySelector(".strip")?.innerText.includes("unmanage db")`)
+	b.see("mainstay resource stop db")
 }
 
 // An action ends as failed if the resource fails, or never reaches the planned state.

@@ -68,13 +68,13 @@ export function problemOf(e: unknown): Problem {
 export async function carryOut() {
   const p = proposal.value
   if (!p?.plan || p.state === "applying") return
-  proposal.value = { ...p, state: "applying" }
+  const applying: Proposal = (proposal.value = { ...p, state: "applying" })
   const before = overview.value!
   try {
     const done = await post<Applied>(at`/v1/plans/${p.plan.id}/apply`, {})
     track(p.said, p.change.command ?? [], p.plan, done, before)
     if (p.change.text) inForce.value = p.change.text
-    proposal.value = null
+    if (proposal.value === applying) proposal.value = null // else the user is previewing the next change
     soon()
   } catch (e) {
     const newer = e instanceof Refusal && e.status === 409 && (e.body as Plan).actions ? (e.body as Plan) : undefined
