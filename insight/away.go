@@ -86,6 +86,7 @@ type service struct {
 	id       string
 	promoted bool // what counts is its promoted role
 	disabled bool // somebody wants it stopped
+	removed  bool // it is no longer configured
 	device   bool // it is a fence device, and serves nobody
 	parts    []string
 	sites    map[string]*site
@@ -167,7 +168,8 @@ func (p *Pace) Outages(before *status.Cluster, dead string, plans ...*sched.Resu
 		late += length(course)
 		for _, s := range order { // the last one tells what is wanted in the end
 			now := find(r.Status.Resources, s.id)
-			s.disabled = now == nil || now.Disabled
+			s.removed = now == nil || now.Orphan
+			s.disabled = !s.removed && now.Disabled
 		}
 	}
 	_, cutBefore := p.fencing()
@@ -310,6 +312,8 @@ func (s *service) outage() (ops.Outage, bool) {
 	}
 	out.ForGood, out.Why = true, s.why
 	switch {
+	case s.removed:
+		out.Why = "it is removed from the configuration"
 	case s.disabled:
 		out.Why = "it is disabled (target-role=Stopped)"
 	case s.promoted:

@@ -67,6 +67,8 @@ func (s *stage) do(cmd string, args []string, input string) string {
 		}
 	case "set":
 		s.plan(&b, intent.SetResource(intent.Resource(s.root, args[0]), intent.Meta, args[1], args[2]).Edits)
+	case "delete":
+		s.plan(&b, []cib.Edit{{Op: cib.OpDeleteAll, XPath: "//resources/*[@id='" + args[0] + "']"}})
 	case "standby":
 		s.plan(&b, intent.SetNode(intent.Node(s.root, args[0]), intent.Params, "standby", "on").Edits)
 	case "die":

@@ -50,6 +50,16 @@ Stop haproxy ( n2 )
   +group front vip haproxy \
   +	meta target-role=Stopped
 
+delete webs
+----
+web stops on n1; web stops on n2; web stops on n3; nothing else is affected
+Stop web ( n1 )
+Stop web ( n2 )
+Stop web ( n3 )
+  webs stays down: it is removed from the configuration
+  -primitive web nginx
+  -clone webs web
+
 standby n2
 ----
 2 move, 2 stop; haproxy (about 1.2 s) and vip (about 0.4 s) go down, then recover
