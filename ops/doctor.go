@@ -35,9 +35,9 @@ func Severities() []Severity { return []Severity{SeverityCritical, SeverityUnkno
 // Findings is the report of "mainstay doctor". Lists are never null.
 type Findings struct {
 	At               time.Time         `json:"at"`
-	Severity         Severity          `json:"severity" enum:"ok,warning,unknown,critical" doc:"of the most urgent finding that is not acknowledged"`
+	Severity         Severity          `json:"severity" enum:"ok,warning,unknown,critical" doc:"severity of the most urgent finding that is not acknowledged"`
 	Findings         []Finding         `json:"findings" doc:"most urgent first, including acknowledged ones"`
-	Acknowledgements []Acknowledgement `json:"acknowledgements" doc:"all that are in force, whether or not their finding is present"`
+	Acknowledgements []Acknowledgement `json:"acknowledgements" doc:"all active acknowledgements, whether or not their finding is present"`
 }
 
 // Open lists the findings that are not acknowledged.
@@ -47,9 +47,9 @@ func (f Findings) Open() []Finding {
 
 // Finding is one problem, or one thing that could not be checked.
 type Finding struct {
-	ID           string   `json:"id" doc:"stable: the check, and after a colon its subject if it has one"`
+	ID           string   `json:"id" doc:"stable identifier: CHECK, or CHECK:SUBJECT if the finding has a subject"`
 	Check        string   `json:"check"`
-	Subject      string   `json:"subject" doc:"node, resource or device; empty: the cluster"`
+	Subject      string   `json:"subject" doc:"affected node, resource or device; empty if the finding concerns the whole cluster"`
 	Severity     Severity `json:"severity" enum:"warning,unknown,critical"`
 	Summary      string   `json:"summary"`
 	Consequence  string   `json:"consequence"`
@@ -59,15 +59,15 @@ type Finding struct {
 
 // Acknowledgement keeps a finding out of exit codes, status and alerts.
 type Acknowledgement struct {
-	ID     string     `json:"id" doc:"of the finding"`
+	ID     string     `json:"id" doc:"ID of the finding"`
 	Reason string     `json:"reason"`
-	Until  *time.Time `json:"until" doc:"null: until it is removed"`
+	Until  *time.Time `json:"until" doc:"expiry time; null if the acknowledgement lasts until it is removed"`
 }
 
 // Facts are the current results of the nodes' checks.
 type Facts struct {
 	Nodes   []NodeFacts     `json:"nodes" doc:"members that have reported recently"`
-	Fencing []FenceOutlook  `json:"fencing" doc:"for each online cluster node and remote node; empty if fencing is disabled"`
+	Fencing []FenceOutlook  `json:"fencing" doc:"fencing readiness of each online cluster node and remote node; empty if fencing is disabled"`
 	Devices []DeviceFailure `json:"failing_devices"`
 }
 
@@ -82,10 +82,10 @@ func (f *Facts) Node(name string) *NodeFacts {
 // FenceOutlook predicts whether the other nodes could fence a node.
 type FenceOutlook struct {
 	Node      string   `json:"node"`
-	Level     Level    `json:"level" enum:"ok,down,unknown" doc:"down: it cannot be fenced"`
-	Device    string   `json:"device" doc:"that would fence it; empty: none"`
-	Problems  []string `json:"problems,omitempty" doc:"why methods of fencing it would fail, or are unverified"`
-	LostDisks string   `json:"lost_disks,omitempty" doc:"SBD disks that it cannot read"`
+	Level     Level    `json:"level" enum:"ok,down,unknown" doc:"down if the node cannot be fenced"`
+	Device    string   `json:"device" doc:"fence device that would fence the node; empty if there is none"`
+	Problems  []string `json:"problems,omitempty" doc:"reasons why fencing methods for the node would fail or are unverified"`
+	LostDisks string   `json:"lost_disks,omitempty" doc:"SBD disks that the node cannot read"`
 }
 
 // DeviceFailure is a fence device that failed its check on a node.
@@ -103,17 +103,17 @@ type NodeFacts struct {
 	Settings      string `json:"settings" doc:"digest of the configuration file in use, without comments and layout"`
 	FileProblem   string `json:"file_problem,omitempty" doc:"how the file on disk differs from the one in use"`
 	KeyProblem    string `json:"key_problem,omitempty" doc:"how the authentication key on disk differs from the one in use"`
-	LinksDown     []Link `json:"links_down,omitempty" doc:"to other members"`
-	DeviceFailure string `json:"device_failure,omitempty" doc:"why it is not connected to the quorum device"`
-	DeviceOldKey  bool   `json:"device_old_key,omitempty" doc:"it authenticates to the quorum device with a retired key"`
-	Watchdog      string `json:"watchdog,omitempty" doc:"why its watchdog does not work"`
+	LinksDown     []Link `json:"links_down,omitempty" doc:"links to other cluster members that are down"`
+	DeviceFailure string `json:"device_failure,omitempty" doc:"reason why the node is not connected to the quorum device"`
+	DeviceOldKey  bool   `json:"device_old_key,omitempty" doc:"the node authenticates to the quorum device with a retired key"`
+	Watchdog      string `json:"watchdog,omitempty" doc:"reason why the node's watchdog does not work"`
 
 	StallTolerance Millis        `json:"stall_tolerance_ms"`
 	StallWarning   string        `json:"stall_warning,omitempty" doc:"timeouts that are shorter than the stall tolerance"`
-	LongestStall   Millis        `json:"longest_stall_ms,omitempty" doc:"that it observed in the last 24 hours"`
+	LongestStall   Millis        `json:"longest_stall_ms,omitempty" doc:"longest stall that the node observed in the last 24 hours"`
 	Certificates   []Certificate `json:"certificates,omitempty"`
 
-	ResourcesChecked bool              `json:"resources_checked" doc:"false: it has not checked the current resources yet"`
+	ResourcesChecked bool              `json:"resources_checked" doc:"false if the node has not checked the current resources yet"`
 	Resources        []ResourceProblem `json:"resource_problems,omitempty"`
 }
 
@@ -126,7 +126,7 @@ type Certificate struct {
 // ResourceProblem is something that resources need and a node lacks, or a unit that starts at boot.
 type ResourceProblem struct {
 	Kind      ResourceProblemKind `json:"kind" enum:"agent-missing,unit-missing,secret-missing,unit-enabled"`
-	Name      string              `json:"name" doc:"of the agent or unit; for a secret, RESOURCE:PARAMETER"`
+	Name      string              `json:"name" doc:"name of the agent or unit; for a secret, RESOURCE:PARAMETER"`
 	Detail    string              `json:"detail"`
 	Resources []string            `json:"resources"`
 }

@@ -14,17 +14,17 @@ const MaxChange = 64 << 20
 // editBody is an Edit as JSON.
 type editBody struct {
 	Edits  []change `json:"edits"`
-	Base   string   `json:"base,omitempty" doc:"admin_epoch.epoch.num_updates that the edits were made against"`
-	Client string   `json:"client,omitempty" doc:"program that asks"`
-	Force  bool     `json:"force,omitempty" doc:"true: also in a partition without quorum; the change gives way if others went on meanwhile"`
-	DryRun bool     `json:"dry_run,omitempty" doc:"true: judge the change, but do not make it"`
+	Base   string   `json:"base,omitempty" doc:"CIB version (admin_epoch.epoch.num_updates) on which the edits are based"`
+	Client string   `json:"client,omitempty" doc:"name of the requesting program"`
+	Force  bool     `json:"force,omitempty" doc:"apply the change even without quorum; it is superseded if a quorate partition continued meanwhile"`
+	DryRun bool     `json:"dry_run,omitempty" doc:"validate the change without applying it"`
 }
 
 // change is one edit of it.
 type change struct {
 	Op    cib.EditOp `json:"op" enum:"create,modify,update,replace,delete,delete-all,erase,bump,patch,upgrade"`
-	Scope string     `json:"scope,omitempty" doc:"section name; empty for the whole document"`
-	XPath string     `json:"xpath,omitempty" doc:"the place, instead of a scope"`
+	Scope string     `json:"scope,omitempty" doc:"section name; empty for the whole CIB"`
+	XPath string     `json:"xpath,omitempty" doc:"XPath of the target element, as an alternative to scope"`
 	XML   string     `json:"xml,omitempty"`
 }
 
@@ -87,5 +87,5 @@ func (e *Edit) UnmarshalJSON(text []byte) error {
 
 // Edited answers an Edit.
 type Edited struct {
-	Version string `json:"version" doc:"of the CIB after the change"`
+	Version string `json:"version" doc:"CIB version after the change"`
 }

@@ -19,9 +19,9 @@ type (
 	// ReadCIB asks for the CIB or a part of it.
 	ReadCIB struct {
 		Scope     string `json:"-" query:"scope" doc:"section name: resources, constraints, status, …"`
-		XPath     string `json:"-" query:"xpath" doc:"several matches come inside <xpath-query>"`
-		Agreed    bool   `json:"-" query:"agreed" doc:"true: a linearizable read, with everything that any node has answered before; needs quorum. Otherwise what this node has"`
-		NoHistory bool   `json:"-" query:"no_history" doc:"true: without the results of operations (<lrm>), which are most of a large CIB"`
+		XPath     string `json:"-" query:"xpath" doc:"XPath query; multiple matches are returned inside <xpath-query>"`
+		Agreed    bool   `json:"-" query:"agreed" doc:"perform a linearizable read, which includes every change that any node has acknowledged and requires quorum; by default, this node's copy is returned"`
+		NoHistory bool   `json:"-" query:"no_history" doc:"omit the operation history (<lrm>), which makes up most of a large CIB"`
 	}
 	// Edit changes the CIB. Its answer is the new version, sent once every member of
 	// the view has it on disk. How it looks as JSON is in edit.go.
@@ -34,8 +34,8 @@ type (
 	}
 	// ReadStatus asks for the state of the cluster, as far as the asker may read it.
 	ReadStatus struct {
-		CIB       bool `json:"-" query:"cib" doc:"true: with the document that it was made from"`
-		NoHistory bool `json:"-" query:"no_history" doc:"true: that document without the results of operations (<lrm>)"`
+		CIB       bool `json:"-" query:"cib" doc:"include the CIB from which the state was derived"`
+		NoHistory bool `json:"-" query:"no_history" doc:"omit the operation history (<lrm>) from the included CIB"`
 	}
 	// ReadDisplay asks for the same in the form of "mainstay status --json".
 	ReadDisplay struct{}
@@ -43,46 +43,46 @@ type (
 	ReadNode struct{}
 	// ReadAttributes asks for transient node attributes.
 	ReadAttributes struct {
-		Node    string `json:"-" query:"node" doc:"only this node's"`
-		Name    string `json:"-" query:"name" doc:"only this one"`
+		Node    string `json:"-" query:"node" doc:"list only the attributes of this node"`
+		Name    string `json:"-" query:"name" doc:"list only the attribute with this name"`
 		Deleted bool   `json:"-" query:"deleted" doc:"include deleted attributes"`
 	}
 	// FlushAttributes writes all dampened attributes to the CIB without further delay.
 	FlushAttributes struct{}
 	// SetAttribute sets or deletes one transient node attribute.
 	SetAttribute struct {
-		Node   string  `json:"node,omitempty" doc:"default: the node that is asked"`
+		Node   string  `json:"node,omitempty" doc:"node name; default: the node that receives the request"`
 		Name   string  `json:"name"`
 		Value  string  `json:"value,omitempty"`
 		Delete bool    `json:"delete,omitempty"`
-		Set    string  `json:"set,omitempty" doc:"id of the attribute set, if not the usual one"`
-		Delay  *Millis `json:"delay_ms,omitempty" doc:"dampening; without it the attribute keeps what was set"`
+		Set    string  `json:"set,omitempty" doc:"ID of the attribute set, if it is not the default set"`
+		Delay  *Millis `json:"delay_ms,omitempty" doc:"dampening delay; if omitted, the attribute keeps its current delay"`
 		// Private attributes are never written to the CIB.
-		Private bool `json:"private,omitempty" doc:"keep it out of the CIB"`
-		Sync    bool `json:"sync,omitempty" doc:"answer when every member has it"`
+		Private bool `json:"private,omitempty" doc:"do not write the attribute to the CIB"`
+		Sync    bool `json:"sync,omitempty" doc:"respond only after every cluster member has received the update"`
 		// These travel in the URL, where an older daemon ignores them instead of refusing the request.
 		DelayOnly bool `json:"-" query:"delay_only" doc:"change only the dampening, not the value"`
 		KeepDelay bool `json:"-" query:"keep_delay" doc:"use delay_ms only if the attribute has no dampening yet"`
 	}
 	// Cleanup deletes failures, so that they no longer count.
 	Cleanup struct {
-		Resource  string `json:"-" path:"id" doc:"resource, with its instances and members"`
-		Node      string `json:"node,omitempty" doc:"only on this node"`
-		Operation string `json:"operation,omitempty" doc:"only failures of this operation"`
-		Interval  string `json:"interval,omitempty" doc:"… with this interval: 10s, 5min; a number is seconds"`
+		Resource  string `json:"-" path:"id" doc:"resource, including its clone instances and group members"`
+		Node      string `json:"node,omitempty" doc:"clear failures only on this node"`
+		Operation string `json:"operation,omitempty" doc:"clear only failures of this operation"`
+		Interval  string `json:"interval,omitempty" doc:"clear only failures of the operation with this interval, such as 10s or 5min; the default unit is seconds"`
 	}
 	// Refresh deletes the whole operation history, so that resources are probed again.
 	Refresh Cleanup
 	// ReadHistory asks for the transitions that the members keep.
 	ReadHistory struct {
-		Before   string `json:"-" query:"before" doc:"only those before the one with this key"`
-		Limit    int    `json:"-" query:"limit" doc:"how many at most; default: 100"`
-		Resource string `json:"-" query:"resource" doc:"only those that did something with this resource"`
+		Before   string `json:"-" query:"before" doc:"list only transitions older than the one with this key"`
+		Limit    int    `json:"-" query:"limit" doc:"maximum number of transitions; default: 100"`
+		Resource string `json:"-" query:"resource" doc:"list only transitions with an action for this resource"`
 	}
 	// ReadTransition asks for one transition. Its graph is kept by the node that planned it,
 	// its input by all who were members then.
 	ReadTransition struct {
-		Key string `json:"-" path:"number" doc:"key, or number: the newest that has it; 0 is the latest"`
+		Key string `json:"-" path:"number" doc:"transition key or number; a number selects the newest transition with that number, and 0 selects the latest transition"`
 	}
 )
 
@@ -92,9 +92,9 @@ type (
 	// time that the devices' time-outs bound.
 	Fence struct {
 		Node    string `json:"-" path:"name" doc:"node"`
-		Action  string `json:"action" enum:"off,reboot,on" doc:"default: reboot"`
-		Timeout Millis `json:"timeout_ms,omitempty" doc:"for each device"`
-		Delay   Millis `json:"delay_ms,omitempty" doc:"before the fencing, besides the delays of the devices; negative for none at all"`
+		Action  string `json:"action" enum:"off,reboot,on" doc:"fencing action; default: reboot"`
+		Timeout Millis `json:"timeout_ms,omitempty" doc:"timeout for each fence device"`
+		Delay   Millis `json:"delay_ms,omitempty" doc:"delay before fencing, in addition to the delays of the fence devices; a negative value disables all delays"`
 		Client  string `json:"client,omitempty"`
 	}
 	// ConfirmOff records an operator's word that a node is off.
@@ -103,7 +103,7 @@ type (
 	}
 	// ForgetFencing drops what has ended from the history of fencing.
 	ForgetFencing struct {
-		Node string `json:"-" query:"node" doc:"only of this node"`
+		Node string `json:"-" query:"node" doc:"clear only the entries for this node"`
 	}
 	// AddNode adds a node to the configuration file of every member and to the running
 	// cluster. A node that is there already, the same in every field, is no error.
@@ -123,14 +123,14 @@ type (
 	// stays.
 	ChangeVotes struct {
 		Expected     *int          `json:"expected,omitempty" doc:"expected votes of the cluster"`
-		Node         member.NodeID `json:"node,omitempty" doc:"whose votes change; default: the node that is asked"`
+		Node         member.NodeID `json:"node,omitempty" doc:"node whose votes are changed; default: the node that receives the request"`
 		Votes        *int          `json:"votes,omitempty"`
-		ForgetDevice bool          `json:"forget_device,omitempty" doc:"take the quorum device out of the count"`
-		Unblock      bool          `json:"unblock,omitempty" doc:"stop waiting for all nodes"`
+		ForgetDevice bool          `json:"forget_device,omitempty" doc:"exclude the quorum device from the vote count"`
+		Unblock      bool          `json:"unblock,omitempty" doc:"cancel the wait for all nodes (wait_for_all)"`
 	}
 	// JoinWitness takes a witness as the cluster's quorum device.
 	JoinWitness struct {
-		Token      string `json:"token" doc:"as \"mainstay witness invite\" prints it"`
+		Token      string `json:"token" doc:"token printed by \"mainstay witness invite\""`
 		Algorithm  string `json:"algorithm,omitempty" doc:"ffsplit (default) or lms"`
 		TieBreaker string `json:"tie_breaker,omitempty" doc:"lowest (default), highest or a node id"`
 	}
@@ -152,14 +152,14 @@ type (
 	ListLost struct{}
 	// ReadLost asks for one of them.
 	ReadLost struct {
-		Name string `json:"-" path:"name" doc:"as the list has it"`
+		Name string `json:"-" path:"name" doc:"name from the list of superseded configurations"`
 	}
 	// DropLost lets one of them go, on all members.
 	DropLost struct {
-		Name string `json:"-" path:"name" doc:"as the list has it"`
+		Name string `json:"-" path:"name" doc:"name from the list of superseded configurations"`
 	}
 	// KeepSecrets has all members keep secret parameters of resources.
 	KeepSecrets struct {
-		Secrets []Secret `json:"secrets" doc:"an empty list: all that this node has"`
+		Secrets []Secret `json:"secrets" doc:"secrets to store; if the list is empty, all secrets of this node are distributed"`
 	}
 )

@@ -9,31 +9,31 @@ type ReadOverview struct{}
 // It is made of what the asker may read. Lists are never null.
 type Overview struct {
 	At          time.Time         `json:"at"`
-	Version     string            `json:"version" doc:"of the CIB that it was made of"`
+	Version     string            `json:"version" doc:"CIB version on which the overview is based"`
 	Cluster     string            `json:"cluster"`
-	Self        string            `json:"self" doc:"node that answers"`
+	Self        string            `json:"self" doc:"node that sent the response"`
 	Build       string            `json:"build" doc:"version of the program"`
-	Level       Level             `json:"level" enum:"ok,busy,warn,down,unknown" doc:"down: a service that should run does not; busy: the cluster is at work; warn: something needs a look"`
-	Sentence    string            `json:"sentence" doc:"what is down and why, or that all runs; times are in since and next"`
-	Since       *time.Time        `json:"since" doc:"since when that is so; null if not known"`
-	Next        *time.Time        `json:"next" doc:"when the cluster tries again by itself; null if it does not, or at once"`
-	Coordinator string            `json:"coordinator" doc:"empty if there is none"`
-	Maintenance bool              `json:"maintenance" doc:"the cluster leaves all services alone"`
+	Level       Level             `json:"level" enum:"ok,busy,warn,down,unknown" doc:"down if a resource that should be running is not, busy if actions are in progress, warn if something needs attention"`
+	Sentence    string            `json:"sentence" doc:"one-sentence summary of which resources are down and why, or that all are running; the related times are in since and next"`
+	Since       *time.Time        `json:"since" doc:"time at which this state began; null if unknown"`
+	Next        *time.Time        `json:"next" doc:"time of the next automatic retry; null if there is none or it is immediate"`
+	Coordinator string            `json:"coordinator" doc:"name of the DC; empty if there is none"`
+	Maintenance bool              `json:"maintenance" doc:"the cluster is in maintenance mode and manages no resources"`
 	Fencing     bool              `json:"fencing_enabled"`
 	Quorum      QuorumShown       `json:"quorum"`
-	Nodes       []NodeShown       `json:"nodes" doc:"by name"`
-	Resources   []ResourceShown   `json:"resources" doc:"as configured"`
-	Failures    []FailureShown    `json:"failures" doc:"newest first"`
-	Running     []RunningAction   `json:"running" doc:"actions under way"`
-	Errands     []ErrandShown     `json:"errands" doc:"what the cluster will end by itself: moves, restarts"`
-	Fencings    []FencingShown    `json:"fencings" doc:"newest first"`
-	Links       []LinkShown       `json:"links" doc:"of the node that answers"`
-	Alarms      []AlarmShown      `json:"alarms" doc:"newest first"`
+	Nodes       []NodeShown       `json:"nodes" doc:"nodes, sorted by name"`
+	Resources   []ResourceShown   `json:"resources" doc:"resources, in configuration order"`
+	Failures    []FailureShown    `json:"failures" doc:"failed operations, newest first"`
+	Running     []RunningAction   `json:"running" doc:"actions in progress"`
+	Errands     []ErrandShown     `json:"errands" doc:"moves and restarts that the cluster will complete automatically"`
+	Fencings    []FencingShown    `json:"fencings" doc:"fencing history, newest first"`
+	Links       []LinkShown       `json:"links" doc:"links of the node that sent the response"`
+	Alarms      []AlarmShown      `json:"alarms" doc:"active alarms, newest first"`
 	Tickets     []TicketShown     `json:"tickets"`
-	Mirrors     []MirrorShown     `json:"mirrors" doc:"resources of DRBD, by name"`
-	Notes       []NoteShown       `json:"notes" doc:"why something does not run, and what was ignored"`
+	Mirrors     []MirrorShown     `json:"mirrors" doc:"DRBD resources, sorted by name"`
+	Notes       []NoteShown       `json:"notes" doc:"reasons why resources are not running, and parts of the configuration that were ignored"`
 	Me          Me                `json:"me"`
-	Addresses   map[string]string `json:"addresses" doc:"of the other nodes' consoles, by node: \"https://10.0.0.2:7630\""`
+	Addresses   map[string]string `json:"addresses" doc:"console URLs of the other nodes, by node, such as \"https://10.0.0.2:7630\""`
 }
 
 // Level grades a state; nothing that is not known is ok.
@@ -51,11 +51,11 @@ const (
 // Me tells an asker what it is to the cluster.
 type Me struct {
 	User string `json:"user"`
-	Mode Mode   `json:"mode" enum:"look,all,summary" doc:"look: nothing can be changed in this session"`
+	Mode Mode   `json:"mode" enum:"look,all,summary" doc:"access mode; look means that the session is read-only"`
 	// May lists what the access lists leave: "configure" the CIB, "operate" resources and
 	// nodes (clean up, fence).
-	May []string `json:"may" doc:"of configure, operate; a part of the configuration may still be closed"`
-	Why string   `json:"why" doc:"why something is missing in may; else empty"`
+	May []string `json:"may" doc:"permissions of the user: configure, operate or both; ACLs may still restrict parts of the configuration"`
+	Why string   `json:"why" doc:"reason why a permission is missing from may; otherwise empty"`
 }
 
 // Mode is how much a session may do at most.
@@ -75,9 +75,9 @@ type QuorumShown struct {
 	Votes    int      `json:"votes"`
 	Expected int      `json:"expected"`
 	Needed   int      `json:"needed"`
-	WhyNot   string   `json:"why_not" doc:"empty if quorate"`
-	Missing  []string `json:"missing" doc:"configured nodes that are no members"`
-	Device   *Device  `json:"device" doc:"the witness; null: none is configured"`
+	WhyNot   string   `json:"why_not" doc:"reason why the partition has no quorum; empty if it has quorum"`
+	Missing  []string `json:"missing" doc:"configured nodes that are not cluster members"`
+	Device   *Device  `json:"device" doc:"quorum device; null if none is configured"`
 }
 
 // NodeShown is a node.
@@ -86,15 +86,15 @@ type NodeShown struct {
 	ID          string `json:"id"`
 	Kind        string `json:"kind" enum:"member,remote,guest"`
 	Level       Level  `json:"level" enum:"ok,busy,warn,down,unknown"`
-	State       string `json:"state" doc:"in words: online, standby, OFFLINE, UNCLEAN …"`
+	State       string `json:"state" doc:"node state as text, such as online, standby, OFFLINE or UNCLEAN"`
 	Online      bool   `json:"online"`
-	Pending     bool   `json:"pending" doc:"it is joining"`
+	Pending     bool   `json:"pending" doc:"the node is joining the cluster"`
 	Standby     bool   `json:"standby"`
 	Maintenance bool   `json:"maintenance"`
-	Unclean     bool   `json:"unclean" doc:"it must be fenced before its services start elsewhere"`
+	Unclean     bool   `json:"unclean" doc:"the node must be fenced before its resources can start elsewhere"`
 	Coordinator bool   `json:"coordinator"`
 	Health      string `json:"health" doc:"green, yellow or red"`
-	Running     int    `json:"running" doc:"active services"`
+	Running     int    `json:"running" doc:"resources that are active on the node"`
 }
 
 // PlaceShown is a node on which something is active.
@@ -105,25 +105,25 @@ type PlaceShown struct {
 
 // ResourceShown is a resource, or an instance or a member of one.
 type ResourceShown struct {
-	ID         string          `json:"id" doc:"as shown; an instance of a clone is web:1"`
-	Configured string          `json:"configured" doc:"id in the CIB, which commands take"`
+	ID         string          `json:"id" doc:"displayed ID, such as web:1 for a clone instance"`
+	Configured string          `json:"configured" doc:"ID in the CIB, for use in commands"`
 	Kind       string          `json:"kind" enum:"primitive,group,clone,bundle,replica"`
-	Agent      string          `json:"agent,omitempty" doc:"ocf:heartbeat:IPaddr2"`
+	Agent      string          `json:"agent,omitempty" doc:"agent name, such as ocf:heartbeat:IPaddr2"`
 	Level      Level           `json:"level" enum:"ok,busy,warn,down,unknown"`
 	Role       string          `json:"role" doc:"Started, Promoted, Unpromoted, Stopped"`
 	Target     string          `json:"target_role,omitempty"`
-	Places     []PlaceShown    `json:"places" doc:"where it is active; of a clone, all its instances"`
+	Places     []PlaceShown    `json:"places" doc:"nodes on which the resource is active; for a clone, those of all instances"`
 	Managed    bool            `json:"managed"`
-	Disabled   bool            `json:"disabled" doc:"somebody wants it stopped"`
-	Blocked    bool            `json:"blocked" doc:"it failed and nobody may touch it"`
+	Disabled   bool            `json:"disabled" doc:"the resource is configured to be stopped"`
+	Blocked    bool            `json:"blocked" doc:"the resource has failed, and the cluster cannot act on it"`
 	Failed     bool            `json:"failed"`
-	Orphan     bool            `json:"orphan" doc:"no longer configured"`
-	Elsewhere  bool            `json:"elsewhere,omitempty" doc:"it is stopped because another site holds its ticket"`
+	Orphan     bool            `json:"orphan" doc:"the resource is no longer configured"`
+	Elsewhere  bool            `json:"elsewhere,omitempty" doc:"the resource is stopped because another site holds its ticket"`
 	Promotable bool            `json:"promotable"`
-	Pending    string          `json:"pending,omitempty" doc:"what is under way: Starting, Stopping …"`
-	Why        string          `json:"why,omitempty" doc:"why it does not run"`
-	Cause      string          `json:"cause,omitempty" doc:"if it is down: the stopped or failed resource that it depends on, directly or indirectly"`
-	DownSince  *time.Time      `json:"down_since" doc:"null if it runs, or if that is not known"`
+	Pending    string          `json:"pending,omitempty" doc:"operation in progress, such as Starting or Stopping"`
+	Why        string          `json:"why,omitempty" doc:"reason why the resource is not running"`
+	Cause      string          `json:"cause,omitempty" doc:"if the resource is down, the stopped or failed resource that it depends on, directly or indirectly"`
+	DownSince  *time.Time      `json:"down_since" doc:"time at which the resource went down; null if it is running or the time is unknown"`
 	Members    []ResourceShown `json:"members" doc:"members of a group, instances of a clone"`
 
 	Maintenance bool `json:"maintenance,omitempty" doc:"the resource itself is in maintenance mode, and its nodes and the cluster are not"`
@@ -133,47 +133,47 @@ type ResourceShown struct {
 type FailureShown struct {
 	Resource   string     `json:"resource"`
 	Node       string     `json:"node"`
-	Task       string     `json:"task" doc:"start, stop, monitor …"`
+	Task       string     `json:"task" doc:"operation, such as start, stop or monitor"`
 	At         time.Time  `json:"at"`
 	RC         int        `json:"rc"`
-	Text       string     `json:"text" doc:"what the exit code or the time-out means"`
-	Reason     string     `json:"reason" doc:"the agent's own words; may be empty"`
-	Count      int        `json:"count" doc:"of failures there; 1000000 stands for INFINITY"`
-	Threshold  int        `json:"threshold" doc:"migration-threshold; 0: none"`
-	Banned     bool       `json:"banned" doc:"it is kept off this node for that"`
-	ForgetAt   *time.Time `json:"forget_at" doc:"when the failure expires and it may be tried there again; null: only a cleanup helps"`
-	Remedy     string     `json:"remedy" doc:"what to do"`
-	Command    string     `json:"command" doc:"that has it tried again"`
+	Text       string     `json:"text" doc:"description of the exit code or timeout"`
+	Reason     string     `json:"reason" doc:"exit reason reported by the agent; may be empty"`
+	Count      int        `json:"count" doc:"fail count on the node; 1000000 means INFINITY"`
+	Threshold  int        `json:"threshold" doc:"migration-threshold of the resource; 0 if it has none"`
+	Banned     bool       `json:"banned" doc:"the resource is banned from the node because of this failure"`
+	ForgetAt   *time.Time `json:"forget_at" doc:"time at which the failure expires and the resource can run on the node again; null if a cleanup is required"`
+	Remedy     string     `json:"remedy" doc:"suggested fix"`
+	Command    string     `json:"command" doc:"command that makes the cluster retry the resource"`
 	DurationMS int        `json:"duration_ms"`
 }
 
 // RunningAction is an operation under way.
 type RunningAction struct {
-	Verb     string    `json:"verb" doc:"start, stop, promote …"`
+	Verb     string    `json:"verb" doc:"action, such as start, stop or promote"`
 	Resource string    `json:"resource"`
 	Node     string    `json:"node"`
 	Since    time.Time `json:"since"`
-	Timeout  Millis    `json:"timeout_ms" doc:"0 if not known"`
+	Timeout  Millis    `json:"timeout_ms" doc:"timeout of the action; 0 if unknown"`
 }
 
 // ErrandShown is something of several steps that the cluster will end.
 type ErrandShown struct {
 	Resource string    `json:"resource"`
-	Text     string    `json:"text" doc:"move of vip to node2"`
-	Until    time.Time `json:"until" doc:"when it is over at the latest, whatever was reached"`
+	Text     string    `json:"text" doc:"description, such as: move of vip to node2"`
+	Until    time.Time `json:"until" doc:"deadline at which the move or restart ends, even if it is incomplete"`
 }
 
 // FencingShown is a fencing, under way or over.
 type FencingShown struct {
-	Node    string     `json:"node" doc:"that is cut off"`
+	Node    string     `json:"node" doc:"node that is fenced"`
 	Action  string     `json:"action" enum:"off,reboot,on"`
 	State   string     `json:"state" enum:"pending,done,failed"`
 	Device  string     `json:"device"`
-	By      string     `json:"by" doc:"node that runs the device"`
-	Origin  string     `json:"origin" doc:"node that asked"`
-	Client  string     `json:"client" doc:"program that asked there"`
+	By      string     `json:"by" doc:"node that runs the fence device"`
+	Origin  string     `json:"origin" doc:"node that requested fencing"`
+	Client  string     `json:"client" doc:"program that requested fencing"`
 	Started time.Time  `json:"started"`
-	Ended   *time.Time `json:"ended" doc:"null while it lasts"`
+	Ended   *time.Time `json:"ended" doc:"end time; null while fencing is in progress"`
 	Output  string     `json:"output"`
 }
 
@@ -184,14 +184,14 @@ type LinkShown struct {
 	Addr string  `json:"addr"`
 	Up   bool    `json:"up"`
 	RTT  float64 `json:"rtt_ms"`
-	Loss float64 `json:"loss" doc:"share of heartbeats lost lately, 0 to 1"`
+	Loss float64 `json:"loss" doc:"fraction of recent heartbeats that were lost, from 0 to 1"`
 }
 
 // AlarmShown is an alarm with its remedy.
 type AlarmShown struct {
-	Kind   string    `json:"kind" doc:"a section of the runbook is called so"`
-	Source string    `json:"source" doc:"node, address or file"`
-	Text   string    `json:"text" doc:"with the remedy"`
+	Kind   string    `json:"kind" doc:"alarm kind; the runbook has a section of the same name"`
+	Source string    `json:"source" doc:"node, address or file that the alarm concerns"`
+	Text   string    `json:"text" doc:"alarm message, including the remedy"`
 	Since  time.Time `json:"since"`
 	Count  int       `json:"count"`
 }
@@ -205,6 +205,6 @@ type TicketShown struct {
 
 // NoteShown explains something.
 type NoteShown struct {
-	About string `json:"about" doc:"resource or node; empty: the cluster"`
+	About string `json:"about" doc:"affected resource or node; empty if the whole cluster is affected"`
 	Text  string `json:"text"`
 }

@@ -27,12 +27,12 @@ const (
 // Problem is an error that tells its reader what, where and what to do.
 type Problem struct {
 	Kind    ProblemKind `json:"kind"`
-	Msg     string      `json:"message" doc:"names the thing and the place"`
-	Remedy  string      `json:"remedy,omitempty" doc:"what to do about it"`
-	Line    int         `json:"line,omitempty" doc:"of the submitted text, from 1"`
+	Msg     string      `json:"message" doc:"error message, which names the affected object and its location"`
+	Remedy  string      `json:"remedy,omitempty" doc:"suggested fix"`
+	Line    int         `json:"line,omitempty" doc:"line number in the submitted text, starting at 1"`
 	Details []string    `json:"details,omitempty"`
 	// Now is the version that a stale request met.
-	Now *cib.Version `json:"now,omitempty" doc:"version that a stale request met"`
+	Now *cib.Version `json:"now,omitempty" doc:"current CIB version, if the request was based on an older one"`
 }
 
 // Error implements error: message and remedy on one line.

@@ -23,6 +23,6 @@ type ReportFile struct {
 // OpenedReport is a report that the console keeps in memory.
 type OpenedReport struct {
 	ID          string       `json:"id"`
-	Name        string       `json:"name" doc:"its top directory"`
-	Transitions []Transition `json:"transitions" doc:"newest first; the first is the state at the time of the report, if it has that"`
+	Name        string       `json:"name" doc:"name of the top-level directory in the archive"`
+	Transitions []Transition `json:"transitions" doc:"transitions, newest first; the first entry is the state when the report was created, if the report includes it"`
 }

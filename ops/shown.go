@@ -22,24 +22,24 @@ type State struct {
 	CIB         *cib.Elem     `json:"-"`
 	View        member.View   `json:"view"`
 	Quorum      Quorum        `json:"quorum"`
-	Coordinator string        `json:"coordinator" doc:"empty if there is none"`
-	Peers       []Node        `json:"peers" doc:"all configured nodes, by id"`
-	Links       []Link        `json:"links" doc:"by node, then link"`
-	Silence     time.Duration `json:"silence_ns" doc:"after so much on every link a node is lost, at present; 0 if not known"`
-	SilenceWhy  string        `json:"silence_why" doc:"where that comes from, empty if from the configuration alone"`
-	BuiltIn     bool          `json:"built_in" doc:"this daemon does the work of the agents that it has built in, unless a resource asks for the installed one"`
+	Coordinator string        `json:"coordinator" doc:"name of the DC; empty if there is none"`
+	Peers       []Node        `json:"peers" doc:"all configured nodes, sorted by ID"`
+	Links       []Link        `json:"links" doc:"links, sorted by node and link number"`
+	Silence     time.Duration `json:"silence_ns" doc:"current failure-detection timeout: a node is declared lost after this long without traffic on any link; 0 if unknown"`
+	SilenceWhy  string        `json:"silence_why" doc:"reason for the current failure-detection timeout; empty if only the configuration determines it"`
+	BuiltIn     bool          `json:"built_in" doc:"this daemon uses its built-in agents, unless a resource requests the installed agent"`
 	Transition  Running       `json:"transition"`
-	Fencing     []Fencing     `json:"fencing" doc:"newest first"`
-	Alarms      []Alarm       `json:"alarms" doc:"newest first"`
-	History     []Transition  `json:"history" doc:"newest first"`
-	Attributes  []Attribute   `json:"attributes" doc:"transient ones, by node and name"`
+	Fencing     []Fencing     `json:"fencing" doc:"fencing history, newest first"`
+	Alarms      []Alarm       `json:"alarms" doc:"active alarms, newest first"`
+	History     []Transition  `json:"history" doc:"transitions, newest first"`
+	Attributes  []Attribute   `json:"attributes" doc:"transient node attributes, sorted by node and name"`
 	Current     []Attribute   `json:"-"` // Attributes overlaid with private, dampened and deleted values; nil: the same
 	Measured    Measured      `json:"-"`
 	Facts       *Facts        `json:"-"` // for predictions, from ReadFacts; nil: they rest on the configuration alone
 
 	StallTolerance   time.Duration `json:"stall_tolerance_ns,omitempty" doc:"the longest node or network stall that causes no fencing, stop or demotion"`
-	StallWarning     string        `json:"stall_warning,omitempty" doc:"consequence and fix, if that tolerance is short"`
-	Suspects         []string      `json:"suspects,omitempty" doc:"members that have missed their heartbeats and are not lost yet"`
+	StallWarning     string        `json:"stall_warning,omitempty" doc:"consequence and fix, if the stall tolerance is short"`
+	Suspects         []string      `json:"suspects,omitempty" doc:"cluster members that have missed heartbeats but are not yet declared lost"`
 	UnverifiedAgents []string      `json:"unverified_agents,omitempty" doc:"installed agents that are modified or of an unknown version, so that no built-in replaces them"`
 }
 
@@ -47,16 +47,16 @@ type State struct {
 type Status struct {
 	Cluster *status.Cluster `json:"cluster"`
 	Node    *State          `json:"node"`
-	CIB     *cib.Elem       `json:"cib,omitempty" doc:"XML, if it was asked for"`
+	CIB     *cib.Elem       `json:"cib,omitempty" doc:"CIB as XML, if requested"`
 }
 
 // Node is a configured node.
 type Node struct {
 	ID     member.NodeID `json:"id"`
 	Name   string        `json:"name"`
-	Addrs  []string      `json:"addrs" doc:"per link"`
+	Addrs  []string      `json:"addrs" doc:"addresses of the node, one per link"`
 	Votes  int           `json:"votes"`
-	Member bool          `json:"member" doc:"in the present view"`
+	Member bool          `json:"member" doc:"the node is in the current membership"`
 }
 
 // Link is one link to one other node.
@@ -66,17 +66,17 @@ type Link struct {
 	Addr string        `json:"addr"`
 	Up   bool          `json:"up"`
 	RTT  time.Duration `json:"rtt_ns"`
-	Loss float64       `json:"loss" doc:"share of heartbeats lost lately, 0 to 1"`
-	MTU  int           `json:"mtu" doc:"bytes of the largest payload that arrives; 0 if not known"`
+	Loss float64       `json:"loss" doc:"fraction of recent heartbeats that were lost, from 0 to 1"`
+	MTU  int           `json:"mtu" doc:"size in bytes of the largest payload that the link delivers; 0 if unknown"`
 }
 
 // Running tells what the transition engine does. It is known on the coordinator;
 // on others Known is false.
 type Running struct {
-	Known   bool     `json:"known" doc:"only the coordinator knows"`
+	Known   bool     `json:"known" doc:"whether this information is available; only the DC has it"`
 	Number  int      `json:"number"`
 	Busy    bool     `json:"busy"`
-	Waiting []string `json:"waiting" doc:"operations under way, \"vip_start_0 on node1\""`
+	Waiting []string `json:"waiting" doc:"operations in progress, such as \"vip_start_0 on node1\""`
 }
 
 // Fencing is one fencing, asked for, under way or over.
@@ -84,10 +84,10 @@ type Fencing struct {
 	ID      string    `json:"id"`
 	Node    string    `json:"node"`
 	Action  string    `json:"action"`
-	Origin  string    `json:"origin" doc:"node that asked"`
-	Client  string    `json:"client" doc:"program that asked there"`
-	Device  string    `json:"device" doc:"that did it"`
-	Agent   string    `json:"agent" doc:"node that ran the device"`
+	Origin  string    `json:"origin" doc:"node that requested fencing"`
+	Client  string    `json:"client" doc:"program that requested fencing"`
+	Device  string    `json:"device" doc:"fence device that fenced the node"`
+	Agent   string    `json:"agent" doc:"node that ran the fence device"`
 	Started time.Time `json:"started"`
 	Ended   time.Time `json:"ended"`
 	Done    bool      `json:"done"`
@@ -99,9 +99,9 @@ type Fencing struct {
 // second node with the same id, a full disk, a clock that jumped.
 type Alarm struct {
 	Kind   string    `json:"kind"`
-	Source string    `json:"source" doc:"node, address or file"`
-	Text   string    `json:"text" doc:"with the remedy"`
-	Remedy string    `json:"remedy,omitempty" doc:"what to do about it"`
+	Source string    `json:"source" doc:"node, address or file that the alarm concerns"`
+	Text   string    `json:"text" doc:"alarm message, including the remedy"`
+	Remedy string    `json:"remedy,omitempty" doc:"suggested fix"`
 	Since  time.Time `json:"since"`
 	Last   time.Time `json:"last"`
 	Count  int       `json:"count"`
@@ -109,19 +109,19 @@ type Alarm struct {
 
 // Transition is one run of the transition engine.
 type Transition struct {
-	Key         string    `json:"key" doc:"names it in the whole cluster: \"node3-8\""`
+	Key         string    `json:"key" doc:"cluster-wide identifier of the transition, such as \"node3-8\""`
 	Number      int       `json:"number"`
 	Coordinator string    `json:"coordinator"`
 	Started     time.Time `json:"started"`
-	Ended       time.Time `json:"ended" doc:"zero while it runs"`
-	Trigger     string    `json:"trigger" doc:"why it was computed"`
-	Outcome     string    `json:"outcome" doc:"\"complete\", \"aborted: …\""`
+	Ended       time.Time `json:"ended" doc:"end time; zero while the transition is in progress"`
+	Trigger     string    `json:"trigger" doc:"event that caused the transition"`
+	Outcome     string    `json:"outcome" doc:"result of the transition, such as \"complete\" or \"aborted: …\""`
 	Failed      []string  `json:"failed,omitempty" doc:"operations that failed, with their nodes"`
-	Summary     []string  `json:"summary" doc:"a line for each thing it does, with its reason"`
+	Summary     []string  `json:"summary" doc:"one line for each action, with its reason"`
 	Actions     int       `json:"actions"`
 	// Input and Graph come only when one transition is asked for.
-	Input *cib.Elem    `json:"input,omitempty" doc:"the CIB that it was computed from, XML"`
-	Graph *graph.Graph `json:"graph,omitempty" doc:"what was computed"`
+	Input *cib.Elem    `json:"input,omitempty" doc:"scheduler input (CIB) as XML"`
+	Graph *graph.Graph `json:"graph,omitempty" doc:"transition graph"`
 }
 
 // Touches tells whether a transition did something with a resource or an instance of it.
@@ -147,22 +147,22 @@ type Secret struct {
 	Resource  string `json:"resource"`
 	Parameter string `json:"parameter"`
 	Value     string `json:"value,omitempty"`
-	Gone      bool   `json:"gone,omitempty" doc:"delete it"`
+	Gone      bool   `json:"gone,omitempty" doc:"delete the secret"`
 }
 
 // Lost is a configuration that gave way when partitions merged.
 type Lost struct {
 	Name  string    `json:"name"`
-	Nodes []string  `json:"nodes" doc:"that held it"`
-	Since time.Time `json:"since" doc:"of the merge"`
-	Based bool      `json:"based,omitempty" doc:"it is known what it was before it went its own way"`
+	Nodes []string  `json:"nodes" doc:"nodes that had this configuration"`
+	Since time.Time `json:"since" doc:"time at which the partitions merged"`
+	Based bool      `json:"based,omitempty" doc:"the configuration from which this one diverged is known"`
 }
 
 // LostCIB is one of them as a whole.
 type LostCIB struct {
 	Lost
-	Config *cib.Elem `json:"config" doc:"XML"`
-	Base   *cib.Elem `json:"base,omitempty" doc:"what it was before it went its own way, if that is known"`
+	Config *cib.Elem `json:"config" doc:"superseded configuration as XML"`
+	Base   *cib.Elem `json:"base,omitempty" doc:"configuration from which this one diverged, if known"`
 }
 
 // ConfigFile is the configuration file that a node uses.
@@ -177,30 +177,30 @@ type Quorum struct {
 	Votes    int      `json:"votes"`
 	Expected int      `json:"expected"`
 	Needed   int      `json:"needed"`
-	WhyNot   string   `json:"why_not" doc:"empty if quorate"`
-	Pending  bool     `json:"pending" doc:"the quorum device decides and has not answered yet"`
-	Highest  int      `json:"highest" doc:"expected votes, the highest among the members"`
-	Flags    []string `json:"flags" doc:"features in force, as corosync-quorumtool names them"`
-	Voters   []Voter  `json:"voters" doc:"the members, by id"`
-	Device   *Device  `json:"device" doc:"null: none is configured"`
+	WhyNot   string   `json:"why_not" doc:"reason why the partition has no quorum; empty if it has quorum"`
+	Pending  bool     `json:"pending" doc:"quorum depends on the quorum device, which has not responded yet"`
+	Highest  int      `json:"highest" doc:"highest expected votes among the cluster members"`
+	Flags    []string `json:"flags" doc:"active quorum features, as named by corosync-quorumtool"`
+	Voters   []Voter  `json:"voters" doc:"cluster members, sorted by ID"`
+	Device   *Device  `json:"device" doc:"quorum device; null if none is configured"`
 }
 
 // Voter is a member and its votes.
 type Voter struct {
 	Node        member.NodeID `json:"node"`
 	Votes       int           `json:"votes"`
-	DeviceAlive bool          `json:"device_alive" doc:"it reaches the quorum device"`
-	Cast        bool          `json:"cast" doc:"it has the device's vote"`
+	DeviceAlive bool          `json:"device_alive" doc:"the node can reach the quorum device"`
+	Cast        bool          `json:"cast" doc:"the node has the quorum device's vote"`
 }
 
 // Device is the quorum device as this node sees it.
 type Device struct {
 	Votes   int    `json:"votes"`
-	Alive   bool   `json:"alive" doc:"some member reaches it"`
-	Cast    bool   `json:"cast" doc:"it votes for this partition"`
+	Alive   bool   `json:"alive" doc:"at least one cluster member can reach the quorum device"`
+	Cast    bool   `json:"cast" doc:"the quorum device votes for this partition"`
 	Host    string `json:"host"`
-	State   string `json:"state" doc:"of this node's connection"`
-	Failure string `json:"failure" doc:"why there is none; empty if there is"`
+	State   string `json:"state" doc:"state of this node's connection to the quorum device server"`
+	Failure string `json:"failure" doc:"reason why this node is not connected; empty if it is connected"`
 }
 
 // Event is something that happened, for watchers.
@@ -208,11 +208,11 @@ type Event struct {
 	At      time.Time `json:"at"`
 	Kind    EventKind `json:"kind"`
 	Node    string    `json:"node"`
-	Text    string    `json:"text" doc:"for people; may be empty"`
-	Warning bool      `json:"warning,omitempty" doc:"something went wrong, and not because somebody wanted it"`
+	Text    string    `json:"text" doc:"human-readable description; may be empty"`
+	Warning bool      `json:"warning,omitempty" doc:"the event reports a problem that no operator action requested"`
 	// ID is what a watcher gives back to catch up. Events of kind "cib" have none: the
 	// present state is all that they tell of.
-	ID string `json:"id,omitempty" doc:"for Last-Event-ID"`
+	ID string `json:"id,omitempty" doc:"event ID, for use in the Last-Event-ID header"`
 }
 
 // EventKind tells what an event is about.

@@ -10,8 +10,8 @@ type (
 	ChangeTicket struct {
 		Ticket string `json:"-" path:"name" doc:"ticket"`
 		Action string `json:"-" path:"action" doc:"grant, revoke or move"`
-		Site   string `json:"-" query:"site" doc:"that is to get the ticket; default: this one"`
-		Force  bool   `json:"-" query:"force" doc:"true: do not wait for sites that are silent"`
+		Site   string `json:"-" query:"site" doc:"site that receives the ticket; default: this site"`
+		Force  bool   `json:"-" query:"force" doc:"do not wait for unreachable sites"`
 	}
 	// ForeseeTicket asks what the sites would do after such a change.
 	ForeseeTicket ChangeTicket
@@ -26,22 +26,22 @@ type Tickets struct {
 // Lease says which site has a ticket.
 type Lease struct {
 	Ticket  string     `json:"ticket"`
-	Site    string     `json:"site" doc:"empty if no member that answers knows of one"`
-	Expires *time.Time `json:"expires" doc:"unless the site renews it; null for a manual ticket, or if this cluster has no record of the lease"`
+	Site    string     `json:"site" doc:"site that owns the ticket; empty if no reachable booth member knows of an owner"`
+	Expires *time.Time `json:"expires" doc:"time at which the lease expires unless the site renews it; null for a manual ticket, or if this cluster has no record of the lease"`
 	Why     string     `json:"why"`
 }
 
 // TicketMember is a site or an arbitrator.
 type TicketMember struct {
 	Host    string `json:"host"`
-	Site    bool   `json:"site" doc:"false: an arbitrator"`
-	Here    bool   `json:"here" doc:"it is this cluster"`
-	Failure string `json:"failure" doc:"why it does not answer; empty if it does"`
+	Site    bool   `json:"site" doc:"true for a site, false for an arbitrator"`
+	Here    bool   `json:"here" doc:"this booth member is the local cluster"`
+	Failure string `json:"failure" doc:"reason why the booth member is unreachable; empty if it responds"`
 }
 
 // TicketPlan is what the sites would do after the change of a ticket.
 type TicketPlan struct {
-	Request  string          `json:"request" doc:"the change in words, with the sites that it concerns"`
+	Request  string          `json:"request" doc:"description of the change, including the affected sites"`
 	Actions  []PlannedAction `json:"actions"`
 	Outages  []Outage        `json:"outages"`
 	Warnings []string        `json:"warnings"`

@@ -12,7 +12,7 @@ type (
 	ListVersions struct{}
 	// ReadVersion requests one of them.
 	ReadVersion struct {
-		Version string `json:"-" path:"version" doc:"as in the list"`
+		Version string `json:"-" path:"version" doc:"version as shown in the list of versions"`
 	}
 )
 
@@ -23,11 +23,11 @@ type ConfigVersion struct {
 	User    string    `json:"user" doc:"author; empty if the cluster made the change"`
 	Node    string    `json:"node" doc:"on which the change was requested"`
 	Client  string    `json:"client" doc:"program that requested the change"`
-	Quorate bool      `json:"quorate" doc:"false: this node never had quorum with this version, so it may have been superseded"`
+	Quorate bool      `json:"quorate" doc:"false if this node never had quorum with this version, so the version may have been superseded"`
 }
 
 // StoredVersion is a version with its contents.
 type StoredVersion struct {
 	ConfigVersion
-	Config *cib.Elem `json:"config" doc:"XML; the status section is empty"`
+	Config *cib.Elem `json:"config" doc:"configuration as XML, with an empty status section"`
 }
