@@ -74,7 +74,7 @@ func describeCause(x ops.Incident) string {
 	case Dependency:
 		return "interrupted after " + x.Detail
 	case Rescheduled:
-		return "the scheduler stopped or moved it without a configuration change"
+		return "the scheduler stopped or moved the resource although the configuration had not changed"
 	case Ticket:
 		return "it had to start after this site received its ticket"
 	case FoundStopped:

@@ -152,7 +152,7 @@ func (c *checker) urls(at Source, line int, key, value string) {
 		}
 	}
 	if m := localServer().FindString(value); m != "" && !slices.ContainsFunc(c.balanced, func(b bind) bool { return b.address == "127.0.0.1" && b.port == 3306 }) {
-		c.say(at, line, conf.Warning, key, "use the virtual IP address, or list the addresses of all brokers", "the service depends on the server on this node and fails with it, even if other servers are running")
+		c.say(at, line, conf.Warning, key, "use the virtual IP address, or list the addresses of all brokers", "the service uses only the server on this node, so it fails when that server fails, even if other servers are running")
 	}
 	if m := placeholder().FindString(value); m != "" {
 		c.say(at, line, conf.Error, key, "enter the actual value", "the placeholder %s has not been replaced", m)

@@ -194,7 +194,7 @@ func (c *checker) shared(at Source, all []*proxy) {
 				return b.port > 0 && o.port == b.port && o.by != p && (o.address == b.address || everywhere(o.address) || everywhere(b.address))
 			})
 			if i >= 0 {
-				c.say(at, before[i].by.line, conf.Error, before[i].by.name, "delete one of them", "section %s (line %d) also listens on port %d, so requests are split between the two", p.name, p.line, b.port)
+				c.say(at, before[i].by.line, conf.Error, before[i].by.name, "delete one of the two sections", "section %s (line %d) also listens on port %d, so requests are split between the two", p.name, p.line, b.port)
 			}
 			before = append(before, taken{b, p})
 		}

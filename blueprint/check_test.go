@@ -49,7 +49,7 @@ func TestCheckFinds(t *testing.T) {
 		{"own timeouts of a section", []Source{{Path: "haproxy.cfg", Text: strings.Replace(proxy, "client 3h", "client 1m", 1) + " timeout client 1d\n"}}, nil},
 		{"nobody looks", []Source{{Path: "haproxy.cfg", Text: "listen k\n bind :5000\n server a 10.0.0.1:5000\n"}}, []string{"haproxy.cfg:3: warning: a: the server has no health check"}},
 		{"two at one port", []Source{{Path: "haproxy.cfg", Text: "listen k\n bind *:5000\n server a 10.0.0.1:5000 check\nlisten l\n bind 10.0.0.9:5000\n server a 10.0.0.1:5000 check\n"}}, []string{"haproxy.cfg:1: error: k: section l (line 4) also listens on port 5000"}},
-		{"a database of one machine", []Source{{Path: "x.conf", Text: "[database]\nconnection = mysql+pymysql://a:b@localhost/d\n"}}, []string{"x.conf:2: warning: connection: the service depends on the server on this node"}},
+		{"a database of one machine", []Source{{Path: "x.conf", Text: "[database]\nconnection = mysql+pymysql://a:b@localhost/d\n"}}, []string{"x.conf:2: warning: connection: the service uses only the server on this node"}},
 		{"a balancer of each machine", []Source{{Path: "x.conf", Text: "[database]\nconnection = mysql+pymysql://a:b@127.0.0.1/d\n"}, {Path: "haproxy.cfg", Text: strings.Replace(proxy, "10.0.0.9", "127.0.0.1", 1)}}, nil},
 		{"nobody told keystone an address", []Source{{Path: "/etc/keystone/keystone.conf", Text: "[database]\n", Sure: true}, {Path: "haproxy.cfg", Text: "listen k\n bind 10.0.0.9:5000\n server a 10.0.0.1:5000 check\n"}},
 			[]string{"/etc/keystone/keystone.conf: error: keystone: the service listens on all addresses and HAProxy on 10.0.0.9:5000"}},

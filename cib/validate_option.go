@@ -17,7 +17,7 @@ func (v *validator) overriddenAlias(at *trail, spec option.Spec) {
 	facts := Facts{Now: LastWritten(v.root), Find: Finder(v.root.Child("configuration"))}
 	facts.MergeValues(values, at.up.up.e, at.up.e.name, BootstrapSet)
 	if conflict := aliasConflict(spec, name, value, values); conflict != "" {
-		v.report(at, at.e, Warning, conflict, "remove one of the two")
+		v.report(at, at.e, Warning, conflict, "remove one of the two options")
 	}
 }
 
@@ -58,7 +58,7 @@ func (v *validator) builtIn(at *trail, value string) {
 		v.report(at, at.e, Warning, "built-in is not supported on operations", "set it as a meta attribute of the resource, or in rsc_defaults")
 	case at.up.e.name != "meta_attributes":
 	case byNode:
-		v.report(at, at.e, Warning, "built-in cannot depend on a node attribute", "move it to a set without this rule")
+		v.report(at, at.e, Warning, "built-in cannot depend on a node attribute", "move built-in to an attribute set without this rule")
 	case err != nil && value != "" && value != "#default":
 		v.report(at, at.e, Warning, fmt.Sprintf("built-in of %s: %s; the installed agent is used", ownerOf(at), err), "use true or false")
 	}
@@ -73,7 +73,7 @@ func (v *validator) conditionalWatchdog(at *trail, spec option.Spec) {
 		spec.Name == string(option.FencingEnabled) && option.FencingWatchdogTimeout.GetSigned(OptionsAsWritten(v.root)) != 0 {
 		v.report(at, at.e, Warning,
 			at.e.Get("name")+" depends on a rule, but watchdogs are armed and disarmed only when the configuration changes",
-			"move it to a property set without a rule")
+			"move the option to a property set without a rule")
 	}
 }
 

@@ -116,7 +116,7 @@ func (v *validator) operations(at *trail) {
 				severity = Warning
 			}
 			v.report(&trail{op, &trail{ops, at}}, op, severity,
-				fmt.Sprintf("%s has two %s operations with interval %s", at.e.ID(), op.Get("name"), op.Get("interval")), "change the interval of one of them, or remove it")
+				fmt.Sprintf("%s has two %s operations with interval %s", at.e.ID(), op.Get("name"), op.Get("interval")), "change the interval of one of the two operations, or remove one")
 			continue
 		}
 		seen[key] = op

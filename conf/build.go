@@ -317,13 +317,13 @@ func (b *builder) timing() {
 		d   *time.Duration
 	}{{"token_retransmit", &t.TokenRetransmit}, {"hold", &t.Hold}, {"join", &t.Join}} {
 		if *x.d >= t.Token {
-			b.say(b.lines["totem."+x.key], Warning, "totem."+x.key, "remove it; the default is derived from token", "%v must be less than token (%v); using the default", *x.d, t.Token)
+			b.say(b.lines["totem."+x.key], Warning, "totem."+x.key, "remove the key; its default is derived from the token timeout", "%v must be less than token (%v); using the default", *x.d, t.Token)
 			*x.d = 0
 		}
 	}
 	b.checkTolerance()
 	if t.Consensus > 0 && t.Consensus < t.Token*6/5 && len(b.c.Nodes) != 2 {
-		b.say(b.lines["totem.consensus"], Info, "totem.consensus", "remove it; the default is derived from token", "%v is less than 1.2 * token, the minimum that Corosync recommends", t.Consensus)
+		b.say(b.lines["totem.consensus"], Info, "totem.consensus", "remove the key; its default is derived from the token timeout", "%v is less than 1.2 * token, the minimum that Corosync recommends", t.Consensus)
 	}
 }
 
@@ -350,7 +350,7 @@ func (b *builder) votes() {
 		b.say(0, Error, "nodelist.node.quorum_votes", "give at least one node a vote", "no node has a vote")
 	}
 	if q.ExpectedVotes != 0 && len(nodes) > 0 && q.ExpectedVotes < sum {
-		b.say(b.lines["quorum.expected_votes"], Warning, "quorum.expected_votes", "remove it; the default is derived from the nodelist",
+		b.say(b.lines["quorum.expected_votes"], Warning, "quorum.expected_votes", "remove the key; its default is derived from the nodelist",
 			"expected_votes is %d, but the nodes have %d votes in total: two partitions could both have quorum", q.ExpectedVotes, sum)
 	}
 	if q.LastManStanding && uneven {

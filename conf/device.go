@@ -117,13 +117,13 @@ func deviceKeys() []spec[Device] {
 			set: func(d *Device, v value) { d.Timeout = v.d },
 			get: func(d *Device) (string, string) {
 				if d.Timeout == 0 {
-					return "adaptive", "a heartbeat every 1.2 * token ms, at least 1000"
+					return "adaptive", "a heartbeat is sent every 1.2 * token ms, but at most once per second"
 				}
 				return ms(d.Timeout), ""
 			}},
 		{name: "sync_timeout", kind: millis, lo: 1, hi: mostToken, what: "time in ms that a new membership waits for the quorum device's vote when quorum depends on it",
 			set: func(d *Device, v value) { d.SyncTimeout = v.d }, get: func(d *Device) (string, string) { return ms(d.SyncTimeout), "" }},
-		gone[Device]("master_wins", "it applies only to cman quorum disks"),
+		gone[Device]("master_wins", "this key applies only to cman quorum disks"),
 	}
 }
 
@@ -134,11 +134,11 @@ func netKeys() []spec[Net] {
 			set: func(n *Net, v value) { n.Host = v.text }, get: func(n *Net) (string, string) { return n.Host, "" }},
 		{name: "port", kind: number, lo: 1, hi: 65535, what: "TCP port of the quorum device server",
 			set: func(n *Net, v value) { n.Port = v.n }, get: func(n *Net) (string, string) { return strconv.Itoa(n.Port), "" }},
-		{name: "algorithm", kind: word, words: []string{"ffsplit", "lms"}, what: "ffsplit gives the vote to the larger partition; lms gives it to the last remaining node",
+		{name: "algorithm", kind: word, words: []string{"ffsplit", "lms"}, what: "how the server chooses a partition: ffsplit votes for the larger partition, and lms also lets the last remaining node keep quorum",
 			set: func(n *Net, v value) { n.Algorithm = v.text }, get: func(n *Net) (string, string) { return n.Algorithm, "" }},
-		{name: "tie_breaker", what: "if partitions are equal, the one with this node gets the vote: lowest, highest, or a node ID",
+		{name: "tie_breaker", what: "node whose partition gets the vote if the partitions are otherwise equal: lowest, highest, or a node ID",
 			set: func(n *Net, v value) { n.TieBreaker = v.text }, get: func(n *Net) (string, string) { return n.TieBreaker, "" }},
-		{name: "tls", kind: word, words: []string{"on", "off", "required"}, what: "TLS to the server: on (if the server offers it and a certificate is installed), off, or required",
+		{name: "tls", kind: word, words: []string{"on", "off", "required"}, what: "whether to use TLS with the quorum device server: on (if the server offers it and a certificate is installed), off, or required",
 			set: func(n *Net, v value) { n.TLS = v.text }, get: func(n *Net) (string, string) { return n.TLS, "" }},
 		{name: "connect_timeout", kind: millis, lo: 1000, hi: 120_000, what: "time in ms to wait for the server to respond when connecting",
 			set: func(n *Net, v value) { n.ConnectTimeout = v.d },
@@ -146,9 +146,9 @@ func netKeys() []spec[Net] {
 		{name: "force_ip_version", kind: word, words: []string{"0", "4", "6"}, what: "IP version used to reach the server: 4, 6, or 0 for either",
 			set: func(n *Net, v value) { n.IPVersion, _ = strconv.Atoi(v.text) },
 			get: func(n *Net) (string, string) { return strconv.Itoa(n.IPVersion), "" }},
-		{name: "keep_active_partition_tie_breaker", kind: yesNo, what: "if partitions are equal, prefer the one that had the vote before",
+		{name: "keep_active_partition_tie_breaker", kind: yesNo, what: "if the partitions are otherwise equal, the server votes for the partition that already had its vote",
 			set: func(n *Net, v value) { n.ForgetActive = !v.yes }, get: func(n *Net) (string, string) { return yes(!n.ForgetActive), "" }},
-		{name: "fingerprint", what: "SHA-256 fingerprint of the certificate of a \"mainstay witness\" server, which identifies this cluster by its key",
+		{name: "fingerprint", what: "SHA-256 fingerprint of the certificate of a \"mainstay witness\" server; such a server recognizes this cluster by the cluster's authentication key",
 			set: func(n *Net, v value) { n.Fingerprint = v.text }, get: func(n *Net) (string, string) { return n.Fingerprint, "" }},
 	}
 }
@@ -241,7 +241,7 @@ func (b *builder) checkDevice(sum int, uneven bool) {
 		b.say(line("net.algorithm"), Info, "quorum.device.net.algorithm", "set algorithm: ffsplit if a majority of nodes should keep quorum without the server", "with lms, the cluster needs all its nodes for quorum while the quorum device server is unreachable")
 	}
 	if lms && d.Votes != most {
-		b.say(line("votes"), Warning, "quorum.device.votes", "remove it; the default is derived from the nodes' votes", "with lms, the quorum device needs %d votes for the last node to keep quorum", most)
+		b.say(line("votes"), Warning, "quorum.device.votes", "remove the key; its default is derived from the nodes' votes", "with lms, the quorum device needs %d votes for the last node to keep quorum", most)
 	}
 	if t := d.Net.TieBreaker; t != "lowest" && t != "highest" {
 		id, err := member.ParseNodeID(t)
@@ -254,7 +254,7 @@ func (b *builder) checkDevice(sum int, uneven bool) {
 			"a heartbeat interval of %v is too short for a token timeout of %v: if a node stalls, its vote may go to another partition while the node still counts it", beat, b.c.Totem.Token)
 	}
 	if f := d.Net.Fingerprint; f != "" && !isFingerprint(f) {
-		b.say(line("net.fingerprint"), Error, "quorum.device.net.fingerprint", "copy it from \"mainstay witness status\"", "%q is not a hexadecimal SHA-256 fingerprint", f)
+		b.say(line("net.fingerprint"), Error, "quorum.device.net.fingerprint", "copy the fingerprint from the output of \"mainstay witness status\"", "%q is not a hexadecimal SHA-256 fingerprint", f)
 	}
 }
 

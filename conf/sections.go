@@ -42,7 +42,7 @@ func quorumKeys() []spec[Quorum] {
 			}},
 		{name: "votes", kind: number, hi: 1000, what: "votes for nodes that do not set quorum_votes (legacy)",
 			set: func(q *Quorum, v value) { q.votes = &v.n }, get: func(*Quorum) (string, string) { return "", "" }},
-		{name: "two_node", kind: yesNo, what: "in a two-node cluster, one node keeps quorum; fencing decides which one survives",
+		{name: "two_node", kind: yesNo, what: "in a two-node cluster, one node keeps quorum on its own; if the nodes lose contact, fencing decides which one survives",
 			set: func(q *Quorum, v value) { q.TwoNode = v.yes }, get: func(q *Quorum) (string, string) { return yes(q.TwoNode), "" }},
 		{name: "pair_fence_delay", kind: millis, hi: mostToken,
 			what: "with two_node, time in ms that the node with the higher ID waits before fencing its peer, unless a fencing delay is configured or the peer is known to be off",
@@ -56,9 +56,9 @@ func quorumKeys() []spec[Quorum] {
 				}
 				return yes(*q.WaitForAll), ""
 			}},
-		{name: "auto_tie_breaker", kind: yesNo, what: "if the cluster splits into equal halves, one half keeps quorum",
+		{name: "auto_tie_breaker", kind: yesNo, what: "if the cluster splits into equal halves, let the half that contains auto_tie_breaker_node keep quorum",
 			set: func(q *Quorum, v value) { q.AutoTieBreaker = v.yes }, get: func(q *Quorum) (string, string) { return yes(q.AutoTieBreaker), "" }},
-		{name: "auto_tie_breaker_node", what: "the half with this node keeps quorum: lowest, highest, or node IDs in order of preference",
+		{name: "auto_tie_breaker_node", what: "node whose half keeps quorum when the cluster splits evenly: lowest, highest, or node IDs in order of preference",
 			set: func(q *Quorum, v value) { q.TieBreakerNode = v.text },
 			get: func(q *Quorum) (string, string) {
 				if !q.AutoTieBreaker && q.TieBreakerNode == "" {
@@ -73,9 +73,9 @@ func quorumKeys() []spec[Quorum] {
 			set: func(q *Quorum, v value) { q.LastManStanding = v.yes }, get: func(q *Quorum) (string, string) { return yes(q.LastManStanding), "" }},
 		{name: "last_man_standing_window", kind: millis, lo: 1, hi: 86_400_000, what: "time in ms after a node is lost before expected votes are recalculated",
 			set: func(q *Quorum, v value) { q.Window = v.d }, get: func(q *Quorum) (string, string) { return ms(q.Window), "" }},
-		{name: "allow_downscale", kind: yesNo, what: "reduce expected votes when a node shuts down cleanly, until it rejoins",
+		{name: "allow_downscale", kind: yesNo, what: "reduce the expected votes when a node shuts down cleanly, and restore them when the node rejoins",
 			set: func(q *Quorum, v value) { q.AllowDownscale = v.yes }, get: func(q *Quorum) (string, string) { return yes(q.AllowDownscale), "" }},
-		{name: "expected_votes_tracking", kind: yesNo, what: "store the highest expected votes ever seen on disk",
+		{name: "expected_votes_tracking", kind: yesNo, what: "save the highest value of expected votes on disk, so that it survives a restart",
 			set: func(q *Quorum, v value) { q.ExpectedTracking = v.yes },
 			get: func(q *Quorum) (string, string) {
 				if q.AllowDownscale && !q.ExpectedTracking {
@@ -107,9 +107,9 @@ func loggingKeys() []spec[Logging] {
 		gone[Logging]("function_name", structured),
 		gone[Logging]("tags", structured),
 		gone[Logging]("blackbox", "use the transition history and the system log instead"),
-		gone[Logging]("syslog_facility", "the facility is always daemon"),
-		gone[Logging]("syslog_priority", "each message has its own level; see debug"),
-		gone[Logging]("logfile_priority", "each message has its own level; see debug"),
+		gone[Logging]("syslog_facility", "the syslog facility is always \"daemon\""),
+		gone[Logging]("syslog_priority", "each message has its own log level; use the debug key to enable debug messages"),
+		gone[Logging]("logfile_priority", "each message has its own log level; use the debug key to enable debug messages"),
 	}
 }
 
@@ -122,7 +122,7 @@ func systemKeys() []spec[System] {
 			set: func(s *System, v value) { s.SchedRR = v.text }, get: func(s *System) (string, string) { return either2(s.SchedRR, "yes"), "" }},
 		{name: "priority", what: "nice(1) priority if sched_rr is no: max, min or a number",
 			set: func(s *System, v value) { s.Priority = v.text }, get: func(s *System) (string, string) { return s.Priority, "" }},
-		{name: "agents", kind: word, words: []string{"installed", "built-in"}, what: "with built-in, the daemon runs common IPaddr2, Filesystem, Route and ping operations itself, without a shell; see agents.md",
+		{name: "agents", kind: word, words: []string{"installed", "built-in"}, what: "if set to built-in, the daemon runs common IPaddr2, Filesystem, Route and ping operations itself instead of running the agent scripts; see agents.md",
 			set: func(s *System, v value) { s.Agents = v.text }, get: func(s *System) (string, string) { return either2(s.Agents, "installed"), "" }},
 		{name: "console_port", kind: number, hi: 65535, what: "TCP port of the web console, which starts listening when the first login link is created (mainstay console open); new clusters use 7630",
 			set: func(s *System, v value) { s.Console = v.n }, get: func(s *System) (string, string) {
@@ -140,8 +140,8 @@ func systemKeys() []spec[System] {
 			}},
 		gone[System]("state_dir", "state is stored in /var/lib/mainstay; use \"mainstay run --state\" to change this"),
 		gone[System]("move_to_root_cgroup", "the daemon stays in the cgroup of its systemd unit"),
-		gone[System]("qb_ipc_type", "clients use HTTP over a Unix socket"),
-		gone[System]("allow_knet_handle_fallback", "links do not require privileges"),
+		gone[System]("qb_ipc_type", "clients connect to the daemon with HTTP over a Unix socket"),
+		gone[System]("allow_knet_handle_fallback", "the cluster's network links do not require special privileges"),
 	}
 }
 
@@ -156,9 +156,9 @@ func watchdogKeys() []spec[Watchdog] {
 	return []spec[Watchdog]{
 		{name: "watchdog_device", blank: true, what: "watchdog device that resets this node if the daemon stops feeding it, or off; if unset, /dev/watchdog is used when the cluster option stonith-watchdog-timeout is set",
 			set: func(w *Watchdog, v value) { w.Device = v.text }, get: func(w *Watchdog) (string, string) { return w.Device, "" }},
-		{name: "watchdog_timeout", kind: number, lo: 1, hi: 120, what: "seconds without being fed after which the watchdog resets the node; if unset, derived from stonith-watchdog-timeout and token, or else 6",
+		{name: "watchdog_timeout", kind: number, lo: 1, hi: 120, what: "time in seconds after which the watchdog resets the node if the daemon stops feeding it; the default is derived from stonith-watchdog-timeout and token, or is 6 without stonith-watchdog-timeout",
 			set: func(w *Watchdog, v value) { w.Timeout = time.Duration(v.n) * time.Second }, get: func(w *Watchdog) (string, string) { return secs(w.Timeout), "" }},
-		{name: "watchdog_pretimeout", kind: number, lo: 0, hi: 119, what: "seconds before the reset at which the kernel runs its pretimeout governor (for example, to take a crash dump)",
+		{name: "watchdog_pretimeout", kind: number, lo: 0, hi: 119, what: "how many seconds before a watchdog reset the kernel runs its pretimeout governor (for example, to take a crash dump)",
 			set: func(w *Watchdog, v value) { w.Pretimeout = time.Duration(v.n) * time.Second }, get: func(w *Watchdog) (string, string) { return secs(w.Pretimeout), "" }},
 	}
 }
@@ -425,7 +425,7 @@ func (b *builder) system(s *section) {
 	if e := b.c.System.engine; e != "" {
 		b.c.Engine = e
 		if e == "corosync" {
-			b.say(b.lines["system.engine"], Info, "system.engine", "change them as described in corosync.conf(5); changes here take effect only if Corosync reads this file",
+			b.say(b.lines["system.engine"], Info, "system.engine", "change these settings as described in corosync.conf(5); changes here take effect only if Corosync reads this file",
 				"an installed Corosync provides membership, messaging and quorum, so totem, quorum and the nodelist addresses are Corosync settings")
 		}
 	}

@@ -64,7 +64,7 @@ func read[T any](b *builder, s *section, path string, specs []spec[T], into *T) 
 		}
 		k := specs[i]
 		if line, twice := seen[e.name]; twice && !k.gone {
-			b.say(e.line, Warning, path+"."+e.name, "remove one of them", "duplicate key (also on line %d); this value is used", line)
+			b.say(e.line, Warning, path+"."+e.name, "remove one of the duplicate keys", "duplicate key (also on line %d); this value is used", line)
 		}
 		seen[e.name] = e.line
 		v, ok := parse(b, e, path, k)

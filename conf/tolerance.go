@@ -113,11 +113,11 @@ func toleranceKeys() []spec[Totem] {
 				return ms(t.effectiveTolerance), "Corosync's token + consensus"
 			}},
 		{name: "silence", kind: word, words: []string{"token", "measured"},
-			what: "disables the stall tolerance: an unresponsive node is declared lost after the token timeout or, with measured and no token key, as early as the measured latency allows",
+			what: "disables the stall tolerance. An unresponsive node is then declared lost after the token timeout. If the value is measured and token is not set, the node is declared lost as early as the measured latency allows",
 			set:  func(t *Totem, v value) { t.Measured, t.SilenceSet = v.text == "measured", true },
 			get:  func(t *Totem) (string, string) { return t.silenceValue(), "" }},
 		{name: "silence_margin", kind: millis, lo: 100, hi: 1000,
-			what: "time in ms by which a heartbeat can be late before the node is suspected or, with silence: measured, declared lost",
+			what: "time in ms by which a node's heartbeat can be late before the node is suspected of having failed; with \"silence: measured\", the node is declared lost instead",
 			set:  func(t *Totem, v value) { t.SilenceMargin = v.d },
 			get:  func(t *Totem) (string, string) { return orDefault(t.SilenceMargin, defaultMargin, "") }},
 	}
@@ -151,7 +151,7 @@ func (b *builder) checkTolerance() {
 	case t.SilenceSet && t.Tolerance > 0:
 		say("silence", Warning, "remove it", "stall_tolerance is set, so this key has no effect")
 	case t.Measured && t.TokenSet:
-		say("silence", Info, "remove either token or this key", "token is set, so a node is declared lost after the token timeout regardless of measurements")
+		say("silence", Info, "remove either token or this key", "token is set, so a node is declared lost after the token timeout, regardless of the measured latency")
 	}
 	if t.SilenceMargin != 0 && t.effectiveTolerance == 0 && !t.MeasuresSilence() {
 		say("silence_margin", Info, "remove either this key or the silence key", "a node is declared lost after the token timeout, so this key has no effect")

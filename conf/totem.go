@@ -93,23 +93,23 @@ func linkKeys() []spec[Totem] {
 func timeKeys() []spec[Totem] {
 	return []spec[Totem]{
 		{name: "token", kind: millis, lo: leastToken, hi: mostToken,
-			what: "token timeout in ms; sets the timing of the ring protocol and, as in Corosync, the default stall_tolerance (which assumes 3000 if token is unset)",
+			what: "token timeout in ms, which sets the timing of the membership protocol. The default stall_tolerance is derived from it, using Corosync's default of 3000 if token is not set",
 			set:  func(t *Totem, v value) { t.Token, t.TokenSet = v.d, true },
 			get:  func(t *Totem) (string, string) { return ms(t.Token), "" }},
-		{name: "token_coefficient", kind: millis, hi: mostToken, what: "time in ms added to token for each node beyond two; the default stall_tolerance assumes 650 if this is unset, as in Corosync",
+		{name: "token_coefficient", kind: millis, hi: mostToken, what: "time in ms added to the token timeout for each node beyond two. If this key is not set, the default stall_tolerance is calculated with Corosync's default of 650",
 			set: func(t *Totem, v value) { t.TokenCoefficient, t.CoefficientSet = v.d, true }, get: func(t *Totem) (string, string) { return ms(t.TokenCoefficient), "" }},
 		{name: "token_retransmit", kind: millis, lo: 1, hi: mostToken, what: "time in ms after which the token is retransmitted",
 			set: func(t *Totem, v value) { t.TokenRetransmit = v.d },
 			get: func(t *Totem) (string, string) { return orDefault(t.TokenRetransmit, t.Token/5, "token / 5") }},
-		{name: "hold", kind: millis, lo: 1, hi: mostToken, what: "time in ms for which the token is held when the ring is idle",
+		{name: "hold", kind: millis, lo: 1, hi: mostToken, what: "time in ms for which a node holds the token before passing it on, when there are no messages to send",
 			set: func(t *Totem, v value) { t.Hold = v.d },
 			get: func(t *Totem) (string, string) { return orDefault(t.Hold, t.Token/3, "token / 3") }},
-		{name: "join", kind: millis, lo: 1, hi: mostToken, what: "interval in ms between attempts to form a membership; above 16 nodes the default rises to 200",
+		{name: "join", kind: millis, lo: 1, hi: mostToken, what: "interval in ms between attempts to form a membership; in clusters of more than 16 nodes, the default rises to 200",
 			set: func(t *Totem, v value) { t.Join = v.d },
 			get: func(t *Totem) (string, string) {
 				return orDefault(t.Join, min(50*time.Millisecond, t.Token/4), "50, or token / 4 if that is less")
 			}},
-		{name: "consensus", kind: millis, lo: 1, hi: mostToken, what: "time in ms to wait for consensus on a new membership when there is no proof that a node is down",
+		{name: "consensus", kind: millis, lo: 1, hi: mostToken, what: "time in ms that the nodes wait to agree on a new membership, unless the missing node is known to be down",
 			set: func(t *Totem, v value) { t.Consensus = v.d },
 			get: func(t *Totem) (string, string) { return orDefault(t.Consensus, t.Token*6/5, "1.2 * token") }},
 		{name: "merge", kind: millis, lo: 1, hi: mostToken, what: "interval in ms between probes for nodes outside the membership",
@@ -132,7 +132,7 @@ func timeKeys() []spec[Totem] {
 // goneKeys are those that have no effect here.
 func goneKeys() []spec[Totem] {
 	return []spec[Totem]{
-		gone[Totem]("vsftype", "only quorum decides which partition is primary"),
+		gone[Totem]("vsftype", "Mainstay always uses quorum to decide which partition may run resources"),
 		gone[Totem]("threads", "encryption does not use separate threads"),
 		gone[Totem]("clear_node_high_bit", "node IDs are set in the nodelist"),
 		gone[Totem]("nodeid", "node IDs are set in the nodelist"),
@@ -141,11 +141,11 @@ func goneKeys() []spec[Totem] {
 		gone[Totem]("crypto_hash", "AES-256-GCM also authenticates packets"),
 		{name: "crypto_cipher", what: "the cipher is always AES-256-GCM; only \"secauth: off\" disables it",
 			set: func(*Totem, value) {}, get: func(*Totem) (string, string) { return "", "" }},
-		gone[Totem]("crypto_compat", "there is only one packet format"),
-		gone[Totem]("token_retransmits_before_loss_const", "retransmission is derived from token; use token_retransmit to change it"),
+		gone[Totem]("crypto_compat", "Mainstay has only one packet format"),
+		gone[Totem]("token_retransmits_before_loss_const", "the token retransmission interval is derived from the token timeout; set token_retransmit to change it"),
 		gone[Totem]("token_warning", "the longest token delay is always measured and reported"),
-		gone[Totem]("fail_recv_const", "a node that receives no messages is removed after a timeout"),
-		gone[Totem]("seqno_unchanged_const", "the token is held as soon as the ring is idle"),
+		gone[Totem]("fail_recv_const", "a node that receives no messages is removed from the membership after a timeout"),
+		gone[Totem]("seqno_unchanged_const", "a node holds the token as soon as there are no messages to send"),
 		gone[Totem]("heartbeat_failures_allowed", "all links are always monitored with heartbeats"),
 		gone[Totem]("max_network_delay", "network delay is measured automatically"),
 		gone[Totem]("miss_count_const", "missing messages are requested immediately"),
@@ -156,8 +156,8 @@ func goneKeys() []spec[Totem] {
 		gone[Totem]("knet_compression_level", "packets are not compressed"),
 		gone[Totem]("knet_pmtud_interval", "packets fit a standard Ethernet MTU; use netmtu to change the size"),
 		gone[Totem]("block_unlisted_ips", "packets from unlisted addresses are always dropped and reported"),
-		gone[Totem]("cancel_token_hold_on_retransmit", "a held token is released as soon as there is something to send"),
-		gone[Totem]("cluster_uuid", "clusters are identified by name and key"),
+		gone[Totem]("cancel_token_hold_on_retransmit", "a node that is holding the token releases it as soon as there is a message to send"),
+		gone[Totem]("cluster_uuid", "a cluster is identified by its name and its authentication key"),
 		gone[Totem]("ip_dscp", "packets are not marked with DSCP"),
 		gone[Totem]("rrp_problem_count_timeout", "links are monitored with heartbeats; see knet_ping_timeout"),
 		gone[Totem]("rrp_problem_count_threshold", "links are monitored with heartbeats; see knet_ping_timeout"),
@@ -219,7 +219,7 @@ func interfaceKeys() []spec[Interface] {
 			set: func(f *Interface, v value) { f.PingTimeout = v.d },
 			get: func(f *Interface) (string, string) {
 				if f.PingTimeout == 0 {
-					return "adaptive", "three heartbeats, at least token"
+					return "adaptive", "three heartbeat intervals, but at least the token timeout"
 				}
 				return ms(f.PingTimeout), ""
 			}},

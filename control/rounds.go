@@ -174,7 +174,7 @@ func (c *Control) halt(doing []string, n int) {
 	if c.now.Mono >= r.until {
 		r.pause = min(max(2*r.pause, firstPause), longPause)
 		r.until = c.now.Mono + r.pause
-		c.emit(Note{"error", fmt.Sprintf("transition loop detected: the same actions ran %d times and were scheduled again; pausing until something changes or for %v: %s", n, r.pause, plan)})
+		c.emit(Note{"error", fmt.Sprintf("transition loop detected: the same actions ran %d times and were scheduled again; pausing them until the cluster state changes, or for at most %v: %s", n, r.pause, plan)})
 	}
 	if !r.told {
 		r.told = true

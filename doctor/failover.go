@@ -16,10 +16,10 @@ func (d *diagnosis) checkMembership() {
 	q := d.state.Quorum
 	if !q.Quorate {
 		d.report(NoQuorum, "", fmt.Sprintf("this partition has no quorum (%d of %d votes, %d needed)", q.Votes, q.Expected, q.Needed),
-			"It applies no-quorum-policy, and its findings say nothing about the other nodes.", "Start or reconnect the missing nodes.")
+			"This partition applies no-quorum-policy, and its findings do not cover the nodes outside it.", "Start or reconnect the missing nodes.")
 	}
 	if len(d.state.Peers) == 1 {
-		d.report(SingleNode, "", "the cluster has only one node", "All resources stay down if it fails.", `Add a node with "mainstay invite".`)
+		d.report(SingleNode, "", "the cluster has only one node", "If that node fails, all resources stay down.", `Add a node with "mainstay invite".`)
 	}
 	if d.cluster.Maintenance {
 		d.report(Maintenance, "", "the cluster is in maintenance mode", "No resource is recovered if it or its node fails.",
@@ -29,10 +29,10 @@ func (d *diagnosis) checkMembership() {
 		switch {
 		case n.Kind == status.Guest:
 		case n.Unclean && d.cluster.FencingEnabled:
-			d.report(FencingPending, n.Name, n.Name+" has not been fenced yet", "Its resources cannot be recovered until it is.",
+			d.report(FencingPending, n.Name, n.Name+" has not been fenced yet", "The node's resources cannot be recovered until the node is fenced.",
 				fmt.Sprintf(`If "mainstay fence history" shows failures, power it off and run "mainstay fence confirm %s".`, n.Name))
 		case !n.Online && n.Kind == status.Member:
-			d.report(NodeOffline, n.Name, n.Name+" is offline", "It cannot take over resources, vote or fence other nodes.",
+			d.report(NodeOffline, n.Name, n.Name+" is offline", "The node cannot take over resources, vote or fence other nodes.",
 				fmt.Sprintf(`Start it, or run "mainstay node remove %s".`, n.Name))
 		}
 	}
@@ -56,16 +56,16 @@ func (d *diagnosis) checkQuorumDevice() {
 	}
 	if len(unreached) > 0 {
 		d.report(DeviceUnreachable, "", strings.TrimSuffix(fmt.Sprintf("quorum device %s is unreachable from %s: %s", q.Device.Host, joinNames(unreached), why), ": "),
-			"These nodes do not get its vote, so a node failure can cost quorum.",
+			"These nodes do not get the quorum device's vote, so a node failure can cause a loss of quorum.",
 			`Restore the server or the route to it. After "mainstay cluster rekey", repeat "mainstay witness join".`)
 	}
 	if slices.ContainsFunc(d.facts.Nodes, func(n ops.NodeFacts) bool { return n.DeviceOldKey }) {
-		d.report(DeviceOldKey, "", "the witness knows the cluster by a retired authentication key",
-			"It rejects each node after that node's next restart or reload.", `Run "mainstay witness invite" on the witness, and "mainstay witness join" here.`)
+		d.report(DeviceOldKey, "", "the quorum device server still identifies the cluster by a retired authentication key",
+			"The server will reject each node after that node's next restart or reload.", `Run "mainstay witness invite" on the quorum device server, and "mainstay witness join" here.`)
 	}
 	if votes := q.Expected - q.Device.Votes; votes%2 == 1 && q.Device.Votes == 1 {
-		d.report(DeviceOddNodes, "", fmt.Sprintf("the quorum device adds one vote to an odd number (%d)", votes),
-			"It adds no fault tolerance, and while it is unreachable the cluster tolerates one node failure less.", `Run "mainstay witness remove".`)
+		d.report(DeviceOddNodes, "", fmt.Sprintf("the quorum device adds one vote to an odd number of node votes (%d)", votes),
+			"The quorum device adds no fault tolerance, and while it is unreachable the cluster tolerates one node failure less.", `Run "mainstay witness remove".`)
 	}
 }
 
@@ -76,7 +76,7 @@ func (d *diagnosis) checkFencing() {
 	}
 	for _, f := range d.facts.Devices {
 		d.report(FenceDeviceFailing, f.Device+":"+f.Node, fmt.Sprintf("fence device %s fails on %s: %s", f.Device, f.Node, f.Error),
-			f.Node+" cannot fence with it; fencing is delayed or impossible.", "Correct its address and credentials or the route to it, then "+repeatChecks+".")
+			f.Node+" cannot fence with it; fencing is delayed or impossible.", "Correct the fence device's address, its credentials or the network route to it, then "+repeatChecks+".")
 	}
 	for _, o := range d.facts.Fencing {
 		why := strings.Join(o.Problems, "; ")
@@ -95,7 +95,7 @@ func (d *diagnosis) checkFencing() {
 		}
 		if o.LostDisks != "" {
 			d.report(SBDDiskUnreadable, o.Node, o.Node+" has lost access to SBD disk "+o.LostDisks,
-				"Without a majority of its disks, the node resets itself when it loses quorum.", "Restore its access to the storage.")
+				"Without access to a majority of the SBD disks, the node resets itself when it loses quorum.", "Restore the node's access to the storage.")
 		}
 	}
 }
@@ -109,8 +109,8 @@ func (d *diagnosis) checkFailover() {
 	for _, loss := range insight.Survival(d.in, d.state, insight.PaceOf(d.in.CIB)).Nodes {
 		node := loss.Node
 		if insight.QuorumWithout(d.state, node) == ops.LevelDown && d.cluster.NoQuorumPolicy != "ignore" {
-			d.report(QuorumAtRisk, node, "the cluster loses quorum if "+node+" fails", "The remaining nodes recover nothing, and apply no-quorum-policy="+d.cluster.NoQuorumPolicy+".",
-				"Bring back the missing nodes or the quorum device, or add one.")
+			d.report(QuorumAtRisk, node, "the cluster loses quorum if "+node+" fails", "The remaining nodes do not recover any resources, and apply no-quorum-policy="+d.cluster.NoQuorumPolicy+".",
+				"Bring the missing nodes or the quorum device back online, or add a node or a quorum device.")
 			continue
 		}
 		if d.seen[string(Unfenceable)+":"+node] {
@@ -124,7 +124,7 @@ func (d *diagnosis) checkFailover() {
 		}
 		if loss.Level == ops.LevelUnknown && !d.seen[string(FencingUnverified)+":"+node] {
 			d.report(FailoverUncertain, node, "recovery from a failure of "+node+" is uncertain: "+joinNames(loss.Doubts),
-				"Its resources may recover late or not at all.", "Resolve the cause, then "+repeatChecks+".")
+				"The node's resources may recover late or not at all.", "Resolve the cause, then "+repeatChecks+".")
 		}
 	}
 }

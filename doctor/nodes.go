@@ -27,7 +27,7 @@ func (d *diagnosis) checkNodes() {
 	for _, n := range d.state.Peers {
 		f := d.facts.Node(n.Name)
 		if n.Member && (f == nil || !f.ResourcesChecked) {
-			d.report(NotChecked, n.Name, n.Name+" has not reported checks for the current configuration", "Its agents, files and links may have problems.",
+			d.report(NotChecked, n.Name, n.Name+" has not reported checks for the current configuration", "Problems with the node's agents, files and links may go unnoticed.",
 				"Wait a few seconds. If the finding remains, upgrade the node, or look for a hung file system on it.")
 		}
 		if f != nil {
@@ -54,18 +54,18 @@ func (d *diagnosis) checkTiming(f *ops.NodeFacts) {
 	}
 	if f.StallWarning != "" {
 		cause, fix, _ := strings.Cut(f.StallWarning, "; ")
-		d.report(ShortTolerance, f.Node, f.Node+": "+cause, "A brief stall can cause a needless failover.", "On that node, "+fix+".")
+		d.report(ShortTolerance, f.Node, f.Node+": "+cause, "A brief pause of a node or the network can cause an unnecessary failover.", "On that node, "+fix+".")
 	}
 	if stall, tolerance := f.LongestStall.Duration(), f.StallTolerance.Duration(); tolerance > 0 && stall > tolerance/2 {
 		d.report(LongStall, f.Node, fmt.Sprintf("%s observed a stall of %v in the last 24 hours; the stall tolerance is %v", f.Node, stall, tolerance),
-			"A stall beyond the tolerance gets a healthy node fenced.",
+			"A healthy node is fenced if it stalls for longer than the stall tolerance.",
 			fmt.Sprintf(`Remove the cause (overload, snapshots, network failover), or run "mainstay cluster tolerance %v".`, (3*stall).Round(time.Second)))
 	}
 }
 
 func (d *diagnosis) checkFiles(f *ops.NodeFacts) {
 	if f.FileProblem != "" {
-		d.report(ConfigNotLoaded, f.Node, f.Node+": "+f.FileProblem, "After its next restart the node disagrees with the others, or does not start.",
+		d.report(ConfigNotLoaded, f.Node, f.Node+": "+f.FileProblem, "After its next restart, the node uses different settings from the other nodes, or does not start.",
 			`Run "mainstay cluster reload" on the node whose file is correct.`)
 	}
 	if f.KeyProblem != "" {
@@ -76,12 +76,12 @@ func (d *diagnosis) checkFiles(f *ops.NodeFacts) {
 
 func (d *diagnosis) checkCertificates(f *ops.NodeFacts) {
 	for _, c := range f.Certificates {
-		subject, consequence, fix := c.Use+":"+f.Node, "The node cannot connect to the quorum device with an expired certificate.", "Renew it, and restart the daemon on that node."
+		subject, consequence, fix := c.Use+":"+f.Node, "The node cannot connect to the quorum device with an expired certificate.", "Renew the certificate, and restart the daemon on that node."
 		switch c.Use {
 		case ConsoleCertificate:
-			consequence, fix = "Browsers reject the console once it has expired.", "Replace console.pem on that node."
+			consequence, fix = "Browsers reject the console's certificate once it has expired.", "Replace console.pem on that node."
 		case DeviceServerCertificate:
-			subject, fix = c.Use, "Renew it on the quorum device server."
+			subject, fix = c.Use, "Renew the certificate on the quorum device server."
 		}
 		left, date := c.Expires.Sub(d.in.Now), c.Expires.UTC().Format(time.DateOnly)
 		switch {
@@ -127,7 +127,7 @@ func (d *diagnosis) checkResourceNeeds(f *ops.NodeFacts) {
 func (d *diagnosis) checkAgreement() {
 	if _, groups := d.groupNodes(func(n ops.NodeFacts) string { return n.Settings }); len(groups) > 1 {
 		d.report(ConfigDiffers, "", "the nodes use different configuration files: "+strings.Join(groups, " versus "),
-			"They may disagree about timeouts and quorum, which can get healthy nodes fenced.", `Run "mainstay cluster reload" on a node whose file is correct.`)
+			"The nodes may use different timeouts and quorum settings, which can cause healthy nodes to be fenced.", `Run "mainstay cluster reload" on a node whose file is correct.`)
 	}
 	if builds, groups := d.groupNodes(func(n ops.NodeFacts) string { return n.Build }); len(groups) > 1 {
 		for i := range groups {

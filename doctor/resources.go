@@ -51,9 +51,9 @@ func (d *diagnosis) checkOperations() {
 		if x.Took <= timeout*4/5 {
 			continue
 		}
-		consequence := "If it takes slightly longer, it counts as failed."
+		consequence := "If the operation takes slightly longer, it times out and counts as failed."
 		if x.Task == "stop" {
-			consequence = "If it takes slightly longer, it counts as failed and the node is fenced."
+			consequence = "If the operation takes slightly longer, it times out and the node is fenced."
 		}
 		d.report(TightTimeout, r.ID+":"+x.Task, fmt.Sprintf("%s of %s took %v on %s; its timeout is %v", x.Task, r.ID, x.Took, x.Node, timeout),
 			consequence, fmt.Sprintf("Raise the timeout to at least %v.", (2*x.Took).Round(time.Second)))
@@ -83,7 +83,7 @@ func (d *diagnosis) checkRoleMonitors(r *resolve.Resource) {
 	for _, role := range []string{option.Promoted, option.Unpromoted} {
 		if !monitored[role] {
 			d.report(MonitorMissing, r.ID+":"+role, fmt.Sprintf("%s has no recurring monitor for the %s role", r.ID, role),
-				"A failure of an instance in that role goes unnoticed.", fmt.Sprintf("Add a monitor operation with role=%s and an interval that no other monitor has.", role))
+				"The cluster does not detect the failure of an instance in that role.", fmt.Sprintf("Add a monitor operation with role=%s and an interval that differs from those of the resource's other monitors.", role))
 		}
 	}
 }

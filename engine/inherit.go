@@ -28,7 +28,7 @@ func (e *Engine) inherit(before *cib.Elem) {
 		}
 		if removed(e.replica.Root(), id) && !e.connected[id] && history.Get("class") != "stonith" {
 			e.eventAt(Warning, "abandoned", id+" was removed from the configuration but "+did+" when the daemon restarted: "+
-				"stop it manually, or add it to the configuration again", "resource", id)
+				"stop the resource manually, or add it to the configuration again", "resource", id)
 		}
 	}
 	if len(ran) > 0 {

@@ -63,7 +63,7 @@ func (e *Engine) begin(in Request) error {
 	switch b := in.Body.(type) {
 	case ops.ConfirmOff:
 		if e.isMember(b.Node) {
-			return fmt.Errorf("%[1]s is an active cluster member, so it cannot be confirmed as off; to fence it, run: mainstay fence %[1]s", b.Node)
+			return fmt.Errorf("%[1]s is an active cluster member, so it cannot be confirmed as powered off; to fence it, run: mainstay fence %[1]s", b.Node)
 		}
 		e.multicast(message{Confirm: &fence.Confirm{Target: b.Node, Client: in.User, Wall: e.wall()}})
 	case ops.ForgetFencing:

@@ -41,7 +41,7 @@ func (m *Machine) unarmed(s step, target string) string {
 	case s.watchdog && a.NoWatchdog:
 		return target + " has not armed a watchdog"
 	case s.watchdog && a.WatchdogTimeout > s.limit:
-		return fmt.Sprintf("%s armed its watchdog for a stonith-watchdog-timeout that was %v longer", target, a.WatchdogTimeout-s.limit)
+		return fmt.Sprintf("%s armed its watchdog for a stonith-watchdog-timeout that was %v longer than the current one", target, a.WatchdogTimeout-s.limit)
 	case s.device.writesDisks() && a.NoSBD:
 		return target + " is not monitoring its SBD slot"
 	}

@@ -137,7 +137,7 @@ func (a assessor) assessExecutor(d *Device, by member.NodeID) (Prospect, string)
 	result, checked := a.Checked(d.ID, by)
 	switch {
 	case !checked:
-		return Unverified, "no other node has a current check of device " + d.ID
+		return Unverified, "no other node has an up-to-date check result for fence device " + d.ID
 	case result.Skipped != "":
 		return Unverified, fmt.Sprintf("device %s is not checked: %s", d.ID, result.Skipped)
 	case result.Error != "":

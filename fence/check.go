@@ -94,11 +94,11 @@ func (c *deviceCheck) checkEachTarget(candidates, online []string, hasPowerStatu
 	for _, n := range candidates {
 		switch res := c.query("status", n); {
 		case succeeded("status", res) && res.RC == agent.NotRunning && hasPowerStatus && slices.Contains(online, n):
-			out.Problems[n] = "it reports the running node as off, so it probably controls another machine"
+			out.Problems[n] = "the fence device reports this running node as powered off, so it probably controls a different machine"
 		case succeeded("status", res):
 			out.Targets = append(out.Targets, n)
 		case c.device.check() == checkStatic:
-			out.Problems[n] = "it cannot report the node's power status: " + explain(res)
+			out.Problems[n] = "the fence device cannot report the node's power status: " + explain(res)
 		}
 	}
 	return out

@@ -437,7 +437,7 @@ func (m *Machine) withdraw(now time.Duration, in Withdraw) {
 func (m *Machine) confirm(in Confirm) {
 	why := "confirmed by " + orOperator(in.Client)
 	if m.present(in.Target) {
-		m.emit(Outcome{Target: in.Target, Action: "off", Client: in.Client, Reason: "the node is an active cluster member, so it cannot be confirmed as off", Wall: in.Wall})
+		m.emit(Outcome{Target: in.Target, Action: "off", Client: in.Client, Reason: "the node is an active cluster member, so it cannot be confirmed as powered off", Wall: in.Wall})
 		return
 	}
 	found := false

@@ -56,7 +56,7 @@ func (x *explainer) ask(r *status.Resource) (ask whatif.Ask, question, state str
 	free := whatif.Ask{Resource: r.ID, Free: true}
 	switch {
 	case len(at) > 0 && !free.Met(x.r) && !x.awaitsPromotion(r):
-		return free, "why it is blocked", r.ID + " is blocked on " + all(blockedOn(r, at))
+		return free, "why the resource is blocked", r.ID + " is blocked on " + all(blockedOn(r, at))
 	case len(at) > 0 && r.TargetRole == status.Stopped && ask.Met(x.r):
 		ask.Stopped = true
 		return ask, "why it is not stopped", r.ID + " is still running on " + all(at) + ", although its target-role is Stopped"
@@ -181,7 +181,7 @@ func (x *explainer) twice(r *status.Resource, out *ops.Explanation) bool {
 	}
 	x.propose(&o, stopped, "stop it manually on all nodes but one, then run", "mainstay resource refresh "+r.BaseID,
 		func(_ *cib.Elem, after *sched.Result) bool { return whatif.Ask{Resource: r.ID, Free: true}.Met(after) })
-	out.Why = &ops.Obstacles{Question: "why it is blocked", List: []ops.Obstacle{o}}
+	out.Why = &ops.Obstacles{Question: "why the resource is blocked", List: []ops.Obstacle{o}}
 	return true
 }
 

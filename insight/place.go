@@ -67,7 +67,7 @@ func (x *explainer) threshold(f *status.Failure) string {
 		switch {
 		case c.Resource != f.Resource || c.Node != f.Node || c.Count == 0:
 		case c.Threshold == 0 || c.Threshold >= cib.Infinity:
-			return "; such failures never move it, because migration-threshold is not set"
+			return "; these failures never move the resource to another node, because migration-threshold is not set"
 		case c.Count < c.Threshold:
 			return fmt.Sprintf("; it moves when its fail count there (%d) reaches migration-threshold (%d)", c.Count, c.Threshold)
 		}
@@ -177,7 +177,7 @@ func (x *explainer) unmanaged(r *status.Resource, out *ops.Explanation) string {
 	if ask.Met(x.r) {
 		return ""
 	}
-	if out.Why = x.why("why the cluster does not manage it", ask); out.Why == nil {
+	if out.Why = x.why("why the cluster does not manage the resource", ask); out.Why == nil {
 		return ", but the cluster will not move or recover it"
 	}
 	return ", but the cluster will not move or recover it: " + roots(out.Why)

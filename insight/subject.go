@@ -126,13 +126,13 @@ func (x *explainer) machineAnswer(n status.Node, runs []string, out *ops.Explana
 			continue
 		}
 		o := x.cutOff(n.Name)
-		out.Why = &ops.Obstacles{Question: "how it will be fenced", List: []ops.Obstacle{o}}
+		out.Why = &ops.Obstacles{Question: "how the node will be fenced", List: []ops.Obstacle{o}}
 		out.Notes = append(out.Notes, ops.Remark{Text: "to prevent this from happening again", Remedy: p.Kind.Cure(p.Resource)})
 		return fmt.Sprintf("%s must be fenced: %s; %s", n.Name, x.peril(p), o.Text)
 	}
 	why := whatif.Explainer{Run: x.live.Run}.Node(x.in, n.Name)
 	if len(why.Either) > 0 {
-		out.Why = x.obstaclesOf("why it cannot run resources", why)
+		out.Why = x.obstaclesOf("why the node cannot run resources", why)
 		out.Why.All = len(why.Either) > 1 // each one alone keeps resources off the node
 		text := fmt.Sprintf("%s cannot run resources: %s", n.Name, roots(out.Why))
 		if len(runs) > 0 && len(out.Next) == 0 && n.Online {

@@ -61,7 +61,7 @@ func (x *explainer) circles(r *status.Resource, out *ops.Explanation) bool {
 	if o.Then == "" && o.Command != "" && x.live.Run != nil { // the start was planned before too, but could never run
 		o.Then = r.ID + " can start"
 	}
-	out.Why = &ops.Obstacles{Question: "why it cannot start", List: []ops.Obstacle{o}}
+	out.Why = &ops.Obstacles{Question: "why the resource cannot start", List: []ops.Obstacle{o}}
 	return true
 }
 
@@ -78,7 +78,7 @@ func (x *explainer) lost(r *status.Resource, out *ops.Explanation) bool {
 	}
 	o := x.cutOff(peril.Node)
 	out.Answer = fmt.Sprintf("%s cannot be recovered until %s, where it was running, is fenced: %s; %s", r.ID, peril.Node, x.peril(*peril), o.Text)
-	out.Why = &ops.Obstacles{Question: "why it has not been recovered yet", List: []ops.Obstacle{o}}
+	out.Why = &ops.Obstacles{Question: "why the resource has not been recovered yet", List: []ops.Obstacle{o}}
 	return true
 }
 
@@ -89,7 +89,7 @@ func (x *explainer) afterFencing(r *status.Resource, out *ops.Explanation) {
 		if awaited(x.r.Graph, r, func(a *graph.Action) bool { return a.Task == "stonith" && a.Node == p.Node }) != nil {
 			o := x.cutOff(p.Node)
 			out.Answer += fmt.Sprintf("; this must wait until %s is fenced: %s; %s", p.Node, x.peril(p), o.Text)
-			out.Why = &ops.Obstacles{Question: "why it is waiting", List: []ops.Obstacle{o}}
+			out.Why = &ops.Obstacles{Question: "why the resource is waiting", List: []ops.Obstacle{o}}
 			return
 		}
 	}

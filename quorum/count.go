@@ -271,7 +271,7 @@ func (m *Machine) shortage(s State) string {
 		if b := m.agreedBreaker(); b != 0 {
 			return why + fmt.Sprintf("; half of the votes is enough only for the partition with the tie-breaker node %d", b)
 		}
-		return why + "; half of the votes is enough only for nodes that already had quorum"
+		return why + "; half of the votes is enough only for a partition whose nodes already had quorum"
 	}
 	switch {
 	case m.pending(s):

@@ -71,7 +71,7 @@ func (m *Machine) strikeGuests(c *commit) {
 	for _, g := range m.gather.who {
 		p := m.peer(g.id)
 		if p != nil && p.joinAt >= m.gather.began && !m.cur.seats.hasID(g.id) && c.place(g.id) < 0 && p.shunUntil <= m.now {
-			m.strike(p, "it asked to join but is not in the new membership")
+			m.strike(p, "the node asked to join but is not in the new membership")
 		}
 	}
 }

@@ -169,7 +169,7 @@ func (m *Machine) countFlap(s seat) {
 		return
 	}
 	if p.flapped(m.new(p)); p.flaps > 1 && !m.needed(p) {
-		m.strike(p, "it keeps joining and leaving")
+		m.strike(p, "the node keeps joining and leaving")
 	}
 }
 

@@ -137,7 +137,7 @@ func (w *Watcher) Step(now time.Duration, in Input) []Effect {
 // why says for what reason nobody fed the watchdog.
 func (w *Watcher) why(now, idle time.Duration) string {
 	if w.state == starving {
-		return fmt.Sprintf("%d of %d SBD disks have been readable for %v, and the cluster state does not allow this node to run without them", w.readable(now), len(w.seen), idle.Round(time.Second))
+		return fmt.Sprintf("only %d of %d SBD disks have been readable for %v, and the cluster state does not allow this node to run without a majority of the disks", w.readable(now), len(w.seen), idle.Round(time.Second))
 	}
 	return fmt.Sprintf("this node stalled for %v, longer than its watchdog timeout of %v", idle.Round(time.Second/10), w.cfg.Pace.Watchdog)
 }
@@ -208,7 +208,7 @@ func (w *Watcher) live(now time.Duration) []Effect {
 		out = append(out, Note{is != byDisks, []string{
 			"enough disks are readable again",
 			fmt.Sprintf("%d of %d disks are readable; this node keeps running because the cluster is healthy, but it cannot be fenced through SBD", n, len(w.seen)),
-			fmt.Sprintf("%d of %d disks are readable, and the cluster state does not allow this node to run without them: it will be reset in %v unless they recover", n, len(w.seen), w.cfg.Pace.Watchdog),
+			fmt.Sprintf("%d of %d disks are readable, and the cluster state does not allow this node to run without a majority of the disks: the node will be reset in %v unless the disks recover", n, len(w.seen), w.cfg.Pace.Watchdog),
 		}[is]})
 	}
 	if is != starving {

@@ -220,7 +220,7 @@ func (r *confReader) global(value string) error {
 		}
 		r.port = uint16(n)
 		if len(r.conf.Members) > 0 {
-			r.note("port applies only to the members listed after it")
+			r.note("the port key applies only to the sites and arbitrators listed after it")
 		}
 	case "transport":
 		if !strings.EqualFold(value, "udp") {
@@ -343,7 +343,7 @@ func (r *confReader) finish() (*Config, error) {
 				"ticket %s: %d attempts of %v each take %v, but the lease must be renewed every %v", t.Name, t.Retries+1, t.Timeout, tries, t.Renewal)
 		}
 		if !t.Manual && t.Renewal >= t.Expire {
-			return nil, r.errorf("remove renewal-freq; it defaults to half of expire", "ticket %s: the renewal interval (%v) must be shorter than the lease (%v)", t.Name, t.Renewal, t.Expire)
+			return nil, r.errorf("remove renewal-freq; its default is half of the expire time", "ticket %s: the renewal interval (%v) must be shorter than the lease (%v)", t.Name, t.Renewal, t.Expire)
 		}
 		c.Tickets = append(c.Tickets, t.Settings)
 	}
@@ -358,7 +358,7 @@ func (r *confReader) finish() (*Config, error) {
 	case sites == 0:
 		return nil, r.errorf("add a line \"site = ADDRESS\" for each cluster", "no site is configured")
 	case len(c.Members) > MaxMembers:
-		return nil, r.errorf("remove some sites or arbitrators", "%d members are configured; the limit is %d", len(c.Members), MaxMembers)
+		return nil, r.errorf("remove some sites or arbitrators", "%d sites and arbitrators are configured; the limit is %d", len(c.Members), MaxMembers)
 	}
 	return c, c.distinct()
 }
@@ -378,7 +378,7 @@ func (c *Config) distinct() error {
 	for i, m := range c.Members {
 		for _, o := range c.Members[:i] {
 			if m.Addr.IsValid() && o.Addr.IsValid() && m.ID == o.ID {
-				return &ConfError{Line: m.Line, Msg: fmt.Sprintf("%s has the same member ID as %s on line %d", m.Host, o.Host, o.Line), Remedy: "give each member a unique address"}
+				return &ConfError{Line: m.Line, Msg: fmt.Sprintf("%s has the same member ID as %s on line %d", m.Host, o.Host, o.Line), Remedy: "give each site and arbitrator a unique address"}
 			}
 		}
 	}

@@ -122,7 +122,7 @@ func (w *world) grant() {
 // ended follows a lease that could not be renewed: the ticket is taken from the cluster,
 // and this site stands again with the others.
 func (w *world) ended() {
-	w.m.do(Say{Warn: true, Ticket: w.set.Name, Text: "lost: a majority of the members could not be reached in time"})
+	w.m.do(Say{Warn: true, Ticket: w.set.Name, Text: "lost: a majority of the sites and arbitrators could not be reached in time"})
 	w.stopBy = 0
 	w.until = w.lease + w.set.AcquireAfter // later promises to itself came to nothing
 	if w.phase == leaving {                // all that needs it is being stopped already
@@ -207,7 +207,7 @@ func (w *world) nextRound() {
 		w.elect()
 		return
 	}
-	w.m.do(Say{Warn: true, Ticket: w.set.Name, Text: "not granted: a majority of the members did not respond"})
+	w.m.do(Say{Warn: true, Ticket: w.set.Name, Text: "not granted: a majority of the sites and arbitrators did not respond"})
 	w.rest(Failed)
 	if w.leader != Nobody && !w.revoked {
 		w.standAt = w.now() + w.set.Timeout

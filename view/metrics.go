@@ -28,7 +28,7 @@ func Metrics(f *Frame) string {
 			m.sample("ha_cluster_pacemaker_node_attributes", 1, "name", a.Name, "node", n.Name, "value", a.Value)
 		}
 	}
-	m.family("ha_cluster_pacemaker_resources", "Status of each resource instance; 1 if the status applies.")
+	m.family("ha_cluster_pacemaker_resources", "Status of each resource instance; the value is 1 if the instance has the status in the label.")
 	m.resources(c.Resources, "", "")
 	m.family("ha_cluster_pacemaker_stonith_enabled", "Whether fencing is enabled.")
 	m.sample("ha_cluster_pacemaker_stonith_enabled", bit(c.FencingEnabled))

@@ -66,7 +66,7 @@ func newRoot(s *session.Session) *cobra.Command {
 	})
 	c.AddGroup(groups...)
 	c.PersistentFlags().StringVar(&s.Socket, "socket", s.Socket, "path of the node daemon's API socket (default $MAINSTAY_SOCKET or /run/mainstay/api.sock)")
-	c.PersistentFlags().Bool("force", false, "apply the change even without quorum; it is superseded if a quorate partition continued meanwhile")
+	c.PersistentFlags().Bool("force", false, "apply the change even without quorum; if another partition had quorum meanwhile, its configuration replaces the change when the partitions merge")
 	if err := c.PersistentFlags().MarkHidden("force"); err != nil { // a refused change names it
 		panic(err)
 	}

@@ -41,7 +41,7 @@ const otherSite = "node 1: m1\nprimitive vip IPaddr2 params ip=198.51.100.80 nic
 
 func TestSiteDiff(t *testing.T) {
 	out, code := atSite(t, written(t, "here.xml", oneSite), "site", "diff", written(t, "there.xml", otherSite))
-	for _, want := range []string{"only here: primitive old", "only there: primitive db", "only there: rsc_ticket db-here", "vip (- here, + there):\n", "nic=eth1", "ignored site-specific objects: here nothing; there power, home"} {
+	for _, want := range []string{"only here: primitive old", "only there: primitive db", "only there: rsc_ticket db-here", "vip (- here, + there):\n", "nic=eth1", "ignored site-specific objects: at this site nothing; at the other site power, home"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the difference lacks %q:\n%s", want, out)
 		}

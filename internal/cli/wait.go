@@ -42,7 +42,7 @@ func addWaitFlags(s *session.Session, c *cobra.Command) {
 }
 
 func acceptWait(c *cobra.Command) {
-	run, wait := c.RunE, c.Flags().Bool("wait", true, "wait until the cluster is idle; this command always does")
+	run, wait := c.RunE, c.Flags().Bool("wait", true, "wait until the cluster is idle; this command waits even without the flag")
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if !*wait {
 			return face.Failf(face.Usage, "--wait=false is not supported: this command always waits\n  remedy: interrupt it instead; the cluster completes the operation")

@@ -415,7 +415,7 @@ func (l *Loop) exited(c host.Exited) {
 	}
 	r, ok := l.runs[c.Tag]
 	if !ok {
-		panic(fmt.Sprintf("node: a command ended that was not started: tag %d", c.Tag))
+		panic(fmt.Sprintf("node: a command with unknown tag %d finished", c.Tag))
 	}
 	delete(l.runs, c.Tag)
 	delete(l.tags, r.tag)

@@ -51,7 +51,7 @@ func (p *Placer) interleaves(c *model.Colocation) bool {
 		return false
 	}
 	if perNodeMax(d) != perNodeMax(w) {
-		p.Reject(c.ID, "cannot interleave "+d.ID+" and "+w.ID+": they allow different numbers of instances per node", "set the same clone-node-max on both")
+		p.Reject(c.ID, "cannot interleave "+d.ID+" and "+w.ID+": they allow different numbers of instances per node", "set the same clone-node-max on both clones")
 		return false
 	}
 	return true

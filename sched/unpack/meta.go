@@ -88,7 +88,7 @@ func (p *Unpacker) unpackRequires(r *model.Resource) {
 		}
 	}
 	if (req == "fencing" || req == "unfencing") && !p.Options.Fencing {
-		p.Reject(r.Uber(true).ID, "requires="+req+" is ignored because fencing is disabled", "enable fencing, or remove requires")
+		p.Reject(r.Uber(true).ID, "requires="+req+" is ignored because fencing is disabled", "enable fencing, or remove the \"requires\" meta-attribute")
 		req = "quorum"
 	}
 	switch req {

@@ -184,7 +184,7 @@ func (q *question) rolelessTies(r *resolve.Resource) []Obstacle {
 			continue
 		}
 		if state := apart(clone); state != "" {
-			out = append(out, Obstacle{Text: state + ": order " + c.ID() + " determines only when it starts, and no colocation determines where", Source: c.ID(),
+			out = append(out, Obstacle{Text: state + ": order " + c.ID() + " determines only when it starts, and no colocation constraint determines where it runs", Source: c.ID(),
 				First: "if it must follow the promoted instance", Command: fmt.Sprintf("mainstay crm configure colocation %s-with-%s inf: %s %s:Promoted", r.ID, clone, r.ID, clone)})
 		}
 	}
@@ -202,7 +202,7 @@ func (q *question) remoteStorage(r *resolve.Resource) []Obstacle {
 		}
 		if at, there := Place(q.base, r.ID), Place(q.base, first); len(at) == 1 && len(there) == 1 && at[0] != there[0] {
 			out = append(out, Obstacle{Source: c.ID(),
-				Text:  fmt.Sprintf("%s is on %s while %s is on %s: order %s determines only when it starts, and no colocation determines where", r.ID, at[0], first, there[0], c.ID()),
+				Text:  fmt.Sprintf("%s is on %s while %s is on %s: order %s determines only when it starts, and no colocation constraint determines where it runs", r.ID, at[0], first, there[0], c.ID()),
 				First: "if it needs " + first + " on its own node", Command: fmt.Sprintf("mainstay crm configure colocation %s-with-%s inf: %s %s", r.ID, first, r.ID, first)})
 		}
 	}

@@ -220,7 +220,7 @@ func (c *compiler) unique(sts []Statement) []Statement {
 			}
 		default:
 			if line, twice := first[space(st.Kind)+st.ID]; twice {
-				c.fail(st.Line, st.ID, fmt.Sprintf("%s %s: the ID is already used on line %d", st.Kind, st.ID, line), "rename one of the two")
+				c.fail(st.Line, st.ID, fmt.Sprintf("%s %s: the ID is already used on line %d", st.Kind, st.ID, line), "rename one of the two objects")
 				continue
 			}
 			first[space(st.Kind)+st.ID] = st.Line

@@ -117,7 +117,7 @@ func commands() map[string]command {
 		"ptest":        {"ptest" + simulateWords, "alias for simulate", (*Session).simulate},
 		"commit":       {"commit [force|replace…]", "commit the pending changes to the cluster", (*Session).commit},
 		"refresh":      {"refresh", "discard the pending changes and reload the CIB", func(*Session, []string) Reply { return Reply{Effect: Refresh{}} }},
-		"erase":        {"erase [nodes]", "remove everything except the nodes, or only the nodes", (*Session).erase},
+		"erase":        {"erase [nodes]", "remove all objects except the nodes, or remove only the nodes", (*Session).erase},
 		"upgrade":      {"upgrade [force]", "upgrade the configuration to the latest schema version", (*Session).upgrade},
 		"schema":       {"schema", "show the schema version of the configuration", (*Session).schema},
 		"help":         {"help [COMMAND…]", "list the commands", (*Session).help},

@@ -229,7 +229,7 @@ func (a *Archive) readFiles(r *entryReader) error {
 		a.Files[i].Data = data
 	}
 	if _, _, err := r.next(); !errors.Is(err, io.EOF) {
-		return errors.New("it has an entry that its manifest does not list")
+		return errors.New("the archive has an entry that its manifest does not list")
 	}
 	return nil
 }

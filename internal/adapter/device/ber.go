@@ -104,7 +104,7 @@ func (n node) der(place int, parent byte) []byte {
 	}
 	out, err := asn1.Marshal(asn1.RawValue{Class: int(tag >> 6), Tag: int(tag & 0x1f), IsCompound: tag&tagConstructed != 0, Bytes: body})
 	if err != nil {
-		panic(fmt.Sprintf("device: encoding what was decoded failed: %v", err))
+		panic(fmt.Sprintf("device: cannot re-encode decoded data: %v", err))
 	}
 	return out
 }

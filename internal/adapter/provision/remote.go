@@ -42,7 +42,7 @@ func (in *Installer) JoinRemote(ctx context.Context, token setup.Token, o *Optio
 	case !o.Force && hostfs.Exists(key):
 		return face.Failf(face.Exists, "this host already has an authentication key: %s\n  remedy: use --force to overwrite it", key)
 	case len(o.Addrs) > 1:
-		return face.Failf(face.Usage, "a remote node takes exactly one address, but --addr lists %d", len(o.Addrs))
+		return face.Failf(face.Usage, "a remote node must have exactly one address, but --addr lists %d", len(o.Addrs))
 	}
 	j, err := setup.JoinRemote(ctx, token, o.Name, strings.Join(o.Addrs, ""), PacemakerSetting(in.Getenv, "PCMK_remote_port"))
 	if err != nil {

@@ -36,7 +36,7 @@ func (s *Server) leave() {
 	case s.left != 0 && s.lrm.Idle():
 		s.exit = "left the cluster"
 	case !s.drains, s.leaving.dismissed:
-		s.exit = "the cluster is leaving this node's resources as they are"
+		s.exit = "the cluster is not stopping or moving this node's resources"
 	case now >= s.leaving.deadline:
 		s.exit = "timed out waiting for resources to stop"
 	case now >= s.leaving.next:

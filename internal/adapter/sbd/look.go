@@ -76,7 +76,7 @@ func (w *Watch) clearStale(d *Device, s sbd.Slot) error {
 	}
 	for i := range w.healthy {
 		if other := w.Settings.Devices[i]; s.Message.Fences() && other != d.Path && !w.healthy[i].Load() {
-			return fmt.Errorf("the slot contains message %q, which may still be valid; cannot verify it while %s is unreadable", s.Message, other)
+			return fmt.Errorf("the SBD slot contains message %q, which may still be valid; cannot verify the message while %s is unreadable", s.Message, other)
 		}
 	}
 	return d.Send(s.Number, sbd.Mail{})

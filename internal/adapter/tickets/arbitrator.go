@@ -26,7 +26,7 @@ func Arbitrate(ctx context.Context, a Arbitrator) error {
 	f := &File{Path: filepath.Join(cmp.Or(a.Dir, StateDir), a.Conf.Name+".json")}
 	memory, blank, err := f.Load()
 	if err != nil {
-		a.Log.Warn("cannot read saved votes; voting only for manual grants for one lease period",
+		a.Log.Warn("cannot read the saved votes; for one lease period, this arbitrator votes only for grants requested by an operator",
 			"event", "ticket", "file", f.Path, "error", err)
 	}
 	s, err := Listen(ctx, Config{Conf: a.Conf, Self: a.Self, Memory: memory, Blank: blank, Place: f, Now: Local, Log: a.Log,

@@ -99,7 +99,7 @@ func Listen(ctx context.Context, cfg Config) (*Server, error) {
 		s.log.Warn("booth messages are not authenticated: anyone who can reach the port can grant and revoke tickets; set authfile", "event", "ticket")
 	}
 	if err := s.tellStatus(cfg.Self); err != nil {
-		s.log.Warn("\"booth status\" will not find this daemon", "event", "ticket", "error", err)
+		s.log.Warn("\"booth status\" will not detect this daemon", "event", "ticket", "error", err)
 	}
 	s.log.Info("ticket manager listening", "event", "ticket", "address", at, "site", cfg.Self.Site)
 	return s, nil

@@ -107,7 +107,7 @@ func Frame(s ops.Status, now time.Time) *view.Frame {
 	}
 	f.Silence = n.Silence
 	for _, name := range n.Suspects {
-		f.Notes = append(f.Notes, status.Note{About: name, Text: fmt.Sprintf("not responding; changes and recovery wait for up to %v", n.StallTolerance)})
+		f.Notes = append(f.Notes, status.Note{About: name, Text: fmt.Sprintf("not responding; configuration changes and recovery are delayed for up to %v", n.StallTolerance)})
 	}
 	if n.StallWarning != "" {
 		f.Notes = append(f.Notes, status.Note{About: "short stall tolerance", Text: n.StallWarning})

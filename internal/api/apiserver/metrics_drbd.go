@@ -17,21 +17,21 @@ type DRBD struct {
 type DRBDVolume struct{ Resource, Volume string }
 
 var drbdFamilies = []struct{ name, help string }{
-	{"resources", "Volumes with their role and disk state; always 1."},
+	{"resources", "DRBD volumes, labelled with their role and disk state; the value is always 1."},
 	{"read", "KiB read from the local disk."},
 	{"written", "KiB written to the local disk."},
-	{"al_writes", "Writes to the activity log."},
-	{"bm_writes", "Writes to the bitmap."},
+	{"al_writes", "Writes to the DRBD activity log."},
+	{"bm_writes", "Writes to the DRBD bitmap."},
 	{"upper_pending", "Requests waiting for DRBD."},
 	{"lower_pending", "Requests waiting for the local disk."},
 	{"quorum", "Whether a volume has DRBD quorum."},
-	{"connections", "Peer volumes with their role and disk state; always 1."},
+	{"connections", "DRBD volumes of peers, labelled with their role and disk state; the value is always 1."},
 	{"connections_sync", "Percent of a volume that is in sync with a peer."},
 	{"connections_received", "KiB received from a peer."},
 	{"connections_sent", "KiB sent to a peer."},
 	{"connections_pending", "Requests sent to a peer and not yet acknowledged."},
 	{"connections_unacked", "Requests received from a peer and not yet acknowledged."},
-	{"split_brain", "Volumes that the split-brain handler has marked; always 1."},
+	{"split_brain", "DRBD volumes that the split-brain handler has marked; the value is always 1."},
 }
 
 // drbdMetrics writes family by family, as the text format demands.

@@ -19,7 +19,7 @@ func findingMetrics(report *ops.Findings) string {
 			b.sample("findings", count[s], "level", string(s))
 		}
 	}
-	b.family("finding", "gauge", "A finding of mainstay doctor; always 1.")
+	b.family("finding", "gauge", "One series for each finding of mainstay doctor; the value is always 1.")
 	if report != nil {
 		for _, f := range report.Findings {
 			b.sample("finding", 1, "id", f.ID, "check", f.Check, "level", string(f.Severity), "acknowledged", strconv.FormatBool(f.Acknowledged))

@@ -11,7 +11,7 @@ import (
 func measuredMetrics(s *ops.State) string {
 	var b samples
 	m := s.Measured
-	b.tally("pause_seconds", "Daemon stalls, such as those of a paused machine, that lasted half the token timeout or long enough for other nodes to notice.", m.Pauses)
+	b.tally("pause_seconds", "Number of times that the daemon stalled (for example, because its machine was paused) for half the token timeout, or for long enough that other nodes noticed.", m.Pauses)
 	b.tally("planning_seconds", "Duration of the scheduler runs on this node as DC.", m.Plans)
 	b.family("token_losses_total", "counter", "Number of times that the membership token was lost.")
 	b.sample("token_losses_total", float64(m.TokenLosses))
@@ -58,7 +58,7 @@ func (b *samples) failovers(s *ops.State) {
 		}
 		b.sample("failovers_total", float64(count), "node", p.Name)
 	}
-	b.family("failover_seconds", "gauge", "Duration of each phase of a node's last failover; the sum is the downtime of its resources.")
+	b.family("failover_seconds", "gauge", "Duration of each phase of the last failover from a node; the phases add up to the downtime of that node's resources.")
 	for _, f := range list {
 		b.sample("failover_seconds", f.Detection.Seconds(), "node", f.Node, "phase", "detection")
 		b.sample("failover_seconds", f.Decision.Seconds(), "node", f.Node, "phase", "decision")

@@ -42,7 +42,7 @@ func operationMetrics(root *cib.Elem) string {
 	for _, k := range keys {
 		b.sample("operation_seconds", worst[k].took.Seconds(), "resource", k[0], "operation", k[1])
 	}
-	b.family("operation_timeout_seconds", "gauge", "Timeout of that operation.")
+	b.family("operation_timeout_seconds", "gauge", "Timeout of the operation whose duration the operation_seconds metric reports.")
 	for _, k := range keys {
 		b.sample("operation_timeout_seconds", worst[k].limit.Seconds(), "resource", k[0], "operation", k[1])
 	}

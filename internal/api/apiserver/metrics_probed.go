@@ -40,7 +40,7 @@ func probedMetrics(p Probed) string {
 		b.sample("survival_lost_services", lost[i], "node", l.Node)
 	}
 	b.under = "ha_cluster_"
-	b.family("sbd_devices", "gauge", "SBD disks, labelled by whether their header is readable; always 1.")
+	b.family("sbd_devices", "gauge", "SBD disks, labelled by whether their header is readable; the value is always 1.")
 	for _, d := range p.Disks {
 		b.sample("sbd_devices", 1, "device", d.Path, "status", map[bool]string{true: "healthy", false: "unhealthy"}[d.Readable])
 	}

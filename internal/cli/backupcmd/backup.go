@@ -157,7 +157,7 @@ func (s *source) readDaemon(ctx context.Context, c *client.Client) error {
 	}
 	s.node, s.Config, s.ConfigText = state.Self, file.Path, []byte(file.Text)
 	if text, err := setup.ReadConfig(file.Path); err != nil || !bytes.Equal(text, s.ConfigText) {
-		s.warnings = append(s.warnings, file.Path+" differed from the configuration in use; the backup has the one in use")
+		s.warnings = append(s.warnings, file.Path+" differed from the configuration in use; the backup contains the configuration in use")
 	}
 	if state.Quorum.Quorate {
 		s.CIB, err = c.Agreed(ctx, "", "")

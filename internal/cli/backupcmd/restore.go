@@ -79,7 +79,7 @@ func (a *app) restore(ctx context.Context, file string, o restoreOptions) error 
 		return err
 	}
 	if records := intent.AgentRecords(root); len(records) > 0 {
-		a.Errorf("warning: these records of resource agents date from the backup; if the application data is newer, check them before the resources start: %q\n", records)
+		a.Errorf("warning: the backup restores these records, in which resource agents track the newest copy of their data; if the application data is newer than the backup, check the records before the resources start: %q\n", records)
 	}
 	if o.start {
 		return a.startNode(ctx, l, o.name)

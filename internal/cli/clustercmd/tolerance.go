@@ -14,7 +14,7 @@ import (
 // toleranceCommand is "mainstay cluster tolerance".
 func (a *app) toleranceCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "tolerance [DURATION|default]", Short: "Show or set how long a node or the network may stall without fencing",
+		Use: "tolerance [DURATION|default]", Short: "Show or set how long a node or the network may stall before a node is fenced",
 		Long: "A stall shorter than the stall tolerance does not cause any fencing, stop or\n" +
 			"demotion. A node that hangs is fenced after that time; a node that its fence\n" +
 			"device reports as powered off is fenced immediately.\n\n" +

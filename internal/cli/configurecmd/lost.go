@@ -19,7 +19,7 @@ import (
 func (a *app) configureLost() *cobra.Command {
 	var merge, drop bool
 	c := &cobra.Command{
-		Use: "lost [NAME]", Short: "List, merge or discard changes that were superseded when partitions merged",
+		Use: "lost [NAME]", Short: "List, merge or discard configuration changes that were superseded after a split",
 		Long: "A partition without quorum rejects configuration changes. Changes made there\n" +
 			"with --force are superseded when it rejoins a partition that had quorum, and a\n" +
 			"copy is kept on all nodes. Without NAME, list these copies. With NAME, show the\n" +

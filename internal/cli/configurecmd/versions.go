@@ -186,7 +186,7 @@ func (a *app) configureRollback() *cobra.Command {
 	f := c.Flags()
 	f.BoolVar(&o.dryRun, "dry-run", false, "only show the preview")
 	f.BoolVarP(&o.yes, "yes", "y", false, "do not ask for confirmation")
-	f.BoolVar(&o.exact, "exact", false, "also roll back the records of agents; this can promote a stale replica")
+	f.BoolVar(&o.exact, "exact", false, "also roll back the records in which resource agents track the newest copy of their data; this can promote a stale replica")
 	f.BoolVar(&o.Force, "force", false, "roll back despite errors")
 	f.BoolVar(&o.MissingAgents, "missing-agents", false, "treat agents that are not installed on this node as warnings")
 	f.BoolVarP(&o.Quiet, "quiet", "q", false, "suppress warnings")
@@ -215,7 +215,7 @@ func (a *app) rollBack(ctx context.Context, number string, o rollbackOptions) er
 		return err
 	}
 	if len(kept) > 0 && !o.Quiet {
-		a.Errorf("note: these records of resource agents keep their current state (see --exact): %s\n", strings.Join(kept, ", "))
+		a.Errorf("note: these records, in which resource agents track the newest copy of their data, are not rolled back (see --exact): %s\n", strings.Join(kept, ", "))
 	}
 	patch := cib.DiffUnversioned(root, after)
 	if patch == nil {

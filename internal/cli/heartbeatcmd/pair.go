@@ -67,7 +67,7 @@ func addPairFlags(c *cobra.Command, o *bmft.Options) {
 	f.Float64Var(&o.DeadSeconds, "dead_time", 0, "seconds without traffic after which a node is declared dead (default 1)")
 	f.Float64Var(&o.WaitSeconds, "init_dead", 32, "seconds to wait for the other node")
 	for _, unused := range []string{"keep_alive", "warn_time"} {
-		f.Float64(unused, 0, "ignored; derived from --dead_time")
+		f.Float64(unused, 0, "ignored, because the value is derived from --dead_time")
 	}
 	f.StringVar(&o.AutoFailback, "auto_failback", "on", "move resources back to the master when it returns: on or off")
 	f.StringVar(&o.Secret, "auth_pass", bmft.DefaultSecret, "shared password from which both nodes derive their keys")

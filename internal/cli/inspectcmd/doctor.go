@@ -59,7 +59,7 @@ func (a *app) doctorCommand() *cobra.Command {
 	}
 	c.Flags().StringVarP(&format, "output", "o", "text", "output format: text or json")
 	c.Flags().BoolVar(&refresh, "refresh", false, "repeat all checks first, including those of fence devices")
-	c.Flags().BoolVar(&all, "all", false, "also list acknowledged findings and all acknowledgements, as JSON always does")
+	c.Flags().BoolVar(&all, "all", false, "also list acknowledged findings and all acknowledgements (JSON output always includes them)")
 	c.AddCommand(a.ackCommand(), a.unackCommand())
 	return c
 }
@@ -87,7 +87,7 @@ func (a *app) diagnose(ctx context.Context, refresh bool) ops.Findings {
 	}
 	report, err := client.Do[ops.Findings](ctx, a.Client(), ops.ReadFindings{})
 	if err != nil {
-		return doctor.Unavailable(a.Now(), "cannot get the findings: "+oneLine(err), "Start or upgrade the daemon on this node, or run the command on another.")
+		return doctor.Unavailable(a.Now(), "cannot get the findings: "+oneLine(err), "Start or upgrade the daemon on this node, or run the command on another node.")
 	}
 	if refreshErr != nil {
 		report.Findings = append(report.Findings, doctor.NotChecked.Finding("", "cannot repeat the checks: "+oneLine(refreshErr),
@@ -162,7 +162,7 @@ func (a *app) ackCommand() *cobra.Command {
 				return err
 			}
 			if !slices.ContainsFunc(report.Findings, func(f ops.Finding) bool { return f.ID == ack.ID }) {
-				return face.Failf(face.NoSuch, "no finding has the ID %q\n  remedy: \"mainstay doctor\" lists them", ack.ID)
+				return face.Failf(face.NoSuch, "no finding has the ID %q\n  remedy: list the findings with \"mainstay doctor\"", ack.ID)
 			}
 			root, err := a.CIB(c.Context())
 			if err != nil {

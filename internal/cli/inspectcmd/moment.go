@@ -91,7 +91,7 @@ func (a *app) printOutages(ctx context.Context, t *ops.Transition) error {
 	}
 	for i, o := range now.Pace.Past(sched.Input{CIB: sched.Unreached(t.Input), Now: t.Started}) {
 		if i == 0 {
-			a.Printf("Downtime was not measured. Estimate from recorded operation times, without delays or retries:\n")
+			a.Printf("Downtime was not measured. This estimate uses recorded operation times and excludes delays and retries:\n")
 		}
 		a.Printf("  %s%s\n", strings.NewReplacer(" is down", " would be down", " stays down", " would stay down").Replace(outageLine(o)), phases(o))
 	}

@@ -71,7 +71,7 @@ func (a *app) statusCommand() *cobra.Command {
 	f.BoolVarP(&o.attributes, "show-node-attributes", "A", false, "show node attributes")
 	f.BoolVarP(&o.bans, "neg-locations", "L", false, "show bans")
 	f.BoolVarP(&o.tickets, "tickets", "c", false, "show tickets")
-	f.BoolVar(&o.survival, "survival", false, "show the impact of each node's failure (default: on a terminal, for small clusters)")
+	f.BoolVar(&o.survival, "survival", false, "show the impact of each node's failure (enabled by default on a terminal, for small clusters)")
 	f.BoolVar(&o.plain, "plain", false, "show only what crm_mon -1 shows")
 	f.StringVar(&o.view.Node, "node", "", "show only this node")
 	f.StringVar(&o.view.Resource, "resource", "", "show only this resource")

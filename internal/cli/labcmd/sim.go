@@ -75,7 +75,7 @@ func (a *app) simCommand() *cobra.Command {
 	f := c.Flags()
 	f.Uint64Var(&o.seed, "seed", 0, "seed to run")
 	f.Uint64Var(&o.like, "like", 0, "use this seed's mix of faults, operator actions and resources (default: --seed)")
-	f.StringVar(&o.commit, "commit", "", "build that found the seed; other builds produce a different run")
+	f.StringVar(&o.commit, "commit", "", "commit of the build that found the seed; the same seed produces a different run in other builds")
 	f.IntSliceVar(&o.only, "only", nil, "run only the steps with these numbers")
 	f.StringSliceVar(&o.drop, "drop", nil, "omit these parts of the cluster (nodes, links, resources, constraints, properties) and their steps")
 	f.BoolVar(&o.minimise, "minimise", false, "omit all steps and parts of the cluster that are not needed to reproduce the failure")

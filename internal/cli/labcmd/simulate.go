@@ -29,7 +29,7 @@ type simulateOptions struct {
 func (a *app) simulateCommand() *cobra.Command {
 	var o simulateOptions
 	c := &cobra.Command{
-		Use: "simulate", Short: "Show the scheduler's response to a given failure or a new configuration", GroupID: command.GroupTest,
+		Use: "simulate", Short: "Show how the cluster would respond to a failure or a new configuration", GroupID: command.GroupTest,
 		Long: "Apply the given failures and configuration changes to a copy of the current\n" +
 			"cluster state, and show the resulting transition and final placement, as\n" +
 			"crm_simulate does. The cluster is not changed." + command.PreviewHelp,

@@ -52,7 +52,7 @@ func (a *app) moveCommand() *cobra.Command {
 			return a.move(c.Context(), args[0], node, o)
 		},
 	}
-	c.Flags().BoolVar(&o.pin, "pin", false, "keep the constraint until \"resource clear\"")
+	c.Flags().BoolVar(&o.pin, "pin", false, "keep the location constraint until you run \"resource clear\"")
 	c.Flags().BoolVar(&o.promoted, "promoted", false, "move only the promoted role")
 	c.Flags().DurationVar(&o.lifetime, "lifetime", 0, "remove the constraint after this time")
 	c.Flags().DurationVar(&a.Timeout, "timeout", session.DefaultTimeout, "maximum time to wait for the move")
@@ -144,7 +144,7 @@ func (a *app) moved(ctx context.Context, rsc, node string, before, now []string,
 	case o.pin:
 		a.Printf("pinned by %s until \"mainstay resource clear %s\"\n", strings.Join(ids, ", "), rsc)
 	default:
-		a.Printf("the resource would move back without its constraint, so %s is kept until \"mainstay resource clear %s\"\n"+
+		a.Printf("the resource would move back without its constraint, so %s is kept until you run \"mainstay resource clear %s\"\n"+
 			"(set resource-stickiness above 0 to keep resources where they are)\n", strings.Join(ids, ", "), rsc)
 	}
 	return nil
@@ -168,7 +168,7 @@ func orNowhere(nodes []string) string {
 func (a *app) banCommand() *cobra.Command {
 	var o moveOptions
 	c := &cobra.Command{
-		Use: "ban RESOURCE NODE", Short: "Ban a resource from a node until \"resource clear\"",
+		Use: "ban RESOURCE NODE", Short: "Ban a resource from a node until you run \"resource clear\"",
 		Example: "  mainstay resource ban p_mysql node3 --lifetime 2h --wait",
 		Args:    cobra.ExactArgs(2), ValidArgsFunction: a.CompleteResourceNode,
 		RunE: func(c *cobra.Command, args []string) error {

@@ -101,7 +101,7 @@ func (a *app) printDifference(here, there *cib.Elem) {
 		a.Printf("both sites have the same configuration\n")
 	}
 	if n := len(own) + len(alien); n > 0 {
-		a.Errorf("ignored site-specific objects: here %s; there %s\n", orNothing(own), orNothing(alien))
+		a.Errorf("ignored site-specific objects: at this site %s; at the other site %s\n", orNothing(own), orNothing(alien))
 	}
 }
 

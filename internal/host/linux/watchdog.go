@@ -124,7 +124,7 @@ const shortest = 2
 // shorter one resets sooner than the others count on.
 func (w *watchdog) set(timeout, pretimeout int, relied bool) (got, pre int, err error) {
 	if relied && !w.timer.outlives() {
-		return 0, 0, errors.New("the kernel disarms this device when the daemon dies, so other nodes cannot rely on it; load its driver with nowayout=1, or use another device (resources.watchdog_device, SBD_WATCHDOG_DEV)")
+		return 0, 0, errors.New("the kernel disarms this watchdog when the daemon exits, so other nodes cannot rely on it to reset this node; load its driver with nowayout=1, or use another device (resources.watchdog_device, SBD_WATCHDOG_DEV)")
 	}
 	for t := timeout; ; t /= 2 {
 		got, pre, err = w.timer.configure(t, pretimeout)

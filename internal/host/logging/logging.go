@@ -98,7 +98,7 @@ func (q *queue) drain() {
 			_, _ = q.sink.Writer.Write(line) // there is nowhere to report a log that fails
 		}
 		if dropped > 0 {
-			slog.New(q.sink.handler(q.sink.Writer)).Warn("log lines were dropped because the log was stalled", "event", "log", "dropped", dropped)
+			slog.New(q.sink.handler(q.sink.Writer)).Warn("log lines were dropped because writing to the log was blocked", "event", "log", "dropped", dropped)
 		}
 	}
 }

@@ -241,7 +241,7 @@ func (s *Subject) parseFault(text string) (Fault, error) {
 		f.Kind, f.Link = Link, l
 	}
 	if !slices.Contains(s.Faults(), f) {
-		return f, fmt.Errorf("unknown fault %q for this configuration\n  remedy: use --list to show all rows", text)
+		return f, fmt.Errorf("unknown fault %q for this configuration\n  remedy: use --list to show all scenarios", text)
 	}
 	return f, nil
 }

@@ -88,7 +88,7 @@ func Run(ctx context.Context, s *Subject, o Options) (*Report, error) {
 	}
 	long := s.chain()
 	if long > 1 && len(cases) > 1 {
-		rep.Skipped = append(rep.Skipped, fmt.Sprintf("at this cluster size, %d rows share one simulation; a row simulated alone may differ by a few seconds and in which node is DC", long))
+		rep.Skipped = append(rep.Skipped, fmt.Sprintf("at this cluster size, %d scenarios share one simulation; simulated alone, a scenario may differ by a few seconds or have a different DC", long))
 	}
 	var err error
 	if rep.AtRest, err = work(ctx, s, o, len(cases), long, play); err != nil {

@@ -128,7 +128,7 @@ func (g *gatherer) reviewQuorumDevice(s *ops.State) {
 	case !g.alarmRaised && time.Since(g.deviceLost) >= deviceAlarmDelay:
 		g.alarmRaised = true
 		g.cfg.Raise(engine.Trouble{Alarm: ops.Alarm{Kind: deviceAlarm, Source: d.Host,
-			Text: "the quorum device is unreachable, so a node failure can cost quorum", Remedy: `run "mainstay doctor"`}})
+			Text: "the quorum device is unreachable, so a node failure can cause a loss of quorum", Remedy: `run "mainstay doctor"`}})
 	}
 }
 

@@ -201,7 +201,7 @@ func (s *Syncer) checkUntouched(u Update) error {
 	case digestOf(text) != u.replaces.Digest:
 		return errors.New("the local file has been edited")
 	case u.replaces.Number == 0 && modified.After(u.lineage.head().Applied): // it may have been restored deliberately
-		return errors.New("the local file was written after the cluster's")
+		return errors.New("the local file is newer than the cluster's file")
 	}
 	return nil
 }

@@ -190,7 +190,7 @@ func identity(cfg Config, file configFile) (of func() (*tls.Config, error), bare
 	})
 	_, err := load()
 	if errors.Is(err, fs.ErrNotExist) {
-		cfg.Log.Warn("no client certificate found for the quorum device; it can connect only to a server that does not offer TLS", "error", err)
+		cfg.Log.Warn("no client certificate found for the quorum device; this node can connect only to a quorum device server that does not offer TLS", "error", err)
 		return nil, true
 	}
 	if err != nil {

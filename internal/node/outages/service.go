@@ -204,7 +204,7 @@ func parsePeriod(q ops.ReadAvailability, now time.Time) (from, to time.Time, err
 		to = now
 	}
 	if from = parse("from", q.From, to.Add(-defaultPeriod)); err == nil && !from.Before(to) {
-		err = ops.Problemf(ops.Invalid, "the period must begin in the past, and before it ends")
+		err = ops.Problemf(ops.Invalid, "the start of the period must be in the past and earlier than its end")
 	}
 	return from, to, err
 }

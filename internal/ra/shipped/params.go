@@ -29,18 +29,18 @@ func known() []param {
 		{"pid", "string", "", "PID file (default: named after the resource, in the agent state directory)."},
 		{"additional_parameters", "string", "", "Additional command-line arguments;" + unit + "."},
 
-		{"os_username", "string", "", "User for the token check. The Keystone monitor requests a token if user, password and tenant are set; other services are monitored without a token."},
+		{"os_username", "string", "", "OpenStack user with which the Keystone monitor requests a token. The monitor does so only if the user, password and tenant are all set. Other services are monitored without a token."},
 		{"os_password", "string", "", "Password of os_username."},
 		{"os_tenant_name", "string", "", "Project of os_username."},
-		{"os_auth_url", "string", "", "Ignored: the agent checks the service on the local node."},
-		{"keystone_get_token_url", "string", "", "Ignored: the agent checks the service on the local node."},
-		{"client_binary", "string", "", "Client executable. Used only to query databases."},
+		{"os_auth_url", "string", "", "This parameter is ignored, because the agent always checks the service on the local node."},
+		{"keystone_get_token_url", "string", "", "This parameter is ignored, because the agent always checks the service on the local node."},
+		{"client_binary", "string", "", "Path of the client program. The agent uses it only to query a database."},
 		{"url", "string", "", "URL that must respond without a server error (default: a URL of the service at the address on which it listens)."},
 
 		{brokerPort, "integer", "5672", "Message broker port to which the service must be connected; 0 disables the check."},
 		{"database_server_port", "integer", "3306", "Database port to which the service must be connected; 0 disables the check."},
-		{"zeromq", "boolean", "false", "The service uses ZeroMQ; skip the message broker check."},
-		{"multibackend", "boolean", "false", "Ignored: the connections of all processes are checked."},
+		{"zeromq", "boolean", "false", "Set to true if the service uses ZeroMQ. The monitor then does not check the connection to the message broker."},
+		{"multibackend", "boolean", "false", "This parameter is ignored. The monitor always checks the network connections of all the service's processes."},
 		{"plugin_config", "string", "", "Additional configuration file;" + unit + "."},
 		{"agent_config", "string", "", "Agent configuration file, in addition to config;" + unit + "."},
 		{"neutron_server_port", "integer", "9696", "Accepted for compatibility; ignored."},
@@ -57,9 +57,9 @@ func known() []param {
 		{"debug", "boolean", "false", fuel + "set this in the service's configuration."},
 		{"syslog", "boolean", "false", fuel + "set this in the service's configuration."},
 		{"log_file", "string", "", fuel + "set this in the service's configuration."},
-		{"check_state_reports", "boolean", "false", fuel + "state reports are not checked."},
-		{"state_reports_file", "string", "", fuel + "state reports are not checked."},
-		{"state_reports_timeout", "integer", "60", fuel + "state reports are not checked."},
+		{"check_state_reports", "boolean", "false", fuel + "the agent does not check Neutron's state reports."},
+		{"state_reports_file", "string", "", fuel + "the agent does not check Neutron's state reports."},
+		{"state_reports_timeout", "integer", "60", fuel + "the agent does not check Neutron's state reports."},
 		{"remove_artifacts_on_stop_start", "boolean", "true", fuel + "the agent does not modify networks."},
 		{"dummy", "string", "", fuel + "ignored."},
 
@@ -67,13 +67,13 @@ func known() []param {
 		{"socket", "string", "", "Unix socket of the database."},
 		{"test_user", "string", "", "Database user for status queries."},
 		{"test_passwd", "string", "", "Password of test_user."},
-		{"master_timeout", "integer", "", "Seconds to wait for a node with newer data to boot after all nodes have stopped. The wait is limited to two thirds of the start timeout."},
+		{"master_timeout", "integer", "", "Seconds to wait for a missing node that may have newer data to boot, after all nodes have stopped. The wait is limited to two thirds of the start timeout."},
 		{"members", "string", "", "Nodes that run the database (default: all cluster nodes)."},
-		{"group", "string", "", "Ignored: the user's group is used."},
+		{"group", "string", "", "This parameter is ignored. The database runs with the group of its user."},
 		{"log", "string", "", "Log file of the database."},
-		{"test_table", "string", "", "Ignored: the agent queries the Galera status instead."},
+		{"test_table", "string", "", "This parameter is ignored. The monitor queries the Galera status instead of a test table."},
 		{"test_conf", "string", "", "Accepted for compatibility; see test_user."},
-		{"enable_creation", "boolean", "", "Ignored: the agent never creates a database."},
+		{"enable_creation", "boolean", "", "This parameter is ignored, because the agent never creates a database."},
 		{"replication_user", "string", "", replica},
 		{"replication_passwd", "string", "", replica},
 		{"replication_port", "integer", "3306", replica},
@@ -96,12 +96,12 @@ func evacuationParams() []param {
 		{"region_name", "string", "", "OpenStack region."},
 		{"endpoint_type", "string", "internalURL", "Nova endpoint type: internalURL, publicURL or adminURL."},
 		{"insecure", "boolean", "false", "Do not verify TLS certificates."},
-		{"no_shared_storage", "boolean", "false", "Ignored: Nova detects shared storage itself."},
+		{"no_shared_storage", "boolean", "false", "This parameter is ignored, because Nova detects shared storage itself."},
 		{"evacuate_delay", "integer", "0", "Seconds to wait after fencing before evacuating instances, so that storage can release the host."},
-		{"evacuation_delay", "integer", "", "Minimum seconds after fencing before the host can return to service. Must exceed Nova's service_down_time, during which Nova still considers the host up."},
+		{"evacuation_delay", "integer", "", "Minimum time in seconds after fencing before the host can return to service. It must exceed Nova's service_down_time, because Nova considers the host up until that time has passed."},
 		{"verbose", "boolean", "false", "Accepted for compatibility; ignored."},
-		{"record_only", "boolean", "false", "Do not mark the node as down in Nova immediately; NovaEvacuate does so shortly afterwards."},
-		{"template", "string", "ft", "Resource template of type ocf:mainstay:colo that defines the bridge, network and operations for the pairs."},
+		{"record_only", "boolean", "false", "Do not mark the node as down in Nova immediately. The NovaEvacuate resource marks it as down shortly afterwards."},
+		{"template", "string", "ft", "Resource template of type ocf:mainstay:colo that defines the bridge, network and operations for the COLO pairs that this agent creates."},
 		{"instances_path", "string", "/var/lib/nova/instances", "Directory in which Nova stores instance disks."},
 		{"disks", "string", "/var/lib/guests", "Directory in which the COLO pairs store their disks."},
 		{"plug", "string", "", "Name of the node."},
@@ -254,9 +254,9 @@ func (a Agent) about() string {
 	case s.galera:
 		out += " The server is a member of a Galera cluster. After all members have stopped, the one with the newest data bootstraps the cluster."
 	case s.port != 0:
-		out += " The monitor checks that it responds over HTTP."
+		out += " The monitor checks that the service responds over HTTP."
 	case s.listens != "":
-		out += " The monitor checks that it listens on its port."
+		out += " The monitor checks that the service listens on its port."
 	}
 	if len(s.peers) > 0 {
 		out += " One of its processes must be connected to the port set in " + strings.Join(s.peers, " and in ") + "."

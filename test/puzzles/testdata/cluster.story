@@ -359,7 +359,7 @@ ask
 mainstay explain n1
 ----
 n1 cannot run resources: n1 is in standby; n1 is in maintenance mode
-why it cannot run resources; all of these must be fixed:
+why the node cannot run resources; all of these must be fixed:
   n1 is in standby
     fix: mainstay node online n1
   n1 is in maintenance mode

@@ -353,7 +353,7 @@ timeout db n1
 ask
 mainstay explain db
 ----
-db is running on n1: no other node has a higher score; it was restarted there after its monitor operation failed at 03:12:00: the operation timed out; such failures never move it, because migration-threshold is not set
+db is running on n1: no other node has a higher score; it was restarted there after its monitor operation failed at 03:12:00: the operation timed out; these failures never move the resource to another node, because migration-threshold is not set
 db (ocf:heartbeat:pgsql) is started on n1; scores by node:
 * n1: 0
   n2: 0

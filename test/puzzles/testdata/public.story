@@ -209,7 +209,7 @@ mainstay explain vip
 ----
 vip is running on n2: a location constraint prefers that node [v]
 would run on n1 if location v has score ≤ -11 (now 1)
-note: vip is on n2 while dbs is promoted on n1: order vip-after determines only when it starts, and no colocation determines where; after the remedy, db is demoted on n1; db is promoted on n2; vip is restarted on n2
+note: vip is on n2 while dbs is promoted on n1: order vip-after determines only when it starts, and no colocation constraint determines where it runs; after the remedy, db is demoted on n1; db is promoted on n2; vip is restarted on n2
   remedy: if it must follow the promoted instance: mainstay crm configure colocation vip-with-dbs inf: vip dbs:Promoted
 vip (ocf:heartbeat:Dummy) is started on n2; scores by node:
 * n2: 11
@@ -1095,7 +1095,7 @@ settle
 ask
 mainstay explain web
 ----
-web is running on n1: no other node has a higher score; it was restarted there after its monitor operation failed at 03:12:00: it was not running (exit code 7); such failures never move it, because migration-threshold is not set
+web is running on n1: no other node has a higher score; it was restarted there after its monitor operation failed at 03:12:00: it was not running (exit code 7); these failures never move the resource to another node, because migration-threshold is not set
 web (ocf:heartbeat:Dummy) is started on n1; scores by node:
 * n1: 100
       +100  it is already running there (resource-stickiness)
@@ -1122,7 +1122,7 @@ ask
 mainstay explain g
 ----
 g is running on n2: a location constraint prefers that node [w]
-note: g is on n2 while fs is on n1: order g-after determines only when it starts, and no colocation determines where; after the remedy, ip and web move from n2 to n1
+note: g is on n2 while fs is on n1: order g-after determines only when it starts, and no colocation constraint determines where it runs; after the remedy, ip and web move from n2 to n1
   remedy: if it needs fs on its own node: mainstay crm configure colocation g-with-fs inf: g fs
 g (group) is active on n2; scores by node:
 * n2: 10

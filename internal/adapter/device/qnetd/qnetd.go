@@ -99,7 +99,7 @@ func Start(t testing.TB, dir, host, tls string) *Server {
 			return s
 		}
 		if time.Now().After(end) {
-			t.Fatalf("corosync-qnetd does not listen: %v\n%s", err, s.Log())
+			t.Fatalf("corosync-qnetd is not listening: %v\n%s", err, s.Log())
 		}
 		time.Sleep(20 * time.Millisecond)
 	}

@@ -325,7 +325,7 @@ func (c *Cluster) transition(key string) (any, error) {
 			return c.kept[i], nil
 		}
 	}
-	return nil, ops.Problemf(ops.NotFound, "transition %s is not kept here", key)
+	return nil, ops.Problemf(ops.NotFound, "transition %s is not stored on this node", key)
 }
 
 // Watch implements apiserver.Cluster.

@@ -28,7 +28,7 @@ func (c *Cluster) readLost(name string) (any, error) {
 			return l, nil
 		}
 	}
-	return nil, ops.Problemf(ops.NotFound, "no configuration %s gave way", name)
+	return nil, ops.Problemf(ops.NotFound, "superseded configuration %s not found", name)
 }
 
 func (c *Cluster) dropLost(name string) error {
