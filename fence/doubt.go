@@ -11,8 +11,8 @@ const retrySpan = 2 * 60
 
 // blame is the reason of a request whose step failed. Device and words are read out of
 // it again by blamed: the history is told to members that come later.
-func blame(s step, in Attempted) string {
-	return fmt.Sprintf("%s of device %s on node %s: %s", s.action, in.Device, in.By, orNothing(in.Output))
+func blame(s step, in Attempted, by string) string {
+	return fmt.Sprintf("%s of device %s on node %s: %s", s.action, in.Device, by, orNothing(in.Output))
 }
 
 func blamed() *regexp.Regexp { return regexp.MustCompile(`^\S+ of device (\S+) on node \S+: (.*)$`) }

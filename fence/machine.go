@@ -265,6 +265,14 @@ func (m *Machine) nodeID(name string) member.NodeID {
 	return 0
 }
 
+// nodeName falls back to the ID for a node that is not configured.
+func (m *Machine) nodeName(id member.NodeID) string {
+	if i := slices.IndexFunc(m.setup.Nodes, func(n Node) bool { return n.ID == id }); i >= 0 {
+		return m.setup.Nodes[i].Name
+	}
+	return id.String()
+}
+
 // present tells whether a node is in the view.
 func (m *Machine) present(name string) bool {
 	id := m.nodeID(name)
@@ -288,19 +296,19 @@ func (m *Machine) attempted(now time.Duration, in Attempted) {
 	case in.Skip:
 		r.turn = len(s.run)
 		if r.reason == "" { // that another one failed says more
-			r.failed(s, in)
+			r.failed(s, in, m.nodeName(in.By))
 		}
 	default:
 		r.turn++
-		r.failed(s, in)
+		r.failed(s, in, m.nodeName(in.By))
 	}
 	m.attempt(now, r, in.Wall)
 }
 
 // failed notes why a step was not done, if that matters.
-func (r *request) failed(s step, in Attempted) {
+func (r *request) failed(s step, in Attempted, by string) {
 	if !s.optional {
-		r.reason = blame(s, in)
+		r.reason = blame(s, in, by)
 	}
 }
 
@@ -343,7 +351,7 @@ func (m *Machine) view(now time.Duration, in View) {
 		}
 		s := r.plan[r.level][r.step]
 		if by := s.run[r.turn]; left(by) {
-			r.reason = fmt.Sprintf("%s of device %s: node %s left the cluster while running the action", s.action, s.device.ID, by)
+			r.reason = fmt.Sprintf("%s of device %s: node %s left the cluster while running the action", s.action, s.device.ID, m.nodeName(by))
 			r.turn++
 			m.attempt(now, r, in.Wall)
 		}
