@@ -2,8 +2,11 @@ package engine
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
+	"mainstay/fence"
+	"mainstay/member"
 	"mainstay/ops"
 )
 
@@ -17,7 +20,7 @@ const DoubtAlarm = "not confirmed off"
 func (e *Engine) doubts() []ops.Alarm {
 	var out []ops.Alarm
 	for _, n := range e.cfg.Conf.Nodes {
-		if !e.lost(n.ID) {
+		if !e.lost(n.ID) || !e.fencingFailedSinceLoss(n.ID) {
 			continue
 		}
 		asked, why := e.fence.Unconfirmed(n.Name)
@@ -32,4 +35,20 @@ func (e *Engine) doubts() []ops.Alarm {
 			Remedy: fmt.Sprintf("verify that the node is powered off, then run: mainstay fence confirm %s", n.Name), Since: since, Last: e.now.Wall, Count: 1})
 	}
 	return out
+}
+
+// maxRetryPause bounds the time between two attempts to fence a lost node.
+const maxRetryPause = 2 * time.Minute
+
+// fencingFailedSinceLoss tells a current failure from one that the history has kept from an earlier
+// loss. A daemon that did not see the node leave accepts failures from shortly before its own start.
+func (e *Engine) fencingFailedSinceLoss(id member.NodeID) bool {
+	since := e.fenceLog.restored.Add(-maxRetryPause)
+	if absence, ok := e.liveness.lost[id]; ok {
+		since = absence.Since
+	}
+	name := e.nameOf(id)
+	return slices.ContainsFunc(e.fence.History(), func(x fence.Event) bool {
+		return x.Target == name && x.Action != "on" && x.State == "failed" && x.Completed >= since.Unix()
+	})
 }

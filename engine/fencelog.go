@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"time"
 
 	"mainstay/fence"
 	"mainstay/member"
@@ -19,9 +20,10 @@ const maxSharedByMember = 100
 
 // fenceLog keeps the fencing history across restarts.
 type fenceLog struct {
-	history []fence.Event  // as last examined; the fencer replaces the list when it changes
-	saved   fence.Remember // as last written
-	joined  bool           // a node has joined since the history was last shared
+	history  []fence.Event  // as last examined; the fencer replaces the list when it changes
+	saved    fence.Remember // as last written
+	joined   bool           // a node has joined since the history was last shared
+	restored time.Time      // when the daemon read the file
 }
 
 // DecodeFencing reads FencingFile, which may be missing.
@@ -37,6 +39,7 @@ func DecodeFencing(file []byte) (fence.Remember, error) {
 }
 
 func (e *Engine) restoreFencing() {
+	e.fenceLog.restored = e.now.Wall
 	e.fence.Step(e.now.Mono, fence.Remember{Events: listCompleted(e.cfg.Fencing.Events), Cleared: e.cfg.Fencing.Cleared})
 	e.fenceLog.saved = fence.Remember{Events: e.fence.History(), Cleared: e.fence.Cleared()}
 }

@@ -115,3 +115,28 @@ func TestFailedNotifyIsLogged(t *testing.T) {
 		}
 	}
 }
+
+// The alarm pages an operator, so a failure that belongs to an earlier loss must not raise it.
+func TestOldFencingFailureRaisesNoAlarm(t *testing.T) {
+	for _, sawLoss := range []bool{true, false} {
+		r := newRig(t)
+		victim := r.owner()
+		then := r.at().Wall.Add(-time.Hour).Unix()
+		r.restartAll(map[member.NodeID]fence.Remember{1: {Events: []fence.Event{
+			{ID: "old", Target: "n" + victim.String(), Action: "reboot", State: "failed", Asked: then, Completed: then}}}})
+		r.late, r.fence = 10*time.Second, func(string) bool { return false }
+		r.kill(victim)
+		r.run(5 * time.Second)
+		e := r.nodes[r.other(victim)].e
+		if !sawLoss { // as in a daemon that started after the loss
+			clear(e.liveness.lost)
+		}
+		if got := e.doubts(); !e.lost(victim) || len(got) != 0 {
+			t.Errorf("saw the loss: %t; lost: %t; alarms during the first attempt: %+v", sawLoss, e.lost(victim), got)
+		}
+		r.run(2 * time.Minute)
+		if got := e.doubts(); len(got) != 1 || got[0].Since.Unix() == then {
+			t.Errorf("saw the loss: %t; alarms after new failures: %+v", sawLoss, got)
+		}
+	}
+}
