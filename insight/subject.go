@@ -167,13 +167,17 @@ func (x *explainer) avoided(node string) string {
 // lastFencing tells when, by what and why a node was cut off last.
 func (x *explainer) lastFencing(node string) string {
 	for _, f := range x.live.Fencing {
-		if f.Node != node || !f.Done || !f.OK {
+		if f.Node != node || !f.Done || !f.OK || f.Action == "on" {
 			continue
 		}
 		text := fmt.Sprintf("; it was fenced at %s by %s at the request of %s on %s", x.clock(f.Ended.Unix()), f.Device, f.Client, f.Origin)
 		for _, t := range x.live.History {
+			// Only a transition that ran at the time can have requested it. Fencing is recorded in whole seconds.
+			if t.Started.Unix() > f.Started.Unix() || !t.Ended.IsZero() && t.Ended.Before(f.Started) {
+				continue
+			}
 			for _, line := range t.Summary {
-				if why, ok := strings.CutPrefix(line, "Fence"); ok && strings.Contains(why, " "+node+" ") && !t.Started.After(f.Started) {
+				if why, ok := strings.CutPrefix(line, "Fence"); ok && strings.Contains(why, " "+node+" ") {
 					if _, quoted, found := strings.Cut(why, "'"); found {
 						return text + ", because " + report.PeerWords(strings.Trim(quoted, "' "))
 					}

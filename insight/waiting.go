@@ -155,11 +155,21 @@ func (x *explainer) cutOff(node string) ops.Obstacle {
 	if x.propose(&o, x.in.CIB, first, command, works); first == "" && o.Command != "" && x.live.Run != nil {
 		o.Then = node + " can be fenced"
 	}
-	for _, f := range x.live.Fencing {
-		if f.Node == node && f.Done && !f.OK {
-			o.Text += fmt.Sprintf("; an attempt with %s failed at %s: %s", f.Device, f.Ended.Format("15:04:05"), f.Output)
-			break
-		}
-	}
+	o.Text += x.describeFailedAttempt(node)
 	return o
+}
+
+// describeFailedAttempt cites the last attempt to fence a node, if it failed. The history also holds
+// the failures of earlier losses; a transition that has completed since shows that those are over.
+func (x *explainer) describeFailedAttempt(node string) string {
+	i := slices.IndexFunc(x.live.Fencing, func(f ops.Fencing) bool { return f.Node == node && f.Done && f.Action != "on" })
+	if i < 0 {
+		return ""
+	}
+	f := x.live.Fencing[i]
+	completedSince := func(t ops.Transition) bool { return t.Outcome == "complete" && t.Ended.Unix() > f.Ended.Unix() }
+	if f.OK || slices.ContainsFunc(x.live.History, completedSince) {
+		return ""
+	}
+	return fmt.Sprintf("; the last attempt failed at %s: %s", x.clock(f.Ended.Unix()), f.Output)
 }
