@@ -1,6 +1,9 @@
 package view
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // fencingFailures is the block on fencing that did not work.
 func (s *screen) fencingFailures() {
@@ -62,5 +65,12 @@ func (s *screen) fencingLine(f Fencing) string {
 		}
 		parts = append(parts, word+"='"+f.Completed.In(s.location()).Format("2006-01-02 15:04:05Z07:00")+"'")
 	}
-	return text + ": " + strings.Join(parts, ", ")
+	text += ": " + strings.Join(parts, ", ")
+	succeededLater := func(x Fencing) bool {
+		return x.State == FencingSuccess && x.Target == f.Target && x.Action == f.Action && x.Completed.After(f.Completed)
+	}
+	if f.State == FencingFailed && slices.ContainsFunc(s.f.Fencing, succeededLater) {
+		text += " (a later attempt succeeded)"
+	}
+	return text
 }

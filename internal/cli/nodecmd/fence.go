@@ -73,8 +73,12 @@ func (a *app) fenceHistoryCommand() *cobra.Command {
 				case e.Done:
 					result, when = "failed", e.Ended
 				}
-				a.Printf("%s  %-6s %s of %s by %s on %s, requested by %s on %s\n", when.Local().Format(time.DateTime), result,
-					e.Action, e.Node, orDash(e.Device), orDash(e.Agent), orDash(e.Client), orDash(e.Origin))
+				by := ""
+				if e.Device != "" || e.Agent != "" {
+					by = " by " + orDash(e.Device) + " on " + orDash(e.Agent)
+				}
+				a.Printf("%s  %-6s %s of %s%s, requested by %s on %s\n", when.Local().Format(time.DateTime), result,
+					e.Action, e.Node, by, orDash(e.Client), orDash(e.Origin))
 				if e.Output != "" && !e.OK {
 					a.Printf("    %s\n", e.Output)
 				}
