@@ -149,6 +149,29 @@ func TestDeviceChecksAreFewAndNeverOverlap(t *testing.T) {
 	})
 }
 
+// A result from before the device broke must not vouch for it until the next regular check.
+func TestFailureElsewhereInvalidatesAPassedCheck(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startCluster(t)
+		sleep(t.Context(), time.Minute, nil)
+		c.locked(func() { c.rejecting = true })
+		failing := func(id string) bool { return strings.HasPrefix(id, "fence-device-failing:") }
+		for !slices.ContainsFunc(c.findings(), failing) {
+			sleep(t.Context(), time.Second/2, nil)
+		}
+		sleep(t.Context(), time.Second, nil) // less than a check takes
+		for _, node := range []string{"n1", "n2", "n3"} {
+			if got := c.findings(); !slices.Contains(got, "unfenceable:"+node) && !slices.Contains(got, "fencing-unverified:"+node) {
+				t.Errorf("%s still counts as fenceable: %v", node, got)
+			}
+		}
+		sleep(t.Context(), 30*time.Second, nil)
+		if got := c.findings(); !slices.Contains(got, "unfenceable:n1") || !slices.Contains(got, "unfenceable:n2") || !slices.Contains(got, "unfenceable:n3") {
+			t.Errorf("after all nodes had time to check: %v", got)
+		}
+	})
+}
+
 func TestReportsExpire(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startCluster(t)

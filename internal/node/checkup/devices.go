@@ -39,7 +39,8 @@ type schedule struct {
 	inputs   string
 	due      time.Time
 	failures int
-	ring     member.RingID // a failure may be due to a node that has rejoined since
+	ring     member.RingID   // a failure may be due to a node that has rejoined since
+	failing  []member.NodeID // the other members on which the device is known to fail
 }
 
 // deviceChecker is the state of the goroutine that checks fence devices.
@@ -85,6 +86,13 @@ func (c *deviceChecker) checkDue(ctx context.Context) bool {
 			continue
 		}
 		inputs, last := digests[d.ID]+c.secretVersions(d)+p.refresh, c.schedules[d.ID]
+		failing := c.listFailing(d.ID, digests[d.ID])
+		if last.failures == 0 && slices.ContainsFunc(failing, func(id member.NodeID) bool { return !slices.Contains(last.failing, id) }) {
+			c.withdrawResult(d.ID)
+			last.due = time.Time{}
+		}
+		last.failing = failing
+		c.schedules[d.ID] = last
 		if inputs != last.inputs || !time.Now().Before(last.due) || last.failures > 0 && last.ring != p.state.View.Ring {
 			complete = c.check(ctx, p, d, digests[d.ID], inputs) && complete
 		}
@@ -106,6 +114,29 @@ func (c *deviceChecker) shouldCheck(p pass, d fence.Device, digest string) bool 
 	reports[p.self.ID] = *c.own.Report // only this goroutine changes its devices
 	c.mu.Unlock()
 	return p.ShouldCheck(d, digest, p.self, reports)
+}
+
+// listFailing returns the other members whose current check of a device has failed.
+func (c *deviceChecker) listFailing(device, digest string) (ids []member.NodeID) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for id, report := range c.currentReports() {
+		if x := report.Devices[device]; id != c.cfg.Self.ID && x.Digest == digest && x.Error != "" {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// withdrawResult marks this node's result as out of date. A check that passed before the device
+// failed on another member no longer shows that it works, and the next one may hang for a while.
+func (c *deviceChecker) withdrawResult(device string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if _, ok := c.own.Report.Devices[device]; ok {
+		c.own.Report.Devices[device] = doctor.DeviceResult{}
+		c.publish()
+	}
 }
 
 func (c *deviceChecker) secretVersions(d fence.Device) (versions string) {
@@ -134,7 +165,7 @@ func (c *deviceChecker) check(ctx context.Context, p pass, d fence.Device, diges
 	if !finished {
 		return false
 	}
-	next, pause := schedule{inputs: inputs, ring: p.state.View.Ring}, max(p.CheckInterval, time.Duration(len(p.Fencing.Devices))*perDevice)
+	next, pause := schedule{inputs: inputs, ring: p.state.View.Ring, failing: c.listFailing(d.ID, digest)}, max(p.CheckInterval, time.Duration(len(p.Fencing.Devices))*perDevice)
 	if !result.Passed() {
 		next.failures = c.schedules[d.ID].failures + 1
 		pause = min(pause, firstRetry<<min(next.failures-1, 10))
