@@ -29,9 +29,11 @@ const (
 const awaitSystemd = `until busctl call org.freedesktop.systemd1 /org/freedesktop/systemd1 org.freedesktop.DBus.Peer Ping >/dev/null 2>&1; do sleep 0.05; done; exec "$0" "$@"`
 
 // installUnit puts the program and its unit where the package does. Nothing else that
-// this machine starts by itself belongs to a node.
+// this machine starts by itself belongs to a node. SysV links are renamed rather than
+// removed, because "systemctl enable" and "disable" fail for a script that has none.
 const installUnit = `set -e
-rm -rf /etc/systemd/system/*.wants /etc/systemd/system/*.requires /etc/rc?.d/S*
+rm -rf /etc/systemd/system/*.wants /etc/systemd/system/*.requires
+for link in /etc/rc?.d/S*; do [ ! -L "$link" ] || mv "$link" "${link%/*}/K${link##*/S}"; done
 ln -sf /lib/systemd/system/multi-user.target /etc/systemd/system/default.target
 systemctl mask systemd-logind.service getty.target systemd-udevd.service >/dev/null 2>&1
 rm -f ` + packaging.Program + `
