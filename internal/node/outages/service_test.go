@@ -91,5 +91,6 @@ func TestRecordSurvivesAndSpreads(t *testing.T) {
 		for _, s := range services {
 			s.Close()
 		}
+		synctest.Wait() // for the last writes, before the directories are removed
 	})
 }
