@@ -54,7 +54,7 @@ func Explain(text []byte, file string) ([]Setting, []Problem) {
 			explain(e, "quorum.device.heuristics", "quorum.device.heuristics", heuristicsKeys(), h)
 			for _, x := range h.Exec {
 				key := "quorum.device.heuristics.exec_" + x.Name
-				e.out = append(e.out, Setting{key, x.Command, "line " + strconv.Itoa(b.lines[key]), "heuristics command that must succeed"})
+				e.out = append(e.out, Setting{key, x.Command, "line " + strconv.Itoa(b.lines[key]), "command that must succeed for this node to pass the quorum device heuristics"})
 			}
 		}
 	}

@@ -29,7 +29,7 @@ func Reference() []Key {
 	out = append(out, keysOf("quorum.device", deviceKeys(), device)...)
 	out = append(out, keysOf("quorum.device.net", netKeys(), &device.Net)...)
 	out = append(out, keysOf("quorum.device.heuristics", heuristicsKeys(), &device.Heuristics)...)
-	out = append(out, Key{Section: "quorum.device.heuristics", Name: "exec_NAME", Values: "command", What: "heuristics command that must succeed"})
+	out = append(out, Key{Section: "quorum.device.heuristics", Name: "exec_NAME", Values: "command", What: "command that must succeed for this node to pass the quorum device heuristics"})
 	out = append(out, keysOf("logging", loggingKeys(), &c.Logging)...)
 	out = append(out, keysOf("system", systemKeys(), &c.System)...)
 	return append(out, keysOf("resources", watchdogKeys(), &c.Watchdog)...)

@@ -293,7 +293,7 @@ func (r *confReader) ticket(name string) error {
 func (r *confReader) ofTicket(value string) error {
 	t, err := r.open, error(nil)
 	if t == &r.defaults && slices.Contains([]string{"renewal-freq", "acquire-after", "before-acquire-handler", "attr-prereq"}, r.key) {
-		r.note("Mainstay applies %s to all tickets, but booth ignores it in %s", r.key, defaultsName)
+		r.note("Mainstay applies %s to all tickets, but booth ignores it in the %s section", r.key, defaultsName)
 	}
 	switch r.key {
 	case "expire":

@@ -79,7 +79,7 @@ func (a *app) rehearseCommand() *cobra.Command {
 	f.StringSliceVar(&o.nodes, "nodes", nil, "node names (default: the nodes in --conf or CONFIG)")
 	f.StringSliceVar(&o.phases, "phases", []string{string(rehearse.Idle), string(rehearse.Recovery)}, "when to inject single faults: idle (while the cluster is idle), recovery (while another resource is recovering)")
 	f.BoolVar(&o.run.Pairs, "pairs", false, "also simulate pairs of faults, injecting the second fault during and after recovery from the first")
-	f.IntVar(&o.run.Budget, "budget", defaultBudget, "maximum number of pairs of faults to simulate, sampled with --seed; 0 for no limit")
+	f.IntVar(&o.run.Budget, "budget", defaultBudget, "maximum number of pairs of faults to simulate, chosen at random using --seed; 0 for no limit")
 	f.DurationVar(&o.boot, "boot", rehearse.UsualBoot, "time from a node's reboot until its daemon runs again")
 	f.IntVar(&o.run.Alike, "alike", rehearse.DefaultAlike, "number of resources to test with each fault, among resources that differ only in name; 0 for all of them")
 	f.Uint64Var(&o.run.Seed, "seed", 1, "random seed")

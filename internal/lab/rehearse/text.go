@@ -178,7 +178,7 @@ func (rep *Report) findings(b *strings.Builder) {
 	for _, g := range list {
 		fmt.Fprintf(b, "RED  %s: %s\n     why: %s\n", strings.Join(g.kinds, ", "), g.about(), g.whys[0])
 		if n := len(g.whys) - 1; n > 0 {
-			fmt.Fprintf(b, "          (in row %s; %d more are similar)\n", g.rows[0], n)
+			fmt.Fprintf(b, "          (in row %s; %d more rows are similar)\n", g.rows[0], n)
 		}
 		fmt.Fprintf(b, "     fix: %s\n     in:  %s\n", g.Do, counted(g.rows))
 	}
