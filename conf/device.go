@@ -251,7 +251,7 @@ func (b *builder) checkDevice(sum int, uneven bool) {
 	}
 	if beat := b.c.Heartbeat(); beat*5/6 < b.c.Totem.Token {
 		b.say(line("timeout"), Warning, "quorum.device.timeout", "remove it; the default is derived from token",
-			"a heartbeat interval of %v is too short for a token timeout of %v: if a node stalls, its vote may go to another partition while the node still counts it", beat, b.c.Totem.Token)
+			"a heartbeat interval of %v is too short for a token timeout of %v: if a node stalls, the quorum device may give its vote to another partition while the stalled node still counts that vote", beat, b.c.Totem.Token)
 	}
 	if f := d.Net.Fingerprint; f != "" && !isFingerprint(f) {
 		b.say(line("net.fingerprint"), Error, "quorum.device.net.fingerprint", "copy the fingerprint from the output of \"mainstay witness status\"", "%q is not a hexadecimal SHA-256 fingerprint", f)

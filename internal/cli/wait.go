@@ -70,7 +70,7 @@ func waitAfterwards(s *session.Session, c *cobra.Command) {
 		s.Wait, s.Timeout = true, timeout
 		err := s.Settle(c.Context())
 		if errors.Is(err, client.ErrNoDaemon) {
-			return face.Failf(face.Disconnected, "the command succeeded, but cannot wait for the cluster: %v", err)
+			return face.Failf(face.Disconnected, "the command succeeded, but waiting for the cluster to become idle failed: %v", err)
 		}
 		return err
 	}
