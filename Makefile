@@ -83,8 +83,8 @@ vet: ## Run go vet with all build tags
 	go vet -tags $(TAGS) ./...
 	go vet -tags skew $$(git grep -l '^//go:build skew' | xargs dirname | sed 's,^,./,')
 
-staticcheck: ## Run staticcheck
-	go run honnef.co/go/tools/cmd/staticcheck@$(STATICCHECK) ./...
+staticcheck: ## Run staticcheck with all build tags
+	go run honnef.co/go/tools/cmd/staticcheck@$(STATICCHECK) -tags $(TAGS) ./...
 
 lint: ## Check the project's own rules: imports, purity, sizes, names, comments, test suites
 	$(GOTEST) -count=1 ./internal/check/lint
