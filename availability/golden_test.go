@@ -93,6 +93,18 @@ var scenarios = []struct {
 		m.wait(sec)
 		m.start(&m.db, "n3", 2*sec)
 	}},
+	{"an operator makes two changes soon after a recovery", func(m *model) {
+		m.lose("n1", false)
+		m.wait(sec)
+		m.fence("n1")
+		m.start(&m.db, "n2", sec)
+		m.wait(4 * sec)
+		m.config++ // so soon that it may be an agent's
+		m.start(&m.db, "n3", sec)
+		m.wait(4 * sec)
+		m.config++
+		m.start(&m.web, "n3", sec)
+	}},
 	{"a failed resource is disabled", func(m *model) {
 		m.fail(&m.db)
 		m.wait(20 * sec)

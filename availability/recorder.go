@@ -1,6 +1,7 @@
 package availability
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -40,7 +41,14 @@ type Recorder struct {
 type trigger struct {
 	Condition
 	began, active int64
-	busy          bool // at the last observation
+	recovered     int64 // when everything first ran again after a failure, or 0
+	busy          bool  // at the last observation
+}
+
+// isRecovering reports whether a failure still outranks a configuration change. Actions after the
+// recovery do not prolong it, or a series of an operator's changes would all count as unplanned.
+func (t *trigger) isRecovering(now int64) bool {
+	return t.Cause == Dependency && now-cmp.Or(t.recovered, t.active) <= recoveryTime
 }
 
 // Saved is what a Recorder keeps across a restart.
@@ -166,7 +174,7 @@ func (r *Recorder) eraseSince(l Log, from int64) {
 // updateTrigger notes failures and operators' changes. It reports whether something has just failed.
 func (r *Recorder) updateTrigger(o Observation, now int64) bool {
 	var fault, change Condition
-	busy := false
+	busy, down := false, false
 	if o.Config != r.config {
 		change = Condition{State: Down, Cause: Configuration, Detail: o.ChangedBy}
 	}
@@ -181,6 +189,7 @@ func (r *Recorder) updateTrigger(o Observation, now int64) bool {
 	}
 	for _, res := range o.Resources {
 		busy = busy || res.Busy
+		down = down || res.Failed || len(res.Nodes) == 0 && !res.Disabled && !res.NoTicket
 		if t := r.tracks[res.ID]; t != nil && t.hasNewFailure(res) {
 			fault = Condition{State: Down, Cause: Dependency, Node: res.Failure.Node, Detail: "resource " + res.ID + " failed on " + res.Failure.Node}
 		}
@@ -194,9 +203,11 @@ func (r *Recorder) updateTrigger(o Observation, now int64) bool {
 	}
 	switch {
 	case fault.State != "":
-		t.Condition, t.active = fault, now
-	case change.State != "" && (t.Cause != Dependency || now-t.active > recoveryTime):
+		t.Condition, t.active, t.recovered = fault, now, 0
+	case change.State != "" && !t.isRecovering(now):
 		t.Condition, t.active = change, now
+	case t.recovered == 0 && !busy && !down:
+		t.recovered = now
 	}
 	t.busy = busy && t.State != ""
 	return fault.State != ""
