@@ -75,6 +75,14 @@ func (p *predictor) predict(dead string) ops.NodeLoss {
 		}
 		loss.Doubts = append(loss.Doubts, doubt)
 	}
+	// The resources of an unclean node are down already, so they are not among the outages.
+	if quorum == ops.LevelDown && p.before.NoQuorumPolicy != "ignore" {
+		for _, n := range p.before.Nodes {
+			if n.Unclean && !n.Online {
+				loss.Doubts = append(loss.Doubts, "the remaining nodes have no quorum, so they cannot recover from the loss of "+n.Name)
+			}
+		}
+	}
 	if quorum == ops.LevelUnknown {
 		loss.Doubts = append(loss.Doubts, "the remaining nodes keep quorum only if the tie breaker is among them")
 	}

@@ -54,3 +54,21 @@ overview
 ----
 down: any is down: fencing is enabled, but no fence device is configured
 any does not run: fencing is enabled, but no fence device is configured
+
+# What ran on a node that awaits fencing is down already, and without quorum it stays down.
+cluster
+primitive power stonith:fence_dummy
+primitive any ocf:heartbeat:Dummy
+location any-3 any 10: n3
+----
+
+vanished n3 fencing
+----
+
+without n3
+----
+
+survival
+----
+n1 unknown, fenced by "power": outcome unknown: the remaining nodes have no quorum, so they cannot recover from the loss of n3
+n2 unknown, fenced by "power": outcome unknown: the remaining nodes have no quorum, so they cannot recover from the loss of n3
