@@ -27,6 +27,7 @@ func testEveryPage(t *testing.T, browser *chromium) {
 	b.see("3 of 3 votes")
 	b.until(`document.querySelector(".matrix .of-promoted") && document.querySelector(".sentence.ok") && !document.querySelector(".loss.unknown")`)
 	b.picture("real-overview")
+	b.until(`new Set([...document.querySelectorAll(".frame nav a")].map((a) => a.offsetTop)).size === 1`)
 	for _, id := range []string{"power", "web", "pair", "a", "b", "workers", "worker", "dbs", "db", "off"} {
 		b.visit("#/resource/" + id)
 		b.until(`document.querySelector("h1")?.innerText.split(":")[0] === ` + quote(id))
@@ -68,6 +69,9 @@ func testEveryPage(t *testing.T, browser *chromium) {
 	g.run("fail-fencing", "1000")
 	g.run("power", "off", "node3")
 	b.see("Its state on node3 is unknown", "2 dependent resources are down: a, b")
+	b.visit("#/?of=web")
+	b.see("state unknown, last seen on node3")
+	b.gone("running on node3")
 	b.click("Confirm that node3 is off …")
 	b.see("mainstay fence confirm node3")
 	b.until(`document.querySelector(".typed input:focus")`)

@@ -67,14 +67,18 @@ function Resource({ r, o, on }: { r: ResourceShown; o: Overview; on: NodeShown |
 /** ResourceBody has the state of a resource, what is wrong with it, and what can be done. Brief is
     for where nothing else explains it. */
 export function ResourceBody({ r, o, on, brief = false }: { r: ResourceShown; o: Overview; on?: NodeShown | undefined; brief?: boolean }) {
-  const here = r.places.map((p) => (p.role === "Promoted" ? `${p.node} (${w.promoted})` : p.node)).join(", ")
+  // The CIB keeps a resource on an unclean node until that node is fenced.
+  const listPlaces = (unclean: boolean) => r.places.filter((p) => o.nodes.some((n) => n.name === p.node && n.unclean) === unclean)
+    .map((p) => (p.role === "Promoted" ? `${p.node} (${w.promoted})` : p.node)).join(", ")
+  const here = listPlaces(false), lost = listPlaces(true)
+  const state = [here && (r.failed ? w.failedAt : w.runsOn)(here), lost && w.lastSeenOn(lost)].filter(Boolean).join("; ")
   const names = [r, ...r.members].map((x) => base(x.id))
   const failures = o.failures.filter((f) => names.includes(base(f.resource)))
   return (
     <>
       <p class={"state " + r.level}>
         <Glyph of={r.level === "ok" ? (here ? "started" : "stopped") : (ofLevel[r.level] ?? "unknown")} />
-        {here ? (r.failed ? w.failedAt : w.runsOn)(here) : r.disabled ? w.disabled : w.notRunning}
+        {state || (r.disabled ? w.disabled : w.notRunning)}
         {known(r.down_since) && `, ${w.downFor(span(now.value - Date.parse(r.down_since)))}`}
         <Kind r={r} />
       </p>

@@ -174,6 +174,7 @@ const english = {
   ahead: { comes: "will start", goes: "will stop", again: "will restart", promote: "will be promoted", demote: "will be demoted", reload: "will reload" },
 
   // Side panel.
+  lastSeenOn: (places: string) => `state unknown, last seen on ${places}`,
   runsOn: (places: string) => `running on ${places}`,
   failedAt: (places: string) => `failed on ${places}`,
   notRunning: "not running",
@@ -288,7 +289,7 @@ const english = {
   operations: "Operations",
   operation: "Operation",
   every: (task: string, span: string) => `${task} every ${span}`,
-  lastRun: "Last run",
+  resultSince: "Result since",
   took: "Duration",
   ofTimeout: "Timeout used",
   noTimeout: "no timeout",

@@ -95,6 +95,7 @@ export default {
   ahead: { comes: "wird gestartet", goes: "wird gestoppt", again: "wird neu gestartet", promote: "wird hochgestuft", demote: "wird herabgestuft", reload: "wird neu geladen" },
 
   // Side panel.
+  lastSeenOn: (places) => `Zustand unbekannt, zuletzt auf ${places}`,
   runsOn: (places) => `läuft auf ${places}`, failedAt: (places) => `auf ${places} fehlgeschlagen`, notRunning: "läuft nicht", whyNot: "Erklären",
   wouldGo: (node, change) => `Bedingung für einen Wechsel nach ${node}: ${change}.`, cutOffBy: (device) => `Fencing-Gerät: ${device}`,
   allInTheWay: "Alle folgenden Ursachen müssen behoben werden:", anyWouldDo: "Es genügt, eine der folgenden Ursachen zu beheben:", cure: "Abhilfe", then: (what) => `Ergebnis: ${what}.`,
@@ -150,7 +151,7 @@ export default {
   whyWhere: "Platzierung", whyWhereThen: (key) => `Platzierung vor Transition ${key}`, whyNow: "Aktuelle Platzierung anzeigen",
   node: "Knoten", score: "Punktzahl", reasons: "Zusammensetzung", promotionScore: (s) => `Hochstufung ${s}`, here: "auf diesem Knoten aktiv", everywhere: "Auf allen Knoten",
   waits: "Wartet auf", wouldMove: "Änderungen, die die Ressource verschieben würden", noneWouldMove: (node) => `Keine einzelne Änderung würde die Ressource nach ${node} verschieben.`,
-  operations: "Operationen", operation: "Operation", every: (task, span) => `${task} alle ${span}`, lastRun: "Letzte Ausführung", took: "Dauer",
+  operations: "Operationen", operation: "Operation", every: (task, span) => `${task} alle ${span}`, resultSince: "Ergebnis seit", took: "Dauer",
   ofTimeout: "Anteil am Timeout", noTimeout: "kein Timeout", result: "Ergebnis", code: (rc) => `Exit-Code ${rc}`, ok: "ok", noRuns: "Es sind keine Operationen aufgezeichnet.",
   parameters: "Parameter", noParameters: "Es sind keine Parameter gesetzt.", otherParameters: (n) => `${plural(n, "weiterer", "weitere")} Parameter`,
   defaults: (value) => `Standard: ${value}`, required: "erforderlich", configured: "Definition und Constraints", transitions: "Letzte Transitionen",

@@ -111,7 +111,7 @@ function Operations({ id, version }: { id: string; version: string }) {
     <Part title={w.operations}>
       {value.length === 0 ? <p class="faint">{w.noRuns}</p> : (
         <table class="plain timings" tabIndex={0}>
-          <thead><tr><th>{w.operation}</th><th>{w.node}</th><th>{w.lastRun}</th><th class="number">{w.took}</th><th>{w.ofTimeout}</th><th>{w.result}</th></tr></thead>
+          <thead><tr><th>{w.operation}</th><th>{w.node}</th><th>{w.resultSince}</th><th class="number">{w.took}</th><th>{w.ofTimeout}</th><th>{w.result}</th></tr></thead>
           <tbody>{value.map((t) => <Run t={t} key={t.resource + t.node + t.task + t.interval_ms + t.at} />)}</tbody>
         </table>
       )}
