@@ -187,7 +187,7 @@ func (p *Pace) Outages(before *status.Cluster, dead string, plans ...*sched.Resu
 		}
 		o.Measured = !o.ForGood && len(o.Assumed) == 0
 		if !o.ForGood {
-			p.cut(&o, dead != "", fenced)
+			p.splitPhases(&o, s.downSince(), dead != "", fenced)
 		}
 		out = append(out, o)
 	}
@@ -215,10 +215,10 @@ func (p *Pace) Past(in sched.Input) []ops.Outage {
 	return p.Outages(r.Status, dead, r)
 }
 
-// cut tells what an outage consists of. A service that died with its node waits for the death
-// to be noticed, and for the node to be cut off; the rest before its own start is for what has
-// to stop or start before.
-func (p *Pace) cut(o *ops.Outage, died, fenced bool) {
+// splitPhases divides the part of an outage before the resource's own start. After a node failure,
+// detection and fencing count only as far as the resource, which went down at from, was down
+// during them. The rest is the wait for other stops and starts.
+func (p *Pace) splitPhases(o *ops.Outage, from time.Duration, died, fenced bool) {
 	rest, before := o.Seconds-o.Phases[0].Seconds, []ops.Phase{}
 	add := func(name string, seconds float64) {
 		if seconds = min(seconds, rest); seconds >= 0.01 {
@@ -227,11 +227,11 @@ func (p *Pace) cut(o *ops.Outage, died, fenced bool) {
 		}
 	}
 	if died {
-		add("detection", p.Detection.Seconds())
+		add("detection", (p.Detection - from).Seconds())
 	}
 	if died && fenced {
 		took, _ := p.fencing()
-		add("fencing", took.Seconds())
+		add("fencing", min(took, p.Detection+took-from).Seconds())
 	}
 	add("stop", rest)
 	o.Phases = append(before, o.Phases...)
@@ -290,16 +290,26 @@ func (s *service) begins(l sched.SummaryLine, course map[deed]span, late time.Du
 	}
 }
 
+// downSince is when the service ended on the last of its nodes.
+func (s *service) downSince() (off time.Duration) {
+	for _, at := range s.sites { //order: the latest is sought
+		if at.was {
+			off = max(off, at.off)
+		}
+	}
+	return off
+}
+
 // outage is from when the service ended on the last node until it is there on the first.
 func (s *service) outage() (ops.Outage, bool) {
 	out, was, back := ops.Outage{Service: s.id, Assumed: []string{}, Phases: []ops.Phase{}}, false, false
-	off, on, start := time.Duration(0), time.Duration(0), time.Duration(0)
+	off, on, start := s.downSince(), time.Duration(0), time.Duration(0)
 	for _, at := range s.sites { //order: the last and the first are sought
 		if at.was && !at.stops {
 			return out, false // it goes on there
 		}
 		if at.was {
-			was, off = true, max(off, at.off)
+			was = true
 		}
 		if at.will && (!back || at.on < on) {
 			back, on, start = true, at.on, at.start

@@ -99,3 +99,23 @@ vanished n2 fencing
 overview
 ----
 down: n2 is unclean, which affects vip, haproxy, web and 1 more; n2 is being fenced, after which other nodes take over
+
+# A resource that only restarts because of the failed node is not down during detection.
+cluster
+property stonith-enabled=true
+primitive power stonith:fence_x params pcmk_host_list="n1 n2 n3"
+primitive db ocf:heartbeat:Dummy
+primitive app ocf:heartbeat:Dummy
+location db-here db 50: n2
+location app-here app 50: n3
+order db-first Mandatory: db app
+----
+
+survival
+----
+n1 ok, fenced by "power": no resource goes down
+n2 ok, fenced by "power": db (about 3.3 s) and app (about 2.6 s) go down, then recover
+  db is away 3.3 s, assumed ["fencing"], [{detection 1} {fencing 2} {start 0.3}]
+  app is away 2.6 s, assumed ["fencing"], [{fencing 2} {stop 0.3} {start 0.3}]
+n3 ok, fenced by "power": app is down for about 3.3 s, then recovers
+  app is away 3.3 s, assumed ["fencing"], [{detection 1} {fencing 2} {start 0.3}]
