@@ -41,7 +41,7 @@ function List({ findings }: { findings: Finding[] }) {
             <div>
               <h3><span lang="en">{f.summary}</span> <small>{f.acknowledged ? w.acknowledged : w.severities[f.severity]}</small></h3>
               <p lang="en">{f.consequence} {f.fix}</p>
-              <p class="faint"><code>mainstay doctor {f.acknowledged ? "unack" : "ack"} {f.id}</code></p>
+              <p class="faint">{f.acknowledged ? w.toUnacknowledge : w.toAcknowledge} <code>mainstay doctor {f.acknowledged ? "unack" : "ack"} {f.id}</code></p>
             </div>
           </li>
         ))}

@@ -138,6 +138,8 @@ const english = {
   readinessUnknown: "Failover readiness is unknown: the findings could not be loaded.",
   moreFindings: (n: number) => `More findings (${n})`,
   acknowledged: "acknowledged",
+  toAcknowledge: "To accept this risk without fixing it:",
+  toUnacknowledge: "To withdraw the acknowledgement:",
   severities: { critical: "critical", unknown: "unknown", warning: "warning" } as Record<string, string>,
   noneRuns: "No resources are configured.",
   downFor: (span: string) => `down for ${span}`,
@@ -233,7 +235,7 @@ const english = {
     atLeast: (time: string) => `at least ${time}`,
     states: { up: "Up", unplanned: "Unplanned", planned: "Planned", unobserved: "Unobserved" },
     causes: {
-      "node-lost": "Node lost", failure: "Resource failed", dependency: "Another failure", rescheduled: "Moved or stopped by the scheduler", ticket: "Ticket received",
+      "node-lost": "Node lost", failure: "Resource failed", dependency: "Indirect effect of a failure", rescheduled: "Moved or stopped by the scheduler", ticket: "Ticket received",
       "found-stopped": "Found stopped after an unobserved period", disabled: "Disabled", standby: "Standby", shutdown: "Node shut down", configuration: "Configuration changed",
     },
   },

@@ -70,6 +70,7 @@ export default {
 
   // Problems.
   readiness: "Failover-Bereitschaft", readinessUnknown: "Die Failover-Bereitschaft ist unbekannt: Die Befunde konnten nicht geladen werden.",
+  toAcknowledge: "Um dieses Risiko ohne Behebung zu akzeptieren:", toUnacknowledge: "Um die Quittierung zurückzunehmen:",
   moreFindings: (n) => `Weitere Befunde (${n})`, acknowledged: "quittiert", severities: { critical: "kritisch", unknown: "unbekannt", warning: "Warnung" },
   problems: "Probleme", noneRuns: "Es sind keine Ressourcen konfiguriert.", downFor: (span) => `seit ${span} ausgefallen`, downWord: "ausgefallen",
   failedOn: (task, node, n) => `${task} auf ${node}${n > 1 && n < 1000000 ? ` ${n}-mal` : ""} fehlgeschlagen`,
