@@ -153,17 +153,18 @@ func testTickets(t *testing.T, c *chromium) {
 	b.click("Sites")
 	b.see("Not granted to any site", "127.0.8.3 arbitrator, unreachable")
 	b.carry("Grant to 127.0.8.1", "mainstay ticket grant orders 127.0.8.1", "s0 starts on node1 at 127.0.8.1")
-	b.see("Granted to 127.0.8.1 (this site)", "the lease expires in")
+	// A command still waits for the arbitrator after the page shows its result, and must not overlap the next.
+	b.see("Granted to 127.0.8.1 (this site)", "the lease expires in", "ticket grant orders 127.0.8.1 completed")
 	b.click("Move to 127.0.8.2")
 	b.see("s0 moves from node1 at 127.0.8.1 to node1 at 127.0.8.2", "Estimated downtime")
 	b.screens("sites")
 	b.click("Apply")
-	b.see("Granted to 127.0.8.2;")
+	b.see("Granted to 127.0.8.2;", "ticket move orders 127.0.8.2 completed")
 	b.click("Overview")
 	b.see("s1 is down", "at another site") // s0 is not down
 	b.click("Sites")
 	b.carry("Revoke", "s0 stops on node1 at 127.0.8.2", "stays down")
-	b.see("Not granted to any site", "revoked")
+	b.see("Not granted to any site", "revoked", "ticket revoke orders completed")
 
 	b.click("Grant to this site …")
 	b.see("s1 starts on node1")
