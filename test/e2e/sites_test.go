@@ -94,6 +94,19 @@ func (f *far) plug(t *testing.T, site int, node string) {
 	f.sites[site].run(t, node, "ip", "link", "set", "far0", "up")
 }
 
+// unplug removes the cable of a node that was fenced. Sockets that were still closing keep the
+// node's old network namespace alive, and it would answer ARP requests for the site's address.
+func (f *far) unplug(t *testing.T, site int, node string) {
+	t.Helper()
+	out, err := exec.Command("ip", "-n", f.space, "link", "delete", fmt.Sprintf("s%d%s", site, node)).CombinedOutput()
+	switch {
+	case err == nil:
+		t.Logf("the network namespace of %s outlived its power", node)
+	case !strings.Contains(string(out), "Cannot find device") && !strings.Contains(string(out), "No such device"):
+		t.Fatalf("unplugging %s: %v\n%s", node, err, out)
+	}
+}
+
 // arbitrate starts an arbitrator beside the second site.
 func (f *far) arbitrate(t *testing.T, conf string) {
 	t.Helper()
@@ -276,10 +289,18 @@ func (f *far) cutOff(t *testing.T, one, two *rig) {
 	if presses := one.Cuts(); presses == 0 {
 		t.Errorf("%s had r-fence and was not fenced", home)
 	}
+	f.unplug(t, 0, home)
 	f.ip(t, "-n %s link set far-a up", f.space)
 	speaker := one.at(t, "speaker") // on the other node: the fenced one comes back without the cable
+	last := ""
+	defer func() {
+		if t.Failed() {
+			t.Logf("mainstay ticket on %s printed:\n%s", speaker, last)
+		}
+	}()
 	one.eventually(t, time.Minute, "the first site to follow the second", func() bool {
 		out, err := one.Exec(t.Context(), speaker, "mainstay", "ticket")
+		last = fmt.Sprintf("%s%v", out, err)
 		return err == nil && strings.Count(string(out), "t-fence: "+secondSite) == 3
 	})
 }
