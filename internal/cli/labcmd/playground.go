@@ -48,6 +48,7 @@ func (a *app) playgroundCommand() *cobra.Command {
 	f.StringVar(&o.Scenario, "scenario", "", "predefined workload instead of CONFIG: openstack (control plane with identity, images, database and message broker) or drbd (MySQL on DRBD in two virtual machines)")
 	f.BoolVar(&o.Full, "full", false, "with --scenario openstack, add Placement, Nova, Neutron and Cinder (needs 12 GiB, and about 15 minutes on two cores)")
 	f.BoolVar(&o.Machines, "machines", false, "run each node as a QEMU virtual machine, for DRBD, watchdogs and shared disks")
+	f.StringVar(&o.Root, "root", "", "directory with another root file system for the nodes, such as one from debootstrap; implies --plain")
 	f.BoolVar(&detach, "detach", false, "run the playground in the background")
 	c.PersistentFlags().StringVar(&o.Dir, "dir", "", "directory of the playground (default $MAINSTAY_PLAYGROUND, or a standard location)")
 	c.AddCommand(a.playgroundCommands(&o.Dir)...)

@@ -38,6 +38,7 @@ type Options struct {
 	Engine  string        // provider of membership: "" or "ring", built in; "corosync", the installed one
 	Systemd bool          // each node has a systemd of its own, which runs the daemon as its installed unit
 	States  string        // holds a directory named after each node, for its daemon's state; "": that is on the node's disk
+	Root    string        // root file system that the nodes overlay, which implies Plain; "" is the host's
 
 	Scenario string // what the nodes run: "" for Config or Text, ScenarioOpenStack or ScenarioDRBD
 	Full     bool   // ScenarioOpenStack has compute, networks and volumes, too
@@ -121,18 +122,21 @@ func (o Options) defaults() (Options, error) {
 	if o.Nodes < 1 || o.Nodes > MaxNodes {
 		return o, fmt.Errorf("invalid number of nodes %d: expected 1 to %d", o.Nodes, MaxNodes)
 	}
+	o, err := o.resolveRoot()
+	if err != nil {
+		return o, err
+	}
 	switch o.Engine {
 	case "", engineRing:
 		o.Engine = engineRing
 	case engineCorosync:
-		if _, err := os.Stat(corosyncPath); err != nil {
+		if _, err := os.Stat(o.Root + corosyncPath); err != nil {
 			return o, fmt.Errorf("engine corosync: Corosync is not installed (apt-get install corosync): %w", err)
 		}
 	default:
 		return o, fmt.Errorf("unknown engine %q: expected %s or %s", o.Engine, engineRing, engineCorosync)
 	}
-	o, err := o.scenario()
-	if err != nil {
+	if o, err = o.scenario(); err != nil {
 		return o, err
 	}
 	if o.Machines && o.Systemd {
@@ -141,7 +145,7 @@ func (o Options) defaults() (Options, error) {
 	if o.Machines && o.Token == 0 {
 		o.Token = machineToken
 	}
-	if _, err := os.Stat(systemdPath); o.Systemd && err != nil {
+	if _, err := os.Stat(o.Root + systemdPath); o.Systemd && err != nil {
 		return o, fmt.Errorf("systemd is not installed (apt-get install systemd dbus): %w", err)
 	}
 	if o.Out == nil {

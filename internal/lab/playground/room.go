@@ -108,7 +108,7 @@ func (r *Room) furnish() error {
 
 // rack makes the machines.
 func (r *Room) rack() error {
-	lower, err := machineLayers()
+	lower, err := r.opts.listLayers()
 	if err != nil {
 		return err
 	}
@@ -147,7 +147,7 @@ func (r *Room) plan(number int, lower []string, key string) (plan, error) {
 		return plan{}, err
 	}
 	name := nodeName(number)
-	p := plan{Name: name, Dir: r.base.path(name), Layers: lower, Files: files, Payload: r.opts.Payload,
+	p := plan{Name: name, Dir: r.base.path(name), Root: r.opts.Root, Layers: lower, Files: files, Payload: r.opts.Payload,
 		Binds: []bind{
 			{r.base.path("bin", "mainstay"), programPath, true},
 			{r.base.path("room"), switchDir, false},

@@ -17,7 +17,8 @@ import (
 type plan struct {
 	Name    string
 	Dir     string   // of the node: upper layers, work directories, mount point
-	Layers  []string // directories of the machine to overlay, "/" first
+	Root    string   // the directory that Layers are relative to; "" is the host's root
+	Layers  []string // directories to overlay, "/" first
 	Binds   []bind
 	Files   []file     // written at the first boot only
 	Install [][]string // commands of the first boot
@@ -81,17 +82,17 @@ func layerDirs(dir, layer string) (upper, work string) {
 	return filepath.Join(dir, "upper", name), filepath.Join(dir, "work", name)
 }
 
-// overlay mounts one layer of the machine, writable for the node alone.
-func overlay(dir, layer, at string) error {
+// overlay mounts one layer of the file system at root, writable for the node alone.
+func overlay(dir, root, layer, at string) error {
 	upper, work := layerDirs(dir, layer)
 	for _, d := range []string{upper, work} {
 		if err := os.MkdirAll(d, 0o755); err != nil {
 			return err
 		}
 	}
-	opts := fmt.Sprintf("lowerdir=%s,upperdir=%s,workdir=%s", layer, upper, work)
+	opts := fmt.Sprintf("lowerdir=%s,upperdir=%s,workdir=%s", root+layer, upper, work)
 	if err := unix.Mount("overlay", at, "overlay", 0, opts); err != nil {
-		return explain(fmt.Sprintf("overlay of %s at %s", layer, at), err)
+		return explain(fmt.Sprintf("overlay of %s at %s", root+layer, at), err)
 	}
 	return nil
 }
@@ -107,7 +108,7 @@ func (p *plan) mountAll() error {
 		return err
 	}
 	for _, l := range p.Layers {
-		if err := overlay(p.Dir, l, filepath.Join(root, l)); err != nil {
+		if err := overlay(p.Dir, p.Root, l, filepath.Join(root, l)); err != nil {
 			return err
 		}
 	}
@@ -276,6 +277,6 @@ func overlayWorks(dir string) error {
 		if err := os.Mkdir(at, 0o755); err != nil {
 			return err
 		}
-		return overlay(trial, "/", at)
+		return overlay(trial, "", "/", at)
 	})
 }
