@@ -87,6 +87,7 @@ func house() map[string][]string {
 		"internal/ra/shipped":           append(hand(), "internal/ra/nova", "colo", "galera", "internal/api/client", "internal/ra/keeper", "internal/ra/qemu", "intent", "shell/crm"),
 		"internal/ra/novafront":         {"cib", "colo", "internal/api/client", "internal/ra/nova"},
 		"internal/adapter/qmp":          {},
+		"internal/adapter/ssh":          {},
 		"internal/ra/qemu":              {"colo", "internal/adapter/qmp"},
 		"internal/ra/keeper":            {"colo", "ops", "internal/api/client", "internal/ra/qemu"},
 		"internal/adapter/alerts":       append(hand(), "alert"),
@@ -160,7 +161,7 @@ func hand() []string { return slices.Concat(nouns, []string{"internal/host", "in
 
 // face is the row of a package that talks to a running cluster as its user does.
 func face(more ...string) []string {
-	return slices.Concat(nouns, speakers, []string{"sched", "errand", "internal/api/client", "internal/api/apiserver", "internal/text/textfile", "internal/host/logging", "internal/text/redact"}, more)
+	return slices.Concat(nouns, speakers, []string{"sched", "errand", "internal/api/client", "internal/api/apiserver", "internal/text/textfile", "internal/host/logging", "internal/text/redact", "internal/adapter/ssh"}, more)
 }
 
 // checkImports compares every import of our own packages, outside of tests, with

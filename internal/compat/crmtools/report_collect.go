@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"mainstay/internal/adapter/ssh"
 	"mainstay/internal/face"
 )
 
@@ -140,36 +141,26 @@ func (o *reportOptions) others(ctx context.Context, env *face.Env, host string, 
 
 // ask runs this tool on another node and reads what it sends.
 func (o *reportOptions) ask(ctx context.Context, node string) (map[string][]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, nodePatience)
-	defer cancel()
-	argv := strings.Fields(o.rsh)
-	if len(argv) == 0 {
+	shell := ssh.Client{Program: strings.Fields(o.rsh), User: o.user, Timeout: nodePatience, Unprivileged: true}
+	if len(shell.Program) == 0 {
 		return nil, errors.New("the remote shell command (--rsh) is empty")
 	}
-	if path.Base(argv[0]) == "ssh" {
-		argv = append(argv, "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-l", o.user)
-	}
-	remote := []string{"crm_report", "--single-node", "--to-standard-output", "--from", quoted(o.from.Format(time.RFC3339)), "--to", quoted(o.to.Format(time.RFC3339))}
+	remote := []string{"crm_report", "--single-node", "--to-standard-output", "--from", o.from.Format(time.RFC3339), "--to", o.to.Format(time.RFC3339)}
 	for _, p := range o.hide {
-		remote = append(remote, "-p", quoted(p))
+		remote = append(remote, "-p", p)
 	}
 	for _, l := range o.logs {
-		remote = append(remote, "-l", quoted(l))
+		remote = append(remote, "-l", l)
 	}
 	if o.noSearch {
 		remote = append(remote, "-M")
 	}
-	c := exec.CommandContext(ctx, argv[0], append(argv[1:], node, strings.Join(remote, " "))...)
-	var out, errs bytes.Buffer
-	c.Stdout, c.Stderr = &out, &errs
-	if err := c.Run(); err != nil {
-		return nil, fmt.Errorf("%w: %s", err, strings.TrimSpace(errs.String()))
+	out, err := shell.Run(ctx, node, nil, remote...)
+	if err != nil {
+		return nil, err
 	}
-	return readTar(&out)
+	return readTar(bytes.NewReader(out))
 }
-
-// quoted is a word for a shell.
-func quoted(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'" }
 
 // readTar reads what another node sent: files below a directory of its name.
 func readTar(from io.Reader) (map[string][]byte, error) {
