@@ -15,6 +15,7 @@ import (
 	"mainstay/internal/cli/inspectcmd"
 	"mainstay/internal/cli/labcmd"
 	"mainstay/internal/cli/manual"
+	"mainstay/internal/cli/migratecmd"
 	"mainstay/internal/cli/nodecmd"
 	"mainstay/internal/cli/openstackcmd"
 	"mainstay/internal/cli/resourcecmd"
@@ -97,6 +98,7 @@ func commands(s *session.Session) []*cobra.Command {
 		shellcmd.Commands(s),
 		clustercmd.Commands(s),
 		backupcmd.Commands(s),
+		migratecmd.Commands(s),
 		heartbeatcmd.Commands(s),
 		daemoncmd.Commands(s),
 		witnesscmd.Commands(s),

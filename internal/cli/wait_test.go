@@ -22,6 +22,8 @@ var withoutWait = []string{
 	// These change only local files, or work on a test cluster.
 	"invite", "import", "install-tools", "install-agents", "manual", "console open", "playground *", "sim",
 	"witness invite", "witness sign", "witness forget",
+	// These wait for each of their steps.
+	"migrate *",
 	// These are daemons.
 	"run", "remote", "metrics", "arbitrator", "witness", "nova-front", "console serve", "console hash",
 	// These have the options of the programs that they replace.

@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"mainstay/internal/adapter/handover"
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
 	"mainstay/internal/host/hostfs"
@@ -65,6 +66,11 @@ func DefaultStartMode() StartMode {
 
 // StartNode starts the node daemon. With StartHere it returns when the daemon exits.
 func (in *Installer) StartNode(ctx context.Context, o *Options) error {
+	if o.StartMode == StartSystemd && len(in.runArgs(o)) <= 3 {
+		if err := replaceUnits(ctx, o); err != nil {
+			return err
+		}
+	}
 	if o.Engine == "corosync" {
 		if err := in.startCorosync(ctx, o); err != nil {
 			return err
@@ -79,6 +85,19 @@ func (in *Installer) StartNode(ctx context.Context, o *Options) error {
 		return in.startDetached(in.runArgs(o))
 	}
 	in.Printf("start the node with: %s %s\n", face.Program, strings.Join(in.runArgs(o), " "))
+	return nil
+}
+
+// replaceUnits makes pacemaker.service refer to Mainstay, so that no script starts a second
+// cluster manager.
+func replaceUnits(ctx context.Context, o *Options) error {
+	h, err := handover.Local()
+	if err == nil {
+		err = h.ToMainstay(ctx, handover.Options{KeepCorosync: o.Engine == "corosync"})
+	}
+	if err != nil {
+		return face.Failf(face.Error, "cannot make pacemaker.service refer to Mainstay: %v", err)
+	}
 	return nil
 }
 

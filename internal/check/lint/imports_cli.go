@@ -12,8 +12,9 @@ func commandLine() map[string][]string {
 	table["internal/cli"] = slices.AppendSeq(family("internal/adapter/remote", "internal/adapter/runner", "internal/cli/manual", "internal/compat/boothtools", "internal/compat/corotools", "internal/compat/crmsimulate", "internal/compat/crmtools", "internal/compat/sbdtools", "internal/host/linux", "internal/lab/playground", "internal/node/process", "internal/plan", "internal/ra/shipped"), maps.Keys(table))
 	maps.Copy(table, map[string][]string{
 		"internal/adapter/backup":    commandLogic("engine", "internal/adapter/sbd", "internal/adapter/secret", "internal/adapter/tickets", "internal/node", "replica", "ticket"),
+		"internal/adapter/handover":  {"internal/host/hostfs", "internal/host/systemd"},
 		"internal/adapter/openstack": commandLogic("insight", "internal/adapter/secret", "internal/node", "internal/plan/change"),
-		"internal/adapter/provision": commandLogic("internal/adapter/setup", "internal/host/systemd", "internal/node", "sbd"),
+		"internal/adapter/provision": commandLogic("internal/adapter/handover", "internal/adapter/setup", "internal/host/systemd", "internal/node", "sbd"),
 		"internal/adapter/ticketctl": commandLogic("internal/adapter/tickets", "ticket", "ticket/outlook"),
 		"internal/cli/command":       {"cib", "intent", "internal/face", "internal/face/session"},
 		"internal/cli/manual":        {"conf", "internal/face", "internal/text/roff"},
@@ -23,7 +24,7 @@ func commandLine() map[string][]string {
 		"internal/face/session":      {"cib", "intent", "internal/api/client", "internal/compat/crmtools", "internal/face", "internal/plan/change", "internal/ra/catalog", "ops", "sched", "status"},
 		"internal/host/hostfs":       {},
 		"internal/host/systemd":      {"internal/host/hostfs", "packaging"},
-		"internal/node/process":      {"conf", "internal/adapter/setup", "internal/api/client", "internal/face", "internal/host/logging", "internal/host/systemd", "internal/node"},
+		"internal/node/process":      {"conf", "internal/adapter/setup", "internal/api/client", "internal/face", "internal/host/hostfs", "internal/host/logging", "internal/host/systemd", "internal/node"},
 		"internal/plan/change":       {"cib", "intent", "internal/ra/catalog", "sched", "shell/crm"},
 		"internal/ra/catalog":        {"agent", "cib", "internal/compat/sbdtools", "internal/host/hostfs", "internal/lab/playground"},
 		"internal/text/roff":         {},
@@ -41,6 +42,7 @@ func commandFamilies() map[string][]string {
 		"internal/cli/heartbeatcmd": family("internal/adapter/setup", "internal/compat/bmft"),
 		"internal/cli/inspectcmd":   family("availability", "doctor", "drbd", "engine", "galera", "insight", "internal/compat/crmtools", "internal/plan", "internal/ra/inprocess"),
 		"internal/cli/labcmd":       family("internal/adapter/provision", "internal/adapter/tickets", "internal/compat/crmsimulate", "internal/lab/playground", "internal/lab/rehearse", "internal/lab/sim", "internal/node/process", "internal/plan/change", "internal/ra/catalog", "ticket"),
+		"internal/cli/migratecmd":   family("engine", "internal/adapter/handover", "internal/adapter/setup", "internal/compat/corotools", "internal/compat/crmtools", "internal/compat/sbdtools", "internal/node"),
 		"internal/cli/nodecmd":      family("insight", "internal/adapter/provision", "internal/plan/change"),
 		"internal/cli/openstackcmd": family("internal/adapter/openstack", "internal/node/process", "internal/ra/novafront"),
 		"internal/cli/resourcecmd":  family("internal/compat/crmtools", "internal/plan/change"),

@@ -59,5 +59,8 @@ func (p *plan) addSystemd(program string) {
 		}
 	}
 	p.Install = append([][]string{{"/bin/sh", "-c", installUnit}}, p.Install...)
+	if len(p.Beside) == 0 { // otherwise Corosync runs outside of systemd, which would start a second one
+		p.Install = append(p.Install, []string{packaging.Program, "migrate", "switch", "mainstay"})
+	}
 	p.Payload = []string{unitStarter}
 }

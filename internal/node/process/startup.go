@@ -14,6 +14,7 @@ import (
 
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
+	"mainstay/internal/host/hostfs"
 	"mainstay/internal/host/systemd"
 )
 
@@ -80,11 +81,15 @@ func FailStart(ctx context.Context, log *slog.Logger, began time.Time, why error
 	return face.Failf(face.Error, "%v", why)
 }
 
-// LockNode makes this process the only daemon of its node. It must be called before the
+// LockNode makes this process the only cluster manager of its node. It must be called before the
 // process touches the node's agents, jobs or files.
 func LockNode(state, socket string) (release func(), err error) {
 	if pid := socketOwner(socket); pid != 0 {
 		return nil, fmt.Errorf("another node daemon (pid %d) is listening on %s; check \"systemctl status mainstay\", or stop it first", pid, socket)
+	}
+	if pid := hostfs.FindProcess("", hostfs.PacemakerDaemons()...); pid != 0 {
+		return nil, fmt.Errorf("this node is running Pacemaker (pid %d), and two cluster managers must not control the same resources\n"+
+			"  remedy: run \"systemctl stop mainstay\", and replace Pacemaker with \"mainstay migrate run\"", pid)
 	}
 	if err := os.MkdirAll(state, 0o750); err != nil {
 		return nil, err

@@ -1,0 +1,300 @@
+// Package handover switches one host between Pacemaker and Mainstay: the systemd units, their
+// enablement, and the command-line tools. It starts and stops no cluster manager. Every
+// operation can be repeated after an interruption.
+package handover
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"github.com/google/renameio/v2"
+
+	"mainstay/internal/host/hostfs"
+	"mainstay/internal/host/systemd"
+)
+
+// Dir holds the records of a migration. It is outside the daemon's state directory, which a
+// migration or a restore replaces.
+const Dir = "/var/lib/mainstay-migration"
+
+const (
+	recordFile = Dir + "/switch.json"
+	// asideSuffix marks a file that was set aside. systemd ignores files with this suffix.
+	asideSuffix = ".before-mainstay"
+)
+
+// Host is the host to switch.
+type Host struct {
+	Root    string // prefix of all paths; "" except in tests
+	Program string // path of the mainstay program
+	// Run executes a command and returns its standard output.
+	Run func(ctx context.Context, argv ...string) (string, error)
+}
+
+// Local returns the host on which this process runs.
+func Local() (*Host, error) {
+	program, err := os.Executable()
+	if err != nil {
+		return nil, fmt.Errorf("cannot determine the path of this program: %w", err)
+	}
+	return &Host{Program: program, Run: RunCommand}, nil
+}
+
+// RunCommand executes a command in the C locale and returns its standard output. An error
+// includes the command's standard error.
+func RunCommand(ctx context.Context, argv ...string) (string, error) {
+	c := exec.CommandContext(ctx, argv[0], argv[1:]...)
+	var stderr bytes.Buffer
+	c.Stderr, c.Env = &stderr, append(os.Environ(), "LC_ALL=C")
+	out, err := c.Output()
+	if err != nil {
+		err = fmt.Errorf("%s: %w: %s", strings.Join(argv, " "), err, strings.TrimSpace(stderr.String()))
+	}
+	return string(out), err
+}
+
+// Options say what ToMainstay switches.
+type Options struct {
+	KeepCorosync bool     // Mainstay runs on top of the installed Corosync
+	Tools        []string // names of the tools to switch; nil leaves the tools unchanged
+}
+
+// record is what a switch to Mainstay changed. Each entry is saved before the change is made.
+type record struct {
+	// Links are the links that enabled the original units, with their targets.
+	Links map[string]string `json:"links"`
+	// Replaced lists the files that were replaced or removed, and whether each had existed.
+	Replaced map[string]bool `json:"replaced"`
+	// Alternatives has the former manual choice of each group, or "" for automatic mode.
+	Alternatives map[string]string `json:"alternatives"`
+	// Complete is set when the enablement has been transferred to Mainstay.
+	Complete bool `json:"complete"`
+}
+
+// State is how far a host has been switched.
+type State int
+
+// The states of a host.
+const (
+	Original State = iota // the units are those of Pacemaker
+	Partial               // a switch was interrupted
+	Switched              // the units refer to Mainstay
+)
+
+// State returns how far the host has been switched.
+func (h *Host) State() (State, error) {
+	r, err := h.loadRecord()
+	switch {
+	case r == nil:
+		return Original, err
+	case r.Complete:
+		return Switched, nil
+	}
+	return Partial, nil
+}
+
+// ToMainstay makes pacemaker.service an alias of mainstay.service, and enables Mainstay if
+// Pacemaker was enabled. It fails without a change if Pacemaker is running.
+func (h *Host) ToMainstay(ctx context.Context, o Options) error {
+	if err := h.checkOriginalsStopped(o.KeepCorosync); err != nil {
+		return err
+	}
+	r, err := h.loadRecord()
+	if err != nil {
+		return err
+	}
+	if r == nil {
+		r = &record{Links: h.findEnablement(), Replaced: map[string]bool{}, Alternatives: map[string]string{}}
+		if err := h.saveRecord(r); err != nil {
+			return err
+		}
+	}
+	if err := h.replaceUnits(ctx, r, o.KeepCorosync); err != nil {
+		return err
+	}
+	if err := h.switchTools(ctx, r, o); err != nil {
+		return err
+	}
+	if !r.Complete && r.enablesPacemaker() {
+		if _, err := h.Run(ctx, "systemctl", "enable", systemd.NodeUnit.Name); err != nil {
+			return err
+		}
+	}
+	if err := h.syncChanges(r); err != nil {
+		return err
+	}
+	r.Complete = true
+	return h.saveRecord(r)
+}
+
+// ToPacemaker disables Mainstay and restores the units and tools that ToMainstay found. With
+// enable, it also restores their enablement. It fails without a change if Mainstay is running.
+func (h *Host) ToPacemaker(ctx context.Context, enable bool) error {
+	running, err := h.IsMainstayRunning(ctx)
+	if err != nil {
+		return err
+	}
+	if running {
+		return errors.New("the Mainstay daemon is running on this node\n  remedy: stop it with \"systemctl stop mainstay\"; in maintenance mode, the resources keep running")
+	}
+	r, err := h.loadRecord()
+	if err != nil {
+		return err
+	}
+	if h.findUnit(systemd.NodeUnit.Name) != "" {
+		if _, err := h.Run(ctx, "systemctl", "disable", systemd.NodeUnit.Name); err != nil {
+			return err
+		}
+	}
+	if r == nil { // the node was migrated without this package
+		return h.restoreAlternatives(ctx, map[string]string{pacemakerTools: "", corosyncTools: ""})
+	}
+	r.Complete = false
+	if err := h.saveRecord(r); err != nil {
+		return err
+	}
+	if err := h.restoreAlternatives(ctx, r.Alternatives); err != nil {
+		return err
+	}
+	if err := h.restoreUnits(ctx, r, enable); err != nil {
+		return err
+	}
+	if err := h.syncChanges(r); err != nil {
+		return err
+	}
+	if err := removeFile(h.Root + recordFile); err != nil {
+		return err
+	}
+	return SyncDir(h.Root + Dir)
+}
+
+// syncChanges makes the switch durable, so that a power loss cannot bring back the other manager.
+func (h *Host) syncChanges(r *record) error {
+	dirs := map[string]bool{adminDir + "/multi-user.target.wants": true, "/etc/alternatives": true}
+	for path := range r.Replaced {
+		dirs[filepath.Dir(path)] = true
+	}
+	for path := range r.Links {
+		dirs[filepath.Dir(path)] = true
+	}
+	for dir := range dirs {
+		if err := SyncDir(h.Root + dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	return nil
+}
+
+// SyncDir writes the entries of a directory to disk.
+func SyncDir(path string) error {
+	dir, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer dir.Close()
+	return dir.Sync()
+}
+
+func (h *Host) checkOriginalsStopped(keepCorosync bool) error {
+	if pid := hostfs.FindProcess(h.Root, hostfs.PacemakerDaemons()...); pid != 0 {
+		return fmt.Errorf("this node is running Pacemaker (pid %d)\n  remedy: use \"mainstay migrate run\", or enable maintenance mode and run \"systemctl stop pacemaker\"", pid)
+	}
+	if pid := hostfs.FindProcess(h.Root, "corosync"); pid != 0 && !keepCorosync {
+		return fmt.Errorf("this node is running Corosync (pid %d)\n  remedy: run \"systemctl stop corosync\", or set system.engine to corosync to keep it", pid)
+	}
+	return nil
+}
+
+func (h *Host) loadRecord() (*record, error) {
+	text, err := os.ReadFile(h.Root + recordFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	r := &record{Replaced: map[string]bool{}, Alternatives: map[string]string{}}
+	if err := json.Unmarshal(text, r); err != nil {
+		return nil, fmt.Errorf("read %s: %w", recordFile, err)
+	}
+	return r, nil
+}
+
+func (h *Host) saveRecord(r *record) error {
+	text, err := json.MarshalIndent(r, "", "  ")
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(h.Root+Dir, 0o700); err != nil {
+		return err
+	}
+	if err := renameio.WriteFile(h.Root+recordFile, append(text, '\n'), 0o600); err != nil {
+		return err
+	}
+	return SyncDir(h.Root + Dir)
+}
+
+// setAside records a path, and moves an existing file there out of the way.
+func (h *Host) setAside(r *record, path string) error {
+	existed, known := r.Replaced[path]
+	if !known {
+		existed = h.exists(path)
+		r.Replaced[path] = existed
+		if err := h.saveRecord(r); err != nil {
+			return err
+		}
+	}
+	if existed && !h.exists(path+asideSuffix) && h.exists(path) {
+		return os.Rename(h.Root+path, h.Root+path+asideSuffix)
+	}
+	return os.MkdirAll(filepath.Dir(h.Root+path), 0o755)
+}
+
+// writeFile puts a file in the place of whatever is at path.
+func (h *Host) writeFile(r *record, path, text string, mode fs.FileMode) error {
+	if err := h.setAside(r, path); err != nil {
+		return err
+	}
+	return renameio.WriteFile(h.Root+path, []byte(text), mode, renameio.WithStaticPermissions(mode))
+}
+
+// writeLink puts a symbolic link in the place of whatever is at path.
+func (h *Host) writeLink(r *record, path, target string) error {
+	if err := h.setAside(r, path); err != nil {
+		return err
+	}
+	return renameio.Symlink(target, h.Root+path)
+}
+
+// restoreFile undoes setAside, writeFile or writeLink.
+func (h *Host) restoreFile(r *record, path string) error {
+	existed, known := r.Replaced[path]
+	switch {
+	case known && !existed:
+		return removeFile(h.Root + path)
+	case known && h.exists(path+asideSuffix):
+		return os.Rename(h.Root+path+asideSuffix, h.Root+path)
+	}
+	return nil
+}
+
+// exists also reports true for a dangling link.
+func (h *Host) exists(path string) bool {
+	_, err := os.Lstat(h.Root + path)
+	return err == nil
+}
+
+func removeFile(path string) error {
+	if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}

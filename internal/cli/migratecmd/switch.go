@@ -1,0 +1,84 @@
+package migratecmd
+
+import (
+	"errors"
+	"io/fs"
+	"maps"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"mainstay/engine"
+	"mainstay/internal/adapter/handover"
+	"mainstay/internal/adapter/setup"
+	"mainstay/internal/compat/corotools"
+	"mainstay/internal/compat/crmtools"
+	"mainstay/internal/compat/sbdtools"
+	"mainstay/internal/face"
+	"mainstay/internal/host/hostfs"
+	"mainstay/internal/node"
+)
+
+func (a *app) switchCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "switch mainstay|pacemaker|none", Short: "Switch this node's systemd units and tools to one cluster manager",
+		Long: "Switch this node's systemd units and command-line tools. The other cluster manager\n" +
+			"must be stopped, and the command starts nothing.\n\n" +
+			"  mainstay   pacemaker.service becomes another name of mainstay.service, and crm_mon\n" +
+			"             and the other tools become Mainstay's. Mainstay is enabled at boot if\n" +
+			"             Pacemaker was.\n" +
+			"  pacemaker  Disable Mainstay, and restore the original units, tools and enablement.\n" +
+			"  none       The same, but leave Pacemaker and Corosync disabled.",
+		Example:   "  systemctl stop pacemaker corosync\n  mainstay migrate switch mainstay\n  systemctl start mainstay",
+		Args:      cobra.ExactArgs(1),
+		ValidArgs: []string{"mainstay", "pacemaker", "none"},
+		RunE: func(c *cobra.Command, args []string) error {
+			if !slices.Contains(c.ValidArgs, args[0]) {
+				return face.Failf(face.Usage, "unknown cluster manager %q: expected mainstay, pacemaker or none", args[0])
+			}
+			host, err := handover.Local()
+			if err != nil {
+				return err
+			}
+			if args[0] != "mainstay" {
+				if err := host.ToPacemaker(c.Context(), args[0] == "pacemaker"); err != nil {
+					return err
+				}
+				a.Printf("restored the units and tools of Pacemaker\n")
+				return nil
+			}
+			keep, err := usesCorosync()
+			if err != nil {
+				return err
+			}
+			if err := host.ToMainstay(c.Context(), handover.Options{KeepCorosync: keep, Tools: listTools()}); err != nil {
+				return err
+			}
+			a.Printf("pacemaker.service and the cluster tools now refer to Mainstay\n")
+			return nil
+		},
+	}
+}
+
+// listTools returns the names of the tools that manage or query a cluster.
+func listTools() []string {
+	names := slices.AppendSeq(append(crmtools.Names(), "crm_simulate"), maps.Keys(corotools.Tools()))
+	return slices.AppendSeq(names, maps.Keys(sbdtools.Tools()))
+}
+
+// usesCorosync reports whether the daemon's configuration selects the installed Corosync.
+func usesCorosync() (bool, error) {
+	path := node.DefaultConfig
+	if !hostfs.Exists(path) {
+		path = node.CorosyncConfig
+	}
+	text, err := setup.ReadConfig(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	c, _ := engine.ParseConfig(text, path) // the daemon reports problems when it starts
+	return engine.OnCorosync(c), nil
+}
