@@ -266,6 +266,11 @@ func (e *Engine) off(node string, origin member.NodeID, asked uint64) {
 	if origin == 0 {
 		origin = e.replica.Coordinator()
 	}
+	if e.nameOf(origin) == node {
+		// A node that requested its own fencing is dead by now, and the next DC would fence it
+		// again. Every member records the result instead; a repeated record changes nothing.
+		origin = e.cfg.Self
+	}
 	e.suspicion.fencedIn[node] = asked
 	e.takeoverIn(takeover.Fenced{})
 	e.cutOff = append(e.cutOff, cutOff{node, origin, e.view.Ring, e.now.Mono})
