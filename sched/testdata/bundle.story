@@ -591,3 +591,34 @@ Start web:0 (box-0)
   box-0_monitor_0 a <- box-podman-0_start_0 a
   box_running_0 (milestone) <- box-podman-0_start_0 a, box-clone_running_0
   box_start_0 (milestone)
+
+# notify on the primitive enables notifications for the clone that the bundle implies.
+plan
+option stonith-enabled false
+nodes a
+rsc web notify=true
+bundle box web 192.168.9.1 replicas=1
+----
+Start box-ip-192.168.9.1 (a)
+Start box-podman-0 (a)
+Start box-0 (a)
+Start web:0 (box-0)
+  web:0_post_notify_start_0 box-0 <- box-clone_post_notify_running_0
+  web:0_start_0 box-0 <- box-podman-0_start_0 a, box-0_start_0 a, box-clone_start_0
+  box-clone_confirmed-post_notify_running_0 (milestone) <- box-clone_post_notify_running_0, web:0_post_notify_start_0 box-0
+  box-clone_post_notify_running_0 (milestone) <- box-clone_running_0, box-clone_confirmed-pre_notify_start_0
+  box-clone_confirmed-pre_notify_start_0 (milestone) <- box-clone_pre_notify_start_0
+  box-clone_pre_notify_start_0 (milestone)
+  box-clone_running_0 (milestone) <- web:0_start_0 box-0, box-clone_start_0
+  box-clone_start_0 (milestone) <- box-podman-0_monitor_0 a, box_start_0, box-clone_confirmed-pre_notify_start_0
+  box-ip-192.168.9.1_monitor_60000 a <- box-ip-192.168.9.1_start_0 a
+  box-ip-192.168.9.1_start_0 a <- box-ip-192.168.9.1_monitor_0 a
+  box-ip-192.168.9.1_monitor_0 a
+  box-podman-0_monitor_60000 a <- box-podman-0_start_0 a
+  box-podman-0_start_0 a <- box-podman-0_monitor_0 a, box-ip-192.168.9.1_start_0 a, box_start_0
+  box-podman-0_monitor_0 a
+  box-0_monitor_30000 a <- box-0_start_0 a
+  box-0_start_0 a <- box-0_monitor_0 a, box-podman-0_start_0 a
+  box-0_monitor_0 a <- box-podman-0_start_0 a
+  box_running_0 (milestone) <- box-podman-0_start_0 a, box-clone_confirmed-post_notify_running_0
+  box_start_0 (milestone)

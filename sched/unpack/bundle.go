@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/sched/model"
 	"mainstay/sched/value"
 	"mainstay/status"
@@ -148,6 +149,7 @@ func (p *Unpacker) makeBundle(r *model.Resource) {
 		if r.Bundle.Child == nil {
 			return
 		}
+		adoptNotify(r.Bundle.Child)
 	}
 	addr, hosts := b.ipStart, ""
 	for i := range b.replicas {
@@ -169,6 +171,14 @@ func (p *Unpacker) makeBundle(r *model.Resource) {
 	}
 	if r.Bundle.Child != nil {
 		r.Kids = append(r.Kids, r.Bundle.Child)
+	}
+}
+
+// adoptNotify enables notifications for a bundle's clone if its primitive asks for them. The clone
+// is implied, so the primitive is where users set notify.
+func adoptNotify(clone *model.Resource) {
+	if len(clone.Kids) > 0 && option.Notify.Get(clone.Kids[0].Meta) {
+		clone.Each(func(r *model.Resource) { r.Notify = true })
 	}
 }
 
