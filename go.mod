@@ -32,6 +32,8 @@ require (
 
 require github.com/fsnotify/fsnotify v1.10.1
 
+require github.com/ulikunitz/xz v0.5.17
+
 require (
 	github.com/anishathalye/porcupine v1.3.1
 	github.com/godbus/dbus/v5 v5.2.4

@@ -43,6 +43,7 @@ const (
 	RemoteConnectTimeout     Duration = "remote-connect-timeout"
 	RemoteAllowMigrate       Bool     = "remote-allow-migrate"
 	Container                Text     = "container"
+	RestartType              Text     = "restart-type" // obsolete; read only to warn before a migration
 )
 
 func resourceAttributes() []Spec {
@@ -147,7 +148,7 @@ func obsoleteAttributes() []Spec {
 		hidden(TypeScore, "resource-failure-stickiness"),
 		hidden(TypeDuration, "timeout"),
 		hidden(TypeBool, "enabled"),
-		hidden(TypeText, "restart-type", "isolation", "isolation-instance", "isolation-wrapper", "isolation-host",
+		hidden(TypeText, string(RestartType), "isolation", "isolation-instance", "isolation-wrapper", "isolation-host",
 			"description", "timestamp-format", "internal_attr", "globally_unique", "clone_max", "clone_node_max",
 			"target_role", "is_managed", "resource_stickiness", "allow_migrate", "multiple_active", "start_prereq",
 			"on_stopfail", "restart_type", "failure_timeout", "migration_threshold"),

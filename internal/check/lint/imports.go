@@ -66,6 +66,7 @@ func pure() map[string][]string {
 
 		"doctor":       slices.Concat(nouns, []string{"sched", "fence", "insight", "intent"}),
 		"availability": {"cib", "ops", "status"},
+		"migration":    {"cib", "conf", "graph", "sched", "sched/report"},
 
 		"heartbeat": {},
 	}
