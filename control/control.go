@@ -189,6 +189,8 @@ type Control struct {
 	job        *job          // being computed; nil if none is
 	restarts   int           // plans that changes have cost since one was up to date
 	queued     []queuedOrder
+	owed       []transit.Owed // notifications of abandoned transitions
+	awaited    []awaitedOperation
 	recovering map[string]bool     // primitives that failed or lost their node, and do not run yet
 	urgency    map[int]lrm.Urgency // of the active graph's actions
 	forecast   Forecast
@@ -332,12 +334,14 @@ func (c *Control) leave() {
 // giveUp ends the transition whatever is under way.
 func (c *Control) giveUp(why string) {
 	c.emit(Ended{Number: c.number, Outcome: transit.Aborted, Reason: why, Failed: c.failed, At: c.now.Wall})
+	c.rememberUnfinished()
 	c.transit, c.late = newTransit(c.cfg), 0
 }
 
 func (c *Control) synced(in Synced) {
 	c.root, c.view = in.CIB, in.View
 	if !in.Me {
+		c.owed, c.awaited = nil, nil
 		clear(c.recovering)
 		return
 	}
@@ -461,13 +465,16 @@ func (c *Control) adopt(j *job, res *sched.Result) {
 		return
 	}
 	c.schedule(res)
+	res, deferred := c.deferDependents(res)
 	switch doing := todo(res.Graph); {
-	case len(doing) == 0: // nothing, or milestones alone
+	case len(doing) == 0 && deferred && !c.notificationsDue():
+		c.become(Aborting) // the abandoned transition's operations are still running
+	case len(doing) == 0 && !c.notificationsDue(): // nothing, or milestones alone
 		c.trigger = "" // whatever changed meanwhile has no impact
 		clear(c.recovering)
 		c.calm()
 		c.become(Idle)
-	case c.restless(doing):
+	case len(doing) > 0 && c.restless(doing):
 		c.restarts = restarts // planning is not over yet
 		c.planStandstill(*j)
 	default:
@@ -478,6 +485,9 @@ func (c *Control) adopt(j *job, res *sched.Result) {
 // begin starts a transition. If some actions are stale, it is aborted once the others have begun.
 func (c *Control) begin(j *job, res *sched.Result, stale func(*graph.Action) bool) {
 	change := cmp.Or(c.trigger, "the CIB changed while the scheduler was running")
+	if stale == nil {
+		res = c.addOwedNotifications(res)
+	}
 	c.number++
 	c.failed, c.basis, c.trigger = nil, j.basis, ""
 	res.Graph.ID = c.number

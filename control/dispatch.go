@@ -114,6 +114,9 @@ func (c *Control) changed(in Changed) {
 		return
 	}
 	c.forgetDequeued(u)
+	if c.notificationsDue() {
+		c.want("the notifications of an earlier transition are due")
+	}
 	for _, k := range u.Completes {
 		if key, err := ParseKey(k); err == nil && key.UUID == c.cfg.UUID && key.Transition == c.number {
 			c.run(transit.Completed{Action: key.Action, Status: agent.Done, RC: key.Target})

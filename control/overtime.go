@@ -48,6 +48,9 @@ func (c *Control) overtakeFor(g *graph.Graph) {
 		return
 	}
 	busy := c.transit.InFlight()
+	if deferred := c.listDeferred(c.findAwaited()); len(deferred) > 0 {
+		g = withoutActivations(g, deferred)
+	}
 	if slices.ContainsFunc(firstActions(transit.Start{Graph: g}), func(a *graph.Action) bool { return !concerned(busy, a) }) {
 		c.queued = queued
 		c.rounds.unfinished()
