@@ -16,6 +16,7 @@ type argumentRules struct {
 	readOnly    bool              // no call changes the cluster
 	changes     string            // if not empty, only calls with one of these do
 	commands    string            // of these, the tool carries out only one
+	lastWins    string            // each of these cancels those given before it
 	needs       map[string]string // options that have an effect only beside one of some others
 	excludes    map[string]string // options that have no effect beside one of some others
 }
@@ -36,7 +37,8 @@ func rulesOf(tool string) argumentRules {
 	case "crm_failcount":
 		return argumentRules{changes: "delete delete-attr", commands: "delete delete-attr query get-value"}
 	case "crm_node":
-		return argumentRules{changes: "remove"}
+		const queries = "cluster-id list name name-for-id partition quorum"
+		return argumentRules{changes: "remove", commands: "remove " + queries, lastWins: queries}
 	case "crm_ticket":
 		return argumentRules{changes: "grant revoke standby activate set-attr delete-attr cleanup",
 			commands: "grant revoke cleanup info details raw query-xml constraints get-attr",
@@ -85,6 +87,13 @@ func (f *flags) record(flag *pflag.Flag, value string) error {
 	name := flag.Name
 	if name == "host" || name == "uname" {
 		name = "node"
+	}
+	if group := rulesOf(f.env.Name).lastWins; (givenOption{name: name}).among(group) {
+		for other := range strings.FieldsSeq(group) {
+			if err := f.Set(other, f.Lookup(other).DefValue); err != nil {
+				return err
+			}
+		}
 	}
 	f.given = append(f.given, givenOption{name, value})
 	return f.Set(flag.Name, value)

@@ -309,7 +309,7 @@ func (o *fencingOptions) fence(ctx context.Context) error {
 	if o.command == "unfence" {
 		what = "unfence"
 	}
-	return o.failed(what, err)
+	return o.failed(what, classifyFencingError(err))
 }
 
 // failed tells why something about a node did not work.
