@@ -73,7 +73,7 @@ func TestShells(t *testing.T) {
 
 // TestShellsExtended runs the sessions for which CI has no time.
 func TestShellsExtended(t *testing.T) {
-	runSessions(t, "crmsh-more", "pcs-more", "crmsh-daily", "pcs-daily", "crmsh-wrong", "pcs-wrong", "scripts", "keys", "fail")
+	runSessions(t, "crmsh-more", "pcs-more", "crmsh-daily", "pcs-daily", "crmsh-wrong", "pcs-wrong", "scripts", "agents", "keys", "fail")
 }
 
 // runSessions compares or records each named session in a subtest.
