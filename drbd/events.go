@@ -21,6 +21,7 @@ type Device struct {
 	Volume                     int64
 	Disk                       string
 	Quorum                     bool // DRBD 8 has none to lose
+	Client                     bool // it is diskless on purpose
 	Size, Read, Written        int64
 	LogWrites, BitmapWrites    int64
 	UpperPending, LowerPending int64
@@ -29,6 +30,7 @@ type Device struct {
 // Peer is the connection to another node.
 type Peer struct {
 	ID               int64
+	Name             string
 	Connection, Role string
 	Devices          []PeerDevice
 }
@@ -39,6 +41,7 @@ type PeerDevice struct {
 	Replication, Disk                string
 	Received, Sent, Pending, Unacked int64
 	OutOfSync                        int64
+	Client                           bool
 }
 
 // fields are words of the form name:value.
@@ -85,18 +88,18 @@ func Complete(text string) bool { return strings.HasSuffix(strings.TrimSpace(tex
 func (r *Resource) add(kind string, f fields) {
 	switch kind {
 	case "device":
-		r.Devices = append(r.Devices, Device{Volume: f.number("volume"), Disk: f["disk"], Quorum: f["quorum"] != "no",
+		r.Devices = append(r.Devices, Device{Volume: f.number("volume"), Disk: f["disk"], Quorum: f["quorum"] != "no", Client: f["client"] == "yes",
 			Size: f.number("size"), Read: f.number("read"), Written: f.number("written"),
 			LogWrites: f.number("al-writes"), BitmapWrites: f.number("bm-writes"),
 			UpperPending: f.number("upper-pending"), LowerPending: f.number("lower-pending")})
 	case "connection":
-		r.Peers = append(r.Peers, Peer{ID: f.number("peer-node-id"), Connection: f["connection"], Role: f["role"]})
+		r.Peers = append(r.Peers, Peer{ID: f.number("peer-node-id"), Name: f["conn-name"], Connection: f["connection"], Role: f["role"]})
 	case "peer-device":
 		for i := range r.Peers {
 			if p := &r.Peers[i]; p.ID == f.number("peer-node-id") {
 				p.Devices = append(p.Devices, PeerDevice{Volume: f.number("volume"), Replication: f["replication"], Disk: f["peer-disk"],
 					Received: f.number("received"), Sent: f.number("sent"), Pending: f.number("pending"), Unacked: f.number("unacked"),
-					OutOfSync: f.number("out-of-sync")})
+					OutOfSync: f.number("out-of-sync"), Client: f["peer-client"] == "yes"})
 			}
 		}
 	}

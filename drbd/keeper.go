@@ -75,5 +75,5 @@ func (k *Keeper) Invalidate(root *cib.Elem) (writes []Write) {
 
 // yields tells whether a side is to give its data up, and these are still the ones that were meant.
 func (m Mirror) yields(s Side) bool {
-	return m.Split() && s.Role != primary && s.Discard == s.Generation
+	return m.Pair() && m.Split() && s.Role != primary && s.Discard == s.Generation
 }

@@ -89,20 +89,23 @@ func (m Mirror) side(node string) *Side {
 	return nil
 }
 
-// Split tells whether the mirror has a split brain: each of its two nodes has changes that
+// Split tells whether the mirror has a split brain: two of its nodes each have changes that
 // the other lacks, so DRBD refuses to connect them.
 func (m Mirror) Split() bool {
-	return len(m.Sides) == 2 && diverged(m.Sides[0].State, m.Sides[1].State)
+	return slices.ContainsFunc(m.Sides, func(s Side) bool { return m.divergedFrom(s) != nil })
 }
 
 // SplitUnknown reports whether a disconnected node's generation is missing, so that Split proves nothing.
 func (m Mirror) SplitUnknown() bool {
-	return slices.ContainsFunc(m.Sides, func(s Side) bool { return s.Connection != connected && s.Generation == "" })
+	return slices.ContainsFunc(m.Sides, func(s Side) bool { return s.Connection != connected && s.Generation == "" && !s.Client })
 }
 
-// Whole tells whether the nodes are connected and all have the data.
+// Whole tells whether the nodes are connected, and all that have a disk have the data.
 func (m Mirror) Whole() bool {
-	return len(m.Sides) > 1 && !slices.ContainsFunc(m.Sides, func(s Side) bool { return s.Connection != connected || s.Disk != upToDate })
+	ailing := func(s Side) bool {
+		return s.Connection != connected || s.Disk != upToDate && !s.Client || s.NoQuorum || s.Stale != ""
+	}
+	return len(m.Sides) > 1 && !slices.ContainsFunc(m.Sides, ailing) && m.replicates()
 }
 
 // Sentence tells roles, disks, connection and progress.
@@ -110,6 +113,9 @@ func (m Mirror) Sentence() string {
 	var sides []string
 	for _, s := range m.Sides {
 		text := s.Node + " " + s.Role + " " + s.Disk
+		if s.Client {
+			text += " (client)"
+		}
 		if s.Connection != connected {
 			text += " " + s.Connection
 		}
@@ -123,21 +129,33 @@ func (m Mirror) Sentence() string {
 
 func (m Mirror) verdict() string {
 	if m.Split() {
-		return "split brain: " + m.mend() + " shows what each node would lose"
+		return "split brain" + m.splitParties() + ": " + m.mend() + " shows what each node would lose"
 	}
+	if nodes := m.nodes(func(s Side) bool { return s.NoQuorum }); nodes != nil {
+		return "no DRBD quorum on " + listNames(nodes) + "; " + m.replication()
+	}
+	return m.replication()
+}
+
+// replication says whether the data is mirrored, and what keeps it from being so.
+func (m Mirror) replication() string {
 	for _, s := range m.Sides {
 		switch {
 		case s.Connection == unknown:
 			return "cannot query DRBD on " + s.Node + ": check the daemon's log on that node"
+		case s.Paused:
+			return fmt.Sprintf("resynchronization of %s is paused, %d%% in sync", s.Node, s.Done)
 		case s.Syncing:
 			return fmt.Sprintf("%s is resynchronizing, %d%% in sync, at least %s remaining", s.Node, s.Done, amount(s.Behind))
-		case s.Connection == standAlone:
+		case s.Connection == standAlone && !m.replicates():
 			return fmt.Sprintf("not replicating, and %s is not trying to connect: run drbdadm connect %s on that node", s.Node, m.Name)
 		}
 	}
 	switch {
 	case m.Whole():
 		return "connected"
+	case m.replicates() && m.gaps() != "":
+		return "replicating, but " + m.gaps()
 	case slices.ContainsFunc(m.Sides, func(s Side) bool { return s.Connection != connected }):
 		return "not replicating: the nodes are not connected"
 	case len(m.Sides) == 1:
@@ -172,6 +190,14 @@ func (m Mirror) Hindrance(node string) (why, cure string) {
 		disk := fmt.Sprintf("the disk of DRBD resource %s on %s is %s", m.Name, s.Node, s.Disk)
 		const force = "bring the peer back online and let DRBD reconnect; if the peer is permanently lost, discard the writes that only it has with drbdadm primary --force "
 		switch {
+		case s.NoQuorum:
+			return fmt.Sprintf("DRBD resource %s has no quorum on %s", m.Name, s.Node), "bring enough of its peers back online and let DRBD reconnect"
+		case s.Client && (s.Copies > 0 || s.Peers == 0 && s.Connection == connected):
+		case s.Client:
+			return fmt.Sprintf("%s is a diskless client of DRBD resource %s, and is not connected to up-to-date data", s.Node, m.Name),
+				"bring a node with up-to-date data back online and let DRBD reconnect"
+		case s.Paused:
+			return fmt.Sprintf("%s, and its resynchronization is paused at %d%%", disk, s.Done), "wait for the resource that it follows (resync-after), or run drbdadm resume-sync " + m.Name
 		case s.Syncing:
 			return fmt.Sprintf("%s, %d%% in sync", disk, s.Done), "wait for resynchronization to finish"
 		case s.Disk == "Outdated":
@@ -190,6 +216,9 @@ func (m Mirror) Hindrance(node string) (why, cure string) {
 // Loss tells what a node loses if it gives its changes up. DRBD counts the blocks that were
 // written, and after a crash all that may have been.
 func (s Side) Loss() string {
+	if s.Client {
+		return s.Node + " is a diskless client and has no data"
+	}
 	if s.Role == primary {
 		return fmt.Sprintf("%s is Primary and has changed at least %s since the split", s.Node, amount(s.Behind))
 	}
@@ -203,6 +232,8 @@ func (m Mirror) Discard(node string) (Write, error) {
 	switch {
 	case s == nil:
 		return Write{}, fmt.Errorf("DRBD resource %s is not up on %s\n  remedy: run \"%s\" to list its nodes", m.Name, node, m.mend())
+	case !m.Pair():
+		return Write{}, fmt.Errorf("DRBD resource %s has more than two nodes, so it must be repaired manually\n  remedy: %s", m.Name, m.ManualRepair())
 	case s.Role == primary:
 		return Write{}, fmt.Errorf("%s is Primary for %s, so its data is in use\n"+
 			"  remedy: demote it first with \"mainstay resource ban CLONE %s --promoted\"", node, m.Name, node)

@@ -14,7 +14,7 @@ func (m Mirror) Yields(s Side) bool { return s.Discard != "" && m.yields(s) }
 
 // Alone tells whether all that is known is one good disk, whose peer is no member.
 func (m Mirror) Alone() bool {
-	return len(m.Sides) == 1 && m.Sides[0].Connection == connected && m.Sides[0].Disk == upToDate
+	return len(m.Sides) == 1 && m.Sides[0].Connection == connected && m.Sides[0].Disk == upToDate && m.Sides[0].Stale == "" && !m.Sides[0].NoQuorum
 }
 
 // Discards returns the resource whose changes an attribute gives up, if it is one of Discard.

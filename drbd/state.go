@@ -4,19 +4,22 @@ import (
 	"cmp"
 	"fmt"
 	"math/bits"
+	"slices"
 	"strconv"
 	"strings"
 )
 
 // Words of DRBD.
 const (
-	primary     = "Primary"
-	upToDate    = "UpToDate"
-	connected   = "Connected"
-	standAlone  = "StandAlone"
-	syncTarget  = "SyncTarget"
-	unknown     = "Unknown"
-	unknownDisk = "DUnknown"
+	primary      = "Primary"
+	upToDate     = "UpToDate"
+	connected    = "Connected"
+	standAlone   = "StandAlone"
+	syncTarget   = "SyncTarget"
+	pausedTarget = "PausedSyncT"
+	diskless     = "Diskless"
+	unknown      = "Unknown"
+	unknownDisk  = "DUnknown"
 )
 
 // State is what a node tells the cluster of a resource. Of several volumes or peers it has
@@ -29,6 +32,14 @@ type State struct {
 	Behind                 int64 // KiB that differ between the nodes, as far as this one knows; see coarse
 	Done                   int64 // percent that is in sync, in steps of ten, while Syncing
 
+	Paused   bool // while Syncing
+	Client   bool // no volume has a disk here, on purpose
+	NoQuorum bool
+
+	// Set only if there are several peers, which needs DRBD 9.
+	Peers, Copies int64  // all, and those that are connected and up to date
+	Apart, Stale  string // names of those that are not connected, and connected without up-to-date data
+
 	// While the nodes are apart: the generation of each volume's data, and the last
 	// one that the peer is known to have had, if the data have changed since.
 	Generation, Parent string
@@ -36,29 +47,10 @@ type State struct {
 
 // summary sums a resource up; generations is what "drbdadm get-gi" prints.
 func (r Resource) summary(generations string) State {
-	s := State{Role: r.Role, Disk: upToDate, Connection: connected, Suspended: r.Suspended}
-	if len(r.Peers) == 0 {
-		s.Connection = standAlone
-	}
-	if len(r.Devices) == 0 {
-		s.Disk = unknownDisk
-	}
-	for _, d := range r.Devices {
-		if s.Disk == upToDate {
-			s.Disk = d.Disk
-		}
-	}
-	for _, p := range r.Peers {
-		if s.Connection == connected {
-			s.Connection = p.Connection
-		}
-		for _, d := range p.Devices {
-			s.Behind += d.OutOfSync
-			if d.Replication == syncTarget && !s.Syncing {
-				s.Syncing, s.Done = true, int64(r.InSync(d))/10*10
-			}
-		}
-	}
+	s := State{Role: r.Role, Suspended: r.Suspended}
+	s.addDevices(r.Devices)
+	s.addPeers(r.Peers)
+	s.addProgress(r)
 	switch {
 	case s.Connection == connected && !s.Syncing:
 		s.Behind = 0 // the node that receives tells the progress
@@ -67,6 +59,79 @@ func (r Resource) summary(generations string) State {
 	}
 	s.Generation, s.Parent = lineage(generations)
 	return s
+}
+
+func (s *State) addDevices(devices []Device) {
+	s.Disk, s.Client = upToDate, len(devices) > 0
+	for _, d := range devices {
+		s.NoQuorum = s.NoQuorum || !d.Quorum
+		if d.Client && d.Disk == diskless {
+			continue
+		}
+		if s.Client = false; s.Disk == upToDate {
+			s.Disk = d.Disk
+		}
+	}
+	if len(devices) == 0 {
+		s.Disk = unknownDisk
+	} else if s.Client {
+		s.Disk = diskless
+	}
+}
+
+func (s *State) addPeers(peers []Peer) {
+	if s.Connection = connected; len(peers) == 0 {
+		s.Connection = standAlone
+	}
+	var apart, stale []string
+	var copies, behind int64
+	for _, p := range peers {
+		if s.Connection == connected || p.Connection == standAlone { // that one needs the operator
+			s.Connection = p.Connection
+		}
+		name := cmp.Or(p.Name, fmt.Sprint("#", p.ID))
+		disks := slices.DeleteFunc(slices.Clone(p.Devices), func(d PeerDevice) bool { return d.Client })
+		switch {
+		case p.Connection != connected:
+			apart = append(apart, name)
+		case slices.ContainsFunc(disks, func(d PeerDevice) bool { return d.Disk != upToDate }):
+			stale = append(stale, name)
+		case len(disks) > 0 || len(p.Devices) == 0:
+			copies++
+		}
+		behind = 0
+		for _, d := range disks {
+			behind += d.OutOfSync
+		}
+		s.Behind = max(s.Behind, behind) // the same blocks are counted for each peer
+	}
+	if len(peers) > 1 {
+		s.Peers, s.Copies, s.Apart, s.Stale = int64(len(peers)), copies, strings.Join(apart, ","), strings.Join(stale, ",")
+	}
+}
+
+// addProgress sums up the resynchronization of all volumes. Of several sources, DRBD uses one at a
+// time and pauses the others.
+func (s *State) addProgress(r Resource) {
+	left, paused := map[int64]int64{}, true
+	for _, p := range r.Peers {
+		for _, d := range p.Devices {
+			if d.Replication == syncTarget || d.Replication == pausedTarget {
+				left[d.Volume], paused = max(left[d.Volume], d.OutOfSync), paused && d.Replication == pausedTarget
+			}
+		}
+	}
+	if len(left) == 0 {
+		return
+	}
+	var size int64
+	s.Syncing, s.Paused, s.Behind = true, paused, 0
+	for _, d := range r.Devices {
+		size, s.Behind = size+d.Size, s.Behind+left[d.Volume]
+	}
+	if size > 0 {
+		s.Done = int64(10*float64(max(size-s.Behind, 0))/float64(size)) * 10
+	}
 }
 
 // coarse rounds down to a power of two.
@@ -97,12 +162,17 @@ func lineage(text string) (generation, parent string) {
 }
 
 // diverged tells whether the data of a volume went on from the same generation on both nodes.
+// With several peers the order of the lines differs by node, so all are compared. Two nodes may
+// then have the same parent, for a third node, while one is merely ahead of the other.
 func diverged(a, b State) bool {
 	split := func(list string) []string { return strings.Split(list, ",") }
 	nowA, nowB, fromA, fromB := split(a.Generation), split(b.Generation), split(a.Parent), split(b.Parent)
-	for i := range min(len(nowA), len(nowB), len(fromA), len(fromB)) {
-		if fromA[i] == fromB[i] && strings.Trim(fromA[i], "0") != "" && nowA[i] != nowB[i] {
-			return true
+	for i := range min(len(nowA), len(fromA)) {
+		for j := range min(len(nowB), len(fromB)) {
+			ahead := slices.Contains(fromA, nowB[j]) || slices.Contains(fromB, nowA[i])
+			if fromA[i] == fromB[j] && strings.Trim(fromA[i], "0") != "" && nowA[i] != nowB[j] && !ahead {
+				return true
+			}
 		}
 	}
 	return false
@@ -117,6 +187,18 @@ func (s State) String() string {
 	if s.Syncing {
 		text += fmt.Sprintf(" done:%d", s.Done)
 	}
+	if s.Paused {
+		text += " paused:yes"
+	}
+	if s.Client {
+		text += " client:yes"
+	}
+	if s.NoQuorum {
+		text += " quorum:no"
+	}
+	if s.Peers > 0 {
+		text += fmt.Sprintf(" peers:%d copies:%d apart:%s stale:%s", s.Peers, s.Copies, s.Apart, s.Stale)
+	}
 	if s.Behind > 0 {
 		text += fmt.Sprintf(" out-of-sync:%d", s.Behind)
 	}
@@ -129,5 +211,7 @@ func (s State) String() string {
 func parseState(text string) State {
 	f := fieldsOf(strings.Fields(text))
 	return State{Role: f["role"], Disk: f["disk"], Connection: f["connection"], Suspended: f["suspended"] == "yes",
-		Syncing: f["done"] != "", Done: f.number("done"), Behind: f.number("out-of-sync"), Generation: f["generation"], Parent: f["parent"]}
+		Syncing: f["done"] != "", Done: f.number("done"), Behind: f.number("out-of-sync"), Generation: f["generation"], Parent: f["parent"],
+		Paused: f["paused"] == "yes", Client: f["client"] == "yes", NoQuorum: f["quorum"] == "no",
+		Peers: f.number("peers"), Copies: f.number("copies"), Apart: f["apart"], Stale: f["stale"]}
 }

@@ -36,6 +36,10 @@ func (a *app) drbdCommand() *cobra.Command {
 			for _, s := range m.Sides {
 				a.Printf("  %s\n", s.Loss())
 			}
+			if discard == "" && !m.Pair() {
+				a.Printf("to repair it, %s\n", m.ManualRepair())
+				return nil
+			}
 			if discard == "" {
 				a.Printf("to discard one node's changes, run: %s drbd mend %s --discard NODE\n", face.Program, m.Name)
 				return nil
@@ -73,8 +77,9 @@ func (a *app) splitMirror(ctx context.Context, name string) (drbd.Mirror, error)
 	case len(m.Sides) == 0:
 		err = face.Failf(face.NoSuch, "DRBD resource %q is not up on any online node\n"+
 			"  remedy: the notes in \"mainstay status\" list the DRBD resources that are up", name)
-	case len(m.Sides) != 2:
-		err = face.Failf(face.Unsafe, "%s: %s\n  remedy: start the resource on both nodes; it must be up on exactly two", name, m.Sentence())
+	case !m.Pair() && m.Split():
+	case len(m.Sides) < 2:
+		err = face.Failf(face.Unsafe, "%s: %s\n  remedy: start the resource on both nodes", name, m.Sentence())
 	case m.SplitUnknown():
 		err = face.Failf(face.Error, "cannot determine whether %s has a split brain: %s\n  remedy: check \"drbdadm get-gi %[1]s\" on both nodes", name, m.Sentence())
 	case !m.Split():
