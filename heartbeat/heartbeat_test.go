@@ -108,6 +108,10 @@ func FuzzRead(f *testing.F) {
 		files := split(part)
 		f.Add(files.Main, files.Resources)
 	}
+	if text, err = os.ReadFile(filepath.Join("testdata", "every.cf")); err != nil {
+		f.Fatal(err)
+	}
+	f.Add(string(text), "alpha drbddisk::r0\nn1 ping")
 	f.Fuzz(func(t *testing.T, main, resources string) {
 		s, err := Read(Files{Main: strings.ToValidUTF8(main, "?"), Resources: strings.ToValidUTF8(resources, "?")})
 		var bad *Error

@@ -37,7 +37,7 @@ type Database struct {
 // Setup says of a pair what Heartbeat's files would have said.
 func (p *Pair) Setup() (*Setup, error) {
 	for _, m := range []Machine{p.Master, p.Slave} {
-		if !hostName().MatchString(m.Name) {
+		if !isHostName(m.Name) {
 			return nil, fmt.Errorf("invalid host name %q", m.Name)
 		}
 		if _, err := netip.ParseAddr(m.Address); err != nil {

@@ -35,6 +35,12 @@ type Setup struct {
 	Groups   []Group
 	Database *Database // runs on both nodes; what a group has is where it is written
 	Notes    []Note
+
+	PingGroups []PingGroup
+	DeadPing   time.Duration // a ping node that is silent for so long is dead; 0: as Dead
+	Pacemaker  bool          // managed the resources, so haresources was not used
+	autojoin   string        // "other" or "any"; "": ha.cf lists all nodes
+	ipfail     int           // the note on ipfail, if Leaves
 }
 
 // Medium is a way on which nodes heard each other.
@@ -113,27 +119,43 @@ func lines(text string) []line {
 // Read reads the files of a cluster.
 func Read(f Files) (*Setup, error) {
 	for _, file := range [][2]string{{mainFile, f.Main}, {listFile, f.Resources}, {keyFile, f.Keys}} {
-		if at := strings.IndexFunc(file[1], strange); at >= 0 {
-			return nil, &Error{file[0], 1 + strings.Count(file[1][:at], "\n"), fmt.Sprintf("invalid character %q; remove it", file[1][at])}
+		for _, l := range lines(file[1]) {
+			if at := strings.IndexFunc(l.text, strange); at >= 0 {
+				return nil, &Error{file[0], l.number, fmt.Sprintf("invalid character %+q; remove it", []rune(l.text[at:])[0])}
+			}
 		}
 	}
 	s := &Setup{Cluster: "heartbeat", Failback: true}
 	for _, l := range lines(f.Main) {
 		words := strings.Fields(l.text)
 		s.note(mainFile, l, "")
-		if err := s.directive(words[0], words[1:]); err != nil {
+		if err := s.directive(strings.ToLower(words[0]), words[1:]); err != nil {
 			return nil, &Error{mainFile, l.number, err.Error()}
 		}
 	}
-	if len(s.Nodes) == 0 {
+	if len(s.Nodes) == 0 && s.autojoin != "any" {
 		return nil, &Error{mainFile, 1, "no \"node NAME …\" line found; check that this is Heartbeat's ha.cf"}
 	}
+	if s.Leaves && !s.followsPings() {
+		s.tell(s.ipfail, false, "ignored: there are no ping nodes")
+	} else if s.Leaves {
+		s.tell(s.ipfail, false, "location constraint: resources move to the node that reaches the most ping nodes")
+	}
+	return s.readResources(f)
+}
+
+// readResources reads the other files, after ha.cf.
+func (s *Setup) readResources(f Files) (*Setup, error) {
 	for _, l := range lines(f.Resources) {
 		words := strings.Fields(l.text)
-		s.note(listFile, l, "")
+		if s.note(listFile, l, ""); s.Pacemaker {
+			s.now("ignored, as it was with Pacemaker")
+			continue
+		}
 		if len(words) < 2 {
 			return nil, &Error{listFile, l.number, fmt.Sprintf("no resources are listed for node %q", l.text)}
 		}
+		s.joinAutomatically(words[0])
 		owner := s.member(words[0])
 		if owner == "" {
 			return nil, &Error{listFile, l.number, fmt.Sprintf("unknown node %q: ha.cf lists %s", words[0], strings.Join(s.Nodes, ", "))}
@@ -170,6 +192,13 @@ func (s *Setup) member(name string) string {
 	return ""
 }
 
+// joinAutomatically adds a node that autojoin lets ha.cf omit.
+func (s *Setup) joinAutomatically(name string) {
+	if s.autojoin != "" && s.member(name) == "" && isHostName(name) {
+		s.Nodes = append(s.Nodes, name)
+	}
+}
+
 // item takes NAME::ARG::ARG apart. An address stands for itself.
 func item(word string) Item {
 	address, _, _ := strings.Cut(word, "/")
@@ -183,7 +212,7 @@ func item(word string) Item {
 // note begins to tell of a line, without the secrets that it may have.
 func (s *Setup) note(file string, l line, now string) {
 	words := strings.Fields(l.text)
-	if open := map[string]int{"stonith_host": 3, "stonith": 2}[words[0]]; file == keyFile || open > 0 {
+	if open := map[string]int{"stonith_host": 3, "stonith": 2, "env": 1}[strings.ToLower(words[0])]; file == keyFile || open > 0 {
 		words = append(words[:min(max(open, 1), len(words))], "…")
 	}
 	s.Notes = append(s.Notes, Note{File: file, Line: l.number, Text: strings.Join(words, " "), Now: now})
@@ -206,10 +235,11 @@ func (s *Setup) tell(at int, open bool, format string, args ...any) {
 
 // span reads a time: seconds, or with a unit.
 func span(text string) (time.Duration, error) {
-	digits := strings.TrimRight(text, "abcdefghijklmnopqrstuvwxyz")
+	digits := strings.TrimRightFunc(text, unicode.IsLetter)
 	n, err := strconv.ParseFloat(digits, 64)
-	unit := map[string]time.Duration{"": time.Second, "s": time.Second, "ms": time.Millisecond}[text[len(digits):]]
-	if err != nil || n <= 0 || n > 1e6 || unit == 0 {
+	unit := map[string]time.Duration{"": time.Second, "s": time.Second, "sec": time.Second, "ms": time.Millisecond, "msec": time.Millisecond,
+		"us": time.Microsecond, "usec": time.Microsecond, "m": time.Minute, "min": time.Minute, "h": time.Hour, "hr": time.Hour}[strings.ToLower(text[len(digits):])]
+	if err != nil || n <= 0 || unit == 0 || n*unit.Seconds() > 1e6 {
 		return 0, fmt.Errorf("invalid duration %q: expected seconds, or milliseconds with the suffix \"ms\"", text)
 	}
 	return time.Duration(n * float64(unit)), nil

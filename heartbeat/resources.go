@@ -37,16 +37,17 @@ type writer struct {
 	taken map[string]int // how often a name was wanted
 }
 
-// Resources writes the resources in the crm language.
+// Resources writes the resources in the crm language, unless they are in Pacemaker's CIB.
 func (s *Setup) Resources(h Host) string {
+	if s.Pacemaker {
+		return ""
+	}
 	w := &writer{s: s, h: h, taken: map[string]int{}}
 	for _, g := range s.Groups {
 		w.group(g)
 	}
-	if len(s.Pinged) > 0 {
-		fmt.Fprintf(w, "primitive ping ocf:pacemaker:ping \\\n  params host_list=%s multiplier=100 \\\n  op monitor interval=5s timeout=60s\nclone everywhere-ping ping\n", quoted(strings.Join(s.Pinged, " ")))
-	}
-	fmt.Fprintf(w, "rsc_defaults resource-stickiness=%s\n", map[bool]string{true: "0", false: "INFINITY"}[s.Failback])
+	w.pings()
+	fmt.Fprintf(w, "rsc_defaults resource-stickiness=%s\n", s.stickinessScore())
 	if !s.Fences {
 		w.WriteString("# Heartbeat ran without fencing. An unresponsive node may still write to shared data: configure a fence device, then remove the next line.\n")
 	} else {
@@ -95,7 +96,8 @@ func (w *writer) group(g Group) {
 	}
 	for _, d := range disks {
 		if all == "" {
-			fmt.Fprintf(w, "location %s %s role=Master 100: %s\n", w.name(d+"-on-"+g.Owner), d, g.Owner)
+			fmt.Fprintf(w, "location %s %s role=Master %d: %s\n", w.name(d+"-on-"+g.Owner), d, preference, g.Owner)
+			w.pingRules(d, "$role=Master ")
 			continue
 		}
 		fmt.Fprintf(w, "colocation %s inf: %s %s:Master\norder %s inf: %s:promote %s:start\n", w.name(all+"-with-"+d), all, d, w.name(d+"-before-"+all), d, all)
@@ -105,10 +107,8 @@ func (w *writer) group(g Group) {
 		fmt.Fprintf(w, "colocation %s inf: %s %s\norder %s inf: %s %s\n", w.name(all+"-with-"+d), all, d, w.name(d+"-before-"+all), d, all)
 	}
 	if all != "" {
-		fmt.Fprintf(w, "location %s %s 100: %s\n", w.name(all+"-on-"+g.Owner), all, g.Owner)
-	}
-	if all != "" && w.s.Leaves {
-		fmt.Fprintf(w, "location %s %s rule pingd: defined pingd\n", w.name(all+"-outside"), all)
+		fmt.Fprintf(w, "location %s %s %d: %s\n", w.name(all+"-on-"+g.Owner), all, preference, g.Owner)
+		w.pingRules(all, "")
 	}
 	w.s.tell(g.note, false, "%s, preferring node %s", strings.Join(append(disks, members...), ", "), g.Owner)
 }

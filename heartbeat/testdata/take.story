@@ -43,7 +43,7 @@ ha.cf:10 node beta
 ha.cf:11 ping 192.0.2.254
   resource "ping"
 ha.cf:12 respawn hacluster /usr/lib/heartbeat/ipfail
-  location constraint: resources prefer nodes that can reach the ping targets
+  location constraint: resources move to the node that reaches the most ping nodes
 haresources:1 alpha 192.0.2.110/24/eth0/192.0.2.255 Filesystem::/dev/sda1::/data::ext4 httpd MailTo::ops@example.org
   httpd is named apache2 on this system; ip-192.0.2.110, filesystem, httpd, mailto, preferring node alpha
 haresources:3 beta IPaddr::192.0.2.111 mysqld
@@ -102,8 +102,8 @@ group services-beta ip-192.0.2.111 mysqld
 location services-beta-on-beta services-beta 100: beta
 location services-beta-outside services-beta rule pingd: defined pingd
 primitive ping ocf:pacemaker:ping \
-  params host_list="192.0.2.254" multiplier=100 \
-  op monitor interval=5s timeout=60s
+  params host_list="192.0.2.254" name=pingd multiplier=5000 attempts=3 timeout=2 dampen=30s \
+  op monitor interval=5s timeout=60s op start interval=0 timeout=60s
 clone everywhere-ping ping
 rsc_defaults resource-stickiness=0
 # Heartbeat ran without fencing. An unresponsive node may still write to shared data: configure a fence device, then remove the next line.
@@ -242,7 +242,32 @@ take
 node alpha
 crm respawn
 ----
-ha.cf:2: this cluster ran Pacemaker and did not use haresources; load its CIB with "mainstay configure load --replace cib.xml"
+----
+ha.cf:1 node alpha
+  cluster nodes
+ha.cf:2 crm respawn
+  TO DO: the resources are in Pacemaker's CIB; save it with "cibadmin -Q >cib.xml", and load it with "mainstay configure load --replace cib.xml"
+--
+totem {
+	version: 2
+	cluster_name: heartbeat
+	secauth: on
+}
+
+quorum {
+	provider: corosync_votequorum
+}
+
+nodelist {
+	node {
+		name: alpha
+		nodeid: 1
+		ring0_addr: alpha
+	}
+}
+--
+----
+----
 
 take
 == ha.cf

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"mainstay/conf"
+	"mainstay/heartbeat"
 	"mainstay/internal/face"
 )
 
@@ -61,4 +62,55 @@ func TestPairOptions(t *testing.T) {
 			t.Errorf("%v: exit %d, want %q in\n%s", more, code, want, out)
 		}
 	}
+}
+
+// TestImportedIpfail runs the scheduler on an imported pair, through a series of ping results.
+func TestImportedIpfail(t *testing.T) {
+	for _, pings := range []struct{ line, id, attribute string }{{"ping 192.0.2.254", "ping", "pingd"}, {"ping_group g 192.0.2.253 192.0.2.254", "ping-g", "pingd-group1"}} {
+		for _, resources := range []string{"192.0.2.80", "192.0.2.80 192.0.2.81 192.0.2.82 Xinetd::a", "drbddisk::r0 192.0.2.80", "drbddisk::r0"} {
+			for failback, last := range map[string]string{"on": "n1", "off": "n2"} {
+				tool := importedPair(t, "node n1 n2\nrespawn hacluster /usr/lib/heartbeat/ipfail\nauto_failback "+failback+"\n"+pings.line, "n1 "+resources)
+				reached := strings.TrimSpace(tool("crm_resource", "-r", pings.id, "-g", "multiplier"))
+				owner := []string{"crm_resource", "-Q", "-W", "-r", "ip-192.0.2.80"}
+				if !strings.Contains(resources, "192") {
+					owner = []string{"crm_resource", "-W", "-r", "drbd-r0-both"}
+				}
+				for _, step := range [][3]string{{reached, reached, "n1"}, {"0", "0", "n1"}, {"0", reached, "n2"}, {reached, reached, last}} {
+					for i, node := range []string{"n1", "n2"} {
+						tool("crm_attribute", "-t", "status", "-N", node, "-n", pings.attribute, "-v", step[i])
+						tool("crm_attribute", "-t", "status", "-N", node, "-n", "master-drbd-r0", "-v", "10000")
+					}
+					tool("crm_simulate", "-S")
+					if got := strings.TrimSpace(tool(owner...)); got != step[2] && !strings.Contains(got, step[2]+" Promoted") && !strings.Contains(got, step[2]+" Master") {
+						t.Errorf("%s, %s, auto_failback %s, scores %v: %s", pings.line, resources, failback, step, got)
+					}
+				}
+			}
+		}
+	}
+}
+
+// importedPair loads Heartbeat's files into a CIB file with two online nodes, and returns a
+// function that runs Pacemaker's tools on it.
+func importedPair(t *testing.T, main, resources string) func(args ...string) string {
+	s, err := heartbeat.Read(heartbeat.Files{Main: main, Resources: resources})
+	if err != nil {
+		t.Fatal(err)
+	}
+	file := written(t, "cib.xml", "node 1: n1\nnode 2: n2\n"+s.Resources(heartbeat.Host{}))
+	tool := func(args ...string) string {
+		t.Helper()
+		var out strings.Builder
+		env := argumentsEnv(t, &out)
+		env.Socket, env.Getenv = "", func(name string) string { return map[string]string{"CIB_file": file}[name] }
+		if args[0] == "crm_simulate" {
+			args = append(args, "-x", file, "-O", file)
+		}
+		if code := Run(t.Context(), env, args); code != face.OK {
+			t.Fatalf("%v: exit code %d: %s", args, code, &out)
+		}
+		return out.String()
+	}
+	tool("crm_simulate", "--node-up", "n1", "--node-up", "n2", "--quorum", "true")
+	return tool
 }

@@ -63,12 +63,15 @@ func (a *app) importHeartbeat(ctx context.Context, dir, to string) error {
 	if err := setup.WriteFiles(filepath.Join(to, "cluster.conf"), filepath.Join(to, "authkey"), config, setup.NewKey(), false); err != nil {
 		return face.Failf(face.CantCreate, "%v\n  remedy: specify another directory", err)
 	}
-	if err := os.WriteFile(filepath.Join(to, "resources.crm"), []byte(resources), 0o600); err != nil {
+	load := filepath.Join(to, "resources.crm")
+	if s.Pacemaker {
+		load = "--replace cib.xml"
+	} else if err := os.WriteFile(load, []byte(resources), 0o600); err != nil {
 		return face.Failf(face.CantCreate, "%v", err)
 	}
 	a.Printf("\n"+
 		"On every node, stop Heartbeat (systemctl disable --now heartbeat), copy cluster.conf and authkey\n"+
 		"from %s to /etc/mainstay, and start Mainstay (systemctl enable --now mainstay). Then run on one node:\n\n"+
-		"  mainstay configure load %s --wait\n", to, filepath.Join(to, "resources.crm"))
+		"  mainstay configure load %s --wait\n", to, load)
 	return nil
 }
