@@ -145,6 +145,8 @@ type (
 	// Reload has all members take over the configuration file of the node that is asked,
 	// as it stands now, and read their cluster keys again.
 	Reload struct{}
+	// ReopenLog has the node that is asked open its log file again, after a rotation.
+	ReopenLog struct{}
 	// Rekey gives all members a new cluster key while the cluster runs. It is answered
 	// when all use it and none takes the old one any more.
 	Rekey struct{}

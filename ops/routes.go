@@ -54,6 +54,7 @@ func Routes() []Route {
 		{"POST", "/v1/device", JoinWitness{}, nil, "Add a \"mainstay witness\" server as the quorum device"},
 		{"DELETE", "/v1/device", RemoveDevice{}, nil, "Remove the quorum device from the configuration"},
 		{"GET", "/v1/config", ReadConfig{}, ConfigFile{}, "Get the configuration file that this node is using"},
+		{"POST", "/v1/reopen-log", ReopenLog{}, nil, "Reopen this node's log file after a rotation"},
 		{"POST", "/v1/reload", Reload{}, nil, "Distribute this node's current configuration file to all members"},
 		{"POST", "/v1/rekey", Rekey{}, nil, "Replace the authentication key on all members while the cluster is running"},
 		{"GET", "/v1/versions", ListVersions{}, []ConfigVersion{}, "List the configuration versions that this node has stored, newest first"},

@@ -118,6 +118,8 @@ func onRemote(r *http.Request, asked ops.Request) (ops.Request, error) {
 	case ops.Leave:
 		return nil, &ops.Problem{Kind: ops.Invalid, Msg: from.node + " is a remote node; only cluster nodes can leave the membership",
 			Remedy: "run \"mainstay node standby " + from.node + "\" to move its resources to other nodes"}
+	case ops.ReopenLog:
+		return nil, ofMembers(from.node, "its daemon reopens a rotated log file by itself")
 	case ops.Reload:
 		return nil, ofMembers(from.node, "only cluster nodes have a configuration file to reload")
 	}

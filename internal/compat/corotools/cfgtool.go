@@ -88,7 +88,10 @@ func cfgChange(ctx context.Context, env *face.Env, s *ops.State, command byte, a
 		}
 		env.Printf("Done\n")
 	case 'L':
-		ourWord(env, "log files are written line by line and are not reopened; rotate them with copytruncate")
+		if err := env.Client().Tell(ctx, ops.ReopenLog{}); err != nil {
+			complain(env, noCfg, err)
+			return failed
+		}
 	case 'r':
 		ourWord(env, "links recover automatically when traffic resumes; nothing was reset")
 	case 'H':

@@ -20,7 +20,8 @@ type Tool = func(ctx context.Context, env *face.Env, args []string) face.Code
 
 // Tools maps the names to the tools.
 func Tools() map[string]Tool {
-	return map[string]Tool{"corosync-quorumtool": QuorumTool, "corosync-cfgtool": CfgTool, "corosync-cmapctl": CmapCtl}
+	return map[string]Tool{"corosync-quorumtool": QuorumTool, "corosync-cfgtool": CfgTool, "corosync-cmapctl": CmapCtl,
+		"corosync-keygen": Keygen, "corosync-objctl": ObjCtl}
 }
 
 // peerVersion is the release of Corosync whose tools these are like.

@@ -162,7 +162,7 @@ func TestChanges(t *testing.T) {
 			t.Errorf("%s: exit code %d, want %d\n%s", c.call, code, c.code, out)
 		}
 	}
-	want := []string{"expected 5", "votes 1 2", "votes 2 3", "forget device", "reload", "kill qd2", "leave", "unblock"}
+	want := []string{"expected 5", "votes 1 2", "votes 2 3", "forget device", "reload", "kill qd2", "leave", "reopen log", "unblock"}
 	if got := b.cluster.Asked(); !slices.Equal(got, want) {
 		t.Errorf("asked: %q\nwant   %q", got, want)
 	}
@@ -198,5 +198,44 @@ func TestNoDaemon(t *testing.T) {
 		if got, code := b.run(call); code != 1 || got != want {
 			t.Errorf("%s: %d %q", call, code, got)
 		}
+	}
+}
+
+func TestObjCtl(t *testing.T) {
+	b := newBench(t, "qd1", "qd2")
+	for _, c := range []struct {
+		args, want string
+		code       face.Code
+	}{
+		{"runtime.totem.pg.mrp.srp.members", "runtime.totem.pg.mrp.srp.2.ip=r(0) ip(10.77.0.2)\nruntime.totem.pg.mrp.srp.2.join_count=1\nruntime.totem.pg.mrp.srp.2.status=joined\n", 0},
+		{"", "runtime.totem.pg.mrp.srp.members.1.status=joined\n", 0}, {"-a", "totem.token=4300\n", 0}, {"totem.", "totem.cluster_name=lab\n", 0},
+		{"tot", "not found", 1}, {"-w totem.token=1", "not supported", 1},
+	} {
+		if got, code := b.run("corosync-objctl " + c.args); code != c.code || !strings.Contains(got, c.want) {
+			t.Errorf("%s: exit code %d:\n%s", c.args, code, got)
+		}
+	}
+}
+
+func TestKeygen(t *testing.T) {
+	b, file := &bench{t: t}, filepath.Join(t.TempDir(), "authkey")
+	if err := os.WriteFile(file, []byte("old"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	var before []byte
+	for _, c := range []struct {
+		args string
+		size int
+		code face.Code
+	}{{"", 256, 0}, {"-l", 256, 0}, {"--size=128", 128, 0}, {"-s 127", 128, 1}, {"-r /dev/null", 128, 1}, {"stray", 128, 1}} {
+		out, code := b.run("corosync-keygen -k " + file + " " + c.args)
+		key, err := os.ReadFile(file)
+		if err != nil || code != c.code || len(key) != c.size || bytes.Equal(key, before) != (code != 0) {
+			t.Errorf("%s: exit code %d, %d bytes, %v: %s", c.args, code, len(key), err, out)
+		}
+		if info, err := os.Stat(file); err != nil || info.Mode() != 0o400 {
+			t.Errorf("%s: %v, %v", c.args, info, err)
+		}
+		before = key
 	}
 }

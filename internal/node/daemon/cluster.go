@@ -16,6 +16,7 @@ import (
 	"mainstay/internal/adapter/remote"
 	"mainstay/internal/api/apiserver"
 	"mainstay/internal/host"
+	"mainstay/internal/host/logging"
 	"mainstay/internal/node"
 	"mainstay/internal/node/audit"
 	"mainstay/internal/node/background"
@@ -331,6 +332,10 @@ func (c *Cluster) change(ctx context.Context, user string, asked ops.Request) er
 		return c.removeNode(ctx, r.Node)
 	case ops.Reload:
 		return c.reload(ctx)
+	case ops.ReopenLog:
+		c.config.Log.Info("reopening the log file", "event", "log") // any line has that effect
+		logging.Flush(c.config.Log, logging.ExitWait)
+		return nil
 	case ops.RepeatChecks:
 		return c.checkup.RepeatChecks(ctx)
 	case ops.Rekey:

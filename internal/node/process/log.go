@@ -6,6 +6,8 @@ import (
 	"os"
 	"strings"
 
+	"github.com/coreos/go-systemd/v22/journal"
+
 	"mainstay/conf"
 	"mainstay/internal/adapter/setup"
 	"mainstay/internal/face"
@@ -40,9 +42,6 @@ func OpenLog(path string, debug bool, l conf.Logging) (*slog.Logger, error) {
 	}
 	l = destinations(path, l)
 	var sinks []logging.Sink
-	if l.ToStderr {
-		sinks = append(sinks, logging.Sink{Writer: os.Stderr, JSON: true, Options: options})
-	}
 	if l.ToFile {
 		f, err := logging.OpenFile(l.File)
 		if err != nil {
@@ -50,25 +49,25 @@ func OpenLog(path string, debug bool, l conf.Logging) (*slog.Logger, error) {
 		}
 		sinks = append(sinks, logging.Sink{Writer: f, JSON: true, Options: options})
 	}
+	var noSyslog error // a restarted daemon that refused to run would get its node fenced
 	if l.ToSyslog {
-		w, err := syslog.New(syslog.LOG_DAEMON|syslog.LOG_INFO, face.Program)
-		if err != nil {
-			return logWithoutSyslog(sinks, options, err), nil
+		var w *syslog.Writer
+		if w, noSyslog = syslog.New(syslog.LOG_DAEMON|syslog.LOG_INFO, face.Program); noSyslog == nil {
+			sinks = append(sinks, logging.Sink{Writer: priorityWriter{w}, Options: withoutTime(options)})
 		}
-		sinks = append(sinks, logging.Sink{Writer: priorityWriter{w}, Options: withoutTime(options)})
 	}
-	return logging.New(sinks...), nil
-}
-
-// logWithoutSyslog falls back to standard error if there is no other sink. A restarted daemon
-// that refused to run would get its node fenced.
-func logWithoutSyslog(sinks []logging.Sink, options *slog.HandlerOptions, why error) *slog.Logger {
-	if len(sinks) == 0 {
+	switch toJournal, _ := journal.StderrIsJournalStream(); { // an error means that it is not
+	case toJournal && l.ToSyslog && noSyslog == nil: // the journal would get every line twice
+	case l.ToStderr || len(sinks) == 0:
 		sinks = append(sinks, logging.Sink{Writer: os.Stderr, JSON: true, Options: options})
+	case toJournal:
+		sinks = append(sinks, logging.Sink{Writer: journalWriter{os.Stderr}, Options: withoutTime(&slog.HandlerOptions{Level: slog.LevelInfo})})
 	}
 	log := logging.New(sinks...)
-	log.Warn("cannot connect to syslog; logging to syslog is disabled until the daemon restarts", "event", "log", "error", why)
-	return log
+	if noSyslog != nil {
+		log.Warn("cannot connect to syslog; logging to syslog is disabled until the daemon restarts", "event", "log", "error", noSyslog)
+	}
+	return log, nil
 }
 
 // syslogWriter is the part of syslog.Writer whose priorities match slog's levels.

@@ -81,3 +81,16 @@ func TestSystemLogKnowsWeights(t *testing.T) {
 		t.Errorf("have %q\nwant %q", s, want)
 	}
 }
+
+func TestJournalGetsProblemsAndMembership(t *testing.T) {
+	var got strings.Builder
+	log := slog.New(slog.NewTextHandler(journalWriter{&got}, withoutTime(&slog.HandlerOptions{})))
+	log.Info("a", "event", "operation")
+	log.Info("b", "event", "fenced")
+	log.Info("c", "event", "viewer")
+	log.Warn("d")
+	log.Error("e")
+	if want := "<5>level=INFO msg=b event=fenced\n<4>level=WARN msg=d\n<3>level=ERROR msg=e\n"; got.String() != want {
+		t.Errorf("got %q", got.String())
+	}
+}

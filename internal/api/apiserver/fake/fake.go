@@ -269,6 +269,8 @@ func (c *Cluster) change(asked ops.Request) error {
 		c.note("remove", r.Node)
 	case ops.Reload:
 		c.note("reload")
+	case ops.ReopenLog:
+		c.note("reopen log")
 	case ops.Rekey:
 		c.note("rekey")
 	case ops.ChangeVotes:
