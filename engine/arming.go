@@ -75,6 +75,8 @@ type arming struct {
 	joined      bool                    // the membership has members that may lack reports
 	alarms      []ops.Alarm             // as of the last review
 	stale       bool                    // a review is due
+
+	confirmation confirmation
 }
 
 // newArming relies on the daemon not starting unless it can arm the watchdog that the saved CIB asks for.
@@ -93,10 +95,14 @@ func (e *Engine) armingOf(node string) fence.Arming { return e.arming.last[node]
 // armingForFencer is a node's report, extended by at least the tolerance in force: this node may
 // have missed the latest one.
 func (e *Engine) armingForFencer(node string) fence.Arming {
-	a := e.armingOf(node)
-	a.Extension = max(a.Extension, e.RemoteTolerance())
-	if _, isMember := e.cfg.Conf.ByName(node); isMember && e.group != nil {
-		a.Extension = 0 // Corosync has done the waiting
+	record, reported := e.arming.last[node]
+	a := record.Arming
+	_, isMember := e.cfg.Conf.ByName(node)
+	if isMember && !reported { // it may still run sbd, with the SBD_WATCHDOG_TIMEOUT of the others
+		a.Extension = e.longestConfirmed(func(string) bool { return true })
+	}
+	if !isMember || e.group == nil { // otherwise Corosync has done the waiting
+		a.Extension = max(a.Extension, e.RemoteTolerance())
 	}
 	return a
 }
@@ -114,6 +120,7 @@ func (e *Engine) armingChanged(in Input) {
 		a.NoSBD, a.LostDisks = in.Unwatched, in.LostDisks
 	}
 	a.Extension = e.extensionToReport()
+	e.requestConfirmation(&a)
 	if a != e.arming.own {
 		e.arming.own = a
 		e.reportArming(e.name, a)
@@ -137,6 +144,7 @@ func (e *Engine) withArming(m message) message {
 
 // receiveArming records the reports that a message carries.
 func (e *Engine) receiveArming(from member.NodeID, m *message) {
+	e.countReceipts(from, m.Receipts)
 	r, last := m.Arming, e.arming.last
 	if r == nil && m.Head == nil {
 		return
@@ -155,6 +163,9 @@ func (e *Engine) receiveArming(from member.NodeID, m *message) {
 		record.Seq = last[r.Node].Seq + 1
 	}
 	last[r.Node], e.arming.stale = record, true
+	if c := &e.arming.confirmation; r.Arming.Confirm != 0 {
+		c.owed = append(c.owed, armingReceipt{r.Node, record.Ring, record.Seq})
+	}
 }
 
 // reviewArming updates the file and the alarms after the reports or the configuration changed.
@@ -189,6 +200,7 @@ func (e *Engine) reviewArming() {
 			raise(ops.Alarm{Kind: SBDDiskAlarm, Source: node, Text: node + " cannot read SBD disk " + lost, Remedy: "restore the node's access to the storage"})
 		}
 	}
+	e.storeOwedReports()
 	e.saveArming()
 }
 
@@ -198,10 +210,15 @@ func (e *Engine) saveArming() {
 	if a.saved == nil && !e.fence.UsesSelfFencing() || maps.EqualFunc(a.last, a.saved, same) {
 		return
 	}
+	e.writeArming(0)
+}
+
+func (e *Engine) writeArming(tag uint64) {
+	a := &e.arming
 	text, err := json.Marshal(a.last)
 	if err != nil {
 		panic("engine: cannot encode the watchdog and SBD reports: " + err.Error())
 	}
 	a.saved = maps.Clone(a.last)
-	e.emit(Write{Name: ArmingFile, Data: text})
+	e.emit(Write{Tag: tag, Name: ArmingFile, Data: text})
 }

@@ -45,6 +45,8 @@ type Config struct {
 	SameBoot    bool   // another daemon ran before in this boot of the machine
 	Parallel    int    // operations at once on this node
 	Watchdog    bool   // this machine has one
+	// SBDTimeout is this node's SBD_WATCHDOG_TIMEOUT in whole seconds, 0 if it is not set.
+	SBDTimeout time.Duration
 	// DiskTime is how long it takes to fence a node by sbd's disks, 0 if this node watches
 	// none.
 	DiskTime time.Duration

@@ -13,8 +13,15 @@ import (
 // may run one after the other. Self-fencing therefore depends on a lease, which is renewed only by
 // evidence that no quorate membership without this node exists.
 type lease struct {
-	renewed time.Duration // no such membership existed at this time; 0: never
+	granted bool
+	renewed time.Duration // no such membership existed at this time, which may precede the boot
 	resumed time.Duration // end of this process's last pause
+}
+
+func (l *lease) renew(at time.Duration) {
+	if !l.granted || at > l.renewed {
+		l.granted, l.renewed = true, at
+	}
 }
 
 // renewLease takes the ring's evidence: a round of the token, or, while the ring waits for a
@@ -25,17 +32,19 @@ func (e *Engine) renewLease() {
 		return
 	}
 	l, totem := &e.lease, &e.cfg.Conf.Totem
-	l.renewed = max(l.renewed, r.LastRound(e.now.Mono)-cmp.Or(totem.Hold, totem.Token/3))
+	if round := r.LastRound(e.now.Mono); round != 0 {
+		l.renew(round - cmp.Or(totem.Hold, totem.Token/3))
+	}
 	// Messages that are read just after a pause may be as old as the pause.
 	since := e.now.Mono - totem.Token/2
 	if !e.hasView() && since > l.resumed+totem.Token/2 && e.quorateWith(func(id member.NodeID) bool { return r.GathersSince(id, since) }) {
-		l.renewed = max(l.renewed, since)
+		l.renew(since)
 	}
 }
 
 // leaseHolds tells whether the lease was renewed within a time.
 func (e *Engine) leaseHolds(now, within time.Duration) bool {
-	return e.lease.renewed != 0 && now-e.lease.renewed <= within
+	return e.lease.granted && now-e.lease.renewed <= within
 }
 
 // quorateWith tells whether this node and some members leave too few votes for another quorum.

@@ -25,7 +25,7 @@ func TestQuorumInDoubt(t *testing.T) {
 func TestExtensionOfAbsentNode(t *testing.T) {
 	for _, features := range []int{extensionFeature - 1, extensionFeature} {
 		e := newMixedRig(t, "", features).nodes[1].e
-		e.lifeline.patience = 10 * time.Second
+		e.lifeline.cluster, e.lifeline.patience = 10*time.Second, 10*time.Second
 		e.arming.last["far"] = ArmingRecord{Arming: fence.Arming{Extension: time.Minute}}
 		if got := e.armingForFencer("far").Extension; got != time.Minute {
 			t.Errorf("the fencer waits %v longer", got)

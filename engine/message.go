@@ -34,6 +34,7 @@ type message struct {
 	Remember  *fence.Remember    `json:"remember,omitempty"`
 	Holds     *fence.Holds       `json:"holds,omitempty"` // sent with an empty Remember, which older members accept
 	Arming    *armingReport      `json:"arming,omitempty"`
+	Receipts  []armingReceipt    `json:"receipts,omitempty"`
 	Clean     *clean             `json:"clean,omitempty"`
 	Goodbye   *goodbye           `json:"goodbye,omitempty"`
 	Farewell  *goodbye           `json:"farewell,omitempty"`

@@ -130,9 +130,7 @@ func (e *Engine) edit(in Request, b ops.Edit) {
 		next, _, err = cib.Commit(e.replica.Root(), b.Edits, cib.Stamp{Origin: e.name, Client: b.Client, User: in.User, Wall: e.now.Wall, KeepStatus: true})
 	}
 	if err == nil && next.Child("configuration") != e.replica.Root().Child("configuration") {
-		if want := patienceIn(e.fenceSetup(next)); want != e.lifeline.patience {
-			err = e.checkPatience(want)
-		}
+		err = e.checkWatchdogTerms(e.fenceSetup(next))
 	}
 	if err != nil {
 		e.emit(Reply{ID: id, Err: err})

@@ -31,6 +31,7 @@ const (
 	ofGuest   uint64 = 6 << ownerBits
 	ofKnock   uint64 = 7 << ownerBits
 	ofAddress uint64 = 8 << ownerBits
+	ofArming  uint64 = 9 << ownerBits
 	ownerMask uint64 = 0xff << ownerBits
 )
 
@@ -64,6 +65,9 @@ func (e *Engine) written(in Written) {
 		e.leaving.unwritten--
 		e.leaving.stale = in.Err != nil
 		e.leaveWhenHeard()
+		return
+	case ofArming:
+		e.sendReceipts(in.Err)
 		return
 	case ofReplica:
 	default:
@@ -282,9 +286,7 @@ func (e *Engine) changed(x replica.Changed) {
 	}
 	if x.Config || x.Update == nil || registered != e.registered {
 		e.registered = registered
-		setup := e.fenceSetup(x.New)
-		e.rely(setup)
-		e.fenceIn(setup)
+		e.fenceIn(e.rely(e.fenceSetup(x.New)))
 		e.arming.stale = true
 		e.declareWatchdog()
 		e.readActionLimit(x.New)

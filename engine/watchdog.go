@@ -28,6 +28,7 @@ type Watchdog struct {
 //
 // Let W be stonith-watchdog-timeout, T the stall tolerance, and S = token + consensus. The base
 // timeout d satisfies 2d + S ≤ W whatever T is, so no tolerance keeps a node from starting.
+// A configured W that leaves no room for d is raised by S (see termsIn).
 //
 // Without a tolerance, the others wait W after excluding a node. At worst its daemon stood still
 // for just under d, needs S to notice the exclusion, and is reset d later.
@@ -40,29 +41,62 @@ type Watchdog struct {
 // A node extends its timeout only after its report of T (fence.Arming.Extension) was delivered,
 // and reports less only after it has shortened the timeout.
 type lifeline struct {
-	patience  time.Duration // stonith-watchdog-timeout, 0: the others do not count on a reset
+	watchdogTerms
 	stakes    bool          // this node had quorum, so it may run something
 	seeking   time.Duration // since when it looks for a view, 0: it has one
 	abandoned bool          // an earlier daemon left the watchdog
 	since     time.Duration // …at the latest then
 	armed     WatchdogArmed
+	announced time.Duration // W as of the last rely
 
 	mixedSince time.Duration // when a member that ignores extensions joined, 0: there is none
+	olderSince time.Duration // likewise for one that predates confirmFeature
+}
+
+// watchdogTerms are what the configuration says about watchdog fencing.
+type watchdogTerms struct {
+	cluster   time.Duration // W in effect; 0: no watchdog fencing
+	patience  time.Duration // W, or 0 if the others do not count on a reset of this node
+	raised    time.Duration // by which W exceeds the configured value
+	automatic bool          // the configured value is negative
 }
 
 // usualWatchdog is the timeout where only the configuration file asks for a watchdog.
 const usualWatchdog = 6 * time.Second
 
 func newLifeline(cfg Config) lifeline {
-	return lifeline{patience: patienceIn(fence.FromCIB(cfg.Saved)), stakes: cfg.Abandoned, abandoned: cfg.Abandoned, since: cfg.AbandonedSince}
+	return lifeline{watchdogTerms: termsIn(fence.FromCIB(cfg.Saved), &cfg), stakes: cfg.Abandoned, abandoned: cfg.Abandoned, since: cfg.AbandonedSince}
 }
 
-// patienceIn is how long the others wait for a node's watchdog by this configuration.
-func patienceIn(s fence.Setup) time.Duration {
-	if !s.Enabled {
-		return 0
+// termsIn reads the terms. Pacemaker's W need not cover the time to notice the loss of quorum, so
+// vendors combine it with long token timeouts. Older releases refuse to run with such a W, and
+// therefore cannot disagree with the raised one.
+func termsIn(s fence.Setup, cfg *Config) watchdogTerms {
+	if !s.Enabled || s.Watchdog == 0 {
+		return watchdogTerms{}
 	}
-	return s.Watchdog
+	t := watchdogTerms{automatic: s.WatchdogAuto}
+	if slack := cfg.Conf.Totem.Token + consensusIn(cfg.Conf); s.Watchdog < slack+2*time.Second && s.Watchdog >= 2*time.Second {
+		t.raised = slack
+	}
+	t.cluster = s.Watchdog + t.raised
+	if self, _ := cfg.Conf.Node(cfg.Self); s.NeedsWatchdog(self.Name) {
+		t.patience = t.cluster
+	}
+	return t
+}
+
+// checkWatchdogTerms refuses a change of the configuration that this node could not follow.
+func (e *Engine) checkWatchdogTerms(s fence.Setup) error {
+	t, l := termsIn(s, &e.cfg), &e.lifeline
+	if t.cluster != l.cluster && t.raised > 0 && e.replica.Features() < confirmFeature {
+		_, err := e.watchdogTimeout(s.Watchdog)
+		return fmt.Errorf("%w; raise it, or upgrade all nodes first", err)
+	}
+	if t.patience == l.patience {
+		return nil
+	}
+	return e.checkPatience(t.patience)
 }
 
 // WatchdogAsked tells whether a watchdog is wanted: how long the others wait for it,
@@ -90,6 +124,9 @@ func (e *Engine) Watchdog(now time.Duration) Watchdog {
 	}
 	if c.Timeout == 0 {
 		w.Timeout += e.WatchdogExtension().Truncate(time.Second)
+		if l.patience > 0 && !l.stakes && !e.cfg.SameBoot { // it is fed regardless of quorum, so nobody can rely on it yet
+			w.Timeout = max(w.Timeout, e.cfg.SBDTimeout)
+		}
 	}
 	w.Live = l.patience == 0 || !l.stakes || e.entitled(now) // without patience it guards against a stuck daemon only
 	w.Overdue = l.abandoned && !w.Live && now-l.since > w.Timeout
@@ -106,7 +143,7 @@ func (e *Engine) WatchdogExtension() time.Duration {
 	case !e.replica.Synced() || !e.entitled(e.now.Mono): // to set the timeout is to feed the device
 		return l.armed.Extension
 	}
-	return min(e.StallTolerance(), e.armingOf(e.name).Extension)
+	return max(min(e.StallTolerance(), e.armingOf(e.name).Extension), e.confirmedExtension())
 }
 
 // extensionToReport covers both the extension in use and the one that is wanted.
@@ -114,7 +151,7 @@ func (e *Engine) extensionToReport() time.Duration {
 	if e.lifeline.patience == 0 {
 		return 0
 	}
-	return max(e.StallTolerance(), e.lifeline.armed.Extension)
+	return max(e.StallTolerance(), e.waitFor(e.lifeline.armed.Extension), e.sbdWait())
 }
 
 // extensionFeature is the message version from which members wait for fence.Arming.Extension.
@@ -124,16 +161,26 @@ const extensionFeature = 9
 // would not wait for the extension of a node that is out of reach and cannot give it up.
 func (e *Engine) extensionLeft() time.Duration {
 	l := &e.lifeline
-	if l.patience == 0 || l.mixedSince == 0 {
+	if l.cluster == 0 || l.olderSince == 0 {
 		return 0
 	}
-	var longest time.Duration
+	absent := func(name string) bool {
+		n, isMember := e.cfg.Conf.ByName(name)
+		return !isMember || e.lost(n.ID)
+	}
+	var left, longest time.Duration
+	if e.group != nil {
+		left = max(l.olderSince+e.longestConfirmed(absent)-e.now.Mono, 0)
+	}
+	if l.mixedSince == 0 {
+		return left
+	}
 	for name, r := range e.arming.last { //order: a maximum
-		if n, isMember := e.cfg.Conf.ByName(name); !isMember || e.lost(n.ID) {
+		if absent(name) {
 			longest = max(longest, r.Arming.Extension)
 		}
 	}
-	return max(l.mixedSince+longest-e.now.Mono, 0)
+	return max(l.mixedSince+longest-e.now.Mono, left) + l.raised
 }
 
 // entitled tells whether the watchdog, if fed now, still resets this node before others take over.
@@ -142,7 +189,7 @@ func (e *Engine) entitled(now time.Duration) bool {
 	if e.hasRival() {
 		return false
 	}
-	if e.StallTolerance() == 0 && l.armed.Extension == 0 {
+	if e.group != nil || e.StallTolerance() == 0 && l.armed.Extension == 0 {
 		return e.votes.Quorate && !e.votes.Pending && (l.seeking == 0 || now-l.seeking <= e.consensus())
 	}
 	window := e.cfg.Conf.Totem.Token + e.consensus()
@@ -163,11 +210,13 @@ func (e *Engine) baseTimeout(patience time.Duration) time.Duration {
 }
 
 // consensus is how long the ring may look for a view after the token was lost.
-func (e *Engine) consensus() time.Duration {
-	if c := e.cfg.Conf.Totem.Consensus; c > 0 {
-		return c
+func (e *Engine) consensus() time.Duration { return consensusIn(e.cfg.Conf) }
+
+func consensusIn(c *conf.Config) time.Duration {
+	if c.Totem.Consensus > 0 {
+		return c.Totem.Consensus
 	}
-	return e.cfg.Conf.Totem.Token * 6 / 5 // ring.Config.Consensus
+	return c.Totem.Token * 6 / 5 // ring.Config.Consensus
 }
 
 // watchdogTimeout is the timeout that stonith-watchdog-timeout allows.
@@ -237,15 +286,30 @@ func (e *Engine) hasView() bool {
 	return ok && r.State() == ring.Operational
 }
 
-// rely takes over what the cluster's configuration says of watchdogs; the coordinator
-// writes down that there are some, because fencing is possible then.
-func (e *Engine) rely(s fence.Setup) {
+// rely takes over what the cluster's configuration says of watchdogs, and returns the setup with
+// the wait that the fencer must use.
+func (e *Engine) rely(s fence.Setup) fence.Setup {
 	l := &e.lifeline
-	l.patience = patienceIn(s)
-	if e.replica.Features() >= extensionFeature {
-		l.mixedSince = 0
-	} else if l.mixedSince == 0 {
-		l.mixedSince = e.now.Mono
+	l.watchdogTerms = termsIn(s, &e.cfg)
+	if l.raised > 0 && l.cluster != l.announced {
+		e.note(Warning, fmt.Sprintf("stonith-watchdog-timeout of %v does not cover the token and consensus timeouts; waiting %v instead", s.Watchdog, l.cluster), "event", "watchdog")
+	}
+	l.announced = l.cluster
+	e.trackOlderMembers(&l.mixedSince, extensionFeature)
+	e.trackOlderMembers(&l.olderSince, confirmFeature)
+	if e.cfg.SBDTimeout > 0 {
+		e.armingChanged(nil)
+	}
+	s.Watchdog += l.raised
+	return s
+}
+
+// trackOlderMembers records since when the view has had a member that predates a message version.
+func (e *Engine) trackOlderMembers(since *time.Duration, feature int) {
+	if e.replica.Features() >= feature {
+		*since = 0
+	} else if *since == 0 {
+		*since = e.now.Mono
 	}
 }
 
@@ -256,7 +320,7 @@ func (e *Engine) declareWatchdog() {
 	}
 	root := e.replica.Root()
 	have := cib.StoredProperty(root, "have-watchdog", "")
-	want := e.lifeline.patience > 0
+	want := e.lifeline.cluster > 0
 	if want == (have == "true") || !want && have == "" {
 		return
 	}

@@ -22,6 +22,22 @@ type Arming struct {
 	// Extension is how much later than stonith-watchdog-timeout its watchdog may reset it,
 	// because it waits out stalls.
 	Extension time.Duration `json:",omitempty"`
+	// Confirm, if not 0, asks the members for a receipt. It changes with Extension.
+	Confirm uint64 `json:",omitempty"`
+}
+
+// NeedsWatchdog reports whether watchdog fencing, if enabled, may be used for a member. The host
+// list of a fence_watchdog device exempts the nodes that it leaves out.
+func (s Setup) NeedsWatchdog(node string) bool {
+	limited := false
+	for _, d := range s.Devices {
+		if d.isWatchdog() && (d.ruled || d.mayFence(node)) {
+			return true
+		}
+		limited = limited || d.isWatchdog()
+	}
+	p := planner{setup: &s, req: &Request{Target: node}, target: s.node(node)}
+	return !limited || slices.ContainsFunc(p.topology(), func(l Level) bool { return slices.Contains(l.Devices, watchdogDevice) })
 }
 
 // extension is how much longer than its limit a step has to wait for the target's watchdog.

@@ -12,7 +12,7 @@ import (
 	"mainstay/member"
 )
 
-// watchdogAuto is the meaning of a negative stonith-watchdog-timeout: twice
+// watchdogAuto is the least wait for a negative stonith-watchdog-timeout: twice
 // sbd's default watchdog timeout of 5 s.
 const watchdogAuto = 10 * time.Second
 
@@ -83,7 +83,7 @@ func read(root *cib.Elem, now time.Time, self *Node, legacy bool) Setup {
 		s.Timeout = option.FencingTimeout.Get(options)
 	}
 	if s.Watchdog = option.FencingWatchdogTimeout.GetSigned(options); s.Watchdog < 0 {
-		s.Watchdog = watchdogAuto
+		s.Watchdog, s.WatchdogAuto = watchdogAuto, true
 	}
 	for l := range conf.Child("fencing-topology").Named("fencing-level") {
 		s.Levels = append(s.Levels, level(l))

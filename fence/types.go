@@ -259,6 +259,10 @@ type Setup struct {
 	Devices  []Device      // in document order
 	Levels   []Level       // in document order
 
+	// WatchdogAuto says that stonith-watchdog-timeout is negative. Watchdog is then the least wait,
+	// and each node reports what its SBD_WATCHDOG_TIMEOUT adds (Arming.Extension).
+	WatchdogAuto bool
+
 	source *cib.Elem // what it was read from, if rules make it differ by time and node
 	legacy bool      // read by FromCIBLegacy
 }

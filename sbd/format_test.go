@@ -165,3 +165,23 @@ func FuzzSettings(f *testing.F) {
 		}
 	})
 }
+
+func TestVendorSettings(t *testing.T) {
+	read := func(name, value string) Settings {
+		s, err := ReadSettings(func(n string) string { return map[string]string{name: value}[n] })
+		if err != nil {
+			t.Errorf("%s=%s: %v", name, value, err)
+		}
+		return s
+	}
+	for value, seconds := range map[string]time.Duration{"yes": 120, "1": 120, "no": 0, "0s": 0, "1s": 1, "216": 216, "30s": 30, "2min": 120, "2 M": 120, "1500ms": 1} {
+		if got := read("SBD_DELAY_START", value).Delay.Of(2 * time.Minute); got != seconds*time.Second {
+			t.Errorf("SBD_DELAY_START=%s: %v", value, got)
+		}
+	}
+	for value, seconds := range map[string]time.Duration{"5": 5, "60s": 60, "0": 0, "-1": 0, "soon": 0, "1e30": 0} {
+		if s := read("SBD_WATCHDOG_TIMEOUT", value); s.Timeout != seconds*time.Second || (s.Warnings != nil) != (seconds == 0) {
+			t.Errorf("SBD_WATCHDOG_TIMEOUT=%s: %+v", value, s)
+		}
+	}
+}

@@ -8,9 +8,8 @@ import (
 	"time"
 )
 
-// Settings are sbd's, as its configuration file and environment have them. Others that sbd
-// knows have nothing to set here: the disks say the timeouts (SBD_WATCHDOG_TIMEOUT), and
-// there is no second program to wait for (SBD_SYNC_RESOURCE_STARTUP).
+// Settings are sbd's, as its configuration file and environment have them.
+// SBD_SYNC_RESOURCE_STARTUP is not among them: there is no second program to wait for.
 type Settings struct {
 	Devices   []string // SBD_DEVICE
 	Cluster   bool     // SBD_PACEMAKER: the cluster's word counts, too
@@ -19,6 +18,11 @@ type Settings struct {
 	Watchdog  string   // SBD_WATCHDOG_DEV; NoWatchdog: none is used
 	OnTimeout Ending   // SBD_TIMEOUT_ACTION
 	Options   string   // SBD_OPTS
+
+	Timeout     time.Duration // SBD_WATCHDOG_TIMEOUT, in whole seconds, which disks override; 0: not set
+	WatchdogOff bool          // SBD_WATCHDOG=no, which the option -W overrides
+	Wait        time.Duration // for disks that are missing at the start; the option -s
+	Warnings    []string      // about settings that are ignored
 }
 
 // NoWatchdog is the device that stands for none.
@@ -52,7 +56,7 @@ type Ending struct {
 
 // DefaultSettings are those where nothing is set.
 func DefaultSettings() Settings {
-	return Settings{Cluster: true, Watchdog: "/dev/watchdog", OnTimeout: Ending{true, Reset}}
+	return Settings{Cluster: true, Watchdog: "/dev/watchdog", OnTimeout: Ending{true, Reset}, Wait: 2 * time.Minute}
 }
 
 // ReadSettings reads settings by name; get returns "" for one that is not set.
@@ -82,10 +86,22 @@ func ReadSettings(get func(name string) string) (Settings, error) {
 	if v := get("SBD_DELAY_START"); v != "" {
 		if b, ok := truth(v); ok {
 			s.Delay = Delay{Wanted: b}
-		} else if n, err := strconv.Atoi(v); err == nil && n > 0 {
-			s.Delay = Delay{true, time.Duration(n) * time.Second}
+		} else if d, ok := parseSeconds(v); ok {
+			s.Delay = Delay{d > 0, d}
 		} else {
-			return s, wrong("SBD_DELAY_START", "yes, no or a number of seconds")
+			return s, wrong("SBD_DELAY_START", "yes, no or a duration such as 71, 30s or 2min")
+		}
+	}
+	// Earlier releases ignored these two, so a mistake must not stop an upgraded node.
+	if v := get("SBD_WATCHDOG_TIMEOUT"); v != "" {
+		if s.Timeout, _ = parseSeconds(v); s.Timeout == 0 {
+			s.Warnings = append(s.Warnings, wrong("SBD_WATCHDOG_TIMEOUT", "a duration of at least 1 s; it is ignored").Error())
+		}
+	}
+	if v := get("SBD_WATCHDOG"); v != "" {
+		yes, ok := truth(v)
+		if s.WatchdogOff = ok && !yes; !ok {
+			s.Warnings = append(s.Warnings, wrong("SBD_WATCHDOG", "yes or no; it is ignored").Error())
 		}
 	}
 	if v := get("SBD_TIMEOUT_ACTION"); v != "" {
@@ -96,6 +112,21 @@ func ReadSettings(get func(name string) string) (Settings, error) {
 		s.OnTimeout = e
 	}
 	return s, nil
+}
+
+// parseSeconds reads a number with one of Pacemaker's units, and rounds it down to seconds.
+func parseSeconds(text string) (time.Duration, bool) {
+	text = strings.ToLower(strings.TrimSpace(text))
+	number := strings.TrimRight(text, "abcdefghijklmnopqrstuvwxyz")
+	unit := map[string]time.Duration{"us": time.Microsecond, "usec": time.Microsecond, "ms": time.Millisecond, "msec": time.Millisecond,
+		"": time.Second, "s": time.Second, "sec": time.Second, "secs": time.Second, "second": time.Second, "seconds": time.Second,
+		"m": time.Minute, "min": time.Minute, "mins": time.Minute, "minute": time.Minute, "minutes": time.Minute,
+		"h": time.Hour, "hr": time.Hour}[text[len(number):]]
+	n, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
+	if err != nil || unit == 0 || n < 0 || n*float64(unit) > float64(365*24*time.Hour) {
+		return 0, false
+	}
+	return time.Duration(n * float64(unit)).Truncate(time.Second), true
 }
 
 // Devices splits a list of disks; one that is named twice is one.

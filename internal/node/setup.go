@@ -49,6 +49,8 @@ type Setup struct {
 	BuiltIn func(agent.Call) func(context.Context) (code int, said string)
 	// Elapsed measures how long planning takes; nil: it is not measured.
 	Elapsed func() time.Duration
+	// SBDTimeout is SBD_WATCHDOG_TIMEOUT; see engine.Config.
+	SBDTimeout time.Duration
 }
 
 // node is the name of the node.
@@ -79,7 +81,7 @@ func NewLoop(s Setup) (*Loop, error) {
 	dog := s.Host.WatchdogState()
 	ec.Watchdog, ec.Abandoned, ec.AbandonedSince = dog.Present, dog.Abandoned, dog.Since
 	ec.DiskTime, ec.NoSBD, ec.Elapsed = s.DiskTime, s.NoSBD, s.Elapsed
-	ec.AsyncPlanning = s.Planner != nil
+	ec.AsyncPlanning, ec.SBDTimeout = s.Planner != nil, s.SBDTimeout
 	if ec.Elapsed == nil {
 		ec.Elapsed = func() time.Duration { return 0 }
 	}

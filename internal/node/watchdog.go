@@ -12,6 +12,8 @@ import (
 type guard struct {
 	asked     time.Duration // as armed; see engine.WatchdogAsked
 	extension time.Duration // likewise; see engine.WatchdogExtension
+	wanted    time.Duration // the timeout that the engine asked for
+	stakes    bool          // see engine.Watchdog
 	timeout   time.Duration // of the device
 	armed     bool
 	every     time.Duration
@@ -44,7 +46,7 @@ func (l *Loop) armWatchdog() error {
 		return nil
 	}
 	w := l.engine.Watchdog(l.host.Now())
-	if w.Err != nil {
+	if l.guard.wanted, l.guard.stakes = w.Timeout, w.Stakes; w.Err != nil {
 		return w.Err
 	}
 	if err := l.engine.CheckWatchdog(); err != nil {
@@ -67,7 +69,7 @@ func (l *Loop) watchdog() {
 	if l.exit != "" {
 		return
 	}
-	if l.engine.WatchdogAsked() != l.guard.asked || l.engine.WatchdogExtension() != l.guard.extension {
+	if l.timeoutChanged() || l.engine.WatchdogAsked() != l.guard.asked || l.engine.WatchdogExtension() != l.guard.extension {
 		if err := l.armWatchdog(); err == nil {
 			l.engineIn(engine.WatchdogArmed{For: max(l.guard.asked, 0), Extension: l.guard.extension, Timeout: l.guard.timeout})
 		} else if !l.guard.hurt {
@@ -91,6 +93,18 @@ func (l *Loop) watchdog() {
 	default:
 		l.hungry(true, w)
 	}
+}
+
+// timeoutChanged reports whether the device needs another timeout, because the node first gained
+// quorum or the token timeout changed. Setting it feeds the device.
+func (l *Loop) timeoutChanged() bool {
+	if !l.guard.armed {
+		return false
+	}
+	w := l.engine.Watchdog(l.host.Now())
+	gained := w.Stakes && !l.guard.stakes
+	l.guard.stakes = w.Stakes
+	return w.Timeout != l.guard.wanted && w.Err == nil && (w.Live || gained)
 }
 
 // hungry logs that the watchdog is not fed any more, or fed again.

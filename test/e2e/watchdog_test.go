@@ -98,6 +98,32 @@ func TestWatchdogQuorum(t *testing.T) {
 	l.bitten(t)
 }
 
+// TestWatchdogDisklessSbd: the settings of diskless SBD, with a timeout that differs by node, and
+// a node that has no watchdog and is not in the host list.
+func TestWatchdogDisklessSbd(t *testing.T) {
+	g := openMachines(t, playground.Options{Plain: true})
+	g.equip(t, `case $(hostname) in node3) exit;; node1) t=40;; *) t=90s;; esac
+modprobe softdog; echo SBD_WATCHDOG_TIMEOUT=$t >/etc/default/sbd`, "node1", "node2")
+	g.complete(t)
+	g.load(t, `primitive watchdog stonith:fence_watchdog params pcmk_host_list="node1 node2" op monitor interval=60
+primitive work ocf:pacemaker:Dummy
+location work-first work 10: node2
+property stonith-watchdog-timeout=-1
+`)
+	g.reaches(t, "the resources", func(s *ops.Status) bool {
+		return allOnline(s) && calm(s) && place(s, "work") == "node2" && place(s, "watchdog") != ""
+	})
+	g.shows(t, "node1", daemonLog+" | grep armed | tail -1", `"timeout_ms":40000`)
+	g.shows(t, "node2", daemonLog+" | grep armed | tail -1", `"timeout_ms":90000`)
+	l, begin := g.lifeOf(t, "node2"), time.Now()
+	g.does(t, "node2", "kill -STOP "+daemonPID)
+	l.succeeded(t)
+	if took := time.Since(begin); took < 180*time.Second {
+		t.Errorf("recovered after %v, less than twice node2's timeout", took)
+	}
+	l.bitten(t)
+}
+
 // succeeded waits until the service runs on another node, and checks that this one had gone by then.
 func (l life) succeeded(t *testing.T) {
 	t.Helper()

@@ -19,13 +19,24 @@ const fenceCompute = "fence_compute"
 // program answers for it.
 const externalSbd = "external/sbd"
 
+// fenceWatchdog stands for the nodes' own watchdogs. Its program only prints metadata.
+const fenceWatchdog = "fence_watchdog"
+
+// answerWatchdog is the result of an operation of that device. The fencer does the fencing itself.
+func answerWatchdog(op string) error {
+	if slices.Contains([]string{"start", "stop", "monitor", "on", "validate-all"}, op) {
+		return &Refusal{agent.Done, agent.OK, ""}
+	}
+	return &Refusal{agent.Done, agent.GenericError, fenceWatchdog + " does not support the action " + op}
+}
+
 // fencePlaces lists where the program of a fence agent may be.
 func (r *Runner) fencePlaces(kind string) []string {
 	dirs, own := r.cfg.FenceDirs, []string{r.cfg.ToolDir, "/run/mainstay/tools", "/usr/lib/mainstay/tools"}
 	switch kind {
 	case externalSbd:
 		dirs, kind = own, "external-sbd"
-	case fenceCompute:
+	case fenceCompute, fenceWatchdog:
 		dirs = append(own, dirs...)
 	}
 	var out []string
@@ -38,6 +49,9 @@ func (r *Runner) fencePlaces(kind string) []string {
 // stonith makes the command of a fence agent (ClusterLabs fence agent API): it
 // reads its parameters from standard input as name=value lines.
 func (r *Runner) stonith(c agent.Call) (host.Cmd, error) {
+	if c.Name.Type == fenceWatchdog && !isMetadata(c.Op) {
+		return host.Cmd{}, answerWatchdog(c.Op)
+	}
 	places := r.fencePlaces(c.Name.Type)
 	i := slices.IndexFunc(places, r.cfg.Exists)
 	if i < 0 {

@@ -44,3 +44,14 @@ func TestFenceCompute(t *testing.T) {
 		delete(here, want)
 	}
 }
+
+// A fence_watchdog resource starts without its program, and never reports a fencing as done.
+func TestFenceWatchdog(t *testing.T) {
+	r := New(Config{Exists: func(string) bool { return false }})
+	for op, want := range map[string]agent.Code{"start": agent.OK, "monitor": agent.OK, "stop": agent.OK, "reboot": agent.GenericError, "off": agent.GenericError} {
+		_, err := r.Command(agent.Call{Name: agent.Name{Class: "stonith", Type: "fence_watchdog"}, Rsc: "watchdog", Op: op})
+		if err == nil || Failed(err).RC != want {
+			t.Errorf("%s: %v", op, err)
+		}
+	}
+}

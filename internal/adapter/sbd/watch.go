@@ -69,8 +69,7 @@ func (w *Watch) Run(ctx context.Context, ready func()) error {
 		go w.ask(ctx, inputs)
 	}
 	w.Log.Info("monitoring SBD disks", "event", "start", "node", w.Node, "disks", w.Settings.Devices, "timeouts", w.times.String())
-	late := time.AfterFunc(w.Settings.Delay.Of(w.times.Msgwait), ready)
-	defer late.Stop()
+	ready()
 	return w.loop(ctx, inputs)
 }
 
@@ -210,6 +209,20 @@ func (w *Watch) prepare(ctx context.Context) error {
 		}
 		w.Log.Warn("SBD timeouts are inconsistent; using a shorter watchdog timeout", "event", "disk", "error", err, "watchdog", w.pace.Watchdog.String())
 	}
+	// A fencing message that is still being waited for stays in the slot during the delay.
+	if delay := w.Settings.Delay.Of(w.times.Msgwait); delay > 0 && !w.Resume {
+		w.Log.Info(fmt.Sprintf("waiting %v, as SBD_DELAY_START requires", delay), "event", "start")
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(delay):
+		}
+	}
+	return w.claimSlots(names)
+}
+
+// claimSlots allocates this node's slot on the open disks, which have these names, and clears it.
+func (w *Watch) claimSlots(names []string) error {
 	var mail []sbd.Mail
 	for i, d := range w.devices {
 		if d == nil {

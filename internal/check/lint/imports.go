@@ -150,7 +150,7 @@ func nodeRows() map[string][]string {
 			"internal/adapter/alerts", "internal/adapter/corosync", "internal/adapter/device", "internal/adapter/remote",
 			"internal/adapter/runner", "internal/adapter/sbd", "internal/adapter/setup", "internal/api/access", "internal/api/apiserver",
 			"internal/compat/boothtools", "internal/compat/corotools", "internal/compat/crmtools", "internal/compat/sbdtools",
-			"internal/host/linux", "internal/ra/inprocess", "internal/ra/shipped",
+			"internal/host/linux", "internal/host/systemd", "internal/ra/inprocess", "internal/ra/shipped",
 			"internal/node", "internal/node/audit", "internal/node/background", "internal/node/drbdwatch", "internal/node/history",
 			"internal/node/sbdwatch", "internal/node/secrets", "internal/node/users", "internal/node/versions", queue,
 			"doctor", "internal/adapter/secret", "internal/node/checkup", "internal/node/confsync", "internal/node/outages", "internal/node/support"}),

@@ -20,7 +20,6 @@ import (
 	"mainstay/internal/api/client"
 	"mainstay/internal/host/linux"
 	"mainstay/internal/host/logging"
-	"mainstay/sbd"
 )
 
 // ButtonVariable names a file that gets the letter for the kernel in place of the
@@ -96,31 +95,14 @@ func (c *call) configured() (*disks.Watch, error) {
 	if err != nil {
 		return nil, err
 	}
-	if len(c.devices) > 0 {
-		s.Devices = c.devices
+	if err := c.applyOptions(&s); err != nil {
+		return nil, err
 	}
 	if len(s.Devices) == 0 {
 		return nil, fmt.Errorf("no SBD device specified; use -d, or set SBD_DEVICE in %s. "+
 			"Diskless SBD does not need this daemon: the node daemon feeds the watchdog when stonith-watchdog-timeout is set", c.files[0])
 	}
-	if c.dog != "" {
-		s.Watchdog = c.dog
-	}
-	if c.watchdog > 1 {
-		s.Watchdog = sbd.NoWatchdog
-	}
-	if c.cluster > 0 {
-		s.Cluster = c.cluster == 1
-	}
-	if c.flags.Changed("start-mode") {
-		s.Clean = c.mode > 0
-	}
-	if c.action != "" {
-		if s.OnTimeout, err = sbd.ParseEnding(c.action); err != nil {
-			return nil, err
-		}
-	}
-	w := &disks.Watch{Node: c.node, Settings: s, Wait: time.Duration(c.wait) * time.Second, Crash: time.Duration(c.crash) * time.Second,
+	w := &disks.Watch{Node: c.node, Settings: s, Wait: s.Wait, Crash: time.Duration(c.crash) * time.Second,
 		Button: disks.Button{Path: linux.Button, Dump: c.trace == 1, Harmless: c.trace > 1}}
 	w.Resume = c.env.Getenv(ResumeVariable) != ""
 	if b := c.env.Getenv(ButtonVariable); b != "" {
@@ -199,8 +181,8 @@ func (c *call) background() error {
 	stop := make(chan os.Signal, 1)
 	signal.Notify(stop, syscall.SIGTERM, os.Interrupt)
 	go func() {
-		<-stop // the caller waits no longer
-		_ = cmd.Process.Kill()
+		<-stop // the caller waits no longer; SIGKILL would leave the watchdog armed
+		_ = cmd.Process.Signal(syscall.SIGTERM)
 	}()
 	if word, _ := bufio.NewReader(from).ReadString('\n'); word != "" {
 		return cmd.Process.Release()

@@ -140,7 +140,7 @@ func (c *call) define() {
 	f := pflag.NewFlagSet("sbd", pflag.ContinueOnError)
 	f.SetOutput(io.Discard)
 	f.SortFlags = false
-	c.flags, c.patience, c.wait = f, -1, 120
+	c.flags, c.patience = f, -1
 	number := func(to *int, name, short, what string) { f.VarP(seconds{to}, name, short, what) }
 	f.VarP(filled{func(s string) {
 		if !slices.Contains(c.devices, s) {
@@ -170,6 +170,7 @@ func (c *call) define() {
 	f.BoolVarP(new(bool), "keep-timeout", "T", false, "")
 	f.BoolVarP(new(bool), "direct", "D", false, "")
 	f.BoolVarP(new(bool), "check", "c", false, "")
+	f.BoolVarP(new(bool), "no-disk-priority", "z", false, "")
 	number(new(int), "latency", "5", "")
 	number(new(int), "dampening", "t", "")
 	number(new(int), "failures", "F", "")

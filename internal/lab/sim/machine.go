@@ -56,6 +56,7 @@ type Machine struct {
 	restarts  bool          // and is switched on when it has
 	back      time.Duration // how long after it left its daemon is started again, 0: it is not
 	release   string        // ends its software's version
+	sbdTime   time.Duration // its SBD_WATCHDOG_TIMEOUT, 0: not set
 	features  int           // message version that its daemon speaks, 0: the newest
 	bootTime  time.Duration // from the moment it is switched on until its daemon starts
 

@@ -96,10 +96,11 @@ func Run(ctx context.Context, cfg Config) error {
 	if err := prepare(cfg); err != nil {
 		return err
 	}
-	own := node.LinkAddresses(file.conf, self)
-	if engine.OnCorosync(file.conf) {
-		own = nil
+	settings, err := awaitSBDDelay(ctx, cfg)
+	if err != nil {
+		return unlessStopped(ctx, cfg, err)
 	}
+	own := ownAddresses(file.conf, self)
 	m, err := openMachine(cfg, file.conf, own)
 	if err != nil {
 		return err
@@ -107,16 +108,16 @@ func Run(ctx context.Context, cfg Config) error {
 	defer m.Close()
 	boot, sameBoot := bootOf(cfg.RunDir, m)
 	mark := endOrphans(cfg)
-	watch, err := sbdwatch.Start(ctx, cfg.Log, cfg.Socket, self.Name)
+	watch, err := startSBDWatcher(ctx, cfg, settings, self.Name)
 	if err != nil {
-		return err
+		return unlessStopped(ctx, cfg, err)
 	}
 	outside := newOutside(cfg, file.conf, self, m)
 	links := remotes(cfg, file.conf, m)
 	bg := background.NewRunner(cfg.Log)
 	loop, err := node.NewLoop(node.Setup{Group: outside.group(), Remotes: links, Notes: noteFiles{filepath.Join(cfg.RunDir, "running"), cfg.Log},
 		Self: self.ID, Conf: file.conf, ConfFile: file.path, Key: file.newest(), OldKeys: file.older(), Boot: boot, SameBoot: sameBoot, Version: likeness + cfg.Version,
-		Parallel: 2 * runtime.NumCPU(), UUID: node.NewUUID(m), Log: cfg.Log, Host: m, DiskTime: watch.FenceTime(), NoSBD: watch.InitialState().Unwatched, ToolDir: linkTools(cfg, file.conf), SecretDir: cfg.SecretDir, Inside: inside(cfg, file.conf),
+		Parallel: 2 * runtime.NumCPU(), UUID: node.NewUUID(m), Log: cfg.Log, Host: m, DiskTime: watch.FenceTime(), SBDTimeout: settings.Timeout, NoSBD: watch.InitialState().Unwatched, ToolDir: linkTools(cfg, file.conf), SecretDir: cfg.SecretDir, Inside: inside(cfg, file.conf),
 		EndBoot: func() { unmarkBoot(cfg) }, BuiltIn: builtIn(file.conf, m).Carrier, Planner: background.NewPlanner(m, bg), Env: []string{mark}, Elapsed: readMonotonicClock})
 	if err != nil {
 		return err
@@ -149,10 +150,18 @@ func Run(ctx context.Context, cfg Config) error {
 	outside.start()
 	why := loop.Run()
 	end()
-	watch.Stop(loop.LeftCleanly())
+	stopSBDWatcher(cfg, watch, loop.LeftCleanly())
 	c.stop()
 	cfg.Log.Info("daemon stopped", "event", "end", "why", why)
 	return nil
+}
+
+// ownAddresses are those of the node's links, which an installed Corosync binds itself.
+func ownAddresses(c *conf.Config, self conf.Node) []string {
+	if engine.OnCorosync(c) {
+		return nil
+	}
+	return node.LinkAddresses(c, self)
 }
 
 // endOrphans ends the agents of an earlier daemon. It returns the setting of the environment by which it knows them.

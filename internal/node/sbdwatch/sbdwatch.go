@@ -41,7 +41,7 @@ type Watcher struct {
 // Observe observes a watcher that this process does not start, if there is one.
 func Observe(log *slog.Logger) *Watcher {
 	w := &Watcher{log: log}
-	if s, err := disks.Load(os.Getenv, disks.Files()); err == nil && len(s.Devices) > 0 { // otherwise state asks the process
+	if s, err := sbdtools.LoadSettings(os.Getenv, disks.Files()); err == nil && len(s.Devices) > 0 { // otherwise state asks the process
 		w.configured, w.watchdog = true, s.Watchdog != sbd.NoWatchdog
 	}
 	w.reported = w.state(sbdtools.Running(sbdPid))
@@ -73,9 +73,9 @@ func (w *Watcher) state(pid int) engine.SBDState {
 // FindWatchdog returns the watchdog device in the SBD settings: "off" if they disable it, and ""
 // for the default.
 func FindWatchdog(getenv func(string) string, files []string) string {
-	s, err := disks.Load(getenv, files)
+	s, err := sbdtools.LoadSettings(getenv, files)
 	switch {
-	case err != nil: // Start tells of it
+	case err != nil: // the daemon has reported it
 		return ""
 	case s.Watchdog == sbd.NoWatchdog:
 		return "off"
@@ -88,10 +88,9 @@ const diskPatience = 10 * time.Second
 
 // Start starts the watcher if the SBD settings name disks and none is running. As with sbd, a node
 // that cannot be fenced must not join: the caller treats an error as fatal.
-func Start(ctx context.Context, log *slog.Logger, socket, node string) (*Watcher, error) {
-	s, err := disks.Load(os.Getenv, disks.Files())
-	if err != nil || len(s.Devices) == 0 {
-		return Observe(log), err
+func Start(ctx context.Context, log *slog.Logger, s sbd.Settings, socket, node string) (*Watcher, error) {
+	if len(s.Devices) == 0 {
+		return Observe(log), nil
 	}
 	w := &Watcher{log: log, configured: true, watchdog: s.Watchdog != sbd.NoWatchdog,
 		start: func() error { return startWatch(ctx, log, socket, node, s, sbdtools.ResumeVariable+"=1") }}
@@ -117,7 +116,7 @@ func startWatch(ctx context.Context, log *slog.Logger, socket, node string, s sb
 	}
 	log.Info("waiting for the SBD disks before joining the cluster", "event", "disk", "disks", s.Devices)
 	c := exec.CommandContext(ctx, program)
-	c.Env = append(os.Environ(), env...)
+	c.Env = append(append(os.Environ(), "SBD_DELAY_START=no"), env...)   // see Delay
 	c.Cancel = func() error { return c.Process.Signal(syscall.SIGTERM) } // it ends the watch that has not begun
 	// The socket is an option, not a variable: that marks agents, which end with the daemon.
 	c.Args = append([]string{"sbd", "-n", node, "-p", sbdPid, "--socket", socket}, strings.Fields(s.Options)...)
