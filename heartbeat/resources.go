@@ -96,7 +96,9 @@ func (w *writer) group(g Group) {
 	}
 	for _, d := range disks {
 		if all == "" {
-			fmt.Fprintf(w, "location %s %s role=Master %d: %s\n", w.name(d+"-on-"+g.Owner), d, preference, g.Owner)
+			if w.s.Failback { // stickiness does not keep a promoted role in place
+				fmt.Fprintf(w, "location %s %s role=Master %d: %s\n", w.name(d+"-on-"+g.Owner), d, preference, g.Owner)
+			}
 			w.pingRules(d, "$role=Master ")
 			continue
 		}
@@ -109,6 +111,10 @@ func (w *writer) group(g Group) {
 	if all != "" {
 		fmt.Fprintf(w, "location %s %s %d: %s\n", w.name(all+"-on-"+g.Owner), all, preference, g.Owner)
 		w.pingRules(all, "")
+	}
+	if all == "" && !w.s.Failback {
+		w.s.tell(g.note, false, "%s, with no preferred node, so that it does not fail back", strings.Join(disks, ", "))
+		return
 	}
 	w.s.tell(g.note, false, "%s, preferring node %s", strings.Join(append(disks, members...), ", "), g.Owner)
 }

@@ -159,7 +159,7 @@ ha.cf:12 node alpha beta
 haresources:1 BETA drbddisk::r0 Filesystem::/dev/drbd0::/srv::ext3 own-script::first::second
   TO DO: cannot convert the arguments of own-script (first, second); move them to the service's own configuration; service own-script not found on this machine: install it, correct the name, or copy your own script to /etc/init.d; drbd-r0-both, filesystem, own-script, preferring node beta
 haresources:2 alpha drbddisk::r1
-  drbd-r1-both, preferring node alpha
+  drbd-r1-both, with no preferred node, so that it does not fail back
 haresources:3 alpha IPv6addr::2001:db8::1/64 192.0.2.9/24/eth0:1
   ip-2001-db8--1, ip-192.0.2.9, preferring node alpha
 --
@@ -215,7 +215,6 @@ primitive drbd-r1 ocf:linbit:drbd \
   params drbd_resource="r1" \
   op monitor interval=29s role=Master op monitor interval=31s role=Slave
 ms drbd-r1-both drbd-r1 meta notify=true clone-max=2
-location drbd-r1-both-on-alpha drbd-r1-both role=Master 100: alpha
 primitive ip-2001-db8--1 ocf:heartbeat:IPaddr2 \
   params ip="2001:db8::1" cidr_netmask="64" \
   op monitor interval=5s timeout=20s
