@@ -113,8 +113,7 @@ func Run(ctx context.Context, cfg Config) error {
 		return unlessStopped(ctx, cfg, err)
 	}
 	outside := newOutside(cfg, file.conf, self, m)
-	links := remotes(cfg, file.conf, m)
-	bg := background.NewRunner(cfg.Log)
+	links, bg := remotes(cfg, file.conf, m), background.NewRunner(cfg.Log)
 	loop, err := node.NewLoop(node.Setup{Group: outside.group(), Remotes: links, Notes: noteFiles{filepath.Join(cfg.RunDir, "running"), cfg.Log},
 		Self: self.ID, Conf: file.conf, ConfFile: file.path, Key: file.newest(), OldKeys: file.older(), Boot: boot, SameBoot: sameBoot, Version: likeness + cfg.Version,
 		Parallel: 2 * runtime.NumCPU(), UUID: node.NewUUID(m), Log: cfg.Log, Host: m, DiskTime: watch.FenceTime(), SBDTimeout: settings.Timeout, NoSBD: watch.InitialState().Unwatched, ToolDir: linkTools(cfg, file.conf), SecretDir: cfg.SecretDir, Inside: inside(cfg, file.conf),
