@@ -188,12 +188,6 @@ dd if=/dev/urandom of=/dev/drbd0 bs=1M count=8 conv=fsync; udevadm settle; drbda
 	g.keepsRows(t, time.Now())
 }
 
-// patientCtl is rabbitmqctl for an emulated processor: by itself it waits 10 s for a broker that starts.
-const patientCtl = `#!/bin/sh
-case "$*" in *wait*) set -- "$@" --timeout 600 ;; esac
-exec rabbitmqctl "$@"
-`
-
 // TestDRBDRabbitMQ: a message that the broker confirmed survives the power cut of its node.
 func TestDRBDRabbitMQ(t *testing.T) {
 	g := openMachines(t, playground.Options{Scenario: playground.ScenarioDRBD})
