@@ -138,9 +138,14 @@ func TestSwitchRefusesRunningPacemaker(t *testing.T) {
 	putFile(t, h, "/proc/self/ns/net", "-> net:[1]")
 	putFile(t, h, "/proc/7/comm", "pacemakerd\n")
 	putFile(t, h, "/proc/7/ns/net", "-> net:[2]")
+	putFile(t, h, "/proc/7/cmdline", "pacemakerd\x00")
+	putFile(t, h, "/proc/6/comm", "pacemakerd\n")
+	putFile(t, h, "/proc/6/ns/net", "-> net:[1]")
+	putFile(t, h, "/proc/6/cmdline", "pacemakerd\x00--features\x00")
 	if err := h.checkOriginalsStopped(false); err != nil {
-		t.Errorf("Pacemaker in a container: %v", err)
+		t.Errorf("Pacemaker in a container, and an agent's query: %v", err)
 	}
+	putFile(t, h, "/proc/8/cmdline", "pacemaker-controld\x00")
 	putFile(t, h, "/proc/8/comm", "pacemaker-contr\n")
 	putFile(t, h, "/proc/8/ns/net", "-> net:[1]")
 	before := listFiles(t, h)
