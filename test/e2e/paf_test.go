@@ -28,26 +28,7 @@ const (
 // standbys, so no row survives a failover for certain unless the agent's election works: it
 // compares WAL positions through private node attributes.
 var paf = site{
-	prepare: func(t *testing.T, g *rig, node string) {
-		g.put(t, node, "/etc/postgresql/15/main/conf.d/replication.conf", fmt.Sprintf(`listen_addresses='*'
-ssl=off
-unix_socket_directories='/tmp'
-wal_keep_size=128
-wal_retrieve_retry_interval=500ms
-wal_receiver_timeout=10s
-synchronous_standby_names='ANY 1 (*)'
-primary_conninfo='host=%s application_name=%s connect_timeout=3'
-`, pafAddress, node))
-		// A standby that still has the address must not replicate from itself.
-		g.put(t, node, "/etc/postgresql/15/main/pg_hba.conf", `local all all trust
-host replication all samehost reject
-host replication all samenet trust
-host all all samenet trust
-`)
-		if node != "node1" { // all nodes start with the same files; the agent promotes the former primary
-			g.sh(t, node, "touch %s/standby.signal && pg_ctlcluster 15 main start && pg_ctlcluster 15 main stop", pafData)
-		}
-	},
+	prepare: func(t *testing.T, g *rig, node string) { preparePAF(t, g, node, "15") },
 	crm: `
 primitive pg ocf:heartbeat:pgsqlms params pghost=/tmp bindir=` + pafBin + ` pgdata=/etc/postgresql/15/main datadir=` + pafData + ` \
   op start timeout=60 interval=0 op stop timeout=60 interval=0 op promote timeout=60 interval=0 op demote timeout=120 interval=0 \
@@ -61,6 +42,28 @@ rsc_defaults resource-stickiness=10
 `,
 	ready: func(s *ops.Status) bool { return roles("pg", 1, 2)(s) && place(s, "pg-ip") != "" },
 	limit: 3 * time.Minute,
+}
+
+// preparePAF configures replication for a major version of PostgreSQL.
+func preparePAF(t *testing.T, g *rig, node, version string) {
+	g.put(t, node, "/etc/postgresql/"+version+"/main/conf.d/replication.conf", fmt.Sprintf(`listen_addresses='*'
+ssl=off
+unix_socket_directories='/tmp'
+wal_keep_size=128
+wal_retrieve_retry_interval=500ms
+wal_receiver_timeout=10s
+synchronous_standby_names='ANY 1 (*)'
+primary_conninfo='host=%s application_name=%s connect_timeout=3'
+`, pafAddress, node))
+	// A standby that still has the address must not replicate from itself.
+	g.put(t, node, "/etc/postgresql/"+version+"/main/pg_hba.conf", `local all all trust
+host replication all samehost reject
+host replication all samenet trust
+host all all samenet trust
+`)
+	if node != "node1" { // all nodes start with the same files; the agent promotes the former primary
+		g.sh(t, node, "touch /var/lib/postgresql/%[1]s/main/standby.signal && pg_ctlcluster %[1]s main start && pg_ctlcluster %[1]s main stop", version)
+	}
 }
 
 // pgClient inserts rows from outside the cluster and remembers which were acknowledged.
@@ -135,7 +138,7 @@ func (c *pgClient) verify(t *testing.T, g *rig, primary, step string) {
 }
 
 func psql(query string) string {
-	return pafBin + "/psql -h /tmp -U postgres -qXAtc " + strconv.Quote(query)
+	return "/usr/lib/postgresql/*/bin/psql -h /tmp -U postgres -qXAtc " + strconv.Quote(query)
 }
 
 // pafPrimary waits until a node is the primary and has the address.

@@ -149,13 +149,18 @@ func (h *Host) ToPacemaker(ctx context.Context, enable bool) error {
 	if err != nil {
 		return err
 	}
+	if r == nil {
+		if err := h.restoreUnrecorded(ctx, enable); err != nil {
+			return err
+		}
+	}
 	if h.findUnit(systemd.NodeUnit.Name) != "" {
 		if _, err := h.Run(ctx, "systemctl", "disable", systemd.NodeUnit.Name); err != nil {
 			return err
 		}
 	}
-	if r == nil { // the node was migrated without this package
-		return h.restoreAlternatives(ctx, map[string]string{pacemakerTools: "", corosyncTools: ""})
+	if r == nil {
+		return nil
 	}
 	r.Complete = false
 	if err := h.saveRecord(r); err != nil {

@@ -79,3 +79,30 @@ func (h *Host) restoreAlternatives(ctx context.Context, choices map[string]strin
 	}
 	return nil
 }
+
+// FindOriginalTool returns the path of one of Pacemaker's own tools, wherever a switch has left it.
+func (h *Host) FindOriginalTool(name string) (string, error) {
+	for _, path := range []string{"/usr/lib/mainstay/theirs/" + name, "/usr/sbin/" + name + asideSuffix, "/usr/sbin/" + name} {
+		if target, err := filepath.EvalSymlinks(h.Root + path); err == nil && filepath.Base(target) != filepath.Base(h.Program) {
+			return path, nil
+		}
+	}
+	return "", fmt.Errorf("cannot find Pacemaker's own %s\n  remedy: install or reinstall Pacemaker's command-line tools", name)
+}
+
+// restoreUnrecorded switches a node that was migrated by hand, without a record: Pacemaker takes
+// over the enablement of Mainstay, and the tools return to automatic mode.
+func (h *Host) restoreUnrecorded(ctx context.Context, enable bool) error {
+	if enable && h.findUnit(pacemakerUnit) != "" && h.exists(adminDir+"/multi-user.target.wants/mainstay.service") {
+		if _, err := h.Run(ctx, "systemctl", "enable", corosyncUnit, pacemakerUnit); err != nil {
+			return err
+		}
+	}
+	choices := map[string]string{}
+	for _, group := range []string{pacemakerTools, corosyncTools} {
+		if target, _ := os.Readlink(h.Root + "/etc/alternatives/" + group); filepath.Dir(target) == packagedTools {
+			choices[group] = ""
+		}
+	}
+	return h.restoreAlternatives(ctx, choices)
+}

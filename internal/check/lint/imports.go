@@ -57,6 +57,8 @@ func pure() map[string][]string {
 		"errand":  {"cib", "status", "sched", "intent"},
 		"engine":  slices.Concat(nouns, deciders, []string{"jsonread"}),
 
+		"migration/cutover": {"cib", "graph", "intent", "status"},
+
 		"intent":    {"cib"},
 		"view":      slices.Concat(nouns, []string{"promtext"}),
 		"blueprint": nouns,

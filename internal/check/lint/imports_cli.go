@@ -13,6 +13,7 @@ func commandLine() map[string][]string {
 	maps.Copy(table, map[string][]string{
 		"internal/adapter/backup":    commandLogic("engine", "internal/adapter/sbd", "internal/adapter/secret", "internal/adapter/tickets", "internal/node", "replica", "ticket"),
 		"internal/adapter/handover":  {"internal/host/hostfs", "internal/host/systemd"},
+		"internal/adapter/migrator":  commandLogic("engine", "internal/adapter/handover", "internal/adapter/sbd", "internal/adapter/setup", "internal/compat/sbdtools", "internal/node", "internal/plan/change", "migration", "migration/cutover"),
 		"internal/adapter/openstack": commandLogic("insight", "internal/adapter/secret", "internal/node", "internal/plan/change"),
 		"internal/adapter/provision": commandLogic("internal/adapter/handover", "internal/adapter/setup", "internal/host/systemd", "internal/node", "sbd"),
 		"internal/adapter/replay":    {"cib", "graph", "internal/text/textfile", "migration"},
@@ -43,7 +44,7 @@ func commandFamilies() map[string][]string {
 		"internal/cli/heartbeatcmd": family("internal/adapter/setup", "internal/compat/bmft"),
 		"internal/cli/inspectcmd":   family("availability", "doctor", "drbd", "engine", "galera", "insight", "internal/compat/crmtools", "internal/plan", "internal/ra/inprocess"),
 		"internal/cli/labcmd":       family("internal/adapter/provision", "internal/adapter/tickets", "internal/compat/crmsimulate", "internal/lab/playground", "internal/lab/rehearse", "internal/lab/sim", "internal/node/process", "internal/plan/change", "internal/ra/catalog", "ticket"),
-		"internal/cli/migratecmd":   family("engine", "internal/adapter/handover", "internal/adapter/setup", "internal/compat/corotools", "internal/compat/crmtools", "internal/compat/sbdtools", "internal/node", "internal/adapter/replay", "migration"),
+		"internal/cli/migratecmd":   family("engine", "internal/adapter/handover", "internal/adapter/migrator", "internal/adapter/replay", "internal/compat/corotools", "internal/compat/crmtools", "internal/compat/sbdtools", "migration", "migration/cutover"),
 		"internal/cli/nodecmd":      family("insight", "internal/adapter/provision", "internal/plan/change"),
 		"internal/cli/openstackcmd": family("internal/adapter/openstack", "internal/node/process", "internal/ra/novafront"),
 		"internal/cli/resourcecmd":  family("internal/compat/crmtools", "internal/plan/change"),

@@ -14,7 +14,6 @@ type app struct{ command.Base }
 func Commands(s *session.Session) []*cobra.Command {
 	a := &app{Base: command.Base{Session: s}}
 	return []*cobra.Command{command.Family(command.GroupSetup, "migrate", "Migrate a Pacemaker cluster to Mainstay, or roll it back",
-		a.checkCommand(),
-		a.switchCommand(),
+		a.checkCommand(), a.runCommand(), a.rollbackCommand(), a.switchCommand(), a.stepCommand(),
 	)}
 }

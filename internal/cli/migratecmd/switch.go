@@ -10,13 +10,11 @@ import (
 
 	"mainstay/engine"
 	"mainstay/internal/adapter/handover"
-	"mainstay/internal/adapter/setup"
+	"mainstay/internal/adapter/migrator"
 	"mainstay/internal/compat/corotools"
 	"mainstay/internal/compat/crmtools"
 	"mainstay/internal/compat/sbdtools"
 	"mainstay/internal/face"
-	"mainstay/internal/host/hostfs"
-	"mainstay/internal/node"
 )
 
 func (a *app) switchCommand() *cobra.Command {
@@ -68,17 +66,9 @@ func listTools() []string {
 
 // usesCorosync reports whether the daemon's configuration selects the installed Corosync.
 func usesCorosync() (bool, error) {
-	path := node.DefaultConfig
-	if !hostfs.Exists(path) {
-		path = node.CorosyncConfig
-	}
-	text, err := setup.ReadConfig(path)
+	c, err := migrator.ReadConfig(migrator.FindConfig())
 	if errors.Is(err, fs.ErrNotExist) {
 		return false, nil
 	}
-	if err != nil {
-		return false, err
-	}
-	c, _ := engine.ParseConfig(text, path) // the daemon reports problems when it starts
-	return engine.OnCorosync(c), nil
+	return err == nil && engine.OnCorosync(c), err
 }
