@@ -194,11 +194,13 @@ type Control struct {
 	recovering map[string]bool     // primitives that failed or lost their node, and do not run yet
 	urgency    map[int]lrm.Urgency // of the active graph's actions
 	forecast   Forecast
+	departure  departure
 	transit    *transit.Machine
 	number     int
 	trigger    string // why the next plan is due; "" if none is
 	rounds     rounds
 	settle     time.Duration   // until when a new cluster waits
+	startup    time.Duration   // the same, but kept from one view to the next
 	unproven   bool            // see sched.Input
 	newcomers  []member.NodeID // that have not had quorum yet
 	patient    bool            // settle is for a lost node that may be back at once
@@ -339,6 +341,7 @@ func (c *Control) giveUp(why string) {
 }
 
 func (c *Control) synced(in Synced) {
+	c.noteStartup(in)
 	c.root, c.view = in.CIB, in.View
 	if !in.Me {
 		c.owed, c.awaited = nil, nil
@@ -351,8 +354,8 @@ func (c *Control) synced(in Synced) {
 	c.unproven, c.newcomers = in.New, in.Newcomers
 	c.noteQuorum(in.CIB)
 	c.want(MembershipChanged)
-	if in.New && len(in.View.Members) < c.cfg.Nodes {
-		c.settle = c.now.Mono + c.duration(option.DCDeadtime)
+	if c.startup != 0 {
+		c.settle = c.startup
 		c.become(Settling)
 		c.emit(Note{"info", fmt.Sprintf("new cluster: waiting for %d of %d nodes to join", c.cfg.Nodes-len(in.View.Members), c.cfg.Nodes)})
 		return
@@ -363,6 +366,19 @@ func (c *Control) synced(in Synced) {
 		return
 	}
 	c.become(Idle)
+}
+
+// noteStartup sets the end of a new cluster's wait for its nodes. The wait outlasts a view that
+// already had quorum: otherwise the next node to join would get the remaining ones fenced.
+func (c *Control) noteStartup(in Synced) {
+	switch {
+	case len(in.View.Members) >= c.cfg.Nodes:
+		c.startup = 0
+	case in.New:
+		c.startup = c.now.Mono + option.DCDeadtime.Get(cib.Options(in.CIB, c.now.Wall))
+	case c.now.Mono >= c.startup || c.root.Get("have-quorum") != "1": // it may have joined a running cluster
+		c.startup = 0
+	}
 }
 
 // patience ends the wait for a new cluster's nodes, or for those that are still heard.
@@ -466,7 +482,11 @@ func (c *Control) adopt(j *job, res *sched.Result) {
 	}
 	c.schedule(res)
 	res, deferred := c.deferDependents(res)
-	switch doing := todo(res.Graph); {
+	doing := todo(res.Graph)
+	if fullStopMustWait(j.root, res.Graph, deferred) {
+		doing = nil
+	}
+	switch {
 	case len(doing) == 0 && deferred && !c.notificationsDue():
 		c.become(Aborting) // the abandoned transition's operations are still running
 	case len(doing) == 0 && !c.notificationsDue(): // nothing, or milestones alone
@@ -492,6 +512,7 @@ func (c *Control) begin(j *job, res *sched.Result, stale func(*graph.Action) boo
 	c.failed, c.basis, c.trigger = nil, j.basis, ""
 	res.Graph.ID = c.number
 	c.rankActions(res)
+	c.departure = planDeparture(j.root, res.Graph)
 	c.emit(Planned{Number: c.number, Input: j.root, Result: res, Trigger: j.trigger, At: j.at, Took: c.clock() - j.began, Foreseen: j.foreseen})
 	c.become(Transition)
 	c.run(transit.Start{Graph: res.Graph, Omit: stale, Islands: func() map[string]int { return sched.Islands(j.root.Child("configuration")) }})

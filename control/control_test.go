@@ -476,6 +476,21 @@ func TestNewClusterWaitsForItsNodes(t *testing.T) {
 	}
 }
 
+// A node that joins a new cluster does not end the wait for the others.
+func TestStartupWaitOutlastsJoin(t *testing.T) {
+	s := newStage(t, prop("dc-deadtime", "7s"), "")
+	s.c.Expect(3)
+	s.sync(true, 1)
+	s.wait(time.Second)
+	s.sync(false, 1, 2)
+	if s.wait(6*time.Second - time.Millisecond); count[Planned](s) > 0 {
+		t.Fatal("it planned before dc-deadtime")
+	}
+	if s.wait(time.Millisecond); count[Planned](s) != 1 {
+		t.Fatalf("after dc-deadtime: %d plans", count[Planned](s))
+	}
+}
+
 func TestRecheck(t *testing.T) {
 	s := running(t, prop("cluster-recheck-interval", "3min"), "")
 	n := count[Planned](s)

@@ -31,7 +31,7 @@ func (c *Control) dispatch(d transit.Dispatch) {
 	case a.Task == "stonith":
 		c.emit(c.fenceRequest(a))
 	case a.Task == "do_shutdown":
-		c.emit(Order{Node: a.Node, Key: key, Action: a})
+		c.dispatchShutdown(a, key)
 	case a.Task == "clear_failcount":
 		c.clearFailCount(a, key)
 	case a.Task == "lrm_delete" && a.Rsc != nil: // the node may be off: nobody is asked

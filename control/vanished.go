@@ -10,7 +10,7 @@ func (c *Control) input() *cib.Elem { return c.inputWith(c.queued) }
 
 func (c *Control) inputWith(queued []queuedOrder) *cib.Elem {
 	root := withQueued(c.unfenced(), queued)
-	root, err := replica.Applied(root, replica.Update{Attributes: vanished(c.root), Erasures: append(c.astray(), recovered(root)...)})
+	root, err := replica.Applied(root, replica.Update{Attributes: append(vanished(c.root), lateJoiners(c.root)...), Erasures: append(c.astray(), recovered(root)...)})
 	if err != nil {
 		panic("control: cannot delete an existing attribute: " + err.Error())
 	}

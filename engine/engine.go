@@ -315,6 +315,7 @@ type Engine struct {
 	votes     quorum.State
 	batch     replica.Update // status changes that wait for the end of the step
 	clients   map[uint64]uint64
+	stops     map[uint64]ops.Stopped   // responses to accepted stop requests, by request
 	reads     map[uint64]bool          // which of them ask for the CIB
 	fencing   map[string]uint64        // fencing request → client's request
 	unfencing map[string]control.Fence // unfencing that this node asked for as the coordinator, by request
@@ -369,6 +370,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 	e.suspicion = newSuspicion(cfg)
 	e.liveness = liveness{lost: map[member.NodeID]Absence{}, claims: map[string]advertisedClaim{}}
 	e.dismissing = map[string]bool{}
+	e.stops = map[uint64]ops.Stopped{}
 	e.knocks.at = map[uint64]string{}
 	e.listing.connecting = map[string]bool{}
 	e.history.number = cfg.History

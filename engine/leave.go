@@ -14,6 +14,7 @@ import (
 // leaving is how far a node is on its way out.
 type leaving struct {
 	asked    bool
+	fullStop bool          // the whole cluster is being stopped
 	said     bool          // goodbye was multicast
 	clean    bool          // and said that nothing runs here any more
 	wake     time.Duration // when to give up waiting
@@ -34,14 +35,21 @@ const grace = 2 * time.Second
 
 // shutdown asks the coordinator to take everything away from this node.
 func (e *Engine) shutdown() {
+	if e.beginLeaving() {
+		e.leaveSynced()
+	}
+}
+
+// beginLeaving starts the time that resources have to stop. It is false if that was done before.
+func (e *Engine) beginLeaving() bool {
 	if e.leaving.asked {
-		return
+		return false
 	}
 	e.leaving.asked = true
 	e.leaving.deadline = e.now.Mono + escalation
 	e.leaving.wake = e.leaving.deadline
 	e.note(Info, "shutdown requested; stopping or moving this node's resources first")
-	e.leaveSynced()
+	return true
 }
 
 // leaveSynced tells the present view of the wish to leave.
@@ -65,6 +73,7 @@ func (e *Engine) sayGoodbye(clean bool) {
 		return
 	}
 	e.leaving.asked, e.leaving.said, e.leaving.clean = true, true, clean
+	e.dirty = true
 	// If a member has just died, nobody hears the goodbye before the next view.
 	e.leaving.wake = e.now.Mono + e.StallTolerance() + e.cfg.Conf.Totem.Token + e.consensus() + grace
 	e.quorumIn(quorum.Leave{})

@@ -46,6 +46,9 @@ func (e *Engine) request(in Request) {
 		case ops.Fence:
 			e.requestFence(control.Fence{Target: b.Node, Action: b.Action, Client: b.Client, Timeout: b.Timeout.Duration(), Delay: b.Delay.Duration()}, in.ID)
 			return
+		case ops.Stop:
+			e.requestStop(in.ID, b)
+			return
 		case Reconfigure:
 			e.tellAll(in.ID, message{Config: &nodeConfig{Text: b.Text, Seq: in.ID, For: e.view.Members}})
 			return
@@ -170,6 +173,10 @@ func (e *Engine) answered(x replica.Answered) {
 	}
 	delete(e.clients, x.Seq)
 	r := Reply{ID: id, Err: x.Err, Body: ops.Edited{Version: x.Version.String()}}
+	if stopped, ok := e.stops[id]; ok {
+		delete(e.stops, id)
+		r.Body = stopped
+	}
 	if e.reads[x.Seq] {
 		delete(e.reads, x.Seq)
 		r.Body = e.replica.Root()

@@ -300,6 +300,7 @@ func (e *Engine) changed(x replica.Changed) {
 	}
 	e.measures.recorded(e.now, x.Update.Records)
 	e.updated(x)
+	e.noteStop(x.Update)
 	e.forgetAttributes(x)
 	// Updates that waited for a view's sync are applied at once: x.New may lack a later goodbye.
 	e.controlIn(control.Changed{CIB: e.replica.Root(), Config: x.Config, Update: x.Update})
@@ -349,6 +350,7 @@ func (e *Engine) inSync(x replica.InSync) {
 	e.declareWatchdog()
 	e.shareFencing(x)
 	e.spare(x)
+	e.followFullStop()
 	e.leaveSynced()
 }
 

@@ -215,6 +215,7 @@ type State struct {
 	Arming      map[string]ArmingRecord // the last report of each node
 	Lost        []ops.Lost
 	Measured    ops.Measured
+	LeftCleanly bool             // this node has stopped its resources and said goodbye
 	Features    int              // message version that the membership speaks
 	Attributes  []attr.Attribute // those that the CIB does not show
 }
@@ -234,7 +235,7 @@ func (e *Engine) Snapshot() State {
 		Coordinator: e.replica.Coordinator(), Control: e.control.State(), Number: e.control.Number(),
 		Suspects: e.suspectMembers(), Links: e.links.list, Alarms: slices.Concat(e.alarms.standing(), e.doubts(), e.heldAlarms(), e.arming.alarms, e.unlike()),
 		Fencing: e.fence.History(), Transitions: e.history.kept, Leaving: e.leaving.asked, Lost: e.gaveWay, Measured: e.measured(),
-		Features:   e.replica.Features(),
+		Features: e.replica.Features(), LeftCleanly: e.leaving.clean,
 		Arming:     e.arming.published,
 		Attributes: e.attr.Attributes(),
 		Absent:     e.listAbsences(), Claims: e.listClaims(), Stalled: e.liveness.stalled,

@@ -52,12 +52,16 @@ func (e *Engine) alert(x alert.Event) { e.remember(Event{At: e.now, Alert: &x}) 
 // which were there before.
 func (e *Engine) viewed(x ring.Install) {
 	level, text := Info, fmt.Sprintf("membership %s: %s", x.View.Ring, e.names(x.View.Members))
-	lost := slices.DeleteFunc(slices.Clone(x.Left), func(id member.NodeID) bool { return slices.Contains(x.Goodbye, id) })
+	// When nodes leave together, the ring may miss the last message of one that has said goodbye.
+	clean := slices.DeleteFunc(slices.Clone(x.Left), func(id member.NodeID) bool {
+		return !slices.Contains(x.Goodbye, id) && !(e.leaving.said && e.hasLeft(id))
+	})
+	lost := slices.DeleteFunc(slices.Clone(x.Left), func(id member.NodeID) bool { return slices.Contains(clean, id) })
 	if len(lost) > 0 {
 		level, text = Warning, text+"; LOST: "+e.names(lost)
 	}
-	if len(x.Goodbye) > 0 {
-		text += "; shut down cleanly: " + e.names(x.Goodbye)
+	if len(clean) > 0 {
+		text += "; shut down cleanly: " + e.names(clean)
 	}
 	e.eventAt(level, "view", text, "ring", x.View.Ring.String(), "members", e.names(x.View.Members), "left", e.names(x.Left),
 		"joined", e.names(x.Joined), "quorate", e.votes.Quorate)
@@ -82,6 +86,8 @@ func (e *Engine) counted(was, s quorum.State) {
 	switch {
 	case s.Pending:
 		verdict = "quorum is not decided yet"
+	case !s.Quorate && e.leaving.clean:
+		verdict = "quorum ended while this node is leaving"
 	case !s.Quorate:
 		level, verdict = Warning, "this partition has NO QUORUM"
 	}

@@ -19,6 +19,7 @@ const (
 	Denied      ProblemKind = "denied"      // not allowed to this user
 	NoQuorum    ProblemKind = "no-quorum"   // this partition may not act
 	Unavailable ProblemKind = "unavailable" // not now: no view yet, leaving
+	Unsafe      ProblemKind = "unsafe"      // would do harm; force overrides
 	TimedOut    ProblemKind = "timed-out"   // outcome unknown
 	Failed      ProblemKind = "failed"      // tried, did not work
 	Internal    ProblemKind = "internal"    // our mistake

@@ -50,6 +50,7 @@ func Routes() []Route {
 		{"POST", "/v1/nodes/{name}/kill", Kill{}, nil, "Terminate a member's daemon immediately"},
 		{"DELETE", "/v1/fencing", ForgetFencing{}, nil, "Clear completed entries from the fencing history"},
 		{"POST", "/v1/leave", Leave{}, nil, "Stop this node's resources and leave the cluster"},
+		{"POST", "/v1/stop", Stop{}, Stopped{}, "Stop some cluster nodes, or the whole cluster"},
 		{"POST", "/v1/quorum", ChangeVotes{}, nil, "Change quorum settings at run time: expected votes, node votes, the quorum device, or wait_for_all"},
 		{"POST", "/v1/device", JoinWitness{}, nil, "Add a \"mainstay witness\" server as the quorum device"},
 		{"DELETE", "/v1/device", RemoveDevice{}, nil, "Remove the quorum device from the configuration"},

@@ -149,6 +149,8 @@ func problemCode(k ops.ProblemKind) Code {
 		return Denied
 	case ops.NoQuorum:
 		return NoQuorum
+	case ops.Unsafe:
+		return Unsafe
 	case ops.Unavailable:
 		return Unavailable
 	case ops.TimedOut:

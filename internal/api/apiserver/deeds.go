@@ -133,6 +133,8 @@ func Describe(asked ops.Request) string {
 		return words("remove node", q.Node)
 	case ops.Kill:
 		return words("stop the daemon on", q.Node)
+	case ops.Stop:
+		return describeStop(q)
 	case ops.ChangeVotes:
 		return "change votes"
 	case ops.JoinWitness, ops.RemoveDevice:
@@ -142,6 +144,16 @@ func Describe(asked ops.Request) string {
 		return strings.ToLower(name[strings.LastIndex(name, ".")+1:])
 	}
 	return describeAccess(asked)
+}
+
+func describeStop(q ops.Stop) string {
+	switch {
+	case q.DryRun:
+		return ""
+	case q.All:
+		return "stop the cluster"
+	}
+	return "stop " + cmp.Or(strings.Join(q.Nodes, ", "), "this node")
 }
 
 // describeAccess is Describe for requests about who may use the console.

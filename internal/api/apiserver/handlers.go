@@ -54,6 +54,10 @@ func (s *Server) serve(way ops.Route) handler {
 		if way.Method != http.MethodGet {
 			s.deed(r, asked, answer, err)
 		}
+		// The wait follows the audit record, which a node that has left could not replicate.
+		if stop, ok := asked.(ops.Stop); ok && err == nil && stop.Wait && !stop.DryRun {
+			answer, err = s.cluster.Do(r.Context(), UserOf(r), ops.AwaitStop{Nodes: answer.(ops.Stopped).Nodes})
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -120,6 +124,10 @@ func (s *Server) check(asked ops.Request) (ops.Request, error) {
 	case ops.Refresh:
 		q.Interval, err = inMillis(q.Interval)
 		return q, err
+	case ops.Stop:
+		if !q.DryRun {
+			s.stopping.Store(true)
+		}
 	case ops.AddNode:
 		if q.Name == "" || len(q.Addrs) == 0 {
 			err = ops.Problemf(ops.Invalid, "a new node requires a name and at least one address")

@@ -120,6 +120,8 @@ func onRemote(r *http.Request, asked ops.Request) (ops.Request, error) {
 			Remedy: "run \"mainstay node standby " + from.node + "\" to move its resources to other nodes"}
 	case ops.ReopenLog:
 		return nil, ofMembers(from.node, "its daemon reopens a rotated log file by itself")
+	case ops.Stop:
+		return nil, ofMembers(from.node, "it cannot stop cluster nodes")
 	case ops.Reload:
 		return nil, ofMembers(from.node, "only cluster nodes have a configuration file to reload")
 	}

@@ -13,6 +13,7 @@ import (
 	"os/user"
 	"path/filepath"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"mainstay/cib"
@@ -35,6 +36,8 @@ type Config struct {
 
 // Server answers API requests about one node.
 type Server struct {
+	stopping atomic.Bool // an ops.Stop was received
+
 	cluster Cluster
 	log     *slog.Logger
 	http    *http.Server
@@ -73,7 +76,18 @@ func (s *Server) Serve(l net.Listener) error {
 }
 
 // Close ends all connections, watchers included.
-func (s *Server) Close() error { return s.http.Close() }
+func (s *Server) Close() error {
+	if s.stopping.Load() { // the client of an ops.Stop gets its response when the daemon exits
+		ctx, cancel := context.WithTimeout(context.Background(), lastResponseTimeout)
+		defer cancel()
+		if s.http.Shutdown(ctx) == nil {
+			return nil
+		}
+	}
+	return s.http.Close()
+}
+
+const lastResponseTimeout = 2 * time.Second
 
 // Listen opens the API's Unix socket. A socket that a dead process left behind is
 // replaced. It can be used by root and by the group, which must exist or be "".
@@ -252,7 +266,7 @@ func StatusOf(k ops.ProblemKind) int {
 	switch k {
 	case ops.Invalid:
 		return http.StatusBadRequest
-	case ops.Stale, ops.Exists:
+	case ops.Stale, ops.Exists, ops.Unsafe:
 		return http.StatusConflict
 	case ops.NotFound:
 		return http.StatusNotFound

@@ -252,7 +252,7 @@ func (c *Client) unreachable(err error) error {
 		if errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) {
 			return err
 		}
-		return fmt.Errorf("%w (%s: %v)", ErrNoDaemon, c.socket, errors.Unwrap(op.Err))
+		return fmt.Errorf("%w (%s: %w)", ErrNoDaemon, c.socket, errors.Unwrap(op.Err))
 	}
 	return err
 }

@@ -286,6 +286,11 @@ func (c *Cluster) Do(ctx context.Context, user string, asked ops.Request) (any, 
 		return reply.Body, err
 	case ops.Fence:
 		return c.fence(ctx, user, r)
+	case ops.Stop:
+		reply, err := c.ask(ctx, node.Call{User: user, Body: r})
+		return reply.Body, err
+	case ops.AwaitStop:
+		return c.awaitStop(ctx, r.Nodes)
 	case ops.ReadHistory:
 		return c.history(), nil
 	case ops.ReadTransition:

@@ -123,9 +123,9 @@ func KeyProblem(file string, c *conf.Config) *conf.Problem {
 	return p
 }
 
-// findSelf finds this machine in the nodelist: by name, or by an address that it has.
+// FindSelf finds this machine in the nodelist: by name, or by an address that it has.
 // A node that the list does not name is called as the machine is.
-func findSelf(c *conf.Config, name string) (conf.Node, error) {
+func FindSelf(c *conf.Config, name string) (conf.Node, error) {
 	host, err := os.Hostname()
 	if err != nil {
 		return conf.Node{}, err

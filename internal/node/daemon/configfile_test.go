@@ -89,7 +89,7 @@ func TestFindSelf(t *testing.T) {
 	}
 	for given, want := range map[string]string{"": host, "mine": "mine"} {
 		c := bare()
-		if n, err := findSelf(c, given); err != nil || n.ID != 2 || n.Name != want || c.Nodes[1].Name != want {
+		if n, err := FindSelf(c, given); err != nil || n.ID != 2 || n.Name != want || c.Nodes[1].Name != want {
 			t.Errorf("%q: %+v %v", given, n, err)
 		}
 	}

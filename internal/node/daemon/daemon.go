@@ -89,7 +89,7 @@ func Run(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return err
 	}
-	self, err := findSelf(file.conf, cfg.Name)
+	self, err := FindSelf(file.conf, cfg.Name)
 	if err != nil {
 		return err
 	}

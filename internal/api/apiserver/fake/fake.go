@@ -166,6 +166,11 @@ func (c *Cluster) Do(_ context.Context, user string, asked ops.Request) (any, er
 		c.note("attribute", "flush")
 	case ops.SetAttribute:
 		c.setAttribute(r)
+	case ops.Stop:
+		c.note(append([]string{"stop"}, r.Nodes...)...)
+		return ops.Stopped{Nodes: r.Nodes}, nil
+	case ops.AwaitStop:
+		return ops.Stopped{Nodes: r.Nodes}, nil
 	case ops.Fence:
 		c.note("fence", r.Node, r.Action)
 		return ops.Fencing{ID: "1", Node: r.Node, Action: r.Action, Client: r.Client, Device: "pdu", Done: true, OK: true}, nil
