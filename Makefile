@@ -212,7 +212,7 @@ e2e = @$(call as_root,$1,$2) -run $(call select,$3) ./test/e2e -program $(PROGRA
 .PHONY: e2e sites shells record-shells browser machines colo cloud openstack ordeal
 
 e2e: build ## Test real nodes, services and fence agents in the playground; LONG=1 adds the slow tests
-	@.ci/deps @e2e $(if $(LONG),@cloud)
+	@.ci/deps @e2e $(if $(LONG),@cloud) $(if $(LONG)$(filter cluster-long,$(SUITE)),@e2e-long)
 	$(call e2e,e2e,$(if $(LONG),3h,35m),quick cluster $(if $(LONG),cluster-long sites sites-long cloud))
 
 sites: build ## Test tickets between two clusters 40 ms apart, and with booth
@@ -368,10 +368,11 @@ PREFIX ?= /usr/local
 console: ## Rebuild the web console's bundle; commit the result
 	go test -count=1 ./internal/console/ui -write
 
-package: build ## Build Debian packages in bin/ for ARCHES="amd64 arm64" (needs dpkg-deb)
-	@rm -f bin/*.deb; export SOURCE_DATE_EPOCH=$$(git log -1 --format=%ct 2>/dev/null || date +%s); set -e; for arch in $(ARCHES); do \
+package: build ## Build Debian and RPM packages in bin/ for ARCHES="amd64 arm64" (needs dpkg-deb)
+	@rm -f bin/*.deb bin/*.rpm; export SOURCE_DATE_EPOCH=$$(git log -1 --format=%ct 2>/dev/null || date +%s); set -e; for arch in $(ARCHES); do \
 	  GOARCH=$$arch go build -ldflags '$(LDFLAGS)' -o bin/$$arch/mainstay ./cmd/mainstay; \
-	  TOOL=bin/mainstay packaging/deb/build bin/$$arch/mainstay "$(VERSION)" bin $$arch; done
+	  TOOL=bin/mainstay packaging/deb/build bin/$$arch/mainstay "$(VERSION)" bin $$arch; \
+	  TOOL=bin/mainstay packaging/rpm/build bin/$$arch/mainstay "$(VERSION)" bin $$arch; done
 	@if command -v lintian >/dev/null; then echo "== lintian"; lintian --allow-root --fail-on error bin/*.deb; fi
 
 install: build ## Install the program, units, manual pages and completions: DESTDIR=dir PREFIX=/usr/local

@@ -16,6 +16,7 @@ import (
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
 	"mainstay/internal/plan/change"
+	"mainstay/internal/text/redact"
 	"mainstay/shell/crm"
 )
 
@@ -169,6 +170,7 @@ func (a *app) edit(ctx context.Context, ids []string, o session.LoadOptions) err
 
 func (a *app) configureDiff() *cobra.Command {
 	var o session.LoadOptions
+	var masked bool
 	c := &cobra.Command{
 		Use: "diff FILE", Short: "Show the changes that loading a file would make",
 		Example: "  mainstay configure diff examples/first.crm",
@@ -184,6 +186,9 @@ func (a *app) configureDiff() *cobra.Command {
 			}
 			ch := change.Parse(root, text, o.Replace)
 			ch.Validate(root, a.Catalog().AllowMissing(o.MissingAgents))
+			if masked {
+				defer a.maskOutput(root, ch.After)()
+			}
 			if err := a.ReportProblems(args[0], ch, o); err != nil {
 				return err
 			}
@@ -193,7 +198,25 @@ func (a *app) configureDiff() *cobra.Command {
 			return nil
 		},
 	}
+	c.Flags().BoolVar(&masked, "redact", false, "mask passwords and other secrets in the output")
 	return a.loadFlags(c, &o)
+}
+
+// maskOutput holds the command's output back until the returned function prints it without the
+// secrets of some CIBs.
+func (a *app) maskOutput(documents ...*cib.Elem) (flush func()) {
+	var r redact.Redactor
+	for _, d := range documents {
+		r.Learn(d)
+	}
+	var out, errs strings.Builder
+	stdout, stderr := a.Stdout, a.Stderr
+	a.Stdout, a.Stderr = &out, &errs
+	return func() {
+		a.Stdout, a.Stderr = stdout, stderr
+		a.Errorf("%s", r.Log(errs.String()))
+		a.Printf("%s", r.Log(out.String()))
+	}
 }
 
 func (a *app) configureValidate() *cobra.Command {

@@ -46,8 +46,10 @@ var (
 // File returns the path of the unit file if no package provides it.
 func (u Unit) File() string { return "/etc/systemd/system/" + u.Name }
 
-// packaged tells whether the Debian package brought it.
-func (u Unit) packaged() bool { return hostfs.Exists("/lib/systemd/system/" + u.Name) }
+// packaged tells whether a package brought it.
+func (u Unit) packaged() bool {
+	return hostfs.Exists("/lib/systemd/system/"+u.Name) || hostfs.Exists("/usr/lib/systemd/system/"+u.Name)
+}
 
 // Install writes the unit file, unless a package or an administrator provided one, and reports
 // whether it did. A unit of an earlier release is replaced, because it got nodes fenced at
