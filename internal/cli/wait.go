@@ -16,11 +16,11 @@ import (
 // commands listed here change the cluster in other ways.
 var (
 	// alwaysWaiting need the cluster to become idle before they can report their result.
-	alwaysWaiting = []string{"resource move", "resource restart"}
+	alwaysWaiting = []string{"resource move", "resource restart", "cluster stop"}
 	// waitingAfterwards wait for the cluster, on request, after they have finished.
 	waitingAfterwards = []string{
 		"init", "join", "restore", "node remove", "node address", "fence", "fence confirm",
-		"cluster reload", "cluster rekey", "cluster tolerance", "witness join", "witness leave",
+		"cluster start", "cluster reload", "cluster rekey", "cluster tolerance", "witness join", "witness leave",
 		"ticket grant", "ticket revoke", "ticket move", "drbd mend", "galera bootstrap",
 		"openstack apply", "openstack setup", "bm_ft", "plan",
 		"console account add", "console account password", "console account remove",

@@ -24,6 +24,8 @@ var withoutWait = []string{
 	"witness invite", "witness sign", "witness forget",
 	// These wait for each of their steps.
 	"migrate *",
+	// These change no running cluster.
+	"cluster enable", "cluster disable", "cluster receive",
 	// These are daemons.
 	"run", "remote", "metrics", "arbitrator", "witness", "nova-front", "console serve", "console hash",
 	// These have the options of the programs that they replace.

@@ -19,7 +19,7 @@ func clusterCommands() []command {
 	return append(agentCommands(), []command{
 		{path: "cluster auth", maxArgs: unlimited, options: "u p request-timeout local", usage: "[<node>...] [-u <username>] [-p <password>]", run: by(nodes.auth), apart: true},
 		{path: "host auth", maxArgs: unlimited, options: "u p request-timeout token", usage: "(<host name> [addr=<address>])... [-u <username>] [-p <password>]", run: by(nodes.auth), apart: true},
-		{path: "cluster setup", maxArgs: unlimited, options: "name start enable wait corosync_conf overwrite local no-keys-sync no-cluster-uuid request-timeout transport", usage: "<cluster name> (<node name> [addr=<node address>]...)... [--enable] [--start [--wait[=<n>]]] [--force] [--corosync_conf <path> [--overwrite]]", run: by(nodes.setup), apart: true},
+		{path: "cluster setup", maxArgs: unlimited, options: "name start enable wait corosync_conf overwrite local no-keys-sync no-cluster-uuid request-timeout transport", usage: "<cluster name> (<node name> [addr=<node address>]...)... [totem <options>] [quorum <options>] [--enable] [--start [--wait[=<n>]]] [--force] [--corosync_conf <path> [--overwrite]]", run: by(nodes.setup), apart: true},
 		{path: "cluster start", maxArgs: unlimited, options: "all wait request-timeout", usage: "[--all | <node>...] [--wait[=<n>]]", run: powerOf("start"), apart: true},
 		{path: "cluster stop", maxArgs: unlimited, options: "all wait request-timeout", usage: "[--all | <node>...]", run: powerOf("stop"), apart: true},
 		{path: "cluster enable", maxArgs: unlimited, options: "all request-timeout", usage: "[--all | <node>...]", run: powerOf("enable"), apart: true},
@@ -48,16 +48,24 @@ func clusterCommands() []command {
 
 // auth makes nodes known to each other.
 func (s nodes) auth(args []string) error {
-	var nodes []string
+	e := Auth{Addrs: map[string][]string{}}
 	for _, a := range args {
-		if !strings.HasPrefix(a, "addr=") {
-			nodes = append(nodes, a)
+		addr, isAddr := strings.CutPrefix(a, "addr=")
+		if !isAddr {
+			e.Nodes = append(e.Nodes, a)
+		} else if len(e.Nodes) > 0 {
+			if host, _, ok := strings.Cut(addr, "]"); ok { // the port is that of pcsd
+				addr = strings.TrimPrefix(host, "[")
+			} else if strings.Count(addr, ":") == 1 {
+				addr, _, _ = strings.Cut(addr, ":")
+			}
+			e.Addrs[e.Nodes[len(e.Nodes)-1]] = []string{addr}
 		}
 	}
-	if len(nodes) == 0 {
+	if len(e.Nodes) == 0 {
 		return fmt.Errorf("No host specified")
 	}
-	s.effect = Auth{nodes}
+	s.effect = e
 	return nil
 }
 
@@ -70,17 +78,22 @@ func (s nodes) setup(args []string) error {
 		}
 		name, args = args[0], args[1:]
 	}
-	e := Setup{Name: name, Start: s.opt.has("start"), Enable: s.opt.has("enable"), Force: s.opt.has("force")}
+	e := Setup{Name: name, Start: s.opt.has("start"), Enable: s.opt.has("enable"), Force: s.opt.has("force"), Wait: s.opt.has("wait"), Local: s.opt.has("local")}
+	if i := slices.IndexFunc(args, isSetupKeyword); i >= 0 {
+		var err error
+		if e.Settings, err = s.setupSettings(args[i:]); err != nil {
+			return err
+		}
+		args = args[:i]
+	}
 	if len(name) > 15 {
 		s.doubt("Cluster name '%s' is too long: GFS2 file system names allow at most 15 characters", name)
 	}
-	for i, a := range args {
+	for _, a := range args {
 		switch v, ok := strings.CutPrefix(a, "addr="); {
 		case ok && len(e.Nodes) > 0:
 			n := &e.Nodes[len(e.Nodes)-1]
 			n.Addrs = append(n.Addrs, v)
-		case slices.Contains([]string{"transport", "totem", "quorum", "link", "crypto", "compression"}, a):
-			return fmt.Errorf("cluster setup: '%s' is not supported; set these options in the configuration file, which uses corosync.conf syntax, and verify them with \"mainstay config check\"", strings.Join(args[i:], " "))
 		case strings.Contains(a, "="):
 			return fmt.Errorf("Unexpected option '%s'", a)
 		case slices.ContainsFunc(e.Nodes, func(n SetupNode) bool { return n.Name == a }):
@@ -102,6 +115,9 @@ func (s nodes) setup(args []string) error {
 	}
 	if s.opt.has("transport") {
 		s.warn("Warning: '--transport' has no effect: a new cluster uses encrypted unicast")
+	}
+	if s.opt.has("no-keys-sync") {
+		s.warn("Warning: '--no-keys-sync' has no effect: a new cluster always gets a new key")
 	}
 	if s.opt.has("overwrite") {
 		return errors.New("Cannot specify '--overwrite' when '--corosync_conf' is not specified")
@@ -125,7 +141,7 @@ func powerOf(verb string) func(*shell, []string) error {
 		if s.opt.has("all") && len(args) > 0 {
 			return fmt.Errorf("Cannot specify both --all and a list of nodes.")
 		}
-		e := Power{Verb: verb, Nodes: args, All: s.opt.has("all")}
+		e := Power{Verb: verb, Nodes: args, All: s.opt.has("all"), Wait: s.opt.has("wait")}
 		if s.opt.get("wait") != "" {
 			var err error
 			if e.Seconds, err = s.opt.waitSeconds(); err != nil {

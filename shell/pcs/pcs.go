@@ -81,6 +81,7 @@ type (
 		Nodes   []string
 		All     bool
 		Seconds int // the N of --wait=N; 0 for the default
+		Wait    bool
 	}
 	// Setup asks to write the configuration of a new cluster.
 	Setup struct {
@@ -89,6 +90,9 @@ type (
 		Start, Enable bool
 		Force         bool
 		Seconds       int // to wait for the daemon; 0: the default
+		Wait          bool
+		Local         bool // configure only this node
+		Settings      []Setting
 	}
 	// SetupFile asks to write the configuration of a new cluster to a file, and to
 	// leave this machine as it is.
@@ -98,7 +102,10 @@ type (
 		Overwrite bool
 	}
 	// Auth asks to make nodes known to each other.
-	Auth struct{ Nodes []string }
+	Auth struct {
+		Nodes []string
+		Addrs map[string][]string // by node, where given
+	}
 	// Config asks for the membership layer's own file.
 	Config struct{ Node string }
 	// Own asks for a command of Mainstay's own; Before is to be printed before what

@@ -62,7 +62,7 @@ func TestPcsDocument(t *testing.T) {
 	for _, n := range []string{"node1", "node2", "node3"} {
 		g.run(t, n, "sh", "-c", documentAgents)
 	}
-	says(pcs("node1", "cluster auth node1 node2"), `^node1: Authorized$`, `^node2: Authorized \(no password is needed`)
+	says(pcs("node1", "cluster auth node1 node2"), `^node1: Authorized$`, `^node2: Not reachable with ssh`)
 	out := pcs("node1", "cluster setup --force mycluster node1 addr="+addr("node1")+" node2 addr="+addr("node2"))
 	says(out, `^node1: Succeeded$`, `^node2: run "pcs cluster start" here, then run on that node within one hour: mainstay join mainstay1-`)
 	says(pcs("node1", "cluster start --all"), `^node1: Starting Cluster\.\.\.$`)
@@ -91,10 +91,7 @@ func takeOut(t *testing.T, g *rig, pcs func(node, line string) string, says func
 	says(out, `^node3: run this on the node within an hour: mainstay join mainstay1-`)
 	g.run(t, "node3", "mainstay", "join", "--force", "--name", "node3", "--addr", addr("node3"), tokenIn(t, out))
 	g.members(t, "node1", "node2", "node3")
-	if text, err := g.Exec(t.Context(), "node1", "sh", "-c", "mainstay pcs cluster stop node3 2>&1"); err == nil || !strings.Contains(string(text), `node3: not possible from another node; run "mainstay pcs cluster stop" on that node`) {
-		t.Errorf("node3 is stopped from node1: %v\n%s", err, text)
-	}
-	says(pcs("node3", "cluster stop"), `^Stopping Cluster\.\.\.$`)
+	says(pcs("node1", "cluster stop node3"), `^node3: Stopping Cluster\.\.\.$`)
 	g.members(t, "node1", "node2")
 	pcs("node1", "cluster node remove node3")
 	if nodes := g.run(t, "node2", "mainstay", "pcs", "status", "nodes"); strings.Contains(nodes, "node3") {

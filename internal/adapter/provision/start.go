@@ -67,7 +67,7 @@ func DefaultStartMode() StartMode {
 // StartNode starts the node daemon. With StartHere it returns when the daemon exits.
 func (in *Installer) StartNode(ctx context.Context, o *Options) error {
 	if o.StartMode == StartSystemd && len(in.runArgs(o)) <= 3 {
-		if err := replaceUnits(ctx, o); err != nil {
+		if err := ReplaceUnits(ctx, o); err != nil {
 			return err
 		}
 	}
@@ -88,9 +88,9 @@ func (in *Installer) StartNode(ctx context.Context, o *Options) error {
 	return nil
 }
 
-// replaceUnits makes pacemaker.service refer to Mainstay, so that no script starts a second
+// ReplaceUnits makes pacemaker.service refer to Mainstay, so that no script starts a second
 // cluster manager.
-func replaceUnits(ctx context.Context, o *Options) error {
+func ReplaceUnits(ctx context.Context, o *Options) error {
 	h, err := handover.Local()
 	if err == nil {
 		err = h.ToMainstay(ctx, handover.Options{KeepCorosync: o.Engine == "corosync"})

@@ -33,6 +33,12 @@ func Unreachable(err error) bool {
 	return errors.As(err, &e) && e.unreachable()
 }
 
+// Unresolved reports whether err says that ssh does not know the node's name.
+func Unresolved(err error) bool {
+	var e *Error
+	return errors.As(err, &e) && e.unreachable() && strings.Contains(e.Stderr, "Could not resolve hostname")
+}
+
 func (e *Error) unreachable() bool {
 	return e.remote && (e.Code == codeSSHFailed || errors.Is(e.Err, exec.ErrNotFound))
 }

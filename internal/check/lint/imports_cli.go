@@ -14,6 +14,7 @@ func commandLine() map[string][]string {
 		"internal/adapter/backup":    commandLogic("engine", "internal/adapter/sbd", "internal/adapter/secret", "internal/adapter/tickets", "internal/node", "replica", "ticket"),
 		"internal/adapter/handover":  {"internal/host/hostfs", "internal/host/systemd"},
 		"internal/adapter/migrator":  commandLogic("engine", "internal/adapter/handover", "internal/adapter/sbd", "internal/adapter/setup", "internal/compat/sbdtools", "internal/node", "internal/plan/change", "migration", "migration/cutover"),
+		"internal/adapter/lifecycle": commandLogic("engine", "internal/adapter/provision", "internal/adapter/setup", "internal/host/systemd", "internal/node", "internal/node/daemon"),
 		"internal/adapter/openstack": commandLogic("insight", "internal/adapter/secret", "internal/node", "internal/plan/change"),
 		"internal/adapter/provision": commandLogic("internal/adapter/handover", "internal/adapter/setup", "internal/host/systemd", "internal/node", "sbd"),
 		"internal/adapter/replay":    {"cib", "graph", "internal/text/textfile", "migration"},
@@ -21,8 +22,8 @@ func commandLine() map[string][]string {
 		"internal/cli/command":       {"cib", "intent", "internal/face", "internal/face/session"},
 		"internal/cli/manual":        {"conf", "internal/face", "internal/text/roff"},
 		"internal/compat/bmft":       commandLogic("internal/adapter/provision", "internal/adapter/setup", "internal/node"),
-		"internal/compat/crmshell":   commandLogic("insight", "internal/compat/crmsimulate", "internal/compat/crmtools", "internal/plan/change", "internal/ra/catalog"),
-		"internal/compat/pcsshell":   commandLogic("internal/adapter/provision", "internal/adapter/setup", "internal/compat/crmsimulate", "internal/node"),
+		"internal/compat/crmshell":   commandLogic("internal/adapter/lifecycle", "insight", "internal/compat/crmsimulate", "internal/compat/crmtools", "internal/plan/change", "internal/ra/catalog"),
+		"internal/compat/pcsshell":   commandLogic("internal/adapter/lifecycle", "internal/adapter/provision", "internal/adapter/setup", "internal/compat/crmsimulate", "internal/node"),
 		"internal/face/session":      {"cib", "intent", "internal/api/client", "internal/compat/crmtools", "internal/face", "internal/plan/change", "internal/ra/catalog", "ops", "sched", "status"},
 		"internal/host/hostfs":       {},
 		"internal/host/systemd":      {"internal/host/hostfs", "packaging"},
@@ -37,7 +38,7 @@ func commandLine() map[string][]string {
 func commandFamilies() map[string][]string {
 	return map[string][]string{
 		"internal/cli/backupcmd":    family("engine", "internal/adapter/backup", "internal/adapter/provision", "internal/adapter/secret", "internal/adapter/setup", "internal/host/linux", "internal/node", "internal/node/process", "replica"),
-		"internal/cli/clustercmd":   family("engine", "internal/adapter/provision", "internal/adapter/setup", "internal/node", "internal/node/daemon"),
+		"internal/cli/clustercmd":   family("internal/adapter/lifecycle", "engine", "internal/adapter/provision", "internal/adapter/setup", "internal/node", "internal/node/daemon"),
 		"internal/cli/configurecmd": family("insight", "internal/plan/change"),
 		"internal/cli/consolecmd":   family("internal/api/access", "internal/console", "internal/console/dist", "internal/lab/rehearse", "internal/node/daemon", "internal/node/process", "internal/plan/change"),
 		"internal/cli/daemoncmd":    family("internal/adapter/provision", "internal/adapter/remote", "internal/adapter/setup", "internal/adapter/ticketctl", "internal/adapter/tickets", "internal/host/systemd", "internal/node", "internal/node/daemon", "internal/node/process"),

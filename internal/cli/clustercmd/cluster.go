@@ -12,7 +12,8 @@ import (
 
 // clusterCommand is "mainstay cluster …": what concerns all members at once.
 func (a *app) clusterCommand() *cobra.Command {
-	return command.Family(command.GroupManage, "cluster", "Reload cluster.conf, rotate the authentication key, or set the stall tolerance",
+	return command.Family(command.GroupManage, "cluster", "Start or stop nodes, reload cluster.conf, rotate the key, or set the stall tolerance",
+		a.startCommand(), a.stopCommand(), a.enableCommand(), a.disableCommand(), a.receiveCommand(),
 		a.toleranceCommand(),
 		&cobra.Command{
 			Use: "reload", Short: "Distribute this node's configuration file and reload it on all nodes", Args: cobra.NoArgs,

@@ -31,7 +31,7 @@ func (c form) usageAs(name string) string {
 
 // allForms are the commands of all levels but configure. The first form that fits is used.
 func allForms() []form {
-	return slices.Concat(resourceForms(), nodeForms(), []form{
+	return slices.Concat(resourceForms(), nodeForms(), lifecycleForms(), []form{
 		{"", "status [OPTION…]", "", (*Shell).showStatus},
 		{"", "verify [scores]", "", (*Shell).verify},
 		{"", "report [OPTION…]", "crm_report $OPTION", nil},

@@ -2,10 +2,12 @@ package crmshell
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/internal/api/client"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
 	"mainstay/shell/crm"
@@ -13,7 +15,7 @@ import (
 
 // levels are the levels of the crm shell.
 func levels() []string {
-	return []string{"configure", "resource", "node", "status", "cib", "ra", "site"}
+	return []string{"configure", "resource", "node", "status", "cib", "ra", "site", "cluster"}
 }
 
 // command carries out a command of a level, if its arguments fit one of its forms.
@@ -66,7 +68,10 @@ func (s *Shell) runForm(ctx context.Context, c form, args crm.Arguments) error {
 	if err != nil || s.CIBFile() != "" {
 		return err
 	}
-	return s.Settle(ctx)
+	if err := s.Settle(ctx); c.level != "cluster" || !errors.Is(err, client.ErrNoDaemon) { // it may have stopped this node
+		return err
+	}
+	return nil
 }
 
 // runTool runs one of Pacemaker's tools, which reports its own errors.

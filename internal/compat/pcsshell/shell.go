@@ -269,11 +269,11 @@ func (s *shell) effect(e pcs.Effect) error {
 	case pcs.Config:
 		return s.showFile(e.Node)
 	case pcs.Auth:
-		return s.auth(e.Nodes)
+		return s.auth(e)
 	case pcs.Setup:
 		return s.setup(e)
 	case pcs.SetupFile:
-		return writeClusterFile(e)
+		return s.writeClusterFile(e)
 	case pcs.Power:
 		return s.power(e)
 	case pcs.Own:
