@@ -39,9 +39,14 @@
         state: started
       when: inventory_hostname in mainstay_members
 
+    # A separate task, because Ansible runs the includes of a loop in no particular order.
+    - name: Create the cluster on the first node
+      ansible.builtin.include_tasks: join.yml
+      when: inventory_hostname == mainstay_first and not mainstay_members
+
     - name: Add the new nodes, one at a time
       ansible.builtin.include_tasks: join.yml
-      loop: "{{ ansible_play_batch | reject('in', mainstay_members) | list }}"
+      loop: "{{ ansible_play_batch | reject('in', mainstay_members + [mainstay_first]) | list }}"
       loop_control: {loop_var: mainstay_turn}
       when: inventory_hostname == mainstay_turn
 
