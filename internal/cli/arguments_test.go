@@ -121,7 +121,7 @@ func TestPcsSetupWritesOnlyTheNamedFile(t *testing.T) {
 		}
 	}
 	text, err := os.ReadFile(file)
-	if c, problems := conf.Parse(text, file); err != nil || conf.Failed(problems) || len(c.Nodes) != 2 {
+	if c, problems := conf.Parse(text, file); err != nil || conf.Failed(problems) || len(c.Nodes) != 2 || c.Nodes[1].Votes != 1 || !c.Quorum.TwoNode {
 		t.Errorf("%v %v:\n%s", err, problems, text)
 	}
 	if others, err := os.ReadDir(env.Getenv("MAINSTAY_ETC")); err != nil || len(others) > 0 {

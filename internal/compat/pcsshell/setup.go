@@ -182,7 +182,7 @@ func (s *shell) newConfig(e pcs.Setup, forThisSite bool) ([]byte, error) {
 	}
 	var text []byte
 	for i, n := range e.Nodes {
-		next := conf.Node{ID: member.NodeID(i + 1), Name: n.Name, Addrs: n.Addrs}
+		next := conf.Node{ID: member.NodeID(i + 1), Name: n.Name, Addrs: n.Addrs, Votes: 1}
 		if len(next.Addrs) == 0 {
 			next.Addrs = []string{n.Name}
 		}
