@@ -24,6 +24,18 @@ func canFail(a *graph.Action) bool {
 	return err == nil && b
 }
 
+// announcesEnd reports whether the action is a clone's post-notification, or a milestone around
+// one. As in Pacemaker, these run even if the operation that they announce has failed.
+func announcesEnd(a *graph.Action) bool {
+	switch a.Task {
+	case "running", "stopped", "promoted", "demoted":
+		return a.Kind == graph.Pseudo && a.Priority >= Infinity
+	case "notify", "notified":
+		return a.Attr("CRM_meta_notify_type") == "post"
+	}
+	return false
+}
+
 // isFencing tells whether the action fences its node.
 func isFencing(a *graph.Action) bool { return a.Kind == graph.Cluster && a.Task == "stonith" }
 

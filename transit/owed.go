@@ -46,7 +46,7 @@ func (r *run) collectAwaited(a *graph.Action, seen map[int]bool) (after []*graph
 		case state == done:
 		case state == underway && slices.Contains([]string{"start", "stop", "promote", "demote"}, input.Task):
 			after = append(after, input)
-		case state == waiting && input.Kind == graph.Pseudo && input.Priority >= Infinity:
+		case state == waiting && input.Kind == graph.Pseudo:
 			more, ok := r.collectAwaited(input, seen)
 			if !ok {
 				return nil, false

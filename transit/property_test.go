@@ -146,7 +146,7 @@ func (w *world) begins(a *graph.Action) {
 			w.t.Fatalf("action %d begins before %d ended well", a.ID, in)
 		}
 	}
-	if a.Priority < w.abort {
+	if a.Priority < w.abort && a.Kind != graph.Pseudo {
 		w.t.Fatalf("action %d of priority %d begins after an abort at %d", a.ID, a.Priority, w.abort)
 	}
 }

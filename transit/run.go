@@ -28,7 +28,8 @@ type step struct {
 	missing  int   // inputs that have not ended well
 	next     []int // steps that wait for this one
 	deadline time.Duration
-	place    int // among those under way
+	place    int  // among those under way
+	tainted  bool // it failed, or follows a failure: only what announces its end goes on
 }
 
 // run is one graph being driven.
@@ -143,7 +144,8 @@ func (r *run) advance() {
 // so what an abort leaves out is out for good.
 func (r *run) judge(i int) verdict {
 	a := r.g.Actions[i]
-	if a.Priority < r.abort || r.omit != nil && r.omit(a) || r.found != nil && !r.found.admits(i, a) {
+	// An abort spares milestones: the notifications of what has been done wait for them.
+	if a.Priority < r.abort && a.Kind != graph.Pseudo || r.omit != nil && r.omit(a) || r.found != nil && !r.found.admits(i, a) {
 		return leave
 	}
 	if !r.load.allows(a) {
@@ -185,6 +187,7 @@ func (r *run) completed(i int, st agent.Status, rc agent.Code) {
 		r.land(i, done)
 		return
 	}
+	r.steps[i].tainted = a.Kind == graph.Resource && !isProbe(a) && !canFail(a)
 	r.fail(i, Failed{Action: a, Status: st, RC: rc})
 }
 
@@ -222,12 +225,15 @@ func (r *run) land(i int, to state) {
 // settle gives a step its last state and tells those that wait for it.
 func (r *run) settle(i int, to state) {
 	r.steps[i].state = to
+	tainted := r.steps[i].tainted && to != blocked
 	for _, j := range r.steps[i].next {
 		n := &r.steps[j]
 		if n.state != waiting {
 			continue
 		}
-		if to != done {
+		if tainted && announcesEnd(r.g.Actions[j]) {
+			n.tainted = true
+		} else if to != done || tainted {
 			r.sweep.drop(j)
 			r.settle(j, blocked)
 			continue
