@@ -208,6 +208,13 @@ func (c *Control) record(rec replica.Record) {
 			c.rounds.begin()
 		}
 		c.recovering[primitiveID(r.rsc)] = true
+		ignored := mine && c.ignoresFailure(r.from.Action)
+		if ignored || rec.Last != "" && r.known && c.ignored == r.from {
+			attrs = attrs[1:] // only its time is recorded
+		}
+		if c.ignored = (Key{}); ignored {
+			c.ignored = r.from
+		}
 		c.count(attrs)
 		c.want(fmt.Sprintf("%s failed on %s (%d)", r.key, r.node, r.rc))
 	}
@@ -221,6 +228,13 @@ func (c *Control) record(rec replica.Record) {
 	if r.status != agent.Cancelled && rec.Last == "" && c.outdated() && !c.probesAgain(r) {
 		c.want(fmt.Sprintf("%s on %s returned a result (%d) that the scheduler did not request", r.key, r.node, r.rc))
 	}
+}
+
+// ignoresFailure reports whether an action in progress has on-fail=ignore.
+func (c *Control) ignoresFailure(id int) bool {
+	return slices.ContainsFunc(c.transit.InFlight(), func(a *graph.Action) bool {
+		return a.ID == id && strings.EqualFold(a.Attr("CRM_meta_on_fail"), "ignore")
+	})
 }
 
 // probesAgain tells whether a result is of a sound probe that the active plan has ordered anew,

@@ -107,8 +107,9 @@ const infinity = "INFINITY"
 
 // failCounts are the attributes that a failure changes: the count of its
 // operation on its node, and when it was last (Pacemaker Explained, "Failure Counts").
+// A failed migration is not counted: the resource is recovered by a stop and a start.
 func failCounts(root *cib.Elem, r result, now time.Time) []replica.Attribute {
-	if !r.failed() || r.probe() || r.op == "notify" {
+	if !r.failed() || r.probe() || r.op == "notify" || r.op == "migrate_to" || r.op == "migrate_from" {
 		return nil
 	}
 	name := fmt.Sprintf("%s#%s_%d", r.rsc, r.op, r.interval)
