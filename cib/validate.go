@@ -288,7 +288,6 @@ func (v *validator) clusterOption(at *trail, name, value string) {
 		v.typed(at, o, value)
 		v.overriddenAlias(at, o)
 		v.conditionalWatchdog(at, o)
-		v.unsupportedShutdownLock(at, o)
 		return
 	}
 	remedy := "remove it, or correct the name"

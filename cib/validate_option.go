@@ -76,12 +76,3 @@ func (v *validator) conditionalWatchdog(at *trail, spec option.Spec) {
 			"move the option to a property set without a rule")
 	}
 }
-
-// unsupportedShutdownLock warns about shutdown-lock. The scheduler obeys the locks in a CIB, but a
-// running cluster does not record them.
-func (v *validator) unsupportedShutdownLock(at *trail, spec option.Spec) {
-	if spec.Name == string(option.ShutdownLock) && option.ShutdownLock.Get(OptionsAsWritten(v.root)) {
-		v.report(at, at.e, Warning, "shutdown-lock is not supported: resources move to other nodes when their node shuts down",
-			"stop the resources before you shut their node down")
-	}
-}

@@ -158,7 +158,6 @@ func TestValidateWholes(t *testing.T) {
 		{`<cib/>`, "no <configuration>"},
 		{`<cib><configuration><crm_config/><nodes/><resources/></configuration></cib>`, "no <constraints>"},
 		{strings.Replace(faulty("", ""), `name="stonith-enabled"`, `name="stonith-enable"`, 1), "unknown cluster option stonith-enable; did you mean stonith-enabled?"},
-		{strings.Replace(faulty("", ""), `<nvpair `, `<nvpair id="lock" name="shutdown-lock" value="true"/><nvpair `, 1), "shutdown-lock is not supported"},
 		{strings.Replace(faulty("", ""), `<primitive id="F" class="stonith" type="fence_x"/>`, "", 1), "no fence device is configured"},
 	} {
 		found := false

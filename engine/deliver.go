@@ -201,6 +201,10 @@ func (e *Engine) fenced(x fence.Outcome) {
 	case !x.Rejoined: // otherwise no transition waits for it
 		e.controlIn(control.Fenced{Target: x.Target, Action: x.Action, OK: x.OK, Reason: x.Reason})
 	}
+	// A daemon that has not seen the request may have started after the fencing.
+	if _, seen := e.asked[x.ID]; seen && x.OK && x.Target == e.name && !x.Restarted {
+		defer e.reactToFencing()
+	}
 	delete(e.asked, x.ID)
 	if id, ok := e.fencing[x.ID]; ok {
 		delete(e.fencing, x.ID)

@@ -69,6 +69,9 @@ func (e *Engine) order(from member.NodeID, o order) {
 	default:
 		in := lrmOrder(o, e.wall())
 		in.ActionLimit = e.actionLimit
+		if e.replica.RecordsLocks() {
+			in.Lock = a.Lock
+		}
 		// A queued stop would come too late to confirm the takeover, and remove the returned address.
 		in.Unlimited = a.Node == e.name && e.takeovers.machine.InProgress(in.Rsc, e.now.Mono)
 		e.execute(a.Node, in)

@@ -134,6 +134,7 @@ func (e *Engine) remoteUp(in RemoteUp, still bool) {
 	if in.Again {
 		in.LRM = withOrdered(in.LRM, e.remoteState(in.Node).Child("lrm"))
 	}
+	in.LRM = replica.KeepLocks(in.LRM, e.remoteState(in.Node).Child("lrm"))
 	state := cib.RemoteState(in.Node).With("in_ccm", "true").With("crmd", "online").With("join", "member").
 		With("expected", "member").With("node_fenced", "0").Append(in.LRM)
 	if attrs != nil {

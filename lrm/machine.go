@@ -41,6 +41,7 @@ type resource struct {
 	id        string
 	agent     agent.Name
 	container string
+	lock      string // see Order.Lock
 	busy      *job   // running or holding
 	queue     []*job // queued, in order
 	recurring []*job
@@ -347,7 +348,7 @@ func (m *Machine) forget(in Forget) {
 // forgetAll drops a resource, unless an operation is under way or in the queue.
 func (m *Machine) forgetAll(r *resource) {
 	m.endRecurring(r, func(*job) bool { return true })
-	r.history = nil
+	r.history, r.lock = nil, ""
 	m.emit(Erase{Rsc: r.id})
 	m.tidy(r)
 }

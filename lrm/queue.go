@@ -137,7 +137,7 @@ func (m *Machine) callOf(j *job) agent.Call {
 // and what is there would stay. The cluster's own attributes of the operation are today's.
 func (r *resource) with(j *job) []cib.Attr {
 	switch {
-	case j.Op == "start", j.Op == "migrate_from", j.Op == "monitor" && j.Interval == 0, isReload(j.Op):
+	case j.Op == "start", j.Op == "migrate_from", j.Op == "monitor" && j.Interval == 0:
 		r.running = &j.Order
 	case j.Op == "stop" && r.running != nil && r.running.Agent == j.Agent:
 		list := slices.DeleteFunc(slices.Clone(j.Params), func(p cib.Attr) bool { return !ofCluster(p.Name) })

@@ -69,6 +69,9 @@ func (r *resource) elem() *cib.Elem {
 	if r.container != "" {
 		attrs = append(attrs, cib.Attr{Name: "container", Value: r.container})
 	}
+	if r.lock != "" {
+		attrs = append(attrs, cib.Attr{Name: "shutdown-lock", Value: r.lock})
+	}
 	return cib.New("lrm_resource", attrs...)
 }
 
@@ -117,6 +120,7 @@ func (m *Machine) pending(j *job, wall int64) {
 	if j.Op == "notify" {
 		return
 	}
+	j.rsc.lock = ""
 	d := Done{Wall: wall, Result: agent.Result{Status: agent.Pending, RC: agent.Unknown}}
 	h := record{id: recordID(j.Rsc, j.Op, j.Interval), op: j.Op, interval: j.Interval}
 	h.elem = m.opElem(j, h, d, -1, 0)
@@ -139,12 +143,18 @@ func (m *Machine) result(j *job, d Done) {
 	if j.After > 0 && j.Interval == 0 && !failed { // a failure expires by its date
 		d.Wall = max(d.Wall, j.After+1)
 	}
+	if j.rsc.lock = ""; !failed {
+		j.rsc.lock = j.Lock
+	}
 	op := j.Op
 	if isReload(op) {
-		// a reload took up the parameters as a start would; one that failed
-		// says no more than a failed monitor: the service is there, but wrong
+		// As in Pacemaker, a reload counts as a start with the new parameters, also if the agent
+		// reports a failure. One that timed out or could not run counts as a failed monitor.
 		op = "start"
-		if failed {
+		if !failed { // otherwise the resource is stopped with the parameters that it had before
+			j.rsc.running = &j.Order
+		}
+		if r.Status != agent.Done {
 			op = "monitor"
 		}
 	}

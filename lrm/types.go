@@ -52,6 +52,8 @@ type (
 		ActionLimit int `json:",omitempty"`
 		// Unlimited exempts the operation from the node's limit.
 		Unlimited bool `json:",omitempty"`
+		// Lock is the shutdown lock that a successful stop leaves in the history, in Unix seconds.
+		Lock string `json:",omitempty"`
 	}
 
 	// Cancel ends a recurring operation and erases its record; Key may be "".

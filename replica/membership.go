@@ -99,7 +99,7 @@ func (r *Replica) present(ns *cib.Elem, id member.NodeID, h *Head) *cib.Elem {
 		ns = r.attributes(ns, id, h)
 	}
 	if have := ns.Child("lrm"); have == nil || h.LRMHash == "" || hashOf(have) != h.LRMHash {
-		ns = r.graft(ns, "lrm", h.LRM)
+		ns = r.withLocks(r.graft(ns, "lrm", h.LRM), ns)
 	}
 	if ns.Child("lrm") == nil {
 		ns = ns.Append(cib.New("lrm", cib.Attr{Name: "id", Value: id.String()}).Append(cib.New("lrm_resources")))

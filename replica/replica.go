@@ -418,7 +418,7 @@ func (r *Replica) evaluate(u *Update) (root *cib.Elem, config bool, err error) {
 		return r.ours(root, config), config, nil
 	}
 	for _, rec := range u.Records {
-		if root, err = applyRecord(root, rec, r.cfg.Shared.parse); err != nil {
+		if root, err = r.applyRecord(root, rec); err != nil {
 			return nil, false, err
 		}
 	}
@@ -437,7 +437,7 @@ func (r *Replica) evaluate(u *Update) (root *cib.Elem, config bool, err error) {
 	}
 	for _, name := range u.Left {
 		if id, ok := nodeID(root, name); ok {
-			root = nodeState(root, id, left)
+			root = nodeState(root, id, func(ns *cib.Elem) *cib.Elem { return r.withLocks(left(ns), ns) })
 		}
 	}
 	if u.Quorate != nil && (u.QuorumOf == r.view.Ring.Seq || r.Features() < quorumOfFeature) {

@@ -49,7 +49,7 @@ func (r *Replica) endedState(id member.NodeID) *cib.Elem {
 	if ns.Get("expected") == "down" {
 		return ns
 	}
-	return left(ns)
+	return r.withLocks(left(ns), ns)
 }
 
 // overtaken keeps the goodbyes that were agreed while the view had not come to one

@@ -75,26 +75,30 @@ func nodeID(root *cib.Elem, name string) (string, bool) {
 	return state.ID(), state != nil
 }
 
-func applyRecord(root *cib.Elem, r Record, parse func(string) (*cib.Elem, error)) (*cib.Elem, error) {
-	id, ok := nodeID(root, r.Node)
+func (r *Replica) applyRecord(root *cib.Elem, rec Record) (*cib.Elem, error) {
+	id, ok := nodeID(root, rec.Node)
 	if !ok {
-		return nil, fmt.Errorf("operation record of %s: node %q not found", r.Rsc, r.Node)
+		return nil, fmt.Errorf("operation record of %s: node %q not found", rec.Rsc, rec.Node)
 	}
-	op, err := parse(r.Op)
+	op, err := r.cfg.Shared.parse(rec.Op)
 	if err != nil {
-		return nil, fmt.Errorf("operation record of %s: %w", r.Rsc, err)
+		return nil, fmt.Errorf("operation record of %s: %w", rec.Rsc, err)
 	}
 	return nodeState(root, id, func(ns *cib.Elem) *cib.Elem {
 		return change(ns, "lrm", id, func(lrm *cib.Elem) *cib.Elem {
 			return change(lrm, "lrm_resources", "", func(rs *cib.Elem) *cib.Elem {
-				return change(rs, "lrm_resource", r.Rsc, func(e *cib.Elem) *cib.Elem {
+				return change(rs, "lrm_resource", rec.Rsc, func(e *cib.Elem) *cib.Elem {
 					e = e.Drafted() // hashed once, not for each attribute
-					for _, a := range r.Attrs {
+					for _, a := range rec.Attrs {
 						if e.Get(a.Name) != a.Value {
 							e = e.With(a.Name, a.Value)
 						}
 					}
-					return e.Put(op).Sealed()
+					e = e.Put(op)
+					if _, locked := e.Lookup(LockAttribute); locked && r.RecordsLocks() && Holds(e) {
+						e = e.Without(LockAttribute) // it is active again, or being started
+					}
+					return e.Sealed()
 				})
 			})
 		})

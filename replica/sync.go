@@ -50,6 +50,10 @@ const (
 	// attributesFeature is the version from which private and dampened attributes are replicated,
 	// and restarted daemons restore saved attributes.
 	attributesFeature = 9
+	// locksFeature is the version from which shutdown locks outlive a node's operation history.
+	locksFeature = 10
+	// rebootFeature is the version from which no transient attribute outlives a reboot of its node.
+	rebootFeature = 10
 )
 
 // Features is the version that the present view speaks.

@@ -87,6 +87,9 @@ func (r *Replica) attributes(ns *cib.Elem, id member.NodeID, h *Head) *cib.Elem 
 		if t.Node != id || !t.latest(h.Touched) || t.Name == "shutdown" && r.Features() >= ownShutdownFeature {
 			continue
 		}
+		if !h.SameBoot && t.Ring < h.Joined && r.Features() >= rebootFeature {
+			continue // the node has rebooted since, and formed a membership of its own first
+		}
 		v, ok := t.in(held)
 		ns = setAttribute(ns, t.Set, Attribute{Name: t.Name, Value: v, Delete: !ok})
 	}

@@ -47,6 +47,7 @@ const (
 	NoQuorumPolicy           Choice   = "no-quorum-policy"
 	FencingEnabled           Bool     = "fencing-enabled"
 	FencingAction            Choice   = "fencing-action"
+	FencingReaction          Choice   = "fencing-reaction"
 	FencingTimeout           Duration = "fencing-timeout"
 	FencingWatchdogTimeout   Duration = "fencing-watchdog-timeout"
 	FencingCheckInterval     Duration = "fencing-check-interval"
@@ -89,8 +90,9 @@ func fencingOptions() []Spec {
 		{Name: string(FenceRemoteWithoutQuorum), Type: TypeBool, Default: "false",
 			Help: "allow a partition without quorum to fence remote nodes"},
 		{Name: "fencing-max-attempts", Alias: "stonith-max-attempts", Type: TypeScore, Default: "10", Daemons: Controld},
-		{Name: "fencing-reaction", Alias: "fence-reaction", Type: TypeChoice, Default: "stop", Daemons: Controld,
-			Choices: []string{"stop", "panic"}},
+		{Name: string(FencingReaction), Alias: "fence-reaction", Type: TypeChoice, Default: "stop", Daemons: Controld,
+			Choices: []string{"stop", "panic"},
+			Help:    "what a node does when it learns that it has been fenced: stop ends its daemon, and panic reboots it immediately"},
 	}
 }
 
@@ -127,7 +129,7 @@ func schedulerOptions() []Spec {
 		{Name: string(EnableStartupProbes), Type: TypeBool, Default: "true", Daemons: Schedulerd,
 			Help: "probe for active resources when a node joins"},
 		{Name: string(ShutdownLock), Type: TypeBool, Default: "false", Daemons: Controld | Schedulerd,
-			Help: "in simulations, keep the resources of a cleanly shut down node stopped until it rejoins; not supported on a running cluster"},
+			Help: "keep the resources of a cleanly shut down node stopped until it rejoins, instead of moving them"},
 		{Name: string(ShutdownLockLimit), Type: TypeDuration, Default: "0", Daemons: Schedulerd,
 			Help: "maximum duration of a shutdown lock; 0 means no limit"},
 		{Name: string(ClusterDelay), Type: TypeDuration, Default: "60s", Daemons: Schedulerd,
