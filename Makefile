@@ -276,13 +276,18 @@ CASES   ?= ../shared/scheduler-cases
 CHANGES ?= 1
 COUNT   ?= 1000
 
-.PHONY: conformance lives differ documents answers
+.PHONY: conformance live lives differ documents answers
 
 conformance: ## Compare the scheduler with Pacemaker's regression cases: CASES=dir (a source tree or its tests) OUT=dir
 	$(if $(CASES),,$(error set CASES to a Pacemaker source tree or its test directory))
 	@echo "== conformance"
 	SCHEDULER_CASES=$(abspath $(CASES)) $(GOTEST) -count=1 -timeout 15m -v -failfast -run '^Test(Cases|MixUps)$$' \
 	  ./internal/check/conformance $(if $(OUT),-out $(abspath $(OUT)))
+
+live: build ## Run generated scenarios on live Pacemaker and on Mainstay: SEEDS=n FROM=n ROOT=dir JOBS=n OUT=dir (needs root)
+	@.ci/deps @shells
+	@$(call as_root,e2e,24h) -parallel $(or $(JOBS),4) -run '^TestLiveSeeds$$' ./test/shells -program $(PROGRAM) \
+	  -live.seeds $(SEEDS) -live.from $(FROM) -live.root "$(abspath $(ROOT))" -live.traces $(abspath $(or $(OUT),bin/live))
 
 lives: ## Compare plans for random clusters under faults with Pacemaker 3: PACEMAKER3=dir SEEDS=n FROM=n OUT=dir
 	$(if $(PACEMAKER3),,$(error name the directory with crm_simulate of Pacemaker 3: PACEMAKER3=dir))

@@ -11,7 +11,14 @@ logging {
 END
 mkdir -p /run/crm /var/log/corosync /var/log/pacemaker
 chown hacluster:haclient /run/crm /var/log/pacemaker
-rm -rf /var/lib/pacemaker/cib/*
+# The first boot begins with the CIB in $1, or with none.
+if mkdir /var/lib/pacemaker/booted 2>/dev/null; then
+    rm -rf /var/lib/pacemaker/cib/*
+    if [ -n "${1:-}" ]; then
+        echo "$1" >/var/lib/pacemaker/cib/cib.xml
+        chown hacluster:haclient /var/lib/pacemaker/cib/cib.xml
+    fi
+fi
 corosync -f >/var/log/corosync/stderr 2>&1 &
 until corosync-cmapctl -g totem.version >/dev/null 2>&1; do sleep 0.1; done
 export PCMK_logfile=/var/log/pacemaker/pacemaker.log PCMK_logfacility=none
