@@ -243,11 +243,40 @@ func checkChange(c, before, after *Elem, old, now *acl) error {
 		if i < 0 {
 			return denied
 		}
-		at = at.Kid(i)
+		if at = list.findUncreatable(at.Kid(i)); at == nil {
+			return nil
+		}
 		denied.Path = at.Path()
+		return denied
 	}
 	if !list.allows(at, mayWrite) {
 		return denied
 	}
 	return nil
+}
+
+// findUncreatable returns the first element of a new subtree that the account may not create, or
+// nil. An element that only encloses others needs no permission of its own, so that the right to
+// write an nvpair includes creating its set.
+func (a *acl) findUncreatable(at *Place) *Place {
+	if !a.allows(at, mayWrite) && !isEnclosure(at) {
+		return at
+	}
+	for i := range at.Elem.kids {
+		if denied := a.findUncreatable(at.Kid(i)); denied != nil {
+			return denied
+		}
+	}
+	return nil
+}
+
+// isEnclosure reports whether an element has children and no attribute but an ID. In the acls
+// section even such an element grants access, so it never counts.
+func isEnclosure(at *Place) bool {
+	for up := at; up != nil; up = up.Up {
+		if up.Elem.name == "acls" {
+			return false
+		}
+	}
+	return len(at.Elem.kids) > 0 && !slices.ContainsFunc(at.Elem.attrs, func(a Attr) bool { return a.Name != "id" })
 }

@@ -82,6 +82,12 @@ func TestCheckWrite(t *testing.T) {
 		{Account{Name: "ada"}, OpModify, `<acl_role id="operator"><acl_permission id="o3" kind="write" xpath="/cib"/></acl_role>`, true},
 		{Account{Name: "ada"}, OpCreate, `<primitive id="C" class="ocf" provider="heartbeat" type="Dummy"/>`, true},
 		{Account{Name: "ada"}, OpModify, `<node_state id="9"/>`, false},
+		{Account{Name: "ann"}, OpModify, `<primitive id="A"><meta_attributes id="n"><nvpair id="n1x" name="target-role" value="Stopped"/></meta_attributes></primitive>`, true},
+		{Account{Name: "ann"}, OpModify, `<primitive id="A"><meta_attributes id="n"><nvpair id="n1x" name="target-role" value="Stopped"/><nvpair id="n2x" name="priority" value="1"/></meta_attributes></primitive>`, false},
+		{Account{Name: "ann"}, OpModify, `<primitive id="A"><meta_attributes id="n" score="9"><nvpair id="n1x" name="target-role" value="Stopped"/></meta_attributes></primitive>`, false},
+		{Account{Name: "ann"}, OpModify, `<primitive id="A"><meta_attributes id="n"/></primitive>`, false},
+		{Account{Name: "ann"}, OpModify, `<primitive id="B"><instance_attributes id="n"><nvpair id="n1x" name="password" value="y"/></instance_attributes></primitive>`, false},
+		{Account{Name: "ann"}, OpCreate, `<acl_target id="max"><role id="admin"/></acl_target>`, false},
 		{Account{Name: "root"}, OpDelete, `<primitive id="A"/>`, true},
 	} {
 		after, _, err := Commit(root, []Edit{edit(t, c.op, "", "", c.doc)}, Stamp{User: c.who.Name})
