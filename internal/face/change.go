@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 
 	"golang.org/x/sys/unix"
 
@@ -31,6 +32,9 @@ func (e *Env) Edit(ctx context.Context, from *cib.Elem, edits []cib.Edit) error 
 		stamp := cib.Stamp{Client: e.Name, User: e.asker(), Wall: e.Now()}
 		if name == "-" {
 			return e.editInput(edits, stamp)
+		}
+		if err := refusePacemakerCIB(name, peerCIBDir); err != nil {
+			return err
 		}
 		return EditFile(name, base, edits, stamp)
 	}
@@ -187,4 +191,17 @@ func overwrite(file *os.File, text []byte) error {
 	}
 	_, back := file.WriteAt(old, 0) // has its place on the disk already
 	return errors.Join(err, back, file.Truncate(int64(len(old))))
+}
+
+// refusePacemakerCIB fails if a file is the cib.xml in Pacemaker's directory. crmsh 5 falls back
+// to that file whenever pacemaker.service is inactive, and would report a change as committed that
+// no cluster ever reads. Pacemaker would reject the file too, because its signature no longer matches.
+func refusePacemakerCIB(name, pacemakerDir string) error {
+	dir, errDir := os.Stat(filepath.Dir(name))
+	theirs, errTheirs := os.Stat(pacemakerDir)
+	if filepath.Base(name) != "cib.xml" || errDir != nil || errTheirs != nil || !os.SameFile(dir, theirs) {
+		return nil
+	}
+	return Failf(CantCreate, "%s is Pacemaker's stored CIB, which Mainstay does not read; nothing was changed\n"+
+		"  remedy: start Mainstay, and unset CIB_file; crmsh 5 sets it unless pacemaker.service is an alias of mainstay.service", name)
 }
