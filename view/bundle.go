@@ -23,10 +23,10 @@ func (s *screen) bundle(r *status.Resource) {
 	if r.Disabled && s.opt.has(Notes) { // the replicas below say so themselves
 		f = append(f, "disabled")
 	}
-	s.out.open(title + ": " + r.ID + " [" + r.Image + "]" + bracketed(append(f, s.unmanaged(r)...)))
+	s.out.open(title + ": " + r.ID + " [" + r.Image + "]" + bracketed(append(f, s.unmanaged(r)...)) + s.description(r))
 	defer s.out.close()
 	for i, k := range r.Children {
-		if !s.picked(k) || !s.opt.Inactive && !s.active(k) || !s.visible(k) {
+		if !s.picked(k) || !s.visible(k) {
 			continue
 		}
 		if s.opt.Detail || !s.whole(k) {

@@ -9,7 +9,7 @@ import (
 // clone writes a clone: instances that have something to tell one by one, the
 // others as lists of nodes.
 func (s *screen) clone(r *status.Resource) {
-	s.out.open("Clone Set: " + r.ID + " [" + innerName(r) + "]" + bracketed(s.cloneFlags(r)))
+	s.out.open("Clone Set: " + r.ID + " [" + innerName(r) + "]" + bracketed(s.cloneFlags(r)) + s.description(r))
 	defer s.out.close()
 	var promoted, started []string
 	for _, k := range r.Children {

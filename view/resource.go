@@ -26,7 +26,15 @@ func (s *screen) line(r *status.Resource, name, at string, withNode bool) string
 	if f := s.flags(r, at, withNode); len(f) > 0 {
 		b.WriteString(" (" + strings.Join(f, ", ") + ")")
 	}
-	return b.String()
+	return b.String() + s.description(r)
+}
+
+// description returns a resource's description in parentheses, if descriptions are shown.
+func (s *screen) description(r *status.Resource) string {
+	if !s.opt.Descriptions || r.Description == "" {
+		return ""
+	}
+	return " (" + r.Description + ")"
 }
 
 // condition is FAILED, with the role if that is promoted, or the role or the
@@ -221,7 +229,7 @@ func (s *screen) group(r *status.Resource) {
 	if n := s.idleMembers(r); n > 0 && s.active(r) && !s.opt.Inactive && !s.simulated() {
 		f = append(f, plural(n, "member")+" inactive")
 	}
-	s.out.open(title + bracketed(append(f, s.leftAlone(r)...)))
+	s.out.open(title + bracketed(append(f, s.leftAlone(r)...)) + s.description(r))
 	defer s.out.close()
 	members := slices.DeleteFunc(slices.Clone(r.Children), func(k *status.Resource) bool { return !s.whole(k) && !s.instanceOf(r) })
 	if s.opt.Brief {

@@ -11,11 +11,9 @@ import (
 	"mainstay/status"
 )
 
-// target is the role that the configuration wants for a resource, in the words that it has there:
-// old ones say Master and Slave.
+// target returns a resource's target-role as the configuration spells it, such as "stopped" or "Master".
 func (s *screen) target(r *status.Resource) string {
-	old := map[status.Role]string{status.Promoted: "Master", status.Unpromoted: "Slave"}[r.TargetRole]
-	if old == "" || s.simulated() {
+	if s.simulated() {
 		return string(r.TargetRole)
 	}
 	if s.wishes == nil {
@@ -25,7 +23,7 @@ func (s *screen) target(r *status.Resource) string {
 	for id != "" && s.wishes[id] == "" { // a part of a bundle, whose id begins with the bundle's
 		id = id[:max(0, strings.LastIndexByte(id, '-'))]
 	}
-	if strings.EqualFold(s.wishes[id], old) {
+	if option.ParseRole(s.wishes[id]) == string(r.TargetRole) {
 		return s.wishes[id]
 	}
 	return string(r.TargetRole)

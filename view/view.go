@@ -114,6 +114,9 @@ type Options struct {
 	BanPrefix   string // only bans whose id begins so
 	Node        string // only this node
 	Resource    string // only this resource
+
+	Descriptions  bool // in text: the descriptions of resources
+	NewAttributes bool // in XML: maintenance and description, which the schema of Pacemaker 2.1.5 lacks
 }
 
 // DefaultSections is what crm_mon shows as text when nothing is chosen.

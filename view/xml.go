@@ -222,19 +222,30 @@ func (s *screen) xmlResources() *cib.Elem {
 	return elem("resources").WithKids(kids)
 }
 
+// withNewAttributes adds the attributes that Pacemaker 2.1.6 introduced to a resource's element.
+func (s *screen) withNewAttributes(e *cib.Elem, r *status.Resource) *cib.Elem {
+	if !s.opt.NewAttributes {
+		return e
+	}
+	if r.Description != "" {
+		e = e.With("description", r.Description)
+	}
+	return e.With("maintenance", yes(r.Maintenance))
+}
+
 // xmlResource is a resource of any kind.
 func (s *screen) xmlResource(r *status.Resource) *cib.Elem {
 	switch r.Kind {
 	case status.Group:
-		return elem("group", "id", r.ID, "number_resources", itoa(len(r.Children)), "managed", yes(r.Managed), "disabled", yes(r.Disabled)).
-			WithKids(s.xmlChildren(r))
+		e := elem("group", "id", r.ID, "number_resources", itoa(len(r.Children)), "managed", yes(r.Managed), "disabled", yes(r.Disabled))
+		return s.withNewAttributes(e, r).WithKids(s.xmlChildren(r))
 	case status.Clone:
 		e := elem("clone", "id", r.ID, "multi_state", yes(r.Promotable), "unique", yes(r.Unique), "managed", yes(r.Managed),
 			"disabled", yes(r.Disabled), "failed", yes(r.Failed), "failure_ignored", yes(r.FailIgnored))
 		if r.TargetRole != "" {
 			e = e.With("target_role", s.target(r))
 		}
-		return e.WithKids(s.xmlChildren(r))
+		return s.withNewAttributes(e, r).WithKids(s.xmlChildren(r))
 	case status.Bundle:
 		e := elem("bundle", "id", r.ID, "type", orElse(r.BundleType, "podman"), "image", r.Image, "unique", yes(r.Unique),
 			"managed", yes(r.Managed), "failed", yes(r.Failed))
@@ -245,7 +256,7 @@ func (s *screen) xmlResource(r *status.Resource) *cib.Elem {
 			}
 			reps = append(reps, elem("replica", "id", itoa(i)).WithKids(s.xmlChildren(k)))
 		}
-		return e.WithKids(reps)
+		return s.withNewAttributes(e, r).WithKids(reps)
 	}
 	return s.xmlPrimitive(r)
 }
@@ -293,7 +304,7 @@ func (s *screen) xmlPrimitive(r *status.Resource) *cib.Elem {
 		}
 		places = append(places, elem("node", "name", p.Node, "id", p.NodeID, "cached", cached))
 	}
-	return e.WithKids(places)
+	return s.withNewAttributes(e, r).WithKids(places)
 }
 
 // xmlAttributes is <node_attributes>.

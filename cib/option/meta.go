@@ -116,7 +116,7 @@ const (
 )
 
 func collectionAttributes() []Spec {
-	return []Spec{
+	specs := []Spec{
 		{Name: string(CloneMax), Type: TypeInt,
 			Help: "number of clone instances; by default the number of nodes"},
 		{Name: string(CloneNodeMax), Type: TypeInt, Default: "1",
@@ -140,6 +140,10 @@ func collectionAttributes() []Spec {
 		{Name: string(PromotedNodeMax), Former: "master-node-max", Type: TypeInt, Default: "1",
 			Help: "maximum number of promoted instances per node"},
 	}
+	for i := range specs {
+		specs[i].Collections = true
+	}
+	return specs
 }
 
 // obsoleteAttributes occur in old configurations, or are stored by other tools.

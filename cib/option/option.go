@@ -55,6 +55,8 @@ type Spec struct {
 	Help     string            // empty if the option is accepted but has no effect
 	Daemons  Daemons           // those that list it in Pacemaker 2.1, whose tools we emulate
 	Hidden   bool              // obsolete or internal, and left out of the manual
+
+	Collections bool // a meta-attribute that applies only to groups or clones
 }
 
 // Names lists the option's names, highest precedence first.

@@ -28,7 +28,7 @@ func installToolsCommand() *cobra.Command {
 			if err := os.MkdirAll(args[0], 0o755); err != nil {
 				return &face.Failure{Code: face.CantCreate, Err: err}
 			}
-			return crmtools.Install(args[0], program, force, compatibleToolNames()...)
+			return crmtools.Install(args[0], program, force, append(compatibleToolNames(), crmtools.DaemonNames()...)...)
 		},
 	}
 	c.Flags().BoolVar(&force, "force", false, "replace existing files that belong to other programs")

@@ -3,6 +3,7 @@ package show
 import (
 	"strings"
 
+	"mainstay/cib"
 	"mainstay/cib/option"
 	"mainstay/sched/model"
 	"mainstay/sched/value"
@@ -41,9 +42,23 @@ func (p *Display) healthText(n *model.Node) string {
 	worst := ""
 	for _, k := range value.Names(n.Attrs, "#health") {
 		v := strings.ToLower(n.Attrs[k])
+		if score, err := cib.ParseScore(v); err == nil && v != "red" && v != "yellow" && v != "green" {
+			v = p.healthColor(score)
+		}
 		if v == "red" || v == "yellow" && worst != "red" || v == "green" && worst == "" {
 			worst = v
 		}
 	}
 	return worst
+}
+
+// healthColor classifies the numeric value of a health attribute.
+func (p *Display) healthColor(score int) string {
+	switch o := p.Options; {
+	case score <= o.HealthRed:
+		return "red"
+	case score <= o.HealthYellow && o.HealthYellow != o.HealthGreen:
+		return "yellow"
+	}
+	return "green"
 }

@@ -50,6 +50,9 @@ func parse(args []string) (*options, error) {
 	f.SetOutput(io.Discard)
 	f.SortFlags = false
 	format := o.declare(f)
+	for _, group := range []string{"all", "artifact", "operations", "output", "source", "synthetic"} {
+		f.BoolVar(&o.help, "help-"+group, false, "")
+	}
 	if err := f.Parse(args); err != nil {
 		if errors.Is(err, pflag.ErrHelp) {
 			o.help = true

@@ -106,6 +106,7 @@ var purposes = []struct{ line, peer, ours, why string }{
 	{"cibadmin", `validate-with="-`, "^(0|64) ", "an option is no name of a schema"},
 	{"CIB_shadow=none crm_mon", "^0 .*Could not connect", "^105 ", "a shadow copy that is missing is a failure"},
 	{"crm_attribute -P .* -[Dv] ", `^0 \x00$`, "^0 ", "a pattern also matches a node's only attribute"},
+	{"crm_attribute.* -P ", "^64 .*pattern can only be used", "^(0|105) ", "a pattern also changes permanent node attributes"},
 	{"crm_resource.* --(promoted|master)", "^78 ", "^0 ", "the promoted role has the name that the schema knows"},
 	{"crm_resource", "", "cannot restart a resource in a CIB file", "a file runs nothing that could be restarted"},
 	{"crm_simulate", "", "^64 .*--(set-datetime|op-fail|quorum|xml-file,)", "options without sense are refused"},

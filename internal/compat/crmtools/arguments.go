@@ -33,7 +33,8 @@ func rulesOf(tool string) argumentRules {
 		const changes = "update old-update update-both update-delay delete"
 		return argumentRules{changes: changes + " refresh", excludes: map[string]string{"all": changes}}
 	case "crm_attribute", "crm_master", "crm_standby":
-		return argumentRules{changes: setAttribute, commands: setAttribute + " query get-value"}
+		return argumentRules{changes: setAttribute, commands: setAttribute + " query get-value list-options",
+			needs: map[string]string{"all": "list-options"}}
 	case "crm_failcount":
 		return argumentRules{changes: "delete delete-attr", commands: "delete delete-attr query get-value"}
 	case "crm_node":
@@ -60,7 +61,9 @@ func rulesOf(tool string) argumentRules {
 		return argumentRules{ownOperands: true, commands: commandNames(resourceCommands),
 			changes: "cleanup refresh set-parameter delete-parameter move ban clear delete fail restart force-demote force-stop force-start force-promote",
 			needs: map[string]string{"node": "cleanup refresh move ban clear fail restart", "lifetime": "move ban",
-				"operation": "cleanup", "interval": "cleanup", "parameter-value": "set-parameter"}}
+				"operation": "cleanup", "interval": "cleanup", "parameter-value": "set-parameter",
+				"all": "list-options", "element": "set-parameter delete-parameter"},
+			excludes: map[string]string{"element": "meta utilization set-name nvpair recursive"}}
 	}
 	return argumentRules{}
 }
@@ -85,7 +88,7 @@ func (g givenOption) among(names string) bool { return slices.Contains(strings.F
 // record sets an option and remembers it for checkUnused.
 func (f *flags) record(flag *pflag.Flag, value string) error {
 	name := flag.Name
-	if name == "host" || name == "uname" {
+	if slices.Contains([]string{"host", "uname", "host-uname", "node-uname"}, name) {
 		name = "node"
 	}
 	if group := rulesOf(f.env.Name).lastWins; (givenOption{name: name}).among(group) {

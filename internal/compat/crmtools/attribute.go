@@ -40,12 +40,23 @@ func crmAttribute(ctx context.Context, env *face.Env, args []string) face.Code {
 	f.StringVarP(&o.lifetime, "lifetime", "l", "", "lifetime of the node attribute: reboot or forever")
 	f.StringVarP(&o.node, "node", "N", "", "target node")
 	f.BoolVarP(&o.quiet, "quiet", "q", false, "print only the value")
+	list := f.StringP("list-options", "L", "", "list the available options of this type: cluster")
+	all := f.BoolP("all", "a", false, "also list advanced options (with --list-options)")
+	wait := f.StringP("wait", "W", "no", "no, local or cluster; an update always waits until all nodes have the value")
+	f.Bool("score", false, "treat value++ and value+=N as increments (with --update; this is the default)")
+	f.StringVar(&o.node, "node-uname", "", "")
 	o.oldNames(f)
 	f.StringVar(&o.name, "attr-name", "", "")
 	f.BoolP("inhibit-policy-engine", "!", false, "")
-	f.hide("attr-name", "inhibit-policy-engine")
+	f.hide("node-uname", "attr-name", "inhibit-policy-engine")
 	if code, done := f.parse(joinOptional(args, "-p", "--promotion")); done {
 		return code
+	}
+	if f.Changed("list-options") {
+		return o.out.end(o.out.listOptions(*list, *all, "cluster"))
+	}
+	if !slices.Contains([]string{"no", "local", "cluster"}, *wait) {
+		return f.usage("--wait= must be one of 'no', 'local', 'cluster'")
 	}
 	o.lastCommand(f)
 	o.hasDefault, o.byPromotion = f.Changed("default"), f.Changed("promotion")
@@ -171,7 +182,7 @@ func (o attributeOptions) runOn(ctx context.Context, env *face.Env) error {
 	}
 	h, err := holderOf(root, o)
 	var told *face.Failure
-	if err == nil && o.pattern != "" && (o.isSet || o.remove) && o.section != "status" {
+	if err == nil && o.pattern != "" && (o.isSet || o.remove) && o.section != "status" && o.section != "nodes" {
 		err = face.Failf(face.Usage, "Error: pattern can only be used with query, or with till-reboot update or delete")
 	}
 	var none *noOptions

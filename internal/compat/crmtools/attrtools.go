@@ -2,7 +2,6 @@ package crmtools
 
 import (
 	"context"
-	"errors"
 	"strconv"
 	"strings"
 
@@ -10,9 +9,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/intent"
-	"mainstay/internal/api/client"
 	"mainstay/internal/face"
-	"mainstay/ops"
 )
 
 // crmMaster is crm_master: promotion scores, as crm_attribute --promotion. Old
@@ -263,98 +260,4 @@ func failuresOf(rsc, op, interval string) string {
 		d = 0
 	}
 	return "fail-count-" + rsc + "#" + op + "_" + strconv.FormatInt(d.Milliseconds(), 10)
-}
-
-// crmNode is crm_node: who is who in the cluster.
-func crmNode(ctx context.Context, env *face.Env, args []string) face.Code {
-	var id, list, name, partition, quorum, quiet, force bool
-	var nameFor, remove string
-	f := newFlags(env, "show low-level node information")
-	f.BoolVarP(&id, "cluster-id", "i", false, "print the ID of the local node")
-	f.BoolVarP(&list, "list", "l", false, "list the ID, name and state of all known nodes")
-	f.BoolVarP(&name, "name", "n", false, "print the name of the local node")
-	f.BoolVarP(&partition, "partition", "p", false, "list the members of this partition")
-	f.BoolVarP(&quorum, "quorum", "q", false, "print 1 if this partition has quorum, otherwise 0")
-	f.StringVarP(&nameFor, "name-for-id", "N", "", "print the name of the node with this ID")
-	f.StringVarP(&remove, "remove", "R", "", "remove the stopped node with this name")
-	f.BoolVarP(&quiet, "quiet", "Q", false, "print less output")
-	f.BoolVarP(&force, "force", "f", false, "")
-	f.hide("force")
-	if code, done := f.parse(args); done {
-		return code
-	}
-	if own := env.Getenv("OCF_RESKEY_CRM_meta_on_node"); name && own != "" {
-		env.Printf("%s\n", own)
-		return face.OK
-	}
-	if !(id || list || name || partition || quorum) && nameFor == "" && remove == "" {
-		env.Errorf("%s", f.helpText())
-		return face.Usage
-	}
-	if remove != "" && !force {
-		env.Errorf("The supplied command is considered dangerous.  To prevent accidental destruction of the cluster, the --force flag is required in order to proceed.\n")
-		return face.Usage
-	}
-	var s *ops.State
-	var err error
-	if remove != "" {
-		err = env.Client().Tell(ctx, ops.RemoveNode{Node: remove})
-	} else {
-		s, err = env.Client().Node(ctx)
-	}
-	switch {
-	case errors.Is(err, client.ErrNoDaemon):
-		env.Errorf("error: Could not connect to controller: Connection refused\n")
-		return face.Disconnected
-	case err != nil || remove != "":
-		return say(env, err)
-	}
-	switch {
-	case id:
-		env.Printf("%s\n", s.SelfID)
-	case name:
-		env.Printf("%s\n", s.Self)
-	case list:
-		for _, p := range s.Peers {
-			env.Printf("%s %s %s\n", p.ID, p.Name, memberWord(p.Member))
-		}
-	case partition:
-		for _, p := range s.Peers {
-			if p.Member {
-				env.Printf("%s ", p.Name)
-			}
-		}
-		env.Printf("\n")
-	case quorum:
-		env.Printf("%d\n", oneIf(s.Quorum.Quorate))
-	default:
-		return nodeNamed(env, s, nameFor)
-	}
-	return face.OK
-}
-
-// nodeNamed tells the name of the node with an id.
-func nodeNamed(env *face.Env, s *ops.State, id string) face.Code {
-	for _, p := range s.Peers {
-		if p.ID.String() == id {
-			env.Printf("%s\n", p.Name)
-			return face.OK
-		}
-	}
-	env.Errorf("Node is not known to cluster\n")
-	return face.NoHost
-}
-
-func memberWord(in bool) string {
-	if in {
-		return "member"
-	}
-	return "lost"
-}
-
-func oneIf(b bool) int {
-	if b {
-		return 1
-	}
-	return 0
 }

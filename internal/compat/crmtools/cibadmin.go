@@ -66,6 +66,8 @@ func cibadmin(ctx context.Context, env *face.Env, args []string) face.Code {
 	f.BoolVarP(&o.noChildren, "no-children", "n", false, "print elements without their children")
 	f.BoolVarP(&o.allowCreate, "allow-create", "c", false, "allow --modify to create a missing element")
 	f.BoolVarP(&o.forced, "force", "f", false, "allow dangerous commands")
+	f.Bool("score", false, "treat NAME++ and NAME+=N as increments (with --modify; this is the default)")
+	f.BoolVarP(&f.version, "extended-version", "!", false, "")
 	f.BoolP("local", "l", false, "")
 	f.BoolP("sync-call", "s", false, "")
 	f.StringP("timeout", "t", "", "")
@@ -73,7 +75,7 @@ func cibadmin(ctx context.Context, env *face.Env, args []string) face.Code {
 	f.StringP("node", "N", "", "")
 	f.StringVarP(&o.marking, "show-access", "S", "", "show the user's read and write access as text, color or namespace (with -Q and -U)")
 	f.optional("show-access", "auto")
-	f.hide("local", "sync-call", "timeout", "node")
+	f.hide("extended-version", "local", "sync-call", "timeout", "node")
 	if code, done := f.parse(args); done {
 		return code
 	}
@@ -321,7 +323,7 @@ func newestVocabulary(env *face.Env) string {
 func (o *cibOptions) op(f *flags) (cib.EditOp, face.Code) {
 	dangerous := func(op cib.EditOp, is bool) (cib.EditOp, face.Code) {
 		if is && !o.forced {
-			f.env.Errorf("The supplied command is considered dangerous.  To prevent accidental destruction of the cluster, the --force flag is required in order to proceed.\n")
+			f.env.Errorf("%s\n", dangerousText)
 			return "", face.Unsafe
 		}
 		return op, face.OK

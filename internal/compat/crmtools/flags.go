@@ -21,6 +21,13 @@ const peerVersion = "2.1.5"
 // peerFeatureSet is what that version calls what its cluster can do.
 const peerFeatureSet = "3.16.1"
 
+// helpGroups are the parts of the help that Pacemaker's tools print with --help-GROUP.
+const helpGroups = "additional advanced command commands data definition deprecated display fence locations modes modifiers " +
+	"operation output queries required selections xml"
+
+// dangerousText is the error for a destructive command without --force.
+const dangerousText = "The supplied command is considered dangerous.  To prevent accidental destruction of the cluster, the --force flag is required in order to proceed."
+
 // flags are the options of one tool.
 type flags struct {
 	*pflag.FlagSet
@@ -47,6 +54,12 @@ func newFlagsFor(env *face.Env, about, help string) *flags {
 		f.hide("help-too")
 	}
 	f.BoolVar(&f.helpAll, "help-all", false, "show this help")
+	f.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+		if slices.Contains(strings.Fields(helpGroups), strings.TrimPrefix(name, "help-")) && strings.HasPrefix(name, "help-") {
+			return "help-all"
+		}
+		return pflag.NormalizedName(name)
+	})
 	f.BoolVarP(&f.version, "version", "$", false, "show the version")
 	f.CountP("verbose", "V", "increase verbosity (accepted for compatibility)")
 	return f
@@ -93,6 +106,9 @@ func (f *flags) parse(args []string) (code face.Code, done bool) {
 		return face.OK, true
 	case err != nil:
 		return f.misread(err, args), true
+	case f.version && f.out != nil && f.out.format == "xml":
+		f.out.add(element("version", "program", "Pacemaker", "version", peerVersion, "author", "Mainstay", "build", f.env.Version, "features", ""))
+		return f.out.end(nil), true
 	case f.version:
 		f.env.Printf("Pacemaker %s\nProvided by Mainstay %s\n", peerVersion, f.env.Version)
 		return face.OK, true
@@ -165,7 +181,9 @@ func joinOptional(args []string, names ...string) []string {
 		for _, n := range names {
 			if a == n && i+1 < len(args) && !strings.HasPrefix(args[i+1], "-") {
 				i++
-				a = n + "=" + args[i]
+				if args[i] != "" { // an empty value is the same as none
+					a = n + "=" + args[i]
+				}
 				break
 			}
 		}

@@ -23,6 +23,7 @@ func iso8601(_ context.Context, env *face.Env, args []string) face.Code {
 	var now bool
 	var date, period, duration, expected string
 	f := newFlags(env, "parse and display ISO 8601 dates and times")
+	out := f.withOutput(args)
 	f.BoolVarP(&now, "now", "n", false, "show the current date and time")
 	f.StringVarP(&date, "date", "d", "", "a date")
 	f.StringVarP(&period, "period", "p", "", "parse a period: start/end, start/duration or duration/end")
@@ -37,48 +38,50 @@ func iso8601(_ context.Context, env *face.Env, args []string) face.Code {
 		return code
 	}
 	bad := func(what, text string) face.Code {
-		env.Errorf("%s: Invalid %s specified: %s\n", env.Name, what, text)
-		return face.BadParam
+		out.note("%s: Invalid %s specified: %s", env.Name, what, text)
+		return out.end(face.Silent(face.BadParam))
+	}
+	show := func(label, tag, text string) {
+		out.printf("%s: %s\n", label, text)
+		out.add(named(tag, "", text))
 	}
 	var at time.Time
-	if date == "now" {
-		now, date = true, ""
-	}
 	switch {
-	case f.Changed("date") && !now:
+	case now || date == "now":
+		at = env.Now()
+		show("Current date/time", "date", o.show(at))
+	case f.Changed("date"):
 		var ok bool
 		if at, ok = o.parse(date); !ok {
 			return bad("date/time", date)
 		}
-		env.Printf("Date: %s\n", o.show(at))
-	case now:
-		at = env.Now()
-		env.Printf("Current date/time: %s\n", o.show(at))
+		show("Date", "date", o.show(at))
 	}
-	if duration != "" {
+	if f.Changed("duration") {
 		span, err := parseSpan(duration)
 		if err != nil {
 			return bad("duration", duration)
 		}
-		env.Printf("Duration: %s\n", span)
+		show("Duration", "duration", span.String())
 		if !at.IsZero() {
 			at = span.after(at)
 			there := o
 			there.local = true
-			env.Printf("Duration ends at: %s\n", there.show(at))
+			show("Duration ends at", "duration_ends", there.show(at))
 		}
 	}
-	if period != "" {
+	if f.Changed("period") {
 		from, to, ok := o.period(period)
 		if !ok {
 			return bad("interval", period)
 		}
-		env.Printf("Period: %s to %s\n", o.show(from), o.show(to))
+		out.printf("Period: %s to %s\n", o.show(from), o.show(to))
+		out.add(cib.New("period").Append(named("start", "", o.show(from)), named("end", "", o.show(to))))
 	}
 	if expected != "" && !at.IsZero() && o.show(at) != expected {
-		return face.Error
+		return out.end(face.Silent(face.Error))
 	}
-	return face.OK
+	return out.end(nil)
 }
 
 // parse reads a date, or a time of today.
@@ -96,9 +99,12 @@ func (o isoOptions) parse(text string) (time.Time, bool) {
 }
 
 // sound tells whether the parts of a time are in their bounds: 24:00 ends a day, nothing is
-// later, and only a leap year has a day 366.
+// later, the same holds for a UTC offset, and only a leap year has a day 366.
 func sound(text string) bool {
 	if m := regexp.MustCompile(`(\d\d):(\d\d)(?::(\d\d))?`).FindStringSubmatch(text); m != nil && (m[1] == "24" && (m[2] != "00" || m[3] > "00") || m[3] > "59") {
+		return false
+	}
+	if m := regexp.MustCompile(`[T ].*[+-](\d\d):?(\d\d)?\s*$`).FindStringSubmatch(text); m != nil && (m[1]+m[2] > "2400" || m[2] > "59") {
 		return false
 	}
 	m := regexp.MustCompile(`^(\d{4})-366\b`).FindStringSubmatch(text)

@@ -1,8 +1,8 @@
 package crmtools
 
 import (
-	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -21,8 +21,15 @@ func daemons() map[string]Tool {
 	return all
 }
 
+// DaemonNames lists the names of Pacemaker's daemons whose "metadata" command is provided, sorted.
+func DaemonNames() []string { return slices.Sorted(maps.Keys(daemons())) }
+
 // describeOptions answers "metadata" for one of them. Nothing else is done by that name.
 func describeOptions(_ context.Context, env *face.Env, args []string) face.Code {
+	if slices.Equal(args, []string{"--help"}) {
+		env.Printf("%s - print the options of this Pacemaker daemon as agent metadata\n\nUsage: %s metadata\n", env.Name, env.Name)
+		return face.OK
+	}
 	if len(args) != 1 || args[0] != "metadata" {
 		env.Errorf("%s: only the \"metadata\" command is supported\n  remedy: start the daemon with \"mainstay run\"\n", env.Name)
 		return face.Usage
@@ -44,7 +51,7 @@ func english(name, text string) *cib.Elem { return element(name, "lang", "en").W
 
 // optionElem describes an option in the format of OCF metadata.
 func optionElem(spec option.Spec) *cib.Elem {
-	about := cmp.Or(spec.Help, "accepted for compatibility; has no effect")
+	about := optionHelp(spec)
 	long := about
 	if len(spec.Choices) > 0 {
 		long += "  Allowed values: " + strings.Join(spec.Choices, ", ")

@@ -1,10 +1,13 @@
 package crmtools
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -31,15 +34,13 @@ type monOptions struct {
 	attributes, bans    bool
 	tickets             bool
 	fencing             string // level of the fencing history
-	listKeys            bool   // instead of the state
+	cibFile             string
+	listKeys            bool // instead of the state
 	sink                sink
 	page                view.Page
 }
 
-// crmMon is crm_mon: the state of the cluster.
-func crmMon(ctx context.Context, env *face.Env, args []string) face.Code {
-	o := monOptions{args: args}
-	f := newFlags(env, "show the cluster status")
+func (o *monOptions) declare(f *flags) {
 	f.BoolVarP(&o.once, "one-shot", "1", false, "show the status once and exit")
 	f.StringVarP(&o.interval, "interval", "i", "5", "refresh interval (changes are shown immediately)")
 	f.StringVar(&o.format, "output-as", "text", "output format: text, xml or html")
@@ -49,6 +50,8 @@ func crmMon(ctx context.Context, env *face.Env, args []string) face.Code {
 	f.BoolVarP(&o.view.Inactive, "inactive", "r", false, "include inactive resources")
 	f.BoolVarP(&o.view.Brief, "brief", "b", false, "show resource counts instead of lists")
 	f.BoolVarP(&o.view.Detail, "show-detail", "R", false, "show details such as node IDs and clone instances")
+	f.BoolVar(&o.view.Descriptions, "show-description", false, "show the descriptions of resources")
+	f.StringVarP(&o.cibFile, "xml-file", "x", "", "")
 	f.BoolVarP(&o.view.Timing, "timing-details", "t", false, "show the operation history with timings")
 	f.BoolVarP(&o.view.Pending, "pending", "j", false, "")
 	f.BoolVarP(&o.view.HideHeaders, "hide-headers", "D", false, "hide headers")
@@ -72,10 +75,28 @@ func crmMon(ctx context.Context, env *face.Env, args []string) face.Code {
 	f.StringVar(&o.page.Stylesheet, "html-stylesheet", "", "URL of a style sheet (with --output-as=html)")
 	f.StringVar(&o.page.Title, "html-title", "", "page title (with --output-as=html)")
 	o.sink.declare(f)
-	f.hide("web-cgi", "text-fancy", "as-xml", "pending", "disable-ncurses")
+	f.hide("xml-file", "web-cgi", "text-fancy", "as-xml", "pending", "disable-ncurses")
+}
+
+// hasNewResultSchema reports whether the installed schema of the tools' XML output has the resource
+// attributes of Pacemaker 2.1.6. pcs validates against that schema, and 0.12 reads the attributes.
+func hasNewResultSchema(env *face.Env) bool {
+	_, err := os.Stat(filepath.Join(cmp.Or(env.Getenv("PCMK_schema_directory"), schemaDir), "api", "resources-2.29.rng"))
+	return err == nil
+}
+
+// crmMon is crm_mon: the state of the cluster.
+func crmMon(ctx context.Context, env *face.Env, args []string) face.Code {
+	o := monOptions{args: args}
+	f := newFlags(env, "show the cluster status")
+	o.declare(f)
 	if code, done := f.parse(joinOptional(oldOutput(args), "-L", "--neg-locations", "-m", "--fence-history")); done {
 		return code
 	}
+	if o.cibFile != "" {
+		env.UseCIBFile(o.cibFile)
+	}
+	o.view.NewAttributes = hasNewResultSchema(env)
 	if o.bans = f.Changed("neg-locations"); o.view.BanPrefix == "\x00" {
 		o.view.BanPrefix = ""
 	}

@@ -26,6 +26,7 @@ type resourceOptions struct {
 
 	arg                                      string // of the command
 	value, setName, pairID                   string
+	element, all                             bool
 	meta, utilization, recursive             bool
 	promoted, force, quiet, expired          bool
 	passing                                  bool // --move ends by itself, as an errand
@@ -45,6 +46,7 @@ var resourceCommands = [][4]string{
 	{"list-raw", "l", "", "list the IDs of all resource instances"},
 	{"list-operations", "O", "", "list active operations"},
 	{"list-all-operations", "o", "", "list all operations in the history"},
+	{"list-options", "", "=", "list the available options of this type: primitive or fencing"},
 	{"list-standards", "", "", "list the supported resource agent standards"},
 	{"list-ocf-providers", "", "", "list the providers of OCF agents"},
 	{"list-agents", "", "=", "list the agents of a standard, or of standard:provider"},
@@ -112,6 +114,8 @@ func (o *resourceOptions) declare(f *flags) {
 	f.StringVarP(&o.value, "parameter-value", "v", "", "value to set (with -p)")
 	f.command([4]string{"meta", "m", "", "select a meta attribute instead of a parameter"}, func(string) { o.meta, o.utilization = true, false })
 	f.command([4]string{"utilization", "z", "", "select a utilization attribute instead of a parameter"}, func(string) { o.meta, o.utilization = false, true })
+	f.BoolVar(&o.element, "element", false, "select an XML attribute of the resource instead of a parameter")
+	f.BoolVar(&o.all, "all", false, "also list advanced options (with --list-options)")
 	f.StringVarP(&o.setName, "set-name", "s", "", "XML ID of the attribute set")
 	f.StringVarP(&o.pairID, "nvpair", "i", "", "XML ID of the nvpair")
 	f.BoolVar(&o.recursive, "recursive", false, "follow colocations (with -p, -a)")
@@ -122,6 +126,7 @@ func (o *resourceOptions) declare(f *flags) {
 	f.StringVarP(&o.rsc, "resource", "r", "", "resource")
 	f.StringVarP(&o.node, "node", "N", "", "node")
 	f.StringVarP(&o.node, "host", "H", "", "")
+	f.StringVar(&o.node, "host-uname", "", "")
 	f.StringVarP(&o.kindOf, "resource-type", "t", "", "XML element type of the resource, such as primitive (with -D)")
 	f.StringVarP(&o.operation, "operation", "n", "", "clear failures of this operation only (with -C)")
 	f.StringVarP(&o.interval, "interval", "I", "", "clear failures of the operation with this interval only (with -C)")
@@ -138,7 +143,7 @@ func (o *resourceOptions) declare(f *flags) {
 	f.BoolVarP(&o.force, "force", "f", false, "override safety checks")
 	f.BoolVarP(&o.quiet, "quiet", "Q", false, "print less output")
 	f.BoolVar(&o.passing, "passing", false, "")
-	f.hide("master", "host", "passing")
+	f.hide("master", "host", "host-uname", "passing")
 }
 
 // run does what the last command option asked for.
@@ -149,6 +154,8 @@ func (o *resourceOptions) run(ctx context.Context) error {
 	switch o.command {
 	case "list-standards", "list-ocf-providers", "list-agents", "list-ocf-alternatives", "show-metadata":
 		return o.catalogue(ctx)
+	case "list-options":
+		return o.listOptions(o.arg, o.all, "primitive", "fencing")
 	case "wait":
 		return awaitIdle(ctx, o.env, o.waitLimit())
 	}

@@ -9,6 +9,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/intent"
 	"mainstay/internal/face"
 	"mainstay/status"
@@ -368,7 +369,26 @@ func (o *resourceOptions) check(w *world, id string) *cib.Elem {
 		e = e.With("locked-to", r.LockedTo)
 		o.printf("'%s' is locked to node %s due to shutdown\n", id, r.LockedTo)
 	}
+	if strategy := o.healthObstacle(w, p); strategy != "" {
+		e = e.With("unhealthy", "true")
+		o.printf("'%s' cannot run on unhealthy nodes due to node-health-strategy='%s'\n", id, strategy)
+	}
 	return e
+}
+
+// healthObstacle returns the node health strategy if it bans a resource from the node that -N
+// names, or without -N from all nodes. Strategies with finite scores ban nothing by themselves.
+func (o *resourceOptions) healthObstacle(w *world, p *cib.Place) string {
+	strategy := option.NodeHealthStrategy.Get(w.config().Options())
+	banned := map[string][]string{"migrate-on-red": {"red"}, "only-green": {"red", "yellow"}}[strategy]
+	usable := func(n status.Node) bool {
+		return (o.node == "" || n.Name == o.node) && !slices.Contains(banned, n.Health)
+	}
+	exempt := option.AllowUnhealthyNodes.Get(w.config().Resource(intent.Outermost(p).Elem.ID()).Meta())
+	if banned == nil || exempt || len(w.c.Nodes) == 0 || slices.ContainsFunc(w.c.Nodes, usable) {
+		return ""
+	}
+	return strategy
 }
 
 // runsOn tells whether one of some instances is active, on a node or anywhere.

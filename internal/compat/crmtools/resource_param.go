@@ -28,7 +28,9 @@ func (o *resourceOptions) kind() intent.Kind {
 // attributes a default.
 func (o *resourceOptions) getParameter(w *world, p *cib.Place) error {
 	value, ok := lookUp(w, p, o.kind(), o.arg)
-	if !ok && o.meta && p.Elem.Name() != "clone" && intent.Outermost(p).Elem.Name() == "clone" {
+	if o.element {
+		value, ok = p.Elem.Lookup(o.arg)
+	} else if !ok && o.meta && p.Elem.Name() != "clone" && intent.Outermost(p).Elem.Name() == "clone" {
 		value, ok = map[string]string{"globally-unique": "false", "resource-stickiness": "1"}[o.arg] // a clone's defaults for its instances
 	}
 	if all, _ := activeOn(w, o.rsc); len(all) > 1 && (p.Elem.Name() != "primitive" || len(w.of(o.rsc)) == 1) {
@@ -67,6 +69,9 @@ func lookUp(w *world, p *cib.Place, kind intent.Kind, name string) (string, bool
 
 // changeParameter is --set-parameter and --delete-parameter.
 func (o *resourceOptions) changeParameter(ctx context.Context, w *world, p *cib.Place) error {
+	if o.element {
+		return o.changeElement(ctx, w, p)
+	}
 	verb := "update"
 	if o.command == "delete-parameter" {
 		verb = "delete"

@@ -17,7 +17,7 @@ import (
 
 // shadowOptions are crm_shadow's.
 type shadowOptions struct {
-	env               *face.Env
+	*reply
 	command, name     string
 	force, batch, all bool
 	validateWith      string
@@ -26,8 +26,8 @@ type shadowOptions struct {
 // crmShadow is crm_shadow: copies of the configuration to try changes on. A copy is
 // a file that all tools work on while $CIB_shadow names it.
 func crmShadow(ctx context.Context, env *face.Env, args []string) face.Code {
-	o := &shadowOptions{env: env}
 	f := newFlags(env, "test configuration changes on a shadow copy of the CIB")
+	o := &shadowOptions{reply: f.withOutput(args)}
 	for _, c := range [][4]string{
 		{"which", "w", "", "print the name of the active shadow copy"}, {"display", "p", "", "print the active shadow copy"},
 		{"edit", "E", "", "edit the active shadow copy with $EDITOR"}, {"diff", "d", "", "show the changes in the active shadow copy"},
@@ -53,9 +53,9 @@ func crmShadow(ctx context.Context, env *face.Env, args []string) face.Code {
 	}
 	err := o.run(ctx)
 	if err != nil && !silent(err) {
-		env.Errorf("%s\n", message(err))
+		o.note("%s", message(err))
 	}
-	return face.CodeOf(err)
+	return o.end(face.Silent(face.CodeOf(err)))
 }
 
 // run does what was asked.
@@ -89,16 +89,25 @@ func (o *shadowOptions) run(ctx context.Context) error {
 	if active == "" {
 		return refuse(face.NoSuch, "No active shadow configuration defined")
 	}
+	shadow := element("shadow", "instance", active)
 	switch o.command {
 	case "which":
-		o.env.Printf("%s\n", active)
+		o.printf("%s\n", active)
+		o.add(shadow)
 		return nil
 	case "file":
-		o.env.Printf("%s\n", o.path(active))
+		o.printf("%s\n", o.path(active))
+		o.add(shadow.With("file", o.path(active)))
 		return nil
 	case "edit":
 		return o.edit(ctx, o.path(active))
 	}
+	return o.display(ctx, &live, active)
+}
+
+// display prints the active copy, or its differences from the cluster's CIB.
+func (o *shadowOptions) display(ctx context.Context, live *face.Env, active string) error {
+	shadow := element("shadow", "instance", active)
 	var before *cib.Elem
 	if o.command == "diff" { // with what it is a copy of
 		var err error
@@ -113,14 +122,17 @@ func (o *shadowOptions) run(ctx context.Context) error {
 		return refuse(face.NoSuch, "Could not access shadow instance '%s': No such file or directory", active)
 	}
 	if o.command == "display" {
-		o.env.Printf("%s", document(root))
+		o.printf("%s", document(root))
+		o.add(shadow.Append(o.cdata("content", string(document(root)))))
 		return nil
 	}
 	d := cib.Diff(before, root)
 	if d == nil {
+		o.add(shadow)
 		return nil
 	}
-	o.env.Printf("%s", document(d))
+	o.add(shadow.Append(o.cdata("xml-patchset", string(document(d)))))
+	o.printf("%s", document(d))
 	return face.Silent(face.Error)
 }
 
@@ -132,7 +144,7 @@ func (o *shadowOptions) create(ctx context.Context, live *face.Env) error {
 	_, err := os.Stat(o.path(o.name))
 	there := err == nil
 	switch {
-	case o.command == "reset" && !there:
+	case o.command == "reset" && !there && !o.force:
 		return refuse(face.NoSuch, "Could not access shadow instance '%s': No such file or directory", o.name)
 	case o.command != "reset" && there && !o.force:
 		return refuse(face.CantCreate, "A shadow instance '%s' already exists.\n  To prevent accidental destruction of the cluster, the --force flag is required in order to proceed.", o.name)
@@ -143,7 +155,7 @@ func (o *shadowOptions) create(ctx context.Context, live *face.Env) error {
 		if o.validateWith != "" {
 			root = root.With("validate-with", o.validateWith)
 		}
-		o.env.Printf("Created new %s configuration\n", root.Get("validate-with"))
+		o.printf("Created new %s configuration\n", root.Get("validate-with"))
 	} else if root, err = live.CIB(ctx); err != nil {
 		return err
 	}
@@ -156,15 +168,20 @@ func (o *shadowOptions) create(ctx context.Context, live *face.Env) error {
 
 // hint tells how a copy becomes the active one.
 func (o *shadowOptions) hint(what string) {
-	o.env.Printf("Setting up shadow instance\n")
-	o.env.Printf("%s paste the following into your shell:\n  CIB_shadow=%s ; export CIB_shadow\n", what, o.name)
+	o.printf("Setting up shadow instance\n")
+	o.instruct(fmt.Sprintf("%s paste the following into your shell:\n  CIB_shadow=%s ; export CIB_shadow\n", what, o.name))
+}
+
+// instruct prints what the user has to do next.
+func (o *shadowOptions) instruct(text string) {
+	o.printf("%s", text)
+	o.add(named("instruction", "", text))
 }
 
 // commit makes a copy the configuration.
 func (o *shadowOptions) commit(ctx context.Context, live *face.Env) error {
 	if !o.force {
-		o.env.Errorf("The supplied command is considered dangerous.  To prevent accidental destruction of the cluster, the --force flag is required in order to proceed.\n")
-		return face.Silent(face.Usage)
+		return refuse(face.Usage, "%s", dangerousText)
 	}
 	root, err := face.ReadCIB(o.path(o.name))
 	if err != nil {
@@ -177,7 +194,7 @@ func (o *shadowOptions) commit(ctx context.Context, live *face.Env) error {
 	if err := edit(ctx, live, []cib.Edit{e}); err != nil {
 		return err
 	}
-	o.env.Printf("%s", unsetHint)
+	o.instruct(unsetHint)
 	return nil
 }
 
@@ -187,13 +204,12 @@ const unsetHint = "Please remember to unset the CIB_shadow variable by pasting t
 // remove deletes a copy.
 func (o *shadowOptions) remove() error {
 	if !o.force {
-		o.env.Errorf("The supplied command is considered dangerous.  To prevent accidental destruction of the cluster, the --force flag is required in order to proceed.\n")
-		return face.Silent(face.Usage)
+		return refuse(face.Usage, "%s", dangerousText)
 	}
 	if err := os.Remove(o.path(o.name)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return refuse(face.CantCreate, "Could not remove shadow instance '%s': %v", o.name, err)
 	}
-	o.env.Printf("%s", unsetHint)
+	o.instruct(unsetHint)
 	return nil
 }
 

@@ -15,7 +15,7 @@ import (
 
 // ticketOptions are crm_ticket's.
 type ticketOptions struct {
-	f             *flags
+	out           *reply
 	env           *face.Env
 	command, arg  string
 	ticket, def   string
@@ -29,7 +29,7 @@ type ticketOptions struct {
 // crmTicket is crm_ticket: look at site tickets and change them.
 func crmTicket(ctx context.Context, env *face.Env, args []string) face.Code {
 	f := newFlags(env, "perform tasks related to cluster tickets")
-	o := &ticketOptions{f: f, env: env}
+	o := &ticketOptions{out: f.withOutput(args), env: env}
 	for _, c := range [][4]string{
 		{"info", "l", "", "show tickets"}, {"details", "L", "", "show tickets with their attributes"},
 		{"raw", "w", "", "list ticket IDs"}, {"query-xml", "q", "", "print the state of tickets as XML"},
@@ -70,18 +70,18 @@ func crmTicket(ctx context.Context, env *face.Env, args []string) face.Code {
 	if o.command == "" {
 		return f.usage("Must supply a command")
 	}
-	err := env.Again(ctx, func(try *face.Env) error {
-		o.env = try
-		root, err := try.CIB(ctx)
+	err := o.out.again(ctx, func() error {
+		o.env = o.out.env
+		root, err := o.env.CIB(ctx)
 		if err != nil {
 			return err
 		}
 		return o.run(ctx, root)
 	})
-	if text := face.CodeOf(err); err != nil && text != face.OK && message(err) != "" && !silent(err) {
-		env.Errorf("%s: %s\n", env.Name, message(err))
+	if err != nil && !silent(err) {
+		o.out.note("%s: %s", env.Name, message(err))
 	}
-	return face.CodeOf(err)
+	return o.out.end(face.Silent(face.CodeOf(err)))
 }
 
 // choose notes a command. The last one counts, but beside a question nothing is changed.
@@ -122,8 +122,9 @@ func (o *ticketOptions) run(ctx context.Context, root *cib.Elem) error {
 			return refuse(face.NoSuch, "No such ticket '%s'", o.ticket)
 		}
 		for _, t := range list {
-			o.env.Printf("%s\n", o.describe(t))
+			o.out.printf("%s\n", o.describe(t))
 		}
+		o.addTickets(list, o.ticketElem)
 		return nil
 	case "query-xml":
 		return o.queryXML(root, list)
@@ -146,7 +147,8 @@ func (o *ticketOptions) run(ctx context.Context, root *cib.Elem) error {
 			}
 			v = o.def
 		}
-		o.env.Printf("%s\n", v)
+		o.out.printf("%s\n", v)
+		o.out.add(cib.New("tickets").Append(element("ticket", "id", o.ticket).Append(element("attribute", "name", o.arg, "value", v))))
 		return nil
 	case "cleanup":
 		if t == nil && len(o.named(root, nil)) > 0 {
@@ -208,7 +210,8 @@ func (o *ticketOptions) queryXML(root *cib.Elem, list []*cib.Elem) error {
 	if e == nil {
 		return refuse(face.NoSuch, "Could not query ticket XML: No such device or address")
 	}
-	o.env.Printf("State XML:\n\n%s", e.AppendXML(nil, true))
+	o.addTickets(list, func(state *cib.Elem) *cib.Elem { return cib.New("ticket", state.Attrs()...) })
+	o.out.printf("State XML:\n\n%s", e.AppendXML(nil, true))
 	return nil
 }
 
@@ -224,10 +227,11 @@ func (o *ticketOptions) constraints(root *cib.Elem) error {
 	case len(found) == 0:
 		return refuse(face.NoSuch, "Could not show ticket constraints: No such device or address")
 	case len(found) == 1:
-		o.env.Printf("Constraints XML:\n\n%s", found[0].AppendXML(nil, true))
+		o.out.printf("Constraints XML:\n\n%s", found[0].AppendXML(nil, true))
 	default:
-		o.env.Printf("Constraints XML:\n\n%s", cib.New("xpath-query").WithKids(found).AppendXML(nil, true))
+		o.out.printf("Constraints XML:\n\n%s", cib.New("xpath-query").WithKids(found).AppendXML(nil, true))
 	}
+	o.addConstraints(found)
 	return nil
 }
 
@@ -240,12 +244,12 @@ func (o *ticketOptions) cleanup(ctx context.Context, t *cib.Elem) error {
 		return nil
 	}
 	if !o.force && t.Get("granted") == "true" {
-		o.env.Printf("%s", revokeWarning(o.ticket))
+		o.out.printf("%s", revokeWarning(o.ticket))
 		return face.Silent(face.Denied)
 	}
 	err := edit(ctx, o.env, []cib.Edit{{Op: cib.OpDelete, Scope: "status", XPath: ticketPath(o.ticket)}})
 	if err == nil {
-		o.env.Printf("Cleaned up %s\n", o.ticket)
+		o.out.printf("Cleaned up %s\n", o.ticket)
 	}
 	return err
 }
@@ -307,12 +311,12 @@ func (o *ticketOptions) mayChange(set map[string]string) error {
 	if !dangerous || o.force {
 		return nil
 	}
-	o.env.Errorf("%s: Ticket modification not allowed\n", o.env.Name)
+	o.out.note("%s: Ticket modification not allowed", o.env.Name)
 	if on {
-		o.env.Printf("This command cannot help you verify whether '%s' has been already granted elsewhere.\n"+
+		o.out.printf("This command cannot help you verify whether '%s' has been already granted elsewhere.\n"+
 			"If you really want to grant '%s' to this site now, and you know what you are doing,\nplease specify --force.\n", o.ticket, o.ticket)
 	} else {
-		o.env.Printf("%s", revokeWarning(o.ticket))
+		o.out.printf("%s", revokeWarning(o.ticket))
 	}
 	return face.Silent(face.Denied)
 }

@@ -3,6 +3,7 @@ package crmtools
 import (
 	"context"
 	"errors"
+	"io"
 	"slices"
 	"strings"
 
@@ -26,8 +27,14 @@ func crmVerify(ctx context.Context, env *face.Env, args []string) face.Code {
 	f.BoolVarP(&pipe, "xml-pipe", "p", false, "check the configuration on standard input")
 	f.StringVarP(&text, "xml-text", "X", "", "check the configuration in this XML string")
 	f.StringVarP(&save, "save-xml", "S", "", "save the checked XML to this file")
+	quiet := f.BoolP("quiet", "q", false, "print no messages, and only set the exit code")
 	if code, done := f.parse(args); done {
 		return code
+	}
+	if *quiet {
+		muted := *env
+		muted.Stderr = io.Discard
+		r.env = &muted
 	}
 	v := verification{reply: r, loud: f.verbosity()}
 	var root *cib.Elem
