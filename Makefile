@@ -230,6 +230,20 @@ record-shells: build ## Record what Pacemaker answers in the sessions of make sh
 	@.ci/deps @shells
 	@$(call as_root,e2e,40m) -run $(session) ./test/shells -program $(PROGRAM) -record
 
+.PHONY: debian13 debian13-root
+
+# The root file system that make debian13 builds and keeps (about 1 GB).
+ROOT ?= /var/tmp/mainstay-debian13
+
+debian13-root: ## Build a Debian 13 root file system for "mainstay playground --root": ROOT=dir
+	@.ci/deps @debian13
+	@$(SUDO) .ci/make-root trixie debian13-root $(ROOT)
+
+debian13: build debian13-root ## Test on Debian 13, with Pacemaker 3, pcs 0.12 and crmsh 5: ROOT=dir
+	@status=0; for dir in $$(.ci/list .ci/suites debian13 | sed 's,^[^/]*$$,e2e,; s,/.*,,' | sort -u); do \
+	  $(call as_root,e2e,1h) -run $(call select,debian13) ./test/$$dir \
+	    -program $(PROGRAM) -root $(abspath $(ROOT)) || status=1; done; exit $$status
+
 browser: build ## Test the web console in Chromium; PICTURES=dir saves screenshots
 	@.ci/deps @browser
 	@$(call as_root,browser figures,30m) -parallel 3 -run $(call select,browser) \
