@@ -3,7 +3,9 @@ package crm
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"mainstay/cib"
@@ -23,6 +25,8 @@ type Session struct {
 	Force bool
 	// Catalog tells of the agents that are installed, for completion; nil if nobody does.
 	Catalog Catalog
+	// Obscure are the patterns of attributes whose values "show" hides by default.
+	Obscure []string
 }
 
 // NewSession begins with what the cluster has.
@@ -36,7 +40,7 @@ func (s *Session) Base() *cib.Elem { return s.base }
 
 // Changed tells whether there is something to commit.
 func (s *Session) Changed() bool {
-	return !s.work.Child("configuration").Equal(s.base.Child("configuration"))
+	return !s.work.Child("configuration").Equal(s.base.Child("configuration")) || s.work.Get("validate-with") != s.base.Get("validate-with")
 }
 
 // Edits lead from what the cluster has to the working copy.
@@ -54,6 +58,9 @@ type (
 	EditText struct {
 		Text  string
 		Names []string // of the objects in it; none means all
+		XML   bool
+		// Filter is a shell command that rewrites the text; "" is the user's editor.
+		Filter string
 	}
 	// LoadFile asks to read a file and to call Loaded with its content.
 	LoadFile struct {
@@ -103,30 +110,35 @@ type command struct {
 // commands are those that are not statements.
 func commands() map[string]command {
 	return map[string]command{
-		"show":         {"show [xml] [changed] [NAME…]", "show the configuration or selected objects", (*Session).show},
-		"edit":         {"edit [NAME…]", "edit the configuration or selected objects in a text editor", (*Session).edit},
-		"delete":       {"delete [--force] NAME… [--force]", "delete objects", (*Session).remove},
-		"rename":       {"rename OLD NEW", "rename an object and update all references to it", (*Session).rename},
-		"modgroup":     {"modgroup GROUP add|remove RSC [before|after] [RSC]", "change the members of a group", (*Session).modgroup},
-		"set":          {"set ID.[OP.[INTERVAL.]]NAME VALUE", "set one attribute", (*Session).set},
-		"get_property": {"get_property NAME…", "show the value of cluster options", (*Session).getProperty},
-		"load":         {"load [xml] update|replace|push FILE", "load a configuration from a file", (*Session).load},
-		"save":         {"save [xml] FILE [NAME…]", "save the configuration to a file", (*Session).save},
-		"verify":       {"verify", "check the configuration for errors", (*Session).verify},
-		"simulate":     {"simulate" + simulateWords, "preview the effect of the pending changes", (*Session).simulate},
-		"ptest":        {"ptest" + simulateWords, "alias for simulate", (*Session).simulate},
-		"commit":       {"commit [force|replace…]", "commit the pending changes to the cluster", (*Session).commit},
-		"refresh":      {"refresh", "discard the pending changes and reload the CIB", func(*Session, []string) Reply { return Reply{Effect: Refresh{}} }},
-		"erase":        {"erase [nodes]", "remove all objects except the nodes, or remove only the nodes", (*Session).erase},
-		"upgrade":      {"upgrade [force]", "upgrade the configuration to the latest schema version", (*Session).upgrade},
-		"schema":       {"schema", "show the schema version of the configuration", (*Session).schema},
-		"help":         {"help [COMMAND…]", "list the commands", (*Session).help},
-		"up":           {"up", "leave this level", (*Session).quit},
-		"end":          {"end", "alias for up", (*Session).quit},
-		"cd":           {"cd [LEVEL]", "leave this level, or change to another level", (*Session).quit},
-		"exit":         {"exit", "exit the shell", (*Session).quit},
-		"quit":         {"quit", "exit the shell", (*Session).quit},
-		"bye":          {"bye", "exit the shell", (*Session).quit},
+		"show":             {"show [xml] [NAME…]", "show objects; NAME can be a pattern, changed, type:T, tag:T, related:ID or obscure:PATTERN", (*Session).show},
+		"edit":             {"edit [xml] [NAME…]", "edit the configuration or selected objects in a text editor", (*Session).edit},
+		"delete":           {"delete [--force|-f] NAME… [--force|-f]", "delete objects; with --force, stop resources first", (*Session).remove},
+		"rm":               {"rm [--force|-f] NAME… [--force|-f]", "alias for delete", (*Session).remove},
+		"filter":           {"filter PROGRAM [xml] [NAME…]", "rewrite the configuration or selected objects with a shell command", (*Session).filter},
+		"default-timeouts": {"default-timeouts NAME…", "set the timeouts of operations to those that the agent advises", (*Session).defaultTimeouts},
+		"default_timeouts": {"default_timeouts NAME…", "alias for default-timeouts", (*Session).defaultTimeouts},
+		"get-property":     {"get-property [-t|--true] [NAME…] [-t|--true]", "show the value of cluster options", (*Session).getProperty},
+		"rename":           {"rename OLD NEW", "rename an object and update all references to it", (*Session).rename},
+		"modgroup":         {"modgroup GROUP add|remove RSC [before|after] [RSC]", "change the members of a group", (*Session).modgroup},
+		"set":              {"set ID.[OP.[INTERVAL.]]NAME VALUE", "set one attribute", (*Session).set},
+		"get_property":     {"get_property [-t|--true] [NAME…] [-t|--true]", "alias for get-property", (*Session).getProperty},
+		"load":             {"load [xml] update|replace|push FILE", "load a configuration from a file", (*Session).load},
+		"save":             {"save [xml] NAME…", "save the configuration or selected objects; the last NAME is the file", (*Session).save},
+		"verify":           {"verify", "check the configuration for errors", (*Session).verify},
+		"simulate":         {"simulate" + simulateWords, "preview the effect of the pending changes", (*Session).simulate},
+		"ptest":            {"ptest" + simulateWords, "alias for simulate", (*Session).simulate},
+		"commit":           {"commit [force|replace…]", "commit the pending changes to the cluster", (*Session).commit},
+		"refresh":          {"refresh", "discard the pending changes and reload the CIB", func(*Session, []string) Reply { return Reply{Effect: Refresh{}} }},
+		"erase":            {"erase [nodes]", "remove all objects except the nodes, or remove only the nodes", (*Session).erase},
+		"upgrade":          {"upgrade [force]", "upgrade the configuration to the latest schema version", (*Session).upgrade},
+		"schema":           {"schema [SCHEMA]", "show or set the schema version of the configuration", (*Session).schema},
+		"help":             {"help [COMMAND…]", "list the commands", (*Session).help},
+		"up":               {"up", "leave this level", (*Session).quit},
+		"end":              {"end", "alias for up", (*Session).quit},
+		"cd":               {"cd [LEVEL]", "leave this level, or change to another level", (*Session).quit},
+		"exit":             {"exit", "exit the shell", (*Session).quit},
+		"quit":             {"quit", "exit the shell", (*Session).quit},
+		"bye":              {"bye", "exit the shell", (*Session).quit},
 	}
 }
 
@@ -149,12 +161,18 @@ func (s *Session) Run(line string) Reply {
 		}
 		return c.run(s, args[1:])
 	}
-	if parsed, _ := Parse(line); len(parsed) > 0 {
-		if taken := s.taken(parsed); len(taken) > 0 {
-			return Reply{Problems: taken}
-		}
+	if len(args) == 1 && args[0] == "property" {
+		return s.getProperty(nil)
 	}
-	return s.Loaded(line, Update)
+	parsed, _ := Parse(line)
+	if taken := s.taken(parsed); len(taken) > 0 {
+		return Reply{Problems: taken}
+	}
+	r := s.Loaded(line, Update)
+	if !cib.HasErrors(r.Problems) {
+		r.Text = s.redirectConstraints(parsed)
+	}
+	return r
 }
 
 // Loaded takes a text in, as a statement or from a file.
@@ -201,6 +219,9 @@ func (s *Session) Edited(e EditText, text string) Reply {
 	if strings.TrimSpace(text) == "" {
 		return failed("the input is empty; nothing was changed", "use \"delete NAME\" to remove an object, or \"erase\" to remove everything")
 	}
+	if e.XML {
+		return s.editedXML(e, text)
+	}
 	if len(e.Names) == 0 {
 		return s.Loaded(text, Replace)
 	}
@@ -230,62 +251,6 @@ func (s *Session) take(root *cib.Elem) Reply {
 		s.work = root
 	}
 	return Reply{Problems: problems}
-}
-
-func (s *Session) show(args []string) Reply {
-	xml := len(args) > 0 && args[0] == "xml"
-	if xml {
-		args = args[1:]
-	}
-	if len(args) == 1 && args[0] == "changed" {
-		if args = s.changed(); len(args) == 0 {
-			return Reply{}
-		}
-	}
-	switch {
-	case xml && len(args) == 0:
-		return Reply{Text: s.work.Child("configuration").String()}
-	case len(args) == 0:
-		return Reply{Text: Format(s.work)}
-	}
-	args = s.expandTypes(args)
-	var text strings.Builder
-	out, missing := FormatObjects(s.work, args...)
-	if xml {
-		for _, e := range Objects(s.work) {
-			if slices.Contains(args, nameOf(e)) {
-				text.WriteString(e.String())
-			}
-		}
-		out = text.String()
-	}
-	r := Reply{Text: out}
-	for _, name := range missing {
-		r.Problems = append(r.Problems, s.noObject(name))
-	}
-	return r
-}
-
-// expandTypes replaces each type:KEYWORD by the names of the objects of that type. An unknown
-// type stays, and is reported as a missing object.
-func (s *Session) expandTypes(args []string) []string {
-	const types = "node primitive group clone ms bundle rsc_template location colocation order rsc_ticket " +
-		"property rsc_defaults op_defaults fencing_topology role user acl_target acl_group tag alert"
-	var names []string
-	refs := references(s.work)
-	for _, arg := range args {
-		keyword, ok := strings.CutPrefix(arg, "type:")
-		if !ok || !slices.Contains(strings.Fields(types), keyword) {
-			names = append(names, arg)
-			continue
-		}
-		for _, e := range Objects(s.work) {
-			if e.Name() == keyword || strings.Contains("\n"+formatObject(e, refs), "\n"+keyword+" ") { // comments may precede it
-				names = append(names, nameOf(e))
-			}
-		}
-	}
-	return names
 }
 
 // changed lists the objects that differ from what the cluster has.
@@ -322,25 +287,25 @@ func (s *Session) noObject(name string) cib.Problem {
 	return p
 }
 
-func (s *Session) edit(args []string) Reply {
-	text, missing := Format(s.work), []string(nil)
-	if len(args) > 0 {
-		text, missing = FormatObjects(s.work, args...)
-	}
-	if len(missing) > 0 {
-		return Reply{Problems: []cib.Problem{s.noObject(missing[0])}}
-	}
-	return Reply{Effect: EditText{Text: text, Names: args}}
-}
-
 func (s *Session) getProperty(args []string) Reply {
+	names := slices.DeleteFunc(slices.Clone(args), func(a string) bool { return a == "-t" || a == "--true" })
 	var b strings.Builder
-	for _, name := range args {
-		v, _ := option.Lookup(option.Text(name), cib.OptionsAsWritten(s.work))
-		if v == "" {
-			if _, known := cib.ClusterOption(name); !known {
-				return failed("unknown cluster option "+name, "")
-			}
+	if len(names) == 0 {
+		for _, spec := range option.Cluster.Documented() {
+			b.WriteString(spec.ShellName() + "\n")
+		}
+	}
+	for _, name := range names {
+		v, set := option.Lookup(option.Text(name), cib.OptionsAsWritten(s.work))
+		spec, known := option.Cluster.Find(name)
+		if !set {
+			v = spec.Default
+		}
+		if len(names) < len(args) {
+			on, err := cib.ParseBool(v)
+			v = strconv.FormatBool(on && err == nil)
+		} else if !set && !known {
+			return failed("unknown cluster option "+name, "")
 		}
 		b.WriteString(v + "\n")
 	}
@@ -354,21 +319,6 @@ func (s *Session) load(args []string) Reply {
 	}
 	modes := map[string]Mode{"update": Update, "replace": Replace, "push": Replace}
 	return Reply{Effect: LoadFile{Name: args[1], Mode: modes[args[0]], XML: xml}}
-}
-
-func (s *Session) save(args []string) Reply {
-	xml := len(args) > 0 && args[0] == "xml"
-	if xml {
-		args = args[1:]
-	}
-	r := s.show(args[1:])
-	if xml {
-		r = s.show(append([]string{"xml"}, args[1:]...))
-	}
-	if len(r.Problems) > 0 {
-		return Reply{Problems: r.Problems}
-	}
-	return Reply{Effect: SaveFile{Name: args[0], Text: r.Text}}
 }
 
 func (s *Session) verify([]string) Reply { return Reply{Problems: resolve.Validate(s.work)} }
@@ -416,7 +366,19 @@ func (s *Session) upgrade([]string) Reply {
 	return s.take(root)
 }
 
-func (s *Session) schema([]string) Reply { return Reply{Text: s.work.Get("validate-with") + "\n"} }
+func (s *Session) schema(args []string) Reply {
+	if len(args) == 0 {
+		return Reply{Text: s.work.Get("validate-with") + "\n"}
+	}
+	if ok, _ := regexp.MatchString(`^pacemaker-(1\.[0-3]|[23]\.(\d|10)|4\.0)$`, args[0]); !ok {
+		return failed("unknown schema "+args[0], "use a version up to "+cib.ValidateWith)
+	}
+	root, err := cib.UpgradeTo(s.work, args[0])
+	if err != nil {
+		return failed(err.Error(), "")
+	}
+	return s.take(root.With("validate-with", args[0]))
+}
 
 func (s *Session) help(args []string) Reply {
 	all := commands()

@@ -31,13 +31,32 @@ func (s *Session) rename(args []string) Reply {
 	case taken:
 		return failed("rename: the name "+name+" is already in use", "choose a different name")
 	}
-	conf := renamed(s.work.Child("configuration"), old, name)
+	conf := renamed(s.work.Child("configuration"), old, name, derivedIDs(s.work, old))
 	return s.take(s.work.Put(conf))
 }
 
-// renamed writes name for old in a tree: as an id, as the first part of ids
-// that were made from it, and in references.
-func renamed(e *cib.Elem, old, name string) *cib.Elem {
+// derivedIDs returns the IDs that were generated from an object's name: those of its parts.
+// Other objects keep their names, even if they begin alike.
+func derivedIDs(root *cib.Elem, object string) map[string]bool {
+	ids := map[string]bool{}
+	var collect func(e *cib.Elem, inside bool)
+	collect = func(e *cib.Elem, inside bool) {
+		if isReference(e.Name()) {
+			return
+		}
+		inside = e.ID() == object || inside && !isResource(e.Name())
+		ids[e.ID()] = ids[e.ID()] || inside && strings.HasPrefix(e.ID(), object+"-")
+		for _, k := range e.Kids() {
+			collect(k, inside)
+		}
+	}
+	collect(root.Child("configuration"), false)
+	return ids
+}
+
+// renamed writes name for old in a tree: as an id, as the first part of the derived ids, and
+// in references.
+func renamed(e *cib.Elem, old, name string, derived map[string]bool) *cib.Elem {
 	if e.Name() == cib.CommentName {
 		return e
 	}
@@ -46,7 +65,7 @@ func renamed(e *cib.Elem, old, name string) *cib.Elem {
 		switch {
 		case a.Name == "id" && v == old && e.Name() != "acl_target" && e.Name() != "node":
 			v = name
-		case (a.Name == "id" && !isReference(e.Name()) || a.Name == "id-ref") && strings.HasPrefix(v, old+"-"):
+		case (a.Name == "id" && !isReference(e.Name()) || a.Name == "id-ref" || a.Name == "reference") && derived[v]:
 			v = name + strings.TrimPrefix(v, old)
 		case slices.Contains(referring, a.Name) && v == old:
 			v = name
@@ -65,7 +84,7 @@ func renamed(e *cib.Elem, old, name string) *cib.Elem {
 	}
 	kids := slices.Clone(e.Kids())
 	for i, k := range kids {
-		kids[i] = renamed(k, old, name)
+		kids[i] = renamed(k, old, name, derived)
 	}
 	if slices.Equal(kids, e.Kids()) {
 		return e

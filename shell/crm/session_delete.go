@@ -13,7 +13,11 @@ import (
 // would contain nothing. Other references to them (templates in use, fencing levels)
 // keep all of it from happening.
 func (s *Session) remove(args []string) Reply {
-	names := slices.DeleteFunc(slices.Clone(args), func(a string) bool { return a == "--force" })
+	names := slices.DeleteFunc(slices.Clone(args), func(a string) bool { return a == "--force" || a == "-f" })
+	names, problems := s.expandPatterns(names)
+	if len(problems) > 0 {
+		return Reply{Problems: problems}
+	}
 	if len(names) == 0 {
 		return s.Loaded("delete", Update)
 	}
@@ -50,6 +54,22 @@ func (s *Session) remove(args []string) Reply {
 		r.Text = d.text.String()
 	}
 	return r
+}
+
+// expandPatterns replaces shell patterns by the names that they match.
+func (s *Session) expandPatterns(args []string) (names []string, problems []cib.Problem) {
+	for _, arg := range args {
+		if !strings.ContainsAny(arg, "*?[") {
+			names = append(names, arg)
+			continue
+		}
+		objects, missing := s.selectObjects([]string{arg})
+		problems = append(problems, missing...)
+		for _, e := range objects {
+			names = append(names, nameOf(e))
+		}
+	}
+	return names, problems
 }
 
 // deletion is one delete command.

@@ -10,9 +10,9 @@ import (
 
 // IsStatement tells whether a line begins a statement, not a command of the level.
 func IsStatement(line string) bool {
-	word, _, _ := strings.Cut(strings.TrimSpace(stripPrompt(line)), " ")
+	word, rest := CutWord(line)
 	_, isCommand := commands()[word]
-	return !isCommand && kinds[word] != ""
+	return !isCommand && kinds[word] != "" && (word != "property" || strings.TrimSpace(rest) != "")
 }
 
 // Define takes statements in as if each had been entered by itself, but that one may
@@ -22,10 +22,12 @@ func (s *Session) Define(text string) Reply {
 	taken := s.taken(sts)
 	problems = append(problems, taken...)
 	sts = sound(sts, taken)
+	notes := ""
 	for len(sts) > 0 {
 		root, found := judged(sts, s.work, Update)
 		if !cib.HasErrors(found) {
 			s.work = root
+			notes = s.redirectConstraints(sts)
 			problems = append(problems, found...)
 			break
 		}
@@ -38,7 +40,7 @@ func (s *Session) Define(text string) Reply {
 		sts = left
 	}
 	slices.SortStableFunc(problems, func(a, b cib.Problem) int { return a.Line - b.Line })
-	return Reply{Problems: problems}
+	return Reply{Text: notes, Problems: problems}
 }
 
 // sound leaves out the statements that problems are about.

@@ -22,7 +22,7 @@ func commandLine() map[string][]string {
 		"internal/cli/command":       {"cib", "intent", "internal/face", "internal/face/session"},
 		"internal/cli/manual":        {"conf", "internal/face", "internal/text/roff"},
 		"internal/compat/bmft":       commandLogic("internal/adapter/provision", "internal/adapter/setup", "internal/node"),
-		"internal/compat/crmshell":   commandLogic("internal/adapter/lifecycle", "insight", "internal/compat/crmsimulate", "internal/compat/crmtools", "internal/plan/change", "internal/ra/catalog"),
+		"internal/compat/crmshell":   commandLogic("engine", "insight", "internal/adapter/lifecycle", "internal/adapter/provision", "internal/adapter/runner", "internal/adapter/sbd", "internal/adapter/ssh", "internal/compat/crmtools", "internal/plan/change", "internal/ra/catalog", "sbd"),
 		"internal/compat/pcsshell":   commandLogic("internal/adapter/lifecycle", "internal/adapter/provision", "internal/adapter/setup", "internal/compat/crmsimulate", "internal/node"),
 		"internal/face/session":      {"cib", "intent", "internal/api/client", "internal/compat/crmtools", "internal/face", "internal/plan/change", "internal/ra/catalog", "ops", "sched", "status"},
 		"internal/host/hostfs":       {},

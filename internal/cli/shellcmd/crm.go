@@ -13,13 +13,14 @@ import (
 // interactively.
 func (a *app) crmCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "crm [LEVEL [COMMAND...]]", Short: "Run the crm shell (crmsh): configure, resource, node, status, cib, ra", GroupID: command.GroupManage,
+		Use: "crm [LEVEL [COMMAND...]]", Short: "Run the crm shell (crmsh): configure, resource, node, cluster, corosync, …", GroupID: command.GroupManage,
 		Long: "Run one crm shell command. Without a command, or with only a level, read\n" +
 			"commands from the terminal (with completion), from standard input, or from the\n" +
 			"file given with -f. Commands of the configure level are committed together when\n" +
 			"that level is left.\n\n" +
 			"-F skips confirmations, -w waits for the cluster after each command, and -c\n" +
-			"selects a shadow CIB.",
+			"selects a shadow CIB. Commands may be abbreviated; \"mainstay crm help [LEVEL]\"\n" +
+			"lists them.",
 		Example: "  mainstay crm configure primitive vip ocf:heartbeat:IPaddr2 params ip=10.0.0.9\n" +
 			"  mainstay crm resource move vip node2\n  mainstay crm configure < statements.crm\n  mainstay crm",
 		DisableFlagParsing: true,

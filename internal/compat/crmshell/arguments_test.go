@@ -66,10 +66,16 @@ func checkCrmForm(t *testing.T, c form) {
 			t.Errorf("%s: %s does not reach the tool", c.usage, a)
 		}
 	}
+	if c.level == "configure" || c.level == "assist" || c.level == "template" { // entering these levels reads the CIB
+		if _, err := crm.Match(c.usage, append(args, "--surplus")); err == nil && !strings.Contains(c.usage, "OPTION") {
+			t.Errorf("%s accepts an unknown option", c.usage)
+		}
+		return
+	}
 	for _, name := range c.names() {
-		line := slices.Concat(strings.Fields(c.level), []string{name}, args)
+		line := slices.Concat(strings.Fields(strings.Replace(c.level, "link", "corosync link", 1)), []string{name}, args)
 		expectRefusal(t, "", append(line, "--surplus")...)
-		if len(args) > 0 && !strings.Contains(c.usage, "…") {
+		if len(args) > 0 && !strings.Contains(c.usage, "…") && c.level != "sbd" { // which refuses all but "show"
 			expectRefusal(t, "usage", append(line, "surplus")...)
 		}
 	}

@@ -29,29 +29,15 @@ func (c form) usageAs(name string) string {
 	return strings.Join(append([]string{name}, strings.Fields(c.usage)[1:]...), " ")
 }
 
-// allForms are the commands of all levels but configure. The first form that fits is used.
+// allForms are the commands of all levels, except those that shell/crm and historyLevel implement.
+// The first form that fits is used.
 func allForms() []form {
-	return slices.Concat(resourceForms(), nodeForms(), lifecycleForms(), []form{
-		{"", "status [OPTION…]", "", (*Shell).showStatus},
-		{"", "verify [scores]", "", (*Shell).verify},
-		{"", "report [OPTION…]", "crm_report $OPTION", nil},
-
-		{"cib", "new NAME [withstatus|force|--force|empty…]", "", (*Shell).newShadow},
-		{"cib", "use [NAME] [withstatus]", "", func(s *Shell, _ context.Context, args crm.Arguments) error { return s.use(args["NAME"]) }},
-		{"cib", "delete NAME", "crm_shadow --batch --force --delete=$NAME", nil},
-		{"cib", "reset NAME", "crm_shadow --batch --reset=$NAME", nil},
-		{"cib", "commit [NAME]", "", (*Shell).commitShadow},
-		{"cib", "diff", "crm_shadow --diff", nil},
-
-		{"ra", "classes", "crm_resource --list-standards", nil},
-		{"ra", "list CLASS [PROVIDER]", "", (*Shell).listAgents},
-		{"ra", "providers TYPE [ocf]", "crm_resource --list-ocf-alternatives=$TYPE", nil},
-		{"ra", "info|meta CLASS:PROVIDER:TYPE", "crm_resource --show-metadata=$CLASS:PROVIDER:TYPE", nil},
-
-		{"site", "ticket grant|revoke|delete TICKET", "crm_ticket --force --ticket=$TICKET grant?--grant revoke?--revoke delete?--cleanup", nil},
-		{"site", "ticket standby|activate TICKET", "crm_ticket --ticket=$TICKET standby?--standby activate?--activate", nil},
-		{"site", "ticket show|time TICKET", "crm_ticket --ticket=$TICKET show?--get-attr=granted time?--get-attr=last-granted", nil},
-	})
+	return slices.Concat(resourceForms(), nodeForms(), shadowForms(), statusForms(), agentForms(), siteForms(), maintenanceForms(),
+		optionForms(), configureForms(), clusterForms(), lifecycleForms(), corosyncForms(), sbdForms(), []form{
+			{"", "status [OPTION…]", "", (*Shell).showStatus},
+			{"", "verify [scores]", "", (*Shell).verify},
+			{"", "report [OPTION…]", "", (*Shell).report},
+		})
 }
 
 func resourceForms() []form {
@@ -59,12 +45,12 @@ func resourceForms() []form {
 	const place = " --node=$NODE --lifetime=$LIFETIME force?--force"
 	out := []form{
 		{"resource", "status|show|list", "crm_resource --list", nil},
-		{"resource", "status|show|list|locate RESOURCE…", "", forEachResource("--locate")},
+		{"resource", "status|show|list|locate RESOURCE…", "", (*Shell).locateResources},
 		{"resource", "start RESOURCE…", "", settingMeta("target-role", "Started")},
 		{"resource", "stop RESOURCE…", "", settingMeta("target-role", "Stopped")},
-		{"resource", "restart RESOURCE…", "", forEachResource("--restart")},
-		{"resource", "promote RESOURCE", "", settingMeta("target-role", "Promoted")},
-		{"resource", "demote RESOURCE", "", settingMeta("target-role", "Unpromoted")},
+		{"resource", "restart RESOURCE…", "", (*Shell).restartResources},
+		{"resource", "promote RESOURCE", "", settingRole("Promoted")},
+		{"resource", "demote RESOURCE", "", settingRole("Unpromoted")},
 		{"resource", "manage RESOURCE", "", settingMeta("is-managed", "true")},
 		{"resource", "unmanage RESOURCE", "", settingMeta("is-managed", "false")},
 		{"resource", "maintenance RESOURCE [BOOLEAN]", "", (*Shell).resourceMaintenance},
@@ -76,8 +62,10 @@ func resourceForms() []form {
 		{"resource", "scores", "crm_simulate -sUL", nil},
 		{"resource", "cleanup [RESOURCE] [NODE] [force]", tool + "--cleanup --node=$NODE force?--force", nil},
 		{"resource", "refresh|reprobe [RESOURCE] [NODE] [force]", tool + "--refresh --node=$NODE force?--force", nil},
-		{"resource", "failcount RESOURCE show|get|delete NODE", "crm_failcount --resource=$RESOURCE --node=$NODE show?--query get?--query delete?--delete", nil},
+		{"resource", "failcount RESOURCE show|get|delete NODE", "", (*Shell).useFailCount},
 		{"resource", "failcount RESOURCE set NODE VALUE [OPERATION] [INTERVAL]", "", (*Shell).setFailCount},
+		{"resource", "trace RESOURCE [OPERATION] [INTERVAL] [DIRECTORY]", "", tracing(true)},
+		{"resource", "untrace RESOURCE [OPERATION] [INTERVAL]", "", tracing(false)},
 		{"resource", "secret RESOURCE set NAME VALUE", "cibsecret set $RESOURCE $NAME $VALUE", nil},
 		{"resource", "secret RESOURCE stash|unstash|delete|show|check NAME", "cibsecret stash?stash unstash?unstash delete?delete show?get check?check $RESOURCE $NAME", nil},
 	}
@@ -92,14 +80,14 @@ func resourceForms() []form {
 
 func nodeForms() []form {
 	out := []form{
-		{"node", "show|list", "crm_node --list", nil},
-		{"node", "show|list NODE", "", (*Shell).showNode},
+		{"node", "show|list [NODE]", "", (*Shell).showNodes},
+		{"node", "server [NODE…]", "", (*Shell).showServers},
 		{"node", "standby [NODE…] [--all] [reboot|forever]", "", settingNodeMode("standby", "on")},
 		{"node", "online [NODE…] [--all]", "", settingNodeMode("standby", "off")},
-		{"node", "maintenance [NODE…] [--all] [on|off]", "", settingNodeMode("maintenance", "on")},
+		{"node", "maintenance [NODE…] [--all] [on|off]", "", settingNodeMode("maintenance", "true")},
 		{"node", "ready [NODE…] [--all]", "", settingNodeMode("maintenance", "off")},
-		{"node", "fence NODE", "stonith_admin --reboot=$NODE", nil},
-		{"node", "clearstate NODE", "stonith_admin --confirm=$NODE", nil},
+		{"node", "fence NODE", "", (*Shell).fenceNode},
+		{"node", "clearstate [NODE]", "", (*Shell).clearNodeState},
 		{"node", "delete NODE", "crm_node --force --remove=$NODE", nil},
 	}
 	for _, kind := range [][2]string{{"attribute", "--type=nodes"}, {"utilization", "--utilization --type=nodes"}, {"status-attr", "--type=status"}} {
@@ -110,6 +98,17 @@ func nodeForms() []form {
 			form{"node", kind[0] + " NODE show|get NAME", tool + " --query", nil})
 	}
 	return out
+}
+
+// splitAssignment turns "param RESOURCE set NAME=VALUE" and its like into the usual form.
+func splitAssignment(level string, words []string) []string {
+	if level != "resource" && level != "node" || len(words) != 4 || words[2] != "set" {
+		return words
+	}
+	if name, value, ok := strings.Cut(words[3], "="); ok && name != "" {
+		return append(words[:3:3], name, value)
+	}
+	return words
 }
 
 // expand fills the arguments into the command line of the tool.

@@ -43,7 +43,8 @@ func (s *Shell) newSession(root *cib.Elem) *crm.Session {
 		s.agents = &agentCache{installed: s.Catalog(), known: map[agent.Name]*agent.Metadata{}}
 	}
 	n := crm.NewSession(root)
-	n.Catalog = s.agents
+	n.Catalog, n.Force = s.agents, s.force
+	n.Obscure = strings.FieldsFunc(s.preference("core.obscure_pattern"), func(r rune) bool { return r == '|' || r == ' ' })
 	return n
 }
 
@@ -56,16 +57,14 @@ func (s *Shell) Complete(line string) []string {
 	if len(words) > 0 && !strings.HasSuffix(line, " ") {
 		last, words = words[len(words)-1], words[:len(words)-1]
 	}
-	level := s.level
-	switch {
-	case len(words) == 1 && words[0] == "cd":
+	if len(words) == 1 && words[0] == "cd" {
 		return tidy(s.cdTargets(), last)
-	case level == "" && len(words) > 0 && slices.Contains(levels(), words[0]):
-		level, words, line = words[0], words[1:], strings.TrimPrefix(strings.TrimLeft(line, " "), words[0]+" ")
-	case level == "configure" && len(words) > 0 && (words[0] == "ra" || words[0] == "cib"):
-		level, words = words[0], words[1:]
 	}
-	if level == "configure" {
+	path, rest := descend(s.level, words)
+	for range len(words) - len(rest) {
+		_, line = crm.CutWord(line)
+	}
+	if path == "configure" && len(rest) > 0 {
 		pending := s.pending
 		if pending == nil {
 			root, err := s.CIB(ctx)
@@ -74,39 +73,29 @@ func (s *Shell) Complete(line string) []string {
 			}
 			pending = s.newSession(root)
 		}
-		return pending.Complete(line)
+		return pending.Complete(strings.TrimLeft(spellOut(line), " "))
 	}
-	return tidy(s.words(ctx, level, words), last)
+	return tidy(s.words(ctx, path, rest), last)
 }
 
 // cdTargets are the levels that cd reaches from here.
 func (s *Shell) cdTargets() []string {
-	out := []string{".."}
-	for _, l := range levels() {
-		if isLevel(l) && s.level == "" {
-			out = append(out, l)
-		} else if isLevel(l) {
+	out := append([]string{".."}, sublevels(s.level)...)
+	if parent, _ := splitPath(s.level); s.level != "" {
+		for _, l := range sublevels(parent) {
 			out = append(out, "../"+l)
 		}
 	}
 	return out
 }
 
-// words are what may follow the words of a command of a level.
-func (s *Shell) words(ctx context.Context, level string, before []string) []string {
+// words are what may follow the words of a command at a path.
+func (s *Shell) words(ctx context.Context, path string, before []string) []string {
 	if len(before) == 0 || before[0] == "help" && len(before) == 1 {
-		out := []string{"help", "quit", "up", "cd", "ls"}
-		if level == "" {
-			out = append(out, levels()...)
-		}
-		for _, c := range allForms() {
-			if c.level == level {
-				out = append(out, c.names()...)
-			}
-		}
-		return out
+		return namesAt(path)
 	}
-	if before[0] == "report" {
+	_, level := splitPath(path)
+	if before[0] == "report" || slices.Contains([]string{"script", "template"}, level) {
 		return nil
 	}
 	if level == "cib" && before[0] == "use" {
@@ -119,7 +108,9 @@ func (s *Shell) words(ctx context.Context, level string, before []string) []stri
 			if strings.Contains(form[0], "…") {
 				at = 0
 			}
-			out = append(out, s.fitting(ctx, strings.Trim(form[at], "[]…"))...)
+			if part := strings.Trim(form[at], "[]…"); part != "OPTION" || level == "" {
+				out = append(out, s.fitting(ctx, part)...)
+			}
 		}
 	}
 	return out
@@ -139,7 +130,7 @@ func (s *Shell) fitting(ctx context.Context, part string) []string {
 	if part == "CLASS" {
 		return []string{"ocf", "lsb", "service", "stonith", "systemd"}
 	}
-	if part == "CLASS:PROVIDER:TYPE" {
+	if part == "AGENT" {
 		var out []string
 		for _, n := range s.Catalog().List() {
 			out = append(out, n.String())

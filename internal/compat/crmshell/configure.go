@@ -5,17 +5,112 @@ import (
 	"context"
 	"errors"
 	"os"
+	"slices"
 	"strings"
 
 	"mainstay/cib"
-	"mainstay/internal/compat/crmsimulate"
+	"mainstay/cib/resolve"
+	"mainstay/intent"
+	"mainstay/internal/compat/crmtools"
 	"mainstay/internal/face"
+	"mainstay/internal/face/session"
 	"mainstay/shell/crm"
 )
 
+// configureForms are the commands of the configure level that need more than the working copy.
+func configureForms() []form {
+	assisting := func(change func(*crm.Session, []string) crm.Reply) action {
+		return func(s *Shell, ctx context.Context, args crm.Arguments) error {
+			return s.handleReply(ctx, change(s.pending, args["RESOURCE"]))
+		}
+	}
+	return []form{
+		{"configure", "validate-all|validate_all RESOURCE", "", (*Shell).validateResource},
+		{"configure", "graph [dot] [FILE] [FORMAT]", "", func(s *Shell, ctx context.Context, args crm.Arguments) error {
+			if args.Has("FILE") && !args.Has("dot") {
+				return unsupported("graph "+args.Get("FILE"), "use \"graph dot [FILE [FORMAT]]\"")
+			}
+			return s.drawGraph(ctx, s.pending.Root(), args)
+		}},
+		{"configure", "rsctest [OPTION…]", "", refusing("rsctest starts resources without the cluster's knowledge",
+			"use \"validate-all RESOURCE\", or \"maintenance action RESOURCE start\" on the node to test")},
+		{"assist", "weak-bond|weak_bond RESOURCE RESOURCE…", "", assisting((*crm.Session).WeakBond)},
+		{"assist", "template RESOURCE…", "", assisting((*crm.Session).ShareTemplate)},
+	}
+}
+
+func (s *Shell) validateResource(ctx context.Context, args crm.Arguments) error {
+	root := s.pending.Root()
+	rsc, err := needPrimitive(resolve.New(root, s.Now()), root, args.Get("RESOURCE"))
+	if err != nil {
+		return err
+	}
+	return s.callResource(ctx, root, rsc, "validate-all")
+}
+
+// spellOut replaces an abbreviation or alias at the start of a line of the configure level.
+func spellOut(line string) string {
+	word, rest := crm.CutWord(line)
+	name := word
+	if !crm.IsStatement(word) {
+		name = expandName("configure", word)
+	}
+	if name == "resource" {
+		name = "primitive"
+	}
+	if id, ok := strings.CutPrefix(strings.TrimLeft(rest, " \t"), "id="); ok && crm.IsStatement(name) && name != "node" && !strings.HasSuffix(name, "_defaults") {
+		return name + " " + id
+	}
+	if name == word {
+		return line
+	}
+	return name + rest
+}
+
 // configure carries out a line of the configure level.
 func (s *Shell) configure(ctx context.Context, line string) error {
-	return s.handleReply(ctx, s.pending.Run(strings.TrimLeft(line, " \t")))
+	line = strings.TrimLeft(spellOut(line), " \t")
+	if word, rest := crm.CutWord(line); word == "delete" || word == "rm" {
+		if err := s.stopBeforeDelete(ctx, crm.Words(word + rest)[1:]); err != nil {
+			return err
+		}
+	}
+	return s.handleReply(ctx, s.pending.Run(line))
+}
+
+// stopBeforeDelete stops the active resources of a forced delete while their constraints still
+// order the stops. As in crmsh, this commits the pending changes.
+func (s *Shell) stopBeforeDelete(ctx context.Context, args []string) error {
+	forced := s.force || slices.Contains(args, "--force") || slices.Contains(args, "-f")
+	trial := *s.pending
+	if !forced || s.CIBFile() != "" || s.Node != nil || cib.HasErrors(trial.Run("delete "+quoted(args)).Problems) {
+		return nil
+	}
+	live, err := s.CIB(ctx)
+	if err != nil {
+		return err
+	}
+	var edits []cib.Edit
+	root := s.pending.Root()
+	for _, id := range intent.Resources(root) {
+		p := intent.Resource(root, id)
+		if p.Elem.Name() == "primitive" && intent.Resource(trial.Root(), id) == nil && len(s.ActiveOn(live, id)) > 0 && intent.Resource(live, id) != nil {
+			edits = append(edits, intent.SetResource(intent.Resource(live, id), intent.Meta, "target-role", "Stopped").Edits...)
+		}
+	}
+	if len(edits) == 0 {
+		return nil
+	}
+	if err := s.commit(ctx); err != nil {
+		return err
+	}
+	if err := s.Carry(ctx, live, edits); err != nil {
+		return err
+	}
+	if _, err := crmtools.Await(ctx, s.Env, session.DefaultTimeout); err != nil {
+		return err
+	}
+	return s.refresh(ctx)
 }
 
 // handleReply prints a reply of the configure level and performs its effect.
@@ -47,9 +142,16 @@ func (s *Shell) handleReply(ctx context.Context, r crm.Reply) error {
 		}
 		return s.refresh(ctx)
 	case crm.EditText:
-		return s.editText(ctx, e)
+		if e.Filter == "" {
+			return s.editText(ctx, e)
+		}
+		text, err := s.pipeThrough(ctx, e.Text, "/bin/sh", "-c", e.Filter)
+		if err != nil {
+			return err
+		}
+		return s.handleReply(ctx, s.pending.Edited(e, text))
 	case crm.LoadFile:
-		text, err := s.Input(e.Name)
+		text, err := s.readSource(ctx, e.Name)
 		if err != nil {
 			return err
 		}
@@ -58,24 +160,15 @@ func (s *Shell) handleReply(ctx context.Context, r crm.Reply) error {
 		}
 		return s.handleReply(ctx, s.pending.Loaded(string(text), e.Mode))
 	case crm.SaveFile:
-		if e.Name == "-" {
-			s.Printf("%s", e.Text)
-			return nil
-		}
-		if err := s.Outside("file " + e.Name); err != nil {
-			return err
-		}
-		if err := face.Save(e.Name, []byte(e.Text), 0o600); err != nil {
-			return &face.Failure{Code: face.CantCreate, Err: err}
-		}
+		return s.saveFile(e.Name, e.Text)
 	case crm.Simulate:
-		env := *s.Env
-		env.Stdin = strings.NewReader(string(e.Root.AppendXML(nil, true)))
-		if code := crmsimulate.Tool(ctx, &env, append([]string{"--simulate", "--xml-pipe"}, strings.Fields(e.Options)...)); code != face.OK {
-			return face.Silent(code)
+		root, options := e.Root, strings.Fields("--simulate "+e.Options)
+		if s.status != nil && (len(s.status.changes) > 0 || s.status.origin != "live") {
+			root, options = s.status.onto(root), append(options, s.status.failures...)
 		}
+		return s.simulate(ctx, root, s.Stdout, options...)
 	case crm.Quit:
-		return s.up(ctx)
+		return s.leaveConfigure(ctx)
 	}
 	return nil
 }
@@ -128,7 +221,7 @@ func (s *Shell) editText(ctx context.Context, e crm.EditText) error {
 		return err
 	}
 	for {
-		if err := s.RunEditor(ctx, name); err != nil {
+		if err := s.runEditor(ctx, name); err != nil {
 			return err
 		}
 		text, err := s.Input(name)

@@ -1,6 +1,7 @@
 package crmshell
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"regexp"
@@ -32,47 +33,77 @@ type historyLevel struct {
 	zone *time.Location
 	show func(format string, args ...any)
 	list []ops.Transition // oldest first
+	historyFilter
+	formatStatus func(context.Context, *cib.Elem) (string, error)
 }
 
-// historyCommands are the commands, with their arguments as crm.Match reads them.
-var historyCommands = map[string]string{"info": "", "transitions": "", "events": "", "latest": "", "peinputs": "[v]",
-	"transition": "[log|tags|nograph|showdot|save] [TRANSITION] [log|tags|nograph|showdot|save]",
-	"resource":   "RESOURCE…", "node": "NODE…", "log": "[NODE…]", "show": "TRANSITION", "diff": "TRANSITION TRANSITION"}
+// historyFilter limits what the history level shows for the rest of a session.
+type historyFilter struct {
+	from, to time.Time // zero: no limit
+	excluded []*regexp.Regexp
+}
 
-// run carries out a command; known is false for one that crmsh does not have there.
-func (p *historyLevel) run(ctx context.Context, words []string) (known bool, err error) {
-	if len(words) == 0 {
-		return false, nil
-	}
-	usage, known := historyCommands[words[0]]
-	if !known {
-		return false, nil
-	}
-	args := words[1:]
-	if err := matchUsage(strings.TrimSpace(words[0]+" "+usage), words); err != nil {
-		return true, err
-	}
-	if p.list, err = p.of.History(ctx); err != nil {
-		return true, err
-	}
+const transitionWords = "[log|tags|showdot|save|nograph|scores|actions|utilization|v|vv|vvv|vvvv|vvvvv…]"
+
+// historyCommands are the commands, with their arguments as crm.Match reads them.
+var historyCommands = map[string]string{"info": "", "transitions": "", "events": "", "latest": "", "peinputs": "[RANGE…] [v]",
+	"transition": transitionWords + " [TRANSITION] [NAME] " + transitionWords,
+	"resource":   "RESOURCE…", "node": "NODE…", "log": "[NODE…]", "show": "TRANSITION [status]",
+	"diff": "TRANSITION TRANSITION [status]", "wdiff": "TRANSITION TRANSITION [status]", "graph": "TRANSITION [dot] [FILE] [FORMAT]",
+	"limit": "[VALUE] [VALUE]", "timeframe": "[VALUE] [VALUE]", "exclude": "[PATTERN]", "refresh": "[force]", "detail": "LEVEL",
+	"source": "[SOURCE]", "session": "[NAME…]", "setnodes": "NODE…"}
+
+// load reads the list of transitions.
+func (p *historyLevel) load(ctx context.Context) (err error) {
+	p.list, err = p.of.History(ctx)
 	slices.Reverse(p.list) // the newest comes first
+	p.list = slices.DeleteFunc(p.list, func(t ops.Transition) bool {
+		return t.Started.Before(p.from) || !p.to.IsZero() && t.Started.After(p.to)
+	})
+	return err
+}
+
+// run carries out a command that only prints; known is false for one that crmsh does not have.
+func (p *historyLevel) run(ctx context.Context, words []string) (known bool, err error) {
+	if _, known = historyCommands[words[0]]; !known {
+		return false, nil
+	}
+	args, err := matchHistory(words)
+	if err != nil {
+		return true, err
+	}
+	if err := p.load(ctx); err != nil {
+		return true, err
+	}
 	switch words[0] {
 	case "info":
 		return true, p.info(ctx)
 	case "transitions":
 		p.table("%-32s%-16s%-16s%s\n", "Time", "Name", "Node", "Tags")
 	case "peinputs":
-		p.inputs(args)
+		return true, p.inputs(args)
 	case "transition":
 		return true, p.one(ctx, args)
 	case "latest":
-		return true, p.one(ctx, []string{"0", "log"})
-	case "show", "diff":
-		return true, p.documents(ctx, words[0], args)
+		return true, p.one(ctx, crm.Arguments{"log": {"log"}})
+	case "show", "diff", "wdiff":
+		return true, p.documents(ctx, args)
 	default:
-		return true, p.lines(ctx, p.list, picker(words[0], args))
+		return true, p.lines(ctx, p.list, picker(words[0], words[1:]))
 	}
 	return true, nil
+}
+
+func matchHistory(words []string) (crm.Arguments, error) {
+	usage := strings.TrimSpace(words[0] + " " + historyCommands[words[0]])
+	args, err := crm.Match(usage, words[1:])
+	if err == nil && words[0] == "transition" && args.Has("NAME") && !args.Has("save") {
+		err = fmt.Errorf("unexpected argument %q", args.Get("NAME"))
+	}
+	if err != nil {
+		return nil, face.Failf(face.Usage, "%s: %v\n  usage: %s", words[0], err, usage)
+	}
+	return args, nil
 }
 
 // inputName is what a transition's input is called.
@@ -114,14 +145,28 @@ func (p *historyLevel) table(format string, title ...any) {
 }
 
 // inputs lists the inputs of the transitions, with "v" also when and where each was planned.
-func (p *historyLevel) inputs(args []string) {
-	if slices.Contains(args, "v") {
+func (p *historyLevel) inputs(args crm.Arguments) error {
+	all := p.list
+	if args.Has("RANGE") {
+		p.list = nil
+	}
+	for _, word := range args["RANGE"] {
+		from, to, _ := strings.Cut(word, ":")
+		first, err1 := strconv.Atoi(from)
+		last, err2 := strconv.Atoi(cmp.Or(to, from))
+		if err1 != nil || err2 != nil {
+			return face.Failf(face.Usage, "peinputs: invalid range %q: expected N or N:M", word)
+		}
+		p.list = append(p.list, slices.DeleteFunc(slices.Clone(all), func(t ops.Transition) bool { return t.Number < first || t.Number > last })...)
+	}
+	if args.Has("v") {
 		p.table("%-32s%-16s%-16s%s\n", "Time", "Filename", "Origin", "Tags")
-		return
+		return nil
 	}
 	for i := range p.list {
 		p.show("%s\n", inputName(&p.list[i]))
 	}
+	return nil
 }
 
 // info sums up what is known.
@@ -184,28 +229,16 @@ func (p *historyLevel) find(ctx context.Context, which string) (*ops.Transition,
 }
 
 // one tells of a transition: what was planned and done, or its tags.
-func (p *historyLevel) one(ctx context.Context, args []string) error {
-	which, how := "0", ""
-	for _, a := range args {
-		if slices.Contains([]string{"log", "tags", "nograph", "showdot", "save"}, a) {
-			how = a
-		} else {
-			which = a
-		}
-	}
-	if how == "save" || how == "showdot" {
-		return face.Failf(face.Usage, "history transition %s is not supported\n"+
-			"  remedy: export the scheduler input for crm_simulate with \"mainstay history NAME --input\" on the node that was the DC", how)
-	}
-	t, err := p.find(ctx, which)
+func (p *historyLevel) one(ctx context.Context, args crm.Arguments) error {
+	t, err := p.find(ctx, cmp.Or(args.Get("TRANSITION"), "0"))
 	if err != nil {
 		return err
 	}
-	if how == "tags" {
+	if args.Has("tags") {
 		p.show("%s\n", tags(t))
 		return nil
 	}
-	if how != "log" {
+	if !args.Has("log") {
 		p.show("Transition Summary:\n")
 		for _, line := range t.Summary {
 			p.show("  * %s\n", strings.TrimLeft(line, " *"))
@@ -245,7 +278,7 @@ func (p *historyLevel) lines(ctx context.Context, list []ops.Transition, wanted 
 			return err
 		}
 		for line := range strings.Lines(crmtools.PastLog(t, p.zone)) {
-			if wanted(t.Coordinator, line) {
+			if wanted(t.Coordinator, line) && !slices.ContainsFunc(p.excluded, func(r *regexp.Regexp) bool { return r.MatchString(line) }) {
 				p.show("%s", line)
 			}
 		}
@@ -254,20 +287,26 @@ func (p *historyLevel) lines(ctx context.Context, list []ops.Transition, wanted 
 }
 
 // documents shows the configuration that a transition was planned for, or what differs between two.
-func (p *historyLevel) documents(ctx context.Context, command string, args []string) error {
+func (p *historyLevel) documents(ctx context.Context, args crm.Arguments) error {
 	var texts []string
-	for _, which := range args {
+	for _, which := range args["TRANSITION"] {
 		root, err := p.document(ctx, which)
 		if err != nil {
 			return err
 		}
-		texts = append(texts, crm.Format(root))
+		text := crm.Format(root)
+		if args.Has("status") {
+			if text, err = p.formatStatus(ctx, root); err != nil {
+				return err
+			}
+		}
+		texts = append(texts, text)
 	}
-	if command == "show" {
+	if len(texts) == 1 {
 		p.show("%s", texts[0])
 		return nil
 	}
-	p.show("--- %s\n+++ %s\n", args[0], args[1])
+	p.show("--- %s\n+++ %s\n", args["TRANSITION"][0], args["TRANSITION"][1])
 	for _, line := range insight.Diff(texts[0], texts[1]) {
 		p.show("%s\n", line)
 	}

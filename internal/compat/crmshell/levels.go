@@ -2,62 +2,65 @@ package crmshell
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strings"
 
-	"mainstay/cib"
-	"mainstay/internal/api/client"
 	"mainstay/internal/face"
-	"mainstay/internal/face/session"
 	"mainstay/shell/crm"
 )
 
-// levels are the levels of the crm shell.
-func levels() []string {
-	return []string{"configure", "resource", "node", "status", "cib", "ra", "site", "cluster"}
-}
-
-// command carries out a command of a level, if its arguments fit one of its forms.
-func (s *Shell) command(ctx context.Context, level string, words []string) error {
-	if words[0] == "help" {
-		return s.help(level, words[1:])
+// command carries out a command of the current level, if its arguments fit one of its forms.
+// The first word is not abbreviated; line is the command as it was written.
+func (s *Shell) command(ctx context.Context, words []string, line string) error {
+	_, level := splitPath(s.level)
+	if words[0] == "ls" {
+		err := matchUsage("ls", "ls", words[1:])
+		if err == nil {
+			s.list()
+		}
+		return err
 	}
-	var names, usages []string
+	words = splitAssignment(level, words)
+	var usages []string
 	var mismatch error
 	for _, c := range allForms() {
-		if c.level != level {
-			continue
-		}
-		if names = append(names, c.names()...); !slices.Contains(c.names(), words[0]) {
+		if c.level != level || !slices.Contains(c.names(), words[0]) {
 			continue
 		}
 		args, err := crm.Match(c.usage, words[1:])
 		if err == nil {
+			if s.force && strings.HasSuffix(c.usage, "[LIFETIME] [force]") {
+				args["force"] = []string{"force"}
+			}
 			return s.runForm(ctx, c, args)
 		}
 		usages, mismatch = append(usages, c.usageAs(words[0])), err
 	}
-	switch near := cib.Nearest(words[0], append(names, levels()...)); {
+	switch {
 	case len(usages) == 1:
 		return face.Failf(face.Usage, "%s: %v\n  usage: %s", words[0], mismatch, usages[0])
 	case len(usages) > 1:
 		return face.Failf(face.Usage, "%s: invalid arguments\n  usage: %s", words[0], strings.Join(usages, "\n         "))
-	case near != "":
-		return face.Failf(face.Usage, "unknown command %q at this level; did you mean %q?", words[0], near)
+	case level == "configure" && words[0] == "filter" && len(words) > 1: // the program is one word, even with spaces
+		return s.configure(ctx, "filter "+crm.Quote(words[1])+" "+quoted(words[2:]))
+	case level == "configure":
+		return s.configure(ctx, line)
+	case level == "history":
+		return s.history(ctx, words)
 	}
-	return face.Failf(face.Usage, "unknown command %q at this level\n  remedy: list the commands with \"help\"", words[0])
+	return unknownCommand(s.level, words[0])
 }
 
-// matchUsage refuses words that do not fit the only form of a command.
-func matchUsage(usage string, words []string) error {
-	if _, err := crm.Match(usage, words[1:]); err != nil {
-		return face.Failf(face.Usage, "%s: %v\n  usage: %s", words[0], err, usage)
+// matchUsage refuses arguments that do not fit the only form of a command.
+func matchUsage(usage, name string, args []string) error {
+	if _, err := crm.Match(usage, args); err != nil {
+		return face.Failf(face.Usage, "%s: %v\n  usage: %s", name, err, usage)
 	}
 	return nil
 }
 
-// runForm carries out one form of a command, and waits for the cluster if -w was given.
+// runForm carries out one form of a command. With -w, it waits for the cluster at the levels
+// that change the CIB.
 func (s *Shell) runForm(ctx context.Context, c form, args crm.Arguments) error {
 	var err error
 	if c.run != nil {
@@ -65,18 +68,27 @@ func (s *Shell) runForm(ctx context.Context, c form, args crm.Arguments) error {
 	} else {
 		err = s.runTool(ctx, c.expand(args)...)
 	}
-	if err != nil || s.CIBFile() != "" {
+	if err != nil || s.CIBFile() != "" || !slices.Contains([]string{"", "resource", "node", "cib", "site", "maintenance"}, c.level) {
 		return err
 	}
-	if err := s.Settle(ctx); c.level != "cluster" || !errors.Is(err, client.ErrNoDaemon) { // it may have stopped this node
-		return err
-	}
-	return nil
+	return s.Settle(ctx)
 }
 
 // runTool runs one of Pacemaker's tools, which reports its own errors.
 func (s *Shell) runTool(ctx context.Context, argv ...string) error {
+	return s.runToolIn(ctx, *s.Env, argv)
+}
+
+// readTool is runTool, but returns the tool's output.
+func (s *Shell) readTool(ctx context.Context, argv ...string) (string, error) {
+	var out strings.Builder
 	env := *s.Env
+	env.Stdout = &out
+	err := s.runToolIn(ctx, env, argv)
+	return out.String(), err
+}
+
+func (s *Shell) runToolIn(ctx context.Context, env face.Env, argv []string) error {
 	env.Name = argv[0]
 	if code := s.Program.Tool(argv[0])(ctx, &env, argv[1:]); code != face.OK {
 		s.failed = true
@@ -85,61 +97,26 @@ func (s *Shell) runTool(ctx context.Context, argv ...string) error {
 	return nil
 }
 
-// use makes a shadow copy the configuration that all commands work on.
-func (s *Shell) use(args []string) error {
-	name := ""
-	if len(args) > 0 && args[0] != "live" {
-		name = args[0]
-		if _, err := face.ReadCIB(face.ShadowFile(s.Getenv, name)); err != nil {
-			return face.Failf(face.NoSuch, "shadow CIB %q not found\n  remedy: create it with \"cib new %s\"", name, name)
-		}
+// runNative runs a mainstay command. It gets a session of its own, because its flags would
+// otherwise reset the shell's.
+func (s *Shell) runNative(ctx context.Context, args ...string) error {
+	if err := s.Outside("mainstay " + args[0]); err != nil {
+		return err
 	}
-	env := *s.Env
-	old := s.Getenv
-	env.Getenv = func(v string) string {
-		if v == "CIB_shadow" {
-			return name
-		}
-		return old(v)
-	}
-	s.Session = &session.Session{Env: &env, Program: s.Program, Wait: s.Wait, Timeout: s.Timeout}
-	return nil
+	env, own := *s.Env, *s.Session
+	own.Env = &env
+	return own.Execute(ctx, args)
 }
 
-// help lists the commands of a level, or one of them.
-func (s *Shell) help(level string, names []string) error {
-	if level == "" && len(names) == 0 {
-		s.Printf("Levels: %s\n\n", strings.Join(levels(), " "))
-	}
-	found := false
-	for _, c := range allForms() {
-		for _, name := range c.names() {
-			if c.level == level && (len(names) == 0 || slices.Contains(names, name)) {
-				s.Printf("  %s\n", c.usageAs(name))
-				found = true
-			}
-		}
-	}
-	if len(names) > 0 && !found {
-		return face.Failf(face.Usage, "no help for %s at this level\n  remedy: list the commands with \"help\"", strings.Join(names, " "))
-	}
-	if len(names) == 0 {
-		s.Printf("  help [COMMAND]\n  ls\n  cd [..|../LEVEL]\n  up\n  quit\n")
-	}
-	return nil
+// refusing makes the action of a crmsh command that has no counterpart.
+func refusing(reason, remedy string) action {
+	return func(*Shell, context.Context, crm.Arguments) error { return unsupported(reason, remedy) }
 }
 
-// list lists the levels and commands that can be reached from here.
-func (s *Shell) list() {
-	var out []string
-	if s.level == "configure" {
-		out = s.pending.Complete("")
-	} else {
-		out = tidy(s.words(context.Background(), s.level, nil), "")
-	}
-	width := 80
-	if s.terminal != nil {
-		width = s.terminal.width()
-	}
-	s.Printf("%s", columns(out, width))
+func unsupported(reason, remedy string) error {
+	return face.Failf(face.Usage, "not supported: %s\n  remedy: %s", reason, remedy)
 }
+
+func (s *Shell) warnf(format string, args ...any) { s.Errorf("WARNING: "+format+"\n", args...) }
+
+func (s *Shell) infof(format string, args ...any) { s.Errorf("INFO: "+format+"\n", args...) }

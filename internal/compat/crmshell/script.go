@@ -8,40 +8,10 @@ import (
 	"io"
 	"strings"
 
-	"github.com/spf13/pflag"
-
 	"mainstay/internal/face"
 	"mainstay/internal/text/textfile"
 	"mainstay/shell/crm"
 )
-
-// options is what stands before the level.
-type options struct {
-	file, cib            string
-	force, wait, version bool
-}
-
-// parseOptions reads the options of crmsh that mean something here, up to the first word
-// of a command.
-func parseOptions(args []string) (options, []string, error) {
-	var o options
-	f := pflag.NewFlagSet("crm", pflag.ContinueOnError)
-	f.SetInterspersed(false)
-	f.SetOutput(io.Discard)
-	f.StringVarP(&o.file, "file", "f", "", "")
-	f.StringVarP(&o.cib, "cib", "c", "", "")
-	f.BoolVarP(&o.force, "force", "F", false, "")
-	f.BoolVarP(&o.wait, "wait", "w", false, "")
-	f.BoolVar(&o.version, "version", false, "")
-	// Colours and traces are not written anyway.
-	f.StringP("display", "D", "", "")
-	f.BoolP("debug", "d", false, "")
-	f.BoolP("regression-tests", "R", false, "")
-	if err := f.Parse(args); err != nil {
-		return o, nil, face.Failf(face.Usage, "crm: %v\n  remedy: see \"mainstay crm --help\"", err)
-	}
-	return o, f.Args(), nil
-}
 
 // script carries out commands one a line, as they come: a here-document, a pipe, a file.
 // A backslash at its end continues a line; where one is missing in a statement, its next
@@ -64,7 +34,7 @@ func (s *Shell) script(ctx context.Context, from io.Reader) error {
 			whole += "\n"
 			continue
 		}
-		if s.level != "configure" || !sts.add(whole, begun) {
+		if s.level != "configure" || !sts.add(spellOut(whole), begun) {
 			s.define(ctx, &sts)
 			if err := s.line(ctx, whole); errors.Is(err, errLeave) {
 				break

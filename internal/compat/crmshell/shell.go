@@ -3,11 +3,11 @@
 package crmshell
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"errors"
 	"os"
-	"slices"
 	"strings"
 
 	"golang.org/x/term"
@@ -36,12 +36,19 @@ func toCrmshError(err error) error {
 // Shell is one run of the shell.
 type Shell struct {
 	*session.Session
-	level    string       // "" is the top
+	level    string       // path of the current level; "" is the top
 	pending  *crm.Session // of the configure level, nil outside of it
 	terminal *terminal    // nil if commands do not come from one
 	agents   *agentCache  // metadata of agents, for completion
 	force    bool
+	answerNo bool // -n
 	failed   bool // a command failed; the exit code says so
+
+	singleCommand                     bool // the command line has the only command
+	systemPreferences, ownPreferences map[string]string
+	temporaryShadow                   string
+	status                            *editedStatus // of the cibstatus level; nil until it is used
+	past                              historyFilter
 }
 
 // New returns a shell at its top level.
@@ -60,33 +67,29 @@ func (s *Shell) run(ctx context.Context, args []string) error {
 		return err
 	}
 	if o.version {
-		s.Printf("crm 4.4.0 (%s %s)\n", face.Program, s.Version)
+		s.Printf("crm 5.0.0 (%s %s)\n", face.Program, s.Version)
 		return nil
 	}
-	s.force, s.Force = o.force, o.force
-	if o.cib != "" {
-		if err := s.use([]string{o.cib}); err != nil {
-			return err
-		}
+	if o.help {
+		return s.help(ctx, "", nil)
 	}
-	if o.wait {
-		s.Wait, s.Timeout = true, session.DefaultTimeout
+	if err := s.applyOptions(ctx, o); err != nil {
+		return err
 	}
-	if len(args) == 1 && isLevel(args[0]) {
-		if err := s.enter(ctx, args[0]); err != nil {
-			return err
-		}
-		args = nil
+	defer s.dropTemporaryShadow()
+	words := args
+	if len(args) > 0 && (strings.ContainsAny(args[0], " \t") || len(args) == 2 && strings.ContainsAny(args[1], " \t")) { // a whole command in quotes
+		words = crm.Words(strings.Join(args, " "))
 	}
-	if len(args) > 0 && o.file != "" {
+	path, command := descend("", words)
+	if len(command) > 0 && o.file != "" {
 		return face.Failf(face.Usage, "crm: -f cannot be combined with a command\n  remedy: add the command to the file")
 	}
-	if len(args) > 0 {
-		words := args
-		if strings.ContainsAny(args[0], " \t") || len(args) == 2 && strings.ContainsAny(args[1], " \t") { // a whole command in quotes
-			words = crm.Words(strings.Join(args, " "))
-		}
+	if s.singleCommand = len(command) > 0; s.singleCommand {
 		return s.finish(ctx, s.do(ctx, words, quoted(args)))
+	}
+	if err := s.enter(ctx, path); err != nil {
+		return err
 	}
 	if o.file != "" && o.file != "-" {
 		text, err := s.Input(o.file)
@@ -95,10 +98,22 @@ func (s *Shell) run(ctx context.Context, args []string) error {
 		}
 		return s.script(ctx, bytes.NewReader(text))
 	}
-	if in, ok := s.Stdin.(*os.File); ok && s.Terminal && o.file == "" && term.IsTerminal(int(in.Fd())) {
+	if in := s.terminalInput(); in != nil && o.file == "" {
 		return s.interactive(ctx, in)
 	}
-	return s.script(ctx, s.Stdin)
+	in := bufio.NewReader(s.Stdin)
+	if _, err := in.Peek(1); err != nil && path == "history" {
+		return s.history(ctx, nil)
+	}
+	return s.script(ctx, in)
+}
+
+// terminalInput returns standard input if a user at a terminal can answer, or else nil.
+func (s *Shell) terminalInput() *os.File {
+	if in, ok := s.Stdin.(*os.File); ok && s.Terminal && term.IsTerminal(int(in.Fd())) {
+		return in
+	}
+	return nil
 }
 
 // quoted joins words so that the shell's own language reads the same words. A word that holds
@@ -144,136 +159,4 @@ func (s *Shell) reportError(err error) {
 // line carries out one line.
 func (s *Shell) line(ctx context.Context, line string) error {
 	return s.do(ctx, crm.Words(line), line)
-}
-
-// do carries out a command, given as words and as it was written.
-func (s *Shell) do(ctx context.Context, words []string, line string) error {
-	if len(words) == 0 {
-		return nil
-	}
-	if slices.Contains([]string{"..", "up", "end", "ls", "quit", "exit", "bye"}, words[0]) {
-		if err := matchUsage(words[0], words); err != nil {
-			return err
-		}
-	}
-	switch words[0] {
-	case "..", "up", "end":
-		return s.up(ctx)
-	case "cd":
-		return s.cd(ctx, strings.Join(words[1:], " "))
-	case "ls":
-		s.list()
-		return nil
-	case "quit", "exit", "bye":
-		if err := s.up(ctx); err != nil {
-			return err
-		}
-		return errLeave
-	}
-	switch {
-	case s.level == "":
-		return s.top(ctx, words, line)
-	case s.level == "configure" && len(words) > 1 && slices.Contains([]string{"ra", "cib", "history"}, words[0]):
-		return s.visit(ctx, words)
-	case s.level == "configure":
-		return s.configure(ctx, line)
-	}
-	return s.command(ctx, s.level, words)
-}
-
-// top carries out a command of the top level: the name of a level enters it, with a
-// command behind it the level is only visited.
-func (s *Shell) top(ctx context.Context, words []string, line string) error {
-	switch name := words[0]; {
-	case name == "configure" && len(words) > 1:
-		if err := s.enter(ctx, name); err != nil {
-			return err
-		}
-		rest := strings.TrimPrefix(strings.TrimLeft(line, " \t"), name)
-		err := s.configure(ctx, rest)
-		if err == nil && s.pending != nil && s.pending.Changed() {
-			err = s.commit(ctx)
-		}
-		s.level, s.pending = "", nil
-		return err
-	case isLevel(name) && len(words) == 1:
-		return s.enter(ctx, name)
-	}
-	return s.visit(ctx, words)
-}
-
-// visit carries out a command of another level, or of the top.
-func (s *Shell) visit(ctx context.Context, words []string) error {
-	switch name := words[0]; {
-	case name == "history":
-		return s.history(ctx, words[1:])
-	case isLevel(name):
-		return s.command(ctx, name, words[1:])
-	}
-	return s.command(ctx, "", words)
-}
-
-// isLevel tells whether a name is that of a level that can be entered.
-func isLevel(name string) bool { return name != "status" && slices.Contains(levels(), name) }
-
-// cd goes to another level: "..", "../LEVEL", "LEVEL", "/" or nothing, which is up.
-func (s *Shell) cd(ctx context.Context, path string) error {
-	target := strings.TrimPrefix(strings.TrimPrefix(path, "/"), "../")
-	switch {
-	case path == "" || path == ".." || path == "/":
-		return s.up(ctx)
-	case path == ".":
-		return nil
-	case !isLevel(target):
-		return face.Failf(face.Usage, "cd: unknown level %q\n  remedy: list the levels with \"ls\"", target)
-	case target == path && s.level != "":
-		return face.Failf(face.Usage, "cd: level %s not found in %s; did you mean \"cd ../%s\"?", target, s.level, target)
-	}
-	if err := s.up(ctx); err != nil {
-		return err
-	}
-	return s.enter(ctx, target)
-}
-
-// history tells what the cluster did. It needs no ssh and no logs of other nodes: the
-// transitions are kept.
-func (s *Shell) history(ctx context.Context, words []string) error {
-	p := &historyLevel{of: s.Client(), zone: s.Now().Location(), show: s.Printf}
-	if known, err := p.run(ctx, words); known {
-		return err
-	}
-	return s.Execute(ctx, append([]string{"history"}, words...))
-}
-
-// enter goes into a level.
-func (s *Shell) enter(ctx context.Context, level string) error {
-	if level == "configure" {
-		root, err := s.CIB(ctx)
-		if err != nil {
-			return err
-		}
-		s.pending = s.newSession(root)
-		s.pending.Force = s.force
-	}
-	s.level = level
-	return nil
-}
-
-// up leaves a level. Changes of the configuration are committed; on a terminal
-// the user is asked. If it is refused, the level is not left.
-func (s *Shell) up(ctx context.Context) error {
-	if s.pending != nil && s.pending.Changed() {
-		wanted, err := true, error(nil)
-		if s.terminal != nil && !s.force {
-			wanted, err = s.ask("There are changes pending. Do you want to commit them")
-		}
-		if err == nil && wanted {
-			err = s.commit(ctx)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	s.level, s.pending = "", nil
-	return nil
 }
