@@ -88,6 +88,9 @@ func (s access) permissions(words []string, role, usage string) ([]*cib.Elem, er
 	var out []*cib.Elem
 	var ids []string
 	for len(words) > 0 {
+		if len(words) > 1 {
+			words = append([]string{strings.ToLower(words[0]), strings.ToLower(words[1])}, words[2:]...)
+		}
 		if len(words) < 3 || !slices.Contains([]string{"read", "write", "deny"}, words[0]) || words[1] != "xpath" && words[1] != "id" {
 			return nil, usageError{usage}
 		}

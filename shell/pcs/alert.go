@@ -13,8 +13,8 @@ type alerts struct{ *shell }
 // alertCommands are those about alerts.
 func alertCommands() []command {
 	return []command{
-		{path: "alert", options: "output-format=text", usage: "[config]", run: by(alerts.alerts)},
-		{path: "alert config", options: "output-format=text", usage: "-", run: by(alerts.alerts)},
+		{path: "alert", options: "output-format", usage: "[config]", run: by(alerts.alerts)},
+		{path: "alert config", options: "output-format", usage: "-", run: by(alerts.alerts)},
 		replaced("alert show", "alert config", by(alerts.alerts)),
 		{path: "alert create", maxArgs: unlimited, usage: "path=<path> [id=<alert-id>] [description=<description>] [options [<option>=<value>]...] [meta [<meta-option>=<value>]...]", run: by(alerts.createAlert)},
 		{path: "alert update", maxArgs: unlimited, usage: "<alert-id> [path=<path>] [description=<description>] [options [<option>=<value>]...] [meta [<meta-option>=<value>]...]", run: by(alerts.updateAlert)},
@@ -29,8 +29,8 @@ func alertCommands() []command {
 
 // alerts shows the alerts.
 func (s alerts) alerts([]string) error {
-	s.print("%s", s.alertsText())
-	return nil
+	return s.show(views{text: s.printing(s.alertsText), cmd: s.exportAlerts,
+		json: func() any { return object{"alerts": objects(s.conf("alerts").Named("alert"), alertJSON)} }})
 }
 
 // alertsText are the alerts with their recipients.

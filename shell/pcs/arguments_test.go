@@ -17,7 +17,27 @@ type watchedWorld struct {
 
 func (w *watchedWorld) Call(tool string, args ...string) Called {
 	w.calls = append(w.calls, fmt.Sprint(tool, args))
+	switch tool + " " + args[0] {
+	case "crm_node --partition":
+		return Called{Out: "n1\n"}
+	case "corosync-cmapctl -g":
+		return Called{Out: args[1] + " (u8) = 1\n"}
+	}
 	return w.world.Call(tool, args...)
+}
+
+func (w *world) ReadClusterConfig() ([]byte, error) { return []byte(twoLinks), nil }
+func (w *world) ListSBDDevices() ([]string, error)  { return []string{"/dev/sbd"}, nil }
+func (w *world) NewUUID() string                    { return "0123" }
+
+func (w *watchedWorld) File(name string) ([]byte, error) {
+	if name == "/etc/booth/booth.conf" {
+		return []byte("site = 192.0.2.1\n"), nil
+	}
+	if name == "device.conf" {
+		return []byte(strings.Replace(twoLinks, "two_node: 1", "device {\nmodel: net\nnet {\nhost: h\nalgorithm: lms\n}\n}", 1)), nil
+	}
+	return w.world.File(name)
 }
 
 // outcome runs a line and returns all that it prints and does, or "" if it is refused
@@ -73,7 +93,8 @@ func populated(t *testing.T) *cib.Elem {
 const sampleArguments = `|a|c|d|e|f|g|l|t|y|z|v|w|r|n1|far|new|1|batch-limit|a b|b a|new a|new r|k=1|a k=1|n1 k=1|a fake=1|f fake=1|c k=1
 |batch-limit=2|new ocf:pacemaker:Dummy|new fence_disk|a monitor|a reload timeout=5|new container docker image=i|u container image=j
 |b then a|b with a|a prefers n1|new a n1 5|l defined y|a setoptions ticket=t|2 n1 f|d meta k=2|e meta k=2|meta k=1
-|r read id b|q to w|r from w|path=/q|z value=2|t add b`
+|r read id b|q to w|r from w|path=/q|z value=2|t add b|guest a|guest a remote-port=1|device=/d --yes|sites 1 2 3 --force
+|totem token=9000|n1=192.0.2.5 n2=192.0.2.6|1 options link_priority=2|wait_for_all=0|timeout=9000|model net host=h algorithm=lms tls=off`
 
 // TestEveryArgumentCounts walks all commands. An undeclared option is refused, and a word
 // added anywhere in a valid line is refused or changes the outcome.
@@ -88,6 +109,9 @@ func TestEveryArgumentCounts(t *testing.T) {
 		valid := 0
 		for sample := range strings.SplitSeq(sampleArguments, "|") {
 			line := slices.Concat(path, strings.Fields(sample))
+			if c.path == "quorum device update" { // the file of the other commands has no device
+				line = append(line, "--corosync_conf", "device.conf")
+			}
 			before := outcome(root, line)
 			if before == "" {
 				continue
@@ -116,7 +140,7 @@ func TestEveryArgumentCounts(t *testing.T) {
 func checkUndeclaredOptions(t *testing.T, root *cib.Elem, line, declared []string) {
 	t.Helper()
 	for _, name := range slices.Concat(flags, valued, []string{"f", "u", "p"}) {
-		if slices.Contains(slices.Concat(declared, globalOptions, []string{"help", "version"}), name) {
+		if slices.Contains(slices.Concat(declared, globalOptions, []string{"help", "fullhelp", "version"}), name) {
 			continue
 		}
 		longer := append(slices.Clone(line), withDashes(name))

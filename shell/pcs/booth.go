@@ -5,8 +5,7 @@ import (
 	"strings"
 )
 
-// boothCommands are those of "pcs booth" that ask members; what changes their file is done
-// by hand, on all of them.
+// boothCommands are those of "pcs booth" that ask members.
 func boothCommands() []command {
 	ticket := func(path, tool string, options ...string) command {
 		return command{path: path, maxArgs: 1, options: "f", usage: "<ticket>", apart: true, run: func(s *shell, args []string) error {
@@ -18,6 +17,7 @@ func boothCommands() []command {
 	}
 	return []command{
 		{path: "booth status", run: (*shell).boothStatus, apart: true},
+		{path: "status booth", run: (*shell).boothStatus, apart: true},
 		{path: "booth ticket grant", maxArgs: 2, usage: "<ticket> [<site address>]", run: boothTicket("grant"), apart: true},
 		{path: "booth ticket revoke", maxArgs: 2, usage: "<ticket> [<site address>]", run: boothTicket("revoke"), apart: true},
 		ticket("booth ticket standby", "crm_ticket", "--standby", "--ticket"),

@@ -33,6 +33,10 @@ func (s building) allowed(what string, ps []pair, known []string) {
 		if !slices.Contains(known, p.name) {
 			bad = append(bad, p.name)
 		}
+		counted := slices.Contains([]string{"replicas", "replicas-per-host", "promoted-max", "masters", "port", "internal-port", "control-port"}, p.name)
+		if counted && p.value != "" && (!isInteger(p.value) || p.value[0] == '-') {
+			s.fault("'%s' is not a valid %s value, use a positive integer", p.value, p.name)
+		}
 	}
 	s.unknownOptions(what, bad, known)
 }
@@ -112,6 +116,8 @@ func (s building) portMap(bundle string, ps []pair, ids []string) (*cib.Elem, []
 	port, _ := value(ps, "port")
 	if r, ok := value(ps, "range"); ok && port == "" {
 		port = r
+	} else if ok {
+		s.fault("Only one of port-map options 'port' and 'range' can be used")
 	} else if port == "" {
 		s.fault("one of port-map options 'port', 'range' has to be specified")
 	}

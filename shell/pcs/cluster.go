@@ -32,17 +32,12 @@ func clusterCommands() []command {
 		{path: "cluster edit", maxArgs: 1, options: "config wait", usage: "[scope=<scope> | --config]", run: by(nodes.edit)},
 		{path: "cluster verify", maxArgs: 1, options: "full", usage: "[--full] [-f <filename>]", run: by(nodes.verify)},
 		{path: "cluster corosync", maxArgs: 1, options: "request-timeout", usage: "[node]", run: by(nodes.corosyncConf), apart: true},
-		{path: "cluster config", options: "output-format=text", usage: "[show]", run: by(nodes.corosyncConf), apart: true},
-		{path: "cluster config show", options: "output-format=text", usage: "-", run: by(nodes.corosyncConf), apart: true},
-		{path: "cluster report", maxArgs: 1, options: "from to", usage: `[--from "YYYY-M-D H:M:S" [--to "YYYY-M-D H:M:S"]] <dest>`, run: by(nodes.report), apart: true},
+		{path: "cluster report", maxArgs: 1, options: "from to overwrite", usage: `[--from "YYYY-M-D H:M:S" [--to "YYYY-M-D H:M:S"]] <dest> [--overwrite]`, run: by(nodes.report), apart: true},
 		{path: "cluster reload corosync", run: powerOf("reload"), apart: true},
 		{path: "cluster sync", options: "request-timeout", usage: "[corosync]", run: powerOf("reload"), apart: true},
 		{path: "cluster sync corosync", options: "request-timeout", usage: "-", run: powerOf("reload"), apart: true},
 		{path: "cluster node clear", maxArgs: 1, usage: "<node name>", run: by(nodes.clearNode), apart: true},
-		{path: "quorum", usage: "[config | status]", run: by(nodes.quorumConfig), apart: true},
-		{path: "quorum config", usage: "-", run: by(nodes.quorumConfig), apart: true},
 		{path: "quorum status", usage: "-", run: by(overview.quorumStatus), apart: true},
-		replaced("cluster quorum", "quorum", by(nodes.quorumConfig)),
 	}...)
 }
 
@@ -375,6 +370,11 @@ func (s nodes) report(args []string) error {
 			flags = append(flags, "--"+name, v)
 		}
 	}
+	for _, name := range []string{args[0] + ".tar.bz2", args[0] + ".tar.gz"} {
+		if _, err := s.c.File(name); err == nil && !s.opt.has("overwrite") && !s.opt.has("force") {
+			return fmt.Errorf("%s already exists, use --overwrite to overwrite", name)
+		}
+	}
 	return s.tool("crm_report", append(flags, args[0])...)
 }
 
@@ -384,23 +384,6 @@ func (s nodes) clearNode(args []string) error {
 		return err
 	}
 	return s.tool("crm_node", "--force", "--remove", args[0])
-}
-
-// quorumConfig shows the options of the votes.
-func (s nodes) quorumConfig([]string) error {
-	r := s.call("corosync-cmapctl", "quorum.")
-	s.print("Options:\n")
-	var lines []string
-	for line := range strings.Lines(r.Out) {
-		key, v, ok := strings.Cut(strings.TrimSpace(line), " = ")
-		key, _, _ = strings.Cut(strings.TrimPrefix(key, "quorum."), " ")
-		if ok && slices.Contains([]string{"auto_tie_breaker", "last_man_standing", "last_man_standing_window", "wait_for_all"}, key) {
-			lines = append(lines, "  "+key+": "+v+"\n")
-		}
-	}
-	slices.Sort(lines)
-	s.print("%s", strings.Join(lines, ""))
-	return nil
 }
 
 // fence has a node cut off.

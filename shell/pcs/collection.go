@@ -110,6 +110,8 @@ func (s building) groupAdd(args []string) error {
 			s.fault("'%s' is a %s resource, %s resources cannot be put into a group", rsc, p.Elem.Name(), p.Elem.Name())
 		case p.Up.Elem.Name() == "clone" || p.Up.Elem.Name() == "master" || p.Up.Elem.Name() == "bundle":
 			s.fault("'%s' cannot be put into a group because its parent '%s' is a %s resource", rsc, p.Up.Elem.ID(), p.Up.Elem.Name())
+		case p.Up.Elem.ID() == id && !s.opt.has("before") && !s.opt.has("after"):
+			s.fault("Cannot add resource '%s', it is already present in group '%s'", rsc, id)
 		case slices.Contains(ok, rsc):
 			s.fault("Resources to add or remove must be unique, duplicate resources: '%s'", rsc)
 		default:
@@ -136,6 +138,9 @@ func (s building) groupAdd(args []string) error {
 		up := p.Up.Elem
 		s.set(p, nil)
 		if up.Name() == "group" && up.ID() != id && len(inner(up)) == 1 {
+			if slices.ContainsFunc(s.conf("constraints").Kids(), func(c *cib.Elem) bool { return names(c, up.ID()) }) {
+				return fmt.Errorf("Unable to move resource '%s' as it would leave group '%s' empty. Please, use the 'pcs resource ungroup %[2]s' command first.", rsc, up.ID())
+			}
 			s.dissolve(up.ID(), nil)
 		}
 	}
@@ -199,8 +204,9 @@ func (s building) dissolve(id string, members []*cib.Elem) {
 		s.putConf(s.conf("resources").Append(members...))
 	case len(members) > 0:
 		s.set(p, members[0])
-	default:
-		s.set(p, nil)
+	default: // the clone would be empty
+		s.set(p.Up, nil)
+		s.forget(p.Up.Elem.ID())
 	}
 	s.forget(id)
 }
@@ -216,8 +222,8 @@ func cloneAs(kind string) func(*shell, []string) error {
 		case p == nil || p.Elem.Name() != "primitive" && p.Elem.Name() != "group":
 			return fmt.Errorf("unable to find group or resource: %s", args[0])
 		case p.Up.Elem.Name() == "group":
-			if len(inner(p.Up.Elem)) > 1 {
-				return fmt.Errorf("cannot clone more than one resource from a group at a time")
+			if p.Up.Up.Elem.Name() != "resources" {
+				return fmt.Errorf("%s is already a clone resource", args[0])
 			}
 		case p.Up.Elem.Name() == "bundle":
 			return fmt.Errorf("cannot clone bundle resource")
@@ -241,29 +247,46 @@ func cloneAs(kind string) func(*shell, []string) error {
 		if s.wrong > 0 {
 			return errDone
 		}
-		if p.Up.Elem.Name() == "group" {
-			group := p.Up
+		if group := p.Up; group.Elem.Name() == "group" && len(inner(group.Elem)) == 1 {
 			s.root = group.Set(nil)
 			s.forget(group.Elem.ID())
-			s.putConf(s.conf("resources").Append(clone))
-			return s.waiting()
+		} else {
+			s.set(p, nil)
 		}
-		s.set(p, nil)
 		s.putConf(s.conf("resources").Append(clone))
+		s.redirectConstraints(args[0], clone.ID())
 		return s.waiting()
 	}
 }
 
+// redirectConstraints makes the constraints without sets refer to another resource.
+func (s *shell) redirectConstraints(from, to string) {
+	list := slices.Clone(s.conf("constraints").Kids())
+	for i := range list {
+		for _, name := range []string{"rsc", "with-rsc", "first", "then"} {
+			if list[i].Get(name) == from {
+				list[i] = list[i].With(name, to)
+			}
+		}
+	}
+	s.putConf(s.conf("constraints").WithKids(list))
+}
+
 // promotable judges whether the agents of a resource can be promoted, if it is to be.
 func (s *shell) promotable(c *creation, e *cib.Elem) error {
-	v, _ := value(c.clone, "promotable")
-	if on, err := cib.ParseBool(v); c.wrap == "clone" && (err != nil || !on) {
+	v, given := value(c.clone, "promotable")
+	on, err := cib.ParseBool(v)
+	switch on = on && err == nil; {
+	case c.wrap == "clone" && !on:
 		return nil
+	case given && !on:
+		return fmt.Errorf("you cannot specify both promotable option and promotable keyword")
 	}
 	for _, k := range primitives(e) {
 		n := agent.Name{Class: k.Get("class"), Provider: k.Get("provider"), Type: k.Get("type")}
 		m, err := s.c.Metadata(n)
-		if err == nil && m.Action("promote") != nil && m.Action("demote") != nil || s.opt.has("force") {
+		// Metadata of OCF 1.0 need not list these actions.
+		if err == nil && (m.Action("promote") != nil && m.Action("demote") != nil || n.Class == "ocf" && m.API == "1.0") || s.opt.has("force") {
 			continue
 		}
 		of := ""
@@ -291,6 +314,11 @@ func (s building) unclone(args []string) error {
 	p := s.exact(args[0])
 	if p == nil {
 		return fmt.Errorf("could not find resource: %s", args[0])
+	}
+	if group := p.Up; group.Elem.Name() == "group" && group.Up.Elem.Name() != "resources" && len(inner(group.Elem)) > 1 {
+		s.set(p, nil) // the other members stay cloned
+		s.putConf(s.conf("resources").Append(p.Elem))
+		return s.waiting()
 	}
 	for p.Elem.Name() != "clone" && p.Elem.Name() != "master" {
 		if p = p.Up; p == nil || p.Elem.Name() == "resources" {

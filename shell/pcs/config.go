@@ -32,23 +32,21 @@ func configOf(stonith bool) func(*shell, []string) error {
 				return fmt.Errorf("No resource found")
 			}
 		}
-		switch format := s.opt.get("output-format"); format {
-		case "", "text":
-			for _, e := range byKind(list) {
-				s.print("%s", resourceText(e, ""))
-			}
-		case "cmd":
-			s.print("%s", commandText(list))
-		case "json":
-			text, err := resourcesJSON(list)
-			if err != nil {
-				return err
-			}
-			s.print("%s\n", text)
-		default:
-			return fmt.Errorf("Unknown value '%s' for '--output-format' option. Supported values are: 'cmd', 'json', 'text'", format)
-		}
-		return nil
+		return s.show(views{
+			text: func() error {
+				for _, e := range byKind(list) {
+					s.print("%s", resourceText(e, ""))
+				}
+				return nil
+			},
+			json: func() any { return resourcesJSON(list) },
+			cmd: func() []string {
+				if stonith {
+					return append(s.exportResources(list), s.exportLevels(args)...)
+				}
+				return s.exportResources(list)
+			},
+		})
 	}
 }
 
@@ -206,105 +204,4 @@ func attrWords(e *cib.Elem, names []string) string {
 		}
 	}
 	return strings.Join(out, " ")
-}
-
-// commandText are the commands that would make resources again.
-func commandText(list []*cib.Elem) string {
-	var cmds []string
-	for _, e := range list {
-		for _, p := range primitives(e) {
-			cmds = append(cmds, createText(p))
-		}
-	}
-	for _, kind := range []string{"bundle", "group", "clone"} {
-		for _, e := range list {
-			cmds = append(cmds, collectionText(e, kind)...)
-		}
-	}
-	if len(cmds) == 0 {
-		return ""
-	}
-	return strings.Join(cmds, ";\n") + "\n"
-}
-
-// createText is the command that makes a primitive.
-func createText(e *cib.Elem) string {
-	parts := []string{}
-	name, what := e.Get("class"), "resource"
-	if p := e.Get("provider"); p != "" {
-		name += ":" + p
-	}
-	name += ":" + e.Get("type")
-	if isStonith(e) {
-		name, what = e.Get("type"), "stonith"
-	}
-	parts = append(parts, "pcs "+what+" create --no-default-ops --force -- "+e.ID()+" "+name)
-	if ps := pairsOf(e, "instance_attributes"); len(ps) > 0 {
-		parts = append(parts, "  "+shellWords(ps))
-	}
-	if ops := e.Child("operations"); ops != nil && ops.Child("op") != nil {
-		parts = append(parts, "  op")
-		for op := range ops.Named("op") {
-			words := []string{op.Get("name"), "interval=" + op.Get("interval"), "id=" + op.ID()}
-			for _, p := range opPairs(op)[1:] {
-				if p.name == "OCF_CHECK_LEVEL" {
-					continue
-				}
-				words = append(words, p.name+"="+p.value)
-			}
-			for _, p := range pairsOf(op, "instance_attributes") {
-				words = append(words, p.name+"="+p.value)
-			}
-			parts = append(parts, "    "+strings.Join(words, " "))
-		}
-	}
-	if ps := pairsOf(e, "meta_attributes"); len(ps) > 0 {
-		parts = append(parts, "  meta "+shellWords(ps))
-	}
-	return strings.Join(parts, " \\\n")
-}
-
-// shellWords are pairs as words of a shell, in order of their names.
-func shellWords(ps []pair) string {
-	var out []string
-	for _, p := range sorted(ps) {
-		w := p.name + "=" + p.value
-		if strings.Trim(w, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789@%+=:,./-_") != "" {
-			w = "'" + strings.ReplaceAll(w, "'", `'"'"'`) + "'"
-		}
-		out = append(out, w)
-	}
-	return strings.Join(out, " ")
-}
-
-// collectionText are the commands that make the collections of a kind.
-func collectionText(e *cib.Elem, kind string) []string {
-	var out []string
-	for _, k := range inner(e) {
-		out = append(out, collectionText(k, kind)...)
-	}
-	if e.Name() != kind && (e.Name() != "master" || kind != "clone") {
-		return out
-	}
-	switch kind {
-	case "group":
-		var ids []string
-		for _, k := range inner(e) {
-			ids = append(ids, k.ID())
-		}
-		out = append(out, "pcs resource group add "+e.ID()+" \\\n  "+strings.Join(ids, " "))
-		if ps := pairsOf(e, "meta_attributes"); len(ps) > 0 {
-			out = append(out, "pcs resource meta "+e.ID()+" \\\n  "+shellWords(ps))
-		}
-	case "clone":
-		line := "pcs resource clone " + inner(e)[0].ID() + " " + e.ID()
-		if ps := pairsOf(e, "meta_attributes"); len(ps) > 0 {
-			line += " \\\n  meta " + shellWords(ps)
-		}
-		out = append(out, line)
-	case "bundle":
-		box := boxOf(e)
-		out = append(out, "pcs resource bundle create "+e.ID()+" \\\n  container "+box.Name()+" "+attrWords(box, containerOpts))
-	}
-	return out
 }

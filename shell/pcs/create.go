@@ -1,6 +1,7 @@
 package pcs
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -40,7 +41,11 @@ func (s building) create(args []string) error {
 		return err
 	}
 	c := &creation{id: args[0]}
-	if err := s.readCreation(c, args[2:]); err != nil {
+	words, err := s.takeGroupKeywords(args[2:])
+	if err != nil {
+		return err
+	}
+	if err := s.readCreation(c, words); err != nil {
 		return err
 	}
 	if err := s.findAgent(c, args[1]); err != nil {
@@ -53,8 +58,32 @@ func (s building) create(args []string) error {
 		return fmt.Errorf("'%s' already exists", c.id)
 	}
 	s.judgeParams(c.name, c.meta, c.params, "resource")
+	s.checkUnique(c.id, c.name, c.meta, c.params, c.params)
 	s.askAgent(c.name, c.params)
 	return s.finish(c)
+}
+
+// takeGroupKeywords turns "group ID [before ID | after ID]" into the options of the same
+// names, and returns the other words.
+func (s *shell) takeGroupKeywords(words []string) ([]string, error) {
+	if s.opt.has("future") && s.opt.has("group") {
+		return nil, errors.New("with --future, use 'group <group id>' instead of --group")
+	}
+	at := slices.Index(words, "group")
+	if at < 0 {
+		return words, nil
+	}
+	end := at
+	for end < len(words) && (end == at || end == at+2 && (words[end] == "before" || words[end] == "after")) {
+		if end+1 == len(words) {
+			return nil, fmt.Errorf("You have to specify exactly one ID after '%s'", words[end])
+		}
+		if err := s.opt.put(words[end], words[end+1]); err != nil {
+			return nil, err
+		}
+		end += 2
+	}
+	return slices.Concat(words[:at], words[end:]), nil
 }
 
 // finish judges what is left to judge of a creation and carries it out.
@@ -64,18 +93,31 @@ func (s *shell) finish(c *creation) error {
 		return err
 	}
 	if s.opt.has("disabled") {
-		c.metas = append(without(c.metas, "target-role"), pair{"target-role", "Stopped"})
+		outermost := &c.metas
+		if c.wrap != "" {
+			outermost = &c.clone
+		}
+		*outermost = append(without(*outermost, "target-role"), pair{"target-role", "Stopped"})
 	}
-	if err := s.waitingFor(c.id); err != nil {
+	stopped := slices.ContainsFunc(slices.Concat(c.metas, c.clone), func(p pair) bool {
+		return p.name == "target-role" && strings.EqualFold(p.value, "Stopped") || (p.name == "clone-max" || p.name == "clone-node-max") && p.value == "0"
+	})
+	if err := s.waitingFor(!stopped, c.id); err != nil {
 		return err
 	}
-	return s.placeNew(c, s.primitive(c))
+	e := s.primitive(c)
+	if c.wrap != "" {
+		if err := s.promotable(c, e); err != nil {
+			return err
+		}
+	}
+	return s.placeNew(c, e)
 }
 
 // readCreation reads what follows the agent: parameters, and parts that begin with a
 // keyword. The word "params" of the crm shell is taken for what it says. Meta attributes
 // are the primitive's, but with the words of 0.9 what stands behind "--clone" or "master"
-// is the clone's, and all is with "--master".
+// is the clone's, and all is with "--master". With --future, "meta" after "clone" is the clone's.
 func (s *shell) readCreation(c *creation, words []string) error {
 	if len(words) > 1 && words[0] == "params" {
 		words = words[1:]
@@ -89,11 +131,14 @@ func (s *shell) readCreation(c *creation, words []string) error {
 	for _, p := range parts {
 		switch p.key {
 		case "op":
+			if c.wrap != "" && s.opt.has("future") {
+				return errors.New("op settings must be defined on the base resource, not the clone")
+			}
 			err = readOps(c, p.words)
 		case "meta":
 			var ps []pair
 			ps, err = pairs(p.words)
-			if old {
+			if old || c.wrap != "" && s.opt.has("future") {
 				c.clone = append(c.clone, ps...)
 			} else {
 				c.metas = append(c.metas, ps...)
@@ -109,6 +154,9 @@ func (s *shell) readCreation(c *creation, words []string) error {
 			}
 			old = p.key != "clone" && p.key != "promotable"
 			err = c.readClone(strings.TrimPrefix(p.key, "--"), p.words)
+			if len(c.clone) > 0 && s.opt.has("future") {
+				return errors.New("Specifying instance attributes for a clone is not supported. Use 'meta' after 'clone' to specify meta attributes")
+			}
 			if p.key == "--master" {
 				c.clone, c.metas = append(c.metas, c.clone...), nil
 			}
@@ -177,9 +225,12 @@ func (s *shell) findAgent(c *creation, word string) error {
 	if !strings.Contains(word, ":") {
 		var hits []agent.Name
 		for _, n := range s.c.Agents() {
-			if n.Type == word && n.Class != "stonith" {
+			if strings.EqualFold(n.Type, word) && n.Class != "stonith" {
 				hits = append(hits, n)
 			}
+		}
+		if exact := slices.DeleteFunc(slices.Clone(hits), func(n agent.Name) bool { return n.Type != word }); len(exact) > 0 {
+			hits = exact
 		}
 		switch len(hits) {
 		case 0:
@@ -306,14 +357,14 @@ func (s *shell) judgeOps(c *creation) {
 		s.judgeOp(&c.ops[i], names)
 	}
 	for i, o := range c.ops {
-		intervals := []string{}
+		var intervals, lengths []string
 		for _, x := range c.ops {
 			if x.name == o.name {
-				intervals = append(intervals, interval(x))
+				intervals, lengths = append(intervals, interval(x)), append(lengths, normalInterval(interval(x)))
 			}
 		}
 		first := slices.IndexFunc(c.ops, func(x operation) bool { return x.name == o.name }) == i
-		if same := slices.Sorted(slices.Values(intervals)); first && len(slices.Compact(same)) < len(intervals) {
+		if same := slices.Sorted(slices.Values(lengths)); first && len(slices.Compact(same)) < len(intervals) {
 			s.fault("multiple specification of the same operation with the same interval:\n%s with intervals %s", o.name, strings.Join(intervals, ", "))
 		}
 	}
@@ -332,6 +383,13 @@ func (s *shell) judgeOp(o *operation, names []string) {
 		}
 		if p.name == "role" {
 			o.opts[i].value = s.modern("option role", p.value)
+		}
+		if p.name == "on-fail" {
+			p.value = strings.ToLower(p.value)
+			o.opts[i] = p
+		}
+		if p.name == "timeout" && p.value == "" {
+			s.fault("'' is not a valid timeout value, use time interval (e.g. 1, 2s, 3m, 4h, ...)")
 		}
 		if on := []string{"block", "demote", "fence", "ignore", "restart", "restart-container", "standby", "stop"}; p.name == "on-fail" && !slices.Contains(on, p.value) {
 			s.fault("'%s' is not a valid on-fail value, use %s", p.value, quote(on))

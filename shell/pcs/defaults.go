@@ -25,15 +25,26 @@ func defaultsOf(section, path string) func(*shell, []string) error {
 	}
 }
 
+// defaultsPath returns the command for a section of defaults.
+func defaultsPath(section string) string {
+	return map[string]string{"rsc_defaults": "resource defaults", "op_defaults": "resource op defaults"}[section]
+}
+
 // showDefaults writes the sets of a section.
 func showDefaults(section string) func(*shell, []string) error {
 	return func(s *shell, _ []string) error {
-		text := s.defaultsText(section)
-		if text == "" {
-			text = "No defaults set\n"
+		sets := func(kind string) []*cib.Elem {
+			return slices.DeleteFunc(slices.Collect(s.conf(section).Named(kind)), s.hidden)
 		}
-		s.print("%s", text)
-		return nil
+		describe := func(set *cib.Elem) object { return setJSON(set, s.ruleStatus(set.Child("rule"))) }
+		return s.show(views{
+			text: s.printing(func() string { return orElse(s.defaultsText(section), "No defaults set\n") }),
+			json: func() any {
+				return object{"meta_attributes": objects(slices.Values(sets("meta_attributes")), describe),
+					"instance_attributes": objects(slices.Values(sets("instance_attributes")), describe)}
+			},
+			cmd: func() []string { return exportDefaults(section, sets("meta_attributes")) },
+		})
 	}
 }
 
@@ -41,7 +52,10 @@ func showDefaults(section string) func(*shell, []string) error {
 func (s *shell) defaultsText(section string) string {
 	var b strings.Builder
 	for set := range s.conf(section).Named("meta_attributes") {
-		head := "Meta Attrs: " + set.ID()
+		if s.hidden(set) {
+			continue
+		}
+		head := "Meta Attrs" + s.expiredMark(set) + ": " + set.ID()
 		if score := set.Get("score"); score != "" {
 			head += " score=" + score
 		}
@@ -65,7 +79,7 @@ func (s *shell) override() {
 func updateDefaults(section string) func(*shell, []string) error {
 	return func(s *shell, args []string) error {
 		if len(args) == 0 {
-			return usageError{strings.Replace(strings.Replace(section, "rsc_", "resource ", 1), "op_", "resource op ", 1) + " update"}
+			return usageError{defaultsPath(section) + " update"}
 		}
 		ps, err := pairs(args)
 		if err != nil {
@@ -78,7 +92,7 @@ func updateDefaults(section string) func(*shell, []string) error {
 				ids[i] = e.ID()
 			}
 			return fmt.Errorf("Several options sets exist. Please use the 'pcs %s set update' command and specify an option set ID",
-				strings.Replace(strings.Replace(section, "rsc_", "resource ", 1), "op_", "resource op ", 1))
+				defaultsPath(section))
 		}
 		s.override()
 		s.putPairs(section, "meta_attributes", section+"-meta_attributes", ps)
@@ -113,6 +127,9 @@ func createDefaults(section string) func(*shell, []string) error {
 				rule, err := s.rule(part.words, id+"-rule", ruleOfDefaults)
 				if err != nil {
 					return err
+				}
+				if ops, _ := cib.Find(rule, "//op_expression"); len(ops) > 0 && section == "rsc_defaults" {
+					return fmt.Errorf("Keyword 'op' cannot be used in a rule in this command")
 				}
 				set = set.WithKids(append([]*cib.Elem{rule.With("score", "INFINITY")}, set.Kids()...))
 				continue

@@ -55,6 +55,9 @@ func (s resources) agents(args []string) error {
 	if len(args) > 0 {
 		class, provider, _ = strings.Cut(args[0], ":")
 	}
+	if len(args) > 0 && !slices.ContainsFunc(s.c.Agents(), func(n agent.Name) bool { return n.Class == class && (provider == "" || n.Provider == provider) }) {
+		return fmt.Errorf("No agents found for %s", args[0])
+	}
 	return s.column(func(n agent.Name) string {
 		if class == "" && n.Class == "stonith" || class != "" && n.Class != class || provider != "" && n.Provider != provider {
 			return ""

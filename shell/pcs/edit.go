@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"mainstay/agent"
 	"mainstay/cib"
 	"mainstay/intent"
 )
@@ -232,4 +233,9 @@ func (s *shell) drop(section string, gone func(*cib.Elem) bool) int {
 		s.putConf(kept)
 	}
 	return n
+}
+
+// agentOf returns the agent of a primitive.
+func agentOf(e *cib.Elem) agent.Name {
+	return agent.Name{Class: e.Get("class"), Provider: e.Get("provider"), Type: e.Get("type")}
 }

@@ -10,6 +10,8 @@ import (
 	"mainstay/cib"
 )
 
+const infinity = 1000000
+
 // failcountFilter selects fail counts. An empty field matches all; the interval is in milliseconds.
 type failcountFilter struct{ resource, node, operation, interval string }
 
@@ -52,6 +54,7 @@ func (s resources) failcount(args []string) error {
 	for state := range s.root.Child("status").Named("node_state") {
 		node := state.Get("uname")
 		var lines []pair // by resource
+		sums := map[string]int{}
 		for _, p := range sorted(pairsOf(state.Child("transient_attributes"), "instance_attributes")) {
 			key, ok := strings.CutPrefix(p.name, "fail-count-")
 			rsc, key, _ := strings.Cut(key, "#")
@@ -62,7 +65,11 @@ func (s resources) failcount(args []string) error {
 			}
 			count := strings.Replace(p.value, "1000000", "INFINITY", 1)
 			if !s.opt.has("full") {
-				lines = append(lines, pair{rsc, "  " + node + ": " + count})
+				n, _ := cib.ParseScore(p.value) // what is not a number counts as 0
+				if sums[rsc] = min(sums[rsc]+int(n), infinity); len(lines) > 0 && lines[len(lines)-1].name == rsc {
+					lines = lines[:len(lines)-1]
+				}
+				lines = append(lines, pair{rsc, "  " + node + ": " + strings.Replace(strconv.Itoa(sums[rsc]), "1000000", "INFINITY", 1)})
 				continue
 			}
 			if len(lines) == 0 || lines[len(lines)-1].name != rsc {

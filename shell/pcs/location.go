@@ -14,17 +14,17 @@ type constraints struct{ *shell }
 // constraintCommands are those about constraints between two, and all together.
 func constraintCommands() []command {
 	return append(pairCommands(), []command{
-		{path: "constraint", options: "full all output-format=text", usage: "[config] [--full]", run: (*shell).constraints},
-		{path: "constraint config", options: "full all output-format=text", usage: "-", run: (*shell).constraints},
+		{path: "constraint", options: "full all output-format", usage: "[config] [--full]", run: (*shell).constraints},
+		{path: "constraint config", options: "full all output-format", usage: "-", run: (*shell).constraints},
 		replaced("constraint show", "constraint config", (*shell).constraints),
 		replaced("constraint list", "constraint config", (*shell).constraints),
-		{path: "constraint location", maxArgs: unlimited, options: "full all output-format=text", usage: "<resource> prefers|avoids <node>[=<score>]... | <resource> rule [id=<rule id>] [role=Promoted|Unpromoted] [constraint-id=<id>] [score=<score> | score-attribute=<attribute>] <expression>", run: by(constraints.location)},
-		{path: "constraint location config", maxArgs: unlimited, options: "full all output-format=text", usage: "[resources [<resource>...]] | [nodes [<node>...]] [--full]", run: (*shell).locations},
+		{path: "constraint location", maxArgs: unlimited, options: "full all output-format", usage: "<resource> prefers|avoids <node>[=<score>]... | <resource> rule [id=<rule id>] [role=Promoted|Unpromoted] [constraint-id=<id>] [score=<score> | score-attribute=<attribute>] <expression>", run: by(constraints.location)},
+		{path: "constraint location config", maxArgs: unlimited, options: "full all output-format", usage: "[resources [<resource>...]] | [nodes [<node>...]] [--full]", run: (*shell).locations},
 		replaced("constraint location show", "constraint location config", (*shell).locations),
 		replaced("constraint location list", "constraint location config", (*shell).locations),
-		{path: "constraint location add", maxArgs: unlimited, usage: "<id> <resource> <node> <score> [resource-discovery=<option>]", run: by(constraints.addLocation)},
-		{path: "constraint location delete", maxArgs: 1, usage: "<id>", run: by(constraints.deleteLocation)},
-		{path: "constraint location remove", maxArgs: 1, usage: "<id>", run: by(constraints.deleteLocation)},
+		{path: "constraint location add", maxArgs: unlimited, usage: "<id> <resource> <node> [score=<score>] [resource-discovery=<option>]", run: by(constraints.addLocation)},
+		{path: "constraint location delete", maxArgs: unlimited, usage: "<id>...", run: by(constraints.deleteLocation)},
+		{path: "constraint location remove", maxArgs: unlimited, usage: "<id>...", run: by(constraints.deleteLocation)},
 		{path: "constraint delete", maxArgs: unlimited, usage: "<constraint id>...", run: by(constraints.deleteConstraints)},
 		{path: "constraint remove", maxArgs: unlimited, usage: "<constraint id>...", run: by(constraints.deleteConstraints)},
 		replaced("constraint rm", "constraint delete", by(constraints.deleteConstraints)),
@@ -38,16 +38,21 @@ func constraintCommands() []command {
 // target is the resource of a location constraint: a name or a pattern.
 type target struct{ attr, value string }
 
-// rscTarget reads a resource: resource%NAME, regexp%PATTERN or NAME.
+// parseTarget reads a resource: regexp%PATTERN, resource%NAME, %NAME or NAME.
+func parseTarget(word string) target {
+	if pattern, ok := strings.CutPrefix(word, "regexp%"); ok {
+		return target{"rsc-pattern", pattern}
+	}
+	return target{"rsc", strings.TrimPrefix(strings.TrimPrefix(word, "resource%"), "%")}
+}
+
+// rscTarget is parseTarget for a new constraint.
 func (s constraints) rscTarget(word string) (target, error) {
-	if p, ok := strings.CutPrefix(word, "regexp%"); ok {
-		return target{"rsc-pattern", p}, nil
+	t := parseTarget(word)
+	if t.attr == "rsc" {
+		return t, s.constrainable(t.value)
 	}
-	word = strings.TrimPrefix(word, "resource%")
-	if err := s.constrainable(word); err != nil {
-		return target{}, err
-	}
-	return target{"rsc", word}, nil
+	return t, nil
 }
 
 // constrainable tells what is wrong with a resource in a constraint.
@@ -112,7 +117,7 @@ func (s constraints) prefer(rsc string, avoid bool, nodes []string) error {
 			score = "INFINITY"
 		}
 		if avoid {
-			if score = strings.TrimPrefix("-"+score, "--"); score == "-0" {
+			if score = strings.TrimPrefix("-"+strings.TrimPrefix(score, "+"), "--"); score == "-0" {
 				score = "0"
 			}
 		}
@@ -132,7 +137,11 @@ func (s constraints) prefer(rsc string, avoid bool, nodes []string) error {
 func (s constraints) knownNodes(words []string) error {
 	for _, w := range words {
 		node, _, _ := strings.Cut(w, "=")
-		if s.node(node) == nil {
+		switch {
+		case s.node(node) != nil:
+		case s.opt.has("f"): // the file may be older than the node
+			s.warn("Warning: Node '%s' does not appear to exist in configuration", node)
+		default:
 			s.doubt("Node '%s' does not appear to exist in configuration", node)
 		}
 	}
@@ -153,7 +162,7 @@ func (s constraints) putLocation(t target, e *cib.Elem) {
 
 // addLocation makes a preference with an id.
 func (s constraints) addLocation(args []string) error {
-	if err := need(args, 4, -1, "constraint location add"); err != nil {
+	if err := need(args, 3, -1, "constraint location add"); err != nil {
 		return err
 	}
 	if err := s.knownNodes(args[2:3]); err != nil {
@@ -166,21 +175,18 @@ func (s constraints) addLocation(args []string) error {
 	if s.validID(args[0], "constraint id"); s.wrong > 0 {
 		return errDone
 	}
-	if _, err := cib.ParseScore(args[3]); err != nil {
-		return fmt.Errorf("invalid score '%s', use integer or INFINITY or -INFINITY", args[3])
-	}
-	opts, err := pairs(args[4:])
+	score, opts, err := parseScoreAndOptions(args[3:])
 	if err != nil {
 		return err
 	}
-	e := cib.New("rsc_location", attr("id", args[0]), attr(t.attr, t.value), attr("node", args[2]), attr("score", args[3]))
+	e := cib.New("rsc_location", attr("id", args[0]), attr(t.attr, t.value), attr("node", args[2]), attr("score", score))
 	for _, p := range opts {
 		if p.name != "resource-discovery" {
 			return fmt.Errorf("bad option '%s', allowed options are: resource-discovery", p.name)
 		}
 		e = e.With(p.name, p.value)
 	}
-	s.drop("constraints", func(c *cib.Elem) bool { return c.ID() == args[0] })
+	s.drop("constraints", func(c *cib.Elem) bool { return c.Name() == "rsc_location" && c.ID() == args[0] })
 	if s.taken(args[0]) {
 		return fmt.Errorf("id '%s' is already in use, please specify another one", args[0])
 	}
@@ -188,13 +194,32 @@ func (s constraints) addLocation(args []string) error {
 	return nil
 }
 
-// deleteLocation removes a constraint by its id.
+// parseScoreAndOptions reads [SCORE | score=SCORE] and other NAME=VALUE words.
+func parseScoreAndOptions(words []string) (score string, others []pair, err error) {
+	if len(words) > 0 && !strings.Contains(words[0], "=") {
+		words = append([]string{"score=" + words[0]}, words[1:]...)
+	}
+	opts, err := pairs(words)
+	score, given := value(opts, "score")
+	if !given {
+		score = "INFINITY"
+	}
+	if err == nil && (score == "" || !isScore(score)) {
+		err = fmt.Errorf("invalid score '%s', use integer or INFINITY or -INFINITY", score)
+	}
+	return score, without(opts, "score"), err
+}
+
+// deleteLocation removes constraints by their IDs.
 func (s constraints) deleteLocation(args []string) error {
-	if err := need(args, 1, 1, "constraint location delete"); err != nil {
+	if err := need(args, 1, -1, "constraint location delete"); err != nil {
 		return err
 	}
-	if s.drop("constraints", func(c *cib.Elem) bool { return c.Name() == "rsc_location" && c.ID() == args[0] }) == 0 {
-		return fmt.Errorf("resource location id: %s not found.", args[0])
+	for _, id := range args {
+		if s.drop("constraints", func(c *cib.Elem) bool { return c.Name() == "rsc_location" && c.ID() == id }) == 0 {
+			return fmt.Errorf("resource location id: %s not found.", id)
+		}
+		s.forgetPermissions(id)
 	}
 	return nil
 }
@@ -383,6 +408,7 @@ func (s constraints) deleteConstraints(args []string) error {
 	bad := false
 	for _, id := range args {
 		if s.drop("constraints", func(c *cib.Elem) bool { return c.ID() == id }) > 0 {
+			s.forgetPermissions(id)
 			continue
 		}
 		if s.deleteRule([]string{id}) != nil {

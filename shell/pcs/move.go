@@ -89,8 +89,8 @@ func (s *shell) warnLines(text string) {
 
 // settle waits, if asked, until the cluster has nothing left to do.
 func (s *shell) settle() error {
-	if !s.opt.has("wait") {
-		return nil
+	if !s.opt.has("wait") || s.opt.has("f") { // nothing acts on a file
+		return s.waiting()
 	}
 	flags := []string{"--wait"}
 	if v := s.opt.get("wait"); v != "" {
@@ -104,8 +104,8 @@ func (s resources) move(args []string) error {
 	if len(args) == 0 {
 		return fmt.Errorf("must specify a resource to move")
 	}
-	if len(args) > 2 {
-		return usageError{"resource move"}
+	if s.opt.has("f") {
+		return fmt.Errorf("Specified option '-f' is not supported in this command; use 'pcs resource move-with-constraint'")
 	}
 	if s.exact(args[0]) == nil {
 		return s.refuse("bundle/clone/group/resource '%s' does not exist", args[0])
@@ -122,6 +122,9 @@ func (s resources) move(args []string) error {
 	}
 	if s.opt.has("promoted") || s.opt.has("master") {
 		flags = append(flags, "--promoted")
+	}
+	if err := s.checkMove(args[0], strings.Join(args[1:], "")); err != nil {
+		return err
 	}
 	r := s.call("crm_resource", flags...)
 	if r.Code != 0 {

@@ -14,13 +14,13 @@ import (
 // nodeCommands are those about nodes.
 func nodeCommands() []command {
 	return []command{
-		{path: "node attribute", maxArgs: unlimited, options: "name output-format=text", usage: "[[<node>] [--name <name>] | <node> <name>=<value> ...]", run: by(nodes.nodeAttribute)},
-		{path: "node utilization", maxArgs: unlimited, options: "name output-format=text", usage: "[[<node>] [--name <name>] | <node> <name>=<value> ...]", run: by(nodes.nodeUtilization)},
+		{path: "node attribute", maxArgs: unlimited, options: "name output-format", usage: "[[<node>] [--name <name>] | <node> <name>=<value> ...]", run: by(nodes.nodeAttribute)},
+		{path: "node utilization", maxArgs: unlimited, options: "name output-format", usage: "[[<node>] [--name <name>] | <node> <name>=<value> ...]", run: by(nodes.nodeUtilization)},
 		{path: "node maintenance", maxArgs: unlimited, options: "all wait", usage: "[--all | <node>...] [--wait[=n]]", run: nodeMode("maintenance", "on")},
 		{path: "node unmaintenance", maxArgs: unlimited, options: "all wait", usage: "[--all | <node>...] [--wait[=n]]", run: nodeMode("maintenance", "")},
 		{path: "node standby", maxArgs: unlimited, options: "all wait", usage: "[--all | <node>...] [--wait[=n]]", run: nodeMode("standby", "on")},
 		{path: "node unstandby", maxArgs: unlimited, options: "all wait", usage: "[--all | <node>...] [--wait[=n]]", run: nodeMode("standby", "")},
-		{path: "cluster node add-remote", maxArgs: unlimited, options: "wait disabled no-default-ops agent-validation group before after request-timeout skip-offline", usage: "<node address> [<node name>] [options] [op <operation action> <operation options> [<operation action> <operation options>]...] [meta <meta options>...] [--wait[=<n>]]", run: by(building.addRemote)},
+		{path: "cluster node add-remote", maxArgs: unlimited, options: "wait disabled no-default-ops agent-validation group before after request-timeout skip-offline", usage: "<node name> [<node address>] [options] [op <operation action> <operation options> [<operation action> <operation options>]...] [meta <meta options>...] [--wait[=<n>]]", run: by(building.addRemote)},
 		{path: "cluster node remove-remote", maxArgs: 1, options: "request-timeout skip-offline wait", usage: "<node identifier>", run: by(resources.removeRemote)},
 		{path: "cluster node delete-remote", maxArgs: 1, options: "request-timeout skip-offline wait", usage: "<node identifier>", run: by(resources.removeRemote)},
 		replaced("cluster standby", "node standby", nodeMode("standby", "on")),
@@ -74,9 +74,7 @@ func nodeMode(name, v string) func(*shell, []string) error {
 // nodeAttribute shows or changes permanent attributes of nodes.
 func (s nodes) nodeAttribute(args []string) error {
 	if len(args) < 2 {
-		s.print("Node Attributes:\n")
-		s.showNodes("instance_attributes", args)
-		return nil
+		return s.listNodes("Attributes", "attribute", "instance_attributes", args)
 	}
 	if err := s.opt.allow("f"); err != nil {
 		return err
@@ -91,9 +89,7 @@ func (s nodes) nodeAttribute(args []string) error {
 // nodeUtilization shows or changes what nodes offer.
 func (s nodes) nodeUtilization(args []string) error {
 	if len(args) < 2 {
-		s.print("Node Utilization:\n")
-		s.showNodes("utilization", args)
-		return nil
+		return s.listNodes("Utilization", "utilization", "utilization", args)
 	}
 	if err := s.opt.allow("f"); err != nil {
 		return err
@@ -103,6 +99,31 @@ func (s nodes) nodeUtilization(args []string) error {
 		return err
 	}
 	return s.setNodePairs(args[0], "utilization", "-utilization", ps)
+}
+
+// listNodes shows the sets of one kind, in the selected format.
+func (s nodes) listNodes(title, verb, tag string, only []string) error {
+	if len(only) > 0 && tag == "utilization" && s.node(only[0]) == nil {
+		return fmt.Errorf("Unable to find a node: %s", only[0])
+	}
+	if orElse(s.opt.get("output-format"), "text") != "text" && (len(only) > 0 || s.opt.has("name")) {
+		return fmt.Errorf("filtering is not supported with --output-format=cmd|json")
+	}
+	all := s.conf("nodes").Named("node")
+	return s.show(views{
+		text: func() error {
+			s.print("Node %s:\n", title)
+			s.showNodes(tag, only)
+			return nil
+		},
+		json: func() any { return object{"nodes": objects(all, nodeJSON)} },
+		cmd: func() (out []string) {
+			for n := range all {
+				out = appendIfAny(out, "pcs -- node "+verb+" "+shellQuote(n.Get("uname")), s.exportSet(n, tag))
+			}
+			return out
+		},
+	})
 }
 
 // showNodes lists the values of nodes, only of one node or one name if asked.
@@ -131,7 +152,8 @@ func (s *shell) setNodePairs(name, tag, suffix string, ps []pair) error {
 	}
 	for _, x := range ps {
 		if _, there := value(pairsOf(p.Elem, tag), x.name); x.value == "" && !there && tag == "instance_attributes" && !s.opt.has("force") {
-			return fmt.Errorf("attribute: '%s' doesn't exist for node: '%s'", x.name, name)
+			s.fault("attribute: '%s' doesn't exist for node: '%s'", x.name, name)
+			return exitCode(2)
 		}
 	}
 	s.set(p, s.withPairs(p.Elem, tag, "nodes-"+p.Elem.ID()+suffix, ps))

@@ -41,8 +41,11 @@ func (s resources) another(rsc string, o operation, ops *cib.Elem) error {
 		if op.Get("name") != o.name {
 			continue
 		}
-		named = append(named, opWords(op, true))
-		if op.Get("interval") == interval(o) {
+		have, _ := value(pairsOf(op, "instance_attributes"), "OCF_CHECK_LEVEL")
+		if level, _ := value(o.opts, "OCF_CHECK_LEVEL"); o.name != "monitor" || hasRoleOf(op, o) && level == have {
+			named = append(named, opWords(op, true))
+		}
+		if normalInterval(op.Get("interval")) == normalInterval(interval(o)) {
 			same = append(same, opWords(op, true))
 		}
 	}
@@ -74,16 +77,11 @@ func (s resources) addOp(args []string) error {
 	if s.judgeOp(&o, nil); s.wrong > 0 {
 		return errDone
 	}
-	level, deep := value(opts, "OCF_CHECK_LEVEL")
 	ops := p.Elem.Child("operations")
 	if err := s.another(args[0], o, ops); err != nil {
 		return err
 	}
-	e := s.opElem(args[0], operation{o.name, without(o.opts, "OCF_CHECK_LEVEL")})
-	if deep {
-		set := cib.New("instance_attributes", attr("id", "params-"+e.ID()))
-		e = e.Append(set.Append(cib.New("nvpair", attr("id", e.ID()+"-OCF_CHECK_LEVEL-"+idWord(level)), attr("name", "OCF_CHECK_LEVEL"), attr("value", level))))
-	}
+	e := s.addedOp(args[0], o)
 	if ops == nil {
 		s.set(p, p.Elem.Append(cib.New("operations").Append(e)))
 		return nil
@@ -143,4 +141,28 @@ func allPrimitives(section *cib.Elem) []*cib.Elem {
 		out = append(out, primitives(k)...)
 	}
 	return out
+}
+
+// normalInterval returns a form in which equal intervals are equal.
+func normalInterval(text string) string {
+	if d, err := cib.ParseDuration(text); err == nil {
+		return d.String()
+	}
+	return text
+}
+
+// addedOp is opElem with the IDs that pcs uses when it changes an existing resource.
+func (s *shell) addedOp(rsc string, o operation) *cib.Elem {
+	e := s.opElem(rsc, operation{o.name, without(o.opts, "OCF_CHECK_LEVEL")})
+	level, deep := value(o.opts, "OCF_CHECK_LEVEL")
+	if !deep {
+		return e
+	}
+	set := cib.New("instance_attributes", attr("id", "params-"+e.ID()))
+	return e.Append(set.Append(cib.New("nvpair", attr("id", e.ID()+"-OCF_CHECK_LEVEL-"+idWord(level)), attr("name", "OCF_CHECK_LEVEL"), attr("value", level))))
+}
+
+// hasRoleOf tells whether an existing operation is for the same role as a new one.
+func hasRoleOf(op *cib.Elem, o operation) bool {
+	return orStarted(cib.ModernRole(op.Get("role"))) == orStarted(roleOf(o))
 }

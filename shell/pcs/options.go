@@ -19,7 +19,7 @@ var (
 	flags = []string{"force", "skip-offline", "full", "all", "disabled", "start", "enable", "local", "config", "debug", "help", "version",
 		"autodelete", "no-default-ops", "agent-validation", "nodesc", "hide-inactive", "promoted", "master", "off", "monitor", "safe", "no-strict",
 		"brief", "strict", "expired", "no-check-expired", "defaults", "no-keys-sync", "overwrite", "no-cluster-uuid", "no-watchdog-validation",
-		"no-expire-check", "enable-sbd", "clone", "no-deprecated", "yes", "wait", "simulate"}
+		"no-expire-check", "enable-sbd", "clone", "no-deprecated", "yes", "wait", "simulate", "future", "quiet", "groups", "fullhelp"}
 	valued = []string{"group", "before", "after", "name", "output-format", "from", "to", "corosync_conf", "cluster_conf", "request-timeout",
 		"booth-conf", "booth-key", "node", "token", "watchdog", "device", "addr0", "addr1", "rrpmode", "transport"}
 	short = map[string]string{"-h": "help", "-V": "full"}
@@ -37,6 +37,7 @@ func (o *options) read(args []string) (words []string, err error) {
 	for i := 0; i < len(args); i++ {
 		a := args[i]
 		name, value, has := strings.Cut(strings.TrimPrefix(a, "--"), "=")
+		name = expandOption(name)
 		switch {
 		case a == "--":
 			return append(words, args[i+1:]...), nil
@@ -47,6 +48,8 @@ func (o *options) read(args []string) (words []string, err error) {
 				return nil, fmt.Errorf("option %s requires argument", a)
 			}
 			err = o.put(a[1:], args[i])
+		case strings.HasPrefix(a, "-f") || strings.HasPrefix(a, "-u") || strings.HasPrefix(a, "-p"):
+			err = o.put(a[1:2], a[2:])
 		case !strings.HasPrefix(a, "--") || len(a) < 3:
 			if len(a) > 1 && a[0] == '-' && !isNumber(a) {
 				return nil, fmt.Errorf("option %s not recognized", a)
@@ -75,6 +78,15 @@ func (o *options) read(args []string) (words []string, err error) {
 	return words, nil
 }
 
+// expandOption returns the only long option that begins with name, as getopt does, or else name.
+func expandOption(name string) string {
+	matches := slices.DeleteFunc(slices.Concat(flags, valued), func(o string) bool { return !strings.HasPrefix(o, name) })
+	if len(matches) == 1 {
+		return matches[0]
+	}
+	return name
+}
+
 // put records an option. A second, different value would replace the first, and is refused.
 func (o *options) put(name, value string) error {
 	if old, ok := o.set[name]; ok && old != value {
@@ -93,7 +105,7 @@ func isNumber(a string) bool {
 	return err == nil || strings.HasPrefix(strings.ToUpper(a), "-INF")
 }
 
-// waitSeconds reads --wait[=TIME]; without a time it is an hour.
+// waitSeconds reads --wait[=TIME]; without a time, or with 0, it is an hour.
 func (o *options) waitSeconds() (int, error) {
 	v := o.get("wait")
 	if v == "" {
@@ -103,7 +115,10 @@ func (o *options) waitSeconds() (int, error) {
 	if err != nil || d < 0 {
 		return 0, fmt.Errorf("'%s' is not a valid interval value, use an integer greater or equal to 0", v)
 	}
-	return int(d.Seconds()), nil
+	if d == 0 {
+		return 3600, nil
+	}
+	return max(int(d.Seconds()), 1), nil
 }
 
 // waiting asks the caller to wait, if --wait was given.
@@ -115,11 +130,11 @@ func (s *shell) waiting() error {
 	return err
 }
 
-// waitingFor is waiting, and tells afterwards where resources run.
-func (s *shell) waitingFor(ids ...string) error {
+// waitingFor is waiting, after which resources must be running or stopped.
+func (s *shell) waitingFor(running bool, ids ...string) error {
 	err := s.waiting()
 	if err == nil && s.wait != nil {
-		s.wait.Tell = ids
+		s.wait.Tell, s.wait.Running, s.wait.Stopped = ids, running, !running
 	}
 	return err
 }

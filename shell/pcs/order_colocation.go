@@ -16,15 +16,14 @@ func pairCommands() []command {
 			if len(args) > 0 {
 				return usageError{"constraint " + strings.TrimPrefix(tag, "rsc_")}
 			}
-			s.print("%s Constraints:\n%s", title, s.kindText(tag, s.opt.has("full"), words))
-			return nil
+			return s.showConstraints(tag, func() string { return title + " Constraints:\n" + s.kindText(tag, s.opt.has("full"), words) })
 		}
 	}
 	orders := show("rsc_order", "Ordering", orderWords)
 	colocations := show("rsc_colocation", "Colocation", colocationWords)
 	tickets := show("rsc_ticket", "Ticket", ticketWords)
 	return []command{
-		{path: "constraint order", maxArgs: unlimited, options: "full output-format=text", usage: "[config] [--full] | [action] <resource id> then [action] <resource id> [options]", run: func(s *shell, args []string) error {
+		{path: "constraint order", maxArgs: unlimited, options: "full output-format", usage: "[config] [--full] | [action] <resource id> then [action] <resource id> [options]", run: func(s *shell, args []string) error {
 			if len(args) == 0 {
 				return orders(s, args)
 			}
@@ -33,20 +32,20 @@ func pairCommands() []command {
 			}
 			return s.order(args)
 		}},
-		{path: "constraint order config", options: "full output-format=text", usage: "-", run: orders},
+		{path: "constraint order config", options: "full output-format", usage: "-", run: orders},
 		replaced("constraint order show", "constraint order config", orders),
 		replaced("constraint order list", "constraint order config", orders),
 		{path: "constraint order delete", maxArgs: unlimited, usage: "<resource1> [resourceN]...", run: by(constraints.deleteOrders)},
 		{path: "constraint order remove", maxArgs: unlimited, usage: "<resource1> [resourceN]...", run: by(constraints.deleteOrders)},
-		{path: "constraint colocation", options: "full output-format=text", usage: "[config] [--full]", run: colocations},
-		{path: "constraint colocation config", options: "full output-format=text", usage: "-", run: colocations},
+		{path: "constraint colocation", options: "full output-format", usage: "[config] [--full]", run: colocations},
+		{path: "constraint colocation config", options: "full output-format", usage: "-", run: colocations},
 		replaced("constraint colocation show", "constraint colocation config", colocations),
 		replaced("constraint colocation list", "constraint colocation config", colocations),
-		{path: "constraint colocation add", maxArgs: unlimited, usage: "[<role>] <source resource id> with [<role>] <target resource id> [score] [options] [id=constraint-id]", run: by(constraints.colocate)},
+		{path: "constraint colocation add", maxArgs: unlimited, usage: "[<role>] <source resource id> with [<role>] <target resource id> [score=<score>] [options] [id=constraint-id]", run: by(constraints.colocate)},
 		{path: "constraint colocation delete", maxArgs: 2, usage: "<source resource id> <target resource id>", run: by(constraints.deleteColocations)},
 		{path: "constraint colocation remove", maxArgs: 2, usage: "<source resource id> <target resource id>", run: by(constraints.deleteColocations)},
-		{path: "constraint ticket", options: "full output-format=text", usage: "[config] [--full]", run: tickets},
-		{path: "constraint ticket config", options: "full output-format=text", usage: "-", run: tickets},
+		{path: "constraint ticket", options: "full output-format", usage: "[config] [--full]", run: tickets},
+		{path: "constraint ticket config", options: "full output-format", usage: "-", run: tickets},
 		replaced("constraint ticket show", "constraint ticket config", tickets),
 		replaced("constraint ticket list", "constraint ticket config", tickets),
 		{path: "constraint ticket add", maxArgs: unlimited, usage: "<ticket> [<role>] <resource id> [<options>] [id=<constraint-id>]", run: by(constraints.addTicket)},
@@ -97,7 +96,10 @@ func (s *shell) order(args []string) error {
 			return err
 		}
 	}
-	opts, err := pairs(rest)
+	if a, b := s.exact(first).Up.Elem, s.exact(then).Up.Elem; a == b && a.Name() == "group" && !s.opt.has("force") {
+		return fmt.Errorf("Cannot create an order constraint for resources in the same group, use --force to override")
+	}
+	opts, err := pairs(expandSymmetry(rest))
 	if err != nil {
 		return err
 	}
@@ -130,11 +132,31 @@ func (s *shell) order(args []string) error {
 			}
 		}
 	}
-	if err := s.twin("rsc_order", func(c *cib.Elem) bool { return c.Get("first") == first && c.Get("then") == then }, orderWords); err != nil {
+	if err := s.twin("rsc_order", func(c *cib.Elem) bool {
+		return c.Get("first") == first && c.Get("then") == then && action(c, "first") == firstAction && action(c, "then") == thenAction
+	}, orderWords); err != nil {
 		return err
 	}
 	s.putOrder(first, then, kind, id, opts)
 	return nil
+}
+
+// expandSymmetry spells out the words "symmetrical" and "nonsymmetrical".
+func expandSymmetry(words []string) []string {
+	var out []string
+	for _, w := range words {
+		switch {
+		case w == "symmetrical":
+			out = append(out, "symmetrical=true")
+		case w == "nonsymmetrical":
+			out = append(out, "symmetrical=false")
+		case strings.HasPrefix(w, "symmetrical="):
+			out = append(out, strings.ToLower(w))
+		default:
+			out = append(out, w)
+		}
+	}
+	return out
 }
 
 // putOrder writes an order, and says so as pcs does.
@@ -248,14 +270,7 @@ func (s constraints) colocate(args []string) error {
 			return err
 		}
 	}
-	score := "INFINITY"
-	if len(rest) > 0 && !strings.Contains(rest[0], "=") {
-		score, rest = rest[0], rest[1:]
-		if _, err := cib.ParseScore(score); err != nil {
-			return fmt.Errorf("invalid score '%s', use integer or INFINITY or -INFINITY", score)
-		}
-	}
-	opts, err := pairs(rest)
+	score, opts, err := parseScoreAndOptions(rest)
 	if err != nil {
 		return err
 	}
@@ -360,6 +375,11 @@ func (s constraints) addTicket(args []string) error {
 		s.fault("invalid option '%s', allowed options are: 'id', 'loss-policy', 'rsc', 'rsc-role', 'ticket'", bad[0].name)
 	}
 	if err := s.verdict(); err != nil {
+		return err
+	}
+	if err := s.twin("rsc_ticket", func(c *cib.Elem) bool {
+		return c.Get("ticket") == ticket && c.Get("rsc") == rsc && c.Get("rsc-role") == role
+	}, ticketWords); err != nil {
 		return err
 	}
 	e := cib.New("rsc_ticket", attr("id", id), attr("ticket", ticket), attr("rsc", rsc))

@@ -1,6 +1,6 @@
 // Package pcs is the command language of pcs: a command line in, text and a changed
-// configuration out. It knows the vocabulary of pcs 0.11 and that of 0.9, which older
-// documents are written in. Its changes of the configuration have the ids and
+// configuration out. It knows the vocabulary of pcs 0.9 to 0.12, in which guides
+// and scripts are written. Its changes of the configuration have the ids and
 // shapes that pcs 0.11 gives it, and what it prints has its layout (pcs(8)), so that
 // both can undo each other's work and scripts can read either.
 //
@@ -11,6 +11,7 @@ package pcs
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"mainstay/agent"
@@ -51,6 +52,10 @@ type Reply struct {
 	Root   *cib.Elem // what it shall be; nil if it stays as it is
 	Effect Effect    // what else is to be done; nil if nothing
 	Wait   *Wait     // what to wait for when the change is made; nil if nothing
+	// StopFirst names resources that Root deletes, separated by spaces.
+	// On a running cluster, the caller must disable them and wait first, because deleted
+	// resources stop in no particular order.
+	StopFirst string
 }
 
 // Wait asks to wait until the cluster has nothing left to do, for so many seconds.
@@ -58,6 +63,8 @@ type Wait struct {
 	Seconds int
 	Quiet   bool     // do not announce it
 	Tell    []string // resources of which it is to be told where they run then
+	// Running and Stopped make it an error if a resource of Tell is in the other state.
+	Running, Stopped bool
 }
 
 // Effect is something that the caller has to do.
@@ -145,6 +152,8 @@ type shell struct {
 	wrong  int // errors said so far
 	effect Effect
 	wait   *Wait
+
+	stopFirst []string
 }
 
 // by makes a command of a method of one of the areas: types that hold what belongs to one
@@ -182,7 +191,7 @@ func Run(c Cluster, args []string) Reply {
 	var code exitCode
 	switch {
 	case err == nil:
-		r := Reply{Out: s.out.String(), Err: s.err.String(), Effect: s.effect, Wait: s.wait}
+		r := Reply{Out: s.out.String(), Err: s.err.String(), Effect: s.effect, Wait: s.wait, StopFirst: strings.Join(s.stopFirst, " ")}
 		if s.root != s.base {
 			r.Base, r.Root = s.base, s.root
 		}
@@ -202,8 +211,17 @@ func Run(c Cluster, args []string) Reply {
 // run finds the command and carries it out.
 func (s *shell) run(words []string) error {
 	if s.opt.has("version") {
-		s.print("0.11.5\n")
+		s.printVersion()
 		return nil
+	}
+	if s.opt.has("fullhelp") {
+		for _, area := range Names(nil) {
+			s.print("%s", usageText(area))
+		}
+		return nil
+	}
+	if i := slices.Index(words, "help"); i == 0 || i == 1 {
+		words, s.opt.set["help"] = slices.Delete(slices.Clone(words), i, i+1), ""
 	}
 	if len(words) == 0 || s.opt.has("help") && len(words) < 2 {
 		text := usageText(strings.Join(words, " "))
@@ -213,12 +231,12 @@ func (s *shell) run(words []string) error {
 		}
 	}
 	c, args, path := lookup(words)
-	if c == nil {
-		return usageError{path}
-	}
-	if s.opt.has("help") {
+	if s.opt.has("help") && path != "" {
 		s.print("%s", usageText(path))
 		return nil
+	}
+	if c == nil {
+		return usageError{path}
 	}
 	if err := s.checkArguments(c, args); err != nil {
 		return err

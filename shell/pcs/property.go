@@ -1,6 +1,7 @@
 package pcs
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -14,10 +15,12 @@ type properties struct{ *shell }
 // optionCommands are those about cluster options and defaults.
 func optionCommands() []command {
 	return []command{
-		{path: "property", options: "all defaults node output-format=text", usage: "[config [<property> | --all | --defaults]]", run: (*shell).properties},
-		{path: "property config", maxArgs: 1, options: "all defaults node output-format=text", usage: "-", run: (*shell).properties},
+		{path: "property", options: "all defaults node output-format", usage: "[config [<property> | --all | --defaults]]", run: (*shell).properties},
+		{path: "property config", maxArgs: unlimited, options: "all defaults node output-format", usage: "-", run: (*shell).properties},
 		replaced("property show", "property config", (*shell).properties),
 		replaced("property list", "property config", (*shell).properties),
+		{path: "property defaults", maxArgs: unlimited, options: "full", usage: "[<property>...] [--full]", run: by(properties.showDefaults), apart: true},
+		{path: "property describe", maxArgs: unlimited, options: "full output-format", usage: "[<property>...] [--full] [--output-format text|json]", run: by(properties.describe), apart: true},
 		{path: "property set", maxArgs: unlimited, options: "node", usage: "<property>=[<value>] ... [--force]", run: by(properties.setProperty)},
 		{path: "property unset", maxArgs: unlimited, options: "node", usage: "<property> ...", run: by(properties.unsetProperty)},
 	}
@@ -27,15 +30,15 @@ func optionCommands() []command {
 // fence devices.
 func defaultsCommands(area string) []command {
 	return []command{
-		{path: area + " defaults", maxArgs: unlimited, options: "full all no-expire-check no-check-expired output-format=text", usage: "[config] [--full] | <name>=<value>...", run: defaultsOf("rsc_defaults", area+" defaults")},
-		{path: area + " defaults config", options: "full all no-expire-check no-check-expired output-format=text", usage: "-", run: showDefaults("rsc_defaults")},
+		{path: area + " defaults", maxArgs: unlimited, options: "full all no-expire-check no-check-expired output-format", usage: "[config] [--full] | <name>=<value>...", run: defaultsOf("rsc_defaults", area+" defaults")},
+		{path: area + " defaults config", options: "full all no-expire-check no-check-expired output-format", usage: "-", run: showDefaults("rsc_defaults")},
 		{path: area + " defaults update", maxArgs: unlimited, usage: "<name>=<value>...", run: updateDefaults("rsc_defaults")},
 		{path: area + " defaults set create", maxArgs: unlimited, usage: "[<set options>] [meta [<name>=<value>]...] [rule <expression>]", run: createDefaults("rsc_defaults")},
 		{path: area + " defaults set update", maxArgs: unlimited, usage: "<set id> [meta [<name>=<value>]...]", run: updateDefaultSet("rsc_defaults")},
 		{path: area + " defaults set delete", maxArgs: unlimited, usage: "[<set id>]...", run: deleteDefaultSet("rsc_defaults")},
 		{path: area + " defaults set remove", maxArgs: unlimited, usage: "[<set id>]...", run: deleteDefaultSet("rsc_defaults")},
-		{path: area + " op defaults", maxArgs: unlimited, options: "full all no-expire-check no-check-expired output-format=text", usage: "[config] [--full] | <name>=<value>...", run: defaultsOf("op_defaults", area+" op defaults")},
-		{path: area + " op defaults config", options: "full all no-expire-check no-check-expired output-format=text", usage: "-", run: showDefaults("op_defaults")},
+		{path: area + " op defaults", maxArgs: unlimited, options: "full all no-expire-check no-check-expired output-format", usage: "[config] [--full] | <name>=<value>...", run: defaultsOf("op_defaults", area+" op defaults")},
+		{path: area + " op defaults config", options: "full all no-expire-check no-check-expired output-format", usage: "-", run: showDefaults("op_defaults")},
 		{path: area + " op defaults update", maxArgs: unlimited, usage: "<name>=<value>...", run: updateDefaults("op_defaults")},
 		{path: area + " op defaults set create", maxArgs: unlimited, usage: "[<set options>] [meta [<name>=<value>]...] [rule <expression>]", run: createDefaults("op_defaults")},
 		{path: area + " op defaults set update", maxArgs: unlimited, usage: "<set id> [meta [<name>=<value>]...]", run: updateDefaultSet("op_defaults")},
@@ -49,8 +52,19 @@ var own = []string{"cluster-infrastructure", "cluster-name", "dc-version", "have
 
 // properties shows cluster options.
 func (s *shell) properties(args []string) error {
+	if orElse(s.opt.get("output-format"), "text") != "text" && (len(args) > 0 || s.opt.has("all") || s.opt.has("defaults")) {
+		return errors.New("Cannot use '--output-format' with properties, '--all' or '--defaults'")
+	}
+	sets := s.conf("crm_config").Named("cluster_property_set")
+	return s.show(views{text: func() error { return s.printProperties(args) }, cmd: s.exportProperties,
+		json: func() any {
+			return object{"nvsets": objects(sets, func(set *cib.Elem) object { return setJSON(set, s.ruleStatus(set.Child("rule"))) })}
+		}})
+}
+
+func (s *shell) printProperties(args []string) error {
 	all, unset := s.opt.has("all"), s.opt.has("defaults")
-	if len(args) == 1 && (all || unset) || all && unset {
+	if len(args) > 0 && (all || unset) || all && unset {
 		return usageError{"property"}
 	}
 	show := map[string]string{}
@@ -69,18 +83,21 @@ func (s *shell) properties(args []string) error {
 			}
 		}
 	}
-	if len(args) == 1 {
-		v, ok := show[args[0]]
-		if !ok {
-			v, ok = value(propertyDefaults(), args[0])
-			if aliased, set := option.Lookup(option.Text(args[0]), show); set {
-				v, ok = aliased, true
+	if len(args) > 0 {
+		named := map[string]string{}
+		for _, name := range args {
+			v, ok := show[name]
+			if !ok {
+				v, ok = option.Lookup(option.Text(name), show)
+			}
+			if !ok {
+				v, ok = value(propertyDefaults(), name)
+			}
+			if ok {
+				named[name] = v
 			}
 		}
-		show = map[string]string{}
-		if ok {
-			show[args[0]] = v
-		}
+		show = named
 	}
 	s.print("Cluster Properties:\n")
 	var names []string

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/intent"
 )
 
 // addRemote makes the connection to a remote node, and prints the command by which the
@@ -15,7 +16,13 @@ func (s building) addRemote(args []string) error {
 	}
 	addr, name, rest := args[0], args[0], args[1:]
 	if len(rest) > 0 && !strings.Contains(rest[0], "=") && rest[0] != "op" && rest[0] != "meta" {
-		name, rest = rest[0], rest[1:]
+		addr, rest = rest[0], rest[1:]
+	}
+	if looksLikeAddress(name) && !looksLikeAddress(addr) { // the order of pcs 0.9
+		name, addr = addr, name
+	}
+	if intent.Node(s.root, name) != nil && intent.Node(s.root, name).Elem.Get("type") != "remote" {
+		return fmt.Errorf("'%s' already exists", name)
 	}
 	params := []string{name, "ocf:pacemaker:remote"}
 	if addr != name {
@@ -61,3 +68,6 @@ func remoteServer(e *cib.Elem) string {
 	v, _ := value(pairsOf(e, "instance_attributes"), "server")
 	return v
 }
+
+// looksLikeAddress tells whether a word is an IP address or a qualified host name.
+func looksLikeAddress(word string) bool { return strings.ContainsAny(word, ".:") }

@@ -19,9 +19,9 @@ func resourceCommands() []command {
 	return []command{
 		{path: "resource", options: "hide-inactive", usage: "[status [<resource id>] [node=<node>] [--hide-inactive]]", run: by(overview.resourceStatus)},
 		{path: "resource status", maxArgs: 2, options: "hide-inactive", usage: "-", run: by(overview.resourceStatus)},
-		{path: "resource show", maxArgs: unlimited, options: "full hide-inactive output-format", usage: "-", run: by(overview.resourceShow)},
+		{path: "resource show", maxArgs: unlimited, options: "full groups hide-inactive output-format", usage: "-", run: by(overview.resourceShow)},
 		{path: "resource config", maxArgs: unlimited, options: "output-format", usage: "[--output-format text|cmd|json] [<resource id>]...", run: configOf(false)},
-		{path: "resource create", maxArgs: unlimited, options: "group before after clone master disabled no-default-ops agent-validation wait", usage: "<resource id> [<standard>:[<provider>:]]<type> [resource options] [op <operation action> <operation options>...] [meta <meta options>...] [clone [<clone id>] [<clone options>] | promotable [<clone id>] [<promotable options>] | --group <group id> [--before <resource id> | --after <resource id>] | bundle <bundle id>] [--disabled] [--no-default-ops] [--wait[=n]]", run: by(building.create)},
+		{path: "resource create", maxArgs: unlimited, options: "future group before after clone master disabled no-default-ops agent-validation wait", usage: "<resource id> [<standard>:[<provider>:]]<type> [resource options] [op <operation action> <operation options>...] [meta <meta options>...] [clone [<clone id>] [<clone options>] | promotable [<clone id>] [<promotable options>] | --group <group id> [--before <resource id> | --after <resource id>] | bundle <bundle id>] [--disabled] [--no-default-ops] [--future] [--wait[=n]]", run: by(building.create)},
 		{path: "resource delete", maxArgs: unlimited, options: "wait", usage: "<resource id|group id|bundle id|clone id>", run: by(resources.remove)},
 		{path: "resource remove", maxArgs: unlimited, options: "wait", usage: "<resource id|group id|bundle id|clone id>", run: by(resources.remove)},
 		{path: "resource enable", maxArgs: unlimited, options: "wait", usage: "<resource id | tag id>... [--wait[=n]]", run: by(resources.enable)},
@@ -101,7 +101,7 @@ func (s resources) enable(args []string) error {
 			s.warn("Warning: '%s' is unmanaged", id)
 		}
 	}
-	return s.waitingFor(ids...)
+	return s.waitingFor(true, ids...)
 }
 
 // disable has resources stop and stay stopped.
@@ -125,7 +125,7 @@ func (s *shell) disable(args []string) error {
 	if err := s.tryDisable(ids); err != nil || s.opt.has("simulate") {
 		return err
 	}
-	return s.waitingFor(ids...)
+	return s.waitingFor(false, ids...)
 }
 
 // manage lets the cluster start and stop resources again.
@@ -208,6 +208,9 @@ func (s resources) unmanage(args []string) error {
 		return err
 	}
 	for _, id := range ids {
+		if s.exact(id).Elem.Name() == "bundle" { // its containers must be unmanaged too
+			s.metaOf(id, pair{"is-managed", "false"})
+		}
 		for _, k := range primitives(s.exact(id).Elem) {
 			s.metaOf(k.ID(), pair{"is-managed", "false"})
 			if s.opt.has("monitor") {
@@ -300,39 +303,30 @@ func (s *shell) judgeUpdate(c *creation, e *cib.Elem, what string) error {
 		}
 	}
 	s.judgeParams(n, m, all, what)
+	s.checkUnique(c.id, n, m, all, c.params)
 	if s.askAgent(n, all); s.wrong > 0 {
 		return errDone
 	}
 	return nil
 }
 
-// replaceOp changes the operation with the same name and interval or, for one that a
-// resource has once, with the same name; otherwise it adds one.
+// replaceOp replaces the first operation with the same name and role, or else adds one. Among
+// several, it prefers the one with the same interval.
 func (s *shell) replaceOp(e *cib.Elem, o operation) *cib.Elem {
-	ops := e.Child("operations")
-	if ops == nil {
-		ops = cib.New("operations")
-	}
+	ops := orNew(e.Child("operations"), "operations")
 	kids := slices.Clone(ops.Kids())
-	at, count := -1, 0
-	_, role := value(o.opts, "role")
-	for i, k := range kids {
-		if k.Get("name") != o.name {
-			continue
-		}
-		count++
-		if at < 0 || k.Get("interval") == interval(o) || role && k.Get("role") == roleOf(o) {
-			at = i
-		}
+	matches := func(k *cib.Elem) bool { return k.Get("name") == o.name && hasRoleOf(k, o) }
+	at := slices.IndexFunc(kids, func(k *cib.Elem) bool {
+		return matches(k) && normalInterval(k.Get("interval")) == normalInterval(interval(o))
+	})
+	if at < 0 {
+		at = slices.IndexFunc(kids, matches)
 	}
-	exact := at >= 0 && (kids[at].Get("interval") == interval(o) || role && kids[at].Get("role") == roleOf(o))
-	if at >= 0 && (exact || count == 1) {
-		kids = slices.Delete(kids, at, at+1)
-		s.root = s.root.Put(s.root.Child("configuration")) // ids of the old one are free below
-		fresh := &shell{root: withoutID(s.root, e.ID())}
-		kids = slices.Insert(kids, at, fresh.opElem(e.ID(), o))
+	if at >= 0 {
+		fresh := &shell{root: withoutID(s.root, e.ID())} // the IDs of the old operation are free
+		kids[at] = fresh.addedOp(e.ID(), o)
 	} else {
-		kids = append(kids, s.opElem(e.ID(), o))
+		kids = append(kids, s.addedOp(e.ID(), o))
 	}
 	if e.Child("operations") == nil {
 		return e.Append(ops.WithKids(kids))
@@ -357,6 +351,9 @@ func withoutID(root *cib.Elem, id string) *cib.Elem {
 
 // resourceUtilization shows or changes what resources need.
 func (s resources) resourceUtilization(args []string) error {
+	if len(args) > 0 && (s.exact(args[0]) == nil || s.exact(args[0]).Elem.Name() != "primitive") {
+		return fmt.Errorf("Unable to find a resource: %s", args[0])
+	}
 	if len(args) < 2 {
 		s.print("Resource Utilization:\n")
 		s.root.Path("configuration", "resources").Walk(func(e *cib.Elem) bool {
@@ -368,9 +365,6 @@ func (s resources) resourceUtilization(args []string) error {
 		return nil
 	}
 	p := s.exact(args[0])
-	if p == nil {
-		return fmt.Errorf("Unable to find a resource: %s", args[0])
-	}
 	ps, err := utilizations(args[1:])
 	if err != nil {
 		return err
@@ -395,12 +389,21 @@ func (s resources) remove(args []string) error {
 	if err := need(args, 1, -1, "resource delete"); err != nil {
 		return err
 	}
-	for _, id := range args {
-		p := s.exact(id)
-		if p == nil {
+	for i, id := range args {
+		if s.exact(id) == nil {
 			return fmt.Errorf("Resource '%s' does not exist.", id)
 		}
-		s.removeOne(p)
+		if slices.Contains(args[:i], id) {
+			return fmt.Errorf("duplicate argument: '%s'", id)
+		}
+	}
+	for _, id := range args {
+		if p := s.exact(id); p != nil { // it may have been a member of an earlier one
+			s.removeOne(p)
+		}
+	}
+	if !s.opt.has("force") {
+		s.stopFirst = args
 	}
 	return s.waiting()
 }
@@ -533,6 +536,11 @@ func (s *shell) forgetRefs(id string) {
 		}
 		s.putConf(topo.WithKids(kids))
 	}
+	s.forgetPermissions(id)
+}
+
+// forgetPermissions removes the ACL permissions that refer to an element.
+func (s *shell) forgetPermissions(id string) {
 	acls := s.conf("acls")
 	kids := slices.Clone(acls.Kids())
 	for i, r := range kids {

@@ -2,6 +2,7 @@ package pcs
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -32,7 +33,7 @@ type expr struct {
 
 // rule reads an expression and makes a rule of it; ids begin with id.
 func (s *shell) rule(words []string, id string, kind ruleKind) (*cib.Elem, error) {
-	flat := parens(words)
+	flat := tokenize(words)
 	r := &reader{words: flat, kind: kind}
 	x, err := r.either()
 	if err == nil && r.at < len(flat) {
@@ -40,6 +41,9 @@ func (s *shell) rule(words []string, id string, kind ruleKind) (*cib.Elem, error
 	}
 	if err != nil {
 		return nil, fmt.Errorf("'%s' is not a valid rule expression: %w", strings.Join(words, " "), err)
+	}
+	if err := x.checkValues(); err != nil {
+		return nil, err
 	}
 	id = s.fresh(id)
 	rule := cib.New("rule", attr("id", id))
@@ -54,12 +58,21 @@ func (s *shell) rule(words []string, id string, kind ruleKind) (*cib.Elem, error
 	return s.fill(rule, x, kind), nil
 }
 
-// parens makes brackets words of their own.
-func parens(words []string) []string {
+var (
+	comparisons = []string{"lt", "gt", "lte", "gte", "eq", "ne"}
+	valueTypes  = []string{"string", "integer", "number", "version"}
+	tokenForm   = regexp.MustCompile(`"[^"]*"|[()]|[^\s()]+`)
+)
+
+// tokenize splits a rule into words and parentheses. A value can contain spaces if it is in
+// double quotes, or is a word of its own on the command line.
+func tokenize(words []string) []string {
 	var out []string
-	for _, w := range words {
-		w = strings.ReplaceAll(strings.ReplaceAll(w, "(", " ( "), ")", " ) ")
-		out = append(out, strings.Fields(w)...)
+	for i, w := range words {
+		if i > 0 && strings.Contains(w, " ") && slices.Contains(slices.Concat(comparisons, valueTypes), words[i-1]) {
+			w = `"` + strings.Trim(w, `"`) + `"`
+		}
+		out = append(out, tokenForm.FindAllString(w, -1)...)
 	}
 	return out
 }
@@ -87,7 +100,7 @@ func (s *shell) fill(rule *cib.Elem, x *expr, kind ruleKind) *cib.Elem {
 		case "rsc_expression":
 			want = rule.ID() + "-rsc" + dashed(e, "class", "provider", "type")
 		case "op_expression":
-			want = rule.ID() + "-op" + dashed(e, "name", "interval")
+			want = rule.ID() + "-op" + dashed(e, "name")
 		}
 		id := free(want)
 		kids := slices.Clone(e.Kids())
@@ -110,36 +123,27 @@ func dashed(e *cib.Elem, names ...string) string {
 	return out
 }
 
-// next is the word that comes, "" at the end.
+// next is the word that comes in lower case, for comparison with keywords; "" at the end.
 func (r *reader) next() string {
 	if r.at < len(r.words) {
-		return r.words[r.at]
+		return strings.ToLower(r.words[r.at])
 	}
 	return ""
 }
 
-// either reads parts joined by "or".
-func (r *reader) either() (*expr, error) { return r.chain("or", (*reader).both) }
-
-// both reads parts joined by "and".
-func (r *reader) both() (*expr, error) { return r.chain("and", (*reader).one) }
-
-// chain reads parts joined by a word.
-func (r *reader) chain(word string, part func(*reader) (*expr, error)) (*expr, error) {
-	first, err := part(r)
-	if err != nil || r.next() != word {
-		return first, err
-	}
-	x := &expr{op: word, parts: []*expr{first}}
-	for r.next() == word {
-		r.at++
-		p, err := part(r)
-		if err != nil {
-			return nil, err
+// either reads parts joined by "and" and "or". As in pcs, both have the same precedence
+// and associate to the left.
+func (r *reader) either() (*expr, error) {
+	x, err := r.one()
+	for last := ""; err == nil && (r.next() == "and" || r.next() == "or"); {
+		if op := r.keyword(); op != last {
+			x, last = &expr{op: op, parts: []*expr{x}}, op
 		}
-		x.parts = append(x.parts, p)
+		var part *expr
+		part, err = r.one()
+		x.parts = append(x.parts, part)
 	}
-	return x, nil
+	return x, err
 }
 
 // one reads a bracket or a leaf.
@@ -181,12 +185,16 @@ func (r *reader) one() (*expr, error) {
 	return r.compare()
 }
 
-// take is the word that comes, and goes on.
+// take is the word that comes, without its quotes, and goes on.
 func (r *reader) take() string {
-	w := r.next()
-	r.at++
-	return w
+	if r.at++; r.at > len(r.words) {
+		return ""
+	}
+	return strings.Trim(r.words[r.at-1], `"`)
 }
+
+// keyword is take in lower case.
+func (r *reader) keyword() string { return strings.ToLower(r.take()) }
 
 // leaf makes a leaf; an empty value is an error.
 func (r *reader) leaf(tag string, ps ...pair) (*expr, error) {
@@ -202,7 +210,7 @@ func (r *reader) leaf(tag string, ps ...pair) (*expr, error) {
 
 // date reads gt, lt and in_range.
 func (r *reader) date() (*expr, error) {
-	switch op := r.take(); op {
+	switch op := r.keyword(); op {
 	case "gt":
 		return r.leaf("date_expression", pair{"operation", op}, pair{"start", r.take()})
 	case "lt":
@@ -212,7 +220,7 @@ func (r *reader) date() (*expr, error) {
 		if r.next() != "to" {
 			ps = append(ps, pair{"start", r.take()})
 		}
-		if r.take() != "to" {
+		if r.keyword() != "to" {
 			return nil, fmt.Errorf("missing 'to' in in_range")
 		}
 		if r.next() == "duration" {
@@ -238,9 +246,8 @@ func (r *reader) date() (*expr, error) {
 func (r *reader) about(kind string) (*expr, error) {
 	if kind == "op" {
 		ps := []pair{{"name", r.take()}}
-		if v, ok := strings.CutPrefix(r.next(), "interval="); ok {
-			r.at++
-			ps = append(ps, pair{"interval", v})
+		if strings.HasPrefix(r.next(), "interval=") {
+			ps = append(ps, pair{"interval", r.take()[len("interval="):]})
 		}
 		return r.leaf("op_expression", ps...)
 	}
@@ -264,15 +271,15 @@ func (r *reader) about(kind string) (*expr, error) {
 
 // compare reads ATTRIBUTE OPERATION [TYPE] VALUE.
 func (r *reader) compare() (*expr, error) {
-	name, op := r.take(), r.take()
-	if !slices.Contains([]string{"lt", "gt", "lte", "gte", "eq", "ne"}, op) {
+	name, op := r.take(), r.keyword()
+	if !slices.Contains(comparisons, op) {
 		if op == "" {
 			return nil, fmt.Errorf("unexpected '%s'", name)
 		}
 		return nil, fmt.Errorf("unexpected '%s'", op)
 	}
 	ps := []pair{{"attribute", name}, {"operation", op}}
-	if t := r.next(); slices.Contains([]string{"string", "integer", "number", "version"}, t) && r.at+1 < len(r.words) {
+	if t := r.next(); slices.Contains(valueTypes, t) && r.at+1 < len(r.words) {
 		r.at++
 		ps = append(ps, pair{"type", t})
 	}

@@ -129,6 +129,9 @@ func (s *shell) setConstraint(kind string, known []string, lists [][]string, att
 	}
 	c := cib.New("rsc_"+kind, attr("id", id))
 	for _, p := range sorted(without(opts, "id")) {
+		if p.name == "kind" && p.value != "" {
+			p.value = strings.ToUpper(p.value[:1]) + strings.ToLower(p.value[1:])
+		}
 		c = c.With(p.name, p.value)
 	}
 	if _, ok := value(opts, "score"); kind == "colocation" && !ok {
@@ -146,17 +149,29 @@ func (s *shell) setConstraint(kind string, known []string, lists [][]string, att
 		}
 		c = c.Append(set)
 	}
+	for other := range s.conf("constraints").Named(c.Name()) {
+		if other.Get("ticket") == c.Get("ticket") && slices.Equal(setSignature(other), setSignature(c)) {
+			s.doubt("Duplicate constraint '%s' already exists", other.ID())
+		}
+	}
 	s.putConf(s.conf("constraints").Append(c))
-	return nil
+	return s.verdict()
 }
 
-// initials are the first and last letters of all members, of which ids are made.
+// setSignature returns the members, the action and the role of each set of a constraint.
+func setSignature(c *cib.Elem) []string {
+	var out []string
+	for set := range c.Named("resource_set") {
+		out = append(out, fmt.Sprint(idsOf(set.Named("resource_ref")), attrPairs(set, "action", "role")))
+	}
+	return out
+}
+
+// initials are the first and last letters of the first three members, of which ids are made.
 func initials(lists [][]string) string {
-	out := ""
-	for _, ids := range lists {
-		for _, id := range ids {
-			out += id[:1] + id[len(id)-1:]
-		}
+	out, members := "", slices.Concat(lists...)
+	for _, id := range members[:min(len(members), 3)] {
+		out += id[:1] + id[len(id)-1:]
 	}
 	return out
 }

@@ -1,6 +1,7 @@
 package pcs
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -12,8 +13,15 @@ func (s *shell) constraints(args []string) error {
 	if len(args) > 0 {
 		return usageError{"constraint"}
 	}
-	s.print("%s", s.constraintsText(s.opt.has("full")))
-	return nil
+	return s.showConstraints("", func() string { return s.constraintsText(s.opt.has("full")) })
+}
+
+// showConstraints lists the constraints with a tag, or all, in the selected format.
+func (s *shell) showConstraints(tag string, text func() string) error {
+	list := slices.DeleteFunc(slices.Clone(s.conf("constraints").Kids()), func(c *cib.Elem) bool {
+		return !strings.HasPrefix(c.Name(), orElse(tag, "rsc_")) || s.hidden(c)
+	})
+	return s.show(views{text: s.printing(text), json: func() any { return s.constraintsJSON(list) }, cmd: func() []string { return s.exportConstraints(list) }})
 }
 
 // constraintsText is all constraints.
@@ -119,15 +127,20 @@ func ticketWords(c *cib.Elem) string {
 
 // locations shows location constraints, by resource or by node.
 func (s *shell) locations(args []string) error {
-	by, list := "resources", []string(nil)
-	if len(args) > 0 {
-		by, list = args[0], args[1:]
-	}
-	switch by {
-	case "resources":
-		s.print("%s", s.locationsText(list, s.opt.has("full")))
-	case "nodes":
-		s.print("%s", s.locationsByNode(list, s.opt.has("full")))
+	full := s.opt.has("full")
+	switch {
+	case len(args) == 0:
+		return s.showConstraints("rsc_location", func() string { return s.locationsText(nil, full) })
+	case orElse(s.opt.get("output-format"), "text") != "text":
+		return errors.New("Output formats other than 'text' are not supported together with grouping and filtering by nodes or resources")
+	case args[0] == "resources":
+		var names []string
+		for _, word := range args[1:] {
+			names = append(names, parseTarget(word).value)
+		}
+		s.print("%s", s.locationsText(names, full))
+	case args[0] == "nodes":
+		s.print("%s", s.locationsByNode(args[1:], full))
 	default:
 		return usageError{"constraint location"}
 	}
@@ -146,6 +159,9 @@ type placed struct {
 func (s *shell) byTarget() []*placed {
 	var out []*placed
 	for c := range s.conf("constraints").Named("rsc_location") {
+		if s.hidden(c) {
+			continue
+		}
 		title, name := "Resource: "+c.Get("rsc"), c.Get("rsc")
 		if p := c.Get("rsc-pattern"); p != "" {
 			title, name = "Resource pattern: "+p, p
@@ -197,7 +213,7 @@ func (s *shell) locationsText(only []string, full bool) string {
 				}
 			}
 		}
-		b += rulesText(p, "    ", full)
+		b += s.rulesText(p, "    ", full)
 	}
 	return b
 }
@@ -215,10 +231,10 @@ func extras(c *cib.Elem) string {
 }
 
 // rulesText are the constraints of one resource that have rules.
-func rulesText(p *placed, indent string, full bool) string {
+func (s *shell) rulesText(p *placed, indent string, full bool) string {
 	b := ""
 	for _, c := range p.rules {
-		b += indent + "Constraint: " + c.ID()
+		b += indent + "Constraint" + s.expiredMark(c) + ": " + c.ID()
 		if v := c.Get("resource-discovery"); v != "" {
 			b += " (resource-discovery=" + v + ")"
 		}
@@ -263,7 +279,7 @@ func (s *shell) locationsByNode(only []string, full bool) string {
 	}
 	for _, p := range targets {
 		if len(p.rules) > 0 {
-			b += "  " + p.title + "\n" + rulesText(p, "    ", full)
+			b += "  " + p.title + "\n" + s.rulesText(p, "    ", full)
 		}
 	}
 	return b

@@ -1,6 +1,7 @@
 package pcs
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,8 +17,8 @@ type overview struct{ *shell }
 // statusCommands are those that tell how things stand.
 func statusCommands() []command {
 	return []command{
-		{path: "status", options: "full hide-inactive request-timeout", usage: "[status] [--full] [--hide-inactive]", run: by(overview.status)},
-		{path: "status status", options: "full hide-inactive request-timeout", usage: "-", run: by(overview.status)},
+		{path: "status", options: "full hide-inactive request-timeout corosync_conf", usage: "[status] [--full] [--hide-inactive]", run: by(overview.status)},
+		{path: "status status", options: "full hide-inactive request-timeout corosync_conf", usage: "-", run: by(overview.status)},
 		{path: "status resources", maxArgs: 2, options: "hide-inactive", usage: "[<resource id | tag id>] [node=<node>] [--hide-inactive]", run: by(overview.resourceStatus)},
 		{path: "status groups", usage: "-", run: by(building.groupList)},
 		{path: "status cluster", options: "request-timeout", run: by(overview.clusterStatus)},
@@ -25,10 +26,10 @@ func statusCommands() []command {
 		{path: "status quorum", run: by(overview.quorumStatus), apart: true},
 		{path: "status nodes", maxArgs: 1, usage: "[corosync | both | config]", run: by(overview.nodesStatus)},
 		{path: "status xml", options: "hide-inactive", run: by(overview.xmlStatus)},
-		{path: "config", run: by(overview.config)},
-		{path: "config show", usage: "-", run: by(overview.config)},
+		{path: "config", options: "corosync_conf", run: by(overview.config)},
+		{path: "config show", options: "corosync_conf", usage: "-", run: by(overview.config)},
 		{path: "resource restart", maxArgs: 2, options: "wait", usage: "<resource id> [node] [--wait=n]", run: by(resources.restart)},
-		{path: "resource move", maxArgs: 2, options: "promoted master autodelete wait", usage: "<resource id> [destination node] [--promoted] [--wait[=n]]", run: by(resources.move)},
+		{path: "resource move", maxArgs: 2, options: "promoted master autodelete strict wait", usage: "<resource id> [destination node] [--promoted] [--strict] [--wait[=n]]", run: by(resources.move)},
 		{path: "resource move-with-constraint", maxArgs: 3, options: "promoted master wait", usage: "<resource id> [destination node] [lifetime=<lifetime>] [--promoted] [--wait[=n]]", run: placing("--move", "resource move-with-constraint")},
 		{path: "resource ban", maxArgs: 3, options: "promoted master wait", usage: "<resource id> [node] [--promoted] [lifetime=<lifetime>] [--wait[=n]]", run: placing("--ban", "resource ban")},
 		{path: "resource clear", maxArgs: 2, options: "promoted master expired wait", usage: "<resource id> [node] [--promoted] [--expired] [--wait[=n]]", run: placing("--clear", "resource clear")},
@@ -93,7 +94,15 @@ func (s overview) status(args []string) error {
 	if err != nil {
 		return err
 	}
-	s.print("Cluster name: %s\n%s%s", s.clusterName(), s.noFencing(), text)
+	name := s.clusterName()
+	if s.opt.has("corosync_conf") {
+		file := &clusterFile{shell: s.shell}
+		if file.text, err = s.readClusterFile(); err != nil {
+			return err
+		}
+		name = file.section("totem").Get("cluster_name")
+	}
+	s.print("Cluster name: %s\n%s%s", name, s.noFencing(), text)
 	s.print("\nDaemon Status:\n%s", s.daemons())
 	return nil
 }
@@ -144,6 +153,9 @@ func (s overview) listStatus(args []string, stonith bool) error {
 		case ok:
 			flags = append(flags, "--node", node)
 		case name == "":
+			if id, _, _ := strings.Cut(a, ":"); s.resource(id) == nil && s.conf("tags").ChildID("tag", a) == nil {
+				return fmt.Errorf("resource or tag id '%s' not found", a)
+			}
 			name = a
 			flags = append(flags, "--resource", a)
 		default:
@@ -193,6 +205,10 @@ func (s overview) listStatus(args []string, stonith bool) error {
 
 // resourceShow is how 0.9 spells status and config.
 func (s overview) resourceShow(args []string) error {
+	if s.opt.has("groups") && len(args) == 0 {
+		s.warn("Deprecation Warning: This command is deprecated and will be removed. Please use 'pcs resource group list' instead.")
+		return errors.Join(s.opt.allow("f", "groups"), building(s).groupList(nil))
+	}
 	if len(args) > 0 || s.opt.has("full") {
 		if err := s.opt.allow("f", "full", "output-format"); err != nil {
 			return err
@@ -395,6 +411,18 @@ func (s overview) config([]string) error {
 	if len(tags) == 0 {
 		s.print(" No tags defined\n")
 	}
-	s.print("\nQuorum:\n  Options:\n")
+	file := &clusterFile{shell: s.shell}
+	if s.opt.has("corosync_conf") || s.opt.set != nil && !s.opt.has("f") { // a checkpoint or a CIB file has no quorum settings
+		var err error
+		if file.text, err = s.readClusterFile(); err != nil && s.opt.has("corosync_conf") {
+			return err
+		} else if err != nil && !errors.Is(err, errNoHost) {
+			s.warn("Warning: %v", err)
+		}
+	}
+	s.print("\nQuorum:\n")
+	for line := range strings.Lines(file.quorumText()) {
+		s.print("  %s", line)
+	}
 	return nil
 }

@@ -32,15 +32,15 @@ func stonithCommands() []command {
 		{path: "stonith op remove", maxArgs: unlimited, usage: "<stonith id> <operation action> [<operation properties>...] | <operation id>", run: by(resources.deleteOp)},
 		{path: "stonith list", maxArgs: 1, options: "nodesc", usage: "[filter] [--nodesc]", run: by(resources.listStonith), apart: true},
 		{path: "stonith describe", maxArgs: 1, options: "full", usage: "<stonith agent> [--full]", run: by(resources.describeStonith), apart: true},
-		{path: "stonith level", options: "output-format=text", usage: "[config]", run: by(fencing.levels)},
-		{path: "stonith level config", options: "output-format=text", usage: "-", run: by(fencing.levels)},
-		{path: "stonith level add", maxArgs: unlimited, usage: "<level> <target> <stonith id> [stonith id]...", run: by(fencing.addLevel)},
+		{path: "stonith level", options: "output-format", usage: "[config]", run: by(fencing.levels)},
+		{path: "stonith level config", options: "output-format", usage: "-", run: by(fencing.levels)},
+		{path: "stonith level add", maxArgs: unlimited, usage: "<level> <target> <stonith id>... [id=<level id>]", run: by(fencing.addLevel)},
 		{path: "stonith level delete", maxArgs: unlimited, usage: "<level> [target <target>] [stonith <stonith id>...]", run: by(fencing.deleteLevel)},
 		{path: "stonith level remove", maxArgs: unlimited, usage: "<level> [target <target>] [stonith <stonith id>...]", run: by(fencing.deleteLevel)},
 		{path: "stonith level clear", maxArgs: unlimited, usage: "[target <target> | stonith <stonith id>...]", run: by(fencing.clearLevels)},
 		{path: "stonith level verify", run: (*shell).verifyLevels},
 		{path: "stonith fence", maxArgs: 1, options: "off", usage: "<node> [--off]", run: by(nodes.fence), apart: true},
-		{path: "stonith confirm", maxArgs: 1, options: "yes", usage: "<node> [--force]", run: by(nodes.confirm), apart: true},
+		{path: "stonith confirm", maxArgs: 1, options: "yes", usage: "<node> [--yes]", run: by(nodes.confirm), apart: true},
 		{path: "stonith history", maxArgs: 1, usage: "[show [<node>]]", run: by(nodes.fenceHistory), apart: true},
 		{path: "stonith history show", maxArgs: 1, usage: "-", run: by(nodes.fenceHistory), apart: true},
 		{path: "stonith history cleanup", maxArgs: 1, usage: "[<node>]", run: by(nodes.cleanupHistory), apart: true},
@@ -74,6 +74,7 @@ func (s fencing) createStonith(args []string) error {
 		return fmt.Errorf("'%s' already exists", c.id)
 	}
 	s.judgeParams(c.name, c.meta, c.params, "stonith")
+	s.checkUnique(c.id, c.name, c.meta, c.params, c.params)
 	s.askAgent(c.name, c.params)
 	if v, ok := value(c.params, "action"); ok && v != "" {
 		s.doubt("stonith option 'action' is deprecated and should not be used, use 'pcmk_off_action', 'pcmk_reboot_action' instead")
@@ -118,13 +119,12 @@ func readTarget(word string) (level, error) {
 		}
 		return level{[]pair{{"target-attribute", name}, {"target-value", v}}}, nil
 	}
-	return level{[]pair{{"target", strings.TrimPrefix(word, "node%")}}}, nil
+	return level{[]pair{{"target", strings.TrimPrefix(strings.TrimPrefix(word, "node%"), "%")}}}, nil
 }
 
 // levels shows the fencing levels.
 func (s fencing) levels([]string) error {
-	s.print("%s", s.levelsText(""))
-	return nil
+	return s.show(views{text: s.printing(func() string { return s.levelsText("") }), json: s.levelsJSON, cmd: func() []string { return s.exportLevels(nil) }})
 }
 
 // levelsText are the fencing levels by target.
@@ -186,6 +186,9 @@ func (s fencing) devices(words []string) []string {
 	return out
 }
 
+// maxLevel is the highest fencing level.
+const maxLevel = 9
+
 // levelNumber judges the number of a level.
 func (s fencing) levelNumber(word string) int {
 	n, err := strconv.Atoi(word)
@@ -204,8 +207,16 @@ func (s fencing) addLevel(args []string) error {
 	if err != nil {
 		return err
 	}
-	devices := s.devices(args[2:])
+	id, words := "", args[2:]
+	if given, ok := strings.CutPrefix(words[len(words)-1], "id="); ok && len(words) > 1 {
+		id, words = given, words[:len(words)-1]
+		s.newID(id, "id")
+	}
+	devices := s.devices(words)
 	n := s.levelNumber(args[0])
+	if n > maxLevel {
+		s.fault("'%d' is not a valid level value, use 1..%d", n, maxLevel)
+	}
 	if t.attrs[0].name == "target" && s.node(t.attrs[0].value) == nil {
 		s.doubt("Node '%s' does not appear to exist in configuration", t.attrs[0].value)
 	}
@@ -226,8 +237,8 @@ func (s fencing) addLevel(args []string) error {
 			return s.refuse("Fencing level for '%s' at level '%d' with device(s) %s already exists", t.title(), n, quote(devices))
 		}
 	}
-	id := t.attrs[0].value
-	e := cib.New("fencing-level", attr("id", s.fresh("fl-"+idWord(id)+"-"+strconv.Itoa(n))), attr("index", strconv.Itoa(n)), attr("devices", strings.Join(devices, ",")))
+	id = orElse(id, s.fresh("fl-"+idWord(t.attrs[0].value)+"-"+strconv.Itoa(n)))
+	e := cib.New("fencing-level", attr("id", id), attr("index", strconv.Itoa(n)), attr("devices", strings.Join(devices, ",")))
 	for _, p := range t.attrs {
 		e = e.With(p.name, p.value)
 	}
@@ -313,7 +324,9 @@ func (s fencing) clearLevels(args []string) error {
 	if err != nil {
 		return err
 	}
-	s.dropLevels(0, targets, devices)
+	if s.dropLevels(0, targets, devices) == 0 && len(targets) > 0 && args[0] == "target" {
+		return s.refuse("Fencing level for '%s' does not exist", targets[0].title())
+	}
 	return nil
 }
 

@@ -13,8 +13,8 @@ type tags struct{ *shell }
 // tagCommands are those about tags.
 func tagCommands() []command {
 	return []command{
-		{path: "tag", maxArgs: unlimited, options: "output-format=text", usage: "[config [<tag id>...]]", run: by(tags.tags)},
-		{path: "tag config", maxArgs: unlimited, options: "output-format=text", usage: "-", run: by(tags.tags)},
+		{path: "tag", maxArgs: unlimited, options: "output-format", usage: "[config [<tag id>...]]", run: by(tags.tags)},
+		{path: "tag config", maxArgs: unlimited, options: "output-format", usage: "-", run: by(tags.tags)},
 		replaced("tag list", "tag config", by(tags.tags)),
 		{path: "tag create", maxArgs: unlimited, usage: "<tag id> <id> [<id>]...", run: by(tags.createTag)},
 		{path: "tag delete", maxArgs: unlimited, usage: "<tag id>...", run: by(tags.deleteTags)},
@@ -26,10 +26,6 @@ func tagCommands() []command {
 // tags shows tags with what they name.
 func (s tags) tags(args []string) error {
 	list := slices.Collect(s.conf("tags").Named("tag"))
-	if len(list) == 0 && len(args) == 0 {
-		s.warn(" No tags defined")
-		return nil
-	}
 	for _, id := range args {
 		if s.conf("tags").ChildID("tag", id) == nil {
 			s.fault("tag '%s' does not exist", id)
@@ -38,21 +34,33 @@ func (s tags) tags(args []string) error {
 	if err := s.verdict(); err != nil {
 		return err
 	}
-	for _, t := range list {
-		if len(args) > 0 && !slices.Contains(args, t.ID()) {
-			continue
-		}
-		s.print("%s\n", t.ID())
-		for r := range t.Named("obj_ref") {
-			s.print("  %s\n", r.ID())
-		}
-	}
-	return nil
+	list = slices.DeleteFunc(list, func(t *cib.Elem) bool { return len(args) > 0 && !slices.Contains(args, t.ID()) })
+	return s.show(views{
+		text: func() error {
+			if len(list) == 0 {
+				s.warn(" No tags defined")
+			}
+			for _, t := range list {
+				s.print("%s\n", strings.Join(append([]string{t.ID()}, idsOf(t.Named("obj_ref"))...), "\n  "))
+			}
+			return nil
+		},
+		json: func() any { return object{"tags": objects(slices.Values(list), tagJSON)} },
+		cmd: func() (out []string) {
+			for _, t := range list {
+				out = append(out, "pcs -- tag create "+t.ID()+" "+shellQuote(idsOf(t.Named("obj_ref"))...))
+			}
+			return out
+		},
+	})
 }
 
 // tagged checks that what a tag shall name is there.
 func (s tags) tagged(ids []string) {
-	for _, id := range ids {
+	for i, id := range ids {
+		if slices.Contains(ids[:i], id) {
+			s.fault("Ids to add must be unique, duplicate ids: '%s'", id)
+		}
 		if s.exact(id) == nil {
 			s.fault("bundle/clone/group/resource '%s' does not exist", id)
 		}
@@ -86,8 +94,8 @@ func (s tags) deleteTags(args []string) error {
 		if s.conf("tags").ChildID("tag", id) == nil {
 			s.fault("tag '%s' does not exist", id)
 		}
-		for c := range s.conf("constraints").Named("rsc_location") {
-			if c.Get("rsc") == id {
+		for _, c := range s.conf("constraints").Kids() {
+			if names(c, id) {
 				s.fault("Tag '%s' cannot be removed because it is referenced in constraint '%s'", id, c.ID())
 			}
 		}
@@ -96,6 +104,9 @@ func (s tags) deleteTags(args []string) error {
 		return err
 	}
 	s.drop("tags", func(e *cib.Elem) bool { return slices.Contains(args, e.ID()) })
+	for _, id := range args {
+		s.forgetPermissions(id)
+	}
 	return nil
 }
 
@@ -126,6 +137,11 @@ func (s tags) updateTag(args []string) error {
 		}
 	}
 	s.tagged(add)
+	for _, id := range add {
+		if t.ChildID("obj_ref", id) != nil && !s.opt.has("before") && !s.opt.has("after") {
+			s.fault("Cannot add reference id already in the tag '%s': '%s'", args[0], id)
+		}
+	}
 	var missing []string
 	for _, id := range drop {
 		if t.ChildID("obj_ref", id) == nil {

@@ -21,7 +21,8 @@ type command struct {
 // commands are all commands. Of two that fit a line, the longer one is meant.
 func commands() []command {
 	return slices.Concat(resourceCommands(), relocateCommands(), operationCommands(), collectionCommands(), constraintCommands(), setCommands(),
-		stonithCommands(), nodeCommands(), optionCommands(), defaultsCommands("resource"), defaultsCommands("stonith"), accessCommands(), alertCommands(), tagCommands(), clusterCommands(), statusCommands(), boothCommands(), backupCommands(), elsewhereCommands())
+		stonithCommands(), nodeCommands(), optionCommands(), defaultsCommands("resource"), defaultsCommands("stonith"), accessCommands(), alertCommands(), tagCommands(), clusterCommands(), statusCommands(), boothCommands(), backupCommands(),
+		queryCommands(), corosyncCommands(), sbdCommands(), boothFileCommands(), guestCommands(), elementCommands(), pcsdCommands(), elsewhereCommands())
 }
 
 // lookup finds the command that a line begins with, and what follows it. Without one,

@@ -9,39 +9,34 @@ import (
 // otherwise, each with what to do instead. A path stands for all that begins with it,
 // as far as no longer one is a command.
 var elsewhere = []struct{ path, instead string }{
-	{"booth", "define sites, arbitrators and tickets in /etc/booth/booth.conf, which must be identical on all booth members; no booth resource is needed"},
-	{"client", "Mainstay does not use pcsd; root and members of the haclient group can use the cluster socket, and \"pcs acl\" sets their permissions"},
-	{"cluster authkey", "use \"mainstay cluster rekey\" to replace the authentication key while the cluster is running"},
-	{"cluster config update", "edit the configuration file, verify it with \"mainstay config check\", and apply it to all nodes with \"mainstay cluster reload\""},
-	{"cluster config uuid", "a cluster is identified by its name and authentication key, and does not need a UUID"},
+	{"booth destroy", "revoke all tickets, then delete the files in /etc/booth on every node"},
+	{"booth disable", "on the arbitrator, run \"systemctl disable mainstay-arbitrator\""},
+	{"booth enable", "on the arbitrator, run \"systemctl enable mainstay-arbitrator\""},
+	{"booth pull", "there is no pcsd to copy files; copy /etc/booth from that node, for example with \"scp -rp NODE:/etc/booth /etc\""},
+	{"booth restart", "cluster nodes reload booth.conf when it changes; on the arbitrator, run \"systemctl restart mainstay-arbitrator\""},
+	{"booth start", "on the arbitrator, run \"systemctl start mainstay-arbitrator\""},
+	{"booth stop", "on the arbitrator, run \"systemctl stop mainstay-arbitrator\""},
+	{"booth sync", "there is no pcsd to copy files; copy /etc/booth to every node, for example with \"scp -rp /etc/booth NODE:/etc\""},
 	{"cluster destroy", "run \"pcs cluster stop\" and delete /etc/mainstay and /var/lib/mainstay on this node, then run \"mainstay node remove NODE\" on a remaining node"},
-	{"cluster link", "set ringN_addr for each node in the configuration file (up to eight links), then run \"mainstay cluster reload\""},
-	{"cluster node add-guest", "use \"pcs resource update RESOURCE meta remote-node=NAME\" to make a resource a guest node; the guest needs the same /etc/pacemaker/authkey"},
-	{"cluster node delete-guest", "use \"pcs resource meta RESOURCE remote-node=\" to turn a guest node back into an ordinary resource"},
-	{"cluster node remove-guest", "use \"pcs resource meta RESOURCE remote-node=\" to turn a guest node back into an ordinary resource"},
-	{"cluster pcsd-status", "Mainstay does not use pcsd; use \"mainstay status --links\" to show connectivity between nodes"},
+	{"cluster rename", "stop all nodes, and change cluster_name in the configuration file of each"},
 	{"cluster uidgid", "programs do not connect to the membership layer directly; root and members of the haclient group can use the cluster socket"},
 	{"dr", "use \"mainstay ticket\" to move resources between sites, and \"mainstay site\" to compare the sites' configurations"},
-	{"host deauth", "nodes do not authenticate with passwords; use \"mainstay node remove NODE\" to remove a node"},
 	{"pcsd", "Mainstay does not use pcsd; nodes authenticate with the cluster's authentication key, and the console has its own certificate"},
-	{"qdevice", "use \"mainstay witness\" to run a quorum device server, or set up corosync-qnetd with its own tools"},
-	{"quorum device add", "run \"mainstay witness invite\" on the quorum device server and \"mainstay witness join TOKEN\" on this node, or add quorum { device { … } } to the configuration file and run \"mainstay cluster reload\""},
-	{"quorum device", "use \"corosync-quorumtool\" to show the quorum device's vote and \"mainstay witness leave\" to remove the device; its settings are in the configuration file"},
-	{"quorum unblock", "change wait_for_all in the configuration file, then start the nodes that should form the cluster"},
-	{"quorum update", "edit quorum { … } in the configuration file, then apply it to all nodes with \"mainstay cluster reload\""},
-	{"status booth", "use \"pcs booth status\", or \"mainstay ticket\" for more detail"},
-	{"status pcsd", "Mainstay does not use pcsd; use \"mainstay status --links\" to show connectivity between nodes"},
+	{"qdevice", "use \"systemctl enable --now mainstay-witness\" to run a quorum device server and \"mainstay witness status\" to list its clusters, or set up corosync-qnetd with its own tools"},
 	{"status qdevice", "run \"mainstay witness status\" on the quorum device server to list its clusters"},
-	{"stonith sbd", "the daemon feeds the watchdog itself; set the cluster option stonith-watchdog-timeout, and resources { watchdog_device } in the configuration file"},
-	{"stonith update-scsi-devices", "use \"pcs stonith update ID devices=…\" to change the devices; active nodes are then unfenced again"},
+	{"stonith sbd disable", "on every node, remove SBD_DEVICE and SBD_WATCHDOG_DEV from /etc/default/sbd or /etc/sysconfig/sbd and restart the daemon, after you have set up other fencing"},
+	{"stonith sbd enable", "on every node, set SBD_DEVICE and SBD_WATCHDOG_DEV in /etc/default/sbd or /etc/sysconfig/sbd and restart the daemon; without disks, set the cluster option stonith-watchdog-timeout"},
+	{"stonith sbd watchdog test", "it would reset this machine; stop the cluster on this node, and check the device with \"wdctl\""},
+	{"stonith update-scsi-devices", "use \"pcs stonith update ID devices=…\" to change the devices; nodes are then unfenced again, which can restart resources"},
 }
 
 // elsewhereCommands answer what is done in another way.
 func elsewhereCommands() []command {
 	out := []command{
 		{path: "cluster node add", maxArgs: unlimited, options: "start enable wait no-watchdog-validation request-timeout skip-offline", usage: "<node name>", run: (*shell).addNode, apart: true},
-		{path: "cluster node remove", maxArgs: 1, options: "request-timeout skip-offline", usage: "<node name>", run: (*shell).removeNode, apart: true},
-		{path: "cluster node delete", maxArgs: 1, options: "request-timeout skip-offline", usage: "<node name>", run: (*shell).removeNode, apart: true},
+		{path: "cluster node remove", maxArgs: unlimited, options: "request-timeout skip-offline", usage: "<node name>...", run: (*shell).removeNode, apart: true},
+		{path: "cluster node delete", maxArgs: unlimited, options: "request-timeout skip-offline", usage: "<node name>...", run: (*shell).removeNode, apart: true},
+		{path: "cluster authkey corosync", maxArgs: 1, options: "request-timeout skip-offline", run: (*shell).replaceKey, apart: true},
 		{path: "quorum expected-votes", maxArgs: 1, usage: "<votes>", run: (*shell).expectedVotes, apart: true},
 	}
 	for _, e := range elsewhere {
@@ -63,6 +58,10 @@ func (s *shell) addNode(args []string) error {
 	join := "mainstay join "
 	for _, a := range args[1:] {
 		addr, ok := strings.CutPrefix(a, "addr=")
+		if strings.HasPrefix(a, "watchdog=") || strings.HasPrefix(a, "device=") {
+			s.warn("Warning: '%s' has no effect: write the SBD settings on the new node before it joins", a)
+			continue
+		}
 		if !ok {
 			return unexpected(a)
 		}
@@ -75,12 +74,34 @@ func (s *shell) addNode(args []string) error {
 	return nil
 }
 
-// removeNode has the cluster forget a node that has left.
+// Sequence asks for several commands of Mainstay's own, up to the first that fails.
+type Sequence struct{ Commands []Own }
+
+func (Sequence) effect() {}
+
+// removeNode has the cluster forget nodes that have left.
 func (s *shell) removeNode(args []string) error {
-	if len(args) != 1 {
-		return usageError{"cluster node remove"}
+	var all Sequence
+	for _, name := range args {
+		all.Commands = append(all.Commands, Own{Args: []string{"node", "remove", name}})
 	}
-	s.effect = Own{Args: []string{"node", "remove", args[0]}}
+	switch len(args) {
+	case 0:
+		return usageError{"cluster node remove"}
+	case 1:
+		s.effect = all.Commands[0]
+	default:
+		s.effect = all
+	}
+	return nil
+}
+
+// replaceKey gives all nodes a new authentication key.
+func (s *shell) replaceKey(args []string) error {
+	if len(args) > 0 {
+		return fmt.Errorf("a running cluster cannot switch to the key in '%s'; omit the path to generate a key, or stop all nodes and replace the key file on each", args[0])
+	}
+	s.effect = Own{Args: []string{"cluster", "rekey"}}
 	return nil
 }
 

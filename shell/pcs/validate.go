@@ -1,6 +1,8 @@
 package pcs
 
 import (
+	"maps"
+	"slices"
 	"strings"
 
 	"mainstay/agent"
@@ -51,4 +53,31 @@ func verdictOf(r Called) string {
 		return reason
 	}
 	return doc.Path("status").Get("message")
+}
+
+// checkUnique reports other resources of an agent that have the same values for parameters
+// that the agent declares unique. Only groups of parameters with a changed member count.
+func (s *shell) checkUnique(id string, n agent.Name, m *agent.Metadata, all, changed []pair) {
+	if m == nil {
+		return
+	}
+	groups := map[string][]string{}
+	for _, p := range m.Parameters {
+		if p.UniqueGroup != "" || p.Unique && m.API == "1.0" {
+			group := orElse(p.UniqueGroup, p.Name)
+			groups[group] = append(groups[group], p.Name)
+		}
+	}
+	for _, group := range slices.Sorted(maps.Keys(groups)) {
+		names := groups[group]
+		values := func(ps []pair) string {
+			return joined(slices.DeleteFunc(slices.Clone(ps), func(p pair) bool { return p.value == "" || !slices.Contains(names, p.name) }))
+		}
+		twins := slices.DeleteFunc(allPrimitives(s.conf("resources")), func(e *cib.Elem) bool {
+			return values(changed) == "" || e.ID() == id || agentOf(e) != n || values(pairsOf(e, "instance_attributes")) != values(all)
+		})
+		if len(twins) > 0 {
+			s.doubt("Value %s is not unique across '%s' resources. Following resources are configured with the same value: %s", values(all), n, quote(idsOf(slices.Values(twins))))
+		}
+	}
 }

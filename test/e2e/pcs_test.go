@@ -97,5 +97,5 @@ func takeOut(t *testing.T, g *rig, pcs func(node, line string) string, says func
 	if nodes := g.run(t, "node2", "mainstay", "pcs", "status", "nodes"); strings.Contains(nodes, "node3") {
 		t.Errorf("node3 is still there:\n%s", nodes)
 	}
-	says(g.run(t, "node1", "sh", "-c", "mainstay pcs booth setup 2>&1 || true"), `^Error: pcs booth is not supported: `)
+	says(g.run(t, "node1", "sh", "-c", "mainstay pcs booth sync 2>&1 || true"), `^Error: pcs booth sync is not supported: `)
 }

@@ -23,7 +23,7 @@ func commandLine() map[string][]string {
 		"internal/cli/manual":        {"conf", "internal/face", "internal/text/roff"},
 		"internal/compat/bmft":       commandLogic("internal/adapter/provision", "internal/adapter/setup", "internal/node"),
 		"internal/compat/crmshell":   commandLogic("engine", "insight", "internal/adapter/lifecycle", "internal/adapter/provision", "internal/adapter/runner", "internal/adapter/sbd", "internal/adapter/ssh", "internal/compat/crmtools", "internal/plan/change", "internal/ra/catalog", "sbd"),
-		"internal/compat/pcsshell":   commandLogic("internal/adapter/lifecycle", "internal/adapter/provision", "internal/adapter/setup", "internal/compat/crmsimulate", "internal/node"),
+		"internal/compat/pcsshell":   commandLogic("internal/adapter/lifecycle", "internal/adapter/provision", "internal/adapter/setup", "internal/adapter/sbd", "internal/adapter/ssh", "internal/compat/crmsimulate", "internal/node", "ticket"),
 		"internal/face/session":      {"cib", "intent", "internal/api/client", "internal/compat/crmtools", "internal/face", "internal/plan/change", "internal/ra/catalog", "ops", "sched", "status"},
 		"internal/host/hostfs":       {},
 		"internal/host/systemd":      {"internal/host/hostfs", "packaging"},

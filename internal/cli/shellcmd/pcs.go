@@ -14,7 +14,7 @@ import (
 // pcsCommand is "mainstay pcs …": the commands of pcs.
 func (a *app) pcsCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "pcs [-f FILE] [COMMAND...]", Short: "Run pcs commands (0.11 and 0.9 syntax): resource, constraint, stonith, cluster, …", GroupID: command.GroupManage,
+		Use: "pcs [-f FILE] [COMMAND...]", Short: "Run pcs commands (0.9 to 0.12 syntax): resource, constraint, stonith, cluster, …", GroupID: command.GroupManage,
 		Long: "Run one pcs command. With -f, work on a CIB file instead of the live cluster.\n" +
 			"\"mainstay pcs COMMAND --help\" lists the subcommands of COMMAND.",
 		Example: "  mainstay pcs resource create vip ocf:heartbeat:IPaddr2 ip=10.0.0.9 op monitor interval=10s\n" +

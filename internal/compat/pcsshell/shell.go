@@ -55,6 +55,11 @@ func (s *shell) run(args []string) error {
 		if err != nil {
 			return err
 		}
+		if active := s.selectActive(strings.Fields(r.StopFirst)); len(active) > 0 {
+			if r, edits, err = s.stopAndRepeat(active, args); err != nil || r.Code != 0 {
+				return err
+			}
+		}
 		return s.Edit(s.ctx, r.Base, edits)
 	})
 	if err == nil && r.Code == 0 {
@@ -109,6 +114,9 @@ func (s *shell) CIB() (*cib.Elem, error) {
 func (s *shell) Metadata(n agent.Name) (*agent.Metadata, error) {
 	if m := s.Catalog().Metadata(n); m != nil {
 		return m, nil
+	}
+	if n == (agent.Name{Class: "ocf", Provider: "pacemaker", Type: "remote"}) {
+		return remoteMetadata(), nil
 	}
 	if _, ok := s.Catalog().Find(n); ok && (n.Class == "systemd" || n.Class == "lsb" || n.Class == "service") {
 		return standardOps(n), nil
@@ -211,6 +219,7 @@ func (s *shell) carryOut(r pcs.Reply) error {
 		for _, id := range r.Wait.Tell {
 			s.Errorf("%s\n", s.running(id))
 		}
+		return s.checkOutcome(r.Wait)
 	}
 	return nil
 }
@@ -280,7 +289,7 @@ func (s *shell) effect(e pcs.Effect) error {
 		s.Printf("%s", e.Before)
 		return s.Execute(s.ctx, e.Args)
 	}
-	return nil
+	return s.applyHostEffect(e)
 }
 
 // pushWhole makes the document what a file says.
