@@ -15,6 +15,7 @@ func commandLine() map[string][]string {
 		"internal/adapter/handover":  {"internal/host/hostfs", "internal/host/systemd"},
 		"internal/adapter/migrator":  commandLogic("engine", "internal/adapter/handover", "internal/adapter/sbd", "internal/adapter/setup", "internal/compat/sbdtools", "internal/node", "internal/plan/change", "migration", "migration/cutover"),
 		"internal/adapter/lifecycle": commandLogic("engine", "internal/adapter/provision", "internal/adapter/setup", "internal/host/systemd", "internal/node", "internal/node/daemon"),
+		"internal/adapter/migrator":  commandLogic("engine", "internal/adapter/handover", "internal/adapter/sbd", "internal/adapter/setup", "internal/compat/sbdtools", "internal/node", "internal/plan/change", "migration", "migration/cutover"),
 		"internal/adapter/openstack": commandLogic("insight", "internal/adapter/secret", "internal/node", "internal/plan/change"),
 		"internal/adapter/provision": commandLogic("internal/adapter/handover", "internal/adapter/setup", "internal/host/systemd", "internal/node", "sbd"),
 		"internal/adapter/replay":    {"cib", "graph", "internal/text/textfile", "migration"},
