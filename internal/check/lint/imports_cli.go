@@ -13,7 +13,6 @@ func commandLine() map[string][]string {
 	maps.Copy(table, map[string][]string{
 		"internal/adapter/backup":    commandLogic("engine", "internal/adapter/sbd", "internal/adapter/secret", "internal/adapter/tickets", "internal/node", "replica", "ticket"),
 		"internal/adapter/handover":  {"internal/host/hostfs", "internal/host/systemd"},
-		"internal/adapter/migrator":  commandLogic("engine", "internal/adapter/handover", "internal/adapter/sbd", "internal/adapter/setup", "internal/compat/sbdtools", "internal/node", "internal/plan/change", "migration", "migration/cutover"),
 		"internal/adapter/lifecycle": commandLogic("engine", "internal/adapter/provision", "internal/adapter/setup", "internal/host/systemd", "internal/node", "internal/node/daemon"),
 		"internal/adapter/migrator":  commandLogic("engine", "internal/adapter/handover", "internal/adapter/sbd", "internal/adapter/setup", "internal/compat/sbdtools", "internal/node", "internal/plan/change", "migration", "migration/cutover"),
 		"internal/adapter/openstack": commandLogic("insight", "internal/adapter/secret", "internal/node", "internal/plan/change"),
