@@ -135,12 +135,16 @@ func (e *Engine) requestFence(x control.Fence, reply uint64) {
 	}
 	r := fence.Ask(fence.Request{ID: id, Target: x.Target, Action: x.Action, Origin: e.cfg.Self,
 		Client: client, Timeout: x.Timeout, Delay: x.Delay, Wall: e.wall(), AwaitDevice: e.replica.AwaitsDevices()}, e.replica.Root(), e.view.Members)
+	r.OutlivesOrigin = x.Target == e.name && e.replica.Synced() && e.replica.Features() >= ownFencingFeature
 	if reply == 0 {
 		r.Ring, e.askedBare = e.view.Ring, !e.mayAct()
 		r.Delay, r.ReportedOff = e.fencingDelay(x.Target, x.Delay), e.devicesReportingOff(x.Target)
 	}
 	e.multicast(message{Fence: &r})
 }
+
+// ownFencingFeature is the message version from which members know fence.Request.OutlivesOrigin.
+const ownFencingFeature = 10
 
 // fenceAsked takes a request to fence, on all members at the same place of the
 // order. Members may decide on it only with the same configuration: before the
@@ -176,7 +180,7 @@ func (e *Engine) heldFencing() {
 	e.held = nil
 	for _, r := range held {
 		if r.Origin == e.cfg.Self {
-			r.Members, r.AwaitDevice = e.view.Members, false // their versions are not known yet
+			r.Members, r.AwaitDevice, r.OutlivesOrigin = e.view.Members, false, false // their versions are not known yet
 			e.multicast(message{Fence: &r})
 		}
 	}

@@ -345,6 +345,9 @@ func (m *Machine) view(now time.Duration, in View) {
 			m.conclude(r, false, 0, "", memberAgain, in.Wall)
 			continue
 		}
+		if !joined {
+			m.passToExecutor(now, r, left)
+		}
 		if !m.relieve(now, r, func(q Request) bool { return left(q.Origin) }, why, in.Wall) {
 			m.conclude(r, false, 0, "", why, in.Wall)
 			continue

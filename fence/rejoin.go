@@ -3,6 +3,8 @@ package fence
 import (
 	"slices"
 	"time"
+
+	"mainstay/member"
 )
 
 // memberAgain is why the DC's request against a node that has rejoined is given up.
@@ -25,6 +27,19 @@ func (m *Machine) rejoin(now time.Duration, r *request, wall int64) bool {
 		}
 	}
 	return true
+}
+
+// passToExecutor keeps the request of a node that asked for its own fencing and has left, most
+// likely because the device has acted. The next DC's request then merges with this one instead of
+// fencing the node again. The executor becomes the origin, and so withdraws it if quorum is lost.
+func (m *Machine) passToExecutor(now time.Duration, r *request, left func(member.NodeID) bool) {
+	s := r.plan[r.level][r.step]
+	if !r.OutlivesOrigin || r.Origin != m.nodeID(r.Target) || !left(r.Origin) || !s.disrupts() || left(s.run[r.turn]) {
+		return
+	}
+	if r.Origin = s.run[r.turn]; r.Origin == m.cfg.Self {
+		r.expires, r.patient = now+m.budget(r), now+m.allowance(r, s)
+	}
 }
 
 // midLevel reports whether a device of the current level has acted. Giving up then would leave

@@ -72,6 +72,9 @@ type (
 		// AwaitDevice says that all Members keep the request when its target rejoins, until
 		// the executor reports. Older releases drop it.
 		AwaitDevice bool `json:",omitempty"`
+		// OutlivesOrigin says that all Members keep the request when its origin is its target and
+		// leaves. Older releases drop it.
+		OutlivesOrigin bool `json:",omitempty"`
 	}
 
 	// Synced follows a View when its members have introduced themselves (agreed).
