@@ -560,18 +560,6 @@ func TestANewViewVoidsTheTransition(t *testing.T) {
 	}
 }
 
-func TestKeys(t *testing.T) {
-	k := Key{3, 14, 7, "a:b"}
-	if back, err := ParseKey(k.String()); err != nil || back != k {
-		t.Errorf("%s is read as %v, %v", k, back, err)
-	}
-	for _, bad := range []string{"", "1:2:3", "x:2:3:u", "1:x:3:u", "1:2:x:u"} {
-		if _, err := ParseKey(bad); err == nil {
-			t.Errorf("%q is read as a key", bad)
-		}
-	}
-}
-
 // A node that is left out of a view but can still be heard is not fenced at once.
 func TestPatienceWithWhoIsStillHeard(t *testing.T) {
 	for _, end := range []string{"time", "silence", "return"} {

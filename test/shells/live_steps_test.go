@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// What a step does to a node.
+// The effects of a step on a node.
 const (
 	nodeShutdown = "shutdown"
 	nodePowerCut = "power cut"
