@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -9,7 +10,15 @@ import (
 
 // TestStories runs commands against a cluster in memory and compares what they
 // print and what they ask of it.
-func TestStories(t *testing.T) { facetest.Walk(t, "testdata", Run) }
+func TestStories(t *testing.T) {
+	files, err := filepath.Glob("testdata/*.txt") // the subdirectories hold other tests' data
+	if err != nil || len(files) == 0 {
+		t.Fatalf("found no stories: %v", err)
+	}
+	for _, file := range files {
+		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) { facetest.Walk(t, file, Run) })
+	}
+}
 
 // TestBrief: who stays for long collects garbage as any daemon does.
 func TestIsShortLived(t *testing.T) {
