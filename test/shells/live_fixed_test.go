@@ -13,6 +13,21 @@ import (
 // the comparison notices differences that are planted in a trace.
 func TestLive(t *testing.T) {
 	peer, ours := newSides(t)
+	planted := map[string]map[string][2]string{
+		"primitives": {
+			"fencing":    {`"Action":"reboot"`, `"Action":"off"`},
+			"fail count": {`monitor_1000\" value=\"1\"`, `monitor_1000\" value=\"2\"`},
+			"parameter":  {`_tunable":"2"`, `_tunable":"3"`},
+			"timeout":    {`_timeout":"60000"`, `_timeout":"20000"`},
+		},
+		"promotable": {
+			"action":          {`"Action":"demote"`, `"Action":"stop"`},
+			"interval":        {`_interval":"900"`, `_interval":"800"`},
+			"notify variable": {`_notify_promote_uname":"node1"`, `_notify_promote_uname":"node3"`},
+			"node attribute":  {`value=\"900\"`, `value=\"901\"`},
+			"placement":       {`"Node":"node1","State":"8"`, `"Node":"node3","State":"8"`},
+		},
+	}
 	for name, s := range map[string]scenario{"primitives": primitivesScenario(), "promotable": promotableScenario()} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -20,9 +35,7 @@ func TestLive(t *testing.T) {
 			if differences != nil {
 				t.Fatal(strings.Join(differences, "\n"))
 			}
-			if name == "promotable" {
-				checkPlantedDifferences(t, s, trace)
-			}
+			checkPlantedDifferences(t, s, trace, planted[name])
 		})
 	}
 }
@@ -59,15 +72,19 @@ func primitivesScenario() scenario {
 		Config:  fixedConfig(g, resources, constraints.String(), "shutdown-lock=true"),
 		Ordered: [][2]string{{"ip", "server"}},
 		Steps: []liveStep{
-			{Resource: "ip", State: "7"},
 			{Resource: "server", Command: "crm_resource -r server -p tunable -v 2"},
 			{Resource: "ip", Power: nodeShutdown},
 			{Power: nodeBoot},
-			{Resource: "vm", Fault: "migrate_to 1", Command: "crm_resource --ban -r vm -N $node"},
+			{Resource: "ip", State: "7"},
+			{Resource: "vm", Command: "crm_resource --ban -r vm -N $node"},
+			{Resource: "vm", Power: nodePowerCut},
 		},
 	}
 }
 
+// promotableScenario has no failures, because the notifications would depend on when the update of
+// the fail count aborts the transition, and on whether a lost node was the DC. No node returns,
+// because Pacemaker 2.1.5 may then move running instances, depending on their numbers.
 func promotableScenario() scenario {
 	g := &generator{}
 	monitors := `<op id="m1" name="monitor" interval="1s" role="Unpromoted"/><op id="m2" name="monitor" interval="900ms" role="Promoted"/>`
@@ -75,32 +92,22 @@ func promotableScenario() scenario {
 	return scenario{
 		Config: fixedConfig(g, clone, ""),
 		Steps: []liveStep{
-			{Resource: "db", State: "9", Fault: "promote 1"},
-			{Command: "crm_resource --cleanup -r db"},
 			{Command: "crm_attribute -N node2 -n master-db -v 900"},
-			{Resource: "db", Power: nodePowerCut},
+			{Command: "crm_attribute -N node2 -n standby -v on"},
+			{Command: "crm_resource -r db-clone --meta -p target-role -v Stopped"},
 		},
 	}
 }
 
-// checkPlantedDifferences changes one kind of fact at a time in a trace of promotableScenario.
-func checkPlantedDifferences(t *testing.T, s scenario, trace []observation) {
+// checkPlantedDifferences changes one kind of fact at a time by replacing text in the JSON
+// form of a trace.
+func checkPlantedDifferences(t *testing.T, s scenario, trace []observation, changes map[string][2]string) {
 	t.Helper()
 	text, err := json.Marshal(trace)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for what, change := range map[string][2]string{
-		"action":          {`"Action":"demote"`, `"Action":"stop"`},
-		"interval":        {`_interval":"900"`, `_interval":"800"`},
-		"parameter":       {`_tunable":"1"`, `_tunable":"2"`},
-		"timeout":         {`_timeout":"60000"`, `_timeout":"20000"`},
-		"notify variable": {`_notify_promote_uname":"node1"`, `_notify_promote_uname":"node3"`},
-		"fencing":         {`"Action":"reboot"`, `"Action":"off"`},
-		"fail count":      {`monitor_900\" value=\"1\"`, `monitor_900\" value=\"2\"`},
-		"node attribute":  {`value=\"900\"`, `value=\"901\"`},
-		"placement":       {`"Node":"node1","State":"8"`, `"Node":"node3","State":"8"`},
-	} {
+	for what, change := range changes {
 		var planted []observation
 		if err := json.Unmarshal([]byte(strings.ReplaceAll(string(text), change[0], change[1])), &planted); err != nil {
 			t.Fatal(err)
