@@ -25,7 +25,7 @@
       <lrm id="1">
         <lrm_resources>
           <lrm_resource id="box-podman-0" class="ocf" provider="heartbeat" type="podman">
-            <lrm_rsc_op id="box-podman-0_last_0" operation_key="box-podman-0_start_0" operation="start" call-id="2" rc-code="0" op-status="0" interval="0"/>
+            <lrm_rsc_op id="box-podman-0_last_0" operation_key="box-podman-0_start_0" operation="start" transition-key="1:1:0:00000000-0000-0000-0000-000000000000" transition-magic="0:0;1:1:0:00000000-0000-0000-0000-000000000000" call-id="2" rc-code="0" op-status="0" interval="0"/>
           </lrm_resource>
         </lrm_resources>
       </lrm>
