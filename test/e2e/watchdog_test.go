@@ -103,7 +103,7 @@ func TestWatchdogQuorum(t *testing.T) {
 func TestWatchdogDisklessSbd(t *testing.T) {
 	g := openMachines(t, playground.Options{Plain: true})
 	g.equip(t, `case $(hostname) in node3) exit;; node1) t=40;; *) t=90s;; esac
-modprobe softdog; echo SBD_WATCHDOG_TIMEOUT=$t >/etc/default/sbd`, "node1", "node2")
+modprobe softdog; echo SBD_WATCHDOG_TIMEOUT=$t >/etc/default/sbd`, g.Nodes()...)
 	g.complete(t)
 	g.load(t, `primitive watchdog stonith:fence_watchdog params pcmk_host_list="node1 node2" op monitor interval=60
 primitive work ocf:pacemaker:Dummy
