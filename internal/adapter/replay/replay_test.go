@@ -126,6 +126,22 @@ func TestOpenReport(t *testing.T) {
 	}
 }
 
+func TestStoredCIBIsNoInput(t *testing.T) {
+	root := t.TempDir()
+	stored := filepath.Join(root, savedCIB)
+	if err := os.MkdirAll(filepath.Dir(stored), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	write(t, stored, []byte("<cib><configuration/></cib>"))
+	node := &Source{}
+	if err := node.addNode(root); err != nil || node.CIB == nil || len(node.Inputs) > 0 {
+		t.Errorf("on a node: got %+v, %v", node, err)
+	}
+	if s, err := Open([]string{stored, write(t, filepath.Join(root, "live.xml"), cluster(1))}); err != nil || len(s.Inputs) != 1 {
+		t.Errorf("as arguments: got %+v, %v", s, err)
+	}
+}
+
 func TestReplayAsThePeer(t *testing.T) {
 	need.Programs(t, "crm_simulate")
 	peer, err := FindPeer(t.Context(), "")

@@ -81,10 +81,8 @@ type Source struct {
 // OpenNode reads the files of this node. The CIB is the live one if Pacemaker responds.
 func OpenNode(ctx context.Context) (*Source, error) {
 	s := &Source{Dirs: []string{InputDir}}
-	for _, path := range []string{InputDir, savedCIB, corosyncConf} {
-		if err := s.addPath(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return nil, err
-		}
+	if err := s.addNode("/"); err != nil {
+		return nil, err
 	}
 	if text, err := queryCIB(ctx); err == nil {
 		s.CIB = &File{Name: "the live CIB", Modified: time.Now(), data: text}
@@ -95,6 +93,23 @@ func OpenNode(ctx context.Context) (*Source, error) {
 	}
 	s.finish()
 	return s, nil
+}
+
+// addNode adds a node's files. The stored CIB is no input: it has no status, so every node
+// would appear to be lost.
+func (s *Source) addNode(root string) error {
+	if err := s.addDir(filepath.Join(root, InputDir)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	for _, name := range []string{savedCIB, corosyncConf} {
+		path := filepath.Join(root, name)
+		if info, err := os.Stat(path); err == nil {
+			s.add(File{Name: path, Modified: info.ModTime(), size: info.Size()})
+		} else if !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	return nil
 }
 
 // Open reads reports, directories and single files.
@@ -129,7 +144,14 @@ func (s *Source) addPath(path string) error {
 		return nil
 	}
 	s.add(f)
-	if !isInput(path) { // any CIB that the user names is also scheduled
+	if isInput(path) {
+		return nil
+	}
+	text, err := f.Read()
+	if err != nil {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+	if bytes.Contains(text, []byte("<node_state")) { // a CIB with a status is an input as well
 		s.Inputs = append(s.Inputs, f)
 	}
 	return nil
