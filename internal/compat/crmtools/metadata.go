@@ -24,10 +24,14 @@ func daemons() map[string]Tool {
 // DaemonNames lists the names of Pacemaker's daemons whose "metadata" command is provided, sorted.
 func DaemonNames() []string { return slices.Sorted(maps.Keys(daemons())) }
 
-// describeOptions answers "metadata" for one of them. Nothing else is done by that name.
+// describeOptions answers "metadata" for one of them, and "version" for the controller.
 func describeOptions(_ context.Context, env *face.Env, args []string) face.Code {
 	if slices.Equal(args, []string{"--help"}) {
 		env.Printf("%s - print the options of this Pacemaker daemon as agent metadata\n\nUsage: %s metadata\n", env.Name, env.Name)
+		return face.OK
+	}
+	if env.Name == "pacemaker-controld" && slices.Equal(args, []string{"version"}) { // crmsh reads the third word
+		env.Printf("CRM Version: %s (mainstay)\n", peerVersion)
 		return face.OK
 	}
 	if len(args) != 1 || args[0] != "metadata" {

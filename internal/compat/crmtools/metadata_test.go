@@ -10,6 +10,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/check/need"
+	"mainstay/internal/face"
 )
 
 // optionFacts are name, type, default and choices of each option in a daemon's metadata.
@@ -69,5 +70,14 @@ func TestMetadataAsThePeers(t *testing.T) {
 	}
 	if slices.Contains(Names(), "pacemaker-based") {
 		t.Error("the daemons' names do not belong among the tools")
+	}
+}
+
+// crmsh 4 runs this command before most changes, and takes the third word as the version.
+func TestControllerVersion(t *testing.T) {
+	var out strings.Builder
+	code := describeOptions(t.Context(), &face.Env{Name: "pacemaker-controld", Stdout: &out, Stderr: &out}, []string{"version"})
+	if words := strings.Fields(out.String()); code != face.OK || len(words) < 3 || words[2] != peerVersion {
+		t.Errorf("exit code %d: %s", code, out.String())
 	}
 }
