@@ -25,8 +25,8 @@ type Session struct {
 	Force bool
 	// Catalog tells of the agents that are installed, for completion; nil if nobody does.
 	Catalog Catalog
-	// Obscure are the patterns of attributes whose values "show" hides by default.
-	Obscure []string
+	// Obscure has the patterns of attributes whose values "show" hides by default, separated by "|" or spaces.
+	Obscure string
 }
 
 // NewSession begins with what the cluster has.

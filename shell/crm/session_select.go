@@ -170,7 +170,7 @@ func (s *Session) show(args []string) Reply {
 		}
 	}
 	if hidden == nil {
-		hidden = s.Obscure
+		hidden = strings.FieldsFunc(s.Obscure, func(r rune) bool { return r == '|' || r == ' ' })
 	}
 	rest, xml := cutKeyword(rest, "xml")
 	text, problems := s.render(rest, xml, hidden)

@@ -44,7 +44,7 @@ func (s *Shell) newSession(root *cib.Elem) *crm.Session {
 	}
 	n := crm.NewSession(root)
 	n.Catalog, n.Force = s.agents, s.force
-	n.Obscure = strings.FieldsFunc(s.preference("core.obscure_pattern"), func(r rune) bool { return r == '|' || r == ' ' })
+	n.Obscure = s.preference("core.obscure_pattern")
 	return n
 }
 
