@@ -147,6 +147,12 @@ func session(t *testing.T, name string, steps []step, peer bool) []reply {
 	if err := r.Bring(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+	return playSession(t, r, name, steps)
+}
+
+// playSession runs the commands of a session on node1.
+func playSession(t *testing.T, r *playground.Room, name string, steps []step) []reply {
+	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Minute)
 	defer cancel()
 	var commands bytes.Buffer
