@@ -115,6 +115,8 @@ property stonith-watchdog-timeout=-1
 	})
 	g.shows(t, "node1", daemonLog+" | grep armed | tail -1", `"timeout_ms":40000`)
 	g.shows(t, "node2", daemonLog+" | grep armed | tail -1", `"timeout_ms":90000`)
+	// Otherwise node2 would rejoin, and run the resource again, before the others' wait is over.
+	g.does(t, "node2", "echo 'exec tail -f /dev/null' >>/etc/rc.local; sync")
 	l, begin := g.lifeOf(t, "node2"), time.Now()
 	g.does(t, "node2", "kill -STOP "+daemonPID)
 	l.succeeded(t)
