@@ -52,10 +52,10 @@ func openDebian13(t *testing.T, nodes int, peer bool) *playground.Room {
 	return r
 }
 
-// TestDebian13Shells has the unmodified crmsh 5 drive a Mainstay cluster, and compares
-// its output with that recorded on Pacemaker 3.0.0.
+// TestDebian13Shells has the unmodified crmsh 5 and pcs 0.12 drive a Mainstay cluster, and compares
+// their output with that recorded on Pacemaker 3.0.0.
 func TestDebian13Shells(t *testing.T) {
-	for _, name := range []string{"crmsh-5"} {
+	for _, name := range []string{"crmsh-5", "pcs-0.12"} {
 		t.Run(name, func(t *testing.T) {
 			r := openDebian13(t, 3, *record)
 			check := compareRecord
