@@ -28,6 +28,7 @@ type stopTrial struct {
 	*Cluster
 	t     *testing.T
 	began time.Duration // when the stop was requested
+	locks bool          // shutdown-lock is set
 }
 
 func newStopTrial(t *testing.T, seed uint64, s stopSetup) *stopTrial {
@@ -51,7 +52,7 @@ func newStopTrial(t *testing.T, seed uint64, s stopSetup) *stopTrial {
 			`<rsc_location id="l-far1" rsc="far1" node="n1" score="100"/>`
 	}
 	o.CIB = adding(o.CIB, "constraints", constraints)
-	x := &stopTrial{Cluster: newTest(t, seed, o), t: t}
+	x := &stopTrial{Cluster: newTest(t, seed, o), t: t, locks: slices.Contains(s.options, "shutdown-lock")}
 	x.Boot()
 	x.wait(20 * time.Second)
 	x.wantHealthy()
@@ -194,6 +195,10 @@ func TestSimFullStop(t *testing.T) {
 
 func runFullStop(x *stopTrial, event string) {
 	other := x.anyRunning()
+	// A shutdown lock must not keep "slow" stopped, or the full stop would be over before the event.
+	for x.locks && slices.Contains(slices.Concat(x.Agents.Owners("base"), x.Agents.Owners("slow")), other.Name) {
+		other = x.anyRunning()
+	}
 	if len(x.opts.Remotes) > 0 && event == "daemon restarts" {
 		other = x.Machine("n2") // no other node could take over a connection from n1, so far1 would be fenced
 	}
@@ -206,7 +211,7 @@ func runFullStop(x *stopTrial, event string) {
 	if event == "packet loss" {
 		x.Net.Loss = 0.03
 	}
-	if event != "nothing" && len(x.Agents.Owners("slow")) > 0 { // a shutdown lock may keep it stopped
+	if event != "nothing" {
 		x.slowStop(45 * time.Second)
 	}
 	x.stopAll(x.anyRunning().Name)
