@@ -94,18 +94,18 @@ func (c *Control) deferDependents(res *sched.Result) (*sched.Result, bool) {
 // without the actions that wait for those.
 func withoutActivations(g *graph.Graph, primitives map[string]bool) *graph.Graph {
 	next, removed := map[int][]int{}, map[int]bool{}
-	var todo []int
+	var queue []int
 	for _, a := range g.Actions {
 		for _, input := range a.Inputs {
 			next[input] = append(next[input], a.ID)
 		}
 		if activates(a) && primitives[primitiveID(a.Rsc.ID)] {
-			todo = append(todo, a.ID)
+			queue = append(queue, a.ID)
 		}
 	}
-	for ; len(todo) > 0; todo = todo[1:] {
-		if id := todo[0]; !removed[id] {
-			removed[id], todo = true, append(todo, next[id]...)
+	for ; len(queue) > 0; queue = queue[1:] {
+		if id := queue[0]; !removed[id] {
+			removed[id], queue = true, append(queue, next[id]...)
 		}
 	}
 	reduced := *g

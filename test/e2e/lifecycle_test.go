@@ -95,13 +95,13 @@ func TestClusterLifecycle(t *testing.T) {
 	g.wantNotes(t, "stop top", "stop base", "start base", "start top")
 
 	// One node is down, and the client gives up while the stack is still stopping.
-	idle, asker := g.others(g.at(t, "top"))[0], g.others(g.at(t, "top"))[1]
-	g.expectOutput(t, asker, "mainstay cluster stop "+idle, true, idle+": stopped")
-	g.expectOutput(t, asker, "mainstay pcs cluster stop", false, "loss of quorum")
+	idle, requester := g.others(g.at(t, "top"))[0], g.others(g.at(t, "top"))[1]
+	g.expectOutput(t, requester, "mainstay cluster stop "+idle, true, idle+": stopped")
+	g.expectOutput(t, requester, "mainstay pcs cluster stop", false, "loss of quorum")
 	g.unhurt(t, cuts)
 	g.eventually(t, time.Minute, "the stop to begin", func() bool {
-		_, _ = g.Exec(g.ctx, asker, "mainstay", "cluster", "stop", "--all", "--no-ssh", "--timeout", "300ms") // it times out
-		s, err := g.StatusOf(g.ctx, asker)
+		_, _ = g.Exec(g.ctx, requester, "mainstay", "cluster", "stop", "--all", "--no-ssh", "--timeout", "300ms") // it times out
+		s, err := g.StatusOf(g.ctx, requester)
 		return err != nil || isStopping(s)
 	})
 	g.awaitUnits(t, "is-active", "inactive", "inactive", "inactive")

@@ -62,15 +62,15 @@ func TestFencingReaction(t *testing.T) {
 			c.Settle(quietLimit)
 			m := c.Machine(target)
 			boots := m.boots
-			asker := slices.DeleteFunc([]string{"n1", "n2"}, func(n string) bool { return n == target })[0]
+			requester := slices.DeleteFunc([]string{"n1", "n2"}, func(n string) bool { return n == target })[0]
 			c.Inject(Fault{Kind: DeviceLies, Times: 1})
-			c.wish(Wish{Kind: FenceNode, By: asker, Node: target})
+			c.wish(Wish{Kind: FenceNode, By: requester, Node: target})
 			c.Run(c.Now + time.Minute)
 			rebooted, running := m.boots > boots, m.daemon != nil
 			if want := reaction == "panic"; rebooted != want || running != want || !m.Powered() {
 				t.Errorf("%s, %s: rebooted %v, daemon running %v, powered %v", reaction, target, rebooted, running, m.Powered())
 			}
-			if s := c.State(asker); slices.ContainsFunc(s.Alarms, func(a ops.Alarm) bool { return a.Source == target }) {
+			if s := c.State(requester); slices.ContainsFunc(s.Alarms, func(a ops.Alarm) bool { return a.Source == target }) {
 				t.Errorf("%s, %s: alarms %v", reaction, target, s.Alarms)
 			}
 		}
