@@ -193,6 +193,9 @@ func migratePAF(t *testing.T, root, version string) {
 	if out := g.expect(t, "node2", 1, "mainstay run --log -"); !strings.Contains(out, "this node is running Pacemaker") {
 		t.Error("the daemon did not refuse to run beside Pacemaker")
 	}
+	if out := g.expect(t, "node2", 0, "ssh $(crmadmin --dc_lookup --quiet 2>&1) mainstay migrate check"); !strings.Contains(out, "the live CIB") {
+		t.Error("the check did not use the live CIB")
+	}
 	g.expect(t, "node2", 0, "mainstay migrate run --yes")
 	g.checkManager(t, "mainstay")
 	g.checkMaintenance(t, "unset")

@@ -85,10 +85,7 @@ func (c *checker) checkForMainstay(root *cib.Elem) error {
 	}
 	config, _ := engine.ParseConfig(text, path)
 	cluster := migration.Cluster{CIB: root, Corosync: text, CorosyncName: path, KeepCorosync: c.journal.KeepCorosync || engine.OnCorosync(config)}
-	lockspaces, _ := os.ReadDir("/sys/kernel/dlm") // it exists only while the module is loaded
-	for _, e := range lockspaces {
-		cluster.Lockspaces = append(cluster.Lockspaces, e.Name())
-	}
+	cluster.Lockspaces = hostfs.ListLockspaces()
 	c.findings = append(c.findings, migration.Blockers(cluster)...)
 	if path != node.CorosyncConfig {
 		c.block(c.host, "move it away", "%s exists, and Mainstay would read it instead of %s", path, node.CorosyncConfig)

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/internal/host/hostfs"
 	"mainstay/internal/text/textfile"
 )
 
@@ -26,7 +27,6 @@ const (
 	InputDir     = "/var/lib/pacemaker/pengine"
 	savedCIB     = "/var/lib/pacemaker/cib/cib.xml"
 	corosyncConf = "/etc/corosync/corosync.conf"
-	lockspaceDir = "/sys/kernel/dlm"
 )
 
 // maxFile bounds a file in memory, before and after decompression.
@@ -74,6 +74,7 @@ type Source struct {
 	Inputs     []File // oldest first
 	CIB        *File  // the newest configuration; nil if there is none
 	Corosync   *File  // nil if there is none
+	QueryError error  // why a node's live CIB is unknown
 	Lockspaces []string
 	Dirs       []string // where further inputs may appear
 }
@@ -84,13 +85,11 @@ func OpenNode(ctx context.Context) (*Source, error) {
 	if err := s.addNode("/"); err != nil {
 		return nil, err
 	}
-	if text, err := queryCIB(ctx); err == nil {
+	var text []byte
+	if text, s.QueryError = queryCIB(ctx); s.QueryError == nil {
 		s.CIB = &File{Name: "the live CIB", Modified: time.Now(), data: text}
 	}
-	spaces, _ := os.ReadDir(lockspaceDir) // it exists only while the dlm module is loaded
-	for _, e := range spaces {
-		s.Lockspaces = append(s.Lockspaces, e.Name())
-	}
+	s.Lockspaces = hostfs.ListLockspaces()
 	s.finish()
 	return s, nil
 }

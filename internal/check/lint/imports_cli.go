@@ -17,7 +17,7 @@ func commandLine() map[string][]string {
 		"internal/adapter/migrator":  commandLogic("engine", "internal/adapter/handover", "internal/adapter/sbd", "internal/adapter/setup", "internal/compat/sbdtools", "internal/node", "internal/plan/change", "migration", "migration/cutover"),
 		"internal/adapter/openstack": commandLogic("insight", "internal/adapter/secret", "internal/node", "internal/plan/change"),
 		"internal/adapter/provision": commandLogic("internal/adapter/handover", "internal/adapter/setup", "internal/host/systemd", "internal/node", "sbd"),
-		"internal/adapter/replay":    {"cib", "graph", "internal/text/textfile", "migration"},
+		"internal/adapter/replay":    {"cib", "graph", "internal/host/hostfs", "internal/text/textfile", "migration"},
 		"internal/adapter/ticketctl": commandLogic("internal/adapter/tickets", "ticket", "ticket/outlook"),
 		"internal/cli/command":       {"cib", "intent", "internal/face", "internal/face/session"},
 		"internal/cli/manual":        {"conf", "internal/face", "internal/text/roff"},

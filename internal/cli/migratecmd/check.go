@@ -139,6 +139,9 @@ func openSource(ctx context.Context, paths []string) (source *replay.Source, err
 func inspect(source *replay.Source, keepCorosync bool) (*checkReport, error) {
 	r := &checkReport{Findings: []migration.Finding{}, Outcomes: []replay.Outcome{}, Gaps: []string{}}
 	c := migration.Cluster{KeepCorosync: keepCorosync, Lockspaces: source.Lockspaces}
+	if source.QueryError != nil {
+		r.addGap("cannot query the live CIB, so the checked configuration may be out of date: %v", source.QueryError)
+	}
 	var err error
 	if source.CIB == nil {
 		r.addGap("no CIB was found, so the resources were not checked")
