@@ -85,14 +85,8 @@ func (c *deviceChecker) checkDue(ctx context.Context) bool {
 		if wanted[d.ID] = c.shouldCheck(p, d, digests[d.ID]); !wanted[d.ID] {
 			continue
 		}
+		c.noteFailures(d.ID, digests[d.ID])
 		inputs, last := digests[d.ID]+c.secretVersions(d)+p.refresh, c.schedules[d.ID]
-		failing := c.listFailing(d.ID, digests[d.ID])
-		if last.failures == 0 && slices.ContainsFunc(failing, func(id member.NodeID) bool { return !slices.Contains(last.failing, id) }) {
-			c.withdrawResult(d.ID)
-			last.due = time.Time{}
-		}
-		last.failing = failing
-		c.schedules[d.ID] = last
 		if inputs != last.inputs || !time.Now().Before(last.due) || last.failures > 0 && last.ring != p.state.View.Ring {
 			complete = c.check(ctx, p, d, digests[d.ID], inputs) && complete
 		}
@@ -114,6 +108,17 @@ func (c *deviceChecker) shouldCheck(p pass, d fence.Device, digest string) bool 
 	reports[p.self.ID] = *c.own.Report // only this goroutine changes its devices
 	c.mu.Unlock()
 	return p.ShouldCheck(d, digest, p.self, reports)
+}
+
+// noteFailures makes a passed check due again if the device has since failed on another member.
+func (c *deviceChecker) noteFailures(device, digest string) {
+	last, failing := c.schedules[device], c.listFailing(device, digest)
+	if last.failures == 0 && slices.ContainsFunc(failing, func(id member.NodeID) bool { return !slices.Contains(last.failing, id) }) {
+		c.withdrawResult(device)
+		last.due = time.Time{}
+	}
+	last.failing = failing
+	c.schedules[device] = last
 }
 
 // listFailing returns the other members whose current check of a device has failed.
@@ -152,6 +157,7 @@ func (c *deviceChecker) check(ctx context.Context, p pass, d fence.Device, diges
 		return false
 	}
 	defer c.cfg.Multicast(encode(message{Release: d.ID}))
+	c.noteFailures(d.ID, digest)      // the previous holder's check may have failed
 	if !c.shouldCheck(p, d, digest) { // the previous holder may have covered its targets
 		return true
 	}
