@@ -130,6 +130,15 @@ func (f *ini) get(section, key string) (string, bool) {
 	return f.value(i), true
 }
 
+// ReadOption returns the value of an option in an oslo.config file, and whether the file sets it.
+func ReadOption(text, section, key string) (string, bool) {
+	value, ok := readINI(text).get(section, key)
+	if n := len(value); n > 1 && value[0] == value[n-1] && (value[0] == '"' || value[0] == '\'') {
+		value = value[1 : n-1]
+	}
+	return strings.ReplaceAll(value, "$$", "$"), ok
+}
+
 // set gives a key a value: in its line if it has one, else beside its commented default,
 // else at the end of its section. between stands between a new key and its value.
 func (f *ini) set(section, key, value, between string) {

@@ -77,7 +77,7 @@ func pure() map[string][]string {
 // house is the table of the hands, the faces and the checks.
 func house() map[string][]string {
 	return map[string][]string{
-		"internal/text/textfile": {}, "internal/ra/neutron": {}, "internal/ra/nova": {}, "internal/ra/nova/novatest": {"internal/ra/nova"}, "internal/ra/address": hand(),
+		"internal/text/textfile": {}, "internal/ra/neutron": {"blueprint"}, "internal/ra/nova": {}, "internal/ra/nova/novatest": {"internal/ra/nova"}, "internal/ra/address": hand(),
 		"internal/ra/inprocess":         append(hand(), "internal/ra/address", "internal/adapter/secret"),
 		"internal/host":                 {},
 		"internal/host/logging":         {},

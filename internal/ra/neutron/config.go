@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"strings"
+	"slices"
+
+	"mainstay/blueprint"
 )
 
 // Config is what this package needs from an agent's configuration files.
@@ -17,39 +19,26 @@ type Config struct {
 
 // ReadConfig reads oslo.config files. Later files override earlier ones, and missing files are skipped.
 func ReadConfig(files ...string) (Config, error) {
-	values := map[string]string{}
+	var texts []string
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return Config{}, fmt.Errorf("read Neutron's configuration: %w", err)
 		}
-		parseOptions(string(text), values)
+		texts = append(texts, string(text))
 	}
-	auth := func(key string) string { return values["keystone_authtoken."+key] }
-	return Config{Host: values["default.host"], Account: Account{
+	get := func(section, key string) string {
+		for _, text := range slices.Backward(texts) {
+			if value, ok := blueprint.ReadOption(text, section, key); ok {
+				return value
+			}
+		}
+		return ""
+	}
+	auth := func(key string) string { return get("keystone_authtoken", key) }
+	return Config{Host: get("DEFAULT", "host"), Account: Account{
 		URL: auth("auth_url"), User: auth("username"), Password: auth("password"), Project: auth("project_name"),
 		UserDomain: cmp.Or(auth("user_domain_name"), defaultDomain), ProjectDomain: cmp.Or(auth("project_domain_name"), defaultDomain),
 		Region: auth("region_name"), CAFile: auth("cafile"),
 	}}, nil
-}
-
-// parseOptions adds a file's options to values, as SECTION.KEY with the section in lower case.
-func parseOptions(text string, values map[string]string) {
-	section := ""
-	for line := range strings.Lines(text) {
-		line = strings.TrimSpace(line)
-		if name, ok := strings.CutPrefix(line, "["); ok {
-			section = strings.ToLower(strings.TrimSuffix(name, "]"))
-			continue
-		}
-		i := strings.IndexAny(line, "=:")
-		if i < 0 || line[0] == '#' || line[0] == ';' {
-			continue
-		}
-		value := strings.TrimSpace(line[i+1:])
-		if n := len(value); n > 1 && value[0] == value[n-1] && (value[0] == '"' || value[0] == '\'') {
-			value = value[1 : n-1]
-		}
-		values[section+"."+strings.TrimSpace(line[:i])] = strings.ReplaceAll(value, "$$", "$")
-	}
 }
