@@ -220,7 +220,7 @@ func (r *reader) nodes(s conf.Section) {
 	for _, sub := range s.Sections {
 		r.fail(sub.Line, s.Name+"."+sub.Name, "use NAME: ADDRESS", "a node must be a single line, not a section")
 	}
-	for _, p := range s.Keys {
+	for _, p := range joinRecords(s.Keys) {
 		words := splitList(p.Value)
 		if !isHost(p.Name) || p.Name == "" {
 			r.fail(p.Line, s.Name, "use the node's host name", "invalid host name %q", p.Name)

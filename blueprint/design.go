@@ -2,6 +2,7 @@ package blueprint
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -83,6 +84,10 @@ func (c *Cloud) Review(m Machine, deployed bool) []conf.Problem {
 	}
 	if c.Mirrored && !c.Passive && m.RabbitMQ >= 4 {
 		report(conf.Error, "queues", "use \"queues: quorum\"", "RabbitMQ %d has no mirrored queues, and does not start with their policy", m.RabbitMQ)
+	}
+	if !deployed && c.Address.Bits() < 32 && !slices.ContainsFunc(c.Nodes, func(n Node) bool { return c.Address.Contains(n.Address) || c.Address.Contains(n.Tunnel) }) {
+		report(conf.Warning, "address", "choose an unused address in the nodes' subnet, unless each node has another interface in this one",
+			"no node has an address in %s, so the virtual IP address may not start", c.Address.Masked())
 	}
 	if c.TLS == TLSOff && c.lines["tls"] == 0 && c.defaultTLS().Enabled() {
 		report(conf.Warning, "public", fmt.Sprintf("add \"tls: %s\", or \"tls: off\" to silence this warning", c.defaultTLS()), "passwords and tokens reach the public address unencrypted")

@@ -97,3 +97,13 @@ func TestCheckAcceptsGeneratedFiles(t *testing.T) {
 		}
 	}
 }
+
+func TestReviewWarnsOfAnAddressInAnotherSubnet(t *testing.T) {
+	cloud := mustParse(t, strings.Replace(Example, "10.0.0.100/24", "10.0.1.100/24", 1))
+	if got := fmt.Sprint(cloud.Review(Machine{}, false)); !strings.Contains(got, "f:1: warning: address: no node has an address in 10.0.1.0/24") {
+		t.Errorf("new cloud: %s", got)
+	}
+	if got := cloud.Review(Machine{}, true); len(got) > 0 {
+		t.Errorf("deployed cloud: %v", got)
+	}
+}

@@ -2,6 +2,7 @@ package blueprint
 
 import (
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 	"unicode"
@@ -151,6 +152,41 @@ func (r *outlineReader) closeSection() {
 		r.root.Sections = append(r.root.Sections, *r.open)
 	}
 	r.open = nil
+}
+
+// joinRecords turns a YAML list of nodes with the fields name, address and tunnel into one pair per
+// node. It leaves other sections alone, including those with a node that is called "name".
+func joinRecords(pairs []conf.Pair) []conf.Pair {
+	if !slices.ContainsFunc(pairs, func(p conf.Pair) bool {
+		return normalizeKey(p.Name) == "name" && !strings.Contains(p.Value, " ") && !isAddress(p.Value)
+	}) {
+		return pairs
+	}
+	var joined []conf.Pair
+	var record map[string]string
+	last := 0
+	for _, p := range pairs {
+		field := map[string]string{"name": "name", "address": "address", "ip": "address", "tunnel": "tunnel"}[normalizeKey(p.Name)]
+		if field == "" {
+			joined = append(joined, p)
+			continue
+		}
+		if _, repeated := record[field]; repeated || record == nil {
+			record, last = map[string]string{}, len(joined)
+			joined = append(joined, conf.Pair{Line: p.Line})
+		}
+		record[field] = p.Value
+		joined[last].Name, joined[last].Value = record["name"], ""
+		if record["address"] != "" {
+			joined[last].Value = record["address"] + " " + record["tunnel"]
+		}
+	}
+	return joined
+}
+
+func isAddress(text string) bool {
+	_, err := netip.ParseAddr(text)
+	return err == nil
 }
 
 // cutPair splits "name: value" or "name = value".

@@ -29,6 +29,7 @@ func TestSpellings(t *testing.T) {
 		rest + "nodes\n{\n a: 10.0.0.1, 10.9.0.1,\n b: 10.0.0.2\n};",
 		rest + "nodes: { a: 10.0.0.1 10.9.0.1, b: 10.0.0.2 }",
 		"---\nnodes:\n  a: 10.0.0.1 10.9.0.1\n  b: 10.0.0.2\naddress: 10.0.0.100/24\nservices:\n- keystone\n- glance\n",
+		"nodes:\n- name: a\n  address: 10.0.0.1\n  tunnel: 10.9.0.1\n- ip: 10.0.0.2\n  name: b\n" + rest,
 		"[DEFAULT]\n" + rest + nodes,
 		"[nodes]\na = 10.0.0.1 10.9.0.1\nb = 10.0.0.2\n" + rest,
 	} {
@@ -43,6 +44,7 @@ func TestSyntaxErrorsNameTheLine(t *testing.T) {
 		"address: 10.0.0.255/24":                                         "f:1: error: address: invalid address",
 		Example + "public: 10.0.0.12/24":                                 "f:7: error: public: 10.0.0.12 belongs to node node2",
 		strings.Replace(passive, "/dev/mapper/san", "/dev/vg0/mysql", 1): "f:5: error: queue_disk: /dev/vg0/mysql is already the disk of the database",
+		"nodes:\n- name: a\n- name: b\n  ip: 10.0.0.2":                   "f:2: error: nodes.a: a node must have one or two addresses",
 		Example + "}":                     "f:7: error: unexpected closing brace",
 		"\n\nnodes {\nmore {\n}\n":        "f:4: error: nodes.more: sections cannot be nested",
 		Example + "region:\n":             `f:7: error: region: invalid name ""`,
