@@ -56,7 +56,7 @@ func TestOpenStackImagesShareASeed(t *testing.T) {
 
 func TestOpenStackRetiredKeyStaysRetired(t *testing.T) {
 	m := images{t, t.TempDir()}
-	m.apply("node1", blueprint.Example, face.OK, "")
+	m.apply("node1", blueprint.Example, face.OK, "node1 does not exist")
 	const keys = "node1/etc/keystone/fernet-keys/"
 	m.write(keys+"2", m.read(keys+"0"))
 	m.write(keys+"3", "primary")
@@ -89,7 +89,7 @@ func TestOpenStackKeepsTLS(t *testing.T) {
 
 	m.apply("node2", publicCloud, face.OK, "")
 	m.write("own.pem", m.read("node2"+blueprint.PublicCertificate))
-	m.apply("node1", publicCloud+"certificate: "+m.dir+"/own.pem", face.OK, "")
+	m.apply("node1", publicCloud+"certificate: "+m.dir+"/own.pem", face.OK, "issuer")
 	if m.read("node1"+blueprint.PublicCertificate) != m.read("own.pem") {
 		t.Error("the operator's certificate is not installed")
 	}

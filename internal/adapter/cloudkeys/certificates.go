@@ -1,6 +1,7 @@
 package cloudkeys
 
 import (
+	"bytes"
 	"context"
 	"crypto/rsa"
 	"crypto/tls"
@@ -22,6 +23,9 @@ import (
 
 // warnBefore is how long before its end the operator's certificate is reported.
 const warnBefore = 14 * 24 * time.Hour
+
+// reloadTimeout is longer than systemd's own limit for a reload.
+const reloadTimeout = 2 * time.Minute
 
 func parseLeaf(text string) (*x509.Certificate, error) {
 	pair, err := tls.X509KeyPair([]byte(text), []byte(text))
@@ -82,6 +86,19 @@ func checkCertificate(leaf *x509.Certificate, issuers, host string, now time.Tim
 		return fmt.Errorf("the chain has no valid certificate of the issuer %q", leaf.Issuer)
 	}
 	return err
+}
+
+// FindMissingIssuer returns the issuer of a parsed certificate if neither the file nor this machine's
+// trust store has it. That is an intermediate CA which the operator left out, or a private root.
+func FindMissingIssuer(text string, now time.Time) string {
+	pair, err := tls.X509KeyPair([]byte(text), []byte(text))
+	if err != nil || len(pair.Certificate) > 1 || bytes.Equal(pair.Leaf.RawIssuer, pair.Leaf.RawSubject) {
+		return ""
+	}
+	if _, err := pair.Leaf.Verify(x509.VerifyOptions{CurrentTime: now}); err == nil {
+		return ""
+	}
+	return pair.Leaf.Issuer.String()
 }
 
 // Describe summarizes a certificate file without its key.
@@ -189,6 +206,8 @@ func ReloadHAProxy(ctx context.Context) error {
 	if _, err := os.Stat("/run/systemd/system"); errors.Is(err, fs.ErrNotExist) {
 		return nil // systemd does not run
 	}
+	ctx, cancel := context.WithTimeout(ctx, reloadTimeout)
+	defer cancel()
 	if active, err := isHAProxyActive(ctx); !active {
 		return err
 	}

@@ -114,3 +114,12 @@ func TestSilentSystemdIsAnError(t *testing.T) {
 		}
 	}
 }
+
+func TestFindMissingIssuer(t *testing.T) {
+	certificate, key, chain := issueParts(t, start)
+	for text, want := range map[string]bool{certificate + key: true, certificate + chain + key: false, issueRSA(t, 2048, nil): false} {
+		if got := FindMissingIssuer(text, start); (got != "") != want {
+			t.Errorf("got %q for\n%s", got, text)
+		}
+	}
+}

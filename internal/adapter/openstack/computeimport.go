@@ -97,7 +97,10 @@ func (dep *Deployer) loadCompute(ctx context.Context, b blueprint.Bundle) (*site
 	if intent.Resource(s.root, blueprint.ComputeResource) == nil {
 		return nil, face.Failf(face.NotConfigured, "the cluster has no compute resources yet\n  remedy: run \"mainstay openstack apply --all\" on a controller first")
 	}
-	if s.enabled, s.absent = queryUnits(ctx, b.Units); len(s.absent) > 0 {
+	if s.enabled, s.absent, err = queryUnits(ctx, b.Units); err != nil {
+		return nil, err
+	}
+	if len(s.absent) > 0 {
 		return nil, face.Failf(face.NotInstalled, "not installed: %s\n  remedy: install the required packages first: apt-get install --no-install-recommends %s",
 			strings.Join(s.absent, ", "), strings.Join(b.Packages, " "))
 	}

@@ -164,7 +164,7 @@ func (dep *Deployer) writeFiles(ctx context.Context, s *site) error {
 		case s.below != "":
 			dep.Printf("run this command in the image: %s\n", command)
 		default:
-			if out, err := exec.CommandContext(ctx, f.Then[0], f.Then[1:]...).CombinedOutput(); err != nil {
+			if out, err := runCommand(ctx, stopTimeout, "", f.Then...); err != nil {
 				dep.Errorf("warning: %s: %v: %s\n    remedy: fix the error and run that command again\n", command, err, bytes.TrimSpace(out))
 			}
 		}
@@ -232,9 +232,10 @@ func validateHAProxy(ctx context.Context, f cloudFile, certificates map[string]s
 		}
 		config = strings.ReplaceAll(config, path, copied)
 	}
-	c := exec.CommandContext(ctx, "haproxy", "-c", "-f", "/dev/stdin")
-	c.Stdin = strings.NewReader(config)
-	out, err := c.CombinedOutput()
+	out, err := runCommand(ctx, commandTimeout, config, "haproxy", "-c", "-f", "/dev/stdin")
+	if errors.Is(err, context.DeadlineExceeded) {
+		return face.Failf(face.Error, "%s: haproxy -c: %v\n  remedy: check that the host names in the file can be resolved", f.path, err)
+	}
 	var refused *exec.ExitError
 	if errors.As(err, &refused) {
 		why := ""

@@ -164,6 +164,9 @@ func (dep *Deployer) resolveSettings(s *site, o Options) error {
 	if s.settings.Certificate, err = cloudkeys.ParseCertificate(text, s.cloud.PublicHost(), dep.Now()); err != nil {
 		return face.Failf(face.BadData, "%s: %v\n  remedy: list PEM files with a valid certificate for %s, its chain and its key", names, err, s.cloud.PublicHost())
 	}
+	if issuer := cloudkeys.FindMissingIssuer(s.settings.Certificate, dep.Now()); issuer != "" && !dep.remote {
+		dep.Errorf("%s: warning: the certificate of the issuer %q is missing, so clients may reject the connection\n    remedy: add the file with the chain to the key \"certificate\"\n", names, issuer)
+	}
 	if cloudkeys.IsOlder(s.settings.Certificate, stored.Certificate) && !o.Force {
 		return face.Failf(face.Unsafe, "%s: the certificate is older than the one in use\n  remedy: copy the current certificate to this node, or use --force to install this one", names)
 	}

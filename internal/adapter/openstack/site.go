@@ -121,7 +121,11 @@ func (dep *Deployer) loadSite(ctx context.Context, file string, o Options, draw 
 		return nil, err
 	}
 	if o.Root == "" {
-		s.enabled, s.absent = queryUnits(ctx, cloud.Units())
+		if s.enabled, s.absent, err = queryUnits(ctx, cloud.Units()); err != nil {
+			return nil, err
+		}
+	} else if _, err := os.Stat(o.Root); errors.Is(err, fs.ErrNotExist) {
+		dep.Errorf("warning: %s does not exist, so apply starts from empty files\n    remedy: to edit an image, mount it and pass its directory to --root\n", o.Root)
 	}
 	if cloud.Own != "" {
 		if s.secrets.Own, err = dep.ownPasswords(cloud); err != nil {

@@ -2,7 +2,8 @@ package openstack
 
 import (
 	"context"
-	"os/exec"
+	"errors"
+	"slices"
 	"strings"
 
 	"mainstay/internal/face"
@@ -10,10 +11,13 @@ import (
 
 // queryUnits asks systemd which of the units it starts at boot, and which it does not have.
 // Without systemd there is neither.
-func queryUnits(ctx context.Context, units []string) (enabled, missing []string) {
-	out, err := exec.CommandContext(ctx, "systemctl", "list-unit-files", "--type=service", "--no-legend", "--no-pager").Output()
+func queryUnits(ctx context.Context, units []string) (enabled, missing []string, err error) {
+	out, err := runCommand(ctx, commandTimeout, "", "systemctl", "list-unit-files", "--type=service", "--no-legend", "--no-pager")
+	if errors.Is(err, context.DeadlineExceeded) {
+		return nil, nil, face.Failf(face.Error, "systemctl list-unit-files: %v\n  remedy: check that systemd responds, and run the command again", err)
+	}
 	if err != nil {
-		return nil, nil
+		return nil, nil, nil
 	}
 	state := map[string]string{}
 	for l := range strings.Lines(string(out)) {
@@ -29,7 +33,7 @@ func queryUnits(ctx context.Context, units []string) (enabled, missing []string)
 			missing = append(missing, u)
 		}
 	}
-	return enabled, missing
+	return enabled, missing, nil
 }
 
 // disableUnits leaves the start of services to the cluster. Where it does not run them yet, they
@@ -47,7 +51,7 @@ func (dep *Deployer) releaseUnits(ctx context.Context, units []string, stop bool
 	if stop {
 		args = append(args, "--now")
 	}
-	if out, err := exec.CommandContext(ctx, "systemctl", append(args, units...)...).CombinedOutput(); err != nil {
+	if out, err := runCommand(ctx, stopTimeout, "", slices.Concat([]string{"systemctl"}, args, units)...); err != nil {
 		return face.Failf(face.Error, "systemctl %s: %v\n%s", strings.Join(args, " "), err, out)
 	}
 	dep.Printf("disabled at boot, because the cluster now manages them: %s\n", strings.Join(units, ", "))
