@@ -151,5 +151,8 @@ func swiftProxy(s *site) []File {
 	})
 	return []File{config, lines(tokens, "root:swift", 0o640, " = ", s.tokens("swift"),
 		// Public containers and temporary URLs need no token.
-		in("keystone_authtoken", "delay_auth_decision", "true", "include_service_catalog", "false"))}
+		in("keystone_authtoken", "delay_auth_decision", "true", "include_service_catalog", "false"),
+		// The services share their cache of validated tokens, and Heat and Nova need the catalog in it.
+		// Signed entries have keys of their own.
+		in("keystone_authtoken", "memcache_security_strategy", "MAC", "memcache_secret_key", s.secrets.inFile("swift.cache")))}
 }

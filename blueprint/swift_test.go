@@ -151,3 +151,15 @@ func TestNotificationsFollowCeilometer(t *testing.T) {
 		t.Error("notifications stay enabled after Ceilometer's removal")
 	}
 }
+
+func TestTokensWithoutCatalogAreCachedSeparately(t *testing.T) {
+	files := renderFiles(mustParse(t, Example+"services: keystone swift heat"))
+	read := func(path, key string) string {
+		value, _ := ReadOption(files[path], "keystone_authtoken", key)
+		return value
+	}
+	const swift, heat = "/etc/swift/keystone-authtoken.conf", "/etc/heat/heat.conf"
+	if read(swift, "memcache_security_strategy") != "MAC" || read(swift, "memcache_secret_key") == read(heat, "memcache_secret_key") {
+		t.Errorf("Heat would find the tokens that Swift has cached:\n%s", files[swift])
+	}
+}

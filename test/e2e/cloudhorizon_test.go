@@ -67,7 +67,7 @@ func openDashboard(t *testing.T, cloud *playground.CloudClient) *dashboard {
 
 func (d *dashboard) logIn(t *testing.T) {
 	d.do(t, chromedp.Navigate(d.url), chromedp.SendKeys("#id_username", "admin"), chromedp.SendKeys("#id_password", d.password),
-		chromedp.Click("#loginBtn"), chromedp.WaitVisible("#sidebar"))
+		chromedp.Click("#loginBtn"), chromedp.WaitReady("#sidebar"))
 	if text := d.readText(); !strings.Contains(text, "Object Store") || strings.Contains(text, "not authorized") {
 		t.Errorf("the first page after the login shows: %s", text)
 	}

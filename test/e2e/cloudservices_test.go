@@ -289,6 +289,9 @@ func TestCloudServices(t *testing.T) {
 		u.switchImages(t, "swift", "objects")
 	})
 	t.Run("stack", func(t *testing.T) { u.awaitStack(t, u.createStack(t, 0), "CREATE_COMPLETE") })
+	for _, n := range u.Nodes() { // the generated source is polled only every five minutes
+		u.sh(t, n, `printf -- '- name: often\n  interval: 30\n  meters: [image.size]\n' >>/etc/ceilometer/polling-central.yaml`)
+	}
 	browser := openDashboard(t, u.cloud)
 	t.Run("login", browser.logIn)
 	first := u.at(t, "vip-public")
