@@ -1,10 +1,18 @@
 package blueprint
 
 import (
+	_ "embed"
 	"fmt"
 	"slices"
 	"strings"
 )
+
+// neutronLauncher runs neutron-server, and works around a race when it forks its workers.
+//
+//go:embed neutron_server.py
+var neutronLauncher string
+
+const neutronLauncherPath = "/usr/local/lib/mainstay/neutron-server"
 
 func neutronService() service {
 	agents := []string{"neutron-openvswitch-agent", "neutron-dhcp-agent", "neutron-l3-agent", "neutron-metadata-agent"}
@@ -41,7 +49,8 @@ func runNeutronServer() []File {
 	const args = `"--config-file=/etc/neutron/neutron.conf --config-file=/etc/neutron/plugins/ml2/ml2_conf.ini ` +
 		`$([ ! -d /etc/neutron/server.conf.d ] || echo --config-dir=/etc/neutron/server.conf.d) --log-file=/var/log/neutron/neutron-server.log"`
 	return []File{
-		lines("/etc/default/neutron-server", "root:root", 0o644, "=", in("", "DAEMON", "/usr/bin/neutron-server", "DAEMON_ARGS", args, "PYARGV", `""`)),
+		whole(neutronLauncherPath, "root:root", 0o755, neutronLauncher),
+		lines("/etc/default/neutron-server", "root:root", 0o644, "=", in("", "DAEMON", neutronLauncherPath, "DAEMON_ARGS", args, "PYARGV", `""`)),
 		overrideNeutronUnit("neutron-rpc-server", "# neutron-api.service runs the RPC workers.\nType=oneshot\nRemainAfterExit=yes\nRestart=no\nExecStart=\nExecStart=/bin/true\n")}
 }
 

@@ -21,6 +21,8 @@ var (
 	dhcpClient string
 	//go:embed testdata/metadata_server.py
 	metadataServer string
+	//go:embed testdata/neutron_fork.py
+	neutronFork string
 )
 
 const neutronPort = 9696

@@ -37,6 +37,7 @@ func TestTenantTraffic(t *testing.T) {
 		name string
 		run  func(*testing.T)
 	}{
+		{"forked workers", c.checkForkedWorkers},
 		{"first power cut", c.cutPrimary},
 		{"second power cut", c.cutPrimary},
 		{"pause", c.pausePrimary},
@@ -46,6 +47,18 @@ func TestTenantTraffic(t *testing.T) {
 	} {
 		if !t.Run(step.name, step.run) && c.Cloud().Get(c.ctx, neutronPort, "/v2.0/networks", c.token) != nil {
 			return
+		}
+	}
+}
+
+// checkForkedWorkers provokes the race that makes a worker of Neutron 21 lose its notifications,
+// without and with the generated launcher.
+func (c *tenantCloud) checkForkedWorkers(t *testing.T) {
+	c.put(t, "node1", "/root/fork.py", neutronFork)
+	c.sh(t, "node1", `. /etc/default/neutron-server; sed '/^SERVER/s|".*"|"/root/fork.py"|' "$DAEMON" >/root/launcher.py`)
+	for script, want := range map[string]string{"fork.py": "unsent: 1", "launcher.py": "unsent: 0"} {
+		if got, _ := c.try("node1", "python3 /root/%s 2>/dev/null", script); got != want {
+			t.Errorf("%s printed %q, want %q", script, got, want)
 		}
 	}
 }
