@@ -7,12 +7,15 @@ import (
 	"strings"
 )
 
-// neutronLauncher runs neutron-server, and works around a race when it forks its workers.
-//
-//go:embed neutron_server.py
-var neutronLauncher string
+// Launchers that work around defects of Neutron 21. Each explains its defect.
+var (
+	//go:embed neutron_server.py
+	serverLauncher string
+	//go:embed neutron_dhcp_agent.py
+	dhcpLauncher string
+)
 
-const neutronLauncherPath = "/usr/local/lib/mainstay/neutron-server"
+const launcherDir = "/usr/local/lib/mainstay/"
 
 func neutronService() service {
 	agents := []string{"neutron-openvswitch-agent", "neutron-dhcp-agent", "neutron-l3-agent", "neutron-metadata-agent"}
@@ -27,7 +30,7 @@ func neutronService() service {
 
 func neutron(s *site) []File {
 	const plugins = "/etc/neutron/plugins/ml2/"
-	return slices.Concat(runNeutronServer(), s.keepTenantTraffic(), []File{
+	return slices.Concat(runNeutronServer(), s.readOnlyBy(runDHCPAgent(), "neutron-dhcp-agent"), s.keepTenantTraffic(), []File{
 		lines("/etc/neutron/neutron.conf", "root:neutron", 0o640, " = ",
 			s.bus(), unset(in("DEFAULT", "core_plugin", "ml2", "service_plugins", "router")), s.scheduleNetworks(),
 			in("DEFAULT", "bind_host", s.listens(), "api_workers", fmt.Sprint(s.workers()), "wsgi_keep_alive", "false"),
@@ -49,9 +52,14 @@ func runNeutronServer() []File {
 	const args = `"--config-file=/etc/neutron/neutron.conf --config-file=/etc/neutron/plugins/ml2/ml2_conf.ini ` +
 		`$([ ! -d /etc/neutron/server.conf.d ] || echo --config-dir=/etc/neutron/server.conf.d) --log-file=/var/log/neutron/neutron-server.log"`
 	return []File{
-		whole(neutronLauncherPath, "root:root", 0o755, neutronLauncher),
-		lines("/etc/default/neutron-server", "root:root", 0o644, "=", in("", "DAEMON", neutronLauncherPath, "DAEMON_ARGS", args, "PYARGV", `""`)),
+		whole(launcherDir+"neutron-server", "root:root", 0o755, serverLauncher),
+		lines("/etc/default/neutron-server", "root:root", 0o644, "=", in("", "DAEMON", launcherDir+"neutron-server", "DAEMON_ARGS", args, "PYARGV", `""`)),
 		overrideNeutronUnit("neutron-rpc-server", "# neutron-api.service runs the RPC workers.\nType=oneshot\nRemainAfterExit=yes\nRestart=no\nExecStart=\nExecStart=/bin/true\n")}
+}
+
+func runDHCPAgent() []File {
+	const launcher = launcherDir + "neutron-dhcp-agent"
+	return []File{whole(launcher, "root:root", 0o755, dhcpLauncher), lines("/etc/default/neutron-dhcp-agent", "root:root", 0o644, "=", in("", "DAEMON", launcher))}
 }
 
 // runsNeutronServer reports whether a file selects the program as runNeutronServer does.

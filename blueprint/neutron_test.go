@@ -21,7 +21,7 @@ func TestNeutronFiles(t *testing.T) {
 		{"example", settings, "", "DEFAULT", "host", ""},
 		{"example", settings, "", "DEFAULT", "l3_ha", "true"},
 		{"example", l3Unit, "", "Service", "KillMode", "process"},
-		{"example", program, "DAEMON_ARGS=\"--http-socket 10.0.0.11:9696\"\n", "", "DAEMON", neutronLauncherPath},
+		{"example", program, "DAEMON_ARGS=\"--http-socket 10.0.0.11:9696\"\n", "", "DAEMON", launcherDir + "neutron-server"},
 	} {
 		for _, node := range all[c.cloud].Nodes {
 			text := ""

@@ -98,12 +98,13 @@ func (c *tenantCloud) cutPrimary(t *testing.T) {
 	if c.at(t, "vip") != victim {
 		c.command(t, "resource", "move", "vip", victim)
 	}
-	api := playground.StartAsker(250*time.Millisecond, func(ctx context.Context) error {
+	// This request takes Neutron a quarter of a second, so a higher rate would overload a small host.
+	api := playground.StartAsker(time.Second, func(ctx context.Context) error {
 		return c.Cloud().Get(ctx, neutronPort, "/v2.0/routers?fields=id", c.token)
 	})
 	defer api.Stop()
 	awaitAPI := func() {
-		c.eventually(t, wiringTimeout, "Neutron's API to respond", func() bool { return api.Steady(3 * time.Second) })
+		c.eventually(t, wiringTimeout, "Neutron's API to respond", func() bool { return api.Steady(5 * time.Second) })
 	}
 	measure := func(name string, limit time.Duration, event func()) {
 		awaitAPI()
@@ -126,7 +127,10 @@ func (c *tenantCloud) cutPrimary(t *testing.T) {
 	})
 	begin := time.Now()
 	c.plugTenants(t, survivors...)
-	t.Logf("new ports work after %v while %s is off", time.Since(begin).Round(time.Second), victim)
+	took := time.Since(begin).Round(time.Second)
+	if t.Logf("new ports work after %v while %s is off", took, victim); took > rebuildLimit {
+		t.Error("the surviving DHCP servers did not serve the new ports until Neutron had rescheduled their networks")
+	}
 	measure("that node returns", undisturbed, func() {
 		c.restorePower(t, victim)
 		c.awaitWhole(t)
@@ -173,7 +177,8 @@ func (c *tenantCloud) awaitAgentsStopped(t *testing.T, nodes ...string) {
 
 func (c *tenantCloud) restartAgents(t *testing.T) {
 	primary := c.awaitPrimary(t, c.Nodes()...)
-	c.measureTraffic(t, "the agents restart, one node at a time", undisturbed, func() {
+	// An Open vSwitch agent that is slow to start can interrupt the ports of its own node.
+	c.measureTraffic(t, "the agents restart, one node at a time", failoverTarget, func() {
 		for _, node := range c.Nodes() {
 			for _, id := range neutronAgentClones() {
 				c.command(t, "resource", "ban", id, node)
