@@ -151,8 +151,9 @@ func (c *tenantCloud) awaitAgents(t *testing.T, n int) {
 
 func (c *tenantCloud) createNetworks(t *testing.T) {
 	t.Helper()
-	for i := range c.networks {
-		c.networks[i] = c.create(t, "network", `"router:external": %t`, i == 2).ID
+	const external = `"router:external": true, "provider:network_type": "flat", "provider:physical_network": "external"`
+	for i, options := range []string{"", "", external} {
+		c.networks[i] = c.create(t, "network", "%s", options).ID
 		c.create(t, "subnet", `"network_id": %q, "ip_version": 4, "cidr": "192.168.%d.0/24"`, c.networks[i], i)
 	}
 }
@@ -197,10 +198,11 @@ ip link set %[1]s address %[3]s netns %[1]s up; ip netns exec %[1]s sysctl -qw n
 		c.sh(t, p.node, "set -e; ip -n %[1]s link set %[1]s mtu %[4]s; ip -n %[1]s address add %[2]s dev %[1]s; ip -n %[1]s route add default via %[3]s", p.name, lease[0], lease[1], lease[2])
 	}
 	c.awaitServices(t)
-	// Only the first tenant sends: across the router, and through its gateway with source NAT.
+	// Only the first tenant sends: across the router, and through its gateway with source NAT. Each
+	// stream is short, because one that reaches a rebuilt router before its NAT rules is never translated.
 	from := c.ports[0]
 	for _, to := range c.ports[1:] {
-		c.sh(t, from.node, "systemd-run --unit ping-%s -p StandardOutput=file:/run/ping-%[1]s ip netns exec %s ping -nD -i 0.1 %s", to.name, from.name, to.address)
+		c.sh(t, from.node, "systemd-run --unit ping-%s -p StandardOutput=file:/run/ping-%[1]s ip netns exec %s sh -c 'while :; do ping -nD -i 0.1 -w 2 %s; done'", to.name, from.name, to.address)
 	}
 	c.awaitTraffic(t)
 }
