@@ -6,7 +6,9 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"net/http"
 	"slices"
@@ -92,12 +94,28 @@ func (u *serviceUser) storeImage(ctx context.Context) (id string, err error) {
 	return image.ID, u.store(ctx, storedItem{glanceAPI, "/v2/images/" + image.ID + "/file"})
 }
 
+// read repeats the download of an image that is cut short. Swift finds the segments of an image in a
+// container listing, which can lack them until the next replication pass if a node was down.
+func (u *serviceUser) read(item storedItem) (data []byte, attempts int, err error) {
+	ctx, cancel := context.WithTimeout(u.ctx, 90*time.Second)
+	defer cancel()
+	tick := time.NewTicker(2 * time.Second)
+	defer tick.Stop()
+	for attempts = 1; ; attempts++ {
+		err = u.cloud.Send(ctx, http.MethodGet, item.port, item.path, u.token, nil, &data)
+		if item.port != glanceAPI || !errors.Is(err, io.ErrUnexpectedEOF) {
+			return data, attempts, err
+		}
+		<-tick.C
+	}
+}
+
 // readAll compares every acknowledged object and image with what was sent.
 func (u *serviceUser) readAll(t *testing.T) {
 	u.mu.Lock()
 	stored := maps.Clone(u.stored)
 	u.mu.Unlock()
-	var lost atomic.Int32
+	var lost, delayed atomic.Int32
 	var readers sync.WaitGroup
 	count, slots := map[uint16]int{}, make(chan struct{}, 6)
 	for item, want := range stored {
@@ -105,17 +123,17 @@ func (u *serviceUser) readAll(t *testing.T) {
 		slots <- struct{}{}
 		readers.Go(func() {
 			defer func() { <-slots }()
-			ctx, cancel := context.WithTimeout(u.ctx, time.Minute)
-			defer cancel()
-			var got []byte
-			if err := u.cloud.Send(ctx, http.MethodGet, item.port, item.path, u.token, nil, &got); err != nil || !bytes.Equal(got, want) {
+			got, attempts, err := u.read(item)
+			if err != nil || !bytes.Equal(got, want) {
 				t.Errorf("%s: %d bytes, %v", item.path, len(got), err)
 				lost.Add(1)
+			} else if attempts > 1 {
+				delayed.Add(1)
 			}
 		})
 	}
 	readers.Wait()
-	fmt.Printf("  %d of %d objects and %d images unreadable\n", lost.Load(), count[swiftAPI], count[glanceAPI])
+	fmt.Printf("  %d of %d objects and %d images lost, %d readable only after replication\n", lost.Load(), count[swiftAPI], count[glanceAPI], delayed.Load())
 	if count[swiftAPI] == 0 || count[glanceAPI] == 0 {
 		t.Error("no object or no image was acknowledged, so the test cannot detect a loss")
 	}
