@@ -44,6 +44,9 @@ func Check(files []Source) []conf.Problem {
 	for _, f := range files {
 		switch {
 		case isBalancer(f):
+		case isDescription(f):
+			_, problems := Parse([]byte(f.Text), f.Path)
+			c.found = append(c.found, problems...)
 		case strings.HasSuffix(f.Path, ".cnf") || readINI(f.Text).has("mysqld"):
 			database = append(database, f)
 		case strings.HasSuffix(f.Path, ".py"):
@@ -62,6 +65,15 @@ func Check(files []Source) []conf.Problem {
 		return cmp.Or(cmp.Compare(order[x.File], order[y.File]), cmp.Compare(x.Line, y.Line))
 	})
 	return c.found
+}
+
+// isDescription reports whether the operator has named a cloud description instead of a service's file.
+func isDescription(f Source) bool {
+	if f.Sure {
+		return false
+	}
+	root, _ := readOutline(f.Text, f.Path) // other files have many errors
+	return slices.ContainsFunc(root.Sections, func(s conf.Section) bool { return s.Name == "nodes" })
 }
 
 func (f *ini) has(section string) bool {

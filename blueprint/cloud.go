@@ -296,7 +296,7 @@ func (r *reader) workers(p conf.Pair) int {
 
 func (r *reader) path(p conf.Pair) string {
 	if !strings.HasPrefix(p.Value, "/") || strings.ContainsFunc(p.Value, func(c rune) bool { return !strings.ContainsRune(wordLetters+"/.:+", c) }) {
-		r.fail(p.Line, p.Name, "use an absolute path without spaces, such as /srv/images", "invalid path %q", p.Value)
+		r.fail(p.Line, p.Name, "use an absolute path without spaces", "invalid path %q", p.Value)
 	}
 	return strings.TrimSuffix(p.Value, "/")
 }

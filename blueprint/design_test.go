@@ -107,3 +107,23 @@ func TestReviewWarnsOfAnAddressInAnotherSubnet(t *testing.T) {
 		t.Errorf("deployed cloud: %v", got)
 	}
 }
+
+func TestChangesPassword(t *testing.T) {
+	c := mustParse(t, Example+"services: keystone glance")
+	have := renderFiles(c)
+	for name, want := range map[string]string{"admin": Credentials, "glance.database": "/etc/glance/glance-api.conf", "rabbitmq": ""} {
+		for _, f := range c.Files(c.Nodes[0], Secrets{Seed: []byte("x"), Own: map[string]string{name: "another-password"}}, Machine{}) {
+			if got := ChangesPassword(have[f.Path], f.Text(have[f.Path])); got != (f.Path == want) || ChangesPassword("", f.Text("")) {
+				t.Errorf("a new password for %s, %s: %t", name, f.Path, got)
+			}
+		}
+	}
+}
+
+func TestCheckValidatesADescription(t *testing.T) {
+	for text, want := range map[string]string{Example: "[]", Example + "wokers: 3": "f:7: error: wokers: unknown key"} {
+		if got := fmt.Sprint(Check([]Source{{Path: "f", Text: text}})); !strings.Contains(got, want) {
+			t.Errorf("%q: got %s, want %s", text, got, want)
+		}
+	}
+}

@@ -35,6 +35,9 @@ func (r *reader) readImages(p conf.Pair) {
 	r.cloud.Images = r.path(p)
 }
 
+// HasImageDirectory reports whether the description names a directory for images.
+func (c *Cloud) HasImageDirectory() bool { return c.Images != defaultImages }
+
 func glance(s *site) []File {
 	directory := in("images", "filesystem_store_datadir", s.Images)
 	if s.SwiftImages && s.Images == defaultImages { // earlier images stay where they are

@@ -133,3 +133,18 @@ func hideURLs(text string) string {
 	}
 	return text[:len(text)-len(rest)] + strings.Join(parts, ",")
 }
+
+// ChangesPassword reports whether a generated file would get another password for the same
+// database, or for the admin user.
+func ChangesPassword(have, want string) bool {
+	read := func(text string) (login, database, admin string) {
+		url, _ := ReadOption(text, "database", "connection")
+		login, database, _ = strings.Cut(url, "@")
+		_, admin, _ = strings.Cut(text, "OS_PASSWORD=")
+		admin, _, _ = strings.Cut(admin, "\n")
+		return login, database, admin
+	}
+	oldLogin, oldDatabase, oldAdmin := read(have)
+	login, database, admin := read(want)
+	return database != "" && database == oldDatabase && login != oldLogin || oldAdmin != "" && admin != oldAdmin
+}

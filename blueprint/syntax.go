@@ -70,6 +70,10 @@ func (r *outlineReader) fail(key, remedy, format string, args ...any) {
 }
 
 func (r *outlineReader) readLine(line string, indent int) {
+	if fields, ok := strings.CutPrefix(line, "- {"); ok && r.open != nil && strings.HasSuffix(fields, "}") { // a list item in YAML's flow style
+		r.readSectionEntries(strings.TrimSuffix(fields, "}"))
+		return
+	}
 	if name, rest, found := strings.Cut(line, "{"); found {
 		name = strings.TrimRight(name, ":= \t")
 		switch {

@@ -30,6 +30,7 @@ func TestSpellings(t *testing.T) {
 		rest + "nodes: { a: 10.0.0.1 10.9.0.1, b: 10.0.0.2 }",
 		"---\nnodes:\n  a: 10.0.0.1 10.9.0.1\n  b: 10.0.0.2\naddress: 10.0.0.100/24\nservices:\n- keystone\n- glance\n",
 		"nodes:\n- name: a\n  address: 10.0.0.1\n  tunnel: 10.9.0.1\n- ip: 10.0.0.2\n  name: b\n" + rest,
+		"nodes:\n  - {name: a, address: 10.0.0.1, tunnel: 10.9.0.1}\n  - { b: 10.0.0.2 }\n" + rest,
 		"[DEFAULT]\n" + rest + nodes,
 		"[nodes]\na = 10.0.0.1 10.9.0.1\nb = 10.0.0.2\n" + rest,
 	} {

@@ -76,6 +76,7 @@ func TestOpenStackKeepsTLS(t *testing.T) {
 	before := everyFile(t, m.dir+"/node1")
 	m.apply("node1", publicCloud, face.OK, "")
 	m.apply("node1", publicCloud+"tls: off", face.Unsafe, "would no longer use TLS")
+	m.apply("node1", blueprint.Example, face.Unsafe, "would no longer use TLS")
 	if everyFile(t, m.dir+"/node1") != before {
 		t.Error("the files changed")
 	}
@@ -93,6 +94,7 @@ func TestOpenStackKeepsTLS(t *testing.T) {
 	if m.read("node1"+blueprint.PublicCertificate) != m.read("own.pem") {
 		t.Error("the operator's certificate is not installed")
 	}
+	m.apply("node1", publicCloud, face.Unsafe, "a generated certificate would replace yours")
 	m.apply("node1", strings.Replace(publicCloud, "cloud.example", "other.example", 1)+"certificate: "+m.dir+"/own.pem", face.BadData, "not other.example.org")
 }
 

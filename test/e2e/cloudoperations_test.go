@@ -87,6 +87,11 @@ func TestCloudOperations(t *testing.T) {
 }
 
 func applyNewWorkers(t *testing.T, p *controlPlane) {
+	for script, want := range map[string]string{"s/10.107.2.13/10.107.2.33/": "gives node3 the address", "/^passwords/d": "not in effect yet"} {
+		if got := p.operate(t, "node1", "sed '"+script+"' /root/cloud.conf >/root/typo.conf; ! mainstay openstack apply --all /root/typo.conf"); !strings.Contains(got, want) {
+			t.Errorf("apply after %s:\n%s", script, got)
+		}
+	}
 	p.operate(t, "node1", "echo 'workers: 3' >>/root/cloud.conf")
 	const plan = "mainstay openstack plan --all /root/cloud.conf"
 	if got := p.operate(t, "node1", plan); !strings.Contains(got, "would be restarted: glance-api-clone, keystone-clone") {

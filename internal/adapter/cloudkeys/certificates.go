@@ -82,6 +82,9 @@ func checkCertificate(leaf *x509.Certificate, issuers, host string, now time.Tim
 		roots.AddCert(leaf)
 	}
 	_, err := leaf.Verify(x509.VerifyOptions{Roots: roots, DNSName: host, CurrentTime: now})
+	if errors.As(err, new(x509.HostnameError)) {
+		return fmt.Errorf("the certificate's subject alternative names are [%s], not %s", strings.Join(listNames(leaf), ", "), host)
+	}
 	if errors.As(err, new(x509.UnknownAuthorityError)) {
 		return fmt.Errorf("the chain has no valid certificate of the issuer %q", leaf.Issuer)
 	}
@@ -107,11 +110,15 @@ func Describe(text string) string {
 	if err != nil {
 		return "no valid certificate"
 	}
+	return fmt.Sprintf("certificate for %s, issued by %s, valid until %s", strings.Join(listNames(leaf), ", "), leaf.Issuer, leaf.NotAfter.Format(time.DateOnly))
+}
+
+func listNames(leaf *x509.Certificate) []string {
 	names := slices.Clone(leaf.DNSNames)
 	for _, ip := range leaf.IPAddresses {
 		names = append(names, ip.String())
 	}
-	return fmt.Sprintf("certificate for %s, issued by %s, valid until %s", strings.Join(names, ", "), leaf.Issuer, leaf.NotAfter.Format(time.DateOnly))
+	return names
 }
 
 // IsOlder reports whether the first of two parsed certificates was issued before the second.

@@ -1,6 +1,7 @@
 package openstack
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -66,7 +67,7 @@ func (dep *Deployer) Plan(ctx context.Context, file string, o Options) error {
 	if len(stale) > 0 {
 		dep.Printf("these resources would need a restart: %s\n", strings.Join(slices.Sorted(maps.Keys(stale)), ", "))
 	}
-	if refusal := s.checkFiles(ctx, o); refusal != nil {
+	if refusal := cmp.Or(s.checkNetwork(), s.checkFiles(ctx, o)); refusal != nil {
 		dep.Errorf("warning: apply would fail: %v\n", refusal)
 	}
 	return err
@@ -121,6 +122,9 @@ func (dep *Deployer) Apply(ctx context.Context, file string, o Options) error {
 // checkNode rejects what would make applyNode or loadResources fail halfway.
 func (dep *Deployer) checkNode(ctx context.Context, s *site, o Options) error {
 	if err := s.checkPackages(); err != nil {
+		return err
+	}
+	if err := s.checkNetwork(); err != nil {
 		return err
 	}
 	if err := dep.validateResources(s, o); err != nil {

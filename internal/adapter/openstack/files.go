@@ -94,6 +94,7 @@ func (dep *Deployer) printFileChanges(s *site) int {
 
 // warnOfConflicts warns about existing settings that conflict with the generated ones.
 func (dep *Deployer) warnOfConflicts(s *site) {
+	dep.warnOfImageDirectory(s)
 	var all []blueprint.Source
 	for _, f := range s.files {
 		if !f.Secret && f.Summary == "" && !strings.HasPrefix(f.want, "-----BEGIN") && (f.Path == blueprint.Balancer || !strings.Contains(f.Path, "haproxy")) {
@@ -136,6 +137,9 @@ func (s *site) checkFiles(ctx context.Context, o Options) error {
 			return face.Failf(face.Unsafe, "%s: this line would no longer use TLS, so nothing was changed:\n  %s\n"+
 				"  remedy: set the keys \"tls\" and \"certificate\" in the description, or use --force to turn TLS off", f.path, s.secrets.Hide(line))
 		}
+	}
+	if err := s.checkTrust(o); err != nil {
+		return err
 	}
 	balancer := slices.IndexFunc(s.files, func(f cloudFile) bool { return f.Path == blueprint.Balancer })
 	if balancer < 0 || !slices.ContainsFunc(s.files, func(f cloudFile) bool { return f.changes() && strings.HasPrefix(f.Path, "/etc/haproxy/") }) {

@@ -135,6 +135,7 @@ func (dep *Deployer) resolveSettings(s *site, o Options) error {
 	if err != nil {
 		return adviseSync(err)
 	}
+	s.previous = stored
 	defaults := stored.Defaults
 	if !s.deployed {
 		defaults = s.cloud.NewDefaults()

@@ -54,7 +54,7 @@ type site struct {
 
 	machine                  blueprint.Machine
 	keys                     cloudkeys.Node
-	settings                 cloudkeys.Settings
+	settings, previous       cloudkeys.Settings
 	addedHosts, omittedHosts []string // compute hosts in which the description differs from the cluster
 
 	deployed bool             // an earlier apply has completed

@@ -1,6 +1,7 @@
 package openstack
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"maps"
@@ -45,12 +46,12 @@ func (dep *Deployer) performTask(ctx context.Context, q ops.DeployCloud) (result
 		result.Changes = dep.printNodeChanges(s)
 		stale, err := dep.findStale(s)
 		result.Stale = slices.Sorted(maps.Keys(stale))
-		if refusal := dep.checkNode(ctx, s, o); refusal != nil {
+		if refusal := cmp.Or(dep.checkNode(ctx, s, o), s.checkPasswords()); refusal != nil {
 			dep.Errorf("warning: apply would fail: %v\n", refusal)
 		}
 		return result, err
 	case ops.DeployCheck:
-		return result, dep.checkNode(ctx, s, o)
+		return result, cmp.Or(dep.checkNode(ctx, s, o), s.checkPasswords())
 	case ops.DeployApply:
 		result.Stale, err = dep.applyNode(ctx, s)
 		return result, err
@@ -64,6 +65,9 @@ func (dep *Deployer) runTask(ctx context.Context, nodes []string, q ops.DeployCl
 	var sum ops.Deployed
 	for _, q.Node = range nodes {
 		result, err := client.Do[ops.Deployed](ctx, dep.Client(), q)
+		if err != nil && face.CodeOf(err) == face.NoSuch {
+			return sum, face.Failf(face.NoSuch, "%s has just left the cluster\n  remedy: wait until \"mainstay status\" shows it as offline or online, and run the command again", q.Node)
+		}
 		if err != nil {
 			return sum, err
 		}

@@ -1,0 +1,75 @@
+package openstack
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"net"
+	"net/netip"
+	"os"
+	"slices"
+	"strings"
+
+	"mainstay/blueprint"
+	"mainstay/internal/face"
+)
+
+// checkNetwork rejects an address or an interface that this machine does not have. The services
+// could not listen, and a missing interface would stop the database.
+func (s *site) checkNetwork() error {
+	if s.below != "" {
+		return nil
+	}
+	assigned, err := net.InterfaceAddrs()
+	if err != nil {
+		return fmt.Errorf("list the addresses of this node: %w", err)
+	}
+	var have []string
+	for _, a := range assigned {
+		if p, err := netip.ParsePrefix(a.String()); err == nil && p.Addr().Is4() && !p.Addr().IsLoopback() {
+			have = append(have, p.Addr().String())
+		}
+	}
+	if !slices.Contains(have, s.node.Address.String()) {
+		return face.Failf(face.BadConfig, "the description gives %s the address %s, but this machine has [%s]\n"+
+			"  remedy: correct the section \"nodes\", or configure the address first", s.node.Name, s.node.Address, strings.Join(have, " "))
+	}
+	if _, err := net.InterfaceByName(s.cloud.Link); s.cloud.Link != "" && err != nil {
+		return face.Failf(face.BadConfig, "%s has no network interface %s\n  remedy: correct the key \"interface\"", s.node.Name, s.cloud.Link)
+	}
+	return nil
+}
+
+// checkTrust rejects a change after which the clients could no longer connect securely.
+func (s *site) checkTrust(o Options) error {
+	switch {
+	case o.Force:
+	case s.previous.TLS.Enabled() && !s.settings.TLS.Enabled():
+		return face.Failf(face.Unsafe, "the cloud would no longer use TLS, so nothing was changed\n"+
+			"  remedy: set the keys \"public\" and \"tls\" in the description, or use --force to turn TLS off")
+	case s.previous.Certificate != "" && s.settings.Certificate == "":
+		return face.Failf(face.Unsafe, "a generated certificate would replace yours, so nothing was changed\n"+
+			"  remedy: set the key \"certificate\" in the description, or use --force if the clients trust the generated CA")
+	}
+	return nil
+}
+
+// checkPasswords rejects a rolling restart with passwords that the database and Keystone do not have yet.
+func (s *site) checkPasswords() error {
+	i := slices.IndexFunc(s.files, func(f cloudFile) bool { return blueprint.ChangesPassword(f.have, f.want) })
+	if i < 0 || !s.deployed || len(s.secrets.Seed) == 0 {
+		return nil
+	}
+	return face.Failf(face.Unsafe, "%s would get a password that is not in effect yet\n"+
+		"  remedy: check the key \"passwords\"; to change a password, run \"mainstay openstack apply\" on each node, then \"setup\", then \"apply --all\"", s.files[i].path)
+}
+
+// warnOfImageDirectory reports a directory that Glance would create on the node's own disk.
+func (dep *Deployer) warnOfImageDirectory(s *site) {
+	if s.below != "" || !s.cloud.Has("glance") || !s.cloud.HasImageDirectory() {
+		return
+	}
+	if _, err := os.Stat(s.cloud.Images); errors.Is(err, fs.ErrNotExist) {
+		dep.Errorf("warning: the image directory %s does not exist\n    remedy: mount the shared file system there, or correct the key \"images\"\n", s.cloud.Images)
+	}
+}
