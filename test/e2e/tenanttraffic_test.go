@@ -20,6 +20,8 @@ const (
 	undisturbed    = time.Second
 	// A router without VRRP is rebuilt. Neutron alone would not even begin before agent_down_time.
 	rebuildLimit = 75 * time.Second
+	// With a common host name, the Open vSwitch agent must also start and rewire the node.
+	rewireLimit = 2 * time.Minute
 )
 
 func neutronAgentClones() []string {
@@ -305,11 +307,11 @@ func (c *tenantCloud) moveAgentGroup(t *testing.T) {
 	c.load(t, fmt.Sprintf(agentGroup, agentOperations))
 	c.awaitMove(t, "node1", "node2")
 	c.awaitTraffic(t)
-	c.measureTraffic(t, "the agents with a common name are moved", rebuildLimit, func() {
+	c.measureTraffic(t, "the agents with a common name are moved", rewireLimit, func() {
 		c.command(t, "resource", "move", "agents", "node2")
 		c.awaitMove(t, "node2", "node1")
 	})
-	c.measureTraffic(t, "their node loses power", rebuildLimit, func() {
+	c.measureTraffic(t, "their node loses power", rewireLimit, func() {
 		c.cutPower(t, "node2")
 		c.awaitMove(t, "node1", "")
 	})
