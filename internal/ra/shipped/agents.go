@@ -250,7 +250,11 @@ func (r *resource) start(ctx context.Context) error {
 func (r *resource) monitor(ctx context.Context) error {
 	grace, cancel := context.WithTimeout(ctx, r.limit/2)
 	defer cancel()
-	if err := r.settle(grace, r.keeper()); err != nil || !r.wantsDeepCheck() {
+	err := r.settle(grace, r.keeper())
+	if errors.Is(err, errTimedOut) {
+		return r.excuseTimeout(ctx, err)
+	}
+	if err != nil || !r.wantsDeepCheck() {
 		return err
 	}
 	return r.checkDeeply(ctx)

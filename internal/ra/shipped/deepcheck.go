@@ -137,3 +137,22 @@ func (r *resource) blameKeystone(ctx context.Context, failed error) error {
 	}
 	return fmt.Errorf("%w: %w, and %w", errKeystone, judgeReply("token validation", a, err, http.StatusOK), failed)
 }
+
+// excuseTimeout reports an API that does not respond as degraded if Keystone does not respond either.
+// All workers of the API then wait for token validations, and restarts would add to Keystone's load.
+func (r *resource) excuseTimeout(ctx context.Context, failed error) error {
+	if r.service.deepPath == "" {
+		return failed
+	}
+	id, err := r.openIdentity()
+	if err != nil {
+		return failed
+	}
+	ctx, cancel := context.WithTimeout(ctx, r.limit/10)
+	defer cancel()
+	a, err := id.keystone.send(ctx, nil, nil) // any refusal shows that it works
+	if isCertificateError(err) || err == nil && a.StatusCode < http.StatusInternalServerError {
+		return failed
+	}
+	return failf(agent.Degraded, "%v: %v, and %v", errKeystone, judgeReply("a request", a, err, http.StatusUnauthorized), failed)
+}

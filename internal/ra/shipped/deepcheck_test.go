@@ -26,6 +26,7 @@ type checkedAPI struct {
 	env                     map[string]string
 	api, keystone           *httptest.Server
 	apiStatus, loginStatus  atomic.Int64 // 0 is healthy, and -1 hangs
+	pageStatus              atomic.Int64
 	failures, logins, calls atomic.Int64
 }
 
@@ -64,6 +65,7 @@ func newCheckedAPI(t *testing.T, secure bool) *checkedAPI {
 	})
 	c.api = serve(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/healthcheck" {
+			fails(w, r, c.pageStatus.Load())
 			return
 		}
 		switch c.calls.Add(1); {
@@ -146,6 +148,20 @@ func TestDeepCheckNamesTheCause(t *testing.T) {
 	c.expect("monitor", agent.Degraded, "is rejected by Keystone")
 	c.configure("")
 	c.expect("monitor", agent.Degraded, "lacks auth_url")
+}
+
+func TestAPIThatWaitsForKeystoneIsNotRestarted(t *testing.T) {
+	t.Parallel()
+	c := newCheckedAPI(t, false)
+	c.env["OCF_CHECK_LEVEL"] = ""
+	c.pageStatus.Store(-1)
+	c.expect("monitor", agent.GenericError, "not responding")
+	for _, status := range []int64{-1, 503} {
+		c.loginStatus.Store(status)
+		c.expect("monitor", agent.Degraded, "the cause is Keystone")
+	}
+	c.pageStatus.Store(500)
+	c.expect("monitor", agent.GenericError, "returned 500")
 }
 
 func TestDeepCheckOfKeystone(t *testing.T) {

@@ -116,8 +116,8 @@ func (r *resource) checkPage(ctx context.Context, e *endpoint) error {
 
 func (r *resource) judgePage(e endpoint, a reply, err error) error {
 	switch {
-	case err != nil:
-		return failf(agent.GenericError, "%s is running but not responding at %s: %v", r.name, e.url.Redacted(), err)
+	case err != nil: // a generic error, which keeps its cause
+		return fmt.Errorf("%s is running but not responding at %s: %w", r.name, e.url.Redacted(), err)
 	case a.StatusCode >= http.StatusInternalServerError:
 		return failf(agent.GenericError, "%s returned %s for %s", r.name, a.Status, e.url.Redacted())
 	}
