@@ -20,8 +20,6 @@ const (
 	undisturbed    = time.Second
 	// A router without VRRP is rebuilt. Neutron alone would not even begin before agent_down_time.
 	rebuildLimit = 75 * time.Second
-	// With a common host name, the Open vSwitch agent must also start and rewire the node.
-	rewireLimit = 2 * time.Minute
 )
 
 func neutronAgentClones() []string {
@@ -179,8 +177,7 @@ func (c *tenantCloud) awaitAgentsStopped(t *testing.T, nodes ...string) {
 
 func (c *tenantCloud) restartAgents(t *testing.T) {
 	primary := c.awaitPrimary(t, c.Nodes()...)
-	// An Open vSwitch agent that is slow to start can interrupt the ports of its own node.
-	c.measureTraffic(t, "the agents restart, one node at a time", failoverTarget, func() {
+	c.measureTraffic(t, "the agents restart, one node at a time", undisturbed, func() {
 		for _, node := range c.Nodes() {
 			for _, id := range neutronAgentClones() {
 				c.command(t, "resource", "ban", id, node)
@@ -307,11 +304,11 @@ func (c *tenantCloud) moveAgentGroup(t *testing.T) {
 	c.load(t, fmt.Sprintf(agentGroup, agentOperations))
 	c.awaitMove(t, "node1", "node2")
 	c.awaitTraffic(t)
-	c.measureTraffic(t, "the agents with a common name are moved", rewireLimit, func() {
+	c.measureTraffic(t, "the agents with a common name are moved", rebuildLimit, func() {
 		c.command(t, "resource", "move", "agents", "node2")
 		c.awaitMove(t, "node2", "node1")
 	})
-	c.measureTraffic(t, "their node loses power", rewireLimit, func() {
+	c.measureTraffic(t, "their node loses power", rebuildLimit, func() {
 		c.cutPower(t, "node2")
 		c.awaitMove(t, "node1", "")
 	})
