@@ -109,6 +109,15 @@ func startBalancer(t *testing.T, cloud *blueprint.Cloud, node blueprint.Node, c 
 			t.Log(&log)
 		}
 	})
+	// Another node's balancer may already serve the virtual address, but a stop drains through this one.
+	tick := time.NewTicker(20 * time.Millisecond)
+	defer tick.Stop()
+	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); <-tick.C {
+		if _, err := post("http://" + c.address + ":1025/9292"); err == nil {
+			return
+		}
+	}
+	t.Fatalf("the balancer of %s did not start", c.address)
 }
 
 func post(url string) (string, error) {
