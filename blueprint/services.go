@@ -238,23 +238,3 @@ func (s *site) tokens(user string) []setting {
 // outer is the URL of a service for users.
 func (s *site) outer(port int) string { return formatURL(s.TLS.Enabled(), s.PublicHost(), port) }
 
-// uwsgi has Debian's services listen on one address; without their application, which
-// needs the database, they end in place of answering errors for ever. A process does one
-// thing at a time: the first requests to several threads load the service's policy at the
-// same time, and are refused though they are allowed. The balancer hangs up on the answers
-// to its checks, which is no error.
-func (s *site) uwsgi(name string) []File {
-	var out []File
-	for _, p := range serviceOf(name).ports {
-		if p.unit == "" {
-			continue
-		}
-		config := map[string]string{"neutron-server": "neutron-api"}[p.unit]
-		if config == "" {
-			config = p.unit
-		}
-		args := fmt.Sprintf(`"--http-socket %s:%d --ini /etc/%s/%s-uwsgi.ini --need-app --ignore-write-errors --disable-write-exception --processes %d --threads 1%s"`, s.listens(), p.number, name, config, s.workers(), p.flags)
-		out = append(out, lines("/etc/default/"+p.unit, "root:root", 0o644, "=", in("", "DAEMON_ARGS", args)))
-	}
-	return out
-}

@@ -63,20 +63,24 @@ func raise(t *testing.T, o playground.Options) *controlPlane {
 	t.Helper()
 	g := openCloud(t, o)
 	p := &controlPlane{rig: g, cloud: g.Cloud(), images: map[string][]byte{}}
+	step := *askStep
+	if o.Full { // three controllers with all services leave little CPU for clients
+		step = max(step, 500*time.Millisecond)
+	}
 	var err error
 	if p.token, err = p.cloud.Token(g.ctx); err != nil {
 		t.Fatal(err)
 	}
-	if g.writer, err = g.StartWriter(netip.AddrPortFrom(playground.CloudAddress(), 3306), *askStep); err != nil {
+	if g.writer, err = g.StartWriter(netip.AddrPortFrom(playground.CloudAddress(), 3306), step); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(g.writer.Stop)
-	p.tokens = playground.StartAsker(*askStep, func(ctx context.Context) error {
+	p.tokens = playground.StartAsker(step, func(ctx context.Context) error {
 		_, err := p.cloud.Token(ctx)
 		return err
 	})
 	t.Cleanup(p.tokens.Stop)
-	p.lists = playground.StartAsker(*askStep, func(ctx context.Context) error { return p.cloud.List(ctx, p.token) })
+	p.lists = playground.StartAsker(step, func(ctx context.Context) error { return p.cloud.List(ctx, p.token) })
 	t.Cleanup(p.lists.Stop)
 	if p.probe, err = g.StartProbe(playground.Networks()[1], playground.PublicCloudAddress(), 5*time.Millisecond); err != nil {
 		t.Fatal(err)

@@ -24,6 +24,9 @@ func TestCloudAPIs(t *testing.T) {
 		})
 		t.Cleanup(p.apis[api.name].Stop)
 	}
+	bursts := []trouble{{"300 clients give up on a token", abandonTokenRequests}, {"300 clients give up on Neutron", func(t *testing.T, p *controlPlane) {
+		t.Logf("the next request took %v", abandonRequests(t, func(ctx context.Context) error { return p.cloud.Get(ctx, neutronPort, "/v2.0/networks", p.token) }))
+	}}}
 	cuts := powerLosses()
-	p.measureAll(t, cuts[:min(2**cloudCuts, len(cuts))])
+	p.measureAll(t, append(bursts, cuts[:min(2**cloudCuts, len(cuts))]...))
 }

@@ -44,6 +44,7 @@ func troubles() []trouble {
 	emptied := ""
 	out := []trouble{
 		{"nothing for 10 s", func(t *testing.T, p *controlPlane) { p.during(t, 10*time.Second, "", func() bool { return true }) }},
+		{"300 clients give up on a token", abandonTokenRequests},
 		{"the address moved by hand", func(t *testing.T, p *controlPlane) {
 			p.mainstay(t, "resource", "move", "vip-public", p.others(p.home(t))[0])
 			p.mainstay(t, "resource", "clear", "vip-public")
