@@ -1,8 +1,10 @@
 package openstack
 
 import (
+	"context"
+	"errors"
+	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strconv"
@@ -12,13 +14,17 @@ import (
 )
 
 // inspectMachine describes this host, or the image below root.
-func inspectMachine(root string) blueprint.Machine {
-	m := blueprint.Machine{RabbitMQ: findRabbitMQ(root), DRBD9: hasDRBD9(root)}
+func inspectMachine(ctx context.Context, root string) (blueprint.Machine, error) {
+	drbd9, err := hasDRBD9(ctx, root)
+	if err != nil {
+		return blueprint.Machine{}, err
+	}
+	m := blueprint.Machine{RabbitMQ: findRabbitMQ(root), DRBD9: drbd9}
 	if root == "" {
 		_, err := os.Stat("/sys/module/apparmor")
 		m.NoAppArmor, m.CPUs = err != nil, runtime.NumCPU()
 	}
-	return m
+	return m, nil
 }
 
 // findRabbitMQ returns the major version of the installed RabbitMQ, or 0.
@@ -35,11 +41,14 @@ func findRabbitMQ(root string) (major int) {
 }
 
 // hasDRBD9 reports whether the kernel module is DRBD 9. An image has it if it has the DKMS source.
-func hasDRBD9(root string) bool {
+func hasDRBD9(ctx context.Context, root string) (bool, error) {
 	if root != "" {
 		found, _ := filepath.Glob(filepath.Join(root, "usr/src/drbd-9.*"))
-		return len(found) > 0
+		return len(found) > 0, nil
 	}
-	out, _ := exec.Command("drbdadm", "--version").Output() // empty without DRBD
-	return strings.Contains(string(out), "DRBD_KERNEL_VERSION=9.")
+	out, err := runCommand(ctx, commandTimeout, "", "drbdadm", "--version")
+	if errors.Is(err, context.DeadlineExceeded) { // any other error means that DRBD is not installed
+		return false, fmt.Errorf("run drbdadm --version: %w", err)
+	}
+	return strings.Contains(string(out), "DRBD_KERNEL_VERSION=9."), nil
 }

@@ -99,7 +99,11 @@ func (dep *Deployer) loadSite(ctx context.Context, file string, o Options, draw 
 	if err := dep.reportProblems(problems, "%s is not a valid cloud description; nothing was changed", file); err != nil {
 		return nil, err
 	}
-	s := &site{cloud: cloud, text: text, below: o.Root, keys: dep.openKeys(o.Root), machine: inspectMachine(o.Root)}
+	machine, err := inspectMachine(ctx, o.Root)
+	if err != nil {
+		return nil, err
+	}
+	s := &site{cloud: cloud, text: text, below: o.Root, keys: dep.openKeys(o.Root), machine: machine}
 	if err := dep.loadDeployment(ctx, s, draw); err != nil {
 		return nil, err
 	}
