@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"context"
+	"net/http/httptrace"
 	"sync"
 	"testing"
 	"time"
@@ -16,9 +17,11 @@ func abandonRequests(t *testing.T, request func(context.Context) error) time.Dur
 	var clients sync.WaitGroup
 	for range 300 {
 		clients.Go(func() {
-			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
-			_ = request(ctx) // most of them time out
+			// On a busy host, a timeout that included the TLS handshake would expire before most requests were sent.
+			giveUp := func(httptrace.WroteRequestInfo) { time.AfterFunc(time.Second, cancel) }
+			_ = request(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{WroteRequest: giveUp})) // most of them time out
 		})
 	}
 	clients.Wait()
