@@ -194,7 +194,7 @@ func (f cloudFile) write(root string) error {
 		if f.Mode&0o077 == 0 && f.Owner != "root:root" {
 			mode = 0o700
 		}
-		if err := errors.Join(os.MkdirAll(filepath.Dir(folder), 0o755), os.Mkdir(folder, mode)); err != nil {
+		if err := makeDirectory(folder, mode); err != nil {
 			return err
 		}
 		if known && mode == 0o700 {
@@ -219,6 +219,21 @@ func (f cloudFile) write(root string) error {
 		return err
 	}
 	return nil
+}
+
+// makeDirectory creates a directory and its missing parents. It overrides the umask, because the
+// services' own users must reach their files.
+func makeDirectory(path string, mode fs.FileMode) error {
+	parent := filepath.Dir(path)
+	if _, err := os.Stat(parent); errors.Is(err, fs.ErrNotExist) {
+		if err := makeDirectory(parent, 0o755); err != nil {
+			return err
+		}
+	}
+	if err := os.Mkdir(path, mode); err != nil {
+		return err
+	}
+	return os.Chmod(path, mode)
 }
 
 // validateHAProxy has HAProxy check its new file before the file is written.

@@ -5,6 +5,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -33,6 +34,23 @@ func TestHAProxyAcceptsItsConfiguration(t *testing.T) {
 		}
 		if out, err := exec.Command("haproxy", "-c", "-f", dir+"/haproxy.cfg").CombinedOutput(); err != nil || strings.Contains(string(out), "WARNING") {
 			t.Errorf("%q: %v\n%s", more, err, out)
+		}
+	}
+}
+
+// Services read their launchers as their own users, also if apply ran with a strict umask.
+func TestDirectoriesIgnoreTheUmask(t *testing.T) {
+	root := t.TempDir()
+	defer syscall.Umask(syscall.Umask(0o077))
+	f := cloudFile{File: blueprint.File{Owner: "root:root", Mode: 0o644}, path: root + "/lib/mainstay/filter.py"}
+	if err := f.write(root); err != nil {
+		t.Fatal(err)
+	}
+	for path, want := range map[string]os.FileMode{root + "/lib": 0o755, root + "/lib/mainstay": 0o755, f.path: 0o644} {
+		if info, err := os.Stat(path); err != nil {
+			t.Error(err)
+		} else if got := info.Mode().Perm(); got != want {
+			t.Errorf("%s has mode %o, want %o", path, got, want)
 		}
 	}
 }
