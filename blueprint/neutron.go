@@ -13,6 +13,8 @@ var (
 	serverLauncher string
 	//go:embed neutron_dhcp_agent.py
 	dhcpLauncher string
+	//go:embed neutron_l3_agent.py
+	l3Launcher string
 )
 
 const launcherDir = "/usr/local/lib/mainstay/"
@@ -30,7 +32,8 @@ func neutronService() service {
 
 func neutron(s *site) []File {
 	const plugins = "/etc/neutron/plugins/ml2/"
-	return slices.Concat(runNeutronServer(), s.readOnlyBy(runDHCPAgent(), "neutron-dhcp-agent"), s.keepTenantTraffic(), []File{
+	launchers := slices.Concat(runNeutronServer(), s.launchAgent("neutron-dhcp-agent", dhcpLauncher), s.runL3Agent())
+	return slices.Concat(launchers, s.keepTenantTraffic(), []File{
 		lines("/etc/neutron/neutron.conf", "root:neutron", 0o640, " = ",
 			s.bus(), unset(in("DEFAULT", "core_plugin", "ml2", "service_plugins", "router")), s.scheduleNetworks(),
 			in("DEFAULT", "bind_host", s.listens(), "api_workers", fmt.Sprint(s.workers()), "wsgi_keep_alive", "false"),
@@ -57,9 +60,20 @@ func runNeutronServer() []File {
 		overrideNeutronUnit("neutron-rpc-server", "# neutron-api.service runs the RPC workers.\nType=oneshot\nRemainAfterExit=yes\nRestart=no\nExecStart=\nExecStart=/bin/true\n")}
 }
 
-func runDHCPAgent() []File {
-	const launcher = launcherDir + "neutron-dhcp-agent"
-	return []File{whole(launcher, "root:root", 0o755, dhcpLauncher), lines("/etc/default/neutron-dhcp-agent", "root:root", 0o644, "=", in("", "DAEMON", launcher))}
+// launchAgent has an agent's unit run a script instead of the agent's own program.
+func (s *site) launchAgent(unit, script string) []File {
+	launcher := launcherDir + unit
+	return s.readOnlyBy([]File{whole(launcher, "root:root", 0o755, script), lines("/etc/default/"+unit, "root:root", 0o644, "=", in("", "DAEMON", launcher))}, unit)
+}
+
+// runL3Agent gives the node's HA routers their VRRP priority. A priority that is lower by 50 delays
+// a takeover by 0.2 s, which leaves time to hear from the node before.
+func (s *site) runL3Agent() []File {
+	if s.Passive {
+		return nil
+	}
+	rank := slices.IndexFunc(s.Nodes, func(n Node) bool { return n.Name == s.node.Name })
+	return s.launchAgent("neutron-l3-agent", strings.Replace(l3Launcher, "PRIORITY = 50", fmt.Sprint("PRIORITY = ", 250-50*(rank%5)), 1))
 }
 
 // runsNeutronServer reports whether a file selects the program as runNeutronServer does.

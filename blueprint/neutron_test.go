@@ -1,6 +1,8 @@
 package blueprint
 
 import (
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -34,5 +36,20 @@ func TestNeutronFiles(t *testing.T) {
 				t.Errorf("%s, %s: %s = %q, want %q:\n%s", c.cloud, node.Name, c.key, got, c.want, text)
 			}
 		}
+	}
+}
+
+func TestRoutersHaveDistinctPriorities(t *testing.T) {
+	cloud := clouds(t)["example"]
+	var got []string
+	for _, node := range cloud.Nodes {
+		for _, f := range cloud.Files(node, Secrets{Seed: []byte("x")}, Machine{}) {
+			if f.Path == launcherDir+"neutron-l3-agent" {
+				got = append(got, regexp.MustCompile(`(?m)^PRIORITY = (.*)`).FindStringSubmatch(f.Text(""))[1])
+			}
+		}
+	}
+	if want := []string{"250", "200", "150"}; !slices.Equal(got, want) {
+		t.Errorf("priorities %v, want %v", got, want)
 	}
 }

@@ -177,6 +177,11 @@ func (c *tenantCloud) awaitAgentsStopped(t *testing.T, nodes ...string) {
 
 func (c *tenantCloud) restartAgents(t *testing.T) {
 	primary := c.awaitPrimary(t, c.Nodes()...)
+	// A backup that has been primary keeps IPv6 forwarding on, and would send MLD reports if that changed.
+	for _, node := range c.others(primary) {
+		c.sh(t, node, "ip netns exec qrouter-%s sysctl -qw net.ipv6.conf.all.forwarding=1", c.router)
+	}
+	c.awaitTraffic(t)
 	c.measureTraffic(t, "the agents restart, one node at a time", undisturbed, func() {
 		for _, node := range c.Nodes() {
 			for _, id := range neutronAgentClones() {
@@ -201,6 +206,9 @@ func (c *tenantCloud) restartAgents(t *testing.T) {
 		}
 		c.command(t, append([]string{"resource", "start"}, neutronAgentClones()...)...)
 		c.awaitWhole(t)
+		// Neutron lists a primary whose agent it has found dead as standby, until the router's next update.
+		c.awaitAgents(t, 12)
+		c.change(t, "PUT", "routers/"+c.router, `{"router": {"description": "restarted"}}`)
 		c.awaitPrimary(t, c.Nodes()...)
 		c.awaitServices(t)
 	})
