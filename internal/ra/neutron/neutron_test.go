@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -91,6 +92,10 @@ func (f *fakeNeutron) serve(t *testing.T) Account {
 		a := f.agents[r.PathValue("id")]
 		a.routers = append(a.routers, body["router_id"])
 		return http.StatusCreated, nil
+	})
+	handle("PUT /v2.0/networks/{status}", func(r *http.Request) (int, any) {
+		status, _ := strconv.Atoi(r.PathValue("status"))
+		return status, object{}
 	})
 	server := httptest.NewServer(mux)
 	t.Cleanup(server.Close)
@@ -185,5 +190,25 @@ func TestReadConfig(t *testing.T) {
 	want := Config{Host: "new", Account: Account{URL: "http://keystone.test:5000", User: "neutron", Password: "a=$b", Project: "service", UserDomain: "Default", ProjectDomain: "Default"}}
 	if got, err := ReadConfig(dir+"/a", dir+"/missing", dir+"/b"); err != nil || got != want {
 		t.Errorf("%+v, %v", got, err)
+	}
+}
+
+func TestRescheduleReportsWhatTheAgentHosts(t *testing.T) {
+	f := newFake("node2", fakeAgent{dead: true})
+	f.agents["node1"].routers, f.agents["node2"].routers = []string{"ha1"}, []string{"r1"}
+	if _, p, err := f.reschedule(t); err != nil || !slices.Equal(p.Hosted, []string{"ha1", "r1"}) {
+		t.Errorf("hosted %v, error %v", p.Hosted, err)
+	}
+}
+
+func TestAnnounceNetwork(t *testing.T) {
+	client, err := Open(t.Context(), new(fakeNeutron).serve(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for id, fails := range map[string]bool{"200": false, "404": false, "503": true} {
+		if err := client.AnnounceNetwork(t.Context(), id); (err != nil) != fails {
+			t.Errorf("status %s: %v", id, err)
+		}
 	}
 }

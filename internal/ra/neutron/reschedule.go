@@ -43,6 +43,9 @@ func (t Takeover) isStopped(a record) bool {
 // Progress is the result of one rescheduling pass.
 type Progress struct {
 	Moved int
+	// Hosted are the IDs that the agent hosts now, including those that Neutron moved by itself.
+	// It is empty if the agent has no predecessor.
+	Hosted []string
 	// Done is false while Neutron considers a predecessor alive, and so may schedule more to it.
 	Done bool
 }
@@ -61,15 +64,17 @@ func (c *Client) Reschedule(ctx context.Context, t Takeover) (Progress, error) {
 	if err != nil {
 		return Progress{}, err
 	}
-	moves, err := c.planMoves(ctx, t, own, agents)
+	moves, hosted, err := c.planMoves(ctx, t, own, agents)
 	if err != nil {
 		return Progress{}, err
 	}
-	var p Progress
+	p := Progress{Hosted: hosted}
 	var first error
 	for _, m := range moves { // one router that cannot move must not block the others
 		if err := c.move(ctx, t.Kind, own, m); err == nil {
-			p.Moved++
+			if p.Moved++; m.add {
+				p.Hosted = append(p.Hosted, m.id)
+			}
 		} else if first == nil {
 			first = err
 		}
@@ -102,27 +107,27 @@ type move struct {
 }
 
 // planMoves also adopts what no agent hosts, which is the state that an interrupted move leaves.
-func (c *Client) planMoves(ctx context.Context, t Takeover, own record, agents []record) ([]move, error) {
+// It returns the moves, and what the agent hosts already.
+func (c *Client) planMoves(ctx context.Context, t Takeover, own record, agents []record) (moves []move, owned []string, err error) {
 	all, err := c.listSchedulable(ctx, t.Kind)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	hosts := map[string][]record{}
 	for _, a := range agents {
 		hosted, err := c.list(ctx, t.Kind.Noun()+"s", "agents/"+a.ID+"/"+t.Kind.collection())
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		for _, h := range hosted {
 			hosts[h.ID] = append(hosts[h.ID], a)
 		}
 	}
-	var moves []move
 	for _, r := range all {
 		m := move{id: r.ID, add: true}
 		for _, a := range hosts[r.ID] {
 			if a.ID == own.ID {
-				m.add = false
+				m.add, owned = false, append(owned, r.ID)
 			} else if t.isCandidate(a) && t.isStopped(a) {
 				m.from = append(m.from, a)
 			}
@@ -137,7 +142,7 @@ func (c *Client) planMoves(ctx context.Context, t Takeover, own record, agents [
 			moves = append(moves, m)
 		}
 	}
-	return moves, nil
+	return moves, owned, nil
 }
 
 // listSchedulable returns all routers, or the networks that use DHCP.

@@ -35,7 +35,7 @@ func (n neutronAgent) run(ctx context.Context, kind, op string) error {
 	if err := n.resource.run(ctx, kind, op); err != nil || op != "monitor" || n.isCloned() {
 		return err
 	}
-	if err := n.reschedule(limited); err != nil { // a restart would not help
+	if err := errors.Join(n.reschedule(limited), n.restoreNetworks(limited)); err != nil { // a restart would not help
 		return failf(agent.Degraded, "%s", n.describeDelay(err))
 	}
 	return nil
@@ -142,6 +142,7 @@ func (n neutronAgent) stop(ctx context.Context) error {
 		return err
 	}
 	_ = os.Remove(n.pendingFile()) // usually absent, and the next start rewrites it
+	_ = os.Remove(n.hostedFile())
 	switch {
 	case n.removesNamespaces():
 		return neutron.RemoveNamespaces(ctx, n.service.neutron, n.Err)
@@ -197,7 +198,7 @@ func (n neutronAgent) reschedule(ctx context.Context) error {
 	if progress.Moved > 0 {
 		fmt.Fprintf(n.Err, "%s: moved %d %s(s) to %s\n", n.name, progress.Moved, n.service.neutron.Noun(), config.Host)
 	}
-	if err != nil || !progress.Done {
+	if err = errors.Join(err, n.recordNetworks(progress.Hosted)); err != nil || !progress.Done {
 		return err
 	}
 	for _, node := range slices.Sorted(maps.Keys(hosts)) {
