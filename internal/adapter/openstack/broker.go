@@ -16,6 +16,28 @@ import (
 // brokerTimeout limits one command of RabbitMQ. Adding a replica copies the queue's messages.
 const brokerTimeout = 10 * time.Minute
 
+// departureTimeout is how long RabbitMQ may take to notice that a member has died.
+const departureTimeout = time.Minute
+
+type brokerCluster struct {
+	Members []string `json:"disk_nodes"`
+	Running []string `json:"running_nodes"`
+}
+
+// awaitBrokerDepartures returns RabbitMQ's members once only wanted ones run, or after the timeout.
+func awaitBrokerDepartures(ctx context.Context, wanted []string, timeout time.Duration) (brokerCluster, error) {
+	tick := time.NewTicker(time.Second)
+	defer tick.Stop()
+	for end := time.Now().Add(timeout); ; <-tick.C {
+		var cluster brokerCluster
+		err := runBrokerTool(ctx, &cluster, "rabbitmqctl", "cluster_status")
+		leaving := slices.ContainsFunc(cluster.Running, func(member string) bool { return !slices.Contains(wanted, member) })
+		if err != nil || !leaving || !time.Now().Before(end) {
+			return cluster, err
+		}
+	}
+}
+
 // updateBrokerMembers makes RabbitMQ forget removed controllers, and gives each quorum queue three
 // replicas again. Without this, the queues would not survive the next failure.
 func (dep *Deployer) updateBrokerMembers(ctx context.Context, s *site) error {
@@ -23,16 +45,17 @@ func (dep *Deployer) updateBrokerMembers(ctx context.Context, s *site) error {
 		dep.Errorf("warning: RabbitMQ does not run on this node, so its members were not checked\n    remedy: after adding or removing a controller, run this command on another one\n")
 		return nil
 	}
-	var cluster struct {
-		Members []string `json:"disk_nodes"`
-		Running []string `json:"running_nodes"`
-	}
-	if err := runBrokerTool(ctx, &cluster, "rabbitmqctl", "cluster_status"); err != nil {
+	wanted := s.cloud.BrokerNodes()
+	cluster, err := awaitBrokerDepartures(ctx, wanted, departureTimeout)
+	if err != nil {
 		return err
 	}
-	wanted := s.cloud.BrokerNodes()
 	for _, member := range cluster.Members {
-		if !slices.Contains(wanted, member) && !slices.Contains(cluster.Running, member) {
+		switch {
+		case slices.Contains(wanted, member):
+		case slices.Contains(cluster.Running, member):
+			dep.Errorf("warning: %s is still a member of RabbitMQ, because it is running\n    remedy: stop RabbitMQ on that machine, and run this command again\n", member)
+		default:
 			dep.Printf("remove %s from RabbitMQ\n", member)
 			if err := runBrokerTool(ctx, nil, "rabbitmqctl", "forget_cluster_node", member); err != nil {
 				return err
