@@ -237,4 +237,3 @@ func (s *site) tokens(user string) []setting {
 
 // outer is the URL of a service for users.
 func (s *site) outer(port int) string { return formatURL(s.TLS.Enabled(), s.PublicHost(), port) }
-
