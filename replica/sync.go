@@ -18,7 +18,7 @@ import (
 // newer version brought begins with the view in which the last old member is gone.
 const (
 	// Features is the highest message version that this software speaks.
-	Features = 10
+	Features = 11
 	// seenFeature is the version from which heads tell who saw whom last.
 	seenFeature = 2
 	// ticketsFeature is the version from which heads tell the tickets.

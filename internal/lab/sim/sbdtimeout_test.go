@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/replica"
 )
 
 // disklessSBD starts a cluster that fences by watchdog only. Its nodes have these values of
@@ -87,7 +86,7 @@ func TestSimSBDTimeout(t *testing.T) {
 
 // An older member knows nothing of SBD_WATCHDOG_TIMEOUT, so it applies only after the upgrade.
 func TestSimSBDTimeoutDuringUpgrade(t *testing.T) {
-	c := disklessSBD(t, 1, Options{Token: time.Second, Features: replica.Features - 1}, "-1", "", 60, 60, 60)
+	c := disklessSBD(t, 1, Options{Token: time.Second, Features: 9}, "-1", "", 60, 60, 60)
 	restart := func(m *Machine, features int) {
 		m.features = features
 		m.KillDaemon()
@@ -104,7 +103,7 @@ func TestSimSBDTimeoutDuringUpgrade(t *testing.T) {
 	expect("with an older member", 3*time.Second)
 	restart(c.Machine("n1"), 0)
 	expect("after the upgrade", time.Minute)
-	restart(c.Machine("n1"), replica.Features-1)
+	restart(c.Machine("n1"), 9)
 	expect("after a downgrade", 3*time.Second)
 	c.recovery(t, Fault{Kind: Freeze})
 	c.afterwards(t)
@@ -118,7 +117,7 @@ func TestSimSBDTimeoutChaos(t *testing.T) {
 			m := c.Machines[c.rng.IntN(len(c.Machines))]
 			m.sbdTime, m.features = time.Duration(c.rng.IntN(5))*10*time.Second, 0
 			if c.rng.IntN(6) == 0 {
-				m.features = replica.Features - 1
+				m.features = 9
 			}
 			m.KillDaemon()
 			m.StartDaemon()
