@@ -31,7 +31,7 @@ type timer interface {
 	feed() error
 	// outlives tells whether the timer goes on when its daemon dies.
 	outlives() bool
-	// disarm stops the timer and closes it.
+	// disarm stops the timer and closes it, or returns errUnstoppable.
 	disarm() error
 	// leave closes it as the death of the daemon would.
 	leave() error
@@ -46,8 +46,11 @@ type watchdog struct {
 	now  func() time.Duration
 	log  *slog.Logger
 
+	sysfs string
+
 	mu      sync.Mutex
 	timer   timer
+	idle    *idleTimer
 	timeout time.Duration
 	noted   string // what the mark says
 	food    chan time.Time
@@ -58,7 +61,7 @@ func newWatchdog(path, mark string, now func() time.Duration, log *slog.Logger) 
 	if path == "" {
 		path = DefaultWatchdog
 	}
-	return &watchdog{path: path, mark: mark, open: openTimer, now: now, log: log}
+	return &watchdog{path: path, mark: mark, open: openTimer, now: now, log: log, sysfs: sysfsRoot}
 }
 
 // The words of the mark: the time since which nobody has fed, 0 while somebody does.
@@ -95,7 +98,7 @@ func (w *watchdog) arm(timeout, pretimeout time.Duration, relied bool) (time.Dur
 		if err := w.abandoned(); err != nil {
 			return 0, err
 		}
-		t, err := w.open(w.path)
+		t, err := w.acquireTimer(timeout)
 		if err != nil {
 			return 0, err
 		}
@@ -133,7 +136,7 @@ func (w *watchdog) set(timeout, pretimeout int, relied bool) (got, pre int, err 
 		}
 	}
 	if err == nil && got > timeout {
-		err = fmt.Errorf("the device's minimum timeout is %d s, but %d s is required; increase stonith-watchdog-timeout", got, timeout)
+		err = minimumTooLong(got, timeout)
 	}
 	return got, pre, err
 }
@@ -148,7 +151,7 @@ func (w *watchdog) letGo() error {
 	if w.noted != "" {
 		return t.leave()
 	}
-	return t.disarm()
+	return w.stopTimer(t)
 }
 
 // abandoned notes, before the device is opened and so fed, that an earlier daemon
@@ -229,7 +232,7 @@ func (w *watchdog) disarm() {
 	}
 	close(w.food)
 	<-w.ended
-	if err := w.timer.disarm(); err != nil {
+	if err := w.stopTimer(w.timer); err != nil {
 		w.log.Error("cannot disarm the watchdog", "device", w.path, "error", err)
 	} else {
 		w.log.Info("watchdog disarmed", "event", "watchdog", "device", w.path)
