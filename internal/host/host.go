@@ -76,6 +76,7 @@ type Cmd struct {
 	Stdin   []byte
 	Timeout time.Duration // 0: none; afterwards the process group is killed
 	Whole   bool          // all that it prints is wanted, not the end alone
+	Fresh   bool          // it measures time from its start, so no preloaded process may stand in for it
 	// Secrets are values in Env and Stdin that must not be logged.
 	Secrets []string
 	// About names what the command is about, for Stirred.

@@ -49,6 +49,8 @@ type Setup struct {
 	BuiltIn func(agent.Call) func(context.Context) (code int, said string)
 	// Elapsed measures how long planning takes; nil: it is not measured.
 	Elapsed func() time.Duration
+	// Inherited are the variables that agents would inherit from Pacemaker.
+	Inherited runner.Inherited
 	// SBDTimeout is SBD_WATCHDOG_TIMEOUT; see engine.Config.
 	SBDTimeout time.Duration
 }
@@ -99,7 +101,7 @@ func NewLoop(s Setup) (*Loop, error) {
 		}
 	}
 	l := &Loop{host: s.Host, wire: links, group: s.Group, engine: e, log: s.Log, token: s.Conf.Totem.Token, setup: s,
-		runner: runner.New(runner.Config{Exists: s.Host.Exists, Node: s.node(), ToolDir: s.ToolDir, SecretDir: s.SecretDir, BuiltIn: s.BuiltIn, Inside: s.Inside, Env: s.Env}),
+		runner: runner.New(runner.Config{Exists: s.Host.Exists, Node: s.node(), ToolDir: s.ToolDir, SecretDir: s.SecretDir, BuiltIn: s.BuiltIn, Inside: s.Inside, Env: s.Env, Inherited: s.Inherited}),
 		runs:   map[host.Tag]run{}, tags: map[uint64]host.Tag{},
 		calls: map[uint64]func(engine.Reply){}}
 	if err := l.prepareWatchdog(); err != nil {

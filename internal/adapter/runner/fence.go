@@ -57,7 +57,7 @@ func (r *Runner) stonith(c agent.Call) (host.Cmd, error) {
 	if i < 0 {
 		return host.Cmd{}, notInstalled(c.Name, strings.Join(places, " or "))
 	}
-	cmd := host.Cmd{Path: places[i], Env: r.finish(r.baseEnv()), Timeout: c.Timeout, Whole: isMetadata(c.Op) || isListing(c)}
+	cmd := host.Cmd{Path: places[i], Env: r.fenceEnv(), Timeout: c.Timeout, Whole: isMetadata(c.Op) || isListing(c)}
 	if isMetadata(c.Op) {
 		cmd.Args = []string{"-o", "metadata"}
 		return cmd, nil
@@ -99,7 +99,13 @@ func (r *Runner) stonith(c agent.Call) (host.Cmd, error) {
 	if sbd := r.cfg.ToolDir + "/sbd"; c.Name.Type == "fence_sbd" && c.Param("sbd_path") == "" && r.cfg.Exists(sbd) {
 		line("sbd_path", sbd)
 	}
+	// It reads SBD_DEVICE only in recent versions, and only while the sbd daemon runs.
+	if disks := r.cfg.Inherited.SBDDevices; c.Name.Type == "fence_sbd" && c.Param("devices") == "" && len(disks) > 0 {
+		line("devices", strings.Join(disks, ","))
+	}
 	cmd.Stdin = []byte(in.String())
+	// The fence-agents library counts the delay from the start of the process.
+	cmd.Fresh = (c.Op == "off" || c.Op == "reboot") && c.Param("delay") != "" && c.Param("delay") != "0"
 	return cmd, nil
 }
 

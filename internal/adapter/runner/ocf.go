@@ -94,31 +94,31 @@ func (r *Runner) baseEnv() []string {
 	if r.cfg.ToolDir != "/usr/sbin" {
 		path = r.cfg.ToolDir + ":" + path
 	}
-	return []string{
-		"PATH=" + path,
+	return append(r.cfg.Inherited.fileEnv(),
+		"PATH="+path,
 		"HOME=/root",
 		"LC_ALL=C",
 		"HA_RSCTMP=/run/resource-agents",
 		"HA_RSCTMP_OLD=/run/resource-agents",
 		"HA_VARRUN=/run",
 		"HA_VARLIB=/var/lib/heartbeat",
-		"HA_SBIN_DIR=" + r.cfg.ToolDir,
+		"HA_SBIN_DIR="+r.cfg.ToolDir,
 		"HA_LOGD=no",
-		"HA_debug=" + debug,
+		"HA_debug="+debug,
 		"HA_logfacility=daemon",
 		"HA_LOGFACILITY=daemon",
 		"HA_cluster_type=corosync",
 		"HA_quorum_type=corosync",
 		"HA_mcp=true",
-		"HA_CURHOST=" + r.cfg.Node,
+		"HA_CURHOST="+r.cfg.Node,
 		"PCMK_cluster_type=corosync",
 		"PCMK_quorum_type=corosync",
 		"PCMK_mcp=true",
-		"PCMK_debug=" + debug,
+		"PCMK_debug="+debug,
 		"PCMK_logfacility=daemon",
 		"PCMK_service=pacemaker-execd",
-		"OCF_RESOURCE_HOSTNAME=" + r.cfg.Node,
-	}
+		"OCF_RESOURCE_HOSTNAME="+r.cfg.Node,
+	)
 }
 
 // finish adds the configured variables; of a repeated name the last one counts.

@@ -40,7 +40,8 @@ type Config struct {
 	// Debug asks agents to be talkative (HA_debug).
 	Debug bool
 	// Env is added to every agent's environment, as NAME=value.
-	Env []string
+	Env       []string
+	Inherited Inherited
 }
 
 // Runner makes commands and reads their ends. It is not safe for concurrent use.
@@ -163,6 +164,9 @@ func (r *Runner) Result(c agent.Call, x host.Exited) agent.Result {
 	case "stonith":
 		res.RC = fenceCode(c, x.Code)
 		res.Reason = fenceReason(res.RC, shown)
+		if c.Op == "status" && res.RC != agent.GenericError { // a verbose log must not displace the answer
+			res.Output = tail(host.Exited{Stdout: shown.Stdout})
+		}
 		if c.Op == "validate-all" { // its remarks are what was asked for
 			res.Output = string(x.Stdout) + string(x.Stderr)
 		}

@@ -36,7 +36,7 @@ type spare struct {
 // preload starts a program that is slow to load, and ends it if no command wants it in time.
 // Failures are left to the command, which starts the program anew and reports them.
 func (p *procs) preload(c host.Cmd, within time.Duration) {
-	if !isPython(c.Path) {
+	if c.Fresh || !isPython(c.Path) {
 		return
 	}
 	l := &p.loaded
@@ -87,7 +87,7 @@ func (l *preloaded) take(fits func(*spare) bool) *spare {
 // release gives a command's input to the program that waits for it, if there is one.
 func (l *preloaded) release(c host.Cmd) (child, bool) {
 	s := l.take(func(s *spare) bool {
-		return s.cmd.Path == c.Path && s.cmd.Whole == c.Whole && slices.Equal(s.cmd.Args, c.Args) && slices.Equal(s.cmd.Env, c.Env)
+		return !c.Fresh && s.cmd.Path == c.Path && s.cmd.Whole == c.Whole && slices.Equal(s.cmd.Args, c.Args) && slices.Equal(s.cmd.Env, c.Env)
 	})
 	if s == nil {
 		return child{}, false

@@ -50,6 +50,10 @@ func TestPreloadedProgramTakesItsCommand(t *testing.T) {
 	if answers(t, m, other, s) {
 		t.Error("it took a command with another environment")
 	}
+	other = c
+	if other.Fresh = true; answers(t, m, other, s) {
+		t.Error("it took a command that needs a process of its own")
+	}
 	c.Stdin = []byte("action=reboot")
 	if !answers(t, m, c, s) {
 		t.Error("the program was started anew")

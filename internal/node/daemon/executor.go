@@ -76,7 +76,7 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 		Keys:   keys, TakeKeys: func(keys [][]byte) error { return storeKeys(cfg.KeyFile, keys) },
 		Host: m, Parallel: 2 * runtime.NumCPU(), Log: cfg.Log, Watchdog: cfg.Watchdog != "",
 		Records: remote.File(filepath.Join(cfg.RunDir, "remote.json")), Boot: lifeOf("/proc"),
-		Runner: runner.Config{Exists: m.Exists, Env: []string{mark, "MAINSTAY_SOCKET=" + cfg.Socket},
+		Runner: runner.Config{Exists: m.Exists, Inherited: readAgentEnvironment(cfg.Log, nil), Env: []string{mark, "MAINSTAY_SOCKET=" + cfg.Socket},
 			ToolDir: installTools(cfg.RunDir, cfg.Log, slices.Sorted(maps.Keys(corotools.Tools())))},
 	})
 	api, err := apiserver.Listen(cfg.Socket, cfg.Group)

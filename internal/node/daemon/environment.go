@@ -1,0 +1,32 @@
+package daemon
+
+import (
+	"errors"
+	"io/fs"
+	"log/slog"
+	"maps"
+	"os"
+	"slices"
+
+	"mainstay/internal/adapter/runner"
+	disks "mainstay/internal/adapter/sbd"
+	"mainstay/sbd"
+)
+
+// readAgentEnvironment reads the files that Pacemaker's units load. As under systemd, an invalid
+// line does not prevent the start.
+func readAgentEnvironment(log *slog.Logger, sbdDevices []string) runner.Inherited {
+	in := runner.Inherited{Files: map[string]string{}, Daemon: os.Environ(), SBDDevices: sbdDevices}
+	for _, file := range slices.Backward(append(disks.Files(), "/etc/default/pacemaker", "/etc/sysconfig/pacemaker")) {
+		text, err := os.ReadFile(file)
+		if err == nil {
+			var vars map[string]string
+			vars, err = sbd.ParseEnvironment(string(text))
+			maps.Copy(in.Files, vars)
+		}
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			log.Warn("agents may lack variables of an environment file", "file", file, "error", err)
+		}
+	}
+	return in
+}
