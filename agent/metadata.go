@@ -113,7 +113,7 @@ func parseAction(e *cib.Elem) Action {
 	return Action{
 		Name: e.Get("name"), Timeout: span(e, "timeout"), Interval: span(e, "interval"),
 		StartDelay: span(e, "start-delay"), Depth: e.Get("depth"), Role: e.Get("role"),
-		Automatic: yes(e, "automatic"), OnTarget: yes(e, "on_target"),
+		Automatic: yes(e, "automatic") || yes(e, "required"), OnTarget: yes(e, "on_target"),
 	}
 }
 

@@ -69,6 +69,8 @@ func (e *Engine) dispatch(from member.NodeID, m *message) {
 		e.fenceIn(*m.Forget)
 	case m.Holds != nil:
 		e.fenceIn(*m.Holds)
+	case m.Power != nil:
+		e.fenceIn(*m.Power)
 	case m.Remember != nil:
 		e.fenceIn(*m.Remember)
 	case m.Clean != nil:

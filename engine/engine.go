@@ -398,7 +398,8 @@ func New(cfg Config, now Time) (*Engine, error) {
 	e.lrm = lrm.New(lrm.Config{NodeID: cfg.Self.String(), NodeName: self.Name, Parallel: cfg.Parallel})
 	e.inheritNotes(e.resumeClaims(cfg.Running))
 	e.inheritGuests()
-	e.fence = fence.New(fence.Config{Self: cfg.Self, Rand: cfg.Rand, DiskTime: cfg.DiskTime, Metadata: e.lrm.Metadata, Arming: e.armingForFencer})
+	e.fence = fence.New(fence.Config{Self: cfg.Self, Rand: cfg.Rand, DiskTime: cfg.DiskTime, Metadata: e.lrm.Metadata, Arming: e.armingForFencer,
+		FencingLikely: e.FencingLikely, StartedOn: func(device string) []member.NodeID { return fence.StartedOn(e.replica.Root(), device) }})
 	e.restoreFencing()
 	e.attr = e.newAttributeMachine()
 	return e, nil

@@ -25,6 +25,7 @@ func (e *Engine) syncFencing(x replica.InSync) {
 		in.Peers = append(in.Peers, fence.Peer{ID: id, Uptime: time.Duration(x.Heads[id].Uptime) * time.Millisecond})
 	}
 	e.fenceIn(in)
+	e.verifyPower()
 }
 
 // updateHeld passes the fencer's holds on to the DC and the operator. Those on absent cluster
@@ -50,11 +51,11 @@ func (e *Engine) heldAlarms() []ops.Alarm {
 	return out
 }
 
-// fencedLate handles a device's success for which no request waits. It says nothing about an
+// fencedLate handles a device's result for which no request waits. It says nothing about an
 // absent node, which may have run resources in another partition since.
 func (e *Engine) fencedLate(x fence.Outcome) {
 	e.fencingOver(x)
-	if e.replica.Synced() && e.isMember(x.Target) && !x.Restarted {
+	if x.OK && e.replica.Synced() && e.isMember(x.Target) && !x.Restarted {
 		e.submit(replica.Update{Gone: []string{x.Target}, Asked: e.view.Ring.Seq})
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"mainstay/replica"
 )
 
-// message is one agreed message: one of its fields is set, besides Holds and Arming. It is JSON, so
+// message is one agreed message: one of its fields is set, besides Holds, Power and Arming. It is JSON, so
 // that a newer member may add fields that an older one does not know.
 type message struct {
 	Votes     *quorum.Peer       `json:"votes,omitempty"`
@@ -33,6 +33,7 @@ type message struct {
 	Forget    *fence.Forget      `json:"forget,omitempty"`
 	Remember  *fence.Remember    `json:"remember,omitempty"`
 	Holds     *fence.Holds       `json:"holds,omitempty"` // sent with an empty Remember, which older members accept
+	Power     *fence.PowerReport `json:"power,omitempty"` // likewise
 	Arming    *armingReport      `json:"arming,omitempty"`
 	Receipts  []armingReceipt    `json:"receipts,omitempty"`
 	Clean     *clean             `json:"clean,omitempty"`

@@ -324,8 +324,15 @@ func (e *Engine) fenceSetup(root *cib.Elem) fence.Setup {
 	if !e.replica.ResolvesOptions() {
 		return fence.FromCIBLegacy(root)
 	}
+	if e.replica.Features() < allDevicesFeature {
+		return fence.FromCIB(root).ForOlderMembers()
+	}
 	return fence.FromCIB(root)
 }
+
+// allDevicesFeature is the message version from which members fence with all storage devices, and
+// unfence with all devices whose agents ask for it.
+const allDevicesFeature = 11
 
 // inSync begins the work of a synced view.
 func (e *Engine) inSync(x replica.InSync) {
@@ -501,6 +508,8 @@ func (e *Engine) fenceIn(in fence.Input) {
 		switch x := x.(type) {
 		case fence.Run:
 			e.emit(Run{ofFence | x.Tag, x.Call})
+		case fence.Query:
+			e.emit(Query{ofFence | x.Tag, x.Call})
 		case fence.Preload:
 			e.emit(Preload(x))
 		case fence.Kill:
@@ -531,6 +540,8 @@ func (e *Engine) announce(m fence.Message) {
 		e.multicast(message{Expired: &m})
 	case fence.Holds:
 		e.multicast(message{Holds: &m, Remember: &fence.Remember{}})
+	case fence.PowerReport:
+		e.multicast(message{Power: &m, Remember: &fence.Remember{}})
 	case fence.Remember:
 		e.multicast(message{Remember: &m})
 	default:

@@ -205,6 +205,9 @@ type State struct {
 	Links       []Link
 	Alarms      []ops.Alarm
 	Fencing     []fence.Event
+	Power       []fence.PowerState
+	Tolerance   time.Duration // for stalls
+	Reserved    bool          // another partition may need the fence devices
 	Transitions []*Transition
 	Activity    []lrm.Activity  // nil in a Snapshot
 	Suspects    []member.NodeID // members that do not respond
@@ -236,7 +239,7 @@ func (e *Engine) Snapshot() State {
 		Suspects: e.suspectMembers(), Links: e.links.list, Alarms: slices.Concat(e.alarms.standing(), e.degraded.alarms.standing(), e.doubts(), e.heldAlarms(), e.arming.alarms, e.unlike()),
 		Fencing: e.fence.History(), Transitions: e.history.kept, Leaving: e.leaving.asked, Lost: e.gaveWay, Measured: e.measured(),
 		Features: e.replica.Features(), LeftCleanly: e.leaving.clean,
-		Arming:     e.arming.published,
+		Arming: e.arming.published, Power: e.fence.PowerStates(), Reserved: e.devicesReserved(), Tolerance: e.StallTolerance(),
 		Attributes: e.attr.Attributes(),
 		Absent:     e.listAbsences(), Claims: e.listClaims(), Stalled: e.liveness.stalled,
 	}

@@ -9,6 +9,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/cib/option"
+	"mainstay/conf"
 	"mainstay/fence"
 	"mainstay/member"
 	"mainstay/ring"
@@ -35,11 +36,14 @@ type (
 
 	// GiveUp asks the links to report Silence for a suspect at once.
 	GiveUp struct{ Node member.NodeID }
+	// Query is a Run of a fence agent that yields to other uses of the device; see fence.Query.
+	Query Run
 )
 
 func (Suspect) input()          {}
 func (Cleared) input()          {}
 func (ToleranceChanged) input() {}
+func (Query) effect()           {}
 func (GiveUp) effect()          {}
 
 // poweredOff tells all members that the power devices of a suspect report it as off. Only nodes
@@ -117,6 +121,7 @@ func (e *Engine) livenessIn(in Input) {
 		e.suspicion.tolerance, e.dirty = in.Tolerance, true
 		e.configureRing()
 		e.armingChanged(in)
+		e.verifyPower()
 	}
 }
 
@@ -165,7 +170,22 @@ func (e *Engine) suspectMembers() []member.NodeID {
 
 // FencingLikely reports whether fence devices are in use or may be needed at any moment.
 func (e *Engine) FencingLikely() bool {
-	return !e.replica.Synced() || len(e.suspectMembers()) > 0 || e.fence.Busy()
+	return !e.replica.Synced() || len(e.suspectMembers()) > 0 || e.fence.Busy() || e.devicesReserved()
+}
+
+// devicesReserved reports whether another partition may exist, and be about to fence this one.
+func (e *Engine) devicesReserved() bool {
+	return !e.votes.Quorate || slices.ContainsFunc(e.cfg.Conf.Nodes, func(n conf.Node) bool { return e.lost(n.ID) })
+}
+
+// IsVerifying reports whether a member is asking a fence device about the running nodes.
+func (e *Engine) IsVerifying(device string) bool { return e.fence.IsVerifying(device) }
+
+// verifyPower has the devices asked about the running nodes, if their evidence could save time.
+func (e *Engine) verifyPower() {
+	if e.replica.Synced() {
+		e.fenceIn(fence.VerifyPower{Ring: e.view.Ring, Enabled: e.StallTolerance() > 0})
+	}
 }
 
 // endSuspicion notes that a suspect is back, or lost.

@@ -24,7 +24,11 @@ func (m *Machine) examine(now time.Duration, x *run, wall int64) {
 		x.facts = m.known(x.step.device.Agent)
 	}
 	lets := x.step.action == "on" && m.nodeID(x.target) != m.cfg.Self
-	if (check == checkAuto || lets) && m.inquire(now, x) {
+	if (check == checkAuto || lets || x.step.ifAutomatic) && m.inquire(now, x) {
+		return
+	}
+	if x.step.ifAutomatic && !asksForUnfencing(x.facts) {
+		m.report(x, Attempted{Skip: true, NotApplicable: true, Output: "the agent does not ask for unfencing", Wall: wall})
 		return
 	}
 	if why := m.unable(x); why != "" {
@@ -85,6 +89,11 @@ func checkBy(md *agent.Metadata) hostCheck {
 	return checkNone
 }
 
+// listsTargets reports whether a device has to be asked for its plugs.
+func (d *Device) listsTargets(md *agent.Metadata) bool {
+	return d.check() == checkDynamic || d.check() == checkAuto && checkBy(md) == checkDynamic
+}
+
 // unable says why a device can't let a node back in from here, or "". Where a node has
 // to be let in when it joins, it does so itself: another would register its own key.
 // One that is not here may be switched on by others, unless the agent forbids that.
@@ -114,7 +123,7 @@ func (m *Machine) answered(now time.Duration, x *run, in Done) {
 	case good && (x.op == "status" || listed(res.Output, x.step.device.plug(x.target))):
 		m.hold(now, x)
 	case good:
-		m.report(x, Attempted{Skip: true, Output: "the device does not list the node as a target", Wall: in.Wall})
+		m.report(x, Attempted{Skip: true, NotApplicable: true, Output: "the device does not list the node as a target", Wall: in.Wall})
 	case x.op == "status": // it may not know the node, or be out of reach from here alone
 		m.report(x, Attempted{Output: "the device did not report the node's status: " + explain(res), Wall: in.Wall})
 	case x.step.device.check() == checkAuto && x.facts.Action("status") != nil:

@@ -89,13 +89,21 @@ type assessor struct {
 // works, or was never meant for the target.
 func (a assessor) assessLevel(level []step) (prospect Prospect, why string) {
 	prospect = WouldSucceed
+	applies := false
 	for _, s := range level {
 		if s.optional {
 			continue
 		}
-		if p, reason := a.assessStep(s); p < prospect {
+		p, reason := a.assessStep(s)
+		if s.ifListed && p == WouldFail && reason == "" {
+			continue
+		}
+		if applies = true; p < prospect {
 			prospect, why = p, reason
 		}
+	}
+	if !applies {
+		return WouldFail, ""
 	}
 	return prospect, why
 }

@@ -19,8 +19,9 @@ type Device struct {
 	Disabled  bool            // target-role Stopped
 	Unfencing bool            // must switch a node on when it joins (provides=unfencing)
 	Priority  int             // of devices without topology, the highest is tried first
-	ruled     bool            // what it is like may depend on the time and the node
-	ruledBans bool            // Banned may depend on the time and on node attributes
+	trust     trust
+	ruled     bool // what it is like may depend on the time and the node
+	ruledBans bool // Banned may depend on the time and on node attributes
 }
 
 // Level is one level of the topology.

@@ -49,6 +49,8 @@ type run struct {
 
 	request   Request // kept for the history, in case the run outlives it
 	completes bool    // no later step is needed to fence the target
+
+	restoration *restoration // nil unless it completes a reboot
 }
 
 const metadataTimeout = 10 * time.Second
@@ -57,7 +59,7 @@ const metadataTimeout = 10 * time.Second
 // request that ended.
 func (m *Machine) execute(now time.Duration, r *request, s step, wall int64) {
 	for _, x := range m.runs {
-		if x.id == "" && x.stage == acting && x.presses(r.Target, s) {
+		if x.id == "" && x.stage == acting && (x.restoration == nil || !x.restoration.yielding) && x.presses(r.Target, s) {
 			x.assign(r)
 			return
 		}
@@ -166,7 +168,7 @@ func (m *Machine) pump(now time.Duration, device string) {
 		}
 	}
 	for _, x := range m.runs {
-		if limit := x.step.device.limit(); x.step.device.ID != device || x.stage != queued || limit > 0 && busy >= limit {
+		if limit := x.step.device.limit(); x.step.device.ID != device || x.stage != queued || limit > 0 && busy >= limit || m.mustYield(x) {
 			continue
 		}
 		busy++
@@ -208,6 +210,9 @@ func (x *run) params() []cib.Attr {
 		params = slices.DeleteFunc(params, func(p cib.Attr) bool { return p.Name == "nodename" })
 		params = append(params, cib.Attr{Name: "nodename", Value: x.target})
 	}
+	if x.step.reportedOff { // a node that is off does not race
+		params = slices.DeleteFunc(params, func(p cib.Attr) bool { return p.Name == "delay" })
+	}
 	params = append(params, cib.Attr{Name: "pcmk_target", Value: d.plug(x.target)})
 	slices.SortFunc(params, func(a, b cib.Attr) int { return strings.Compare(a.Name, b.Name) })
 	return params
@@ -224,13 +229,19 @@ func (m *Machine) done(now time.Duration, in Done) {
 	switch x.stage {
 	case learning:
 		m.learn(x, in.Result)
-		m.examine(now, x, in.Wall)
+		if !m.metadataFailed(x, in) {
+			m.examine(now, x, in.Wall)
+		}
 	case asking:
 		if !m.again(now, x, in.Result) {
 			m.answered(now, x, in)
 		}
 	case acting:
-		m.acted(now, x, in)
+		if x.restores() {
+			m.restorationDone(now, x, in)
+		} else {
+			m.acted(now, x, in)
+		}
 	}
 	m.pump(now, x.step.device.ID)
 }

@@ -3,7 +3,8 @@ package fence
 import "slices"
 
 // Ways lists the sets of devices that can fence a node, in the order in which they are tried: its
-// topology levels, or else one level per device. Each level names the node as its target.
+// topology levels, or else one level per device and a common one for storage devices.
+// Each level names the node as its target.
 func (s Setup) Ways(node string) []Level {
 	var out []Level
 	p := &planner{setup: &s, req: &Request{Target: node}, target: s.node(node)}
@@ -18,7 +19,7 @@ func (s Setup) Ways(node string) []Level {
 		return out
 	}
 	for i, steps := range p.anyDevice() {
-		out = append(out, Level{Target: node, Index: i + 1, Devices: []string{steps[0].device.ID}})
+		out = append(out, Level{Target: node, Index: i + 1, Devices: deviceIDs(steps)})
 	}
 	return out
 }
@@ -27,7 +28,6 @@ func (s Setup) Ways(node string) []Level {
 // revoking its access to storage.
 func (s Setup) StopsMachine(l Level) bool {
 	return slices.ContainsFunc(s.Devices, func(d Device) bool {
-		fabric := d.Unfencing || d.Agent.Type == "fence_scsi" || d.Agent.Type == "fence_mpath"
-		return slices.Contains(l.Devices, d.ID) && d.mayFence(l.Target) && !d.advises() && !fabric
+		return slices.Contains(l.Devices, d.ID) && d.mayFence(l.Target) && !d.advises() && !d.isStorage()
 	})
 }

@@ -19,6 +19,8 @@ type Machine struct {
 	tag      uint64
 	facts    map[agent.Name]*agent.Metadata // of agents that were asked here
 	power    powerChecks
+	baseline baseline
+	verifier verifier
 	history  []Event
 	cleared  []Forget // the latest of each target
 	holds    holds
@@ -44,8 +46,22 @@ type request struct {
 	closed  bool            // members joined since who do not know it: nothing is merged into it any more
 
 	received time.Duration
+	progress progress
 	rejoined bool // its target is back, but a device may have the command
 }
+
+// progress is what has happened in the current level and step of a request.
+type progress struct {
+	acted   string     // the last device of the level that has succeeded
+	lacking int        // executors of the step that do not have the agent
+	failed  *Attempted // the last failure of the step
+}
+
+func (r *request) nextStep() {
+	r.step, r.turn, r.progress = r.step+1, 0, progress{acted: r.progress.acted}
+}
+
+func (r *request) nextLevel() { r.level, r.step, r.turn, r.progress = r.level+1, 0, 0, progress{} }
 
 // grace is what the origin waits beyond the time that an executor may take: for
 // the agent to be killed and the news to travel.
@@ -107,10 +123,12 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 	case Synced:
 		m.synced(now, in)
 	}
+	m.advanceRestorations(now, in)
 	m.prune()
 	_, newView := in.(View)
 	m.publishHolds(now, newView)
 	m.advancePowerChecks(now)
+	m.followBaseline(now, in)
 	return m.out
 }
 
@@ -139,6 +157,7 @@ func (m *Machine) Wake() time.Duration {
 	for _, c := range m.power.checks {
 		want(c.due)
 	}
+	want(m.verifier.due)
 	return at
 }
 
@@ -208,8 +227,15 @@ func (m *Machine) allowance(r *request, s step) time.Duration {
 func (m *Machine) attempt(now time.Duration, r *request, wall int64) {
 	for r.level < len(r.plan) {
 		steps := r.plan[r.level]
+		if r.step == len(steps) && r.progress.acted == "" {
+			r.nextLevel()
+			continue
+		}
 		if r.step == len(steps) {
 			last := steps[len(steps)-1]
+			if last.ifListed {
+				last.device.ID = r.progress.acted
+			}
 			m.conclude(r, true, r.by, last.device.ID, "", wall)
 			m.restorePower(now, r, wall)
 			return
@@ -228,11 +254,17 @@ func (m *Machine) attempt(now time.Duration, r *request, wall int64) {
 		if len(s.run) == 0 && !s.optional {
 			r.reason = fmt.Sprintf("no cluster node is allowed to run fence device %s", s.device.ID)
 		}
-		if s.optional {
-			r.step, r.turn = r.step+1, 0
+		if failed := r.progress.failed; s.optional && failed != nil {
+			m.record(m.reportPowerOnFailure(r.Request, *failed))
+		}
+		if s.optional || s.ifAutomatic && r.progress.lacking == len(s.run) {
+			r.nextStep()
 			continue
 		}
-		r.level, r.step, r.turn = r.level+1, 0, 0
+		if s.mandatory {
+			break
+		}
+		r.nextLevel()
 	}
 	if r.reason == "" {
 		r.reason = m.noDevice(&r.Request)
@@ -289,17 +321,22 @@ func (m *Machine) attempted(now time.Duration, in Attempted) {
 	r.patient = 0
 	switch {
 	case in.OK:
-		r.by = in.By
-		r.step, r.turn = r.step+1, 0
+		r.by, r.progress.acted = in.By, s.device.ID
+		r.nextStep()
 	case in.Skip && r.obsolete():
 		r.reason = memberAgain
+	case in.NotApplicable && s.ifListed:
+		r.nextStep()
 	case in.Skip:
 		r.turn = len(s.run)
 		if r.reason == "" { // that another one failed says more
 			r.failed(s, in, m.nodeName(in.By))
 		}
 	default:
-		r.turn++
+		r.turn, r.progress.failed = r.turn+1, &in
+		if in.NoAgent {
+			r.progress.lacking++
+		}
 		r.failed(s, in, m.nodeName(in.By))
 	}
 	m.attempt(now, r, in.Wall)

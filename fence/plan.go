@@ -23,6 +23,10 @@ type step struct {
 	optional bool            // its failure does not matter
 	watchdog bool
 
+	ifListed    bool // it is passed over if the device does not list the target
+	ifAutomatic bool // it is passed over unless the agent's metadata asks for unfencing
+	mandatory   bool // no other level can make up for its failure
+
 	reportedOff bool // the device has just reported the target as off; see evidence.go
 }
 
@@ -252,7 +256,10 @@ func (p *planner) anyDevice() plan {
 	if implied {
 		out = append(out, []step{p.watchdog(p.req.Action)})
 	}
-	return out
+	if p.setup.olderMembers {
+		return out
+	}
+	return joinStorage(out)
 }
 
 func rank(d Device) int {
@@ -267,27 +274,4 @@ func asks(d Device) int {
 		return 0
 	}
 	return 1
-}
-
-// unfencing has every device act that must know about a node that joins; without such
-// devices any device may switch it on. The node itself comes first if it is here.
-func (p *planner) unfencing() plan {
-	var steps []step
-	for _, d := range p.setup.Devices {
-		if d.Unfencing && !d.Disabled && d.mayFence(p.req.Target) {
-			steps = append(steps, p.step(d, "on"))
-		}
-	}
-	out := plan{steps}
-	if steps == nil {
-		out = slices.DeleteFunc(p.anyDevice(), func(l []step) bool { return l[0].watchdog })
-	}
-	if slices.Contains(p.members, p.target.ID) {
-		for _, level := range out {
-			for i := range level {
-				level[i].run = append([]member.NodeID{p.target.ID}, slices.DeleteFunc(level[i].run, func(n member.NodeID) bool { return n == p.target.ID })...)
-			}
-		}
-	}
-	return out
 }

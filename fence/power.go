@@ -11,6 +11,7 @@ import (
 
 // While a member is suspect, one other member asks its power devices whether it is off. That is
 // the only evidence of death which the cluster accepts before the stall tolerance has run out.
+// trust.go and baseline.go decide which devices may give it.
 // The answer merely ends the wait: the node is then fenced as usual.
 
 // The inputs and effects of power checks. All of them are local to one member.
@@ -96,9 +97,9 @@ func (m *Machine) checkPower(now time.Duration, likely Request) {
 	}
 	likely.Action = "off" // a reboot has two steps for each device of a level
 	c := &powerCheck{target: likely.Target, wall: likely.Wall}
-	for _, level := range m.plan(&likely, likely.Members) {
-		level = slices.DeleteFunc(level, func(s step) bool { return s.device.advises() })
-		if len(level) > 0 && querierOf(level) == m.cfg.Self && !slices.ContainsFunc(level, step.hidesPower) {
+	levels, _ := powerLevels(m.plan(&likely, likely.Members), c.target)
+	for _, level := range levels {
+		if querierOf(level) == m.cfg.Self && m.setup.whyUnconfirmed(level, c.target, m.baseline.states) == "" {
 			c.levels = append(c.levels, level)
 		}
 	}
@@ -237,7 +238,7 @@ func (m *Machine) startQuery(q *powerQuery) {
 	if q.result != powerPending || q.tag != 0 || m.deviceInUse(d.ID) {
 		return
 	}
-	md, check := m.known(d.Agent), d.check()
+	md := m.known(d.Agent)
 	prepared := slices.IndexFunc(m.runs, func(x *run) bool {
 		return x.stage == prepared && x.target == q.target && x.step.device.ID == d.ID
 	})
@@ -247,18 +248,22 @@ func (m *Machine) startQuery(q *powerQuery) {
 	case !reportsPower(md):
 		q.result = powerUnknown
 		return
-	case !q.listed && prepared < 0 && (check == checkDynamic || check == checkAuto && checkBy(md) == checkDynamic):
+	case !q.listed && prepared < 0 && d.listsTargets(md):
 		q.op = "list" // some agents call a plug that they do not have "off"
 	default:
 		q.op = "status"
 	}
 	m.tag++
 	q.tag = m.tag
-	call := agent.Call{Name: d.Agent, Rsc: d.ID, Op: q.op, Timeout: min(q.timeout(), queryTimeout), Params: q.params()}
-	m.emit(Run{Tag: q.tag, Call: call})
+	m.emit(Run{Tag: q.tag, Call: q.queryCall()})
 	if prepared >= 0 && q.op == "status" { // the query takes the agent that was loaded for fencing
-		m.emit(Preload{Call: agent.Call{Name: d.Agent, Rsc: d.ID, Op: m.runs[prepared].action}, For: queryTimeout})
+		m.preload(m.runs[prepared], queryTimeout)
 	}
+}
+
+// queryCall is the call for a run's current operation, which changes nothing.
+func (x *run) queryCall() agent.Call {
+	return agent.Call{Name: x.step.device.Agent, Rsc: x.step.device.ID, Op: x.op, Timeout: min(x.timeout(), queryTimeout), Params: x.params()}
 }
 
 // queryDone takes the end of an agent, if it was a query's.
@@ -278,9 +283,7 @@ func (m *Machine) queryDone(in Done) {
 		if q.listed = listed(in.Result.Output, q.step.device.plug(q.target)); !q.listed {
 			q.result = powerUnknown
 		}
-	case in.Result.RC == agent.NotRunning:
-		q.result = powerOff
 	default:
-		q.result = powerOn
+		q.result = readPower(in.Result)
 	}
 }

@@ -48,8 +48,16 @@ func (m *Machine) silenced(target string, since int64) bool {
 // await ends a preparation.
 func (m *Machine) await(now time.Duration, x *run) {
 	x.stage = prepared
-	if d := &x.step.device; now < x.expects {
-		m.emit(Preload{Call: agent.Call{Name: d.Agent, Rsc: d.ID, Op: x.action}, For: x.expects - now})
+	if now < x.expects {
+		m.preload(x, x.expects-now)
+	}
+}
+
+// preload has a run's agent started in advance, unless it has a delay of its own: the fence-agents
+// library counts that from the start of the process, and the delay decides a fencing race.
+func (m *Machine) preload(x *run, within time.Duration) {
+	if d := &x.step.device; cmp.Or(d.Param("delay"), "0") == "0" {
+		m.emit(Preload{Call: agent.Call{Name: d.Agent, Rsc: d.ID, Op: x.action}, For: within})
 	}
 }
 

@@ -58,6 +58,11 @@ func newDevice(r *resolve.Resource, node map[string]string) Device {
 		d.Params = append(d.Params, cib.Attr{Name: name, Value: params[name]})
 	}
 	d.Unfencing = option.Provides.Get(r.Meta()) == "unfencing" || d.Param("provides") == "unfencing"
+	if _, set := option.Lookup(option.TrustPowerState, r.Meta()); set {
+		if d.trust = trustNever; option.TrustPowerState.GetOr(r.Meta(), false) {
+			d.trust = trustAlways
+		}
+	}
 	d.Priority, _ = strconv.Atoi(d.Param("priority"))
 	return d
 }

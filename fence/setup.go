@@ -38,6 +38,18 @@ func Ask(r Request, root *cib.Elem, members []member.NodeID) Request {
 // are evaluated at cib.LastWritten, on which all members agree.
 func FromCIB(root *cib.Elem) Setup { return read(root, cib.LastWritten(root), nil, false) }
 
+// ForOlderMembers is the setup by which members before message version 11 plan: they use only one
+// storage device, and unfence only by the devices that the CIB names. All members must plan alike.
+func (s Setup) ForOlderMembers() Setup {
+	s.olderMembers = true
+	return s
+}
+
+// StartedOn lists the members on which a device is started.
+func StartedOn(root *cib.Elem, device string) []member.NodeID {
+	return started(root.Child("status"), device)
+}
+
 // At is the setup as its rules have it at a time of day and, unless self is nil, at one
 // of its nodes. Members that are to agree on it must not ask for their own.
 func (s Setup) At(wall int64, self *Node) Setup {
@@ -45,6 +57,7 @@ func (s Setup) At(wall int64, self *Node) Setup {
 		return s
 	}
 	at := read(s.source, time.Unix(wall, 0).UTC(), self, s.legacy)
+	at.olderMembers = s.olderMembers
 	at.Enabled, at.Watchdog = s.Enabled, s.Watchdog // the nodes armed their watchdogs by these
 	return at
 }
@@ -69,7 +82,8 @@ func (s Setup) forRequest(r *Request) Setup {
 
 func read(root *cib.Elem, now time.Time, self *Node, legacy bool) Setup {
 	conf, config := root.Child("configuration"), resolve.New(root, now)
-	s, options := Setup{legacy: legacy}, config.Options()
+	s, options := Setup{legacy: legacy, olderMembers: legacy}, config.Options()
+	s.checkInterval = option.FencingCheckInterval.Get(options)
 	s.readDevices(conf, config, self)
 	if legacy {
 		options = legacyOptions(conf)

@@ -1,6 +1,7 @@
 package fence
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -18,12 +19,14 @@ import (
 // TestStories runs the stories below testdata: a cluster of machines n1, n2, …
 // fed from one agreed order. Commands, each with at=SECONDS where time matters:
 //
-//	cluster nodes=N [unread=(fence_a)]  N members that see each other; the CIB's <configuration> and <status> below;
+//	cluster nodes=N [unread=(fence_a)] [older]  N members that see each other; the CIB's <configuration> and <status> below;
 //	                              of these agents the metadata has not been read yet
 //	ask id=ID target=NODE action=A from=N [timeout=S] [delay=S] [off=(DEVICES)] [coordinates] [mixed]
 //	held: the nodes that each member keeps resources off; synced node=N uptime=S
 //	overdue node=N: the others prepare to fence it, for ten seconds
 //	suspect node=N, cleared node=N: the others begin and cease to check its power
+//	verified: every device has reported every node as on
+//	verify [started=N] [ring=N]: the membership is synced; the devices are started on N; evidence node=N: what doctor says
 //	view members=(1,2) [on=(1,2)] [back=(2)] [joined=(3)]: who left and is back already, who came
 //	done node=N tag=T [rc=N] [status=N] [reason=TEXT] — output below
 //	restart node=N, remember from=N: it tells the others of its history
@@ -40,6 +43,8 @@ type story struct {
 	groups   int
 	bus      []said
 	unread   []string
+	older    bool // a member predates message version 11
+	started  []member.NodeID
 	show     []string // parameters of agents that are printed besides their target
 	out      strings.Builder
 	outcomes map[string][]member.NodeID
@@ -127,6 +132,8 @@ func (a args) ids(name string) []member.NodeID {
 // stories' others can switch off, on and reboot, and no more.
 var kinds = map[string]string{
 	"fence_ipmilan":         `<action name="on" automatic="0"/><action name="off"/><action name="reboot"/><action name="status"/><action name="monitor"/>`,
+	"fence_virsh":           `<action name="on" automatic="0"/><action name="off"/><action name="reboot"/><action name="status"/><action name="list"/><action name="monitor"/>`,
+	"fence_custom_san":      `<action name="on" on_target="1" required="1"/><action name="off"/><action name="monitor"/>`,
 	"fence_scsi":            `<action name="on" on_target="1" automatic="1"/><action name="off"/><action name="status"/><action name="monitor"/>`,
 	"fence_brocade":         `<action name="on" automatic="1"/><action name="off"/><action name="status"/><action name="list"/><action name="monitor"/>`,
 	"fence_heuristics_ping": `<action name="on" automatic="0"/><action name="off"/><action name="reboot"/><action name="monitor"/>`,
@@ -160,7 +167,7 @@ func (s *story) command(d *datadriven.TestData) {
 	wall := 1000 + int64(s.now/time.Second)
 	switch d.Cmd {
 	case "cluster":
-		s.unread = a.words("unread")
+		s.unread, s.older = a.words("unread"), d.HasArg("older")
 		s.cluster(a.num("nodes", 3), d.Input)
 	case "ask":
 		from := member.NodeID(a.num("from", 1))
@@ -173,6 +180,8 @@ func (s *story) command(d *datadriven.TestData) {
 		s.all(from, r)
 	case "overdue", "suspect", "cleared":
 		s.silent(d.Cmd, member.NodeID(a.num("node", 1)), wall)
+	case "verified", "verify", "evidence":
+		s.verification(d.Cmd, a)
 	case "view":
 		on := a.ids("on")
 		if on == nil {
@@ -222,6 +231,27 @@ func (s *story) command(d *datadriven.TestData) {
 	}
 }
 
+func (s *story) verification(command string, a args) {
+	ring, first := member.RingID{Rep: 1, Seq: uint64(a.num("ring", 1))}, s.machines[a.num("on", 1)-1]
+	switch command {
+	case "verify":
+		s.started = a.ids("started")
+		s.all(1, VerifyPower{Ring: ring, Enabled: true})
+	case "evidence":
+		devices, why := first.setup.EvidenceFor("n"+a.str("node", "1"), first.members, first.PowerStates())
+		fmt.Fprintln(&s.out, cmp.Or(why, strings.Join(devices, " ")))
+	default:
+		report := PowerReport{Ring: ring}
+		for _, d := range first.setup.Devices {
+			for _, n := range first.setup.Nodes {
+				report.States = append(report.States, PowerState{Device: d.ID, Target: n.Name, Digest: d.powerDigest(), On: true})
+			}
+		}
+		s.all(1, VerifyPower{Ring: ring})
+		s.all(1, report)
+	}
+}
+
 func (s *story) silent(stage string, id member.NodeID, wall int64) {
 	in := likely(s.root, id, s.machines[id-1].members, wall)
 	for _, other := range in.Likely.Members {
@@ -255,8 +285,12 @@ func (s *story) cluster(n int, conf string) {
 }
 
 func (s *story) fresh(id member.NodeID, members []member.NodeID) *Machine {
-	m := New(Config{Self: id, Rand: func() uint64 { return 3_000_000_000 }, Metadata: s.metadata})
-	m.Step(0, FromCIB(s.root))
+	m := New(Config{Self: id, Rand: func() uint64 { return 3_000_000_000 }, Metadata: s.metadata, StartedOn: func(string) []member.NodeID { return s.started }})
+	setup := FromCIB(s.root)
+	if s.older {
+		setup = setup.ForOlderMembers()
+	}
+	m.Step(0, setup)
 	m.Step(0, View{Members: members})
 	return m
 }
@@ -291,6 +325,12 @@ func (s *story) feed(id member.NodeID, in Input) {
 				}
 			}
 			s.out.WriteString("\n")
+		case Query:
+			fmt.Fprintln(&s.out, strings.TrimSpace(fmt.Sprintf("n%d: query #%d %s %s %s", id, e.Tag, e.Call.Rsc, e.Call.Op, e.Call.Param("nodename"))))
+		case LateOutcome:
+			if !e.OK {
+				fmt.Fprintf(&s.out, "n%d: logs %s\n", id, e.Reason)
+			}
 		case Preload:
 			fmt.Fprintf(&s.out, "n%d: preload %s for %v\n", id, e.Call.Rsc, e.For)
 		case PoweredOff:
@@ -328,6 +368,12 @@ func sayMessage(m Message) string {
 			verdict = "skipped"
 		}
 		return fmt.Sprintf("%s.%d %s %s %q", m.ID, m.Seq, m.Device, verdict, m.Output)
+	case PowerReport:
+		said := fmt.Sprintf("using %v", m.Using)
+		for _, p := range m.States {
+			said += fmt.Sprintf("; %s/%s %s", p.Device, p.Target, cmp.Or(p.Problem, "on"))
+		}
+		return said
 	case Expired:
 		return m.ID + " expired"
 	case Remember:

@@ -27,6 +27,10 @@ type Config struct {
 	Metadata func(agent.Name) *agent.Metadata
 	// Arming returns a node's last report. It may be nil.
 	Arming func(node string) Arming
+	// StartedOn returns the members on which a device is started now. It may be nil.
+	StartedOn func(device string) []member.NodeID
+	// FencingLikely reports whether any partition may need the devices. It may be nil.
+	FencingLikely func() bool
 	// Retries is how often one executor runs a device's agent before it reports a
 	// failure, where pcmk_<action>_retries does not say. 0 means 2.
 	Retries int
@@ -172,6 +176,10 @@ type (
 		Skip   bool   // the device does not know the target: no failure, go on
 		Output string // the agent's words
 		Wall   int64
+		// NotApplicable, with Skip, says that the device has nothing to do with the target.
+		NotApplicable bool `json:",omitempty"`
+		// NoAgent says that an agent which may or may not ask for unfencing is not installed.
+		NoAgent bool `json:",omitempty"`
 	}
 
 	// Expired says that a request has taken too long; its origin says so.
@@ -221,7 +229,8 @@ type (
 		Rejoined, Restarted bool
 	}
 
-	// LateOutcome is a device's success after its request was given up. Only the executor has it.
+	// LateOutcome is a device's success after its request was given up, which only the executor
+	// has, or the failure of the "on" that was to complete a reboot.
 	LateOutcome Outcome
 )
 
@@ -268,6 +277,9 @@ type Setup struct {
 
 	source *cib.Elem // what it was read from, if rules make it differ by time and node
 	legacy bool      // read by FromCIBLegacy
+
+	olderMembers  bool          // see ForOlderMembers
+	checkInterval time.Duration // fencing-check-interval
 }
 
 // Node is what matters of a node.

@@ -29,6 +29,7 @@ const (
 	ResourceStickiness       Score    = "resource-stickiness"
 	Requires                 Choice   = "requires"
 	Provides                 Text     = "provides"
+	TrustPowerState          Bool     = "trust-power-state"
 	MigrationThreshold       Score    = "migration-threshold"
 	FailureTimeout           Duration = "failure-timeout"
 	MultipleActive           Choice   = "multiple-active"
@@ -67,6 +68,8 @@ func resourceAttributes() []Spec {
 			Help:    "precondition for starting the resource: nothing, quorum, fencing or unfencing; the default is the strictest of these that the cluster is configured for"},
 		{Name: string(Provides),
 			Help: "if set to unfencing, this fence device must unfence a node before resources can start on that node"},
+		{Name: string(TrustPowerState), Type: TypeBool,
+			Help: "whether a node may be fenced before the stall tolerance has passed if this fence device reports it as off; the default depends on the agent"},
 		{Name: string(MigrationThreshold), Type: TypeScore, Default: "INFINITY",
 			Help: "number of failures after which the resource is moved off a node"},
 		{Name: string(FailureTimeout), Type: TypeDuration, Default: "0",

@@ -314,6 +314,8 @@ func (l *Loop) engineIn(in engine.Input) {
 			l.group.PutOut(x.Node, "its daemon is not responding")
 		case engine.Run:
 			l.start(x)
+		case engine.Query:
+			l.startQuery(x)
 		case engine.Preload:
 			l.preload(x)
 		case engine.Compute, engine.CancelPlan, engine.Foresee:

@@ -156,6 +156,9 @@ func fenceDo(p map[string]string, stdout io.Writer) (int, error) {
 			return fenceBad, fmt.Errorf("a node name is required; specify plug=NAME")
 		}
 		state, err := ask(a + " " + node)
+		if err == nil && a == "status" {
+			fmt.Fprintln(stdout, "Status:", strings.ToUpper(state))
+		}
 		if err == nil && state == "off" {
 			return fenceOff, nil
 		}

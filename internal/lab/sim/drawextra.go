@@ -53,6 +53,7 @@ func (d *drawer) extend(s *Scenario) {
 		if kinds.IntN(2) == 0 {
 			hangDisks(s.Steps)
 		}
+		s.Options.CIB = d.liars(s.Options.CIB, kinds.IntN(6))
 	}
 	if d.profile.Guests {
 		d.guests(s, end)

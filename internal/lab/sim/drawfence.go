@@ -55,3 +55,14 @@ func (d *drawer) watchdogs(root *cib.Elem, token time.Duration) *cib.Elem {
 	wait := fmt.Sprintf(`<nvpair id="watchdog" name="stonith-watchdog-timeout" value="%ds"/>`, int((7*token + 3*time.Second).Seconds()))
 	return parse(strings.Replace(doc, `</cluster_property_set>`, wait+`</cluster_property_set>`, 1))
 }
+
+// liars adds devices that report running machines as off, for the choices 0 and 1.
+func (d *drawer) liars(root *cib.Elem, choice int) *cib.Elem {
+	switch choice {
+	case 0:
+		return withHypervisors(root)
+	case 1:
+		return withForeignDevice(root, d.nodes...)
+	}
+	return root
+}

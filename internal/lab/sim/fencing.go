@@ -53,6 +53,7 @@ func (a *Agents) beginFence(m *Machine, p *process) {
 		params["action"] = "metadata"
 	}
 	b := press{bare: strings.HasSuffix(p.cmd.Path, bareAgent), action: params["action"], device: a.services.device(p.cmd.Path, params)}
+	b.hypervisor = strings.HasSuffix(p.cmd.Path, hypervisorAgent)
 	b.target = a.services.plug(b.device, params)
 	if t := w.named(b.target); t != nil {
 		b.needless = w.needless(t, m)
@@ -67,7 +68,7 @@ func (a *Agents) beginFence(m *Machine, p *process) {
 		w.struck.add(f.kind(), 1)
 	}
 	act := func() int { return a.press(w, b) }
-	if took > pressTime && !b.fail && !b.lie && !b.lacks() && b.action != "on" {
+	if took > pressTime && !b.fail && !b.lie && !b.lacks() && b.action != "on" && b.device != foreignDevice {
 		act = a.acceptCommand(m, b, took, p.cmd.Timeout)
 	}
 	timedOut := p.cmd.Timeout > 0 && took >= p.cmd.Timeout
@@ -82,7 +83,8 @@ func (a *Agents) beginFence(m *Machine, p *process) {
 			m.finish(p, host.Exited{Code: -1, Signal: 9, TimedOut: true})
 			return
 		}
-		m.finish(p, host.Exited{Code: act(), Stdout: []byte(a.listing(w, b))})
+		code := act()
+		m.finish(p, host.Exited{Code: code, Stdout: []byte(a.listing(w, b) + b.statusLine(code))})
 	})
 }
 
@@ -135,6 +137,7 @@ func (w *World) checkPendingFencing(m *Machine, op call) {
 type press struct {
 	action, target, device string
 	fail, lie, bare        bool
+	hypervisor             bool
 	rejected               bool   // by a latent fault
 	needless               string // why there was no reason to, when it began
 }
@@ -156,6 +159,14 @@ const (
 // lacks tells whether the device's agent has no such action.
 func (b press) lacks() bool {
 	return b.bare && (b.action == "reboot" || b.action == "status" || strings.HasPrefix(b.action, "list"))
+}
+
+// statusLine is what the fence-agents library prints besides the exit code of "status".
+func (b press) statusLine(code int) string {
+	if b.action != "status" {
+		return ""
+	}
+	return map[int]string{0: "Status: ON\n", 2: "Status: OFF\n"}[code]
 }
 
 // listing is what the actions that only tell something answer with.
@@ -181,7 +192,9 @@ func (a *Agents) listing(w *World, b press) string {
 // press does what a fence agent is asked for; it returns its exit code.
 func (a *Agents) press(w *World, b press) int {
 	t := w.named(b.target)
-	switch {
+	switch code, lies := b.misreports(t); {
+	case lies:
+		return code
 	case b.lacks() || b.rejected:
 		return 1
 	case b.action == "status" && t != nil && !t.powered:

@@ -172,6 +172,30 @@ func TestFailureElsewhereInvalidatesAPassedCheck(t *testing.T) {
 	})
 }
 
+// Another partition may need the device to fence this one.
+func TestReservedDevicesAreNotChecked(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startCluster(t)
+		sleep(t.Context(), time.Minute, nil)
+		for _, reserved := range []bool{true, false} {
+			c.locked(func() { c.logins = 0 })
+			for _, s := range c.services {
+				state := s.state
+				state.Reserved = reserved
+				s.Follow(state)
+			}
+			if err := c.services[0].RepeatChecks(t.Context()); err != nil {
+				t.Errorf("reserved %t: %v", reserved, err)
+			}
+			c.locked(func() {
+				if (c.logins == 0) != reserved {
+					t.Errorf("reserved %t: %d logins", reserved, c.logins)
+				}
+			})
+		}
+	})
+}
+
 func TestReportsExpire(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startCluster(t)

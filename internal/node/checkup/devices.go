@@ -87,7 +87,8 @@ func (c *deviceChecker) checkDue(ctx context.Context) bool {
 		}
 		c.noteFailures(d.ID, digests[d.ID])
 		inputs, last := digests[d.ID]+c.secretVersions(d)+p.refresh, c.schedules[d.ID]
-		if inputs != last.inputs || !time.Now().Before(last.due) || last.failures > 0 && last.ring != p.state.View.Ring {
+		due := inputs != last.inputs || !time.Now().Before(last.due) || last.failures > 0 && last.ring != p.state.View.Ring
+		if due && !p.state.Reserved { // that may last, so a refresh does not wait for it
 			complete = c.check(ctx, p, d, digests[d.ID], inputs) && complete
 		}
 	}
@@ -194,7 +195,7 @@ func (c *deviceChecker) check(ctx context.Context, p pass, d fence.Device, diges
 func (c *deviceChecker) fencingLikely() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return len(c.state.Suspects) > 0 || slices.ContainsFunc(c.state.Fencing, func(e fence.Event) bool { return e.State == "pending" })
+	return c.state.Reserved || len(c.state.Suspects) > 0 || slices.ContainsFunc(c.state.Fencing, func(e fence.Event) bool { return e.State == "pending" })
 }
 
 // claim reports whether this node may check a device now.

@@ -166,7 +166,7 @@ func (s *Service) Follow(now engine.State) {
 		s.startMembership(now.View)
 	}
 	sameState := func(a, b engine.Link) bool { return a.Up == b.Up }
-	if now.View.Ring != before.View.Ring || now.Synced != before.Synced || now.Quorum.Device != before.Quorum.Device ||
+	if now.View.Ring != before.View.Ring || now.Synced != before.Synced || now.Reserved != before.Reserved || now.Quorum.Device != before.Quorum.Device ||
 		now.CIB.Child("configuration") != before.CIB.Child("configuration") || cib.Registered(now.CIB) != cib.Registered(before.CIB) ||
 		!slices.EqualFunc(now.Links, before.Links, sameState) {
 		wake(s.wakeFacts)
