@@ -27,6 +27,8 @@ const (
 	NoQuorum           Check = "no-quorum"
 	QuorumAtRisk       Check = "quorum-at-risk"
 	Unfenceable        Check = "unfenceable"
+	FencingIncomplete  Check = "fencing-incomplete"
+	UnfencingMissing   Check = "unfencing-missing"
 	FencingPending     Check = "fencing-pending"
 	NoFailover         Check = "no-failover"
 	DeviceUnreachable  Check = "quorum-device-unreachable"
@@ -66,11 +68,11 @@ const (
 func Checks(s ops.Severity) []Check {
 	switch s {
 	case ops.SeverityCritical:
-		return []Check{NoQuorum, FencingPending, DeviceUnreachable, CertificateExpired, QuorumAtRisk, Unfenceable, NoFailover}
+		return []Check{NoQuorum, FencingPending, DeviceUnreachable, CertificateExpired, QuorumAtRisk, Unfenceable, FencingIncomplete, NoFailover}
 	case ops.SeverityUnknown:
 		return []Check{NotChecked, FencingUnverified, FailoverUncertain}
 	case ops.SeverityWarning:
-		return []Check{SingleNode, NodeOffline, Maintenance, FencingDisabled, FenceDeviceFailing, WatchdogFailing, SBDDiskUnreadable, FencingDegraded,
+		return []Check{SingleNode, NodeOffline, Maintenance, FencingDisabled, FenceDeviceFailing, WatchdogFailing, SBDDiskUnreadable, FencingDegraded, UnfencingMissing,
 			DeviceOldKey, DeviceOddNodes, LinkDown, ShortTolerance, LongStall, AgentMissing, UnitMissing, SecretMissing, UnitEnabled,
 			ForgottenBan, FailCount, MonitorMissing, TightTimeout, ConfigDiffers, ConfigNotLoaded, KeyDiffers, VersionDiffers, CertificateExpires}
 	}
@@ -108,12 +110,15 @@ func Diagnose(state *ops.State, now time.Time) ops.Findings {
 	d.checkMembership()
 	d.checkQuorumDevice()
 	d.checkFencing()
+	d.checkStorageFencing()
 	d.checkFailover()
 	d.checkNodes()
 	d.checkAgreement()
 	d.checkBans()
 	d.checkOperations()
-	return Conclude(state.CIB, now, d.found)
+	out := Conclude(state.CIB, now, d.found)
+	out.Detection = d.facts.Detection
+	return out
 }
 
 // report records a finding, unless there is one with the same ID.

@@ -24,7 +24,10 @@ var now = time.Unix(1_700_000_000, 0).UTC()
 
 const (
 	power = `primitive power stonith:fence_x params pcmk_host_list="n1 n2 n3"` + "\n"
-	web   = "primitive web ocf:heartbeat:nginx op monitor interval=10s\nlocation home web 100: n3\n"
+	pools = `primitive a stonith:fence_scsi params devices=/dev/a pcmk_host_list="n1 n2 n3" meta provides=unfencing
+primitive b stonith:fence_scsi params devices=/dev/b pcmk_host_list="n1 n2 n3" meta provides=unfencing
+`
+	web = "primitive web ocf:heartbeat:nginx op monitor interval=10s\nlocation home web 100: n3\n"
 )
 
 // cluster is three nodes on which everything has started.
@@ -196,6 +199,14 @@ func TestFindings(t *testing.T) {
 			c.check().rewrite("</lrm></node_state></status>", `</lrm><transient_attributes id="3"><instance_attributes id="s">`+
 				`<nvpair id="f" name="last-failure-power#monitor_60000" value="1"/></instance_attributes></transient_attributes></node_state></status>`)
 		}, unverified, "unknown"},
+		{"two pools", pools + web, nil, "", "ok"},
+		{"two pools in one level", pools + web + "fencing_topology n3: a,b", nil, "", "ok"},
+		{"two pools in two levels", pools + web + "fencing_topology n3: a b", nil, "fencing-incomplete:n3", "ok"},
+		{"one pool and a power device in a level", pools + power + web + "fencing_topology n3: a,power", nil, "", "ok"},
+		{"one of two pools unreachable", pools + web, func(c *cluster) {
+			c.device = func(_ string, call agent.Call) agent.Result { return map[string]agent.Result{"b": rejected}[call.Rsc] }
+		}, all + " fence-device-failing:b:n1 fence-device-failing:b:n2 fence-device-failing:b:n3", "down"},
+		{"nobody registers with the disks", "primitive a stonith:fence_scsi\n" + web, nil, "unfencing-missing:a", "ok"},
 		{"first level broken", power + web + "primitive pdu stonith:fence_y meta target-role=Stopped\nfencing_topology n3: pdu power", nil, "fencing-degraded:n3", "ok"},
 		{"half a level broken", power + web + "primitive pdu stonith:fence_y meta target-role=Stopped\nfencing_topology n3: pdu,power", nil, "unfenceable:n3", "down"},
 		{"watchdog not armed", "property stonith-watchdog-timeout=10 have-watchdog=true\n" + web,

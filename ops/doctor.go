@@ -38,6 +38,7 @@ type Findings struct {
 	Severity         Severity          `json:"severity" enum:"ok,warning,unknown,critical" doc:"severity of the most urgent finding that is not acknowledged"`
 	Findings         []Finding         `json:"findings" doc:"most urgent first, including acknowledged ones"`
 	Acknowledgements []Acknowledgement `json:"acknowledgements" doc:"all active acknowledgements, whether or not their finding is present"`
+	Detection        []Detection       `json:"detection,omitempty" doc:"how a power failure of each online cluster node would be detected"`
 }
 
 // Open lists the findings that are not acknowledged.
@@ -66,9 +67,17 @@ type Acknowledgement struct {
 
 // Facts are the current results of the nodes' checks.
 type Facts struct {
-	Nodes   []NodeFacts     `json:"nodes" doc:"members that have reported recently"`
-	Fencing []FenceOutlook  `json:"fencing" doc:"fencing readiness of each online cluster node and remote node; empty if fencing is disabled"`
-	Devices []DeviceFailure `json:"failing_devices"`
+	Nodes     []NodeFacts     `json:"nodes" doc:"members that have reported recently"`
+	Fencing   []FenceOutlook  `json:"fencing" doc:"fencing readiness of each online cluster node and remote node; empty if fencing is disabled"`
+	Devices   []DeviceFailure `json:"failing_devices"`
+	Detection []Detection     `json:"detection,omitempty" doc:"how a power failure of each online cluster node would be detected"`
+}
+
+// Detection says whether a node that loses power is fenced before the stall tolerance has passed.
+type Detection struct {
+	Node    string   `json:"node"`
+	Devices []string `json:"devices,omitempty" doc:"fence devices whose report that the node is off ends the wait; empty if the cluster waits for the stall tolerance"`
+	Reason  string   `json:"reason,omitempty" doc:"why the cluster waits for the stall tolerance"`
 }
 
 // Node returns the facts of a node, or nil if it has not reported.

@@ -33,7 +33,8 @@ func (a *app) doctorCommand() *cobra.Command {
 		Use: "doctor", Short: "Check whether the cluster could fail over right now", GroupID: command.GroupInspect, Args: cobra.ArbitraryArgs,
 		Long: "Report what would keep the cluster from recovering from a node failure, with the\n" +
 			"consequence and the fix of each finding. The nodes check fence devices, quorum,\n" +
-			"links, agents, files and certificates continuously and without side effects.\n\n" +
+			"links, agents, files and certificates continuously and without side effects.\n" +
+			"The report also says how soon a power failure of each node would be detected.\n\n" +
 			"The exit code is that of a monitoring plugin: 0 no findings, 1 warning,\n" +
 			"2 critical, 3 unknown. Acknowledged findings do not count.",
 		Example: "  mainstay doctor\n  mainstay doctor --refresh\n  mainstay doctor -o json",
@@ -101,6 +102,28 @@ func (a *app) diagnose(ctx context.Context, refresh bool) ops.Findings {
 
 func oneLine(err error) string { return strings.Join(strings.Fields(err.Error()), " ") }
 
+// printDetection prints one line for all nodes to which the same applies.
+func (a *app) printDetection(list []ops.Detection) {
+	var texts []string
+	nodes := map[string][]string{}
+	for _, d := range list {
+		text := "waits for the stall tolerance: " + d.Reason
+		if len(d.Devices) > 0 {
+			text = "immediate, reported by " + strings.Join(d.Devices, " and ")
+		}
+		if nodes[text] == nil {
+			texts = append(texts, text)
+		}
+		nodes[text] = append(nodes[text], d.Node)
+	}
+	if len(texts) > 0 {
+		a.Printf("\nDetection of a power failure:\n")
+	}
+	for _, text := range texts {
+		a.Printf("  %s: %s\n", strings.Join(nodes[text], ", "), text)
+	}
+}
+
 // printFindings begins with the one line that monitoring systems show.
 func (a *app) printFindings(report ops.Findings, all bool) {
 	open := report.Open()
@@ -127,6 +150,7 @@ func (a *app) printFindings(report ops.Findings, all bool) {
 			a.Printf("\n%s (%s)\n  %s\n  Consequence: %s\n  Fix: %s\n", f.ID, label, f.Summary, f.Consequence, f.Fix)
 		}
 	}
+	a.printDetection(report.Detection)
 	if !all || len(report.Acknowledgements) == 0 {
 		return
 	}

@@ -31,10 +31,11 @@ const (
 // Facts returns the current facts for a state of this node that has a CIB.
 func (s *Service) Facts(state *ops.State) (facts *ops.Facts) {
 	s.mu.Lock()
-	reports, arming := s.currentReports(), s.state.Arming
+	reports, arming, power, tolerance := s.currentReports(), s.state.Arming, s.state.Power, s.state.Tolerance
 	s.mu.Unlock()
 	s.cfg.Background(func() {
 		facts = doctor.Combine(state, time.Now(), reports, func(node string) fence.Arming { return arming[node].Arming })
+		facts.Detection = doctor.DescribeDetection(state, power, tolerance > 0)
 	})
 	return facts
 }

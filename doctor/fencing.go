@@ -1,0 +1,56 @@
+package doctor
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
+	"mainstay/fence"
+	"mainstay/ops"
+)
+
+// DescribeDetection says for each member whether its power failure would be recognized before the
+// stall tolerance has passed. The states are what the power devices said about the running nodes.
+func DescribeDetection(state *ops.State, power []fence.PowerState, hasTolerance bool) []ops.Detection {
+	setup := fence.FromCIB(state.CIB)
+	var out []ops.Detection
+	for _, n := range state.Peers {
+		if !n.Member || len(state.Peers) == 1 {
+			continue
+		}
+		d := ops.Detection{Node: n.Name, Reason: "power states are not queried with the silence key, an installed Corosync or older members"}
+		if hasTolerance {
+			d.Devices, d.Reason = setup.EvidenceFor(n.Name, state.View.Members, power)
+		}
+		out = append(out, d)
+	}
+	return out
+}
+
+// checkStorageFencing finds configurations in which storage fencing succeeds without isolating a node.
+func (d *diagnosis) checkStorageFencing() {
+	setup := fence.FromCIB(d.state.CIB).At(d.in.Now.Unix(), nil)
+	reserving := slices.DeleteFunc(slices.Clone(setup.Devices), func(x fence.Device) bool { return !x.NeedsRegistration() })
+	if !setup.Enabled || len(reserving) == 0 {
+		return
+	}
+	for _, o := range d.facts.Fencing {
+		if level, disks := setup.UnfencedDisks(o.Node); disks != nil {
+			d.report(FencingIncomplete, o.Node, fmt.Sprintf("fencing level %d of %s (%s) leaves its access to %s", level.Index, o.Node, strings.Join(level.Devices, ","), joinNames(disks)),
+				"If that level succeeds, resources are recovered while the node can still write to those disks.",
+				"Put the storage devices for all disks in one fencing level.")
+		}
+	}
+	triggersUnfencing := func(r *resolve.Resource) bool {
+		return option.Provides.Get(r.Meta()) == "unfencing" || option.Requires.Get(r.Meta()) == "unfencing"
+	}
+	if slices.ContainsFunc(d.config.Resources(), triggersUnfencing) {
+		return
+	}
+	for _, x := range reserving {
+		d.report(UnfencingMissing, x.ID, "fence device "+x.ID+" needs unfencing, but no resource provides or requires it",
+			"The nodes do not register with the disks, so fencing cannot revoke their access.", "Set the meta-attribute provides=unfencing on the device.")
+	}
+}
