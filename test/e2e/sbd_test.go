@@ -112,7 +112,7 @@ func TestSbd(t *testing.T) {
 	disks := strings.Split(g.sbdDisks(t, 3), ";")
 	g.watchGoesOn(t, "node1")
 	g.disksAreLost(t, disks)
-	for _, agent := range []string{"external/sbd", `fence_sbd params devices="/srv/san/sbd0,/srv/san/sbd1,/srv/san/sbd2"`} {
+	for _, agent := range []string{"external/sbd", `fence_sbd params devices="/srv/san/sbd0,/srv/san/sbd1,/srv/san/sbd2"`, "fence_sbd"} {
 		g.load(t, fmt.Sprintf(diskFence, agent))
 		g.cluster(t, time.Minute, "the service", func(s *ops.Status) bool { return allOnline(s) && calm(s) && place(s, "work") == "node2" })
 		h, err := g.HealthOf("node2")
