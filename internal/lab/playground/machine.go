@@ -48,12 +48,14 @@ func (m *machine) powerOn() error {
 	return m.on()
 }
 
+var errUnplugged = errors.New("unplugged")
+
 // restore is powerOn for a fence agent, which cannot plug in what an operator unplugged.
 func (m *machine) restore() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.unplugged {
-		return fmt.Errorf("%s is unplugged", m.name)
+		return fmt.Errorf("%s is %w", m.name, errUnplugged)
 	}
 	return m.on()
 }

@@ -175,7 +175,9 @@ func (r *Room) press(verb, node string) (string, error) {
 	case "off":
 		err = m.powerOff(false)
 	case "on":
-		err = m.restore()
+		if err = m.restore(); errors.Is(err, errUnplugged) { // the outlet is on all the same
+			err = nil
+		}
 	case "reboot":
 		// As with a power strip: that the mains are back is all it knows.
 		if err = m.powerOff(false); err == nil {
