@@ -39,16 +39,15 @@ func isGuest(rsc *Elem, node string) bool {
 func hasReplica(bundle *Elem, node string) bool {
 	number, ok := strings.CutPrefix(node, bundle.ID()+"-")
 	n, err := strconv.Atoi(number)
-	if !ok || err != nil || bundle.Child("primitive") == nil {
+	if !ok || err != nil || n < 0 || number != strconv.Itoa(n) || bundle.Child("primitive") == nil {
 		return false
 	}
-	replicas := 1
-	for _, engine := range bundle.Kids() {
-		for _, count := range []string{"replicas", "promoted-max", "masters"} {
-			if v, err := strconv.Atoi(engine.Get(count)); err == nil {
-				replicas = max(replicas, v)
+	for _, count := range []string{"replicas", "promoted-max", "masters"} {
+		for _, engine := range bundle.Kids() {
+			if v, err := strconv.Atoi(engine.Get(count)); err == nil && v >= 0 {
+				return n < max(1, v)
 			}
 		}
 	}
-	return n < replicas
+	return n == 0
 }

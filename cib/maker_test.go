@@ -9,7 +9,7 @@ func TestNodeMaker(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for node, want := range map[string]string{"far": "far", "guest": "vm", "box-0": "box", "box-1": "box", "box-2": "", "box-x": "", "bare-0": "", "n1": ""} { //order: cases of their own
+	for node, want := range map[string]string{"far": "far", "guest": "vm", "box-0": "box", "box-1": "box", "box-2": "", "box-x": "", "box--1": "", "box-01": "", "bare-0": "", "n1": ""} { //order: cases of their own
 		if got := NodeMaker(resources, node).ID(); got != want {
 			t.Errorf("%s is made by %q, want %q", node, got, want)
 		}

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 	"mainstay/lrm"
 	"mainstay/member"
 	"mainstay/replica"
@@ -19,7 +21,8 @@ func (e *Engine) forget(c clean) {
 	}
 	root := e.replica.Root()
 	e.readmit(c.Rsc) // it may be back at another address
-	bearers, names := bearersOf(root), historiesOf(root, c.Rsc)
+	config := resolve.AsWritten(root)
+	bearers, names := bearersOf(root, config), historiesOf(config, c.Rsc)
 	if c.Rsc == "" && len(bearers) > 0 {
 		names = recorded(root)
 	}
@@ -48,17 +51,15 @@ func (e *Engine) forgetFailures(c clean, rsc string) {
 
 // bearersOf lists the connections to remote nodes and the machines and containers that
 // guests are.
-func bearersOf(root *cib.Elem) []string {
+func bearersOf(root *cib.Elem, config *resolve.Config) []string {
 	var out []string
 	for ns := range root.Child("status").Named("node_state") {
 		if ns.Get("remote_node") != "true" {
 			continue
 		}
 		out = append(out, ns.Get("uname"))
-		if maker := cib.NodeMaker(root.Path("configuration", "resources"), ns.Get("uname")); maker.Name() == "bundle" {
-			out = append(out, partsOf(root, maker.ID())...)
-		} else if maker != nil {
-			out = append(out, maker.ID())
+		if maker := cib.NodeMaker(root.Path("configuration", "resources"), ns.Get("uname")); maker != nil && !slices.Contains(out, maker.ID()) {
+			out = append(append(out, maker.ID()), config.Resource(maker.ID()).Implied()...)
 		}
 	}
 	return out
@@ -82,50 +83,30 @@ func recorded(root *cib.Elem) []string {
 	return slices.Compact(out)
 }
 
-// historiesOf lists under which names the history of a resource is kept.
-func historiesOf(root *cib.Elem, rsc string) []string {
+// historiesOf lists the IDs under which the history of a resource and its members is kept.
+func historiesOf(config *resolve.Config, rsc string) []string {
 	var out []string
-	root.Path("configuration", "resources").Walk(func(e *cib.Elem) bool {
-		if e.ID() != rsc || rsc == "" {
-			return true
+	for _, r := range config.Resources() {
+		if !isWithin(r, rsc) {
+			continue
 		}
-		e.Walk(func(in *cib.Elem) bool {
-			switch in.Name() {
-			case "primitive":
-				out = append(out, in.ID())
-			case "nvpair": // the connection to a guest has its name
-				if in.Get("name") == "remote-node" {
-					out = append(out, in.Get("value"))
-				}
-			case "bundle":
-				out = append(out, partsOf(root, in.ID())...)
-			}
-			return true
-		})
-		return false
-	})
+		out = append(out, r.Implied()...)
+		if r.Elem().Name() == "primitive" {
+			out = append(out, r.ID)
+		}
+		if guest := option.RemoteNode.Get(config.OwnMeta(r.Elem())); guest != "" { // its connection has this ID
+			out = append(out, guest)
+		}
+	}
 	if out == nil {
 		return []string{rsc} // all, or what is not configured any more
 	}
 	return out
 }
 
-// partsOf lists the containers, addresses and connections of a bundle that some node has
-// on record. Nobody configures them, and each has a number or an address in its name.
-func partsOf(root *cib.Elem, bundle string) []string {
-	var out []string
-	for ns := range root.Child("status").Named("node_state") {
-		for r := range ns.Path("lrm", "lrm_resources").Named("lrm_resource") {
-			rest, ok := strings.CutPrefix(r.ID(), bundle+"-")
-			for _, kind := range []string{"podman-", "docker-", "rkt-", "ip-"} {
-				rest = strings.TrimPrefix(rest, kind)
-			}
-			if ok && rest != "" && strings.Trim(rest, "0123456789abcdef.:") == "" && !slices.Contains(out, r.ID()) {
-				out = append(out, r.ID())
-			}
-		}
-	}
-	return out
+// isWithin reports whether a resource, or a collection that contains it, has an ID.
+func isWithin(r *resolve.Resource, id string) bool {
+	return r != nil && (r.ID == id || isWithin(r.Parent, id))
 }
 
 // clean forgets history everywhere at the same place of the order, so that the

@@ -3,7 +3,6 @@ package view
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"mainstay/cib"
 	"mainstay/cib/option"
@@ -20,9 +19,6 @@ func (s *screen) target(r *status.Resource) string {
 		s.wishes = configuredRoles(resolve.New(s.f.CIB, s.f.Now))
 	}
 	id := orElse(r.BaseID, r.ID)
-	for id != "" && s.wishes[id] == "" { // a part of a bundle, whose id begins with the bundle's
-		id = id[:max(0, strings.LastIndexByte(id, '-'))]
-	}
 	if option.ParseRole(s.wishes[id]) == string(r.TargetRole) {
 		return s.wishes[id]
 	}
@@ -35,6 +31,9 @@ func configuredRoles(config *resolve.Config) map[string]string {
 	roles := map[string]string{}
 	for _, r := range slices.Backward(config.Resources()) {
 		roles[r.ID] = cmp.Or(option.Raw(option.TargetRole, r.Meta()), roles[firstResource(r.Elem()).ID()])
+		for _, id := range r.Implied() {
+			roles[id] = roles[r.ID]
+		}
 	}
 	return roles
 }

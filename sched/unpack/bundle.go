@@ -1,10 +1,9 @@
 package unpack
 
 import (
-	"strconv"
-
 	"mainstay/cib"
 	"mainstay/cib/option"
+	"mainstay/cib/resolve"
 	"mainstay/sched/model"
 	"mainstay/sched/value"
 	"mainstay/status"
@@ -12,19 +11,13 @@ import (
 
 // readBundle reads a <bundle>; nil if nothing can run with it.
 func (p *Unpacker) readBundle(e *cib.Elem) *bundleConf {
-	b := &bundleConf{id: e.ID(), addHosts: true}
-	for _, engine := range []string{"docker", "podman"} {
-		if k := e.Child(engine); k != nil && b.engine == nil {
-			b.engine = k
-		}
-	}
+	names := resolve.ReadBundle(e)
+	b := &bundleConf{names: names, id: names.ID, engine: names.Runtime, promoted: names.Promoted, ipStart: names.FirstAddress}
 	if b.engine == nil {
 		p.Warn(b.id, "the bundle does not specify a supported container runtime", "add <podman> or <docker>")
 		return nil
 	}
-	b.promoted = value.Count(either2(b.engine, "promoted-max", "masters"), 0)
-	b.replicas = value.Count(b.engine.Get("replicas"), max(1, b.promoted))
-	b.replicas = p.atMost(b.id, "replicas", max(1, b.replicas), maxReplicas)
+	b.replicas = p.atMost(b.id, "replicas", names.Replicas, resolve.MaxReplicas)
 	b.perHost = max(1, value.Count(b.engine.Get("replicas-per-host"), 1))
 	b.network, b.options, b.command = b.engine.Get("network"), b.engine.Get("options"), b.engine.Get("run-command")
 	readBundleNetwork(b, e.Child("network"))
@@ -56,7 +49,6 @@ func (p *Unpacker) readBundle(e *cib.Elem) *bundleConf {
 
 // readBundleNetwork reads <network>.
 func readBundleNetwork(b *bundleConf, e *cib.Elem) {
-	b.ipStart, b.netmask, b.nic = e.Get("ip-range-start"), e.Get("host-netmask"), e.Get("host-interface")
 	b.controlPort = e.Get("control-port")
 	b.addHosts = value.Flag(e.Get("add-host"), true)
 	for m := range e.Named("port-mapping") {
@@ -76,11 +68,12 @@ func readBundleNetwork(b *bundleConf, e *cib.Elem) {
 
 // bundleConf is a bundle's configuration, read before anything is made of it.
 type bundleConf struct {
+	names                       resolve.Bundle
 	id                          string
 	engine                      *cib.Elem // <docker> or <podman>
 	primitive                   *cib.Elem
 	replicas, perHost, promoted int
-	ipStart, netmask, nic       string
+	ipStart                     string
 	controlPort, network        string
 	options, command            string
 	addHosts                    bool
@@ -103,13 +96,6 @@ const (
 	bundleLogs    = "/var/log/pacemaker/bundles"
 )
 
-func either2(e *cib.Elem, a, b string) string {
-	if v, ok := e.Lookup(a); ok {
-		return v
-	}
-	return e.Get(b)
-}
-
 func orDefault(s, def string) string {
 	if s == "" {
 		return def
@@ -124,7 +110,7 @@ func (p *Unpacker) implyBundleNodes(e *cib.Elem) {
 		return
 	}
 	for i := range b.replicas {
-		name := b.id + "-" + strconv.Itoa(i)
+		name := b.names.NodeName(i)
 		n := p.NodeByID[name]
 		if n == nil {
 			n = p.AddNode(name, name, status.Guest)
@@ -151,15 +137,11 @@ func (p *Unpacker) makeBundle(r *model.Resource) {
 		}
 		adoptNotify(r.Bundle.Child)
 	}
-	addr, hosts := b.ipStart, ""
-	for i := range b.replicas {
-		rep := &model.Replica{Number: i, Addr: addr}
-		r.Bundle.Replicas = append(r.Bundle.Replicas, rep)
-		if addr != "" {
-			if b.addHosts {
-				hosts += " --add-host=" + b.id + "-" + strconv.Itoa(i) + ":" + addr
-			}
-			addr = nextAddress(addr)
+	hosts := ""
+	for i, addr := range b.names.Addresses() {
+		r.Bundle.Replicas = append(r.Bundle.Replicas, &model.Replica{Number: i, Addr: addr})
+		if addr != "" && b.addHosts {
+			hosts += " --add-host=" + b.names.NodeName(i) + ":" + addr
 		}
 	}
 	for i, rep := range r.Bundle.Replicas {
@@ -197,15 +179,12 @@ func (p *Unpacker) makeReplica(r *model.Resource, b *bundleConf, rep *model.Repl
 	// The primitive inside takes its room from the container's host, and a guest node has
 	// none of its own to give: the container is what needs it.
 	rep.Container.Util, rep.Child.Util = rep.Child.Util, nil
-	name := b.id + "-" + strconv.Itoa(rep.Number)
 	if rep.Addr != "" {
 		rep.Child.Meta["external-ip"] = rep.Addr
 	}
-	rep.Node = p.NodeByID[name]
+	rep.Node = p.NodeByID[b.names.NodeName(rep.Number)]
 	rep.Node.BundleAt = len(p.All)
-	if p.ByRsc[name] != nil {
-		name = b.id + "-remote-" + strconv.Itoa(rep.Number)
-	}
+	name := b.names.ConnectionID(rep.Number, func(id string) bool { return p.ByRsc[id] != nil })
 	rep.Remote = p.MakeRsc(b.connectionElem(rep, name), r, "")
 	rep.Remote.Nesting = true
 	rep.Remote.Container = rep.Container

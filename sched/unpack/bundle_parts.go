@@ -35,26 +35,6 @@ func NVPair(id, name, value string) *cib.Elem {
 	return cib.New("nvpair", cib.Attr{Name: "id", Value: id}, cib.Attr{Name: "name", Value: name}, cib.Attr{Name: "value", Value: value})
 }
 
-// nextAddress is the IPv4 address after another.
-func nextAddress(a string) string {
-	w := strings.Split(a, ".")
-	for i := len(w) - 1; i >= 0; i-- {
-		n, err := strconv.Atoi(w[i])
-		if err != nil {
-			return a
-		}
-		if n < 254 || i < len(w)-1 && n < 255 {
-			w[i] = strconv.Itoa(n + 1)
-			return strings.Join(w, ".")
-		}
-		w[i] = "0"
-		if i == len(w)-1 {
-			w[i] = "1"
-		}
-	}
-	return strings.Join(w, ".")
-}
-
 // connectionElem is the connection to the guest node.
 func (b *bundleConf) connectionElem(rep *model.Replica, name string) *cib.Elem {
 	meta := cib.New("meta_attributes", cib.Attr{Name: "id", Value: name + "-meta"}).Append(
@@ -66,12 +46,12 @@ func (b *bundleConf) connectionElem(rep *model.Replica, name string) *cib.Elem {
 
 // addressElem is the address resource.
 func (b *bundleConf) addressElem(rep *model.Replica) *cib.Elem {
-	name := b.id + "-ip-" + strings.ReplaceAll(rep.Addr, ":", ".")
+	name := b.names.AddressID(rep.Addr)
 	attrs := cib.New("instance_attributes", cib.Attr{Name: "id", Value: name + "-attributes"}).Append(NVPair(name+"-ip", "ip", rep.Addr))
-	if b.nic != "" {
-		attrs = attrs.Append(NVPair(name+"-nic", "nic", b.nic))
+	if b.names.Interface != "" {
+		attrs = attrs.Append(NVPair(name+"-nic", "nic", b.names.Interface))
 	}
-	attrs = attrs.Append(NVPair(name+"-mask", "cidr_netmask", orDefault(b.netmask, "32")))
+	attrs = attrs.Append(NVPair(name+"-mask", "cidr_netmask", b.names.Netmask))
 	return ocfElem(name, "heartbeat", "IPaddr2").Append(attrs, monitorOps(name, "60s", ""))
 }
 
@@ -92,7 +72,7 @@ func monitorOps(id, interval, timeout string) *cib.Elem {
 
 // containerElem is the container resource.
 func (b *bundleConf) containerElem(rep *model.Replica, hosts string) *cib.Elem {
-	name := b.id + "-" + b.engine.Name() + "-" + strconv.Itoa(rep.Number)
+	name := b.names.ContainerID(rep.Number)
 	attrs := cib.New("instance_attributes", cib.Attr{Name: "id", Value: name + "-attributes"})
 	add := func(k, v string) { attrs = attrs.Append(NVPair(name+"-"+k, k, v)) }
 	opts, dirs := b.runOptions(rep, hosts)
@@ -115,7 +95,7 @@ func (b *bundleConf) containerElem(rep *model.Replica, hosts string) *cib.Elem {
 // runOptions are the options that start a replica's container, and the
 // directories that it has for itself.
 func (b *bundleConf) runOptions(rep *model.Replica, hosts string) (string, []string) {
-	name := b.id + "-" + strconv.Itoa(rep.Number)
+	name := b.names.NodeName(rep.Number)
 	var s strings.Builder
 	if b.engine.Name() == "docker" {
 		s.WriteString(" --restart=no")

@@ -6,12 +6,9 @@ import (
 	"mainstay/cib"
 )
 
-// No cluster has use for more copies of one thing than these; a number without
-// sense must not keep the scheduler from planning for the rest.
-const (
-	maxInstances = 1000
-	maxReplicas  = 250
-)
+// No cluster has use for more instances of a clone; a number without sense must not keep the
+// scheduler from planning for the rest.
+const maxInstances = 1000
 
 // atMost limits a number of copies and says so.
 func (p *Unpacker) atMost(id, name string, n, limit int) int {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 )
 
 // Foreseen is what the cluster would do with another document.
@@ -85,9 +86,10 @@ func plural(n int, word string) string {
 // plan touches; with --no-strict those only that it leaves stopped or demoted.
 func (s *shell) disturbed(steps []Step, ids []string) []string {
 	var own []string
+	config := resolve.AsWritten(s.root)
 	for _, id := range ids {
 		e := s.exact(id).Elem
-		own = append(own, id)
+		own = append(append(own, id), config.Resource(id).Implied()...)
 		for _, p := range primitives(e) {
 			own = append(own, p.ID())
 		}
@@ -96,7 +98,7 @@ func (s *shell) disturbed(steps []Step, ids []string) []string {
 	var out []string
 	for _, st := range steps {
 		id, _, _ := strings.Cut(st.Resource, ":")
-		if slices.ContainsFunc(own, func(o string) bool { return s.partOf(id, o) }) {
+		if slices.Contains(own, id) {
 			continue
 		}
 		out = append(out, id)
@@ -116,16 +118,6 @@ func (s *shell) disturbed(steps []Step, ids []string) []string {
 	}
 	slices.Sort(out)
 	return slices.Compact(out)
-}
-
-// partOf tells whether a resource of a plan is the named one, or what the scheduler
-// makes of a bundle: its addresses, containers and connections.
-func (s *shell) partOf(id, of string) bool {
-	if id == of {
-		return true
-	}
-	p := s.exact(of)
-	return p != nil && p.Elem.Name() == "bundle" && strings.HasPrefix(id, of+"-") && s.exact(id) == nil
 }
 
 // relocateCommands move resources to where they would be, were they not sticky.

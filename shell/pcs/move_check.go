@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/intent"
 )
 
@@ -81,9 +82,9 @@ func (s *shell) findSources(id string, promoted bool) ([]string, error) {
 
 // arrives tells whether a plan starts or promotes a resource or one of its members.
 func (s *shell) arrives(steps []Step, id string) bool {
-	own := append(idsOf(slices.Values(primitives(s.exact(id).Elem))), id)
+	own := slices.Concat(idsOf(slices.Values(primitives(s.exact(id).Elem))), []string{id}, resolve.AsWritten(s.root).Resource(id).Implied())
 	return slices.ContainsFunc(steps, func(step Step) bool {
 		name, _, _ := strings.Cut(step.Resource, ":")
-		return slices.Contains([]string{"start", "migrate_from", "promote"}, step.Task) && slices.ContainsFunc(own, func(o string) bool { return s.partOf(name, o) })
+		return slices.Contains([]string{"start", "migrate_from", "promote"}, step.Task) && slices.Contains(own, name)
 	})
 }

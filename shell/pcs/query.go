@@ -70,11 +70,13 @@ func readInstance(e *cib.Elem, parent *instance) *instance {
 func readReplica(replica *cib.Elem, bundle *instance) *instance {
 	var container, member *instance
 	for e := range replica.Named("resource") {
+		kind := e.Get("resource_agent")
+		isAddress := strings.HasSuffix(kind, ":heartbeat:IPaddr2") && strings.HasPrefix(e.ID(), bundle.id+"-ip-")
 		switch {
 		case e.ID() == bundle.id+"-"+bundle.Get("type")+"-"+replica.ID():
 			container = readInstance(e, bundle)
 			container.implied = true
-		case e.ID() != bundle.id+"-"+replica.ID() && !strings.HasPrefix(e.ID(), bundle.id+"-ip-"):
+		case !isAddress && !strings.HasSuffix(kind, ":pacemaker:remote"):
 			member = readInstance(e, bundle)
 		}
 	}
