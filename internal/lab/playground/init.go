@@ -47,6 +47,7 @@ type initProcess struct {
 type service struct {
 	args    []string
 	wanted  bool // it should run
+	mayExit bool // see plan.MayExit
 	pid     int  // 0 if it does not run
 	started time.Time
 }
@@ -65,7 +66,7 @@ func runInit() error {
 	if err := in.Decode(&w); err != nil || w.Plan == nil {
 		return fmt.Errorf("no boot plan received from the playground supervisor: %w", err)
 	}
-	p.payload.args = w.Plan.Payload
+	p.payload.args, p.payload.mayExit = w.Plan.Payload, w.Plan.MayExit
 	for _, args := range w.Plan.Beside {
 		p.beside = append(p.beside, &service{args: args, wanted: true})
 	}
@@ -220,6 +221,8 @@ func (p *initProcess) ended(s *service, ws unix.WaitStatus) {
 		os.Exit(exitHalt)
 	case !s.wanted:
 		p.say(word{Op: "stopped"})
+	case s.mayExit && ws.Exited() && ws.ExitStatus() == 0:
+		s.wanted = false
 	case s != &p.payload, time.Since(s.started) < crashLoop:
 		p.later(s)
 	default:

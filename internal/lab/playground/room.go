@@ -160,6 +160,7 @@ func (r *Room) plan(number int, lower []string, key string) (plan, error) {
 		p.Beside = append(p.Beside, []string{corosyncPath, "-f"})
 	}
 	if r.opts.Payload[0] == programPath {
+		p.MayExit = true
 		p.Install = [][]string{{"/bin/sh", "-c", installTools(r.opts.Engine)}}
 	}
 	if r.cloud != nil {

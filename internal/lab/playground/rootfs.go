@@ -23,6 +23,8 @@ type plan struct {
 	Files   []file     // written at the first boot only
 	Install [][]string // commands of the first boot
 	Payload []string
+	// MayExit lets the payload stay stopped after exit status 0, as Restart=on-failure does.
+	MayExit bool
 	Beside  [][]string // programs that run from boot on
 	System  []string   // one with whose end the node ends, nil for none
 	Machine bool       // System is QEMU, and commands are for the machine in it
