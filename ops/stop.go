@@ -13,10 +13,11 @@ type Stop struct {
 // Stopped is the response to Stop. Nodes that are in none of the other lists after a wait have
 // shut down cleanly.
 type Stopped struct {
-	Nodes   []string `json:"nodes" doc:"requested nodes that were members of this partition"`
-	Pending []string `json:"pending,omitempty" doc:"with wait: nodes that were still stopping when this node's daemon exited"`
-	Fenced  []string `json:"fenced,omitempty" doc:"with wait: nodes that were fenced in the meantime"`
-	Lost    []string `json:"lost,omitempty" doc:"with wait: nodes that left without confirming that their resources had stopped"`
+	Nodes    []string `json:"nodes" doc:"requested nodes that were members of this partition"`
+	Pending  []string `json:"pending,omitempty" doc:"with wait: nodes that were still stopping when this node's daemon exited"`
+	Fenced   []string `json:"fenced,omitempty" doc:"with wait: nodes that were fenced in the meantime"`
+	Lost     []string `json:"lost,omitempty" doc:"with wait: nodes that left without confirming that their resources had stopped"`
+	Rejoined []string `json:"rejoined,omitempty" doc:"with wait: nodes that shut down cleanly, and were started again in the meantime"`
 }
 
 // AwaitStop is the second half of a Stop with Wait. The API server passes it to the daemon; it

@@ -56,6 +56,9 @@ func (c *Controller) Stop(ctx context.Context, r Request) error {
 			others = append(others, outsider{n, "is still stopping; the cluster completes this"})
 		case slices.Contains(result.Nodes, n.Name):
 			c.Report(n.Name, Stopped)
+			if slices.Contains(result.Rejoined, n.Name) {
+				c.Errorf("warning: the daemon on %s has been started again since\n", n.Name)
+			}
 		case n.Name == inv.self, quorate && down:
 			c.Report(n.Name, AlreadyStopped)
 		case quorate || down:

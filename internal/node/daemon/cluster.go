@@ -51,6 +51,7 @@ type Cluster struct {
 	state       atomic.Pointer[engine.State]
 	watch       *watchers
 	alerts      *alerting
+	stops       stopWatches
 	secrets     *secrets.Replicator
 	transitions *history.Store
 	audit       *audit.Log

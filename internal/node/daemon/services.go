@@ -99,6 +99,7 @@ type poll struct{ done func() }
 func (c *Cluster) publish(s engine.State, events []engine.Event) {
 	c.state.Store(&s)
 	c.watch.tell(c.static.self, events)
+	c.stops.follow(&s)
 	c.alerts.tell(s.CIB, events)
 	c.versions.Follow(s)
 	c.secrets.Follow(s)

@@ -3,6 +3,7 @@ package daemon
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"mainstay/cib"
@@ -13,10 +14,79 @@ import (
 
 const stopPollInterval = 50 * time.Millisecond
 
+// stopWatches shows every published state to the waiting stop requests. Polling alone could miss
+// the departure of a node whose daemon is started again at once.
+type stopWatches struct{ all sync.Map }
+
+func (s *stopWatches) follow(state *engine.State) {
+	for w := range s.all.Range {
+		w.(*stopWatch).observe(state)
+	}
+}
+
+// stopWatch follows the nodes of one stop request.
+type stopWatch struct {
+	nodes   []string
+	self    string
+	earlier []fence.Event // the fencing history before the request
+	inView  func(s *engine.State, node string) bool
+	down    sync.Map // the nodes that were seen shut down or fenced
+}
+
+func isDown(s *engine.State, node string) bool {
+	return cib.NodeState(s.CIB, node).Get("expected") == "down"
+}
+
+func (w *stopWatch) observe(s *engine.State) {
+	for _, name := range w.nodes {
+		if isDown(s, name) {
+			w.down.Store(name, true)
+		}
+	}
+}
+
+func (w *stopWatch) hasRejoined(s *engine.State, node string) bool {
+	_, wasDown := w.down.Load(node)
+	return wasDown && !isDown(s, node) && w.inView(s, node)
+}
+
+// finished reports whether all nodes have left. A request that includes this node ends with its daemon.
+func (w *stopWatch) finished(s *engine.State) bool {
+	return s.Synced && !slices.ContainsFunc(w.nodes, func(name string) bool {
+		return name == w.self || w.inView(s, name) && !w.hasRejoined(s, name)
+	})
+}
+
+// outcome classifies the nodes.
+func (w *stopWatch) outcome(s *engine.State) ops.Stopped {
+	out := ops.Stopped{Nodes: w.nodes}
+	for _, name := range w.nodes {
+		fenced := slices.ContainsFunc(s.Fencing, func(f fence.Event) bool {
+			return f.Target == name && f.Action != "on" && f.State == "success" &&
+				!slices.ContainsFunc(w.earlier, func(old fence.Event) bool { return old.ID == f.ID && old.State == f.State })
+		})
+		switch {
+		case fenced:
+			out.Fenced = append(out.Fenced, name)
+		case isDown(s, name), name == w.self && s.LeftCleanly:
+		case name != w.self && w.hasRejoined(s, name):
+			out.Rejoined = append(out.Rejoined, name)
+		case name != w.self && w.inView(s, name):
+			out.Pending = append(out.Pending, name)
+		default:
+			out.Lost = append(out.Lost, name)
+		}
+	}
+	return out
+}
+
 // awaitStop waits until nodes have left the membership or this daemon exits, and reports how each
 // of them ended.
 func (c *Cluster) awaitStop(ctx context.Context, nodes []string) (ops.Stopped, error) {
-	earlier := c.state.Load().Fencing
+	w := &stopWatch{nodes: nodes, self: c.static.self, earlier: c.state.Load().Fencing, inView: c.inView}
+	c.stops.all.Store(w, true)
+	defer c.stops.all.Delete(w)
+	w.observe(c.state.Load())
 	tick := time.NewTicker(stopPollInterval)
 	defer tick.Stop()
 	for {
@@ -24,12 +94,11 @@ func (c *Cluster) awaitStop(ctx context.Context, nodes []string) (ops.Stopped, e
 		case <-ctx.Done():
 			return ops.Stopped{}, ctx.Err()
 		case <-c.ended:
-			return c.stopOutcome(c.state.Load(), nodes, earlier), nil
+			return w.outcome(c.state.Load()), nil
 		case <-tick.C:
 		}
-		s := c.state.Load()
-		if s.Synced && !slices.ContainsFunc(nodes, func(name string) bool { return c.inView(s, name) }) && !slices.Contains(nodes, c.static.self) {
-			return c.stopOutcome(s, nodes, earlier), nil
+		if s := c.state.Load(); w.finished(s) {
+			return w.outcome(s), nil
 		}
 	}
 }
@@ -37,25 +106,4 @@ func (c *Cluster) awaitStop(ctx context.Context, nodes []string) (ops.Stopped, e
 func (c *Cluster) inView(s *engine.State, name string) bool {
 	n, ok := c.file.Load().conf.ByName(name)
 	return ok && s.View.Has(n.ID)
-}
-
-// stopOutcome classifies nodes that were asked to stop. earlier is the fencing history from before.
-func (c *Cluster) stopOutcome(s *engine.State, nodes []string, earlier []fence.Event) ops.Stopped {
-	out := ops.Stopped{Nodes: nodes}
-	for _, name := range nodes {
-		fenced := slices.ContainsFunc(s.Fencing, func(f fence.Event) bool {
-			return f.Target == name && f.Action != "on" && f.State == "success" &&
-				!slices.ContainsFunc(earlier, func(old fence.Event) bool { return old.ID == f.ID && old.State == f.State })
-		})
-		switch {
-		case fenced:
-			out.Fenced = append(out.Fenced, name)
-		case cib.NodeState(s.CIB, name).Get("expected") == "down", name == c.static.self && s.LeftCleanly:
-		case name != c.static.self && c.inView(s, name):
-			out.Pending = append(out.Pending, name)
-		default:
-			out.Lost = append(out.Lost, name)
-		}
-	}
-	return out
 }
