@@ -20,7 +20,8 @@ type awaitedOperation struct {
 
 // rememberUnfinished keeps what later transitions need to know about the active one.
 func (c *Control) rememberUnfinished() {
-	c.owed, c.awaited = append(c.owed, c.transit.Owed()...), c.findAwaited()
+	c.awaited = c.findAwaited()
+	c.keepNotifications(c.transit.Active(), true)
 }
 
 // findAwaited returns what c.awaited would be if the active transition were abandoned.
@@ -58,7 +59,7 @@ func activates(a *graph.Action) bool {
 }
 
 func (c *Control) stillAwaited(op awaitedOperation) bool {
-	return c.now.Mono < op.deadline && c.checkProgress(op.action) == inProgress
+	return c.now.Mono < op.deadline && c.checkProgress(operationOf(op.action)) == inProgress && (op.action.Router == "" || isMember(c.root, op.action.Router))
 }
 
 // listDeferred returns the primitives that have to wait.
@@ -87,6 +88,9 @@ func (c *Control) deferDependents(res *sched.Result) (*sched.Result, bool) {
 	}
 	reduced := *res
 	reduced.Graph = withoutActivations(res.Graph, deferred)
+	if len(c.ledger.owed) > 0 { // the next DC would not send them
+		reduced.Graph.Actions = slices.DeleteFunc(reduced.Graph.Actions, c.isOwnShutdown)
+	}
 	return &reduced, true
 }
 

@@ -189,7 +189,7 @@ type Control struct {
 	job        *job          // being computed; nil if none is
 	restarts   int           // plans that changes have cost since one was up to date
 	queued     []queuedOrder
-	owed       []transit.Owed // notifications of abandoned transitions
+	ledger     ledger
 	awaited    []awaitedOperation
 	recovering map[string]bool     // primitives that failed or lost their node, and do not run yet
 	urgency    map[int]lrm.Urgency // of the active graph's actions
@@ -345,7 +345,7 @@ func (c *Control) synced(in Synced) {
 	c.noteStartup(in)
 	c.root, c.view = in.CIB, in.View
 	if !in.Me {
-		c.owed, c.awaited = nil, nil
+		c.ledger, c.awaited = ledger{}, nil
 		clear(c.recovering)
 		return
 	}
@@ -482,6 +482,7 @@ func (c *Control) adopt(j *job, res *sched.Result) {
 		return
 	}
 	c.schedule(res)
+	c.pruneNotifications()
 	res, deferred := c.deferDependents(res)
 	doing := todo(res.Graph)
 	if fullStopMustWait(j.root, res.Graph, deferred) {
@@ -509,6 +510,7 @@ func (c *Control) begin(j *job, res *sched.Result, stale func(*graph.Action) boo
 	if stale == nil {
 		res = c.addOwedNotifications(res)
 	}
+	res = c.leaveAfterNotifications(res)
 	c.number++
 	c.failed, c.basis, c.trigger = nil, j.basis, ""
 	res.Graph.ID = c.number
@@ -578,21 +580,12 @@ func (c *Control) finished(f transit.Finished) {
 	c.cancelJob() // there is nothing left to overtake
 	c.late = 0
 	c.rounds.aborted(f.Reason)
+	c.keepNotifications(f.Graph, false)
 	c.emit(Ended{Number: c.number, Outcome: f.Outcome, Reason: f.Reason, Failed: c.failed, At: c.now.Wall})
 	if c.trigger == "" {
 		c.trigger = fmt.Sprintf("transition %d ended", c.number)
 	}
 	c.become(Idle)
-}
-
-// expired makes a record for an operation that nobody answered, so that the
-// scheduler sees it as failed on that node.
-func (c *Control) expired(a *graph.Action) {
-	if a.Kind != graph.Resource || a.Rsc == nil {
-		return
-	}
-	c.emit(Submit{replica.Update{Wall: c.now.Wall.Unix(), Records: []replica.Record{
-		lostRecord(a, Key{a.ID, c.number, target(a), c.cfg.UUID}, c.now.Wall.Unix())}}})
 }
 
 func target(a *graph.Action) agent.Code { return agent.Code(a.TargetRC()) }

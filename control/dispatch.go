@@ -18,6 +18,7 @@ import (
 func (c *Control) dispatch(d transit.Dispatch) {
 	a := d.Action
 	key := Key{a.ID, c.number, target(a), c.cfg.UUID}
+	c.ledger.noteSent(a, key)
 	switch {
 	case premature(c.transit.Active(), a):
 		c.run(transit.Completed{Action: a.ID, Status: agent.Done, RC: target(a)})
@@ -103,10 +104,13 @@ func failAttributes(root *cib.Elem, node, rsc string) []string {
 
 // changed judges a change of the CIB.
 func (c *Control) changed(in Changed) {
+	u := in.Update
+	if u != nil {
+		c.ledger.noteAnswered(u.Completes)
+	}
 	if c.state == NotCoordinator {
 		return
 	}
-	u := in.Update
 	c.noteQuorum(in.CIB)
 	c.moved(in)
 	if u == nil {
@@ -272,4 +276,14 @@ func (c *Control) fenced(in Fenced) {
 	c.emit(Note{"error", fmt.Sprintf("fencing of %s failed: %s; retrying in %v", in.Target, in.Reason, wait)})
 	c.run(transit.Fenced{Target: in.Target, OK: false, Reason: in.Reason})
 	c.want("fencing of " + in.Target + " failed")
+}
+
+// expired makes a record for an operation that nobody answered, so that the
+// scheduler sees it as failed on that node.
+func (c *Control) expired(a *graph.Action) {
+	if a.Kind != graph.Resource || a.Rsc == nil {
+		return
+	}
+	c.emit(Submit{replica.Update{Wall: c.now.Wall.Unix(), Records: []replica.Record{
+		lostRecord(a, Key{a.ID, c.number, target(a), c.cfg.UUID}, c.now.Wall.Unix())}}})
 }
