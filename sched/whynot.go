@@ -1,6 +1,7 @@
 package sched
 
 import (
+	"cmp"
 	"strings"
 
 	"mainstay/cib"
@@ -80,13 +81,14 @@ func cause(c *status.Cluster, res *status.Resource, s report.Reason) string {
 	if !s.Kind.Failure() {
 		return s.Sentence()
 	}
-	for _, f := range c.Failures {
-		if f.Node == s.Node && (f.Resource == res.ID || f.Resource == res.BaseID) {
-			if f.ExitReason != "" {
-				return f.ExitReason
-			}
-			return f.Task + " failed: " + f.RCText
+	var last *status.Failure // it caused the ban; a failed monitor often precedes a failed start
+	for i, f := range c.Failures {
+		if f.Node == s.Node && (f.Resource == res.ID || f.Resource == res.BaseID) && (last == nil || f.CallID > last.CallID) {
+			last = &c.Failures[i]
 		}
 	}
-	return s.Sentence()
+	if last == nil {
+		return s.Sentence()
+	}
+	return cmp.Or(last.ExitReason, last.Task+" failed: "+last.RCText)
 }

@@ -7,6 +7,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/sched/report"
+	"mainstay/status"
 )
 
 func TestWhyNot(t *testing.T) {
@@ -48,5 +49,16 @@ func TestWhyNot(t *testing.T) {
 	}
 	if notes["off"] != "" {
 		t.Errorf("off is to be stopped; no reason is wanted: %q", notes["off"])
+	}
+}
+
+func TestWhyNotNamesTheLatestFailure(t *testing.T) {
+	c := &status.Cluster{Failures: []status.Failure{
+		{Resource: "vip", Node: "a", Task: "monitor", RCText: "not running", CallID: 7},
+		{Resource: "vip", Node: "a", Task: "start", RCText: "error", CallID: 9},
+		{Resource: "vip", Node: "b", Task: "stop", RCText: "error", CallID: 12},
+	}}
+	if got := cause(c, &status.Resource{ID: "vip"}, report.Reason{Kind: report.CauseThreshold, Node: "a"}); got != "start failed: error" {
+		t.Errorf("got %q", got)
 	}
 }

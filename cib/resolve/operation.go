@@ -2,6 +2,7 @@ package resolve
 
 import (
 	"cmp"
+	"strings"
 	"time"
 
 	"mainstay/cib"
@@ -16,6 +17,7 @@ type Operation struct {
 	Name              string
 	Interval, Timeout time.Duration
 	Role              string // as option.ParseRole returns it; "" if it names none
+	OnFail            string // in lower case; "" if it is not set
 }
 
 // Operations lists the enabled operations that are configured for a primitive.
@@ -54,7 +56,7 @@ func (r *Resource) operation(name string, interval time.Duration, op *cib.Elem) 
 	}
 	f.MergeValues(values, op, "meta_attributes", "")
 	f.MergeValues(values, r.config.conf.Child("op_defaults"), "meta_attributes", "")
-	x = Operation{Name: name, Interval: interval, Timeout: defaultTimeout, Role: option.ParseRole(values["role"])}
+	x = Operation{Name: name, Interval: interval, Timeout: defaultTimeout, Role: option.ParseRole(values["role"]), OnFail: strings.ToLower(values["on-fail"])}
 	if d, err := cib.ParseDuration(values["timeout"]); err == nil && d > 0 {
 		x.Timeout = d
 	}

@@ -143,7 +143,7 @@ func Run(ctx context.Context, cfg Config) error {
 	defer end()
 	loop.Stepped = bg.RaisePriority(file.conf)
 	go bg.TrimMemory(life)
-	c.watchStorage(life, watch)
+	c.startWatchers(life, watch)
 	go c.runChecks(life)
 	markBoot(cfg.RunDir, boot)
 	outside.start()

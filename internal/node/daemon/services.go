@@ -9,6 +9,7 @@ import (
 	"mainstay/engine"
 	"mainstay/internal/host/linux"
 	"mainstay/internal/node"
+	"mainstay/internal/node/addresswatch"
 	"mainstay/internal/node/audit"
 	"mainstay/internal/node/background"
 	"mainstay/internal/node/confsync"
@@ -110,13 +111,23 @@ func (c *Cluster) publish(s engine.State, events []engine.Event) {
 	c.outages.Follow(s)
 }
 
-// watchStorage starts the goroutines that watch the SBD disks and DRBD until ctx ends.
-func (c *Cluster) watchStorage(ctx context.Context, w *sbdwatch.Watcher) {
+// startWatchers starts the goroutines that watch the SBD disks, DRBD and failed addresses until ctx ends.
+func (c *Cluster) startWatchers(ctx context.Context, w *sbdwatch.Watcher) {
+	go c.watchAddresses(ctx)
 	go w.Supervise(ctx, func(s engine.SBDState) { c.host.Inject(s) })
 	go sbdwatch.ReportDiskIDs(ctx, c.CIB, func(ids engine.SBDDisks) { c.host.Inject(ids) })
 	go drbdwatch.Run(ctx, drbdwatch.Tools{Root: "/"}, drbdwatch.Config{Self: c.static.self, Log: c.config.Log, CIB: c.CIB, AwaitEvent: c.awaitEvent,
 		SetAttribute: func(ctx context.Context, change ops.SetAttribute) error {
 			_, err := c.ask(ctx, node.Call{User: "root", Body: change})
+			return err
+		}})
+}
+
+// watchAddresses clears the failures that network outages have caused, until ctx ends.
+func (c *Cluster) watchAddresses(ctx context.Context) {
+	addresswatch.Run(ctx, addresswatch.Config{Self: c.static.self, Log: c.config.Log, CIB: c.CIB,
+		Cleanup: func(ctx context.Context, r ops.Cleanup) error {
+			_, err := c.ask(ctx, node.Call{User: "root", Body: r})
 			return err
 		}})
 }

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
@@ -29,6 +30,7 @@ type Agent struct {
 	watching   bool
 
 	noCarrier sync.Map // interface index to time.Time; see carrierDeadline
+	lost      sync.Map // address to the time.Time when a monitor missed it; see awaitNetwork
 }
 
 // New makes an Agent. gone hears of addresses that somebody else takes away.
@@ -80,7 +82,7 @@ func hasLeadingZero(number string) bool { return len(number) > 1 && number[0] ==
 func (a *Agent) run(ctx context.Context, c agent.Call) (agent.Code, string) {
 	op := c.Op
 	s, err := parse(c.Params)
-	a.hold(s.ip, c.Rsc, false) // nobody else takes it away while this runs
+	held := a.release(s.ip) // nobody else takes it away while this runs
 	switch {
 	case op == "stop" && !s.ip.IsValid():
 		err = nil // it cannot have been started
@@ -96,7 +98,9 @@ func (a *Agent) run(ctx context.Context, c agent.Call) (agent.Code, string) {
 		}
 	}
 	if err == nil && op != "stop" {
-		a.hold(s.ip, c.Rsc, true)
+		a.hold(s.ip, c.Rsc)
+	} else if held && op == "monitor" {
+		a.lost.Store(s.ip, time.Now())
 	}
 	var f *failure
 	switch {
@@ -104,6 +108,8 @@ func (a *Agent) run(ctx context.Context, c agent.Call) (agent.Code, string) {
 		return agent.OK, ""
 	case errors.As(err, &f) && f.none && op == "monitor":
 		return agent.NotRunning, ""
+	case errors.As(err, &f) && f.outage && op == "start":
+		return f.code, outageMark + f.why
 	case errors.As(err, &f):
 		return f.code, f.why
 	}
@@ -112,9 +118,10 @@ func (a *Agent) run(ctx context.Context, c agent.Call) (agent.Code, string) {
 
 // failure is a definite result other than success.
 type failure struct {
-	code agent.Code
-	why  string
-	none bool // there can be no such address anywhere, so none is active
+	code   agent.Code
+	why    string
+	none   bool // there can be no such address anywhere, so none is active
+	outage bool // the interface, the network or the carrier is missing
 }
 
 func (f *failure) Error() string { return f.why }
@@ -141,7 +148,7 @@ func (a *Agent) start(ctx context.Context, s settings) error {
 	if have != nil {
 		return a.monitor(ctx, s, true)
 	}
-	at, err := s.choose()
+	at, err := a.awaitNetwork(ctx, s)
 	if err != nil {
 		return err
 	}
@@ -160,6 +167,9 @@ func (a *Agent) start(ctx context.Context, s settings) error {
 	} else {
 		err = netlink.AddrAdd(at.link, s.address(at))
 	}
+	if errors.Is(err, unix.ENODEV) {
+		return outage(agent.GenericError, "interface "+at.link.Attrs().Name+" no longer exists")
+	}
 	if err != nil {
 		return fmt.Errorf("add %s to %s: %w", s.ip, at.link.Attrs().Name, err)
 	}
@@ -168,6 +178,9 @@ func (a *Agent) start(ctx context.Context, s settings) error {
 	}
 	if err == nil {
 		err = a.announce(at.link, s, s.announcements)
+	}
+	if errors.Is(err, unix.ENETDOWN) || errors.Is(err, unix.ENXIO) {
+		err = outage(agent.GenericError, "interface "+at.link.Attrs().Name+" is down")
 	}
 	if err != nil { // the installed agent does not announce an address that it finds in place
 		return errors.Join(err, a.stop(s))

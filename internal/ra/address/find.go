@@ -1,13 +1,13 @@
 package address
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
+
+	"mainstay/agent"
 )
 
 // dumpAttempts bounds the retries of a dump that concurrent changes keep interrupting.
@@ -43,9 +43,12 @@ func (s settings) find() (*assignment, error) {
 		if !addr.IP.Equal(s.ip.AsSlice()) {
 			continue
 		}
-		link, err := netlink.LinkByIndex(addr.LinkIndex)
+		link, err := linkByIndex(addr.LinkIndex, s)
+		if isOutage(err) { // the address went with it
+			continue
+		}
 		if err != nil {
-			return nil, fmt.Errorf("look up the interface of %s: %w", s.ip, err)
+			return nil, err
 		}
 		target, err := s.targetIndex()
 		if err != nil {
@@ -82,42 +85,15 @@ func (s settings) targetIndex() (int, error) {
 	return at.link.Attrs().Index, nil
 }
 
-// carrierTimeout is how long a link may be without carrier, as during autonegotiation or the
-// failover of a bond. It matches the default stall tolerance of three nodes.
-const carrierTimeout = 8 * time.Second
-
-// carrierDeadline is when the wait for a link ends. The start that follows a failed monitor does
-// not wait a second time.
-func (a *Agent) carrierDeadline(link int) time.Time {
-	if end, ok := a.noCarrier.Load(link); ok && time.Since(end.(time.Time)) < carrierTimeout {
-		return end.(time.Time)
+// linkByIndex looks an interface up. One that was deleted, as ifdown does with VLANs and bonds, is
+// an outage: the installed agent would ban the address from all nodes.
+func linkByIndex(index int, s settings) (netlink.Link, error) {
+	link, err := netlink.LinkByIndex(index)
+	switch {
+	case errors.As(err, new(netlink.LinkNotFoundError)):
+		return nil, outage(agent.GenericError, fmt.Sprintf("the interface for %s no longer exists", s.ip))
+	case err != nil:
+		return nil, fmt.Errorf("look up the interface of %s: %w", s.ip, err)
 	}
-	end := time.Now().Add(carrierTimeout)
-	a.noCarrier.Store(link, end)
-	return end
-}
-
-// awaitCarrier fails if the interface stays without carrier: no client can reach the address.
-func (a *Agent) awaitCarrier(ctx context.Context, s settings, link netlink.Link) error {
-	deadline := time.Now()
-	if !s.noCarrierWait {
-		deadline = a.carrierDeadline(link.Attrs().Index)
-	}
-	ctx, cancel := context.WithDeadline(ctx, deadline)
-	defer cancel()
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for s.checkLink && link.Attrs().RawFlags&unix.IFF_LOWER_UP == 0 {
-		select {
-		case <-ctx.Done():
-			return failed("interface %s has no carrier", link.Attrs().Name)
-		case <-tick.C:
-		}
-		var err error
-		if link, err = netlink.LinkByIndex(link.Attrs().Index); err != nil {
-			return fmt.Errorf("look up the interface of %s: %w", s.ip, err)
-		}
-	}
-	a.noCarrier.Delete(link.Attrs().Index)
-	return nil
+	return link, nil
 }

@@ -52,7 +52,9 @@ func TestMain(m *testing.M) {
 type play struct {
 	Params, Ops string
 	Own         bool
+	Reasons     bool   // exit reasons are printed
 	Shell       string // runs at each operation "!"; its output is printed
+	Later       string // a command that starts at the operation "&", and runs beside the next ones
 	Theft       string // an address that somebody takes away at the end
 	Hear        int    // frames that the neighbour gets are printed then
 }
@@ -70,6 +72,16 @@ func (c play) run() error {
 	gone := make(chan string, 1)
 	own := New(func(rsc string) { gone <- rsc })
 	for _, op := range strings.Fields(c.Ops) {
+		if op == "?" {
+			fmt.Println("available:", NetworkAvailable(c.params()))
+			continue
+		}
+		if op == "&" {
+			if err := exec.Command("sh", "-c", c.Later).Start(); err != nil {
+				return err
+			}
+			continue
+		}
 		if op == "!" {
 			out, err := exec.Command("sh", "-c", c.Shell).CombinedOutput()
 			if fmt.Print(string(out)); err != nil {
@@ -101,6 +113,15 @@ func (c play) run() error {
 	return hear(neighbour, c.Hear)
 }
 
+func (c play) params() map[string]string {
+	params := map[string]string{}
+	for _, p := range strings.Fields(c.Params) {
+		name, value, _ := strings.Cut(p, "=")
+		params[name] = value
+	}
+	return params
+}
+
 // perform runs one operation; "recur" is a recurring monitor.
 func (c play) perform(own *Agent, op string) error {
 	call := agent.Call{Name: agent.Name{Class: "ocf", Provider: "heartbeat", Type: "IPaddr2"}, Op: op, Rsc: "vip"}
@@ -119,7 +140,11 @@ func (c play) perform(own *Agent, op string) error {
 		if do == nil {
 			return fmt.Errorf("%s with %s is left to the installed agent", op, c.Params)
 		}
-		code, _ = do(context.Background())
+		var said string
+		code, said = do(context.Background())
+		if c.Reasons {
+			fmt.Print(said)
+		}
 		if code == host.Left {
 			fmt.Println("left to the installed agent")
 		}
@@ -326,6 +351,39 @@ func TestUnusableAddressIsNotHealthy(t *testing.T) {
 		t.Run(c.Params, func(t *testing.T) {
 			t.Parallel()
 			c.Own = true
+			if got := c.in(t); !regexp.MustCompile("(?s)" + c.want).MatchString(got) {
+				t.Errorf("want %s in\n%s", c.want, got)
+			}
+		})
+	}
+}
+
+func TestNetworkOutage(t *testing.T) {
+	const (
+		ifdown  = "ip addr flush dev eth1; ip link set eth1 down"
+		ifup    = "sleep 0.3; ip link set eth1 up; ip addr add 10.9.8.1/21 dev eth1"
+		create  = "sleep 0.3; ip link add eth1 type veth peer name peer1; ip link set peer1 up; " + ifup
+		restart = "start ! recur stop & start recur"
+		inPlace = "recur: 7.*stop: 0.*start: 0.*recur: 0"
+	)
+	for _, c := range []struct {
+		play
+		want string
+	}{
+		{play{Params: "ip=10.9.9.9", Shell: ifdown, Later: ifup, Ops: restart}, inPlace},
+		{play{Params: "ip=10.9.9.9 nic=eth1", Shell: ifdown, Later: ifup, Ops: restart}, inPlace},
+		{play{Params: "ip=10.9.9.9 nic=eth1", Shell: "ip link del eth1", Later: create, Ops: restart}, inPlace},
+		{play{Params: "ip=10.9.9.9 CRM_meta_timeout=200", Shell: ifdown, Ops: "start ? ! recur stop start ?"},
+			"available: true.*reason:network unavailable: no interface is connected .*start: 1.*available: false"},
+		{play{Params: "ip=10.9.9.9 CRM_meta_timeout=200", Shell: "ip link set peer1 down", Ops: "! start ?"},
+			"reason:network unavailable: interface eth1 has no carrier.*start: 1.*available: false"},
+		{play{Params: "ip=10.9.9.9 nic=eth1", Shell: "ip link del eth1", Ops: "! start ?"}, "reason:network unavailable: interface eth1 not found.*start: 5.*available: false"},
+		// A node that did not have the address must not delay the failover.
+		{play{Params: "ip=10.9.9.9", Shell: ifdown, Later: "sleep 3; " + ifup, Ops: "! monitor & start"}, "start: 1"},
+	} {
+		t.Run(c.Params, func(t *testing.T) {
+			t.Parallel()
+			c.Own, c.Reasons = true, true
 			if got := c.in(t); !regexp.MustCompile("(?s)" + c.want).MatchString(got) {
 				t.Errorf("want %s in\n%s", c.want, got)
 			}

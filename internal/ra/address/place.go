@@ -27,7 +27,7 @@ func (s settings) namedLink() (netlink.Link, error) {
 	link, err := netlink.LinkByName(s.nic)
 	if errors.As(err, new(netlink.LinkNotFoundError)) {
 		// The agent calls this a wrong configuration, which bars the address from all nodes.
-		return nil, &failure{code: agent.NotInstalled, why: fmt.Sprintf("interface %s not found; list the interfaces with \"ip link\"", s.nic)}
+		return nil, outage(agent.NotInstalled, fmt.Sprintf("interface %s not found; list the interfaces with \"ip link\"", s.nic))
 	}
 	return link, err
 }
@@ -65,8 +65,8 @@ func (s settings) choose() (place, error) {
 	case best == nil:
 		return at, nil
 	case at.link == nil:
-		if at.link, err = netlink.LinkByIndex(best.LinkIndex); err != nil {
-			return at, fmt.Errorf("the interface for %s no longer exists: %w", s.ip, err)
+		if at.link, err = linkByIndex(best.LinkIndex, s); err != nil {
+			return at, err
 		}
 	}
 	at.metric = best.Priority
@@ -95,10 +95,8 @@ func (s settings) nowhere() error {
 	where := "no interface is"
 	if s.nic != "" {
 		where = s.nic + " is not"
-	} else {
-		where += " is"
 	}
-	return failed("%s connected to a network that contains %s; assign an address in that network, or set nic and cidr_netmask", where, s.ip)
+	return outage(agent.GenericError, fmt.Sprintf("%s connected to a network that contains %s; assign an address in that network, or set nic and cidr_netmask", where, s.ip))
 }
 
 // address returns the netlink form of an IPv4 address.

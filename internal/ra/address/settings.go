@@ -23,9 +23,10 @@ type settings struct {
 	label         string
 	nodad         bool
 	noprefixroute bool
-	preferred     int  // life time in seconds; negative: for ever
-	checkLink     bool // an interface without carrier is a failure
-	noCarrierWait bool // and it is one at once; set by package takeover
+	preferred     int       // life time in seconds; negative: for ever
+	checkLink     bool      // an interface without carrier is a failure
+	noCarrierWait bool      // and it is one at once; set by package takeover
+	waitLimit     time.Time // when any wait must end; zero if the operation has no timeout
 	useAddrLabel  bool
 	addrLabel     int
 
@@ -65,6 +66,9 @@ func parse(params []cib.Attr) (settings, error) {
 	s.nodad, s.noprefixroute = agent.IsTrue(given["nodad"]), agent.IsTrue(given["noprefixroute"])
 	s.checkLink, s.useAddrLabel = agent.IsTrue(cmp.Or(given["check_link_status"], "true")), agent.IsTrue(cmp.Or(given["lvs_ipv6_addrlabel"], "true"))
 	s.noCarrierWait = given["CRM_meta_await_carrier"] == "false"
+	if ms, err := strconv.Atoi(given["CRM_meta_timeout"]); err == nil && ms > 0 {
+		s.waitLimit = time.Now().Add(time.Duration(ms) * time.Millisecond * 9 / 10)
+	}
 	interval := int(s.interval / time.Millisecond)
 	for _, n := range []struct {
 		name string

@@ -6,14 +6,19 @@ import (
 	"github.com/vishvananda/netlink"
 )
 
-// hold remembers the address of a resource that is here, or forgets it.
-func (a *Agent) hold(ip netip.Addr, rsc string, here bool) {
+// release forgets an address, and reports whether it was held.
+func (a *Agent) release(ip netip.Addr) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if !here {
-		delete(a.held, ip)
-		return
-	}
+	_, held := a.held[ip]
+	delete(a.held, ip)
+	return held
+}
+
+// hold remembers the address of a resource that is here.
+func (a *Agent) hold(ip netip.Addr, rsc string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
 	a.held[ip] = rsc
 	if a.watching {
 		return
