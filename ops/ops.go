@@ -144,7 +144,9 @@ type (
 	ReadConfig struct{}
 	// Reload has all members take over the configuration file of the node that is asked,
 	// as it stands now, and read their cluster keys again.
-	Reload struct{}
+	Reload struct {
+		NoVerify bool `json:"-" query:"no_verify" doc:"apply changed addresses and links without testing them first"`
+	}
 	// ReopenLog has the node that is asked open its log file again, after a rotation.
 	ReopenLog struct{}
 	// Rekey gives all members a new cluster key while the cluster runs. It is answered

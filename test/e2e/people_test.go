@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"mainstay/internal/lab/playground"
+	"mainstay/ops"
 )
 
 // fileOf is where a node of the playground has its configuration file.
@@ -74,6 +76,7 @@ func TestPeoplesCluster(t *testing.T) {
 		fresh = append(fresh, other(old))
 		g.run(t, "node2", "sh", "-c", fmt.Sprintf("ip addr add %s/24 dev $(ip -o addr show to %s | awk '{print $2; exit}')", other(old), old))
 	}
+	refuseBrokenLinks(t, g, fresh)
 	g.run(t, "node1", "mainstay", "node", "address", "node2", strings.Join(fresh, ","))
 	g.eventually(t, 20*time.Second, "the links to node2 to be up at its new addresses", func() bool {
 		s, err := g.StatusOf(g.ctx, "node3")
@@ -160,5 +163,36 @@ func TestDebiansFile(t *testing.T) {
 	}
 	if log := g.run(t, "node2", "cat", "/tmp/d/log"); !strings.Contains(log, "cluster traffic is not encrypted") || !strings.Contains(log, "corosync-keygen") {
 		t.Errorf("no warning:\n%s", log)
+	}
+}
+
+// refuseBrokenLinks tries changes that would isolate node2, which already has the addresses in fresh.
+func refuseBrokenLinks(t *testing.T, g *rig, fresh []string) {
+	before := g.run(t, "node1", "cat", fileOf)
+	refused := func(want string, args ...string) {
+		t.Helper()
+		if said := g.refused(t, "node1", args...); !strings.Contains(said, want) || !strings.Contains(said, "remedy") {
+			t.Errorf("%v: want %q and a remedy in:\n%s", args, want, said)
+		}
+	}
+	typo := strings.Replace(fresh[0], ".222", ".221", 1)
+	refused("node2 does not have the address "+typo, "mainstay", "node", "address", "node2", typo+","+fresh[1])
+	refused("node2 does not have the address "+typo, "mainstay", "crm", "corosync", "link", "update", "0", "node2="+typo)
+	g.rewrite(t, "node1", func(text string) string {
+		return strings.Replace(text, playground.Networks()[0].Address(2).String(), typo, 1)
+	})
+	refused("node2 does not have the address "+typo, "mainstay", "cluster", "reload")
+	g.rewrite(t, "node1", func(string) string { return before })
+
+	g.sh(t, "node3", "ip route add blackhole %s", fresh[1])
+	refused("node2 receives nothing from node3 on link 1", "mainstay", "node", "address", "node2", strings.Join(fresh, ","))
+	g.sh(t, "node3", "ip route del blackhole %s", fresh[1])
+	for _, n := range g.Nodes() {
+		if now := g.run(t, n, "cat", fileOf); now != before {
+			t.Errorf("a rejected change is in the file of %s:\n%s", n, now)
+		}
+		if s, err := g.StatusOf(g.ctx, n); err != nil || slices.ContainsFunc(s.Node.Alarms, func(a ops.Alarm) bool { return strings.HasSuffix(a.Kind, "-packet") }) {
+			t.Errorf("%s takes the probes for foreign packets: %v", n, err)
+		}
 	}
 }

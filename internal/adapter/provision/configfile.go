@@ -16,6 +16,11 @@ import (
 // EditConfig changes the configuration file on all online nodes or, if no daemon runs here, on
 // this node alone.
 func (in *Installer) EditConfig(ctx context.Context, edit func([]byte) ([]byte, error)) (path string, alone bool, err error) {
+	return in.EditConfigWith(ctx, ops.Reload{}, edit)
+}
+
+// EditConfigWith is EditConfig with options for the reload.
+func (in *Installer) EditConfigWith(ctx context.Context, reload ops.Reload, edit func([]byte) ([]byte, error)) (path string, alone bool, err error) {
 	file, err := in.Client().ConfigFile(ctx)
 	before, path := []byte(file.Text), file.Path
 	if alone = errors.Is(err, client.ErrNoDaemon); alone {
@@ -34,7 +39,7 @@ func (in *Installer) EditConfig(ctx context.Context, edit func([]byte) ([]byte, 
 	if alone {
 		return path, true, nil
 	}
-	if err := in.Client().Tell(ctx, ops.Reload{}); err != nil {
+	if err := in.Client().Tell(ctx, reload); err != nil {
 		return "", false, errors.Join(err, renameio.WriteFile(path, before, 0o644))
 	}
 	return path, false, nil

@@ -14,21 +14,7 @@ import (
 func (a *app) clusterCommand() *cobra.Command {
 	return command.Family(command.GroupManage, "cluster", "Start or stop nodes, reload cluster.conf, rotate the key, or set the stall tolerance",
 		a.startCommand(), a.stopCommand(), a.enableCommand(), a.disableCommand(), a.receiveCommand(),
-		a.toleranceCommand(),
-		&cobra.Command{
-			Use: "reload", Short: "Distribute this node's configuration file and reload it on all nodes", Args: cobra.NoArgs,
-			Long: "Validate this node's configuration file, copy it to all online nodes, and apply\n" +
-				"it without a restart: nodes, addresses, links, timeouts and votes. Each node\n" +
-				"also rereads its authentication key, and accepts packets that use the previous\n" +
-				"key until the next reload.",
-			RunE: func(c *cobra.Command, _ []string) error {
-				if err := a.Client().Tell(c.Context(), ops.Reload{}); err != nil {
-					return err
-				}
-				a.Printf("all online nodes have loaded this node's configuration file\n")
-				return nil
-			},
-		},
+		a.toleranceCommand(), a.reloadCommand(),
 		&cobra.Command{
 			Use: "rekey", Short: "Rotate the authentication key while the cluster runs", Args: cobra.NoArgs,
 			Long: "Generate a new authentication key, send it over the encrypted links to all\n" +
@@ -62,4 +48,25 @@ func (a *app) reportOldKeyHolders(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+func (a *app) reloadCommand() *cobra.Command {
+	var reload ops.Reload
+	c := &cobra.Command{
+		Use: "reload", Short: "Distribute this node's configuration file and reload it on all nodes", Args: cobra.NoArgs,
+		Long: "Validate this node's configuration file, copy it to all online nodes, and apply\n" +
+			"it without a restart: nodes, addresses, links, timeouts and votes. If addresses,\n" +
+			"ports or links change, the nodes first test that they can still reach each other.\n" +
+			"Each node also rereads its authentication key, and accepts packets that use the\n" +
+			"previous key until the next reload.",
+		RunE: func(c *cobra.Command, _ []string) error {
+			if err := a.Client().Tell(c.Context(), reload); err != nil {
+				return err
+			}
+			a.Printf("all online nodes have loaded this node's configuration file\n")
+			return nil
+		},
+	}
+	c.Flags().BoolVar(&reload.NoVerify, "no-verify", false, "do not test changed links first; a wrong address can get a node fenced")
+	return c
 }

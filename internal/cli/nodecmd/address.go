@@ -1,31 +1,37 @@
 package nodecmd
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"mainstay/conf"
+	"mainstay/ops"
 )
 
 // addressCommand changes a node's addresses while the cluster runs.
 func (a *app) addressCommand() *cobra.Command {
-	return &cobra.Command{
+	var reload ops.Reload
+	c := &cobra.Command{
 		Use: "address NODE ADDRESS[,ADDRESS...]", Short: "Change a node's addresses while the cluster runs",
 		Long: "Set a node's addresses, one per link, in the configuration file of all cluster\n" +
 			"nodes, which then use them immediately. Add the new addresses to the host first,\n" +
-			"and remove the old ones afterwards. If the local daemon is not running, only the\n" +
+			"and remove the old ones afterwards. Nothing is changed unless the online nodes can\n" +
+			"reach each other at the new addresses. If the local daemon is not running, only the\n" +
 			"local file is changed.",
 		Example: "  mainstay node address node2 10.0.0.22,10.1.0.22",
 		Args:    cobra.ExactArgs(2), ValidArgsFunction: a.CompleteNodes,
 		RunE: func(c *cobra.Command, args []string) error {
-			return a.changeAddress(c, args[0], strings.Split(args[1], ","))
+			return a.changeAddress(c, reload, args[0], strings.Split(args[1], ","))
 		},
 	}
+	c.Flags().BoolVar(&reload.NoVerify, "no-verify", false, "do not test the new addresses first; a wrong one can get the node fenced")
+	return c
 }
 
-func (a *app) changeAddress(c *cobra.Command, node string, addrs []string) error {
-	path, alone, err := a.installer.EditConfig(c.Context(), func(before []byte) ([]byte, error) {
+func (a *app) changeAddress(c *cobra.Command, reload ops.Reload, node string, addrs []string) error {
+	path, alone, err := a.installer.EditConfigWith(c.Context(), reload, func(before []byte) ([]byte, error) {
 		return conf.SetAddress(before, a.listedAs(c, before, node), addrs)
 	})
 	if err != nil {
@@ -35,7 +41,12 @@ func (a *app) changeAddress(c *cobra.Command, node string, addrs []string) error
 		a.Printf("updated %s with the new address of %s. The local daemon is not running, so no other node was changed; run the same command on an online node, if there is one\n", path, node)
 		return nil
 	}
-	a.Printf("all online nodes now reach %s at %s\n", node, strings.Join(addrs, ", "))
+	s, err := a.Client().Node(c.Context())
+	if err == nil && !reload.NoVerify && slices.ContainsFunc(s.Peers, func(p ops.Node) bool { return p.Name == node && p.Member }) {
+		a.Printf("all online nodes now reach %s at %s\n", node, strings.Join(addrs, ", "))
+	} else {
+		a.Printf("all online nodes now expect %s at %s; this was not verified\n", node, strings.Join(addrs, ", "))
+	}
 	return a.installer.ReportOfflineNodes(c.Context())
 }
 

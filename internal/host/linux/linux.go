@@ -52,6 +52,8 @@ type Machine struct {
 
 	lookups pathCalls // see Exists
 	popped  int       // completions that Next took from the queue since it looked for packets
+
+	diversion diversion
 }
 
 // New opens the links and prepares the state directory.

@@ -203,5 +203,5 @@ func (m *Machine) handle() {
 			p.arrived = m.links[e.Fd].read(p.receive, p.arrived, e.Events)
 		}
 	}
-	p.n = 0
+	p.n, p.arrived = 0, m.diversion.filter(p.arrived)
 }

@@ -171,7 +171,10 @@ func (c *Cluster) newSyncer(file configFile, multicast func([]byte)) *confsync.S
 			if conf.Failed(problems) {
 				return fmt.Errorf("invalid file: %v", problems)
 			}
-			return c.mayStart(parsed)
+			if _, err := c.mayStart(parsed); err != nil {
+				return err
+			}
+			return c.checkOwnAddresses(text)
 		}})
 }
 

@@ -23,6 +23,7 @@ import (
 	"mainstay/internal/node/checkup"
 	"mainstay/internal/node/confsync"
 	"mainstay/internal/node/history"
+	"mainstay/internal/node/linkcheck"
 	"mainstay/internal/node/outages"
 	"mainstay/internal/node/secrets"
 	"mainstay/internal/node/transfer"
@@ -59,6 +60,7 @@ type Cluster struct {
 	versions    *versions.Store
 	checkup     *checkup.Service
 	syncer      *confsync.Syncer
+	linkCheck   *linkcheck.Checker
 	outages     *outages.Service
 	support     *transfer.Collector[ops.CollectReport]
 	deployments *transfer.Collector[ops.DeployCloud]
@@ -340,7 +342,7 @@ func (c *Cluster) change(ctx context.Context, user string, asked ops.Request) er
 	case ops.RemoveNode:
 		return c.removeNode(ctx, r.Node)
 	case ops.Reload:
-		return c.reload(ctx)
+		return c.reload(ctx, r)
 	case ops.ReopenLog:
 		c.config.Log.Info("reopening the log file", "event", "log") // any line has that effect
 		logging.Flush(c.config.Log, logging.ExitWait)

@@ -36,6 +36,7 @@ func (c *Cluster) reconfigured(loop *node.Loop, text string) (usable bool) {
 		c.config.Log.Error("cannot parse the configuration file received from the cluster; keeping the current configuration", "problems", fmt.Sprint(problems))
 		return false
 	}
+	c.linkCheck.Cancel()
 	have := *c.file.Load()
 	if parsed.Engine != have.conf.Engine {
 		c.config.Log.Warn("the new membership provider takes effect only after a daemon restart", "key", "system.engine")
@@ -132,17 +133,21 @@ func (c *Cluster) settled(loop *node.Loop, s settled) {
 }
 
 // reload has all members take over this node's configuration file as it stands now.
-func (c *Cluster) reload(ctx context.Context) error {
+func (c *Cluster) reload(ctx context.Context, r ops.Reload) error {
 	text, err := setup.ReadConfig(c.config.ConfigFile)
 	if err != nil {
 		return &ops.Problem{Kind: ops.Invalid, Msg: err.Error()}
 	}
-	return c.spread(ctx, text)
+	return c.spreadWith(ctx, text, r)
 }
 
 // spread multicasts a configuration file if it can be used, and returns when it is on
 // this node's disk.
 func (c *Cluster) spread(ctx context.Context, text []byte) error {
+	return c.spreadWith(ctx, text, ops.Reload{})
+}
+
+func (c *Cluster) spreadWith(ctx context.Context, text []byte, options ops.Reload) error {
 	if err := c.outside.ownFile(); err != nil {
 		return err
 	}
@@ -156,8 +161,15 @@ func (c *Cluster) spread(ctx context.Context, text []byte) error {
 		}
 		return p
 	}
+	var hosts node.Hosts
 	if c.outside == nil {
-		if err := c.mayStart(parsed); err != nil {
+		var err error
+		if hosts, err = c.mayStart(parsed); err != nil {
+			return err
+		}
+	}
+	if !options.NoVerify {
+		if err := c.verifyLinks(ctx, text, parsed, hosts); err != nil {
 			return err
 		}
 	}
@@ -169,20 +181,21 @@ func (c *Cluster) spread(ctx context.Context, text []byte) error {
 }
 
 // mayStart refuses a configuration with which a daemon that ends now could not start
-// again, though it can be read.
-func (c *Cluster) mayStart(next *conf.Config) error {
+// again, though it can be read. It returns the addresses of its host names.
+func (c *Cluster) mayStart(next *conf.Config) (node.Hosts, error) {
 	have, view := c.file.Load(), c.state.Load().View
 	for _, n := range have.conf.Nodes {
 		if _, stays := next.Node(n.ID); !stays && view.Has(n.ID) {
-			return &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("node %s is online but missing from the new nodelist", n.Name),
+			return nil, &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("node %s is online but missing from the new nodelist", n.Name),
 				Remedy: "stop its daemon and run \"mainstay node remove " + n.Name + "\""}
 		}
 	}
-	if _, err := resolve(next, have.hosts, c.find); err != nil {
-		return &ops.Problem{Kind: ops.Invalid, Msg: err.Error()}
+	hosts, err := resolve(next, have.hosts, c.find)
+	if err != nil {
+		return nil, &ops.Problem{Kind: ops.Invalid, Msg: err.Error()}
 	}
 	if _, err := clusterKeys(c.config, next); err != nil {
-		return &ops.Problem{Kind: ops.Invalid, Msg: err.Error()}
+		return nil, &ops.Problem{Kind: ops.Invalid, Msg: err.Error()}
 	}
-	return nil
+	return hosts, nil
 }

@@ -37,19 +37,10 @@ func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, l
 	c.versions = versions.New(filepath.Join(cfg.StateDir, node.VersionsDir), cfg.Log)
 	c.users = users.NewFinder(multicast, c.state.Load, c.lookUpLocalGroups)
 	c.checkup, c.syncer = c.newCheckup(multicast), c.newSyncer(file, multicast)
+	c.linkCheck = c.newLinkChecker(h, file.conf, multicast)
 	// A program of this process (Config.Program) has the members' messages for itself;
 	// then secrets and history stay on their node.
-	loop.Deliver = func(from member.NodeID, payload []byte) {
-		c.secrets.Deliver(from, payload)
-		c.transitions.Deliver(payload)
-		c.audit.Deliver(payload)
-		c.users.Deliver(payload)
-		c.checkup.Deliver(from, payload)
-		c.syncer.Deliver(from, payload)
-		c.outages.Deliver(from, payload)
-		c.support.Deliver(from, payload)
-		c.deployments.Deliver(from, payload)
-	}
+	loop.Deliver = c.deliver
 	c.file.Store(&file)
 	c.support = transfer.New(transfer.Config[ops.CollectReport]{Service: "report", Timeout: reportTimeout, Self: self.ID, Multicast: multicast, Collect: c.collectReport})
 	c.deployments = transfer.New(transfer.Config[ops.DeployCloud]{Service: "openstack", Timeout: deployTimeout, Self: self.ID, Multicast: multicast, Collect: c.runDeployment})
@@ -80,6 +71,9 @@ func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, l
 			c.keyed(loop, x)
 		case confsync.Update:
 			c.catchUp(loop, x)
+		case linkProbe:
+			h.Send(x.link, x.to, x.data)
+			return
 		case poll:
 			c.outages.Sample(loop.State())
 			x.done()
@@ -91,6 +85,20 @@ func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, l
 	c.arbiter.configure(func() configFile { return file })
 	c.publish(loop.State(), nil)
 	return c
+}
+
+// deliver offers a multicast message to all services. It is called by the loop.
+func (c *Cluster) deliver(from member.NodeID, payload []byte) {
+	c.secrets.Deliver(from, payload)
+	c.transitions.Deliver(payload)
+	c.audit.Deliver(payload)
+	c.users.Deliver(payload)
+	c.checkup.Deliver(from, payload)
+	c.syncer.Deliver(from, payload)
+	c.linkCheck.Deliver(from, payload)
+	c.outages.Deliver(from, payload)
+	c.support.Deliver(from, payload)
+	c.deployments.Deliver(from, payload)
 }
 
 // poll asks the loop to confirm its state to the availability recorder.

@@ -1,0 +1,136 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"mainstay/cib"
+	configuration "mainstay/cib/resolve"
+	"mainstay/conf"
+	"mainstay/engine"
+	"mainstay/internal/host"
+	"mainstay/internal/host/linux"
+	"mainstay/internal/node"
+	"mainstay/internal/node/linkcheck"
+	"mainstay/member"
+	"mainstay/ops"
+)
+
+// linkCheckFeature is the message version from which members take part in a check of links.
+const linkCheckFeature = 11
+
+// linkProbe asks the loop, which owns the sockets, to send a probe.
+type linkProbe struct {
+	link int
+	to   string
+	data []byte
+}
+
+func (c *Cluster) newLinkChecker(m *linux.Machine, file *conf.Config, multicast func([]byte)) *linkcheck.Checker {
+	cfg := linkcheck.Config{Self: c.static.id, Multicast: multicast, Name: c.nameOf, Resolve: c.resolveLinks}
+	if !engine.OnCorosync(file) {
+		cfg.Send = func(link int, to string, data []byte) { m.Inject(node.Result{Value: linkProbe{link, to, data}}) }
+	}
+	checker := linkcheck.New(cfg)
+	m.Divert(linkcheck.ProbePrefix, func(d host.Datagram) { checker.Receive(d.Link, d.Addr, d.Data) })
+	return checker
+}
+
+func (c *Cluster) nameOf(id member.NodeID) string {
+	if n, ok := c.file.Load().conf.Node(id); ok {
+		return n.Name
+	}
+	return "node " + id.String()
+}
+
+// resolveLinks returns the links of some members as this node uses them, and as it would with a file.
+func (c *Cluster) resolveLinks(text []byte, members []member.NodeID) (current, next linkcheck.Table, err error) {
+	parsed, problems := engine.ParseConfig(text, c.config.ConfigFile)
+	if conf.Failed(problems) {
+		return nil, nil, fmt.Errorf("invalid configuration: %v", problems)
+	}
+	have := c.file.Load()
+	parsed.Nodes = slices.DeleteFunc(parsed.Nodes, func(n conf.Node) bool { return !slices.Contains(members, n.ID) })
+	hosts, err := resolve(parsed, have.hosts, c.find)
+	return tableOf(have.conf, members), tableOf(hosts.Place(parsed, have.conf), members), err
+}
+
+func tableOf(file *conf.Config, members []member.NodeID) linkcheck.Table {
+	table := linkcheck.Table{}
+	for _, id := range members {
+		n, _ := file.Node(id)
+		table[id] = node.LinkAddresses(file, n)
+	}
+	return table
+}
+
+// verifyLinks refuses a configuration file with which the members might not reach each other.
+func (c *Cluster) verifyLinks(ctx context.Context, text []byte, parsed *conf.Config, hosts node.Hosts) error {
+	before, state := c.file.Load(), c.state.Load()
+	// On an installed Corosync, the new file may lack a member.
+	members := slices.DeleteFunc(slices.Clone(state.View.Members), func(id member.NodeID) bool { _, ok := parsed.Node(id); return !ok })
+	current, next := tableOf(before.conf, members), tableOf(hosts.Place(parsed, before.conf), members)
+	// Another member may resolve a name to a new address although this one does not.
+	canAsk := len(members) == 1 || state.Features >= linkCheckFeature
+	if !current.Differs(next) && (len(node.HostNames(parsed)) == 0 || !canAsk) {
+		return nil
+	}
+	if !canAsk {
+		return &ops.Problem{Kind: ops.Unsafe, Msg: "cannot verify the new links, because some nodes run an older version",
+			Remedy: "finish the upgrade first; or check the addresses yourself, and use \"mainstay node address --no-verify\" or \"mainstay cluster reload --no-verify\""}
+	}
+	problems := c.findFloatingAddresses(state.CIB, current, next)
+	if len(problems) == 0 {
+		problems = c.linkCheck.Verify(ctx, text, members, current.Differs(next))
+	}
+	switch {
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case len(problems) > 0:
+		return &ops.Problem{Kind: ops.Unsafe, Msg: "the new links do not work, so the cluster keeps its current configuration", Details: problems,
+			Remedy: "correct the addresses, or configure them on the hosts first (\"ip address\"), and check the routes and firewalls; if you edited " +
+				c.config.ConfigFile + ", correct it before this node's daemon restarts"}
+	case string(c.file.Load().text) != string(before.text) || !slices.Equal(c.state.Load().View.Members, state.View.Members):
+		return &ops.Problem{Kind: ops.Unavailable, Msg: "the membership or the configuration file changed while the new links were being verified", Remedy: "try again"}
+	}
+	return nil
+}
+
+// findFloatingAddresses describes the new link addresses that belong to a resource. Such a link
+// works only until the resource moves.
+func (c *Cluster) findFloatingAddresses(root *cib.Elem, current, next linkcheck.Table) (problems []string) {
+	for _, r := range configuration.New(root, time.Now()).Resources() {
+		ip, err := netip.ParseAddr(r.Params(nil)["ip"])
+		if err != nil || !strings.HasPrefix(r.Elem().Get("type"), "IPaddr") {
+			continue
+		}
+		isResource := func(endpoint string) bool {
+			at, err := netip.ParseAddrPort(endpoint)
+			return err == nil && at.Addr() == ip
+		}
+		for id, endpoints := range next {
+			if slices.ContainsFunc(endpoints, isResource) && !slices.ContainsFunc(current[id], isResource) {
+				problems = append(problems, fmt.Sprintf("%s cannot use %s, which is the address of the resource %s", c.nameOf(id), ip, r.ID))
+			}
+		}
+	}
+	return problems
+}
+
+// checkOwnAddresses refuses a file that was applied while this node was offline, and so could not
+// be verified here, if it gives this node an address that it does not have.
+func (c *Cluster) checkOwnAddresses(text []byte) error {
+	current, next, err := c.resolveLinks(text, []member.NodeID{c.static.id})
+	if err != nil {
+		return err
+	}
+	if problems := linkcheck.MissingAddresses(c.static.id, current, next); len(problems) > 0 {
+		return errors.New("this node " + strings.Join(problems, ", and "))
+	}
+	return nil
+}
