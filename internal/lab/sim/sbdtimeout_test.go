@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
 )
 
 // disklessSBD starts a cluster that fences by watchdog only. Its nodes have these values of
