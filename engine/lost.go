@@ -15,7 +15,7 @@ import (
 // LostIndex is the file that lists them.
 const LostIndex = "lost.json"
 
-// BaseFile holds the configuration as it was before changes without a mandate.
+// BaseFile holds the configuration as it was before changes that may be superseded.
 const BaseFile = "base.xml"
 
 // LostFile and LostBase name the files of a lost configuration: what it was at the
@@ -31,11 +31,12 @@ const LostAlarm = "changes gave way"
 // lostNews tells all members of a lost configuration, or, if there is no XML, that it
 // is done with.
 type lostNews struct {
-	Name  string
-	Nodes []string `json:",omitempty"`
-	Wall  int64    `json:",omitempty"`
-	XML   string   `json:",omitempty"`
-	Base  string   `json:",omitempty"`
+	Name    string
+	Nodes   []string `json:",omitempty"`
+	Wall    int64    `json:",omitempty"`
+	XML     string   `json:",omitempty"`
+	Base    string   `json:",omitempty"`
+	Quorate bool     `json:",omitempty"`
 }
 
 // DecodeLost reads LostIndex.
@@ -52,7 +53,7 @@ func DecodeLost(file []byte) ([]ops.Lost, error) {
 
 // keepLost saves a configuration that gave way and has all members do so, too.
 func (e *Engine) keepLost(x replica.KeepLost) {
-	news := lostNews{Name: x.Name, Nodes: x.Nodes, Wall: e.wall(), XML: string(replica.EncodeFile(x.Root))}
+	news := lostNews{Name: x.Name, Nodes: x.Nodes, Wall: e.wall(), Quorate: x.Quorate, XML: string(replica.EncodeFile(x.Root))}
 	if x.Base != nil {
 		news.Base = string(replica.EncodeFile(x.Base))
 	}
@@ -71,7 +72,7 @@ func (e *Engine) lostNews(n lostNews) {
 		if n.Base != "" {
 			e.emit(Write{Name: LostBase(n.Name), Data: []byte(n.Base)})
 		}
-		l := ops.Lost{Name: n.Name, Nodes: n.Nodes, Since: time.Unix(n.Wall, 0).UTC(), Based: n.Base != ""}
+		l := ops.Lost{Name: n.Name, Nodes: n.Nodes, Since: time.Unix(n.Wall, 0).UTC(), Based: n.Base != "", Quorate: n.Quorate}
 		e.gaveWay = append(slices.Clip(e.gaveWay), l)
 		e.warnOfLost(l)
 	case n.XML == "" && at >= 0:
@@ -97,7 +98,10 @@ func (e *Engine) warnOfLost(l ops.Lost) {
 func describeLost(l ops.Lost) ops.Alarm {
 	how, next := "", "apply those that you need manually, then add --drop to discard the copy"
 	if l.Based {
-		how, next = " without quorum", "add --merge to apply them or --drop to discard them"
+		next = "add --merge to apply them or --drop to discard them"
+	}
+	if l.Based && !l.Quorate {
+		how = " without quorum"
 	}
 	return ops.Alarm{Kind: LostAlarm, Source: l.Name,
 		Text:   fmt.Sprintf("configuration changes made on %s%s were superseded by the quorate partition's configuration", strings.Join(l.Nodes, " and "), how),

@@ -15,3 +15,10 @@ func TestLostAlarmOffersMergeOnlyWithBase(t *testing.T) {
 		}
 	}
 }
+
+func TestLostAlarmAdmitsQuorum(t *testing.T) {
+	a := describeLost(ops.Lost{Name: "cib-0.43.0-775b248a", Nodes: []string{"n1"}, Based: true, Quorate: true})
+	if strings.Contains(a.Text, "without quorum") || !strings.Contains(a.Remedy, "--merge") {
+		t.Errorf("%s; %s", a.Text, a.Remedy)
+	}
+}

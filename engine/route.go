@@ -194,7 +194,8 @@ func (e *Engine) install(x ring.Install) {
 	e.fenceIn(fence.View{Members: x.View.Members, Left: x.Left, Joined: x.Joined, Wall: e.wall()})
 	e.leaveAgain()
 	e.void(x) // who coordinates now would not know of what it has not begun
-	e.replicaIn(replica.Install{View: x.View, Quorate: e.votes.Quorate, Rival: e.cfg.Conf.Quorum.TwoNode, Parted: len(x.Left) > 0, LRM: e.lrm.History()})
+	e.replicaIn(replica.Install{View: x.View, Quorate: e.votes.Quorate, Rival: e.cfg.Conf.Quorum.TwoNode, Parted: len(x.Left) > 0,
+		Partial: !e.quorum.Exclusive(x.View.Members), LRM: e.lrm.History()})
 }
 
 func (e *Engine) names(ids []member.NodeID) string {

@@ -152,10 +152,11 @@ type Secret struct {
 
 // Lost is a configuration that gave way when partitions merged.
 type Lost struct {
-	Name  string    `json:"name"`
-	Nodes []string  `json:"nodes" doc:"nodes that had this configuration"`
-	Since time.Time `json:"since" doc:"time at which the partitions merged"`
-	Based bool      `json:"based,omitempty" doc:"the configuration from which this one diverged is known"`
+	Name    string    `json:"name"`
+	Nodes   []string  `json:"nodes" doc:"nodes that had this configuration"`
+	Since   time.Time `json:"since" doc:"time at which the partitions merged"`
+	Based   bool      `json:"based,omitempty" doc:"the configuration from which this one diverged is known"`
+	Quorate bool      `json:"quorate,omitempty" doc:"some of the superseded changes were made with quorum"`
 }
 
 // LostCIB is one of them as a whole.

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -37,20 +38,35 @@ func (l lineage) add(root *cib.Elem, edited bool) lineage {
 	return out[max(0, len(out)-maxLineage):]
 }
 
-// lacks tells whether another lineage holds an edit that is not in this one.
-func (l lineage) lacks(other lineage) bool {
+// lacks tells whether another lineage holds an edit that is not in this one. Edits that are older
+// than this lineage count as common.
+func (l lineage) lacks(other lineage) bool { return l.lacksSince(other, nil) }
+
+// lacksSince is like lacks, but no edit after the version unshared counts as common without proof.
+func (l lineage) lacksSince(other lineage, unshared *cib.Version) bool {
 	for _, m := range other {
-		if m.edited && !l.has(m) {
+		common := l.has(m) || l.startsAfter(m) && (unshared == nil || !m.after(*unshared))
+		if m.edited && !common {
 			return true
 		}
 	}
 	return false
 }
 
+// upTo returns the marks up to and including a version.
+func (l lineage) upTo(v cib.Version) lineage {
+	return slices.DeleteFunc(slices.Clone(l), func(m mark) bool { return m.after(v) })
+}
+
+func (m mark) after(v cib.Version) bool {
+	return m.admin > v.AdminEpoch || m.admin == v.AdminEpoch && m.epoch > v.Epoch
+}
+
+func (l lineage) startsAfter(m mark) bool {
+	return len(l) == 0 || l[0].after(cib.Version{AdminEpoch: m.admin, Epoch: m.epoch})
+}
+
 func (l lineage) has(m mark) bool {
-	if len(l) == 0 || m.admin < l[0].admin || m.admin == l[0].admin && m.epoch < l[0].epoch {
-		return true // out of sight
-	}
 	for _, x := range l {
 		if x.admin == m.admin && x.epoch == m.epoch && x.digest == m.digest {
 			return true

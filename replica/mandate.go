@@ -14,9 +14,9 @@ import (
 
 // A configuration has a mandate from the last ring with quorum that held it. When
 // partitions merge, the latest mandate wins, however many changes the other side
-// made: two rings with quorum have a member in common, so the ring with the higher
-// number knew all that was answered in the other. The number stands on disk beside
-// the lineage, so that it outlives the power loss of all nodes.
+// made: if two rings with quorum have a member in common, the ring with the higher
+// number knew all that was answered in the other (ancestry.go covers those that have none).
+// The number stands on disk beside the lineage, so that it outlives the power loss of all nodes.
 
 // mandateWord begins the word with the mandate among those of the lineage, where
 // software that does not know it reads past it.
@@ -61,11 +61,8 @@ func (r *Replica) claim(out []Effect) []Effect {
 	if !r.keepsRank() {
 		r.mandate, r.pledges = r.view.Ring.Seq, 0
 	}
-	if r.base != nil {
-		r.base = nil
-		out = append(out, KeepBase{})
-	}
-	return out
+	r.commit()
+	return r.dropBase(out)
 }
 
 // keepsRank tells whether this view goes on under the mandate and the pledges that it took on.
@@ -177,7 +174,7 @@ func (r *Replica) noQuorumPolicy() string {
 
 // yield tells what this node lost when another configuration won: the whole, and what
 // it had in common with the others before it went on without quorum.
-func (r *Replica) yield(old *cib.Elem) KeepLost {
+func (r *Replica) yield(old *cib.Elem, won lineage) KeepLost {
 	v := cib.VersionOf(old)
 	x := KeepLost{Root: old, Base: r.base, Name: fmt.Sprintf("cib-%d.%d.%d-%s", v.AdminEpoch, v.Epoch, v.NumUpdates, r.heads[r.cfg.Self].Hash[:8])}
 	for _, m := range r.view.Members {
@@ -185,6 +182,7 @@ func (r *Replica) yield(old *cib.Elem) KeepLost {
 			x.Nodes = append(x.Nodes, r.heads[m].Name)
 		}
 	}
+	x.Quorate = r.pledges > 0 || won.lacksSince(r.lineage.upTo(r.ancestry.Committed), r.describeAncestry().Unshared)
 	x.Tell = x.Nodes[0] == r.cfg.Name
 	return x
 }

@@ -36,6 +36,7 @@ type Head struct {
 	Pledged     bool          `json:",omitempty"` // it has changes that were answered with quorum since, but without a mandate
 	Pledges     uint64        `json:",omitempty"` // how many
 	Reigns      bool          `json:",omitempty"` // the sender comes straight from a ring that had the mandate, with all its members
+	Ancestry    *Ancestry     `json:",omitempty"` // of the sender's configuration
 	Nodes       []Node        `json:",omitempty"` // the sender's nodelist
 }
 

@@ -27,6 +27,9 @@ func (r *Replica) past() string {
 	if r.cfg.Features >= pledgesFeature {
 		text = withNumber(text, pledgesWord, r.pledges)
 	}
+	if r.cfg.Features >= ancestryFeature {
+		text += " " + r.ancestry.word()
+	}
 	if r.cfg.Features < keptFeature {
 		return text
 	}
@@ -87,6 +90,7 @@ func (r *Replica) answer(out []Effect) []Effect {
 		r.durable = safe
 		out = append(out, Durable{})
 	}
+	out = r.dropBase(out)
 	left := r.waiting[:0]
 	for _, w := range r.waiting {
 		switch {

@@ -59,8 +59,10 @@ type Replica struct {
 
 	view        member.View
 	heads       map[member.NodeID]*Head
-	holder      member.NodeID
-	parts       [][]byte
+	holder      member.NodeID // whose CIB the view takes on
+	author      member.NodeID // whose configuration it takes on, usually the holder
+	parts       map[member.NodeID][][]byte
+	awaited     int // CIBs that are not complete yet
 	deferred    []*Update
 	coordinator member.NodeID
 	fresh       bool
@@ -73,7 +75,9 @@ type Replica struct {
 	rival       bool      // while this view has quorum, so may another
 	claimed     bool      // this view has the mandate
 	pledges     uint64    // see pledgesWord
-	base        *cib.Elem // before the first change without a mandate
+	partial     bool      // see Install.Partial
+	base        *cib.Elem // before the first change that a later quorum may lack
+	ancestry    Ancestry
 	listed      []cib.ListedNode
 	seen        map[member.NodeID]sight
 	lineage     lineage // of the configuration
@@ -125,7 +129,7 @@ func New(cfg Config, saved *cib.Elem, now time.Duration) *Replica {
 	if past, ok := saved.Lookup(lineageAttr); ok {
 		r.lineage, r.mandate, r.root = parseLineage(past), numberIn(past, mandateWord), saved.Without(lineageAttr)
 		r.pledges = pledges(numberIn(past, pledgesWord), slices.Contains(strings.Fields(past), pledgeWord))
-		r.kept = keptIn(past)
+		r.kept, r.ancestry = keptIn(past), r.loadAncestry(past)
 	}
 	r.root = cfg.Shared.same(r.root)
 	return r
@@ -155,12 +159,14 @@ type Input interface{ input() }
 type (
 	// Install begins a view. LRM is this node's history at that moment. Rival: those who
 	// are missing may have quorum as well. Parted: some members of the last view did not
-	// come along, and may have had quorum without this node since.
+	// come along, and may have had quorum without this node since. Partial: those who are
+	// missing may get quorum later without any of the members.
 	Install struct {
 		View    member.View
 		Quorate bool
 		Rival   bool
 		Parted  bool
+		Partial bool
 		LRM     *cib.Elem
 	}
 	// HeadFrom is a member's head.
@@ -225,13 +231,15 @@ type (
 	// KeepLost saves a CIB that lost against another at a merge, by a name that is the
 	// same on all Nodes that held it. Base is what it was before it went its own way,
 	// nil if that is not known. Tell: this node is the one to tell the others.
+	// Quorate: some of the superseded changes were made with quorum.
 	KeepLost struct {
 		Root, Base *cib.Elem
 		Name       string
 		Nodes      []string
 		Tell       bool
+		Quorate    bool
 	}
-	// KeepBase saves the CIB as it was before changes without a mandate; nil: it is
+	// KeepBase saves the CIB as it was before changes that may be superseded; nil: it is
 	// not needed any more.
 	KeepBase struct{ Root *cib.Elem }
 	// Changed tells of a new root. Update is nil for the sync of a view.
@@ -362,10 +370,10 @@ func (r *Replica) apply(u *Update) []Effect {
 		if !r.claimed && hasQuorum(r.root) {
 			r.pledges++
 		}
-		if r.base == nil && !r.claimed {
-			r.base = old
-			out = append(out, KeepBase{old})
+		if r.exposed() {
+			out = r.saveBase(out, old)
 		}
+		r.commit()
 		r.lineage = r.lineage.add(root, true)
 	}
 	kept := config || len(u.Edits) > 0 && r.Features() >= keptFeature && !sameTickets(old, root)

@@ -19,6 +19,7 @@ type world struct {
 	ids     []member.NodeID
 	seq     uint64
 	pending []sent
+	device  bool // half of the nodes can have quorum
 	rival   bool // both halves of a split have quorum
 
 	partsLost bool // views end before the CIB has arrived
@@ -27,7 +28,8 @@ type world struct {
 type node struct {
 	r       *Replica
 	disk    []byte
-	slow    bool // writes do not end by themselves
+	base    *cib.Elem // on the disk too
+	slow    bool      // writes do not end by themselves
 	held    []byte
 	view    member.View
 	answers []Answered
@@ -69,8 +71,8 @@ func (w *world) restart(id member.NodeID, sameBoot bool) {
 		w.t.Fatal(err)
 	}
 	cfg := n.r.cfg
-	cfg.SameBoot = sameBoot
-	w.nodes[id] = &node{r: New(cfg, saved, 0), disk: n.disk}
+	cfg.SameBoot, cfg.Base = sameBoot, n.base
+	w.nodes[id] = &node{r: New(cfg, saved, 0), disk: n.disk, base: n.base}
 }
 
 func (w *world) step(id member.NodeID, in Input) {
@@ -97,6 +99,8 @@ func (w *world) step(id member.NodeID, in Input) {
 			n.sick[e.Node] = e.Trouble
 		case Durable:
 			n.durable++
+		case KeepBase:
+			n.base = e.Root
 		case KeepLost:
 			n.lost++
 			n.yielded = e
@@ -115,7 +119,7 @@ func (w *world) view(quorate bool, members ...member.NodeID) {
 		w.nodes[m].view = v
 	}
 	for _, m := range members {
-		w.step(m, Install{View: v, Quorate: quorate, Rival: w.rival})
+		w.step(m, Install{View: v, Quorate: quorate, Rival: w.rival, Partial: w.device && 2*len(members) <= len(w.ids)})
 	}
 	w.settle()
 }

@@ -97,7 +97,8 @@ func (r *Replica) install(now time.Duration, in Install) []Effect {
 	r.phase, r.view, r.ending, r.claimed, r.rival = heads, in.View, false, false, in.Rival
 	r.heads = map[member.NodeID]*Head{}
 	r.persisted, r.sick = map[member.NodeID]uint64{}, map[member.NodeID]string{}
-	r.parts, r.holder, r.deferred = nil, 0, nil
+	r.parts, r.holder, r.author, r.deferred = nil, 0, 0, nil
+	r.partial = in.Partial && r.cfg.Features >= ancestryFeature
 	r.index, r.onDisk, r.inWrite, r.durable = 0, 0, 0, 0
 	for i := range r.waiting {
 		r.waiting[i].index = 1 // on disk with what the view agrees on
@@ -120,6 +121,9 @@ func (r *Replica) install(now time.Duration, in Install) []Effect {
 	}
 	if r.cfg.Features >= quorumFeature {
 		h.Mandate, h.Reigns, h.Nodes, h.Touched = r.mandate, reigns, r.nodelist(), slices.Clone(r.touched)
+	}
+	if r.cfg.Features >= ancestryFeature {
+		h.Ancestry = r.describeAncestry()
 	}
 	h.Pledged = r.pledges > 0 && r.cfg.Features >= pledgeFeature
 	if r.cfg.Features >= pledgesFeature {
@@ -160,6 +164,7 @@ func (r *Replica) headFrom(in HeadFrom) []Effect {
 		return nil
 	}
 	r.holder = r.best()
+	r.author = r.chooseAuthor()
 	want := r.heads[r.holder].Hash
 	for _, m := range r.view.Members {
 		if r.heads[m].Hash != want {
@@ -170,7 +175,8 @@ func (r *Replica) headFrom(in HeadFrom) []Effect {
 	if r.phase == heads {
 		return r.agree(nil, false)
 	}
-	if r.holder != r.cfg.Self {
+	r.parts, r.awaited = map[member.NodeID][][]byte{}, 1+truth(r.author != r.holder)
+	if r.holder != r.cfg.Self && r.author != r.cfg.Self {
 		return nil
 	}
 	return r.sendWhole()
@@ -199,43 +205,56 @@ func (r *Replica) sendWhole() []Effect {
 }
 
 func (r *Replica) partFrom(in PartFrom) []Effect {
-	if r.phase != awaiting || in.From != r.holder || in.Part.Ring != r.view.Ring {
+	if r.phase != awaiting || in.From != r.holder && in.From != r.author || in.Part.Ring != r.view.Ring {
 		return nil
 	}
-	r.parts = append(r.parts, in.Part.Data)
-	if len(r.parts) < in.Part.Of {
+	r.parts[in.From] = append(r.parts[in.From], in.Part.Data)
+	if len(r.parts[in.From]) == in.Part.Of {
+		r.awaited--
+	}
+	if r.awaited > 0 {
 		return nil
 	}
-	if r.holder == r.cfg.Self {
-		return r.agree(nil, false)
-	}
-	won := parseLineage(r.heads[r.holder].Lineage)
-	if r.heads[r.cfg.Self].Hash == r.heads[r.holder].Hash { // somebody else lacked it
+	won := parseLineage(r.heads[r.author].Lineage)
+	sameStatus := r.heads[r.cfg.Self].Hash == r.heads[r.holder].Hash
+	if sameStatus && r.author == r.holder { // somebody else lacked it
 		r.lineage = won
 		return r.agree(nil, false)
 	}
-	doc, err := io.ReadAll(flate.NewReader(bytes.NewReader(slices.Concat(r.parts...))))
+	old, root := r.root, r.assemble(r.author)
+	var out []Effect
+	if r.author != r.holder {
+		root = withStatusOf(root, r.assemble(r.holder))
+		out = append(out, Note{"warning", fmt.Sprintf("%s had quorum with an outdated configuration; continuing with the newer configuration %s from %s",
+			r.nameOf(r.holder), cib.VersionOf(root), r.nameOf(r.author))})
+	}
+	r.root = r.cfg.Shared.same(root)
+	if won.lacksSince(r.lineage, r.describeAncestry().Unshared) {
+		out = append(out, r.yield(old, won), Note{"warning", fmt.Sprintf(
+			"this node's configuration %s was superseded by %s from %s; a copy of it has been saved",
+			cib.VersionOf(old), cib.VersionOf(root), r.nameOf(r.author))})
+		out = r.abandon(out, false)
+	} else if !sameStatus {
+		out = r.abandon(out, true)
+	}
+	if r.partial && len(r.lineage) > 0 && r.lineage.lacks(won) { // it shares the author's risk now
+		out = r.saveBase(out, old)
+	}
+	r.lineage = won
+	return r.agree(out, true)
+}
+
+// assemble returns the CIB that a member has sent in parts.
+func (r *Replica) assemble(from member.NodeID) *cib.Elem {
+	doc, err := io.ReadAll(flate.NewReader(bytes.NewReader(slices.Concat(r.parts[from]...))))
 	if err != nil {
-		panic("replica: the CIB from node " + r.holder.String() + " cannot be decompressed: " + err.Error())
+		panic("replica: the CIB from node " + from.String() + " cannot be decompressed: " + err.Error())
 	}
 	root, err := cib.Parse(doc)
 	if err != nil {
-		panic("replica: the CIB from node " + r.holder.String() + " cannot be parsed: " + err.Error())
+		panic("replica: the CIB from node " + from.String() + " cannot be parsed: " + err.Error())
 	}
-	old := r.root
-	r.root = r.cfg.Shared.same(root)
-	var out []Effect
-	lost := won.lacks(r.lineage)
-	r.lineage = won
-	if lost {
-		out = append(out, r.yield(old), Note{"warning", fmt.Sprintf(
-			"this node's configuration %s was superseded by %s from %s; a copy of it has been saved",
-			cib.VersionOf(old), cib.VersionOf(root), r.nameOf(r.holder))})
-		out = r.abandon(out, false)
-	} else {
-		out = r.abandon(out, true)
-	}
-	return r.agree(out, true)
+	return root
 }
 
 // agree ends the sync: everybody writes the same membership, and goes on.
@@ -244,6 +263,7 @@ func (r *Replica) agree(out []Effect, replaced bool) []Effect {
 	r.phase = synced
 	r.mandate = r.inherited() // not before its configuration is here: the view may end first
 	r.pledges = pledges(r.heads[r.holder].Pledges, r.heads[r.holder].Pledged)
+	r.inheritAncestry()
 	r.coordinator = r.choose()
 	r.settled = r.settled || r.quorate()
 	if r.joined == 0 {

@@ -56,7 +56,7 @@ func (a *app) listLost(ctx context.Context) error {
 	}
 	for _, l := range all {
 		where := strings.Join(l.Nodes, " and ")
-		if l.Based {
+		if l.Based && !l.Quorate {
 			where += " without quorum"
 		}
 		a.Printf("%s  changed on %s, superseded at %s\n", l.Name, where, l.Since.Local().Format(time.DateTime))
