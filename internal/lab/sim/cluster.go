@@ -33,6 +33,8 @@ type Options struct {
 	// Tolerance is the nodes' stall tolerance. With 0 they have no suspicion phase, and lose a
 	// silent node after Token.
 	Tolerance time.Duration
+	// QuorumDevice gives the cluster a quorum device with the algorithm ffsplit.
+	QuorumDevice bool
 	// Lacks are names of such nodes that there are not.
 	Lacks []string
 	// Remotes are the names of machines that are remote nodes.
@@ -118,6 +120,7 @@ func NewCluster(seed uint64, o Options) (*Cluster, error) {
 	}
 	c.shared.Met = map[engine.Met]int{}
 	c.laws = newLaws(c.conf.Totem.Token, c.conf.StallTolerance())
+	c.laws.halves = c.conf.Quorum.Device != nil
 	if o.Models != nil {
 		c.Agents.Models = o.Models
 	}
@@ -169,7 +172,9 @@ func plainConf(o Options) (*conf.Config, []byte, error) {
 		b.WriteString(" }\n")
 	}
 	b.WriteString("}\n")
-	if nodes == 2 {
+	if o.QuorumDevice {
+		b.WriteString(quorumDeviceSection)
+	} else if nodes == 2 {
 		b.WriteString("quorum {\n provider: corosync_votequorum\n two_node: 1\n")
 		if o.Tolerance > 0 { // as init writes it
 			b.WriteString(" pair_fence_delay: 10000\n")

@@ -45,6 +45,8 @@ type Profile struct {
 	Planners bool // with Extra: planning takes time, and for a while seconds
 	Clients  int  // nothing but so many faults, and clients who write and read registers around each
 	Years    bool // a cluster that lives for long: failures expire within hours, rules name dates
+
+	QuorumDevice bool // with Extra, without Rolling: an even number of nodes, a quorum device, and staggered boots
 }
 
 // Draw makes a scenario of a seed: a random configuration, random timings, and
@@ -106,6 +108,9 @@ func (d *drawer) options() Options {
 	n := d.profile.Nodes
 	if d.profile.Years {
 		n = pick(d, 2, 3, 3, 3, 3, 5)
+	}
+	if n == 0 && d.profile.QuorumDevice {
+		n = pick(d, 2, 2, 4)
 	}
 	if n == 0 {
 		n = pick(d, 2, 3, 3, 3, 3, 3, 4, 5, 5, 7)

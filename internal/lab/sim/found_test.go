@@ -249,7 +249,7 @@ func TestSimFound(t *testing.T) {
 			continue
 		}
 		p := Usual(x.like)
-		p.Tolerant, p.Planners = false, false // unless the case asks for it
+		p.Tolerant, p.Planners, p.QuorumDevice = false, false, false // unless the case asks for it
 		x.with(&p)
 		s := Draw(x.seed, p)
 		if x.only != nil {

@@ -227,7 +227,7 @@ func TestSimHunt(t *testing.T) {
 		where := look
 		if where.Nodes == 0 {
 			where = Usual(s)
-			where.Planners = false
+			where.Planners, where.QuorumDevice = false, false
 			where.Tolerant = false // short faults then have consequences, too
 		}
 		if what := strings.Join(Draw(s, where).Play().Problems, "; "); what != "" {

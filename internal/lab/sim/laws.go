@@ -42,6 +42,7 @@ type laws struct {
 	lax       bool                             // resources may run without quorum: no-quorum-policy says so
 	demote    bool                             // promotable resources go on without quorum, but not promoted
 	panics    bool                             // nodes without quorum fence themselves
+	halves    bool                             // a quorum device may give quorum to half of the nodes
 	// excused says that resources may run without quorum or outlive a shutdown: an
 	// operator took them out of the cluster's hands.
 	excused bool
@@ -137,7 +138,7 @@ func (w *World) minority(m *Machine) time.Duration {
 			voters++
 		}
 	}
-	if who, _ := w.side(m); 2*len(who) > voters {
+	if who, _ := w.side(m); 2*len(who) > voters || w.laws.halves && 2*len(who) == voters {
 		return 0
 	}
 	if voters == 2 && m.sawAll { // two_node with wait_for_all, votequorum(5)
@@ -370,7 +371,7 @@ const heldVersions = 1024
 
 // checkState looks at what a daemon published.
 func (c *Cluster) checkState(m *Machine, s *engine.State) {
-	c.operator.apart = c.operator.apart || c.apart(m, s) || c.unwitnessed(s)
+	c.operator.apart = c.operator.apart || c.forked(s) || c.apart(m, s) || c.unwitnessed(s)
 	m.sawAll = m.sawAll || len(s.View.Members) == len(c.Machines)
 	if s.Synced {
 		if c.laws.panics && !s.Quorum.Quorate {

@@ -18,6 +18,7 @@ func Usual(seed uint64) Profile {
 		p.Tolerant = seed%3 != 0
 		p.Planners = seed%7 < 4
 		p.Names = seed%11 == 0 && !p.Rolling
+		p.QuorumDevice = seed%19 > 16 && !p.Rolling
 	}
 	return p
 }

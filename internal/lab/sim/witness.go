@@ -21,6 +21,7 @@ type witness struct {
 	last    qdevice.Conn
 	turn    int  // counts the times for which a Tick was planned: only the last counts
 	away    bool // nobody reaches it
+	forks
 }
 
 // now is the witness's clock, which stands still with all others.

@@ -1,0 +1,13 @@
+package sim
+
+import "testing"
+
+// TestSimStaggeredBoots: with a quorum device, the half that missed changes may boot first after
+// a total power failure, and get quorum. What the other half acknowledged must stay.
+func TestSimStaggeredBoots(t *testing.T) {
+	eachSeed(t, func(t *testing.T, seed uint64) {
+		p := Usual(seed)
+		p.QuorumDevice, p.Rolling, p.Upgrade = true, false, false
+		play(t, seed, p)
+	})
+}
