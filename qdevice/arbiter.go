@@ -17,6 +17,8 @@ type ArbiterConfig struct {
 	TLS TLS
 	// Granted are the decisions of an earlier run, as Keep asked for them.
 	Granted []Grant
+	// Outdated says that a later decision may not have been saved, so any partition may hold a vote.
+	Outdated bool
 }
 
 // Grant is a vote that was given to a partition of a cluster.
@@ -126,7 +128,7 @@ type client struct {
 type cluster struct {
 	name    string
 	grant   Grant
-	closed  time.Duration   // no vote before: an earlier run's vote may still count
+	closed  time.Duration   // until then an earlier run's vote may count, so only its holders get one
 	winners []member.NodeID // get the vote once all others confirmed that they have none
 	ring    member.RingID   // of the winners; zero: nobody is to get one
 }

@@ -98,6 +98,8 @@ type (
 	Checked struct{ Passed bool }
 	// Applied says that the Verdict of that number counts now.
 	Applied struct{ Number uint64 }
+	// Suspend says whether the node must stay away from the arbiter, because another machine has its ID.
+	Suspend struct{ Is bool }
 	// Reconfigure replaces the configuration; the connection is made anew where it must.
 	Reconfigure struct{ Config ClientConfig }
 )
@@ -111,6 +113,7 @@ func (View) clientInput()        {}
 func (Quorum) clientInput()      {}
 func (Checked) clientInput()     {}
 func (Applied) clientInput()     {}
+func (Suspend) clientInput()     {}
 func (Reconfigure) clientInput() {}
 
 // ClientEffect is what a client wants done: one of the types below.
@@ -152,30 +155,31 @@ func (Note) clientEffect()    {}
 
 // Client is a node's side of the device. It is not safe for concurrent use.
 type Client struct {
-	cfg     ClientConfig
-	now     time.Duration
-	state   ClientState
-	out     []ClientEffect
-	stream  []byte
-	plain   bool // TLS was not started on this connection
-	view    member.View
-	quorum  Quorum
-	list    Message // quorum list sent last
-	checks  Heuristics
-	checkin bool // the checks are under way …
-	again   bool // … and the membership changed since
-	seq     uint32
-	echo    uint32
-	echoes  []time.Duration // when those not answered yet were sent, the oldest first
-	retryAt time.Duration   // Retrying
-	giveUp  time.Duration   // Dialing to Joining
-	echoAt  time.Duration   // Up
-	lease   time.Duration   // end of it; 0: none
-	checkAt time.Duration
-	graceTo time.Duration // end of ClientConfig.Grace
-	said    Verdict
-	confirm map[uint64]uint32 // number of a verdict → seq of the vote info that it answers
-	failed  string            // why it could not be reached last, so that it is said once
+	cfg       ClientConfig
+	now       time.Duration
+	state     ClientState
+	out       []ClientEffect
+	stream    []byte
+	plain     bool // TLS was not started on this connection
+	view      member.View
+	quorum    Quorum
+	list      Message // quorum list sent last
+	checks    Heuristics
+	checkin   bool // the checks are under way …
+	again     bool // … and the membership changed since
+	seq       uint32
+	echo      uint32
+	echoes    []time.Duration // when those not answered yet were sent, the oldest first
+	retryAt   time.Duration   // Retrying
+	giveUp    time.Duration   // Dialing to Joining
+	echoAt    time.Duration   // Up
+	lease     time.Duration   // end of it; 0: none
+	checkAt   time.Duration
+	graceTo   time.Duration // end of ClientConfig.Grace
+	said      Verdict
+	confirm   map[uint64]uint32 // number of a verdict → seq of the vote info that it answers
+	suspended bool              // see Suspend
+	failed    string            // why it could not be reached last, so that it is said once
 }
 
 // NewClient returns a client that waits for the first view.
@@ -256,6 +260,8 @@ func (c *Client) Step(now time.Duration, in ClientInput) []ClientEffect {
 		c.checked(in.Passed)
 	case Applied:
 		c.applied(in.Number)
+	case Suspend:
+		c.suspend(in.Is)
 	case Reconfigure:
 		c.reconfigure(in.Config)
 	default:
@@ -308,7 +314,25 @@ func (c *Client) askAgain() {
 	}
 }
 
+// suspend hangs up and stops dialing, or dials again.
+func (c *Client) suspend(is bool) {
+	if is == c.suspended {
+		return
+	}
+	c.suspended = is
+	switch {
+	case is && c.state > Retrying:
+		c.hangup("another machine may be running with this node's ID")
+	case !is && c.state == Retrying:
+		c.dial()
+	}
+}
+
 func (c *Client) dial() {
+	if c.suspended {
+		c.state, c.retryAt = Retrying, 0
+		return
+	}
 	c.state, c.stream, c.plain, c.seq = Dialing, nil, true, 0
 	c.giveUp = c.now + c.cfg.ConnectTimeout
 	timeout := c.cfg.ConnectTimeout

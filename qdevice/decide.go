@@ -15,10 +15,18 @@ import (
 func (a *Arbiter) decide(k *cluster) {
 	k.ring, k.winners = member.RingID{}, nil
 	clients := a.of(k)
-	if k.closed != 0 || !settled(clients) {
+	if !settled(clients) {
 		return
 	}
-	best := choose(partitions(clients), len(clients[0].config), clients[0], k.grant.Members)
+	parts := partitions(clients)
+	if k.closed != 0 {
+		// A vote from before the restart may still count, but only on the nodes that it was granted to.
+		parts = slices.DeleteFunc(parts, func(p *partition) bool { return shared(p.members, k.grant.Members) < len(k.grant.Members) })
+		if len(parts) == 0 || a.cfg.Outdated {
+			return
+		}
+	}
+	best := choose(parts, len(clients[0].config), clients[0], k.grant.Members)
 	if best != nil {
 		k.ring, k.winners = best.ring, best.members
 	}

@@ -74,7 +74,7 @@ func New(cfg Config) (*Server, error) {
 	}
 	life, end := context.WithCancel(context.Background())
 	s := &Server{cfg: cfg, cert: cert, life: life, end: end, work: make(chan func()), conns: map[qdevice.Conn]*conn{},
-		arbiter: qdevice.NewArbiter(qdevice.ArbiterConfig{TLS: cfg.TLS, Granted: grants}, cfg.Now())}
+		arbiter: qdevice.NewArbiter(qdevice.ArbiterConfig{TLS: cfg.TLS, Granted: grants, Outdated: cfg.Store.grantsOutdated()}, cfg.Now())}
 	cfg.Log.Info("witness", "event", "start", "fingerprint", hex.EncodeToString(print), "clusters_decided", len(grants))
 	return s, nil
 }

@@ -315,8 +315,29 @@ func (s *Store) Grants() ([]qdevice.Grant, error) {
 	return g, s.read(grantsFile, &g)
 }
 
-// KeepGrants writes decisions down.
-func (s *Store) KeepGrants(g []qdevice.Grant) error { return s.write(grantsFile, g) }
+// KeepGrants writes decisions down. If that fails, it marks the saved ones as outdated with an
+// empty file, which fits on a full disk.
+func (s *Store) KeepGrants(g []qdevice.Grant) error {
+	if err := s.write(grantsFile, g); err != nil {
+		return errors.Join(err, os.WriteFile(s.path(outdatedMark), nil, 0o600))
+	}
+	if err := os.Remove(s.path(outdatedMark)); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}
+
+// outdatedMark exists while the saved grants may name other partitions than those with the vote.
+const outdatedMark = grantsFile + ".outdated"
+
+// grantsOutdated reports whether the earlier run may have failed to save a decision. It probably
+// could not leave a mark either if the directory is not writable now.
+func (s *Store) grantsOutdated() bool {
+	if _, err := os.Stat(s.path(outdatedMark)); !errors.Is(err, fs.ErrNotExist) {
+		return true
+	}
+	return os.WriteFile(s.path(outdatedMark), nil, 0o600) != nil || os.Remove(s.path(outdatedMark)) != nil
+}
 
 func (s *Store) read(name string, into any) error {
 	text, err := os.ReadFile(s.path(name))

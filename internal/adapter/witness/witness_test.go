@@ -232,3 +232,20 @@ func parse(t *testing.T, der []byte) []*x509.Certificate {
 	}
 	return []*x509.Certificate{c}
 }
+
+func TestUnsavedGrantIsNoticedAfterARestart(t *testing.T) {
+	store := newStore(t)
+	grants := []qdevice.Grant{{Cluster: "c", Members: []member.NodeID{1}}}
+	if err := os.MkdirAll(filepath.Join(store.path(grantsFile), "obstacle"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := store.KeepGrants(grants); err == nil || !store.grantsOutdated() {
+		t.Errorf("after a failed write (%v), the saved votes count as current", err)
+	}
+	if err := os.RemoveAll(store.path(grantsFile)); err != nil {
+		t.Fatal(err)
+	}
+	if err := store.KeepGrants(grants); err != nil || store.grantsOutdated() {
+		t.Errorf("after a successful write (%v), the saved votes count as outdated", err)
+	}
+}
