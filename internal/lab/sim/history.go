@@ -18,6 +18,7 @@ type exchange struct {
 	asked    time.Duration
 	answered time.Duration // 0: never
 	base     *cib.Version  // the change holds for this version only
+	before   cib.Version   // on the node that was asked
 	got      cib.Version
 	err      error
 	promised bool // it is to stay
@@ -54,6 +55,9 @@ func register() porcupine.Model {
 func (c *Cluster) linear() bool {
 	var calls []porcupine.Operation
 	for i, x := range c.operator.log {
+		if c.witness != nil && x.got.SameConfiguration(x.before) {
+			continue // it changed nothing, in a partition that may have booted with an outdated configuration
+		}
 		end := int64(x.answered)
 		if x.answered == 0 {
 			end = int64(c.Now) + 1

@@ -103,6 +103,9 @@ func (c *Cluster) Edit(name string, answer func(error), edits ...cib.Edit) {
 // change asks for an edit and keeps what was asked and answered for the checkers.
 func (c *Cluster) change(name string, e ops.Edit, answer func(error)) {
 	x := &exchange{client: name, asked: c.Now, base: e.Base}
+	if s := c.state[name]; s != nil {
+		x.before = cib.VersionOf(s.CIB)
+	}
 	c.operator.log = append(c.operator.log, x)
 	e.Client = "sim"
 	c.Ask(name, e, func(r engine.Reply) {
