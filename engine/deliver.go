@@ -282,6 +282,9 @@ func (e *Engine) off(node string, origin member.NodeID, asked uint64) {
 		origin = e.cfg.Self
 	}
 	e.suspicion.fencedIn[node] = asked
+	if n, ok := e.cfg.Conf.ByName(node); ok && !e.view.Has(n.ID) {
+		e.emit(Fenced{n.ID})
+	}
 	e.takeoverIn(takeover.Fenced{})
 	e.cutOff = append(e.cutOff, cutOff{node, origin, e.view.Ring, e.now.Mono})
 	if origin == e.cfg.Self {

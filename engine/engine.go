@@ -428,7 +428,7 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 		e.tick()
 	case Packet:
 		e.packetIn(in)
-	case Overdue, Suspect, Cleared, Silence, Heard, Unreachable, ToleranceChanged:
+	case Overdue, Suspect, Cleared, Silence, Heard, Unreachable, ToleranceChanged, Excluded:
 		e.livenessIn(in)
 	case Forecast:
 		e.controlIn(control.Forecast(in))

@@ -12,6 +12,7 @@ import (
 	"mainstay/conf"
 	"mainstay/fence"
 	"mainstay/member"
+	"mainstay/quorum"
 	"mainstay/ring"
 	"mainstay/takeover"
 )
@@ -33,7 +34,11 @@ type (
 	Cleared struct{ Node member.NodeID }
 	// ToleranceChanged sets the stall tolerance in force: the shortest that any peer has.
 	ToleranceChanged struct{ Tolerance time.Duration }
+	// Excluded says whether the peers refuse this node because of another boot with its node ID.
+	Excluded struct{ Is bool }
 
+	// Fenced tells the links that a node has been fenced.
+	Fenced struct{ Node member.NodeID }
 	// GiveUp asks the links to report Silence for a suspect at once.
 	GiveUp struct{ Node member.NodeID }
 	// Query is a Run of a fence agent that yields to other uses of the device; see fence.Query.
@@ -44,6 +49,8 @@ func (Suspect) input()          {}
 func (Cleared) input()          {}
 func (ToleranceChanged) input() {}
 func (Query) effect()           {}
+func (Excluded) input()         {}
+func (Fenced) effect()          {}
 func (GiveUp) effect()          {}
 
 // poweredOff tells all members that the power devices of a suspect report it as off. Only nodes
@@ -117,6 +124,8 @@ func (e *Engine) livenessIn(in Input) {
 	case Unreachable:
 		e.refused(in.Node)
 		e.ringIn(ring.Unreachable{Node: in.Node})
+	case Excluded:
+		e.quorumIn(quorum.Excluded(in))
 	case ToleranceChanged:
 		e.suspicion.tolerance, e.dirty = in.Tolerance, true
 		e.configureRing()

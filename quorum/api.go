@@ -57,6 +57,8 @@ type (
 	// without it, and nobody fences it: it must see all again when it comes back, or it
 	// might go on alone from what it had.
 	Leave struct{}
+	// Excluded says whether another machine may be casting this node's vote. There is no quorum then.
+	Excluded struct{ Is bool }
 	// Configure replaces the configuration; Saved is ignored. Only votes,
 	// expected votes and two_node change at run time, the rest is kept.
 	Configure struct{ Config Config }
@@ -72,6 +74,7 @@ func (Device) isInput()           {}
 func (ForgetDevice) isInput()     {}
 func (CancelWaitForAll) isInput() {}
 func (Leave) isInput()            {}
+func (Excluded) isInput()         {}
 func (Configure) isInput()        {}
 
 // Verdict is the device's answer about a view.
@@ -131,6 +134,8 @@ type State struct {
 	Device  DeviceState
 	Flags   Flags
 	WhyNot  string // why not quorate, and what would help; empty if quorate
+	// Excluded says that this node must not ask for the device's vote; see the input of that name.
+	Excluded bool
 }
 
 // Voter is a member with its votes.

@@ -150,7 +150,7 @@ func (m *Machine) keep() {
 
 // conclude counts.
 func (m *Machine) conclude() State {
-	s := State{Expected: m.expected, Highest: m.expected, Device: m.deviceState(), Votes: m.votes()}
+	s := State{Expected: m.expected, Highest: m.expected, Device: m.deviceState(), Votes: m.votes(), Excluded: m.excluded}
 	for _, id := range m.members {
 		v := m.voter(id)
 		up, verdict := m.deviceOf(id)
@@ -172,6 +172,8 @@ func (m *Machine) conclude() State {
 		AutoTieBreaker: m.cfg.AutoTieBreaker, AllowDownscale: m.cfg.AllowDownscale, Device: m.cfg.Device,
 	}
 	switch {
+	case m.excluded:
+		s.WhyNot = "the other nodes are waiting for a previous boot of this node to fall silent, or another machine is running with its node ID"
 	case len(m.members) == 0:
 		s.WhyNot = "no membership has formed yet"
 	case m.waiting:

@@ -28,6 +28,7 @@ type Machine struct {
 	former   int             // expected votes of the configuration before the present one, 0: none
 	waiting  bool            // for all
 	unsure   bool            // it was waiting when this view began, and Agreed has not come
+	excluded bool            // see Excluded
 	leaving  bool            // in order (Leave)
 	last     []member.NodeID // members of the last quorate view that this node was in
 	epoch    uint64          // how recent that is
@@ -95,6 +96,8 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 		m.waiting, m.unsure = false, false
 	case Agreed:
 		m.unsure = false
+	case Excluded:
+		m.excluded = in.Is
 	case Leave:
 		m.leaving = true
 	case Configure:

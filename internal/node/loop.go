@@ -41,7 +41,7 @@ type Loop struct {
 	writes   diskWrites
 	calls    map[uint64]func(engine.Reply)
 	nextCall uint64
-	giveUp   []member.NodeID // suspects that are off; see tick
+	evidence []wire.Input // about nodes that are off; see tick
 	exit     string
 
 	remoteTolerance time.Duration // as Setup.Remotes knows it
@@ -245,10 +245,10 @@ func (l *Loop) noticeJump() {
 
 func (l *Loop) tick() {
 	// This feeds the engine again, so it waits until the effects of its last step are carried out.
-	for len(l.giveUp) > 0 {
-		node := l.giveUp[0]
-		l.giveUp = l.giveUp[1:]
-		l.wireIn(wire.GiveUp{Node: node})
+	for len(l.evidence) > 0 {
+		in := l.evidence[0]
+		l.evidence = l.evidence[1:]
+		l.wireIn(in)
 	}
 	now := l.host.Now()
 	if l.wire != nil {
@@ -286,6 +286,11 @@ func (l *Loop) wireIn(in wire.Input) {
 			l.engineIn(engine.Heard{Node: x.Node})
 		case wire.Unreachable:
 			l.engineIn(engine.Unreachable{Node: x.Node})
+		case wire.Deferred:
+			n, _ := l.setup.Conf.Node(x.Node)
+			l.log.Info("a node has appeared from another boot; it is admitted when its previous boot is known to have ended", "event", "link", "node", n.Name)
+		case wire.Excluded:
+			l.engineIn(engine.Excluded(x))
 		case wire.LinkState:
 			l.engineIn(engine.LinkState(x))
 		case wire.Alarm:
@@ -309,7 +314,9 @@ func (l *Loop) engineIn(in engine.Input) {
 		case engine.Send:
 			l.send(x)
 		case engine.GiveUp:
-			l.giveUp = append(l.giveUp, x.Node)
+			l.evidence = append(l.evidence, wire.GiveUp(x))
+		case engine.Fenced:
+			l.evidence = append(l.evidence, wire.Fenced(x))
 		case engine.PutOut:
 			l.group.PutOut(x.Node, "its daemon is not responding")
 		case engine.Run:

@@ -117,7 +117,7 @@ func NewLoop(s Setup) (*Loop, error) {
 func wireConfig(s Setup) wire.Config {
 	c := wire.Config{Self: s.Self, Cluster: s.Conf.Totem.ClusterName, Plain: s.Key == nil, MTU: s.Conf.Totem.Payload(),
 		Mode: wire.Mode(s.Conf.Totem.LinkMode), Token: s.Conf.Totem.Token, Pause: s.Conf.Totem.ToleratedPause(), Rand: s.Host.Uint64,
-		Tolerance: s.Conf.StallTolerance(), Margin: s.Conf.Totem.SuspicionMargin()}
+		Tolerance: s.Conf.StallTolerance(), Margin: s.Conf.Totem.SuspicionMargin(), Boot: s.Boot, Restarted: s.SameBoot}
 	if s.Key != nil {
 		c.Keys = append([][]byte{s.Key}, s.OldKeys...)
 	}

@@ -110,6 +110,7 @@ func (d *Device) Stand(v member.View, votes quorum.State, all []member.NodeID) {
 		}
 		q.Nodes = append(q.Nodes, qdevice.NodeInfo{Node: id, State: state})
 	}
+	d.put(0, qdevice.Suspend{Is: votes.Excluded}, nil)
 	d.put(0, qdevice.View{View: v}, nil)
 	d.put(0, q, nil)
 }

@@ -6,8 +6,8 @@
 //
 // It is a step machine like the deciders: no socket, clock or goroutine is in
 // it, so it runs unchanged in the simulator. See format.go for the bytes,
-// session.go for how two nodes come to trust each other's packets, health.go
-// and send.go for the links.
+// session.go for how two nodes come to trust each other's packets, duplicate.go for
+// two machines with one node ID, health.go and send.go for the links.
 package wire
 
 import (
@@ -33,6 +33,11 @@ type Config struct {
 	Peers   []Peer // all other nodes; Self is skipped if it is among them
 	Links   []Link // per link number; missing ones have the defaults
 	Mode    Mode
+
+	// Boot names this boot of the machine. If it is empty, peers take every start for a restart.
+	Boot string
+	// Restarted says that another daemon ran before in this boot.
+	Restarted bool
 
 	// Keys are the cluster keys, the newest first; every node must have one that
 	// all have. They are ignored if Plain is set.
@@ -122,10 +127,12 @@ type (
 		Addr string
 		Size int
 	}
-	// Reconfigure changes everything but Self, Cluster, Plain and Rand.
+	// Reconfigure changes everything but Self, Cluster, Boot, Restarted, Plain and Rand.
 	Reconfigure struct{ Config Config }
 	// GiveUp ends the wait for a suspect, because there is evidence that it is dead.
 	GiveUp struct{ Node member.NodeID }
+	// Fenced says that Node has been fenced, so that its next boot need not wait.
+	Fenced struct{ Node member.NodeID }
 	// Leave says goodbye to all peers.
 	Leave struct{}
 )
@@ -138,6 +145,7 @@ func (Refused) isInput()     {}
 func (TooBig) isInput()      {}
 func (Reconfigure) isInput() {}
 func (GiveUp) isInput()      {}
+func (Fenced) isInput()      {}
 func (Leave) isInput()       {}
 
 // Effect is what the links want done or tell: one of the types below.
@@ -185,6 +193,10 @@ type (
 	// goodbye, it was started anew (Heard follows at once), or its host refuses
 	// packets and it does not answer on any link.
 	Unreachable struct{ Node member.NodeID }
+	// Deferred says that Node has appeared from another boot, and must wait for the end of its session.
+	Deferred struct{ Node member.NodeID }
+	// Excluded says whether the peers refuse this node because of another boot with its node ID.
+	Excluded struct{ Is bool }
 	// LinkState tells of a link to a node that came up, went down, or whose
 	// measurements changed notably.
 	LinkState struct{ member.Link }
@@ -214,6 +226,8 @@ func (ToleranceChanged) isEffect() {}
 func (Silence) isEffect()          {}
 func (Heard) isEffect()            {}
 func (Unreachable) isEffect()      {}
+func (Deferred) isEffect()         {}
+func (Excluded) isEffect()         {}
 func (LinkState) isEffect()        {}
 func (Alarm) isEffect()            {}
 func (Over) isEffect()             {}

@@ -2,6 +2,7 @@ package wire
 
 import (
 	"encoding/binary"
+	"time"
 
 	"mainstay/member"
 )
@@ -88,6 +89,13 @@ type hello struct {
 	accepted  uint64 // the receiver's epoch that the sender takes packets of; 0: none
 	answer    bool   // the sender wants an answer
 	keys      []uint32
+
+	// Older releases do not send these; see duplicate.go.
+	boot      uint64 // of the sender's machine
+	restarted bool   // another daemon ran before in that boot
+	excluded  bool   // the sender has been refused as a duplicate
+	refused   uint64 // the receiver's epoch that the sender does not admit; 0: none
+	duplicate bool   // it is refused because another machine is known to be running as the receiver
 }
 
 func (h hello) append(b []byte) []byte {
@@ -95,7 +103,10 @@ func (h hello) append(b []byte) []byte {
 	b = binary.BigEndian.AppendUint64(b, h.echo)
 	b = binary.BigEndian.AppendUint64(b, h.accepted)
 	b = append(b, flag(h.answer))
-	return appendKeys(b, h.keys)
+	b = appendKeys(b, h.keys)
+	b = binary.BigEndian.AppendUint64(b, h.boot)
+	b = binary.BigEndian.AppendUint64(b, h.refused)
+	return append(b, flag(h.restarted)|flag(h.duplicate)<<1|flag(h.excluded)<<2)
 }
 
 func readHello(b []byte) (h hello, ok bool) {
@@ -103,7 +114,11 @@ func readHello(b []byte) (h hello, ok bool) {
 	h.challenge, h.echo, h.accepted = r.u64(), r.u64(), r.u64()
 	h.answer = r.u8() != 0
 	h.keys = r.keys()
-	return h, r.ok()
+	ok = r.ok()
+	h.boot, h.refused = r.u64(), r.u64()
+	flags := r.u8()
+	h.restarted, h.duplicate, h.excluded = flags&1 != 0, flags&2 != 0, flags&4 != 0
+	return h, ok
 }
 
 // probe is a heartbeat. Times are in microseconds of the sender's clock and wrap.
@@ -122,7 +137,20 @@ type probe struct {
 	keys      []uint32
 	silence   uint16 // the longest of a live node that the sender knows of, in ms; 0: it does not measure
 	tolerance uint32 // the sender's stall tolerance in ms; 0: it has none
+
+	duplicates []duplicateReport // left out if there are none
 }
+
+// duplicateReport names a boot that the sender knows to be a second machine with a node's ID.
+type duplicateReport struct {
+	node       member.NodeID
+	boot       uint64
+	sessionAge time.Duration // 0: it has no session
+	cutOff     bool          // its packets reach the duplicate, and it has lost the node
+}
+
+// maxReports is how many duplicates a heartbeat reports.
+const maxReports = 8
 
 const (
 	noEcho = 1<<32 - 1
@@ -142,7 +170,17 @@ func (p probe) append(b []byte) []byte {
 	}
 	b = appendKeys(b, p.keys)
 	b = binary.BigEndian.AppendUint16(b, p.silence)
-	return binary.BigEndian.AppendUint32(b, p.tolerance)
+	b = binary.BigEndian.AppendUint32(b, p.tolerance)
+	if len(p.duplicates) > 0 {
+		b = append(b, byte(len(p.duplicates)))
+	}
+	for _, d := range p.duplicates {
+		b = binary.BigEndian.AppendUint32(b, uint32(d.node))
+		b = binary.BigEndian.AppendUint64(b, d.boot)
+		b = binary.BigEndian.AppendUint64(b, uint64(d.sessionAge))
+		b = append(b, flag(d.cutOff))
+	}
+	return b
 }
 
 func readProbe(b []byte) (p probe, ok bool) {
@@ -163,6 +201,14 @@ func readProbe(b []byte) (p probe, ok bool) {
 	p.keys = r.keys()
 	ok = r.ok()
 	p.silence, p.tolerance = r.u16(), r.u32() // not there in heartbeats of older versions
+	if len(r.b) == 0 {
+		return p, ok
+	}
+	for range min(r.u8(), maxReports) {
+		if d := (duplicateReport{member.NodeID(r.u32()), r.u64(), time.Duration(r.u64()), r.u8() != 0}); r.ok() {
+			p.duplicates = append(p.duplicates, d)
+		}
+	}
 	return p, ok
 }
 

@@ -31,6 +31,7 @@ func (m *Mux) probeOne(p *peer, i int, answer bool, size int) uint32 {
 	x.probed = m.now
 	b := probe{link: i, answer: answer, large: size != 0, seq: x.seq, sent: micros(m.now), delay: noEcho, gotLarge: x.gotLarge, keys: m.keyIDs(), silence: uint16(m.known() / time.Millisecond)}
 	b.tolerance = uint32(m.cfg.Tolerance / time.Millisecond)
+	b.duplicates = m.listDuplicates()
 	if x.lastAt != 0 {
 		b.echo = x.lastSent
 		b.delay = micros(min(m.now-x.lastAt, time.Hour))
@@ -91,6 +92,9 @@ func (m *Mux) onProbe(p *peer, link int, in probe) {
 	m.reported(p, x, in)
 	m.proven(p, link, in)
 	m.tell(p, link)
+	for _, d := range in.duplicates {
+		m.onDuplicateReport(d)
+	}
 }
 
 // count keeps account of which heartbeats came.
@@ -156,7 +160,7 @@ func (m *Mux) reported(p *peer, from *path, in probe) {
 		}
 	}
 	switch {
-	case m.unheardFor(p, least) < m.limit:
+	case m.unheardFor(p, least) < m.deafLimit(p):
 		if p.silenced && m.measures(p) { // so it was given up too soon, or a link was down
 			m.silences.add(m.now, m.timing.token)
 		}
@@ -166,6 +170,7 @@ func (m *Mux) reported(p *peer, from *path, in probe) {
 		p.deaf = true
 		if p.heard {
 			m.silence(p, true)
+			m.announceCutOff(p)
 		}
 	}
 }

@@ -20,6 +20,7 @@ func (m *Mux) sign(p *peer, link int) {
 
 // timers does what is due.
 func (m *Mux) timers() {
+	m.expireExclusion()
 	beat := m.now >= m.beat
 	if beat {
 		m.beat += m.timing.beat

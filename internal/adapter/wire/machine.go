@@ -35,6 +35,7 @@ type Mux struct {
 	limit     time.Duration // silence after which a node is given up at present; see silence.go
 	tolerance time.Duration // in force; see suspicion.go
 	silences  silences
+	exclusion exclusion
 	left      bool
 	touched   *peer  // whom this step is about alone, nil: anybody
 	body      []byte // scratch for bodies of heartbeats
@@ -226,6 +227,8 @@ func (m *Mux) Step(now time.Duration, in Input) []Effect {
 		m.reconfigure(in.Config)
 	case GiveUp:
 		m.giveUp(in.Node)
+	case Fenced:
+		m.fenced(in.Node)
 	case Leave:
 		m.leave()
 	default:
@@ -252,6 +255,7 @@ func (m *Mux) Epoch() uint64 { return m.epoch }
 // reconfigure takes another configuration at run time.
 func (m *Mux) reconfigure(cfg Config) {
 	cfg.Self, cfg.Cluster, cfg.Plain, cfg.Rand = m.cfg.Self, m.cfg.Cluster, m.cfg.Plain, m.cfg.Rand
+	cfg.Boot, cfg.Restarted = m.cfg.Boot, m.cfg.Restarted
 	if err := m.configure(cfg); err != nil {
 		m.emit(Alarm{Kind: BadConfig, Count: 1, Text: err.Error() + "; keeping the current link configuration", Stands: true})
 		return

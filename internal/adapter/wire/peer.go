@@ -35,6 +35,8 @@ type peer struct {
 	replies   int           // hellos that answered or renewed, since repliesAt
 	repliesAt time.Duration
 
+	identity // see duplicate.go
+
 	// Its life: see life.go.
 	heard     bool          // Heard was told
 	silenced  bool          // Silence was told in this session, and Heard not since

@@ -46,8 +46,12 @@ func (m *Mux) incoming(link int, addr string, data []byte) {
 // inSession judges a packet that claims to belong to a session.
 func (m *Mux) inSession(p *peer, link int, addr string, h header, data []byte) {
 	if h.epoch != p.epoch {
+		p.strangerAt = m.now
 		m.stranger(p, link)
 		return
+	}
+	if p.refusesUs && !p.connected(m.epoch) {
+		return // it is meant for the other machine at this address
 	}
 	if !p.seen.fresh(h.counter) {
 		return // it came over another link already, or is a recording
@@ -70,6 +74,9 @@ func (m *Mux) inSession(p *peer, link int, addr string, h header, data []byte) {
 // authentic takes the body of a packet that is the peer's, and new.
 func (m *Mux) authentic(p *peer, link int, addr string, h header, body []byte) {
 	m.sign(p, link)
+	if (h.kind == kindData || h.kind == kindPiece) && m.isCutOff(p) {
+		return
+	}
 	switch h.kind {
 	case kindData:
 		m.resumeWatching(p)

@@ -81,6 +81,15 @@ func (m *Mux) sayHello(p *peer, links uint8, answer bool) {
 
 // hello sends a hello under a key.
 func (m *Mux) hello(p *peer, links uint8, k *clusterKey, answer bool) {
+	m.sendHello(p, links, k, m.newHello(p, answer))
+}
+
+func (m *Mux) newHello(p *peer, answer bool) hello {
+	return hello{challenge: p.challenge, echo: p.theirs, accepted: p.epoch, answer: answer, keys: m.keyIDs(),
+		boot: hashBoot(m.cfg.Boot), restarted: m.cfg.Restarted, excluded: m.exclusion.isKnownDuplicate()}
+}
+
+func (m *Mux) sendHello(p *peer, links uint8, k *clusterKey, body hello) {
 	links &^= m.down
 	if links == 0 {
 		return
@@ -90,19 +99,25 @@ func (m *Mux) hello(p *peer, links uint8, k *clusterKey, answer bool) {
 	b := make([]byte, headerSize, headerSize+helloClear+64+sealSize)
 	h.put(b)
 	b = binary.BigEndian.AppendUint32(b, m.tag)
-	b = hello{challenge: p.challenge, echo: p.theirs, accepted: p.epoch, answer: answer, keys: m.keyIDs()}.append(b)
+	b = body.append(b)
 	data := k.hello.close(b, headerSize+helloClear, h)
 	m.transmit(p, links, data)
 }
 
 // answerHello sends a hello that somebody asked for, within limits.
 func (m *Mux) answerHello(p *peer, link int, k *clusterKey) {
+	if m.mayReply(p) {
+		m.hello(p, 1<<link, k, false)
+	}
+}
+
+// mayReply counts a reply against the limit.
+func (m *Mux) mayReply(p *peer) bool {
 	if m.now-p.repliesAt > replyPeriod {
 		p.replies, p.repliesAt = 0, m.now
 	}
-	if p.replies++; p.replies <= replyBurst {
-		m.hello(p, 1<<link, k, false)
-	}
+	p.replies++
+	return p.replies <= replyBurst
 }
 
 // onHello takes a hello that opened under a key.
@@ -119,10 +134,21 @@ func (m *Mux) onHello(p *peer, link int, addr string, h header, k *clusterKey, b
 		p.helloSeen = h.counter
 		p.theirs, p.accepted, p.shown = in.challenge, in.accepted, in.keys
 		m.sign(p, link)
+		if in.refused == m.epoch {
+			m.onRefusal(p, addr, in.duplicate)
+			return
+		}
 		m.met(p)
 		if in.answer || in.accepted != m.epoch {
 			m.answerHello(p, link, k)
 		}
+		return
+	}
+	if r := p.findRival(in.boot); !in.excluded && (r == nil || !r.duplicate) {
+		p.strangerAt = m.now
+	}
+	if m.refuses(p, in) {
+		m.refuse(p, greeting{m.now, link, addr, h, in}, k)
 		return
 	}
 	if in.echo == p.challenge {
@@ -150,6 +176,7 @@ func (m *Mux) accept(p *peer, link int, addr string, h header, in hello) {
 			p.id, (m.now - p.changed[2]).Round(time.Second))
 	}
 	p.retire()
+	p.admit(in.boot, m.now)
 	copy(p.changed[1:], p.changed[:])
 	p.changed[0] = m.now
 	p.epoch, p.seen, p.helloSeen, p.partial = h.epoch, window{}, h.counter, nil
@@ -199,8 +226,9 @@ func (m *Mux) met(p *peer) {
 		return
 	}
 	m.probe(p, p.all()&^m.down, true)
-	if !p.silenced && !p.deaf {
-		p.heard, p.metAt = true, m.now
+	if !p.silenced && !p.deaf && !m.recently(p.cutOffAt) {
+		p.heard, p.metAt, p.refusesUs = true, m.now, false
+		m.setExcluded(false)
 		m.emit(Heard{p.id})
 	}
 }

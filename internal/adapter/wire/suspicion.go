@@ -151,6 +151,9 @@ func (m *Mux) giveUp(id member.NodeID) {
 
 // expire passes the verdict on a peer whose time has run out.
 func (m *Mux) expire(p *peer) {
+	if m.admitRebooted(p) {
+		return
+	}
 	if m.tolerance > 0 && m.hostAnswers(p) {
 		m.lose(p)
 		m.emit(Unreachable{p.id})

@@ -47,6 +47,9 @@ type Machine struct {
 	breaks     *breakOff // the crash that comes in the middle of a step, nil: none
 	held       []func()  // what agents would have done while the machine was frozen
 
+	duplicate bool                // see AddDuplicate
+	routes    map[socket]*Machine // where its packets go, if two machines have an address; see RouteTo
+
 	unplugged []int         // links without carrier
 	planDelay time.Duration // added to Options.PlanTime
 	nameless  bool          // no name server answers it

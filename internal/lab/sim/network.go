@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -79,6 +80,8 @@ func (w *World) barrier(from, to *Machine, link int) Kind {
 	switch {
 	case slices.Contains(from.unplugged, link) || slices.Contains(to.unplugged, link):
 		return Unplug
+	case from.routedElsewhere(to, link):
+		return LinkCut
 	case len(w.Net.cut) > 0 && w.Net.cut[cable{from.Name, to.Name, link}] > 0:
 		return LinkCut
 	}
@@ -115,7 +118,7 @@ func (w *World) delay() time.Duration {
 // carry takes a packet from one machine towards an address.
 func (w *World) carry(from *Machine, link int, addr string, data []byte) {
 	w.Net.sent++
-	to := w.nets[socket{link, addr}]
+	to := cmp.Or(from.routes[socket{link, addr}], w.nets[socket{link, addr}])
 	if to == nil || link >= len(from.Addrs) {
 		return
 	}

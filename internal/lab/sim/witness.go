@@ -72,7 +72,7 @@ func (w *witness) seat(m *Machine, c *conf.Config, self member.NodeID) func(engi
 			}
 			q.Nodes = append(q.Nodes, qdevice.NodeInfo{Node: n.ID, State: state})
 		}
-		s.heard = append(s.heard, qdevice.View{View: x.View}, q)
+		s.heard = append(s.heard, qdevice.Suspend{Is: x.Votes.Excluded}, qdevice.View{View: x.View}, q)
 		m.after(0, s.listen) // not inside of the step that says so
 	}
 }
