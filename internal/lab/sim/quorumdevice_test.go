@@ -3,7 +3,7 @@ package sim
 import "testing"
 
 // TestSimStaggeredBoots: with a quorum device, the half that missed changes may boot first after
-// a total power failure, and get quorum. What the other half acknowledged must stay.
+// a total power failure, and get quorum. The acknowledged changes must stay.
 func TestSimStaggeredBoots(t *testing.T) {
 	eachSeed(t, func(t *testing.T, seed uint64) {
 		p := Usual(seed)
