@@ -26,6 +26,7 @@ type Agents struct {
 	latent   map[latentFault]bool
 	tables   map[string]*table // service → the database behind it
 	services services
+	volumes  volumes
 	moves    int      // role changes
 	touched  []string // services whose roles changed since they were checked
 
@@ -80,7 +81,7 @@ func (f OpFault) kind() Kind {
 
 func newAgents() Agents {
 	return Agents{Models: map[string]Model{}, Default: usual(), roles: map[string]map[string]Role{}, active: map[string][]string{}, faults: map[opKey]*OpFault{},
-		devices: map[string]*DeviceFault{}, latent: map[latentFault]bool{}, tables: map[string]*table{}}
+		devices: map[string]*DeviceFault{}, latent: map[latentFault]bool{}, tables: map[string]*table{}, volumes: volumes{mounts: map[string]map[string]*mount{}}}
 }
 
 // Break makes an operation of a resource misbehave on a machine ("": on any).
@@ -115,6 +116,7 @@ func (a *Agents) On(machine string) []string { return slices.Clone(a.active[mach
 // Crash makes a service stop by itself.
 func (a *Agents) Crash(w *World, service, machine string) {
 	w.struck.when(a.Role(service, machine) != Stopped, Crash)
+	a.unmount(service, machine)
 	a.set(w, service, machine, Stopped)
 }
 
@@ -150,6 +152,9 @@ func (a *Agents) set(w *World, service, machine string, r Role) {
 func (a *Agents) powerLost(w *World, machine string) {
 	for _, s := range a.On(machine) {
 		a.set(w, s, machine, Stopped)
+	}
+	for service := range a.volumes.mounts { //order: all are released
+		a.unmount(service, machine)
 	}
 }
 
@@ -195,6 +200,7 @@ type call struct {
 	lsb     bool
 	target  string // of a migration
 	source  string
+	volume  string
 }
 
 // begin runs a command.
@@ -220,6 +226,7 @@ func (a *Agents) begin(m *Machine, p *process) {
 	c.rsc, _, _ = strings.Cut(c.service, ":")
 	c.target = environment(p.cmd, "OCF_RESKEY_CRM_meta_migrate_target")
 	c.source = environment(p.cmd, "OCF_RESKEY_CRM_meta_migrate_source")
+	c.volume = environment(p.cmd, "OCF_RESKEY_"+volumeParameter)
 	if run := a.scripted[c.rsc]; run != nil {
 		run(m, p, c)
 		return
@@ -268,6 +275,13 @@ func (a *Agents) beginResource(m *Machine, p *process, c call) {
 	if timedOut {
 		took = p.cmd.Timeout
 	}
+	if a.volumes.enabled && !lie && code <= ocfError { // other codes refuse the work
+		m.after(took/firstStepShare, func() {
+			if !p.ended {
+				a.firstStep(m, c)
+			}
+		})
+	}
 	// The agent outlives the daemon, but not the machine.
 	m.after(took, func() {
 		if p.ended {
@@ -285,7 +299,9 @@ func (a *Agents) beginResource(m *Machine, p *process, c call) {
 		case lie && !hides:
 			code = ocfOK
 		case code < 0:
-			code = a.act(m, c)
+			if code = a.act(m, c); code == ocfOK && !a.otherInstance(m, c) {
+				a.lastStep(m, c)
+			}
 			m.seen[c.service] = m.life == p.life && a.Role(c.service, m.Name) != Stopped
 		case code == ocfAbsent && c.op == "monitor" && !m.seen[c.service] && a.Role(c.service, m.Name) != Stopped:
 			code = ocfError // "not installed" means "not running", and no daemon could know better
@@ -320,6 +336,9 @@ func (a *Agents) act(m *Machine, c call) int {
 			w.tell("%s: %s is %s", m.Name, c.service, r)
 		}
 		a.set(w, c.service, m.Name, r)
+	}
+	if a.otherInstance(m, c) {
+		return map[bool]int{true: ocfOK, false: ocfNotRunning}[c.op == "stop" || c.op == "meta-data"]
 	}
 	switch c.op {
 	case "start":

@@ -45,6 +45,8 @@ type Options struct {
 	// its zero value for 20 to 80 ms.
 	Models  map[string]Model
 	Default Model
+	// Stepwise has agents work in steps, with side effects that no probe reports; see volumes.go.
+	Stepwise bool
 	// BootTime is how long a machine takes from power to its daemon.
 	BootTime time.Duration
 	// RebootTime is how long a machine that is rebooted, as by a fence device, has no
@@ -121,6 +123,7 @@ func NewCluster(seed uint64, o Options) (*Cluster, error) {
 	c.shared.Met = map[engine.Met]int{}
 	c.laws = newLaws(c.conf.Totem.Token, c.conf.StallTolerance())
 	c.laws.halves = c.conf.Quorum.Device != nil
+	c.Agents.volumes.enabled = o.Stepwise
 	if o.Models != nil {
 		c.Agents.Models = o.Models
 	}
@@ -337,6 +340,10 @@ func (c *Cluster) planner() *Machine {
 
 // Ask sends a client's request to a node; answer is called when it is answered.
 func (c *Cluster) Ask(name string, body any, answer func(engine.Reply)) {
+	switch body.(type) {
+	case ops.Cleanup, ops.Refresh:
+		c.Agents.volumes.repairedUntil = c.Now + cleanupTime
+	}
 	m := c.Machine(name)
 	m.Inject(node.Call{User: "operator", Body: body, Answer: func(r engine.Reply) {
 		if m.acts(doesAnswer) {

@@ -43,6 +43,7 @@ type Profile struct {
 	Tolerant bool // with Extra: a cluster that does not measure silence has a stall tolerance, as new ones do
 	Names    bool // with Extra, without Rolling: host names come into the nodelist, and name servers fail
 	Planners bool // with Extra: planning takes time, and for a while seconds
+	Restarts bool // with Extra: agents work in steps, and daemons die while they do
 	Clients  int  // nothing but so many faults, and clients who write and read registers around each
 	Years    bool // a cluster that lives for long: failures expire within hours, rules name dates
 

@@ -70,6 +70,9 @@ func (d *drawer) extend(s *Scenario) {
 	if d.profile.QuorumDevice {
 		d.staggeredBoots(s, end)
 	}
+	if d.profile.Restarts {
+		d.restarts(s, end)
+	}
 	slices.SortStableFunc(s.Steps, func(a, b Step) int { return int(a.At - b.At) })
 	for i := range s.Steps {
 		s.Steps[i].Number = i + 1

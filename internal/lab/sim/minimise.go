@@ -12,6 +12,7 @@ import (
 func Usual(seed uint64) Profile {
 	p := plain(seed)
 	p.Mix, p.Extra = seed, true
+	p.Restarts = seed%5 < 2 && !p.Calm
 	if !p.Upgrade { // the first message version knows none of these
 		p.Remotes, p.Guests = seed%23 < 2, seed%23 == 2
 		p.Measured = seed%13 == 0

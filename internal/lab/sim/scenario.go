@@ -122,6 +122,9 @@ func (c *Cluster) play(s Scenario) (problems []string) {
 	}
 	c.Mend()
 	c.after(attended, c.switchOn)
+	if c.opts.Stepwise {
+		c.repairStepwise()
+	}
 	if s.Without != "" {
 		if out := c.lack(s.Without); out != nil {
 			return out

@@ -118,6 +118,9 @@ func (s Scenario) shapes() []string {
 	if s.Options.Tolerance > 0 {
 		out = append(out, "a stall tolerance")
 	}
+	if s.Options.Stepwise {
+		out = append(out, "stepwise agents")
+	}
 	if s.Options.Measured {
 		out = append(out, "measured silence")
 	}

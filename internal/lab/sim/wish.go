@@ -40,12 +40,13 @@ const (
 	Put         WishKind = "put"         // a register gets a value [Name, Value]
 	Load        WishKind = "load"        // the list of nodes is replaced by that of another cluster [Value: how far the ids are off]
 	Stale       WishKind = "stale"       // an edit that holds only for the version with which the cluster came up [Value]
+	Retune      WishKind = "retune"      // a resource gets another volume [Resource, Value]
 	Get         WishKind = "get"         // a register is read, as all agree that it is [Name]
 )
 
 // WishKinds lists all wishes.
 func WishKinds() []WishKind {
-	return []WishKind{Standby, Unstandby, Maintenance, Prefer, Property, Stop, Start, Cleanup, Restart, Upgrade, FenceNode, Insist, Swap, Add, Remove, Roll, Mark, Join, Expel, Rename, Load, Stale}
+	return []WishKind{Standby, Unstandby, Maintenance, Prefer, Property, Stop, Start, Cleanup, Restart, Upgrade, FenceNode, Insist, Swap, Add, Remove, Roll, Mark, Join, Expel, Rename, Load, Stale, Retune}
 }
 
 // Wish is what an operator asks a node for.
@@ -229,6 +230,8 @@ func (c *Cluster) wish(w Wish) {
 		c.Edit(w.By, nothing, cib.Edit{Op: cib.OpCreate, Scope: "resources", Elem: parse(primitive(w.Resource, 0, ""))})
 	case Remove:
 		c.Edit(w.By, nothing, cib.Edit{Op: cib.OpDelete, Scope: "resources", Elem: parse(`<primitive id="` + w.Resource + `"/>`)})
+	case Retune:
+		c.retune(w)
 	case Put, Get:
 		c.access(w)
 	case Cleanup:
@@ -348,6 +351,9 @@ func (c *Cluster) Undo(limit time.Duration) bool {
 		if c.operator.stopped[s.ID] {
 			edits = append(edits, roleEdit("primitive", s.ID, "Started"))
 		}
+	}
+	if c.opts.Stepwise {
+		edits = append(edits, enableProbes()...)
 	}
 	c.tell("scenario: the operator takes everything back")
 	done := false
