@@ -15,6 +15,10 @@ type Call struct {
 	Interval time.Duration // of a recurring operation, else 0
 	Timeout  time.Duration // afterwards the process group is ended; 0: none
 	Params   []cib.Attr    // parameters without OCF_RESKEY_, among them CRM_meta_*; sorted by name
+	// RunID, if not empty, has the agent outlive the daemon, and its result kept under this ID. With
+	// Collect, no agent is started: the result is that of the run which an earlier daemon began.
+	RunID   string
+	Collect bool
 }
 
 // Param returns the value of a parameter, or "".
@@ -34,4 +38,6 @@ type Result struct {
 	Reason string        // the agent's own words for a failure (ocf-exit-reason), one line
 	Output string        // what a metadata, list or status call wrote, else the end of its messages
 	Took   time.Duration // from start to end
+	// NoProcess says that a Call with Collect found no run. It had not begun, or needed no program.
+	NoProcess bool
 }

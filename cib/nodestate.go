@@ -1,5 +1,13 @@
 package cib
 
+// HistoryLost is an attribute of <node_state>. A positive value says that the node has lost its
+// operation journal in this boot, so that it is probed even where probes are turned off.
+const HistoryLost = "history-lost"
+
+// HistoryUnknown is set beside HistoryLost if the CIB had no record of the node either. Anything
+// may be half-stopped there, so the node is fenced.
+const HistoryUnknown = "history-unknown"
+
 // LeftAt is the transient attribute of a remote node that has asked to leave, until it is
 // back: its address.
 const LeftAt = "#left-at"

@@ -82,9 +82,12 @@ func holder(root *cib.Elem, node, likely string) string {
 // earlier CIB: they were back before the connection counted as lost, and will not answer.
 func (c *Control) rebooted(before *cib.Elem) {
 	known := func(ns *cib.Elem) bool { return len(ns.Path("lrm", "lrm_resources").Kids()) > 0 }
+	forgot := func(was, ns *cib.Elem) bool {
+		return known(was) && !known(ns) || atoi(ns.Get(cib.HistoryLost)) > atoi(was.Get(cib.HistoryLost))
+	}
 	was := before.Child("status").Kids()
 	for i, ns := range c.root.Child("status").Kids() { // an edit leaves a state in its place
-		if i < len(was) && ns != was[i] && ns.ID() == was[i].ID() && ns.Get("remote_node") == "true" && known(was[i]) && !known(ns) {
+		if i < len(was) && ns != was[i] && ns.ID() == was[i].ID() && ns.Get("remote_node") == "true" && forgot(was[i], ns) {
 			c.run(transit.Lost{Node: ns.Get("uname")})
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"mainstay/errand"
 	"mainstay/fence"
 	"mainstay/group"
+	"mainstay/journal"
 	"mainstay/lrm"
 	"mainstay/member"
 	"mainstay/ops"
@@ -61,6 +62,7 @@ type Config struct {
 	Fencing        fence.Remember   // found in FencingFile
 	Guests         []Guest          // found in GuestFile
 	Running        []Running        // noted by the daemon before
+	Previous       journal.Previous // with SameBoot: what that daemon left of its history
 	Attributes     *SavedAttributes // by the daemon before; nil: none
 	Forgetful      bool             // past transitions are not written to disk, and only the last few kept
 	Shared         *Shared          // with other engines of this process, nil: nothing
@@ -340,7 +342,7 @@ type Engine struct {
 	alarms    alarms
 	degraded  degradations
 	guests    guests
-	notes     notes
+	journal   *journal.Journal
 	knocks    knocks
 	connected map[string]bool // remote nodes to which this one has the connection
 	listing   listing
@@ -389,15 +391,15 @@ func New(cfg Config, now Time) (*Engine, error) {
 	e.quorum = quorum.New(quorumConfig(cfg))
 	e.replica = replica.New(replica.Config{Self: cfg.Self, Name: self.Name, Names: names(cfg.Conf),
 		ClusterName: cfg.Conf.Totem.ClusterName, Version: cfg.Version, SameBoot: cfg.SameBoot, Features: cfg.Features, Shared: cfg.Shared.ofReplicas(), Base: cfg.Base,
-		Attributes: cfg.Attributes.status(cfg.Self),
+		Attributes: cfg.Attributes.status(cfg.Self), MergeHistory: journal.Merge,
 		Regain: func(tickets *cib.Elem, after time.Duration) *cib.Elem {
 			return ticket.Regain(tickets, now.Wall.Add(after), cfg.SameBoot)
 		}}, cfg.Saved, now.Mono)
 	e.control = control.New(control.Config{Met: cfg.Shared.metGraph(), Self: cfg.Self, Name: self.Name, Nodes: len(cfg.Conf.Nodes), UUID: cfg.UUID,
 		FirstNumber: cfg.History, Async: cfg.AsyncPlanning}, cfg.Elapsed)
 	e.lrm = lrm.New(lrm.Config{NodeID: cfg.Self.String(), NodeName: self.Name, Parallel: cfg.Parallel})
-	e.inheritNotes(e.resumeClaims(cfg.Running))
 	e.inheritGuests()
+	e.openJournal(e.resumeClaims(cfg.Running))
 	e.fence = fence.New(fence.Config{Self: cfg.Self, Rand: cfg.Rand, DiskTime: cfg.DiskTime, Metadata: e.lrm.Metadata, Arming: e.armingForFencer,
 		FencingLikely: e.FencingLikely, StartedOn: func(device string) []member.NodeID { return fence.StartedOn(e.replica.Root(), device) }})
 	e.restoreFencing()
@@ -422,7 +424,7 @@ func (e *Engine) Wake() time.Duration {
 
 // Step feeds one input and returns what must be done, in this order.
 func (e *Engine) Step(now Time, in Input) []Effect {
-	e.now, e.out = now, e.out[:0]
+	e.now = now // the first step also returns the effects of New
 	switch in := in.(type) {
 	case Tick:
 		e.tick()
@@ -483,6 +485,7 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 	e.reviewArming()
 	out := slices.Clone(e.out)
 	clear(e.out)
+	e.out = e.out[:0]
 	return out
 }
 

@@ -152,5 +152,8 @@ func (e *Engine) exit(why string) {
 	}
 	l := e.leaving
 	holds := slices.ContainsFunc(e.lrm.History().Child("lrm_resources").Kids(), replica.Holds)
+	if l.clean {
+		e.emit(WriteJournal(e.journal.Reset()))
+	}
 	e.emit(Exit{Reason: why, Clean: l.clean, Holds: holds, Afresh: l.clean && (l.stale || l.unwritten > 0)})
 }

@@ -9,6 +9,7 @@ import (
 	"mainstay/cib"
 	"mainstay/control"
 	"mainstay/fence"
+	"mainstay/journal"
 	"mainstay/lrm"
 	"mainstay/replica"
 )
@@ -26,10 +27,11 @@ type (
 	// RemoteUp says that there is a connection to a remote node, and what ran there. Again says
 	// that it answers the beginning of a view: the orders since are still on their way to it.
 	RemoteUp struct {
-		Node   string
-		LRM    *cib.Elem
-		Again  bool
-		Arming fence.Arming
+		Node    string
+		LRM     *cib.Elem
+		Again   bool
+		Arming  fence.Arming
+		Journal journal.State // 0: the node runs an earlier release
 	}
 	// remoteStill is what ran on a remote node that was connected all the time.
 	remoteStill struct{ RemoteUp }
@@ -125,7 +127,12 @@ func (e *Engine) remoteUp(in RemoteUp, still bool) {
 	conf := e.replica.Root().Child("configuration")
 	guest := cib.NodeMaker(conf.Child("resources"), in.Node).ID() != in.Node
 	attrs := e.remoteState(in.Node).Child("transient_attributes")
-	if !still && len(in.LRM.Child("lrm_resources").Kids()) == 0 {
+	if recorded := e.remoteState(in.Node).Child("lrm"); in.Journal.AsksPeers() {
+		if recorded != nil && e.remoteState(in.Node).Get(cib.HistoryUnknown) != "1" { // otherwise it goes on asking
+			e.emit(Remote{in.Node, journal.Recall(in.LRM, recorded.Child("lrm_resources"), in.Journal)})
+		}
+		in.LRM = journal.Merge(in.LRM, recorded)
+	} else if !still && !in.Journal.NeedsProbes() && len(in.LRM.Child("lrm_resources").Kids()) == 0 {
 		attrs = nil // it has just booted: they, and the failures that they count, are of the time before
 	}
 	if e.remoteState(in.Node).Child("lrm") == nil {
@@ -137,6 +144,7 @@ func (e *Engine) remoteUp(in RemoteUp, still bool) {
 	in.LRM = replica.KeepLocks(in.LRM, e.remoteState(in.Node).Child("lrm"))
 	state := cib.RemoteState(in.Node).With("in_ccm", "true").With("crmd", "online").With("join", "member").
 		With("expected", "member").With("node_fenced", "0").Append(in.LRM)
+	state = markHistoryLost(state, e.remoteState(in.Node), in.Journal)
 	if attrs != nil {
 		state = state.Append(attrs)
 	}

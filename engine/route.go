@@ -195,7 +195,8 @@ func (e *Engine) install(x ring.Install) {
 	e.leaveAgain()
 	e.void(x) // who coordinates now would not know of what it has not begun
 	e.replicaIn(replica.Install{View: x.View, Quorate: e.votes.Quorate, Rival: e.cfg.Conf.Quorum.TwoNode, Parted: len(x.Left) > 0,
-		Partial: !e.quorum.Exclusive(x.View.Members), LRM: e.lrm.History()})
+		Partial: !e.quorum.Exclusive(x.View.Members), LRM: e.lrm.History(),
+		AsksHistory: e.journal.State().AsksPeers(), HistoryLost: e.journal.State().NeedsProbes()})
 }
 
 func (e *Engine) names(ids []member.NodeID) string {
@@ -297,9 +298,6 @@ func (e *Engine) changed(x replica.Changed) {
 	if x.Update == nil {
 		return
 	}
-	if x.Config {
-		e.adoptRemoved()
-	}
 	e.measures.recorded(e.now, x.Update.Records)
 	e.updated(x)
 	e.noteStop(x.Update)
@@ -340,8 +338,7 @@ func (e *Engine) inSync(x replica.InSync) {
 	e.dirty = true
 	e.updateDegraded(nil)
 	e.quorumIn(quorum.Agreed{})
-	e.adoptRemoved()
-	e.inherit(x.Before)
+	e.recallHistory(x)
 	unsettled := slices.DeleteFunc(slices.Clone(x.View.Members), func(m member.NodeID) bool { return x.Heads[m].Settled })
 	e.syncFencing(x)
 	for _, r := range e.held {
@@ -419,8 +416,9 @@ func (e *Engine) lrmIn(in lrm.Input) {
 		about, what := e.lrm.Doing(in)
 		e.cfg.Shared.meet("lrm, "+about, what, in)
 	}
-	for _, x := range e.lrm.Step(e.now.Mono, in) {
-		e.keepNotes(x)
+	effects := e.lrm.Step(e.now.Mono, in)
+	e.syncJournal()
+	for _, x := range effects {
 		switch x := x.(type) {
 		case lrm.Run:
 			e.connectionCall(x.Call)

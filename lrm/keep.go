@@ -2,6 +2,7 @@ package lrm
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -21,6 +22,10 @@ type Kept struct {
 	Begun []Order `json:",omitempty"`
 	// Running are the orders that had resources running: a stop takes their parameters.
 	Running []Order `json:",omitempty"`
+	// Active are those of Begun whose results the next process collects.
+	Active []Active `json:",omitempty"`
+	// Ran are the resources that were active when last seen.
+	Ran []string `json:",omitempty"`
 }
 
 // Monitor is a recurring operation with what it found last.
@@ -33,7 +38,7 @@ type Monitor struct {
 
 // Keep tells what the next process must know.
 func (m *Machine) Keep() Kept {
-	k := Kept{LRM: string(m.History().AppendXML(nil, false))}
+	k := Kept{LRM: string(m.History().AppendXML(nil, false)), Ran: slices.Sorted(maps.Keys(m.ran))}
 	var begun []*job
 	for _, j := range m.timers.All() {
 		if j.once() {
@@ -44,6 +49,9 @@ func (m *Machine) Keep() Kept {
 		r := m.rscs[id]
 		if r.running != nil {
 			k.Running = append(k.Running, *r.running)
+		}
+		if a := r.active(); a != nil {
+			k.Active = append(k.Active, *a)
 		}
 		for _, j := range r.recurring {
 			if j.seen {
@@ -72,9 +80,9 @@ func (m *Machine) Keep() Kept {
 	return k
 }
 
-// Resume makes a Machine that knows what another one kept. Its monitors are due at once. What
-// had begun is not begun again: whether it still may be is for its caller to know, who orders
-// it anew, or has the resource forgotten.
+// Resume makes a Machine that knows what another one kept. Its monitors are due at once, and it
+// collects the results of the active operations. The caller decides whether the Waiting ones may
+// still begin, and orders them again.
 func Resume(cfg Config, now time.Duration, k Kept) (*Machine, error) {
 	m := New(cfg)
 	history, err := cib.Parse([]byte(k.LRM))
@@ -93,7 +101,23 @@ func Resume(cfg Config, now time.Duration, k Kept) (*Machine, error) {
 		r.recurring = append(r.recurring, j)
 		m.timers.Push(j)
 	}
+	for _, a := range k.Active {
+		m.resumeActive(now, a)
+	}
+	for _, id := range k.Ran {
+		m.ran[id] = true
+	}
+	for _, id := range m.ids() {
+		m.closeRecords(m.rscs[id])
+	}
 	return m, nil
+}
+
+// Waiting returns the orders of Begun that are not Active.
+func (k Kept) Waiting() []Order {
+	return slices.DeleteFunc(slices.Clone(k.Begun), func(o Order) bool {
+		return slices.ContainsFunc(k.Active, func(a Active) bool { return a.Rsc == o.Rsc && a.Op == o.Op && (a.Key == o.Key || o.Key == "") })
+	})
 }
 
 // Running is the order that had a resource running here, or looked whether it runs; nil if none did.

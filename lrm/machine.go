@@ -33,7 +33,9 @@ type Machine struct {
 	out     []Effect             // of the present step
 	listed  []Activity           // what Activities told last; nil: something may have changed since
 
-	actionLimit int // see ActionLimit
+	actionLimit int             // see ActionLimit
+	changed     map[string]bool // see TakeChanged
+	uncollected []*job          // resumed from an earlier process since the last step
 }
 
 // resource is what the machine knows of one resource instance.
@@ -51,6 +53,9 @@ type resource struct {
 	registered bool   // a fence device that was started here
 	coming     string // the node that sent it here alive, if nothing was done with it since
 	astray     bool   // and that node is lost
+
+	recalled          bool // its history is from a Recall, and nothing has run or was refused since
+	unknownParameters bool // see Recall.ParametersLost
 }
 
 type state int
@@ -88,6 +93,9 @@ type job struct {
 
 	reason   string        // of the last recorded result of a recurring job
 	recorded time.Duration // when that was recorded
+
+	runID      string // see agent.Call
+	collecting bool   // an earlier process began it
 }
 
 // New makes a Machine with an empty history.
@@ -96,7 +104,7 @@ func New(cfg Config) *Machine {
 		cfg.Parallel = 2
 	}
 	return &Machine{
-		cfg: cfg, rscs: map[string]*resource{}, ran: map[string]bool{}, jobs: map[uint64]*job{},
+		cfg: cfg, rscs: map[string]*resource{}, ran: map[string]bool{}, jobs: map[uint64]*job{}, changed: map[string]bool{},
 		facts: map[agent.Name]*fact{}, probes: map[uint64]*fact{},
 		timers: heap.New(byTime, func(j *job, place int) { j.place = place }),
 	}
@@ -108,6 +116,7 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 	if _, tick := in.(Tick); !tick || m.Wake() != 0 && m.Wake() <= now {
 		m.listed = nil
 	}
+	m.collect(now)
 	switch in := in.(type) {
 	case Tick:
 		m.tick(now, in.Wall)
@@ -130,7 +139,7 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 		m.void(now, in)
 	case Coming:
 		if r := m.rscs[in.Rsc]; r != nil {
-			r.coming = in.From
+			r.coming, m.changed[r.id] = in.From, true
 		}
 	case Done:
 		m.done(now, in)
@@ -138,6 +147,8 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 		m.adopt(in)
 	case Inherit:
 		m.inherit(in.LRM)
+	case Recall:
+		m.recall(in)
 	case Ran:
 		for _, id := range in.Rscs {
 			m.ran[id] = true
@@ -150,6 +161,9 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 
 // Wake is when the next Tick is wanted; 0: never.
 func (m *Machine) Wake() time.Duration {
+	if len(m.uncollected) > 0 {
+		return m.uncollected[0].began
+	}
 	at := time.Duration(0)
 	if m.timers.Len() > 0 {
 		at = m.timers.First().due
@@ -188,6 +202,11 @@ func (m *Machine) resource(o Order) *resource {
 // order takes an operation in: merged with the same one, or as a new job.
 func (m *Machine) order(now time.Duration, o Order) {
 	r := m.resource(o)
+	if r.contradictsRecall(o) {
+		r.recalled = false
+		m.overtaken(&job{Order: o})
+		return
+	}
 	m.meet(now, o)
 	m.raiseUrgency(r, o.Urgency)
 	if j := r.twin(o); j != nil {
@@ -351,7 +370,8 @@ func (m *Machine) forget(in Forget) {
 // forgetAll drops a resource, unless an operation is under way or in the queue.
 func (m *Machine) forgetAll(r *resource) {
 	m.endRecurring(r, func(*job) bool { return true })
-	r.history, r.lock = nil, ""
+	r.history, r.lock, r.recalled, r.unknownParameters = nil, "", false, false
+	m.changed[r.id] = true
 	m.emit(Erase{Rsc: r.id})
 	m.tidy(r)
 }
@@ -361,6 +381,7 @@ func (m *Machine) forgetAll(r *resource) {
 func (m *Machine) cleared(in Cleared) {
 	if r := m.rscs[in.Rsc]; r != nil {
 		r.history = slices.DeleteFunc(r.history, func(h record) bool { return h.id == in.Rsc+"_last_failure_0" })
+		m.changed[r.id] = true
 		m.erase(r, func(h record) bool { return r.ended(h) && !h.asWanted() })
 		m.tidy(r)
 	}

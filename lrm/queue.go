@@ -63,6 +63,9 @@ func (m *Machine) pump(now time.Duration, r *resource, wall int64) {
 // device is a registration only, so stopping it does nothing, and a probe asks
 // whether it was started here.
 func atOnce(j *job) (agent.Result, bool) {
+	if res, refused := j.rsc.refuseStop(j); refused {
+		return res, true
+	}
 	if j.Agent.Class != "stonith" || j.Interval > 0 {
 		return agent.Result{}, false
 	}
@@ -118,6 +121,9 @@ func (m *Machine) run(now time.Duration, j *job, wall int64) {
 	// Jobs of a later transition that are queued behind it were ordered without knowing its result.
 	j.stale = j.stale || changesState(j.Op) && slices.ContainsFunc(j.rsc.queue, func(q *job) bool { return q.once() && transition(q.Key) != transition(j.Key) })
 	m.jobs[j.tag] = j
+	if j.outlivesProcess() {
+		j.runID, m.changed[j.Rsc] = j.Op+" "+j.Key, true
+	}
 	if j.owed {
 		m.pending(j, wall)
 	}
@@ -129,7 +135,8 @@ func (m *Machine) callOf(j *job) agent.Call {
 	if f := m.facts[j.Agent]; isReload(op) && f != nil && f.meta.ReloadOp() != "" {
 		op = f.meta.ReloadOp()
 	}
-	return agent.Call{Name: j.Agent, Rsc: j.Rsc, Op: op, Interval: j.Interval, Timeout: j.patience(), Params: j.rsc.with(j)}
+	return agent.Call{Name: j.Agent, Rsc: j.Rsc, Op: op, Interval: j.Interval, Timeout: j.patience(), Params: j.rsc.with(j),
+		RunID: j.runID, Collect: j.collecting}
 }
 
 // with are the parameters of a job. A stop takes the resource's own from what has it
@@ -171,7 +178,7 @@ func (m *Machine) done(now time.Duration, d Done) {
 	if j == nil {
 		return
 	}
-	if m.insist(now, j, d.Result) {
+	if m.insist(now, j, d.Result) || m.repeatStop(j, d.Result) {
 		return
 	}
 	d.Result = m.doubted(j, d.Result)
@@ -212,7 +219,9 @@ func (m *Machine) doubted(j *job, r agent.Result) agent.Result {
 // finish records a result, sets the clock of a recurring job and goes on with the queue.
 func (m *Machine) finish(now time.Duration, j *job, d Done) {
 	r := j.rsc
-	r.busy = nil
+	if r.busy = nil; j.once() && !j.dropped {
+		m.changed[r.id] = true
+	}
 	switch {
 	case j.dropped:
 		j.state = over
@@ -234,7 +243,7 @@ func (m *Machine) finish(now time.Duration, j *job, d Done) {
 		if j.Op == "start" {
 			r.registered = d.Result.Status == agent.Done && d.Result.RC == agent.OK
 		}
-		r.coming, r.astray = "", false
+		r.coming, r.astray, r.recalled, r.unknownParameters = "", false, false, false
 		m.result(j, d)
 		if j.stale {
 			m.forestall(r)

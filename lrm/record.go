@@ -26,18 +26,24 @@ type record struct {
 func (m *Machine) History() *cib.Elem {
 	var rscs []*cib.Elem
 	for _, id := range m.ids() {
-		r := m.rscs[id]
-		if len(r.history) == 0 || r.astray && r.busy == nil {
-			continue // nothing is known of it
+		if history := m.rscs[id].told(); history != nil {
+			rscs = append(rscs, history)
 		}
-		ops := make([]*cib.Elem, len(r.history))
-		for i, h := range r.history {
-			ops[i] = h.told()
-		}
-		rscs = append(rscs, r.elem().WithKids(ops))
 	}
 	return cib.New("lrm", cib.Attr{Name: "id", Value: m.cfg.NodeID}).
 		Append(cib.New("lrm_resources").WithKids(rscs))
+}
+
+// told is the resource's <lrm_resource>, nil if nothing is known of it.
+func (r *resource) told() *cib.Elem {
+	if len(r.history) == 0 || r.astray && r.busy == nil {
+		return nil
+	}
+	ops := make([]*cib.Elem, len(r.history))
+	for i, h := range r.history {
+		ops[i] = h.told()
+	}
+	return r.elem().WithKids(ops)
 }
 
 // underWay tells whether the record only says that its operation has begun.
@@ -83,6 +89,7 @@ func (m *Machine) put(r *resource, h record, out Record) {
 	} else {
 		r.history = slices.Insert(r.history, i, h)
 	}
+	m.changed[r.id] = true
 	out.Rsc, out.Resource, out.Elem = r.id, r.elem(), h.elem
 	m.emit(out)
 }
@@ -97,6 +104,7 @@ func (m *Machine) erase(r *resource, gone func(record) bool) {
 		return false
 	})
 	if len(ids) > 0 {
+		m.changed[r.id] = true
 		m.emit(Erase{Rsc: r.id, Ops: ids})
 	}
 }
@@ -332,19 +340,23 @@ const operatorUUID = "00000000-0000-0000-0000-000000000000"
 // inherit fills the history from an <lrm> element; call-ids go on from there.
 func (m *Machine) inherit(lrm *cib.Elem) {
 	for lr := range lrm.Child("lrm_resources").Named("lrm_resource") {
-		r := m.resource(Order{
-			Rsc:       lr.ID(),
-			Agent:     agent.Name{Class: lr.Get("class"), Provider: lr.Get("provider"), Type: lr.Get("type")},
-			Container: lr.Get("container"),
-		})
-		for op := range lr.Named("lrm_rsc_op") {
-			ms, _ := strconv.ParseInt(op.Get("interval"), 10, 64)
-			h := record{id: op.ID(), op: op.Get("operation"), interval: time.Duration(ms) * time.Millisecond, elem: op}
-			r.history = append(slices.DeleteFunc(r.history, func(o record) bool { return o.id == h.id }), h)
-			if call, err := strconv.Atoi(op.Get("call-id")); err == nil {
-				m.call = max(m.call, call)
-			}
-		}
-		slices.SortFunc(r.history, func(a, b record) int { return strings.Compare(a.id, b.id) })
+		m.inheritResource(lr)
 	}
+}
+
+func (m *Machine) inheritResource(lr *cib.Elem) *resource {
+	r := m.resource(Order{
+		Rsc:       lr.ID(),
+		Agent:     agent.Name{Class: lr.Get("class"), Provider: lr.Get("provider"), Type: lr.Get("type")},
+		Container: lr.Get("container"),
+	})
+	r.lock = lr.Get("shutdown-lock")
+	for op := range lr.Named("lrm_rsc_op") {
+		ms, _ := strconv.ParseInt(op.Get("interval"), 10, 64)
+		h := record{id: op.ID(), op: op.Get("operation"), interval: time.Duration(ms) * time.Millisecond, elem: op}
+		r.history = append(slices.DeleteFunc(r.history, func(o record) bool { return o.id == h.id }), h)
+	}
+	slices.SortFunc(r.history, func(a, b record) int { return strings.Compare(a.id, b.id) })
+	m.call = max(m.call, r.lastCall())
+	return r
 }

@@ -135,7 +135,7 @@ func (s *story) restart(t *testing.T, now time.Duration) string {
 		t.Fatal(err)
 	}
 	out := "restarted\n"
-	for _, o := range k.Begun {
+	for _, o := range k.Waiting() {
 		out += fmt.Sprintf("begun: %s %q\n", opKey(o.Rsc, o.Op, o.Interval), o.Key)
 	}
 	return out
@@ -146,7 +146,8 @@ func (s *story) show(effects []Effect) string {
 	for _, e := range effects {
 		switch e := e.(type) {
 		case Run:
-			fmt.Fprintf(&b, "run #%d %s %s %s timeout=%v params=%d%s\n", e.Tag, e.Call.Rsc, e.Call.Name,
+			verb := map[bool]string{false: "run", true: "collect"}[e.Call.Collect]
+			fmt.Fprintf(&b, "%s #%d %s %s %s timeout=%v params=%d%s\n", verb, e.Tag, e.Call.Rsc, e.Call.Name,
 				opKey("", e.Call.Op, e.Call.Interval)[1:], e.Call.Timeout, len(e.Call.Params), own(e.Call.Params))
 		case Kill:
 			fmt.Fprintf(&b, "kill #%d\n", e.Tag)

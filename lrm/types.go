@@ -129,6 +129,14 @@ type (
 	// Ran names what an earlier daemon had running here, in this boot of the machine.
 	Ran struct{ Rscs []string }
 
+	// Recall replaces the histories of resources with the cluster's record of them, after the
+	// journal was lost. With ParametersLost, a resource whose parameters have changed since its
+	// start cannot be stopped.
+	Recall struct {
+		Resources      []string // each an <lrm_resource>
+		ParametersLost bool     `json:",omitempty"`
+	}
+
 	// Limit changes Config.Parallel.
 	Limit struct {
 		Parallel int
@@ -148,6 +156,7 @@ func (Coming) input()  {}
 func (Done) input()    {}
 func (Adopt) input()   {}
 func (Inherit) input() {}
+func (Recall) input()  {}
 func (Ran) input()     {}
 func (Limit) input()   {}
 

@@ -17,6 +17,9 @@ func (m *Machine) void(now time.Duration, in Void) {
 	}
 	for _, id := range m.ids() {
 		r := m.rscs[id]
+		if r.coming != "" {
+			m.changed[id] = true
+		}
 		r.astray = r.astray || r.coming != "" && (in.Any || slices.Contains(in.Lost, r.coming))
 		if r.busy != nil {
 			r.busy.stale = changesState(r.busy.Op)

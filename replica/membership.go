@@ -98,13 +98,14 @@ func (r *Replica) present(ns *cib.Elem, id member.NodeID, h *Head) *cib.Elem {
 	default:
 		ns = r.attributes(ns, id, h)
 	}
+	recorded := ns.Child("lrm")
 	if have := ns.Child("lrm"); have == nil || h.LRMHash == "" || hashOf(have) != h.LRMHash {
 		ns = r.withLocks(r.graft(ns, "lrm", h.LRM), ns)
 	}
 	if ns.Child("lrm") == nil {
 		ns = ns.Append(cib.New("lrm", cib.Attr{Name: "id", Value: id.String()}).Append(cib.New("lrm_resources")))
 	}
-	return ns
+	return r.completeHistory(ns, recorded, h)
 }
 
 // dropAttribute removes a transient attribute.
@@ -131,7 +132,7 @@ func (r *Replica) graft(ns *cib.Elem, name, xml string) *cib.Elem {
 // before is the history that the CIB has of a node whose daemon was started again. The first
 // view of that daemon may have been one without the members who know it.
 func before(root *cib.Elem, id member.NodeID, h *Head) *cib.Elem {
-	if h.Settled || !h.SameBoot {
+	if (h.Settled || !h.SameBoot) && !h.AsksHistory {
 		return nil
 	}
 	return root.Child("status").ChildID("node_state", id.String()).Path("lrm", "lrm_resources")

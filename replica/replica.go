@@ -23,6 +23,9 @@ import (
 
 // Config is what a replica needs to know of its node.
 type Config struct {
+	// MergeHistory completes the <lrm> of a member that asks for it with the CIB's record.
+	MergeHistory func(own, recorded *cib.Elem) *cib.Elem
+
 	Self        member.NodeID
 	Name        string
 	Names       map[member.NodeID]string // configured nodes
@@ -168,6 +171,8 @@ type (
 		Parted  bool
 		Partial bool
 		LRM     *cib.Elem
+		// AsksHistory and HistoryLost are as in Head.
+		AsksHistory, HistoryLost bool
 	}
 	// HeadFrom is a member's head.
 	HeadFrom struct {

@@ -54,3 +54,21 @@ func (r *Replica) restoreAttributes(ns *cib.Elem, h *Head) *cib.Elem {
 	}
 	return r.graft(ns, "transient_attributes", h.Attributes)
 }
+
+// completeHistory keeps what the CIB recorded of a member that may have lost part of its history,
+// so that the membership's first transition is already planned with it.
+func (r *Replica) completeHistory(ns, recorded *cib.Elem, h *Head) *cib.Elem {
+	if r.Features() < journalFeature {
+		return ns
+	}
+	if h.AsksHistory && r.cfg.MergeHistory != nil {
+		ns = ns.Put(r.cfg.MergeHistory(ns.Child("lrm"), recorded))
+	}
+	switch {
+	case !h.HistoryLost:
+		return ns.Without(cib.HistoryLost).Without(cib.HistoryUnknown)
+	case h.AsksHistory && recorded == nil:
+		ns = set(ns, cib.HistoryUnknown, "1")
+	}
+	return set(ns, cib.HistoryLost, "1")
+}

@@ -54,6 +54,8 @@ const (
 	locksFeature = 10
 	// rebootFeature is the version from which no transient attribute outlives a reboot of its node.
 	rebootFeature = 10
+	// journalFeature is the version from which members keep their record of a node that has lost its journal.
+	journalFeature = 11
 )
 
 // Features is the version that the present view speaks.
@@ -108,7 +110,7 @@ func (r *Replica) install(now time.Duration, in Install) []Effect {
 		Version: cib.VersionOf(r.root), Hash: hashOf(r.root),
 		Coordinator: r.coordinator, Uptime: (now - r.started).Milliseconds(),
 		Fresh: r.fresh, Settled: r.settled, Joined: r.joined, SameBoot: r.cfg.SameBoot, Quorate: in.Quorate, Features: r.cfg.Features,
-		Lineage: r.lineage.String(), Software: r.cfg.Version,
+		Lineage: r.lineage.String(), Software: r.cfg.Version, AsksHistory: in.AsksHistory, HistoryLost: in.HistoryLost,
 	}
 	if r.cfg.Features >= seenFeature {
 		h.Seen = r.tellSeen()

@@ -99,11 +99,11 @@ type stateTrace struct {
 
 // nodeFacts are what matters of a node once its status was read.
 type nodeFacts struct {
-	online, unclean, pending, standby, standbyOnFail, maintenance, shutdown, read, fencingPending bool
+	online, unclean, pending, standby, standbyOnFail, maintenance, shutdown, read, fencingPending, historyLost bool
 }
 
 func factsOf(n *model.Node) nodeFacts {
-	return nodeFacts{n.Online, n.Unclean, n.Pending, n.Standby, n.StandbyOnFail, n.Maintenance, n.Shutdown, n.Unpacked, n.FencingPending}
+	return nodeFacts{n.Online, n.Unclean, n.Pending, n.Standby, n.StandbyOnFail, n.Maintenance, n.Shutdown, n.Unpacked, n.FencingPending, n.HistoryLost}
 }
 
 func (t *trace) consAsleep(i int) bool {

@@ -94,7 +94,9 @@ func (m *Machine) execute(a *address) {
 }
 
 func (m *Machine) run(a *address, op string, call agent.Call, executor *Execute) {
-	call.Op = op
+	if call.Op = op; executor == nil { // the call may be a copy of the executor's
+		call.RunID, call.Collect = "", false
+	}
 	isIPv6 := func(p cib.Attr) bool { return p.Name == "ip" && strings.Contains(p.Value, ":") }
 	if op == "start" && (a.optedIn() || executor == nil) && slices.ContainsFunc(call.Params, isIPv6) {
 		call = withParam(call, "nodad", "true") // detection takes a second, and would find the previous holder

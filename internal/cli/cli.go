@@ -5,11 +5,13 @@ package cli
 
 import (
 	"context"
+	"os"
 	"path/filepath"
 	"slices"
 
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
+	"mainstay/internal/host/linux"
 	"mainstay/internal/lab/playground"
 	"mainstay/internal/node/process"
 	"mainstay/internal/plan"
@@ -18,6 +20,9 @@ import (
 // Main runs the program for this process and returns its exit code. Version is
 // the build's.
 func Main(ctx context.Context, version string, args []string) int {
+	if args[0] == linux.SupervisorName {
+		return linux.Supervise(os.Stderr)
+	}
 	if code, handled := playground.Entry(args); handled {
 		return code
 	}

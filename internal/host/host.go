@@ -6,6 +6,7 @@ package host
 
 import (
 	"context"
+	"errors"
 	"time"
 )
 
@@ -81,6 +82,11 @@ type Cmd struct {
 	Secrets []string
 	// About names what the command is about, for Stirred.
 	About string
+	// RunID, if not empty, has the program outlive the daemon, and its result kept until the next such
+	// command with the same About. With Collect nothing is started: Exited has the result of the
+	// earlier daemon's command with that RunID, or ErrNoProcess. Such a command cannot be killed.
+	RunID   string
+	Collect bool
 	// Unit is used in place of Path for systemd: "start nginx.service".
 	Unit, UnitAction string
 	// Inside is tried before Path: what the daemon does itself, beside the loop. It
@@ -91,6 +97,9 @@ type Cmd struct {
 	// there is nothing to complete.
 	Prepare func(Cmd) (Cmd, error)
 }
+
+// ErrNoProcess is Exited.Err of a Collect for which no program was started.
+var ErrNoProcess = errors.New("the daemon was restarted during this operation, and its result is unknown")
 
 // Left is the code of a command that was tried in the daemon and is left to its program.
 const Left = -1

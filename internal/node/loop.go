@@ -13,6 +13,7 @@ import (
 	"mainstay/internal/adapter/runner"
 	"mainstay/internal/adapter/wire"
 	"mainstay/internal/host"
+	"mainstay/journal"
 	"mainstay/lrm"
 	"mainstay/member"
 	"mainstay/ops"
@@ -337,6 +338,8 @@ func (l *Loop) engineIn(in engine.Input) {
 			}
 		case engine.Note:
 			l.setup.Notes.Set(x)
+		case engine.WriteJournal:
+			l.setup.Journal.Write(journal.Write(x))
 		case engine.SavedAttributes:
 			l.setup.Notes.SaveAttributes(x)
 		case engine.Write:

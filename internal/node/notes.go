@@ -1,8 +1,18 @@
 package node
 
-import "mainstay/engine"
+import (
+	"mainstay/engine"
+	"mainstay/journal"
+)
 
-// Notes keeps what may run on this node for the next daemon of this boot.
+// Journal stores the operation journal until the next boot.
+type Journal interface {
+	Previous() journal.Previous
+	// Write has completed when it returns, and does not wait for a disk.
+	Write(journal.Write)
+}
+
+// Notes keeps claimed addresses and attributes for the next daemon of this boot.
 type Notes interface {
 	All() []engine.Running
 	Set(engine.Note)

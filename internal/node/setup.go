@@ -28,6 +28,7 @@ type Setup struct {
 	SameBoot  bool     // another daemon ran before in this boot
 	EndBoot   func()   // has the next daemon be the first of another boot
 	Notes     Notes
+	Journal   Journal
 	Version   string
 	Features  int    // message version to speak at most, 0: the newest
 	UUID      string // of this run
@@ -77,7 +78,7 @@ func NewLoop(s Setup) (*Loop, error) {
 	if !s.SameBoot {
 		ClearNotes(s.Notes)
 	}
-	ec.Running, ec.Attributes = s.Notes.All(), s.Notes.Attributes()
+	ec.Running, ec.Attributes, ec.Previous = s.Notes.All(), s.Notes.Attributes(), s.Journal.Previous()
 	ec.MTU = s.Conf.Totem.Payload()
 	ec.Incarnation = uint64(s.Host.Wall().UnixNano())
 	dog := s.Host.WatchdogState()

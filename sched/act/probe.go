@@ -16,7 +16,7 @@ func (p *Maker) ProbeAll() {
 		if !n.Online && n.Kind == status.Remote && n.RemoteRsc != nil && connectionOf(n) == broken {
 			p.agenda.Condemn(n, report.Peril{Kind: report.DangerHopeless}, false)
 		}
-		if !n.Online || n.Unclean || n.NoProbes {
+		if !n.Online || n.Unclean || n.NoProbes && !n.HistoryLost && !unreported(n) {
 			continue
 		}
 		here := anywhere
@@ -69,7 +69,7 @@ func (p *Maker) probe(r *model.Resource, n *model.Node) bool {
 	case model.Bundle:
 		return p.probeBundle(r, n)
 	}
-	if !p.Options.StartupProbes || r.Removed || r.IsKnownOn(n) {
+	if r.Removed || r.IsKnownOn(n) {
 		return false
 	}
 	if siblingKnown(r, n) {
@@ -87,7 +87,7 @@ func (p *Maker) probe(r *model.Resource, n *model.Node) bool {
 			return false
 		}
 	}
-	if c.Discover == model.DiscoverNever || !c.OK && n.Bundled {
+	if p.skipsProbe(r, n, c) || !c.OK && n.Bundled {
 		return false // nothing but its own runs inside of a bundle's container
 	}
 	forbidden := n.Bundled && c.Score < 0 && c.Discover != model.DiscoverExclusive // also where a rule made the node known to the resource
@@ -107,6 +107,24 @@ func (p *Maker) probe(r *model.Resource, n *model.Node) bool {
 		r.Copied = nil
 	}
 	return true
+}
+
+// skipsProbe reports whether a setting turns a probe off. Such settings rely on the node's history.
+// A node that has lost it is probed after all, and one that has yet to report it is waited for.
+func (p *Maker) skipsProbe(r *model.Resource, n *model.Node, c model.Candidate) bool {
+	if p.Options.StartupProbes && !n.NoProbes && c.Discover != model.DiscoverNever {
+		return false
+	}
+	if unreported(n) && c.OK && c.Score >= 0 && !r.Bundled() {
+		p.agenda.OrderTasks(n.RemoteRsc, "start", r.Uber(false), "start", model.OrdOptional)
+	}
+	return !n.HistoryLost || n.Bundled || r.Bundled()
+}
+
+// unreported reports whether a remote node has not been connected since the cluster lost its status.
+// It keeps its resources while all cluster nodes are down.
+func unreported(n *model.Node) bool {
+	return n.Kind == status.Remote && n.RemoteRsc != nil && n.State == nil
 }
 
 // probedAlike tells whether a resource's probes have the same attributes and orderings on all members.

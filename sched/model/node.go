@@ -36,6 +36,7 @@ type NodeState struct {
 	Peril                    report.Peril // why it is to be fenced
 	NoProbes                 bool         // resource-discovery-enabled=false
 	ResetNeeded              bool         // remote: the connection failed and must be made anew
+	HistoryLost              bool         // see cib.HistoryLost
 	FencingPending           bool         // a fence device may be about to take it down
 	RemoteFenced             bool
 	ToldMaintenance          bool // remote: its host was told that it is in maintenance

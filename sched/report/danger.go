@@ -8,28 +8,29 @@ type Danger uint8
 
 // The dangers.
 const (
-	DangerUnclean       Danger = iota + 1 // of an unknown state
-	DangerNeverSeen                       // a member that has no state at all
-	DangerUnseen                          // not seen since the cluster began
-	DangerRejected                        // it may not be a member
-	DangerAsked                           // somebody or something asked for it
-	DangerJoinTimeout                     // it began to join, and did not end
-	DangerVanished                        // it left without a word
-	DangerDaemon                          // its daemon died
-	DangerStrange                         // its state makes no sense
-	DangerDown                            // down, and nobody expected it
-	DangerNoQuorum                        // no-quorum-policy=fence
-	DangerTicket                          // loss-policy=fence
-	DangerFailed                          // on-fail=fence, or a stop that failed
-	DangerActive                          // something may still be active there
-	DangerActiveRemote                    // the same on a remote node
-	DangerConnection                      // the connection to a remote node is gone
-	DangerHopeless                        // … and no member can make it anew
-	DangerContainer                       // what a guest node runs in failed
-	DangerStranded                        // resources are active behind a lost connection
-	DangerStrandedState                   // resources may be active behind a lost connection
-	DangerStuck                           // something must stop there, and cannot
-	DangerGuest                           // a guest node of an unknown state
+	DangerUnclean        Danger = iota + 1 // of an unknown state
+	DangerNeverSeen                        // a member that has no state at all
+	DangerUnseen                           // not seen since the cluster began
+	DangerRejected                         // it may not be a member
+	DangerAsked                            // somebody or something asked for it
+	DangerJoinTimeout                      // it began to join, and did not end
+	DangerVanished                         // it left without a word
+	DangerDaemon                           // its daemon died
+	DangerStrange                          // its state makes no sense
+	DangerDown                             // down, and nobody expected it
+	DangerNoQuorum                         // no-quorum-policy=fence
+	DangerTicket                           // loss-policy=fence
+	DangerFailed                           // on-fail=fence, or a stop that failed
+	DangerActive                           // something may still be active there
+	DangerActiveRemote                     // the same on a remote node
+	DangerConnection                       // the connection to a remote node is gone
+	DangerHopeless                         // … and no member can make it anew
+	DangerContainer                        // what a guest node runs in failed
+	DangerStranded                         // resources are active behind a lost connection
+	DangerStrandedState                    // resources may be active behind a lost connection
+	DangerStuck                            // something must stop there, and cannot
+	DangerGuest                            // a guest node of an unknown state
+	DangerHistoryUnknown                   // it lost its journal, and no other node has its history
 
 	dangers
 )
@@ -75,7 +76,9 @@ var dreads = [dangers]dread{
 	DangerStranded:      {"resources are active but connection is unrecoverable", "resources are running there, and the connection to the node is lost", "check the network connection to the node, and its daemon"},
 	DangerStrandedState: {"resources are in unknown state and connection is unrecoverable", "resources may be running there, and the connection to the node is lost", "check the network connection to the node, and its daemon"},
 	DangerStuck:         {"resource actions are unrunnable", "resources must be stopped there, but the node is unreachable", "check whether the node is up"},
-	DangerGuest:         {"guest is unclean", "its state is unknown", "check its virtual machine or container"},
+	DangerHistoryUnknown: {"its operation history is unknown", "it lost its operation journal, and no other node has a record of what ran there",
+		"check that its run directory has free space, and that nothing deletes the files there"},
+	DangerGuest: {"guest is unclean", "its state is unknown", "check its virtual machine or container"},
 }
 
 // Peer is the reason in the words of Pacemaker.

@@ -16,6 +16,7 @@ func (p *Judge) unpackNodeState(e *cib.Elem) {
 	}
 	n.State = e
 	n.FencingPending = value.True(e.Get("fencing-pending"))
+	n.HistoryLost = value.Int(e.Get(cib.HistoryLost), 0) > 0 && e.Child("lrm") != nil // fencing clears both
 	if n.IsRemote() {
 		n.RemoteFenced = value.Int(e.Get("node_fenced"), 0) > 0 // the time of it
 		return

@@ -87,6 +87,11 @@ func (p *Judge) ReadStatus() {
 			resetUnknown(n)
 		}
 	}
+	for _, n := range p.Nodes {
+		if n.HistoryLost && p.Options.Fencing && value.True(n.State.Get(cib.HistoryUnknown)) {
+			p.agenda.Condemn(n, report.Peril{Kind: report.DangerHistoryUnknown}, false)
+		}
+	}
 }
 
 // resetUnknown: anything may run in a guest of which there is no history, as

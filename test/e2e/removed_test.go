@@ -31,7 +31,7 @@ property stop-orphan-resources=false
 	})
 	g.run(t, home, "test", "-e", "/srv/san/gone.state")
 	g.run(t, home, tools+"crm_attribute", "--name", "stop-orphan-resources", "--update", "true")
-	g.says(t, time.Minute, home, "stopped", "test -e /srv/san/gone.state -o -e /run/mainstay/running/gone.json || echo stopped")
+	g.says(t, time.Minute, home, "stopped", "test -e /srv/san/gone.state || echo stopped")
 }
 
 // TestRemovedServiceIsLetGo takes running services out of the cluster's hands: each is deleted in
@@ -49,7 +49,7 @@ primitive b ocf:pacemaker:Dummy params state=/srv/san/b.state
 	for id, forget := range map[string]string{"a": tools + "crm_resource --refresh -r a", "b": "mainstay resource refresh b"} {
 		g.run(t, "node1", tools+"cibadmin", "--delete", "--xml-text", `<primitive id="`+id+`"/>`)
 		g.sh(t, "node1", "%s", forget)
-		g.says(t, time.Minute, homes[id], "forgotten", "test -e /run/mainstay/running/%s.json || echo forgotten", id)
+		g.says(t, time.Minute, homes[id], "forgotten", `grep '"Rsc":"%s"' /run/mainstay/journal | tail -n 1 | grep -q History || echo forgotten`, id)
 	}
 	g.cluster(t, time.Minute, "both to be unknown", func(s *ops.Status) bool { return place(s, "a")+place(s, "b") == "" })
 	g.sh(t, "node1", tools+"crm_attribute -n maintenance-mode -v false && "+tools+"crm_resource --wait")

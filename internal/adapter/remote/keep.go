@@ -1,12 +1,14 @@
 package remote
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 
+	"mainstay/journal"
 	"mainstay/lrm"
 )
 
@@ -57,31 +59,47 @@ type kept struct {
 	Drains  bool
 	Session saved
 	LRM     lrm.Kept
+	Journal journal.State `json:",omitempty"`
 }
 
-// keep makes good what the loop did since the last time.
+// keep stores what the loop did since the last time. Only then do news leave, and agents start.
 func (s *Server) keep() {
-	if !s.changed {
-		return
+	for s.changed {
+		s.changed = false
+		s.session.add(s.news...)
+		s.news = nil
+		s.store()
+		s.session.release(s.done)
+		starts := s.starts
+		s.starts = nil
+		for _, x := range starts {
+			s.start(x)
+		}
 	}
-	s.changed = false
-	s.session.add(s.news...)
-	s.news = nil
-	text, err := json.Marshal(kept{s.cfg.Boot, s.name, s.id, s.term, s.drains, s.session.save(s.done), s.lrm.Keep()})
+}
+
+func (s *Server) store() {
+	k := kept{Boot: s.cfg.Boot, Journal: s.history}
+	if s.lrm != nil {
+		s.lrm.TakeChanged() // the whole state is stored each time
+		k.Node, k.ID, k.Term, k.Drains, k.Session, k.LRM = s.name, s.id, s.term, s.drains, s.session.save(s.done), s.lrm.Keep()
+	}
+	text, err := json.Marshal(k)
 	if err == nil {
 		err = s.cfg.Records.Store(text)
 	}
 	if err != nil {
 		s.cfg.Log.Error("cannot save state; it will be lost if this process restarts", "error", err)
 	}
-	s.session.release(s.done)
 }
 
-// resume takes up what the process before this one kept. Operations that had begun wait for
-// the member that ordered them.
+// resume takes up what the process before this one kept. Queued operations wait for the member
+// that ordered them.
 func (s *Server) resume() error {
 	text, err := s.cfg.Records.Load()
-	if text == nil && err == nil {
+	if text == nil && err == nil && s.cfg.Restarted {
+		return errors.New("the state saved by the previous process is missing")
+	} else if text == nil && err == nil {
 		return nil
 	}
 	var k kept
@@ -91,27 +109,30 @@ func (s *Server) resume() error {
 	if err != nil {
 		return fmt.Errorf("read the state saved by the previous process: %w", err)
 	}
-	if k.Boot != s.cfg.Boot {
+	if k.Boot != s.cfg.Boot && s.cfg.Restarted {
+		return errors.New("the state saved by the previous process belongs to another boot")
+	} else if k.Boot != s.cfg.Boot {
 		return nil // nothing of that time is left
+	}
+	if s.history = cmp.Or(k.Journal, journal.Complete); k.Node == "" {
+		return nil // no member had connected
 	}
 	s.called(k.Node)
 	if s.lrm, err = lrm.Resume(s.executor(), s.cfg.Host.Now(), k.LRM); err != nil {
 		return err
 	}
 	s.session, s.id, s.term, s.done = k.Session.restore(), k.ID, k.Term, k.Session.Heard
-	s.begun, s.left, s.drains = k.LRM.Begun, s.cfg.Host.Now(), k.Drains
+	s.begun, s.left, s.drains = k.LRM.Waiting(), s.cfg.Host.Now(), k.Drains
 	s.cfg.Log.Info("resumed from the state saved by the previous process", "event", "resumed", "node", k.Node, "begun", len(s.begun))
 	return nil
 }
 
-// again does with what had begun what the member says that comes first: the one that ordered
-// it still wants it; of another one nobody knows, so it looks how the resources are.
+// again queues the previous process's waiting operations if the member that ordered them is back.
+// Another member knows nothing of them, and gets the history instead.
 func (s *Server) again(known bool) {
 	for _, o := range s.begun {
 		if known && o.Key != "" {
 			s.step(o)
-		} else {
-			s.step(lrm.Forget{Rsc: o.Rsc, Wall: s.wall()})
 		}
 	}
 	s.begun = nil

@@ -9,8 +9,16 @@ import (
 	"time"
 
 	"mainstay/agent"
+	"mainstay/internal/host/linux"
 	"mainstay/lrm"
 )
+
+func TestMain(m *testing.M) {
+	if os.Args[0] == linux.SupervisorName {
+		os.Exit(linux.Supervise(os.Stderr))
+	}
+	os.Exit(m.Run())
+}
 
 // lasting is a free address that nobody else gets while nobody listens there: the kernel
 // chooses ports above.
@@ -30,12 +38,12 @@ func lasting(t *testing.T) string {
 // slow is an agent whose start ends when it may.
 const slow = `#!/bin/sh
 echo "$1" >> "$OCF_ROOT/log"
+[ "$1" != start ] || mkdir "$OCF_ROOT/$OCF_RESOURCE_INSTANCE.begun" || exit 1 # it is started once
 [ "$1" != start ] || while [ -e "$OCF_ROOT/log" ] && [ ! -e "$OCF_ROOT/go" ]; do sleep 0.02; done
 `
 
-// The process of a remote node ends while a service starts. The next one starts it again and
-// tells the member, for which nothing else has happened; a member that did not order it
-// looks for itself.
+// The process of a remote node ends while a service starts. The next one collects the result and
+// tells the member, for which nothing else has happened; another member learns that the start is pending.
 func TestRestart(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.MkdirAll(filepath.Join(dir, "resource.d/x"), 0o755); err != nil {
@@ -64,9 +72,21 @@ func TestRestart(t *testing.T) {
 	}
 	a.Pass("far", order("old", "monitor", "1:1:0:x"))
 	result(a, "1:1:0:x")
-	a.Pass("far", order("db", "start", "2:1:0:x"))
-	for !await[Told](t, a).What.(lrm.Record).Pending {
+	begin := func(rsc, key string) {
+		t.Helper()
+		a.Pass("far", order(rsc, "start", key))
+		for !await[Told](t, a).What.(lrm.Record).Pending {
+		}
+		tick := time.NewTicker(5 * time.Millisecond)
+		defer tick.Stop()
+		for began := time.Now(); time.Since(began) < time.Minute; <-tick.C {
+			if _, err := os.Stat(filepath.Join(dir, rsc+".begun")); err == nil {
+				return
+			}
+		}
+		t.Fatalf("the start of %s does not begin", rsc)
 	}
+	begin("db", "2:1:0:x")
 
 	stop()
 	_, _, stop = serveIn(t, dir, addr)
@@ -83,16 +103,14 @@ func TestRestart(t *testing.T) {
 	if err := os.Remove(filepath.Join(dir, "go")); err != nil {
 		t.Fatal(err)
 	}
-	a.Pass("far", order("web", "start", "3:1:0:x"))
-	for !await[Told](t, a).What.(lrm.Record).Pending {
-	}
+	begin("web", "3:1:0:x")
 	stop()
 	a.Run(2, agent.Call{Rsc: "far", Op: "stop"}, 6, "")
 	_, _, stop = serveIn(t, dir, addr)
 	b := newMember("a")
 	b.start(addr, 6, "b")
 	up := await[Up](t, b).LRM.Child("lrm_resources")
-	if up.ChildID("lrm_resource", "old") == nil || up.ChildID("lrm_resource", "db") == nil || up.ChildID("lrm_resource", "web") != nil {
+	if up.ChildID("lrm_resource", "old") == nil || up.ChildID("lrm_resource", "db") == nil || up.ChildID("lrm_resource", "web").Child("lrm_rsc_op").Get("op-status") != "-1" {
 		t.Errorf("the next member hears %s", up)
 	}
 	b.Run(2, agent.Call{Rsc: "far", Op: "stop"}, 6, "")

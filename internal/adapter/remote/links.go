@@ -17,6 +17,7 @@ import (
 	"mainstay/agent"
 	"mainstay/cib"
 	"mainstay/fence"
+	"mainstay/journal"
 	"mainstay/jsonread"
 	"mainstay/lrm"
 )
@@ -38,10 +39,11 @@ type (
 	// Up says that there is a connection, and what the remote node has run. Again says that it
 	// has told that before in this session, so that it has lost no order.
 	Up struct {
-		Node   string
-		LRM    *cib.Elem
-		Again  bool
-		Arming fence.Arming
+		Node    string
+		LRM     *cib.Elem
+		Again   bool
+		Arming  fence.Arming
+		Journal journal.State
 	}
 	// Told is news of a remote node: an lrm.Record, lrm.Erase or lrm.Answer.
 	Told struct {
@@ -308,7 +310,7 @@ func (x *link) hear(text json.RawMessage, tell func(any)) (news, error) {
 	case n.LRM != "":
 		var history *cib.Elem
 		if history, err = cib.ParseString(n.LRM); err == nil {
-			tell(Up{x.node, history, x.told, n.Arming})
+			tell(Up{x.node, history, x.told, n.Arming, n.Journal})
 			x.told = true
 		}
 	case n.Leaves:

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mainstay/fence"
+	"mainstay/journal"
 	"mainstay/lrm"
 )
 
@@ -23,6 +24,7 @@ type order struct {
 	Cleared *lrm.Cleared `json:",omitempty"`
 	Coming  *lrm.Coming  `json:",omitempty"`
 	Void    *lrm.Void    `json:",omitempty"`
+	Recall  *lrm.Recall  `json:",omitempty"` // only for a node that has asked for it
 	Keys    [][]byte     `json:",omitempty"` // the cluster's, the newest first
 	Dismiss bool         `json:",omitempty"` // a node that leaves need not wait
 
@@ -41,6 +43,8 @@ func wrap(in lrm.Input) order {
 		return order{Cleared: &in}
 	case lrm.Coming:
 		return order{Coming: &in}
+	case lrm.Recall:
+		return order{Recall: &in}
 	case lrm.Void:
 		return order{Void: &in}
 	}
@@ -60,6 +64,8 @@ func (o order) input() lrm.Input {
 		return *o.Cleared
 	case o.Coming != nil:
 		return *o.Coming
+	case o.Recall != nil:
+		return *o.Recall
 	case o.Void != nil:
 		return *o.Void
 	}
@@ -69,12 +75,13 @@ func (o order) input() lrm.Input {
 // news is what an executor has to tell: its whole history at the beginning of a session,
 // else one change, that its users have questions, that it has new keys, or that it leaves.
 type news struct {
-	LRM    string       `json:",omitempty"`
-	Arming fence.Arming `json:",omitzero"` // accompanies LRM
-	Record *lrm.Record  `json:",omitempty"`
-	Erase  *lrm.Erase   `json:",omitempty"`
-	Answer *lrm.Answer  `json:",omitempty"`
-	Call   bool         `json:",omitempty"`
-	Keys   string       `json:",omitempty"` // names the keys that it has
-	Leaves bool         `json:",omitempty"`
+	LRM     string        `json:",omitempty"`
+	Arming  fence.Arming  `json:",omitzero"`  // accompanies LRM
+	Journal journal.State `json:",omitempty"` // accompanies LRM
+	Record  *lrm.Record   `json:",omitempty"`
+	Erase   *lrm.Erase    `json:",omitempty"`
+	Answer  *lrm.Answer   `json:",omitempty"`
+	Call    bool          `json:",omitempty"`
+	Keys    string        `json:",omitempty"` // names the keys that it has
+	Leaves  bool          `json:",omitempty"`
 }

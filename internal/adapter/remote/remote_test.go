@@ -36,7 +36,7 @@ func serve(t *testing.T) string {
 func serveIn(t *testing.T, dir, addr string, change ...func(*ServerConfig)) (string, *Server, func()) {
 	t.Helper()
 	log := slog.New(slog.NewTextHandler(io.Discard, nil))
-	m, err := linux.New(linux.Config{StateDir: dir, Log: log, Watchdog: "off"})
+	m, err := linux.New(linux.Config{StateDir: dir, Runs: filepath.Join(dir, "runs"), Log: log, Watchdog: "off"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"mainstay/fence"
 	"mainstay/internal/adapter/runner"
 	"mainstay/internal/host"
+	"mainstay/journal"
 	"mainstay/lrm"
 )
 
@@ -24,7 +25,10 @@ type ServerConfig struct {
 	Arming   fence.Arming         // reported to the cluster; inject a new one to change it
 	Records  Records
 	Boot     string // names this life of the machine: records of another one are void
-	Log      *slog.Logger
+	// Restarted says that Begun was called before in this boot, so that Records must not be missing.
+	Restarted bool
+	Begun     func() error // called once there are records; may be nil
+	Log       *slog.Logger
 }
 
 // Server is a remote node's executor. One goroutine drives it: that of Run, or a simulator's.
@@ -61,7 +65,9 @@ type Server struct {
 	changed bool
 	news    []any       // to be told
 	done    uint64      // the last order that was taken
-	begun   []lrm.Order // by the process before this one
+	begun   []lrm.Order // queued by the process before this one
+	starts  []lrm.Run   // wait until they are stored
+	history journal.State
 }
 
 type run struct {
@@ -96,7 +102,7 @@ type welcome struct {
 
 // NewServer makes an executor that has run nothing.
 func NewServer(cfg ServerConfig) *Server {
-	return &Server{cfg: cfg, way: newWay(func() { cfg.Host.Inject(call{}) })}
+	return &Server{cfg: cfg, history: journal.Complete, way: newWay(func() { cfg.Host.Inject(call{}) })}
 }
 
 // Members carries HTTP requests to the member that holds the connection.
@@ -105,7 +111,14 @@ func (s *Server) Members() http.RoundTripper { return s.way }
 // Begin takes up what the process before this one left.
 func (s *Server) Begin() error {
 	if err := s.resume(); err != nil {
-		s.cfg.Log.Error("cannot restore saved state; the cluster will probe this node's resources again", "error", err)
+		s.cfg.Log.Error("cannot restore saved state; using the cluster's records and probes", "error", err)
+		s.lrm, s.history = nil, journal.Lost
+	}
+	s.store()
+	if s.cfg.Begun != nil {
+		if err := s.cfg.Begun(); err != nil {
+			s.cfg.Log.Warn("cannot record this boot; a loss of the saved state would go unnoticed", "error", err)
+		}
 	}
 	if err := s.guard(); err != nil {
 		return fmt.Errorf("watchdog: %w", err)
@@ -138,6 +151,9 @@ func (s *Server) Activities() []lrm.Activity {
 	}
 	return s.lrm.Activities()
 }
+
+// Idle reports whether no resource is known to run here.
+func (s *Server) Idle() bool { return s.history != journal.Lost && (s.lrm == nil || s.lrm.Idle()) }
 
 // Exited tells whether the executor has ended, and why.
 func (s *Server) Exited() (string, bool) { return s.exit, s.exit != "" }
@@ -198,6 +214,9 @@ func (s *Server) obey(c asked) {
 	if in := c.order.input(); in != nil {
 		s.step(in)
 	}
+	if c.order.Recall != nil {
+		s.history = s.history.Answered()
+	}
 	if t := c.order.Tolerance; t != nil && s.left == 0 && s.setTolerance(*t) {
 		s.tellHistory()
 	}
@@ -208,7 +227,7 @@ func (s *Server) obey(c asked) {
 
 func (s *Server) tellHistory() {
 	s.cfg.Arming.Extension = s.extension
-	s.tell(news{LRM: string(s.lrm.History().AppendXML(nil, false)), Arming: s.cfg.Arming})
+	s.tell(news{LRM: string(s.lrm.History().AppendXML(nil, false)), Arming: s.cfg.Arming, Journal: s.history})
 }
 
 func (s *Server) wall() int64 { return s.cfg.Host.Wall().Unix() }
@@ -281,7 +300,11 @@ func (s *Server) step(in lrm.Input) {
 	for _, x := range s.lrm.Step(s.cfg.Host.Now(), in) {
 		switch x := x.(type) {
 		case lrm.Run:
-			s.start(x)
+			if x.Call.RunID == "" {
+				s.start(x)
+			} else {
+				s.starts, s.changed = append(s.starts, x), true
+			}
 		case lrm.Kill:
 			if t, ok := s.tags[x.Tag]; ok {
 				s.cfg.Host.Kill(t)

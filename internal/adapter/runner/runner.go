@@ -190,6 +190,7 @@ func failedStart(c agent.Call, x host.Exited, res agent.Result) agent.Result {
 		return Failed(refusal)
 	}
 	res.Status, res.RC, res.Reason = agent.ExecError, agent.GenericError, x.Err.Error()
+	res.NoProcess = errors.Is(x.Err, host.ErrNoProcess)
 	if c.Name.Class == "systemd" || c.Name.Class == "service" {
 		return res
 	}

@@ -14,6 +14,7 @@ import (
 // read when the command starts.
 func (r *Runner) Command(c agent.Call) (host.Cmd, error) {
 	cmd, err := r.command(c)
+	cmd.RunID, cmd.Collect = c.RunID, c.Collect
 	names := secret.Of(c.Params)
 	if err != nil || len(names) == 0 {
 		return cmd, err

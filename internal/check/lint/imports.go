@@ -11,7 +11,7 @@ import (
 // The layers that rows of the table speak of.
 var (
 	nouns    = []string{"member", "cib", "agent", "graph", "status", "conf", "ops"}
-	deciders = []string{"sched", "transit", "ring", "group", "quorum", "qdevice", "replica", "lrm", "fence", "attr", "ticket", "colo", "control", "errand", "alert", "takeover"}
+	deciders = []string{"sched", "transit", "ring", "group", "quorum", "qdevice", "replica", "lrm", "fence", "attr", "ticket", "colo", "control", "errand", "alert", "takeover", "journal"}
 	speakers = []string{"intent", "view", "shell/crm", "shell/pcs", "blueprint", "heartbeat"}
 )
 
@@ -49,6 +49,7 @@ func pure() map[string][]string {
 		"lrm":          {"cib", "agent", "heap"},
 		"fence":        {"member", "cib", "agent"},
 		"takeover":     {"cib", "agent", "replica"},
+		"journal":      {"cib", "agent", "lrm", "replica"},
 		"attr":         {"member", "cib"},
 		"ticket":       {"member", "cib"}, "ticket/outlook": {"agent", "cib", "graph", "sched", "status"}, "ticket/twin": {"cib"},
 		"colo":    {"cib", "agent", "ops", "intent"},
@@ -98,7 +99,7 @@ func house() map[string][]string {
 		"internal/adapter/device":       append(hand(), "qdevice", "quorum", "internal/text/token"),
 		"internal/adapter/device/qnetd": {"internal/check/need"},
 		"internal/text/token":           {},
-		"internal/adapter/remote":       append(hand(), "fence", "jsonread", "lrm", "internal/adapter/runner"),
+		"internal/adapter/remote":       append(hand(), "fence", "journal", "jsonread", "lrm", "internal/adapter/runner"),
 		"internal/adapter/witness":      append(hand(), "qdevice", "internal/adapter/device"),
 		"internal/adapter/sbd":          append(hand(), "sbd", "internal/text/textfile", "internal/host/linux", "internal/api/client"), "internal/compat/sbdtools": face("internal/face", "internal/adapter/sbd", "sbd", "internal/host/linux"),
 		"internal/adapter/setup": face("internal/face", "internal/host", "internal/text/token"),
@@ -131,7 +132,7 @@ func house() map[string][]string {
 func nodeRows() map[string][]string {
 	const queue, lines = "internal/node/workqueue", "internal/node/linefile"
 	return map[string][]string{
-		"internal/node": {"agent", "cib", "conf", "engine", "lrm", "member", "ops", "qdevice", "quorum", "replica",
+		"internal/node": {"agent", "cib", "conf", "engine", "journal", "lrm", "member", "ops", "qdevice", "quorum", "replica",
 			"internal/host", "internal/adapter/remote", "internal/adapter/runner", "internal/adapter/wire"},
 		queue:                      {},
 		lines:                      {},
@@ -148,7 +149,7 @@ func nodeRows() map[string][]string {
 		"internal/node/transfer":   {"member", "ops"},
 		"internal/node/users":      {"engine", "ops", "internal/api/access"},
 		"internal/node/daemon": slices.Concat(hand(), []string{
-			"alert", "attr", "drbd", "engine", "fence", "insight", "intent", "quorum", "replica", "sbd", "sched",
+			"alert", "attr", "drbd", "engine", "fence", "insight", "intent", "journal", "quorum", "replica", "sbd", "sched",
 			"internal/adapter/alerts", "internal/adapter/corosync", "internal/adapter/device", "internal/adapter/remote",
 			"internal/adapter/runner", "internal/adapter/sbd", "internal/adapter/setup", "internal/api/access", "internal/api/apiserver",
 			"internal/compat/boothtools", "internal/compat/corotools", "internal/compat/crmtools", "internal/compat/sbdtools",

@@ -25,6 +25,9 @@ type Config struct {
 	// Jobs is a directory that a boot forgets, for the jobs that systemd has from this
 	// daemon; "": they are not noted.
 	Jobs string
+	// Runs is such a directory for the results of supervised agents. With "" none is supervised;
+	// otherwise this program must call Supervise when it is started as SupervisorName.
+	Runs string
 	// Units is systemd's directory for units that a boot forgets; "": /run/systemd/system.
 	Units string
 	// Unit is the one that this process runs as; "": the node daemon's.
@@ -77,6 +80,7 @@ func New(cfg Config) (*Machine, error) {
 	m.later = newDisk(cfg.StateDir, m.queue.put, true)
 	go m.later.work()
 	m.procs = newProcs(m.queue.put, cfg.Grace, &units{jobs: cfg.Jobs, dir: cfg.Units, own: cmp.Or(cfg.Unit, daemonUnit), log: cfg.Log})
+	m.procs.runs = openRuns(cfg.Runs, cfg.Log)
 	m.dog = newWatchdog(cfg.Watchdog, cfg.WatchdogMark, boottime, cfg.Log)
 	m.watch = newWatch(m.queue.put, cfg.Log)
 	if err := m.SetLinks(cfg.Binds); err != nil {

@@ -26,6 +26,9 @@ const roleVariable = "MAINSTAY_TEST_ROLE"
 
 func TestMain(m *testing.M) {
 	role := os.Getenv(roleVariable)
+	if os.Args[0] == SupervisorName {
+		role = SupervisorName
+	}
 	if role == "" {
 		os.Exit(m.Run())
 	}
@@ -36,6 +39,7 @@ func TestMain(m *testing.M) {
 }
 
 var roles = map[string]func() error{
+	SupervisorName: supervise,
 	"first process": func() error {
 		cmd := self("panic", 0)
 		cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr

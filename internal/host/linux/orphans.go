@@ -13,10 +13,9 @@ import (
 // orphanWait bounds how long EndOrphans waits for what it killed.
 const orphanWait = 2 * time.Second
 
-// EndOrphans kills the agents that an earlier daemon started and that outlived it,
+// EndOrphans kills the agents that outlived an earlier daemon without a supervisor,
 // with all that they are waiting for; what they left running as a service goes on.
-// A start that is still under way would otherwise not be seen by the new daemon's
-// probe, and the service come up here after it was started elsewhere. mark is a
+// Nobody can learn their results, and they must not go on beside the recovery. mark is a
 // NAME=/path in the agents' environment that no other program has; the path leads them
 // to the directory that it leads this daemon to. In a container or a playground's node
 // on this machine the same path is another place. It returns how many it killed.
@@ -55,7 +54,15 @@ func isAgent(pid int, mark string) bool {
 		return false
 	}
 	_, group, session, ok := stat(dir)
-	return ok && group == pid && session != pid
+	return ok && group == pid && session != pid && !hasSupervisor(dir)
+}
+
+func hasSupervisor(dir string) bool {
+	status, _ := os.ReadFile(dir + "/status") // a process that has ended has no parent
+	_, rest, _ := strings.Cut(string(status), "\nPPid:\t")
+	parent, _, _ := strings.Cut(rest, "\n")
+	command, _ := os.ReadFile("/proc/" + parent + "/cmdline")
+	return string(command) == SupervisorName+"\x00"
 }
 
 // livesIn tells whether a path is the same directory for a process.

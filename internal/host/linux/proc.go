@@ -28,6 +28,9 @@ type procs struct {
 	loaded preloaded
 	reads  pathCalls // see prefetch
 	stuck  sync.Map  // resource to chan struct{}; see callBuiltIn
+
+	runs    *runs         // nil: no agent is supervised
+	spawned func(pid int) // nil, except in a supervisor
 }
 
 // process is a command under way.
@@ -48,15 +51,23 @@ func (p *procs) start(tag host.Tag, c host.Cmd) {
 	p.mu.Lock()
 	p.run[tag] = x
 	p.mu.Unlock()
-	if c.Unit != "" {
-		go p.unit(tag, x, c)
-		return
-	}
-	if c.Inside != nil {
-		go p.inside(tag, x, c)
-		return
-	}
-	go p.command(tag, x, c)
+	go func() {
+		if !c.Collect && p.runs.mustWait(c) {
+			p.awaitInherited(c)
+		}
+		switch {
+		case c.Collect && c.UnitAction != "start":
+			e := p.collect(c)
+			e.Tag = tag
+			p.finish(tag, e)
+		case c.Unit != "":
+			p.unit(tag, x, c)
+		case c.Inside != nil:
+			p.inside(tag, x, c)
+		default:
+			p.command(tag, x, c)
+		}
+	}()
 }
 
 // killWait is how long a program may take to end after SIGKILL.
@@ -70,6 +81,13 @@ func (p *procs) command(tag host.Tag, x *process, c host.Cmd) {
 		p.finish(tag, host.Exited{Tag: tag, Code: -1, Err: err})
 		return
 	}
+	if c.RunID != "" && p.runs != nil {
+		if e, started := p.supervised(c); started {
+			e.Tag, e.Secrets = tag, c.Secrets
+			p.finish(tag, e)
+			return
+		}
+	}
 	if _, read := p.reads.call(c.Path, cmp.Or(c.Timeout, time.Minute), prefetch); !read {
 		p.finish(tag, host.Exited{Tag: tag, Code: -1, Signal: int(syscall.SIGKILL), TimedOut: true, Took: time.Since(began)})
 		return
@@ -78,6 +96,9 @@ func (p *procs) command(tag host.Tag, x *process, c host.Cmd) {
 	if err != nil {
 		p.finish(tag, host.Exited{Tag: tag, Code: -1, Err: fmt.Errorf("cannot start %s: %w", c.Path, err)})
 		return
+	}
+	if p.spawned != nil {
+		p.spawned(k.pid)
 	}
 	var once sync.Once
 	report := func(e host.Exited) {

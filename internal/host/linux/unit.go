@@ -26,7 +26,13 @@ func (p *procs) unit(tag host.Tag, x *process, c host.Cmd) {
 		c.Timeout = unitTimeout
 	}
 	e := p.within(x, c.Timeout, func(ctx context.Context) (e host.Exited) {
+		if c.Collect { // the start was given to systemd, and the unit shows how it ends
+			c.UnitAction = "monitor"
+		}
 		text, code, err := p.units.act(ctx, c.Unit, c.UnitAction)
+		if c.Collect && code != 0 {
+			return host.Exited{Code: -1, Err: host.ErrNoProcess}
+		}
 		if code == 0 && (c.UnitAction == "start" || c.UnitAction == "monitor") {
 			p.watchLife(c.Unit, c.About, c.UnitAction)
 		}

@@ -60,7 +60,10 @@ func (d *drawer) restartAround(s *Scenario, at time.Duration, node string) Step 
 		node = pick(d, d.nodes...)
 	}
 	f := Fault{Kind: DaemonKill, Node: node}
-	if d.rng.IntN(4) == 0 && !slices.Contains(s.Options.Remotes, node) {
+	switch {
+	case d.rng.IntN(8) == 0 && !d.profile.Upgrade: // members of earlier releases do not keep their record of the node
+		f = Fault{Kind: JournalLost, Node: node, Times: d.between(0, 1)}
+	case d.rng.IntN(4) == 0 && !slices.Contains(s.Options.Remotes, node):
 		f = Fault{Kind: DaemonMid, Node: node, Op: pick(d, doesAgent, doesPacket), Times: d.between(0, 3)}
 	}
 	return Step{At: at + d.time(0, pick(d, 100*time.Millisecond, 2*time.Second, 8*time.Second)), Fault: f, For: d.time(time.Millisecond, pick(d, 300*time.Millisecond, 2500*time.Millisecond))}

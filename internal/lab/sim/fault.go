@@ -16,16 +16,17 @@ type Kind string
 
 // The faults. In brackets, the fields of Fault that count besides Kind.
 const (
-	PowerLoss  Kind = "power"      // a machine loses its power; repaired: it is switched on [Node]
-	Blackout   Kind = "blackout"   // all machines lose their power at once; repaired: they are switched on
-	Dead       Kind = "dead"       // a machine loses its power, and no fence device gives it back; repaired: it is switched on [Node]
-	DaemonKill Kind = "daemon"     // the daemon is killed; repaired: it is started again [Node]
-	PowerMid   Kind = "power-mid"  // as power, in the middle of a step of the daemon: so many effects later [Node, Op, Times]
-	DaemonMid  Kind = "daemon-mid" // as daemon, in the middle of a step of the daemon: so many effects later [Node, Op, Times]
-	Leave      Kind = "leave"      // the daemon is asked to leave the cluster; repaired: it is started again [Node]
-	Shutdown   Kind = "shutdown"   // the machine is shut down, services of the system end within By; repaired: it is switched on [Node, By]
-	Freeze     Kind = "freeze"     // all processes stop; repaired: they go on [Node]
-	Pause      Kind = "pause"      // the machine stops, its clocks too; repaired: it goes on [Node]
+	PowerLoss   Kind = "power"      // a machine loses its power; repaired: it is switched on [Node]
+	Blackout    Kind = "blackout"   // all machines lose their power at once; repaired: they are switched on
+	Dead        Kind = "dead"       // a machine loses its power, and no fence device gives it back; repaired: it is switched on [Node]
+	DaemonKill  Kind = "daemon"     // the daemon is killed; repaired: it is started again [Node]
+	JournalLost Kind = "journal"    // as daemon, and its operation journal is deleted, or truncated if Times is set [Node, Times]
+	PowerMid    Kind = "power-mid"  // as power, in the middle of a step of the daemon: so many effects later [Node, Op, Times]
+	DaemonMid   Kind = "daemon-mid" // as daemon, in the middle of a step of the daemon: so many effects later [Node, Op, Times]
+	Leave       Kind = "leave"      // the daemon is asked to leave the cluster; repaired: it is started again [Node]
+	Shutdown    Kind = "shutdown"   // the machine is shut down, services of the system end within By; repaired: it is switched on [Node, By]
+	Freeze      Kind = "freeze"     // all processes stop; repaired: they go on [Node]
+	Pause       Kind = "pause"      // the machine stops, its clocks too; repaired: it goes on [Node]
 
 	LinkCut Kind = "link"   // packets to and from a node are lost [Node, Peer, Link, OneWay]
 	Unplug  Kind = "unplug" // a link of a node has no carrier, and its system says so [Node, Link]
@@ -67,7 +68,7 @@ const (
 func Kinds() []Kind {
 	return []Kind{PowerLoss, Dead, Blackout, DaemonKill, PowerMid, DaemonMid, Leave, Shutdown, Freeze, Pause, LinkCut, Unplug, Loss, Duplicate, Reorder, Corrupt, Delay,
 		OpFails, OpHangs, OpSlow, OpLies, Crash, Silent, DeviceFails, DeviceSlow, DeviceLies,
-		DiskFull, DiskBroken, DiskUnread, DiskSlow, DiskHang, DiskTorn, NamesHang, ClockStep, ClockDrift, PlannerSlow}
+		DiskFull, DiskBroken, DiskUnread, DiskSlow, DiskHang, DiskTorn, NamesHang, ClockStep, ClockDrift, PlannerSlow, JournalLost}
 }
 
 // AllLinks, as Fault.Link, stands for every link of the node.
@@ -162,7 +163,7 @@ func (f Fault) spoils() bool {
 
 func (f Fault) needsNode() bool {
 	switch f.Kind {
-	case PowerLoss, Dead, DaemonKill, PowerMid, DaemonMid, Leave, Shutdown, Freeze, Pause, LinkCut, Unplug, DiskFull, DiskBroken, DiskUnread, DiskSlow, DiskHang, DiskTorn, NamesHang, ClockStep, ClockDrift, PlannerSlow:
+	case PowerLoss, Dead, DaemonKill, PowerMid, DaemonMid, Leave, Shutdown, Freeze, Pause, LinkCut, Unplug, DiskFull, DiskBroken, DiskUnread, DiskSlow, DiskHang, DiskTorn, NamesHang, ClockStep, ClockDrift, PlannerSlow, JournalLost:
 		return true
 	}
 	return false
@@ -286,6 +287,12 @@ func (c *Cluster) machineFault(m *Machine, f Fault, on bool) {
 	switch f.Kind {
 	case PowerLoss, Dead, DaemonKill, PowerMid, DaemonMid, Leave, Shutdown, Freeze, Pause:
 		m.lifeFault(f, on)
+	case JournalLost:
+		if on {
+			m.loseJournal(f.Times > 0)
+		} else {
+			m.StartDaemon()
+		}
 	case LinkCut:
 		c.cutFault(m, f, on)
 	case Unplug:

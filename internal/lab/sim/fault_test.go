@@ -69,6 +69,7 @@ func TestFaults(t *testing.T) {
 	faults := []Fault{
 		{Kind: PowerLoss, Node: "n2"}, {Kind: Blackout}, {Kind: Dead, Node: "n2"}, {Kind: DaemonKill, Node: "n1"}, {Kind: Leave, Node: "n3"}, {Kind: Shutdown, Node: "n2", By: time.Second},
 		{Kind: PowerMid, Node: "n2", Times: 5}, {Kind: DaemonMid, Node: "n1", Op: doesAgent, Times: 1},
+		{Kind: JournalLost, Node: "n1"}, {Kind: JournalLost, Node: "n2", Times: 1},
 		{Kind: Freeze, Node: "n2"}, {Kind: Pause, Node: "n1"},
 		{Kind: LinkCut, Node: "n1", Link: 0}, {Kind: LinkCut, Node: "n1", Link: AllLinks}, {Kind: LinkCut, Node: "n2", Peer: "n3", Link: AllLinks},
 		{Kind: LinkCut, Node: "n2", Link: AllLinks, OneWay: true}, {Kind: Unplug, Node: "n3", Link: 1}, {Kind: Unplug, Node: "n3", Link: AllLinks},

@@ -113,7 +113,7 @@ func (w *World) well(m *Machine) bool {
 // needless tells why a fencing that a machine begins now has no reason, "" if it may have one.
 func (w *World) needless(m, by *Machine) string {
 	switch {
-	case m.ordered:
+	case m.ordered, m.journalLost:
 	case m.post != nil:
 		if h := m.post.holder; h != nil && h.carries() && !m.stopFailed && w.Now-max(m.trouble, w.lastTrouble()) > stopBound {
 			return m.Name + " ran and was connected"

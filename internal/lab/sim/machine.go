@@ -31,6 +31,7 @@ type Machine struct {
 	ranAlready bool // a daemon was started since it was switched on
 	dead       bool // it cannot be switched on
 	notes      notes
+	journal    journalFile
 	handedOver []string // what ran on when its daemon last left in order, as in maintenance
 	boots      int
 	afresh     int           // how often a daemon had the next one begin as after a boot
@@ -42,7 +43,8 @@ type Machine struct {
 	atOnce     int               // how often in a row that was at once
 	disk       disk
 	running    map[host.Tag]*process
-	orphans    []*process // agents that outlived their daemon
+	orphans    []*process          // agents that outlived their daemon
+	supervised map[string]*process // resource → its latest agent with a RunID
 	dog        dog
 	breaks     *breakOff // the crash that comes in the middle of a step, nil: none
 	held       []func()  // what agents would have done while the machine was frozen
@@ -64,17 +66,18 @@ type Machine struct {
 	bootTime  time.Duration // from the moment it is switched on until its daemon starts
 
 	// The checkers' knowledge of it.
-	trouble    time.Duration   // when something last happened to it that others may think ill of
-	torn       time.Duration   // when it was last among machines that do not all reach each other, or are too few
-	stopFailed bool            // a stop failed since it was switched on
-	ordered    bool            // an operator wants it fenced
-	everAsked  bool            // a daemon of it was asked to leave
-	unlisted   []*Machine      // machines that are being taken out, and that its node list has no more
-	sawAll     bool            // its daemon saw all others since it was switched on
-	left       bool            // its daemon left the cluster in order
-	knowers    map[string]int  // who knows of that: machine → life of its daemon
-	view       viewName        // of its daemon
-	seen       map[string]bool // services that its daemon has seen running
+	trouble     time.Duration   // when something last happened to it that others may think ill of
+	torn        time.Duration   // when it was last among machines that do not all reach each other, or are too few
+	stopFailed  bool            // a stop failed since it was switched on
+	journalLost bool            // since it was switched on
+	ordered     bool            // an operator wants it fenced
+	everAsked   bool            // a daemon of it was asked to leave
+	unlisted    []*Machine      // machines that are being taken out, and that its node list has no more
+	sawAll      bool            // its daemon saw all others since it was switched on
+	left        bool            // its daemon left the cluster in order
+	knowers     map[string]int  // who knows of that: machine → life of its daemon
+	view        viewName        // of its daemon
+	seen        map[string]bool // services that its daemon has seen running
 
 	foundOff bool // it was off when it was fenced, so the "on" that follows stands for a reboot
 }
@@ -86,6 +89,7 @@ type process struct {
 	cmd     host.Cmd
 	started time.Duration
 	ended   bool
+	result  host.Exited
 }
 
 // AddMachine adds a machine; boot makes its daemon, or tells why it does not start.
@@ -107,9 +111,10 @@ func (m *Machine) PowerOn() {
 		return
 	}
 	m.powered, m.returns = true, 0
+	m.journal, m.supervised = journalFile{machine: m}, map[string]*process{}
 	m.boots++
 	m.reboots++
-	m.stopFailed, m.ordered, m.sawAll = false, false, false
+	m.stopFailed, m.ordered, m.sawAll, m.journalLost = false, false, false, false
 	m.troubled()
 	m.world.tell("%s is switched on", m.Name)
 	if m.bootTime == 0 {
@@ -162,7 +167,7 @@ func (m *Machine) startDaemon(sameBoot bool) {
 	m.view, m.seen = viewName{}, map[string]bool{}
 	m.troubled()
 	for _, p := range m.orphans { // the new daemon ends them first (linux.EndOrphans)
-		p.ended = true
+		p.ended = p.ended || m.supervised[p.cmd.About] != p
 	}
 	m.orphans = nil
 	m.running = map[host.Tag]*process{}
@@ -338,9 +343,13 @@ func (m *Machine) Start(tag host.Tag, c host.Cmd) {
 	if !m.acts(doesAgent) {
 		return
 	}
+	if c.Collect {
+		m.collect(tag, c)
+		return
+	}
 	p := &process{tag: tag, life: m.life, cmd: c, started: m.world.Now}
 	m.running[tag] = p
-	m.world.Agents.begin(m, p)
+	m.beginAfterInherited(p)
 }
 
 // Preload implements host.Proc: simulated agents take no time to load.
@@ -375,13 +384,16 @@ func (m *Machine) finish(p *process, x host.Exited) {
 	if p.ended {
 		return
 	}
-	p.ended = true
-	if m.life != p.life {
-		return
+	x.Took = m.world.Now - p.started
+	if p.ended, p.result = true, x; m.life == p.life {
+		m.report(p)
 	}
+}
+
+func (m *Machine) report(p *process) {
 	delete(m.running, p.tag)
-	x.Tag, x.Took = p.tag, m.world.Now-p.started
-	m.feed(x)
+	p.result.Tag = p.tag
+	m.feed(p.result)
 }
 
 // Exists implements host.Proc: every agent is installed, an init script only for a

@@ -90,7 +90,7 @@ func (d *drawer) mix(rng *rand.Rand) {
 	p.Ties = []int{2, 5, 5, 20}[rng.IntN(4)]
 	p.Pace = []time.Duration{200 * time.Millisecond, 2 * time.Second, 0, 0}[rng.IntN(4)]
 	p.Split = rng.IntN(2) == 0
-	apart := []Kind{DiskHang, DeviceLies, Leave, Shutdown, Silent, NamesHang, PlannerSlow} // drawn elsewhere, or not at all
+	apart := []Kind{DiskHang, DeviceLies, Leave, Shutdown, Silent, NamesHang, PlannerSlow, JournalLost} // drawn elsewhere, or not at all
 	p.Kinds = some(rng, slices.DeleteFunc(Kinds(), func(k Kind) bool { return slices.Contains(apart, k) }))
 	p.Wishes = some(rng, wishesAtRandom)
 	p.Mid = p.Mid || slices.Contains(p.Kinds, PowerMid) || slices.Contains(p.Kinds, DaemonMid)

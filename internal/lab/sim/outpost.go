@@ -41,9 +41,9 @@ func (w *World) addOutpost(name, maker string, bootTime time.Duration) *outpost 
 }
 
 // serve makes the executor.
-func (o *outpost) serve(m *Machine, _ bool) (Daemon, error) {
+func (o *outpost) serve(m *Machine, sameBoot bool) (Daemon, error) {
 	s := remote.NewServer(remote.ServerConfig{Host: m, Runner: runner.Config{Exists: m.Exists}, Parallel: 4,
-		Watchdog: o.guarded, Records: o, Boot: fmt.Sprint(m.boots), Log: slog.New(&storyHandler{m.world, m.Name, m.world.log})})
+		Watchdog: o.guarded, Records: o, Restarted: sameBoot, Boot: fmt.Sprint(m.boots), Log: slog.New(&storyHandler{m.world, m.Name, m.world.log})})
 	return executor{s, o}, s.Begin()
 }
 

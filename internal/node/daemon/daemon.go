@@ -106,7 +106,7 @@ func Run(ctx context.Context, cfg Config) error {
 		return err
 	}
 	defer m.Close()
-	boot, sameBoot := bootOf(cfg.RunDir, m)
+	boot, sameBoot := bootOf(cfg, m)
 	mark := endOrphans(cfg)
 	watch, err := startSBDWatcher(ctx, cfg, settings, self.Name)
 	if err != nil {
@@ -114,7 +114,7 @@ func Run(ctx context.Context, cfg Config) error {
 	}
 	outside := newOutside(cfg, file.conf, self, m)
 	links, bg := remotes(cfg, file.conf, m), background.NewRunner(cfg.Log)
-	loop, err := node.NewLoop(node.Setup{Group: outside.group(), Remotes: links, Notes: noteFiles{filepath.Join(cfg.RunDir, "running"), cfg.Log},
+	loop, err := node.NewLoop(node.Setup{Group: outside.group(), Remotes: links, Notes: noteFiles{filepath.Join(cfg.RunDir, "running"), cfg.Log}, Journal: newJournalFile(cfg, boot),
 		Self: self.ID, Conf: file.conf, ConfFile: file.path, Key: file.newest(), OldKeys: file.older(), Boot: boot, SameBoot: sameBoot, Version: likeness + cfg.Version,
 		Parallel: 2 * runtime.NumCPU(), UUID: node.NewUUID(m), Log: cfg.Log, Host: m, DiskTime: watch.FenceTime(), SBDTimeout: settings.Timeout, NoSBD: watch.InitialState().Unwatched, ToolDir: linkTools(cfg, file.conf), SecretDir: cfg.SecretDir, Inside: inside(cfg, file.conf),
 		EndBoot: func() { unmarkBoot(cfg) }, BuiltIn: builtIn(file.conf, m).Carrier, Planner: background.NewPlanner(m, bg), Env: []string{mark}, Inherited: readAgentEnvironment(cfg.Log, settings.Devices), Elapsed: readMonotonicClock})
@@ -145,7 +145,7 @@ func Run(ctx context.Context, cfg Config) error {
 	go bg.TrimMemory(life)
 	c.startWatchers(life, watch)
 	go c.runChecks(life)
-	markBoot(cfg.RunDir, boot)
+	markBoot(cfg, boot)
 	outside.start()
 	why := loop.Run()
 	end()
@@ -179,7 +179,7 @@ func openMachine(cfg Config, c *conf.Config, own []string) (*linux.Machine, erro
 		cfg.Log.Warn("cancelled systemd jobs left over from the previous daemon", "count", n)
 	}
 	m, err := linux.New(linux.Config{StateDir: cfg.StateDir, Binds: own, Log: cfg.Log,
-		Jobs: jobs, Watchdog: cmp.Or(c.Watchdog.Device, sbdwatch.FindWatchdog(os.Getenv, disks.Files())), WatchdogMark: filepath.Join(cfg.RunDir, "watchdog")})
+		Jobs: jobs, Runs: filepath.Join(cfg.RunDir, runsName), Watchdog: cmp.Or(c.Watchdog.Device, sbdwatch.FindWatchdog(os.Getenv, disks.Files())), WatchdogMark: filepath.Join(cfg.RunDir, "watchdog")})
 	if err != nil {
 		return nil, portTaken(err)
 	}

@@ -40,6 +40,9 @@ type RemoteConfig struct {
 	Log      *slog.Logger
 }
 
+// remoteBoot stands for the ID of a boot, which a remote node does not need.
+const remoteBoot = "remote"
+
 // RunRemote runs the executor of a machine that is no member. When ctx ends, the node
 // leaves in order.
 func RunRemote(ctx context.Context, cfg RemoteConfig) error {
@@ -61,7 +64,7 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 	if n := linux.EndOrphans(mark); n > 0 {
 		cfg.Log.Warn("killed agent processes left over from the previous daemon", "count", n)
 	}
-	m, err := linux.New(linux.Config{StateDir: cfg.StateDir, Log: cfg.Log, Unit: "mainstay-remote.service",
+	m, err := linux.New(linux.Config{StateDir: cfg.StateDir, Log: cfg.Log, Unit: "mainstay-remote.service", Runs: filepath.Join(cfg.RunDir, "remote-"+runsName),
 		Watchdog: cmp.Or(cfg.Watchdog, "off"), WatchdogMark: filepath.Join(cfg.RunDir, "remote-watchdog")})
 	if err != nil {
 		return err
@@ -71,7 +74,9 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 		return fence.Arming{NoWatchdog: cfg.Watchdog == "", NoSBD: s.Unwatched, LostDisks: s.LostDisks}
 	}
 	watch := sbdwatch.Observe(cfg.Log)
+	boot, restarted := rememberedBoot(cfg.StateDir)
 	s := remote.NewServer(remote.ServerConfig{
+		Restarted: restarted && boot == remoteBoot, Begun: func() error { return rememberBoot(cfg.StateDir, remoteBoot) },
 		Arming: arming(watch.InitialState()),
 		Keys:   keys, TakeKeys: func(keys [][]byte) error { return storeKeys(cfg.KeyFile, keys) },
 		Host: m, Parallel: 2 * runtime.NumCPU(), Log: cfg.Log, Watchdog: cfg.Watchdog != "",
@@ -93,7 +98,10 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 	cfg.Log.Info("remote node started; waiting for a cluster node to connect", "event", "start", "listen", l.Addr().String())
 	defer context.AfterFunc(ctx, func() { m.Inject(remote.Leave{}) })()
 	go watch.Supervise(ctx, func(s engine.SBDState) { m.Inject(arming(s)) })
-	return s.Run(context.WithoutCancel(ctx), l)
+	if err := s.Run(context.WithoutCancel(ctx), l); err != nil || !s.Idle() {
+		return err
+	}
+	return rememberBoot(cfg.StateDir, stoppedBoot)
 }
 
 // lifeOf names the present life of a machine or container: that of its first process. It is

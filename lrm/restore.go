@@ -1,0 +1,165 @@
+package lrm
+
+import (
+	"slices"
+	"strconv"
+	"time"
+
+	"mainstay/agent"
+	"mainstay/cib"
+)
+
+// interruptedReason is the exit reason of an operation whose result was lost with its process.
+const interruptedReason = "the daemon was restarted during this operation, and its result is unknown"
+
+// Restore takes over the state of a resource from an earlier process. It must precede the first
+// Step, which then asks for the result of the resource's active operation.
+func (m *Machine) Restore(now time.Duration, s Saved) error {
+	if s.History != "" {
+		history, err := cib.ParseString(s.History)
+		if err != nil {
+			return err
+		}
+		m.inheritResource(history)
+	}
+	if s.Ran {
+		m.ran[s.Rsc] = true
+	}
+	if s.Running != nil {
+		m.resource(*s.Running).running = s.Running
+	}
+	if s.Active != nil {
+		m.resumeActive(now, *s.Active)
+	}
+	if r := m.rscs[s.Rsc]; r != nil {
+		r.coming = s.Coming
+		m.closeRecords(r)
+	}
+	m.changed[s.Rsc] = true
+	return nil
+}
+
+// Assume records a resource as active that an order of an earlier process may have started. Like
+// Restore, it must precede the first Step.
+func (m *Machine) Assume(o Order, wall int64) {
+	m.adopt(Adopt{Order: o, Wall: wall})
+	m.out = nil
+}
+
+// Busy reports whether an operation of a resource is running.
+func (m *Machine) Busy(rsc string) bool { return m.rscs[rsc] != nil && m.rscs[rsc].busy != nil }
+
+// resumeActive makes a running job of an operation that an earlier process began.
+func (m *Machine) resumeActive(now time.Duration, a Active) {
+	r := m.resource(a.Order)
+	m.tag++
+	j := &job{Order: a.Order, rsc: r, state: running, asked: now, began: now, tag: m.tag, tries: 1, place: -1,
+		owed: true, stale: a.Stale, runID: a.RunID, collecting: true}
+	if j.limited() {
+		m.active++
+	}
+	r.busy, m.jobs[j.tag] = j, j
+	m.uncollected = append(m.uncollected, j)
+}
+
+// collect asks for the results of the resumed jobs.
+func (m *Machine) collect(now time.Duration) {
+	jobs := m.uncollected
+	m.uncollected = nil
+	for _, j := range jobs {
+		m.call++ // all histories are restored by now, so this call follows theirs
+		j.call = m.call
+		m.pending(j, j.Wall)
+		m.emit(Run{Tag: j.tag, Call: m.callOf(j)})
+	}
+	for _, j := range jobs {
+		m.meet(now, j.Order)
+	}
+}
+
+// repeatStop runs a stop again that left no process behind: it had not begun, or the earlier daemon
+// carried it out itself or through systemd. Other operations are not repeated, because this node
+// may have lost the right to them in the meantime.
+func (m *Machine) repeatStop(j *job, res agent.Result) bool {
+	if !j.collecting || !res.NoProcess || j.Op != "stop" {
+		return false
+	}
+	j.collecting = false
+	m.emit(Run{Tag: j.tag, Call: m.callOf(j)})
+	return true
+}
+
+// closeRecords settles the records that no job of this process will replace.
+func (m *Machine) closeRecords(r *resource) {
+	r.history = slices.DeleteFunc(r.history, func(h record) bool {
+		return h.underWay() && h.op == "monitor" || r.ended(h) && (h.asWanted() || h.underWay())
+	})
+	for i, h := range r.history {
+		if h.underWay() && h.interval == 0 && (r.busy == nil || h.id != recordID(r.id, r.busy.Op, 0)) {
+			m.call++
+			r.history[i].elem = Interrupted(h.elem, m.call)
+		}
+	}
+}
+
+func (r *resource) lastCall() (last int) {
+	for _, h := range r.history {
+		call, _ := strconv.Atoi(h.elem.Get("call-id")) // a record without one is the oldest
+		last = max(last, call)
+	}
+	return last
+}
+
+// Interrupted turns the record of a pending operation into that of its failure.
+func Interrupted(op *cib.Elem, call int) *cib.Elem {
+	status, rc := strconv.Itoa(int(agent.ExecError)), strconv.Itoa(int(agent.GenericError))
+	return op.With("op-status", status).With("rc-code", rc).With("call-id", strconv.Itoa(call)).
+		With("transition-magic", status+":"+rc+";"+op.Get("transition-key")).With("exit-reason", interruptedReason)
+}
+
+// recall replaces the histories of resources with those that the cluster remembers.
+func (m *Machine) recall(in Recall) {
+	for _, xml := range in.Resources {
+		history, err := cib.ParseString(xml)
+		if err != nil {
+			continue // the member that sent it has just serialized it
+		}
+		if r := m.rscs[history.ID()]; r != nil {
+			if r.busy != nil && r.busy.runID != "" {
+				continue // its result is newer
+			}
+			m.endRecurring(r, func(*job) bool { return true })
+			if r.history = nil; r.busy != nil {
+				r.busy.dropped = true
+			}
+		}
+		r := m.inheritResource(history)
+		r.recalled, r.astray = true, false
+		r.unknownParameters = in.ParametersLost && r.running == nil
+		m.ran[r.id], m.changed[r.id] = true, true
+	}
+}
+
+// contradictsRecall reports whether a probe was planned before the DC knew of a recalled history.
+// Its result would replace a failure or a half-finished operation with "not running".
+func (r *resource) contradictsRecall(o Order) bool {
+	return r.recalled && o.Op == "monitor" && o.Interval == 0
+}
+
+// refuseStop returns the failure of a stop that would prove nothing if it succeeded.
+func (r *resource) refuseStop(j *job) (agent.Result, bool) {
+	i, known := r.find(recordID(r.id, "stop", 0))
+	if j.Op != "stop" || !known {
+		return agent.Result{}, false
+	}
+	last, reason := r.history[i], ""
+	switch {
+	case r.recalled && last.op == "stop" && !last.asWanted(): // the DC did not know that yet
+		reason = "a stop failed before the daemon was restarted"
+	case r.unknownParameters && last.elem.Get("op-digest") != "" && last.elem.Get("op-digest") != digest(digested(j.Params, false), func(string) bool { return true }):
+		reason = "the parameters have changed, and those of the running instance were lost with the operation journal"
+	default:
+		return agent.Result{}, false
+	}
+	return agent.Result{RC: agent.GenericError, Reason: reason}, true
+}
