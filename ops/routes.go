@@ -26,6 +26,8 @@ func Routes() []Route {
 		{"GET", "/v2/status", ReadDisplay{}, json.RawMessage{}, "Get the cluster state in the format of \"mainstay status --json\""},
 		{"GET", "/v1/node", ReadNode{}, State{}, "Get the state of this node's daemon, even if it has no configuration yet"},
 		{"GET", "/v1/node/log", ReadDaemonLog{}, []LogEntry{}, "Get the end of the node daemon's log, newest first"},
+		{"GET", "/v1/ping", Ping{}, Pong{}, "Wait until a member's daemon replies; returns 404 if the node is not a member, or leaves"},
+		{"GET", "/v1/activations", ListActivations{}, []Activations{}, "Ask every member which resources it may still start or promote"},
 		{"GET", "/v1/doctor", ReadFindings{}, Findings{}, "List what would keep the cluster from recovering from a node failure"},
 		{"GET", "/v1/doctor/facts", ReadFacts{}, Facts{}, "Get the results of the nodes' readiness checks"},
 		{"POST", "/v1/doctor/refresh", RepeatChecks{}, nil, "Repeat the readiness checks on all members and wait for the results"},

@@ -122,7 +122,7 @@ func (s overview) noFencing() string {
 // daemons are the daemons of pcs' world and what became of them here.
 func (s overview) daemons() string {
 	state := "inactive/disabled"
-	if r := s.call("crmadmin", "--dc_lookup"); r.Code == 0 {
+	if r := s.call("crmadmin", "--pacemakerd"); r.Code == 0 {
 		state = "active/enabled"
 	}
 	return "  corosync: " + state + "\n  pacemaker: " + state + "\n  mainstay: " + state + "\n"

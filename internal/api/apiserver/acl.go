@@ -58,7 +58,7 @@ func groupsOf(name string) []string {
 // do there; all others are closed to such askers.
 func open(r *http.Request) bool {
 	switch r.Method + " " + r.URL.Path {
-	case "GET /v1/cib", "POST /v1/cib", "GET /v1/node", "GET /v1/status", "GET /v2/status",
+	case "GET /v1/cib", "POST /v1/cib", "GET /v1/node", "GET /v1/ping", "GET /v1/status", "GET /v2/status",
 		"POST /v1/console/links", "POST /v1/credentials", "POST /v1/session", "GET /v1/session", "DELETE /v1/session":
 		return true
 	}

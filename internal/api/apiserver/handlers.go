@@ -90,6 +90,8 @@ func (s *Server) reply(r *http.Request, asked ops.Request) (any, error) {
 		return s.history(r, q)
 	case ops.Fence:
 		return s.fence(r, q)
+	case ops.Ping: // the client chooses the timeout
+		return s.cluster.Do(r.Context(), UserOf(r), q)
 	case ops.CollectReport: // it has the node's journal and process list
 		if !isLocalRoot(r) {
 			return nil, ops.Problemf(ops.Denied, "only root on a cluster node can collect a report from another node")

@@ -147,6 +147,7 @@ func nodeRows() map[string][]string {
 		"internal/node/versions":   {"cib", "engine", "member", "ops", "replica"},
 		"internal/node/outages":    {"availability", "cib", "engine", "member", "ops", "sched", "status", queue, lines},
 		"internal/node/transfer":   {"member", "ops"},
+		"internal/node/query":      {"control", "engine", "member", "ops"},
 		"internal/node/users":      {"engine", "ops", "internal/api/access"},
 		"internal/node/daemon": slices.Concat(hand(), []string{
 			"alert", "attr", "drbd", "engine", "fence", "insight", "intent", "journal", "quorum", "replica", "sbd", "sched",
@@ -157,7 +158,7 @@ func nodeRows() map[string][]string {
 			"internal/node", "internal/node/audit", "internal/node/background", "internal/node/drbdwatch", "internal/node/history",
 			"internal/node/sbdwatch", "internal/node/secrets", "internal/node/users", "internal/node/versions", queue,
 			"doctor", "internal/adapter/secret", "internal/node/checkup", "internal/node/confsync", "internal/node/outages", "internal/node/transfer",
-			"internal/node/addresswatch", "internal/node/linkcheck"}),
+			"internal/node/addresswatch", "internal/node/linkcheck", "internal/node/query"}),
 		"internal/node/linkcheck":    {"member"},
 		"internal/node/addresswatch": {"cib", "ops", "internal/ra/address"},
 	}

@@ -1,10 +1,12 @@
 package crmtools
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"mainstay/cib"
 	"mainstay/intent"
@@ -33,15 +35,16 @@ func crmadmin(ctx context.Context, env *face.Env, args []string) face.Code {
 	if code, done := f.parse(joinOptional(args, "-N", "--nodes")); done {
 		return code
 	}
-	if limit, _ := f.GetString("timeout"); !startsWithDigit(limit) {
+	text, _ := f.GetString("timeout")
+	limit, err := cib.ParseDuration(text)
+	if err != nil || !startsWithDigit(text) {
 		return f.usage("Error parsing option %s", face.AsTyped(f.Lookup("timeout"), args))
 	}
 	if command == "" {
 		env.Errorf("error: Must specify a command option\n%s", f.helpText())
 		return face.Usage
 	}
-	a := &administration{reply: r, quiet: quiet, bash: bash}
-	var err error
+	a := &administration{reply: r, quiet: quiet, bash: bash, timeout: cmp.Or(limit, defaultReplyTimeout)}
 	switch command {
 	case "status":
 		err = a.controller(ctx, node)
@@ -70,18 +73,42 @@ func startsWithDigit(text string) bool { return text != "" && text[0] >= '0' && 
 type administration struct {
 	*reply
 	quiet, bash bool
+	timeout     time.Duration
 }
 
-// controller tells how a node's part of the cluster is.
-func (a *administration) controller(ctx context.Context, node string) error {
-	s, err := a.env.Client().Node(ctx)
-	if err != nil {
+// defaultReplyTimeout also replaces a timeout of 0, as in Pacemaker.
+const defaultReplyTimeout = 30 * time.Second
+
+// explainNoReply reports a failed round trip as Pacemaker does. A node that is not a member cannot
+// reply, so the timeout is not waited for.
+func (a *administration) explainNoReply(ctx context.Context, from string, err error) error {
+	if !isNoMember(err) && !errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return err
 	}
-	i := slices.IndexFunc(s.Peers, func(p ops.Node) bool { return p.Name == node })
-	if i < 0 || !s.Peers[i].Member {
-		a.warnf("error: No reply received from controller before timeout (30000ms)\nerror: Command failed: Connection timed out\n")
-		return face.Silent(face.Timeout)
+	a.warnf("error: No reply received from %s before timeout (%dms)\nerror: Command failed: Connection timed out\n", from, a.timeout.Milliseconds())
+	return face.Silent(face.Timeout)
+}
+
+func isNoMember(err error) bool {
+	var p *ops.Problem
+	return errors.As(err, &p) && p.Kind == ops.NotFound
+}
+
+// controller reports the state of a node's controller. DRBD's fence-peer handler resumes writes
+// without waiting for fencing if the result is "ok", so the node itself must have replied.
+func (a *administration) controller(ctx context.Context, node string) error {
+	within, cancel := context.WithTimeout(ctx, a.timeout)
+	defer cancel()
+	if node == "" { // the request would be for this node
+		return a.explainNoReply(within, "controller", ops.Problemf(ops.NotFound, "no node was named"))
+	}
+	pong, err := a.env.Client().Ping(within, node)
+	if err != nil {
+		return a.explainNoReply(within, "controller", err)
+	}
+	s, err := a.env.Client().Node(within)
+	if err != nil {
+		return a.explainNoReply(within, "controller", err)
 	}
 	state := "S_NOT_DC"
 	if node == s.Coordinator {
@@ -90,7 +117,7 @@ func (a *administration) controller(ctx context.Context, node string) error {
 		if err != nil {
 			return err
 		}
-		if s.Transition.Busy || !idle(root, a.env.Now()) {
+		if pong.Busy || s.Transition.Busy || !idle(root, a.env.Now()) {
 			state = "S_TRANSITION_ENGINE"
 		}
 	}
@@ -119,11 +146,31 @@ func (a *administration) daemon(ctx context.Context) error {
 	return nil
 }
 
-// coordinator names the node that coordinates.
+// pingDC returns this node's state once its DC has replied, or if it has none.
+func (a *administration) pingDC(ctx context.Context) (*ops.State, error) {
+	for {
+		s, err := a.env.Client().Node(ctx)
+		if err != nil || s.Coordinator == "" {
+			return s, err
+		}
+		if _, err = a.env.Client().Ping(ctx, s.Coordinator); !isNoMember(err) {
+			return s, err
+		}
+		select { // the DC has left, and the next one is known in a moment
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		case <-time.After(50 * time.Millisecond):
+		}
+	}
+}
+
+// coordinator names the DC. As in Pacemaker, the answer implies that the DC is alive.
 func (a *administration) coordinator(ctx context.Context) error {
-	s, err := a.env.Client().Node(ctx)
+	ctx, cancel := context.WithTimeout(ctx, a.timeout)
+	defer cancel()
+	s, err := a.pingDC(ctx)
 	if err != nil {
-		return err
+		return a.explainNoReply(ctx, "DC", err)
 	}
 	a.add(element("dc", "node_name", s.Coordinator))
 	switch {

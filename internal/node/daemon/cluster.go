@@ -25,6 +25,7 @@ import (
 	"mainstay/internal/node/history"
 	"mainstay/internal/node/linkcheck"
 	"mainstay/internal/node/outages"
+	"mainstay/internal/node/query"
 	"mainstay/internal/node/secrets"
 	"mainstay/internal/node/transfer"
 	"mainstay/internal/node/users"
@@ -57,6 +58,7 @@ type Cluster struct {
 	transitions *history.Store
 	audit       *audit.Log
 	users       *users.Finder
+	queries     *query.Service
 	versions    *versions.Store
 	checkup     *checkup.Service
 	syncer      *confsync.Syncer
@@ -293,6 +295,10 @@ func (c *Cluster) Do(ctx context.Context, user string, asked ops.Request) (any, 
 	case ops.Stop:
 		reply, err := c.ask(ctx, node.Call{User: user, Body: r})
 		return reply.Body, err
+	case ops.Ping:
+		return c.ping(ctx, r.Node)
+	case ops.ListActivations:
+		return c.queries.ListActivations(ctx)
 	case ops.AwaitStop:
 		return c.awaitStop(ctx, r.Nodes)
 	case ops.ReadHistory:

@@ -37,7 +37,7 @@ func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, l
 	c.versions = versions.New(filepath.Join(cfg.StateDir, node.VersionsDir), cfg.Log)
 	c.users = users.NewFinder(multicast, c.state.Load, c.lookUpLocalGroups)
 	c.checkup, c.syncer = c.newCheckup(multicast), c.newSyncer(file, multicast)
-	c.linkCheck = c.newLinkChecker(h, file.conf, multicast)
+	c.linkCheck, c.queries = c.newLinkChecker(h, file.conf, multicast), c.newQueries(multicast)
 	// A program of this process (Config.Program) has the members' messages for itself;
 	// then secrets and history stay on their node.
 	loop.Deliver = c.deliver
@@ -74,6 +74,9 @@ func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, l
 		case linkProbe:
 			h.Send(x.link, x.to, x.data)
 			return
+		case inspection:
+			x.run(loop)
+			return
 		case poll:
 			c.outages.Sample(loop.State())
 			x.done()
@@ -93,6 +96,7 @@ func (c *Cluster) deliver(from member.NodeID, payload []byte) {
 	c.transitions.Deliver(payload)
 	c.audit.Deliver(payload)
 	c.users.Deliver(payload)
+	c.queries.Deliver(from, payload)
 	c.checkup.Deliver(from, payload)
 	c.syncer.Deliver(from, payload)
 	c.linkCheck.Deliver(from, payload)

@@ -230,16 +230,26 @@ func (k *Replicator) Follow(s engine.State) {
 	}()
 }
 
-// spread has all members keep secrets, and waits until they do.
-func (k *Replicator) spread(ctx context.Context, list []secret.Secret) error {
+// AwaitReceipt sends an empty parcel, and waits until a member has acknowledged it or has left.
+// It is the only round trip that members of older releases offer.
+func (k *Replicator) AwaitReceipt(ctx context.Context, node member.NodeID) error {
+	if d := k.deliver(ctx, nil, []member.NodeID{node}); len(d.missing) > 0 {
+		return ctx.Err()
+	}
+	return nil
+}
+
+// deliver sends secrets, and collects the receipts of some members until ctx ends.
+func (k *Replicator) deliver(ctx context.Context, list []secret.Secret, members []member.NodeID) *delivery {
 	k.mu.Lock()
 	k.next++
 	id := fmt.Sprintf("%s.%d.%d", k.self, time.Now().UnixNano(), k.next)
-	d := &delivery{missing: slices.Clone(k.view), over: make(chan struct{})}
+	if members == nil { // all
+		members = slices.Clone(k.view)
+	}
+	d := &delivery{missing: members, over: make(chan struct{})}
 	k.waiting[id] = d
 	k.mu.Unlock()
-	ctx, cancel := context.WithTimeout(ctx, receiptTimeout)
-	defer cancel()
 	k.send(parcel{ID: id, Secrets: list})
 	select {
 	case <-d.over:
@@ -248,6 +258,14 @@ func (k *Replicator) spread(ctx context.Context, list []secret.Secret) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	delete(k.waiting, id)
+	return d
+}
+
+// spread has all members keep secrets, and waits until they do.
+func (k *Replicator) spread(ctx context.Context, list []secret.Secret) error {
+	ctx, cancel := context.WithTimeout(ctx, receiptTimeout)
+	defer cancel()
+	d := k.deliver(ctx, list, nil)
 	for _, m := range d.missing {
 		d.failed = append(d.failed, fmt.Sprintf("node %s did not respond", m))
 	}

@@ -33,6 +33,8 @@ type Cluster struct {
 	// Looked, if set, is called when somebody has got the document: time for others to
 	// change it.
 	Looked func()
+	// Activations, if set, answers ops.ListActivations.
+	Activations func() ([]ops.Activations, error)
 
 	mu       sync.Mutex
 	snap     ops.State
@@ -149,7 +151,10 @@ func (c *Cluster) Status(root *cib.Elem) (*status.Cluster, error) {
 }
 
 // Do implements apiserver.Cluster.
-func (c *Cluster) Do(_ context.Context, user string, asked ops.Request) (any, error) {
+func (c *Cluster) Do(ctx context.Context, user string, asked ops.Request) (any, error) {
+	if ping, ok := asked.(ops.Ping); ok {
+		return c.ping(ctx, ping.Node)
+	}
 	if _, read := asked.(ops.ReadCIB); read {
 		c.mu.Lock()
 		c.note("read")
@@ -162,6 +167,8 @@ func (c *Cluster) Do(_ context.Context, user string, asked ops.Request) (any, er
 	case ops.Edit:
 		v, err := c.edit(user, r)
 		return ops.Edited{Version: v.String()}, err
+	case ops.ListActivations:
+		return c.listActivations()
 	case ops.FlushAttributes:
 		c.note("attribute", "flush")
 	case ops.SetAttribute:

@@ -1,0 +1,42 @@
+package daemon
+
+import (
+	"cmp"
+	"context"
+
+	"mainstay/engine"
+	"mainstay/internal/node"
+	"mainstay/internal/node/query"
+	"mainstay/member"
+	"mainstay/ops"
+)
+
+// inspection asks the loop for its current state.
+type inspection func(engine.State)
+
+func (f inspection) run(loop *node.Loop) {
+	state := loop.State()
+	state.Activity = loop.Activities()
+	f(state)
+}
+
+func (c *Cluster) newQueries(multicast func([]byte)) *query.Service {
+	return query.New(query.Config{Self: c.static.id, Multicast: multicast, State: c.state.Load, Echo: c.secrets.AwaitReceipt,
+		Inspect: func(f func(engine.State)) { c.host.Inject(node.Result{Value: inspection(f)}) },
+		Name: func(id member.NodeID) string {
+			n, _ := c.file.Load().conf.Node(id)
+			return cmp.Or(n.Name, id.String())
+		}})
+}
+
+func (c *Cluster) ping(ctx context.Context, name string) (ops.Pong, error) {
+	name = cmp.Or(name, c.static.self)
+	for _, p := range c.peers() {
+		if p.Name == name {
+			pong, err := c.queries.Ping(ctx, p.ID)
+			pong.Node = name
+			return pong, err
+		}
+	}
+	return ops.Pong{}, ops.Problemf(ops.NotFound, "%s is not a cluster node", name)
+}
