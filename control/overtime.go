@@ -75,6 +75,11 @@ func (c *Control) underWay(a *graph.Action) bool {
 	if a.Kind != graph.Resource || a.Rsc == nil {
 		return false
 	}
+	// A stop would pass a start that is still delayed. On a remote node the record does not show
+	// whether it is, because it is written with the order.
+	if !recurs(a) && atoi(a.Attr("CRM_meta_start_delay")) > 0 && (a.Router != "" || !c.begun(a)) {
+		return false
+	}
 	last := historyOf(c.root, a.Node, a.Rsc.ID).ChildID("lrm_rsc_op", a.Rsc.ID+"_last_0")
 	return pending(last) && (last.Get("operation") == "start" || last.Get("operation") == "stop") || recurs(a) && c.begun(a)
 }

@@ -214,3 +214,16 @@ func TestOldNewsAbortsNothing(t *testing.T) {
 		t.Errorf("after what it did not know: %s", s.c.State())
 	}
 }
+
+// TestDelayedStartIsNotOvertaken: the next plan's stop would run before the start, which would
+// then leave the resource running. A remote node's start is recorded before its delay is over.
+func TestDelayedStartIsNotOvertaken(t *testing.T) {
+	for router, want := range map[string]bool{"": true, "n1": false} {
+		s, start := starting(t)
+		delayed := *start.Action
+		delayed.Router, delayed.Attrs = router, []cib.Attr{{Name: "CRM_meta_start_delay", Value: "8000"}}
+		if got := s.c.underWay(&delayed); got != want {
+			t.Errorf("router %q: the start counts as begun: %v", router, got)
+		}
+	}
+}

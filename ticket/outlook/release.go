@@ -19,9 +19,7 @@ func ReleaseBlockers(root *cib.Elem, now time.Time, ticket string) []string {
 	if root.Child("configuration") == nil || root.Child("status") == nil {
 		return []string{"the CIB is incomplete"}
 	}
-	dependents := slices.DeleteFunc(resolve.New(root, now).TicketDependencies(), func(d resolve.TicketDependency) bool {
-		return d.Ticket != ticket || d.LossPolicy == "freeze"
-	})
+	dependents := findDependencies(root, now, ticket)
 	if len(dependents) == 0 {
 		return nil
 	}

@@ -26,6 +26,7 @@ func TestReleaseBlockers(t *testing.T) {
 		{"granted again", false, []string{`granted="false"`, `granted="yes"`}, "the ticket is still granted"},
 		{"no history", false, []string{`<lrm_resource id="db"`, `<lrm_resource id="removed"`}, "db has not been probed on n1"},
 		{"unseen node", false, []string{`value="false"`, `value="true"`, `</nodes>`, `<node id="2" uname="n2"/></nodes>`}, "n2 has not been fenced"},
+		{"lost node", false, []string{`value="false"`, `value="true"`, `in_ccm="true" crmd="online" join="member"`, `in_ccm="false" crmd="offline" join="down"`}, "n1 has not been fenced"},
 		{"busy executor", false, []string{`"other_monitor_0" operation="monitor" call-id="9" rc-code="7" op-status="0"`,
 			`"other_start_0" operation="start" call-id="-1" rc-code="193" op-status="-1"`}, "other has an operation in progress"},
 		{"no status", false, []string{`status>`, `other>`}, "the CIB is incomplete"},

@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -174,40 +173,6 @@ func (c *Cluster) Change(ctx context.Context, x ticket.Change) error {
 	path := "/cib/status/tickets/ticket_state[@id='" + x.Ticket + "']"
 	_, err = c.Client.Edit(ctx, []cib.Edit{{Op: cib.OpReplace, XPath: path, Elem: had.Without(x.Name)}}, nil)
 	return err
-}
-
-// look is how often Drained looks whether all has stopped.
-const look = 200 * time.Millisecond
-
-// Drained implements Place. It requires two consecutive checks without a blocker, because a
-// start that was sent just before the revocation takes a moment to be recorded.
-func (c *Cluster) Drained(ctx context.Context, name string) error {
-	previous := "not checked"
-	for {
-		blockers := strings.Join(c.releaseBlockers(ctx, name), "; ")
-		if blockers == "" && previous == "" {
-			return nil
-		}
-		if blockers != "" && blockers != previous && c.Log != nil {
-			c.Log.Info("waiting to release the ticket", "event", "ticket", "ticket", name, "reason", blockers)
-		}
-		previous = blockers
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(look):
-		}
-	}
-}
-
-func (c *Cluster) releaseBlockers(ctx context.Context, name string) []string {
-	ctx, cancel := context.WithTimeout(ctx, requestTime)
-	defer cancel()
-	root, err := c.Client.CIB(ctx)
-	if err != nil {
-		return []string{"cannot read the CIB: " + err.Error()}
-	}
-	return outlook.ReleaseBlockers(root, time.Now(), name)
 }
 
 // Foresee implements Place.

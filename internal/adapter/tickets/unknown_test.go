@@ -4,13 +4,14 @@ import (
 	"maps"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"mainstay/internal/api/client"
 )
 
 func TestUnreachableClusterGivesNoVerdict(t *testing.T) {
 	c := &Cluster{Client: client.New(filepath.Join(t.TempDir(), "absent"), "test")}
-	if len(c.releaseBlockers(t.Context(), "db")) == 0 {
+	if len((&release{client: c.Client, ticket: "db", now: time.Now}).findBlockers(t.Context())) == 0 {
 		t.Error("the resources count as stopped")
 	}
 	if _, err := (&Site{Cluster: c}).taken(t.Context()); err == nil {
