@@ -87,18 +87,20 @@ const drbdResource = `resource %s {
   }
   handlers {
     fence-peer "/usr/lib/drbd/crm-fence-peer.9.sh";
-    after-resync-target "/usr/lib/drbd/crm-unfence-peer.9.sh";
+    %s "/usr/lib/drbd/crm-unfence-peer.9.sh";
   }
 `
 
 // replicated returns the DRBD resource file of a disk.
 func (s *site) replicated(name string, minor int, d Disk) File {
 	var b strings.Builder
-	section := "disk" // each version rejects the fencing option in the other's section
+	// Each version rejects the fencing option in the other's section. DRBD 9 tells only unfence-peer
+	// which nodes are up to date, and also calls it after a reconnection without a resynchronization.
+	section, unfence := "disk", "after-resync-target"
 	if s.machine.DRBD9 {
-		section = "net"
+		section, unfence = "net", "unfence-peer"
 	}
-	fmt.Fprintf(&b, drbdResource, name, minor, d.Backing, section)
+	fmt.Fprintf(&b, drbdResource, name, minor, d.Backing, section, unfence)
 	for _, n := range s.Nodes {
 		fmt.Fprintf(&b, "  on %s {\n    address ipv4 %s:%d;\n  }\n", n.Name, n.Address, 7700+minor)
 	}

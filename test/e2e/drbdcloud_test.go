@@ -138,5 +138,8 @@ func TestDRBDGeneratedFiles(t *testing.T) {
 		if out, err := c.CombinedOutput(); err != nil || strings.Count(string(out), "--fencing=resource-and-stonith") != 2 {
 			t.Errorf("DRBD %s: %v\n%s", version, err, out)
 		}
+		if hook := map[bool]string{true: " unfence-peer ", false: " after-resync-target "}[machine.DRBD9]; strings.Count(text, hook) != 2 {
+			t.Errorf("DRBD %s needs the handler%s:\n%s", version, hook, text)
+		}
 	}
 }
