@@ -151,6 +151,30 @@ func TestDRBDFaults(t *testing.T) {
 	g.keepsRows(t, time.Now())
 }
 
+// TestDRBDPrimaryLoses: the nodes lose each other, and the secondary fences the primary after a
+// delay. Until then the primary must acknowledge nothing, although its peer is still a member
+// when DRBD calls the fence-peer handler.
+func TestDRBDPrimaryLoses(t *testing.T) {
+	g := openDRBD(t)
+	primary, secondary := g.mirrored(t)
+	g.does(t, primary, fmt.Sprintf(`set -e; mainstay cluster tolerance 20s; crm_attribute -n priority-fencing-delay -v 0
+crm_resource -r power -p pcmk_delay_base -v '%s:15s;%s:80s'; mainstay wait`, primary, secondary))
+	g.mirrored(t)
+	l, winner := g.lifeOf(t, primary), g.lifeOf(t, secondary)
+	g.isolate(t, secondary)
+	g.eventually(t, emulated, "one node to fence the other", func() bool { return !l.lasts() || !winner.lasts() })
+	if l.lasts() {
+		t.Fatal("the primary won")
+	}
+	if err := g.Heal(""); err != nil {
+		t.Fatal(err)
+	}
+	g.keepsRows(t, time.Now())
+	g.restorePower(t, primary)
+	g.mirrored(t)
+	g.keepsRows(t, time.Now())
+}
+
 // TestDRBDSplitBrain: DRBD loses its link while the cluster has another, and the primary
 // goes on alone. The cluster refuses to promote the old data, also when the primary dies.
 // An operator forces that, and so makes a split brain, which one command mends.

@@ -71,6 +71,27 @@ func TestTickets(t *testing.T) {
 	}
 }
 
+// TestTicketDelayedStart moves a ticket while a start waits for its start-delay, on a node that
+// neither represents the site nor is the DC. The CIB has no record of such a start.
+func TestTicketDelayedStart(t *testing.T) {
+	r := open(t, playground.Options{Plain: true, Nodes: 3, Text: []byte("property stonith-enabled=false\n" +
+		"primitive speaker ocf:heartbeat:IPaddr2 params ip=" + ourSite + " cidr_netmask=24 nic=br-mgmt\nlocation near speaker 100: node2\n")})
+	g := &rig{Room: r, ctx: t.Context()}
+	g.load(t, "primitive db ocf:pacemaker:Dummy params state=/run/db.state op start start-delay=6s\nrsc_ticket db-needs-it db: db\nlocation apart db 100: node3\n")
+	for _, n := range g.Nodes() {
+		g.put(t, n, "/etc/booth/booth.conf", geo)
+	}
+	theirs, speaker := g.peers(t), g.at(t, "speaker")
+	g.eventually(t, time.Minute, "the ticket to be granted to this cluster", func() bool {
+		return g.quietly(speaker, "mainstay", "ticket", "grant", "db") == nil
+	})
+	g.says(t, time.Minute, speaker, "1", `curl -s --unix-socket /run/mainstay/api.sock http://node/v1/activations | tr -d ' \n' | grep -c '"node3","starts":."db"'`)
+	g.run(t, speaker, "mainstay", "ticket", "move", "db", peerSite)
+	g.eventually(t, time.Minute, "the other site to have the ticket", theirs)
+	g.says(t, time.Second, speaker, "0", "curl -s --unix-socket /run/mainstay/api.sock http://node/v1/activations | grep -c starts || true")
+	g.during(t, 7*time.Second, "db stays stopped", func() bool { return g.quietly("node3", "test", "!", "-e", "/run/db.state") == nil })
+}
+
 // peers starts an installed booth daemon as the other site, and an arbitrator of ours. It
 // returns whether the other site has the ticket.
 func (g *rig) peers(t *testing.T) func() bool {

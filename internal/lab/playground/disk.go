@@ -48,7 +48,7 @@ type factNode struct {
 }
 
 func factsOf(o Options) facts {
-	f := facts{TokenMS: o.Token.Milliseconds(), Corosync: o.Engine == engineCorosync, TwoNode: o.Scenario == ScenarioDRBD || o.DatabaseDisk != "" && o.Nodes == 2}
+	f := facts{TokenMS: o.Token.Milliseconds(), Corosync: o.Engine == engineCorosync, TwoNode: o.TwoNode || o.Scenario == ScenarioDRBD || o.DatabaseDisk != "" && o.Nodes == 2}
 	for i := 1; i <= o.Nodes; i++ {
 		n := factNode{ID: i, Name: nodeName(i)}
 		for _, net := range Networks() {

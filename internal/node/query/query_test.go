@@ -99,7 +99,7 @@ func TestPingOfOlderMembers(t *testing.T) {
 	if _, err := n.services[1].Ping(t.Context(), 2); kindOf(err) != ops.NotFound {
 		t.Errorf("the wait for the echo ended because the node left: %v", err)
 	}
-	if _, err := newNetwork(echoVersion-1).services[1].Ping(t.Context(), 2); kindOf(err) != ops.Failed {
+	if _, err := newNetwork(echoVersion - 1).services[1].Ping(t.Context(), 2); kindOf(err) != ops.Failed {
 		t.Errorf("without an echo: %v", err)
 	}
 }

@@ -1,0 +1,36 @@
+package crmtools
+
+import (
+	"strings"
+	"testing"
+
+	"mainstay/cib"
+	"mainstay/internal/api/apiserver/fake"
+	"mainstay/internal/face"
+	"mainstay/ops"
+)
+
+func TestCrmadminNeedsReply(t *testing.T) {
+	w, _ := waiting(t)
+	c := fake.New(cib.Empty(), "node1", "node2", "node3")
+	c.Change(func(s *ops.State) { s.Suspects, s.Coordinator = []string{"node2"}, "node2" })
+	w.env.Socket = fake.Serve(t, c)
+	for line, want := range map[string]struct {
+		code face.Code
+		text string
+	}{
+		"-S node3":           {face.OK, "S_NOT_DC: ok"},
+		"-S node3 -t 0":      {face.OK, "S_NOT_DC: ok"},
+		"-S node2 -t 50ms":   {face.Timeout, "from controller before timeout (50ms)"},
+		"-S absent -t 100":   {face.Timeout, "(100000ms)"},
+		"--status=":          {face.Timeout, "(30000ms)"},
+		"-D -t 50ms":         {face.Timeout, "from DC before timeout (50ms)"},
+		"-S node3 -t 5weeks": {face.Usage, "Error parsing option"},
+	} {
+		var out strings.Builder
+		w.env.Name, w.env.Stdout, w.env.Stderr = "crmadmin", &out, &out
+		if code := crmadmin(t.Context(), w.env, strings.Fields(line)); code != want.code || !strings.Contains(out.String(), want.text) {
+			t.Errorf("%s: exit code %d: %s", line, code, &out)
+		}
+	}
+}
