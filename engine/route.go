@@ -292,6 +292,7 @@ func (e *Engine) changed(x replica.Changed) {
 		e.arming.stale = true
 		e.declareWatchdog()
 		e.readActionLimit(x.New)
+		e.alarms.followDivergences(x.New, e.now)
 	}
 	e.expectBack(x.Update)
 	e.updateDegraded(x.Update)

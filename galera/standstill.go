@@ -34,11 +34,8 @@ func Of(root, primitive *cib.Elem) (Standstill, bool) {
 		return Standstill{}, false
 	}
 	s := Standstill{Resource: primitive.ID()}
-	switch primitive.Get("provider") + ":" + primitive.Get("type") {
-	case "mainstay:galera", "mirantis:mysql", "fuel:mysql-wss":
-	case "heartbeat:galera":
-		s.Promotable = true
-	default:
+	s.Promotable = primitive.Get("provider")+":"+primitive.Get("type") == "heartbeat:galera"
+	if !s.Promotable && !usesOwnAgent(primitive) {
 		return s, false
 	}
 	members, said := s.members(root, primitive), map[string]string{}
@@ -47,7 +44,7 @@ func Of(root, primitive *cib.Elem) (Standstill, bool) {
 			said[m] = s.said(state)
 		}
 	}
-	s.Survey = Ask(members, said)
+	s.Survey = Ask(members, said).Without(ReadRecords(root.Path("configuration", "nodes"), s.Resource))
 	waits := len(s.Missing) > 0 || len(s.Unknown) > 0 && !s.Promotable
 	for _, m := range s.Missing {
 		// ocf:heartbeat:galera reports nothing during crash recovery, or after it failed.
@@ -119,7 +116,7 @@ func (s Standstill) Cure() string {
 	if len(s.Unknown) > 0 {
 		fix = "let crash recovery finish on " + strings.Join(s.Unknown, ", ") + " (if it failed, repair the server and clean up the resource)"
 	}
-	return fmt.Sprintf("%s, or discard that data with: mainstay galera bootstrap %s", fix, s.Resource)
+	return fmt.Sprintf("%s, or start without that data with: mainstay galera bootstrap %s", fix, s.Resource)
 }
 
 // Approval lists the attributes that have a member found the cluster now, in the order of setting them.

@@ -87,6 +87,11 @@ func (x *explainer) resource(id string) ops.Explanation {
 			out.Notes = append(out.Notes, ops.Remark{Text: s.Resource + ": " + s.Why(), Remedy: s.Cure()})
 		}
 	}
+	for _, d := range galera.Divergences(x.in.CIB) {
+		if find([]*status.Resource{top}, d.Resource) != nil {
+			out.Notes = append(out.Notes, ops.Remark{Text: d.Why(), Remedy: d.Remedy()})
+		}
+	}
 	out.Next = x.next(id)
 	if len(out.Next) > 0 {
 		out.Waits = append(out.Waits, x.live.Doubts...)

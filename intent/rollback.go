@@ -134,7 +134,8 @@ func isErrandPart(e *cib.Elem) bool {
 func isAgentRecord(section string, e *cib.Elem) bool {
 	switch {
 	case e.Name() == "nvpair" && section == "nodes":
-		return matchesAny(e.Get("name"), "master-*", "*-data-status", "hana_*", "lpa_*")
+		return matchesAny(e.Get("name"), "master-*", "*-data-status", "hana_*", "lpa_*",
+			"galera-*-passed", "galera-*-diverged", "galera-*-discard", "mysql-history-*")
 	case e.Name() == "nvpair" && section == "crm_config":
 		return matchesAny(e.Get("name"), "colo-*", "failover-*", "*_REPL_INFO", "hana_*")
 	case e.Name() == "rsc_location" && strings.HasPrefix(e.ID(), "drbd-fence-by-handler-"):

@@ -68,3 +68,20 @@ func TestRollback(t *testing.T) {
 		t.Errorf("a rollback to the current version changes something: %q, %v\n%s", kept, err, after)
 	}
 }
+
+// Without these records, a database member with other transactions would join the cluster.
+func TestRollbackKeepsDivergenceRecords(t *testing.T) {
+	for _, name := range []string{"galera-db-passed", "galera-db-diverged", "galera-db-discard", "mysql-history-db"} {
+		old, err := cib.ParseString(olderCIB)
+		if err != nil {
+			t.Fatal(err)
+		}
+		now, err := cib.ParseString(strings.Replace(currentCIB, `"standby"`, `"`+name+`"`, 1))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if after, _, err := intent.Rollback(now, old, false); err != nil || !strings.Contains(after.String(), name) {
+			t.Errorf("%s is lost (error: %v)", name, err)
+		}
+	}
+}

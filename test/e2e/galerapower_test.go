@@ -114,6 +114,38 @@ func TestGaleraPowerFailures(t *testing.T) {
 	}
 }
 
+// keptOut waits for the alarm about a diverged member, and checks that no transfer has begun there.
+func (o *orders) keptOut(t *testing.T, node string) {
+	t.Helper()
+	o.cluster(t, elected.limit, "the alarm about "+node, func(s *ops.Status) bool { return alarm("diverged data", true)(s) && allOnline(s) && calm(s) })
+	o.sh(t, node, "! pgrep -x mariadbd && cd /var/lib/mysql && test -s grastate.dat && test ! -e mainstay_sst_in_progress")
+}
+
+// TestGaleraAdopt keeps a diverged member out through a second outage, in which it has neither a
+// say nor is waited for. Its data then replaces the cluster's, which has the higher position.
+func TestGaleraAdopt(t *testing.T) {
+	o := openOrders(t, elected)
+	o.outage(t, "node3")
+	o.sh(t, "node1", "mainstay galera bootstrap db --yes")
+	o.says(t, time.Minute, "node1", "1 2", `mariadb -N -e "select n from shop.orders" | xargs`)
+	for range 4 {
+		o.add(t, "node1")
+	}
+	o.restorePower(t, "node3")
+	o.keptOut(t, "node3")
+
+	o.cutPower(t, o.Nodes()...)
+	o.restorePower(t, o.Nodes()...)
+	o.says(t, elected.limit, "node1", "1 2 4 5 6 7", `mariadb -N -e "select n from shop.orders" | xargs`)
+	o.keptOut(t, "node3")
+
+	o.sh(t, "node2", "mainstay galera adopt db-clone node3 --yes")
+	elected.whole(t, o.rig)
+	o.are(t, 1, 2, 3)
+	o.cluster(t, time.Minute, "the alarm to end", alarm("diverged data", false))
+	o.says(t, time.Minute, "node1", "0", "cibadmin -Q -o nodes | grep -c galera-db- || true")
+}
+
 // TestGaleraBootstrap has an operator give the newest node up. When it comes back, it has the data
 // of the others, though they have used the number of its last transaction meanwhile.
 func TestGaleraBootstrap(t *testing.T) {
@@ -146,6 +178,9 @@ func TestGaleraBootstrap(t *testing.T) {
 			if !x.systemd { // as the command says
 				o.cluster(t, x.limit, "node3 to be back", func(s *ops.Status) bool { return allOnline(s) && calm(s) })
 				o.sh(t, "node3", "rm /var/lib/mysql/grastate.dat; mainstay resource clear db-clone")
+			} else {
+				o.keptOut(t, "node3")
+				o.sh(t, "node1", "mainstay galera discard db node3 --yes")
 			}
 			x.whole(t, o.rig)
 			o.are(t, 1, 2, 4, 5, 6, 7)

@@ -56,7 +56,7 @@ func pure() map[string][]string {
 		"alert":   {"cib", "agent"},
 		"control": slices.Concat(nouns, []string{"sched", "transit", "replica", "lrm"}),
 		"errand":  {"agent", "graph", "cib", "status", "sched", "intent"},
-		"engine":  slices.Concat(nouns, deciders, []string{"jsonread"}),
+		"engine":  slices.Concat(nouns, deciders, []string{"jsonread", "galera"}),
 
 		"migration/cutover": {"cib", "graph", "intent", "status"},
 

@@ -20,7 +20,8 @@ import (
 
 // galeraCommand is "mainstay galera …".
 func (a *app) galeraCommand() *cobra.Command {
-	return command.Family(command.GroupManage, "galera", "Bootstrap a Galera cluster, or serve its health checks", a.galeraBootstrap(), a.galeraHealth())
+	return command.Family(command.GroupManage, "galera", "Bootstrap or repair a Galera cluster, or serve its health checks",
+		a.galeraBootstrap(), a.galeraDiscard(), a.galeraAdopt(), a.galeraHealth())
 }
 
 func (a *app) galeraBootstrap() *cobra.Command {
@@ -29,7 +30,7 @@ func (a *app) galeraBootstrap() *cobra.Command {
 		Use: "bootstrap RESOURCE", Short: "Bootstrap a stopped Galera cluster without its missing members",
 		Long: "After all of its servers have stopped, a Galera cluster waits for every member,\n" +
 			"because any of them may have the newest data. This command shows the last\n" +
-			"transaction of each available member and what may be lost, asks for\n" +
+			"transaction of each available member and what may be missing, asks for\n" +
 			"confirmation, and bootstraps the cluster from the most advanced member. It\n" +
 			"supports ocf:mainstay:galera and ocf:heartbeat:galera.",
 		Example: "  mainstay galera bootstrap p_mysql",
@@ -47,7 +48,7 @@ func (a *app) galeraBootstrap() *cobra.Command {
 				a.Printf("%s has transactions up to %d\n", m.Node, m.Last)
 			}
 			missing := strings.Join(s.Unaccounted(), ", ")
-			a.Printf("state unknown: %s. Any transactions after %d that were committed there will be lost permanently\n", missing, best.Last)
+			a.Printf("state unknown: %s. The cluster will lack any transactions after %d that were committed there\n", missing, best.Last)
 			if !yes {
 				if err := a.Confirm(fmt.Sprintf("Bootstrap %s from the data on %s?", s.Resource, best.Node)); err != nil {
 					return err

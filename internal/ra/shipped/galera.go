@@ -55,10 +55,11 @@ func (d *database) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	data, err := d.inspect(ctx)
-	if err == nil {
-		err = d.dropPassed(ctx, me, &data)
+	found, err := d.inspect(ctx)
+	if err != nil {
+		return err
 	}
+	data, _, err := d.checkDivergence(ctx, me, found)
 	if err != nil {
 		return err
 	}
@@ -66,19 +67,26 @@ func (d *database) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.extra = []string{"--log-error=" + d.param("log")}
-	if do == galera.Found {
-		return d.bootstrap(ctx, data, missing)
-	}
-	// The founder may have given this member up a moment before it reported.
-	if err := d.dropPassed(ctx, me, &data); err != nil {
+	// Another member may have bootstrapped without this one a moment before it reported.
+	data, discard, err := d.checkDivergence(ctx, me, found)
+	if err != nil {
 		return err
 	}
-	return d.join(ctx, me, data)
+	d.extra = []string{"--log-error=" + d.param("log")}
+	if do == galera.Join {
+		return d.join(ctx, me, data, discard)
+	}
+	if discard {
+		return failf(agent.GenericError, "the data of this node was given up while it was elected to bootstrap")
+	}
+	if err := d.clearRecord(ctx, me); err != nil {
+		return err
+	}
+	return d.bootstrap(ctx, data, missing)
 }
 
 // join starts a server that receives the state of a running one.
-func (d *database) join(ctx context.Context, me string, data galera.DataDir) error {
+func (d *database) join(ctx context.Context, me string, data galera.DataDir, discard bool) error {
 	at, known := data.Position()
 	if !known && !data.Incomplete() {
 		return failf(agent.GenericError, "%s --wsrep-recover found no position; repair the data, or remove %s so that a state transfer overwrites it",
@@ -86,11 +94,16 @@ func (d *database) join(ctx context.Context, me string, data galera.DataDir) err
 	}
 	if !known {
 		at = galera.Position{History: galera.NoData, Last: -1}
-		if err := d.Cluster.Note(ctx, me, galera.PassedAttribute(d.name), ""); err != nil {
+	}
+	if discard {
+		if err := d.requestTransfer(); err != nil {
 			return err
 		}
 	}
 	if err := errors.Join(d.writeDataFile(joinMarkerFile, at.String()), d.removeLeftovers(data)); err != nil {
+		return err
+	}
+	if err := d.clearRecord(ctx, me); err != nil {
 		return err
 	}
 	if data.Consistent() { // allows an IST; a half-applied schema change needs an SST
@@ -101,16 +114,8 @@ func (d *database) join(ctx context.Context, me string, data galera.DataDir) err
 
 // bootstrap starts a cluster with this member's data, and records the position on the missing members.
 func (d *database) bootstrap(ctx context.Context, data galera.DataDir, missing []string) error {
-	passed, err := d.Cluster.Noted(ctx, galera.PassedAttribute(d.name))
-	if err != nil {
-		return err
-	}
 	at, _ := data.Position()
-	// A member that misses several bootstraps diverged at the earliest position.
-	missing = slices.DeleteFunc(missing, func(m string) bool { return at.Beyond(galera.ParsePosition(passed[m])) })
-	for _, m := range missing {
-		err = errors.Join(err, d.Cluster.Note(ctx, m, galera.PassedAttribute(d.name), at.String()))
-	}
+	undo, err := d.recordPassed(ctx, at, missing)
 	if err == nil {
 		err = errors.Join(d.removeLeftovers(data), d.removeDataFiles(sstMarkerFile, joinMarkerFile))
 	}
@@ -125,31 +130,9 @@ func (d *database) bootstrap(ctx context.Context, data galera.DataDir, missing [
 		_, err = d.processes(ctx)
 	}
 	if err != nil { // no server runs, so their data still counts
-		for _, m := range missing {
-			err = errors.Join(err, d.Cluster.Note(context.WithoutCancel(ctx), m, galera.PassedAttribute(d.name), passed[m]))
-		}
+		err = errors.Join(err, undo())
 	}
 	return err
-}
-
-// dropPassed gives up data that go beyond the position from which the cluster went on without
-// this member. Other transactions have their numbers now, and Galera would add what follows
-// them without a word.
-func (d *database) dropPassed(ctx context.Context, me string, data *galera.DataDir) error {
-	name := galera.PassedAttribute(d.name)
-	notes, err := d.Cluster.Noted(ctx, name)
-	at, known := data.Position()
-	if err != nil || notes[me] == "" || !known { // the attribute is needed once the data is repaired
-		return err
-	}
-	if from := galera.ParsePosition(notes[me]); at.Beyond(from) {
-		if err := d.removeDataFiles(savedStateFile); err != nil {
-			return fmt.Errorf("request an SST: %w", err)
-		}
-		fmt.Fprintf(d.Err, "%stransactions %d to %d are lost: the cluster was started without this node\n", reasonPrefix, from.Last+1, at.Last)
-		*data = galera.DataDir{Recovered: from}
-	}
-	return d.Cluster.Note(ctx, me, name, "")
 }
 
 // errLeaving ends a start that still waits when its node is asked to leave. That is no failure, which
@@ -191,7 +174,8 @@ func (d *database) elect(ctx context.Context, me, report string) (do galera.Choi
 			return do, nil, err
 		}
 		approvals, _ := d.Cluster.Said(ctx, approval) // the next look will do
-		e.Survey, e.Approved, e.Waited = galera.Ask(members, said), approvals[me] == report, time.Since(began)
+		survey := galera.Ask(members, said)
+		e.Survey, e.Approved, e.Waited = d.withoutDiverged(ctx, survey), approvals[me] == report, time.Since(began)
 		if d.shuttingDown(ctx, me) {
 			return do, nil, errLeaving
 		}
@@ -204,7 +188,7 @@ func (d *database) elect(ctx context.Context, me, report string) (do galera.Choi
 			return do, nil, nil
 		case galera.Found: // the result of the start keeps whose data were not seen
 			fmt.Fprintf(d.Err, "%s%s\n", reasonPrefix, why)
-			return do, e.Unaccounted(), d.Cluster.Say(ctx, approval, "")
+			return do, survey.Unaccounted(), d.Cluster.Say(ctx, approval, "")
 		case galera.Fail:
 			err = failf(agent.GenericError, "%s", why)
 		case galera.Claim:
