@@ -148,7 +148,7 @@ func Divergences(root *cib.Elem) []Divergence {
 		if g, ok := FindGroup(root, e); ok {
 			out = append(out, g.Divergences()...)
 		}
-		return e.Name() != "primitive"
+		return true
 	})
 	return out
 }

@@ -20,7 +20,7 @@ func withRecords(t *testing.T, root *cib.Elem, records ...string) *cib.Elem {
 	for _, node := range []string{"n1", "n2", "n3"} {
 		text = strings.Replace(text, `uname="`+node+`"/>`, `uname="`+node+`"><instance_attributes id="`+node+`">`+pairs[node]+`</instance_attributes></node>`, 1)
 	}
-	root, err := cib.ParseString(text)
+	root, err := cib.ParseString(strings.Replace(text, "<resources>", `<resources><primitive id="power" class="stonith" type="fence_ipmilan"/>`, 1))
 	if err != nil {
 		t.Fatal(err)
 	}

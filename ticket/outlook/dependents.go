@@ -57,21 +57,22 @@ func (d Dependents) Among(starts, promotes []string) []string {
 // LongestStartDelay is an upper bound for the start-delay of any start, promotion or live
 // migration. It includes values whose rules are not in effect.
 func LongestStartDelay(root *cib.Elem) time.Duration {
-	var longest time.Duration
-	root.Child("configuration").Walk(func(e *cib.Elem) bool {
-		text := ""
-		switch {
-		case e.Name() == "op" && e.Get("name") == "monitor":
-			return false
-		case e.Name() == "op":
-			text = e.Get("start-delay")
-		case e.Name() == "nvpair" && e.Get("name") == "start-delay":
-			text = e.Get("value")
-		}
-		if delay, err := cib.ParseDuration(text); err == nil {
-			longest = max(longest, delay)
-		}
-		return true
-	})
+	return longestStartDelayIn(root.Child("configuration"))
+}
+
+func longestStartDelayIn(e *cib.Elem) time.Duration {
+	text := ""
+	switch {
+	case e.Name() == "op" && e.Get("name") == "monitor":
+		return 0
+	case e.Name() == "op":
+		text = e.Get("start-delay")
+	case e.Name() == "nvpair" && e.Get("name") == "start-delay":
+		text = e.Get("value")
+	}
+	longest, _ := cib.ParseDuration(text) // the scheduler ignores an invalid value too
+	for _, kid := range e.Kids() {
+		longest = max(longest, longestStartDelayIn(kid))
+	}
 	return longest
 }

@@ -46,7 +46,7 @@ func TestLongestStartDelay(t *testing.T) {
 		`<op id="p" name="monitor" interval="5">` + meta + `</op>`:     0,
 		`<op id="p" name="monitor" interval="5" start-delay="10min"/>`: 0,
 	} {
-		root := edited(t, `</resources>`, `<primitive id="x" class="ocf" provider="pacemaker" type="Dummy"><operations>`+operation+`</operations></primitive></resources>`)
+		root := edited(t, `</resources>`, `<primitive id="x" class="ocf" provider="pacemaker" type="Dummy"><operations><op id="first" name="monitor" interval="9"/>`+operation+`</operations></primitive></resources>`)
 		if got := LongestStartDelay(root); got != want {
 			t.Errorf("%s: got %v, want %v", operation, got, want)
 		}
