@@ -27,14 +27,14 @@ func TestDaemonRestart(t *testing.T) {
 	t.Parallel()
 	const power = `primitive power stonith:fence_playground params pcmk_host_list="node1 node2 node3 node4"`
 	o := someRemote(4)
-	o.Token, o.Text = 0, []byte(power)
+	o.Token = 0
 	g := &rig{Room: openIn(t, *dir+"-restart", o), ctx: t.Context()}
 	for _, node := range g.Nodes() {
 		g.put(t, node, "/usr/lib/ocf/resource.d/test/stepwise", stepwiseAgent)
 		g.run(t, node, "chmod", "+x", "/usr/lib/ocf/resource.d/test/stepwise")
 	}
 	g.makeRemote(t, "node4")
-	g.load(t, "primitive node4 ocf:pacemaker:remote params server="+g.sh(t, "node4", "hostname -I | cut -d ' ' -f 1")+" op monitor interval=30\nlocation via node4 inf: node1")
+	g.load(t, power+"\nprimitive node4 ocf:pacemaker:remote params server="+g.sh(t, "node4", "hostname -I | cut -d ' ' -f 1")+" op monitor interval=30\nlocation via node4 inf: node1")
 	cuts := g.Cuts()
 	for _, node := range []string{"node2", "node4"} {
 		g.restartThroughLifeCycle(t, node, "db-"+node)
