@@ -118,6 +118,7 @@ func (p *peer) setPaths(cfg Config, addrs []string) {
 			links++
 		}
 	}
+	p.carryOver(old)
 	pace := timingOf(cfg).pace
 	p.order = p.order[:0]
 	for i := range p.paths {
@@ -141,6 +142,25 @@ func (p *peer) setPaths(cfg Config, addrs []string) {
 		}
 	}
 	slices.SortStableFunc(p.order, func(a, b int) int { return cmp.Compare(p.paths[b].priority, p.paths[a].priority) })
+}
+
+// carryOver lets new paths continue where the replaced ones ended. Heartbeats report when the peer
+// was last heard on each path. If none of them showed its latest sign of life, the peer would
+// conclude that this node does not hear it, and give it up at once.
+func (p *peer) carryOver(old []path) {
+	reported := slices.ContainsFunc(p.paths, func(x path) bool { return x.heard == p.heardAt })
+	for i := range p.paths {
+		x := &p.paths[i]
+		if x.addr == "" || i < len(old) && old[i].addr == x.addr {
+			continue
+		}
+		if i < len(old) {
+			x.seq = old[i].seq // the peer ignores heartbeats with lower numbers
+		}
+		if !reported {
+			x.heard = p.heardAt
+		}
+	}
 }
 
 // setKeys derives the seals of the peer's present epoch.
