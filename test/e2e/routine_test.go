@@ -56,9 +56,12 @@ func TestInterfaceRestart(t *testing.T) {
 		t.Errorf("want only the monitor to have failed:\n%s", failures)
 	}
 
-	for range 2 {
+	for _, restartDaemon := range []bool{false, true} {
 		g.sh(t, "node1", "%s", ifdown)
 		await("mainstay status", "node1: network unavailable: no interface is connected")
+		if restartDaemon {
+			g.sh(t, "node1", `kill -KILL $(pgrep -f "^/usr/sbin/mainstay run")`)
+		}
 		g.sh(t, "node1", "%s", ifup)
 		awaitAddress()
 	}
