@@ -15,6 +15,7 @@ import (
 	"sync"
 	"time"
 
+	"mainstay/internal/host/hostcache"
 	"mainstay/member"
 	"mainstay/qdevice"
 	"mainstay/quorum"
@@ -35,6 +36,8 @@ type Config struct {
 	// when the context ends.
 	Vote func(context.Context, quorum.Device)
 	Log  *slog.Logger
+	// Hosts resolves Host; it may be nil.
+	Hosts *hostcache.Cache
 }
 
 // Device is a running client. Its methods may be called from any goroutine.
@@ -252,8 +255,7 @@ func (d *Device) dial(gen int, timeout time.Duration) {
 	if port == 0 {
 		port = qdevice.Port
 	}
-	dialer := net.Dialer{Timeout: timeout}
-	conn, err := dialer.DialContext(d.life, d.cfg.Network, net.JoinHostPort(d.cfg.Host, strconv.Itoa(port)))
+	conn, err := d.cfg.Hosts.Dial(d.life, d.cfg.Network, net.JoinHostPort(d.cfg.Host, strconv.Itoa(port)), timeout)
 	if err != nil {
 		d.put(gen, qdevice.Closed{Why: err.Error()}, nil)
 		return

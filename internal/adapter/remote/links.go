@@ -17,6 +17,7 @@ import (
 	"mainstay/agent"
 	"mainstay/cib"
 	"mainstay/fence"
+	"mainstay/internal/host/hostcache"
 	"mainstay/journal"
 	"mainstay/jsonread"
 	"mainstay/lrm"
@@ -65,6 +66,8 @@ type Links struct {
 	Tell func(any) // takes what is told above; it must not wait
 	Log  *slog.Logger
 	API  func(node string) http.Handler // answers the users of a remote node; nil: nobody does
+	// Hosts resolves the names of remote nodes; it may be nil.
+	Hosts *hostcache.Cache
 
 	mu        sync.Mutex
 	links     map[string]*link
@@ -358,7 +361,7 @@ func (l *Links) dial(ctx context.Context, x *link) (net.Conn, *json.Decoder, err
 }
 
 func (l *Links) meet(ctx context.Context, x *link, keys Keys) (net.Conn, *json.Decoder, error) {
-	c, err := open(ctx, x, keys)
+	c, err := l.open(ctx, x, keys)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -371,13 +374,23 @@ func (l *Links) meet(ctx context.Context, x *link, keys Keys) (net.Conn, *json.D
 }
 
 // open makes a connection to a remote node, for a protocol if not for this package's own.
-func open(ctx context.Context, x *link, keys Keys, speaks ...string) (net.Conn, error) {
+func (l *Links) open(ctx context.Context, x *link, keys Keys, speaks ...string) (net.Conn, error) {
 	conf, err := secure(keys, memberEnd, remoteEnd, speaks...)
 	if err != nil {
 		return nil, err
 	}
-	d := tls.Dialer{NetDialer: &net.Dialer{Timeout: silence}, Config: conf}
-	return d.DialContext(ctx, "tcp", x.addr)
+	ctx, cancel := context.WithTimeout(ctx, silence)
+	defer cancel()
+	plain, err := l.Hosts.Dial(ctx, "tcp", x.addr, silence)
+	if err != nil {
+		return nil, err
+	}
+	c := tls.Client(plain, conf)
+	if err := c.HandshakeContext(ctx); err != nil {
+		plain.Close()
+		return nil, err
+	}
+	return c, nil
 }
 
 func greet(c net.Conn, x *link) (*json.Decoder, error) {

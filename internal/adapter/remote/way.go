@@ -141,7 +141,7 @@ func (l *Links) answer(ctx context.Context, x *link) {
 		return
 	}
 	defer x.answering.Store(false)
-	c, err := open(ctx, x, l.Keys, asking)
+	c, err := l.open(ctx, x, l.Keys, asking)
 	if err != nil {
 		l.Log.Warn("cannot serve API requests from a remote node", "node", x.node, "error", err)
 		return

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"mainstay/internal/host/hostcache"
 	"mainstay/internal/text/textfile"
 	"mainstay/ticket"
 )
@@ -44,7 +45,10 @@ func PidFile(name string) string { return "/var/run/booth/" + name + ".pid" }
 
 // Load reads a configuration and its key, and looks up the members that are named by host
 // name.
-func Load(ctx context.Context, path string) (*Conf, error) {
+func Load(ctx context.Context, path string) (*Conf, error) { return LoadWith(ctx, path, nil) }
+
+// LoadWith is Load with a cache for the addresses of the sites.
+func LoadWith(ctx context.Context, path string, hosts *hostcache.Cache) (*Conf, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return nil, err
@@ -60,7 +64,7 @@ func Load(ctx context.Context, path string) (*Conf, error) {
 		if m.Addr.IsValid() {
 			continue
 		}
-		found, err := net.DefaultResolver.LookupNetIP(ctx, "ip", m.Host)
+		found, err := hosts.LookupNetIP(ctx, "ip", m.Host)
 		if err == nil && len(found) > 0 {
 			err = c.Locate(m.Host, found[0].Unmap())
 		}

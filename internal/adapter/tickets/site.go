@@ -13,6 +13,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/api/client"
+	"mainstay/internal/host/hostcache"
 	"mainstay/ticket"
 )
 
@@ -30,6 +31,8 @@ type Site struct {
 	Only bool
 	// PidFile is Config's; "" for the usual one.
 	PidFile string
+	// Hosts resolves the names of the sites; it may be nil.
+	Hosts *hostcache.Cache
 
 	guard  ticket.Guard
 	conf   *Conf
@@ -120,7 +123,7 @@ func (s *Site) speak(ctx context.Context) error {
 		return err
 	}
 	if s.conf == nil || !info.ModTime().Equal(s.read) {
-		conf, err := Load(ctx, s.Path)
+		conf, err := LoadWith(ctx, s.Path, s.Hosts)
 		if err != nil {
 			return err // what was good goes on
 		}

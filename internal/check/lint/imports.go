@@ -165,7 +165,9 @@ func nodeRows() map[string][]string {
 }
 
 // hand is the row of a package that touches the machine and has no opinion.
-func hand() []string { return slices.Concat(nouns, []string{"internal/host", "internal/host/logging"}) }
+func hand() []string {
+	return slices.Concat(nouns, []string{"internal/host", "internal/host/hostcache", "internal/host/logging"})
+}
 
 // face is the row of a package that talks to a running cluster as its user does.
 func face(more ...string) []string {

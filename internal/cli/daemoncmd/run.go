@@ -2,6 +2,7 @@ package daemoncmd
 
 import (
 	"context"
+	"net"
 	"os"
 	"path/filepath"
 	"time"
@@ -17,6 +18,7 @@ import (
 	"mainstay/internal/api/client"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
+	"mainstay/internal/host/hostcache"
 	"mainstay/internal/host/logging"
 	"mainstay/internal/host/systemd"
 	"mainstay/internal/node"
@@ -30,7 +32,7 @@ const boothConf = tickets.Dir + "/booth.conf"
 // startTicketSite makes this cluster take part in ticket elections until ctx ends. It does not
 // block.
 func startTicketSite(ctx context.Context, cfg daemon.Config, path string) *tickets.Site {
-	s := &tickets.Site{Cluster: &tickets.Cluster{Client: client.New(cfg.Socket, face.Program), Log: cfg.Log}, Path: path, Now: tickets.Local, Log: cfg.Log}
+	s := &tickets.Site{Cluster: &tickets.Cluster{Client: client.New(cfg.Socket, face.Program), Log: cfg.Log}, Path: path, Now: tickets.Local, Log: cfg.Log, Hosts: cfg.HostCache}
 	go func() {
 		if err := s.Run(ctx); err != nil {
 			cfg.Log.Error("ticket manager failed; this node no longer manages tickets", "event", "ticket", "error", err)
@@ -76,6 +78,7 @@ func (a *app) runCommand() *cobra.Command {
 				cfg.Socket = node.DefaultSocket
 			}
 			cfg.Log, cfg.EnrolPort, cfg.Tickets = log, enrolPort, ticketctl.API(tickets, cfg.Socket)
+			cfg.HostCache = hostcache.Open(cfg.RunDir, net.DefaultResolver.LookupNetIP, log)
 			release, err := process.LockNode(cfg.StateDir, cfg.Socket)
 			if err != nil {
 				return process.FailStart(ctx, log, began, err)

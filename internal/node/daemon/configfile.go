@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -47,6 +48,11 @@ const makeKey = "stop all nodes, install the same key on each (generate it with 
 
 // load reads the configuration and the key.
 func load(cfg Config) (configFile, error) {
+	return loadWith(cfg, readHosts(filepath.Join(cfg.RunDir, hostsFile)))
+}
+
+// loadWith is load with the addresses that the previous daemon was using.
+func loadWith(cfg Config, inUse node.Hosts) (configFile, error) {
 	f := configFile{path: cfg.ConfigFile}
 	var err error
 	if f.text, err = setup.ReadConfig(cfg.ConfigFile); err != nil {
@@ -68,7 +74,7 @@ func load(cfg Config) (configFile, error) {
 	if len(errs) > 0 {
 		return f, errors.Join(errs...)
 	}
-	if f.hosts, err = resolve(f.conf, nil, cfg.lookup()); err != nil {
+	if f.hosts, err = resolveAtStart(cfg, f.conf, inUse); err != nil {
 		return f, fmt.Errorf("%s: %w", cfg.ConfigFile, err)
 	}
 	f.conf = f.hosts.Place(f.conf, f.conf)

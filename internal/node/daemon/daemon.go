@@ -31,6 +31,7 @@ import (
 	"mainstay/internal/compat/crmtools"
 	"mainstay/internal/compat/sbdtools"
 	"mainstay/internal/host"
+	"mainstay/internal/host/hostcache"
 	"mainstay/internal/host/linux"
 	"mainstay/internal/node"
 	"mainstay/internal/node/background"
@@ -62,6 +63,8 @@ type Config struct {
 	Tickets func(context.Context, ops.Request) (any, error)
 	// TicketWarning, if not nil, names a ticket whose lease is too short for the stall tolerance.
 	TicketWarning func() string
+	// HostCache resolves the names of remote nodes and of the quorum device; it may be nil.
+	HostCache *hostcache.Cache
 
 	find lookup // of addresses of host names; nil: as the system does
 }
@@ -96,6 +99,8 @@ func Run(ctx context.Context, cfg Config) error {
 	if err := prepare(cfg); err != nil {
 		return err
 	}
+	saveHosts(cfg, file.hosts)
+	defer releaseHosts(cfg)
 	settings, err := awaitSBDDelay(ctx, cfg)
 	if err != nil {
 		return unlessStopped(ctx, cfg, err)
@@ -145,6 +150,7 @@ func Run(ctx context.Context, cfg Config) error {
 	go bg.TrimMemory(life)
 	c.startWatchers(life, watch)
 	go c.runChecks(life)
+	go c.learnRemoteHosts(life)
 	markBoot(cfg, boot)
 	outside.start()
 	why := loop.Run()

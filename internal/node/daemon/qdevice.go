@@ -123,7 +123,7 @@ func (a *arbiter) settings(file configFile) device.Config {
 	d, net := c.Quorum.Device, c.Quorum.Device.Net
 	out := device.Config{
 		Host: net.Host, Port: net.Port, Network: map[int]string{4: "tcp4", 6: "tcp6"}[net.IPVersion],
-		Now: a.host.Now, Vote: a.vote, Log: a.config.Log,
+		Now: a.host.Now, Vote: a.vote, Log: a.config.Log, Hosts: a.config.HostCache,
 		Client: node.DeviceClient(c, a.self),
 		Checks: device.Checks{Timeout: orElse(d.Heuristics.Timeout, 5*time.Second), SyncTimeout: orElse(d.Heuristics.SyncTimeout, 15*time.Second)},
 	}

@@ -34,7 +34,7 @@ func (c *Cluster) shareKeys(wait bool) {
 // remotes makes the connections of a real machine. Keys are read for each link, since a
 // running cluster can change them.
 func remotes(cfg Config, c *conf.Config, h host.Host) *remote.Links {
-	return &remote.Links{Log: cfg.Log, Tell: func(x any) { h.Inject(x) }, Keys: func() ([][]byte, error) { return readKeys(cfg, c) }}
+	return &remote.Links{Log: cfg.Log, Hosts: cfg.HostCache, Tell: func(x any) { h.Inject(x) }, Keys: func() ([][]byte, error) { return readKeys(cfg, c) }}
 }
 
 // inside is what the containers of bundles are given. A cluster whose key stands in its

@@ -2,14 +2,20 @@ package daemon
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/netip"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/google/renameio/v2"
 
 	"mainstay/conf"
 	"mainstay/internal/node"
@@ -88,4 +94,65 @@ func (c Config) lookup() lookup {
 		return c.find
 	}
 	return net.DefaultResolver.LookupNetIP
+}
+
+// resolveAtStart resolves the nodelist for a daemon that starts. If the previous daemon was killed,
+// the other nodes allow this one only seconds to return, at the addresses that it had: those are
+// used without a lookup. After a shutdown they serve only if the lookup fails.
+func resolveAtStart(cfg Config, file *conf.Config, inUse node.Hosts) (node.Hosts, error) {
+	find := cfg.lookup()
+	known := readHosts(filepath.Join(cfg.RunDir, lastHostsFile))
+	maps.Copy(known, inUse)
+	return resolve(file, known, func(ctx context.Context, network, host string) ([]netip.Addr, error) {
+		if a, err := netip.ParseAddr(inUse[host]); err == nil {
+			return []netip.Addr{a}, nil
+		}
+		if known[host] != "" {
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithTimeout(ctx, relookupTime)
+			defer cancel()
+		}
+		return find(ctx, network, host)
+	})
+}
+
+// relookupTime bounds the lookup of a name whose earlier address a starting daemon knows.
+const relookupTime = 500 * time.Millisecond
+
+// The files in the run directory that hold the nodelist's addresses.
+const (
+	hostsFile     = "hosts.json"      // of a daemon that runs or was killed
+	lastHostsFile = "hosts.last.json" // of one that has exited
+)
+
+// readHosts returns no addresses if the file is missing or damaged.
+func readHosts(path string) node.Hosts {
+	var hosts node.Hosts
+	if text, err := os.ReadFile(path); err != nil || json.Unmarshal(text, &hosts) != nil || hosts == nil {
+		return node.Hosts{}
+	}
+	maps.DeleteFunc(hosts, func(_, addr string) bool { return addr == "" || node.IsHostName(addr) })
+	return hosts
+}
+
+// WriteHosts stores the addresses with which the next daemon of this boot starts.
+func WriteHosts(runDir string, hosts node.Hosts) error {
+	text, err := json.Marshal(hosts)
+	if err != nil {
+		return err
+	}
+	return renameio.WriteFile(filepath.Join(runDir, hostsFile), text, 0o644, renameio.WithTempDir(runDir))
+}
+
+// saveHosts records the addresses in use for the next daemon of this boot.
+func saveHosts(cfg Config, hosts node.Hosts) {
+	if err := WriteHosts(cfg.RunDir, hosts); err != nil {
+		cfg.Log.Warn("cannot save the addresses of the nodelist; a restarted daemon will depend on DNS", "error", err)
+	}
+}
+
+// releaseHosts has the next daemon look up the names again.
+func releaseHosts(cfg Config) {
+	// If this fails, the addresses stay in use until the configuration is reloaded.
+	_ = os.Rename(filepath.Join(cfg.RunDir, hostsFile), filepath.Join(cfg.RunDir, lastHostsFile))
 }

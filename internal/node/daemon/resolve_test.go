@@ -3,11 +3,18 @@ package daemon
 import (
 	"context"
 	"errors"
+	"log/slog"
+	"maps"
 	"net/netip"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
+	"mainstay/cib"
 	"mainstay/conf"
 	"mainstay/internal/node"
 )
@@ -56,5 +63,62 @@ func TestResolve(t *testing.T) {
 		if err != nil || got.Place(cfg, cfg).Nodes[0].Addrs[1] != c.want || got[c.name] != c.want {
 			t.Errorf("%s: got %v %v, want %s; %v", c.what, cfg.Nodes, got, c.want, err)
 		}
+	}
+}
+
+// Each step starts a daemon in the same boot, and ends it by a kill or a shutdown.
+func TestStartWhileDNSIsDown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		cfg := Config{ConfigFile: filepath.Join(dir, "corosync.conf"), RunDir: dir, Log: slog.New(slog.DiscardHandler)}
+		if err := os.WriteFile(cfg.ConfigFile, []byte("totem {\n}\n"+strings.Replace(alone, "127.0.0.1", "one.test", 1)), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		for _, step := range []struct {
+			dns, want string
+			took      time.Duration
+			killed    bool
+		}{
+			{"hangs", "", lookupTime, false},
+			{"192.0.2.1", "192.0.2.1", 0, true},
+			{"hangs", "192.0.2.1", 0, true},
+			{"fails", "192.0.2.1", 0, true},
+			{"192.0.2.2", "192.0.2.1", 0, false}, // the other nodes still use the old address
+			{"hangs", "192.0.2.1", relookupTime, false},
+			{"192.0.2.2", "192.0.2.2", 0, true},
+			{"fails", "192.0.2.2", 0, true},
+		} {
+			cfg.find = func(ctx context.Context, _, _ string) ([]netip.Addr, error) {
+				if step.dns == "hangs" {
+					<-ctx.Done()
+				}
+				a, err := netip.ParseAddr(step.dns)
+				return []netip.Addr{a}, err
+			}
+			began := time.Now()
+			f, err := load(cfg)
+			if took := time.Since(began); f.hosts["one.test"] != step.want || (err != nil) != (step.want == "") || took != step.took {
+				t.Fatalf("%+v: got %v (%v) after %v", step, f.hosts, err, took)
+			}
+			if saveHosts(cfg, f.hosts); !step.killed {
+				releaseHosts(cfg)
+			}
+		}
+	})
+}
+
+func TestRemoteHosts(t *testing.T) {
+	root, err := cib.Parse([]byte(`<cib><configuration><resources>
+<primitive id="plain" class="ocf" provider="pacemaker" type="remote"/>
+<primitive id="named" class="ocf" provider="pacemaker" type="remote"><instance_attributes id="a"><nvpair id="b" name="server" value="far.test"/></instance_attributes></primitive>
+<primitive id="numeric" class="ocf" provider="pacemaker" type="remote"><instance_attributes id="c"><nvpair id="d" name="server" value="192.0.2.1"/></instance_attributes></primitive>
+<group id="g"><primitive id="vm" class="ocf" provider="heartbeat" type="VirtualDomain"><meta_attributes id="e"><nvpair id="f" name="remote-node" value="guest"/></meta_attributes></primitive></group>
+<primitive id="other" class="ocf" provider="heartbeat" type="Dummy"/>
+</resources></configuration></cib>`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := remoteHosts(root), map[string]string{"plain": "plain", "named": "far.test", "guest": "guest"}; !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }
