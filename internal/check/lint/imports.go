@@ -157,7 +157,7 @@ func nodeRows() map[string][]string {
 			"internal/host/linux", "internal/host/systemd", "internal/ra/inprocess", "internal/ra/shipped",
 			"internal/node", "internal/node/audit", "internal/node/background", "internal/node/drbdwatch", "internal/node/history",
 			"internal/node/sbdwatch", "internal/node/secrets", "internal/node/users", "internal/node/versions", queue,
-			"doctor", "internal/adapter/secret", "internal/node/checkup", "internal/node/confsync", "internal/node/outages", "internal/node/transfer",
+			"doctor", "internal/adapter/secret", "internal/api/client", "internal/node/checkup", "internal/node/confsync", "internal/node/outages", "internal/node/transfer",
 			"internal/node/addresswatch", "internal/node/linkcheck", "internal/node/query"}),
 		"internal/node/linkcheck":    {"member"},
 		"internal/node/addresswatch": {"cib", "ops", "internal/ra/address"},

@@ -1,5 +1,5 @@
-// Package daemoncmd implements the commands that run a node's daemons: run, remote and
-// metrics.
+// Package daemoncmd implements the commands that run a node's daemons: run, remote,
+// replace-daemon and metrics.
 package daemoncmd
 
 import (
@@ -14,5 +14,5 @@ type app struct{ command.Base }
 // Commands returns the top-level commands of this family.
 func Commands(s *session.Session) []*cobra.Command {
 	a := &app{Base: command.Base{Session: s}}
-	return []*cobra.Command{a.runCommand(), a.remoteCommand(), a.metricsCommand()}
+	return []*cobra.Command{a.runCommand(), a.remoteCommand(), a.replaceCommand(), a.metricsCommand()}
 }

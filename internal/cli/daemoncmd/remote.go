@@ -22,7 +22,7 @@ import (
 func (a *app) remoteCommand() *cobra.Command {
 	var cfg daemon.RemoteConfig
 	var logFile string
-	var debug bool
+	var debug, check bool
 	c := &cobra.Command{
 		Use: "remote", Short: "Run the remote node daemon (replaces pacemaker_remoted)", GroupID: command.GroupSetup,
 		Long: "Run the executor of a remote node in the foreground. When the CIB has an\n" +
@@ -47,6 +47,9 @@ func (a *app) remoteCommand() *cobra.Command {
 			if !c.Flags().Changed("listen") {
 				cfg.Listen = net.JoinHostPort(provision.PacemakerSetting(a.Getenv, "PCMK_remote_address"), cmp.Or(provision.PacemakerSetting(a.Getenv, "PCMK_remote_port"), strconv.Itoa(remote.Port)))
 			}
+			if check {
+				return a.checkRemote(cfg)
+			}
 			if err := daemon.RunRemote(ctx, cfg); err != nil {
 				return process.FailStart(ctx, log, began, err)
 			}
@@ -54,6 +57,7 @@ func (a *app) remoteCommand() *cobra.Command {
 		},
 	}
 	f := c.Flags()
+	f.BoolVar(&check, "check", false, checkUsage)
 	f.StringVar(&cfg.KeyFile, "key", "/etc/mainstay/authkey", "authentication key file")
 	f.StringVar(&cfg.StateDir, "state", node.DefaultStateDir+"/remote", "state directory")
 	f.StringVar(&cfg.RunDir, "run-dir", node.DefaultRunDir, "directory for runtime state, which must not survive a reboot")

@@ -45,7 +45,7 @@ func startTicketSite(ctx context.Context, cfg daemon.Config, path string) *ticke
 func (a *app) runCommand() *cobra.Command {
 	cfg := daemon.Config{Version: a.Version}
 	var logFile string
-	var debug bool
+	var debug, check bool
 	var enrolPort int
 	var tickets string
 	c := &cobra.Command{
@@ -77,6 +77,9 @@ func (a *app) runCommand() *cobra.Command {
 			if cfg.Socket = a.Socket; cfg.Socket == "" {
 				cfg.Socket = node.DefaultSocket
 			}
+			if check {
+				return a.checkNode(ctx, cfg, tickets)
+			}
 			cfg.Log, cfg.EnrolPort, cfg.Tickets = log, enrolPort, ticketctl.API(tickets, cfg.Socket)
 			cfg.HostCache = hostcache.Open(cfg.RunDir, net.DefaultResolver.LookupNetIP, log)
 			release, err := process.LockNode(cfg.StateDir, cfg.Socket)
@@ -96,6 +99,7 @@ func (a *app) runCommand() *cobra.Command {
 		},
 	}
 	f := c.Flags()
+	f.BoolVar(&check, "check", false, checkUsage)
 	f.StringVar(&cfg.ConfigFile, "config", "", "configuration file (default "+node.DefaultConfig+", else "+node.CorosyncConfig+")")
 	f.StringVar(&cfg.KeyFile, "key", "", "authentication key file (default: authkey in the directory of the configuration file)")
 	f.StringVar(&cfg.StateDir, "state", node.DefaultStateDir, "directory for the CIB and the history")

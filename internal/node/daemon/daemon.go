@@ -99,8 +99,7 @@ func Run(ctx context.Context, cfg Config) error {
 	if err := prepare(cfg); err != nil {
 		return err
 	}
-	saveHosts(cfg, file.hosts)
-	defer releaseHosts(cfg)
+	defer keepHosts(cfg, file.hosts)()
 	settings, err := awaitSBDDelay(ctx, cfg)
 	if err != nil {
 		return unlessStopped(ctx, cfg, err)
@@ -149,8 +148,6 @@ func Run(ctx context.Context, cfg Config) error {
 	loop.Stepped = bg.RaisePriority(file.conf)
 	go bg.TrimMemory(life)
 	c.startWatchers(life, watch)
-	go c.runChecks(life)
-	go c.learnRemoteHosts(life)
 	markBoot(cfg, boot)
 	outside.start()
 	why := loop.Run()
@@ -185,11 +182,16 @@ func openMachine(cfg Config, c *conf.Config, own []string) (*linux.Machine, erro
 		cfg.Log.Warn("cancelled systemd jobs left over from the previous daemon", "count", n)
 	}
 	m, err := linux.New(linux.Config{StateDir: cfg.StateDir, Binds: own, Log: cfg.Log,
-		Jobs: jobs, Runs: filepath.Join(cfg.RunDir, runsName), Watchdog: cmp.Or(c.Watchdog.Device, sbdwatch.FindWatchdog(os.Getenv, disks.Files())), WatchdogMark: filepath.Join(cfg.RunDir, "watchdog")})
+		Jobs: jobs, Runs: filepath.Join(cfg.RunDir, runsName), Watchdog: watchdogDevice(c), WatchdogMark: filepath.Join(cfg.RunDir, "watchdog")})
 	if err != nil {
 		return nil, portTaken(err)
 	}
 	return m, nil
+}
+
+// watchdogDevice returns "" for the default device, and "off" for none.
+func watchdogDevice(c *conf.Config) string {
+	return cmp.Or(c.Watchdog.Device, sbdwatch.FindWatchdog(os.Getenv, disks.Files()))
 }
 
 // answer serves the API until the server is closed.

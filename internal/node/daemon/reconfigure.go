@@ -127,7 +127,7 @@ func (c *Cluster) settled(loop *node.Loop, s settled) {
 	}
 	if s.raw != nil {
 		have.conf, have.hosts = node.WithNames(s.hosts.Place(s.raw, have.conf), 0, node.NamesFromConfig(have.conf)), s.hosts
-		saveHosts(c.config, s.hosts) // the run directory is in memory
+		c.queue.Add(func() { saveHosts(c.config, s.hosts) })
 	}
 	c.file.Store(&have)
 	loop.Configure(have.conf)

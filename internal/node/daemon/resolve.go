@@ -151,8 +151,12 @@ func saveHosts(cfg Config, hosts node.Hosts) {
 	}
 }
 
-// releaseHosts has the next daemon look up the names again.
-func releaseHosts(cfg Config) {
-	// If this fails, the addresses stay in use until the configuration is reloaded.
-	_ = os.Rename(filepath.Join(cfg.RunDir, hostsFile), filepath.Join(cfg.RunDir, lastHostsFile))
+// keepHosts saves the addresses of a daemon that starts. After release, the next daemon looks up
+// the names again.
+func keepHosts(cfg Config, hosts node.Hosts) (release func()) {
+	saveHosts(cfg, hosts)
+	return func() {
+		// If this fails, the addresses stay in use until the configuration is reloaded.
+		_ = os.Rename(filepath.Join(cfg.RunDir, hostsFile), filepath.Join(cfg.RunDir, lastHostsFile))
+	}
 }

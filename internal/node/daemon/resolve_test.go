@@ -100,8 +100,8 @@ func TestStartWhileDNSIsDown(t *testing.T) {
 			if took := time.Since(began); f.hosts["one.test"] != step.want || (err != nil) != (step.want == "") || took != step.took {
 				t.Fatalf("%+v: got %v (%v) after %v", step, f.hosts, err, took)
 			}
-			if saveHosts(cfg, f.hosts); !step.killed {
-				releaseHosts(cfg)
+			if release := keepHosts(cfg, f.hosts); !step.killed {
+				release()
 			}
 		}
 	})

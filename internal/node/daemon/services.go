@@ -123,8 +123,10 @@ func (c *Cluster) publish(s engine.State, events []engine.Event) {
 	c.outages.Follow(s)
 }
 
-// startWatchers starts the goroutines that watch the SBD disks, DRBD and failed addresses until ctx ends.
+// startWatchers starts the goroutines that run beside the loop until ctx ends.
 func (c *Cluster) startWatchers(ctx context.Context, w *sbdwatch.Watcher) {
+	go c.runChecks(ctx)
+	go c.learnRemoteHosts(ctx)
 	go c.watchAddresses(ctx)
 	go w.Supervise(ctx, func(s engine.SBDState) { c.host.Inject(s) })
 	go sbdwatch.ReportDiskIDs(ctx, c.CIB, func(ids engine.SBDDisks) { c.host.Inject(ids) })

@@ -29,7 +29,7 @@ func NotifyReady(ctx context.Context, log *slog.Logger, socket string) {
 	}
 	tick := time.NewTicker(readyStep)
 	defer tick.Stop()
-	for socketOwner(socket) != os.Getpid() {
+	for SocketOwner(socket) != os.Getpid() {
 		select {
 		case <-ctx.Done():
 			return
@@ -41,8 +41,8 @@ func NotifyReady(ctx context.Context, log *slog.Logger, socket string) {
 	systemd.Notify(log, daemon.SdNotifyReady)
 }
 
-// socketOwner returns the PID of the process that listens at a Unix socket, or 0.
-func socketOwner(socket string) int {
+// SocketOwner returns the PID of the process that listens at a Unix socket, or 0.
+func SocketOwner(socket string) int {
 	c, err := net.Dial("unix", socket)
 	if err != nil {
 		return 0
@@ -84,12 +84,11 @@ func FailStart(ctx context.Context, log *slog.Logger, began time.Time, why error
 // LockNode makes this process the only cluster manager of its node. It must be called before the
 // process touches the node's agents, jobs or files.
 func LockNode(state, socket string) (release func(), err error) {
-	if pid := socketOwner(socket); pid != 0 {
+	if pid := SocketOwner(socket); pid != 0 {
 		return nil, fmt.Errorf("another node daemon (pid %d) is listening on %s; check \"systemctl status mainstay\", or stop it first", pid, socket)
 	}
-	if pid := hostfs.FindProcess("", hostfs.PacemakerDaemons()...); pid != 0 {
-		return nil, fmt.Errorf("this node is running Pacemaker (pid %d), and two cluster managers must not control the same resources\n"+
-			"  remedy: run \"systemctl stop mainstay\", and replace Pacemaker with \"mainstay migrate run\"", pid)
+	if err := CheckNoPacemaker(); err != nil {
+		return nil, err
 	}
 	if err := os.MkdirAll(state, 0o750); err != nil {
 		return nil, err
@@ -103,4 +102,13 @@ func LockNode(state, socket string) (release func(), err error) {
 		return nil, fmt.Errorf("another node daemon is using %s (%w); stop it first, or run this one with its own --state, --run-dir and --socket", state, err)
 	}
 	return func() { dir.Close() }, nil
+}
+
+// CheckNoPacemaker fails if Pacemaker is running on this node.
+func CheckNoPacemaker() error {
+	if pid := hostfs.FindProcess("", hostfs.PacemakerDaemons()...); pid != 0 {
+		return fmt.Errorf("this node is running Pacemaker (pid %d), and two cluster managers must not control the same resources\n"+
+			"  remedy: run \"systemctl stop mainstay\", and replace Pacemaker with \"mainstay migrate run\"", pid)
+	}
+	return nil
 }

@@ -25,8 +25,17 @@
     name: mainstay
   when: mainstay_package | length == 0
 
+# A package installs successfully even if it has to leave the old daemon running.
+- name: Make sure that the installed version is running
+  ansible.builtin.command:
+    argv: [/usr/sbin/mainstay, replace-daemon, --if-outdated]
+  register: mainstay_replace
+  changed_when: "'the new daemon is running' in mainstay_replace.stdout"
+  failed_when: mainstay_replace.rc not in [0, 64] # 64: an older version lacks the command
+  when: inventory_hostname in mainstay_members and not ansible_check_mode
+
 - name: Wait for the upgraded node
   ansible.builtin.shell: |
     ! systemctl -q is-active mainstay || /usr/sbin/mainstay wait --timeout {{ mainstay_timeout | quote }}
   changed_when: false
-  when: inventory_hostname in mainstay_members and (mainstay_deb is changed or mainstay_rpm is changed)
+  when: inventory_hostname in mainstay_members and (mainstay_deb is changed or mainstay_rpm is changed or mainstay_replace is changed)
