@@ -108,7 +108,9 @@ func open(t *testing.T, o playground.Options) *playground.Room {
 // openIn makes one in a directory of its own, beside others.
 func openIn(t *testing.T, dir string, o playground.Options) *playground.Room {
 	t.Helper()
-	o.Binary, o.Dir = build(t), dir
+	if o.Dir = dir; o.Binary == "" {
+		o.Binary = build(t)
+	}
 	if o.Engine == "" {
 		o.Engine = *provide
 	}
