@@ -40,7 +40,8 @@ type role interface {
 
 func newRole(p Proof, remote bool) (role, error) {
 	if remote {
-		return remoteNode{p.RunDir}, nil
+		files, err := watchFiles(p.RunDir, remoteState)
+		return remoteNode{p.RunDir, files}, err
 	}
 	mark, err := os.Lstat(filepath.Join(p.RunDir, "booted"))
 	if err != nil {
@@ -50,12 +51,14 @@ func newRole(p Proof, remote bool) (role, error) {
 	if err := os.Remove(filepath.Join(p.RunDir, handoverFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	return &clusterNode{api: client.New(p.Socket, face.Program), runDir: p.RunDir, hasJournal: mark.Mode()&fs.ModeSymlink != 0}, nil
+	files, err := watchFiles(p.RunDir, "jobs", "running", "journal")
+	return &clusterNode{api: client.New(p.Socket, face.Program), runDir: p.RunDir, files: files, hasJournal: mark.Mode()&fs.ModeSymlink != 0}, err
 }
 
 type clusterNode struct {
 	api        *client.Client
 	runDir     string
+	files      *fileWatch
 	hasJournal bool
 
 	state *ops.State  // as of inspect
@@ -145,11 +148,9 @@ func (n *clusterNode) confirm(ctx context.Context) string {
 
 func (n *clusterNode) traces(pid int) traces {
 	if n.hasJournal { // an operation that has ended is in it
-		return readTraces(n.runDir, "jobs", "journal")
+		return traces{writes: n.files.count()}
 	}
-	t := readTraces(n.runDir, "jobs", "running")
-	t.reaped = readReaped(pid)
-	return t
+	return traces{n.files.count(), readReaped(pid)}
 }
 
 func (n *clusterNode) history() []byte {
@@ -174,11 +175,17 @@ func (n *clusterNode) checkReturned(ctx context.Context) string {
 	return ""
 }
 
-func (n *clusterNode) close() { n.api.Close() }
+func (n *clusterNode) close() {
+	n.api.Close()
+	n.files.close()
+}
 
 // remoteNode reads the state that the daemon stores for its successor. Its API would need a
 // connection to the cluster.
-type remoteNode struct{ runDir string }
+type remoteNode struct {
+	runDir string
+	files  *fileWatch
+}
 
 const remoteState = "remote.json"
 
@@ -201,7 +208,7 @@ func (n remoteNode) inspect(context.Context) string {
 }
 
 func (n remoteNode) confirm(ctx context.Context) string { return n.inspect(ctx) }
-func (n remoteNode) traces(int) traces                  { return readTraces(n.runDir, remoteState) }
+func (n remoteNode) traces(int) traces                  { return traces{writes: n.files.count()} }
 func (remoteNode) history() []byte                      { return nil }
 func (remoteNode) checkReturned(context.Context) string { return "" }
-func (remoteNode) close()                               {}
+func (n remoteNode) close()                             { n.files.close() }

@@ -204,9 +204,6 @@ const gapSearch = 250 * time.Millisecond
 func (r *replacement) killIfUnchanged(ctx context.Context, agents *agentScanner) (busy string, err error) {
 	for end := time.Now().Add(gapSearch); ; {
 		before := r.role.traces(r.old.Pid)
-		if before.recent {
-			return "the last operation to be recorded", nil
-		}
 		if busy := r.role.confirm(ctx); busy != "" {
 			return busy, nil
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -170,6 +171,27 @@ func TestDaemonContinuesIfCommandHangs(t *testing.T) {
 		}
 	}
 	s.awaitRunning()
+}
+
+func TestFileWatch(t *testing.T) {
+	dir := t.TempDir()
+	w, err := watchFiles(dir, "running", "journal")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer w.close()
+	for _, step := range []struct {
+		path   string
+		counts bool
+	}{{"running/attributes", true}, {"running/attributes", false}, {"running/db.json", true}, {"watchdog", false}, {"journal", true}, {"journal", true}} {
+		before, path := w.count(), filepath.Join(dir, step.path)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte("x"), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		if counted := w.count() != before; counted != step.counts {
+			t.Errorf("a write to %s counted: %v", step.path, counted)
+		}
+	}
 }
 
 func TestChildrenWithoutKernelSupport(t *testing.T) {
