@@ -149,7 +149,7 @@ func checkLoop(cfg Config, file configFile, self conf.Node) error {
 	h := dryRunHost{stateDir: cfg.StateDir, watchdog: watchdogDevice(file.conf)}
 	boot, sameBoot := bootOf(cfg, h)
 	setup := node.Setup{Group: newOutside(cfg, file.conf, self, h).group(), Self: self.ID, Conf: file.conf, ConfFile: file.path,
-		Notes: dryRunNotes{noteFiles{filepath.Join(cfg.RunDir, "running"), cfg.Log}}, Journal: dryRunJournal{&journalFile{runDir: cfg.RunDir, log: cfg.Log}},
+		Notes: dryRunNotes{noteFiles{filepath.Join(cfg.RunDir, "running"), cfg.Log}}, Journal: dryRunJournal{newJournalFile(cfg, boot)},
 		Key: file.newest(), OldKeys: file.older(), Boot: boot, SameBoot: sameBoot, Version: likeness + cfg.Version, Log: cfg.Log, Host: h, SBDTimeout: settings.Timeout}
 	if len(settings.Devices) > 0 {
 		t, err := disks.Common(settings.Devices, 10*time.Second)

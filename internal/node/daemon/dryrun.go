@@ -42,10 +42,13 @@ func (dryRunHost) Arm(timeout, _ time.Duration, _ bool) (time.Duration, error) {
 
 // dryRunNotes and dryRunJournal read what the running daemon would leave to its successor.
 type (
-	dryRunNotes   struct{ noteFiles }
-	dryRunJournal struct{ *journalFile }
+	dryRunNotes   struct{ files noteFiles }
+	dryRunJournal struct{ file *journalFile }
 )
 
+func (n dryRunNotes) All() []engine.Running               { return n.files.All() }
+func (n dryRunNotes) Attributes() *engine.SavedAttributes { return n.files.Attributes() }
+func (j dryRunJournal) Previous() journal.Previous        { return j.file.Previous() }
 func (dryRunNotes) Set(engine.Note)                       {}
 func (dryRunNotes) SaveAttributes(engine.SavedAttributes) {}
 func (dryRunJournal) Write(journal.Write)                 {}
