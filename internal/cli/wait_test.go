@@ -23,7 +23,7 @@ var withoutWait = []string{
 	"openstack export-compute", "openstack import-compute", "invite", "import", "install-tools", "install-agents", "manual", "console open", "playground *", "sim",
 	"witness invite", "witness sign", "witness forget",
 	// These wait for each of their steps.
-	"migrate *",
+	"migrate *", "replace-daemon",
 	// These change no running cluster.
 	"cluster enable", "cluster disable", "cluster receive",
 	// These are daemons.
