@@ -19,6 +19,7 @@ func openCrashSite(t *testing.T) *crashSite {
 	x := fuelDatabase
 	x.prepare = func(t *testing.T, g *rig, node string) {
 		g.put(t, node, "/etc/mysql/mariadb.conf.d/98-small.cnf", "[mysqld]\ninnodb_log_file_size=8M\nwsrep_provider_options=gcache.size=32M\n")
+		g.sh(t, node, "install -d -o mysql /var/log/mysql") // the tests read the log, and the host may have that directory for root
 		fuelDatabase.prepare(t, g, node)
 	}
 	c := &crashSite{rig: x.open(t)}
