@@ -95,14 +95,18 @@ func (e *Engine) recallHistory(x replica.InSync) {
 func markHistoryLost(state, old *cib.Elem, s journal.State) *cib.Elem {
 	losses, _ := strconv.Atoi(old.Get(cib.HistoryLost)) // 0 if it is not set
 	switch {
-	case s.AsksPeers() && old.Child("lrm") == nil:
-		return state.With(cib.HistoryLost, strconv.Itoa(losses+1)).With(cib.HistoryUnknown, "1")
 	case s.AsksPeers():
-		return state.With(cib.HistoryLost, strconv.Itoa(losses+1))
+		return state.With(cib.HistoryLost, strconv.Itoa(losses+1)).With(cib.HistoryUnknown, map[bool]string{true: "0", false: "1"}[accountedFor(old)])
 	case s.NeedsProbes():
 		return state.With(cib.HistoryLost, strconv.Itoa(max(losses, 1)))
 	case losses > 0:
 		return state.With(cib.HistoryLost, "0").With(cib.HistoryUnknown, "0")
 	}
 	return state
+}
+
+// accountedFor reports whether the state of a remote node tells what may run there.
+func accountedFor(state *cib.Elem) bool {
+	fencedAt, _ := strconv.Atoi(state.Get("node_fenced")) // 0 if it is not set
+	return fencedAt > 0 || state.Child("lrm") != nil && state.Get(cib.HistoryUnknown) != "1"
 }

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"mainstay/journal"
 	"mainstay/member"
 	"mainstay/quorum"
 	"mainstay/replica"
@@ -152,7 +153,7 @@ func (e *Engine) exit(why string) {
 	}
 	l := e.leaving
 	holds := slices.ContainsFunc(e.lrm.History().Child("lrm_resources").Kids(), replica.Holds)
-	if l.clean {
+	if l.clean && !(holds && journal.SkipsProbes(e.replica.Root(), e.now.Wall)) { // otherwise only the journal tells what runs on
 		e.emit(WriteJournal(e.journal.Reset()))
 	}
 	e.emit(Exit{Reason: why, Clean: l.clean, Holds: holds, Afresh: l.clean && (l.stale || l.unwritten > 0)})

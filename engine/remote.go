@@ -128,7 +128,7 @@ func (e *Engine) remoteUp(in RemoteUp, still bool) {
 	guest := cib.NodeMaker(conf.Child("resources"), in.Node).ID() != in.Node
 	attrs := e.remoteState(in.Node).Child("transient_attributes")
 	if recorded := e.remoteState(in.Node).Child("lrm"); in.Journal.AsksPeers() {
-		if recorded != nil && e.remoteState(in.Node).Get(cib.HistoryUnknown) != "1" { // otherwise it goes on asking
+		if accountedFor(e.remoteState(in.Node)) { // otherwise it goes on asking
 			e.emit(Remote{in.Node, journal.Recall(in.LRM, recorded.Child("lrm_resources"), in.Journal)})
 		}
 		in.LRM = journal.Merge(in.LRM, recorded)

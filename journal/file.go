@@ -92,40 +92,40 @@ func decodeHeader(file []byte, boot string) (State, []byte, error) {
 	var format, size int
 	var state State
 	var digest uint32
-	if _, err := fmt.Sscanf(string(text), headerFormat, &format, &state, &digest, &size); !ok || err != nil || size < headerSize {
-		return Lost, file, errors.New("its header is damaged")
-	}
+	_, err := fmt.Sscanf(string(text), headerFormat, &format, &state, &digest, &size)
 	switch {
+	case file == nil:
+		return 0, nil, errors.New("it is missing")
+	case !ok || err != nil || size < headerSize:
+		return 0, nil, errors.New("its header is damaged")
 	case digest != crc32.ChecksumIEEE([]byte(boot)):
-		return Lost, nil, errors.New("it belongs to another boot")
+		return 0, nil, errors.New("it belongs to another boot")
 	case format != version || !slices.Contains([]State{Complete, Inherited, Lost, Unverified}, state):
-		return Lost, nil, fmt.Errorf("it has the unknown format %d", format)
+		return 0, nil, fmt.Errorf("it has the unknown format %d", format)
 	case size > len(file):
-		return Lost, file[headerSize:], fmt.Errorf("it has %d of %d bytes", len(file), size)
+		return 0, nil, fmt.Errorf("it has %d of %d bytes", len(file), size)
 	}
 	return state, file[headerSize:size], nil
 }
 
-// decode returns the latest entry of each resource, sorted. After an error, these are the latest
-// that are intact.
+// decode returns the latest entry of each resource, sorted.
 func decode(file []byte, boot string) (State, []lrm.Saved, error) {
-	if file == nil {
-		return Lost, nil, errors.New("it is missing")
+	state, body, err := decodeHeader(file, boot)
+	if err != nil {
+		return 0, nil, err
 	}
-	state, body, problem := decodeHeader(file, boot)
 	latest, number := map[string]lrm.Saved{}, 1
 	for line := range bytes.Lines(body) {
 		var s lrm.Saved
 		number++
-		if text, ok := unseal(line); ok && json.Unmarshal(text, &s) == nil && s.Rsc != "" {
-			latest[s.Rsc] = s
-		} else if problem == nil {
-			problem = fmt.Errorf("line %d is damaged", number)
+		if text, ok := unseal(line); !ok || json.Unmarshal(text, &s) != nil || s.Rsc == "" {
+			return 0, nil, fmt.Errorf("line %d is damaged", number)
 		}
+		latest[s.Rsc] = s
 	}
 	var entries []lrm.Saved
 	for _, id := range slices.Sorted(maps.Keys(latest)) {
 		entries = append(entries, latest[id])
 	}
-	return state, entries, problem
+	return state, entries, nil
 }

@@ -24,6 +24,7 @@
 package journal
 
 import (
+	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -61,7 +62,7 @@ func (s State) Answered() State {
 // Previous is what the previous daemon of this boot has left.
 type Previous struct {
 	File  []byte // its journal, nil if there is none
-	Final bool   // it has ended with a Final write, so File does not matter
+	Final bool   // it has ended with a Final write, so File may have been deleted
 	// Legacy says that it is a release without a journal. History is the <lrm> that a planned
 	// upgrade took from it, nil if it was killed without one.
 	Legacy  bool
@@ -86,31 +87,26 @@ type Journal struct {
 func Open(boot string, previous *Previous, executor *lrm.Machine, now time.Duration, wall int64) *Journal {
 	j := &Journal{boot: boot, executor: executor, state: Complete, stale: true}
 	switch {
-	case previous == nil, previous.Final:
+	case previous == nil:
 	case previous.Legacy:
 		j.upgrade(previous, now, wall)
 	default:
-		j.replay(previous.File, now, wall)
+		j.replay(previous, now)
 	}
 	return j
 }
 
-func (j *Journal) replay(file []byte, now time.Duration, wall int64) {
-	var entries []lrm.Saved
-	if j.state, entries, j.problem = decode(file, j.boot); j.problem == nil {
-		for _, s := range entries {
-			if err := j.executor.Restore(now, s); err != nil {
-				j.state, j.problem = Lost, err
-			}
-		}
-		return
-	}
-	// Any entry may be outdated, so a damaged file only shows what may be running.
-	j.state = Lost
+// replay restores all of a journal or nothing: in a damaged one, any entry may be outdated.
+func (j *Journal) replay(previous *Previous, now time.Duration) {
+	state, entries, err := decode(previous.File, j.boot)
 	for _, s := range entries {
-		if s.Running != nil && (s.Ran || s.Active != nil) {
-			j.assumeRunning(*s.Running, now, wall)
-		}
+		err = errors.Join(err, j.executor.Restore(now, s))
+	}
+	switch {
+	case err == nil:
+		j.state = state
+	case !previous.Final:
+		j.state, j.problem = Lost, err
 	}
 }
 
@@ -127,7 +123,7 @@ func (j *Journal) upgrade(previous *Previous, now time.Duration, wall int64) {
 		if lrm.EndsWithDaemon(agentOf(history)) || !holds && (started[id] != nil || !hasFailure(history)) {
 			continue
 		}
-		s := lrm.Saved{Rsc: id, History: string(history.AppendXML(nil, false)), Running: started[id], Ran: holds}
+		s := lrm.Saved{Rsc: id, History: string(lrm.Close(history).AppendXML(nil, false)), Running: started[id], Ran: holds}
 		if delete(started, id); j.executor.Restore(now, s) != nil {
 			j.state = Inherited
 		}

@@ -3,9 +3,12 @@ package journal
 import (
 	"slices"
 	"strconv"
+	"strings"
+	"time"
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/lrm"
 	"mainstay/replica"
 )
@@ -46,31 +49,10 @@ func missing(own, recorded *cib.Elem) []*cib.Elem {
 		case slices.ContainsFunc(mine.Kids(), changesState): // this daemon has acted since
 		case replica.Holds(mine) && (!replica.Holds(history) || !hasFailure(history) && !slices.ContainsFunc(history.Kids(), changesState)):
 		default:
-			out = append(out, closed(history))
+			out = append(out, lrm.Close(history))
 		}
 	}
 	return out
-}
-
-// closed returns a history without what ended with the daemon: pending operations have failed, and
-// the DC has to order the monitors again.
-func closed(history *cib.Elem) *cib.Elem {
-	var ops []*cib.Elem
-	last := 0
-	for _, op := range history.Kids() {
-		call, _ := strconv.Atoi(op.Get("call-id")) // a record without one is the oldest
-		last = max(last, call)
-	}
-	for _, op := range history.Kids() {
-		switch recurring := op.Get("interval") != "0"; {
-		case pending(op) && changesState(op):
-			ops = append(ops, lrm.Interrupted(op, last+1))
-		case pending(op), recurring && !failed(op):
-		default:
-			ops = append(ops, op)
-		}
-	}
-	return history.WithKids(ops)
 }
 
 func pending(op *cib.Elem) bool { return op.Get("op-status") == strconv.Itoa(int(agent.Pending)) }
@@ -91,4 +73,12 @@ func hasFailure(history *cib.Elem) bool {
 
 func agentOf(history *cib.Elem) agent.Name {
 	return agent.Name{Class: history.Get("class"), Provider: history.Get("provider"), Type: history.Get("type")}
+}
+
+// SkipsProbes reports whether a configuration may keep a resource from being probed where it runs.
+func SkipsProbes(root *cib.Elem, now time.Time) bool {
+	return !option.EnableStartupProbes.Get(cib.Options(root, now)) ||
+		slices.ContainsFunc(root.Path("configuration", "constraints").Kids(), func(c *cib.Elem) bool {
+			return strings.EqualFold(c.Get("resource-discovery"), "never")
+		})
 }

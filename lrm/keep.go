@@ -26,6 +26,8 @@ type Kept struct {
 	Active []Active `json:",omitempty"`
 	// Ran are the resources that were active when last seen.
 	Ran []string `json:",omitempty"`
+	// StartDigests are those of Saved, by resource.
+	StartDigests map[string]string `json:",omitempty"`
 }
 
 // Monitor is a recurring operation with what it found last.
@@ -38,7 +40,7 @@ type Monitor struct {
 
 // Keep tells what the next process must know.
 func (m *Machine) Keep() Kept {
-	k := Kept{LRM: string(m.History().AppendXML(nil, false)), Ran: slices.Sorted(maps.Keys(m.ran))}
+	k := Kept{LRM: string(m.History().AppendXML(nil, false)), Ran: slices.Sorted(maps.Keys(m.ran)), StartDigests: map[string]string{}}
 	var begun []*job
 	for _, j := range m.timers.All() {
 		if j.once() {
@@ -49,6 +51,9 @@ func (m *Machine) Keep() Kept {
 		r := m.rscs[id]
 		if r.running != nil {
 			k.Running = append(k.Running, *r.running)
+		}
+		if r.startDigest != "" {
+			k.StartDigests[id] = r.startDigest
 		}
 		if a := r.active(); a != nil {
 			k.Active = append(k.Active, *a)
@@ -94,12 +99,8 @@ func Resume(cfg Config, now time.Duration, k Kept) (*Machine, error) {
 		m.resource(o).running = &o
 	}
 	for _, w := range k.Monitors {
-		r := m.resource(w.Order)
 		m.meet(now, w.Order)
-		m.call++
-		j := &job{Order: w.Order, rsc: r, call: m.call, asked: now, due: now, owed: w.Owed, seen: true, rc: w.RC, status: w.Status}
-		r.recurring = append(r.recurring, j)
-		m.timers.Push(j)
+		m.resumeMonitor(now, now, w)
 	}
 	for _, a := range k.Active {
 		m.resumeActive(now, a)
@@ -108,6 +109,7 @@ func Resume(cfg Config, now time.Duration, k Kept) (*Machine, error) {
 		m.ran[id] = true
 	}
 	for _, id := range m.ids() {
+		m.rscs[id].startDigest = k.StartDigests[id]
 		m.closeRecords(m.rscs[id])
 	}
 	return m, nil

@@ -54,8 +54,8 @@ type resource struct {
 	coming     string // the node that sent it here alive, if nothing was done with it since
 	astray     bool   // and that node is lost
 
-	recalled          bool // its history is from a Recall, and nothing has run or was refused since
-	unknownParameters bool // see Recall.ParametersLost
+	recalled    bool   // its history is from a Recall, and nothing has run or was refused since
+	startDigest string // of the parameters of the running instance, as long as these are lost
 }
 
 type state int
@@ -207,6 +207,7 @@ func (m *Machine) order(now time.Duration, o Order) {
 		m.overtaken(&job{Order: o})
 		return
 	}
+	m.recognizeParameters(r, o)
 	m.meet(now, o)
 	m.raiseUrgency(r, o.Urgency)
 	if j := r.twin(o); j != nil {
@@ -370,7 +371,7 @@ func (m *Machine) forget(in Forget) {
 // forgetAll drops a resource, unless an operation is under way or in the queue.
 func (m *Machine) forgetAll(r *resource) {
 	m.endRecurring(r, func(*job) bool { return true })
-	r.history, r.lock, r.recalled, r.unknownParameters = nil, "", false, false
+	r.history, r.lock, r.recalled, r.startDigest = nil, "", false, ""
 	m.changed[r.id] = true
 	m.emit(Erase{Rsc: r.id})
 	m.tidy(r)

@@ -243,7 +243,7 @@ func (m *Machine) finish(now time.Duration, j *job, d Done) {
 		if j.Op == "start" {
 			r.registered = d.Result.Status == agent.Done && d.Result.RC == agent.OK
 		}
-		r.coming, r.astray, r.recalled, r.unknownParameters = "", false, false, false
+		r.coming, r.astray, r.recalled = "", false, false
 		m.result(j, d)
 		if j.stale {
 			m.forestall(r)

@@ -160,7 +160,7 @@ func (m *Machine) result(j *job, d Done) {
 		// reports a failure. One that timed out or could not run counts as a failed monitor.
 		op = "start"
 		if !failed { // otherwise the resource is stopped with the parameters that it had before
-			j.rsc.running = &j.Order
+			j.rsc.running, j.rsc.startDigest = &j.Order, ""
 		}
 		if r.Status != agent.Done {
 			op = "monitor"

@@ -3,6 +3,7 @@ package lrm
 import (
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"mainstay/agent"
@@ -28,11 +29,14 @@ func (m *Machine) Restore(now time.Duration, s Saved) error {
 	if s.Running != nil {
 		m.resource(*s.Running).running = s.Running
 	}
+	for _, w := range s.Monitors {
+		m.resumeMonitor(now, now+resumeDelay, w)
+	}
 	if s.Active != nil {
 		m.resumeActive(now, *s.Active)
 	}
 	if r := m.rscs[s.Rsc]; r != nil {
-		r.coming = s.Coming
+		r.coming, r.startDigest = s.Coming, s.StartDigest
 		m.closeRecords(r)
 	}
 	m.changed[s.Rsc] = true
@@ -95,23 +99,73 @@ func (m *Machine) closeRecords(r *resource) {
 		return h.underWay() && h.op == "monitor" || r.ended(h) && (h.asWanted() || h.underWay())
 	})
 	for i, h := range r.history {
-		if h.underWay() && h.interval == 0 && (r.busy == nil || h.id != recordID(r.id, r.busy.Op, 0)) {
+		if h.underWay() && (r.busy == nil || h.id != recordID(r.id, r.busy.Op, 0)) {
 			m.call++
-			r.history[i].elem = Interrupted(h.elem, m.call)
+			r.history[i].elem = interrupted(h.elem, m.call)
 		}
 	}
 }
 
+// seemsToRecur reports whether the scheduler would not order a recurring operation again. It takes
+// any record of it since the last start, even that of its last failure, to mean that it recurs.
+// A good result can be dropped to have it ordered, but a failure must be kept.
+func seemsToRecur(op, history *cib.Elem) bool {
+	failure, last := history.ChildID("lrm_rsc_op", history.ID()+"_last_failure_0"), history.ChildID("lrm_rsc_op", history.ID()+"_last_0")
+	return !record{elem: op}.asWanted() || failure.Get("operation_key") == op.Get("operation_key") && callID(failure) > callID(last)
+}
+
+// outdatedDigest matches no parameters, which makes the scheduler order an operation again.
+const outdatedDigest = "00000000000000000000000000000000"
+
+// Close returns an <lrm_resource> as it stands when its executor has ended and left no orders
+// behind: pending operations have failed, and recurring ones have to be ordered again.
+func Close(history *cib.Elem) *cib.Elem {
+	last := 0
+	for _, op := range history.Kids() {
+		last = max(last, callID(op))
+	}
+	var ops []*cib.Elem
+	for _, op := range history.Kids() {
+		pending, recurring := record{elem: op}.underWay(), op.Get("interval") != "0"
+		switch {
+		case pending && (recurring || op.Get("operation") == "monitor"):
+		case pending:
+			ops = append(ops, interrupted(op, last+1))
+		case !recurring || strings.HasSuffix(op.ID(), "_last_failure_0"):
+			ops = append(ops, op)
+		case seemsToRecur(op, history):
+			ops = append(ops, op.With("op-digest", outdatedDigest))
+		}
+	}
+	return history.WithKids(ops)
+}
+
+// resumeDelay is the least time before a restored monitor runs. Its agent may need the cluster's
+// status, which a new daemon has only after it has joined.
+const resumeDelay = 3 * time.Second
+
+func (m *Machine) resumeMonitor(now, due time.Duration, w Monitor) {
+	r := m.resource(w.Order)
+	m.call++
+	j := &job{Order: w.Order, rsc: r, call: m.call, asked: now, due: due, owed: w.Owed, seen: true, rc: w.RC, status: w.Status}
+	r.recurring = append(r.recurring, j)
+	m.timers.Push(j)
+}
+
+func callID(op *cib.Elem) int {
+	call, _ := strconv.Atoi(op.Get("call-id")) // a record without one is the oldest
+	return call
+}
+
 func (r *resource) lastCall() (last int) {
 	for _, h := range r.history {
-		call, _ := strconv.Atoi(h.elem.Get("call-id")) // a record without one is the oldest
-		last = max(last, call)
+		last = max(last, callID(h.elem))
 	}
 	return last
 }
 
-// Interrupted turns the record of a pending operation into that of its failure.
-func Interrupted(op *cib.Elem, call int) *cib.Elem {
+// interrupted turns the record of a pending operation into that of its failure.
+func interrupted(op *cib.Elem, call int) *cib.Elem {
 	status, rc := strconv.Itoa(int(agent.ExecError)), strconv.Itoa(int(agent.GenericError))
 	return op.With("op-status", status).With("rc-code", rc).With("call-id", strconv.Itoa(call)).
 		With("transition-magic", status+":"+rc+";"+op.Get("transition-key")).With("exit-reason", interruptedReason)
@@ -135,7 +189,9 @@ func (m *Machine) recall(in Recall) {
 		}
 		r := m.inheritResource(history)
 		r.recalled, r.astray = true, false
-		r.unknownParameters = in.ParametersLost && r.running == nil
+		if in.ParametersLost && !r.stopped() {
+			r.running, r.startDigest = nil, history.ChildID("lrm_rsc_op", recordID(r.id, "start", 0)).Get("op-digest")
+		}
 		m.ran[r.id], m.changed[r.id] = true, true
 	}
 }
@@ -144,6 +200,13 @@ func (m *Machine) recall(in Recall) {
 // Its result would replace a failure or a half-finished operation with "not running".
 func (r *resource) contradictsRecall(o Order) bool {
 	return r.recalled && o.Op == "monitor" && o.Interval == 0
+}
+
+// recognizeParameters recovers the lost parameters of a running instance from an order that has them.
+func (m *Machine) recognizeParameters(r *resource, o Order) {
+	if r.startDigest != "" && r.startDigest == digest(digested(o.Params, false), func(string) bool { return true }) {
+		r.running, r.startDigest, m.changed[r.id] = &o, "", true
+	}
 }
 
 // refuseStop returns the failure of a stop that would prove nothing if it succeeded.
@@ -156,7 +219,7 @@ func (r *resource) refuseStop(j *job) (agent.Result, bool) {
 	switch {
 	case r.recalled && last.op == "stop" && !last.asWanted(): // the DC did not know that yet
 		reason = "a stop failed before the daemon was restarted"
-	case r.unknownParameters && last.elem.Get("op-digest") != "" && last.elem.Get("op-digest") != digest(digested(j.Params, false), func(string) bool { return true }):
+	case r.startDigest != "":
 		reason = "the parameters have changed, and those of the running instance were lost with the operation journal"
 	default:
 		return agent.Result{}, false

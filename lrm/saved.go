@@ -7,8 +7,7 @@ import (
 	"mainstay/agent"
 )
 
-// Saved is what the next process must know of one resource. Recurring operations are not part of
-// it: the DC orders them again.
+// Saved is what the next process must know of one resource.
 type Saved struct {
 	Rsc     string
 	History string  `json:",omitempty"` // the <lrm_resource>
@@ -16,6 +15,10 @@ type Saved struct {
 	Active  *Active `json:",omitempty"`
 	Coming  string  `json:",omitempty"` // the source of a live migration to this node
 	Ran     bool    `json:",omitempty"` // see Ran
+	// Monitors are the recurring operations that the DC would not order again; see seemsToRecur.
+	Monitors []Monitor `json:",omitempty"`
+	// StartDigest is set if the parameters of the running instance are lost; see Recall.
+	StartDigest string `json:",omitempty"`
 }
 
 // Active is an operation whose agent may have been started, and whose result is not recorded.
@@ -45,9 +48,15 @@ func (m *Machine) Saved(rsc string) (Saved, bool) {
 	if s.Active = r.active(); EndsWithDaemon(r.agent) || s.Active == nil && !s.Ran && r.unremarkable() {
 		return Saved{Rsc: rsc}, false
 	}
-	s.Running, s.Coming = r.running, r.coming
-	if history := r.told(); history != nil {
+	s.Running, s.Coming, s.StartDigest = r.running, r.coming, r.startDigest
+	history := r.told()
+	if history != nil {
 		s.History = string(history.AppendXML(nil, false))
+	}
+	for _, j := range r.recurring {
+		if op := history.ChildID("lrm_rsc_op", opKey(j.Rsc, j.Op, j.Interval)); j.seen && op != nil && seemsToRecur(op, history) {
+			s.Monitors = append(s.Monitors, Monitor{Order: j.Order, RC: j.rc, Status: j.status})
+		}
 	}
 	return s, true
 }

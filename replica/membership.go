@@ -88,6 +88,7 @@ func set(e *cib.Elem, pairs ...string) *cib.Elem {
 }
 
 func (r *Replica) present(ns *cib.Elem, id member.NodeID, h *Head) *cib.Elem {
+	down := ns.Get("expected") == "down"
 	ns = set(r.restoreAttributes(ns, h), "uname", h.Name, "in_ccm", "true", "crmd", "online",
 		"crm-debug-origin", "membership", "join", "member", "expected", "member")
 	switch {
@@ -105,7 +106,7 @@ func (r *Replica) present(ns *cib.Elem, id member.NodeID, h *Head) *cib.Elem {
 	if ns.Child("lrm") == nil {
 		ns = ns.Append(cib.New("lrm", cib.Attr{Name: "id", Value: id.String()}).Append(cib.New("lrm_resources")))
 	}
-	return r.completeHistory(ns, recorded, h)
+	return r.completeHistory(ns, recorded, down, h)
 }
 
 // dropAttribute removes a transient attribute.

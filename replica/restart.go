@@ -56,8 +56,9 @@ func (r *Replica) restoreAttributes(ns *cib.Elem, h *Head) *cib.Elem {
 }
 
 // completeHistory keeps what the CIB recorded of a member that may have lost part of its history,
-// so that the membership's first transition is already planned with it.
-func (r *Replica) completeHistory(ns, recorded *cib.Elem, h *Head) *cib.Elem {
+// so that the membership's first transition is already planned with it. A node that is down was
+// fenced or has shut down cleanly, and needs no record.
+func (r *Replica) completeHistory(ns, recorded *cib.Elem, down bool, h *Head) *cib.Elem {
 	if r.Features() < journalFeature {
 		return ns
 	}
@@ -67,6 +68,8 @@ func (r *Replica) completeHistory(ns, recorded *cib.Elem, h *Head) *cib.Elem {
 	switch {
 	case !h.HistoryLost:
 		return ns.Without(cib.HistoryLost).Without(cib.HistoryUnknown)
+	case down:
+		ns = ns.Without(cib.HistoryUnknown)
 	case h.AsksHistory && recorded == nil:
 		ns = set(ns, cib.HistoryUnknown, "1")
 	}

@@ -57,12 +57,14 @@ func isAgent(pid int, mark string) bool {
 	return ok && group == pid && session != pid && !hasSupervisor(dir)
 }
 
+// hasSupervisor reports whether an agent has a supervisor whose record the next daemon can find.
 func hasSupervisor(dir string) bool {
 	status, _ := os.ReadFile(dir + "/status") // a process that has ended has no parent
 	_, rest, _ := strings.Cut(string(status), "\nPPid:\t")
 	parent, _, _ := strings.Cut(rest, "\n")
 	command, _ := os.ReadFile("/proc/" + parent + "/cmdline")
-	return string(command) == SupervisorName+"\x00"
+	record, err := os.Readlink("/proc/" + parent + "/fd/" + strconv.Itoa(recordFD))
+	return string(command) == SupervisorName+"\x00" && err == nil && !strings.HasSuffix(record, " (deleted)")
 }
 
 // livesIn tells whether a path is the same directory for a process.

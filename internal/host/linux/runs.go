@@ -28,6 +28,8 @@ type runs struct {
 	log *slog.Logger
 	// inherited are the resources whose supervisor was running when this daemon started.
 	inherited sync.Map
+	// missing says that the directory was not there, so that the lack of a record proves nothing.
+	missing bool
 }
 
 // runEvent is one line of a record, in this order: the daemon writes ID, and the supervisor the rest.
@@ -73,7 +75,10 @@ func openRuns(dir string, log *slog.Logger) *runs {
 		return nil
 	}
 	r := &runs{dir: dir, log: log}
-	entries, _ := os.ReadDir(dir) // the first run creates it
+	entries, err := os.ReadDir(dir)
+	if r.missing = err != nil; r.missing {
+		_ = os.MkdirAll(dir, 0o700) // create tries again, and reports a failure
+	}
 	for _, e := range entries {
 		if rsc, err := url.PathUnescape(e.Name()); err == nil && r.locked(rsc) {
 			r.inherited.Store(rsc, true)
@@ -171,6 +176,10 @@ func (p *procs) supervised(c host.Cmd) (host.Exited, bool) {
 		}
 	}
 	p.runs.log.Warn("cannot supervise an agent; a daemon restart would interrupt it", "resource", c.About, "error", err)
+	// A link needs no free block. It tells the next daemon that the agent may have been killed halfway.
+	if os.RemoveAll(p.runs.path(c.About)) != nil || os.Symlink(c.RunID, p.runs.path(c.About)) != nil {
+		_ = os.RemoveAll(p.runs.dir) // so does a missing directory
+	}
 	return host.Exited{}, false
 }
 
@@ -201,8 +210,11 @@ func (p *procs) collect(c host.Cmd) host.Exited {
 	if p.runs == nil {
 		return host.Exited{Code: -1, Err: host.ErrNoProcess}
 	}
+	unsupervised, _ := os.Readlink(p.runs.path(c.About)) // "" unless it is such a link
 	f, err := os.Open(p.runs.path(c.About))
-	if errors.Is(err, fs.ErrNotExist) {
+	if unsupervised == c.RunID || err != nil && p.runs.missing && c.Unit == "" {
+		return host.Exited{Code: -1, Err: errors.New("the daemon was restarted during this operation, and the agent had no supervisor")}
+	} else if errors.Is(err, fs.ErrNotExist) {
 		return host.Exited{Code: -1, Err: host.ErrNoProcess}
 	} else if err != nil {
 		return host.Exited{Code: -1, Err: fmt.Errorf("cannot read the result of the interrupted operation: %w", err)}

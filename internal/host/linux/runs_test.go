@@ -132,3 +132,29 @@ func TestAgentRunsIfItCannotBeSupervised(t *testing.T) {
 		t.Errorf("%+v", e)
 	}
 }
+
+// Only an intact directory proves that an agent had not begun, which lets its stop be repeated.
+func TestMissingRecordIsNoProof(t *testing.T) {
+	dir := t.TempDir()
+	c, first, _ := startBlocked(t, dir, "true")
+	if err := os.RemoveAll(first.runs.dir); err != nil {
+		t.Fatal(err)
+	}
+	if n := EndOrphans(c.Env[0]); n != 1 {
+		t.Errorf("%d agents were killed, want the one that nobody can wait for", n)
+	}
+	<-first.exits
+	c.Collect = true
+	if e := newRunner(dir).result(c); e.Err == nil || errors.Is(e.Err, host.ErrNoProcess) {
+		t.Errorf("without the directory: %+v", e)
+	}
+	if e := newRunner(dir).result(c); !errors.Is(e.Err, host.ErrNoProcess) {
+		t.Errorf("with an empty directory: %+v", e)
+	}
+	if err := os.Symlink(c.RunID, first.runs.path(c.About)); err != nil {
+		t.Fatal(err)
+	}
+	if e := newRunner(dir).result(c); e.Err == nil || errors.Is(e.Err, host.ErrNoProcess) {
+		t.Errorf("after an unsupervised run: %+v", e)
+	}
+}

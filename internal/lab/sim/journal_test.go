@@ -9,6 +9,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/journal"
+	"mainstay/lrm"
 )
 
 // volumeCluster runs a stepwise, unprobed resource on a member or a remote node.
@@ -67,6 +68,34 @@ func TestSimRestartedDaemonForgetsNothing(t *testing.T) {
 				c.Inject(Fault{Kind: Crash, Resource: retunedResource}) // its monitor runs again
 				wantOutcome(t, c, node, 0)
 			})
+			for _, code := range []int{190, ocfError} { // degraded, and an ignored failure
+				run(fmt.Sprint("after a monitor returned ", code), "fence", func(t *testing.T, c *Cluster) {
+					c.Edit("n1", func(error) {}, edit(cib.OpModify, "resources", `<op id="retuned-monitor" on-fail="ignore"/>`))
+					c.Inject(Fault{Kind: OpFails, Resource: retunedResource, Op: "monitor", Code: code, Times: map[int]int{ocfError: 1}[code]})
+					c.Run(c.Now + 30*time.Second)
+					restartDaemon(c, node, fault)
+					if wantOutcome(t, c, node, 0); !slices.ContainsFunc(c.Activity(node), func(a lrm.Activity) bool { return a.Rsc == retunedResource }) {
+						t.Error("the resource is not monitored")
+					}
+				})
+			}
+			run("after a recovery", "fence", func(t *testing.T, c *Cluster) {
+				c.Inject(Fault{Kind: Crash, Resource: retunedResource})
+				c.Run(c.Now + 30*time.Second)
+				restartDaemon(c, node, fault)
+				wantOutcome(t, c, node, 0)
+				if count, _ := cib.Transient(cib.NodeState(c.State("n1").CIB, node), "", "fail-count-retuned#monitor_5000"); count != "1" {
+					t.Errorf("the fail count is %q", count)
+				}
+			})
+			run("parameters changed later", "fence", func(t *testing.T, c *Cluster) {
+				restartDaemon(c, node, fault)
+				c.Run(c.Now + 20*time.Second)
+				restartDaemon(c, node, DaemonKill)
+				c.Run(c.Now + 20*time.Second)
+				c.retune(Wish{By: "n1", Resource: retunedResource, Value: "second"})
+				wantOutcome(t, c, node, 0)
+			})
 			run("during a stop", "fence", func(t *testing.T, c *Cluster) {
 				moveAway(c)
 				restartDaemon(c, node, fault)
@@ -92,6 +121,8 @@ func TestSimRestartedDaemonForgetsNothing(t *testing.T) {
 				c.retune(Wish{By: "n1", Resource: retunedResource, Value: "second"})
 				c.Run(c.Now + time.Second)
 				restartDaemon(c, node, fault)
+				c.Run(c.Now + 2*time.Second)
+				restartDaemon(c, node, DaemonKill)
 				c.Run(c.Now + 2*time.Second)
 				c.Edit("n1", func(error) {}, propertyEdit("maintenance-mode", "false"))
 				wantOutcome(t, c, node, lost)
@@ -143,5 +174,20 @@ func TestSimRemoteNodeOutlivesAllMembers(t *testing.T) {
 	c.Inject(Fault{Kind: OpSlow, Resource: retunedResource, Op: "stop", By: 5 * time.Second})
 	c.Inject(Fault{Kind: Blackout})
 	c.Repair(Fault{Kind: Blackout})
+	wantOutcome(t, c, "n3", 0)
+}
+
+func TestSimUnprobedResourceOutlivesACleanStop(t *testing.T) {
+	c := volumeCluster(t, "n2", "fence", 0)
+	c.laws.excused = true
+	c.Edit("n1", func(error) {}, propertyEdit("maintenance-mode", "true"))
+	c.Run(c.Now + time.Second)
+	c.wish(Wish{Kind: Restart, Node: "n2", After: 20 * time.Second})
+	if c.Run(c.Now + 15*time.Second); len(c.Running()) != 2 {
+		t.Fatal("the daemon has not stopped")
+	}
+	c.Run(c.Now + 15*time.Second)
+	c.constrain(c.Machine("n1"), retunedResource, "n3")
+	c.Edit("n1", func(error) {}, propertyEdit("maintenance-mode", "false"))
 	wantOutcome(t, c, "n3", 0)
 }

@@ -28,8 +28,8 @@ type journalFile struct {
 	log      *slog.Logger
 	content  []byte // what the file should hold
 	broken   bool   // the last write failed
-	// upgraded is called after the first write if the previous daemon had no journal. What that
-	// daemon left is consumed by then, so even a start that fails later must count.
+	// upgraded is called after the first write if the previous daemon had no journal. Its files
+	// are consumed by then, so even a start that fails later must count.
 	upgraded func()
 }
 
