@@ -212,7 +212,6 @@ type Control struct {
 	late       time.Duration   // when an aborted transition has lasted for long; 0: there is none
 	recheck    time.Duration
 	failed     []string
-	ignored    Key         // of an ignored failure, whose copy as the last failure comes next
 	migrating  []Migrating // whose targets have not told how they ended
 	early      []earlyProbe
 	inherited  []Migrating // that another coordinator ordered, and that have left their source

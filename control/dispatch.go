@@ -212,12 +212,9 @@ func (c *Control) record(rec replica.Record) {
 			c.rounds.begin()
 		}
 		c.recovering[primitiveID(r.rsc)] = true
-		ignored := mine && c.ignoresFailure(r.from.Action)
-		if ignored || rec.Last != "" && r.known && c.ignored == r.from {
+		// The copy as the last failure comes in an update of its own if a remote node sent it.
+		if isCopy := rec.Last != "" && r.op != "asyncmon"; isCopy || mine && c.ignoresFailure(r.from.Action) {
 			attrs = attrs[1:] // only its time is recorded
-		}
-		if c.ignored = (Key{}); ignored {
-			c.ignored = r.from
 		}
 		c.count(attrs)
 		c.want(fmt.Sprintf("%s failed on %s (%d)", r.key, r.node, r.rc))
