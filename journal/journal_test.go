@@ -271,3 +271,14 @@ func FuzzOpen(f *testing.F) {
 		}
 	})
 }
+
+func TestRepeatedStartKeepsItsParameters(t *testing.T) {
+	d := start(t, nil).do("start", agent.OK).restart()
+	if d.order("start", "b"); d.lastRun().Param("volume") != "a" {
+		t.Errorf("a second instance is started: %+v", d.lastRun())
+	}
+	d.finish(agent.Result{})
+	if d.do("stop", agent.OK).order("start", "b"); d.lastRun().Param("volume") != "b" {
+		t.Errorf("after a stop: %+v", d.lastRun())
+	}
+}

@@ -208,6 +208,11 @@ func (m *Machine) order(now time.Duration, o Order) {
 		return
 	}
 	m.recognizeParameters(r, o)
+	if o.Op == "start" && m.ran[o.Rsc] && r.running != nil && r.running.Agent == o.Agent && !EndsWithDaemon(o.Agent) && !r.stopIsDue() {
+		// The DC repeats a start that it saw pending. Changed parameters would start a second instance;
+		// with the old ones on record, it plans a restart.
+		o.Params = r.withRunningParameters(o.Params)
+	}
 	m.meet(now, o)
 	m.raiseUrgency(r, o.Urgency)
 	if j := r.twin(o); j != nil {
@@ -235,6 +240,11 @@ func (m *Machine) order(now time.Duration, o Order) {
 	}
 	m.enqueue(j)
 	m.pump(now, r, o.Wall)
+}
+
+// stopIsDue reports whether a stop is running or queued.
+func (r *resource) stopIsDue() bool {
+	return r.busy != nil && r.busy.Op == "stop" || slices.ContainsFunc(r.queue, func(j *job) bool { return j.Op == "stop" })
 }
 
 // changesState tells the operations after which a running monitor's findings

@@ -147,16 +147,21 @@ func (r *resource) with(j *job) []cib.Attr {
 	case j.Op == "start", j.Op == "migrate_from", j.Op == "monitor" && j.Interval == 0:
 		r.running = &j.Order
 	case j.Op == "stop" && r.running != nil && r.running.Agent == j.Agent:
-		list := slices.DeleteFunc(slices.Clone(j.Params), func(p cib.Attr) bool { return !ofCluster(p.Name) })
-		for _, p := range r.running.Params {
-			if !ofCluster(p.Name) {
-				list = append(list, p)
-			}
-		}
-		slices.SortFunc(list, func(a, b cib.Attr) int { return strings.Compare(a.Name, b.Name) })
-		return list
+		return r.withRunningParameters(j.Params)
 	}
 	return j.Params
+}
+
+// withRunningParameters replaces the resource's own parameters with those of its running instance.
+func (r *resource) withRunningParameters(params []cib.Attr) []cib.Attr {
+	list := slices.DeleteFunc(slices.Clone(params), func(p cib.Attr) bool { return !ofCluster(p.Name) })
+	for _, p := range r.running.Params {
+		if !ofCluster(p.Name) {
+			list = append(list, p)
+		}
+	}
+	slices.SortFunc(list, func(a, b cib.Attr) int { return strings.Compare(a.Name, b.Name) })
+	return list
 }
 
 // ofCluster tells the parameters that are not the resource's own.
