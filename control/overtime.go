@@ -81,9 +81,6 @@ func (c *Control) underWay(a *graph.Action) bool {
 		return false
 	}
 	last := historyOf(c.root, a.Node, a.Rsc.ID).ChildID("lrm_rsc_op", a.Rsc.ID+"_last_0")
-	if atoi(a.Attr("CRM_meta_start_delay")) > 0 && !recurs(a) && (IsOrdered(last) || !c.begun(a)) {
-		return false // later orders would pass it
-	}
 	return pending(last) && (last.Get("operation") == "start" || last.Get("operation") == "stop") || recurs(a) && c.begun(a)
 }
 

@@ -1,7 +1,6 @@
 package control
 
 import (
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -226,19 +225,5 @@ func TestDelayedStartIsNotOvertaken(t *testing.T) {
 		if got := s.c.underWay(&delayed); got != want {
 			t.Errorf("router %q: the start counts as begun: %v", router, got)
 		}
-	}
-}
-
-// A start on a remote node is pending in the CIB from the moment it is ordered. A plan that relied
-// on this would stop the resource during its start-delay, and the start would follow.
-func TestDelayedStartIsAwaited(t *testing.T) {
-	s, start := starting(t)
-	key := start.Key.String()
-	s.update(replica.Update{Records: []replica.Record{Ordered(start.Action, key)}})
-	delayed := *start.Action
-	delayed.Attrs = append([]cib.Attr{{Name: "CRM_meta_start_delay", Value: "3000"}}, delayed.Attrs...)
-	slices.SortFunc(delayed.Attrs, func(a, b cib.Attr) int { return strings.Compare(a.Name, b.Name) })
-	if !s.c.underWay(start.Action) || s.c.underWay(&delayed) {
-		t.Errorf("under way: %t, with a start-delay: %t", s.c.underWay(start.Action), s.c.underWay(&delayed))
 	}
 }
