@@ -124,7 +124,7 @@ func (m *Machine) PowerOn() {
 	boots := m.boots
 	m.world.after(m.bootTime, func() {
 		if m.boots == boots && m.powered && m.daemon == nil {
-			m.startDaemon(false)
+			m.startDaemon(m.ranAlready) // a scenario may have started and killed one already
 		}
 	})
 }
