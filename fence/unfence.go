@@ -55,7 +55,8 @@ func (m *Machine) metadataFailed(x *run, in Done) bool {
 	if !x.step.ifAutomatic || m.known(x.step.device.Agent) != nil || in.Result.Status == agent.Done && !x.step.device.isStorage() {
 		return false
 	}
+	cannotRun := in.Result.Status == agent.NoAgent || in.Result.Status == agent.FatalError // the latter for an invalid name
 	m.report(x, Attempted{Output: "cannot read the agent's metadata: " + explain(in.Result), Wall: in.Wall,
-		NoAgent: in.Result.Status == agent.NoAgent && !x.step.device.isStorage()})
+		NoAgent: cannotRun && !x.step.device.isStorage()})
 	return true
 }
