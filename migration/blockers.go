@@ -101,6 +101,8 @@ func resourceFindings(r *resolve.Resource) []Finding {
 	case class == "upstart" || class == "nagios":
 		return []Finding{{Blocker: true, Subject: e.ID(), Text: "Mainstay does not run agents of class " + class,
 			Remedy: "replace the resource with an OCF or systemd resource"}}
+	case class == "stonith" && isGluePlugin(e.Get("type")):
+		return []Finding{describePlugin(r)}
 	case class == "ocf" && e.Get("provider") == "pacemaker" && e.Get("type") == "remote":
 		return []Finding{{Blocker: true, Subject: e.ID(), Text: "this is a remote node, and " + replace,
 			Remedy: `move its resources away and remove it; after the migration, add it again with "mainstay remote"`}}
