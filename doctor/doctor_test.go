@@ -201,6 +201,7 @@ func TestFindings(t *testing.T) {
 		}, unverified, "unknown"},
 		{"two pools", pools + web, nil, "", "ok"},
 		{"two pools in one level", pools + web + "fencing_topology n3: a,b", nil, "", "ok"},
+		{"the device of one pool is disabled", strings.Replace(pools, "primitive b ", "primitive c stonith:fence_scsi params devices=/dev/other pcmk_host_list=n3 meta target-role=Stopped\nprimitive b ", 1) + web, nil, "fencing-incomplete:n3", "ok"},
 		{"two pools in two levels", pools + web + "fencing_topology n3: a b", nil, "fencing-incomplete:n3", "ok"},
 		{"one pool and a power device in a level", pools + power + web + "fencing_topology n3: a,power", nil, "", "ok"},
 		{"one of two pools unreachable", pools + web, func(c *cluster) {

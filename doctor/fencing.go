@@ -41,6 +41,10 @@ func (d *diagnosis) checkStorageFencing() {
 			d.report(FencingIncomplete, o.Node, fmt.Sprintf("fencing level %d of %s (%s) leaves its access to %s", level.Index, o.Node, strings.Join(level.Devices, ","), joinNames(disks)),
 				"If that level succeeds, resources are recovered while the node can still write to those disks.",
 				"Put the storage devices for all disks in one fencing level.")
+		} else if stopped := setup.DisabledStorage(o.Node); stopped != nil {
+			d.report(FencingIncomplete, o.Node, fmt.Sprintf("fencing of %s leaves out the disks of %s, which is disabled", o.Node, joinNames(stopped)),
+				"If the other storage devices succeed, resources are recovered while the node can still write to those disks.",
+				"Enable the device, or delete it if its disks are no longer used.")
 		}
 	}
 	triggersUnfencing := func(r *resolve.Resource) bool {

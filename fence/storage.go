@@ -93,3 +93,21 @@ func (s Setup) UnfencedDisks(node string) (level Level, disks []string) {
 // NeedsRegistration reports whether a device fences only nodes that have registered with it by
 // unfencing.
 func (d *Device) NeedsRegistration() bool { return d.reservesDisks() && !d.Disabled }
+
+// DisabledStorage returns the disabled storage devices of a node whose disks no other device
+// controls, if the node can be fenced by revoking reservations alone.
+func (s Setup) DisabledStorage(node string) []string {
+	var covered, out []string
+	for _, d := range s.For(node) {
+		if d.reservesDisks() {
+			covered = append(covered, d.disks()...)
+		}
+	}
+	for _, d := range s.Devices {
+		uncovered := func(disk string) bool { return !slices.Contains(covered, disk) }
+		if len(covered) > 0 && d.Disabled && d.reservesDisks() && d.mayFence(node) && slices.ContainsFunc(d.disks(), uncovered) {
+			out = append(out, d.ID)
+		}
+	}
+	return out
+}
