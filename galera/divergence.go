@@ -101,13 +101,16 @@ type Group struct {
 
 // FindGroup returns the group of a <primitive>, if that uses Mainstay's agent.
 func FindGroup(root, primitive *cib.Elem) (Group, bool) {
-	if primitive.Name() != "primitive" || !usesOwnAgent(primitive) {
+	if primitive.Name() != "primitive" || !usesOwnAgent(root, primitive) {
 		return Group{}, false
 	}
 	return Group{primitive.ID(), Standstill{}.members(root, primitive), ReadRecords(root.Path("configuration", "nodes"), primitive.ID())}, true
 }
 
-func usesOwnAgent(primitive *cib.Elem) bool {
+func usesOwnAgent(root, primitive *cib.Elem) bool {
+	if template := root.Path("configuration", "resources").ChildID("template", primitive.Get("template")); template != nil {
+		primitive = template
+	}
 	return slices.Contains([]string{"mainstay:galera", "mirantis:mysql", "fuel:mysql-wss"}, primitive.Get("provider")+":"+primitive.Get("type"))
 }
 

@@ -84,3 +84,14 @@ func TestPlanAdoption(t *testing.T) {
 		}
 	}
 }
+
+func TestGroupIsFoundThroughATemplate(t *testing.T) {
+	root, err := cib.ParseString(`<cib><configuration><resources><template id="t" class="ocf" provider="mainstay" type="galera"/>` +
+		`<clone id="c"><primitive id="db" template="t"/></clone></resources></configuration></cib>`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, ok := FindGroup(root, root.Path("configuration", "resources", "clone", "primitive")); !ok {
+		t.Error("the resource is not recognized")
+	}
+}

@@ -35,7 +35,7 @@ func Of(root, primitive *cib.Elem) (Standstill, bool) {
 	}
 	s := Standstill{Resource: primitive.ID()}
 	s.Promotable = primitive.Get("provider")+":"+primitive.Get("type") == "heartbeat:galera"
-	if !s.Promotable && !usesOwnAgent(primitive) {
+	if !s.Promotable && !usesOwnAgent(root, primitive) {
 		return s, false
 	}
 	members, said := s.members(root, primitive), map[string]string{}
