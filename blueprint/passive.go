@@ -74,7 +74,8 @@ func (w *writer) writeDRBD(clone string) {
 }
 
 // drbdResource begins a DRBD resource file. A primary that loses its peer suspends writes until the
-// handler has banned the promotion of the outdated node. With an explicit volume, the device is
+// handler has banned the promotion of the outdated node. After its timeout, by default 90 s, the
+// handler lets a primary write that may be about to be fenced. With an explicit volume, the device is
 // /dev/drbd/by-res/NAME/0 whatever global_common.conf says.
 const drbdResource = `resource %s {
   volume 0 {
@@ -86,7 +87,7 @@ const drbdResource = `resource %s {
     fencing resource-and-stonith;
   }
   handlers {
-    fence-peer "/usr/lib/drbd/crm-fence-peer.9.sh";
+    fence-peer "/usr/lib/drbd/crm-fence-peer.9.sh --timeout 600";
     %s "/usr/lib/drbd/crm-unfence-peer.9.sh";
   }
 `
