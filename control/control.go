@@ -87,6 +87,8 @@ type (
 	Deaf struct{}
 	// Restarting prolongs it: the daemon of such a node may be back within this time.
 	Restarting struct{ For time.Duration }
+	// Excluded says whether the other nodes refuse this one because of another boot with its node ID.
+	Excluded struct{ Is bool }
 	// Changed is a change of the CIB in a synced view.
 	Changed struct {
 		CIB    *cib.Elem
@@ -111,6 +113,7 @@ func (Unsynced) input()   {}
 func (Synced) input()     {}
 func (Changed) input()    {}
 func (Deaf) input()       {}
+func (Excluded) input()   {}
 func (Restarting) input() {}
 func (Durable) input()    {}
 func (Fenced) input()     {}
@@ -203,6 +206,7 @@ type Control struct {
 	startup    time.Duration   // the same, but kept from one view to the next
 	unproven   bool            // see sched.Input
 	newcomers  []member.NodeID // that have not had quorum yet
+	excluded   bool            // see Excluded
 	patient    bool            // settle is for a lost node that may be back at once
 	hold       time.Duration   // until when a failed fencing is not tried again
 	holds      int
@@ -283,6 +287,9 @@ func (c *Control) Step(now Time, in Input) []Effect {
 		if c.patient {
 			c.settle = max(c.settle, c.now.Mono+in.For)
 		}
+	case Excluded:
+		c.excluded = in.Is
+		c.prolongStartup()
 	case Jumped:
 		if c.state != NotCoordinator && c.transit.Active() == nil { // its end is followed by a plan
 			c.rounds.begin()
@@ -368,19 +375,6 @@ func (c *Control) synced(in Synced) {
 	c.become(Idle)
 }
 
-// noteStartup sets the end of a new cluster's wait for its nodes. The wait outlasts a view that
-// already had quorum: otherwise the next node to join would get the remaining ones fenced.
-func (c *Control) noteStartup(in Synced) {
-	switch {
-	case len(in.View.Members) >= c.cfg.Nodes:
-		c.startup = 0
-	case in.New:
-		c.startup = c.now.Mono + option.DCDeadtime.Get(cib.Options(in.CIB, c.now.Wall))
-	case c.now.Mono >= c.startup || c.root.Get("have-quorum") != "1": // it may have joined a running cluster
-		c.startup = 0
-	}
-}
-
 // patience ends the wait for a new cluster's nodes, or for those that are still heard.
 func (c *Control) patience() {
 	c.settle, c.patient = 0, false
@@ -416,6 +410,9 @@ func (c *Control) want(why string) {
 func (c *Control) tick() {
 	c.spareQueued()
 	c.run(transit.Tick{})
+	if c.excluded && c.now.Mono >= c.settle {
+		c.prolongStartup()
+	}
 	if c.settle != 0 && c.now.Mono >= c.settle {
 		c.patience()
 	}

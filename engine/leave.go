@@ -55,7 +55,11 @@ func (e *Engine) beginLeaving() bool {
 
 // leaveSynced tells the present view of the wish to leave.
 func (e *Engine) leaveSynced() {
-	if e.leaving.asked && !e.leaving.said && e.replica.Synced() {
+	switch {
+	case !e.leaving.asked || e.leaving.said || !e.replica.Synced():
+	case e.control.AwaitsAdmission(): // no plan will order the shutdown
+		e.sayGoodbye(true)
+	default:
 		e.submit(replica.Update{Attributes: []replica.Attribute{
 			{Node: e.name, Name: "shutdown", Value: strconv.FormatInt(e.wall(), 10)}}})
 	}

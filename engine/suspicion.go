@@ -10,6 +10,7 @@ import (
 	"mainstay/cib"
 	"mainstay/cib/option"
 	"mainstay/conf"
+	"mainstay/control"
 	"mainstay/fence"
 	"mainstay/member"
 	"mainstay/quorum"
@@ -125,7 +126,9 @@ func (e *Engine) livenessIn(in Input) {
 		e.refused(in.Node)
 		e.ringIn(ring.Unreachable{Node: in.Node})
 	case Excluded:
+		e.controlIn(control.Excluded(in))
 		e.quorumIn(quorum.Excluded(in))
+		e.leaveSynced()
 	case ToleranceChanged:
 		e.suspicion.tolerance, e.dirty = in.Tolerance, true
 		e.configureRing()

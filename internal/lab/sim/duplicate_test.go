@@ -1,8 +1,10 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 )
@@ -21,7 +23,7 @@ type duplicateRig struct {
 
 func newDuplicateRig(t *testing.T, seed uint64, o Options) *duplicateRig {
 	t.Helper()
-	o.Token, o.Tolerance, o.CIB, o.Log = time.Second, duplicateTolerance, Sample(o.Nodes), *logs
+	o.Token, o.Tolerance, o.CIB, o.Log = time.Second, cmp.Or(o.Tolerance, duplicateTolerance), cmp.Or(o.CIB, Sample(o.Nodes)), *logs
 	c := newTest(t, seed, o)
 	c.Boot()
 	if !c.Settle(time.Minute) {
@@ -193,4 +195,39 @@ func TestSimRebootIsAdmittedPromptly(t *testing.T) {
 		rejoin("fencing", 0, time.Second/2)
 		r.removeCopy()
 	})
+}
+
+// With no-quorum-policy=ignore, a node that boots fences the missing ones after dc-deadtime. A
+// machine that the others refuse knows that they are alive, so it must keep waiting for them.
+func TestSimRefusedMachineFencesNobody(t *testing.T) {
+	const options = `<cluster_property_set id="cib-bootstrap-options">`
+	for _, nodes := range []int{2, 3} {
+		t.Run(fmt.Sprint(nodes, " nodes"), func(t *testing.T) {
+			root := parse(strings.Replace(string(Sample(nodes).AppendXML(nil, false)), options,
+				options+`<nvpair id="policy" name="no-quorum-policy" value="ignore"/>`, 1))
+			eachSeed(t, func(t *testing.T, seed uint64) {
+				r := newDuplicateRig(t, seed, Options{Nodes: nodes, CIB: root, Tolerance: 15 * time.Second})
+				r.original.PowerOff("reset")
+				r.original.PowerOn()
+				r.watch(30 * time.Second)
+				if f := r.Fencings(r.began); len(f) != 0 {
+					t.Fatalf("seed %d: fencing after a reboot: %v", seed, f)
+				}
+				r.copy.PowerOn()
+				for range 4 {
+					r.RouteTo(r.copy, r.peers...)
+					r.watch(2 * time.Second)
+					r.RouteTo(r.original, r.peers...)
+					r.watch(10 * time.Second)
+				}
+				r.copy.stop()
+				if r.watch(10 * time.Second); r.copy.awake() {
+					t.Errorf("seed %d: the copy's daemon does not stop", seed)
+				}
+				if f := r.Fencings(r.began); len(f) != 0 {
+					t.Errorf("seed %d: fencing beside a copy: %v", seed, f)
+				}
+			})
+		})
+	}
 }

@@ -1,0 +1,45 @@
+package control
+
+import (
+	"slices"
+	"time"
+
+	"mainstay/cib"
+	"mainstay/cib/option"
+	"mainstay/replica"
+)
+
+// noteStartup sets the end of a new cluster's wait for its nodes. The wait outlasts a view that
+// already had quorum: otherwise the next node to join would get the remaining ones fenced.
+func (c *Control) noteStartup(in Synced) {
+	switch {
+	case len(in.View.Members) >= c.cfg.Nodes:
+		c.startup = 0
+	case in.New:
+		c.startup = c.now.Mono + option.DCDeadtime.Get(cib.Options(in.CIB, c.now.Wall))
+	case c.now.Mono >= c.startup || c.root.Get("have-quorum") != "1": // it may have joined a running cluster
+		c.startup = 0
+	}
+}
+
+// minProlongation lets a node that was just admitted join the membership, whatever dc-deadtime is.
+const minProlongation = 2 * time.Second
+
+// prolongStartup restarts the wait for the other nodes. They are alive if they refuse this one,
+// which would fence them under no-quorum-policy=ignore.
+func (c *Control) prolongStartup() {
+	if c.waitsWithoutResources() {
+		c.startup = c.now.Mono + max(option.DCDeadtime.Get(cib.Options(c.root, c.now.Wall)), minProlongation)
+		c.settle = c.startup
+	}
+}
+
+// waitsWithoutResources reports whether the startup wait may go on. A node with active resources
+// may have to stop them.
+func (c *Control) waitsWithoutResources() bool {
+	return c.settle != 0 && c.settle == c.startup &&
+		!slices.ContainsFunc(cib.NodeState(c.root, c.cfg.Name).Path("lrm", "lrm_resources").Kids(), replica.Holds)
+}
+
+// AwaitsAdmission reports whether this node runs nothing, and makes no plan until the others admit it.
+func (c *Control) AwaitsAdmission() bool { return c.excluded && c.waitsWithoutResources() }
