@@ -49,7 +49,7 @@ func (e *Engine) openJournal(notes []Running) {
 	e.cfg.Previous = journal.Previous{}
 	if err := e.journal.Problem(); err != nil {
 		e.note(Error, "cannot restore the operation journal; using the other nodes' records and probes", "error", err)
-		e.alarms.raiseFor(ops.Alarm{Kind: journalAlarm, Source: e.name, Text: "the operation journal of " + e.name + " cannot be restored: " + err.Error(),
+		e.alarms.raiseFor(ops.Alarm{Kind: journalAlarm, Source: e.name, Text: "journal lost: the operation journal of " + e.name + " cannot be restored: " + err.Error(),
 			Remedy: "check that the run directory has free space, and that nothing deletes its files"}, healedFor, e.now)
 	}
 	e.syncJournal()
@@ -75,7 +75,7 @@ func (e *Engine) syncJournal() {
 func (e *Engine) recallHistory(x replica.InSync) {
 	final := e.votes.Quorate && (len(x.View.Members) > 1 || len(e.cfg.Conf.Nodes) == 1)
 	final = final && cib.NodeState(e.replica.Root(), e.name).Get(cib.HistoryUnknown) != "1"
-	in := e.journal.Recall(x.Before, final)
+	in := e.journal.Recall(x.Before, journal.Config{CIB: e.replica.Root(), Node: e.name, Now: e.now.Wall}, final)
 	e.lrmIn(in)
 	if len(in.Resources) == 0 {
 		return

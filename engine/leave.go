@@ -157,8 +157,8 @@ func (e *Engine) exit(why string) {
 	}
 	l := e.leaving
 	holds := slices.ContainsFunc(e.lrm.History().Child("lrm_resources").Kids(), replica.Holds)
-	if l.clean && !(holds && journal.SkipsProbes(e.replica.Root(), e.now.Wall)) { // otherwise only the journal tells what runs on
-		e.emit(WriteJournal(e.journal.Reset()))
+	if l.clean {
+		e.emit(WriteJournal(e.journal.Leave(journal.Config{CIB: e.replica.Root(), Node: e.name, Now: e.now.Wall})))
 	}
 	e.emit(Exit{Reason: why, Clean: l.clean, Holds: holds, Afresh: l.clean && (l.stale || l.unwritten > 0)})
 }

@@ -15,6 +15,6 @@ func (e *Engine) reactToFencing() {
 		return
 	}
 	e.note(Error, reason+"; the daemon exits without stopping resources: reboot the node, and check its fence device")
-	e.emit(WriteJournal(e.journal.Reset())) // a failed stop would get the next daemon fenced again
+	e.emit(WriteJournal(e.journal.Reset()))
 	e.emit(Exit{Reason: reason, Holds: true})
 }

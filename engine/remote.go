@@ -129,7 +129,8 @@ func (e *Engine) remoteUp(in RemoteUp, still bool) {
 	attrs := e.remoteState(in.Node).Child("transient_attributes")
 	if recorded := e.remoteState(in.Node).Child("lrm"); in.Journal.AsksPeers() {
 		if accountedFor(e.remoteState(in.Node)) { // otherwise it goes on asking
-			e.emit(Remote{in.Node, journal.Recall(in.LRM, recorded.Child("lrm_resources"), in.Journal)})
+			e.emit(Remote{in.Node, journal.Recall(in.LRM, recorded.Child("lrm_resources"), in.Journal,
+				journal.Config{CIB: e.replica.Root(), Node: in.Node, Now: e.now.Wall})})
 		}
 		in.LRM = journal.Merge(in.LRM, recorded)
 	} else if !still && !in.Journal.NeedsProbes() && len(in.LRM.Child("lrm_resources").Kids()) == 0 {

@@ -32,7 +32,7 @@ const (
 type Write struct {
 	Header, Data []byte
 	Replace      bool
-	// Final marks the last write of a daemon that leaves nothing to restore.
+	// Final marks the last write of a daemon that has left the cluster.
 	Final bool
 }
 

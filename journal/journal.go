@@ -79,7 +79,7 @@ type Journal struct {
 	problem  error
 	file     layout
 	stale    bool // the file has to be replaced
-	closed   bool // by Reset
+	closed   bool // by Reset or Leave
 }
 
 // Open restores a new executor from what the previous daemon left. previous is nil for the first
@@ -150,11 +150,11 @@ func (j *Journal) Problem() error { return j.problem }
 
 // Recall compares the executor's history with this node's <lrm_resources> in the CIB, and returns what
 // the executor has to take over. final says that no later membership can know more.
-func (j *Journal) Recall(recorded *cib.Elem, final bool) lrm.Recall {
+func (j *Journal) Recall(recorded *cib.Elem, config Config, final bool) lrm.Recall {
 	if !j.state.AsksPeers() {
 		return lrm.Recall{}
 	}
-	in := Recall(j.executor.History(), recorded, j.state)
+	in := Recall(j.executor.History(), recorded, j.state, config)
 	if final {
 		j.state, j.stale = j.state.Answered(), true
 	}
@@ -186,9 +186,23 @@ func (j *Journal) Sync() (Write, bool) {
 	return Write{Header: encodeHeader(j.boot, j.state, j.file.size), Data: data, Replace: offset == 0}, true
 }
 
-// Reset returns the last write, which empties the journal. The next daemon then probes as after a boot.
-// That is right once the node has shut down cleanly or was fenced: what still runs is the operator's.
-func (j *Journal) Reset() Write {
+// Reset returns the last write of a node that was fenced. The next daemon probes as after a boot,
+// because a failed stop on record would get the node fenced again.
+func (j *Journal) Reset() Write { return j.close(nil) }
+
+// Leave returns the last write of a node that has shut down cleanly. The operator may change what
+// still runs, so the next daemon probes. Only active resources that it would not probe are kept.
+func (j *Journal) Leave(config Config) Write {
+	unprobed := config.unprobed()
+	return j.close(slices.DeleteFunc(slices.Sorted(maps.Keys(j.file.entries)), func(id string) bool { return j.executor.Stopped(id) || !unprobed(id) }))
+}
+
+func (j *Journal) close(kept []string) Write {
 	j.file, j.state, j.closed = newLayout(), Complete, true
-	return Write{Header: encodeHeader(j.boot, j.state, j.file.size), Replace: true, Final: true}
+	var data []byte
+	for _, id := range kept {
+		s, needed := j.executor.Saved(id)
+		data = j.file.append(data, s, needed)
+	}
+	return Write{Header: encodeHeader(j.boot, j.state, j.file.size), Data: data, Replace: true, Final: true}
 }

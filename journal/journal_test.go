@@ -190,8 +190,34 @@ func TestInterruptedAppendIsIgnored(t *testing.T) {
 // recall starts a daemon whose peers recorded what another one did.
 func recall(before *daemon, previous *Previous) *daemon {
 	d := start(before.t, previous)
-	d.step(d.j.Recall(before.m.History().Child("lrm_resources"), true))
+	d.step(d.j.Recall(before.m.History().Child("lrm_resources"), config(d.t, "other", ""), true))
 	return d
+}
+
+func config(t *testing.T, volume, discovery string) Config {
+	root, err := cib.ParseString(`<cib><configuration><resources><group id="g"><primitive id="db" class="lsb" type="db"><instance_attributes id="p">` +
+		`<nvpair id="v" name="volume" value="` + volume + `"/></instance_attributes></primitive></group></resources>` +
+		`<constraints><rsc_location id="l" rsc="g" node="n1" score="1" resource-discovery="` + discovery + `"/></constraints></configuration></cib>`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return Config{CIB: root, Node: "n1"}
+}
+
+func TestLostParametersAreFoundInTheConfiguration(t *testing.T) {
+	d := start(t, &Previous{})
+	d.step(d.j.Recall(start(t, nil).do("start", agent.OK).m.History().Child("lrm_resources"), config(t, "a", ""), true))
+	d = d.restart()
+	if d.order("stop", "b"); d.lastRun().Param("volume") != "a" {
+		t.Errorf("the stop is %+v", d.lastRun())
+	}
+}
+
+func TestCleanShutdownKeepsOnlyUnprobedResources(t *testing.T) {
+	for discovery, want := range map[string]string{"never": "start 0:0", "always": ""} {
+		d := start(t, nil).do("start", agent.OK)
+		start(t, &Previous{File: d.j.Leave(config(t, "a", discovery)).Apply(nil), Final: true}).want(want)
+	}
 }
 
 func TestProbeDoesNotEraseRecalledFailure(t *testing.T) {
@@ -215,7 +241,9 @@ func TestRecalledPendingOperationHasFailed(t *testing.T) {
 	before := start(t, nil)
 	before.order("start", "a")
 	d := recall(before, &Previous{})
-	d.want("start 4:1")
+	if d.want("start 4:1"); !strings.Contains(d.m.History().String(), "db_last_failure_0") {
+		t.Error("a cleanup would not find the failure")
+	}
 	if s := d.restart().j.State(); s != Unverified {
 		t.Errorf("state %c", s)
 	}

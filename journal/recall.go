@@ -3,12 +3,9 @@ package journal
 import (
 	"slices"
 	"strconv"
-	"strings"
-	"time"
 
 	"mainstay/agent"
 	"mainstay/cib"
-	"mainstay/cib/option"
 	"mainstay/lrm"
 	"mainstay/replica"
 )
@@ -30,10 +27,14 @@ func Merge(own, recorded *cib.Elem) *cib.Elem {
 
 // Recall returns the input that has a node's executor take over what Merge adds. recorded is
 // an <lrm_resources>.
-func Recall(own, recorded *cib.Elem, state State) lrm.Recall {
-	in := lrm.Recall{ParametersLost: state == Lost}
+func Recall(own, recorded *cib.Elem, state State, config Config) lrm.Recall {
+	in := lrm.Recall{ParametersLost: state == Lost, Configured: map[string][]cib.Attr{}}
+	parameters := config.parameters()
 	for _, history := range missing(own, recorded) {
 		in.Resources = append(in.Resources, string(history.AppendXML(nil, false)))
+		if params, ok := parameters(history.ID()); ok {
+			in.Configured[history.ID()] = params
+		}
 	}
 	return in
 }
@@ -73,12 +74,4 @@ func hasFailure(history *cib.Elem) bool {
 
 func agentOf(history *cib.Elem) agent.Name {
 	return agent.Name{Class: history.Get("class"), Provider: history.Get("provider"), Type: history.Get("type")}
-}
-
-// SkipsProbes reports whether a configuration may keep a resource from being probed where it runs.
-func SkipsProbes(root *cib.Elem, now time.Time) bool {
-	return !option.EnableStartupProbes.Get(cib.Options(root, now)) ||
-		slices.ContainsFunc(root.Path("configuration", "constraints").Kids(), func(c *cib.Elem) bool {
-			return strings.EqualFold(c.Get("resource-discovery"), "never")
-		})
 }

@@ -98,10 +98,11 @@ func (m *Machine) closeRecords(r *resource) {
 	r.history = slices.DeleteFunc(r.history, func(h record) bool {
 		return h.underWay() && h.op == "monitor" || r.ended(h) && (h.asWanted() || h.underWay())
 	})
-	for i, h := range r.history {
+	for _, h := range slices.Clone(r.history) {
 		if h.underWay() && (r.busy == nil || h.id != recordID(r.id, r.busy.Op, 0)) {
 			m.call++
-			r.history[i].elem = interrupted(h.elem, m.call)
+			failure := interrupted(h.elem, m.call)
+			m.inheritResource(r.elem().Append(failure, failure.With("id", r.id+"_last_failure_0")))
 		}
 	}
 }
@@ -125,17 +126,22 @@ func Close(history *cib.Elem) *cib.Elem {
 		last = max(last, callID(op))
 	}
 	var ops []*cib.Elem
+	var failure *cib.Elem
 	for _, op := range history.Kids() {
 		pending, recurring := record{elem: op}.underWay(), op.Get("interval") != "0"
 		switch {
 		case pending && (recurring || op.Get("operation") == "monitor"):
 		case pending:
-			ops = append(ops, interrupted(op, last+1))
+			failure = interrupted(op, last+1)
+			ops = append(ops, failure)
 		case !recurring || strings.HasSuffix(op.ID(), "_last_failure_0"):
 			ops = append(ops, op)
 		case seemsToRecur(op, history):
 			ops = append(ops, op.With("op-digest", outdatedDigest))
 		}
+	}
+	if failure != nil { // the status and cleanups go by this record
+		return history.WithKids(ops).Put(failure.With("id", history.ID()+"_last_failure_0"))
 	}
 	return history.WithKids(ops)
 }
@@ -191,6 +197,9 @@ func (m *Machine) recall(in Recall) {
 		r.recalled, r.astray = true, false
 		if in.ParametersLost && !r.stopped() {
 			r.running, r.startDigest = nil, history.ChildID("lrm_rsc_op", recordID(r.id, "start", 0)).Get("op-digest")
+			if params, ok := in.Configured[r.id]; ok {
+				m.recognizeParameters(r, Order{Rsc: r.id, Agent: r.agent, Container: r.container, Op: "start", Params: params})
+			}
 		}
 		m.ran[r.id], m.changed[r.id] = true, true
 	}

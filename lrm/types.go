@@ -135,6 +135,8 @@ type (
 	Recall struct {
 		Resources      []string // each an <lrm_resource>
 		ParametersLost bool     `json:",omitempty"`
+		// Configured are the present parameters by resource. They count if they match the history.
+		Configured map[string][]cib.Attr `json:",omitempty"`
 	}
 
 	// Limit changes Config.Parallel.
