@@ -89,11 +89,22 @@ func SetAddress(text []byte, name string, addrs []string) ([]byte, error) {
 		}
 		after := []byte(strings.Join(lines, "\n"))
 		if _, problems := Parse(after, "configuration"); Failed(problems) {
-			return nil, fmt.Errorf("these addresses make the configuration invalid: %v", problems)
+			return nil, fmt.Errorf("these addresses make the configuration invalid: %s", describeErrors(problems))
 		}
 		return after, nil
 	}
 	return nil, fmt.Errorf("node %s is not in the nodelist", name)
+}
+
+// describeErrors omits places and remedies, which are about a text that the user has not written.
+func describeErrors(problems []Problem) string {
+	var texts []string
+	for _, p := range problems {
+		if p.Severity == Error {
+			texts = append(texts, p.Msg)
+		}
+	}
+	return strings.Join(texts, "; ")
 }
 
 func nodeLines(n Node) []string {

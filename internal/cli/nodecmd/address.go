@@ -1,6 +1,7 @@
 package nodecmd
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -35,7 +36,7 @@ func (a *app) changeAddress(c *cobra.Command, reload ops.Reload, node string, ad
 		return conf.SetAddress(before, a.listedAs(c, before, node), addrs)
 	})
 	if err != nil {
-		return err
+		return withoutFileAdvice(err)
 	}
 	if alone {
 		a.Printf("updated %s with the new address of %s. The local daemon is not running, so no other node was changed; run the same command on an online node, if there is one\n", path, node)
@@ -48,6 +49,15 @@ func (a *app) changeAddress(c *cobra.Command, reload ops.Reload, node string, ad
 		a.Printf("all online nodes now expect %s at %s; this was not verified\n", node, strings.Join(addrs, ", "))
 	}
 	return a.installer.ReportOfflineNodes(c.Context())
+}
+
+// withoutFileAdvice removes the part of the daemon's remedy that is for those who have edited the
+// configuration file. This command restores the file itself.
+func withoutFileAdvice(err error) error {
+	if p, ok := errors.AsType[*ops.Problem](err); ok {
+		p.Remedy, _, _ = strings.Cut(p.Remedy, "; if you edited ")
+	}
+	return err
 }
 
 // listedAs is how the configuration file calls a node: by its name, or, where it gives

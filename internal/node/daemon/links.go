@@ -72,6 +72,9 @@ func tableOf(file *conf.Config, members []member.NodeID) linkcheck.Table {
 // verifyLinks refuses a configuration file with which the members might not reach each other.
 func (c *Cluster) verifyLinks(ctx context.Context, text []byte, parsed *conf.Config, hosts node.Hosts) error {
 	before, state := c.file.Load(), c.state.Load()
+	if err := c.checkSubnets(before.conf, hosts.Place(parsed, before.conf)); err != nil {
+		return err
+	}
 	// On an installed Corosync, the new file may lack a member.
 	members := slices.DeleteFunc(slices.Clone(state.View.Members), func(id member.NodeID) bool { _, ok := parsed.Node(id); return !ok })
 	current, next := tableOf(before.conf, members), tableOf(hosts.Place(parsed, before.conf), members)
@@ -97,6 +100,25 @@ func (c *Cluster) verifyLinks(ctx context.Context, text []byte, parsed *conf.Con
 				c.config.ConfigFile + ", correct it before this node's daemon restarts"}
 	case string(c.file.Load().text) != string(before.text) || !slices.Equal(c.state.Load().View.Members, state.View.Members):
 		return &ops.Problem{Kind: ops.Unavailable, Msg: "the membership or the configuration file changed while the new links were being verified", Remedy: "try again"}
+	}
+	return nil
+}
+
+// checkSubnets refuses addresses that belong to another link, also those of offline nodes.
+func (c *Cluster) checkSubnets(current, next *conf.Config) error {
+	var ids []member.NodeID
+	for _, n := range current.Nodes {
+		if _, stays := next.Node(n.ID); stays {
+			ids = append(ids, n.ID)
+		}
+	}
+	subnets, err := linkcheck.LocalSubnets()
+	if err != nil {
+		return fmt.Errorf("cannot list this node's addresses: %w", err)
+	}
+	if problems := linkcheck.CrossedAddresses(tableOf(current, ids), tableOf(next, ids), subnets, c.nameOf); len(problems) > 0 {
+		return &ops.Problem{Kind: ops.Unsafe, Msg: "one network failure could cut several of the new links, so the cluster keeps its current configuration", Details: problems,
+			Remedy: "give the addresses in the order of the links; if they are as intended, use --no-verify"}
 	}
 	return nil
 }
