@@ -47,6 +47,9 @@ func Check(ctx context.Context, cfg Config) (node.Hosts, error) {
 			return nil, fmt.Errorf("%s differs from the running daemon's configuration in %s, so this node might not rejoin; "+
 				"undo the change, or apply it with \"mainstay cluster reload\"", cfg.ConfigFile, what)
 		}
+		if err := checkStoredKeys(ctx, cfg, file, running.state); err != nil {
+			return nil, err
+		}
 		if err := checkRemoteHosts(ctx, cfg, running.cib, self); err != nil {
 			return nil, err
 		}
@@ -164,8 +167,12 @@ func checkLoop(cfg Config, file configFile, self conf.Node) error {
 
 // CheckRemote reports why RunRemote would fail in place of the daemon that is running now.
 func CheckRemote(cfg RemoteConfig) error {
-	if _, err := readKeys(Config{KeyFile: cfg.KeyFile}, &conf.Config{}); err != nil {
+	keys, err := readKeys(Config{KeyFile: cfg.KeyFile}, &conf.Config{})
+	if err != nil {
 		return err
+	}
+	if _, err := compareKeys(filepath.Join(cfg.RunDir, remoteKeyRecordFile), keys); err != nil {
+		return fmt.Errorf("%w, so the cluster might not reconnect; copy the key from a cluster node to %s", err, cfg.KeyFile)
 	}
 	if l, err := net.Listen("tcp", cfg.Listen); err == nil {
 		l.Close()

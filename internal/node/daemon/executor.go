@@ -47,7 +47,8 @@ const remoteBoot = "remote"
 // leaves in order.
 func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 	keys := func() ([][]byte, error) { return readKeys(Config{KeyFile: cfg.KeyFile}, &conf.Config{}) }
-	if _, err := keys(); errors.Is(err, fs.ErrNotExist) {
+	initial, err := keys()
+	if errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("authentication key %s not found; run \"mainstay invite\" on a cluster node to get a token, then \"mainstay join --remote TOKEN\" on this host", cfg.KeyFile)
 	} else if err != nil {
 		return err
@@ -60,6 +61,7 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 	if err := prepare(Config{StateDir: cfg.StateDir, RunDir: cfg.RunDir}); err != nil {
 		return err
 	}
+	recordKeys(filepath.Join(cfg.RunDir, remoteKeyRecordFile), initial, cfg.Log)
 	mark := "MAINSTAY_REMOTE=" + cfg.StateDir
 	if n := linux.EndOrphans(mark); n > 0 {
 		cfg.Log.Warn("killed agent processes left over from the previous daemon", "count", n)
@@ -78,7 +80,7 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 	s := remote.NewServer(remote.ServerConfig{
 		Restarted: restarted && boot == remoteBoot, Begun: func() error { return rememberBoot(cfg.StateDir, remoteBoot) },
 		Arming: arming(watch.InitialState()),
-		Keys:   keys, TakeKeys: func(keys [][]byte) error { return storeKeys(cfg.KeyFile, keys) },
+		Keys:   keys, TakeKeys: cfg.takeKeys,
 		Host: m, Parallel: 2 * runtime.NumCPU(), Log: cfg.Log, Watchdog: cfg.Watchdog != "",
 		Records: remote.File(filepath.Join(cfg.RunDir, "remote.json")), Boot: lifeOf("/proc"),
 		Runner: runner.Config{Exists: m.Exists, Inherited: readAgentEnvironment(cfg.Log, nil), Env: []string{mark, "MAINSTAY_SOCKET=" + cfg.Socket},
@@ -102,6 +104,12 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 		return err
 	}
 	return rememberBoot(cfg.StateDir, stoppedBoot)
+}
+
+// takeKeys stores the keys that a cluster node has sent.
+func (cfg RemoteConfig) takeKeys(keys [][]byte) error {
+	recordKeys(filepath.Join(cfg.RunDir, remoteKeyRecordFile), keys, cfg.Log)
+	return storeKeys(cfg.KeyFile, keys)
 }
 
 // lifeOf names the present life of a machine or container: that of its first process. It is

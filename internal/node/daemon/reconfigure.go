@@ -130,6 +130,9 @@ func (c *Cluster) settled(loop *node.Loop, s settled) {
 		c.queue.Add(func() { saveHosts(c.config, s.hosts) })
 	}
 	c.file.Store(&have)
+	if s.keys != nil {
+		c.recordKeysInUse()
+	}
 	loop.Configure(have.conf)
 }
 

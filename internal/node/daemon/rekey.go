@@ -52,6 +52,7 @@ func (c *Cluster) keyed(loop *node.Loop, k keyed) {
 	}
 	loop.SetKeys(have.keys)
 	c.file.Store(&have)
+	c.recordKeysInUse()
 	loop.ReconfigureLinks()
 	c.config.Log.Info("authentication keys updated", "event", "key", "old_ones", len(have.keys)-1)
 }

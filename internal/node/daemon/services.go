@@ -42,6 +42,7 @@ func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, l
 	// then secrets and history stay on their node.
 	loop.Deliver = c.deliver
 	c.file.Store(&file)
+	c.recordKeysInUse()
 	c.support = transfer.New(transfer.Config[ops.CollectReport]{Service: "report", Timeout: reportTimeout, Self: self.ID, Multicast: multicast, Collect: c.collectReport})
 	c.deployments = transfer.New(transfer.Config[ops.DeployCloud]{Service: "openstack", Timeout: deployTimeout, Self: self.ID, Multicast: multicast, Collect: c.runDeployment})
 	c.outages = outages.Start(outages.Config{Dir: cfg.StateDir, Self: self.ID, Log: cfg.Log, Now: h.Wall, Multicast: multicast, Queue: &c.queue, Background: bg.Run,
