@@ -3,6 +3,7 @@ package upgrade
 import (
 	"bufio"
 	"context"
+	"encoding/json"
 	"fmt"
 	"net"
 	"net/http"
@@ -15,7 +16,9 @@ import (
 	"testing"
 	"time"
 
+	"mainstay/graph"
 	"mainstay/internal/node"
+	"mainstay/ops"
 )
 
 func TestMain(m *testing.M) {
@@ -50,6 +53,10 @@ func serveFake() {
 	}
 	http.HandleFunc("/v1/node", func(w http.ResponseWriter, _ *http.Request) {
 		text, _ := os.ReadFile("node.json")
+		w.Write(text)
+	})
+	http.HandleFunc("/v1/history/one-7", func(w http.ResponseWriter, _ *http.Request) {
+		text, _ := os.ReadFile("transition.json")
 		w.Write(text)
 	})
 	http.HandleFunc("/v1/cib", func(w http.ResponseWriter, r *http.Request) {
@@ -91,6 +98,12 @@ func history(op, status string) string {
 
 func state(more string) string {
 	return `{"self":"one","self_id":1,"quorum":{"quorate":true}` + more + `}`
+}
+
+// busyDC returns the files of a DC whose transition has an action with the given task.
+func busyDC(task string) map[string]string {
+	text, _ := json.Marshal(ops.Transition{Graph: &graph.Graph{Actions: []*graph.Action{{Task: task}}}})
+	return map[string]string{"node.json": state(`,"transition":{"known":true,"busy":true,"number":7}`), "transition.json": string(text)}
 }
 
 func newFakeService(t *testing.T) *fakeService {

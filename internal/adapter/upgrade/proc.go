@@ -64,10 +64,12 @@ func searchChildren(pid int) []int {
 }
 
 // runsProgram reports whether a process runs the file that is now at a path.
-func runsProgram(pid int, path string) bool {
-	running, err := os.Stat(procPath(pid, "exe"))
-	installed, err2 := os.Stat(path)
-	return err == nil && err2 == nil && os.SameFile(running, installed)
+func runsProgram(pid int, path string) bool { return isSameFile(procPath(pid, "exe"), path) }
+
+func isSameFile(a, b string) bool {
+	first, err := os.Stat(a)
+	second, err2 := os.Stat(b)
+	return err == nil && err2 == nil && os.SameFile(first, second)
 }
 
 // agentScanner finds the children of a daemon that must not be interrupted.

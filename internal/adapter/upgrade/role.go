@@ -60,6 +60,7 @@ type clusterNode struct {
 	runDir     string
 	files      *fileWatch
 	hasJournal bool
+	notices    notificationWatch
 
 	state *ops.State  // as of inspect
 	lrm   client.Text // likewise
@@ -72,6 +73,9 @@ func (n *clusterNode) inspect(ctx context.Context) string {
 	}
 	n.state = state
 	if busy := findClusterActivity(state); busy != "" {
+		return busy
+	}
+	if busy := n.notices.findBusy(ctx, n.api, state); busy != "" {
 		return busy
 	}
 	if n.lrm, err = n.readHistory(ctx, false); err != nil {
@@ -124,6 +128,15 @@ func (n *clusterNode) readHistory(ctx context.Context, agreed bool) (client.Text
 
 // confirm uses a linearizable read, which is ordered behind every record that the daemon has made.
 func (n *clusterNode) confirm(ctx context.Context) string {
+	if n.state.Transition.Known { // another transition may have begun
+		state, err := n.api.Node(ctx)
+		if err != nil {
+			return unanswered(err)
+		}
+		if busy := n.notices.findBusy(ctx, n.api, state); busy != "" {
+			return busy
+		}
+	}
 	now, err := n.readHistory(ctx, true)
 	if refusal := new(ops.Problem); errors.As(err, &refusal) && strings.Contains(refusal.Msg, "quorum") && !n.state.Quorum.Quorate {
 		// Without quorum the read is ordered all the same, and refused only then. The second

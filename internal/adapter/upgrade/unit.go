@@ -49,6 +49,9 @@ func (u Unit) PID(ctx context.Context) (int, error) {
 		pid, _ := p["MainPID"].(uint32)
 		return int(pid), nil
 	default:
+		if sub, _ := p["SubState"].(string); strings.HasPrefix(sub, "auto-restart") {
+			return 0, ErrCrashed
+		}
 		return 0, fmt.Errorf("the unit is %v", state)
 	}
 }

@@ -47,12 +47,15 @@ type Options struct {
 	Timeout time.Duration // for the node to become idle
 	// IfOutdated leaves a daemon alone that already runs the installed program.
 	IfOutdated bool
-	Progress   func(format string, args ...any)
+	// Invoked is the program that runs the replacement, if known.
+	Invoked  string
+	Progress func(format string, args ...any)
 }
 
 // Errors of Replace.
 var (
 	ErrNotRunning = errors.New("the daemon is not running")
+	ErrCrashed    = errors.New("the daemon has exited, and systemd is waiting to restart it")
 	// ErrBusy and ErrCannotStart leave the old daemon running.
 	ErrBusy        = errors.New("the node did not become idle")
 	ErrCannotStart = errors.New("the new daemon could not take over")
@@ -87,13 +90,17 @@ func Replace(ctx context.Context, o Options) error {
 	if pid == 0 {
 		return ErrNotRunning
 	}
-	if o.IfOutdated {
-		if program, err := o.Service.Program(ctx); err != nil {
-			return err
-		} else if runsProgram(pid, program) {
-			o.Progress("the daemon already runs the installed program")
-			return nil
-		}
+	program, err := o.Service.Program(ctx)
+	if err != nil {
+		return err
+	}
+	o.Progress("the installed program is %s", program)
+	if o.Invoked != "" && !isSameFile(o.Invoked, program) {
+		o.Progress("warning: this command is %s, which the unit does not run; to switch to it, install it as %s", o.Invoked, program)
+	}
+	if o.IfOutdated && runsProgram(pid, program) {
+		o.Progress("the daemon already runs the installed program")
+		return nil
 	}
 	r := &replacement{Options: o}
 	if r.old, err = os.FindProcess(pid); err != nil {

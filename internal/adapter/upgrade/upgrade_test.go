@@ -19,11 +19,12 @@ func TestHandsOverExactHistory(t *testing.T) {
 		files map[string]string
 		want  string
 	}{
-		"idle":                           {nil, history("start", "0")},
-		"no quorum":                      {map[string]string{"node.json": `{"self_id":1}`}, history("start", "0")},
-		"fencing has ended":              {map[string]string{"node.json": state(`,"fencing":[{"node":"two","done":true}]`)}, history("start", "0")},
-		"a monitor is running":           {map[string]string{"agent": "sleep 30; :\nagent\nmonitor"}, history("start", "0")},
-		"a stop ends after the snapshot": {map[string]string{"after-read": "printf %s '" + failed + "' >lrm.xml"}, failed},
+		"idle":                               {nil, history("start", "0")},
+		"a transition without notifications": {busyDC("start"), history("start", "0")},
+		"no quorum":                          {map[string]string{"node.json": `{"self_id":1}`}, history("start", "0")},
+		"fencing has ended":                  {map[string]string{"node.json": state(`,"fencing":[{"node":"two","done":true}]`)}, history("start", "0")},
+		"a monitor is running":               {map[string]string{"agent": "sleep 30; :\nagent\nmonitor"}, history("start", "0")},
+		"a stop ends after the snapshot":     {map[string]string{"after-read": "printf %s '" + failed + "' >lrm.xml"}, failed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newFakeService(t)
@@ -61,6 +62,7 @@ func TestBusyNodeKeepsItsDaemon(t *testing.T) {
 	}{
 		"pending stop":                      {map[string]string{"lrm.xml": history("stop", "-1")}, "the stop operation of db"},
 		"fencing":                           {map[string]string{"node.json": state(`,"fencing":[{"node":"two"}]`)}, "the fencing of two"},
+		"notifications":                     {busyDC("notify"), "clone notifications"},
 		"suspect":                           {map[string]string{"node.json": state(`,"suspects":["two"]`)}, "two to respond"},
 		"shutdown":                          {map[string]string{"node.json": state(`,"attributes":[{"node":"one","name":"shutdown","value":"17"}]`)}, "shut down"},
 		"no answer":                         {map[string]string{"lrm.xml": ""}, "to report its state"},
@@ -239,5 +241,17 @@ func TestReadCommand(t *testing.T) {
 	unit["EnvironmentFiles"] = [][]any{{file + ".missing", false}}
 	if _, _, _, err := readCommand(unit); err == nil {
 		t.Error("systemd does not start a unit whose required EnvironmentFile is missing")
+	}
+}
+
+func TestOtherProgramIsReported(t *testing.T) {
+	s := newFakeService(t)
+	for invoked, want := range map[string]bool{"/proc/self/exe": false, "/bin/sh": true} {
+		o, warned := s.options(time.Second), false
+		o.IfOutdated, o.Invoked = true, invoked
+		o.Progress = func(format string, _ ...any) { warned = warned || strings.HasPrefix(format, "warning") }
+		if err := Replace(t.Context(), o); err != nil || warned != want {
+			t.Errorf("%s: warned: %v; %v", invoked, warned, err)
+		}
 	}
 }

@@ -32,14 +32,15 @@ func (a *app) replaceCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "replace-daemon", Short: "Switch this node to the installed version without stopping resources", GroupID: command.GroupSetup,
 		Long: "Replace the daemon of mainstay.service or mainstay-remote.service with the\n" +
-			"installed program, while the resources keep running. The packages run this\n" +
-			"command during an upgrade.\n\n" +
+			"installed program, which is the one in the unit's ExecStart, while the resources\n" +
+			"keep running. The packages run this command during an upgrade.\n\n" +
 			"The command checks that the new daemon can start, and waits until this node has\n" +
 			"no operation in progress and no node is being fenced. If the check fails or the\n" +
 			"timeout expires, the old daemon keeps running.",
-		Example: "  install mainstay /usr/local/sbin/ && mainstay replace-daemon",
-		Args:    cobra.NoArgs,
-		RunE:    func(c *cobra.Command, _ []string) error { return a.replaceDaemons(c.Context(), o) },
+		Example: "  systemctl cat mainstay | grep ExecStart=    # shows the path to install to\n" +
+			"  install mainstay /usr/sbin/mainstay && /usr/sbin/mainstay replace-daemon",
+		Args: cobra.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error { return a.replaceDaemons(c.Context(), o) },
 	}
 	c.Flags().DurationVar(&o.Timeout, "timeout", 10*time.Minute, "maximum time to wait for operations in progress")
 	c.Flags().BoolVar(&o.IfOutdated, "if-outdated", false, "do nothing if the daemon already runs the installed program")
@@ -58,19 +59,14 @@ func (a *app) replaceDaemons(ctx context.Context, o upgrade.Options) error {
 	if hostfs.Exists("/run/systemd/system") {
 		units = []systemd.Unit{systemd.RemoteUnit, systemd.NodeUnit}
 	}
-	found := false
-	for _, u := range units {
-		o.Service, o.Remote = upgrade.Unit(u.Name), u.Name == systemd.RemoteUnit.Name
-		o.Progress = func(format string, args ...any) { a.Printf(u.Name+": "+format+"\n", args...) }
-		switch err := upgrade.Replace(ctx, o); {
-		case err == nil:
-			found = true
-		case !errors.Is(err, upgrade.ErrNotRunning):
-			return explainFailure(u.Name, err)
-		}
-	}
-	if found {
-		return nil
+	o.Invoked, _ = os.Executable() // it serves only for a warning
+	found, err := replaceUnits(units, a.Printf, func(unit string) error {
+		o.Service, o.Remote = upgrade.Unit(unit), unit == systemd.RemoteUnit.Name
+		o.Progress = func(format string, args ...any) { a.Printf(unit+": "+format+"\n", args...) }
+		return upgrade.Replace(ctx, o)
+	})
+	if found || err != nil {
+		return err
 	}
 	if pid := process.SocketOwner(cmp.Or(a.Socket, node.DefaultSocket)); pid != 0 {
 		return face.Failf(face.Error, "the daemon (pid %d) is not run by systemd\n"+
@@ -78,6 +74,36 @@ func (a *app) replaceDaemons(ctx context.Context, o upgrade.Options) error {
 	}
 	a.Printf("no daemon is running\n")
 	return nil
+}
+
+// replaceUnits continues after a unit that is left as it was. A unit in a crash loop has no old
+// daemon, so it is an error only if no other daemon is running.
+func replaceUnits(units []systemd.Unit, printf func(string, ...any), replace func(unit string) error) (found bool, err error) {
+	var failed, crashed []error
+	for _, u := range units {
+		switch err := replace(u.Name); {
+		case err == nil:
+			found = true
+		case errors.Is(err, upgrade.ErrCrashed):
+			printf("%s: skipped, because %v\n", u.Name, err)
+			crashed = append(crashed, explainFailure(u.Name, err))
+		case errors.Is(err, upgrade.ErrNotBack), errors.Is(err, context.Canceled):
+			return found, explainFailure(u.Name, err)
+		case !errors.Is(err, upgrade.ErrNotRunning):
+			failed = append(failed, explainFailure(u.Name, err))
+		}
+	}
+	if !found && failed == nil {
+		failed = crashed
+	}
+	if len(failed) == 0 {
+		return found, nil
+	}
+	last := len(failed) - 1
+	for _, err := range failed[:last] {
+		printf("%v\n", err)
+	}
+	return found, failed[last]
 }
 
 func explainFailure(unit string, err error) error {
