@@ -262,6 +262,9 @@ func (v *validator) pair(at *trail) {
 	if name == string(option.BuiltIn) && at.up.up != nil {
 		v.builtIn(at, value)
 	}
+	if name == string(option.TrustPowerState) && set.name == "instance_attributes" && at.up.up != nil {
+		v.report(at, e, Warning, fmt.Sprintf("%s has no effect as a parameter of %s", name, Label(at.up.up.e)), "set it as a meta attribute")
+	}
 	if set.name != "meta_attributes" || at.up.up == nil {
 		return
 	}

@@ -56,3 +56,14 @@ func TestEarlierSetEnablesACLs(t *testing.T) {
 		t.Error("ACLs do not apply")
 	}
 }
+
+func TestTrustPowerStateAsParameter(t *testing.T) {
+	for set, want := range map[string]bool{"instance_attributes": true, "meta_attributes": false} {
+		device := New("primitive").With("id", "power").With("class", "stonith").With("type", "fence_virsh").Append(
+			New(set).With("id", "set").Append(New("nvpair").With("id", "pair").With("name", "trust-power-state").With("value", "true")))
+		root := Empty().Put(Empty().Child("configuration").Put(New("resources").Append(device)))
+		if got := fmt.Sprint(Validate(root)); strings.Contains(got, "has no effect as a parameter") != want {
+			t.Errorf("%s: got %s", set, got)
+		}
+	}
+}
