@@ -156,7 +156,16 @@ func (s Setup) EvidenceFor(target string, members []member.NodeID, states []Powe
 		}
 		unconfirmed = append(unconfirmed, why)
 	}
-	return nil, cmp.Or(strings.Join(slices.Compact(append(unconfirmed, objections...)), "; "), "it has no power device")
+	return nil, cmp.Or(strings.Join(slices.Compact(append(unconfirmed, objections...)), "; "), s.whyNoPowerDevice(target))
+}
+
+func (s Setup) whyNoPowerDevice(target string) string {
+	for _, d := range s.Devices {
+		if d.Disabled && !d.advises() && !d.isStorage() && !d.isWatchdog() && d.mayFence(target) {
+			return "its fence device " + d.ID + " is disabled"
+		}
+	}
+	return "it has no power device"
 }
 
 // whyUnconfirmed says which device of a level has not reported the target as on, or "".

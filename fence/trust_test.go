@@ -24,6 +24,8 @@ func TestWhichDevicesGiveEvidence(t *testing.T) {
 		{"fence_ipmilan", "", no, "trust-power-state=false"},
 		{"fence_ipmilan", "", "trust-power-state=perhaps", "trust-power-state=false"},
 		{"fence_ipmilan", "pcmk_status_action=monitor", yes, "does not report"},
+		{"fence_ipmilan", "", "target-role=Stopped", "d is disabled"},
+		{"fence_ipmilan", "pcmk_host_list=n1", "target-role=Stopped", "no power device"},
 		{"fence_xvm", "", "", "not dead"},
 		{"fence_virsh", "", "", "not dead"},
 		{"fence_vmware_rest", "", "", "not dead"},

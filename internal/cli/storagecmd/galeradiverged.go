@@ -90,8 +90,9 @@ func (a *app) galeraDiscard() *cobra.Command {
 	return a.decisionCommand(&cobra.Command{
 		Use: "discard RESOURCE NODE", Short: "Overwrite a diverged Galera member with the cluster's data",
 		Long: "A member that returns with transactions that the cluster was bootstrapped without\n" +
-			"is kept out, and its data is not touched. This command gives up those\n" +
-			"transactions. The member then joins the cluster by a full state transfer.",
+			"is kept out, and its data is not touched. This command overwrites all data on NODE\n" +
+			"with the cluster's, by a full state transfer, so those transactions are lost\n" +
+			"permanently. If you may need them, copy the data directory of NODE first.",
 		Example: "  mainstay galera discard p_mysql node3",
 	}, func(d divergence) (string, error) {
 		return fmt.Sprintf("Permanently replace the data on %s with the cluster's?", d.Node), nil
@@ -110,7 +111,8 @@ func (a *app) galeraAdopt() *cobra.Command {
 		Long: "Stop all servers, bootstrap the cluster from the data on NODE, and overwrite the\n" +
 			"other members by a full state transfer. Everything that the cluster has committed\n" +
 			"since it was bootstrapped without NODE is lost. If the command is interrupted\n" +
-			"while the servers stop, no data has changed; run it again, or start the resource.",
+			"while the servers stop, no data has changed; run it again, or start the resource.\n\n" +
+			"If you may need the cluster's data, dump it or copy a member's data directory first.",
 		Example: "  mainstay galera adopt p_mysql node3",
 	}, func(d divergence) (string, error) {
 		if _, err := a.planAdoption(d); err != nil {

@@ -85,6 +85,14 @@ func (a *administration) explainNoReply(ctx context.Context, from string, err er
 	if !isNoMember(err) && !errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return err
 	}
+	failure := a.reportTimeout(from)
+	if isNoMember(err) {
+		a.warnf("mainstay: did not wait for the timeout: %v\n", err)
+	}
+	return failure
+}
+
+func (a *administration) reportTimeout(from string) error {
 	a.warnf("error: No reply received from %s before timeout (%dms)\nerror: Command failed: Connection timed out\n", from, a.timeout.Milliseconds())
 	return face.Silent(face.Timeout)
 }
@@ -100,7 +108,7 @@ func (a *administration) controller(ctx context.Context, node string) error {
 	within, cancel := context.WithTimeout(ctx, a.timeout)
 	defer cancel()
 	if node == "" { // the request would be for this node
-		return a.explainNoReply(within, "controller", ops.Problemf(ops.NotFound, "no node was named"))
+		return a.reportTimeout("controller")
 	}
 	pong, err := a.env.Client().Ping(within, node)
 	if err != nil {

@@ -23,6 +23,7 @@ func TestCrmadminNeedsReply(t *testing.T) {
 		"-S node3 -t 0":      {face.OK, "S_NOT_DC: ok"},
 		"-S node2 -t 50ms":   {face.Timeout, "from controller before timeout (50ms)"},
 		"-S absent -t 100":   {face.Timeout, "(100000ms)"},
+		"-S absent":          {face.Timeout, "did not wait for the timeout: "},
 		"--status=":          {face.Timeout, "(30000ms)"},
 		"-D -t 50ms":         {face.Timeout, "from DC before timeout (50ms)"},
 		"-S node3 -t 5weeks": {face.Usage, "Error parsing option"},
