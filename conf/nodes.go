@@ -101,7 +101,8 @@ func describeErrors(problems []Problem) string {
 	var texts []string
 	for _, p := range problems {
 		if p.Severity == Error {
-			texts = append(texts, p.Msg)
+			text, _, _ := strings.Cut(p.Msg, " (also on line ")
+			texts = append(texts, text)
 		}
 	}
 	return strings.Join(texts, "; ")
