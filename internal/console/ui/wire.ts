@@ -17,11 +17,18 @@ export interface Acknowledgement {
   until: string | null
 }
 
+export interface Detection {
+  node: string
+  devices?: string[] | null
+  reason?: string
+}
+
 export interface Findings {
   at: string
   severity: "ok" | "warning" | "unknown" | "critical"
   findings: Finding[] | null
   acknowledgements: Acknowledgement[] | null
+  detection?: Detection[] | null
 }
 
 export interface Attribute {
