@@ -155,7 +155,9 @@ func TestDebiansFile(t *testing.T) {
 		return err == nil && strings.Contains(string(out), "node1.example.org") && strings.Contains(string(out), "node2.example.org") && strings.Contains(string(out), "node3.example.org")
 	})
 	where := []string{"mainstay", "--socket", "/tmp/d/sock", "node"}
-	if _, err := g.Exec(g.ctx, "node1", append(where, "address", "node2.example.org", other(playground.Networks()[0].Address(2).String()))...); err != nil {
+	address := other(playground.Networks()[0].Address(2).String())
+	g.run(t, "node2", "ip", "address", "add", address+"/24", "dev", "br-mgmt")
+	if _, err := g.Exec(g.ctx, "node1", append(where, "address", "node2.example.org", address)...); err != nil {
 		t.Errorf("a node without a name gets another address: %v", err)
 	}
 	if said := g.refused(t, "node1", append(where, "remove", "node3.example.org")...); !strings.Contains(said, "while it is online") {

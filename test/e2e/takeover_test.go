@@ -13,7 +13,7 @@ import (
 	"mainstay/ops"
 )
 
-// TestMoveOnSuspicion runs with a tolerance that the test never reaches, and without a power
+// TestMoveOnSuspicion expects the address to answer well within the tolerance, and has no power
 // device. Only a takeover can therefore make the address answer on another node.
 func TestMoveOnSuspicion(t *testing.T) {
 	t.Parallel()
@@ -26,9 +26,7 @@ primitive proxy ocf:pacemaker:Dummy
 clone proxies proxy
 colocation with-proxy inf: addresses proxies
 `)
-	g.mainstay(t, "cluster", "tolerance", "10m")
 	g.run(t, "node1", "mainstay", "configure", "load", "/tmp/in.crm", "--wait")
-	g.says(t, time.Minute, "node3", "stall tolerance: 10m0s", "mainstay cluster tolerance")
 	if out := g.run(t, "node1", "sh", "-c", "! crm_resource -r proxies --meta -p move-on-suspicion -v true 2>&1"); !strings.Contains(out, "is not an ocf:heartbeat:IPaddr2") {
 		t.Errorf("the refusal does not give its reason: %s", out)
 	}
@@ -39,17 +37,22 @@ colocation with-proxy inf: addresses proxies
 	defer client.Stop()
 	for _, fault := range []struct {
 		name       string
+		tolerance  time.Duration
 		begin, end func(node string) error
 	}{
-		{"hang", g.Freeze, g.Thaw},
-		{"isolation", g.dropUDP("-A"), g.dropUDP("-D")},
-		{"power cut", func(node string) error { return g.PowerOff(node) }, func(node string) error { return g.PowerOn(node) }},
+		{"hang", 10 * time.Minute, g.Freeze, g.Thaw},
+		{"isolation", 10 * time.Minute, g.dropUDP("-A"), g.dropUDP("-D")},
+		// A rebooted node could be a copy, so it is admitted only when the tolerance has expired.
+		{"power cut", 20 * time.Second, func(node string) error { return g.PowerOff(node) }, func(node string) error { return g.PowerOn(node) }},
 	} {
-		victim, began := g.soleHolder(t), time.Now()
+		victim := g.soleHolder(t)
+		g.mainstay(t, "cluster", "tolerance", fault.tolerance.String())
+		g.says(t, time.Minute, "node3", "stall tolerance: "+fault.tolerance.String(), "mainstay cluster tolerance")
+		began := time.Now()
 		if err := fault.begin(victim); err != nil {
 			t.Fatal(err)
 		}
-		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		ctx, cancel := context.WithTimeout(t.Context(), min(time.Minute, fault.tolerance/2)) // so the loss of the node cannot be the cause
 		answer, err := client.WaitFor(ctx, began, func(node string) bool { return node != victim })
 		if cancel(); err != nil {
 			t.Fatalf("%s of %s: the address does not move: %v", fault.name, victim, err)
