@@ -122,4 +122,5 @@ func (c *Cluster) repairStepwise() {
 	c.Edit(by, func(error) {}, enableProbes()...)
 	c.Run(c.Now + cleanupTime)
 	c.Ask(by, ops.Cleanup{Resource: slowResource}, func(engine.Reply) {})
+	c.Run(c.Now + time.Second) // the scenario may take that node away next
 }

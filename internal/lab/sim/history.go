@@ -58,6 +58,12 @@ func (c *Cluster) linear() bool {
 		if c.witness != nil && x.got.SameConfiguration(x.before) {
 			continue // it changed nothing, in a partition that may have booted with an outdated configuration
 		}
+		repeats := func(o *exchange) bool {
+			return o.client != x.client && o.err == nil && o.answered != 0 && o.got == x.got
+		}
+		if c.witness != nil && slices.ContainsFunc(c.operator.log[:i], repeats) {
+			continue // such a partition made the same change again; forked notices if the results differ
+		}
 		end := int64(x.answered)
 		if x.answered == 0 {
 			end = int64(c.Now) + 1
