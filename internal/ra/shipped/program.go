@@ -107,8 +107,9 @@ func (p *program) launch(c *exec.Cmd) error {
 		return fmt.Errorf("start %s: %w", p.param("binary"), err)
 	}
 	first, _ := readProcess(c.Process.Pid) // until it is waited for, it has an entry
-	p.ended = make(chan error, 1)
-	go func() { p.ended <- c.Wait() }()
+	ended := make(chan error, 1)
+	p.ended = ended
+	go func() { ended <- c.Wait() }()
 	text := fmt.Sprintf("%d\nstarted=%d\n", c.Process.Pid, first.started)
 	if err := os.WriteFile(p.file, []byte(text), 0o644); err != nil {
 		return errors.Join(fmt.Errorf("pid file: %w", err), c.Process.Kill())
