@@ -27,7 +27,7 @@ func (p *planner) unfencing() plan {
 		}
 	}
 	var out plan
-	// An operator who names a node that is away wants it powered on.
+	// An operator who names a node that is down wants it powered on.
 	if all := slices.Concat(required, others); len(required) > 0 || len(all) > 0 && (present || !p.req.Ring.IsZero()) {
 		out = plan{all}
 	}

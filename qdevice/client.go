@@ -98,7 +98,7 @@ type (
 	Checked struct{ Passed bool }
 	// Applied says that the Verdict of that number counts now.
 	Applied struct{ Number uint64 }
-	// Suspend says whether the node must stay away from the arbiter, because another machine has its ID.
+	// Suspend says whether the node must not contact the quorum device, because another machine has its ID.
 	Suspend struct{ Is bool }
 	// Reconfigure replaces the configuration; the connection is made anew where it must.
 	Reconfigure struct{ Config ClientConfig }

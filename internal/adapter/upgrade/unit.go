@@ -20,7 +20,7 @@ import (
 // Unit is a Service that systemd runs, by its name.
 type Unit string
 
-// properties connects anew each time: the same package upgrade may restart systemd.
+// properties reconnects each time: the same package upgrade may restart systemd.
 func (u Unit) properties(ctx context.Context) (map[string]any, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()

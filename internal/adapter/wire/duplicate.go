@@ -18,7 +18,7 @@ import (
 // which: a refusal names the epoch that it is for. A peer that has restarted knows neither machine,
 // so the others report a duplicate in their heartbeats, and the duplicate reports itself.
 //
-// If the duplicate keeps a peer's traffic, the original is cut off from that peer. All nodes then
+// If the duplicate keeps a peer's traffic, the original is partitioned from that peer. All nodes then
 // give the original up, because the ring might otherwise keep it and drop the healthy peer.
 const (
 	// overlapMargin is how much later than a newcomer the old session must be heard to show that

@@ -236,7 +236,7 @@ func (p *procs) collect(c host.Cmd) host.Exited {
 	return e
 }
 
-// awaitInherited delays a command while an operation that no journal tells of is still running for
+// awaitInherited delays a command while an operation that is in no journal is still running for
 // its resource. A probe would otherwise miss a start that is about to succeed.
 func (p *procs) awaitInherited(c host.Cmd) {
 	if f, err := os.Open(p.runs.path(c.About)); err == nil {
