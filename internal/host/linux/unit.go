@@ -71,7 +71,7 @@ func (u *units) act(ctx context.Context, unit, action string) (string, int, erro
 	case "status", "monitor":
 		return u.look(ctx, m, unit, action == "monitor")
 	case "start":
-		u.adopt(ctx, m, unit)
+		u.adopt(ctx, m, unit, false)
 	case "stop":
 		u.disown(ctx, m, unit)
 	}
@@ -79,7 +79,9 @@ func (u *units) act(ctx context.Context, unit, action string) (string, int, erro
 	if err == nil && result == "done" {
 		switch action {
 		case "start":
-			err = m.verifyStarted(ctx, unit)
+			if err = m.verifyStarted(ctx, unit); err == nil {
+				u.adopt(ctx, m, unit, true)
+			}
 		case "stop":
 			err = m.awaitStopped(ctx, unit)
 		}
@@ -92,6 +94,9 @@ func (u *units) act(ctx context.Context, unit, action string) (string, int, erro
 		return "", 3, err
 	}
 	if ctx.Err() == nil && u.achieved(ctx, m, unit, action, result) {
+		if action == "start" {
+			u.adopt(ctx, m, unit, true)
+		}
 		return "done", 0, nil
 	}
 	if action == "start" && err != nil {
@@ -114,7 +119,7 @@ func (u *units) look(ctx context.Context, m *manager, unit string, ours bool) (s
 		return "", 1, err
 	case running(s):
 		if ours {
-			u.adopt(ctx, m, unit)
+			u.adopt(ctx, m, unit, true)
 		}
 		return s.ActiveState, 0, nil
 	case s.LoadState == "not-found":

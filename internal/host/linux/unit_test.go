@@ -219,7 +219,7 @@ func TestUnits(t *testing.T) {
 		told         string
 	}{
 		{"web.service", "status", 3, "inactive", "", ""},
-		{"web.service", "start", 0, "done", "", "daemon-reload, start web.service"},
+		{"web.service", "start", 0, "done", "", "daemon-reload, start web.service, daemon-reload"},
 		{"web.service", "status", 0, "active", "", ""},
 		{"web", "start", 0, "done", "", "start web.service"},
 		{"web.service", "reload", 0, "done", "", "reload web.service"},

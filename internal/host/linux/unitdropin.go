@@ -39,8 +39,15 @@ const (
 // the daemon before it, so that the cluster stops it and not systemd behind its back;
 // so does no change to a target that does not know of it; and who starts it again when
 // it died is the cluster's choice.
-func (u *units) dropIn(unit string) string {
-	text := "# Written while the cluster runs this unit.\n[Unit]\nBefore=" + u.own + "\nIgnoreOnIsolate=yes\n"
+//
+// The ordering is left out until the unit has started. systemd would otherwise delay the
+// restart of a crashed daemon for as long as the start takes, and the node would be fenced.
+func (u *units) dropIn(unit string, started bool) string {
+	text := "# Written while the cluster runs this unit.\n[Unit]\n"
+	if started {
+		text += "Before=" + u.own + "\n"
+	}
+	text += "IgnoreOnIsolate=yes\n"
 	if strings.HasSuffix(unit, ".service") {
 		text += "[Service]\nRestart=no\n"
 	}
@@ -52,13 +59,13 @@ func (u *units) dropInFile(unit string) string { return filepath.Join(u.dir, uni
 // adopt gives a unit its drop-in. While the daemon is being stopped it has none:
 // systemd would hold its start and its stop back until the daemon has ended, which
 // waits for them.
-func (u *units) adopt(ctx context.Context, m *manager, unit string) {
+func (u *units) adopt(ctx context.Context, m *manager, unit string, started bool) {
 	if st, err := os.Stat(u.dir); err != nil || !st.IsDir() {
 		return
 	}
 	u.claim(unit, true)
-	name, text := u.dropInFile(unit), u.dropIn(unit)
-	if have, err := os.ReadFile(name); err == nil && string(have) == text {
+	name, text := u.dropInFile(unit), u.dropIn(unit, started)
+	if have, err := os.ReadFile(name); err == nil && (string(have) == text || string(have) == u.dropIn(unit, true)) { // a start may be repeated
 		return
 	}
 	if s, err := m.state(ctx, u.own); err == nil && (s.ActiveState == "deactivating" || s.JobType == "stop") {
