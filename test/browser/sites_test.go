@@ -15,10 +15,10 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"mainstay/cib"
-	"mainstay/internal/adapter/ticketctl"
 	"mainstay/internal/adapter/tickets"
 	"mainstay/internal/api/apiserver/fake"
 	"mainstay/internal/api/client"
+	"mainstay/internal/workflow/ticketctl"
 	"mainstay/ops"
 )
 

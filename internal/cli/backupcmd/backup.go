@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"mainstay/engine"
-	"mainstay/internal/adapter/backup"
 	"mainstay/internal/adapter/setup"
 	"mainstay/internal/api/client"
 	"mainstay/internal/cli/command"
@@ -19,6 +18,7 @@ import (
 	"mainstay/internal/host/hostfs"
 	"mainstay/internal/host/linux"
 	"mainstay/internal/node"
+	"mainstay/internal/workflow/backup"
 	"mainstay/replica"
 )
 

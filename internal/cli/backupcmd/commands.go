@@ -7,12 +7,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mainstay/internal/adapter/backup"
 	"mainstay/internal/adapter/secret"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
 	"mainstay/internal/node"
+	"mainstay/internal/workflow/backup"
 )
 
 type app struct{ command.Base }

@@ -14,12 +14,12 @@ import (
 	"mainstay/cib"
 	"mainstay/conf"
 	"mainstay/intent"
-	"mainstay/internal/adapter/backup"
-	"mainstay/internal/adapter/provision"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
 	"mainstay/internal/node"
 	"mainstay/internal/node/process"
+	"mainstay/internal/workflow/backup"
+	"mainstay/internal/workflow/provision"
 )
 
 type restoreOptions struct {

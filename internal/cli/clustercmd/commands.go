@@ -5,9 +5,9 @@ package clustercmd
 import (
 	"github.com/spf13/cobra"
 
-	"mainstay/internal/adapter/provision"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face/session"
+	"mainstay/internal/workflow/provision"
 )
 
 type app struct {

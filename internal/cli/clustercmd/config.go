@@ -5,10 +5,10 @@ import (
 
 	"mainstay/conf"
 	"mainstay/engine"
-	"mainstay/internal/adapter/provision"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
 	"mainstay/internal/node/daemon"
+	"mainstay/internal/workflow/provision"
 )
 
 // configCommand is "mainstay config …": the node's own file.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mainstay/internal/adapter/lifecycle"
+	"mainstay/internal/workflow/lifecycle"
 )
 
 const sshHelp = "Other nodes are reached with ssh, which must log in without a password, as root\n" +

@@ -6,11 +6,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mainstay/internal/adapter/provision"
 	"mainstay/internal/adapter/setup"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
 	"mainstay/internal/node"
+	"mainstay/internal/workflow/provision"
 )
 
 func (a *app) setupFlags(c *cobra.Command, o *provision.Options) *cobra.Command {

@@ -8,7 +8,7 @@ import (
 
 	"mainstay/conf"
 	"mainstay/engine"
-	"mainstay/internal/adapter/provision"
+	"mainstay/internal/workflow/provision"
 )
 
 // toleranceCommand is "mainstay cluster tolerance".

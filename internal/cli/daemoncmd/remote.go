@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mainstay/internal/adapter/provision"
 	"mainstay/internal/adapter/remote"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
@@ -16,6 +15,7 @@ import (
 	"mainstay/internal/node"
 	"mainstay/internal/node/daemon"
 	"mainstay/internal/node/process"
+	"mainstay/internal/workflow/provision"
 )
 
 // remoteCommand is the executor of a machine that is no member.

@@ -16,7 +16,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"mainstay/internal/adapter/tickets"
-	"mainstay/internal/adapter/upgrade"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
 	"mainstay/internal/host/hostcache"
@@ -25,6 +24,7 @@ import (
 	"mainstay/internal/node"
 	"mainstay/internal/node/daemon"
 	"mainstay/internal/node/process"
+	"mainstay/internal/workflow/upgrade"
 )
 
 func (a *app) replaceCommand() *cobra.Command {

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"testing"
 
-	"mainstay/internal/adapter/upgrade"
 	"mainstay/internal/host/systemd"
+	"mainstay/internal/workflow/upgrade"
 )
 
 func TestBrokenRemoteUnitDoesNotStopReplacement(t *testing.T) {

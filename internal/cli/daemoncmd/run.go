@@ -11,9 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mainstay/conf"
-	"mainstay/internal/adapter/provision"
 	"mainstay/internal/adapter/setup"
-	"mainstay/internal/adapter/ticketctl"
 	"mainstay/internal/adapter/tickets"
 	"mainstay/internal/api/client"
 	"mainstay/internal/cli/command"
@@ -24,6 +22,8 @@ import (
 	"mainstay/internal/node"
 	"mainstay/internal/node/daemon"
 	"mainstay/internal/node/process"
+	"mainstay/internal/workflow/provision"
+	"mainstay/internal/workflow/ticketctl"
 )
 
 // boothConf is the usual configuration of tickets.

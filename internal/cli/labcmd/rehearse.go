@@ -14,7 +14,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"mainstay/cib"
-	"mainstay/internal/adapter/provision"
 	"mainstay/internal/adapter/tickets"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
@@ -23,6 +22,7 @@ import (
 	"mainstay/internal/node/process"
 	"mainstay/internal/plan/change"
 	"mainstay/internal/ra/catalog"
+	"mainstay/internal/workflow/provision"
 	"mainstay/ticket"
 )
 

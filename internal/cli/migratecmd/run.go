@@ -16,9 +16,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"mainstay/internal/adapter/handover"
-	"mainstay/internal/adapter/migrator"
 	"mainstay/internal/adapter/ssh"
 	"mainstay/internal/face"
+	"mainstay/internal/workflow/migrator"
 	"mainstay/migration"
 	"mainstay/migration/cutover"
 )

@@ -10,11 +10,11 @@ import (
 
 	"mainstay/engine"
 	"mainstay/internal/adapter/handover"
-	"mainstay/internal/adapter/migrator"
 	"mainstay/internal/compat/corotools"
 	"mainstay/internal/compat/crmtools"
 	"mainstay/internal/compat/sbdtools"
 	"mainstay/internal/face"
+	"mainstay/internal/workflow/migrator"
 )
 
 func (a *app) switchCommand() *cobra.Command {

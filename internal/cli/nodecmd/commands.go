@@ -4,9 +4,9 @@ package nodecmd
 import (
 	"github.com/spf13/cobra"
 
-	"mainstay/internal/adapter/provision"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face/session"
+	"mainstay/internal/workflow/provision"
 )
 
 type app struct {

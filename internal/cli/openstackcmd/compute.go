@@ -3,7 +3,7 @@ package openstackcmd
 import (
 	"github.com/spf13/cobra"
 
-	"mainstay/internal/adapter/openstack"
+	"mainstay/internal/workflow/openstack"
 )
 
 func (a *app) openstackExportCompute() *cobra.Command {

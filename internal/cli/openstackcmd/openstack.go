@@ -8,9 +8,9 @@ import (
 
 	"mainstay/blueprint"
 	"mainstay/conf"
-	"mainstay/internal/adapter/openstack"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
+	"mainstay/internal/workflow/openstack"
 )
 
 // deployment is a method of the deployer that takes a description.

@@ -7,10 +7,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mainstay/internal/adapter/ticketctl"
 	"mainstay/internal/adapter/tickets"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
+	"mainstay/internal/workflow/ticketctl"
 )
 
 // ticketApp is the state of the ticket commands.

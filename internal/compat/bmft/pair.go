@@ -17,12 +17,12 @@ import (
 	"time"
 
 	"mainstay/heartbeat"
-	"mainstay/internal/adapter/provision"
 	"mainstay/internal/adapter/setup"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
 	"mainstay/internal/host/hostfs"
 	"mainstay/internal/node"
+	"mainstay/internal/workflow/provision"
 )
 
 // Options are the options of bm_ft.

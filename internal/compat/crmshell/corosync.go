@@ -14,9 +14,9 @@ import (
 
 	"mainstay/conf"
 	"mainstay/engine"
-	"mainstay/internal/adapter/provision"
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
+	"mainstay/internal/workflow/provision"
 	"mainstay/shell/crm"
 )
 

@@ -3,7 +3,7 @@ package crmshell
 import (
 	"context"
 
-	"mainstay/internal/adapter/lifecycle"
+	"mainstay/internal/workflow/lifecycle"
 	"mainstay/shell/crm"
 )
 

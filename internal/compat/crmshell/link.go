@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"mainstay/conf"
-	"mainstay/internal/adapter/provision"
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
+	"mainstay/internal/workflow/provision"
 	"mainstay/ops"
 	"mainstay/shell/crm"
 )

@@ -3,7 +3,7 @@ package pcsshell
 import (
 	"fmt"
 
-	"mainstay/internal/adapter/provision"
+	"mainstay/internal/workflow/provision"
 )
 
 // showFile prints the configuration file of the membership layer.

@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"mainstay/conf"
-	"mainstay/internal/adapter/provision"
 	disks "mainstay/internal/adapter/sbd"
 	"mainstay/internal/adapter/ssh"
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
+	"mainstay/internal/workflow/provision"
 	"mainstay/shell/pcs"
 	"mainstay/ticket"
 )

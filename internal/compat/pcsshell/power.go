@@ -4,8 +4,8 @@ import (
 	"errors"
 	"time"
 
-	"mainstay/internal/adapter/lifecycle"
 	"mainstay/internal/api/client"
+	"mainstay/internal/workflow/lifecycle"
 	"mainstay/ops"
 	"mainstay/shell/pcs"
 )

@@ -11,12 +11,12 @@ import (
 	"time"
 
 	"mainstay/conf"
-	"mainstay/internal/adapter/provision"
 	"mainstay/internal/adapter/setup"
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
 	"mainstay/internal/host/hostfs"
 	"mainstay/internal/node"
+	"mainstay/internal/workflow/provision"
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/shell/pcs"

@@ -16,12 +16,12 @@ import (
 	"mainstay/cib"
 	"mainstay/cib/resolve"
 	"mainstay/graph"
-	"mainstay/internal/adapter/provision"
 	"mainstay/internal/api/client"
 	"mainstay/internal/compat/crmsimulate"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
 	"mainstay/internal/host/hostfs"
+	"mainstay/internal/workflow/provision"
 	"mainstay/shell/pcs"
 )
 

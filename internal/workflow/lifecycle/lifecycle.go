@@ -14,12 +14,12 @@ import (
 	"time"
 
 	"mainstay/conf"
-	"mainstay/internal/adapter/provision"
 	"mainstay/internal/adapter/ssh"
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
 	"mainstay/internal/node/daemon"
+	"mainstay/internal/workflow/provision"
 	"mainstay/ops"
 )
 

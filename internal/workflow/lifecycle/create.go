@@ -9,11 +9,11 @@ import (
 
 	"mainstay/conf"
 	"mainstay/engine"
-	"mainstay/internal/adapter/provision"
 	"mainstay/internal/adapter/setup"
 	"mainstay/internal/face"
 	"mainstay/internal/host/hostfs"
 	"mainstay/internal/node/daemon"
+	"mainstay/internal/workflow/provision"
 	"mainstay/ops"
 )
 

@@ -14,11 +14,11 @@ import (
 	"golang.org/x/sys/unix"
 
 	"mainstay/cib"
-	"mainstay/internal/adapter/provision"
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
 	"mainstay/internal/host/systemd"
 	"mainstay/internal/node"
+	"mainstay/internal/workflow/provision"
 )
 
 // exitTimeout is how long a daemon that has left the cluster may take to exit.

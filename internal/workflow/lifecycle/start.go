@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"mainstay/internal/adapter/provision"
 	"mainstay/internal/face"
+	"mainstay/internal/workflow/provision"
 	"mainstay/ops"
 )
 
