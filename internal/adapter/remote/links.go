@@ -81,9 +81,11 @@ type link struct {
 	session    *session
 	end        context.CancelFunc
 	up         bool
-	told       bool  // its history, in this session
-	leaves     bool  // it is on its way to another member
-	untold     error // why it was lost meanwhile
+	connecting bool     // the start has neither succeeded nor failed yet
+	monitors   []uint64 // tags of those that wait for the start
+	told       bool     // its history, in this session
+	leaves     bool     // it is on its way to another member
+	untold     error    // why it was lost meanwhile
 	answering  atomic.Bool
 	tolerance  atomic.Int64 // a time.Duration
 	dismissed  atomic.Bool  // since its link was made
@@ -117,7 +119,7 @@ func (l *Links) Run(tag uint64, c agent.Call, term uint64, id string) {
 		}
 		ctx, end := context.WithCancel(context.Background())
 		x := newLink(c, term, id)
-		x.end = end
+		x.end, x.connecting = end, true
 		x.tolerance.Store(int64(l.tolerance))
 		l.links[c.Rsc] = x
 		go l.start(ctx, x, tag, c.Timeout)
@@ -139,11 +141,30 @@ func (l *Links) Run(tag uint64, c agent.Call, term uint64, id string) {
 			delete(l.links, c.Rsc)
 		}
 	case "monitor":
-		if have == nil || !have.up {
-			res = agent.Result{RC: agent.NotRunning, Reason: "not connected to remote node " + c.Rsc}
+		if have != nil && have.connecting { // a restarted daemon reconnects to its guests by itself
+			have.monitors = append(have.monitors, tag)
+			return
 		}
+		res = monitorResult(c.Rsc, have != nil && have.up)
 	}
 	l.Tell(Ended{tag, res})
+}
+
+func monitorResult(node string, up bool) agent.Result {
+	if up {
+		return agent.Result{}
+	}
+	return agent.Result{RC: agent.NotRunning, Reason: "not connected to remote node " + node}
+}
+
+// endConnecting records the result of a link's start, and ends the monitors that waited for it.
+func (l *Links) endConnecting(x *link, up bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, tag := range x.monitors {
+		l.Tell(Ended{tag, monitorResult(x.node, up)})
+	}
+	x.up, x.connecting, x.monitors = up, false, nil
 }
 
 // serves tells whether a link that is up is the one that an operation would make. A plan
@@ -233,13 +254,10 @@ func (l *Links) start(ctx context.Context, x *link, tag uint64, limit time.Durat
 		case <-time.After(retry):
 		}
 	}
-	if err != nil {
+	if l.endConnecting(x, err == nil); err != nil {
 		x.failed(tag, err, l.Tell)
 		return
 	}
-	l.mu.Lock()
-	x.up = true
-	l.mu.Unlock()
 	if o, _ := l.keysOrder(); o.Keys != nil {
 		x.session.say(o)
 	}

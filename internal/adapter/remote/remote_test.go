@@ -185,3 +185,23 @@ func TestRefusedStartPauses(t *testing.T) {
 		m.Run(2, agent.Call{Rsc: "far", Op: "stop"}, 6, "")
 	}
 }
+
+// A restarted daemon reconnects to its guests while the DC orders their monitors again. A monitor
+// that reported "not running" meanwhile would have the guest restarted.
+func TestMonitorAwaitsConnection(t *testing.T) {
+	for key, want := range map[string]agent.Code{"a": agent.OK, "another": agent.NotRunning} {
+		m, proceed := newMember(key), make(chan struct{})
+		m.Keys = func() ([][]byte, error) { <-proceed; return keys(key)() }
+		m.start(serve(t), 5, "m")
+		m.Run(2, agent.Call{Rsc: "far", Op: "monitor"}, 5, "")
+		close(proceed)
+		e := await[Ended](t, m)
+		for e.Tag != 2 {
+			e = await[Ended](t, m)
+		}
+		if e.Result.RC != want {
+			t.Errorf("key %q: the monitor returned %+v, want %v", key, e.Result, want)
+		}
+		m.Run(3, agent.Call{Rsc: "far", Op: "stop"}, 5, "")
+	}
+}

@@ -31,6 +31,7 @@ type connection struct {
 	node     string
 	state    linkState
 	tag      uint64        // of its start, until that has ended
+	monitors []uint64      // tags of those that wait for the start
 	executor int           // life of the one that it is linked to
 	heard    time.Duration // when the link carried last
 	stirred  bool
@@ -67,6 +68,9 @@ func (l *connections) Run(tag uint64, c agent.Call, term uint64, id string) {
 	case c.Op == "stop":
 		have.close()
 		delete(l.to, c.Rsc)
+	case c.Op == "monitor" && have != nil && have.tag != 0 && have.state != closed:
+		have.monitors = append(have.monitors, tag)
+		return
 	case c.Op == agent.Knock && !(fresh.reaches() && fresh.Dial() == nil),
 		c.Op == "monitor" && !up:
 		res = agent.Result{RC: agent.NotRunning, Reason: "there is no connection to " + c.Rsc}
@@ -160,6 +164,7 @@ func (x *connection) refused(err error) {
 // fail tells the daemon that the connection could not be made, or is lost.
 func (x *connection) fail(err error) {
 	x.state = closed
+	x.endMonitors()
 	x.Fail(x.tag, err, func(what any) { x.from.feed(what) })
 }
 
@@ -190,6 +195,21 @@ func (x *connection) close() {
 	if x.state = closed; was == linked && x.post().life == x.executor {
 		x.Break()
 	}
+	x.endMonitors()
+}
+
+// endMonitors ends the monitors that waited for the start of the connection.
+func (x *connection) endMonitors() {
+	var res agent.Result
+	if x.state == closed {
+		res = agent.Result{RC: agent.NotRunning, Reason: "there is no connection to " + x.node}
+	}
+	for _, tag := range x.monitors {
+		if x.from.life == x.life {
+			x.from.Inject(remote.Ended{Tag: tag, Result: res})
+		}
+	}
+	x.monitors = nil
 }
 
 // stir has what was said arrive, if there is a connection.
@@ -215,5 +235,6 @@ func (x *connection) tell(what any) {
 	if tag := x.tag; tag != 0 {
 		x.tag = 0
 		x.from.feed(remote.Ended{Tag: tag})
+		x.endMonitors()
 	}
 }
