@@ -28,6 +28,7 @@ const knockEvery = 2 * time.Second
 // knocks are the coordinator's looks for remote nodes that left.
 type knocks struct {
 	next time.Duration     // 0: no node is away
+	last uint64            // the tag of the last one
 	at   map[uint64]string // those under way: tag → node
 }
 
@@ -81,9 +82,9 @@ func (e *Engine) knock() {
 	}
 	for ns := range e.replica.Root().Child("status").Named("node_state") {
 		if addr, away := cib.Transient(ns, "", cib.LeftAt); away {
-			e.nextID++
-			e.knocks.at[e.nextID], e.knocks.next = ns.Get("uname"), e.now.Mono+knockEvery
-			e.emit(Run{ofKnock | e.nextID, agent.Call{Name: agent.Connection(), Rsc: ns.Get("uname"), Op: agent.Knock,
+			e.knocks.last++
+			e.knocks.at[e.knocks.last], e.knocks.next = ns.Get("uname"), e.now.Mono+knockEvery
+			e.emit(Run{ofKnock | e.knocks.last, agent.Call{Name: agent.Connection(), Rsc: ns.Get("uname"), Op: agent.Knock,
 				Params: []cib.Attr{{Name: "at", Value: addr}}}})
 		}
 	}
