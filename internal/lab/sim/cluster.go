@@ -72,6 +72,8 @@ type Options struct {
 	// Features is the message version that nodes speak until they are upgraded; 0:
 	// the newest.
 	Features int
+	// SBDTimeouts are the nodes' values of SBD_WATCHDOG_TIMEOUT, by name.
+	SBDTimeouts map[string]time.Duration
 }
 
 // usualLatency is how long a packet takes in the least.
@@ -198,7 +200,7 @@ func (c *Cluster) addNode(n conf.Node) *Machine {
 		addrs = append(addrs, net.JoinHostPort(a, strconv.Itoa(c.conf.Port(l))))
 	}
 	m := c.AddMachine(n.Name, addrs, c.bootFunc(n.ID))
-	m.bootTime, m.features = c.opts.BootTime, c.opts.Features
+	m.bootTime, m.features, m.sbdTime = c.opts.BootTime, c.opts.Features, c.opts.SBDTimeouts[n.Name]
 	if c.opts.CIB != nil {
 		m.disk.files[engine.CIBFile] = c.opts.CIB.AppendXML(nil, true)
 	}
@@ -242,7 +244,7 @@ func (c *Cluster) bootFunc(id member.NodeID) func(*Machine, bool) (Daemon, error
 		loop, err := node.NewLoop(node.Setup{Self: id, Conf: list.conf, Key: key, Boot: fmt.Sprintf("%s-%d", m.Name, m.boots+m.afresh), SameBoot: sameBoot, Version: cmp.Or(c.opts.Version, "sim") + m.release, Features: m.features,
 			UUID: fmt.Sprintf("sim-%s-%d", m.Name, m.life), Parallel: 4, Host: m, Notes: &m.notes, Journal: &m.journal, Remotes: &connections{Machine: m, to: map[string]*connection{}}, Shared: c.shared, Forgetful: c.opts.Forgetful,
 			Log:     slog.New(&storyHandler{c.World, m.Name, c.opts.Log}),
-			Planner: c.plannerOf(m), SBDTimeout: m.sbdTime,
+			Planner: c.plannerOf(m), SBDTimeout: m.sbdTimeout(),
 			EndBoot: func() { m.ranAlready, m.afresh = false, m.afresh+1 },
 			Elapsed: func() time.Duration { return 0 }})
 		if err != nil {

@@ -69,5 +69,6 @@
 // another cluster, and insist on some without quorum (wish.go). Each seed draws
 // first which kinds of all this there are in its history; a search goes on from mixes that
 // met the deciders in new states (mix.go). In lives of years (years.go,
-// rates.go) all daemons are replaced in turn by ones of the other message version.
+// rates.go) all daemons are replaced in turn by those of an earlier
+// release and back (releases.go).
 package sim

@@ -18,7 +18,6 @@ type Profile struct {
 	Steps   int  // faults and wishes
 	Calm    bool // no faults, only wishes
 	NoWish  bool // no wishes, only faults
-	Upgrade bool // all nodes begin with the oldest message version, and are upgraded one after the other
 	Mid     bool // daemons and machines also die in the middle of a step
 	Rolling bool // nodes join and are taken out, all are restarted in turn, rules on attributes come into force
 	Moving  bool // every primitive on its own migrates live
@@ -48,6 +47,10 @@ type Profile struct {
 	Years    bool // a cluster that lives for long: failures expire within hours, rules name dates
 
 	QuorumDevice bool // with Extra, without Rolling: an even number of nodes, a quorum device, and staggered boots
+
+	UpgradeFrom int         // the message version from which all nodes are upgraded in turn; 0: no upgrade
+	MixedOutage bool        // with Extra and UpgradeFrom: a node fails while the versions are mixed
+	Fencing     FenceMethod // with Extra: how lost nodes are fenced
 }
 
 // Draw makes a scenario of a seed: a random configuration, random timings, and
@@ -121,9 +124,7 @@ func (d *drawer) options() Options {
 		d.nodes = append(d.nodes, fmt.Sprintf("n%d", i))
 	}
 	o := Options{Nodes: n, Links: d.links, Token: pick(d, time.Second, time.Second, 3*time.Second), BootTime: d.time(0, 3*time.Second)}
-	if d.profile.Upgrade {
-		o.Features = 1
-	}
+	o.Features = d.profile.UpgradeFrom
 	o.CIB = d.cib()
 	o.Models = d.models()
 	return o

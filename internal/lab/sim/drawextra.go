@@ -25,7 +25,7 @@ func (d *drawer) extend(s *Scenario) {
 	}{
 		{d.shutdown, !d.profile.Calm},
 		{d.lacking, !d.profile.Calm},
-		{d.load, !d.profile.NoWish && !d.profile.Upgrade}, // the first message version keeps what is loaded
+		{d.load, !d.profile.NoWish && !predates(d.profile.UpgradeFrom, sinceQuorumRule)},
 		{d.stale, !d.profile.NoWish},
 	} {
 		if kinds.IntN(4) > 0 || !x.fits {
@@ -40,12 +40,7 @@ func (d *drawer) extend(s *Scenario) {
 	if kinds.IntN(4) == 0 {
 		s.Options.CIB = d.otherDevices(s.Options.CIB)
 	}
-	switch kinds.IntN(8) {
-	case 0:
-		s.Options.CIB = d.levels(s.Options.CIB)
-	case 1:
-		s.Options.CIB = d.watchdogs(s.Options.CIB, s.Options.Token)
-	}
+	d.fenceMethod(&s.Options, kinds.IntN(8))
 	s.Options.Measured = d.profile.Measured && s.Options.Token == time.Second
 	if d.profile.Tolerant && !s.Options.Measured {
 		// Short ones too, or most faults would end before anybody acts on them.
@@ -72,6 +67,9 @@ func (d *drawer) extend(s *Scenario) {
 	}
 	if d.profile.Restarts {
 		d.restarts(s, end)
+	}
+	if d.profile.MixedOutage {
+		d.mixedOutage(s)
 	}
 	slices.SortStableFunc(s.Steps, func(a, b Step) int { return int(a.At - b.At) })
 	for i := range s.Steps {

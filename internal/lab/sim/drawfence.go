@@ -10,6 +10,38 @@ import (
 	"mainstay/cib"
 )
 
+// FenceMethod is how a generated cluster fences lost nodes.
+type FenceMethod string
+
+// The fencing methods. Clusters with watchdogs may have fence devices as well.
+const (
+	ByAnyMethod FenceMethod = ""          // the seed chooses devices or watchdogs
+	ByDevices   FenceMethod = "devices"   // no watchdogs
+	ByWatchdogs FenceMethod = "watchdogs" // stonith-watchdog-timeout is set
+	BySBD       FenceMethod = "sbd"       // diskless SBD: each node also has its own SBD_WATCHDOG_TIMEOUT
+)
+
+// fenceMethod applies the profile's fencing method. Where that leaves a choice, 0 adds fencing
+// levels and 1 adds watchdogs.
+func (d *drawer) fenceMethod(o *Options, choice int) {
+	wait := watchdogWait(o.Token)
+	switch method := d.profile.Fencing; {
+	case method == BySBD:
+		if !predates(o.Features, sinceSBDTimeout) {
+			wait = pick(d, wait, "-1")
+		}
+		o.CIB = d.watchdogs(o.CIB, wait)
+		o.SBDTimeouts = map[string]time.Duration{}
+		for _, n := range d.nodes {
+			o.SBDTimeouts[n] = pick(d, 5*time.Second, 15*time.Second, 30*time.Second)
+		}
+	case method == ByWatchdogs, method == ByAnyMethod && choice == 1:
+		o.CIB = d.watchdogs(o.CIB, wait)
+	case choice == 0:
+		o.CIB = d.levels(o.CIB)
+	}
+}
+
 // levels has a second device reach every node, and says in which order the devices are
 // tried, or that both must do it, as for a machine with two power supplies.
 func (d *drawer) levels(root *cib.Elem) *cib.Elem {
@@ -45,15 +77,20 @@ var devices = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`<primitive id="[^"]*" class="stonith".*?</primitive>`)
 })
 
+// watchdogWait returns a stonith-watchdog-timeout that suits a token timeout.
+func watchdogWait(token time.Duration) string {
+	return fmt.Sprintf("%ds", int((7*token + 3*time.Second).Seconds()))
+}
+
 // watchdogs has the machines' watchdogs reset who is lost, beside the fence devices or,
 // where more than two nodes can tell who has quorum, in their place.
-func (d *drawer) watchdogs(root *cib.Elem, token time.Duration) *cib.Elem {
+func (d *drawer) watchdogs(root *cib.Elem, wait string) *cib.Elem {
 	doc := string(root.AppendXML(nil, false))
 	if len(d.nodes) > 2 && d.rng.IntN(2) == 0 {
 		doc = devices().ReplaceAllString(doc, "")
 	}
-	wait := fmt.Sprintf(`<nvpair id="watchdog" name="stonith-watchdog-timeout" value="%ds"/>`, int((7*token + 3*time.Second).Seconds()))
-	return parse(strings.Replace(doc, `</cluster_property_set>`, wait+`</cluster_property_set>`, 1))
+	property := `<nvpair id="watchdog" name="stonith-watchdog-timeout" value="` + wait + `"/>`
+	return parse(strings.Replace(doc, `</cluster_property_set>`, property+`</cluster_property_set>`, 1))
 }
 
 // liars adds devices that report running machines as off, for the choices 0 and 1.

@@ -61,7 +61,7 @@ func (d *drawer) restartAround(s *Scenario, at time.Duration, node string) Step 
 	}
 	f := Fault{Kind: DaemonKill, Node: node}
 	switch {
-	case d.rng.IntN(8) == 0 && !d.profile.Upgrade: // members of earlier releases do not keep their record of the node
+	case d.rng.IntN(8) == 0 && !predates(d.profile.UpgradeFrom, sinceJournal):
 		f = Fault{Kind: JournalLost, Node: node, Times: d.between(0, 1)}
 	case d.rng.IntN(4) == 0 && !slices.Contains(s.Options.Remotes, node):
 		f = Fault{Kind: DaemonMid, Node: node, Op: pick(d, doesAgent, doesPacket), Times: d.between(0, 3)}

@@ -33,7 +33,7 @@ func (d *drawer) steps() []Step {
 			}
 		}
 	}
-	if d.profile.Upgrade {
+	if d.profile.UpgradeFrom != 0 {
 		for i, node := range d.nodes {
 			out = append(out, Step{At: at * time.Duration(i+1) / time.Duration(len(d.nodes)+1), Wish: Wish{Kind: Upgrade, Node: node}})
 		}

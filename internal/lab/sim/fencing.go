@@ -122,8 +122,7 @@ func (a *Agents) acceptCommand(m *Machine, b press, took, timeout time.Duration)
 // fence, if a member of its partition can know that. Operations ordered earlier get a second.
 func (w *World) checkPendingFencing(m *Machine, op call) {
 	for _, c := range w.commands {
-		older := func(o *Machine) bool { return o.features != 0 }
-		if c.target != m.Name || w.Now-c.at < time.Second || slices.ContainsFunc(w.Machines, older) {
+		if c.target != m.Name || w.Now-c.at < time.Second || w.hasNodeBefore(sinceAwaitedDevices) {
 			continue
 		}
 		knows := func(o *Machine) bool { return c.witnesses[o] == o.life }

@@ -204,7 +204,7 @@ func TestSimFound(t *testing.T) {
 			[]int{5, 7, 12, 13, 16, 18, 19, 22}, "p0 p1-c g3-0 g3-1 l-p0 l-p1 o-p2-p1 o-g3-p1 c-g3-p1 o-g3-p2 +stonith-enabled +placement-strategy watchdog rd-resource-stickiness rd-migration-threshold"},
 		{714072223, 714072084, drawn, "a frozen partition recovered a service of which it knew only a failed probe",
 			[]int{1, 2, 4, 7, 11, 12}, "n5 n3 link1 p0-c p2-c p3-c l-p0 l-p3 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
-		{715040574, 715018919, drawn, "the checker expected members of the first message version to pass a goodbye on",
+		{715040574, 715018919, drawn, "a goodbye had to be passed on by members of the first release",
 			[]int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12}, "l-c4 o-p5-p0 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
 		{716002464, 716002464, drawn, "a forced change won against one that the other of two nodes had acknowledged before it fenced",
 			[]int{6, 7, 13, 15, 22}, "link1 c0-c u1-c c2-c c3-c p4 p5 l-c0 o-c2-c0 o-c3-c0 o-c3-c2 o-p4-u1 o-p4-c2 o-p5-c0 o-p5-u1 o-p5-c2 o-p5-c3 c-p5-p4 l-p5 o-p6-u1 o-p6-c3 c-p6-p4 o-p6-p5 +stonith-enabled +dc-deadtime +no-quorum-policy +start-failure-is-fatal +placement-strategy watchdog rd-resource-stickiness rd-migration-threshold"},
@@ -250,6 +250,9 @@ func TestSimFound(t *testing.T) {
 		}
 		p := Usual(x.like)
 		p.Tolerant, p.Planners, p.QuorumDevice = false, false, false // unless the case asks for it
+		if p.UpgradeFrom != 0 {                                      // these were found in upgrades of plain clusters
+			p = Profile{Mix: p.Mix, Extra: true, Restarts: p.Restarts, UpgradeFrom: Releases()[0]}
+		}
 		x.with(&p)
 		s := Draw(x.seed, p)
 		if x.only != nil {

@@ -101,7 +101,7 @@ func (c *Cluster) unwitnessed(s *engine.State) bool {
 // older members do, or a node whose disk then destroyed the only copy. (Where both parts
 // were asked for the same, nothing is lost.)
 func (c *Cluster) rivals() bool {
-	return c.operator.apart || c.setBack || c.opts.Features != 0 && c.lostAny()
+	return c.operator.apart || c.setBack || c.beganBefore(sinceQuorumRule) && c.lostAny()
 }
 
 // lostAny tells whether a merge had a configuration give way to another.

@@ -120,7 +120,7 @@ func (w *World) needless(m, by *Machine) string {
 		}
 	case w.well(m):
 		return fmt.Sprintf("%s ran and was connected for %.1f s", m.Name, (w.Now - m.trouble).Seconds())
-	case by.knowsLeft(m) && !w.firstVersion():
+	case by.knowsLeft(m):
 		return m.Name + " left in order"
 	}
 	return ""
@@ -323,7 +323,7 @@ func (w *World) checkLeave(m *Machine) {
 	if len(held) > 0 && !m.stopFailed && !w.laws.excused {
 		w.breakLaw("a node leaves in order", "%s still runs %s", m.Name, strings.Join(held, " "))
 	}
-	m.left = w.well(m) && len(held) == 0 && !w.laws.excused && !w.firstVersion() // else what has crashed may be on record
+	m.left = w.well(m) && len(held) == 0 && !w.laws.excused // else what has crashed may be on record
 	if m.left {
 		who, _ := w.side(m)
 		m.knowers = map[string]int{}
@@ -333,12 +333,6 @@ func (w *World) checkLeave(m *Machine) {
 			}
 		}
 	}
-}
-
-// firstVersion tells whether a daemon speaks the first message version, in which members did not
-// tell each other who left.
-func (w *World) firstVersion() bool {
-	return slices.ContainsFunc(w.Machines, func(o *Machine) bool { return o.daemon != nil && o.features == 1 })
 }
 
 // knowsLeft tells whether the machine's daemon knows that another machine left in order:

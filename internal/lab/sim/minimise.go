@@ -13,13 +13,14 @@ func Usual(seed uint64) Profile {
 	p := plain(seed)
 	p.Mix, p.Extra = seed, true
 	p.Restarts = seed%5 < 2 && !p.Calm
-	if !p.Upgrade { // the first message version knows none of these
-		p.Remotes, p.Guests = seed%23 < 2, seed%23 == 2
-		p.Measured = seed%13 == 0
-		p.Tolerant = seed%3 != 0
-		p.Planners = seed%7 < 4
-		p.Names = seed%11 == 0 && !p.Rolling
-		p.QuorumDevice = seed%19 > 16 && !p.Rolling
+	p.Remotes, p.Guests = seed%23 < 2, seed%23 == 2
+	p.Measured = seed%13 == 0
+	p.Tolerant = seed%3 != 0
+	p.Planners = seed%7 < 4
+	p.Names = seed%11 == 0 && !p.Rolling
+	p.QuorumDevice = seed%19 > 16 && !p.Rolling
+	if p.UpgradeFrom != 0 {
+		p = p.anyUpgrade(seed)
 	}
 	return p
 }
@@ -36,7 +37,7 @@ func plain(seed uint64) Profile {
 	case 6:
 		return Profile{Calm: true}
 	case 7:
-		return Profile{Upgrade: true}
+		return Profile{UpgradeFrom: Releases()[0]}
 	}
 	return Profile{}
 }

@@ -43,7 +43,7 @@ type nodelist struct {
 
 // readNodelist is for a daemon that starts; it does not without all addresses.
 func (c *Cluster) readNodelist(m *Machine) (*nodelist, error) {
-	l := &nodelist{c: c, m: m, file: c.file(m), hosts: node.Hosts{}}
+	l := &nodelist{c: c, m: m, file: m.understood(c.file(m)), hosts: node.Hosts{}}
 	if c.confText != nil && !l.lookUp() { // a user's own file may have any names, which stand for themselves
 		return nil, errors.New("host names in the nodelist have no address")
 	}
@@ -68,7 +68,7 @@ func (l *nodelist) lookUp() bool {
 // adopt takes over what the cluster agreed on, at once; host names are looked up later.
 func (l *nodelist) adopt(loop *node.Loop, text string) {
 	l.m.disk.files[confFile] = []byte(text)
-	l.file = l.c.file(l.m)
+	l.file = l.m.understood(l.c.file(l.m))
 	l.configure(loop)
 	l.m.unlisted = nil
 	for _, o := range l.c.Machines {

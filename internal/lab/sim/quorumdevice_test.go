@@ -7,7 +7,7 @@ import "testing"
 func TestSimStaggeredBoots(t *testing.T) {
 	eachSeed(t, func(t *testing.T, seed uint64) {
 		p := Usual(seed)
-		p.QuorumDevice, p.Rolling, p.Upgrade = true, false, false
+		p.QuorumDevice, p.Rolling, p.UpgradeFrom, p.MixedOutage, p.Fencing = true, false, 0, false, ByAnyMethod
 		play(t, seed, p)
 	})
 }

@@ -390,11 +390,11 @@ func (l *life) resize() {
 }
 
 // upgrade replaces all daemons, one after the other, every other time by those of
-// the older version: the message versions mix.
+// an earlier release: the message versions mix.
 func (l *life) upgrade() {
-	features := 1
-	if l.Machines[0].features == 1 {
-		features = 0
+	features := 0
+	if l.Machines[0].features == 0 {
+		features = one(l, Releases()...)
 	}
 	for i, m := range l.Machines {
 		l.in(time.Duration(i)*l.time(10*time.Second, 5*time.Minute), func() {

@@ -76,7 +76,7 @@ func newTrial(t *testing.T, seed uint64) *trial {
 	case 0, 1:
 		o.CIB = d.levels(o.CIB)
 	case 2:
-		o.CIB = d.watchdogs(o.CIB, o.Token)
+		o.CIB = d.watchdogs(o.CIB, watchdogWait(o.Token))
 	}
 	o.CIB = x.misconfigure(o.CIB)
 	if len(d.nodes)%2 == 0 && rng.IntN(2) == 0 {

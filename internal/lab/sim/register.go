@@ -150,7 +150,7 @@ func (c *Cluster) explained(of []*access) bool {
 // when it left or joined a view.
 func (c *Cluster) forgotten(register string) []*access {
 	var out []*access
-	if register == inTicket && c.opts.Features != 0 {
+	if register == inTicket && c.beganBefore(sinceStoredTickets) {
 		for _, at := range c.dark {
 			out = append(out, &access{register: inTicket, put: true, asked: at})
 		}

@@ -124,12 +124,6 @@ func TestSimUsual(t *testing.T) {
 	eachSeed(t, func(t *testing.T, seed uint64) { play(t, seed, Usual(seed)) })
 }
 
-// TestSimUpgrade replaces the nodes' daemons by newer ones, one after the other,
-// while faults happen.
-func TestSimUpgrade(t *testing.T) {
-	eachSeed(t, func(t *testing.T, seed uint64) { play(t, seed, Profile{Upgrade: true}) })
-}
-
 // TestSimDaemonIsNotTheService kills daemons and starts them again at once: no
 // service may notice (law 6).
 func TestSimDaemonIsNotTheService(t *testing.T) {

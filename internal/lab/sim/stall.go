@@ -47,7 +47,7 @@ func (c *Cluster) stall() string {
 // checkStall checks invariant 11 on a quiet cluster: a stall within the tolerance changes no
 // membership, and causes no fencing, reset, stop or demotion. It returns the violation, or "".
 func (c *Cluster) checkStall() string {
-	if c.conf.StallTolerance() == 0 {
+	if c.conf.StallTolerance() == 0 || c.hasNodeBefore(sinceTolerance) {
 		return ""
 	}
 	began, running := c.Now, c.Running()

@@ -125,7 +125,10 @@ func (s Scenario) shapes() []string {
 		out = append(out, "measured silence")
 	}
 	if s.Options.Features != 0 {
-		out = append(out, "two message versions")
+		out = append(out, fmt.Sprint("an upgrade from message version ", s.Options.Features))
+	}
+	if s.Options.SBDTimeouts != nil {
+		out = append(out, "SBD timeouts")
 	}
 	return out
 }

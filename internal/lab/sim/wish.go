@@ -130,11 +130,11 @@ func made(r engine.Reply) (cib.Version, bool) {
 }
 
 // promised tells whether a change that a node calls done now is to stay. Without quorum it
-// would refuse one, unless it is forced or of the first message version; but of two nodes each may go on alone, so that it
+// would refuse one, unless it is forced or of the first release; but of two nodes each may go on alone, so that it
 // has to be on both disks, and that one takes nothing, they say.
 func (c *Cluster) promised(name string) bool {
 	s := c.state[name]
-	return s != nil && (s.Quorum.Quorate || c.opts.Features == 0) && !(s.Quorum.Flags.TwoNode && slices.ContainsFunc(s.Alarms, func(a ops.Alarm) bool { return a.Kind == "disk" }))
+	return s != nil && (s.Quorum.Quorate || !c.beganBefore(sinceQuorumRule)) && !(s.Quorum.Flags.TwoNode && slices.ContainsFunc(s.Alarms, func(a ops.Alarm) bool { return a.Kind == "disk" }))
 }
 
 // shown looks whether what a node answered is what all members of its view have; at
@@ -190,9 +190,9 @@ func roleEdit(tag, id, role string) cib.Edit {
 
 // wish carries out an operator's wish.
 func (c *Cluster) wish(w Wish) {
-	// The first message version takes changes without quorum, and the highest epoch wins: an
+	// The first release takes changes without quorum, and the highest epoch wins: an
 	// operator who is shown an empty cluster leaves it alone.
-	if s := c.state[w.By]; c.opts.Features != 0 && s != nil && len(s.CIB.Path("configuration", "resources").Kids()) == 0 {
+	if s := c.state[w.By]; c.beganBefore(sinceQuorumRule) && s != nil && len(s.CIB.Path("configuration", "resources").Kids()) == 0 {
 		return
 	}
 	c.tell("%s%s", c.scene(), w)
