@@ -35,7 +35,7 @@ func (m *Mux) probeOne(p *peer, i int, answer bool, size int) uint32 {
 	if x.lastAt != 0 {
 		b.echo = x.lastSent
 		b.delay = micros(min(m.now-x.lastAt, time.Hour))
-		b.expected = uint8(min(x.lastSeq, 32))
+		b.expected = x.counted
 		b.got = min(uint8(bits.OnesCount32(x.arrived)), b.expected)
 	}
 	var ages [MaxLinks]uint16
@@ -99,13 +99,17 @@ func (m *Mux) onProbe(p *peer, link int, in probe) {
 
 // count keeps account of which heartbeats came.
 func (x *path) count(in probe, now time.Duration) {
-	switch ahead := in.seq - x.lastSeq; {
-	case x.lastSeq == 0 || ahead < 1<<31 && ahead >= 32:
-		x.arrived = 1
-	case ahead > 0 && ahead < 32:
-		x.arrived = x.arrived<<ahead | 1
+	ahead := int32(in.seq - x.lastSeq)
+	// A peer numbers its heartbeats anew when it learns that this daemon has restarted. One with
+	// an old number may have arrived before.
+	renumbered := ahead <= 0 && int32(in.sent-x.lastSent) > 0
+	switch {
+	case x.lastSeq == 0 || renumbered:
+		x.arrived, x.counted = 1, 1
+	case ahead > 0:
+		x.arrived, x.counted = x.arrived<<ahead|1, uint8(min(int(x.counted)+int(ahead), 32))
 	default: // overtaken by a later one
-		if back := x.lastSeq - in.seq; back < 32 {
+		if back := x.lastSeq - in.seq; back < uint32(x.counted) {
 			x.arrived |= 1 << back
 		}
 		return

@@ -178,6 +178,27 @@ func TestLossIsMeasured(t *testing.T) {
 	}
 }
 
+// Heartbeats that were sent while a daemon was not running are not lost packets.
+func TestRestartIsNoPacketLoss(t *testing.T) {
+	for _, away := range []time.Duration{time.Millisecond, 500 * time.Millisecond, 10 * time.Second} {
+		l := newLab(t, 28, 3, 2, nil)
+		l.run(30 * time.Second)
+		l.nodes[2].kill(false)
+		l.run(away)
+		l.nodes[2].start()
+		for elapsed := range 2000 {
+			l.run(time.Millisecond)
+			for id, n := range l.nodes {
+				for _, link := range n.mux.Links() {
+					if link.Up && link.Loss > 0 {
+						t.Fatalf("%d ms after a restart that took %v, node %d reports %+v", elapsed, away, id, link)
+					}
+				}
+			}
+		}
+	}
+}
+
 // TestLossyLinksDoNotFlap: duplicates are sent in doubt, but links stay up.
 func TestLossyLinksDoNotFlap(t *testing.T) {
 	l := newLab(t, 25, 2, 2, nil)

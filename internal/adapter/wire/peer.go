@@ -95,6 +95,7 @@ type path struct {
 	lastSent uint32 // what that said
 	lastAt   time.Duration
 	arrived  uint32 // which of its last 32 heartbeats came; bit 0 is the last
+	counted  uint8  // how many bits of arrived are in use
 	gotLarge uint32 // seq of its last large heartbeat
 	mtu      pathMTU
 	rtt, dev time.Duration

@@ -202,7 +202,7 @@ func (m *Mux) accept(p *peer, link int, addr string, h header, in hello) {
 
 // renew forgets what was counted in the peer's earlier life.
 func (x *path) renew() {
-	x.seq, x.lastSeq, x.lastSent, x.lastAt, x.arrived = 0, 0, 0, 0, 0
+	x.seq, x.lastSeq, x.lastSent, x.lastAt, x.arrived, x.counted = 0, 0, 0, 0, 0, 0
 	x.unproved, x.asked, x.suspect, x.refused = 0, 0, 0, 0
 	x.tested, x.proven = false, 0
 	x.gotLarge, x.mtu = 0, pathMTU{}
