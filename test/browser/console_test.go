@@ -65,6 +65,7 @@ func TestConsole(t *testing.T) {
 		{"tickets", testTickets},
 		{"mirrors", testMirrors},
 		{"readiness", testReadiness},
+		{"late check", testLateCheck},
 		{"slow replies", testSlowReplies},
 		{"failed action", testFailedAction},
 		{"broken panel", testBrokenPanel},

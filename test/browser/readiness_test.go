@@ -22,3 +22,19 @@ func testReadiness(t *testing.T, browser *chromium) {
 	b.until(`document.querySelector(".loss.unknown") && !document.querySelector(".loss.ok")`)
 	b.screens("readiness")
 }
+
+// A check can finish between the page's requests for predictions and for findings, so that it
+// never sees a finding come or go. The predictions follow anyway, on every page.
+func testLateCheck(t *testing.T, browser *chromium) {
+	c := states()[0].cluster(t)
+	c.Change(func(s *ops.State) { s.Facts = &ops.Facts{} })
+	b := browser.open(t, raise(t, c).link(t, "root", ops.ModeLook, ""), desk)
+	b.see("fencing is unverified")
+	c.Change(func(s *ops.State) { s.Facts = nil })
+	b.until(`document.querySelector(".loss.ok") && !document.querySelector(".loss.unknown")`)
+
+	b.visit("#/node/node2")
+	b.see("Node attributes", "then recover")
+	c.Change(func(s *ops.State) { s.Facts = &ops.Facts{} })
+	b.see("is uncertain")
+}

@@ -71,24 +71,31 @@ function take(o: Overview) {
   if (!entered.value || events?.readyState === EventSource.CLOSED) listen()
   // What held for other nodes says nothing about these.
   if (before && members(before) !== members(o)) survival.value = null
-  if (!before || stakes(before) !== stakes(o)) weigh()
+  if (!before || stakes(before) !== stakes(o) || performance.now() > predictionExpires) weigh()
 }
 
 /** members names the nodes as they are. */
 const members = (o: Overview) => o.nodes.map((n) => n.name + n.state).join()
 
-/** stakes names all that the cost of a node's death depends on. */
+/** stakes names what the cost of a node's death depends on, apart from the readiness checks. */
 const stakes = (o: Overview) => o.version + members(o)
 
+/** No event announces the result of a readiness check, so predictions are renewed after this many
+    milliseconds, or later if they were slow. */
+const predictionLifetime = 4000
+
 let weighing = false
+let predictionExpires = 0
 
 /** weigh asks what each node's death would cost. Until that is known, nothing is said of it. */
-export async function weigh(): Promise<void> {
+async function weigh(): Promise<void> {
   if (weighing || !overview.value) return
   const before = stakes(overview.value)
+  const began = performance.now()
   weighing = true
   survival.value = await get<Survival>("/v1/survival").catch(() => null)
   weighing = false
+  predictionExpires = performance.now() + Math.max(predictionLifetime, share * (performance.now() - began))
   if (overview.value && stakes(overview.value) !== before) return weigh()
 }
 

@@ -1,8 +1,6 @@
 // The findings of "mainstay doctor": what would keep the cluster from recovering from a node failure.
-import { useEffect } from "preact/hooks"
 import { useFetched } from "./fetched"
 import { Glyph } from "./glyph"
-import { weigh } from "./live"
 import { w } from "./words"
 import type { Finding, Findings } from "./wire"
 
@@ -14,9 +12,6 @@ const unfolded = 5
 export function Readiness() {
   const { value, problem } = useFetched<Findings>("/v1/doctor?recent=true", "", pace)
   const all = value?.findings ?? []
-  const ids = all.map((f) => f.id).join()
-  // The predictions for node failures depend on the same checks.
-  useEffect(() => void (value && weigh()), [ids])
   if (problem && problem.kind !== "denied") return <p class="faint">{w.readinessUnknown}</p>
   if (all.length === 0) return null
   const first = all.filter((f) => !f.acknowledged).slice(0, unfolded)
