@@ -4,6 +4,7 @@ package browser
 
 import (
 	"encoding/base64"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -35,6 +36,12 @@ func playgroundWith(t *testing.T, configuration string) *ground {
 	check(t, os.WriteFile(config, []byte(configuration), 0o644))
 	said := g.run("--detach", "--plain", config)
 	t.Cleanup(func() { g.run("down") })
+	t.Cleanup(func() {
+		if t.Failed() {
+			// node2 is the one that no test switches off.
+			t.Logf("state of the cluster:\n%s", g.on("node2", "tail -n 40 /var/log/mainstay/mainstay.log | cut -c1-240; mainstay status || true"))
+		}
+	})
 	if g.link = regexp.MustCompile(`https://\S+`).FindString(said); g.link == "" {
 		t.Fatalf("the playground prints no link:\n%s", said)
 	}
@@ -50,6 +57,12 @@ func (g *ground) run(args ...string) string {
 func (g *ground) on(node, line string) string {
 	g.t.Helper()
 	return g.run("exec", node, "--", "sh", "-ec", line)
+}
+
+// settle waits until the cluster has no actions left.
+func (g *ground) settle() {
+	g.t.Helper()
+	g.on("node1", fmt.Sprintf("crm_resource --wait --timeout %.0fs", patience.Seconds()))
 }
 
 // fetch copies a file from a node.
@@ -109,8 +122,11 @@ func testPlayground(t *testing.T, browser *chromium) {
 
 	g.on("node1", `mkdir -p /etc/booth; printf 'site = 127.0.0.1\nticket = orders\n' >/etc/booth/booth.conf
 		mainstay crm configure rsc_ticket t orders: s1 loss-policy=stop`)
+	// A preview is computed once, so the previous change must have taken effect by then.
+	g.settle()
 	b.click("Sites")
 	b.carry("Grant to 127.0.0.1", "s1 starts")
+	g.settle()
 	b.carry("Standby", "s1 stops")
 	b.see("In standby at this site")
 	g.on("node1", `mainstay plan -- ticket revoke orders | grep 'revoke ticket orders from 127.0.0.1'
