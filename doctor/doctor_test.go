@@ -13,7 +13,7 @@ import (
 	"mainstay/doctor"
 	"mainstay/fence"
 	"mainstay/insight"
-	"mainstay/internal/compat/crmsimulate"
+	"mainstay/internal/plan/dryrun"
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/sched"
@@ -75,7 +75,7 @@ func newCluster(t *testing.T, text string) *cluster {
 	}
 	for range 4 {
 		in := sched.Input{CIB: root, Now: now}
-		root = crmsimulate.Outcome(in, sched.Schedule(in).Graph)
+		root = dryrun.Outcome(in, sched.Schedule(in).Graph)
 	}
 	c.state.CIB = root
 	return c

@@ -7,7 +7,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/insight"
-	"mainstay/internal/compat/crmsimulate"
+	"mainstay/internal/plan/dryrun"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/shell/crm"
@@ -33,7 +33,7 @@ func large(b *testing.B) sched.Input {
 	}
 	for range 2 {
 		in := sched.Input{CIB: root, Now: now}
-		root = crmsimulate.Outcome(in, sched.Schedule(in).Graph)
+		root = dryrun.Outcome(in, sched.Schedule(in).Graph)
 	}
 	return sched.Input{CIB: root, Now: now}
 }

@@ -12,7 +12,7 @@ import (
 	"mainstay/cib"
 	"mainstay/insight"
 	"mainstay/intent"
-	"mainstay/internal/compat/crmsimulate"
+	"mainstay/internal/plan/dryrun"
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/sched"
@@ -156,7 +156,7 @@ func (s *stage) settle(root *cib.Elem) *cib.Elem {
 		if len(g.Work()) == 0 {
 			break
 		}
-		text := strings.ReplaceAll(crmsimulate.Outcome(in, g).String(), `exec-time="0"`, `exec-time="300"`)
+		text := strings.ReplaceAll(dryrun.Outcome(in, g).String(), `exec-time="0"`, `exec-time="300"`)
 		var err error
 		if root, err = cib.Parse([]byte(text)); err != nil {
 			s.t.Fatal(err)

@@ -11,7 +11,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/graph"
-	"mainstay/internal/compat/crmsimulate"
+	"mainstay/internal/plan/dryrun"
 	"mainstay/sched"
 	"mainstay/status"
 )
@@ -99,7 +99,7 @@ func settle(in sched.Input, most int) (sched.Input, *sched.Result) {
 		if len(due(res)) == 0 {
 			break
 		}
-		in.CIB = crmsimulate.Outcome(in, res.Graph)
+		in.CIB = dryrun.Outcome(in, res.Graph)
 		res = sched.Schedule(in)
 	}
 	return in, res
@@ -180,9 +180,9 @@ func TestIslandsSettle(t *testing.T) {
 			case 4:
 				in.CIB = withLoss(t, in.CIB)
 			case 5, 6:
-				in.CIB = withOneHistory(t, in.CIB, crmsimulate.Outcome(in, res.Graph))
+				in.CIB = withOneHistory(t, in.CIB, dryrun.Outcome(in, res.Graph))
 			default:
-				in.CIB = crmsimulate.Outcome(in, res.Graph)
+				in.CIB = dryrun.Outcome(in, res.Graph)
 			}
 		}
 	})

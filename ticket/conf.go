@@ -92,11 +92,16 @@ type ConfError struct {
 
 // Error implements error.
 func (e *ConfError) Error() string {
-	text := e.Msg
+	message, remedy := e.Advice()
+	return message + "\n  remedy: " + remedy
+}
+
+// Advice returns the message with its line number, and the remedy.
+func (e *ConfError) Advice() (message, remedy string) {
 	if e.Line > 0 {
-		text = fmt.Sprintf("line %d: %s", e.Line, e.Msg)
+		return fmt.Sprintf("line %d: %s", e.Line, e.Msg), e.Remedy
 	}
-	return text + "\n  remedy: " + e.Remedy
+	return e.Msg, e.Remedy
 }
 
 // defaultsName is the name of the ticket that holds the defaults of the others.

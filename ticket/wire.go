@@ -323,13 +323,12 @@ func Key(file []byte) ([]byte, error) {
 	if !bytes.ContainsFunc(key, func(r rune) bool { return r >= 0x80 }) {
 		key = bytes.Trim(key, " \t\n\v\f\r")
 	}
+	const remedy = "generate a new key with booth-keygen and copy it to all members"
 	switch {
 	case len(key) < minKeySize:
-		return nil, fmt.Errorf("the key is %d bytes; the minimum is %d\n"+
-			"  remedy: generate a new key with booth-keygen and copy it to all members", len(key), minKeySize)
+		return nil, &ConfError{Msg: fmt.Sprintf("the key is %d bytes; the minimum is %d", len(key), minKeySize), Remedy: remedy}
 	case key[0] == 0:
-		return nil, errors.New("the key begins with a zero byte, which makes booth silently skip signing\n" +
-			"  remedy: generate a new key with booth-keygen and copy it to all members")
+		return nil, &ConfError{Msg: "the key begins with a zero byte, which makes booth silently skip signing", Remedy: remedy}
 	}
 	return key, nil
 }

@@ -29,10 +29,15 @@ func Main(ctx context.Context, version string, args []string) int {
 	env := face.System()
 	env.Version, env.Line = version, plan.Line(append([]string{filepath.Base(args[0])}, args[1:]...))
 	if isContainerInit(args) {
-		return int(process.RunInit(env))
+		code, err := process.RunInit()
+		if err != nil {
+			env.Errorf("%s: %v\n", env.Name, err)
+			return int(face.Error)
+		}
+		return code
 	}
 	if isShortLived(args) {
-		process.DeferGC(env)
+		process.DeferGC(env.Getenv)
 	}
 	return int(Run(ctx, env, args))
 }
@@ -73,7 +78,7 @@ func isShortLived(args []string) bool {
 }
 
 func newSession(env *face.Env) *session.Session {
-	return &session.Session{Env: env, Program: session.Program{Run: Run, Execute: execute, Tool: lookupTool}}
+	return &session.Session{Env: env, Program: session.Program{Run: Run, Execute: execute, Tool: lookupTool, ToolNames: toolNames}}
 }
 
 // execute runs a mainstay command in a session.

@@ -3,9 +3,11 @@ package cli
 import (
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/spf13/cobra"
 
+	"mainstay/internal/adapter/toollink"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/compat/crmtools"
 	"mainstay/internal/face"
@@ -28,7 +30,7 @@ func installToolsCommand() *cobra.Command {
 			if err := os.MkdirAll(args[0], 0o755); err != nil {
 				return &face.Failure{Code: face.CantCreate, Err: err}
 			}
-			return crmtools.Install(args[0], program, force, append(compatibleToolNames(), crmtools.DaemonNames()...)...)
+			return toollink.Install(args[0], program, force, slices.Concat(crmtools.Names(), compatibleToolNames(), crmtools.DaemonNames()))
 		},
 	}
 	c.Flags().BoolVar(&force, "force", false, "replace existing files that belong to other programs")
@@ -54,7 +56,7 @@ func installAgentsCommand(env *face.Env) *cobra.Command {
 				if err := os.MkdirAll(dir, 0o755); err != nil {
 					return &face.Failure{Code: face.CantCreate, Err: err}
 				}
-				kept, err := crmtools.Link(dir, program, false, []string{agent.Type})
+				kept, err := toollink.Link(dir, program, false, []string{agent.Type})
 				if err != nil {
 					return err
 				}

@@ -6,7 +6,7 @@ import (
 	"mainstay/blueprint"
 	"mainstay/cib"
 	"mainstay/cib/resolve"
-	"mainstay/internal/plan/change"
+	"mainstay/internal/workflow/change"
 )
 
 func TestOpenStackAddressesMoveOnSuspicion(t *testing.T) {

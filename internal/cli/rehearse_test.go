@@ -11,7 +11,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/face"
-	"mainstay/internal/plan/change"
+	"mainstay/internal/workflow/change"
 )
 
 // played runs a rehearsal in the repository's root and returns all that it writes.

@@ -10,7 +10,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/face"
-	"mainstay/internal/plan/change"
+	"mainstay/internal/workflow/change"
 )
 
 // atSite runs a command on a file that stands for this site's cluster.

@@ -14,6 +14,7 @@ import (
 
 	"mainstay/internal/adapter/remote"
 	"mainstay/internal/adapter/runner"
+	"mainstay/internal/adapter/toollink"
 	"mainstay/internal/compat/boothtools"
 	"mainstay/internal/compat/corotools"
 	"mainstay/internal/compat/crmsimulate"
@@ -25,8 +26,8 @@ import (
 )
 
 // compatibleTools returns the tools that are implemented outside of package crmtools.
-func compatibleTools() map[string]crmtools.Tool {
-	all := map[string]crmtools.Tool{"crm_simulate": crmsimulate.Tool}
+func compatibleTools() map[string]face.Tool {
+	all := map[string]face.Tool{"crm_simulate": crmsimulate.Tool}
 	for _, more := range []map[string]corotools.Tool{corotools.Tools(), boothtools.Tools(), sbdtools.Tools()} {
 		for name, t := range more {
 			all[name] = t
@@ -38,9 +39,15 @@ func compatibleTools() map[string]crmtools.Tool {
 // compatibleToolNames returns their names, sorted.
 func compatibleToolNames() []string { return slices.Sorted(maps.Keys(compatibleTools())) }
 
+// toolNames lists the tools that resource agents call, for the commands that link them.
+func toolNames() toollink.Names {
+	return toollink.Names{Pacemaker: crmtools.Names(), Corosync: slices.Sorted(maps.Keys(corotools.Tools())),
+		Booth: slices.Sorted(maps.Keys(boothtools.Tools())), SBD: slices.Sorted(maps.Keys(sbdtools.Tools()))}
+}
+
 // lookupTool returns the tool, or the resource agent, that a program is called as; nil if
 // it is neither.
-func lookupTool(program string) crmtools.Tool {
+func lookupTool(program string) face.Tool {
 	if a, ok := shipped.Lookup(program); ok {
 		return resourceAgent(a)
 	}
@@ -59,7 +66,7 @@ func lookupTool(program string) crmtools.Tool {
 
 // executorTool is the program by the name of Pacemaker's executor, by which the containers of
 // bundles start it; nil if it is called otherwise.
-func executorTool(name string) crmtools.Tool {
+func executorTool(name string) face.Tool {
 	if !slices.Contains(runner.Executors(), name) {
 		return nil
 	}
@@ -81,7 +88,7 @@ func isContainerInit(args []string) bool {
 }
 
 // resourceAgent runs a resource agent that ships in this program.
-func resourceAgent(a shipped.Agent) crmtools.Tool {
+func resourceAgent(a shipped.Agent) face.Tool {
 	return func(ctx context.Context, env *face.Env, args []string) face.Code {
 		call := shipped.Call{Env: env.Getenv, Cluster: shipped.Tools{}, Out: env.Stdout, Err: env.Stderr}
 		if units, ok := linux.NewUnits(slog.New(slog.NewTextHandler(env.Stderr, nil))); ok {

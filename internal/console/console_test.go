@@ -26,8 +26,8 @@ import (
 	"mainstay/internal/api/apiserver"
 	"mainstay/internal/api/apiserver/fake"
 	"mainstay/internal/cli"
-	"mainstay/internal/compat/crmsimulate"
 	"mainstay/internal/console"
+	"mainstay/internal/plan/dryrun"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/shell/crm"
@@ -49,7 +49,7 @@ type house struct {
 func settled(root *cib.Elem) *cib.Elem {
 	for range 5 {
 		in := sched.Input{CIB: root, Now: time.Now()}
-		root = crmsimulate.Outcome(in, sched.Schedule(in).Graph)
+		root = dryrun.Outcome(in, sched.Schedule(in).Graph)
 	}
 	return root
 }

@@ -13,6 +13,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/api/apiserver"
+	"mainstay/internal/text/bzip"
 	"mainstay/ops"
 )
 
@@ -138,7 +139,7 @@ func EditFile(name string, base *cib.Version, edits []cib.Edit, stamp cib.Stamp)
 	}
 	text := root.AppendXML(nil, true)
 	if compressedName(name) {
-		if text, err = Compress(text); err != nil {
+		if text, err = bzip.Compress(text); err != nil {
 			return &Failure{CantCreate, err}
 		}
 	}

@@ -7,12 +7,13 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/internal/text/bzip"
 )
 
 // A document whose name ends in .bz2 is read and edited compressed.
 func TestCompressedDocument(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "pe-input-1.bz2")
-	text, err := Compress(cib.Empty().AppendXML(nil, true))
+	text, err := bzip.Compress(cib.Empty().AppendXML(nil, true))
 	if err != nil {
 		t.Fatal(err)
 	}

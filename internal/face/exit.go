@@ -3,11 +3,9 @@ package face
 import (
 	"errors"
 	"fmt"
-	"strings"
 
 	"mainstay/intent"
-	"mainstay/internal/api/apiserver"
-	"mainstay/internal/api/client"
+	"mainstay/internal/api/failure"
 	"mainstay/ops"
 )
 
@@ -109,9 +107,9 @@ func Silent(code Code) error { return &Failure{Code: code} }
 // CodeOf returns the exit code that stands for an error.
 func CodeOf(err error) Code {
 	var f *Failure
-	var p *ops.Problem
 	var missing *intent.NotFound
 	var none *NoCIB
+	var remote *failure.Error
 	switch {
 	case err == nil:
 		return OK
@@ -123,42 +121,24 @@ func CodeOf(err error) Code {
 		return NoSuch
 	case errors.As(err, &f):
 		return f.Code
-	case errors.As(err, &p):
-		return problemCode(p.Kind)
-	case errors.Is(err, client.ErrNoDaemon):
-		return Disconnected
+	case errors.As(err, &remote) && remote.ExitCode != 0:
+		return Code(remote.ExitCode)
 	}
-	p = apiserver.AsProblem(err)
-	if p.Kind == ops.Internal {
-		return Error
-	}
-	return problemCode(p.Kind)
+	return kindCode(failure.KindOf(err))
 }
 
-func problemCode(k ops.ProblemKind) Code {
-	switch k {
-	case ops.Invalid:
-		return BadData
-	case ops.Stale:
-		return Old
-	case ops.Exists:
-		return Exists
-	case ops.NotFound:
-		return NoSuch
-	case ops.Denied:
-		return Denied
-	case ops.NoQuorum:
-		return NoQuorum
-	case ops.Unsafe:
-		return Unsafe
-	case ops.Unavailable:
-		return Unavailable
-	case ops.TimedOut:
-		return Timeout
-	case ops.Failed:
-		return Error
+func kindCode(k failure.Kind) Code {
+	code, known := map[failure.Kind]Code{
+		failure.Failed: Error, failure.Invalid: BadData, failure.Kind(ops.Stale): Old, failure.Exists: Exists,
+		failure.NotFound: NoSuch, failure.Denied: Denied, failure.NoQuorum: NoQuorum, failure.Unsafe: Unsafe,
+		failure.Unavailable: Unavailable, failure.TimedOut: Timeout, failure.Usage: Usage, failure.NoInput: NoInput,
+		failure.CannotWrite: CantCreate, failure.BadConfig: BadConfig, failure.NotConfigured: NotConfigured,
+		failure.NotInstalled: NotInstalled, failure.NoHost: NoHost, failure.Disconnected: Disconnected,
+	}[k]
+	if !known {
+		return Software
 	}
-	return Software
+	return code
 }
 
 // Describe writes an error as its user should read it: the message, then details
@@ -168,22 +148,5 @@ func Describe(err error) string {
 	if err == nil || errors.As(err, &f) && f.Err == nil {
 		return ""
 	}
-	var b strings.Builder
-	var p *ops.Problem
-	if !errors.As(err, &p) {
-		b.WriteString(err.Error())
-		if errors.Is(err, client.ErrNoDaemon) {
-			b.WriteString("\n" +
-				"  remedy: start the daemon with \"mainstay run\" (or its systemd unit), or create a cluster with \"mainstay init\"")
-		}
-		return b.String()
-	}
-	b.WriteString(p.Msg)
-	for _, d := range p.Details {
-		b.WriteString("\n  " + d)
-	}
-	if p.Remedy != "" {
-		b.WriteString("\n  remedy: " + p.Remedy)
-	}
-	return b.String()
+	return failure.From(err).Error()
 }

@@ -23,6 +23,7 @@ import (
 	"mainstay/cib"
 	"mainstay/internal/api/apiserver"
 	"mainstay/internal/api/client"
+	"mainstay/internal/text/bzip"
 	"mainstay/internal/text/textfile"
 	"mainstay/ops"
 )
@@ -261,7 +262,7 @@ func readText(name string) (string, error) {
 	}
 	from := io.Reader(file)
 	if compressedName(name) {
-		if from, err = decompressing(file); err != nil {
+		if from, err = bzip.NewReader(file); err != nil {
 			return "", err
 		}
 	}

@@ -1,14 +1,13 @@
 package face
 
-import "fmt"
+import (
+	"context"
+
+	"mainstay/internal/host"
+)
 
 // Program is the program's name when it does not run as one of the compatible tools.
-const Program = "mainstay"
+const Program = host.Program
 
-// Plural formats a count with a regular noun: "1 file", "2 files".
-func Plural(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
-}
+// Tool is a program: it takes the arguments after its name, and returns an exit code.
+type Tool = func(ctx context.Context, env *Env, args []string) Code

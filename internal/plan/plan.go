@@ -18,8 +18,8 @@ import (
 	"mainstay/intent"
 	"mainstay/internal/api/apiserver"
 	"mainstay/internal/api/client"
-	"mainstay/internal/compat/crmsimulate"
 	"mainstay/internal/face"
+	"mainstay/internal/plan/dryrun"
 	"mainstay/ops"
 	"mainstay/sched"
 )
@@ -181,7 +181,7 @@ func foresee(root *cib.Elem, now time.Time) []*sched.Result {
 		if len(out) == 0 || len(r.Graph.Work()) > 0 {
 			out = append(out, r)
 		}
-		root = crmsimulate.Outcome(sched.Input{CIB: root, Now: now}, r.Graph)
+		root = dryrun.Outcome(sched.Input{CIB: root, Now: now}, r.Graph)
 		steps := errand.Next(errand.Input{CIB: root, Rest: errand.Idle, Now: now})
 		if len(steps) == 0 {
 			break

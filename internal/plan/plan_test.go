@@ -13,8 +13,8 @@ import (
 	"mainstay/internal/api/apiserver/fake"
 	"mainstay/internal/api/client"
 	"mainstay/internal/cli"
-	"mainstay/internal/compat/crmsimulate"
 	"mainstay/internal/plan"
+	"mainstay/internal/plan/dryrun"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/shell/crm"
@@ -35,7 +35,7 @@ func cluster(t *testing.T, text string) *cib.Elem {
 	}
 	for range 5 {
 		in := sched.Input{CIB: root, Now: began}
-		root = crmsimulate.Outcome(in, sched.Schedule(in).Graph)
+		root = dryrun.Outcome(in, sched.Schedule(in).Graph)
 	}
 	return root
 }

@@ -17,6 +17,7 @@ import (
 	"mainstay/internal/api/apiserver/fake"
 	"mainstay/internal/compat/crmsimulate"
 	"mainstay/internal/face"
+	"mainstay/internal/plan/dryrun"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/shell/crm"
@@ -111,7 +112,7 @@ func settle(root *cib.Elem) *cib.Elem {
 	for range 10 {
 		in := sched.Input{CIB: root, Now: time.Now()}
 		if r := sched.Schedule(in); len(r.Graph.Work()) > 0 {
-			root = crmsimulate.Outcome(in, r.Graph)
+			root = dryrun.Outcome(in, r.Graph)
 			continue
 		}
 		steps := errand.Next(errand.Input{CIB: root, Rest: errand.Idle, Now: time.Now()})

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/internal/adapter/device/qnetd"
+	"mainstay/internal/check/qnetd"
 	"mainstay/internal/lab/playground"
 	"mainstay/ops"
 )

@@ -13,8 +13,8 @@ import (
 	"mainstay/cib"
 	"mainstay/insight"
 	"mainstay/internal/cli"
-	"mainstay/internal/compat/crmsimulate"
 	"mainstay/internal/plan"
+	"mainstay/internal/plan/dryrun"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/status"
@@ -262,7 +262,7 @@ func settled(root *cib.Elem) *cib.Elem {
 		if len(g.Work()) == 0 {
 			break
 		}
-		root = crmsimulate.Outcome(in, g)
+		root = dryrun.Outcome(in, g)
 	}
 	return root
 }

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/internal/adapter/device/qnetd"
+	"mainstay/internal/check/qnetd"
 	"mainstay/member"
 	"mainstay/qdevice"
 	"mainstay/quorum"

@@ -17,6 +17,7 @@ import (
 
 	"github.com/google/renameio/v2"
 
+	"mainstay/internal/api/failure"
 	"mainstay/internal/host/hostfs"
 	"mainstay/internal/host/systemd"
 )
@@ -143,7 +144,8 @@ func (h *Host) ToPacemaker(ctx context.Context, enable bool) error {
 		return err
 	}
 	if running {
-		return errors.New("the Mainstay daemon is running on this node\n  remedy: stop it with \"systemctl stop mainstay\"; in maintenance mode, the resources keep running")
+		return failure.Newf(failure.Failed, "the Mainstay daemon is running on this node").
+			WithRemedy("stop it with \"systemctl stop mainstay\"; in maintenance mode, the resources keep running")
 	}
 	r, err := h.loadRecord()
 	if err != nil {
@@ -210,10 +212,12 @@ func SyncDir(path string) error {
 
 func (h *Host) checkOriginalsStopped(keepCorosync bool) error {
 	if pid := hostfs.FindProcess(h.Root, hostfs.PacemakerDaemons()...); pid != 0 {
-		return fmt.Errorf("this node is running Pacemaker (pid %d)\n  remedy: use \"mainstay migrate run\", or enable maintenance mode and run \"systemctl stop pacemaker\"", pid)
+		return failure.Newf(failure.Failed, "this node is running Pacemaker (pid %d)", pid).
+			WithRemedy("use \"mainstay migrate run\", or enable maintenance mode and run \"systemctl stop pacemaker\"")
 	}
 	if pid := hostfs.FindProcess(h.Root, "corosync"); pid != 0 && !keepCorosync {
-		return fmt.Errorf("this node is running Corosync (pid %d)\n  remedy: run \"systemctl stop corosync\", or set system.engine to corosync to keep it", pid)
+		return failure.Newf(failure.Failed, "this node is running Corosync (pid %d)", pid).
+			WithRemedy("run \"systemctl stop corosync\", or set system.engine to corosync to keep it")
 	}
 	return nil
 }

@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"mainstay/internal/api/failure"
 )
 
 // The groups of update-alternatives that the Debian package registers, and its tools.
@@ -87,7 +89,8 @@ func (h *Host) FindOriginalTool(name string) (string, error) {
 			return path, nil
 		}
 	}
-	return "", fmt.Errorf("cannot find Pacemaker's own %s\n  remedy: install or reinstall Pacemaker's command-line tools", name)
+	return "", failure.Newf(failure.Failed, "cannot find Pacemaker's own %s", name).
+		WithRemedy("install or reinstall Pacemaker's command-line tools")
 }
 
 // restoreUnrecorded switches a node that was migrated by hand, without a record: Pacemaker takes

@@ -2,7 +2,6 @@ package handover
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/google/renameio/v2"
 
+	"mainstay/internal/api/failure"
 	"mainstay/internal/host/systemd"
 )
 
@@ -179,8 +179,8 @@ func (h *Host) unloadPacemakerUnit(ctx context.Context) error {
 	}
 	running, err := h.IsMainstayRunning(ctx)
 	if running {
-		return errors.New("another unit refers to pacemaker.service, so it cannot be replaced while Mainstay is running\n" +
-			"  remedy: stop Mainstay on this node and repeat the command; in maintenance mode, the resources keep running")
+		return failure.Newf(failure.Failed, "another unit refers to pacemaker.service, so it cannot be replaced while Mainstay is running").
+			WithRemedy("stop Mainstay on this node and repeat the command; in maintenance mode, the resources keep running")
 	}
 	return err
 }

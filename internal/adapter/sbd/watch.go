@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mainstay/internal/api/failure"
 	"mainstay/internal/host/linux"
 	"mainstay/sbd"
 )
@@ -175,8 +176,8 @@ func (w *Watch) arm() error {
 	dog := linux.NewDog(w.Settings.Watchdog, w.Log)
 	got, err := dog.Arm(w.pace.Watchdog)
 	if err != nil {
-		return fmt.Errorf("%w\n"+
-			"  remedy: set SBD_WATCHDOG_DEV to a watchdog device (\"modprobe softdog\" creates one), and set its timeout with \"sbd -1 SECONDS create\"", err)
+		return failure.Wrap(failure.Failed, err).
+			WithRemedy("set SBD_WATCHDOG_DEV to a watchdog device (\"modprobe softdog\" creates one), and set its timeout with \"sbd -1 SECONDS create\"")
 	}
 	w.dog, w.pace.Watchdog = dog, min(got, w.pace.Watchdog)
 	return nil

@@ -48,10 +48,19 @@ func (e *Error) Unwrap() error { return e.Err }
 
 // Error implements the error interface.
 func (e *Error) Error() string {
+	message, remedy := e.Advice()
+	if remedy == "" {
+		return message
+	}
+	return message + "\n  remedy: " + remedy
+}
+
+// Advice returns the message, and the remedy if one is known.
+func (e *Error) Advice() (message, remedy string) {
 	var text string
 	switch {
 	case e.Program == "":
-		return fmt.Sprintf("%q: %v", e.Node, e.Err)
+		return fmt.Sprintf("%q: %v", e.Node, e.Err), ""
 	case e.Code < 0:
 		text = fmt.Sprintf("%s: cannot run %s: %v", e.Node, e.Program, e.Err)
 	case e.unreachable():
@@ -62,10 +71,7 @@ func (e *Error) Error() string {
 	if e.Stderr != "" {
 		text += ": " + strings.ReplaceAll(e.Stderr, "\r", "")
 	}
-	if remedy := e.remedy(); remedy != "" {
-		text += "\n  remedy: " + remedy
-	}
-	return text
+	return text, e.remedy()
 }
 
 func (e *Error) remedy() string {

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"mainstay/internal/api/failure"
 	"mainstay/internal/host/hostcache"
 	"mainstay/internal/text/textfile"
 	"mainstay/ticket"
@@ -69,7 +70,7 @@ func LoadWith(ctx context.Context, path string, hosts *hostcache.Cache) (*Conf, 
 			err = c.Locate(m.Host, found[0].Unmap())
 		}
 		if err != nil {
-			return nil, fmt.Errorf("%s:%d: cannot resolve %s: %w\n  remedy: use an IP address", path, m.Line, m.Host, err)
+			return nil, failure.Newf(failure.Failed, "%s:%d: cannot resolve %s: %w", path, m.Line, m.Host, err).WithRemedy("use an IP address")
 		}
 	}
 	out := &Conf{Config: c, Path: path}
@@ -91,7 +92,8 @@ func readKey(path string) ([]byte, error) {
 		return nil, fmt.Errorf("authfile: %w", err)
 	}
 	if info.Mode().Perm()&0o077 != 0 {
-		return nil, fmt.Errorf("authfile %s is accessible to users other than its owner\n  remedy: chmod 600 %s", path, path)
+		return nil, failure.Newf(failure.Failed, "authfile %s is accessible to users other than its owner", path).
+			WithRemedy("chmod 600 %s", path)
 	}
 	text := make([]byte, 4096)
 	n, _ := f.Read(text) // nothing is too short a key

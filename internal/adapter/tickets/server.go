@@ -16,6 +16,7 @@ import (
 
 	"github.com/google/renameio/v2"
 
+	"mainstay/internal/api/failure"
 	"mainstay/ticket"
 	"mainstay/ticket/outlook"
 )
@@ -80,7 +81,8 @@ func Listen(ctx context.Context, cfg Config) (*Server, error) {
 	at := netip.AddrPortFrom(cfg.Self.Addr, cfg.Self.Port)
 	udp, err := net.ListenUDP("udp", net.UDPAddrFromAddrPort(at))
 	if err != nil {
-		return nil, fmt.Errorf("%w\n  remedy: check whether another booth daemon is running; \"ss -lunp\" shows which process uses the port", err)
+		return nil, failure.Wrap(failure.Failed, err).
+			WithRemedy("check whether another booth daemon is running; \"ss -lunp\" shows which process uses the port")
 	}
 	tcp, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(at))
 	if err != nil {

@@ -21,8 +21,8 @@ import (
 	"mainstay/graph"
 	"mainstay/internal/api/apiserver"
 	"mainstay/internal/api/apiserver/fake"
-	"mainstay/internal/compat/crmsimulate"
 	"mainstay/internal/face"
+	"mainstay/internal/plan/dryrun"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/status"
@@ -144,7 +144,7 @@ func settle(root *cib.Elem) *cib.Elem {
 	for range 40 {
 		in := sched.Input{CIB: root, Now: Now()}
 		if r := sched.Schedule(in); len(r.Graph.Work()) > 0 {
-			root = crmsimulate.Outcome(in, r.Graph)
+			root = dryrun.Outcome(in, r.Graph)
 			continue
 		}
 		steps := errand.Next(errand.Input{CIB: root, Rest: errand.Idle, Now: Now()})

@@ -18,6 +18,7 @@ import (
 	"mainstay/internal/host/hostfs"
 	"mainstay/internal/host/linux"
 	"mainstay/internal/node"
+	"mainstay/internal/text/words"
 	"mainstay/internal/workflow/backup"
 	"mainstay/replica"
 )
@@ -78,7 +79,7 @@ func (a *app) backUp(ctx context.Context, file string, o backupOptions) error {
 	}
 	if !o.quiet {
 		a.Printf("saved cluster %q to %s (%s); it contains keys and passwords, so store it safely outside the cluster\n",
-			archive.Cluster, file, face.Plural(len(archive.Files), "file"))
+			archive.Cluster, file, words.Plural(len(archive.Files), "file"))
 	}
 	return nil
 }

@@ -18,6 +18,7 @@ import (
 	"mainstay/internal/face"
 	"mainstay/internal/node"
 	"mainstay/internal/node/process"
+	"mainstay/internal/text/words"
 	"mainstay/internal/workflow/backup"
 	"mainstay/internal/workflow/provision"
 )
@@ -157,7 +158,7 @@ func (a *app) installFiles(archive *backup.Archive, l backup.Layout, o restoreOp
 	if err != nil {
 		return &face.Failure{Code: face.IOError, Err: err}
 	}
-	a.Printf("restored %s\n", face.Plural(len(archive.Files), "file"))
+	a.Printf("restored %s\n", words.Plural(len(archive.Files), "file"))
 	return nil
 }
 

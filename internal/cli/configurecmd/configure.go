@@ -15,8 +15,8 @@ import (
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
-	"mainstay/internal/plan/change"
 	"mainstay/internal/text/redact"
+	"mainstay/internal/workflow/change"
 	"mainstay/shell/crm"
 )
 

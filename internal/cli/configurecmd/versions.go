@@ -16,7 +16,7 @@ import (
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
-	"mainstay/internal/plan/change"
+	"mainstay/internal/workflow/change"
 	"mainstay/ops"
 	"mainstay/shell/crm"
 )

@@ -23,7 +23,7 @@ import (
 	"mainstay/internal/lab/rehearse"
 	"mainstay/internal/node/daemon"
 	"mainstay/internal/node/process"
-	"mainstay/internal/plan/change"
+	"mainstay/internal/workflow/change"
 	"mainstay/ops"
 	"mainstay/shell/crm"
 )

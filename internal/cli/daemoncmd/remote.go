@@ -43,6 +43,7 @@ func (a *app) remoteCommand() *cobra.Command {
 				return face.Failf(face.Error, "cannot open the log: %v", err)
 			}
 			defer logging.Flush(log, logging.ExitWait)
+			cfg.Tools = a.Program.ToolNames()
 			cfg.Log, cfg.Socket = log, cmp.Or(a.Socket, a.Getenv("MAINSTAY_SOCKET"), node.DefaultSocket)
 			if !c.Flags().Changed("listen") {
 				cfg.Listen = net.JoinHostPort(provision.PacemakerSetting(a.Getenv, "PCMK_remote_address"), cmp.Or(provision.PacemakerSetting(a.Getenv, "PCMK_remote_port"), strconv.Itoa(remote.Port)))

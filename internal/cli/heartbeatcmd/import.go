@@ -12,7 +12,6 @@ import (
 	"mainstay/heartbeat"
 	"mainstay/internal/adapter/setup"
 	"mainstay/internal/cli/command"
-	"mainstay/internal/compat/bmft"
 	"mainstay/internal/face"
 )
 
@@ -50,7 +49,7 @@ func (a *app) importHeartbeat(ctx context.Context, dir, to string) error {
 	if err != nil {
 		return face.Failf(face.BadData, "%s", filepath.Join(dir, err.Error()))
 	}
-	host := bmft.InspectHost(ctx, s.Nodes)
+	host := setup.InspectHost(ctx, s.Nodes)
 	config, resources := s.Config(host), s.Resources(host)
 	for _, n := range s.Notes {
 		a.Printf("%s:%d\t%s\n", n.File, n.Line, n.Text)

@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"mainstay/insight"
-	"mainstay/internal/compat/crmtools"
 	"mainstay/internal/face"
+	"mainstay/internal/face/display"
 	"mainstay/internal/face/session"
 	"mainstay/ops"
 	"mainstay/sched"
@@ -72,7 +72,7 @@ func (a *app) showMoment(ctx context.Context, at string) error {
 	}
 	in := sched.Input{CIB: t.Input, Now: t.Started}
 	f := &view.Frame{Cluster: sched.Unpack(in), CIB: t.Input, Now: t.Started}
-	text, err := crmtools.Render(f, "text", face.Program+" history", statusOptions{view: view.Options{Inactive: true}, plain: true, failcounts: true}.options(), view.Page{})
+	text, err := display.Render(f, "text", face.Program+" history", statusOptions{view: view.Options{Inactive: true}, plain: true, failcounts: true}.options(), view.Page{})
 	if err != nil {
 		return err
 	}

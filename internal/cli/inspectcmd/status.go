@@ -15,8 +15,8 @@ import (
 	"mainstay/insight"
 	"mainstay/internal/api/client"
 	"mainstay/internal/cli/command"
-	"mainstay/internal/compat/crmtools"
 	"mainstay/internal/face"
+	"mainstay/internal/face/display"
 	"mainstay/ops"
 	"mainstay/status"
 	"mainstay/view"
@@ -94,7 +94,7 @@ func (o statusOptions) options() view.Options {
 }
 
 func (a *app) renderStatus(ctx context.Context, o statusOptions) (string, error) {
-	f, err := crmtools.Frame(ctx, a.Env, o.options())
+	f, err := display.Frame(ctx, a.Env, o.options())
 	if err != nil {
 		return "", a.noConfigurationYet(ctx, err)
 	}
@@ -125,7 +125,7 @@ func (a *app) renderStatus(ctx context.Context, o statusOptions) (string, error)
 	if !o.plain && o.format != "xml" {
 		f.Findings = a.openFindings(ctx)
 	}
-	return crmtools.Render(f, o.format, face.Program+" status", o.options(), view.Page{})
+	return display.Render(f, o.format, face.Program+" status", o.options(), view.Page{})
 }
 
 // noConfigurationYet adds to the refusal of a node without a CIB what it knows:

@@ -20,8 +20,8 @@ import (
 	"mainstay/internal/face/session"
 	"mainstay/internal/lab/rehearse"
 	"mainstay/internal/node/process"
-	"mainstay/internal/plan/change"
 	"mainstay/internal/ra/catalog"
+	"mainstay/internal/workflow/change"
 	"mainstay/internal/workflow/provision"
 	"mainstay/ticket"
 )
@@ -181,7 +181,7 @@ func (a *app) runRehearsal(ctx context.Context, args []string, o rehearseOptions
 		}
 		return nil
 	}
-	process.TuneGC(a.Env, process.RehearsalGrowth, process.RehearsalLimit)
+	process.TuneGC(a.Getenv, process.RehearsalGrowth, process.RehearsalLimit)
 	bar := a.progressBar()
 	if bar.width > 0 || len(o.run.Only) == 0 {
 		o.run.Progress = bar.show

@@ -56,7 +56,7 @@ func (a *app) simCommand() *cobra.Command {
 			if err := a.sameBuild(o.commit); err != nil {
 				return err
 			}
-			process.TuneGC(a.Env, sim.Growth, process.RehearsalLimit)
+			process.TuneGC(a.Getenv, sim.Growth, process.RehearsalLimit)
 			if err := o.check(c.Flags().Changed); err != nil {
 				return err
 			}

@@ -11,10 +11,9 @@ import (
 	"mainstay/cib"
 	"mainstay/intent"
 	"mainstay/internal/cli/command"
-	"mainstay/internal/compat/crmsimulate"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
-	"mainstay/internal/plan/change"
+	"mainstay/internal/workflow/change"
 )
 
 // simulateOptions are the flags of "simulate".
@@ -90,7 +89,7 @@ func (a *app) simulate(ctx context.Context, o simulateOptions) error {
 	}
 	env := *a.Env
 	env.Stdin = bytes.NewReader(root.AppendXML(nil, true))
-	if code := crmsimulate.Tool(ctx, &env, args); code != face.OK {
+	if code := a.Program.Tool("crm_simulate")(ctx, &env, args); code != face.OK {
 		return face.Silent(code)
 	}
 	return nil

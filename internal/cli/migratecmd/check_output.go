@@ -13,6 +13,7 @@ import (
 
 	"mainstay/internal/adapter/replay"
 	"mainstay/internal/face"
+	"mainstay/internal/text/words"
 	"mainstay/migration"
 )
 
@@ -64,7 +65,7 @@ func (o checkOutput) printOutcomes(outcomes []replay.Outcome) {
 		same := inputs[text]
 		o.Printf("\n%s", nameInput(same[len(same)-1]))
 		if len(same) > 1 {
-			o.Printf(" and %s", face.Plural(len(same)-1, "earlier input"))
+			o.Printf(" and %s", words.Plural(len(same)-1, "earlier input"))
 		}
 		o.Printf(":\n%s", text)
 	}
@@ -108,7 +109,7 @@ func (o checkOutput) printFollowed(x replay.Outcome) {
 			o.Errorf("cannot print the result for %s: %v\n", x.Input, err)
 		}
 	case x.Error == "" && len(x.Differences) == 0:
-		o.Printf("%s: same decision, %s\n", nameInput(x), face.Plural(x.Actions, "action"))
+		o.Printf("%s: same decision, %s\n", nameInput(x), words.Plural(x.Actions, "action"))
 	default:
 		o.Printf("%s:\n%s", nameInput(x), describeOutcome(x))
 	}
@@ -124,10 +125,10 @@ func (o checkOutput) printConclusion(r *checkReport, followed bool) error {
 	}
 	o.Printf("\n")
 	if r.PeerVersion == "" {
-		o.Printf("Mainstay scheduled %s.\n", face.Plural(r.Replayed-r.Failed, "input"))
+		o.Printf("Mainstay scheduled %s.\n", words.Plural(r.Replayed-r.Failed, "input"))
 	} else if compared := r.Replayed - r.Failed; compared > 0 {
-		o.Printf("Compared %s with Pacemaker %s:\n", face.Plural(compared, "input"), r.PeerVersion)
-		o.Printf("%6d same decision, with %s in total\n", r.Same, face.Plural(r.SameActions, "action"))
+		o.Printf("Compared %s with Pacemaker %s:\n", words.Plural(compared, "input"), r.PeerVersion)
+		o.Printf("%6d same decision, with %s in total\n", r.Same, words.Plural(r.SameActions, "action"))
 		o.Printf("%6d different only in probes, monitors or cleanups\n%6d different\n", r.Minor, r.Different)
 	}
 	if r.Different > 0 && !strings.HasPrefix(r.PeerVersion, "3.") {

@@ -6,6 +6,7 @@ import (
 
 	"mainstay/internal/adapter/replay"
 	"mainstay/internal/face"
+	"mainstay/internal/text/words"
 	"mainstay/migration"
 )
 
@@ -85,7 +86,7 @@ func (r *checkReport) conclude() {
 		r.addGap("no scheduler inputs were found; Pacemaker saves them in %s on the DC", replay.InputDir)
 	}
 	if r.Failed > 0 {
-		r.addGap("%s could not be replayed", face.Plural(r.Failed, "input"))
+		r.addGap("%s could not be replayed", words.Plural(r.Failed, "input"))
 	}
 	switch {
 	case migration.Blocked(r.Findings):

@@ -229,7 +229,7 @@ func (a *app) stepCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			agent := migrator.Agent{Host: host, Client: a.Client(), Tools: listTools(), Version: a.Version, Now: a.Now}
+			agent := migrator.Agent{Host: host, Client: a.Client(), Tools: a.listTools(), Version: a.Version, Now: a.Now}
 			return json.NewEncoder(a.Stdout).Encode(agent.Handle(c.Context(), r))
 		},
 	}

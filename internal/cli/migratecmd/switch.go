@@ -3,16 +3,12 @@ package migratecmd
 import (
 	"errors"
 	"io/fs"
-	"maps"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"mainstay/engine"
 	"mainstay/internal/adapter/handover"
-	"mainstay/internal/compat/corotools"
-	"mainstay/internal/compat/crmtools"
-	"mainstay/internal/compat/sbdtools"
 	"mainstay/internal/face"
 	"mainstay/internal/workflow/migrator"
 )
@@ -49,7 +45,7 @@ func (a *app) switchCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := host.ToMainstay(c.Context(), handover.Options{KeepCorosync: keep, Tools: listTools()}); err != nil {
+			if err := host.ToMainstay(c.Context(), handover.Options{KeepCorosync: keep, Tools: a.listTools()}); err != nil {
 				return err
 			}
 			a.Printf("pacemaker.service and the cluster tools now refer to Mainstay\n")
@@ -59,9 +55,9 @@ func (a *app) switchCommand() *cobra.Command {
 }
 
 // listTools returns the names of the tools that manage or query a cluster.
-func listTools() []string {
-	names := slices.AppendSeq(append(crmtools.Names(), "crm_simulate"), maps.Keys(corotools.Tools()))
-	return slices.AppendSeq(names, maps.Keys(sbdtools.Tools()))
+func (a *app) listTools() []string {
+	names := a.Program.ToolNames()
+	return slices.Concat(names.Pacemaker, []string{"crm_simulate"}, names.Corosync, names.SBD)
 }
 
 // usesCorosync reports whether the daemon's configuration selects the installed Corosync.

@@ -13,7 +13,7 @@ import (
 	"mainstay/intent"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
-	"mainstay/internal/plan/change"
+	"mainstay/internal/workflow/change"
 	"mainstay/ops"
 )
 

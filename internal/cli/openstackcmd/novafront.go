@@ -33,7 +33,7 @@ func (a *app) novaFrontCommand() *cobra.Command {
 			}
 			log := slog.New(slog.NewTextHandler(a.Stderr, nil))
 			cluster := client.New(cmp.Or(a.Socket, a.Getenv("MAINSTAY_SOCKET")), "nova-front")
-			return process.ServeHTTP(c.Context(), a.Env, listen, "choose another --listen address, or move nova-api to another port", novafront.New(novaURL, keystoneURL, cluster, log))
+			return process.ServeHTTP(c.Context(), a.Stderr, listen, "choose another --listen address, or move nova-api to another port", novafront.New(novaURL, keystoneURL, cluster, log))
 		},
 	}
 	c.Flags().StringVar(&listen, "listen", ":8774", "address and TCP port to listen on")

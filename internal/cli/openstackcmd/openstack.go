@@ -10,6 +10,7 @@ import (
 	"mainstay/conf"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
+	"mainstay/internal/text/words"
 	"mainstay/internal/workflow/openstack"
 )
 
@@ -131,7 +132,7 @@ func (a *app) openstackCheck() *cobra.Command {
 			case conf.Failed(found):
 				return face.Silent(face.Error)
 			case len(found) == 0:
-				a.Printf("%s: no problems found\n", face.Plural(len(files), "file"))
+				a.Printf("%s: no problems found\n", words.Plural(len(files), "file"))
 			}
 			return nil
 		},

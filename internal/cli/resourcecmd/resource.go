@@ -11,10 +11,10 @@ import (
 	"mainstay/errand"
 	"mainstay/intent"
 	"mainstay/internal/cli/command"
-	"mainstay/internal/compat/crmtools"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
-	"mainstay/internal/plan/change"
+	"mainstay/internal/workflow/change"
+	"mainstay/internal/workflow/settle"
 	"mainstay/ops"
 	"mainstay/status"
 )
@@ -127,14 +127,14 @@ func (a *app) restart(ctx context.Context, id string) error {
 	if len(a.ActiveOn(root, rsc)) == 0 {
 		return face.Failf(face.Error, "resource %q is not running\n  remedy: find the cause with \"mainstay explain %s\"", id, id)
 	}
-	if err := crmtools.MayRestart(root, a.Now(), rsc); err != nil {
+	if err := change.CheckRestart(root, a.Now(), rsc); err != nil {
 		return err
 	}
 	r, err := a.SubmitOperation(ctx, "restart of "+rsc, errand.RestartEdits(p, a.Now().Add(a.Timeout)), 2*a.Timeout)
 	if err != nil {
 		return err
 	}
-	return crmtools.Restarted(r, rsc)
+	return settle.CheckRestarted(r, rsc)
 }
 
 // cleanupCommand is cleanup and refresh.

@@ -10,9 +10,9 @@ import (
 	"mainstay/cib"
 	"mainstay/errand"
 	"mainstay/intent"
-	"mainstay/internal/compat/crmtools"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
+	"mainstay/internal/workflow/settle"
 )
 
 // restartRolling has the cluster restart clones one node at a time, and reports its progress.
@@ -84,7 +84,7 @@ func (a *app) followRoll(ctx context.Context, begun *errand.Rolling) error {
 	var seen *cib.Elem
 	var found bool
 	done, progress := 0, begun.Progress()
-	err := crmtools.Follow(ctx, a.Env, func(root *cib.Elem) bool {
+	err := settle.Follow(ctx, a.Workflow(), func(root *cib.Elem) bool {
 		last, found = errand.FindRoll(root)
 		if found = found && last.Rolling.ID == begun.ID; !found {
 			return true

@@ -12,7 +12,7 @@ import (
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
-	"mainstay/internal/plan/change"
+	"mainstay/internal/workflow/change"
 	"mainstay/shell/crm"
 	"mainstay/ticket/twin"
 )

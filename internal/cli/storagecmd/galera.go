@@ -117,7 +117,7 @@ func (a *app) galeraHealth() *cobra.Command {
 		RunE: func(c *cobra.Command, _ []string) error {
 			server.Password = a.Getenv("MYSQL_PASSWORD")
 			port.Ask = server.State
-			return process.ServeHTTP(c.Context(), a.Env, listen, "choose another --listen address", &port)
+			return process.ServeHTTP(c.Context(), a.Stderr, listen, "choose another --listen address", &port)
 		},
 	}
 	c.Flags().StringVar(&listen, "listen", ":9200", "address and TCP port to listen on")

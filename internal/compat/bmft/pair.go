@@ -100,7 +100,7 @@ func SetUp(ctx context.Context, run *session.Session, s *heartbeat.Setup, o *Opt
 	}
 	installed := "" // the resource of the service, such as systemd:nova-compute
 	host := o.Host(func(name string) string {
-		installed = findService(name)
+		installed = setup.FindService(name)
 		return installed
 	})
 	config, resources := s.Config(host), s.Resources(host)

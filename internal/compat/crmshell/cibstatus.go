@@ -15,6 +15,7 @@ import (
 	"mainstay/cib"
 	"mainstay/intent"
 	"mainstay/internal/face"
+	"mainstay/internal/host/hostfs"
 	"mainstay/shell/crm"
 )
 
@@ -110,7 +111,7 @@ func (s *Shell) saveStatus(_ context.Context, args crm.Arguments) error {
 			return err
 		}
 	}
-	return face.Save(file, s.status.onto(root).AppendXML(nil, true), 0o600)
+	return hostfs.Save(file, s.status.onto(root).AppendXML(nil, true), 0o600)
 }
 
 func (s *Shell) showOrigin(context.Context, crm.Arguments) error {

@@ -11,9 +11,9 @@ import (
 	"mainstay/cib"
 	"mainstay/cib/resolve"
 	"mainstay/intent"
-	"mainstay/internal/compat/crmtools"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
+	"mainstay/internal/workflow/settle"
 	"mainstay/shell/crm"
 )
 
@@ -107,7 +107,7 @@ func (s *Shell) stopBeforeDelete(ctx context.Context, args []string) error {
 	if err := s.Carry(ctx, live, edits); err != nil {
 		return err
 	}
-	if _, err := crmtools.Await(ctx, s.Env, session.DefaultTimeout); err != nil {
+	if _, err := settle.Await(ctx, s.Workflow(), session.DefaultTimeout); err != nil {
 		return err
 	}
 	return s.refresh(ctx)

@@ -16,6 +16,8 @@ import (
 	"mainstay/engine"
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
+	"mainstay/internal/host/hostfs"
+	"mainstay/internal/text/words"
 	"mainstay/internal/workflow/provision"
 	"mainstay/shell/crm"
 )
@@ -109,7 +111,7 @@ func (s *Shell) replaceConf(f confFile, text []byte) error {
 	if err := s.checkConf(f, text); err != nil {
 		return err
 	}
-	if err := face.Save(f.path, text, 0o644); err != nil {
+	if err := hostfs.Save(f.path, text, 0o644); err != nil {
 		return err
 	}
 	s.infof("changed %s on this node; \"corosync reload\" distributes and applies it", f.path)
@@ -145,7 +147,7 @@ func (s *Shell) setConfValue(_ context.Context, f confFile, args crm.Arguments) 
 	sections, at := file.All(path), conf.Place{Path: path}
 	index, err := strconv.Atoi(cmp.Or(args.Get("INDEX"), "0"))
 	if err != nil || index < 0 || index >= max(len(sections), 1) {
-		return face.Failf(face.Usage, "set: invalid index %s: the file has %s", args.Get("INDEX"), face.Plural(len(sections), path+" section"))
+		return face.Failf(face.Usage, "set: invalid index %s: the file has %s", args.Get("INDEX"), words.Plural(len(sections), path+" section"))
 	}
 	if index > 0 {
 		if at, err = identify(path, sections, index); err != nil {

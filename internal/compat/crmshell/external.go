@@ -12,6 +12,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/face"
+	"mainstay/internal/host/hostfs"
 	"mainstay/shell/crm"
 )
 
@@ -64,7 +65,7 @@ func (s *Shell) saveFile(name, text string) error {
 	if err := s.Outside("file " + name); err != nil {
 		return err
 	}
-	if err := face.Save(name, []byte(text), 0o600); err != nil {
+	if err := hostfs.Save(name, []byte(text), 0o600); err != nil {
 		return &face.Failure{Code: face.CantCreate, Err: err}
 	}
 	return nil

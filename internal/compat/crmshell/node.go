@@ -11,7 +11,7 @@ import (
 	"mainstay/cib/resolve"
 	"mainstay/intent"
 	"mainstay/internal/face"
-	"mainstay/internal/plan/change"
+	"mainstay/internal/workflow/change"
 	"mainstay/shell/crm"
 )
 

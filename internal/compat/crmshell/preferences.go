@@ -15,6 +15,7 @@ import (
 	"mainstay/cib"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
+	"mainstay/internal/host/hostfs"
 	"mainstay/shell/crm"
 )
 
@@ -199,7 +200,7 @@ func (s *Shell) savePreferences() error {
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 		return &face.Failure{Code: face.CantCreate, Err: err}
 	}
-	return face.Save(file, []byte(b.String()), 0o644)
+	return hostfs.Save(file, []byte(b.String()), 0o644)
 }
 
 func (s *Shell) showPreferences(_ context.Context, args crm.Arguments) error {

@@ -11,6 +11,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/face"
+	"mainstay/internal/host/hostfs"
 	"mainstay/shell/crm"
 )
 
@@ -176,5 +177,5 @@ func (s *Shell) writeShadow(name string, root *cib.Elem) error {
 	if err := cmp.Or(checkShadowName(name), s.Outside("the shadow CIBs")); err != nil {
 		return err
 	}
-	return face.Save(face.ShadowFile(s.Getenv, name), root.AppendXML(nil, true), 0o600)
+	return hostfs.Save(face.ShadowFile(s.Getenv, name), root.AppendXML(nil, true), 0o600)
 }

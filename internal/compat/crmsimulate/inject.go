@@ -8,6 +8,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/cib/option"
+	"mainstay/internal/plan/dryrun"
 	"mainstay/status"
 )
 
@@ -50,7 +51,7 @@ func (s *session) inject() {
 			s.out.problem(err.Error())
 		}
 	}
-	s.root = l.close()
+	s.root = l.Close()
 }
 
 // withNodes is the document with nodes that the cluster is to have besides its own.
@@ -65,7 +66,7 @@ func (s *session) withNodes(names []string) *cib.Elem {
 	if nodes == conf.Child("nodes") {
 		return s.root
 	}
-	return replaceChild(s.root, replaceChild(conf, nodes))
+	return dryrun.ReplaceChild(s.root, dryrun.ReplaceChild(conf, nodes))
 }
 
 // knows tells whether the cluster has a node of a name.
@@ -74,27 +75,26 @@ func (s *session) knows(name string) bool {
 }
 
 // injectNodes brings nodes up and takes them down.
-func (s *session) injectNodes(l *ledger) {
+func (s *session) injectNodes(l *dryrun.Ledger) {
 	tell := func(text, node, action string) {
 		s.out.injected(fmt.Sprintf(text, node), elem("modify_node", "action", action, "node", node))
 	}
 	for _, n := range s.o.up {
 		tell("Bringing node %s online", n, "Online")
-		l.setUp(n, true)
+		l.StartNode(n)
 	}
 	for _, n := range s.o.down {
 		tell("Taking node %s offline", n, "Offline")
-		l.setUp(n, false).forget()
+		l.StopNode(n)
 	}
 	for _, n := range s.o.fail {
 		tell("Failing node %s", n, "Failing")
-		b := l.setUp(n, true)
-		b.state = b.state.With("in_ccm", "false")
+		l.FailNode(n)
 	}
 }
 
 // injectTickets changes what is known of tickets.
-func (s *session) injectTickets(l *ledger) {
+func (s *session) injectTickets(l *dryrun.Ledger) {
 	for _, c := range []struct {
 		list                      []string
 		text, action, name, value string
@@ -106,55 +106,31 @@ func (s *session) injectTickets(l *ledger) {
 	} {
 		for _, id := range c.list {
 			s.out.injected(fmt.Sprintf(c.text, id), elem("modify_ticket", "action", c.action, "ticket", id))
-			l.setTicket(id, c.name, c.value)
+			l.SetTicket(id, c.name, c.value)
 		}
 	}
-}
-
-// setTicket changes one attribute of a ticket's state.
-func (l *ledger) setTicket(id, name, value string) {
-	tickets := cib.New("tickets")
-	at := -1
-	for i, e := range l.other {
-		if e.Name() == "tickets" {
-			tickets, at = e, i
-		}
-	}
-	t := tickets.ChildID("ticket_state", id)
-	if t == nil {
-		t = cib.New("ticket_state", cib.Attr{Name: "id", Value: id})
-	}
-	tickets = tickets.Put(t.With(name, value))
-	if at < 0 {
-		l.other = append(l.other, tickets)
-		return
-	}
-	l.other[at] = tickets
 }
 
 // injectOp writes the result of an operation that nobody planned.
-func (s *session) injectOp(l *ledger, op opSpec) error {
-	base, agent := s.agentOf(op.rsc)
+func (s *session) injectOp(l *dryrun.Ledger, op dryrun.Operation) error {
+	base, agent := s.agentOf(op.Resource)
 	if agent == nil {
-		return errors.New("Invalid resource name: " + op.rsc)
+		return errors.New("Invalid resource name: " + op.Resource)
 	}
-	if !s.knows(op.node) {
-		return errors.New("Invalid node name: " + op.node)
+	if !s.knows(op.Node) {
+		return errors.New("Invalid node name: " + op.Node)
 	}
-	b := l.node(op.node, "")
 	fatalStart := option.StartFailureIsFatal.Get(cib.Options(s.root, s.now))
-	fatal := op.task == "stop" || op.task == "start" && fatalStart // as a node counts them
-	s.tell(l.countFailure(b, op.rsc, op.task, op.interval, op.rc, fatal))
-	at := b.resource(op.rsc, base, agent.Get("class"), agent.Get("provider"), agent.Get("type"))
-	l.record(b, at, result{task: op.task, interval: op.interval, rc: op.rc, targetRC: 0, actionID: -1, node: op.node})
+	fatal := op.Task == "stop" || op.Task == "start" && fatalStart // as a node counts them
+	s.tell(l.Inject(op, base, agent, fatal))
 	return nil
 }
 
 // tell says which attributes were written.
-func (s *session) tell(list []written) {
+func (s *session) tell(list []dryrun.Update) {
 	for _, a := range list {
-		s.out.injected(fmt.Sprintf("Injecting attribute %s=%s into /node_state '%s'", a.name, a.value, a.node),
-			elem("inject_attr", "name", a.name, "value", a.value, "node_path", "/node_state", "cib_node", a.node))
+		s.out.injected(fmt.Sprintf("Injecting attribute %s=%s into /node_state '%s'", a.Name, a.Value, a.NodeID),
+			elem("inject_attr", "name", a.Name, "value", a.Value, "node_path", "/node_state", "cib_node", a.NodeID))
 	}
 }
 
@@ -213,6 +189,6 @@ func withProperty(root *cib.Elem, name, value string) *cib.Elem {
 			pair = p
 		}
 	}
-	crm = replaceChild(crm, set.Put(pair.With("value", value)))
-	return replaceChild(root, replaceChild(conf, crm))
+	crm = dryrun.ReplaceChild(crm, set.Put(pair.With("value", value)))
+	return dryrun.ReplaceChild(root, dryrun.ReplaceChild(conf, crm))
 }

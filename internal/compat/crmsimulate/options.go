@@ -12,6 +12,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/face"
+	"mainstay/internal/plan/dryrun"
 )
 
 // options is the command line, as crm_simulate(8) names it.
@@ -150,22 +151,14 @@ func (o *options) check() error {
 	return nil
 }
 
-// opSpec is one operation with the result that it is to have.
-type opSpec struct {
-	rsc, task string
-	interval  int // ms
-	node      string
-	rc        int
-}
-
 // parseOp reads RSC_TASK_INTERVAL@NODE=RC; the resource may contain underscores.
-func parseOp(spec string) (opSpec, error) {
+func parseOp(spec string) (dryrun.Operation, error) {
 	key, rest, _ := strings.Cut(spec, "@")
 	node, code, _ := strings.Cut(rest, "=")
 	rc, err := strconv.Atoi(code)
 	found := slices.Index([]bool{key == "", node == "", err != nil, true}, true)
 	if found < 3 {
-		return opSpec{}, fmt.Errorf("Invalid operation spec: %s.  Only found %d fields", spec, found)
+		return dryrun.Operation{}, fmt.Errorf("Invalid operation spec: %s.  Only found %d fields", spec, found)
 	}
 	name, interval := cutLast(key)
 	ms, err := strconv.Atoi(interval)
@@ -176,9 +169,9 @@ func parseOp(spec string) (opSpec, error) {
 		}
 	}
 	if err != nil || ms < 0 || rsc == "" || task == "" {
-		return opSpec{}, fmt.Errorf("Invalid operation spec: %s: expected RSC_TASK_INTERVAL@NODE=RC, such as vip_monitor_10000@n1=7", spec)
+		return dryrun.Operation{}, fmt.Errorf("Invalid operation spec: %s: expected RSC_TASK_INTERVAL@NODE=RC, such as vip_monitor_10000@n1=7", spec)
 	}
-	return opSpec{rsc, task, ms, node, rc}, nil
+	return dryrun.Operation{Resource: rsc, Task: task, Interval: ms, Node: node, RC: rc}, nil
 }
 
 // cutLast cuts a text at its last underscore; without one there is nothing before it.

@@ -3,10 +3,12 @@ package crmsimulate
 import (
 	"strings"
 	"testing"
+
+	"mainstay/internal/plan/dryrun"
 )
 
 func TestParseOp(t *testing.T) {
-	for spec, want := range map[string]opSpec{
+	for spec, want := range map[string]dryrun.Operation{
 		"vip_monitor_10000@n1=7":      {"vip", "monitor", 10000, "n1", 7},
 		"my_vip_start_0@n1.example=1": {"my_vip", "start", 0, "n1.example", 1},
 		"db:0_promote_0@n2=9":         {"db:0", "promote", 0, "n2", 9},

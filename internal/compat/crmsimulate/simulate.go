@@ -13,6 +13,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -350,4 +351,14 @@ func dot(out io.Writer, res *sched.Result) error {
 	}
 	w.WriteString("}\n")
 	return w.Flush() // the first error, if there was one
+}
+
+// unixAttr reads an attribute of Unix seconds.
+func unixAttr(e *cib.Elem, name string) (int64, bool) {
+	v, ok := e.Lookup(name)
+	if !ok {
+		return 0, false
+	}
+	n, err := strconv.ParseInt(v, 10, 64)
+	return n, err == nil
 }

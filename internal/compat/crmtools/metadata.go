@@ -13,8 +13,8 @@ import (
 
 // daemons are the names of Pacemaker's daemons that are answered to: crmsh and pcs ask them
 // which options there are.
-func daemons() map[string]Tool {
-	all := map[string]Tool{}
+func daemons() map[string]face.Tool {
+	all := map[string]face.Tool{}
 	for _, name := range []string{"pacemaker-based", "pacemaker-controld", "pacemaker-schedulerd", "pacemaker-fenced"} {
 		all[name] = describeOptions
 	}

@@ -19,6 +19,7 @@ import (
 	"mainstay/cib"
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
+	"mainstay/internal/face/display"
 	"mainstay/view"
 )
 
@@ -324,7 +325,7 @@ func (o *monOptions) run(ctx context.Context, env *face.Env) error {
 }
 
 func (o *monOptions) render(ctx context.Context, env *face.Env) (string, error) {
-	f, err := Frame(ctx, env, o.view)
+	f, err := display.Frame(ctx, env, o.view)
 	if err != nil {
 		return "", err
 	}
@@ -334,7 +335,7 @@ func (o *monOptions) render(ctx context.Context, env *face.Env) (string, error) 
 	if !o.view.Pending {
 		f.DropPending()
 	}
-	text, err := Render(f, o.format, request("crm_mon", o.args), o.shown(f), o.page)
+	text, err := display.Render(f, o.format, request("crm_mon", o.args), o.shown(f), o.page)
 	if o.asXML { // whose root is that of long ago
 		_, text, _ = strings.Cut(text, "\n")
 		text = "<crm_mon version=\"" + peerVersion + "\">\n" + text[:strings.LastIndex(text, "  <status ")] + "</crm_mon>\n"

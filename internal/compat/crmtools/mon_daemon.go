@@ -14,6 +14,7 @@ import (
 	"mainstay/cib"
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
+	"mainstay/internal/host/hostfs"
 	"mainstay/ops"
 )
 
@@ -88,7 +89,7 @@ func (s *sink) detach(env *face.Env, args []string) (parent bool, err error) {
 	}
 	// The file is written here, before the parent ends, so that whoever started it
 	// finds the process at once.
-	if err := face.Save(s.pidFile, []byte(strconv.Itoa(c.Process.Pid)+"\n"), 0o644); err != nil {
+	if err := hostfs.Save(s.pidFile, []byte(strconv.Itoa(c.Process.Pid)+"\n"), 0o644); err != nil {
 		_ = c.Process.Kill()
 		return true, fmt.Errorf("cannot write the PID file: %w", err)
 	}
@@ -103,7 +104,7 @@ func (s *sink) put(env *face.Env, format, text string) error {
 		}
 		return nil
 	}
-	err := face.Save(s.file, []byte(text), 0o644)
+	err := hostfs.Save(s.file, []byte(text), 0o644)
 	var cause syscall.Errno
 	if errors.As(err, &cause) {
 		env.Errorf("%s: Error creating output format %s: %s\n  %v\n", env.Name, format, errnoText(cause), err)

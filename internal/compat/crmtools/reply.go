@@ -13,6 +13,7 @@ import (
 	"mainstay/intent"
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
+	"mainstay/internal/host/hostfs"
 	"mainstay/ops"
 	"mainstay/view"
 )
@@ -172,7 +173,7 @@ func (r *reply) end(err error) face.Code {
 		r.env.Errorf("%s", text)
 	}
 	if r.to != "" && r.to != "-" {
-		if err := face.Save(r.to, r.text.Bytes(), 0o644); err != nil {
+		if err := hostfs.Save(r.to, r.text.Bytes(), 0o644); err != nil {
 			r.env.Errorf("%s: %v\n", r.env.Name, err)
 			return face.CantCreate
 		}

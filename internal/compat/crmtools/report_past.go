@@ -12,6 +12,7 @@ import (
 
 	"mainstay/graph"
 	"mainstay/internal/face"
+	"mainstay/internal/text/bzip"
 	"mainstay/internal/text/redact"
 	"mainstay/ops"
 )
@@ -40,7 +41,7 @@ func pastParts(ctx context.Context, env *face.Env, host string, secrets *redact.
 		}
 		name := fmt.Sprintf("pe-input-%d.bz2", t.Number)
 		dated := t.Input.With("execution-date", strconv.FormatInt(t.Started.Unix(), 10))
-		input, err := face.Compress(secrets.Document(dated).AppendXML(nil, true))
+		input, err := bzip.Compress(secrets.Document(dated).AppendXML(nil, true))
 		if err != nil {
 			return nil, err
 		}

@@ -13,6 +13,7 @@ import (
 	"mainstay/cib/resolve"
 	"mainstay/intent"
 	"mainstay/internal/face"
+	"mainstay/internal/face/display"
 	"mainstay/sched"
 	"mainstay/status"
 	"mainstay/view"
@@ -166,7 +167,7 @@ func (o *resourceOptions) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c := sched.Unpack(sched.Input{CIB: modern(root), Now: o.env.Now()})
+	c := sched.Unpack(sched.Input{CIB: display.Upgrade(root), Now: o.env.Now()})
 	w := &world{root: root, c: c, f: &view.Frame{Cluster: c, CIB: root, Now: o.env.Now()}}
 	switch {
 	case o.command == "fail" && o.env.CIBFile() != "" && w.hasNode(o.node):

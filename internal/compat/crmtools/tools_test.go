@@ -3,9 +3,7 @@ package crmtools
 import (
 	"bytes"
 	"context"
-	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -21,31 +19,6 @@ func TestStories(t *testing.T) {
 		env.Name = filepath.Base(args[0])
 		return Lookup(env.Name)(ctx, env, args[1:])
 	})
-}
-
-func TestInstall(t *testing.T) {
-	dir := t.TempDir()
-	program := filepath.Join(dir, "mainstay")
-	if err := os.WriteFile(filepath.Join(dir, "crm_mon"), []byte("#!/bin/sh\n"), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	err := Install(dir, program, false, "crm_extra")
-	if face.CodeOf(err) != face.Exists {
-		t.Errorf("a file that is not ours: got %v", err)
-	}
-	for _, name := range append(slices.DeleteFunc(Names(), func(n string) bool { return n == "crm_mon" }), "crm_extra") {
-		if to, err := os.Readlink(filepath.Join(dir, name)); err != nil || to != program {
-			t.Errorf("%s links to %q, %v", name, to, err)
-		}
-	}
-	for range 2 {
-		if err := Install(dir, program, true); err != nil {
-			t.Errorf("by force: %v", err)
-		}
-	}
-	if to, err := os.Readlink(filepath.Join(dir, "crm_mon")); err != nil || to != program {
-		t.Errorf("crm_mon links to %q, %v", to, err)
-	}
 }
 
 // TestHelp asks every tool for help: its options must be declared without contradiction.

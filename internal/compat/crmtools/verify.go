@@ -12,6 +12,7 @@ import (
 	"mainstay/cib/resolve"
 	"mainstay/intent"
 	"mainstay/internal/face"
+	"mainstay/internal/host/hostfs"
 	"mainstay/sched"
 	"mainstay/status"
 )
@@ -59,7 +60,7 @@ func crmVerify(ctx context.Context, env *face.Env, args []string) face.Code {
 		return v.over(err)
 	}
 	if save != "" {
-		if err := face.Save(save, root.AppendXML(nil, true), 0o644); err != nil {
+		if err := hostfs.Save(save, root.AppendXML(nil, true), 0o644); err != nil {
 			return v.over(refuse(face.CantCreate, "Could not write %s: %v", save, err))
 		}
 	}

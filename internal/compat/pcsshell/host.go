@@ -14,7 +14,7 @@ import (
 	disks "mainstay/internal/adapter/sbd"
 	"mainstay/internal/adapter/ssh"
 	"mainstay/internal/api/client"
-	"mainstay/internal/face"
+	"mainstay/internal/host/hostfs"
 	"mainstay/internal/workflow/provision"
 	"mainstay/shell/pcs"
 	"mainstay/ticket"
@@ -94,7 +94,7 @@ func (s *shell) applyHostEffect(e pcs.Effect) error {
 // reconfigure changes the configuration file: through the daemon if it runs, else through ssh.
 func (s *shell) reconfigure(e pcs.Reconfigure) error {
 	if e.Path != "" {
-		return face.Save(e.Path, []byte(e.After), 0o644)
+		return hostfs.Save(e.Path, []byte(e.After), 0o644)
 	}
 	before, _ := conf.Parse([]byte(e.Before), "")
 	after, _ := conf.Parse([]byte(e.After), "")
@@ -154,7 +154,7 @@ func (s *shell) reconfigureStopped(nodes []conf.Node, e pcs.Reconfigure) error {
 		}
 		s.Errorf("%s: Succeeded\n", name)
 	}
-	return face.Save(path, []byte(e.After), 0o644)
+	return hostfs.Save(path, []byte(e.After), 0o644)
 }
 
 func writeBooth(e pcs.WriteBooth) error {
@@ -166,9 +166,9 @@ func writeBooth(e pcs.WriteBooth) error {
 		return fmt.Errorf("cannot create the booth directory: %w", err)
 	}
 	if e.KeyPath != "" {
-		if err := face.Save(e.KeyPath, []byte(hex.EncodeToString(randomBytes(32))), 0o600); err != nil {
+		if err := hostfs.Save(e.KeyPath, []byte(hex.EncodeToString(randomBytes(32))), 0o600); err != nil {
 			return fmt.Errorf("cannot write the booth key: %w", err)
 		}
 	}
-	return face.Save(e.Path, []byte(e.Text), 0o644)
+	return hostfs.Save(e.Path, []byte(e.Text), 0o644)
 }

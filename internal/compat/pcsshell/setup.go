@@ -219,7 +219,7 @@ func (s *shell) writeClusterFile(e pcs.SetupFile) error {
 	if err != nil {
 		return err
 	}
-	if err := face.Save(e.Path, text, 0o644); err != nil {
+	if err := hostfs.Save(e.Path, text, 0o644); err != nil {
 		return fmt.Errorf("Unable to write to file '%s': %w", e.Path, err)
 	}
 	return nil

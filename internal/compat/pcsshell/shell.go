@@ -268,7 +268,7 @@ func (s *shell) effect(e pcs.Effect) error {
 	}
 	switch e := e.(type) {
 	case pcs.Save:
-		if err := face.Save(e.Name, []byte(e.Text), 0o600); err != nil {
+		if err := hostfs.Save(e.Name, []byte(e.Text), 0o600); err != nil {
 			return fmt.Errorf("Unable to write to file '%s': %w", e.Name, err)
 		}
 	case pcs.Push:

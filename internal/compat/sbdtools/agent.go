@@ -12,9 +12,6 @@ import (
 	"mainstay/sbd"
 )
 
-// AgentType is the type, in class stonith, of the fence agent that this program is.
-const AgentType = "external/sbd"
-
 // fenceAgent is the fence agent external/sbd: its parameters are name=value lines on standard
 // input, or "-o metadata".
 func fenceAgent(ctx context.Context, env *face.Env, args []string) face.Code {
@@ -41,10 +38,10 @@ func runAgent(ctx context.Context, env *face.Env, args []string) face.Code {
 		}
 	}
 	if p["action"] == "metadata" {
-		env.Printf("%s", Metadata)
+		env.Printf("%s", disks.AgentMetadata)
 		return face.OK
 	}
-	c := &call{env: env, files: disks.Files(), devices: sbd.Devices(strings.ReplaceAll(p["sbd_device"], ",", ";")), patience: -1}
+	c := &call{env: env, files: disks.Files(), Options: disks.Options{Devices: sbd.Devices(strings.ReplaceAll(p["sbd_device"], ",", ";")), IOTimeout: -1}}
 	if err := c.fence(ctx, p); err != nil {
 		env.Errorf("external/sbd: %s: %v\n", p["action"], err)
 		return face.Error
@@ -129,36 +126,3 @@ func (c *call) names(paths []string) error {
 	}
 	return nil
 }
-
-// Metadata is what external/sbd says of itself.
-const Metadata = `<?xml version="1.0"?>
-<resource-agent name="external/sbd" shortdesc="Fence nodes through shared storage (SBD)">
-<longdesc lang="en">Fences a node by writing a reset message to its slot on one to three shared disks. Each node monitors its slot; a node that cannot do so is reset by its watchdog.</longdesc>
-<parameters>
-	<parameter name="sbd_device" unique="1" required="0">
-		<content type="string"/>
-		<shortdesc lang="en">Semicolon-separated list of SBD devices; defaults to each node's SBD_DEVICE setting</shortdesc>
-	</parameter>
-	<parameter name="crashdump" required="0">
-		<content type="boolean" default="false"/>
-		<shortdesc lang="en">Trigger a crash dump instead of a reset</shortdesc>
-	</parameter>
-	<parameter name="timeout_bypass" required="0">
-		<content type="boolean" default="false"/>
-		<shortdesc lang="en">Ignored: the fencing timeout is derived from the timeouts on the disks</shortdesc>
-	</parameter>
-	<parameter name="port" required="0">
-		<content type="string"/>
-		<shortdesc lang="en">Node to fence; set by the cluster</shortdesc>
-	</parameter>
-</parameters>
-<actions>
-	<action name="reboot"/>
-	<action name="off"/>
-	<action name="list"/>
-	<action name="monitor" timeout="20" interval="3600"/>
-	<action name="metadata"/>
-	<action name="validate-all"/>
-</actions>
-</resource-agent>
-`

@@ -19,12 +19,12 @@ import (
 func (c *call) wanted() (sbd.Timeouts, error) {
 	t := sbd.DefaultTimeouts()
 	for i, to := range []*time.Duration{&t.Watchdog, &t.Allocate, &t.Loop, &t.Msgwait} {
-		if c.timeouts[i] >= 0 {
-			*to = time.Duration(c.timeouts[i]) * time.Second
+		if c.Timeouts[i] >= 0 {
+			*to = time.Duration(c.Timeouts[i]) * time.Second
 		}
 	}
 	like := c.env.Name == "sbd"
-	if c.timeouts[3] < 0 && !like {
+	if c.Timeouts[3] < 0 && !like {
 		t.Msgwait = 2 * t.Watchdog
 	}
 	err := t.Check()
@@ -38,7 +38,7 @@ func (c *call) wanted() (sbd.Timeouts, error) {
 // create takes its disks from the command line or the environment only: those in use
 // stand in the settings.
 func (c *call) create(context.Context) error {
-	paths := c.devices
+	paths := c.Devices
 	if len(paths) == 0 {
 		paths = sbd.Devices(c.env.Getenv("SBD_DEVICE"))
 	}
@@ -107,11 +107,11 @@ func (c *call) dump(context.Context) error {
 	if err != nil {
 		return err
 	}
-	c.devices = paths
+	c.Devices = paths
 	var errs []error
 	for _, p := range paths {
 		c.env.Printf("==Dumping header on disk %s\n", p)
-		c.devices = []string{p}
+		c.Devices = []string{p}
 		errs = append(errs, c.each(func(d *disks.Device) error {
 			h, err := d.Header()
 			if err == nil {
@@ -191,9 +191,9 @@ func (c *call) message(ctx context.Context) error {
 	}
 	to := c.args[1]
 	if to == "LOCAL" {
-		to = c.node
+		to = c.Node
 	}
-	return disks.Tell(ctx, paths, to, sbd.Mail{Message: m, From: c.node}, c.limit())
+	return disks.Tell(ctx, paths, to, sbd.Mail{Message: m, From: c.Node}, c.limit())
 }
 
 // watchdogs is where the kernel describes them; looking there arms none.

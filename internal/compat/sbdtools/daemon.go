@@ -11,7 +11,6 @@ import (
 	"os/exec"
 	"os/signal"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -26,9 +25,6 @@ import (
 // kernel's own reset button.
 const ButtonVariable = "MAINSTAY_SBD_BUTTON"
 
-// ResumeVariable, if set, starts the watcher with disks.Watch.Resume.
-const ResumeVariable = "MAINSTAY_SBD_RESUME"
-
 // readyFD is where a process in the background says that it watches.
 const readyFD = 3
 
@@ -38,10 +34,10 @@ func (c *call) watch(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := alone(c.pid); err != nil {
+	if err := alone(c.PIDFile); err != nil {
 		return err
 	}
-	if !c.foreground {
+	if !c.Foreground {
 		return c.background()
 	}
 	ready := os.NewFile(readyFD, "ready")
@@ -55,22 +51,24 @@ func (c *call) watch(ctx context.Context) error {
 	w.Button.Log = w.Log
 	// Other tools look for a process of this name; it is a label, and no more.
 	_ = os.WriteFile("/proc/self/comm", []byte("sbd"), 0)
-	if !c.calm {
+	if !c.NoRealtime {
 		if err := linux.Hasten(true, ""); err != nil {
 			w.Log.Warn("cannot set real-time priority; the SBD watcher runs at normal priority", "error", err)
 		}
 	}
-	if c.pid != "" {
-		if err := os.WriteFile(c.pid, fmt.Appendf(nil, "%10d\n", os.Getpid()), 0o644); err != nil {
+	if c.PIDFile != "" {
+		if err := os.WriteFile(c.PIDFile, fmt.Appendf(nil, "%10d\n", os.Getpid()), 0o644); err != nil {
 			return err
 		}
-		defer os.Remove(c.pid)
-		defer os.Remove(c.pid + lostSuffix)
-		defer os.Remove(c.pid + watchedSuffix)
-		if err := c.writeWatchedDisks(); err != nil {
+		defer disks.RemovePIDFile(c.PIDFile)
+		paths, err := c.disks()
+		if err == nil {
+			err = disks.WriteWatchedDisks(c.PIDFile, paths)
+		}
+		if err != nil {
 			return err
 		}
-		w.Lost = func(lost []string) error { return writeLostDisks(c.pid, lost) }
+		w.Lost = func(lost []string) error { return disks.WriteLostDisks(c.PIDFile, lost) }
 	}
 	// By SIGUSR1 people have sbd look for lost disks at once, which is done anyway. None of
 	// these may end the watch: the watchdog would reset the machine.
@@ -95,51 +93,34 @@ func (c *call) configured() (*disks.Watch, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := c.applyOptions(&s); err != nil {
+	if err := c.Apply(&s); err != nil {
 		return nil, err
 	}
 	if len(s.Devices) == 0 {
 		return nil, fmt.Errorf("no SBD device specified; use -d, or set SBD_DEVICE in %s. "+
 			"Diskless SBD does not need this daemon: the node daemon feeds the watchdog when stonith-watchdog-timeout is set", c.files[0])
 	}
-	w := &disks.Watch{Node: c.node, Settings: s, Wait: s.Wait, Crash: time.Duration(c.crash) * time.Second,
-		Button: disks.Button{Path: linux.Button, Dump: c.trace == 1, Harmless: c.trace > 1}}
-	w.Resume = c.env.Getenv(ResumeVariable) != ""
+	w := &disks.Watch{Node: c.Node, Settings: s, Wait: s.Wait, Crash: time.Duration(c.CrashTimeout) * time.Second,
+		Button: disks.Button{Path: linux.Button, Dump: c.Trace == 1, Harmless: c.Trace > 1}}
+	w.Resume = c.env.Getenv(disks.ResumeVariable) != ""
 	if b := c.env.Getenv(ButtonVariable); b != "" {
 		w.Button.Path = b
 	}
-	if c.patience >= 0 {
+	if c.IOTimeout >= 0 {
 		w.Patience = c.limit()
 	}
 	if s.Cluster {
-		w.Vouch = disks.Vouch(client.New(c.socket, "sbd"))
+		w.Vouch = disks.Vouch(client.New(c.Socket, "sbd"))
 	}
 	return w, nil
 }
 
 // alone refuses a second watch beside one that runs.
 func alone(pidFile string) error {
-	if pid := Running(pidFile); pid != 0 {
+	if pid := disks.Running(pidFile); pid != 0 {
 		return fmt.Errorf("the SBD watcher is already running as process %d (%s)", pid, pidFile)
 	}
 	return nil
-}
-
-// Running is the process that a file names and that watches disks, 0 if there is none.
-func Running(pidFile string) int {
-	text, err := os.ReadFile(pidFile)
-	if err != nil {
-		return 0
-	}
-	pid, err := strconv.Atoi(strings.TrimSpace(string(text)))
-	if err != nil || pid < 1 || pid == os.Getpid() {
-		return 0
-	}
-	line, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
-	if err != nil || !strings.Contains(string(line), "sbd") {
-		return 0
-	}
-	return pid
 }
 
 // backgroundVariable tells a process that somebody waits for its word.
@@ -160,7 +141,7 @@ func (c *call) background() error {
 	if c.env.Name != "sbd" {
 		args = slices.Concat([]string{"sbd", "--foreground"}, os.Args[slices.Index(os.Args, "sbd")+1:])
 	}
-	if c.log == "" {
+	if c.LogFile == "" {
 		args = slices.Insert(args, 2, "--log", "system")
 	}
 	said, err := os.CreateTemp("", "sbd")
@@ -202,16 +183,16 @@ const fallbackLog = "/var/log/mainstay/sbd.log"
 
 // logger writes where --log says: a file, "system", or standard error.
 func (c *call) logger() (*slog.Logger, error) {
-	if c.log == "" {
+	if c.LogFile == "" {
 		return logging.New(logging.Sink{Writer: c.env.Stderr}), nil
 	}
-	if c.log == "system" {
+	if c.LogFile == "system" {
 		if to, err := syslog.New(syslog.LOG_DAEMON|syslog.LOG_INFO, "sbd"); err == nil {
 			return logging.New(logging.Sink{Writer: to}), nil
 		}
-		c.log = fallbackLog
+		c.LogFile = fallbackLog
 	}
-	f, err := logging.OpenFile(c.log)
+	f, err := logging.OpenFile(c.LogFile)
 	if err != nil {
 		return nil, err
 	}

@@ -4,16 +4,10 @@ package sbdtools
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"os"
-	"slices"
-	"strconv"
 	"strings"
 	"time"
-
-	"github.com/spf13/pflag"
 
 	disks "mainstay/internal/adapter/sbd"
 	"mainstay/internal/face"
@@ -30,60 +24,49 @@ func Tools() map[string]Tool {
 
 // call is one run of sbd.
 type call struct {
+	disks.Options
 	env   *face.Env
 	args  []string // behind the options
-	flags *pflag.FlagSet
 	files []string // of the settings
-
-	devices             []string
-	node, dog, pid      string
-	action, log, socket string
-	timeouts            [4]int // watchdog, allocate, loop, msgwait, as given
-	patience, wait      int
-	mode, trace         int
-	watchdog, cluster   int // how often their options were given
-	crash               int
-	calm                bool // no realtime priority
-	help, foreground    bool
 }
 
 // Program is sbd.
 func Program(ctx context.Context, env *face.Env, args []string) face.Code {
 	c := &call{env: env, files: disks.Files()}
-	c.define()
-	if err := c.flags.Parse(args); err != nil {
+	c.Define(env.Getenv)
+	if err := c.Flags.Parse(args); err != nil {
 		return c.usage("%s", face.OptionText(err, args))
 	}
 	if err := env.Outside("a disk"); err != nil {
 		return c.fail(err)
 	}
-	c.args = c.flags.Args()
+	c.args = c.Flags.Args()
 	switch {
-	case c.help:
+	case c.Help:
 		env.Printf("%s", c.text())
 		return face.OK
 	case len(c.args) == 0:
 		return c.usage("Not enough arguments.")
 	}
-	for _, d := range c.devices {
+	for _, d := range c.Devices {
 		if !strings.HasPrefix(d, "/") {
 			env.Errorf("Invalid device: %s\n", d)
 			return c.fail(fmt.Errorf("%q is not an absolute path", d))
 		}
 	}
-	if len(c.node) > sbd.MaxName {
-		return c.fail(fmt.Errorf("node name %q is longer than %d bytes; set a shorter name with -n, and map it in the fence device's pcmk_host_map", c.node, sbd.MaxName))
+	if len(c.Node) > sbd.MaxName {
+		return c.fail(fmt.Errorf("node name %q is longer than %d bytes; set a shorter name with -n, and map it in the fence device's pcmk_host_map", c.Node, sbd.MaxName))
 	}
-	if c.node == "" {
+	if c.Node == "" {
 		name, err := os.Hostname()
 		if err != nil {
 			return c.fail(err)
 		}
-		c.node = name
+		c.Node = name
 	}
-	if c.action != "" {
-		if _, err := sbd.ParseEnding(c.action); err != nil {
-			env.Errorf("Failed to parse timeout-action \"%s\".\n", c.action)
+	if c.TimeoutAction != "" {
+		if _, err := sbd.ParseEnding(c.TimeoutAction); err != nil {
+			env.Errorf("Failed to parse timeout-action \"%s\".\n", c.TimeoutAction)
 			return c.fail(err)
 		}
 	}
@@ -107,76 +90,6 @@ func Program(ctx context.Context, env *face.Env, args []string) face.Code {
 	return inWorker(ctx, env, run)
 }
 
-// seconds is a number of seconds as sbd takes it.
-type seconds struct{ to *int }
-
-func (s seconds) String() string { return "" }
-func (s seconds) Type() string   { return "seconds" }
-func (s seconds) Set(text string) error {
-	n, err := strconv.ParseUint(strings.TrimLeft(text, " "), 10, 31)
-	if err != nil {
-		return fmt.Errorf("%q is not a valid number of seconds", text)
-	}
-	*s.to = int(n)
-	return nil
-}
-
-// filled is a text that must not be empty.
-type filled struct{ set func(string) }
-
-func (f filled) String() string { return "" }
-func (f filled) Type() string   { return "text" }
-func (f filled) Set(text string) error {
-	if text == "" {
-		return errors.New("the value must not be empty")
-	}
-	f.set(text)
-	return nil
-}
-
-// define makes the options; those that only tune sbd's own processes are taken and have
-// nothing to tune here.
-func (c *call) define() {
-	f := pflag.NewFlagSet("sbd", pflag.ContinueOnError)
-	f.SetOutput(io.Discard)
-	f.SortFlags = false
-	c.flags, c.patience = f, -1
-	number := func(to *int, name, short, what string) { f.VarP(seconds{to}, name, short, what) }
-	f.VarP(filled{func(s string) {
-		if !slices.Contains(c.devices, s) {
-			c.devices = append(c.devices, s)
-		}
-	}}, "device", "d", "absolute path of an SBD device; may be given up to three times (default $SBD_DEVICE)")
-	f.VarP(filled{func(s string) { c.node = s }}, "node", "n", "name of this node (default: its host name)")
-	for i, name := range []string{"watchdog", "allocate", "loop", "msgwait"} {
-		c.timeouts[i] = -1
-		number(&c.timeouts[i], name, strconv.Itoa(i+1), "create: timeout to store in the header, used by all nodes")
-	}
-	number(&c.patience, "patience", "I", "I/O timeout for SBD devices")
-	f.CountVarP(&c.watchdog, "use-watchdog", "W", "watch: use the watchdog (default); specify twice to disable")
-	f.VarP(filled{func(s string) { c.dog = s }}, "watchdog-device", "w", "watch: watchdog device; /dev/null for none")
-	f.CountVarP(&c.cluster, "cluster", "P", "watch: survive the loss of SBD devices while the cluster is healthy (default); specify twice to disable")
-	number(&c.mode, "start-mode", "S", "watch: 1 prevents startup on a node that was fenced")
-	number(&c.wait, "wait", "s", "watch: time to wait for missing devices")
-	f.VarP(filled{func(s string) { c.pid = s }}, "pidfile", "p", "watch: path of the PID file")
-	f.VarP(filled{func(s string) { c.action = s }}, "timeout-action", "r", "watch: comma-separated timeout action: [no]flush, and reboot, off or crashdump")
-	f.CountVarP(&c.trace, "trace", "Z", "watch: trigger a crash dump instead of a reset; specify twice to only log it")
-	number(&c.crash, "crash-timeout", "C", "watch: watchdog timeout during a crash dump; 0 (default) disables the watchdog")
-	f.BoolVar(&c.foreground, "foreground", false, "watch: stay in the foreground, and log to standard error")
-	f.StringVar(&c.socket, "socket", c.env.Getenv("MAINSTAY_SOCKET"), "watch: socket of the node daemon")
-	f.StringVar(&c.log, "log", "", "watch: log file (default: the system log)")
-	f.BoolVarP(&c.calm, "no-realtime", "R", false, "watch: do not use real-time priority")
-	f.CountVarP(new(int), "verbose", "v", "ignored, like the following options; accepted for compatibility")
-	f.BoolVarP(new(bool), "keep-timeout", "T", false, "")
-	f.BoolVarP(new(bool), "direct", "D", false, "")
-	f.BoolVarP(new(bool), "check", "c", false, "")
-	f.BoolVarP(new(bool), "no-disk-priority", "z", false, "")
-	number(new(int), "latency", "5", "")
-	number(new(int), "dampening", "t", "")
-	number(new(int), "failures", "F", "")
-	f.BoolVarP(&c.help, "help", "h", false, "show this help")
-}
-
 const commands = `sbd [OPTIONS] COMMAND
   create                 initialize a device, overwriting its contents
   list                   show the slots: number, node, message, sender
@@ -187,7 +100,7 @@ const commands = `sbd [OPTIONS] COMMAND
   query-watchdog         list the watchdog devices on this machine
 `
 
-func (c *call) text() string { return commands + c.flags.FlagUsages() }
+func (c *call) text() string { return commands + c.Flags.FlagUsages() }
 
 // usage refuses a command line.
 func (c *call) usage(format string, args ...any) face.Code {
@@ -203,16 +116,16 @@ func (c *call) fail(err error) face.Code {
 
 // limit bounds the answers of a disk.
 func (c *call) limit() time.Duration {
-	if c.patience < 0 {
+	if c.IOTimeout < 0 {
 		return 3 * time.Second
 	}
-	return time.Duration(c.patience) * time.Second
+	return time.Duration(c.IOTimeout) * time.Second
 }
 
 // disks are those of the command line, else those of the settings.
 func (c *call) disks() ([]string, error) {
-	if len(c.devices) > 0 {
-		return c.devices, nil
+	if len(c.Devices) > 0 {
+		return c.Devices, nil
 	}
 	s, err := disks.Load(c.env.Getenv, c.files)
 	if err == nil && len(s.Devices) == 0 {

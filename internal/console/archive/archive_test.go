@@ -10,7 +10,7 @@ import (
 	"mainstay/cib"
 	"mainstay/internal/api/apiserver/fake"
 	"mainstay/internal/api/client"
-	"mainstay/internal/face"
+	"mainstay/internal/text/bzip"
 	"mainstay/ops"
 )
 
@@ -57,9 +57,9 @@ func TestCollect(t *testing.T) {
 // In the layout of crm_report, the inputs are compressed and tell their own times.
 func TestOpenCrmReport(t *testing.T) {
 	input := func(date string) string {
-		return string(must(face.Compress([]byte(`<cib execution-date="` + date + `"/>`))))
+		return string(must(bzip.Compress([]byte(`<cib execution-date="` + date + `"/>`))))
 	}
-	r := must(Open(t.Context(), must(face.Compress(tarOf("a/cib.xml", "could not connect", "b/cib.xml", "<cib/>", "c/cib.xml", "<cib/>",
+	r := must(Open(t.Context(), must(bzip.Compress(tarOf("a/cib.xml", "could not connect", "b/cib.xml", "<cib/>", "c/cib.xml", "<cib/>",
 		"a/pengine/pe-input-9.bz2", input("100"), "b/pengine/pe-warn-1.bz2", input("200"), "b/pengine/pe-input.last", "7")))))
 	if keys(r) != "cib.xml b-warn-1 a-input-9 " || r.Name != "night" || must(r.Transition("a-input-9")).Started.Unix() != 100 {
 		t.Errorf("%s: %s", r.Name, keys(r))

@@ -3,11 +3,9 @@ package session
 import (
 	"bytes"
 	"context"
-	"fmt"
 
 	"mainstay/cib"
-	"mainstay/internal/face"
-	"mainstay/internal/plan/change"
+	"mainstay/internal/workflow/change"
 	"mainstay/ops"
 )
 
@@ -49,32 +47,7 @@ func (s *Session) Load(ctx context.Context, name string, text []byte, o LoadOpti
 // ReportProblems prints the problems of a change. It fails if one is an error, unless o.Force
 // is set.
 func (s *Session) ReportProblems(name string, ch *change.Change, o LoadOptions) error {
-	errs := 0
-	for _, p := range ch.Problems {
-		if p.Severity == cib.Error {
-			errs++
-		} else if o.Quiet {
-			continue
-		}
-		s.Errorf("%s\n", formatProblem(name, p))
-	}
-	if ch.Broken || errs > 0 && !o.Force {
-		return face.Failf(face.BadData, "%s: %s; nothing was changed", name, face.Plural(errs, "error"))
-	}
-	return nil
-}
-
-// formatProblem writes a problem as compilers do, its remedy on a line of its own.
-func formatProblem(name string, p cib.Problem) string {
-	where := name
-	if p.Line > 0 {
-		where = fmt.Sprintf("%s:%d", name, p.Line)
-	}
-	line := where + ": " + p.Severity.String() + ": " + p.Msg
-	if p.Remedy != "" {
-		line += "\n    remedy: " + p.Remedy
-	}
-	return line
+	return ch.Review(name, change.ReviewOptions{Force: o.Force, Quiet: o.Quiet}, s.PrintEvent)
 }
 
 // reportRenamedNodes warns where a loaded configuration uses other names or IDs for this

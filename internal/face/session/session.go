@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"mainstay/cib"
-	"mainstay/internal/compat/crmtools"
+	"mainstay/internal/adapter/toollink"
 	"mainstay/internal/face"
 	"mainstay/internal/ra/catalog"
 )
@@ -21,7 +21,9 @@ type Program struct {
 	// Execute runs a mainstay command in an existing session.
 	Execute func(ctx context.Context, s *Session, args []string) error
 	// Tool returns the compatible tool with a name, or nil.
-	Tool func(name string) crmtools.Tool
+	Tool func(name string) face.Tool
+	// ToolNames lists the compatible tools.
+	ToolNames func() toollink.Names
 }
 
 // Session is one run of the command line.

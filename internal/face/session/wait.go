@@ -4,13 +4,11 @@ import (
 	"context"
 	"os"
 	"os/signal"
-	"slices"
-	"strings"
 	"time"
 
 	"mainstay/cib"
-	"mainstay/internal/compat/crmtools"
 	"mainstay/internal/face"
+	"mainstay/internal/workflow/settle"
 	"mainstay/sched"
 )
 
@@ -24,34 +22,21 @@ func (s *Session) Settle(ctx context.Context, wanted ...string) error {
 	if !s.Wait {
 		return nil
 	}
-	r, err := crmtools.Await(ctx, s.Env, s.Timeout)
+	r, err := settle.Await(ctx, s.Workflow(), s.Timeout)
 	if err != nil {
 		return err
 	}
-	return s.reportInactive(r, wanted)
-}
-
-// reportInactive prints the resources that should run and do not, or fails if one of them is
-// wanted.
-func (s *Session) reportInactive(r *sched.Result, wanted []string) error {
-	var failed []string
-	for _, n := range sched.WhyNot(r) {
-		if slices.ContainsFunc(wanted, func(id string) bool { return r.Status.Holds(id, n.About) }) {
-			failed = append(failed, n.About+": "+n.Text)
-		}
-		if len(wanted) == 0 {
+	if len(wanted) == 0 {
+		for _, n := range sched.WhyNot(r) {
 			s.Errorf("%s: %s\n", n.About, n.Text)
 		}
 	}
-	if len(failed) > 0 {
-		return face.Failf(face.Error, "%s", strings.Join(failed, "\n"))
-	}
-	return nil
+	return settle.CheckRunning(r, wanted...)
 }
 
 // AwaitIdle waits until the cluster is idle.
 func (s *Session) AwaitIdle(ctx context.Context) error {
-	_, err := crmtools.Await(ctx, s.Env, s.Timeout)
+	_, err := settle.Await(ctx, s.Workflow(), s.Timeout)
 	return err
 }
 
@@ -66,7 +51,7 @@ func (s *Session) SubmitOperation(ctx context.Context, what string, edits []cib.
 	err := s.Carry(ctx, s.Seen, edits)
 	var r *sched.Result
 	if err == nil {
-		r, err = crmtools.Await(ctx, s.Env, limit)
+		r, err = settle.Await(ctx, s.Workflow(), limit)
 	}
 	if ctx.Err() != nil {
 		return nil, face.Failf(Interrupted, "interrupted; the cluster will complete the %s, and \"mainstay status\" shows its progress", what)

@@ -8,10 +8,12 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"mainstay/internal/ra/catalog"
 )
 
 // FenceAgentName is the name by which the program is a fence agent.
-const FenceAgentName = "fence_playground"
+const FenceAgentName = catalog.PlaygroundFenceAgent
 
 // Exit codes of fence agents.
 const (

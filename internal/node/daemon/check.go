@@ -19,7 +19,6 @@ import (
 	"mainstay/engine"
 	disks "mainstay/internal/adapter/sbd"
 	"mainstay/internal/api/client"
-	"mainstay/internal/compat/sbdtools"
 	"mainstay/internal/node"
 	"mainstay/ops"
 	"mainstay/replica"
@@ -145,7 +144,7 @@ func checkRemoteHosts(ctx context.Context, cfg Config, root *cib.Elem, self conf
 
 // checkLoop creates the event loop from the saved state, on a host that discards its effects.
 func checkLoop(cfg Config, file configFile, self conf.Node) error {
-	settings, err := sbdtools.LoadSettings(os.Getenv, disks.Files())
+	settings, err := disks.LoadSettings(os.Getenv, disks.Files())
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,6 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
-	"maps"
 	"net"
 	"os"
 	"path/filepath"
@@ -25,11 +24,8 @@ import (
 	"mainstay/conf"
 	"mainstay/engine"
 	disks "mainstay/internal/adapter/sbd"
+	"mainstay/internal/adapter/toollink"
 	"mainstay/internal/api/apiserver"
-	"mainstay/internal/compat/boothtools"
-	"mainstay/internal/compat/corotools"
-	"mainstay/internal/compat/crmtools"
-	"mainstay/internal/compat/sbdtools"
 	"mainstay/internal/host"
 	"mainstay/internal/host/hostcache"
 	"mainstay/internal/host/linux"
@@ -44,16 +40,17 @@ import (
 
 // Config says where a node daemon finds its things.
 type Config struct {
-	ConfigFile string // cluster.conf
-	KeyFile    string // authkey; "" for the one beside ConfigFile
-	StateDir   string // CIB and history
-	RunDir     string // state that ends with the boot
-	SecretDir  string // secret parameters of resources; "" for the usual place
-	Socket     string // of the API
-	Group      string // that may use the socket, "" for root only
-	Name       string // of this node; "" to find it by host name and addresses
-	Version    string // of the software
-	EnrolPort  int    // for joining machines; 0: never open
+	ConfigFile string         // cluster.conf
+	KeyFile    string         // authkey; "" for the one beside ConfigFile
+	StateDir   string         // CIB and history
+	RunDir     string         // state that ends with the boot
+	SecretDir  string         // secret parameters of resources; "" for the usual place
+	Socket     string         // of the API
+	Group      string         // that may use the socket, "" for root only
+	Name       string         // of this node; "" to find it by host name and addresses
+	Version    string         // of the software
+	EnrolPort  int            // for joining machines; 0: never open
+	Tools      toollink.Names // the tools that this program provides to agents
 	Log        *slog.Logger
 	LogFile    string // to which Log writes, for the API; "" if there is none
 	// Program, if not nil, is a program in this process that uses the cluster's
@@ -227,24 +224,22 @@ func prepare(cfg Config) error {
 // directory of the daemon's own: on a machine that has Pacemaker's tools too,
 // agents must reach those of the cluster that runs them.
 func linkTools(cfg Config, c *conf.Config) string {
-	more := slices.Sorted(maps.Keys(corotools.Tools()))
-	if engine.OnCorosync(c) {
-		more = nil // it has its own
+	names := slices.Concat(cfg.Tools.Pacemaker, cfg.Tools.Booth, cfg.Tools.SBD, []string{shipped.FenceCompute})
+	if !engine.OnCorosync(c) { // an installed Corosync has its own tools
+		names = append(names, cfg.Tools.Corosync...)
 	}
-	more = slices.AppendSeq(more, maps.Keys(boothtools.Tools()))
-	more = append(slices.AppendSeq(more, maps.Keys(sbdtools.Tools())), shipped.FenceCompute)
-	return installTools(cfg.RunDir, cfg.Log, more)
+	return installTools(cfg.RunDir, cfg.Log, names)
 }
 
-// installTools links Pacemaker's names and more to this program, in a directory for agents.
-func installTools(runDir string, log *slog.Logger, more []string) string {
+// installTools links names to this program, in a directory for agents.
+func installTools(runDir string, log *slog.Logger, names []string) string {
 	dir := filepath.Join(runDir, "tools")
 	self, err := os.Executable()
 	if err == nil {
 		err = os.MkdirAll(dir, 0o755)
 	}
 	if err == nil {
-		err = crmtools.Install(dir, self, true, more...)
+		err = toollink.Install(dir, self, true, names)
 	}
 	if err != nil {
 		log.Warn("cannot link the built-in cluster tools; agents will use the tools installed on the system", "error", err)

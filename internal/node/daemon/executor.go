@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
-	"maps"
 	"net"
 	"net/http"
 	"os"
@@ -22,8 +21,8 @@ import (
 	"mainstay/fence"
 	"mainstay/internal/adapter/remote"
 	"mainstay/internal/adapter/runner"
+	"mainstay/internal/adapter/toollink"
 	"mainstay/internal/api/apiserver"
-	"mainstay/internal/compat/corotools"
 	"mainstay/internal/host/linux"
 	"mainstay/internal/node/sbdwatch"
 )
@@ -32,11 +31,12 @@ import (
 type RemoteConfig struct {
 	KeyFile  string
 	StateDir string
-	RunDir   string // state that ends with the boot
-	Socket   string // for the cluster's tools
-	Group    string // that may use the socket, "" for root only
-	Listen   string // address and TCP port for the members
-	Watchdog string // device to feed, "": none
+	RunDir   string         // state that ends with the boot
+	Socket   string         // for the cluster's tools
+	Group    string         // that may use the socket, "" for root only
+	Listen   string         // address and TCP port for the members
+	Watchdog string         // device to feed, "": none
+	Tools    toollink.Names // the tools that this program provides to agents
 	Log      *slog.Logger
 }
 
@@ -84,7 +84,7 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 		Host: m, Parallel: 2 * runtime.NumCPU(), Log: cfg.Log, Watchdog: cfg.Watchdog != "",
 		Records: remote.File(filepath.Join(cfg.RunDir, "remote.json")), Boot: lifeOf("/proc"),
 		Runner: runner.Config{Exists: m.Exists, Inherited: readAgentEnvironment(cfg.Log, nil), Env: []string{mark, "MAINSTAY_SOCKET=" + cfg.Socket},
-			ToolDir: installTools(cfg.RunDir, cfg.Log, slices.Sorted(maps.Keys(corotools.Tools())))},
+			ToolDir: installTools(cfg.RunDir, cfg.Log, slices.Concat(cfg.Tools.Pacemaker, cfg.Tools.Corosync))},
 	})
 	api, err := apiserver.Listen(cfg.Socket, cfg.Group)
 	if err != nil {

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 
 	disks "mainstay/internal/adapter/sbd"
-	"mainstay/internal/compat/sbdtools"
 	"mainstay/internal/host/systemd"
 	"mainstay/internal/node/sbdwatch"
 	"mainstay/sbd"
@@ -14,7 +13,7 @@ import (
 
 // awaitSBDDelay reads the SBD settings and waits for SBD_DELAY_START.
 func awaitSBDDelay(ctx context.Context, cfg Config) (sbd.Settings, error) {
-	s, err := sbdtools.LoadSettings(os.Getenv, disks.Files())
+	s, err := disks.LoadSettings(os.Getenv, disks.Files())
 	if err != nil {
 		return s, err
 	}

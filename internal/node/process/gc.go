@@ -4,8 +4,6 @@ import (
 	"math"
 	"runtime"
 	"runtime/debug"
-
-	"mainstay/internal/face"
 )
 
 // When garbage is collected, if not as Go does it: a heap of some megabytes that
@@ -31,8 +29,8 @@ const (
 )
 
 // DeferGC disables garbage collection until the heap is large, for short-lived commands.
-func DeferGC(env *face.Env) {
-	if !TuneGC(env, -1, wasteFrom) {
+func DeferGC(getenv func(string) string) {
+	if !TuneGC(getenv, -1, wasteFrom) {
 		return
 	}
 	// The first collection finds this unreachable: the bound was reached.
@@ -44,8 +42,8 @@ func DeferGC(env *face.Env) {
 
 // TuneGC sets the growth percentage and memory limit of the garbage collector. It reports
 // false and changes nothing if GOGC or GOMEMLIMIT is set.
-func TuneGC(env *face.Env, growth int, from int64) bool {
-	if env.Getenv("GOGC") != "" || env.Getenv("GOMEMLIMIT") != "" {
+func TuneGC(getenv func(string) string, growth int, from int64) bool {
+	if getenv("GOGC") != "" || getenv("GOMEMLIMIT") != "" {
 		return false
 	}
 	debug.SetGCPercent(growth)

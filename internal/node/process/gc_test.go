@@ -6,8 +6,6 @@ import (
 	"runtime/debug"
 	"testing"
 	"time"
-
-	"mainstay/internal/face"
 )
 
 // TestCollectLateEndsWithTheFirstCollection: from the bound on, all is as Go does it.
@@ -18,12 +16,12 @@ func TestDeferGCEndsWithTheFirstCollection(t *testing.T) {
 		debug.SetMemoryLimit(limit)
 	})
 	env := map[string]string{"GOGC": "50"}
-	e := &face.Env{Getenv: func(name string) string { return env[name] }}
-	if DeferGC(e); debug.SetMemoryLimit(-1) != limit {
+	getenv := func(name string) string { return env[name] }
+	if DeferGC(getenv); debug.SetMemoryLimit(-1) != limit {
 		t.Error("GOGC was given, and yet the limit was changed")
 	}
 	delete(env, "GOGC")
-	if DeferGC(e); debug.SetMemoryLimit(-1) != wasteFrom {
+	if DeferGC(getenv); debug.SetMemoryLimit(-1) != wasteFrom {
 		t.Fatalf("the limit is %d, want %d", debug.SetMemoryLimit(-1), wasteFrom)
 	}
 	for end := time.Now().Add(time.Minute); debug.SetMemoryLimit(-1) != math.MaxInt64; runtime.GC() {

@@ -5,17 +5,14 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
-
-	"mainstay/internal/face"
 )
 
 // RunInit acts as a container's PID 1: it runs this program again as a child, reaps orphaned
 // processes, and returns the child's exit code.
-func RunInit(env *face.Env) face.Code {
+func RunInit() (int, error) {
 	pid, err := syscall.ForkExec("/proc/self/exe", os.Args, &syscall.ProcAttr{Env: os.Environ(), Files: []uintptr{0, 1, 2}})
 	if err != nil {
-		env.Errorf("%s: %v\n", env.Name, err)
-		return face.Error
+		return 0, err
 	}
 	asked := make(chan os.Signal, 1)
 	signal.Notify(asked, syscall.SIGTERM, syscall.SIGINT)
@@ -30,10 +27,9 @@ func RunInit(env *face.Env) face.Code {
 		switch {
 		case errors.Is(err, syscall.EINTR):
 		case err != nil:
-			env.Errorf("%s: %v\n", env.Name, err)
-			return face.Error
+			return 0, err
 		case dead == pid:
-			return face.Code(ws.ExitStatus())
+			return ws.ExitStatus(), nil
 		}
 	}
 }

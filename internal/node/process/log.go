@@ -10,7 +10,7 @@ import (
 
 	"mainstay/conf"
 	"mainstay/internal/adapter/setup"
-	"mainstay/internal/face"
+	"mainstay/internal/host"
 	"mainstay/internal/host/logging"
 	"mainstay/internal/node"
 )
@@ -52,7 +52,7 @@ func OpenLog(path string, debug bool, l conf.Logging) (*slog.Logger, error) {
 	var noSyslog error // a restarted daemon that refused to run would get its node fenced
 	if l.ToSyslog {
 		var w *syslog.Writer
-		if w, noSyslog = syslog.New(syslog.LOG_DAEMON|syslog.LOG_INFO, face.Program); noSyslog == nil {
+		if w, noSyslog = syslog.New(syslog.LOG_DAEMON|syslog.LOG_INFO, host.Program); noSyslog == nil {
 			sinks = append(sinks, logging.Sink{Writer: priorityWriter{w}, Options: withoutTime(options)})
 		}
 	}

@@ -13,7 +13,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"mainstay/internal/api/client"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
+	"mainstay/internal/host"
 	"mainstay/internal/host/hostfs"
 	"mainstay/internal/host/systemd"
 )
@@ -37,7 +38,7 @@ func NotifyReady(ctx context.Context, log *slog.Logger, socket string) {
 		}
 	}
 	// An error is an answer, too.
-	_, _ = client.New(socket, face.Program).Status(ctx)
+	_, _ = client.New(socket, host.Program).Status(ctx)
 	systemd.Notify(log, daemon.SdNotifyReady)
 }
 
@@ -78,7 +79,7 @@ func FailStart(ctx context.Context, log *slog.Logger, began time.Time, why error
 		case <-time.After(failurePace - time.Since(began)):
 		}
 	}
-	return face.Failf(face.Error, "%v", why)
+	return failure.Newf(failure.Failed, "%v", why)
 }
 
 // LockNode makes this process the only cluster manager of its node. It must be called before the
@@ -107,8 +108,8 @@ func LockNode(state, socket string) (release func(), err error) {
 // CheckNoPacemaker fails if Pacemaker is running on this node.
 func CheckNoPacemaker() error {
 	if pid := hostfs.FindProcess("", hostfs.PacemakerDaemons()...); pid != 0 {
-		return fmt.Errorf("this node is running Pacemaker (pid %d), and two cluster managers must not control the same resources\n"+
-			"  remedy: run \"systemctl stop mainstay\", and replace Pacemaker with \"mainstay migrate run\"", pid)
+		return failure.Newf(failure.Failed, "this node is running Pacemaker (pid %d), and two cluster managers must not control the same resources", pid).
+			WithRemedy("run \"systemctl stop mainstay\", and replace Pacemaker with \"mainstay migrate run\"")
 	}
 	return nil
 }

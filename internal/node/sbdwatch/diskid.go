@@ -13,7 +13,6 @@ import (
 	"mainstay/engine"
 	"mainstay/fence"
 	disks "mainstay/internal/adapter/sbd"
-	"mainstay/internal/compat/sbdtools"
 	"mainstay/sbd"
 )
 
@@ -53,7 +52,7 @@ func ReportDiskIDs(ctx context.Context, current func() *cib.Elem, report func(en
 }
 
 func readDiskIDs(lists []string) (ids fence.DiskIDs) {
-	ids.Watched = diskUUIDs(sbdtools.WatchedDisks(sbdPid, sbdtools.Running(sbdPid)))
+	ids.Watched = diskUUIDs(disks.WatchedDisks(sbdPid, disks.Running(sbdPid)))
 	for _, list := range lists {
 		paths := sbd.Devices(strings.ReplaceAll(list, ",", ";"))
 		if len(paths) == 0 {

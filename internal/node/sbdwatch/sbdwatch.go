@@ -17,7 +17,6 @@ import (
 
 	"mainstay/engine"
 	disks "mainstay/internal/adapter/sbd"
-	"mainstay/internal/compat/sbdtools"
 	"mainstay/sbd"
 )
 
@@ -41,10 +40,10 @@ type Watcher struct {
 // Observe observes a watcher that this process does not start, if there is one.
 func Observe(log *slog.Logger) *Watcher {
 	w := &Watcher{log: log}
-	if s, err := sbdtools.LoadSettings(os.Getenv, disks.Files()); err == nil && len(s.Devices) > 0 { // otherwise state asks the process
+	if s, err := disks.LoadSettings(os.Getenv, disks.Files()); err == nil && len(s.Devices) > 0 { // otherwise state asks the process
 		w.configured, w.watchdog = true, s.Watchdog != sbd.NoWatchdog
 	}
-	w.reported = w.state(sbdtools.Running(sbdPid))
+	w.reported = w.state(disks.Running(sbdPid))
 	return w
 }
 
@@ -61,7 +60,7 @@ func (w *Watcher) InitialState() engine.SBDState { return w.reported }
 func (w *Watcher) state(pid int) engine.SBDState {
 	if pid != 0 {
 		w.seen = time.Now()
-		return engine.SBDState{Unwatched: !w.configured && !sbdtools.HasDisks(pid), LostDisks: sbdtools.LostDisks(sbdPid, pid)}
+		return engine.SBDState{Unwatched: !w.configured && !disks.HasDisks(pid), LostDisks: disks.LostDisks(sbdPid, pid)}
 	}
 	// A watcher that was killed leaves its PID file and an armed watchdog, which resets the node.
 	if _, err := os.Stat(sbdPid); err == nil && w.watchdog && time.Since(w.seen) < cmp.Or(w.time, time.Minute) {
@@ -73,7 +72,7 @@ func (w *Watcher) state(pid int) engine.SBDState {
 // FindWatchdog returns the watchdog device in the SBD settings: "off" if they disable it, and ""
 // for the default.
 func FindWatchdog(getenv func(string) string, files []string) string {
-	s, err := sbdtools.LoadSettings(getenv, files)
+	s, err := disks.LoadSettings(getenv, files)
 	switch {
 	case err != nil: // the daemon has reported it
 		return ""
@@ -93,7 +92,7 @@ func Start(ctx context.Context, log *slog.Logger, s sbd.Settings, socket, node s
 		return Observe(log), nil
 	}
 	w := &Watcher{log: log, configured: true, watchdog: s.Watchdog != sbd.NoWatchdog,
-		start: func() error { return startWatch(ctx, log, socket, node, s, sbdtools.ResumeVariable+"=1") }}
+		start: func() error { return startWatch(ctx, log, socket, node, s, disks.ResumeVariable+"=1") }}
 	if err := startWatch(ctx, log, socket, node, s); err != nil {
 		return nil, err
 	}
@@ -107,7 +106,7 @@ func Start(ctx context.Context, log *slog.Logger, s sbd.Settings, socket, node s
 
 // startWatch returns when the disks are watched.
 func startWatch(ctx context.Context, log *slog.Logger, socket, node string, s sbd.Settings, env ...string) error {
-	if sbdtools.Running(sbdPid) != 0 {
+	if disks.Running(sbdPid) != 0 {
 		return nil
 	}
 	program, err := os.Executable()
@@ -146,7 +145,7 @@ func (w *Watcher) Supervise(ctx context.Context, report func(engine.SBDState)) {
 			return
 		case <-tick.C:
 		}
-		pid := sbdtools.Running(sbdPid)
+		pid := disks.Running(sbdPid)
 		if s := w.state(pid); s != w.reported {
 			w.reported = s
 			report(s)
@@ -175,7 +174,7 @@ func ours(pid int) bool {
 
 // Stop terminates the watcher if the node left cleanly and the watcher runs this program.
 func (w *Watcher) Stop(clean bool) {
-	pid := sbdtools.Running(sbdPid)
+	pid := disks.Running(sbdPid)
 	if w.start == nil || !clean || pid == 0 || !ours(pid) {
 		return
 	}

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"mainstay/agent"
-	"mainstay/internal/compat/sbdtools"
+	disks "mainstay/internal/adapter/sbd"
 	"mainstay/internal/host/hostfs"
 )
 
@@ -84,7 +84,7 @@ func (c Catalog) List() []agent.Name {
 			return name, strings.HasPrefix(name, "fence_") && !slices.Contains([]string{"fence_legacy", "fence_sanlockd", "fence_watchdog"}, name)
 		})
 	}
-	out = append(out, agent.Name{Class: "stonith", Type: sbdtools.AgentType})
+	out = append(out, agent.Name{Class: "stonith", Type: disks.AgentType})
 	slices.SortFunc(out, func(a, b agent.Name) int { return strings.Compare(a.String(), b.String()) })
 	return slices.Compact(out)
 }
@@ -102,7 +102,7 @@ func (c Catalog) Find(n agent.Name) (near string, ok bool) {
 	case "lsb":
 		dirs = []string{c.scripts}
 	case "stonith":
-		if n.Type == sbdtools.AgentType {
+		if n.Type == disks.AgentType {
 			return "", true
 		}
 		dirs = c.fence
@@ -165,8 +165,8 @@ func (c Catalog) hasUnit(name string) bool {
 // Metadata runs an OCF or fence agent to get its metadata. It returns nil if the agent
 // provides none.
 func (c Catalog) Metadata(n agent.Name) *agent.Metadata {
-	if n.Class == "stonith" && n.Type == sbdtools.AgentType {
-		m, err := agent.ParseMetadata([]byte(sbdtools.Metadata))
+	if n.Class == "stonith" && n.Type == disks.AgentType {
+		m, err := agent.ParseMetadata([]byte(disks.AgentMetadata))
 		if err != nil {
 			return nil
 		}

@@ -5,7 +5,6 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
-	"mainstay/internal/lab/playground"
 )
 
 // Validate checks new and changed resources against their agents. A missing agent is an error,
@@ -51,9 +50,12 @@ func (c Catalog) Validate(before, after *cib.Elem) []cib.Problem {
 	return out
 }
 
+// PlaygroundFenceAgent is the fence agent that exists only on the nodes of a playground.
+const PlaygroundFenceAgent = "fence_playground"
+
 // installRemedy returns the remedy for an agent that is not installed.
 func installRemedy(n agent.Name) string {
-	if n.Type == playground.FenceAgentName {
+	if n.Type == PlaygroundFenceAgent {
 		return "this fence agent exists only in the playground; configure a real fence device (examples/first.crm uses BMCs), or test the configuration with \"mainstay playground FILE\""
 	}
 	return "install the agent, or use --missing-agents if it is installed only on other nodes"

@@ -23,11 +23,16 @@ type Error struct {
 
 // Error implements error.
 func (e *Error) Error() string {
-	text := e.Msg
+	message, remedy := e.Advice()
+	return message + "\n  remedy: " + remedy
+}
+
+// Advice returns the message with its position, and the remedy.
+func (e *Error) Advice() (message, remedy string) {
 	if e.Line > 0 {
-		text = fmt.Sprintf("line %d, column %d: %s", e.Line, e.Column, e.Msg)
+		return fmt.Sprintf("line %d, column %d: %s", e.Line, e.Column, e.Msg), e.Remedy
 	}
-	return text + "\n  remedy: " + e.Remedy
+	return e.Msg, e.Remedy
 }
 
 // mark is the byte-order mark in UTF-8.

@@ -24,7 +24,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/conf"
-	"mainstay/internal/face"
+	"mainstay/internal/text/bzip"
 	"mainstay/replica"
 )
 
@@ -107,7 +107,7 @@ func (a *Archive) Encode() ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the archive: %w", err)
 	}
-	data, err := face.Compress(plain)
+	data, err := bzip.Compress(plain)
 	if err != nil {
 		return nil, err
 	}

@@ -20,8 +20,8 @@ import (
 	"mainstay/conf"
 	"mainstay/internal/adapter/secret"
 	"mainstay/internal/adapter/setup"
-	"mainstay/internal/face"
 	"mainstay/internal/node"
+	"mainstay/internal/text/bzip"
 )
 
 const liveCIB = `<cib admin_epoch="0" epoch="7" num_updates="9" have-quorum="1" dc-uuid="1" mainstay-lineage="quorum:12 tickets:12:0.7.9:PHRpY2tldHMvPg">
@@ -277,7 +277,7 @@ func TestInvalidArchivesAreRejected(t *testing.T) {
 		tests["name "+name] = test{changed(func(a *Archive) { a.Files = append(a.Files, File{Name: name}) }), ErrDamaged}
 	}
 	for name, x := range tests {
-		if _, err := Decode(bytes.NewReader(must(face.Compress(x.plain))(t))); !errors.Is(err, x.want) {
+		if _, err := Decode(bytes.NewReader(must(bzip.Compress(x.plain))(t))); !errors.Is(err, x.want) {
 			t.Errorf("%s: got %v, want %v", name, err, x.want)
 		}
 	}

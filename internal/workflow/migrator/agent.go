@@ -16,6 +16,7 @@ import (
 
 	"mainstay/internal/adapter/handover"
 	"mainstay/internal/api/client"
+	"mainstay/internal/api/failure"
 	"mainstay/internal/host/hostfs"
 	"mainstay/migration/cutover"
 )
@@ -96,7 +97,7 @@ func (a *Agent) dispatch(ctx context.Context, r Request, out *Response) error {
 
 func (a *Agent) inspect(ctx context.Context, out *Response) (err error) {
 	if !hostfs.Exists("/run/systemd/system") {
-		return errors.New("systemd is not running\n  remedy: follow the manual procedure in migrate.md")
+		return failure.Newf(failure.Failed, "systemd is not running").WithRemedy("follow the manual procedure in migrate.md")
 	}
 	if hostfs.Exists(JournalFile) { // the facts are valid only when no step is running
 		unlock, err := lockNode(ctx)

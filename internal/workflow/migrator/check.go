@@ -14,7 +14,6 @@ import (
 	"mainstay/engine"
 	disks "mainstay/internal/adapter/sbd"
 	"mainstay/internal/adapter/setup"
-	"mainstay/internal/compat/sbdtools"
 	"mainstay/internal/host/hostfs"
 	"mainstay/internal/node"
 	"mainstay/migration"
@@ -97,7 +96,7 @@ func (c *checker) checkForMainstay(root *cib.Elem) error {
 	case err != nil:
 		c.block(c.host, "correct the file", "Mainstay cannot read the SBD settings: %v", err)
 	case len(settings.Devices) == 0:
-	case sbdtools.Running(sbdPIDFile) == 0:
+	case disks.Running(sbdPIDFile) == 0:
 		c.block(c.host, "enable sbd, or remove SBD_DEVICE from its settings", "sbd is not running, but Mainstay would use the disks in its settings")
 	case option.FencingEnabled.Get(options) && option.FencingWatchdogTimeout.GetSigned(options) != 0:
 		c.block("stonith-watchdog-timeout", "delete the option, and fence through the disks", "Mainstay does not accept it together with SBD disks")

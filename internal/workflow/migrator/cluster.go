@@ -9,6 +9,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/graph"
+	"mainstay/internal/api/failure"
 	"mainstay/migration/cutover"
 	"mainstay/sched"
 	"mainstay/status"
@@ -74,7 +75,8 @@ func (a *Agent) save(ctx context.Context, j *cutover.Journal, out *Response) err
 		return err
 	}
 	if !a.isInMaintenance(root) {
-		return errors.New("maintenance mode is not in effect\n  remedy: check whether a rule or another cluster_property_set overrides maintenance-mode")
+		return failure.Newf(failure.Failed, "maintenance mode is not in effect").
+			WithRemedy("check whether a rule or another cluster_property_set overrides maintenance-mode")
 	}
 	if j.SelfFencing { // an interrupted command may have disabled fencing
 		if root, err = cib.Apply(root, cutover.SetFencing(root, true, a.Now())); err != nil {
@@ -214,7 +216,8 @@ func (a *Agent) release(ctx context.Context, j *cutover.Journal, out *Response) 
 		return err
 	}
 	if root, err = a.awaitProbed(ctx, m, j.Nodes); err == nil && a.isInMaintenance(root) {
-		return errors.New("maintenance mode is still in effect\n  remedy: check whether a rule or another cluster_property_set sets maintenance-mode")
+		return failure.Newf(failure.Failed, "maintenance mode is still in effect").
+			WithRemedy("check whether a rule or another cluster_property_set sets maintenance-mode")
 	}
 	return err
 }

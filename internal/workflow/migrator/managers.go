@@ -15,7 +15,7 @@ import (
 	"mainstay/graph"
 	"mainstay/internal/adapter/handover"
 	"mainstay/internal/api/client"
-	"mainstay/internal/plan/change"
+	"mainstay/internal/workflow/change"
 	"mainstay/migration/cutover"
 	"mainstay/ops"
 	"mainstay/sched"

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/internal/api/failure"
 	"mainstay/migration"
 	"mainstay/migration/cutover"
 )
@@ -80,8 +81,8 @@ func (c *Coordinator) Prepare(ctx context.Context, o Options) (*Plan, error) {
 	var facts []cutover.Facts
 	for i, r := range responses {
 		if r.Facts.Version != responses[0].Facts.Version {
-			return nil, fmt.Errorf("%s has Mainstay %s, but %s has %s\n  remedy: install the same version on all nodes",
-				o.Nodes[0].Name, responses[0].Facts.Version, o.Nodes[i].Name, r.Facts.Version)
+			return nil, failure.Newf(failure.Failed, "%s has Mainstay %s, but %s has %s", o.Nodes[0].Name, responses[0].Facts.Version, o.Nodes[i].Name, r.Facts.Version).
+				WithRemedy("install the same version on all nodes")
 		}
 		facts, c.boots[o.Nodes[i].ID] = append(facts, r.Facts), r.Facts.Boot
 	}
@@ -94,7 +95,8 @@ func (c *Coordinator) Prepare(ctx context.Context, o Options) (*Plan, error) {
 		return p, nil
 	}
 	if o.KeepCorosync && !j.KeepCorosync && j.Next != cutover.Hold {
-		return nil, errors.New("the interrupted migration replaces Corosync\n  remedy: omit --keep-corosync, or run \"mainstay migrate rollback\" first")
+		return nil, failure.Newf(failure.Failed, "the interrupted migration replaces Corosync").
+			WithRemedy("omit --keep-corosync, or run \"mainstay migrate rollback\" first")
 	}
 	j.KeepCorosync = j.KeepCorosync || o.KeepCorosync
 	if responses, err = c.callNodes(ctx, j.Nodes, Request{Step: check, Journal: j}); err != nil {

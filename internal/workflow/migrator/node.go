@@ -16,8 +16,9 @@ import (
 	"mainstay/conf"
 	"mainstay/engine"
 	"mainstay/internal/adapter/handover"
+	disks "mainstay/internal/adapter/sbd"
 	"mainstay/internal/adapter/setup"
-	"mainstay/internal/compat/sbdtools"
+	"mainstay/internal/api/failure"
 	"mainstay/internal/host/hostfs"
 	"mainstay/internal/node"
 	"mainstay/migration/cutover"
@@ -74,13 +75,13 @@ func (a *Agent) stopManager(ctx context.Context) error {
 		return fmt.Errorf("process %d of Pacemaker is still running", pid)
 	}
 	// Both watchers disarm the watchdog on SIGTERM. Stopping sbd.service would stop Corosync too.
-	if pid := sbdtools.Running(sbdPIDFile); pid != 0 {
+	if pid := disks.Running(sbdPIDFile); pid != 0 {
 		if err := syscall.Kill(pid, syscall.SIGTERM); err != nil && !errors.Is(err, syscall.ESRCH) {
 			return fmt.Errorf("stop the SBD watcher: %w", err)
 		}
 	}
 	return await(ctx, func() error {
-		if pid := sbdtools.Running(sbdPIDFile); pid != 0 {
+		if pid := disks.Running(sbdPIDFile); pid != 0 {
 			return fmt.Errorf("the SBD watcher (pid %d) is still running", pid)
 		}
 		return nil
@@ -104,7 +105,8 @@ func (a *Agent) checkSafeToStop(ctx context.Context, running cutover.Manager) er
 	})
 	switch {
 	case managing:
-		return fmt.Errorf("%s is not in maintenance mode, so stopping it would stop the resources\n  remedy: enable maintenance mode again", running)
+		return failure.Newf(failure.Failed, "%s is not in maintenance mode, so stopping it would stop the resources", running).
+			WithRemedy("enable maintenance mode again")
 	case err != nil && a.systemctl(ctx, "is-active", "--quiet", unitOf(running)) == nil: // a daemon that fails to start manages nothing
 		return fmt.Errorf("cannot verify that %s is in maintenance mode: %w", running, err)
 	}

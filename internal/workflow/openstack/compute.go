@@ -16,8 +16,9 @@ import (
 	"mainstay/internal/adapter/secret"
 	"mainstay/internal/adapter/ssh"
 	"mainstay/internal/face"
-	"mainstay/internal/plan/change"
 	"mainstay/internal/ra/nova"
+	"mainstay/internal/text/words"
+	"mainstay/internal/workflow/change"
 	"mainstay/ops"
 	"mainstay/status"
 )
@@ -223,7 +224,7 @@ func (s *site) checkEmpty(ctx context.Context) error {
 			return face.Failf(face.Unsafe, "cannot determine whether %s has instances: %v"+remedy, name, err)
 		}
 		if count > 0 {
-			return face.Failf(face.Unsafe, "%s still has %s"+remedy, name, face.Plural(count, "instance"))
+			return face.Failf(face.Unsafe, "%s still has %s"+remedy, name, words.Plural(count, "instance"))
 		}
 	}
 	return nil

@@ -11,7 +11,9 @@ import (
 	"mainstay/intent"
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
+	"mainstay/internal/host/hostfs"
 	"mainstay/internal/node"
+	"mainstay/internal/text/words"
 )
 
 // printRestarts prints the commands that put changed files into effect.
@@ -81,7 +83,7 @@ func (dep *Deployer) printNodeChanges(s *site) int {
 	}
 	dep.warnOfConflicts(s)
 	if changed > 0 {
-		dep.Printf("%s on node %s would change\n", face.Plural(changed, "file"), s.node.Name)
+		dep.Printf("%s on node %s would change\n", words.Plural(changed, "file"), s.node.Name)
 	}
 	return changed + len(s.enabled)
 }
@@ -195,7 +197,7 @@ func (dep *Deployer) Setup(ctx context.Context, file string, o Options) error {
 
 // recordDescription keeps a copy of the description where "mainstay backup" finds it.
 func (dep *Deployer) recordDescription(s *site) {
-	if err := face.Save(dep.statePath(node.CloudFile), s.text, 0o600); err != nil {
+	if err := hostfs.Save(dep.statePath(node.CloudFile), s.text, 0o600); err != nil {
 		dep.Errorf("warning: backups of this node will not contain the cloud description: %v\n", err)
 	}
 }

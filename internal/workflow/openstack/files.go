@@ -18,6 +18,7 @@ import (
 	"mainstay/insight"
 	"mainstay/internal/adapter/cloudkeys"
 	"mainstay/internal/face"
+	"mainstay/internal/host/hostfs"
 )
 
 // cloudFile is one file with both texts.
@@ -204,7 +205,7 @@ func (f cloudFile) write(root string) error {
 		}
 	}
 	if f.there || !known {
-		return face.Save(f.path, []byte(f.want), fs.FileMode(f.Mode))
+		return hostfs.Save(f.path, []byte(f.want), fs.FileMode(f.Mode))
 	}
 	// The owner first, so that no moment has the text with the wrong one.
 	empty, err := os.OpenFile(f.path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, fs.FileMode(f.Mode)&0o600)
@@ -214,7 +215,7 @@ func (f cloudFile) write(root string) error {
 	if err := errors.Join(empty.Chown(uid, gid), empty.Chmod(fs.FileMode(f.Mode)), empty.Close()); err != nil {
 		return err
 	}
-	if err := face.Save(f.path, []byte(f.want), fs.FileMode(f.Mode)); err != nil {
+	if err := hostfs.Save(f.path, []byte(f.want), fs.FileMode(f.Mode)); err != nil {
 		_ = os.Remove(f.path) // no empty file stays on a full disk
 		return err
 	}

@@ -8,7 +8,7 @@ import (
 	"mainstay/cib"
 	"mainstay/intent"
 	"mainstay/internal/face"
-	"mainstay/internal/plan/change"
+	"mainstay/internal/workflow/change"
 )
 
 // pruneServices removes the endpoints and resources of the services that the description no longer

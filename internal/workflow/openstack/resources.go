@@ -13,7 +13,7 @@ import (
 	"mainstay/intent"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
-	"mainstay/internal/plan/change"
+	"mainstay/internal/workflow/change"
 	"mainstay/sched"
 	"mainstay/shell/crm"
 )

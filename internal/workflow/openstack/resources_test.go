@@ -8,7 +8,7 @@ import (
 	"mainstay/blueprint"
 	"mainstay/cib"
 	"mainstay/conf"
-	"mainstay/internal/plan/change"
+	"mainstay/internal/workflow/change"
 	"mainstay/shell/crm"
 )
 

@@ -14,7 +14,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
-	"mainstay/internal/face"
+	"mainstay/internal/host/hostfs"
 	"mainstay/internal/node"
 )
 
@@ -66,7 +66,7 @@ func (dep *Deployer) recordStale(stale map[string]int64) error {
 	if err != nil {
 		return fmt.Errorf("encode %s: %w", path, err)
 	}
-	return face.Save(path, text, 0o600)
+	return hostfs.Save(path, text, 0o600)
 }
 
 // findLastStart returns when a resource last started on a node, or 0 if its history does not say.

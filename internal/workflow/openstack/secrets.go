@@ -15,6 +15,7 @@ import (
 	"mainstay/internal/adapter/cloudkeys"
 	"mainstay/internal/adapter/secret"
 	"mainstay/internal/face"
+	"mainstay/internal/host/hostfs"
 	"mainstay/ops"
 )
 
@@ -93,7 +94,7 @@ func (dep *Deployer) saveSeedFile(o Options, seed []byte, generated bool) error 
 		}
 		return nil
 	}
-	if err := face.Save(o.Seed, append(bytes.Clone(seed), '\n'), 0o600); err != nil {
+	if err := hostfs.Save(o.Seed, append(bytes.Clone(seed), '\n'), 0o600); err != nil {
 		return &face.Failure{Code: face.CantCreate, Err: err}
 	}
 	dep.Printf("wrote the seed to %s\n", o.Seed)

@@ -13,7 +13,7 @@ import (
 	"mainstay/blueprint"
 	"mainstay/intent"
 	"mainstay/internal/face"
-	"mainstay/internal/plan/change"
+	"mainstay/internal/workflow/change"
 	"mainstay/ops"
 )
 

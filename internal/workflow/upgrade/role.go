@@ -14,7 +14,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/api/client"
-	"mainstay/internal/face"
+	"mainstay/internal/host"
 	"mainstay/lrm"
 	"mainstay/ops"
 )
@@ -52,7 +52,7 @@ func newRole(p Proof, remote bool) (role, error) {
 		return nil, err
 	}
 	files, err := watchFiles(p.RunDir, "jobs", "running", "journal")
-	return &clusterNode{api: client.New(p.Socket, face.Program), runDir: p.RunDir, files: files, hasJournal: mark.Mode()&fs.ModeSymlink != 0}, err
+	return &clusterNode{api: client.New(p.Socket, host.Program), runDir: p.RunDir, files: files, hasJournal: mark.Mode()&fs.ModeSymlink != 0}, err
 }
 
 type clusterNode struct {

@@ -1,4 +1,4 @@
-package crmtools
+package settle
 
 import (
 	"io"
@@ -27,13 +27,13 @@ func waiting(t *testing.T) (*waiter, *fake.Cluster) {
 	c := fake.New(root, "node1")
 	now := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 	env := &face.Env{Stdout: io.Discard, Stderr: io.Discard, Socket: fake.Serve(t, c), Getenv: func(string) string { return "" }, Now: func() time.Time { return now }}
-	return &waiter{env: env, began: now}, c
+	return &waiter{env: env.Workflow(), began: now}, c
 }
 
 // Where nobody carries errands on, who waits for them does.
 func TestCarryOn(t *testing.T) {
 	w, c := waiting(t)
-	if err := edit(t.Context(), w.env, errand.RestartEdits(intent.Resource(c.CIB(), "db"), w.began.Add(time.Hour))); err != nil {
+	if err := w.env.Store.Edit(t.Context(), nil, errand.RestartEdits(intent.Resource(c.CIB(), "db"), w.began.Add(time.Hour))); err != nil {
 		t.Fatal(err)
 	}
 	for i := range asleep {

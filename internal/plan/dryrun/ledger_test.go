@@ -1,4 +1,4 @@
-package crmsimulate
+package dryrun
 
 import (
 	"testing"
@@ -12,19 +12,19 @@ const before = `<cib><configuration><nodes><node id="1" uname="n1"/><node id="2"
 <lrm_resource id="db" class="ocf" provider="p" type="Db"><lrm_rsc_op id="db_last_0" operation_key="db_start_0" operation="start" call-id="7"/></lrm_resource>
 </lrm_resources></lrm></node_state></status></cib>`
 
-func open(t *testing.T) *ledger {
+func open(t *testing.T) *Ledger {
 	t.Helper()
 	root, err := cib.Parse([]byte(before))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return newLedger(root, time.Unix(1700000000, 0))
+	return NewLedger(root, time.Unix(1700000000, 0))
 }
 
 // entry finds an operation in a finished ledger.
-func entry(t *testing.T, l *ledger, node, rsc, id string) *cib.Elem {
+func entry(t *testing.T, l *Ledger, node, rsc, id string) *cib.Elem {
 	t.Helper()
-	for ns := range l.close().Child("status").Named("node_state") {
+	for ns := range l.Close().Child("status").Named("node_state") {
 		if ns.Get("uname") == node {
 			return ns.Path("lrm", "lrm_resources").ChildID("lrm_resource", rsc).ChildID("lrm_rsc_op", id)
 		}
@@ -53,7 +53,7 @@ func TestRecord(t *testing.T) {
 				t.Errorf("%+v: entry %s is %s", c.r, id, op)
 			}
 		}
-		if n := len(l.close().Path("status", "node_state", "lrm", "lrm_resources", "lrm_resource").Kids()); n > 2 {
+		if n := len(l.Close().Path("status", "node_state", "lrm", "lrm_resources", "lrm_resource").Kids()); n > 2 {
 			t.Errorf("%+v: %d entries", c.r, n)
 		}
 	}
@@ -85,8 +85,8 @@ func TestMigration(t *testing.T) {
 }
 
 func TestCountFailure(t *testing.T) {
-	value := func(l *ledger, name string) string {
-		for ns := range l.close().Child("status").Named("node_state") {
+	value := func(l *Ledger, name string) string {
+		for ns := range l.Close().Child("status").Named("node_state") {
 			for nv := range ns.Path("transient_attributes", "instance_attributes").Named("nvpair") {
 				if nv.Get("name") == name {
 					return nv.Get("value")
@@ -119,7 +119,7 @@ func TestUpAndDown(t *testing.T) {
 	l := open(t)
 	l.setUp("n2", true)
 	l.setUp("n1", false).forget()
-	root := l.close()
+	root := l.Close()
 	for ns := range root.Child("status").Named("node_state") {
 		up := ns.Get("uname") == "n2"
 		if (ns.Get("in_ccm") == "true") != up || (ns.Get("crmd") == "online") != up || (ns.Get("join") == "member") != up {
@@ -133,10 +133,10 @@ func TestUpAndDown(t *testing.T) {
 
 func TestTickets(t *testing.T) {
 	l := open(t)
-	l.setTicket("tA", "granted", "true")
-	l.setTicket("tA", "standby", "true")
-	l.setTicket("tB", "granted", "false")
-	got := l.close().Path("status", "tickets").String()
+	l.SetTicket("tA", "granted", "true")
+	l.SetTicket("tA", "standby", "true")
+	l.SetTicket("tB", "granted", "false")
+	got := l.Close().Path("status", "tickets").String()
 	want := "<tickets>\n  <ticket_state id=\"tA\" granted=\"true\" standby=\"true\"/>\n  <ticket_state id=\"tB\" granted=\"false\"/>\n</tickets>"
 	if got[:len(want)] != want {
 		t.Errorf("%s", got)

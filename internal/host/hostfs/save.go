@@ -1,4 +1,4 @@
-package face
+package hostfs
 
 import (
 	"os"

@@ -1,4 +1,4 @@
-package bmft
+package setup
 
 import (
 	"context"
@@ -14,7 +14,7 @@ import (
 // InspectHost collects the host name, addresses and services that translating a Heartbeat
 // configuration needs.
 func InspectHost(ctx context.Context, nodes []string) heartbeat.Host {
-	h := heartbeat.Host{Addrs: map[string][]string{}, Names: map[string]string{}, Unit: findService}
+	h := heartbeat.Host{Addrs: map[string][]string{}, Names: map[string]string{}, Unit: FindService}
 	h.Name, _ = os.Hostname()
 	devices, _ := net.Interfaces()
 	for _, d := range devices {
@@ -35,8 +35,8 @@ func InspectHost(ctx context.Context, nodes []string) heartbeat.Host {
 	return h
 }
 
-// findService finds the unit or init script of a service.
-func findService(name string) string {
+// FindService finds the unit or init script of a service.
+func FindService(name string) string {
 	for _, dir := range []string{"/etc/systemd/system", "/lib/systemd/system"} {
 		if hostfs.Exists(filepath.Join(dir, name+".service")) {
 			return "systemd:" + name

@@ -1,4 +1,5 @@
-package crmtools
+// Package display fetches and formats the cluster status for "mainstay status" and crm_mon.
+package display
 
 import (
 	"context"
@@ -13,9 +14,9 @@ import (
 	"mainstay/view"
 )
 
-// modern is a document in a vocabulary that is understood: an old one is brought up to date, one that
-// cannot be stays as it is.
-func modern(root *cib.Elem) *cib.Elem {
+// Upgrade converts a CIB to a schema version that the scheduler understands. A CIB that cannot be
+// converted is returned unchanged.
+func Upgrade(root *cib.Elem) *cib.Elem {
 	if strings.HasPrefix(root.Get("validate-with"), "pacemaker-3.") {
 		return root
 	}
@@ -34,7 +35,7 @@ func Frame(ctx context.Context, env *face.Env, opt view.Options) (*view.Frame, e
 		if err != nil {
 			return nil, err
 		}
-		root = modern(root)
+		root = Upgrade(root)
 		return &view.Frame{Cluster: sched.Unpack(sched.Input{CIB: root, Now: env.Now()}), CIB: root, Now: env.Now()}, nil
 	}
 	s, err := client.Do[ops.Status](ctx, env.Client(), ops.ReadStatus{CIB: true, NoHistory: !opt.NeedsHistory()})
@@ -42,4 +43,20 @@ func Frame(ctx context.Context, env *face.Env, opt view.Options) (*view.Frame, e
 		return nil, err
 	}
 	return apiserver.Frame(s, env.Now()), nil
+}
+
+// Render writes a frame in one of the formats: text, xml, json or html. Request is
+// the command line that XML answers repeat, page the head of HTML.
+func Render(f *view.Frame, format, request string, opt view.Options, page view.Page) (string, error) {
+	switch format {
+	case "text":
+		return view.Text(f, opt), nil
+	case "xml":
+		return view.XML(f, opt, view.Reply{Request: request, Message: "OK"}), nil
+	case "json":
+		return view.JSON(f), nil
+	case "html":
+		return view.HTML(f, opt, page), nil
+	}
+	return "", face.Failf(face.Usage, "invalid output format %q: expected text, xml, json or html", format)
 }

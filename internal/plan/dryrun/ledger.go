@@ -1,4 +1,4 @@
-package crmsimulate
+package dryrun
 
 import (
 	"fmt"
@@ -12,16 +12,18 @@ import (
 // fakeUUID stands in transition keys for the coordinator that never was.
 const fakeUUID = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx"
 
-// ledger is the status section while results are written into it: the nodes'
+// Ledger is the status section while results are written into it: the nodes'
 // histories as lists that can grow, made into the immutable tree at the end.
-type ledger struct {
-	root   *cib.Elem
-	nodes  []*nodeBook
-	other  []*cib.Elem        // what else the section holds
-	stamp  string             // the present, Unix seconds
-	heads  map[head]*cib.Elem // of resources, which are the same on all nodes
-	names  map[opKey]names
-	reason string // the exit reason of failures
+type Ledger struct {
+	root  *cib.Elem
+	nodes []*nodeBook
+	other []*cib.Elem        // what else the section holds
+	stamp string             // the present, Unix seconds
+	heads map[head]*cib.Elem // of resources, which are the same on all nodes
+	names map[opKey]names
+
+	// ExitReason is recorded with failed operations.
+	ExitReason string
 }
 
 // nodeBook is one node_state.
@@ -70,9 +72,9 @@ func (h *history) elem() *cib.Elem {
 	return h.rsc.WithKids(h.entries)
 }
 
-// newLedger opens the status section.
-func newLedger(root *cib.Elem, now time.Time) *ledger {
-	l := &ledger{root: root, stamp: strconv.FormatInt(now.Unix(), 10), heads: map[head]*cib.Elem{}, names: map[opKey]names{}}
+// NewLedger opens the status section.
+func NewLedger(root *cib.Elem, now time.Time) *Ledger {
+	l := &Ledger{root: root, stamp: strconv.FormatInt(now.Unix(), 10), heads: map[head]*cib.Elem{}, names: map[opKey]names{}}
 	for _, k := range root.Child("status").Kids() {
 		if k.Name() != "node_state" {
 			l.other = append(l.other, k)
@@ -88,24 +90,14 @@ func newLedger(root *cib.Elem, now time.Time) *ledger {
 	return l
 }
 
-// ledger opens the session's status section. Failures get Pacemaker's made-up reason only where they
-// are listed: "mainstay explain" would take it for an agent's words, and leave out the exit code.
-func (s *session) ledger() *ledger {
-	l := newLedger(s.root, s.now)
-	if s.o.failCounts {
-		l.reason = "Simulated action result"
-	}
-	return l
-}
-
-// close makes the tree.
-func (l *ledger) close() *cib.Elem {
+// Close returns the CIB with the recorded changes.
+func (l *Ledger) Close() *cib.Elem {
 	kids := make([]*cib.Elem, 0, len(l.nodes)+len(l.other))
 	for _, b := range l.nodes {
 		kids = append(kids, b.elem())
 	}
 	kids = append(kids, l.other...)
-	return replaceChild(l.root, l.root.Child("status").WithKids(kids))
+	return ReplaceChild(l.root, l.root.Child("status").WithKids(kids))
 }
 
 // elem makes the node_state.
@@ -121,11 +113,11 @@ func (b *nodeBook) elem() *cib.Elem {
 	for i := range b.list {
 		list[i] = b.list[i].elem()
 	}
-	return b.state.Put(replaceChild(lrm, cib.Draft("lrm_resources").WithKids(list)))
+	return b.state.Put(ReplaceChild(lrm, cib.Draft("lrm_resources").WithKids(list)))
 }
 
-// replaceChild puts kid in the place of the first child of its name, or at the end.
-func replaceChild(e, kid *cib.Elem) *cib.Elem {
+// ReplaceChild puts kid in the place of the first child of its name, or at the end.
+func ReplaceChild(e, kid *cib.Elem) *cib.Elem {
 	kids := append([]*cib.Elem(nil), e.Kids()...)
 	for i, k := range kids {
 		if k.Name() == kid.Name() {
@@ -138,7 +130,7 @@ func replaceChild(e, kid *cib.Elem) *cib.Elem {
 
 // node returns the book of a node; one that the section does not know is
 // opened. id is used for a new one, "" looks it up in the configuration.
-func (l *ledger) node(name, id string) *nodeBook {
+func (l *Ledger) node(name, id string) *nodeBook {
 	for _, b := range l.nodes {
 		if b.state.Get("uname") == name {
 			return b
@@ -167,7 +159,7 @@ func (l *ledger) node(name, id string) *nodeBook {
 }
 
 // setUp makes a node a full member, or gone.
-func (l *ledger) setUp(name string, up bool) *nodeBook {
+func (l *Ledger) setUp(name string, up bool) *nodeBook {
 	b := l.node(name, "")
 	for _, a := range [4][3]string{{"in_ccm", "true", "false"}, {"crmd", "online", "offline"}, {"join", "member", "down"}, {"expected", "member", "down"}} {
 		v := a[2]
@@ -178,6 +170,28 @@ func (l *ledger) setUp(name string, up bool) *nodeBook {
 	}
 	b.state = b.state.With("crm-debug-origin", "crm_simulate")
 	return b
+}
+
+// StartNode makes a node a member.
+func (l *Ledger) StartNode(name string) { l.setUp(name, true) }
+
+// StopNode takes a node offline cleanly.
+func (l *Ledger) StopNode(name string) { l.setUp(name, false).forget() }
+
+// FailNode makes a node leave the membership unexpectedly.
+func (l *Ledger) FailNode(name string) {
+	b := l.setUp(name, true)
+	b.state = b.state.With("in_ccm", "false")
+}
+
+// Inject records the result of an operation that no graph contains. A new history gets the ID
+// base and the agent of primitive. With fatal, a failure sets the fail count to infinity.
+func (l *Ledger) Inject(op Operation, base string, primitive *cib.Elem, fatal bool) []Update {
+	b := l.node(op.Node, "")
+	updates := l.countFailure(b, op.Resource, op.Task, op.Interval, op.RC, fatal)
+	at := b.resource(op.Resource, base, primitive.Get("class"), primitive.Get("provider"), primitive.Get("type"))
+	l.record(b, at, result{task: op.Task, interval: op.Interval, rc: op.RC, targetRC: 0, actionID: -1, node: op.Node})
+	return updates
 }
 
 // forget drops a node's history and transient attributes, as a restart does.
@@ -232,7 +246,7 @@ type result struct {
 // record writes an operation into the history of the resource at an index.
 // Migrations and recurring operations have an entry of their own, failures
 // one as the last failure, the others are the last operation.
-func (l *ledger) record(b *nodeBook, at int, r result) {
+func (l *Ledger) record(b *nodeBook, at int, r result) {
 	h := b.opened(at)
 	id := h.rsc.ID()
 	n := l.namesOf(id, r.task, r.interval)
@@ -277,7 +291,7 @@ func (h *history) lastCall() int {
 type names struct{ last, key string }
 
 // namesOf returns them, made once.
-func (l *ledger) namesOf(rsc, task string, interval int) names {
+func (l *Ledger) namesOf(rsc, task string, interval int) names {
 	what := opKey{rsc, task, interval}
 	n, ok := l.names[what]
 	if !ok {
@@ -294,13 +308,13 @@ type opKey struct {
 }
 
 // operation makes the entry of an id.
-func (l *ledger) operation(h *history, id, key string, r result) *cib.Elem {
+func (l *Ledger) operation(h *history, id, key string, r result) *cib.Elem {
 	rc := strconv.Itoa(r.rc)
 	magic := "0:" + rc + ";" + strconv.Itoa(r.actionID) + ":-1:" + strconv.Itoa(r.targetRC) + ":" + fakeUUID
 	_, tkey, _ := strings.Cut(magic, ";")
 	reason := ""
 	if r.rc != r.targetRC {
-		reason = l.reason
+		reason = l.ExitReason
 	}
 	op := cib.Draft("lrm_rsc_op", []cib.Attr{
 		{Name: "id", Value: id}, {Name: "operation_key", Value: key}, {Name: "operation", Value: r.task},
@@ -325,7 +339,7 @@ func (l *ledger) operation(h *history, id, key string, r result) *cib.Elem {
 // countFailure raises a resource's failure count on a node, or makes it
 // infinite, and notes the time; it returns what is to be told of that. A probe that found nothing is
 // no failure.
-func (l *ledger) countFailure(b *nodeBook, rsc, task string, interval, rc int, infinite bool) []written {
+func (l *Ledger) countFailure(b *nodeBook, rsc, task string, interval, rc int, infinite bool) []Update {
 	if rc == 0 || (rc == 7 && interval == 0) {
 		return nil
 	}
@@ -338,11 +352,11 @@ func (l *ledger) countFailure(b *nodeBook, rsc, task string, interval, rc int, i
 		return strconv.Itoa(n + 1)
 	})
 	b.setAttribute("last-failure-"+suffix, func(string) string { return l.stamp })
-	return []written{{"fail-count-" + suffix, "value++", b.state.ID()}, {"last-failure-" + suffix, l.stamp, b.state.ID()}}
+	return []Update{{"fail-count-" + suffix, "value++", b.state.ID()}, {"last-failure-" + suffix, l.stamp, b.state.ID()}}
 }
 
-// written is an attribute of a node that was changed.
-type written struct{ name, value, node string }
+// Update is a change of a transient node attribute.
+type Update struct{ Name, Value, NodeID string }
 
 // setAttribute changes one transient attribute.
 func (b *nodeBook) setAttribute(name string, change func(old string) string) {
@@ -362,7 +376,7 @@ func (b *nodeBook) setAttribute(name string, change func(old string) string) {
 		}
 	}
 	set = set.Put(pair.With("value", change(pair.Get("value"))))
-	b.state = replaceChild(b.state, replaceChild(ta, set))
+	b.state = ReplaceChild(b.state, ReplaceChild(ta, set))
 }
 
 // attr returns one attribute of a list, or "".
@@ -375,12 +389,23 @@ func attr(list []cib.Attr, name string) string {
 	return ""
 }
 
-// unixAttr reads an attribute of Unix seconds.
-func unixAttr(e *cib.Elem, name string) (int64, bool) {
-	v, ok := e.Lookup(name)
-	if !ok {
-		return 0, false
+// SetTicket changes one attribute of a ticket's state.
+func (l *Ledger) SetTicket(id, name, value string) {
+	tickets := cib.New("tickets")
+	at := -1
+	for i, e := range l.other {
+		if e.Name() == "tickets" {
+			tickets, at = e, i
+		}
 	}
-	n, err := strconv.ParseInt(v, 10, 64)
-	return n, err == nil
+	t := tickets.ChildID("ticket_state", id)
+	if t == nil {
+		t = cib.New("ticket_state", cib.Attr{Name: "id", Value: id})
+	}
+	tickets = tickets.Put(t.With(name, value))
+	if at < 0 {
+		l.other = append(l.other, tickets)
+		return
+	}
+	l.other[at] = tickets
 }
