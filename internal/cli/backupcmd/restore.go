@@ -177,7 +177,7 @@ func (a *app) startNode(ctx context.Context, l backup.Layout, name string) error
 	if _, listed := config.ByName(o.Name); !listed && name == "" {
 		o.Name = "" // the daemon finds itself by its full host name or by address
 	}
-	installer := provision.New(a.Session)
+	installer := provision.New(a.Workflow())
 	if err := installer.StartNode(ctx, o); err != nil {
 		return err
 	}

@@ -7,16 +7,14 @@ import (
 
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face/session"
-	"mainstay/internal/workflow/provision"
 )
 
 type app struct {
 	command.Base
-	installer *provision.Installer
 }
 
 // Commands returns the top-level commands of this family.
 func Commands(s *session.Session) []*cobra.Command {
-	a := &app{Base: command.Base{Session: s}, installer: provision.New(s)}
+	a := &app{Base: command.Base{Session: s}}
 	return []*cobra.Command{a.initCommand(), a.joinCommand(), a.inviteCommand(), a.configCommand(), a.clusterCommand()}
 }

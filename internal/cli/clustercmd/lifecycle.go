@@ -18,7 +18,7 @@ func (a *app) nodesCommand(c *cobra.Command, r *lifecycle.Request, run func(*lif
 	c.Flags().BoolVar(&r.All, "all", false, "act on all cluster nodes (default: this node)")
 	c.RunE = func(c *cobra.Command, args []string) error {
 		r.Nodes = args
-		return run(lifecycle.New(a.Session), c.Context(), *r)
+		return run(lifecycle.New(a.Workflow()), c.Context(), *r)
 	}
 	return c
 }
@@ -67,7 +67,7 @@ func (a *app) receiveCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "receive", Short: "Install the files of a new cluster from standard input", Hidden: true, Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return lifecycle.New(a.Session).Receive(c.Context(), a.Stdin)
+			return lifecycle.New(a.Workflow()).Receive(c.Context(), a.Stdin)
 		},
 	}
 }

@@ -45,7 +45,7 @@ func (a *app) initCommand() *cobra.Command {
 			if err := o.Complete(); err != nil {
 				return err
 			}
-			return a.installer.Init(c.Context(), &o)
+			return a.installer().Init(c.Context(), &o)
 		},
 	}
 	c.Flags().StringVar(&o.Cluster, "cluster", "mainstay", "name of the cluster")
@@ -78,9 +78,9 @@ func (a *app) joinCommand() *cobra.Command {
 				return err
 			}
 			if remote {
-				return a.installer.JoinRemote(c.Context(), token, &o)
+				return a.installer().JoinRemote(c.Context(), token, &o)
 			}
-			return a.installer.Join(c.Context(), token, &o)
+			return a.installer().Join(c.Context(), token, &o)
 		},
 	}
 	c.Flags().BoolVar(&remote, "remote", false, "join as a remote node, which runs resources but has no vote")
@@ -94,7 +94,11 @@ func (a *app) inviteCommand() *cobra.Command {
 		Example: "  mainstay invite --valid 10m",
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			return a.installer.Invite(&o)
+			token, err := a.installer().Invite(&o)
+			if err == nil {
+				a.Printf("%s\n", token)
+			}
+			return err
 		},
 	}
 	c.Flags().StringVar(&o.Name, "name", "", "name of this node (default: matched by host name)")
@@ -102,4 +106,9 @@ func (a *app) inviteCommand() *cobra.Command {
 	c.Flags().DurationVar(&o.Valid, "valid", time.Hour, "lifetime of the token")
 	a.placeFlags(c, &o)
 	return c
+}
+
+// installer returns one that can also run the daemon in this process, for --foreground.
+func (a *app) installer() *provision.Installer {
+	return &provision.Installer{Env: a.Workflow(), Foreground: a.Execute}
 }

@@ -49,7 +49,7 @@ func (a *app) setTolerance(ctx context.Context, word string) error {
 		return err
 	}
 	var parsed *conf.Config
-	path, alone, err := a.installer.EditConfig(ctx, func(before []byte) ([]byte, error) {
+	path, alone, err := a.installer().EditConfig(ctx, func(before []byte) ([]byte, error) {
 		after, err := conf.SetStallTolerance(before, tolerance)
 		if parsed, _ = conf.Parse(after, ""); engine.OnCorosync(parsed) {
 			return nil, fmt.Errorf("cannot set the stall tolerance: this cluster uses Corosync for failure detection\n" +
@@ -68,5 +68,5 @@ func (a *app) setTolerance(ctx context.Context, word string) error {
 		return nil
 	}
 	a.Printf("the configuration file of all online nodes now sets a stall tolerance of %v\n", parsed.StallTolerance())
-	return a.installer.ReportOfflineNodes(ctx)
+	return a.installer().ReportOfflineNodes(ctx)
 }

@@ -15,6 +15,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/adapter/tickets"
+	"mainstay/internal/api/failure"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
@@ -229,11 +230,10 @@ func (a *app) loadSubject(ctx context.Context, args []string, o rehearseOptions)
 	m.File = o.conf
 	if o.conf != "" || len(args) == 0 && a.CIBFile() == "" {
 		text, _, err := provision.ReadConfig(o.conf)
-		var missing *face.Failure
 		switch {
 		case err == nil:
 			m.Conf = text
-		case o.conf == "" && errors.As(err, &missing) && missing.Code == face.NoInput:
+		case o.conf == "" && failure.KindOf(err) == failure.NoInput:
 		default:
 			return nil, err
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mainstay/conf"
+	"mainstay/internal/workflow/provision"
 	"mainstay/ops"
 )
 
@@ -32,7 +33,7 @@ func (a *app) addressCommand() *cobra.Command {
 }
 
 func (a *app) changeAddress(c *cobra.Command, reload ops.Reload, node string, addrs []string) error {
-	path, alone, err := a.installer.EditConfigWith(c.Context(), reload, func(before []byte) ([]byte, error) {
+	path, alone, err := provision.New(a.Workflow()).EditConfigWith(c.Context(), reload, func(before []byte) ([]byte, error) {
 		return conf.SetAddress(before, a.listedAs(c, before, node), addrs)
 	})
 	if err != nil {
@@ -48,7 +49,7 @@ func (a *app) changeAddress(c *cobra.Command, reload ops.Reload, node string, ad
 	} else {
 		a.Printf("all online nodes now expect %s at %s; this was not verified\n", node, strings.Join(addrs, ", "))
 	}
-	return a.installer.ReportOfflineNodes(c.Context())
+	return provision.New(a.Workflow()).ReportOfflineNodes(c.Context())
 }
 
 // withoutFileAdvice removes the part of the daemon's remedy that is for those who have edited the

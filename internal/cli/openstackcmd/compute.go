@@ -1,9 +1,12 @@
 package openstackcmd
 
 import (
+	"context"
+
+	"github.com/google/renameio/v2"
 	"github.com/spf13/cobra"
 
-	"mainstay/internal/workflow/openstack"
+	"mainstay/internal/face"
 )
 
 func (a *app) openstackExportCompute() *cobra.Command {
@@ -15,7 +18,7 @@ func (a *app) openstackExportCompute() *cobra.Command {
 			"users nova, neutron and placement, but no other secret.",
 		Example: "  mainstay openstack export-compute cloud.conf compute1 --output compute1.json",
 		RunE: func(c *cobra.Command, args []string) error {
-			return openstack.New(a.Session).ExportCompute(c.Context(), args[0], args[1], output)
+			return a.exportCompute(c.Context(), args[0], args[1], output)
 		},
 	}
 	c.Flags().StringVar(&output, "output", "", "write to this file, which only its owner can read (default: standard output)")
@@ -30,7 +33,27 @@ func (a *app) openstackImportCompute() *cobra.Command {
 			"read standard input.",
 		Example: "  mainstay openstack import-compute compute1.json",
 		RunE: func(c *cobra.Command, args []string) error {
-			return openstack.New(a.Session).ImportCompute(c.Context(), args[0])
+			return a.deployer().ImportCompute(c.Context(), args[0])
 		},
 	}
+}
+
+// exportCompute writes a compute node's settings to a file, or to standard output if that is "".
+func (a *app) exportCompute(ctx context.Context, file, name, output string) error {
+	if output == "" && a.Terminal {
+		return face.Failf(face.Usage, "the settings contain passwords\n  remedy: use --output FILE, or pipe them to \"mainstay openstack import-compute -\" on %s", name)
+	}
+	text, err := a.deployer().ExportCompute(ctx, file, name)
+	if err != nil {
+		return err
+	}
+	if output == "" {
+		_, err = a.Stdout.Write(text)
+		return err
+	}
+	if err := renameio.WriteFile(output, text, 0o600, renameio.WithStaticPermissions(0o600)); err != nil {
+		return &face.Failure{Code: face.CantCreate, Err: err}
+	}
+	a.Printf("wrote %s; copy it to %s, run \"mainstay openstack import-compute\" on it there, and delete it\n", output, name)
+	return nil
 }

@@ -31,11 +31,11 @@ func (a *app) addDeployment(c *cobra.Command, local, all deployment) *cobra.Comm
 		case *everywhere && o.Node+o.Root != "":
 			return face.Failf(face.Usage, "--all cannot be combined with --node or --root")
 		case *everywhere:
-			return all(openstack.New(a.Session), c.Context(), args[0], o)
+			return all(a.deployer(), c.Context(), args[0], o)
 		case o.Prune:
 			return face.Failf(face.Usage, "--prune requires --all")
 		}
-		return local(openstack.New(a.Session), c.Context(), args[0], o)
+		return local(a.deployer(), c.Context(), args[0], o)
 	}
 	return c
 }
@@ -76,7 +76,7 @@ func (a *app) openstackRotateKeys() *cobra.Command {
 		Use: "rotate-keys", Short: "Rotate Keystone's Fernet keys on all controllers now", Args: cobra.NoArgs,
 		Long:    "Existing tokens stay valid. The key \"key_rotation\" of the description schedules\nthis operation.",
 		Example: "  mainstay openstack rotate-keys",
-		RunE:    func(c *cobra.Command, _ []string) error { return openstack.New(a.Session).RotateKeys(c.Context()) },
+		RunE:    func(c *cobra.Command, _ []string) error { return a.deployer().RotateKeys(c.Context()) },
 	}
 }
 
@@ -86,7 +86,7 @@ func (a *app) openstackRenewCertificates() *cobra.Command {
 		Long:    "The cluster also renews these certificates by itself, 30 days before they expire.",
 		Example: "  mainstay openstack renew-certificates",
 		RunE: func(c *cobra.Command, _ []string) error {
-			return openstack.New(a.Session).RenewCertificates(c.Context())
+			return a.deployer().RenewCertificates(c.Context())
 		},
 	}
 }
@@ -94,7 +94,7 @@ func (a *app) openstackRenewCertificates() *cobra.Command {
 func (a *app) openstackTask() *cobra.Command {
 	return &cobra.Command{
 		Use: "task", Short: "Perform another node's request (used internally by the node daemon)", Hidden: true, Args: cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error { return openstack.New(a.Session).ServeTask(c.Context()) },
+		RunE: func(c *cobra.Command, _ []string) error { return a.serveTask(c.Context()) },
 	}
 }
 
@@ -106,7 +106,7 @@ func (a *app) openstackSetup() *cobra.Command {
 			"If it fails, run it again: it resumes with the remaining steps.",
 		Example: "  mainstay openstack setup cloud.conf",
 		RunE: func(c *cobra.Command, args []string) error {
-			return openstack.New(a.Session).Setup(c.Context(), args[0], o)
+			return a.deployer().Setup(c.Context(), args[0], o)
 		},
 	}
 }
@@ -120,13 +120,13 @@ func (a *app) openstackCheck() *cobra.Command {
 			"any finding is an error.",
 		Example: "  mainstay openstack check\n  mainstay openstack check /etc/haproxy/haproxy.cfg nova.conf",
 		RunE: func(_ *cobra.Command, args []string) error {
-			files, err := openstack.New(a.Session).ReadSources(root, args)
+			files, err := a.deployer().ReadSources(root, args)
 			if err != nil {
 				return err
 			}
 			found := blueprint.Check(files)
 			for _, p := range found {
-				a.Printf("%s\n", openstack.FormatProblem(p))
+				a.Printf("%s\n", face.FormatEvent(openstack.ProblemEvent(p)))
 			}
 			switch {
 			case conf.Failed(found):

@@ -15,13 +15,15 @@ import (
 
 // ticketApp is the state of the ticket commands.
 type ticketApp struct {
-	ticketctl.Client
+	*face.Env
+	sites  ticketctl.Client
 	config string // --config
+	dryRun bool
 }
 
 // ticketCommand is "mainstay ticket …": which site may run a service.
 func (a *app) ticketCommand() *cobra.Command {
-	t := &ticketApp{Client: ticketctl.Client{Env: a.Env}}
+	t := &ticketApp{Env: a.Env}
 	c := &cobra.Command{
 		Use: "ticket", Short: "Show, grant, revoke and move the tickets of a multi-site cluster", GroupID: command.GroupManage,
 		Long: "Without a subcommand, list each ticket with its owner, its expiry time and the\n" +
@@ -34,41 +36,42 @@ func (a *app) ticketCommand() *cobra.Command {
 			if len(args) > 0 {
 				return command.Unknown(c, args[0])
 			}
-			return t.Show(c.Context())
+			return t.show(c.Context())
 		},
 	}
 	c.PersistentFlags().StringVarP(&t.config, "config", "c", "", "booth configuration: a path, or a name in "+tickets.Dir+" (default booth)")
 	c.PersistentPreRunE = func(c *cobra.Command, _ []string) (err error) {
-		if a.Node != nil {
+		t.sites.Env = a.Workflow()
+		if t.sites.Confined {
 			return t.plannable(c)
 		}
-		t.Conf, err = tickets.Load(c.Context(), tickets.ConfPath(t.config))
+		t.sites.Conf, err = tickets.Load(c.Context(), tickets.ConfPath(t.config))
 		if errors.Is(err, fs.ErrNotExist) {
 			return face.Failf(face.NoInput, "%v\n  remedy: copy the file from another site, or create one that lists the sites, arbitrators and tickets", err)
 		}
 		if err != nil {
 			return face.Failf(face.BadConfig, "%v", err)
 		}
-		for _, n := range t.Conf.Notes {
-			a.Errorf("%s:%d: note: %s\n", t.Conf.Path, n.Line, n.Text)
+		for _, n := range t.sites.Conf.Notes {
+			a.Errorf("%s:%d: note: %s\n", t.sites.Conf.Path, n.Line, n.Text)
 		}
 		return nil
 	}
 	grant := &cobra.Command{
 		Use: "grant TICKET [SITE]", Short: "Grant an unowned ticket to a site (default: the local site)", Args: cobra.RangeArgs(1, 2),
 		RunE: func(c *cobra.Command, args []string) error {
-			return t.Change(c.Context(), "grant", args[0], append(args, "")[1])
+			return t.sites.Change(c.Context(), "grant", args[0], append(args, "")[1])
 		},
 	}
 	revoke := &cobra.Command{
 		Use: "revoke TICKET", Short: "Revoke a ticket and wait for its resources to stop", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			return t.Change(c.Context(), "revoke", args[0], "")
+			return t.sites.Change(c.Context(), "revoke", args[0], "")
 		},
 	}
 	move := t.moveCommand()
 	for _, x := range []*cobra.Command{grant, move} {
-		x.Flags().BoolVar(&t.ForceGrant, "force", false, "do not wait for unreachable sites; grant a manual ticket even if another site owns it")
+		x.Flags().BoolVar(&t.sites.ForceGrant, "force", false, "do not wait for unreachable sites; grant a manual ticket even if another site owns it")
 	}
 	c.AddCommand(grant, revoke, move, t.simulateCommand(), t.checkCommand())
 	return c
@@ -77,7 +80,7 @@ func (a *app) ticketCommand() *cobra.Command {
 // plannable refuses what the node cannot do in this command's place. While a plan is made, the
 // command must not talk to the sites: they would act.
 func (t *ticketApp) plannable(c *cobra.Command) error {
-	if !slices.Contains([]string{"grant", "revoke", "move"}, c.Name()) || t.config != "" || t.DryRun {
+	if !slices.Contains([]string{"grant", "revoke", "move"}, c.Name()) || t.config != "" || t.dryRun {
 		return face.Failf(face.Usage, "only ticket grant, revoke and move can be planned, and not with --config or --dry-run")
 	}
 	return nil
@@ -91,7 +94,9 @@ func (t *ticketApp) checkCommand() *cobra.Command {
 			"duration. Attribute prerequisites (attr-prereq) are also checked. No ticket is\n" +
 			"granted.",
 		Example: "  mainstay ticket check db",
-		RunE:    func(c *cobra.Command, args []string) error { return t.Check(c.Context(), args) },
+		RunE: func(c *cobra.Command, args []string) error {
+			return t.sites.Check(c.Context(), args, checkPrinter{t.Env})
+		},
 	}
 }
 
@@ -102,7 +107,7 @@ func (t *ticketApp) simulateCommand() *cobra.Command {
 			"its tickets, after how long, and which resources would start there. All sites\n" +
 			"and arbitrators are queried; nothing is changed.",
 		Example: "  mainstay ticket simulate\n  mainstay ticket simulate 192.0.2.10",
-		RunE:    func(c *cobra.Command, args []string) error { return t.Simulate(c.Context(), args) },
+		RunE:    func(c *cobra.Command, args []string) error { return t.simulate(c.Context(), args) },
 	}
 }
 
@@ -114,8 +119,8 @@ func (t *ticketApp) moveCommand() *cobra.Command {
 			"is interrupted. If SITE does not acquire the ticket, it returns to its previous\n" +
 			"owner.",
 		Example: "  mainstay ticket move db 198.51.100.10 --dry-run\n  mainstay ticket move db 198.51.100.10",
-		RunE:    func(c *cobra.Command, args []string) error { return t.Change(c.Context(), "move", args[0], args[1]) },
+		RunE:    func(c *cobra.Command, args []string) error { return t.move(c.Context(), args[0], args[1]) },
 	}
-	c.Flags().BoolVar(&t.DryRun, "dry-run", false, "show what both sites would do, without moving the ticket")
+	c.Flags().BoolVar(&t.dryRun, "dry-run", false, "show what both sites would do, without moving the ticket")
 	return c
 }

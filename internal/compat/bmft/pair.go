@@ -94,7 +94,7 @@ type pairing struct {
 // SetUp configures and starts this node of a pair. The node that comes second loads the
 // resources.
 func SetUp(ctx context.Context, run *session.Session, s *heartbeat.Setup, o *Options) error {
-	p := &pairing{Session: run, installer: provision.New(run)}
+	p := &pairing{Session: run, installer: provision.New(run.Workflow())}
 	if o.Secret == DefaultSecret {
 		p.Errorf("warning: --auth_pass is not set, so anyone can derive this pair's keys from the default password\n")
 	}

@@ -22,7 +22,7 @@ func lifecycleForms() []form {
 // starts the nodes that it can reach.
 func controllingNodes(run func(*lifecycle.Controller, context.Context, lifecycle.Request) error, force bool) action {
 	return func(s *Shell, ctx context.Context, args crm.Arguments) error {
-		return run(lifecycle.New(s.Session), ctx, lifecycle.Request{Nodes: args["NODE"], All: args.Has("--all"),
+		return run(lifecycle.New(s.Workflow()), ctx, lifecycle.Request{Nodes: args["NODE"], All: args.Has("--all"),
 			Force: force || s.force || args.Has("--force"), AwaitJoin: true})
 	}
 }

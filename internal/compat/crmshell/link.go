@@ -56,7 +56,7 @@ type linkChange func(text []byte, links []int, args crm.Arguments) ([]byte, erro
 // changingLinks applies a change on all online nodes.
 func changingLinks(change linkChange) action {
 	return onFile(func(s *Shell, ctx context.Context, f confFile, args crm.Arguments) error {
-		installer := &provision.Installer{Session: s.Session}
+		installer := provision.New(s.Workflow())
 		path, alone, err := installer.EditConfig(ctx, func(before []byte) ([]byte, error) {
 			if string(before) != string(f.text) {
 				return nil, fmt.Errorf("%s differs from the configuration in use\n  remedy: run \"corosync reload\" first", f.path)

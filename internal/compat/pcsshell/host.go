@@ -101,7 +101,7 @@ func (s *shell) reconfigure(e pcs.Reconfigure) error {
 	if _, err := s.Client().Node(s.ctx); errors.Is(err, client.ErrNoDaemon) {
 		return s.reconfigureStopped(after.Nodes, e)
 	}
-	_, _, err := s.installer.EditConfig(s.ctx, func(current []byte) ([]byte, error) {
+	_, _, err := provision.New(s.Workflow()).EditConfig(s.ctx, func(current []byte) ([]byte, error) {
 		if string(current) != e.Before {
 			return nil, errConfigChanged
 		}
@@ -115,7 +115,7 @@ func (s *shell) reconfigure(e pcs.Reconfigure) error {
 			s.Errorf("Warning: not in effect yet: %s\n", change)
 		}
 	}
-	return s.installer.ReportOfflineNodes(s.ctx)
+	return provision.New(s.Workflow()).ReportOfflineNodes(s.ctx)
 }
 
 // replaceScript replaces the file $1 with standard input, and keeps its owner and mode.

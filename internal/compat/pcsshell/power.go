@@ -37,7 +37,7 @@ func (s *shell) controller(withNames bool) *lifecycle.Controller {
 		lifecycle.Starting: "Starting Cluster...", lifecycle.AlreadyRunning: "Starting Cluster...", lifecycle.Stopping: "Stopping Cluster...",
 		lifecycle.Enabled: "Cluster Enabled", lifecycle.Disabled: "Cluster Disabled",
 	}
-	return &lifecycle.Controller{Session: s.Session, Report: func(node string, e lifecycle.Event) {
+	return &lifecycle.Controller{Env: s.Workflow(), Report: func(node string, e lifecycle.Event) {
 		if text, ok := texts[e]; ok && withNames {
 			s.Printf("%s: %s\n", node, text)
 		} else if ok {

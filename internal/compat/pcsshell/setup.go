@@ -156,7 +156,7 @@ func (s *shell) setupFirstNode(e pcs.Setup, self string) error {
 	}
 	o := &provision.Options{Name: self, Cluster: e.Name, Engine: "ring", Addrs: addrs, Force: e.Force, NoStart: true,
 		Valid: time.Hour, Etc: s.Getenv("MAINSTAY_ETC"), State: cmp.Or(s.Getenv("MAINSTAY_STATE"), node.DefaultStateDir), Port: setup.Port}
-	if err := s.installer.WriteFiles(o, string(text), setup.NewKey()); err != nil {
+	if err := provision.New(s.Workflow()).WriteFiles(o, string(text), setup.NewKey()); err != nil {
 		return fmt.Errorf("%s: %s", self, face.Describe(err))
 	}
 	o.AvoidConsolePort(string(text))
@@ -177,8 +177,9 @@ func (s *shell) newConfig(e pcs.Setup, forThisSite bool) ([]byte, error) {
 	var tolerance time.Duration
 	if forThisSite && !slices.ContainsFunc(e.Settings, func(x pcs.Setting) bool { return x.Key == "token" || x.Key == "stall_tolerance" }) {
 		var line string
-		tolerance, line = provision.CloudTolerance()
-		s.Printf("%s", line)
+		if tolerance, line = provision.CloudTolerance(); tolerance != 0 {
+			s.Printf("%s\n", line)
+		}
 	}
 	var text []byte
 	for i, n := range e.Nodes {

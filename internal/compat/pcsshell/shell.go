@@ -21,21 +21,19 @@ import (
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
 	"mainstay/internal/host/hostfs"
-	"mainstay/internal/workflow/provision"
 	"mainstay/shell/pcs"
 )
 
 // shell is one command of pcs; it is the cluster that the language asks.
 type shell struct {
 	*session.Session
-	installer *provision.Installer
-	ctx       context.Context
-	file      string // the document of -f, "" for the cluster
+	ctx  context.Context
+	file string // the document of -f, "" for the cluster
 }
 
 // Run runs one pcs command. It prints errors as pcs does, and returns only their exit code.
 func Run(ctx context.Context, s *session.Session, args []string) error {
-	return (&shell{Session: s, installer: provision.New(s), ctx: ctx}).run(args)
+	return (&shell{Session: s, ctx: ctx}).run(args)
 }
 
 func (s *shell) run(args []string) error {

@@ -10,9 +10,11 @@ import (
 	"mainstay/conf"
 	"mainstay/engine"
 	"mainstay/internal/adapter/setup"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
+	"mainstay/internal/host"
 	"mainstay/internal/host/hostfs"
 	"mainstay/internal/node/daemon"
+	"mainstay/internal/workflow"
 	"mainstay/internal/workflow/provision"
 	"mainstay/ops"
 )
@@ -31,7 +33,7 @@ type nodeFiles struct {
 func (c *Controller) Create(ctx context.Context, self string, config []byte, force bool) error {
 	cfg, problems := conf.Parse(config, "the new configuration")
 	if conf.Failed(problems) {
-		return face.Failf(face.BadConfig, "the configuration would be invalid: %v", problems)
+		return failure.Newf(failure.BadConfig, "the configuration would be invalid: %v", problems)
 	}
 	var nodes []ops.Node
 	for _, n := range cfg.Nodes {
@@ -43,11 +45,11 @@ func (c *Controller) Create(ctx context.Context, self string, config []byte, for
 			files := nodeFiles{Node: n.Name, Config: string(config), Key: key, Force: force, DryRun: key == nil}
 			errs = append(errs, c.sendFiles(ctx, n, n.Name == self, files))
 		}
-		if err := failure("set up", errs...); err != nil {
+		if err := summarize("set up", errs...); err != nil {
 			if key == nil {
-				return fmt.Errorf("%w\nno node was changed", err)
+				return failure.From(err).WithOutcome("no node was changed")
 			}
-			return fmt.Errorf("%w\nthe other nodes were configured; repeat the command with --force", err)
+			return failure.From(err).WithOutcome("the other nodes were configured; repeat the command with --force")
 		}
 	}
 	return nil
@@ -56,7 +58,7 @@ func (c *Controller) Create(ctx context.Context, self string, config []byte, for
 func (c *Controller) sendFiles(ctx context.Context, n ops.Node, local bool, files nodeFiles) error {
 	if local {
 		if err := c.installFiles(ctx, files); err != nil {
-			return fmt.Errorf("%s: %s", n.Name, face.Describe(err))
+			return failure.From(err).WithPrefix(n.Name)
 		}
 		return nil
 	}
@@ -64,8 +66,8 @@ func (c *Controller) sendFiles(ctx context.Context, n ops.Node, local bool, file
 	if err != nil {
 		return fmt.Errorf("encode the files for %s: %w", n.Name, err)
 	}
-	out, err := c.runOn(ctx, n, 0, string(input), face.Program, "cluster", "receive")
-	c.Printf("%s", out)
+	out, err := c.runOn(ctx, n, 0, string(input), host.Program, "cluster", "receive")
+	c.Relay(workflow.Info, "", out)
 	return err
 }
 
@@ -73,7 +75,7 @@ func (c *Controller) sendFiles(ctx context.Context, n ops.Node, local bool, file
 func (c *Controller) Receive(ctx context.Context, from io.Reader) error {
 	var files nodeFiles
 	if err := json.NewDecoder(from).Decode(&files); err != nil {
-		return face.Failf(face.BadData, "invalid input: %v; this command is used by \"mainstay pcs cluster setup\"", err)
+		return failure.Newf(failure.Invalid, "invalid input: %v; this command is used by \"mainstay pcs cluster setup\"", err)
 	}
 	return c.installFiles(ctx, files)
 }
@@ -81,25 +83,28 @@ func (c *Controller) Receive(ctx context.Context, from io.Reader) error {
 func (c *Controller) installFiles(ctx context.Context, files nodeFiles) error {
 	cfg, problems := conf.Parse([]byte(files.Config), "the new configuration")
 	if conf.Failed(problems) || !files.DryRun && len(files.Key) == 0 {
-		return face.Failf(face.BadConfig, "the configuration is invalid or has no key: %v", problems)
+		return failure.Newf(failure.BadConfig, "the configuration is invalid or has no key: %v", problems)
 	}
 	self, err := daemon.FindSelf(cfg, c.Getenv("MAINSTAY_NAME"))
 	if err != nil {
-		return face.Failf(face.NoHost, "%v", err)
+		return failure.Newf(failure.NoHost, "%v", err)
 	}
 	o := c.localOptions()
 	switch o.Force = files.Force; {
 	case self.Name != files.Node:
-		return face.Failf(face.NoHost, "this host would join as %s, not as %s\n  remedy: check the node names and addresses", self.Name, files.Node)
+		return failure.Newf(failure.NoHost, "this host would join as %s, not as %s", self.Name, files.Node).
+			WithRemedy("check the node names and addresses")
 	case !c.isDaemonGone(ctx):
-		return face.Failf(face.Exists, "a node daemon is running\n  remedy: stop the existing cluster with \"mainstay cluster stop --all\"")
+		return failure.Newf(failure.Exists, "a node daemon is running").
+			WithRemedy("stop the existing cluster with \"mainstay cluster stop --all\"")
 	case !o.Force && (hostfs.Exists(o.ConfigFile()) || hostfs.Exists(o.KeyFile())):
-		return face.Failf(face.Exists, "%s already has a cluster configuration\n  remedy: use --force to overwrite it", filepath.Dir(o.ConfigFile()))
+		return failure.Newf(failure.Exists, "%s already has a cluster configuration", filepath.Dir(o.ConfigFile())).
+			WithRemedy("use --force to overwrite it")
 	case files.DryRun:
 		return nil
 	}
 	if saved := filepath.Join(o.State, engine.CIBFile); hostfs.Exists(saved) {
-		c.Printf("%s: keeping the resource configuration in %s; to start without it, empty that directory first\n", files.Node, saved)
+		c.Infof("%s: keeping the resource configuration in %s; to start without it, empty that directory first", files.Node, saved)
 	}
-	return provision.New(c.Session).WriteFiles(o, files.Config, files.Key)
+	return provision.New(c.Env).WriteFiles(o, files.Config, files.Key)
 }

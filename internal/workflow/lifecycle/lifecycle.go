@@ -16,9 +16,9 @@ import (
 	"mainstay/conf"
 	"mainstay/internal/adapter/ssh"
 	"mainstay/internal/api/client"
-	"mainstay/internal/face"
-	"mainstay/internal/face/session"
+	"mainstay/internal/api/failure"
 	"mainstay/internal/node/daemon"
+	"mainstay/internal/workflow"
 	"mainstay/internal/workflow/provision"
 	"mainstay/ops"
 )
@@ -56,16 +56,16 @@ const (
 
 // Controller performs the operations for one command.
 type Controller struct {
-	*session.Session
-	// Report receives the progress. It is never called concurrently.
+	workflow.Env
+	// Report receives the steps on each node; all other events go to Progress. It is never called concurrently.
 	Report func(node string, e Event)
 
 	self string // the node on which runOn needs no ssh
 }
 
-// New returns a controller that prints its progress.
-func New(s *session.Session) *Controller {
-	return &Controller{Session: s, Report: func(node string, e Event) { s.Printf("%s: %s\n", node, e) }}
+// New returns a controller that also reports the steps on each node to env.Progress.
+func New(env workflow.Env) *Controller {
+	return &Controller{Env: env, Report: func(node string, e Event) { env.Progress(workflow.Event{Subject: node, Text: string(e)}) }}
 }
 
 // inventory is what this node knows about the cluster's nodes.
@@ -78,8 +78,8 @@ type inventory struct {
 
 // readInventory asks the local daemon, or else reads the configuration file.
 func (c *Controller) readInventory(ctx context.Context) (inventory, error) {
-	if c.Sealed || c.Node != nil || c.CIBFile() != "" {
-		return inventory{}, face.Failf(face.Usage, "this command acts on the live cluster, not on a copy of its CIB; run it in a shell on a cluster node")
+	if c.Confined || c.Offline {
+		return inventory{}, failure.Newf(failure.Usage, "this command acts on the live cluster, not on a copy of its CIB; run it in a shell on a cluster node")
 	}
 	state, err := c.Client().Node(ctx)
 	if err == nil {
@@ -114,7 +114,7 @@ func (c *Controller) readConfig() (*conf.Config, error) {
 	}
 	cfg, problems := conf.Parse(text, file)
 	if conf.Failed(problems) {
-		return nil, face.Failf(face.BadConfig, "%s is invalid\n  remedy: run \"mainstay config check\" for details", file)
+		return nil, failure.Newf(failure.BadConfig, "%s is invalid", file).WithRemedy("run \"mainstay config check\" for details")
 	}
 	return cfg, nil
 }
@@ -122,7 +122,7 @@ func (c *Controller) readConfig() (*conf.Config, error) {
 // selectNodes returns the inventory and the nodes that a request names.
 func (c *Controller) selectNodes(ctx context.Context, r Request) (inventory, []ops.Node, error) {
 	if r.All && len(r.Nodes) > 0 {
-		return inventory{}, nil, face.Failf(face.Usage, "specify either --all or a list of nodes, not both")
+		return inventory{}, nil, failure.Newf(failure.Usage, "specify either --all or a list of nodes, not both")
 	}
 	inv, err := c.readInventory(ctx)
 	if err != nil {
@@ -131,13 +131,13 @@ func (c *Controller) selectNodes(ctx context.Context, r Request) (inventory, []o
 	names := r.Nodes
 	if r.isLocal() {
 		if inv.self == "" {
-			return inv, nil, face.Failf(face.NoHost, "this host is not in the node list\n  remedy: name the nodes, or use --all")
+			return inv, nil, failure.Newf(failure.NoHost, "this host is not in the node list").WithRemedy("name the nodes, or use --all")
 		}
 		names = []string{inv.self}
 	}
 	for _, name := range names {
 		if !slices.Contains(namesOf(inv.nodes), name) {
-			return inv, nil, face.Failf(face.NoSuch, "%q is not a cluster node; the cluster nodes are %s", name, strings.Join(namesOf(inv.nodes), ", "))
+			return inv, nil, failure.Newf(failure.NotFound, "%q is not a cluster node; the cluster nodes are %s", name, strings.Join(namesOf(inv.nodes), ", "))
 		}
 	}
 	return inv, slices.DeleteFunc(slices.Clone(inv.nodes), func(n ops.Node) bool { return !r.All && !slices.Contains(names, n.Name) }), nil
@@ -184,18 +184,18 @@ func forEach(nodes []ops.Node, do func(ops.Node) error) []error {
 	return errs
 }
 
-// failure summarises the errors of an operation; it is nil if there are none.
-func failure(verb string, errs ...error) error {
+// summarize combines the errors of an operation; it is nil if there are none.
+func summarize(verb string, errs ...error) error {
 	var lines []string
 	for _, err := range errs {
 		if err != nil {
-			lines = append(lines, face.Describe(err))
+			lines = append(lines, failure.From(err).Error())
 		}
 	}
 	if len(lines) == 0 {
 		return nil
 	}
-	return face.Failf(face.Error, "unable to %s all nodes\n%s", verb, strings.Join(lines, "\n"))
+	return failure.Newf(failure.Failed, "unable to %s all nodes\n%s", verb, strings.Join(lines, "\n"))
 }
 
 const pollInterval = 100 * time.Millisecond

@@ -15,7 +15,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/api/client"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
 	"mainstay/internal/host/systemd"
 	"mainstay/internal/node"
 	"mainstay/internal/workflow/provision"
@@ -62,10 +62,11 @@ func (c *Controller) startLocal(ctx context.Context, name string, timeout time.D
 			return nil
 		}
 		if limit := cmp.Or(timeout, joinTimeout); !poll(ctx, limit, c.hasExited) {
-			return face.Failf(face.Timeout, "the node is still stopping after %s\n  remedy: see \"mainstay status\", and start the node when it has stopped", limit)
+			return failure.Newf(failure.TimedOut, "the node is still stopping after %s", limit).
+				WithRemedy("see \"mainstay status\", and start the node when it has stopped")
 		}
 	}
-	installer, o := provision.New(c.Session), c.localOptions()
+	installer, o := provision.New(c.Env), c.localOptions()
 	installer.DaemonWait, o.Name = timeout, name
 	var err error
 	if o.StartMode == provision.StartSystemd {
@@ -86,7 +87,7 @@ func (c *Controller) startUnit(ctx context.Context, timeout time.Duration) error
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, timeout, face.Failf(face.Timeout, "no result after %s", timeout))
+	ctx, cancel := context.WithTimeoutCause(ctx, timeout, failure.Newf(failure.TimedOut, "no result after %s", timeout))
 	defer cancel()
 	// "systemctl start" does nothing while the previous daemon is still exiting.
 	poll(ctx, exitTimeout, func(context.Context) bool {
@@ -145,8 +146,8 @@ func needsSudo() bool {
 
 // isUnconfigured reports whether selectNodes failed because this host has no usable configuration.
 func isUnconfigured(err error) bool {
-	code := face.CodeOf(err)
-	return code == face.NoInput || code == face.BadConfig || code == face.NoHost
+	kind := failure.KindOf(err)
+	return kind == failure.NoInput || kind == failure.BadConfig || kind == failure.NoHost
 }
 
 func localName() string {

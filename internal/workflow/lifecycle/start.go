@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
+	"mainstay/internal/host"
 	"mainstay/internal/workflow/provision"
 	"mainstay/ops"
 )
@@ -40,9 +40,10 @@ func (c *Controller) Start(ctx context.Context, r Request) error {
 	if len(unreachable) > 0 && len(nodes) > 0 && len(running) == 0 {
 		const risk = "a cluster that starts with quorum fences the nodes that are missing"
 		if !r.Force {
-			return face.Failf(face.Unsafe, "%v\nno node was started, because %s\n  remedy: use --force to start the reachable nodes anyway", errors.Join(unreachable...), risk)
+			return failure.Newf(failure.Unsafe, "%v\nno node was started, because %s", errors.Join(unreachable...), risk).
+				WithRemedy("use --force to start the reachable nodes anyway")
 		}
-		c.Errorf("warning: %s\n", risk)
+		c.Warnf("%s", risk)
 	}
 	for _, n := range nodes {
 		c.Report(n.Name, Starting)
@@ -56,7 +57,7 @@ func (c *Controller) Start(ctx context.Context, r Request) error {
 	if r.isLocal() && len(errs) == 1 {
 		return errs[0]
 	}
-	if err := failure("start", append(unreachable, errs...)...); err != nil || !r.AwaitJoin {
+	if err := summarize("start", append(unreachable, errs...)...); err != nil || !r.AwaitJoin {
 		return err
 	}
 	return c.awaitMembers(ctx, namesOf(nodes), cmp.Or(r.Timeout, joinTimeout))
@@ -83,7 +84,7 @@ func (c *Controller) splitReachable(ctx context.Context, inv inventory, nodes []
 		if n.Name == inv.self {
 			return nil
 		}
-		_, err := c.runOn(ctx, n, 0, "", face.Program, "version")
+		_, err := c.runOn(ctx, n, 0, "", host.Program, "version")
 		return err
 	})
 	for i, err := range results {
@@ -99,11 +100,11 @@ func (c *Controller) splitReachable(ctx context.Context, inv inventory, nodes []
 func (c *Controller) startNode(ctx context.Context, inv inventory, n ops.Node, r Request) error {
 	if n.Name == inv.self && !needsSudo() {
 		if err := c.startLocal(ctx, n.Name, r.Timeout); err != nil {
-			return &face.Failure{Code: face.CodeOf(err), Err: fmt.Errorf("%s: %s", n.Name, face.Describe(err))}
+			return failure.From(err).WithPrefix(n.Name)
 		}
 		return nil
 	}
-	argv := []string{face.Program, "cluster", "start"}
+	argv := []string{host.Program, "cluster", "start"}
 	if r.Timeout > 0 {
 		argv = append(argv, "--timeout", r.Timeout.String())
 	}
@@ -126,7 +127,8 @@ func (c *Controller) awaitMembers(ctx context.Context, names []string, limit tim
 		return len(missing) == 0
 	})
 	if !joined {
-		return face.Failf(face.Timeout, "%s started, but did not join this node within %s\n  remedy: check the network and firewall, and the log on each node", strings.Join(missing, ", "), limit)
+		return failure.Newf(failure.TimedOut, "%s started, but did not join this node within %s", strings.Join(missing, ", "), limit).
+			WithRemedy("check the network and firewall, and the log on each node")
 	}
 	return nil
 }
@@ -138,7 +140,7 @@ func (c *Controller) Restart(ctx context.Context, r Request) error {
 		return err
 	}
 	if _, errs := c.splitReachable(ctx, inv, nodes); len(errs) > 0 {
-		return face.Failf(face.Error, "%v\nno node was stopped, because not all could be started again", errors.Join(errs...))
+		return failure.Newf(failure.Failed, "%v\nno node was stopped, because not all could be started again", errors.Join(errs...))
 	}
 	if err := c.Stop(ctx, r); err != nil {
 		return err
@@ -168,7 +170,7 @@ func (c *Controller) setBootStart(ctx context.Context, r Request, verb string, d
 	errs := forEach(nodes, func(n ops.Node) error {
 		switch {
 		case n.Name != inv.self || needsSudo():
-			out, err := c.runOn(ctx, n, 0, "", face.Program, "cluster", verb)
+			out, err := c.runOn(ctx, n, 0, "", host.Program, "cluster", verb)
 			if err == nil && !strings.Contains(out, string(done)) {
 				return errNoSystemd
 			}
@@ -180,13 +182,13 @@ func (c *Controller) setBootStart(ctx context.Context, r Request, verb string, d
 	})
 	for i, n := range nodes {
 		if errors.Is(errs[i], errNoSystemd) {
-			c.Errorf("warning: %s: %v\n", n.Name, errs[i])
+			c.Warnf("%s: %v", n.Name, errs[i])
 			errs[i] = nil
 		} else if errs[i] == nil {
 			c.Report(n.Name, done)
 		}
 	}
-	return failure(verb, errs...)
+	return summarize(verb, errs...)
 }
 
 var errNoSystemd = errors.New("systemd is not running, so nothing starts the daemon at boot")

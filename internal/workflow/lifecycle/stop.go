@@ -12,7 +12,8 @@ import (
 	"mainstay/cib"
 	"mainstay/internal/adapter/ssh"
 	"mainstay/internal/api/client"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
+	"mainstay/internal/host"
 	"mainstay/ops"
 	"mainstay/status"
 )
@@ -25,7 +26,7 @@ const blockedCheckInterval = 2 * time.Second
 func (c *Controller) Stop(ctx context.Context, r Request) error {
 	inv, nodes, err := c.selectNodes(ctx, r)
 	if inv.denied {
-		return face.Failf(face.Denied, "this user may not connect to the node daemon\n  remedy: run the command as root")
+		return failure.Newf(failure.Denied, "this user may not connect to the node daemon").WithRemedy("run the command as root")
 	}
 	if r.isLocal() && isUnconfigured(err) { // and no daemon runs
 		c.Report(localName(), AlreadyStopped)
@@ -57,7 +58,7 @@ func (c *Controller) Stop(ctx context.Context, r Request) error {
 		case slices.Contains(result.Nodes, n.Name):
 			c.Report(n.Name, Stopped)
 			if slices.Contains(result.Rejoined, n.Name) {
-				c.Errorf("warning: the daemon on %s has been started again since\n", n.Name)
+				c.Warnf("the daemon on %s has been started again since", n.Name)
 			}
 		case n.Name == inv.self, quorate && down:
 			c.Report(n.Name, AlreadyStopped)
@@ -70,7 +71,7 @@ func (c *Controller) Stop(ctx context.Context, r Request) error {
 	if !r.NoSSH {
 		errs = append(errs, c.stopOutsiders(ctx, others, r)...)
 	}
-	return failure("stop", errs...)
+	return summarize("stop", errs...)
 }
 
 // stopMembers has the local daemon's partition stop the requested nodes that belong to it.
@@ -85,7 +86,7 @@ func (c *Controller) stopMembers(ctx context.Context, inv inventory, r Request) 
 	}
 	affected := func(node string) bool { return r.All || slices.Contains(planned.Nodes, node) }
 	if ids := c.findActive(ctx, affected, func(r *status.Resource) bool { return !r.Managed && !isBlocked(r) }); len(ids) > 0 {
-		c.Errorf("warning: unmanaged resources keep running: %s\n", strings.Join(ids, ", "))
+		c.Warnf("unmanaged resources keep running: %s", strings.Join(ids, ", "))
 	}
 	for _, name := range planned.Nodes {
 		c.Report(name, Stopping)
@@ -94,7 +95,8 @@ func (c *Controller) stopMembers(ctx context.Context, inv inventory, r Request) 
 	wait, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	timer := time.AfterFunc(limit, func() {
-		cancel(face.Failf(face.Timeout, "timed out after %s; the cluster continues to stop the nodes\n  remedy: see \"mainstay status\", or run the command again to keep waiting", limit))
+		cancel(failure.Newf(failure.TimedOut, "timed out after %s; the cluster continues to stop the nodes", limit).
+			WithRemedy("see \"mainstay status\", or run the command again to keep waiting"))
 	})
 	defer timer.Stop()
 	go c.watchBlocked(wait, affected, cancel)
@@ -108,7 +110,8 @@ func (c *Controller) stopMembers(ctx context.Context, inv inventory, r Request) 
 	case errors.As(err, &refusal):
 		return result, err
 	default:
-		return result, face.Failf(face.Disconnected, "lost the connection to the local daemon, so the result is unknown: %v\n  remedy: run the command again", err)
+		return result, failure.Newf(failure.Disconnected, "lost the connection to the local daemon, so the result is unknown: %v", err).
+			WithRemedy("run the command again")
 	}
 	if slices.Contains(result.Nodes, inv.self) {
 		poll(ctx, exitTimeout, c.hasExited) // its resources have stopped in any case
@@ -120,7 +123,7 @@ func (c *Controller) stopMembers(ctx context.Context, inv inventory, r Request) 
 func (c *Controller) sendStop(ctx context.Context, request ops.Stop) (result ops.Stopped, err error) {
 	poll(ctx, joinTimeout, func(context.Context) bool {
 		result, err = client.Do[ops.Stopped](ctx, c.Client(), request)
-		return face.CodeOf(err) != face.Unavailable
+		return failure.KindOf(err) != failure.Unavailable
 	})
 	return result, err
 }
@@ -138,8 +141,8 @@ func (c *Controller) watchBlocked(ctx context.Context, affected func(string) boo
 		case <-tick.C:
 		}
 		if ids := c.findActive(ctx, affected, isBlocked); len(ids) > 0 {
-			cancel(face.Failf(face.Error, "cannot stop %s: blocked by a failure\n"+
-				"  remedy: repair or stop it manually, then run \"mainstay resource cleanup\"; the cluster then completes the stop", strings.Join(ids, ", ")))
+			cancel(failure.Newf(failure.Failed, "cannot stop %s: blocked by a failure", strings.Join(ids, ", ")).
+				WithRemedy("repair or stop it manually, then run \"mainstay resource cleanup\"; the cluster then completes the stop"))
 		}
 	}
 }
@@ -169,7 +172,7 @@ func (c *Controller) findActive(ctx context.Context, on func(node string) bool, 
 // outsider is a node that the local daemon cannot stop, or cannot watch to the end.
 type outsider struct {
 	ops.Node
-	// warning is printed if ssh fails. Without one, that is an error: the node may belong to a
+	// warning is reported if ssh fails. Without one, that is an error: the node may belong to a
 	// partition that runs resources.
 	warning string
 }
@@ -178,7 +181,7 @@ type outsider struct {
 // all of its requested members together.
 func (c *Controller) stopOutsiders(ctx context.Context, nodes []outsider, r Request) []error {
 	limit := cmp.Or(r.Timeout, operationTimeout)
-	argv := []string{face.Program, "cluster", "stop", "--no-ssh", "--timeout", limit.String(), fmt.Sprintf("--force=%t", r.Force), fmt.Sprintf("--all=%t", r.All)}
+	argv := []string{host.Program, "cluster", "stop", "--no-ssh", "--timeout", limit.String(), fmt.Sprintf("--force=%t", r.Force), fmt.Sprintf("--all=%t", r.All)}
 	argv = append(argv, r.Nodes...)
 	stopped, failed := map[string]Event{}, map[string]error{}
 	for _, n := range nodes {
@@ -202,7 +205,7 @@ func (c *Controller) stopOutsiders(ctx context.Context, nodes []outsider, r Requ
 		case stopped[n.Name] != "" || err == nil:
 			c.Report(n.Name, cmp.Or(stopped[n.Name], Stopped))
 		case n.warning != "" && ssh.Unreachable(err):
-			c.Errorf("warning: %s %s\n", n.Name, n.warning)
+			c.Warnf("%s %s", n.Name, n.warning)
 		default:
 			errs = append(errs, err)
 		}

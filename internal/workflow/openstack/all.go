@@ -2,12 +2,13 @@ package openstack
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
 	"mainstay/blueprint"
 	"mainstay/internal/api/client"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
 	"mainstay/ops"
 	"mainstay/status"
 )
@@ -22,7 +23,7 @@ func (dep *Deployer) loadCloud(ctx context.Context, file string, o Options) (*si
 	if s.root == nil {
 		return nil, nil, client.ErrNoDaemon
 	}
-	cluster, err := dep.ClusterStatus(ctx)
+	cluster, err := dep.readStatus(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -31,15 +32,15 @@ func (dep *Deployer) loadCloud(ctx context.Context, file string, o Options) (*si
 		i := slices.IndexFunc(cluster.Nodes, func(m status.Node) bool { return m.Name == n.Name })
 		switch {
 		case i < 0:
-			return nil, nil, face.Failf(face.NoSuch, "%s lists the controller %s, which is not a node of the cluster\n"+
-				"  remedy: use the name that \"mainstay node list\" shows, or add the node with \"mainstay invite\"", file, n.Name)
+			return nil, nil, failure.Newf(failure.NotFound, "%s lists the controller %s, which is not a node of the cluster", file, n.Name).
+				WithRemedy("use the name that \"mainstay node list\" shows, or add the node with \"mainstay invite\"")
 		case cluster.Nodes[i].Online:
 			online = append(online, n.Name)
 		case o.Force:
-			dep.Errorf("warning: %s is offline and keeps its old settings; run this command again when it has returned\n", n.Name)
+			dep.Warnf("%s is offline and keeps its old settings; run this command again when it has returned", n.Name)
 		default:
-			return nil, nil, face.Failf(face.Unsafe, "the controller %s is offline; nothing was changed\n"+
-				"  remedy: start it, remove it from %s, or use --force to continue without it", n.Name, file)
+			return nil, nil, failure.Newf(failure.Unsafe, "the controller %s is offline; nothing was changed", n.Name).
+				WithRemedy("start it, remove it from %s, or use --force to continue without it", file)
 		}
 	}
 	return s, online, nil
@@ -49,7 +50,7 @@ func (dep *Deployer) newRequest(task ops.DeployTask, file string, o Options) ops
 	return ops.DeployCloud{Task: task, File: file, Inputs: dep.inputs, Force: o.Force, Prune: o.Prune}
 }
 
-// PlanAll prints what ApplyAll would change.
+// PlanAll reports what ApplyAll would change.
 func (dep *Deployer) PlanAll(ctx context.Context, file string, o Options) error {
 	s, nodes, err := dep.loadCloud(ctx, file, o)
 	if err != nil {
@@ -59,19 +60,19 @@ func (dep *Deployer) PlanAll(ctx context.Context, file string, o Options) error 
 	if err != nil {
 		return err
 	}
-	lines, err := dep.printResourceChanges(s)
+	lines, err := dep.reportResourceChanges(s)
 	if err != nil {
 		return err
 	}
 	lines += dep.planComputes(s, file, o)
 	dep.warnOfRetained(s, file)
 	if s.pruned != nil {
-		dep.Printf("these resources would be stopped and removed: %s\n", strings.Join(s.pruned.RetainedResources(), ", "))
+		dep.Infof("these resources would be stopped and removed: %s", strings.Join(s.pruned.RetainedResources(), ", "))
 	}
 	if len(result.Stale) > 0 {
-		dep.Printf("these resources would be restarted: %s\n", strings.Join(result.Stale, ", "))
+		dep.Infof("these resources would be restarted: %s", strings.Join(result.Stale, ", "))
 	} else if result.Changes+lines == 0 && s.pruned == nil {
-		dep.Printf("%s already match %s\n", strings.Join(nodes, ", "), file)
+		dep.Infof("%s already match %s", strings.Join(nodes, ", "), file)
 	}
 	return nil
 }
@@ -85,7 +86,7 @@ func (dep *Deployer) ApplyAll(ctx context.Context, file string, o Options) error
 		return err
 	}
 	if _, err := dep.runTask(ctx, nodes, dep.newRequest(ops.DeployCheck, file, o)); err != nil {
-		return face.Failf(face.CodeOf(err), "%s\nnothing was changed", face.Describe(err))
+		return failure.From(err).WithOutcome("nothing was changed")
 	}
 	if s.secrets.Seed, err = dep.loadSeed(ctx, s, o, true); err != nil {
 		return err
@@ -93,7 +94,6 @@ func (dep *Deployer) ApplyAll(ctx context.Context, file string, o Options) error
 	if err := dep.Client().Tell(ctx, ops.KeepSecrets{}); err != nil { // for a controller that has just joined
 		return err
 	}
-	dep.Timeout = cloudWait
 	if err := dep.pruneComputes(ctx, s, o); err != nil {
 		return err
 	}
@@ -115,9 +115,9 @@ func (dep *Deployer) ApplyAll(ctx context.Context, file string, o Options) error
 		return err
 	}
 	if s.needsSetup() {
-		dep.Printf("to start the new services, run: mainstay openstack setup %s\n", file)
+		dep.Infof("to start the new services, run: mainstay openstack setup %s", file)
 	} else {
-		dep.Printf("applied %s on %s\n", file, strings.Join(nodes, ", "))
+		dep.Infof("applied %s on %s", file, strings.Join(nodes, ", "))
 	}
 	return nil
 }
@@ -145,14 +145,6 @@ func (dep *Deployer) updateCluster(ctx context.Context, s *site) error {
 	return nil
 }
 
-// awaitCluster waits until the cluster is idle, and reads the CIB again.
-func (dep *Deployer) awaitCluster(ctx context.Context, s *site) (err error) {
-	if err = dep.AwaitIdle(ctx); err == nil {
-		s.root, err = dep.CIB(ctx)
-	}
-	return err
-}
-
 // restartStale restarts the resources whose files have changed, unless that would interrupt the cloud.
 func (dep *Deployer) restartStale(ctx context.Context, s *site, stale []string, online int) error {
 	var now, later []string
@@ -164,15 +156,14 @@ func (dep *Deployer) restartStale(ctx context.Context, s *site, stale []string, 
 			now = append(now, id)
 		}
 	}
-	for _, command := range listRestarts(now) {
-		dep.Printf("mainstay %s\n", strings.Join(command, " "))
-		if err := dep.Execute(ctx, command); err != nil {
+	for _, r := range listRestarts(now) {
+		if err := dep.operator.Restart(ctx, r); err != nil {
 			return err
 		}
 	}
 	if len(later) > 0 {
-		dep.Errorf("warning: %s still use their old settings, because a restart would interrupt the cloud\n"+
-			"    remedy: run this command again when three controllers are online, or use \"mainstay resource restart\" in a maintenance window\n", strings.Join(later, ", "))
+		dep.Warn(fmt.Sprintf("%s still use their old settings, because a restart would interrupt the cloud", strings.Join(later, ", ")),
+			"run this command again when three controllers are online, or use \"mainstay resource restart\" in a maintenance window")
 	}
 	return nil
 }

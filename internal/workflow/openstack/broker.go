@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
 )
 
 // brokerTimeout limits one command of RabbitMQ. Adding a replica copies the queue's messages.
@@ -41,8 +41,9 @@ func awaitBrokerDepartures(ctx context.Context, wanted []string, timeout time.Du
 // updateBrokerMembers makes RabbitMQ forget removed controllers, and gives each quorum queue three
 // replicas again. Without this, the queues would not survive the next failure.
 func (dep *Deployer) updateBrokerMembers(ctx context.Context, s *site) error {
-	if !slices.Contains(dep.ActiveOn(s.root, "rabbitmq-clone"), s.node.Name) {
-		dep.Errorf("warning: RabbitMQ does not run on this node, so its members were not checked\n    remedy: after adding or removing a controller, run this command on another one\n")
+	if !slices.Contains(dep.activeOn(s.root, "rabbitmq-clone"), s.node.Name) {
+		dep.Warn("RabbitMQ does not run on this node, so its members were not checked",
+			"after adding or removing a controller, run this command on another one")
 		return nil
 	}
 	wanted := s.cloud.BrokerNodes()
@@ -54,9 +55,10 @@ func (dep *Deployer) updateBrokerMembers(ctx context.Context, s *site) error {
 		switch {
 		case slices.Contains(wanted, member):
 		case slices.Contains(cluster.Running, member):
-			dep.Errorf("warning: %s is still a member of RabbitMQ, because it is running\n    remedy: stop RabbitMQ on that machine, and run this command again\n", member)
+			dep.Warn(fmt.Sprintf("%s is still a member of RabbitMQ, because it is running", member),
+				"stop RabbitMQ on that machine, and run this command again")
 		default:
-			dep.Printf("remove %s from RabbitMQ\n", member)
+			dep.Infof("remove %s from RabbitMQ", member)
 			if err := runBrokerTool(ctx, nil, "rabbitmqctl", "forget_cluster_node", member); err != nil {
 				return err
 			}
@@ -80,7 +82,7 @@ func (dep *Deployer) growQueues(ctx context.Context, running []string) error {
 			return q.Type == "quorum" && json.Unmarshal(q.Members, &replicas) == nil && len(replicas) < 3 && !slices.Contains(replicas, member)
 		})
 		if needed {
-			dep.Printf("add replicas of the quorum queues to %s\n", member)
+			dep.Infof("add replicas of the quorum queues to %s", member)
 			if err := runBrokerTool(ctx, nil, "rabbitmq-queues", "grow", member, "all"); err != nil {
 				return err
 			}
@@ -106,7 +108,8 @@ func runBrokerTool(ctx context.Context, result any, command ...string) error {
 		}
 	}
 	if err != nil {
-		return face.Failf(face.Error, "%s: %v\n  %s\n  remedy: fix the error and run the command again", strings.Join(command, " "), err, strings.TrimSpace(stderr.String()))
+		return failure.Newf(failure.Failed, "%s: %v\n  %s", strings.Join(command, " "), err, strings.TrimSpace(stderr.String())).
+			WithRemedy("fix the error and run the command again")
 	}
 	return nil
 }

@@ -10,8 +10,9 @@ import (
 
 	"mainstay/blueprint"
 	"mainstay/conf"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
 	"mainstay/internal/node"
+	"mainstay/internal/workflow"
 )
 
 // cloudFiles are where a node has what "check" reads without FILE, in the order in which
@@ -25,18 +26,18 @@ var cloudFiles = []string{
 	"/etc/default/keystone", "/etc/default/*-api", "/etc/default/nova-api-metadata", "/etc/default/neutron-server",
 }
 
-// FormatProblem writes a problem with its remedy on a line of its own.
-func FormatProblem(p conf.Problem) string {
+// ProblemEvent returns the event that reports a problem in a file.
+func ProblemEvent(p conf.Problem) workflow.Event {
 	remedy := p.Remedy
 	p.Remedy = ""
-	return p.String() + "\n    remedy: " + remedy
+	return workflow.Event{Level: workflow.Diagnostic, Text: p.String(), Remedy: remedy}
 }
 
 // ReadSources reads the named files or, without names, the known service files below root.
 func (dep *Deployer) ReadSources(root string, names []string) ([]blueprint.Source, error) {
 	var out []blueprint.Source
 	for _, name := range names {
-		text, err := dep.Input(name)
+		text, err := dep.operator.Input(name)
 		if err != nil {
 			return nil, err
 		}
@@ -57,14 +58,14 @@ func (dep *Deployer) ReadSources(root string, names []string) ([]blueprint.Sourc
 				continue // a link to nowhere
 			}
 			if err != nil {
-				return nil, &face.Failure{Code: face.NoInput, Err: err}
+				return nil, failure.Wrap(failure.NoInput, err)
 			}
 			out = append(out, blueprint.Source{Path: name, Text: string(text), Sure: true})
 		}
 	}
 	if len(out) == 0 {
-		return nil, face.Failf(face.NoInput, "no OpenStack, HAProxy or MariaDB configuration files found on this host (%s …)\n"+
-			"  remedy: specify the files to check", strings.Join(cloudFiles[:2], ", "))
+		return nil, failure.Newf(failure.NoInput, "no OpenStack, HAProxy or MariaDB configuration files found on this host (%s …)", strings.Join(cloudFiles[:2], ", ")).
+			WithRemedy("specify the files to check")
 	}
 	return out, nil
 }

@@ -8,16 +8,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/google/renameio/v2"
-
 	"mainstay/blueprint"
 	"mainstay/cib"
 	"mainstay/intent"
 	"mainstay/internal/adapter/secret"
 	"mainstay/internal/adapter/ssh"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
 	"mainstay/internal/ra/nova"
 	"mainstay/internal/text/words"
+	"mainstay/internal/workflow"
 	"mainstay/internal/workflow/change"
 	"mainstay/ops"
 	"mainstay/status"
@@ -30,7 +29,8 @@ func (dep *Deployer) loadComputes(s *site, file string, o Options) error {
 	}
 	s.addedHosts, s.omittedHosts = s.cloud.AdoptComputes(s.root, o.Prune)
 	return dep.reportProblems(s.reviewFencing(file, o.Force),
-		"%s lists compute hosts that the cluster cannot fence; nothing was changed\n  remedy: configure their fencing first, or use --force for a test system", file)
+		failure.Newf(failure.Invalid, "%s lists compute hosts that the cluster cannot fence; nothing was changed", file).
+			WithRemedy("configure their fencing first, or use --force for a test system"))
 }
 
 // storeEvacuationPassword keeps the evacuation's password out of the CIB.
@@ -53,35 +53,22 @@ func encodeBundle(s *site, n blueprint.Node) ([]byte, error) {
 	return append(text, '\n'), nil
 }
 
-// ExportCompute writes a compute node's settings to a file, or to standard output if that is "".
-func (dep *Deployer) ExportCompute(ctx context.Context, file, name, output string) error {
-	if output == "" && dep.Terminal {
-		return face.Failf(face.Usage, "the settings contain passwords\n  remedy: use --output FILE, or pipe them to \"mainstay openstack import-compute -\" on %s", name)
-	}
+// ExportCompute returns a compute node's settings, which contain passwords.
+func (dep *Deployer) ExportCompute(ctx context.Context, file, name string) ([]byte, error) {
 	s, err := dep.loadSite(ctx, file, Options{Force: true}, false)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	n, ok := s.cloud.Compute(name)
 	switch {
 	case !ok:
-		return face.Failf(face.NoSuch, "%s lists no compute node %q\n  remedy: add the line \"%[2]s: ADDRESS\" to its section computes", file, name)
+		return nil, failure.Newf(failure.NotFound, "%s lists no compute node %q", file, name).
+			WithRemedy("add the line \"%s: ADDRESS\" to its section computes", name)
 	case len(s.secrets.Seed) == 0:
-		return face.Failf(face.NotConfigured, "the OpenStack passwords have not been generated yet\n  remedy: run \"mainstay openstack apply --all %s\" first", file)
+		return nil, failure.Newf(failure.NotConfigured, "the OpenStack passwords have not been generated yet").
+			WithRemedy("run \"mainstay openstack apply --all %s\" first", file)
 	}
-	text, err := encodeBundle(s, n)
-	if err != nil {
-		return err
-	}
-	if output == "" {
-		_, err = dep.Stdout.Write(text)
-		return err
-	}
-	if err := renameio.WriteFile(output, text, 0o600, renameio.WithStaticPermissions(0o600)); err != nil {
-		return &face.Failure{Code: face.CantCreate, Err: err}
-	}
-	dep.Printf("wrote %s; copy it to %s, run \"mainstay openstack import-compute\" on it there, and delete it\n", output, name)
-	return nil
+	return encodeBundle(s, n)
 }
 
 // readDigest returns the digest of a compute node's installed settings, or "".
@@ -101,14 +88,14 @@ func (s *site) listOutdated() []blueprint.Node {
 	})
 }
 
-// planComputes prints what would change on the compute hosts, and returns their number.
+// planComputes reports what would change on the compute hosts, and returns their number.
 func (dep *Deployer) planComputes(s *site, file string, o Options) int {
 	outdated := s.listOutdated()
 	for _, n := range outdated {
-		dep.Printf("%s would receive new compute settings\n", n.Name)
+		dep.Infof("%s would receive new compute settings", n.Name)
 	}
 	if o.Prune && len(s.omittedHosts) > 0 {
-		dep.Printf("these compute hosts would be removed: %s\n", strings.Join(s.omittedHosts, ", "))
+		dep.Infof("these compute hosts would be removed: %s", strings.Join(s.omittedHosts, ", "))
 		return len(outdated) + len(s.omittedHosts)
 	}
 	dep.warnOfOmitted(s, file)
@@ -117,8 +104,8 @@ func (dep *Deployer) planComputes(s *site, file string, o Options) int {
 
 func (dep *Deployer) warnOfOmitted(s *site, file string) {
 	if len(s.omittedHosts) > 0 {
-		dep.Errorf("warning: %s no longer lists the compute hosts %s, which stay in service\n"+
-			"    remedy: move their instances to other hosts, then run: mainstay openstack apply --all --prune %[1]s\n", file, strings.Join(s.omittedHosts, ", "))
+		dep.Warn(fmt.Sprintf("%s no longer lists the compute hosts %s, which stay in service", file, strings.Join(s.omittedHosts, ", ")),
+			fmt.Sprintf("move their instances to other hosts, then run: mainstay openstack apply --all --prune %s", file))
 	}
 }
 
@@ -126,11 +113,11 @@ func formatHandover(file, name string) string {
 	return fmt.Sprintf("run \"mainstay openstack export-compute %s %s --output BUNDLE\" here, and \"mainstay openstack import-compute BUNDLE\" on %[2]s", file, name)
 }
 
-// printComputeAdvice says what an apply on one controller leaves to do for the compute nodes.
-func (dep *Deployer) printComputeAdvice(s *site, file string) {
+// reportComputeAdvice says what an apply on one controller leaves to do for the compute nodes.
+func (dep *Deployer) reportComputeAdvice(s *site, file string) {
 	dep.warnOfOmitted(s, file)
 	for _, n := range s.listOutdated() {
-		dep.Printf("to update the compute node %s, %s\n", n.Name, formatHandover(file, n.Name))
+		dep.Infof("to update the compute node %s, %s", n.Name, formatHandover(file, n.Name))
 	}
 }
 
@@ -144,20 +131,21 @@ func (dep *Deployer) applyComputes(ctx context.Context, s *site, file string) er
 	if err := dep.awaitCluster(ctx, s); err != nil { // for the connections to new nodes
 		return err
 	}
-	cluster, err := dep.ClusterStatus(ctx)
+	cluster, err := dep.readStatus(ctx)
 	if err != nil {
 		return err
 	}
 	changed := len(s.addedHosts) > 0
 	for _, n := range s.listOutdated() {
 		if !slices.ContainsFunc(cluster.Nodes, func(m status.Node) bool { return m.Name == n.Name && m.Online }) {
-			dep.Errorf("warning: the compute node %s is offline and did not receive its settings\n"+
-				"    remedy: start it, or add it with \"mainstay invite\" and \"mainstay join --remote\"; then run this command again\n", n.Name)
+			dep.Warn(fmt.Sprintf("the compute node %s is offline and did not receive its settings", n.Name),
+				"start it, or add it with \"mainstay invite\" and \"mainstay join --remote\"; then run this command again")
 			continue
 		}
 		switch err := dep.sendBundle(ctx, s, n); {
 		case ssh.Unreachable(err):
-			dep.Errorf("warning: the compute node %s did not receive its settings: %v\n    remedy: without ssh, %s\n", n.Name, err, formatHandover(file, n.Name))
+			dep.Warn(fmt.Sprintf("the compute node %s did not receive its settings: %v", n.Name, err),
+				fmt.Sprintf("without ssh, %s", formatHandover(file, n.Name)))
 		case err != nil:
 			return err
 		default:
@@ -189,30 +177,29 @@ func (dep *Deployer) sendBundle(ctx context.Context, s *site, n blueprint.Node) 
 	if ssh.Unresolved(err) {
 		out, err = run(n.Address.String())
 	}
-	for line := range strings.Lines(string(out)) {
-		dep.Printf("%s: %s", n.Name, line)
-	}
+	dep.Relay(workflow.Info, n.Name, string(out))
 	return err
 }
 
 // startOnComputes starts resources of the compute hosts. It is no error if some hosts are missing.
 func (dep *Deployer) startOnComputes(ctx context.Context, s *site, edits []cib.Edit) error {
-	if err := dep.Carry(ctx, s.root, edits); err != nil {
+	if err := dep.Store.Carry(ctx, s.root, edits); err != nil {
 		return err
 	}
 	if err := dep.awaitCluster(ctx, s); err != nil {
 		return err
 	}
-	running := dep.ActiveOn(s.root, blueprint.ComputeResource)
+	running := dep.activeOn(s.root, blueprint.ComputeResource)
 	if missing := slices.DeleteFunc(s.cloud.ComputeHosts(), func(h string) bool { return slices.Contains(running, h) }); len(missing) > 0 {
-		dep.Errorf("warning: nova-compute does not run on %s\n    remedy: find the cause with \"mainstay explain %s\"\n", strings.Join(missing, ", "), blueprint.ComputeResource)
+		dep.Warn(fmt.Sprintf("nova-compute does not run on %s", strings.Join(missing, ", ")),
+			fmt.Sprintf("find the cause with \"mainstay explain %s\"", blueprint.ComputeResource))
 	}
 	return nil
 }
 
 // checkEmpty refuses to remove compute hosts that still have instances.
 func (s *site) checkEmpty(ctx context.Context) error {
-	const remedy = "; nothing was changed\n  remedy: migrate or delete the host's instances, or use --force to leave them unmanaged"
+	const remedy = "migrate or delete the host's instances, or use --force to leave them unmanaged"
 	cloud, err := nova.Open(ctx, nova.Account{URL: s.cloud.IdentityURL(), User: "nova", Password: s.secrets.Of("nova"), Project: "service",
 		UserDomain: "Default", ProjectDomain: "Default", Region: s.cloud.Region, Endpoint: "internalURL"})
 	for _, name := range s.omittedHosts {
@@ -221,10 +208,10 @@ func (s *site) checkEmpty(ctx context.Context) error {
 			count, err = cloud.CountInstances(ctx, name)
 		}
 		if err != nil {
-			return face.Failf(face.Unsafe, "cannot determine whether %s has instances: %v"+remedy, name, err)
+			return failure.Newf(failure.Unsafe, "cannot determine whether %s has instances: %v; nothing was changed", name, err).WithRemedy(remedy)
 		}
 		if count > 0 {
-			return face.Failf(face.Unsafe, "%s still has %s"+remedy, name, words.Plural(count, "instance"))
+			return failure.Newf(failure.Unsafe, "%s still has %s; nothing was changed", name, words.Plural(count, "instance")).WithRemedy(remedy)
 		}
 	}
 	return nil
@@ -242,7 +229,7 @@ func (dep *Deployer) pruneComputes(ctx context.Context, s *site, o Options) erro
 			return err
 		}
 	}
-	dep.Printf("stop and remove the compute hosts %s\n", strings.Join(s.omittedHosts, ", "))
+	dep.Infof("stop and remove the compute hosts %s", strings.Join(s.omittedHosts, ", "))
 	obsolete := s.cloud.ObsoleteComputeObjects(s.root)
 	if err := dep.releaseHosts(ctx, s, obsolete); err != nil {
 		return err
@@ -260,7 +247,7 @@ func (dep *Deployer) pruneComputes(ctx context.Context, s *site, o Options) erro
 		}
 	}
 	if len(obsolete) > 0 {
-		if err := dep.Execute(ctx, append([]string{"crm", "configure", "delete"}, obsolete...)); err != nil {
+		if err := dep.operator.Delete(ctx, obsolete); err != nil {
 			return err
 		}
 	}
@@ -269,7 +256,7 @@ func (dep *Deployer) pruneComputes(ctx context.Context, s *site, o Options) erro
 			return err
 		}
 	}
-	dep.Printf("Nova and Neutron still list these hosts; remove them with \"openstack compute service delete\" and \"openstack network agent delete\"\n")
+	dep.Infof("Nova and Neutron still list these hosts; remove them with \"openstack compute service delete\" and \"openstack network agent delete\"")
 	s.omittedHosts = nil
 	return dep.awaitCluster(ctx, s)
 }
@@ -279,32 +266,21 @@ func (dep *Deployer) releaseHosts(ctx context.Context, s *site, leaving []string
 	if err := dep.setDigest(ctx, s, "", s.omittedHosts...); err != nil {
 		return err
 	}
-	return dep.Again(ctx, func(e *face.Env) error {
-		root, err := e.CIB(ctx)
-		if err != nil {
-			return err
-		}
+	_, err := dep.Update(ctx, func(root *cib.Elem) ([]cib.Edit, error) {
 		if diff := cib.DiffUnversioned(root, stopRecordingFencing(root, s.omittedHosts, leaving)); diff != nil {
-			return e.Edit(ctx, root, []cib.Edit{{Op: cib.OpPatch, Elem: diff}})
+			return []cib.Edit{{Op: cib.OpPatch, Elem: diff}}, nil
 		}
-		return nil
+		return nil, nil
 	})
+	return err
 }
 
 // setDigest sets or deletes the digest of compute nodes, and waits until the cluster has started or
 // stopped their services.
 func (dep *Deployer) setDigest(ctx context.Context, s *site, digest string, nodes ...string) error {
-	err := dep.Again(ctx, func(e *face.Env) error {
-		root, err := e.CIB(ctx)
-		if err != nil {
-			return err
-		}
+	_, err := dep.Update(ctx, func(root *cib.Elem) ([]cib.Edit, error) {
 		differing := slices.DeleteFunc(slices.Clone(nodes), func(name string) bool { return readDigest(root, name) == digest })
-		edits, err := change.SetNodeAttribute(root, differing, blueprint.ComputeAttribute, digest)
-		if err != nil || len(edits) == 0 {
-			return err
-		}
-		return e.Edit(ctx, root, edits)
+		return change.SetNodeAttribute(root, differing, blueprint.ComputeAttribute, digest)
 	})
 	if err != nil {
 		return err

@@ -12,7 +12,8 @@ import (
 	"mainstay/blueprint"
 	"mainstay/intent"
 	"mainstay/internal/api/client"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
+	"mainstay/internal/workflow"
 )
 
 // parseBundle validates what ExportCompute wrote.
@@ -20,11 +21,12 @@ func parseBundle(name string, text []byte) (blueprint.Bundle, error) {
 	var b blueprint.Bundle
 	// The decoder's message could quote a password.
 	if err := json.Unmarshal(text, &b); err != nil || b.Node == "" || b.Digest == "" || len(b.Edits) == 0 {
-		return b, face.Failf(face.BadData, "%s does not contain the settings of a compute node\n"+
-			"  remedy: create the file on a controller with \"mainstay openstack export-compute\"", name)
+		return b, failure.Newf(failure.Invalid, "%s does not contain the settings of a compute node", name).
+			WithRemedy("create the file on a controller with \"mainstay openstack export-compute\"")
 	}
 	if b.Version != blueprint.BundleVersion {
-		return b, face.Failf(face.BadData, "%s has format %d, but this release reads format %d\n  remedy: install the controllers' release on this node", name, b.Version, blueprint.BundleVersion)
+		return b, failure.Newf(failure.Invalid, "%s has format %d, but this release reads format %d", name, b.Version, blueprint.BundleVersion).
+			WithRemedy("install the controllers' release on this node")
 	}
 	return b, nil
 }
@@ -32,7 +34,7 @@ func parseBundle(name string, text []byte) (blueprint.Bundle, error) {
 // ImportCompute installs a compute node's settings. If a service's settings change, the cluster
 // restarts the node's services, which does not affect its instances.
 func (dep *Deployer) ImportCompute(ctx context.Context, file string) error {
-	text, err := dep.Input(file)
+	text, err := dep.operator.Input(file)
 	if err != nil {
 		return err
 	}
@@ -44,18 +46,17 @@ func (dep *Deployer) ImportCompute(ctx context.Context, file string) error {
 	if err != nil {
 		return err
 	}
-	dep.Timeout = cloudWait
 	// An interrupted import leaves no digest behind, so the next apply repeats it.
 	if slices.ContainsFunc(s.files, func(f cloudFile) bool { return f.changes() && len(f.Reads) > 0 }) && readDigest(s.root, b.Node) != "" {
-		dep.Printf("stop the services on %s; its instances keep running\n", b.Node)
+		dep.Infof("stop the services on %s; its instances keep running", b.Node)
 		if err := dep.setDigest(ctx, s, "", b.Node); err != nil {
 			return err
 		}
-		if slices.Contains(dep.ActiveOn(s.root, blueprint.ComputeResource), b.Node) {
-			dep.Printf("warning: the cluster did not stop nova-compute, so it keeps its old settings until it is restarted\n")
+		if slices.Contains(dep.activeOn(s.root, blueprint.ComputeResource), b.Node) {
+			dep.Infof("warning: the cluster did not stop nova-compute, so it keeps its old settings until it is restarted")
 		}
 	}
-	if err := dep.releaseUnits(ctx, s.enabled, !slices.Contains(dep.ActiveOn(s.root, blueprint.ComputeResource), b.Node)); err != nil {
+	if err := dep.releaseUnits(ctx, s.enabled, !slices.Contains(dep.activeOn(s.root, blueprint.ComputeResource), b.Node)); err != nil {
 		return err
 	}
 	if err := dep.writeFiles(ctx, s); err != nil {
@@ -65,44 +66,47 @@ func (dep *Deployer) ImportCompute(ctx context.Context, file string) error {
 	if err := dep.setDigest(ctx, s, b.Digest, b.Node); err != nil {
 		return err
 	}
-	if s.runs(blueprint.ComputeResource) && !slices.Contains(dep.ActiveOn(s.root, blueprint.ComputeResource), b.Node) {
-		return face.Failf(face.Error, "the settings are installed, but nova-compute did not start on %s\n"+
-			"  remedy: find the cause with \"mainstay explain %s\"", b.Node, blueprint.ComputeResource)
+	if s.runs(blueprint.ComputeResource) && !slices.Contains(dep.activeOn(s.root, blueprint.ComputeResource), b.Node) {
+		return failure.Newf(failure.Failed, "the settings are installed, but nova-compute did not start on %s", b.Node).
+			WithRemedy("find the cause with \"mainstay explain %s\"", blueprint.ComputeResource)
 	}
-	dep.Printf("installed the settings of the compute node %s\n", b.Node)
+	dep.Infof("installed the settings of the compute node %s", b.Node)
 	return nil
 }
 
 // loadCompute checks that a bundle can be installed on this machine.
 func (dep *Deployer) loadCompute(ctx context.Context, b blueprint.Bundle) (*site, error) {
-	self, err := dep.LocalNode(ctx)
+	state, err := dep.Client().Node(ctx)
 	if errors.Is(err, client.ErrNoDaemon) {
-		return nil, face.Failf(face.Disconnected, "this host is not connected to a cluster\n"+
-			"  remedy: run \"mainstay invite\" on a controller, and \"mainstay join --remote TOKEN\" here")
+		return nil, failure.Newf(failure.Disconnected, "this host is not connected to a cluster").
+			WithRemedy("run \"mainstay invite\" on a controller, and \"mainstay join --remote TOKEN\" here")
 	} else if err != nil {
 		return nil, err
 	}
+	self := state.Self
 	if self != b.Node {
-		return nil, face.Failf(face.Unsafe, "these settings are for the node %s, but this is %s; nothing was changed\n  remedy: export the settings of %[2]s", b.Node, self)
+		return nil, failure.Newf(failure.Unsafe, "these settings are for the node %s, but this is %s; nothing was changed", b.Node, self).
+			WithRemedy("export the settings of %s", self)
 	}
 	hostname, _ := os.Hostname() // without one, the names differ
 	if short, _, _ := strings.Cut(hostname, "."); hostname != self && short != self {
-		return nil, face.Failf(face.Unsafe, "Nova would know the node %s by its host name %q, so its instances could not be evacuated; nothing was changed\n"+
-			"  remedy: give the node and the host the same name", self, hostname)
+		return nil, failure.Newf(failure.Unsafe, "Nova would know the node %s by its host name %q, so its instances could not be evacuated; nothing was changed", self, hostname).
+			WithRemedy("give the node and the host the same name")
 	}
 	s := &site{node: blueprint.Node{Name: b.Node}}
-	if s.root, err = dep.CIB(ctx); err != nil {
+	if s.root, err = dep.Store.CIB(ctx); err != nil {
 		return nil, err
 	}
 	if intent.Resource(s.root, blueprint.ComputeResource) == nil {
-		return nil, face.Failf(face.NotConfigured, "the cluster has no compute resources yet\n  remedy: run \"mainstay openstack apply --all\" on a controller first")
+		return nil, failure.Newf(failure.NotConfigured, "the cluster has no compute resources yet").
+			WithRemedy("run \"mainstay openstack apply --all\" on a controller first")
 	}
 	if s.enabled, s.absent, err = queryUnits(ctx, b.Units); err != nil {
 		return nil, err
 	}
 	if len(s.absent) > 0 {
-		return nil, face.Failf(face.NotInstalled, "not installed: %s\n  remedy: install the required packages first: apt-get install --no-install-recommends %s",
-			strings.Join(s.absent, ", "), strings.Join(b.Packages, " "))
+		return nil, failure.Newf(failure.NotInstalled, "not installed: %s", strings.Join(s.absent, ", ")).
+			WithRemedy("install the required packages first: apt-get install --no-install-recommends %s", strings.Join(b.Packages, " "))
 	}
 	if err := s.compare(b.Files()); err != nil {
 		return nil, err
@@ -111,7 +115,7 @@ func (dep *Deployer) loadCompute(ctx context.Context, b blueprint.Bundle) (*site
 }
 
 // warnOfBridges reports bridge mappings without a bridge, with which the Open vSwitch agent exits.
-// Debian's default file has one. The warning is on standard output, which "apply --all" relays.
+// Debian's default file has one. The warning has the level Info, because "apply --all" relays no other.
 func (dep *Deployer) warnOfBridges(s *site) {
 	for _, f := range s.files {
 		for line := range strings.Lines(blueprint.Outline(f.want)) {
@@ -119,7 +123,8 @@ func (dep *Deployer) warnOfBridges(s *site) {
 			for mapping := range strings.SplitSeq(mappings, ",") {
 				if _, bridge, _ := strings.Cut(mapping, ":"); found && bridge != "" {
 					if _, err := net.InterfaceByName(bridge); err != nil {
-						dep.Printf("%s: warning: bridge_mappings names %s, which does not exist\n    remedy: create the bridge, or remove the mapping\n", f.path, bridge)
+						dep.Progress(workflow.Event{Level: workflow.Info, Subject: f.path, Text: "warning: bridge_mappings names " + bridge + ", which does not exist",
+							Remedy: "create the bridge, or remove the mapping"})
 					}
 				}
 			}

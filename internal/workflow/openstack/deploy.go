@@ -3,6 +3,7 @@ package openstack
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -10,37 +11,20 @@ import (
 	"mainstay/blueprint"
 	"mainstay/intent"
 	"mainstay/internal/api/client"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
 	"mainstay/internal/host/hostfs"
 	"mainstay/internal/node"
 	"mainstay/internal/text/words"
 )
 
-// printRestarts prints the commands that put changed files into effect.
-func (dep *Deployer) printRestarts(stale []string) {
+// reportRestarts reports the commands that put changed files into effect.
+func (dep *Deployer) reportRestarts(stale []string) {
 	if len(stale) > 0 {
-		dep.Printf("after running apply on every node, restart these resources to apply their new settings:\n")
+		dep.Infof("after running apply on every node, restart these resources to apply their new settings:")
 	}
-	for _, command := range listRestarts(stale) {
-		dep.Printf("  mainstay %s\n", strings.Join(command, " "))
+	for _, r := range listRestarts(stale) {
+		dep.Infof("  mainstay %s", strings.Join(r.Args(), " "))
 	}
-}
-
-// listRestarts returns the commands that restart resources: clones one node at a time.
-func listRestarts(ids []string) [][]string {
-	var clones []string
-	var commands [][]string
-	for _, id := range ids {
-		if strings.HasSuffix(id, "-clone") {
-			clones = append(clones, id)
-		} else {
-			commands = append(commands, []string{"resource", "restart", id})
-		}
-	}
-	if len(clones) > 0 {
-		commands = slices.Insert(commands, 0, append([]string{"resource", "restart", "--rolling"}, clones...))
-	}
-	return commands
 }
 
 // needsSetup reports whether some resource of the cloud has not been started yet.
@@ -50,40 +34,40 @@ func (s *site) needsSetup() bool {
 	})
 }
 
-// Plan prints what Apply would change.
+// Plan reports what Apply would change.
 func (dep *Deployer) Plan(ctx context.Context, file string, o Options) error {
 	s, err := dep.loadSite(ctx, file, o, false)
 	if err != nil {
 		return err
 	}
-	changed := dep.printNodeChanges(s)
-	lines, err := dep.printResourceChanges(s)
+	changed := dep.reportNodeChanges(s)
+	lines, err := dep.reportResourceChanges(s)
 	if err != nil {
 		return err
 	}
 	dep.warnOfRetained(s, file)
 	if changed+lines == 0 {
-		dep.Printf("node %s already matches %s\n", s.node.Name, file)
+		dep.Infof("node %s already matches %s", s.node.Name, file)
 	}
 	stale, err := dep.findStale(s)
 	if len(stale) > 0 {
-		dep.Printf("these resources would need a restart: %s\n", strings.Join(slices.Sorted(maps.Keys(stale)), ", "))
+		dep.Infof("these resources would need a restart: %s", strings.Join(slices.Sorted(maps.Keys(stale)), ", "))
 	}
 	if refusal := cmp.Or(s.checkNetwork(), s.checkFiles(ctx, o)); refusal != nil {
-		dep.Errorf("warning: apply would fail: %v\n", refusal)
+		dep.Warnf("apply would fail: %v", refusal)
 	}
 	return err
 }
 
-// printNodeChanges prints the changes to this node's files and units, and returns their number.
-func (dep *Deployer) printNodeChanges(s *site) int {
-	changed := dep.printFileChanges(s)
+// reportNodeChanges reports the changes to this node's files and units, and returns their number.
+func (dep *Deployer) reportNodeChanges(s *site) int {
+	changed := dep.reportFileChanges(s)
 	for _, u := range s.enabled {
-		dep.Printf("%s.service would be disabled at boot, because the cluster manages it\n", u)
+		dep.Infof("%s.service would be disabled at boot, because the cluster manages it", u)
 	}
 	dep.warnOfConflicts(s)
 	if changed > 0 {
-		dep.Printf("%s on node %s would change\n", words.Plural(changed, "file"), s.node.Name)
+		dep.Infof("%s on node %s would change", words.Plural(changed, "file"), s.node.Name)
 	}
 	return changed + len(s.enabled)
 }
@@ -91,8 +75,8 @@ func (dep *Deployer) printNodeChanges(s *site) int {
 // warnOfRetained names the services that run although the description no longer lists them.
 func (dep *Deployer) warnOfRetained(s *site, file string) {
 	if len(s.cloud.Retained) > 0 {
-		dep.Errorf("warning: %s no longer lists %s, which the cluster still runs\n    remedy: to stop and remove %s, run: mainstay openstack apply --all --prune %[1]s\n",
-			file, strings.Join(s.cloud.Retained, ", "), strings.Join(s.cloud.RetainedResources(), ", "))
+		dep.Warn(fmt.Sprintf("%s no longer lists %s, which the cluster still runs", file, strings.Join(s.cloud.Retained, ", ")),
+			fmt.Sprintf("to stop and remove %s, run: mainstay openstack apply --all --prune %s", strings.Join(s.cloud.RetainedResources(), ", "), file))
 	}
 }
 
@@ -113,10 +97,10 @@ func (dep *Deployer) Apply(ctx context.Context, file string, o Options) error {
 		return err
 	}
 	dep.warnOfRetained(s, file)
-	dep.printRestarts(stale)
-	dep.printComputeAdvice(s, file)
+	dep.reportRestarts(stale)
+	dep.reportComputeAdvice(s, file)
 	if s.needsSetup() {
-		dep.Printf("after running apply on every node, run: mainstay openstack setup %s\n", file)
+		dep.Infof("after running apply on every node, run: mainstay openstack setup %s", file)
 	}
 	return nil
 }
@@ -154,7 +138,7 @@ func (dep *Deployer) applyNode(ctx context.Context, s *site) ([]string, error) {
 		return nil, err
 	}
 	if err := s.keys.SyncKeys(ctx); err != nil {
-		dep.Errorf("warning: %v\n", err)
+		dep.Warnf("%v", err)
 	}
 	dep.warnOfConflicts(s)
 	if s.below == "" {
@@ -173,8 +157,8 @@ func (dep *Deployer) Setup(ctx context.Context, file string, o Options) error {
 	case s.root == nil:
 		return client.ErrNoDaemon
 	case len(s.secrets.Seed) == 0 || intent.Resource(s.root, "vip") == nil:
-		return face.Failf(face.NotConfigured, "the OpenStack resources are not configured in the cluster yet\n"+
-			"  remedy: run \"mainstay openstack apply --all %s\"", file)
+		return failure.Newf(failure.NotConfigured, "the OpenStack resources are not configured in the cluster yet").
+			WithRemedy("run \"mainstay openstack apply --all %s\"", file)
 	}
 	// A cloud that an earlier release applied has no resource for its keys.
 	steps := slices.DeleteFunc(s.cloud.Setup(s.secrets), func(step blueprint.Step) bool {
@@ -188,9 +172,9 @@ func (dep *Deployer) Setup(ctx context.Context, file string, o Options) error {
 			return err
 		}
 	}
-	dep.Printf("OpenStack is available at %s; source /etc/mainstay/openrc for the credentials of its first user\n", s.cloud.PublicHost())
+	dep.Infof("OpenStack is available at %s; source /etc/mainstay/openrc for the credentials of its first user", s.cloud.PublicHost())
 	if s.secrets.Certificates[blueprint.AuthorityFile] != "" {
-		dep.Printf("clients must trust the generated CA certificate %s\n", blueprint.AuthorityFile)
+		dep.Infof("clients must trust the generated CA certificate %s", blueprint.AuthorityFile)
 	}
 	return nil
 }
@@ -198,6 +182,6 @@ func (dep *Deployer) Setup(ctx context.Context, file string, o Options) error {
 // recordDescription keeps a copy of the description where "mainstay backup" finds it.
 func (dep *Deployer) recordDescription(s *site) {
 	if err := hostfs.Save(dep.statePath(node.CloudFile), s.text, 0o600); err != nil {
-		dep.Errorf("warning: backups of this node will not contain the cloud description: %v\n", err)
+		dep.Warnf("backups of this node will not contain the cloud description: %v", err)
 	}
 }

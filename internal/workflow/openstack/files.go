@@ -17,8 +17,9 @@ import (
 	"mainstay/blueprint"
 	"mainstay/insight"
 	"mainstay/internal/adapter/cloudkeys"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
 	"mainstay/internal/host/hostfs"
+	"mainstay/internal/workflow"
 )
 
 // cloudFile is one file with both texts.
@@ -45,47 +46,47 @@ func (s *site) compare(files []blueprint.File) error {
 		}
 		text, err := os.ReadFile(path)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return &face.Failure{Code: face.NoInput, Err: err}
+			return failure.Wrap(failure.NoInput, err)
 		}
 		if f.Summary == "" && bytes.IndexByte(text, 0) >= 0 {
-			return face.Failf(face.BadData, "%s is not a UTF-8 text file\n  remedy: convert it to UTF-8, or remove it", path)
+			return failure.Newf(failure.Invalid, "%s is not a UTF-8 text file", path).WithRemedy("convert it to UTF-8, or remove it")
 		}
 		s.files = append(s.files, cloudFile{File: f, path: path, have: string(text), want: f.Text(string(text)), there: err == nil})
 	}
 	return nil
 }
 
-// printFileChanges prints the changes to files with secrets redacted, and returns the number
+// reportFileChanges reports the changes to files with secrets redacted, and returns the number
 // of files.
-func (dep *Deployer) printFileChanges(s *site) int {
+func (dep *Deployer) reportFileChanges(s *site) int {
 	changed := 0
 	for _, f := range s.files {
 		if !f.changes() {
 			continue
 		}
 		changed++
-		dep.Printf("%s\n", f.path)
+		dep.Infof("%s", f.path)
 		if _, isCertificate := s.secrets.Certificates[f.Path]; isCertificate && f.Secret {
 			if f.there {
-				dep.Printf("  -%s\n", cloudkeys.Describe(f.have))
+				dep.Infof("  -%s", cloudkeys.Describe(f.have))
 			}
-			dep.Printf("  +%s\n", cloudkeys.Describe(f.want))
+			dep.Infof("  +%s", cloudkeys.Describe(f.want))
 			continue
 		}
 		if f.Secret {
-			dep.Printf("  (secret content not shown)\n")
+			dep.Infof("  (secret content not shown)")
 			continue
 		}
 		if f.Summary != "" {
-			dep.Printf("  (%s)\n", f.Summary)
+			dep.Infof("  (%s)", f.Summary)
 			continue
 		}
 		said := map[string]bool{}
 		for _, l := range insight.Diff(blueprint.Outline(f.have), blueprint.Outline(f.want)) {
 			if l = s.secrets.Hide(l); !said["-"+strings.TrimPrefix(l, "+")] {
-				dep.Printf("  %s\n", l)
+				dep.Infof("  %s", l)
 			} else {
-				dep.Printf("  +(another secret)\n")
+				dep.Infof("  +(another secret)")
 			}
 			said[l] = true
 		}
@@ -102,11 +103,12 @@ func (dep *Deployer) warnOfConflicts(s *site) {
 			all = append(all, blueprint.Source{Path: f.path, Text: f.want, Sure: true})
 		}
 		if info, err := os.Stat(f.path); err == nil && f.Mode&0o007 == 0 && info.Mode()&0o007 != 0 && s.containsSecrets(f) {
-			dep.Errorf("%s: warning: the file contains passwords and is world-readable\n    remedy: chmod o= %s\n", f.path, f.path)
+			dep.Progress(workflow.Event{Level: workflow.Warning, Subject: f.path, Text: "the file contains passwords and is world-readable",
+				Remedy: fmt.Sprintf("chmod o= %s", f.path)})
 		}
 	}
 	for _, p := range blueprint.Check(all) {
-		dep.Errorf("%s\n", FormatProblem(p))
+		dep.Progress(ProblemEvent(p))
 	}
 }
 
@@ -132,11 +134,11 @@ func (s *site) checkFiles(ctx context.Context, o Options) error {
 			continue
 		}
 		if err := f.CheckChange(f.have); err != nil {
-			return face.Failf(face.Unsafe, "%s: nothing was changed: %v", f.path, err)
+			return failure.Newf(failure.Unsafe, "%s: nothing was changed: %v", f.path, err)
 		}
 		if line := blueprint.FindDowngrade(f.have, f.want); line != "" && !o.Force {
-			return face.Failf(face.Unsafe, "%s: this line would no longer use TLS, so nothing was changed:\n  %s\n"+
-				"  remedy: set the keys \"tls\" and \"certificate\" in the description, or use --force to turn TLS off", f.path, s.secrets.Hide(line))
+			return failure.Newf(failure.Unsafe, "%s: this line would no longer use TLS, so nothing was changed:\n  %s", f.path, s.secrets.Hide(line)).
+				WithRemedy("set the keys \"tls\" and \"certificate\" in the description, or use --force to turn TLS off")
 		}
 	}
 	if err := s.checkTrust(o); err != nil {
@@ -157,26 +159,29 @@ func (dep *Deployer) writeFiles(ctx context.Context, s *site) error {
 			continue
 		}
 		if _, _, err := findOwner(s.below, f.Owner); err != nil && !f.there && hasAccounts(s.below) {
-			dep.Errorf("%s: warning: %v\n    remedy: install the service's package in the image, and run: chown %s %s\n", f.path, err, f.Owner, f.Path)
+			dep.Progress(workflow.Event{Level: workflow.Warning, Subject: f.path, Text: fmt.Sprintf("%v", err),
+				Remedy: fmt.Sprintf("install the service's package in the image, and run: chown %s %s", f.Owner, f.Path)})
 		}
 		if err := f.write(s.below); err != nil {
-			return &face.Failure{Code: face.CantCreate, Err: fmt.Errorf("%w\n  remedy: fix the error and run the command again; it resumes where it stopped", err)}
+			return failure.Wrap(failure.CannotWrite, err).WithRemedy("fix the error and run the command again; it resumes where it stopped")
 		}
-		dep.Printf("wrote %s\n", f.path)
+		dep.Infof("wrote %s", f.path)
 		reload = reload || strings.Contains(f.Path, "/haproxy")
 		switch command := strings.Join(f.Then, " "); {
 		case command == "" || s.below != "" && f.Then[0] == "systemctl":
 		case s.below != "":
-			dep.Printf("run this command in the image: %s\n", command)
+			dep.Infof("run this command in the image: %s", command)
 		default:
 			if out, err := runCommand(ctx, stopTimeout, "", f.Then...); err != nil {
-				dep.Errorf("warning: %s: %v: %s\n    remedy: fix the error and run that command again\n", command, err, bytes.TrimSpace(out))
+				dep.Warn(fmt.Sprintf("%s: %v: %s", command, err, bytes.TrimSpace(out)),
+					"fix the error and run that command again")
 			}
 		}
 	}
 	if reload && s.below == "" {
 		if err := cloudkeys.ReloadHAProxy(ctx); err != nil {
-			return face.Failf(face.Error, "%v\n  remedy: fix the error, run \"systemctl reload haproxy\", and run this command again", err)
+			return failure.Newf(failure.Failed, "%v", err).
+				WithRemedy("fix the error, run \"systemctl reload haproxy\", and run this command again")
 		}
 	}
 	return nil
@@ -254,7 +259,8 @@ func validateHAProxy(ctx context.Context, f cloudFile, certificates map[string]s
 	}
 	out, err := runCommand(ctx, commandTimeout, config, "haproxy", "-c", "-f", "/dev/stdin")
 	if errors.Is(err, context.DeadlineExceeded) {
-		return face.Failf(face.Error, "%s: haproxy -c: %v\n  remedy: check that the host names in the file can be resolved", f.path, err)
+		return failure.Newf(failure.Failed, "%s: haproxy -c: %v", f.path, err).
+			WithRemedy("check that the host names in the file can be resolved")
 	}
 	var refused *exec.ExitError
 	if errors.As(err, &refused) {
@@ -265,8 +271,8 @@ func validateHAProxy(ctx context.Context, f cloudFile, certificates map[string]s
 				why += "  " + strings.ReplaceAll(alert, "/dev/stdin", "line")
 			}
 		}
-		return face.Failf(face.BadConfig, "%s: HAProxy rejects the new configuration:\n"+
-			"%s  remedy: correct your certificate, or the part of the file that Mainstay does not generate", f.path, cmp.Or(why, string(out)))
+		return failure.Newf(failure.BadConfig, "%s: HAProxy rejects the new configuration:\n%s", f.path, strings.TrimSuffix(cmp.Or(why, string(out)), "\n")).
+			WithRemedy("correct your certificate, or the part of the file that Mainstay does not generate")
 	}
 	return nil // without HAProxy there is nobody to ask
 }

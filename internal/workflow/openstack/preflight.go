@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"mainstay/blueprint"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
 )
 
 // checkNetwork rejects an address or an interface that this machine does not have. The services
@@ -31,11 +31,12 @@ func (s *site) checkNetwork() error {
 		}
 	}
 	if !slices.Contains(have, s.node.Address.String()) {
-		return face.Failf(face.BadConfig, "the description gives %s the address %s, but this machine has [%s]\n"+
-			"  remedy: correct the section \"nodes\", or configure the address first", s.node.Name, s.node.Address, strings.Join(have, " "))
+		return failure.Newf(failure.BadConfig, "the description gives %s the address %s, but this machine has [%s]", s.node.Name, s.node.Address, strings.Join(have, " ")).
+			WithRemedy("correct the section \"nodes\", or configure the address first")
 	}
 	if _, err := net.InterfaceByName(s.cloud.Link); s.cloud.Link != "" && err != nil {
-		return face.Failf(face.BadConfig, "%s has no network interface %s\n  remedy: correct the key \"interface\"", s.node.Name, s.cloud.Link)
+		return failure.Newf(failure.BadConfig, "%s has no network interface %s", s.node.Name, s.cloud.Link).
+			WithRemedy("correct the key \"interface\"")
 	}
 	return nil
 }
@@ -45,11 +46,11 @@ func (s *site) checkTrust(o Options) error {
 	switch {
 	case o.Force:
 	case s.previous.TLS.Enabled() && !s.settings.TLS.Enabled():
-		return face.Failf(face.Unsafe, "the cloud would no longer use TLS, so nothing was changed\n"+
-			"  remedy: set the keys \"public\" and \"tls\" in the description, or use --force to turn TLS off")
+		return failure.Newf(failure.Unsafe, "the cloud would no longer use TLS, so nothing was changed").
+			WithRemedy("set the keys \"public\" and \"tls\" in the description, or use --force to turn TLS off")
 	case s.previous.Certificate != "" && s.settings.Certificate == "":
-		return face.Failf(face.Unsafe, "a generated certificate would replace yours, so nothing was changed\n"+
-			"  remedy: set the key \"certificate\" in the description, or use --force if the clients trust the generated CA")
+		return failure.Newf(failure.Unsafe, "a generated certificate would replace yours, so nothing was changed").
+			WithRemedy("set the key \"certificate\" in the description, or use --force if the clients trust the generated CA")
 	}
 	return nil
 }
@@ -60,8 +61,8 @@ func (s *site) checkPasswords() error {
 	if i < 0 || !s.deployed || len(s.secrets.Seed) == 0 {
 		return nil
 	}
-	return face.Failf(face.Unsafe, "%s would get a password that is not in effect yet\n"+
-		"  remedy: check the key \"passwords\"; to change a password, run \"mainstay openstack apply\" on each node, then \"setup\", then \"apply --all\"", s.files[i].path)
+	return failure.Newf(failure.Unsafe, "%s would get a password that is not in effect yet", s.files[i].path).
+		WithRemedy("check the key \"passwords\"; to change a password, run \"mainstay openstack apply\" on each node, then \"setup\", then \"apply --all\"")
 }
 
 // warnOfImageDirectory reports a directory that Glance would create on the node's own disk.
@@ -70,6 +71,7 @@ func (dep *Deployer) warnOfImageDirectory(s *site) {
 		return
 	}
 	if _, err := os.Stat(s.cloud.Images); errors.Is(err, fs.ErrNotExist) {
-		dep.Errorf("warning: the image directory %s does not exist\n    remedy: mount the shared file system there, or correct the key \"images\"\n", s.cloud.Images)
+		dep.Warn(fmt.Sprintf("the image directory %s does not exist", s.cloud.Images),
+			"mount the shared file system there, or correct the key \"images\"")
 	}
 }

@@ -7,7 +7,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/intent"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
 	"mainstay/internal/workflow/change"
 )
 
@@ -23,7 +23,7 @@ func (dep *Deployer) pruneServices(ctx context.Context, s *site) error {
 		}
 	}
 	ids := s.pruned.RetainedResources()
-	dep.Printf("stop and remove %s\n", strings.Join(ids, ", "))
+	dep.Infof("stop and remove %s", strings.Join(ids, ", "))
 	if err := dep.stopResources(ctx, s, ids); err != nil {
 		return err
 	}
@@ -37,14 +37,14 @@ func (dep *Deployer) pruneServices(ctx context.Context, s *site) error {
 		}
 	}
 	// This also removes the resources from the operator's constraints.
-	if err := dep.Execute(ctx, append([]string{"crm", "configure", "delete"}, objects...)); err != nil {
+	if err := dep.operator.Delete(ctx, objects); err != nil {
 		return err
 	}
 	return dep.awaitCluster(ctx, s)
 }
 
 func (dep *Deployer) stopResources(ctx context.Context, s *site, ids []string) error {
-	root, err := dep.CIB(ctx)
+	root, err := dep.Store.CIB(ctx)
 	if err != nil {
 		return err
 	}
@@ -52,15 +52,16 @@ func (dep *Deployer) stopResources(ctx context.Context, s *site, ids []string) e
 	if err != nil {
 		return err
 	}
-	if err := dep.Carry(ctx, root, edits); err != nil {
+	if err := dep.Store.Carry(ctx, root, edits); err != nil {
 		return err
 	}
 	if err := dep.awaitCluster(ctx, s); err != nil {
 		return err
 	}
 	for _, id := range ids {
-		if on := dep.ActiveOn(s.root, id); len(on) > 0 {
-			return face.Failf(face.Error, "%s did not stop on %s\n  remedy: find the cause with \"mainstay explain %[1]s\", fix it, and run the command again", id, strings.Join(on, ", "))
+		if on := dep.activeOn(s.root, id); len(on) > 0 {
+			return failure.Newf(failure.Failed, "%s did not stop on %s", id, strings.Join(on, ", ")).
+				WithRemedy("find the cause with \"mainstay explain %s\", fix it, and run the command again", id)
 		}
 	}
 	return nil

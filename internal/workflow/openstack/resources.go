@@ -11,8 +11,9 @@ import (
 	"mainstay/cib/resolve"
 	"mainstay/insight"
 	"mainstay/intent"
-	"mainstay/internal/face"
-	"mainstay/internal/face/session"
+	"mainstay/internal/api/failure"
+	"mainstay/internal/ra/catalog"
+	"mainstay/internal/workflow"
 	"mainstay/internal/workflow/change"
 	"mainstay/sched"
 	"mainstay/shell/crm"
@@ -26,7 +27,7 @@ func (s *site) mergeResources() (*cib.Elem, []cib.Edit, error) {
 	}
 	after, problems := blueprint.Merge(s.root, s.cloud.ConfineRetained(own.After))
 	for _, p := range problems {
-		return nil, nil, face.Failf(face.Exists, "%s\n  remedy: %s", p.Msg, p.Remedy)
+		return nil, nil, failure.Newf(failure.Exists, "%s", p.Msg).WithRemedy("%s", p.Remedy)
 	}
 	after = recordFencing(after, s.cloud.ComputeHosts())
 	if d := cib.DiffUnversioned(s.root, after); d != nil {
@@ -35,11 +36,11 @@ func (s *site) mergeResources() (*cib.Elem, []cib.Edit, error) {
 	return after, nil, nil
 }
 
-// printResourceChanges prints the changes to the CIB, and returns the number of lines.
-func (dep *Deployer) printResourceChanges(s *site) (lines int, err error) {
+// reportResourceChanges reports the changes to the CIB, and returns the number of lines.
+func (dep *Deployer) reportResourceChanges(s *site) (lines int, err error) {
 	if s.root == nil {
 		if s.below == "" {
-			dep.Printf("the node daemon is not running on this host, so the cluster configuration was not compared\n")
+			dep.Infof("the node daemon is not running on this host, so the cluster configuration was not compared")
 		}
 		return 0, nil
 	}
@@ -49,10 +50,10 @@ func (dep *Deployer) printResourceChanges(s *site) (lines int, err error) {
 	}
 	diff := insight.Diff(crm.Format(s.root), crm.Format(after))
 	if len(diff) > 0 {
-		dep.Printf("cluster configuration\n")
+		dep.Infof("cluster configuration")
 	}
 	for _, l := range diff {
-		dep.Printf("  %s\n", l)
+		dep.Infof("  %s", l)
 	}
 	return len(diff), nil
 }
@@ -67,18 +68,18 @@ func (dep *Deployer) validateResources(s *site, o Options) error {
 		return err
 	}
 	ch := &change.Change{After: after}
-	ch.Validate(s.root, dep.Catalog())
+	ch.Validate(s.root, catalog.New(dep.Getenv))
 	if slices.ContainsFunc(ch.Problems, func(p cib.Problem) bool { return strings.Contains(p.Msg, "is not installed") }) {
-		dep.Errorf("install the built-in agents with: mainstay install-agents /usr/lib/ocf/resource.d\n")
+		dep.Progress(workflow.Event{Level: workflow.Diagnostic, Text: "install the built-in agents with: mainstay install-agents /usr/lib/ocf/resource.d"})
 	}
-	if err := dep.ReportProblems("generated resources", ch, session.LoadOptions{}); err != nil || o.Force {
+	if err := ch.Review("generated resources", change.ReviewOptions{}, dep.Progress); err != nil || o.Force {
 		return err
 	}
 	before := dep.countRestarts(s.root)
 	for id, n := range dep.countRestarts(after) {
 		if n > 1 && n > before[id] {
-			return face.Failf(face.Unsafe, "the new parameters would restart %s on %d nodes at once\n"+
-				"  remedy: if an earlier release started it, run \"mainstay resource restart --rolling %[1]s\" first; otherwise use --force in a maintenance window", id, n)
+			return failure.Newf(failure.Unsafe, "the new parameters would restart %s on %d nodes at once", id, n).
+				WithRemedy("if an earlier release started it, run \"mainstay resource restart --rolling %s\" first; otherwise use --force in a maintenance window", id)
 		}
 	}
 	return nil
@@ -101,19 +102,15 @@ func (dep *Deployer) loadResources(ctx context.Context, s *site) error {
 	if err := dep.storeEvacuationPassword(ctx, s); err != nil {
 		return err
 	}
-	return dep.Again(ctx, func(e *face.Env) error {
-		root, err := e.CIB(ctx)
-		if err != nil {
-			return err
-		}
+	changed, err := dep.Update(ctx, func(root *cib.Elem) ([]cib.Edit, error) {
 		s.root = root
 		_, edits, err := s.mergeResources()
-		if err != nil || len(edits) == 0 {
-			return err
-		}
-		e.Printf("updated the OpenStack resources in the cluster configuration\n")
-		return e.Edit(ctx, root, edits)
+		return edits, err
 	})
+	if changed {
+		dep.Infof("updated the OpenStack resources in the cluster configuration")
+	}
+	return err
 }
 
 // runs tells whether the cluster is to run a resource.

@@ -22,6 +22,38 @@ import (
 // that was interrupted still restarts the right resources when it is repeated.
 const restartFile = "openstack-restarts.json"
 
+// Restart is a restart of resources whose files have changed.
+type Restart struct {
+	Resources []string
+	Rolling   bool // one node at a time
+}
+
+// Args returns the arguments of the mainstay command that performs the restart.
+func (r Restart) Args() []string {
+	args := []string{"resource", "restart"}
+	if r.Rolling {
+		args = append(args, "--rolling")
+	}
+	return append(args, r.Resources...)
+}
+
+// listRestarts returns one rolling restart of all clones, and then a restart of each other resource.
+func listRestarts(ids []string) []Restart {
+	var clones []string
+	var restarts []Restart
+	for _, id := range ids {
+		if strings.HasSuffix(id, "-clone") {
+			clones = append(clones, id)
+		} else {
+			restarts = append(restarts, Restart{Resources: []string{id}})
+		}
+	}
+	if len(clones) > 0 {
+		restarts = slices.Insert(restarts, 0, Restart{Resources: clones, Rolling: true})
+	}
+	return restarts
+}
+
 func (dep *Deployer) statePath(name string) string {
 	return filepath.Join(cmp.Or(dep.Getenv("MAINSTAY_STATE"), node.DefaultStateDir), name)
 }
@@ -49,7 +81,7 @@ func (dep *Deployer) findStale(s *site) (map[string]int64, error) {
 		}
 	}
 	maps.DeleteFunc(stale, func(id string, _ int64) bool {
-		return !s.runs(id) || !slices.Contains(dep.ActiveOn(s.root, id), s.node.Name)
+		return !s.runs(id) || !slices.Contains(dep.activeOn(s.root, id), s.node.Name)
 	})
 	return stale, nil
 }

@@ -5,20 +5,20 @@ import (
 	"strings"
 
 	"mainstay/blueprint"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
 	"mainstay/ops"
 )
 
 // listKeyHolders returns the controllers on which the cluster maintains the keys.
 func (dep *Deployer) listKeyHolders(ctx context.Context) ([]string, error) {
-	root, err := dep.CIB(ctx)
+	root, err := dep.Store.CIB(ctx)
 	if err != nil {
 		return nil, err
 	}
-	nodes := dep.ActiveOn(root, blueprint.KeysResource)
+	nodes := dep.activeOn(root, blueprint.KeysResource)
 	if len(nodes) == 0 {
-		return nil, face.Failf(face.NotConfigured, "the resource %s does not run on any node\n"+
-			"  remedy: deploy the cloud, or update it with \"mainstay openstack apply --all FILE\"", blueprint.KeysResource)
+		return nil, failure.Newf(failure.NotConfigured, "the resource %s does not run on any node", blueprint.KeysResource).
+			WithRemedy("deploy the cloud, or update it with \"mainstay openstack apply --all FILE\"")
 	}
 	return nodes, nil
 }
@@ -32,7 +32,7 @@ func (dep *Deployer) RotateKeys(ctx context.Context) error {
 	}
 	sync := ops.DeployCloud{Task: ops.DeploySync}
 	if _, err := dep.runTask(ctx, nodes, sync); err != nil {
-		return face.Failf(face.CodeOf(err), "%s\nthe keys were not rotated", face.Describe(err))
+		return failure.From(err).WithOutcome("the keys were not rotated")
 	}
 	if err := dep.openKeys("").RotateKeys(ctx); err != nil {
 		return err
@@ -40,7 +40,7 @@ func (dep *Deployer) RotateKeys(ctx context.Context) error {
 	if _, err := dep.runTask(ctx, nodes, sync); err != nil {
 		return err
 	}
-	dep.Printf("rotated the Fernet keys on %s\n", strings.Join(nodes, ", "))
+	dep.Infof("rotated the Fernet keys on %s", strings.Join(nodes, ", "))
 	return nil
 }
 
@@ -57,9 +57,10 @@ func (dep *Deployer) RenewCertificates(ctx context.Context) error {
 	}
 	switch {
 	case len(settings.Names) == 0:
-		return face.Failf(face.NotConfigured, "the cloud does not use TLS\n  remedy: set the key \"tls\" in its description")
+		return failure.Newf(failure.NotConfigured, "the cloud does not use TLS").WithRemedy("set the key \"tls\" in its description")
 	case len(settings.Names) == 1 && settings.Certificate != "":
-		return face.Failf(face.NotConfigured, "the cloud uses only your own certificate\n  remedy: replace its file, and run \"mainstay openstack apply --all FILE\"")
+		return failure.Newf(failure.NotConfigured, "the cloud uses only your own certificate").
+			WithRemedy("replace its file, and run \"mainstay openstack apply --all FILE\"")
 	}
 	settings.Generation++
 	if err := keys.SetSettings(ctx, settings); err != nil {
@@ -68,6 +69,6 @@ func (dep *Deployer) RenewCertificates(ctx context.Context) error {
 	if _, err := dep.runTask(ctx, nodes, ops.DeployCloud{Task: ops.DeploySync}); err != nil {
 		return err
 	}
-	dep.Printf("renewed the generated certificates on %s\n", strings.Join(nodes, ", "))
+	dep.Infof("renewed the generated certificates on %s", strings.Join(nodes, ", "))
 	return nil
 }

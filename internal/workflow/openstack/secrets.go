@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"strings"
@@ -14,8 +15,10 @@ import (
 	"mainstay/conf"
 	"mainstay/internal/adapter/cloudkeys"
 	"mainstay/internal/adapter/secret"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
 	"mainstay/internal/host/hostfs"
+	"mainstay/internal/text/textfile"
+	"mainstay/internal/workflow"
 	"mainstay/ops"
 )
 
@@ -29,7 +32,7 @@ func (dep *Deployer) openKeys(root string) cloudkeys.Node {
 }
 
 func adviseSync(err error) error {
-	return face.Failf(face.BadConfig, "%v\n  remedy: run \"cibsecret sync\" on another controller node", err)
+	return failure.Newf(failure.BadConfig, "%v", err).WithRemedy("run \"cibsecret sync\" on another controller node")
 }
 
 // loadSeed reads the seed of all passwords. With create, it stores one if the cloud is new.
@@ -43,10 +46,11 @@ func (dep *Deployer) loadSeed(ctx context.Context, s *site, o Options, create bo
 	case err != nil:
 		return nil, err
 	case stored != nil && seed != nil && !bytes.Equal(stored, seed):
-		return nil, face.Failf(face.Unsafe, "this node already has a seed, which differs from the one in %s\n  remedy: omit --seed to keep the node's passwords", o.Seed)
+		return nil, failure.Newf(failure.Unsafe, "this node already has a seed, which differs from the one in %s", o.Seed).
+			WithRemedy("omit --seed to keep the node's passwords")
 	case stored == nil && seed == nil && s.deployed && s.below == "" && create:
-		return nil, face.Failf(face.NotConfigured, "the OpenStack passwords were already generated, but are missing on this node\n"+
-			"  remedy: run \"cibsecret sync\" on a node where \"mainstay openstack apply\" has run")
+		return nil, failure.Newf(failure.NotConfigured, "the OpenStack passwords were already generated, but are missing on this node").
+			WithRemedy("run \"cibsecret sync\" on a node where \"mainstay openstack apply\" has run")
 	case !create && stored == nil:
 		return seed, nil
 	case !create:
@@ -65,7 +69,7 @@ func (dep *Deployer) loadSeed(ctx context.Context, s *site, o Options, create bo
 	}
 	if s.below != "" { // the secret store would make these directories private
 		if err := os.MkdirAll(s.path("/var/lib"), 0o755); err != nil {
-			return nil, &face.Failure{Code: face.CantCreate, Err: err}
+			return nil, failure.Wrap(failure.CannotWrite, err)
 		}
 	}
 	if err := s.keys.SetSeed(ctx, seed); err != nil {
@@ -81,7 +85,8 @@ func (dep *Deployer) readSeedFile(name string) ([]byte, error) {
 	}
 	text, err := dep.readPrivate(name, "seed")
 	if text = bytes.TrimSpace(text); err == nil && len(text) < 32 {
-		err = face.Failf(face.BadData, "%s: a seed needs at least 32 characters\n  remedy: delete the file to have a seed generated", name)
+		err = failure.Newf(failure.Invalid, "%s: a seed needs at least 32 characters", name).
+			WithRemedy("delete the file to have a seed generated")
 	}
 	return text, err
 }
@@ -89,15 +94,15 @@ func (dep *Deployer) readSeedFile(name string) ([]byte, error) {
 func (dep *Deployer) saveSeedFile(o Options, seed []byte, generated bool) error {
 	if o.Seed == "" {
 		if generated && o.Root != "" {
-			dep.Errorf("warning: generated a new seed for %s, so its passwords and keys differ from those of other images\n"+
-				"    remedy: pass the same --seed FILE for every controller, starting with this one\n", o.Root)
+			dep.Warn(fmt.Sprintf("generated a new seed for %s, so its passwords and keys differ from those of other images", o.Root),
+				"pass the same --seed FILE for every controller, starting with this one")
 		}
 		return nil
 	}
 	if err := hostfs.Save(o.Seed, append(bytes.Clone(seed), '\n'), 0o600); err != nil {
-		return &face.Failure{Code: face.CantCreate, Err: err}
+		return failure.Wrap(failure.CannotWrite, err)
 	}
-	dep.Printf("wrote the seed to %s\n", o.Seed)
+	dep.Infof("wrote the seed to %s", o.Seed)
 	return nil
 }
 
@@ -109,7 +114,8 @@ func (dep *Deployer) readPrivate(name, what string) ([]byte, error) {
 		return text, err
 	}
 	if info, err := os.Stat(name); err != nil || info.Mode()&0o077 != 0 {
-		return nil, face.Failf(face.Unsafe, "%s: the %s file is accessible to group or others\n  remedy: chmod 600 %s", name, what, name)
+		return nil, failure.Newf(failure.Unsafe, "%s: the %s file is accessible to group or others", name, what).
+			WithRemedy("chmod 600 %s", name)
 	}
 	return text, nil
 }
@@ -122,10 +128,10 @@ func (dep *Deployer) ownPasswords(c *blueprint.Cloud) (map[string]string, error)
 	}
 	own, problems := c.Passwords(text, c.Own)
 	for _, p := range problems {
-		dep.Errorf("%s\n", FormatProblem(p))
+		dep.Progress(ProblemEvent(p))
 	}
 	if conf.Failed(problems) {
-		return nil, face.Failf(face.BadData, "%s: invalid password file; nothing was changed", c.Own)
+		return nil, failure.Newf(failure.Invalid, "%s: invalid password file; nothing was changed", c.Own)
 	}
 	return own, nil
 }
@@ -151,12 +157,13 @@ func (dep *Deployer) resolveSettings(s *site, o Options) error {
 	for _, name := range s.cloud.Certificate {
 		part, err := dep.readInput(name)
 		if errors.Is(err, fs.ErrNotExist) && stored.Certificate != "" {
-			dep.Errorf("warning: %s does not exist on this node; keeping the certificate that the cluster has\n", name)
+			dep.Warnf("%s does not exist on this node; keeping the certificate that the cluster has", name)
 			s.settings.Certificate = stored.Certificate
 			return nil
 		}
-		if face.CodeOf(err) == face.BadData {
-			return face.Failf(face.BadData, "%s is not in PEM format\n  remedy: convert it, for example with \"openssl x509 -inform der\" or \"openssl pkcs12 -nodes\"", name)
+		if binary := (*textfile.Error)(nil); errors.As(err, &binary) {
+			return failure.Newf(failure.Invalid, "%s is not in PEM format", name).
+				WithRemedy("convert it, for example with \"openssl x509 -inform der\" or \"openssl pkcs12 -nodes\"")
 		}
 		if err != nil {
 			return err
@@ -164,13 +171,16 @@ func (dep *Deployer) resolveSettings(s *site, o Options) error {
 		text = append(append(text, part...), '\n')
 	}
 	if s.settings.Certificate, err = cloudkeys.ParseCertificate(text, s.cloud.PublicHost(), dep.Now()); err != nil {
-		return face.Failf(face.BadData, "%s: %v\n  remedy: list PEM files with a valid certificate for %s, its chain and its key", names, err, s.cloud.PublicHost())
+		return failure.Newf(failure.Invalid, "%s: %v", names, err).
+			WithRemedy("list PEM files with a valid certificate for %s, its chain and its key", s.cloud.PublicHost())
 	}
 	if issuer := cloudkeys.FindMissingIssuer(s.settings.Certificate, dep.Now()); issuer != "" && !dep.remote {
-		dep.Errorf("%s: warning: the certificate of the issuer %q is missing, so clients may reject the connection\n    remedy: add the file with the chain to the key \"certificate\"\n", names, issuer)
+		dep.Progress(workflow.Event{Level: workflow.Warning, Subject: names, Text: fmt.Sprintf("the certificate of the issuer %q is missing, so clients may reject the connection", issuer),
+			Remedy: "add the file with the chain to the key \"certificate\""})
 	}
 	if cloudkeys.IsOlder(s.settings.Certificate, stored.Certificate) && !o.Force {
-		return face.Failf(face.Unsafe, "%s: the certificate is older than the one in use\n  remedy: copy the current certificate to this node, or use --force to install this one", names)
+		return failure.Newf(failure.Unsafe, "%s: the certificate is older than the one in use", names).
+			WithRemedy("copy the current certificate to this node, or use --force to install this one")
 	}
 	return nil
 }

@@ -16,19 +16,32 @@ import (
 	"mainstay/conf"
 	"mainstay/internal/adapter/cloudkeys"
 	"mainstay/internal/api/client"
-	"mainstay/internal/face"
-	"mainstay/internal/face/session"
+	"mainstay/internal/api/failure"
+	"mainstay/internal/workflow"
 )
 
 // Deployer applies the description of a cloud to this node and its cluster.
 type Deployer struct {
-	*session.Session
-	inputs map[string]string // the operator's files that were read, by name
-	remote bool              // another node has requested the work, and sent the inputs
+	workflow.Env
+	operator Operator
+	inputs   map[string]string // the operator's files that were read, by name
+	remote   bool              // another node has requested the work, and sent the inputs
 }
 
-// New returns a deployer that reports its progress to a session.
-func New(s *session.Session) *Deployer { return &Deployer{Session: s, inputs: map[string]string{}} }
+// Operator is what a Deployer needs from its front end besides an Env.
+type Operator interface {
+	// Input returns the text of one of the operator's files, in UTF-8.
+	Input(name string) ([]byte, error)
+	// Restart restarts resources, and waits until they run again.
+	Restart(ctx context.Context, r Restart) error
+	// Delete removes stopped resources and other objects from the CIB, with all references to them.
+	Delete(ctx context.Context, ids []string) error
+}
+
+// New returns a deployer.
+func New(env workflow.Env, operator Operator) *Deployer {
+	return &Deployer{Env: env, operator: operator, inputs: map[string]string{}}
+}
 
 // Options select the node and the file tree that a Deployer works on.
 type Options struct {
@@ -67,24 +80,24 @@ func (dep *Deployer) readInput(name string) ([]byte, error) {
 		return []byte(text), nil
 	}
 	if dep.remote {
-		return nil, face.Failf(face.NoInput, "%s: %w", name, fs.ErrNotExist)
+		return nil, failure.Newf(failure.NoInput, "%s: %w", name, fs.ErrNotExist)
 	}
-	text, err := dep.Input(name)
+	text, err := dep.operator.Input(name)
 	if err == nil {
 		dep.inputs[name] = string(text)
 	}
 	return text, err
 }
 
-// reportProblems prints problems of the description, and fails if one of them is an error.
-func (dep *Deployer) reportProblems(problems []conf.Problem, format string, args ...any) error {
+// reportProblems reports problems of the description, and returns refusal if one is an error.
+func (dep *Deployer) reportProblems(problems []conf.Problem, refusal error) error {
 	for _, p := range problems {
-		if !dep.remote || p.Severity == conf.Error { // the requesting node has printed the warnings
-			dep.Errorf("%s\n", FormatProblem(p))
+		if !dep.remote || p.Severity == conf.Error { // the requesting node has reported the warnings
+			dep.Progress(ProblemEvent(p))
 		}
 	}
 	if conf.Failed(problems) {
-		return face.Failf(face.BadData, format, args...)
+		return refusal
 	}
 	return nil
 }
@@ -96,7 +109,7 @@ func (dep *Deployer) loadSite(ctx context.Context, file string, o Options, draw 
 		return nil, err
 	}
 	cloud, problems := blueprint.Parse(text, file)
-	if err := dep.reportProblems(problems, "%s is not a valid cloud description; nothing was changed", file); err != nil {
+	if err := dep.reportProblems(problems, failure.Newf(failure.Invalid, "%s is not a valid cloud description; nothing was changed", file)); err != nil {
 		return nil, err
 	}
 	machine, err := inspectMachine(ctx, o.Root)
@@ -117,8 +130,9 @@ func (dep *Deployer) loadSite(ctx context.Context, file string, o Options, draw 
 	if err := dep.resolveSettings(s, o); err != nil {
 		return nil, err
 	}
-	if err := dep.reportProblems(cloud.Review(s.machine, s.deployed || o.Force),
-		"%s describes a cloud that would not be highly available; nothing was changed\n  remedy: correct the description, or use --force for a test system", file); err != nil {
+	fragile := failure.Newf(failure.Invalid, "%s describes a cloud that would not be highly available; nothing was changed", file).
+		WithRemedy("correct the description, or use --force for a test system")
+	if err := dep.reportProblems(cloud.Review(s.machine, s.deployed || o.Force), fragile); err != nil {
 		return nil, err
 	}
 	if err := dep.loadComputes(s, file, o); err != nil {
@@ -129,7 +143,8 @@ func (dep *Deployer) loadSite(ctx context.Context, file string, o Options, draw 
 			return nil, err
 		}
 	} else if _, err := os.Stat(o.Root); errors.Is(err, fs.ErrNotExist) {
-		dep.Errorf("warning: %s does not exist, so apply starts from empty files\n    remedy: to edit an image, mount it and pass its directory to --root\n", o.Root)
+		dep.Warn(fmt.Sprintf("%s does not exist, so apply starts from empty files", o.Root),
+			"to edit an image, mount it and pass its directory to --root")
 	}
 	if cloud.Own != "" {
 		if s.secrets.Own, err = dep.ownPasswords(cloud); err != nil {
@@ -149,7 +164,7 @@ func (dep *Deployer) loadSite(ctx context.Context, file string, o Options, draw 
 func (dep *Deployer) loadDeployment(ctx context.Context, s *site, needDaemon bool) error {
 	var err error
 	if s.below == "" {
-		if s.root, err = dep.CIB(ctx); err != nil && (needDaemon || !errors.Is(err, client.ErrNoDaemon)) {
+		if s.root, err = dep.Store.CIB(ctx); err != nil && (needDaemon || !errors.Is(err, client.ErrNoDaemon)) {
 			return err
 		}
 	}
@@ -176,16 +191,16 @@ func (dep *Deployer) findNode(ctx context.Context, c *blueprint.Cloud, o Options
 	}
 	n, ok := c.Node(name)
 	if !ok && slices.ContainsFunc(c.Computes, func(n blueprint.Node) bool { return n.Name == name }) {
-		return n, face.Failf(face.NoSuch, "%s is a compute node, which gets its settings from a controller\n"+
-			"  remedy: on a controller, run \"mainstay openstack apply --all\" or \"mainstay openstack export-compute\"", name)
+		return n, failure.Newf(failure.NotFound, "%s is a compute node, which gets its settings from a controller", name).
+			WithRemedy("on a controller, run \"mainstay openstack apply --all\" or \"mainstay openstack export-compute\"")
 	}
 	if !ok {
 		var all []string
 		for _, n := range c.Nodes {
 			all = append(all, n.Name)
 		}
-		return n, face.Failf(face.NoSuch, "node %q is not in the cloud description, which lists %s\n"+
-			"  remedy: add the node to the file, or select one with --node NAME", name, strings.Join(all, ", "))
+		return n, failure.Newf(failure.NotFound, "node %q is not in the cloud description, which lists %s", name, strings.Join(all, ", ")).
+			WithRemedy("add the node to the file, or select one with --node NAME")
 	}
 	return n, nil
 }
@@ -207,5 +222,6 @@ func (s *site) checkPackages() error {
 	if what == "" {
 		return nil
 	}
-	return face.Failf(face.NotInstalled, "%s\n  remedy: install the required packages first: apt-get install --no-install-recommends %s", what, strings.Join(s.cloud.Packages(), " "))
+	return failure.Newf(failure.NotInstalled, "%s", what).
+		WithRemedy("install the required packages first: apt-get install --no-install-recommends %s", strings.Join(s.cloud.Packages(), " "))
 }

@@ -3,6 +3,7 @@ package openstack
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"slices"
@@ -12,7 +13,8 @@ import (
 
 	"mainstay/blueprint"
 	"mainstay/intent"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
+	"mainstay/internal/workflow"
 	"mainstay/internal/workflow/change"
 	"mainstay/ops"
 )
@@ -39,10 +41,10 @@ func (dep *Deployer) performStep(ctx context.Context, s *site, step blueprint.St
 		return nil
 	}
 	if len(step.Start) == 0 {
-		dep.Printf("%s\n", step.Title)
+		dep.Infof("%s", step.Title)
 		err := dep.runStep(ctx, step)
 		for try := 1; try < step.Tries && err != nil && ctx.Err() == nil; try++ {
-			dep.Printf("%s (retrying)\n", step.Title)
+			dep.Infof("%s (retrying)", step.Title)
 			err = dep.runStep(ctx, step)
 		}
 		return err
@@ -56,13 +58,12 @@ func (dep *Deployer) performStep(ctx context.Context, s *site, step blueprint.St
 	if len(waiting) == 0 {
 		return nil
 	}
-	dep.Printf("start %s\n", step.Title)
+	dep.Infof("start %s", step.Title)
 	// Else a service starts where it was looked for already, and waits there for the others.
-	dep.Wait, dep.Timeout = true, cloudWait
-	if err := dep.AwaitIdle(ctx); err != nil {
+	if err := dep.awaitIdle(ctx); err != nil {
 		return err
 	}
-	root, err := dep.CIB(ctx)
+	root, err := dep.Store.CIB(ctx)
 	if err != nil {
 		return err
 	}
@@ -74,7 +75,7 @@ func (dep *Deployer) performStep(ctx context.Context, s *site, step blueprint.St
 		s.root = root
 		return dep.startOnComputes(ctx, s, edits)
 	}
-	if err := dep.Submit(ctx, edits, waiting...); err != nil {
+	if err := dep.startResources(ctx, root, edits, waiting); err != nil {
 		return err
 	}
 	return dep.checkStarted(ctx, s, waiting)
@@ -83,19 +84,22 @@ func (dep *Deployer) performStep(ctx context.Context, s *site, step blueprint.St
 // checkStarted fails if one of the resources runs nowhere, and names the nodes that lack one.
 func (dep *Deployer) checkStarted(ctx context.Context, s *site, ids []string) error {
 	var err error
-	if s.root, err = dep.CIB(ctx); err != nil {
+	if s.root, err = dep.Store.CIB(ctx); err != nil {
 		return err
 	}
 	for _, id := range ids {
-		on := dep.ActiveOn(s.root, id)
+		on := dep.activeOn(s.root, id)
 		if len(on) == 0 {
-			return face.Failf(face.Error, "%s did not start\n  remedy: find the cause with \"mainstay explain %s\", fix it, and run the command again", id, id)
+			return failure.Newf(failure.Failed, "%s did not start", id).
+				WithRemedy("find the cause with \"mainstay explain %s\", fix it, and run the command again", id)
 		}
 		if s.cloud.Passive && !slices.Contains(on, s.node.Name) {
-			return face.Failf(face.Unsafe, "%s runs on %s, and the remaining steps must run on the same node\n  remedy: run this command on that node", id, strings.Join(on, " and "))
+			return failure.Newf(failure.Unsafe, "%s runs on %s, and the remaining steps must run on the same node", id, strings.Join(on, " and ")).
+				WithRemedy("run this command on that node")
 		}
 		if at := intent.Resource(s.root, id); at.Elem.Name() == "clone" && len(on) < len(s.cloud.Nodes) {
-			dep.Errorf("warning: %s runs only on %s\n    remedy: find the cause with \"mainstay explain %s\"\n", id, strings.Join(on, " and "), id)
+			dep.Warn(fmt.Sprintf("%s runs only on %s", id, strings.Join(on, " and ")),
+				fmt.Sprintf("find the cause with \"mainstay explain %s\"", id))
 		}
 	}
 	return nil
@@ -112,21 +116,22 @@ func (dep *Deployer) runStep(ctx context.Context, step blueprint.Step) error {
 	if step.User != "" {
 		uid, gid, err := owner(step.User + ":" + step.User)
 		if err != nil {
-			return face.Failf(face.NotInstalled, "%s: %v\n  remedy: install its package", step.Title, err)
+			return failure.Newf(failure.NotInstalled, "%s: %v", step.Title, err).WithRemedy("install its package")
 		}
 		c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}}
 		c.Dir, c.Env = "/", append(c.Env, "HOME=/var/lib/"+step.User)
 	}
-	var out bytes.Buffer
+	var out, notes bytes.Buffer
 	c.Stdout, c.Stderr = &out, &out
 	if step.Reports {
-		c.Stdout = dep.Stderr
+		c.Stdout = &notes
 	}
 	err := c.Run()
+	dep.Relay(workflow.Diagnostic, "", notes.String())
 	if err == nil {
 		return nil
 	}
 	lines := strings.Split(strings.TrimSpace(out.String()), "\n")
-	return face.Failf(face.Error, "%s: %s: %v\n  %s\n  remedy: fix the error and run the command again; it resumes with the remaining steps",
-		step.Title, step.Command[0], err, strings.Join(lines[max(0, len(lines)-8):], "\n  "))
+	return failure.Newf(failure.Failed, "%s: %s: %v\n  %s", step.Title, step.Command[0], err, strings.Join(lines[max(0, len(lines)-8):], "\n  ")).
+		WithRemedy("fix the error and run the command again; it resumes with the remaining steps")
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
 )
 
 // queryUnits asks systemd which of the units it starts at boot, and which it does not have.
@@ -14,7 +14,8 @@ import (
 func queryUnits(ctx context.Context, units []string) (enabled, missing []string, err error) {
 	out, err := runCommand(ctx, commandTimeout, "", "systemctl", "list-unit-files", "--type=service", "--no-legend", "--no-pager")
 	if errors.Is(err, context.DeadlineExceeded) {
-		return nil, nil, face.Failf(face.Error, "systemctl list-unit-files: %v\n  remedy: check that systemd responds, and run the command again", err)
+		return nil, nil, failure.Newf(failure.Failed, "systemctl list-unit-files: %v", err).
+			WithRemedy("check that systemd responds, and run the command again")
 	}
 	if err != nil {
 		return nil, nil, nil
@@ -52,8 +53,8 @@ func (dep *Deployer) releaseUnits(ctx context.Context, units []string, stop bool
 		args = append(args, "--now")
 	}
 	if out, err := runCommand(ctx, stopTimeout, "", slices.Concat([]string{"systemctl"}, args, units)...); err != nil {
-		return face.Failf(face.Error, "systemctl %s: %v\n%s", strings.Join(args, " "), err, out)
+		return failure.Newf(failure.Failed, "systemctl %s: %v\n%s", strings.Join(args, " "), err, out)
 	}
-	dep.Printf("disabled at boot, because the cluster now manages them: %s\n", strings.Join(units, ", "))
+	dep.Infof("disabled at boot, because the cluster now manages them: %s", strings.Join(units, ", "))
 	return nil
 }

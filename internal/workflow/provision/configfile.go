@@ -9,7 +9,7 @@ import (
 
 	"mainstay/internal/adapter/setup"
 	"mainstay/internal/api/client"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
 	"mainstay/ops"
 )
 
@@ -31,10 +31,10 @@ func (in *Installer) EditConfigWith(ctx context.Context, reload ops.Reload, edit
 	}
 	after, err := edit(before)
 	if err != nil {
-		return "", false, face.Failf(face.Usage, "%v", err)
+		return "", false, failure.Newf(failure.Usage, "%v", err)
 	}
 	if err := renameio.WriteFile(path, after, 0o644); err != nil {
-		return "", false, &face.Failure{Code: face.CantCreate, Err: err}
+		return "", false, failure.Wrap(failure.CannotWrite, err)
 	}
 	if alone {
 		return path, true, nil
@@ -53,7 +53,7 @@ func (in *Installer) ReportOfflineNodes(ctx context.Context) error {
 	}
 	for _, p := range s.Peers {
 		if !p.Member {
-			in.Printf("%s is offline and did not receive the change; run the same command on that node\n", p.Name)
+			in.Infof("%s is offline and did not receive the change; run the same command on that node", p.Name)
 		}
 	}
 	return nil
@@ -83,7 +83,8 @@ func ReadConfig(name string) (text []byte, where string, err error) {
 		}
 	}
 	if name == "" && errors.Is(err, fs.ErrNotExist) {
-		return nil, "", face.Failf(face.NoInput, "configuration file not found (%s)\n  remedy: create one with \"mainstay init\"", configDefault)
+		return nil, "", failure.Newf(failure.NoInput, "configuration file not found (%s)", configDefault).
+			WithRemedy("create one with \"mainstay init\"")
 	}
-	return nil, "", &face.Failure{Code: face.NoInput, Err: err}
+	return nil, "", failure.Wrap(failure.NoInput, err)
 }

@@ -10,14 +10,14 @@ import (
 	"mainstay/conf"
 	"mainstay/intent"
 	"mainstay/internal/adapter/setup"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
 )
 
-// Init creates a cluster with this host as its first node, and prints an invitation for the
+// Init creates a cluster with this host as its first node, and reports an invitation for the
 // next.
 func (in *Installer) Init(ctx context.Context, o *Options) error {
 	if o.Engine != "ring" && o.Engine != "corosync" {
-		return face.Failf(face.Usage, "unknown engine %q\n  remedy: specify ring or corosync", o.Engine)
+		return failure.Newf(failure.Usage, "unknown engine %q", o.Engine).WithRemedy("specify ring or corosync")
 	}
 	found := len(o.Addrs) == 0
 	if found {
@@ -26,10 +26,10 @@ func (in *Installer) Init(ctx context.Context, o *Options) error {
 			return err
 		}
 		if len(o.Addrs) == 0 {
-			return face.Failf(face.NoHost, "this host has no address that other nodes can reach\n  remedy: specify one with --addr")
+			return failure.Newf(failure.NoHost, "this host has no address that other nodes can reach").WithRemedy("specify one with --addr")
 		}
 	}
-	tolerance, toleranceLine, err := initialTolerance(o.Tolerance)
+	tolerance, notes, err := initialTolerance(o.Tolerance)
 	if err != nil {
 		return err
 	}
@@ -38,17 +38,20 @@ func (in *Installer) Init(ctx context.Context, o *Options) error {
 		return err
 	}
 	o.AvoidConsolePort(text)
-	in.Printf("cluster %q: node %s (id 1) at %s\n%s", o.Cluster, o.Name, strings.Join(o.Addrs, ", "), toleranceLine)
+	in.Infof("cluster %q: node %s (id 1) at %s", o.Cluster, o.Name, strings.Join(o.Addrs, ", "))
+	for _, note := range notes {
+		in.Infof("%s", note)
+	}
 	if found && len(o.Addrs) > 1 {
-		in.Printf("the cluster has two links, so every node needs an address in both networks; for a single link, run init again with --force --addr %s\n", o.Addrs[0])
+		in.Infof("the cluster has two links, so every node needs an address in both networks; for a single link, run init again with --force --addr %s", o.Addrs[0])
 	}
 	token, err := Invitations(o.State, in.Now).Invite(o.Addrs, TokenPort(o), o.Valid)
 	if err != nil {
 		return err
 	}
-	hint := fmt.Sprintf("Run this on the next node within %s:\n\n  mainstay join %s\n\n", o.Valid, token)
+	hint := fmt.Sprintf("Run this on the next node within %s:\n\n  mainstay join %s\n", o.Valid, token)
 	if o.StartMode == StartHere {
-		in.Printf("%s", hint)
+		in.Infof("%s", hint)
 		go in.setDefaults(ctx)
 		return in.StartNode(ctx, o)
 	}
@@ -60,7 +63,7 @@ func (in *Installer) Init(ctx context.Context, o *Options) error {
 			return err
 		}
 	}
-	in.Printf("%sFor each additional node, create a token with \"mainstay invite\".\n", hint)
+	in.Infof("%s\nFor each additional node, create a token with \"mainstay invite\".", hint)
 	return nil
 }
 
@@ -68,8 +71,8 @@ func (in *Installer) Init(ctx context.Context, o *Options) error {
 func (in *Installer) WriteFiles(o *Options, text string, key []byte) error {
 	err := setup.WriteFiles(o.ConfigFile(), o.KeyFile(), text, key, o.Force)
 	if errors.Is(err, setup.ErrExists) {
-		return face.Failf(face.Exists, "%v\n"+
-			"  remedy: use --force to overwrite it; if this node belongs to a cluster, first run \"mainstay node remove\" on another node", err)
+		return failure.Newf(failure.Exists, "%v", err).
+			WithRemedy("use --force to overwrite it; if this node belongs to a cluster, first run \"mainstay node remove\" on another node")
 	}
 	return err
 }
@@ -78,7 +81,6 @@ func (in *Installer) WriteFiles(o *Options, text string, key []byte) error {
 // its CIB, where everyone can see and change them.
 func (in *Installer) setDefaults(ctx context.Context) error {
 	c := in.Client()
-	in.Timeout = startWait
 	err := in.AwaitNode(ctx, c)
 	if err != nil {
 		return err

@@ -9,7 +9,7 @@ import (
 
 	"mainstay/conf"
 	"mainstay/internal/adapter/setup"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
 	"mainstay/internal/host/hostfs"
 	"mainstay/internal/node"
 )
@@ -36,30 +36,29 @@ func ownNode(c *conf.Config, name string) []string {
 	return nil
 }
 
-// Invite creates an invitation from this node and prints its token.
-func (in *Installer) Invite(o *Options) error {
+// Invite creates an invitation from this node and returns its token.
+func (in *Installer) Invite(o *Options) (string, error) {
 	file := o.ConfigFile()
 	if !hostfs.Exists(file) {
 		file = ""
 	}
 	text, file, err := ReadConfig(file)
 	if err != nil {
-		return err
+		return "", err
 	}
 	cfg, problems := conf.Parse(text, file)
 	if conf.Failed(problems) {
-		return face.Failf(face.BadConfig, "%s is invalid\n  remedy: run \"mainstay config check\" for details", file)
+		return "", failure.Newf(failure.BadConfig, "%s is invalid", file).WithRemedy("run \"mainstay config check\" for details")
 	}
 	if len(o.Addrs) == 0 {
 		if o.Addrs = ownNode(cfg, o.Name); o.Addrs == nil {
-			return face.Failf(face.NoHost, "cannot find this host in the node list of %s\n  remedy: specify --name or --addr", file)
+			return "", failure.Newf(failure.NoHost, "cannot find this host in the node list of %s", file).WithRemedy("specify --name or --addr")
 		}
 	}
 	o.Port = setup.PortBeside(o.Port, cfg.System.Console)
 	token, err := Invitations(o.State, in.Now).Invite(o.Addrs, TokenPort(o), o.Valid)
 	if err != nil {
-		return err
+		return "", err
 	}
-	in.Printf("%s\n", token)
-	return nil
+	return token.String(), nil
 }

@@ -3,6 +3,7 @@
 package provision
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"strings"
@@ -10,21 +11,23 @@ import (
 
 	"mainstay/conf"
 	"mainstay/internal/adapter/setup"
-	"mainstay/internal/face"
-	"mainstay/internal/face/session"
+	"mainstay/internal/api/failure"
 	"mainstay/internal/node"
+	"mainstay/internal/workflow"
 )
 
 // Installer sets up and starts the node on this host.
 type Installer struct {
-	*session.Session
+	workflow.Env
 	DaemonWait time.Duration // how long the daemon may take to start or stop; 0 for the default
+	// Foreground runs this program with arguments in the current process. StartHere requires it.
+	Foreground func(ctx context.Context, args []string) error
 
 	ended <-chan error // exit of a daemon that the installer started
 }
 
-// New returns an installer that reports its progress to a session.
-func New(s *session.Session) *Installer { return &Installer{Session: s} }
+// New returns an installer.
+func New(env workflow.Env) *Installer { return &Installer{Env: env} }
 
 // Options describe the node to set up.
 type Options struct {
@@ -69,7 +72,7 @@ func (o *Options) Complete() error {
 	if o.Name == "" {
 		host, err := os.Hostname()
 		if err != nil {
-			return face.Failf(face.Usage, "cannot determine the host name: %v\n  remedy: specify --name", err)
+			return failure.Newf(failure.Usage, "cannot determine the host name: %v", err).WithRemedy("specify --name")
 		}
 		o.Name, _, _ = strings.Cut(host, ".")
 	}

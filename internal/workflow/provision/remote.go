@@ -13,7 +13,8 @@ import (
 	"github.com/google/renameio/v2"
 
 	"mainstay/internal/adapter/setup"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
+	"mainstay/internal/host"
 	"mainstay/internal/host/hostfs"
 	"mainstay/internal/host/systemd"
 	"mainstay/internal/node"
@@ -37,34 +38,35 @@ func (in *Installer) JoinRemote(ctx context.Context, token setup.Token, o *Optio
 	key := o.KeyFile()
 	switch {
 	case hostfs.Exists(o.ConfigFile()):
-		return face.Failf(face.Exists, "this host is already a cluster node: %s exists\n"+
-			"  remedy: run \"mainstay node remove\" on another cluster node, then delete that file", o.ConfigFile())
+		return failure.Newf(failure.Exists, "this host is already a cluster node: %s exists", o.ConfigFile()).
+			WithRemedy("run \"mainstay node remove\" on another cluster node, then delete that file")
 	case !o.Force && hostfs.Exists(key):
-		return face.Failf(face.Exists, "this host already has an authentication key: %s\n  remedy: use --force to overwrite it", key)
+		return failure.Newf(failure.Exists, "this host already has an authentication key: %s", key).
+			WithRemedy("use --force to overwrite it")
 	case len(o.Addrs) > 1:
-		return face.Failf(face.Usage, "a remote node must have exactly one address, but --addr lists %d", len(o.Addrs))
+		return failure.Newf(failure.Usage, "a remote node must have exactly one address, but --addr lists %d", len(o.Addrs))
 	}
 	j, err := setup.JoinRemote(ctx, token, o.Name, strings.Join(o.Addrs, ""), PacemakerSetting(in.Getenv, "PCMK_remote_port"))
 	if err != nil {
 		return fmt.Errorf("cannot join: %w", err)
 	}
 	if err := os.MkdirAll(filepath.Dir(key), 0o755); err != nil {
-		return &face.Failure{Code: face.CantCreate, Err: err}
+		return failure.Wrap(failure.CannotWrite, err)
 	}
 	if err := renameio.WriteFile(key, j.Key, 0o400); err != nil {
-		return &face.Failure{Code: face.CantCreate, Err: err}
+		return failure.Wrap(failure.CannotWrite, err)
 	}
 	if err := os.Remove(key + ".old"); err != nil && !errors.Is(err, fs.ErrNotExist) { // of another cluster
-		return &face.Failure{Code: face.CantCreate, Err: err}
+		return failure.Wrap(failure.CannotWrite, err)
 	}
-	in.Printf("remote node %s was added to the cluster; wrote the authentication key to %s\n", o.Name, key)
+	in.Infof("remote node %s was added to the cluster; wrote the authentication key to %s", o.Name, key)
 	if err := in.startRemote(ctx, o); err != nil || o.StartMode == StartHere || o.StartMode == StartNothing {
 		return err
 	}
 	if err := in.awaitConnection(ctx, o); err != nil {
 		return err
 	}
-	in.Printf("a cluster node has connected; configure a fence device for %s, or its resources cannot be recovered when it fails\n", o.Name)
+	in.Infof("a cluster node has connected; configure a fence device for %s, or its resources cannot be recovered when it fails", o.Name)
 	return nil
 }
 
@@ -82,17 +84,17 @@ func (in *Installer) startRemote(ctx context.Context, o *Options) error {
 	}
 	switch o.StartMode {
 	case StartHere:
-		return in.Execute(ctx, args)
+		return in.Foreground(ctx, args)
 	case StartSystemd:
 		if len(args) > 1 {
-			return face.Failf(face.Usage, "the systemd unit supports only the default directories\n"+
-				"  remedy: omit --etc, --state and --socket, or use --foreground or --no-start")
+			return failure.Newf(failure.Usage, "the systemd unit supports only the default directories").
+				WithRemedy("omit --etc, --state and --socket, or use --foreground or --no-start")
 		}
 		return in.enableUnit(ctx, systemd.RemoteUnit, "restart")
 	case StartDetached:
 		return in.startDetached(append(args, "--log", remoteLog))
 	}
-	in.Printf("the cluster tries to connect only for a limited time; start the remote node now with: %s %s\n", face.Program, strings.Join(args, " "))
+	in.Infof("the cluster tries to connect only for a limited time; start the remote node now with: %s %s", host.Program, strings.Join(args, " "))
 	return nil
 }
 
@@ -111,10 +113,11 @@ func (in *Installer) awaitConnection(ctx context.Context, o *Options) error {
 		}
 		select {
 		case <-ctx.Done():
-			return face.Failf(face.Timeout, "%s is running, but no cluster node connected to it within %s\n"+
-				"  remedy: run \"mainstay explain %s\" on a cluster node", o.Name, startWait, o.Name)
+			return failure.Newf(failure.TimedOut, "%s is running, but no cluster node connected to it within %s", o.Name, startWait).
+				WithRemedy("run \"mainstay explain %s\" on a cluster node", o.Name)
 		case err := <-in.ended:
-			return face.Failf(face.Error, "\"mainstay remote\" exited during start-up: %v\n  remedy: check its log, %s", err, remoteLog)
+			return failure.Newf(failure.Failed, "\"mainstay remote\" exited during start-up: %v", err).
+				WithRemedy("check its log, %s", remoteLog)
 		case <-tick.C:
 		}
 	}

@@ -13,7 +13,8 @@ import (
 
 	"mainstay/internal/adapter/handover"
 	"mainstay/internal/api/client"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
+	"mainstay/internal/host"
 	"mainstay/internal/host/hostfs"
 	"mainstay/internal/host/systemd"
 	"mainstay/internal/node"
@@ -36,9 +37,11 @@ func (in *Installer) AwaitNode(ctx context.Context, c *client.Client) error {
 		}
 		select {
 		case <-ctx.Done():
-			return face.Failf(face.Timeout, "timed out after %s waiting for the node daemon: %v\n  remedy: check its log, %s", limit, err, node.DefaultLog)
+			return failure.Newf(failure.TimedOut, "timed out after %s waiting for the node daemon: %v", limit, err).
+				WithRemedy("check its log, %s", node.DefaultLog)
 		case err := <-in.ended:
-			return face.Failf(face.Error, "the node daemon exited during start-up: %v\n  remedy: check its log, %s", err, node.DefaultLog)
+			return failure.Newf(failure.Failed, "the node daemon exited during start-up: %v", err).
+				WithRemedy("check its log, %s", node.DefaultLog)
 		case <-tick.C:
 		}
 	}
@@ -78,13 +81,13 @@ func (in *Installer) StartNode(ctx context.Context, o *Options) error {
 	}
 	switch o.StartMode {
 	case StartHere:
-		return in.Execute(ctx, in.runArgs(o))
+		return in.Foreground(ctx, in.runArgs(o))
 	case StartSystemd:
 		return in.startUnit(ctx, o)
 	case StartDetached:
 		return in.startDetached(in.runArgs(o))
 	}
-	in.Printf("start the node with: %s %s\n", face.Program, strings.Join(in.runArgs(o), " "))
+	in.Infof("start the node with: %s %s", host.Program, strings.Join(in.runArgs(o), " "))
 	return nil
 }
 
@@ -96,7 +99,7 @@ func ReplaceUnits(ctx context.Context, o *Options) error {
 		err = h.ToMainstay(ctx, handover.Options{KeepCorosync: o.Engine == "corosync"})
 	}
 	if err != nil {
-		return face.Failf(face.Error, "cannot make pacemaker.service refer to Mainstay: %v", err)
+		return failure.Newf(failure.Failed, "cannot make pacemaker.service refer to Mainstay: %v", err)
 	}
 	return nil
 }
@@ -122,24 +125,25 @@ func (in *Installer) startCorosync(ctx context.Context, o *Options) error {
 	commands := [][]string{{"corosync", "-c", o.ConfigFile()}}
 	switch o.StartMode {
 	case StartNothing:
-		in.Printf("start Corosync with: systemctl enable --now corosync\n")
+		in.Infof("start Corosync with: systemctl enable --now corosync")
 		return nil
 	case StartSystemd:
 		commands = [][]string{{"systemctl", "enable", "corosync"}, {"systemctl", "restart", "corosync"}}
 	}
 	for _, c := range commands {
 		if out, err := exec.CommandContext(ctx, c[0], c[1:]...).CombinedOutput(); err != nil {
-			return face.Failf(face.Error, "%s: %v: %s\n  remedy: make sure that Corosync is installed, and check its log", strings.Join(c, " "), err, out)
+			return failure.Newf(failure.Failed, "%s: %v: %s", strings.Join(c, " "), err, out).
+				WithRemedy("make sure that Corosync is installed, and check its log")
 		}
 	}
-	in.Printf("started Corosync\n")
+	in.Infof("started Corosync")
 	return nil
 }
 
 func (in *Installer) startUnit(ctx context.Context, o *Options) error {
 	if len(in.runArgs(o)) > 3 {
-		return face.Failf(face.Usage, "the systemd unit supports only the default directories\n"+
-			"  remedy: omit --etc, --state and --socket, or use --foreground or --no-start")
+		return failure.Newf(failure.Usage, "the systemd unit supports only the default directories").
+			WithRemedy("omit --etc, --state and --socket, or use --foreground or --no-start")
 	}
 	if o.Kept {
 		return in.enableUnit(ctx, systemd.NodeUnit, "start")
@@ -155,17 +159,17 @@ func (in *Installer) enableUnit(ctx context.Context, u systemd.Unit, start strin
 	}
 	wrote, err := u.Install(program)
 	if err != nil {
-		return &face.Failure{Code: face.CantCreate, Err: err}
+		return failure.Wrap(failure.CannotWrite, err)
 	}
 	if wrote {
-		in.Printf("wrote %s\n", u.File())
+		in.Infof("wrote %s", u.File())
 	}
 	for _, args := range [][]string{{"daemon-reload"}, {"reenable", u.Name}, {start, u.Name}} {
 		if out, err := exec.CommandContext(ctx, "systemctl", args...).CombinedOutput(); err != nil {
-			return face.Failf(face.Error, "systemctl %s: %v: %s", strings.Join(args, " "), err, out)
+			return failure.Newf(failure.Failed, "systemctl %s: %v: %s", strings.Join(args, " "), err, out)
 		}
 	}
-	in.Printf("started %s\n", u.Name)
+	in.Infof("started %s", u.Name)
 	return nil
 }
 
@@ -179,9 +183,9 @@ func (in *Installer) startDetached(args []string) error {
 	c.Dir = "/"
 	c.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := c.Start(); err != nil {
-		return face.Failf(face.Error, "cannot start the node daemon: %v", err)
+		return failure.Newf(failure.Failed, "cannot start the node daemon: %v", err)
 	}
-	in.Printf("systemd is not running; started \"%s %s\" in the background, pid %d\n", face.Program, strings.Join(args, " "), c.Process.Pid)
+	in.Infof("systemd is not running; started \"%s %s\" in the background, pid %d", host.Program, strings.Join(args, " "), c.Process.Pid)
 	ended := make(chan error, 1)
 	go func() { ended <- c.Wait() }()
 	in.ended = ended

@@ -7,7 +7,7 @@ import (
 
 	"mainstay/conf"
 	"mainstay/internal/adapter/setup"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
 )
 
 // ParseTolerance parses a stall tolerance; "default" is 0.
@@ -17,32 +17,34 @@ func ParseTolerance(word string) (time.Duration, error) {
 	}
 	d, err := time.ParseDuration(word)
 	if err != nil || d < conf.MinStallTolerance || d > conf.MaxStallTolerance {
-		return 0, face.Failf(face.Usage, "invalid stall tolerance %q\n  remedy: specify a duration from %v to %v, such as 30s, or \"default\"",
-			word, conf.MinStallTolerance, conf.MaxStallTolerance)
+		return 0, failure.Newf(failure.Usage, "invalid stall tolerance %q", word).
+			WithRemedy("specify a duration from %v to %v, such as 30s, or \"default\"", conf.MinStallTolerance, conf.MaxStallTolerance)
 	}
 	return d, nil
 }
 
-// initialTolerance is the stall tolerance that init writes, 0 for the default, and the line that says so.
-func initialTolerance(flag string) (time.Duration, string, error) {
+// initialTolerance is the stall tolerance that init writes, 0 for the default, and notes about it.
+func initialTolerance(flag string) (time.Duration, []string, error) {
 	if flag != "" {
 		d, err := ParseTolerance(flag)
-		line := fmt.Sprintf("stall tolerance: %s\n", flag)
+		notes := []string{"stall tolerance: " + flag}
 		if consequence, _ := conf.ShortToleranceWarning(d); d != 0 && consequence != "" {
-			line += "warning: " + consequence + "\n"
+			notes = append(notes, "warning: "+consequence)
 		}
-		return d, line, err
+		return d, notes, err
 	}
-	d, line := CloudTolerance()
-	return d, line, nil
+	if d, note := CloudTolerance(); d != 0 {
+		return d, []string{note}, nil
+	}
+	return 0, nil, nil
 }
 
-// CloudTolerance returns the stall tolerance that this host's cloud platform needs and a line
+// CloudTolerance returns the stall tolerance that this host's cloud platform needs and a note
 // that explains it, or 0 and "".
 func CloudTolerance() (time.Duration, string) {
 	cloud, ok := setup.DetectCloud(os.DirFS(setup.DMIDir))
 	if !ok {
 		return 0, ""
 	}
-	return cloud.Tolerance, fmt.Sprintf("stall tolerance: %v, because host maintenance on %s pauses virtual machines; change it with \"mainstay cluster tolerance\"\n", cloud.Tolerance, cloud.Name)
+	return cloud.Tolerance, fmt.Sprintf("stall tolerance: %v, because host maintenance on %s pauses virtual machines; change it with \"mainstay cluster tolerance\"", cloud.Tolerance, cloud.Name)
 }

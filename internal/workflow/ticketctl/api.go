@@ -3,14 +3,16 @@ package ticketctl
 import (
 	"context"
 	"errors"
-	"io"
 	"io/fs"
 	"slices"
 	"strings"
 	"time"
 
 	"mainstay/internal/adapter/tickets"
-	"mainstay/internal/face"
+	"mainstay/internal/api/client"
+	"mainstay/internal/api/failure"
+	"mainstay/internal/host"
+	"mainstay/internal/workflow"
 	"mainstay/ops"
 	"mainstay/ticket"
 )
@@ -18,7 +20,7 @@ import (
 // API answers the API's requests about tickets as "mainstay ticket" does, for the node at a
 // socket. The daemon runs it, because only root can read the key that the sites share.
 func API(config, socket string) func(context.Context, ops.Request) (any, error) {
-	env := &face.Env{Stdout: io.Discard, Stderr: io.Discard, Getenv: func(string) string { return "" }, Now: time.Now, Socket: socket, Name: face.Program}
+	env := workflow.Env{Client: func() *client.Client { return client.New(socket, host.Program) }, Now: time.Now, Progress: func(workflow.Event) {}}
 	return func(ctx context.Context, asked ops.Request) (any, error) {
 		t := &Client{Env: env}
 		var answer any
@@ -31,8 +33,9 @@ func API(config, socket string) func(context.Context, ops.Request) (any, error) 
 			answer, err = t.answer(ctx, asked)
 		}
 		if p := (*ops.Problem)(nil); err != nil && !errors.As(err, &p) {
-			msg, remedy, _ := strings.Cut(err.Error(), "\n  remedy: ")
-			err = &ops.Problem{Kind: ops.Failed, Msg: msg, Remedy: remedy}
+			p = failure.From(err).Problem()
+			p.Kind = ops.Failed // the only kind that these routes have ever returned for such errors
+			err = p
 		}
 		return answer, err
 	}
@@ -111,7 +114,7 @@ func (t *Client) preview(ctx context.Context, q ops.ForeseeTicket) (*ops.TicketP
 			return nil, ops.Problemf(ops.Exists, "ticket %s is already granted to %s", q.Ticket, site.Host)
 		}
 		p := t.foresee(ctx, site, q.Ticket, ticket.IfGranted)
-		if p.err == nil && p.Unmet != "" {
+		if p.Err == nil && p.Unmet != "" {
 			return nil, unmet(site, q.Ticket, p.Unmet)
 		}
 		out.Request += " to " + site.Host
@@ -140,9 +143,9 @@ func ticketOutage(service string, took time.Duration, returns bool) ops.Outage {
 }
 
 // addTo adds what a site would do to a plan, and returns how long that takes.
-func (p prospect) addTo(plan *ops.TicketPlan, site *ticket.Member) time.Duration {
-	if p.err != nil {
-		plan.Warnings = append(plan.Warnings, "the actions at "+site.Host+" are "+p.text())
+func (p Prospect) addTo(plan *ops.TicketPlan, site *ticket.Member) time.Duration {
+	if p.Err != nil {
+		plan.Warnings = append(plan.Warnings, "the actions at "+site.Host+" are "+p.String())
 		return 0
 	}
 	for _, s := range p.Steps {

@@ -5,19 +5,31 @@ import (
 	"strings"
 
 	"mainstay/internal/adapter/tickets"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
 	"mainstay/ticket"
 )
 
-// Check reports whether the local site could acquire the named tickets, or all of them.
-func (t *Client) Check(ctx context.Context, names []string) error {
+// CheckObserver receives the findings of Check as they are made, because a handler can be slow.
+type CheckObserver interface {
+	// Begin announces the ticket to which the following calls refer.
+	Begin(ticket string)
+	// Unmet reports a prerequisite that would prevent a grant or, with failover, a failover.
+	Unmet(condition string, failover bool)
+	// NoHandler reports that the ticket has no before-acquire-handler.
+	NoHandler()
+	// Ran reports the result of one program of the handler.
+	Ran(tickets.Ran)
+}
+
+// Check fails if the local site could not acquire the named tickets or, without names, all tickets.
+func (t *Client) Check(ctx context.Context, names []string, o CheckObserver) error {
 	site, err := t.site("")
 	if err != nil {
 		return err
 	}
 	for _, n := range names {
 		if t.Conf.Ticket(n) == nil {
-			return face.Failf(face.NoSuch, "%s does not define ticket %q", t.Conf.Path, n)
+			return failure.Newf(failure.NotFound, "%s does not define ticket %q", t.Conf.Path, n)
 		}
 	}
 	if len(names) == 0 {
@@ -27,42 +39,30 @@ func (t *Client) Check(ctx context.Context, names []string) error {
 	}
 	var not []string
 	for _, n := range names {
-		if !t.couldTake(ctx, site, t.Conf.Ticket(n)) {
+		if !t.canAcquire(ctx, site, t.Conf.Ticket(n), o) {
 			not = append(not, n)
 		}
 	}
 	if len(not) > 0 {
-		return face.Failf(face.Error, "%s would not be able to acquire %s", site.Host, strings.Join(not, ", "))
+		return failure.Newf(failure.Failed, "%s would not be able to acquire %s", site.Host, strings.Join(not, ", "))
 	}
 	return nil
 }
 
-// couldTake tells all about one ticket.
-func (t *Client) couldTake(ctx context.Context, site *ticket.Member, s *ticket.Settings) bool {
-	t.Printf("%s\n", s.Name)
-	good := true
-	for _, x := range []struct {
-		options uint32
-		what    string
-	}{{ticket.IfGranted, "a grant would be refused"}, {ticket.IfGranted | ticket.IfLost, "the ticket would not fail over to this site"}} {
-		if p := t.foresee(ctx, site, s.Name, x.options); p.err == nil && p.Unmet != "" {
-			t.Printf("  %s is not satisfied: %s\n", p.Unmet, x.what)
-			good = false
+// canAcquire checks the prerequisites of one ticket, and runs its handler.
+func (t *Client) canAcquire(ctx context.Context, site *ticket.Member, s *ticket.Settings, o CheckObserver) bool {
+	o.Begin(s.Name)
+	met := true
+	for _, options := range []uint32{ticket.IfGranted, ticket.IfGranted | ticket.IfLost} {
+		if p := t.foresee(ctx, site, s.Name, options); p.Err == nil && p.Unmet != "" {
+			o.Unmet(p.Unmet, options&ticket.IfLost != 0)
+			met = false
 		}
 	}
 	if len(s.Handler) == 0 {
-		t.Printf("  no before-acquire-handler\n")
-		return good
+		o.NoHandler()
+		return met
 	}
-	err := t.Conf.RunHandler(ctx, site.Addr, ticket.Check{Ticket: s.Name, Handler: s.Handler, Expires: t.Now().Add(s.Expire)}, func(r tickets.Ran) {
-		verdict := "ok"
-		if r.Err != nil {
-			verdict = r.Err.Error()
-		}
-		t.Printf("  %s: %s after %s\n", r.Program, verdict, seconds(r.Took))
-		if r.Said != "" {
-			t.Printf("    %s\n", strings.ReplaceAll(r.Said, "\n", "\n    "))
-		}
-	})
-	return good && err == nil
+	err := t.Conf.RunHandler(ctx, site.Addr, ticket.Check{Ticket: s.Name, Handler: s.Handler, Expires: t.Now().Add(s.Expire)}, o.Ran)
+	return met && err == nil
 }

@@ -9,26 +9,30 @@ import (
 	"time"
 
 	"mainstay/internal/adapter/tickets"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
+	"mainstay/internal/workflow"
 	"mainstay/ops"
 	"mainstay/ticket"
 )
 
 // Client talks to the sites and arbitrators of one booth configuration.
 type Client struct {
-	*face.Env
+	workflow.Env
 	Conf       *tickets.Conf
 	ForceGrant bool // do not wait for unreachable sites
-	DryRun     bool // only show what a move would do
 }
 
 // Change grants, revokes or moves a ticket. The site "to" receives it.
 func (t *Client) Change(ctx context.Context, action, name, to string) error {
 	switch {
-	case t.Node != nil:
+	case t.Confined: // the sites would act, so only the node may be asked
 		return t.Client().Tell(ctx, ops.ChangeTicket{Ticket: name, Action: action, Site: to, Force: t.ForceGrant})
 	case action == "move":
-		return t.move(ctx, name, to)
+		plan, err := t.PlanMove(ctx, name, to)
+		if err == nil && !plan.IsDone() {
+			_, err = t.Move(ctx, plan)
+		}
+		return err
 	case action == "revoke":
 		owner, err := t.owner(ctx, name)
 		if err != nil {
@@ -47,7 +51,7 @@ func (t *Client) Change(ctx context.Context, action, name, to string) error {
 func (t *Client) site(name string) (*ticket.Member, error) {
 	local, err := tickets.LocalAddrs()
 	if err != nil {
-		return nil, face.Failf(face.Error, "%v", err)
+		return nil, failure.Newf(failure.Failed, "%v", err)
 	}
 	m := t.Conf.Near(local)
 	if name != "" {
@@ -60,7 +64,7 @@ func (t *Client) site(name string) (*ticket.Member, error) {
 				known = append(known, m.Host)
 			}
 		}
-		return nil, face.Failf(face.NoSuch, "unknown or missing site: %s lists %s", t.Conf.Path, strings.Join(known, ", "))
+		return nil, failure.Newf(failure.NotFound, "unknown or missing site: %s lists %s", t.Conf.Path, strings.Join(known, ", "))
 	}
 	return m, nil
 }
@@ -96,7 +100,7 @@ func (t *Client) queryMembers(ctx context.Context) []memberView {
 // owner is the site that has a ticket: the one that says so itself counts.
 func (t *Client) owner(ctx context.Context, name string) (*ticket.Member, error) {
 	if t.Conf.Ticket(name) == nil {
-		return nil, face.Failf(face.NoSuch, "%s does not define ticket %q", t.Conf.Path, name)
+		return nil, failure.Newf(failure.NotFound, "%s does not define ticket %q", t.Conf.Path, name)
 	}
 	var said string
 	answers := 0
@@ -113,20 +117,19 @@ func (t *Client) owner(ctx context.Context, name string) (*ticket.Member, error)
 		}
 	}
 	if said != "" {
-		return nil, face.Failf(face.Unavailable, "%s owns ticket %s but is unreachable\n"+
-			"  remedy: wait until its lease expires; \"mainstay ticket\" shows the expiry time", said, name)
+		return nil, failure.Newf(failure.Unavailable, "%s owns ticket %s but is unreachable", said, name).
+			WithRemedy("wait until its lease expires; \"mainstay ticket\" shows the expiry time")
 	}
 	if 2*answers <= len(t.Conf.Members) { // only a majority is sure to know of every lease
-		return nil, face.Failf(face.Unavailable, "the owner of %s is unknown: only %d of %d members answered\n"+
-			"  remedy: run \"mainstay ticket\" to see which members are unreachable",
-			name, answers, len(t.Conf.Members))
+		return nil, failure.Newf(failure.Unavailable, "the owner of %s is unknown: only %d of %d members answered", name, answers, len(t.Conf.Members)).
+			WithRemedy("run \"mainstay ticket\" to see which members are unreachable")
 	}
-	return nil, face.Failf(face.NoSuch, "ticket %s is not granted to any site", name)
+	return nil, failure.Newf(failure.NotFound, "ticket %s is not granted to any site", name)
 }
 
 func (t *Client) grant(ctx context.Context, name string, site *ticket.Member) error {
 	if t.Conf.Ticket(name) == nil {
-		return face.Failf(face.NoSuch, "%s does not define ticket %q", t.Conf.Path, name)
+		return failure.Newf(failure.NotFound, "%s does not define ticket %q", t.Conf.Path, name)
 	}
 	options := uint32(ticket.Wait | ticket.WaitGrant)
 	if t.ForceGrant {
@@ -138,7 +141,7 @@ func (t *Client) grant(ctx context.Context, name string, site *ticket.Member) er
 	result, err := t.Conf.Grant(ctx, site, name, options, func(so ticket.Code) bool {
 		if so == ticket.Pending && !told {
 			told = true
-			t.Errorf("%s: %s\n", name, tickets.Tell(so))
+			t.Progress(workflow.Event{Level: workflow.Diagnostic, Subject: name, Text: tickets.Tell(so)})
 		}
 		return false
 	})
@@ -156,9 +159,10 @@ func (t *Client) revoke(ctx context.Context, name string, owner *ticket.Member) 
 func (t *Client) resultError(what, name string, site *ticket.Member, result ticket.Code, err error) error {
 	switch {
 	case err != nil:
-		return face.Failf(face.Timeout, "%s %s at %s: the outcome is unknown: %v\n  remedy: check the ticket's owner with \"mainstay ticket\"", what, name, site.Host, err)
+		return failure.Newf(failure.TimedOut, "%s %s at %s: the outcome is unknown: %v", what, name, site.Host, err).
+			WithRemedy("check the ticket's owner with \"mainstay ticket\"")
 	case result != 0:
-		return face.Failf(face.Error, "%s %s at %s: %s", what, name, site.Host, tickets.Tell(result))
+		return failure.Newf(failure.Failed, "%s %s at %s: %s", what, name, site.Host, tickets.Tell(result))
 	}
 	return nil
 }

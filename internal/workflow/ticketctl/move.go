@@ -5,11 +5,10 @@ import (
 	"fmt"
 	"strings"
 	"sync"
-	"text/tabwriter"
 	"time"
 
 	"mainstay/internal/adapter/tickets"
-	"mainstay/internal/face"
+	"mainstay/internal/api/failure"
 	"mainstay/ticket"
 	"mainstay/ticket/outlook"
 )
@@ -17,29 +16,29 @@ import (
 // outlookTime is how long a site may think about what it would do.
 const outlookTime = 10 * time.Second
 
-// prospect is what a site says that it would do.
-type prospect struct {
+// Prospect is what a site says that it would do.
+type Prospect struct {
 	*tickets.Prospect
-	err error
+	Err error // why the site did not answer
 }
 
 // foresee asks a site what it would do.
-func (t *Client) foresee(ctx context.Context, site *ticket.Member, name string, options uint32) prospect {
+func (t *Client) foresee(ctx context.Context, site *ticket.Member, name string, options uint32) Prospect {
 	ctx, cancel := context.WithTimeout(ctx, outlookTime)
 	defer cancel()
 	p, err := t.Conf.Foresee(ctx, site, name, options)
-	return prospect{p, err}
+	return Prospect{p, err}
 }
 
-// text lists the steps.
-func (p prospect) text() string {
+// String lists the steps in a phrase.
+func (p Prospect) String() string {
 	switch {
-	case p.err != nil:
-		return "unknown: " + p.err.Error()
+	case p.Err != nil:
+		return "unknown: " + p.Err.Error()
 	case len(p.Steps) == 0:
 		return "nothing"
 	}
-	return steps(p.Steps) + " (about " + seconds(p.Took) + ")"
+	return fmt.Sprintf("%s (about %.1f s)", steps(p.Steps), p.Took.Seconds())
 }
 
 // steps writes "stop vip and db on n1, start web on n2".
@@ -62,83 +61,84 @@ func steps(list []outlook.Step) string {
 	return strings.Join(out, "; ")
 }
 
-func seconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
+// MovePlan is what two sites would do to move a ticket.
+type MovePlan struct {
+	Ticket        string
+	From, To      *ticket.Member
+	Stops, Starts Prospect // unset if IsDone
+}
 
-// move has the owner hand a ticket over. That the other site answers, and may take it, is
-// looked at before.
-func (t *Client) move(ctx context.Context, name, to string) error {
+// IsDone reports whether the ticket is already at its destination.
+func (p *MovePlan) IsDone() bool { return p.From.ID == p.To.ID }
+
+// IsKnown reports whether both sites have predicted their steps.
+func (p *MovePlan) IsKnown() bool { return !p.IsDone() && p.Stops.Err == nil && p.Starts.Err == nil }
+
+// Check fails if the plan shows that the move cannot succeed.
+func (p *MovePlan) Check() error {
+	if p.IsKnown() && p.Starts.Unmet != "" {
+		return unmet(p.To, p.Ticket, p.Starts.Unmet)
+	}
+	return nil
+}
+
+// PlanMove asks the owner of a ticket and the site "to" what they would do. It changes nothing.
+func (t *Client) PlanMove(ctx context.Context, name, to string) (*MovePlan, error) {
 	site, err := t.site(to)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	owner, err := t.owner(ctx, name)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if owner.ID == site.ID {
-		t.Printf("ticket %s is already granted to %s\n", name, site.Host)
-		return nil
+	p := &MovePlan{Ticket: name, From: owner, To: site}
+	if p.IsDone() {
+		return p, nil
 	}
 	if _, err := t.Conf.List(ctx, site); err != nil {
-		return face.Failf(face.Unavailable, "%s is unreachable, so ticket %s stays at %s: %v", site.Host, name, owner.Host, err)
+		return nil, failure.Newf(failure.Unavailable, "%s is unreachable, so ticket %s stays at %s: %v", site.Host, name, owner.Host, err)
 	}
-	if err := t.plan(ctx, name, owner, site); err != nil || t.DryRun {
-		return err
-	}
-	return t.carryOver(ctx, name, owner, site)
-}
-
-// plan shows what both sites are going to do; an error says that the move cannot succeed.
-func (t *Client) plan(ctx context.Context, name string, owner, site *ticket.Member) error {
-	var stops, starts prospect
 	var both sync.WaitGroup
-	both.Go(func() { stops = t.foresee(ctx, owner, name, 0) })
-	both.Go(func() { starts = t.foresee(ctx, site, name, ticket.IfGranted) })
+	both.Go(func() { p.Stops = t.foresee(ctx, owner, name, 0) })
+	both.Go(func() { p.Starts = t.foresee(ctx, site, name, ticket.IfGranted) })
 	both.Wait()
-	t.Printf("move ticket %s from %s to %s\n", name, owner.Host, site.Host)
-	w := tabwriter.NewWriter(t.Stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintf(w, "  %s\t%s\n  %s\t%s\n", owner.Host, stops.text(), site.Host, starts.text())
-	if err := w.Flush(); err != nil {
-		return face.Failf(face.IOError, "%v", err)
-	}
-	if stops.err != nil || starts.err != nil {
-		return nil
-	}
-	if starts.Unmet != "" {
-		return unmet(site, name, starts.Unmet)
-	}
-	t.Printf("  expected downtime: about %s, plus less than a second for the handover\n", seconds(stops.Took+starts.Took))
-	if starts.Handler != "" {
-		t.Printf("  the handler %s must first succeed at %s\n", starts.Handler, site.Host)
-	}
-	return nil
+	return p, nil
 }
 
 // unmet says which condition keeps a site from taking a ticket.
 func unmet(site *ticket.Member, name, condition string) error {
-	return face.Failf(face.Error, "%s cannot acquire ticket %s: %s\n  remedy: when the site is ready, run \"geostore set -s %s -t %s NAME VALUE\"", site.Host, name, condition, site.Host, name)
+	return failure.Newf(failure.Failed, "%s cannot acquire ticket %s: %s", site.Host, name, condition).
+		WithRemedy("when the site is ready, run \"geostore set -s %s -t %s NAME VALUE\"", site.Host, name)
 }
 
-// carryOver moves a ticket; one that the other site does not take goes back.
-func (t *Client) carryOver(ctx context.Context, name string, owner, site *ticket.Member) error {
+// MoveTimes are the durations of a completed move.
+type MoveTimes struct {
+	Stop    time.Duration // until the previous owner had stopped its resources
+	Unowned time.Duration // from then until the new owner had the ticket
+}
+
+// Move carries out a plan that is not done. If the new site does not acquire the ticket, it
+// returns to its previous owner.
+func (t *Client) Move(ctx context.Context, p *MovePlan) (MoveTimes, error) {
+	if err := p.Check(); err != nil {
+		return MoveTimes{}, err
+	}
 	begin := t.Now()
-	limited, cancel := context.WithTimeout(ctx, t.Conf.Limit(name))
+	limited, cancel := context.WithTimeout(ctx, t.Conf.Limit(p.Ticket))
 	defer cancel()
-	result, err := t.Conf.HandOver(limited, owner, site, name)
-	if err := t.resultError("revoke", name, owner, result, err); err != nil {
-		return err
+	result, err := t.Conf.HandOver(limited, p.From, p.To, p.Ticket)
+	if err := t.resultError("revoke", p.Ticket, p.From, result, err); err != nil {
+		return MoveTimes{}, err
 	}
 	stopped := t.Now()
-	if err := t.take(ctx, name, owner, site); err != nil {
-		if back := t.grant(ctx, name, owner); back != nil {
-			return fmt.Errorf("%w\n  ticket %s now has no owner, because returning it to the previous site failed: %w", err, name, back)
+	if err := t.take(ctx, p.Ticket, p.From, p.To); err != nil {
+		if back := t.grant(ctx, p.Ticket, p.From); back != nil {
+			return MoveTimes{}, failure.From(err).WithOutcome("  ticket %s now has no owner, because returning it to the previous site failed: %v", p.Ticket, back)
 		}
-		return fmt.Errorf("%w\n  %s owns ticket %s again", err, owner.Host, name)
+		return MoveTimes{}, failure.From(err).WithOutcome("  %s owns ticket %s again", p.From.Host, p.Ticket)
 	}
-	end := t.Now()
-	t.Printf("%s moved from %s to %s: resources stopped in %.1f s, then the ticket had no owner for %.1f s\n",
-		name, owner.Host, site.Host, stopped.Sub(begin).Seconds(), end.Sub(stopped).Seconds())
-	return nil
+	return MoveTimes{Stop: stopped.Sub(begin), Unowned: t.Now().Sub(stopped)}, nil
 }
 
 // take has a site take a ticket that was handed over to it. It may have done so by itself by

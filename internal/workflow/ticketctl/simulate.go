@@ -1,25 +1,40 @@
 package ticketctl
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
-	"mainstay/internal/face"
 	"mainstay/ticket"
 )
 
-// Simulate prints where tickets would go if each of the named sites failed.
-func (t *Client) Simulate(ctx context.Context, names []string) error {
+// Loss predicts what would happen if a site failed now.
+type Loss struct {
+	Site      string
+	Failovers []Failover // one for each ticket that the site owns
+	// NoSpare is set if all remaining members would be needed for a majority.
+	NoSpare bool
+}
+
+// Failover predicts where one ticket would go.
+type Failover struct {
+	Ticket      string
+	To          string        // "" if no site would acquire it
+	Least, Most time.Duration // the bounds of the delay, if To is set
+	Details     string
+}
+
+// Simulate predicts the loss of each named site or, without names, of each site that owns a ticket.
+func (t *Client) Simulate(ctx context.Context, names []string) ([]Loss, error) {
 	views := t.queryMembers(ctx)
 	var sites []*ticket.Member
 	for _, n := range names {
 		m, err := t.site(n)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		sites = append(sites, m)
 	}
@@ -28,19 +43,11 @@ func (t *Client) Simulate(ctx context.Context, names []string) error {
 			sites = append(sites, t.Conf.Member(v.member.ID))
 		}
 	}
-	if len(sites) == 0 {
-		t.Printf("no ticket is granted\n")
-		return nil
+	var losses []Loss
+	for _, m := range sites {
+		losses = append(losses, t.simulateLoss(ctx, m, views))
 	}
-	for i, m := range sites {
-		if i > 0 {
-			t.Printf("\n")
-		}
-		if err := t.simulateLoss(ctx, m, views); err != nil {
-			return err
-		}
-	}
-	return nil
+	return losses, nil
 }
 
 // hasNow lists the tickets that a site has, as it says itself, or if it is silent, as others
@@ -55,61 +62,47 @@ func (t *Client) hasNow(address string, views []memberView) []*ticket.Settings {
 	return out
 }
 
-// simulateLoss tells what would happen without a site.
-func (t *Client) simulateLoss(ctx context.Context, lost *ticket.Member, views []memberView) error {
-	t.Printf("if %s fails now:\n", lost.Host)
-	has := t.hasNow(lost.Addr.String(), views)
+func (t *Client) majority() int { return len(t.Conf.Members)/2 + 1 }
+
+func (t *Client) simulateLoss(ctx context.Context, lost *ticket.Member, views []memberView) Loss {
 	left := slices.DeleteFunc(slices.Clone(views), func(v memberView) bool { return v.member.ID == lost.ID || v.err != nil })
-	w := tabwriter.NewWriter(t.Stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "TICKET\tNEW OWNER\tAFTER\tDETAILS")
-	for _, s := range has {
-		to, after, there := t.findSuccessor(ctx, s, lost, left)
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", s.Name, to, after, there)
+	loss := Loss{Site: lost.Host, NoSpare: len(left) == t.majority()}
+	for _, s := range t.hasNow(lost.Addr.String(), views) {
+		loss.Failovers = append(loss.Failovers, t.findSuccessor(ctx, s, lost, left))
 	}
-	if len(has) == 0 {
-		t.Printf("  the site owns no tickets\n")
-	} else if err := w.Flush(); err != nil {
-		return face.Failf(face.IOError, "%v", err)
-	}
-	if need := len(t.Conf.Members)/2 + 1; len(left) == need {
-		t.Printf("  all remaining members would be needed for a majority: if another fails, no site can keep a ticket\n")
-	}
-	return nil
+	return loss
 }
 
-// findSuccessor finds out which site would take a ticket: sites try in the order of the
+// findSuccessor finds the site that would acquire a ticket. Sites try in the order of the
 // configuration.
-func (t *Client) findSuccessor(ctx context.Context, s *ticket.Settings, lost *ticket.Member, left []memberView) (to, after, there string) {
+func (t *Client) findSuccessor(ctx context.Context, s *ticket.Settings, lost *ticket.Member, left []memberView) Failover {
+	f := Failover{Ticket: s.Name}
 	if s.Manual {
-		return "none", "-", "manual ticket (mode = manual): run mainstay ticket grant " + s.Name + " SITE --force after confirming that " + lost.Host + " is down"
+		f.Details = "manual ticket (mode = manual): run mainstay ticket grant " + s.Name + " SITE --force after confirming that " + lost.Host + " is down"
+		return f
 	}
-	if need := len(t.Conf.Members)/2 + 1; len(left) < need {
-		return "none", "-", fmt.Sprintf("only %d of %d members would be reachable, and %d are required", len(left), len(t.Conf.Members), need)
+	if len(left) < t.majority() {
+		f.Details = fmt.Sprintf("only %d of %d members would be reachable, and %d are required", len(left), len(t.Conf.Members), t.majority())
+		return f
 	}
-	least, most := s.Takeover()
-	var not []string
+	var refusals []string
 	for _, v := range left {
 		if !v.member.Site {
 			continue
 		}
 		p := t.foresee(ctx, &v.member, s.Name, ticket.IfGranted|ticket.IfLost)
-		if p.err == nil && p.Unmet != "" {
-			not = append(not, v.member.Host+" cannot acquire it: "+p.Unmet)
+		if p.Err == nil && p.Unmet != "" {
+			refusals = append(refusals, v.member.Host+" cannot acquire it: "+p.Unmet)
 			continue
 		}
-		there = p.text()
-		if p.err == nil && p.Handler != "" {
-			there += ", if " + p.Handler + " succeeds"
+		steps := p.String()
+		if p.Err == nil && p.Handler != "" {
+			steps += ", if " + p.Handler + " succeeds"
 		}
-		return v.member.Host, between(least, most), strings.Join(append([]string{there}, not...), "; ")
+		f.To, f.Details = v.member.Host, strings.Join(append([]string{steps}, refusals...), "; ")
+		f.Least, f.Most = s.Takeover()
+		return f
 	}
-	if not == nil {
-		not = []string{"no other site is reachable"}
-	}
-	return "none", "-", strings.Join(not, "; ")
-}
-
-// between writes a span of time.
-func between(least, most time.Duration) string {
-	return fmt.Sprintf("%d to %d s", int(least.Seconds()), int((most + time.Second - 1).Seconds()))
+	f.Details = cmp.Or(strings.Join(refusals, "; "), "no other site is reachable")
+	return f
 }

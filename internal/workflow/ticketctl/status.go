@@ -2,58 +2,50 @@ package ticketctl
 
 import (
 	"context"
-	"fmt"
 	"strconv"
-	"strings"
-	"text/tabwriter"
 	"time"
 
 	"mainstay/internal/adapter/tickets"
-	"mainstay/internal/face"
 	"mainstay/ticket"
 )
 
-// Show prints the owner of each ticket, and each member's view.
-func (t *Client) Show(ctx context.Context) error {
-	views := t.queryMembers(ctx)
-	w := tabwriter.NewWriter(t.Stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "TICKET\tOWNER\tEXPIRES\tREASON")
-	records := t.records(ctx)
-	for _, s := range t.Conf.Tickets {
-		best, record := holder(s.Name, views, records)
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", s.Name, dash(best.Owner), dash(best.Until), dash(record.why))
-	}
-	w.Flush()
-	t.Printf("\n")
-	fmt.Fprintln(w, "MEMBER\tROLE\tREPORTED OWNERS")
-	for _, v := range views {
-		var says []string
-		for _, s := range t.Conf.Tickets {
-			says = append(says, s.Name+": "+dash(v.lines[s.Name].Owner))
-		}
-		if v.err != nil {
-			says = []string{"unreachable: " + v.err.Error()}
-		}
-		role := map[bool]string{true: "site", false: "arbitrator"}[v.member.Site]
-		fmt.Fprintf(w, "%s\t%s\t%s\n", v.member.Host, role, strings.Join(says, ", "))
-	}
-	if err := w.Flush(); err != nil {
-		return face.Failf(face.IOError, "%v", err)
-	}
-	for _, v := range views {
-		if v.other {
-			t.Errorf("warning: %s is configured with different members, tickets or timeouts than the local %s\n"+
-				"  remedy: install the same file on all members\n", v.member.Host, t.Conf.Path)
-		}
-	}
-	return nil
+// Status is the state of all tickets.
+type Status struct {
+	Tickets []TicketStatus
+	Members []MemberStatus
 }
 
-func dash(s string) string {
-	if s == "" {
-		return "-"
+// TicketStatus is the most reliable report about a ticket. Unknown fields are empty.
+type TicketStatus struct {
+	Name, Owner string
+	Expires     string // in the words of the member that reported it
+	Reason      string // for the last change
+}
+
+// MemberStatus is the view of one site or arbitrator.
+type MemberStatus struct {
+	ticket.Member
+	Owners  map[string]string // by ticket
+	Err     error             // why it did not answer
+	Differs bool              // its members, tickets or timeouts differ from the local configuration
+}
+
+// Status queries all members.
+func (t *Client) Status(ctx context.Context) Status {
+	views, records := t.queryMembers(ctx), t.records(ctx)
+	var out Status
+	for _, s := range t.Conf.Tickets {
+		best, record := holder(s.Name, views, records)
+		out.Tickets = append(out.Tickets, TicketStatus{Name: s.Name, Owner: best.Owner, Expires: best.Until, Reason: record.why})
 	}
-	return s
+	for _, v := range views {
+		m := MemberStatus{Member: v.member, Owners: map[string]string{}, Err: v.err, Differs: v.other}
+		for name, line := range v.lines {
+			m.Owners[name] = line.Owner
+		}
+		out.Members = append(out.Members, m)
+	}
+	return out
 }
 
 // holder is the best of what the members say of a ticket: a site's word about itself counts most.
