@@ -1,213 +1,168 @@
 package lint
 
 import (
-	"maps"
 	"path"
 	"slices"
 	"strconv"
 	"strings"
 )
 
-// The layers that rows of the table speak of.
-var (
-	nouns    = []string{"member", "cib", "agent", "graph", "status", "conf", "ops"}
-	deciders = []string{"sched", "transit", "ring", "group", "quorum", "qdevice", "replica", "lrm", "fence", "attr", "ticket", "colo", "control", "errand", "alert", "takeover", "journal"}
-	speakers = []string{"intent", "view", "shell/crm", "shell/pcs", "blueprint", "heartbeat"}
-)
+// An order lists layers of directories from the bottom up. A package belongs to the longest
+// listed directory that contains it. It may import the packages of that directory, and those of
+// lower layers.
+type order [][]string
 
-// everyone, as a row, allows every package of the module but the commands.
-const everyone = "*"
-
-// allowed is the import graph of the house: who may import which of our own
-// packages. A package without a row is a finding: give it one, with thought.
-// Nouns first, then deciders, speakers and hands; see design and ARCHITECTURE.md.
-func allowed() map[string][]string {
-	table := house()
-	maps.Copy(table, pure())
-	maps.Copy(table, nodeRows())
-	maps.Copy(table, scheduler())
-	maps.Copy(table, commandLine())
-	return table
+// groups is the order of the module's packages that do I/O. They may import all pure packages.
+func groups() order {
+	return chain("internal/", "text host api adapter ra node workflow face plan console compat lab cli check")
 }
 
-// pure is the table of the packages that touch no machine, but for the scheduler, which has
-// a house of its own.
-func pure() map[string][]string {
-	return map[string][]string{
-		"member": {}, "cib/option": {}, "cib": {"cib/option", "editdist"}, "cib/resolve": {"cib"}, "heap": {}, "jsonread": {}, "editdist": {}, "promtext": {}, "agent": {"cib"},
-		"graph":  {"cib", "agent"},
-		"status": {"cib", "agent"},
-		"conf":   {"member", "editdist"},
-		"ops":    {"member", "cib", "graph", "status"},
-
-		"ring": {"member"}, "group": {"member"}, "sbd": {}, "drbd": {"cib"}, "galera": {"cib"},
-		"quorum":       {"member"},
-		"qdevice":      {"member"},
-		"replica":      {"cib", "member"},
-		"sched/whatif": {"cib", "drbd", "editdist", "sched", "sched/report", "status"},
-		"transit":      {"cib", "agent", "graph", "heap"},
-		"lrm":          {"cib", "agent", "heap"},
-		"fence":        {"member", "cib", "agent"},
-		"takeover":     {"cib", "agent", "replica"},
-		"journal":      {"cib", "agent", "lrm", "replica"},
-		"attr":         {"member", "cib"},
-		"ticket":       {"member", "cib"}, "ticket/outlook": {"agent", "cib", "graph", "sched", "status"}, "ticket/twin": {"cib"},
-		"colo":    {"cib", "agent", "ops", "intent"},
-		"alert":   {"cib", "agent"},
-		"control": slices.Concat(nouns, []string{"sched", "transit", "replica", "lrm"}),
-		"errand":  {"agent", "graph", "cib", "status", "sched", "intent"},
-		"engine":  slices.Concat(nouns, deciders, []string{"jsonread", "galera"}),
-
-		"migration/cutover": {"cib", "graph", "intent", "status"},
-
-		"intent":    {"cib"},
-		"view":      slices.Concat(nouns, []string{"promtext"}),
-		"blueprint": nouns,
-		"shell/crm": slices.Concat(nouns, []string{"intent", "view", "blueprint"}),
-		"shell/pcs": slices.Concat(nouns, []string{"intent", "view", "blueprint"}),
-		"insight":   slices.Concat(nouns, []string{"sched", "sched/report", "sched/whatif", "drbd", "galera", "errand", "fence", "intent", "shell/crm"}),
-
-		"doctor":       slices.Concat(nouns, []string{"sched", "fence", "insight", "intent"}),
-		"availability": {"cib", "ops", "status"},
-		"migration":    {"cib", "conf", "graph", "sched", "sched/report"},
-
-		"heartbeat": {},
+// pureLayers is the order of the pure packages. Directories in the same layer are independent,
+// so that the basic state machines meet only in the packages that combine them.
+func pureLayers() order {
+	return order{
+		{"member", "heap", "editdist", "jsonread", "promtext", "packaging"},
+		{"cib"},
+		{"agent", "conf"},
+		{"graph", "status"},
+		{"ops"},
+		{"ring", "group", "quorum", "qdevice", "replica", "sched", "transit", "lrm", "fence", "attr", "alert", "availability",
+			"sbd", "ticket", "drbd", "galera", "intent", "view", "blueprint", "heartbeat"},
+		{"control", "journal", "errand", "takeover", "colo", "shell", "migration", "sched/whatif", "ticket/outlook"},
+		{"engine", "insight"},
+		{"doctor"},
 	}
 }
 
-// house is the table of the hands, the faces and the checks.
-func house() map[string][]string {
-	return map[string][]string{
-		"internal/text/textfile": {}, "internal/ra/neutron": {"blueprint"}, "internal/ra/nova": {}, "internal/ra/nova/novatest": {"internal/ra/nova"}, "internal/ra/address": hand(),
-		"internal/ra/inprocess":     append(hand(), "internal/ra/address", "internal/adapter/secret"),
-		"internal/host":             {},
-		"internal/host/logging":     {},
-		"internal/host/linux":       hand(),
-		"internal/adapter/wire":     hand(),
-		"internal/store":            hand(),
-		"internal/adapter/runner":   append(hand(), "internal/adapter/secret", "internal/text/redact"),
-		"internal/text/redact":      {"cib"},
-		"internal/adapter/secret":   hand(),
-		"internal/ra/shipped":       append(hand(), "blueprint", "internal/adapter/cloudkeys", "internal/adapter/secret", "internal/ra/neutron", "internal/ra/nova", "colo", "galera", "internal/api/client", "internal/ra/keeper", "internal/ra/qemu", "intent", "shell/crm"),
-		"internal/ra/novafront":     {"cib", "colo", "internal/api/client", "internal/ra/nova"},
-		"internal/adapter/qmp":      {},
-		"internal/adapter/ssh":      {},
-		"internal/ra/qemu":          {"colo", "internal/adapter/qmp"},
-		"internal/ra/keeper":        {"colo", "ops", "internal/api/client", "internal/ra/qemu"},
-		"internal/adapter/alerts":   append(hand(), "alert"),
-		"internal/adapter/corosync": append(hand(), "group", "quorum"),
-		"internal/adapter/device":   append(hand(), "qdevice", "quorum", "internal/text/token"),
-		"internal/check/qnetd":      {"internal/check/need"},
-		"internal/text/token":       {},
-		"internal/adapter/remote":   append(hand(), "fence", "journal", "jsonread", "lrm", "internal/adapter/runner"),
-		"internal/adapter/witness":  append(hand(), "qdevice", "internal/adapter/device"),
-		"internal/adapter/sbd":      append(hand(), "sbd", "internal/text/textfile", "internal/host/linux", "internal/api/client"), "internal/compat/sbdtools": face("internal/face", "internal/adapter/sbd", "sbd", "internal/host/linux"),
-		"internal/adapter/setup": face("internal/face", "internal/host", "internal/text/token"),
-		"internal/api/access":    append(hand(), "internal/text/token"), "internal/api/apiserver": slices.Concat(nouns, []string{"view", "promtext", "drbd", "internal/api/access", "internal/text/redact"}),
-		"internal/api/apiserver/fake": slices.Concat(nouns, []string{"internal/api/apiserver", "doctor"}),
-		"internal/api/client":         slices.Concat(nouns, []string{"internal/api/apiserver", "jsonread"}),
-		"internal/face":               face(),
-		"internal/check/facetest":     face("internal/face", "internal/api/apiserver/fake", "internal/compat/crmsimulate"),
-		"internal/compat/crmtools":    face("internal/face", "internal/adapter/runner", "internal/adapter/secret", "fence"),
-		"internal/compat/corotools":   face("internal/face"),
-		"internal/plan":               face("internal/face", "drbd", "insight", "internal/compat/crmsimulate"), "internal/console": face("internal/face", "insight", "internal/ra/inprocess", "internal/plan", "internal/api/access", "internal/console/archive"),
-		"internal/console/dist": {}, "internal/console/archive": face(),
-		"internal/compat/crmsimulate": slices.Concat(nouns, speakers, []string{"sched", "transit", "internal/face"}),
-		"internal/check/conformance":  slices.Concat(nouns, speakers, []string{"sched", "transit", "internal/compat/crmsimulate", "internal/face"}),
-		"internal/lab/playground":     face("internal/face", "blueprint", "internal/adapter/setup", "internal/host", "examples", "packaging", "internal/lab/playground/whole"), "internal/lab/playground/whole": {"internal/adapter/qmp"},
-		"internal/lab/sim":      {everyone, "-internal/cli", "-internal/lab/playground", "-internal/lab/rehearse"},
-		"internal/lab/rehearse": slices.Concat(nouns, []string{"sched", "sched/report", "control", "engine", "ticket", "insight", "internal/lab/sim"}),
-		"cmd/mainstay":          {"internal/cli"},
-		"test/e2e":              {everyone},
-		"test/shells":           {everyone},
-		"internal/check/need":   {},
-		"test/messages":         {"internal/node", "internal/node/daemon", "member"},
-		"bench/compare":         {"internal/lab/playground"},
-		"packaging":             {}, "internal/check/lint": {"cib/option"}, "internal/adapter/tickets": append(hand(), "ticket", "ticket/outlook", "internal/api/client", "internal/text/textfile"), "internal/compat/boothtools": face("internal/face", "internal/adapter/tickets", "ticket"),
+// phases is the order of the scheduler's shared data and phases.
+func phases() order {
+	return chain("sched/", "value slab stable report model setting agenda preference unpack state constraint place act order emit show")
+}
+
+// chain returns an order with one directory in each layer.
+func chain(prefix, names string) order {
+	var o order
+	for name := range strings.FieldsSeq(names) {
+		o = append(o, []string{prefix + name})
 	}
+	return o
 }
 
-// nodeRows is the table of the event loop and the services around it. The loop and the services do
-// not import each other; the daemon connects them.
-func nodeRows() map[string][]string {
-	const queue, lines = "internal/node/workqueue", "internal/node/linefile"
-	return map[string][]string{
-		"internal/node": {"agent", "cib", "conf", "engine", "journal", "lrm", "member", "ops", "qdevice", "quorum", "replica",
-			"internal/host", "internal/adapter/remote", "internal/adapter/runner", "internal/adapter/wire"},
-		queue:                      {},
-		lines:                      {},
-		"internal/node/audit":      {"engine", "member", "ops", "internal/api/access", queue, lines},
-		"internal/node/background": {"conf", "engine", "internal/host", "internal/host/linux", queue},
-		"internal/node/checkup":    {"agent", "cib", "doctor", "engine", "fence", "member", "ops", "internal/adapter/runner", "internal/adapter/secret"},
-		"internal/node/confsync":   {"engine", "member"},
-		"internal/node/drbdwatch":  {"cib", "drbd", "ops"},
-		"internal/node/history":    {"cib", "engine", "member", "ops", queue, lines},
-		"internal/node/sbdwatch":   {"cib", "engine", "fence", "sbd", "internal/adapter/sbd", "internal/compat/sbdtools"},
-		"internal/node/secrets":    {"cib", "engine", "member", "ops", "internal/adapter/secret"},
-		"internal/node/versions":   {"cib", "engine", "member", "ops", "replica"},
-		"internal/node/outages":    {"availability", "cib", "engine", "member", "ops", "sched", "status", queue, lines},
-		"internal/node/transfer":   {"member", "ops"},
-		"internal/node/query":      {"control", "engine", "member", "ops"},
-		"internal/node/users":      {"engine", "ops", "internal/api/access"},
-		"internal/node/daemon": slices.Concat(hand(), []string{
-			"alert", "attr", "drbd", "engine", "fence", "insight", "intent", "journal", "quorum", "replica", "sbd", "sched",
-			"internal/adapter/alerts", "internal/adapter/corosync", "internal/adapter/device", "internal/adapter/remote",
-			"internal/adapter/runner", "internal/adapter/sbd", "internal/adapter/setup", "internal/api/access", "internal/api/apiserver",
-			"internal/compat/boothtools", "internal/compat/corotools", "internal/compat/crmtools", "internal/compat/sbdtools",
-			"internal/host/linux", "internal/host/systemd", "internal/ra/inprocess", "internal/ra/shipped",
-			"internal/node", "internal/node/audit", "internal/node/background", "internal/node/drbdwatch", "internal/node/history",
-			"internal/node/sbdwatch", "internal/node/secrets", "internal/node/users", "internal/node/versions", queue,
-			"doctor", "internal/adapter/secret", "internal/api/client", "internal/node/checkup", "internal/node/confsync", "internal/node/outages", "internal/node/transfer",
-			"internal/node/addresswatch", "internal/node/linkcheck", "internal/node/query"}),
-		"internal/node/linkcheck":    {"member"},
-		"internal/node/addresswatch": {"cib", "ops", "internal/ra/address"},
+// locate returns the directory that a package belongs to and its layer, or "" and -1.
+func (o order) locate(pkg string) (dir string, layer int) {
+	layer = -1
+	for i, dirs := range o {
+		for _, d := range dirs {
+			if within(pkg, d) && len(d) > len(dir) {
+				dir, layer = d, i
+			}
+		}
 	}
+	return dir, layer
 }
 
-// hand is the row of a package that touches the machine and has no opinion.
-func hand() []string {
-	return slices.Concat(nouns, []string{"internal/host", "internal/host/hostcache", "internal/host/logging"})
+// check returns why an import violates the order, or "". It ignores packages that it does not list.
+func (o order) check(from, to string) string {
+	fromDir, fromLayer := o.locate(from)
+	toDir, toLayer := o.locate(to)
+	if fromDir == "" || toDir == "" || fromDir == toDir || toLayer < fromLayer {
+		return ""
+	}
+	return toDir + " is not below " + fromDir
 }
 
-// face is the row of a package that talks to a running cluster as its user does.
-func face(more ...string) []string {
-	return slices.Concat(nouns, speakers, []string{"sched", "errand", "internal/api/client", "internal/api/apiserver", "internal/text/textfile", "internal/host/logging", "internal/text/redact", "internal/adapter/ssh"}, more)
+// within reports whether a package is one of the directories, or lies below one.
+func within(pkg string, dirs ...string) bool {
+	return slices.ContainsFunc(dirs, func(d string) bool { return pkg == d || strings.HasPrefix(pkg, d+"/") })
 }
 
-// checkImports compares every import of our own packages, outside of tests, with
-// the table.
+// checkImport returns why one package of the module must not import another, or "".
+func checkImport(from, to string) string {
+	if within(from, "test", "bench", "examples") {
+		return ""
+	}
+	for _, o := range []order{groups(), pureLayers(), phases()} {
+		if why := o.check(from, to); why != "" {
+			return why
+		}
+	}
+	const loop = "internal/node"
+	switch {
+	case isPure(from) && !isPure(to):
+		return "pure packages import only pure packages"
+	case within(to, "cmd", "test", "bench"):
+		return "programs and tests are not libraries"
+	case within(from, "cmd") && to != "internal/cli":
+		return "the program only calls internal/cli"
+	case within(from, "internal/text", "internal/host", "internal/adapter") && within(to, "engine", "control", "sched"):
+		return "adapters perform effects and make no decisions"
+	case from == loop && !isPure(to) && to != "internal/host" && !within(to, loop+"/internal", "internal/adapter/wire", "internal/adapter/runner", "internal/adapter/remote"):
+		return "the event loop must also run on a simulated machine"
+	case isService(from) && within(to, loop) && !within(to, from, loop+"/workqueue", loop+"/linefile"):
+		return "only internal/node/daemon connects the event loop and its services"
+	case isFamily(to) && from != "internal/cli":
+		return "only internal/cli imports a command family"
+	case within(to, "internal/compat") && !within(from, "internal/compat", "internal/check") && !isDispatcher(from):
+		return "only the commands that dispatch to the compatible tools import them"
+	}
+	return ""
+}
+
+// isService reports whether a package is one of the daemon's services around the event loop.
+func isService(pkg string) bool {
+	return path.Dir(pkg) == "internal/node" && pkg != "internal/node/daemon" && pkg != "internal/node/process"
+}
+
+func isFamily(pkg string) bool {
+	return path.Dir(pkg) == "internal/cli" && strings.HasSuffix(pkg, "cmd")
+}
+
+// isDispatcher reports whether a package makes compatible tools available as programs or subcommands.
+func isDispatcher(pkg string) bool {
+	return pkg == "internal/cli" || pkg == "internal/cli/shellcmd" || pkg == "internal/cli/heartbeatcmd"
+}
+
+// checkLibrary returns why a package must not import a library from outside the module, or "".
+func checkLibrary(from, library string) string {
+	if _, layer := groups().locate(from); layer >= 0 && within(library, "github.com/spf13/cobra", "golang.org/x/term") {
+		if _, terminal := groups().locate("internal/face"); layer < terminal {
+			return "the terminal belongs to the front ends"
+		}
+	}
+	return ""
+}
+
+// isPlaced reports whether the orders cover a package, or need not.
+func isPlaced(pkg string) bool {
+	group, _ := groups().locate(pkg)
+	layer, _ := pureLayers().locate(pkg)
+	return group != "" || layer != "" || within(pkg, "cmd", "test", "bench", "examples")
+}
+
+// checkImports checks the imports of all files except tests.
 func checkImports(m *Module) []Finding {
-	table := allowed()
 	var out []Finding
 	for _, p := range m.Packages {
 		code := p.Code()
-		row, known := table[p.Path]
-		if !known && len(code) > 0 && !strings.HasPrefix(p.Path, "examples") {
+		if len(code) > 0 && !isPlaced(p.Path) {
 			out = append(out, m.at("imports", code[0].AST.Package,
-				"package %s has no row in the import table; give it one in internal/check/lint/imports.go", p.Path))
+				"package %s is in no group or layer; move it into one, or extend the order in internal/check/lint/imports.go", p.Path))
 			continue
 		}
 		for _, f := range code {
 			for _, imp := range f.AST.Imports {
+				check := checkLibrary
 				to, ours := ownImport(imp.Path.Value)
-				if ours && !permits(row, to) {
-					out = append(out, m.at("imports", imp.Pos(), "%s must not import %s", p.Path, to))
+				if ours {
+					check = checkImport
+				}
+				if why := check(p.Path, to); why != "" {
+					out = append(out, m.at("imports", imp.Pos(), "%s must not import %s: %s", p.Path, to, why))
 				}
 			}
 		}
 	}
 	return out
-}
-
-// permits tells whether a row lets its package import another one.
-func permits(row []string, to string) bool {
-	if slices.Contains(row, "-"+to) || slices.Contains(row, "-"+path.Dir(to)) { // an exclusion covers the packages one level below
-		return false
-	}
-	if strings.HasPrefix(to, "cib/") && slices.Contains(row, "cib") { // they say what a CIB means
-		return true
-	}
-	return slices.Contains(row, to) || slices.Contains(row, everyone)
 }
 
 // ownImport strips the quotes and the module's name off an import path and tells

@@ -50,8 +50,10 @@ type Package struct {
 
 // Pure tells whether the package may neither touch the machine nor read a clock:
 // everything that is not below internal, cmd, test, bench or examples.
-func (p *Package) Pure() bool {
-	top, _, _ := strings.Cut(p.Path, "/")
+func (p *Package) Pure() bool { return isPure(p.Path) }
+
+func isPure(pkg string) bool {
+	top, _, _ := strings.Cut(pkg, "/")
 	return !slices.Contains([]string{"internal", "cmd", "test", "bench", "examples", "."}, top)
 }
 
@@ -147,6 +149,7 @@ func Rules() []Rule {
 		{"parse", func(m *Module) []Finding { return m.broken }},
 		{"imports", checkImports},
 		{"purity", checkPurity},
+		{"workflows", checkWorkflows},
 		{"options", checkOptionReaders},
 		{"size", checkSize},
 		{"names", checkNames},

@@ -97,21 +97,3 @@ func TestLengths(t *testing.T) {
 		t.Errorf("got %v, want one finding for the long file and one for the long function", got)
 	}
 }
-
-func TestTableIsAcyclic(t *testing.T) {
-	table := allowed()
-	var visit func(p string, trail []string)
-	visit = func(p string, trail []string) {
-		if slices.Contains(trail, p) {
-			t.Fatalf("cycle: %v → %s", trail, p)
-		}
-		for _, to := range table[p] {
-			if to != everyone && !strings.HasPrefix(to, "-") {
-				visit(to, append(trail, p))
-			}
-		}
-	}
-	for p := range table {
-		visit(p, nil)
-	}
-}

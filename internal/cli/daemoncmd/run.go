@@ -68,7 +68,7 @@ func (a *app) runCommand() *cobra.Command {
 				logFile = ""
 			}
 			section := process.ReadLogging(cfg.ConfigFile)
-			cfg.LogFile = process.LogFile(logFile, section)
+			cfg.LogFile, cfg.Tools = process.LogFile(logFile, section), a.Program.ToolNames()
 			log, err := process.OpenLog(logFile, debug, section)
 			if err != nil {
 				return face.Failf(face.Error, "cannot open the log: %v", err)
@@ -80,7 +80,6 @@ func (a *app) runCommand() *cobra.Command {
 			if check {
 				return a.checkNode(ctx, cfg, tickets)
 			}
-			cfg.Tools = a.Program.ToolNames()
 			cfg.Log, cfg.EnrolPort, cfg.Tickets = log, enrolPort, ticketctl.API(tickets, cfg.Socket)
 			cfg.HostCache = hostcache.Open(cfg.RunDir, net.DefaultResolver.LookupNetIP, log)
 			release, err := process.LockNode(cfg.StateDir, cfg.Socket)

@@ -34,7 +34,7 @@ func API(config, socket string) func(context.Context, ops.Request) (any, error) 
 		}
 		if p := (*ops.Problem)(nil); err != nil && !errors.As(err, &p) {
 			p = failure.From(err).Problem()
-			p.Kind = ops.Failed // the only kind that these routes have ever returned for such errors
+			p.Kind = ops.Failed // clients of these routes rely on this kind and its HTTP status
 			err = p
 		}
 		return answer, err
