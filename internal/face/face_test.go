@@ -51,8 +51,8 @@ func TestMeaningsAreComplete(t *testing.T) {
 		known[m.Code] = true
 	}
 	for _, k := range []ops.ProblemKind{ops.Invalid, ops.Stale, ops.Exists, ops.NotFound, ops.Denied, ops.NoQuorum, ops.Unavailable, ops.TimedOut, ops.Failed, ops.Internal} {
-		if !known[problemCode(k)] {
-			t.Errorf("code %d of %s is not explained", problemCode(k), k)
+		if !known[CodeOf(&ops.Problem{Kind: k})] {
+			t.Errorf("code %d of %s is not explained", CodeOf(&ops.Problem{Kind: k}), k)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"mainstay/agent"
+	disks "mainstay/internal/adapter/sbd"
 	"mainstay/internal/face"
 )
 
@@ -142,7 +143,7 @@ func TestWatchdogsAreListed(t *testing.T) {
 }
 
 func TestMetadata(t *testing.T) {
-	m, err := agent.ParseMetadata([]byte(Metadata))
+	m, err := agent.ParseMetadata([]byte(disks.AgentMetadata))
 	if err != nil || m.Parameter("sbd_device") == nil || m.Action("reboot") == nil || m.Action("list") == nil {
 		t.Errorf("%+v, %v", m, err)
 	}
