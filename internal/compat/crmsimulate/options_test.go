@@ -9,12 +9,12 @@ import (
 
 func TestParseOp(t *testing.T) {
 	for spec, want := range map[string]dryrun.Operation{
-		"vip_monitor_10000@n1=7":      {"vip", "monitor", 10000, "n1", 7},
-		"my_vip_start_0@n1.example=1": {"my_vip", "start", 0, "n1.example", 1},
-		"db:0_promote_0@n2=9":         {"db:0", "promote", 0, "n2", 9},
-		"my_vm_migrate_to_0@n2=1":     {"my_vm", "migrate_to", 0, "n2", 1},
-		"vm_migrate_from_0@n2=1":      {"vm", "migrate_from", 0, "n2", 1},
-		"a_reload-agent_0@n2=1":       {"a", "reload-agent", 0, "n2", 1},
+		"vip_monitor_10000@n1=7":      {Resource: "vip", Task: "monitor", Interval: 10000, Node: "n1", RC: 7},
+		"my_vip_start_0@n1.example=1": {Resource: "my_vip", Task: "start", Interval: 0, Node: "n1.example", RC: 1},
+		"db:0_promote_0@n2=9":         {Resource: "db:0", Task: "promote", Interval: 0, Node: "n2", RC: 9},
+		"my_vm_migrate_to_0@n2=1":     {Resource: "my_vm", Task: "migrate_to", Interval: 0, Node: "n2", RC: 1},
+		"vm_migrate_from_0@n2=1":      {Resource: "vm", Task: "migrate_from", Interval: 0, Node: "n2", RC: 1},
+		"a_reload-agent_0@n2=1":       {Resource: "a", Task: "reload-agent", Interval: 0, Node: "n2", RC: 1},
 	} {
 		if got, err := parseOp(spec); err != nil || got != want {
 			t.Errorf("%s: %+v %v, want %+v", spec, got, err, want)

@@ -1,8 +1,10 @@
 package crmtools
 
 import (
+	"io"
 	"strings"
 	"testing"
+	"time"
 
 	"mainstay/cib"
 	"mainstay/internal/api/apiserver/fake"
@@ -11,10 +13,10 @@ import (
 )
 
 func TestCrmadminNeedsReply(t *testing.T) {
-	w, _ := waiting(t)
 	c := fake.New(cib.Empty(), "node1", "node2", "node3")
 	c.Change(func(s *ops.State) { s.Suspects, s.Coordinator = []string{"node2"}, "node2" })
-	w.env.Socket = fake.Serve(t, c)
+	now := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
+	env := &face.Env{Stdout: io.Discard, Stderr: io.Discard, Socket: fake.Serve(t, c), Getenv: func(string) string { return "" }, Now: func() time.Time { return now }}
 	for line, want := range map[string]struct {
 		code face.Code
 		text string
@@ -29,8 +31,8 @@ func TestCrmadminNeedsReply(t *testing.T) {
 		"-S node3 -t 5weeks": {face.Usage, "Error parsing option"},
 	} {
 		var out strings.Builder
-		w.env.Name, w.env.Stdout, w.env.Stderr = "crmadmin", &out, &out
-		if code := crmadmin(t.Context(), w.env, strings.Fields(line)); code != want.code || !strings.Contains(out.String(), want.text) {
+		env.Name, env.Stdout, env.Stderr = "crmadmin", &out, &out
+		if code := crmadmin(t.Context(), env, strings.Fields(line)); code != want.code || !strings.Contains(out.String(), want.text) {
 			t.Errorf("%s: exit code %d: %s", line, code, &out)
 		}
 	}

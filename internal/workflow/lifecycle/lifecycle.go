@@ -57,7 +57,8 @@ const (
 // Controller performs the operations for one command.
 type Controller struct {
 	workflow.Env
-	// Report receives the steps on each node; all other events go to Progress. It is never called concurrently.
+	// Report receives the steps on each node; all other events go to Progress.
+	// It is never called concurrently.
 	Report func(node string, e Event)
 
 	self string // the node on which runOn needs no ssh

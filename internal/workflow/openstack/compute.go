@@ -105,7 +105,7 @@ func (dep *Deployer) planComputes(s *site, file string, o Options) int {
 func (dep *Deployer) warnOfOmitted(s *site, file string) {
 	if len(s.omittedHosts) > 0 {
 		dep.Warn(fmt.Sprintf("%s no longer lists the compute hosts %s, which stay in service", file, strings.Join(s.omittedHosts, ", ")),
-			fmt.Sprintf("move their instances to other hosts, then run: mainstay openstack apply --all --prune %s", file))
+			"move their instances to other hosts, then run: mainstay openstack apply --all --prune "+file)
 	}
 }
 
@@ -145,7 +145,7 @@ func (dep *Deployer) applyComputes(ctx context.Context, s *site, file string) er
 		switch err := dep.sendBundle(ctx, s, n); {
 		case ssh.Unreachable(err):
 			dep.Warn(fmt.Sprintf("the compute node %s did not receive its settings: %v", n.Name, err),
-				fmt.Sprintf("without ssh, %s", formatHandover(file, n.Name)))
+				"without ssh, "+formatHandover(file, n.Name))
 		case err != nil:
 			return err
 		default:

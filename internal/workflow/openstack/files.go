@@ -159,7 +159,7 @@ func (dep *Deployer) writeFiles(ctx context.Context, s *site) error {
 			continue
 		}
 		if _, _, err := findOwner(s.below, f.Owner); err != nil && !f.there && hasAccounts(s.below) {
-			dep.Progress(workflow.Event{Level: workflow.Warning, Subject: f.path, Text: fmt.Sprintf("%v", err),
+			dep.Progress(workflow.Event{Level: workflow.Warning, Subject: f.path, Text: err.Error(),
 				Remedy: fmt.Sprintf("install the service's package in the image, and run: chown %s %s", f.Owner, f.Path)})
 		}
 		if err := f.write(s.below); err != nil {
