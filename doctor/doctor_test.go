@@ -3,6 +3,7 @@ package doctor_test
 import (
 	"errors"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -97,6 +98,15 @@ func (c *cluster) rewrite(old, replacement string) {
 		c.t.Fatalf("cannot replace %q: %v", old, err)
 	}
 	c.state.CIB = root
+}
+
+// failStop runs the next transition, in which the stop of a resource fails.
+func (c *cluster) failStop(id string) {
+	in := sched.Input{CIB: c.state.CIB, Now: now}
+	c.state.CIB = crmsimulate.Outcome(in, sched.Schedule(in).Graph)
+	text := string(c.state.CIB.AppendXML(nil, false))
+	stop := regexp.MustCompile(`<lrm_rsc_op [^>]*operation_key="` + id + `_stop_0"[^>]*>`).FindString(text)
+	c.rewrite(stop, strings.NewReplacer(`rc-code="0"`, `rc-code="1"`, `transition-magic="0:0;`, `transition-magic="0:1;`).Replace(stop))
 }
 
 const powerMetadata = `<resource-agent name="x"><actions><action name="reboot"/><action name="status"/><action name="list"/></actions></resource-agent>`
@@ -228,6 +238,10 @@ func TestFindings(t *testing.T) {
 		{"node offline", power + web, func(c *cluster) { c.state.CIB = insight.Off(c.state.CIB, "n2") }, "node-offline:n2", "ok"},
 		{"node unclean", power + web, func(c *cluster) { c.state.CIB = insight.Lose(c.state.CIB, "n2") }, "fencing-pending:n2", "ok"},
 		{"maintenance", power + web, func(c *cluster) { c.load("property maintenance-mode=true") }, "maintenance", "down"},
+		{"disabled, but blocked after a failed stop", power + web, func(c *cluster) {
+			c.load("primitive web ocf:heartbeat:nginx op stop on-fail=block meta target-role=Stopped")
+			c.failStop("web")
+		}, "", "down"},
 		{"agent missing on all targets", power + web, func(c *cluster) { c.hosts["n1"], c.hosts["n2"] = host{"agent nginx"}, host{"agent nginx"} },
 			"no-failover:web agent-missing:n1:ocf:heartbeat:nginx agent-missing:n2:ocf:heartbeat:nginx", "down"},
 		{"agent missing on the first target", power + web + "location next web 50: n2", func(c *cluster) { c.hosts["n2"] = host{"agent nginx"} },

@@ -117,7 +117,8 @@ func (d *diagnosis) checkFailover() {
 			continue
 		}
 		for _, o := range loss.Outages {
-			if o.ForGood {
+			// A disabled resource can still be active, for example after a failed stop.
+			if r := d.config.Resource(o.Service); o.ForGood && (r == nil || !r.Disabled()) {
 				d.report(NoFailover, o.Service, fmt.Sprintf("%s cannot fail over: %s", o.Service, o.Why), "It stays down if "+node+" fails.",
 					fmt.Sprintf(`Make another node eligible; "mainstay explain %s" shows what excludes each.`, o.Service))
 			}
