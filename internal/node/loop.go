@@ -257,7 +257,7 @@ func (l *Loop) tick() {
 			l.wireIn(wire.Tick{})
 		}
 	}
-	if w := l.engine.Wake(); w != 0 && w <= now {
+	if w := l.engine.Wake(); w != 0 && w <= now || l.wouldMissFeeding(now) {
 		l.engineIn(engine.Tick{})
 	}
 }

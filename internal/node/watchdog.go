@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"mainstay/conf"
 	"mainstay/engine"
 	"mainstay/ops"
 )
@@ -27,6 +28,12 @@ const feedings = 4
 // MaxFeedInterval is the longest interval between two watchdog resets while a stall tolerance is
 // in force. A stall may begin at the end of the interval.
 const MaxFeedInterval = 500 * time.Millisecond
+
+// SurvivedPause is the longest pause after which a daemon feeds a watchdog with this timeout in
+// time. It must first wait for the token's next round.
+func SurvivedPause(timeout time.Duration, c *conf.Config) time.Duration {
+	return timeout - c.Watchdog.Pretimeout - MaxFeedInterval - c.Totem.Token*2/3
+}
 
 // prepareWatchdog arms the watchdog of a node that starts, or tells why it cannot run.
 func (l *Loop) prepareWatchdog() error {
@@ -93,6 +100,12 @@ func (l *Loop) watchdog() {
 	default:
 		l.hungry(true, w)
 	}
+}
+
+// wouldMissFeeding reports whether the watchdog is due and may not be fed. The engine renews its
+// lease only in a step, and nothing else makes it take one in an idle cluster of one node.
+func (l *Loop) wouldMissFeeding(now time.Duration) bool {
+	return l.guard.armed && l.guard.next <= now && !l.engine.Watchdog(now).Live
 }
 
 // timeoutChanged reports whether the device needs another timeout, because the node first gained

@@ -195,3 +195,15 @@ func TestSimWatchdogChangedWhileLost(t *testing.T) {
 		}
 	}
 }
+
+// A cluster of one node has no token to receive, and must keep feeding its watchdog while idle.
+func TestSimSingleNodeFeedsItsWatchdog(t *testing.T) {
+	for _, tolerance := range []time.Duration{0, 8 * time.Second} {
+		c := disklessSBD(t, 1, Options{Token: time.Second, Tolerance: tolerance, RebootTime: rebootTime}, "10", "", 0)
+		c.Edit("n1", func(error) {}, propertyEdit("stop-all-resources", "true")) // no monitor wakes the daemon
+		c.Run(c.Now + 5*time.Minute)
+		if m := c.Machine("n1"); m.boots != 1 || m.dog.timeout == 0 {
+			t.Errorf("with a stall tolerance of %v, the node booted %d times, and has a watchdog timeout of %v", tolerance, m.boots, m.dog.timeout)
+		}
+	}
+}
