@@ -3,6 +3,8 @@ package sim
 import (
 	"fmt"
 	"time"
+
+	"mainstay/internal/node"
 )
 
 // drawStall picks the faults of one stall: a node stops, with its clocks or without, or the
@@ -30,9 +32,20 @@ func (c *Cluster) drawStall() []Fault {
 	return all
 }
 
+// harmlessStall is the stall tolerance, unless a watchdog ends sooner. A node warns about that.
+func (c *Cluster) harmlessStall() time.Duration {
+	longest := c.conf.StallTolerance()
+	for _, m := range c.Machines {
+		if m.dog.timeout > 0 {
+			longest = min(longest, node.SurvivedPause(m.dog.timeout, c.conf))
+		}
+	}
+	return longest
+}
+
 // stall plays one stall within the tolerance, often of its full length, and describes it.
 func (c *Cluster) stall() string {
-	tolerance := c.conf.StallTolerance()
+	tolerance := c.harmlessStall()
 	faults, length := c.drawStall(), min(tolerance, time.Duration(c.rng.Int64N(int64(tolerance*3/2))))
 	for _, f := range faults {
 		c.Inject(f)

@@ -112,6 +112,20 @@ func TestSimUpgradeFromEachRelease(t *testing.T) {
 	})
 }
 
+// With a token timeout of 3 s, a stonith-watchdog-timeout of 10 s leaves the watchdog too little
+// time for a stall of the full tolerance. The stall that "mainstay status" promises is harmless.
+func TestSimTightWatchdogSurvivesShorterStalls(t *testing.T) {
+	c := disklessSBD(t, 1, Options{Token: 3 * time.Second, Tolerance: 8030 * time.Millisecond}, "10", "", 0, 0, 0)
+	if got := c.harmlessStall(); got != 6500*time.Millisecond {
+		t.Errorf("stalls of up to %v are harmless, want 6.5 s", got)
+	}
+	for range 30 {
+		if problem := c.checkStall(); problem != "" {
+			t.Fatal(problem)
+		}
+	}
+}
+
 // upgradeUnnoticed upgrades a node. No resource may notice, and the members must then agree on a
 // message version.
 func (c *Cluster) upgradeUnnoticed(t *testing.T, node string, want int) {

@@ -39,8 +39,7 @@ func (c *Cluster) reportShortTimeouts(out *ops.State, links node.Links) {
 
 // watchdogWarning is "" if the watchdog outlasts a pause of the daemon and the token's next round.
 func watchdogWarning(file *conf.Config, links node.Links) string {
-	survived := links.Watchdog - file.Watchdog.Pretimeout - node.MaxFeedInterval - file.Totem.Token*2/3
-	if links.Watchdog == 0 || links.Tolerance == 0 || survived >= links.Tolerance {
+	if links.Watchdog == 0 || links.Tolerance == 0 || node.SurvivedPause(links.Watchdog, file) >= links.Tolerance {
 		return ""
 	}
 	remedy := "raise stonith-watchdog-timeout, or use a device that accepts a longer timeout"
