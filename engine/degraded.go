@@ -19,8 +19,9 @@ const DegradedAlarm = "degraded"
 
 // degradations derives those alarms from the CIB, so that every member shows them.
 type degradations struct {
-	alarms  alarms                      // apart from the others, which they could crowd out
-	scanned map[*cib.Elem][]degradation // by node_state, which is immutable
+	alarms     alarms                      // apart from the others, which they could crowd out
+	scanned    map[*cib.Elem][]degradation // by node_state, which is immutable
+	byResource map[string][]degradation
 }
 
 // degradation is a current degraded result of a resource on a node.
@@ -29,8 +30,7 @@ type degradation struct{ resource, node, reason string }
 // updateDegraded raises and clears the alarms. u is nil if the whole CIB may have changed.
 func (e *Engine) updateDegraded(u *replica.Update) {
 	d := &e.degraded
-	if u != nil && len(d.alarms.list) == 0 && len(u.Edits) == 0 &&
-		!slices.ContainsFunc(u.Records, func(r replica.Record) bool { return strings.Contains(r.Op, `rc-code="19`) }) {
+	if u != nil && !d.affectedBy(u) {
 		return
 	}
 	scanned, byResource := map[*cib.Elem][]degradation{}, map[string][]degradation{}
@@ -44,7 +44,7 @@ func (e *Engine) updateDegraded(u *replica.Update) {
 			byResource[x.resource] = append(byResource[x.resource], x)
 		}
 	}
-	d.scanned = scanned
+	d.scanned, d.byResource = scanned, byResource
 	d.alarms.over(func(a alarm) bool { return byResource[a.Source] == nil })
 	for _, rsc := range slices.Sorted(maps.Keys(byResource)) {
 		next := describeDegraded(byResource[rsc])
@@ -52,6 +52,18 @@ func (e *Engine) updateDegraded(u *replica.Update) {
 			d.alarms.raise(next, e.now)
 		}
 	}
+}
+
+// affectedBy reports whether an update can raise, change or clear an alarm. Most cannot, and they
+// must not cost a pass over a node's history.
+func (d *degradations) affectedBy(u *replica.Update) bool {
+	if len(u.Edits) > 0 || len(d.byResource) > 0 && len(u.Erasures)+len(u.Gone)+len(u.Left) > 0 {
+		return true
+	}
+	return slices.ContainsFunc(u.Records, func(r replica.Record) bool {
+		resource, _, _ := strings.Cut(r.Rsc, ":")
+		return d.byResource[resource] != nil || r.IsDegraded()
+	})
 }
 
 // describeDegraded returns one alarm for all instances of a resource.

@@ -75,6 +75,11 @@ type Record struct {
 	Last  string     `json:",omitempty"` // not empty: a copy kept as the last failure; the result itself has its own record
 }
 
+// IsDegraded reports whether the agent returned OCF_DEGRADED or OCF_DEGRADED_PROMOTED.
+func (r Record) IsDegraded() bool {
+	return strings.Contains(r.Op, `rc-code="190"`) || strings.Contains(r.Op, `rc-code="191"`)
+}
+
 // Erasure removes history: single records (Ops), one resource's, or that of all
 // resources (Rsc "") on a node (Node "": on all nodes). FailuresOnly keeps the
 // history of resources without a failure.
