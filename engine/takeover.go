@@ -32,6 +32,7 @@ type takeovers struct {
 	machine *takeover.Machine
 	planner *takeover.Planner // nil if no address has opted in
 	inUse   bool              // an address has opted in since the daemon started
+	planned bool              // the membership supports takeovers, so the machine has plans
 	root    *cib.Elem         // from which the machine's plans were made
 	cluster takeover.Cluster  // as the machine knows it
 	results []takeover.Executed
@@ -142,7 +143,7 @@ func (e *Engine) planTakeovers() bool {
 	if root == t.root || !e.replica.Synced() {
 		return false
 	}
-	before := t.planner
+	before, old := t.planner, t.root
 	if root.Child("configuration") != t.root.Child("configuration") {
 		t.planner = takeover.NewPlanner(e.name, root, e.now.Wall)
 	}
@@ -150,11 +151,16 @@ func (e *Engine) planTakeovers() bool {
 		return false
 	}
 	t.inUse = true
-	var plans takeover.Plans
-	if e.group == nil && e.replica.Features() >= takeoverFeature {
-		plans = t.planner.Plans(root, e.takeoverCluster().Members)
+	planned := t.planned
+	t.planned = e.group == nil && e.replica.Features() >= takeoverFeature
+	switch {
+	case !t.planned:
+		e.takeoverIn(takeover.Plans(nil))
+	case planned && t.planner == before:
+		e.takeoverIn(t.planner.Changes(old, root, e.takeoverCluster().Members))
+	default:
+		e.takeoverIn(t.planner.Plans(root, e.takeoverCluster().Members))
 	}
-	e.takeoverIn(plans)
 	return true
 }
 

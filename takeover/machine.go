@@ -69,6 +69,8 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 		}
 	case Plans:
 		m.setPlans(in)
+	case PlanChanges:
+		m.changePlans(in)
 	case Cluster:
 		m.setCluster(in)
 	case Overdue:
@@ -105,14 +107,25 @@ func (m *Machine) setPlans(plans Plans) {
 		m.address(id)
 	}
 	for id, a := range m.addresses { //order: each is changed by itself
-		plan := plans[id]
-		a.announce = a.announce || a.plan.Copies > 1 && plan.Copies == 1
-		if plan.Mark != a.plan.Mark {
-			a.mark = cmp.Or(a.mark, plan.Mark) // the previous daemon may have set it
-		}
-		a.plan, a.term = plan, max(a.term, plan.Term)
+		a.setPlan(plans[id])
 	}
 	m.updateAll()
+}
+
+func (m *Machine) changePlans(changes PlanChanges) {
+	for _, id := range slices.Sorted(maps.Keys(changes)) {
+		a := m.address(id)
+		a.setPlan(changes[id])
+		m.update(a)
+	}
+}
+
+func (a *address) setPlan(plan Plan) {
+	a.announce = a.announce || a.plan.Copies > 1 && plan.Copies == 1
+	if plan.Mark != a.plan.Mark {
+		a.mark = cmp.Or(a.mark, plan.Mark) // the previous daemon may have set it
+	}
+	a.plan, a.term = plan, max(a.term, plan.Term)
 }
 
 func (m *Machine) setCluster(c Cluster) {

@@ -37,6 +37,7 @@ type Planner struct {
 	config    *resolve.Config
 	addresses []resolve.StatelessAddress
 	permanent map[string]map[string]string // attributes of cluster nodes
+	readers   map[string][]int             // by primitive, the addresses whose plans depend on its history
 }
 
 // NewPlanner returns nil if no address moves on suspicion. Date rules are evaluated at now.
@@ -48,6 +49,12 @@ func NewPlanner(self string, root *cib.Elem, now time.Time) *Planner {
 	if p.addresses, _ = p.config.StatelessAddresses(); len(p.addresses) == 0 {
 		return nil
 	}
+	p.readers = map[string][]int{}
+	for i, a := range p.addresses {
+		for _, r := range historiesRead(a) {
+			p.readers[r.ID] = append(p.readers[r.ID], i)
+		}
+	}
 	for n := range root.Path("configuration", "nodes").Named("node") {
 		if cib.IsMember(n) {
 			p.permanent[n.Get("uname")] = p.config.NodeAttributes(n)
@@ -56,11 +63,15 @@ func NewPlanner(self string, root *cib.Elem, now time.Time) *Planner {
 	return p
 }
 
+func historiesRead(a resolve.StatelessAddress) []*resolve.Resource {
+	return slices.Concat([]*resolve.Resource{a.Resource}, a.With, a.Apart)
+}
+
 type node struct {
 	name    string
 	member  bool
-	attrs   map[string]string // nil for a remote node
-	history *cib.Elem         // <lrm_resources>
+	attrs   map[string]string      // nil for a remote node
+	history map[string][]*cib.Elem // the <lrm_resource> of each instance, by primitive
 }
 
 // Plans evaluates the status of root, which must have the planner's configuration.
@@ -68,20 +79,90 @@ func (p *Planner) Plans(root *cib.Elem, members []string) Plans {
 	if p == nil {
 		return nil
 	}
+	return p.plans(root, members, p.addresses)
+}
+
+// Changes returns the plans that may differ between two CIBs with the planner's configuration and
+// the same members. An operation's result affects only the addresses that depend on its resource.
+func (p *Planner) Changes(old, root *cib.Elem, members []string) PlanChanges {
+	changed, onlyHistory := changedHistories(old.Child("status"), root.Child("status"))
+	if !onlyHistory {
+		return PlanChanges(p.plans(root, members, p.addresses))
+	}
+	var indexes []int
+	for _, id := range changed {
+		indexes = append(indexes, p.readers[id]...)
+	}
+	if len(indexes) == 0 {
+		return nil
+	}
+	slices.Sort(indexes)
+	var affected []resolve.StatelessAddress
+	for _, i := range slices.Compact(indexes) {
+		affected = append(affected, p.addresses[i])
+	}
+	return PlanChanges(p.plans(root, members, affected))
+}
+
+// changedHistories compares two status sections, which share what has not changed. It returns the
+// primitives whose history may differ, or false if the nodes or their attributes do.
+func changedHistories(old, status *cib.Elem) (primitives []string, onlyHistory bool) {
+	if len(old.Kids()) != len(status.Kids()) {
+		return nil, false
+	}
+	for i, state := range status.Kids() {
+		before := old.Kids()[i]
+		if state == before {
+			continue
+		}
+		if !slices.Equal(state.Attrs(), before.Attrs()) || state.Child("transient_attributes") != before.Child("transient_attributes") {
+			return nil, false
+		}
+		was, is := before.Path("lrm", "lrm_resources").Kids(), state.Path("lrm", "lrm_resources").Kids()
+		common := min(len(was), len(is))
+		for j := range common {
+			if was[j] != is[j] {
+				primitives = append(primitives, primitiveOf(was[j]), primitiveOf(is[j]))
+			}
+		}
+		for _, history := range slices.Concat(was[common:], is[common:]) {
+			primitives = append(primitives, primitiveOf(history))
+		}
+	}
+	return primitives, true
+}
+
+func primitiveOf(history *cib.Elem) string {
+	id, _, _ := strings.Cut(history.ID(), ":")
+	return id
+}
+
+func (p *Planner) plans(root *cib.Elem, members []string, addresses []resolve.StatelessAddress) Plans {
+	needed := map[string]bool{}
+	for _, a := range addresses {
+		for _, r := range historiesRead(a) {
+			needed[r.ID] = true
+		}
+	}
 	var nodes []node
 	for state := range root.Child("status").Named("node_state") {
 		name := state.Get("uname")
-		n := node{name, slices.Contains(members, name), maps.Clone(p.permanent[name]), state.Path("lrm", "lrm_resources")}
+		n := node{name, slices.Contains(members, name), maps.Clone(p.permanent[name]), map[string][]*cib.Elem{}}
 		if n.attrs != nil {
 			if !n.member && !option.FencingEnabled.Get(p.config.Options()) {
 				continue // nothing clears its history, and the scheduler ignores it
 			}
 			maps.Copy(n.attrs, p.config.InstanceAttributes(state.Child("transient_attributes")))
 		}
+		for _, history := range state.Path("lrm", "lrm_resources").Kids() {
+			if id := primitiveOf(history); needed[id] {
+				n.history[id] = append(n.history[id], history)
+			}
+		}
 		nodes = append(nodes, n)
 	}
 	plans := Plans{}
-	for _, a := range p.addresses {
+	for _, a := range addresses {
 		plans[a.ID] = p.plan(a, nodes)
 	}
 	return plans
@@ -206,8 +287,5 @@ func (n node) runs(r *resolve.Resource) bool {
 }
 
 func (n node) anyInstance(r *resolve.Resource, test func(history *cib.Elem) bool) bool {
-	return slices.ContainsFunc(n.history.Kids(), func(history *cib.Elem) bool {
-		id, _, _ := strings.Cut(history.ID(), ":")
-		return id == r.ID && test(history)
-	})
+	return slices.ContainsFunc(n.history[r.ID], test)
 }

@@ -2,6 +2,8 @@ package takeover
 
 import (
 	"fmt"
+	"maps"
+	"reflect"
 	"regexp"
 	"strings"
 	"testing"
@@ -44,6 +46,35 @@ func members() []string { return []string{"n1", "n2", "n3"} }
 
 func plansFor(self string, root *cib.Elem) Plans {
 	return NewPlanner(self, root, time.Unix(0, 0)).Plans(root, members())
+}
+
+func TestChangesCoverOnlyAffectedAddresses(t *testing.T) {
+	old := testCIB(t, "", "")
+	const on = "//node_state[@id='2']"
+	op := cib.New("lrm_rsc_op", cib.Attr{Name: "operation", Value: "start"}, cib.Attr{Name: "op-status", Value: "-1"})
+	history := func(id string) *cib.Elem { return cib.New("lrm_resource", cib.Attr{Name: "id", Value: id}).Append(op) }
+	standby := cib.New("nvpair", cib.Attr{Name: "name", Value: "standby"}, cib.Attr{Name: "value", Value: "on"})
+	for name, c := range map[string]struct {
+		edit    cib.Edit
+		changes int
+	}{
+		"another resource": {cib.Edit{Op: cib.OpCreate, XPath: on + "//lrm_resources", Elem: history("db")}, 0},
+		"the address":      {cib.Edit{Op: cib.OpModify, XPath: on + "//lrm_resources", Elem: history("vip")}, 1},
+		"a new instance":   {cib.Edit{Op: cib.OpCreate, XPath: on + "//lrm_resources", Elem: history("vip:1")}, 1},
+		"a dependency":     {cib.Edit{Op: cib.OpDelete, XPath: on + "//lrm_resource[@id='proxy']"}, 1},
+		"an attribute":     {cib.Edit{Op: cib.OpCreate, XPath: on + "//instance_attributes", Elem: standby}, 1},
+		"a node":           {cib.Edit{Op: cib.OpDelete, XPath: on}, 1},
+	} {
+		root, err := cib.Apply(old, []cib.Edit{c.edit})
+		if err != nil {
+			t.Fatal(err)
+		}
+		p := NewPlanner("n1", old, time.Unix(0, 0))
+		plans, changes := p.Plans(old, members()), p.Changes(old, root, members())
+		if maps.Copy(plans, changes); len(changes) != c.changes || !reflect.DeepEqual(plans, p.Plans(root, members())) {
+			t.Errorf("%s: changes %+v, want %d of %+v", name, changes, c.changes, p.Plans(root, members()))
+		}
+	}
 }
 
 func TestSuccessors(t *testing.T) {

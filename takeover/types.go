@@ -57,6 +57,8 @@ type (
 	Tick struct{}
 	// Plans replaces the plans of all addresses, by resource.
 	Plans map[string]Plan
+	// PlanChanges replaces the plans of some addresses.
+	PlanChanges map[string]Plan
 	// Cluster replaces this node's view of the cluster.
 	Cluster struct {
 		Members []string
@@ -92,15 +94,16 @@ type (
 	}
 )
 
-func (Tick) input()     {}
-func (Plans) input()    {}
-func (Cluster) input()  {}
-func (Overdue) input()  {}
-func (Fenced) input()   {}
-func (Received) input() {}
-func (Execute) input()  {}
-func (Done) input()     {}
-func (Resume) input()   {}
+func (Tick) input()        {}
+func (Plans) input()       {}
+func (PlanChanges) input() {}
+func (Cluster) input()     {}
+func (Overdue) input()     {}
+func (Fenced) input()      {}
+func (Received) input()    {}
+func (Execute) input()     {}
+func (Done) input()        {}
+func (Resume) input()      {}
 
 // Effect is one of the types below.
 type Effect interface{ effect() }
