@@ -29,6 +29,9 @@ type Agent struct {
 	held       map[netip.Addr]string // resources whose addresses are here
 	watching   bool
 
+	ipv4   ipv4Table
+	frames frameSender
+
 	noCarrier sync.Map // interface index to time.Time; see carrierDeadline
 	lost      sync.Map // address to the time.Time when a monitor missed it; see awaitNetwork
 }
@@ -93,7 +96,7 @@ func (a *Agent) run(ctx context.Context, c agent.Call) (agent.Code, string) {
 	case err == nil:
 		err = a.monitor(ctx, s, c.Interval > 0)
 	case op == "monitor" && s.ip.IsValid():
-		if have, unknown := s.find(); have != nil || unknown != nil {
+		if have, unknown := a.find(s); have != nil || unknown != nil {
 			err = wrong("%v", err) // never "not running"
 		}
 	}
@@ -141,7 +144,7 @@ func impossible(format string, args ...any) error {
 }
 
 func (a *Agent) start(ctx context.Context, s settings) error {
-	have, err := s.find()
+	have, err := a.find(s)
 	if err != nil {
 		return err
 	}
@@ -174,7 +177,7 @@ func (a *Agent) start(ctx context.Context, s settings) error {
 		return fmt.Errorf("add %s to %s: %w", s.ip, at.link.Attrs().Name, err)
 	}
 	if s.ip.Is6() && !s.nodad {
-		err = s.unique(ctx)
+		err = a.unique(ctx, s)
 	}
 	if err == nil {
 		err = a.announce(at.link, s, s.announcements)
@@ -190,7 +193,7 @@ func (a *Agent) start(ctx context.Context, s settings) error {
 
 // monitor checks the address. A probe does not need a carrier: it asks where the address is.
 func (a *Agent) monitor(ctx context.Context, s settings, needCarrier bool) error {
-	have, err := s.find()
+	have, err := a.find(s)
 	switch {
 	case err != nil:
 		return err
@@ -217,7 +220,7 @@ const maxRemovals = 16
 func (a *Agent) stop(s settings) error {
 	a.silence(s.ip)
 	for range maxRemovals {
-		have, err := s.find()
+		have, err := a.find(s)
 		if err != nil {
 			return err
 		}

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"os"
+	"sync"
 	"time"
 
 	"github.com/vishvananda/netlink"
@@ -19,7 +21,7 @@ func (a *Agent) announce(link netlink.Link, s settings, times int) error {
 	if times == 0 || len(link.Attrs().HardwareAddr) != 6 {
 		return nil // nobody to tell, or no Ethernet
 	}
-	if err := transmit(link.Attrs(), s.ip); err != nil && !errors.Is(err, unix.ENOBUFS) { // a dropped frame is repeated
+	if err := a.transmit(link.Attrs(), s.ip); err != nil && !errors.Is(err, unix.ENOBUFS) { // a dropped frame is repeated
 		return fmt.Errorf("announce %s: %w", s.ip, err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
@@ -38,7 +40,7 @@ func (a *Agent) announce(link netlink.Link, s settings, times int) error {
 			case <-ctx.Done():
 				return
 			case <-tick.C:
-				_ = transmit(link.Attrs(), s.ip) // the next one may get through
+				_ = a.transmit(link.Attrs(), s.ip) // the next one may get through
 			}
 		}
 	}()
@@ -56,24 +58,60 @@ func (a *Agent) silence(ip netip.Addr) {
 }
 
 // transmit sends one announcement.
-func transmit(on *netlink.LinkAttrs, ip netip.Addr) error {
+func (a *Agent) transmit(on *netlink.LinkAttrs, ip netip.Addr) error {
 	kind, frames := uint16(unix.ETH_P_ARP), arp(on.HardwareAddr, ip)
 	if ip.Is6() {
 		kind, frames = unix.ETH_P_IPV6, [][]byte{advertisement(on.HardwareAddr, ip)}
 	}
-	fd, err := unix.Socket(unix.AF_PACKET, unix.SOCK_RAW|unix.SOCK_CLOEXEC, 0)
-	if err != nil {
-		return err
-	}
-	defer unix.Close(fd)
 	to := &unix.SockaddrLinklayer{Protocol: kind<<8 | kind>>8, Ifindex: on.Index, Halen: 6}
 	for _, f := range frames {
 		copy(to.Addr[:], f[:6])
-		if err := unix.Sendto(fd, f, 0, to); err != nil {
+		if err := a.frames.send(f, to); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// frameSender sends Ethernet frames. It keeps its socket, because closing a packet socket blocks
+// the thread for an RCU grace period. The socket has no protocol, so it receives nothing.
+type frameSender struct {
+	mu     sync.Mutex
+	socket *os.File
+}
+
+func (s *frameSender) send(frame []byte, to *unix.SockaddrLinklayer) error {
+	shared, err := s.sharedSocket()
+	if err != nil {
+		return err
+	}
+	if err := unix.Sendto(int(shared.Fd()), frame, unix.MSG_DONTWAIT, to); !errors.Is(err, unix.EAGAIN) {
+		return err
+	}
+	// Frames that are queued for a stalled interface must not hold up those for another.
+	own, err := openPacketSocket()
+	if err != nil {
+		return err
+	}
+	defer own.Close()
+	return unix.Sendto(int(own.Fd()), frame, 0, to)
+}
+
+func (s *frameSender) sharedSocket() (socket *os.File, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.socket == nil {
+		s.socket, err = openPacketSocket()
+	}
+	return s.socket, err
+}
+
+func openPacketSocket() (*os.File, error) {
+	fd, err := unix.Socket(unix.AF_PACKET, unix.SOCK_RAW|unix.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return nil, err
+	}
+	return os.NewFile(uintptr(fd), "packet"), nil
 }
 
 // arp makes gratuitous ARP packets (RFC 5227, section 3), as a request and as a reply: some

@@ -76,6 +76,10 @@ func (c play) run() error {
 			fmt.Println("available:", NetworkAvailable(c.params()))
 			continue
 		}
+		if op == "#" {
+			fmt.Println("dumps:", own.ipv4.dumps)
+			continue
+		}
 		if op == "&" {
 			if err := exec.Command("sh", "-c", c.Later).Start(); err != nil {
 				return err
@@ -109,6 +113,9 @@ func (c play) run() error {
 			return err
 		}
 		fmt.Printf("gone: %s\n", <-gone)
+	}
+	if c.Hear == 0 {
+		return nil
 	}
 	return hear(neighbour, c.Hear)
 }
@@ -406,12 +413,12 @@ func TestTakeoverDoesNotAwaitCarrier(t *testing.T) {
 func TestInterruptedDumpIsRepeated(t *testing.T) {
 	for _, interruptions := range []int{0, 3, dumpAttempts} {
 		calls := 0
-		_, err := consistentDump(func(netlink.Link, int) ([]int, error) {
+		_, err := consistentDump(func() ([]int, error) {
 			if calls++; calls <= interruptions {
 				return nil, netlink.ErrDumpInterrupted
 			}
 			return nil, nil
-		}, nil, 0)
+		})
 		if (err != nil) != (interruptions == dumpAttempts) {
 			t.Errorf("%d interruptions: %v", interruptions, err)
 		}

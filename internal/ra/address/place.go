@@ -46,13 +46,14 @@ func (s settings) choose() (place, error) {
 		}
 		at.link = link
 	}
-	routes, err := consistentDump(netlink.RouteList, at.link, s.family())
+	routes, err := Routes(s.family(), unix.RT_TABLE_MAIN)
 	if err != nil {
 		return at, fmt.Errorf("cannot list routes: %w", err)
 	}
 	var best *netlink.Route
 	for i, r := range routes {
-		if r.Dst == nil || r.Gw != nil || r.Type != unix.RTN_UNICAST || !r.Dst.Contains(s.ip.AsSlice()) {
+		if r.Dst == nil || r.Gw != nil || r.Type != unix.RTN_UNICAST || !r.Dst.Contains(s.ip.AsSlice()) ||
+			at.link != nil && r.LinkIndex != at.link.Attrs().Index {
 			continue
 		}
 		if ones, _ := r.Dst.Mask.Size(); ones > 0 && (best == nil || ones > size(best.Dst)) {
@@ -129,11 +130,11 @@ func (s settings) address(at place) *netlink.Addr {
 const forever = 1<<32 - 1
 
 // unique waits until the kernel has made sure that nobody else has the address.
-func (s settings) unique(ctx context.Context) error {
+func (a *Agent) unique(ctx context.Context, s settings) error {
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
 	for {
-		have, err := s.find()
+		have, err := a.find(s)
 		switch {
 		case err != nil:
 			return err

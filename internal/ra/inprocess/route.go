@@ -1,6 +1,7 @@
 package inprocess
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"net"
@@ -12,6 +13,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/internal/host"
+	"mainstay/internal/ra/address"
 )
 
 // route returns what carries out an operation of ocf:heartbeat:Route. Destinations without
@@ -78,24 +80,21 @@ func find(r *netlink.Route, device string) (found *netlink.Route, err error) {
 		}
 		r.LinkIndex = link.Attrs().Index
 	}
-	filter := uint64(netlink.RT_FILTER_DST | netlink.RT_FILTER_TABLE)
-	for _, x := range []struct {
-		given bool
-		bit   uint64
-	}{{device != "", netlink.RT_FILTER_OIF}, {r.Gw != nil, netlink.RT_FILTER_GW}, {r.Src != nil, netlink.RT_FILTER_SRC}} {
-		if x.given {
-			filter |= x.bit
-		}
-	}
 	family := netlink.FAMILY_V4
 	if len(r.Dst.IP) == net.IPv6len {
 		family = netlink.FAMILY_V6
 	}
-	list, err := netlink.RouteListFiltered(family, r, filter)
-	if err != nil || len(list) == 0 {
+	list, err := address.Routes(family, r.Table)
+	if err != nil {
 		return nil, err
 	}
-	return &list[0], nil
+	for i, x := range list {
+		if x.Dst != nil && x.Dst.IP.Equal(r.Dst.IP) && bytes.Equal(x.Dst.Mask, r.Dst.Mask) && (device == "" || x.LinkIndex == r.LinkIndex) &&
+			(r.Gw == nil || x.Gw.Equal(r.Gw)) && (r.Src == nil || x.Src.Equal(r.Src)) {
+			return &list[i], nil
+		}
+	}
+	return nil, nil
 }
 
 func seeRoute(r *netlink.Route, device string) agent.Code {
