@@ -133,6 +133,15 @@ func watchRole() error {
 	if err := errors.Join(netlink.LinkSetUp(peer), await("cable in", false)); err != nil {
 		return err
 	}
+	// More changes than the subscription can queue, while the watch is held up.
+	m.watch.mu.Lock()
+	for i := range 3000 {
+		err = errors.Join(err, netlink.AddrAdd(peer, &netlink.Addr{IPNet: netlink.NewIPNet(net.IPv4(10, 200, byte(i>>8), byte(i)))}))
+	}
+	m.watch.mu.Unlock()
+	if err != nil {
+		return err
+	}
 	if err := errors.Join(netlink.AddrDel(veth, addr), await("address gone", true)); err != nil {
 		return err
 	}

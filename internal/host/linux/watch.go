@@ -2,7 +2,9 @@ package linux
 
 import (
 	"log/slog"
+	"net"
 	"net/netip"
+	"slices"
 	"sync"
 
 	"github.com/vishvananda/netlink"
@@ -18,59 +20,91 @@ type watch struct {
 	log  *slog.Logger
 	done chan struct{}
 
-	mu    sync.Mutex
-	addrs []netip.Addr // per link; the zero value: not watched
-	had   []bool       // the address was there
-	down  []bool       // what was told
+	mu     sync.Mutex
+	addrs  []netip.Addr // per link; the zero value: not watched
+	had    []bool       // the address was there
+	down   []bool       // what was told
+	failed bool         // the last look did
 }
 
 // newWatch subscribes to the kernel's news. Without them the machine works too:
 // the links find out by themselves, only later.
 func newWatch(put func(host.Completion), log *slog.Logger) *watch {
 	w := &watch{put: put, log: log, done: make(chan struct{})}
-	fail := func(err error) { log.Warn("cannot monitor network interfaces", "error", err) }
-	links, addrs := make(chan netlink.LinkUpdate, 64), make(chan netlink.AddrUpdate, 64)
-	if err := netlink.LinkSubscribeWithOptions(links, w.done, netlink.LinkSubscribeOptions{ErrorCallback: w.lost}); err != nil {
-		fail(err)
-		return w
-	}
-	if err := netlink.AddrSubscribeWithOptions(addrs, w.done, netlink.AddrSubscribeOptions{ErrorCallback: w.lost}); err != nil {
-		fail(err)
-		addrs = nil
-	}
-	go w.hear(links, addrs)
+	s, err := subscribe()
+	go func() {
+		for err == nil && w.hear(s) {
+			log.Debug("missed network interface notifications")
+			s, err = subscribe()
+			w.look()
+		}
+		if err != nil {
+			log.Warn("cannot monitor network interfaces", "error", err)
+		}
+	}()
 	return w
 }
 
-// lost notes that the kernel could not tell everything; the state is looked at anew.
-func (w *watch) lost(err error) {
-	select {
-	case <-w.done:
-	default:
-		w.log.Debug("missed network interface notifications", "error", err)
-		w.look()
+// subscription delivers the kernel's notifications. A channel is closed when some were lost.
+type subscription struct {
+	links chan netlink.LinkUpdate
+	addrs chan netlink.AddrUpdate
+	done  chan struct{}
+}
+
+func subscribe() (subscription, error) {
+	s := subscription{make(chan netlink.LinkUpdate, 64), make(chan netlink.AddrUpdate, 64), make(chan struct{})}
+	err := netlink.LinkSubscribe(s.links, s.done)
+	if err == nil {
+		err = netlink.AddrSubscribe(s.addrs, s.done)
+	}
+	if err != nil {
+		close(s.done)
+	}
+	return s, err
+}
+
+// cancel also empties the channels, so that their senders can end.
+func (s subscription) cancel() {
+	close(s.done)
+	for range s.links {
+	}
+	for range s.addrs {
 	}
 }
 
 func (w *watch) close() { close(w.done) }
 
-// hear looks anew after each piece of news.
-func (w *watch) hear(links chan netlink.LinkUpdate, addrs chan netlink.AddrUpdate) {
+// hear follows a subscription until it ends, and reports whether another is needed.
+func (w *watch) hear(s subscription) bool {
+	defer func() { go s.cancel() }()
 	for {
 		select {
 		case <-w.done:
-			return
-		case _, ok := <-links:
+			return false
+		case _, ok := <-s.links:
 			if !ok {
-				return
+				return true
 			}
-		case _, ok := <-addrs:
+		case x, ok := <-s.addrs:
 			if !ok {
-				addrs = nil
+				return true
+			}
+			if !w.concerns(x.LinkAddress.IP) {
+				continue
 			}
 		}
 		w.look()
 	}
+}
+
+// concerns reports whether a change of an address calls for a look. Resources add and remove
+// thousands of others. Their changes can interrupt a look, which is then repeated.
+func (w *watch) concerns(changed net.IP) bool {
+	ip, _ := netip.AddrFromSlice(changed)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.failed || slices.Contains(w.addrs, ip.Unmap())
 }
 
 // follow sets the links to watch.
@@ -101,7 +135,7 @@ func (w *watch) look() {
 		return
 	}
 	running, err := interfaces()
-	if err != nil {
+	if w.failed = err != nil; w.failed {
 		w.log.Debug("cannot list network interfaces", "error", err)
 		return
 	}
