@@ -4,6 +4,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -53,6 +54,17 @@ func (c *cluster) start(id member.NodeID, dir string) *Service {
 func pass(d time.Duration) {
 	<-time.After(d)
 	synctest.Wait()
+}
+
+func TestSamplesAreThinnedWhenTheConfigurationGrows(t *testing.T) {
+	group := cib.New("group").WithKids(slices.Repeat([]*cib.Elem{cib.New("primitive")}, 5))
+	root := cib.New("cib").Append(cib.New("configuration").Append(cib.New("resources").WithKids(slices.Repeat([]*cib.Elem{group}, 400))))
+	samples := make([]sample, maxBatch)
+	samples[maxBatch-1].root = root
+	w := &worker{Service: &Service{limit: maxBatch}}
+	if kept := w.fitBatch(samples); len(kept) > minBatch+1 || kept[len(kept)-1].root != root || w.limit != minBatch {
+		t.Errorf("%d samples are unpacked, and the limit is %d", len(kept), w.limit)
+	}
 }
 
 func TestRecordSurvivesAndSpreads(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"mainstay/availability"
+	"mainstay/cib"
 	"mainstay/sched"
 	"mainstay/status"
 )
@@ -77,6 +78,7 @@ func (w *worker) drain() {
 	w.samples, w.messages = nil, nil
 	w.mu.Unlock()
 	record := func() {
+		samples = w.fitBatch(samples)
 		var planner sched.Planner
 		for _, x := range samples {
 			w.record(x, &planner)
@@ -94,9 +96,36 @@ func (w *worker) drain() {
 		w.askNextMember()
 	}
 	w.publishFailovers()
+}
+
+// fitBatch thins samples to what the newest configuration allows, which may be much larger than
+// the one for which they were queued. The newest sample stays.
+func (w *worker) fitBatch(samples []sample) []sample {
+	if len(samples) == 0 {
+		return nil
+	}
+	last := len(samples) - 1
+	earlier, newest := samples[:last], samples[last]
+	limit := batchLimit(newest.root)
 	w.mu.Lock()
-	w.limit = min(max(batchResources/(len(w.observed.Resources)+1), minBatch), maxBatch)
+	w.limit = limit
 	w.mu.Unlock()
+	for before := 0; len(earlier) > limit && len(earlier) != before; {
+		before, earlier = len(earlier), thin(earlier)
+	}
+	return append(earlier, newest)
+}
+
+func batchLimit(root *cib.Elem) int {
+	resources := 1
+	for _, r := range root.Path("configuration", "resources").Kids() {
+		members := 0
+		for range r.Named("primitive") {
+			members++
+		}
+		resources += max(members, 1)
+	}
+	return min(max(batchResources/resources, minBatch), maxBatch)
 }
 
 func (w *worker) needsUnpacking(x sample) bool {
