@@ -167,14 +167,14 @@ func MayWrite(root *Elem, who Account) bool {
 
 func (a *acl) readable(at *Place) *Elem {
 	e := at.Elem
-	kids := make([]*Elem, 0, len(e.kids))
-	for i := range e.kids {
+	kids := make([]*Elem, 0, len(e.Kids()))
+	for i := range e.Kids() {
 		if k := a.readable(at.Kid(i)); k != nil {
 			kids = append(kids, k)
 		}
 	}
 	if a.allows(at, mayRead) {
-		if slices.Equal(kids, e.kids) {
+		if slices.Equal(kids, e.Kids()) {
 			return e
 		}
 		return e.WithKids(kids)
@@ -239,7 +239,7 @@ func checkChange(c, before, after *Elem, old, now *acl) error {
 	}
 	if verb == "create" {
 		kid := c.Kids()[0]
-		i := slices.IndexFunc(at.Elem.kids, func(k *Elem) bool { return k.Equal(kid) })
+		i := slices.IndexFunc(at.Elem.Kids(), func(k *Elem) bool { return k.Equal(kid) })
 		if i < 0 {
 			return denied
 		}
@@ -262,7 +262,7 @@ func (a *acl) findUncreatable(at *Place) *Place {
 	if !a.allows(at, mayWrite) && !isEnclosure(at) {
 		return at
 	}
-	for i := range at.Elem.kids {
+	for i := range at.Elem.Kids() {
 		if denied := a.findUncreatable(at.Kid(i)); denied != nil {
 			return denied
 		}
@@ -278,5 +278,5 @@ func isEnclosure(at *Place) bool {
 			return false
 		}
 	}
-	return len(at.Elem.kids) > 0 && !slices.ContainsFunc(at.Elem.attrs, func(a Attr) bool { return a.Name != "id" })
+	return len(at.Elem.Kids()) > 0 && !slices.ContainsFunc(at.Elem.attrs, func(a Attr) bool { return a.Name != "id" })
 }

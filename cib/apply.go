@@ -76,7 +76,7 @@ func applyOne(root *Elem, ed Edit) (*Elem, *EditError) {
 // makes the result win over what other nodes may still have on disk.
 func erase(root *Elem) *Elem {
 	v := VersionOf(root)
-	return root.With("admin_epoch", strconv.Itoa(v.AdminEpoch+1)).WithKids(Empty().kids)
+	return root.With("admin_epoch", strconv.Itoa(v.AdminEpoch+1)).WithKids(Empty().Kids())
 }
 
 // scopeOf is the section that an edit without XPath is about.
@@ -117,18 +117,18 @@ func create(root *Elem, ed Edit) (*Elem, *EditError) {
 // createKids adds the children of a section, going down into sections within it.
 func createKids(p *Place, from *Elem) (*Elem, *EditError) {
 	out := p.Elem
-	for _, k := range from.kids {
+	for _, k := range from.Kids() {
 		if k.name == CommentName {
 			out = out.Append(k)
 			continue
 		}
 		if _, nested := sectionPath(k.name); nested && k.ID() == "" {
-			i := kidIndex(out.kids, k.name, "")
+			i := kidIndex(out.Kids(), k.name, "")
 			if i < 0 {
 				out = out.Append(New(k.name))
-				i = len(out.kids) - 1
+				i = len(out.Kids()) - 1
 			}
-			inner, fault := createKids(&Place{Elem: out.kids[i], Up: p, Index: i}, k)
+			inner, fault := createKids(&Place{Elem: out.Kids()[i], Up: p, Index: i}, k)
 			if fault != nil {
 				return nil, fault
 			}
@@ -145,7 +145,7 @@ func createKids(p *Place, from *Elem) (*Elem, *EditError) {
 }
 
 func addKid(p *Place, kid *Elem, place string) (*Elem, *EditError) {
-	if i := kidIndex(p.Elem.kids, kid.name, kid.ID()); i >= 0 {
+	if i := kidIndex(p.Elem.Kids(), kid.name, kid.ID()); i >= 0 {
 		return nil, &EditError{Kind: ErrExists, What: position(kid), Place: place, Remedy: "use a different id, or modify or replace the existing element"}
 	}
 	return p.Elem.Append(kid), nil
@@ -153,11 +153,11 @@ func addKid(p *Place, kid *Elem, place string) (*Elem, *EditError) {
 
 // setKid returns a copy with one child exchanged.
 func (e *Elem) setKid(i int, kid *Elem) *Elem {
-	if e.kids[i] == kid {
+	if e.Kids()[i] == kid {
 		return e
 	}
-	kids := make([]*Elem, len(e.kids))
-	copy(kids, e.kids)
+	kids := make([]*Elem, len(e.Kids()))
+	copy(kids, e.Kids())
 	kids[i] = kid
 	return e.WithKids(kids)
 }
@@ -211,9 +211,9 @@ func merge(e, upd *Elem) *Elem {
 	if upd.text != "" && upd.text != e.text && e.name != CommentName {
 		out = out.WithText(upd.text)
 	}
-	kids, own := e.kids, false
-	index := mergeIndexes(kids, len(upd.kids))
-	for _, k := range upd.kids {
+	kids, own := e.Kids(), false
+	index := mergeIndexes(kids, len(upd.Kids()))
+	for _, k := range upd.Kids() {
 		i := index.find(kids, k)
 		if i >= 0 && k.name == CommentName {
 			continue

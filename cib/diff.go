@@ -160,27 +160,27 @@ type pairing struct {
 }
 
 func (c comparer) children(at *trail, a, b *Elem) findings {
-	from, aEnd, bEnd := trim(a.kids, b.kids)
+	from, aEnd, bEnd := trim(a.Kids(), b.Kids())
 	if from == aEnd && from == bEnd {
 		return findings{}
 	}
-	unclear := ambiguous(a.kids, b.kids, a.kids[from:aEnd], b.kids[from:bEnd])
+	unclear := ambiguous(a.Kids(), b.Kids(), a.Kids()[from:aEnd], b.Kids()[from:bEnd])
 	if len(unclear) > 0 {
-		from, aEnd, bEnd = 0, len(a.kids), len(b.kids)
+		from, aEnd, bEnd = 0, len(a.Kids()), len(b.Kids())
 	}
-	pair := match(a.kids[from:aEnd], b.kids[from:bEnd], unclear)
+	pair := match(a.Kids()[from:aEnd], b.Kids()[from:bEnd], unclear)
 	markMoves(&pair)
-	unpairComments(&pair, b.kids[from:bEnd])
+	unpairComments(&pair, b.Kids()[from:bEnd])
 	var out findings
 	below := make([]findings, bEnd-from)
-	for j, k := range b.kids[from:bEnd] {
+	for j, k := range b.Kids()[from:bEnd] {
 		if pair.toA[j] < 0 {
 			out.changes = append(out.changes, New("change", Attr{"operation", "create"}, Attr{"path", at.path()},
 				Attr{"position", strconv.Itoa(from + j)}).WithKids([]*Elem{k}))
 			continue
 		}
 		here := &trail{k, at}
-		if old := a.kids[from+pair.toA[j]]; !old.Equal(k) {
+		if old := a.Kids()[from+pair.toA[j]]; !old.Equal(k) {
 			below[j] = c.compare(here, old, k)
 			out.changes = append(out.changes, below[j].changes...)
 		}
@@ -190,7 +190,7 @@ func (c comparer) children(at *trail, a, b *Elem) findings {
 		}
 	}
 	position := from // among those that stay
-	for i, k := range a.kids[from:aEnd] {
+	for i, k := range a.Kids()[from:aEnd] {
 		if j := pair.toB[i]; j >= 0 {
 			out.deleted = append(out.deleted, below[j].deleted...)
 			position++

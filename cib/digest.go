@@ -66,7 +66,7 @@ func appendDigest(dst []byte, e *Elem, filtered bool) []byte {
 		return append(dst, "/>"...)
 	}
 	dst = append(dst, '>')
-	for _, k := range e.kids {
+	for _, k := range e.Kids() {
 		dst = appendDigest(dst, k, filtered)
 	}
 	return append(append(append(dst, "</"...), e.name...), '>')

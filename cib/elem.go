@@ -21,7 +21,8 @@ type Elem struct {
 	name  string
 	text  string
 	attrs []Attr
-	kids  []*Elem
+	kids  []*Elem    // read them through Kids
+	index *kidsIndex // in place of kids; see PutIndexed
 	hash  [16]byte
 	line  int32
 	tag   uint16 // tagOf its id; 0: not known
@@ -105,6 +106,9 @@ func (e *Elem) Kids() []*Elem {
 	if e == nil {
 		return nil
 	}
+	if e.index != nil {
+		return e.index.list()
+	}
 	return e.kids
 }
 
@@ -129,6 +133,10 @@ func (e *Elem) Child(name string) *Elem {
 
 // ChildID returns the first child with a name and an id, or nil.
 func (e *Elem) ChildID(name, id string) *Elem {
+	if e != nil && e.index != nil {
+		_, kid := e.index.find(name, id)
+		return kid
+	}
 	if i := e.Index(name, id); i >= 0 {
 		return e.kids[i]
 	}
@@ -136,7 +144,13 @@ func (e *Elem) ChildID(name, id string) *Elem {
 }
 
 // Index is the place among Kids of the first child with a name and an id, or -1.
-func (e *Elem) Index(name, id string) int { return kidIndex(e.Kids(), name, id) }
+func (e *Elem) Index(name, id string) int {
+	if e != nil && e.index != nil {
+		i, _ := e.index.find(name, id)
+		return i
+	}
+	return kidIndex(e.Kids(), name, id)
+}
 
 func kidIndex(kids []*Elem, name, id string) int {
 	tag := tagOf(id)
@@ -174,7 +188,7 @@ func (e *Elem) Walk(visit func(*Elem) bool) bool {
 	if !visit(e) {
 		return false
 	}
-	for _, k := range e.kids {
+	for _, k := range e.Kids() {
 		if !k.Walk(visit) {
 			return false
 		}
@@ -215,14 +229,14 @@ func (e *Elem) Without(name string) *Elem {
 // WithKids returns a copy with other children. The slice is kept: the caller gives it away.
 func (e *Elem) WithKids(kids []*Elem) *Elem {
 	c := e.clone()
-	c.kids = kids
+	c.kids, c.index = kids, nil
 	return c.seal()
 }
 
 // Append returns a copy with more children at the end.
 func (e *Elem) Append(kids ...*Elem) *Elem {
-	all := make([]*Elem, 0, len(e.kids)+len(kids))
-	return e.WithKids(append(append(all, e.kids...), kids...))
+	all := make([]*Elem, 0, len(e.Kids())+len(kids))
+	return e.WithKids(append(append(all, e.Kids()...), kids...))
 }
 
 // WithAttrs returns a copy with all attributes replaced. The slice is kept: the caller gives it away.
@@ -246,7 +260,7 @@ func (e *Elem) Put(kid *Elem) *Elem {
 	if i < 0 {
 		return e.Append(kid)
 	}
-	all := slices.Clone(e.kids)
+	all := slices.Clone(e.Kids())
 	all[i] = kid
 	return e.WithKids(all)
 }
@@ -274,9 +288,9 @@ func (e *Elem) Equal(o *Elem) bool {
 	case !e.draft && !o.draft:
 		return e.hash == o.hash
 	}
-	return e.name == o.name && e.text == o.text && slices.Equal(e.attrs, o.attrs) && slices.EqualFunc(e.kids, o.kids, (*Elem).Equal)
+	return e.name == o.name && e.text == o.text && slices.Equal(e.attrs, o.attrs) && slices.EqualFunc(e.Kids(), o.Kids(), (*Elem).Equal)
 }
 
 func (e *Elem) clone() *Elem {
-	return &Elem{name: e.name, text: e.text, attrs: e.attrs, kids: e.kids, line: e.line, draft: e.draft}
+	return &Elem{name: e.name, text: e.text, attrs: e.attrs, kids: e.kids, index: e.index, line: e.line, draft: e.draft}
 }

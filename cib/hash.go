@@ -21,10 +21,10 @@ func (e *Elem) Sealed() *Elem {
 		return e
 	}
 	c := e.clone()
-	c.draft = false
-	if len(e.kids) > 0 {
-		c.kids = make([]*Elem, len(e.kids))
-		for i, k := range e.kids {
+	c.draft, c.index = false, nil
+	if len(e.Kids()) > 0 {
+		c.kids = make([]*Elem, len(e.Kids()))
+		for i, k := range e.Kids() {
 			c.kids[i] = k.Sealed()
 		}
 	}
@@ -36,7 +36,7 @@ func (e *Elem) unhashed() bool {
 	if e.draft {
 		return true
 	}
-	for _, k := range e.kids {
+	for _, k := range e.Kids() {
 		if k.draft {
 			return true
 		}
@@ -52,7 +52,7 @@ func (e *Elem) seal() *Elem {
 		return e
 	}
 	e.tag = tagOf(e.ID())
-	n := len(e.name) + len(e.text) + 3 + 16*len(e.kids)
+	n := len(e.name) + len(e.text) + 3 + 16*len(e.Kids())
 	for i := range e.attrs {
 		n += len(e.attrs[i].Name) + len(e.attrs[i].Value) + 2
 	}
@@ -66,7 +66,7 @@ func (e *Elem) seal() *Elem {
 		b = append(append(b, e.attrs[i].Value...), 0)
 	}
 	b = append(append(append(b, 0), e.text...), 0)
-	for _, k := range e.kids {
+	for _, k := range e.Kids() {
 		b = append(b, k.hash[:]...)
 	}
 	sum := sha256.Sum256(b)
@@ -100,7 +100,7 @@ func (e *Elem) sealLarge() *Elem {
 	put("\x00")
 	put(e.text)
 	put("\x00")
-	for _, k := range e.kids {
+	for _, k := range e.Kids() {
 		if len(b)+16 > sealBuffer {
 			h.Write(b)
 			b = buf[:0]

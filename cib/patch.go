@@ -155,7 +155,7 @@ func (p *patcher) quick(path string) *Place {
 			}
 			continue
 		}
-		i := slices.IndexFunc(at.Elem.kids, func(k *Elem) bool {
+		i := slices.IndexFunc(at.Elem.Kids(), func(k *Elem) bool {
 			return k.name == step.name && (!step.hasID || k.ID() == step.id)
 		})
 		if i < 0 {
@@ -222,7 +222,7 @@ func (p *patcher) delete(path string, position int) error {
 		if err != nil {
 			return err
 		}
-		if position >= len(at.Elem.kids) || at.Elem.kids[position].name != CommentName {
+		if position >= len(at.Elem.Kids()) || at.Elem.Kids()[position].name != CommentName {
 			return fmt.Errorf("no comment found at position %d of %s", position, parent)
 		}
 		p.root = at.Kid(position).Set(nil)
@@ -296,7 +296,7 @@ func (p *patcher) placeIn(parent string, group []placing) error {
 	if err != nil {
 		return err
 	}
-	kids := slices.Clone(at.Elem.kids)
+	kids := slices.Clone(at.Elem.Kids())
 	for _, l := range group {
 		n := l.position
 		if n < 0 || n > len(kids) {

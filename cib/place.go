@@ -37,7 +37,7 @@ func (p *Place) Root() *Elem {
 }
 
 // Kid is the place of a child.
-func (p *Place) Kid(i int) *Place { return &Place{p.Elem.kids[i], p, i} }
+func (p *Place) Kid(i int) *Place { return &Place{p.Elem.Kids()[i], p, i} }
 
 // Set returns a new root in which e stands at the place; nil removes it.
 // It copies the way up and nothing else. Without anything to change, the same root comes back.
@@ -49,7 +49,7 @@ func (p *Place) Set(e *Elem) *Elem {
 			}
 			return e
 		}
-		old := p.Up.Elem.kids
+		old := p.Up.Elem.Kids()
 		var kids []*Elem
 		if e == nil {
 			kids = make([]*Elem, 0, len(old)-1)
@@ -85,7 +85,7 @@ func (p *Place) search(name, id string) *Place {
 	if p.Elem.name == name && p.Elem.ID() == id {
 		return p
 	}
-	if i := kidIndex(p.Elem.kids, name, id); i >= 0 {
+	if i := kidIndex(p.Elem.Kids(), name, id); i >= 0 {
 		return p.Kid(i)
 	}
 	var way []int
@@ -100,8 +100,8 @@ func (p *Place) search(name, id string) *Place {
 
 // descend looks in document order and leaves the way to the hit, last step first.
 func (e *Elem) descend(name, id string, way *[]int) bool {
-	for i, k := range e.kids {
-		if (k.name == name && k.ID() == id) || (len(k.kids) > 0 && k.descend(name, id, way)) {
+	for i, k := range e.Kids() {
+		if (k.name == name && k.ID() == id) || (len(k.Kids()) > 0 && k.descend(name, id, way)) {
 			*way = append(*way, i)
 			return true
 		}

@@ -70,14 +70,14 @@ func rewrite(e *Elem, change func(*Elem) *Elem) *Elem {
 	if e == nil {
 		return nil
 	}
-	kids, own := e.kids, false
-	for i, k := range e.kids {
+	kids, own := e.Kids(), false
+	for i, k := range e.Kids() {
 		next := rewrite(k, change)
 		if next == k {
 			continue
 		}
 		if !own {
-			kids, own = slices.Clone(e.kids), true
+			kids, own = slices.Clone(e.Kids()), true
 		}
 		kids[i] = next
 	}
@@ -139,9 +139,9 @@ func flatten(set *Elem) *Elem {
 		return set
 	}
 	var kids []*Elem
-	for _, k := range set.kids {
+	for _, k := range set.Kids() {
 		if k.name == "attributes" {
-			kids = append(kids, k.kids...)
+			kids = append(kids, k.Kids()...)
 		} else {
 			kids = append(kids, k)
 		}
@@ -170,19 +170,19 @@ func promotableClone(e *Elem) *Elem {
 	pair := func(set string) *Elem {
 		return New("nvpair", Attr{"id", set + "-promotable"}, Attr{"name", "promotable"}, Attr{"value", "true"})
 	}
-	for i, set := range c.kids {
+	for i, set := range c.Kids() {
 		if set.name == "meta_attributes" && set.Get("id-ref") == "" && set.Child("rule") == nil {
 			set = set.Drop(func(k *Elem) bool { return k.Get("name") == "promotable" })
-			return c.setKid(i, set.WithKids(append([]*Elem{pair(set.ID())}, set.kids...)))
+			return c.setKid(i, set.WithKids(append([]*Elem{pair(set.ID())}, set.Kids()...)))
 		}
 	}
 	set := e.ID() + "-meta_attributes"
-	return c.WithKids(append([]*Elem{New("meta_attributes", Attr{"id", set}).WithKids([]*Elem{pair(set)})}, c.kids...))
+	return c.WithKids(append([]*Elem{New("meta_attributes", Attr{"id", set}).WithKids([]*Elem{pair(set)})}, c.Kids()...))
 }
 
 // modernOptions renames the cluster options of a set.
 func modernOptions(set *Elem) *Elem {
-	kids := slices.Clone(set.kids)
+	kids := slices.Clone(set.Kids())
 	for i, nv := range kids {
 		name := nv.Get("name")
 		if nv.name != "nvpair" || name == "" {
@@ -201,7 +201,7 @@ func modernOptions(set *Elem) *Elem {
 		}
 		kids[i] = nv
 	}
-	if slices.Equal(kids, set.kids) {
+	if slices.Equal(kids, set.Kids()) {
 		return set
 	}
 	return set.WithKids(kids)
@@ -271,15 +271,15 @@ func upgradeACLs(conf *Elem) *Elem {
 		return conf
 	}
 	var kids []*Elem
-	for _, k := range acls.kids {
+	for _, k := range acls.Kids() {
 		switch k.name {
 		case "acl_role":
-			kids = append(kids, k.WithKids(permissions(k.kids)))
+			kids = append(kids, k.WithKids(permissions(k.Kids())))
 		case "acl_user":
 			target := New("acl_target", Attr{"id", k.ID()})
 			var own []*Elem
 			at := len(kids)
-			for _, r := range k.kids {
+			for _, r := range k.Kids() {
 				if r.name == "role_ref" {
 					target = target.Append(New("role", Attr{"id", r.ID()}))
 				} else {

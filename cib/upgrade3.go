@@ -115,8 +115,8 @@ func deviceOf3(rsc *Elem) *Elem {
 		if e.name != "instance_attributes" {
 			return e
 		}
-		kids := make([]*Elem, 0, len(e.kids))
-		for _, nv := range e.kids {
+		kids := make([]*Elem, 0, len(e.Kids()))
+		for _, nv := range e.Kids() {
 			name := nv.Get("name")
 			short, cmd := strings.CutSuffix(name, "_cmd")
 			to, port := strings.CutPrefix(nv.Get("value"), "port:")
@@ -130,7 +130,7 @@ func deviceOf3(rsc *Elem) *Elem {
 			}
 			kids = append(kids, nv)
 		}
-		if slices.Equal(kids, e.kids) {
+		if slices.Equal(kids, e.Kids()) {
 			return e
 		}
 		return e.WithKids(kids)
@@ -142,8 +142,8 @@ var formerStacks = []string{"heartbeat", "openais", "classic openais", "classic 
 
 // optionsOf3 renames the cluster options of a set, and drops those that are gone.
 func optionsOf3(set *Elem) *Elem {
-	kids := make([]*Elem, 0, len(set.kids))
-	for _, nv := range set.kids {
+	kids := make([]*Elem, 0, len(set.Kids()))
+	for _, nv := range set.Kids() {
 		name := strings.ReplaceAll(nv.Get("name"), "_", "-")
 		switch {
 		case nv.name != "nvpair" || name == "":
@@ -160,7 +160,7 @@ func optionsOf3(set *Elem) *Elem {
 		}
 		kids = append(kids, nv)
 	}
-	if slices.Equal(kids, set.kids) {
+	if slices.Equal(kids, set.Kids()) {
 		return set
 	}
 	return set.WithKids(kids)
@@ -194,12 +194,12 @@ func defaultsOf3(conf *Elem) *Elem {
 		if section == nil {
 			section = New(name)
 		}
-		i := slices.IndexFunc(section.kids, func(k *Elem) bool { return k.name == "meta_attributes" })
+		i := slices.IndexFunc(section.Kids(), func(k *Elem) bool { return k.name == "meta_attributes" })
 		if i < 0 {
 			section = section.Append(New("meta_attributes", Attr{"id", idsOf3 + strings.Replace("-"+name, "_", "-", 1)}))
-			i = len(section.kids) - 1
+			i = len(section.Kids()) - 1
 		}
-		conf = conf.Put(section.setKid(i, section.kids[i].Append(moved[name]...)))
+		conf = conf.Put(section.setKid(i, section.Kids()[i].Append(moved[name]...)))
 	}
 	return conf
 }

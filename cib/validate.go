@@ -111,7 +111,7 @@ func (v *validator) element(at *trail) {
 		v.attributes(at, sh)
 	}
 	seen := make(map[string]int)
-	for _, k := range e.kids {
+	for _, k := range e.Kids() {
 		if k.name == CommentName {
 			continue
 		}
@@ -217,7 +217,7 @@ func (v *validator) values(at *trail) {
 	case "node":
 		v.oneOf(at, "type", "member", "ping", "remote", "normal")
 	case "tag":
-		if len(e.kids) == 0 {
+		if len(e.Kids()) == 0 {
 			v.report(at, e, Error, Label(e)+" is empty", "add an <obj_ref>, or remove the tag")
 		}
 	case "role", "role_ref":
@@ -380,7 +380,7 @@ func (v *validator) rule(at *trail) {
 	if role := e.Get("role"); role != "" && !knownRole(role) {
 		v.report(at, e, Error, fmt.Sprintf("%s: unknown role %q", Label(e), role), roleRemedy(role))
 	}
-	if e.Get("id-ref") == "" && len(e.kids) == 0 {
+	if e.Get("id-ref") == "" && len(e.Kids()) == 0 {
 		v.report(at, e, Error, Label(e)+" has no expression", "add an expression")
 	}
 }

@@ -94,7 +94,7 @@ func (g *orderGraph) containers(e *Elem) {
 			g.add(step{id, "begin"}, step{id, "start"}, "")
 		}
 		last := ""
-		for _, c := range k.kids {
+		for _, c := range k.Kids() {
 			if c.name != "primitive" && c.name != "group" {
 				continue
 			}

@@ -18,7 +18,7 @@ func (v *validator) resources(conf *trail) {
 }
 
 func (v *validator) resource(at *trail) {
-	for _, k := range at.e.kids {
+	for _, k := range at.e.Kids() {
 		here := &trail{k, at}
 		switch k.name {
 		case "primitive", "template":
@@ -40,7 +40,7 @@ func (v *validator) resource(at *trail) {
 
 func (v *validator) clone(at *trail) {
 	n := 0
-	for _, k := range at.e.kids {
+	for _, k := range at.e.Kids() {
 		if k.name == "primitive" || k.name == "group" {
 			n++
 		}
@@ -52,7 +52,7 @@ func (v *validator) clone(at *trail) {
 
 func (v *validator) bundle(at *trail) {
 	engines := 0
-	for _, k := range at.e.kids {
+	for _, k := range at.e.Kids() {
 		if k.name == "docker" || k.name == "podman" || k.name == "rkt" {
 			engines++
 		}
@@ -160,7 +160,7 @@ func (v *validator) constraints(conf *trail) {
 		members, sets := 0, 0
 		for s := range c.Named("resource_set") {
 			v.set(&trail{s, at}, c)
-			members, sets = members+len(s.kids), sets+1
+			members, sets = members+len(s.Kids()), sets+1
 			if s.Get("id-ref") != "" {
 				members += 2 // it has them elsewhere
 			}

@@ -30,18 +30,18 @@ func (e *Elem) append(dst []byte, depth int) []byte {
 		dst = append(append(append(dst, ' '), a.Name...), `="`...)
 		dst = append(AppendEscaped(dst, a.Value), '"')
 	}
-	if len(e.kids) == 0 && e.text == "" {
+	if len(e.Kids()) == 0 && e.text == "" {
 		return newline(append(dst, "/>"...), depth)
 	}
 	dst = append(dst, '>')
 	dst = AppendEscaped(dst, e.text)
-	if len(e.kids) > 0 {
+	if len(e.Kids()) > 0 {
 		dst = newline(dst, depth)
 		deeper := depth
 		if depth >= 0 {
 			deeper++
 		}
-		for _, k := range e.kids {
+		for _, k := range e.Kids() {
 			dst = k.append(dst, deeper)
 		}
 		dst = pad(dst, depth)
@@ -59,7 +59,7 @@ func (e *Elem) Bytes() int {
 	for _, a := range e.attrs {
 		n += len(a.Name) + len(a.Value) + len(` =""`)
 	}
-	for _, k := range e.kids {
+	for _, k := range e.Kids() {
 		n += k.Bytes()
 	}
 	return n

@@ -81,7 +81,7 @@ func (n xnode) value() string {
 	switch {
 	case n.attr != "":
 		return n.elem.Get(n.attr)
-	case n.text || n.elem == nil || len(n.elem.kids) == 0:
+	case n.text || n.elem == nil || len(n.elem.Kids()) == 0:
 		return n.elem.Text()
 	}
 	var b strings.Builder

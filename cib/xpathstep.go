@@ -101,7 +101,7 @@ func (s *xstep) axisNodes(n xnode, top *Place) []xnode {
 		var down func(p *Place)
 		down = func(p *Place) {
 			add(p)
-			for i := range p.Elem.kids {
+			for i := range p.Elem.Kids() {
 				down(p.Kid(i))
 			}
 		}
@@ -149,7 +149,7 @@ func (s *xstep) sideways(n xnode, set []xnode) []xnode {
 		if up == nil || n.attr != "" {
 			return set
 		}
-		step, end := 1, len(up.Elem.kids)
+		step, end := 1, len(up.Elem.Kids())
 		if s.axis == "preceding-sibling" {
 			step, end = -1, -1
 		}
@@ -168,7 +168,7 @@ func eachKid(n xnode, top *Place, visit func(*Place)) {
 	case n.doc:
 		visit(top)
 	case n.attr == "" && !n.text:
-		for i := range n.elem.kids {
+		for i := range n.elem.Kids() {
 			visit(n.place.Kid(i))
 		}
 	}
@@ -205,7 +205,7 @@ func (s *xstep) descend(n xnode, top *Place, out []xnode) []xnode {
 		return w.out
 	}
 	w.frames = append(w.frames, xframe{elem: n.elem, index: 0, place: n.place})
-	w.group(n.elem.kids)
+	w.group(n.elem.Kids())
 	return w.out
 }
 
@@ -236,8 +236,8 @@ func (w *xwalk) group(kids []*Elem) {
 			p := w.place(len(w.frames) - 1)
 			w.out = append(w.out, xnode{elem: k, place: p})
 		}
-		if len(k.kids) > 0 {
-			w.group(k.kids)
+		if len(k.Kids()) > 0 {
+			w.group(k.Kids())
 		}
 		w.frames = w.frames[:len(w.frames)-1]
 	}

@@ -87,22 +87,28 @@ func (r *Replica) applyRecord(root *cib.Elem, rec Record) (*cib.Elem, error) {
 	return nodeState(root, id, func(ns *cib.Elem) *cib.Elem {
 		return change(ns, "lrm", id, func(lrm *cib.Elem) *cib.Elem {
 			return change(lrm, "lrm_resources", "", func(rs *cib.Elem) *cib.Elem {
-				return change(rs, "lrm_resource", rec.Rsc, func(e *cib.Elem) *cib.Elem {
-					e = e.Drafted() // hashed once, not for each attribute
-					for _, a := range rec.Attrs {
-						if e.Get(a.Name) != a.Value {
-							e = e.With(a.Name, a.Value)
-						}
-					}
-					e = e.Put(op)
-					if _, locked := e.Lookup(LockAttribute); locked && r.RecordsLocks() && Holds(e) {
-						e = e.Without(LockAttribute) // it is active again, or being started
-					}
-					return e.Sealed()
-				})
+				return rs.PutIndexed(r.withRecord(rs.ChildID("lrm_resource", rec.Rsc), rec, op))
 			})
 		})
 	}), nil
+}
+
+// withRecord returns a resource's history, which may be nil, with an operation recorded.
+func (r *Replica) withRecord(history *cib.Elem, rec Record, op *cib.Elem) *cib.Elem {
+	e := cib.Draft("lrm_resource", cib.Attr{Name: "id", Value: rec.Rsc}) // hashed once, not for each attribute
+	if history != nil {
+		e = history.Drafted()
+	}
+	for _, a := range rec.Attrs {
+		if e.Get(a.Name) != a.Value {
+			e = e.With(a.Name, a.Value)
+		}
+	}
+	e = e.Put(op)
+	if _, locked := e.Lookup(LockAttribute); locked && r.RecordsLocks() && Holds(e) {
+		e = e.Without(LockAttribute) // it is active again, or being started
+	}
+	return e.Sealed()
 }
 
 func applyAttribute(root *cib.Elem, a Attribute) (*cib.Elem, error) {
