@@ -1,13 +1,16 @@
 package agent
 
-import "time"
+import (
+	"sync"
+	"time"
+)
 
 // habit is how long agents of a kind usually take where no history tells.
 type habit struct{ start, stop, monitor, promote time.Duration }
 
 // habits are by agent type; they are the order of magnitude that such services
 // take on an idle machine, not measurements.
-func habits() map[string]habit {
+var habits = sync.OnceValue(func() map[string]habit {
 	ms, s := time.Millisecond, time.Second
 	address := habit{200 * ms, 100 * ms, 50 * ms, 0}
 	mount := habit{1 * s, 1 * s, 50 * ms, 0}
@@ -23,7 +26,7 @@ func habits() map[string]habit {
 		"haproxy": light, "nginx": light, "apache": {1 * s, 1 * s, 100 * ms, 0}, "memcached": light, "ping": light, "ClusterMon": light,
 		"VirtualDomain": machine, "Xen": machine, "docker": {2 * s, 2 * s, 200 * ms, 0}, "podman": {2 * s, 2 * s, 300 * ms, 0},
 	}
-}
+})
 
 // Usual is how long each operation of an agent of a type usually takes, and any other ("");
 // the map is the caller's own.

@@ -166,8 +166,9 @@ func (p *Pace) Outages(before *status.Cluster, dead string, plans ...*sched.Resu
 			}
 		}
 		late += length(course)
+		byID := indexResources(r.Status.Resources)
 		for _, s := range order { // the last one tells what is wanted in the end
-			now := find(r.Status.Resources, s.id)
+			now := byID[s.id]
 			s.removed = now == nil || now.Orphan
 			s.disabled = !s.removed && now.Disabled
 		}

@@ -113,6 +113,20 @@ func find(list []*status.Resource, id string) *status.Resource {
 	return nil
 }
 
+// indexResources returns what find would for every id.
+func indexResources(list []*status.Resource) map[string]*status.Resource {
+	byID := map[string]*status.Resource{}
+	var add func(list []*status.Resource)
+	add = func(list []*status.Resource) {
+		for _, r := range list {
+			byID[r.ID], byID[r.BaseID] = cmp.Or(byID[r.ID], r), cmp.Or(byID[r.BaseID], r)
+			add(r.Children)
+		}
+	}
+	add(list)
+	return byID
+}
+
 // part tells the scores of a resource on each node, then of what it consists of.
 func (x *explainer) part(r *status.Resource) ops.Explanation {
 	out := blank(r.ID, headline(r))

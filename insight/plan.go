@@ -58,9 +58,10 @@ func lost(before, now *status.Cluster) string {
 // fromThere says of what starts elsewhere that it ran on a node that is gone: the scheduler
 // has forgotten that if nobody has to cut the node off.
 func fromThere(actions []ops.PlannedAction, before *status.Cluster, gone string) {
+	byID := indexResources(before.Resources)
 	for i := range actions {
 		a := &actions[i]
-		if r := find(before.Resources, a.Resource); a.Verb == "start" && gone != "" && r != nil && firstPlace(r) == gone {
+		if r := byID[a.Resource]; a.Verb == "start" && gone != "" && r != nil && firstPlace(r) == gone {
 			a.Verb, a.From, a.FromRole, a.Detail = "move", gone, string(r.Role), gone+" -> "+a.To
 		}
 	}

@@ -24,12 +24,14 @@ type predictor struct {
 	pace    *Pace
 	planner sched.Planner // most of its work is the same for each node
 	before  *status.Cluster
+	byID    map[string]*status.Resource // of before
 	fencing fence.Setup
 }
 
 func newPredictor(in sched.Input, state *ops.State, pace *Pace) *predictor {
 	p := &predictor{in: in, state: state, pace: pace, fencing: fence.FromCIB(in.CIB).At(in.Now.Unix(), nil)}
 	p.before = p.planner.Unpack(in)
+	p.byID = indexResources(p.before.Resources)
 	return p
 }
 
@@ -247,7 +249,7 @@ func (p *predictor) uncheckedTargets(plan *sched.Result) []string {
 
 // unfitNodes lists why a resource, or a member of it, cannot start on nodes.
 func (p *predictor) unfitNodes(id string) []string {
-	r := find(p.before.Resources, id)
+	r := p.byID[id]
 	if p.facts() == nil || r == nil {
 		return nil
 	}
@@ -269,11 +271,11 @@ func (p *predictor) banUnfitNodes(root *cib.Elem) *cib.Elem {
 	if constraints == nil {
 		constraints = cib.New("constraints")
 	}
-	bans := slices.Clone(constraints.Kids())
+	bans, running := slices.Clone(constraints.Kids()), placements(p.before)
 	for _, n := range p.facts().Nodes {
 		for _, x := range n.Resources {
 			for _, id := range x.Resources {
-				if x.PreventsStart() && !runsOn(p.before, id, n.Node) {
+				if x.PreventsStart() && !running[[2]string{id, n.Node}] {
 					bans = append(bans, cib.New("rsc_location").With("id", fmt.Sprintf("predicted-failure-%d", len(bans))).
 						With("rsc", id).With("node", n.Node).With("score", "-INFINITY"))
 				}
@@ -283,10 +285,15 @@ func (p *predictor) banUnfitNodes(root *cib.Elem) *cib.Elem {
 	return root.Put(conf.Put(constraints.WithKids(bans)))
 }
 
-func runsOn(c *status.Cluster, primitive, node string) bool {
-	return slices.ContainsFunc(primitives(c.Resources), func(r *status.Resource) bool {
-		return r.BaseID == primitive && slices.ContainsFunc(r.Places, func(at status.Place) bool { return at.Node == node })
-	})
+// placements is the set of the primitives and the nodes on which they are active.
+func placements(c *status.Cluster) map[[2]string]bool {
+	out := map[[2]string]bool{}
+	for _, r := range primitives(c.Resources) {
+		for _, at := range r.Places {
+			out[[2]string{r.BaseID, at.Node}] = true
+		}
+	}
+	return out
 }
 
 // uncertainSentence replaces the summary of a loss whose recovery is in doubt.
