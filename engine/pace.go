@@ -23,9 +23,10 @@ type pacer struct {
 
 // lane has the orders for one member.
 type lane struct {
-	node string
-	room int // in this round
-	held []order
+	node    string
+	room    int // in this round
+	held    []order
+	heldFor map[string]int // their number, by resource
 }
 
 // admit returns the orders to send now that one more is given. As in a node's own queue, only
@@ -37,12 +38,12 @@ func (p *pacer) admit(now time.Duration, o order) []order {
 	l, a := p.lane(o.Node), &o.Action
 	switch {
 	case a.Task == "monitor" && a.Router == "" && agentOf(a) != agent.Connection(): // remote nodes come up together, see listing
-		l.held = append(l.held, o)
+		l.hold(o)
 		return l.take(l.room)
-	case agent.BringsUp(a.Task) && !slices.ContainsFunc(l.held, func(h order) bool { return h.Action.Rsc.ID == a.Rsc.ID }):
+	case agent.BringsUp(a.Task) && (len(l.held) == 0 || l.heldFor[a.Rsc.ID] == 0):
 		return []order{o}
 	}
-	l.held = append(l.held, o)
+	l.hold(o)
 	return l.take(len(l.held))
 }
 
@@ -63,14 +64,28 @@ func (p *pacer) lane(node string) *lane {
 	if i := slices.IndexFunc(p.lanes, func(l *lane) bool { return l.node == node }); i >= 0 {
 		return p.lanes[i]
 	}
-	l := &lane{node: node, room: paceOrders}
+	l := &lane{node: node, room: paceOrders, heldFor: map[string]int{}}
 	p.lanes = append(p.lanes, l)
 	return l
+}
+
+func (l *lane) hold(o order) {
+	l.held = append(l.held, o)
+	l.count(&o, 1)
+}
+
+func (l *lane) count(o *order, by int) {
+	if r := o.Action.Rsc; r != nil {
+		l.heldFor[r.ID] += by
+	}
 }
 
 // take removes up to n of the oldest orders.
 func (l *lane) take(n int) []order {
 	out := l.held[:min(n, len(l.held))]
 	l.held, l.room = l.held[len(out):], max(0, l.room-len(out))
+	for i := range out {
+		l.count(&out[i], -1)
+	}
 	return out
 }
