@@ -65,6 +65,7 @@ func (w *waiter) wait(ctx context.Context, limit time.Duration, done func(root *
 	tick := time.NewTicker(poll)
 	defer tick.Stop()
 	for {
+		began := time.Now()
 		root, err := env.Store.CIB(within)
 		if err == nil {
 			if done(root) {
@@ -73,6 +74,7 @@ func (w *waiter) wait(ctx context.Context, limit time.Duration, done func(root *
 		} else if !transient(err) {
 			return err
 		}
+		took := time.Since(began)
 		select {
 		case <-within.Done():
 			if ctx.Err() != nil {
@@ -87,6 +89,23 @@ func (w *waiter) wait(ctx context.Context, limit time.Duration, done func(root *
 			if err := w.carryOn(within, root); err != nil {
 				return err
 			}
+		}
+		awaitLull(within, events, took/4)
+	}
+}
+
+// awaitLull returns when no event has arrived for some time, or after poll. Evaluating a large
+// CIB takes long, and would compete with the transition that is awaited.
+func awaitLull(ctx context.Context, events <-chan struct{}, quiet time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, poll)
+	defer cancel()
+	for {
+		select {
+		case <-events:
+		case <-time.After(quiet):
+			return
+		case <-ctx.Done():
+			return
 		}
 	}
 }
@@ -110,12 +129,13 @@ func (w *waiter) rest(root *cib.Elem) *sched.Result {
 		w.alone = w.env.Now()
 	}
 	in := sched.Input{CIB: sched.Unreached(root), Now: w.env.Now()}
-	w.work, w.errands = sched.Schedule(in).Graph.Work(), errand.List(root)
+	in.Options.Reasons = true
+	plan := sched.Schedule(in)
+	w.work, w.errands = plan.Graph.Work(), errand.List(root)
 	if len(w.work) > 0 || len(w.errands) > 0 || !w.alone.IsZero() {
 		return nil
 	}
-	in.Options.Reasons = true
-	return sched.Schedule(in)
+	return plan
 }
 
 // late says what was not done in time.
