@@ -81,7 +81,7 @@ func Observe(at time.Time, root *cib.Elem, c *status.Cluster, live Liveness) Obs
 			o.failures[id] = f
 		}
 	}
-	for _, d := range resolve.AsWritten(root).TicketDependencies() {
+	for _, d := range ticketDependencies(root) {
 		if !slices.ContainsFunc(c.Tickets, func(t status.Ticket) bool { return t.ID == d.Ticket && t.Granted && !t.Standby }) {
 			o.noTicket[d.Resource] = true
 		}
@@ -93,6 +93,14 @@ func Observe(at time.Time, root *cib.Elem, c *status.Cluster, live Liveness) Obs
 	return o.Observation
 }
 
+// ticketDependencies interprets the configuration only if it has any.
+func ticketDependencies(root *cib.Elem) []resolve.TicketDependency {
+	if root.Path("configuration", "constraints", "rsc_ticket") == nil {
+		return nil
+	}
+	return resolve.AsWritten(root).TicketDependencies()
+}
+
 type observer struct {
 	Observation
 	root     *cib.Elem
@@ -100,7 +108,7 @@ type observer struct {
 	failures map[string]status.Failure // the latest of each primitive
 	noTicket map[string]bool
 	claims   map[string]Claim
-	reported map[[2]string]bool // node and primitive; built when first needed
+	reported map[string]map[string]bool // by node and primitive; built when first needed
 }
 
 func (o *observer) addNode(n status.Node, live Liveness) {
@@ -235,28 +243,39 @@ func findServing(r *status.Resource, promoted bool) []string {
 // findUnprobed returns the online nodes that have no result for one of some primitives.
 func (o *observer) findUnprobed(parts []*status.Resource) []string {
 	if o.reported == nil {
-		o.reported = map[[2]string]bool{}
-		for state := range o.root.Child("status").Named("node_state") {
-			for history := range state.Path("lrm", "lrm_resources").Named("lrm_resource") {
-				for op := range history.Named("lrm_rsc_op") {
-					if op.Get("op-status") != "-1" || op.Get("operation") != "monitor" {
-						o.reported[[2]string{state.Get("uname"), stripInstance(history.ID())}] = true
-					}
-				}
-			}
-		}
+		o.reported = listReported(o.root)
 	}
 	var nodes []string
 	for _, n := range o.cluster.Nodes {
 		unknown := func(p *status.Resource) bool {
 			probedThere := n.Kind != status.Guest || p.Part == status.PartInner
-			return probedThere && !o.reported[[2]string{n.Name, p.BaseID}]
+			return probedThere && !o.reported[n.Name][p.BaseID]
 		}
 		if n.Online && slices.ContainsFunc(parts, unknown) {
 			nodes = append(nodes, n.Name)
 		}
 	}
 	return nodes
+}
+
+func listReported(root *cib.Elem) map[string]map[string]bool {
+	isResult := func(op *cib.Elem) bool {
+		return op.Name() == "lrm_rsc_op" && (op.Get("operation") != "monitor" || op.Get("op-status") != "-1")
+	}
+	out := map[string]map[string]bool{}
+	for state := range root.Child("status").Named("node_state") {
+		node, histories := state.Get("uname"), state.Path("lrm", "lrm_resources")
+		if out[node] == nil {
+			out[node] = make(map[string]bool, len(histories.Kids()))
+		}
+		reported := out[node]
+		for history := range histories.Named("lrm_resource") {
+			if slices.ContainsFunc(history.Kids(), isResult) {
+				reported[stripInstance(history.ID())] = true
+			}
+		}
+	}
+	return out
 }
 
 func stripInstance(id string) string {
