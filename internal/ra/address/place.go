@@ -24,7 +24,7 @@ type place struct {
 
 // namedLink returns the interface nic.
 func (s settings) namedLink() (netlink.Link, error) {
-	link, err := netlink.LinkByName(s.nic)
+	link, err := linkByName(s.nic)
 	if errors.As(err, new(netlink.LinkNotFoundError)) {
 		// The agent calls this a wrong configuration, which bars the address from all nodes.
 		return nil, outage(agent.NotInstalled, fmt.Sprintf("interface %s not found; list the interfaces with \"ip link\"", s.nic))

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/vishvananda/netlink"
@@ -90,18 +89,11 @@ func subscribeIPv4() (*os.File, error) {
 
 // applyNotifications empties the socket's queue. It returns ENOBUFS if the kernel has dropped any.
 func (t *ipv4Table) applyNotifications() error {
-	var buffer [1024]byte
 	for {
-		n, from, err := unix.Recvfrom(int(t.notifications.Fd()), buffer[:], unix.MSG_DONTWAIT|unix.MSG_TRUNC)
-		switch sender, _ := from.(*unix.SockaddrNetlink); {
-		case errors.Is(err, unix.EAGAIN):
+		messages, err := receive(int(t.notifications.Fd()), make([]byte, 512))
+		if errors.Is(err, unix.EAGAIN) {
 			return nil
-		case err != nil:
-			return err
-		case n > len(buffer) || sender == nil || sender.Pid != nl.PidKernel:
-			return errors.New("unexpected netlink message")
 		}
-		messages, err := syscall.ParseNetlinkMessage(slices.Clone(buffer[:n]))
 		if err != nil {
 			return err
 		}
