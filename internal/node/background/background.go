@@ -84,9 +84,11 @@ func (b *Runner) collectUntil(done <-chan struct{}) {
 	tick := time.NewTicker(heapCheckEvery)
 	defer tick.Stop()
 	for {
-		if h := readHeap(); h.objects > h.live+max(h.live/2, minGarbage) {
-			b.withRaised(runtime.GC)
-		}
+		b.withRaised(func() { // readHeap spins until no thread is updating the statistics
+			if h := readHeap(); h.objects > h.live+max(h.live/2, minGarbage) {
+				runtime.GC()
+			}
+		})
 		select {
 		case <-done:
 			return

@@ -64,7 +64,8 @@ func (b *Runner) TrimMemory(ctx context.Context) {
 			return
 		case <-tick.C:
 		}
-		now := readHeap()
+		var now heap
+		b.withRaised(func() { now = readHeap() })
 		b.ifIdle(func() {
 			if now.growth(before) != growth && os.Getenv("GOGC") == "" {
 				growth = now.growth(before)
