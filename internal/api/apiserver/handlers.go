@@ -251,7 +251,9 @@ func (s *Server) display(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return json.RawMessage(view.JSON(Frame(now, time.Now()))), nil
+	var text json.RawMessage
+	s.compute(func() { text = json.RawMessage(view.JSON(Frame(now, time.Now()))) })
+	return text, nil
 }
 
 // node answers also while there is no configuration: its answer tells why.

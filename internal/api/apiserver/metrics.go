@@ -30,11 +30,15 @@ func (s *Server) serveMetrics(w http.ResponseWriter, _ *http.Request) {
 	}
 	began, read := time.Now(), false
 	if snap.CIB != nil {
-		if st, err := s.cluster.Status(snap.CIB); err == nil {
-			read = true
-			fmt.Fprint(w, view.Metrics(Frame(ops.Status{Cluster: st, Node: snap, CIB: snap.CIB}, time.Now()))+exporterMetrics(snap, st)+serviceMetrics(snap.CIB, st))
-		}
-		fmt.Fprint(w, operationMetrics(snap.CIB))
+		st, err := s.cluster.Status(snap.CIB)
+		var text string
+		s.compute(func() {
+			if read = err == nil; read {
+				text = view.Metrics(Frame(ops.Status{Cluster: st, Node: snap, CIB: snap.CIB}, time.Now())) + exporterMetrics(snap, st) + serviceMetrics(snap.CIB, st)
+			}
+			text += operationMetrics(snap.CIB)
+		})
+		fmt.Fprint(w, text)
 	}
 	took := time.Since(began) // one state serves both collectors
 	scrapes := []Scrape{{"pacemaker", read, took}, {"corosync", read, took}}

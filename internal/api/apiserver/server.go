@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -28,6 +29,9 @@ type Config struct {
 	Gate    *access.Gate            // of the console; nil: there is none
 	Deeds   func(ops.Deed)          // is told what users did; nil: nobody is
 	Probe   func(*ops.State) Probed // adds to the metrics; may be nil
+	// Compute runs work that grows with the size of the cluster, and does not block. If it is nil,
+	// the work is just called.
+	Compute func(work func())
 	// User, if set, is the user of every client, whatever its credentials. It is for servers
 	// that stand in for a cluster in tests.
 	User    string
@@ -45,11 +49,15 @@ type Server struct {
 	deeds   func(ops.Deed)
 	probe   func(*ops.State) Probed
 	logFile string
+	compute func(work func())
 }
 
 // New makes a server; Serve starts it.
 func New(cfg Config) *Server {
-	s := &Server{cluster: cfg.Cluster, log: cfg.Log, gate: cfg.Gate, deeds: cfg.Deeds, probe: cfg.Probe, logFile: cfg.LogFile}
+	s := &Server{cluster: cfg.Cluster, log: cfg.Log, gate: cfg.Gate, deeds: cfg.Deeds, probe: cfg.Probe, logFile: cfg.LogFile, compute: cfg.Compute}
+	if s.compute == nil {
+		s.compute = func(work func()) { work() }
+	}
 	if s.log == nil {
 		s.log = slog.New(slog.DiscardHandler)
 	}
@@ -178,19 +186,35 @@ func (s *Server) answer(h handler) http.HandlerFunc {
 			s.fail(w, r, err)
 			return
 		}
-		if e, ok := v.(*cib.Elem); ok {
-			tag := fmt.Sprintf("%q", fmt.Sprintf("%x", cib.Hash(e)))
-			w.Header().Set("ETag", tag)
-			if r.Header.Get("If-None-Match") == tag {
-				w.WriteHeader(http.StatusNotModified)
-				return
-			}
-			w.Header().Set("Content-Type", "application/xml")
-			w.Write(e.AppendXML(nil, true)) // an error here means that the asker left
-			return
+		switch v := v.(type) {
+		case *cib.Elem:
+			s.writeXML(w, r, v)
+		case ops.Status:
+			var body bytes.Buffer
+			s.compute(func() { json.NewEncoder(&body).Encode(v) })
+			w.Header().Set("Content-Type", "application/json")
+			w.Write(body.Bytes()) // an error here means that the client left
+		default:
+			writeJSON(w, http.StatusOK, v)
 		}
-		writeJSON(w, http.StatusOK, v)
 	}
+}
+
+func (s *Server) writeXML(w http.ResponseWriter, r *http.Request, e *cib.Elem) {
+	var tag string
+	var body []byte
+	s.compute(func() {
+		if tag = fmt.Sprintf("%q", fmt.Sprintf("%x", cib.Hash(e))); r.Header.Get("If-None-Match") != tag {
+			body = e.AppendXML(nil, true)
+		}
+	})
+	w.Header().Set("ETag", tag)
+	if r.Header.Get("If-None-Match") == tag {
+		w.WriteHeader(http.StatusNotModified)
+		return
+	}
+	w.Header().Set("Content-Type", "application/xml")
+	w.Write(body) // an error here means that the client left
 }
 
 func writeJSON(w http.ResponseWriter, code int, v any) {

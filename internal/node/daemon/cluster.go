@@ -264,12 +264,14 @@ const statusPlanTimeout = 3 * time.Second
 // if something does not, and for those who may read all that it hangs on.
 func (c *Cluster) Status(root *cib.Elem) (*status.Cluster, error) {
 	in := sched.Input{CIB: root, Now: time.Now()}
+	var out *status.Cluster
 	if root != c.state.Load().CIB {
-		return sched.Unpack(in), nil
+		c.compute(func() { out = sched.Unpack(in) })
+		return out, nil
 	}
 	c.asked.Lock()
 	defer c.asked.Unlock()
-	out := c.planner.Unpack(in)
+	c.compute(func() { out = c.planner.Unpack(in) })
 	if sched.Idle(out.Resources) {
 		in.Options.Reasons = true
 		deadline := time.Now().Add(statusPlanTimeout)
@@ -280,6 +282,20 @@ func (c *Cluster) Status(root *cib.Elem) (*status.Cluster, error) {
 		})
 	}
 	return out, nil
+}
+
+// largeCIB is the number of top-level resources and node states from which a pass over the CIB
+// costs more than a change of priority, which stops all goroutines briefly.
+const largeCIB = 64
+
+// compute runs a pass over the CIB, at ordinary priority if that is large. work must not block.
+func (c *Cluster) compute(work func()) {
+	root := c.CIB()
+	if len(root.Path("configuration", "resources").Kids())+len(root.Child("status").Kids()) < largeCIB {
+		work()
+		return
+	}
+	c.background.Run(work)
 }
 
 // Do implements apiserver.Cluster.
@@ -380,11 +396,15 @@ func (c *Cluster) edit(ctx context.Context, user string, r ops.Edit) (ops.Edited
 	if err := replica.Fresh(root, r.Base); err != nil {
 		return edited(root), refusal(err)
 	}
-	after, _, err := cib.Commit(root, r.Edits, cib.Stamp{Origin: c.static.self, Client: r.Client, User: user, Wall: time.Now(), KeepStatus: true})
+	var after *cib.Elem
+	var err error
+	c.compute(func() {
+		after, _, err = cib.Commit(root, r.Edits, cib.Stamp{Origin: c.static.self, Client: r.Client, User: user, Wall: time.Now(), KeepStatus: true})
+		if err == nil {
+			err = apiserver.Refuse(root, after)
+		}
+	})
 	if err != nil {
-		return edited(root), err
-	}
-	if err := apiserver.Refuse(root, after); err != nil {
 		return edited(root), err
 	}
 	if r.DryRun {

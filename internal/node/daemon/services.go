@@ -32,7 +32,7 @@ func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, l
 	c.watch, c.alerts = newWatchers(c.static.started), newAlerts(cfg, h.Fork)
 	multicast := func(payload []byte) { h.Inject(node.Multicast{Payload: payload}) }
 	c.secrets = secrets.New(secrets.Config{Dir: cfg.SecretDir, Self: self.ID, Log: cfg.Log, Multicast: multicast, CIB: c.CIB})
-	c.transitions = history.Open(history.Config{Dir: cfg.StateDir, Self: self.Name, Log: cfg.Log, Multicast: multicast, Queue: &c.queue})
+	c.transitions = history.Open(history.Config{Dir: cfg.StateDir, Self: self.Name, Log: cfg.Log, Multicast: multicast, Queue: &c.queue, Compute: c.compute})
 	c.audit = audit.New(audit.Config{Dir: cfg.StateDir, Log: cfg.Log, Multicast: multicast, Queue: &c.queue})
 	c.versions = versions.New(filepath.Join(cfg.StateDir, node.VersionsDir), cfg.Log)
 	c.users = users.NewFinder(multicast, c.state.Load, c.lookUpLocalGroups)

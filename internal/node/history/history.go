@@ -75,12 +75,13 @@ type Config struct {
 	Log       *slog.Logger
 	Multicast func(payload []byte) // must not block
 	Queue     *workqueue.Queue     // for disk writes
+	Compute   func(work func())    // runs a pass over the CIB
 }
 
 // Open returns the history that earlier daemons stored. If that is unreadable, it logs a warning.
 func Open(c Config) *Store {
 	h := &Store{file: filepath.Join(c.Dir, fileName), self: c.Self, log: c.Log, queue: c.Queue, send: c.Multicast,
-		inputs: inputs{dir: filepath.Join(c.Dir, "seen"), queue: c.Queue}}
+		inputs: inputs{dir: filepath.Join(c.Dir, "seen"), queue: c.Queue, compute: c.Compute}}
 	if err := h.load(); err != nil {
 		h.log.Warn("cannot read the transition history", "file", h.file, "error", err)
 	}

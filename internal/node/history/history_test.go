@@ -42,7 +42,7 @@ func TestHistoryFile(t *testing.T) {
 
 // The state that another node planned from is at hand at once, and later on the disk.
 func TestInputs(t *testing.T) {
-	s := &inputs{dir: t.TempDir(), queue: &workqueue.Queue{}}
+	s := &inputs{dir: t.TempDir(), queue: &workqueue.Queue{}, compute: func(work func()) { work() }}
 	root := cib.Empty(cib.Attr{Name: "epoch", Value: "7"})
 	s.follow(engine.State{CIB: root}, nil)
 	b := began{Key: "n2-4", Coordinator: "n2", Number: 4, Started: time.Unix(1000, 5), Version: cib.VersionOf(root).String()}

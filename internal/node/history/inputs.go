@@ -23,10 +23,11 @@ import (
 // version, so a coordinator only tells the version, and what it saw can be looked at when it is
 // gone.
 type inputs struct {
-	dir   string
-	queue *workqueue.Queue
-	roots []*cib.Elem // the latest versions, oldest first
-	told  time.Time   // when the newest transition that was told to others began
+	dir     string
+	queue   *workqueue.Queue
+	compute func(work func())
+	roots   []*cib.Elem // the latest versions, oldest first
+	told    time.Time   // when the newest transition that was told to others began
 
 	mu    sync.Mutex
 	fresh map[string]*cib.Elem // not on the disk yet, by name
@@ -121,9 +122,11 @@ func (s *inputs) write(b began, root *cib.Elem) error {
 	if err != nil {
 		return err
 	}
-	if _, err = z.Write(doc.AppendXML(nil, false)); err == nil {
-		err = z.Close()
-	}
+	s.compute(func() {
+		if _, err = z.Write(doc.AppendXML(nil, false)); err == nil {
+			err = z.Close()
+		}
+	})
 	if err == nil {
 		err = os.MkdirAll(s.dir, 0o750)
 	}
