@@ -334,14 +334,14 @@ answers: ## Compare the output of random command lines with Pacemaker's tools: S
 
 ##@ Benchmarks
 
-# Rows of make bench: all, readme, or names separated by commas. ARGS passes further options
+# Rows of make bench: all, readme, growth, or names separated by commas. ARGS passes further options
 # to the programs behind make bench, bench-ring and bench-sched; ARGS=--help lists them.
 ROWS ?= all
 REPS ?= 3
 
 .PHONY: bench bench-ring bench-sched bench-cib bench-sim bench-results bench-remotes bench-members bench-rehearse soak-links
 
-bench: build ## Measure stalls, failover, cold start and idle cost beside Pacemaker: ROWS=readme REPS=n (needs root)
+bench: build ## Measure stalls, failover, cold start, idle cost and growth beside Pacemaker: ROWS=readme REPS=n (needs root)
 	@.ci/deps @bench
 	go build -o bin/compare ./bench/compare
 	$(SUDO) bin/compare -rows $(ROWS) -reps $(REPS) $(ARGS)

@@ -31,7 +31,7 @@ func main() {
 		os.Exit(code)
 	}
 	var o options
-	flag.StringVar(&o.rows, "rows", "all", "rows to measure, separated by commas: all, readme, "+rowNames())
+	flag.StringVar(&o.rows, "rows", "all", "rows to measure, separated by commas: all, readme, growth, "+rowNames())
 	flag.StringVar(&o.side, "side", "both", "stack to measure: mainstay, peer or both")
 	flag.StringVar(&o.program, "program", "bin/mainstay", "the mainstay binary")
 	flag.StringVar(&o.dir, "dir", "/var/tmp/mainstay-bench", "directory for the nodes' disks; it must not be on an overlay")
@@ -86,8 +86,27 @@ func run(ctx context.Context, o options) error {
 	return errors.Join(errs...)
 }
 
-// measureRow runs one row on a new cluster, and removes the cluster afterwards.
-func measureRow(ctx context.Context, o options, r row, s stack, say func(string, ...any)) (values [][]float64, err error) {
+// measureRow measures a row on a new cluster. One that loads addresses needs a cluster for each repetition.
+func measureRow(ctx context.Context, o options, r row, s stack, say func(string, ...any)) ([][]float64, error) {
+	clusters := 1
+	if r.setup.addresses > 0 {
+		clusters, o.reps = o.reps, 1
+	}
+	all := make([][]float64, len(r.figures))
+	for range clusters {
+		values, err := measureCluster(ctx, o, r, s, say)
+		if err != nil {
+			return nil, err
+		}
+		for i := range all {
+			all[i] = append(all[i], values[i]...)
+		}
+	}
+	return all, nil
+}
+
+// measureCluster runs a row on a new cluster, and removes the cluster afterwards.
+func measureCluster(ctx context.Context, o options, r row, s stack, say func(string, ...any)) (values [][]float64, err error) {
 	c, err := openCluster(o, s, r.setup, say)
 	if err != nil {
 		return nil, err
@@ -101,13 +120,14 @@ func measureRow(ctx context.Context, o options, r row, s stack, say func(string,
 
 // stacks lists the stacks on which a row is measured.
 func (o options) stacks(r row) []stack {
-	switch o.side {
-	case "mainstay":
-		return []stack{mainstay()}
-	case "peer":
-		return []stack{r.peer}
+	var list []stack
+	if o.side != "mainstay" && r.peer.name != "" {
+		list = append(list, r.peer)
 	}
-	return []stack{r.peer, mainstay()}
+	if o.side != "peer" {
+		list = append(list, mainstay())
+	}
+	return list
 }
 
 // check reports what would make the run fail, before any time is spent.

@@ -10,8 +10,8 @@ import (
 // row is one experiment. It yields a list of values for each of its figures.
 type row struct {
 	name    string
-	readme  bool // README.md quotes it
-	peer    stack
+	readme  bool  // README.md quotes it
+	peer    stack // zero if there is none
 	setup   setup
 	measure func(context.Context, *cluster) ([][]float64, error)
 	figures []figure
@@ -50,6 +50,8 @@ func allRows() []row {
 			{"idle node: CPU of one core", "%", 2}, {"idle node: memory (PSS)", "MiB", 0}, {"idle node: processes", "", 0}}},
 		{"standby", false, pacemaker(), group, timeStandbyOutages, seconds("standby → the address answers elsewhere (outage)")},
 		{"tools", false, pacemaker(), ten, timeTools, toolFigures()},
+		growthRow(200, pacemaker()),
+		growthRow(2000, stack{}),
 	}
 }
 
@@ -64,10 +66,12 @@ func rowNames() string {
 // selectRows returns the rows that a comma-separated list names, in the order of the table.
 func selectRows(list string) ([]row, error) {
 	names := strings.Split(list, ",")
-	selects := func(name string, r row) bool { return name == "all" || name == r.name || name == "readme" && r.readme }
+	selects := func(name string, r row) bool {
+		return name == "all" || name == r.name || name == "readme" && r.readme || name == "growth" && r.setup.addresses > 0
+	}
 	for _, name := range names {
 		if !slices.ContainsFunc(allRows(), func(r row) bool { return selects(name, r) }) {
-			return nil, fmt.Errorf("unknown row %q; use all, readme, %s", name, rowNames())
+			return nil, fmt.Errorf("unknown row %q; use all, readme, growth, %s", name, rowNames())
 		}
 	}
 	return slices.DeleteFunc(allRows(), func(r row) bool {

@@ -36,7 +36,7 @@ func (t *table) write(w io.Writer) {
 	for _, r := range t.rows {
 		for i, f := range r.figures {
 			peer := t.formatCell(r, r.peer, i)
-			if r.peer.name != pacemaker().name {
+			if r.peer.name != pacemaker().name && r.peer.name != "" {
 				peer = r.peer.name + ": " + peer
 			}
 			fmt.Fprintf(w, "| %s | %s | %s |\n", f.text, peer, t.formatCell(r, mainstay(), i))
@@ -51,6 +51,8 @@ func (t *table) formatCell(r row, s stack, index int) string {
 		return "not measured"
 	case values == nil:
 		return "failed"
+	case len(values[index]) == 0:
+		return "not applicable"
 	}
 	return r.figures[index].format(values[index])
 }

@@ -27,6 +27,24 @@ func TestTable(t *testing.T) {
 	}
 }
 
+func TestGrowthRowsWithoutPeerFigures(t *testing.T) {
+	rows, err := selectRows("growth")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got strings.Builder
+	(&table{rows: rows, results: map[cell][][]float64{{"growth-200", pacemaker().name}: {{90}, {1}, nil, nil, nil, {2}, {3}, {4}}}}).write(&got)
+	for _, want := range []string{"| 200 addresses: load and start all | 90.00 s |", "| 200 addresses: `mainstay doctor` | not applicable |",
+		"| 2000 addresses: load and start all | not measured |"} {
+		if !strings.Contains(got.String(), want) {
+			t.Errorf("%q is missing from:%s", want, &got)
+		}
+	}
+	if stacks := (options{side: "both"}).stacks(rows[1]); len(stacks) != 1 || stacks[0].name != mainstay().name {
+		t.Errorf("%s runs on %d stacks", rows[1].name, len(stacks))
+	}
+}
+
 func TestUnknownRowIsRefused(t *testing.T) {
 	for _, list := range []string{"", "readme,of", "off,"} {
 		if rows, err := selectRows(list); err == nil {

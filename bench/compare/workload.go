@@ -12,6 +12,7 @@ import (
 type setup struct {
 	nodes           int
 	dummies         int    // Dummy resources; the first is grouped with the address
+	addresses       int    // further addresses, which the measurement loads
 	monitor         string // interval of the monitors
 	fencing         bool
 	moveOnSuspicion bool
