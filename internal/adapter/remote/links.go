@@ -438,7 +438,7 @@ func (x *link) welcomed(h *hello) error {
 		return errors.New("the remote node is shutting down")
 	case !h.Known:
 		if x.hello.Again { // it has booted, and the coordinator plans anew
-			x.session.void()
+			x.session.voidAfterReboot()
 		}
 		x.session.restart()
 		x.told = false

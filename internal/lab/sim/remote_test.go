@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/engine"
+	"mainstay/ops"
 )
 
 // Remote nodes that cannot be reached harm nobody, nor do guests and bundles: what else is
@@ -59,5 +61,28 @@ func TestOutOfReach(t *testing.T) {
 				t.Log(c.Story())
 			}
 		})
+	}
+}
+
+// A remote node that reboots within the stall tolerance keeps its connection. If it had no history,
+// the DC cannot tell that it has rebooted, and waits for the probes that it has ordered there.
+func TestSimProbesOutlastARemoteReboot(t *testing.T) {
+	for _, powerOff := range []time.Duration{0, 10 * time.Millisecond} { // before the probes, and during them
+		o := Options{Nodes: 3, Token: time.Second, Tolerance: 8 * time.Second, Remotes: []string{"far"}, Log: *logs}
+		o.CIB = adding(Sample(3), "resources", remoteNode("far")+device("fence-far", "far"))
+		o.Default = Model{Took: map[string]time.Duration{"": 100 * time.Millisecond}}
+		c := newTest(t, 1, o)
+		c.Boot()
+		if !c.Settle(time.Minute) {
+			t.Fatalf("the cluster does not come up: %v", c.Broken())
+		}
+		far := c.Machine("far")
+		c.Ask("n1", ops.Refresh{Node: "far"}, func(engine.Reply) {})
+		c.after(powerOff, func() { far.PowerOff("the test") })
+		c.after(5*time.Second, far.PowerOn)
+		c.Run(c.Now + 20*time.Second)
+		if problems := c.Verify(); !c.Quiet() || problems != nil {
+			t.Errorf("power off after %v: the cluster has not recovered 15 s after the reboot: %v", powerOff, problems)
+		}
 	}
 }
