@@ -101,7 +101,7 @@ func (e *Engine) armingForFencer(node string) fence.Arming {
 	if isMember && !reported { // it may still run sbd, with the SBD_WATCHDOG_TIMEOUT of the others
 		a.Extension = e.longestConfirmed(func(string) bool { return true })
 	}
-	if !isMember || e.group == nil { // otherwise Corosync has done the waiting
+	if !isMember || e.replica.Capabilities().Suspicion { // otherwise Corosync has done the waiting
 		a.Extension = max(a.Extension, e.RemoteTolerance())
 	}
 	return a

@@ -155,7 +155,7 @@ func (e *Engine) attributesShared(x attr.Share) {
 // attributesSynced starts a membership, and discards what its members had before they booted.
 func (e *Engine) attributesSynced(x replica.InSync) {
 	e.attrIn(attr.Joined{Ring: x.View.Ring.Seq, Writer: x.Coordinator == e.cfg.Self, Merged: e.attributes.merged,
-		Replicate: len(x.View.Members) > 1 && e.replica.ReplicatesAttributes()})
+		Replicate: len(x.View.Members) > 1 && e.replica.Capabilities().ReplicatedAttributes})
 	e.attributes.merged = false
 	for _, m := range x.View.Members {
 		if h := x.Heads[m]; !h.SameBoot {

@@ -20,9 +20,6 @@ import (
 // pieceSize bounds a piece; its JSON is a third larger.
 const pieceSize = ring.MaxPayload / 2
 
-// piecesFeature is the message version from which members know pieces.
-const piecesFeature = 4
-
 // piece is a part of a large message. Number tells the messages of a sender apart.
 type piece struct {
 	Ring      member.RingID
@@ -133,7 +130,7 @@ func (e *Engine) checkSize(edits []replica.WireEdit) error {
 		size += len(w.XML)
 	}
 	limit, why := MaxChange, ""
-	if e.replica.Features() < piecesFeature {
+	if !e.replica.Capabilities().Fragments {
 		limit, why = ring.MaxPayload/2, " while a cluster node runs an older version"
 	}
 	if size <= limit {

@@ -16,7 +16,7 @@ import (
 // forget has all members forget the history of what an operator names. It is kept by
 // primitives: a group, a clone or a bundle stands for those in it.
 func (e *Engine) forget(c clean) {
-	if !e.replica.ForgetsOne() {
+	if !e.replica.Capabilities().OperationCleanup {
 		c.Failure = replica.Failure{}
 	}
 	root := e.replica.Root()

@@ -136,17 +136,14 @@ func (e *Engine) requestFence(x control.Fence, reply uint64) {
 		e.unfencing[id] = x
 	}
 	r := fence.Ask(fence.Request{ID: id, Target: x.Target, Action: x.Action, Origin: e.cfg.Self,
-		Client: client, Timeout: x.Timeout, Delay: x.Delay, Wall: e.wall(), AwaitDevice: e.replica.AwaitsDevices()}, e.replica.Root(), e.view.Members)
-	r.OutlivesOrigin = x.Target == e.name && e.replica.Synced() && e.replica.Features() >= ownFencingFeature
+		Client: client, Timeout: x.Timeout, Delay: x.Delay, Wall: e.wall(), AwaitDevice: e.replica.Synced() && e.replica.Capabilities().AwaitDevice}, e.replica.Root(), e.view.Members)
+	r.OutlivesOrigin = x.Target == e.name && e.replica.Synced() && e.replica.Capabilities().OwnFencing
 	if reply == 0 {
 		r.Ring, e.askedBare = e.view.Ring, !e.mayAct()
 		r.Delay, r.ReportedOff = e.fencingDelay(x.Target, x.Delay), e.devicesReportingOff(x.Target)
 	}
 	e.multicast(message{Fence: &r})
 }
-
-// ownFencingFeature is the message version from which members know fence.Request.OutlivesOrigin.
-const ownFencingFeature = 10
 
 // fenceAsked takes a request to fence, on all members at the same place of the
 // order. Members may decide on it only with the same configuration: before the

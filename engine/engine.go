@@ -293,7 +293,6 @@ type Engine struct {
 	cfg     Config
 	name    string
 	ring    provider
-	group   *closedGroup // nil with the built-in ring
 	quorum  *quorum.Machine
 	replica *replica.Replica
 	control *control.Control
@@ -384,13 +383,14 @@ func New(cfg Config, now Time) (*Engine, error) {
 	}
 	e.lifeline = newLifeline(cfg)
 	e.arming = newArming(cfg, e.lifeline.patience)
-	var err error
-	if err = e.newProvider(); err != nil {
+	provider, kind, err := newProvider(cfg, e.emit)
+	if err != nil {
 		return nil, err
 	}
+	e.ring = provider
 	e.quorum = quorum.New(quorumConfig(cfg))
 	e.replica = replica.New(replica.Config{Self: cfg.Self, Name: self.Name, Names: names(cfg.Conf),
-		ClusterName: cfg.Conf.Totem.ClusterName, Version: cfg.Version, SameBoot: cfg.SameBoot, Features: cfg.Features, Shared: cfg.Shared.ofReplicas(), Base: cfg.Base,
+		ClusterName: cfg.Conf.Totem.ClusterName, Version: cfg.Version, SameBoot: cfg.SameBoot, Features: cfg.Features, Provider: kind, Shared: cfg.Shared.ofReplicas(), Base: cfg.Base,
 		Attributes: cfg.Attributes.status(cfg.Self), MergeHistory: journal.Merge,
 		Regain: func(tickets *cib.Elem, after time.Duration) *cib.Elem {
 			return ticket.Regain(tickets, now.Wall.Add(after), cfg.SameBoot)

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"mainstay/member"
-	"mainstay/ring"
 )
 
 // With a stall tolerance, a node cannot rely on losing quorum soon after the others have excluded
@@ -27,7 +26,7 @@ func (l *lease) renew(at time.Duration) {
 // renewLease takes the ring's evidence: a round of the token, or, while the ring waits for a
 // suspect, join messages from nodes with a quorum of the votes.
 func (e *Engine) renewLease() {
-	r, builtIn := e.ring.(*ring.Machine)
+	r, builtIn := e.ring.(builtInRing)
 	if !builtIn || !e.votes.Quorate || e.hasRival() {
 		return
 	}
@@ -37,7 +36,7 @@ func (e *Engine) renewLease() {
 	}
 	// Messages that are read just after a pause may be as old as the pause.
 	since := e.now.Mono - totem.Token/2
-	if !e.hasView() && since > l.resumed+totem.Token/2 && e.quorateWith(func(id member.NodeID) bool { return r.GathersSince(id, since) }) {
+	if !e.ring.Operational() && since > l.resumed+totem.Token/2 && e.quorateWith(func(id member.NodeID) bool { return r.GathersSince(id, since) }) {
 		l.renew(since)
 	}
 }
@@ -69,7 +68,7 @@ func (e *Engine) QuorumInDoubt(now time.Duration) bool {
 	if e.StallTolerance() == 0 || !e.votes.Quorate {
 		return false
 	}
-	if e.hasView() {
+	if e.ring.Operational() {
 		return !e.quorateWith(func(id member.NodeID) bool { return !e.isSuspect(id) })
 	}
 	return !e.leaseHolds(now, e.cfg.Conf.Totem.Token)

@@ -23,14 +23,14 @@ func TestQuorumInDoubt(t *testing.T) {
 
 // An absent node's extension outlasts the tolerance, and an older member must not cut it short.
 func TestExtensionOfAbsentNode(t *testing.T) {
-	for _, features := range []int{extensionFeature - 1, extensionFeature} {
+	for _, features := range []int{9 - 1, 9} {
 		e := newMixedRig(t, "", features).nodes[1].e
 		e.lifeline.cluster, e.lifeline.patience = 10*time.Second, 10*time.Second
 		e.arming.last["far"] = ArmingRecord{Arming: fence.Arming{Extension: time.Minute}}
 		if got := e.armingForFencer("far").Extension; got != time.Minute {
 			t.Errorf("the fencer waits %v longer", got)
 		}
-		if wait := e.patience(); (wait > 50*time.Second) != (features < extensionFeature) {
+		if wait := e.patience(); (wait > 50*time.Second) != (features < 9) {
 			t.Errorf("message version %d: planning waits %v", features, wait)
 		}
 	}

@@ -203,7 +203,7 @@ func (m *measures) keep(l loss) {
 // measured is what was measured so far.
 func (e *Engine) measured() ops.Measured {
 	out := e.measures.Measured
-	if r, ok := e.ring.(*ring.Machine); ok {
+	if r, ok := e.ring.(builtInRing); ok {
 		out.TokenLosses = r.Stats().TokenLosses
 	}
 	return out

@@ -37,7 +37,7 @@ func (e *Engine) spreadOrders(orders []order) {
 func (e *Engine) witness(o order) {
 	if a := &o.Action; a.Task == "migrate_to" {
 		e.expect(control.Migrating{Rsc: a.Rsc.ID, From: a.Node, To: a.Attr("CRM_meta_migrate_target")})
-	} else if e.replica.RecordsOrders() {
+	} else if e.replica.Capabilities().RecordedOrders {
 		e.replicaIn(replica.Agreed{Update: replica.Update{Twin: o.twin, Records: []replica.Record{control.Ordered(a, o.Key)}}})
 	}
 }
@@ -69,7 +69,7 @@ func (e *Engine) order(from member.NodeID, o order) {
 	default:
 		in := lrmOrder(o, e.wall())
 		in.ActionLimit = e.actionLimit
-		if e.replica.RecordsLocks() {
+		if e.replica.Capabilities().ShutdownLocks {
 			in.Lock = a.Lock
 		}
 		// A queued stop would come too late to confirm the takeover, and remove the returned address.

@@ -7,15 +7,18 @@ import (
 	"mainstay/conf"
 	"mainstay/group"
 	"mainstay/member"
+	"mainstay/protocol"
 	"mainstay/ring"
 )
 
-// provider gives views and agreed messages, and takes what is to be multicast: the
-// built-in ring, or an installed Corosync. It speaks the ring's words; safe delivery
-// and transitions only the ring has.
+// provider forms memberships and delivers messages in an agreed order: the built-in ring, or an
+// installed Corosync. Both use the ring's inputs and effects. Other differences between them
+// are in protocol.Capabilities.
 type provider interface {
 	Step(now time.Duration, in ring.Input) []ring.Effect
 	Wake() time.Duration
+	// Operational reports whether there is a membership, and no new one is being formed.
+	Operational() bool
 }
 
 // OnCorosync tells whether a configuration puts an installed Corosync in the ring's
@@ -24,16 +27,19 @@ type provider interface {
 func OnCorosync(c *conf.Config) bool { return c.Engine == "corosync" }
 
 // newProvider makes the provider that the configuration names.
-func (e *Engine) newProvider() error {
-	if !OnCorosync(e.cfg.Conf) {
-		r, err := ring.New(ringConfig(e.cfg))
-		e.ring = r
-		return err
+func newProvider(cfg Config, emit func(Effect)) (provider, protocol.Provider, error) {
+	if OnCorosync(cfg.Conf) {
+		return &closedGroup{group.New(groupConfig(cfg)), emit}, protocol.Corosync, nil
 	}
-	e.group = &closedGroup{Machine: group.New(groupConfig(e.cfg)), putOut: func(n member.NodeID) { e.emit(PutOut{n}) }}
-	e.ring = e.group
-	return nil
+	r, err := ring.New(ringConfig(cfg))
+	return builtInRing{r}, protocol.Ring, err
 }
+
+// builtInRing is the ring as a provider.
+type builtInRing struct{ *ring.Machine }
+
+// Operational implements provider.
+func (r builtInRing) Operational() bool { return r.State() == ring.Operational }
 
 // How long Corosync may be away, and a daemon keep others waiting, in tokens and at
 // least.
@@ -50,8 +56,11 @@ func groupConfig(cfg Config) group.Config {
 // closedGroup is a process group of Corosync as a provider.
 type closedGroup struct {
 	*group.Machine
-	putOut func(member.NodeID)
+	emit func(Effect) // for the effect that the ring lacks
 }
+
+// Operational implements provider.
+func (c *closedGroup) Operational() bool { return c.State() == group.Installed }
 
 // Step implements provider.
 func (c *closedGroup) Step(now time.Duration, in ring.Input) []ring.Effect {
@@ -88,7 +97,7 @@ func (c *closedGroup) feed(now time.Duration, in group.Input) []ring.Effect {
 		case group.Note:
 			out = append(out, ring.Note{Level: ring.Level(x.Level), Text: x.Text, Attrs: x.Attrs})
 		case group.PutOut:
-			c.putOut(x.Node)
+			c.emit(PutOut{x.Node})
 		case group.Gone:
 			if x.Why != "" {
 				out = append(out, ring.Note{Level: ring.Error, Text: x.Why})
@@ -106,7 +115,7 @@ func (e *Engine) groupIn(in group.Input) {
 	if r, ok := in.(group.Ring); ok {
 		e.hear(r.Nodes)
 	}
-	e.ringOut = append(e.ringOut, e.group.feed(e.now.Mono, in)...)
+	e.ringOut = append(e.ringOut, e.ring.(*closedGroup).feed(e.now.Mono, in)...)
 }
 
 // hear notes which machines Corosync is in touch with.
@@ -128,7 +137,7 @@ func (e *Engine) hear(nodes []member.NodeID) {
 
 // loneVotes is the verdict on a node without Corosync.
 func (e *Engine) loneVotes() {
-	if e.group != nil && e.group.State() == group.Alone {
+	if g, ok := e.ring.(*closedGroup); ok && g.State() == group.Alone {
 		s := e.votes
 		s.Quorate, s.Votes, s.WhyNot = false, 0, "Corosync is not running on this node; start it with: systemctl start corosync"
 		e.voted(s)

@@ -60,7 +60,7 @@ func (e *Engine) Term() uint64 { return max(e.view.Ring.Seq, e.cfg.RingSeq) }
 // RemoteTolerance is the stall tolerance of the connections to remote nodes, which an installed
 // Corosync does not cover.
 func (e *Engine) RemoteTolerance() time.Duration {
-	if e.group != nil && e.lifeline.mixedSince == 0 {
+	if !e.replica.Capabilities().Suspicion && e.lifeline.mixedSince == 0 {
 		return e.cfg.Conf.StallTolerance()
 	}
 	return e.StallTolerance()

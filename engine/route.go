@@ -126,7 +126,7 @@ func (e *Engine) seqWritten(err error) {
 // delivered is handled wholly, in order, before the next delivery, even if
 // handling it sends something that this node delivers to itself at once.
 func (e *Engine) ringIn(in ring.Input) {
-	if r, ok := e.ring.(*ring.Machine); ok {
+	if r, ok := e.ring.(builtInRing); ok {
 		e.cfg.Shared.meet("ring", r.State().String(), in)
 	}
 	e.ringOut = append(e.ringOut, e.ring.Step(e.now.Mono, in)...)
@@ -321,18 +321,14 @@ func (e *Engine) changed(x replica.Changed) {
 
 // fenceSetup reads the fencing configuration in the way that all members can.
 func (e *Engine) fenceSetup(root *cib.Elem) fence.Setup {
-	if !e.replica.ResolvesOptions() {
+	if !e.replica.Capabilities().ResolvedOptions {
 		return fence.FromCIBLegacy(root)
 	}
-	if e.replica.Features() < allDevicesFeature {
+	if !e.replica.Capabilities().AllDevices {
 		return fence.FromCIB(root).ForOlderMembers()
 	}
 	return fence.FromCIB(root)
 }
-
-// allDevicesFeature is the message version from which members fence with all storage devices, and
-// unfence with all devices whose agents ask for it.
-const allDevicesFeature = 11
 
 // inSync begins the work of a synced view.
 func (e *Engine) inSync(x replica.InSync) {

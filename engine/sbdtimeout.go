@@ -14,10 +14,6 @@ import (
 // assume that extension, so the node uses it only after every member has confirmed that the report
 // is on its disk, in a membership that overlaps every later quorum.
 
-// confirmFeature is the message version from which members confirm reports, wait for extensions
-// on an installed Corosync, and accept a stonith-watchdog-timeout that has to be raised.
-const confirmFeature = 10
-
 // armingReceipt says that the sender has stored a node's report. It is sent with an empty Remember.
 type armingReceipt struct {
 	Node      string
@@ -51,7 +47,7 @@ func (e *Engine) obeysSBDTimeout() bool {
 // waitFor is how much longer the others must wait for a watchdog with an extension. Corosync
 // grants no lease, so the device's timeout counts twice there, as the base timeout does.
 func (e *Engine) waitFor(extension time.Duration) time.Duration {
-	if e.group != nil {
+	if !e.replica.Capabilities().Lease {
 		return 2 * extension
 	}
 	return extension

@@ -40,11 +40,11 @@ func TestSBDTimeoutOnCorosync(t *testing.T) {
 
 // An older member would leave the cluster.
 func TestRaisedWaitNeedsNewMembers(t *testing.T) {
-	for _, features := range []int{confirmFeature - 1, confirmFeature} {
+	for _, features := range []int{10 - 1, 10} {
 		e := newMixedRig(t, "", features).nodes[1].e
 		e.cfg.Watchdog = true
 		err := e.checkWatchdogTerms(fence.Setup{Enabled: true, Watchdog: 4 * time.Second})
-		if (err != nil) != (features < confirmFeature) || err != nil && !strings.Contains(err.Error(), "upgrade all nodes") {
+		if (err != nil) != (features < 10) || err != nil && !strings.Contains(err.Error(), "upgrade all nodes") {
 			t.Errorf("message version %d: %v", features, err)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"mainstay/lrm"
 	"mainstay/member"
 	"mainstay/ops"
+	"mainstay/protocol"
 	"mainstay/quorum"
 	"mainstay/ring"
 )
@@ -195,32 +196,33 @@ func (e *Engine) linkState(in LinkState) {
 // State is what displays show of a node; neither its slices nor what they point to
 // may be changed: later states share them.
 type State struct {
-	CIB         *cib.Elem
-	View        member.View
-	Synced      bool
-	Quorum      quorum.State
-	Coordinator member.NodeID
-	Control     control.State
-	Number      int
-	Links       []Link
-	Alarms      []ops.Alarm
-	Fencing     []fence.Event
-	Power       []fence.PowerState
-	Tolerance   time.Duration // for stalls
-	Reserved    bool          // another partition may need the fence devices
-	Transitions []*Transition
-	Activity    []lrm.Activity  // nil in a Snapshot
-	Suspects    []member.NodeID // members that do not respond
-	Absent      []Absence       // those, and the nodes that were lost
-	Claims      []Claim
-	Stalled     time.Time // see noteStall
-	Leaving     bool
-	Arming      map[string]ArmingRecord // the last report of each node
-	Lost        []ops.Lost
-	Measured    ops.Measured
-	LeftCleanly bool             // this node has stopped its resources and said goodbye
-	Features    int              // message version that the membership speaks
-	Attributes  []attr.Attribute // those that the CIB does not show
+	CIB          *cib.Elem
+	View         member.View
+	Synced       bool
+	Quorum       quorum.State
+	Coordinator  member.NodeID
+	Control      control.State
+	Number       int
+	Links        []Link
+	Alarms       []ops.Alarm
+	Fencing      []fence.Event
+	Power        []fence.PowerState
+	Tolerance    time.Duration // for stalls
+	Reserved     bool          // another partition may need the fence devices
+	Transitions  []*Transition
+	Activity     []lrm.Activity  // nil in a Snapshot
+	Suspects     []member.NodeID // members that do not respond
+	Absent       []Absence       // those, and the nodes that were lost
+	Claims       []Claim
+	Stalled      time.Time // see noteStall
+	Leaving      bool
+	Arming       map[string]ArmingRecord // the last report of each node
+	Lost         []ops.Lost
+	Measured     ops.Measured
+	LeftCleanly  bool                  // this node has stopped its resources and said goodbye
+	Features     int                   // message version that the membership speaks
+	Capabilities protocol.Capabilities // of that version
+	Attributes   []attr.Attribute      // those that the CIB does not show
 }
 
 // State returns the present state.
@@ -238,7 +240,7 @@ func (e *Engine) Snapshot() State {
 		Coordinator: e.replica.Coordinator(), Control: e.control.State(), Number: e.control.Number(),
 		Suspects: e.suspectMembers(), Links: e.links.list, Alarms: slices.Concat(e.alarms.standing(), e.degraded.alarms.standing(), e.doubts(), e.heldAlarms(), e.arming.alarms, e.unlike()),
 		Fencing: e.fence.History(), Transitions: e.history.kept, Leaving: e.leaving.asked, Lost: e.gaveWay, Measured: e.measured(),
-		Features: e.replica.Features(), LeftCleanly: e.leaving.clean,
+		Features: e.replica.Features(), Capabilities: e.replica.Capabilities(), LeftCleanly: e.leaving.clean,
 		Arming: e.arming.published, Power: e.fence.PowerStates(), Reserved: e.devicesReserved(), Tolerance: e.StallTolerance(),
 		Attributes: e.attr.Attributes(),
 		Absent:     e.listAbsences(), Claims: e.listClaims(), Stalled: e.liveness.stalled,

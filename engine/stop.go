@@ -11,10 +11,6 @@ import (
 	"mainstay/replica"
 )
 
-// fullStopFeature is the message version from which a DC keeps the members together until a full
-// stop is complete.
-const fullStopFeature = 10
-
 // stopClient marks the update of an ops.Stop that is not a full stop.
 const stopClient = "stop"
 
@@ -82,12 +78,12 @@ func (e *Engine) checkStop(r ops.Stop) (stopping []member.NodeID, full bool, err
 		stopping = named
 	}
 	// An installed Corosync keeps running, and keeps its vote.
-	if !r.Force && len(named) < len(e.cfg.Conf.Nodes) && e.group == nil && e.quorum.QuorateWith(before) && !e.quorum.QuorateWith(staying) {
+	if !r.Force && len(named) < len(e.cfg.Conf.Nodes) && e.replica.Capabilities().OwnQuorum && e.quorum.QuorateWith(before) && !e.quorum.QuorateWith(staying) {
 		return nil, false, &ops.Problem{Kind: ops.Unsafe, Msg: fmt.Sprintf("stopping %s would cause a loss of quorum", e.names(stopping)),
 			Remedy: "use --all to stop the whole cluster, or --force to override"}
 	}
 	full = !onlySelf && len(stopping) == len(e.view.Members)
-	if full && e.replica.Features() < fullStopFeature {
+	if full && !e.replica.Capabilities().FullStop {
 		if full = false; !r.Force && (e.lifeline.patience > 0 || e.cfg.DiskTime > 0 || e.panics()) {
 			return nil, false, &ops.Problem{Kind: ops.Unsafe, Msg: "some nodes run an older version and would leave early; the others could then fence themselves for lack of quorum",
 				Remedy: "finish the upgrade, or set stop-all-resources=true, wait until the resources have stopped, and use --force"}

@@ -92,7 +92,7 @@ func newSuspicion(cfg Config) suspicion {
 // It is 0 where there is no suspicion phase: with the silence key, while a peer runs an older
 // release, and on an installed Corosync, which does the waiting itself.
 func (e *Engine) StallTolerance() time.Duration {
-	if e.group != nil {
+	if !e.replica.Capabilities().Suspicion {
 		return 0
 	}
 	return e.suspicion.tolerance
@@ -249,7 +249,7 @@ func (e *Engine) reportedOff(from member.NodeID, x poweredOff) {
 // devicesReportingOff names the devices that have just reported a lost node as off, or nil.
 func (e *Engine) devicesReportingOff(target string) []string {
 	n, _ := e.cfg.Conf.ByName(target)
-	if r := e.suspicion.off[n.ID]; e.now.Mono-r.at < evidenceLifetime && !e.view.Has(n.ID) && e.replica.AwaitsDevices() {
+	if r := e.suspicion.off[n.ID]; e.now.Mono-r.at < evidenceLifetime && !e.view.Has(n.ID) && e.replica.Synced() && e.replica.Capabilities().AwaitDevice {
 		return r.devices
 	}
 	return nil

@@ -19,8 +19,6 @@ import (
 )
 
 const (
-	// takeoverFeature is the message version from which members move addresses on suspicion.
-	takeoverFeature = 9
 	// claimNote ends the name of the Note of a claimed address. No resource id has this form.
 	claimNote = "#claim"
 	// rejoinTime is how long a restarted daemon keeps a claimed address without quorum.
@@ -93,7 +91,7 @@ func (e *Engine) takeoverIn(in takeover.Input) {
 			e.takeovers.results = append(e.takeovers.results, x)
 		case takeover.Advertisement:
 			e.noteClaim(e.name, x)
-			if e.group == nil {
+			if e.replica.Capabilities().Datagrams {
 				e.emit(Send{Data: x.Encode()})
 			}
 		case takeover.Keep:
@@ -152,7 +150,7 @@ func (e *Engine) planTakeovers() bool {
 	}
 	t.inUse = true
 	planned := t.planned
-	t.planned = e.group == nil && e.replica.Features() >= takeoverFeature
+	t.planned = e.replica.Capabilities().Takeover
 	switch {
 	case !t.planned:
 		e.takeoverIn(takeover.Plans(nil))

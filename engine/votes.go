@@ -26,7 +26,7 @@ const appliedWithin = time.Second
 
 // changeVotes changes what is counted, if all of it can be done.
 func (e *Engine) changeVotes(v ops.ChangeVotes) error {
-	if e.group != nil {
+	if !e.replica.Capabilities().OwnQuorum {
 		return ops.Problemf(ops.Invalid, "Corosync manages quorum in this cluster; use its /usr/sbin/corosync-quorumtool")
 	}
 	node := cmp.Or(v.Node, e.cfg.Self)
@@ -75,7 +75,7 @@ func (e *Engine) ballot(b ballot) {
 }
 
 func (e *Engine) quorumIn(in quorum.Input) {
-	if e.group != nil {
+	if !e.replica.Capabilities().OwnQuorum {
 		return // Corosync counts
 	}
 	for _, x := range e.quorum.Step(e.now.Mono, in) {
@@ -113,7 +113,7 @@ func (e *Engine) voted(s quorum.State) {
 
 // stand tells the quorum device's client where this node stands.
 func (e *Engine) stand() {
-	if e.cfg.Conf.Quorum.Device != nil && e.group == nil {
+	if e.cfg.Conf.Quorum.Device != nil && e.replica.Capabilities().OwnQuorum {
 		e.emit(Standing{View: e.view, Votes: e.votes})
 	}
 }

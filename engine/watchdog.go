@@ -9,9 +9,7 @@ import (
 	"mainstay/cib"
 	"mainstay/conf"
 	"mainstay/fence"
-	"mainstay/group"
 	"mainstay/replica"
-	"mainstay/ring"
 )
 
 // Watchdog is what the node wants of its machine's watchdog.
@@ -89,7 +87,7 @@ func termsIn(s fence.Setup, cfg *Config) watchdogTerms {
 // checkWatchdogTerms refuses a change of the configuration that this node could not follow.
 func (e *Engine) checkWatchdogTerms(s fence.Setup) error {
 	t, l := termsIn(s, &e.cfg), &e.lifeline
-	if t.cluster != l.cluster && t.raised > 0 && e.replica.Features() < confirmFeature {
+	if t.cluster != l.cluster && t.raised > 0 && !e.replica.Capabilities().WatchdogReceipts {
 		_, err := e.watchdogTimeout(s.Watchdog)
 		return fmt.Errorf("%w; raise it, or upgrade all nodes first", err)
 	}
@@ -154,9 +152,6 @@ func (e *Engine) extensionToReport() time.Duration {
 	return max(e.StallTolerance(), e.waitFor(e.lifeline.armed.Extension), e.sbdWait())
 }
 
-// extensionFeature is the message version from which members wait for fence.Arming.Extension.
-const extensionFeature = 9
-
 // extensionLeft is how long the DC defers planning after an older release has joined. That member
 // would not wait for the extension of a node that is out of reach and cannot give it up.
 func (e *Engine) extensionLeft() time.Duration {
@@ -169,7 +164,7 @@ func (e *Engine) extensionLeft() time.Duration {
 		return !isMember || e.lost(n.ID)
 	}
 	var left, longest time.Duration
-	if e.group != nil {
+	if !e.replica.Capabilities().Lease {
 		left = max(l.olderSince+e.longestConfirmed(absent)-e.now.Mono, 0)
 	}
 	if l.mixedSince == 0 {
@@ -189,7 +184,7 @@ func (e *Engine) entitled(now time.Duration) bool {
 	if e.hasRival() {
 		return false
 	}
-	if e.group != nil || e.StallTolerance() == 0 && l.armed.Extension == 0 {
+	if !e.replica.Capabilities().Lease || e.StallTolerance() == 0 && l.armed.Extension == 0 {
 		return e.votes.Quorate && !e.votes.Pending && (l.seeking == 0 || now-l.seeking <= e.consensus())
 	}
 	window := e.cfg.Conf.Totem.Token + e.consensus()
@@ -264,7 +259,7 @@ func (e *Engine) checkPatience(patience time.Duration) error {
 func (e *Engine) watchSelf() {
 	l := &e.lifeline
 	switch {
-	case e.hasView():
+	case e.ring.Operational():
 		l.seeking = 0
 	case l.seeking == 0:
 		l.seeking = e.now.Mono
@@ -277,15 +272,6 @@ func (e *Engine) watchSelf() {
 	}
 }
 
-// hasView tells whether the members are agreed on, and not being looked for.
-func (e *Engine) hasView() bool {
-	if e.group != nil {
-		return e.group.State() == group.Installed
-	}
-	r, ok := e.ring.(*ring.Machine)
-	return ok && r.State() == ring.Operational
-}
-
 // rely takes over what the cluster's configuration says of watchdogs, and returns the setup with
 // the wait that the fencer must use.
 func (e *Engine) rely(s fence.Setup) fence.Setup {
@@ -295,8 +281,8 @@ func (e *Engine) rely(s fence.Setup) fence.Setup {
 		e.note(Warning, fmt.Sprintf("stonith-watchdog-timeout of %v does not cover the token and consensus timeouts; waiting %v instead", s.Watchdog, l.cluster), "event", "watchdog")
 	}
 	l.announced = l.cluster
-	e.trackOlderMembers(&l.mixedSince, extensionFeature)
-	e.trackOlderMembers(&l.olderSince, confirmFeature)
+	e.trackOlderMembers(&l.mixedSince, e.replica.Capabilities().WatchdogExtension)
+	e.trackOlderMembers(&l.olderSince, e.replica.Capabilities().WatchdogReceipts)
 	if e.cfg.SBDTimeout > 0 {
 		e.armingChanged(nil)
 	}
@@ -305,8 +291,8 @@ func (e *Engine) rely(s fence.Setup) fence.Setup {
 }
 
 // trackOlderMembers records since when the view has had a member that predates a message version.
-func (e *Engine) trackOlderMembers(since *time.Duration, feature int) {
-	if e.replica.Features() >= feature {
+func (e *Engine) trackOlderMembers(since *time.Duration, capable bool) {
+	if capable {
 		*since = 0
 	} else if *since == 0 {
 		*since = e.now.Mono

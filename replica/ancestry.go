@@ -15,9 +15,6 @@ import (
 // The latest mandate can then belong to a configuration that has missed acknowledged changes. If it
 // has no change of its own, the view keeps its status and takes the configuration of the descendant.
 
-// ancestryFeature is the version from which a configuration does not lose to its ancestor.
-const ancestryFeature = 11
-
 // Ancestry supplements a lineage. It is stored with the configuration and sent in every Head.
 type Ancestry struct {
 	// Origin identifies the start of the lineage. A configuration that was restored from a backup
@@ -95,7 +92,7 @@ func (r *Replica) inheritAncestry() {
 // or the member with the newest committed descendant of the holder's configuration.
 func (r *Replica) chooseAuthor() member.NodeID {
 	author := r.holder
-	if r.Features() < ancestryFeature {
+	if !r.caps.Ancestry {
 		return author
 	}
 	for _, m := range r.view.Members {

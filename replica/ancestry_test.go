@@ -35,7 +35,7 @@ func TestConfigurationBeatsItsAncestor(t *testing.T) {
 	}{
 		"two changes":                 {2, func(*world) {}, func(*world) {}},
 		"more than a lineage holds":   {2 * maxLineage, func(*world) {}, func(*world) {}},
-		"stored by an older release":  {2, func(w *world) { w.speak(ancestryFeature - 1) }, func(*world) {}},
+		"stored by an older release":  {2, func(w *world) { w.speak(10) }, func(*world) {}},
 		"after a second power loss":   {2, func(*world) {}, func(w *world) { w.restart(2, false) }},
 		"it was alone without quorum": {2, func(*world) {}, func(w *world) { w.view(false, 1) }},
 		"the first merge was cut short": {2, func(*world) {}, func(w *world) {

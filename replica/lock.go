@@ -6,9 +6,6 @@ import "mainstay/cib"
 // down. The lock outlives the node's operation history, which the node replaces when it rejoins.
 const LockAttribute = "shutdown-lock"
 
-// RecordsLocks reports whether all members keep shutdown locks.
-func (r *Replica) RecordsLocks() bool { return r.Features() >= locksFeature }
-
 // KeepLocks adds the shutdown locks of an earlier <lrm> to the one that replaces it, except
 // those of resources that are active now.
 func KeepLocks(lrm, earlier *cib.Elem) *cib.Elem {

@@ -70,7 +70,7 @@ func (r *Replica) claim(out []Effect) []Effect {
 // and pledge changes, which would give way to the other's older configuration.
 func (r *Replica) keepsRank() bool {
 	both := r.rival && len(r.cfg.Names) == 2 && len(r.view.Members) == 2
-	return both && r.mandate != 0 && r.Features() >= pledgesFeature
+	return both && r.mandate != 0 && r.caps.CountedPledges
 }
 
 func hasQuorum(root *cib.Elem) bool { return root.Get("have-quorum") == "1" }
@@ -95,7 +95,7 @@ func (r *Replica) best() member.NodeID {
 	for _, h := range r.heads {
 		held[h.Hash]++ //order: a count
 	}
-	mandates := r.Features() >= quorumFeature
+	mandates := r.caps.Mandates
 	best := r.view.Members[0]
 	for _, m := range r.view.Members[1:] {
 		a, b := r.heads[m], r.heads[best]
@@ -103,10 +103,10 @@ func (r *Replica) best() member.NodeID {
 		if mandates {
 			c = cmp.Or(truth(a.Reigns)-truth(b.Reigns), cmp.Compare(a.Mandate, b.Mandate))
 		}
-		if r.Features() >= pledgeFeature {
+		if r.caps.Pledges {
 			c = cmp.Or(c, truth(a.Pledged)-truth(b.Pledged))
 		}
-		if r.Features() >= pledgesFeature {
+		if r.caps.CountedPledges {
 			c = cmp.Or(c, cmp.Compare(a.Pledges, b.Pledges))
 		}
 		if c = cmp.Or(c, a.Version.Compare(b.Version), truth(b.Fresh)-truth(a.Fresh), held[a.Hash]-held[b.Hash]); c > 0 {
@@ -120,7 +120,7 @@ func (r *Replica) best() member.NodeID {
 // its version, its holder may be too old to know of mandates, and the others must not forget theirs.
 func (r *Replica) inherited() uint64 {
 	mandate := r.heads[r.holder].Mandate
-	if r.Features() < quorumFeature {
+	if !r.caps.Mandates {
 		for _, m := range r.view.Members {
 			mandate = max(mandate, r.heads[m].Mandate)
 		}
@@ -161,7 +161,7 @@ func (u *Update) asserts() bool {
 
 // yields tells whether changes that are made in this view would give way to those of others.
 func (r *Replica) yields() bool {
-	return !hasQuorum(r.root) && r.Features() >= quorumFeature && r.noQuorumPolicy() != "ignore"
+	return !hasQuorum(r.root) && r.caps.Mandates && r.noQuorumPolicy() != "ignore"
 }
 
 // noQuorumPolicy decides whether updates are accepted, so all members must read it alike.

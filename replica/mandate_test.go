@@ -76,7 +76,7 @@ func TestChangeThatLosesQuorumIsNotDone(t *testing.T) {
 // While an older member is in the view, all do as it does.
 func TestOldMembersTakeChangesWithoutQuorum(t *testing.T) {
 	w := newWorld(t, 3)
-	w.nodes[3].r.cfg.Features = quorumFeature - 1
+	w.nodes[3].r.cfg.Features = 3
 	w.view(false, 2, 3)
 	if a := w.submit(2, Update{Edits: setting("x", "1")}); a.Err != nil {
 		t.Error(a.Err)
@@ -254,7 +254,7 @@ func TestMergeOfTwoNodesStaysDecided(t *testing.T) {
 
 // A pledge that older software made or hears of wins against forced changes, too.
 func TestPledgeAcrossAnUpgrade(t *testing.T) {
-	for _, speak := range [][2]int{{pledgeFeature, Features}, {Features, pledgeFeature}} {
+	for _, speak := range [][2]int{{7, Features}, {Features, 7}} {
 		w := newPair(t)
 		w.speak(speak[0])
 		w.edit(2, "answered", "1")

@@ -31,7 +31,7 @@ func (r *Replica) nodelist() []Node {
 // gives itself, another node the one that the first member that lists it knows.
 func (r *Replica) agreeNames() {
 	r.listed = nil
-	if r.Features() < quorumFeature {
+	if !r.caps.Mandates {
 		return
 	}
 	names := map[member.NodeID]string{}
@@ -53,7 +53,7 @@ func (r *Replica) agreeNames() {
 // ours keeps what belongs to the cluster, whatever document was put in the place of the
 // present one: its word on quorum and coordinator, and who its nodes are.
 func (r *Replica) ours(root *cib.Elem, config bool) *cib.Elem {
-	if r.Features() < quorumFeature || root == r.root {
+	if !r.caps.Mandates || root == r.root {
 		return root
 	}
 	for _, name := range []string{"have-quorum", "dc-uuid"} {
@@ -74,7 +74,7 @@ func (r *Replica) ours(root *cib.Elem, config bool) *cib.Elem {
 func (r *Replica) ownRemotes(root *cib.Elem) *cib.Elem {
 	conf := root.Child("configuration")
 	before, nodes := r.root.Path("configuration", "nodes"), conf.Child("nodes")
-	if r.Features() < remotesFeature || nodes == nil || nodes == before {
+	if !r.caps.ListedRemotes || nodes == nil || nodes == before {
 		return root
 	}
 	named := map[string]bool{}

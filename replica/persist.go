@@ -24,13 +24,13 @@ func (r *Replica) past() string {
 	if r.pledges > 0 {
 		text += " " + pledgeWord
 	}
-	if r.cfg.Features >= pledgesFeature {
+	if r.own.CountedPledges {
 		text = withNumber(text, pledgesWord, r.pledges)
 	}
-	if r.cfg.Features >= ancestryFeature {
+	if r.own.Ancestry {
 		text += " " + r.ancestry.word()
 	}
-	if r.cfg.Features < keptFeature {
+	if !r.own.DurableTickets {
 		return text
 	}
 	return withKept(text, r.keeps())

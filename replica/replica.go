@@ -19,6 +19,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/member"
+	"mainstay/protocol"
 )
 
 // Config is what a replica needs to know of its node.
@@ -34,7 +35,8 @@ type Config struct {
 	Watchdog    bool   // this node has a watchdog
 	PartSize    int    // bytes of a Part, default 512 KiB
 	SameBoot    bool
-	Features    int       // message version that this software speaks at most, 0: Features
+	Features    int // message version that this software speaks at most, 0: Features
+	Provider    protocol.Provider
 	Shared      *Shared   // nil: nothing is shared
 	Base        *cib.Elem // what KeepBase saved, nil: nothing
 	// Attributes is the <transient_attributes> saved by the previous daemon of this boot; nil: unknown.
@@ -56,6 +58,8 @@ const (
 
 // Replica is the machine.
 type Replica struct {
+	own, caps protocol.Capabilities // of this software, and of the view
+
 	cfg   Config
 	root  *cib.Elem
 	phase phase
@@ -128,6 +132,7 @@ func New(cfg Config, saved *cib.Elem, now time.Duration) *Replica {
 		cfg.Features = Features
 	}
 	r := &Replica{cfg: cfg, root: saved, fresh: true, base: cfg.Base, started: now, seen: map[member.NodeID]sight{}}
+	r.negotiate()
 	r.restart = restart{isolated: cfg.SameBoot, unknown: cfg.Attributes == nil}
 	if past, ok := saved.Lookup(lineageAttr); ok {
 		r.lineage, r.mandate, r.root = parseLineage(past), numberIn(past, mandateWord), saved.Without(lineageAttr)
@@ -306,7 +311,7 @@ func (r *Replica) Step(now time.Duration, in Input) []Effect {
 	case Install:
 		return r.install(now, in)
 	case HeadFrom:
-		return r.headFrom(in)
+		return append(checkVersion(in.From, &in.Head), r.headFrom(in)...)
 	case PartFrom:
 		return r.partFrom(in)
 	case UpdateFrom:
@@ -381,7 +386,7 @@ func (r *Replica) apply(u *Update) []Effect {
 		r.commit()
 		r.lineage = r.lineage.add(root, true)
 	}
-	kept := config || len(u.Edits) > 0 && r.Features() >= keptFeature && !sameTickets(old, root)
+	kept := config || len(u.Edits) > 0 && r.caps.DurableTickets && !sameTickets(old, root)
 	if kept {
 		r.index++
 		r.dirty = true
@@ -453,7 +458,7 @@ func (r *Replica) evaluate(u *Update) (root *cib.Elem, config bool, err error) {
 			root = nodeState(root, id, func(ns *cib.Elem) *cib.Elem { return r.withLocks(left(ns), ns) })
 		}
 	}
-	if u.Quorate != nil && (u.QuorumOf == r.view.Ring.Seq || r.Features() < quorumOfFeature) {
+	if u.Quorate != nil && (u.QuorumOf == r.view.Ring.Seq || !r.caps.QuorumOfRing) {
 		root = set(root, "have-quorum", flag(*u.Quorate))
 	}
 	if root == r.root {

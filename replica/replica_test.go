@@ -153,6 +153,7 @@ func (w *world) settle() {
 func (w *world) speak(features int) {
 	for _, n := range w.nodes {
 		n.r.cfg.Features = features
+		n.r.negotiate()
 	}
 }
 

@@ -49,7 +49,7 @@ func (r *Replica) resubmitAttributes() []Effect {
 // restoreAttributes gives a restarted member its saved attributes if the CIB has no record of the
 // node, because the daemon that provided the CIB was restarted too.
 func (r *Replica) restoreAttributes(ns *cib.Elem, h *Head) *cib.Elem {
-	if r.Features() < attributesFeature || !h.Fresh || !h.SameBoot || ns.Get("expected") != "" {
+	if !r.caps.ReplicatedAttributes || !h.Fresh || !h.SameBoot || ns.Get("expected") != "" {
 		return ns
 	}
 	return r.graft(ns, "transient_attributes", h.Attributes)
@@ -59,7 +59,7 @@ func (r *Replica) restoreAttributes(ns *cib.Elem, h *Head) *cib.Elem {
 // so that the membership's first transition is already planned with it. A node that is down was
 // fenced or has shut down cleanly, and needs no record.
 func (r *Replica) completeHistory(ns, recorded *cib.Elem, down bool, h *Head) *cib.Elem {
-	if r.Features() < journalFeature {
+	if !r.caps.HistoryRecall {
 		return ns
 	}
 	if h.AsksHistory && r.cfg.MergeHistory != nil {

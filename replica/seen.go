@@ -68,14 +68,10 @@ func (r *Replica) overtaken(next member.View) {
 }
 
 // mergeSeen takes together what the heads of the view say; of the members
-// themselves this ring is the last one. While a member does not say what it saw,
-// nobody's knowledge counts: it may be out of date.
+// themselves this ring is the last one.
 func (r *Replica) mergeSeen() map[member.NodeID]Seen {
 	best := map[member.NodeID]Seen{}
 	for _, m := range r.view.Members {
-		if r.Features() < seenFeature {
-			break
-		}
 		for _, s := range r.heads[m].Seen {
 			if have, ok := best[s.Node]; !ok || s.Ring > have.Ring || s.Ring == have.Ring && s.Down && !have.Down {
 				best[s.Node] = s

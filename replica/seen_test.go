@@ -23,7 +23,7 @@ func (w *world) leave(name string, members ...member.NodeID) {
 // partitions merge, even if its own CIB wins.
 func TestMergeKnowsWhoLeftInOrder(t *testing.T) {
 	w := newWorld(t, 3)
-	w.speak(seenFeature) // the version alone decides whose configuration wins
+	w.speak(3) // the version alone decides whose configuration wins
 	w.view(true, 1, 2, 3)
 	w.view(true, 1, 2)
 	w.view(false, 3)
@@ -48,7 +48,7 @@ func TestMergeKnowsWhoLeftInOrder(t *testing.T) {
 // Neither does a member that rebooted and knows of nobody have the leaver fenced.
 func TestRebootedMemberLearnsWhoLeftInOrder(t *testing.T) {
 	w := newWorld(t, 3)
-	w.speak(seenFeature) // the version alone decides whose configuration wins
+	w.speak(3) // the version alone decides whose configuration wins
 	w.view(true, 1, 2, 3)
 	w.view(true, 1, 2)
 	w.restart(3, false)
@@ -83,33 +83,6 @@ func TestMergeKnowsWhoCameBack(t *testing.T) {
 	w.equal(2, 3)
 	if w.property(3, "b") != "2" || w.expected(3, 1) != "member" {
 		t.Errorf("n1 came back and is lost, but is expected %s", w.expected(3, 1))
-	}
-}
-
-// While a member does not say what it saw, nobody's word counts, not even after
-// that member was upgraded.
-func TestOldMembersAreObeyed(t *testing.T) {
-	w := newWorld(t, 3)
-	w.nodes[3].r.cfg.Features = 1
-	w.view(true, 1, 2, 3)
-	if f := w.nodes[1].r.Features(); f != 1 {
-		t.Fatalf("the view speaks version %d, its oldest member 1", f)
-	}
-	w.leave("n1", 1, 2, 3)
-	w.view(true, 2, 3)
-	w.view(true, 2)
-	w.view(true, 1, 3)
-	w.view(false, 3)
-	w.edit(3, "a", "1")
-	w.edit(3, "b", "2")
-	w.view(true, 2, 3)
-	w.equal(2, 3)
-	w.restart(3, true)
-	w.nodes[3].r.cfg.Features = Features
-	w.view(true, 2, 3)
-	w.equal(2, 3)
-	if w.nodes[2].r.Features() != Features || w.expected(2, 1) != "member" {
-		t.Errorf("version %d; n1 is lost, but is expected %s", w.nodes[2].r.Features(), w.expected(2, 1))
 	}
 }
 

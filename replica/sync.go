@@ -13,80 +13,8 @@ import (
 	"mainstay/member"
 )
 
-// The versions of what members say to each other. A view speaks the lowest that
-// its members know: a newer member does what an older one expects, and what the
-// newer version brought begins with the view in which the last old member is gone.
-const (
-	// Features is the highest message version that this software speaks.
-	Features = 11
-	// seenFeature is the version from which heads tell who saw whom last.
-	seenFeature = 2
-	// ticketsFeature is the version from which heads tell the tickets.
-	ticketsFeature = 3
-	// quorumFeature is the version from which configurations have mandates, changes
-	// without quorum are refused, and heads tell the nodelist.
-	quorumFeature = 4
-	// failureFeature is the version from which the failures of one operation can be removed.
-	failureFeature = 4
-	// keptFeature is the version from which tickets are on the disks of all members before
-	// a change of them is answered, and heads tell what was found there.
-	keptFeature = 5
-	// ordersFeature is the version from which all members record what is ordered on remote nodes.
-	ordersFeature = 6
-	// ownShutdownFeature is the version from which only a node itself says whether it is leaving.
-	ownShutdownFeature = 6
-	// remotesFeature is the version from which a remote node stays listed while its resource exists.
-	remotesFeature = 6
-	// pledgeFeature is the version from which heads tell of pledges.
-	pledgeFeature = 7
-	// quorumOfFeature is the version from which a change of quorum names its view.
-	quorumOfFeature = 7
-	// pledgesFeature is the version from which pledges are counted, and outlast a view of both nodes.
-	pledgesFeature = 8
-	// awaitDeviceFeature is the version from which a fencing request outlasts the return of its target.
-	awaitDeviceFeature = 9
-	// optionsFeature is the version from which members read options and constraints as the scheduler does.
-	optionsFeature = 9
-	// attributesFeature is the version from which private and dampened attributes are replicated,
-	// and restarted daemons restore saved attributes.
-	attributesFeature = 9
-	// locksFeature is the version from which shutdown locks outlive a node's operation history.
-	locksFeature = 10
-	// rebootFeature is the version from which no transient attribute outlives a reboot of its node.
-	rebootFeature = 10
-	// journalFeature is the version from which members keep their record of a node that has lost its journal.
-	journalFeature = 11
-)
-
-// Features is the version that the present view speaks.
-func (r *Replica) Features() int {
-	least := r.cfg.Features
-	for _, m := range r.view.Members {
-		if h := r.heads[m]; h != nil {
-			least = min(least, max(h.Features, 1))
-		}
-	}
-	return least
-}
-
-// RecordsOrders tells whether all members record what is ordered on remote nodes.
-func (r *Replica) RecordsOrders() bool { return r.Features() >= ordersFeature }
-
-// AwaitsDevices reports whether all members keep a fencing request whose target rejoins.
-func (r *Replica) AwaitsDevices() bool { return r.Synced() && r.Features() >= awaitDeviceFeature }
-
-// ResolvesOptions reports whether all members read options and constraints as the scheduler does.
-func (r *Replica) ResolvesOptions() bool { return r.Features() >= optionsFeature }
-
-// ReplicatesAttributes reports whether all members replicate private and dampened attributes.
-func (r *Replica) ReplicatesAttributes() bool { return r.Features() >= attributesFeature }
-
 // Ending tells whether what is delivered now may reach some members of the view only.
 func (r *Replica) Ending() bool { return r.ending }
-
-// ForgetsOne tells whether all members can forget the failures of one operation; an older
-// one would forget all of the resource's, and its CIB would be another.
-func (r *Replica) ForgetsOne() bool { return r.Features() >= failureFeature }
 
 func (r *Replica) install(now time.Duration, in Install) []Effect {
 	r.restart.isolated = r.isolated()
@@ -98,9 +26,10 @@ func (r *Replica) install(now time.Duration, in Install) []Effect {
 	r.vouch()
 	r.phase, r.view, r.ending, r.claimed, r.rival = heads, in.View, false, false, in.Rival
 	r.heads = map[member.NodeID]*Head{}
+	r.negotiate()
 	r.persisted, r.sick = map[member.NodeID]uint64{}, map[member.NodeID]string{}
 	r.parts, r.holder, r.author, r.deferred = nil, 0, 0, nil
-	r.partial = in.Partial && r.cfg.Features >= ancestryFeature
+	r.partial = in.Partial && r.own.Ancestry
 	r.index, r.onDisk, r.inWrite, r.durable = 0, 0, 0, 0
 	for i := range r.waiting {
 		r.waiting[i].index = 1 // on disk with what the view agrees on
@@ -112,23 +41,21 @@ func (r *Replica) install(now time.Duration, in Install) []Effect {
 		Fresh: r.fresh, Settled: r.settled, Joined: r.joined, SameBoot: r.cfg.SameBoot, Quorate: in.Quorate, Features: r.cfg.Features,
 		Lineage: r.lineage.String(), Software: r.cfg.Version, AsksHistory: in.AsksHistory, HistoryLost: in.HistoryLost,
 	}
-	if r.cfg.Features >= seenFeature {
-		h.Seen = r.tellSeen()
-	}
-	if r.cfg.Features >= ticketsFeature && r.vouched != 0 {
+	h.Seen = r.tellSeen()
+	if r.vouched != 0 {
 		h.Vouched, h.Tickets = r.vouched, tickets(r.root)
 	}
-	if r.cfg.Features >= keptFeature && r.vouched == 0 && r.kept.Ring != 0 {
+	if r.own.DurableTickets && r.vouched == 0 && r.kept.Ring != 0 {
 		h.Kept = r.kept.regain(r.cfg.Regain, now-r.started)
 	}
-	if r.cfg.Features >= quorumFeature {
+	if r.own.Mandates {
 		h.Mandate, h.Reigns, h.Nodes, h.Touched = r.mandate, reigns, r.nodelist(), slices.Clone(r.touched)
 	}
-	if r.cfg.Features >= ancestryFeature {
+	if r.own.Ancestry {
 		h.Ancestry = r.describeAncestry()
 	}
-	h.Pledged = r.pledges > 0 && r.cfg.Features >= pledgeFeature
-	if r.cfg.Features >= pledgesFeature {
+	h.Pledged = r.pledges > 0 && r.own.Pledges
+	if r.own.CountedPledges {
 		h.Pledges = r.pledges
 	}
 	if in.LRM != nil {
@@ -162,6 +89,7 @@ func (r *Replica) headFrom(in HeadFrom) []Effect {
 	}
 	h := in.Head
 	r.heads[in.From] = &h
+	r.negotiate()
 	if len(r.heads) < len(r.view.Members) {
 		return nil
 	}

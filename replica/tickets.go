@@ -43,7 +43,7 @@ func (r *Replica) testify(h *Head) testimony {
 	switch {
 	case h.Vouched != 0:
 		return testimony{ring: h.Vouched, lives: true, version: h.Version, tickets: h.Tickets}
-	case h.Kept != nil && r.Features() >= keptFeature:
+	case h.Kept != nil && r.caps.DurableTickets:
 		return testimony{ring: h.Kept.Ring, version: h.Kept.Version, sameBoot: h.SameBoot, tickets: h.Kept.Tickets}
 	}
 	return testimony{}
@@ -57,9 +57,6 @@ func (t testimony) compare(o testimony) int {
 // speaks of the latest; of several, of the one with the highest version. The same
 // on all members, since it is made of the heads.
 func (r *Replica) withTickets(root *cib.Elem) *cib.Elem {
-	if r.Features() < ticketsFeature {
-		return root
-	}
 	var best testimony
 	for _, m := range r.view.Members {
 		if t := r.testify(r.heads[m]); t.ring != 0 && t.compare(best) > 0 {

@@ -21,25 +21,23 @@ func TestTicketsAreThoseOfTheQuorum(t *testing.T) {
 	has := func(w *world, id member.NodeID) string {
 		return w.nodes[id].r.Root().Path("status", "tickets").ChildID("ticket_state", "t").Get("last-granted")
 	}
-	for _, features := range []int{ticketsFeature, ticketsFeature - 1} {
-		w := newWorld(t, 3)
-		w.nodes[3].r.cfg.Features = features
-		w.view(true, 1, 2, 3)
-		grant(w, 1, "1")
-		w.view(true, 1, 2)
-		w.view(false, 3)
-		grant(w, 1, "2")
-		grant(w, 3, "3")
-		w.edit(3, "elsewhere", "yes")
-		w.view(true, 1, 2, 3)
-		w.equal(1, 2)
-		w.equal(1, 3)
-		if !strings.Contains(w.nodes[1].r.Root().String(), "elsewhere") {
-			t.Error("the newer configuration was not taken")
-		}
-		if want := map[bool]string{true: "2", false: "3"}[features == ticketsFeature]; has(w, 1) != want {
-			t.Errorf("version %d: ticket %s, want %s", features, has(w, 1), want)
-		}
+	w := newWorld(t, 3)
+	w.nodes[3].r.cfg.Features = 3 // without mandates, the newer configuration wins
+	w.view(true, 1, 2, 3)
+	grant(w, 1, "1")
+	w.view(true, 1, 2)
+	w.view(false, 3)
+	grant(w, 1, "2")
+	grant(w, 3, "3")
+	w.edit(3, "elsewhere", "yes")
+	w.view(true, 1, 2, 3)
+	w.equal(1, 2)
+	w.equal(1, 3)
+	if !strings.Contains(w.nodes[1].r.Root().String(), "elsewhere") {
+		t.Error("the newer configuration was not taken")
+	}
+	if has(w, 1) != "2" {
+		t.Errorf("ticket %s, want 2", has(w, 1))
 	}
 }
 

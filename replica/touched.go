@@ -80,14 +80,14 @@ func (t Touched) in(ta *cib.Elem) (string, bool) {
 func (r *Replica) attributes(ns *cib.Elem, id member.NodeID, h *Head) *cib.Elem {
 	held := ns.Child("transient_attributes")
 	ns = r.graft(ns, "transient_attributes", h.Attributes)
-	if r.Features() < quorumFeature {
+	if !r.caps.Mandates {
 		return ns
 	}
 	for _, t := range r.heads[r.holder].Touched {
-		if t.Node != id || !t.latest(h.Touched) || t.Name == "shutdown" && r.Features() >= ownShutdownFeature {
+		if t.Node != id || !t.latest(h.Touched) || t.Name == "shutdown" && r.caps.OwnShutdown {
 			continue
 		}
-		if !h.SameBoot && t.Ring < h.Joined && r.Features() >= rebootFeature {
+		if !h.SameBoot && t.Ring < h.Joined && r.caps.RebootAttributes {
 			continue // the node has rebooted since, and formed a membership of its own first
 		}
 		v, ok := t.in(held)

@@ -54,7 +54,7 @@ func TestAttributesOfWhoWasAway(t *testing.T) {
 // A node that never noticed that the others went on has an old value, and says so. In a
 // view with older members all do as those do: what a node says of itself counts.
 func TestAttributesOfWhoMissedAView(t *testing.T) {
-	for features, want := range map[int]string{quorumFeature: "new", quorumFeature - 1: "old"} {
+	for features, want := range map[int]string{4: "new", 3: "old"} {
 		w := newWorld(t, 3)
 		w.nodes[2].r.cfg.Features = features
 		w.view(true, 1, 2, 3)

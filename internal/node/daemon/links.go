@@ -21,9 +21,6 @@ import (
 	"mainstay/ops"
 )
 
-// linkCheckFeature is the message version from which members take part in a check of links.
-const linkCheckFeature = 11
-
 // linkProbe asks the loop, which owns the sockets, to send a probe.
 type linkProbe struct {
 	link int
@@ -79,7 +76,7 @@ func (c *Cluster) verifyLinks(ctx context.Context, text []byte, parsed *conf.Con
 	members := slices.DeleteFunc(slices.Clone(state.View.Members), func(id member.NodeID) bool { _, ok := parsed.Node(id); return !ok })
 	current, next := tableOf(before.conf, members), tableOf(hosts.Place(parsed, before.conf), members)
 	// Another member may resolve a name to a new address although this one does not.
-	canAsk := len(members) == 1 || state.Features >= linkCheckFeature
+	canAsk := len(members) == 1 || state.Capabilities.LinkCheck
 	if !current.Differs(next) && (len(node.HostNames(parsed)) == 0 || !canAsk) {
 		return nil
 	}

@@ -23,8 +23,6 @@ import (
 
 const (
 	messagePrefix = "query\n"
-	queryVersion  = 11 // the first message version whose members reply
-	echoVersion   = 5  // the first in which all members answer Config.Echo
 	// membershipPoll is how often a waiting request looks for a new membership.
 	membershipPoll = 20 * time.Millisecond
 )
@@ -79,9 +77,9 @@ func (s *Service) Ping(ctx context.Context, node member.NodeID) (ops.Pong, error
 		switch {
 		case !state.View.Has(node):
 			return ops.Problemf(ops.NotFound, "%s is not a member of this partition", pong.Node)
-		case state.Features < echoVersion:
+		case !state.Capabilities.Echo:
 			return tooOld(state)
-		case state.Features < queryVersion:
+		case !state.Capabilities.Queries:
 			return s.cfg.Echo(ctx, node)
 		}
 		replies, err := s.collect(ctx, message{To: []member.NodeID{node}})
@@ -95,7 +93,7 @@ func (s *Service) Ping(ctx context.Context, node member.NodeID) (ops.Pong, error
 func (s *Service) ListActivations(ctx context.Context) ([]ops.Activations, error) {
 	var list []ops.Activations
 	err := s.retryInEachMembership(ctx, func(ctx context.Context, state *engine.State) error {
-		if state.Features < queryVersion {
+		if !state.Capabilities.Queries {
 			return tooOld(state)
 		}
 		replies, err := s.collect(ctx, message{To: state.View.Members, List: true})

@@ -16,6 +16,7 @@ import (
 	"mainstay/lrm"
 	"mainstay/member"
 	"mainstay/ops"
+	"mainstay/protocol"
 )
 
 // network delivers each message to the members whose daemons are not frozen.
@@ -28,7 +29,7 @@ type network struct {
 
 func newNetwork(features int) *network {
 	n := &network{services: map[member.NodeID]*Service{}}
-	n.state.Store(&engine.State{Synced: true, Features: features, Control: control.NotCoordinator})
+	n.state.Store(&engine.State{Synced: true, Features: features, Capabilities: protocol.For(features, protocol.Ring), Control: control.NotCoordinator})
 	n.install(1, 2, 3)
 	for id := member.NodeID(1); id <= 3; id++ {
 		n.services[id] = New(Config{Self: id, State: n.state.Load, Name: func(id member.NodeID) string { return "n" + id.String() },
@@ -61,7 +62,7 @@ func kindOf(err error) ops.ProblemKind {
 
 func TestPingNeedsReplyOfThatNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n := newNetwork(queryVersion)
+		n := newNetwork(11)
 		ping := func(node member.NodeID) error {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
@@ -88,7 +89,7 @@ func TestPingNeedsReplyOfThatNode(t *testing.T) {
 }
 
 func TestPingOfOlderMembers(t *testing.T) {
-	n := newNetwork(queryVersion - 1)
+	n := newNetwork(10)
 	if _, err := n.services[1].Ping(t.Context(), 2); err != nil || n.echoes.Load() != 1 {
 		t.Errorf("%v after %d echoes", err, n.echoes.Load())
 	}
@@ -99,14 +100,14 @@ func TestPingOfOlderMembers(t *testing.T) {
 	if _, err := n.services[1].Ping(t.Context(), 2); kindOf(err) != ops.NotFound {
 		t.Errorf("the wait for the echo ended because the node left: %v", err)
 	}
-	if _, err := newNetwork(echoVersion - 1).services[1].Ping(t.Context(), 2); kindOf(err) != ops.Failed {
+	if _, err := newNetwork(4).services[1].Ping(t.Context(), 2); kindOf(err) != ops.Failed {
 		t.Errorf("without an echo: %v", err)
 	}
 }
 
 func TestListActivationsNeedsAllMembers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n := newNetwork(queryVersion)
+		n := newNetwork(11)
 		n.state.Load().Activity = []lrm.Activity{{Rsc: "db", Op: "start", State: "waiting"}}
 		list, err := n.services[1].ListActivations(t.Context())
 		if err != nil || len(list) != 3 || !reflect.DeepEqual(list[2], ops.Activations{Node: "n3", Starts: []string{"db"}}) {

@@ -16,7 +16,6 @@ import (
 
 const (
 	queryMark    = "user\n"
-	queryVersion = 9 // the first message version whose members reply
 	queryTimeout = 5 * time.Second
 )
 
@@ -56,7 +55,7 @@ func (f *Finder) Find(ctx context.Context, user string) ([]string, error) {
 	switch {
 	case s == nil || !s.Synced:
 		return nil, unavailable
-	case s.Features < queryVersion:
+	case !s.Capabilities.UserLookup:
 		return nil, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)

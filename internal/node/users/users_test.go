@@ -10,11 +10,12 @@ import (
 	"mainstay/internal/api/apiserver"
 	"mainstay/member"
 	"mainstay/ops"
+	"mainstay/protocol"
 )
 
 func TestFindUser(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		state := &engine.State{Synced: true, Features: queryVersion, View: member.View{Members: []member.NodeID{1, 2}}}
+		state := &engine.State{Synced: true, Capabilities: protocol.For(9, protocol.Ring), View: member.View{Members: []member.NodeID{1, 2}}}
 		var nodes []*Finder
 		send := func(m message) {
 			text, _ := json.Marshal(m) // strings only
@@ -36,7 +37,7 @@ func TestFindUser(t *testing.T) {
 		if _, err := nodes[0].Find(t.Context(), "bob"); apiserver.AsProblem(err).Kind != ops.Unavailable {
 			t.Errorf("with a silent member: %v", err)
 		}
-		state.Features--
+		state.Capabilities = protocol.For(8, protocol.Ring)
 		if _, err := nodes[0].Find(t.Context(), "ann"); err != nil {
 			t.Errorf("with an older member: %v", err)
 		}
