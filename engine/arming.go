@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"mainstay/engine/internal/message"
 	"mainstay/fence"
 	"mainstay/member"
 	"mainstay/ops"
@@ -59,13 +60,6 @@ func DecodeArming(file []byte) (map[string]ArmingRecord, error) {
 		return nil, fmt.Errorf("watchdog and SBD reports: %w", err)
 	}
 	return out, nil
-}
-
-// armingReport is sent with a Head or an empty Remember, both of which older members accept.
-type armingReport struct {
-	Node   string
-	Arming fence.Arming
-	Others map[string]ArmingRecord `json:",omitempty"`
 }
 
 type arming struct {
@@ -128,32 +122,35 @@ func (e *Engine) armingChanged(in Input) {
 }
 
 func (e *Engine) reportArming(node string, a fence.Arming) {
-	e.multicast(message{Arming: &armingReport{Node: node, Arming: a}, Remember: &fence.Remember{}})
+	e.multicast(message.Message{Arming: &message.ArmingReport{Node: node, Arming: a}, Remember: &fence.Remember{}})
 }
 
 // withArming adds this node's report to its Head, so that it cannot get resources unreported.
-func (e *Engine) withArming(m message) message {
+func (e *Engine) withArming(m message.Message) message.Message {
 	if m.Head != nil {
-		m.Arming = &armingReport{Node: e.name, Arming: e.arming.own}
+		m.Arming = &message.ArmingReport{Node: e.name, Arming: e.arming.own}
 		if e.arming.joined {
-			m.Arming.Others = maps.Clone(e.arming.last)
+			m.Arming.Others = map[string]message.ArmingRecord{}
+			for node, r := range e.arming.last {
+				m.Arming.Others[node] = message.ArmingRecord(r)
+			}
 		}
 	}
 	return m
 }
 
 // receiveArming records the reports that a message carries.
-func (e *Engine) receiveArming(from member.NodeID, m *message) {
+func (e *Engine) receiveArming(from member.NodeID, m *message.Message) {
 	e.countReceipts(from, m.Receipts)
 	r, last := m.Arming, e.arming.last
 	if r == nil && m.Head == nil {
 		return
 	}
 	if r == nil { // an older release, perhaps after a downgrade
-		r = &armingReport{Node: e.nameOf(from)}
+		r = &message.ArmingReport{Node: e.nameOf(from)}
 	}
 	for _, node := range slices.Sorted(maps.Keys(r.Others)) {
-		theirs, ours := r.Others[node], last[node]
+		theirs, ours := ArmingRecord(r.Others[node]), last[node]
 		if !e.isMember(node) && cmp.Or(cmp.Compare(theirs.Ring, ours.Ring), cmp.Compare(theirs.Seq, ours.Seq)) > 0 {
 			last[node] = theirs
 		}
@@ -164,7 +161,7 @@ func (e *Engine) receiveArming(from member.NodeID, m *message) {
 	}
 	last[r.Node], e.arming.stale = record, true
 	if c := &e.arming.confirmation; r.Arming.Confirm != 0 {
-		c.owed = append(c.owed, armingReceipt{r.Node, record.Ring, record.Seq})
+		c.owed = append(c.owed, message.ArmingReceipt{Node: r.Node, Ring: record.Ring, Seq: record.Seq})
 	}
 }
 

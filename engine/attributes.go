@@ -7,6 +7,7 @@ import (
 
 	"mainstay/attr"
 	"mainstay/cib"
+	"mainstay/engine/internal/message"
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/replica"
@@ -136,7 +137,7 @@ func (e *Engine) attrIn(in attr.Input) {
 			if x.CommitRing != 0 {
 				e.flushBatch()
 			}
-			e.multicast(message{Attrs: &x})
+			e.multicast(message.Message{Attrs: &x})
 		default:
 			panic(fmt.Sprintf("engine: unknown effect %T", x))
 		}

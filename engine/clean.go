@@ -8,6 +8,7 @@ import (
 	"mainstay/cib"
 	"mainstay/cib/option"
 	"mainstay/cib/resolve"
+	"mainstay/engine/internal/message"
 	"mainstay/lrm"
 	"mainstay/member"
 	"mainstay/replica"
@@ -15,7 +16,7 @@ import (
 
 // forget has all members forget the history of what an operator names. It is kept by
 // primitives: a group, a clone or a bundle stands for those in it.
-func (e *Engine) forget(c clean) {
+func (e *Engine) forget(c message.Cleanup) {
 	if !e.replica.Capabilities().OperationCleanup {
 		c.Failure = replica.Failure{}
 	}
@@ -33,13 +34,13 @@ func (e *Engine) forget(c clean) {
 		}
 		one := c
 		one.Rsc = rsc
-		e.multicast(message{Clean: &one})
+		e.multicast(message.Message{Cleanup: &one})
 	}
 }
 
 // forgetFailures forgets the failures of a resource that bears a node, and not that it runs:
 // the node would be taken for lost, and its services be started elsewhere.
-func (e *Engine) forgetFailures(c clean, rsc string) {
+func (e *Engine) forgetFailures(c message.Cleanup, rsc string) {
 	var u replica.Update
 	for ns := range e.replica.Root().Child("status").Named("node_state") {
 		if node := ns.Get("uname"); c.Node == "" || c.Node == node {
@@ -111,7 +112,7 @@ func isWithin(r *resolve.Resource, id string) bool {
 
 // clean forgets history everywhere at the same place of the order, so that the
 // coordinator probes anew.
-func (e *Engine) clean(from member.NodeID, c clean) {
+func (e *Engine) clean(from member.NodeID, c message.Cleanup) {
 	if !e.replica.Synced() {
 		if from == e.cfg.Self && !slices.Contains(e.missed.cleans, c) {
 			e.missed = missed{append(e.missed.cleans, c), e.now.Mono + cleanAgainAfter}
@@ -137,7 +138,7 @@ func (e *Engine) clean(from member.NodeID, c clean) {
 // missed are this node's cleanups that were delivered before their view had agreed on a CIB.
 // No member carried them out, so this one sends them again.
 type missed struct {
-	cleans []clean
+	cleans []message.Cleanup
 	due    time.Duration // 0 if there are none
 }
 
@@ -154,7 +155,7 @@ func (e *Engine) cleanAgain() {
 }
 
 // cleaned lists the entries of a node's history that a clean is about.
-func cleaned(c clean, history *cib.Elem) []string {
+func cleaned(c message.Cleanup, history *cib.Elem) []string {
 	var out []string
 	for r := range history.Child("lrm_resources").Named("lrm_resource") {
 		if c.Rsc != "" && r.ID() != c.Rsc && !strings.HasPrefix(r.ID(), c.Rsc+":") {

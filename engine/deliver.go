@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mainstay/control"
+	"mainstay/engine/internal/message"
 	"mainstay/fence"
 	"mainstay/member"
 	"mainstay/ops"
@@ -19,7 +20,7 @@ import (
 
 // deliver handles one agreed message; all members of the view do so in the same order.
 func (e *Engine) deliver(from member.NodeID, payload []byte) {
-	if len(payload) > 0 && payload[0] == programs {
+	if len(payload) > 0 && payload[0] == message.External {
 		e.emit(Message{from, payload[1:]})
 		return
 	}
@@ -28,15 +29,15 @@ func (e *Engine) deliver(from member.NodeID, payload []byte) {
 		e.note(Error, "cannot decode a cluster message", "from", e.nameOf(from), "error", err)
 		return
 	}
-	if from != e.cfg.Self && routine(m) {
-		e.crowd.count(e.now.Mono)
+	if from != e.cfg.Self {
+		e.sender.Observe(e.now.Mono, &m)
 	}
 	e.receiveArming(from, &m)
 	e.dispatch(from, &m)
 }
 
 // dispatch passes a message to the state machine that handles its kind.
-func (e *Engine) dispatch(from member.NodeID, m *message) {
+func (e *Engine) dispatch(from member.NodeID, m *message.Message) {
 	switch {
 	case m.Votes != nil:
 		e.quorumIn(quorum.Heard{Peer: *m.Votes})
@@ -73,8 +74,8 @@ func (e *Engine) dispatch(from member.NodeID, m *message) {
 		e.fenceIn(*m.Power)
 	case m.Remember != nil:
 		e.fenceIn(*m.Remember)
-	case m.Clean != nil:
-		e.clean(from, *m.Clean)
+	case m.Cleanup != nil:
+		e.clean(from, *m.Cleanup)
 	case m.Goodbye != nil:
 		e.goodbye(from, *m.Goodbye)
 	case m.Farewell != nil:
@@ -86,14 +87,14 @@ func (e *Engine) dispatch(from member.NodeID, m *message) {
 		e.replyOwn(from, m.Key.Seq, nil)
 	case m.Ballot != nil:
 		e.ballot(*m.Ballot)
-	case m.Unrest != nil:
-		e.restless(from, m.Unrest.Plan)
+	case m.Loop != nil:
+		e.restless(from, m.Loop.Plan)
 	case m.Off != nil:
 		e.reportedOff(from, *m.Off)
-	case m.Piece != nil:
-		e.piece(from, *m.Piece)
-	case m.Lost != nil:
-		e.lostNews(*m.Lost)
+	case m.Fragment != nil:
+		e.receiveFragment(from, *m.Fragment)
+	case m.Superseded != nil:
+		e.lostNews(*m.Superseded)
 	default:
 		e.note(Warning, "ignoring a message of a type unknown to this version", "from", e.nameOf(from))
 	}
@@ -108,7 +109,7 @@ func (e *Engine) replyOwn(from member.NodeID, request uint64, err error) {
 
 // newConfig takes over a configuration file, unless a member was lost while it waited to be
 // sent: the operator meant it for all, and the sender may be alone by now.
-func (e *Engine) newConfig(from member.NodeID, c nodeConfig) {
+func (e *Engine) newConfig(from member.NodeID, c message.Config) {
 	if lost := slices.DeleteFunc(slices.Clone(c.For), e.view.Has); len(lost) > 0 {
 		e.replyOwn(from, c.Seq, &ops.Problem{Kind: ops.Unavailable, Msg: "the configuration file was not changed: the cluster lost contact with " + e.names(lost) + " during the update",
 			Remedy: "check the cluster status and try again"})
@@ -142,7 +143,7 @@ func (e *Engine) requestFence(x control.Fence, reply uint64) {
 		r.Ring, e.askedBare = e.view.Ring, !e.mayAct()
 		r.Delay, r.ReportedOff = e.fencingDelay(x.Target, x.Delay), e.devicesReportingOff(x.Target)
 	}
-	e.multicast(message{Fence: &r})
+	e.multicast(message.Message{Fence: &r})
 }
 
 // fenceAsked takes a request to fence, on all members at the same place of the
@@ -180,7 +181,7 @@ func (e *Engine) heldFencing() {
 	for _, r := range held {
 		if r.Origin == e.cfg.Self {
 			r.Members, r.AwaitDevice, r.OutlivesOrigin = e.view.Members, false, false // their versions are not known yet
-			e.multicast(message{Fence: &r})
+			e.multicast(message.Message{Fence: &r})
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"mainstay/cib"
 	"mainstay/conf"
 	"mainstay/control"
+	"mainstay/engine/internal/message"
 	"mainstay/errand"
 	"mainstay/fence"
 	"mainstay/group"
@@ -348,8 +349,8 @@ type Engine struct {
 	early     []Input // of remote nodes, from before the view was synced
 	gaveWay   []ops.Lost
 	missed    missed
-	bulk      bulk
-	crowd     crowd
+	sender    message.Sender
+	receiver  message.Receiver
 	pacer     pacer
 	links     links
 	history   history
@@ -376,7 +377,6 @@ func New(cfg Config, now Time) (*Engine, error) {
 	e.knocks.at = map[uint64]string{}
 	e.listing.connecting = map[string]bool{}
 	e.history.number = cfg.History
-	e.bulk.halves = map[member.NodeID][]byte{}
 	for _, l := range cfg.Lost {
 		e.gaveWay = append(e.gaveWay, l)
 		e.warnOfLost(l)
@@ -454,7 +454,7 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 	case Jumped:
 		e.controlIn(control.Jumped{})
 	case Multicast:
-		e.ringIn(ring.Submit{Payload: append([]byte{programs}, in.Payload...)})
+		e.ringIn(ring.Submit{Payload: append([]byte{message.External}, in.Payload...)})
 	case Configure:
 		e.configure(in.Conf)
 	case DeviceVote:
@@ -521,6 +521,3 @@ func (e *Engine) emit(x Effect) { e.out = append(e.out, x) }
 func (e *Engine) note(level Level, msg string, args ...any) {
 	e.emit(Log{level, msg, args})
 }
-
-// multicast hands a message to the ring.
-func (e *Engine) multicast(m message) { e.spread(m, false) }

@@ -10,6 +10,7 @@ import (
 	"mainstay/agent"
 	"mainstay/cib"
 	"mainstay/conf"
+	"mainstay/engine/internal/message"
 	"mainstay/graph"
 	"mainstay/member"
 	"mainstay/ops"
@@ -332,7 +333,7 @@ func TestOrdersOfAnotherViewOrNodeAreVoid(t *testing.T) {
 	r := newRig(t)
 	at := r.owner()
 	e := r.nodes[at].e
-	o := order{Ring: e.view.Ring, Node: e.Name(), Key: "1:99:0:x", Action: graph.Action{ID: 1, Kind: graph.Resource, Task: "stop",
+	o := message.Order{Ring: e.view.Ring, Node: e.Name(), Key: "1:99:0:x", Action: graph.Action{ID: 1, Kind: graph.Resource, Task: "stop",
 		Key: "db_stop_0", Rsc: &graph.Rsc{ID: "db", Class: "ocf", Provider: "sim", Type: "Dummy"}}}
 	stale := o
 	stale.Ring.Seq--

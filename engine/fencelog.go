@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"mainstay/engine/internal/message"
 	"mainstay/fence"
 	"mainstay/member"
 	"mainstay/replica"
@@ -84,6 +85,6 @@ func (e *Engine) shareFencing(x replica.InSync) {
 		past.Events = e.fence.History()
 	}
 	if len(past.Events)+len(past.Cleared) > 0 {
-		e.multicast(message{Remember: &past})
+		e.multicast(message.Message{Remember: &past})
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"mainstay/engine/internal/message"
 	"mainstay/journal"
 	"mainstay/member"
 	"mainstay/quorum"
@@ -82,7 +83,7 @@ func (e *Engine) sayGoodbye(clean bool) {
 	// If a member has just died, nobody hears the goodbye before the next view.
 	e.leaving.wake = e.now.Mono + e.StallTolerance() + e.cfg.Conf.Totem.Token + e.consensus() + grace
 	e.quorumIn(quorum.Leave{})
-	e.multicast(message{Goodbye: &goodbye{Node: e.name, Clean: clean}})
+	e.multicast(message.Message{Goodbye: &message.Goodbye{Node: e.name, Clean: clean}})
 }
 
 // leaveAgain repeats the goodbye in a new view: who is a member of it counts as one
@@ -90,20 +91,20 @@ func (e *Engine) sayGoodbye(clean bool) {
 func (e *Engine) leaveAgain() {
 	if e.leaving.said {
 		e.leaving.heard = nil
-		e.multicast(message{Goodbye: &goodbye{Node: e.name, Clean: e.leaving.clean}})
+		e.multicast(message.Message{Goodbye: &message.Goodbye{Node: e.name, Clean: e.leaving.clean}})
 	}
 }
 
 // goodbye notes that a node runs nothing. Every other member says farewell, so
 // that the node knows that it was heard before it cuts its links: who is merely
 // gone would be fenced.
-func (e *Engine) goodbye(from member.NodeID, g goodbye) {
+func (e *Engine) goodbye(from member.NodeID, g message.Goodbye) {
 	e.event("goodbye", g.Node+" is leaving the cluster", "node", g.Node)
 	if g.Clean {
 		e.replicaIn(replica.Agreed{Update: replica.Update{Left: []string{g.Node}}})
 	}
 	if from != e.cfg.Self {
-		e.multicast(message{Farewell: &g})
+		e.multicast(message.Message{Farewell: &g})
 		return
 	}
 	e.leaving.heard = map[member.NodeID]bool{e.cfg.Self: true}
@@ -111,7 +112,7 @@ func (e *Engine) goodbye(from member.NodeID, g goodbye) {
 }
 
 // farewell takes a member's word that it knows of a goodbye.
-func (e *Engine) farewell(from member.NodeID, g goodbye) {
+func (e *Engine) farewell(from member.NodeID, g message.Goodbye) {
 	if g.Node == e.name && e.leaving.heard != nil {
 		e.leaving.heard[from] = true
 		e.leaveWhenHeard()

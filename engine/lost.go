@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/engine/internal/message"
 	"mainstay/ops"
 	"mainstay/replica"
 )
@@ -28,17 +29,6 @@ func LostBase(name string) string { return "lost/" + name + ".base.xml" }
 // LostAlarm is the kind of the alarm that changes gave way at a merge; it waits for an operator.
 const LostAlarm = "changes gave way"
 
-// lostNews tells all members of a lost configuration, or, if there is no XML, that it
-// is done with.
-type lostNews struct {
-	Name    string
-	Nodes   []string `json:",omitempty"`
-	Wall    int64    `json:",omitempty"`
-	XML     string   `json:",omitempty"`
-	Base    string   `json:",omitempty"`
-	Quorate bool     `json:",omitempty"`
-}
-
 // DecodeLost reads LostIndex.
 func DecodeLost(file []byte) ([]ops.Lost, error) {
 	var out []ops.Lost
@@ -53,18 +43,18 @@ func DecodeLost(file []byte) ([]ops.Lost, error) {
 
 // keepLost saves a configuration that gave way and has all members do so, too.
 func (e *Engine) keepLost(x replica.KeepLost) {
-	news := lostNews{Name: x.Name, Nodes: x.Nodes, Wall: e.wall(), Quorate: x.Quorate, XML: string(replica.EncodeFile(x.Root))}
+	news := message.Superseded{Name: x.Name, Nodes: x.Nodes, Wall: e.wall(), Quorate: x.Quorate, XML: string(replica.EncodeFile(x.Root))}
 	if x.Base != nil {
 		news.Base = string(replica.EncodeFile(x.Base))
 	}
 	if x.Tell {
-		e.multicast(message{Lost: &news})
+		e.multicast(message.Message{Superseded: &news})
 	}
 	e.lostNews(news) // at once: the others may be gone before they hear of it
 }
 
 // lostNews keeps a lost configuration, or forgets it.
-func (e *Engine) lostNews(n lostNews) {
+func (e *Engine) lostNews(n message.Superseded) {
 	at := slices.IndexFunc(e.gaveWay, func(l ops.Lost) bool { return l.Name == n.Name })
 	switch {
 	case n.XML != "" && at < 0:

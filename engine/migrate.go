@@ -5,6 +5,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/control"
+	"mainstay/engine/internal/message"
 	"mainstay/lrm"
 	"mainstay/ring"
 )
@@ -52,7 +53,7 @@ func (e *Engine) disown() {
 	for r := range e.lrm.History().Child("lrm_resources").Named("lrm_resource") {
 		for op := range r.Named("lrm_rsc_op") {
 			if to := op.Get("migrate_target"); op.Get("operation") == "migrate_to" && to != "" && to != e.name && e.remoteState(r.ID()) == nil {
-				e.multicast(message{Clean: &clean{Node: to, Rsc: r.ID()}})
+				e.multicast(message.Message{Cleanup: &message.Cleanup{Node: to, Rsc: r.ID()}})
 			}
 		}
 	}

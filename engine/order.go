@@ -8,6 +8,7 @@ import (
 	"mainstay/cib"
 	"mainstay/cib/option"
 	"mainstay/control"
+	"mainstay/engine/internal/message"
 	"mainstay/graph"
 	"mainstay/lrm"
 	"mainstay/member"
@@ -23,22 +24,22 @@ func farReaching(a *graph.Action) bool {
 
 // sendOrder multicasts the coordinator's word.
 func (e *Engine) sendOrder(x control.Order) {
-	o := order{Ring: e.view.Ring, Node: x.Node, Key: x.Key.String(), Action: *x.Action, After: x.After, Urgency: x.Urgency}
+	o := message.Order{Ring: e.view.Ring, Node: x.Node, Key: x.Key.String(), Action: *x.Action, After: x.After, Urgency: x.Urgency}
 	e.spreadOrders(e.pacer.admit(e.now.Mono, o))
 }
 
-func (e *Engine) spreadOrders(orders []order) {
+func (e *Engine) spreadOrders(orders []message.Order) {
 	for _, o := range orders {
-		e.spread(message{Order: &o}, farReaching(&o.Action))
+		e.send(message.Message{Order: &o}, farReaching(&o.Action))
 	}
 }
 
 // witness notes a far-reaching order, on every member.
-func (e *Engine) witness(o order) {
+func (e *Engine) witness(o message.Order) {
 	if a := &o.Action; a.Task == "migrate_to" {
 		e.expect(control.Migrating{Rsc: a.Rsc.ID, From: a.Node, To: a.Attr("CRM_meta_migrate_target")})
 	} else if e.replica.Capabilities().RecordedOrders {
-		e.replicaIn(replica.Agreed{Update: replica.Update{Twin: o.twin, Records: []replica.Record{control.Ordered(a, o.Key)}}})
+		e.replicaIn(replica.Agreed{Update: replica.Update{Twin: o.Twin, Records: []replica.Record{control.Ordered(a, o.Key)}}})
 	}
 }
 
@@ -47,7 +48,7 @@ func agentOf(a *graph.Action) agent.Name {
 }
 
 // order carries out the coordinator's word if it is for this node and this view.
-func (e *Engine) order(from member.NodeID, o order) {
+func (e *Engine) order(from member.NodeID, o message.Order) {
 	a := &o.Action
 	valid := o.Ring == e.view.Ring && from == e.replica.Coordinator()
 	if valid && farReaching(a) {
@@ -87,7 +88,7 @@ func (e *Engine) readActionLimit(root *cib.Elem) {
 }
 
 // lrmOrder makes an executor's order of a graph action.
-func lrmOrder(o order, wall int64) lrm.Order {
+func lrmOrder(o message.Order, wall int64) lrm.Order {
 	a := &o.Action
 	return lrm.Order{
 		Key: o.Key, Rsc: a.Rsc.ID,

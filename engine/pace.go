@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"mainstay/agent"
+	"mainstay/engine/internal/message"
 )
 
 // A plan may order thousands of probes and monitors at once, and the ring sends in order: a start,
@@ -25,13 +26,13 @@ type pacer struct {
 type lane struct {
 	node    string
 	room    int // in this round
-	held    []order
+	held    []message.Order
 	heldFor map[string]int // their number, by resource
 }
 
 // admit returns the orders to send now that one more is given. As in a node's own queue, only
 // an operation that brings a service up overtakes monitors, and only those of other resources.
-func (p *pacer) admit(now time.Duration, o order) []order {
+func (p *pacer) admit(now time.Duration, o message.Order) []message.Order {
 	if p.due == 0 {
 		p.due = now + paceRound
 	}
@@ -41,14 +42,14 @@ func (p *pacer) admit(now time.Duration, o order) []order {
 		l.hold(o)
 		return l.take(l.room)
 	case agent.BringsUp(a.Task) && (len(l.held) == 0 || l.heldFor[a.Rsc.ID] == 0):
-		return []order{o}
+		return []message.Order{o}
 	}
 	l.hold(o)
 	return l.take(len(l.held))
 }
 
 // tick returns the orders of the next round, if that is due.
-func (p *pacer) tick(now time.Duration) (out []order) {
+func (p *pacer) tick(now time.Duration) (out []message.Order) {
 	if now < p.due {
 		return nil
 	}
@@ -69,19 +70,19 @@ func (p *pacer) lane(node string) *lane {
 	return l
 }
 
-func (l *lane) hold(o order) {
+func (l *lane) hold(o message.Order) {
 	l.held = append(l.held, o)
 	l.count(&o, 1)
 }
 
-func (l *lane) count(o *order, by int) {
+func (l *lane) count(o *message.Order, by int) {
 	if r := o.Action.Rsc; r != nil {
 		l.heldFor[r.ID] += by
 	}
 }
 
 // take removes up to n of the oldest orders.
-func (l *lane) take(n int) []order {
+func (l *lane) take(n int) []message.Order {
 	out := l.held[:min(n, len(l.held))]
 	l.held, l.room = l.held[len(out):], max(0, l.room-len(out))
 	for i := range out {

@@ -6,14 +6,15 @@ import (
 	"testing"
 	"time"
 
+	"mainstay/engine/internal/message"
 	"mainstay/graph"
 )
 
-func orderOf(node, task, rsc string) order {
-	return order{Node: node, Key: rsc + "_" + task, Action: graph.Action{Task: task, Rsc: &graph.Rsc{ID: rsc}}}
+func orderOf(node, task, rsc string) message.Order {
+	return message.Order{Node: node, Key: rsc + "_" + task, Action: graph.Action{Task: task, Rsc: &graph.Rsc{ID: rsc}}}
 }
 
-func keysOf(orders []order) (keys []string) {
+func keysOf(orders []message.Order) (keys []string) {
 	for _, o := range orders {
 		keys = append(keys, o.Key)
 	}
@@ -22,7 +23,7 @@ func keysOf(orders []order) (keys []string) {
 
 func TestPacerSendsAllMonitorsInRounds(t *testing.T) {
 	var p pacer
-	var given, sent []order
+	var given, sent []message.Order
 	for i := range 3 * paceOrders {
 		given = append(given, orderOf("n1", "monitor", fmt.Sprint("r", i)))
 		sent = append(sent, p.admit(time.Second, given[i])...)
@@ -40,7 +41,7 @@ func TestPacerSendsAllMonitorsInRounds(t *testing.T) {
 
 func TestWhatOvertakesHeldMonitors(t *testing.T) {
 	for _, c := range []struct {
-		next order
+		next message.Order
 		want []string
 	}{
 		{orderOf("n1", "monitor", "b"), nil},
@@ -48,7 +49,7 @@ func TestWhatOvertakesHeldMonitors(t *testing.T) {
 		{orderOf("n1", "start", "b"), []string{"b_start"}},
 		{orderOf("n1", "start", "a"), []string{"a_monitor", "a_start"}},
 		{orderOf("n1", "stop", "b"), []string{"a_monitor", "b_stop"}},
-		{order{Node: "n1", Key: "leave", Action: graph.Action{Task: "do_shutdown"}}, []string{"a_monitor", "leave"}},
+		{message.Order{Node: "n1", Key: "leave", Action: graph.Action{Task: "do_shutdown"}}, []string{"a_monitor", "leave"}},
 	} {
 		var p pacer
 		for range paceOrders + 1 {

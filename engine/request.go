@@ -8,6 +8,7 @@ import (
 	"mainstay/attr"
 	"mainstay/cib"
 	"mainstay/control"
+	"mainstay/engine/internal/message"
 	"mainstay/fence"
 	"mainstay/ops"
 	"mainstay/replica"
@@ -50,10 +51,10 @@ func (e *Engine) request(in Request) {
 			e.requestStop(in.ID, b)
 			return
 		case Reconfigure:
-			e.tellAll(in.ID, message{Config: &nodeConfig{Text: b.Text, Seq: in.ID, For: e.view.Members}})
+			e.tellAll(in.ID, message.Message{Config: &message.Config{Text: b.Text, Seq: in.ID, For: e.view.Members}})
 			return
 		case Rekey:
-			e.tellAll(in.ID, message{Key: &keyChange{Key: b.Key, Seq: in.ID}})
+			e.tellAll(in.ID, message.Message{Key: &message.KeyChange{Key: b.Key, Seq: in.ID}})
 			return
 		}
 		err = e.begin(in)
@@ -68,17 +69,17 @@ func (e *Engine) begin(in Request) error {
 		if e.isMember(b.Node) {
 			return fmt.Errorf("%[1]s is an active cluster member, so it cannot be confirmed as powered off; to fence it, run: mainstay fence %[1]s", b.Node)
 		}
-		e.multicast(message{Confirm: &fence.Confirm{Target: b.Node, Client: in.User, Wall: e.wall()}})
+		e.multicast(message.Message{Confirm: &fence.Confirm{Target: b.Node, Client: in.User, Wall: e.wall()}})
 	case ops.ForgetFencing:
-		e.multicast(message{Forget: &fence.Forget{Target: b.Node, Wall: e.wall()}})
+		e.multicast(message.Message{Forget: &fence.Forget{Target: b.Node, Wall: e.wall()}})
 	case ops.Cleanup:
-		e.forget(clean{Node: b.Node, Rsc: b.Resource, FailuresOnly: true, Failure: replica.Failure{Op: b.Operation, Interval: b.Interval}})
+		e.forget(message.Cleanup{Node: b.Node, Rsc: b.Resource, FailuresOnly: true, Failure: replica.Failure{Op: b.Operation, Interval: b.Interval}})
 	case ops.Refresh:
-		e.forget(clean{Node: b.Node, Rsc: b.Resource})
+		e.forget(message.Cleanup{Node: b.Node, Rsc: b.Resource})
 	case ops.FlushAttributes:
 		e.attrIn(attr.Flush{})
 	case ops.DropLost:
-		e.multicast(message{Lost: &lostNews{Name: b.Name}})
+		e.multicast(message.Message{Superseded: &message.Superseded{Name: b.Name}})
 	case ops.ChangeVotes:
 		return e.changeVotes(b)
 	case ops.Kill:
@@ -140,7 +141,7 @@ func (e *Engine) edit(in Request, b ops.Edit) {
 		return
 	}
 	edits := replica.WireEdits(b.Edits)
-	if err := cmp.Or(e.checkSize(edits), e.replica.Writable()); err != nil {
+	if err := cmp.Or(checkSize(edits, e.replica.Capabilities()), e.replica.Writable()); err != nil {
 		e.emit(Reply{ID: id, Err: err})
 		return
 	}
@@ -190,7 +191,7 @@ func (e *Engine) answered(x replica.Answered) {
 // tellAll multicasts a request that is answered when this node has it back. After its goodbye
 // a node would not stay to send it again to members that missed it. Safe delivery is no help:
 // members that have taken over new addresses could not pass the token to one that waits for it.
-func (e *Engine) tellAll(request uint64, m message) {
+func (e *Engine) tellAll(request uint64, m message.Message) {
 	if e.leaving.said {
 		e.emit(Reply{ID: request, Err: &ops.Problem{Kind: ops.Unavailable, Msg: "this node is leaving the cluster", Remedy: "send the request to another cluster node"}})
 		return

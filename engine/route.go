@@ -10,6 +10,7 @@ import (
 	"mainstay/attr"
 	"mainstay/cib"
 	"mainstay/control"
+	"mainstay/engine/internal/message"
 	"mainstay/fence"
 	"mainstay/lrm"
 	"mainstay/member"
@@ -178,7 +179,10 @@ func (e *Engine) install(x ring.Install) {
 	e.listing.update = 0 // its answer may never come
 	e.pacer = pacer{}    // its orders are void
 	e.arming.joined = len(x.Joined) > 0
-	e.bulkAgain()
+	e.receiver.Install(x.View.Ring)
+	for _, fragment := range e.sender.Install(x.View.Ring) {
+		e.ringIn(fragment)
+	}
 	e.attributes.merged = e.attributes.merged || len(x.Joined) > 0
 	e.alarms.list = slices.DeleteFunc(e.alarms.list, func(a alarm) bool { return a.Kind == diskAlarm && a.Source != e.name }) // told anew
 	e.alarms.clear(unrestAlarm)
@@ -221,7 +225,7 @@ func (e *Engine) replicaOut(effects []replica.Effect) {
 	for _, x := range effects {
 		switch x := x.(type) {
 		case replica.Multicast:
-			e.spread(e.withArming(wrap(x.Body)), x.Safe)
+			e.send(e.withArming(message.OfReplica(x.Body)), x.Safe)
 		case replica.WriteFile:
 			e.emit(Write{Tag: ofReplica, Name: CIBFile, Data: x.Data})
 		case replica.KeepLost:
@@ -254,20 +258,6 @@ func (e *Engine) replicaOut(effects []replica.Effect) {
 	if joined != nil { // when it is known what of the attributes' changes that waited is made
 		e.attributesSynced(*joined)
 	}
-}
-
-func wrap(body any) message {
-	switch b := body.(type) {
-	case replica.Head:
-		return message{Head: &b}
-	case replica.Part:
-		return message{Part: &b}
-	case replica.Persisted:
-		return message{Persisted: &b}
-	case replica.Update:
-		return message{Update: &b}
-	}
-	panic(fmt.Sprintf("engine: no message for %T", body))
 }
 
 func levelOf(s string) Level {
@@ -369,7 +359,7 @@ func (e *Engine) spare(x replica.InSync) {
 			asked, known := e.asked[f.ID]
 			booted := !h.SameBoot && (h.Fresh || known && h.Joined > asked)
 			if booted && f.State == "pending" && f.Target == e.nameOf(m) && !e.fence.Rejoined(f.ID) {
-				e.multicast(message{Withdraw: &fence.Withdraw{ID: f.ID, Met: f.Action != "on", Reason: "the node has rebooted since the request", Wall: e.wall()}})
+				e.multicast(message.Message{Withdraw: &fence.Withdraw{ID: f.ID, Met: f.Action != "on", Reason: "the node has rebooted since the request", Wall: e.wall()}})
 			}
 		}
 	}
@@ -399,7 +389,7 @@ func (e *Engine) controlIn(in control.Input) {
 			e.dirty = true
 			e.note(Debug, "DC state changed", "from", x.From, "to", x.To)
 		case control.Restless:
-			e.multicast(message{Unrest: &unrest{Plan: x.Plan}})
+			e.multicast(message.Message{Loop: &message.TransitionLoop{Plan: x.Plan}})
 		case control.Note:
 			e.note(levelOf(x.Level), x.Text)
 		default:
@@ -513,7 +503,7 @@ func (e *Engine) fenceIn(in fence.Input) {
 		case fence.SelfFence:
 			e.emit(Panic{x.Reason, x.Reboot})
 		case fence.Announce:
-			e.announce(x.Message)
+			e.multicast(message.OfFencer(x.Message))
 		case fence.PoweredOff:
 			e.foundOff(x)
 		case fence.Outcome:
@@ -526,21 +516,4 @@ func (e *Engine) fenceIn(in fence.Input) {
 	}
 	e.updateHeld()
 	e.saveFencing()
-}
-
-func (e *Engine) announce(m fence.Message) {
-	switch m := m.(type) {
-	case fence.Attempted:
-		e.multicast(message{Attempted: &m})
-	case fence.Expired:
-		e.multicast(message{Expired: &m})
-	case fence.Holds:
-		e.multicast(message{Holds: &m, Remember: &fence.Remember{}})
-	case fence.PowerReport:
-		e.multicast(message{Power: &m, Remember: &fence.Remember{}})
-	case fence.Remember:
-		e.multicast(message{Remember: &m})
-	default:
-		panic(fmt.Sprintf("engine: no message for %T", m))
-	}
 }

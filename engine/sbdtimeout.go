@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"mainstay/engine/internal/message"
 	"mainstay/fence"
 	"mainstay/member"
 )
@@ -14,20 +15,14 @@ import (
 // assume that extension, so the node uses it only after every member has confirmed that the report
 // is on its disk, in a membership that overlaps every later quorum.
 
-// armingReceipt says that the sender has stored a node's report. It is sent with an empty Remember.
-type armingReceipt struct {
-	Node      string
-	Ring, Seq uint64
-}
-
 // confirmation tracks the receipts that this node owes and those that it has received.
 type confirmation struct {
-	requests  uint64                          // changes of this node's reported extension
-	receipts  map[member.NodeID]armingReceipt // for this node's reports
-	extension time.Duration                   // that all members have confirmed
+	requests  uint64                                  // changes of this node's reported extension
+	receipts  map[member.NodeID]message.ArmingReceipt // for this node's reports
+	extension time.Duration                           // that all members have confirmed
 
-	owed    []armingReceipt // for reports that are not being written yet
-	writing []armingReceipt // for those that are; nil: no write is in progress
+	owed    []message.ArmingReceipt // for reports that are not being written yet
+	writing []message.ArmingReceipt // for those that are; nil: no write is in progress
 }
 
 // sbdExtension is the extension with which the device's timeout reaches SBD_WATCHDOG_TIMEOUT.
@@ -100,21 +95,21 @@ func (e *Engine) sendReceipts(err error) {
 		e.note(Warning, "cannot store the watchdog reports; nodes keep a watchdog timeout shorter than SBD_WATCHDOG_TIMEOUT", "event", "watchdog", "error", err)
 		return
 	}
-	e.multicast(message{Receipts: stored, Remember: &fence.Remember{}})
+	e.multicast(message.Message{Receipts: stored, Remember: &fence.Remember{}})
 }
 
 // countReceipts confirms this node's latest report when the last member has stored it.
-func (e *Engine) countReceipts(from member.NodeID, receipts []armingReceipt) {
+func (e *Engine) countReceipts(from member.NodeID, receipts []message.ArmingReceipt) {
 	if receipts == nil {
 		return
 	}
 	c, last := &e.arming.confirmation, e.arming.last[e.name]
-	latest := armingReceipt{e.name, last.Ring, last.Seq}
+	latest := message.ArmingReceipt{Node: e.name, Ring: last.Ring, Seq: last.Seq}
 	if !slices.Contains(receipts, latest) {
 		return
 	}
 	if c.receipts == nil {
-		c.receipts = map[member.NodeID]armingReceipt{}
+		c.receipts = map[member.NodeID]message.ArmingReceipt{}
 	}
 	c.receipts[from] = latest
 	missing := func(id member.NodeID) bool { return c.receipts[id] != latest }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"mainstay/engine/internal/message"
 	"mainstay/fence"
 	"mainstay/member"
 )
@@ -20,7 +21,7 @@ func TestExtensionAwaitsReceipts(t *testing.T) {
 		seq  uint64
 		want time.Duration
 	}{{1, 2, 0}, {2, 2, 0}, {3, 1, 0}, {3, 2, 57 * time.Second}} {
-		if e.countReceipts(x.from, []armingReceipt{{e.name, 8, x.seq}}); e.confirmedExtension() != x.want {
+		if e.countReceipts(x.from, []message.ArmingReceipt{{e.name, 8, x.seq}}); e.confirmedExtension() != x.want {
 			t.Errorf("receipt %d: the extension is %v", i, e.confirmedExtension())
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"hash/crc32"
 	"strconv"
 
+	"mainstay/engine/internal/message"
 	"mainstay/replica"
 )
 
@@ -15,9 +16,9 @@ import (
 // what an update makes of the CIB is worked out once. All may do without it, and
 // none decides anything else with it; it is not for use by several goroutines.
 type Shared struct {
-	unread   map[uint64]*message              // given ones that nobody has taken yet, by number
-	given    replica.Recent[uint64, *message] // the others
-	large    replica.Recent[uint64, *message] // heads and parts, which are of use in one view only
+	unread   map[uint64]*message.Message              // given ones that nobody has taken yet, by number
+	given    replica.Recent[uint64, *message.Message] // the others
+	large    replica.Recent[uint64, *message.Message] // heads and parts, which are of use in one view only
 	last     uint64
 	read     replica.Recent[uint64, reading] // by a checksum of what was sent
 	replicas *replica.Shared                 // nil: each works out by itself what an update makes of the CIB
@@ -29,7 +30,7 @@ type Shared struct {
 // reading is a message and what was sent for it.
 type reading struct {
 	payload []byte
-	*message
+	*message.Message
 }
 
 // Bounds of what is remembered, in messages: of a view's members the last takes a
@@ -55,15 +56,15 @@ func NewReadings() *Shared {
 
 // NewShared makes an empty Shared.
 func NewShared() *Shared {
-	return &Shared{unread: map[uint64]*message{}, given: replica.Recent[uint64, *message]{Limit: sharedGiven}, large: replica.Recent[uint64, *message]{Limit: sharedLarge}, read: replica.Recent[uint64, reading]{Limit: sharedRead},
+	return &Shared{unread: map[uint64]*message.Message{}, given: replica.Recent[uint64, *message.Message]{Limit: sharedGiven}, large: replica.Recent[uint64, *message.Message]{Limit: sharedLarge}, read: replica.Recent[uint64, reading]{Limit: sharedRead},
 		replicas: replica.NewShared()}
 }
 
 // encode is what is sent for a message. The message must not be changed any more.
-func (s *Shared) encode(m message) []byte {
+func (s *Shared) encode(m message.Message) []byte {
 	large := m.Head != nil || m.Part != nil
 	if s == nil || s.replicas == nil || !large && (m.Update == nil && m.Order == nil || len(s.unread) >= maxUnread) {
-		return encode(m)
+		return message.Encode(m)
 	}
 	s.pair(m)
 	s.last++
@@ -76,20 +77,20 @@ func (s *Shared) encode(m message) []byte {
 }
 
 // pair marks a message so that what it makes of the CIB is worked out once.
-func (s *Shared) pair(m message) {
+func (s *Shared) pair(m message.Message) {
 	switch {
 	case s.replicas == nil:
 	case m.Update != nil:
 		m.Update.Twin = s.replicas.Twin()
 	case m.Order != nil:
-		m.Order.twin = s.replicas.Twin()
+		m.Order.Twin = s.replicas.Twin()
 	}
 }
 
 // decode reads a message, or remembers it. Everything that the message points to is shared.
-func (s *Shared) decode(payload []byte) (message, error) {
+func (s *Shared) decode(payload []byte) (message.Message, error) {
 	if s == nil {
-		return decode(payload)
+		return message.Decode(payload)
 	}
 	if number, ok := bytes.CutPrefix(payload, []byte{numbered}); ok {
 		n, err := strconv.ParseUint(string(number), 10, 64)
@@ -103,13 +104,13 @@ func (s *Shared) decode(payload []byte) (message, error) {
 		if m, have := s.given.Get(n); err == nil && have {
 			return *m, nil
 		}
-		return message{}, fmt.Errorf("message %s is no longer cached", payload)
+		return message.Message{}, fmt.Errorf("message %s is no longer cached", payload)
 	}
 	key := uint64(len(payload))<<32 | uint64(crc32.ChecksumIEEE(payload))
 	if r, ok := s.read.Get(key); ok && bytes.Equal(r.payload, payload) {
-		return *r.message, nil
+		return *r.Message, nil
 	}
-	m, err := decode(payload)
+	m, err := message.Decode(payload)
 	if err != nil {
 		return m, err
 	}

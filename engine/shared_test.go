@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"testing"
 
+	"mainstay/engine/internal/message"
 	"mainstay/replica"
 )
 
@@ -13,10 +14,10 @@ func TestShared(t *testing.T) {
 	s := NewShared()
 	var sent [][]byte
 	for i := range 3 * maxUnread {
-		sent = append(sent, s.encode(message{Update: &replica.Update{Seq: uint64(i + 1)}}))
+		sent = append(sent, s.encode(message.Message{Update: &replica.Update{Seq: uint64(i + 1)}}))
 	}
 	for range 3 * sharedGiven { // while they wait, many others come and go
-		s.given.Put(s.last+1, &message{})
+		s.given.Put(s.last+1, &message.Message{})
 		s.last++
 	}
 	twins := map[uint64]bool{}
@@ -37,12 +38,12 @@ func TestShared(t *testing.T) {
 	if len(s.unread) != 0 {
 		t.Errorf("%d count as unread", len(s.unread))
 	}
-	if p := s.encode(message{Update: &replica.Update{}}); p[0] != numbered {
+	if p := s.encode(message.Message{Update: &replica.Update{}}); p[0] != numbered {
 		t.Errorf("when all is taken, a message is sent as %.20q", p)
 	}
-	for _, m := range []message{{Head: &replica.Head{Name: "a"}}, {Part: &replica.Part{Of: 1}}, {Clean: &clean{Node: "a"}}} {
+	for _, m := range []message.Message{{Head: &replica.Head{Name: "a"}}, {Part: &replica.Part{Of: 1}}, {Cleanup: &message.Cleanup{Node: "a"}}} {
 		got, err := s.decode(s.encode(m))
-		if err != nil || (m.Head == nil) != (got.Head == nil) || (m.Part == nil) != (got.Part == nil) || (m.Clean == nil) != (got.Clean == nil) {
+		if err != nil || (m.Head == nil) != (got.Head == nil) || (m.Part == nil) != (got.Part == nil) || (m.Cleanup == nil) != (got.Cleanup == nil) {
 			t.Errorf("%+v comes as %+v, %v", m, got, err)
 		}
 	}
@@ -52,7 +53,7 @@ func TestShared(t *testing.T) {
 		}
 	}
 	var none *Shared
-	if got, err := none.decode(none.encode(message{Update: &replica.Update{Seq: 7}})); err != nil || got.Update.Seq != 7 || got.Update.Twin != 0 {
+	if got, err := none.decode(none.encode(message.Message{Update: &replica.Update{Seq: 7}})); err != nil || got.Update.Seq != 7 || got.Update.Twin != 0 {
 		t.Errorf("without sharing: %+v, %v", got.Update, err)
 	}
 }
@@ -60,7 +61,7 @@ func TestShared(t *testing.T) {
 // Of readings, the same bytes come to the same message, and nothing goes by number.
 func TestReadings(t *testing.T) {
 	s := NewReadings()
-	sent := s.encode(message{Update: &replica.Update{Seq: 7}})
+	sent := s.encode(message.Message{Update: &replica.Update{Seq: 7}})
 	if sent[0] != '{' || s.replicas != nil {
 		t.Fatalf("a message is sent as %q", sent)
 	}

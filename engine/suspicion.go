@@ -11,6 +11,7 @@ import (
 	"mainstay/cib/option"
 	"mainstay/conf"
 	"mainstay/control"
+	"mainstay/engine/internal/message"
 	"mainstay/fence"
 	"mainstay/member"
 	"mainstay/quorum"
@@ -53,13 +54,6 @@ func (Query) effect()           {}
 func (Excluded) input()         {}
 func (Fenced) effect()          {}
 func (GiveUp) effect()          {}
-
-// poweredOff tells all members that the power devices of a suspect report it as off. Only nodes
-// with a stall tolerance send it, and none has one while a peer is too old to understand it.
-type poweredOff struct {
-	Node    member.NodeID
-	Devices []string
-}
 
 // suspicion is what this node knows about silent peers.
 type suspicion struct {
@@ -230,13 +224,13 @@ func (e *Engine) checkPower() {
 // without the suspect has formed, so this node gives it up first, and the ring has the others follow.
 func (e *Engine) foundOff(x fence.PoweredOff) {
 	if n, ok := e.cfg.Conf.ByName(x.Target); ok && e.isSuspect(n.ID) {
-		e.multicast(message{Off: &poweredOff{n.ID, x.Devices}})
+		e.multicast(message.Message{Off: &message.PoweredOff{Node: n.ID, Devices: x.Devices}})
 		e.emit(GiveUp{n.ID})
 	}
 }
 
 // reportedOff takes any member's evidence.
-func (e *Engine) reportedOff(from member.NodeID, x poweredOff) {
+func (e *Engine) reportedOff(from member.NodeID, x message.PoweredOff) {
 	if x.Node == e.cfg.Self || e.audible[x.Node] && !e.isSuspect(x.Node) {
 		return
 	}

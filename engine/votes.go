@@ -6,20 +6,12 @@ import (
 	"time"
 
 	"mainstay/control"
+	"mainstay/engine/internal/message"
 	"mainstay/fence"
-	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/quorum"
 	"mainstay/replica"
 )
-
-// ballot is a change of the votes that all members make, or the end of a daemon.
-type ballot struct {
-	Node         member.NodeID `json:",omitempty"`
-	Votes        int           `json:",omitempty"`
-	ForgetDevice bool          `json:",omitempty"`
-	Kill         bool          `json:",omitempty"` // Node's daemon is to end
-}
 
 // appliedWithin bounds the wait for a change of have-quorum to be in the CIB.
 const appliedWithin = time.Second
@@ -40,10 +32,10 @@ func (e *Engine) changeVotes(v ops.ChangeVotes) error {
 		e.quorumIn(quorum.SetExpected{Votes: *v.Expected})
 	}
 	if v.Votes != nil {
-		e.multicast(message{Ballot: &ballot{Node: node, Votes: *v.Votes}})
+		e.multicast(message.Message{Ballot: &message.Ballot{Node: node, Votes: *v.Votes}})
 	}
 	if v.ForgetDevice {
-		e.multicast(message{Ballot: &ballot{ForgetDevice: true}})
+		e.multicast(message.Message{Ballot: &message.Ballot{ForgetDevice: true}})
 	}
 	if v.Unblock {
 		e.quorumIn(quorum.CancelWaitForAll{})
@@ -55,7 +47,7 @@ func (e *Engine) changeVotes(v ops.ChangeVotes) error {
 func (e *Engine) killDaemon(name string) error {
 	for _, id := range e.view.Members {
 		if e.nameOf(id) == name {
-			e.multicast(message{Ballot: &ballot{Node: id, Kill: true}})
+			e.multicast(message.Message{Ballot: &message.Ballot{Node: id, Kill: true}})
 			return nil
 		}
 	}
@@ -63,7 +55,7 @@ func (e *Engine) killDaemon(name string) error {
 }
 
 // ballot changes the votes as all members do.
-func (e *Engine) ballot(b ballot) {
+func (e *Engine) ballot(b message.Ballot) {
 	switch {
 	case b.ForgetDevice:
 		e.quorumIn(quorum.ForgetDevice{})
@@ -84,7 +76,7 @@ func (e *Engine) quorumIn(in quorum.Input) {
 			e.voted(x)
 		case quorum.Tell:
 			p := x.Peer
-			e.multicast(message{Votes: &p})
+			e.multicast(message.Message{Votes: &p})
 		case quorum.Keep:
 			e.leaving.unwritten++
 			e.emit(Write{Tag: ofQuorum, Name: QuorumFile, Data: encodeSaved(x.Saved, e.cfg.Boot)})
@@ -170,5 +162,5 @@ func (e *Engine) withdraw() {
 	if e.askedBare = false; e.mayAct() && e.votes.Quorate {
 		why = "quorum was regained"
 	}
-	e.multicast(message{Withdraw: &fence.Withdraw{Origin: e.cfg.Self, Reason: why, Wall: e.wall()}})
+	e.multicast(message.Message{Withdraw: &fence.Withdraw{Origin: e.cfg.Self, Reason: why, Wall: e.wall()}})
 }

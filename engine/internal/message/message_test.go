@@ -1,4 +1,4 @@
-package engine
+package message
 
 import (
 	"encoding/json"
@@ -14,9 +14,9 @@ import (
 	"mainstay/replica"
 )
 
-func samples() []message {
+func samples() []Message {
 	yes := true
-	return []message{
+	return []Message{
 		{Votes: &quorum.Peer{Node: 1, Votes: 1, Expected: 3}},
 		{Head: &replica.Head{Ring: member.RingID{Rep: 1, Seq: 9}, Name: "n1", LRM: `<lrm id="1"/>`, Version: cib.Version{Epoch: 4}}},
 		{Part: &replica.Part{Index: 1, Of: 2, Data: []byte{0, 1, 255}}},
@@ -25,17 +25,17 @@ func samples() []message {
 			Edits:      []replica.WireEdit{{Op: cib.OpModify, Scope: "resources", XML: `<resources a="&lt;&amp;"/>`}},
 			Records:    []replica.Record{{Node: "n1", Rsc: "vip", Attrs: []cib.Attr{{Name: "class", Value: "ocf"}}}},
 			Attributes: []replica.Attribute{{Node: "n1", Name: "x", Value: "1"}}}},
-		{Order: &order{Node: "n1", Key: "1:2:0:u", Action: graph.Action{ID: 1, Kind: graph.Resource, Task: "start",
+		{Order: &Order{Node: "n1", Key: "1:2:0:u", Action: graph.Action{ID: 1, Kind: graph.Resource, Task: "start",
 			Rsc: &graph.Rsc{ID: "vip"}, Attrs: []cib.Attr{{Name: "CRM_meta_timeout", Value: "20000"}}}}},
 		{Fence: &fence.Request{ID: "1.2.3", Target: "n2", Action: "reboot"}},
-		{Clean: &clean{Rsc: "vip", FailuresOnly: true}},
-		{Goodbye: &goodbye{Node: "n2", Clean: true}},
+		{Cleanup: &Cleanup{Rsc: "vip", FailuresOnly: true}},
+		{Goodbye: &Goodbye{Node: "n2", Clean: true}},
 	}
 }
 
 func TestMessagesSurviveTheWire(t *testing.T) {
 	for _, m := range samples() {
-		got, err := decode(encode(m))
+		got, err := Decode(Encode(m))
 		if err != nil || !reflect.DeepEqual(got, m) {
 			t.Errorf("%+v became %+v, %v", m, got, err)
 		}
@@ -44,16 +44,16 @@ func TestMessagesSurviveTheWire(t *testing.T) {
 
 func FuzzDecode(f *testing.F) {
 	for _, m := range samples() {
-		f.Add(encode(m))
+		f.Add(Encode(m))
 	}
 	f.Fuzz(func(t *testing.T, payload []byte) {
-		m, err := decode(payload)
+		m, err := Decode(payload)
 		if err != nil {
 			return
 		}
-		var older message // as earlier releases read it
-		again, err := decode(encode(m))
-		if err := errors.Join(err, json.Unmarshal(encode(m), &older)); err != nil || !reflect.DeepEqual(again, older) {
+		var older Message // as earlier releases read it
+		again, err := Decode(Encode(m))
+		if err := errors.Join(err, json.Unmarshal(Encode(m), &older)); err != nil || !reflect.DeepEqual(again, older) {
 			t.Fatalf("what was read and written is read as %+v and %+v: %v", again, older, err)
 		}
 	})
