@@ -151,7 +151,7 @@ func (e *Engine) receiveArming(from member.NodeID, m *message.Message) {
 	}
 	for _, node := range slices.Sorted(maps.Keys(r.Others)) {
 		theirs, ours := ArmingRecord(r.Others[node]), last[node]
-		if !e.isMember(node) && cmp.Or(cmp.Compare(theirs.Ring, ours.Ring), cmp.Compare(theirs.Seq, ours.Seq)) > 0 {
+		if !e.facts().IsMember(node) && cmp.Or(cmp.Compare(theirs.Ring, ours.Ring), cmp.Compare(theirs.Seq, ours.Seq)) > 0 {
 			last[node] = theirs
 		}
 	}
@@ -186,7 +186,7 @@ func (e *Engine) reviewArming() {
 		a.alarms = append(a.alarms, x)
 	}
 	for _, node := range slices.Sorted(maps.Keys(a.last)) {
-		if !nodes[node] || !e.isMember(node) && e.remoteState(node) == nil {
+		if !nodes[node] || !e.facts().IsMember(node) && e.facts().RemoteState(node) == nil {
 			continue
 		}
 		if why := e.fence.Unarmed(node, e.wall()); why != "" {

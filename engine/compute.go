@@ -1,9 +1,6 @@
 package engine
 
-import (
-	"mainstay/cib"
-	"mainstay/control"
-)
+import "mainstay/control"
 
 // Compute is an effect, with Config.AsyncPlanning: it asks for Run to be called outside the event
 // loop, and for the result to be fed back.
@@ -32,11 +29,6 @@ func (e *Engine) computePlan(x control.Compute) {
 		result := x.Run(cancelled)
 		return Computed{func() { e.controlIn(result) }}
 	}})
-}
-
-// hasConfigurationOf reports whether the configuration is still that of an earlier CIB.
-func (e *Engine) hasConfigurationOf(root *cib.Elem) bool {
-	return root.Child("configuration") == e.replica.Root().Child("configuration")
 }
 
 // compute has work done outside the event loop, and apply called with its result inside.

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"time"
 
+	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/control"
 	"mainstay/engine/internal/message"
 	"mainstay/fence"
@@ -90,7 +92,7 @@ func (e *Engine) dispatch(from member.NodeID, m *message.Message) {
 	case m.Loop != nil:
 		e.restless(from, m.Loop.Plan)
 	case m.Off != nil:
-		e.reportedOff(from, *m.Off)
+		e.apply(e.peers.ReportedOff(e.facts(), from, *m.Off))
 	case m.Fragment != nil:
 		e.receiveFragment(from, *m.Fragment)
 	case m.Superseded != nil:
@@ -111,7 +113,7 @@ func (e *Engine) replyOwn(from member.NodeID, request uint64, err error) {
 // sent: the operator meant it for all, and the sender may be alone by now.
 func (e *Engine) newConfig(from member.NodeID, c message.Config) {
 	if lost := slices.DeleteFunc(slices.Clone(c.For), e.view.Has); len(lost) > 0 {
-		e.replyOwn(from, c.Seq, &ops.Problem{Kind: ops.Unavailable, Msg: "the configuration file was not changed: the cluster lost contact with " + e.names(lost) + " during the update",
+		e.replyOwn(from, c.Seq, &ops.Problem{Kind: ops.Unavailable, Msg: "the configuration file was not changed: the cluster lost contact with " + e.facts().Names(lost) + " during the update",
 			Remedy: "check the cluster status and try again"})
 		return
 	}
@@ -140,8 +142,8 @@ func (e *Engine) requestFence(x control.Fence, reply uint64) {
 		Client: client, Timeout: x.Timeout, Delay: x.Delay, Wall: e.wall(), AwaitDevice: e.replica.Synced() && e.replica.Capabilities().AwaitDevice}, e.replica.Root(), e.view.Members)
 	r.OutlivesOrigin = x.Target == e.name && e.replica.Synced() && e.replica.Capabilities().OwnFencing
 	if reply == 0 {
-		r.Ring, e.askedBare = e.view.Ring, !e.mayAct()
-		r.Delay, r.ReportedOff = e.fencingDelay(x.Target, x.Delay), e.devicesReportingOff(x.Target)
+		r.Ring, e.askedBare = e.view.Ring, !e.facts().CIBHasQuorum()
+		r.Delay, r.ReportedOff = e.fencingDelay(x.Target, x.Delay), e.peers.DevicesReportingOff(e.facts(), x.Target)
 	}
 	e.multicast(message.Message{Fence: &r})
 }
@@ -223,7 +225,7 @@ func (e *Engine) fenced(x fence.Outcome) {
 // confirmOff applies an operator's confirmation that a node is off.
 func (e *Engine) confirmOff(c fence.Confirm) {
 	e.fenceIn(c)
-	if !e.isMember(c.Target) {
+	if !e.facts().IsMember(c.Target) {
 		e.off(c.Target, 0, e.view.Ring.Seq)
 	}
 }
@@ -279,7 +281,7 @@ func (e *Engine) off(node string, origin member.NodeID, asked uint64) {
 		// again. Every member records the result instead; a repeated record changes nothing.
 		origin = e.cfg.Self
 	}
-	e.suspicion.fencedIn[node] = asked
+	e.fencedIn[node] = asked
 	if n, ok := e.cfg.Conf.ByName(node); ok && !e.view.Has(n.ID) {
 		e.emit(Fenced{n.ID})
 	}
@@ -291,7 +293,36 @@ func (e *Engine) off(node string, origin member.NodeID, asked uint64) {
 	}
 }
 
-// isMember tells whether a node is in the present view.
-func (e *Engine) isMember(name string) bool {
-	return slices.ContainsFunc(e.view.Members, func(id member.NodeID) bool { return e.nameOf(id) == name })
+// isBeingFenced tells whether the members have agreed to fence one of them. Its silence is then
+// expected, and the result of the fencing cannot be delivered until it is out of the membership.
+func (e *Engine) isBeingFenced(name string) bool {
+	in, fenced := e.fencedIn[name]
+	return fenced && in == e.view.Ring.Seq || slices.ContainsFunc(e.fence.History(), func(x fence.Event) bool {
+		return x.Target == name && x.Action != "on" && x.State == "pending"
+	})
+}
+
+// fencingDelay is the delay of the DC's request to fence a node, given the scheduler's. Delays
+// decide races between partitions, and a node that is off does not race.
+func (e *Engine) fencingDelay(target string, planned time.Duration) time.Duration {
+	n, ok := e.cfg.Conf.ByName(target)
+	if !ok || e.view.Has(n.ID) {
+		return planned
+	}
+	if e.peers.DevicesReportingOff(e.facts(), target) != nil {
+		return -1
+	}
+	if q := e.cfg.Conf.Quorum; q.TwoNode && q.PairFenceDelay > 0 && n.ID < e.cfg.Self && planned == 0 && !e.delaysConfigured() {
+		if wait := e.lifeline.patience; wait > 0 { // this node's watchdog is not fed until it has won
+			return min(q.PairFenceDelay, e.baseTimeout(wait)/3)
+		}
+		return q.PairFenceDelay
+	}
+	return planned
+}
+
+// delaysConfigured tells whether the operator has chosen how fencing races are decided.
+func (e *Engine) delaysConfigured() bool {
+	priority := option.PriorityFencingDelay.Get(cib.Options(e.replica.Root(), e.now.Wall))
+	return priority > 0 || e.fence.HasDelays()
 }

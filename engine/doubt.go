@@ -20,7 +20,7 @@ const DoubtAlarm = "not confirmed off"
 func (e *Engine) doubts() []ops.Alarm {
 	var out []ops.Alarm
 	for _, n := range e.cfg.Conf.Nodes {
-		if !e.lost(n.ID) || !e.fencingFailedSinceLoss(n.ID) {
+		if !e.facts().IsLost(n.ID) || !e.fencingFailedSinceLoss(n.ID) {
 			continue
 		}
 		asked, why := e.fence.Unconfirmed(n.Name)
@@ -44,8 +44,8 @@ const maxRetryPause = 2 * time.Minute
 // loss. A daemon that did not see the node leave accepts failures from shortly before its own start.
 func (e *Engine) fencingFailedSinceLoss(id member.NodeID) bool {
 	since := e.fenceLog.restored.Add(-maxRetryPause)
-	if absence, ok := e.liveness.lost[id]; ok {
-		since = absence.Since
+	if lost, ok := e.peers.LostSince(id); ok {
+		since = lost
 	}
 	name := e.nameOf(id)
 	return slices.ContainsFunc(e.fence.History(), func(x fence.Event) bool {

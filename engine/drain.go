@@ -51,7 +51,7 @@ func (e *Engine) dismissIfUnmanaged(node string) {
 	e.dismissing[node] = true
 	compute(e, func() bool { return unmanaged(in, node) }, func(dismiss bool) {
 		delete(e.dismissing, node)
-		if dismiss && e.connected[node] && e.hasConfigurationOf(in.CIB) {
+		if dismiss && e.connected[node] && e.facts().HasConfigurationOf(in.CIB) {
 			e.emit(Run{ofKnock, agent.Call{Name: agent.Connection(), Rsc: node, Op: agent.Dismiss}})
 		}
 	})

@@ -14,7 +14,9 @@ import (
 	"mainstay/cib"
 	"mainstay/conf"
 	"mainstay/control"
+	"mainstay/engine/internal/cluster"
 	"mainstay/engine/internal/message"
+	"mainstay/engine/internal/peers"
 	"mainstay/errand"
 	"mainstay/fence"
 	"mainstay/group"
@@ -328,11 +330,10 @@ type Engine struct {
 	heldNodes []string                 // see control.Held
 	heldSince time.Time
 	nextID    uint64
-	audible   map[member.NodeID]bool          // peers whose links are not silent
-	restarts  map[member.NodeID]time.Duration // until when a peer's daemon that ended is expected back
+	fencedIn  map[string]uint64
 	ringSeq   ringSeq
 	rewrite   time.Duration // when to try a failed write again, 0: none failed
-	suspicion suspicion
+	peers     *peers.Tracker
 	takeovers takeovers
 	leaving   leaving
 	lifeline  lifeline
@@ -355,7 +356,6 @@ type Engine struct {
 	links     links
 	history   history
 	measures  measures
-	liveness  liveness
 	fenceLog  fenceLog
 	events    []Event
 	dirty     bool
@@ -368,10 +368,8 @@ func New(cfg Config, now Time) (*Engine, error) {
 		return nil, fmt.Errorf("node %s is not in the nodelist", cfg.Self)
 	}
 	e := &Engine{cfg: cfg, name: self.Name, now: now,
-		clients: map[uint64]uint64{}, reads: map[uint64]bool{}, audible: map[member.NodeID]bool{}, connected: map[string]bool{}, fencing: map[string]uint64{}, unfencing: map[string]control.Fence{}, asked: map[string]uint64{}, links: newLinks(cfg.Conf, cfg.Self)}
-	e.restarts = map[member.NodeID]time.Duration{}
-	e.suspicion = newSuspicion(cfg)
-	e.liveness = liveness{lost: map[member.NodeID]Absence{}, claims: map[string]advertisedClaim{}}
+		clients: map[uint64]uint64{}, reads: map[uint64]bool{}, fencedIn: map[string]uint64{}, connected: map[string]bool{}, fencing: map[string]uint64{}, unfencing: map[string]control.Fence{}, asked: map[string]uint64{}, links: newLinks(cfg.Conf, cfg.Self)}
+	e.peers = peers.New(cfg.Conf.StallTolerance(), cfg.LastHeard)
 	e.dismissing = map[string]bool{}
 	e.stops = map[uint64]ops.Stopped{}
 	e.knocks.at = map[uint64]string{}
@@ -515,6 +513,8 @@ func (e *Engine) tick() {
 }
 
 func (e *Engine) wall() int64 { return e.now.Wall.Unix() }
+
+func (e *Engine) nameOf(id member.NodeID) string { return cluster.NameOf(e.cfg.Conf, id) }
 
 func (e *Engine) emit(x Effect) { e.out = append(e.out, x) }
 

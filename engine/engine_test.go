@@ -442,24 +442,24 @@ func TestPatienceKnowsWhoIsHeard(t *testing.T) {
 	r := newRig(t)
 	e := r.nodes[1].e
 	e.view.Members = []member.NodeID{1, 2}
-	if e.patience() != 0 {
+	if e.planningDelay() != 0 {
 		t.Error("patient with a node that was never heard")
 	}
 	e.Step(r.at(), Heard{Node: 3})
-	if e.patience() != time.Second {
+	if e.planningDelay() != time.Second {
 		t.Error("not patient with a node that is heard")
 	}
 	e.Step(r.at(), Silence{Node: 3, Heard: true})
-	if e.patience() != time.Second {
+	if e.planningDelay() != time.Second {
 		t.Error("not patient with a node that is heard and says that it does not hear this one")
 	}
 	e.Step(r.at(), Silence{Node: 3})
-	if e.patience() != 0 {
+	if e.planningDelay() != 0 {
 		t.Error("patient with a silent node")
 	}
 	e.Step(r.at(), Heard{Node: 3})
 	e.replicaIn(replica.Agreed{Update: replica.Update{Left: []string{"n3"}}})
-	if e.patience() != 0 {
+	if e.planningDelay() != 0 {
 		t.Error("patient with a node that left in order")
 	}
 }

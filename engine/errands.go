@@ -38,7 +38,7 @@ func (e *Engine) errands() bool {
 	compute(e, func() []errand.Step { return errand.Next(in) }, func(steps []errand.Step) {
 		e.errandBusy = false
 		// After any of these changes, the next Poll asks again.
-		if submitted = len(steps) > 0 && ring == e.view.Ring && e.votes.Quorate && e.hasConfigurationOf(in.CIB); submitted {
+		if submitted = len(steps) > 0 && ring == e.view.Ring && e.votes.Quorate && e.facts().HasConfigurationOf(in.CIB); submitted {
 			e.submitSteps(in, steps)
 		}
 	})

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mainstay/agent"
+	"mainstay/engine/internal/peers"
 	"mainstay/fence"
 	"mainstay/lrm"
 	"mainstay/member"
@@ -129,10 +130,10 @@ func TestOldFencingFailureRaisesNoAlarm(t *testing.T) {
 		r.run(5 * time.Second)
 		e := r.nodes[r.other(victim)].e
 		if !sawLoss { // as in a daemon that started after the loss
-			clear(e.liveness.lost)
+			e.peers = peers.New(0, nil)
 		}
-		if got := e.doubts(); !e.lost(victim) || len(got) != 0 {
-			t.Errorf("saw the loss: %t; lost: %t; alarms during the first attempt: %+v", sawLoss, e.lost(victim), got)
+		if got := e.doubts(); !e.facts().IsLost(victim) || len(got) != 0 {
+			t.Errorf("saw the loss: %t; lost: %t; alarms during the first attempt: %+v", sawLoss, e.facts().IsLost(victim), got)
 		}
 		r.run(2 * time.Minute)
 		if got := e.doubts(); len(got) != 1 || got[0].Since.Unix() == then {

@@ -32,7 +32,7 @@ func (e *Engine) syncFencing(x replica.InSync) {
 // nodes change no plan.
 func (e *Engine) updateHeld() {
 	nodes := slices.DeleteFunc(e.fence.Held(), func(name string) bool {
-		return !e.isMember(name) && cib.NodeState(e.replica.Root(), name).Get("remote_node") != "true"
+		return !e.facts().IsMember(name) && cib.NodeState(e.replica.Root(), name).Get("remote_node") != "true"
 	})
 	if slices.Equal(nodes, e.heldNodes) {
 		return
@@ -55,7 +55,7 @@ func (e *Engine) heldAlarms() []ops.Alarm {
 // absent node, which may have run resources in another partition since.
 func (e *Engine) fencedLate(x fence.Outcome) {
 	e.fencingOver(x)
-	if x.OK && e.replica.Synced() && e.isMember(x.Target) && !x.Restarted {
+	if x.OK && e.replica.Synced() && e.facts().IsMember(x.Target) && !x.Restarted {
 		e.submit(replica.Update{Gone: []string{x.Target}, Asked: e.view.Ring.Seq})
 	}
 }

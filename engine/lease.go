@@ -69,7 +69,7 @@ func (e *Engine) QuorumInDoubt(now time.Duration) bool {
 		return false
 	}
 	if e.ring.Operational() {
-		return !e.quorateWith(func(id member.NodeID) bool { return !e.isSuspect(id) })
+		return !e.quorateWith(func(id member.NodeID) bool { return !e.peers.IsSuspect(id) })
 	}
 	return !e.leaseHolds(now, e.cfg.Conf.Totem.Token)
 }

@@ -30,7 +30,7 @@ func TestExtensionOfAbsentNode(t *testing.T) {
 		if got := e.armingForFencer("far").Extension; got != time.Minute {
 			t.Errorf("the fencer waits %v longer", got)
 		}
-		if wait := e.patience(); (wait > 50*time.Second) != (features < 9) {
+		if wait := e.planningDelay(); (wait > 50*time.Second) != (features < 9) {
 			t.Errorf("message version %d: planning waits %v", features, wait)
 		}
 	}

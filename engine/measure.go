@@ -19,8 +19,7 @@ import (
 
 // measures are taken when something happens, so they cost a node nothing that idles.
 type measures struct {
-	ops.Measured // published states share its slices, so they are replaced and not changed
-	silent       map[member.NodeID]time.Duration
+	ops.Measured                          // published states share its slices, so they are replaced and not changed
 	asked        map[string]time.Duration // node → when its fencing was asked for
 	losses       []loss                   // that are being dealt with
 }
@@ -37,16 +36,6 @@ type loss struct {
 // awaitsFencing reports whether fencing has failed and not succeeded since.
 func (l loss) awaitsFencing() bool { return l.defied && l.off == 0 }
 
-// silence notes since when a node is not heard.
-func (m *measures) silence(id member.NodeID, since time.Duration) {
-	if m.silent == nil {
-		m.silent = map[member.NodeID]time.Duration{}
-	}
-	if _, known := m.silent[id]; !known {
-		m.silent[id] = since
-	}
-}
-
 // settledAfter is how long a view with quorum needs at most to begin with a failover.
 const settledAfter = 10 * time.Second
 
@@ -61,16 +50,15 @@ func (m *measures) settle(now Time, quorate bool) {
 
 // lose begins the failover of nodes that a new view lacks and that did not say goodbye;
 // one that has returned needs none any more.
-func (m *measures) lose(now Time, x ring.Install, nameOf func(member.NodeID) string) {
+func (m *measures) lose(now Time, x ring.Install, nameOf func(member.NodeID) string, silentSince func(member.NodeID) (time.Duration, bool)) {
 	for _, id := range x.View.Members {
 		m.losses = slices.DeleteFunc(m.losses, func(l loss) bool { return l.node == nameOf(id) })
-		delete(m.silent, id)
 	}
 	for _, id := range x.Left {
 		if x.View.Has(id) || slices.Contains(x.Goodbye, id) {
 			continue
 		}
-		heard, known := m.silent[id]
+		heard, known := silentSince(id)
 		if !known {
 			heard = now.Mono
 		}

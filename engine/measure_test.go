@@ -141,8 +141,7 @@ func TestFailoverWithRemains(t *testing.T) {
 	at := func(d time.Duration) Time { return Time{Mono: d} }
 	plan := control.Planned{Trigger: control.MembershipChanged, Result: &sched.Result{Graph: &graph.Graph{}}}
 	start := []replica.Record{{Op: `<lrm_rsc_op operation="start"/>`}}
-	m.silence(3, time.Second)
-	m.lose(at(2*time.Second), ring.Install{Left: []member.NodeID{3}}, member.NodeID.String)
+	m.lose(at(2*time.Second), ring.Install{Left: []member.NodeID{3}}, member.NodeID.String, func(member.NodeID) (time.Duration, bool) { return time.Second, true })
 	m.plan(at(2*time.Second), plan)
 	m.recorded(at(3*time.Second), start)
 	m.finish(at(4*time.Second), control.Ended{Outcome: transit.Stopped})

@@ -52,7 +52,7 @@ func (e *Engine) expectAgain() {
 func (e *Engine) disown() {
 	for r := range e.lrm.History().Child("lrm_resources").Named("lrm_resource") {
 		for op := range r.Named("lrm_rsc_op") {
-			if to := op.Get("migrate_target"); op.Get("operation") == "migrate_to" && to != "" && to != e.name && e.remoteState(r.ID()) == nil {
+			if to := op.Get("migrate_target"); op.Get("operation") == "migrate_to" && to != "" && to != e.name && e.facts().RemoteState(r.ID()) == nil {
 				e.multicast(message.Message{Cleanup: &message.Cleanup{Node: to, Rsc: r.ID()}})
 			}
 		}

@@ -128,9 +128,9 @@ func (e *Engine) hear(nodes []member.NodeID) {
 		switch {
 		case n.ID == e.cfg.Self:
 		case reached[n.ID]:
-			e.hears(n.ID)
+			e.peers.MarkReachable(n.ID)
 		default:
-			e.deaf(n.ID, e.now.Mono)
+			e.apply(e.peers.MarkUnreachable(e.facts(), n.ID))
 		}
 	}
 }

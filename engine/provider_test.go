@@ -12,6 +12,7 @@ import (
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/quorum"
+	"mainstay/takeover"
 )
 
 // seat is one engine on a Corosync that the test plays: it is the only daemon.
@@ -85,12 +86,12 @@ func TestOnCorosync(t *testing.T) {
 	if len(state.View.Members) != 1 || !state.Quorum.Quorate || !state.Synced || state.Coordinator != 1 {
 		t.Fatalf("after the first ring: %+v", state)
 	}
-	if !s.e.audible[2] {
+	if s.e.peers.Liveness(member.View{}, 2) != takeover.Responsive {
 		t.Error("node 2 is in the ring and not heard")
 	}
 	s.round(8, false, 1)
-	if state = s.e.State(); state.Quorum.Quorate || s.e.audible[2] {
-		t.Errorf("node 2 is gone: %+v, heard %v", state.Quorum, s.e.audible[2])
+	if state = s.e.State(); state.Quorum.Quorate || s.e.peers.Liveness(member.View{}, 2) != takeover.Silent {
+		t.Errorf("node 2 is gone: %+v, liveness %v", state.Quorum, s.e.peers.Liveness(member.View{}, 2))
 	}
 	s.round(12, true, 1, 2)
 	s.in(group.Lost{})

@@ -124,11 +124,11 @@ func (e *Engine) execute(node string, in lrm.Input) {
 // remoteUp puts a remote node into the CIB as it is: what it has run, and that it need not
 // be fenced any more. It may have been up already.
 func (e *Engine) remoteUp(in RemoteUp, still bool) {
-	conf := e.replica.Root().Child("configuration")
-	guest := cib.NodeMaker(conf.Child("resources"), in.Node).ID() != in.Node
-	attrs := e.remoteState(in.Node).Child("transient_attributes")
-	if recorded := e.remoteState(in.Node).Child("lrm"); in.Journal.AsksPeers() {
-		if accountedFor(e.remoteState(in.Node)) { // otherwise it goes on asking
+	config := e.replica.Root().Child("configuration")
+	guest := cib.NodeMaker(config.Child("resources"), in.Node).ID() != in.Node
+	attrs := e.facts().RemoteState(in.Node).Child("transient_attributes")
+	if recorded := e.facts().RemoteState(in.Node).Child("lrm"); in.Journal.AsksPeers() {
+		if accountedFor(e.facts().RemoteState(in.Node)) { // otherwise it goes on asking
 			e.emit(Remote{in.Node, journal.Recall(in.LRM, recorded.Child("lrm_resources"), in.Journal,
 				journal.Config{CIB: e.replica.Root(), Node: in.Node, Now: e.now.Wall})})
 		}
@@ -136,21 +136,21 @@ func (e *Engine) remoteUp(in RemoteUp, still bool) {
 	} else if !still && !in.Journal.NeedsProbes() && len(in.LRM.Child("lrm_resources").Kids()) == 0 {
 		attrs = nil // it has just booted: they, and the failures that they count, are of the time before
 	}
-	if e.remoteState(in.Node).Child("lrm") == nil {
+	if e.facts().RemoteState(in.Node).Child("lrm") == nil {
 		in.LRM = e.forgetAbsent(in)
 	}
 	if in.Again {
-		in.LRM = withOrdered(in.LRM, e.remoteState(in.Node).Child("lrm"))
+		in.LRM = withOrdered(in.LRM, e.facts().RemoteState(in.Node).Child("lrm"))
 	}
-	in.LRM = replica.KeepLocks(in.LRM, e.remoteState(in.Node).Child("lrm"))
+	in.LRM = replica.KeepLocks(in.LRM, e.facts().RemoteState(in.Node).Child("lrm"))
 	state := cib.RemoteState(in.Node).With("in_ccm", "true").With("crmd", "online").With("join", "member").
 		With("expected", "member").With("node_fenced", "0").Append(in.LRM)
-	state = markHistoryLost(state, e.remoteState(in.Node), in.Journal)
+	state = markHistoryLost(state, e.facts().RemoteState(in.Node), in.Journal)
 	if attrs != nil {
 		state = state.Append(attrs)
 	}
 	e.flushBatch() // what it said before is older
-	if !sameState(e.remoteState(in.Node), state) {
+	if !sameState(e.facts().RemoteState(in.Node), state) {
 		e.editState(state)
 	}
 	if !guest {
@@ -211,19 +211,19 @@ func sameState(have, told *cib.Elem) bool {
 // remoteOff notes when a remote node was fenced. The CIB may have no state of it: that of
 // members who have just started has none.
 func (e *Engine) remoteOff(node string) {
-	if e.remoteState(node) != nil || e.replica.Root().Path("configuration", "nodes").ChildID("node", node).Get("type") == "remote" {
+	if e.facts().RemoteState(node) != nil || e.replica.Root().Path("configuration", "nodes").ChildID("node", node).Get("type") == "remote" {
 		e.editState(cib.RemoteState(node).With("node_fenced", strconv.FormatInt(e.wall(), 10)))
 	}
 }
 
 // remoteGone ends what the CIB says of a remote node that no resource makes any more.
 func (e *Engine) remoteGone(node string) {
-	conf := e.replica.Root().Child("configuration")
-	if e.remoteState(node) == nil || cib.NodeMaker(conf.Child("resources"), node) != nil {
+	config := e.replica.Root().Child("configuration")
+	if e.facts().RemoteState(node) == nil || cib.NodeMaker(config.Child("resources"), node) != nil {
 		return
 	}
 	edits := []cib.Edit{{Op: cib.OpDelete, Scope: "status", Elem: cib.New("node_state", cib.Attr{Name: "id", Value: node})}}
-	if conf.Child("nodes").ChildID("node", node) != nil {
+	if config.Child("nodes").ChildID("node", node) != nil {
 		edits = append(edits, cib.Edit{Op: cib.OpDelete, Scope: "nodes", Elem: cib.New("node", cib.Attr{Name: "id", Value: node})})
 	}
 	e.submit(replica.Update{Edits: replica.WireEdits(edits)})
@@ -236,22 +236,13 @@ func (e *Engine) editState(state *cib.Elem) {
 	const attributes = "transient_attributes"
 	at := "/cib/status/node_state[@id='" + state.ID() + "']/"
 	edits := []cib.Edit{{Op: cib.OpDelete, XPath: at + "lrm"}}
-	if state.Child(attributes) == nil && e.remoteState(state.ID()).Child(attributes) != nil {
+	if state.Child(attributes) == nil && e.facts().RemoteState(state.ID()).Child(attributes) != nil {
 		edits = append(edits, cib.Edit{Op: cib.OpDelete, XPath: at + attributes})
 	}
 	state = state.Drop(func(k *cib.Elem) bool { return k.Name() == attributes })
 	// A state that is given without its section is looked for in every history there.
 	edits = append(edits, cib.Edit{Op: cib.OpModify, Scope: "status", Elem: cib.New("status").Append(state)})
 	e.submit(replica.Update{Edits: replica.WireEdits(edits)})
-}
-
-// remoteState is what the CIB says of a remote node, nil if nothing.
-func (e *Engine) remoteState(node string) *cib.Elem {
-	s := e.replica.Root().Child("status").ChildID("node_state", node)
-	if s.Get("remote_node") != "true" {
-		return nil
-	}
-	return s
 }
 
 func (e *Engine) remoteDown(in RemoteDown) {

@@ -66,7 +66,7 @@ func (e *Engine) request(in Request) {
 func (e *Engine) begin(in Request) error {
 	switch b := in.Body.(type) {
 	case ops.ConfirmOff:
-		if e.isMember(b.Node) {
+		if e.facts().IsMember(b.Node) {
 			return fmt.Errorf("%[1]s is an active cluster member, so it cannot be confirmed as powered off; to fence it, run: mainstay fence %[1]s", b.Node)
 		}
 		e.multicast(message.Message{Confirm: &fence.Confirm{Target: b.Node, Client: in.User, Wall: e.wall()}})
@@ -112,7 +112,7 @@ func (e *Engine) check(asked any) error {
 }
 
 func (e *Engine) known(node string) error {
-	if e.remoteState(node) != nil { // a guest is in no list
+	if e.facts().RemoteState(node) != nil { // a guest is in no list
 		return nil
 	}
 	for n := range e.replica.Root().Path("configuration", "nodes").Named("node") {
@@ -148,7 +148,7 @@ func (e *Engine) edit(in Request, b ops.Edit) {
 	status := next.Child("configuration") == e.replica.Root().Child("configuration")
 	// While the quorum device is unreachable the CIB still has quorum, but another partition may too.
 	durable := !status || next.Path("status", "tickets") != e.replica.Root().Path("status", "tickets")
-	if durable && !b.Force && e.votes.Pending && e.mayAct() {
+	if durable && !b.Force && e.votes.Pending && e.facts().CIBHasQuorum() {
 		e.emit(Reply{ID: id, Err: &replica.NoQuorumError{}})
 		return
 	}

@@ -192,8 +192,8 @@ func (e *Engine) install(x ring.Install) {
 	e.quorumIn(quorum.View{Ring: x.View.Ring, Members: x.View.Members, Goodbye: x.Goodbye, Provisional: true})
 	e.stand()
 	e.fenceLog.joined = e.fenceLog.joined || len(x.Joined) > 0
-	e.noteLost(x)
-	e.measures.lose(e.now, x, e.nameOf)
+	e.peers.Install(e.facts(), x)
+	e.measures.lose(e.now, x, e.nameOf, e.peers.SilentSince)
 	e.viewed(x)
 	e.fenceIn(fence.View{Members: x.View.Members, Left: x.Left, Joined: x.Joined, Wall: e.wall()})
 	e.leaveAgain()
@@ -201,21 +201,6 @@ func (e *Engine) install(x ring.Install) {
 	e.replicaIn(replica.Install{View: x.View, Quorate: e.votes.Quorate, Rival: e.cfg.Conf.Quorum.TwoNode, Parted: len(x.Left) > 0,
 		Partial: !e.quorum.Exclusive(x.View.Members), LRM: e.lrm.History(),
 		AsksHistory: e.journal.State().AsksPeers(), HistoryLost: e.journal.State().NeedsProbes()})
-}
-
-func (e *Engine) names(ids []member.NodeID) string {
-	s := make([]string, len(ids))
-	for i, id := range ids {
-		s[i] = e.nameOf(id)
-	}
-	return strings.Join(s, " ")
-}
-
-func (e *Engine) nameOf(id member.NodeID) string {
-	if n, ok := e.cfg.Conf.Node(id); ok {
-		return n.Name
-	}
-	return "node " + id.String()
 }
 
 func (e *Engine) replicaIn(in replica.Input) { e.replicaOut(e.replica.Step(e.now.Mono, in)) }
@@ -300,10 +285,10 @@ func (e *Engine) changed(x replica.Changed) {
 		e.controlIn(control.Fenced{Target: node, OK: true})
 	}
 	if x.Update.Quorate != nil {
-		e.settled()
+		e.reviewPlanningDelay()
 	}
 	for _, r := range x.Update.Erasures {
-		if slices.Contains(r.Ops, r.Rsc+"_last_failure_0") && (r.Node == e.name || e.remoteState(r.Node) != nil) {
+		if slices.Contains(r.Ops, r.Rsc+"_last_failure_0") && (r.Node == e.name || e.facts().RemoteState(r.Node) != nil) {
 			e.execute(r.Node, lrm.Cleared{Rsc: r.Rsc})
 		}
 	}
@@ -335,11 +320,11 @@ func (e *Engine) inSync(x replica.InSync) {
 	e.remoteEarly()
 	e.expectAgain()
 	e.event("synced", fmt.Sprintf("%s is the DC", e.nameOf(x.Coordinator)), "coordinator", e.nameOf(x.Coordinator))
-	if !e.mayAct() && !e.votes.Pending || e.askedBare { // before the first plan, which may ask anew
+	if !e.facts().CIBHasQuorum() && !e.votes.Pending || e.askedBare { // before the first plan, which may ask anew
 		e.withdraw()
 	}
 	e.controlIn(control.Synced{View: x.View, Me: x.Coordinator == e.cfg.Self, CIB: e.replica.Root(),
-		New: len(unsettled) == len(x.View.Members), Newcomers: unsettled, Patience: e.patience(), Overruled: x.Overruled})
+		New: len(unsettled) == len(x.View.Members), Newcomers: unsettled, Patience: e.planningDelay(), Overruled: x.Overruled})
 	e.publishVotes()
 	e.declareWatchdog()
 	e.shareFencing(x)
@@ -505,7 +490,7 @@ func (e *Engine) fenceIn(in fence.Input) {
 		case fence.Announce:
 			e.multicast(message.OfFencer(x.Message))
 		case fence.PoweredOff:
-			e.foundOff(x)
+			e.apply(e.peers.FoundOff(e.facts(), x))
 		case fence.Outcome:
 			e.fenced(x)
 		case fence.LateOutcome:

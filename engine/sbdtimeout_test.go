@@ -34,7 +34,7 @@ func TestSBDTimeoutOnCorosync(t *testing.T) {
 	e.arming.last[e.name] = ArmingRecord{Arming: fence.Arming{Extension: e.extensionToReport(), Confirm: 1}}
 	timeout := e.baseTimeout(e.lifeline.patience) + e.sbdExtension()
 	wait := e.lifeline.patience + e.armingForFencer(e.name).Extension
-	if timeout != time.Minute || wait < 2*timeout+e.cfg.Conf.Totem.Token+e.consensus() {
+	if timeout != time.Minute || wait < 2*timeout+e.cfg.Conf.Totem.Token+consensusIn(e.cfg.Conf) {
 		t.Errorf("the others wait %v for a timeout of %v", wait, timeout)
 	}
 }

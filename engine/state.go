@@ -214,7 +214,7 @@ type State struct {
 	Suspects     []member.NodeID // members that do not respond
 	Absent       []Absence       // those, and the nodes that were lost
 	Claims       []Claim
-	Stalled      time.Time // see noteStall
+	Stalled      time.Time // start of the last stall that may have cost this node its membership
 	Leaving      bool
 	Arming       map[string]ArmingRecord // the last report of each node
 	Lost         []ops.Lost
@@ -238,12 +238,12 @@ func (e *Engine) Snapshot() State {
 	s := State{
 		CIB: e.replica.Root(), View: e.view, Synced: e.replica.Synced(), Quorum: e.votes,
 		Coordinator: e.replica.Coordinator(), Control: e.control.State(), Number: e.control.Number(),
-		Suspects: e.suspectMembers(), Links: e.links.list, Alarms: slices.Concat(e.alarms.standing(), e.degraded.alarms.standing(), e.doubts(), e.heldAlarms(), e.arming.alarms, e.unlike()),
+		Suspects: e.peers.Suspects(e.view), Links: e.links.list, Alarms: slices.Concat(e.alarms.standing(), e.degraded.alarms.standing(), e.doubts(), e.heldAlarms(), e.arming.alarms, e.unlike()),
 		Fencing: e.fence.History(), Transitions: e.history.kept, Leaving: e.leaving.asked, Lost: e.gaveWay, Measured: e.measured(),
 		Features: e.replica.Features(), Capabilities: e.replica.Capabilities(), LeftCleanly: e.leaving.clean,
-		Arming: e.arming.published, Power: e.fence.PowerStates(), Reserved: e.devicesReserved(), Tolerance: e.StallTolerance(),
+		Arming: e.arming.published, Power: e.fence.PowerStates(), Reserved: devicesReserved(e.facts()), Tolerance: e.StallTolerance(),
 		Attributes: e.attr.Attributes(),
-		Absent:     e.listAbsences(), Claims: e.listClaims(), Stalled: e.liveness.stalled,
+		Absent:     absences(e.peers.Absences(e.facts())), Claims: e.takeovers.claims.list(e.now.Mono), Stalled: e.peers.LastStall(),
 	}
 	return s
 }

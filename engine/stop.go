@@ -79,12 +79,12 @@ func (e *Engine) checkStop(r ops.Stop) (stopping []member.NodeID, full bool, err
 	}
 	// An installed Corosync keeps running, and keeps its vote.
 	if !r.Force && len(named) < len(e.cfg.Conf.Nodes) && e.replica.Capabilities().OwnQuorum && e.quorum.QuorateWith(before) && !e.quorum.QuorateWith(staying) {
-		return nil, false, &ops.Problem{Kind: ops.Unsafe, Msg: fmt.Sprintf("stopping %s would cause a loss of quorum", e.names(stopping)),
+		return nil, false, &ops.Problem{Kind: ops.Unsafe, Msg: fmt.Sprintf("stopping %s would cause a loss of quorum", e.facts().Names(stopping)),
 			Remedy: "use --all to stop the whole cluster, or --force to override"}
 	}
 	full = !onlySelf && len(stopping) == len(e.view.Members)
 	if full && !e.replica.Capabilities().FullStop {
-		if full = false; !r.Force && (e.lifeline.patience > 0 || e.cfg.DiskTime > 0 || e.panics()) {
+		if full = false; !r.Force && (e.lifeline.patience > 0 || e.cfg.DiskTime > 0 || e.facts().FencesWithoutQuorum()) {
 			return nil, false, &ops.Problem{Kind: ops.Unsafe, Msg: "some nodes run an older version and would leave early; the others could then fence themselves for lack of quorum",
 				Remedy: "finish the upgrade, or set stop-all-resources=true, wait until the resources have stopped, and use --force"}
 		}
@@ -114,12 +114,7 @@ func (e *Engine) nodesToStop(r ops.Stop) ([]member.NodeID, error) {
 // isShuttingDown reports whether a member was asked to leave, or has said goodbye.
 func (e *Engine) isShuttingDown(id member.NodeID) bool {
 	value, _ := e.present(e.nameOf(id), "", "shutdown")
-	return value != "" && value != "0" || e.hasLeft(id)
-}
-
-// hasLeft reports whether a node has shut down cleanly or was fenced.
-func (e *Engine) hasLeft(id member.NodeID) bool {
-	return e.replica.Root().Child("status").ChildID("node_state", id.String()).Get("expected") == "down"
+	return value != "" && value != "0" || e.facts().IsDown(id)
 }
 
 // noteStop reacts to the update of an ops.Stop. A full stop has no deadline after which nodes

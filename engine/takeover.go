@@ -12,7 +12,6 @@ import (
 	"mainstay/cib"
 	"mainstay/cib/resolve"
 	"mainstay/lrm"
-	"mainstay/member"
 	"mainstay/replica"
 	"mainstay/ring"
 	"mainstay/takeover"
@@ -33,12 +32,14 @@ type takeovers struct {
 	planned bool              // the membership supports takeovers, so the machine has plans
 	root    *cib.Elem         // from which the machine's plans were made
 	cluster takeover.Cluster  // as the machine knows it
+	claims  claims
 	results []takeover.Executed
 	exit    string // the reason of an exit that waits for the machine
 }
 
 // resumeClaims creates the machine, and returns the notes that are not its own.
 func (e *Engine) resumeClaims(notes []Running) (others []Running) {
+	e.takeovers.claims = claims{}
 	e.takeovers.machine = takeover.New(takeover.Config{Self: e.name, Incarnation: e.cfg.Incarnation})
 	for _, n := range notes {
 		rsc, claimed := strings.CutSuffix(n.Order.Rsc, claimNote)
@@ -55,7 +56,7 @@ func (e *Engine) resumeClaims(notes []Running) (others []Running) {
 
 func (e *Engine) packetIn(in Packet) {
 	if a, ok := takeover.Decode(in.Data); ok {
-		e.noteClaim(e.nameOf(in.From), a)
+		e.dirty = e.takeovers.claims.record(e.now, e.nameOf(in.From), a) || e.dirty
 		e.takeoverIn(takeover.Received{From: e.nameOf(in.From), Advertisement: a})
 		return
 	}
@@ -90,7 +91,7 @@ func (e *Engine) takeoverIn(in takeover.Input) {
 		case takeover.Executed: // the executor may be in the middle of a step
 			e.takeovers.results = append(e.takeovers.results, x)
 		case takeover.Advertisement:
-			e.noteClaim(e.name, x)
+			e.dirty = e.takeovers.claims.record(e.now, e.name, x) || e.dirty
 			if e.replica.Capabilities().Datagrams {
 				e.emit(Send{Data: x.Encode()})
 			}
@@ -170,21 +171,8 @@ func (e *Engine) takeoverCluster() takeover.Cluster {
 			c.Members = append(c.Members, n.Name)
 		}
 		if n.ID != e.cfg.Self {
-			c.Peers[n.Name] = e.livenessOf(n.ID)
+			c.Peers[n.Name] = e.peers.Liveness(e.view, n.ID)
 		}
 	}
 	return c
-}
-
-func (e *Engine) livenessOf(id member.NodeID) takeover.Liveness {
-	audible, known := e.audible[id]
-	_, restarting := e.restarts[id]
-	rejoined := e.view.Has(id) && e.suspicion.lostIn[id] != e.view.Ring // the links may report that later
-	switch {
-	case !known || restarting || e.suspicion.suspects[id].hostUp:
-		return takeover.NoDaemon
-	case (audible || rejoined) && !e.isSuspect(id):
-		return takeover.Responsive
-	}
-	return takeover.Silent
 }

@@ -51,21 +51,21 @@ func (e *Engine) alert(x alert.Event) { e.remember(Event{At: e.now, Alert: &x}) 
 // node that only just started has nothing to tell alert agents: it finds its peers,
 // which were there before.
 func (e *Engine) viewed(x ring.Install) {
-	level, text := Info, fmt.Sprintf("membership %s: %s", x.View.Ring, e.names(x.View.Members))
+	level, text := Info, fmt.Sprintf("membership %s: %s", x.View.Ring, e.facts().Names(x.View.Members))
 	// When nodes leave together, the ring may miss the last message of one that has said goodbye.
 	clean := slices.DeleteFunc(slices.Clone(x.Left), func(id member.NodeID) bool {
-		return !slices.Contains(x.Goodbye, id) && !(e.leaving.said && e.hasLeft(id))
+		return !slices.Contains(x.Goodbye, id) && !(e.leaving.said && e.facts().IsDown(id))
 	})
 	lost := slices.DeleteFunc(slices.Clone(x.Left), func(id member.NodeID) bool { return slices.Contains(clean, id) })
 	if len(lost) > 0 {
-		level, text = Warning, text+"; LOST: "+e.names(lost)
+		level, text = Warning, text+"; LOST: "+e.facts().Names(lost)
 	}
 	if len(clean) > 0 {
-		text += "; shut down cleanly: " + e.names(clean)
+		text += "; shut down cleanly: " + e.facts().Names(clean)
 	}
-	e.eventAt(level, "view", text, "ring", x.View.Ring.String(), "members", e.names(x.View.Members), "left", e.names(x.Left),
-		"joined", e.names(x.Joined), "quorate", e.votes.Quorate)
-	e.history.begun = e.history.begun || e.replica.Synced() && e.mayAct() // in the view before
+	e.eventAt(level, "view", text, "ring", x.View.Ring.String(), "members", e.facts().Names(x.View.Members), "left", e.facts().Names(x.Left),
+		"joined", e.facts().Names(x.Joined), "quorate", e.votes.Quorate)
+	e.history.begun = e.history.begun || e.replica.Synced() && e.facts().CIBHasQuorum() // in the view before
 	if !e.history.begun {
 		return
 	}

@@ -3,18 +3,13 @@ package engine
 import (
 	"cmp"
 	"fmt"
-	"time"
 
-	"mainstay/control"
 	"mainstay/engine/internal/message"
 	"mainstay/fence"
 	"mainstay/ops"
 	"mainstay/quorum"
 	"mainstay/replica"
 )
-
-// appliedWithin bounds the wait for a change of have-quorum to be in the CIB.
-const appliedWithin = time.Second
 
 // changeVotes changes what is counted, if all of it can be done.
 func (e *Engine) changeVotes(v ops.ChangeVotes) error {
@@ -100,7 +95,7 @@ func (e *Engine) voted(s quorum.State) {
 	if was.Pending && !s.Pending && !s.Quorate {
 		e.withdraw()
 	}
-	e.settled()
+	e.reviewPlanningDelay()
 }
 
 // stand tells the quorum device's client where this node stands.
@@ -113,7 +108,7 @@ func (e *Engine) stand() {
 // publishVotes has have-quorum in the CIB follow what was concluded; while the
 // quorum device is still asked nothing is concluded.
 func (e *Engine) publishVotes() {
-	if q := e.votes.Quorate; e.replica.Coordinator() == e.cfg.Self && !e.votes.Pending && q != e.mayAct() {
+	if q := e.votes.Quorate; e.replica.Coordinator() == e.cfg.Self && !e.votes.Pending && q != e.facts().CIBHasQuorum() {
 		e.submit(replica.Update{Quorate: &q, QuorumOf: e.view.Ring.Seq})
 	}
 }
@@ -134,32 +129,10 @@ func (e *Engine) unlike() []ops.Alarm {
 	return out
 }
 
-// mayAct is what the CIB says of quorum.
-func (e *Engine) mayAct() bool { return e.replica.Root().Get("have-quorum") == "1" }
-
-// undecided is how long the coordinator waits before it plans because quorum is
-// not decided, or not yet in the CIB; 0 if it is.
-func (e *Engine) undecided() time.Duration {
-	switch {
-	case e.votes.Pending:
-		return max(e.votes.Until-e.now.Mono, 1)
-	case e.votes.Quorate != e.mayAct():
-		return appliedWithin
-	}
-	return 0
-}
-
-// settled lets the coordinator plan if there is nothing more to wait for.
-func (e *Engine) settled() {
-	if e.patience() == 0 {
-		e.controlIn(control.Deaf{})
-	}
-}
-
 // withdraw takes this node's own fencing requests back.
 func (e *Engine) withdraw() {
 	why := "quorum was lost"
-	if e.askedBare = false; e.mayAct() && e.votes.Quorate {
+	if e.askedBare = false; e.facts().CIBHasQuorum() && e.votes.Quorate {
 		why = "quorum was regained"
 	}
 	e.multicast(message.Message{Withdraw: &fence.Withdraw{Origin: e.cfg.Self, Reason: why, Wall: e.wall()}})

@@ -161,7 +161,7 @@ func (e *Engine) extensionLeft() time.Duration {
 	}
 	absent := func(name string) bool {
 		n, isMember := e.cfg.Conf.ByName(name)
-		return !isMember || e.lost(n.ID)
+		return !isMember || e.facts().IsLost(n.ID)
 	}
 	var left, longest time.Duration
 	if !e.replica.Capabilities().Lease {
@@ -185,9 +185,9 @@ func (e *Engine) entitled(now time.Duration) bool {
 		return false
 	}
 	if !e.replica.Capabilities().Lease || e.StallTolerance() == 0 && l.armed.Extension == 0 {
-		return e.votes.Quorate && !e.votes.Pending && (l.seeking == 0 || now-l.seeking <= e.consensus())
+		return e.votes.Quorate && !e.votes.Pending && (l.seeking == 0 || now-l.seeking <= consensusIn(e.cfg.Conf))
 	}
-	window := e.cfg.Conf.Totem.Token + e.consensus()
+	window := e.cfg.Conf.Totem.Token + consensusIn(e.cfg.Conf)
 	if l.armed.Timeout > 0 {
 		window += max(e.baseTimeout(l.patience)+l.armed.Extension-l.armed.Timeout, 0)
 	}
@@ -196,16 +196,13 @@ func (e *Engine) entitled(now time.Duration) bool {
 
 // hasRival tells whether the other of two nodes, which has quorum too, is not known to be off.
 func (e *Engine) hasRival() bool {
-	return e.cfg.Conf.Quorum.TwoNode && slices.ContainsFunc(e.cfg.Conf.Nodes, func(n conf.Node) bool { return e.lost(n.ID) })
+	return e.cfg.Conf.Quorum.TwoNode && slices.ContainsFunc(e.cfg.Conf.Nodes, func(n conf.Node) bool { return e.facts().IsLost(n.ID) })
 }
 
 // baseTimeout is the longest device timeout that stonith-watchdog-timeout allows without an extension.
 func (e *Engine) baseTimeout(patience time.Duration) time.Duration {
-	return ((patience - e.cfg.Conf.Totem.Token - e.consensus()) / 2).Truncate(time.Second)
+	return ((patience - e.cfg.Conf.Totem.Token - consensusIn(e.cfg.Conf)) / 2).Truncate(time.Second)
 }
-
-// consensus is how long the ring may look for a view after the token was lost.
-func (e *Engine) consensus() time.Duration { return consensusIn(e.cfg.Conf) }
 
 func consensusIn(c *conf.Config) time.Duration {
 	if c.Totem.Consensus > 0 {
@@ -216,7 +213,7 @@ func consensusIn(c *conf.Config) time.Duration {
 
 // watchdogTimeout is the timeout that stonith-watchdog-timeout allows.
 func (e *Engine) watchdogTimeout(patience time.Duration) (time.Duration, error) {
-	slack := e.cfg.Conf.Totem.Token + e.consensus()
+	slack := e.cfg.Conf.Totem.Token + consensusIn(e.cfg.Conf)
 	t := e.baseTimeout(patience)
 	set := e.cfg.Conf.Watchdog.Timeout
 	switch {

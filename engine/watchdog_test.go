@@ -30,7 +30,7 @@ func TestWatchdogTimeout(t *testing.T) {
 			if x.err != "" || got != x.want {
 				t.Errorf("%+v: %v", x, got)
 			}
-			if 2*got+x.token+e.consensus() > x.patience {
+			if 2*got+x.token+consensusIn(e.cfg.Conf) > x.patience {
 				t.Errorf("%+v: %v is too long", x, got)
 			}
 			continue

@@ -1,0 +1,59 @@
+package engine
+
+import (
+	"fmt"
+
+	"mainstay/engine/internal/cluster"
+	"mainstay/engine/internal/effect"
+)
+
+// facts describes this instant to the state machines in engine/internal.
+func (e *Engine) facts() cluster.Facts {
+	return cluster.Facts{Now: e.now.Mono, Wall: e.now.Wall, Self: e.cfg.Self, Name: e.name, Conf: e.cfg.Conf,
+		View: e.view, Operational: e.ring.Operational(), Votes: e.votes, Caps: e.replica.Capabilities(), Tolerance: e.StallTolerance(),
+		CIB: e.replica.Root(), Synced: e.replica.Synced(), DC: e.replica.Coordinator()}
+}
+
+// apply carries out their effects, each one completely before the next.
+func (e *Engine) apply(effects effect.List) {
+	for _, x := range effects {
+		if !e.routeToMachine(x) {
+			e.routeOutward(x)
+		}
+	}
+}
+
+// routeToMachine carries out an effect if it is an input of another state machine.
+func (e *Engine) routeToMachine(x effect.Effect) bool {
+	switch x := x.(type) {
+	case effect.Control:
+		e.controlIn(x.In)
+	case effect.Fence:
+		e.fenceIn(x.In)
+	case effect.ReviewPlanningDelay:
+		e.reviewPlanningDelay()
+	default:
+		return false
+	}
+	return true
+}
+
+// routeOutward carries out an effect on the other members, the operator or the host.
+func (e *Engine) routeOutward(x effect.Effect) {
+	switch x := x.(type) {
+	case effect.Multicast:
+		e.multicast(x.Message)
+	case effect.Submit:
+		e.submit(x.Update)
+	case effect.Log:
+		e.note(Level(x.Level), x.Text, x.Args...)
+	case effect.Event:
+		e.eventAt(Level(x.Level), x.Kind, x.Text, x.Args...)
+	case effect.StateChanged:
+		e.dirty = true
+	case effect.GiveUp:
+		e.emit(GiveUp(x))
+	default:
+		panic(fmt.Sprintf("engine: unknown effect %T", x))
+	}
+}

@@ -1,0 +1,93 @@
+// Package effect defines what the engine's state machines can ask for.
+//
+// A machine never calls another one. It returns a [List], and the engine carries out each effect
+// completely, including those that it causes in other machines, before it begins the next. The
+// machine has finished its own state change by then, so it may be called again meanwhile.
+package effect
+
+import (
+	"mainstay/control"
+	"mainstay/engine/internal/message"
+	"mainstay/fence"
+	"mainstay/member"
+	"mainstay/replica"
+)
+
+// Effect is one of the types of this package.
+type Effect interface{ effect() }
+
+// List is a sequence of effects.
+type List []Effect
+
+// Add appends effects.
+func (l *List) Add(effects ...Effect) { *l = append(*l, effects...) }
+
+// Level is the severity of a Log or an Event; its values are those of log/slog.
+type Level int
+
+// The levels.
+const (
+	Info    Level = 0
+	Warning Level = 4
+	Error   Level = 8
+)
+
+// Reports to the operator.
+type (
+	// Log is a line for the log. Args are pairs of key and value.
+	Log struct {
+		Level Level
+		Text  string
+		Args  []any
+	}
+	// Event is a Log that watchers receive too.
+	Event struct {
+		Level      Level
+		Kind, Text string
+		Args       []any
+	}
+	// StateChanged says that the node's status must be published again.
+	StateChanged struct{}
+)
+
+// NewLog returns a Log.
+func NewLog(level Level, text string, args ...any) Log { return Log{level, text, args} }
+
+// NewEvent returns an Event.
+func NewEvent(level Level, kind, text string, args ...any) Event {
+	return Event{level, kind, text, args}
+}
+
+// Messages to all members.
+type (
+	// Multicast sends a message in the agreed order.
+	Multicast struct{ Message message.Message }
+	// Submit sends an update of the CIB for which no client waits.
+	Submit struct{ Update replica.Update }
+)
+
+// Inputs of other state machines.
+type (
+	// Control is an input of the DC's state machine.
+	Control struct{ In control.Input }
+	// Fence is an input of the fencer.
+	Fence struct{ In fence.Input }
+	// ReviewPlanningDelay lets the DC plan if it has no more reason to wait.
+	ReviewPlanningDelay struct{}
+)
+
+// Requests to the host.
+type (
+	// GiveUp has the links stop waiting for a suspect.
+	GiveUp struct{ Node member.NodeID }
+)
+
+func (Log) effect()                 {}
+func (Event) effect()               {}
+func (StateChanged) effect()        {}
+func (Multicast) effect()           {}
+func (Submit) effect()              {}
+func (Control) effect()             {}
+func (Fence) effect()               {}
+func (ReviewPlanningDelay) effect() {}
+func (GiveUp) effect()              {}
