@@ -53,6 +53,10 @@ func (e *Engine) routeOutward(x effect.Effect) {
 		e.dirty = true
 	case effect.GiveUp:
 		e.emit(GiveUp(x))
+	case effect.PublishReports:
+		e.reports, e.dirty = convertReports[ArmingRecord](x.Reports), true
+	case effect.StoreReports:
+		e.emit(storeReports(x))
 	default:
 		panic(fmt.Sprintf("engine: unknown effect %T", x))
 	}

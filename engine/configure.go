@@ -148,7 +148,7 @@ func (e *Engine) configure(c *conf.Config) {
 	e.dirty = true
 	e.configureRing()
 	e.quorumIn(quorum.Configure{Config: quorumConfig(e.cfg)})
-	if e.lifeline.cluster > 0 && e.replica.Synced() { // the wait depends on the token timeout
-		e.fenceIn(e.rely(e.fenceSetup(e.replica.Root())))
+	if e.selfFence.InUse() && e.replica.Synced() { // the wait depends on the token timeout
+		e.configureFencing(e.replica.Root())
 	}
 }

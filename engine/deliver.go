@@ -34,7 +34,7 @@ func (e *Engine) deliver(from member.NodeID, payload []byte) {
 	if from != e.cfg.Self {
 		e.sender.Observe(e.now.Mono, &m)
 	}
-	e.receiveArming(from, &m)
+	e.selfFence.Receive(e.facts(), from, &m)
 	e.dispatch(from, &m)
 }
 
@@ -313,10 +313,7 @@ func (e *Engine) fencingDelay(target string, planned time.Duration) time.Duratio
 		return -1
 	}
 	if q := e.cfg.Conf.Quorum; q.TwoNode && q.PairFenceDelay > 0 && n.ID < e.cfg.Self && planned == 0 && !e.delaysConfigured() {
-		if wait := e.lifeline.patience; wait > 0 { // this node's watchdog is not fed until it has won
-			return min(q.PairFenceDelay, e.baseTimeout(wait)/3)
-		}
-		return q.PairFenceDelay
+		return e.selfFence.LimitRaceDelay(e.facts(), q.PairFenceDelay)
 	}
 	return planned
 }

@@ -17,6 +17,7 @@ import (
 	"mainstay/engine/internal/cluster"
 	"mainstay/engine/internal/message"
 	"mainstay/engine/internal/peers"
+	"mainstay/engine/internal/selffence"
 	"mainstay/errand"
 	"mainstay/fence"
 	"mainstay/group"
@@ -336,10 +337,9 @@ type Engine struct {
 	peers     *peers.Tracker
 	takeovers takeovers
 	leaving   leaving
-	lifeline  lifeline
-	lease     lease
+	selfFence *selffence.Machine
 	handover  handover
-	arming    arming
+	reports   map[string]ArmingRecord
 	alarms    alarms
 	degraded  degradations
 	guests    guests
@@ -379,8 +379,6 @@ func New(cfg Config, now Time) (*Engine, error) {
 		e.gaveWay = append(e.gaveWay, l)
 		e.warnOfLost(l)
 	}
-	e.lifeline = newLifeline(cfg)
-	e.arming = newArming(cfg, e.lifeline.patience)
 	provider, kind, err := newProvider(cfg, e.emit)
 	if err != nil {
 		return nil, err
@@ -396,9 +394,11 @@ func New(cfg Config, now Time) (*Engine, error) {
 	e.control = control.New(control.Config{Met: cfg.Shared.metGraph(), Self: cfg.Self, Name: self.Name, Nodes: len(cfg.Conf.Nodes), UUID: cfg.UUID,
 		FirstNumber: cfg.History, Async: cfg.AsyncPlanning}, cfg.Elapsed)
 	e.lrm = lrm.New(lrm.Config{NodeID: cfg.Self.String(), NodeName: self.Name, Parallel: cfg.Parallel})
+	e.selfFence = newSelfFence(cfg, e.facts())
 	e.inheritGuests()
 	e.openJournal(e.resumeClaims(cfg.Running))
-	e.fence = fence.New(fence.Config{Self: cfg.Self, Rand: cfg.Rand, DiskTime: cfg.DiskTime, Metadata: e.lrm.Metadata, Arming: e.armingForFencer,
+	e.fence = fence.New(fence.Config{Self: cfg.Self, Rand: cfg.Rand, DiskTime: cfg.DiskTime, Metadata: e.lrm.Metadata,
+		Arming:        func(node string) fence.Arming { return e.selfFence.ArmingOf(e.facts(), node) },
 		FencingLikely: e.FencingLikely, StartedOn: func(device string) []member.NodeID { return fence.StartedOn(e.replica.Root(), device) }})
 	e.restoreFencing()
 	e.attr = e.newAttributeMachine()
@@ -423,6 +423,17 @@ func (e *Engine) Wake() time.Duration {
 // Step feeds one input and returns what must be done, in this order.
 func (e *Engine) Step(now Time, in Input) []Effect {
 	e.now = now // the first step also returns the effects of New
+	e.routeInput(in)
+	e.settle()
+	e.saveAttributes()
+	e.reviewSelfFencing()
+	out := slices.Clone(e.out)
+	clear(e.out)
+	e.out = e.out[:0]
+	return out
+}
+
+func (e *Engine) routeInput(in Input) {
 	switch in := in.(type) {
 	case Tick:
 		e.tick()
@@ -445,7 +456,7 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 	case Shutdown:
 		e.shutdown()
 	case Trouble:
-		e.alarms.raiseFor(in.Alarm, in.For, now)
+		e.alarms.raiseFor(in.Alarm, in.For, e.now)
 		e.dirty = true
 	case Stirred:
 		e.lrmIn(lrm.Check{Rsc: in.Rsc, Wall: e.wall()})
@@ -468,8 +479,12 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 		e.groupIn(in.In)
 	case Votes:
 		e.voted(in.State)
-	case WatchdogArmed, SBDState, SBDDisks:
-		e.armingChanged(in)
+	case WatchdogArmed:
+		e.apply(e.selfFence.SetArmed(e.facts(), selffence.Armed(in)))
+	case SBDState:
+		e.apply(e.selfFence.SetWatcher(e.facts(), in.Unwatched, in.LostDisks))
+	case SBDDisks:
+		e.apply(e.selfFence.SetDisks(e.facts(), fence.DiskIDs(in)))
 	case LinkState:
 		e.linkState(in)
 	case RemoteUp, RemoteNews, RemoteLeaves, RemoteOverdue, RemoteDown:
@@ -477,14 +492,6 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 	default:
 		panic(fmt.Sprintf("engine: unknown input %T", in))
 	}
-	e.settle()
-	e.saveAttributes()
-	e.watchSelf()
-	e.reviewArming()
-	out := slices.Clone(e.out)
-	clear(e.out)
-	e.out = e.out[:0]
-	return out
 }
 
 func (e *Engine) tick() {

@@ -81,7 +81,7 @@ func (e *Engine) sayGoodbye(clean bool) {
 	e.leaving.asked, e.leaving.said, e.leaving.clean = true, true, clean
 	e.dirty = true
 	// If a member has just died, nobody hears the goodbye before the next view.
-	e.leaving.wake = e.now.Mono + e.StallTolerance() + e.cfg.Conf.Totem.Token + consensusIn(e.cfg.Conf) + grace
+	e.leaving.wake = e.now.Mono + e.StallTolerance() + e.facts().FormationTime() + grace
 	e.quorumIn(quorum.Leave{})
 	e.multicast(message.Message{Goodbye: &message.Goodbye{Node: e.name, Clean: clean}})
 }

@@ -92,7 +92,7 @@ func (e *Engine) livenessIn(in Input) {
 		e.peers.SetTolerance(in.Tolerance)
 		e.dirty = true
 		e.configureRing()
-		e.armingChanged(in)
+		e.apply(e.selfFence.UpdateReport(e.facts()))
 		e.verifyPower()
 	}
 }
@@ -100,7 +100,7 @@ func (e *Engine) livenessIn(in Input) {
 // paused routes a stall of this process.
 func (e *Engine) paused(in Paused) {
 	e.note(Warning, "the daemon stalled", "paused_ms", in.For.Milliseconds())
-	e.lease.resumed = e.now.Mono
+	e.selfFence.Resumed(e.now.Mono)
 	e.measures.Pauses.Add(in.For)
 	e.dirty = true
 	e.peers.Paused(e.facts(), in.For)
@@ -133,7 +133,8 @@ func (e *Engine) configureRing() {
 
 // planningDelay is how long the DC waits before it plans in a new membership.
 func (e *Engine) planningDelay() time.Duration {
-	return max(e.peers.PlanningDelay(e.facts()), e.extensionLeft())
+	f := e.facts()
+	return max(e.peers.PlanningDelay(f), e.selfFence.PlanningDelay(f))
 }
 
 // reviewPlanningDelay lets the DC plan if there is nothing more to wait for.

@@ -4,7 +4,6 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"time"
 
 	"mainstay/cib"
 	"mainstay/control"
@@ -56,15 +55,6 @@ func (RemoteDown) input() {}
 // been in: of two members that were told to connect to a remote node, the one with the
 // higher has the connection.
 func (e *Engine) Term() uint64 { return max(e.view.Ring.Seq, e.cfg.RingSeq) }
-
-// RemoteTolerance is the stall tolerance of the connections to remote nodes, which an installed
-// Corosync does not cover.
-func (e *Engine) RemoteTolerance() time.Duration {
-	if !e.replica.Capabilities().Suspicion && e.lifeline.mixedSince == 0 {
-		return e.cfg.Conf.StallTolerance()
-	}
-	return e.StallTolerance()
-}
 
 // remoteIn takes what a remote node says.
 func (e *Engine) remoteIn(in Input) {
@@ -154,9 +144,7 @@ func (e *Engine) remoteUp(in RemoteUp, still bool) {
 		e.editState(state)
 	}
 	if !guest {
-		if in.Arming != e.armingOf(in.Node) || !still && in.Arming != (fence.Arming{}) {
-			e.reportArming(in.Node, in.Arming)
-		}
+		e.apply(e.selfFence.ReportRemote(in.Node, in.Arming, !still))
 		e.listing.add(in.Node, e.now.Mono)
 	}
 }

@@ -134,7 +134,7 @@ func (e *Engine) edit(in Request, b ops.Edit) {
 		next, _, err = cib.Commit(e.replica.Root(), b.Edits, cib.Stamp{Origin: e.name, Client: b.Client, User: in.User, Wall: e.now.Wall, KeepStatus: true})
 	}
 	if err == nil && next.Child("configuration") != e.replica.Root().Child("configuration") {
-		err = e.checkWatchdogTerms(e.fenceSetup(next))
+		err = e.selfFence.CheckChange(e.facts(), readFencingSetup(next, e.replica.Capabilities()))
 	}
 	if err != nil {
 		e.emit(Reply{ID: id, Err: err})

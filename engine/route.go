@@ -68,7 +68,7 @@ func (e *Engine) written(in Written) {
 		e.leaveWhenHeard()
 		return
 	case ofArming:
-		e.sendReceipts(in.Err)
+		e.apply(e.selfFence.Stored(in.Err))
 		return
 	case ofReplica:
 	default:
@@ -178,7 +178,7 @@ func (e *Engine) install(x ring.Install) {
 	e.dirty = true
 	e.listing.update = 0 // its answer may never come
 	e.pacer = pacer{}    // its orders are void
-	e.arming.joined = len(x.Joined) > 0
+	e.selfFence.Install(x)
 	e.receiver.Install(x.View.Ring)
 	for _, fragment := range e.sender.Install(x.View.Ring) {
 		e.ringIn(fragment)
@@ -210,7 +210,11 @@ func (e *Engine) replicaOut(effects []replica.Effect) {
 	for _, x := range effects {
 		switch x := x.(type) {
 		case replica.Multicast:
-			e.send(e.withArming(message.OfReplica(x.Body)), x.Safe)
+			m := message.OfReplica(x.Body)
+			if m.Head != nil {
+				m.Arming = e.selfFence.HeadReport(e.facts())
+			}
+			e.send(m, x.Safe)
 		case replica.WriteFile:
 			e.emit(Write{Tag: ofReplica, Name: CIBFile, Data: x.Data})
 		case replica.KeepLost:
@@ -263,9 +267,8 @@ func (e *Engine) changed(x replica.Changed) {
 	}
 	if x.Config || x.Update == nil || registered != e.registered {
 		e.registered = registered
-		e.fenceIn(e.rely(e.fenceSetup(x.New)))
-		e.arming.stale = true
-		e.declareWatchdog()
+		e.configureFencing(x.New)
+		e.apply(e.selfFence.UpdateProperty(e.facts()))
 		e.readActionLimit(x.New)
 		e.alarms.followDivergences(x.New, e.now)
 	}
@@ -294,17 +297,6 @@ func (e *Engine) changed(x replica.Changed) {
 	}
 }
 
-// fenceSetup reads the fencing configuration in the way that all members can.
-func (e *Engine) fenceSetup(root *cib.Elem) fence.Setup {
-	if !e.replica.Capabilities().ResolvedOptions {
-		return fence.FromCIBLegacy(root)
-	}
-	if !e.replica.Capabilities().AllDevices {
-		return fence.FromCIB(root).ForOlderMembers()
-	}
-	return fence.FromCIB(root)
-}
-
 // inSync begins the work of a synced view.
 func (e *Engine) inSync(x replica.InSync) {
 	e.dirty = true
@@ -326,7 +318,7 @@ func (e *Engine) inSync(x replica.InSync) {
 	e.controlIn(control.Synced{View: x.View, Me: x.Coordinator == e.cfg.Self, CIB: e.replica.Root(),
 		New: len(unsettled) == len(x.View.Members), Newcomers: unsettled, Patience: e.planningDelay(), Overruled: x.Overruled})
 	e.publishVotes()
-	e.declareWatchdog()
+	e.apply(e.selfFence.UpdateProperty(e.facts()))
 	e.shareFencing(x)
 	e.spare(x)
 	e.followFullStop()

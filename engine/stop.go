@@ -84,7 +84,7 @@ func (e *Engine) checkStop(r ops.Stop) (stopping []member.NodeID, full bool, err
 	}
 	full = !onlySelf && len(stopping) == len(e.view.Members)
 	if full && !e.replica.Capabilities().FullStop {
-		if full = false; !r.Force && (e.lifeline.patience > 0 || e.cfg.DiskTime > 0 || e.facts().FencesWithoutQuorum()) {
+		if full = false; !r.Force && (e.selfFence.ResetsWithoutQuorum() || e.facts().FencesWithoutQuorum()) {
 			return nil, false, &ops.Problem{Kind: ops.Unsafe, Msg: "some nodes run an older version and would leave early; the others could then fence themselves for lack of quorum",
 				Remedy: "finish the upgrade, or set stop-all-resources=true, wait until the resources have stopped, and use --force"}
 		}

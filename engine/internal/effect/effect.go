@@ -48,6 +48,10 @@ type (
 	}
 	// StateChanged says that the node's status must be published again.
 	StateChanged struct{}
+	// PublishReports replaces the watchdog and SBD reports in that status.
+	PublishReports struct {
+		Reports map[string]message.ArmingRecord
+	}
 )
 
 // NewLog returns a Log.
@@ -80,14 +84,21 @@ type (
 type (
 	// GiveUp has the links stop waiting for a suspect.
 	GiveUp struct{ Node member.NodeID }
+	// StoreReports writes the watchdog and SBD reports. With Await, selffence is given the result.
+	StoreReports struct {
+		Reports map[string]message.ArmingRecord
+		Await   bool
+	}
 )
 
 func (Log) effect()                 {}
 func (Event) effect()               {}
 func (StateChanged) effect()        {}
+func (PublishReports) effect()      {}
 func (Multicast) effect()           {}
 func (Submit) effect()              {}
 func (Control) effect()             {}
 func (Fence) effect()               {}
 func (ReviewPlanningDelay) effect() {}
 func (GiveUp) effect()              {}
+func (StoreReports) effect()        {}

@@ -1,0 +1,172 @@
+package selffence
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"mainstay/cib"
+	"mainstay/engine/internal/cluster/clustertest"
+	"mainstay/engine/internal/effect"
+	"mainstay/engine/internal/message"
+	"mainstay/fence"
+	"mainstay/member"
+	"mainstay/protocol"
+)
+
+func TestDeviceTimeout(t *testing.T) {
+	for _, x := range []struct {
+		wait, token, set, want time.Duration
+		err                    string
+	}{
+		{10 * time.Second, time.Second, 0, 3 * time.Second, ""},
+		{30 * time.Second, time.Second, 0, 13 * time.Second, ""},
+		{30 * time.Second, time.Second, 5 * time.Second, 5 * time.Second, ""},
+		{10 * time.Second, time.Second, 5 * time.Second, 0, "set stonith-watchdog-timeout to 12.2s"},
+		{4 * time.Second, time.Second, 0, 0, "at least 4.2s"},
+		{10 * time.Second, 5 * time.Second, 0, 0, "at least 13s"},
+	} {
+		f := clustertest.Facts(3)
+		f.Conf.Totem.Token, f.Conf.Watchdog.Timeout = x.token, x.set
+		if got, err := deviceTimeout(f, x.wait); got != x.want || (err != nil) != (x.err != "") || err != nil && !strings.Contains(err.Error(), x.err) {
+			t.Errorf("%+v: %v, %v", x, got, err)
+		}
+	}
+}
+
+func TestHostThatCannotKeepThePromise(t *testing.T) {
+	f := clustertest.Facts(3)
+	for want, cfg := range map[error]Config{errNoWatchdog: {}, errDisks: {HasWatchdog: true, UsesDisks: true}, nil: {HasWatchdog: true}} {
+		if err := New(cfg, f, fence.Setup{Enabled: true}).Check(f); err != nil {
+			t.Errorf("%+v without watchdog fencing: %v", cfg, err)
+		}
+		if err := New(cfg, f, watchdogSetup(20*time.Second)).Check(f); !errors.Is(err, want) {
+			t.Errorf("%+v: %v, want %v", cfg, err, want)
+		}
+	}
+}
+
+// An older member would leave the cluster.
+func TestRaisedWaitNeedsNewMembers(t *testing.T) {
+	for version, refused := range map[int]bool{9: true, 10: false} {
+		f := clustertest.Facts(3)
+		f.Caps = protocol.For(version, protocol.Ring)
+		err := New(Config{HasWatchdog: true}, f, fence.Setup{}).CheckChange(f, watchdogSetup(4*time.Second))
+		if (err != nil) != refused || refused && !strings.Contains(err.Error(), "upgrade all nodes") {
+			t.Errorf("message version %d: %v", version, err)
+		}
+	}
+}
+
+func TestStates(t *testing.T) {
+	f := clustertest.Facts(3)
+	m := New(Config{HasWatchdog: true}, f, watchdogSetup(10*time.Second))
+	for _, x := range []struct {
+		state                 string
+		quorate, live, stakes bool
+	}{{"idle", false, true, false}, {"feeding", true, true, true}, {"starving", false, false, true}, {"feeding again", true, true, true}} {
+		f.Votes.Quorate = x.quorate
+		m.Observe(f, lastRound(f.Now))
+		if w := m.Watchdog(f, f.Now); w.Live != x.live || w.Stakes != x.stakes || w.Overdue {
+			t.Errorf("%s: %+v", x.state, w)
+		}
+	}
+}
+
+func TestOneOfTwoStarvesUntilItsPeerIsFenced(t *testing.T) {
+	f := clustertest.Facts(2)
+	f.Conf.Quorum.TwoNode, f.Votes.Quorum = true, 1
+	m := New(Config{HasWatchdog: true}, f, watchdogSetup(10*time.Second))
+	m.Observe(f, lastRound(f.Now))
+	if clustertest.Remove(&f, 2); m.Watchdog(f, f.Now).Live {
+		t.Error("it feeds the watchdog while its peer may have quorum too")
+	}
+	if clustertest.SetState(&f, "2", "expected", "down"); !m.Watchdog(f, f.Now).Live {
+		t.Error("it starves after its peer was fenced")
+	}
+}
+
+func TestWatchdogOutlastsAToleratedStall(t *testing.T) {
+	f := clustertest.Facts(3)
+	f.Tolerance = 8 * time.Second
+	r := newRig(t, Config{HasWatchdog: true}, f, watchdogSetup(10*time.Second))
+	if r.join(); r.nodes[0].device.Timeout != 11*time.Second {
+		t.Errorf("armed as %+v", r.nodes[0].device)
+	}
+}
+
+func TestSBDTimeoutAwaitsAllReceipts(t *testing.T) {
+	for _, provider := range []protocol.Provider{protocol.Ring, protocol.Corosync} {
+		for diskFails, want := range map[bool]time.Duration{false: time.Minute, true: 3 * time.Second} {
+			f := clustertest.Facts(3)
+			f.Caps = protocol.For(protocol.Latest, provider)
+			r := newRig(t, Config{HasWatchdog: true, SBDTimeout: time.Minute}, f, watchdogSetup(10*time.Second))
+			r.nodes[2].diskFails = diskFails
+			if r.join(); r.nodes[0].device.Timeout != want {
+				t.Errorf("provider %d, a disk fails: %t: armed as %+v", provider, diskFails, r.nodes[0].device)
+			}
+		}
+	}
+}
+
+func TestReceiptForAnEarlierReportDoesNotCount(t *testing.T) {
+	f := clustertest.Facts(3)
+	m := New(Config{HasWatchdog: true, SBDTimeout: time.Minute}, f, watchdogSetup(10*time.Second))
+	report := clustertest.Find[effect.Multicast](m.UpdateReport(f))[0].Message
+	m.Receive(f, 1, &report)
+	m.Receive(f, 1, &report)
+	for i, x := range []struct {
+		from member.NodeID
+		seq  uint64
+		want time.Duration
+	}{{1, 1, 0}, {2, 1, 0}, {3, 0, 0}, {3, 1, 57 * time.Second}} {
+		m.Receive(f, x.from, &message.Message{Receipts: []message.ArmingReceipt{{Node: "n1", Ring: f.View.Ring.Seq, Seq: x.seq}}})
+		if got := m.confirmedExtension(f); got != x.want {
+			t.Errorf("receipt %d: the extension is %v", i, got)
+		}
+	}
+}
+
+// An absent node's extension outlasts the tolerance, and an older member must not cut it short.
+func TestExtensionOfAbsentNode(t *testing.T) {
+	for version, want := range map[int]time.Duration{8: time.Minute, 9: 0} {
+		f, setup := clustertest.Facts(3), watchdogSetup(10*time.Second)
+		f.Caps = protocol.For(version, protocol.Ring)
+		m := New(Config{HasWatchdog: true, Reports: map[string]message.ArmingRecord{"far": {Arming: fence.Arming{Extension: time.Minute}}}}, f, setup)
+		m.Configure(f, setup)
+		if got := m.ArmingOf(f, "far").Extension; got != time.Minute || m.PlanningDelay(f) != want {
+			t.Errorf("message version %d: the fencer waits %v longer, and planning waits %v", version, got, m.PlanningDelay(f))
+		}
+	}
+}
+
+func TestAlarmKeepsItsStart(t *testing.T) {
+	f := clustertest.Facts(3)
+	m, since := New(Config{}, f, fence.Setup{}), f.Wall
+	for _, lost := range []string{"/dev/sdb", "/dev/sdb", ""} {
+		m.Receive(f, 2, &message.Message{Arming: &message.ArmingReport{Node: "n2", Arming: fence.Arming{LostDisks: lost}}})
+		m.Review(f, fencer{})
+		if a := m.Alarms(); (len(a) == 1) != (lost != "") || lost != "" && (a[0].Kind != SBDDiskAlarm || !a[0].Since.Equal(since)) {
+			t.Errorf("lost %q: %+v", lost, a)
+		}
+		clustertest.Advance(&f, time.Minute)
+	}
+}
+
+func TestHaveWatchdogFollowsTheSetup(t *testing.T) {
+	f := clustertest.Facts(3)
+	m := New(Config{HasWatchdog: true}, f, fence.Setup{})
+	for _, x := range []struct {
+		wait time.Duration
+		want string
+	}{{0, ""}, {10 * time.Second, "true"}, {0, "false"}} {
+		m.Configure(f, watchdogSetup(x.wait))
+		if err := clustertest.Apply(&f, m.UpdateProperty(f)); err != nil {
+			t.Fatal(err)
+		}
+		if got := cib.StoredProperty(f.CIB, "have-watchdog", ""); got != x.want || m.UpdateProperty(f) != nil {
+			t.Errorf("with a wait of %v it is %q, and then asks for %+v", x.wait, got, m.UpdateProperty(f))
+		}
+	}
+}
