@@ -32,6 +32,10 @@ func (e *Engine) routeToMachine(x effect.Effect) bool {
 		e.fenceIn(x.In)
 	case effect.ReviewPlanningDelay:
 		e.reviewPlanningDelay()
+	case effect.Takeover:
+		e.takeoverIn(x.In)
+	case effect.RemoteFenced:
+		e.remoteOff(x.Node)
 	default:
 		return false
 	}
@@ -57,6 +61,21 @@ func (e *Engine) routeOutward(x effect.Effect) {
 		e.reports, e.dirty = convertReports[ArmingRecord](x.Reports), true
 	case effect.StoreReports:
 		e.emit(storeReports(x))
+	case effect.Alert:
+		e.alert(x.Event)
+	case effect.FencingBegan:
+		e.measures.ask(e.now, x.Target)
+	case effect.Reply:
+		e.emit(Reply(x))
+	case effect.PeerFenced:
+		e.emit(Fenced(x))
+	case effect.Write:
+		e.emit(Write{Name: x.Name, Data: x.Data, Derived: x.Derived})
+	case effect.Reboot:
+		e.emit(Panic{Reason: x.Reason, Reboot: true})
+	case effect.ExitFenced:
+		e.emit(WriteJournal(e.journal.Reset()))
+		e.emit(Exit{Reason: x.Reason, Holds: true})
 	default:
 		panic(fmt.Sprintf("engine: unknown effect %T", x))
 	}

@@ -15,6 +15,7 @@ import (
 	"mainstay/conf"
 	"mainstay/control"
 	"mainstay/engine/internal/cluster"
+	"mainstay/engine/internal/fencing"
 	"mainstay/engine/internal/message"
 	"mainstay/engine/internal/peers"
 	"mainstay/engine/internal/selffence"
@@ -320,18 +321,9 @@ type Engine struct {
 	votes     quorum.State
 	batch     replica.Update // status changes that wait for the end of the step
 	clients   map[uint64]uint64
-	stops     map[uint64]ops.Stopped   // responses to accepted stop requests, by request
-	reads     map[uint64]bool          // which of them ask for the CIB
-	fencing   map[string]uint64        // fencing request → client's request
-	unfencing map[string]control.Fence // unfencing that this node asked for as the coordinator, by request
-	held      []fence.Request          // asked for before the view was synced
-	asked     map[string]uint64        // fencing request → ring in which it was made
-	askedBare bool                     // this node asked for fencing as the coordinator of a view without quorum
-	cutOff    []cutOff                 // whose fencing succeeded, which the CIB does not know yet
-	heldNodes []string                 // see control.Held
-	heldSince time.Time
-	nextID    uint64
-	fencedIn  map[string]uint64
+	stops     map[uint64]ops.Stopped // responses to accepted stop requests, by request
+	reads     map[uint64]bool        // which of them ask for the CIB
+	fencing   *fencing.Machine
 	ringSeq   ringSeq
 	rewrite   time.Duration // when to try a failed write again, 0: none failed
 	peers     *peers.Tracker
@@ -356,7 +348,6 @@ type Engine struct {
 	links     links
 	history   history
 	measures  measures
-	fenceLog  fenceLog
 	events    []Event
 	dirty     bool
 }
@@ -368,7 +359,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 		return nil, fmt.Errorf("node %s is not in the nodelist", cfg.Self)
 	}
 	e := &Engine{cfg: cfg, name: self.Name, now: now,
-		clients: map[uint64]uint64{}, reads: map[uint64]bool{}, fencedIn: map[string]uint64{}, connected: map[string]bool{}, fencing: map[string]uint64{}, unfencing: map[string]control.Fence{}, asked: map[string]uint64{}, links: newLinks(cfg.Conf, cfg.Self)}
+		clients: map[uint64]uint64{}, reads: map[uint64]bool{}, connected: map[string]bool{}, links: newLinks(cfg.Conf, cfg.Self)}
 	e.peers = peers.New(cfg.Conf.StallTolerance(), cfg.LastHeard)
 	e.dismissing = map[string]bool{}
 	e.stops = map[uint64]ops.Stopped{}
@@ -397,10 +388,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 	e.selfFence = newSelfFence(cfg, e.facts())
 	e.inheritGuests()
 	e.openJournal(e.resumeClaims(cfg.Running))
-	e.fence = fence.New(fence.Config{Self: cfg.Self, Rand: cfg.Rand, DiskTime: cfg.DiskTime, Metadata: e.lrm.Metadata,
-		Arming:        func(node string) fence.Arming { return e.selfFence.ArmingOf(e.facts(), node) },
-		FencingLikely: e.FencingLikely, StartedOn: func(device string) []member.NodeID { return fence.StartedOn(e.replica.Root(), device) }})
-	e.restoreFencing()
+	e.startFencing()
 	e.attr = e.newAttributeMachine()
 	return e, nil
 }

@@ -11,6 +11,7 @@ import (
 	"mainstay/cib"
 	"mainstay/conf"
 	"mainstay/engine/internal/message"
+	"mainstay/fence"
 	"mainstay/graph"
 	"mainstay/member"
 	"mainstay/ops"
@@ -38,6 +39,7 @@ type rigNode struct {
 	replies map[uint64]Reply
 	ran     []string
 	active  map[string]bool
+	fencing fence.Remember // its FencingFile
 }
 
 const rigCIB = `<cib validate-with="pacemaker-4.0" admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources>` +
@@ -110,6 +112,11 @@ func (r *rig) effect(id member.NodeID, n *rigNode, x Effect) {
 		}
 	case Write:
 		switch {
+		case x.Name == FencingFile:
+			var err error
+			if n.fencing, err = DecodeFencing(x.Data); err != nil {
+				r.t.Fatal(err)
+			}
 		case x.Tag == 0:
 		case n.slow:
 			n.held = append(n.held, x.Tag)

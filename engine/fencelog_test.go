@@ -47,7 +47,7 @@ func TestFencingHistorySurvives(t *testing.T) {
 		victim := r.owner()
 		r.kill(victim)
 		r.run(5 * time.Second)
-		saved := r.nodes[r.other(victim)].e.fenceLog.saved
+		saved := r.nodes[r.other(victim)].fencing
 		if len(saved.Events) != 1 || saved.Events[0].State != "success" {
 			t.Fatalf("saved %+v", saved)
 		}
@@ -74,7 +74,7 @@ func TestClearedFencingHistoryStaysCleared(t *testing.T) {
 	old := fence.Remember{Events: []fence.Event{{ID: "a", Target: "n2", Action: "off", State: "success", Completed: 100}}}
 	r.step(1, Request{ID: 1, Body: ops.ForgetFencing{}})
 	r.run(time.Second)
-	r.restartAll(map[member.NodeID]fence.Remember{2: r.nodes[2].e.fenceLog.saved, 3: old})
+	r.restartAll(map[member.NodeID]fence.Remember{2: r.nodes[2].fencing, 3: old})
 	for _, id := range r.ids {
 		if got := r.nodes[id].e.State().Fencing; len(got) != 0 {
 			t.Errorf("n%s has %+v", id, got)
@@ -132,11 +132,11 @@ func TestOldFencingFailureRaisesNoAlarm(t *testing.T) {
 		if !sawLoss { // as in a daemon that started after the loss
 			e.peers = peers.New(0, nil)
 		}
-		if got := e.doubts(); !e.facts().IsLost(victim) || len(got) != 0 {
+		if got := e.fencing.Alarms(e.facts(), e.peers.LostSince); !e.facts().IsLost(victim) || len(got) != 0 {
 			t.Errorf("saw the loss: %t; lost: %t; alarms during the first attempt: %+v", sawLoss, e.facts().IsLost(victim), got)
 		}
 		r.run(2 * time.Minute)
-		if got := e.doubts(); len(got) != 1 || got[0].Since.Unix() == then {
+		if got := e.fencing.Alarms(e.facts(), e.peers.LostSince); len(got) != 1 || got[0].Since.Unix() == then {
 			t.Errorf("saw the loss: %t; alarms after new failures: %+v", sawLoss, got)
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"mainstay/fence"
 	"mainstay/ops"
 )
 
@@ -27,21 +26,6 @@ func TestConfirmOfAMember(t *testing.T) {
 	}
 }
 
-// TestLateFencing: a switch that says after a node's return that it did its work does
-// not speak of the node that is here now. A later request against it does not
-// change that.
-func TestLateFencing(t *testing.T) {
-	r := newRig(t)
-	e := r.nodes[1].e
-	e.fenceAsked(fence.Request{ID: "a", Target: "n3", Action: "reboot", Origin: 1})
-	asked := e.asked["a"]
-	e.view.Ring.Seq += 4 // the node has returned
-	e.fenceAsked(fence.Request{ID: "b", Target: "n3", Action: "reboot", Origin: 2})
-	if asked == 0 || e.asked["a"] != asked {
-		t.Errorf("it was to be cut off in ring %d, now in %d", asked, e.asked["a"])
-	}
-}
-
 // TestFencedWhileItIsLost: a switch that reports just when the others notice that the
 // node is gone is not pressed again: what it did is on its way to the configuration.
 func TestFencedWhileItIsLost(t *testing.T) {
@@ -60,24 +44,6 @@ func TestFencedWhileItIsLost(t *testing.T) {
 		if ns := r.state(1, "3"); times != 1 || ns.Get("expected") != "down" {
 			t.Errorf("the switch reports after %v: it was pressed %d times, n3 is expected to be %q", r.late, times, ns.Get("expected"))
 		}
-	}
-}
-
-// TestCutOffAgain: that a node was fenced keeps nobody from having it fenced the next
-// time, even if the news of the first time was lost on the way.
-func TestCutOffAgain(t *testing.T) {
-	r := newRig(t)
-	for _, id := range r.ids {
-		e := r.nodes[id].e
-		e.cutOff = append(e.cutOff, cutOff{"n3", 1, e.view.Ring, r.now})
-	}
-	r.run(6 * time.Second)
-	times := 0
-	r.fence = func(string) bool { times++; return true }
-	r.kill(3)
-	r.run(5 * time.Second)
-	if ns := r.state(1, "3"); times != 1 || ns.Get("expected") != "down" {
-		t.Errorf("fenced %d times, n3 is expected to be %q", times, ns.Get("expected"))
 	}
 }
 

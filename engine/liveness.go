@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"mainstay/control"
-	"mainstay/engine/internal/cluster"
+	"mainstay/engine/internal/fencing"
 	"mainstay/engine/internal/peers"
 	"mainstay/fence"
 	"mainstay/member"
@@ -70,7 +70,8 @@ func (e *Engine) livenessIn(in Input) {
 		e.prepareForLoss(in.Node)
 		e.takeoverIn(takeover.Overdue{Node: e.nameOf(in.Node), For: e.cfg.Conf.Totem.SuspicionMargin()})
 	case Suspect:
-		e.apply(e.peers.MarkSuspect(e.facts(), in.Node, in.For, in.HostUp, e.isBeingFenced(e.nameOf(in.Node))))
+		f := e.facts()
+		e.apply(e.peers.MarkSuspect(f, in.Node, in.For, in.HostUp, e.fencing.IsBeingFenced(f, f.NameOf(in.Node))))
 	case Cleared:
 		e.apply(e.peers.ClearSuspicion(e.facts(), in.Node))
 	case Silence:
@@ -93,7 +94,7 @@ func (e *Engine) livenessIn(in Input) {
 		e.dirty = true
 		e.configureRing()
 		e.apply(e.selfFence.UpdateReport(e.facts()))
-		e.verifyPower()
+		e.apply(fencing.VerifyPower(e.facts()))
 	}
 }
 
@@ -149,22 +150,4 @@ func absences(list []peers.Absence) (out []Absence) {
 		out = append(out, Absence(a))
 	}
 	return out
-}
-
-// FencingLikely reports whether fence devices are in use or may be needed at any moment.
-func (e *Engine) FencingLikely() bool {
-	return !e.replica.Synced() || len(e.peers.Suspects(e.view)) > 0 || e.fence.Busy() || devicesReserved(e.facts())
-}
-
-// devicesReserved reports whether another partition may exist, and be about to fence this one.
-func devicesReserved(f cluster.Facts) bool { return !f.Votes.Quorate || f.AnyLost() }
-
-// IsVerifying reports whether a member is asking a fence device about the running nodes.
-func (e *Engine) IsVerifying(device string) bool { return e.fence.IsVerifying(device) }
-
-// verifyPower has the devices asked about the running nodes, if their evidence could save time.
-func (e *Engine) verifyPower() {
-	if e.replica.Synced() {
-		e.fenceIn(fence.VerifyPower{Ring: e.view.Ring, Enabled: e.StallTolerance() > 0})
-	}
 }

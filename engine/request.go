@@ -45,7 +45,8 @@ func (e *Engine) request(in Request) {
 			e.setRawAttribute(in.ID, b)
 			return
 		case ops.Fence:
-			e.requestFence(control.Fence{Target: b.Node, Action: b.Action, Client: b.Client, Timeout: b.Timeout.Duration(), Delay: b.Delay.Duration()}, in.ID)
+			x := control.Fence{Target: b.Node, Action: b.Action, Client: b.Client, Timeout: b.Timeout.Duration(), Delay: b.Delay.Duration()}
+			e.apply(e.fencing.RequestForClient(e.facts(), x, in.ID))
 			return
 		case ops.Stop:
 			e.requestStop(in.ID, b)

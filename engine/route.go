@@ -174,7 +174,6 @@ func (e *Engine) install(x ring.Install) {
 	e.measures.settle(e.now, e.votes.Quorate)
 	e.flushBatch()
 	e.view, e.viewAt = x.View, e.now.Wall
-	e.cutOff = slices.DeleteFunc(e.cutOff, func(c cutOff) bool { return c.old(e.now) || !x.View.Has(c.by) || slices.Contains(x.Left, c.by) })
 	e.dirty = true
 	e.listing.update = 0 // its answer may never come
 	e.pacer = pacer{}    // its orders are void
@@ -187,11 +186,10 @@ func (e *Engine) install(x ring.Install) {
 	e.alarms.list = slices.DeleteFunc(e.alarms.list, func(a alarm) bool { return a.Kind == diskAlarm && a.Source != e.name }) // told anew
 	e.alarms.clear(unrestAlarm)
 	e.controlIn(control.Unsynced{}) // before quorum is judged, which may let it plan
-	e.heldFencing()
+	e.apply(e.fencing.Install(e.facts(), x))
 	e.loneVotes()
 	e.quorumIn(quorum.View{Ring: x.View.Ring, Members: x.View.Members, Goodbye: x.Goodbye, Provisional: true})
 	e.stand()
-	e.fenceLog.joined = e.fenceLog.joined || len(x.Joined) > 0
 	e.peers.Install(e.facts(), x)
 	e.measures.lose(e.now, x, e.nameOf, e.peers.SilentSince)
 	e.viewed(x)
@@ -284,7 +282,7 @@ func (e *Engine) changed(x replica.Changed) {
 	// Updates that waited for a view's sync are applied at once: x.New may lack a later goodbye.
 	e.controlIn(control.Changed{CIB: e.replica.Root(), Config: x.Config, Update: x.Update})
 	for _, node := range x.Update.Gone {
-		e.cutOff = slices.DeleteFunc(e.cutOff, func(c cutOff) bool { return c.node == node })
+		e.fencing.Recorded(node)
 		e.controlIn(control.Fenced{Target: node, OK: true})
 	}
 	if x.Update.Quorate != nil {
@@ -304,42 +302,19 @@ func (e *Engine) inSync(x replica.InSync) {
 	e.quorumIn(quorum.Agreed{})
 	e.recallHistory(x)
 	unsettled := slices.DeleteFunc(slices.Clone(x.View.Members), func(m member.NodeID) bool { return x.Heads[m].Settled })
-	e.syncFencing(x)
-	for _, r := range e.held {
-		e.fenceIn(r)
-	}
-	e.held = nil
+	e.apply(e.fencing.Synced(e.facts(), x))
 	e.remoteEarly()
 	e.expectAgain()
 	e.event("synced", fmt.Sprintf("%s is the DC", e.nameOf(x.Coordinator)), "coordinator", e.nameOf(x.Coordinator))
-	if !e.facts().CIBHasQuorum() && !e.votes.Pending || e.askedBare { // before the first plan, which may ask anew
-		e.withdraw()
-	}
+	e.apply(e.fencing.WithdrawOutdated(e.facts()))
 	e.controlIn(control.Synced{View: x.View, Me: x.Coordinator == e.cfg.Self, CIB: e.replica.Root(),
 		New: len(unsettled) == len(x.View.Members), Newcomers: unsettled, Patience: e.planningDelay(), Overruled: x.Overruled})
 	e.publishVotes()
 	e.apply(e.selfFence.UpdateProperty(e.facts()))
-	e.shareFencing(x)
-	e.spare(x)
+	e.apply(e.fencing.ShareHistory(e.facts(), x))
+	e.apply(e.fencing.WithdrawForRebooted(e.facts(), x))
 	e.followFullStop()
 	e.leaveSynced()
-}
-
-// spare takes back what was asked against nodes that have booted since: nothing
-// of what they ran before is left. Each member that knows of a request does so, since
-// the coordinator may be the very node that has booted.
-func (e *Engine) spare(x replica.InSync) {
-	for _, m := range x.View.Members {
-		h := x.Heads[m]
-		for _, f := range e.fence.History() {
-			// A node that has booted may form a view of its own before it meets the others.
-			asked, known := e.asked[f.ID]
-			booted := !h.SameBoot && (h.Fresh || known && h.Joined > asked)
-			if booted && f.State == "pending" && f.Target == e.nameOf(m) && !e.fence.Rejoined(f.ID) {
-				e.multicast(message.Message{Withdraw: &fence.Withdraw{ID: f.ID, Met: f.Action != "on", Reason: "the node has rebooted since the request", Wall: e.wall()}})
-			}
-		}
-	}
 }
 
 func (e *Engine) controlIn(in control.Input) {
@@ -349,7 +324,7 @@ func (e *Engine) controlIn(in control.Input) {
 		case control.Order:
 			e.sendOrder(x)
 		case control.Fence:
-			e.requestFence(x, 0)
+			e.fenceForDC(x)
 		case control.Compute:
 			e.computePlan(x)
 		case control.Cancel:
@@ -460,37 +435,4 @@ func (e *Engine) flushBatch() bool {
 func (e *Engine) submit(u replica.Update) {
 	u.Wall = e.wall()
 	e.replicaIn(replica.Submit{Update: u})
-}
-
-func (e *Engine) fenceIn(in fence.Input) {
-	e.cfg.Shared.meet("fence", e.fence.Doing(), in)
-	if _, tick := in.(fence.Tick); !tick { // its history may change without an effect
-		e.dirty = true
-	}
-	for _, x := range e.fence.Step(e.now.Mono, in) {
-		switch x := x.(type) {
-		case fence.Run:
-			e.emit(Run{ofFence | x.Tag, x.Call})
-		case fence.Query:
-			e.emit(Query{ofFence | x.Tag, x.Call})
-		case fence.Preload:
-			e.emit(Preload(x))
-		case fence.Kill:
-			e.emit(Kill{ofFence | x.Tag})
-		case fence.SelfFence:
-			e.emit(Panic{x.Reason, x.Reboot})
-		case fence.Announce:
-			e.multicast(message.OfFencer(x.Message))
-		case fence.PoweredOff:
-			e.apply(e.peers.FoundOff(e.facts(), x))
-		case fence.Outcome:
-			e.fenced(x)
-		case fence.LateOutcome:
-			e.fencedLate(fence.Outcome(x))
-		default:
-			panic(fmt.Sprintf("engine: unknown effect %T", x))
-		}
-	}
-	e.updateHeld()
-	e.saveFencing()
 }

@@ -238,7 +238,7 @@ func (e *Engine) Snapshot() State {
 	s := State{
 		CIB: e.replica.Root(), View: e.view, Synced: e.replica.Synced(), Quorum: e.votes,
 		Coordinator: e.replica.Coordinator(), Control: e.control.State(), Number: e.control.Number(),
-		Suspects: e.peers.Suspects(e.view), Links: e.links.list, Alarms: slices.Concat(e.alarms.standing(), e.degraded.alarms.standing(), e.doubts(), e.heldAlarms(), e.selfFence.Alarms(), e.unlike()),
+		Suspects: e.peers.Suspects(e.view), Links: e.links.list, Alarms: slices.Concat(e.alarms.standing(), e.degraded.alarms.standing(), e.fencing.Alarms(e.facts(), e.peers.LostSince), e.selfFence.Alarms(), e.unlike()),
 		Fencing: e.fence.History(), Transitions: e.history.kept, Leaving: e.leaving.asked, Lost: e.gaveWay, Measured: e.measured(),
 		Features: e.replica.Features(), Capabilities: e.replica.Capabilities(), LeftCleanly: e.leaving.clean,
 		Arming: e.reports, Power: e.fence.PowerStates(), Reserved: devicesReserved(e.facts()), Tolerance: e.StallTolerance(),
@@ -250,36 +250,6 @@ func (e *Engine) Snapshot() State {
 
 // Activities lists the running, queued and recurring operations of this node.
 func (e *Engine) Activities() []lrm.Activity { return e.lrm.Activities() }
-
-// shownFencing is an entry of the history of fencing, for the client that asked for it.
-func (e *Engine) shownFencing(id string) ops.Fencing {
-	for _, x := range e.fence.History() {
-		if x.ID == id {
-			return ShowFencing(x, e.nameOf)
-		}
-	}
-	return ops.Fencing{ID: id}
-}
-
-// ShowFencing puts an entry of the history of fencing into the words of displays.
-func ShowFencing(x fence.Event, nameOf func(member.NodeID) string) ops.Fencing {
-	name := func(id member.NodeID) string {
-		if id == 0 {
-			return ""
-		}
-		return nameOf(id)
-	}
-	return ops.Fencing{ID: x.ID, Node: x.Target, Action: x.Action, Origin: name(x.Origin), Client: x.Client,
-		Device: x.Device, Agent: name(x.By), Started: seconds(x.Asked), Ended: seconds(x.Completed),
-		Done: x.State != "pending", OK: x.State == "success", Output: x.Reason}
-}
-
-func seconds(s int64) time.Time {
-	if s == 0 {
-		return time.Time{}
-	}
-	return time.Unix(s, 0)
-}
 
 // Changed tells whether State would differ from what it was when this was last
 // asked, and returns what happened since.

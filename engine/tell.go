@@ -8,7 +8,6 @@ import (
 	"mainstay/alert"
 	"mainstay/cib"
 	"mainstay/control"
-	"mainstay/fence"
 	"mainstay/lrm"
 	"mainstay/member"
 	"mainstay/quorum"
@@ -93,21 +92,6 @@ func (e *Engine) counted(was, s quorum.State) {
 	}
 	e.eventAt(level, "quorum", fmt.Sprintf("%s: %d of %d votes", verdict, s.Votes, s.Expected), "quorate", s.Quorate, "pending", s.Pending,
 		"device_alive", s.Device.Alive, "device_votes", s.Device.Cast)
-}
-
-// fencingOver tells of the end of a fencing; each member does so.
-func (e *Engine) fencingOver(x fence.Outcome) {
-	level, verdict := Info, "succeeded"
-	if !x.OK {
-		level, verdict = Warning, "FAILED: "+x.Reason
-	}
-	e.eventAt(level, "fenced", fmt.Sprintf("fencing (%s) of %s %s", x.Action, x.Target, verdict),
-		"target", x.Target, "action", x.Action, "ok", x.OK, "device", x.Device, "by", e.nameOf(x.By), "reason", x.Reason)
-	f := alert.Fence{ID: x.ID, Target: x.Target, Action: x.Action, Client: x.Client, Origin: e.nameOf(x.Origin), OK: x.OK, Reason: x.Reason}
-	if x.By != 0 {
-		f.By = e.nameOf(x.By)
-	}
-	e.alert(alert.OfFencing(e.now.Wall, f))
 }
 
 // updated tells of what an update changed that has no event of its own.

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"mainstay/engine/internal/message"
-	"mainstay/fence"
 	"mainstay/ops"
 	"mainstay/quorum"
 	"mainstay/replica"
@@ -93,7 +92,7 @@ func (e *Engine) voted(s quorum.State) {
 	}
 	e.publishVotes()
 	if was.Pending && !s.Pending && !s.Quorate {
-		e.withdraw()
+		e.apply(e.fencing.WithdrawOwn(e.facts()))
 	}
 	e.reviewPlanningDelay()
 }
@@ -127,13 +126,4 @@ func (e *Engine) unlike() []ops.Alarm {
 			Remedy: "run \"mainstay cluster reload\" on a node that has the correct file"})
 	}
 	return out
-}
-
-// withdraw takes this node's own fencing requests back.
-func (e *Engine) withdraw() {
-	why := "quorum was lost"
-	if e.askedBare = false; e.facts().CIBHasQuorum() && e.votes.Quorate {
-		why = "quorum was regained"
-	}
-	e.multicast(message.Message{Withdraw: &fence.Withdraw{Origin: e.cfg.Self, Reason: why, Wall: e.wall()}})
 }

@@ -6,11 +6,13 @@
 package effect
 
 import (
+	"mainstay/alert"
 	"mainstay/control"
 	"mainstay/engine/internal/message"
 	"mainstay/fence"
 	"mainstay/member"
 	"mainstay/replica"
+	"mainstay/takeover"
 )
 
 // Effect is one of the types of this package.
@@ -52,6 +54,16 @@ type (
 	PublishReports struct {
 		Reports map[string]message.ArmingRecord
 	}
+	// Alert is an event for the alert agents of this node.
+	Alert struct{ Event alert.Event }
+	// FencingBegan starts the measurement of a fencing.
+	FencingBegan struct{ Target string }
+	// Reply answers a client's request.
+	Reply struct {
+		ID   uint64
+		Err  error
+		Body any
+	}
 )
 
 // NewLog returns a Log.
@@ -78,6 +90,10 @@ type (
 	Fence struct{ In fence.Input }
 	// ReviewPlanningDelay lets the DC plan if it has no more reason to wait.
 	ReviewPlanningDelay struct{}
+	// Takeover is an input of the machine that moves addresses on suspicion.
+	Takeover struct{ In takeover.Input }
+	// RemoteFenced has the time of a node's fencing recorded, if it is a remote node.
+	RemoteFenced struct{ Node string }
 )
 
 // Requests to the host.
@@ -89,16 +105,37 @@ type (
 		Reports map[string]message.ArmingRecord
 		Await   bool
 	}
+	// PeerFenced tells the links that a lost node has been fenced.
+	PeerFenced struct{ Node member.NodeID }
+	// Write replaces a file of the state directory. A Derived file may be written late.
+	Write struct {
+		Name    string
+		Data    []byte
+		Derived bool
+	}
+	// Reboot resets this host at once.
+	Reboot struct{ Reason string }
+	// ExitFenced ends the daemon of a node that the others take to be off. Its history is discarded.
+	ExitFenced struct{ Reason string }
 )
 
 func (Log) effect()                 {}
 func (Event) effect()               {}
 func (StateChanged) effect()        {}
 func (PublishReports) effect()      {}
+func (Alert) effect()               {}
+func (FencingBegan) effect()        {}
+func (Reply) effect()               {}
 func (Multicast) effect()           {}
 func (Submit) effect()              {}
 func (Control) effect()             {}
 func (Fence) effect()               {}
 func (ReviewPlanningDelay) effect() {}
+func (Takeover) effect()            {}
+func (RemoteFenced) effect()        {}
 func (GiveUp) effect()              {}
 func (StoreReports) effect()        {}
+func (PeerFenced) effect()          {}
+func (Write) effect()               {}
+func (Reboot) effect()              {}
+func (ExitFenced) effect()          {}

@@ -77,13 +77,13 @@ func planted() []mutant {
 		{"an alarm does not end", "engine/state.go", "	if last > 0 {\n", "	if last > 0 && !@ {\n", clocks},
 		{"who was asked to leave and vanished is taken to have left", "control/control.go", "	root := c.input()\n", "	root := c.input()\n	if @ {\n		root = c.root\n		for _, a := range vanished(root) {\n			root, _ = replica.Applied(root, replica.Update{Erasures: []replica.Erasure{{Node: a.Node}}})\n		}\n	}\n", vanishing},
 		{"who left in order is taken to have vanished", "engine/leave.go", "	if g.Clean {\n", "	if g.Clean && !@ {\n", leaving},
-		{"nobody hears that a node is off", "engine/deliver.go", "	if origin == e.cfg.Self {\n", "	if origin == e.cfg.Self && !@ {\n", power},
+		{"nobody hears that a node is off", "engine/internal/fencing/outcome.go", "	if recorder == f.Self {\n", "	if recorder == f.Self && !@ {\n", power},
 		{"one node follows another coordinator", "replica/sync.go", "	if best != 0 {\n		return best", "	if best != 0 && !(@ && r.cfg.Self == 2) {\n		return best", power},
 		{"the tickets of who was away longest count", "replica/tickets.go", "cmp.Compare(t.ring, o.ring),", "cmp.Compare(t.ring, o.ring)*map[bool]int{false: 1, true: -1}[@ && o.ring != 0],", registers()},
 		{"what a node ran before it was fenced stays on record", "replica/membership.go", "		return k.Name() == \"lrm\" || k", "		return k.Name() == \"lrm\" && !@ || k", power},
 		{"the attributes of who was away are what they were", "replica/touched.go", "	if !r.caps.Mandates {\n", "	if !r.caps.Mandates || @ {\n", unfenced},
 		{"the tickets that are on the disks are forgotten", "replica/sync.go", "r.kept.Ring != 0 {", "r.kept.Ring != 0 && !@ {", powerLosses()},
 		{"each member writes its own release into the CIB", "replica/membership.go", "	var told []string\n", "	if @ {\n		return r.cfg.Version\n	}\n	var told []string\n", usual},
-		{"nobody notes that a remote node was fenced", "engine/deliver.go", "		e.remoteOff(node)\n", "		if !@ {\n			e.remoteOff(node)\n		}\n", remotes},
+		{"nobody notes that a remote node was fenced", "engine/apply.go", "	case effect.RemoteFenced:\n", "	case effect.RemoteFenced:\n		if @ {\n			break\n		}\n", remotes},
 	}
 }
