@@ -36,6 +36,12 @@ func (e *Engine) routeToMachine(x effect.Effect) bool {
 		e.takeoverIn(x.In)
 	case effect.RemoteFenced:
 		e.remoteOff(x.Node)
+	case effect.Ring:
+		e.ringIn(x.In)
+	case effect.Quorum:
+		e.quorumIn(x.In)
+	case effect.Replica:
+		e.replicaIn(x.In)
 	default:
 		return false
 	}
@@ -76,6 +82,10 @@ func (e *Engine) routeOutward(x effect.Effect) {
 	case effect.ExitFenced:
 		e.emit(WriteJournal(e.journal.Reset()))
 		e.emit(Exit{Reason: x.Reason, Holds: true})
+	case effect.SubmitAndReply:
+		e.ask(waitingClient{id: x.ID, body: x.Body}, x.Update, true)
+	case effect.Exit:
+		e.exit(x.Reason)
 	default:
 		panic(fmt.Sprintf("engine: unknown effect %T", x))
 	}

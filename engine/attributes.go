@@ -88,7 +88,7 @@ func (e *Engine) submitAttribute(id uint64, set attr.Set, sync bool) {
 	}
 	u := replica.Update{Attributes: e.batch.Attributes}
 	e.batch.Attributes = nil
-	e.ask(id, u, true)
+	e.ask(waitingClient{id: id}, u, true)
 }
 
 // isPrivate reports whether a request is for a private attribute. The request that creates an

@@ -70,9 +70,9 @@ func (e *Engine) dispatch(from member.NodeID, m *message.Message) {
 	case m.Cleanup != nil:
 		e.clean(from, *m.Cleanup)
 	case m.Goodbye != nil:
-		e.goodbye(from, *m.Goodbye)
+		e.apply(e.shutdown.Goodbye(e.facts(), from, *m.Goodbye))
 	case m.Farewell != nil:
-		e.farewell(from, *m.Farewell)
+		e.apply(e.shutdown.Farewell(e.facts(), from, *m.Farewell))
 	case m.Config != nil:
 		e.newConfig(from, *m.Config)
 	case m.Key != nil:

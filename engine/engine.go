@@ -19,6 +19,7 @@ import (
 	"mainstay/engine/internal/message"
 	"mainstay/engine/internal/peers"
 	"mainstay/engine/internal/selffence"
+	"mainstay/engine/internal/shutdown"
 	"mainstay/errand"
 	"mainstay/fence"
 	"mainstay/group"
@@ -319,16 +320,14 @@ type Engine struct {
 	view      member.View
 	viewAt    time.Time
 	votes     quorum.State
-	batch     replica.Update // status changes that wait for the end of the step
-	clients   map[uint64]uint64
-	stops     map[uint64]ops.Stopped // responses to accepted stop requests, by request
-	reads     map[uint64]bool        // which of them ask for the CIB
+	batch     replica.Update           // status changes that wait for the end of the step
+	clients   map[uint64]waitingClient // by the number of their update
 	fencing   *fencing.Machine
 	ringSeq   ringSeq
 	rewrite   time.Duration // when to try a failed write again, 0: none failed
 	peers     *peers.Tracker
 	takeovers takeovers
-	leaving   leaving
+	shutdown  shutdown.Machine
 	selfFence *selffence.Machine
 	handover  handover
 	reports   map[string]ArmingRecord
@@ -359,10 +358,9 @@ func New(cfg Config, now Time) (*Engine, error) {
 		return nil, fmt.Errorf("node %s is not in the nodelist", cfg.Self)
 	}
 	e := &Engine{cfg: cfg, name: self.Name, now: now,
-		clients: map[uint64]uint64{}, reads: map[uint64]bool{}, connected: map[string]bool{}, links: newLinks(cfg.Conf, cfg.Self)}
+		clients: map[uint64]waitingClient{}, connected: map[string]bool{}, links: newLinks(cfg.Conf, cfg.Self)}
 	e.peers = peers.New(cfg.Conf.StallTolerance(), cfg.LastHeard)
 	e.dismissing = map[string]bool{}
-	e.stops = map[uint64]ops.Stopped{}
 	e.knocks.at = map[uint64]string{}
 	e.listing.connecting = map[string]bool{}
 	e.history.number = cfg.History
@@ -400,7 +398,7 @@ func (e *Engine) Name() string { return e.name }
 func (e *Engine) Wake() time.Duration {
 	var w time.Duration
 	for _, t := range []time.Duration{e.ring.Wake(), e.quorum.Wake(), e.control.Wake(), e.lrm.Wake(), e.takeovers.machine.Wake(),
-		e.fence.Wake(), e.attr.Wake(), e.leaving.wake, e.rewrite, e.knocks.next, e.listing.until, e.missed.due, e.pacer.due, e.errandWake(), e.alarms.wake()} {
+		e.fence.Wake(), e.attr.Wake(), e.shutdown.Wake(), e.rewrite, e.knocks.next, e.listing.until, e.missed.due, e.pacer.due, e.errandWake(), e.alarms.wake()} {
 		if t != 0 && (w == 0 || t < w) {
 			w = t
 		}
@@ -442,7 +440,7 @@ func (e *Engine) routeInput(in Input) {
 	case Request:
 		e.request(in)
 	case Shutdown:
-		e.shutdown()
+		e.apply(e.shutdown.Begin(e.facts(), e.isAdmitted()))
 	case Trouble:
 		e.alarms.raiseFor(in.Alarm, in.For, e.now)
 		e.dirty = true
@@ -493,7 +491,7 @@ func (e *Engine) tick() {
 	e.fenceIn(fence.Tick{Wall: e.wall()})
 	e.attrIn(attr.Tick{})
 	e.takeoverIn(takeover.Tick{})
-	e.leaveTick()
+	e.apply(e.shutdown.Tick(e.facts()))
 	e.knock()
 	e.cleanAgain()
 	e.spreadOrders(e.pacer.tick(e.now.Mono))

@@ -256,7 +256,9 @@ func TestLeavingWithoutStoppingIsFenced(t *testing.T) {
 	fenced := ""
 	r.fence = func(target string) bool { fenced = target; r.nodes[at].dead = true; return true }
 	n := r.nodes[at]
-	n.e.leaving.asked, n.e.leaving.wake = true, r.now // its time is up
+	f := n.e.facts()
+	f.Now, f.Synced = r.now-20*time.Minute, false // its time is up, and the DC has not heard of it
+	n.e.shutdown.Begin(f, true)
 	r.step(at, Tick{})
 	r.run(5 * time.Second)
 	if n.gone == "" || fenced != "n"+at.String() {
@@ -438,7 +440,7 @@ func TestReadIsAgreed(t *testing.T) {
 	}
 	e := r.nodes[3].e
 	e.votes.Quorate = false
-	e.reads[77], e.clients[77] = true, 2
+	e.clients[77] = waitingClient{id: 2, readsCIB: true}
 	e.answered(replica.Answered{Seq: 77})
 	if x := e.out[len(e.out)-1].(Reply); x.Err == nil || x.Body != nil || x.ID != 2 {
 		t.Errorf("without quorum: %v", x)

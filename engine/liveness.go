@@ -88,7 +88,7 @@ func (e *Engine) livenessIn(in Input) {
 	case Excluded:
 		e.controlIn(control.Excluded(in))
 		e.quorumIn(quorum.Excluded(in))
-		e.leaveSynced()
+		e.apply(e.shutdown.Resume(e.facts(), e.isAdmitted()))
 	case ToleranceChanged:
 		e.peers.SetTolerance(in.Tolerance)
 		e.dirty = true

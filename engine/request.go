@@ -9,6 +9,7 @@ import (
 	"mainstay/cib"
 	"mainstay/control"
 	"mainstay/engine/internal/message"
+	"mainstay/engine/internal/shutdown"
 	"mainstay/fence"
 	"mainstay/ops"
 	"mainstay/replica"
@@ -36,7 +37,7 @@ func (e *Engine) request(in Request) {
 			e.edit(in, b)
 			return
 		case ops.ReadCIB:
-			e.reads[e.ask(in.ID, replica.Update{}, true)] = true
+			e.ask(waitingClient{id: in.ID, readsCIB: true}, replica.Update{}, true)
 			return
 		case ops.SetAttribute:
 			e.setAttribute(in, b)
@@ -49,7 +50,8 @@ func (e *Engine) request(in Request) {
 			e.apply(e.fencing.RequestForClient(e.facts(), x, in.ID))
 			return
 		case ops.Stop:
-			e.requestStop(in.ID, b)
+			e.apply(e.shutdown.RequestStop(e.facts(), shutdown.Stop{Stop: b, Client: in.ID, Admitted: e.isAdmitted(),
+				QuorateWith: e.quorum.QuorateWith, ResetsWithoutQuorum: e.selfFence.ResetsWithoutQuorum()}))
 			return
 		case Reconfigure:
 			e.tellAll(in.ID, message.Message{Config: &message.Config{Text: b.Text, Seq: in.ID, For: e.view.Members}})
@@ -153,38 +155,41 @@ func (e *Engine) edit(in Request, b ops.Edit) {
 		e.emit(Reply{ID: id, Err: &replica.NoQuorumError{}})
 		return
 	}
-	e.ask(id, replica.Update{Base: b.Base, Edits: edits, Force: b.Force, User: in.User, Client: b.Client}, status || e.replica.Sick())
+	e.ask(waitingClient{id: id}, replica.Update{Base: b.Base, Edits: edits, Force: b.Force, User: in.User, Client: b.Client}, status || e.replica.Sick())
 }
 
-// ask submits an update that ends a client's wait, and returns its number. Safe: when
-// every member has it, for what the disks of some are not waited for.
-func (e *Engine) ask(id uint64, u replica.Update, safe bool) uint64 {
+// waitingClient is a request that is answered when its update has been applied.
+type waitingClient struct {
+	id       uint64
+	body     any  // of the response; nil: the new version
+	readsCIB bool // the response is the CIB
+}
+
+// ask submits an update that ends a client's wait. With safe, it is delivered only when every member
+// has it; that is for changes which are not stored on every disk before the response.
+func (e *Engine) ask(client waitingClient, u replica.Update, safe bool) {
 	u.Seq, u.Wall = e.replica.NextSeq(), e.wall()
-	e.clients[u.Seq] = id
+	e.clients[u.Seq] = client
 	e.replicaIn(replica.Submit{Update: u, Safe: safe})
-	return u.Seq
 }
 
 func (e *Engine) answered(x replica.Answered) {
 	if x.Seq == e.listing.update {
 		e.listing.update = 0
 	}
-	id, ok := e.clients[x.Seq]
+	client, ok := e.clients[x.Seq]
 	if !ok {
 		return
 	}
 	delete(e.clients, x.Seq)
-	r := Reply{ID: id, Err: x.Err, Body: ops.Edited{Version: x.Version.String()}}
-	if stopped, ok := e.stops[id]; ok {
-		delete(e.stops, id)
-		r.Body = stopped
-	}
-	if e.reads[x.Seq] {
-		delete(e.reads, x.Seq)
+	r := Reply{ID: client.id, Err: x.Err, Body: client.body}
+	switch {
+	case client.readsCIB && r.Err == nil && (!e.votes.Quorate || e.votes.Pending):
+		r.Err = errors.New("this partition has no quorum, so its state may be out of date")
+	case client.readsCIB:
 		r.Body = e.replica.Root()
-		if r.Err == nil && (!e.votes.Quorate || e.votes.Pending) {
-			r.Body, r.Err = nil, errors.New("this partition has no quorum, so its state may be out of date")
-		}
+	case r.Body == nil:
+		r.Body = ops.Edited{Version: x.Version.String()}
 	}
 	e.emit(r)
 }
@@ -193,7 +198,7 @@ func (e *Engine) answered(x replica.Answered) {
 // a node would not stay to send it again to members that missed it. Safe delivery is no help:
 // members that have taken over new addresses could not pass the token to one that waits for it.
 func (e *Engine) tellAll(request uint64, m message.Message) {
-	if e.leaving.said {
+	if e.shutdown.SaidGoodbye() {
 		e.emit(Reply{ID: request, Err: &ops.Problem{Kind: ops.Unavailable, Msg: "this node is leaving the cluster", Remedy: "send the request to another cluster node"}})
 		return
 	}

@@ -63,9 +63,7 @@ func (e *Engine) written(in Written) {
 		e.seqWritten(in.Err)
 		return
 	case ofQuorum:
-		e.leaving.unwritten--
-		e.leaving.stale = in.Err != nil
-		e.leaveWhenHeard()
+		e.apply(e.shutdown.QuorumWritten(e.facts(), in.Err))
 		return
 	case ofArming:
 		e.apply(e.selfFence.Stored(in.Err))
@@ -194,7 +192,7 @@ func (e *Engine) install(x ring.Install) {
 	e.measures.lose(e.now, x, e.nameOf, e.peers.SilentSince)
 	e.viewed(x)
 	e.fenceIn(fence.View{Members: x.View.Members, Left: x.Left, Joined: x.Joined, Wall: e.wall()})
-	e.leaveAgain()
+	e.apply(e.shutdown.Install(e.facts()))
 	e.void(x) // who coordinates now would not know of what it has not begun
 	e.replicaIn(replica.Install{View: x.View, Quorate: e.votes.Quorate, Rival: e.cfg.Conf.Quorum.TwoNode, Parted: len(x.Left) > 0,
 		Partial: !e.quorum.Exclusive(x.View.Members), LRM: e.lrm.History(),
@@ -277,7 +275,7 @@ func (e *Engine) changed(x replica.Changed) {
 	}
 	e.measures.recorded(e.now, x.Update.Records)
 	e.updated(x)
-	e.noteStop(x.Update)
+	e.apply(e.shutdown.Updated(e.facts(), x.Update))
 	e.forgetAttributes(x)
 	// Updates that waited for a view's sync are applied at once: x.New may lack a later goodbye.
 	e.controlIn(control.Changed{CIB: e.replica.Root(), Config: x.Config, Update: x.Update})
@@ -313,8 +311,8 @@ func (e *Engine) inSync(x replica.InSync) {
 	e.apply(e.selfFence.UpdateProperty(e.facts()))
 	e.apply(e.fencing.ShareHistory(e.facts(), x))
 	e.apply(e.fencing.WithdrawForRebooted(e.facts(), x))
-	e.followFullStop()
-	e.leaveSynced()
+	e.apply(e.shutdown.FollowFullStop(e.facts()))
+	e.apply(e.shutdown.Resume(e.facts(), e.isAdmitted()))
 }
 
 func (e *Engine) controlIn(in control.Input) {

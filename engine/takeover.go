@@ -164,7 +164,7 @@ func (e *Engine) planTakeovers() bool {
 }
 
 func (e *Engine) takeoverCluster() takeover.Cluster {
-	c := takeover.Cluster{Peers: map[string]takeover.Liveness{}, Leaving: e.leaving.asked,
+	c := takeover.Cluster{Peers: map[string]takeover.Liveness{}, Leaving: e.shutdown.Requested(),
 		Quorate: e.votes.Quorate || e.votes.Pending && e.takeovers.cluster.Quorate}
 	for _, n := range e.cfg.Conf.Nodes {
 		if e.view.Has(n.ID) {

@@ -53,7 +53,7 @@ func (e *Engine) viewed(x ring.Install) {
 	level, text := Info, fmt.Sprintf("membership %s: %s", x.View.Ring, e.facts().Names(x.View.Members))
 	// When nodes leave together, the ring may miss the last message of one that has said goodbye.
 	clean := slices.DeleteFunc(slices.Clone(x.Left), func(id member.NodeID) bool {
-		return !slices.Contains(x.Goodbye, id) && !(e.leaving.said && e.facts().IsDown(id))
+		return !slices.Contains(x.Goodbye, id) && !(e.shutdown.SaidGoodbye() && e.facts().IsDown(id))
 	})
 	lost := slices.DeleteFunc(slices.Clone(x.Left), func(id member.NodeID) bool { return slices.Contains(clean, id) })
 	if len(lost) > 0 {
@@ -85,7 +85,7 @@ func (e *Engine) counted(was, s quorum.State) {
 	switch {
 	case s.Pending:
 		verdict = "quorum is not decided yet"
-	case !s.Quorate && e.leaving.clean:
+	case !s.Quorate && e.shutdown.Clean():
 		verdict = "quorum ended while this node is leaving"
 	case !s.Quorate:
 		level, verdict = Warning, "this partition has NO QUORUM"

@@ -72,7 +72,7 @@ func (e *Engine) quorumIn(in quorum.Input) {
 			p := x.Peer
 			e.multicast(message.Message{Votes: &p})
 		case quorum.Keep:
-			e.leaving.unwritten++
+			e.shutdown.WritingQuorum()
 			e.emit(Write{Tag: ofQuorum, Name: QuorumFile, Data: encodeSaved(x.Saved, e.cfg.Boot)})
 		default:
 			panic(fmt.Sprintf("engine: unknown effect %T", x))

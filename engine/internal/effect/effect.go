@@ -11,7 +11,9 @@ import (
 	"mainstay/engine/internal/message"
 	"mainstay/fence"
 	"mainstay/member"
+	"mainstay/quorum"
 	"mainstay/replica"
+	"mainstay/ring"
 	"mainstay/takeover"
 )
 
@@ -80,6 +82,12 @@ type (
 	Multicast struct{ Message message.Message }
 	// Submit sends an update of the CIB for which no client waits.
 	Submit struct{ Update replica.Update }
+	// SubmitAndReply sends an update, and answers a client's request when every member has it.
+	SubmitAndReply struct {
+		ID     uint64
+		Update replica.Update
+		Body   any
+	}
 )
 
 // Inputs of other state machines.
@@ -94,6 +102,12 @@ type (
 	Takeover struct{ In takeover.Input }
 	// RemoteFenced has the time of a node's fencing recorded, if it is a remote node.
 	RemoteFenced struct{ Node string }
+	// Ring is an input of the provider.
+	Ring struct{ In ring.Input }
+	// Quorum is an input of the vote counter.
+	Quorum struct{ In quorum.Input }
+	// Replica is an input of the CIB's replica.
+	Replica struct{ In replica.Input }
 )
 
 // Requests to the host.
@@ -117,6 +131,8 @@ type (
 	Reboot struct{ Reason string }
 	// ExitFenced ends the daemon of a node that the others take to be off. Its history is discarded.
 	ExitFenced struct{ Reason string }
+	// Exit ends the daemon of a node that has left.
+	Exit struct{ Reason string }
 )
 
 func (Log) effect()                 {}
@@ -128,14 +144,19 @@ func (FencingBegan) effect()        {}
 func (Reply) effect()               {}
 func (Multicast) effect()           {}
 func (Submit) effect()              {}
+func (SubmitAndReply) effect()      {}
 func (Control) effect()             {}
 func (Fence) effect()               {}
 func (ReviewPlanningDelay) effect() {}
 func (Takeover) effect()            {}
 func (RemoteFenced) effect()        {}
+func (Ring) effect()                {}
+func (Quorum) effect()              {}
+func (Replica) effect()             {}
 func (GiveUp) effect()              {}
 func (StoreReports) effect()        {}
 func (PeerFenced) effect()          {}
 func (Write) effect()               {}
 func (Reboot) effect()              {}
 func (ExitFenced) effect()          {}
+func (Exit) effect()                {}

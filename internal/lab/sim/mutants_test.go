@@ -76,7 +76,7 @@ func planted() []mutant {
 		{"a node that spoilt a view is kept out, needed or not", "ring/evidence.go", "	p.shunUntil = m.now + min(maxShun, long)\n", "	p.shunUntil = m.now + min(maxShun, long)\n	if @ {\n		p.shunUntil = m.now + time.Hour\n	}\n", flapping},
 		{"an alarm does not end", "engine/state.go", "	if last > 0 {\n", "	if last > 0 && !@ {\n", clocks},
 		{"who was asked to leave and vanished is taken to have left", "control/control.go", "	root := c.input()\n", "	root := c.input()\n	if @ {\n		root = c.root\n		for _, a := range vanished(root) {\n			root, _ = replica.Applied(root, replica.Update{Erasures: []replica.Erasure{{Node: a.Node}}})\n		}\n	}\n", vanishing},
-		{"who left in order is taken to have vanished", "engine/leave.go", "	if g.Clean {\n", "	if g.Clean && !@ {\n", leaving},
+		{"who left in order is taken to have vanished", "engine/internal/shutdown/shutdown.go", "	if g.Clean {\n", "	if g.Clean && !@ {\n", leaving},
 		{"nobody hears that a node is off", "engine/internal/fencing/outcome.go", "	if recorder == f.Self {\n", "	if recorder == f.Self && !@ {\n", power},
 		{"one node follows another coordinator", "replica/sync.go", "	if best != 0 {\n		return best", "	if best != 0 && !(@ && r.cfg.Self == 2) {\n		return best", power},
 		{"the tickets of who was away longest count", "replica/tickets.go", "cmp.Compare(t.ring, o.ring),", "cmp.Compare(t.ring, o.ring)*map[bool]int{false: 1, true: -1}[@ && o.ring != 0],", registers()},

@@ -1,0 +1,32 @@
+package engine
+
+import (
+	"slices"
+
+	"mainstay/journal"
+	"mainstay/replica"
+)
+
+// isAdmitted is false while the DC would order nothing for this node, not even its shutdown.
+func (e *Engine) isAdmitted() bool { return !e.control.AwaitsAdmission() }
+
+// leave follows the DC's do_shutdown. Its results must precede the goodbye.
+func (e *Engine) leave(key string) {
+	e.batch.Completes = append(e.batch.Completes, key)
+	e.flushBatch()
+	e.disown()
+	e.apply(e.shutdown.Drained(e.facts()))
+}
+
+// exit ends the daemon of a node that has left.
+func (e *Engine) exit(why string) {
+	if e.takeovers.machine.Busy() { // a claimed address would stay behind
+		e.takeovers.exit = why
+		return
+	}
+	holds := slices.ContainsFunc(e.lrm.History().Child("lrm_resources").Kids(), replica.Holds)
+	if e.shutdown.Clean() {
+		e.emit(WriteJournal(e.journal.Leave(journal.Config{CIB: e.replica.Root(), Node: e.name, Now: e.now.Wall})))
+	}
+	e.emit(Exit{Reason: why, Clean: e.shutdown.Clean(), Holds: holds, Afresh: e.shutdown.QuorumFileOutdated()})
+}
