@@ -5,6 +5,7 @@ import (
 
 	"mainstay/engine/internal/cluster"
 	"mainstay/engine/internal/effect"
+	"mainstay/engine/internal/remotes"
 )
 
 // facts describes this instant to the state machines in engine/internal.
@@ -35,13 +36,19 @@ func (e *Engine) routeToMachine(x effect.Effect) bool {
 	case effect.Takeover:
 		e.takeoverIn(x.In)
 	case effect.RemoteFenced:
-		e.remoteOff(x.Node)
+		e.apply(remotes.RecordFencing(e.facts(), x.Node))
 	case effect.Ring:
 		e.ringIn(x.In)
 	case effect.Quorum:
 		e.quorumIn(x.In)
 	case effect.Replica:
 		e.replicaIn(x.In)
+	case effect.Executor:
+		e.lrmIn(x.In)
+	case effect.RemoteArming:
+		e.apply(e.selfFence.ReportRemote(x.Node, x.Arming, x.NewConnection))
+	case effect.CheckManaged:
+		e.checkManaged(x.Node)
 	default:
 		return false
 	}
@@ -86,6 +93,14 @@ func (e *Engine) routeOutward(x effect.Effect) {
 		e.ask(waitingClient{id: x.ID, body: x.Body}, x.Update, true)
 	case effect.Exit:
 		e.exit(x.Reason)
+	case effect.Executed:
+		e.executed(x.Node, x.What)
+	case effect.FlushResults:
+		e.flushBatch()
+	case effect.RemoteExecutor:
+		e.emit(Remote(x))
+	case effect.RunConnection:
+		e.emit(Run{ofRemotes | x.Tag, x.Call})
 	default:
 		panic(fmt.Sprintf("engine: unknown effect %T", x))
 	}

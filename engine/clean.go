@@ -9,6 +9,7 @@ import (
 	"mainstay/cib/option"
 	"mainstay/cib/resolve"
 	"mainstay/engine/internal/message"
+	"mainstay/engine/internal/remotes"
 	"mainstay/lrm"
 	"mainstay/member"
 	"mainstay/replica"
@@ -21,7 +22,7 @@ func (e *Engine) forget(c message.Cleanup) {
 		c.Failure = replica.Failure{}
 	}
 	root := e.replica.Root()
-	e.readmit(c.Rsc) // it may be back at another address
+	e.apply(remotes.Readmit(e.facts(), c.Rsc)) // it may be back at another address
 	config := resolve.AsWritten(root)
 	bearers, names := bearersOf(root, config), historiesOf(config, c.Rsc)
 	if c.Rsc == "" && len(bearers) > 0 {

@@ -18,6 +18,7 @@ import (
 	"mainstay/engine/internal/fencing"
 	"mainstay/engine/internal/message"
 	"mainstay/engine/internal/peers"
+	"mainstay/engine/internal/remotes"
 	"mainstay/engine/internal/selffence"
 	"mainstay/engine/internal/shutdown"
 	"mainstay/errand"
@@ -310,9 +311,8 @@ type Engine struct {
 	attributes attributeState
 	errand     errand.Machine
 
-	errandBusy  bool            // the next steps of errands are being computed
-	dismissing  map[string]bool // remote nodes for which dismissIfUnmanaged is computing
-	actionLimit int             // node-action-limit
+	errandBusy  bool // the next steps of errands are being computed
+	actionLimit int  // node-action-limit
 
 	now       Time
 	out       []Effect // of this step; the memory is used again, as is that of ringOut
@@ -329,16 +329,11 @@ type Engine struct {
 	takeovers takeovers
 	shutdown  shutdown.Machine
 	selfFence *selffence.Machine
-	handover  handover
 	reports   map[string]ArmingRecord
 	alarms    alarms
 	degraded  degradations
-	guests    guests
 	journal   *journal.Journal
-	knocks    knocks
-	connected map[string]bool // remote nodes to which this one has the connection
-	listing   listing
-	early     []Input // of remote nodes, from before the view was synced
+	remotes   *remotes.Machine
 	gaveWay   []ops.Lost
 	missed    missed
 	sender    message.Sender
@@ -358,11 +353,8 @@ func New(cfg Config, now Time) (*Engine, error) {
 		return nil, fmt.Errorf("node %s is not in the nodelist", cfg.Self)
 	}
 	e := &Engine{cfg: cfg, name: self.Name, now: now,
-		clients: map[uint64]waitingClient{}, connected: map[string]bool{}, links: newLinks(cfg.Conf, cfg.Self)}
+		clients: map[uint64]waitingClient{}, remotes: remotes.New(), links: newLinks(cfg.Conf, cfg.Self)}
 	e.peers = peers.New(cfg.Conf.StallTolerance(), cfg.LastHeard)
-	e.dismissing = map[string]bool{}
-	e.knocks.at = map[uint64]string{}
-	e.listing.connecting = map[string]bool{}
 	e.history.number = cfg.History
 	for _, l := range cfg.Lost {
 		e.gaveWay = append(e.gaveWay, l)
@@ -398,7 +390,7 @@ func (e *Engine) Name() string { return e.name }
 func (e *Engine) Wake() time.Duration {
 	var w time.Duration
 	for _, t := range []time.Duration{e.ring.Wake(), e.quorum.Wake(), e.control.Wake(), e.lrm.Wake(), e.takeovers.machine.Wake(),
-		e.fence.Wake(), e.attr.Wake(), e.shutdown.Wake(), e.rewrite, e.knocks.next, e.listing.until, e.missed.due, e.pacer.due, e.errandWake(), e.alarms.wake()} {
+		e.fence.Wake(), e.attr.Wake(), e.shutdown.Wake(), e.rewrite, e.remotes.Wake(), e.missed.due, e.pacer.due, e.errandWake(), e.alarms.wake()} {
 		if t != 0 && (w == 0 || t < w) {
 			w = t
 		}
@@ -481,7 +473,7 @@ func (e *Engine) routeInput(in Input) {
 }
 
 func (e *Engine) tick() {
-	e.regainGuests()
+	e.apply(e.remotes.ReconnectGuests())
 	e.ringIn(ring.Tick{})
 	if due := e.quorum.Wake(); due != 0 && due <= e.now.Mono { // it would count all votes again
 		e.quorumIn(quorum.Tick{})
@@ -492,7 +484,7 @@ func (e *Engine) tick() {
 	e.attrIn(attr.Tick{})
 	e.takeoverIn(takeover.Tick{})
 	e.apply(e.shutdown.Tick(e.facts()))
-	e.knock()
+	e.apply(e.remotes.Probe(e.facts()))
 	e.cleanAgain()
 	e.spreadOrders(e.pacer.tick(e.now.Mono))
 	e.dirty = e.alarms.expire(e.now.Mono) || e.dirty

@@ -1,8 +1,6 @@
 package engine
 
 import (
-	"strconv"
-
 	"mainstay/agent"
 	"mainstay/cib"
 	"mainstay/cib/resolve"
@@ -88,25 +86,4 @@ func (e *Engine) recallHistory(x replica.InSync) {
 		{Op: cib.OpDelete, XPath: "/cib/status/node_state[@id='" + id + "']/lrm"},
 		{Op: cib.OpModify, Scope: "status", Elem: cib.New("status").Append(cib.New("node_state", cib.Attr{Name: "id", Value: id}).Append(e.lrm.History()))},
 	})})
-}
-
-// markHistoryLost updates cib.HistoryLost in the new state of a remote node. The value counts the
-// losses, so that the DC notices each one and stops waiting for its orders.
-func markHistoryLost(state, old *cib.Elem, s journal.State) *cib.Elem {
-	losses, _ := strconv.Atoi(old.Get(cib.HistoryLost)) // 0 if it is not set
-	switch {
-	case s.AsksPeers():
-		return state.With(cib.HistoryLost, strconv.Itoa(losses+1)).With(cib.HistoryUnknown, map[bool]string{true: "0", false: "1"}[accountedFor(old)])
-	case s.NeedsProbes():
-		return state.With(cib.HistoryLost, strconv.Itoa(max(losses, 1)))
-	case losses > 0:
-		return state.With(cib.HistoryLost, "0").With(cib.HistoryUnknown, "0")
-	}
-	return state
-}
-
-// accountedFor reports whether the state of a remote node tells what may run there.
-func accountedFor(state *cib.Elem) bool {
-	fencedAt, _ := strconv.Atoi(state.Get("node_fenced")) // 0 if it is not set
-	return fencedAt > 0 || state.Child("lrm") != nil && state.Get(cib.HistoryUnknown) != "1"
 }

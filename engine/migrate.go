@@ -27,7 +27,7 @@ func (e *Engine) void(x ring.Install) {
 
 // expect tells the target of a migration what is on its way there.
 func (e *Engine) expect(m control.Migrating) {
-	if m.To == e.name || e.connected[m.To] {
+	if m.To == e.name || e.remotes.IsConnected(m.To) {
 		e.execute(m.To, lrm.Coming{Rsc: m.Rsc, From: m.From})
 	}
 	e.controlIn(m)

@@ -61,8 +61,8 @@ func (e *Engine) order(from member.NodeID, o message.Order) {
 		e.note(Info, "ignoring an action requested in an earlier membership", "from", e.nameOf(from), "key", a.Key)
 	case a.Task == "do_shutdown":
 		e.leave(o.Key)
-	case a.Node != e.name && !e.connected[a.Node]: // its failure may have expired, and nobody would answer
-		e.remoteDown(RemoteDown{Node: a.Node, Reason: "not connected to " + a.Node})
+	case a.Node != e.name && !e.remotes.IsConnected(a.Node): // its failure may have expired, and nobody would answer
+		e.apply(e.remotes.Lost(e.facts(), a.Node, "not connected to "+a.Node))
 	case a.Task == "cancel":
 		e.execute(a.Node, lrm.Cancel{Key: o.Key, Rsc: a.Rsc.ID, Op: a.Attr("CRM_meta_operation"), Interval: millis(a.Attr("CRM_meta_interval")), Wall: e.wall()})
 	case a.Task == "delete":

@@ -174,9 +174,7 @@ func (e *Engine) ask(client waitingClient, u replica.Update, safe bool) {
 }
 
 func (e *Engine) answered(x replica.Answered) {
-	if x.Seq == e.listing.update {
-		e.listing.update = 0
-	}
+	e.remotes.Answered(x.Seq)
 	client, ok := e.clients[x.Seq]
 	if !ok {
 		return

@@ -11,6 +11,7 @@ import (
 	"mainstay/cib"
 	"mainstay/control"
 	"mainstay/engine/internal/message"
+	"mainstay/engine/internal/remotes"
 	"mainstay/fence"
 	"mainstay/lrm"
 	"mainstay/member"
@@ -29,8 +30,7 @@ const (
 	ofReplica uint64 = 3 << ownerBits
 	ofRing    uint64 = 4 << ownerBits
 	ofQuorum  uint64 = 5 << ownerBits
-	ofGuest   uint64 = 6 << ownerBits
-	ofKnock   uint64 = 7 << ownerBits
+	ofRemotes uint64 = 6 << ownerBits
 	ofAddress uint64 = 8 << ownerBits
 	ofArming  uint64 = 9 << ownerBits
 	ownerMask uint64 = 0xff << ownerBits
@@ -45,10 +45,8 @@ func (e *Engine) done(in Done) {
 		e.fenceIn(fence.Done{Tag: tag, Result: in.Result, Wall: e.wall()})
 	case ofAddress:
 		e.takeoverIn(takeover.Done{Tag: tag, Result: in.Result})
-	case ofKnock:
-		e.knocked(tag, in.Result)
-	case ofGuest:
-		e.regained(tag, in.Result)
+	case ofRemotes:
+		e.apply(e.remotes.Done(e.facts(), tag, in.Result))
 	default:
 		panic(fmt.Sprintf("engine: an operation with unknown tag %x finished", in.Tag))
 	}
@@ -173,8 +171,8 @@ func (e *Engine) install(x ring.Install) {
 	e.flushBatch()
 	e.view, e.viewAt = x.View, e.now.Wall
 	e.dirty = true
-	e.listing.update = 0 // its answer may never come
-	e.pacer = pacer{}    // its orders are void
+	e.remotes.Install()
+	e.pacer = pacer{} // its orders are void
 	e.selfFence.Install(x)
 	e.receiver.Install(x.View.Ring)
 	for _, fragment := range e.sender.Install(x.View.Ring) {
@@ -268,7 +266,7 @@ func (e *Engine) changed(x replica.Changed) {
 		e.readActionLimit(x.New)
 		e.alarms.followDivergences(x.New, e.now)
 	}
-	e.expectBack(x.Update)
+	e.remotes.Updated(e.facts(), x.Update)
 	e.updateDegraded(x.Update)
 	if x.Update == nil {
 		return
@@ -301,7 +299,7 @@ func (e *Engine) inSync(x replica.InSync) {
 	e.recallHistory(x)
 	unsettled := slices.DeleteFunc(slices.Clone(x.View.Members), func(m member.NodeID) bool { return x.Heads[m].Settled })
 	e.apply(e.fencing.Synced(e.facts(), x))
-	e.remoteEarly()
+	e.apply(e.remotes.Synced(e.facts()))
 	e.expectAgain()
 	e.event("synced", fmt.Sprintf("%s is the DC", e.nameOf(x.Coordinator)), "coordinator", e.nameOf(x.Coordinator))
 	e.apply(e.fencing.WithdrawOutdated(e.facts()))
@@ -358,7 +356,7 @@ func (e *Engine) lrmIn(in lrm.Input) {
 	for _, x := range effects {
 		switch x := x.(type) {
 		case lrm.Run:
-			e.connectionCall(x.Call)
+			e.apply(e.remotes.OperationBegins(x.Call))
 			e.runAgent(x)
 		case lrm.Kill:
 			e.killAgent(x)
@@ -366,13 +364,10 @@ func (e *Engine) lrmIn(in lrm.Input) {
 			e.executed(e.name, x)
 			switch x := x.(type) {
 			case lrm.Record:
-				e.guestRecord(x)
-				if !x.Pending {
-					delete(e.listing.connecting, x.Rsc)
-				}
+				e.apply(e.remotes.OperationRecorded(x))
 			case lrm.Erase:
 				if len(x.Ops) == 0 {
-					e.remoteGone(x.Rsc)
+					e.apply(remotes.RemoveIfDeleted(e.facts(), x.Rsc))
 				}
 			}
 		}

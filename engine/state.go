@@ -176,6 +176,8 @@ func (l *links) set(in member.Link) bool {
 	return false
 }
 
+func (l *links) anyUp() bool { return slices.ContainsFunc(l.list, func(x Link) bool { return x.Up }) }
+
 // linkState takes over the state of a link. That it came up or went down is an
 // event; measurements are not.
 func (e *Engine) linkState(in LinkState) {
@@ -183,14 +185,14 @@ func (e *Engine) linkState(in LinkState) {
 	if !e.links.set(in.Link) {
 		return
 	}
-	e.trackOwnLinks(in.Number)
+	e.apply(e.remotes.LinkChanged(e.facts(), in.Number, slices.ContainsFunc(e.links.list, func(l Link) bool { return l.Number == in.Number && l.Up })))
 	state := "down"
 	if in.Up {
 		state = "up"
 	}
 	name := e.nameOf(in.Node)
 	e.event("link", fmt.Sprintf("link %d to %s is %s", in.Number, name, state), "node", name, "link", in.Number, "up", in.Up)
-	e.ringIn(ring.Isolated{Is: !slices.ContainsFunc(e.links.list, func(l Link) bool { return l.Up })})
+	e.ringIn(ring.Isolated{Is: !e.links.anyUp()})
 }
 
 // State is what displays show of a node; neither its slices nor what they point to

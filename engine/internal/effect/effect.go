@@ -6,10 +6,12 @@
 package effect
 
 import (
+	"mainstay/agent"
 	"mainstay/alert"
 	"mainstay/control"
 	"mainstay/engine/internal/message"
 	"mainstay/fence"
+	"mainstay/lrm"
 	"mainstay/member"
 	"mainstay/quorum"
 	"mainstay/replica"
@@ -88,6 +90,13 @@ type (
 		Update replica.Update
 		Body   any
 	}
+	// Executed has an lrm.Record, lrm.Erase or lrm.Answer of a node sent with the results of this step.
+	Executed struct {
+		Node string
+		What lrm.Effect
+	}
+	// FlushResults sends those results at once.
+	FlushResults struct{}
 )
 
 // Inputs of other state machines.
@@ -108,6 +117,16 @@ type (
 	Quorum struct{ In quorum.Input }
 	// Replica is an input of the CIB's replica.
 	Replica struct{ In replica.Input }
+	// Executor is an input of this node's executor.
+	Executor struct{ In lrm.Input }
+	// RemoteArming passes the watchdog report of a remote node to selffence.
+	RemoteArming struct {
+		Node          string
+		Arming        fence.Arming
+		NewConnection bool
+	}
+	// CheckManaged has the scheduler asked whether it manages a connection; remotes gets the answer.
+	CheckManaged struct{ Node string }
 )
 
 // Requests to the host.
@@ -133,6 +152,16 @@ type (
 	ExitFenced struct{ Reason string }
 	// Exit ends the daemon of a node that has left.
 	Exit struct{ Reason string }
+	// RemoteExecutor is an input of a remote node's executor.
+	RemoteExecutor struct {
+		Node string
+		In   lrm.Input
+	}
+	// RunConnection is an operation on a connection that bypasses the executor; remotes gets the result.
+	RunConnection struct {
+		Tag  uint64
+		Call agent.Call
+	}
 )
 
 func (Log) effect()                 {}
@@ -145,6 +174,8 @@ func (Reply) effect()               {}
 func (Multicast) effect()           {}
 func (Submit) effect()              {}
 func (SubmitAndReply) effect()      {}
+func (Executed) effect()            {}
+func (FlushResults) effect()        {}
 func (Control) effect()             {}
 func (Fence) effect()               {}
 func (ReviewPlanningDelay) effect() {}
@@ -153,6 +184,9 @@ func (RemoteFenced) effect()        {}
 func (Ring) effect()                {}
 func (Quorum) effect()              {}
 func (Replica) effect()             {}
+func (Executor) effect()            {}
+func (RemoteArming) effect()        {}
+func (CheckManaged) effect()        {}
 func (GiveUp) effect()              {}
 func (StoreReports) effect()        {}
 func (PeerFenced) effect()          {}
@@ -160,3 +194,5 @@ func (Write) effect()               {}
 func (Reboot) effect()              {}
 func (ExitFenced) effect()          {}
 func (Exit) effect()                {}
+func (RemoteExecutor) effect()      {}
+func (RunConnection) effect()       {}

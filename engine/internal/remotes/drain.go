@@ -1,0 +1,91 @@
+package remotes
+
+import (
+	"slices"
+	"strconv"
+	"time"
+
+	"mainstay/agent"
+	"mainstay/cib"
+	"mainstay/engine/internal/cluster"
+	"mainstay/engine/internal/effect"
+	"mainstay/replica"
+	"mainstay/sched"
+	"mainstay/status"
+)
+
+// A remote node that asks to leave gets the attribute "shutdown", for which the scheduler moves its
+// resources and stops its connection. The attribute stays while the node is down, so no start of the
+// connection fails and no resource waits for one. The DC probes the node's address meanwhile, and
+// deletes the attribute when the node answers.
+
+// probeInterval is the time between two probes of a node that has left.
+const probeInterval = 2 * time.Second
+
+type probes struct{ due time.Duration } // 0 if no node is known to have left
+
+// Leaves handles a node's request to leave, which it repeats until it may. It will return at addr.
+func (m *Machine) Leaves(f cluster.Facts, node, addr string) effect.List {
+	switch _, draining := f.Attribute(node, cib.LeftAt); {
+	case !f.Synced || !m.IsConnected(node):
+	case !draining:
+		return effect.List{effect.Submit{Update: replica.Update{Attributes: []replica.Attribute{
+			{Node: node, Name: "shutdown", Value: strconv.FormatInt(f.Unix(), 10)}, {Node: node, Name: cib.LeftAt, Value: addr}}}}}
+	case !m.connections[node].checking: // the scheduler does not stop an unmanaged connection
+		m.update(node, func(c *connection) { c.checking = true })
+		return effect.List{effect.CheckManaged{Node: node}}
+	}
+	return nil
+}
+
+// IsUnmanaged answers an effect.CheckManaged. It runs a part of the scheduler, so it may take long.
+func IsUnmanaged(in sched.Input, node string) bool {
+	var matches func(*status.Resource) bool
+	matches = func(r *status.Resource) bool {
+		return r.ID == node && !r.Managed || slices.ContainsFunc(r.Children, matches)
+	}
+	return slices.ContainsFunc(sched.Unpack(in).Resources, matches)
+}
+
+// ManagedChecked takes that answer, which holds for the CIB asOf, and lets an unmanaged node go.
+func (m *Machine) ManagedChecked(f cluster.Facts, node string, asOf *cib.Elem, unmanaged bool) effect.List {
+	m.update(node, func(c *connection) { c.checking = false })
+	if !unmanaged || !m.IsConnected(node) || !f.HasConfigurationOf(asOf) {
+		return nil
+	}
+	return effect.List{m.run(agent.Call{Name: agent.Connection(), Rsc: node, Op: agent.Dismiss}, dismissing)}
+}
+
+// Updated has the DC begin to probe after a change by which a node may have left. u is nil if the whole
+// CIB has changed.
+func (m *Machine) Updated(f cluster.Facts, u *replica.Update) {
+	if m.probes.due == 0 && f.IsDC() && (u == nil || slices.ContainsFunc(u.Attributes, func(a replica.Attribute) bool { return a.Name == cib.LeftAt })) {
+		m.probes.due = f.Now + probeInterval
+	}
+}
+
+// Probe looks for the nodes that have left, if that is due.
+func (m *Machine) Probe(f cluster.Facts) (out effect.List) {
+	if m.probes.due == 0 || f.Now < m.probes.due {
+		return nil
+	}
+	if m.probes.due = 0; !f.IsDC() {
+		return nil
+	}
+	for state := range f.CIB.Child("status").Named("node_state") {
+		if addr, left := cib.Transient(state, "", cib.LeftAt); left {
+			m.probes.due = f.Now + probeInterval
+			out.Add(m.run(agent.Call{Name: agent.Connection(), Rsc: state.Get("uname"), Op: agent.Knock, Params: []cib.Attr{{Name: "at", Value: addr}}}, probing))
+		}
+	}
+	return out
+}
+
+// Readmit has the connection to a node started again, if that node has left.
+func Readmit(f cluster.Facts, node string) effect.List {
+	if _, left := f.Attribute(node, cib.LeftAt); !left {
+		return nil
+	}
+	return effect.List{effect.Submit{Update: replica.Update{Attributes: []replica.Attribute{
+		{Node: node, Name: "shutdown", Delete: true}, {Node: node, Name: cib.LeftAt, Delete: true}}}}}
+}
