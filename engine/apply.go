@@ -49,6 +49,10 @@ func (e *Engine) routeToMachine(x effect.Effect) bool {
 		e.apply(e.selfFence.ReportRemote(x.Node, x.Arming, x.NewConnection))
 	case effect.CheckManaged:
 		e.checkManaged(x.Node)
+	case effect.Drained:
+		e.leave(x.Key)
+	case effect.ConnectionLost:
+		e.apply(e.remotes.Lost(e.facts(), x.Node, x.Reason))
 	default:
 		return false
 	}
@@ -59,7 +63,7 @@ func (e *Engine) routeToMachine(x effect.Effect) bool {
 func (e *Engine) routeOutward(x effect.Effect) {
 	switch x := x.(type) {
 	case effect.Multicast:
-		e.multicast(x.Message)
+		e.send(x.Message, x.Safe)
 	case effect.Submit:
 		e.submit(x.Update)
 	case effect.Log:

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"mainstay/engine/internal/message"
+	"mainstay/engine/internal/orders"
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/quorum"
@@ -45,7 +46,7 @@ func (e *Engine) dispatch(from member.NodeID, m *message.Message) {
 	case m.Attrs != nil:
 		e.attributesShared(*m.Attrs)
 	case m.Order != nil:
-		e.order(from, *m.Order)
+		e.deliverOrder(from, *m.Order)
 	case m.Fence != nil:
 		e.apply(e.fencing.Delivered(e.facts(), *m.Fence))
 	case m.Attempted != nil:
@@ -110,4 +111,12 @@ func (e *Engine) newConfig(from member.NodeID, c message.Config) {
 	}
 	e.emit(NewConfig{c.Text})
 	e.replyOwn(from, c.Seq, nil)
+}
+
+func (e *Engine) deliverOrder(from member.NodeID, o message.Order) {
+	local := orders.Local{Ending: e.replica.Ending(), IsConnected: e.remotes.IsConnected}
+	if rsc := o.Action.Rsc; rsc != nil && o.Node == e.name {
+		local.InTakeover = e.takeovers.machine.InProgress(rsc.ID, e.now.Mono)
+	}
+	e.apply(e.orders.Delivered(e.facts(), from, o, local))
 }

@@ -17,6 +17,7 @@ import (
 	"mainstay/engine/internal/cluster"
 	"mainstay/engine/internal/fencing"
 	"mainstay/engine/internal/message"
+	"mainstay/engine/internal/orders"
 	"mainstay/engine/internal/peers"
 	"mainstay/engine/internal/remotes"
 	"mainstay/engine/internal/selffence"
@@ -311,8 +312,7 @@ type Engine struct {
 	attributes attributeState
 	errand     errand.Machine
 
-	errandBusy  bool // the next steps of errands are being computed
-	actionLimit int  // node-action-limit
+	errandBusy bool // the next steps of errands are being computed
 
 	now       Time
 	out       []Effect // of this step; the memory is used again, as is that of ringOut
@@ -338,7 +338,7 @@ type Engine struct {
 	missed    missed
 	sender    message.Sender
 	receiver  message.Receiver
-	pacer     pacer
+	orders    orders.Dispatcher
 	links     links
 	history   history
 	measures  measures
@@ -390,7 +390,7 @@ func (e *Engine) Name() string { return e.name }
 func (e *Engine) Wake() time.Duration {
 	var w time.Duration
 	for _, t := range []time.Duration{e.ring.Wake(), e.quorum.Wake(), e.control.Wake(), e.lrm.Wake(), e.takeovers.machine.Wake(),
-		e.fence.Wake(), e.attr.Wake(), e.shutdown.Wake(), e.rewrite, e.remotes.Wake(), e.missed.due, e.pacer.due, e.errandWake(), e.alarms.wake()} {
+		e.fence.Wake(), e.attr.Wake(), e.shutdown.Wake(), e.rewrite, e.remotes.Wake(), e.missed.due, e.orders.Wake(), e.errandWake(), e.alarms.wake()} {
 		if t != 0 && (w == 0 || t < w) {
 			w = t
 		}
@@ -486,7 +486,7 @@ func (e *Engine) tick() {
 	e.apply(e.shutdown.Tick(e.facts()))
 	e.apply(e.remotes.Probe(e.facts()))
 	e.cleanAgain()
-	e.spreadOrders(e.pacer.tick(e.now.Mono))
+	e.apply(e.orders.Tick(e.now.Mono))
 	e.dirty = e.alarms.expire(e.now.Mono) || e.dirty
 	if e.rewrite != 0 && e.now.Mono >= e.rewrite {
 		e.rewrite = 0

@@ -349,11 +349,11 @@ func TestOrdersOfAnotherViewOrNodeAreVoid(t *testing.T) {
 	coordinator := e.State().Coordinator
 	stranger := r.other(coordinator)
 	r.nodes[at].ran = nil
-	e.order(coordinator, stale)
-	e.order(stranger, o)
+	e.deliverOrder(coordinator, stale)
+	e.deliverOrder(stranger, o)
 	foreign := o
 	foreign.Node = "nobody"
-	e.order(coordinator, foreign)
+	e.deliverOrder(coordinator, foreign)
 	r.run(100 * time.Millisecond)
 	if all := strings.Join(r.nodes[at].ran, ","); strings.Contains(all, "stop") {
 		t.Errorf("it obeyed: %v", r.nodes[at].ran)

@@ -11,6 +11,7 @@ import (
 	"mainstay/cib"
 	"mainstay/control"
 	"mainstay/engine/internal/message"
+	"mainstay/engine/internal/orders"
 	"mainstay/engine/internal/remotes"
 	"mainstay/fence"
 	"mainstay/lrm"
@@ -172,7 +173,7 @@ func (e *Engine) install(x ring.Install) {
 	e.view, e.viewAt = x.View, e.now.Wall
 	e.dirty = true
 	e.remotes.Install()
-	e.pacer = pacer{} // its orders are void
+	e.orders.Install()
 	e.selfFence.Install(x)
 	e.receiver.Install(x.View.Ring)
 	for _, fragment := range e.sender.Install(x.View.Ring) {
@@ -191,7 +192,7 @@ func (e *Engine) install(x ring.Install) {
 	e.viewed(x)
 	e.fenceIn(fence.View{Members: x.View.Members, Left: x.Left, Joined: x.Joined, Wall: e.wall()})
 	e.apply(e.shutdown.Install(e.facts()))
-	e.void(x) // who coordinates now would not know of what it has not begun
+	e.apply(orders.Void(e.facts(), x))
 	e.replicaIn(replica.Install{View: x.View, Quorate: e.votes.Quorate, Rival: e.cfg.Conf.Quorum.TwoNode, Parted: len(x.Left) > 0,
 		Partial: !e.quorum.Exclusive(x.View.Members), LRM: e.lrm.History(),
 		AsksHistory: e.journal.State().AsksPeers(), HistoryLost: e.journal.State().NeedsProbes()})
@@ -263,7 +264,7 @@ func (e *Engine) changed(x replica.Changed) {
 		e.registered = registered
 		e.configureFencing(x.New)
 		e.apply(e.selfFence.UpdateProperty(e.facts()))
-		e.readActionLimit(x.New)
+		e.apply(e.orders.Configure(e.facts(), x.New))
 		e.alarms.followDivergences(x.New, e.now)
 	}
 	e.remotes.Updated(e.facts(), x.Update)
@@ -300,7 +301,7 @@ func (e *Engine) inSync(x replica.InSync) {
 	unsettled := slices.DeleteFunc(slices.Clone(x.View.Members), func(m member.NodeID) bool { return x.Heads[m].Settled })
 	e.apply(e.fencing.Synced(e.facts(), x))
 	e.apply(e.remotes.Synced(e.facts()))
-	e.expectAgain()
+	e.apply(orders.ExpectPendingMigrations(e.facts(), e.remotes.IsConnected))
 	e.event("synced", fmt.Sprintf("%s is the DC", e.nameOf(x.Coordinator)), "coordinator", e.nameOf(x.Coordinator))
 	e.apply(e.fencing.WithdrawOutdated(e.facts()))
 	e.controlIn(control.Synced{View: x.View, Me: x.Coordinator == e.cfg.Self, CIB: e.replica.Root(),
@@ -318,7 +319,7 @@ func (e *Engine) controlIn(in control.Input) {
 	for _, x := range e.control.Step(control.Time(e.now), in) {
 		switch x := x.(type) {
 		case control.Order:
-			e.sendOrder(x)
+			e.apply(e.orders.Send(e.facts(), x))
 		case control.Fence:
 			e.fenceForDC(x)
 		case control.Compute:

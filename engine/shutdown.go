@@ -3,6 +3,7 @@ package engine
 import (
 	"slices"
 
+	"mainstay/engine/internal/orders"
 	"mainstay/journal"
 	"mainstay/replica"
 )
@@ -14,7 +15,7 @@ func (e *Engine) isAdmitted() bool { return !e.control.AwaitsAdmission() }
 func (e *Engine) leave(key string) {
 	e.batch.Completes = append(e.batch.Completes, key)
 	e.flushBatch()
-	e.disown()
+	e.apply(orders.ProbeMigrationTargets(e.facts(), e.lrm.History()))
 	e.apply(e.shutdown.Drained(e.facts()))
 }
 

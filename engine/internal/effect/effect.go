@@ -80,8 +80,11 @@ func NewEvent(level Level, kind, text string, args ...any) Event {
 
 // Messages to all members.
 type (
-	// Multicast sends a message in the agreed order.
-	Multicast struct{ Message message.Message }
+	// Multicast sends a message in the agreed order. With Safe, it is delivered only when every member has it.
+	Multicast struct {
+		Message message.Message
+		Safe    bool
+	}
 	// Submit sends an update of the CIB for which no client waits.
 	Submit struct{ Update replica.Update }
 	// SubmitAndReply sends an update, and answers a client's request when every member has it.
@@ -127,6 +130,10 @@ type (
 	}
 	// CheckManaged has the scheduler asked whether it manages a connection; remotes gets the answer.
 	CheckManaged struct{ Node string }
+	// Drained passes the DC's order to leave on to shutdown. Key is that of the action.
+	Drained struct{ Key string }
+	// ConnectionLost tells remotes that an order needed a connection which is not up.
+	ConnectionLost struct{ Node, Reason string }
 )
 
 // Requests to the host.
@@ -187,6 +194,8 @@ func (Replica) effect()             {}
 func (Executor) effect()            {}
 func (RemoteArming) effect()        {}
 func (CheckManaged) effect()        {}
+func (Drained) effect()             {}
+func (ConnectionLost) effect()      {}
 func (GiveUp) effect()              {}
 func (StoreReports) effect()        {}
 func (PeerFenced) effect()          {}

@@ -1,0 +1,51 @@
+package orders
+
+import (
+	"mainstay/agent"
+	"mainstay/cib"
+	"mainstay/control"
+	"mainstay/engine/internal/cluster"
+	"mainstay/engine/internal/effect"
+	"mainstay/engine/internal/message"
+	"mainstay/lrm"
+)
+
+// Only its source knows of an unfinished live migration: the source has recorded that the resource
+// went elsewhere, while the target last found that it is not there. If the source's history is lost,
+// because it leaves, is fenced or reboots, the resource would seem stopped and be started a second time.
+
+// expectMigration tells the target of a migration, and the DC, what is on its way.
+func expectMigration(f cluster.Facts, m control.Migrating, isConnected func(string) bool) (out effect.List) {
+	if m.To == f.Name || isConnected(m.To) {
+		out.Add(execute(f, m.To, lrm.Coming{Rsc: m.Rsc, From: m.From}))
+	}
+	return append(out, effect.Control{In: m})
+}
+
+// ExpectPendingMigrations does that for the migrations in progress when a membership begins. A daemon
+// that has just started did not see their orders, and its probe may come before they end.
+func ExpectPendingMigrations(f cluster.Facts, isConnected func(remoteNode string) bool) (out effect.List) {
+	for node := range f.CIB.Child("status").Named("node_state") {
+		for r := range node.Path("lrm", "lrm_resources").Named("lrm_resource") {
+			for op := range r.Named("lrm_rsc_op") {
+				if op.Get("operation") == "migrate_to" && op.Get("op-status") == "-1" && r.Get("type") != agent.Connection().Type {
+					out.Add(expectMigration(f, control.Migrating{Rsc: r.ID(), From: node.Get("uname"), To: op.Get("migrate_target")}, isConnected)...)
+				}
+			}
+		}
+	}
+	return out
+}
+
+// ProbeMigrationTargets has the targets of the migrations in a leaving node's history probed again.
+// Connections are exempt, because their target makes them and so knows of them.
+func ProbeMigrationTargets(f cluster.Facts, history *cib.Elem) (out effect.List) {
+	for r := range history.Child("lrm_resources").Named("lrm_resource") {
+		for op := range r.Named("lrm_rsc_op") {
+			if to := op.Get("migrate_target"); op.Get("operation") == "migrate_to" && to != "" && to != f.Name && f.RemoteState(r.ID()) == nil {
+				out.Add(effect.Multicast{Message: message.Message{Cleanup: &message.Cleanup{Node: to, Rsc: r.ID()}}})
+			}
+		}
+	}
+	return out
+}
