@@ -53,6 +53,8 @@ func (e *Engine) routeToMachine(x effect.Effect) bool {
 		e.leave(x.Key)
 	case effect.ConnectionLost:
 		e.apply(e.remotes.Lost(e.facts(), x.Node, x.Reason))
+	case effect.ReadmitRemote:
+		e.apply(remotes.Readmit(e.facts(), x.Node))
 	default:
 		return false
 	}

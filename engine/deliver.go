@@ -69,7 +69,7 @@ func (e *Engine) dispatch(from member.NodeID, m *message.Message) {
 	case m.Remember != nil:
 		e.fenceIn(*m.Remember)
 	case m.Cleanup != nil:
-		e.clean(from, *m.Cleanup)
+		e.apply(e.cleanups.Delivered(e.facts(), from, *m.Cleanup, e.lrm.History()))
 	case m.Goodbye != nil:
 		e.apply(e.shutdown.Goodbye(e.facts(), from, *m.Goodbye))
 	case m.Farewell != nil:

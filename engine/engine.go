@@ -14,6 +14,7 @@ import (
 	"mainstay/cib"
 	"mainstay/conf"
 	"mainstay/control"
+	"mainstay/engine/internal/cleanup"
 	"mainstay/engine/internal/cluster"
 	"mainstay/engine/internal/fencing"
 	"mainstay/engine/internal/message"
@@ -335,7 +336,7 @@ type Engine struct {
 	journal   *journal.Journal
 	remotes   *remotes.Machine
 	gaveWay   []ops.Lost
-	missed    missed
+	cleanups  cleanup.Machine
 	sender    message.Sender
 	receiver  message.Receiver
 	orders    orders.Dispatcher
@@ -390,7 +391,7 @@ func (e *Engine) Name() string { return e.name }
 func (e *Engine) Wake() time.Duration {
 	var w time.Duration
 	for _, t := range []time.Duration{e.ring.Wake(), e.quorum.Wake(), e.control.Wake(), e.lrm.Wake(), e.takeovers.machine.Wake(),
-		e.fence.Wake(), e.attr.Wake(), e.shutdown.Wake(), e.rewrite, e.remotes.Wake(), e.missed.due, e.orders.Wake(), e.errandWake(), e.alarms.wake()} {
+		e.fence.Wake(), e.attr.Wake(), e.shutdown.Wake(), e.rewrite, e.remotes.Wake(), e.cleanups.Wake(), e.orders.Wake(), e.errandWake(), e.alarms.wake()} {
 		if t != 0 && (w == 0 || t < w) {
 			w = t
 		}
@@ -485,7 +486,7 @@ func (e *Engine) tick() {
 	e.takeoverIn(takeover.Tick{})
 	e.apply(e.shutdown.Tick(e.facts()))
 	e.apply(e.remotes.Probe(e.facts()))
-	e.cleanAgain()
+	e.apply(e.cleanups.Tick(e.facts()))
 	e.apply(e.orders.Tick(e.now.Mono))
 	e.dirty = e.alarms.expire(e.now.Mono) || e.dirty
 	if e.rewrite != 0 && e.now.Mono >= e.rewrite {

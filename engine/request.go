@@ -8,6 +8,7 @@ import (
 	"mainstay/attr"
 	"mainstay/cib"
 	"mainstay/control"
+	"mainstay/engine/internal/cleanup"
 	"mainstay/engine/internal/message"
 	"mainstay/engine/internal/shutdown"
 	"mainstay/fence"
@@ -76,9 +77,9 @@ func (e *Engine) begin(in Request) error {
 	case ops.ForgetFencing:
 		e.multicast(message.Message{Forget: &fence.Forget{Target: b.Node, Wall: e.wall()}})
 	case ops.Cleanup:
-		e.forget(message.Cleanup{Node: b.Node, Rsc: b.Resource, FailuresOnly: true, Failure: replica.Failure{Op: b.Operation, Interval: b.Interval}})
+		e.apply(cleanup.Request(e.facts(), message.Cleanup{Node: b.Node, Rsc: b.Resource, FailuresOnly: true, Failure: replica.Failure{Op: b.Operation, Interval: b.Interval}}))
 	case ops.Refresh:
-		e.forget(message.Cleanup{Node: b.Node, Rsc: b.Resource})
+		e.apply(cleanup.Request(e.facts(), message.Cleanup{Node: b.Node, Rsc: b.Resource}))
 	case ops.FlushAttributes:
 		e.attrIn(attr.Flush{})
 	case ops.DropLost:

@@ -134,6 +134,8 @@ type (
 	Drained struct{ Key string }
 	// ConnectionLost tells remotes that an order needed a connection which is not up.
 	ConnectionLost struct{ Node, Reason string }
+	// ReadmitRemote lets a node connect again, if it is a remote node that has left.
+	ReadmitRemote struct{ Node string }
 )
 
 // Requests to the host.
@@ -196,6 +198,7 @@ func (RemoteArming) effect()        {}
 func (CheckManaged) effect()        {}
 func (Drained) effect()             {}
 func (ConnectionLost) effect()      {}
+func (ReadmitRemote) effect()       {}
 func (GiveUp) effect()              {}
 func (StoreReports) effect()        {}
 func (PeerFenced) effect()          {}

@@ -1,0 +1,85 @@
+package cleanup
+
+import (
+	"slices"
+	"strings"
+
+	"mainstay/cib"
+	"mainstay/cib/option"
+	"mainstay/cib/resolve"
+	"mainstay/engine/internal/message"
+)
+
+// listNodeResources lists the connections to remote nodes, and the machines and containers of guests.
+func listNodeResources(root *cib.Elem, config *resolve.Config) []string {
+	var out []string
+	for ns := range root.Child("status").Named("node_state") {
+		if ns.Get("remote_node") != "true" {
+			continue
+		}
+		out = append(out, ns.Get("uname"))
+		if maker := cib.NodeMaker(root.Path("configuration", "resources"), ns.Get("uname")); maker != nil && !slices.Contains(out, maker.ID()) {
+			out = append(append(out, maker.ID()), config.Resource(maker.ID()).Implied()...)
+		}
+	}
+	return out
+}
+
+// listAllHistoryIDs lists the resources for which any node may have a history or a fail count.
+func listAllHistoryIDs(root *cib.Elem) []string {
+	var out []string
+	root.Path("configuration", "resources").Walk(func(e *cib.Elem) bool {
+		if e.Name() == "primitive" {
+			out = append(out, e.ID())
+		}
+		return true
+	})
+	for ns := range root.Child("status").Named("node_state") {
+		for r := range ns.Path("lrm", "lrm_resources").Named("lrm_resource") {
+			out = append(out, r.ID())
+		}
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+// listHistoryIDs lists the IDs under which the history of a resource and its members is kept.
+func listHistoryIDs(config *resolve.Config, rsc string) []string {
+	var out []string
+	for _, r := range config.Resources() {
+		if !isWithin(r, rsc) {
+			continue
+		}
+		out = append(out, r.Implied()...)
+		if r.Elem().Name() == "primitive" {
+			out = append(out, r.ID)
+		}
+		if guest := option.RemoteNode.Get(config.OwnMeta(r.Elem())); guest != "" { // its connection has this ID
+			out = append(out, guest)
+		}
+	}
+	if out == nil {
+		return []string{rsc} // all resources, or one that is no longer configured
+	}
+	return out
+}
+
+// isWithin reports whether a resource, or a collection that contains it, has an ID.
+func isWithin(r *resolve.Resource, id string) bool {
+	return r != nil && (r.ID == id || isWithin(r.Parent, id))
+}
+
+// listAffected lists the entries of a node's history that a cleanup deletes.
+func listAffected(c message.Cleanup, history *cib.Elem) []string {
+	var out []string
+	for r := range history.Child("lrm_resources").Named("lrm_resource") {
+		if c.Rsc != "" && r.ID() != c.Rsc && !strings.HasPrefix(r.ID(), c.Rsc+":") {
+			continue
+		}
+		if c.FailuresOnly && !c.Failure.In(r) {
+			continue
+		}
+		out = append(out, r.ID())
+	}
+	return out
+}
