@@ -6,6 +6,7 @@ import (
 	"mainstay/engine/internal/cluster"
 	"mainstay/engine/internal/effect"
 	"mainstay/engine/internal/remotes"
+	"mainstay/replica"
 )
 
 // facts describes this instant to the state machines in engine/internal.
@@ -107,6 +108,14 @@ func (e *Engine) routeOutward(x effect.Effect) {
 		e.emit(Remote(x))
 	case effect.RunConnection:
 		e.emit(Run{ofRemotes | x.Tag, x.Call})
+	case effect.WriteAttribute:
+		e.batch.Attributes = append(e.batch.Attributes, x.Attribute)
+	case effect.SyncAttributes:
+		u := replica.Update{Attributes: e.batch.Attributes}
+		e.batch.Attributes = nil
+		e.ask(waitingClient{id: x.ID}, u, true)
+	case effect.SaveAttributes:
+		e.emit(SavedAttributes(x))
 	default:
 		panic(fmt.Sprintf("engine: unknown effect %T", x))
 	}

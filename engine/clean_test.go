@@ -29,7 +29,7 @@ func TestCleanupOfWhatHoldsOthers(t *testing.T) {
 		r.run(time.Second)
 		r.step(3, Request{ID: 3, Body: ops.Cleanup{Resource: id}})
 		r.run(time.Second)
-		if v, there := r.nodes[1].e.present("n2", "", count+c.fails+"#monitor_10000"); there {
+		if v, there := r.nodes[1].e.facts().Attribute("n2", count+c.fails+"#monitor_10000"); there {
 			t.Errorf("%s: %s still has failed (%s)", id, c.fails, v)
 		}
 	}
@@ -58,7 +58,7 @@ func TestCleanupOfBundleSparesSimilarNames(t *testing.T) {
 	r.step(3, Request{ID: 1, Body: ops.Cleanup{Resource: "web"}})
 	r.run(time.Second)
 	for _, id := range append(others, "web-podman-0") {
-		if _, kept := r.nodes[1].e.present("n2", "", failure(id)); kept != (id != "web-podman-0") {
+		if _, kept := r.nodes[1].e.facts().Attribute("n2", failure(id)); kept != (id != "web-podman-0") {
 			t.Errorf("failure of %s kept: %v", id, kept)
 		}
 	}

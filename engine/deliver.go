@@ -44,7 +44,7 @@ func (e *Engine) dispatch(from member.NodeID, m *message.Message) {
 	case m.Update != nil:
 		e.replicaIn(replica.UpdateFrom{From: from, Update: *m.Update})
 	case m.Attrs != nil:
-		e.attributesShared(*m.Attrs)
+		e.apply(e.attributes.Shared(e.facts(), *m.Attrs, e.replica.Ending()))
 	case m.Order != nil:
 		e.deliverOrder(from, *m.Order)
 	case m.Fence != nil:

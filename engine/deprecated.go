@@ -119,13 +119,3 @@ func (e *Engine) upgradeRequest(in Request) Request {
 	}
 	return in
 }
-
-// setRawAttribute handles the deprecated SetAttribute request.
-func (e *Engine) setRawAttribute(id uint64, b SetAttribute) {
-	b.Set.Node = cmp.Or(b.Set.Node, e.name)
-	if err := e.known(b.Set.Node); err != nil {
-		e.emit(Reply{ID: id, Err: err})
-		return
-	}
-	e.submitAttribute(id, b.Set, b.Sync)
-}

@@ -14,6 +14,7 @@ import (
 	"mainstay/cib"
 	"mainstay/conf"
 	"mainstay/control"
+	"mainstay/engine/internal/attributes"
 	"mainstay/engine/internal/cleanup"
 	"mainstay/engine/internal/cluster"
 	"mainstay/engine/internal/fencing"
@@ -309,8 +310,7 @@ type Engine struct {
 	fence   *fence.Machine
 	// registered is what the present setup of fence knows of registrations by hand.
 	registered *cib.Elem
-	attr       *attr.Machine
-	attributes attributeState
+	attributes *attributes.Machine
 	errand     errand.Machine
 
 	errandBusy bool // the next steps of errands are being computed
@@ -380,7 +380,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 	e.inheritGuests()
 	e.openJournal(e.resumeClaims(cfg.Running))
 	e.startFencing()
-	e.attr = e.newAttributeMachine()
+	e.attributes = newAttributes(e.name, cfg.Attributes, e.replica)
 	return e, nil
 }
 
@@ -391,7 +391,7 @@ func (e *Engine) Name() string { return e.name }
 func (e *Engine) Wake() time.Duration {
 	var w time.Duration
 	for _, t := range []time.Duration{e.ring.Wake(), e.quorum.Wake(), e.control.Wake(), e.lrm.Wake(), e.takeovers.machine.Wake(),
-		e.fence.Wake(), e.attr.Wake(), e.shutdown.Wake(), e.rewrite, e.remotes.Wake(), e.cleanups.Wake(), e.orders.Wake(), e.errandWake(), e.alarms.wake()} {
+		e.fence.Wake(), e.attributes.Wake(), e.shutdown.Wake(), e.rewrite, e.remotes.Wake(), e.cleanups.Wake(), e.orders.Wake(), e.errandWake(), e.alarms.wake()} {
 		if t != 0 && (w == 0 || t < w) {
 			w = t
 		}
@@ -404,7 +404,9 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 	e.now = now // the first step also returns the effects of New
 	e.routeInput(in)
 	e.settle()
-	e.saveAttributes()
+	if own, known := e.replica.OwnAttributes(); known {
+		e.apply(e.attributes.Save(own))
+	}
 	e.reviewSelfFencing()
 	out := slices.Clone(e.out)
 	clear(e.out)

@@ -418,7 +418,7 @@ func TestSynchronousAttribute(t *testing.T) {
 		t.Fatalf("not answered: %+v", a)
 	}
 	for _, id := range r.ids {
-		if v, _ := r.nodes[id].e.present("n2", "", "pgsql-status"); v != "PRI" {
+		if v, _ := r.nodes[id].e.facts().Attribute("n2", "pgsql-status"); v != "PRI" {
 			t.Errorf("n%s has %q", id, v)
 		}
 	}

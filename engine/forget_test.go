@@ -38,7 +38,7 @@ func TestForgetOneOperation(t *testing.T) {
 			for _, what := range []string{"fail-count-db#", "last-failure-db#"} {
 				var left []string
 				for _, op := range all {
-					if _, there := r.nodes[id].e.present("n2", "", what+op); there {
+					if _, there := r.nodes[id].e.facts().Attribute("n2", what+op); there {
 						left = append(left, op)
 					}
 				}
@@ -46,7 +46,7 @@ func TestForgetOneOperation(t *testing.T) {
 					t.Errorf("%s: n%s has %s of %q, want %q", c.name, id, what, got, c.left)
 				}
 			}
-			if _, there := r.nodes[id].e.present("n2", "", "fail-count-other#monitor_10000"); !there {
+			if _, there := r.nodes[id].e.facts().Attribute("n2", "fail-count-other#monitor_10000"); !there {
 				t.Errorf("%s: n%s forgot another resource, too", c.name, id)
 			}
 		}

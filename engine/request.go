@@ -9,6 +9,7 @@ import (
 	"mainstay/cib"
 	"mainstay/control"
 	"mainstay/engine/internal/cleanup"
+	"mainstay/engine/internal/cluster"
 	"mainstay/engine/internal/message"
 	"mainstay/engine/internal/shutdown"
 	"mainstay/fence"
@@ -31,7 +32,7 @@ type Tried struct{ Before, After *cib.Elem }
 // request begins to carry out a client's wish.
 func (e *Engine) request(in Request) {
 	in = e.upgradeRequest(in)
-	err := e.check(in.Body)
+	err := checkNode(e.facts(), in.Body)
 	if err == nil {
 		switch b := in.Body.(type) { // what is answered when it has ended
 		case ops.Edit:
@@ -41,10 +42,11 @@ func (e *Engine) request(in Request) {
 			e.ask(waitingClient{id: in.ID, readsCIB: true}, replica.Update{}, true)
 			return
 		case ops.SetAttribute:
-			e.setAttribute(in, b)
+			e.apply(e.attributes.Request(e.facts(), in.ID, in.User, b))
 			return
 		case SetAttribute:
-			e.setRawAttribute(in.ID, b)
+			b.Set.Node = cmp.Or(b.Set.Node, e.name)
+			e.apply(e.attributes.Set(e.facts(), in.ID, b.Set, b.Sync))
 			return
 		case ops.Fence:
 			x := control.Fence{Target: b.Node, Action: b.Action, Client: b.Client, Timeout: b.Timeout.Duration(), Delay: b.Delay.Duration()}
@@ -94,37 +96,23 @@ func (e *Engine) begin(in Request) error {
 	return nil
 }
 
-// check looks whether the cluster has the node that a request is about.
-func (e *Engine) check(asked any) error {
-	switch b := asked.(type) {
+// checkNode returns an error if a request names a node that the cluster does not have.
+func checkNode(f cluster.Facts, request any) error {
+	switch b := request.(type) {
 	case ops.Fence:
-		return e.known(b.Node)
+		return f.CheckNode(b.Node)
 	case ops.ConfirmOff:
-		return e.known(b.Node)
-	case ops.SetAttribute:
-		if !e.isPrivate(b) { // fence_compute sets private attributes under Nova's host names
-			return e.known(cmp.Or(b.Node, e.name))
-		}
+		return f.CheckNode(b.Node)
+	case SetAttribute:
+		return f.CheckNode(cmp.Or(b.Set.Node, f.Name))
 	case ops.Cleanup:
-		return e.check(ops.Refresh(b))
+		return checkNode(f, ops.Refresh(b))
 	case ops.Refresh:
-		if b.Node != "" { // else it is about all
-			return e.known(b.Node)
+		if b.Node != "" { // otherwise it is about all nodes
+			return f.CheckNode(b.Node)
 		}
 	}
 	return nil
-}
-
-func (e *Engine) known(node string) error {
-	if e.facts().RemoteState(node) != nil { // a guest is in no list
-		return nil
-	}
-	for n := range e.replica.Root().Path("configuration", "nodes").Named("node") {
-		if n.Get("uname") == node {
-			return nil
-		}
-	}
-	return fmt.Errorf("node %q not found in this cluster", node)
 }
 
 func (e *Engine) edit(in Request, b ops.Edit) {

@@ -179,7 +179,7 @@ func (e *Engine) install(x ring.Install) {
 	for _, fragment := range e.sender.Install(x.View.Ring) {
 		e.ringIn(fragment)
 	}
-	e.attributes.merged = e.attributes.merged || len(x.Joined) > 0
+	e.attributes.Install(x)
 	e.alarms.list = slices.DeleteFunc(e.alarms.list, func(a alarm) bool { return a.Kind == diskAlarm && a.Source != e.name }) // told anew
 	e.alarms.clear(unrestAlarm)
 	e.controlIn(control.Unsynced{}) // before quorum is judged, which may let it plan
@@ -240,7 +240,7 @@ func (e *Engine) replicaOut(effects []replica.Effect) {
 		}
 	}
 	if joined != nil { // when it is known what of the attributes' changes that waited is made
-		e.attributesSynced(*joined)
+		e.apply(e.attributes.Synced(e.facts(), *joined))
 	}
 }
 
@@ -275,7 +275,7 @@ func (e *Engine) changed(x replica.Changed) {
 	e.measures.recorded(e.now, x.Update.Records)
 	e.updated(x)
 	e.apply(e.shutdown.Updated(e.facts(), x.Update))
-	e.forgetAttributes(x)
+	e.apply(e.attributes.Updated(e.facts(), x))
 	// Updates that waited for a view's sync are applied at once: x.New may lack a later goodbye.
 	e.controlIn(control.Changed{CIB: e.replica.Root(), Config: x.Config, Update: x.Update})
 	for _, node := range x.Update.Gone {

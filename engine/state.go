@@ -244,7 +244,7 @@ func (e *Engine) Snapshot() State {
 		Fencing: e.fence.History(), Transitions: e.history.kept, Leaving: e.shutdown.Requested(), Lost: e.gaveWay, Measured: e.measured(),
 		Features: e.replica.Features(), Capabilities: e.replica.Capabilities(), LeftCleanly: e.shutdown.Clean(),
 		Arming: e.reports, Power: e.fence.PowerStates(), Reserved: devicesReserved(e.facts()), Tolerance: e.StallTolerance(),
-		Attributes: e.attr.Attributes(),
+		Attributes: e.attributes.Unwritten(),
 		Absent:     absences(e.peers.Absences(e.facts())), Claims: e.takeovers.claims.list(e.now.Mono), Stalled: e.peers.LastStall(),
 	}
 	return s

@@ -6,6 +6,7 @@
 package cluster
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -106,6 +107,19 @@ func (f Facts) RemoteState(node string) *cib.Elem {
 		return nil
 	}
 	return state
+}
+
+// CheckNode returns an error unless the cluster has a node of any kind with a name.
+func (f Facts) CheckNode(name string) error {
+	if f.RemoteState(name) != nil { // a guest is not listed in the configuration
+		return nil
+	}
+	for n := range f.CIB.Path("configuration", "nodes").Named("node") {
+		if n.Get("uname") == name {
+			return nil
+		}
+	}
+	return fmt.Errorf("node %q not found in this cluster", name)
 }
 
 // Attribute looks up a transient attribute of a node.

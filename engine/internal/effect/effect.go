@@ -8,6 +8,8 @@ package effect
 import (
 	"mainstay/agent"
 	"mainstay/alert"
+	"mainstay/attr"
+	"mainstay/cib"
 	"mainstay/control"
 	"mainstay/engine/internal/message"
 	"mainstay/fence"
@@ -100,6 +102,10 @@ type (
 	}
 	// FlushResults sends those results at once.
 	FlushResults struct{}
+	// WriteAttribute has a change of a transient attribute sent with those results.
+	WriteAttribute struct{ Attribute replica.Attribute }
+	// SyncAttributes sends those changes at once, and answers a client when every member has them.
+	SyncAttributes struct{ ID uint64 }
 )
 
 // Inputs of other state machines.
@@ -171,6 +177,11 @@ type (
 		Tag  uint64
 		Call agent.Call
 	}
+	// SaveAttributes stores the attributes for the next daemon of this boot; see engine.SavedAttributes.
+	SaveAttributes struct {
+		Status *cib.Elem
+		Table  attr.Table
+	}
 )
 
 func (Log) effect()                 {}
@@ -185,6 +196,8 @@ func (Submit) effect()              {}
 func (SubmitAndReply) effect()      {}
 func (Executed) effect()            {}
 func (FlushResults) effect()        {}
+func (WriteAttribute) effect()      {}
+func (SyncAttributes) effect()      {}
 func (Control) effect()             {}
 func (Fence) effect()               {}
 func (ReviewPlanningDelay) effect() {}
@@ -208,3 +221,4 @@ func (ExitFenced) effect()          {}
 func (Exit) effect()                {}
 func (RemoteExecutor) effect()      {}
 func (RunConnection) effect()       {}
+func (SaveAttributes) effect()      {}
