@@ -145,7 +145,7 @@ func (e *Engine) configure(c *conf.Config) {
 	e.links.keep(newLinks(c, e.cfg.Self))
 	e.replica.Rename(names(c))
 	e.control.Expect(len(c.Nodes))
-	e.dirty = true
+	e.published.outdated = true
 	e.configureRing()
 	e.quorumIn(quorum.Configure{Config: quorumConfig(e.cfg)})
 	if e.selfFence.InUse() && e.replica.Synced() { // the wait depends on the token timeout

@@ -23,7 +23,7 @@ func (e *Engine) deliver(from member.NodeID, payload []byte) {
 		return
 	}
 	if from != e.cfg.Self {
-		e.sender.Observe(e.now.Mono, &m)
+		e.transport.Observe(e.now.Mono, &m)
 	}
 	e.selfFence.Receive(e.facts(), from, &m)
 	e.dispatch(from, &m)
@@ -34,7 +34,7 @@ func (e *Engine) dispatch(from member.NodeID, m *message.Message) {
 	switch {
 	case m.Votes != nil:
 		e.quorumIn(quorum.Heard{Peer: *m.Votes})
-		e.dirty = true // its node list may be another
+		e.published.outdated = true // its node list may be another
 	case m.Head != nil:
 		e.replicaIn(replica.HeadFrom{From: from, Head: *m.Head})
 	case m.Part != nil:

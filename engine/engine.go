@@ -1,7 +1,13 @@
-// Package engine is one whole node as one step machine: it feeds the deciders
-// (ring, quorum, replica, control, lrm, fence, attr), carries what they say to
-// each other, and hands what must touch the machine to the loop that drives it.
-// It has no clock, socket, file or random source of its own.
+// Package engine combines the state machines of one node into one.
+//
+// [Engine.Step] routes an input to the machine that owns it, routes the effects of that machine to the
+// others, and returns those that the host must carry out. The engine has no clock, socket, file or
+// random source.
+//
+// Decisions belong in the machines. Those that only the engine needs are in engine/internal: each is
+// given a snapshot of the node's knowledge (cluster.Facts) and returns effects (effect.List), and none
+// refers to the engine. A new concern gets such a package, one field here, and calls where its events
+// arrive. Lint limits the size of [Engine].
 package engine
 
 import (
@@ -9,7 +15,6 @@ import (
 	"slices"
 	"time"
 
-	"mainstay/agent"
 	"mainstay/attr"
 	"mainstay/cib"
 	"mainstay/conf"
@@ -24,9 +29,7 @@ import (
 	"mainstay/engine/internal/remotes"
 	"mainstay/engine/internal/selffence"
 	"mainstay/engine/internal/shutdown"
-	"mainstay/errand"
 	"mainstay/fence"
-	"mainstay/group"
 	"mainstay/journal"
 	"mainstay/lrm"
 	"mainstay/member"
@@ -91,260 +94,53 @@ type Time struct {
 	Wall time.Time
 }
 
-// Input is what happens to a node.
-type Input interface{ input() }
-
-// The inputs.
-type (
-	// Tick says that the time of Wake has come.
-	Tick struct{}
-	// Packet is an authenticated packet from a peer.
-	Packet struct {
-		From member.NodeID
-		Data []byte
-	}
-	// Overdue says that a node has been silent for half the time that it may.
-	Overdue struct{ Node member.NodeID }
-	// Forecast is the outcome of a Foresee.
-	Forecast control.Forecast
-	// Silence says that every link to a node was silent For too long. Heard: it is this
-	// node that is not heard there.
-	Silence struct {
-		Node  member.NodeID
-		Heard bool
-		For   time.Duration
-	}
-	// Heard ends a silence.
-	Heard struct{ Node member.NodeID }
-	// Unreachable says that a node's host answers that nobody listens there.
-	Unreachable struct{ Node member.NodeID }
-	// Paused says that this process did not run for a while; see ring.Paused.
-	Paused struct {
-		For    time.Duration
-		Missed bool
-	}
-	// Done ends a Run.
-	Done struct {
-		Tag    uint64
-		Result agent.Result
-	}
-	// Written ends a Write.
-	Written struct {
-		Tag uint64
-		Err error
-	}
-	// Request is a client's wish; Reply{ID} answers it.
-	Request struct {
-		ID   uint64
-		User string // whose wish it is
-		Body any    // one of package ops, or Reconfigure or Rekey
-		// Tried is an ops.Edit that was tried already, so that it need not be again.
-		Tried Tried
-	}
-	// Shutdown asks the node to stop what it runs and to leave.
-	Shutdown struct{}
-	// Trouble reports something that operators should see in the status.
-	Trouble struct {
-		ops.Alarm
-		For time.Duration // after which the alarm ends by itself; 0: Calm ends it
-	}
-	// Jumped says that somebody set the wall clock.
-	Jumped struct{}
-	// DeviceVote is what the quorum device says to this node.
-	DeviceVote struct{ Device quorum.Device }
-	// Multicast asks for a program's message to be delivered to all members in the
-	// agreed order. Payload is kept until it is sent.
-	Multicast struct{ Payload []byte }
-	// Configure replaces the configuration at run time.
-	Configure struct{ Conf *conf.Config }
-	// Group is what an installed Corosync reports of the process group.
-	Group struct{ In group.Input }
-	// Votes is a count of the votes by an installed Corosync.
-	Votes struct{ State quorum.State }
-	// Stirred says that something happened to a resource that runs here: its monitors
-	// look at once.
-	Stirred struct{ Rsc string }
-	// Calm ends the Troubles of this kind, all or those from one source.
-	Calm struct{ Kind, Source string }
-	// LinkState is the state of a link to a peer, for status displays.
-	LinkState struct{ member.Link }
-)
-
-func (Tick) input()        {}
-func (Packet) input()      {}
-func (Overdue) input()     {}
-func (Forecast) input()    {}
-func (Silence) input()     {}
-func (Heard) input()       {}
-func (Unreachable) input() {}
-func (Paused) input()      {}
-func (Done) input()        {}
-func (Written) input()     {}
-func (Request) input()     {}
-func (Shutdown) input()    {}
-func (Jumped) input()      {}
-func (Trouble) input()     {}
-func (LinkState) input()   {}
-func (Multicast) input()   {}
-func (Group) input()       {}
-func (Votes) input()       {}
-func (Stirred) input()     {}
-func (Calm) input()        {}
-func (Configure) input()   {}
-func (DeviceVote) input()  {}
-
-// Effect is what the node wants of its machine.
-type Effect interface{ effect() }
-
-// The effects.
-type (
-	// Send sends a packet to a peer, or to all (To 0).
-	Send struct {
-		To   member.NodeID
-		Data []byte
-	}
-	// PutOut asks for Corosync to be ended on a node whose daemon is stuck.
-	PutOut struct{ Node member.NodeID }
-	// Run runs an agent.
-	Run struct {
-		Tag  uint64
-		Call agent.Call
-	}
-	// Preload says that a Run of a fence agent is likely soon.
-	Preload fence.Preload
-	// Foresee asks for its Plan to be made beside the loop. The engine does not wait for it.
-	Foresee struct {
-		view replica.Next
-		now  time.Time
-	}
-	// Kill ends a Run.
-	Kill struct{ Tag uint64 }
-	// Write replaces a file on stable storage; Written answers if Tag is not 0. One
-	// that is Derived from others may get there later, and holds none of them up.
-	Write struct {
-		Tag     uint64
-		Name    string
-		Data    []byte
-		Derived bool
-	}
-	// Reply answers a Request.
-	Reply struct {
-		ID   uint64
-		Err  error
-		Body any
-	}
-	// Log is a line for the log.
-	Log struct {
-		Level Level
-		Msg   string
-		Args  []any
-	}
-	// NewConfig says that the cluster agreed on another configuration file.
-	NewConfig struct{ Text string }
-	// NewKey gives the node a new cluster key beside the present one; if Key is
-	// empty the one before the present is no longer good.
-	NewKey struct{ Key []byte }
-	// Standing tells the quorum device's client where the node stands.
-	Standing struct {
-		View  member.View
-		Votes quorum.State
-	}
-	// Message is a program's message in the agreed order. Payload must not be
-	// written to.
-	Message struct {
-		From    member.NodeID
-		Payload []byte
-	}
-	// Panic asks for this machine to be stopped at once.
-	Panic struct {
-		Reason string
-		Reboot bool
-	}
-	// Exit says that the node has left and the daemon should end; Clean, that it has stopped
-	// what the cluster wanted it to, and Holds, that services run on (maintenance). With
-	// Afresh the next daemon has to begin as after a boot.
-	Exit struct {
-		Reason string
-		Clean  bool
-		Holds  bool
-		Afresh bool
-	}
-)
-
-func (Send) effect()      {}
-func (PutOut) effect()    {}
-func (Run) effect()       {}
-func (Foresee) effect()   {}
-func (Preload) effect()   {}
-func (Kill) effect()      {}
-func (Write) effect()     {}
-func (Reply) effect()     {}
-func (Log) effect()       {}
-func (NewConfig) effect() {}
-func (NewKey) effect()    {}
-func (Standing) effect()  {}
-func (Message) effect()   {}
-func (Panic) effect()     {}
-func (Exit) effect()      {}
-
-// Level is the weight of a Log; its values are those of log/slog.
-type Level int
-
-// The levels.
-const (
-	Debug   Level = -4
-	Info    Level = 0
-	Warning Level = 4
-	Error   Level = 8
-)
-
-// Engine is the machine.
+// Engine is the state of one node.
 type Engine struct {
-	cfg     Config
-	name    string
-	ring    provider
-	quorum  *quorum.Machine
-	replica *replica.Replica
-	control *control.Control
-	lrm     *lrm.Machine
-	fence   *fence.Machine
-	// registered is what the present setup of fence knows of registrations by hand.
-	registered *cib.Elem
-	attributes *attributes.Machine
-	errand     errand.Machine
+	cfg  Config
+	name string
 
-	errandBusy bool // the next steps of errands are being computed
+	// The facts that no machine owns.
+	now   Time
+	view  member.View
+	votes quorum.State // counted by quorum, or by an installed Corosync
 
-	now       Time
-	out       []Effect // of this step; the memory is used again, as is that of ringOut
-	ringOut   []ring.Effect
-	view      member.View
-	viewAt    time.Time
-	votes     quorum.State
-	batch     replica.Update           // status changes that wait for the end of the step
-	clients   map[uint64]waitingClient // by the number of their update
-	fencing   *fencing.Machine
-	ringSeq   ringSeq
-	rewrite   time.Duration // when to try a failed write again, 0: none failed
-	peers     *peers.Tracker
-	takeovers takeovers
-	shutdown  shutdown.Machine
-	selfFence *selffence.Machine
-	reports   map[string]ArmingRecord
-	alarms    alarms
-	degraded  degradations
+	// The machines of the top-level packages.
+	ring      provider
+	quorum    *quorum.Machine
+	replica   *replica.Replica
+	control   *control.Control
+	lrm       *lrm.Machine
 	journal   *journal.Journal
-	remotes   *remotes.Machine
-	gaveWay   []ops.Lost
-	cleanups  cleanup.Machine
-	sender    message.Sender
-	receiver  message.Receiver
-	orders    orders.Dispatcher
-	links     links
-	history   history
-	measures  measures
-	events    []Event
-	dirty     bool
+	fence     *fence.Machine
+	takeovers takeovers
+	errands   errands
+
+	// The machines of engine/internal.
+	peers      *peers.Tracker
+	selfFence  *selffence.Machine
+	fencing    *fencing.Machine
+	shutdown   shutdown.Machine
+	remotes    *remotes.Machine
+	orders     orders.Dispatcher
+	cleanups   cleanup.Machine
+	attributes *attributes.Machine
+	transport  message.Transport
+
+	// What is on its way.
+	out     []Effect                 // of this step; the memory is reused, as is that of ringOut
+	ringOut []ring.Effect            // see ringIn
+	batch   replica.Update           // status changes that wait for the end of the step
+	clients map[uint64]waitingClient // by the number of their update
+	disk    disk
+
+	// What operators see.
+	published  published
+	alarms     alarms
+	degraded   degradations
+	superseded []ops.Lost
+	links      links
+	history    history
+	measures   measures
 }
 
 // New makes a node that has not spoken to anybody yet.
@@ -358,7 +154,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 	e.peers = peers.New(cfg.Conf.StallTolerance(), cfg.LastHeard)
 	e.history.number = cfg.History
 	for _, l := range cfg.Lost {
-		e.gaveWay = append(e.gaveWay, l)
+		e.superseded = append(e.superseded, l)
 		e.warnOfLost(l)
 	}
 	provider, kind, err := newProvider(cfg, e.emit)
@@ -391,7 +187,7 @@ func (e *Engine) Name() string { return e.name }
 func (e *Engine) Wake() time.Duration {
 	var w time.Duration
 	for _, t := range []time.Duration{e.ring.Wake(), e.quorum.Wake(), e.control.Wake(), e.lrm.Wake(), e.takeovers.machine.Wake(),
-		e.fence.Wake(), e.attributes.Wake(), e.shutdown.Wake(), e.rewrite, e.remotes.Wake(), e.cleanups.Wake(), e.orders.Wake(), e.errandWake(), e.alarms.wake()} {
+		e.fence.Wake(), e.attributes.Wake(), e.shutdown.Wake(), e.disk.retryAt, e.remotes.Wake(), e.cleanups.Wake(), e.orders.Wake(), e.errands.wake(e.now), e.alarms.wake()} {
 		if t != 0 && (w == 0 || t < w) {
 			w = t
 		}
@@ -438,7 +234,7 @@ func (e *Engine) routeInput(in Input) {
 		e.apply(e.shutdown.Begin(e.facts(), e.isAdmitted()))
 	case Trouble:
 		e.alarms.raiseFor(in.Alarm, in.For, e.now)
-		e.dirty = true
+		e.published.outdated = true
 	case Stirred:
 		e.lrmIn(lrm.Check{Rsc: in.Rsc, Wall: e.wall()})
 	case Jumped:
@@ -455,7 +251,7 @@ func (e *Engine) routeInput(in Input) {
 		} else {
 			e.alarms.clear(in.Kind)
 		}
-		e.dirty = true
+		e.published.outdated = true
 	case Group:
 		e.groupIn(in.In)
 	case Votes:
@@ -490,14 +286,8 @@ func (e *Engine) tick() {
 	e.apply(e.remotes.Probe(e.facts()))
 	e.apply(e.cleanups.Tick(e.facts()))
 	e.apply(e.orders.Tick(e.now.Mono))
-	e.dirty = e.alarms.expire(e.now.Mono) || e.dirty
-	if e.rewrite != 0 && e.now.Mono >= e.rewrite {
-		e.rewrite = 0
-		e.replicaOut(e.replica.Retry())
-		if e.ringSeq.unsaved {
-			e.keepSeq()
-		}
-	}
+	e.published.outdated = e.alarms.expire(e.now.Mono) || e.published.outdated
+	e.retryWrites()
 }
 
 func (e *Engine) wall() int64 { return e.now.Wall.Unix() }

@@ -491,7 +491,7 @@ func TestRingSequenceIsWrittenAgain(t *testing.T) {
 	if e.Wake() == 0 || writes != 0 {
 		t.Fatalf("wake %v, %d writes", e.Wake(), writes)
 	}
-	now.Mono += 2 * rewriteAfter
+	now.Mono += 2 * retryWriteAfter
 	count(e.Step(now, Tick{}))
 	if writes == 0 {
 		t.Error("it is not written again")

@@ -9,14 +9,29 @@ import (
 	"mainstay/replica"
 )
 
-// errands carries on what operations of several steps have left to do, if this node
+// errands runs the multi-step operations while this node is the DC.
+type errands struct {
+	machine   errand.Machine
+	computing bool // their next steps are being computed
+}
+
+// wake is when they must be looked at although nothing happens, or 0.
+func (x *errands) wake(now Time) time.Duration {
+	due := x.machine.Due()
+	if due.IsZero() || x.computing {
+		return 0
+	}
+	return now.Mono + max(due.Sub(now.Wall), time.Millisecond)
+}
+
+// advanceErrands carries on what operations of several steps have left to do, if this node
 // coordinates; it tells whether it asked for a change.
-func (e *Engine) errands() bool {
+func (e *Engine) advanceErrands() bool {
 	if !e.replica.Synced() || e.replica.Coordinator() != e.cfg.Self || !e.votes.Quorate || e.votes.Pending {
-		e.errand = errand.Machine{}
+		e.errands.machine = errand.Machine{}
 		return false
 	}
-	if e.errandBusy {
+	if e.errands.computing {
 		return false
 	}
 	in := errand.Input{CIB: e.replica.Root(), Now: e.now.Wall}
@@ -26,7 +41,7 @@ func (e *Engine) errands() bool {
 	case held:
 		in.Rest = errand.Held
 	}
-	begun, due := e.errand.Poll(in)
+	begun, due := e.errands.machine.Poll(in)
 	for _, x := range begun {
 		e.event("errand", x.String()+" is in progress: "+x.Outlook(time.UTC), "errand", x.String(), "until", x.Until.UTC().Format(time.RFC3339))
 	}
@@ -34,9 +49,9 @@ func (e *Engine) errands() bool {
 		return false
 	}
 	ring, submitted := e.view.Ring, false
-	e.errandBusy = true
+	e.errands.computing = true
 	compute(e, func() []errand.Step { return errand.Next(in) }, func(steps []errand.Step) {
-		e.errandBusy = false
+		e.errands.computing = false
 		// After any of these changes, the next Poll asks again.
 		if submitted = len(steps) > 0 && ring == e.view.Ring && e.votes.Quorate && e.facts().HasConfigurationOf(in.CIB); submitted {
 			e.submitSteps(in, steps)
@@ -56,13 +71,4 @@ func (e *Engine) submitSteps(in errand.Input, steps []errand.Step) {
 	}
 	u.Client = "the " + strings.Join(names, " and the ")
 	e.submit(u)
-}
-
-// errandWake is when errands are to be looked at although nothing happens, 0: never.
-func (e *Engine) errandWake() time.Duration {
-	due := e.errand.Due()
-	if due.IsZero() || e.errandBusy {
-		return 0
-	}
-	return e.now.Mono + max(due.Sub(e.now.Wall), time.Millisecond)
 }

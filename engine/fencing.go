@@ -61,7 +61,7 @@ func (e *Engine) fenceForDC(x control.Fence) {
 func (e *Engine) fenceIn(in fence.Input) {
 	e.cfg.Shared.meet("fence", e.fence.Doing(), in)
 	if _, tick := in.(fence.Tick); !tick { // its history may change without an effect
-		e.dirty = true
+		e.published.outdated = true
 	}
 	for _, x := range e.fence.Step(e.now.Mono, in) {
 		switch x := x.(type) {

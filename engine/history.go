@@ -72,7 +72,7 @@ func (e *Engine) planned(x control.Planned) {
 			break
 		}
 	}
-	e.dirty = true
+	e.published.outdated = true
 	e.emit(Write{Name: TransitionFile, Data: fmt.Appendf(nil, "%d\n", x.Number), Derived: true})
 	e.event("planned", fmt.Sprintf("transition %d: %s", x.Number, x.Trigger),
 		"transition", x.Number, "trigger", x.Trigger, "actions", t.Actions, "took_us", x.Took.Microseconds(), "foreseen", x.Foreseen)
@@ -98,7 +98,7 @@ func (e *Engine) ended(x control.Ended) {
 			e.keep(&over)
 		}
 	}
-	e.dirty = true
+	e.published.outdated = true
 	text, level := fmt.Sprintf("transition %d %s", x.Number, x.Outcome), Info
 	if len(x.Failed) > 0 {
 		text, level = text+"; failed: "+strings.Join(x.Failed, " "), Warning

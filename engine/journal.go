@@ -48,7 +48,7 @@ func (e *Engine) openJournal(notes []Running) {
 	if err := e.journal.Problem(); err != nil {
 		e.note(Error, "cannot restore the operation journal; using the other nodes' records and probes", "error", err)
 		e.alarms.raiseFor(ops.Alarm{Kind: journalAlarm, Source: e.name, Text: "journal lost: the operation journal of " + e.name + " cannot be restored: " + err.Error(),
-			Remedy: "check that the run directory has free space, and that nothing deletes its files"}, healedFor, e.now)
+			Remedy: "check that the run directory has free space, and that nothing deletes its files"}, repairedAlarmLifetime, e.now)
 	}
 	e.syncJournal()
 	for _, n := range notes { // the journal has them now

@@ -91,7 +91,7 @@ func (e *Engine) livenessIn(in Input) {
 		e.apply(e.shutdown.Resume(e.facts(), e.isAdmitted()))
 	case ToleranceChanged:
 		e.peers.SetTolerance(in.Tolerance)
-		e.dirty = true
+		e.published.outdated = true
 		e.configureRing()
 		e.apply(e.selfFence.UpdateReport(e.facts()))
 		e.apply(fencing.VerifyPower(e.facts()))
@@ -103,7 +103,7 @@ func (e *Engine) paused(in Paused) {
 	e.note(Warning, "the daemon stalled", "paused_ms", in.For.Milliseconds())
 	e.selfFence.Resumed(e.now.Mono)
 	e.measures.Pauses.Add(in.For)
-	e.dirty = true
+	e.published.outdated = true
 	e.peers.Paused(e.facts(), in.For)
 	e.ringIn(ring.Paused(in))
 }

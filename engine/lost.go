@@ -55,7 +55,7 @@ func (e *Engine) keepLost(x replica.KeepLost) {
 
 // lostNews keeps a lost configuration, or forgets it.
 func (e *Engine) lostNews(n message.Superseded) {
-	at := slices.IndexFunc(e.gaveWay, func(l ops.Lost) bool { return l.Name == n.Name })
+	at := slices.IndexFunc(e.superseded, func(l ops.Lost) bool { return l.Name == n.Name })
 	switch {
 	case n.XML != "" && at < 0:
 		e.emit(Write{Name: LostFile(n.Name), Data: []byte(n.XML)})
@@ -63,20 +63,20 @@ func (e *Engine) lostNews(n message.Superseded) {
 			e.emit(Write{Name: LostBase(n.Name), Data: []byte(n.Base)})
 		}
 		l := ops.Lost{Name: n.Name, Nodes: n.Nodes, Since: time.Unix(n.Wall, 0).UTC(), Based: n.Base != "", Quorate: n.Quorate}
-		e.gaveWay = append(slices.Clip(e.gaveWay), l)
+		e.superseded = append(slices.Clip(e.superseded), l)
 		e.warnOfLost(l)
 	case n.XML == "" && at >= 0:
-		e.gaveWay = slices.Concat(e.gaveWay[:at], e.gaveWay[at+1:])
+		e.superseded = slices.Concat(e.superseded[:at], e.superseded[at+1:])
 		e.alarms.end(LostAlarm, n.Name)
 	default:
 		return
 	}
-	text, err := json.Marshal(e.gaveWay)
+	text, err := json.Marshal(e.superseded)
 	if err != nil {
 		panic("engine: cannot encode the list of superseded configurations: " + err.Error())
 	}
 	e.emit(Write{Name: LostIndex, Data: text})
-	e.dirty = true
+	e.published.outdated = true
 }
 
 func (e *Engine) warnOfLost(l ops.Lost) {

@@ -3,27 +3,18 @@ package engine
 import (
 	"fmt"
 	"slices"
-	"strings"
-	"time"
 
-	"mainstay/agent"
 	"mainstay/attr"
-	"mainstay/cib"
 	"mainstay/control"
 	"mainstay/engine/internal/message"
-	"mainstay/engine/internal/orders"
-	"mainstay/engine/internal/remotes"
 	"mainstay/fence"
 	"mainstay/lrm"
-	"mainstay/member"
-	"mainstay/ops"
-	"mainstay/quorum"
 	"mainstay/replica"
 	"mainstay/ring"
 	"mainstay/takeover"
 )
 
-// Tags of runs and writes say whose they are.
+// The high bits of the tag of a Run or a Write name its owner.
 const (
 	ownerBits        = 56
 	ofLRM     uint64 = 1 << ownerBits
@@ -53,76 +44,8 @@ func (e *Engine) done(in Done) {
 	}
 }
 
-// rewriteAfter is how long after a failed write it is tried again.
-const rewriteAfter = time.Second
-
-func (e *Engine) written(in Written) {
-	switch in.Tag & ownerMask {
-	case ofRing:
-		e.seqWritten(in.Err)
-		return
-	case ofQuorum:
-		e.apply(e.shutdown.QuorumWritten(e.facts(), in.Err))
-		return
-	case ofArming:
-		e.apply(e.selfFence.Stored(in.Err))
-		return
-	case ofReplica:
-	default:
-		panic(fmt.Sprintf("engine: a write with unknown tag %x finished", in.Tag))
-	}
-	if in.Err != nil {
-		e.sickDisk(e.name, in.Err.Error())
-		e.rewrite = e.now.Mono + rewriteAfter
-	} else {
-		e.sickDisk(e.name, "")
-		if len(e.view.Members) > 1 && e.votes.Quorate { // it was taken from the others
-			e.alarms.fade(DamagedAlarm, e.now.Mono+healedFor)
-		}
-	}
-	e.replicaIn(replica.Written{Err: in.Err})
-}
-
-const diskAlarm = "disk"
-
-// DamagedAlarm is the kind of the alarm that the configuration on this node's disk was damaged.
-const DamagedAlarm = "damaged configuration"
-
-// healedFor is how long that alarm still stands when the others' configuration is on the
-// disk in its place: so soon that nobody would see it otherwise.
-const healedFor = time.Minute
-
-// sickDisk raises the alarm that a member's disk takes nothing, or ends it.
-func (e *Engine) sickDisk(node, trouble string) {
-	if e.dirty = true; trouble == "" {
-		e.alarms.end(diskAlarm, node)
-		return
-	}
-	e.alarms.raise(ops.Alarm{Kind: diskAlarm, Source: node, Text: "cannot write to the disk on " + node + ": " + trouble, Remedy: "free up disk space or repair the disk"}, e.now)
-}
-
-// ringSeq is the ring's sequence on its way to the disk. Without it a daemon that
-// starts again would give a ring the name of an earlier one.
-type ringSeq struct {
-	last    uint64
-	unsaved bool // the last write failed
-}
-
-func (e *Engine) keepSeq() {
-	e.emit(Write{Tag: ofRing, Name: RingFile, Data: fmt.Appendf(nil, "%d\n", e.ringSeq.last)})
-}
-
-func (e *Engine) seqWritten(err error) {
-	e.ringSeq.unsaved = err != nil
-	if err != nil {
-		e.sickDisk(e.name, err.Error())
-		e.rewrite = e.now.Mono + rewriteAfter
-	}
-}
-
-// ringIn feeds the ring. Its effects wait in a queue of their own: what is
-// delivered is handled wholly, in order, before the next delivery, even if
-// handling it sends something that this node delivers to itself at once.
+// ringIn feeds the provider. Its effects are queued, so that each delivery is handled completely
+// before the next, even if handling it sends a message that this node delivers to itself at once.
 func (e *Engine) ringIn(in ring.Input) {
 	if r, ok := e.ring.(builtInRing); ok {
 		e.cfg.Shared.meet("ring", r.State().String(), in)
@@ -130,7 +53,7 @@ func (e *Engine) ringIn(in ring.Input) {
 	e.ringOut = append(e.ringOut, e.ring.Step(e.now.Mono, in)...)
 }
 
-// settle carries out what the ring wants until nothing is left to do.
+// settle carries out the queued effects, and the work deferred to the end of a step, until none is left.
 func (e *Engine) settle() {
 	for {
 		for i := 0; i < len(e.ringOut); i++ { // it may grow meanwhile
@@ -138,7 +61,7 @@ func (e *Engine) settle() {
 		}
 		clear(e.ringOut)
 		e.ringOut = e.ringOut[:0]
-		if !e.syncTakeovers() && !e.flushBatch() && !e.listRemotes() && !e.errands() {
+		if !e.syncTakeovers() && !e.flushBatch() && !e.listRemotes() && !e.advanceErrands() {
 			return
 		}
 	}
@@ -153,8 +76,8 @@ func (e *Engine) ringEffect(x ring.Effect) {
 	case ring.Install:
 		e.install(x)
 	case ring.KeepSeq:
-		e.ringSeq.last = x.Seq
-		e.keepSeq()
+		e.disk.ringSeq = x.Seq
+		e.emit(e.disk.writeRingSeq())
 	case ring.Transition:
 		e.replicaIn(replica.Interrupted{})
 	case ring.Gone:
@@ -164,38 +87,6 @@ func (e *Engine) ringEffect(x ring.Effect) {
 	default:
 		panic(fmt.Sprintf("engine: unknown effect %T", x))
 	}
-}
-
-// install begins a view: everything that was agreed in the last one is delivered.
-func (e *Engine) install(x ring.Install) {
-	e.measures.settle(e.now, e.votes.Quorate)
-	e.flushBatch()
-	e.view, e.viewAt = x.View, e.now.Wall
-	e.dirty = true
-	e.remotes.Install()
-	e.orders.Install()
-	e.selfFence.Install(x)
-	e.receiver.Install(x.View.Ring)
-	for _, fragment := range e.sender.Install(x.View.Ring) {
-		e.ringIn(fragment)
-	}
-	e.attributes.Install(x)
-	e.alarms.list = slices.DeleteFunc(e.alarms.list, func(a alarm) bool { return a.Kind == diskAlarm && a.Source != e.name }) // told anew
-	e.alarms.clear(unrestAlarm)
-	e.controlIn(control.Unsynced{}) // before quorum is judged, which may let it plan
-	e.apply(e.fencing.Install(e.facts(), x))
-	e.loneVotes()
-	e.quorumIn(quorum.View{Ring: x.View.Ring, Members: x.View.Members, Goodbye: x.Goodbye, Provisional: true})
-	e.stand()
-	e.peers.Install(e.facts(), x)
-	e.measures.lose(e.now, x, e.nameOf, e.peers.SilentSince)
-	e.viewed(x)
-	e.fenceIn(fence.View{Members: x.View.Members, Left: x.Left, Joined: x.Joined, Wall: e.wall()})
-	e.apply(e.shutdown.Install(e.facts()))
-	e.apply(orders.Void(e.facts(), x))
-	e.replicaIn(replica.Install{View: x.View, Quorate: e.votes.Quorate, Rival: e.cfg.Conf.Quorum.TwoNode, Parted: len(x.Left) > 0,
-		Partial: !e.quorum.Exclusive(x.View.Members), LRM: e.lrm.History(),
-		AsksHistory: e.journal.State().AsksPeers(), HistoryLost: e.journal.State().NeedsProbes()})
 }
 
 func (e *Engine) replicaIn(in replica.Input) { e.replicaOut(e.replica.Step(e.now.Mono, in)) }
@@ -228,8 +119,8 @@ func (e *Engine) replicaOut(effects []replica.Effect) {
 				e.attrIn(attr.Reached{Node: a.Node, Change: attr.Change{Name: a.Name, SetID: a.Set, Value: a.Value, Delete: a.Delete}})
 			}
 		case replica.Sick:
-			if x.Node != e.cfg.Self { // its own disk's word is newer
-				e.sickDisk(e.nameOf(x.Node), x.Trouble)
+			if x.Node != e.cfg.Self { // this node has a more recent result of its own
+				e.setDiskAlarm(e.nameOf(x.Node), x.Trouble)
 			}
 		case replica.Durable:
 			e.controlIn(control.Durable{})
@@ -239,7 +130,7 @@ func (e *Engine) replicaOut(effects []replica.Effect) {
 			panic(fmt.Sprintf("engine: unknown effect %T", x))
 		}
 	}
-	if joined != nil { // when it is known what of the attributes' changes that waited is made
+	if joined != nil { // only now have the deferred changes of attributes been applied
 		e.apply(e.attributes.Synced(e.facts(), *joined))
 	}
 }
@@ -255,13 +146,8 @@ func levelOf(s string) Level {
 }
 
 func (e *Engine) changed(x replica.Changed) {
-	e.dirty = true
-	registered := e.registered
-	if x.Update == nil || len(x.Update.Edits) > 0 { // the search passes the state of every node
-		registered = cib.Registered(x.New)
-	}
-	if x.Config || x.Update == nil || registered != e.registered {
-		e.registered = registered
+	e.published.outdated = true
+	if devicesChanged := e.fencing.UpdateRegistrations(x); devicesChanged || x.Config || x.Update == nil {
 		e.configureFencing(x.New)
 		e.apply(e.selfFence.UpdateProperty(e.facts()))
 		e.apply(e.orders.Configure(e.facts(), x.New))
@@ -292,28 +178,6 @@ func (e *Engine) changed(x replica.Changed) {
 	}
 }
 
-// inSync begins the work of a synced view.
-func (e *Engine) inSync(x replica.InSync) {
-	e.dirty = true
-	e.updateDegraded(nil)
-	e.quorumIn(quorum.Agreed{})
-	e.recallHistory(x)
-	unsettled := slices.DeleteFunc(slices.Clone(x.View.Members), func(m member.NodeID) bool { return x.Heads[m].Settled })
-	e.apply(e.fencing.Synced(e.facts(), x))
-	e.apply(e.remotes.Synced(e.facts()))
-	e.apply(orders.ExpectPendingMigrations(e.facts(), e.remotes.IsConnected))
-	e.event("synced", fmt.Sprintf("%s is the DC", e.nameOf(x.Coordinator)), "coordinator", e.nameOf(x.Coordinator))
-	e.apply(e.fencing.WithdrawOutdated(e.facts()))
-	e.controlIn(control.Synced{View: x.View, Me: x.Coordinator == e.cfg.Self, CIB: e.replica.Root(),
-		New: len(unsettled) == len(x.View.Members), Newcomers: unsettled, Patience: e.planningDelay(), Overruled: x.Overruled})
-	e.publishVotes()
-	e.apply(e.selfFence.UpdateProperty(e.facts()))
-	e.apply(e.fencing.ShareHistory(e.facts(), x))
-	e.apply(e.fencing.WithdrawForRebooted(e.facts(), x))
-	e.apply(e.shutdown.FollowFullStop(e.facts()))
-	e.apply(e.shutdown.Resume(e.facts(), e.isAdmitted()))
-}
-
 func (e *Engine) controlIn(in control.Input) {
 	e.cfg.Shared.meet("control", string(e.control.State()), in)
 	for _, x := range e.control.Step(control.Time(e.now), in) {
@@ -335,7 +199,7 @@ func (e *Engine) controlIn(in control.Input) {
 			e.measures.finish(e.now, x)
 			e.ended(x)
 		case control.Became:
-			e.dirty = true
+			e.published.outdated = true
 			e.note(Debug, "DC state changed", "from", x.From, "to", x.To)
 		case control.Restless:
 			e.multicast(message.Message{Loop: &message.TransitionLoop{Plan: x.Plan}})
@@ -345,88 +209,4 @@ func (e *Engine) controlIn(in control.Input) {
 			panic(fmt.Sprintf("engine: unknown effect %T", x))
 		}
 	}
-}
-
-func (e *Engine) lrmIn(in lrm.Input) {
-	if e.cfg.Shared != nil {
-		about, what := e.lrm.Doing(in)
-		e.cfg.Shared.meet("lrm, "+about, what, in)
-	}
-	effects := e.lrm.Step(e.now.Mono, in)
-	e.syncJournal()
-	for _, x := range effects {
-		switch x := x.(type) {
-		case lrm.Run:
-			e.apply(e.remotes.OperationBegins(x.Call))
-			e.runAgent(x)
-		case lrm.Kill:
-			e.killAgent(x)
-		default:
-			e.executed(e.name, x)
-			switch x := x.(type) {
-			case lrm.Record:
-				e.apply(e.remotes.OperationRecorded(x))
-			case lrm.Erase:
-				if len(x.Ops) == 0 {
-					e.apply(remotes.RemoveIfDeleted(e.facts(), x.Rsc))
-				}
-			}
-		}
-	}
-}
-
-// executed tells the cluster what an executor says, that of this node or of a remote one.
-func (e *Engine) executed(node string, x lrm.Effect) {
-	switch x := x.(type) {
-	case lrm.Record:
-		e.record(node, x)
-	case lrm.Erase:
-		e.batch.Erasures = append(e.batch.Erasures, replica.Erasure{Node: node, Rsc: x.Rsc, Ops: x.Ops})
-	case lrm.Answer:
-		if x.Status == agent.Cancelled { // the coordinator must first know why
-			e.flushBatch()
-		}
-		e.reportNotifyFailure(node, x)
-		e.batch.Completes = append(e.batch.Completes, x.Key)
-	default:
-		panic(fmt.Sprintf("engine: unknown effect %T", x))
-	}
-}
-
-func (e *Engine) record(node string, x lrm.Record) {
-	r := replica.Record{Node: node, Rsc: x.Rsc, Op: string(x.Elem.AppendXML(nil, false))}
-	for _, a := range x.Resource.Attrs() {
-		if a.Name != "id" {
-			r.Attrs = append(r.Attrs, a)
-		}
-	}
-	if strings.HasSuffix(x.Elem.ID(), "_last_failure_0") {
-		r.Last = x.Elem.ID()
-	}
-	if slices.ContainsFunc(e.batch.Erasures, func(old replica.Erasure) bool { return len(old.Ops) == 0 || slices.Contains(old.Ops, x.Elem.ID()) }) {
-		e.flushBatch() // an update erases after it has recorded
-	}
-	e.batch.Records = append(e.batch.Records, r)
-	if !x.Pending && r.Last == "" {
-		e.operated(node, x)
-	}
-}
-
-// flushBatch multicasts what this node's executor and attributes gathered, and
-// tells whether there was anything.
-func (e *Engine) flushBatch() bool {
-	b := &e.batch
-	if len(b.Records)+len(b.Erasures)+len(b.Attributes)+len(b.Completes) == 0 {
-		return false
-	}
-	u := *b
-	e.batch = replica.Update{}
-	e.submit(u)
-	return true
-}
-
-// submit multicasts an update that no client waits for.
-func (e *Engine) submit(u replica.Update) {
-	u.Wall = e.wall()
-	e.replicaIn(replica.Submit{Update: u})
 }

@@ -18,24 +18,20 @@ func (e *Engine) multicast(m message.Message) { e.send(m, false) }
 
 // send is multicast with a choice of safe delivery.
 func (e *Engine) send(m message.Message, safe bool) {
-	for _, x := range e.sender.Send(e.now.Mono, &m, e.cfg.Shared.encode(m), safe) {
+	for _, x := range e.transport.Send(e.now.Mono, &m, e.cfg.Shared.encode(m), safe) {
 		e.ringIn(x)
 	}
 }
 
 // receiveFragment delivers a large message when its last fragment arrives.
 func (e *Engine) receiveFragment(from member.NodeID, f message.Fragment) {
-	payload, err := e.receiver.Add(from, f)
+	payload, err := e.transport.Receive(from, from == e.cfg.Self, f)
 	if err != nil { // to skip an agreed message would let this member's state diverge
 		panic("engine: " + err.Error())
 	}
-	if payload == nil {
-		return
+	if payload != nil {
+		e.deliver(from, payload)
 	}
-	if from == e.cfg.Self {
-		e.sender.Delivered(f.Number)
-	}
-	e.deliver(from, payload)
 }
 
 // checkSize refuses a change that cannot be sent to all members.

@@ -181,7 +181,7 @@ func (l *links) anyUp() bool { return slices.ContainsFunc(l.list, func(x Link) b
 // linkState takes over the state of a link. That it came up or went down is an
 // event; measurements are not.
 func (e *Engine) linkState(in LinkState) {
-	e.dirty = true
+	e.published.outdated = true
 	if !e.links.set(in.Link) {
 		return
 	}
@@ -193,6 +193,14 @@ func (e *Engine) linkState(in LinkState) {
 	name := e.nameOf(in.Node)
 	e.event("link", fmt.Sprintf("link %d to %s is %s", in.Number, name, state), "node", name, "link", in.Number, "up", in.Up)
 	e.ringIn(ring.Isolated{Is: !e.links.anyUp()})
+}
+
+// published is what only the node's status and its watchers need.
+type published struct {
+	outdated bool    // State has changed since Changed was last called
+	events   []Event // since then
+	viewAt   time.Time
+	reports  map[string]ArmingRecord // shared with earlier States, so it is replaced and not changed
 }
 
 // State is what displays show of a node; neither its slices nor what they point to
@@ -241,9 +249,9 @@ func (e *Engine) Snapshot() State {
 		CIB: e.replica.Root(), View: e.view, Synced: e.replica.Synced(), Quorum: e.votes,
 		Coordinator: e.replica.Coordinator(), Control: e.control.State(), Number: e.control.Number(),
 		Suspects: e.peers.Suspects(e.view), Links: e.links.list, Alarms: slices.Concat(e.alarms.standing(), e.degraded.alarms.standing(), e.fencing.Alarms(e.facts(), e.peers.LostSince), e.selfFence.Alarms(), e.unlike()),
-		Fencing: e.fence.History(), Transitions: e.history.kept, Leaving: e.shutdown.Requested(), Lost: e.gaveWay, Measured: e.measured(),
+		Fencing: e.fence.History(), Transitions: e.history.kept, Leaving: e.shutdown.Requested(), Lost: e.superseded, Measured: e.measured(),
 		Features: e.replica.Features(), Capabilities: e.replica.Capabilities(), LeftCleanly: e.shutdown.Clean(),
-		Arming: e.reports, Power: e.fence.PowerStates(), Reserved: devicesReserved(e.facts()), Tolerance: e.StallTolerance(),
+		Arming: e.published.reports, Power: e.fence.PowerStates(), Reserved: devicesReserved(e.facts()), Tolerance: e.StallTolerance(),
 		Attributes: e.attributes.Unwritten(),
 		Absent:     absences(e.peers.Absences(e.facts())), Claims: e.takeovers.claims.list(e.now.Mono), Stalled: e.peers.LastStall(),
 	}
@@ -261,7 +269,7 @@ func (e *Engine) Changed() (bool, []Event) {
 		e.remember(x)
 	}
 	e.alarms.news, e.degraded.alarms.news = nil, nil
-	dirty, events := e.dirty, e.events
-	e.dirty, e.events = false, nil
+	dirty, events := e.published.outdated, e.published.events
+	e.published.outdated, e.published.events = false, nil
 	return dirty, events
 }

@@ -56,7 +56,7 @@ func (e *Engine) resumeClaims(notes []Running) (others []Running) {
 
 func (e *Engine) packetIn(in Packet) {
 	if a, ok := takeover.Decode(in.Data); ok {
-		e.dirty = e.takeovers.claims.record(e.now, e.nameOf(in.From), a) || e.dirty
+		e.published.outdated = e.takeovers.claims.record(e.now, e.nameOf(in.From), a) || e.published.outdated
 		e.takeoverIn(takeover.Received{From: e.nameOf(in.From), Advertisement: a})
 		return
 	}
@@ -91,7 +91,7 @@ func (e *Engine) takeoverIn(in takeover.Input) {
 		case takeover.Executed: // the executor may be in the middle of a step
 			e.takeovers.results = append(e.takeovers.results, x)
 		case takeover.Advertisement:
-			e.dirty = e.takeovers.claims.record(e.now, e.name, x) || e.dirty
+			e.published.outdated = e.takeovers.claims.record(e.now, e.name, x) || e.published.outdated
 			if e.replica.Capabilities().Datagrams {
 				e.emit(Send{Data: x.Encode()})
 			}

@@ -38,9 +38,9 @@ func (e *Engine) eventAt(level Level, kind, text string, args ...any) {
 }
 
 func (e *Engine) remember(x Event) {
-	e.dirty = true
-	if len(e.events) < keepEvents {
-		e.events = append(e.events, x)
+	e.published.outdated = true
+	if len(e.published.events) < keepEvents {
+		e.published.events = append(e.published.events, x)
 	}
 }
 

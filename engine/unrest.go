@@ -15,7 +15,7 @@ func (e *Engine) restless(from member.NodeID, plan string) {
 	if from != e.replica.Coordinator() {
 		return
 	}
-	e.dirty = true
+	e.published.outdated = true
 	e.alarms.clear(unrestAlarm)
 	if plan != "" {
 		e.alarms.raise(ops.Alarm{Kind: unrestAlarm, Text: "transition loop: the cluster keeps repeating the same actions: " + plan,

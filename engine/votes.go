@@ -84,7 +84,7 @@ func (e *Engine) quorumIn(in quorum.Input) {
 func (e *Engine) voted(s quorum.State) {
 	was := e.votes
 	e.votes = s
-	e.dirty = true
+	e.published.outdated = true
 	e.stand()
 	e.counted(was, s)
 	if !e.replica.Synced() {
@@ -121,7 +121,7 @@ func (e *Engine) unlike() []ops.Alarm {
 	var out []ops.Alarm
 	own, others := e.quorum.Unlike()
 	for _, p := range others {
-		out = append(out, ops.Alarm{Kind: UnlikeAlarm, Source: e.nameOf(p.Node), Since: e.viewAt, Last: e.now.Wall, Count: 1,
+		out = append(out, ops.Alarm{Kind: UnlikeAlarm, Source: e.nameOf(p.Node), Since: e.published.viewAt, Last: e.now.Wall, Count: 1,
 			Text:   fmt.Sprintf("the configuration file on %s has %d votes in total, but the one on %s has %d", e.nameOf(p.Node), p.Configured, e.name, own),
 			Remedy: "run \"mainstay cluster reload\" on a node that has the correct file"})
 	}

@@ -66,8 +66,9 @@ type Machine struct {
 	unrecorded []success
 	fencedIn   map[string]uint64 // by node: the ring of the request of its last successful fencing
 
-	holds   holds
-	history history
+	registrations *cib.Elem // devices registered outside the configuration
+	holds         holds
+	history       history
 }
 
 // request is the record of one request. The zero value means that nothing is known of it.
@@ -204,6 +205,17 @@ func (m *Machine) Synced(f cluster.Facts, x replica.InSync) (out effect.List) {
 	}
 	m.deferred = nil
 	return out
+}
+
+// UpdateRegistrations reports whether a change of the CIB has changed the devices that were registered
+// with stonith_admin.
+func (m *Machine) UpdateRegistrations(x replica.Changed) bool {
+	if x.Update != nil && len(x.Update.Edits) == 0 { // the search would visit the state of every node
+		return false
+	}
+	old := m.registrations
+	m.registrations = cib.Registered(x.New)
+	return m.registrations != old
 }
 
 // VerifyPower has the devices asked about the running nodes, if their evidence could save time.

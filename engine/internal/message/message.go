@@ -5,7 +5,7 @@
 // message in which it knows no field, so a new kind that may reach one is sent together with an
 // empty Remember, which has no effect.
 //
-// A [Sender] and a [Receiver] split and join messages that exceed the provider's limit. Their
+// A [Transport] splits and joins messages that exceed the provider's limit. Its
 // invariant: all members handle a large message at the position of its last fragment in the agreed
 // order, and only if all its fragments were delivered in one membership.
 package message

@@ -12,7 +12,7 @@ import (
 )
 
 func TestOnlyBurstsWait(t *testing.T) {
-	var s Sender
+	var s Transport
 	order, now := &Message{Order: &Order{}}, time.Second
 	wait := func(at time.Duration, m *Message) time.Duration { return s.Send(at, m, nil, false)[0].Within }
 	for range 10 * burstSize {
@@ -39,22 +39,20 @@ func TestFragmentsAreSentAgainInTheNextMembership(t *testing.T) {
 	if _, err := rand.NewChaCha8([32]byte{}).Read(payload); err != nil {
 		t.Fatal(err)
 	}
-	var s Sender
-	var r Receiver
+	var s Transport
 	deliver := func(list []ring.Submit) (whole []byte) {
 		for _, x := range list {
 			m, err := Decode(x.Payload)
 			if err != nil || len(x.Payload) > ring.MaxPayload || x.Safe != (m.Fragment.Index == m.Fragment.Of-1) {
 				t.Fatalf("a fragment of %d bytes, safe %t: %v", len(x.Payload), x.Safe, err)
 			}
-			if whole, err = r.Add(1, *m.Fragment); err != nil {
+			if whole, err = s.Receive(1, true, *m.Fragment); err != nil {
 				t.Fatal(err)
 			}
 		}
 		return whole
 	}
 	install := func(seq uint64) []ring.Submit {
-		r.Install(member.RingID{Seq: seq})
 		return s.Install(member.RingID{Seq: seq})
 	}
 
@@ -69,7 +67,7 @@ func TestFragmentsAreSentAgainInTheNextMembership(t *testing.T) {
 	if len(again) != len(first) || !bytes.Equal(deliver(again), payload) {
 		t.Errorf("%d fragments were sent again, want the %d of the update", len(again), len(first))
 	}
-	if s.Delivered(1); install(3) != nil {
+	if install(3) != nil {
 		t.Error("a delivered message was sent again")
 	}
 }
