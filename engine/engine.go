@@ -126,14 +126,14 @@ type Engine struct {
 	attributes *attributes.Machine
 	transport  message.Transport
 
-	// What is on its way.
+	// Work in progress.
 	out     []Effect                 // of this step; the memory is reused, as is that of ringOut
 	ringOut []ring.Effect            // see ringIn
 	batch   replica.Update           // status changes that wait for the end of the step
 	clients map[uint64]waitingClient // by the number of their update
 	disk    disk
 
-	// What operators see.
+	// State for displays.
 	published  published
 	alarms     alarms
 	degraded   degradations

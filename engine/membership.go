@@ -55,7 +55,7 @@ func (e *Engine) install(x ring.Install) {
 
 // inSync begins the second stage.
 func (e *Engine) inSync(x replica.InSync) {
-	// What waited for the CIB comes before the first plan, which must take it into account.
+	// Work that waited for the CIB comes before the first plan, which must take it into account.
 	e.published.outdated = true
 	e.updateDegraded(nil)
 	e.quorumIn(quorum.Agreed{})

@@ -21,7 +21,7 @@ func groups() order {
 // so that the basic state machines meet only in the packages that combine them.
 func pureLayers() order {
 	return order{
-		{"member", "heap", "editdist", "jsonread", "promtext", "packaging"},
+		{"member", "heap", "editdist", "jsonread", "promtext", "packaging", "protocol"},
 		{"cib"},
 		{"agent", "conf"},
 		{"graph", "status"},
@@ -37,6 +37,12 @@ func pureLayers() order {
 // phases is the order of the scheduler's shared data and phases.
 func phases() order {
 	return chain("sched/", "value slab stable report model setting agenda preference unpack state constraint place act order emit show")
+}
+
+// machines is the order of the engine's own packages. Its state machines meet only in the engine.
+func machines() order {
+	o := chain("engine/internal/", "message effect cluster")
+	return append(o, []string{"engine/internal"})
 }
 
 // chain returns an order with one directory in each layer.
@@ -81,7 +87,7 @@ func checkImport(from, to string) string {
 	if within(from, "test", "bench", "examples") {
 		return ""
 	}
-	for _, o := range []order{groups(), pureLayers(), phases()} {
+	for _, o := range []order{groups(), pureLayers(), phases(), machines()} {
 		if why := o.check(from, to); why != "" {
 			return why
 		}
@@ -90,6 +96,8 @@ func checkImport(from, to string) string {
 	switch {
 	case isPure(from) && !isPure(to):
 		return "pure packages import only pure packages"
+	case isMachine(from) && isMachine(to):
+		return "only the engine connects its state machines"
 	case within(to, "cmd", "test", "bench"):
 		return "programs and tests are not libraries"
 	case within(from, "cmd") && to != "internal/cli":
@@ -111,6 +119,11 @@ func checkImport(from, to string) string {
 // isService reports whether a package is one of the daemon's services around the event loop.
 func isService(pkg string) bool {
 	return path.Dir(pkg) == "internal/node" && pkg != "internal/node/daemon" && pkg != "internal/node/process"
+}
+
+func isMachine(pkg string) bool {
+	dir, _ := machines().locate(pkg)
+	return dir == "engine/internal"
 }
 
 func isFamily(pkg string) bool {

@@ -21,7 +21,7 @@ func TestImportRules(t *testing.T) {
 		{"internal/adapter/new", "engine", false},
 
 		{"engine", "engine/internal/new", true},
-		{"engine/internal/new", "engine/internal/other", true},
+		{"engine/internal/new", "engine/internal/effect", true},
 		{"engine/internal/new", "control", true},
 		{"engine/internal/new", "internal/host", false},
 		{"replica/internal/new", "cib/option", true},

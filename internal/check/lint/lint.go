@@ -150,6 +150,8 @@ func Rules() []Rule {
 		{"imports", checkImports},
 		{"purity", checkPurity},
 		{"workflows", checkWorkflows},
+		{"engine", checkEngineSize},
+		{"versions", checkVersionComparisons},
 		{"options", checkOptionReaders},
 		{"size", checkSize},
 		{"names", checkNames},

@@ -17,11 +17,11 @@ func rawReaders() []string {
 		// These edit or print the document.
 		"shell/", "intent/", "errand/errand.go", "colo/view.go",
 		// These maintain the properties that the cluster writes itself.
-		"replica/", "engine/watchdog.go",
+		"replica/", "engine/internal/selffence/terms.go",
 		// Checkers and input generators must not depend on the code that they test.
 		"internal/lab/sim/", "internal/check/conformance/", "internal/lab/rehearse/model.go", "test/",
 		// These look for every guest node that may have a history, whichever rules hold now.
-		"engine/clean.go", "engine/inherit.go",
+		"engine/internal/cleanup/",
 		"graph/xml.go",                     // a transition graph has attributes of the same names
 		"internal/compat/crmtools/rule.go", // crm_rule evaluates a single rule
 		// These read the meta-attributes of alerts and operations.
