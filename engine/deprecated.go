@@ -15,6 +15,30 @@ import (
 // Deprecated: Use [ops.Alarm].
 type Alarm = ops.Alarm
 
+// Former names of inputs and effects.
+type (
+	// Deprecated: Use [CheckResource].
+	Stirred = CheckResource
+	// Deprecated: Use [ClearAlarm].
+	Calm = ClearAlarm
+	// Deprecated: Use [RaiseAlarm].
+	Trouble = RaiseAlarm
+	// Deprecated: Use [KillCorosync].
+	PutOut = KillCorosync
+	// Deprecated: Use [ClockSet].
+	Jumped = ClockSet
+	// Deprecated: Use [QuorumChanged].
+	Standing = QuorumChanged
+)
+
+// Former names of alarm kinds.
+const (
+	// Deprecated: Use [UnconfirmedAlarm].
+	DoubtAlarm = UnconfirmedAlarm
+	// Deprecated: Use [NodeListAlarm].
+	UnlikeAlarm = NodeListAlarm
+)
+
 // Request bodies that predate package ops. The engine still accepts them.
 type (
 	// Edit changes the CIB.

@@ -232,12 +232,12 @@ func (e *Engine) routeInput(in Input) {
 		e.request(in)
 	case Shutdown:
 		e.apply(e.shutdown.Begin(e.facts(), e.isAdmitted()))
-	case Trouble:
+	case RaiseAlarm:
 		e.alarms.raiseFor(in.Alarm, in.For, e.now)
 		e.published.outdated = true
-	case Stirred:
+	case CheckResource:
 		e.lrmIn(lrm.Check{Rsc: in.Rsc, Wall: e.wall()})
-	case Jumped:
+	case ClockSet:
 		e.controlIn(control.Jumped{})
 	case Multicast:
 		e.ringIn(ring.Submit{Payload: append([]byte{message.External}, in.Payload...)})
@@ -245,7 +245,7 @@ func (e *Engine) routeInput(in Input) {
 		e.configure(in.Conf)
 	case DeviceVote:
 		e.quorumIn(in.Device)
-	case Calm:
+	case ClearAlarm:
 		if in.Source != "" {
 			e.alarms.end(in.Kind, in.Source)
 		} else {

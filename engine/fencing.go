@@ -20,8 +20,8 @@ const FencingFile = fencing.HistoryFile
 const (
 	// HeldAlarm says that a fence device may be about to take down a node that is online.
 	HeldAlarm = fencing.HeldAlarm
-	// DoubtAlarm says that a lost node cannot be confirmed off, so its resources are not recovered.
-	DoubtAlarm = fencing.UnconfirmedAlarm
+	// UnconfirmedAlarm says that a lost node cannot be confirmed off, so its resources are not recovered.
+	UnconfirmedAlarm = fencing.UnconfirmedAlarm
 )
 
 // DecodeFencing reads FencingFile, which may be missing.

@@ -97,7 +97,7 @@ func (c *closedGroup) feed(now time.Duration, in group.Input) []ring.Effect {
 		case group.Note:
 			out = append(out, ring.Note{Level: ring.Level(x.Level), Text: x.Text, Attrs: x.Attrs})
 		case group.PutOut:
-			c.emit(PutOut{x.Node})
+			c.emit(KillCorosync{x.Node})
 		case group.Gone:
 			if x.Why != "" {
 				out = append(out, ring.Note{Level: ring.Error, Text: x.Why})

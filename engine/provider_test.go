@@ -116,7 +116,7 @@ func TestOnCorosync(t *testing.T) {
 	s.step(Tick{})
 	s.now += 6 * time.Second
 	s.step(Tick{})
-	if !s.wants(PutOut{2}) {
+	if !s.wants(KillCorosync{2}) {
 		t.Error("node 2's daemon does not say where it stands, and stays")
 	}
 }
@@ -130,7 +130,7 @@ func (s *seat) reply(id uint64) error {
 	return errors.New("no reply")
 }
 
-func (s *seat) wants(e PutOut) bool {
+func (s *seat) wants(e KillCorosync) bool {
 	for _, x := range s.out {
 		if x == Effect(e) {
 			return true

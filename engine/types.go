@@ -66,13 +66,13 @@ type (
 	}
 	// Shutdown asks the node to stop what it runs and to leave.
 	Shutdown struct{}
-	// Trouble reports something that operators should see in the status.
-	Trouble struct {
+	// RaiseAlarm shows an alarm in the status.
+	RaiseAlarm struct {
 		ops.Alarm
-		For time.Duration // after which the alarm ends by itself; 0: Calm ends it
+		For time.Duration // after which the alarm ends by itself; 0: ClearAlarm ends it
 	}
-	// Jumped says that somebody set the wall clock.
-	Jumped struct{}
+	// ClockSet says that the wall clock was set.
+	ClockSet struct{}
 	// DeviceVote is what the quorum device says to this node.
 	DeviceVote struct{ Device quorum.Device }
 	// Multicast asks for a program's message to be delivered to all members in the
@@ -84,37 +84,36 @@ type (
 	Group struct{ In group.Input }
 	// Votes is a count of the votes by an installed Corosync.
 	Votes struct{ State quorum.State }
-	// Stirred says that something happened to a resource that runs here: its monitors
-	// look at once.
-	Stirred struct{ Rsc string }
-	// Calm ends the Troubles of this kind, all or those from one source.
-	Calm struct{ Kind, Source string }
+	// CheckResource runs the monitors of a local resource at once, because its state may have changed.
+	CheckResource struct{ Rsc string }
+	// ClearAlarm ends the raised alarms of a kind: all, or those of one source.
+	ClearAlarm struct{ Kind, Source string }
 	// LinkState is the state of a link to a peer, for status displays.
 	LinkState struct{ member.Link }
 )
 
-func (Tick) input()        {}
-func (Packet) input()      {}
-func (Overdue) input()     {}
-func (Forecast) input()    {}
-func (Silence) input()     {}
-func (Heard) input()       {}
-func (Unreachable) input() {}
-func (Paused) input()      {}
-func (Done) input()        {}
-func (Written) input()     {}
-func (Request) input()     {}
-func (Shutdown) input()    {}
-func (Jumped) input()      {}
-func (Trouble) input()     {}
-func (LinkState) input()   {}
-func (Multicast) input()   {}
-func (Group) input()       {}
-func (Votes) input()       {}
-func (Stirred) input()     {}
-func (Calm) input()        {}
-func (Configure) input()   {}
-func (DeviceVote) input()  {}
+func (Tick) input()          {}
+func (Packet) input()        {}
+func (Overdue) input()       {}
+func (Forecast) input()      {}
+func (Silence) input()       {}
+func (Heard) input()         {}
+func (Unreachable) input()   {}
+func (Paused) input()        {}
+func (Done) input()          {}
+func (Written) input()       {}
+func (Request) input()       {}
+func (Shutdown) input()      {}
+func (ClockSet) input()      {}
+func (RaiseAlarm) input()    {}
+func (LinkState) input()     {}
+func (Multicast) input()     {}
+func (Group) input()         {}
+func (Votes) input()         {}
+func (CheckResource) input() {}
+func (ClearAlarm) input()    {}
+func (Configure) input()     {}
+func (DeviceVote) input()    {}
 
 // Effect is what the node wants of its machine.
 type Effect interface{ effect() }
@@ -126,8 +125,8 @@ type (
 		To   member.NodeID
 		Data []byte
 	}
-	// PutOut asks for Corosync to be ended on a node whose daemon is stuck.
-	PutOut struct{ Node member.NodeID }
+	// KillCorosync terminates Corosync on a node whose daemon is stuck.
+	KillCorosync struct{ Node member.NodeID }
 	// Run runs an agent.
 	Run struct {
 		Tag  uint64
@@ -167,8 +166,8 @@ type (
 	// NewKey gives the node a new cluster key beside the present one; if Key is
 	// empty the one before the present is no longer good.
 	NewKey struct{ Key []byte }
-	// Standing tells the quorum device's client where the node stands.
-	Standing struct {
+	// QuorumChanged passes the membership and the votes to the quorum device's client.
+	QuorumChanged struct {
 		View  member.View
 		Votes quorum.State
 	}
@@ -194,21 +193,21 @@ type (
 	}
 )
 
-func (Send) effect()      {}
-func (PutOut) effect()    {}
-func (Run) effect()       {}
-func (Foresee) effect()   {}
-func (Preload) effect()   {}
-func (Kill) effect()      {}
-func (Write) effect()     {}
-func (Reply) effect()     {}
-func (Log) effect()       {}
-func (NewConfig) effect() {}
-func (NewKey) effect()    {}
-func (Standing) effect()  {}
-func (Message) effect()   {}
-func (Panic) effect()     {}
-func (Exit) effect()      {}
+func (Send) effect()          {}
+func (KillCorosync) effect()  {}
+func (Run) effect()           {}
+func (Foresee) effect()       {}
+func (Preload) effect()       {}
+func (Kill) effect()          {}
+func (Write) effect()         {}
+func (Reply) effect()         {}
+func (Log) effect()           {}
+func (NewConfig) effect()     {}
+func (NewKey) effect()        {}
+func (QuorumChanged) effect() {}
+func (Message) effect()       {}
+func (Panic) effect()         {}
+func (Exit) effect()          {}
 
 // Level is the weight of a Log; its values are those of log/slog.
 type Level int

@@ -100,7 +100,7 @@ func (e *Engine) voted(s quorum.State) {
 // stand tells the quorum device's client where this node stands.
 func (e *Engine) stand() {
 	if e.cfg.Conf.Quorum.Device != nil && e.replica.Capabilities().OwnQuorum {
-		e.emit(Standing{View: e.view, Votes: e.votes})
+		e.emit(QuorumChanged{View: e.view, Votes: e.votes})
 	}
 }
 
@@ -112,16 +112,16 @@ func (e *Engine) publishVotes() {
 	}
 }
 
-// UnlikeAlarm is the kind of the alarm that members have different lists of nodes, as when one
+// NodeListAlarm is the kind of the alarm that members have different lists of nodes, as when one
 // was off while the list changed. In a split they would not agree on what a majority is.
-const UnlikeAlarm = "different node lists"
+const NodeListAlarm = "different node lists"
 
 // unlike are those alarms as they stand now.
 func (e *Engine) unlike() []ops.Alarm {
 	var out []ops.Alarm
 	own, others := e.quorum.Unlike()
 	for _, p := range others {
-		out = append(out, ops.Alarm{Kind: UnlikeAlarm, Source: e.nameOf(p.Node), Since: e.published.viewAt, Last: e.now.Wall, Count: 1,
+		out = append(out, ops.Alarm{Kind: NodeListAlarm, Source: e.nameOf(p.Node), Since: e.published.viewAt, Last: e.now.Wall, Count: 1,
 			Text:   fmt.Sprintf("the configuration file on %s has %d votes in total, but the one on %s has %d", e.nameOf(p.Node), p.Configured, e.name, own),
 			Remedy: "run \"mainstay cluster reload\" on a node that has the correct file"})
 	}

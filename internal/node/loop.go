@@ -52,7 +52,7 @@ type Loop struct {
 	// Stepped is called after each step of Run.
 	Stepped func()
 	// Standing is called when the quorum device should know where the node stands.
-	Standing func(engine.Standing)
+	Standing func(engine.QuorumChanged)
 	// Reconfigure is called when the cluster agreed on another configuration file.
 	Reconfigure func(text string)
 	// Adopted is called when settings of an installed Corosync took the place of the file's.
@@ -171,7 +171,7 @@ func (l *Loop) Feed(c host.Completion) {
 	case host.Exited:
 		l.exited(c)
 	case host.Stirred:
-		l.engineIn(engine.Stirred{Rsc: c.About})
+		l.engineIn(engine.CheckResource{Rsc: c.About})
 	case Call:
 		l.nextCall++
 		l.calls[l.nextCall] = c.Answer
@@ -182,7 +182,7 @@ func (l *Loop) Feed(c host.Completion) {
 		l.startCheck(c)
 	case Look:
 		c.Answer(l.links())
-	case engine.Group, engine.Votes, engine.Calm, engine.Trouble, engine.SBDState, engine.SBDDisks, engine.LinkState, engine.Forecast, engine.Computed:
+	case engine.Group, engine.Votes, engine.ClearAlarm, engine.RaiseAlarm, engine.SBDState, engine.SBDDisks, engine.LinkState, engine.Forecast, engine.Computed:
 		l.engineIn(c.(engine.Input))
 	case CorosyncSettings:
 		l.adopt(c)
@@ -237,9 +237,9 @@ func (l *Loop) noticeJump() {
 	by := offset - l.offset
 	if l.offset != 0 && (by > jump || by < -jump) {
 		l.log.Warn("system clock jumped", "event", "alarm", "kind", "clock jump", "by_ms", by.Milliseconds())
-		l.engineIn(engine.Trouble{For: alarmTime, Alarm: ops.Alarm{Kind: "clock jump", Source: l.setup.node(),
+		l.engineIn(engine.RaiseAlarm{For: alarmTime, Alarm: ops.Alarm{Kind: "clock jump", Source: l.setup.node(),
 			Text: fmt.Sprintf("the system clock jumped by %v", by.Round(time.Millisecond)), Remedy: "check time synchronisation (NTP) on this node"}})
-		l.engineIn(engine.Jumped{})
+		l.engineIn(engine.ClockSet{})
 	}
 	l.offset = offset
 }
@@ -296,13 +296,13 @@ func (l *Loop) wireIn(in wire.Input) {
 			l.engineIn(engine.LinkState(x))
 		case wire.Alarm:
 			l.log.Warn("alarm", "event", "alarm", "kind", x.Kind, "source", x.Source, "count", x.Count)
-			a := engine.Trouble{Alarm: ops.Alarm{Kind: string(x.Kind), Source: x.Source, Text: x.Text, Count: x.Count}}
+			a := engine.RaiseAlarm{Alarm: ops.Alarm{Kind: string(x.Kind), Source: x.Source, Text: x.Text, Count: x.Count}}
 			if !x.Stands {
 				a.For = alarmTime
 			}
 			l.engineIn(a)
 		case wire.Over:
-			l.engineIn(engine.Calm{Kind: string(x.Kind), Source: x.Source})
+			l.engineIn(engine.ClearAlarm{Kind: string(x.Kind), Source: x.Source})
 		default:
 			panic(fmt.Sprintf("node: unknown effect %T of the links", x))
 		}
@@ -318,7 +318,7 @@ func (l *Loop) engineIn(in engine.Input) {
 			l.evidence = append(l.evidence, wire.GiveUp(x))
 		case engine.Fenced:
 			l.evidence = append(l.evidence, wire.Fenced(x))
-		case engine.PutOut:
+		case engine.KillCorosync:
 			l.group.PutOut(x.Node, "its daemon is not responding")
 		case engine.Run:
 			l.start(x)
@@ -359,7 +359,7 @@ func (l *Loop) engineIn(in engine.Input) {
 			if l.Rekey != nil {
 				l.Rekey(x.Key)
 			}
-		case engine.Standing:
+		case engine.QuorumChanged:
 			if l.Standing != nil {
 				l.Standing(x)
 			}

@@ -109,7 +109,7 @@ func NewLoop(s Setup) (*Loop, error) {
 		return nil, err
 	}
 	for _, a := range alarms {
-		l.engineIn(engine.Trouble{Alarm: a})
+		l.engineIn(engine.RaiseAlarm{Alarm: a})
 	}
 	l.engineIn(engine.Tick{})
 	return l, nil

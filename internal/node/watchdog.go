@@ -82,7 +82,7 @@ func (l *Loop) watchdog() {
 		} else if !l.guard.hurt {
 			l.guard.hurt = true
 			l.log.Error("cannot arm the watchdog; this node is leaving the cluster", "error", err)
-			l.engineIn(engine.Trouble{Alarm: ops.Alarm{Kind: "watchdog", Source: l.setup.node(), Text: err.Error(), Remedy: "fix the watchdog error, then start the node again"}})
+			l.engineIn(engine.RaiseAlarm{Alarm: ops.Alarm{Kind: "watchdog", Source: l.setup.node(), Text: err.Error(), Remedy: "fix the watchdog error, then start the node again"}})
 			l.engineIn(engine.Shutdown{})
 		}
 	}

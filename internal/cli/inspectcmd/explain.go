@@ -94,7 +94,7 @@ func (a *app) live(ctx context.Context, in sched.Input, past bool) (insight.Live
 		return out, err
 	}
 	for _, x := range n.Alarms {
-		if x.Kind == engine.DoubtAlarm {
+		if x.Kind == engine.UnconfirmedAlarm {
 			out.Doubts = append(out.Doubts, x.Text)
 		}
 	}

@@ -97,15 +97,15 @@ func TestSimOldNodeList(t *testing.T) {
 	rest()
 	c.Expel("n1", "n5")
 	rest()
-	if c.hasAlarm(engine.UnlikeAlarm) {
+	if c.hasAlarm(engine.NodeListAlarm) {
 		t.Error("an alarm while all members have the new list")
 	}
 	c.Machine("n4").StartDaemon()
-	if rest(); !c.hasAlarm(engine.UnlikeAlarm) || c.state["n1"].Quorum.Expected != 4 {
+	if rest(); !c.hasAlarm(engine.NodeListAlarm) || c.state["n1"].Quorum.Expected != 4 {
 		t.Errorf("n4 is back with the old list: alarms %v, votes %+v", c.state["n1"].Alarms, c.state["n1"].Quorum)
 	}
 	c.reconfigure("n1", c.confText, func() {})
-	if rest(); c.hasAlarm(engine.UnlikeAlarm) || c.state["n4"].Quorum.Expected != 4 {
+	if rest(); c.hasAlarm(engine.NodeListAlarm) || c.state["n4"].Quorum.Expected != 4 {
 		t.Errorf("after a reload: alarms %v, votes %+v", c.state["n4"].Alarms, c.state["n4"].Quorum)
 	}
 }

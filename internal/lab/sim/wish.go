@@ -369,7 +369,7 @@ func (c *Cluster) Undo(limit time.Duration) bool {
 			c.Ask(c.Machines[0].Name, ops.Refresh{Resource: s.ID}, func(engine.Reply) {})
 		}
 	}
-	if c.confText != nil && c.hasAlarm(engine.UnlikeAlarm) {
+	if c.confText != nil && c.hasAlarm(engine.NodeListAlarm) {
 		c.reconfigure(c.Machines[0].Name, c.confText, func() {})
 	}
 	c.laws.excused = false

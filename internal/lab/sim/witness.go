@@ -55,12 +55,12 @@ func newWitness(w *World) *witness {
 }
 
 // seat gives a daemon that starts its client; the loop tells that where the node stands.
-func (w *witness) seat(m *Machine, c *conf.Config, self member.NodeID) func(engine.Standing) {
+func (w *witness) seat(m *Machine, c *conf.Config, self member.NodeID) func(engine.QuorumChanged) {
 	config := node.DeviceClient(c, self)
 	config.TLS = qdevice.TLSOff
 	s := &seat{witness: w, m: m, life: m.life, client: qdevice.NewClient(config)}
 	w.seats = append(w.seats, s)
-	return func(x engine.Standing) {
+	return func(x engine.QuorumChanged) {
 		if x.View.Ring.IsZero() {
 			return
 		}

@@ -120,14 +120,14 @@ func (g *gatherer) reviewQuorumDevice(s *ops.State) {
 	switch {
 	case d == nil || !slices.ContainsFunc(s.Quorum.Voters, func(v ops.Voter) bool { return v.Node == s.SelfID && !v.DeviceAlive }):
 		if g.alarmRaised {
-			g.cfg.Raise(engine.Calm{Kind: deviceAlarm})
+			g.cfg.Raise(engine.ClearAlarm{Kind: deviceAlarm})
 		}
 		g.deviceLost, g.alarmRaised = time.Time{}, false
 	case g.deviceLost.IsZero():
 		g.deviceLost = time.Now()
 	case !g.alarmRaised && time.Since(g.deviceLost) >= deviceAlarmDelay:
 		g.alarmRaised = true
-		g.cfg.Raise(engine.Trouble{Alarm: ops.Alarm{Kind: deviceAlarm, Source: d.Host,
+		g.cfg.Raise(engine.RaiseAlarm{Alarm: ops.Alarm{Kind: deviceAlarm, Source: d.Host,
 			Text: "the quorum device is unreachable, so a node failure can cause a loss of quorum", Remedy: `run "mainstay doctor"`}})
 	}
 }

@@ -41,11 +41,11 @@ func newOutside(cfg Config, c *conf.Config, self conf.Node, h host.Host) *outsid
 		case corosync.Trouble:
 			if x.Text == "" {
 				cfg.Log.Info("connected to Corosync", "event", "corosync")
-				h.Inject(engine.Calm{Kind: alarmKind})
+				h.Inject(engine.ClearAlarm{Kind: alarmKind})
 				return
 			}
 			cfg.Log.Error(x.Text, "event", "corosync")
-			h.Inject(engine.Trouble{Alarm: ops.Alarm{Kind: alarmKind, Source: self.Name, Text: x.Text}})
+			h.Inject(engine.RaiseAlarm{Alarm: ops.Alarm{Kind: alarmKind, Source: self.Name, Text: x.Text}})
 		}
 	}
 	return &outside{corosync.New(corosync.Config{Self: self.ID, PID: uint32(os.Getpid()), Log: cfg.Log, Tell: tell}), cfg.ConfigFile, node.CorosyncConfig}

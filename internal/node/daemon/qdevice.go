@@ -36,7 +36,7 @@ type arbiter struct {
 	device *device.Device // nil: none is configured
 	used   *conf.Config
 	key    []byte // see witnessKey
-	last   engine.Standing
+	last   engine.QuorumChanged
 }
 
 // configure starts, restarts or ends the client, as the newest configuration wants
@@ -84,14 +84,14 @@ func sameDevice(x, y *conf.Config) bool {
 }
 
 // standing passes on where the node stands. It runs in the loop.
-func (a *arbiter) standing(s engine.Standing) {
+func (a *arbiter) standing(s engine.QuorumChanged) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.last = s
 	a.stand(s)
 }
 
-func (a *arbiter) stand(s engine.Standing) {
+func (a *arbiter) stand(s engine.QuorumChanged) {
 	if a.device != nil {
 		a.device.Stand(s.View, s.Votes, node.ListNodeIDs(a.used))
 	}

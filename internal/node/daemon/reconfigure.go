@@ -95,10 +95,10 @@ const unwritten = "configuration file"
 func (c *Cluster) settle(f configFile) {
 	if err := renameio.WriteFile(c.config.ConfigFile, f.text, 0o644); err != nil {
 		c.config.Log.Error("cannot save the new configuration file", "error", err, "file", filepath.Base(c.config.ConfigFile))
-		c.host.Inject(engine.Trouble{Alarm: ops.Alarm{Kind: unwritten, Source: c.static.self,
+		c.host.Inject(engine.RaiseAlarm{Alarm: ops.Alarm{Kind: unwritten, Source: c.static.self,
 			Text: "cannot save the active configuration file: " + err.Error(), Remedy: "free up disk space, then run \"mainstay cluster reload\" on another node"}})
 	} else {
-		c.host.Inject(engine.Calm{Kind: unwritten})
+		c.host.Inject(engine.ClearAlarm{Kind: unwritten})
 	}
 	s := settled{text: f.text}
 	if f.conf.Totem.Encrypted && len(f.keys) > 0 {
