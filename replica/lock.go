@@ -35,7 +35,7 @@ func KeepLocks(lrm, earlier *cib.Elem) *cib.Elem {
 func (r *Replica) withLocks(state, earlier *cib.Elem) *cib.Elem {
 	lrm := state.Child("lrm")
 	kept := KeepLocks(lrm, earlier.Child("lrm"))
-	if kept == lrm || !r.RecordsLocks() {
+	if kept == lrm || !r.caps.ShutdownLocks {
 		return state
 	}
 	return change(state, "lrm", "", func(*cib.Elem) *cib.Elem { return kept })

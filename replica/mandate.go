@@ -166,7 +166,7 @@ func (r *Replica) yields() bool {
 
 // noQuorumPolicy decides whether updates are accepted, so all members must read it alike.
 func (r *Replica) noQuorumPolicy() string {
-	if !r.ResolvesOptions() {
+	if !r.caps.ResolvedOptions {
 		return cib.StoredProperty(r.root, string(option.NoQuorumPolicy), "")
 	}
 	return option.NoQuorumPolicy.Get(cib.OptionsAsWritten(r.root))
