@@ -32,7 +32,7 @@ func (m *Machine) recordHistory(f cluster.Facts, in Up, isNew bool) (out effect.
 		// The members have lost their status, and may have migrated a resource there before. The
 		// node forgets its inactive resources, so that they are probed.
 		history = history.Put(resources.Drop(func(r *cib.Elem) bool {
-			inactive := !replica.Holds(r)
+			inactive := !replica.Holds(r) && !awaitsStop(r)
 			if inactive {
 				out.Add(effect.RemoteExecutor{Node: in.Node, In: lrm.Forget{Rsc: r.ID(), Wall: f.Unix()}})
 			}
@@ -57,6 +57,20 @@ func (m *Machine) recordHistory(f cluster.Facts, in Up, isNew bool) (out effect.
 		m.listing.add(in.Node, f.Now)
 	}
 	return out
+}
+
+// awaitsStop reports whether a resource's history ends with a failed operation other than a probe.
+// The resource may not be running, but only a stop releases what it has left behind.
+func awaitsStop(r *cib.Elem) bool {
+	failure := r.ChildID("lrm_rsc_op", r.ID()+"_last_failure_0")
+	if failure == nil || failure.Get("operation") == "monitor" && failure.Get("interval") == "0" {
+		return false
+	}
+	callID := func(op *cib.Elem) int {
+		id, _ := strconv.Atoi(op.Get("call-id")) // a record without one counts as the oldest
+		return id
+	}
+	return callID(failure) >= callID(r.ChildID("lrm_rsc_op", r.ID()+"_last_0"))
 }
 
 // withOrderedStarts adds to a reported history the starts that the CIB has as ordered, and that have not

@@ -191,3 +191,22 @@ func TestSimUnprobedResourceOutlivesACleanStop(t *testing.T) {
 	c.Edit("n1", func(error) {}, propertyEdit("maintenance-mode", "false"))
 	wantOutcome(t, c, "n3", 0)
 }
+
+// A resource that has failed on a remote node still needs its stop after all members have lost
+// their status. A new probe would only find that it is not running.
+func TestSimRemoteFailureOutlastsABlackout(t *testing.T) {
+	c := volumeCluster(t, "far", "fence", 0)
+	c.Edit("n1", func(error) {}, edit(cib.OpModify, "constraints", `<rsc_location id="home" resource-discovery="always"/>`))
+	c.Run(c.Now + time.Second)
+	blackout := Fault{Kind: Blackout}
+	c.Inject(blackout)
+	c.Inject(Fault{Kind: Crash, Resource: retunedResource})
+	c.Run(c.Now + 10*time.Second)
+	c.opts.Log = true
+	c.Repair(blackout)
+	c.Run(c.Now + time.Minute)
+	if !strings.Contains(c.Story(), "retuned on far: stop: ok") {
+		t.Error("the failed resource was not stopped")
+	}
+	wantOutcome(t, c, "far", 0)
+}
