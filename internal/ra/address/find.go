@@ -105,17 +105,23 @@ func (s settings) targetLink() (netlink.Link, error) {
 	return at.link, err
 }
 
-// Routes lists one routing table. Since Linux 4.20 the kernel omits the other tables, of which the
-// local one has an entry for every address.
-func Routes(family, table int) ([]netlink.Route, error) {
+// Routes lists the wanted routes of one table. Since Linux 4.20 the kernel omits the other tables,
+// of which the local one has an entry for every address.
+func Routes(family, table int, wanted func(netlink.Route) bool) ([]netlink.Route, error) {
 	handle, err := netlink.NewHandle(unix.NETLINK_ROUTE)
 	if err != nil {
 		return nil, err
 	}
 	defer handle.Close()
 	_ = handle.SetStrictCheck(true) // without it, the library filters
-	list, err := consistentDump(func() ([]netlink.Route, error) {
-		return handle.RouteListFiltered(family, &netlink.Route{Table: table}, netlink.RT_FILTER_TABLE)
+	list, err := consistentDump(func() (list []netlink.Route, err error) {
+		err = handle.RouteListFilteredIter(family, &netlink.Route{Table: table}, netlink.RT_FILTER_TABLE, func(r netlink.Route) bool {
+			if wanted(r) {
+				list = append(list, r)
+			}
+			return true
+		})
+		return list, err
 	})
 	if errors.Is(err, unix.ENOENT) { // a table is created with its first route
 		return nil, nil

@@ -46,16 +46,15 @@ func (s settings) choose() (place, error) {
 		}
 		at.link = link
 	}
-	routes, err := Routes(s.family(), unix.RT_TABLE_MAIN)
+	routes, err := Routes(s.family(), unix.RT_TABLE_MAIN, func(r netlink.Route) bool {
+		return r.Dst != nil && r.Gw == nil && r.Type == unix.RTN_UNICAST && r.Dst.Contains(s.ip.AsSlice()) &&
+			(at.link == nil || r.LinkIndex == at.link.Attrs().Index)
+	})
 	if err != nil {
 		return at, fmt.Errorf("cannot list routes: %w", err)
 	}
 	var best *netlink.Route
 	for i, r := range routes {
-		if r.Dst == nil || r.Gw != nil || r.Type != unix.RTN_UNICAST || !r.Dst.Contains(s.ip.AsSlice()) ||
-			at.link != nil && r.LinkIndex != at.link.Attrs().Index {
-			continue
-		}
 		if ones, _ := r.Dst.Mask.Size(); ones > 0 && (best == nil || ones > size(best.Dst)) {
 			best = &routes[i]
 		}

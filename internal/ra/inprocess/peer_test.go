@@ -225,6 +225,10 @@ func TestRoutesAsTheInstalledAgent(t *testing.T) {
 		{Params: "destination=10.20.0.5/16 gateway=10.9.0.254", Steps: "start,stop", Left: "start stop"},
 		{Params: way, Steps: "!ip route add 10.20.0.0/16 via 10.9.1.254,monitor,start,stop", Left: "start"},
 		{Params: "destination=10.20.0.0/16 device=eth1", Steps: "!ip link set eth1 down,monitor,start,stop", Left: "start"},
+		{Params: way, Steps: "start,!ip route add 10.20.0.0/24 via 10.9.1.254,monitor,!ip route del 10.20.0.0/16,monitor"},
+		{Params: way, Steps: "!ip route add 10.20.0.0/15 via 10.9.0.254,monitor"},
+		{Params: way, Steps: "!ip route add 10.20.0.0/16 via 10.9.0.254 table 100; ip rule add lookup 100,monitor"},
+		{Params: "destination=10.9.0.7 device=eth0", Steps: "monitor"},
 		{Params: "", Steps: "monitor,start,stop", Left: "monitor start stop"},
 	} {
 		c.Agent = "heartbeat/Route"

@@ -71,8 +71,9 @@ func wantedRoute(given map[string]string) (r *netlink.Route, device string, ok b
 	return r, given["device"], true
 }
 
-// find looks for the route; found is nil if it is not there.
-func find(r *netlink.Route, device string) (found *netlink.Route, err error) {
+// find looks for the route; found is nil if it is not there. One that is expected is first
+// looked up by its destination.
+func find(r *netlink.Route, device string, expected bool) (found *netlink.Route, err error) {
 	if device != "" {
 		link, err := netlink.LinkByName(device)
 		if err != nil {
@@ -80,25 +81,39 @@ func find(r *netlink.Route, device string) (found *netlink.Route, err error) {
 		}
 		r.LinkIndex = link.Attrs().Index
 	}
+	matches := func(x netlink.Route) bool {
+		return x.Table == r.Table && x.Dst != nil && x.Dst.IP.Equal(r.Dst.IP) && bytes.Equal(x.Dst.Mask, r.Dst.Mask) &&
+			(device == "" || x.LinkIndex == r.LinkIndex) && (r.Gw == nil || x.Gw.Equal(r.Gw)) && (r.Src == nil || x.Src.Equal(r.Src))
+	}
+	if expected {
+		if used := routeInUse(r.Dst.IP); used != nil && matches(*used) {
+			return used, nil
+		}
+	}
 	family := netlink.FAMILY_V4
 	if len(r.Dst.IP) == net.IPv6len {
 		family = netlink.FAMILY_V6
 	}
-	list, err := address.Routes(family, r.Table)
-	if err != nil {
+	list, err := address.Routes(family, r.Table, matches)
+	if err != nil || len(list) == 0 {
 		return nil, err
 	}
-	for i, x := range list {
-		if x.Dst != nil && x.Dst.IP.Equal(r.Dst.IP) && bytes.Equal(x.Dst.Mask, r.Dst.Mask) && (device == "" || x.LinkIndex == r.LinkIndex) &&
-			(r.Gw == nil || x.Gw.Equal(r.Gw)) && (r.Src == nil || x.Src.Equal(r.Src)) {
-			return &list[i], nil
-		}
+	return &list[0], nil
+}
+
+// routeInUse returns the table entry that the kernel uses for a destination, or nil. It can prove
+// that a route exists without listing all, but not that one is missing.
+func routeInUse(destination net.IP) *netlink.Route {
+	list, err := netlink.RouteGetWithOptions(destination, &netlink.RouteGetOptions{FIBMatch: true})
+	// Before Linux 4.13, the reply is a cloned host route. Local routes are reported as in the main table.
+	if err != nil || len(list) != 1 || list[0].Flags&unix.RTM_F_CLONED != 0 || list[0].Type != unix.RTN_UNICAST {
+		return nil
 	}
-	return nil, nil
+	return &list[0]
 }
 
 func seeRoute(r *netlink.Route, device string) agent.Code {
-	found, err := find(r, device)
+	found, err := find(r, device, true)
 	switch {
 	case err != nil:
 		return host.Left
@@ -109,7 +124,7 @@ func seeRoute(r *netlink.Route, device string) agent.Code {
 }
 
 func addRoute(r *netlink.Route, device string) agent.Code {
-	found, err := find(r, device)
+	found, err := find(r, device, false)
 	if err == nil && found == nil {
 		if r.Gw == nil {
 			r.Scope = netlink.SCOPE_LINK
@@ -123,7 +138,7 @@ func addRoute(r *netlink.Route, device string) agent.Code {
 }
 
 func removeRoute(r *netlink.Route, device string) agent.Code {
-	found, err := find(r, device)
+	found, err := find(r, device, false)
 	if err == nil && found != nil {
 		err = netlink.RouteDel(found)
 	}
