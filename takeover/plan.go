@@ -38,6 +38,7 @@ type Planner struct {
 	addresses []resolve.StatelessAddress
 	permanent map[string]map[string]string // attributes of cluster nodes
 	readers   map[string][]int             // by primitive, the addresses whose plans depend on its history
+	instances map[string][]string          // by primitive, the numbered ids under which any node has a history
 }
 
 // NewPlanner returns nil if no address moves on suspicion. Date rules are evaluated at now.
@@ -68,10 +69,11 @@ func historiesRead(a resolve.StatelessAddress) []*resolve.Resource {
 }
 
 type node struct {
-	name    string
-	member  bool
-	attrs   map[string]string      // nil for a remote node
-	history map[string][]*cib.Elem // the <lrm_resource> of each instance, by primitive
+	name      string
+	member    bool
+	attrs     map[string]string   // nil for a remote node
+	history   *cib.Elem           // <lrm_resources>
+	instances map[string][]string // see Planner
 }
 
 // Plans evaluates the status of root, which must have the planner's configuration.
@@ -79,19 +81,25 @@ func (p *Planner) Plans(root *cib.Elem, members []string) Plans {
 	if p == nil {
 		return nil
 	}
+	p.instances = map[string][]string{}
+	for state := range root.Child("status").Named("node_state") {
+		for _, history := range state.Path("lrm", "lrm_resources").Kids() {
+			p.noteHistory(history.ID())
+		}
+	}
 	return p.plans(root, members, p.addresses)
 }
 
-// Changes returns the plans that may differ between two CIBs with the planner's configuration and
-// the same members. An operation's result affects only the addresses that depend on its resource.
+// Changes returns the plans that may differ from those of old, the CIB of the previous call, if the
+// members are the same. An operation's result affects only the addresses that depend on its resource.
 func (p *Planner) Changes(old, root *cib.Elem, members []string) PlanChanges {
 	changed, onlyHistory := changedHistories(old.Child("status"), root.Child("status"))
 	if !onlyHistory {
-		return PlanChanges(p.plans(root, members, p.addresses))
+		return PlanChanges(p.Plans(root, members))
 	}
 	var indexes []int
 	for _, id := range changed {
-		indexes = append(indexes, p.readers[id]...)
+		indexes = append(indexes, p.readers[p.noteHistory(id)]...)
 	}
 	if len(indexes) == 0 {
 		return nil
@@ -105,8 +113,8 @@ func (p *Planner) Changes(old, root *cib.Elem, members []string) PlanChanges {
 }
 
 // changedHistories compares two status sections, which share what has not changed. It returns the
-// primitives whose history may differ, or false if the nodes or their attributes do.
-func changedHistories(old, status *cib.Elem) (primitives []string, onlyHistory bool) {
+// ids of the histories that may differ, or false if the nodes or their attributes do.
+func changedHistories(old, status *cib.Elem) (ids []string, onlyHistory bool) {
 	if len(old.Kids()) != len(status.Kids()) {
 		return nil, false
 	}
@@ -122,42 +130,35 @@ func changedHistories(old, status *cib.Elem) (primitives []string, onlyHistory b
 		common := min(len(was), len(is))
 		for j := range common {
 			if was[j] != is[j] {
-				primitives = append(primitives, primitiveOf(was[j]), primitiveOf(is[j]))
+				ids = append(ids, was[j].ID(), is[j].ID())
 			}
 		}
 		for _, history := range slices.Concat(was[common:], is[common:]) {
-			primitives = append(primitives, primitiveOf(history))
+			ids = append(ids, history.ID())
 		}
 	}
-	return primitives, true
+	return ids, true
 }
 
-func primitiveOf(history *cib.Elem) string {
-	id, _, _ := strings.Cut(history.ID(), ":")
-	return id
+// noteHistory remembers the id of a history if it is numbered, and returns its primitive.
+func (p *Planner) noteHistory(id string) string {
+	primitive, _, numbered := strings.Cut(id, ":")
+	if numbered && !slices.Contains(p.instances[primitive], id) {
+		p.instances[primitive] = append(p.instances[primitive], id)
+	}
+	return primitive
 }
 
 func (p *Planner) plans(root *cib.Elem, members []string, addresses []resolve.StatelessAddress) Plans {
-	needed := map[string]bool{}
-	for _, a := range addresses {
-		for _, r := range historiesRead(a) {
-			needed[r.ID] = true
-		}
-	}
 	var nodes []node
 	for state := range root.Child("status").Named("node_state") {
 		name := state.Get("uname")
-		n := node{name, slices.Contains(members, name), maps.Clone(p.permanent[name]), map[string][]*cib.Elem{}}
+		n := node{name, slices.Contains(members, name), maps.Clone(p.permanent[name]), state.Path("lrm", "lrm_resources"), p.instances}
 		if n.attrs != nil {
 			if !n.member && !option.FencingEnabled.Get(p.config.Options()) {
 				continue // nothing clears its history, and the scheduler ignores it
 			}
 			maps.Copy(n.attrs, p.config.InstanceAttributes(state.Child("transient_attributes")))
-		}
-		for _, history := range state.Path("lrm", "lrm_resources").Kids() {
-			if id := primitiveOf(history); needed[id] {
-				n.history[id] = append(n.history[id], history)
-			}
 		}
 		nodes = append(nodes, n)
 	}
@@ -287,5 +288,9 @@ func (n node) runs(r *resolve.Resource) bool {
 }
 
 func (n node) anyInstance(r *resolve.Resource, test func(history *cib.Elem) bool) bool {
-	return slices.ContainsFunc(n.history[r.ID], test)
+	passes := func(id string) bool {
+		history := n.history.ChildID("lrm_resource", id)
+		return history != nil && test(history)
+	}
+	return passes(r.ID) || slices.ContainsFunc(n.instances[r.ID], passes)
 }
