@@ -33,7 +33,8 @@ func growthRow(addresses int, peer stack) row {
 
 // measureGrowth yields the figures of growthRow once. It leaves a node powered off.
 func measureGrowth(ctx context.Context, c *cluster) ([][]float64, error) {
-	load, err := c.timeScript(ctx, "cibadmin --create --scope resources --xml-pipe <<'END'\n"+addressesXML(c.setup)+"\nEND\ncrm_resource --wait")
+	load, err := c.timeScript(ctx, fmt.Sprintf("cibadmin --create --scope resources --xml-pipe <<'END'\n%s\nEND\ncrm_resource --wait --timeout=%.0fs",
+		addressesXML(c.setup), waitLimit.Seconds()))
 	if err == nil {
 		err = errors.Join(c.checkAddresses(c.room.Nodes()), sleep(ctx, afterLoad))
 	}

@@ -50,7 +50,8 @@ func allRows() []row {
 			{"idle node: CPU of one core", "%", 2}, {"idle node: memory (PSS)", "MiB", 0}, {"idle node: processes", "", 0}}},
 		{"standby", false, pacemaker(), group, timeStandbyOutages, seconds("standby → the address answers elsewhere (outage)")},
 		{"tools", false, pacemaker(), ten, timeTools, toolFigures()},
-		growthRow(200, pacemaker()),
+		growthRow(50, pacemaker()),
+		growthRow(200, stack{}),
 		growthRow(2000, stack{}),
 	}
 }

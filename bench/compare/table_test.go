@@ -33,8 +33,8 @@ func TestGrowthRowsWithoutPeerFigures(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got strings.Builder
-	(&table{rows: rows, results: map[cell][][]float64{{"growth-200", pacemaker().name}: {{90}, {1}, nil, nil, nil, {2}, {3}, {4}}}}).write(&got)
-	for _, want := range []string{"| 200 addresses: load and start all | 90.00 s |", "| 200 addresses: `mainstay doctor` | not applicable |",
+	(&table{rows: rows, results: map[cell][][]float64{{"growth-50", pacemaker().name}: {{90}, {1}, nil, nil, nil, {2}, {3}, {4}}}}).write(&got)
+	for _, want := range []string{"| 50 addresses: load and start all | 90.00 s |", "| 50 addresses: `mainstay doctor` | not applicable |",
 		"| 2000 addresses: load and start all | not measured |"} {
 		if !strings.Contains(got.String(), want) {
 			t.Errorf("%q is missing from:%s", want, &got)
