@@ -4,6 +4,7 @@ import (
 	"io"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mainstay/cib"
@@ -85,5 +86,19 @@ func TestHopeless(t *testing.T) {
 		if face.CodeOf(err) != x.code || err != nil && !strings.Contains(err.Error(), x.want) {
 			t.Errorf("%s: %v", x.name, err)
 		}
+	}
+}
+
+func TestBusyClusterIsEvaluatedOncePerPoll(t *testing.T) {
+	for events, want := range map[int]time.Duration{0: 50 * time.Millisecond, 10: 150 * time.Millisecond, 1000: poll} {
+		synctest.Test(t, func(t *testing.T) {
+			began, nudge := time.Now(), make(chan struct{}, events)
+			for i := range events {
+				defer time.AfterFunc(time.Duration(i+1)*10*time.Millisecond, func() { nudge <- struct{}{} }).Stop()
+			}
+			if awaitLull(t.Context(), nudge, 50*time.Millisecond); time.Since(began) != want {
+				t.Errorf("%d events: waited %v, want %v", events, time.Since(began), want)
+			}
+		})
 	}
 }
