@@ -283,7 +283,7 @@ func (e *Engine) tick() {
 	e.attrIn(attr.Tick{})
 	e.takeoverIn(takeover.Tick{})
 	e.apply(e.shutdown.Tick(e.facts()))
-	e.apply(e.remotes.Probe(e.facts()))
+	e.apply(e.remotes.Poll(e.facts()))
 	e.apply(e.cleanups.Tick(e.facts()))
 	e.apply(e.orders.Tick(e.now.Mono))
 	e.published.outdated = e.alarms.expire(e.now.Mono) || e.published.outdated

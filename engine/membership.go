@@ -14,7 +14,7 @@ import (
 )
 
 // A membership begins in two stages. The provider installs it, after it has delivered all messages of
-// the previous one. The replicas then exchange their heads and agree on one CIB, which syncs it.
+// the previous one. The replicas then exchange summaries of their state (heads) and agree on one CIB, which syncs it.
 
 // install begins the first stage. The order of its four parts matters.
 func (e *Engine) install(x ring.Install) {

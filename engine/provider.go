@@ -12,8 +12,8 @@ import (
 )
 
 // provider forms memberships and delivers messages in an agreed order: the built-in ring, or an
-// installed Corosync. Both use the ring's inputs and effects. Other differences between them
-// are in protocol.Capabilities.
+// installed Corosync. Both use the ring's inputs and effects. Only the ring has safe delivery and
+// transitional memberships. The differences on which decisions depend are in protocol.Capabilities.
 type provider interface {
 	Step(now time.Duration, in ring.Input) []ring.Effect
 	Wake() time.Duration

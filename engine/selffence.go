@@ -146,6 +146,9 @@ func readFencingSetup(root *cib.Elem, caps protocol.Capabilities) fence.Setup {
 	return fence.FromCIB(root)
 }
 
+// Without this, no lease would be renewed.
+var _ selffence.Contact = builtInRing{}
+
 // reviewSelfFencing ends every step.
 func (e *Engine) reviewSelfFencing() {
 	f := e.facts()

@@ -24,6 +24,11 @@ const (
 )
 
 // Capabilities is what all members of a membership can do.
+//
+// Some terms are those of package replica. A head is the summary of its state that each member sends
+// when a membership forms. A mandate names the last quorate membership that held a configuration, and
+// a pledge is a change made with quorum that could claim no mandate. Both decide which configuration
+// wins a merge.
 type Capabilities struct {
 	Version int
 

@@ -8,7 +8,7 @@
 // Invariants:
 //
 //   - No value outlives the reboot, fencing or shutdown of its node, except the private values of a
-//     remote node.
+//     remote node. Reboots are covered completely only with Capabilities.RebootAttributes.
 //   - A change counts as committed only if its write was delivered in the same, intact membership.
 //   - A change for a node that was removed does not make the other changes of its update fail.
 package attributes

@@ -10,7 +10,7 @@
 // Invariants:
 //
 //   - A cleanup affects only the named resource and its members.
-//   - It never deletes the record that a remote node's connection, or a guest's machine, is running.
+//   - A request never deletes the record that a remote node's connection, or a guest's machine, is running.
 //     That node would count as lost, and its resources would be started elsewhere.
 //   - A cleanup that no member applied is sent again.
 package cleanup

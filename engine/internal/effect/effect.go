@@ -82,14 +82,15 @@ func NewEvent(level Level, kind, text string, args ...any) Event {
 
 // Messages to all members.
 type (
-	// Multicast sends a message in the agreed order. With Safe, it is delivered only when every member has it.
+	// Multicast sends a message in the agreed order. With Safe, the built-in ring delivers it only when
+	// every member has it; an installed Corosync has no such guarantee.
 	Multicast struct {
 		Message message.Message
 		Safe    bool
 	}
 	// Submit sends an update of the CIB for which no client waits.
 	Submit struct{ Update replica.Update }
-	// SubmitAndReply sends an update, and answers a client's request when every member has it.
+	// SubmitAndReply sends an update, and answers a client's request after its safe delivery.
 	SubmitAndReply struct {
 		ID     uint64
 		Update replica.Update
@@ -104,7 +105,7 @@ type (
 	FlushResults struct{}
 	// WriteAttribute has a change of a transient attribute sent with those results.
 	WriteAttribute struct{ Attribute replica.Attribute }
-	// SyncAttributes sends those changes at once, and answers a client when every member has them.
+	// SyncAttributes sends those changes at once, and answers a client after their safe delivery.
 	SyncAttributes struct{ ID uint64 }
 )
 

@@ -13,10 +13,10 @@
 //
 //   - A node is recorded as off only after a successful outcome or an operator's confirmation. The
 //     record names the membership of the request, so it does not apply to a node that has rejoined since.
-//   - A request of the DC is valid only in the membership in which it was sent.
+//   - A request of the DC is accepted only in the membership in which it was sent.
 //   - The DC does not fence a node again while the record of a success is on its way.
 //   - The fencer sees a request only after the members have agreed on the CIB.
-//   - A node that outlives its own fencing does not go on as a member.
+//   - A daemon that sees a request against its own node succeed does not go on as a member.
 package fencing
 
 import (

@@ -15,7 +15,7 @@ import (
 // fragmentSize bounds the data of a fragment; its JSON is a third larger.
 const fragmentSize = ring.MaxPayload / 2
 
-// Fragment is a part of a compressed message. Number identifies the message among its sender't.
+// Fragment is a part of a compressed message. Number identifies the message among its sender's.
 type Fragment struct {
 	Ring      member.RingID
 	Number    uint64
@@ -75,7 +75,7 @@ func (t *Transport) split(m largeMessage) (out []ring.Submit) {
 
 // Receive returns the wire form of a message if this is its last fragment, and otherwise nil.
 func (t *Transport) Receive(from member.NodeID, own bool, f Fragment) ([]byte, error) {
-	if f.Ring != t.ring {
+	if f.Ring != t.ring || t.partial == nil {
 		return nil, nil
 	}
 	if f.Index == 0 {

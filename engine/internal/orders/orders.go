@@ -10,7 +10,9 @@
 //
 //   - An order is executed only in the membership in which it was sent, and only if its DC sent it.
 //   - An action that activates a resource on another machine than the member's own begins only after
-//     all members have recorded it, because fencing that member would not undo it.
+//     all members have received it, because fencing that member would not undo it. They record it
+//     (Capabilities.RecordedOrders). An installed Corosync has no safe delivery, so there a member
+//     that is partitioned at that moment can miss it.
 //   - The orders of one resource reach a member in the order in which they were given.
 package orders
 

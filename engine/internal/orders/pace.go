@@ -38,7 +38,7 @@ func (p *pacer) admit(now time.Duration, o message.Order) []message.Order {
 	}
 	l, a := p.lane(o.Node), &o.Action
 	switch {
-	case a.Task == "monitor" && a.Router == "" && agentOf(a) != agent.Connection(): // remote nodes come up together, so that they are listed together
+	case a.Task == "monitor" && a.Router == "" && agentOf(a) != agent.Connection(): // connections start together, so that one update adds their nodes to the configuration
 		l.hold(o)
 		return l.take(l.room)
 	case agent.BringsUp(a.Task) && (len(l.held) == 0 || l.heldFor[a.Rsc.ID] == 0):

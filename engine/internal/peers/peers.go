@@ -16,7 +16,8 @@
 //   - A report that a peer is off is ignored while this node hears it, and expires after
 //     [EvidenceLifetime] or when the peer is heard again.
 //   - No device is queried without quorum, or by a node that misses more than half of the members.
-//   - The DC does not plan while a lost peer is still reachable or its daemon is expected back.
+//   - The DC of a quorate partition delays planning while the daemon of a lost peer is expected back,
+//     and by one token timeout if a lost peer is still reachable.
 package peers
 
 import (

@@ -6,7 +6,7 @@
 //
 //	absent ──► starting ──► up ──► absent (stopped, lost, or taken over by another member)
 //
-// A node that asks to leave is drained while its connection is up. Afterwards the DC probes its
+// A node that asks to leave is drained while its connection is up. Afterwards the DC polls its
 // address until it is back.
 //
 // Invariants:
@@ -14,9 +14,9 @@
 //   - A node's reports reach the CIB in the order in which they were made, and only in a synced membership.
 //   - A new connection replaces the node's recorded history with the reported one, but never drops a
 //     start that is on its way to the node, nor a record that the node has lost with its journal.
-//   - A node that was connected is listed in the configuration, so it is fenced even after a restart of
-//     the whole cluster.
-//   - Neither a restart of this daemon nor the loss of one of its links makes a guest count as lost.
+//   - A remote node that was connected is listed in the configuration, so it is fenced even after a
+//     restart of the whole cluster. Guests are not listed.
+//   - A restart of this daemon does not make a guest count as lost, if it answers within reconnectTimeout.
 package remotes
 
 import (
@@ -47,7 +47,7 @@ type Machine struct {
 
 	guests   guests
 	listing  listing
-	probes   probes
+	polls    polls
 	handover handover
 
 	calls   map[uint64]call // this machine's own operations on connections, by tag
@@ -79,7 +79,7 @@ type purpose int
 
 const (
 	reconnecting purpose = iota + 1
-	probing
+	polling
 	dismissing
 )
 
@@ -196,7 +196,7 @@ func (m *Machine) Done(f cluster.Facts, tag uint64, result agent.Result) effect.
 	switch ok := result.RC == agent.OK; {
 	case c.purpose == reconnecting && !ok:
 		return m.Lost(f, c.node, result.Reason)
-	case c.purpose == probing && ok:
+	case c.purpose == polling && ok:
 		return Readmit(f, c.node)
 	}
 	return nil
@@ -204,8 +204,8 @@ func (m *Machine) Done(f cluster.Facts, tag uint64, result agent.Result) effect.
 
 // Wake is when the engine must take its next step, or 0.
 func (m *Machine) Wake() time.Duration {
-	if m.probes.due == 0 || m.listing.deadline == 0 {
-		return max(m.probes.due, m.listing.deadline)
+	if m.polls.due == 0 || m.listing.deadline == 0 {
+		return max(m.polls.due, m.listing.deadline)
 	}
-	return min(m.probes.due, m.listing.deadline)
+	return min(m.polls.due, m.listing.deadline)
 }

@@ -16,13 +16,13 @@ import (
 
 // A remote node that asks to leave gets the attribute "shutdown", for which the scheduler moves its
 // resources and stops its connection. The attribute stays while the node is down, so no start of the
-// connection fails and no resource waits for one. The DC probes the node's address meanwhile, and
+// connection fails and no resource waits for one. The DC polls the node's address meanwhile, and
 // deletes the attribute when the node answers.
 
-// probeInterval is the time between two probes of a node that has left.
-const probeInterval = 2 * time.Second
+// pollInterval is the time between two polls of a node that has left.
+const pollInterval = 2 * time.Second
 
-type probes struct{ due time.Duration } // 0 if no node is known to have left
+type polls struct{ due time.Duration } // 0 if no node is known to have left
 
 // Leaves handles a node's request to leave, which it repeats until it may. It will return at addr.
 func (m *Machine) Leaves(f cluster.Facts, node, addr string) effect.List {
@@ -56,26 +56,26 @@ func (m *Machine) ManagedChecked(f cluster.Facts, node string, asOf *cib.Elem, u
 	return effect.List{m.run(agent.Call{Name: agent.Connection(), Rsc: node, Op: agent.Dismiss}, dismissing)}
 }
 
-// Updated has the DC begin to probe after a change by which a node may have left. u is nil if the whole
+// Updated has the DC begin to poll after a change by which a node may have left. u is nil if the whole
 // CIB has changed.
 func (m *Machine) Updated(f cluster.Facts, u *replica.Update) {
-	if m.probes.due == 0 && f.IsDC() && (u == nil || slices.ContainsFunc(u.Attributes, func(a replica.Attribute) bool { return a.Name == cib.LeftAt })) {
-		m.probes.due = f.Now + probeInterval
+	if m.polls.due == 0 && f.IsDC() && (u == nil || slices.ContainsFunc(u.Attributes, func(a replica.Attribute) bool { return a.Name == cib.LeftAt })) {
+		m.polls.due = f.Now + pollInterval
 	}
 }
 
-// Probe looks for the nodes that have left, if that is due.
-func (m *Machine) Probe(f cluster.Facts) (out effect.List) {
-	if m.probes.due == 0 || f.Now < m.probes.due {
+// Poll looks for the nodes that have left, if that is due.
+func (m *Machine) Poll(f cluster.Facts) (out effect.List) {
+	if m.polls.due == 0 || f.Now < m.polls.due {
 		return nil
 	}
-	if m.probes.due = 0; !f.IsDC() {
+	if m.polls.due = 0; !f.IsDC() {
 		return nil
 	}
 	for state := range f.CIB.Child("status").Named("node_state") {
 		if addr, left := cib.Transient(state, "", cib.LeftAt); left {
-			m.probes.due = f.Now + probeInterval
-			out.Add(m.run(agent.Call{Name: agent.Connection(), Rsc: state.Get("uname"), Op: agent.Knock, Params: []cib.Attr{{Name: "at", Value: addr}}}, probing))
+			m.polls.due = f.Now + pollInterval
+			out.Add(m.run(agent.Call{Name: agent.Connection(), Rsc: state.Get("uname"), Op: agent.Knock, Params: []cib.Attr{{Name: "at", Value: addr}}}, polling))
 		}
 	}
 	return out

@@ -35,12 +35,13 @@ type guests struct {
 func (m *Machine) Inherit(previous []Guest) *cib.Elem {
 	resources := cib.New("lrm_resources")
 	for _, g := range previous {
+		m.guests.inherited = append(m.guests.inherited, g)
 		record, err := cib.Parse([]byte(g.Record))
 		if err != nil {
-			continue // the guest is recovered like one that was lost
+			continue // a probe finds the connection
 		}
 		resources = resources.Append(record)
-		m.guests.connected, m.guests.inherited = append(m.guests.connected, g), append(m.guests.inherited, g)
+		m.guests.connected = append(m.guests.connected, g)
 		m.update(g.Start.Rsc, func(c *connection) { c.up = true }) // operations wait for the connection
 	}
 	return cib.New("lrm").Append(resources)

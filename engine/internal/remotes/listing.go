@@ -19,7 +19,7 @@ type listing struct {
 	update   uint64        // the number of the update in progress; 0: none
 }
 
-// listingDelay is less than the time after which a transition overtakes connections that hang.
+// listingDelay is less than the time for which the DC lets a hanging connection delay the next transition.
 const listingDelay = 500 * time.Millisecond
 
 func (l *listing) add(node string, now time.Duration) {

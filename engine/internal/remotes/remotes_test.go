@@ -152,14 +152,14 @@ func TestNodeLeavesAndReturns(t *testing.T) {
 	}
 	for _, rc := range []agent.Code{agent.NotRunning, agent.OK} {
 		f.Now = m.Wake()
-		probe := clustertest.Find[effect.RunConnection](m.Probe(f))[0]
-		apply(t, &f, m.Done(f, probe.Tag, agent.Result{RC: rc}))
-		if _, down := f.Attribute("r1", "shutdown"); down != (rc != agent.OK) || probe.Call.Param("at") != "192.0.2.9:3121" {
-			t.Errorf("after %+v returned %v, it is down: %t", probe.Call, rc, down)
+		poll := clustertest.Find[effect.RunConnection](m.Poll(f))[0]
+		apply(t, &f, m.Done(f, poll.Tag, agent.Result{RC: rc}))
+		if _, down := f.Attribute("r1", "shutdown"); down != (rc != agent.OK) || poll.Call.Param("at") != "192.0.2.9:3121" {
+			t.Errorf("after %+v returned %v, it is down: %t", poll.Call, rc, down)
 		}
 	}
-	if f.Now = m.Wake(); m.Probe(f) != nil || m.Wake() != 0 {
-		t.Error("the probes do not end")
+	if f.Now = m.Wake(); m.Poll(f) != nil || m.Wake() != 0 {
+		t.Error("the polls do not end")
 	}
 }
 
@@ -180,5 +180,12 @@ func TestConnectionIsHandedOverOnlyAfterALinkFailure(t *testing.T) {
 	}
 	if apply(t, &f, m.LinkChanged(f, 1, true)); banned() {
 		t.Error("the ban outlasts the link's return")
+	}
+}
+
+func TestGuestWithADamagedRecordIsReconnected(t *testing.T) {
+	m := New()
+	if m.Inherit([]Guest{{Start: start("vm"), Record: "<"}}); len(m.ReconnectGuests()) != 1 {
+		t.Error("it is not")
 	}
 }

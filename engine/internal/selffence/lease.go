@@ -71,7 +71,8 @@ func excludesOtherQuorum(f cluster.Facts, chosen func(member.NodeID) bool) bool 
 func (m *Machine) Resumed(now time.Duration) { m.lease.resumed = now }
 
 // QuorumInDoubt reports whether others may have formed a quorate membership while this node waits
-// out the stall tolerance. If it still hears a quorum, one of those nodes would have made it gather.
+// out the stall tolerance. If it still hears a quorum, one of those nodes would have told it that
+// a new membership is forming.
 func (m *Machine) QuorumInDoubt(f cluster.Facts, now time.Duration, suspects []member.NodeID) bool {
 	switch {
 	case f.Tolerance == 0 || !f.Votes.Quorate:

@@ -10,14 +10,14 @@
 //	idle ──(first quorum)──► feeding ◄──► starving ──► reset
 //
 // An idle node runs nothing, so it feeds the watchdog regardless of quorum. From its first quorum on,
-// it feeds only while no other partition can be about to take over. A daemon that follows one which
-// was feeding begins as starving.
+// it feeds only while no other partition can be about to take over. Otherwise it starves the watchdog,
+// which resets it unless it resumes in time. A daemon that follows one which was feeding begins so.
 //
 // # Timeouts
 //
 // Let W be stonith-watchdog-timeout, T the stall tolerance, and S the token timeout plus the
 // consensus timeout. The base timeout d is the largest with 2d + S ≤ W. It does not depend on T, so
-// no tolerance keeps a node from starting. A W that leaves no room for d is raised by S.
+// a node can start with any tolerance. A W that leaves no room for d is raised by S; one below 2 s is refused.
 //
 // Without a tolerance, the device's timeout is d, and the others wait W after they exclude the node.
 // At worst its daemon stalls for just under d, needs S to notice the exclusion, and is reset d later.

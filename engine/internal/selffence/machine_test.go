@@ -2,11 +2,13 @@ package selffence
 
 import (
 	"errors"
+	"math"
 	"strings"
 	"testing"
 	"time"
 
 	"mainstay/cib"
+	"mainstay/engine/internal/cluster"
 	"mainstay/engine/internal/cluster/clustertest"
 	"mainstay/engine/internal/effect"
 	"mainstay/engine/internal/message"
@@ -167,6 +169,75 @@ func TestHaveWatchdogFollowsTheSetup(t *testing.T) {
 		}
 		if got := cib.StoredProperty(f.CIB, "have-watchdog", ""); got != x.want || m.UpdateProperty(f) != nil {
 			t.Errorf("with a wait of %v it is %q, and then asks for %+v", x.wait, got, m.UpdateProperty(f))
+		}
+	}
+}
+
+// confirmed is a cluster whose first node uses an SBD_WATCHDOG_TIMEOUT of a minute.
+func confirmed(t *testing.T, f cluster.Facts) (*rig, *node) {
+	r := newRig(t, Config{HasWatchdog: true, SBDTimeout: time.Minute}, f, watchdogSetup(10*time.Second))
+	r.join()
+	return r, r.nodes[0]
+}
+
+// With last_man_standing, the absent node could later have quorum with none of those that confirmed.
+func TestReceiptsMustOverlapEveryQuorum(t *testing.T) {
+	for shrinks, want := range map[bool]time.Duration{false: time.Minute, true: 3 * time.Second} {
+		f := clustertest.Facts(3)
+		f.Conf.Quorum.LastManStanding = shrinks
+		clustertest.Remove(&f, 3)
+		if _, n := confirmed(t, f); n.device.Timeout != want {
+			t.Errorf("last_man_standing: %t: armed as %+v", shrinks, n.device)
+		}
+	}
+}
+
+func TestWithdrawnExtensionMustBeConfirmedAgain(t *testing.T) {
+	r, n := confirmed(t, clustertest.Facts(3))
+	configure := func(version int) {
+		n.f.Caps = protocol.For(version, protocol.Ring)
+		_, out := n.Configure(n.f, n.setup)
+		r.apply(n, out)
+	}
+	configure(9)
+	out, _ := n.arm()
+	r.apply(n, out)
+	r.run(math.MaxInt, true)
+	if configure(protocol.Latest); n.Extension(n.f) != 0 {
+		t.Errorf("an extension of %v is used before the others know of it again", n.Extension(n.f))
+	}
+	if r.run(math.MaxInt, true); n.device.Timeout != time.Minute {
+		t.Errorf("in the end it is armed as %+v", n.device)
+	}
+}
+
+// joining is a Contact whose peers all look for a new membership.
+type joining struct{ lastRound }
+
+func (joining) GathersSince(member.NodeID, time.Duration) bool { return true }
+
+// Join messages that are read just after a stall may be as old as the stall.
+func TestJoinsRenewTheLeaseOnlyWellAfterAStall(t *testing.T) {
+	f := clustertest.Facts(3)
+	f.Tolerance, f.Operational = 8*time.Second, false
+	m := New(Config{HasWatchdog: true}, f, watchdogSetup(10*time.Second))
+	m.Resumed(f.Now)
+	for _, live := range []bool{false, false, true} {
+		clustertest.Advance(&f, f.Conf.Totem.Token/2)
+		if m.Observe(f, joining{}); m.Watchdog(f, f.Now).Live != live {
+			t.Errorf("%v after the stall, it is fed: %t", f.Now-m.lease.resumed, !live)
+		}
+	}
+}
+
+// This node may have missed the other's latest report.
+func TestOthersWaitAtLeastTheTolerance(t *testing.T) {
+	f := clustertest.Facts(3)
+	f.Tolerance = 8 * time.Second
+	m := New(Config{HasWatchdog: true, Reports: map[string]message.ArmingRecord{"n2": {}}}, f, watchdogSetup(10*time.Second))
+	for _, node := range []string{"n2", "n3", "far"} {
+		if got := m.ArmingOf(f, node).Extension; got != f.Tolerance {
+			t.Errorf("the wait for %s is extended by %v", node, got)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package selffence
 
 import (
 	"math/rand/v2"
+	"sort"
 	"testing"
 	"time"
 
@@ -22,7 +23,23 @@ type situation struct {
 	NoReceipt                   bool    // a member cannot store the reports
 	Stall                       float64 // of the excluded daemon, as a part of its device's timeout
 	Restart                     bool    // it is replaced just before the reset
+	Ending                      ending
+
+	// The tolerance may change just before. The exclusion then follows after some steps.
+	NewTolerance time.Duration
+	OthersFollow bool // the other nodes have the new tolerance too
+	Steps        int
+	StallsAtOnce bool // the daemon does not get to its device any more
 }
+
+// ending is what becomes of the excluded node's search for a membership.
+type ending int
+
+const (
+	losesQuorum ending = iota
+	keepsSearching
+	awaitsQuorumDevice
+)
 
 const tick = 50 * time.Millisecond
 
@@ -41,7 +58,9 @@ func generate(seed uint64, version int) situation {
 	// The links agree on no tolerance while a peer predates it.
 	if caps := protocol.For(version, s.Provider); caps.Suspicion && caps.WatchdogExtension {
 		s.Tolerance = sometimes(between(time.Second, time.Minute, time.Millisecond))
+		s.NewTolerance = []time.Duration{s.Tolerance, 0, between(time.Second, time.Minute, time.Millisecond)}[rng.IntN(3)]
 	}
+	s.Ending, s.OthersFollow, s.Steps, s.StallsAtOnce = ending(rng.IntN(3)), rng.IntN(2) == 0, rng.IntN(4), rng.IntN(2) == 0
 	return s
 }
 
@@ -60,6 +79,17 @@ func (s situation) start(t *testing.T) *rig {
 	return r
 }
 
+// changeTolerance leaves the cluster in the middle of that change.
+func (s situation) changeTolerance(r *rig) {
+	for i, n := range r.nodes {
+		if i == 0 || s.OthersFollow {
+			n.f.Tolerance = s.NewTolerance
+			r.apply(n, n.UpdateReport(n.f))
+		}
+	}
+	r.run(s.Steps, !s.StallsAtOnce)
+}
+
 // othersWait is how long the oldest member waits for the first node.
 func (s situation) othersWait(r *rig) time.Duration {
 	other := r.nodes[1]
@@ -74,16 +104,19 @@ func (s situation) othersWait(r *rig) time.Duration {
 
 // timeToReset excludes the node, and returns how much later it is reset at the latest.
 func (s situation) timeToReset(n *node, limit time.Duration) time.Duration {
-	round, fed := n.f.Now, n.f.Now
+	round, fed, tolerant := n.f.Now, n.f.Now, n.f.Tolerance > 0
 	excluded := round
-	if s.Tolerance > 0 || n.f.Caps.Lease && n.device.Extension > 0 { // while the token was on its last round
+	if tolerant { // the others may act early, while the token is on its last round
 		excluded -= s.Token / 3
 	}
 	resumed := round + time.Duration(s.Stall*float64(n.device.Timeout-1))
+	n.Resumed(resumed)
 	for n.f.Now = resumed; n.f.Now < fed+n.device.Timeout && n.f.Now <= excluded+limit; n.f.Now += tick {
-		if s.Tolerance == 0 { // with one, the node may believe in its quorum for any length of time
-			n.f.Operational = n.f.Now < resumed+s.Token
-			n.f.Votes.Quorate = n.f.Now < resumed+n.f.FormationTime()
+		// With a tolerance, the node may believe in its membership for any length of time. Without
+		// one, the provider reports the loss of the token in time, but may never reach a verdict.
+		if !tolerant && n.f.Now+tick > resumed+s.Token {
+			verdict := s.Ending != keepsSearching && n.f.Now >= resumed+n.f.FormationTime()
+			n.f.Operational, n.f.Votes.Quorate, n.f.Votes.Pending = verdict, !verdict || s.Ending == awaitsQuorumDevice, verdict && s.Ending == awaitsQuorumDevice
 		}
 		n.observe(round)
 		if _, armed := n.arm(); armed || n.Watchdog(n.f, n.f.Now).Live {
@@ -92,14 +125,16 @@ func (s situation) timeToReset(n *node, limit time.Duration) time.Duration {
 	}
 	reset := fed + n.device.Timeout
 	if s.Restart {
-		n.f.Now, n.f.Votes.Quorate, n.f.Synced = reset-1, false, false
-		next := New(Config{HasWatchdog: true, SBDTimeout: s.SBDTimeout, SameBoot: true, Abandoned: true, AbandonedSince: fed}, n.f, watchdogSetup(s.Wait))
-		// The device is armed once more. Without a lease, only the daemon's own reset bounds that.
-		for reset = n.f.Now + next.Watchdog(n.f, n.f.Now).Timeout; s.Tolerance == 0 && n.f.Now < reset; n.f.Now += time.Millisecond {
-			if next.Watchdog(n.f, n.f.Now).Overdue {
-				reset = n.f.Now - time.Millisecond // it became so within the last step
-			}
+		f := n.f
+		f.Now, f.Votes.Quorate, f.Synced = reset-1, false, false
+		next := New(Config{HasWatchdog: true, SBDTimeout: s.SBDTimeout, SameBoot: true, Abandoned: true, AbandonedSince: fed}, f, watchdogSetup(s.Wait))
+		// The new daemon arms the device once more. Without a tolerance, the wait has no room for
+		// that, and the daemon must reset the host itself.
+		more := int(next.Watchdog(f, f.Now).Timeout)
+		if !tolerant {
+			more = sort.Search(more, func(d int) bool { return next.Watchdog(f, f.Now+time.Duration(d)+1).Overdue })
 		}
+		reset = f.Now + time.Duration(more)
 	}
 	return reset - excluded
 }
@@ -115,13 +150,15 @@ func TestResetPrecedesTheEndOfTheWait(t *testing.T) {
 			if r == nil {
 				continue
 			}
-			victim, wait := r.nodes[0], s.othersWait(r)
+			victim := r.nodes[0]
 			if w := victim.Watchdog(victim.f, victim.f.Now); !w.Live || !w.Stakes || w.Err != nil {
 				t.Fatalf("%+v: a healthy node has %+v", s, w)
 			}
 			if accepted++; victim.device.Extension > 0 {
 				extended++
 			}
+			s.changeTolerance(r)
+			wait := s.othersWait(r)
 			reset := s.timeToReset(victim, wait)
 			if reset > wait {
 				t.Fatalf("%+v: the node is reset after %v with %+v, but the others wait %v", s, reset, victim.device, wait)

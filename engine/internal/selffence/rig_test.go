@@ -3,6 +3,7 @@ package selffence
 import (
 	"cmp"
 	"errors"
+	"math"
 	"testing"
 	"time"
 
@@ -67,15 +68,22 @@ func (r *rig) join() {
 		n.setup, out = n.Configure(n.f, n.setup)
 		r.apply(n, out)
 	}
-	for len(r.queue) > 0 {
+	r.run(math.MaxInt, true)
+}
+
+// run delivers up to a number of messages and write results. Without arm, no node gets to its device.
+func (r *rig) run(steps int, arm bool) {
+	for ; steps > 0 && len(r.queue) > 0; steps-- {
 		next := r.queue[0]
 		r.queue = r.queue[1:]
 		next()
 		for _, n := range r.nodes {
 			n.observe(n.f.Now)
 			r.apply(n, n.Review(n.f, fencer{}))
-			out, _ := n.arm()
-			r.apply(n, out)
+			if arm {
+				out, _ := n.arm()
+				r.apply(n, out)
+			}
 		}
 	}
 }

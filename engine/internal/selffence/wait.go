@@ -32,7 +32,7 @@ func (m *Machine) RemoteTolerance(f cluster.Facts) time.Duration {
 }
 
 // PlanningDelay is how long the DC defers planning after an older release has joined. That member
-// would not wait for the extension of a node that is out of reach and cannot give it up.
+// would not wait for the extension of an unreachable node, which cannot be told to shorten its timeout.
 func (m *Machine) PlanningDelay(f cluster.Facts) (delay time.Duration) {
 	if !m.InUse() || m.noReceiptsSince == 0 {
 		return 0

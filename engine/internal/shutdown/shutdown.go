@@ -10,12 +10,12 @@
 //
 // Invariants:
 //
-//   - A goodbye is clean only on the DC's order, or if the node was never admitted and so runs
-//     nothing. After any other goodbye, the node is fenced.
+//   - A goodbye is clean only on the DC's order, or if the other nodes have refused this one
+//     from its start, so that it runs nothing. After any other goodbye, the node is fenced.
 //   - The node leaves only after all members know of its goodbye and its quorum state is on disk, or
 //     after a timeout.
 //   - Draining ends in bounded time. The exception is a full stop, whose operations have their own timeouts.
-//   - A request that would cost the remaining nodes their quorum is refused unless it is forced.
+//   - An ops.Stop that would cost the remaining nodes their quorum is refused unless it is forced.
 package shutdown
 
 import (
@@ -33,7 +33,8 @@ import (
 )
 
 const (
-	// drainTimeout is how long resources may take to stop, as Pacemaker's shutdown-escalation.
+	// drainTimeout is how long resources may take to stop. It is the default of Pacemaker's
+	// shutdown-escalation; that option is not read.
 	drainTimeout = 20 * time.Minute
 	// goodbyeTimeout is how long a goodbye may take to be acknowledged in a stable membership.
 	goodbyeTimeout = 2 * time.Second
@@ -80,7 +81,8 @@ func (m *Machine) QuorumFileOutdated() bool {
 // Wake is when Tick must be called, or 0.
 func (m *Machine) Wake() time.Duration { return m.deadline }
 
-// Begin starts the shutdown of this node. admitted is false while the DC would order nothing for it.
+// Begin starts the shutdown of this node. admitted is false while the other nodes refuse it, as they
+// do if another machine uses its node ID; no DC would then order its shutdown.
 func (m *Machine) Begin(f cluster.Facts, admitted bool) effect.List {
 	if m.phase != running {
 		return nil
