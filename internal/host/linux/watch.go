@@ -135,6 +135,12 @@ func (w *watch) look() {
 		return
 	}
 	running, err := interfaces()
+	for i, a := range w.addrs {
+		// A dump can skip an address while another one is removed.
+		if _, there := running[a]; err == nil && !there && w.had[i] && !w.down[i] {
+			running, err = interfaces()
+		}
+	}
 	if w.failed = err != nil; w.failed {
 		w.log.Debug("cannot list network interfaces", "error", err)
 		return

@@ -38,7 +38,7 @@ type Agent struct {
 
 // New makes an Agent. gone hears of addresses that somebody else takes away.
 func New(gone func(rsc string)) *Agent {
-	return &Agent{gone: gone, announcing: map[netip.Addr]context.CancelFunc{}, held: map[netip.Addr]string{}}
+	return &Agent{ipv4: ipv4Table{dump: dumpAddresses}, gone: gone, announcing: map[netip.Addr]context.CancelFunc{}, held: map[netip.Addr]string{}}
 }
 
 // Carrier returns what carries out a start, stop or monitor of an address, nil if the
@@ -227,7 +227,7 @@ func (a *Agent) stop(s settings) error {
 		if have == nil {
 			return s.changeAddrLabel(unix.RTM_DELADDRLABEL)
 		}
-		if err := netlink.AddrDel(have.link, &have.Addr); err != nil && !errors.Is(err, unix.EADDRNOTAVAIL) && !errors.Is(err, unix.ENODEV) {
+		if err := a.ipv4.remove(have.link, &have.Addr); err != nil && !errors.Is(err, unix.EADDRNOTAVAIL) && !errors.Is(err, unix.ENODEV) {
 			return fmt.Errorf("remove %s from %s: %w", s.ip, have.link.Attrs().Name, err)
 		}
 	}

@@ -80,6 +80,10 @@ func (c play) run() error {
 			fmt.Println("dumps:", own.ipv4.dumps)
 			continue
 		}
+		if op == "~" {
+			c.tearNextDump(&own.ipv4)
+			continue
+		}
 		if op == "&" {
 			if err := exec.Command("sh", "-c", c.Later).Start(); err != nil {
 				return err

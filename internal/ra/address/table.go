@@ -27,50 +27,103 @@ const tableLifetime = 10 * time.Second
 // overrun, before the call that changes an address returns, and every lookup first empties that
 // queue. After any error, the copy is discarded and read again.
 //
-// The zero value is ready to use, and safe for concurrent use.
+// It is safe for concurrent use.
 type ipv4Table struct {
-	mu            sync.Mutex
-	notifications *os.File // nil if there is no valid copy
+	dump func(family int) ([]netlink.Addr, error)
+
+	mu      sync.Mutex
+	copy    *ipv4Copy // nil if there is no valid one
+	expires time.Time
+	dumps   int // other than for expiry
+}
+
+// ipv4Copy is a complete dump, and the socket that reports all later changes.
+type ipv4Copy struct {
+	notifications *os.File
 	addresses     map[netip.Addr][]netlink.Addr
-	expires       time.Time
-	dumps         int // other than for expiry
 }
 
 // lookup returns the assignments of an address to interfaces.
 func (t *ipv4Table) lookup(ip netip.Addr) ([]netlink.Addr, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	invalid := t.notifications == nil || t.applyNotifications() != nil
-	if invalid {
-		t.dumps++
+	if t.copy != nil && time.Now().After(t.expires) {
+		_ = t.reload() // after a failure, the notifications keep the old copy current
 	}
-	if invalid || time.Now().After(t.expires) {
+	if t.copy != nil {
+		if _, err := t.copy.applyNotifications(); err != nil {
+			t.replace(nil)
+		}
+	}
+	if t.copy == nil {
+		t.dumps++
 		if err := t.reload(); err != nil {
 			return nil, err
 		}
 	}
-	return slices.Clone(t.addresses[ip]), nil
+	return slices.Clone(t.copy.addresses[ip]), nil
 }
 
-// reload subscribes before it dumps, so that no change falls between the two. A change that is in
-// both is applied twice, which is harmless.
-func (t *ipv4Table) reload() error {
-	if t.notifications != nil {
-		t.notifications.Close()
-		t.notifications = nil
+// remove deletes an address of either family. It excludes reloads, so that a mass stop cannot use up their attempts.
+func (t *ipv4Table) remove(link netlink.Link, addr *netlink.Addr) error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return netlink.AddrDel(link, addr)
+}
+
+func (t *ipv4Table) replace(next *ipv4Copy) {
+	if t.copy != nil {
+		t.copy.notifications.Close()
 	}
-	socket, err := subscribeIPv4()
+	t.copy = next
+}
+
+func (t *ipv4Table) reload() (err error) {
+	t.expires = time.Now().Add(tableLifetime)
+	for range dumpAttempts {
+		next := &ipv4Copy{addresses: map[netip.Addr][]netlink.Addr{}}
+		if next.notifications, err = subscribeIPv4(); err != nil { // first, so that no change is missed
+			return err
+		}
+		if err = next.fill(t.dump); err == nil {
+			t.replace(next)
+			return nil
+		}
+		if next.notifications.Close(); !errors.Is(err, netlink.ErrDumpInterrupted) && !errors.Is(err, unix.ENOBUFS) {
+			return err
+		}
+	}
+	return err
+}
+
+// fill takes a dump, and rejects it if an address was removed meanwhile. The kernel resumes a dump by
+// position, so a removal can make it skip an unrelated address, and it may flag the dump too late.
+// No notification would repair that gap, and a stop would succeed without removing the address.
+func (c *ipv4Copy) fill(dump func(family int) ([]netlink.Addr, error)) error {
+	list, err := dump(unix.AF_INET)
 	if err != nil {
 		return err
 	}
-	list, err := dumpAddresses(unix.AF_INET)
-	if err != nil {
-		socket.Close()
-		return err
-	}
-	t.notifications, t.addresses, t.expires = socket, map[netip.Addr][]netlink.Addr{}, time.Now().Add(tableLifetime)
 	for _, addr := range list {
-		t.update(addr, true)
+		c.update(addr, true)
+	}
+	if err := awaitRemovals(); err != nil {
+		return err
+	}
+	removed, err := c.applyNotifications()
+	if err == nil && removed {
+		return netlink.ErrDumpInterrupted
+	}
+	return err
+}
+
+// awaitRemovals returns when every removal in progress has been notified. It asks to remove an address
+// from interface 0, which does not exist: the kernel takes the lock that those hold, and then refuses.
+func awaitRemovals() error {
+	req := nl.NewNetlinkRequest(unix.RTM_DELADDR, unix.NLM_F_ACK)
+	req.AddData(nl.NewIfAddrmsg(unix.AF_INET))
+	if _, err := req.Execute(unix.NETLINK_ROUTE, 0); !errors.Is(err, unix.ENODEV) && !errors.Is(err, unix.EPERM) {
+		return err
 	}
 	return nil
 }
@@ -87,38 +140,40 @@ func subscribeIPv4() (*os.File, error) {
 	return os.NewFile(uintptr(fd), "netlink"), nil
 }
 
-// applyNotifications empties the socket's queue. It returns ENOBUFS if the kernel has dropped any.
-func (t *ipv4Table) applyNotifications() error {
+// applyNotifications empties the socket's queue, and reports whether it held a removal. It returns
+// ENOBUFS if the kernel has dropped any.
+func (c *ipv4Copy) applyNotifications() (removed bool, err error) {
 	for {
-		messages, err := receive(int(t.notifications.Fd()), make([]byte, 512))
+		messages, err := receive(int(c.notifications.Fd()), make([]byte, 512))
 		if errors.Is(err, unix.EAGAIN) {
-			return nil
+			return removed, nil
 		}
 		if err != nil {
-			return err
+			return removed, err
 		}
 		for _, m := range messages {
 			addr, err := parseAddress(m.Data)
 			if err != nil {
-				return err
+				return removed, err
 			}
-			t.update(addr, m.Header.Type == unix.RTM_NEWADDR)
+			c.update(addr, m.Header.Type == unix.RTM_NEWADDR)
+			removed = removed || m.Header.Type == unix.RTM_DELADDR
 		}
 	}
 }
 
 // update adds, replaces or removes an assignment. The kernel tells assignments of an address apart
 // by interface, prefix length and peer.
-func (t *ipv4Table) update(addr netlink.Addr, present bool) {
+func (c *ipv4Copy) update(addr netlink.Addr, present bool) {
 	ip, _ := netip.AddrFromSlice(addr.IP)
-	list := slices.DeleteFunc(t.addresses[ip], func(old netlink.Addr) bool {
+	list := slices.DeleteFunc(c.addresses[ip], func(old netlink.Addr) bool {
 		return old.LinkIndex == addr.LinkIndex && size(old.IPNet) == size(addr.IPNet) && old.Peer.String() == addr.Peer.String()
 	})
 	if present {
 		list = append(list, addr)
 	}
-	if t.addresses[ip] = list; len(list) == 0 {
-		delete(t.addresses, ip)
+	if c.addresses[ip] = list; len(list) == 0 {
+		delete(c.addresses, ip)
 	}
 }
 

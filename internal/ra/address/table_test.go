@@ -1,9 +1,15 @@
 package address
 
 import (
+	"errors"
+	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/vishvananda/netlink"
 )
 
 // verdicts returns a play's exit codes and counts of dumps.
@@ -47,6 +53,25 @@ func TestMonitorSeesChangesByOthers(t *testing.T) {
 func TestIPv6AddressWithCopyOnAnotherInterface(t *testing.T) {
 	got := verdicts(t, play{Params: "ip=fd00::9 nic=eth0 nodad=true", Ops: "start ! recur stop monitor", Shell: "ip addr add fd00::9/128 dev eth1 nodad"})
 	if want := "start: 0, recur: 0, stop: 0, monitor: 7"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+// tearNextDump has a table read again. Shell runs during that dump, which then lacks the play's address.
+func (c play) tearNextDump(table *ipv4Table) {
+	table.expires = time.Time{}
+	table.dump = func(family int) ([]netlink.Addr, error) {
+		table.dump = dumpAddresses
+		list, err := dumpAddresses(family)
+		err = errors.Join(err, exec.Command("sh", "-c", c.Shell).Run())
+		return slices.DeleteFunc(list, func(a netlink.Addr) bool { return a.IP.String() == c.params()["ip"] }), err
+	}
+}
+
+// A removal can make a dump skip an unrelated address, and the kernel does not always flag that dump.
+func TestDumpBesideARemovalIsNotTrusted(t *testing.T) {
+	got := verdicts(t, play{Params: "ip=10.9.0.9", Ops: "start ~ recur", Shell: "ip addr add 10.8.0.1/32 dev eth1; ip addr del 10.8.0.1/32 dev eth1"})
+	if want := "start: 0, recur: 0"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
