@@ -109,7 +109,7 @@ func (e *Error) Problem() *ops.Problem {
 		p.Kind = ops.Failed
 	}
 	if e.Outcome != "" {
-		p.Details = []string{strings.TrimSpace(e.Outcome)}
+		p.Msg += "; " + strings.TrimSpace(e.Outcome) // the console and the audit log show no details
 	}
 	return p
 }

@@ -53,7 +53,7 @@ func TestAnnotate(t *testing.T) {
 
 func TestProblem(t *testing.T) {
 	got := Wrap(NoInput, fs.ErrNotExist).WithRemedy("create it").WithOutcome("nothing was changed").Problem()
-	want := &ops.Problem{Kind: ops.Failed, Msg: fs.ErrNotExist.Error(), Remedy: "create it", Details: []string{"nothing was changed"}}
+	want := &ops.Problem{Kind: ops.Failed, Msg: fs.ErrNotExist.Error() + "; nothing was changed", Remedy: "create it"}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", *got, *want)
 	}
