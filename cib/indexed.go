@@ -79,9 +79,10 @@ func (x *kidsIndex) put(kid *Elem) *kidsIndex {
 	return next
 }
 
-// compact moves the changes into a new base.
+// compact moves the changes into a new base. It avoids list, whose lock a reader with a lower
+// priority than the event loop may hold.
 func (x *kidsIndex) compact() *kidsIndex {
-	next := &kidsIndex{base: x.list(), positions: x.positions, length: x.length}
+	next := &kidsIndex{base: x.flatten(), positions: x.positions, length: x.length}
 	if x.length > len(x.base) {
 		next.positions = maps.Clone(x.positions)
 		for i := len(x.base); i < x.length; i++ {

@@ -47,7 +47,7 @@ func (s *Server) serveMetrics(w http.ResponseWriter, _ *http.Request) {
 		probed = s.probe(snap)
 	}
 	fmt.Fprint(w, probedMetrics(probed)+findingMetrics(probed.Findings)+drbdMetrics(probed.DRBD)+scrapeMetrics(append(scrapes, probed.Scrapes...)))
-	fmt.Fprint(w, nodeMetrics(snap)+measuredMetrics(snap)+processMetrics())
+	fmt.Fprint(w, nodeMetrics(snap)+measuredMetrics(snap)+s.processMetrics())
 }
 
 // nodeMetrics is the state of the daemon.
@@ -81,10 +81,10 @@ func (b *samples) alarms(list []ops.Alarm) {
 }
 
 // processMetrics is what the daemon costs.
-func processMetrics() string {
+func (s *Server) processMetrics() string {
 	var b samples
 	list := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/sched/goroutines:goroutines"}}
-	metrics.Read(list)
+	s.readStatistics(func() { metrics.Read(list) })
 	b.gauge("memory_bytes", "Memory that the daemon has obtained from the operating system.", float64(list[0].Value.Uint64()))
 	b.gauge("goroutines", "Number of goroutines in the daemon.", float64(list[1].Value.Uint64()))
 	if fds, err := os.ReadDir("/proc/self/fd"); err == nil {

@@ -32,6 +32,8 @@ type Config struct {
 	// Compute runs work that grows with the size of the cluster, and does not block. If it is nil,
 	// the work is just called.
 	Compute func(work func())
+	// ReadStatistics likewise runs a read of the runtime's statistics.
+	ReadStatistics func(read func())
 	// User, if set, is the user of every client, whatever its credentials. It is for servers
 	// that stand in for a cluster in tests.
 	User    string
@@ -49,15 +51,21 @@ type Server struct {
 	deeds   func(ops.Deed)
 	probe   func(*ops.State) Probed
 	logFile string
-	compute func(work func())
+
+	compute, readStatistics func(func())
+}
+
+func orCall(run func(func())) func(func()) {
+	if run == nil {
+		return func(f func()) { f() }
+	}
+	return run
 }
 
 // New makes a server; Serve starts it.
 func New(cfg Config) *Server {
-	s := &Server{cluster: cfg.Cluster, log: cfg.Log, gate: cfg.Gate, deeds: cfg.Deeds, probe: cfg.Probe, logFile: cfg.LogFile, compute: cfg.Compute}
-	if s.compute == nil {
-		s.compute = func(work func()) { work() }
-	}
+	s := &Server{cluster: cfg.Cluster, log: cfg.Log, gate: cfg.Gate, deeds: cfg.Deeds, probe: cfg.Probe, logFile: cfg.LogFile,
+		compute: orCall(cfg.Compute), readStatistics: orCall(cfg.ReadStatistics)}
 	if s.log == nil {
 		s.log = slog.New(slog.DiscardHandler)
 	}

@@ -24,8 +24,9 @@ import (
 //
 // The event loop must not call its methods.
 type Runner struct {
-	log    *slog.Logger
-	warned sync.Once
+	log     *slog.Logger
+	warned  sync.Once
+	queries chan struct{} // one element for each running query
 
 	mu        sync.Mutex
 	priority  linux.Priority // of the daemon
@@ -36,12 +37,15 @@ type Runner struct {
 
 const (
 	spareProcs     = 2 // for the event loop, and for an agent that is being started
+	maxQueries     = 4
 	heapCheckEvery = 20 * time.Millisecond
 	minGarbage     = 32 << 20 // bytes that are worth a collection
 )
 
 // NewRunner returns a Runner. A process needs only one.
-func NewRunner(log *slog.Logger) *Runner { return &Runner{log: log} }
+func NewRunner(log *slog.Logger) *Runner {
+	return &Runner{log: log, queries: make(chan struct{}, maxQueries)}
+}
 
 // Run calls work on this goroutine, at ordinary priority. A nil Runner just calls it.
 func (b *Runner) Run(work func()) {
@@ -58,6 +62,16 @@ func (b *Runner) Run(work func()) {
 	b.withRaised(func() { b.add(thread) })
 	defer b.withRaised(func() { b.remove(thread) })
 	work()
+}
+
+// RunQuery is Run for work that clients can request in any amount. Each call costs a processor and
+// changes of priority, so only a few run at once. They never delay a Run. work must not call it again.
+func (b *Runner) RunQuery(work func()) {
+	if b != nil {
+		b.queries <- struct{}{}
+		defer func() { <-b.queries }()
+	}
+	b.Run(work)
 }
 
 func (b *Runner) add(thread int) {
@@ -104,6 +118,16 @@ func (b *Runner) withRaised(do func()) {
 	b.eachThread(b.priority.Apply)
 	do()
 	b.eachThread(b.priority.Ordinary().Apply)
+}
+
+// ReadStatistics calls a function that reads the runtime's heap statistics. That spins until no thread
+// is updating them, so it must not outrank such a thread. A nil Runner just calls it.
+func (b *Runner) ReadStatistics(read func()) {
+	if b == nil {
+		read()
+		return
+	}
+	b.withRaised(read)
 }
 
 // reprioritize calls a function that sets the priority of all threads, and exempts the background threads.

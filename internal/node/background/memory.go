@@ -58,7 +58,9 @@ func (h heap) growth(before heap) int {
 func (b *Runner) TrimMemory(ctx context.Context) {
 	tick := time.NewTicker(trimEvery)
 	defer tick.Stop()
-	for before, growth := readHeap(), 100; ; {
+	var before heap
+	b.withRaised(func() { before = readHeap() })
+	for growth := 100; ; {
 		select {
 		case <-ctx.Done():
 			return

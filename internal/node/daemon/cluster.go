@@ -295,7 +295,7 @@ func (c *Cluster) compute(work func()) {
 		work()
 		return
 	}
-	c.background.Run(work)
+	c.background.RunQuery(work)
 }
 
 // Do implements apiserver.Cluster.
