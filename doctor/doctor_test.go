@@ -103,7 +103,7 @@ func (c *cluster) rewrite(old, replacement string) {
 // failStop runs the next transition, in which the stop of a resource fails.
 func (c *cluster) failStop(id string) {
 	in := sched.Input{CIB: c.state.CIB, Now: now}
-	c.state.CIB = crmsimulate.Outcome(in, sched.Schedule(in).Graph)
+	c.state.CIB = dryrun.Outcome(in, sched.Schedule(in).Graph)
 	text := string(c.state.CIB.AppendXML(nil, false))
 	stop := regexp.MustCompile(`<lrm_rsc_op [^>]*operation_key="` + id + `_stop_0"[^>]*>`).FindString(text)
 	c.rewrite(stop, strings.NewReplacer(`rc-code="0"`, `rc-code="1"`, `transition-magic="0:0;`, `transition-magic="0:1;`).Replace(stop))
