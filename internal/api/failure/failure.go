@@ -141,7 +141,7 @@ func From(err error) *Error {
 			e.Err, e.Remedy = errors.New(context+message), remedy
 		}
 	case errors.Is(err, client.ErrNoDaemon):
-		e.Remedy = `start the daemon with "mainstay run" (or its systemd unit), or create a cluster with "mainstay init"`
+		e.Remedy = `start the daemon with "mainstay cluster start" (or "mainstay run" in the foreground), or create a cluster with "mainstay init"`
 	}
 	return e
 }

@@ -132,7 +132,7 @@ func (a *app) installFiles(archive *backup.Archive, l backup.Layout, o restoreOp
 	}
 	if err != nil {
 		return face.Failf(face.Unsafe, "cannot restore this node: %v\n"+
-			"  remedy: to undo a change in a running cluster, use \"mainstay configure rollback\"", err)
+			"  remedy: stop the node with \"mainstay cluster stop\"; to undo a change in a running cluster, use \"mainstay configure rollback\" instead", err)
 	}
 	defer release()
 	r, err := backup.Prepare(archive, l)
