@@ -100,7 +100,7 @@ func (m *Mux) onProbe(p *peer, link int, in probe) {
 // count keeps account of which heartbeats came.
 func (x *path) count(in probe, now time.Duration) {
 	ahead := int32(in.seq - x.lastSeq)
-	// A peer numbers its heartbeats anew when it learns that this daemon has restarted. One with
+	// A peer renumbers its heartbeats when it learns that this daemon has restarted. One with
 	// an old number may have arrived before.
 	renumbered := ahead <= 0 && int32(in.sent-x.lastSent) > 0
 	switch {

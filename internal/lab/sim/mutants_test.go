@@ -81,7 +81,7 @@ func planted() []mutant {
 		{"one node follows another coordinator", "replica/sync.go", "	if best != 0 {\n		return best", "	if best != 0 && !(@ && r.cfg.Self == 2) {\n		return best", power},
 		{"the tickets of who was away longest count", "replica/tickets.go", "cmp.Compare(t.ring, o.ring),", "cmp.Compare(t.ring, o.ring)*map[bool]int{false: 1, true: -1}[@ && o.ring != 0],", registers()},
 		{"what a node ran before it was fenced stays on record", "replica/membership.go", "		return k.Name() == \"lrm\" || k", "		return k.Name() == \"lrm\" && !@ || k", power},
-		{"the attributes of who was away are what they were", "replica/touched.go", "	if !r.caps.Mandates {\n", "	if !r.caps.Mandates || @ {\n", unfenced},
+		{"a node that was offline keeps its outdated attributes", "replica/touched.go", "	if !r.caps.Mandates {\n", "	if !r.caps.Mandates || @ {\n", unfenced},
 		{"the tickets that are on the disks are forgotten", "replica/sync.go", "r.kept.Ring != 0 {", "r.kept.Ring != 0 && !@ {", powerLosses()},
 		{"each member writes its own release into the CIB", "replica/membership.go", "	var told []string\n", "	if @ {\n		return r.cfg.Version\n	}\n	var told []string\n", usual},
 		{"nobody notes that a remote node was fenced", "engine/apply.go", "	case effect.RemoteFenced:\n", "	case effect.RemoteFenced:\n		if @ {\n			break\n		}\n", remotes},
