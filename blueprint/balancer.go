@@ -19,7 +19,7 @@ func balancerFile(s *site) File {
   maxconn 8000
 
 `
-	return block(Balancer, "root:root", 0o644, start, s.balancer())
+	return block(Balancer, "root:root", 0o644, start, s.topology().balancer(s))
 }
 
 // peers is the port by which balancers know of each other.
@@ -63,7 +63,7 @@ defaults openstack
 
 // Balanced reports whether the cloud runs HAProxy. An active/passive cloud needs it only to serve
 // its public address.
-func (c *Cloud) Balanced() bool { return !c.Passive || c.hasPublicAddress() }
+func (c *Cloud) Balanced() bool { return c.topology().proxiesInternalAddress() || c.hasPublicAddress() }
 
 func (c *Cloud) hasPublicAddress() bool { return c.Public.Addr() != c.Address.Addr() }
 
@@ -72,24 +72,28 @@ func (c *Cloud) balancedPorts() []port {
 	var out []port
 	for _, p := range services() {
 		if c.Has(p.name) || slices.Contains(c.Retained, p.name) {
-			out = append(out, p.ports...)
+			out = append(out, p.ports()...)
 		}
 	}
 	return out
 }
 
-func (s *site) balancer() string {
+// proxyPublicAddress forwards the public address to the services on the internal one.
+func (s *site) proxyPublicAddress() string {
 	var b strings.Builder
-	if s.Passive {
-		b.WriteString(balancerDefaults)
-		for _, p := range s.balancedPorts() {
-			if !p.private {
-				s.writeFrontend(&b, p)
-				fmt.Fprintf(&b, "  server controller %s:%d check\n", s.Address.Addr(), p.number)
-			}
+	b.WriteString(balancerDefaults)
+	for _, p := range s.balancedPorts() {
+		if !p.private {
+			s.writeFrontend(&b, p)
+			fmt.Fprintf(&b, "  server controller %s:%d check\n", s.Address.Addr(), p.number)
 		}
-		return b.String()
 	}
+	return b.String()
+}
+
+// balanceNodes spreads the requests to both addresses over the controllers.
+func (s *site) balanceNodes() string {
+	var b strings.Builder
 	fmt.Fprintf(&b, "global\n  localpeer %s\n  stats socket %s mode 600 level admin\n\npeers openstack\n", s.node.Name, AdminSocket)
 	for _, n := range s.Nodes {
 		fmt.Fprintf(&b, "  peer %s %s:%d\n", n.Name, n.Address, peers)

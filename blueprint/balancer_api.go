@@ -28,7 +28,7 @@ func (s *site) writeFrontend(b *strings.Builder, p port) {
 		}
 	}
 	internal, public := s.listCertificates()
-	if !s.Passive {
+	if s.topology().proxiesInternalAddress() {
 		bind(s.Address.Addr(), internal)
 	}
 	if s.hasPublicAddress() && !p.private {

@@ -1,69 +1,195 @@
 package blueprint
 
 import (
-	_ "embed"
-	"encoding/json"
-	"fmt"
-	"strings"
+	"cmp"
+	"slices"
 )
 
-// catalogScript defines the functions that the catalog steps call.
-//
-//go:embed catalog.py
-var catalogScript string
-
-// formatCall returns a Python statement. A JSON string is also a Python string.
-func formatCall(function string, args ...string) string {
-	list, err := json.Marshal(args)
-	if err != nil {
-		panic(err) // strings can always be encoded
+// services is the catalog, in the order in which Setup starts the services. Each record stands in
+// the service's own file, with its settings. The generator, the checker and the resource agents all
+// read it.
+func services() []service {
+	return []service{
+		keystoneService(),
+		swiftService(),
+		glanceService(),
+		placementService(),
+		neutronService(),
+		novaService(),
+		frontService(),
+		spiceService(),
+		cinderService(),
+		heatService(),
+		horizonService(),
+		ceilometerService(),
 	}
-	return fmt.Sprintf("%s(*%s)\n", function, list)
 }
 
-// catalogue returns the step that creates or updates the services' users and endpoints.
-func (s *site) catalogue() Step {
-	var b strings.Builder
-	for _, p := range s.chosen() {
-		if p.catalogue == "" {
-			continue
+// service is one OpenStack project.
+type service struct {
+	name      string
+	needs     []string
+	optional  bool // a cloud has it only if its description lists it
+	databases []string
+	kind      string   // its type in Keystone's catalog; "" if it has no endpoint
+	path      string   // of the endpoint
+	secrets   []string // what the passwords file may set, besides NAME and NAME.database
+	daemons   []Daemon
+
+	files       func(s *site) []File
+	steps       func(s *site) []Step // run by Setup before the service starts; may be nil
+	constraints func(w *writer)      // of an active/active cloud; may be nil
+}
+
+// Daemon is a part of a service that the cluster runs as one resource.
+type Daemon struct {
+	Agent   string   // the type of its ocf:openstack agent, and the ID of its resource
+	Aliases []string // other types of that agent
+	Title   string
+	Units   []string // Debian's systemd units, in the order in which they start
+
+	// Without the units, the agent runs Program with Args, and ConfigFlag before Config.
+	Program, User      string
+	Args               []string
+	Config, ConfigFlag string // the flag is "--config-file" if empty
+
+	Port       int    // 0 if it does not listen
+	HealthPath string // an HTTP page that needs no token; "" if only the port can be checked
+	ProbePath  string // a request that needs a token and the database; PROJECT is the project's ID
+
+	IssuesTokens             bool
+	UsesBroker, UsesDatabase bool // it stays connected to them
+
+	frontend      *frontend         // nil if the load balancer does not serve it
+	packages      []string          // nil for the package that is named after the agent
+	otherUnits    []string          // that the packages enable, but the cloud does not use
+	generatedUnit bool              // no package has its unit
+	singleton     bool              // it runs on one node at a time
+	plainUnit     bool              // it has no agent, and runs as a systemd resource
+	when          func(*Cloud) bool // whether a cloud with the service has it; nil for all
+}
+
+// PositionalConfig is the ConfigFlag of a program that takes its configuration file without a flag.
+const PositionalConfig = "(none)"
+
+// frontend is how the load balancer serves a daemon.
+type frontend struct {
+	name  string
+	check string // replaces the daemon's HealthPath
+	unit  string // has the address in /etc/default, because uWSGI listens for it
+	flags string // more of uWSGI's
+
+	eventlet bool // the generated cloud replaces uWSGI with the service's own, concurrent server
+
+	secure  int  // port that clients use with TLS, if it is not the daemon's
+	private bool // only other services use it, always without TLS
+	quick   bool // no request waits for RPC, so one that fails with 500 can be repeated
+	bulk    bool // requests transfer large files
+}
+
+// port is a frontend with its daemon's port number and health page.
+type port struct {
+	frontend
+	number int
+}
+
+// program is a system user and its configuration file, which the daemons of a service share.
+type program struct{ user, config string }
+
+// daemon returns a daemon whose agent, unit and executable have the same name.
+func (p program) daemon(name, title string) Daemon {
+	return Daemon{Agent: name, Title: title, Units: []string{name}, Program: name, User: p.user, Config: p.config}
+}
+
+// worker returns a daemon that takes its requests from the message broker.
+func (p program) worker(name, title string) Daemon {
+	d := p.daemon(name, title)
+	d.UsesBroker = true
+	return d
+}
+
+// api returns a daemon behind the load balancer.
+func (p program) api(name, title string, port int, healthPath, probePath string, f frontend) Daemon {
+	d := p.daemon(name, title)
+	d.Port, d.HealthPath, d.ProbePath, d.frontend = port, healthPath, probePath, &f
+	return d
+}
+
+// Daemons returns the daemons of all services that have a resource agent.
+func Daemons() []Daemon {
+	var out []Daemon
+	for _, s := range services() {
+		out = append(out, s.daemons...)
+	}
+	return slices.DeleteFunc(out, func(d Daemon) bool { return d.plainUnit })
+}
+
+// ServiceNames returns the names of all services, in the order in which they start.
+func ServiceNames() []string {
+	var out []string
+	for _, s := range services() {
+		out = append(out, s.name)
+	}
+	return out
+}
+
+func findService(name string) service {
+	all := services()
+	if i := slices.IndexFunc(all, func(s service) bool { return s.name == name }); i >= 0 {
+		return all[i]
+	}
+	return service{}
+}
+
+// ports returns what the load balancer serves, the service's endpoint first.
+func (s service) ports() []port {
+	var out []port
+	for _, d := range s.daemons {
+		if d.frontend != nil {
+			p := port{*d.frontend, d.Port}
+			p.check = cmp.Or(p.check, d.HealthPath)
+			out = append(out, p)
 		}
-		if p.name != "keystone" {
-			b.WriteString(formatCall("add_user", p.name, s.secrets.Of(p.name)))
+	}
+	return out
+}
+
+func (s service) agents() []string {
+	var out []string
+	for _, d := range s.daemons {
+		out = append(out, d.Agent)
+	}
+	return out
+}
+
+func (d Daemon) listPackages() []string {
+	if d.packages == nil {
+		return []string{d.Agent}
+	}
+	return d.packages
+}
+
+// define returns the agent and the operations of the daemon's resource. An API has a second
+// monitor, which sends an authenticated request and reports a failure without restarting it.
+func (d Daemon) define() string {
+	if d.plainUnit {
+		return "systemd:" + d.Units[0] + " " + quick
+	}
+	text := "ocf:openstack:" + d.Agent + " " + slow
+	if d.ProbePath != "" || d.IssuesTokens {
+		text += " op monitor interval=25s timeout=60s OCF_CHECK_LEVEL=10"
+	}
+	return text
+}
+
+// chosen returns the cloud's services, with the daemons that it runs.
+func (c *Cloud) chosen() []service {
+	var out []service
+	for _, s := range services() {
+		if c.Has(s.name) {
+			s.daemons = slices.DeleteFunc(s.daemons, func(d Daemon) bool { return d.when != nil && !d.when(c) })
+			out = append(out, s)
 		}
-		port := p.ports[0].number
-		b.WriteString(formatCall("add_service", p.name, p.catalogue, s.inner(port)+p.path, s.outer(port)+p.path))
 	}
-	if s.Has("ceilometer") { // it has no API
-		b.WriteString(formatCall("add_user", "ceilometer", s.secrets.Of("ceilometer")))
-	}
-	if s.Has("heat") {
-		b.WriteString(formatCall("add_heat_domain", s.secrets.Of("heat_domain_admin")))
-	}
-	return s.catalogStep("create the service users and the service catalog", b.String())
-}
-
-// UpdateCatalog returns the step that brings the catalog of a running cloud up to date.
-func (c *Cloud) UpdateCatalog(secrets Secrets) Step {
-	step := (&site{Cloud: c, secrets: secrets}).catalogue()
-	step.Title = "update the service catalog"
-	return step
-}
-
-// RemoveEndpoints returns the step that removes the retained services from the catalog.
-func (c *Cloud) RemoveEndpoints(secrets Secrets) Step {
-	var b strings.Builder
-	for _, name := range c.Retained {
-		if kind := serviceOf(name).catalogue; kind != "" {
-			b.WriteString(formatCall("remove_service", kind))
-		}
-	}
-	return (&site{Cloud: c, secrets: secrets}).catalogStep("remove the endpoints of "+strings.Join(c.Retained, ", "), b.String())
-}
-
-// catalogStep runs calls through Keystone's own client, which every service depends on.
-func (s *site) catalogStep(title, calls string) Step {
-	return Step{Title: title, Tries: 3, Reports: true, Command: []string{"/usr/bin/python3", "-"}, Input: catalogScript + "\n\n" + calls,
-		Env: []string{"OS_AUTH_URL=" + s.inner(5000) + "/v3", "OS_REGION_NAME=" + s.Region, "OS_PASSWORD=" + s.secrets.Of("admin"),
-			"no_proxy=*", "ANSWER_TIME=90"}} // seconds; longer than a request can wait in the load balancer's queue
+	return out
 }

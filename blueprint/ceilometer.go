@@ -6,11 +6,17 @@ import (
 	"strings"
 )
 
-// centralAgent runs on one node at a time, because each instance would poll everything.
-const centralAgent = "ceilometer-agent-central"
+const (
+	centralAgent   = "ceilometer-agent-central"
+	ceilometerConf = "/etc/ceilometer/ceilometer.conf"
+)
 
 func ceilometerService() service {
-	return service{name: "ceilometer", optional: true, agents: []string{"ceilometer-agent-notification", centralAgent}, files: ceilometer}
+	p := program{"ceilometer", ceilometerConf}
+	central := p.daemon(centralAgent, "Ceilometer's central agent") // it connects to the broker only when it has samples
+	central.singleton = true                                        // each instance would poll everything
+	return service{name: "ceilometer", optional: true, files: ceilometer,
+		daemons: []Daemon{p.worker("ceilometer-agent-notification", "Ceilometer's notification agent"), central}}
 }
 
 // notifications are on only while Ceilometer consumes them: their queues would grow forever. A
@@ -24,7 +30,7 @@ func (s *site) notifications() []setting {
 }
 
 func ceilometer(s *site) []File {
-	config := lines("/etc/ceilometer/ceilometer.conf", "root:ceilometer", 0o640, " = ",
+	config := lines(ceilometerConf, "root:ceilometer", 0o640, " = ",
 		s.bus(), s.client("service_credentials", "ceilometer"), in("service_credentials", "interface", "internal"),
 		unset(in("publisher", "telemetry_secret", s.secrets.inFile("ceilometer.telemetry"))),
 		// The default event pipeline fills a queue that nothing consumes.

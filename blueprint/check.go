@@ -106,17 +106,23 @@ func rules() []rule {
 		{"sql_connection", "", "", conf.Warning, "this name is deprecated and may be removed in the next release", "use connection in [database]"},
 		{"connection slave_connection", "", `^mysql://`, conf.Error, "this URL requires a driver that Debian's OpenStack packages do not install, so the service fails to start", "use mysql+pymysql://"},
 		{"connection", "", `^sqlite:`, conf.Error, "with SQLite, each node has a separate database that is not shared with the others", "set connection = mysql+pymysql://USER:PASSWORD@VIRTUAL-ADDRESS/NAME"},
-		{"bind_host public_bind_host admin_bind_host public_port admin_port", "keystone", "", conf.Warning, uwsgi, `set DAEMON_ARGS="--http-socket ADDRESS:5000 --ini /etc/keystone/keystone-uwsgi.ini" in /etc/default/keystone`},
-		{"osapi_volume_listen", "cinder", "", conf.Warning, uwsgi, `set DAEMON_ARGS="--http-socket ADDRESS:8776 --ini /etc/cinder/cinder-api-uwsgi.ini" in /etc/default/cinder-api`},
-		{"osapi_compute_listen metadata_listen", "nova", "", conf.Warning, uwsgi, `set DAEMON_ARGS="--http-socket ADDRESS:8774 --ini /etc/nova/nova-api-uwsgi.ini" in /etc/default/nova-api`},
-		{"bind_host", "neutron", "", conf.Warning, uwsgi, `set DAEMON_ARGS="--http-socket ADDRESS:9696 --ini /etc/neutron/neutron-api-uwsgi.ini" in /etc/default/neutron-server`},
+		{"bind_host public_bind_host admin_bind_host public_port admin_port", "keystone", "", conf.Warning, uwsgi, adviseSocket("keystone")},
+		{"osapi_volume_listen", "cinder", "", conf.Warning, uwsgi, adviseSocket("cinder")},
+		{"osapi_compute_listen metadata_listen", "nova", "", conf.Warning, uwsgi, adviseSocket("nova")},
+		{"bind_host", "neutron", "", conf.Warning, uwsgi, adviseSocket("neutron")},
 		{"registry_host registry_port", "", "", conf.Warning, "the registry has been removed from Glance", "delete the line"},
-		{"glance_api_servers glance_host", "nova", "", conf.Warning, "this obsolete option is ignored", "set api_servers = http://ADDRESS:9292 in [glance], or use the service catalog"},
+		{"glance_api_servers glance_host", "nova", "", conf.Warning, "this obsolete option is ignored", fmt.Sprintf("set api_servers = http://ADDRESS:%d in [glance], or use the service catalog", glancePort)},
 		{"neutron_url quantum_url neutron_admin_username neutron_admin_auth_url network_api_class", "", "", conf.Warning, "this obsolete option is ignored", "set auth_url and the related options in [neutron]"},
 		{"driver", "keystone", `^keystone\..*\.backends\.`, conf.Error, "Keystone cannot load this driver and fails to start", "set driver = sql, or delete the line to use that default"},
 		{"admin_token", "keystone", "", conf.Warning, "anyone who knows this token has full administrative access", "delete the line, and create the first user with keystone-manage bootstrap"},
 		{"os_auth_url os_username os_password os_tenant_name", "ceilometer", "", conf.Warning, "this obsolete option is ignored", "set auth_url and the related options in [service_credentials]"},
 	}
+}
+
+// adviseSocket says how to make uWSGI serve a service's API on one address.
+func adviseSocket(name string) string {
+	api := findService(name).daemons[0]
+	return fmt.Sprintf(`set DAEMON_ARGS="--http-socket ADDRESS:%d --ini /etc/%s/%s-uwsgi.ini" in /etc/default/%s`, api.Port, name, api.Units[0], api.frontend.unit)
 }
 
 // localServer is a database or broker of the same machine.
@@ -165,7 +171,7 @@ func (c *checker) urls(at Source, line int, key, value string) {
 			c.say(at, line, conf.Error, key, "use /v3 instead", "Keystone no longer supports /v2.0 and returns 404")
 		}
 		if strings.Contains(value, ":35357") {
-			c.say(at, line, conf.Error, key, "use port 5000", "Keystone no longer listens on port 35357")
+			c.say(at, line, conf.Error, key, fmt.Sprint("use port ", keystonePort), "Keystone no longer listens on port 35357")
 		}
 	}
 	if m := localServer().FindString(value); m != "" && !slices.ContainsFunc(c.balanced, func(b bind) bool { return b.address == "127.0.0.1" && b.port == 3306 }) {
@@ -202,9 +208,9 @@ func (c *checker) together(at Source, f *ini, name string) {
 	}
 	if name == "glance-api.conf" {
 		v, ok := f.get("DEFAULT", "bind_host")
-		if b := c.bound(9292); b != nil && (!ok || v == "0.0.0.0" || v == "::") {
+		if b := c.bound(glancePort); b != nil && (!ok || v == "0.0.0.0" || v == "::") {
 			c.say(at, f.find("DEFAULT", "bind_host")+1, conf.Error, "bind_host", "set bind_host to this node's own address",
-				"Glance listens on all addresses and HAProxy on %s:9292, so whichever starts second fails", b.address)
+				"Glance listens on all addresses and HAProxy on %s:%d, so whichever starts second fails", b.address, glancePort)
 		}
 	}
 	if v, ok := f.get("", "DAEMON_ARGS"); ok {
@@ -218,7 +224,7 @@ func (c *checker) together(at Source, f *ini, name string) {
 func (c *checker) unbound(files []Source) {
 	for _, s := range services() {
 		at := slices.IndexFunc(files, func(f Source) bool { return f.Sure && strings.HasSuffix(f.Path, "/etc/"+s.name+"/"+s.name+".conf") })
-		for _, p := range s.ports {
+		for _, p := range s.ports() {
 			b := c.bound(p.number)
 			if at < 0 || b == nil || p.unit == "" || slices.ContainsFunc(files, func(f Source) bool {
 				_, told := readINI(f.Text).get("", "DAEMON_ARGS")

@@ -217,9 +217,9 @@ var dotted = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^
 
 // knownPorts tells whose a port is.
 func knownPorts() map[int]string {
-	out := map[int]string{6082: "Nova's SPICE console", 8080: "Swift"}
+	out := map[int]string{}
 	for _, s := range services() {
-		for _, p := range s.ports {
+		for _, p := range s.ports() {
 			out[p.number] = p.name
 		}
 	}

@@ -3,20 +3,26 @@ package blueprint
 // commonHost is what every node calls itself for Cinder.
 const commonHost = "openstack"
 
+const cinderConf = "/etc/cinder/cinder.conf"
+
 func cinderService() service {
-	return service{name: "cinder", needs: []string{"glance"}, databases: []string{"cinder"}, catalogue: "volumev3", path: "/v3/%(project_id)s",
-		agents: []string{"cinder-api", "cinder-scheduler", "cinder-volume"},
-		ports:  []port{{name: "cinder", number: 8776, check: "/healthcheck", unit: "cinder-api"}}, files: cinder,
+	p := program{"cinder", cinderConf}
+	api := p.api("cinder-api", "Cinder's API", 8776, "/healthcheck", "/v3/PROJECT/types?limit=1", frontend{name: "cinder", unit: "cinder-api"})
+	scheduler, volume := p.worker("cinder-scheduler", "Cinder's scheduler"), p.worker("cinder-volume", "Cinder's volumes")
+	scheduler.Aliases = []string{"cinder-schedule"}
+	volume.singleton = true // two with one host name would both act on a volume
+	return service{name: "cinder", needs: []string{"glance"}, databases: []string{"cinder"}, kind: "volumev3", path: "/v3/%(project_id)s",
+		daemons: []Daemon{api, scheduler, volume}, files: cinder,
 		steps: func(*site) []Step {
 			return []Step{stepAs("cinder", "migrate the cinder database", "cinder-manage", "db", "sync")}
 		}}
 }
 
 func cinder(s *site) []File {
-	return append(s.uwsgi("cinder"), lines("/etc/cinder/cinder.conf", "root:cinder", 0o640, " = ",
+	return append(s.uwsgi("cinder"), lines(cinderConf, "root:cinder", 0o640, " = ",
 		// Volumes belong to the host that made them, so all nodes have the same name.
 		unset(in("DEFAULT", "host", commonHost)),
-		in("DEFAULT", "my_ip", s.node.Address.String(), "glance_api_servers", s.inner(9292)), s.bus(),
+		in("DEFAULT", "my_ip", s.node.Address.String(), "glance_api_servers", s.inner(glancePort)), s.bus(),
 		s.sql("database", "cinder", "cinder"), s.tokens("cinder"),
 		in("service_user", "send_service_user_token", "true"), s.login("service_user", "cinder"),
 		in("nova", "interface", "internal"), unset(in("nova", "timeout", callTimeout)),

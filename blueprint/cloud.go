@@ -163,11 +163,9 @@ func (r *reader) whole(seen map[string]int) {
 		c.Public = c.Address
 	}
 	if len(c.Services) == 0 {
-		c.Services = slices.DeleteFunc(serviceNames(), func(s string) bool { return serviceOf(s).optional })
+		c.Services = slices.DeleteFunc(ServiceNames(), func(s string) bool { return findService(s).optional })
 	}
-	if c.Passive && c.Has(front) {
-		r.fail(seen["services"], "services", "remove the service, or delete the line \"mode: active/passive\"", "%s requires the load balancer of an active/active cloud", front)
-	}
+	c.topology().validate(r, seen)
 	if seen["address"] == 0 {
 		r.fail(0, "address", "add a line such as address: 10.0.0.100/24", "the virtual IP address is required")
 	}
@@ -187,16 +185,6 @@ func (r *reader) whole(seen map[string]int) {
 	}
 	if device := cmp.Or(c.Queue.Backing, c.Queue.Device); device != "" && device == cmp.Or(c.Database.Backing, c.Database.Device) {
 		r.fail(seen["queue_disk"], "queue_disk", "give the message broker a disk of its own", "%s is already the disk of the database", device)
-	}
-	for name, d := range map[string]Disk{"database_disk": c.Database, "queue_disk": c.Queue} { //order: one of them at most is reported per line
-		switch {
-		case c.Passive && seen[name] == 0:
-			r.fail(0, name, fmt.Sprintf("add a line such as %s: /dev/mapper/san1, or %s: drbd /dev/vg0/data", name, name), "an active/passive cloud requires a disk that fails over with the service")
-		case !c.Passive && seen[name] > 0:
-			r.fail(seen[name], name, "delete the line, or add mode: active/passive", "not used in an active/active cloud, where each node stores its own data")
-		case d.Backing != "" && len(c.Nodes) != 2:
-			r.fail(seen[name], name, "specify a shared disk", "DRBD requires exactly two nodes, but %d are configured", len(c.Nodes))
-		}
 	}
 	slices.SortStableFunc(r.problems, func(x, y conf.Problem) int {
 		if x.Line != y.Line {
@@ -323,7 +311,7 @@ func (r *reader) disk(p conf.Pair, resource string) Disk {
 }
 
 func (r *reader) services(p conf.Pair) {
-	all := serviceNames()
+	all := ServiceNames()
 	asked := splitList(strings.ToLower(p.Value))
 	for _, s := range asked {
 		if !slices.Contains(all, s) {
@@ -339,7 +327,7 @@ func (r *reader) services(p conf.Pair) {
 		}
 	}
 	for _, s := range r.cloud.Services {
-		for _, need := range serviceOf(s).needs {
+		for _, need := range findService(s).needs {
 			if !slices.Contains(asked, need) {
 				r.fail(p.Line, p.Name, "add "+need, "%s requires %s", s, need)
 			}

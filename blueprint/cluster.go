@@ -11,7 +11,6 @@ type writer struct {
 	strings.Builder
 	c    *Cloud
 	all  []string // resources that run on the cloud's nodes only
-	apis []string // those of them that need the others
 	role string   // meta attribute of what is to wait, "" if nothing is
 }
 
@@ -27,16 +26,6 @@ const (
 // KeysResource installs the current Fernet keys and certificates on each controller.
 const KeysResource = "keys-clone"
 
-// defineAgent returns the agent and the operations of a service's resource. An API has a second
-// monitor, which sends an authenticated request and reports a failure without restarting it.
-func defineAgent(agent string) string {
-	text := "ocf:openstack:" + agent + " " + slow
-	if strings.HasSuffix(agent, "-api") || agent == "keystone" || agent == "neutron-server" {
-		text += " op monitor interval=25s timeout=60s OCF_CHECK_LEVEL=10"
-	}
-	return text
-}
-
 // Cluster is what the cluster has to run, as crm text. Resources that wait are started by
 // the steps of Setup, once there is a database with tables.
 func (c *Cloud) Cluster(wait bool) string {
@@ -47,11 +36,7 @@ func (c *Cloud) Cluster(wait bool) string {
 	w.line("primitive keys ocf:mainstay:openstack-keys %s", quick)
 	w.line("clone %s keys meta interleave=true failure-timeout=60s%s", KeysResource, w.role)
 	w.all = append(w.all, KeysResource)
-	if c.Passive {
-		w.passive()
-	} else {
-		w.active()
-	}
+	c.topology().writeResources(w)
 	w.watchLink()
 	var not []string
 	for _, n := range c.Nodes {
@@ -72,26 +57,14 @@ func (w *writer) watchLink() {
 	w.line("primitive link ocf:heartbeat:ethmonitor params interface=%s name=openstack-link link_status_only=true repeat_count=1 op monitor interval=2s timeout=30s", w.c.Link)
 	w.line("clone link-clone link meta interleave=true")
 	w.all = append(w.all, "link-clone")
-	needs := "controller"
-	if !w.c.Passive {
-		needs = strings.Join(append(w.c.addressNames(), "galera-clone"), " ")
-	}
-	w.line("location only-with-link { %s } rule -inf: openstack-link eq 0", needs)
+	w.line("location only-with-link { %s } rule -inf: openstack-link eq 0", strings.Join(w.c.topology().linkDependents(), " "))
 }
 
 // resource is what an operator starts and stops to have an agent run or not.
-func (c *Cloud) resource(agent string) string {
-	if c.Passive || agent == single || agent == centralAgent {
-		return agent
-	}
-	return agent + "-clone"
-}
+func (c *Cloud) resource(agent string) string { return c.topology().resourceID(agent) }
 
 // Resource returns the ID of the resource that runs an agent.
 func (c *Cloud) Resource(agent string) string { return c.resource(agent) }
-
-// single is the agent that never runs twice: two of one name would both answer for a volume.
-const single = "cinder-volume"
 
 // everywhere runs a resource on all nodes of the cloud.
 func (w *writer) everywhere(id, rest string) {
@@ -108,12 +81,9 @@ func (w *writer) alone(id, rest string) {
 	w.line("primitive %s %s", id, rest)
 }
 
-// addresses are those that move.
-func (w *writer) addresses() []string {
-	ids, meta := []string{"vip"}, w.role
-	if !w.c.Passive { // every node has a load balancer, so the addresses need not wait for fencing
-		meta = " move-on-suspicion=true" + meta
-	}
+// addresses writes the virtual addresses with more meta-attributes, and returns their IDs.
+func (w *writer) addresses(meta string) []string {
+	ids, meta := []string{"vip"}, meta+w.role
 	add := func(id string, a netip.Prefix) {
 		// A start fails while the link is down; that must not ban the address from the node for good.
 		w.line("primitive %s ocf:heartbeat:IPaddr2 params ip=%s cidr_netmask=%d op monitor interval=5s timeout=20s meta failure-timeout=60s%s", id, a.Addr(), a.Bits(), meta)
@@ -124,49 +94,4 @@ func (w *writer) addresses() []string {
 		ids = append(ids, "vip-public")
 	}
 	return ids
-}
-
-// active runs every service on every node, behind an address that follows a working balancer.
-func (w *writer) active() {
-	c := w.c
-	addresses := w.addresses()
-	w.all = append(w.all, addresses...)
-	w.everywhere("haproxy", "ocf:pacemaker:haproxy "+quick)
-	var names []string
-	for _, n := range c.Nodes {
-		names = append(names, n.Name)
-	}
-	w.everywhere("galera", fmt.Sprintf("ocf:mainstay:galera params members=\"%s\" %s", strings.Join(names, " "), data))
-	w.everywhere("rabbitmq", "systemd:rabbitmq-server "+data)
-	w.everywhere("memcached", "systemd:memcached "+quick)
-	for _, a := range addresses {
-		w.line("colocation %s-with-haproxy inf: %s haproxy-clone", a, a)
-		w.line("order %s-after-haproxy Optional: haproxy-clone %[1]s", a)
-	}
-	for _, s := range c.chosen() {
-		for _, agent := range s.agents {
-			switch agent {
-			case single, centralAgent:
-				w.alone(agent, defineAgent(agent))
-				w.all = append(w.all, agent)
-			case front:
-				w.everywhere(agent, "systemd:"+frontUnit+" "+quick)
-			default:
-				w.everywhere(agent, defineAgent(agent))
-			}
-			w.apis = append(w.apis, w.all[len(w.all)-1])
-		}
-	}
-	for _, s := range c.chosen() {
-		if s.constraints != nil {
-			s.constraints(w)
-		}
-	}
-	w.line("order keystone-after-keys Optional: %s keystone-clone symmetrical=false", KeysResource)
-	// That is the order after a power failure; later no service stops for another. The
-	// broker takes longest, and services wait for it by themselves.
-	apis := strings.Join(w.apis, " ")
-	w.line("order apis-after-data Optional: ( haproxy-clone galera-clone memcached-clone ) ( %s )", apis)
-	// From a node that is emptied the address goes first: it waits for no service to stop.
-	w.line("order apis-after-address Optional: %s ( %s ) symmetrical=false", addresses[0], apis)
 }

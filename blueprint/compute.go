@@ -47,9 +47,6 @@ func (r *reader) checkComputes(seen map[string]int) {
 			r.fail(seen[key], key, "add nova to the services, or delete this part", "running instances requires the service nova")
 		}
 	}
-	if c.Hyperconverged && c.Passive {
-		r.fail(seen["hyperconverged"], "hyperconverged", "list separate machines in a section computes", "the controllers of an active/passive cloud cannot run instances")
-	}
 	for _, n := range c.Computes {
 		key := "computes." + n.Name
 		if n.Name != "" && !strings.Contains(wordLetters[:52], n.Name[:1]) {
@@ -184,7 +181,7 @@ func (w *writer) writeComputeServices(h computeHosts) {
 	w.line("order compute-after-conductor Optional: %s %s symmetrical=false", w.c.resource("nova-conductor"), ComputeResource)
 	if len(h.remote) > 0 {
 		helpers := clone(computeAgent, "ocf:openstack:neutron-openvswitch-agent params amqp_server_port=0")
-		if !w.c.Passive {
+		if w.c.proxiesBroker() {
 			proxy := clone(computeProxy, "ocf:pacemaker:haproxy")
 			w.line("order computes-after-haproxy Optional: %s ( %s %s )", proxy, helpers, ComputeResource)
 			helpers += " " + proxy
@@ -203,8 +200,11 @@ func (w *writer) writeComputeServices(h computeHosts) {
 	w.line("location evacuation-on-controllers %s resource-discovery=never rule -inf: %s", Evacuator, formatOtherThan(listNames(w.c.Nodes)))
 }
 
+// proxiesBroker reports whether a node needs a local HAProxy to reach the message broker.
+func (c *Cloud) proxiesBroker() bool { return c.topology().dataAddress().IsLoopback() }
+
 // IdentityURL returns Keystone's internal endpoint.
-func (c *Cloud) IdentityURL() string { return (&site{Cloud: c}).inner(5000) + "/v3" }
+func (c *Cloud) IdentityURL() string { return (&site{Cloud: c}).inner(keystonePort) + "/v3" }
 
 // StartComputes returns the steps that start the compute hosts' services once Nova runs.
 func (c *Cloud) StartComputes() []Step {
@@ -215,7 +215,7 @@ func (c *Cloud) StartComputes() []Step {
 	ids := []string{ComputeResource, Evacuator}
 	if len(h.remote) > 0 {
 		ids = append(ids, computeAgent+"-clone")
-		if !c.Passive {
+		if c.proxiesBroker() {
 			ids = append(ids, computeProxy+"-clone")
 		}
 	}

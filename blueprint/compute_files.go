@@ -92,14 +92,14 @@ func (c *Cloud) ComputeBundle(n Node, secrets Secrets) Bundle {
 		b.Edits = append(b.Edits, BundleFile{Path: "/usr/local/share/ca-certificates/mainstay-openstack.crt", Owner: "root:root", Mode: 0o644,
 			Text: secrets.Certificates[AuthorityFile], Then: []string{"update-ca-certificates"}})
 	}
-	if !c.Passive {
+	if c.proxiesBroker() {
 		b.Units, b.Packages = append(b.Units, "haproxy"), append(b.Packages, "haproxy")
 		b.Edits = append(b.Edits, BundleFile{Path: Balancer, Owner: "root:root", Mode: 0o644, Text: s.computeBalancer()})
 	}
 	b.Edits = append(b.Edits,
-		bundleINI("/etc/nova/nova.conf", "root:nova", 0o640, s.novaClientSettings(), removeDatabase("api_database"), removeDatabase("database")),
+		bundleINI(novaConf, "root:nova", 0o640, s.novaClientSettings(), removeDatabase("api_database"), removeDatabase("database")),
 		s.hypervisorFile(),
-		bundleINI("/etc/neutron/neutron.conf", "root:neutron", 0o640, s.bus(), removeDatabase("database")),
+		bundleINI(neutronConf, "root:neutron", 0o640, s.bus(), removeDatabase("database")),
 		bundleINI("/etc/neutron/plugins/ml2/openvswitch_agent.ini", "root:neutron", 0o640,
 			in("ovs", "local_ip", n.Tunnel.String()), unset(in("agent", "tunnel_types", "vxlan")), in("agent", "l2_population", "true")))
 	text, err := json.Marshal(b)

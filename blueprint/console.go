@@ -10,8 +10,9 @@ const (
 )
 
 func spiceService() service {
-	return service{name: spice, optional: true, needs: []string{"nova"}, agents: []string{"nova-spicehtml5proxy"},
-		packages: []string{"nova-consoleproxy", "spice-html5"}, ports: []port{{name: spice, number: spicePort}},
+	proxy := program{"nova", novaConf}.api("nova-spicehtml5proxy", "Nova's SPICE console", spicePort, "", "", frontend{name: spice})
+	proxy.packages = []string{"nova-consoleproxy", "spice-html5"}
+	return service{name: spice, optional: true, needs: []string{"nova"}, daemons: []Daemon{proxy},
 		files: func(*site) []File {
 			// Debian's init script runs only one of the two proxies.
 			return []File{unitFile("nova-spicehtml5proxy.service.d/openstack.conf",

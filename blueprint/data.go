@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 )
 
 // databaseFiles configure MariaDB: a member of a Galera cluster, or the one that moves.
@@ -14,19 +13,10 @@ func databaseFiles(s *site) []File {
 		// The sessions of a dead machine would stay for two hours, and their locks with them. Keepalive
 		// misses those that have an answer on its way.
 		"tcp_keepalive_time", "5", "tcp_keepalive_interval", "1", "tcp_keepalive_probes", "5", "idle_transaction_timeout", "30")
-	if !s.Passive {
-		own = append(own, in("mysqld",
-			"wsrep_on", "ON", "wsrep_provider", "/usr/lib/galera/libgalera_smm.so",
-			"wsrep_cluster_name", "openstack", "wsrep_cluster_address", s.members(),
-			"wsrep_node_name", s.node.Name, "wsrep_node_address", s.node.Address.String(),
-			"wsrep_sst_method", "rsync", "wsrep_sst_donor", s.donors(),
-			// A silent member holds up every commit until the others give it up.
-			"wsrep_provider_options", "evs.keepalive_period=PT0.2S; evs.inactive_check_period=PT0.1S; evs.suspect_timeout=PT1S; evs.join_retrans_period=PT0.2S; evs.inactive_timeout=PT5S",
-			"default_storage_engine", "InnoDB", "binlog_format", "ROW", "innodb_autoinc_lock_mode", "2")...)
-	}
-	out := []File{lines("/etc/mysql/mariadb.conf.d/90-openstack.cnf", "root:root", 0o644, " = ", own)}
+	replication := s.topology().databaseSettings(s.node)
+	out := []File{lines("/etc/mysql/mariadb.conf.d/90-openstack.cnf", "root:root", 0o644, " = ", own, replication)}
 	out[0].guard = func(have string) error {
-		if _, clustered := readINI(have).get("mysqld", "wsrep_cluster_address"); have != "" && clustered == s.Passive {
+		if _, clustered := readINI(have).get("mysqld", "wsrep_cluster_address"); have != "" && clustered != (len(replication) > 0) {
 			return errors.New("the node is configured for the other mode, which keeps its databases elsewhere\n" +
 				"  remedy: deploy a new cloud and restore a dump of the databases; if setup has never run, delete this file and the generated resources")
 		}
@@ -37,29 +27,6 @@ func databaseFiles(s *site) []File {
 	}
 	return out
 }
-
-func (s *site) members() string {
-	var all []string
-	for _, n := range s.Nodes {
-		all = append(all, n.Address.String())
-	}
-	return "gcomm://" + strings.Join(all, ",")
-}
-
-// donors are asked first for a copy of the data, as a donor answers nobody meanwhile: those
-// that the balancer uses last. The comma at the end lets any other help out.
-func (s *site) donors() string {
-	var all []string
-	for _, n := range slices.Backward(s.Nodes) {
-		if n.Name != s.node.Name {
-			all = append(all, n.Name)
-		}
-	}
-	return strings.Join(all, ",") + ","
-}
-
-// maxControllers is the largest number of nodes that a cluster can have.
-const maxControllers = 32
 
 // BrokerNodes returns the names of RabbitMQ's nodes in an active/active cloud.
 func (c *Cloud) BrokerNodes() []string {
@@ -75,47 +42,22 @@ func (c *Cloud) BrokerNodes() []string {
 func brokerFiles(s *site) []File {
 	at := s.listens()
 	settings := in("", "listeners.tcp.1", at+":5672", "load_definitions", "/etc/rabbitmq/openstack.json")
-	if !s.Passive {
-		// New queues wait until a dead member is given up, by default for a minute.
-		settings = append(settings, in("", "net_ticktime", "10", "cluster_partition_handling", "pause_minority", "cluster_formation.peer_discovery_backend", "classic_config")...)
-		for i, name := range s.BrokerNodes() {
-			settings = append(settings, in("", fmt.Sprintf("cluster_formation.classic_config.nodes.%d", i+1), name)...)
-		}
-		for i := len(s.Nodes); i < maxControllers; i++ { // of removed controllers
-			settings = append(settings, setting{key: fmt.Sprintf("cluster_formation.classic_config.nodes.%d", i+1), gone: true})
-		}
-	}
 	out := []File{
 		lines("/etc/rabbitmq/rabbitmq-env.conf", "root:root", 0o644, "=", in("", "USE_LONGNAME", "true", "NODENAME", "rabbit@"+at)),
-		lines("/etc/rabbitmq/rabbitmq.conf", "root:rabbitmq", 0o640, " = ", settings),
+		lines("/etc/rabbitmq/rabbitmq.conf", "root:rabbitmq", 0o640, " = ", settings, s.topology().brokerSettings()),
 		whole("/etc/rabbitmq/openstack.json", "root:rabbitmq", 0o640, s.definitions()),
 	}
-	if s.Passive {
-		if d := s.Queue; d.Backing != "" {
-			out = append(out, s.replicated("rabbitmq", 1, d))
-		}
-	} else {
-		cookie := whole("/var/lib/rabbitmq/.erlang.cookie", "rabbitmq:rabbitmq", 0o400, s.secrets.Of("erlang"))
-		cookie.Secret = true
-		out = append(out, cookie)
-	}
-	return out
+	return append(out, s.topology().brokerStorageFiles(s)...)
 }
 
 // definitions are what the broker makes sure of at each start: the services' user, and
 // where wanted the mirroring of queues.
 func (s *site) definitions() string {
-	type object = map[string]any
-	policies := []object{}
-	if s.Mirrored && !s.Passive {
-		policies = append(policies, object{"vhost": "/", "name": "openstack", "pattern": `^(?!amq\.).*`, "apply-to": "queues", "priority": 0,
-			"definition": object{"ha-mode": "all", "ha-sync-mode": "automatic"}})
-	}
 	text, err := json.MarshalIndent(object{
 		"users":       []object{{"name": "openstack", "password_hash": s.secrets.rabbitHash("rabbitmq"), "hashing_algorithm": "rabbit_password_hashing_sha256", "tags": ""}},
 		"vhosts":      []object{{"name": "/"}},
 		"permissions": []object{{"user": "openstack", "vhost": "/", "configure": ".*", "write": ".*", "read": ".*"}},
-		"policies":    policies,
+		"policies":    s.topology().queuePolicies(),
 	}, "", "  ")
 	if err != nil {
 		panic(err) // maps of strings can always be written
@@ -126,21 +68,14 @@ func (s *site) definitions() string {
 // Files are those of a node, in the order in which they are written.
 func (c *Cloud) Files(n Node, secrets Secrets, m Machine) []File {
 	s := &site{Cloud: c, node: n, secrets: secrets, machine: m}
-	database := "galera"
-	if c.Passive {
-		database = "database"
-	}
-	out := slices.Concat(c.readBy(databaseFiles(s), database), c.readBy(brokerFiles(s), "rabbitmq"),
+	out := slices.Concat(c.readBy(databaseFiles(s), c.topology().databaseAgent()), c.readBy(brokerFiles(s), "rabbitmq"),
 		c.readBy([]File{words("/etc/memcached.conf", "root:root", 0o644, "-l", s.listens())}, "memcached"))
-	out = append(out, certificateFiles(s)...)
-	if !c.Passive {
-		out = append(out, routeFiles(s)...)
-	}
+	out = slices.Concat(out, certificateFiles(s), c.topology().routeFiles(s))
 	if c.Balanced() {
 		out = append(out, balancerFile(s))
 	}
 	for _, p := range c.chosen() {
-		out = append(out, c.readBy(p.files(s), p.agents...)...)
+		out = append(out, c.readBy(p.files(s), p.agents()...)...)
 	}
 	return append(append(out, s.hypervisorFiles()...), credentials(s))
 }
@@ -171,7 +106,7 @@ export OS_PASSWORD='%s'
 export OS_PROJECT_NAME=admin
 export OS_USER_DOMAIN_NAME=Default
 export OS_PROJECT_DOMAIN_NAME=Default
-`, s.inner(5000), s.Region, s.secrets.Of("admin"))
+`, s.inner(keystonePort), s.Region, s.secrets.Of("admin"))
 	if s.TLS.Enabled() { // a controller need not trust the certificate of the public address
 		text += "export OS_INTERFACE=internal\n"
 	}

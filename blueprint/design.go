@@ -50,7 +50,7 @@ func (c *Cloud) NewDefaults() Defaults {
 func (c *Cloud) ApplyDefaults(d Defaults) Defaults {
 	switch {
 	case c.TLS != "":
-	case d.TLS == TLSAll && !c.Passive:
+	case d.TLS == TLSAll && c.topology().proxiesInternalAddress():
 		c.TLS = TLSAll
 	case d.TLS.Enabled() || len(c.Certificate) > 0:
 		c.TLS = c.defaultTLS()
@@ -70,20 +70,16 @@ func (c *Cloud) ApplyDefaults(d Defaults) Defaults {
 func (c *Cloud) Review(m Machine, deployed bool) []conf.Problem {
 	var out []conf.Problem
 	report := func(severity conf.Severity, key, remedy, format string, args ...any) {
-		if deployed {
-			severity = conf.Warning
-		}
-		out = append(out, conf.Problem{File: c.file, Line: c.lines[key], Severity: severity, Key: key, Msg: fmt.Sprintf(format, args...), Remedy: remedy})
+		out = append(out, c.problemAt(severity, key, remedy, format, args...))
 	}
-	switch {
-	case len(c.Nodes) == 1:
+	if len(c.Nodes) == 1 {
 		report(conf.Error, "nodes", "list three controllers, or two with \"mode: active/passive\"", "a single controller cannot survive a failure")
-	case len(c.Nodes) == 2 && !c.Passive:
-		report(conf.Error, "nodes", "add a third controller, or use \"mode: active/passive\"",
-			"Galera and RabbitMQ need a majority, so they stop if either of two controllers fails; a quorum device does not vote for them")
 	}
-	if c.Mirrored && !c.Passive && m.RabbitMQ >= 4 {
-		report(conf.Error, "queues", "use \"queues: quorum\"", "RabbitMQ %d has no mirrored queues, and does not start with their policy", m.RabbitMQ)
+	out = append(out, c.topology().review(m)...)
+	for i := range out {
+		if deployed {
+			out[i].Severity = conf.Warning
+		}
 	}
 	if !deployed && c.Address.Bits() < 32 && !slices.ContainsFunc(c.Nodes, func(n Node) bool { return c.Address.Contains(n.Address) || c.Address.Contains(n.Tunnel) }) {
 		report(conf.Warning, "address", "choose an unused address in the nodes' subnet, unless each node has another interface in this one",
@@ -93,4 +89,9 @@ func (c *Cloud) Review(m Machine, deployed bool) []conf.Problem {
 		report(conf.Warning, "public", fmt.Sprintf("add \"tls: %s\", or \"tls: off\" to silence this warning", c.defaultTLS()), "passwords and tokens reach the public address unencrypted")
 	}
 	return out
+}
+
+// problemAt returns a problem at a key of the description.
+func (c *Cloud) problemAt(severity conf.Severity, key, remedy, format string, args ...any) conf.Problem {
+	return conf.Problem{File: c.file, Line: c.lines[key], Severity: severity, Key: key, Msg: fmt.Sprintf(format, args...), Remedy: remedy}
 }

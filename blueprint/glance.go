@@ -14,11 +14,16 @@ const (
 	swiftStoreLogin = "/etc/glance/swift-store.conf"
 )
 
-const defaultImages = "/var/lib/glance/images"
+const (
+	glancePort    = 9292
+	glanceConf    = "/etc/glance/glance-api.conf"
+	defaultImages = "/var/lib/glance/images"
+)
 
 func glanceService() service {
-	return service{name: "glance", databases: []string{"glance"}, catalogue: "image", agents: []string{"glance-api"},
-		ports: []port{{name: "glance", number: 9292, check: "/healthcheck", quick: true, bulk: true}}, files: glance,
+	api := program{"glance", glanceConf}.api("glance-api", "Glance, the image service", glancePort, "/healthcheck", "/v2/images?limit=1",
+		frontend{name: "glance", quick: true, bulk: true})
+	return service{name: "glance", databases: []string{"glance"}, kind: "image", daemons: []Daemon{api}, files: glance,
 		steps: func(*site) []Step {
 			return []Step{stepAs("glance", "migrate the glance database", "glance-manage", "db_sync")}
 		}}
@@ -43,7 +48,7 @@ func glance(s *site) []File {
 	if s.SwiftImages && s.Images == defaultImages { // earlier images stay where they are
 		directory = unset(directory)
 	}
-	config := lines("/etc/glance/glance-api.conf", "root:glance", 0o640, " = ",
+	config := lines(glanceConf, "root:glance", 0o640, " = ",
 		in("DEFAULT", "bind_host", s.listens()), s.processes("DEFAULT", "workers"), s.bus(),
 		unset(in("DEFAULT", "enabled_backends", "images:file")),
 		unset(in("glance_store", "default_backend", "images")), directory,
@@ -54,7 +59,7 @@ func glance(s *site) []File {
 		return []File{amend(config, s.selectStore)}
 	}
 	// The store is enabled even while it is not the default, so that its images stay readable.
-	login := lines(swiftStoreLogin, "root:glance", 0o640, " = ", in(swiftStore, "auth_version", "3", "auth_address", s.inner(5000)+"/v3",
+	login := lines(swiftStoreLogin, "root:glance", 0o640, " = ", in(swiftStore, "auth_version", "3", "auth_address", s.inner(keystonePort)+"/v3",
 		"user", "service:glance", "key", escapePercent(s.secrets.Of("glance")), "user_domain_id", "default", "project_domain_id", "default"))
 	login.Secret = true
 	return []File{login, amend(amend(config, s.enableSwiftStore), s.selectStore)}

@@ -2,9 +2,13 @@ package blueprint
 
 import "slices"
 
+const heatConf = "/etc/heat/heat.conf"
+
 func heatService() service {
-	return service{name: "heat", databases: []string{"heat"}, catalogue: "orchestration", path: "/v1/%(project_id)s", agents: []string{"heat-api", "heat-engine"},
-		ports: []port{{name: "heat", number: 8004, check: "/healthcheck", unit: "heat-api", flags: closing}}, files: heat,
+	p := program{"heat", heatConf}
+	api := p.api("heat-api", "Heat's API", 8004, "/healthcheck", "/v1/PROJECT/stacks?limit=1", frontend{name: "heat", unit: "heat-api", flags: closing})
+	return service{name: "heat", databases: []string{"heat"}, kind: "orchestration", path: "/v1/%(project_id)s", secrets: []string{"heat.encryption", "heat_domain_admin"},
+		daemons: []Daemon{api, p.worker("heat-engine", "Heat's engine")}, files: heat,
 		steps: func(*site) []Step {
 			return []Step{stepAs("heat", "migrate the heat database", "heat-manage", "db_sync")}
 		}}
@@ -18,11 +22,11 @@ func heat(s *site) []File {
 	for i, option := range trustee { // a token is scoped either to a trust or to a project
 		trustee[i].gone = option.key == "project_name" || option.key == "project_domain_name"
 	}
-	config := lines("/etc/heat/heat.conf", "root:heat", 0o640, " = ",
+	config := lines(heatConf, "root:heat", 0o640, " = ",
 		s.bus(), s.sql("database", "heat", "heat"), s.tokens("heat"), trustee, s.processes("DEFAULT", "num_engine_workers"),
 		in("DEFAULT", "region_name_for_services", s.Region, "auth_encryption_key", s.secrets.inFile("heat.encryption"),
 			"stack_user_domain_name", "heat", "stack_domain_admin", "heat_domain_admin", "stack_domain_admin_password", s.secrets.inFile("heat_domain_admin")),
-		in("clients", "endpoint_type", "internalURL"), in("clients_keystone", "auth_uri", s.inner(5000)),
+		in("clients", "endpoint_type", "internalURL"), in("clients_keystone", "auth_uri", s.inner(keystonePort)),
 		// These two URLs are passed to instances.
 		unset(in("clients_heat", "endpoint_type", "publicURL")), unset(in("DEFAULT", "server_keystone_endpoint_type", "public")),
 		in("oslo_middleware", "enable_proxy_headers_parsing", "true"))

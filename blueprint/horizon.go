@@ -9,9 +9,11 @@ import (
 const horizonManage = "/usr/share/openstack-dashboard/manage.py"
 
 func horizonService() service {
-	return service{name: "horizon", databases: []string{"horizon"}, agents: []string{"horizon"},
-		packages: []string{"openstack-dashboard-apache", "python3-mysqldb"}, units: []string{"apache2"},
-		ports: []port{{name: "horizon", number: 80, secure: 443, check: "/horizon/auth/login/"}}, files: horizon,
+	apache := Daemon{Agent: "horizon", Title: "Horizon and its web server", Units: []string{"apache2"},
+		Program: "apache2", User: "root", Args: []string{"-DFOREGROUND"}, Config: "/etc/apache2/apache2.conf", ConfigFlag: "-f",
+		Port: 80, HealthPath: "/horizon/", frontend: &frontend{name: "horizon", secure: 443, check: "/horizon/auth/login/"},
+		packages: []string{"openstack-dashboard-apache", "python3-mysqldb"}}
+	return service{name: "horizon", databases: []string{"horizon"}, secrets: []string{"horizon"}, daemons: []Daemon{apache}, files: horizon,
 		steps: func(*site) []Step {
 			return []Step{stepAs("www-data", "migrate the horizon database", horizonManage, "migrate", "--noinput", "sessions")}
 		}}
@@ -82,7 +84,7 @@ DATABASES = {"default": {
     "USER": "horizon",
     "PASSWORD": "%s",
 }}
-`, s.Address.Addr(), s.inner(5000), s.PublicHost(), s.Public.Addr(), s.listens(), s.secrets.Of("horizon"), s.nearest(), s.secrets.Of("horizon.database"))
+`, s.Address.Addr(), s.inner(keystonePort), s.PublicHost(), s.Public.Addr(), s.listens(), s.secrets.Of("horizon"), s.nearest(), s.secrets.Of("horizon.database"))
 	if !s.Has("nova") { // the default page needs Nova
 		text += `HORIZON_CONFIG["user_home"] = WEBROOT.rstrip("/") + "/project/api_access/"` + "\n"
 	}

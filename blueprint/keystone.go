@@ -6,14 +6,20 @@ import (
 	"time"
 )
 
+const (
+	keystonePort = 5000
+	keystoneConf = "/etc/keystone/keystone.conf"
+)
+
 func keystoneService() service {
-	return service{name: "keystone", databases: []string{"keystone"}, catalogue: "identity", path: "/v3", agents: []string{"keystone"},
-		ports: []port{{name: "keystone", number: 5000, check: "/healthcheck", unit: "keystone", flags: closing, quick: true}},
-		files: keystone, steps: keystoneSteps}
+	api := program{"keystone", keystoneConf}.api("keystone", "Keystone, the identity service", keystonePort, "/healthcheck", "",
+		frontend{name: "keystone", unit: "keystone", flags: closing, quick: true})
+	api.Program, api.IssuesTokens = "keystone-all", true
+	return service{name: "keystone", databases: []string{"keystone"}, kind: "identity", path: "/v3", daemons: []Daemon{api}, files: keystone, steps: keystoneSteps}
 }
 
 func keystone(s *site) []File {
-	out := append(s.uwsgi("keystone"), lines("/etc/keystone/keystone.conf", "root:keystone", 0o640, " = ",
+	out := append(s.uwsgi("keystone"), lines(keystoneConf, "root:keystone", 0o640, " = ",
 		s.sql("database", "keystone", "keystone"),
 		s.shared(), limitCacheTimes(), in("token", "provider", "fernet"),
 		in("oslo_middleware", "enable_proxy_headers_parsing", "true")))

@@ -19,23 +19,29 @@ var (
 
 const launcherDir = "/usr/local/lib/mainstay/"
 
+const neutronConf = "/etc/neutron/neutron.conf"
+
 func neutronService() service {
-	agents := []string{"neutron-openvswitch-agent", "neutron-dhcp-agent", "neutron-l3-agent", "neutron-metadata-agent"}
-	return service{name: "neutron", databases: []string{"neutron"}, catalogue: "network",
-		agents: append([]string{"neutron-server"}, agents...), units: append([]string{"neutron-api", "neutron-rpc-server"}, agents...),
-		ports: []port{{name: "neutron", number: 9696, check: "/healthcheck", unit: "neutron-server", eventlet: true}}, files: neutron,
+	p := program{"neutron", neutronConf}
+	api := p.api("neutron-server", "Neutron's server", 9696, "/healthcheck", "/v2.0/networks?name=mainstay-health-check&fields=id",
+		frontend{name: "neutron", unit: "neutron-server", eventlet: true})
+	api.Aliases, api.Units = []string{"quantum-server"}, []string{"neutron-api", "neutron-rpc-server"}
+	dhcp, l3 := p.worker("neutron-dhcp-agent", "Neutron's DHCP agent"), p.worker("neutron-l3-agent", "Neutron's routers")
+	dhcp.Aliases, l3.Aliases = []string{"neutron-agent-dhcp"}, []string{"neutron-agent-l3"}
+	return service{name: "neutron", databases: []string{"neutron"}, kind: "network", secrets: []string{"metadata"}, files: neutron,
+		daemons: []Daemon{api, p.worker("neutron-openvswitch-agent", "Neutron's Open vSwitch agent"), dhcp, l3, p.worker("neutron-metadata-agent", "Neutron's metadata agent")},
 		steps: func(*site) []Step {
-			return []Step{stepAs("neutron", "migrate the neutron database", "neutron-db-manage", "--config-file", "/etc/neutron/neutron.conf",
+			return []Step{stepAs("neutron", "migrate the neutron database", "neutron-db-manage", "--config-file", neutronConf,
 				"--config-file", "/etc/neutron/plugins/ml2/ml2_conf.ini", "upgrade", "heads")}
 		}}
 }
 
 func neutron(s *site) []File {
 	const plugins = "/etc/neutron/plugins/ml2/"
-	launchers := slices.Concat(runNeutronServer(), s.launchAgent("neutron-dhcp-agent", dhcpLauncher), s.runL3Agent())
-	return slices.Concat(launchers, s.keepTenantTraffic(), []File{
-		lines("/etc/neutron/neutron.conf", "root:neutron", 0o640, " = ",
-			s.bus(), unset(in("DEFAULT", "core_plugin", "ml2", "service_plugins", "router")), s.scheduleNetworks(),
+	launchers := slices.Concat(runNeutronServer(), s.launchAgent("neutron-dhcp-agent", dhcpLauncher), s.topology().routerFiles(s))
+	return slices.Concat(launchers, []File{
+		lines(neutronConf, "root:neutron", 0o640, " = ",
+			s.bus(), unset(in("DEFAULT", "core_plugin", "ml2", "service_plugins", "router")), s.topology().routerSettings(),
 			in("DEFAULT", "bind_host", s.listens(), "api_workers", fmt.Sprint(s.workers()), "wsgi_keep_alive", "false"),
 			s.processes("DEFAULT", "rpc_workers"), s.sql("database", "neutron", "neutron"), s.tokens("neutron"), s.client("nova", "nova"), in("nova", "endpoint_type", "internal"),
 			in("oslo_middleware", "enable_proxy_headers_parsing", "true")),
@@ -69,9 +75,6 @@ func (s *site) launchAgent(unit, script string) []File {
 // runL3Agent gives the node's HA routers their VRRP priority. A priority that is lower by 50 delays
 // a takeover by 0.2 s, which leaves time to hear from the node before.
 func (s *site) runL3Agent() []File {
-	if s.Passive {
-		return nil
-	}
 	rank := slices.IndexFunc(s.Nodes, func(n Node) bool { return n.Name == s.node.Name })
 	return s.launchAgent("neutron-l3-agent", strings.Replace(l3Launcher, "PRIORITY = 50", fmt.Sprint("PRIORITY = ", 250-50*(rank%5)), 1))
 }
@@ -88,28 +91,10 @@ func overrideNeutronUnit(unit, settings string) File {
 	return f
 }
 
-// scheduleNetworks sets how many agents serve each router and network.
-//
-// The VRRP interval keeps its default. Routers with different intervals ignore each other, so a
-// rolling change would leave two primaries.
-func (s *site) scheduleNetworks() []setting {
-	if s.Passive {
-		// Routers and networks belong to a host name, so they follow the agents if all nodes share one.
-		// An HA router from before the common name is bound to every node, and needs one more binding.
-		return slices.Concat(unset(in("DEFAULT", "host", commonHost)),
-			in("DEFAULT", "l3_ha", "false", "max_l3_agents_per_router", "0", "dhcp_agents_per_network", "1"))
-	}
-	agents := min(len(s.Nodes), 2)
-	return in("DEFAULT", "l3_ha", fmt.Sprint(agents > 1), "max_l3_agents_per_router", fmt.Sprint(len(s.Nodes)), "dhcp_agents_per_network", fmt.Sprint(agents))
-}
-
 // keepTenantTraffic lets keepalived, dnsmasq and the metadata proxies outlive the Neutron agent that
 // started them. An agent counts as started long before it has restored them, so a rolling restart
 // would otherwise end them on all nodes.
-func (s *site) keepTenantTraffic() []File {
-	if s.Passive {
-		return nil
-	}
+func keepTenantTraffic() []File {
 	const keep = "KillMode=process\n"
 	return []File{overrideNeutronUnit("neutron-dhcp-agent", keep), overrideNeutronUnit("neutron-l3-agent", keep)}
 }

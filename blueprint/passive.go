@@ -2,17 +2,116 @@ package blueprint
 
 import (
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 
 	"mainstay/cib"
 	"mainstay/cib/resolve"
+	"mainstay/conf"
 )
 
-// passive runs everything on one node, in a group that moves as a whole.
-func (w *writer) passive() {
-	c := w.c
-	group := w.addresses()
+// activePassive runs all services on one controller, in a group that moves as a whole.
+type activePassive struct{ *Cloud }
+
+func (t activePassive) validate(r *reader, seen map[string]int) {
+	const remove = "remove the service, or delete the line \"mode: active/passive\""
+	if t.Has(front) {
+		r.fail(seen["services"], "services", remove, "%s requires the load balancer of an active/active cloud", front)
+	}
+	if t.Has("swift") {
+		r.fail(seen["services"], "services", remove, "swift requires an active/active cloud, because it stores objects on all controllers")
+	}
+	if t.Hyperconverged {
+		r.fail(seen["hyperconverged"], "hyperconverged", "list separate machines in a section computes", "the controllers of an active/passive cloud cannot run instances")
+	}
+	checkDisk := func(key string, d Disk) {
+		if seen[key] == 0 {
+			r.fail(0, key, fmt.Sprintf("add a line such as %s: /dev/mapper/san1, or %[1]s: drbd /dev/vg0/data", key), "an active/passive cloud requires a disk that fails over with the service")
+		} else if d.Backing != "" && len(t.Nodes) != 2 {
+			r.fail(seen[key], key, "specify a shared disk", "DRBD requires exactly two nodes, but %d are configured", len(t.Nodes))
+		}
+	}
+	checkDisk("database_disk", t.Database)
+	checkDisk("queue_disk", t.Queue)
+}
+
+func (activePassive) review(Machine) []conf.Problem { return nil }
+
+func (t activePassive) listenAddress(Node) netip.Addr { return t.Address.Addr() }
+
+func (t activePassive) dataAddress() netip.Addr { return t.Address.Addr() }
+
+func (activePassive) proxiesInternalAddress() bool { return false }
+
+func (activePassive) resourceID(agent string) string { return agent }
+
+func (activePassive) databaseAgent() string { return "database" }
+
+// writeServiceConstraints writes nothing, because the group orders its members.
+func (activePassive) writeServiceConstraints(*writer, service) {}
+
+func (activePassive) linkDependents() []string { return []string{"controller"} }
+
+func (activePassive) findGenerated(root *cib.Elem) *cib.Elem {
+	return root.Path("configuration", "resources").ChildID("group", "controller")
+}
+
+// confine changes nothing, because the resources stay members of the group.
+func (activePassive) confine(part *cib.Elem, _ []string) *cib.Elem { return part }
+
+func (activePassive) canRestart(string, int) bool { return false }
+
+func (activePassive) databaseSettings(Node) []setting { return nil }
+
+func (activePassive) brokerSettings() []setting { return nil }
+
+func (activePassive) queueSettings() []setting {
+	return in(rabbitSection, "rabbit_quorum_queue", "false", "rabbit_ha_queues", "false", "amqp_durable_queues", "true")
+}
+
+// routerSettings give all nodes one host name. Routers and networks belong to that name, so they
+// follow the agents. An HA router from before the common name is bound to every node, and needs one
+// more binding.
+func (activePassive) routerSettings() []setting {
+	return slices.Concat(unset(in("DEFAULT", "host", commonHost)),
+		in("DEFAULT", "l3_ha", "false", "max_l3_agents_per_router", "0", "dhcp_agents_per_network", "1"))
+}
+
+func (activePassive) queuePolicies() []object { return []object{} }
+
+func (t activePassive) brokerStorageFiles(s *site) []File {
+	if t.Queue.Backing == "" {
+		return nil
+	}
+	return []File{s.replicated("rabbitmq", 1, t.Queue)}
+}
+
+func (activePassive) routeFiles(*site) []File { return nil }
+
+func (activePassive) routerFiles(*site) []File { return nil }
+
+func (activePassive) balancer(s *site) string { return s.proxyPublicAddress() }
+
+func (t activePassive) packages() []string {
+	if len(t.listDRBDClones()) == 0 {
+		return nil
+	}
+	return []string{"drbd-utils"}
+}
+
+func (t activePassive) startData(grants Step) []Step {
+	out := []Step{{Title: "the virtual IP address, disk and database", Start: slices.Concat(t.listDRBDClones(), t.addressNames(), []string{"database-disk", "database"})},
+		{Title: "the message broker and cache", Start: []string{"queue-disk", "rabbitmq", "memcached"}}, grants}
+	if t.Balanced() {
+		out = append(out, Step{Title: "the proxy of the public address", Start: []string{"haproxy"}})
+	}
+	return out
+}
+
+func (t activePassive) writeResources(w *writer) {
+	c := t.Cloud
+	group := w.addresses("")
 	add := func(id, rest string) {
 		w.alone(id, rest)
 		group = append(group, id)
@@ -30,8 +129,8 @@ func (w *writer) passive() {
 		add("haproxy", "ocf:pacemaker:haproxy "+quick)
 	}
 	for _, s := range c.chosen() {
-		for _, agent := range s.agents {
-			add(agent, defineAgent(agent))
+		for _, d := range s.daemons {
+			add(d.Agent, d.define())
 		}
 	}
 	// Without stickiness, the return of the first node would cause a second outage.

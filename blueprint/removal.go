@@ -18,14 +18,10 @@ func (c *Cloud) Retain(root *cib.Elem) {
 		}
 		return true
 	}
-	if c.Passive {
-		root.Path("configuration", "resources").ChildID("group", "controller").Walk(collect)
-	} else {
-		root.Path("configuration", "constraints").ChildID("rsc_location", "controllers-only").Walk(collect)
-	}
+	c.topology().findGenerated(root).Walk(collect)
 	c.Retained, c.retainedResources = nil, nil
 	for _, p := range services() {
-		ids := slices.DeleteFunc(c.resources(p.agents), func(id string) bool { return !generated[id] })
+		ids := slices.DeleteFunc(c.resources(p.agents()), func(id string) bool { return !generated[id] })
 		if !c.Has(p.name) && len(ids) > 0 {
 			c.Retained = append(c.Retained, p.name)
 			c.unlisted = append(c.unlisted, p.name)
@@ -41,9 +37,7 @@ func (c *Cloud) RetainedResources() []string { return c.retainedResources }
 func (c *Cloud) RetainedConstraints() []string {
 	w := &writer{c: c}
 	for _, name := range c.Retained {
-		if p := serviceOf(name); p.constraints != nil && !c.Passive {
-			p.constraints(w)
-		}
+		c.topology().writeServiceConstraints(w, findService(name))
 	}
 	var ids []string
 	for line := range strings.Lines(w.String()) {
@@ -55,15 +49,5 @@ func (c *Cloud) RetainedConstraints() []string {
 // ConfineRetained adds the retained resources to the constraint that keeps the generated resources
 // of part on the controllers.
 func (c *Cloud) ConfineRetained(part *cib.Elem) *cib.Elem {
-	if c.Passive { // they are members of the group
-		return part
-	}
-	configuration := part.Child("configuration")
-	constraints := configuration.Child("constraints")
-	location := constraints.ChildID("rsc_location", "controllers-only")
-	set := location.Child("resource_set")
-	for _, id := range c.retainedResources {
-		set = set.Append(cib.New("resource_ref", cib.Attr{Name: "id", Value: id}))
-	}
-	return part.Put(configuration.Put(constraints.Put(location.Put(set))))
+	return c.topology().confine(part, c.retainedResources)
 }

@@ -54,9 +54,11 @@ func (s Secrets) inFile(name string) string { return strings.ReplaceAll(s.Of(nam
 // Passwords reads the operator's own: lines "NAME: PASSWORD".
 func (c *Cloud) Passwords(text []byte, file string) (map[string]string, []conf.Problem) {
 	root, problems := conf.Outline(text, file)
-	known := []string{"admin", "rabbitmq", "erlang", "metadata", "horizon", "heat.encryption", "heat_domain_admin", "swift.prefix", "swift.suffix"}
-	for _, s := range c.chosen() {
-		known = append(known, s.name, s.name+".database")
+	known := []string{"admin", "rabbitmq", "erlang"}
+	for _, s := range services() {
+		if known = append(known, s.secrets...); c.Has(s.name) {
+			known = append(known, s.name, s.name+".database")
+		}
 	}
 	out := map[string]string{}
 	for _, p := range root.Keys {

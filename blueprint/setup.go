@@ -25,28 +25,13 @@ type Step struct {
 // its services in between, as they are needed.
 func (c *Cloud) Setup(secrets Secrets) []Step {
 	s := &site{Cloud: c, secrets: secrets}
-	var out []Step
 	grants := Step{Title: "create the databases and database users", Command: []string{"mariadb"}, Input: s.grants()}
-	base := []string{"rabbitmq", "memcached"}
-	out = append(out, Step{Title: "the distribution of keys and certificates", Start: []string{KeysResource}})
-	if c.Passive {
-		out = append(out, Step{Title: "the virtual IP address, disk and database", Start: slices.Concat(c.listDRBDClones(), c.addressNames(), []string{"database-disk", "database"})},
-			Step{Title: "the message broker and cache", Start: append([]string{"queue-disk"}, base...)}, grants)
-		if c.Balanced() {
-			out = append(out, Step{Title: "the proxy of the public address", Start: []string{"haproxy"}})
-		}
-	} else {
-		// Servers without data never found a cluster by themselves. The cluster starts the one
-		// that has some again, and the others copy them.
-		out = append(out, Step{Title: "initialize the Galera database", Before: "galera-clone",
-			Command: []string{"sh", "-ec", "test -e /var/lib/mysql/grastate.dat || { galera_new_cluster; systemctl stop mariadb; }"}},
-			Step{Title: "the virtual IP address, load balancer, database, message broker and cache", Start: append(append(c.addressNames(), "haproxy-clone", "galera-clone"), c.resources(base)...)}, grants)
-	}
+	out := append([]Step{{Title: "the distribution of keys and certificates", Start: []string{KeysResource}}}, c.topology().startData(grants)...)
 	for _, p := range c.chosen() {
 		if p.steps != nil {
 			out = append(out, p.steps(s)...)
 		}
-		out = append(out, Step{Title: p.name, Start: c.resources(p.agents)})
+		out = append(out, Step{Title: p.name, Start: c.resources(p.agents())})
 		if p.name == "keystone" {
 			out = append(out, s.catalogue())
 		}
@@ -83,9 +68,6 @@ func (s *site) grants() string {
 			fmt.Fprintf(&b, "CREATE DATABASE IF NOT EXISTS `%s` CHARACTER SET utf8mb3;\nGRANT ALL ON `%s`.* TO '%s'@'%%';\n", d, d, p.name)
 		}
 	}
-	if !s.Passive {
-		fmt.Fprintf(&b, "CREATE USER IF NOT EXISTS '%s'@'%%';\n", watcher)
-	}
 	return b.String()
 }
 
@@ -105,13 +87,11 @@ func (c *Cloud) Packages() []string {
 	if c.TLS == TLSAll {
 		out = append(out, "ca-certificates")
 	}
-	if !c.Passive {
-		out = append(out, "galera-4", "rsync")
-	} else if c.Database.Backing+c.Queue.Backing != "" {
-		out = append(out, "drbd-utils")
-	}
+	out = append(out, c.topology().packages()...)
 	for _, p := range c.chosen() {
-		out = append(out, p.orAgents(p.packages)...)
+		for _, d := range p.daemons {
+			out = append(out, d.listPackages()...)
+		}
 	}
 	if c.Hyperconverged {
 		out = append(out, "nova-compute")
@@ -127,18 +107,14 @@ func (c *Cloud) Units() []string {
 		out = append(out, "haproxy")
 	}
 	for _, p := range c.chosen() {
-		out = append(out, p.orAgents(p.units)...)
+		for _, d := range p.daemons {
+			if !d.generatedUnit {
+				out = slices.Concat(out, d.Units, d.otherUnits)
+			}
+		}
 	}
 	if c.Hyperconverged {
 		out = append(out, "nova-compute")
 	}
 	return out
-}
-
-// orAgents returns names, or the names of the service's agents if names is nil.
-func (p service) orAgents(names []string) []string {
-	if names == nil {
-		return p.agents
-	}
-	return names
 }

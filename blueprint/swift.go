@@ -20,42 +20,51 @@ const (
 type swiftServer struct {
 	kind    string
 	port    int
-	daemons []string // Debian enables them all at boot; the cluster starts those that it needs
+	helpers []string // background daemons
+	unused  []string // Debian enables these at boot, too
 }
 
 func swiftServers() []swiftServer {
 	return []swiftServer{
-		{"account", 6202, []string{"replicator", "auditor", "reaper"}},
-		{"container", 6201, []string{"replicator", "auditor", "updater", "reconciler", "sharder", "sync"}},
-		{"object", 6200, []string{"replicator", "auditor", "updater", "reconstructor"}},
+		{"account", 6202, []string{"replicator", "auditor", "reaper"}, nil},
+		{"container", 6201, []string{"replicator", "auditor", "updater"}, []string{"reconciler", "sharder", "sync"}},
+		{"object", 6200, []string{"replicator", "auditor", "updater"}, []string{"reconstructor"}},
 	}
 }
 
+func (s swiftServer) daemon() Daemon {
+	name := "swift-" + s.kind
+	d := program{"swift", "/etc/swift/" + s.kind + "-server.conf"}.daemon(name, "Swift's "+s.kind+" server")
+	d.Program, d.ConfigFlag, d.Port, d.HealthPath = name+"-server", PositionalConfig, s.port, "/healthcheck"
+	for _, helper := range s.helpers {
+		d.Units = append(d.Units, name+"-"+helper)
+	}
+	for _, helper := range s.unused {
+		d.otherUnits = append(d.otherUnits, name+"-"+helper)
+	}
+	return d
+}
+
 func swiftService() service {
-	p := service{name: "swift", optional: true, catalogue: "object-store", path: "/v1/AUTH_%(project_id)s", files: swift,
-		agents:   []string{"swift-rsync", "swift-account", "swift-container", "swift-object", "swift-proxy"},
-		packages: []string{"swift", "swift-account", "swift-container", "swift-object", "swift-proxy", "python3-keystonemiddleware", "python3-swiftclient"},
-		units:    []string{"swift-proxy"},
-		ports:    []port{{name: "swift", number: swiftProxyPort, check: "/healthcheck", bulk: true}},
+	daemons := []Daemon{{Agent: "swift-rsync", Title: "The rsync daemon for Swift's replicators", Units: []string{"swift-rsync"}, generatedUnit: true,
+		Program: "rsync", User: "swift", Args: []string{"--daemon", "--no-detach"}, Config: "/etc/swift/rsyncd.conf", ConfigFlag: "--config=", packages: []string{"swift"}}}
+	for _, server := range swiftServers() {
+		daemons = append(daemons, server.daemon())
+	}
+	proxy := swiftServer{kind: "proxy", port: swiftProxyPort}.daemon()
+	proxy.frontend, proxy.packages = &frontend{name: "swift", bulk: true}, []string{"swift-proxy", "python3-keystonemiddleware", "python3-swiftclient"}
+	return service{name: "swift", optional: true, kind: "object-store", path: "/v1/AUTH_%(project_id)s", secrets: []string{"swift.prefix", "swift.suffix"},
+		daemons: append(daemons, proxy), files: swift,
 		// Starting all of Swift's daemons at once can starve the node's other services.
 		constraints: func(w *writer) {
 			w.line("order swift-in-turn Optional: swift-account-clone swift-container-clone swift-object-clone swift-proxy-clone symmetrical=false")
 		}}
-	for _, server := range swiftServers() {
-		p.units = append(p.units, "swift-"+server.kind)
-		for _, daemon := range server.daemons {
-			p.units = append(p.units, "swift-"+server.kind+"-"+daemon)
-		}
-	}
-	return p
 }
 
 // checkSwift validates the keys that concern Swift.
 func (r *reader) checkSwift(seen map[string]int) {
 	const add = "add swift to the key \"services\""
 	switch c := r.cloud; {
-	case c.Has("swift") && c.Passive:
-		r.fail(seen["services"], "services", "remove the service, or delete the line \"mode: active/passive\"", "swift requires an active/active cloud, because it stores objects on all controllers")
 	case c.Has("swift"):
 	case c.SwiftImages:
 		r.fail(seen["images"], "images", add, "the cloud has no Swift")

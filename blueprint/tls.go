@@ -53,13 +53,14 @@ func (r *reader) readCertificate(p conf.Pair) {
 // checkTLS validates the combination of the TLS keys with the addresses and the mode.
 func (r *reader) checkTLS(seen map[string]int) {
 	c := r.cloud
+	proxied := c.topology().proxiesInternalAddress()
 	const public = "add a line such as public: 203.0.113.5/24 cloud.example.org"
 	switch {
 	case len(c.Certificate) > 0 && c.TLS == TLSOff:
 		r.fail(seen["certificate"], "certificate", "delete this line or the line \"tls: off\"", "not used without TLS")
-	case len(c.Certificate) > 0 && !c.hasPublicAddress() && (c.Host == "" || c.Passive):
+	case len(c.Certificate) > 0 && !c.hasPublicAddress() && (c.Host == "" || !proxied):
 		r.fail(seen["certificate"], "certificate", public, "the certificate is for the public address, but there is none")
-	case c.TLS == TLSAll && c.Passive:
+	case c.TLS == TLSAll && !proxied:
 		r.fail(seen["tls"], "tls", "use \"tls: public\" with a public address", "in an active/passive cloud, the services listen on the internal address themselves, without TLS")
 	case c.TLS == TLSPublic && !c.hasPublicAddress():
 		r.fail(seen["tls"], "tls", public+", or use \"tls: all\"", "there is no separate public address")
@@ -71,7 +72,7 @@ func (c *Cloud) defaultTLS() TLS {
 	switch {
 	case c.hasPublicAddress():
 		return TLSPublic
-	case c.Host != "" && !c.Passive: // users and services share the address and its ports
+	case c.Host != "" && c.topology().proxiesInternalAddress(): // users and services share the address and its ports
 		return TLSAll
 	}
 	return TLSOff

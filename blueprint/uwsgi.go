@@ -17,7 +17,7 @@ var abandonedFilter string
 func (s *site) uwsgi(name string) []File {
 	filter := launcherDir + name + "_abandoned.py"
 	out := []File{whole(filter, "root:root", 0o644, abandonedFilter)}
-	for _, p := range serviceOf(name).ports {
+	for _, p := range findService(name).ports() {
 		if p.unit == "" {
 			continue
 		}

@@ -149,11 +149,10 @@ func (dep *Deployer) updateCluster(ctx context.Context, s *site) error {
 func (dep *Deployer) restartStale(ctx context.Context, s *site, stale []string, online int) error {
 	var now, later []string
 	for _, id := range stale {
-		needsMajority := id == "galera-clone" || id == "rabbitmq-clone"
-		if s.cloud.Passive || online < 2 || needsMajority && 2*(online-1) <= len(s.cloud.Nodes) {
-			later = append(later, id)
-		} else {
+		if s.cloud.CanRestart(id, online) {
 			now = append(now, id)
+		} else {
+			later = append(later, id)
 		}
 	}
 	for _, r := range listRestarts(now) {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"mainstay/blueprint"
 	"mainstay/internal/api/failure"
 )
 
@@ -41,7 +42,7 @@ func awaitBrokerDepartures(ctx context.Context, wanted []string, timeout time.Du
 // updateBrokerMembers makes RabbitMQ forget removed controllers, and gives each quorum queue three
 // replicas again. Without this, the queues would not survive the next failure.
 func (dep *Deployer) updateBrokerMembers(ctx context.Context, s *site) error {
-	if !slices.Contains(dep.activeOn(s.root, "rabbitmq-clone"), s.node.Name) {
+	if !slices.Contains(dep.activeOn(s.root, blueprint.BrokerResource), s.node.Name) {
 		dep.Warn("RabbitMQ does not run on this node, so its members were not checked",
 			"after adding or removing a controller, run this command on another one")
 		return nil
