@@ -52,6 +52,7 @@ type Daemon struct {
 	Program, User      string
 	Args               []string
 	Config, ConfigFlag string // the flag is "--config-file" if empty
+	ExtraConfig        string // a second file, which follows Config
 
 	Port       int    // 0 if it does not listen
 	HealthPath string // an HTTP page that needs no token; "" if only the port can be checked
@@ -122,6 +123,15 @@ func Daemons() []Daemon {
 		out = append(out, s.daemons...)
 	}
 	return slices.DeleteFunc(out, func(d Daemon) bool { return d.plainUnit })
+}
+
+// FindDaemon returns the daemon of an agent, or the zero Daemon if the catalog has none.
+func FindDaemon(agent string) Daemon {
+	all := Daemons()
+	if i := slices.IndexFunc(all, func(d Daemon) bool { return d.Agent == agent }); i >= 0 {
+		return all[i]
+	}
+	return Daemon{}
 }
 
 // ServiceNames returns the names of all services, in the order in which they start.

@@ -28,8 +28,11 @@ func neutronService() service {
 	api.Aliases, api.Units = []string{"quantum-server"}, []string{"neutron-api", "neutron-rpc-server"}
 	dhcp, l3 := p.worker("neutron-dhcp-agent", "Neutron's DHCP agent"), p.worker("neutron-l3-agent", "Neutron's routers")
 	dhcp.Aliases, l3.Aliases = []string{"neutron-agent-dhcp"}, []string{"neutron-agent-l3"}
+	ovs, metadata := p.worker("neutron-openvswitch-agent", "Neutron's Open vSwitch agent"), p.worker("neutron-metadata-agent", "Neutron's metadata agent")
+	api.ExtraConfig, ovs.ExtraConfig = "/etc/neutron/plugins/ml2/ml2_conf.ini", "/etc/neutron/plugins/ml2/openvswitch_agent.ini"
+	dhcp.ExtraConfig, l3.ExtraConfig, metadata.ExtraConfig = "/etc/neutron/dhcp_agent.ini", "/etc/neutron/l3_agent.ini", "/etc/neutron/metadata_agent.ini"
 	return service{name: "neutron", databases: []string{"neutron"}, kind: "network", secrets: []string{"metadata"}, files: neutron,
-		daemons: []Daemon{api, p.worker("neutron-openvswitch-agent", "Neutron's Open vSwitch agent"), dhcp, l3, p.worker("neutron-metadata-agent", "Neutron's metadata agent")},
+		daemons: []Daemon{api, ovs, dhcp, l3, metadata},
 		steps: func(*site) []Step {
 			return []Step{stepAs("neutron", "migrate the neutron database", "neutron-db-manage", "--config-file", neutronConf,
 				"--config-file", "/etc/neutron/plugins/ml2/ml2_conf.ini", "upgrade", "heads")}

@@ -26,12 +26,6 @@ const ScenarioOpenStack = "openstack"
 // CloudAddress is the virtual address of the control plane.
 func CloudAddress() netip.Addr { return Networks()[0].address(100) }
 
-// Ports of the services behind it.
-const (
-	identityPort = 5000
-	imagePort    = 9292
-)
-
 // Files of each node: the cloud's description, and what the node does before it applies that.
 const (
 	cloudDescription = "/root/cloud.conf"

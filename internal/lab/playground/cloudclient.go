@@ -12,6 +12,8 @@ import (
 	"net/http"
 	"net/netip"
 	"strings"
+
+	"mainstay/blueprint"
 )
 
 // CloudClient uses the control plane from outside of its nodes, over a new connection
@@ -60,6 +62,8 @@ func (c *CloudClient) Send(ctx context.Context, method string, port uint16, path
 	_, err := c.call(ctx, method, port, path, token, body, out)
 	return err
 }
+
+func findPort(agent string) uint16 { return uint16(blueprint.FindDaemon(agent).Port) }
 
 // Dial connects to a port of the address that URL returns.
 func (c *CloudClient) Dial(ctx context.Context, port uint16) (net.Conn, error) {
@@ -123,7 +127,7 @@ func (c *CloudClient) call(ctx context.Context, method string, port uint16, path
 // Token logs in as admin.
 func (c *CloudClient) Token(ctx context.Context) (string, error) {
 	domain := object{"id": "default"}
-	h, err := c.call(ctx, http.MethodPost, identityPort, "/v3/auth/tokens", "", object{"auth": object{
+	h, err := c.call(ctx, http.MethodPost, findPort("keystone"), "/v3/auth/tokens", "", object{"auth": object{
 		"identity": object{"methods": []string{"password"}, "password": object{
 			"user": object{"name": "admin", "domain": domain, "password": c.cloud.Admin}}},
 		"scope": object{"project": object{"name": "admin", "domain": domain}},
@@ -140,16 +144,16 @@ func (c *CloudClient) Token(ctx context.Context) (string, error) {
 
 // List asks for one image, as a client does that only wants an answer.
 func (c *CloudClient) List(ctx context.Context, token string) error {
-	_, err := c.call(ctx, http.MethodGet, imagePort, "/v2/images?limit=1", token, nil, nil)
+	_, err := c.call(ctx, http.MethodGet, findPort("glance-api"), "/v2/images?limit=1", token, nil, nil)
 	return err
 }
 
 // Upload makes an image and returns its id when the service has all of it.
 func (c *CloudClient) Upload(ctx context.Context, token, name string, data []byte) (string, error) {
 	var image struct{ ID string }
-	_, err := c.call(ctx, http.MethodPost, imagePort, "/v2/images", token, object{"name": name, "disk_format": "raw", "container_format": "bare"}, &image)
+	_, err := c.call(ctx, http.MethodPost, findPort("glance-api"), "/v2/images", token, object{"name": name, "disk_format": "raw", "container_format": "bare"}, &image)
 	if err == nil {
-		_, err = c.call(ctx, http.MethodPut, imagePort, "/v2/images/"+image.ID+"/file", token, data, nil)
+		_, err = c.call(ctx, http.MethodPut, findPort("glance-api"), "/v2/images/"+image.ID+"/file", token, data, nil)
 	}
 	return image.ID, err
 }
@@ -157,6 +161,6 @@ func (c *CloudClient) Upload(ctx context.Context, token, name string, data []byt
 // Download returns what an image holds.
 func (c *CloudClient) Download(ctx context.Context, token, id string) ([]byte, error) {
 	var data []byte
-	_, err := c.call(ctx, http.MethodGet, imagePort, "/v2/images/"+id+"/file", token, nil, &data)
+	_, err := c.call(ctx, http.MethodGet, findPort("glance-api"), "/v2/images/"+id+"/file", token, nil, &data)
 	return data, err
 }

@@ -10,6 +10,26 @@ import (
 	"mainstay/cib"
 )
 
+// Cluster is how agents on different nodes hear of each other.
+type Cluster interface {
+	// Say sets an attribute of this node that a reboot forgets; "" deletes it.
+	Say(ctx context.Context, name, value string) error
+	// Said returns the attribute of all nodes.
+	Said(ctx context.Context, name string) (map[string]string, error)
+	// Members lists the nodes of the cluster.
+	Members(ctx context.Context) ([]string, error)
+	// Node is this node's name.
+	Node(ctx context.Context) (string, error)
+	// Note sets an attribute of a node that stays until it is deleted, by "".
+	Note(ctx context.Context, node, name, value string) error
+	// Noted returns such an attribute of all nodes that have it.
+	Noted(ctx context.Context, name string) (map[string]string, error)
+	// Unclean lists the nodes that may still run something, though nobody hears of them.
+	Unclean(ctx context.Context) ([]string, error)
+	// Online maps every node, including remote nodes, to whether it is online.
+	Online(ctx context.Context) (map[string]bool, error)
+}
+
 // Tools is the Cluster that Pacemaker's tools speak of, or ours by their names.
 type Tools struct{}
 

@@ -21,13 +21,18 @@ import (
 	"mainstay/internal/ra/qemu"
 )
 
-// guests has the agents of virtual machines that survive their host.
-func guests() []service {
-	return []service{{names: []string{"mainstay/colo"}, title: "Fault-tolerant virtual machine (QEMU COLO)", advice: "60 120 20 10 2",
+// coloAgents defines the agent of virtual machines that survive their host.
+func coloAgents() []definition {
+	return []definition{{names: []string{"mainstay/colo"}, description: describeCOLO(), open: openGuestKeeper}}
+}
+
+func describeCOLO() description {
+	return description{title: "Fault-tolerant virtual machine (QEMU COLO)",
+		actions: timing{start: 60, stop: 120, monitor: 20, interval: 10, promotedInterval: 2}.listActions(action{name: "promote", timeout: 60}, action{name: "demote", timeout: 120}),
 		about: "Runs a guest on two hosts at once with QEMU COLO. The promoted instance serves clients. One unpromoted instance replicates it and takes over after a " +
 			"failure, with memory, disk and network connections intact; any others are spares. Requires a promotable clone, fencing, and QEMU 7.2 or later. " +
 			"Put the disk image on one host only: the file at the same path on the other hosts is overwritten.",
-		promotable: (*resource).protected, needs: "disk bridge mac network", own: []param{
+		required: []string{"disk", "bridge", "mac", "network"}, params: []param{
 			{"disk", "string", "", "Path of the guest's disk image on each host's local storage. Never use shared storage: each host keeps its own copy at this path."},
 			{"image", "string", "", "Source image from which the guest's disk is created if the guest has never run. The disk is created on the host that has this image, and the copy must finish within the start timeout."},
 			{"image_format", "string", "", "Format of the source image, as named by qemu-img. By default, the format is taken from Nova's disk.info or from the file extension. If neither gives a format, the image must be raw or self-contained qcow2."},
@@ -44,41 +49,21 @@ func guests() []service {
 			{"accel", "string", "kvm", "QEMU accelerator. Software emulation (tcg) corrupts the secondary copy of the guest unless QEMU is patched."},
 			{"options", "string", "", "Additional QEMU arguments, separated by spaces. Additional disks and network interfaces are not replicated."},
 			{"log", "string", "", "Log file for replication and QEMU (default: colo-RESOURCE.log in /var/log/mainstay)."},
-		}},
-		{names: []string{"mainstay/NovaPairs"}, title: "Creates COLO pairs for Nova instances whose flavor has ft:enabled", renamed: accountNames(),
-			takes: cloudAccount + "template instances_path disks", duty: (*resource).pairUp, note: pairsNote, advice: "20 20 60 10"}}
+		}}
 }
 
-// protected carries out an operation on an instance of a protected guest. The instance is
-// its keeper, a process that this agent starts as its own operation "keep".
-func (r *resource) protected(ctx context.Context, op string) error {
-	r.name, _, _ = strings.Cut(r.name, ":")
-	k := &guestKeeper{program: &program{resource: r, file: r.pidFile()}, cluster: client.New(r.Env("MAINSTAY_SOCKET"), "colo")}
-	k.dir = strings.TrimSuffix(k.file, ".pid") + ".colo"
-	switch op {
-	case "validate-all":
-		_, err := k.validate(ctx)
-		return err
-	case "start":
-		return k.start(ctx)
-	case "keep":
-		return k.keep(ctx)
-	case "monitor", "status":
-		return k.monitor(ctx)
-	case "promote", "demote":
-		_, err := k.ask(ctx, colo.Request(op))
-		return err
-	case "stop":
-		return k.stop(ctx)
-	}
-	return failf(agent.Unimplemented, "colo does not support operation %q", op)
-}
-
-// guestKeeper is the keeper of a guest, seen from outside.
+// guestKeeper is the driver of an instance of a protected guest. The instance is its keeper, a
+// process that this agent starts as its own operation "keep".
 type guestKeeper struct {
 	*program
 	cluster *client.Client
 	dir     string
+}
+
+func openGuestKeeper(r *resource) driver {
+	r.name, _, _ = strings.Cut(r.name, ":")
+	return &guestKeeper{program: &program{resource: r, file: r.pidFile()}, cluster: client.New(r.Env("MAINSTAY_SOCKET"), "colo"),
+		dir: strings.TrimSuffix(r.pidFile(), ".pid") + ".colo"}
 }
 
 // guest reads the parameters.
@@ -108,7 +93,12 @@ func (k *guestKeeper) guest() (qemu.Config, error) {
 	return c, wrong
 }
 
-func (k *guestKeeper) validate(ctx context.Context) (qemu.Config, error) {
+func (k *guestKeeper) Validate(ctx context.Context) error {
+	_, err := k.checkGuest(ctx)
+	return err
+}
+
+func (k *guestKeeper) checkGuest(ctx context.Context) (qemu.Config, error) {
 	c, err := k.guest()
 	if err != nil {
 		return c, err
@@ -119,14 +109,14 @@ func (k *guestKeeper) validate(ctx context.Context) (qemu.Config, error) {
 	return c, nil
 }
 
-func (k *guestKeeper) start(ctx context.Context) error {
+func (k *guestKeeper) Start(ctx context.Context) error {
 	if _, err := k.processes(ctx); err == nil {
 		return nil
 	}
 	if err := k.program.stop(ctx); err != nil { // an earlier QEMU may still run
 		return err
 	}
-	c, err := k.validate(ctx)
+	c, err := k.checkGuest(ctx)
 	if err != nil {
 		return err
 	}
@@ -178,7 +168,7 @@ func (k *guestKeeper) spawn() error {
 	return k.launch(c)
 }
 
-func (k *guestKeeper) keep(ctx context.Context) error {
+func (k *guestKeeper) Keep(ctx context.Context) error {
 	c, err := k.guest()
 	if err != nil {
 		return err
@@ -199,7 +189,17 @@ func (k *guestKeeper) ask(ctx context.Context, request colo.Request) (colo.Healt
 	return pairs.Ask(ctx, k.dir, request)
 }
 
-func (k *guestKeeper) monitor(ctx context.Context) error {
+func (k *guestKeeper) Promote(ctx context.Context) error {
+	_, err := k.ask(ctx, colo.Promote)
+	return err
+}
+
+func (k *guestKeeper) Demote(ctx context.Context) error {
+	_, err := k.ask(ctx, colo.Demote)
+	return err
+}
+
+func (k *guestKeeper) Monitor(ctx context.Context) error {
 	h, err := k.ask(ctx, "")
 	if code, why := h.Code(); err == nil && code != agent.OK {
 		return &failure{code, why}
@@ -207,7 +207,7 @@ func (k *guestKeeper) monitor(ctx context.Context) error {
 	return err
 }
 
-func (k *guestKeeper) stop(ctx context.Context) error {
+func (k *guestKeeper) Stop(ctx context.Context) error {
 	if err := k.program.stop(ctx); err != nil {
 		return err
 	}

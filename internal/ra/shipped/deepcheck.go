@@ -1,13 +1,11 @@
 package shipped
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
@@ -25,72 +23,64 @@ const (
 	unknownUser = `{"auth":{"identity":{"methods":["password"],"password":{"user":{"id":"mainstay-health-check","password":"none"}}}}}`
 )
 
-// errPermanent marks a problem that waiting cannot solve.
-var errPermanent = errors.New("")
-
-func (r *resource) wantsDeepCheck() bool {
-	level, _ := strconv.Atoi(r.Env("OCF_CHECK_LEVEL"))
-	return level >= deepLevel && (r.service.deepPath != "" || r.service.tokens)
+func (d *daemon) wantsDeepCheck() bool {
+	level, _ := strconv.Atoi(d.Env("OCF_CHECK_LEVEL"))
+	return level >= deepLevel && d.spec.hasProbe()
 }
 
-// stateFile names a file of this resource that a reboot removes.
-func (r *resource) stateFile(suffix string) string {
-	return filepath.Join(cmp.Or(r.Env("HA_RSCTMP"), "/run/resource-agents"), r.name+suffix)
-}
-
-func (r *resource) degradedMarker() string { return r.stateFile(".degraded") }
+func (d *daemon) degradedMarker() string { return d.stateFile(".degraded") }
 
 // checkDeeply reports an API that runs but cannot serve requests as degraded. The cause is
 // usually shared by all nodes, so restarts would only add to the outage.
-func (r *resource) checkDeeply(ctx context.Context) error {
-	err := r.awaitRequest(ctx)
+func (d *daemon) checkDeeply(ctx context.Context) error {
+	err := d.awaitRequest(ctx)
 	if err == nil {
-		_ = os.Remove(r.degradedMarker()) // it seldom exists
+		_ = os.Remove(d.degradedMarker()) // it seldom exists
 		return nil
 	}
-	_ = writePrivate(r.degradedMarker(), nil) // without it, the next monitor only takes longer
+	_ = writePrivate(d.degradedMarker(), nil) // without it, the next monitor only takes longer
 	return failf(agent.Degraded, "%v", err)
 }
 
 // awaitRequest outlasts a database failover. It has one request open at a time, because each
 // one that hangs occupies a worker of the API.
-func (r *resource) awaitRequest(ctx context.Context) error {
+func (d *daemon) awaitRequest(ctx context.Context) error {
 	deadline, _ := ctx.Deadline()
-	grace, cancel := context.WithTimeout(ctx, min(r.limit/2, time.Until(deadline)-r.limit/10)) // the rest is for blameKeystone
+	grace, cancel := context.WithTimeout(ctx, min(d.limit/2, time.Until(deadline)-d.limit/10)) // the rest is for blameKeystone
 	defer cancel()
 	pause := time.NewTimer(0)
 	defer pause.Stop()
 	var last error
 	for {
-		err := r.sendDeepRequest(grace)
+		err := d.sendDeepRequest(grace)
 		if err == nil || errors.Is(err, errPermanent) {
 			return err
 		}
 		if last == nil || grace.Err() == nil { // an attempt that was cut short says less
 			last = err
 		}
-		if isFile(r.degradedMarker()) { // a running monitor delays a stop
-			return r.blameKeystone(ctx, last)
+		if isFile(d.degradedMarker()) { // a running monitor delays a stop
+			return d.blameKeystone(ctx, last)
 		}
-		pause.Reset(min(deepPause, r.limit/20))
+		pause.Reset(min(deepPause, d.limit/20))
 		select {
 		case <-grace.Done():
-			return r.blameKeystone(ctx, last)
+			return d.blameKeystone(ctx, last)
 		case <-pause.C:
 		}
 	}
 }
 
-func (r *resource) sendDeepRequest(ctx context.Context) error {
-	api := r.trusted
+func (d *daemon) sendDeepRequest(ctx context.Context) error {
+	api := d.trusted
 	if api == nil {
 		return fmt.Errorf("cannot send an authenticated request: url is neither the service's own address nor verified HTTPS%w", errPermanent)
 	}
-	if r.service.tokens {
+	if d.spec.IssuesTokens {
 		a, err := api.at(tokensPath).send(ctx, nil, []byte(unknownUser))
 		return judgeReply("a login request", a, err, http.StatusUnauthorized)
 	}
-	id, err := r.openIdentity()
+	id, err := d.openIdentity()
 	if err != nil {
 		return fmt.Errorf("cannot send an authenticated request: %w%w", err, errPermanent)
 	}
@@ -98,11 +88,11 @@ func (r *resource) sendDeepRequest(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	a, err := api.at(strings.ReplaceAll(r.service.deepPath, "PROJECT", t.Project)).send(ctx, http.Header{"X-Auth-Token": {t.ID}}, nil)
+	a, err := api.at(strings.ReplaceAll(d.spec.ProbePath, "PROJECT", t.Project)).send(ctx, http.Header{"X-Auth-Token": {t.ID}}, nil)
 	if err == nil && a.StatusCode == http.StatusUnauthorized {
 		id.forgetToken()
 	}
-	path, _, _ := strings.Cut(r.service.deepPath, "?")
+	path, _, _ := strings.Cut(d.spec.ProbePath, "?")
 	return judgeReply("GET "+path, a, err, http.StatusOK)
 }
 
@@ -117,11 +107,11 @@ func judgeReply(request string, a reply, err error, want int) error {
 }
 
 // blameKeystone names Keystone as the cause of a failed request if it cannot validate the token.
-func (r *resource) blameKeystone(ctx context.Context, failed error) error {
-	if r.service.tokens || errors.Is(failed, errKeystone) {
+func (d *daemon) blameKeystone(ctx context.Context, failed error) error {
+	if d.spec.IssuesTokens || errors.Is(failed, errKeystone) {
 		return failed
 	}
-	id, err := r.openIdentity()
+	id, err := d.openIdentity()
 	if err != nil {
 		return failed
 	}
@@ -129,7 +119,7 @@ func (r *resource) blameKeystone(ctx context.Context, failed error) error {
 	if !ok {
 		return failed
 	}
-	ctx, cancel := context.WithTimeout(ctx, r.limit/10)
+	ctx, cancel := context.WithTimeout(ctx, d.limit/10)
 	defer cancel()
 	a, err := id.keystone.send(ctx, http.Header{"X-Auth-Token": {t.ID}, "X-Subject-Token": {t.ID}}, nil)
 	if err == nil && a.StatusCode < http.StatusInternalServerError {
@@ -140,15 +130,15 @@ func (r *resource) blameKeystone(ctx context.Context, failed error) error {
 
 // excuseTimeout reports an API that does not respond as degraded if Keystone does not respond either.
 // All workers of the API then wait for token validations, and restarts would add to Keystone's load.
-func (r *resource) excuseTimeout(ctx context.Context, failed error) error {
-	if r.service.deepPath == "" {
+func (d *daemon) excuseTimeout(ctx context.Context, failed error) error {
+	if d.spec.ProbePath == "" {
 		return failed
 	}
-	id, err := r.openIdentity()
+	id, err := d.openIdentity()
 	if err != nil {
 		return failed
 	}
-	ctx, cancel := context.WithTimeout(ctx, r.limit/10)
+	ctx, cancel := context.WithTimeout(ctx, d.limit/10)
 	defer cancel()
 	a, err := id.keystone.send(ctx, nil, nil) // any refusal shows that it works
 	if isCertificateError(err) || err == nil && a.StatusCode < http.StatusInternalServerError {

@@ -22,7 +22,7 @@ import (
 // checkedAPI is an API and its Keystone, both served by this process.
 type checkedAPI struct {
 	t                       *testing.T
-	service                 service
+	service                 daemonSpec
 	env                     map[string]string
 	api, keystone           *httptest.Server
 	apiStatus, loginStatus  atomic.Int64 // 0 is healthy, and -1 hangs
@@ -78,8 +78,8 @@ func newCheckedAPI(t *testing.T, secure bool) *checkedAPI {
 		}
 	})
 	dir := t.TempDir()
-	c.service = service{units: []string{"api"}, config: dir + "/api.conf", takes: login + "url", port: c.api.Listener.Addr().(*net.TCPAddr).Port,
-		path: "/healthcheck", deepPath: "/v1/PROJECT/things?limit=1"}
+	c.service = daemonSpec{Units: []string{"api"}, Config: dir + "/api.conf", Port: c.api.Listener.Addr().(*net.TCPAddr).Port,
+		HealthPath: "/healthcheck", ProbePath: "/v1/PROJECT/things?limit=1"}
 	c.env = map[string]string{"HA_RSCTMP": dir, "OCF_CHECK_LEVEL": "10", "OCF_RESKEY_CRM_meta_timeout": "4000"}
 	c.configure("password = se$$cret")
 	return c
@@ -93,14 +93,14 @@ func (c *checkedAPI) write(file, text string) string {
 }
 
 func (c *checkedAPI) configure(lines string) {
-	c.write(c.service.config, "[keystone_authtoken]\nauth_url = "+c.keystone.URL+"/v3/\nusername = api\nproject_name = service\n"+lines+"\n")
+	c.write(c.service.Config, "[keystone_authtoken]\nauth_url = "+c.keystone.URL+"/v3/\nusername = api\nproject_name = service\n"+lines+"\n")
 }
 
 func (c *checkedAPI) expect(op string, code agent.Code, reason string) {
 	c.t.Helper()
 	var out bytes.Buffer
 	call := Call{Env: func(name string) string { return c.env[name] }, Units: &systemd{units: map[string]string{"api": "active"}}, Out: &out, Err: &out}
-	got := Agent{"openstack", "api", c.service}.Run(c.t.Context(), call, op)
+	got := Agent{"openstack", "api", c.service.define(login)}.Run(c.t.Context(), call, op)
 	if got != code || !strings.Contains(out.String(), reason) || strings.Contains(out.String(), "se$cret") {
 		c.t.Errorf("%s: exit code %d, %q; want %d, %q", op, got, &out, code, reason)
 	}
@@ -174,7 +174,7 @@ func TestDeepCheckOfKeystone(t *testing.T) {
 		}
 	}))
 	defer keystone.Close()
-	c.service.tokens, c.service.deepPath, c.service.port = true, "", keystone.Listener.Addr().(*net.TCPAddr).Port
+	c.service.IssuesTokens, c.service.ProbePath, c.service.Port = true, "", keystone.Listener.Addr().(*net.TCPAddr).Port
 	status.Store(401)
 	c.expect("monitor", agent.OK, "")
 	status.Store(500)
@@ -184,7 +184,7 @@ func TestDeepCheckOfKeystone(t *testing.T) {
 func TestHTTPS(t *testing.T) {
 	t.Parallel()
 	c := newCheckedAPI(t, true)
-	ca := c.write(c.service.config+".ca", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.api.Certificate().Raw})))
+	ca := c.write(c.service.Config+".ca", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.api.Certificate().Raw})))
 	c.expect("start", agent.OK, "")
 	c.configure("password = se$$cret\ninsecure = true")
 	if c.expect("monitor", agent.Degraded, "failed to verify certificate"); c.logins.Load() > 0 {
@@ -203,7 +203,7 @@ func TestHTTPS(t *testing.T) {
 	c.env["OCF_RESKEY_server_name"] = "other.test"
 	c.expect("monitor", agent.Degraded, "not other.test")
 	c.expect("start", agent.OK, "not other.test")
-	c.env["OCF_RESKEY_server_name"], c.env["OCF_RESKEY_ca_file"] = "", c.service.config
+	c.env["OCF_RESKEY_server_name"], c.env["OCF_RESKEY_ca_file"] = "", c.service.Config
 	c.expect("monitor", agent.Degraded, "contains no PEM certificate")
 	c.expect("validate-all", agent.NotInstalled, "contains no PEM certificate")
 	if c.calls.Load() > 0 {
@@ -215,9 +215,9 @@ func TestHTTPS(t *testing.T) {
 func TestForeignServerGetsNoCredentials(t *testing.T) {
 	for _, secure := range []bool{false, true} {
 		c := newCheckedAPI(t, secure)
-		c.service.tokens = true
+		c.service.IssuesTokens = true
 		params := map[string]string{"url": c.api.URL + "/healthcheck", "os_username": "admin", "os_password": "secret", "os_tenant_name": "admin"}
-		r := &resource{service: c.service, Call: Call{Err: io.Discard, Env: func(name string) string { return params[strings.TrimPrefix(name, "OCF_RESKEY_")] }}}
+		r := c.service.open(&resource{description: c.service.define(login).description, Call: Call{Err: io.Discard, Env: func(name string) string { return params[strings.TrimPrefix(name, "OCF_RESKEY_")] }}})
 		err := r.answers(t.Context(), nil)
 		if want := map[bool]agent.Code{true: agent.Degraded}[secure]; codeOf(err) != want || c.calls.Load() > 0 || r.trusted != nil {
 			t.Errorf("HTTPS %v: %v, with %d logins", secure, err, c.calls.Load())

@@ -24,41 +24,31 @@ const (
 	balancerTimeout = 2 * time.Second
 )
 
-// stop lets an API finish its requests first, if a generated load balancer is in front of it.
-func (r *resource) stop(ctx context.Context) error {
-	k := r.keeper()
-	if r.hasBalancer() {
-		defer r.undrain(ctx)
-		r.drain(ctx, k)
-	}
-	return k.stop(ctx)
-}
+func (d *daemon) balancerSocket() string { return cmp.Or(d.AdminSocket, blueprint.AdminSocket) }
 
-func (r *resource) balancerSocket() string { return cmp.Or(r.AdminSocket, blueprint.AdminSocket) }
-
-func (r *resource) hasBalancer() bool {
-	if r.service.port == 0 {
+func (d *daemon) hasBalancer() bool {
+	if !d.spec.servesHTTP() {
 		return false
 	}
-	_, err := os.Stat(r.balancerSocket())
+	_, err := os.Stat(d.balancerSocket())
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
 // drain has all load balancers avoid this node's API, and waits for its open requests. Problems
 // are only logged, because a failed stop gets the node fenced.
-func (r *resource) drain(ctx context.Context, k keeper) {
-	ctx, cancel := context.WithTimeout(ctx, r.limit/2)
+func (d *daemon) drain(ctx context.Context, k keeper) {
+	ctx, cancel := context.WithTimeout(ctx, d.limit/2)
 	defer cancel()
 	pids, err := k.processes(ctx)
 	if err != nil {
 		return
 	}
-	listeners := slices.DeleteFunc(sockets(pids), func(s socket) bool { return s.state != listening || int(s.local.Port()) != r.service.port })
+	listeners := slices.DeleteFunc(sockets(pids), func(s socket) bool { return s.state != listening || int(s.local.Port()) != d.spec.Port })
 	if len(listeners) == 0 {
 		return
 	}
-	if err := r.commandBalancer(ctx, fmt.Sprintf("set table %s key %d data.gpt0 1", blueprint.DrainTable, r.service.port)); err != nil {
-		fmt.Fprintf(r.Err, "%s: stopping without draining: %v\n", r.name, err)
+	if err := d.commandBalancer(ctx, fmt.Sprintf("set table %s key %d data.gpt0 1", blueprint.DrainTable, d.spec.Port)); err != nil {
+		fmt.Fprintf(d.Err, "%s: stopping without draining: %v\n", d.name, err)
 		return
 	}
 	tick := time.NewTicker(step)
@@ -66,7 +56,7 @@ func (r *resource) drain(ctx context.Context, k keeper) {
 	for began := time.Now(); time.Since(began) < drainNotice || countClients(pids, listeners) > 0; {
 		select {
 		case <-ctx.Done():
-			fmt.Fprintf(r.Err, "%s: stopping with %d open connections: half of the stop timeout has passed\n", r.name, countClients(pids, listeners))
+			fmt.Fprintf(d.Err, "%s: stopping with %d open connections: half of the stop timeout has passed\n", d.name, countClients(pids, listeners))
 			return
 		case <-tick.C:
 		}
@@ -74,17 +64,17 @@ func (r *resource) drain(ctx context.Context, k keeper) {
 }
 
 // undrain returns this node's API to the control of the load balancers' health checks.
-func (r *resource) undrain(ctx context.Context) {
-	if err := r.commandBalancer(ctx, fmt.Sprintf("clear table %s key %d", blueprint.DrainTable, r.service.port)); err != nil {
-		fmt.Fprintf(r.Err, "%s: cannot end draining: %v\n", r.name, err)
+func (d *daemon) undrain(ctx context.Context) {
+	if err := d.commandBalancer(ctx, fmt.Sprintf("clear table %s key %d", blueprint.DrainTable, d.spec.Port)); err != nil {
+		fmt.Fprintf(d.Err, "%s: cannot end draining: %v\n", d.name, err)
 	}
 }
 
 // commandBalancer runs a command of HAProxy's runtime API that prints nothing if it succeeds.
-func (r *resource) commandBalancer(ctx context.Context, command string) error {
-	ctx, cancel := context.WithTimeout(ctx, min(balancerTimeout, r.limit/20))
+func (d *daemon) commandBalancer(ctx context.Context, command string) error {
+	ctx, cancel := context.WithTimeout(ctx, min(balancerTimeout, d.limit/20))
 	defer cancel()
-	conn, err := new(net.Dialer).DialContext(ctx, "unix", r.balancerSocket())
+	conn, err := new(net.Dialer).DialContext(ctx, "unix", d.balancerSocket())
 	if err != nil {
 		return fmt.Errorf("connect to HAProxy: %w", err)
 	}

@@ -34,30 +34,30 @@ type reply struct {
 const maxReply = 1 << 20
 
 // findEndpoint returns the page that the monitor requests.
-func (r *resource) findEndpoint(open []socket) (endpoint, error) {
-	page := r.param("url")
+func (d *daemon) findEndpoint(open []socket) (endpoint, error) {
+	page := d.param("url")
 	if page == "" {
-		return r.findLocalEndpoint(open)
+		return d.findLocalEndpoint(open)
 	}
 	u, err := url.Parse(page)
 	if err != nil {
 		return endpoint{}, failf(agent.NotConfigured, "invalid url: %v", errors.Unwrap(err))
 	}
 	e := endpoint{url: *u, owned: isOwned(u, open)}
-	e.tls, err = r.configureTLS(e.owned)
+	e.tls, err = d.configureTLS(e.owned)
 	return e, err
 }
 
-func (r *resource) findLocalEndpoint(open []socket) (endpoint, error) {
-	at, err := r.address(open, r.service.port)
+func (d *daemon) findLocalEndpoint(open []socket) (endpoint, error) {
+	at, err := d.address(open, d.spec.Port)
 	if err != nil {
 		return endpoint{}, err
 	}
-	e := endpoint{url: url.URL{Scheme: "http", Host: at.String()}, owned: true}.at(r.service.path)
-	if r.param("ca_file") != "" || r.param("server_name") != "" {
+	e := endpoint{url: url.URL{Scheme: "http", Host: at.String()}, owned: true}.at(d.spec.HealthPath)
+	if d.param("ca_file") != "" || d.param("server_name") != "" {
 		e.url.Scheme = "https"
 	}
-	e.tls, err = r.configureTLS(true)
+	e.tls, err = d.configureTLS(true)
 	return e, err
 }
 
@@ -88,12 +88,12 @@ func isLocal(ip netip.Addr) bool {
 // configureTLS verifies any other server fully. The service's own socket already proves who
 // answers, and its certificate seldom names the local address, so there only the parameters
 // ask for verification.
-func (r *resource) configureTLS(owned bool) (*tls.Config, error) {
-	roots, err := readAuthorities(r.param("ca_file"))
+func (d *daemon) configureTLS(owned bool) (*tls.Config, error) {
+	roots, err := readAuthorities(d.param("ca_file"))
 	if err != nil {
 		return nil, err
 	}
-	c := &tls.Config{RootCAs: roots, ServerName: r.param("server_name")}
+	c := &tls.Config{RootCAs: roots, ServerName: d.param("server_name")}
 	c.InsecureSkipVerify = owned && c.ServerName == ""
 	if c.InsecureSkipVerify && roots != nil {
 		c.VerifyConnection = func(s tls.ConnectionState) error {

@@ -45,6 +45,14 @@ const (
 	handover = 5 * time.Second
 )
 
+func evacuationAgents() []definition {
+	return []definition{defineComputeWait(), defineNovaCompute(), {names: []string{"openstack/NovaEvacuate"},
+		open: func(r *resource) driver { return duty{presence{r}, evacuation{r}, progressNote} },
+		description: description{title: "Evacuates instances from fenced compute hosts",
+			params: selectParams(cloudAccount + "evacuate_delay evacuation_delay=120 verbose"), renamed: accountNames(),
+			actions: timing{start: 20, stop: 20, monitor: 60, interval: 10}.listActions()}}}
+}
+
 // accountNames are the names that agents have for the parameters of an account.
 func accountNames() map[string]string {
 	return map[string]string{"cloud_user": "username", "cloud_password": "password"}
@@ -54,7 +62,7 @@ func accountNames() map[string]string {
 func (r *resource) account() (nova.Account, error) {
 	for _, name := range []string{"auth_url", "cloud_user", "cloud_password", "tenant_name"} {
 		if r.param(name) == "" {
-			return nova.Account{}, failf(agent.NotConfigured, "%s is required: the agent needs OpenStack administrator credentials to call Nova", r.service.called(name))
+			return nova.Account{}, failf(agent.NotConfigured, "%s is required: the agent needs OpenStack administrator credentials to call Nova", r.description.called(name))
 		}
 	}
 	return nova.Account{URL: r.param("auth_url"), User: r.param("cloud_user"), Password: r.param("cloud_password"), Project: r.param("tenant_name"),
@@ -85,11 +93,11 @@ func asDegraded(err error) error {
 }
 
 // readDelays returns how long after the fencing the evacuation starts, and how long the host is held.
-func (r *resource) readDelays() (evacuate, hold time.Duration, err error) {
+func (e evacuation) readDelays() (evacuate, hold time.Duration, err error) {
 	for name, d := range map[string]*time.Duration{"evacuate_delay": &evacuate, "evacuation_delay": &hold} {
-		n, err := strconv.Atoi(r.param(name))
+		n, err := strconv.Atoi(e.param(name))
 		if err != nil || n < 0 {
-			return 0, 0, failf(agent.NotConfigured, "invalid %s %q: expected a number of seconds", name, r.param(name))
+			return 0, 0, failf(agent.NotConfigured, "invalid %s %q: expected a number of seconds", name, e.param(name))
 		}
 		*d = time.Duration(n) * time.Second
 	}
@@ -98,7 +106,7 @@ func (r *resource) readDelays() (evacuate, hold time.Duration, err error) {
 
 // evacuator is one run of NovaEvacuate's monitor.
 type evacuator struct {
-	*resource
+	evacuation
 	delay, hold time.Duration
 
 	records    map[string]string // evacuateAttribute by node
@@ -112,9 +120,20 @@ type evacuator struct {
 	fenced []string // the hosts on which nothing has run since they were fenced
 }
 
-// evacuate advances the recovery of every fenced compute node.
-func (r *resource) evacuate(ctx context.Context) error {
-	return asDegraded((&evacuator{resource: r}).recoverNodes(ctx))
+// evacuation is the task of NovaEvacuate.
+type evacuation struct{ *resource }
+
+func (e evacuation) validate() error {
+	_, _, err := e.readDelays()
+	if err == nil {
+		_, err = e.account()
+	}
+	return err
+}
+
+// perform advances the recovery of every fenced compute node.
+func (e evacuation) perform(ctx context.Context) error {
+	return asDegraded((&evacuator{evacuation: e}).recoverNodes(ctx))
 }
 
 func (e *evacuator) recoverNodes(ctx context.Context) (err error) {

@@ -25,10 +25,9 @@ type FenceCall struct {
 	Out, Err io.Writer
 }
 
-// fenceCompute is its row, apart from the resource agents.
-func fenceCompute() service {
-	return service{title: "Requests evacuation of a compute node that another fence device has powered off",
-		takes: cloudAccount + "record_only plug", renamed: accountNames()}
+func describeFenceCompute() description {
+	return description{title: "Requests evacuation of a compute node that another fence device has powered off",
+		params: selectParams(cloudAccount + "record_only plug"), renamed: accountNames()}
 }
 
 // Run carries out what the cluster asks of the device. It switches nothing off: it stands
@@ -49,7 +48,7 @@ func (c FenceCall) Run(ctx context.Context) error {
 		}
 	}
 	older := map[string]string{"username": "login", "password": "passwd", "plug": "port", "domain": "compute_domain"}
-	r := &resource{service: fenceCompute(), Call: Call{Cluster: c.Cluster, Err: c.Err, Env: func(name string) string {
+	r := &resource{description: describeFenceCompute(), Call: Call{Cluster: c.Cluster, Err: c.Err, Env: func(name string) string {
 		name = strings.TrimPrefix(name, "OCF_RESKEY_")
 		if name == "plug" && given["nodename"] != "" { // the cluster's name, whatever the device calls the node
 			return given["nodename"]
@@ -115,7 +114,7 @@ func (r *resource) forceDown(ctx context.Context, node string) error {
 // fenceMetadata describes the fence agent. It does not offer to list whom it can fence: for
 // that it would have to ask Nova, and nobody could be fenced while Nova is away.
 func fenceMetadata() []byte {
-	s := fenceCompute()
+	s := describeFenceCompute()
 	actions := cib.New("actions")
 	for _, name := range []string{"off", "on", "monitor", "metadata", "validate-all"} {
 		actions = actions.Append(cib.New("action", cib.Attr{Name: "name", Value: name}))

@@ -4,10 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -15,32 +12,48 @@ import (
 	"mainstay/galera"
 )
 
-// Cluster is how agents on different nodes hear of each other.
-type Cluster interface {
-	// Say sets an attribute of this node that a reboot forgets; "" deletes it.
-	Say(ctx context.Context, name, value string) error
-	// Said returns the attribute of all nodes.
-	Said(ctx context.Context, name string) (map[string]string, error)
-	// Members lists the nodes of the cluster.
-	Members(ctx context.Context) ([]string, error)
-	// Node is this node's name.
-	Node(ctx context.Context) (string, error)
-	// Note sets an attribute of a node that stays until it is deleted, by "".
-	Note(ctx context.Context, node, name, value string) error
-	// Noted returns such an attribute of all nodes that have it.
-	Noted(ctx context.Context, name string) (map[string]string, error)
-	// Unclean lists the nodes that may still run something, though nobody hears of them.
-	Unclean(ctx context.Context) ([]string, error)
-	// Online maps every node, including remote nodes, to whether it is online.
-	Online(ctx context.Context) (map[string]bool, error)
+func galeraAgents() []definition {
+	return []definition{{names: []string{"mainstay/galera", "fuel/mysql-wss"}, description: describeMariaDB(),
+		open: func(r *resource) driver { return openGalera(r) }}}
 }
 
-// database is a server of a Galera cluster. The members choose who founds it.
-type database struct{ *program }
+// database is the driver of a server of a Galera cluster. The members choose who founds it.
+type database struct {
+	mariaDB
+	starting bool // the operation is a start
+}
 
-func (r *resource) attribute() string { return galera.StateAttribute(r.name) }
+func openGalera(r *resource) *database { return &database{mariaDB: openMariaDB(r)} }
 
-func (d *database) start(ctx context.Context) error {
+func (d *database) Start(ctx context.Context) error {
+	if _, err := d.processes(ctx); err != nil {
+		if err := d.Validate(ctx); err != nil {
+			return err
+		}
+		if err := d.startMember(ctx); errors.Is(err, errLeaving) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+	}
+	d.starting = true
+	err := d.awaitStart(ctx, d.healthCheck())
+	if errors.Is(err, errTransferring) {
+		d.explain("%v", err)
+		return nil
+	}
+	return err
+}
+
+func (d *database) Monitor(ctx context.Context) error { return d.awaitHealth(ctx, d.healthCheck()) }
+
+// healthCheck is slow to repeat, because it runs a client each time.
+func (d *database) healthCheck() healthCheck { return healthCheck{d.processes, d.synced, time.Second} }
+
+func (d *database) attribute() string { return galera.StateAttribute(d.name) }
+
+// startMember joins or bootstraps the cluster.
+func (d *database) startMember(ctx context.Context) error {
 	// Crash recovery may take longer than the others wait for a silent member.
 	if err := d.Cluster.Say(ctx, d.attribute(), galera.Undetermined); err != nil {
 		return err
@@ -139,15 +152,6 @@ func (d *database) bootstrap(ctx context.Context, data galera.DataDir, missing [
 // would bar the resource from the node after its return; the stop comes next.
 var errLeaving = errors.New("the node is shutting down")
 
-// window is how long a member with newer data may take to boot.
-func (r *resource) window() (time.Duration, error) {
-	seconds, err := strconv.Atoi(r.param("master_timeout"))
-	if err != nil || seconds < 0 {
-		return 0, failf(agent.NotConfigured, "invalid master_timeout %q: expected a number of seconds", r.param("master_timeout"))
-	}
-	return time.Duration(seconds) * time.Second, nil
-}
-
 // elect waits until this member may start. It tells whether it joins or founds the cluster, and who is missing.
 func (d *database) elect(ctx context.Context, me, report string) (do galera.Choice, missing []string, err error) {
 	members := strings.Fields(d.param("members"))
@@ -212,8 +216,8 @@ func (d *database) elect(ctx context.Context, me, report string) (do galera.Choi
 }
 
 // shuttingDown reports whether a node was asked to shut down. Callers poll, so errors can wait.
-func (r *resource) shuttingDown(ctx context.Context, node string) bool {
-	since, _ := r.Cluster.Said(ctx, "shutdown")
+func (d *database) shuttingDown(ctx context.Context, node string) bool {
+	since, _ := d.Cluster.Said(ctx, "shutdown")
 	return since[node] != "" && since[node] != "0"
 }
 
@@ -226,29 +230,7 @@ func (d *database) unfenced(ctx context.Context, nodes []string) []string {
 	return slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return err == nil && !slices.Contains(unclean, n) })
 }
 
-// directories makes those of the socket, which a boot forgets, and of the log.
-func (d *database) directories() error {
-	as, err := d.credential()
-	if err != nil {
-		return err
-	}
-	for _, name := range []string{"socket", "log"} {
-		dir := filepath.Dir(d.param(name))
-		if _, err := os.Stat(dir); err == nil {
-			continue
-		}
-		err := os.MkdirAll(dir, 0o755)
-		if err == nil && as != nil {
-			err = os.Chown(dir, int(as.Uid), int(as.Gid))
-		}
-		if err != nil {
-			return fmt.Errorf("create the %s directory: %w", name, err)
-		}
-	}
-	return nil
-}
-
-func (d *database) stop(ctx context.Context) error {
+func (d *database) Stop(ctx context.Context) error {
 	err := d.program.stop(ctx)
 	// A stop that fails gets the node fenced; others would only try in vain to join it.
 	if err := d.Cluster.Say(ctx, d.attribute(), d.reportAfterStop(ctx)); err != nil {
@@ -276,25 +258,29 @@ var errDisconnected = errors.New("the server has disconnected from its Galera cl
 var errTransferring = errors.New("a state transfer is in progress")
 
 // synced judges a running server by what it says of its cluster.
-func (r *resource) synced(ctx context.Context, pids []int) error {
-	s, err := GaleraServer{r.param("client_binary"), r.param("socket"), r.param("test_user"), r.param("test_passwd")}.State(ctx)
+func (d *database) synced(ctx context.Context, pids []int) error {
+	s, err := GaleraServer{d.param("client_binary"), d.param("socket"), d.param("test_user"), d.param("test_passwd")}.State(ctx)
 	switch {
 	case s.Synced || s.Donor:
-		return errors.Join(r.removeDataFiles(sstMarkerFile, joinMarkerFile), r.Cluster.Say(ctx, r.attribute(), galera.Serving))
+		return errors.Join(d.removeDataFiles(sstMarkerFile, joinMarkerFile), d.Cluster.Say(ctx, d.attribute(), galera.Serving))
 	case s.Disconnected():
-		return fmt.Errorf("%w (%s); see %s", errDisconnected, s.Words, r.param("log"))
+		err := fmt.Errorf("%w (%s); see %s", errDisconnected, s.Words, d.param("log"))
+		if d.starting {
+			return fmt.Errorf("%w%w", err, errPermanent)
+		}
+		return err
 	case (err != nil || s.Primary()) && slices.ContainsFunc(pids, copies):
-		if !r.starting {
+		if !d.starting {
 			return nil
 		}
-		if me, err := r.Cluster.Node(ctx); err == nil && r.shuttingDown(ctx, me) {
+		if me, err := d.Cluster.Node(ctx); err == nil && d.shuttingDown(ctx, me) {
 			return nil
 		}
 		return errTransferring
 	case err != nil:
-		return failf(agent.GenericError, "%s is running but not responding: %v", r.name, err)
+		return failf(agent.GenericError, "%s is running but not responding: %v", d.name, err)
 	}
-	return failf(agent.GenericError, "%s is running but not synced with its Galera cluster: %s", r.name, s.Words)
+	return failf(agent.GenericError, "%s is running but not synced with its Galera cluster: %s", d.name, s.Words)
 }
 
 // copies reports whether a process runs an SST script. Its name may be that of the shell.

@@ -38,7 +38,9 @@ func galeraNode(t *testing.T, files map[string]string) (*database, *board) {
 	params := map[string]string{"datadir": dir, "user": me.Username, "binary": dir + "/mariadbd", "client_binary": dir + "/mariadb"}
 	b := &board{notes: map[string]string{}}
 	call := Call{Cluster: b, Err: io.Discard, Env: func(name string) string { return params[strings.TrimPrefix(name, "OCF_RESKEY_")] }}
-	return &database{&program{file: dir + "/pid", resource: &resource{Call: call, service: databases()[0]}}}, b
+	d := openGalera(&resource{Call: call, description: describeMariaDB()})
+	d.file = dir + "/pid"
+	return d, b
 }
 
 func TestGaleraReport(t *testing.T) {
@@ -84,7 +86,7 @@ func TestGaleraFailedStartKeepsBlocking(t *testing.T) {
 	for before, want := range map[string]string{"": "", galera.Serving: "", galera.Founding + "a:7": galera.Undetermined, galera.Undetermined: galera.Undetermined} {
 		d, b := galeraNode(t, nil)
 		b.said = before
-		if err := d.stop(t.Context()); err != nil || b.said != want {
+		if err := d.Stop(t.Context()); err != nil || b.said != want {
 			t.Errorf("%q: %q, %v; want %q", before, b.said, err, want)
 		}
 	}
@@ -156,8 +158,8 @@ func TestGaleraPort(t *testing.T) {
 }
 
 func TestGaleraReloadsOnlyMembers(t *testing.T) {
-	galera := databases()[0]
-	meta, err := agent.ParseMetadata(Agent{"mainstay", "galera", galera}.metadata())
+	galera := galeraAgents()[0]
+	meta, err := agent.ParseMetadata(galera.metadata("galera"))
 	if err != nil {
 		t.Fatal(err)
 	}

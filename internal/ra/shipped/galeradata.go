@@ -24,7 +24,7 @@ const (
 	joinMarkerFile = "mainstay_sst_in_progress"
 )
 
-func (r *resource) dataFile(name string) string { return filepath.Join(r.param("datadir"), name) }
+func (d *database) dataFile(name string) string { return filepath.Join(d.param("datadir"), name) }
 
 // inspect collects the evidence in the data directory. Failed crash recovery is no error:
 // it leaves the position unknown.
@@ -108,9 +108,9 @@ func (d *database) removeLeftovers(data galera.DataDir) error {
 }
 
 // removeDataFiles durably deletes those of the files that exist.
-func (r *resource) removeDataFiles(names ...string) error {
+func (d *database) removeDataFiles(names ...string) error {
 	names = slices.DeleteFunc(names, func(name string) bool {
-		_, err := os.Lstat(r.dataFile(name))
+		_, err := os.Lstat(d.dataFile(name))
 		return errors.Is(err, fs.ErrNotExist)
 	})
 	if len(names) == 0 {
@@ -118,9 +118,9 @@ func (r *resource) removeDataFiles(names ...string) error {
 	}
 	var err error
 	for _, name := range names {
-		err = errors.Join(err, os.Remove(r.dataFile(name)))
+		err = errors.Join(err, os.Remove(d.dataFile(name)))
 	}
-	return errors.Join(err, r.syncDataDir())
+	return errors.Join(err, d.syncDataDir())
 }
 
 // writeDataFile atomically and durably replaces a file, owned by the server's user.
@@ -146,8 +146,8 @@ func (d *database) writeDataFile(name, text string) error {
 	return d.syncDataDir()
 }
 
-func (r *resource) syncDataDir() error {
-	dir, err := os.Open(r.param("datadir"))
+func (d *database) syncDataDir() error {
+	dir, err := os.Open(d.param("datadir"))
 	if err != nil {
 		return err
 	}

@@ -64,7 +64,7 @@ func TestGaleraKeepsDivergedData(t *testing.T) {
 	for at, diverged := range map[string]bool{history + ":7": false, history + ":8": false, history + ":9": true, foreign: true} {
 		d, p := lateMember(t, at)
 		for range 2 { // also after a cleanup
-			err := d.start(t.Context())
+			err := d.startMember(t.Context())
 			state, _ := os.ReadFile(d.dataFile(savedStateFile))
 			if (err != nil) != diverged || galera.ParseSavedState(string(state)).String() != at || isFile(d.dataFile(joinMarkerFile)) == diverged {
 				t.Errorf("%s: %v, grastate.dat: %q", at, err, state)
@@ -80,7 +80,7 @@ func TestGaleraPassedDuringElection(t *testing.T) {
 	d, p := lateMember(t, history+":11")
 	clear(p.notes)
 	p.onLook = func() { p.notes[passedNote] = history + ":8" }
-	if err := d.start(t.Context()); !strings.Contains(fmt.Sprint(err), "transactions 9 to 11") {
+	if err := d.startMember(t.Context()); !strings.Contains(fmt.Sprint(err), "transactions 9 to 11") {
 		t.Errorf("start: %v", err)
 	}
 }
@@ -90,15 +90,15 @@ func TestGaleraDiscardsOnlyToJoin(t *testing.T) {
 	p.notes[divergedNote], p.notes[discardNote] = history+":11", history+":8"
 	ctx, cancel := context.WithCancel(t.Context())
 	p.other, p.onLook = history+":20", cancel
-	if err := d.start(ctx); err == nil || !isFile(d.dataFile(savedStateFile)) || p.said != "incomplete "+history+"/8" {
+	if err := d.startMember(ctx); err == nil || !isFile(d.dataFile(savedStateFile)) || p.said != "incomplete "+history+"/8" {
 		t.Errorf("while no server runs: %v, report %q", err, p.said)
 	}
 	p.other, p.refuse = galera.Serving, passedNote
-	if err := d.start(t.Context()); err == nil {
+	if err := d.startMember(t.Context()); err == nil {
 		t.Error("the server was started although its record remains")
 	}
 	p.refuse = ""
-	if err := d.start(t.Context()); err != nil || isFile(d.dataFile(savedStateFile)) || len(p.notes) > 0 || strings.Contains(fmt.Sprint(d.extra), "position") {
+	if err := d.startMember(t.Context()); err != nil || isFile(d.dataFile(savedStateFile)) || len(p.notes) > 0 || strings.Contains(fmt.Sprint(d.extra), "position") {
 		t.Errorf("join: %v, attributes %v, arguments %v", err, p.notes, d.extra)
 	}
 }

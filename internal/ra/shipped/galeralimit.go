@@ -18,24 +18,38 @@ import (
 // "RESOURCE=TIME …". It goes with its node, so the wait begins anew on another.
 const waitsNote = "galera-waits-since"
 
-// limitWaits looks once after the clusters of ocf:heartbeat:galera, which would wait for a
-// missing member for ever.
-func (r *resource) limitWaits(ctx context.Context) error {
-	window, err := r.window()
+func defineGaleraLimit() definition {
+	return definition{names: []string{"mainstay/galera-limit"},
+		open: func(r *resource) driver { return duty{presence{r}, galeraLimit{r}, waitsNote} },
+		description: description{title: "Bootstraps an ocf:heartbeat:galera cluster when the wait for a missing member times out",
+			params: selectParams("master_timeout=300"), actions: timing{start: 20, stop: 20, monitor: 30, interval: 10}.listActions()}}
+}
+
+// galeraLimit looks after the clusters of ocf:heartbeat:galera, which would wait for a missing
+// member for ever.
+type galeraLimit struct{ *resource }
+
+func (l galeraLimit) validate() error {
+	_, err := l.window()
+	return err
+}
+
+func (l galeraLimit) perform(ctx context.Context) error {
+	window, err := l.window()
 	if err != nil {
 		return err
 	}
-	cluster := client.New(r.Env("MAINSTAY_SOCKET"), "galera-limit")
+	cluster := client.New(l.Env("MAINSTAY_SOCKET"), "galera-limit")
 	defer cluster.Close()
 	root, err := cluster.Agreed(ctx, "", "")
 	if err != nil {
 		return err
 	}
-	began, err := r.waits(ctx)
+	began, err := l.waits(ctx)
 	if err != nil {
 		return err
 	}
-	unclean, err := r.Cluster.Unclean(ctx)
+	unclean, err := l.Cluster.Unclean(ctx)
 	if err != nil {
 		return err
 	}
@@ -55,16 +69,16 @@ func (r *resource) limitWaits(ctx context.Context) error {
 			return err
 		}
 	}
-	return r.Cluster.Say(ctx, waitsNote, strings.Join(waits, " "))
+	return l.Cluster.Say(ctx, waitsNote, strings.Join(waits, " "))
 }
 
 // waits reads this node's waitsNote.
-func (r *resource) waits(ctx context.Context) (map[string]time.Time, error) {
-	me, err := r.Cluster.Node(ctx)
+func (l galeraLimit) waits(ctx context.Context) (map[string]time.Time, error) {
+	me, err := l.Cluster.Node(ctx)
 	if err != nil {
 		return nil, err
 	}
-	said, err := r.Cluster.Said(ctx, waitsNote)
+	said, err := l.Cluster.Said(ctx, waitsNote)
 	out := map[string]time.Time{}
 	for wait := range strings.FieldsSeq(said[me]) {
 		id, text, _ := strings.Cut(wait, "=")

@@ -17,7 +17,7 @@ import (
 )
 
 // run carries out an operation of a service with these parameters.
-func run(t *testing.T, s service, u Units, op string, params map[string]string) (agent.Code, string) {
+func run(t *testing.T, d definition, u Units, op string, params map[string]string) (agent.Code, string) {
 	t.Helper()
 	var out bytes.Buffer
 	dir := t.TempDir()
@@ -30,7 +30,7 @@ func run(t *testing.T, s service, u Units, op string, params map[string]string) 
 		}
 		return params[strings.TrimPrefix(name, "OCF_RESKEY_")]
 	}
-	code := Agent{"openstack", "service", s}.Run(t.Context(), Call{Env: env, Units: u, Out: &out, Err: &out}, op)
+	code := Agent{"openstack", "service", d}.Run(t.Context(), Call{Env: env, Units: u, Out: &out, Err: &out}, op)
 	return code, out.String()
 }
 
@@ -70,13 +70,13 @@ func api(t *testing.T, status int) (port int, asked *strings.Builder) {
 
 func TestUnits(t *testing.T) {
 	port, _ := api(t, http.StatusOK)
-	s := service{units: []string{"neutron-api", "neutron-rpc-server"}, binary: "neutron-server", port: port, path: "/healthcheck"}
+	s := daemonSpec{Units: []string{"neutron-api", "neutron-rpc-server"}, Program: "neutron-server", Port: port, HealthPath: "/healthcheck"}
 	d := &systemd{units: map[string]string{"neutron-api": "inactive", "neutron-rpc-server": "failed"}}
 	for _, step := range []struct {
 		op   string
 		code agent.Code
 	}{{"monitor", agent.NotRunning}, {"start", agent.OK}, {"monitor", agent.OK}, {"start", agent.OK}, {"stop", agent.OK}, {"monitor", agent.NotRunning}} {
-		if code, said := run(t, s, d, step.op, nil); code != step.code {
+		if code, said := run(t, s.define(""), d, step.op, nil); code != step.code {
 			t.Errorf("%s: %d, not %d: %s", step.op, code, step.code, said)
 		}
 	}
@@ -84,13 +84,13 @@ func TestUnits(t *testing.T) {
 		t.Errorf("systemd was told: %s", got)
 	}
 	d.units["neutron-api"] = "active"
-	if code, said := run(t, s, d, "monitor", nil); code != agent.GenericError || !strings.Contains(said, "neutron-rpc-server.service is inactive") {
+	if code, said := run(t, s.define(""), d, "monitor", nil); code != agent.GenericError || !strings.Contains(said, "neutron-rpc-server.service is inactive") {
 		t.Errorf("half of it: %d %s", code, said)
 	}
-	if code, _ := run(t, s, &systemd{}, "start", nil); code != agent.NotInstalled {
+	if code, _ := run(t, s.define(""), &systemd{}, "start", nil); code != agent.NotInstalled {
 		t.Errorf("start without the package: %d", code)
 	}
-	if code, said := run(t, s, &systemd{}, "stop", nil); code != agent.OK {
+	if code, said := run(t, s.define(""), &systemd{}, "stop", nil); code != agent.OK {
 		t.Errorf("stop without the package: %d %s", code, said)
 	}
 }
@@ -110,8 +110,8 @@ func TestAnswers(t *testing.T) {
 		{http.StatusUnauthorized, true, agent.OK, "GET /healthcheck \nPOST /v3/auth/tokens {"},
 	} {
 		port, asked := api(t, c.status)
-		s := service{units: []string{"api"}, takes: login, port: port, path: "/healthcheck", tokens: c.tokens}
-		code, said := run(t, s, d, "monitor", params)
+		s := daemonSpec{Units: []string{"api"}, Port: port, HealthPath: "/healthcheck", IssuesTokens: c.tokens}
+		code, said := run(t, s.define(login), d, "monitor", params)
 		if code != c.code || !strings.HasPrefix(asked.String(), c.asked) {
 			t.Errorf("%d: exit code %d, %s; asked %s", c.status, code, said, asked)
 		}
@@ -122,7 +122,7 @@ func TestAnswers(t *testing.T) {
 	closed, _ := net.Listen("tcp", "127.0.0.1:0")
 	port := closed.Addr().(*net.TCPAddr).Port
 	_ = closed.Close()
-	if code, said := run(t, service{units: []string{"api"}, port: port}, d, "monitor", nil); code != agent.GenericError || !strings.Contains(said, "not listening on port") {
+	if code, said := run(t, daemonSpec{Units: []string{"api"}, Port: port, HealthPath: "/"}.define(""), d, "monitor", nil); code != agent.GenericError || !strings.Contains(said, "not listening on port") {
 		t.Errorf("nobody listens: %d %s", code, said)
 	}
 }
@@ -146,7 +146,7 @@ func (b *busy) Act(ctx context.Context, unit, action string) (string, error) {
 func TestReasonWhenTimeIsOver(t *testing.T) {
 	port, _ := api(t, http.StatusServiceUnavailable)
 	d := &busy{systemd: systemd{units: map[string]string{"api": "active"}}}
-	code, said := run(t, service{units: []string{"api"}, port: port, path: "/healthcheck"}, d, "monitor", nil)
+	code, said := run(t, daemonSpec{Units: []string{"api"}, Port: port, HealthPath: "/healthcheck"}.define(""), d, "monitor", nil)
 	if code != agent.GenericError || !strings.Contains(said, "returned 503 Service Unavailable") {
 		t.Errorf("exit code %d, %s", code, said)
 	}
@@ -173,10 +173,10 @@ func TestBusyAPIGetsOneRequest(t *testing.T) {
 		<-r.Context().Done()
 	}))
 	defer server.Close()
-	s := service{units: []string{"api"}, port: server.Listener.Addr().(*net.TCPAddr).Port, path: "/healthcheck"}
+	s := daemonSpec{Units: []string{"api"}, Port: server.Listener.Addr().(*net.TCPAddr).Port, HealthPath: "/healthcheck"}
 	env := func(name string) string { return map[string]string{"OCF_RESKEY_CRM_meta_timeout": "12000"}[name] }
 	call := Call{Env: env, Units: &systemd{units: map[string]string{"api": "active"}}, Out: io.Discard, Err: io.Discard}
-	if code := (Agent{"openstack", "service", s}).Run(t.Context(), call, "monitor"); code != agent.GenericError || requests.Load() != 1 {
+	if code := (Agent{"openstack", "service", s.define("")}).Run(t.Context(), call, "monitor"); code != agent.GenericError || requests.Load() != 1 {
 		t.Errorf("exit code %d after %d requests", code, requests.Load())
 	}
 }

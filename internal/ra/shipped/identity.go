@@ -42,8 +42,8 @@ type token struct {
 
 // openIdentity reads the service's configuration. HTTPS is always verified, even if the
 // service itself has insecure=true.
-func (r *resource) openIdentity() (*identity, error) {
-	file := r.param("config")
+func (d *daemon) openIdentity() (*identity, error) {
+	file := d.param("config")
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return nil, err
@@ -56,11 +56,11 @@ func (r *resource) openIdentity() (*identity, error) {
 	if err != nil || u.Host == "" {
 		return nil, fmt.Errorf("invalid auth_url in %s", file)
 	}
-	roots, err := readAuthorities(cmp.Or(account.CAFile, r.param("ca_file")))
+	roots, err := readAuthorities(cmp.Or(account.CAFile, d.param("ca_file")))
 	if err != nil {
 		return nil, err
 	}
-	return &identity{account, endpoint{url: *u, tls: &tls.Config{RootCAs: roots}}, r.stateFile(".token")}, nil
+	return &identity{account, endpoint{url: *u, tls: &tls.Config{RootCAs: roots}}, d.stateFile(".token")}, nil
 }
 
 func (id *identity) digest() string {

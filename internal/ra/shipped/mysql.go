@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"mainstay/agent"
-	"mainstay/cib"
 )
 
 // replicator runs ocf:mirantis:mysql as a promotable clone: one MariaDB primary, and replicas
@@ -23,10 +22,12 @@ import (
 // applying its relay log, and resumes at a log offset whatever the replica has missed.
 // ocf:heartbeat:mariadb has no lag limit, and needs every node for a cold start.
 type replicator struct {
-	*program
-	local  sqlServer
-	maxLag time.Duration
-	wait   time.Duration // master_timeout
+	mariaDB
+	local    sqlServer
+	maxLag   time.Duration
+	wait     time.Duration // master_timeout
+	invalid  error         // what is wrong with the parameters
+	starting bool          // the operation is a start
 }
 
 // Promotion scores. A former primary that restarts is promoted again in preference to a replica,
@@ -53,70 +54,88 @@ const (
 // commandFile is the suffix of the file that holds describeCommand of the running server.
 const commandFile = ".command"
 
-func (a Agent) supportsReplication() bool { return a.Provider == "mirantis" && a.Type == "mysql" }
-
-// listOperations returns the operations of the agent's metadata, with their timeouts in seconds.
-func (a Agent) listOperations() []cib.Attr {
-	all := a.service.operations()
-	if a.supportsReplication() {
-		all = append(all, cib.Attr{Name: "promote", Value: "300"}, cib.Attr{Name: "demote", Value: "60"}, cib.Attr{Name: "notify", Value: "30"})
-	}
-	return all
+// replicationAgents defines ocf:mirantis:mysql, which is a Galera member unless it wants replication.
+func replicationAgents() []definition {
+	d := describeMariaDB()
+	d.modeActions = []action{{name: "promote", timeout: 300}, {name: "demote", timeout: 60}, {name: "notify", timeout: 30}}
+	return []definition{{names: []string{"mirantis/mysql"}, description: d, open: func(r *resource) driver {
+		if wantsReplication(r) {
+			return openReplicator(r)
+		}
+		return openGalera(r)
+	}}}
 }
 
 // wantsReplication reports whether the resource is a promotable clone. A Galera member that was
 // configured as one remains a Galera member.
-func (r *resource) wantsReplication() bool {
+func wantsReplication(r *resource) bool {
 	legacy, _ := strconv.Atoi(r.Env("OCF_RESKEY_CRM_meta_master_max"))
 	promotable := agent.IsTrue(r.Env("OCF_RESKEY_CRM_meta_promotable")) || legacy > 0
 	return promotable && (r.param("replication_user") != "" || !isFile(filepath.Join(r.param("datadir"), savedStateFile)))
 }
 
-// runReplicated carries out an operation of the primary/replica mode.
-func (r *resource) runReplicated(ctx context.Context, kind, op string) error {
-	m := &replicator{program: &program{resource: r, file: r.pidFile()},
+func openReplicator(r *resource) *replicator {
+	m := &replicator{mariaDB: openMariaDB(r),
 		local: sqlServer{r.param("client_binary"), []string{"--socket=" + r.param("socket"), "--user=" + r.param("test_user")}, r.param("test_passwd")}}
-	invalid := m.readParameters()
-	switch op {
-	case "stop":
-		return m.stopServer(ctx)
-	case "start", "validate-all":
-		if err := cmp.Or(invalid, r.validate(ctx)); err != nil || op != "start" {
-			return err
-		}
-		return m.startServer(ctx)
-	case "monitor", "status", "promote", "demote", "notify":
-	default:
-		return r.run(ctx, kind, op)
-	}
-	_, err := m.processes(ctx)
-	switch err = cmp.Or(err, invalid); {
-	case op == "notify":
-		if err != nil || r.Env("OCF_RESKEY_CRM_meta_notify_type") != "post" {
-			return nil
-		}
-		if event := r.Env("OCF_RESKEY_CRM_meta_notify_operation"); event == "start" || event == "promote" {
-			if err := m.monitorServer(ctx); codeOf(err) != agent.RunningPromoted {
-				return err
-			}
-		}
-		return nil
-	case op == "demote":
-		// A primary that has crashed must not be followed any longer.
-		m.logError(errors.Join(m.publishRole(ctx, roleReplica), m.lowerScore(ctx)))
-		if err != nil {
-			return err
-		}
-		return m.demote(ctx)
-	case err != nil:
+	m.invalid = m.readParameters()
+	return m
+}
+
+func (m *replicator) Validate(ctx context.Context) error {
+	return cmp.Or(m.invalid, m.mariaDB.Validate(ctx))
+}
+
+func (m *replicator) Start(ctx context.Context) error {
+	if err := m.Validate(ctx); err != nil {
 		return err
-	case op == "promote":
-		if err = m.promote(ctx); err != nil {
-			m.logError(m.publishScore(context.WithoutCancel(ctx), unfitScore))
-		}
+	}
+	return m.startServer(ctx)
+}
+
+// checkRunning reports a stopped server before invalid parameters, so that probes succeed.
+func (m *replicator) checkRunning(ctx context.Context) error {
+	_, err := m.processes(ctx)
+	return cmp.Or(err, m.invalid)
+}
+
+func (m *replicator) Monitor(ctx context.Context) error {
+	if err := m.checkRunning(ctx); err != nil {
 		return err
 	}
 	return m.monitorServer(ctx)
+}
+
+func (m *replicator) Notify(ctx context.Context) error {
+	if m.checkRunning(ctx) != nil || m.Env("OCF_RESKEY_CRM_meta_notify_type") != "post" {
+		return nil
+	}
+	if event := m.Env("OCF_RESKEY_CRM_meta_notify_operation"); event == "start" || event == "promote" {
+		if err := m.monitorServer(ctx); codeOf(err) != agent.RunningPromoted {
+			return err
+		}
+	}
+	return nil
+}
+
+func (m *replicator) Promote(ctx context.Context) error {
+	if err := m.checkRunning(ctx); err != nil {
+		return err
+	}
+	err := m.promoteServer(ctx)
+	if err != nil {
+		m.logError(m.publishScore(context.WithoutCancel(ctx), unfitScore))
+	}
+	return err
+}
+
+func (m *replicator) Demote(ctx context.Context) error {
+	err := m.checkRunning(ctx)
+	// A primary that has crashed must not be followed any longer.
+	m.logError(errors.Join(m.publishRole(ctx, roleReplica), m.lowerScore(ctx)))
+	if err != nil {
+		return err
+	}
+	return m.demoteServer(ctx)
 }
 
 func (m *replicator) readParameters() (err error) {
@@ -135,17 +154,6 @@ func (m *replicator) readParameters() (err error) {
 	}
 	_, err = m.port("replication_port")
 	return err
-}
-
-func (m *replicator) logError(err error) {
-	if err != nil {
-		fmt.Fprintf(m.Err, "%s: %v\n", m.name, err)
-	}
-}
-
-// explain adds a reason to the result of an operation that succeeds.
-func (m *replicator) explain(format string, args ...any) {
-	fmt.Fprintf(m.Err, reasonPrefix+format+"\n", args...)
 }
 
 func (m *replicator) roleAttribute() string  { return "mysql-role-" + m.name }
@@ -264,7 +272,7 @@ func (m *replicator) describeCommand() string {
 }
 
 func (m *replicator) launchServer(ctx context.Context) error {
-	if err := errors.Join(m.removeStamps(syncedStamp, waitingStamp), (&database{m.program}).directories()); err != nil {
+	if err := errors.Join(m.removeStamps(syncedStamp, waitingStamp), m.directories()); err != nil {
 		return err
 	}
 	m.extra = m.listOptions()
@@ -318,8 +326,8 @@ func (m *replicator) startServer(ctx context.Context) error {
 	return m.reconcileReplica(ctx, s)
 }
 
-// stopServer keeps the score of a demoted primary, so that a restart in place causes no failover.
-func (m *replicator) stopServer(ctx context.Context) error {
+// Stop keeps the score of a demoted primary, so that a restart in place causes no failover.
+func (m *replicator) Stop(ctx context.Context) error {
 	err := m.program.stop(ctx)
 	// Errors are only logged, because a failed stop gets the node fenced.
 	score, scoreErr := m.readScore(ctx)

@@ -156,8 +156,8 @@ func (m *replicator) offerPromotion(ctx context.Context, g *replicationGroup, s 
 	return errors.Join(m.publishScore(ctx, score), m.publishReadable(ctx, false))
 }
 
-// promote makes the server writable once it has every transaction that a running server received.
-func (m *replicator) promote(ctx context.Context) error {
+// promoteServer makes the server writable once it has every transaction that a running server received.
+func (m *replicator) promoteServer(ctx context.Context) error {
 	// The cluster may have planned the promotion before the start operation set the score.
 	switch score, err := m.readScore(ctx); {
 	case err != nil:
@@ -275,8 +275,8 @@ func (m *replicator) recordPromotion(ctx context.Context, g *replicationGroup, a
 	return m.recordHistory(ctx, g.me, rolePrimary, nil)
 }
 
-// demote stops all writes, and waits until a replica has received the last one.
-func (m *replicator) demote(ctx context.Context) error {
+// demoteServer stops all writes, and waits until a replica has received the last one.
+func (m *replicator) demoteServer(ctx context.Context) error {
 	// An open transaction would block read_only, and a client may reconnect in between.
 	if err := m.local.disconnectClients(ctx); err != nil {
 		return err

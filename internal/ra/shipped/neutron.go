@@ -20,19 +20,33 @@ import (
 // rescheduleWait is how long a start waits for Neutron before it leaves the rescheduling to the monitor.
 const rescheduleWait = 30 * time.Second
 
-// neutronAgent is a resource that runs Neutron's L3 or DHCP agent.
-type neutronAgent struct{ *resource }
+// neutronAgent is the driver of Neutron's L3 and DHCP agents, which host routers and networks.
+type neutronAgent struct {
+	*daemon
+	kind neutron.Kind
+}
 
-func (n neutronAgent) run(ctx context.Context, kind, op string) error {
-	switch op {
-	case "start":
-		return n.start(ctx)
-	case "stop":
-		return n.stop(ctx)
+func hostingAgents() []definition {
+	define := func(kind neutron.Kind, s daemonSpec, more string) definition {
+		d := s.define(more)
+		d.open = func(r *resource) driver { return neutronAgent{s.open(r), kind} }
+		return d
 	}
+	dhcp, l3 := findSpec("neutron-dhcp-agent"), findSpec("neutron-l3-agent")
+	upstream, fuel := neutronParams()+"remove_artifacts_on_stop_start", fuelNeutronParams()
+	return []definition{
+		define(neutron.DHCP, dhcp, upstream),
+		define(neutron.L3, l3, upstream),
+		define(neutron.DHCP, dhcp.inFuel(), fuel).named("mirantis/quantum-agent-dhcp", "fuel/neutron-dhcp-agent"),
+		define(neutron.L3, l3.inFuel(), fuel).named("mirantis/quantum-agent-l3", "fuel/neutron-l3-agent"),
+	}
+}
+
+// Monitor also continues the rescheduling, unless it was called as "status".
+func (n neutronAgent) Monitor(ctx context.Context) error {
 	limited, cancel := context.WithTimeout(ctx, n.limit/2) // a slow Neutron must not time the monitor out
 	defer cancel()
-	if err := n.resource.run(ctx, kind, op); err != nil || op != "monitor" || n.isCloned() {
+	if err := n.daemon.Monitor(ctx); err != nil || n.op != "monitor" || n.isCloned() {
 		return err
 	}
 	if err := errors.Join(n.reschedule(limited), n.restoreNetworks(limited)); err != nil { // a restart would not help
@@ -66,13 +80,13 @@ func (n neutronAgent) hostAttribute() string {
 	return "neutron-host-" + name
 }
 
-func (n neutronAgent) start(ctx context.Context) error {
+func (n neutronAgent) Start(ctx context.Context) error {
 	if _, err := n.keeper().processes(ctx); codeOf(err) == agent.NotRunning {
 		if err := n.prepareStart(ctx); err != nil {
 			return err
 		}
 	}
-	if err := n.resource.start(ctx); err != nil {
+	if err := n.daemon.Start(ctx); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, rescheduleWait)
@@ -98,11 +112,11 @@ func (n neutronAgent) start(ctx context.Context) error {
 }
 
 func (n neutronAgent) prepareStart(ctx context.Context) error {
-	if err := n.validate(ctx); err != nil {
+	if err := n.Validate(ctx); err != nil {
 		return err
 	}
 	if n.removesNamespaces() {
-		if err := neutron.RemoveNamespaces(ctx, n.service.neutron, n.Err); err != nil {
+		if err := neutron.RemoveNamespaces(ctx, n.kind, n.Err); err != nil {
 			return err
 		}
 	}
@@ -114,8 +128,8 @@ func (n neutronAgent) prepareStart(ctx context.Context) error {
 		return err
 	}
 	if !config.Account.Complete() {
-		if n.service.takesParam("password") {
-			fmt.Fprintf(n.Err, "%s%ss will not be rescheduled: set os_auth_url, username, password and tenant\n", reasonPrefix, n.service.neutron.Noun())
+		if n.description.takes("password") {
+			fmt.Fprintf(n.Err, "%s%ss will not be rescheduled: set os_auth_url, username, password and tenant\n", reasonPrefix, n.kind.Noun())
 		}
 		return nil
 	}
@@ -136,8 +150,8 @@ func (n neutronAgent) recordHost(ctx context.Context, host string) error {
 	return n.Cluster.Note(ctx, node, n.hostAttribute(), host)
 }
 
-// stop never calls Neutron's API, which is often unavailable when an agent must move.
-func (n neutronAgent) stop(ctx context.Context) error {
+// Stop never calls Neutron's API, which is often unavailable when an agent must move.
+func (n neutronAgent) Stop(ctx context.Context) error {
 	if err := n.keeper().stop(ctx); err != nil {
 		return err
 	}
@@ -145,8 +159,8 @@ func (n neutronAgent) stop(ctx context.Context) error {
 	_ = os.Remove(n.hostedFile())
 	switch {
 	case n.removesNamespaces():
-		return neutron.RemoveNamespaces(ctx, n.service.neutron, n.Err)
-	case n.service.neutron == neutron.L3 && n.isCloned():
+		return neutron.RemoveNamespaces(ctx, n.kind, n.Err)
+	case n.kind == neutron.L3 && n.isCloned():
 		return neutron.StopBackupRouters()
 	}
 	return nil
@@ -154,11 +168,11 @@ func (n neutronAgent) stop(ctx context.Context) error {
 
 // readConfig combines Neutron's files with the resource's parameters, which take precedence.
 func (n neutronAgent) readConfig() (neutron.Config, error) {
-	c, err := neutron.ReadConfig(neutronConf, n.param("config"), n.param("plugin_config"))
+	c, err := neutron.ReadConfig(n.spec.Config, n.param("config"), n.param("plugin_config"))
 	if err != nil {
 		return c, err
 	}
-	if a := &c.Account; n.service.takesParam("password") {
+	if a := &c.Account; n.description.takes("password") {
 		a.URL = cmp.Or(n.param("os_auth_url"), a.URL)
 		a.User, a.Password = cmp.Or(n.param("username"), a.User), cmp.Or(n.param("password"), a.Password)
 		a.Project = cmp.Or(n.param("tenant"), a.Project)
@@ -193,10 +207,10 @@ func (n neutronAgent) reschedule(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	progress, err := client.Reschedule(ctx, neutron.Takeover{Kind: n.service.neutron, Host: config.Host,
+	progress, err := client.Reschedule(ctx, neutron.Takeover{Kind: n.kind, Host: config.Host,
 		Started: pending.ModTime(), Previous: slices.Collect(maps.Values(hosts)), Nodes: nodes})
 	if progress.Moved > 0 {
-		fmt.Fprintf(n.Err, "%s: moved %d %s(s) to %s\n", n.name, progress.Moved, n.service.neutron.Noun(), config.Host)
+		fmt.Fprintf(n.Err, "%s: moved %d %s(s) to %s\n", n.name, progress.Moved, n.kind.Noun(), config.Host)
 	}
 	if err = errors.Join(err, n.recordNetworks(progress.Hosted)); err != nil || !progress.Done {
 		return err
@@ -212,9 +226,5 @@ func (n neutronAgent) reschedule(ctx context.Context) error {
 }
 
 func (n neutronAgent) describeDelay(err error) string {
-	return fmt.Sprintf("%ss are not rescheduled yet: %s", n.service.neutron.Noun(), strings.ReplaceAll(err.Error(), "\n", "; "))
-}
-
-func (s *service) takesParam(name string) bool {
-	return slices.ContainsFunc(s.params(), func(p param) bool { return p.name == name })
+	return fmt.Sprintf("%ss are not rescheduled yet: %s", n.kind.Noun(), strings.ReplaceAll(err.Error(), "\n", "; "))
 }

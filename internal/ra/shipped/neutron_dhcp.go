@@ -24,7 +24,7 @@ const (
 func (n neutronAgent) hostedFile() string { return n.pendingFile() + ".networks" }
 
 func (n neutronAgent) recordNetworks(ids []string) error {
-	if n.service.neutron != neutron.DHCP || len(ids) == 0 {
+	if n.kind != neutron.DHCP || len(ids) == 0 {
 		return nil
 	}
 	return os.WriteFile(n.hostedFile(), []byte(strings.Join(ids, "\n")+"\n"), 0o644)

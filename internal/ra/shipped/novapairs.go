@@ -27,10 +27,26 @@ import (
 // pairsNote is the attribute that tells which instances cannot be paired, and why.
 const pairsNote = "unpaired"
 
-// pairUp looks once after the fault-tolerant instances. It remembers nothing, so any member
+func defineNovaPairs() definition {
+	return definition{names: []string{"mainstay/NovaPairs"},
+		open: func(r *resource) driver { return duty{presence{r}, novaPairs{r}, pairsNote} },
+		description: description{title: "Creates COLO pairs for Nova instances whose flavor has ft:enabled",
+			params: selectParams(cloudAccount + "template instances_path disks"), renamed: accountNames(),
+			actions: timing{start: 20, stop: 20, monitor: 60, interval: 10}.listActions()}}
+}
+
+// novaPairs is the task of NovaPairs.
+type novaPairs struct{ *resource }
+
+func (p novaPairs) validate() error {
+	_, err := p.account()
+	return err
+}
+
+// perform looks once after the fault-tolerant instances. It remembers nothing, so any member
 // can go on at any time.
-func (r *resource) pairUp(ctx context.Context) error {
-	cloud, hosts, err := r.openCloud(ctx)
+func (p novaPairs) perform(ctx context.Context) error {
+	cloud, hosts, err := p.openCloud(ctx)
 	if err != nil {
 		return asDegraded(err)
 	}
@@ -38,14 +54,14 @@ func (r *resource) pairUp(ctx context.Context) error {
 	if err != nil {
 		return asDegraded(err)
 	}
-	cluster := client.New(r.Env("MAINSTAY_SOCKET"), "NovaPairs")
+	cluster := client.New(p.Env("MAINSTAY_SOCKET"), "NovaPairs")
 	defer cluster.Close()
 	root, err := cluster.Agreed(ctx, "", "")
 	if err != nil {
 		return err
 	}
-	if root.Path("configuration", "resources").ChildID("template", r.param("template")) == nil {
-		return failf(agent.NotConfigured, "template %s not found; add: rsc_template %[1]s ocf:mainstay:colo params bridge=… network=…", r.param("template"))
+	if root.Path("configuration", "resources").ChildID("template", p.param("template")) == nil {
+		return failf(agent.NotConfigured, "template %s not found; add: rsc_template %[1]s ocf:mainstay:colo params bridge=… network=…", p.param("template"))
 	}
 	base, edits := cib.VersionOf(root), dissolved(ctx, cloud, root, instances)
 	var unpaired []string
@@ -57,7 +73,7 @@ func (r *resource) pairUp(ctx context.Context) error {
 		var more []cib.Edit
 		next := root
 		if intent.Resource(root, nova.PairPrefix+i.ID) == nil && (i.State == "active" || i.State == "stopped") {
-			if next, more, err = r.pair(root, hosts, i); err != nil { // then Nova goes on running it
+			if next, more, err = p.pair(root, hosts, i); err != nil { // then Nova goes on running it
 				unpaired = append(unpaired, fmt.Sprintf("%s: %v", i.ID, err))
 				continue
 			}
@@ -73,7 +89,7 @@ func (r *resource) pairUp(ctx context.Context) error {
 			return err
 		}
 	}
-	return r.Cluster.Say(ctx, pairsNote, strings.Join(unpaired, "; "))
+	return p.Cluster.Say(ctx, pairsNote, strings.Join(unpaired, "; "))
 }
 
 // An id from Nova goes into the configuration's text, and into a path.
@@ -82,7 +98,7 @@ var instanceID = sync.OnceValue(func() *regexp.Regexp {
 })
 
 // pair adds the resource of an instance to a CIB.
-func (r *resource) pair(root *cib.Elem, hosts []nova.Host, i nova.Tolerant) (*cib.Elem, []cib.Edit, error) {
+func (p novaPairs) pair(root *cib.Elem, hosts []nova.Host, i nova.Tolerant) (*cib.Elem, []cib.Edit, error) {
 	if i.OtherDisks {
 		return nil, nil, errors.New("the instance has volumes or an ephemeral disk, but COLO replicates only the root disk")
 	}
@@ -93,15 +109,15 @@ func (r *resource) pair(root *cib.Elem, hosts []nova.Host, i nova.Tolerant) (*ci
 	if err != nil || !instanceID().MatchString(i.ID) {
 		return nil, nil, errors.New("the instance's ID or MAC address is malformed")
 	}
-	first, second, err := pairOfHosts(root, hosts, i.Host, r.param("domain"))
+	first, second, err := pairOfHosts(root, hosts, i.Host, p.param("domain"))
 	if err != nil {
 		return nil, nil, err
 	}
 	text := fmt.Sprintf(`primitive %[1]s @%s params disk=%s image=%s mac=%s memory=%d cpus=%d
 clone %[1]s-pair %[1]s meta promotable=true interleave=true
 location %[1]s-hosts %[1]s-pair rule -inf: #uname ne %[8]s and #uname ne %s
-`, nova.PairPrefix+i.ID, r.param("template"), crm.Quote(path.Join(r.param("disks"), i.ID+".qcow2")),
-		crm.Quote(path.Join(r.param("instances_path"), i.ID, "disk")), mac, i.Memory, i.CPUs, first, second)
+`, nova.PairPrefix+i.ID, p.param("template"), crm.Quote(path.Join(p.param("disks"), i.ID+".qcow2")),
+		crm.Quote(path.Join(p.param("instances_path"), i.ID, "disk")), mac, i.Memory, i.CPUs, first, second)
 	next, edits, problems := crm.Load(text, root, crm.Update)
 	if cib.HasErrors(problems) {
 		return nil, nil, fmt.Errorf("the generated resource is invalid: %v", problems)

@@ -2,11 +2,7 @@ package shipped
 
 import (
 	"cmp"
-	"slices"
 	"strings"
-	"time"
-
-	"mainstay/cib"
 )
 
 // param is a parameter of an agent.
@@ -14,10 +10,14 @@ type param struct {
 	name, kind, initial, about string
 }
 
-// brokerPort is the parameter that zeromq=true switches off.
-const brokerPort = "amqp_server_port"
+// Parameters with the ports of a daemon's sockets.
+const (
+	brokerPort   = "amqp_server_port" // zeromq=true switches it off
+	databasePort = "database_server_port"
+	listenPort   = "listen_port"
+)
 
-// known describes every parameter that a service may take.
+// known describes the parameters that agents share, in the order of their metadata.
 func known() []param {
 	const unit = " ignored when the systemd unit is used"
 	const fuel = "Accepted for compatibility with Fuel; "
@@ -40,19 +40,19 @@ func known() []param {
 		{"server_name", "string", "", "Name that the service's certificate must contain (default: the host in url, unless the service itself listens there). Without url, setting it selects HTTPS."},
 
 		{brokerPort, "integer", "5672", "Message broker port to which the service must be connected; 0 disables the check."},
-		{"database_server_port", "integer", "3306", "Database port to which the service must be connected; 0 disables the check."},
+		{databasePort, "integer", "3306", "Database port to which the service must be connected; 0 disables the check."},
 		{"zeromq", "boolean", "false", "Set to true if the service uses ZeroMQ. The monitor then does not check the connection to the message broker."},
 		{"multibackend", "boolean", "false", "This parameter is ignored. The monitor always checks the network connections of all the service's processes."},
 		{"plugin_config", "string", "", "Additional configuration file;" + unit + "."},
 		{"agent_config", "string", "", "Agent configuration file, in addition to config;" + unit + "."},
-		{"neutron_server_port", "integer", "9696", "Accepted for compatibility; ignored."},
-		{"console_port", "integer", "6080", "Port that the service must listen on."},
+		{"neutron_server_port", "integer", "", "Accepted for compatibility; ignored."},
+		{listenPort, "integer", "", "Port that the service must listen on."},
 		{"web", "string", "", "Directory of the web client;" + unit + "."},
 
 		{"username", "string", "", "OpenStack administrator with which the L3 and DHCP agents reschedule routers and networks (default: the user in Neutron's [keystone_authtoken])."},
 		{"password", "string", "", "Password of username."},
 		{"tenant", "string", "", "Project of username."},
-		{"quantum_server_port", "integer", "9696", fuel + "the agent finds Neutron in the service catalog."},
+		{"quantum_server_port", "integer", "", fuel + "the agent finds Neutron in the service catalog."},
 		{"external_bridge", "string", "", fuel + "set the bridge in the service's configuration."},
 		{"integration_bridge", "string", "br-int", fuel + "the agent does not modify bridges."},
 		{"segmentation_bridge", "string", "br-tun", fuel + "the agent does not modify bridges."},
@@ -112,168 +112,23 @@ func evacuationParams() []param {
 
 // Parameters that go together.
 const (
-	everywhere   = "binary config user pid additional_parameters "
 	login        = "os_username os_password os_tenant_name os_auth_url keystone_get_token_url "
 	cloudAccount = "auth_url cloud_user cloud_password tenant_name user_domain project_domain domain region_name endpoint_type insecure no_shared_storage "
-	fuelAgent    = "username password tenant os_auth_url quantum_server_port external_bridge integration_bridge segmentation_bridge " +
-		"debug syslog log_file check_state_reports state_reports_file state_reports_timeout remove_artifacts_on_stop_start dummy "
 )
 
-// bare tells whether an agent runs no program.
-func (s *service) bare() bool { return s.binary == "" && len(s.units) == 0 }
-
-// params lists the parameters of a service with its own defaults.
-func (s *service) params() []param {
-	if s.own != nil {
-		return s.own
+// selectParams returns the known parameters that takes lists, as "name" or "name=default".
+func selectParams(takes string) []param {
+	defaults := map[string]string{}
+	for word := range strings.FieldsSeq(takes) {
+		name, initial, _ := strings.Cut(word, "=")
+		defaults[name] = cmp.Or(defaults[name], initial)
 	}
 	var out []param
-	takes := s.takes
-	if !s.bare() {
-		takes = everywhere + takes
-	}
-	if s.port != 0 {
-		takes += " ca_file server_name"
-	}
 	for _, p := range known() {
-		for word := range strings.FieldsSeq(takes) {
-			if name, initial, own := strings.Cut(word, "="); name == p.name {
-				if own {
-					p.initial = initial
-				}
-				out = append(out, p)
-				break
-			}
+		if initial, ok := defaults[p.name]; ok {
+			p.initial = cmp.Or(initial, p.initial)
+			out = append(out, p)
 		}
-	}
-	for i, p := range out {
-		switch p.name {
-		case "binary":
-			out[i].initial = s.binary
-		case "config":
-			out[i].initial = s.config
-		case "user":
-			out[i].initial = s.user
-		}
-	}
-	return out
-}
-
-// initial is the default of a parameter, "" if the service does not take it.
-func (s *service) initial(name string) string {
-	for _, p := range s.params() {
-		if p.name == name {
-			return p.initial
-		}
-	}
-	return ""
-}
-
-// called is the name that the service's agent has for a parameter.
-func (s *service) called(name string) string {
-	if other := s.renamed[name]; other != "" {
-		return other
-	}
-	return name
-}
-
-// times are the advised timeouts of start, stop and monitor, and the intervals.
-func (s *service) times() []string { return strings.Fields(cmp.Or(s.advice, "120 60 30 20")) }
-
-// operations are what an agent can do, with the advised timeouts in seconds. Services in
-// Python need long on a machine that starts everything at once.
-func (s *service) operations() []cib.Attr {
-	t := s.times()
-	all := []cib.Attr{{Name: "start", Value: t[0]}, {Name: "stop", Value: t[1]}, {Name: "monitor", Value: t[2]},
-		{Name: "status", Value: t[2]}, {Name: "validate-all", Value: "10"}, {Name: "meta-data", Value: "5"}}
-	if s.promotable != nil {
-		all = append(all, cib.Attr{Name: "promote", Value: t[0]}, cib.Attr{Name: "demote", Value: t[1]})
-	}
-	if s.reloadable != "" {
-		all = append(all, cib.Attr{Name: "reload-agent", Value: "20"})
-	}
-	return all
-}
-
-// advised is the timeout of an operation where nobody set one.
-func (s *service) advised(op string) time.Duration {
-	for _, o := range s.operations() {
-		if d, err := time.ParseDuration(o.Value + "s"); err == nil && o.Name == op {
-			return d
-		}
-	}
-	return time.Minute
-}
-
-// text is a description in metadata.
-func text(name, text string) *cib.Elem {
-	return cib.New(name, cib.Attr{Name: "lang", Value: "en"}).WithText(text)
-}
-
-// described are the parameters as metadata has them.
-func (s *service) described() *cib.Elem {
-	list := cib.New("parameters")
-	for _, p := range s.params() {
-		content := cib.New("content", cib.Attr{Name: "type", Value: p.kind})
-		if p.initial != "" {
-			content = content.With("default", p.initial)
-		}
-		short, _, _ := strings.Cut(p.about, ".")
-		required := "0"
-		if slices.Contains(strings.Fields(s.needs), p.name) {
-			required = "1"
-		}
-		e := cib.New("parameter", cib.Attr{Name: "name", Value: s.called(p.name)}, cib.Attr{Name: "required", Value: required}, cib.Attr{Name: "unique", Value: "0"})
-		if slices.Contains(strings.Fields(s.reloadable), p.name) {
-			e = e.With("reloadable", "1")
-		}
-		list = list.Append(e.Append(text("longdesc", p.about), text("shortdesc", short), content))
-	}
-	return list
-}
-
-// metadata describes the agent (OCF Resource Agent API 1.1, section 5).
-func (a Agent) metadata() []byte {
-	actions := cib.New("actions")
-	for _, o := range a.listOperations() {
-		e := cib.New("action", cib.Attr{Name: "name", Value: o.Name}, cib.Attr{Name: "timeout", Value: o.Value + "s"})
-		if o.Name == "monitor" {
-			e = e.With("interval", a.service.times()[3]+"s")
-		}
-		actions = actions.Append(e)
-		if o.Name == "monitor" && a.service.promotable != nil { // operations differ by their intervals
-			actions = actions.Append(e.With("role", "Promoted").With("interval", a.service.times()[4]+"s"))
-		}
-	}
-	root := cib.New("resource-agent", cib.Attr{Name: "name", Value: a.Type}, cib.Attr{Name: "version", Value: "1.0"}).Append(
-		cib.New("version").WithText("1.1"), text("longdesc", a.about()), text("shortdesc", a.service.title), a.service.described(), actions)
-	return root.AppendXML([]byte("<?xml version=\"1.0\"?>\n<!DOCTYPE resource-agent SYSTEM \"ra-api-1.dtd\">\n"), true)
-}
-
-// about tells how the agent runs the service and judges it.
-func (a Agent) about() string {
-	s := a.service
-	if s.bare() {
-		return cmp.Or(s.about, s.title+".")
-	}
-	out := "Runs " + s.title + ", using "
-	if len(s.units) > 0 {
-		out += strings.Join(s.units, ".service and ") + ".service if installed, otherwise "
-	}
-	out += "the executable " + s.binary + "."
-	switch {
-	case s.galera:
-		out += " The server is a member of a Galera cluster. After all members have stopped, the one with the newest data bootstraps the cluster."
-	case s.port != 0:
-		out += " The monitor checks that the service responds over HTTP or HTTPS."
-		if s.deepPath != "" || s.tokens {
-			out += " With OCF_CHECK_LEVEL=10 it also sends a request that needs the database, and reports a failure as degraded."
-		}
-	case s.listens != "":
-		out += " The monitor checks that the service listens on its port."
-	}
-	if len(s.peers) > 0 {
-		out += " One of its processes must be connected to the port set in " + strings.Join(s.peers, " and in ") + "."
 	}
 	return out
 }

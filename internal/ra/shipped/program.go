@@ -17,18 +17,22 @@ import (
 	"time"
 
 	"mainstay/agent"
+	"mainstay/blueprint"
 )
 
 // program runs a service as a process of its own session, which its workers share.
 type program struct {
 	*resource
-	file  string     // keeps the number of the process
-	ended chan error // how the process ended, if this agent started it
-	extra []string   // arguments of this start
+	args       []string   // before the configuration files
+	configFlag string     // before each of those; see blueprint.Daemon
+	file       string     // keeps the number of the process
+	ended      chan error // how the process ended, if this agent started it
+	extra      []string   // arguments of this start
 }
 
-func (r *resource) pidFile() string {
-	return cmp.Or(r.Env("OCF_RESKEY_pid"), r.stateFile(".pid"))
+// programParams returns the parameters of every program, in the form that selectParams takes.
+func programParams(binary, config, user string) string {
+	return fmt.Sprintf("binary=%s config=%s user=%s pid additional_parameters ", binary, config, user)
 }
 
 func isFile(path string) bool {
@@ -38,7 +42,7 @@ func isFile(path string) bool {
 
 func (p *program) check(context.Context) error {
 	if _, err := exec.LookPath(p.param("binary")); err != nil {
-		return failf(agent.NotInstalled, "program %s not found; set %s to its path on this machine", p.param("binary"), p.service.called("binary"))
+		return failf(agent.NotInstalled, "program %s not found; set %s to its path on this machine", p.param("binary"), p.description.called("binary"))
 	}
 	for _, file := range p.configs() {
 		if !isFile(file) {
@@ -130,11 +134,11 @@ func (p *program) command(extra ...string) (*exec.Cmd, error) {
 	if err != nil {
 		return nil, err
 	}
-	args := p.service.args
+	args := slices.Clone(p.args)
 	for _, file := range p.configs() {
-		if flag := cmp.Or(p.service.configFlag, "--config-file"); strings.HasSuffix(flag, "=") {
+		if flag := cmp.Or(p.configFlag, "--config-file"); strings.HasSuffix(flag, "=") {
 			args = append(args, flag+file)
-		} else if flag == positional {
+		} else if flag == blueprint.PositionalConfig {
 			args = append(args, file)
 		} else {
 			args = append(args, flag, file)

@@ -9,21 +9,24 @@ import (
 )
 
 // units runs a service by its units of systemd.
-type units struct{ *resource }
+type units struct {
+	*resource
+	names []string // in the order in which they start
+}
 
 func (u *units) check(ctx context.Context) error {
-	for _, unit := range u.service.units {
+	for _, unit := range u.names {
 		if state, err := u.Units.Act(ctx, unit, "status"); err != nil {
 			return err
 		} else if state == "not-found" {
-			return failf(agent.NotInstalled, "unit %s.service not found; install its package, or set %s", unit, u.service.called("binary"))
+			return failf(agent.NotInstalled, "unit %s.service not found; install its package, or set %s", unit, u.description.called("binary"))
 		}
 	}
 	return nil
 }
 
 func (u *units) start(ctx context.Context) error {
-	for _, unit := range u.service.units {
+	for _, unit := range u.names {
 		if _, err := u.Units.Act(ctx, unit, "start"); err != nil {
 			return err
 		}
@@ -32,7 +35,7 @@ func (u *units) start(ctx context.Context) error {
 }
 
 func (u *units) stop(ctx context.Context) error {
-	for _, unit := range slices.Backward(u.service.units) {
+	for _, unit := range slices.Backward(u.names) {
 		if _, err := u.Units.Act(ctx, unit, "stop"); err != nil {
 			return err
 		}
@@ -43,7 +46,7 @@ func (u *units) stop(ctx context.Context) error {
 func (u *units) processes(ctx context.Context) ([]int, error) {
 	var pids []int
 	var down []string
-	for _, unit := range u.service.units {
+	for _, unit := range u.names {
 		state, err := u.Units.Act(ctx, unit, "status")
 		if err != nil {
 			return nil, err
@@ -65,7 +68,7 @@ func (u *units) processes(ctx context.Context) ([]int, error) {
 	switch len(down) {
 	case 0:
 		return pids, nil
-	case len(u.service.units):
+	case len(u.names):
 		return nil, failf(agent.NotRunning, "")
 	}
 	return nil, failf(agent.GenericError, "%s is only partly running: %s", u.name, strings.Join(down, ", "))

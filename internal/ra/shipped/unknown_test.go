@@ -12,7 +12,7 @@ import (
 
 func TestChangingUnitIsNotStopped(t *testing.T) {
 	for state, want := range map[string]agent.Code{"activating": agent.GenericError, "deactivating": agent.GenericError, "": agent.GenericError, "failed": agent.NotRunning} {
-		if got, said := run(t, service{units: []string{"api"}}, &systemd{units: map[string]string{"api": state}}, "monitor", nil); got != want {
+		if got, said := run(t, daemonSpec{Units: []string{"api"}}.define(""), &systemd{units: map[string]string{"api": state}}, "monitor", nil); got != want {
 			t.Errorf("%q: %v, want %v: %s", state, got, want, said)
 		}
 	}
