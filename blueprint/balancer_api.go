@@ -106,7 +106,7 @@ func (s *site) writeServerList(b *strings.Builder, p port) {
 		options += " tcp-ut 4s"
 	}
 	switch { // requests wait in HAProxy, where they can still be dropped or sent elsewhere
-	case p.eventlet:
+	case p.concurrent != nil && p.concurrent(s.Cloud):
 		options += fmt.Sprintf(" maxconn %d", 4*s.workers())
 	case p.unit != "":
 		options += fmt.Sprintf(" maxconn %d", s.workers()-1)

@@ -80,7 +80,7 @@ type frontend struct {
 	unit  string // has the address in /etc/default, because uWSGI listens for it
 	flags string // more of uWSGI's
 
-	eventlet bool // the generated cloud replaces uWSGI with the service's own, concurrent server
+	concurrent func(*Cloud) bool // whether the service's own, concurrent server replaces uWSGI; may be nil
 
 	secure  int  // port that clients use with TLS, if it is not the daemon's
 	private bool // only other services use it, always without TLS

@@ -37,6 +37,8 @@ type Cloud struct {
 	SwiftImages bool   // Glance stores new images in Swift; Images has the earlier ones
 	Objects     string // directory of Swift's data on each node; "" for the default
 
+	Release Release // of the installed packages; the caller sets it
+
 	Computes       []Node // machines that only run instances
 	Hyperconverged bool   // the controllers also run instances
 

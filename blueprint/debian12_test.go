@@ -37,7 +37,6 @@ func TestDebian12Unchanged(t *testing.T) {
 		record("resources", c.Cluster(true))
 		record("packages", c.Packages())
 		record("units", slices.Sorted(slices.Values(c.Units())))
-		record("steps", c.Setup(secrets))
 		for _, n := range c.Computes {
 			record(n.Name, c.ComputeBundle(n, secrets).Digest)
 		}

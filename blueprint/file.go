@@ -7,13 +7,15 @@ import (
 
 // File is a file of one node, or the lines in it that belong to the cloud.
 type File struct {
-	Path   string
-	Owner  string   // user:group if the file is new
-	Mode   uint32   // likewise
-	Secret bool     // nothing of it is to be shown
-	Once   bool     // it is a key, which is written only if its directory has none yet
-	Then   []string // command that puts a change into effect on a running node
-	Reads  []string // resources that read it when they start
+	Path     string
+	Owner    string   // user:group if the file is new
+	Mode     uint32   // likewise
+	Secret   bool     // nothing of it is to be shown
+	Once     bool     // it is a key, which is written only if its directory has none yet
+	Then     []string // command that puts a change into effect on a running node
+	Reads    []string // resources that read it when they start
+	Optional bool     // it is edited only if it exists
+	Obsolete bool     // it is deleted
 	// Summary describes a binary file, in place of its text.
 	Summary string
 

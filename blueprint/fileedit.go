@@ -63,7 +63,7 @@ func initialFile(path, owner string, mode uint32, text string) File {
 
 // unitFile is a systemd unit or drop-in.
 func unitFile(name, text string) File {
-	f := whole("/etc/systemd/system/"+name, "root:root", 0o644, generated+text)
-	f.Then = []string{"systemctl", "daemon-reload"}
+	f := whole(UnitOverrides+name, "root:root", 0o644, generated+text)
+	f.Then = reloadUnits()
 	return f
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Launchers that work around defects of Neutron 21. Each explains its defect.
+// Launchers that work around defects of older releases. Each explains its defect.
 var (
 	//go:embed neutron_server.py
 	serverLauncher string
@@ -19,29 +19,38 @@ var (
 
 const launcherDir = "/usr/local/lib/mainstay/"
 
-const neutronConf = "/etc/neutron/neutron.conf"
+const (
+	neutronConf     = "/etc/neutron/neutron.conf"
+	ml2Conf         = "/etc/neutron/plugins/ml2/ml2_conf.ini"
+	periodicWorkers = "neutron-periodic-workers"
+
+	// serverOptions name the files that every part of Neutron's server reads. A shell expands them.
+	serverOptions = "--config-file=" + neutronConf + " --config-file=" + ml2Conf + " $([ ! -d /etc/neutron/server.conf.d ] || echo --config-dir=/etc/neutron/server.conf.d)"
+)
 
 func neutronService() service {
 	p := program{"neutron", neutronConf}
 	api := p.api("neutron-server", "Neutron's server", 9696, "/healthcheck", "/v2.0/networks?name=mainstay-health-check&fields=id",
-		frontend{name: "neutron", unit: "neutron-server", eventlet: true})
+		frontend{name: "neutron", unit: "neutron-server", flags: " --enable-threads", concurrent: func(c *Cloud) bool { return c.needs(neutronServerLauncher) }})
 	api.Aliases, api.Units = []string{"quantum-server"}, []string{"neutron-api", "neutron-rpc-server"}
+	periodic := p.daemon(periodicWorkers, "Neutron's periodic workers")
+	periodic.generatedUnit, periodic.packages, periodic.when = true, []string{}, func(c *Cloud) bool { return c.needs(neutronWorkerUnits) }
 	dhcp, l3 := p.worker("neutron-dhcp-agent", "Neutron's DHCP agent"), p.worker("neutron-l3-agent", "Neutron's routers")
 	dhcp.Aliases, l3.Aliases = []string{"neutron-agent-dhcp"}, []string{"neutron-agent-l3"}
 	ovs, metadata := p.worker("neutron-openvswitch-agent", "Neutron's Open vSwitch agent"), p.worker("neutron-metadata-agent", "Neutron's metadata agent")
 	api.ExtraConfig, ovs.ExtraConfig = "/etc/neutron/plugins/ml2/ml2_conf.ini", "/etc/neutron/plugins/ml2/openvswitch_agent.ini"
 	dhcp.ExtraConfig, l3.ExtraConfig, metadata.ExtraConfig = "/etc/neutron/dhcp_agent.ini", "/etc/neutron/l3_agent.ini", "/etc/neutron/metadata_agent.ini"
 	return service{name: "neutron", databases: []string{"neutron"}, kind: "network", secrets: []string{"metadata"}, files: neutron,
-		daemons: []Daemon{api, ovs, dhcp, l3, metadata},
+		daemons: []Daemon{api, periodic, ovs, dhcp, l3, metadata},
 		steps: func(*site) []Step {
 			return []Step{stepAs("neutron", "migrate the neutron database", "neutron-db-manage", "--config-file", neutronConf,
-				"--config-file", "/etc/neutron/plugins/ml2/ml2_conf.ini", "upgrade", "heads")}
+				"--config-file", ml2Conf, "upgrade", "heads")}
 		}}
 }
 
 func neutron(s *site) []File {
 	const plugins = "/etc/neutron/plugins/ml2/"
-	launchers := slices.Concat(runNeutronServer(), s.launchAgent("neutron-dhcp-agent", dhcpLauncher), s.topology().routerFiles(s))
+	launchers := slices.Concat(s.runNeutronServer(), s.launchAgent(dhcpAgentLauncher, "neutron-dhcp-agent", dhcpLauncher), s.topology().routerFiles(s))
 	return slices.Concat(launchers, []File{
 		lines(neutronConf, "root:neutron", 0o640, " = ",
 			s.bus(), unset(in("DEFAULT", "core_plugin", "ml2", "service_plugins", "router")), s.topology().routerSettings(),
@@ -56,30 +65,65 @@ func neutron(s *site) []File {
 			in("ovs", "local_ip", s.node.Tunnel.String()), unset(in("agent", "tunnel_types", "vxlan")), in("agent", "l2_population", "true"))})
 }
 
-// runNeutronServer has the API's unit run neutron-server instead of uWSGI. Neutron sends changes to
-// its agents from green threads, which uWSGI suspends between requests, so that new ports can stay
-// down forever. neutron-server also runs the RPC workers, and the periodic ones that Debian's two
-// units lack.
-func runNeutronServer() []File {
-	const args = `"--config-file=/etc/neutron/neutron.conf --config-file=/etc/neutron/plugins/ml2/ml2_conf.ini ` +
-		`$([ ! -d /etc/neutron/server.conf.d ] || echo --config-dir=/etc/neutron/server.conf.d) --log-file=/var/log/neutron/neutron-server.log"`
-	return []File{
-		whole(launcherDir+"neutron-server", "root:root", 0o755, serverLauncher),
-		lines("/etc/default/neutron-server", "root:root", 0o644, "=", in("", "DAEMON", launcherDir+"neutron-server", "DAEMON_ARGS", args, "PYARGV", `""`)),
-		overrideNeutronUnit("neutron-rpc-server", "# neutron-api.service runs the RPC workers.\nType=oneshot\nRemainAfterExit=yes\nRestart=no\nExecStart=\nExecStart=/bin/true\n")}
+// runNeutronServer runs the API in uWSGI, beside the RPC server and the periodic workers.
+//
+// Older releases send changes to their agents from green threads, which uWSGI suspends between
+// requests, so that new ports can stay down forever. For them, the API's unit runs neutron-server,
+// which includes the other two parts.
+func (s *site) runNeutronServer() []File {
+	const defaults = "/etc/default/neutron-server"
+	launcher := whole(launcherDir+"neutron-server", "root:root", 0o755, serverLauncher)
+	idleRPC := overrideNeutronUnit("neutron-rpc-server", "# neutron-api.service runs the RPC workers.\nType=oneshot\nRemainAfterExit=yes\nRestart=no\nExecStart=\nExecStart=/bin/true\n")
+	if s.needs(neutronServerLauncher) {
+		args := `"` + serverOptions + ` --log-file=/var/log/neutron/neutron-server.log"`
+		return []File{launcher, lines(defaults, "root:root", 0o644, "=", in("", "DAEMON", launcher.Path, "DAEMON_ARGS", args, "PYARGV", `""`)), idleRPC}
+	}
+	api := s.uwsgi("neutron")
+	api[1] = amend(api[1], func(f *ini) { dropLauncher(f, launcher.Path) })
+	launcher.Obsolete, idleRPC.Obsolete = true, true
+	return slices.Concat(s.readOnlyBy(append(api, launcher, idleRPC), "neutron-server"), s.runNeutronWorker(periodicWorkers))
 }
 
-// launchAgent has an agent's unit run a script instead of the agent's own program.
-func (s *site) launchAgent(unit, script string) []File {
-	launcher := launcherDir + unit
-	return s.readOnlyBy([]File{whole(launcher, "root:root", 0o755, script), lines("/etc/default/"+unit, "root:root", 0o644, "=", in("", "DAEMON", launcher))}, unit)
+// runNeutronWorker returns the unit of a part of Neutron's server that Debian has no unit for.
+func (s *site) runNeutronWorker(name string) []File {
+	return s.readOnlyBy([]File{unitFile(name+".service", fmt.Sprintf(`[Unit]
+Description=%s
+
+[Service]
+User=neutron
+WorkingDirectory=~
+ExecStartPre=+/usr/bin/install -d -o neutron -g neutron /var/lock/neutron
+ExecStart=/bin/sh -c 'exec /usr/bin/%[1]s %s --log-file=/var/log/neutron/%[1]s.log'
+TimeoutStopSec=15
+`, name, strings.ReplaceAll(serverOptions, "$", "$$")))}, name)
+}
+
+// launchAgent has an agent's unit run a script instead of the agent's own program, in the releases
+// that need it.
+func (s *site) launchAgent(w workaround, unit, script string) []File {
+	launcher := whole(launcherDir+unit, "root:root", 0o755, script)
+	defaults := lines("/etc/default/"+unit, "root:root", 0o644, "=", in("", "DAEMON", launcher.Path))
+	if !s.needs(w) {
+		launcher.Obsolete = true
+		defaults = amend(lines(defaults.Path, defaults.Owner, defaults.Mode, "="), func(f *ini) { dropLauncher(f, launcher.Path) })
+		defaults.Optional = true
+	}
+	return s.readOnlyBy([]File{launcher, defaults}, unit)
+}
+
+// dropLauncher makes an init script run its own program again.
+func dropLauncher(defaults *ini, launcher string) {
+	if program, _ := defaults.get("", "DAEMON"); program == launcher {
+		defaults.drop("", "DAEMON")
+		defaults.drop("", "PYARGV")
+	}
 }
 
 // runL3Agent gives the node's HA routers their VRRP priority. A priority that is lower by 50 delays
 // a takeover by 0.2 s, which leaves time to hear from the node before.
 func (s *site) runL3Agent() []File {
 	rank := slices.IndexFunc(s.Nodes, func(n Node) bool { return n.Name == s.node.Name })
-	return s.launchAgent("neutron-l3-agent", strings.Replace(l3Launcher, "PRIORITY = 50", fmt.Sprint("PRIORITY = ", 250-50*(rank%5)), 1))
+	return s.launchAgent(l3AgentLauncher, "neutron-l3-agent", strings.Replace(l3Launcher, "PRIORITY = 50", fmt.Sprint("PRIORITY = ", 250-50*(rank%5)), 1))
 }
 
 // runsNeutronServer reports whether a file selects the program as runNeutronServer does.
@@ -89,9 +133,7 @@ func runsNeutronServer(f Source) bool {
 }
 
 func overrideNeutronUnit(unit, settings string) File {
-	f := whole("/etc/systemd/system/"+unit+".service.d/openstack.conf", "root:root", 0o644, "# Written by \"mainstay openstack apply\".\n[Service]\n"+settings)
-	f.Then = []string{"systemctl", "daemon-reload"}
-	return f
+	return unitFile(unit+".service.d/openstack.conf", "[Service]\n"+settings)
 }
 
 // keepTenantTraffic lets keepalived, dnsmasq and the metadata proxies outlive the Neutron agent that

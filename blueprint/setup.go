@@ -39,6 +39,20 @@ func (c *Cloud) Setup(secrets Secrets) []Step {
 	return append(out, c.StartComputes()...)
 }
 
+// StartAdded returns the steps that start the daemons which a release adds to running services. Its
+// arguments report whether a resource runs, and whether it is new.
+func (c *Cloud) StartAdded(runs, isNew func(id string) bool) []Step {
+	var out []Step
+	for _, p := range c.chosen() {
+		ids := c.resources(p.agents())
+		added := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return !isNew(id) })
+		if len(added) > 0 && slices.ContainsFunc(ids, runs) {
+			out = append(out, Step{Title: strings.Join(added, ", "), Start: added})
+		}
+	}
+	return out
+}
+
 func (c *Cloud) addressNames() []string {
 	if c.Public.Addr() == c.Address.Addr() {
 		return []string{"vip"}

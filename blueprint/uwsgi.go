@@ -17,12 +17,13 @@ var abandonedFilter string
 func (s *site) uwsgi(name string) []File {
 	filter := launcherDir + name + "_abandoned.py"
 	out := []File{whole(filter, "root:root", 0o644, abandonedFilter)}
-	for _, p := range findService(name).ports() {
-		if p.unit == "" {
+	for _, d := range findService(name).daemons {
+		p := d.frontend
+		if p == nil || p.unit == "" {
 			continue
 		}
 		args := fmt.Sprintf(`"--http-socket %s:%d --ini /etc/%s/%s-uwsgi.ini --need-app --ignore-write-errors --disable-write-exception --processes %d --threads 1%s`+
-			` --plugins rpc --import %s --route-run rpcret:skip_abandoned"`, s.listens(), p.number, name, p.unit, s.workers(), p.flags, filter)
+			` --plugins rpc --import %s --route-run rpcret:skip_abandoned"`, s.listens(), d.Port, name, d.Units[0], s.workers(), p.flags, filter)
 		out = append(out, lines("/etc/default/"+p.unit, "root:root", 0o644, "=", in("", "DAEMON_ARGS", args)))
 	}
 	return out

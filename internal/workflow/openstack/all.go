@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mainstay/blueprint"
+	"mainstay/intent"
 	"mainstay/internal/api/client"
 	"mainstay/internal/api/failure"
 	"mainstay/ops"
@@ -124,6 +125,7 @@ func (dep *Deployer) ApplyAll(ctx context.Context, file string, o Options) error
 
 // updateCluster changes the CIB, and then what a running cloud stores outside its files.
 func (dep *Deployer) updateCluster(ctx context.Context, s *site) error {
+	before := s.root
 	if err := dep.loadResources(ctx, s); err != nil || !s.runs(s.cloud.Resource("keystone")) {
 		return err
 	}
@@ -132,6 +134,7 @@ func (dep *Deployer) updateCluster(ctx context.Context, s *site) error {
 	}
 	// A release or a description can add resources that need no first-start step.
 	steps := []blueprint.Step{{Title: "the distribution of keys and certificates", Start: []string{blueprint.KeysResource}}, s.cloud.UpdateCatalog(s.secrets)}
+	steps = append(steps, s.cloud.StartAdded(s.runs, func(id string) bool { return intent.Resource(before, id) == nil })...)
 	if !s.cloud.Passive {
 		if err := dep.updateBrokerMembers(ctx, s); err != nil {
 			return err

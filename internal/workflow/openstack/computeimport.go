@@ -1,6 +1,7 @@
 package openstack
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -108,7 +109,7 @@ func (dep *Deployer) loadCompute(ctx context.Context, b blueprint.Bundle) (*site
 		return nil, failure.Newf(failure.NotInstalled, "not installed: %s", strings.Join(s.absent, ", ")).
 			WithRemedy("install the required packages first: apt-get install --no-install-recommends %s", strings.Join(b.Packages, " "))
 	}
-	if err := s.compare(b.Files()); err != nil {
+	if err := cmp.Or(s.detachUnits(b.Units), s.compare(b.Files())); err != nil {
 		return nil, err
 	}
 	return s, s.checkFiles(ctx, Options{Force: true}) // the controllers have accepted any change of TLS

@@ -61,6 +61,7 @@ func (dep *Deployer) Plan(ctx context.Context, file string, o Options) error {
 
 // reportNodeChanges reports the changes to this node's files and units, and returns their number.
 func (dep *Deployer) reportNodeChanges(s *site) int {
+	dep.reportRelease(s)
 	changed := dep.reportFileChanges(s)
 	for _, u := range s.enabled {
 		dep.Infof("%s.service would be disabled at boot, because the cluster manages it", u)
@@ -121,6 +122,7 @@ func (dep *Deployer) checkNode(ctx context.Context, s *site, o Options) error {
 
 // applyNode changes this node's units, files and keys, and returns the resources that need a restart.
 func (dep *Deployer) applyNode(ctx context.Context, s *site) ([]string, error) {
+	dep.warnOfRelease(s)
 	if err := dep.disableUnits(ctx, s); err != nil {
 		return nil, err
 	}

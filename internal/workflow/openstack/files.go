@@ -30,13 +30,18 @@ type cloudFile struct {
 	there      bool
 }
 
-func (f cloudFile) changes() bool { return !f.there || !f.Once && f.have != f.want }
+func (f cloudFile) changes() bool { return f.Obsolete || !f.there || !f.Once && f.have != f.want }
 
 // path returns where a file of the node is.
 func (s *site) path(name string) string { return filepath.Join(s.below+"/", name) }
 
 // read compares all files with what they should be.
-func (s *site) read() error { return s.compare(s.cloud.Files(s.node, s.secrets, s.machine)) }
+func (s *site) read() error {
+	if err := s.detachUnits(s.cloud.Units()); err != nil {
+		return err
+	}
+	return s.compare(s.cloud.Files(s.node, s.secrets, s.machine))
+}
 
 func (s *site) compare(files []blueprint.File) error {
 	for _, f := range files {
@@ -47,6 +52,9 @@ func (s *site) compare(files []blueprint.File) error {
 		text, err := os.ReadFile(path)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return failure.Wrap(failure.NoInput, err)
+		}
+		if err != nil && (f.Optional || f.Obsolete) {
+			continue
 		}
 		if f.Summary == "" && bytes.IndexByte(text, 0) >= 0 {
 			return failure.Newf(failure.Invalid, "%s is not a UTF-8 text file", path).WithRemedy("convert it to UTF-8, or remove it")
@@ -66,6 +74,10 @@ func (dep *Deployer) reportFileChanges(s *site) int {
 		}
 		changed++
 		dep.Infof("%s", f.path)
+		if f.Obsolete {
+			dep.Infof("  (no longer needed)")
+			continue
+		}
 		if _, isCertificate := s.secrets.Certificates[f.Path]; isCertificate && f.Secret {
 			if f.there {
 				dep.Infof("  -%s", cloudkeys.Describe(f.have))
@@ -99,7 +111,7 @@ func (dep *Deployer) warnOfConflicts(s *site) {
 	dep.warnOfImageDirectory(s)
 	var all []blueprint.Source
 	for _, f := range s.files {
-		if !f.Secret && f.Summary == "" && !strings.HasPrefix(f.want, "-----BEGIN") && (f.Path == blueprint.Balancer || !strings.Contains(f.Path, "haproxy")) {
+		if !f.Secret && !f.Obsolete && f.Summary == "" && !strings.HasPrefix(f.want, "-----BEGIN") && (f.Path == blueprint.Balancer || !strings.Contains(f.Path, "haproxy")) {
 			all = append(all, blueprint.Source{Path: f.path, Text: f.want, Sure: true})
 		}
 		if info, err := os.Stat(f.path); err == nil && f.Mode&0o007 == 0 && info.Mode()&0o007 != 0 && s.containsSecrets(f) {
@@ -165,18 +177,19 @@ func (dep *Deployer) writeFiles(ctx context.Context, s *site) error {
 		if err := f.write(s.below); err != nil {
 			return failure.Wrap(failure.CannotWrite, err).WithRemedy("fix the error and run the command again; it resumes where it stopped")
 		}
-		dep.Infof("wrote %s", f.path)
-		reload = reload || strings.Contains(f.Path, "/haproxy")
-		switch command := strings.Join(f.Then, " "); {
-		case command == "" || s.below != "" && f.Then[0] == "systemctl":
-		case s.below != "":
-			dep.Infof("run this command in the image: %s", command)
-		default:
-			if out, err := runCommand(ctx, stopTimeout, "", f.Then...); err != nil {
-				dep.Warn(fmt.Sprintf("%s: %v: %s", command, err, bytes.TrimSpace(out)),
-					"fix the error and run that command again")
-			}
+		if f.Obsolete {
+			dep.Infof("removed %s", f.path)
+		} else {
+			dep.Infof("wrote %s", f.path)
 		}
+		reload = reload || strings.Contains(f.Path, "/haproxy")
+		if !f.IsUnit() {
+			dep.activate(ctx, s, f.Then)
+		}
+	}
+	// One reload serves all units, including those that an interrupted run has written.
+	if i := slices.IndexFunc(s.files, func(f cloudFile) bool { return f.IsUnit() }); i >= 0 {
+		dep.activate(ctx, s, s.files[i].Then)
 	}
 	if reload && s.below == "" {
 		if err := cloudkeys.ReloadHAProxy(ctx); err != nil {
@@ -187,8 +200,24 @@ func (dep *Deployer) writeFiles(ctx context.Context, s *site) error {
 	return nil
 }
 
+// activate runs the command that puts a changed file into effect, if it has one.
+func (dep *Deployer) activate(ctx context.Context, s *site, argv []string) {
+	switch command := strings.Join(argv, " "); {
+	case command == "" || s.below != "" && command == "systemctl daemon-reload":
+	case s.below != "":
+		dep.Infof("run this command in the image: %s", command)
+	default:
+		if out, err := runCommand(ctx, stopTimeout, "", argv...); err != nil {
+			dep.Warn(fmt.Sprintf("%s: %v: %s", command, err, bytes.TrimSpace(out)), "fix the error and run that command again")
+		}
+	}
+}
+
 // write replaces the file as a whole. A new one, and a new folder of keys, get their owner.
 func (f cloudFile) write(root string) error {
+	if f.Obsolete {
+		return os.Remove(f.path)
+	}
 	uid, gid, err := findOwner(root, f.Owner)
 	if err != nil && root == "" && !f.there {
 		return err

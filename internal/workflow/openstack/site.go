@@ -70,6 +70,9 @@ type site struct {
 	settings, previous       cloudkeys.Settings
 	addedHosts, omittedHosts []string // compute hosts in which the description differs from the cluster
 
+	releases []blueprint.Release // of the installed packages, oldest first
+	detached bool                // some packaged unit would start a managed one
+
 	deployed bool             // an earlier apply has completed
 	pruned   *blueprint.Cloud // the cloud with the services that are to be removed; nil if there are none
 }
@@ -117,6 +120,7 @@ func (dep *Deployer) loadSite(ctx context.Context, file string, o Options, draw 
 		return nil, err
 	}
 	s := &site{cloud: cloud, text: text, below: o.Root, keys: dep.openKeys(o.Root), machine: machine}
+	s.detectRelease()
 	if err := dep.loadDeployment(ctx, s, draw); err != nil {
 		return nil, err
 	}

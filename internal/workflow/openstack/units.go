@@ -3,9 +3,12 @@ package openstack
 import (
 	"context"
 	"errors"
+	"io/fs"
+	"os"
 	"slices"
 	"strings"
 
+	"mainstay/blueprint"
 	"mainstay/internal/api/failure"
 )
 
@@ -56,5 +59,34 @@ func (dep *Deployer) releaseUnits(ctx context.Context, units []string, stop bool
 		return failure.Newf(failure.Failed, "systemctl %s: %v\n%s", strings.Join(args, " "), err, out)
 	}
 	dep.Infof("disabled at boot, because the cluster now manages them: %s", strings.Join(units, ", "))
+	return nil
+}
+
+// detachUnits adds the files that keep units from starting each other. A masked unit stays masked.
+func (s *site) detachUnits(units []string) error {
+	for _, unit := range units {
+		var texts [2]string
+		replacement := s.path(blueprint.UnitOverrides + unit + ".service")
+		if info, err := os.Lstat(replacement); err == nil && (!info.Mode().IsRegular() || info.Size() == 0) {
+			continue
+		}
+		for i, path := range []string{s.path("/lib/systemd/system/" + unit + ".service"), replacement} {
+			text, err := os.ReadFile(path)
+			if err != nil && !errors.Is(err, fs.ErrNotExist) {
+				return failure.Wrap(failure.NoInput, err)
+			}
+			texts[i] = string(text)
+		}
+		f, needed := blueprint.DetachUnit(unit, texts[0], texts[1])
+		if !needed {
+			continue
+		}
+		if !f.Obsolete {
+			f.Summary, s.detached = "the unit, without its dependencies on units that the cluster starts", true
+		}
+		if err := s.compare([]blueprint.File{f}); err != nil {
+			return err
+		}
+	}
 	return nil
 }
