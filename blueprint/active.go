@@ -71,10 +71,10 @@ func (t activeActive) writeResources(w *writer) {
 	for _, s := range t.chosen() {
 		for _, d := range s.daemons {
 			if d.singleton {
-				w.alone(d.Agent, d.define())
+				w.alone(d.Agent, d.define(t.Cloud))
 				w.all = append(w.all, d.Agent)
 			} else {
-				w.everywhere(d.Agent, d.define())
+				w.everywhere(d.Agent, d.define(t.Cloud))
 			}
 			ids = append(ids, t.resourceID(d.Agent))
 		}

@@ -61,13 +61,13 @@ type Daemon struct {
 	IssuesTokens             bool
 	UsesBroker, UsesDatabase bool // it stays connected to them
 
-	frontend      *frontend         // nil if the load balancer does not serve it
-	packages      []string          // nil for the package that is named after the agent
-	otherUnits    []string          // that the packages enable, but the cloud does not use
-	generatedUnit bool              // no package has its unit
-	singleton     bool              // it runs on one node at a time
-	plainUnit     bool              // it has no agent, and runs as a systemd resource
-	when          func(*Cloud) bool // whether a cloud with the service has it; nil for all
+	frontend      *frontend           // nil if the load balancer does not serve it
+	packages      []string            // nil for the package that is named after the agent
+	otherUnits    []string            // that the packages enable, but the cloud does not use
+	generatedUnit bool                // no package has its unit
+	singleton     bool                // it runs on one node at a time
+	definition    func(*Cloud) string // of its resource, if it has no ocf:openstack agent
+	when          func(*Cloud) bool   // whether a cloud with the service has it; nil for all
 }
 
 // PositionalConfig is the ConfigFlag of a program that takes its configuration file without a flag.
@@ -116,13 +116,18 @@ func (p program) api(name, title string, port int, healthPath, probePath string,
 	return d
 }
 
-// Daemons returns the daemons of all services that have a resource agent.
+// systemdDaemon returns a daemon that the cluster runs as a systemd resource.
+func systemdDaemon(id, unit string, packages ...string) Daemon {
+	return Daemon{Agent: id, Units: []string{unit}, packages: append([]string{}, packages...), definition: func(*Cloud) string { return "systemd:" + unit + " " + quick }}
+}
+
+// Daemons returns the daemons of all services that have an ocf:openstack agent.
 func Daemons() []Daemon {
 	var out []Daemon
 	for _, s := range services() {
 		out = append(out, s.daemons...)
 	}
-	return slices.DeleteFunc(out, func(d Daemon) bool { return d.plainUnit })
+	return slices.DeleteFunc(out, func(d Daemon) bool { return d.definition != nil })
 }
 
 // FindDaemon returns the daemon of an agent, or the zero Daemon if the catalog has none.
@@ -181,9 +186,9 @@ func (d Daemon) listPackages() []string {
 
 // define returns the agent and the operations of the daemon's resource. An API has a second
 // monitor, which sends an authenticated request and reports a failure without restarting it.
-func (d Daemon) define() string {
-	if d.plainUnit {
-		return "systemd:" + d.Units[0] + " " + quick
+func (d Daemon) define(c *Cloud) string {
+	if d.definition != nil {
+		return d.definition(c)
 	}
 	text := "ocf:openstack:" + d.Agent + " " + slow
 	if d.ProbePath != "" || d.IssuesTokens {

@@ -32,6 +32,7 @@ type Cloud struct {
 	TLS         TLS           // "" until ApplyDefaults, if the description does not set it
 	Certificate []string      // the operator's PEM files for the public address
 	KeyRotation time.Duration // between rotations of the Fernet keys; 0 if not set, or Never
+	ReplyQueues QueueType     // "" until ChooseReplyQueues, if the description does not set it
 	Retained    []string      // services that were removed from the description but still run
 
 	SwiftImages bool   // Glance stores new images in Swift; Images has the earlier ones
@@ -103,6 +104,7 @@ func keys() []key {
 		}},
 		{"mode", func(r *reader, p conf.Pair) { r.cloud.Passive = r.choice(p, "active/active", "active/passive") == 1 }},
 		{"queues", func(r *reader, p conf.Pair) { r.cloud.Mirrored = r.choice(p, "quorum", "mirrored") == 1 }},
+		{"reply_queues", (*reader).readReplyQueues},
 		{"region", func(r *reader, p conf.Pair) { r.cloud.Region = r.word(p) }},
 		{"interface", func(r *reader, p conf.Pair) { r.cloud.Link = r.link(p) }},
 		{"workers", func(r *reader, p conf.Pair) { r.cloud.Workers = r.workers(p) }},

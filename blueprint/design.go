@@ -81,6 +81,7 @@ func (c *Cloud) Review(m Machine, deployed bool) []conf.Problem {
 			out[i].Severity = conf.Warning
 		}
 	}
+	out = append(out, c.reviewReplyQueues()...)
 	if !deployed && c.Address.Bits() < 32 && !slices.ContainsFunc(c.Nodes, func(n Node) bool { return c.Address.Contains(n.Address) || c.Address.Contains(n.Tunnel) }) {
 		report(conf.Warning, "address", "choose an unused address in the nodes' subnet, unless each node has another interface in this one",
 			"no node has an address in %s, so the virtual IP address may not start", c.Address.Masked())

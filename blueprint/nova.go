@@ -96,7 +96,7 @@ const (
 
 func frontService() service {
 	return service{name: front, optional: true, needs: []string{"nova"}, files: novaFront,
-		daemons: []Daemon{{Agent: front, Units: []string{frontUnit}, plainUnit: true, packages: []string{}}}}
+		daemons: []Daemon{systemdDaemon(front, frontUnit)}}
 }
 
 func novaFront(s *site) []File {

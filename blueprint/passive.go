@@ -130,7 +130,7 @@ func (t activePassive) writeResources(w *writer) {
 	}
 	for _, s := range c.chosen() {
 		for _, d := range s.daemons {
-			add(d.Agent, d.define())
+			add(d.Agent, d.define(c))
 		}
 	}
 	// Without stickiness, the return of the first node would cause a second outage.

@@ -16,6 +16,7 @@ func parseFor(t *testing.T, release Release, text string) *Cloud {
 	}
 	c.Release = release
 	c.ApplyDefaults(c.NewDefaults())
+	c.ChooseReplyQueues(false, "")
 	return c
 }
 

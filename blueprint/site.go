@@ -70,12 +70,10 @@ func (s *site) sql(section, user, name string) []setting {
 	return in(section, "connection", s.database(user, name), "max_retries", patience)
 }
 
-const rabbitSection = "oslo_messaging_rabbit"
-
 // bus is how a service reaches the brokers: through the balancer of the same machine, as the
 // database. Given a list of brokers, Debian's services ask a dead one for ever.
 func (s *site) bus() []setting {
-	queues := append(s.topology().queueSettings(), s.notifications()...)
+	queues := slices.Concat(s.topology().queueSettings(), s.replyQueueSettings(), s.notifications())
 	return append(in("DEFAULT", "transport_url", fmt.Sprintf("rabbit://openstack:%s@%s:5672/", s.secrets.inURL("rabbitmq"), s.nearest())), queues...)
 }
 

@@ -31,9 +31,10 @@ type Node struct {
 	Now       time.Time
 }
 
-// Settings are the parts of the last applied description that concern keys and certificates.
+// Settings are the parts of the last applied description that later ones depend on.
 type Settings struct {
 	blueprint.Defaults
+	ReplyQueues blueprint.QueueType `json:"reply_queues,omitempty"`
 	// Names maps each certificate file to the names that it must be valid for.
 	Names map[string][]string `json:"names,omitempty"`
 	// Certificate is the operator's chain and key for the public address.

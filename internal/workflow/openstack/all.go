@@ -70,6 +70,10 @@ func (dep *Deployer) PlanAll(ctx context.Context, file string, o Options) error 
 	if s.pruned != nil {
 		dep.Infof("these resources would be stopped and removed: %s", strings.Join(s.pruned.RetainedResources(), ", "))
 	}
+	if s.switchesQueues() {
+		dep.Warn(fmt.Sprintf("changing reply_queues would stop these resources on all nodes at once: %s", strings.Join(s.listRunningBrokerClients(), ", ")),
+			"apply the change in a maintenance window")
+	}
 	if len(result.Stale) > 0 {
 		dep.Infof("these resources would be restarted: %s", strings.Join(result.Stale, ", "))
 	} else if result.Changes+lines == 0 && s.pruned == nil {
@@ -89,6 +93,9 @@ func (dep *Deployer) ApplyAll(ctx context.Context, file string, o Options) error
 	if _, err := dep.runTask(ctx, nodes, dep.newRequest(ops.DeployCheck, file, o)); err != nil {
 		return failure.From(err).WithOutcome("nothing was changed")
 	}
+	if err := s.checkQueueSwitch(len(nodes)); err != nil {
+		return err
+	}
 	if s.secrets.Seed, err = dep.loadSeed(ctx, s, o, true); err != nil {
 		return err
 	}
@@ -101,11 +108,15 @@ func (dep *Deployer) ApplyAll(ctx context.Context, file string, o Options) error
 	if err := dep.pruneServices(ctx, s); err != nil {
 		return err
 	}
+	resume, err := dep.prepareQueueSwitch(ctx, s)
+	if err != nil {
+		return err
+	}
 	result, err := dep.runTask(ctx, nodes, dep.newRequest(ops.DeployApply, file, o))
 	if err != nil {
 		return err
 	}
-	if err := dep.updateCluster(ctx, s); err != nil {
+	if err := dep.updateCluster(ctx, s, resume); err != nil {
 		return err
 	}
 	dep.warnOfRetained(s, file)
@@ -123,8 +134,9 @@ func (dep *Deployer) ApplyAll(ctx context.Context, file string, o Options) error
 	return nil
 }
 
-// updateCluster changes the CIB, and then what a running cloud stores outside its files.
-func (dep *Deployer) updateCluster(ctx context.Context, s *site) error {
+// updateCluster changes the CIB, and then what a running cloud stores outside its files. The
+// given steps come last.
+func (dep *Deployer) updateCluster(ctx context.Context, s *site, last []blueprint.Step) error {
 	before := s.root
 	if err := dep.loadResources(ctx, s); err != nil || !s.runs(s.cloud.Resource("keystone")) {
 		return err
@@ -140,7 +152,7 @@ func (dep *Deployer) updateCluster(ctx context.Context, s *site) error {
 			return err
 		}
 	}
-	for _, step := range steps {
+	for _, step := range append(steps, last...) {
 		if err := dep.performStep(ctx, s, step); err != nil {
 			return err
 		}

@@ -148,6 +148,7 @@ func (dep *Deployer) resolveSettings(s *site, o Options) error {
 		defaults = s.cloud.NewDefaults()
 	}
 	s.settings = cloudkeys.Settings{Defaults: s.cloud.ApplyDefaults(defaults), Generation: stored.Generation}
+	s.settings.ReplyQueues = s.cloud.ChooseReplyQueues(s.deployed, stored.ReplyQueues)
 	s.settings.Names = s.cloud.CertificateNames()
 	if len(s.cloud.Certificate) == 0 {
 		return nil
