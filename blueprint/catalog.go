@@ -37,8 +37,9 @@ type service struct {
 	daemons   []Daemon
 
 	files       func(s *site) []File
-	steps       func(s *site) []Step // run by Setup before the service starts; may be nil
-	constraints func(w *writer)      // of an active/active cloud; may be nil
+	steps       func(s *site) []Step    // run by Setup before the service starts; may be nil
+	clients     func(s *site) []setting // that Glance, Nova and Cinder need to use it; may be nil
+	constraints func(w *writer)         // of an active/active cloud; may be nil
 }
 
 // Daemon is a part of a service that the cluster runs as one resource.
@@ -204,6 +205,17 @@ func (c *Cloud) chosen() []service {
 		if c.Has(s.name) {
 			s.daemons = slices.DeleteFunc(s.daemons, func(d Daemon) bool { return d.when != nil && !d.when(c) })
 			out = append(out, s)
+		}
+	}
+	return out
+}
+
+// optionalClients returns the settings with which a service uses the cloud's optional ones.
+func (s *site) optionalClients() []setting {
+	var out []setting
+	for _, p := range s.chosen() {
+		if p.clients != nil {
+			out = append(out, p.clients(s)...)
 		}
 	}
 	return out

@@ -23,7 +23,7 @@ func cinder(s *site) []File {
 		// Volumes belong to the host that made them, so all nodes have the same name.
 		unset(in("DEFAULT", "host", commonHost)),
 		in("DEFAULT", "my_ip", s.node.Address.String(), "glance_api_servers", s.inner(glancePort)), s.bus(),
-		s.sql("database", "cinder", "cinder"), s.tokens("cinder"),
+		s.sql("database", "cinder", "cinder"), s.tokens("cinder"), s.optionalClients(),
 		in("service_user", "send_service_user_token", "true"), s.login("service_user", "cinder"),
 		in("nova", "interface", "internal"), unset(in("nova", "timeout", callTimeout)),
 		in("oslo_middleware", "enable_proxy_headers_parsing", "true")))

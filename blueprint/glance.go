@@ -52,7 +52,7 @@ func glance(s *site) []File {
 		in("DEFAULT", "bind_host", s.listens()), s.processes("DEFAULT", "workers"), s.bus(),
 		unset(in("DEFAULT", "enabled_backends", "images:file")),
 		unset(in("glance_store", "default_backend", "images")), directory,
-		s.sql("database", "glance", "glance"), s.tokens("glance"),
+		s.sql("database", "glance", "glance"), s.tokens("glance"), s.optionalClients(),
 		in("paste_deploy", "flavor", "keystone"),
 		in("oslo_middleware", "enable_proxy_headers_parsing", "true"))
 	if !s.Has("swift") {

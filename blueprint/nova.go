@@ -48,7 +48,7 @@ func (s *site) novaClientSettings() []setting {
 		in("glance", "api_servers", s.inner(glancePort)), in("cinder", "os_region_name", s.Region, "catalog_info", "volumev3::internalURL"),
 		unset(in("glance", "timeout", callTimeout)), unset(in("cinder", "timeout", callTimeout)),
 		in("vnc", "novncproxy_base_url", s.outer(vncPort)+"/vnc_auto.html"),
-		s.spiceSettings())
+		s.spiceSettings(), s.optionalClients())
 }
 
 func nova(s *site) []File {

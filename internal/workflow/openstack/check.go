@@ -26,6 +26,20 @@ var cloudFiles = []string{
 	"/etc/default/keystone", "/etc/default/*-api", "/etc/default/nova-api-metadata", "/etc/default/neutron-server",
 }
 
+// listCloudFiles adds the files of the other services in the catalog.
+func listCloudFiles() []string {
+	patterns := slices.Clone(cloudFiles)
+	for _, d := range blueprint.Daemons() {
+		if d.ConfigFlag == "" && !slices.ContainsFunc(patterns, func(pattern string) bool {
+			matches, _ := filepath.Match(pattern, d.Config) // the patterns are valid
+			return matches
+		}) {
+			patterns = append(patterns, d.Config)
+		}
+	}
+	return patterns
+}
+
 // ProblemEvent returns the event that reports a problem in a file.
 func ProblemEvent(p conf.Problem) workflow.Event {
 	remedy := p.Remedy
@@ -47,7 +61,7 @@ func (dep *Deployer) ReadSources(root string, names []string) ([]blueprint.Sourc
 		return out, nil
 	}
 	unused := dep.listUnusedServices(root)
-	for _, pattern := range cloudFiles {
+	for _, pattern := range listCloudFiles() {
 		if slices.Contains(unused, strings.Split(pattern, "/")[2]) {
 			continue
 		}
@@ -78,7 +92,7 @@ func (dep *Deployer) listUnusedServices(root string) []string {
 	if err != nil || conf.Failed(problems) { // not a generated cloud, so everything is checked
 		return nil
 	}
-	unused := slices.DeleteFunc([]string{"glance", "placement", "nova", "neutron", "cinder", "heat", "ceilometer"}, cloud.Has)
+	unused := slices.DeleteFunc(blueprint.ServiceNames(), cloud.Has)
 	if !cloud.Has("horizon") {
 		unused = append(unused, "openstack-dashboard")
 	}
