@@ -106,7 +106,7 @@ func (s Secrets) rabbitHash(name string) string {
 const hidden = "********"
 
 // secretWords make the value of a key secret wherever they stand in its name.
-var secretWords = []string{"password", "passwd", "secret", "encryption_key", "passphrase", "wsrep_sst_auth", "swift_hash_path"}
+var secretWords = []string{"password", "passwd", "secret", "encryption_key", "passphrase", "wsrep_sst_auth", "swift_hash_path", "kek"}
 
 // Hide takes the secrets out of a line of any of the files, the operator's old ones, too.
 func (s Secrets) Hide(text string) string {
