@@ -12,6 +12,7 @@ func services() []service {
 	return []service{
 		keystoneService(),
 		swiftService(),
+		barbicanService(),
 		glanceService(),
 		placementService(),
 		neutronService(),

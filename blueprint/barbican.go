@@ -1,0 +1,39 @@
+package blueprint
+
+import "encoding/base64"
+
+const (
+	barbicanPort = 9311
+	barbicanConf = "/etc/barbican/barbican.conf"
+	barbicanKey  = "barbican.kek"
+)
+
+func barbicanService() service {
+	api := program{"barbican", barbicanConf}.api("barbican-api", "Barbican, the key manager", barbicanPort, "/healthcheck", "/v1/secrets?limit=1",
+		frontend{name: "barbican", unit: "barbican-api", quick: true})
+	return service{name: "barbican", optional: true, databases: []string{"barbican"}, kind: "key-manager", secrets: []string{barbicanKey},
+		daemons: []Daemon{api}, files: barbican,
+		steps: func(*site) []Step {
+			return []Step{stepAs("barbican", "migrate the barbican database", "barbican-manage", "db", "upgrade")}
+		},
+		clients: func(s *site) []setting {
+			return in("barbican", "auth_endpoint", s.inner(keystonePort)+"/v3", "barbican_endpoint_type", "internal", "barbican_region_name", s.Region)
+		}}
+}
+
+func barbican(s *site) []File {
+	database := s.sql("database", "barbican", "barbican")
+	if s.release() < Caracal {
+		database = append(database, in("DEFAULT", "sql_connection", s.database("barbican", "barbican"))...)
+	}
+	key := s.secrets.Own[barbicanKey]
+	if key == "" {
+		key = base64.URLEncoding.EncodeToString(s.secrets.Key(barbicanKey))
+	}
+	config := lines(barbicanConf, "root:barbican", 0o640, " = ", s.bus(), database, s.tokens("barbican"),
+		// Without host_href, a secret's reference has the address that its client has used.
+		in("DEFAULT", "host_href", "", "db_auto_create", "false"), in("simple_crypto_plugin", "kek", key),
+		in("oslo_middleware", "enable_proxy_headers_parsing", "true"))
+	return append(s.uwsgi("barbican"), protect(config, "simple_crypto_plugin", []string{"kek"}, "", "Barbican could no longer decrypt its secrets",
+		"put the current key in the passwords file, as "+barbicanKey+"; if Barbican has no secrets, delete the line"))
+}
