@@ -20,6 +20,7 @@ type Cloud struct {
 	Host     string       // what users call it by, if not by its address
 	Passive  bool         // everything on one node at a time
 	Mirrored bool         // mirrored queues in place of quorum queues
+	OVN      bool         // in place of Neutron's agents
 	Services []string     // in the order in which they start
 	Region   string
 	Images   string // folder of Glance, which the nodes share
@@ -105,6 +106,7 @@ func keys() []key {
 		{"mode", func(r *reader, p conf.Pair) { r.cloud.Passive = r.choice(p, "active/active", "active/passive") == 1 }},
 		{"queues", func(r *reader, p conf.Pair) { r.cloud.Mirrored = r.choice(p, "quorum", "mirrored") == 1 }},
 		{"reply_queues", (*reader).readReplyQueues},
+		{"network", (*reader).readNetwork},
 		{"region", func(r *reader, p conf.Pair) { r.cloud.Region = r.word(p) }},
 		{"interface", func(r *reader, p conf.Pair) { r.cloud.Link = r.link(p) }},
 		{"workers", func(r *reader, p conf.Pair) { r.cloud.Workers = r.workers(p) }},

@@ -16,7 +16,6 @@ const (
 	FenceCompute    = "fence-compute"
 
 	computeProxy = "compute-haproxy"
-	computeAgent = "compute-openvswitch-agent"
 
 	hostsOnly   = "compute-hosts-only" // names the compute nodes, and the controllers that run instances
 	remotesOnly = "compute-nodes-only" // names the compute nodes
@@ -180,7 +179,11 @@ func (w *writer) writeComputeServices(h computeHosts) {
 	w.line("location compute-after-evacuation %s rule -inf: defined evacuate", ComputeResource)
 	w.line("order compute-after-conductor Optional: %s %s symmetrical=false", w.c.resource("nova-conductor"), ComputeResource)
 	if len(h.remote) > 0 {
-		helpers := clone(computeAgent, "ocf:openstack:neutron-openvswitch-agent params amqp_server_port=0")
+		agent, id, _ := w.c.networkAgent()
+		if agent == switchAgent {
+			agent += " params amqp_server_port=0"
+		}
+		helpers := clone(id, "ocf:openstack:"+agent)
 		if w.c.proxiesBroker() {
 			proxy := clone(computeProxy, "ocf:pacemaker:haproxy")
 			w.line("order computes-after-haproxy Optional: %s ( %s %s )", proxy, helpers, ComputeResource)
@@ -214,7 +217,8 @@ func (c *Cloud) StartComputes() []Step {
 	}
 	ids := []string{ComputeResource, Evacuator}
 	if len(h.remote) > 0 {
-		ids = append(ids, computeAgent+"-clone")
+		_, agent, _ := c.networkAgent()
+		ids = append(ids, agent+"-clone")
 		if c.proxiesBroker() {
 			ids = append(ids, computeProxy+"-clone")
 		}

@@ -85,8 +85,8 @@ const hypervisorPackage = "nova-compute-kvm"
 func (c *Cloud) ComputeBundle(n Node, secrets Secrets) Bundle {
 	s := &site{Cloud: c, node: n, secrets: secrets}
 	removeDatabase := func(section string) []setting { return []setting{{section: section, key: "connection", gone: true}} }
-	b := Bundle{Version: BundleVersion, Node: n.Name, Units: []string{"nova-compute", "neutron-openvswitch-agent"},
-		Packages: []string{hypervisorPackage, "neutron-openvswitch-agent"}}
+	agent, _, packages := c.networkAgent()
+	b := Bundle{Version: BundleVersion, Node: n.Name, Units: []string{"nova-compute", agent}, Packages: append([]string{hypervisorPackage}, packages...)}
 	if c.TLS == TLSAll {
 		b.Packages = append(b.Packages, "ca-certificates")
 		b.Edits = append(b.Edits, BundleFile{Path: "/usr/local/share/ca-certificates/mainstay-openstack.crt", Owner: "root:root", Mode: 0o644,
@@ -99,9 +99,8 @@ func (c *Cloud) ComputeBundle(n Node, secrets Secrets) Bundle {
 	b.Edits = append(b.Edits,
 		bundleINI(novaConf, "root:nova", 0o640, s.novaClientSettings(), removeDatabase("api_database"), removeDatabase("database")),
 		s.hypervisorFile(),
-		bundleINI(neutronConf, "root:neutron", 0o640, s.bus(), removeDatabase("database")),
-		bundleINI("/etc/neutron/plugins/ml2/openvswitch_agent.ini", "root:neutron", 0o640,
-			in("ovs", "local_ip", n.Tunnel.String()), unset(in("agent", "tunnel_types", "vxlan")), in("agent", "l2_population", "true")))
+		bundleINI(neutronConf, "root:neutron", 0o640, s.bus(), removeDatabase("database")))
+	b.Edits = append(b.Edits, s.computeNetworkFiles()...)
 	text, err := json.Marshal(b)
 	if err != nil {
 		panic(err) // strings and numbers can always be encoded

@@ -22,6 +22,9 @@ const launcherDir = "/usr/local/lib/mainstay/"
 const (
 	neutronConf     = "/etc/neutron/neutron.conf"
 	ml2Conf         = "/etc/neutron/plugins/ml2/ml2_conf.ini"
+	switchAgent     = "neutron-openvswitch-agent"
+	switchAgentConf = "/etc/neutron/plugins/ml2/openvswitch_agent.ini"
+	metadataConf    = "/etc/neutron/metadata_agent.ini"
 	periodicWorkers = "neutron-periodic-workers"
 
 	// serverOptions name the files that every part of Neutron's server reads. A shell expands them.
@@ -37,32 +40,69 @@ func neutronService() service {
 	periodic.generatedUnit, periodic.packages, periodic.when = true, []string{}, func(c *Cloud) bool { return c.needs(neutronWorkerUnits) }
 	dhcp, l3 := p.worker("neutron-dhcp-agent", "Neutron's DHCP agent"), p.worker("neutron-l3-agent", "Neutron's routers")
 	dhcp.Aliases, l3.Aliases = []string{"neutron-agent-dhcp"}, []string{"neutron-agent-l3"}
-	ovs, metadata := p.worker("neutron-openvswitch-agent", "Neutron's Open vSwitch agent"), p.worker("neutron-metadata-agent", "Neutron's metadata agent")
-	api.ExtraConfig, ovs.ExtraConfig = "/etc/neutron/plugins/ml2/ml2_conf.ini", "/etc/neutron/plugins/ml2/openvswitch_agent.ini"
-	dhcp.ExtraConfig, l3.ExtraConfig, metadata.ExtraConfig = "/etc/neutron/dhcp_agent.ini", "/etc/neutron/l3_agent.ini", "/etc/neutron/metadata_agent.ini"
-	return service{name: "neutron", databases: []string{"neutron"}, kind: "network", secrets: []string{"metadata"}, files: neutron,
-		daemons: []Daemon{api, periodic, ovs, dhcp, l3, metadata},
-		steps: func(*site) []Step {
-			return []Step{stepAs("neutron", "migrate the neutron database", "neutron-db-manage", "--config-file", neutronConf,
-				"--config-file", ml2Conf, "upgrade", "heads")}
-		}}
+	ovs, metadata := p.worker(switchAgent, "Neutron's Open vSwitch agent"), p.worker("neutron-metadata-agent", "Neutron's metadata agent")
+	api.ExtraConfig, periodic.ExtraConfig, ovs.ExtraConfig = ml2Conf, ml2Conf, switchAgentConf
+	dhcp.ExtraConfig, l3.ExtraConfig, metadata.ExtraConfig = "/etc/neutron/dhcp_agent.ini", "/etc/neutron/l3_agent.ini", metadataConf
+	agents := []Daemon{ovs, dhcp, l3, metadata}
+	for i := range agents {
+		agents[i].when = usesAgents
+	}
+	return service{name: "neutron", databases: []string{"neutron"}, kind: "network", secrets: []string{"metadata"},
+		daemons: slices.Concat([]Daemon{api, periodic}, agents, ovnDaemons(p)), files: neutron, steps: neutronSteps, constraints: ovnConstraints}
+}
+
+func neutronSteps(s *site) []Step {
+	steps := []Step{stepAs("neutron", "migrate the neutron database", "neutron-db-manage", "--config-file", neutronConf, "--config-file", ml2Conf, "upgrade", "heads")}
+	if s.OVN {
+		steps = append(steps, s.startOVN()...)
+	}
+	return steps
 }
 
 func neutron(s *site) []File {
-	const plugins = "/etc/neutron/plugins/ml2/"
-	launchers := slices.Concat(s.runNeutronServer(), s.launchAgent(dhcpAgentLauncher, "neutron-dhcp-agent", dhcpLauncher), s.topology().routerFiles(s))
-	return slices.Concat(launchers, []File{
-		lines(neutronConf, "root:neutron", 0o640, " = ",
-			s.bus(), unset(in("DEFAULT", "core_plugin", "ml2", "service_plugins", "router")), s.topology().routerSettings(),
-			in("DEFAULT", "bind_host", s.listens(), "api_workers", fmt.Sprint(s.workers()), "wsgi_keep_alive", "false"),
-			s.processes("DEFAULT", "rpc_workers"), s.sql("database", "neutron", "neutron"), s.tokens("neutron"), s.client("nova", "nova"), in("nova", "endpoint_type", "internal"),
-			in("oslo_middleware", "enable_proxy_headers_parsing", "true")),
-		lines("/etc/neutron/metadata_agent.ini", "root:neutron", 0o640, " = ",
-			in("DEFAULT", "nova_metadata_host", s.Address.Addr().String(), "metadata_proxy_shared_secret", s.secrets.inFile("metadata")), s.processes("DEFAULT", "metadata_workers")),
-		lines(plugins+"ml2_conf.ini", "root:neutron", 0o640, " = ", unset(in("ml2", "type_drivers", "flat,vxlan", "tenant_network_types", "vxlan",
+	if s.OVN {
+		return append(s.runNeutronServer(), ovnFiles(s)...)
+	}
+	return slices.Concat(s.runNeutronServer(), s.launchAgent(dhcpAgentLauncher, "neutron-dhcp-agent", dhcpLauncher), s.topology().routerFiles(s), []File{
+		s.neutronServerFile(unset(in("DEFAULT", "service_plugins", "router")), s.topology().routerSettings()),
+		lines(metadataConf, "root:neutron", 0o640, " = ", s.metadataSettings()),
+		lines(ml2Conf, "root:neutron", 0o640, " = ", unset(in("ml2", "type_drivers", "flat,vxlan", "tenant_network_types", "vxlan",
 			"mechanism_drivers", "openvswitch,l2population")), unset(in("ml2_type_vxlan", "vni_ranges", "1:1000"))),
-		lines(plugins+"openvswitch_agent.ini", "root:neutron", 0o640, " = ",
-			in("ovs", "local_ip", s.node.Tunnel.String()), unset(in("agent", "tunnel_types", "vxlan")), in("agent", "l2_population", "true"))})
+		lines(switchAgentConf, "root:neutron", 0o640, " = ", s.switchAgentSettings())})
+}
+
+// neutronServerFile is neutron.conf, with the settings of the network backend.
+func (s *site) neutronServerFile(backend ...[]setting) File {
+	return lines(neutronConf, "root:neutron", 0o640, " = ",
+		s.bus(), unset(in("DEFAULT", "core_plugin", "ml2")), slices.Concat(backend...),
+		in("DEFAULT", "bind_host", s.listens(), "api_workers", fmt.Sprint(s.workers()), "wsgi_keep_alive", "false"),
+		s.processes("DEFAULT", "rpc_workers"), s.sql("database", "neutron", "neutron"), s.tokens("neutron"), s.client("nova", "nova"), in("nova", "endpoint_type", "internal"),
+		in("oslo_middleware", "enable_proxy_headers_parsing", "true"))
+}
+
+func (s *site) metadataSettings() []setting {
+	return append(in("DEFAULT", "nova_metadata_host", s.Address.Addr().String(), "metadata_proxy_shared_secret", s.secrets.inFile("metadata")), s.processes("DEFAULT", "metadata_workers")...)
+}
+
+func (s *site) switchAgentSettings() []setting {
+	return slices.Concat(in("ovs", "local_ip", s.node.Tunnel.String()), unset(in("agent", "tunnel_types", "vxlan")), in("agent", "l2_population", "true"))
+}
+
+// networkAgent returns Neutron's agent on a compute node, the ID of its resource, and the packages
+// that the node needs for it.
+func (c *Cloud) networkAgent() (agent, id string, packages []string) {
+	if c.OVN {
+		return ovnMetadataAgent, "compute-ovn-metadata-agent", []string{ovnMetadataAgent, "ovn-host"}
+	}
+	return switchAgent, "compute-openvswitch-agent", []string{switchAgent}
+}
+
+// computeNetworkFiles connect a compute node to the tenant networks.
+func (s *site) computeNetworkFiles() []BundleFile {
+	if s.OVN {
+		return []BundleFile{s.chassisFile(false), s.ovnMetadataFile()}
+	}
+	return []BundleFile{bundleINI(switchAgentConf, "root:neutron", 0o640, s.switchAgentSettings())}
 }
 
 // runNeutronServer runs the API in uWSGI, beside the RPC server and the periodic workers.

@@ -22,6 +22,9 @@ func (t activePassive) validate(r *reader, seen map[string]int) {
 	if t.Has("swift") {
 		r.fail(seen["services"], "services", remove, "swift requires an active/active cloud, because it stores objects on all controllers")
 	}
+	if t.OVN {
+		r.fail(seen["network"], "network", "delete this line, or the line \"mode: active/passive\"", "OVN's databases require the controllers of an active/active cloud")
+	}
 	if t.Hyperconverged {
 		r.fail(seen["hyperconverged"], "hyperconverged", "list separate machines in a section computes", "the controllers of an active/passive cloud cannot run instances")
 	}

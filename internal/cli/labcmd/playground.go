@@ -49,6 +49,7 @@ func (a *app) playgroundCommand() *cobra.Command {
 	f.BoolVar(&o.Full, "full", false, "with --scenario openstack, add Placement, Nova, Neutron and Cinder (needs 12 GiB, and about 15 minutes on two cores)")
 	f.StringVar(&o.Services, "services", "", "with --scenario openstack, the services to deploy, as in a cloud description (default \"keystone,glance\")")
 	f.StringVar(&o.TLS, "tls", "", "with --scenario openstack, add a public address and serve TLS on it (public) or on both addresses (all)")
+	f.BoolVar(&o.OVN, "ovn", false, "with --scenario openstack and Neutron, use OVN instead of Neutron's agents (requires a Debian 13 --root)")
 	f.IntVar(&o.Computes, "computes", 0, "with --scenario openstack and Nova, make this many of the nodes compute nodes (default: the controllers run the instances)")
 	f.BoolVar(&o.Machines, "machines", false, "run each node as a QEMU virtual machine, for DRBD, watchdogs and shared disks")
 	f.StringVar(&o.Root, "root", "", "directory with another root file system for the nodes, such as one from debootstrap; implies --plain")

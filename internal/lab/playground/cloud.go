@@ -46,7 +46,7 @@ type cloud struct {
 	TLS         string
 	Admin       string // password
 
-	Passive bool
+	Passive, OVN bool
 
 	computes  int            // how many of the nodes only run instances
 	authority *x509.CertPool // of a cloud with TLS, once it is applied
@@ -57,7 +57,7 @@ func newCloud(o Options) *cloud {
 	if o.Full {
 		services += " placement neutron nova cinder"
 	}
-	return &cloud{facts: factsOf(o), VIP: CloudAddress(), Public: PublicCloudAddress(), TLS: o.TLS, Admin: rand.Text(), Passive: o.DatabaseDisk != "", computes: o.Computes,
+	return &cloud{facts: factsOf(o), VIP: CloudAddress(), Public: PublicCloudAddress(), TLS: o.TLS, OVN: o.OVN, Admin: rand.Text(), Passive: o.DatabaseDisk != "", computes: o.Computes,
 		Services: strings.Fields(strings.ReplaceAll(cmp.Or(o.Services, services), ",", " "))}
 }
 

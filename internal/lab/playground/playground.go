@@ -45,6 +45,7 @@ type Options struct {
 	Full     bool   // ScenarioOpenStack has compute, networks and volumes, too
 	Services string // of ScenarioOpenStack, as in a cloud description; "" for Keystone and Glance, or what Full implies
 	TLS      string // of ScenarioOpenStack: "public" or "all", which adds a public address; "" for none
+	OVN      bool   // of ScenarioOpenStack with Neutron: OVN replaces its agents
 	Computes int    // of ScenarioOpenStack with Nova: the last so many nodes are compute nodes; 0: the controllers run the instances
 	// DatabaseDisk and QueueDisk are empty block devices of the host. With them, ScenarioOpenStack is
 	// active/passive, and its nodes share the devices.
@@ -113,6 +114,9 @@ func (o Options) scenario() (Options, error) {
 	}
 	if o.Services+o.TLS != "" && o.Scenario != ScenarioOpenStack {
 		return o, errors.New("--services and --tls require --scenario openstack")
+	}
+	if o.OVN && (o.Scenario != ScenarioOpenStack || !newCloud(o).Has("neutron")) {
+		return o, errors.New("--ovn requires --scenario openstack with the service neutron")
 	}
 	if o.Computes != 0 && o.Scenario != ScenarioOpenStack {
 		return o, errors.New("--computes requires --scenario openstack")

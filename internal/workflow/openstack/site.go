@@ -112,7 +112,8 @@ func (dep *Deployer) loadSite(ctx context.Context, file string, o Options, draw 
 		return nil, err
 	}
 	cloud, problems := blueprint.Parse(text, file)
-	if err := dep.reportProblems(problems, failure.Newf(failure.Invalid, "%s is not a valid cloud description; nothing was changed", file)); err != nil {
+	invalid := failure.Newf(failure.Invalid, "%s is not a valid cloud description; nothing was changed", file)
+	if err := dep.reportProblems(problems, invalid); err != nil {
 		return nil, err
 	}
 	machine, err := inspectMachine(ctx, o.Root)
@@ -137,6 +138,9 @@ func (dep *Deployer) loadSite(ctx context.Context, file string, o Options, draw 
 	fragile := failure.Newf(failure.Invalid, "%s describes a cloud that would not be highly available; nothing was changed", file).
 		WithRemedy("correct the description, or use --force for a test system")
 	if err := dep.reportProblems(cloud.Review(s.machine, s.deployed || o.Force), fragile); err != nil {
+		return nil, err
+	}
+	if err := dep.reportProblems(cloud.CheckNetwork(s.root), invalid); err != nil {
 		return nil, err
 	}
 	if err := dep.loadComputes(s, file, o); err != nil {
