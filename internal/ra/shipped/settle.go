@@ -11,6 +11,9 @@ import (
 // step is how often something that is to change is looked at.
 const step = 100 * time.Millisecond
 
+// slowestLook is the longest interval to which a wait backs off.
+const slowestLook = time.Second
+
 // errPermanent marks a problem that waiting cannot solve.
 var errPermanent = errors.New("")
 
@@ -28,7 +31,7 @@ func (h healthCheck) settle(ctx context.Context) error {
 	tick := time.NewTicker(h.every)
 	defer tick.Stop()
 	var sick error
-	for {
+	for began := time.Now(); ; {
 		pids, err := h.processes(ctx)
 		if err != nil && ctx.Err() != nil && sick != nil {
 			return sick // the time is over; that is no news of the processes
@@ -43,6 +46,8 @@ func (h healthCheck) settle(ctx context.Context) error {
 		if sick == nil || ctx.Err() == nil { // a look that was cut short tells less than the one before
 			sick = now
 		}
+		// Each look costs systemd and the agent several milliseconds, which a slow start lacks.
+		tick.Reset(max(h.every, min(time.Since(began)/5, slowestLook)))
 		select {
 		case <-ctx.Done():
 			return sick
