@@ -194,6 +194,6 @@ func (t activeActive) startData(grants Step) []Step {
 	// has data again, and the others copy it.
 	return []Step{{Title: "initialize the Galera database", Before: DatabaseResource,
 		Command: []string{"sh", "-ec", "test -e /var/lib/mysql/grastate.dat || { galera_new_cluster; systemctl stop mariadb; }"}},
-		{Title: "the virtual IP address, load balancer, database, message broker and cache",
-			Start: append(t.addressNames(), "haproxy-clone", DatabaseResource, BrokerResource, "memcached-clone")}, grants}
+		{Title: "the virtual IP address, load balancer and database", Start: append(t.addressNames(), "haproxy-clone", DatabaseResource)},
+		grants, {Title: "the message broker and cache", Start: []string{BrokerResource, "memcached-clone"}}}
 }

@@ -37,10 +37,11 @@ type service struct {
 	secrets   []string // what the passwords file may set, besides NAME and NAME.database
 	daemons   []Daemon
 
-	files       func(s *site) []File
-	steps       func(s *site) []Step    // run by Setup before the service starts; may be nil
-	clients     func(s *site) []setting // that Glance, Nova and Cinder need to use it; may be nil
-	constraints func(w *writer)         // of an active/active cloud; may be nil
+	files         func(s *site) []File
+	steps         func(s *site) []Step    // fill its databases, and need nothing else; may be nil
+	prerequisites func(s *site) []Step    // other steps before its first start; may be nil
+	clients       func(s *site) []setting // that Glance, Nova and Cinder need to use it; may be nil
+	constraints   func(w *writer)         // of an active/active cloud; may be nil
 }
 
 // Daemon is a part of a service that the cluster runs as one resource.

@@ -48,15 +48,11 @@ func neutronService() service {
 		agents[i].when = usesAgents
 	}
 	return service{name: "neutron", databases: []string{"neutron"}, kind: "network", secrets: []string{"metadata"},
-		daemons: slices.Concat([]Daemon{api, periodic}, agents, ovnDaemons(p)), files: neutron, steps: neutronSteps, constraints: ovnConstraints}
+		daemons: slices.Concat([]Daemon{api, periodic}, agents, ovnDaemons(p)), files: neutron, steps: neutronSteps, prerequisites: startOVN, constraints: ovnConstraints}
 }
 
-func neutronSteps(s *site) []Step {
-	steps := []Step{stepAs("neutron", "migrate the neutron database", "neutron-db-manage", "--config-file", neutronConf, "--config-file", ml2Conf, "upgrade", "heads")}
-	if s.OVN {
-		steps = append(steps, s.startOVN()...)
-	}
-	return steps
+func neutronSteps(*site) []Step {
+	return []Step{stepAs("neutron", "migrate the neutron database", "neutron-db-manage", "--config-file", neutronConf, "--config-file", ml2Conf, "upgrade", "heads")}
 }
 
 func neutron(s *site) []File {
@@ -73,9 +69,12 @@ func neutron(s *site) []File {
 
 // neutronServerFile is neutron.conf, with the settings of the network backend.
 func (s *site) neutronServerFile(backend ...[]setting) File {
+	server := in("DEFAULT", "bind_host", s.listens(), "api_workers", fmt.Sprint(s.workers()), "wsgi_keep_alive", "false")
+	for i, option := range server { // under uWSGI, api_workers only tells OVN's driver how many processes there are
+		server[i].gone = option.key != "api_workers" && !s.needs(neutronServerLauncher)
+	}
 	return lines(neutronConf, "root:neutron", 0o640, " = ",
-		s.bus(), unset(in("DEFAULT", "core_plugin", "ml2")), slices.Concat(backend...),
-		in("DEFAULT", "bind_host", s.listens(), "api_workers", fmt.Sprint(s.workers()), "wsgi_keep_alive", "false"),
+		s.bus(), unset(in("DEFAULT", "core_plugin", "ml2")), slices.Concat(backend...), server,
 		s.processes("DEFAULT", "rpc_workers"), s.sql("database", "neutron", "neutron"), s.tokens("neutron"), s.client("nova", "nova"), in("nova", "endpoint_type", "internal"),
 		in("oslo_middleware", "enable_proxy_headers_parsing", "true"))
 }

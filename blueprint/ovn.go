@@ -166,7 +166,10 @@ func (s *site) ovnMetadataFile() BundleFile {
 }
 
 // startOVN starts the databases, without which Neutron's server does not start.
-func (s *site) startOVN() []Step {
+func startOVN(s *site) []Step {
+	if !s.OVN {
+		return nil
+	}
 	// The chassis give up on a gateway after 1.25 s without its BFD packets; the default is 3 s.
 	// "add" keeps an operator's own values.
 	bfd := Step{Title: "set the failure detection of OVN's gateways", Tries: 3, Command: []string{"ovn-nbctl", "--timeout=60", "--db=" + s.listRemotes(northboundPort),

@@ -18,6 +18,7 @@ type Step struct {
 	Tries      int    // how often a step is tried that others can disturb; 0 is once
 	Before     string // the step is left out once this resource has been started
 	OnComputes bool   // Start lists resources of the compute hosts, some of which may be missing
+	Early      bool   // it needs only the earlier steps of this kind, once the first of them is due
 	Reports    bool   // its standard output is meant for the operator
 }
 
@@ -25,11 +26,17 @@ type Step struct {
 // its services in between, as they are needed.
 func (c *Cloud) Setup(secrets Secrets) []Step {
 	s := &site{Cloud: c, secrets: secrets}
-	grants := Step{Title: "create the databases and database users", Command: []string{"mariadb"}, Input: s.grants()}
+	grants := Step{Title: "create the databases and database users", Command: []string{"mariadb"}, Input: s.grants(), Early: true}
 	out := append([]Step{{Title: "the distribution of keys and certificates", Start: []string{KeysResource}}}, c.topology().startData(grants)...)
 	for _, p := range c.chosen() {
 		if p.steps != nil {
-			out = append(out, p.steps(s)...)
+			for _, step := range p.steps(s) {
+				step.Early = true
+				out = append(out, step)
+			}
+		}
+		if p.prerequisites != nil {
+			out = append(out, p.prerequisites(s)...)
 		}
 		out = append(out, Step{Title: p.name, Start: c.resources(p.agents())})
 		if p.name == "keystone" {

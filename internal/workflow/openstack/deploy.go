@@ -169,10 +169,10 @@ func (dep *Deployer) Setup(ctx context.Context, file string, o Options) error {
 	if err := dep.reprobe(ctx, s, steps); err != nil {
 		return err
 	}
-	for _, step := range steps {
-		if err := dep.performStep(ctx, s, step); err != nil {
-			return err
-		}
+	err = runPipelined(steps, func(step blueprint.Step) error { return dep.performStep(ctx, s, step) },
+		func(step blueprint.Step) error { return dep.runStep(ctx, step) }, func(title string) { dep.Infof("%s", title) })
+	if err != nil {
+		return err
 	}
 	dep.Infof("OpenStack is available at %s; source /etc/mainstay/openrc for the credentials of its first user", s.cloud.PublicHost())
 	if s.secrets.Certificates[blueprint.AuthorityFile] != "" {

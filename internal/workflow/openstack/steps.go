@@ -127,7 +127,9 @@ func (dep *Deployer) runStep(ctx context.Context, step blueprint.Step) error {
 		c.Stdout = &notes
 	}
 	err := c.Run()
-	dep.Relay(workflow.Diagnostic, "", notes.String())
+	if step.Reports {
+		dep.Relay(workflow.Diagnostic, "", notes.String())
+	}
 	if err == nil {
 		return nil
 	}
