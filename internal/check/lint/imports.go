@@ -28,7 +28,7 @@ func pureLayers() order {
 		{"ops"},
 		{"reach"},
 		{"ring", "group", "quorum", "qdevice", "replica", "sched", "transit", "lrm", "fence", "attr", "alert", "availability",
-			"sbd", "ticket", "drbd", "galera", "intent", "view", "blueprint", "heartbeat"},
+			"sbd", "ticket", "drbd", "galera", "ovndb", "intent", "view", "blueprint", "heartbeat"},
 		{"replicacheck"},
 		{"control", "journal", "errand", "takeover", "colo", "shell", "migration", "sched/whatif", "ticket/outlook"},
 		{"engine", "insight"},
