@@ -92,6 +92,7 @@ func defineAgents() []definition {
 		galeraAgents(),
 		hostingAgents(),
 		legacyAgents(),
+		ovnAgents(),
 		replicationAgents(),
 	)
 	return append(defined, catalogAgents(blueprint.Daemons(), defined)...)
