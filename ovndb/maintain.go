@@ -2,6 +2,7 @@ package ovndb
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 )
 
@@ -102,12 +103,8 @@ func (f Facts) isObsolete(p Peer) bool {
 
 // isAlive also requires a report, because a stop withdraws that before the heartbeats are missed.
 func (f Facts) isAlive(p Peer) bool {
-	for _, r := range f.Reports {
-		if r.Server == p.ID {
-			return p.Responsive
-		}
-	}
-	return p.ID == f.Status.Self.ID
+	reported := slices.ContainsFunc(slices.Sorted(maps.Keys(f.Reports)), func(node string) bool { return f.Reports[node].Server == p.ID })
+	return p.ID == f.Status.Self.ID || reported && p.Responsive
 }
 
 // expectsNewcomer reports whether a member is about to join, and should do so before another leaves.
