@@ -86,8 +86,9 @@ func (c *Cloud) listRemotes(port int) string {
 }
 
 func ovnFiles(s *site) []File {
-	northd := lines("/etc/default/ovn-central", "root:root", 0o644, "=", in("", "OVN_CTL_OPTS",
-		fmt.Sprintf(`"--ovn-northd-nb-db=%s --ovn-northd-sb-db=%s"`, s.listRemotes(northboundPort), s.listRemotes(southboundPort))))
+	// Unless this file exists, stopping Debian's ovn-northd.service also stops both databases.
+	northd := whole("/etc/ovn/ovn-northd-db-params.conf", "root:root", 0o644,
+		fmt.Sprintf("--ovnnb-db=%s --ovnsb-db=%s\n", s.listRemotes(northboundPort), s.listRemotes(southboundPort)))
 	ml2 := lines(ml2Conf, "root:neutron", 0o640, " = ",
 		in("ml2", "mechanism_drivers", "ovn"), in("ml2_type_geneve", "max_header_size", "38"), unset(in("ml2_type_geneve", "vni_ranges", "1:65536")),
 		in("ovn", "ovn_nb_connection", s.listRemotes(northboundPort), "ovn_sb_connection", s.listRemotes(southboundPort), "ovn_metadata_enabled", "true"),

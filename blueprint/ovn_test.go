@@ -30,6 +30,9 @@ func TestOVNReplacesAgents(t *testing.T) {
 			t.Errorf("missing: %s", want)
 		}
 	}
+	if !strings.Contains(files["/etc/ovn/ovn-northd-db-params.conf"], " --ovnsb-db=tcp:10.0.0.11:6642,") {
+		t.Error("ovn-northd lacks its parameter file, so its stop would also stop the databases")
+	}
 	for path, text := range generateOver(c, Machine{}, files) {
 		if text != files[path] {
 			t.Errorf("a second apply changes %s", path)
