@@ -199,8 +199,10 @@ func (c *checker) together(at Source, f *ini, name string) {
 		c.say(at, 0, conf.Error, "transport_url", "add transport_url = rabbit://… with the addresses of all brokers to [DEFAULT]", "this option is not set, so the service connects to a message broker on localhost")
 	}
 	if host, _ := f.get("DEFAULT", "host"); host == commonHost && name == "cinder.conf" {
+		enabled, listed := f.get("DEFAULT", "enabled_backends")
 		for i, l := range f.lines {
-			if l.kind == entry && l.key == "volume_driver" && strings.HasSuffix(f.value(i), "LVMVolumeDriver") {
+			inUse := !listed || slices.Contains(splitList(enabled), l.section)
+			if inUse && l.kind == entry && l.key == "volume_driver" && strings.HasSuffix(f.value(i), "LVMVolumeDriver") {
 				c.say(at, i+1, conf.Warning, l.key, "use shared storage, or set host in [DEFAULT] to each node's own name and run cinder-volume on every node",
 					"LVM volumes are local to this node, but every node uses the host name %s, so the volumes are unavailable after a failover", host)
 			}

@@ -1,5 +1,7 @@
 package blueprint
 
+import "slices"
+
 // commonHost is what every node calls itself for Cinder.
 const commonHost = "openstack"
 
@@ -19,12 +21,13 @@ func cinderService() service {
 }
 
 func cinder(s *site) []File {
-	return append(s.uwsgi("cinder"), lines(cinderConf, "root:cinder", 0o640, " = ",
+	config := lines(cinderConf, "root:cinder", 0o640, " = ",
 		// Volumes belong to the host that made them, so all nodes have the same name.
 		unset(in("DEFAULT", "host", commonHost)),
 		in("DEFAULT", "my_ip", s.node.Address.String(), "glance_api_servers", s.inner(glancePort)), s.bus(),
 		s.sql("database", "cinder", "cinder"), s.tokens("cinder"), s.optionalClients(),
 		in("service_user", "send_service_user_token", "true"), s.login("service_user", "cinder"),
 		in("nova", "interface", "internal"), unset(in("nova", "timeout", callTimeout)),
-		in("oslo_middleware", "enable_proxy_headers_parsing", "true")))
+		in("oslo_middleware", "enable_proxy_headers_parsing", "true"))
+	return slices.Concat(s.uwsgi("cinder"), s.controllerCephFiles("cinder", "cinder-volume", s.Storage.Volumes), []File{amend(config, s.configureBackends)})
 }

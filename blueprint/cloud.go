@@ -39,6 +39,9 @@ type Cloud struct {
 	SwiftImages bool   // Glance stores new images in Swift; Images has the earlier ones
 	Objects     string // directory of Swift's data on each node; "" for the default
 
+	Storage   Storage
+	CephFiles []string // the operator's ceph.conf and keyrings
+
 	Release Release // of the installed packages; the caller sets it
 
 	Computes       []Node // machines that only run instances
@@ -111,12 +114,16 @@ func keys() []key {
 		{"interface", func(r *reader, p conf.Pair) { r.cloud.Link = r.link(p) }},
 		{"workers", func(r *reader, p conf.Pair) { r.cloud.Workers = r.workers(p) }},
 		{"images", (*reader).readImages},
+		{"volumes", (*reader).readVolumes},
+		{"instance_disks", (*reader).readInstanceDisks},
+		{"ceph", (*reader).readCephFiles},
+		{"live_migration", func(r *reader, p conf.Pair) { r.cloud.Storage.LiveMigration = r.boolean(p) }},
 		{"objects", (*reader).readObjects},
 		{"passwords", func(r *reader, p conf.Pair) { r.cloud.Own = r.path(p) }},
 		{"services", func(r *reader, p conf.Pair) { r.services(p) }},
 		{"database_disk", func(r *reader, p conf.Pair) { r.cloud.Database = r.disk(p, "mysql") }},
 		{"queue_disk", func(r *reader, p conf.Pair) { r.cloud.Queue = r.disk(p, "rabbitmq") }},
-		{"hyperconverged", (*reader).readHyperconverged},
+		{"hyperconverged", func(r *reader, p conf.Pair) { r.cloud.Hyperconverged = r.boolean(p) }},
 		{"tls", (*reader).readTLS},
 		{"certificate", (*reader).readCertificate},
 		{"key_rotation", (*reader).readKeyRotation},
@@ -181,6 +188,7 @@ func (r *reader) whole(seen map[string]int) {
 	r.checkComputes(seen)
 	r.checkTLS(seen)
 	r.checkSwift(seen)
+	r.checkStorage(seen)
 	for _, n := range c.Nodes {
 		if key := "address"; n.Address == c.Address.Addr() || n.Address == c.Public.Addr() {
 			if n.Address != c.Address.Addr() {

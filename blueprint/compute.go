@@ -28,14 +28,15 @@ const ComputeAttribute = "openstack-compute"
 // computeHosts names the machines that run instances.
 type computeHosts struct{ all, remote []string }
 
-func (r *reader) readHyperconverged(p conf.Pair) {
+func (r *reader) boolean(p conf.Pair) bool {
 	switch strings.ToLower(p.Value) {
 	case "yes", "true", "on":
-		r.cloud.Hyperconverged = true
+		return true
 	case "no", "false", "off":
 	default:
 		r.fail(p.Line, p.Name, "use yes or no", "invalid value %q", p.Value)
 	}
+	return false
 }
 
 // checkComputes validates the compute nodes against the rest of the description.

@@ -10,8 +10,12 @@ import (
 	"strings"
 )
 
-// BundleVersion is the format of the bundles that this release writes and reads.
-const BundleVersion = 1
+// The formats of bundles. A bundle has the first one unless it needs the second, whose additional
+// fields an earlier release would ignore.
+const (
+	BundleVersion        = 1
+	BundleVersionStorage = 2
+)
 
 // Bundle has the settings of one compute node. A controller renders it, so that the compute node
 // needs neither the description nor the seed.
@@ -22,6 +26,8 @@ type Bundle struct {
 	Packages []string     `json:"packages"` // Debian's
 	Units    []string     `json:"units"`    // that the cluster starts
 	Edits    []BundleFile `json:"files"`
+
+	Prerequisites *Prerequisites `json:"prerequisites,omitempty"` // only in BundleVersionStorage
 }
 
 // BundleFile describes the generated part of one file.
@@ -33,6 +39,11 @@ type BundleFile struct {
 	Text     string          `json:"text,omitempty"`     // the whole file, or the generated part of haproxy.cfg
 	Then     []string        `json:"then,omitempty"`
 	Restart  bool            `json:"restart,omitempty"` // a change requires a restart of the services
+
+	// Only in BundleVersionStorage:
+	Finally   []string `json:"finally,omitempty"`
+	Secret    bool     `json:"secret,omitempty"`
+	Exclusive bool     `json:"exclusive,omitempty"` // the operator's own file must not be replaced
 }
 
 // BundleSetting is one line of an INI file.
@@ -64,7 +75,10 @@ func (b BundleFile) toFile() File {
 		}
 		f = lines(b.Path, b.Owner, b.Mode, " = ", list)
 	}
-	if f.Then = b.Then; b.Restart {
+	if b.Exclusive {
+		f = keepForeign(f)
+	}
+	if f.Then, f.Finally, f.Secret = b.Then, b.Finally, b.Secret; b.Restart {
 		f.Reads = []string{ComputeResource}
 	}
 	return f
@@ -101,6 +115,7 @@ func (c *Cloud) ComputeBundle(n Node, secrets Secrets) Bundle {
 		s.hypervisorFile(),
 		bundleINI(neutronConf, "root:neutron", 0o640, s.bus(), removeDatabase("database")))
 	b.Edits = append(b.Edits, s.computeNetworkFiles()...)
+	s.addStorage(&b)
 	text, err := json.Marshal(b)
 	if err != nil {
 		panic(err) // strings and numbers can always be encoded
@@ -121,11 +136,14 @@ func (s *site) computeBalancer() string {
 	return b.String()
 }
 
+const novaComputeConf = "/etc/nova/nova-compute.conf"
+
 // hypervisorFile has the settings that only nova-compute reads. Instances that were not evacuated
 // start again with their host.
 func (s *site) hypervisorFile() BundleFile {
-	return bundleINI("/etc/nova/nova-compute.conf", "root:root", 0o644, unset(in("DEFAULT", "resume_guests_state_on_host_boot", "true")),
-		in("vnc", "server_listen", s.node.Address.String(), "server_proxyclient_address", s.node.Address.String()))
+	return bundleINI(novaComputeConf, "root:root", 0o644, unset(in("DEFAULT", "resume_guests_state_on_host_boot", "true")),
+		in("vnc", "server_listen", s.node.Address.String(), "server_proxyclient_address", s.node.Address.String()),
+		s.diskSettings(), s.migrationSettings())
 }
 
 // hypervisorFiles are the additional files of a controller that runs instances.
@@ -133,5 +151,5 @@ func (s *site) hypervisorFiles() []File {
 	if !s.Hyperconverged {
 		return nil
 	}
-	return []File{s.hypervisorFile().toFile()}
+	return Bundle{Edits: append(s.hypervisorStorageFiles(), s.hypervisorFile())}.Files()
 }

@@ -16,6 +16,8 @@ type File struct {
 	Reads    []string // resources that read it when they start
 	Optional bool     // it is edited only if it exists
 	Obsolete bool     // it is deleted
+	// Finally is like Then, but runs after all files are written, and once for all that name it.
+	Finally []string
 	// Summary describes a binary file, in place of its text.
 	Summary string
 
@@ -62,19 +64,29 @@ func unset(list []setting) []setting {
 func lines(path, owner string, mode uint32, between string, parts ...[]setting) File {
 	return File{Path: path, Owner: owner, Mode: mode, change: func(have string) string {
 		f := readINI(have)
-		for _, part := range parts {
-			for _, s := range part {
-				switch {
-				case s.gone:
-					f.drop(s.section, s.key)
-				case s.keep && f.find(s.section, s.key) >= 0:
-				default:
-					f.set(s.section, s.key, s.value, between)
-				}
-			}
-		}
+		f.apply(between, parts...)
 		return f.String()
 	}}
+}
+
+func (f *ini) apply(between string, parts ...[]setting) {
+	for _, s := range slices.Concat(parts...) {
+		switch {
+		case s.gone:
+			f.drop(s.section, s.key)
+		case s.keep && f.find(s.section, s.key) >= 0:
+		default:
+			f.set(s.section, s.key, s.value, between)
+		}
+	}
+}
+
+// removed turns settings into their removal.
+func removed(list []setting) []setting {
+	for i := range list {
+		list[i].value, list[i].gone = "", true
+	}
+	return list
 }
 
 // The marks around lines of a file that has no keys to find them by.

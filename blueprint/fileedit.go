@@ -1,6 +1,7 @@
 package blueprint
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 )
@@ -26,6 +27,17 @@ func protect(f File, section string, keys []string, placeholder, consequence, re
 			if next, _ := after.get(section, key); current != "" && current != placeholder && current != next {
 				return fmt.Errorf("%s would change, and %s\n  remedy: %s", key, consequence, remedy)
 			}
+		}
+		return nil
+	}
+	return f
+}
+
+// keepForeign refuses to replace a file that apply did not write.
+func keepForeign(f File) File {
+	f.guard = func(have string) error {
+		if strings.TrimSpace(have) != "" && !strings.HasPrefix(have, generated) {
+			return errors.New("the file was not generated, and would be replaced\n  remedy: move it away if nothing else needs it")
 		}
 		return nil
 	}

@@ -29,9 +29,17 @@ func glanceService() service {
 		}}
 }
 
-// readImages reads "DIRECTORY" or "swift [DIRECTORY]".
+// readImages reads "DIRECTORY", "swift [DIRECTORY]" or "ceph [POOL] [client.USER] [DIRECTORY]".
 func (r *reader) readImages(p conf.Pair) {
-	if words := splitList(p.Value); len(words) > 0 && strings.EqualFold(words[0], "swift") {
+	words := splitList(p.Value)
+	if len(words) > 0 && isBackend(words[0], "ceph") {
+		if last := words[len(words)-1]; strings.HasPrefix(last, "/") {
+			r.cloud.Images, words = r.path(conf.Pair{Name: p.Name, Value: last, Line: p.Line}), words[:len(words)-1]
+		}
+		r.cloud.Storage.Images = r.readPool(p, words[1:], "images")
+		return
+	}
+	if len(words) > 0 && strings.EqualFold(words[0], "swift") {
 		r.cloud.SwiftImages, p.Value = true, strings.Join(words[1:], " ")
 		if p.Value == "" {
 			return
@@ -45,7 +53,7 @@ func (c *Cloud) HasImageDirectory() bool { return c.Images != defaultImages }
 
 func glance(s *site) []File {
 	directory := in("images", "filesystem_store_datadir", s.Images)
-	if s.SwiftImages && s.Images == defaultImages { // earlier images stay where they are
+	if (s.SwiftImages || s.Storage.Images.isSet()) && s.Images == defaultImages { // earlier images stay where they are
 		directory = unset(directory)
 	}
 	config := lines(glanceConf, "root:glance", 0o640, " = ",
@@ -55,14 +63,15 @@ func glance(s *site) []File {
 		s.sql("database", "glance", "glance"), s.tokens("glance"), s.optionalClients(),
 		in("paste_deploy", "flavor", "keystone"),
 		in("oslo_middleware", "enable_proxy_headers_parsing", "true"))
+	files := s.controllerCephFiles("glance", "glance-api", s.Storage.Images)
 	if !s.Has("swift") {
-		return []File{amend(config, s.selectStore)}
+		return append(files, amend(config, s.selectStore))
 	}
 	// The store is enabled even while it is not the default, so that its images stay readable.
 	login := lines(swiftStoreLogin, "root:glance", 0o640, " = ", in(swiftStore, "auth_version", "3", "auth_address", s.inner(keystonePort)+"/v3",
 		"user", "service:glance", "key", escapePercent(s.secrets.Of("glance")), "user_domain_id", "default", "project_domain_id", "default"))
 	login.Secret = true
-	return []File{login, amend(amend(config, s.enableSwiftStore), s.selectStore)}
+	return append(files, login, amend(amend(config, s.enableSwiftStore), s.selectStore))
 }
 
 func (s *site) enableSwiftStore(f *ini) {
@@ -80,7 +89,7 @@ func (s *site) enableSwiftStore(f *ini) {
 	}
 }
 
-// selectStore sets the store for new images. Without "images: swift", an operator's own choice stays.
+// selectStore sets the store for new images. Unless the description names one, an operator's own choice stays.
 func (s *site) selectStore(f *ini) {
 	current, _ := f.get("glance_store", "default_backend")
 	login, _ := f.get(current, "swift_store_config_file")
@@ -89,4 +98,5 @@ func (s *site) selectStore(f *ini) {
 	} else if login == swiftStoreLogin {
 		f.set("glance_store", "default_backend", "images", " = ")
 	}
+	s.configureCephStore(f)
 }

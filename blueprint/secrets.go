@@ -25,6 +25,8 @@ type Secrets struct {
 
 	// Certificates maps PublicCertificate, InternalCertificate and AuthorityFile to their PEM text.
 	Certificates map[string]string
+	// Ceph is the result of Cloud.UseCeph.
+	Ceph CephAccess
 }
 
 // Of is the secret of a name, such as "glance" or "glance.database": letters and digits.

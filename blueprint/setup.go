@@ -2,6 +2,7 @@ package blueprint
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -117,6 +118,7 @@ func (c *Cloud) Packages() []string {
 	if c.Hyperconverged {
 		out = append(out, "nova-compute")
 	}
+	out = append(out, slices.Sorted(maps.Keys(c.Prerequisites(Secrets{}).Packages))...)
 	slices.Sort(out)
 	return slices.Compact(out)
 }

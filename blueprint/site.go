@@ -22,6 +22,8 @@ type Machine struct {
 	CPUs       int  // 0: not known
 	RabbitMQ   int  // major version; 0 if unknown
 	DRBD9      bool // instead of the DRBD 8.4 of the Linux kernel
+
+	CinderVolumeGroup bool // it has the LVM volume group that Debian's cinder.conf names
 }
 
 // workers keeps uWSGI's processes, each with a copy of everything, to what the machine can

@@ -110,7 +110,7 @@ func (r *outlineReader) readEntries(text string, indent int) {
 		return
 	}
 	name, value, paired := cutPair(text)
-	if r.open != nil && r.closer == byKey && isTopLevelKey(name) {
+	if r.open != nil && r.closer == byKey && isTopLevelKey(name) && !isNodeLine(name, value) {
 		r.closeSection()
 	}
 	switch {
@@ -186,6 +186,12 @@ func joinRecords(pairs []conf.Pair) []conf.Pair {
 		}
 	}
 	return joined
+}
+
+// isNodeLine recognizes a node that has the name of a key, such as "ceph = 10.0.0.21".
+func isNodeLine(name, value string) bool {
+	words, key := splitList(value), normalizeKey(name)
+	return key != "address" && key != "public" && len(words) > 0 && isAddress(words[0])
 }
 
 func isAddress(text string) bool {

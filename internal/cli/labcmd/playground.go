@@ -51,6 +51,7 @@ func (a *app) playgroundCommand() *cobra.Command {
 	f.StringVar(&o.TLS, "tls", "", "with --scenario openstack, add a public address and serve TLS on it (public) or on both addresses (all)")
 	f.BoolVar(&o.OVN, "ovn", false, "with --scenario openstack and Neutron, use OVN instead of Neutron's agents (requires a Debian 13 --root)")
 	f.IntVar(&o.Computes, "computes", 0, "with --scenario openstack and Nova, make this many of the nodes compute nodes (default: the controllers run the instances)")
+	f.BoolVar(&o.Ceph, "ceph", false, "with --scenario openstack, keep images, volumes and instance disks in a small Ceph cluster on a separate host")
 	f.BoolVar(&o.Machines, "machines", false, "run each node as a QEMU virtual machine, for DRBD, watchdogs and shared disks")
 	f.StringVar(&o.Root, "root", "", "directory with another root file system for the nodes, such as one from debootstrap; implies --plain")
 	f.BoolVar(&detach, "detach", false, "run the playground in the background")

@@ -15,7 +15,7 @@ func (a *app) openstackExportCompute() *cobra.Command {
 		Use: "export-compute FILE NODE", Short: "Write the settings of a compute node, for import-compute", Args: cobra.ExactArgs(2),
 		Long: "Run this command on a controller if \"apply --all\" cannot reach a compute node\n" +
 			"through ssh. The output contains the passwords of the message broker and of the\n" +
-			"users nova, neutron and placement, but no other secret.",
+			"users nova, neutron and placement, and the node's keys for Ceph and migrations.",
 		Example: "  mainstay openstack export-compute cloud.conf compute1 --output compute1.json",
 		RunE: func(c *cobra.Command, args []string) error {
 			return a.exportCompute(c.Context(), args[0], args[1], output)
@@ -26,16 +26,22 @@ func (a *app) openstackExportCompute() *cobra.Command {
 }
 
 func (a *app) openstackImportCompute() *cobra.Command {
-	return &cobra.Command{
+	check := false
+	c := &cobra.Command{
 		Use: "import-compute BUNDLE", Short: "Install the settings from export-compute on this compute node", Args: cobra.ExactArgs(1),
 		Long: "The node must have joined the cluster as a remote node. If its settings change,\n" +
 			"the cluster restarts its OpenStack services; instances keep running. Use - to\n" +
 			"read standard input.",
 		Example: "  mainstay openstack import-compute compute1.json",
 		RunE: func(c *cobra.Command, args []string) error {
+			if check {
+				return a.deployer().CheckCompute(c.Context(), args[0])
+			}
 			return a.deployer().ImportCompute(c.Context(), args[0])
 		},
 	}
+	c.Flags().BoolVar(&check, "check", false, "only check the packages and the access to storage that the settings need")
+	return c
 }
 
 // exportCompute writes a compute node's settings to a file, or to standard output if that is "".

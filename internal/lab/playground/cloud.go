@@ -46,7 +46,7 @@ type cloud struct {
 	TLS         string
 	Admin       string // password
 
-	Passive, OVN bool
+	Passive, OVN, Ceph bool
 
 	computes  int            // how many of the nodes only run instances
 	authority *x509.CertPool // of a cloud with TLS, once it is applied
@@ -57,7 +57,7 @@ func newCloud(o Options) *cloud {
 	if o.Full {
 		services += " placement neutron nova cinder"
 	}
-	return &cloud{facts: factsOf(o), VIP: CloudAddress(), Public: PublicCloudAddress(), TLS: o.TLS, OVN: o.OVN, Admin: rand.Text(), Passive: o.DatabaseDisk != "", computes: o.Computes,
+	return &cloud{facts: factsOf(o), VIP: CloudAddress(), Public: PublicCloudAddress(), TLS: o.TLS, OVN: o.OVN, Ceph: o.Ceph, Admin: rand.Text(), Passive: o.DatabaseDisk != "", computes: o.Computes,
 		Services: strings.Fields(strings.ReplaceAll(cmp.Or(o.Services, services), ",", " "))}
 }
 
@@ -113,6 +113,12 @@ func (c *cloud) packages() ([]string, error) {
 	if c.Has("nova") {
 		out = append(out, "nova-compute-qemu")
 	}
+	if c.Migrates() {
+		out = append(out, "openssh-server")
+	}
+	if c.Ceph {
+		out = append(out, "ceph-mon", "ceph-mgr", "ceph-osd", "qemu-block-extra")
+	}
 	return out, nil
 }
 
@@ -126,6 +132,9 @@ func (o Options) cloudOptions() (Options, error) {
 	}
 	if o.Computes < 0 || o.Computes >= o.Nodes || o.Computes > 0 && !newCloud(o).Has("nova") {
 		return o, fmt.Errorf("invalid --computes %d: it requires the service nova, and fewer compute nodes than --nodes", o.Computes)
+	}
+	if o.Ceph && !newCloud(o).Has("glance") {
+		return o, errors.New("--ceph requires the service glance")
 	}
 	needed, err := newCloud(o).packages()
 	if err != nil {
@@ -154,6 +163,9 @@ const cloudFencing = "primitive power stonith:fence_playground op monitor interv
 func (r *Room) raiseCloud(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, cloudTimeout)
 	defer cancel()
+	if err := r.startCeph(); err != nil {
+		return err
+	}
 	if err := r.Load(ctx, []byte(cloudFencing)); err != nil {
 		return err
 	}
@@ -168,6 +180,9 @@ func (r *Room) raiseCloud(ctx context.Context) error {
 		if _, err := r.Exec(ctx, n, "/bin/sh", "-c", "sh "+cloudPreparation); err != nil {
 			return err
 		}
+	}
+	if err := r.awaitCeph(ctx); err != nil {
+		return err
 	}
 	if _, err := r.Exec(ctx, nodeName(1), "/bin/sh", "-c", apply); err != nil {
 		return err

@@ -14,6 +14,11 @@ func (c *cloud) Controllers() []factNode { return c.Nodes[:len(c.Nodes)-c.comput
 // Computes returns the nodes that only run instances.
 func (c *cloud) Computes() []factNode { return c.Nodes[len(c.Nodes)-c.computes:] }
 
+// Migrates reports whether the cloud has several hosts for instances.
+func (c *cloud) Migrates() bool {
+	return c.Has("nova") && (c.computes > 1 || c.computes == 0 && !c.Passive && len(c.Nodes) > 1)
+}
+
 // countInstances returns on how many nodes a generated clone should run.
 func (c *cloud) countInstances(clone string) int {
 	if c.computes > 0 && (clone == blueprint.ComputeResource || strings.HasPrefix(clone, "compute-")) {

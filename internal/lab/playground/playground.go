@@ -47,6 +47,7 @@ type Options struct {
 	TLS      string // of ScenarioOpenStack: "public" or "all", which adds a public address; "" for none
 	OVN      bool   // of ScenarioOpenStack with Neutron: OVN replaces its agents
 	Computes int    // of ScenarioOpenStack with Nova: the last so many nodes are compute nodes; 0: the controllers run the instances
+	Ceph     bool   // ScenarioOpenStack keeps images, volumes and the disks of instances in Ceph, on a host of its own
 	// DatabaseDisk and QueueDisk are empty block devices of the host. With them, ScenarioOpenStack is
 	// active/passive, and its nodes share the devices.
 	DatabaseDisk, QueueDisk string
@@ -120,6 +121,9 @@ func (o Options) scenario() (Options, error) {
 	}
 	if o.Computes != 0 && o.Scenario != ScenarioOpenStack {
 		return o, errors.New("--computes requires --scenario openstack")
+	}
+	if o.Ceph && o.Scenario != ScenarioOpenStack {
+		return o, errors.New("--ceph requires --scenario openstack")
 	}
 	switch o.Scenario {
 	case "":

@@ -25,7 +25,8 @@ type Room struct {
 	lock     *os.File
 	hub      *hub
 	machines []*machine
-	cloud    *cloud // nil unless the scenario is one
+	ceph     *machine // nil without Options.Ceph
+	cloud    *cloud   // nil unless the scenario is one
 	started  time.Time
 
 	mu     sync.Mutex
@@ -137,7 +138,7 @@ func (r *Room) rack() error {
 		m.left = func(reboot bool) { r.shutDown(m, reboot) }
 		r.machines = append(r.machines, m)
 	}
-	return nil
+	return r.rackCeph(lower)
 }
 
 // plan says what a node has on its disk and what it runs.
@@ -223,7 +224,7 @@ func (r *Room) save() error {
 	r.record.Lock()
 	defer r.record.Unlock()
 	s := state{PID: os.Getpid(), Started: r.started, Hub: r.hub.ns.path(), Client: r.hub.client.path()}
-	for _, m := range r.machines {
+	for _, m := range r.listHosts() {
 		h := m.health()
 		s.Nodes = append(s.Nodes, m.name)
 		if h.PID != 0 {
@@ -389,7 +390,10 @@ func (r *Room) Close() error {
 	}
 	r.work.Wait()
 	errs := []error{r.each(nil, func(m *machine) error { return m.powerOff(true) })}
-	for _, m := range r.machines {
+	if r.ceph != nil {
+		errs = append(errs, r.ceph.powerOff(true))
+	}
+	for _, m := range r.listHosts() {
 		removeGroup(m.group.dir)
 	}
 	if r.hub != nil {

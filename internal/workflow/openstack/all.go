@@ -66,6 +66,9 @@ func (dep *Deployer) PlanAll(ctx context.Context, file string, o Options) error 
 		return err
 	}
 	lines += dep.planComputes(s, file, o)
+	if refusal := dep.checkComputes(ctx, s); refusal != nil {
+		dep.Warnf("apply would fail: %v", refusal)
+	}
 	dep.warnOfRetained(s, file)
 	if s.pruned != nil {
 		dep.Infof("these resources would be stopped and removed: %s", strings.Join(s.pruned.RetainedResources(), ", "))
@@ -95,6 +98,9 @@ func (dep *Deployer) ApplyAll(ctx context.Context, file string, o Options) error
 	}
 	if err := s.checkQueueSwitch(len(nodes)); err != nil {
 		return err
+	}
+	if err := dep.checkComputes(ctx, s); err != nil {
+		return failure.From(err).WithOutcome("nothing was changed")
 	}
 	if s.secrets.Seed, err = dep.loadSeed(ctx, s, o, true); err != nil {
 		return err

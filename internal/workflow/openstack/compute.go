@@ -164,21 +164,27 @@ func (dep *Deployer) applyComputes(ctx context.Context, s *site, file string) er
 }
 
 func (dep *Deployer) sendBundle(ctx context.Context, s *site, n blueprint.Node) error {
+	out, err := dep.runImport(ctx, s, n)
+	dep.Relay(workflow.Info, n.Name, string(out))
+	return err
+}
+
+// runImport runs "mainstay openstack import-compute" on a compute node, and returns its output.
+func (dep *Deployer) runImport(ctx context.Context, s *site, n blueprint.Node, flags ...string) ([]byte, error) {
 	text, err := encodeBundle(s, n)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	shell := ssh.New(dep.Getenv, s.node.Name)
 	shell.Timeout = cloudWait
 	run := func(host string) ([]byte, error) {
-		return shell.Run(ctx, host, bytes.NewReader(text), "mainstay", "openstack", "import-compute", "-")
+		return shell.Run(ctx, host, bytes.NewReader(text), append([]string{"mainstay", "openstack", "import-compute", "-"}, flags...)...)
 	}
 	out, err := run(n.Name)
 	if ssh.Unresolved(err) {
 		out, err = run(n.Address.String())
 	}
-	dep.Relay(workflow.Info, n.Name, string(out))
-	return err
+	return out, err
 }
 
 // startOnComputes starts resources of the compute hosts. It is no error if some hosts are missing.

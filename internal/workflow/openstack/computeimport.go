@@ -25,21 +25,39 @@ func parseBundle(name string, text []byte) (blueprint.Bundle, error) {
 		return b, failure.Newf(failure.Invalid, "%s does not contain the settings of a compute node", name).
 			WithRemedy("create the file on a controller with \"mainstay openstack export-compute\"")
 	}
-	if b.Version != blueprint.BundleVersion {
-		return b, failure.Newf(failure.Invalid, "%s has format %d, but this release reads format %d", name, b.Version, blueprint.BundleVersion).
+	if b.Version < blueprint.BundleVersion || b.Version > blueprint.BundleVersionStorage {
+		return b, failure.Newf(failure.Invalid, "%s has format %d, but this release reads formats up to %d", name, b.Version, blueprint.BundleVersionStorage).
 			WithRemedy("install the controllers' release on this node")
 	}
 	return b, nil
 }
 
-// ImportCompute installs a compute node's settings. If a service's settings change, the cluster
-// restarts the node's services, which does not affect its instances.
-func (dep *Deployer) ImportCompute(ctx context.Context, file string) error {
+func (dep *Deployer) readBundle(file string) (blueprint.Bundle, error) {
 	text, err := dep.operator.Input(file)
+	if err != nil {
+		return blueprint.Bundle{}, err
+	}
+	return parseBundle(file, text)
+}
+
+// CheckCompute fails if this machine lacks a package or access to storage that a compute node's
+// settings need, or if they would put data out of reach. The node need not have joined the cluster.
+func (dep *Deployer) CheckCompute(ctx context.Context, file string) error {
+	b, err := dep.readBundle(file)
 	if err != nil {
 		return err
 	}
-	b, err := parseBundle(file, text)
+	if _, err := inspectCompute(ctx, b); err != nil {
+		return err
+	}
+	dep.Infof("this host can use the settings of the compute node %s", b.Node)
+	return nil
+}
+
+// ImportCompute installs a compute node's settings. If a service's settings change, the cluster
+// restarts the node's services, which does not affect its instances.
+func (dep *Deployer) ImportCompute(ctx context.Context, file string) error {
+	b, err := dep.readBundle(file)
 	if err != nil {
 		return err
 	}
@@ -94,14 +112,25 @@ func (dep *Deployer) loadCompute(ctx context.Context, b blueprint.Bundle) (*site
 		return nil, failure.Newf(failure.Unsafe, "Nova would know the node %s by its host name %q, so its instances could not be evacuated; nothing was changed", self, hostname).
 			WithRemedy("give the node and the host the same name")
 	}
-	s := &site{node: blueprint.Node{Name: b.Node}}
-	if s.root, err = dep.Store.CIB(ctx); err != nil {
+	root, err := dep.Store.CIB(ctx)
+	if err != nil {
 		return nil, err
 	}
-	if intent.Resource(s.root, blueprint.ComputeResource) == nil {
+	if intent.Resource(root, blueprint.ComputeResource) == nil {
 		return nil, failure.Newf(failure.NotConfigured, "the cluster has no compute resources yet").
 			WithRemedy("run \"mainstay openstack apply --all\" on a controller first")
 	}
+	s, err := inspectCompute(ctx, b)
+	if err != nil {
+		return nil, err
+	}
+	s.root = root
+	return s, nil
+}
+
+// inspectCompute compares this machine with a bundle, and rejects what it cannot install.
+func inspectCompute(ctx context.Context, b blueprint.Bundle) (s *site, err error) {
+	s = &site{node: blueprint.Node{Name: b.Node}}
 	if s.enabled, s.absent, err = queryUnits(ctx, b.Units); err != nil {
 		return nil, err
 	}
@@ -111,6 +140,14 @@ func (dep *Deployer) loadCompute(ctx context.Context, b blueprint.Bundle) (*site
 	}
 	if err := cmp.Or(s.detachUnits(b.Units), s.compare(b.Files())); err != nil {
 		return nil, err
+	}
+	if err := s.checkInstanceDisks(); err != nil {
+		return nil, err
+	}
+	if b.Prerequisites != nil {
+		if err := checkPrerequisites(ctx, *b.Prerequisites); err != nil {
+			return nil, err
+		}
 	}
 	return s, s.checkFiles(ctx, Options{Force: true}) // the controllers have accepted any change of TLS
 }

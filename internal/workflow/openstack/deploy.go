@@ -53,7 +53,7 @@ func (dep *Deployer) Plan(ctx context.Context, file string, o Options) error {
 	if len(stale) > 0 {
 		dep.Infof("these resources would need a restart: %s", strings.Join(slices.Sorted(maps.Keys(stale)), ", "))
 	}
-	if refusal := cmp.Or(s.checkNetwork(), s.checkFiles(ctx, o)); refusal != nil {
+	if refusal := cmp.Or(s.checkNetwork(), s.checkFiles(ctx, o), s.checkStorage(ctx, o)); refusal != nil {
 		dep.Warnf("apply would fail: %v", refusal)
 	}
 	return err
@@ -117,7 +117,10 @@ func (dep *Deployer) checkNode(ctx context.Context, s *site, o Options) error {
 	if err := dep.validateResources(s, o); err != nil {
 		return err
 	}
-	return s.checkFiles(ctx, o)
+	if err := s.checkFiles(ctx, o); err != nil {
+		return err
+	}
+	return s.checkStorage(ctx, o)
 }
 
 // applyNode changes this node's units, files and keys, and returns the resources that need a restart.
@@ -134,6 +137,9 @@ func (dep *Deployer) applyNode(ctx context.Context, s *site) ([]string, error) {
 		return nil, err
 	}
 	if err := s.keys.SetSettings(ctx, s.settings); err != nil {
+		return nil, err
+	}
+	if err := s.recordStorage(ctx); err != nil {
 		return nil, err
 	}
 	if err := dep.writeFiles(ctx, s); err != nil {

@@ -109,6 +109,7 @@ func (dep *Deployer) reportFileChanges(s *site) int {
 // warnOfConflicts warns about existing settings that conflict with the generated ones.
 func (dep *Deployer) warnOfConflicts(s *site) {
 	dep.warnOfImageDirectory(s)
+	dep.warnOfMissingBackend(s)
 	var all []blueprint.Source
 	for _, f := range s.files {
 		if !f.Secret && !f.Obsolete && f.Summary == "" && !strings.HasPrefix(f.want, "-----BEGIN") && (f.Path == blueprint.Balancer || !strings.Contains(f.Path, "haproxy")) {
@@ -191,6 +192,9 @@ func (dep *Deployer) writeFiles(ctx context.Context, s *site) error {
 	if i := slices.IndexFunc(s.files, func(f cloudFile) bool { return f.IsUnit() }); i >= 0 {
 		dep.activate(ctx, s, s.files[i].Then)
 	}
+	if err := s.runFinalCommands(ctx); err != nil {
+		return err
+	}
 	if reload && s.below == "" {
 		if err := cloudkeys.ReloadHAProxy(ctx); err != nil {
 			return failure.Newf(failure.Failed, "%v", err).
@@ -211,6 +215,23 @@ func (dep *Deployer) activate(ctx context.Context, s *site, argv []string) {
 			dep.Warn(fmt.Sprintf("%s: %v: %s", command, err, bytes.TrimSpace(out)), "fix the error and run that command again")
 		}
 	}
+}
+
+// runFinalCommands puts the written files into effect on a running node.
+func (s *site) runFinalCommands(ctx context.Context) error {
+	done := map[string]bool{"": true}
+	for _, f := range s.files {
+		command := strings.Join(f.Finally, " ")
+		if s.below != "" || !f.changes() || done[command] {
+			continue
+		}
+		done[command] = true
+		if out, err := runCommand(ctx, stopTimeout, "", f.Finally...); err != nil {
+			return failure.Newf(failure.Failed, "%s: %v: %s", command, err, bytes.TrimSpace(out)).
+				WithRemedy("fix the error, run that command, and then run this one again")
+		}
+	}
+	return nil
 }
 
 // write replaces the file as a whole. A new one, and a new folder of keys, get their owner.

@@ -19,7 +19,7 @@ func inspectMachine(ctx context.Context, root string) (blueprint.Machine, error)
 	if err != nil {
 		return blueprint.Machine{}, err
 	}
-	m := blueprint.Machine{RabbitMQ: findRabbitMQ(root), DRBD9: drbd9}
+	m := blueprint.Machine{RabbitMQ: findRabbitMQ(root), DRBD9: drbd9, CinderVolumeGroup: hasCinderVolumeGroup(root)}
 	if root == "" {
 		_, err := os.Stat("/sys/module/apparmor")
 		m.NoAppArmor, m.CPUs = err != nil, runtime.NumCPU()

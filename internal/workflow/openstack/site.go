@@ -73,6 +73,8 @@ type site struct {
 	releases []blueprint.Release // of the installed packages, oldest first
 	detached bool                // some packaged unit would start a managed one
 
+	abandoned []blueprint.Inventory // of the storage backends that the description drops
+
 	deployed bool             // an earlier apply has completed
 	pruned   *blueprint.Cloud // the cloud with the services that are to be removed; nil if there are none
 }
@@ -163,6 +165,9 @@ func (dep *Deployer) loadSite(ctx context.Context, file string, o Options, draw 
 		return nil, err
 	}
 	if s.secrets.Certificates, err = s.keys.Certificates(s.secrets.Seed, s.settings); err != nil {
+		return nil, err
+	}
+	if err := dep.resolveStorage(s, file); err != nil {
 		return nil, err
 	}
 	return s, s.read()
