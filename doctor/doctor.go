@@ -94,17 +94,24 @@ const (
 	StartAtRisk          = Check(ops.StartAtRisk)
 )
 
+// The checks of whether systemd overrides the cluster.
+const (
+	UnitDependency = Check(ops.UnitDependency)
+	UnitActive     = Check(ops.UnitActive)
+	UnitUnverified = Check(ops.UnitUnverified)
+)
+
 // Checks lists the checks of a severity, causes before their consequences.
 func Checks(s ops.Severity) []Check {
 	switch s {
 	case ops.SeverityCritical:
 		return []Check{NoQuorum, FencingPending, ResourceDown, FencingMistake, DataAtRisk, DeviceUnreachable, CertificateExpired, ConfigMissing, QuorumAtRisk, Unfenceable, FencingIncomplete, NoFailover}
 	case ops.SeverityUnknown:
-		return []Check{NotChecked, FencingUnverified, ReplicaUnverified, FailoverUncertain}
+		return []Check{NotChecked, FencingUnverified, ReplicaUnverified, UnitUnverified, FailoverUncertain}
 	case ops.SeverityWarning:
 		return []Check{SingleNode, NodeOffline, Maintenance, FencingDisabled, FenceDeviceFailing, WatchdogFailing, SBDDiskUnreadable, FencingDegraded, UnfencingMissing,
 			FenceRace, UnsafeOption, ReplicaBroken, ReplicaBehind, AlertFailing, DiskFailing, JournalLost, DrillFailed,
-			DeviceOldKey, DeviceOddNodes, LinkAddress, LinkDown, ShortTolerance, LongStall, AgentMissing, UnitMissing, SecretMissing, UnitEnabled,
+			DeviceOldKey, DeviceOddNodes, LinkAddress, LinkDown, ShortTolerance, LongStall, AgentMissing, UnitMissing, SecretMissing, UnitEnabled, UnitDependency, UnitActive,
 			RequirementMissing, PortInUse, ValidationFailed, ServiceConfigInvalid, CustomCheckFailed, Drift, StartAtRisk,
 			ForgottenBan, FailCount, MonitorMissing, TightTimeout, ConfigDiffers, ConfigNotLoaded, ConfigIgnored, KeyDiffers, VersionDiffers, CertificateExpires}
 	}

@@ -24,6 +24,9 @@ import (
 type Inspected struct {
 	Requirements string // digest of those that the results are about
 	Results      map[string]inspection.Result
+	// Units is apart from the results, because older releases take an unknown kind of problem for
+	// one that prevents a start.
+	Units []ops.ResourceProblem `json:",omitempty"`
 }
 
 // Summarize says how far each resource has been inspected.
@@ -46,10 +49,13 @@ type inspectionView struct {
 	root    *cib.Elem
 	config  *resolve.Config
 	cluster *status.Cluster
+
+	runningBefore func(id string) []string
 }
 
 func newInspectionView(root *cib.Elem, now time.Time) inspectionView {
-	return inspectionView{root, resolve.New(root, now), sched.Unpack(sched.Input{CIB: sched.Unreached(root), Now: now})}
+	config := resolve.New(root, now)
+	return inspectionView{root, config, sched.Unpack(sched.Input{CIB: sched.Unreached(root), Now: now}), config.RunningBefore()}
 }
 
 func (v inspectionView) plan(node string, others Reports) inspection.Request {
@@ -84,6 +90,7 @@ func (v inspectionView) plan(node string, others Reports) inspection.Request {
 		s.Prerequisites, s.Referenced = p.describe(closure(r, prerequisites)), others.IndirectTraits(r.ID)
 		out.Subjects = append(out.Subjects, s)
 	}
+	out.Claims = v.planClaims(node, p)
 	return out
 }
 
@@ -231,6 +238,11 @@ func (all references) addInspections(f *ops.NodeFacts, x *Inspected) {
 				f.Resources = append(f.Resources, ops.ResourceProblem{Kind: p.Kind, Name: p.Name, Detail: p.Detail})
 			}
 			f.Resources[i].Resources = append(f.Resources[i].Resources, resource)
+		}
+	}
+	for _, p := range x.Units {
+		if !slices.ContainsFunc(f.Resources, func(q ops.ResourceProblem) bool { return q.Kind == p.Kind && q.Name == p.Name }) {
+			f.Resources = append(f.Resources, p)
 		}
 	}
 }

@@ -47,7 +47,7 @@ func TestNodesAreComparedWithTheActiveOne(t *testing.T) {
 	all := Reports{1: report("n1", current, "34", inspection.Inactive), 2: report("n2", current, "33", inspection.Active), 3: report("n3", "earlier", "35", inspection.Active)}
 	facts := Combine(&ops.State{CIB: root, View: member.View{Members: []member.NodeID{1, 2, 3}}}, time.Time{}, all, func(string) fence.Arming { return fence.Arming{} })
 	for node, want := range map[string]string{
-		"n1": "[{drift web compared with n2, where web runs: user www has ID 34 instead of 33, which matters on shared storage [web]}] true",
+		"n1": "[{drift web compared with n2, where web runs: user www has ID 34 instead of 33, which matters on shared storage [web] }] true",
 		"n2": "[] true",
 		"n3": "[] false",
 	} {
@@ -72,11 +72,11 @@ func TestRemoteNodeIsInspectedByTheHolderOfItsConnection(t *testing.T) {
 	if plans := r.PlanRemoteInspections(root, time.Time{}, "n2", nil); len(plans) != 0 {
 		t.Errorf("n2 has no connection, but asks %+v", plans)
 	}
-	if plans := r.PlanRemoteInspections(root, time.Time{}, "n1", nil); len(plans) != 1 || len(plans[0].Inspection.Subjects) != 2 || len(plans[0].Needs) != 2 {
+	if plans := r.PlanRemoteInspections(root, time.Time{}, "n1", nil); len(plans) != 1 || len(plans[0].Inspection.Subjects) != 2 || len(plans[0].Needs) != 2 || len(plans[0].Inspection.Claims) != 1 {
 		t.Errorf("n1 asks %+v", plans)
 	}
 	inspected := func(version string, role inspection.Role) Inspected {
-		return Inspected{r.Digest, map[string]inspection.Result{"web": {Role: role, Traits: []inspection.Trait{{Kind: inspection.Program, Name: "nginx", Value: version}}}}}
+		return Inspected{Requirements: r.Digest, Results: map[string]inspection.Result{"web": {Role: role, Traits: []inspection.Trait{{Kind: inspection.Program, Name: "nginx", Value: version}}}}}
 	}
 	active := inspected("1", inspection.Active)
 	all := Reports{1: {Facts: ops.NodeFacts{Node: "n1"}, Requirements: r.Digest, Inspected: &active,

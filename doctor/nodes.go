@@ -149,6 +149,10 @@ func (d *diagnosis) checkResourceNeeds(f *ops.NodeFacts) {
 	}
 	attributes, companions := d.config.NodeAttributes(node.Elem), d.config.Companions()
 	for _, p := range f.Resources {
+		if p.Kind == ops.UnitDependency || p.Kind == ops.UnitActive || p.Kind == ops.UnitUnverified {
+			d.reportUnitProblem(f.Node, p)
+			continue
+		}
 		affected := slices.DeleteFunc(slices.Clone(p.Resources), func(id string) bool {
 			r := d.config.Resource(id)
 			if p.Kind == ops.UnitEnabled { // it starts at boot whatever the constraints say

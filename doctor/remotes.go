@@ -45,14 +45,14 @@ func (r Requirements) PlanRemoteInspections(root *cib.Elem, now time.Time, membe
 	held := planner{roles: map[string]inspection.Role{}}
 	held.noteRoles(view.cluster.Resources, member)
 	for _, n := range view.cluster.Nodes {
-		if n.Kind != status.Remote || !n.Online || held.roles[n.Name] == inspection.Inactive || budget == 0 {
+		if n.Kind != status.Remote || !n.Online || held.roles[n.Name] == inspection.Inactive {
 			continue
 		}
 		x := RemoteRequest{Inspection: view.plan(n.Name, others)}
 		subjects := slices.DeleteFunc(x.Inspection.Subjects, func(s inspection.Subject) bool {
 			return s.Cloned && !s.Promotable && s.Role != inspection.Inactive
 		})
-		if x.Inspection.Subjects = subjects[:min(len(subjects), budget)]; len(subjects) == 0 {
+		if x.Inspection.Subjects = subjects[:min(len(subjects), budget)]; len(x.Inspection.Subjects)+len(x.Inspection.Claims) == 0 {
 			continue
 		}
 		budget -= len(x.Inspection.Subjects)

@@ -173,10 +173,11 @@ type Certificate struct {
 
 // ResourceProblem is something that resources need and a node lacks, or a risk to them on that node.
 type ResourceProblem struct {
-	Kind      ResourceProblemKind `json:"kind" enum:"agent-missing,unit-missing,secret-missing,unit-enabled,requirement-missing,port-in-use,validation-failed,service-config-invalid,custom-check-failed,drift,start-at-risk"`
+	Kind      ResourceProblemKind `json:"kind" enum:"agent-missing,unit-missing,secret-missing,unit-enabled,requirement-missing,port-in-use,validation-failed,service-config-invalid,custom-check-failed,drift,start-at-risk,unit-dependency,unit-active,unit-unverified"`
 	Name      string              `json:"name" doc:"name of the agent, unit, file, user, port or resource; for a secret, RESOURCE:PARAMETER"`
 	Detail    string              `json:"detail"`
 	Resources []string            `json:"resources"`
+	Fix       string              `json:"fix,omitempty" doc:"what to do on the node, if the kind does not imply it"`
 }
 
 // ResourceProblemKind is also the name of the check that reports the problem.
@@ -196,9 +197,17 @@ const (
 	CustomCheckFailed    ResourceProblemKind = "custom-check-failed"
 	Drift                ResourceProblemKind = "drift"
 	StartAtRisk          ResourceProblemKind = "start-at-risk"
+
+	UnitDependency ResourceProblemKind = "unit-dependency"
+	UnitActive     ResourceProblemKind = "unit-active"
+	UnitUnverified ResourceProblemKind = "unit-unverified"
 )
 
 // PreventsStart reports whether the resources cannot start on the node.
 func (p ResourceProblem) PreventsStart() bool {
-	return p.Kind != UnitEnabled && p.Kind != Drift && p.Kind != StartAtRisk
+	switch p.Kind {
+	case UnitEnabled, UnitDependency, UnitActive, UnitUnverified, Drift, StartAtRisk:
+		return false
+	}
+	return true
 }

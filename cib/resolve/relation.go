@@ -15,7 +15,8 @@ type relation struct {
 	source      string // the constraint or group, for messages
 	first, then []*Resource
 	ordered     bool
-	score       int // of a colocation
+	score       int  // of a colocation
+	conditional bool // see isConditional
 }
 
 // others lists the primitives on the opposite side of r.
@@ -107,10 +108,10 @@ func relationKind(e, set *cib.Elem) relation {
 	source, text := "constraint "+e.ID(), cmp.Or(set.Get("score"), e.Get("score"))
 	score, _ := cib.ParseScore(text) // validation reports invalid scores
 	if e.Name() == "rsc_colocation" {
-		return relation{source: source, score: score}
+		return relation{source: source, score: score, conditional: isConditional(e)}
 	}
 	kind := cmp.Or(set.Get("kind"), e.Get("kind"))
-	return relation{source: source, ordered: strings.EqualFold(kind, "Mandatory") || kind == "" && (text == "" || score != 0)}
+	return relation{source: source, conditional: isConditional(e), ordered: strings.EqualFold(kind, "Mandatory") || kind == "" && (text == "" || score != 0)}
 }
 
 func (x *relations) expand(id string) []*Resource {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mainstay/agent"
+	"mainstay/doctor/unitcheck"
 	"mainstay/ops"
 )
 
@@ -16,6 +17,7 @@ import (
 type Request struct {
 	Node       string
 	Subjects   []Subject
+	Claims     []unitcheck.Claim
 	Storage    []Storage
 	Addresses  []string // that the cluster assigns, and that a node may therefore lack
 	Identities []string // names and addresses of nodes, in which configurations may differ
@@ -63,6 +65,7 @@ type Storage struct {
 // Response has a result for each subject.
 type Response struct {
 	Results map[string]Result
+	Units   []ops.ResourceProblem // about the claims
 	Memory  Memory
 }
 

@@ -41,8 +41,17 @@ location votes-only files -inf: node3
 	g.prints(t, "mainstay survival", "site cannot start on node2: program /usr/sbin/nginx is not installed", "exit 1")
 	after("node2", "mv /usr/sbin/nginx.away /usr/sbin/nginx; echo 'worker_processes 3;' >>/etc/site.conf", "drift:node2:site")
 
+	// A dependency, here through an alias, starts the unit even on a node that may not run it.
+	g.put(t, "node3", units+"site.service", "[Service]\nExecStart=/usr/bin/sleep infinity\n")
+	g.put(t, "node3", units+"report.service", "[Unit]\nWants=www.service\n[Service]\nExecStart=/usr/bin/sleep infinity\n")
+	g.sh(t, "node3", "ln -s site.service %swww.service && systemctl daemon-reload", units)
+	after("node2", "sed -i /worker/d /etc/site.conf", "")
+	after("node3", "systemctl start report", "unit-dependency:node3:site.service unit-active:node3:site.service")
+	g.prints(t, "mainstay doctor", "can be started by report.service (Wants)", "systemctl edit --full report.service", "exit 1")
+	after("node3", "sed -i s/Wants/After/ "+units+"report.service; systemctl daemon-reload; systemctl stop site", "")
+
 	// Only the active node can read the configuration that names the port.
-	g.sh(t, "node2", "sed -i /worker/d /etc/site.conf; systemd-run --unit=other -p Type=exec socat TCP-LISTEN:8080 /dev/null")
+	g.sh(t, "node2", "systemd-run --unit=other -p Type=exec socat TCP-LISTEN:8080 /dev/null")
 	g.says(t, time.Minute, "node2", "1", "ss -Hltn sport = 8080 | wc -l")
 	after("node2", "true", "no-failover:site port-in-use:node2:8080")
 	g.sh(t, "node2", "systemctl stop other")

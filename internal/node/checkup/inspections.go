@@ -96,13 +96,13 @@ func (in *inspector) inspect(ctx context.Context) bool {
 	planning := time.Since(began)
 	remotes := make(chan []doctor.RemoteReport, 1)
 	go func() { remotes <- in.inspectRemotes(ctx, remoteRequests, required.Digest) }()
-	results, cpu := in.run(ctx, request)
+	inspected, cpu := in.run(ctx, request)
 	remoteReports := <-remotes
 	if ctx.Err() != nil {
 		return in.postpone(refresh)
 	}
 	in.cost, in.busySince = cpu+planning, time.Time{}
-	inspected := &doctor.Inspected{Requirements: required.Digest, Results: results}
+	inspected.Requirements = required.Digest
 	proofs := in.proofs.conclude(state.CIB, inspected.Summarize())
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -165,9 +165,9 @@ func (in *inspector) postpone(refresh string) bool {
 	return false
 }
 
-func (in *inspector) run(ctx context.Context, request inspection.Request) (map[string]inspection.Result, time.Duration) {
-	if len(request.Subjects) == 0 {
-		return nil, 0
+func (in *inspector) run(ctx context.Context, request inspection.Request) (*doctor.Inspected, time.Duration) {
+	if len(request.Subjects)+len(request.Claims) == 0 {
+		return &doctor.Inspected{}, 0
 	}
 	request.Memory = in.memory
 	response, cpu, err := in.cfg.Inspect(ctx, request)
@@ -176,7 +176,7 @@ func (in *inspector) run(ctx context.Context, request inspection.Request) (map[s
 		if ctx.Err() == nil {
 			in.cfg.Log.Warn("cannot check what resources need in order to start", "error", err)
 		}
-		return describeFailure(request, err), cpu
+		return &doctor.Inspected{Results: describeFailure(request, err)}, cpu
 	}
 	in.memory = response.Memory
 	key := in.cfg.FingerprintKey()
@@ -188,7 +188,7 @@ func (in *inspector) run(ctx context.Context, request inspection.Request) (map[s
 		}
 		results[id] = r
 	}
-	return results, cpu
+	return &doctor.Inspected{Results: results, Units: response.Units}, cpu
 }
 
 // noteIndirectTraits starts a round if another member has discovered something that this one should

@@ -33,7 +33,7 @@ func (in *inspector) inspectRemotes(ctx context.Context, requests []doctor.Remot
 				results[id] = r
 			}
 			reports[i] = doctor.RemoteReport{Node: request.Inspection.Node, Lacking: response.Lacking,
-				Inspected: doctor.Inspected{Requirements: requirements, Results: results}}
+				Inspected: doctor.Inspected{Requirements: requirements, Results: results, Units: response.Inspection.Units}}
 		})
 	}
 	calls.Wait()

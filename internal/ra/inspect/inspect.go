@@ -51,9 +51,13 @@ type round struct {
 	claimed map[uint16]bool // ports of the active resources
 }
 
-// Inspect examines the subjects of a request, one after the other.
+// Inspect examines the subjects of a request, one after the other, and meanwhile its claims.
 func Inspect(request inspection.Request) inspection.Response {
-	return newRound(request, "/", defaultLimits()).run()
+	units := make(chan []ops.ResourceProblem, 1)
+	go func() { units <- checkClaims(request.Claims) }()
+	response := newRound(request, "/", defaultLimits()).run()
+	response.Units = <-units
+	return response
 }
 
 func newRound(request inspection.Request, root string, l limits) *round {

@@ -48,6 +48,7 @@ type definition struct {
 	names []string // PROVIDER/TYPE
 	description
 	open func(*resource) driver // prepares one operation
+	spec daemonSpec             // zero unless the agent runs a daemon
 }
 
 // named returns the same agent under other names.

@@ -48,7 +48,7 @@ func (s daemonSpec) listNames() []string {
 
 // define returns the daemon's agent. It also takes the parameters that more lists.
 func (s daemonSpec) define(more string) definition {
-	return definition{names: s.listNames(), open: func(r *resource) driver { return s.open(r) },
+	return definition{names: s.listNames(), spec: s, open: func(r *resource) driver { return s.open(r) },
 		description: description{title: s.Title, about: s.describe(), params: s.listParams(more),
 			// Services in Python need long on a machine that starts everything at once.
 			actions: timing{start: 120, stop: 60, monitor: 30, interval: 20}.listActions()}}
@@ -109,13 +109,24 @@ type keeper interface {
 // configuration. A running service stays with the keeper that started it.
 func (d *daemon) keeper() keeper {
 	p := &program{resource: d.resource, args: d.spec.Args, configFlag: d.spec.ConfigFlag, file: d.pidFile()}
-	if _, running, err := p.own(); d.Units == nil || len(d.spec.Units) == 0 || len(running) > 0 || err != nil || d.givenParam("binary") != "" {
-		return p
-	}
-	if config := d.param("config"); config != d.spec.Config && isFile(config) {
+	if _, running, err := p.own(); d.Units == nil || len(running) > 0 || err != nil || !d.spec.usesUnits(d.givenParam("binary"), d.param("config")) {
 		return p
 	}
 	return &units{d.resource, d.spec.Units}
+}
+
+func (s daemonSpec) usesUnits(binary, config string) bool {
+	return len(s.Units) > 0 && binary == "" && (config == s.Config || !isFile(config))
+}
+
+// ListUnits returns the systemd units through which the agent runs a resource with these parameters.
+func (a Agent) ListUnits(params map[string]string) (names []string) {
+	if d := a.definition; d.spec.usesUnits(params[d.called("binary")], params[d.called("config")]) {
+		for _, unit := range d.spec.Units {
+			names = append(names, unit+".service")
+		}
+	}
+	return names
 }
 
 func (d *daemon) healthCheck(k keeper) healthCheck {
