@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // cephCluster is the name under which a service knows the Ceph cluster. Each service has files of
@@ -19,6 +20,11 @@ func (s *site) cephClientFiles(service string, p Pool) []BundleFile {
 		return nil
 	}
 	access := s.secrets.Ceph.grant(p)
+	// If Glance gives up on Ceph while it starts, it serves requests but refuses uploads until its
+	// next restart. It must wait for longer than the cluster does, which then starts it again.
+	if service == "glance" && !strings.Contains(access.Config, "\nclient_mount_timeout ") {
+		access.Config += "client_mount_timeout = 600\n"
+	}
 	keyring := fmt.Sprintf("/etc/ceph/%s.client.%s.keyring", cephCluster(service), p.User) // os-brick derives this name
 	return []BundleFile{
 		{Path: keyring, Owner: "root:" + service, Mode: 0o640, Secret: true, Restart: true, Text: fmt.Sprintf("[client.%s]\nkey = %s\n", p.User, access.Key)},

@@ -86,10 +86,18 @@ func TestCephInstance(t *testing.T) {
 	g.says(t, time.Minute, "node3", "2", "grep -c \"protocol='rbd'\" /etc/libvirt/qemu/instance-*.xml")
 }
 
-// checkStorageGuards tries changes that would strand the cloud's image, volume and instance.
+// checkStorageGuards tries changes that would strand the cloud's image, volume and instance, and
+// users that lack a permission.
 func (g *rig) checkStorageGuards(t *testing.T) {
 	t.Helper()
-	for edit, want := range map[string]string{"/^images/d": "holds 1 image", "/^volumes/d": "holds 1 volume", "s/^instance_disks.*/& volumes/": "holds 1 instance"} {
+	g.sh(t, "node1", "ceph -c /srv/san/ceph/admin.conf auth get-or-create client.weak mon 'allow r' osd 'profile rbd' >/root/weak.keyring")
+	for edit, want := range map[string]string{
+		"/^images/d":                     "holds 1 image",
+		"/^volumes/d":                    "holds 1 volume",
+		"s/^instance_disks.*/& volumes/": "holds 1 instance",
+		"s/^volumes.*/& client.glance/":  "may not write",
+		"s|^ceph.*|& /root/weak.keyring|; s/^volumes.*/& client.weak/": "may not blocklist",
+	} {
 		g.sh(t, "node1", "sed '%s' /root/cloud.conf >/root/changed.conf", edit)
 		g.expectOutput(t, "node1", "mainstay openstack apply --all --force /root/changed.conf", false, want, "nothing was changed")
 	}
