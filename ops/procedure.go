@@ -88,6 +88,8 @@ type ProcedureStep struct {
 	Stops    []string `json:"stops,omitempty" doc:"resources that have no other host while the node is drained"`
 	Devices  []string `json:"devices,omitempty" doc:"fence devices that are tested together"`
 
+	Preparations []string `json:"preparations,omitempty" doc:"what is done before the node is put in standby, in order"`
+
 	Expected Millis  `json:"expected_outage_ms" doc:"estimate"`
 	Outage   *Millis `json:"outage_ms" doc:"measured; null if no service has moved"`
 	// A step without VerifiedFrom has only the cluster's own view of the move.

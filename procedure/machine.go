@@ -26,6 +26,7 @@ type Input struct {
 	// Leading is when this node began to act as the DC.
 	Leading  time.Time
 	Commands Commands
+	Preparer Preparer // may be nil
 	// Results are those of the tasks that the previous calls for this record have requested, by
 	// key. The caller discards them after a decision without tasks.
 	Results map[string]Result
@@ -60,7 +61,7 @@ func Next(in Input) Decision {
 		return Decision{Edits: RemoveEdits(root), Activity: "abandoned because " + err.Error()}
 	case r == nil:
 		return Decision{}
-	case r.State != ops.ProgressRunning:
+	case r.State != ops.ProgressRunning && !r.IsRestoring():
 		if !in.Now.Before(r.expiry()) {
 			return Decision{Edits: RemoveEdits(root), Activity: "the report has been saved"}
 		}
@@ -68,6 +69,8 @@ func Next(in Input) Decision {
 	}
 	m := &machine{Record: r, Input: in, survey: newSurvey(root, in.Now)}
 	switch {
+	case r.IsRestoring():
+		m.restoreEnded()
 	case m.elapsed() > m.Timeout+abandonLimit:
 		m.fail("the cluster was unable to continue for too long")
 	case r.step().Kind == ops.StepSwitch:
@@ -84,6 +87,8 @@ func (r *Record) expiry() time.Time {
 		return time.Time{}
 	case r.State == ops.ProgressFailed:
 		return r.Ended.Add(failedLifetime)
+	case r.Cursor.Since.After(*r.Ended): // a restoration has changed the report
+		return r.Cursor.Since.Add(endedLifetime)
 	}
 	return r.Ended.Add(endedLifetime)
 }

@@ -33,6 +33,7 @@ type model struct {
 	root     *cib.Elem
 	now      time.Time
 	commands Commands
+	app      *application
 	quick    bool // skips the validation of edits
 	idle     bool
 	fencing  []ops.Fencing
@@ -132,6 +133,12 @@ func (m *model) plan(q ops.StartProcedure) *Record {
 	for _, t := range ListInspections(m.root, m.now) {
 		p.Hosts[t.Node] = m.perform(t)
 	}
+	if m.app != nil {
+		p.Preparer, p.Assessments = m.app.list, map[string]Result{}
+		for _, t := range ListAssessments(p) {
+			p.Assessments[t.Key()] = m.perform(t)
+		}
+	}
 	r, err := Plan(p)
 	if err != nil {
 		m.t.Fatal(err)
@@ -168,6 +175,8 @@ func (m *model) perform(t Task) Result {
 		for _, p := range t.Replicas {
 			r.Replicas = append(r.Replicas, p.Result(map[bool]ops.ReplicaState{false: ops.ReplicaCurrent, true: ops.ReplicaBehind}[m.stale[t.Node]], "lag"))
 		}
+	case Assess, Prepare, Restore:
+		return m.app.perform(m, t)
 	case Run:
 		r.Job, r.ExitCode, r.LogFile = m.runJob(t), m.exitCodes[t.Node], t.ID+"/output"
 	case Watch:
@@ -191,6 +200,9 @@ func (m *model) runJob(t Task) JobState {
 		}
 		if t.Command == rebootCommand && len(m.down) > 0 {
 			m.t.Errorf("%s was rebooted while %v were down", t.Node, m.down)
+		}
+		if m.app != nil && !m.app.prepared[t.Node] && m.app.outcome == nil {
+			m.t.Errorf("%q began on %s, which is not prepared", t.Command, t.Node)
 		}
 		j = &job{node: t.Node, command: t.Command, boot: m.boots[t.Node], rounds: 3}
 		m.jobs[t.ID] = j
@@ -229,6 +241,9 @@ func (m *model) advance() {
 func (m *model) round() *Record {
 	m.t.Helper()
 	in := Input{State: m.state(), Now: m.now, Idle: m.idle, Commands: m.commands, Results: map[string]Result{}}
+	if m.app != nil {
+		in.Preparer = m.app.list
+	}
 	d := Next(in)
 	for ; len(d.Tasks) > 0; d = Next(in) {
 		for _, t := range d.Tasks {

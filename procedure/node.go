@@ -32,7 +32,11 @@ func (m *machine) stepNode() {
 	}
 	switch m.Cursor.Phase {
 	case checking:
-		m.checkDrain()
+		if m.isPreparing() {
+			m.prepare()
+		} else {
+			m.checkDrain()
+		}
 	case draining:
 		m.awaitDrain()
 	case running:
@@ -43,7 +47,7 @@ func (m *machine) stepNode() {
 		m.awaitFencing()
 	default:
 		if m.awaitHealth() {
-			m.pass()
+			m.finishNode()
 		}
 	}
 }
@@ -61,6 +65,9 @@ func (m *machine) handleFault() bool {
 		m.fail(lost + " went down; check that the device controls " + s.Node + " and no other node")
 	case lost != "" && s.Kind == ops.StepFence:
 		m.fail(lost + " failed or left the cluster")
+	case lost != "" && m.isPreparing(): // lifts the bans
+		c.preparing, c.Disturbance = preparing{}, true
+		m.enter(checking)
 	case lost != "" && c.Phase == draining && (c.Attempts == 0 || c.CommandDone) && !m.hasStoppedReplica():
 		m.resume() // the cluster may need the node now
 		c.Disturbance = true
@@ -72,7 +79,7 @@ func (m *machine) handleFault() bool {
 		} else {
 			m.store()
 		}
-	case c.Phase == checking || c.Disturbance:
+	case c.Phase == checking && !m.isPreparing() || c.Disturbance:
 		return false
 	default:
 		why := m.findNewFailure(c.Failures, s.Node) // a remote node's connection has its name
@@ -130,36 +137,61 @@ func (m *machine) checkDrain() {
 		return
 	}
 	if !m.needsCommand() && !m.needsRestart() { // only the verification was left when a node was lost
-		m.pass()
+		m.finishNode()
 		return
 	}
 	if m.Cursor.Drains++; m.Cursor.Drains > maxDrains {
 		m.fail(fmt.Sprintf("a node was lost in each of %d attempts to drain it", maxDrains))
 		return
 	}
-	standby := setStandby(m.root, s.Node, true)
-	if hasPermanentStandby(m.root, s.Node) {
-		standby = nil
-	}
-	f := m.simulate(standby...)
+	f := m.simulate(m.listStandbyEdits()...)
 	if down := slices.DeleteFunc(slices.Clone(f.down), func(id string) bool { return slices.Contains(s.Stops, id) }); len(down) > 0 {
 		m.wait("no other node can run " + strings.Join(down, ", "))
 		return
 	}
-	bans := m.confineToPatched()
-	if steered := m.simulate(slices.Concat(standby, bans)...); steered.conflict != nil || len(steered.down) > len(f.down) || len(steered.moved) > len(f.moved) {
-		bans = nil
-	}
 	if moved := slices.Sorted(maps.Keys(f.moved)); s.Outage == nil {
 		s.Services = moved
 	}
-	m.out.Edits = standby
-	m.Cursor.Drained, m.Cursor.Failures, m.Cursor.Disturbance = standby != nil, m.listFailures(), false
-	m.enter(draining, bans...)
+	if list := m.listPreparations(m.Preparer, s.Node); len(list) > 0 {
+		m.beginPreparations(list)
+	} else {
+		m.beginDrain()
+	}
 }
 
-// confineToPatched sends the node's services to nodes that they will not have to leave again.
-func (m *machine) confineToPatched() []cib.Edit {
+func (m *machine) listStandbyEdits() []cib.Edit {
+	if hasPermanentStandby(m.root, m.step().Node) {
+		return nil
+	}
+	return setStandby(m.root, m.step().Node, true)
+}
+
+func (m *machine) beginDrain() {
+	c, standby := &m.Cursor, m.listStandbyEdits()
+	var all []string
+	for _, s := range m.listServicesOn(m.step().Node) {
+		all = append(all, s.id)
+	}
+	m.out.Edits = standby
+	c.Drained, c.Failures, c.Disturbance, c.preparing = standby != nil, m.listFailures(), false, preparing{Moving: c.Moving}
+	m.enter(draining, m.steer(standby, all)...)
+}
+
+// steer returns the bans of confineToPatched, unless they would make the effect of some edits worse.
+func (m *machine) steer(edits []cib.Edit, ids []string) []cib.Edit {
+	bans := m.confineToPatched(ids)
+	if len(bans) == 0 {
+		return nil
+	}
+	f, steered := m.simulate(edits...), m.simulate(slices.Concat(edits, bans)...)
+	if steered.conflict != nil || len(steered.down) > len(f.down) || len(steered.moved) > len(f.moved) {
+		return nil
+	}
+	return bans
+}
+
+// confineToPatched sends some of the node's services to nodes that they will not have to leave again.
+func (m *machine) confineToPatched(ids []string) []cib.Edit {
 	finished := slices.DeleteFunc(slices.Clone(m.Online), func(n string) bool {
 		return slices.ContainsFunc(m.Steps[m.Cursor.Step:], func(s ops.ProcedureStep) bool { return s.Kind != ops.StepSwitch && s.Node == n })
 	})
@@ -168,7 +200,9 @@ func (m *machine) confineToPatched() []cib.Edit {
 	}
 	var bans []cib.Edit
 	for _, s := range m.listServicesOn(m.step().Node) {
-		bans = append(bans, confine(m.root, s, finished, m.banExpiry()))
+		if slices.Contains(ids, s.id) {
+			bans = append(bans, confine(m.root, s, finished, m.banExpiry()))
+		}
 	}
 	return bans
 }
@@ -194,7 +228,7 @@ func (m *machine) awaitDrain() {
 		m.wait("the cluster is busy")
 	default:
 		if s.Outage == nil && len(s.Services) > 0 {
-			s.Outage = inMillis(m.elapsed())
+			s.Outage = inMillis(max(m.elapsed(), c.Moving))
 		}
 		m.beginAction()
 	}

@@ -25,6 +25,9 @@ type Proposal struct {
 	Now      time.Time
 	Findings []ops.Finding     // that are not acknowledged
 	Hosts    map[string]Result // of the tasks that ListInspections returns, by node
+
+	Preparer    Preparer          // may be nil
+	Assessments map[string]Result // of the tasks that ListAssessments returns, by key
 }
 
 // ListInspections returns the tasks whose results Plan needs.
@@ -60,6 +63,9 @@ func Plan(q Proposal) (*Record, error) {
 	} else {
 		p.planSwitches()
 		p.planFencing()
+	}
+	if q.Kind == ops.ProcedurePatch || q.Fence {
+		p.checkPreparations()
 	}
 	if !slices.ContainsFunc(p.record.Steps, func(s ops.ProcedureStep) bool { return s.State == ops.ProgressPlanned }) {
 		p.refuse("there is nothing to do", "check the selected nodes and resources with \"mainstay status\"")
@@ -132,6 +138,8 @@ func (p *planner) refuse(problem, remedy string) {
 func (p *planner) checkCluster() {
 	if old, _ := Read(p.root); old != nil && old.State == ops.ProgressRunning { // a damaged one is replaced
 		p.refuse(Title(old.Kind)+" is in progress", fmt.Sprintf("wait for it, or run \"mainstay %s cancel\"", old.Kind))
+	} else if old != nil && old.IsRestoring() {
+		p.refuse("the last "+Title(old.Kind)+" is still undoing the preparations of "+old.step().Node, fmt.Sprintf("wait for it; it gives up after %v", restoreLimit))
 	}
 	for _, e := range errand.List(p.root) {
 		p.refuse("the "+e.String()+" is in progress", "wait for it")
@@ -190,6 +198,11 @@ func (p *planner) planPatch() {
 func (p *planner) planDrain(kind ops.StepKind, node string, restarts bool) ops.ProcedureStep {
 	f := p.simulate(setStandby(p.root, node, true)...)
 	s := ops.ProcedureStep{Kind: kind, State: ops.ProgressPlanned, Node: node, Services: slices.Sorted(maps.Keys(f.moved)), Stops: f.down, Expected: ops.InMillis(f.outage)}
+	for _, x := range p.listPreparations(p.Preparer, node) {
+		if !slices.Contains(s.Preparations, x.Title) {
+			s.Preparations = append(s.Preparations, x.Title)
+		}
+	}
 	if len(f.down) > 0 {
 		o := ops.ProcedureObstacle{Problem: strings.Join(f.down, ", ") + " would stop while " + node + " is drained", Remedy: "let another node run it; see \"mainstay explain " + f.down[0] + "\""}
 		if !slices.Contains(p.record.Obstacles, o) {

@@ -12,6 +12,8 @@
 //   - Services are steered only with bans. A preference could promote a replica that its agent
 //     has disqualified. Bans expire, and those that move a service are lifted when a node is lost.
 //   - A stopped replica does not return to service while a node is lost.
+//   - An application's Preparations precede the standby. They are recorded before they begin, and
+//     undone when the node is back, or else after the procedure has ended.
 //
 // Package internal/node/procedures does the I/O.
 package procedure
@@ -53,6 +55,7 @@ type Record struct {
 	Online     []string            `json:"online"`           // nodes that were online at the start
 	Strength   map[string]strength `json:"strength"`         // of the top-level resources at the start
 	Cursor     cursor              `json:"cursor"`
+	Accepted   map[string][]string `json:"accepted,omitempty"` // keys of the preparations' warnings, by node
 }
 
 // cursor is the state of the current step.
@@ -70,6 +73,10 @@ type cursor struct {
 	CommandDone bool              `json:"command_done,omitempty"`
 	Restarted   bool              `json:"restarted,omitempty"` // by a reboot or by fencing
 	Boots       map[string]string `json:"boots,omitempty"`     // before that, by node
+
+	preparing
+	Undo      []Preparation `json:"undo,omitempty"`      // that may be in effect
+	Restoring bool          `json:"restoring,omitempty"` // the node has been verified
 
 	Targets []string `json:"targets,omitempty"` // that answered before a switch
 }
@@ -131,7 +138,7 @@ func Read(root *cib.Elem) (*Record, error) {
 	}
 	if r.Cursor.Step < 0 || r.Cursor.Step >= len(r.Steps) || slices.ContainsFunc(r.Steps, func(s ops.ProcedureStep) bool {
 		return s.Kind == ops.StepSwitch && len(s.Services) == 0
-	}) {
+	}) || slices.ContainsFunc(r.Cursor.Undo, func(p Preparation) bool { return len(p.Workers) == 0 }) {
 		return nil, ErrDamaged
 	}
 	return r, nil
@@ -196,6 +203,15 @@ func confine(root *cib.Elem, s service, nodes []string, until time.Time) cib.Edi
 	return cib.Edit{Op: cib.OpCreate, Scope: "constraints", Elem: element("rsc_location", "id", id, "rsc", s.id).Append(rule)}
 }
 
+// exclude bans a resource from one node.
+func exclude(resource, node string, until time.Time) cib.Edit {
+	id := recordID + "-banned-" + resource
+	rule := element("rule", "id", id+".rule", "score", "-INFINITY", "boolean-op", "and").
+		Append(element("expression", "id", id+".node", "attribute", "#uname", "operation", "eq", "value", node, "type", "string")).
+		Append(element("date_expression", "id", id+".end", "operation", "lt", "end", until.UTC().Format(intent.TimeForm)))
+	return cib.Edit{Op: cib.OpCreate, Scope: "constraints", Elem: element("rsc_location", "id", id, "rsc", resource).Append(rule)}
+}
+
 func hasBans(root *cib.Elem) bool {
 	return slices.ContainsFunc(root.Path("configuration", "constraints").Kids(), func(e *cib.Elem) bool { return strings.HasPrefix(e.ID(), recordID) })
 }
@@ -252,7 +268,9 @@ func (r *Record) Progress(activity string) string {
 	if r.State != ops.ProgressRunning {
 		return r.Summary
 	}
-	if c := r.Cursor; activity == "" && c.Phase == draining && (c.Attempts > 0 || c.Restarted) {
+	if c := r.Cursor; activity == "" && len(c.Pending) > 0 {
+		activity = "preparing: " + c.Pending[0].Title
+	} else if activity == "" && c.Phase == draining && (c.Attempts > 0 || c.Restarted) {
 		activity = "checking the cluster"
 	} else if activity == "" {
 		activity = map[phase]string{checking: "checking the cluster", draining: "draining the node", running: "running the command",

@@ -20,6 +20,11 @@ const (
 	Watch    TaskKind = "watch"    // test targets continuously, for as long as the task is repeated
 	Output   TaskKind = "output"   // return the end of the output of a Run
 	Activity TaskKind = "activity" // return the DC's latest Decision.Activity as the output
+
+	// These make bounded progress with a Preparation, and return an Outcome.
+	Assess  TaskKind = "assess" // change nothing, and warn about what would be left unprotected
+	Prepare TaskKind = "prepare"
+	Restore TaskKind = "restore"
 )
 
 // Task is a request to a cluster node or remote node.
@@ -30,6 +35,7 @@ type Task struct {
 	Command  string               `json:",omitempty"`
 	Targets  []Target             `json:",omitempty"`
 	Replicas []replicacheck.Probe `json:",omitempty"`
+	Work     *Work                `json:",omitempty"`
 }
 
 // Key identifies a task in Input.Results.
@@ -37,7 +43,7 @@ func (t Task) Key() string { return string(t.Kind) + " " + t.Node + " " + t.ID }
 
 // HasCommand reports whether the task runs a command.
 func (t Task) HasCommand() bool {
-	return t.Kind == Run || slices.ContainsFunc(t.Targets, func(x Target) bool { return x.Command != "" })
+	return t.Kind == Run || t.Work != nil || slices.ContainsFunc(t.Targets, func(x Target) bool { return x.Command != "" })
 }
 
 // Target is a way to reach a service: a command, or else a TCP address. With port 0, any response
@@ -75,6 +81,8 @@ type Result struct {
 
 	Watched   time.Duration       `json:",omitempty"` // for how long the targets have been tested
 	Responses map[string]Response `json:",omitempty"` // by the name of the target
+
+	Outcome
 }
 
 // Response is what a Watch has seen of a target.

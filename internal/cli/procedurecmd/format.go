@@ -34,6 +34,9 @@ func formatPlan(p ops.Procedure) string {
 			b.WriteString("; stops " + strings.Join(s.Stops, ", ") + " until the node is back")
 		}
 		b.WriteString("\n")
+		if len(s.Preparations) > 0 {
+			b.WriteString("     first " + strings.Join(s.Preparations, ", then ") + "\n")
+		}
 	}
 	fmt.Fprintf(&b, "Estimated downtime from moves: %s in total.\n", formatSeconds(total))
 	if slices.ContainsFunc(p.Steps, func(s ops.ProcedureStep) bool { return s.Kind == ops.StepFence }) {

@@ -53,6 +53,7 @@ export interface ProcedureStep {
   services?: string[] | null
   stops?: string[] | null
   devices?: string[] | null
+  preparations?: string[] | null
   expected_outage_ms: number
   outage_ms: number | null
   verified_from?: string

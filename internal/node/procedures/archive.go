@@ -17,7 +17,7 @@ import (
 // archive keeps the report of the latest procedure of each kind after it has left the CIB.
 type archive struct {
 	dir   string
-	saved string // ID; used only by save
+	saved [2]string // ID and summary, which a restoration can extend; used only by save
 }
 
 func (a *archive) path(k ops.ProcedureKind) string {
@@ -28,7 +28,7 @@ func (a *archive) path(k ops.ProcedureKind) string {
 }
 
 func (a *archive) save(p ops.Procedure) error {
-	if p.ID == a.saved {
+	if a.saved == [2]string{p.ID, p.Summary} {
 		return nil
 	}
 	text, err := json.MarshalIndent(p, "", "  ")
@@ -39,7 +39,7 @@ func (a *archive) save(p ops.Procedure) error {
 		err = a.saveFailures(p)
 	}
 	if err == nil {
-		a.saved = p.ID
+		a.saved = [2]string{p.ID, p.Summary}
 	}
 	return err
 }

@@ -27,13 +27,15 @@ func (s *Service) Start(ctx context.Context, user string, q ops.StartProcedure) 
 	}
 	now := time.Now().UTC()
 	p := procedure.Proposal{StartProcedure: q, ID: now.Format("20060102T150405.000"), User: user, State: s.cfg.State(), Now: now,
-		Findings: findings.(ops.Findings).Open(), Hosts: map[string]procedure.Result{}}
+		Findings: findings.(ops.Findings).Open(), Hosts: map[string]procedure.Result{}, Preparer: s.cfg.Preparer}
 	var tasks []procedure.Task
 	s.cfg.Background(func() { tasks = procedure.ListInspections(p.State.CIB, now) })
 	results := s.perform(ctx, tasks)
 	for _, t := range tasks {
 		p.Hosts[t.Node] = results[t.Key()]
 	}
+	s.cfg.Background(func() { tasks = procedure.ListAssessments(p) })
+	p.Assessments = s.perform(ctx, tasks)
 	var r *procedure.Record
 	if s.cfg.Background(func() { r, err = procedure.Plan(p) }); err != nil {
 		return ops.Procedure{}, err

@@ -31,6 +31,7 @@ type Config struct {
 	Do func(ctx context.Context, user string, r ops.Request) (any, error)
 	// Send has a cluster node or remote node perform a task, and returns the result as JSON.
 	Send       func(context.Context, procedure.Task) ([]byte, error)
+	Preparer   procedure.Preparer
 	Background func(work func()) // runs a computation at ordinary priority
 }
 
@@ -122,7 +123,9 @@ func (s *Service) round(ctx context.Context) time.Duration {
 	pause := pollInterval
 	r, _ := procedure.Read(now.CIB) // the DC removes a damaged one
 	if r != nil && r.State != ops.ProgressRunning {
-		pause = endedInterval
+		if !r.IsRestoring() {
+			pause = endedInterval
+		}
 		if err := s.reports.save(r.Procedure); err != nil {
 			s.cfg.Log.Error("cannot save the report of the "+procedure.Title(r.Kind), "error", err)
 		}
@@ -155,7 +158,7 @@ func (s *Service) leads(now *engine.State) bool {
 
 // decide performs tasks until there is a decision without any. It gives up if the configuration changes.
 func (s *Service) decide(ctx context.Context, configuration *cib.Elem) (*cib.Elem, procedure.Decision, bool) {
-	in := procedure.Input{Leading: s.leading, Commands: s.readCommands(), Results: map[string]procedure.Result{}}
+	in := procedure.Input{Leading: s.leading, Commands: s.readCommands(), Preparer: s.cfg.Preparer, Results: map[string]procedure.Result{}}
 	for {
 		in.State = s.cfg.State()
 		now := s.cfg.Snapshot()
