@@ -142,6 +142,20 @@ func FindDaemon(agent string) Daemon {
 	return Daemon{}
 }
 
+// RequestPorts returns the ports on which the load balancer serves requests. It omits the consoles,
+// whose sessions do not end by themselves.
+func RequestPorts() []int {
+	var out []int
+	for _, s := range services() {
+		for _, p := range s.ports() {
+			if p.number != vncPort && p.number != spicePort {
+				out = append(out, p.number, cmp.Or(p.secure, p.number))
+			}
+		}
+	}
+	return slices.Compact(out)
+}
+
 // ServiceNames returns the names of all services, in the order in which they start.
 func ServiceNames() []string {
 	var out []string

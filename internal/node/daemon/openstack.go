@@ -37,14 +37,22 @@ func (c *Cluster) requestDeployment(ctx context.Context, q ops.DeployCloud) (ops
 	return result, nil
 }
 
-// runDeployment performs a request in a separate process, which keeps the work out of the daemon.
 func (c *Cluster) runDeployment(ctx context.Context, q ops.DeployCloud) ([]byte, error) {
+	response, err := c.runOpenStackCommand(ctx, "task", q)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", q.Task, err)
+	}
+	return response, nil
+}
+
+// runOpenStackCommand performs a request in a separate process, which keeps the work out of the daemon.
+func (c *Cluster) runOpenStackCommand(ctx context.Context, verb string, q any) ([]byte, error) {
 	request, err := json.Marshal(q)
 	if err != nil {
 		return nil, fmt.Errorf("encode the request: %w", err)
 	}
 	var response, stderr bytes.Buffer
-	cmd := exec.CommandContext(ctx, "/proc/self/exe", "openstack", "task")
+	cmd := exec.CommandContext(ctx, "/proc/self/exe", "openstack", verb)
 	cmd.Args[0] = "mainstay"
 	cmd.Env = append(os.Environ(), "MAINSTAY_SOCKET="+c.config.Socket, "MAINSTAY_STATE="+c.config.StateDir, "MAINSTAY_SECRETS="+c.config.SecretDir)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = bytes.NewReader(request), &response, &stderr, time.Second
@@ -52,7 +60,7 @@ func (c *Cluster) runDeployment(ctx context.Context, q ops.DeployCloud) ([]byte,
 		err = cmd.Wait()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w: %s", q.Task, err, strings.TrimSpace(stderr.String()))
+		return nil, fmt.Errorf("%w: %s", err, strings.TrimSpace(stderr.String()))
 	}
 	return response.Bytes(), nil
 }

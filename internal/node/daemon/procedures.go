@@ -13,6 +13,7 @@ import (
 	"mainstay/internal/adapter/secret"
 	"mainstay/internal/node/procedures"
 	"mainstay/internal/node/transfer"
+	"mainstay/internal/ra/clouddrain"
 	"mainstay/ops"
 	"mainstay/procedure"
 )
@@ -37,10 +38,13 @@ func (c *Cluster) startProcedures(multicast func([]byte)) {
 			if t.HasCommand() && !c.file.Load().private() {
 				return nil, errors.New("commands are not accepted while cluster traffic is not encrypted")
 			}
+			if t.Work != nil {
+				return c.runOpenStackCommand(ctx, "drain", t)
+			}
 			return executor.Handle(ctx, t)
 		}})
 	c.procedures = procedures.New(procedures.Config{Self: c.static.id, Dir: c.config.StateDir, Log: c.config.Log, Secrets: secrets,
-		Snapshot: c.state.Load, State: c.State, Do: c.Do, Send: c.sendTask, Background: func(work func()) { c.background.Run(work) }})
+		Snapshot: c.state.Load, State: c.State, Do: c.Do, Send: c.sendTask, Preparer: clouddrain.List, Background: func(work func()) { c.background.Run(work) }})
 }
 
 func (c *Cluster) startProcedure(ctx context.Context, user string, q ops.StartProcedure) (ops.Procedure, error) {

@@ -61,21 +61,56 @@ func RemoveNamespaces(ctx context.Context, kind Kind, log io.Writer) error {
 // L3 agent, a backup that became primary would not enable its gateway port or its metadata proxy.
 func StopBackupRouters() error {
 	paths, err := listNamespaces(L3)
+	stopKeepalived(listProcesses(paths), "backup")
+	return err
+}
+
+// HandOverRouters ends keepalived for the HA routers of which this node is the primary. It then
+// advertises priority 0, on which a backup takes over at once. The L3 agent must be running: it
+// disables the gateway ports, and restarts keepalived as a backup.
+func HandOverRouters(ctx context.Context) error {
+	paths, err := listNamespaces(L3)
 	if err != nil {
 		return err
 	}
-	for _, pid := range listProcesses(paths) {
+	return handOver(ctx, listProcesses(paths))
+}
+
+func handOver(ctx context.Context, pids []int) error {
+	tick := time.NewTicker(50 * time.Millisecond)
+	defer tick.Stop()
+	for _, file := range stopKeepalived(pids, "primary") {
+		for hasState(file, "primary") { // until Neutron's monitor has seen the addresses go
+			select {
+			case <-ctx.Done():
+				return fmt.Errorf("router %s is still the primary", filepath.Base(filepath.Dir(file)))
+			case <-tick.C:
+			}
+		}
+	}
+	return nil
+}
+
+func hasState(file, state string) bool {
+	text, _ := os.ReadFile(file) // the router may have been deleted
+	return strings.TrimSpace(string(text)) == state
+}
+
+// stopKeepalived signals the keepalived processes whose router has a state, and returns their state files.
+func stopKeepalived(pids []int, state string) (files []string) {
+	for _, pid := range pids {
 		text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid)) // it may have exited
 		args := strings.Split(string(text), "\x00")
 		i := slices.Index(args, "-f")
 		if filepath.Base(args[0]) != "keepalived" || i < 0 || i+1 == len(args) {
 			continue
 		}
-		if state, _ := os.ReadFile(filepath.Join(filepath.Dir(args[i+1]), "state")); strings.TrimSpace(string(state)) == "backup" {
+		if file := filepath.Join(filepath.Dir(args[i+1]), "state"); hasState(file, state) {
 			_ = unix.Kill(pid, unix.SIGTERM) // it may have exited
+			files = append(files, file)
 		}
 	}
-	return nil
+	return files
 }
 
 func listNamespaces(kind Kind) ([]string, error) {

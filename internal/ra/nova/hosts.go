@@ -21,6 +21,7 @@ type Host struct {
 	ForcedDown bool
 	Up         bool      // it has reported recently and is not forced down
 	Enabled    bool      // the scheduler may choose it
+	Reason     string    // why it is disabled
 	Unknown    bool      // its cell is unreachable, so only Name is valid
 	Updated    time.Time // by a report or an administrator; in Nova's clock
 
@@ -32,6 +33,7 @@ func (c *Cloud) Hosts(ctx context.Context) ([]Host, error) {
 	var body struct {
 		Services []struct {
 			ID, Host, State, Status string
+			Reason                  string                          `json:"disabled_reason"`
 			ForcedDown              bool                            `json:"forced_down"`
 			Updated                 gophercloud.JSONRFC3339MilliNoZ `json:"updated_at"`
 		}
@@ -47,7 +49,7 @@ func (c *Cloud) Hosts(ctx context.Context) ([]Host, error) {
 	var out []Host
 	for _, s := range body.Services {
 		out = append(out, Host{Name: s.Host, ForcedDown: s.ForcedDown, Up: s.State == "up", Enabled: s.Status == "enabled",
-			Unknown: s.ID == "", Updated: time.Time(s.Updated), id: s.ID})
+			Reason: s.Reason, Unknown: s.ID == "", Updated: time.Time(s.Updated), id: s.ID})
 	}
 	return out, nil
 }

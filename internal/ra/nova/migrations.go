@@ -3,6 +3,7 @@ package nova
 import (
 	"context"
 	"fmt"
+	"net/url"
 	"slices"
 	"time"
 
@@ -20,7 +21,7 @@ const (
 	done     = "done"
 )
 
-// migration is Nova's record of one attempt to evacuate an instance.
+// migration is Nova's record of one attempt to move an instance.
 type migration struct {
 	instance, source, destination, status string
 	created, updated                      time.Time
@@ -29,6 +30,10 @@ type migration struct {
 type migrations []migration
 
 func (c *Cloud) listEvacuations(ctx context.Context) (migrations, error) {
+	return c.listMigrations(ctx, "evacuations", url.Values{"migration_type": {"evacuation"}})
+}
+
+func (c *Cloud) listMigrations(ctx context.Context, what string, filter url.Values) (migrations, error) {
 	var body struct {
 		Migrations []struct {
 			Status      string
@@ -39,8 +44,8 @@ func (c *Cloud) listEvacuations(ctx context.Context) (migrations, error) {
 			Updated     gophercloud.JSONRFC3339MilliNoZ `json:"updated_at"`
 		}
 	}
-	if _, err := c.at(migrationsVersion).Get(ctx, c.compute.ServiceURL("os-migrations")+"?migration_type=evacuation", &body, nil); err != nil {
-		return nil, fmt.Errorf("list evacuations: %w", plain(err))
+	if _, err := c.at(migrationsVersion).Get(ctx, c.compute.ServiceURL("os-migrations")+"?"+filter.Encode(), &body, nil); err != nil {
+		return nil, fmt.Errorf("list %s: %w", what, plain(err))
 	}
 	var out migrations
 	for _, m := range body.Migrations {

@@ -1,5 +1,5 @@
 // Package nova is a client for the parts of Nova's API that instance high availability needs:
-// it marks compute hosts as down and evacuates their instances.
+// it marks compute hosts as down and evacuates their instances, and drains hosts for maintenance.
 package nova
 
 import (

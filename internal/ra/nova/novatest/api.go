@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -51,9 +52,11 @@ func (c *Cloud) nova(w http.ResponseWriter, r *http.Request, path string, body o
 	case path == "" || path == "v2.1":
 		c.version(w, r, "v2.1", "/compute/v2.1/")
 	case first == "os-migrations" && (!c.CellDown || version >= 59):
-		c.listMigrations(w)
+		c.listMigrations(w, r.URL.Query())
 	case c.CellDown:
 		c.refuse(w, http.StatusInternalServerError, "Unexpected API Error.")
+	case r.Method == http.MethodPut && first == "os-services" && c.Hosts[id] != nil && body["status"] != nil:
+		c.setStatus(w, id, body)
 	case r.Method == http.MethodPut && first == "os-services" && c.Hosts[id] != nil:
 		c.forceDown(w, id, body["forced_down"] == true)
 	case first == "servers":
@@ -75,16 +78,17 @@ func (c *Cloud) listServices(w http.ResponseWriter, version int) {
 	c.answer(w, http.StatusOK, object{"services": list})
 }
 
-func (c *Cloud) listMigrations(w http.ResponseWriter) {
+func (c *Cloud) listMigrations(w http.ResponseWriter, filter url.Values) {
 	list := []object{}
 	for n, m := range c.Migrations {
 		var destination any
 		if m.Destination != "" {
 			destination = m.Destination
 		}
-		if !c.CellDown {
+		kind, host := map[bool]string{false: "evacuation", true: "live-migration"}[m.Live], filter.Get("host")
+		if !c.CellDown && kind == cmp.Or(filter.Get("migration_type"), kind) && slices.Contains([]string{"", m.Source, m.Destination}, host) {
 			list = append(list, object{"id": n + 1, "instance_uuid": m.Instance, "source_compute": m.Source, "dest_compute": destination,
-				"migration_type": "evacuation", "status": m.Status, "created_at": formatTime(m.Created), "updated_at": formatTime(m.Updated)})
+				"migration_type": kind, "status": m.Status, "created_at": formatTime(m.Created), "updated_at": formatTime(m.Updated)})
 		}
 	}
 	c.answer(w, http.StatusOK, object{"migrations": list})
@@ -107,8 +111,15 @@ func (c *Cloud) service(name string) object {
 	if c.up(name) {
 		state = "up"
 	}
-	return object{"id": name, "binary": "nova-compute", "host": name, "state": state, "status": "enabled", "forced_down": h.Off, "zone": "nova",
-		"disabled_reason": nil, "updated_at": formatTime(slices.MaxFunc([]time.Time{h.Seen, h.Changed}, time.Time.Compare))}
+	status, reason := "enabled", any(nil)
+	if h.Disabled {
+		status = "disabled"
+	}
+	if h.Reason != "" {
+		reason = h.Reason
+	}
+	return object{"id": name, "binary": "nova-compute", "host": name, "state": state, "status": status, "forced_down": h.Off, "zone": "nova",
+		"disabled_reason": reason, "updated_at": formatTime(slices.MaxFunc([]time.Time{h.Seen, h.Changed}, time.Time.Compare))}
 }
 
 func (c *Cloud) server(i *Instance) object {
@@ -141,7 +152,7 @@ func (c *Cloud) server(i *Instance) object {
 		"OS-EXT-SRV-ATTR:host": i.Host, "OS-EXT-STS:vm_state": i.State, "OS-EXT-STS:task_state": task, "OS-EXT-STS:power_state": 1}
 }
 
-// instance shows, deletes, stops, pauses, resets or evacuates one.
+// instance shows, deletes, stops, pauses, resets, migrates or evacuates one.
 func (c *Cloud) instance(w http.ResponseWriter, r *http.Request, id string, body object) {
 	n := slices.IndexFunc(c.Instances, func(i *Instance) bool { return strings.EqualFold(i.ID, strings.TrimRight(id, " ")) }) // as MariaDB compares
 	_, stop := body["os-stop"]
@@ -164,6 +175,8 @@ func (c *Cloud) instance(w http.ResponseWriter, r *http.Request, id string, body
 	case pause:
 		c.Instances[n].State = "paused"
 		w.WriteHeader(http.StatusAccepted)
+	case body["os-migrateLive"] != nil:
+		c.migrateLive(w, c.Instances[n], body)
 	case reset != nil:
 		c.note("%s is reset to %v", id, reset["state"])
 		c.Instances[n].State, c.Instances[n].Task = fmt.Sprint(reset["state"]), ""

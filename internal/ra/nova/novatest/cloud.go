@@ -41,7 +41,7 @@ type Cloud struct {
 	DropRequests bool            // the broker loses evacuation requests
 	Legacy       bool            // Nova predates microversion 2.69, and does not evacuate an instance that has a task
 	Marked       map[string]bool // images and flavors that are evacuable
-	Rebuild      time.Duration   // how long an evacuation takes
+	Rebuild      time.Duration   // how long an evacuation or a live migration takes
 	Patience     time.Duration   // how long after its last report a host is still up
 	Slowness     time.Duration   // how long Nova thinks about an evacuation
 	// Begun is called when an evacuation has begun, before that is answered. The context

@@ -18,17 +18,20 @@ type Instance struct {
 
 // Host is a machine with nova-compute.
 type Host struct {
-	Off     bool      // forced down
-	Dead    bool      // it finishes no rebuild
-	Full    bool      // the scheduler does not choose it
-	Seen    time.Time // when nova-compute last reported
-	Changed time.Time // when an administrator last changed its record
+	Off      bool // forced down
+	Dead     bool // it finishes no rebuild
+	Disabled bool
+	Reason   string    // why it is disabled
+	Full     bool      // the scheduler does not choose it
+	Seen     time.Time // when nova-compute last reported
+	Changed  time.Time // when an administrator last changed its record
 }
 
-// Migration is the record of an evacuation.
+// Migration is the record of an evacuation or a live migration.
 type Migration struct {
 	Instance, Source, Destination, Status string
 	Created, Updated                      time.Time
+	Live                                  bool
 	abandoned                             bool // its destination died during the rebuild
 }
 
@@ -37,13 +40,17 @@ func (c *Cloud) up(name string) bool {
 	return h != nil && !h.Off && time.Since(h.Seen) < c.Patience
 }
 
+func (c *Cloud) isDestination(name string) bool {
+	return c.up(name) && !c.Hosts[name].Full && !c.Hosts[name].Disabled
+}
+
 // conduct does the work of the conductor and the scheduler. Like Nova, it uses the instance's
 // oldest accepted migration.
 func (c *Cloud) conduct(i *Instance) {
 	m := c.Migrations[slices.IndexFunc(c.Migrations, func(m *Migration) bool { return m.Instance == i.ID && m.Status == "accepted" })]
 	m.Updated = time.Now()
 	for _, name := range slices.Sorted(maps.Keys(c.Hosts)) {
-		if c.up(name) && !c.Hosts[name].Full {
+		if c.isDestination(name) {
 			m.Destination, m.Status, i.Task = name, "pre-migrating", "rebuild_spawning"
 			return
 		}
@@ -56,6 +63,9 @@ func (c *Cloud) conduct(i *Instance) {
 func (c *Cloud) settle() {
 	for _, m := range c.Migrations {
 		n := slices.IndexFunc(c.Instances, func(i *Instance) bool { return i.ID == m.Instance })
+		if m.Live && n >= 0 {
+			c.settleLive(m, c.Instances[n])
+		}
 		if m.Status != "pre-migrating" || n < 0 {
 			continue
 		}
