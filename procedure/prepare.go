@@ -247,11 +247,11 @@ func (m *machine) banVacated() []cib.Edit {
 	return bans
 }
 
-// restore undoes the last preparation that is still in effect. It returns the reason if it has to
+// restore undoes the first preparation that is still in effect. It returns the reason if it has to
 // wait, and false until the task has a result.
 func (m *machine) restore(since time.Time) (why string, ok bool) {
 	c := &m.Cursor
-	p := c.Undo[len(c.Undo)-1]
+	p := c.Undo[0]
 	results, ok := m.ask(m.newWork(Restore, p, since))
 	if !ok {
 		return "", false
@@ -264,7 +264,7 @@ func (m *machine) restore(since time.Time) (why string, ok bool) {
 	if why != "" {
 		return m.describeUnrestored(p, why), true
 	}
-	if c.Undo = c.Undo[:len(c.Undo)-1]; m.Record.State == ops.ProgressRunning {
+	if c.Undo = c.Undo[1:]; m.Record.State == ops.ProgressRunning {
 		m.note(r.Notes...)
 	} else {
 		m.Summary = strings.Join(append([]string{m.Summary}, r.Notes...), "; ")
@@ -309,7 +309,7 @@ func (m *machine) restoreEnded() {
 		return
 	case why == "":
 	case min(m.Now.Sub(*m.Ended), m.Now.Sub(m.Leading)) > restoreLimit:
-		m.Cursor.Undo = m.Cursor.Undo[:len(m.Cursor.Undo)-1]
+		m.Cursor.Undo = m.Cursor.Undo[1:]
 		m.Summary += "; " + why
 	default:
 		m.out.Activity = why

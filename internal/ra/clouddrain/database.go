@@ -4,12 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net"
+	"os"
 	"os/exec"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/google/renameio/v2"
 
 	"mainstay/procedure"
 )
@@ -38,6 +42,9 @@ const isClient = `host <> 'localhost' AND id <> CONNECTION_ID() AND user NOT IN 
 
 // moveSessions sends new sessions to the writer, and ends those of the local server as they become idle.
 func (w *Worker) moveSessions(ctx context.Context, work procedure.Work) (procedure.Outcome, error) {
+	if err := w.chooseDonor(work.Args["donor"]); err != nil {
+		return procedure.Outcome{}, err
+	}
 	settled := 0
 	return poll(ctx, 200*time.Millisecond, w.wait, func() (procedure.Outcome, error) {
 		changed, err := w.chooseWriter(ctx, work.Args["writer"], strings.Fields(work.Args["members"]))
@@ -56,6 +63,24 @@ func (w *Worker) moveSessions(ctx context.Context, work procedure.Work) (procedu
 		}
 		return procedure.Outcome{}, err
 	})
+}
+
+// chooseDonor names a single donor for the node's next start. From the generated list, Galera would
+// choose that of an incremental transfer by its cache, not by its place. The final comma allows any
+// other donor if this one is down, so a file that is left behind does no harm.
+func (w *Worker) chooseDonor(donor string) error {
+	if donor == "" {
+		return nil
+	}
+	text := "# Written by \"mainstay patch\", which deletes it when the node is back.\n[mysqld]\nwsrep_sst_donor = " + donor + ",\n"
+	return renameio.WriteFile(w.donorFile, []byte(text), 0o644, renameio.IgnoreUmask())
+}
+
+func (w *Worker) forgetDonor(context.Context, procedure.Work) (procedure.Outcome, error) {
+	if err := os.Remove(w.donorFile); !errors.Is(err, fs.ErrNotExist) {
+		return procedure.Outcome{}, err
+	}
+	return procedure.Outcome{}, nil
 }
 
 // chooseWriter has the load balancers store another server. HAProxy cannot set an entry's server,

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mainstay/internal/check/need"
+	"mainstay/internal/host/hostfs"
 	"mainstay/procedure"
 )
 
@@ -32,7 +33,7 @@ func openSession(t *testing.T) func(sql string) string {
 
 // One server stands for both members, which differ in their addresses.
 func TestMoveSessions(t *testing.T) {
-	need.Programs(t, "mariadbd", "mariadb")
+	need.Programs(t, "mariadbd", "mariadb", "my_print_defaults")
 	enterNamespace(t)
 	dir := t.TempDir()
 	client := []string{"mariadb", "--no-defaults", "--socket=" + filepath.Join(dir, "s")}
@@ -40,9 +41,9 @@ func TestMoveSessions(t *testing.T) {
 	await(t, "MariaDB", func() bool {
 		return exec.Command(client[0], append(client[1:], "-e", "CREATE DATABASE d; CREATE TABLE d.t (n INT)")...).Run() == nil
 	})
-	w := &Worker{databaseAddress: "127.0.0.1:3306", databaseClient: client, balancer: startBalancer(t, fmt.Sprintf(
+	w := &Worker{databaseAddress: "127.0.0.1:3306", databaseClient: client, donorFile: filepath.Join(t.TempDir(), "donor.cnf"), balancer: startBalancer(t, fmt.Sprintf(
 		"listen %s\n bind 127.0.0.1:3306\n balance first\n stick-table type integer size 1\n stick on int(1)\n server n1 127.0.0.11:3307\n server n2 127.0.0.12:3307\n server n3 127.0.0.13:3307\n", databaseProxy))}
-	work := procedure.Work{Name: database, Nodes: []string{"n1"}, Since: time.Now().Add(-time.Minute), Args: map[string]string{"writer": "n3", "members": "n1 n2 n3"}}
+	work := procedure.Work{Name: database, Nodes: []string{"n1"}, Since: time.Now().Add(-time.Minute), Args: map[string]string{"writer": "n3", "donor": "n2", "members": "n1 n2 n3"}}
 	idle, writing := openSession(t), openSession(t)
 	if idle("SELECT 1")+writing("BEGIN; INSERT INTO d.t VALUES (1); SELECT 1") != "11" {
 		t.Fatal("the sessions do not work")
@@ -62,6 +63,14 @@ func TestMoveSessions(t *testing.T) {
 	}
 	w.wait = time.Second
 	move("done")
+	if out, err := exec.Command("my_print_defaults", "--defaults-file="+w.donorFile, "mysqld").Output(); string(out) != "--wsrep_sst_donor=n2,\n" {
+		t.Errorf("the options for the next start: %q, %v", out, err)
+	}
+	for range 2 {
+		if r := w.Perform(t.Context(), procedure.Task{Kind: procedure.Restore, Work: &work}); describe(r) != "done" || hostfs.Exists(w.donorFile) {
+			t.Errorf("the donor remains: %s", describe(r))
+		}
+	}
 	if table, err := command(t.Context(), w.balancer.admin, "show table "+databaseProxy+"; get weight "+databaseProxy+"/n1"); !strings.Contains(table, "server_key=n3") || !strings.HasSuffix(table, "1 (initial 1)") {
 		t.Errorf("%s, %v", table, err)
 	}

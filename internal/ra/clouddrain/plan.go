@@ -136,7 +136,7 @@ func (c cloud) planServices() []procedure.Preparation {
 }
 
 // planDatabase makes the first other member the writer. The last one must have no sessions either:
-// it is the donor when the node returns, and the load balancers end the sessions of a donor.
+// it is made the donor for when the node returns, and the load balancers end the sessions of a donor.
 func (c cloud) planDatabase() []procedure.Preparation {
 	peers := c.listPeers(blueprint.DatabaseResource)
 	members := strings.Fields(c.readParams("galera")["members"])
@@ -144,14 +144,14 @@ func (c cloud) planDatabase() []procedure.Preparation {
 	if len(others) == 0 || !slices.Contains(c.Active(blueprint.DatabaseResource, ""), c.node) {
 		return nil
 	}
-	workers := []string{c.node}
-	if len(others) > 1 {
-		workers = append(workers, others[len(others)-1])
+	onDonor := procedure.Preparation{Name: database, Title: "move the database sessions to " + others[0], Workers: others[len(others)-1:],
+		Args: map[string]string{"writer": others[0], "members": strings.Join(members, " ")}, Patience: time.Minute}
+	onNode := onDonor
+	onNode.Workers = []string{c.node}
+	if len(others) == 1 {
+		return []procedure.Preparation{onNode}
 	}
-	var out []procedure.Preparation
-	for _, n := range workers {
-		out = append(out, procedure.Preparation{Name: database, Title: "move the database sessions to " + others[0], Workers: []string{n},
-			Args: map[string]string{"writer": others[0], "members": strings.Join(members, " ")}, Patience: time.Minute})
-	}
-	return out
+	onNode.Args, onNode.Reversible = maps.Clone(onDonor.Args), true
+	onNode.Args["donor"] = onDonor.Workers[0]
+	return []procedure.Preparation{onNode, onDonor}
 }

@@ -24,6 +24,7 @@ type Worker struct {
 	balancer               balancer
 	databaseAddress        string   // of the local load balancer
 	databaseClient         []string // a command that runs SQL as the local server's administrator
+	donorFile              string   // an option file that follows the generated one
 	wait                   time.Duration
 }
 
@@ -31,7 +32,8 @@ type Worker struct {
 func NewWorker(secrets secret.Store) *Worker {
 	return &Worker{secrets: secrets, northbound: "/run/ovn/ovnnb_db.sock", southbound: "/run/ovn/ovnsb_db.sock",
 		balancer:        balancer{admin: blueprint.AdminSocket, master: "/run/haproxy-master.sock"},
-		databaseAddress: "127.0.0.1:3306", databaseClient: []string{"mariadb", "--protocol=socket"}, wait: passWait}
+		databaseAddress: "127.0.0.1:3306", databaseClient: []string{"mariadb", "--protocol=socket"},
+		donorFile: "/etc/mysql/mariadb.conf.d/91-mainstay-maintenance.cnf", wait: passWait}
 }
 
 type pass func(context.Context, procedure.Work) (procedure.Outcome, error)
@@ -41,7 +43,7 @@ func (w *Worker) Perform(ctx context.Context, t procedure.Task) procedure.Result
 	passes := map[procedure.TaskKind]map[string]pass{
 		procedure.Assess:  {instances: w.assessInstances, gateways: w.assessGateways},
 		procedure.Prepare: {instances: w.migrateInstances, gateways: w.moveGateways, routers: w.handOverRouters, addresses: w.drainAddresses, database: w.moveSessions},
-		procedure.Restore: {instances: w.enableHost, gateways: w.restoreGateways},
+		procedure.Restore: {instances: w.enableHost, gateways: w.restoreGateways, database: w.forgetDonor},
 	}
 	if t.Work == nil || len(t.Work.Nodes) == 0 || passes[t.Kind][t.Work.Name] == nil {
 		return procedure.Result{Error: fmt.Sprintf("this release does not support the task %q", t.Key())}
