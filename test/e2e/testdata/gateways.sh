@@ -66,7 +66,7 @@ for name in qrouter-1 backup; do
   done &
   cat >$name/keepalived.conf <<EOS
 vrrp_instance VR_1 {
-  state BACKUP
+  state $([ $name = backup ] && echo BACKUP || echo MASTER)
   interface eth0
   virtual_router_id 1
   priority $([ $name = backup ] && echo 200 || echo 255)
