@@ -47,7 +47,8 @@ func (a *app) openstackCommand() *cobra.Command {
 	c.Long = "A short file describes the control plane:\n\n  " + strings.ReplaceAll(strings.TrimSpace(blueprint.Example), "\n", "\n  ") +
 		"\n\n" +
 		"From this file, Mainstay generates each service's settings on every node, and\n" +
-		"the cluster resources. docs/openstack.md lists all keys and has a walkthrough."
+		"the cluster resources. docs/openstack.md has a walkthrough, and\n" +
+		"docs/openstack-reference.md lists all keys."
 	c.Example = "  mainstay openstack plan --all cloud.conf\n  mainstay openstack apply --all cloud.conf\n  mainstay openstack check"
 	return c
 }

@@ -7,7 +7,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// formatSharedDisks gives all nodes the two devices, and prepares them as docs/openstack-passive.md
+// formatSharedDisks gives all nodes the two devices, and prepares them as docs/openstack.md
 // describes.
 const formatSharedDisks = `cd ` + sharedDir + `
 mknod database-disk b %s
