@@ -209,7 +209,7 @@ as_root = $(GOTEST) $(if $(SUDO),-exec $(SUDO)) -tags $(subst $(space),$(comma),
 # $(call e2e,TAGS,TIMEOUT,SUITES) runs suites of test/e2e.
 e2e = @$(call as_root,$1,$2) -run $(call select,$3) ./test/e2e -program $(PROGRAM) -engine $(ENGINE)
 
-.PHONY: e2e sites shells record-shells browser machines colo cloud openstack openstack-root ordeal
+.PHONY: e2e sites shells record-shells browser machines colo cloud openstack openstack-root openstack-debian12 ordeal
 
 e2e: build ## Test real nodes, services and fence agents in the playground; LONG=1 adds the slow tests
 	@.ci/deps @e2e $(if $(LONG),@cloud) $(if $(LONG)$(filter cluster-long,$(SUITE)),@e2e-long)
@@ -278,16 +278,22 @@ cloud: build ## Measure what faults cost the clients of Keystone and Glance: FAU
 	@.ci/deps @cloud
 	$(call e2e,e2e,3h,cloud) -rounds $(ROUNDS) $(if $(FAULTS),-faults '$(FAULTS)')
 
-# The root file system that make openstack builds and keeps (about 3 GB).
-CLOUD_ROOT ?= /var/tmp/mainstay-openstack
+# The root file systems that these targets build and keep (about 4 GB each).
+CLOUD_ROOT ?= /var/tmp/mainstay-openstack13
+CLOUD12_ROOT ?= /var/tmp/mainstay-openstack
 
-openstack-root: ## Build a Debian 12 root file system with all OpenStack services: CLOUD_ROOT=dir
+openstack-root: ## Build a Debian 13 root file system with OpenStack, OVN, Ceph and Tempest: CLOUD_ROOT=dir
 	@.ci/deps @openstack
-	@$(SUDO) .ci/make-root bookworm openstack-root $(CLOUD_ROOT)
+	@$(SUDO) .ci/make-root trixie openstack13-root $(CLOUD_ROOT)
 
-openstack: build bin/kernel openstack-root ## Test all OpenStack services and day-2 operations, then run make cloud (hours, 12 GiB)
+openstack: build bin/kernel openstack-root ## Test the generated cloud on Debian 13, then run make cloud (hours, 12 GiB)
 	$(call e2e,e2e openstack colo,8h,openstack) -kernel $(CURDIR)/bin/kernel -rounds $(ROUNDS) -cloud-root $(abspath $(CLOUD_ROOT))
 	$(if $(E2E)$(SUITE),,@$(MAKE) cloud)
+
+openstack-debian12: build bin/kernel ## Test the generated cloud on Debian 12, Galera and Masakari: CLOUD12_ROOT=dir
+	@.ci/deps @openstack
+	@$(SUDO) .ci/make-root bookworm openstack-root $(CLOUD12_ROOT)
+	$(call e2e,e2e openstack colo,8h,openstack-debian12) -kernel $(CURDIR)/bin/kernel -rounds $(ROUNDS) -cloud-root $(abspath $(CLOUD12_ROOT))
 
 ordeal: PROGRAM := $(CURDIR)/bin/skew/mainstay
 ordeal: ## Inject random faults into real nodes and services for MINUTES=n; SEED=n repeats a run

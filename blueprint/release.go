@@ -21,6 +21,7 @@ const (
 	newestRelease Release = math.MaxInt
 )
 
+// String returns the name of the release.
 func (r Release) String() string {
 	switch {
 	case r < Zed:

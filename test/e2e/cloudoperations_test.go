@@ -68,6 +68,13 @@ func TestCloudOperations(t *testing.T) {
 		{"rolling restart of all clones", func(t *testing.T, p *controlPlane) {
 			p.operate(t, "node1", "mainstay resource restart --rolling galera-clone rabbitmq-clone memcached-clone keystone-clone glance-api-clone")
 		}},
+	})
+}
+
+// TestCloudControllers replaces a controller, and then loses another one.
+func TestCloudControllers(t *testing.T) {
+	p := raise(t, playground.Options{TLS: "all"})
+	p.measureAll(t, []trouble{
 		{"a controller removed", removeController},
 		{"its replacement added", addController},
 		{"power of an original controller cut", func(t *testing.T, p *controlPlane) {
@@ -78,9 +85,20 @@ func TestCloudOperations(t *testing.T) {
 			p.whole(t)
 		}},
 	})
+}
+
+// TestCloudChanges covers faults and changes that need no continuous clients.
+func TestCloudChanges(t *testing.T) {
+	p := &controlPlane{rig: openCloud(t, playground.Options{TLS: "all"})}
+	token, err := p.Cloud().Token(p.ctx)
+	if err == nil { // for the database that must outlive its service
+		_, err = p.Cloud().Upload(p.ctx, token, "kept", []byte("data"))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Run("units", p.testUnitsStayStopped)
 	t.Run("failing API", p.testFailingAPI)
-	p.lists.Stop()
-	p.tokens.Stop()
 	t.Run("stalled cache", p.testStalledCache)
 	t.Run("own certificate", p.testOwnCertificate)
 	t.Run("removed service", p.testRemovedService)
@@ -109,7 +127,6 @@ func applyNewWorkers(t *testing.T, p *controlPlane) {
 }
 
 func removeController(t *testing.T, p *controlPlane) {
-	p.lossless = false
 	p.cutPower(t, "node3")
 	p.cluster(t, 2*time.Minute, "node3 to be fenced", func(s *ops.Status) bool { return calm(s) && len(s.Node.View.Members) == 2 })
 	if out, err := p.Exec(p.ctx, "node1", "mainstay", "openstack", "apply", "--all", "/root/cloud.conf"); err == nil || !strings.Contains(err.Error(), "node3 is offline") {
@@ -206,5 +223,17 @@ func (p *controlPlane) testRemovedService(t *testing.T) {
 	}
 	if got := p.sh(t, "node2", "mariadb -NBe 'select count(*) > 0 from glance.images'"); got != "1" {
 		t.Errorf("Glance's database is gone: %s", got)
+	}
+}
+
+// testUnitsStayStopped restarts a service whose packaged unit wants Keystone and MariaDB.
+func (p *controlPlane) testUnitsStayStopped(t *testing.T) {
+	p.operate(t, "node1", "mainstay resource ban keystone-clone node1 --wait; mainstay resource ban glance-api-clone node1 --wait; mainstay resource clear glance-api-clone --wait")
+	if got := p.sh(t, "node1", "systemctl is-active glance-api keystone mariadb | xargs"); got != "active inactive inactive" {
+		t.Errorf("Glance, Keystone and mariadb.service are %s", got)
+	}
+	p.operate(t, "node1", "mainstay resource clear keystone-clone --wait")
+	if got := p.operate(t, "node1", "mainstay doctor; true"); strings.Contains(got, ".service") {
+		t.Errorf("doctor reports a unit:\n%s", got)
 	}
 }

@@ -39,6 +39,7 @@ type tenantCloud struct {
 	networks [3]string // two behind the router, and its external one
 	ports    []tenant
 	serial   int
+	ovn      bool
 }
 
 // tenant is a network namespace with a bound Neutron port.
@@ -151,9 +152,9 @@ func (c *tenantCloud) awaitAgents(t *testing.T, n int) {
 
 func (c *tenantCloud) createNetworks(t *testing.T) {
 	t.Helper()
-	const external = `"router:external": true, "provider:network_type": "flat", "provider:physical_network": "external"`
+	const external = `"router:external": true, "provider:network_type": "flat", "provider:physical_network": "external", `
 	for i, options := range []string{"", "", external} {
-		c.networks[i] = c.create(t, "network", "%s", options).ID
+		c.networks[i] = c.create(t, "network", `%s"port_security_enabled": false`, options).ID
 		c.create(t, "subnet", `"network_id": %q, "ip_version": 4, "cidr": "192.168.%d.0/24"`, c.networks[i], i)
 	}
 }
@@ -226,7 +227,9 @@ func (c *tenantCloud) awaitLease(t *testing.T, p tenant) (lease []string) {
 func (c *tenantCloud) awaitServices(t *testing.T) {
 	t.Helper()
 	p := c.ports[0]
-	c.awaitLease(t, p)
+	if c.awaitLease(t, p); c.ovn { // its metadata agent runs only on compute hosts
+		return
+	}
 	c.poll(t, "the metadata of "+p.name, func() bool {
 		out, _ := c.try(p.node, "ip netns exec %s curl -sf --noproxy '*' -m 10 http://169.254.169.254/latest/meta-data/instance-id", p.name)
 		return out == p.name

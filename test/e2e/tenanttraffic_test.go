@@ -26,34 +26,33 @@ func neutronAgentClones() []string {
 	return []string{"neutron-l3-agent-clone", "neutron-dhcp-agent-clone", "neutron-metadata-agent-clone", "neutron-openvswitch-agent-clone"}
 }
 
-// TestTenantTraffic sends traffic through a real Neutron router while its nodes and agents fail.
-// The steps share one cloud, and each builds on the one before.
-func TestTenantTraffic(t *testing.T) {
+// openRoutedCloud returns a cloud with an HA router between three networks.
+func openRoutedCloud(t *testing.T) *tenantCloud {
+	t.Helper()
 	c := openTenantCloud(t)
 	c.awaitAgents(t, 12)
 	c.createNetworks(t)
 	c.createRouter(t, "")
-	for _, step := range []struct {
-		name string
-		run  func(*testing.T)
-	}{
-		{"forked workers", c.checkForkedWorkers},
-		{"first power cut", c.cutPrimary},
-		{"second power cut", c.cutPrimary},
-		{"pause", c.pausePrimary},
-		{"agent restarts", c.restartAgents},
-		{"single instances", c.moveFuelAgents},
-		{"common host name", c.moveAgentGroup},
-	} {
-		if !t.Run(step.name, step.run) && c.Cloud().Get(c.ctx, neutronPort, "/v2.0/networks", c.token) != nil {
-			return
-		}
-	}
+	return c
 }
 
-// checkForkedWorkers provokes the race that makes a worker of Neutron 21 lose its notifications,
+// TestTenantTraffic sends traffic through an HA router while its nodes and agents fail.
+func TestTenantTraffic(t *testing.T) { openRoutedCloud(t).checkHARouter(t) }
+
+func (c *tenantCloud) checkHARouter(t *testing.T) {
+	_ = t.Run("first power cut", c.cutPrimary) && t.Run("second power cut", c.cutPrimary) && t.Run("pause", c.pausePrimary) && t.Run("agent restarts", c.restartAgents)
+}
+
+// TestTenantAgents moves the agents of a router that runs on one node at a time.
+func TestTenantAgents(t *testing.T) {
+	c := openRoutedCloud(t)
+	_ = t.Run("single instances", c.moveFuelAgents) && t.Run("common host name", c.moveAgentGroup)
+}
+
+// TestNeutronLauncher provokes the race that makes a worker of Neutron 21 lose its notifications,
 // without and with the generated launcher.
-func (c *tenantCloud) checkForkedWorkers(t *testing.T) {
+func TestNeutronLauncher(t *testing.T) {
+	c := openTenantCloud(t)
 	c.put(t, "node1", "/root/fork.py", neutronFork)
 	c.sh(t, "node1", `. /etc/default/neutron-server; sed '/^SERVER/s|".*"|"/root/fork.py"|' "$DAEMON" >/root/launcher.py`)
 	for script, want := range map[string]string{"fork.py": "unsent: 1", "launcher.py": "unsent: 0"} {
