@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/coreos/go-systemd/v22/dbus"
 	godbus "github.com/godbus/dbus/v5"
@@ -253,6 +255,9 @@ func (m *manager) away(err error) bool {
 
 // state asks for a unit's state; an unknown unit has one, too.
 func (m *manager) state(ctx context.Context, unit string) (dbus.UnitStatus, error) {
+	if !isLoadable(unit) { // systemd's error for it would fail a stop, and get the node fenced
+		return dbus.UnitStatus{Name: unit, LoadState: "not-found", ActiveState: "inactive"}, nil
+	}
 	var s dbus.UnitStatus
 	return s, m.ask(ctx, func(ctx context.Context, conn *dbus.Conn) error {
 		list, err := conn.ListUnitsByNamesContext(ctx, []string{unit})
@@ -263,6 +268,15 @@ func (m *manager) state(ctx context.Context, unit string) (dbus.UnitStatus, erro
 			s = list[0]
 		}
 		return err
+	})
+}
+
+// isLoadable reports whether a unit can have the name: it has only the characters that systemd
+// allows, and is not a template without an instance.
+func isLoadable(unit string) bool {
+	_, instance, isInstance := strings.Cut(strings.TrimSuffix(unit, filepath.Ext(unit)), "@")
+	return (!isInstance || instance != "") && !strings.ContainsFunc(unit, func(c rune) bool {
+		return c > unicode.MaxASCII || !unicode.IsLetter(c) && !unicode.IsDigit(c) && !strings.ContainsRune(`:-_.\@`, c)
 	})
 }
 

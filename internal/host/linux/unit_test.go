@@ -168,6 +168,12 @@ func (s *fakeSystemd) ListUnitsByNames(names []string) ([]listed, *godbus.Error)
 	defer s.mu.Unlock()
 	var out []listed
 	for _, n := range names {
+		if strings.HasSuffix(n, "@.service") {
+			return nil, godbus.NewError("org.freedesktop.DBus.Error.InvalidArgs", []any{"Unit name " + n + " is missing the instance name."})
+		}
+		if strings.Contains(n, " ") { // systemd omits an invalid name
+			continue
+		}
 		u := listed{Name: n, LoadState: "loaded", ActiveState: s.units[n], Path: "/x", JobPath: "/"}
 		if u.ActiveState == "" {
 			u.LoadState, u.ActiveState = "not-found", "inactive"
@@ -230,6 +236,8 @@ func TestUnits(t *testing.T) {
 		{"bad.service", "start", 1, "failed", "start of bad.service: failed", "daemon-reload, start bad.service"},
 		{"sick.service", "status", 3, "failed", "", ""},
 		{"none.service", "status", 4, "not-found", "", ""},
+		{"template@.service", "status", 4, "not-found", "", ""},
+		{"two words.service", "status", 4, "not-found", "", ""},
 		{"none.service", "start", 1, "", "Unit none.service not found.", "daemon-reload, start none.service, daemon-reload"},
 		{"none.service", "stop", 0, "done", "", "stop none.service"}, // what is unknown does not run
 		{"gone.service", "status", 0, "active", "", ""},
