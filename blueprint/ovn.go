@@ -152,7 +152,11 @@ WantedBy=multi-user.target
 
 [Service]
 Type=oneshot
-ExecStart=/usr/bin/ovs-vsctl --no-wait --timeout=30 set Open_vSwitch . ` + options + "\n"
+ExecStart=/usr/bin/ovs-vsctl --no-wait --timeout=30 set Open_vSwitch . ` + options + `
+# At boot, BFD would attract traffic before ovn-controller has installed any flows. It enables BFD again.
+ExecStart=/bin/sh -c 'systemctl --quiet is-active ovn-controller || ovs-vsctl --bare --columns=name find Interface type=geneve | \
+  xargs -r printf " -- remove Interface %%s bfd enable" | xargs -r ovs-vsctl --no-wait'
+`
 	if gateway { // "add" keeps an operator's own value
 		text += "ExecStart=/usr/bin/ovs-vsctl --no-wait --timeout=30 add Open_vSwitch . external_ids ovn-cms-options=enable-chassis-as-gw\n"
 	}
