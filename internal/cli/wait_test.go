@@ -27,7 +27,7 @@ var withoutWait = []string{
 	// These change no running cluster.
 	"cluster enable", "cluster disable", "cluster receive",
 	// These are daemons.
-	"run", "remote", "metrics", "arbitrator", "witness", "nova-front", "console serve", "console hash", "openstack task",
+	"run", "remote", "metrics", "arbitrator", "witness", "nova-front", "console serve", "console hash", "openstack task", "openstack drain",
 	// These have the options of the programs that they replace.
 	"crm", "pcs", "sbd",
 	// These only hold subcommands.
