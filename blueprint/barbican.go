@@ -1,6 +1,10 @@
 package blueprint
 
-import "encoding/base64"
+import (
+	"encoding/base64"
+	"errors"
+	"strings"
+)
 
 const (
 	barbicanPort = 9311
@@ -34,6 +38,25 @@ func barbican(s *site) []File {
 		// Without host_href, a secret's reference has the address that its client has used.
 		in("DEFAULT", "host_href", "", "db_auto_create", "false"), in("simple_crypto_plugin", "kek", key),
 		in("oslo_middleware", "enable_proxy_headers_parsing", "true"))
-	return append(s.uwsgi("barbican"), protect(config, "simple_crypto_plugin", []string{"kek"}, "", "Barbican could no longer decrypt its secrets",
-		"put the current key in the passwords file, as "+barbicanKey+"; if Barbican has no secrets, delete the line"))
+	const lost = "Barbican could no longer decrypt its secrets"
+	config = protect(config, "simple_crypto_plugin", []string{"kek"}, "", lost,
+		"put the current key in the passwords file, as "+barbicanKey+"; if Barbican has no secrets, delete the line")
+	keepsKey := config.guard
+	config.guard = func(have string) error {
+		if decoded, err := base64.URLEncoding.DecodeString(key); err != nil || len(decoded) != 32 {
+			return errors.New(barbicanKey + " is not a key\n  remedy: use 32 bytes in URL-safe Base64")
+		}
+		// A Barbican that is in use without the option encrypts with a key that is built into it.
+		if current, _ := ReadOption(have, "simple_crypto_plugin", "kek"); current == "" && usesMySQL(have) && s.secrets.Own[barbicanKey] == "" {
+			return errors.New("kek would replace its default, and " + lost + "\n  remedy: put the option's default value in the passwords file, as " + barbicanKey)
+		}
+		return keepsKey(have)
+	}
+	return append(s.uwsgi("barbican"), config)
+}
+
+func usesMySQL(config string) bool {
+	current, _ := ReadOption(config, "database", "connection")
+	older, _ := ReadOption(config, "DEFAULT", "sql_connection")
+	return strings.HasPrefix(current, "mysql") || strings.HasPrefix(older, "mysql")
 }
