@@ -48,6 +48,7 @@ func (a *CephAccess) Read(text string) error {
 			}
 			useful = true
 		case name == "key", name == "keyring", name == "keyfile", name == "auid", strings.HasPrefix(name, "caps_"), !isHost(name):
+		case strings.HasPrefix(name, "rgw_"): // the object gateway's options include passwords and tokens
 		case section == "global", section == "client", isUser:
 			a.addOption(section, name, value)
 			useful = true
