@@ -68,6 +68,7 @@ type Daemon struct {
 	packages      []string            // nil for the package that is named after the agent
 	otherUnits    []string            // that the packages enable, but the cloud does not use
 	generatedUnit bool                // no package has its unit
+	formerlyIn    string              // the agent that did its work in earlier releases
 	singleton     bool                // it runs on one node at a time
 	definition    func(*Cloud) string // of its resource, if it has no ocf:openstack agent
 	when          func(*Cloud) bool   // whether a cloud with the service has it; nil for all

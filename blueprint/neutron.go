@@ -38,6 +38,7 @@ func neutronService() service {
 	api.Aliases, api.Units = []string{"quantum-server"}, []string{"neutron-api", "neutron-rpc-server"}
 	periodic := p.daemon(periodicWorkers, "Neutron's periodic workers")
 	periodic.generatedUnit, periodic.packages, periodic.when = true, []string{}, func(c *Cloud) bool { return c.needs(neutronWorkerUnits) }
+	periodic.formerlyIn = api.Agent
 	dhcp, l3 := p.worker("neutron-dhcp-agent", "Neutron's DHCP agent"), p.worker("neutron-l3-agent", "Neutron's routers")
 	dhcp.Aliases, l3.Aliases = []string{"neutron-agent-dhcp"}, []string{"neutron-agent-l3"}
 	ovs, metadata := p.worker(switchAgent, "Neutron's Open vSwitch agent"), p.worker("neutron-metadata-agent", "Neutron's metadata agent")

@@ -64,7 +64,7 @@ func (c *Cloud) replyQueueSettings() []setting {
 // permitClassicQueues lets the services declare classic reply queues, which RabbitMQ 4.3 refuses by
 // default. The setting stays when they no longer do, so that the broker needs no restart.
 func (s *site) permitClassicQueues() []setting {
-	if s.machine.RabbitMQ < 4 || s.ReplyQueues == QuorumQueues {
+	if slices.Compare([]int{s.machine.RabbitMQ, s.machine.RabbitMQMinor}, []int{4, 3}) < 0 || s.ReplyQueues == QuorumQueues {
 		return nil
 	}
 	return in("", "deprecated_features.permit.transient_nonexcl_queues", "true")

@@ -27,7 +27,7 @@ func TestReplyQueues(t *testing.T) {
 		cloud, _ := Parse([]byte(c.text), "cloud.conf")
 		cloud.Release = c.release
 		cloud.ChooseReplyQueues(c.current != "", c.current)
-		files := generateOver(cloud, Machine{RabbitMQ: 4}, nil)
+		files := generateOver(cloud, Machine{RabbitMQ: 4, RabbitMQMinor: 3}, nil)
 		if got := strings.Contains(files[novaConf], "rabbit_transient_quorum_queue = true"); got != c.quorum {
 			t.Errorf("%s: quorum queues: %t", c.name, got)
 		}

@@ -47,15 +47,15 @@ func (c *Cloud) Setup(secrets Secrets) []Step {
 	return append(out, c.StartComputes()...)
 }
 
-// StartAdded returns the steps that start the daemons which a release adds to running services. Its
-// arguments report whether a resource runs, and whether it is new.
-func (c *Cloud) StartAdded(runs, isNew func(id string) bool) []Step {
+// StartAdded returns the steps that start the daemons which a release has split off a running
+// service. runs reports whether the cluster is to run a resource.
+func (c *Cloud) StartAdded(runs func(id string) bool) []Step {
 	var out []Step
 	for _, p := range c.chosen() {
-		ids := c.resources(p.agents())
-		added := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return !isNew(id) })
-		if len(added) > 0 && slices.ContainsFunc(ids, runs) {
-			out = append(out, Step{Title: strings.Join(added, ", "), Start: added})
+		for _, d := range p.daemons {
+			if d.formerlyIn != "" && runs(c.resource(d.formerlyIn)) {
+				out = append(out, Step{Title: d.Agent, Start: []string{c.resource(d.Agent)}})
+			}
 		}
 	}
 	return out

@@ -18,10 +18,11 @@ type site struct {
 
 // Machine is what the node's machine has, as far as files depend on it.
 type Machine struct {
-	NoAppArmor bool
-	CPUs       int  // 0: not known
-	RabbitMQ   int  // major version; 0 if unknown
-	DRBD9      bool // instead of the DRBD 8.4 of the Linux kernel
+	NoAppArmor    bool
+	CPUs          int // 0: not known
+	RabbitMQ      int // major version; 0 if unknown
+	RabbitMQMinor int
+	DRBD9         bool // instead of the DRBD 8.4 of the Linux kernel
 
 	CinderVolumeGroup bool // it has the LVM volume group that Debian's cinder.conf names
 }

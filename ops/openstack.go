@@ -29,4 +29,5 @@ type Deployed struct {
 	Code     int      `json:"code,omitempty" doc:"exit code that goes with the error"`
 	Changes  int      `json:"changes,omitempty" doc:"number of files and units that would change"`
 	Stale    []string `json:"stale,omitempty" doc:"resources that need a restart on the node"`
+	Releases []int    `json:"releases,omitempty" doc:"installed OpenStack releases, numbered like Nova"`
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"mainstay/blueprint"
-	"mainstay/intent"
 	"mainstay/internal/api/client"
 	"mainstay/internal/api/failure"
 	"mainstay/ops"
@@ -61,6 +60,7 @@ func (dep *Deployer) PlanAll(ctx context.Context, file string, o Options) error 
 	if err != nil {
 		return err
 	}
+	dep.useOldestRelease(s, result)
 	lines, err := dep.reportResourceChanges(s)
 	if err != nil {
 		return err
@@ -93,10 +93,12 @@ func (dep *Deployer) ApplyAll(ctx context.Context, file string, o Options) error
 	if err != nil {
 		return err
 	}
-	if _, err := dep.runTask(ctx, nodes, dep.newRequest(ops.DeployCheck, file, o)); err != nil {
+	checked, err := dep.runTask(ctx, nodes, dep.newRequest(ops.DeployCheck, file, o))
+	if err != nil {
 		return failure.From(err).WithOutcome("nothing was changed")
 	}
-	if err := s.checkQueueSwitch(len(nodes)); err != nil {
+	dep.useOldestRelease(s, checked)
+	if err := dep.checkCloudWideChange(s, len(nodes), o); err != nil {
 		return err
 	}
 	if err := dep.checkComputes(ctx, s); err != nil {
@@ -114,15 +116,10 @@ func (dep *Deployer) ApplyAll(ctx context.Context, file string, o Options) error
 	if err := dep.pruneServices(ctx, s); err != nil {
 		return err
 	}
-	resume, err := dep.prepareQueueSwitch(ctx, s)
-	if err != nil {
-		return err
-	}
-	result, err := dep.runTask(ctx, nodes, dep.newRequest(ops.DeployApply, file, o))
-	if err != nil {
-		return err
-	}
-	if err := dep.updateCluster(ctx, s, resume); err != nil {
+	result, err := dep.applyControllers(ctx, s, nodes, dep.newRequest(ops.DeployApply, file, o))
+	if err != nil && dep.openPending(s, stoppedResources).exists() {
+		return failure.From(err).WithOutcome("services stay stopped until you repeat this command on this node")
+	} else if err != nil {
 		return err
 	}
 	dep.warnOfRetained(s, file)
@@ -140,10 +137,24 @@ func (dep *Deployer) ApplyAll(ctx context.Context, file string, o Options) error
 	return nil
 }
 
+// applyControllers writes the files of all controllers, and updates the cluster.
+func (dep *Deployer) applyControllers(ctx context.Context, s *site, nodes []string, q ops.DeployCloud) (result ops.Deployed, err error) {
+	resume, err := dep.prepareCloudWideChange(ctx, s)
+	if err != nil {
+		return result, err
+	}
+	if result, err = dep.runTask(ctx, nodes, q); err != nil {
+		return result, err
+	}
+	if err := dep.updateCluster(ctx, s, resume); err != nil {
+		return result, err
+	}
+	return result, dep.openPending(s, stoppedResources).clear()
+}
+
 // updateCluster changes the CIB, and then what a running cloud stores outside its files. The
 // given steps come last.
 func (dep *Deployer) updateCluster(ctx context.Context, s *site, last []blueprint.Step) error {
-	before := s.root
 	if err := dep.loadResources(ctx, s); err != nil || !s.runs(s.cloud.Resource("keystone")) {
 		return err
 	}
@@ -152,7 +163,7 @@ func (dep *Deployer) updateCluster(ctx context.Context, s *site, last []blueprin
 	}
 	// A release or a description can add resources that need no first-start step.
 	steps := []blueprint.Step{{Title: "the distribution of keys and certificates", Start: []string{blueprint.KeysResource}}, s.cloud.UpdateCatalog(s.secrets)}
-	steps = append(steps, s.cloud.StartAdded(s.runs, func(id string) bool { return intent.Resource(before, id) == nil })...)
+	steps = append(steps, s.cloud.StartAdded(s.runs)...)
 	if !s.cloud.Passive {
 		if err := dep.updateBrokerMembers(ctx, s); err != nil {
 			return err

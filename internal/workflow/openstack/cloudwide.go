@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mainstay/blueprint"
+	"mainstay/intent"
 	"mainstay/internal/api/failure"
 )
 
@@ -21,38 +22,57 @@ func (s *site) listRunningBrokerClients() []string {
 	return slices.DeleteFunc(s.cloud.BrokerClients(), func(id string) bool { return !s.runs(id) })
 }
 
-// checkQueueSwitch rejects a switch that would leave a controller with the old type.
-func (s *site) checkQueueSwitch(nodes int) error {
-	if s.switchesQueues() && nodes < len(s.cloud.Nodes) {
-		return failure.Newf(failure.Unsafe, "reply_queues must change on all controllers at once; nothing was changed").
+// findCloudWideChange names a changed key whose old value no running host may keep, or returns "".
+// A host that kept its local disks would rebuild an evacuated instance from its image.
+func (dep *Deployer) findCloudWideChange(s *site) string {
+	switch {
+	case s.switchesQueues() || dep.openPending(s, stoppedResources).exists():
+		return "reply_queues"
+	case s.movesDisks && s.root != nil && s.runs(blueprint.ComputeResource):
+		return "instance_disks"
+	}
+	return ""
+}
+
+// checkCloudWideChange rejects such a change unless it reaches all hosts.
+func (dep *Deployer) checkCloudWideChange(s *site, controllers int, o Options) error {
+	switch key := dep.findCloudWideChange(s); {
+	case key == "":
+	case controllers < len(s.cloud.Nodes):
+		return failure.Newf(failure.Unsafe, "%s must change on all controllers at once; nothing was changed", key).
 			WithRemedy("run \"mainstay openstack apply --all\" while all controllers are online")
+	case len(s.omittedHosts) > 0 && !o.Prune:
+		return failure.Newf(failure.Unsafe, "%s must change on all compute hosts, but the description omits %s; nothing was changed", key, strings.Join(s.omittedHosts, ", ")).
+			WithRemedy("list them again, or remove them with --prune")
 	}
 	return nil
 }
 
-// prepareQueueSwitch stops the broker's clients and deletes their reply and fanout queues. It returns
-// the step that starts the controllers' clients again; compute nodes follow with their new settings.
-func (dep *Deployer) prepareQueueSwitch(ctx context.Context, s *site) ([]blueprint.Step, error) {
-	if !s.switchesQueues() {
+// prepareCloudWideChange stops the services of each compute node until it has its new settings. For
+// new reply queues, it also stops the controllers' clients of the broker, deletes their queues, and
+// returns the step that starts the clients again.
+func (dep *Deployer) prepareCloudWideChange(ctx context.Context, s *site) ([]blueprint.Step, error) {
+	key := dep.findCloudWideChange(s)
+	if key == "" {
 		return nil, nil
 	}
-	ids := s.listRunningBrokerClients()
-	dep.Infof("stop the services that use RabbitMQ, to change the type of their queues; instances keep running")
+	dep.Infof("stop the services that depend on %s; instances keep running", key)
 	var computes []string
 	for _, n := range s.cloud.Computes {
 		computes = append(computes, n.Name)
 	}
-	err := dep.setDigest(ctx, s, "", computes...)
+	if err := dep.setDigest(ctx, s, "", computes...); err != nil || key != "reply_queues" {
+		return nil, err
+	}
+	ids, err := dep.openPending(s, stoppedResources).add(s.listRunningBrokerClients())
+	ids = slices.DeleteFunc(ids, func(id string) bool { return intent.Resource(s.root, id) == nil }) // pruned meanwhile
 	if err == nil && len(ids) > 0 {
 		err = dep.stopResources(ctx, s, ids)
 	}
 	if err == nil {
 		err = runBrokerTool(ctx, nil, "rabbitmqctl", "eval", deleteTransientQueues)
 	}
-	if err != nil {
-		return nil, failure.From(err).WithOutcome("services may be stopped; repeat this command, and then run \"mainstay openstack setup\"")
-	}
-	return []blueprint.Step{{Title: strings.Join(ids, ", "), Start: ids, OnComputes: slices.Contains(ids, blueprint.ComputeResource)}}, nil
+	return []blueprint.Step{{Title: strings.Join(ids, ", "), Start: ids, OnComputes: slices.Contains(ids, blueprint.ComputeResource)}}, err
 }
 
 // deleteTransientQueues deletes the queues and exchanges that oslo.messaging names reply_ID,

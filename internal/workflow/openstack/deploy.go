@@ -87,7 +87,7 @@ func (dep *Deployer) Apply(ctx context.Context, file string, o Options) error {
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(dep.checkNode(ctx, s, o), s.checkQueueSwitch(0)); err != nil {
+	if err := cmp.Or(dep.checkNode(ctx, s, o), dep.checkCloudWideChange(s, 0, o)); err != nil {
 		return err
 	}
 	stale, err := dep.applyNode(ctx, s)

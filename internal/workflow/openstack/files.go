@@ -166,7 +166,17 @@ func (s *site) checkFiles(ctx context.Context, o Options) error {
 
 // writeFiles writes the files that differ, and reloads what can be reloaded.
 func (dep *Deployer) writeFiles(ctx context.Context, s *site) error {
-	reload := false
+	var changed []string
+	for _, f := range s.files {
+		if f.changes() {
+			changed = append(changed, f.Path)
+		}
+	}
+	pending := dep.openPending(s, unactivatedFiles)
+	paths, err := pending.add(changed)
+	if err != nil {
+		return failure.Wrap(failure.CannotWrite, err)
+	}
 	for _, f := range s.files {
 		if !f.changes() {
 			continue
@@ -183,23 +193,32 @@ func (dep *Deployer) writeFiles(ctx context.Context, s *site) error {
 		} else {
 			dep.Infof("wrote %s", f.path)
 		}
-		reload = reload || strings.Contains(f.Path, "/haproxy")
+	}
+	if err := dep.activateFiles(ctx, s, slices.DeleteFunc(slices.Clone(s.files), func(f cloudFile) bool { return !slices.Contains(paths, f.Path) })); err != nil {
+		return err
+	}
+	return pending.clear()
+}
+
+// activateFiles puts written files into effect.
+func (dep *Deployer) activateFiles(ctx context.Context, s *site, written []cloudFile) error {
+	// One reload serves all units. It is repeated for a deleted unit, which is no longer listed.
+	if i := slices.IndexFunc(s.files, func(f cloudFile) bool { return f.IsUnit() }); i >= 0 {
+		dep.activate(ctx, s, s.files[i].Then)
+	}
+	for _, f := range written {
 		if !f.IsUnit() {
 			dep.activate(ctx, s, f.Then)
 		}
 	}
-	// One reload serves all units, including those that an interrupted run has written.
-	if i := slices.IndexFunc(s.files, func(f cloudFile) bool { return f.IsUnit() }); i >= 0 {
-		dep.activate(ctx, s, s.files[i].Then)
+	if s.below != "" {
+		return nil
 	}
-	if err := s.runFinalCommands(ctx); err != nil {
+	if err := runFinalCommands(ctx, written); err != nil || !slices.ContainsFunc(written, func(f cloudFile) bool { return strings.Contains(f.Path, "/haproxy") }) {
 		return err
 	}
-	if reload && s.below == "" {
-		if err := cloudkeys.ReloadHAProxy(ctx); err != nil {
-			return failure.Newf(failure.Failed, "%v", err).
-				WithRemedy("fix the error, run \"systemctl reload haproxy\", and run this command again")
-		}
+	if err := cloudkeys.ReloadHAProxy(ctx); err != nil {
+		return failure.Newf(failure.Failed, "%v", err).WithRemedy("fix the error, and run this command again")
 	}
 	return nil
 }
@@ -218,17 +237,17 @@ func (dep *Deployer) activate(ctx context.Context, s *site, argv []string) {
 }
 
 // runFinalCommands puts the written files into effect on a running node.
-func (s *site) runFinalCommands(ctx context.Context) error {
+func runFinalCommands(ctx context.Context, written []cloudFile) error {
 	done := map[string]bool{"": true}
-	for _, f := range s.files {
+	for _, f := range written {
 		command := strings.Join(f.Finally, " ")
-		if s.below != "" || !f.changes() || done[command] {
+		if done[command] {
 			continue
 		}
 		done[command] = true
 		if out, err := runCommand(ctx, stopTimeout, "", f.Finally...); err != nil {
 			return failure.Newf(failure.Failed, "%s: %v: %s", command, err, bytes.TrimSpace(out)).
-				WithRemedy("fix the error, run that command, and then run this one again")
+				WithRemedy("fix the error, and run this command again")
 		}
 	}
 	return nil

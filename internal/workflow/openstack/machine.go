@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"strconv"
 	"strings"
 
 	"mainstay/blueprint"
@@ -19,7 +18,8 @@ func inspectMachine(ctx context.Context, root string) (blueprint.Machine, error)
 	if err != nil {
 		return blueprint.Machine{}, err
 	}
-	m := blueprint.Machine{RabbitMQ: findRabbitMQ(root), DRBD9: drbd9, CinderVolumeGroup: hasCinderVolumeGroup(root)}
+	m := blueprint.Machine{DRBD9: drbd9, CinderVolumeGroup: hasCinderVolumeGroup(root)}
+	m.RabbitMQ, m.RabbitMQMinor = findRabbitMQ(root)
 	if root == "" {
 		_, err := os.Stat("/sys/module/apparmor")
 		m.NoAppArmor, m.CPUs = err != nil, runtime.NumCPU()
@@ -27,17 +27,16 @@ func inspectMachine(ctx context.Context, root string) (blueprint.Machine, error)
 	return m, nil
 }
 
-// findRabbitMQ returns the major version of the installed RabbitMQ, or 0.
-func findRabbitMQ(root string) (major int) {
-	const prefix = "rabbitmq_server-"
+// findRabbitMQ returns the version of the installed RabbitMQ, or zeros.
+func findRabbitMQ(root string) (major, minor int) {
 	entries, _ := os.ReadDir(filepath.Join(root+"/", "usr/lib/rabbitmq/lib")) // absent if not installed
 	for _, e := range entries {
-		version, _, _ := strings.Cut(strings.TrimPrefix(e.Name(), prefix), ".")
-		if n, err := strconv.Atoi(version); err == nil {
-			major = max(major, n)
+		var x, y int
+		if _, err := fmt.Sscanf(e.Name(), "rabbitmq_server-%d.%d", &x, &y); err == nil && (x > major || x == major && y > minor) {
+			major, minor = x, y
 		}
 	}
-	return major
+	return major, minor
 }
 
 // hasDRBD9 reports whether the kernel module is DRBD 9. An image has it if it has the DKMS source.

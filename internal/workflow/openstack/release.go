@@ -3,8 +3,10 @@ package openstack
 import (
 	"fmt"
 	"os"
+	"slices"
 
 	"mainstay/blueprint"
+	"mainstay/ops"
 )
 
 // detectRelease finds out for which release to generate. During an upgrade, that is the newest one.
@@ -44,4 +46,15 @@ func (dep *Deployer) warnOfRelease(s *site) {
 		dep.Warn(fmt.Sprintf("OpenStack %s has not been tested with this version of Mainstay", s.cloud.Release),
 			fmt.Sprintf("try it on a test system first; %s and %s are tested", blueprint.Zed, blueprint.Epoxy))
 	}
+}
+
+// useOldestRelease generates the cluster's resources for the oldest release of any controller, so
+// that none starts where its program is missing. Each node's files follow its own release.
+func (dep *Deployer) useOldestRelease(s *site, all ops.Deployed) {
+	if len(all.Releases) < 2 {
+		return
+	}
+	s.cloud.Release = blueprint.Release(all.Releases[0])
+	dep.Warn(fmt.Sprintf("the controllers have OpenStack %s and %s, whose services may not work together", s.cloud.Release, blueprint.Release(slices.Max(all.Releases))),
+		"follow OpenStack's upgrade notes, and run this command again when all nodes are upgraded")
 }

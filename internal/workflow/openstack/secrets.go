@@ -148,7 +148,11 @@ func (dep *Deployer) resolveSettings(s *site, o Options) error {
 		defaults = s.cloud.NewDefaults()
 	}
 	s.settings = cloudkeys.Settings{Defaults: s.cloud.ApplyDefaults(defaults), Generation: stored.Generation}
+	implicit := s.cloud.ReplyQueues == ""
 	s.settings.ReplyQueues = s.cloud.ChooseReplyQueues(s.deployed, stored.ReplyQueues)
+	if implicit && s.below != "" && !s.deployed && s.settings.ReplyQueues == blueprint.QuorumQueues {
+		dep.Warn("this image gets quorum queues for replies, which do not work beside classic ones", "set reply_queues in the description, to the type that the cloud uses")
+	}
 	s.settings.Names = s.cloud.CertificateNames()
 	if len(s.cloud.Certificate) == 0 {
 		return nil

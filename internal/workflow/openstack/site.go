@@ -70,8 +70,9 @@ type site struct {
 	settings, previous       cloudkeys.Settings
 	addedHosts, omittedHosts []string // compute hosts in which the description differs from the cluster
 
-	releases []blueprint.Release // of the installed packages, oldest first
-	detached bool                // some packaged unit would start a managed one
+	releases   []blueprint.Release // of the installed packages, oldest first
+	movesDisks bool                // instance disks change between Ceph and local disks
+	detached   bool                // some packaged unit would start a managed one
 
 	abandoned []blueprint.Inventory // of the storage backends that the description drops
 

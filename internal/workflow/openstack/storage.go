@@ -46,6 +46,7 @@ func (dep *Deployer) resolveStorage(s *site, file string) error {
 		}
 		s.secrets.Ceph = needed
 	}
+	s.movesDisks = (stored.Disks == blueprint.Pool{}) != (s.cloud.Storage.Disks == blueprint.Pool{})
 	s.abandoned = s.cloud.InheritStorage(stored.Storage, s.secrets)
 	return nil
 }

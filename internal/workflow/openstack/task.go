@@ -25,6 +25,9 @@ func (dep *Deployer) PerformTask(ctx context.Context, q ops.DeployCloud) (result
 	if err != nil {
 		return result, err
 	}
+	for _, r := range s.releases {
+		result.Releases = append(result.Releases, int(r))
+	}
 	switch q.Task {
 	case ops.DeployPlan:
 		result.Changes = dep.reportNodeChanges(s)
@@ -62,6 +65,7 @@ func (dep *Deployer) runTask(ctx context.Context, nodes []string, q ops.DeployCl
 			return sum, &failure.Error{Kind: failure.Failed, Err: fmt.Errorf("%s: %s", q.Node, result.Error), ExitCode: result.Code}
 		}
 		sum.Changes += result.Changes
+		sum.Releases = slices.Compact(slices.Sorted(slices.Values(append(sum.Releases, result.Releases...))))
 		sum.Stale = slices.Compact(slices.Sorted(slices.Values(append(sum.Stale, result.Stale...))))
 	}
 	return sum, nil
