@@ -38,7 +38,7 @@ def boot_guest(host):
     network = c.create_network("shop")
     c.create_subnet(network.id, cidr="192.168.9.0/24", enable_dhcp=False)
     data = (GUEST.ljust(446, b"\0") + PARTITION.ljust(64, b"\0") + b"\x55\xaa").ljust(1 << 20, b"\0")
-    image = c.image.create_image("counter", data=data, disk_format="raw", container_format="bare")
+    image = c.image.create_image("counter", data=data, disk_format="raw", container_format="bare", os_shutdown_timeout="1")
     c.create_flavor("tiny", 64, 1, 1, flavorid="1")
     volume = c.create_volume(1, name="orders", wait=True)
     disks = [dict(uuid=image.id, source_type="image", destination_type="local", boot_index=0),
