@@ -196,7 +196,7 @@ func (b base) clear() (bool, error) {
 // ours tells whether a name in a playground's directory is one that it makes, so
 // that a directory given by mistake does not lose anything else.
 func ours(name string) bool {
-	if slices.Contains([]string{"state.json", "state.json.new", "room.sock", "room", "san", "bin", "root", "database", "room.log"}, name) {
+	if slices.Contains([]string{"state.json", "state.json.new", "room.sock", "room", "san", "bin", "root", "database", "room.log", cephDisk}, name) {
 		return true
 	}
 	n, err := strconv.Atoi(strings.TrimPrefix(name, "node"))

@@ -2,6 +2,7 @@ package playground
 
 import (
 	"errors"
+	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -14,6 +15,18 @@ func TestCloudPackages(t *testing.T) {
 		if err != nil || !slices.Contains(got, "keystone") || slices.Contains(got, "nova-api") != full {
 			t.Errorf("full %t: %v, %v", full, got, err)
 		}
+	}
+}
+
+func TestCephHostIsRemoved(t *testing.T) {
+	o := Options{Nodes: 3, Ceph: true}
+	r := &Room{opts: o, cloud: newCloud(o), base: base{dir: t.TempDir()}}
+	if err := r.rackCeph(nil); err != nil {
+		t.Fatal(err)
+	}
+	defer removeGroup(r.ceph.group.dir)
+	if !ours(filepath.Base(r.ceph.plan.Dir)) || ours("ceph") {
+		t.Errorf("%s must be removed with the playground, and no other Ceph directory", r.ceph.plan.Dir)
 	}
 }
 

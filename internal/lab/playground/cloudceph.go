@@ -12,7 +12,8 @@ import (
 // fence agent reaches it.
 const (
 	cephHost    = "ceph"
-	cephNumber  = 80 // selects addresses above those of all nodes
+	cephDisk    = "playground-ceph" // not "ceph", which a directory given by mistake may have
+	cephNumber  = 80                // selects addresses above those of all nodes
 	cephScript  = "/usr/local/sbin/playground-ceph"
 	cephTimeout = 5 * time.Minute
 )
@@ -29,7 +30,7 @@ func (r *Room) rackCeph(lower []string) error {
 	if err != nil {
 		return err
 	}
-	p := plan{Name: cephHost, Dir: r.base.path(cephHost), Root: r.opts.Root, Layers: lower, Payload: []string{cephScript},
+	p := plan{Name: cephHost, Dir: r.base.path(cephDisk), Root: r.opts.Root, Layers: lower, Payload: []string{cephScript},
 		Files: []file{{Path: cephScript, Mode: 0o755, Text: script}}, Binds: []bind{{r.base.path("san"), sharedDir, false}}}
 	r.ceph = &machine{number: cephNumber, name: cephHost, plan: p, hub: r.hub, group: newGroup(groupName(r.base.dir, cephHost)), left: func(bool) {}}
 	return nil
