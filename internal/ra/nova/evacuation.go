@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -73,6 +74,9 @@ func (c *Cloud) Evacuate(ctx context.Context, f Failure) (Progress, error) {
 	if len(list) == 0 {
 		return p, nil
 	}
+	if list, err = c.holdInterrupted(ctx, f, list, &p); err != nil {
+		return p, err
+	}
 	chosen, err := c.choice(ctx)
 	if err != nil {
 		return p, err
@@ -85,6 +89,38 @@ func (c *Cloud) Evacuate(ctx context.Context, f Failure) (Progress, error) {
 	})
 	err = c.requestAll(ctx, f, list, &p)
 	return p, err
+}
+
+// holdInterrupted removes from a list the instances that may be running on the destination of a
+// migration, which Nova records as their host only some time after the switchover. They count as
+// pending even if they are not evacuable, because a returning host would resume them.
+func (c *Cloud) holdInterrupted(ctx context.Context, f Failure, list []servers.Server, p *Progress) ([]servers.Server, error) {
+	if !slices.ContainsFunc(list, isMoving) {
+		return list, nil
+	}
+	history, err := c.listMigrations(ctx, "migrations", url.Values{"host": {f.Host.Name}})
+	if err != nil {
+		return nil, err
+	}
+	unsafe := history.findHandovers().filter(func(m migration) bool {
+		return m.source == f.Host.Name && !slices.Contains(f.Fenced, m.destination)
+	})
+	return slices.DeleteFunc(list, func(s servers.Server) bool {
+		i := slices.IndexFunc(unsafe, func(m migration) bool { return m.instance == s.ID })
+		if i < 0 || !isMoving(s) {
+			return false
+		}
+		p.Pending++
+		p.markStuck(s, fmt.Sprintf(`it was migrating and may be running on %s; if "virsh list --all --uuid" shows it there, destroy and undefine it; `+
+			`then run "openstack server set --state error %s"`, unsafe[i].destination, s.ID))
+		return true
+	}), nil
+}
+
+// isMoving reports whether an instance has a task during which a destination starts it. A cold
+// migration changes the instance's host before that, unless it crosses cells.
+func isMoving(s servers.Server) bool {
+	return slices.Contains([]string{"migrating", "resize_migrated", "resize_finish"}, s.TaskState)
 }
 
 // isOnHost is false only if Nova confirms that an instance has left a host.

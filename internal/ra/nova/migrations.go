@@ -73,6 +73,18 @@ func (list migrations) findRebuilds() migrations {
 	})
 }
 
+// findHandovers returns the latest migration of each instance, unless its state rules out a guest
+// on the destination. The source saves the state "running" before it starts a live migration, and
+// "failed" or "cancelled" after the rollback.
+func (list migrations) findHandovers() migrations {
+	harmless := []string{accepted, "queued", "preparing", "failed", "cancelled", "completed"}
+	return list.filter(func(m migration) bool {
+		return m.destination != "" && !slices.Contains(harmless, m.status) && !slices.ContainsFunc(list, func(other migration) bool {
+			return other.instance == m.instance && other.created.After(m.created)
+		})
+	})
+}
+
 // CountUncleaned counts the evacuations from a host that its nova-compute has yet to clean up.
 // Each start of nova-compute closes one record per instance and deletes the local copy of that
 // instance, even if the instance has moved back to the host by then.

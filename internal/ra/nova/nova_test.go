@@ -152,6 +152,48 @@ func TestRebuildOfOwnerIsEvacuated(t *testing.T) {
 	evacuate(t, open(t, c), time.Now(), "2 0 0 0", "compute1")
 }
 
+// newInterruptedCloud returns a failed cloud whose first instance was moving to compute2. The
+// states are those of its migrations, from the oldest.
+func newInterruptedCloud(task string, states ...string) *novatest.Cloud {
+	c := newFailedCloud(2, "compute2", "compute3")
+	c.Instances[0].Task = task
+	for _, status := range states {
+		c.Migrations = append(c.Migrations, &novatest.Migration{Instance: "compute1-1", Source: "compute1", Destination: "compute2",
+			Status: status, Live: true, Created: time.Now(), Updated: time.Now()})
+		age(c, time.Minute)
+	}
+	return c
+}
+
+// An instance that may be running on its destination is not evacuated. Its host is not released
+// either, because nova-compute would resume it there.
+func TestInterruptedMigration(t *testing.T) {
+	const held, evacuated = "1 1 1 0", "2 0 0 0"
+	for _, c := range []struct{ state, image, task, migrations, fenced, want string }{
+		{"active", "", "migrating", "running", "compute1", held},
+		{"active", "", "migrating", "failed running", "compute1", held},
+		{"active", "", "migrating", "error", "compute1", held},
+		{"paused", "", "migrating", "running", "compute1", held},
+		{"active", "unmarked", "migrating", "running", "compute1", held},
+		{"active", "", "resize_migrated", "post-migrating", "compute1", held},
+		{"active", "", "migrating", "running", "compute1 compute2", evacuated},
+		{"active", "", "migrating", "running preparing", "compute1", evacuated},
+		{"active", "", "migrating", "", "compute1", evacuated},
+		{"active", "", "resize_migrating", "migrating", "compute1", evacuated},
+		{"error", "", "", "running", "compute1", evacuated}, // after the remedy
+	} {
+		t.Run(fmt.Sprint(c), func(t *testing.T) {
+			cloud := newInterruptedCloud(c.task, strings.Fields(c.migrations)...)
+			cloud.Instances[0].State, cloud.Instances[0].Image = c.state, c.image
+			cloud.Instances[1].Flavor, cloud.Marked["large"] = "large", c.image != ""
+			p := evacuate(t, open(t, cloud), time.Now(), c.want, strings.Fields(c.fenced)...)
+			if c.want == held && (cloud.Instances[0].Task != c.task || !strings.Contains(p.Stuck[0], "may be running on compute2")) {
+				t.Errorf("task %q, progress %+v", cloud.Instances[0].Task, p)
+			}
+		})
+	}
+}
+
 // If an image or a flavor is marked, only its instances are evacuated.
 func TestEvacuable(t *testing.T) {
 	for _, c := range []struct{ marked, moved string }{{"", "1 2 3"}, {"large", "1"}, {"image7", "2"}, {"large image7", "1 2"}} {
