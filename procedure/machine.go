@@ -95,9 +95,9 @@ func (r *Record) expiry() time.Time {
 
 func (m *machine) elapsed() time.Duration { return m.Now.Sub(m.Cursor.Since) }
 
-// isOverdue does not count the time before this DC took over.
+// isOverdue does not count the time before this DC took over, or before a preparation last made progress.
 func (m *machine) isOverdue(limit time.Duration) bool {
-	return min(m.elapsed(), m.Now.Sub(m.Leading)) > min(limit, m.Timeout)
+	return min(m.elapsed(), m.Now.Sub(m.Leading), m.Now.Sub(m.Cursor.Gained)) > min(limit, m.Timeout)
 }
 
 // ask returns the results of tasks, or requests them and reports false.

@@ -56,6 +56,7 @@ type Work struct {
 type Outcome struct {
 	Waiting  string    `json:",omitempty"` // the task must be repeated
 	Failure  string    `json:",omitempty"` // repeating it would not help
+	Left     int       `json:",omitempty"` // items that a waiting Prepare has yet to move, if it counts them
 	Notes    []string  `json:",omitempty"` // for the report
 	Warnings []Warning `json:",omitempty"` // of an Assess
 }
@@ -73,6 +74,8 @@ type preparing struct {
 	Worked  bool          `json:"worked,omitempty"`    // it waits only for its resources to leave
 	Vacated []string      `json:"vacated,omitempty"`   // resources that are banned from the node
 	Moving  time.Duration `json:"moving_ns,omitempty"` // the longest wait for a service among them
+	Left    int           `json:"left,omitempty"`      // the lowest Outcome.Left of the first
+	Gained  time.Time     `json:"gained,omitzero"`     // when that last fell; limits count from then
 }
 
 func (v survey) listPreparations(list Preparer, node string) []Preparation {
@@ -194,7 +197,7 @@ func (m *machine) prepare() {
 		m.beginDrain()
 		return
 	}
-	c.Pending, c.Worked = c.Pending[1:], false
+	c.Pending, c.Worked, c.Left = c.Pending[1:], false, 0
 	m.enter(checking, m.banVacated()...)
 }
 
@@ -213,10 +216,13 @@ func (m *machine) awaitWork(p Preparation) bool {
 	if r.Error != "" && slices.Contains(t.Work.Accepted, uncheckedKey(p.Name)) {
 		patience = uncheckedPatience
 	}
-	switch why := cmp.Or(r.Error, r.Failure, r.Waiting); {
+	switch c, why := &m.Cursor, cmp.Or(r.Error, r.Failure, r.Waiting); {
 	case why == "":
 		m.note(r.Notes...)
 		return true
+	case why == r.Waiting && r.Left > 0 && (c.Left == 0 || r.Left < c.Left):
+		c.Left, c.Gained = r.Left, m.Now
+		m.store(m.banVacated()...)
 	case patience > 0 && (r.Failure != "" || m.isOverdue(patience)):
 		m.note("could not " + p.Title + ": " + why)
 		return true

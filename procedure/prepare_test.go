@@ -150,6 +150,33 @@ func TestPreparationThatDoesNotSucceed(t *testing.T) {
 	}
 }
 
+func TestProgressExtendsTheTimeout(t *testing.T) {
+	for name, c := range map[string]struct {
+		left  []int // for six minutes each
+		state ops.Progress
+	}{
+		"falling":     {[]int{4, 3, 2, 1}, ops.ProgressPassed},
+		"stalled":     {[]int{4, 3, 3, 3}, ops.ProgressFailed},
+		"fluctuating": {[]int{3, 4, 3, 4, 3}, ops.ProgressFailed},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newApplicationModel(t)
+			m.quick = true
+			m.app.outcome = func(task Task) (Result, bool) {
+				// Work.Since must not move, because workers count failures from then on.
+				i := int(m.now.Sub(task.Work.Since) / (6 * time.Minute))
+				if task.Kind != Prepare || task.ID != "guests" || i >= len(c.left) {
+					return Result{}, false
+				}
+				m.now = m.now.Add(time.Minute)
+				return Result{Outcome: Outcome{Waiting: "a guest is moving", Left: c.left[i]}}, true
+			}
+			m.start(upgrade)
+			m.expect(m.finish(nil), c.state, "")
+		})
+	}
+}
+
 func TestWarningsOfPreparationsNeedForce(t *testing.T) {
 	forced := upgrade
 	forced.Force = true

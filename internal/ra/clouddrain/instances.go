@@ -142,16 +142,20 @@ func (w *Worker) migrateInstances(ctx context.Context, work procedure.Work) (pro
 	if err != nil {
 		return procedure.Outcome{}, err
 	}
-	return poll(ctx, w.wait/3, w.wait, func() (procedure.Outcome, error) { return c.migrateNext(ctx, h) })
+	return poll(ctx, w.wait/3, w.wait, func() (procedure.Outcome, error) {
+		d, err := c.ReadDrain(ctx, h, c.Since)
+		if err != nil {
+			return procedure.Outcome{}, err
+		}
+		out, err := c.migrateNext(ctx, h, d)
+		out.Left = len(d.Guests)
+		return out, err
+	})
 }
 
 // migrateNext moves one instance at a time, as nova-compute does, so that a canceled procedure
 // leaves no queue behind.
-func (c *compute) migrateNext(ctx context.Context, h nova.Host) (procedure.Outcome, error) {
-	d, err := c.ReadDrain(ctx, h, c.Since)
-	if err != nil {
-		return procedure.Outcome{}, err
-	}
+func (c *compute) migrateNext(ctx context.Context, h nova.Host, d nova.Drain) (procedure.Outcome, error) {
 	node, left := c.Nodes[0], describeStates(d.Guests)
 	blocker, _ := c.findBlocker(h)
 	if i := slices.IndexFunc(d.Guests, func(g nova.Guest) bool { return g.Task == "migrating" }); i >= 0 {
@@ -190,7 +194,8 @@ func (c *compute) migrateNext(ctx context.Context, h nova.Host) (procedure.Outco
 	case blocker != "": // Nova may only have missed some reports
 		return waiting("%s", describeLeft(node, next, blocker)), nil
 	}
-	if err = c.Migrate(ctx, next[0]); errors.Is(err, nova.ErrNotMigratable) {
+	err := c.Migrate(ctx, next[0])
+	if errors.Is(err, nova.ErrNotMigratable) {
 		return failure(node, next[0], err.Error()), nil
 	}
 	return waiting("%s is migrating; %d left", next[0], len(d.Guests)), err

@@ -71,6 +71,9 @@ func TestInstancesLeaveOneAtATime(t *testing.T) {
 	h := newDrainedHost(t)
 	h.Rebuild, h.Instances[1].State = time.Hour, "paused"
 	h.expect(procedure.Prepare, "waiting: c1-1 (c1-1) is migrating; 2 left")
+	if left := h.repeat(procedure.Prepare).Left; left != 2 {
+		t.Errorf("%d left, want 2", left)
+	}
 	h.Change(func() {
 		if h.Rebuild = 0; len(h.Migrations) != 1 || h.Hosts["c1"].Reason != nova.MaintenanceReason {
 			t.Errorf("%d migrations, host %+v", len(h.Migrations), h.Hosts["c1"])
