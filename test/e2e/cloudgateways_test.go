@@ -40,7 +40,8 @@ func TestDrainGateways(t *testing.T) {
 	}
 	const (
 		places = `for p in port group alone; do ovn-sbctl get Chassis "$(ovn-sbctl --bare --columns=chassis find Port_Binding logical_port=cr-lrp-$p)" name 2>&1; done | xargs`
-		rows   = `for t in Gateway_Chassis HA_Chassis; do ovn-nbctl --bare --columns=priority,external_ids find $t chassis_name=chassis1; done | grep . | sort | xargs`
+		rows   = `for t in Gateway_Chassis HA_Chassis; do ovn-nbctl --bare --columns=priority find $t chassis_name=chassis1; done | grep . | sort | xargs`
+		saved  = `for t in Logical_Router_Port HA_Chassis_Group; do ovn-nbctl --bare --columns=external_ids list $t; done | xargs echo saved:`
 		home   = "chassis1 chassis1 chassis1"
 	)
 	g.says(t, 2*time.Minute, "node1", home, places)
@@ -54,15 +55,24 @@ func TestDrainGateways(t *testing.T) {
 		}
 	}
 	perform(procedure.Restore, "gateways", false)
-	g.says(t, time.Second, "node1", "0 0 1 mainstay:priority=3 mainstay:priority=32767", rows)
+	g.says(t, time.Second, "node1", "1 1 32765", rows)
+	g.says(t, time.Second, "node1", "saved: mainstay:rank:gw1=1 mainstay:rank:gw1=1", saved)
 	perform(procedure.Restore, "gateways", true)
 	g.says(t, time.Minute, "node1", home, places)
 	g.says(t, time.Second, "node1", "1 3 32767", rows)
 
 	perform(procedure.Prepare, "gateways", true)
-	g.sh(t, "node1", "ovn-nbctl lrp-set-gateway-chassis lrp-port chassis2 3 -- lrp-set-gateway-chassis lrp-port chassis3 2 -- lrp-set-gateway-chassis lrp-port chassis1 1") // as Neutron reschedules
+	// What Neutron does when ovn-controller stops, and when it starts again.
+	g.sh(t, "node1", "ovn-nbctl lrp-del-gateway-chassis lrp-port chassis1 -- ha-chassis-group-remove-chassis group chassis1")
+	task, _ := json.Marshal(procedure.Task{Kind: procedure.Restore, Work: &procedure.Work{Name: "gateways", Nodes: []string{"gw1"}, InService: true, Since: time.Now().Add(time.Hour)}})
+	if out, err := g.ExecInput(g.ctx, "node1", task, "mainstay", "openstack", "drain"); err != nil || !strings.Contains(string(out), `"Waiting":"Neutron has not added`) {
+		t.Errorf("the restoration does not wait for Neutron: %v: %s", err, out)
+	}
+	g.sh(t, "node1", "ovn-nbctl lrp-set-gateway-chassis lrp-port chassis1 1 -- ha-chassis-group-add-chassis group chassis1 32765")
 	perform(procedure.Restore, "gateways", true)
-	g.says(t, time.Second, "node1", "1 1 32767", rows)
+	g.says(t, time.Second, "node1", "1 3 32767", rows)
+	g.says(t, time.Second, "node1", "saved:", saved)
+	g.says(t, time.Minute, "node1", home, places)
 
 	const states = "cat /run/gateways/qrouter-1/state /run/gateways/backup/state 2>&1 | xargs"
 	g.says(t, time.Minute, "node1", "primary backup", states)

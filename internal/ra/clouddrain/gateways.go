@@ -11,22 +11,28 @@ import (
 	"mainstay/procedure"
 )
 
-// A drained chassis gets priority 0, below all that Neutron assigns, and its row keeps the former
-// priority under savedPriority. Neutron preserves the order when it reschedules a port.
-const savedPriority = "mainstay:priority"
+const (
+	// rankPrefix and a node's name are the key under which a ranking keeps the former rank of a drained
+	// chassis. The chassis's own row would not do: Neutron deletes it when ovn-controller stops, and
+	// adds a new one in the last place when it starts.
+	rankPrefix = "mainstay:rank:"
+	// rejoinWait is how long Neutron may take to add those rows.
+	rejoinWait = time.Minute
+)
 
 // candidate is a row of Gateway_Chassis or HA_Chassis.
 type candidate struct {
 	ID       references `json:"_uuid"`
 	Chassis  string     `json:"chassis_name"`
 	Priority int
-	IDs      stringMap `json:"external_ids"`
 }
 
 // ranking is a router port or an HA chassis group, with the chassis that may host it.
 type ranking struct {
-	name, table string
-	candidates  []candidate
+	id, name              string
+	table, candidateTable string
+	externalIDs           stringMap
+	candidates            []candidate // from the highest priority, which is rank 1
 }
 
 // chassis is a row of the southbound database.
@@ -42,16 +48,18 @@ type network struct {
 }
 
 func (w *Worker) readNetwork(ctx context.Context) (n network, err error) {
-	tables := [2]string{"Gateway_Chassis", "HA_Chassis"}
+	tables, ownerTables := [2]string{"Gateway_Chassis", "HA_Chassis"}, [2]string{"Logical_Router_Port", "HA_Chassis_Group"}
 	var rows [2][]candidate
 	var owners [2][]struct {
+		ID       references `json:"_uuid"`
+		IDs      stringMap  `json:"external_ids"`
 		Name     string
 		Gateways references `json:"gateway_chassis"`
 		Members  references `json:"ha_chassis"`
 	}
-	columns := []string{"chassis_name", "priority", "external_ids"}
+	columns := []string{"chassis_name", "priority"}
 	err = transact(ctx, w.northbound, "OVN_Northbound", []operation{selectRows(tables[0], nil, columns...), selectRows(tables[1], nil, columns...),
-		selectRows("Logical_Router_Port", nil, "name", "gateway_chassis"), selectRows("HA_Chassis_Group", nil, "name", "ha_chassis")},
+		selectRows(ownerTables[0], nil, "name", "external_ids", "gateway_chassis"), selectRows(ownerTables[1], nil, "name", "external_ids", "ha_chassis")},
 		&rows[0], &rows[1], &owners[0], &owners[1])
 	if err != nil {
 		return n, err
@@ -62,10 +70,11 @@ func (w *Worker) readNetwork(ctx context.Context) (n network, err error) {
 			byID[c.ID.first()] = c
 		}
 		for _, owner := range owners[i] {
-			r := ranking{name: owner.Name, table: table}
+			r := ranking{id: owner.ID.first(), name: owner.Name, table: ownerTables[i], candidateTable: table, externalIDs: owner.IDs}
 			for _, id := range slices.Concat(owner.Gateways, owner.Members) {
 				r.candidates = append(r.candidates, byID[id])
 			}
+			slices.SortStableFunc(r.candidates, func(a, b candidate) int { return b.Priority - a.Priority })
 			n.rankings = append(n.rankings, r)
 		}
 	}
@@ -89,28 +98,19 @@ func (n network) findChassis(node string) (chassis, bool) {
 	return chassis{}, false
 }
 
-// split returns the row of a chassis, if the ranking has one, and the other rows.
-func (r ranking) split(c chassis) (own *candidate, others []candidate) {
-	for _, x := range r.candidates {
-		if x.Chassis == c.Name {
-			own = &x
-		} else {
-			others = append(others, x)
-		}
-	}
-	return own, others
+// findRank returns 0 for a chassis that is not a candidate.
+func (r ranking) findRank(c chassis) int {
+	return 1 + slices.IndexFunc(r.candidates, func(x candidate) bool { return x.Chassis == c.Name })
 }
 
-func (n network) hasSuccessor(others []candidate) bool {
-	return slices.ContainsFunc(others, func(x candidate) bool {
-		return x.Priority > 0 && slices.ContainsFunc(n.chassis, func(c chassis) bool { return c.Name == x.Chassis })
-	})
+func (n network) hasSuccessor(r ranking, leaving chassis) bool {
+	return slices.ContainsFunc(n.chassis, func(c chassis) bool { return c.Name != leaving.Name && r.findRank(c) > 0 })
 }
 
 // listStranded names the rankings that no other chassis can take over.
 func (n network) listStranded(c chassis) (names []string) {
 	for _, r := range n.rankings {
-		if own, others := r.split(c); own != nil && !n.hasSuccessor(others) {
+		if r.findRank(c) > 0 && !n.hasSuccessor(r, c) {
 			names = append(names, r.name)
 		}
 	}
@@ -118,16 +118,33 @@ func (n network) listStranded(c chassis) (names []string) {
 	return names
 }
 
-// setPriority changes nothing if the row's priority has changed since it was read. An empty saved
-// priority deletes the note.
-func setPriority(table string, c candidate, priority int, saved string) []operation {
-	mutations := []any{[]any{"external_ids", "delete", savedPriority}}
-	if saved != "" {
-		mutations = append(mutations, []any{"external_ids", "insert", []any{"map", [][2]string{{savedPriority, saved}}}})
+// move changes the rank of a candidate, and fails if a priority has changed since it was read. The
+// new priorities count down from the highest, because Neutron adds a chassis below the lowest.
+func (r ranking) move(from, to int) (operations []operation) {
+	if to = min(max(to, 1), len(r.candidates)); from == to {
+		return nil
 	}
-	where := []any{[]any{"_uuid", "==", []string{"uuid", c.ID.first()}}, []any{"priority", "==", c.Priority}}
-	return []operation{{"op": "mutate", "table": table, "where": where, "mutations": mutations},
-		{"op": "update", "table": table, "where": where, "row": map[string]int{"priority": priority}}}
+	order := slices.Insert(slices.Delete(slices.Clone(r.candidates), from-1, from), to-1, r.candidates[from-1])
+	highest := max(r.candidates[0].Priority, len(order))
+	for i, c := range order {
+		where := whereID(c.ID.first())
+		operations = append(operations,
+			operation{"op": "wait", "table": r.candidateTable, "where": where, "timeout": 0, "until": "==",
+				"columns": []string{"priority"}, "rows": []any{map[string]int{"priority": c.Priority}}},
+			operation{"op": "update", "table": r.candidateTable, "where": where, "row": map[string]int{"priority": highest - i}})
+	}
+	return operations
+}
+
+// saveRank keeps a rank that is already saved.
+func (r ranking) saveRank(node string, rank int) operation {
+	return r.mutateIDs("insert", []any{"map", [][2]string{{rankPrefix + node, strconv.Itoa(rank)}}})
+}
+
+func (r ranking) forgetRank(node string) operation { return r.mutateIDs("delete", rankPrefix+node) }
+
+func (r ranking) mutateIDs(mutator string, value any) operation {
+	return operation{"op": "mutate", "table": r.table, "where": whereID(r.id), "mutations": []any{[]any{"external_ids", mutator, value}}}
 }
 
 func (w *Worker) assessGateways(ctx context.Context, work procedure.Work) (out procedure.Outcome, err error) {
@@ -151,10 +168,9 @@ func (w *Worker) moveGateways(ctx context.Context, work procedure.Work) (procedu
 	var operations []operation
 	var moved []string
 	for _, r := range n.rankings {
-		if own, others := r.split(c); own != nil && n.hasSuccessor(others) {
-			if moved = append(moved, r.name); own.Priority > 0 {
-				operations = append(operations, setPriority(r.table, *own, 0, strconv.Itoa(own.Priority))...)
-			}
+		if rank := r.findRank(c); rank > 0 && n.hasSuccessor(r, c) {
+			moved = append(moved, r.name)
+			operations = append(append(operations, r.saveRank(work.Nodes[0], rank)), r.move(rank, len(r.candidates))...)
 		}
 	}
 	if err := transact(ctx, w.northbound, "OVN_Northbound", operations); err != nil {
@@ -198,29 +214,39 @@ func (w *Worker) checkBindings(ctx context.Context, c chassis, rankings []string
 	return procedure.Outcome{}, err
 }
 
-// restoreGateways keeps the priorities that Neutron or an operator has assigned in the meantime.
+// restoreGateways returns the chassis to its former ranks, as soon as Neutron has added it again.
 func (w *Worker) restoreGateways(ctx context.Context, work procedure.Work) (procedure.Outcome, error) {
 	n, err := w.readNetwork(ctx)
-	c, ok := n.findChassis(work.Nodes[0])
-	if err != nil || !ok { // Neutron deletes the rows of a chassis that has left
+	if err != nil {
 		return procedure.Outcome{}, err
 	}
+	node, isPatient := work.Nodes[0], time.Since(work.Since) < rejoinWait
+	c, isRegistered := n.findChassis(node)
 	var operations []operation
+	var missing []string
 	for _, r := range n.rankings {
-		own, others := r.split(c)
-		if own == nil || own.IDs[savedPriority] == "" {
-			continue
+		saved, err := strconv.Atoi(r.externalIDs[rankPrefix+node])
+		switch rank := r.findRank(c); {
+		case err != nil: // no rank is saved
+		case !work.InService:
+			return procedure.Outcome{Notes: []string{"the gateways of " + node + " stay on the other chassis until it is patched again"}}, nil
+		case isRegistered && rank > 0:
+			operations = append(append(operations, r.forgetRank(node)), r.move(rank, saved)...)
+		default:
+			if missing = append(missing, r.name); !isPatient {
+				operations = append(operations, r.forgetRank(node))
+			}
 		}
-		priority, err := strconv.Atoi(own.IDs[savedPriority])
-		if err != nil || own.Priority != 0 || slices.ContainsFunc(others, func(x candidate) bool { return x.Priority == priority }) {
-			priority = own.Priority
-		}
-		operations = append(operations, setPriority(r.table, *own, priority, "")...)
 	}
-	if len(operations) > 0 && !work.InService {
-		return procedure.Outcome{Notes: []string{"the gateways of " + work.Nodes[0] + " stay on the other chassis until it is patched again"}}, nil
+	if err := transact(ctx, w.northbound, "OVN_Northbound", operations); err != nil || len(missing) == 0 {
+		return procedure.Outcome{}, err
 	}
-	return procedure.Outcome{}, transact(ctx, w.northbound, "OVN_Northbound", operations)
+	slices.Sort(missing)
+	why := "Neutron has not added the chassis of " + node + " to " + listSome(missing) + " again"
+	if isPatient {
+		return procedure.Outcome{Waiting: why}, nil
+	}
+	return procedure.Outcome{Notes: []string{why}}, nil
 }
 
 // handOverRouters needs no restoration, because HA routers do not preempt.

@@ -55,6 +55,8 @@ func selectRows(table string, where []any, columns ...string) operation {
 	return operation{"op": "select", "table": table, "where": append([]any{}, where...), "columns": append(columns, "_uuid")}
 }
 
+func whereID(id string) []any { return []any{[]any{"_uuid", "==", []string{"uuid", id}}} }
+
 // references is a column with any number of UUIDs.
 type references []string
 
