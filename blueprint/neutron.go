@@ -163,7 +163,10 @@ func dropLauncher(defaults *ini, launcher string) {
 // a takeover by 0.2 s, which leaves time to hear from the node before.
 func (s *site) runL3Agent() []File {
 	rank := slices.IndexFunc(s.Nodes, func(n Node) bool { return n.Name == s.node.Name })
-	return s.launchAgent(l3AgentLauncher, "neutron-l3-agent", strings.Replace(l3Launcher, "PRIORITY = 50", fmt.Sprint("PRIORITY = ", 250-50*(rank%5)), 1))
+	// The script patches only the version that it was written for, in case the package is upgraded first.
+	version := fmt.Sprint(int(s.release()) - neutronBehindNova)
+	adapt := strings.NewReplacer("PRIORITY = 50", fmt.Sprint("PRIORITY = ", 250-50*(rank%5)), "neutron-21.", "neutron-"+version+".", "Neutron 21", "Neutron "+version)
+	return s.launchAgent(l3AgentLauncher, "neutron-l3-agent", adapt.Replace(l3Launcher))
 }
 
 // runsNeutronServer reports whether a file selects the program as runNeutronServer does.

@@ -46,10 +46,10 @@ func TestFindReleases(t *testing.T) {
 
 // TestNeutronUpgrade checks that an upgraded node keeps nothing of the launchers.
 func TestNeutronUpgrade(t *testing.T) {
-	zed, epoxy := parseFor(t, Zed, Example), parseFor(t, Epoxy, Example)
+	zed, newer := parseFor(t, Zed, Example), parseFor(t, Epoxy+1, Example)
 	old := generateOver(zed, Machine{}, nil)
-	upgraded := generateOver(epoxy, Machine{}, old)
-	for _, f := range epoxy.Files(epoxy.Nodes[0], Secrets{}, Machine{}) {
+	upgraded := generateOver(newer, Machine{}, old)
+	for _, f := range newer.Files(newer.Nodes[0], Secrets{}, Machine{}) {
 		if f.Obsolete {
 			delete(old, f.Path)
 		}
@@ -62,12 +62,19 @@ func TestNeutronUpgrade(t *testing.T) {
 	if text := upgraded["/etc/default/neutron-server"]; !strings.Contains(text, "--http-socket 10.0.0.11:9696 --ini /etc/neutron/neutron-api-uwsgi.ini") || strings.Contains(text, "PYARGV") {
 		t.Errorf("the API does not run in uWSGI:\n%s", text)
 	}
-	if strings.Contains(zed.Cluster(true), "periodic") || !strings.Contains(epoxy.Cluster(true), "clone neutron-periodic-workers-clone") {
+	if strings.Contains(zed.Cluster(true), "periodic") || !strings.Contains(newer.Cluster(true), "clone neutron-periodic-workers-clone") {
 		t.Error("only the newer release needs separate periodic workers")
 	}
 	isLauncher := func(s string) bool { return strings.Contains(s, "launcher") }
-	if !slices.ContainsFunc(zed.Workarounds(), isLauncher) || slices.ContainsFunc(epoxy.Workarounds(), isLauncher) {
-		t.Errorf("workarounds: %q and %q", zed.Workarounds(), epoxy.Workarounds())
+	if !slices.ContainsFunc(zed.Workarounds(), isLauncher) || slices.ContainsFunc(newer.Workarounds(), isLauncher) {
+		t.Errorf("workarounds: %q and %q", zed.Workarounds(), newer.Workarounds())
+	}
+}
+
+// Neutron 26 has the same defects in its HA routers as Neutron 21.
+func TestL3LauncherMatchesRelease(t *testing.T) {
+	if text := generateOver(parseFor(t, Epoxy, Example), Machine{}, nil)[launcherDir+"neutron-l3-agent"]; !strings.Contains(text, "/neutron-26.*") {
+		t.Errorf("the launcher would not patch Neutron 26:\n%s", text)
 	}
 }
 
