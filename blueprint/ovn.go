@@ -153,6 +153,9 @@ WantedBy=multi-user.target
 [Service]
 Type=oneshot
 ExecStart=/usr/bin/ovs-vsctl --no-wait --timeout=30 set Open_vSwitch . ` + options + `
+# Nova plugs its ports through this socket.
+ExecStart=/bin/sh -c 'ovs-vsctl get-manager | grep -q ^ptcp:6640 || \
+  ovs-vsctl --no-wait -- --id=@m create Manager target=ptcp\\\\:6640\\\\:127.0.0.1 -- add Open_vSwitch . manager_options @m'
 # At boot, BFD would attract traffic before ovn-controller has installed any flows. It enables BFD again.
 ExecStart=/bin/sh -c 'systemctl --quiet is-active ovn-controller || ovs-vsctl --bare --columns=name find Interface type=geneve | \
   xargs -r printf " -- remove Interface %%s bfd enable" | xargs -r ovs-vsctl --no-wait'

@@ -21,6 +21,9 @@ func TestOVNReplacesAgents(t *testing.T) {
 	if bundle := fmt.Sprint(c.ComputeBundle(c.Computes[0], Secrets{})); !strings.Contains(bundle, "ovn-encap-ip=10.0.0.21") || strings.Contains(bundle, "as-gw") {
 		t.Errorf("a compute node must be a chassis, but no gateway: %s", bundle)
 	}
+	if !strings.Contains(everything, "create Manager") {
+		t.Error("nothing opens the socket through which Nova plugs its ports")
+	}
 	files := generateOver(c, Machine{}, map[string]string{ // as Debian installs them, plus an operator's additions
 		neutronConf: "[DEFAULT]\nservice_plugins = router,metering,qos,trunk\n",
 		ml2Conf:     "[ml2]\ntype_drivers = flat,vlan,vxlan\ntenant_network_types = vxlan\nmechanism_drivers = openvswitch,l2population\n"})
