@@ -34,3 +34,11 @@ func (k Kind) namespacePrefixes() []string {
 	}
 	return []string{"qdhcp-"}
 }
+
+// portPrefixes returns how the names of the agent's switch ports begin.
+func (k Kind) portPrefixes() []string {
+	if k == L3 {
+		return []string{"qr-", "qg-", "ha-", "sg-", "fg-"}
+	}
+	return []string{"tap"}
+}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -26,6 +27,9 @@ const namespaceDir = "/run/netns"
 // needs no Neutron server. An error means that an address may still be active on this node;
 // harmless leftovers are only reported to log.
 func RemoveNamespaces(ctx context.Context, kind Kind, log io.Writer) error {
+	if err := deleteSwitchPorts(ctx, listOrphanedPorts(ctx, kind, isDownHere)); err != nil {
+		fmt.Fprintln(log, err)
+	}
 	paths, err := listNamespaces(kind)
 	if err != nil || len(paths) == 0 {
 		return err
@@ -202,6 +206,22 @@ func disableInterfaces(path string) ([]string, error) {
 		}
 	}
 	return ports, nil
+}
+
+// listOrphanedPorts returns the agent's ports from before a reboot, which Open vSwitch restores
+// outside their namespaces. The ports of instances have similar names, but are not internal.
+func listOrphanedPorts(ctx context.Context, kind Kind, isOrphaned func(name string) bool) []string {
+	// Without Open vSwitch, there are none.
+	out, _ := exec.CommandContext(ctx, "ovs-vsctl", "--timeout=10", "--bare", "--columns=name", "find", "Interface", "type=internal", "external_ids:iface-status=active").Output()
+	return slices.DeleteFunc(strings.Fields(string(out)), func(name string) bool {
+		return !slices.ContainsFunc(kind.portPrefixes(), func(prefix string) bool { return strings.HasPrefix(name, prefix) }) || !isOrphaned(name)
+	})
+}
+
+// isDownHere reports whether an interface is in this network namespace, and down.
+func isDownHere(name string) bool {
+	link, err := net.InterfaceByName(name)
+	return err == nil && link.Flags&net.FlagUp == 0
 }
 
 func deleteSwitchPorts(ctx context.Context, ports []string) error {
