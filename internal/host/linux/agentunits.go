@@ -22,7 +22,7 @@ func NewUnits(log *slog.Logger) (u *Units, ok bool) {
 	if _, err := os.Stat(runtimeUnits); err != nil {
 		return nil, false
 	}
-	return &Units{&units{dir: runtimeUnits, own: daemonUnit, log: log}}, true
+	return &Units{&units{dir: runtimeUnits, own: daemonUnit, log: log, sharesReloads: true}}, true
 }
 
 // Act carries out "start", "stop" or "status" and returns what systemd says: of a

@@ -20,6 +20,8 @@ type units struct {
 	own  string // unit of the daemon
 	log  *slog.Logger
 
+	sharesReloads bool // with other processes
+
 	changes sync.Mutex
 	ours    map[string]bool // the units that this daemon runs
 	guarded map[string]bool // those whose main process is waited for
@@ -154,7 +156,15 @@ func (u *units) reload(ctx context.Context, m *manager) error {
 	u.changes.Lock()
 	all := u.changed
 	u.changes.Unlock()
-	err := m.ask(context.WithoutCancel(ctx), func(ctx context.Context, conn *dbus.Conn) error { return conn.ReloadContext(ctx) })
+	reload := func() error {
+		return m.ask(context.WithoutCancel(ctx), func(ctx context.Context, conn *dbus.Conn) error { return conn.ReloadContext(ctx) })
+	}
+	var err error
+	if u.sharesReloads {
+		err = shareReload(filepath.Join(u.dir, reloadRecord), monotonicNanoseconds(), reload)
+	} else {
+		err = reload()
+	}
 	if err == nil {
 		u.read = all
 	}
