@@ -27,14 +27,19 @@ func recommendedCloud() playground.Options {
 	return playground.Options{Services: "keystone barbican glance placement neutron nova cinder", OVN: true, Ceph: true, TLS: "public"}
 }
 
-// TestTempest runs Tempest's smoke tests before and after a controller's power cut. A secret in
-// Barbican must outlive that controller, too.
-func TestTempest(t *testing.T) { checkWithTempest(t, openCloud(t, recommendedCloud())) }
+// TestTempest runs Tempest's smoke tests against a healthy cloud.
+func TestTempest(t *testing.T) {
+	g := openCloud(t, recommendedCloud())
+	g.prepareTempest(t, "node2")
+	g.runTempest(t, "node2")
+}
 
-func checkWithTempest(t *testing.T, g *rig) {
+// TestTempestAfterCut runs them while a controller is off. A secret in Barbican must outlive that
+// controller, too.
+func TestTempestAfterCut(t *testing.T) {
 	const client, victim = "node2", "node1" // the first node is the database's writer
+	g := openCloud(t, recommendedCloud())
 	g.prepareTempest(t, client)
-	g.runTempest(t, client)
 	secret := g.storeSecret(t, "s3cret")
 	g.runLong(t, client, "mainstay resource move vip "+victim+" || true; mainstay resource clear vip")
 	g.cutPower(t, victim)
@@ -48,10 +53,10 @@ func checkWithTempest(t *testing.T, g *rig) {
 	}
 }
 
-// runLong runs a shell command as the cloud's administrator, and allows it a quarter of an hour.
+// runLong runs a shell command as the cloud's administrator, and allows it 20 minutes.
 func (g *rig) runLong(t *testing.T, node, command string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(g.ctx, 15*time.Minute)
+	ctx, cancel := context.WithTimeout(g.ctx, 20*time.Minute)
 	defer cancel()
 	out, err := g.Exec(ctx, node, "/bin/sh", "-ec", "exec 2>&1; . "+blueprint.Credentials+"; "+command)
 	if err != nil {
@@ -97,6 +102,9 @@ func (g *rig) runTempest(t *testing.T, node string) {
 	t.Helper()
 	out := g.runLong(t, node, `cd /root/tempest; tempest run --concurrency 3 --exclude-list /root/exclusions.txt `+
 		`--regex '^tempest\.(api\.(identity|image|network|volume|compute)|scenario)\..*\[.*\bsmoke\b'`)
+	if strings.Contains(out, "missing Worker") { // Tempest exits with 0 even so
+		t.Error("a worker of Tempest has died")
+	}
 	for _, api := range []string{"identity", "image", "network", "volume", "compute"} {
 		if !regexp.MustCompile(`tempest\.api\.` + api + `\..* ok\n`).MatchString(out) {
 			t.Errorf("no %s test has passed", api)

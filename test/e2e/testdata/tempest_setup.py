@@ -36,6 +36,9 @@ flavor_ref_alt = {flavors[1].id}
 public_network_id = {network.id}
 floating_network_name = public
 
+[network-feature-enabled]
+api_extensions = {",".join(extension.alias for extension in cloud.network.extensions())}
+
 [volume]
 catalog_type = volumev3
 
