@@ -56,6 +56,9 @@ func (s Secrets) inFile(name string) string { return strings.ReplaceAll(s.Of(nam
 // Passwords reads the operator's own: lines "NAME: PASSWORD".
 func (c *Cloud) Passwords(text []byte, file string) (map[string]string, []conf.Problem) {
 	root, problems := conf.Outline(text, file)
+	for i := range problems { // the parser would quote the line
+		problems[i].Key, problems[i].Msg, problems[i].Remedy = "", "cannot parse this line as a key or a section", "use NAME: PASSWORD"
+	}
 	known := []string{"admin", "rabbitmq", "erlang"}
 	for _, s := range services() {
 		if known = append(known, s.secrets...); c.Has(s.name) {
@@ -69,6 +72,9 @@ func (c *Cloud) Passwords(text []byte, file string) (map[string]string, []conf.P
 		}
 		switch {
 		case !slices.Contains(known, p.Name):
+			if strings.ContainsAny(p.Name, " \t=") { // the name includes a part of the password
+				p.Name = ""
+			}
 			bad("unknown password name", "valid names are "+strings.Join(known, ", "))
 		case len(p.Value) < 8 || strings.ContainsFunc(p.Value, func(r rune) bool { return r <= ' ' || r > '~' || strings.ContainsRune("'\"`\\", r) }):
 			bad("the password is too short or contains characters that some services cannot parse", "use at least 8 printable ASCII characters, without spaces, quotes or backslashes")

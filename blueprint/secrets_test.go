@@ -1,0 +1,16 @@
+package blueprint
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestMalformedPasswordsStayHidden(t *testing.T) {
+	for _, line := range []string{"admin=Hunter2secret", "admin Hunter2secret", "admin Hunter2:secret", "admin=Hunter2:secret"} {
+		_, problems := parseFor(t, Epoxy, Example).Passwords([]byte(line+"\n"), "passwords")
+		if text := fmt.Sprint(problems); len(problems) == 0 || strings.Contains(text, "Hunter2") {
+			t.Errorf("%s: %s", line, text)
+		}
+	}
+}
