@@ -161,6 +161,9 @@ func (c *Cloud) UseCeph(access CephAccess) (CephAccess, []conf.Problem) {
 	if access.fsid() == "" {
 		problems = append(problems, c.problemAt(conf.Error, "ceph", "list a file with the output of \"ceph config generate-minimal-conf\"", "none of the files has a valid fsid in its section [global]"))
 	}
+	if global := access.Options["global"]; access.fsid() != "" && global["mon_host"]+global["mon_dns_srv_name"]+access.Options["client"]["mon_host"] == "" {
+		problems = append(problems, c.problemAt(conf.Error, "ceph", "list a file with the output of \"ceph config generate-minimal-conf\"", "none of the files sets mon_host or mon_dns_srv_name"))
+	}
 	for _, use := range c.listPoolUses() {
 		user := cmp.Or(use.pool.User, access.chooseUser(use.users), use.users[len(use.users)-1])
 		if access.Keys[user] == "" {

@@ -63,8 +63,8 @@ func neutron(s *site) []File {
 	return slices.Concat(s.runNeutronServer(), s.launchAgent(dhcpAgentLauncher, "neutron-dhcp-agent", dhcpLauncher), s.topology().routerFiles(s), []File{
 		s.neutronServerFile(unset(in("DEFAULT", "service_plugins", "router")), s.topology().routerSettings()),
 		lines(metadataConf, "root:neutron", 0o640, " = ", s.metadataSettings()),
-		lines(ml2Conf, "root:neutron", 0o640, " = ", unset(in("ml2", "type_drivers", "flat,vxlan", "tenant_network_types", "vxlan",
-			"mechanism_drivers", "openvswitch,l2population")), unset(in("ml2_type_vxlan", "vni_ranges", "1:1000"))),
+		keepBackend(lines(ml2Conf, "root:neutron", 0o640, " = ", unset(in("ml2", "type_drivers", "flat,vxlan", "tenant_network_types", "vxlan",
+			"mechanism_drivers", "openvswitch,l2population")), unset(in("ml2_type_vxlan", "vni_ranges", "1:1000")))),
 		lines(switchAgentConf, "root:neutron", 0o640, " = ", s.switchAgentSettings())})
 }
 

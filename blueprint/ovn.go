@@ -1,6 +1,7 @@
 package blueprint
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -74,6 +75,18 @@ func (c *Cloud) CheckNetwork(root *cib.Elem) []conf.Problem {
 		return []conf.Problem{c.problemAt(conf.Error, "network", "use Debian 13, or delete this line", "OVN requires OpenStack %s or later, but %s is installed", Epoxy, c.Release)}
 	}
 	return nil
+}
+
+// keepBackend guards an image or an adopted cloud, whose backend no CIB shows. Debian's own file
+// selects the agents, so only a file with OVN's databases tells anything.
+func keepBackend(ml2 File) File {
+	ml2.guard = func(have string) error {
+		if servers, _ := ReadOption(have, "ovn", "ovn_nb_connection"); servers != "" {
+			return errors.New("the node is configured for OVN\n  remedy: add \"network: ovn\" to the description")
+		}
+		return nil
+	}
+	return ml2
 }
 
 // listRemotes returns the addresses of a database's servers.

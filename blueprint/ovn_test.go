@@ -2,6 +2,7 @@ package blueprint
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -40,6 +41,13 @@ func TestOVNReplacesAgents(t *testing.T) {
 		if text != files[path] {
 			t.Errorf("a second apply changes %s", path)
 		}
+	}
+}
+
+func TestImageKeepsOVN(t *testing.T) {
+	have, agents := generateOver(parseFor(t, Epoxy, withOVN), Machine{}, nil), parseFor(t, Epoxy, Example)
+	if !slices.ContainsFunc(agents.Files(agents.Nodes[0], Secrets{}, Machine{}), func(f File) bool { return f.CheckChange(have[f.Path]) != nil && f.Path == ml2Conf }) {
+		t.Error("the agents would be configured beside OVN")
 	}
 }
 

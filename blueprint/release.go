@@ -25,7 +25,7 @@ const (
 func (r Release) String() string {
 	switch {
 	case r < Zed:
-		return fmt.Sprintf("with Nova %d", int(r))
+		return "Yoga or earlier"
 	case r == Zed:
 		return "Zed"
 	}

@@ -64,7 +64,7 @@ func (dep *Deployer) readCephFiles(names []string, stored blueprint.CephAccess) 
 		}
 	}
 	if len(missing) > 0 && !dep.remote {
-		dep.Warnf("this node does not have %s; keeping the Ceph settings and keys that the cluster has", strings.Join(missing, ", "))
+		dep.Warnf("this node does not have %s; keeping the Ceph settings and keys that the cluster has, except those that the other files set", strings.Join(missing, ", "))
 	}
 	for _, name := range names {
 		if slices.Contains(missing, name) {
