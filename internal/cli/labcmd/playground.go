@@ -46,7 +46,7 @@ func (a *app) playgroundCommand() *cobra.Command {
 	f.StringVar(&o.Engine, "engine", "ring", "membership and messaging layer: ring (built-in) or corosync (must be installed)")
 	f.BoolVar(&o.Plain, "plain", false, "start nodes without the database and the proxy")
 	f.StringVar(&o.Scenario, "scenario", "", "predefined workload instead of CONFIG: openstack (control plane with identity, images, database and message broker) or drbd (MySQL on DRBD in two virtual machines)")
-	f.BoolVar(&o.Full, "full", false, "with --scenario openstack, add Placement, Nova, Neutron and Cinder (needs 12 GiB, and about 15 minutes on two cores)")
+	f.BoolVar(&o.Full, "full", false, "with --scenario openstack, add Placement, Nova, Neutron and Cinder (needs 12 GiB, and about 12 minutes on two cores)")
 	f.StringVar(&o.Services, "services", "", "with --scenario openstack, the services to deploy, as in a cloud description (default \"keystone,glance\")")
 	f.StringVar(&o.TLS, "tls", "", "with --scenario openstack, add a public address and serve TLS on it (public) or on both addresses (all)")
 	f.BoolVar(&o.OVN, "ovn", false, "with --scenario openstack and Neutron, use OVN instead of Neutron's agents (requires a Debian 13 --root)")
