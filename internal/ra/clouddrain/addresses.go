@@ -18,7 +18,7 @@ import (
 )
 
 // An address can move without loss only while no client is connected to it. So new connections are
-// held back, and the others end. If that takes too long, the clients are let in again for a while.
+// held back, and the others end. If that takes too long, new connections are accepted again for a while.
 const (
 	// holdLimit is how long clients are held back for the requests in progress.
 	holdLimit = 4 * time.Second

@@ -70,8 +70,8 @@ func (r *resource) awaitStart(ctx context.Context, h healthCheck) error {
 }
 
 // awaitHealth gives the service half of a monitor's time to answer: a broker or a database that
-// moves to another node is away for seconds, and clients connect again by themselves. The first look
-// at its processes may take all of the time, because a busy systemd says nothing about the service.
+// moves to another node is down for seconds, and clients reconnect by themselves. The first check
+// of its processes may take all of the time, because a busy systemd says nothing about the service.
 func (r *resource) awaitHealth(ctx context.Context, h healthCheck) error {
 	first, err := h.processes(ctx)
 	if err != nil {
