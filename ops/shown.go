@@ -41,6 +41,14 @@ type State struct {
 	StallWarning     string        `json:"stall_warning,omitempty" doc:"consequence and fix, if the stall tolerance is short"`
 	Suspects         []string      `json:"suspects,omitempty" doc:"cluster members that have missed heartbeats but are not yet declared lost"`
 	UnverifiedAgents []string      `json:"unverified_agents,omitempty" doc:"installed agents that are modified or of an unknown version, so that no built-in replaces them"`
+	GroupMembers     []GroupMember `json:"group_members,omitempty" doc:"local processes that have joined or are joining a process group of the built-in ring"`
+}
+
+// GroupMember is a local process in a closed process group, such as dlm_controld. It loses its
+// connection when the daemon exits.
+type GroupMember struct {
+	Group string `json:"group"`
+	PID   int    `json:"pid"`
 }
 
 // Status is the state of the cluster and of the node that was asked.
