@@ -36,7 +36,10 @@ func (a *app) replaceCommand() *cobra.Command {
 			"keep running. The packages run this command during an upgrade.\n\n" +
 			"The command checks that the new daemon can start, and waits until this node has\n" +
 			"no operation in progress and no node is being fenced. If the check fails or the\n" +
-			"timeout expires, the old daemon keeps running.",
+			"timeout expires, the old daemon keeps running.\n\n" +
+			"DLM does not survive the daemon, unless the cluster runs on top of Corosync. A\n" +
+			"node that runs it is put in standby first, and brought back afterwards. If it\n" +
+			"cannot be drained, the old daemon keeps running.",
 		Example: "  systemctl cat mainstay | grep ExecStart=    # shows the path to install to\n" +
 			"  install mainstay /usr/sbin/mainstay && /usr/sbin/mainstay replace-daemon",
 		Args: cobra.NoArgs,
@@ -111,6 +114,11 @@ func explainFailure(unit string, err error) error {
 	switch {
 	case errors.Is(err, upgrade.ErrNotBack):
 		return face.Failf(face.Error, "%s: %v\n  remedy: see \"journalctl -u %[1]s\"; the cluster may fence this node, so do not upgrade another one yet", unit, err)
+	case errors.Is(err, upgrade.ErrNotRestored):
+		return face.Failf(face.Error, "%s: %v\n  remedy: run \"mainstay replace-daemon --if-outdated\", and check \"mainstay status\" before you upgrade another node", unit, err)
+	case errors.Is(err, upgrade.ErrCannotDrain):
+		return face.Failf(face.Error, "%s: the old daemon is still running, because %v\n"+
+			"  remedy: fix the cause, or stop the users of DLM and dlm_controld on this node yourself; then %s", unit, err, again)
 	case errors.Is(err, upgrade.ErrCannotStart):
 		return face.Failf(face.BadConfig, "%s: the old daemon is still running, because %v\n  remedy: fix the cause, then %s", unit, err, again)
 	case errors.Is(err, upgrade.ErrBusy):

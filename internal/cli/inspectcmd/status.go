@@ -17,6 +17,7 @@ import (
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
 	"mainstay/internal/face/display"
+	"mainstay/lockspace"
 	"mainstay/ops"
 	"mainstay/procedure"
 	"mainstay/status"
@@ -110,6 +111,12 @@ func (a *app) renderStatus(ctx context.Context, o statusOptions) (string, error)
 	}
 	if r, _ := procedure.Read(f.CIB); r != nil && (r.State == ops.ProgressRunning || r.State == ops.ProgressFailed) {
 		f.Cluster.Notes = append(f.Cluster.Notes, status.Note{About: procedure.Title(r.Kind), Text: r.Progress("")})
+	}
+	for _, n := range f.Cluster.Nodes {
+		if n.Online && lockspace.IsDrained(f.CIB, n.Name) {
+			f.Cluster.Notes = append(f.Cluster.Notes, status.Note{About: n.Name,
+				Text: `drained to replace its daemon; if that was interrupted, run "mainstay replace-daemon --if-outdated" on the node`})
+		}
 	}
 	for _, m := range drbd.Mirrors(f.CIB) {
 		f.Cluster.Notes = append(f.Cluster.Notes, status.Note{About: "DRBD " + m.Name, Text: m.Sentence()})

@@ -313,8 +313,7 @@ func (c *Cluster) Do(ctx context.Context, user string, asked ops.Request) (any, 
 	case ops.Fence:
 		return c.fence(ctx, user, r)
 	case ops.Stop:
-		reply, err := c.ask(ctx, node.Call{User: user, Body: r})
-		return reply.Body, err
+		return c.requestStop(ctx, user, r)
 	case ops.Ping:
 		return c.ping(ctx, r.Node)
 	case ops.ListActivations:

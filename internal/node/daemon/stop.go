@@ -9,10 +9,30 @@ import (
 	"mainstay/cib"
 	"mainstay/engine"
 	"mainstay/fence"
+	"mainstay/internal/node"
+	"mainstay/lockspace"
 	"mainstay/ops"
 )
 
 const stopPollInterval = 50 * time.Millisecond
+
+// requestStop passes a request to the engine, unless it would cut off a running DLM.
+func (c *Cluster) requestStop(ctx context.Context, user string, r ops.Stop) (any, error) {
+	if root := c.CIB(); root != nil && c.outside == nil && !r.Force {
+		var nodes []string
+		for _, n := range c.file.Load().conf.Nodes {
+			if r.All || slices.Contains(r.Nodes, n.Name) || len(r.Nodes) == 0 && n.ID == c.static.id {
+				nodes = append(nodes, n.Name)
+			}
+		}
+		var err error
+		if c.compute(func() { err = lockspace.CheckStop(root, time.Now(), nodes) }); err != nil {
+			return nil, err
+		}
+	}
+	reply, err := c.ask(ctx, node.Call{User: user, Body: r})
+	return reply.Body, err
+}
 
 // stopWatches shows every published state to the waiting stop requests. Polling alone could miss
 // the departure of a node whose daemon is started again at once.

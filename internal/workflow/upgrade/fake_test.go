@@ -79,7 +79,7 @@ func serveFake() {
 		panic(err)
 	}
 	fmt.Println("listening")
-	panic(http.Serve(l, nil))
+	panic(http.Serve(l, http.HandlerFunc(serveDLM)))
 }
 
 // fakeService runs serveFake in a run directory.

@@ -1,6 +1,7 @@
 // Package upgrade replaces a running daemon with the installed program, and leaves the node's
 // resources running. It proves that the new daemon can start, waits until the node has no operation
 // in progress, and kills the old daemon; a shutdown would move the resources to other nodes.
+// Only a node on which DLM depends on the daemon is drained first.
 package upgrade
 
 import (
@@ -16,6 +17,7 @@ import (
 	"mainstay/internal/node"
 	"mainstay/internal/node/daemon"
 	"mainstay/internal/node/process"
+	"mainstay/ops"
 )
 
 // Proof is what a daemon prints, as JSON, if it runs with --check and could start.
@@ -44,7 +46,7 @@ type Service interface {
 type Options struct {
 	Service Service
 	Remote  bool          // the daemon is that of a remote node
-	Timeout time.Duration // for the node to become idle
+	Timeout time.Duration // for the node to become idle, and for each step of a drain
 	// IfOutdated leaves a daemon alone that already runs the installed program.
 	IfOutdated bool
 	// Invoked is the program that runs the replacement, if known.
@@ -56,11 +58,14 @@ type Options struct {
 var (
 	ErrNotRunning = errors.New("the daemon is not running")
 	ErrCrashed    = errors.New("the daemon has exited, and systemd is waiting to restart it")
-	// ErrBusy and ErrCannotStart leave the old daemon running.
+	// ErrBusy, ErrCannotStart and ErrCannotDrain leave the old daemon running.
 	ErrBusy        = errors.New("the node did not become idle")
 	ErrCannotStart = errors.New("the new daemon could not take over")
+	ErrCannotDrain = errors.New("DLM must stop first, and the node could not be drained")
 	// ErrNotBack means that the old daemon is gone.
 	ErrNotBack = errors.New("the old daemon has exited, but the new one is not in service")
+	// ErrNotRestored means that the new daemon is running.
+	ErrNotRestored = errors.New("the daemon was replaced, but the drained node is not back in service")
 )
 
 const (
@@ -79,6 +84,8 @@ type replacement struct {
 	proof  Proof
 	proved time.Time
 	role   role
+	drain  *drain
+	cutOff []ops.GroupMember // the clients that the kill disconnects
 }
 
 // Replace replaces the daemon, and returns when the new one is in service.
@@ -100,7 +107,7 @@ func Replace(ctx context.Context, o Options) error {
 	}
 	if o.IfOutdated && runsProgram(pid, program) {
 		o.Progress("the daemon already runs the installed program")
-		return nil
+		return resumeDrain(ctx, o)
 	}
 	r := &replacement{Options: o}
 	if r.old, err = os.FindProcess(pid); err != nil {
@@ -120,10 +127,27 @@ func Replace(ctx context.Context, o Options) error {
 		return err
 	}
 	defer r.role.close()
-	if err := r.killWhenIdle(ctx); err != nil {
+	r.drain = newDrain(o, r.proof)
+	defer r.drain.api.Close()
+	return r.drain.end(ctx, r.exchange(ctx))
+}
+
+func (r *replacement) exchange(ctx context.Context) error {
+	err := r.killWhenIdle(ctx)
+	if errors.Is(err, errRunsDLM) {
+		if err := r.drain.begin(ctx); err != nil {
+			return fmt.Errorf("%w: %w", ErrCannotDrain, err)
+		}
+		err = r.killWhenIdle(ctx)
+	}
+	if err != nil {
 		return err
 	}
-	return r.awaitSuccessor(ctx)
+	err = r.awaitSuccessor(ctx)
+	for _, m := range r.cutOff {
+		r.Progress("warning: process %d has lost its connection to the process group %q, and may need a restart", m.PID, m.Group)
+	}
+	return err
 }
 
 func (r *replacement) prove(ctx context.Context) error {
@@ -194,6 +218,15 @@ func (r *replacement) attempt(ctx context.Context) (busy string, err error) {
 	}
 	if busy != "" {
 		return busy, nil
+	}
+	if !r.Remote { // after inspect, so that confirm notices a later start of DLM
+		state, err := r.drain.readState(ctx)
+		if err != nil {
+			return unanswered(err), nil
+		}
+		if r.cutOff = state.GroupMembers; runsDLM(state) {
+			return "", errRunsDLM
+		}
 	}
 	agents := newAgentScanner(r.old.Pid)
 	if busy = agents.findBusy(); busy != "" {

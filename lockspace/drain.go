@@ -1,0 +1,150 @@
+package lockspace
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"mainstay/cib"
+	"mainstay/cib/resolve"
+	"mainstay/graph"
+	"mainstay/ops"
+	"mainstay/sched"
+	"mainstay/status"
+)
+
+// DrainAttribute is the transient attribute of a node that was put in standby to replace its daemon.
+const DrainAttribute = "#daemon-replacement"
+
+// IsDrained reports whether a node has DrainAttribute.
+func IsDrained(root *cib.Elem, node string) bool {
+	value, _ := cib.Transient(cib.NodeState(root, node), "", DrainAttribute)
+	return value != ""
+}
+
+// IsControlDaemon reports whether a member of a process group is dlm_controld.
+func IsControlDaemon(m ops.GroupMember) bool { return strings.HasPrefix(m.Group, "dlm:") }
+
+// CheckDrain says why standby would not stop DLM on a node cleanly, or would stop it in the whole
+// cluster. The members are those of that node.
+func CheckDrain(root *cib.Elem, now time.Time, node string, members []ops.GroupMember) error {
+	cluster := sched.Unpack(sched.Input{CIB: root, Now: now})
+	if err := checkNodes(root, cluster, node); err != nil {
+		return err
+	}
+	all := ListActive(resolve.New(root, now), cluster)
+	local := slices.DeleteFunc(slices.Clone(all), func(i Instance) bool { return i.Node != node })
+	if err := checkOwnership(local, members); err != nil {
+		return err
+	}
+	if id := findUnmanaged(cluster, node); id != "" { // an unmount would kill its processes
+		return fmt.Errorf("%s is unmanaged or blocked", id)
+	}
+	drained, err := assumeStandby(root, node)
+	if err != nil {
+		return err
+	}
+	work := sched.Schedule(sched.Input{CIB: sched.Unreached(drained), Now: now}).Graph.Work()
+	for _, i := range local {
+		if !stops(work, i) {
+			return fmt.Errorf("the stop of %s is blocked", i.ID)
+		}
+	}
+	if !slices.ContainsFunc(all, func(i Instance) bool { return i.Use == ControlDaemon && !stops(work, i) }) {
+		return errors.New("no other node would keep running DLM")
+	}
+	for _, i := range all {
+		if i.Node != node && stops(work, i) {
+			return fmt.Errorf("%s would also stop on %s", i.ID, i.Node)
+		}
+	}
+	return nil
+}
+
+func findUnmanaged(cluster *status.Cluster, node string) (id string) {
+	cluster.Each(func(r *status.Resource) {
+		if id == "" && r.Kind == status.Primitive && (!r.Managed || r.Blocked) && slices.ContainsFunc(r.Places, func(p status.Place) bool { return p.Node == node }) {
+			id = r.BaseID
+		}
+	})
+	return id
+}
+
+func stops(work []*graph.Action, i Instance) bool {
+	return slices.ContainsFunc(work, func(a *graph.Action) bool {
+		return a.Task == "stop" && a.Node == i.Node && a.Rsc != nil && strings.HasPrefix(a.Rsc.ID+":", i.ID+":")
+	})
+}
+
+func checkNodes(root *cib.Elem, cluster *status.Cluster, node string) error {
+	switch {
+	case !cluster.Quorate:
+		return errors.New("this partition has no quorum")
+	case cluster.Maintenance:
+		return errors.New("the cluster is in maintenance mode")
+	}
+	for _, n := range cluster.Nodes {
+		switch {
+		case n.Name == node && n.Maintenance:
+			return errors.New("the node is in maintenance mode")
+		case n.Unclean && n.Kind == status.Member: // an unmount would hang until its timeout
+			return fmt.Errorf("%s has not been fenced yet", n.Name)
+		case n.Name != node && n.Online && IsDrained(root, n.Name):
+			return fmt.Errorf("the replacement of the daemon on %s has not finished", n.Name)
+		}
+	}
+	return nil
+}
+
+// checkOwnership looks for what the cluster would not stop. dlm_controld refuses to exit while a
+// lockspace is left, and its failed stop would get the node fenced. The configuration does not name
+// the lockspace of a file system, so those are counted.
+func checkOwnership(local []Instance, members []ops.GroupMember) error {
+	count := map[Use]int{}
+	for _, i := range local {
+		count[i.Use]++
+	}
+	if count[ControlDaemon] == 0 {
+		return errors.New("dlm_controld was not started by the cluster")
+	}
+	var held []string
+	for _, m := range members {
+		switch name, ok := strings.CutPrefix(m.Group, "dlm:ls:"); {
+		case !ok:
+		case !strings.HasPrefix(name, "lvm_"):
+			held = append(held, name)
+		case count[VolumeLocks] == 0:
+			return fmt.Errorf("the lockspace %s belongs to an lvmlockd that was not started by the cluster", name)
+		}
+	}
+	if len(held) > count[Holder] {
+		return fmt.Errorf("not every lockspace (%s) belongs to a Filesystem resource", strings.Join(held, ", "))
+	}
+	return nil
+}
+
+func assumeStandby(root *cib.Elem, node string) (*cib.Elem, error) {
+	id := cib.NodeState(root, node).ID()
+	set := cib.New("instance_attributes").With("id", "assumed").With("score", "INFINITY").
+		Append(cib.New("nvpair").With("id", "assumed-standby").With("name", "standby").With("value", "on"))
+	state := cib.New("node_state").With("id", id).Append(cib.New("transient_attributes").With("id", id).Append(set))
+	return cib.Apply(root, []cib.Edit{{Op: cib.OpModify, Scope: "status", Elem: cib.New("status").Append(state)}})
+}
+
+// CheckStop refuses to stop the daemons of nodes on which the cluster would leave DLM running. It
+// applies only to the built-in ring.
+func CheckStop(root *cib.Elem, now time.Time, nodes []string) error {
+	config := resolve.New(root, now)
+	if !slices.ContainsFunc(config.Resources(), func(r *resolve.Resource) bool { return UseOf(r) != Unrelated }) {
+		return nil
+	}
+	for _, i := range ListActive(config, sched.Unpack(sched.Input{CIB: root, Now: now})) {
+		if !i.Managed && slices.Contains(nodes, i.Node) {
+			return &ops.Problem{Kind: ops.Unsafe, Msg: fmt.Sprintf("%s is unmanaged on %s, and DLM cannot outlive the daemon: the node would have to be fenced", i.ID, i.Node),
+				Remedy: "end maintenance mode and let the cluster manage the resource, or use --force to override"}
+		}
+	}
+	return nil
+}
