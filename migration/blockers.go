@@ -12,6 +12,7 @@ import (
 	"mainstay/cib/option"
 	"mainstay/cib/resolve"
 	"mainstay/conf"
+	"mainstay/lockspace"
 )
 
 // Cluster is what is known of the cluster to be migrated.
@@ -21,6 +22,7 @@ type Cluster struct {
 	CorosyncName string    // its file name, for messages
 	KeepCorosync bool      // Mainstay is to replace only Pacemaker
 	Lockspaces   []string  // the DLM lockspaces that a node has joined
+	RunsDLM      bool      // dlm_controld is running on that node
 }
 
 // Finding is something that the operator must know before the migration.
@@ -34,22 +36,13 @@ type Finding struct {
 // Blockers lists what prevents a migration, followed by the warnings.
 func Blockers(c Cluster) []Finding {
 	var all []Finding
-	var lockUsers []string
 	if c.CIB != nil {
 		all = configurationFindings(c.CIB)
 		for _, r := range resolve.AsWritten(c.CIB).Resources() {
 			all = append(all, resourceFindings(r)...)
-			if usesDLM(r) {
-				lockUsers = append(lockUsers, r.Elem().ID())
-			}
 		}
 	}
-	for _, name := range c.Lockspaces {
-		lockUsers = append(lockUsers, "lockspace "+name)
-	}
-	if len(lockUsers) > 0 {
-		all = append(all, dlmFinding(lockUsers, c.KeepCorosync))
-	}
+	all = append(all, dlmFindings(c)...)
 	if c.Corosync != nil {
 		all = append(all, corosyncFindings(c)...)
 	}
@@ -124,27 +117,42 @@ func restartsWithOptionalOrder(r *resolve.Resource) bool {
 	return r != nil && option.RestartType.Get(r.Meta()) == "restart"
 }
 
-// usesDLM recognizes the resources that run the distributed lock manager or take its locks.
-func usesDLM(r *resolve.Resource) bool {
-	switch strings.TrimSuffix(r.Elem().Get("type"), ".service") {
-	case "controld", "dlm", "o2cb", "clvm", "clvmd", "cmirrord", "lvmlockd":
-		return true
-	case "Filesystem":
-		return slices.Contains([]string{"gfs2", "ocfs2"}, r.Params(nil)["fstype"])
-	case "LVM-activate":
-		return slices.Contains([]string{"lvmlockd", "clvmd"}, r.Params(nil)["vg_access_mode"])
+// dlmFindings blocks the end of a Corosync that DLM uses, or is about to use.
+func dlmFindings(c Cluster) []Finding {
+	var users []string
+	if c.CIB != nil {
+		users = listLockUsers(resolve.AsWritten(c.CIB))
 	}
-	return false
+	for _, name := range c.Lockspaces {
+		users = append(users, "lockspace "+name)
+	}
+	if len(users) == 0 && c.RunsDLM {
+		users = []string{"dlm_controld"}
+	}
+	if len(users) == 0 || c.KeepCorosync {
+		return nil
+	}
+	return []Finding{{Blocker: true, Subject: "DLM (" + strings.Join(users, ", ") + ")",
+		Text:   "dlm_controld cannot move from Corosync to Mainstay's ring while it is running",
+		Remedy: "migrate with --keep-corosync, which leaves the file systems mounted; or stop DLM and its users on all nodes, and start them after the migration"}}
 }
 
-func dlmFinding(users []string, keepCorosync bool) Finding {
-	f := Finding{Blocker: !keepCorosync, Subject: "DLM (" + strings.Join(users, ", ") + ")",
-		Text: "DLM connects to Corosync directly", Remedy: "migrate with --keep-corosync"}
-	if keepCorosync {
-		f.Text = "DLM's default fence helper, dlm_stonith, needs Pacemaker's fencer; without fencing, locks stay blocked after a node failure. DLM has not been tested with Mainstay"
-		f.Remedy = "configure fence devices in dlm.conf, and test a node failure on a copy of the cluster"
+// listLockUsers returns the resources that run DLM or take its locks, unless they or DLM are disabled.
+func listLockUsers(config *resolve.Config) (users []string) {
+	configured, enabled := false, false
+	for _, r := range config.Resources() {
+		use := lockspace.UseOf(r)
+		if use == lockspace.ControlDaemon {
+			configured, enabled = true, enabled || !r.Disabled()
+		}
+		if use != lockspace.Unrelated && !r.Disabled() {
+			users = append(users, r.Elem().ID())
+		}
 	}
-	return f
+	if configured && !enabled {
+		return nil
+	}
+	return users
 }
 
 func corosyncFindings(c Cluster) []Finding {

@@ -53,7 +53,8 @@ func TestBlockers(t *testing.T) {
 	}{
 		{resources: dummy("a") + primitive("fs", "ocf:heartbeat:Filesystem", params, "fstype=xfs")},
 		{resources: `<clone id="c">` + primitive("dlm", "ocf:pacemaker:controld", "", "") + `</clone>` + gfs, want: "blocker DLM (dlm, fs)"},
-		{resources: gfs, keep: true, want: "warning DLM (fs)"},
+		{resources: gfs, keep: true},
+		{resources: primitive("dlm", "ocf:pacemaker:controld", meta, "target-role=Stopped") + gfs},
 		{resources: primitive("vg", "ocf:heartbeat:LVM-activate", params, "vg_access_mode=lvmlockd"), want: "blocker DLM (vg)"},
 		{resources: `<template id="t" class="upstart" type="job"/><primitive id="r" template="t"/>`, want: "blocker r"},
 		{resources: primitive("vm", "ocf:heartbeat:VirtualDomain", meta, "remote-node=guest"), want: "blocker vm"},
@@ -100,5 +101,17 @@ func TestCorosyncSettings(t *testing.T) {
 	c := Cluster{Corosync: corosync("token: soon"), CorosyncName: "corosync.conf"}
 	if _, ok := CompareTolerance(c); ok || summarize(Blockers(c)) != "blocker corosync.conf:6" {
 		t.Errorf("an invalid token gives %+v", Blockers(c))
+	}
+}
+
+func TestRunningDLMNeedsCorosync(t *testing.T) {
+	for want, c := range map[string]Cluster{
+		"blocker DLM (lockspace data)": {Lockspaces: []string{"data"}, RunsDLM: true},
+		"blocker DLM (dlm_controld)":   {RunsDLM: true},
+		"":                             {Lockspaces: []string{"data"}, RunsDLM: true, KeepCorosync: true},
+	} {
+		if got := summarize(Blockers(c)); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }

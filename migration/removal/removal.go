@@ -115,9 +115,6 @@ func (h Host) findNeeded() map[string]string {
 		if h.QuorumDevice {
 			need("corosync-qdevice", "Corosync uses it for the quorum device")
 		}
-		if h.has("dlm-controld") { // the configuration is not known at the time of the switch
-			need("pacemaker", "it contains ocf:pacemaker:controld, which starts DLM")
-		}
 	}
 	return needed
 }
@@ -162,7 +159,7 @@ func ListUses(root *cib.Elem) []Use {
 			uses = append(uses, Use{Path: e.Get("path"), Agent: "the alert agent " + e.Get("path")})
 		case "primitive", "template":
 			name := strings.Join(slices.DeleteFunc([]string{e.Get("class"), e.Get("provider"), e.Get("type")}, func(s string) bool { return s == "" }), ":")
-			if slices.Contains([]string{"ocf:pacemaker:remote", "stonith:external/sbd", "stonith:fence_watchdog"}, name) {
+			if slices.Contains([]string{"ocf:pacemaker:remote", "ocf:pacemaker:controld", "stonith:external/sbd", "stonith:fence_watchdog"}, name) {
 				break
 			}
 			for _, file := range listPlaces(e.Get("class"), e.Get("provider"), e.Get("type")) {

@@ -16,7 +16,7 @@ func newHost() Host {
 	f := strings.Fields
 	return Host{Packages: map[string]Package{
 		"pacemaker": {Depends: f("corosync libc6 pacemaker-common pacemaker-resource-agents"), Wants: f("fence-agents pacemaker-cli-utils"),
-			Files: f(ocf + "pacemaker/controld " + ocf + "pacemaker/remote /usr/sbin/pacemakerd")},
+			Files: f(ocf + "pacemaker/controld /usr/lib/ocf/resource.d/pacemaker/o2cb " + ocf + "pacemaker/remote /usr/sbin/pacemakerd")},
 		"pacemaker-cli-utils":       {Depends: f("pacemaker pacemaker-remote"), Files: f("/usr/sbin/crm_mon")},
 		"pacemaker-common":          {Files: f("/usr/share/pacemaker/alerts/alert_file.sh.sample")},
 		"pacemaker-resource-agents": {Files: f(ocf + "pacemaker/ping")},
@@ -52,15 +52,16 @@ func TestDecide(t *testing.T) {
 		{"configuration unknown", func(*Host) {}, all, "", "corosync pacemaker pacemaker-cli-utils", ""},
 		{"agents that Mainstay implements", func(h *Host) {
 			h.Uses = usesOf(t, `<primitive id="r" class="ocf" provider="pacemaker" type="remote"/><primitive id="s" class="stonith" type="external/sbd"/>
+				<primitive id="dlm" class="ocf" provider="pacemaker" type="controld"/>
 				<template id="t" class="ocf" provider="heartbeat" type="pgsqlms"/><primitive id="f" class="stonith" type="fence_ipmilan"/>`)
 		}, all, "fence-agents resource-agents-paf", "corosync pacemaker pacemaker-cli-utils", ""},
 		{"an agent of an old package", func(h *Host) {
-			h.Uses = usesOf(t, `<clone id="c"><primitive id="dlm" class="ocf" provider="pacemaker" type="controld"/></clone>`)
+			h.Uses = usesOf(t, `<clone id="c"><primitive id="o2cb" class="ocf" provider="pacemaker" type="o2cb"/></clone>`)
 		}, "corosync corosync-qdevice crmsh pacemaker-cli-utils sbd", "pacemaker", "corosync pacemaker-cli-utils", "pacemaker"},
 		{"Corosync is kept", func(h *Host) { h.Corosync = true },
 			"corosync-qdevice crmsh pacemaker pacemaker-cli-utils sbd", "corosync", "pacemaker pacemaker-cli-utils", "corosync"},
 		{"DLM and a quorum device", func(h *Host) { h.Corosync, h.QuorumDevice, h.Packages["dlm-controld"] = true, true, Package{} },
-			"crmsh pacemaker-cli-utils sbd", "corosync corosync-qdevice pacemaker", "pacemaker-cli-utils", "corosync corosync-qdevice pacemaker"},
+			"crmsh pacemaker pacemaker-cli-utils sbd", "corosync corosync-qdevice", "pacemaker pacemaker-cli-utils", "corosync corosync-qdevice"},
 		{"remote node", func(h *Host) {
 			h.Packages["pacemaker-remote"] = Package{}
 			delete(h.Packages, "pacemaker")

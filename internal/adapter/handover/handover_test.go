@@ -91,7 +91,7 @@ func TestSwitchAndRestore(t *testing.T) {
 				t.Errorf("keep=%v: %s is %q, want %q", keep, path, files[path], want)
 			}
 		}
-		for _, path := range []string{adminDir + "/corosync.service", adminDir + "/multi-user.target.wants/corosync.service", "/usr/sbin/corosync-cfgtool", localDir + "/corosync.service"} {
+		for _, path := range []string{adminDir + "/corosync.service", adminDir + "/multi-user.target.wants/corosync.service", "/usr/sbin/corosync-cfgtool", localDir + "/corosync.service", dlmDropIn} {
 			if unchanged := files[path] == before[path]; unchanged != keep {
 				t.Errorf("keep=%v: %s is %q", keep, path, files[path])
 			}

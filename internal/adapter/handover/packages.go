@@ -56,6 +56,14 @@ func (h *Host) Protect(ctx context.Context, o Options) error {
 	if err != nil || r == nil {
 		return err
 	}
+	if r.Complete && h.exists(localDir+"/"+corosyncUnit) && !h.exists(dlmDropIn) { // an earlier release switched the host
+		if err := h.orderDLM(r, o.KeepCorosync || r.Remote); err != nil {
+			return err
+		}
+		if err := h.reloadSystemd(ctx); err != nil {
+			return err
+		}
+	}
 	return h.forRecord(r).protect(ctx, r, o)
 }
 
@@ -65,6 +73,9 @@ func (h *Host) protect(ctx context.Context, r *record, o Options) error {
 	}
 	if err := h.divertSettings(ctx, r); err != nil {
 		return fmt.Errorf("protect the configuration files from a purge: %w", err)
+	}
+	if err := h.divertDLMAgent(ctx, r); err != nil {
+		return fmt.Errorf("protect %s from a removal of the old packages: %w", dlmAgent, err)
 	}
 	if len(o.Tools) == 0 { // a new cluster owes nothing to the old packages
 		return nil
@@ -112,7 +123,7 @@ func (h *Host) divertConffiles(ctx context.Context, r *record, paths []string) e
 // divertTools keeps the links that switchTools made without the package.
 func (h *Host) divertTools(ctx context.Context, r *record, packages map[string]removal.Package, names []string) error {
 	targets := map[string]string{}
-	for _, old := range removal.Old() {
+	for _, old := range append(removal.Old(), "dlm-controld") { // that one has dlm_stonith
 		for _, path := range packages[old].Files {
 			if slices.Contains(names, strings.TrimPrefix(path, "/usr/sbin/")) && h.LinksTo(path, h.Program) {
 				targets[path] = path + asideSuffix

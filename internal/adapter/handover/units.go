@@ -85,6 +85,9 @@ func (h *Host) replaceUnits(ctx context.Context, r *record, keepCorosync bool) e
 			return err
 		}
 	}
+	if err := h.orderDLM(r, keepCorosync); err != nil {
+		return err
+	}
 	if !h.exists(localDir + "/" + h.PacemakerUnit()) {
 		if err := h.unloadPacemakerUnit(ctx); err != nil {
 			return err
@@ -233,6 +236,7 @@ func (h *Host) restoreUnits(ctx context.Context, r *record, enable bool) error {
 		}
 	}
 	_ = os.Remove(h.Root + localDir + "/mainstay.service.d") // only if it is empty
+	_ = os.Remove(h.Root + filepath.Dir(dlmDropIn))
 	for link, target := range r.Links {
 		if !enable && !isSBDUnit(filepath.Base(link)) {
 			continue

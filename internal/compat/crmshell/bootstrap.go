@@ -30,7 +30,7 @@ type bootstrapOptions struct {
 // written "LONG [SHORT]", with "=" at the end if it takes a value.
 var unsupportedFlags = map[string][]string{
 	"create the cluster without it, then set up SBD as described in sbd.md in the manual":   {"sbd-device s=", "enable-sbd S", "watchdog w="},
-	"cluster file systems need the DLM; define a Filesystem resource on one node instead":   {"ocfs2-device o=", "gfs2-device g=", "cluster-lvm2 C", "mount-point m="},
+	"create the cluster without it, then follow cluster-filesystems.md in the manual":       {"ocfs2-device o=", "gfs2-device g=", "cluster-lvm2 C", "mount-point m="},
 	"add the device without it, then change quorum.device with \"corosync set\" and reload": {"qdevice-port=", "qdevice-tls=", "qdevice-heuristics=", "qdevice-heuristics-mode="},
 }
 

@@ -34,7 +34,7 @@ type units struct {
 const (
 	runtimeUnits = "/run/systemd/system"
 	daemonUnit   = "mainstay.service"
-	dropInName   = "50-mainstay.conf"
+	dropInName   = "50-mainstay.conf" // it hides the drop-in that package handover gives dlm.service
 
 	pacemakerDropInName = "50-pacemaker.conf"
 )

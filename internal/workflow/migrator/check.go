@@ -64,6 +64,9 @@ func (a *Agent) check(ctx context.Context, r Request, out *Response) error {
 		c.block(c.host, "start it with systemctl, or remove the node from the cluster", "%s is not running", unitOf(source))
 		return nil
 	}
+	if err := c.checkDLM(ctx, source); err != nil {
+		return err
+	}
 	root, err := a.connect(source).query(ctx)
 	if err != nil {
 		return err
@@ -84,6 +87,23 @@ func (a *Agent) check(ctx context.Context, r Request, out *Response) error {
 	return c.checkCluster(ctx)
 }
 
+func (c *checker) runsDLM() bool { return hostfs.FindProcess(c.Host.Root, "dlm_controld") != 0 }
+
+// checkDLM makes sure that a running dlm_controld outlives the manager that is to stop.
+func (c *checker) checkDLM(ctx context.Context, source cutover.Manager) error {
+	if !c.runsDLM() {
+		return nil
+	}
+	if hostfs.FindProcess(c.Host.Root, "corosync") == 0 {
+		c.block(c.host, "stop DLM and its users on all nodes, and start them after the rollback", "dlm_controld cannot move from Mainstay's ring to Corosync while it is running")
+	}
+	mode, err := c.Host.Run(ctx, "systemctl", "show", "--property=KillMode", "--value", unitOf(source))
+	if mode = strings.TrimSpace(mode); err == nil && mode != "process" && mode != "none" {
+		c.block(c.host, "set KillMode=process", "%s has KillMode=%s, so its stop would kill the dlm_controld and lvmlockd that it has started", unitOf(source), mode)
+	}
+	return err
+}
+
 func (c *checker) checkForMainstay(ctx context.Context, root *cib.Elem) error {
 	path := FindConfig()
 	text, err := setup.ReadConfig(path)
@@ -92,7 +112,7 @@ func (c *checker) checkForMainstay(ctx context.Context, root *cib.Elem) error {
 	}
 	config, _ := engine.ParseConfig(text, path)
 	cluster := migration.Cluster{CIB: root, Corosync: text, CorosyncName: path, KeepCorosync: c.journal.KeepCorosync || engine.OnCorosync(config)}
-	cluster.Lockspaces = hostfs.ListLockspaces()
+	cluster.Lockspaces, cluster.RunsDLM = hostfs.ListLockspaces(), c.runsDLM()
 	c.findings = append(c.findings, migration.Blockers(cluster)...)
 	if path != node.CorosyncConfig {
 		c.block(c.host, "move it away", "%s exists, and Mainstay would read it instead of %s", path, node.CorosyncConfig)
