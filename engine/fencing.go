@@ -54,8 +54,11 @@ func (e *Engine) startFencing() {
 // fenceForDC routes the scheduler's request to fence a node.
 func (e *Engine) fenceForDC(x control.Fence) {
 	f := e.facts()
-	e.apply(e.fencing.RequestForDC(f, x, fencing.Race{ReportedOff: e.peers.DevicesReportingOff(f, x.Target),
-		PairDelay: e.selfFence.LimitRaceDelay(f, f.Conf.Quorum.PairFenceDelay)}))
+	e.apply(e.fencing.RequestForDC(f, x, e.raceWith(f, x.Target)))
+}
+
+func (e *Engine) raceWith(f cluster.Facts, target string) fencing.Race {
+	return fencing.Race{ReportedOff: e.peers.DevicesReportingOff(f, target), PairDelay: e.selfFence.LimitRaceDelay(f, f.Conf.Quorum.PairFenceDelay)}
 }
 
 func (e *Engine) fenceIn(in fence.Input) {

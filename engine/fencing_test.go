@@ -61,3 +61,31 @@ func TestConfirmEndsRetryDelay(t *testing.T) {
 		t.Errorf("db runs on node %s", at)
 	}
 }
+
+// However DLM's requests and the DC's overlap, the node is fenced once, and DLM is told only then.
+func TestEnsureFencedFencesOnce(t *testing.T) {
+	for _, lost := range []bool{true, false} {
+		for _, late := range []time.Duration{0, 20 * time.Millisecond, 7 * time.Second} {
+			r, times := newRig(t), 0
+			r.late = late
+			r.fence = func(string) bool { times++; r.kill(3); return true }
+			if lost {
+				r.kill(3)
+			}
+			request := Request{ID: 1, Body: EnsureFenced{EnsureFenced: ops.EnsureFenced{NodeID: 3, FailedAt: r.at().Wall.Unix()}}}
+			var answer ops.FencedSince
+			for range 200 {
+				for _, id := range r.ids[:2] {
+					r.step(id, request)
+					if answer = r.nodes[id].replies[1].Body.(ops.FencedSince); answer.Fenced && r.state(id, "3").Get("expected") != "down" {
+						t.Fatalf("lost %v, late %v: %+v before the fencing", lost, late, answer)
+					}
+				}
+				r.run(100 * time.Millisecond)
+			}
+			if times != 1 || !answer.Fenced {
+				t.Errorf("lost %v, late %v: %d fencings, and the answer %+v", lost, late, times, answer)
+			}
+		}
+	}
+}

@@ -114,6 +114,7 @@ func (c *closedGroup) feed(now time.Duration, in group.Input) []ring.Effect {
 func (e *Engine) groupIn(in group.Input) {
 	if r, ok := in.(group.Ring); ok {
 		e.hear(r.Nodes)
+		e.fencing.CorosyncChanged(e.facts(), r.Nodes)
 	}
 	e.ringOut = append(e.ringOut, e.ring.(*closedGroup).feed(e.now.Mono, in)...)
 }

@@ -25,6 +25,12 @@ type (
 	// Rekey gives all members a new cluster key, which is used as soon as all have
 	// it; with an empty Key they forget the one before the present.
 	Rekey struct{ Key []byte }
+	// EnsureFenced is ops.EnsureFenced with the answer of the node in question. It must follow an
+	// ops.ReadCIB, so that this node has handled all that happened before the failure.
+	EnsureFenced struct {
+		ops.EnsureFenced
+		HoldsNoLocks bool
+	}
 )
 
 // Tried is what edits make of a CIB; they are judged by it before all members make them.
@@ -56,6 +62,10 @@ func (e *Engine) request(in Request) {
 			}
 			x := control.Fence{Target: b.Node, Action: b.Action, Client: b.Client, Devices: b.Devices, Timeout: b.Timeout.Duration(), Delay: b.Delay.Duration()}
 			e.apply(e.fencing.RequestForClient(e.facts(), x, in.ID))
+			return
+		case EnsureFenced:
+			f := e.facts()
+			e.apply(e.fencing.Ensure(f, in.ID, b.EnsureFenced, b.HoldsNoLocks, e.raceWith(f, f.NameOf(b.NodeID))))
 			return
 		case ops.Stop:
 			e.apply(e.shutdown.RequestStop(e.facts(), shutdown.Stop{Stop: b, Client: in.ID, Admitted: e.isAdmitted(),

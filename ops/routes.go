@@ -54,6 +54,7 @@ func Routes() []Route {
 		{"POST", "/v1/nodes/{name}/fence", Fence{}, Fencing{}, "Fence a node and wait for the result"},
 		{"POST", "/v1/nodes/{name}/confirm", ConfirmOff{}, nil, "Manually confirm that a node is powered off"},
 		{"POST", "/v1/nodes/{name}/kill", Kill{}, nil, "Terminate a member's daemon immediately"},
+		{"POST", "/v1/fencing/ensure", EnsureFenced{}, FencedSince{}, "Start fencing a node, unless it has been fenced since DLM saw it fail"},
 		{"DELETE", "/v1/fencing", ForgetFencing{}, nil, "Clear completed entries from the fencing history"},
 		{"POST", "/v1/leave", Leave{}, nil, "Stop this node's resources and leave the cluster"},
 		{"POST", "/v1/stop", Stop{}, Stopped{}, "Stop some cluster nodes, or the whole cluster"},

@@ -90,7 +90,7 @@ func checkToolArguments(t *testing.T) {
 		"crm_ticket": "-f -g -t t", "stonith_admin": "-F n", "crm_simulate": "-X -x " + file, "crm_report": "-f 2026-01-01 " + file,
 		"corosync-cfgtool": "-k 1", "corosync-quorumtool": "-e 1", "corosync-cmapctl": "-s quorum.expected_votes u32 1",
 		"booth": "-c " + file + " grant t", "boothd": "-c " + file + " daemon", "geostore": "-c " + file + " delete k", "booth-keygen": file,
-		"corosync-keygen": "-k " + file, "corosync-objctl": "-w k=v", "sbd": "-d " + file + " create", "external-sbd": "off n",
+		"corosync-keygen": "-k " + file, "corosync-objctl": "-w k=v", "sbd": "-d " + file + " create", "external-sbd": "off n", "dlm_stonith": "-n 1",
 	}
 	messages := map[string]string{"cibsecret": "Usage", "booth-keygen": "usage", "corosync-cmapctl": "Set requires", "corosync-objctl": "not supported"}
 	for _, tool := range append(crmtools.Names(), compatibleToolNames()...) {

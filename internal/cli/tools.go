@@ -19,6 +19,7 @@ import (
 	"mainstay/internal/compat/corotools"
 	"mainstay/internal/compat/crmsimulate"
 	"mainstay/internal/compat/crmtools"
+	"mainstay/internal/compat/dlmtools"
 	"mainstay/internal/compat/sbdtools"
 	"mainstay/internal/face"
 	"mainstay/internal/host/linux"
@@ -27,7 +28,7 @@ import (
 
 // compatibleTools returns the tools that are implemented outside of package crmtools.
 func compatibleTools() map[string]face.Tool {
-	all := map[string]face.Tool{"crm_simulate": crmsimulate.Tool}
+	all := map[string]face.Tool{"crm_simulate": crmsimulate.Tool, dlmtools.Stonith: dlmtools.RunStonith}
 	for _, more := range []map[string]corotools.Tool{corotools.Tools(), boothtools.Tools(), sbdtools.Tools()} {
 		for name, t := range more {
 			all[name] = t
@@ -41,7 +42,7 @@ func compatibleToolNames() []string { return slices.Sorted(maps.Keys(compatibleT
 
 // toolNames lists the tools that resource agents call, for the commands that link them.
 func toolNames() toollink.Names {
-	return toollink.Names{Pacemaker: crmtools.Names(), Corosync: slices.Sorted(maps.Keys(corotools.Tools())),
+	return toollink.Names{Pacemaker: append(crmtools.Names(), dlmtools.Stonith), Corosync: slices.Sorted(maps.Keys(corotools.Tools())),
 		Booth: slices.Sorted(maps.Keys(boothtools.Tools())), SBD: slices.Sorted(maps.Keys(sbdtools.Tools())),
 		AgentsOnly: []string{crmtools.Pacemakerd, "crm_simulate"}}
 }

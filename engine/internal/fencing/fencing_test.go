@@ -92,7 +92,7 @@ func TestFailureRecordsNothing(t *testing.T) {
 
 func TestNoSecondFencingWhileTheRecordIsOnItsWay(t *testing.T) {
 	for name, end := range map[string]func(*Machine, *cluster.Facts){
-		"recorded": func(m *Machine, _ *cluster.Facts) { m.Recorded("n3") },
+		"recorded": func(m *Machine, f *cluster.Facts) { m.Recorded(*f, "n3") },
 		"overdue":  func(_ *Machine, f *cluster.Facts) { clustertest.Advance(f, recordTimeout+1) },
 		"its recorder is lost": func(m *Machine, f *cluster.Facts) {
 			clustertest.Remove(f, 2)

@@ -40,6 +40,7 @@ const beforeAnyRing = 1
 func (m *Machine) Ended(f cluster.Facts, x fence.Outcome) effect.List {
 	r, out := m.requests[x.ID], report(f, x)
 	delete(m.requests, x.ID)
+	m.pauseRequests(f, x.Target)
 	if r.unfencing != nil && x.OK {
 		out.Add(recordUnfencing(f, *r.unfencing))
 	}
@@ -84,7 +85,8 @@ func (m *Machine) Confirmed(f cluster.Facts, node string) effect.List {
 }
 
 // Recorded notes that the CIB now shows a node as fenced.
-func (m *Machine) Recorded(node string) {
+func (m *Machine) Recorded(f cluster.Facts, node string) {
+	m.noteFenced(f, node)
 	m.unrecorded = slices.DeleteFunc(m.unrecorded, func(s success) bool { return s.node == node })
 }
 

@@ -34,6 +34,7 @@ import (
 	"mainstay/engine/internal/effect"
 	"mainstay/engine/internal/message"
 	"mainstay/fence"
+	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/replica"
 	"mainstay/ring"
@@ -69,6 +70,9 @@ type Machine struct {
 	unrecorded []success
 	fencedIn   map[string]uint64 // by node: the ring of the request of its last successful fencing
 
+	observed map[member.NodeID]*observed
+	syncedAt time.Duration
+
 	registrations *cib.Elem // devices registered outside the configuration
 	holds         holds
 	history       history
@@ -83,7 +87,7 @@ type request struct {
 
 // New returns a Machine for a fencer that has restored its history.
 func New(cfg Config) *Machine {
-	return &Machine{cfg: cfg, requests: map[string]request{}, fencedIn: map[string]uint64{},
+	return &Machine{cfg: cfg, requests: map[string]request{}, fencedIn: map[string]uint64{}, observed: map[member.NodeID]*observed{},
 		history: history{stored: fence.Remember{Events: cfg.Fencer.History(), Cleared: cfg.Fencer.Cleared()}}}
 }
 
@@ -195,6 +199,9 @@ func (m *Machine) Delivered(f cluster.Facts, r fence.Request) (out effect.List) 
 // Install begins a membership. This node's requests that were deferred in the last one are sent again.
 func (m *Machine) Install(f cluster.Facts, x ring.Install) (out effect.List) {
 	m.history.joined = m.history.joined || len(x.Joined) > 0
+	for _, id := range x.Joined {
+		m.observe(id).noteReturn(f)
+	}
 	m.unrecorded = slices.DeleteFunc(m.unrecorded, func(s success) bool {
 		return s.isOverdue(f) || !x.View.Has(s.recorder) || slices.Contains(x.Left, s.recorder)
 	})
@@ -215,6 +222,7 @@ func (m *Machine) Install(f cluster.Facts, x ring.Install) (out effect.List) {
 
 // Synced passes the members' uptimes and the deferred requests to the fencer.
 func (m *Machine) Synced(f cluster.Facts, x replica.InSync) (out effect.List) {
+	m.noteSynced(f, x)
 	var synced fence.Synced
 	for _, id := range x.View.Members {
 		synced.Peers = append(synced.Peers, fence.Peer{ID: id, Uptime: time.Duration(x.Heads[id].Uptime) * time.Millisecond})

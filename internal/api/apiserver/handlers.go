@@ -98,6 +98,10 @@ func (s *Server) reply(r *http.Request, asked ops.Request) (any, error) {
 		if !isLocalRoot(r) {
 			return nil, ops.Problemf(ops.Denied, "only root on a cluster node can collect a report from another node")
 		}
+	case ops.EnsureFenced: // it is repeated too often for the audit log
+		if !isLocalRoot(r) {
+			return nil, ops.Problemf(ops.Denied, "only root on a cluster node can request fencing for DLM")
+		}
 	case ops.DeployCloud: // it writes the node's files, and has a timeout of its own
 		if !isLocalRoot(r) {
 			return nil, ops.Problemf(ops.Denied, "only root on a cluster node can deploy OpenStack on another node")
@@ -160,6 +164,10 @@ func (s *Server) check(asked ops.Request) (ops.Request, error) {
 	case ops.AddNode:
 		if q.Name == "" || len(q.Addrs) == 0 {
 			err = ops.Problemf(ops.Invalid, "a new node requires a name and at least one address")
+		}
+	case ops.EnsureFenced:
+		if q.FailedAt <= 0 {
+			err = ops.Problemf(ops.Invalid, "the time of the failure is required")
 		}
 	case ops.ConfirmOff:
 		err = s.needNode(q.Node)

@@ -1,13 +1,26 @@
 package hostfs
 
-import "os"
+import (
+	"errors"
+	"fmt"
+	"os"
+)
 
-// ListLockspaces returns the DLM lockspaces that this host has joined.
+// ListLockspaces is ReadLockspaces for reports, which can do without an answer.
 func ListLockspaces() []string {
-	entries, _ := os.ReadDir("/sys/kernel/dlm") // it exists only while the module is loaded
+	names, _ := ReadLockspaces()
+	return names
+}
+
+// ReadLockspaces returns the DLM lockspaces that this host has joined.
+func ReadLockspaces() ([]string, error) {
+	entries, err := os.ReadDir("/sys/kernel/dlm")
+	if err != nil && !errors.Is(err, os.ErrNotExist) { // it exists only while the module is loaded
+		return nil, fmt.Errorf("list the DLM lockspaces: %w", err)
+	}
 	var names []string
 	for _, e := range entries {
 		names = append(names, e.Name())
 	}
-	return names
+	return names, nil
 }

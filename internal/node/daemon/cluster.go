@@ -312,6 +312,8 @@ func (c *Cluster) Do(ctx context.Context, user string, asked ops.Request) (any, 
 		return reply.Body, err
 	case ops.Fence:
 		return c.fence(ctx, user, r)
+	case ops.EnsureFenced:
+		return c.ensureFenced(ctx, user, r)
 	case ops.Stop:
 		return c.requestStop(ctx, user, r)
 	case ops.Ping:

@@ -3,8 +3,10 @@ package daemon
 import (
 	"cmp"
 	"context"
+	"time"
 
 	"mainstay/engine"
+	"mainstay/internal/host/hostfs"
 	"mainstay/internal/node"
 	"mainstay/internal/node/query"
 	"mainstay/member"
@@ -22,7 +24,8 @@ func (f stateQuery) run(loop *node.Loop) {
 
 func (c *Cluster) newQueries(multicast func([]byte)) *query.Service {
 	return query.New(query.Config{Self: c.static.id, Multicast: multicast, State: c.state.Load, Echo: c.secrets.AwaitReceipt,
-		Inspect: func(f func(engine.State)) { c.host.Inject(node.Result{Value: stateQuery(f)}) },
+		Lockspaces: hostfs.ReadLockspaces,
+		Inspect:    func(f func(engine.State)) { c.host.Inject(node.Result{Value: stateQuery(f)}) },
 		Name: func(id member.NodeID) string {
 			n, _ := c.file.Load().conf.Node(id)
 			return cmp.Or(n.Name, id.String())
@@ -39,4 +42,18 @@ func (c *Cluster) ping(ctx context.Context, name string) (ops.Pong, error) {
 		}
 	}
 	return ops.Pong{}, ops.Problemf(ops.NotFound, "%s is not a cluster node", name)
+}
+
+// lockspaceTimeout keeps a member that does not answer from holding up its own fencing.
+const lockspaceTimeout = 5 * time.Second
+
+func (c *Cluster) ensureFenced(ctx context.Context, user string, r ops.EnsureFenced) (any, error) {
+	if _, err := c.ask(ctx, node.Call{User: user, Body: ops.ReadCIB{}}); err != nil {
+		return nil, err
+	}
+	limited, cancel := context.WithTimeout(ctx, lockspaceTimeout)
+	defer cancel()
+	request := engine.EnsureFenced{EnsureFenced: r, HoldsNoLocks: c.queries.HoldsNoLocks(limited, r.NodeID)}
+	reply, err := c.ask(ctx, node.Call{User: user, Body: request})
+	return reply.Body, err
 }

@@ -40,6 +40,8 @@ type Config struct {
 	Echo func(ctx context.Context, node member.NodeID) error
 	// Name returns the name of a node.
 	Name func(member.NodeID) string
+	// Lockspaces lists the DLM lockspaces in this node's kernel. It may block.
+	Lockspaces func() ([]string, error)
 }
 
 // Service sends requests and answers those of other members.
@@ -55,6 +57,8 @@ type message struct {
 	List        bool            `json:"list,omitempty"` // the request is for Activations
 	Busy        bool            `json:"busy,omitempty"`
 	Activations ops.Activations `json:"activations,omitzero"`
+	Locks       bool            `json:"locks,omitempty"` // the request is for NoLocks, which older releases never set
+	NoLocks     bool            `json:"no_locks,omitempty"`
 }
 
 type reply struct {
@@ -109,6 +113,18 @@ func (s *Service) ListActivations(ctx context.Context) ([]ops.Activations, error
 		return nil, err
 	}
 	return list, nil
+}
+
+// HoldsNoLocks reports whether a node is a member and confirms that it has no DLM lockspaces.
+func (s *Service) HoldsNoLocks(ctx context.Context, node member.NodeID) bool {
+	var replies map[member.NodeID]message
+	err := s.retryInEachMembership(ctx, func(ctx context.Context, state *engine.State) (err error) {
+		if state.View.Has(node) && state.Capabilities.Queries {
+			replies, err = s.collect(ctx, message{To: []member.NodeID{node}, Locks: true})
+		}
+		return err
+	})
+	return err == nil && replies[node].NoLocks
 }
 
 func tooOld(state *engine.State) error {
@@ -202,7 +218,12 @@ func (s *Service) Deliver(from member.NodeID, payload []byte) {
 	if !ours || json.Unmarshal(text, &m) != nil {
 		return
 	}
-	if slices.Contains(m.To, s.cfg.Self) {
+	if asked := slices.Contains(m.To, s.cfg.Self); asked && m.Locks {
+		go func() {
+			names, err := s.cfg.Lockspaces()
+			s.send(message{ID: m.ID, NoLocks: err == nil && len(names) == 0})
+		}()
+	} else if asked {
 		s.cfg.Inspect(func(state engine.State) {
 			answer := message{ID: m.ID, Busy: isBusy(state)}
 			if m.List {

@@ -140,3 +140,15 @@ func TestFindActivations(t *testing.T) {
 		}
 	}
 }
+
+func TestHoldsNoLocksNeedsConfirmation(t *testing.T) {
+	n := newNetwork(protocol.Latest)
+	n.services[1].cfg.Lockspaces = func() ([]string, error) { return nil, errors.New("too many open files") }
+	n.services[2].cfg.Lockspaces = func() ([]string, error) { return []string{"data"}, nil }
+	n.services[3].cfg.Lockspaces = func() ([]string, error) { return nil, nil }
+	for id := member.NodeID(1); id <= 4; id++ {
+		if got := n.services[1].HoldsNoLocks(t.Context(), id); got != (id == 3) {
+			t.Errorf("node %s: got %v", id, got)
+		}
+	}
+}
