@@ -32,7 +32,7 @@ func (n Name) IsWellKnown() bool {
 // isShipped reports whether an agent of that name belongs to Mainstay's own program.
 func (n Name) isShipped() bool {
 	return n.Class == "ocf" && (oneOf(n.Provider, "mainstay openstack fuel mirantis") ||
-		n.Provider == "pacemaker" && oneOf(n.Type, "haproxy quantum-agent-ovs"))
+		n.Provider == "pacemaker" && oneOf(n.Type, "controld haproxy quantum-agent-ovs"))
 }
 
 func (n Name) ocfHint() string {
@@ -40,7 +40,7 @@ func (n Name) ocfHint() string {
 	switch {
 	case n.Provider == "pacemaker" && oneOf(n.Type, "ClusterMon Dummy HealthCPU HealthIOWait HealthSMART Stateful SysInfo attribute ifspeed ping"):
 		return install + "pacemaker-resource-agents (Debian) or pacemaker-cli (RHEL, SUSE)"
-	case n.Provider == "pacemaker" && oneOf(n.Type, "controld o2cb"):
+	case n.Provider == "pacemaker" && n.Type == "o2cb":
 		return install + "pacemaker, and keep its daemon disabled"
 	case n.Provider == "pacemaker" && n.Type == "booth-site", n.Provider == "booth":
 		return install + "booth-pacemaker (Debian), booth-site (RHEL) or booth (SUSE)"

@@ -71,7 +71,7 @@ func checkMinimalPackages(t *testing.T, g *rig) {
 }
 
 // checkManualAgents requires that every OCF agent in the installed manual and examples describes
-// itself, unless it comes with the service that it manages. DLM's agent comes with Pacemaker.
+// itself, unless it comes with the service that it manages.
 func checkManualAgents(t *testing.T, g *rig) {
 	names := regexp.MustCompile(`ocf:\w+:\w[\w-]*`).FindAllString(g.sh(t, "node1", "cd /usr/share/doc/mainstay; cat *.md examples/*.crm"), -1)
 	names = append(names, "stonith:fence_ipmilan", "stonith:fence_virsh", "stonith:fence_scsi", "stonith:fence_kdump", "stonith:fence_heuristics_ping")
@@ -82,7 +82,7 @@ func checkManualAgents(t *testing.T, g *rig) {
 			t.Fatal(err)
 		}
 		out, err := g.Exec(g.ctx, "node1", "sh", "-c", `mainstay pcs resource describe "$0" 2>&1`, name)
-		if comesWithService := n.Provider == "linbit" || n.Provider == "rabbitmq" || n.Type == "booth-site" || n.Type == "controld"; comesWithService {
+		if comesWithService := n.Provider == "linbit" || n.Provider == "rabbitmq" || n.Type == "booth-site"; comesWithService {
 			if err == nil || !strings.Contains(string(out), "install the package") {
 				t.Errorf("%s is not reported with its package: %v\n%s", name, err, out)
 			}

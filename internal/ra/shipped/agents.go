@@ -88,6 +88,7 @@ type (
 func defineAgents() []definition {
 	defined := slices.Concat(
 		coloAgents(),
+		dlmAgents(),
 		dutyAgents(),
 		evacuationAgents(),
 		galeraAgents(),
