@@ -24,6 +24,7 @@ mount -t devpts devpts /root/dev/pts
 for dir in dev/shm tmp; do mount -t tmpfs tmpfs /root/$dir; done
 mount -t tmpfs -o mode=755 tmpfs /root/run
 mkdir -m 1777 /root/run/lock /root/run/resource-agents
+mkdir -m 700 /root/run/lvm
 ln -s /proc/self/fd /root/dev/fd
 ln -s fd/0 /root/dev/stdin
 ln -s fd/1 /root/dev/stdout

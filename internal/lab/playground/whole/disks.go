@@ -22,7 +22,8 @@ const systemDisk = "vdf"
 // machineDisks lists the disks in the order in which the kernel names them.
 func machineDisks() []disk {
 	const own, shared = 512 << 20, 16 << 20
-	return []disk{{"vda", own, false}, {"vdb", own, false}, {"vdc", shared, true}, {"vdd", shared, true}, {"vde", shared, true}, {systemDisk, 2 << 30, false}}
+	return []disk{{"vda", own, false}, {"vdb", own, false}, {"vdc", shared, true}, {"vdd", shared, true}, {"vde", shared, true}, {systemDisk, 2 << 30, false},
+		{"vdg", own, true}}
 }
 
 func diskFile(dir, name string) string { return filepath.Join(dir, name+".img") }
@@ -52,7 +53,8 @@ func drives(own, shared string) ([]string, error) {
 // symbolic link over 9p is a round trip to QEMU, which triples the time of a short process.
 const (
 	busyPackages = "libc6 libc-bin libtinfo6 libselinux1 libpcre2-8-0 libacl1 libattr1 libgmp10 libblkid1 libmount1 " +
-		"bash dash coreutils sed grep mawk util-linux mount bsdutils drbd-utils"
+		"bash dash coreutils sed grep mawk util-linux mount bsdutils drbd-utils " +
+		"lvm2 dmsetup libdevmapper1* libdevmapper-event* libaio1 libedit2 libbsd0 libmd0 libudev1 libsystemd0 libcap2 libgcrypt20 libgpg-error0 liblzma5 libzstd1 liblz4-1"
 	// With systemd, a machine may also run Pacemaker, whose tools load some fifty libraries.
 	busySystemdPackages = "systemd libsystemd0 libsystemd-shared libdbus-1-3 libssl3 libcap2 libgcrypt20 libgpg-error0 liblzma5 libzstd1 liblz4-1 " +
 		"zlib1g libbz2-1.0 libuuid1 libxml2 libxslt1.1 libicu72 libstdc++6 libgcc-s1 libglib2.0-0 libgnutls30 libnettle8 libhogweed6 libp11-kit0 " +
