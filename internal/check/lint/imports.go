@@ -29,7 +29,7 @@ func pureLayers() order {
 		{"reach"},
 		{"ring", "group", "quorum", "qdevice", "replica", "sched", "transit", "lrm", "fence", "attr", "alert", "availability",
 			"sbd", "ticket", "drbd", "galera", "ovndb", "intent", "view", "blueprint", "heartbeat"},
-		{"replicacheck", "lockspace"},
+		{"cpg", "replicacheck", "lockspace"},
 		{"control", "journal", "errand", "takeover", "colo", "shell", "migration", "sched/whatif", "ticket/outlook"},
 		{"engine", "insight"},
 		{"doctor", "procedure"},
