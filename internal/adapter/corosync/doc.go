@@ -18,7 +18,6 @@
 //
 // # Files
 //
-//	buffer.go    one ring buffer in shared memory, and its semaphore
 //	ipc.go       a connection: handshake, requests, events
 //	message.go   fields of requests and answers
 //	cpg.go quorum.go cmap.go cfg.go   what is asked of the five services

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"mainstay/internal/adapter/qb"
 )
 
 // fakeDaemon is the daemon's side of the connections, as a running Corosync has it:
@@ -72,16 +74,9 @@ func (d *fakeDaemon) stop() {
 const fakeWords = 1<<18 + 1<<10
 
 // makeBuffer makes the files of a buffer.
-func makeBuffer(t *testing.T, path string) *buffer {
+func makeBuffer(t *testing.T, path string) *qb.Buffer {
 	t.Helper()
-	head := make([]byte, headerMin)
-	binary.NativeEndian.PutUint32(head[atWords:], fakeWords)
-	for name, b := range map[string][]byte{path + "-header": head, path + "-data": make([]byte, 4*fakeWords)} {
-		if err := os.WriteFile(name, b, 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	b, err := openBuffer(path)
+	b, err := qb.CreateBuffer(path, 4*fakeWords, os.Getuid())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -92,7 +87,7 @@ func makeBuffer(t *testing.T, path string) *buffer {
 type fakeConn struct {
 	*fakeDaemon
 	sock                     net.Conn
-	request, response, event *buffer
+	request, response, event *qb.Buffer
 	pid                      uint32
 }
 
@@ -105,10 +100,10 @@ func (d *fakeDaemon) serve(service string, sock net.Conn) {
 	w := make([]byte, welcomeSize)
 	binary.NativeEndian.PutUint32(w[24:], bySharedMem)
 	c := &fakeConn{fakeDaemon: d, sock: sock}
-	for i, b := range []**buffer{&c.request, &c.response, &c.event} {
+	for i, b := range []**qb.Buffer{&c.request, &c.response, &c.event} {
 		path := filepath.Join(dir, []string{"request", "response", "event"}[i])
 		*b = makeBuffer(d.t, path)
-		defer (*b).close()
+		defer (*b).Close()
 		copy(w[replyHeader+16+i*pathMax:], path)
 	}
 	if _, err := sock.Write(w); err != nil {
@@ -120,7 +115,7 @@ func (d *fakeDaemon) serve(service string, sock net.Conn) {
 			return
 		}
 		for {
-			p, err := c.request.read()
+			p, err := c.request.Read()
 			if err != nil {
 				d.t.Error(err)
 			}
@@ -152,13 +147,13 @@ func message(id uint32, parts ...[]byte) []byte {
 }
 
 func (c *fakeConn) answer(id uint32, code code, parts ...[]byte) {
-	if err := c.response.write(message(id, place(uint32(code)), join(parts...))); err != nil {
+	if err := c.response.Write(message(id, place(uint32(code)), join(parts...))); err != nil {
 		c.t.Error(err)
 	}
 }
 
 func (c *fakeConn) tell(id uint32, parts ...[]byte) {
-	if err := c.event.write(message(id, place(1), join(parts...))); err != nil {
+	if err := c.event.Write(message(id, place(1), join(parts...))); err != nil {
 		c.t.Error(err)
 	}
 	_, _ = c.sock.Write([]byte{0}) // the client may be gone

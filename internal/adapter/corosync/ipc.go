@@ -7,21 +7,13 @@ import (
 	"io"
 	"io/fs"
 	"net"
-	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"sync"
 	"syscall"
 	"time"
-)
 
-// Where the daemon listens: an abstract Unix socket with the service's name, filled
-// up with zeros; or, on machines that have the mark, a socket file.
-const (
-	socketFiles = "/etc/libqb/force-filesystem-sockets"
-	socketDir   = "/var/run"
-	sunPath     = 108
+	"mainstay/internal/adapter/qb"
 )
 
 // The handshake: requests and answers begin with a header of three numbers in 8
@@ -47,7 +39,7 @@ var errGone = errors.New("the connection to Corosync is closed")
 type conn struct {
 	service                  string
 	sock                     *net.UnixConn
-	request, response, event *buffer
+	request, response, event *qb.Buffer
 
 	mu   sync.Mutex // one request at a time
 	gone chan struct{}
@@ -62,14 +54,7 @@ func dial(sockets, service string) (*conn, error) {
 	if strconv.IntSize != 64 {
 		return nil, errors.New("engine corosync requires a 64-bit machine; set engine: ring")
 	}
-	name := "@" + service + strings.Repeat("\x00", sunPath-1-len(service))
-	if _, err := os.Stat(socketFiles); err == nil && sockets == "" {
-		sockets = socketDir
-	}
-	if sockets != "" {
-		name = filepath.Join(sockets, service)
-	}
-	s, err := net.DialUnix("unix", nil, &net.UnixAddr{Name: name, Net: "unix"})
+	s, err := net.DialUnix("unix", nil, qb.Address(sockets, service))
 	if err != nil {
 		if errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, fs.ErrNotExist) {
 			return nil, fmt.Errorf("corosync is not running on this machine (cannot connect to its %s service); start it with: systemctl start corosync", service)
@@ -108,10 +93,10 @@ func (c *conn) greet() error {
 		return err
 	}
 	for _, x := range []struct {
-		to   **buffer
+		to   **qb.Buffer
 		path string
 	}{{&c.request, w.request}, {&c.response, w.response}, {&c.event, w.event}} {
-		if *x.to, err = openBuffer(x.path); err != nil {
+		if *x.to, err = qb.OpenBuffer(x.path); err != nil {
 			return err
 		}
 	}
@@ -172,10 +157,8 @@ func (c *conn) close() {
 	c.work.Wait()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, b := range []*buffer{c.request, c.response, c.event} {
-		if b != nil {
-			b.close()
-		}
+	for _, b := range []*qb.Buffer{c.request, c.response, c.event} {
+		b.Close()
 	}
 	c.request, c.response, c.event = nil, nil, nil
 }
@@ -196,14 +179,14 @@ func (c *conn) put(p []byte) error {
 		return fmt.Errorf("request is too large (%d bytes)", len(p))
 	}
 	for pause := firstRetry; ; pause = min(2*pause, lastRetry) {
-		err := errFull
-		if !c.request.refusing() {
-			err = c.request.write(p)
+		err := qb.ErrFull
+		if !c.request.Throttled() {
+			err = c.request.Write(p)
 		}
 		if err == nil {
 			break
 		}
-		if !errors.Is(err, errFull) {
+		if !errors.Is(err, qb.ErrFull) {
 			return err
 		}
 		t := time.NewTimer(pause)
@@ -257,7 +240,7 @@ func (c *conn) askOnce(r *request) (*reply, error) {
 	}
 	end := time.Now().Add(answerTimeout)
 	for time.Now().Before(end) {
-		p, err := c.response.read()
+		p, err := c.response.Read()
 		if err != nil {
 			return nil, err
 		}
@@ -269,7 +252,7 @@ func (c *conn) askOnce(r *request) (*reply, error) {
 			return nil, errGone
 		default:
 		}
-		c.response.wait(100 * time.Millisecond)
+		c.response.Wait(100 * time.Millisecond)
 	}
 	// An answer that comes later would be taken for that of another request.
 	c.hangUp()
@@ -282,7 +265,7 @@ func (c *conn) next() ([]byte, error) {
 		if c.event == nil {
 			return nil, errGone
 		}
-		p, err := c.event.read()
+		p, err := c.event.Read()
 		if p != nil || err != nil {
 			return p, err
 		}

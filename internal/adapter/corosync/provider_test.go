@@ -3,7 +3,6 @@ package corosync
 import (
 	"bytes"
 	"log/slog"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -164,49 +163,6 @@ func TestMisfits(t *testing.T) {
 				t.Error("it joined all the same")
 			}
 		})
-	}
-}
-
-func TestBuffer(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "x")
-	b := makeBuffer(t, path)
-	defer b.close()
-	p := bytes.Repeat([]byte("0123456"), 40000)
-	var sizes []int
-	full := 0
-	for i := range 200 {
-		n := 1 + i*1399%len(p)
-		if err := b.write(p[:n]); err == nil {
-			sizes = append(sizes, n)
-			continue
-		}
-		full++
-		for len(sizes) > 1 {
-			got, err := b.read()
-			if err != nil || !bytes.Equal(got, p[:sizes[0]]) {
-				t.Fatalf("%d bytes are not what was written: %v", len(got), err)
-			}
-			sizes = sizes[1:]
-		}
-	}
-	if full < 3 {
-		t.Errorf("the buffer was full only %d times", full)
-	}
-	for range sizes {
-		if got, err := b.read(); got == nil || err != nil {
-			t.Fatal(err)
-		}
-	}
-	if got, err := b.read(); got != nil || err != nil {
-		t.Errorf("an empty buffer gives %d bytes, %v", len(got), err)
-	}
-	*b.word(b.words - 1) = 0
-	*b.at(atRead) = b.words
-	if err := b.write(p); err == nil {
-		t.Error("a damaged buffer was written to")
-	}
-	if _, err := b.read(); err == nil {
-		t.Error("a damaged buffer was read")
 	}
 }
 

@@ -1,0 +1,128 @@
+package qb
+
+import (
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"sync"
+	"syscall"
+	"time"
+)
+
+// Conn is the server's side of a connection. Notify and Abort never block, and any goroutine may call
+// them. The other methods belong to the goroutine that serves the client.
+type Conn struct {
+	socket                      *net.UnixConn
+	raw                         syscall.RawConn
+	dir                         string
+	requests, responses, events *Buffer
+	budget                      *Budget
+
+	workers  sync.WaitGroup
+	doorbell chan struct{} // the client has announced a request
+	hungUp   chan struct{}
+	queued   chan struct{} // there are events to write
+
+	mu      sync.Mutex // never held while shared memory is accessed
+	backlog [][]byte
+	charged int64 // to the budget
+	failure error
+
+	flushing    sync.Mutex
+	unannounced int // events in the buffer that have no byte on the socket yet
+}
+
+// Receive waits for a request. It returns io.EOF after the last request of a client that has exited.
+func (c *Conn) Receive() ([]byte, error) {
+	for last := false; ; {
+		if err := c.err(); err != nil {
+			return nil, err
+		}
+		if p, err := c.requests.Read(); p != nil || err != nil {
+			return p, err
+		}
+		if last {
+			return nil, io.EOF
+		}
+		select {
+		case <-c.doorbell:
+		case <-c.hungUp:
+			last = true
+		}
+	}
+}
+
+// Respond answers a request. Earlier events are written first, because clients expect to find those
+// that the request has caused.
+func (c *Conn) Respond(p []byte) {
+	c.flush()
+	if err := c.responses.Write(p); err != nil {
+		c.Abort(fmt.Errorf("write a response: %w", err))
+	}
+}
+
+// Throttle switches flow control. While it is on, libcpg refuses multicasts with CS_ERR_TRY_AGAIN.
+func (c *Conn) Throttle(on bool) {
+	const multicastsOnly = 2
+	level := uint32(0)
+	if on {
+		level = multicastsOnly
+	}
+	if err := c.requests.store(atFlow, level); err != nil {
+		c.Abort(err)
+	}
+}
+
+// Abort discards the undelivered events, and makes Receive return the reason.
+func (c *Conn) Abort(reason error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.abortLocked(reason)
+}
+
+func (c *Conn) abortLocked(reason error) {
+	if c.failure != nil {
+		return
+	}
+	c.failure, c.backlog = reason, nil
+	c.charge(-c.charged)
+	_ = c.socket.SetReadDeadline(time.Unix(1, 0)) // ends watchSocket; Close would wait for it
+}
+
+func (c *Conn) err() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.failure
+}
+
+// Close disconnects the client and removes the buffers.
+func (c *Conn) Close() {
+	c.Abort(net.ErrClosed)
+	c.socket.Close()
+	c.workers.Wait()
+	if c.requests != nil {
+		_ = c.requests.store(atReferences, 1) // libqb checks this before flow control, which may be on
+	}
+	c.requests.Close()
+	c.responses.Close()
+	c.events.Close()
+	_ = os.RemoveAll(c.dir) // the next server removes what remains
+}
+
+// watchSocket reads even while requests are throttled, because libqb spins on a full socket.
+func (c *Conn) watchSocket() {
+	defer close(c.hungUp)
+	for b := make([]byte, 1024); ; signal(c.doorbell) {
+		if _, err := c.socket.Read(b); err != nil {
+			return
+		}
+	}
+}
+
+func signal(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}
