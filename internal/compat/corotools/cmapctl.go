@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mainstay/conf"
+	"mainstay/internal/adapter/cmapkeys"
 	"mainstay/internal/face"
 	"mainstay/ops"
 )
@@ -266,7 +267,7 @@ func mapOf(ctx context.Context, env *face.Env, which string) ([]conf.Entry, bool
 		return nil, false
 	}
 	if which == "stats" {
-		return sorted(statsMap(s)), true
+		return cmapkeys.Stats(s), true
 	}
 	file, err := env.Client().ConfigFile(ctx)
 	if err != nil {
@@ -274,16 +275,5 @@ func mapOf(ctx context.Context, env *face.Env, which string) ([]conf.Entry, bool
 		return nil, false
 	}
 	c, _ := conf.Parse([]byte(file.Text), file.Path)
-	m := entryList{list: conf.Entries([]byte(file.Text))}
-	m.add("config.reload_in_progress", "u8", 0)
-	m.add("config.totemconfig_reload_in_progress", "u8", 0)
-	runtimeTotem(&m, c)
-	runtimeMembers(&m, s, c)
-	runtimeVotes(&m, s, c)
-	return sorted(m.list), true
-}
-
-func sorted(list []conf.Entry) []conf.Entry {
-	slices.SortStableFunc(list, func(a, b conf.Entry) int { return strings.Compare(a.Name, b.Name) })
-	return list
+	return cmapkeys.Main(s, c, []byte(file.Text)), true
 }

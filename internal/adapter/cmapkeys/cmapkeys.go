@@ -1,4 +1,6 @@
-package corotools
+// Package cmapkeys presents the configuration and state of a node as the keys of Corosync's
+// configuration database.
+package cmapkeys
 
 import (
 	"fmt"
@@ -10,11 +12,55 @@ import (
 	"mainstay/ops"
 )
 
+// Main returns the sorted keys of the default map, for a configuration and the text of its file.
+func Main(s *ops.State, c *conf.Config, text []byte) []conf.Entry {
+	m := entryList{list: conf.Entries(text)}
+	m.add("config.reload_in_progress", "u8", 0)
+	m.add("config.totemconfig_reload_in_progress", "u8", 0)
+	impliedSettings(&m, s, text)
+	runtimeTotem(&m, c)
+	runtimeMembers(&m, s, c)
+	runtimeVotes(&m, s, c)
+	return m.sorted()
+}
+
+// impliedSettings adds the keys that clients need, although the file may omit them.
+func impliedSettings(m *entryList, s *ops.State, text []byte) {
+	written := map[string]string{}
+	for _, e := range m.list {
+		written[e.Name] = e.Value
+	}
+	m.add("quorum.provider", "str", "corosync_votequorum")
+	c, _ := conf.Parse(text, "") // with the addresses as they are written
+	if c.Totem.ClusterName != "" {
+		m.add("totem.cluster_name", "str", c.Totem.ClusterName)
+	}
+	for position := range c.Nodes {
+		path := fmt.Sprintf("nodelist.node.%d.", position)
+		i := slices.IndexFunc(c.Nodes, func(n conf.Node) bool {
+			return written[path+"nodeid"] == n.ID.String() || written[path+"name"] == n.Name || written[path+"ring0_addr"] == n.FirstAddr()
+		})
+		if i < 0 {
+			continue
+		}
+		m.add(path+"nodeid", "u32", c.Nodes[i].ID)
+		if c.Nodes[i].ID == s.SelfID {
+			m.add("nodelist.local_node_pos", "u32", position)
+		}
+	}
+}
+
 // entryList grows a map of keys.
 type entryList struct{ list []conf.Entry }
 
 func (m *entryList) add(name, kind string, value any) {
 	m.list = append(m.list, conf.Entry{Name: name, Type: kind, Value: fmt.Sprint(value)})
+}
+
+// sorted returns the keys by name. Of two with one name, it keeps the one that was added first.
+func (m *entryList) sorted() []conf.Entry {
+	slices.SortStableFunc(m.list, func(a, b conf.Entry) int { return strings.Compare(a.Name, b.Name) })
+	return slices.CompactFunc(m.list, func(a, b conf.Entry) bool { return a.Name == b.Name })
 }
 
 // runtimeTotem are the times and sizes in effect; those that the ring takes from
@@ -54,10 +100,7 @@ func runtimeTotem(m *entryList, c *conf.Config) {
 
 // runtimeMembers tells who was a member and who is.
 func runtimeMembers(m *entryList, s *ops.State, c *conf.Config) {
-	for i, p := range s.Peers {
-		if p.ID == s.SelfID {
-			m.add("nodelist.local_node_pos", "u32", i)
-		}
+	for _, p := range s.Peers {
 		if !p.Member {
 			continue
 		}
@@ -104,16 +147,15 @@ func runtimeVotes(m *entryList, s *ops.State, c *conf.Config) {
 	}
 }
 
-// statsMap tells how the links do.
-func statsMap(s *ops.State) []conf.Entry {
+// Stats returns the sorted keys of the statistics map, which describe the links.
+func Stats(s *ops.State) []conf.Entry {
 	var m entryList
 	for _, p := range s.Peers {
-		for link := range p.Addrs {
-			l, ok := linkTo(s, p, link)
-			if !ok {
+		for _, l := range s.Links {
+			if l.Node != p.Name {
 				continue
 			}
-			path := fmt.Sprintf("stats.knet.node%s.link%d.", p.ID, link)
+			path := fmt.Sprintf("stats.knet.node%s.link%d.", p.ID, l.Link)
 			up := 0
 			if l.Up {
 				up = 1
@@ -125,5 +167,5 @@ func statsMap(s *ops.State) []conf.Entry {
 			m.add(path+"loss_percent", "flt", fmt.Sprintf("%f", 100*l.Loss))
 		}
 	}
-	return m.list
+	return m.sorted()
 }
