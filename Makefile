@@ -369,7 +369,6 @@ bench: build ## Measure stalls, failover, cold start, idle cost and growth besid
 
 bench-ring: build ## Measure membership and messaging beside Corosync (needs root)
 	@.ci/deps @bench-ring
-	go build -o bin/messages ./test/messages
 	$(SUDO) bench/ring $(ARGS)
 
 bench-sched: build ## Measure the scheduler beside Pacemaker's

@@ -1,5 +1,5 @@
 /*
- * The counterpart of test/messages for Corosync: it measures agreed delivery through libcpg.
+ * Measures agreed delivery through libcpg.
  *
  *     cpg MODE SIZE SECONDS NODES SENDERS
  *

@@ -69,6 +69,8 @@ func (b *builder) build(root *section) {
 			b.logging(s)
 		case "system":
 			b.system(s)
+		case "uidgid":
+			b.uidgid(s)
 		case "resources":
 			b.watchdog(s)
 		default:
@@ -89,6 +91,19 @@ func (b *builder) build(root *section) {
 // strange reports a section that is not known where it stands.
 func (b *builder) strange(s *section, path string, known []string) {
 	b.say(s.line, Warning, path+"."+s.name, near(s.name, known), "unknown section is ignored")
+}
+
+// uidgid checks the shape of a section that the server of Corosync's libraries reads.
+func (b *builder) uidgid(s *section) {
+	known := []string{"uid", "gid"}
+	for _, e := range s.keys {
+		if !slices.Contains(known, e.name) {
+			b.unknown(e, s.name, known)
+		}
+	}
+	for _, sub := range s.subs {
+		b.strange(sub, s.name, nil)
+	}
 }
 
 // unknown reports a key that is not known where it stands.

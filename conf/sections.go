@@ -175,7 +175,6 @@ var retired = map[string]string{
 	"service": "Corosync 1 used this section to start Pacemaker; the Mainstay daemon replaces both",
 	"amf":     "the Availability Management Framework was removed in Corosync 2",
 	"aisexec": "the daemon always runs as root, which resource agents require",
-	"uidgid":  "access is controlled by the group of the API socket and by ACLs",
 	"nozzle":  "nozzle devices are not supported; use an operating system tunnel instead",
 	"event":   "the event service was removed in Corosync 2",
 	"cluster": "this section applies only to cman",

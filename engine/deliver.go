@@ -36,6 +36,9 @@ func (e *Engine) dispatch(from member.NodeID, m *message.Message) {
 		e.quorumIn(quorum.Heard{Peer: *m.Votes})
 		e.published.outdated = true // its node list may be another
 	case m.Head != nil:
+		if e.cfg.ReportMembers {
+			e.emit(Announced{from, m.Head.Ring, m.Head.Features})
+		}
 		e.replicaIn(replica.HeadFrom{From: from, Head: *m.Head})
 	case m.Part != nil:
 		e.replicaIn(replica.PartFrom{From: from, Part: *m.Part})

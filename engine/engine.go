@@ -86,6 +86,8 @@ type Config struct {
 	LastHeard func(member.NodeID) (at time.Duration, known bool)
 	// AsyncPlanning has the caller run the scheduler (see Compute), so that Step never does.
 	AsyncPlanning bool
+	// ReportMembers enables the effects Installed and Announced.
+	ReportMembers bool
 }
 
 // Time is an instant on both clocks of the node.
@@ -182,6 +184,9 @@ func New(cfg Config, now Time) (*Engine, error) {
 
 // Name is this node's name.
 func (e *Engine) Name() string { return e.name }
+
+// Quorum returns the count of votes in the latest membership.
+func (e *Engine) Quorum() quorum.State { return e.votes }
 
 // Wake is the earliest time at which a Tick is wanted, 0 if none.
 func (e *Engine) Wake() time.Duration {

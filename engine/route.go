@@ -74,6 +74,9 @@ func (e *Engine) ringEffect(x ring.Effect) {
 	case ring.Deliver:
 		e.deliver(x.From, x.Payload)
 	case ring.Install:
+		if e.cfg.ReportMembers {
+			e.emit(Installed{x.View})
+		}
 		e.install(x)
 	case ring.KeepSeq:
 		e.disk.ringSeq = x.Seq

@@ -177,6 +177,14 @@ type (
 		From    member.NodeID
 		Payload []byte
 	}
+	// Installed marks the start of a membership in the order of the Message effects.
+	Installed struct{ View member.View }
+	// Announced reports, in the same order, which message version a member speaks.
+	Announced struct {
+		Node    member.NodeID
+		Ring    member.RingID
+		Version int
+	}
 	// Panic asks for this machine to be stopped at once.
 	Panic struct {
 		Reason string
@@ -206,6 +214,8 @@ func (NewConfig) effect()     {}
 func (NewKey) effect()        {}
 func (QuorumChanged) effect() {}
 func (Message) effect()       {}
+func (Installed) effect()     {}
+func (Announced) effect()     {}
 func (Panic) effect()         {}
 func (Exit) effect()          {}
 

@@ -42,6 +42,7 @@ type State struct {
 	Suspects         []string      `json:"suspects,omitempty" doc:"cluster members that have missed heartbeats but are not yet declared lost"`
 	UnverifiedAgents []string      `json:"unverified_agents,omitempty" doc:"installed agents that are modified or of an unknown version, so that no built-in replaces them"`
 	GroupMembers     []GroupMember `json:"group_members,omitempty" doc:"local processes that have joined or are joining a process group of the built-in ring"`
+	LibrariesError   string        `json:"libraries_error,omitempty" doc:"why this node does not serve the Corosync libraries although it uses the built-in ring"`
 }
 
 // GroupMember is a local process in a closed process group, such as dlm_controld. It loses its

@@ -11,7 +11,7 @@ package protocol
 // The range of supported message versions.
 const (
 	Oldest = 3 // that of the first released build
-	Latest = 11
+	Latest = 12
 )
 
 // Provider is what forms memberships and orders messages.
@@ -78,6 +78,9 @@ type Capabilities struct {
 	Queries       bool // members answer pings and list the resources that they may still start
 	Procedures    bool // members run drills and rolling maintenance, and can fence through one chosen level
 
+	// Since version 12.
+	ProcessGroups bool // members exchange their process groups in each membership; needs the built-in ring
+
 	// Only with the built-in ring.
 	OwnQuorum bool // the daemon counts the votes, and is the quorum device's client
 	Suspicion bool // the daemon waits out the stall tolerance for a silent member
@@ -101,6 +104,7 @@ func For(version int, provider Provider) Capabilities {
 		ShutdownLocks: v >= 10, RebootAttributes: v >= 10, FullStop: v >= 10, OwnFencing: v >= 10, WatchdogReceipts: v >= 10,
 		Ancestry: v >= 11, HistoryRecall: v >= 11, AllDevices: v >= 11, LinkCheck: v >= 11, Queries: v >= 11, Procedures: v >= 11,
 
-		OwnQuorum: ring, Suspicion: ring, Lease: ring, Datagrams: ring,
+		ProcessGroups: v >= 12 && ring,
+		OwnQuorum:     ring, Suspicion: ring, Lease: ring, Datagrams: ring,
 	}
 }

@@ -28,6 +28,7 @@ func TestWhatEachVersionAdds(t *testing.T) {
 		9:  "AwaitDevice ResolvedOptions ReplicatedAttributes WatchdogExtension UserLookup Takeover",
 		10: "ShutdownLocks RebootAttributes FullStop OwnFencing WatchdogReceipts",
 		11: "Ancestry HistoryRecall AllDevices LinkCheck Queries Procedures",
+		12: "ProcessGroups",
 	}
 	want := map[string]bool{}
 	for v := Oldest; v <= Latest; v++ {
@@ -45,7 +46,7 @@ func TestWhatEachVersionAdds(t *testing.T) {
 
 func TestCorosyncLacksWhatNeedsTheRing(t *testing.T) {
 	want := enabled(For(Latest, Ring))
-	for _, name := range []string{"OwnQuorum", "Suspicion", "Lease", "Datagrams", "Takeover"} {
+	for _, name := range []string{"OwnQuorum", "Suspicion", "Lease", "Datagrams", "Takeover", "ProcessGroups"} {
 		delete(want, name)
 	}
 	if got := enabled(For(Latest, Corosync)); !reflect.DeepEqual(got, want) {

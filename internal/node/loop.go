@@ -47,6 +47,7 @@ type Loop struct {
 
 	remoteTolerance time.Duration // as Setup.Remotes knows it
 	operations      int           // see Operating
+	groupsWoken     bool          // the loop has injected GroupsReady itself
 
 	// Publish is called after a step that changed what displays show.
 	Publish func(engine.State, []engine.Event)
@@ -162,6 +163,8 @@ func (l *Loop) Feed(c host.Completion) {
 	l.noticeJump()
 	switch c := c.(type) {
 	case host.Timeout:
+	case GroupsReady:
+		l.groupsWoken = false
 	case host.Datagram:
 		l.wireIn(wire.Incoming{Link: c.Link, Addr: c.Addr, Data: c.Data})
 	case host.Refused:
@@ -203,11 +206,13 @@ func (l *Loop) Feed(c host.Completion) {
 		panic(fmt.Sprintf("node: unknown completion %T", c))
 	}
 	l.tick()
+	l.sendGroupFrames()
 	l.yieldChecks()
 	l.failHungWrites()
 	l.watchdog()
 	l.shareTolerance()
 	l.publish()
+	l.reportQuorum()
 }
 
 // noticePause compares the clock with the time at which the loop wanted to be
@@ -367,10 +372,8 @@ func (l *Loop) engineIn(in engine.Input) {
 			if l.Standing != nil {
 				l.Standing(x)
 			}
-		case engine.Message:
-			if l.Deliver != nil {
-				l.Deliver(x.From, x.Payload)
-			}
+		case engine.Message, engine.Installed, engine.Announced:
+			l.deliver(x)
 		case engine.Panic:
 			l.host.Panic(x.Reason, x.Reboot)
 		case engine.Exit:

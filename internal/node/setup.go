@@ -54,6 +54,9 @@ type Setup struct {
 	Inherited runner.Inherited
 	// SBDTimeout is SBD_WATCHDOG_TIMEOUT; see engine.Config.
 	SBDTimeout time.Duration
+	// ProcessGroups is nil on an installed Corosync. Groups wait for every member whose message
+	// version has them, so a simulation sets it on all such nodes or on none.
+	ProcessGroups ProcessGroups
 }
 
 // node is the name of the node.
@@ -85,6 +88,7 @@ func NewLoop(s Setup) (*Loop, error) {
 	ec.Watchdog, ec.Abandoned, ec.AbandonedSince = dog.Present, dog.Abandoned, dog.Since
 	ec.DiskTime, ec.NoSBD, ec.Elapsed = s.DiskTime, s.NoSBD, s.Elapsed
 	ec.AsyncPlanning, ec.SBDTimeout = s.Planner != nil, s.SBDTimeout
+	ec.ReportMembers = s.ProcessGroups != nil
 	if ec.Elapsed == nil {
 		ec.Elapsed = func() time.Duration { return 0 }
 	}

@@ -80,6 +80,7 @@ func (a *app) runCommand() *cobra.Command {
 				return a.checkNode(ctx, cfg, tickets)
 			}
 			cfg.Log, cfg.EnrolPort, cfg.Tickets = log, enrolPort, ticketctl.API(tickets, cfg.Socket)
+			cfg.ServeLibraries = true
 			cfg.HostCache = hostcache.Open(cfg.RunDir, net.DefaultResolver.LookupNetIP, log)
 			release, err := process.LockNode(cfg.StateDir, cfg.Socket)
 			if err != nil {

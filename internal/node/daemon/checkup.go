@@ -74,13 +74,6 @@ func (c *Cluster) loadFingerprintKey() []byte {
 	return key
 }
 
-// runChecks returns when ctx ends.
-func (c *Cluster) runChecks(ctx context.Context) {
-	if c.config.Program == nil { // a program has the multicast channel to itself
-		c.checkup.Run(ctx)
-	}
-}
-
 // killGrace is how long a check waits for an agent that was killed; one can hang in the kernel.
 const killGrace = 10 * time.Second
 
@@ -207,7 +200,7 @@ func (c *Cluster) readFacts() (*ops.Facts, error) {
 
 // newSyncer creates the service that catches up with missed reloads.
 func (c *Cluster) newSyncer(file configFile, multicast func([]byte)) *confsync.Syncer {
-	if engine.OnCorosync(file.conf) || c.config.Program != nil { // the file, or the multicast channel, is not ours
+	if engine.OnCorosync(file.conf) { // the file is not ours
 		multicast = func([]byte) {}
 	}
 	return confsync.Open(confsync.Config{Self: c.static.id, StateDir: c.config.StateDir, Text: file.text, Log: c.config.Log,

@@ -79,13 +79,14 @@ type Cluster struct {
 
 	sbdTimeouts sbd.Timeouts // zero: this node has no SBD disks
 
-	arbiter *arbiter
-	outside *outside
-	links   *remote.Links   // to remote nodes
-	queue   workqueue.Queue // for disk writes
-	find    lookup
-	agents  inprocess.Installed
-	ended   chan struct{} // closed when the loop has ended
+	arbiter   *arbiter
+	outside   *outside
+	libraries *libraries      // nil on an installed Corosync
+	links     *remote.Links   // to remote nodes
+	queue     workqueue.Queue // for disk writes
+	find      lookup
+	agents    inprocess.Installed
+	ended     chan struct{} // closed when the loop has ended
 }
 
 // static is what does not change while the daemon runs.
@@ -133,6 +134,7 @@ func (c *Cluster) State() *ops.State {
 		Quorum: c.votes(s.Quorum),
 		Peers:  c.peers(), Measured: s.Measured, UnverifiedAgents: c.agents.Unverified(),
 	}
+	c.libraries.report(out)
 	out.Measured.Failovers = c.outages.Failovers(s.Measured.Failovers)
 	names := map[member.NodeID]string{}
 	for i := range out.Peers {
@@ -153,7 +155,7 @@ func (c *Cluster) State() *ops.State {
 		out.Suspects = append(out.Suspects, names[id])
 	}
 	for _, l := range mergeLinks(s.Links, now) {
-		out.Links = append(out.Links, ops.Link{Node: names[l.Node], Link: l.Number, Addr: l.Addr, Up: l.Up, RTT: l.RTT, Loss: l.Loss, MTU: l.MTU})
+		out.Links = append(out.Links, showLink(l, names[l.Node]))
 	}
 	out.Transition = ops.Running{Known: s.Coordinator == c.static.id, Number: s.Number,
 		Busy: s.Control != "idle" && s.Control != "not coordinator"}
@@ -172,6 +174,10 @@ func (c *Cluster) State() *ops.State {
 	out.Attributes = attributes(s.CIB)
 	out.Current = currentAttributes(out.Attributes, s.Attributes)
 	return out
+}
+
+func showLink(l engine.Link, peer string) ops.Link {
+	return ops.Link{Node: peer, Link: l.Number, Addr: l.Addr, Up: l.Up, RTT: l.RTT, Loss: l.Loss, MTU: l.MTU}
 }
 
 // CIB implements apiserver.Cluster.

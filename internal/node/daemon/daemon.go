@@ -34,7 +34,6 @@ import (
 	"mainstay/internal/node/sbdwatch"
 	"mainstay/internal/ra/inprocess"
 	"mainstay/internal/ra/shipped"
-	"mainstay/member"
 	"mainstay/ops"
 )
 
@@ -53,9 +52,8 @@ type Config struct {
 	Tools      toollink.Names // the tools that this program provides to agents
 	Log        *slog.Logger
 	LogFile    string // to which Log writes, for the API; "" if there is none
-	// Program, if not nil, is a program in this process that uses the cluster's
-	// ordered messages.
-	Program Program
+	// ServeLibraries opens the sockets of Corosync's libraries, unless the node runs on Corosync.
+	ServeLibraries bool
 	// Tickets, if not nil, answers the requests about tickets between sites.
 	Tickets func(context.Context, ops.Request) (any, error)
 	// TicketWarning, if not nil, names a ticket whose lease is too short for the stall tolerance.
@@ -64,17 +62,6 @@ type Config struct {
 	HostCache *hostcache.Cache
 
 	find lookup // of addresses of host names; nil: as the system does
-}
-
-// Program takes part in the cluster's ordered messages.
-type Program interface {
-	// Begin is called before the node runs. A payload given to multicast reaches
-	// Deliver on all members that have the program; it may be called from any
-	// goroutine, and keeps the payload.
-	Begin(self member.NodeID, multicast func(payload []byte))
-	// Deliver takes a message in the agreed order. It is called from the loop's
-	// goroutine and must neither block nor write to the payload.
-	Deliver(from member.NodeID, payload []byte)
 }
 
 // likeness begins the dc-version that the CIB tells: which Pacemaker's configuration and
@@ -113,9 +100,9 @@ func Run(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return unlessStopped(ctx, cfg, err)
 	}
-	outside := newOutside(cfg, file.conf, self, m)
+	outside, libs := newOutside(cfg, file.conf, self, m), newLibraries(cfg, file.conf, self.ID, m)
 	links, bg := remotes(cfg, file.conf, m), background.NewRunner(cfg.Log)
-	loop, err := node.NewLoop(node.Setup{Group: outside.group(), Remotes: links, Notes: noteFiles{filepath.Join(cfg.RunDir, "running"), cfg.Log}, Journal: newJournalFile(cfg, boot),
+	loop, err := node.NewLoop(node.Setup{Group: outside.group(), ProcessGroups: libs.groups(), Remotes: links, Notes: noteFiles{filepath.Join(cfg.RunDir, "running"), cfg.Log}, Journal: newJournalFile(cfg, boot),
 		Self: self.ID, Conf: file.conf, ConfFile: file.path, Key: file.newest(), OldKeys: file.older(), Boot: boot, SameBoot: sameBoot, Version: likeness + cfg.Version,
 		Parallel: 2 * runtime.NumCPU(), UUID: node.NewUUID(m), Log: cfg.Log, Host: m, DiskTime: watch.FenceTime(), SBDTimeout: settings.Timeout, NoSBD: watch.InitialState().Unwatched, ToolDir: linkTools(cfg, file.conf), SecretDir: cfg.SecretDir, Inside: inside(cfg, file.conf),
 		EndBoot: func() { unmarkBoot(cfg) }, BuiltIn: builtIn(file.conf, m).Carrier, Planner: background.NewPlanner(m, bg), Env: []string{mark}, Inherited: ReadAgentEnvironment(cfg.Log, settings.Devices), Elapsed: readMonotonicClock})
@@ -123,11 +110,9 @@ func Run(ctx context.Context, cfg Config) error {
 		return err
 	}
 	c := newCluster(m, cfg, file, self, loop, bg)
-	c.outside, c.sbdTimeouts = outside, watch.Timeouts()
-	if cfg.Program != nil {
-		loop.Deliver = cfg.Program.Deliver
-		cfg.Program.Begin(self.ID, func(payload []byte) { m.Inject(node.Multicast{Payload: payload}) })
-	}
+	c.outside, c.libraries, c.sbdTimeouts = outside, libs, watch.Timeouts()
+	libs.listen(c)
+	defer libs.close()
 	listener, err := listenAPI(cfg)
 	if err != nil {
 		loop.Abort()
@@ -149,6 +134,7 @@ func Run(ctx context.Context, cfg Config) error {
 	outside.start()
 	why := loop.Run()
 	end()
+	libs.close() // the clients must not go on as members while the rest shuts down
 	stopSBDWatcher(cfg, watch, loop.LeftCleanly())
 	c.stop()
 	cfg.Log.Info("daemon stopped", "event", "end", "why", why)

@@ -38,8 +38,6 @@ func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, l
 	c.users = users.NewFinder(multicast, c.state.Load, c.lookUpLocalGroups)
 	c.checkup, c.syncer = c.newCheckup(multicast), c.newSyncer(file, multicast)
 	c.linkCheck, c.queries = c.newLinkChecker(h, file.conf, multicast), c.newQueries(multicast)
-	// A program of this process (Config.Program) has the members' messages for itself;
-	// then secrets and history stay on their node.
 	loop.Deliver = c.deliver
 	loop.Operating = c.checkup.Operating
 	c.file.Store(&file)
@@ -117,6 +115,7 @@ func (c *Cluster) publish(s engine.State, events []engine.Event) {
 	c.state.Store(&s)
 	c.watch.tell(c.static.self, events)
 	c.stops.follow(&s)
+	c.libraries.follow()
 	c.alerts.tell(s.CIB, events)
 	c.versions.Follow(s)
 	c.secrets.Follow(s)
@@ -130,7 +129,7 @@ func (c *Cluster) publish(s engine.State, events []engine.Event) {
 
 // startWatchers starts the goroutines that run beside the loop until ctx ends.
 func (c *Cluster) startWatchers(ctx context.Context, w *sbdwatch.Watcher) {
-	go c.runChecks(ctx)
+	go c.checkup.Run(ctx)
 	go c.procedures.Run(ctx)
 	go c.learnRemoteHosts(ctx)
 	go c.watchAddresses(ctx)
