@@ -74,6 +74,8 @@ type Options struct {
 	Features int
 	// SBDTimeouts are the nodes' values of SBD_WATCHDOG_TIMEOUT, by name.
 	SBDTimeouts map[string]time.Duration
+	// ProcessGroups, if set, creates the process groups of each daemon that starts.
+	ProcessGroups func(*Machine, member.NodeID) node.ProcessGroups
 }
 
 // usualLatency is how long a packet takes in the least.
@@ -241,10 +243,14 @@ func (c *Cluster) bootFunc(id member.NodeID) func(*Machine, bool) (Daemon, error
 		if err != nil {
 			return nil, err
 		}
+		var groups node.ProcessGroups
+		if c.opts.ProcessGroups != nil {
+			groups = c.opts.ProcessGroups(m, id)
+		}
 		loop, err := node.NewLoop(node.Setup{Self: id, Conf: list.conf, Key: key, Boot: fmt.Sprintf("%s-%d", m.Name, m.boots+m.afresh), SameBoot: sameBoot, Version: cmp.Or(c.opts.Version, "sim") + m.release, Features: m.features,
 			UUID: fmt.Sprintf("sim-%s-%d", m.Name, m.life), Parallel: 4, Host: m, Notes: &m.notes, Journal: &m.journal, Remotes: &connections{Machine: m, to: map[string]*connection{}}, Shared: c.shared, Forgetful: c.opts.Forgetful,
 			Log:     slog.New(&storyHandler{c.World, m.Name, c.opts.Log}),
-			Planner: c.plannerOf(m), SBDTimeout: m.sbdTimeout(),
+			Planner: c.plannerOf(m), SBDTimeout: m.sbdTimeout(), ProcessGroups: groups,
 			EndBoot: func() { m.ranAlready, m.afresh = false, m.afresh+1 },
 			Elapsed: func() time.Duration { return 0 }})
 		if err != nil {
