@@ -10,6 +10,8 @@ const (
 	// a resource. That one needs the opposite order, and hides this one.
 	dlmDropIn = localDir + "/dlm.service.d/50-mainstay.conf"
 	dlmAgent  = "/usr/lib/ocf/resource.d/pacemaker/controld"
+	// agentsFenceHelper comes first in the PATH of a dlm_controld that an agent of Mainstay has started.
+	agentsFenceHelper = "/run/mainstay/tools/dlm_stonith"
 )
 
 // orderDLM makes dlm.service depend on the daemon that serves it, even if the unit is installed

@@ -99,6 +99,7 @@ func TestSwitchAndRestore(t *testing.T) {
 		if !slices.Contains(*commands, "systemctl enable mainstay.service") {
 			t.Errorf("Mainstay was not enabled: %q", *commands)
 		}
+		putFile(t, h, agentsFenceHelper, "-> /usr/sbin/mainstay")
 		putFile(t, h, adminDir+"/pacemaker.service.requires/sbd.service", "-> "+localDir+"/sbd.service")
 		if err := h.ToPacemaker(t.Context(), true); err != nil {
 			t.Fatal(err)

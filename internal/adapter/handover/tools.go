@@ -52,6 +52,9 @@ func (h *Host) switchTools(ctx context.Context, r *record, o Options) error {
 // releaseTools undoes what switchTools did through the package's scripts. It must follow the
 // restoration of the recorded files.
 func (h *Host) releaseTools(ctx context.Context) (err error) {
+	if err := removeFile(h.Root + agentsFenceHelper); err != nil {
+		return err
+	}
 	switch {
 	case h.exists(toolsScript):
 		_, err = h.Run(ctx, toolsScript, "release")
