@@ -101,16 +101,24 @@ const (
 	UnitUnverified = Check(ops.UnitUnverified)
 )
 
+// The checks of the distributed lock manager.
+const (
+	LockspaceBlocked Check = "lockspace-blocked"
+	DLMUnfenced      Check = "dlm-unfenced"
+	DLMUnverified    Check = "dlm-unverified"
+	DLMSetting       Check = "dlm-setting"
+)
+
 // Checks lists the checks of a severity, causes before their consequences.
 func Checks(s ops.Severity) []Check {
 	switch s {
 	case ops.SeverityCritical:
-		return []Check{NoQuorum, FencingPending, ResourceDown, FencingMistake, DataAtRisk, DeviceUnreachable, CertificateExpired, ConfigMissing, QuorumAtRisk, Unfenceable, FencingIncomplete, NoFailover}
+		return []Check{NoQuorum, FencingPending, DLMUnfenced, LockspaceBlocked, ResourceDown, FencingMistake, DataAtRisk, DeviceUnreachable, CertificateExpired, ConfigMissing, QuorumAtRisk, Unfenceable, FencingIncomplete, NoFailover}
 	case ops.SeverityUnknown:
-		return []Check{NotChecked, FencingUnverified, ReplicaUnverified, UnitUnverified, FailoverUncertain}
+		return []Check{NotChecked, FencingUnverified, ReplicaUnverified, UnitUnverified, DLMUnverified, FailoverUncertain}
 	case ops.SeverityWarning:
 		return []Check{SingleNode, NodeOffline, Maintenance, FencingDisabled, FenceDeviceFailing, WatchdogFailing, SBDDiskUnreadable, FencingDegraded, UnfencingMissing,
-			FenceRace, UnsafeOption, ReplicaBroken, ReplicaBehind, AlertFailing, DiskFailing, JournalLost, DrillFailed,
+			FenceRace, UnsafeOption, DLMSetting, ReplicaBroken, ReplicaBehind, AlertFailing, DiskFailing, JournalLost, DrillFailed,
 			DeviceOldKey, DeviceOddNodes, LinkAddress, LinkDown, ShortTolerance, LongStall, AgentMissing, UnitMissing, SecretMissing, UnitEnabled, UnitDependency, UnitActive,
 			RequirementMissing, PortInUse, ValidationFailed, ServiceConfigInvalid, CustomCheckFailed, Drift, StartAtRisk,
 			ForgottenBan, FailCount, MonitorMissing, TightTimeout, ConfigDiffers, ConfigNotLoaded, ConfigIgnored, KeyDiffers, VersionDiffers, CertificateExpires}
@@ -155,6 +163,7 @@ func Diagnose(state *ops.State, now time.Time) ops.Findings {
 	d.checkSplitBrainSettings()
 	d.checkDown()
 	d.checkReplicas()
+	d.checkDLM()
 	forecasts := d.checkFailover()
 	d.checkNodes()
 	d.checkAgreement()

@@ -136,6 +136,8 @@ type NodeFacts struct {
 	Alerts []AlertProblem   `json:"alert_problems,omitempty"`
 	Proofs map[string]Proof `json:"proofs,omitempty" doc:"by ID of the primitive"`
 
+	DLM *DLMFacts `json:"dlm,omitempty" doc:"absent if the node has neither dlm_controld nor a lockspace"`
+
 	Addresses []AddressProblem `json:"address_problems,omitempty" doc:"link addresses that cannot work, as seen from the node"`
 
 	StallTolerance Millis        `json:"stall_tolerance_ms"`

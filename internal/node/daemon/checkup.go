@@ -30,6 +30,7 @@ import (
 	"mainstay/internal/node"
 	"mainstay/internal/node/checkup"
 	"mainstay/internal/node/confsync"
+	"mainstay/internal/node/dlmwatch"
 	"mainstay/internal/ra/inprocess"
 	"mainstay/internal/ra/inspect"
 	"mainstay/ops"
@@ -40,8 +41,9 @@ func (c *Cluster) newCheckup(multicast func([]byte)) *checkup.Service {
 	secrets := secret.Store{Dir: cmp.Or(c.config.SecretDir, secret.Dir)}
 	agents := runner.Config{Node: c.static.self, ToolDir: filepath.Join(c.config.RunDir, "tools"), SecretDir: secrets.Dir}
 	launcher := &inspect.Launcher{Fork: c.fork}
+	c.dlm = dlmwatch.New()
 	return checkup.New(checkup.Config{Self: fence.Node{ID: c.static.id, Name: c.static.self}, Log: c.config.Log, Multicast: multicast,
-		State: c.State, Describe: c.describeFiles, RunAgent: c.runDeviceCheck,
+		State: c.State, Describe: c.describeHost, RunAgent: c.runDeviceCheck,
 		Host:           func() doctor.Host { return checkup.NewHost(agents, inprocess.Takes(c.static.builtIn), "/") },
 		Background:     func(work func()) { c.background.Run(work) },
 		CheckReplica:   replication.Checker{SecretDir: secrets.Dir}.Check,
@@ -89,6 +91,13 @@ func (c *Cluster) runDeviceCheck(ctx context.Context, call agent.Call) agent.Res
 		return agent.Result{Status: agent.TimedOut, RC: agent.GenericError}
 	case <-ctx.Done():
 		return agent.Result{Status: agent.Cancelled}
+	}
+}
+
+func (c *Cluster) describeHost(f *ops.NodeFacts) {
+	c.describeFiles(f)
+	if f.DLM = c.dlm.Describe(); f.DLM != nil {
+		f.DLM.OnRing = c.outside == nil
 	}
 }
 

@@ -22,6 +22,7 @@ import (
 	"mainstay/internal/node/background"
 	"mainstay/internal/node/checkup"
 	"mainstay/internal/node/confsync"
+	"mainstay/internal/node/dlmwatch"
 	"mainstay/internal/node/history"
 	"mainstay/internal/node/linkcheck"
 	"mainstay/internal/node/outages"
@@ -63,6 +64,7 @@ type Cluster struct {
 	queries     *query.Service
 	versions    *versions.Store
 	checkup     *checkup.Service
+	dlm         *dlmwatch.Watcher
 	syncer      *confsync.Syncer
 	linkCheck   *linkcheck.Checker
 	outages     *outages.Service

@@ -130,6 +130,7 @@ func (c *Cluster) publish(s engine.State, events []engine.Event) {
 // startWatchers starts the goroutines that run beside the loop until ctx ends.
 func (c *Cluster) startWatchers(ctx context.Context, w *sbdwatch.Watcher) {
 	go c.checkup.Run(ctx)
+	go c.dlm.Run(ctx, c.checkup.Recheck)
 	go c.procedures.Run(ctx)
 	go c.learnRemoteHosts(ctx)
 	go c.watchAddresses(ctx)
