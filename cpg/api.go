@@ -16,7 +16,9 @@
 //   - An accepted message is delivered to its sender exactly once, in the order of sending.
 //   - A process is reported as down only if its node is missing from the membership, has restarted,
 //     or has delivered different events. In the last two cases the node leaves and joins in one change.
-//   - Quorum is reported only for the membership that was last reported to the groups.
+//   - Quorum is reported only for the membership that was last reported to the groups. Every
+//     membership gets a report, and a node that the majority had dropped reports a loss of quorum,
+//     even if it never formed a membership of its own.
 package cpg
 
 import (
@@ -134,6 +136,9 @@ type (
 	Membership struct {
 		View         member.View
 		Joined, Left []member.NodeID
+		// Ahead are those of Joined that have had quorum without this node, while it had none
+		// without them. Its processes have stale state, and must not act against them.
+		Ahead []member.NodeID
 	}
 	// Quorum follows a Membership, and is repeated when quorum is gained or lost.
 	Quorum struct {

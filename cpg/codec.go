@@ -24,7 +24,7 @@ const (
 	kindJoin
 	kindLeave
 	kindDisconnect
-	kindSummary // begins a frame; its data is the sender's history, and a join follows for each local member
+	kindSummary // begins a frame; a join follows for each local member
 )
 
 type record struct {

@@ -15,9 +15,10 @@ type Machine struct {
 	clients map[Client]*client // from the request to join until the request to leave
 	outbox  outbox
 
-	history  history
-	exchange *exchange // nil while the latest membership is synchronized
-	reported Quorum
+	history     history
+	exchange    *exchange // nil while the latest membership is synchronized
+	reported    Quorum
+	lastQuorate member.View
 
 	events []Event
 }
@@ -47,13 +48,22 @@ func (m *Machine) Step(in Input) []Event {
 	case Unsupported:
 		m.collect(in.Ring, in.Node, summary{unsupported: true})
 	case Votes:
-		isNew := m.reported.View.Ring != m.history.view.Ring || m.reported.Quorate != in.Quorate
-		if isNew && m.exchange == nil && !in.Pending {
-			m.reported = Quorum{m.history.view, in.Quorate}
-			m.events = append(m.events, m.reported)
+		if m.exchange == nil && !in.Pending {
+			m.reportQuorum(in.Quorate)
 		}
 	}
 	return m.events
+}
+
+func (m *Machine) reportQuorum(quorate bool) {
+	if m.reported.View.Ring == m.history.view.Ring && m.reported.Quorate == quorate {
+		return
+	}
+	m.reported = Quorum{m.history.view, quorate}
+	m.events = append(m.events, m.reported)
+	if quorate {
+		m.lastQuorate = m.history.view
+	}
 }
 
 // Outgoing returns the next frame to multicast, or nil. Any input or request can produce frames.
@@ -79,7 +89,7 @@ func (m *Machine) receive(f Frame) {
 	switch {
 	case len(records) == 0:
 	case records[0].kind == kindSummary:
-		m.collect(id, f.From, summary{history: records[0].Data, members: records[1:]})
+		m.collect(id, f.From, parseSummary(records))
 	case m.exchange == nil && id == m.history.view.Ring:
 		m.history.frames[f.From]++
 		for _, r := range records {

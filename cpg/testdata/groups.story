@@ -15,8 +15,8 @@ deliver 1 2
 votes 1 1 0
 votes 1 1 0
 ----
-1: {View:1.2{1,2} Joined:[1 2] Left:[]}
-2: {View:1.2{1,2} Joined:[1 2] Left:[]}
+1: {View:1.2{1,2} Joined:[1 2] Left:[] Ahead:[]}
+2: {View:1.2{1,2} Joined:[1 2] Left:[] Ahead:[]}
 1: clients [10] get joined [{1 10}], members [{1 10}]
 1: clients [10] get joined [{2 20}], members [{1 10} {2 20}]
 1: clients [10] get 5 bytes from {2 20}
@@ -66,8 +66,9 @@ submit 1
 install 1 2
 deliver 1 2
 ----
-1: {View:1.3{1,2} Joined:[] Left:[]}
-2: {View:1.3{1,2} Joined:[] Left:[]}
+1: {View:1.3{1,2} Joined:[] Left:[] Ahead:[]}
+2: {View:1.2{1,2} Quorate:false}
+2: {View:1.3{1,2} Joined:[] Left:[] Ahead:[]}
 1: clients [10] get 8 bytes from {1 10}
 2: clients [20] get 8 bytes from {1 10}
 
@@ -78,8 +79,10 @@ deliver 1
 install 1 2
 deliver 1 2
 ----
-1: {View:1.5{1,2} Joined:[] Left:[]}
-2: {View:1.5{1,2} Joined:[] Left:[]}
+1: {View:1.3{1,2} Quorate:false}
+1: {View:1.5{1,2} Joined:[] Left:[] Ahead:[]}
+2: {View:1.3{1,2} Quorate:false}
+2: {View:1.5{1,2} Joined:[] Left:[] Ahead:[]}
 
 # Node 2 misses a message. Although both are in the next membership, each sees the other leave and join.
 run
@@ -89,12 +92,14 @@ install 1 2
 deliver 1 2
 ----
 1: clients [10] get 9 bytes from {1 10}
+1: {View:1.5{1,2} Quorate:false}
 1: clients [10] get node down [{2 20}], members [{1 10}]
 1: clients [10] get node up [{2 20}], members [{1 10} {2 20}]
-1: {View:1.6{1,2} Joined:[2] Left:[2]}
+1: {View:1.6{1,2} Joined:[2] Left:[2] Ahead:[]}
+2: {View:1.5{1,2} Quorate:false}
 2: clients [20] get node down [{1 10}], members [{2 20}]
 2: clients [20] get node up [{1 10}], members [{1 10} {2 20}]
-2: {View:1.6{1,2} Joined:[1] Left:[1]}
+2: {View:1.6{1,2} Joined:[1] Left:[1] Ahead:[]}
 
 # A partition. Quorum is not reported while it is pending (votes NODE QUORATE PENDING).
 run
@@ -103,8 +108,9 @@ deliver 1
 votes 1 1 1
 votes 1 0 0
 ----
+1: {View:1.6{1,2} Quorate:false}
 1: clients [10] get node down [{2 20}], members [{1 10}]
-1: {View:1.7{1} Joined:[] Left:[2]}
+1: {View:1.7{1} Joined:[] Left:[2] Ahead:[]}
 1: {View:1.7{1} Quorate:false}
 
 # The merge, with a node that had not noticed the partition.
@@ -113,10 +119,11 @@ install 1 2
 deliver 1 2
 ----
 1: clients [10] get node up [{2 20}], members [{1 10} {2 20}]
-1: {View:1.8{1,2} Joined:[2] Left:[]}
+1: {View:1.8{1,2} Joined:[2] Left:[] Ahead:[]}
+2: {View:1.6{1,2} Quorate:false}
 2: clients [20] get node down [{1 10}], members [{2 20}]
 2: clients [20] get node up [{1 10}], members [{1 10} {2 20}]
-2: {View:1.8{1,2} Joined:[1] Left:[1]}
+2: {View:1.8{1,2} Joined:[1] Left:[1] Ahead:[]}
 
 # A daemon restarts within one membership change.
 run
@@ -124,9 +131,10 @@ restart 2
 install 1 2
 deliver 1 2
 ----
+1: {View:1.8{1,2} Quorate:false}
 1: clients [10] get node down [{2 20}], members [{1 10}]
-1: {View:1.9{1,2} Joined:[2] Left:[2]}
-2: {View:1.9{1,2} Joined:[1 2] Left:[]}
+1: {View:1.9{1,2} Joined:[2] Left:[2] Ahead:[]}
+2: {View:1.9{1,2} Joined:[1 2] Left:[] Ahead:[]}
 
 # Node 3 runs an older release, and sends no summary.
 run
@@ -134,7 +142,8 @@ install 1 3
 deliver 1
 unsupported 1 3
 ----
-1: {View:1.a{1,3} Joined:[3] Left:[2]}
+1: {View:1.9{1,2} Quorate:false}
+1: {View:1.a{1,3} Joined:[3] Left:[2] Ahead:[]}
 
 # Fragments must add up (fragment NODE CLIENT PART TOTAL LENGTH).
 run
@@ -163,3 +172,40 @@ fragment 1 10 3 10 6
 1: clients [10] get 4 bytes from {1 10}
 1: clients [10 12] get joined [{1 12}], members [{1 10} {1 12}]
 fragment 1 10 3 10 6: the group changed between two fragments
+
+# All three have quorum.
+run
+install 1 2 3
+deliver 1 2 3
+votes 1 1 0
+votes 2 1 0
+votes 3 1 0
+----
+1: {View:1.a{1,3} Quorate:false}
+1: {View:1.b{1,2,3} Joined:[2 3] Left:[3] Ahead:[]}
+2: {View:1.9{1,2} Quorate:false}
+2: {View:1.b{1,2,3} Joined:[1 3] Left:[1] Ahead:[]}
+3: {View:1.b{1,2,3} Joined:[1 2 3] Left:[] Ahead:[]}
+1: {View:1.b{1,2,3} Quorate:true}
+2: {View:1.b{1,2,3} Quorate:true}
+3: {View:1.b{1,2,3} Quorate:true}
+
+# Node 1 stalls, and merges back without a membership of its own. Only it reports a loss of quorum.
+run
+install 2 3
+deliver 2 3
+votes 2 1 0
+votes 3 1 0
+install 1 2 3
+deliver 1 2 3
+votes 1 1 0
+----
+2: {View:2.c{2,3} Joined:[] Left:[1] Ahead:[]}
+3: {View:2.c{2,3} Joined:[] Left:[1] Ahead:[]}
+2: {View:2.c{2,3} Quorate:true}
+3: {View:2.c{2,3} Quorate:true}
+1: {View:1.b{1,2,3} Quorate:false}
+1: {View:1.d{1,2,3} Joined:[2 3] Left:[2 3] Ahead:[2 3]}
+2: {View:1.d{1,2,3} Joined:[1] Left:[] Ahead:[]}
+3: {View:1.d{1,2,3} Joined:[1] Left:[] Ahead:[]}
+1: {View:1.d{1,2,3} Quorate:true}

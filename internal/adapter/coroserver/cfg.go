@@ -35,12 +35,13 @@ const (
 
 type cfgSession struct {
 	*client
-	poll *shutdownPoll
+	poll    *shutdownPoll
+	isAhead func(member.NodeID) bool
 }
 
-func cfgService(poll *shutdownPoll) service {
+func cfgService(poll *shutdownPoll, g *groups) service {
 	sizes := []int{cfgKill: 8 + 2 + reasonSize, cfgShutdown: 4, cfgShutdownReply: 4, cfgAddresses: 4, cfgNodeStatus: 16, cfgUntrack: 0}
-	return service{"cfg", sizes, func(c *client) session { return cfgSession{c, poll} }}
+	return service{"cfg", sizes, func(c *client) session { return cfgSession{c, poll, g.watchMerges()} }}
 }
 
 func (s cfgSession) handle(id uint32, r *decoder) *encoder {
@@ -81,6 +82,10 @@ func (s cfgSession) kill(id member.NodeID, reason string) *encoder {
 	target, listed := now.Conf.Node(id)
 	if !listed || !now.State.View.Has(id) {
 		return respond(errNotExist)
+	}
+	if s.isAhead(id) { // the client may not have read of its loss of quorum yet
+		s.log.Warn("refusing to expel a node that kept quorum while this node was out of the cluster", "node", target.Name, "reason", reason)
+		return respond(errAccess)
 	}
 	s.log.Warn("a library client expels a node", "node", target.Name, "reason", reason)
 	if id == now.State.SelfID {

@@ -33,7 +33,8 @@ type groups struct {
 	sessions map[cpg.Client]*cpgSession
 	waiting  map[cpg.Client]queueWaiter
 	last     cpg.Client
-	woken    bool // the loop is about to call outgoing
+	ahead    map[member.NodeID]uint64 // members of cpg.Membership.Ahead, with the ring of that merge
+	woken    bool                     // the loop is about to call outgoing
 }
 
 // queueWaiter is a session that waits until its queue has shrunk to a limit.
@@ -43,7 +44,7 @@ type queueWaiter struct {
 }
 
 func newGroups(self member.NodeID, wake func()) *groups {
-	g := &groups{self: self, wake: wake, machine: cpg.New(self), sessions: map[cpg.Client]*cpgSession{}, waiting: map[cpg.Client]queueWaiter{}}
+	g := &groups{self: self, wake: wake, machine: cpg.New(self), sessions: map[cpg.Client]*cpgSession{}, ahead: map[member.NodeID]uint64{}, waiting: map[cpg.Client]queueWaiter{}}
 	g.publishLocal()
 	return g
 }
@@ -60,10 +61,7 @@ func (g *groups) step(in cpg.Input) []cpg.Event {
 		case cpg.Change:
 			g.notifyChange(event)
 		case cpg.Membership:
-			g.view = event.View
-			for _, s := range g.sessions {
-				s.Notify(encodeRing(g.view))
-			}
+			g.install(event)
 		}
 	}
 	for id, w := range g.waiting {
@@ -73,6 +71,32 @@ func (g *groups) step(in cpg.Input) []cpg.Event {
 		}
 	}
 	return events
+}
+
+func (g *groups) install(m cpg.Membership) {
+	g.view = m.View
+	for _, id := range m.Left {
+		delete(g.ahead, id)
+	}
+	for _, id := range m.Ahead {
+		g.ahead[id] = m.View.Ring.Seq
+	}
+	for _, s := range g.sessions {
+		s.Notify(encodeRing(g.view))
+	}
+}
+
+// watchMerges returns a function that reports whether a member has merged since this call, after
+// it had quorum without this node.
+func (g *groups) watchMerges() (isAhead func(member.NodeID) bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	since := g.view.Ring.Seq
+	return func(id member.NodeID) bool {
+		g.mu.Lock()
+		defer g.mu.Unlock()
+		return g.ahead[id] > since
+	}
 }
 
 func (g *groups) outgoing() []byte {

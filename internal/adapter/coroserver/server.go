@@ -93,7 +93,7 @@ type session interface {
 }
 
 func (s *Server) services() []service {
-	return []service{cmapService(s.keys), cfgService(&s.shutdown), cpgService(s.groups), quorumService(s.quorum), votequorumService(s.quorum)}
+	return []service{cmapService(s.keys), cfgService(&s.shutdown, s.groups), cpgService(s.groups), quorumService(s.quorum), votequorumService(s.quorum)}
 }
 
 // Listen serves all sockets, or none if another process has one of them.

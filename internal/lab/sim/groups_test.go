@@ -152,6 +152,8 @@ func (d *groupDaemon) checkChange(c cpg.Change) {
 }
 
 func (d *groupDaemon) beginEpoch(m cpg.Membership) {
+	d.require(d.epoch == nil || d.quorum.View.Ring == d.epoch.began.View.Ring, "no quorum report for the membership before %v", m.View)
+	d.require(m.Ahead == nil || !d.quorum.Quorate, "still quorate, although %v went on without it", m.Ahead)
 	own := &groupEpoch{node: d.id, began: m, members: d.Members(simGroup), partial: d.members == nil, previous: d.epoch}
 	for _, other := range d.epochs[m.View.Ring] {
 		d.require(slices.Equal(own.members, other.members), "members %v, but %v on node %s", own.members, other.members, other.node)
