@@ -19,7 +19,7 @@ var elsewhere = []struct{ path, instead string }{
 	{"booth sync", "there is no pcsd to copy files; copy /etc/booth to every node, for example with \"scp -rp /etc/booth NODE:/etc\""},
 	{"cluster destroy", "run \"pcs cluster stop\" and delete /etc/mainstay and /var/lib/mainstay on this node, then run \"mainstay node remove NODE\" on a remaining node"},
 	{"cluster rename", "stop all nodes, and change cluster_name in the configuration file of each"},
-	{"cluster uidgid", "programs do not connect to the membership layer directly; root and members of the haclient group can use the cluster socket"},
+	{"cluster uidgid", "to let a user connect through Corosync's libraries, write a uidgid section to a file in /etc/mainstay/uidgid.d"},
 	{"dr", "use \"mainstay ticket\" to move resources between sites, and \"mainstay site\" to compare the sites' configurations"},
 	{"pcsd", "Mainstay does not use pcsd; nodes authenticate with the cluster's authentication key, and the console has its own certificate"},
 	{"qdevice", "use \"systemctl enable --now mainstay-witness\" to run a quorum device server and \"mainstay witness status\" to list its clusters, or set up corosync-qnetd with its own tools"},
