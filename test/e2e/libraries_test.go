@@ -140,6 +140,10 @@ func TestLibraryFaults(t *testing.T) {
 	r.expectTool("node1", "mkdir /etc/mainstay/uidgid.d; printf 'uidgid {\\r\\n uid: nobody\\r\\n}' >/etc/mainstay/uidgid.d/x; "+asNobody+"corosync-cpgtool -n", "probe")
 	r.expectTool("node1", "cp "+libraryProgram+" /usr/local/bin/pacemakerd; /usr/local/bin/pacemakerd </dev/null", ") = 11")
 
+	t.Log("the daemon outranks a real-time client")
+	r.expectTool("node3", "chrt -r 5 corosync-cpgtool -n", "probe")
+	r.expectTool("node3", "ps -o rtprio= -C mainstay", " 6\n")
+
 	t.Log("a client that stops reading is disconnected, and nobody else")
 	stuck := r.start("stuck", "node2").join()
 	stuck.signal("STOP")

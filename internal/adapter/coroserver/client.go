@@ -89,6 +89,7 @@ func (s *Server) admit(socket *net.UnixConn, svc service) bool {
 
 func (s *Server) serve(socket *net.UnixConn, peer *unix.Ucred, svc service, log *slog.Logger) error {
 	defer context.AfterFunc(s.ctx, func() { socket.Close() })()
+	s.cfg.Node.Outrank(int(peer.Pid))
 	conn, err := qb.Accept(socket, s.bufferPrefix, int(peer.Uid), &s.budget)
 	if err != nil {
 		return err

@@ -30,6 +30,8 @@ type Node interface {
 	Snapshot() Snapshot
 	Links(context.Context) []ops.Link
 	Change(context.Context, ops.Request) error
+	// Outrank keeps a client from taking the processor away from the daemon.
+	Outrank(pid int)
 }
 
 // Snapshot is the published state of a node.

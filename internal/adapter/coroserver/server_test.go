@@ -61,6 +61,8 @@ func (n *testNode) Snapshot() Snapshot {
 	return Snapshot{&ops.State{SelfID: 1, View: n.groups.view}, c, n.text}
 }
 
+func (n *testNode) Outrank(int) {}
+
 func (n *testNode) Links(context.Context) []ops.Link { return nil }
 
 func (n *testNode) Change(_ context.Context, r ops.Request) error {

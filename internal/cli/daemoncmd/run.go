@@ -42,7 +42,7 @@ func startTicketSite(ctx context.Context, cfg daemon.Config, path string) *ticke
 
 // runCommand is the node daemon.
 func (a *app) runCommand() *cobra.Command {
-	cfg := daemon.Config{Version: a.Version}
+	cfg := daemon.Config{Version: a.Version, ServeLibraries: true}
 	var logFile string
 	var debug, check bool
 	var enrolPort int
@@ -80,7 +80,6 @@ func (a *app) runCommand() *cobra.Command {
 				return a.checkNode(ctx, cfg, tickets)
 			}
 			cfg.Log, cfg.EnrolPort, cfg.Tickets = log, enrolPort, ticketctl.API(tickets, cfg.Socket)
-			cfg.ServeLibraries = true
 			cfg.HostCache = hostcache.Open(cfg.RunDir, net.DefaultResolver.LookupNetIP, log)
 			release, err := process.LockNode(cfg.StateDir, cfg.Socket)
 			if err != nil {

@@ -23,12 +23,19 @@ const (
 // threads that there are; children, so agents and what they start, get the usual
 // scheduling. Memory is kept from being swapped out. The error names what was refused,
 // the rest is done.
-func Hasten(roundRobin bool, priority string) error {
+func Hasten(roundRobin bool, priority string) error { return HastenAbove(0, roundRobin, priority) }
+
+// HastenAbove is Hasten with a real-time priority above rival, or the highest one.
+func HastenAbove(rival uint32, roundRobin bool, priority string) error {
+	const highest = 99
 	var errs []error
 	if err := unix.Mlockall(unix.MCL_CURRENT | unix.MCL_FUTURE | unix.MCL_ONFAULT); err != nil {
 		errs = append(errs, fmt.Errorf("cannot lock memory: %w", err))
 	}
 	attr, err := scheduling(roundRobin, priority)
+	if roundRobin {
+		attr.Priority = min(attr.Priority+rival, highest)
+	}
 	if attr != nil {
 		err = schedule(attr, unix.SchedSetAttr)
 	}

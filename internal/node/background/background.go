@@ -33,6 +33,9 @@ type Runner struct {
 	threads   []int
 	procs     int // GOMAXPROCS, and
 	gcPercent int // GOGC, to restore after the last thread
+
+	applyPriority func() // set by RaisePriority
+	rival         uint32 // the highest real-time priority of a client
 }
 
 const (

@@ -5,6 +5,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"mainstay/conf"
 	"mainstay/internal/host/linux"
 )
@@ -19,11 +21,14 @@ func (b *Runner) RaisePriority(c *conf.Config) (check func()) {
 	roundRobin := c.System.SchedRR != "no"
 	var refused atomic.Value
 	prefer := func() {
-		if err := linux.Hasten(roundRobin, c.System.Priority); err != nil && refused.Swap(err.Error()) != err.Error() {
+		if err := linux.HastenAbove(b.rival, roundRobin, c.System.Priority); err != nil && refused.Swap(err.Error()) != err.Error() {
 			b.log.Warn("cannot set the configured process priority", "error", err)
 		}
 	}
-	b.reprioritize(prefer)
+	b.reprioritize(func() {
+		b.applyPriority = prefer
+		prefer()
+	})
 	known := 0
 	return func() {
 		if threads, _ := runtime.ThreadCreateProfile(nil); threads != known {
@@ -31,4 +36,19 @@ func (b *Runner) RaisePriority(c *conf.Config) (check func()) {
 			time.AfterFunc(threadStarted, func() { b.reprioritize(prefer) })
 		}
 	}
+}
+
+// Outrank raises the daemon's real-time priority above that of a client, or to the highest one, for
+// the rest of its life. libqb spins while its socket is full, so a client of higher priority could
+// keep the daemon from ever emptying it. dlm_controld has the highest priority.
+func (b *Runner) Outrank(pid int) {
+	client, err := unix.SchedGetAttr(pid, 0)
+	if pid == 0 || err != nil || client.Priority == 0 { // 0 is a process outside this PID namespace
+		return
+	}
+	b.reprioritize(func() {
+		if b.rival = max(b.rival, client.Priority); b.applyPriority != nil {
+			b.applyPriority()
+		}
+	})
 }

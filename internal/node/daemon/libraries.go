@@ -94,3 +94,6 @@ func (l *libraries) Links(ctx context.Context) (links []ops.Link) {
 func (l *libraries) Change(ctx context.Context, r ops.Request) error {
 	return l.cluster.change(ctx, "root", r)
 }
+
+// Outrank implements coroserver.Node.
+func (l *libraries) Outrank(pid int) { l.cluster.background.Outrank(pid) }
