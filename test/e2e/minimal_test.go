@@ -32,7 +32,7 @@ func TestWithoutPacemaker(t *testing.T) {
 		run  func(*testing.T, *rig)
 	}{
 		{"packages", checkMinimalPackages}, {"getting started", followGettingStarted}, {"agents of the manual", checkManualAgents},
-		{"node name", checkAgentsNodeName}, {"alert", checkShippedAlert}, {"monitoring", checkMonitoringInputs}, {"PAF", failOverPAF},
+		{"node name", checkAgentsNodeName}, {"alert", checkShippedAlert}, {"monitoring", checkMonitoringInputs}, {"DLM", checkDLMUnit}, {"PAF", failOverPAF},
 	} {
 		if !t.Run(step.name, func(t *testing.T) { step.run(t, g) }) {
 			return
