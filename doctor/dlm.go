@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"mainstay/fence"
 	"mainstay/lockspace"
 	"mainstay/member"
 	"mainstay/ops"
@@ -39,6 +40,10 @@ func (d *diagnosis) checkDLM() {
 			"DLM blocks without quorum, so file systems cannot be unmounted, and a loss of quorum can end in fencing.", "Set no-quorum-policy=freeze.")
 	}
 	for _, n := range d.state.Peers {
+		if f := d.facts.Node(n.Name); f != nil && f.LibrariesProblem != "" {
+			d.report(DLMSetting, "libraries:"+n.Name, n.Name+" does not serve Corosync's libraries: "+f.LibrariesProblem,
+				"DLM does not start there, or joins another cluster.", "Stop any Corosync on that node, and restart the daemon.")
+		}
 		if n.ID > math.MaxInt32 {
 			d.report(DLMSetting, "nodeid:"+n.Name, fmt.Sprintf("the ID of %s (%d) is too large for DLM", n.Name, n.ID),
 				"The node cannot join a lockspace.", "Remove the node, and add it with an ID below 2147483648.")
@@ -92,6 +97,8 @@ func explainBlock(cause ops.BlockCause, node, others string) (why, fix string) {
 	return "a change of its members has not finished", compare
 }
 
+const manageDLM = "Disable dlm.service, and run DLM as a clone of ocf:pacemaker:controld."
+
 func (d *diagnosis) checkDLMDaemon(node string, f *ops.DLMFacts, uses map[lockspace.Use]bool) {
 	if f.HelperProblem != "" {
 		d.report(DLMUnfenced, node, "DLM on "+node+" cannot fence: "+f.HelperProblem, "After a node failure, locks stay blocked even if the cluster fences the node.",
@@ -107,7 +114,11 @@ func (d *diagnosis) checkDLMDaemon(node string, f *ops.DLMFacts, uses map[locksp
 	}
 	if f.OnRing && !uses[lockspace.ControlDaemon] {
 		d.report(DLMSetting, "unmanaged:"+node, "dlm_controld on "+node+" runs outside the cluster", "An upgrade cannot drain the node, and stopping the daemon while lockspaces exist gets it fenced.",
-			"Disable dlm.service, and run DLM as a clone of ocf:pacemaker:controld.")
+			manageDLM)
+	}
+	if !f.OnRing && !uses[lockspace.ControlDaemon] && fence.FromCIB(d.state.CIB).UsesSelfFencing() {
+		d.report(DLMUnfenced, node, "dlm_controld on "+node+" runs outside the cluster, which fences by watchdog or SBD",
+			"It can take locks while the daemon is stopped. Fencing may then report success without resetting the node, which corrupts the data.", manageDLM)
 	}
 	var twice []string
 	for _, unit := range f.EnabledUnits {

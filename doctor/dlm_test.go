@@ -27,6 +27,8 @@ func dlmCases() []findingCase {
 		{"DLM has Pacemaker's helper", config, withDLM(ops.DLMFacts{HelperProblem: "x"}), "dlm-unfenced:n2", "ok"},
 		{"DLM's settings", config, withDLM(ops.DLMFacts{FencingDisabled: true, NeedsSCTP: true, EnabledUnits: []string{"dlm.service"}}),
 			"dlm-unfenced:n2 dlm-setting:protocol:n2 dlm-setting:units:n2", "ok"},
+		{"DLM without its libraries", config, func(c *cluster) { c.describe(2, func(f *ops.NodeFacts) { f.LibrariesProblem = "x" }) }, "dlm-setting:libraries:n2", "ok"},
+		{"dlm.service with watchdogs", web + "property stonith-watchdog-timeout=10 have-watchdog=true no-quorum-policy=freeze", withDLM(ops.DLMFacts{}), "dlm-unfenced:n2", "ok"},
 		{"dlm.service on the ring", power + web + freeze, withDLM(ops.DLMFacts{OnRing: true}), "dlm-setting:unmanaged:n2", "ok"},
 		{"dlm.service on Corosync", power + web + freeze, withDLM(ops.DLMFacts{EnabledUnits: []string{"dlm.service"}}), "", "ok"},
 	}

@@ -68,8 +68,11 @@ func (m *Machine) unarmed(s step, target string) string {
 }
 
 // UsesSelfFencing reports whether the cluster fences by watchdog or SBD.
-func (m *Machine) UsesSelfFencing() bool {
-	return m.setup.Watchdog > 0 || slices.ContainsFunc(m.setup.Devices, func(d Device) bool { return d.writesDisks() })
+func (m *Machine) UsesSelfFencing() bool { return m.setup.UsesSelfFencing() }
+
+// UsesSelfFencing reports whether the setup fences by watchdog or SBD.
+func (s Setup) UsesSelfFencing() bool {
+	return s.Watchdog > 0 || slices.ContainsFunc(s.Devices, func(d Device) bool { return d.writesDisks() })
 }
 
 // Unarmed says why one of the configured ways to fence a node would be refused, or "".

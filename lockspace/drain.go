@@ -9,6 +9,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/cib/resolve"
+	"mainstay/fence"
 	"mainstay/graph"
 	"mainstay/ops"
 	"mainstay/sched"
@@ -36,7 +37,13 @@ func CheckDrain(root *cib.Elem, now time.Time, node string, members []ops.GroupM
 	}
 	all := ListActive(resolve.New(root, now), cluster)
 	local := slices.DeleteFunc(slices.Clone(all), func(i Instance) bool { return i.Node != node })
-	if err := checkOwnership(local, members); err != nil {
+	var lockspaces []string
+	for _, m := range members {
+		if name, ok := strings.CutPrefix(m.Group, "dlm:ls:"); ok {
+			lockspaces = append(lockspaces, name)
+		}
+	}
+	if err := checkOwnership(local, lockspaces); err != nil {
 		return err
 	}
 	if id := findUnmanaged(cluster, node); id != "" { // an unmount would kill its processes
@@ -101,7 +108,7 @@ func checkNodes(root *cib.Elem, cluster *status.Cluster, node string) error {
 // checkOwnership looks for what the cluster would not stop. dlm_controld refuses to exit while a
 // lockspace is left, and its failed stop would get the node fenced. The configuration does not name
 // the lockspace of a file system, so those are counted.
-func checkOwnership(local []Instance, members []ops.GroupMember) error {
+func checkOwnership(local []Instance, lockspaces []string) error {
 	count := map[Use]int{}
 	for _, i := range local {
 		count[i.Use]++
@@ -110,9 +117,8 @@ func checkOwnership(local []Instance, members []ops.GroupMember) error {
 		return errors.New("dlm_controld was not started by the cluster")
 	}
 	var held []string
-	for _, m := range members {
-		switch name, ok := strings.CutPrefix(m.Group, "dlm:ls:"); {
-		case !ok:
+	for _, name := range lockspaces {
+		switch {
 		case !strings.HasPrefix(name, "lvm_"):
 			held = append(held, name)
 		case count[VolumeLocks] == 0:
@@ -133,17 +139,41 @@ func assumeStandby(root *cib.Elem, node string) (*cib.Elem, error) {
 	return cib.Apply(root, []cib.Edit{{Op: cib.OpModify, Scope: "status", Elem: cib.New("status").Append(state)}})
 }
 
-// CheckStop refuses to stop the daemons of nodes on which the cluster would leave DLM running. It
-// applies only to the built-in ring.
-func CheckStop(root *cib.Elem, now time.Time, nodes []string) error {
+// Node is what a node knows about its DLM.
+type Node struct {
+	Name       string
+	RunsDLM    bool
+	Lockspaces []string
+}
+
+// CheckStop refuses to stop the daemons of nodes on which DLM would be left running and get the node
+// fenced. That happens on the built-in ring, and wherever lockspaces keep a watchdog armed.
+func CheckStop(root *cib.Elem, now time.Time, onRing bool, nodes []Node) error {
 	config := resolve.New(root, now)
-	if !slices.ContainsFunc(config.Resources(), func(r *resolve.Resource) bool { return UseOf(r) != Unrelated }) {
-		return nil
+	// A node's report can be older than the status, so it is compared with what may run there.
+	var configured, active []Instance
+	for _, r := range config.Resources() {
+		if use := UseOf(r); use != Unrelated {
+			configured = append(configured, Instance{Use: use})
+		}
 	}
-	for _, i := range ListActive(config, sched.Unpack(sched.Input{CIB: root, Now: now})) {
-		if !i.Managed && slices.Contains(nodes, i.Node) {
-			return &ops.Problem{Kind: ops.Unsafe, Msg: fmt.Sprintf("%s is unmanaged on %s, and DLM cannot outlive the daemon: the node would have to be fenced", i.ID, i.Node),
-				Remedy: "end maintenance mode and let the cluster manage the resource, or use --force to override"}
+	if len(configured) > 0 {
+		active = ListActive(config, sched.Unpack(sched.Input{CIB: root, Now: now}))
+	}
+	setup := fence.FromCIB(root)
+	for _, n := range nodes {
+		if !onRing && (len(n.Lockspaces) == 0 || !setup.Enabled || setup.Watchdog == 0 || !setup.NeedsWatchdog(n.Name)) {
+			continue
+		}
+		var err error
+		if i := slices.IndexFunc(active, func(i Instance) bool { return i.Node == n.Name && !i.Managed }); i >= 0 {
+			err = fmt.Errorf("%s is unmanaged", active[i].ID)
+		} else if n.RunsDLM || len(n.Lockspaces) > 0 {
+			err = checkOwnership(configured, n.Lockspaces)
+		}
+		if err != nil {
+			return &ops.Problem{Kind: ops.Unsafe, Msg: fmt.Sprintf("%s would be fenced, because the cluster cannot stop DLM there: %v", n.Name, err),
+				Remedy: "let the cluster manage DLM and its users, or stop them yourself; use --force to override"}
 		}
 	}
 	return nil

@@ -65,12 +65,24 @@ func TestCheckDrain(t *testing.T) {
 }
 
 func TestCheckStop(t *testing.T) {
-	for later, want := range map[string]string{
-		"":                                     "",
-		"node 2: n2 attributes maintenance=on": "",
-		"node 1: n1 attributes maintenance=on": "dlm is unmanaged on n1",
-		"property maintenance-mode=true":       "dlm is unmanaged on n1",
+	const maintenance, watchdog = "property maintenance-mode=true", "property stonith-watchdog-timeout=20"
+	for _, c := range []struct {
+		onRing                          bool
+		config, later, lockspaces, want string
+	}{
+		{true, storage, "", "data", ""},
+		{true, storage, "node 2: n2 attributes maintenance=on", "data", ""},
+		{true, storage, "node 1: n1 attributes maintenance=on", "data", "dlm is unmanaged"},
+		{true, storage, maintenance, "", "dlm is unmanaged"},
+		{true, storage, "", "data manual", "not every lockspace"},
+		{true, "", "", "", "not started by the cluster"},
+		{false, storage, maintenance, "data", ""},
+		{false, storage + watchdog, maintenance, "data", "dlm is unmanaged"},
+		{false, watchdog, "", "data", "not started by the cluster"},
+		{false, watchdog, "", "", ""},
 	} {
-		expect(t, lockspace.CheckStop(start(t, storage, later), time.Now(), []string{"n1"}), want)
+		nodes := []lockspace.Node{{Name: "n1", RunsDLM: true, Lockspaces: strings.Fields(c.lockspaces)}}
+		expect(t, lockspace.CheckStop(start(t, c.config, c.later), time.Now(), c.onRing, nodes), c.want)
 	}
+	expect(t, lockspace.CheckStop(start(t, "", maintenance), time.Now(), true, []lockspace.Node{{Name: "n1"}}), "")
 }

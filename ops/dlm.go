@@ -4,6 +4,7 @@ import "mainstay/member"
 
 // DLMFacts is the state of the distributed lock manager on a node that runs it or has lockspaces.
 type DLMFacts struct {
+	Lockspaces []string           `json:"lockspaces,omitempty"`
 	Blocked    []BlockedLockspace `json:"blocked,omitempty"`
 	Unverified string             `json:"unverified,omitempty" doc:"reason why the state is not fully known"`
 

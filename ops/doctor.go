@@ -136,7 +136,8 @@ type NodeFacts struct {
 	Alerts []AlertProblem   `json:"alert_problems,omitempty"`
 	Proofs map[string]Proof `json:"proofs,omitempty" doc:"by ID of the primitive"`
 
-	DLM *DLMFacts `json:"dlm,omitempty" doc:"absent if the node has neither dlm_controld nor a lockspace"`
+	LibrariesProblem string    `json:"libraries_problem,omitempty" doc:"reason why the node does not serve Corosync's libraries"`
+	DLM              *DLMFacts `json:"dlm,omitempty" doc:"absent if the node has neither dlm_controld nor a lockspace"`
 
 	Addresses []AddressProblem `json:"address_problems,omitempty" doc:"link addresses that cannot work, as seen from the node"`
 

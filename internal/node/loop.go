@@ -387,8 +387,14 @@ func (l *Loop) engineIn(in engine.Input) {
 // end follows the node's leave.
 func (l *Loop) end(x engine.Exit) {
 	l.wireIn(wire.Leave{})
-	l.left = x.Clean && !x.Holds
-	l.release(x.Clean)
+	// DLM has the node fenced if it loses it, whatever the cluster thinks of its departure. The
+	// watchdog and the SBD watcher must then do what the other nodes assume.
+	locks := l.setup.HoldsLocks != nil && l.setup.HoldsLocks() //wait: the daemon ends after it
+	if locks {
+		l.log.Warn("leaving while DLM lockspaces exist; a watchdog or SBD watcher that fencing relies on stays active", "event", "watchdog")
+	}
+	l.left = x.Clean && !x.Holds && !locks
+	l.release(x.Clean && (!locks || l.guard.asked <= 0))
 	l.exit = x.Reason
 	if x.Clean { // what runs on was left to the operator
 		ClearNotes(l.setup.Notes)

@@ -57,6 +57,9 @@ type Setup struct {
 	// ProcessGroups is nil on an installed Corosync. Groups wait for every member whose message
 	// version has them, so a simulation sets it on all such nodes or on none.
 	ProcessGroups ProcessGroups
+	// HoldsLocks reports whether the kernel may have DLM lockspaces. It is called only when the
+	// loop ends; nil: there are none.
+	HoldsLocks func() bool
 }
 
 // node is the name of the node.

@@ -250,7 +250,7 @@ func (c *Cluster) bootFunc(id member.NodeID) func(*Machine, bool) (Daemon, error
 		loop, err := node.NewLoop(node.Setup{Self: id, Conf: list.conf, Key: key, Boot: fmt.Sprintf("%s-%d", m.Name, m.boots+m.afresh), SameBoot: sameBoot, Version: cmp.Or(c.opts.Version, "sim") + m.release, Features: m.features,
 			UUID: fmt.Sprintf("sim-%s-%d", m.Name, m.life), Parallel: 4, Host: m, Notes: &m.notes, Journal: &m.journal, Remotes: &connections{Machine: m, to: map[string]*connection{}}, Shared: c.shared, Forgetful: c.opts.Forgetful,
 			Log:     slog.New(&storyHandler{c.World, m.Name, c.opts.Log}),
-			Planner: c.plannerOf(m), SBDTimeout: m.sbdTimeout(), ProcessGroups: groups,
+			Planner: c.plannerOf(m), SBDTimeout: m.sbdTimeout(), ProcessGroups: groups, HoldsLocks: func() bool { return m.holdsLocks },
 			EndBoot: func() { m.ranAlready, m.afresh = false, m.afresh+1 },
 			Elapsed: func() time.Duration { return 0 }})
 		if err != nil {

@@ -23,6 +23,7 @@ type Machine struct {
 	Skew  time.Duration // of the wall clock
 
 	world      *World
+	holdsLocks bool     // the kernel has DLM lockspaces
 	post       *outpost // that it is; nil: a member
 	clock      clock
 	boot       func(m *Machine, sameBoot bool) (Daemon, error)

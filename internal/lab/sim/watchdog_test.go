@@ -169,6 +169,25 @@ func TestSimWatchdogDisarmed(t *testing.T) {
 	}
 }
 
+// DLM has a node fenced that leaves with lockspaces, even if it runs no resource. The wait for its
+// watchdog must then be true.
+func TestSimWatchdogStaysArmedForLockspaces(t *testing.T) {
+	for _, maintenance := range []string{"false", "true"} {
+		for _, holds := range []bool{false, true} {
+			c := guarded(t, 1, 3)
+			c.wish(Wish{Kind: Maintenance, By: "n1", Value: maintenance})
+			c.Run(c.Now + time.Second)
+			c.Machine("n2").holdsLocks = holds
+			c.Inject(Fault{Kind: Leave, Node: "n2"})
+			c.Run(c.Now + 2*patience)
+			c.wish(Wish{Kind: Maintenance, By: "n1", Value: "false"})
+			if resets := c.afterwards(t); (len(resets) > 0) != holds {
+				t.Errorf("maintenance %s, lockspaces %t: resets %v", maintenance, holds, resets)
+			}
+		}
+	}
+}
+
 // A change of stonith-watchdog-timeout does not reach a lost node, so waiting for the new value
 // proves nothing. The others still know that after all of them have rebooted.
 func TestSimWatchdogChangedWhileLost(t *testing.T) {

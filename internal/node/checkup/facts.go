@@ -97,7 +97,7 @@ func (g *gatherer) gather() {
 
 // describeNode returns the facts that follow from a node's state.
 func describeNode(s *ops.State) ops.NodeFacts {
-	f := ops.NodeFacts{Node: s.Self, Build: s.Build, StallTolerance: ops.InMillis(s.StallTolerance), StallWarning: s.StallWarning}
+	f := ops.NodeFacts{Node: s.Self, Build: s.Build, StallTolerance: ops.InMillis(s.StallTolerance), StallWarning: s.StallWarning, LibrariesProblem: s.LibrariesError}
 	for _, l := range s.Links {
 		if !l.Up && slices.ContainsFunc(s.Peers, func(n ops.Node) bool { return n.Name == l.Node && n.Member && n.ID != s.SelfID }) {
 			f.LinksDown = append(f.LinksDown, ops.Link{Node: l.Node, Link: l.Link, Addr: l.Addr})

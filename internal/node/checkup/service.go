@@ -245,6 +245,13 @@ func (s *Service) publish() {
 	s.cfg.Multicast(payload)
 }
 
+// ReportedDLM returns what a member has last reported about DLM, or nil.
+func (s *Service) ReportedDLM(id member.NodeID) *ops.DLMFacts {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.currentReports()[id].Facts.DLM
+}
+
 // currentReports omits those that have expired. The caller holds the lock.
 func (s *Service) currentReports() doctor.Reports {
 	out := doctor.Reports{}

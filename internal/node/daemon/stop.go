@@ -9,6 +9,7 @@ import (
 	"mainstay/cib"
 	"mainstay/engine"
 	"mainstay/fence"
+	"mainstay/internal/host/hostfs"
 	"mainstay/internal/node"
 	"mainstay/lockspace"
 	"mainstay/ops"
@@ -16,17 +17,31 @@ import (
 
 const stopPollInterval = 50 * time.Millisecond
 
-// requestStop passes a request to the engine, unless it would cut off a running DLM.
+// mayHoldLocks is also true if the lockspaces cannot be listed.
+func mayHoldLocks() bool {
+	names, err := hostfs.ReadLockspaces()
+	return err != nil || len(names) > 0
+}
+
+// requestStop passes a request to the engine, unless a running DLM would get a node fenced for it.
 func (c *Cluster) requestStop(ctx context.Context, user string, r ops.Stop) (any, error) {
-	if root := c.CIB(); root != nil && c.outside == nil && !r.Force {
-		var nodes []string
-		for _, n := range c.file.Load().conf.Nodes {
-			if r.All || slices.Contains(r.Nodes, n.Name) || len(r.Nodes) == 0 && n.ID == c.static.id {
-				nodes = append(nodes, n.Name)
+	if state := c.State(); state.CIB != nil && !r.Force {
+		var nodes []lockspace.Node
+		for _, n := range state.Peers {
+			switch {
+			case !r.All && !slices.Contains(r.Nodes, n.Name) && (len(r.Nodes) > 0 || n.ID != state.SelfID):
+			case n.ID == state.SelfID:
+				nodes = append(nodes, lockspace.Node{Name: n.Name, RunsDLM: slices.ContainsFunc(state.GroupMembers, lockspace.IsControlDaemon), Lockspaces: hostfs.ListLockspaces()})
+			case n.Member:
+				other := lockspace.Node{Name: n.Name}
+				if f := c.checkup.ReportedDLM(n.ID); f != nil {
+					other.RunsDLM, other.Lockspaces = true, f.Lockspaces
+				}
+				nodes = append(nodes, other)
 			}
 		}
 		var err error
-		if c.compute(func() { err = lockspace.CheckStop(root, time.Now(), nodes) }); err != nil {
+		if c.compute(func() { err = lockspace.CheckStop(state.CIB, time.Now(), c.outside == nil, nodes) }); err != nil {
 			return nil, err
 		}
 	}

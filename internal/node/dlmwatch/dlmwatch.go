@@ -104,6 +104,9 @@ func (w *Watcher) observe() *ops.DLMFacts {
 		return nil
 	}
 	facts := &ops.DLMFacts{}
+	for _, k := range kernel {
+		facts.Lockspaces = append(facts.Lockspaces, k.Name)
+	}
 	switch w.findDaemon(); {
 	case err != nil:
 	case w.pid == 0 && len(kernel) == 0:

@@ -76,7 +76,14 @@ func TestDescribe(t *testing.T) {
 	} {
 		w := newHost(t, c.changes)
 		w.Describe()
-		if got, _ := json.Marshal(w.Describe()); string(got) != c.want || (len(w.found) == 0) != (c.want == "null") {
+		facts := w.Describe()
+		if facts != nil {
+			if strings.Join(facts.Lockspaces, " ") != "data" {
+				t.Errorf("%q: lockspaces %q", c.changes, facts.Lockspaces)
+			}
+			facts.Lockspaces = nil
+		}
+		if got, _ := json.Marshal(facts); string(got) != c.want || (len(w.found) == 0) != (c.want == "null") {
 			t.Errorf("%q: got %s, want %s; polling: %d", c.changes, got, c.want, len(w.found))
 		}
 	}
