@@ -52,8 +52,8 @@ func appendRecord(b []byte, r record) []byte {
 	return append(append(b, r.group...), r.Data...)
 }
 
-// parseFrame returns no records if the frame is malformed. The records share its memory.
-func parseFrame(b []byte) (id member.RingID, records []record) {
+// parseFrame appends to records, or returns none if the frame is malformed. They share its memory.
+func parseFrame(b []byte, records []record) (id member.RingID, _ []record) {
 	if len(b) < frameHeader || !IsFrame(b) {
 		return id, nil
 	}

@@ -161,7 +161,7 @@ func FuzzFrame(f *testing.F) {
 		f.Add(appendRecord(newFrame(member.RingID{Rep: 1, Seq: 1}, 0), record{k, "g", 7, Payload{Data: []byte("data")}}))
 	}
 	f.Fuzz(func(t *testing.T, frame []byte) {
-		id, records := parseFrame(frame)
+		id, records := parseFrame(frame, nil)
 		again := newFrame(id, 0)
 		for _, r := range records {
 			again = appendRecord(again, r)

@@ -53,7 +53,7 @@ func (m *Machine) encodeSummary() []byte {
 
 func parseSummary(records []record) summary {
 	lastQuorate, n := binary.Uvarint(records[0].Data)
-	return summary{lastQuorate: lastQuorate, history: records[0].Data[max(n, 0):], members: records[1:]}
+	return summary{lastQuorate: lastQuorate, history: records[0].Data[max(n, 0):], members: slices.Clone(records[1:])}
 }
 
 func (m *Machine) collect(id member.RingID, from member.NodeID, s summary) {

@@ -20,7 +20,9 @@ type Machine struct {
 	reported    Quorum
 	lastQuorate member.View
 
-	events []Event
+	// The memory of these is reused.
+	records []record
+	events  []Event
 }
 
 // The slices of a group are replaced and never modified, because events refer to them.
@@ -85,7 +87,9 @@ func (m *Machine) Groups() []string { return slices.Sorted(maps.Keys(m.groups)) 
 func (m *Machine) Members(name string) []Process { return m.groups[name].members }
 
 func (m *Machine) receive(f Frame) {
-	id, records := parseFrame(f.Data)
+	id, records := parseFrame(f.Data, m.records[:0])
+	m.records = records
+	defer clear(records)
 	switch {
 	case len(records) == 0:
 	case records[0].kind == kindSummary:

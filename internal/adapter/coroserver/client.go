@@ -27,6 +27,8 @@ type transport interface {
 	Notify(event []byte)
 	Respond(response []byte)
 	Throttle(on bool)
+	HasUnreadEvents() bool
+	Coalesce()
 	Abort(reason error)
 }
 

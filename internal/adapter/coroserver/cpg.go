@@ -29,6 +29,9 @@ const (
 	groupNameSize = 8 + cpg.MaxName
 	// maxQueued is the size of a client's undelivered messages at which flow control begins.
 	maxQueued = 256 << 10
+	// streamLength is the number of multicasts, each sent before the client had read the one before,
+	// from which throughput matters more than latency.
+	streamLength = 16
 )
 
 // The kinds of iteration, besides all members of all groups.
@@ -43,6 +46,7 @@ type cpgSession struct {
 	id        cpg.Client
 	iterators handles[[]listedGroup]
 	warned    bool
+	streamed  int // see streamLength
 
 	// Guarded by groups.mu.
 	joined    *ops.GroupMember
@@ -161,10 +165,17 @@ func (s *cpgSession) sendFragment(r *decoder) result {
 
 func (s *cpgSession) send(p cpg.Payload) (res result) {
 	var queued int
+	isAhead := s.HasUnreadEvents()
 	s.groups.submit(func(m *cpg.Machine) {
+		isAhead = isAhead || m.Queued(s.id) > 0
 		res = resultOf(m.Send(s.id, p))
 		queued = m.Queued(s.id)
 	})
+	if s.streamed++; !isAhead {
+		s.streamed = 0
+	} else if s.streamed >= streamLength {
+		s.Coalesce()
+	}
 	if queued > maxQueued {
 		s.Throttle(true)
 		s.groups.awaitQueue(s, maxQueued/2)

@@ -92,10 +92,12 @@ type testClient struct {
 	throttled         atomic.Bool
 }
 
-func (c *testClient) Notify(p []byte)  { c.events = append(c.events, p) }
-func (c *testClient) Respond(p []byte) { c.responses = append(c.responses, p) }
-func (c *testClient) Throttle(on bool) { c.throttled.Store(on) }
-func (c *testClient) Abort(error)      {}
+func (c *testClient) Notify(p []byte)       { c.events = append(c.events, p) }
+func (c *testClient) Respond(p []byte)      { c.responses = append(c.responses, p) }
+func (c *testClient) Throttle(on bool)      { c.throttled.Store(on) }
+func (c *testClient) HasUnreadEvents() bool { return len(c.events) > 0 }
+func (c *testClient) Coalesce()             {}
+func (c *testClient) Abort(error)           {}
 
 func (n *testNode) connect(svc service) *testClient {
 	c := &testClient{}

@@ -115,6 +115,11 @@ func (b *Buffer) Wait(timeout time.Duration) {
 // Throttled reports whether the server has enabled flow control on a request buffer. It is for clients.
 func (b *Buffer) Throttled() bool { return b.field(atFlow).Load() != 0 }
 
+func (b *Buffer) hasMessages() (_ bool, err error) {
+	defer recoverFault(debug.SetPanicOnFault(true), &err)
+	return uint32(b.semaphore().Load()) != 0, nil
+}
+
 func (b *Buffer) store(offset int, value uint32) (err error) {
 	defer recoverFault(debug.SetPanicOnFault(true), &err)
 	b.field(offset).Store(value)

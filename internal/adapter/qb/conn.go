@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 )
@@ -19,10 +20,11 @@ type Conn struct {
 	requests, responses, events *Buffer
 	budget                      *Budget
 
-	workers  sync.WaitGroup
-	doorbell chan struct{} // the client has announced a request
-	hungUp   chan struct{}
-	queued   chan struct{} // there are events to write
+	workers    sync.WaitGroup
+	doorbell   chan struct{} // the client has announced a request
+	hungUp     chan struct{}
+	queued     chan struct{} // there are events to write
+	coalescing atomic.Bool
 
 	mu      sync.Mutex // never held while shared memory is accessed
 	backlog [][]byte
@@ -74,6 +76,21 @@ func (c *Conn) Throttle(on bool) {
 	}
 }
 
+// HasUnreadEvents reports whether the client has yet to read some event.
+func (c *Conn) HasUnreadEvents() bool {
+	unread, _ := c.events.hasMessages() // the next write reports a damaged buffer
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return unread || len(c.backlog) > 0
+}
+
+// coalesceTime is about half of what a client needs to fill its socket.
+const coalesceTime = 300 * time.Microsecond
+
+// Coalesce lets the next requests accumulate briefly, once Receive has run out of them. The server
+// outranks its clients, and would otherwise preempt a stream of requests after each one.
+func (c *Conn) Coalesce() { c.coalescing.Store(true) }
+
 // Abort discards the undelivered events, and makes Receive return the reason.
 func (c *Conn) Abort(reason error) {
 	c.mu.Lock()
@@ -116,6 +133,10 @@ func (c *Conn) watchSocket() {
 	for b := make([]byte, 1024); ; signal(c.doorbell) {
 		if _, err := c.socket.Read(b); err != nil {
 			return
+		}
+		if c.coalescing.Swap(false) {
+			// Go would round the pause up to a millisecond. A signal may shorten it.
+			_ = syscall.Nanosleep(new(syscall.NsecToTimespec(int64(coalesceTime))), nil)
 		}
 	}
 }
