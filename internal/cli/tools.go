@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"maps"
 	"net"
@@ -15,6 +16,7 @@ import (
 	"mainstay/internal/adapter/remote"
 	"mainstay/internal/adapter/runner"
 	"mainstay/internal/adapter/toollink"
+	"mainstay/internal/api/client"
 	"mainstay/internal/compat/boothtools"
 	"mainstay/internal/compat/corotools"
 	"mainstay/internal/compat/crmsimulate"
@@ -93,11 +95,25 @@ func isContainerInit(args []string) bool {
 func resourceAgent(a shipped.Agent) face.Tool {
 	return func(ctx context.Context, env *face.Env, args []string) face.Code {
 		call := shipped.Call{Env: env.Getenv, Cluster: shipped.Tools{}, Out: env.Stdout, Err: env.Stderr}
+		call.CheckLibraries = func(ctx context.Context) error { return checkLibraries(ctx, env) }
 		if units, ok := linux.NewUnits(slog.New(slog.NewTextHandler(env.Stderr, nil))); ok {
 			call.Units = units
 		}
 		return face.Code(a.Run(ctx, call, strings.Join(args, " ")))
 	}
+}
+
+// checkLibraries keeps DLM from joining a Corosync that is not this cluster's, in which it could
+// be quorate alone.
+func checkLibraries(ctx context.Context, env *face.Env) error {
+	state, err := env.Client().Node(ctx)
+	switch {
+	case errors.Is(err, client.ErrNoDaemon): // Pacemaker can run the agent too
+		return nil
+	case err == nil && state.LibrariesError != "":
+		return errors.New(state.LibrariesError)
+	}
+	return err
 }
 
 // fenceCompute runs the fence agent that ships in this program.

@@ -35,6 +35,8 @@ type Call struct {
 	Out, Err io.Writer
 	// AdminSocket is the local HAProxy's; "" selects that of a generated cloud.
 	AdminSocket string
+	// CheckLibraries, if set, fails if Corosync's libraries would not reach this node's cluster.
+	CheckLibraries func(context.Context) error
 }
 
 // Agent is a resource agent under one of its names.

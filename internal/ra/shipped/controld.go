@@ -85,6 +85,11 @@ func (c controld) Start(ctx context.Context) error {
 }
 
 func (c controld) checkCluster(ctx context.Context) error {
+	if c.CheckLibraries != nil {
+		if err := c.CheckLibraries(ctx); err != nil {
+			return err
+		}
+	}
 	out, err := tool(ctx, "cibadmin", "--query")
 	if err != nil {
 		return err

@@ -89,6 +89,9 @@ func TestControld(t *testing.T) {
 
 func TestControldRefusesToStart(t *testing.T) {
 	h, ctx := newDLMHost(t), t.Context()
+	h.CheckLibraries = func(context.Context) error { return errors.New("another Corosync is running") }
+	h.want(h.Start(ctx), agent.GenericError, false)
+	h.CheckLibraries = nil
 	h.script("cibadmin", "exit 102")
 	h.want(h.Start(ctx), agent.GenericError, false)
 	h.script("cibadmin", `echo '<cib><configuration><crm_config><cluster_property_set id="s">
