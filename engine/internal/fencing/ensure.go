@@ -6,6 +6,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/cib/option"
+	"mainstay/conf"
 	"mainstay/control"
 	"mainstay/engine/internal/cluster"
 	"mainstay/engine/internal/effect"
@@ -13,6 +14,7 @@ import (
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/replica"
+	"mainstay/ring"
 )
 
 // DLM notices failures by itself, and asks whether a node has been fenced since. The history cannot
@@ -28,6 +30,10 @@ const (
 	stampLag = 10 * time.Second
 	// rebootPause is how long a rebooted member has to answer, or to rejoin DLM.
 	rebootPause = time.Minute
+	// joinPause is how long after a join the cluster may be about to start DLM on that node.
+	joinPause = 10 * time.Second
+	// mergeLag is how long after a merge a failure that DLM reports is attributed to the split.
+	mergeLag = time.Minute
 )
 
 // instant is a time on both local clocks. The zero value is before all others.
@@ -50,6 +56,8 @@ type observed struct {
 	staysOff   bool    // it has shown no sign of life since
 	returned   instant // when it last showed the first one
 	rebooted   instant // when it last joined with another boot than before
+	joined     instant // when it last joined
+	prevailed  instant // when it last merged with this node, whose partition was the weaker one
 	lastRing   uint64  // in which it was last synced
 	inCorosync bool    // an installed Corosync counts it, so DLM can run there without the daemon
 
@@ -66,6 +74,20 @@ func (m *Machine) observe(id member.NodeID) *observed {
 func (o *observed) noteReturn(f cluster.Facts) {
 	if o.staysOff {
 		o.staysOff, o.returned = false, nowOf(f)
+	}
+}
+
+// noteJoins runs before the votes of the new membership are counted. A node that was stalled still
+// believes that it has quorum, so the sizes of the partitions count too.
+func (m *Machine) noteJoins(f cluster.Facts, x ring.Install) {
+	weaker := !f.Votes.Quorate || 2*len(x.Joined) > len(x.View.Members)
+	for _, id := range x.Joined {
+		o := m.observe(id)
+		o.noteReturn(f)
+		o.joined = nowOf(f)
+		if weaker && o.lastRing != 0 && id != f.Self {
+			o.prevailed = o.joined
+		}
 	}
 }
 
@@ -115,7 +137,10 @@ func (m *Machine) Ensure(f cluster.Facts, client uint64, q ops.EnsureFenced, hol
 		return effect.List{effect.Reply{ID: client, Err: ops.Problemf(ops.NotFound, "no cluster node has the ID %s", q.NodeID)}}
 	}
 	answer, failed := ops.FencedSince{Node: n.Name}, time.Unix(q.FailedAt, 0)
-	if proof := m.observe(n.ID).proveFenced(f, n.ID, failed, holdsNoLocks); proof != "" {
+	o := m.observe(n.ID)
+	if proof := o.proveFenced(f, n.ID, failed, holdsNoLocks); proof != "" && o.mayBeStartingDLM(f, n) {
+		answer.Reason = "it has returned, and may be rejoining DLM"
+	} else if proof != "" {
 		answer.Fenced, answer.Reason = true, proof
 	} else if answer.Reason = m.reasonToWait(f, n.ID, failed); answer.Reason == "" {
 		options := cib.Options(f.CIB, f.Wall)
@@ -150,6 +175,20 @@ func (o observed) proveFenced(f cluster.Facts, id member.NodeID, failed time.Tim
 	return ""
 }
 
+// mayBeStartingDLM reports whether a success must wait. dlm_controld collects it up to a second later,
+// and expels the node if that is joining just then. After the join, it cancels the helper itself.
+func (o observed) mayBeStartingDLM(f cluster.Facts, n conf.Node) bool {
+	if !f.View.Has(n.ID) {
+		return false
+	}
+	for r := range cib.NodeState(f.CIB, n.Name).Path("lrm", "lrm_resources").Named("lrm_resource") {
+		if r.Get("type") == "controld" && slices.ContainsFunc(r.Kids(), func(op *cib.Elem) bool { return op.Get("op-status") == "-1" }) {
+			return true
+		}
+	}
+	return f.Now < o.joined.mono+joinPause
+}
+
 func (o observed) rebootedAround(f cluster.Facts, failed time.Time) bool {
 	return o.rebooted.notBefore(f, failed.Add(-stampLag))
 }
@@ -168,6 +207,8 @@ func (m *Machine) reasonToWait(f cluster.Facts, id member.NodeID, failed time.Ti
 		return "this partition has no quorum"
 	case m.IsBeingFenced(f, f.Name):
 		return "this node is being fenced"
+	case isMember && o.prevailed.wall.Add(mergeLag).After(failed):
+		return "it was this node that left the cluster"
 	case isMember && o.rebootedAround(f, failed) && f.Now < o.rebooted.mono+rebootPause:
 		return "it has rebooted, but has not confirmed that it holds no locks"
 	case f.Now < o.quietUntil:

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"mainstay/cib"
 	"mainstay/engine/internal/cluster"
 	"mainstay/engine/internal/cluster/clustertest"
 	"mainstay/engine/internal/effect"
@@ -74,7 +75,15 @@ func (s *dlmStory) play(t *testing.T, step string) {
 		"clock-back":    func() { s.f.Wall = s.f.Wall.Add(-time.Hour) },
 		"clock-forward": func() { s.f.Wall = s.f.Wall.Add(time.Hour) },
 		"unsynced":      func() { s.f.Synced = false },
-		"asks":          func() { s.ask() },
+		"quorate":       func() { s.f.Votes.Quorate = true },
+		"wakes": func() {
+			s.Install(s.f, ring.Install{View: s.f.View, Left: []member.NodeID{2, 3}, Joined: []member.NodeID{2, 3}})
+		},
+		"starts-dlm": func() {
+			dlm := cib.New("lrm_resource").With("type", "controld").Append(cib.New("lrm_rsc_op").With("op-status", "-1"))
+			clustertest.PutState(&s.f, cib.NodeState(s.f.CIB, "n3").Append(cib.New("lrm").Append(cib.New("lrm_resources").Append(dlm))))
+		},
+		"asks": func() { s.ask() },
 	}
 	if d, err := time.ParseDuration(step); err == nil {
 		clustertest.Advance(&s.f, d)
@@ -88,15 +97,15 @@ func (s *dlmStory) play(t *testing.T, step string) {
 // STAMP is the moment at which dlm_controld reads its clock.
 func TestEnsure(t *testing.T) {
 	for story, want := range map[string]string{
-		"leaves STAMP 5ms fenced":         "fenced",
-		"leaves fenced 3s STAMP":          "fenced",
-		"leaves fenced 24h STAMP":         "fenced",
-		"fenced 2s leaves STAMP":          "fenced",
-		"leaves fenced 2s STAMP 9s boots": "fenced",
-		"leaves STAMP fenced unsynced":    "wait",
-		"leaves STAMP void-record 5s":     "request",
-		"goodbye leaves STAMP 5s":         "request",
-		"fast-clock leaves STAMP 5s":      "request",
+		"leaves STAMP 5ms fenced":             "fenced",
+		"leaves fenced 3s STAMP":              "fenced",
+		"leaves fenced 24h STAMP":             "fenced",
+		"fenced 2s leaves STAMP":              "fenced",
+		"leaves fenced 2s STAMP 9s boots 10s": "fenced",
+		"leaves STAMP fenced unsynced":        "wait",
+		"leaves STAMP void-record 5s":         "request",
+		"goodbye leaves STAMP 5s":             "request",
+		"fast-clock leaves STAMP 5s":          "request",
 
 		"leaves STAMP fenced 9s boots 9s leaves":                  "fenced",
 		"leaves fenced 9s boots 900ms leaves STAMP 5s":            "request",
@@ -109,15 +118,22 @@ func TestEnsure(t *testing.T) {
 		"corosync-up leaves fenced 9s corosync-down STAMP":    "request",
 		"leaves fenced 9s corosync-up 9s corosync-down STAMP": "request",
 
-		"leaves STAMP 9s boots no-locks":       "fenced",
-		"leaves STAMP 9s boots-alone no-locks": "fenced",
-		"boots 2s STAMP no-locks":              "fenced",
-		"boots 2s STAMP":                       "wait",
-		"boots 2s STAMP 1m":                    "request",
-		"boots 20s STAMP no-locks":             "request",
-		"STAMP no-locks":                       "request",
-		"leaves STAMP 2s restarts no-locks":    "request",
-		"leaves STAMP 2s merges no-locks":      "request",
+		"leaves STAMP 9s boots no-locks 10s":       "fenced",
+		"leaves STAMP 9s boots-alone no-locks 10s": "fenced",
+		"boots 2s STAMP no-locks 10s":              "fenced",
+		"boots 2s STAMP":                           "wait",
+		"boots 2s STAMP 1m":                        "request",
+		"boots 20s STAMP no-locks":                 "request",
+		"STAMP no-locks":                           "request",
+		"leaves STAMP 2s restarts no-locks":        "request",
+		"leaves STAMP 2s merges no-locks":          "request",
+
+		"leaves STAMP fenced 9s boots 9s":             "wait",
+		"leaves STAMP fenced 9s boots starts-dlm 2m":  "wait",
+		"leaves n2-leaves STAMP 2m merges quorate 1h": "wait",
+		"wakes 20s STAMP 1h":                          "wait",
+		"wakes STAMP leaves 5s":                       "request",
+		"wakes 1h STAMP":                              "request",
 
 		"leaves STAMP 4s":             "wait",
 		"leaves STAMP pending 1h":     "wait",

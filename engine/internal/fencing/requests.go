@@ -199,9 +199,7 @@ func (m *Machine) Delivered(f cluster.Facts, r fence.Request) (out effect.List) 
 // Install begins a membership. This node's requests that were deferred in the last one are sent again.
 func (m *Machine) Install(f cluster.Facts, x ring.Install) (out effect.List) {
 	m.history.joined = m.history.joined || len(x.Joined) > 0
-	for _, id := range x.Joined {
-		m.observe(id).noteReturn(f)
-	}
+	m.noteJoins(f, x)
 	m.unrecorded = slices.DeleteFunc(m.unrecorded, func(s success) bool {
 		return s.isOverdue(f) || !x.View.Has(s.recorder) || slices.Contains(x.Left, s.recorder)
 	})
