@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/user"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -29,10 +30,12 @@ type accessList struct {
 	keys        *keyStore
 	root, other chan struct{} // one element for each connection
 
-	mu               sync.Mutex
-	grants           map[string]bool // "uid.N" and "gid.N"
-	problems         []string
-	loaded, reported time.Time
+	mu       sync.Mutex
+	grants   map[string]bool // "uid.N" and "gid.N"
+	problems []string        // of the files, as last read
+	loaded   time.Time
+	refusals map[string]bool // those logged since reported, by user and reason
+	reported time.Time
 }
 
 func newAccessList(cfg Config, keys *keyStore) *accessList {
@@ -72,14 +75,15 @@ func isPacemaker(pid int32) bool {
 func (a *accessList) logRefusal(peer *unix.Ucred, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if time.Since(a.reported) < refusalLogGap {
+	if time.Since(a.reported) > refusalLogGap {
+		a.refusals, a.reported = map[string]bool{}, time.Now()
+	}
+	key := fmt.Sprint(peer.Uid, err)
+	if a.refusals[key] {
 		return
 	}
-	a.reported = time.Now()
+	a.refusals[key] = true
 	a.cfg.Log.Warn("refused a library client", "event", "libraries", "pid", peer.Pid, "uid", peer.Uid, "gid", peer.Gid, "error", err)
-	for _, problem := range a.problems {
-		a.cfg.Log.Warn("ignoring a uidgid entry", "event", "libraries", "error", problem)
-	}
 }
 
 func (a *accessList) isGranted(who string) bool {
@@ -95,6 +99,7 @@ func (a *accessList) isGranted(who string) bool {
 }
 
 func (a *accessList) load() {
+	known := a.problems
 	a.grants, a.problems, a.loaded = map[string]bool{}, nil, time.Now()
 	a.parse(a.cfg.Node.Snapshot().Text, "the configuration file")
 	for _, dir := range a.cfg.GrantDirs {
@@ -107,12 +112,20 @@ func (a *accessList) load() {
 			a.parse(textfile.Plain(text), path)
 		}
 	}
+	for _, problem := range a.problems {
+		if !slices.Contains(known, problem) {
+			a.cfg.Log.Warn("invalid uidgid file or entry", "event", "libraries", "error", problem)
+		}
+	}
 }
 
 func (a *accessList) parse(text []byte, file string) {
 	root, problems := conf.Outline(text, file)
 	for _, p := range problems {
 		a.problems = append(a.problems, p.String())
+	}
+	if conf.Failed(problems) {
+		return
 	}
 	for _, section := range root.Sections {
 		if section.Name != "uidgid" {

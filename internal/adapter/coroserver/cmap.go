@@ -36,6 +36,12 @@ const (
 	maxCmapHandles = 256
 )
 
+// Writing one of these keys is a command. The value is not stored.
+const (
+	cancelWaitKey    = "quorum.cancel_wait_for_all"
+	expectedVotesKey = "quorum.expected_votes"
+)
+
 // keyReader is one of the maps that a client can select.
 type keyReader interface {
 	get(name string) (_ value, found bool)
@@ -158,9 +164,11 @@ func (s *cmapSession) set(r *decoder) result {
 	switch {
 	case !valid || length != uint64(len(r.rest)):
 		return errInvalidParam
-	case name == "quorum.cancel_wait_for_all" && kind == typeUint8:
+	case (name == cancelWaitKey || name == expectedVotesKey) && !kind.isInteger():
+		return errInvalidParam
+	case name == cancelWaitKey:
 		return s.change(ops.ChangeVotes{Unblock: v.bits() != 0}, errInvalidParam)
-	case name == "quorum.expected_votes" && kind == typeUint32:
+	case name == expectedVotesKey:
 		return s.change(ops.ChangeVotes{Expected: new(int(v.bits()))}, errInvalidParam)
 	}
 	return s.store.update(name, func(value) (value, result) { return v, ok })

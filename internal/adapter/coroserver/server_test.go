@@ -274,6 +274,24 @@ func TestAccess(t *testing.T) {
 	expect(0, 71, nil)
 }
 
+func TestInvalidGrantsAreLoggedOnce(t *testing.T) {
+	dir := t.TempDir()
+	n := newTestNode(dir)
+	var log bytes.Buffer
+	n.access.cfg.Log = slog.New(slog.NewTextHandler(&log, nil))
+	for _, text := range []string{"uidgid {\nuid: 5\n", "uidgid {\nuser: 5\n}", "uidgid {\nuid: no-such-user\n}"} {
+		if err := os.WriteFile(filepath.Join(dir, "x"), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		log.Reset()
+		n.access.load()
+		n.access.load()
+		if n.access.isGranted("uid.5") || bytes.Count(log.Bytes(), []byte("invalid uidgid")) != 1 {
+			t.Errorf("%q grants %v and logs:\n%s", text, n.access.grants, &log)
+		}
+	}
+}
+
 func TestListenTakesAllOrNone(t *testing.T) {
 	dir := t.TempDir()
 	other, err := qb.Listen(dir, "quorum")

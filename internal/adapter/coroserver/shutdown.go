@@ -51,6 +51,9 @@ func (p *shutdownPoll) reply(c *client, consent bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if replies := p.voters[c]; replies != nil {
+		if !consent {
+			c.log.Warn("a library client objects to the shutdown of this node")
+		}
 		replies <- consent
 		p.voters[c] = nil
 	}
