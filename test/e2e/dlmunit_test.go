@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"mainstay/internal/lab/playground"
@@ -67,4 +68,50 @@ func checkDLMUnit(t *testing.T, hosts *rig) {
 	step("mainstay wait; mainstay configure load --wait /root/dlm.crm", "start")
 	step(`test -z "$(systemctl show -P PartOf dlm)"; systemctl restart mainstay; until systemctl -q is-active dlm; do sleep 0.5; done`, "stop start")
 	step("mainstay resource stop dlm --wait; mainstay crm configure delete only dlm", "stop")
+}
+
+// groupMember joins dlm_controld's process group through libcpg, and notes a lost connection.
+const groupMember = `import ctypes, struct
+cpg, handle, name = ctypes.CDLL("libcpg.so.4"), ctypes.c_uint64(), b"dlm:controld\0"
+assert cpg.cpg_initialize(ctypes.byref(handle), None) == 1
+while cpg.cpg_join(handle, struct.pack("I128s", len(name), name)) == 6: pass
+cpg.cpg_dispatch(handle, 3)
+open("/srv/san/cut-off", "w")
+`
+
+// TestDLMDrain replaces real daemons under a stand-in for dlm_controld, whose stop waits for /run/hold.
+func TestDLMDrain(t *testing.T) {
+	t.Parallel()
+	o := playground.Options{Plain: true, Systemd: true, Engine: "ring"}
+	g := legacyCluster{&rig{Room: openIn(t, *dir+"-dlmdrain", o), ctx: t.Context()}, migrationLimit}
+	for _, n := range g.Nodes() {
+		g.put(t, n, "/root/member.py", groupMember)
+		g.put(t, n, "/etc/systemd/system/dlm.service", `[Service]
+ExecStart=/usr/bin/python3 /root/member.py
+ExecStartPost=/bin/sh -c 'until /usr/sbin/corosync-cpgtool | grep -Eq "\\s$MAINPID\\s+`+n[len("node"):]+` "; do sleep 0.2; done'
+ExecStop=/bin/sh -c 'while test -e /run/hold; do sleep 0.2; done'
+`)
+		g.sh(t, n, "systemctl daemon-reload")
+	}
+	g.load(t, "primitive power stonith:fence_playground\nprimitive dlm systemd:dlm op start timeout=120 op stop timeout=120\nclone locking dlm\nproperty no-quorum-policy=freeze")
+	expect := func(node string, code int, command, want string) {
+		t.Helper()
+		if out := g.expect(t, node, code, "set -e; "+command); !strings.Contains(out, want) {
+			t.Fatalf("the output lacks %q", want)
+		}
+	}
+	for _, n := range g.Nodes() {
+		expect(n, 0, "mainstay wait; mainstay replace-daemon; systemctl is-active dlm", "ending the standby")
+	}
+
+	expect("node1", 1, "crm_attribute -n maintenance-mode -v true; mainstay replace-daemon", "cluster is in maintenance mode")
+	expect("node1", 0, "! mainstay cluster stop node2", "node2 would be fenced")
+	expect("node1", 0, `crm_attribute -n maintenance-mode -D; mainstay wait; touch /run/hold; mainstay replace-daemon &
+while systemctl -q is-active dlm; do sleep 0.2; done; kill -KILL $!; rm /run/hold; mainstay wait; mainstay status`, "drained to replace its daemon")
+	expect("node2", 1, "mainstay replace-daemon", "on node1 has not finished")
+	expect("node1", 0, "mainstay node standby node1; mainstay replace-daemon; ! systemctl is-active dlm", "remains in the standby")
+	expect("node1", 0, "mainstay node online node1 --wait; test ! -e /srv/san/cut-off; systemctl is-active dlm", "active")
+	if cuts := g.Cuts(); cuts != 0 {
+		t.Errorf("%d nodes were fenced", cuts)
+	}
 }
