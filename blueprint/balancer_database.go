@@ -8,10 +8,14 @@ import (
 	"strings"
 )
 
+// DatabaseProxy names the load balancers' section for Galera, and the table in which they share
+// their choice of the writer.
+const DatabaseProxy = "openstack-database"
+
 // writeDatabase sends all sessions to one server, because several would abort each other's
 // transactions. The load balancers share their choice, and keep it until that server fails.
 func (s *site) writeDatabase(b *strings.Builder) {
-	fmt.Fprintf(b, "\nlisten openstack-database from openstack\n  bind %s:3306 transparent\n", s.Address.Addr())
+	fmt.Fprintf(b, "\nlisten %s from openstack\n  bind %s:3306 transparent\n", DatabaseProxy, s.Address.Addr())
 	b.WriteString("  bind 127.0.0.1:3306\n  mode tcp\n  option tcplog\n  stick-table type integer size 1 peers openstack\n  stick on int(1)\n")
 	fmt.Fprintf(b, "  timeout client %s\n  timeout server %s\n  option tcp-check\n", sessions, sessions)
 	for _, step := range askDatabase() {

@@ -24,7 +24,7 @@ const (
 	balancerTimeout = 2 * time.Second
 )
 
-func (d *daemon) balancerSocket() string { return cmp.Or(d.AdminSocket, blueprint.AdminSocket) }
+func (r *resource) balancerSocket() string { return cmp.Or(r.AdminSocket, blueprint.AdminSocket) }
 
 func (d *daemon) hasBalancer() bool {
 	if !d.spec.servesHTTP() {
@@ -72,11 +72,20 @@ func (d *daemon) undrain(ctx context.Context) {
 
 // commandBalancer runs a command of HAProxy's runtime API that prints nothing if it succeeds.
 func (d *daemon) commandBalancer(ctx context.Context, command string) error {
-	ctx, cancel := context.WithTimeout(ctx, min(balancerTimeout, d.limit/20))
+	reply, err := d.askBalancer(ctx, command)
+	if reply != "" {
+		return fmt.Errorf("HAProxy rejected %q: %s", command, reply)
+	}
+	return err
+}
+
+// askBalancer returns the short reply to a command of HAProxy's runtime API.
+func (r *resource) askBalancer(ctx context.Context, command string) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, min(balancerTimeout, r.limit/20))
 	defer cancel()
-	conn, err := new(net.Dialer).DialContext(ctx, "unix", d.balancerSocket())
+	conn, err := new(net.Dialer).DialContext(ctx, "unix", r.balancerSocket())
 	if err != nil {
-		return fmt.Errorf("connect to HAProxy: %w", err)
+		return "", fmt.Errorf("connect to HAProxy: %w", err)
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
@@ -86,12 +95,9 @@ func (d *daemon) commandBalancer(ctx context.Context, command string) error {
 		reply, err = io.ReadAll(io.LimitReader(conn, 1024))
 	}
 	if err != nil {
-		return fmt.Errorf("send %q to HAProxy: %w", command, cmp.Or(ctx.Err(), err))
+		return "", fmt.Errorf("send %q to HAProxy: %w", command, cmp.Or(ctx.Err(), err))
 	}
-	if text := strings.TrimSpace(string(reply)); text != "" {
-		return fmt.Errorf("HAProxy rejected %q: %s", command, text)
-	}
-	return nil
+	return strings.TrimSpace(string(reply)), nil
 }
 
 // countClients counts the connections to listeners, including those that no process has accepted

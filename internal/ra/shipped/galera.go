@@ -122,6 +122,7 @@ func (d *database) join(ctx context.Context, me string, data galera.DataDir, dis
 	if data.Consistent() { // allows an IST; a half-applied schema change needs an SST
 		d.extra = append(d.extra, "--wsrep-start-position="+at.String())
 	}
+	d.extra = append(d.extra, d.spareWriter(ctx, me)...)
 	return d.program.start(ctx)
 }
 
