@@ -15,22 +15,32 @@ import (
 
 	"github.com/google/renameio/v2"
 
+	"mainstay/blueprint"
 	"mainstay/procedure"
 )
 
-// databaseProxy names the load balancers' section for Galera, and the table in which they share
-// their choice of the writer.
-const databaseProxy = "openstack-database"
+const databaseProxy = blueprint.DatabaseProxy
 
 // closeSessions ends the sessions that have been idle outside a transaction for %d ms, and prints
 // the number of the others. The services test a pooled session before they use it, and replace it
 // if it has ended. Each session is read again just before it is ended, to exclude a new statement.
-const closeSessions = `DELIMITER //
+//
+// MariaDB caches its list of transactions. If that list has the script's own transaction, it is
+// current for the sessions whose last statement had ended before.
+const closeSessions = `SET SESSION group_concat_max_len = 1048576;
+SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ;
+DELIMITER //
 BEGIN NOT ATOMIC
+  DECLARE busy LONGTEXT;
   DECLARE CONTINUE HANDLER FOR 1094 BEGIN END;
-  FOR s IN (SELECT id, query_id FROM information_schema.processlist WHERE ` + isClient + ` AND command = 'Sleep' AND time_ms >= %d
-      AND id NOT IN (SELECT trx_mysql_thread_id FROM information_schema.innodb_trx)) DO
-    IF EXISTS (SELECT 1 FROM information_schema.processlist WHERE id = s.id AND query_id = s.query_id AND command = 'Sleep' AND time_ms >= %[1]d) THEN
+  FOR s IN (SELECT id, query_id FROM information_schema.processlist WHERE ` + isClient + ` AND command = 'Sleep' AND time_ms >= %d) DO
+    IF busy IS NULL THEN
+      START TRANSACTION WITH CONSISTENT SNAPSHOT;
+      SELECT COALESCE(GROUP_CONCAT(trx_mysql_thread_id), '') INTO busy FROM information_schema.innodb_trx;
+      COMMIT;
+    END IF;
+    IF FIND_IN_SET(CONNECTION_ID(), busy) AND NOT FIND_IN_SET(s.id, busy)
+        AND EXISTS (SELECT 1 FROM information_schema.processlist WHERE id = s.id AND query_id = s.query_id AND command = 'Sleep' AND time_ms >= %[1]d) THEN
       KILL CONNECTION s.id;
     END IF;
   END FOR;
@@ -51,10 +61,7 @@ func (w *Worker) moveSessions(ctx context.Context, work procedure.Work) (procedu
 		if err != nil {
 			return procedure.Outcome{}, err
 		}
-		// The longer a session has been idle, the less likely it is to be used at this very moment.
-		// MariaDB's list of transactions can be 100 ms old.
-		idle := max(time.Second-time.Since(work.Since)/10, 120*time.Millisecond)
-		left, err := w.closeIdleSessions(ctx, idle)
+		left, err := w.closeIdleSessions(ctx, chooseIdleTime(time.Since(work.Since)))
 		if settled++; changed || left > 0 {
 			settled = 0
 		}
@@ -63,6 +70,12 @@ func (w *Worker) moveSessions(ctx context.Context, work procedure.Work) (procedu
 		}
 		return procedure.Outcome{}, err
 	})
+}
+
+// chooseIdleTime halves every three seconds. The longer a session has been idle, the less likely it
+// is to be used at this very moment, but a busy one must move, too.
+func chooseIdleTime(waited time.Duration) time.Duration {
+	return max(time.Second>>max(waited/(3*time.Second), 0), 5*time.Millisecond)
 }
 
 // chooseDonor names a single donor for the node's next start. From the generated list, Galera would

@@ -61,6 +61,15 @@ func TestMoveSessions(t *testing.T) {
 	if idle("SELECT 1") != "" || writing("COMMIT; SELECT COUNT(*) FROM d.t") != "1" {
 		t.Error("the idle session survived, or the transaction did not")
 	}
+	// This client is never idle for as long as MariaDB caches its list of transactions.
+	busy, tick := openSession(t), time.NewTicker(80*time.Millisecond)
+	defer tick.Stop()
+	busy("SELECT 1")
+	go func() {
+		for busy("INSERT INTO d.t VALUES (2); SELECT 1") != "" {
+			<-tick.C
+		}
+	}()
 	w.wait = time.Second
 	move("done")
 	if out, err := exec.Command("my_print_defaults", "--defaults-file="+w.donorFile, "mysqld").Output(); string(out) != "--wsrep_sst_donor=n2,\n" {
