@@ -22,7 +22,24 @@ type CephAccess struct {
 
 // Read adds a configuration file or a keyring, whose values replace earlier ones. Its errors never
 // quote the file.
-func (a *CephAccess) Read(text string) error {
+func (a *CephAccess) Read(text string) error { return a.read(text, a.addKey) }
+
+// FindCephKeyConflicts returns the users that have different keys in files that Read accepts.
+func FindCephKeyConflicts(texts []string) []string {
+	var users []string
+	keys := map[string]string{}
+	for _, text := range texts {
+		_ = new(CephAccess).read(text, func(user, key string) error { // Read reports the errors
+			if keys[user] = cmp.Or(keys[user], key); keys[user] != key && !slices.Contains(users, user) {
+				users = append(users, user)
+			}
+			return nil
+		})
+	}
+	return users
+}
+
+func (a *CephAccess) read(text string, addKey func(user, key string) error) error {
 	text = strings.NewReplacer(byteOrderMark, "", "\\\r\n", "", "\\\n", "").Replace(text)
 	section, useful := "global", false
 	for i, line := range strings.Split(text, "\n") {
@@ -43,7 +60,7 @@ func (a *CephAccess) Read(text string) error {
 		user, isUser := strings.CutPrefix(section, "client.")
 		switch {
 		case name == "key" && isUser:
-			if err := a.addKey(user, bareCephValue(value)); err != nil {
+			if err := addKey(user, bareCephValue(value)); err != nil {
 				return fmt.Errorf("line %d: %w", i+1, err)
 			}
 			useful = true

@@ -29,6 +29,9 @@ func TestOpenStackCephImage(t *testing.T) {
 	run("plan", ceph+"instance_disks: ceph", face.OK, "images_rbd_pool = vms")
 	run("apply", ceph, face.OK, "openstack-cinder.conf")
 
+	m.write("old", "[client.cinder]\nkey = "+strings.Replace(key, "Y2lu", "b2xk", 1)+"\n")
+	run("plan", strings.Replace(ceph, "ceph: ", "ceph: "+m.dir+"/old ", 1), face.OK, "different keys for client.cinder")
+
 	if err := os.Remove(m.dir + "/keyring"); err != nil {
 		t.Fatal(err)
 	}

@@ -66,6 +66,7 @@ func (dep *Deployer) readCephFiles(names []string, stored blueprint.CephAccess) 
 	if len(missing) > 0 && !dep.remote {
 		dep.Warnf("this node does not have %s; keeping the Ceph settings and keys that the cluster has, except those that the other files set", strings.Join(missing, ", "))
 	}
+	var read []string
 	for _, name := range names {
 		if slices.Contains(missing, name) {
 			continue
@@ -74,6 +75,10 @@ func (dep *Deployer) readCephFiles(names []string, stored blueprint.CephAccess) 
 			return access, failure.Newf(failure.Invalid, "%s: %v", name, err).
 				WithRemedy("list files with the output of \"ceph config generate-minimal-conf\" and \"ceph auth get client.NAME\"")
 		}
+		read = append(read, string(texts[name]))
+	}
+	if users := blueprint.FindCephKeyConflicts(read); len(users) > 0 && !dep.remote {
+		dep.Warn("the Ceph files have different keys for client."+strings.Join(users, ", client.")+"; the last one is used", "remove the outdated key")
 	}
 	return access, nil
 }
