@@ -89,6 +89,16 @@ func keepBackend(ml2 File) File {
 	return ml2
 }
 
+// ReplacesAgents reports whether the cloud uses OVN, but a file's text was generated for Neutron's agents.
+func (c *Cloud) ReplacesAgents(path, text string) bool {
+	if !c.OVN || path != neutronConf {
+		return false
+	}
+	agents, _ := ReadOption(text, "DEFAULT", "max_l3_agents_per_router")
+	plugins, _ := ReadOption(text, "DEFAULT", "service_plugins")
+	return agents != "" && !slices.Contains(splitList(plugins), "ovn-router")
+}
+
 // listRemotes returns the addresses of a database's servers.
 func (c *Cloud) listRemotes(port int) string {
 	var out []string

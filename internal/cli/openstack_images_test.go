@@ -138,3 +138,62 @@ func TestOpenStackUsesTheAccountsOfTheImage(t *testing.T) {
 		}
 	}
 }
+
+// run runs a subcommand of "mainstay openstack", in whose arguments DIR is the test's directory.
+func (m images) run(command string, code face.Code, want string) {
+	m.Helper()
+	output, got := runAt(m.T, "", strings.Fields("mainstay openstack "+strings.ReplaceAll(command, "DIR", m.dir))...)
+	if got != code || !strings.Contains(output, want) {
+		m.Fatalf("%s: exit %d, want %d and %q:\n%s", command, got, code, want, output)
+	}
+}
+
+func TestOpenStackImageKeepsCloudWideChoices(t *testing.T) {
+	m := images{t, t.TempDir()}
+	if err := os.MkdirAll(m.dir+"/node1/usr/lib/python3/dist-packages/nova-31.0.0.egg-info", 0o755); err != nil {
+		t.Fatal(err)
+	}
+	const apply = "apply DIR/cloud.conf --root DIR/node1 --node node1"
+	m.write("cloud.conf", blueprint.Example)
+	m.run(apply, face.OK, "")
+	for _, change := range [][2]string{{"reply_queues: classic", "reply_queues"}, {"network: ovn", "network"}} {
+		before := everyFile(t, m.dir+"/node1")
+		m.write("cloud.conf", blueprint.Example+change[0])
+		m.run(strings.Replace(apply, "apply", "plan", 1), face.OK, "apply would fail")
+		m.run(apply, face.Unsafe, "another value of "+change[1])
+		if everyFile(t, m.dir+"/node1") != before {
+			t.Errorf("%s: the files changed", change[0])
+		}
+		m.run(apply+" --force", face.OK, "wrote")
+		m.run(apply, face.OK, "")
+	}
+
+	// An image that never had Neutron has no backend to keep.
+	m.apply("node2", blueprint.Example, face.OK, "")
+	m.write("cloud.conf", blueprint.Example+"network: ovn")
+	m.run("apply DIR/cloud.conf --root DIR/node2 --node node2", face.OK, "ml2_conf.ini")
+}
+
+func TestOpenStackComputeImage(t *testing.T) {
+	m := images{t, t.TempDir()}
+	m.write("cloud.conf", blueprint.Example+"computes {\n  compute1: 10.0.0.21\n}\n")
+	const export, install = "export-compute DIR/cloud.conf compute1 --root DIR/node1 --output DIR/bundle", "import-compute DIR/bundle --root DIR/compute1"
+	m.run(export, face.NotConfigured, "apply --root")
+	m.run("apply DIR/cloud.conf --root DIR/node1 --node node1", face.OK, "")
+	m.run(export, face.OK, "")
+	m.run(install, face.NoInput, "compute1")
+	if err := os.Mkdir(m.dir+"/compute1", 0o755); err != nil {
+		t.Fatal(err)
+	}
+	m.run("import-compute DIR/bundle --root DIR/node1", face.Unsafe, "image of a controller")
+	m.run(install+" --check", face.Usage, "--check")
+	m.run(install, face.OK, "systemctl disable")
+	want, _ := blueprint.ReadOption(m.read("node1/etc/nova/nova.conf"), "placement", "password")
+	if got, _ := blueprint.ReadOption(m.read("compute1/etc/nova/nova.conf"), "placement", "password"); got == "" || got != want {
+		t.Errorf("the password of placement is %q, but the controller has %q", got, want)
+	}
+	before := everyFile(t, m.dir+"/compute1")
+	if m.run(install, face.OK, ""); everyFile(t, m.dir+"/compute1") != before {
+		t.Error("a second import changed the files")
+	}
+}

@@ -48,6 +48,21 @@ func (dep *Deployer) checkCloudWideChange(s *site, controllers int, o Options) e
 	return nil
 }
 
+// checkImage rejects such a change in an image, which no cluster coordinates with the other nodes.
+func (s *site) checkImage(o Options) error {
+	if s.below == "" || !s.deployed || o.Force {
+		return nil
+	}
+	key := "reply_queues"
+	if slices.ContainsFunc(s.files, func(f cloudFile) bool { return s.cloud.ReplacesAgents(f.Path, f.have) }) {
+		key = "network"
+	} else if cmp.Or(s.previous.ReplyQueues, blueprint.ClassicQueues) == s.settings.ReplyQueues {
+		return nil
+	}
+	return failure.Newf(failure.Unsafe, "the image is configured with another value of %s, on which all nodes must agree; nothing was changed", key).
+		WithRemedy("restore the previous value, or use --force if the cloud has the new one or has never run")
+}
+
 // prepareCloudWideChange stops the services of each compute node until it has its new settings. For
 // new reply queues, it also stops the controllers' clients of the broker, deletes their queues, and
 // returns the step that starts the clients again.

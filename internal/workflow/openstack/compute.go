@@ -53,9 +53,10 @@ func encodeBundle(s *site, n blueprint.Node) ([]byte, error) {
 	return append(text, '\n'), nil
 }
 
-// ExportCompute returns a compute node's settings, which contain passwords.
-func (dep *Deployer) ExportCompute(ctx context.Context, file, name string) ([]byte, error) {
-	s, err := dep.loadSite(ctx, file, Options{Force: true}, false)
+// ExportCompute returns a compute node's settings, which contain passwords. They come from
+// the controller's image in root, or from this node if root is "".
+func (dep *Deployer) ExportCompute(ctx context.Context, file, name, root string) ([]byte, error) {
+	s, err := dep.loadSite(ctx, file, Options{Force: true, Root: root, anyNode: root != ""}, false)
 	if err != nil {
 		return nil, err
 	}
@@ -64,6 +65,9 @@ func (dep *Deployer) ExportCompute(ctx context.Context, file, name string) ([]by
 	case !ok:
 		return nil, failure.Newf(failure.NotFound, "%s lists no compute node %q", file, name).
 			WithRemedy("add the line \"%s: ADDRESS\" to its section computes", name)
+	case len(s.secrets.Seed) == 0 && root != "":
+		return nil, failure.Newf(failure.NotConfigured, "%s is not the image of a configured controller", root).
+			WithRemedy("run \"mainstay openstack apply --root %s --node NAME %s\" first", root, file)
 	case len(s.secrets.Seed) == 0:
 		return nil, failure.Newf(failure.NotConfigured, "the OpenStack passwords have not been generated yet").
 			WithRemedy("run \"mainstay openstack apply --all %s\" first", file)

@@ -93,6 +93,31 @@ func (dep *Deployer) ImportCompute(ctx context.Context, file string) error {
 	return nil
 }
 
+// ImportComputeImage writes a compute node's settings into the image in root. The cluster starts the
+// node's services only after an import on the running machine, which checks its packages and storage.
+func (dep *Deployer) ImportComputeImage(ctx context.Context, file, root string) error {
+	b, err := dep.readBundle(file)
+	if err != nil {
+		return err
+	}
+	if _, err := os.ReadDir(root); err != nil {
+		return failure.Wrap(failure.NoInput, err).WithRemedy("mount the image, and pass its directory to --root")
+	}
+	s := &site{node: blueprint.Node{Name: b.Node}, below: root}
+	if _, err := os.Stat(s.path(blueprint.Credentials)); err == nil {
+		return failure.Newf(failure.Unsafe, "%s is the image of a controller; nothing was changed", root).WithRemedy("pass the image of %s to --root", b.Node)
+	}
+	if err := cmp.Or(s.detachUnits(b.Units), s.compare(b.Files()), s.checkInstanceDisks(), s.checkFiles(ctx, Options{Force: true})); err != nil {
+		return err
+	}
+	if err := dep.writeFiles(ctx, s); err != nil {
+		return err
+	}
+	dep.activate(ctx, s, append([]string{"systemctl", "disable"}, b.Units...))
+	dep.Infof("after %s has joined the cluster, run \"mainstay openstack apply --all\" on a controller to start its services", b.Node)
+	return nil
+}
+
 // loadCompute checks that a bundle can be installed on this machine.
 func (dep *Deployer) loadCompute(ctx context.Context, b blueprint.Bundle) (*site, error) {
 	state, err := dep.Client().Node(ctx)

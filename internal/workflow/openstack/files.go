@@ -154,7 +154,7 @@ func (s *site) checkFiles(ctx context.Context, o Options) error {
 				WithRemedy("set the keys \"tls\" and \"certificate\" in the description, or use --force to turn TLS off")
 		}
 	}
-	if err := s.checkTrust(o); err != nil {
+	if err := cmp.Or(s.checkTrust(o), s.checkImage(o)); err != nil {
 		return err
 	}
 	balancer := slices.IndexFunc(s.files, func(f cloudFile) bool { return f.Path == blueprint.Balancer })

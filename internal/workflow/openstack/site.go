@@ -51,6 +51,8 @@ type Options struct {
 
 	Force bool // accept a design that is not highly available, or a change that weakens TLS
 	Prune bool // remove the services that the description no longer lists
+
+	anyNode bool // the result is the same for all controllers
 }
 
 // site is a node of a described cloud: how its files are, and how they should be.
@@ -194,6 +196,9 @@ func (dep *Deployer) loadDeployment(ctx context.Context, s *site, needDaemon boo
 
 // findNode finds out which node of the cloud this machine is.
 func (dep *Deployer) findNode(ctx context.Context, c *blueprint.Cloud, o Options) (blueprint.Node, error) {
+	if o.anyNode {
+		return c.Nodes[0], nil
+	}
 	name := o.Node
 	if name == "" && o.Root == "" {
 		if state, err := dep.Client().Node(ctx); err == nil {
