@@ -190,7 +190,7 @@ func (r *Room) StatusOf(ctx context.Context, node string) (*ops.Status, error) {
 // Look asks the nodes in turn until one answers that is part of a quorate cluster;
 // failing that, it returns any answer.
 func (r *Room) Look(ctx context.Context) (*ops.Status, error) {
-	return outsider{r.base.dir}.look(ctx)
+	return outsider{dir: r.base.dir}.look(ctx)
 }
 
 // lookStep is how often WaitFor looks.
@@ -198,7 +198,11 @@ const lookStep = 50 * time.Millisecond
 
 // WaitFor waits until the state of the cluster is as wanted.
 func (r *Room) WaitFor(ctx context.Context, timeout time.Duration, what string, ok func(*ops.Status) bool) error {
-	return outsider{r.base.dir}.wait(ctx, timeout, what, ok)
+	o := outsider{dir: r.base.dir}
+	if r.cloud != nil { // its large status would take processor time from the services
+		o.step = 8 * lookStep
+	}
+	return o.wait(ctx, timeout, what, ok)
 }
 
 // online counts the nodes that a quorate cluster shows as online.

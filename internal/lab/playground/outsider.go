@@ -15,7 +15,10 @@ import (
 )
 
 // outsider looks at the nodes of a playground that may belong to another process.
-type outsider struct{ dir string }
+type outsider struct {
+	dir  string
+	step time.Duration // between the looks of a wait, if longer than lookStep
+}
 
 // nodes lists the nodes that are on and not frozen.
 func (o outsider) nodes() ([]Health, error) {
@@ -100,7 +103,7 @@ func (o outsider) whole(ctx context.Context, limit time.Duration) error {
 func (o outsider) wait(ctx context.Context, limit time.Duration, what string, ok func(*ops.Status) bool) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	step := lookStep
+	step := max(lookStep, o.step)
 	if rep, err := Status(o.dir); err == nil && rep.Nodes[0].Machine {
 		step = machineStep
 	}
