@@ -287,8 +287,9 @@ openstack-root: ## Build a Debian 13 root file system with OpenStack, OVN, Ceph 
 	@$(SUDO) .ci/make-root trixie openstack13-root $(CLOUD_ROOT)
 
 openstack: build bin/kernel openstack-root ## Test the generated cloud on Debian 13, then run make cloud (hours, 12 GiB)
-	$(call e2e,e2e openstack colo,8h,openstack) -kernel $(CURDIR)/bin/kernel -rounds $(ROUNDS) -cloud-root $(abspath $(CLOUD_ROOT))
-	$(if $(E2E)$(SUITE),,@$(MAKE) cloud)
+	$(call e2e,e2e openstack colo,8h,openstack) -kernel $(CURDIR)/bin/kernel -rounds $(ROUNDS) -cloud-root $(abspath $(CLOUD_ROOT)) \
+	  $(if $(SCENARIOS),-scenarios $(abspath $(SCENARIOS)))
+	$(if $(E2E)$(SUITE)$(SCENARIOS),,@$(MAKE) cloud)
 
 openstack-debian12: build bin/kernel ## Test the generated cloud on Debian 12, Galera and Masakari: CLOUD12_ROOT=dir
 	@.ci/deps @openstack

@@ -55,6 +55,9 @@ type controlPlane struct {
 func openCloud(t *testing.T, o playground.Options) *rig {
 	t.Helper()
 	o.Scenario, o.Root = playground.ScenarioOpenStack, cmp.Or(o.Root, *cloudRoot)
+	if *scenarios != "" {
+		return lastCloud.open(t, o)
+	}
 	return &rig{Room: openIn(t, *dir+"-"+strings.ToLower(t.Name()), o), ctx: t.Context()}
 }
 
@@ -152,6 +155,9 @@ func (p *controlPlane) broker(t *testing.T, script string) (said []byte) {
 // post has the broker confirm ten more messages.
 func (p *controlPlane) post(t *testing.T) {
 	t.Helper()
+	if p.posted == 0 { // an earlier test's messages would hide a loss
+		p.broker(t, "queue.purge()")
+	}
 	p.broker(t, fmt.Sprintf(`for n in range(10): kombu.Producer(channel).publish(%d + n, routing_key="orders")`, p.posted+1))
 	p.posted += 10
 }

@@ -52,10 +52,10 @@ func newCreator(t *testing.T, g *rig) *creator {
 c = openstack.connect()
 network = c.create_network("work")
 c.create_subnet(network.id, cidr="192.168.8.0/22")
-image = c.image.create_image("blank", data=bytes(1 << 20), disk_format="raw", container_format="bare")
+image = c.image.create_image(network.id, data=bytes(1 << 20), disk_format="raw", container_format="bare")
 c.set_compute_quotas("admin", instances=-1)
 c.set_volume_quotas("admin", volumes=-1)
-print(network.id, image.id, c.create_flavor("work", 64, 1, 1).id)'`))
+print(network.id, image.id, c.create_flavor(network.id, 64, 1, 1).id)'`))
 	network, image, flavor := ids[len(ids)-3], ids[len(ids)-2], ids[len(ids)-1]
 	return &creator{rig: g, outcomes: map[string]int{}, kinds: []objectKind{
 		{"server", "nova-api", "/v2.1/servers", map[string]any{"name": "work", "imageRef": image, "flavorRef": flavor, "networks": []any{map[string]string{"uuid": network}}},

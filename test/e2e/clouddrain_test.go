@@ -84,7 +84,8 @@ func (p *controlPlane) startDrainClients(t *testing.T) {
 
 // TestCloudRollingReboot reboots all controllers while clients use the cloud. No request may fail.
 func TestCloudRollingReboot(t *testing.T) {
-	p := raise(t, playground.Options{TLS: "public"})
+	p := raise(t, playground.Options{TLS: "all"})
+	cuts := p.Cuts()
 	p.lossless = true
 	if plan := p.operate(t, "node1", "mainstay patch --reboot --dry-run --force"); !strings.Contains(plan, "first drain its load balancer, then stop its OpenStack services, then move the database sessions") {
 		t.Errorf("plan:\n%s", plan)
@@ -106,7 +107,7 @@ func TestCloudRollingReboot(t *testing.T) {
 			t.Error("the maintenance failed, or gave up on a preparation")
 		}
 	}}})
-	if p.Cuts() != 0 {
+	if p.Cuts() != cuts {
 		t.Error("a node was fenced")
 	}
 }

@@ -44,7 +44,13 @@ func TestMain(m *testing.M) {
 		return
 	}
 	flag.Parse()
-	os.Exit(m.Run())
+	if *scenarios == "" {
+		os.Exit(m.Run())
+	}
+	if err := runScenarios(m); err != nil {
+		fmt.Println(err)
+		os.Exit(1)
+	}
 }
 
 // extra is what the tests need besides the example: two resources that go wrong on
@@ -105,8 +111,8 @@ func open(t *testing.T, o playground.Options) *playground.Room {
 	return openIn(t, *dir, o)
 }
 
-// openIn makes one in a directory of its own, beside others.
-func openIn(t *testing.T, dir string, o playground.Options) *playground.Room {
+// openRoom makes a playground whose nodes are off. The caller closes it.
+func openRoom(t *testing.T, dir string, o playground.Options) *playground.Room {
 	t.Helper()
 	if o.Dir = dir; o.Binary == "" {
 		o.Binary = build(t)
@@ -121,6 +127,13 @@ func openIn(t *testing.T, dir string, o playground.Options) *playground.Room {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return r
+}
+
+// openIn is open with a directory of its own, beside others.
+func openIn(t *testing.T, dir string, o playground.Options) *playground.Room {
+	t.Helper()
+	r := openRoom(t, dir, o)
 	t.Cleanup(func() {
 		if t.Failed() {
 			keepLogs(t, r)

@@ -95,7 +95,7 @@ func (g *rig) prepareTempest(t *testing.T, node string) {
 	t.Helper()
 	g.put(t, node, "/root/tempest_setup.py", tempestSetup)
 	g.put(t, node, "/root/exclusions.txt", tempestExclusions)
-	g.runLong(t, node, "cd /root; tempest init tempest; python3 tempest_setup.py >tempest/etc/tempest.conf")
+	g.runLong(t, node, "cd /root; test -e prepared || { tempest init tempest; python3 tempest_setup.py >tempest/etc/tempest.conf; touch prepared; }")
 }
 
 func (g *rig) runTempest(t *testing.T, node string) {

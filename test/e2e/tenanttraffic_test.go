@@ -31,8 +31,13 @@ func openRoutedCloud(t *testing.T) *tenantCloud {
 	t.Helper()
 	c := openTenantCloud(t)
 	c.awaitAgents(t, 12)
+	if earlier, ok := lastCloud.fixture.(*tenantCloud); ok && earlier.Room == c.Room {
+		earlier.rig, earlier.token = c.rig, c.token
+		return earlier
+	}
 	c.createNetworks(t)
 	c.createRouter(t, "")
+	lastCloud.fixture = c
 	return c
 }
 
