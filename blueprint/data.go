@@ -44,7 +44,7 @@ func brokerFiles(s *site) []File {
 	settings := in("", "listeners.tcp.1", at+":5672", "load_definitions", "/etc/rabbitmq/openstack.json")
 	out := []File{
 		lines("/etc/rabbitmq/rabbitmq-env.conf", "root:root", 0o644, "=", in("", "USE_LONGNAME", "true", "NODENAME", "rabbit@"+at)),
-		lines("/etc/rabbitmq/rabbitmq.conf", "root:rabbitmq", 0o640, " = ", settings, s.topology().brokerSettings(), s.permitClassicQueues()),
+		lines("/etc/rabbitmq/rabbitmq.conf", "root:rabbitmq", 0o640, " = ", settings, s.topology().brokerSettings(), s.permitClassicQueues(), s.hastenElections()),
 		whole("/etc/rabbitmq/openstack.json", "root:rabbitmq", 0o640, s.definitions()),
 	}
 	return append(out, s.topology().brokerStorageFiles(s)...)

@@ -70,6 +70,15 @@ func (s *site) permitClassicQueues() []setting {
 	return in("", "deprecated_features.permit.transient_nonexcl_queues", "true")
 }
 
+// hastenElections has quorum queues replace a dead leader within two seconds, where the default takes
+// five to ten. A false suspicion at most changes the leader.
+func (s *site) hastenElections() []setting {
+	if s.machine.RabbitMQ < 4 || !s.supportsQuorumReplies() {
+		return nil
+	}
+	return unset(in("", "raft.adaptive_failure_detector.poll_interval", "1000"))
+}
+
 // BrokerClients lists the controllers' resources that may use reply or fanout queues.
 func (c *Cloud) BrokerClients() []string {
 	var ids []string

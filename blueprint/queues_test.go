@@ -40,3 +40,14 @@ func TestReplyQueues(t *testing.T) {
 		}
 	}
 }
+
+func TestQueueElections(t *testing.T) {
+	cloud, _ := Parse([]byte(Example), "cloud.conf")
+	cloud.Release = Epoxy
+	for version, want := range map[int]bool{3: false, 4: true} {
+		text := generateOver(cloud, Machine{RabbitMQ: version}, nil)["/etc/rabbitmq/rabbitmq.conf"]
+		if strings.Contains(text, "poll_interval = 1000") != want {
+			t.Errorf("RabbitMQ %d:\n%s", version, text)
+		}
+	}
+}
