@@ -84,7 +84,7 @@ func (p *controlPlane) startDrainClients(t *testing.T) {
 
 // TestCloudRollingReboot reboots all controllers while clients use the cloud. No request may fail.
 func TestCloudRollingReboot(t *testing.T) {
-	p := raise(t, playground.Options{TLS: "all"})
+	p := raise(t, playground.Options{TLS: "public"})
 	cuts := p.Cuts()
 	p.lossless = true
 	if plan := p.operate(t, "node1", "mainstay patch --reboot --dry-run --force"); !strings.Contains(plan, "first drain its load balancer, then stop its OpenStack services, then move the database sessions") {
