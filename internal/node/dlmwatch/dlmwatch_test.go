@@ -90,10 +90,19 @@ func TestDescribe(t *testing.T) {
 }
 
 func TestHangingTool(t *testing.T) {
-	w := newHost(t, files{tool: "#!/bin/sh\nexec tail -f /dev/null"})
+	w := newHost(t, files{tool: "#!/bin/sh\nwhile [ -e $0.ls ]; do sleep 0.1; done; touch $0.done"})
 	w.timeout = 50 * time.Millisecond
 	if got := w.Describe(); !strings.Contains(got.Unverified, "did not answer") {
 		t.Errorf("got %+v", got)
+	}
+	if err := os.Remove(w.root + tool + ".ls"); err != nil {
+		t.Fatal(err)
+	}
+	for tick := time.Tick(time.Millisecond); w.toolBusy.Load(); {
+		<-tick
+	}
+	if _, err := os.Stat(w.root + tool + ".done"); err != nil {
+		t.Errorf("dlm_tool was killed: %v", err)
 	}
 }
 

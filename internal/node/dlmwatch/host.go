@@ -47,7 +47,8 @@ func (w *Watcher) findProgram(name, searchPath string) string {
 	return ""
 }
 
-// runTool returns at the timeout even if dlm_tool cannot be killed, and then starts no second one.
+// runTool returns at the timeout, and starts no second dlm_tool until the first has exited. It must
+// not kill it: a busy dlm_controld would die of SIGPIPE when it answers, and the node would be fenced.
 func (w *Watcher) runTool(args ...string) (string, error) {
 	path, hung := w.findProgram("dlm_tool", systemPath), fmt.Errorf("dlm_tool did not answer within %v", w.timeout)
 	if path == "" {
@@ -61,7 +62,7 @@ func (w *Watcher) runTool(args ...string) (string, error) {
 	var out []byte
 	done := make(chan error, 1)
 	go func() {
-		c := exec.CommandContext(ctx, w.root+path, args...)
+		c := exec.Command(w.root+path, args...)
 		c.WaitDelay = time.Second
 		var err error
 		out, err = c.Output()

@@ -67,8 +67,10 @@ func (c controld) Start(ctx context.Context) error {
 			return err
 		}
 	}
-	// The daemon detaches itself. It finds dlm_stonith in the PATH that it inherits.
-	if _, err := tool(ctx, c.param("daemon"), strings.Fields(c.param("args"))...); err != nil {
+	// The daemon detaches itself. It finds dlm_stonith in the PATH that it inherits. Unless it
+	// ignores SIGPIPE, as it does under systemd, an interrupted dlm_tool can kill it.
+	args := append([]string{"-c", `trap '' PIPE; exec "$0" "$@"`, c.param("daemon")}, strings.Fields(c.param("args"))...)
+	if _, err := tool(ctx, "sh", args...); err != nil {
 		return err
 	}
 	for {

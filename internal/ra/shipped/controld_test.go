@@ -31,7 +31,7 @@ func newDLMHost(t *testing.T) *dlmHost {
 	call := Call{Env: func(name string) string { return h.env[name] }, Err: io.Discard}
 	h.controld = controld{resource: &resource{Call: call, description: dlmAgents()[0].description}, configFS: h.dir,
 		lockspaces: func() ([]string, error) { return h.names, h.unreadable }}
-	h.script(daemon, `while [ -e "$0" ]; do sleep 0.1; done >/dev/null 2>&1 &`)
+	h.script(daemon, `kill -PIPE $$; while [ -e "$0" ]; do sleep 0.1; done >/dev/null 2>&1 &`)
 	h.script("modprobe", "mkdir "+h.dir+"/dlm")
 	h.script("mount", "exit 1")
 	h.script("cibadmin", "echo '<cib/>'")
