@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strconv"
 	"strings"
 	"time"
 
@@ -62,6 +63,9 @@ func parseRequest(env *face.Env, args []string) (ops.EnsureFenced, error) {
 		}
 		for word := range strings.FieldsSeq(string(text)) {
 			if key, value, _ := strings.Cut(word, "="); key == "node" || key == "fail_time" {
+				if _, err := strconv.ParseInt(value, 10, 64); err != nil {
+					return request, fmt.Errorf("invalid input %q: node must be a numeric ID, and fail_time a number of seconds", word)
+				}
 				args = append(args, "--"+strings.ReplaceAll(key, "_", "-")+"="+value)
 			} else if word == "action=on" {
 				return request, errors.New("the cluster unfences nodes itself; remove unfence_all from dlm.conf")

@@ -42,6 +42,7 @@ func TestStonith(t *testing.T) {
 		{"-n 3", "", []string{waiting}, face.Error, "no quorum"},
 		{"-n 3", "", []string{""}, face.Error, "not known to be fenced"},
 		{"-n 3", "", []string{"{}"}, face.Error, "not known to be fenced"},
+		{"", "node=node2\n", nil, face.Error, "numeric ID"},
 		{"", "fail_time=17\n", nil, face.Error, "node ID is required"},
 		{"", "node=2\nfail_time=soon\n", nil, face.Error, "soon"},
 		{"", "node=2\nfail_time=-1\n", nil, face.Error, "negative"},
