@@ -118,7 +118,7 @@ func (d *diagnosis) checkDLMDaemon(node string, f *ops.DLMFacts, uses map[locksp
 	}
 	if !f.OnRing && !uses[lockspace.ControlDaemon] && fence.FromCIB(d.state.CIB).UsesSelfFencing() {
 		d.report(DLMUnfenced, node, "dlm_controld on "+node+" runs outside the cluster, which fences by watchdog or SBD",
-			"It can take locks while the daemon is stopped. Fencing may then report success without resetting the node, which corrupts the data.", manageDLM)
+			"It can take locks while the daemon is stopped. The node cannot be fenced then, so its failure blocks the locks until you confirm that it is off.", manageDLM)
 	}
 	var twice []string
 	for _, unit := range f.EnabledUnits {

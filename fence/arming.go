@@ -67,6 +67,14 @@ func (m *Machine) unarmed(s step, target string) string {
 	return ""
 }
 
+// unguarded says why a step would not fence a node whose daemon is stopped, or "".
+func unguarded(s step, r *Request) string {
+	if r.Unguarded && cutsOff(s.action) && (s.watchdog || s.device.writesDisks()) {
+		return r.Target + " cannot reset itself while its daemon is stopped: power it off, and confirm the fencing"
+	}
+	return ""
+}
+
 // UsesSelfFencing reports whether the cluster fences by watchdog or SBD.
 func (m *Machine) UsesSelfFencing() bool { return m.setup.UsesSelfFencing() }
 

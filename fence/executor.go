@@ -1,6 +1,7 @@
 package fence
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -76,7 +77,7 @@ func (m *Machine) execute(now time.Duration, r *request, s step, wall int64) {
 		m.skipUnlisted(x, wall)
 		return
 	}
-	if why := m.unarmed(s, r.Target); why != "" {
+	if why := cmp.Or(m.unarmed(s, r.Target), unguarded(s, &r.Request)); why != "" {
 		m.report(x, Attempted{Skip: true, Output: why, Wall: wall})
 		return
 	}

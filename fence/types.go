@@ -71,6 +71,9 @@ type (
 		// Disarmed says that the target left in order, and so disarmed its watchdog, with
 		// services running (maintenance).
 		Disarmed bool `json:",omitempty"`
+		// Unguarded says that the target's daemon is stopped on an installed Corosync. DLM can take
+		// locks there, while neither a watchdog nor an SBD watcher would reset the node.
+		Unguarded bool `json:",omitempty"`
 		// ReportedOff are the Devices of a recent PoweredOff. All members must know this field.
 		ReportedOff []string `json:",omitempty"`
 		// AwaitDevice says that all Members keep the request when its target rejoins, until

@@ -151,8 +151,6 @@ func (m *Machine) Ensure(f cluster.Facts, client uint64, q ops.EnsureFenced, hol
 		// Like the DC's, the request is void in another membership and after a success in this one.
 		r := m.newRequest(f, x, q.Client)
 		r.Ring, r.Delay, r.ReportedOff = f.View.Ring, m.delay(f, x, race), race.ReportedOff
-		// On an installed Corosync, DLM can have started while no daemon had armed the watchdog.
-		r.Disarmed = r.Disarmed || !f.Caps.OwnQuorum && f.IsDown(n.ID) && !f.View.Has(n.ID)
 		m.pauseRequests(f, n.Name)
 		out.Add(multicastRequest(r))
 		answer.Reason = "fencing was requested"

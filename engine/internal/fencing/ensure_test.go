@@ -165,7 +165,7 @@ func TestEnsureRequestIsVoidAfterASuccess(t *testing.T) {
 	}
 }
 
-func TestEnsureDistrustsTheWatchdogOfAStoppedDaemonOnCorosync(t *testing.T) {
+func TestEnsureDistrustsSelfFencingOfAStoppedDaemonOnCorosync(t *testing.T) {
 	for story, stopped := range map[string]bool{"goodbye leaves STAMP 9s": true, "leaves STAMP 9s": false} {
 		for _, onRing := range []bool{false, true} {
 			s := &dlmStory{Machine: New(Config{Fencer: &fencer{}}), f: clustertest.Facts(3)}
@@ -174,8 +174,8 @@ func TestEnsureDistrustsTheWatchdogOfAStoppedDaemonOnCorosync(t *testing.T) {
 				s.play(t, step)
 			}
 			out := s.Ensure(s.f, 1, ops.EnsureFenced{NodeID: 3, FailedAt: s.failed}, false, Race{})
-			if got := clustertest.Find[effect.Multicast](out)[0].Message.Fence.Disarmed; got != (stopped && !onRing) {
-				t.Errorf("%s, ring %t: disarmed is %t", story, onRing, got)
+			if got := clustertest.Find[effect.Multicast](out)[0].Message.Fence.Unguarded; got != (stopped && !onRing) {
+				t.Errorf("%s, ring %t: unguarded is %t", story, onRing, got)
 			}
 		}
 	}

@@ -151,6 +151,10 @@ func (m *Machine) newRequest(f cluster.Facts, x control.Fence, client string) fe
 	r := fence.Ask(fence.Request{ID: fmt.Sprintf("%s.%s.%d", f.Self, m.cfg.UUID, m.sent), Target: x.Target, Action: x.Action, Origin: f.Self,
 		Client: client, Timeout: x.Timeout, Delay: x.Delay, Wall: f.Unix(), AwaitDevice: f.Synced && f.Caps.AwaitDevice}, f.CIB, f.View.Members)
 	r.OutlivesOrigin = x.Target == f.Name && f.Synced && f.Caps.OwnFencing
+	// With resources left running, the SBD watcher runs on, and Disarmed covers the watchdog.
+	if n, ok := f.Conf.ByName(x.Target); ok && !f.Caps.OwnQuorum && !r.Disarmed {
+		r.Unguarded = f.IsDown(n.ID) && !f.View.Has(n.ID)
+	}
 	return r
 }
 
