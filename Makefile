@@ -264,9 +264,9 @@ browser: build ## Test the web console in Chromium and Firefox; PICTURES=dir sav
 	@$(call as_root,browser figures,30m) -parallel 3 -run $(call select,browser) \
 	  ./test/browser -program $(PROGRAM) $(if $(PICTURES),-pictures $(abspath $(PICTURES)))
 
-machines: build ## Test DRBD, watchdogs and SBD in QEMU, then run make colo: CUTS=n (an hour without KVM)
+machines: build ## Test DRBD, GFS2, watchdogs and SBD in QEMU, then run make colo: CUTS=n (an hour without KVM)
 	@.ci/deps @machines
-	$(call e2e,e2e machines,24h,watchdog drbd machines-long) -cuts $(CUTS)
+	$(call e2e,e2e machines,24h,watchdog drbd gfs2 machines-long) -cuts $(CUTS)
 	$(if $(E2E)$(SUITE),,@$(MAKE) colo)
 
 colo: build bin/kernel ## Test that a COLO guest survives DEATHS=n host failures and other faults (20 minutes)

@@ -23,7 +23,7 @@ const emulated = 15 * time.Minute
 func openMachines(t *testing.T, o playground.Options) *rig {
 	t.Helper()
 	o.Machines = true
-	return &rig{Room: openIn(t, *dir+"-"+t.Name(), o), ctx: t.Context()}
+	return &rig{Room: openIn(t, *dir+"-"+strings.ReplaceAll(t.Name(), "/", "-"), o), ctx: t.Context()}
 }
 
 // reaches waits for a state of the cluster, and returns it.

@@ -70,6 +70,9 @@ func openLegacyClusterWith(t *testing.T, o playground.Options, limit time.Durati
 	t.Helper()
 	o.Plain, o.Systemd, o.Engine, o.Payload = true, true, "corosync", []string{"/bin/sleep", "infinity"}
 	g := legacyCluster{&rig{Room: openIn(t, *dir+"-"+strings.ToLower(t.Name()), o), ctx: context.Background()}, limit}
+	if o.Machines {
+		g.patience = limit
+	}
 	// These reports go to the directory that keepLogs copies. In the test's log they would bury the failure.
 	t.Cleanup(func() {
 		for _, n := range g.Nodes() {

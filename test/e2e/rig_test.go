@@ -73,6 +73,7 @@ type rig struct {
 	public     *playground.Probe
 	management *playground.Probe
 	writer     *playground.Writer
+	patience   time.Duration // for one command, if more than a minute
 
 	stop  context.CancelFunc
 	watch sync.WaitGroup
@@ -259,7 +260,7 @@ func (g *rig) faultyRuns(node, rsc string) bool {
 // run executes a command in a node and fails the test if that fails.
 func (g *rig) run(t *testing.T, node string, args ...string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(g.ctx, time.Minute)
+	ctx, cancel := context.WithTimeout(g.ctx, max(g.patience, time.Minute))
 	defer cancel()
 	out, err := g.Exec(ctx, node, args...)
 	if err != nil {

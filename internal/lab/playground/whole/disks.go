@@ -54,7 +54,7 @@ func drives(own, shared string) ([]string, error) {
 const (
 	busyPackages = "libc6 libc-bin libtinfo6 libselinux1 libpcre2-8-0 libacl1 libattr1 libgmp10 libblkid1 libmount1 " +
 		"bash dash coreutils sed grep mawk util-linux mount bsdutils drbd-utils " +
-		"lvm2 dmsetup libdevmapper1* libdevmapper-event* libaio1 libedit2 libbsd0 libmd0 libudev1 libsystemd0 libcap2 libgcrypt20 libgpg-error0 liblzma5 libzstd1 liblz4-1"
+		"dlm-controld libdlm3 libdlmcontrol3 lvm2 dmsetup libdevmapper1* libdevmapper-event* libaio1 libedit2 libbsd0 libmd0 libudev1 libsystemd0 libcap2 libgcrypt20 libgpg-error0 liblzma5 libzstd1 liblz4-1"
 	// With systemd, a machine may also run Pacemaker, whose tools load some fifty libraries.
 	busySystemdPackages = "systemd libsystemd0 libsystemd-shared libdbus-1-3 libssl3 libcap2 libgcrypt20 libgpg-error0 liblzma5 libzstd1 liblz4-1 " +
 		"zlib1g libbz2-1.0 libuuid1 libxml2 libxslt1.1 libicu72 libstdc++6 libgcc-s1 libglib2.0-0 libgnutls30 libnettle8 libhogweed6 libp11-kit0 " +
