@@ -5,6 +5,7 @@ package e2e
 import (
 	"flag"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -19,7 +20,13 @@ func TestGFS2(t *testing.T) {
 	g := openGFS2(t, playground.Options{Token: 30 * time.Second}, promptDLM)
 	victim := g.coordinator(t)
 	g.survive(t, victim, func() { g.cutPower(t, victim) })
-	g.finish(t, g.others(victim)[0])
+	survivor := g.others(victim)[0]
+	// The other order crashes the kernel, but only rarely.
+	steps := g.does(t, survivor, "dlm_tool dump | grep -oE 'stop_kernel|cluster node . removed'")
+	if *provide == "ring" && !strings.HasSuffix(steps, "removed") {
+		t.Errorf("DLM closed the connection to %s before it stopped its lockspaces:\n%s", victim, steps)
+	}
+	g.finish(t, survivor)
 }
 
 // TestGFS2PowerCuts cuts the power of each node in turn, ten times on each of two clusters.

@@ -25,7 +25,7 @@ func TestGFS2Migration(t *testing.T) {
 	g.configureDLM(t, promptDLM)
 	g.onAll(t, g.buildPackage(t, "99.0"))
 	legacy.configure(t, gfs2Fencing+gfs2Example(t, "primitive dlm"))
-	g.does(t, "node1", gfs2Example(t, "vgcreate"))
+	g.does(t, "node1", strings.Replace(gfs2Example(t, "vgcreate"), "playground:", "legacy:", 1))
 	legacy.configure(t, gfs2Example(t, "primitive volume"))
 	g.startWriters(t)
 	measure := func(victims ...string) (times []time.Duration) {

@@ -121,7 +121,7 @@ func (g *gfs2Cluster) checkFencings(t *testing.T) {
 
 func (g *gfs2Cluster) startWriters(t *testing.T) {
 	t.Helper()
-	g.onAll(t, "mkdir -p /srv/data/records; sync") // the nodes' own files must survive power cuts too
+	g.onAll(t, "mountpoint /srv/data; mkdir -p /srv/data/records; sync") // the nodes' own files must survive power cuts too
 	ctx, cancel := context.WithCancel(g.ctx)
 	var writers sync.WaitGroup
 	for _, n := range g.Nodes() {

@@ -96,6 +96,9 @@ func (s *Server) serve(socket *net.UnixConn, peer *unix.Ucred, svc service, log 
 	if err != nil {
 		return err
 	}
+	if svc.name == "quorum" {
+		conn.HoldEventsWhile(func() bool { return s.groups.hasUnreadLockspaceEvents(int(peer.Pid)) })
+	}
 	c := &client{conn, s.ctx, s.cfg.Node, log}
 	session := svc.open(c)
 	defer session.close()

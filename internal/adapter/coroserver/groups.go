@@ -134,6 +134,21 @@ func (g *groups) awaitQueue(s *cpgSession, limit int) {
 	}
 }
 
+// hasUnreadLockspaceEvents reports whether quorum events for a process must wait. dlm_controld stops a
+// lockspace when its group loses a node, and closes the kernel's connection when libquorum reports
+// the loss. It reads libquorum first. In that order a lock request can fail, and GFS2 crashes the kernel.
+func (g *groups) hasUnreadLockspaceEvents(pid int) bool {
+	var lockspaces []*cpgSession
+	g.mu.Lock()
+	for _, s := range g.sessions {
+		if s.joined != nil && s.joined.PID == pid && strings.HasPrefix(s.joined.Group, "dlm:ls:") {
+			lockspaces = append(lockspaces, s)
+		}
+	}
+	g.mu.Unlock()
+	return slices.ContainsFunc(lockspaces, (*cpgSession).HasUnreadEvents)
+}
+
 // publishLocal is called with mu held.
 func (g *groups) publishLocal() {
 	var list []ops.GroupMember

@@ -25,6 +25,7 @@ type Conn struct {
 	hungUp     chan struct{}
 	queued     chan struct{} // there are events to write
 	coalescing atomic.Bool
+	mapped     sync.RWMutex // keeps Close from unmapping the buffers
 
 	mu      sync.Mutex // never held while shared memory is accessed
 	backlog [][]byte
@@ -33,6 +34,8 @@ type Conn struct {
 
 	flushing    sync.Mutex
 	unannounced int // events in the buffer that have no byte on the socket yet
+	hold        func() bool
+	heldSince   time.Time
 }
 
 // Receive waits for a request. It returns io.EOF after the last request of a client that has exited.
@@ -76,12 +79,18 @@ func (c *Conn) Throttle(on bool) {
 	}
 }
 
-// HasUnreadEvents reports whether the client has yet to read some event.
+// HasUnreadEvents reports whether the client has yet to read some event. Other connections may call it.
 func (c *Conn) HasUnreadEvents() bool {
-	unread, _ := c.events.hasMessages() // the next write reports a damaged buffer
+	c.mapped.RLock()
+	defer c.mapped.RUnlock()
 	c.mu.Lock()
-	defer c.mu.Unlock()
-	return unread || len(c.backlog) > 0
+	queued, failed := len(c.backlog) > 0, c.failure != nil // first, because events move from here to the buffer
+	c.mu.Unlock()
+	if queued || failed {
+		return queued
+	}
+	unread, _ := c.events.hasMessages() // the next write reports a damaged buffer
+	return unread
 }
 
 // coalesceTime is about half of what a client needs to fill its socket.
@@ -118,6 +127,8 @@ func (c *Conn) Close() {
 	c.Abort(net.ErrClosed)
 	c.socket.Close()
 	c.workers.Wait()
+	c.mapped.Lock()
+	defer c.mapped.Unlock()
 	if c.requests != nil {
 		_ = c.requests.store(atReferences, 1) // libqb checks this before flow control, which may be on
 	}

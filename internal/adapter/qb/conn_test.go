@@ -140,3 +140,21 @@ func TestListenOnFile(t *testing.T) {
 	must(t, err)
 	second.Close()
 }
+
+func TestHeldEvents(t *testing.T) {
+	first, firstClient := connect(t, ample())
+	second, secondClient := connect(t, ample())
+	second.HoldEventsWhile(first.HasUnreadEvents)
+	first.Notify([]byte("first"))
+	second.Notify([]byte("second"))
+	if progress, done := second.flush(); progress || done {
+		t.Fatal("the second event has overtaken the first")
+	}
+	for _, client := range []testClient{firstClient, secondClient} {
+		_, err := client.Read(make([]byte, 1))
+		must(t, err)
+		if p, err := client.events.Read(); p == nil {
+			t.Fatalf("no event: %v", err)
+		}
+	}
+}

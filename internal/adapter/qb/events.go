@@ -76,6 +76,29 @@ func (c *Conn) writeEvents() {
 	}
 }
 
+// maxHold keeps a condition that never ends from starving a client.
+const maxHold = 10 * time.Second
+
+// HoldEventsWhile delays each event until a condition has been false once since the event was queued.
+func (c *Conn) HoldEventsWhile(condition func() bool) {
+	c.flushing.Lock()
+	defer c.flushing.Unlock()
+	c.hold = condition
+}
+
+func (c *Conn) isHeld() bool {
+	if c.hold != nil && c.hold() {
+		if c.heldSince.IsZero() {
+			c.heldSince = time.Now()
+		}
+		if time.Since(c.heldSince) < maxHold {
+			return true
+		}
+	}
+	c.heldSince = time.Time{}
+	return false
+}
+
 // flush writes and announces as many events as the client has room for.
 func (c *Conn) flush() (progress, done bool) {
 	c.flushing.Lock()
@@ -83,6 +106,9 @@ func (c *Conn) flush() (progress, done bool) {
 	c.mu.Lock()
 	events := c.backlog
 	c.mu.Unlock()
+	if len(events) > 0 && c.isHeld() {
+		return false, false
+	}
 	written := 0
 	for ; written < len(events); written++ {
 		if err := c.events.Write(events[written]); err != nil {
