@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -90,14 +91,26 @@ type testClient struct {
 	send              func(request []byte) error
 	events, responses [][]byte
 	throttled         atomic.Bool
+	mu                sync.Mutex // for events, while a session runs in a goroutine
 }
 
-func (c *testClient) Notify(p []byte)       { c.events = append(c.events, p) }
-func (c *testClient) Respond(p []byte)      { c.responses = append(c.responses, p) }
-func (c *testClient) Throttle(on bool)      { c.throttled.Store(on) }
-func (c *testClient) HasUnreadEvents() bool { return len(c.events) > 0 }
-func (c *testClient) Coalesce()             {}
-func (c *testClient) Abort(error)           {}
+func (c *testClient) Notify(p []byte) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.events = append(c.events, p)
+}
+
+func (c *testClient) Respond(p []byte) { c.responses = append(c.responses, p) }
+func (c *testClient) Throttle(on bool) { c.throttled.Store(on) }
+
+func (c *testClient) HasUnreadEvents() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return len(c.events) > 0
+}
+
+func (c *testClient) Coalesce()   {}
+func (c *testClient) Abort(error) {}
 
 func (n *testNode) connect(svc service) *testClient {
 	c := &testClient{}
