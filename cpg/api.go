@@ -132,6 +132,8 @@ type (
 		Reason           Reason
 		Changed, Members []Process
 	}
+	// Lag asks the clients to pause their multicasts, because a member of their group falls behind.
+	Lag struct{ To []Client }
 	// Membership reports the nodes, after the changes that they have caused in groups.
 	Membership struct {
 		View         member.View
@@ -148,6 +150,7 @@ type (
 )
 
 func (Message) isEvent()    {}
+func (Lag) isEvent()        {}
 func (Change) isEvent()     {}
 func (Membership) isEvent() {}
 func (Quorum) isEvent()     {}

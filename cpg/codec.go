@@ -25,6 +25,7 @@ const (
 	kindLeave
 	kindDisconnect
 	kindSummary // begins a frame; a join follows for each local member
+	kindLag
 )
 
 type record struct {
@@ -66,7 +67,7 @@ func parseFrame(b []byte, records []record) (id member.RingID, _ []record) {
 		r := record{kind: kind(b[0]), pid: binary.BigEndian.Uint32(b[3:]), Payload: Payload{Part: Part(b[1]), Total: binary.BigEndian.Uint32(b[7:])}}
 		name, size := int(b[2]), binary.BigEndian.Uint32(b[11:])
 		b = b[recordHeader:]
-		if r.kind > kindSummary || r.Part > Last || name > MaxName || size > MaxData || name+int(size) > len(b) {
+		if r.kind > kindLag || r.Part > Last || name > MaxName || size > MaxData || name+int(size) > len(b) {
 			return id, nil
 		}
 		r.group, r.Data, b = string(b[:name]), b[name:][:size], b[name:][size:]

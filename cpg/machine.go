@@ -113,6 +113,8 @@ func (m *Machine) apply(from member.NodeID, r record) {
 		if to := m.groups[r.group].local; len(to) > 0 {
 			m.events = append(m.events, Message{to, r.group, p, r.Payload})
 		}
+	case kindLag:
+		m.events = append(m.events, Lag{m.groups[r.group].local})
 	case kindJoin:
 		m.change(r.group, Joined, []Process{p}, sender)
 	case kindLeave:

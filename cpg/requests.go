@@ -90,5 +90,12 @@ func (c *client) addFragment(p Payload) error {
 	return nil
 }
 
+// ReportLag causes a [Lag] for a client's group on all nodes.
+func (m *Machine) ReportLag(id Client) {
+	if c := m.clients[id]; c != nil {
+		m.outbox.push(request{id, record{kind: kindLag, group: c.group, pid: c.pid}})
+	}
+}
+
 // Queued returns the size in bytes of a client's requests that have not been delivered.
 func (m *Machine) Queued(id Client) int { return m.outbox.byClient[id] }

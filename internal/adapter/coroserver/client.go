@@ -28,6 +28,7 @@ type transport interface {
 	Respond(response []byte)
 	Throttle(on bool)
 	HasUnreadEvents() bool
+	Backlog() int64
 	Coalesce()
 	Abort(reason error)
 }

@@ -3,6 +3,8 @@ package coroserver
 import (
 	"errors"
 	"strings"
+	"sync/atomic"
+	"time"
 
 	"mainstay/cpg"
 	"mainstay/ops"
@@ -47,10 +49,12 @@ type cpgSession struct {
 	iterators handles[[]listedGroup]
 	warned    bool
 	streamed  int // see streamLength
+	mustPause atomic.Bool
 
 	// Guarded by groups.mu.
-	joined    *ops.GroupMember
-	wantsRing bool // after its own join
+	sinceLagCheck int // bytes of events
+	joined        *ops.GroupMember
+	wantsRing     bool // after its own join
 }
 
 type listedGroup struct {
@@ -176,8 +180,11 @@ func (s *cpgSession) send(p cpg.Payload) (res result) {
 	} else if s.streamed >= streamLength {
 		s.Coalesce()
 	}
-	if queued > maxQueued {
+	if pause := s.mustPause.Swap(false); pause || queued > maxQueued {
 		s.Throttle(true)
+		if pause {
+			time.Sleep(lagPause)
+		}
 		s.groups.awaitQueue(s, maxQueued/2)
 		s.Throttle(false)
 	}

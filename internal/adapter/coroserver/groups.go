@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"mainstay/cpg"
 	"mainstay/member"
@@ -58,6 +59,12 @@ func (g *groups) step(in cpg.Input) []cpg.Event {
 		switch event := event.(type) {
 		case cpg.Message:
 			g.notifyMessage(event)
+		case cpg.Lag:
+			for _, id := range event.To {
+				if s := g.sessions[id]; s != nil {
+					s.mustPause.Store(true)
+				}
+			}
 		case cpg.Change:
 			g.notifyChange(event)
 		case cpg.Membership:
@@ -172,7 +179,26 @@ func (g *groups) notifyMessage(m cpg.Message) {
 	for _, id := range m.To {
 		if s := g.sessions[id]; s != nil {
 			s.Notify(event)
+			g.checkLag(s, len(event))
 		}
+	}
+}
+
+// While a client is more than lagThreshold bytes behind, its group's senders pause after each
+// lagInterval bytes. They are never stopped, so a client that is stuck cannot block its group.
+const (
+	lagThreshold = 8 << 20
+	lagInterval  = 128 << 10
+	lagPause     = 20 * time.Millisecond
+)
+
+func (g *groups) checkLag(s *cpgSession, added int) {
+	if s.sinceLagCheck += added; s.sinceLagCheck < lagInterval {
+		return
+	}
+	s.sinceLagCheck = 0
+	if s.Backlog() > lagThreshold {
+		g.machine.ReportLag(s.id)
 	}
 }
 

@@ -91,6 +91,7 @@ type testClient struct {
 	send              func(request []byte) error
 	events, responses [][]byte
 	throttled         atomic.Bool
+	backlog           int64
 	mu                sync.Mutex // for events, while a session runs in a goroutine
 }
 
@@ -109,8 +110,9 @@ func (c *testClient) HasUnreadEvents() bool {
 	return len(c.events) > 0
 }
 
-func (c *testClient) Coalesce()   {}
-func (c *testClient) Abort(error) {}
+func (c *testClient) Backlog() int64 { return c.backlog }
+func (c *testClient) Coalesce()      {}
+func (c *testClient) Abort(error)    {}
 
 func (n *testNode) connect(svc service) *testClient {
 	c := &testClient{}
@@ -164,6 +166,27 @@ func TestFlowControl(t *testing.T) {
 			t.Errorf("%d events; flow control: %v", len(c.events), c.throttled.Load())
 		}
 	})
+}
+
+func TestLaggingReaderSlowsSenders(t *testing.T) {
+	for backlog, want := range map[int64]time.Duration{lagThreshold: 0, lagThreshold + 1: 2 * lagPause} {
+		synctest.Test(t, func(t *testing.T) {
+			n := newTestNode("")
+			sender, reader := n.connect(cpgService(n.groups)), n.connect(cpgService(n.groups))
+			sender.call(request(cpgJoin).groupName("g").padded(1).padded(0))
+			reader.call(request(cpgJoin).groupName("g").padded(2).padded(0))
+			reader.backlog = backlog
+			began := time.Now()
+			for range 3 {
+				const size = lagInterval - groupNameSize // the event is larger
+				sender.call(request(cpgMulticast).text("", 16).padded(size).text("", size))
+				n.deliver()
+			}
+			if got := time.Since(began); got != want {
+				t.Errorf("with a backlog of %d bytes, the sender paused for %v", backlog, got)
+			}
+		})
+	}
 }
 
 func TestShutdownPoll(t *testing.T) {

@@ -47,6 +47,13 @@ func (c *Conn) Notify(event []byte) {
 	signal(c.queued)
 }
 
+// Backlog returns the size of the events that wait for room in the buffer. It never blocks.
+func (c *Conn) Backlog() int64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.charged
+}
+
 func (c *Conn) charge(size int64) (total int64) {
 	c.charged += size
 	return c.budget.used.Add(size)
