@@ -62,7 +62,7 @@ func TestConfirmEndsRetryDelay(t *testing.T) {
 	}
 }
 
-// However DLM's requests and the DC's overlap, the node is fenced once, and DLM is told only then.
+// However DLM's requests and the DC's overlap, the node is fenced once, and the helper succeeds only then.
 func TestEnsureFencedFencesOnce(t *testing.T) {
 	for _, lost := range []bool{true, false} {
 		for _, late := range []time.Duration{0, 20 * time.Millisecond, 7 * time.Second} {

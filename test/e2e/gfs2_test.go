@@ -106,7 +106,7 @@ func TestGFS2Stalls(t *testing.T) {
 	for i, daemon := range []string{provider, "dlm_controld", provider} {
 		victim := g.Nodes()[i]
 		g.survive(t, victim, func() {
-			out, err := g.tries(victim, "kill -KILL $(pgrep -x "+daemon+")") // the fencing may cut off the reply
+			out, err := g.tries(victim, "kill -KILL $(pgrep -x "+daemon+")") // the node may be fenced before it replies
 			t.Logf("killed %s on %s: %v %s", daemon, victim, err, out)
 		})
 		g.awaitWrites(t, victim)
