@@ -39,7 +39,8 @@ func TestRedis(t *testing.T) {
 	}
 	synced := func() {
 		g.says(t, time.Minute, g.leader(t, "kv"), "2", "redis-cli info replication | tr -d '\\r' | grep -c 'state=online'")
-		g.says(t, time.Minute, g.leader(t, "kv"), "2", "redis-cli wait 2 1000")
+		// WAIT covers the replication stream only up to the last write of its own connection.
+		g.says(t, time.Minute, g.leader(t, "kv"), "2", "(echo incr barrier; echo wait 2 1000) | redis-cli | tail -n 1")
 	}
 	set("a", "1")
 	synced()
