@@ -114,3 +114,43 @@ func TestGFS2Stalls(t *testing.T) {
 	}
 	g.finish(t, "node1")
 }
+
+// TestGFS2WithoutPowerSwitch recovers the locks after an operator's confirmation, and after a watchdog's reset.
+func TestGFS2WithoutPowerSwitch(t *testing.T) {
+	machines := openMachines(t, playground.Options{Token: *gfs2Token, Plain: true})
+	machines.equip(t, "modprobe softdog", machines.Nodes()...)
+	machines.complete(t)
+	g := setUpGFS2(t, machines, promptDLM)
+	g.does(t, "node1", "mainstay resource stop power --wait; mainstay crm configure delete power; sync")
+
+	g.takeOverLock(t, "node3", func(isBlocked func() bool) {
+		g.cutPower(t, "node3")
+		g.shows(t, "node1", "mainstay status", "waiting for the fencing of node3")
+		g.during(t, 10*time.Second, "the lock to stay blocked", isBlocked)
+		g.does(t, "node1", "mainstay fence confirm --yes node3")
+	})
+	g.restorePower(t, "node3")
+	g.complete(t)
+	g.does(t, "node1", countOnWatchdogs) // without a fencing method, no resource starts
+	g.awaitWrites(t, g.Nodes()...)
+	g.awaitEverywhere(t, "files")
+
+	g.shows(t, "node2", daemonLog+" | grep armed", "timeout_ms")
+	victim, survivors := g.lifeOf(t, "node2"), []life{g.lifeOf(t, "node1"), g.lifeOf(t, "node3")}
+	g.takeOverLock(t, victim.node, func(func() bool) { g.isolate(t, victim.node) })
+	if victim.lasts() {
+		t.Fatal("the lock was granted while its holder was still running")
+	}
+	victim.bitten(t)
+	if err := g.Heal(victim.node); err != nil {
+		t.Fatal(err)
+	}
+	g.awaitWrites(t, g.Nodes()...)
+	g.awaitEverywhere(t, "files")
+	g.finish(t, "node1")
+	for _, l := range survivors {
+		if !l.lasts() {
+			t.Errorf("%s was reset", l.node)
+		}
+	}
+}

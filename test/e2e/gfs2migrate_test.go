@@ -16,18 +16,42 @@ import (
 // listLockUsers prints what an unmount or a restart of the lock managers would change.
 const listLockUsers = "pgrep -x 'dlm_controld|lvmlockd'; grep ' gfs2 ' /proc/self/mountinfo; dmesg | grep -c 'Joined cluster'"
 
-// TestGFS2Migration takes one mounted file system from Pacemaker to Mainstay on Corosync, and then to
-// the built-in ring. It compares how long a power cut blocks a lock. The token is the same throughout,
-// and so is the stall tolerance. The controld agent is Pacemaker's.
-func TestGFS2Migration(t *testing.T) {
+// openGFS2OnPacemaker runs the manual's example on Corosync and Pacemaker.
+func openGFS2OnPacemaker(t *testing.T) (*gfs2Cluster, legacyCluster) {
+	t.Helper()
 	legacy := openLegacyClusterWith(t, playground.Options{Machines: true, Token: *gfs2Token}, emulated, func(legacyCluster, string) {})
 	g := &gfs2Cluster{rig: legacy.rig}
 	g.configureDLM(t, promptDLM)
-	g.onAll(t, g.buildPackage(t, "99.0"))
 	legacy.configure(t, gfs2Fencing+gfs2Example(t, "primitive dlm"))
 	g.does(t, "node1", strings.Replace(gfs2Example(t, "vgcreate"), "playground:", "legacy:", 1))
 	legacy.configure(t, gfs2Example(t, "primitive volume"))
 	g.startWriters(t)
+	return g, legacy
+}
+
+// TestGFS2OnPacemaker is the control for the findings of fsck.gfs2 that the other tests accept: it
+// produces them on a cluster without Mainstay.
+func TestGFS2OnPacemaker(t *testing.T) {
+	g, legacy := openGFS2OnPacemaker(t)
+	legacy.checkManager(t, "corosync pacemaker-based")
+	// The partition blocks each creation at its next remote lock, and the journal is then committed.
+	g.does(t, "node3", `mount -o remount,commit=1 /srv/data
+for i in 1 2 3 4; do
+  mkdir /srv/data/$i
+  (cd /srv/data/$i; n=0; while : >$((n += 1)); do :; done) </dev/null >/dev/null 2>&1 &
+done`)
+	g.survive(t, "node3", func() { g.isolate(t, "node3") })
+	if g.checkFileSystem(t, "node1") == 0 {
+		t.Error("no block has leaked; if the kernel has been corrected, remove fsckLeakedBlocks")
+	}
+}
+
+// TestGFS2Migration takes one mounted file system from Pacemaker to Mainstay on Corosync, and then to
+// the built-in ring. It compares how long a power cut blocks a lock. The token is the same throughout,
+// and so is the stall tolerance. The controld agent is Pacemaker's.
+func TestGFS2Migration(t *testing.T) {
+	g, legacy := openGFS2OnPacemaker(t)
+	g.onAll(t, g.buildPackage(t, "99.0")+"; sync")
 	measure := func(victims ...string) (times []time.Duration) {
 		for _, victim := range victims {
 			times = append(times, g.cycle(t, victim))

@@ -23,7 +23,8 @@ import (
 type gfs2Cluster struct {
 	*rig
 	stopWriters func()
-	fencings    int // that the faults so far justify
+	failures    int // of nodes
+	fencings    int // by the power switch, that these failures justify
 }
 
 const (
@@ -57,7 +58,12 @@ func gfs2Example(t *testing.T, start string) string {
 func openGFS2(t *testing.T, o playground.Options, dlmConf string) *gfs2Cluster {
 	t.Helper()
 	o.Plain = true
-	g := &gfs2Cluster{rig: openMachines(t, o)}
+	return setUpGFS2(t, openMachines(t, o), dlmConf)
+}
+
+func setUpGFS2(t *testing.T, machines *rig, dlmConf string) *gfs2Cluster {
+	t.Helper()
+	g := &gfs2Cluster{rig: machines}
 	g.configureDLM(t, "protocol=sctp\n"+dlmConf)
 	g.onAll(t, "rm -f /usr/lib/ocf/resource.d/pacemaker/controld; mainstay install-agents /usr/lib/ocf/resource.d")
 	g.load(t, gfs2Fencing+gfs2Example(t, "primitive dlm"))
@@ -187,10 +193,19 @@ func (g *gfs2Cluster) checkRecords(t *testing.T, node string) {
 // be fenced once, before that lock is granted. It returns the time from the fault to the grant.
 func (g *gfs2Cluster) survive(t *testing.T, victim string, fault func()) time.Duration {
 	t.Helper()
+	took := g.takeOverLock(t, victim, func(func() bool) { fault(); g.fencings++ })
+	g.awaitWrites(t, g.others(victim)...)
+	return took
+}
+
+// takeOverLock returns as soon as the lock is granted. The fault can check that it is still blocked.
+func (g *gfs2Cluster) takeOverLock(t *testing.T, victim string, fault func(isBlocked func() bool)) time.Duration {
+	t.Helper()
+	g.failures++
 	ctx, cancel := context.WithTimeout(g.ctx, emulated)
 	var lockers sync.WaitGroup
 	defer func() { cancel(); lockers.Wait() }()
-	name := fmt.Sprint("lock", g.fencings)
+	name := fmt.Sprint("lock", g.failures)
 	await := func(step string) {
 		g.eventually(t, emulated, "the lock to be "+step, func() bool { return slices.Contains(g.sharedLines(t, name+step), "yes") })
 	}
@@ -203,13 +218,11 @@ func (g *gfs2Cluster) survive(t *testing.T, victim string, fault func()) time.Du
 	await("refused")
 	g.checkFencings(t)
 	began := time.Now()
-	fault()
-	g.fencings++
+	fault(func() bool { return len(g.sharedLines(t, name+"granted")) == 0 })
 	await("granted")
 	took := time.Since(began).Round(10 * time.Millisecond)
 	g.checkFencings(t)
-	t.Logf("fencing %d: the lock of %s was granted after %v", g.fencings, victim, took)
-	g.awaitWrites(t, g.others(victim)...)
+	t.Logf("failure %d: the lock of %s was granted after %v", g.failures, victim, took)
 	return took
 }
 
@@ -222,18 +235,43 @@ func (g *gfs2Cluster) cycle(t *testing.T, victim string) time.Duration {
 	return took
 }
 
-// finish checks the records, unmounts the file system everywhere, and checks its structure.
+// finish checks the records and the file system. Each failure can interrupt one writer's creation of a file.
 func (g *gfs2Cluster) finish(t *testing.T, node string) {
+	t.Helper()
+	if leaked := g.checkFileSystem(t, node); leaked > g.failures {
+		t.Errorf("%d node failures have leaked %d blocks", g.failures, leaked)
+	}
+}
+
+// What GFS2 leaves behind when a node fails, also under Pacemaker (see TestGFS2OnPacemaker).
+const (
+	// Linux allocates an inode's block, waits for its lock, and only then writes and links the inode
+	// in later transactions. A directory entry for such a block would be a further finding.
+	fsckLeakedBlocks = `(Found invalid inode at block N Block N was 'inode', should be free. The bitmap inconsistency was ignored. )+` +
+		`((Block N bitmap says 3 \(inode\) but FSCK saw 0 \(free\) Bitmap at block N left inconsistent )+` +
+		`(RG #N (free|Inode) count inconsistent: is \d+ should be \d+ ){2}Resource group counts left inconsistent )+`
+	// Linux replays a journal's share of the totals that df shows without locking them.
+	fsckWrongTotals = `The statfs file is wrong: (\w+ statfs values: (\w+: N ){3}){2}The statfs file was not fixed. `
+)
+
+// checkFileSystem checks the records, unmounts the file system everywhere, and checks its structure.
+// It returns the number of blocks that are allocated to no file.
+func (g *gfs2Cluster) checkFileSystem(t *testing.T, node string) (leaked int) {
 	t.Helper()
 	g.stopWriters()
 	g.checkRecords(t, node)
 	g.does(t, node, "crm_resource -r files --meta -p target-role -v Stopped; crm_resource --wait")
-	// Linux replays a journal's share of the totals that df shows without locking them, so another
-	// node can overwrite that update. Any other finding fails the test.
-	clean := regexp.MustCompile(`^(exit 0|The statfs file is wrong:(\s+\w+ statfs values:(\s+\w+: +\d+ \(\w+\)){3}){2}\s+The statfs file was not fixed.\s+exit 4)$`)
 	out := g.does(t, node, "test ! -e /srv/data/records; set +e; fsck.gfs2 -n /dev/san/data >/run/fsck; echo exit $?")
-	if t.Log("fsck.gfs2:", strings.Join(strings.Fields(out), " ")); !clean.MatchString(out) {
+	out = strings.Join(strings.Fields(out), " ")
+	t.Log("fsck.gfs2:", out)
+	accepted := "exit 0"
+	if g.failures > 0 {
+		accepted += fmt.Sprintf("|(%[1]s|%[2]s|%[1]s%[2]s)exit 4", fsckLeakedBlocks, fsckWrongTotals)
+	}
+	findings := regexp.MustCompile(`\d+ \(0x\w+\)`).ReplaceAllString(out, "N")
+	if !regexp.MustCompile("^(" + accepted + ")$").MatchString(findings) {
 		t.Errorf("the file system is damaged:\n%s", g.does(t, node, "cat /run/fsck"))
 	}
 	g.checkFencings(t)
+	return strings.Count(findings, "but FSCK saw 0")
 }
