@@ -24,8 +24,8 @@ var elsewhere = []struct{ path, instead string }{
 	{"pcsd", "Mainstay does not use pcsd; nodes authenticate with the cluster's authentication key, and the console has its own certificate"},
 	{"qdevice", "use \"systemctl enable --now mainstay-witness\" to run a quorum device server and \"mainstay witness status\" to list its clusters, or set up corosync-qnetd with its own tools"},
 	{"status qdevice", "run \"mainstay witness status\" on the quorum device server to list its clusters"},
-	{"stonith sbd disable", "on every node, remove SBD_DEVICE and SBD_WATCHDOG_DEV from /etc/default/sbd or /etc/sysconfig/sbd and restart the daemon, after you have set up other fencing"},
-	{"stonith sbd enable", "on every node, set SBD_DEVICE and SBD_WATCHDOG_DEV in /etc/default/sbd or /etc/sysconfig/sbd and restart the daemon; without disks, set the cluster option stonith-watchdog-timeout"},
+	{"stonith sbd disable", "on every node, remove SBD_DEVICE and SBD_WATCHDOG_DEV from /etc/mainstay/sbd (if it does not exist, /etc/default/sbd or /etc/sysconfig/sbd) and restart the daemon, after you have set up other fencing"},
+	{"stonith sbd enable", "on every node, set SBD_DEVICE and SBD_WATCHDOG_DEV in /etc/mainstay/sbd (if it does not exist, /etc/default/sbd or /etc/sysconfig/sbd) and restart the daemon; without disks, set the cluster option stonith-watchdog-timeout"},
 	{"stonith sbd watchdog test", "it would reset this machine; stop the cluster on this node, and check the device with \"wdctl\""},
 	{"stonith update-scsi-devices", "use \"pcs stonith update ID devices=…\" to change the devices; nodes are then unfenced again, which can restart resources"},
 }

@@ -16,8 +16,8 @@ func (a *app) toleranceCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "tolerance [DURATION|default]", Short: "Show or set how long a node or the network may stall before a node is fenced",
 		Long: "A stall shorter than the stall tolerance does not cause any fencing, stop or\n" +
-			"demotion. A node that hangs is fenced after that time; a node that its fence\n" +
-			"device reports as powered off is fenced immediately.\n\n" +
+			"demotion. A node that hangs is fenced after that time; a node that a trusted\n" +
+			"fence device reports as powered off is fenced immediately.\n\n" +
 			"The command sets totem.stall_tolerance on all nodes and removes totem.silence.\n" +
 			"The default is the stall that Corosync would tolerate with the same file.",
 		Example: "  mainstay cluster tolerance 30s",

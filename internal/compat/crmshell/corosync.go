@@ -226,7 +226,7 @@ func (s *Shell) showLog(_ context.Context, f confFile, _ crm.Arguments) error {
 
 func (s *Shell) showCorosyncStatus(ctx context.Context, args crm.Arguments) error {
 	if args.Has("cpg") {
-		return unsupported("Mainstay has no process groups", "list the members with \"corosync status quorum\"")
+		return unsupported("process groups are not listed here", "run corosync-cpgtool")
 	}
 	state, err := s.Client().Node(ctx)
 	if err != nil {

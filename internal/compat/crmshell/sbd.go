@@ -17,7 +17,7 @@ import (
 
 func sbdForms() []form {
 	change := refusing("changing SBD needs the disks to be initialized and all daemons to be restarted",
-		"edit /etc/default/sbd, distribute it with \"cluster copy\", initialize disks with \"mainstay sbd create\", and run \"cluster restart --all\"")
+		"edit /etc/mainstay/sbd (if it does not exist, /etc/default/sbd), distribute it with \"cluster copy\", initialize disks with \"mainstay sbd create\", and run \"cluster restart --all\"")
 	return []form{
 		{"sbd", "status", "", (*Shell).showSBDStatus},
 		{"sbd", "configure show [disk_metadata|sysconfig|property]", "", (*Shell).showSBDSettings},
