@@ -82,12 +82,10 @@ func (c *Cloud) Evacuate(ctx context.Context, f Failure) (Progress, error) {
 		return p, err
 	}
 	list = slices.DeleteFunc(list, func(s servers.Server) bool {
-		own := history.filter(func(m migration) bool {
-			return m.instance == s.ID && m.source == f.Host.Name && !m.updated.Before(f.Since.Truncate(time.Second))
-		})
-		return !p.triage(f, s, own, chosen.has(s), time.Now())
+		own := history.findAttempts(f, s.ID)
+		return !p.triage(f, s, own, chosen.has(s), time.Now(), func() string { return c.findLeftoverHost(ctx, f, own) })
 	})
-	err = c.requestAll(ctx, f, list, &p)
+	err = c.requestAll(ctx, f, history, list, &p)
 	return p, err
 }
 
@@ -175,7 +173,7 @@ func (c *Cloud) CountInstances(ctx context.Context, node string) (count int, err
 
 // triage reports whether to request the evacuation of an instance now, and otherwise records why
 // not. attempts are the instance's evacuations since the host was fenced.
-func (p *Progress) triage(f Failure, s servers.Server, attempts migrations, evacuable bool, now time.Time) bool {
+func (p *Progress) triage(f Failure, s servers.Server, attempts migrations, evacuable bool, now time.Time, leftoverHost func() string) bool {
 	// Nova would accept a second request, and two hosts would then run the instance.
 	for _, m := range attempts.findRebuilds() {
 		if slices.Contains(f.Fenced, m.destination) {
@@ -205,7 +203,7 @@ func (p *Progress) triage(f Failure, s servers.Server, attempts migrations, evac
 		// An attempt would put it in the error state, from which its own host does not restart it.
 		p.leave(s, "no other compute host is up")
 	case len(failures) >= maxFailures && failedWithin(longWait):
-		p.leave(s, fmt.Sprintf("%d attempts have failed", len(failures)))
+		p.giveUp(s, len(failures), attempts, leftoverHost())
 	case failedWithin(retryInterval):
 		p.Pending++
 		p.markStuck(s, "the last attempt failed; other hosts may lack capacity")
@@ -213,6 +211,21 @@ func (p *Progress) triage(f Failure, s servers.Server, attempts migrations, evac
 		return true
 	}
 	return false
+}
+
+// giveUp leaves an instance to its own host, unless it may be running on another.
+func (p *Progress) giveUp(s servers.Server, failures int, attempts migrations, leftoverHost string) {
+	why := fmt.Sprintf("%d attempts have failed", failures)
+	switch {
+	case leftoverHost != "":
+		p.Pending++
+		p.markStuck(s, fmt.Sprintf(`%s, and it may be running on %s; if "virsh list --all --uuid" shows it there, destroy and undefine it; `+
+			`then run "openstack server evacuate %s"`, why, leftoverHost, s.ID))
+	case slices.ContainsFunc(attempts, func(m migration) bool { return m.status == claimed }):
+		p.leave(s, why+", and one was interrupted; its host will delete its local disks, as after an evacuation")
+	default:
+		p.leave(s, why)
+	}
 }
 
 // isAwaitingHost reports whether a recent request may still reach a destination.
@@ -224,9 +237,9 @@ func isAwaitingHost(f Failure, s servers.Server, attempts migrations, now time.T
 }
 
 // requestAll continues after an error response, so that one instance does not delay the others.
-func (c *Cloud) requestAll(ctx context.Context, f Failure, list []servers.Server, p *Progress) (failed error) {
+func (c *Cloud) requestAll(ctx context.Context, f Failure, history migrations, list []servers.Server, p *Progress) (failed error) {
 	for i, s := range list {
-		err := c.request(ctx, s)
+		err := c.request(ctx, s, c.findLeftoverHost(ctx, f, history.findAttempts(f, s.ID)))
 		var response gophercloud.ErrUnexpectedResponseCode
 		responded := errors.As(err, &response)
 		switch {
@@ -261,11 +274,14 @@ func isRefusal(response gophercloud.ErrUnexpectedResponseCode, waited time.Durat
 	return false
 }
 
-// request evacuates one instance. The library's function expects a response body, which Nova has
-// not sent since microversion 2.14.
-func (c *Cloud) request(ctx context.Context, s servers.Server) error {
+// request evacuates one instance, to any host if none is named. The library's function expects a
+// response body, which Nova has not sent since microversion 2.14.
+func (c *Cloud) request(ctx context.Context, s servers.Server, host string) error {
+	options := struct {
+		Host string `json:"host,omitempty"`
+	}{host}
 	post := func() error {
-		_, err := c.compute.Post(ctx, c.compute.ServiceURL("servers", s.ID, "action"), map[string]any{"evacuate": struct{}{}}, nil,
+		_, err := c.compute.Post(ctx, c.compute.ServiceURL("servers", s.ID, "action"), map[string]any{"evacuate": options}, nil,
 			&gophercloud.RequestOpts{OkCodes: []int{http.StatusOK, http.StatusAccepted}})
 		return err
 	}

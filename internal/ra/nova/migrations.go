@@ -62,6 +62,13 @@ func (list migrations) filter(keep func(migration) bool) migrations {
 	return slices.DeleteFunc(slices.Clone(list), func(m migration) bool { return !keep(m) })
 }
 
+// findAttempts returns the evacuations of an instance since its host was fenced.
+func (list migrations) findAttempts(f Failure, id string) migrations {
+	return list.filter(func(m migration) bool {
+		return m.instance == id && m.source == f.Host.Name && !m.updated.Before(f.Since.Truncate(time.Second))
+	})
+}
+
 // findRebuilds returns the claimed migrations that no later request has replaced. Nova never
 // closes the record of a rebuild whose destination died. The order of creation does not identify
 // the current record, because the conductor uses the oldest accepted one.

@@ -59,6 +59,8 @@ func (c *Cloud) nova(w http.ResponseWriter, r *http.Request, path string, body o
 		c.setStatus(w, id, body)
 	case r.Method == http.MethodPut && first == "os-services" && c.Hosts[id] != nil:
 		c.forceDown(w, id, body["forced_down"] == true)
+	case first == "servers" && strings.Contains(rest, "/os-instance-actions"):
+		c.listActions(w, id, strings.TrimPrefix(rest, id+"/os-instance-actions/"))
 	case first == "servers":
 		c.instance(w, r, id, body)
 	default:
@@ -92,6 +94,27 @@ func (c *Cloud) listMigrations(w http.ResponseWriter, filter url.Values) {
 		}
 	}
 	c.answer(w, http.StatusOK, object{"migrations": list})
+}
+
+// listActions shows the action with a request ID, or else lists the evacuations of an instance.
+func (c *Cloud) listActions(w http.ResponseWriter, id, request string) {
+	list := []object{}
+	for n, m := range c.Migrations {
+		action := object{"action": "evacuate", "request_id": fmt.Sprint("req-", n), "start_time": formatTime(m.Created)}
+		if action["request_id"] == request {
+			events := []object{}
+			if m.Traceback != "" {
+				events = append(events, object{"event": "compute_rebuild_instance", "result": "Error", "traceback": m.Traceback})
+			}
+			action["events"] = events
+			c.answer(w, http.StatusOK, object{"instanceAction": action})
+			return
+		}
+		if m.Instance == id && !m.Live {
+			list = append(list, action)
+		}
+	}
+	c.answer(w, http.StatusOK, object{"instanceActions": list})
 }
 
 func (c *Cloud) forceDown(w http.ResponseWriter, name string, down bool) {
@@ -188,6 +211,8 @@ func (c *Cloud) instance(w http.ResponseWriter, r *http.Request, id string, body
 
 func (c *Cloud) evacuate(w http.ResponseWriter, r *http.Request, i *Instance, body object) {
 	options, requested := body["evacuate"].(object)
+	host, _ := options["host"].(string)
+	delete(options, "host")
 	switch {
 	case i.Image == "broken":
 		c.refuse(w, http.StatusInternalServerError, "Unexpected API Error.")
@@ -206,7 +231,7 @@ func (c *Cloud) evacuate(w http.ResponseWriter, r *http.Request, i *Instance, bo
 		i.Task, i.Updated = "rebuilding", time.Now()
 		c.Migrations = append(c.Migrations, &Migration{Instance: i.ID, Source: i.Host, Status: "accepted", Created: time.Now()})
 		if !c.DropRequests {
-			c.conduct(i)
+			c.conduct(i, host)
 		}
 		if c.Begun != nil {
 			c.Begun(r.Context(), i.ID)

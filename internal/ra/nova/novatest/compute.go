@@ -32,7 +32,8 @@ type Migration struct {
 	Instance, Source, Destination, Status string
 	Created, Updated                      time.Time
 	Live                                  bool
-	abandoned                             bool // its destination died during the rebuild
+	Traceback                             string // of a failed rebuild
+	abandoned                             bool   // its destination died during the rebuild
 }
 
 func (c *Cloud) up(name string) bool {
@@ -46,11 +47,11 @@ func (c *Cloud) isDestination(name string) bool {
 
 // conduct does the work of the conductor and the scheduler. Like Nova, it uses the instance's
 // oldest accepted migration.
-func (c *Cloud) conduct(i *Instance) {
+func (c *Cloud) conduct(i *Instance, host string) {
 	m := c.Migrations[slices.IndexFunc(c.Migrations, func(m *Migration) bool { return m.Instance == i.ID && m.Status == "accepted" })]
 	m.Updated = time.Now()
 	for _, name := range slices.Sorted(maps.Keys(c.Hosts)) {
-		if c.isDestination(name) {
+		if c.isDestination(name) && (host == "" || host == name) {
 			m.Destination, m.Status, i.Task = name, "pre-migrating", "rebuild_spawning"
 			return
 		}

@@ -1,0 +1,57 @@
+package nova_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"mainstay/internal/ra/nova/novatest"
+)
+
+const (
+	failedSpawn = "in _do_rebuild_instance\nin _rebuild_default_impl\nin spawn"
+	failedClaim = "in _error_out_instance_on_exception\n    raise error.inner_exception"
+	failedSave  = "in _do_rebuild_instance\n    instance.save(expected_task_state=[task_states.REBUILD_SPAWNING])"
+)
+
+// newRetriedCloud has an instance whose evacuations to compute3 have failed. The scheduler prefers compute2.
+func newRetriedCloud(tracebacks ...string) *novatest.Cloud {
+	c := newFailedCloud(1, "compute2", "compute3")
+	c.Instances[0].State = "error"
+	for _, traceback := range tracebacks {
+		c.Migrations = append(c.Migrations, &novatest.Migration{Instance: "compute1-1", Source: "compute1", Destination: "compute3",
+			Status: "failed", Traceback: traceback, Created: time.Now(), Updated: time.Now()})
+		age(c, 2*time.Minute)
+	}
+	return c
+}
+
+func TestRetryAfterFailedRebuild(t *testing.T) {
+	for _, c := range []struct {
+		tracebacks   []string
+		fenced, want string
+	}{
+		{[]string{failedSpawn, failedClaim}, "compute1", "compute2"},
+		{[]string{failedSave}, "compute1", "compute3"},
+		{[]string{failedSave, failedClaim}, "compute1", "compute3"},
+		{[]string{failedSpawn, ""}, "compute1", "compute3"}, // the event was not saved either
+		{[]string{failedSpawn + "\nin _wait_for_boot"}, "compute1", "compute3"},
+		{[]string{failedSave}, "compute1 compute3", "compute2"},
+	} {
+		cloud := newRetriedCloud(c.tracebacks...)
+		evacuate(t, open(t, cloud), hoursAgo(1), "1 0 0 0", strings.Fields(c.fenced)...)
+		cloud.Change(func() {
+			if got := cloud.Migrations[len(c.tracebacks)].Destination; got != c.want {
+				t.Errorf("%q: the retry went to %s", c, got)
+			}
+		})
+	}
+}
+
+// The failed host must not return to an instance that may be running elsewhere.
+func TestLeftoverGuestHoldsHost(t *testing.T) {
+	for first, want := range map[string]string{failedSave: "0 1 1 0", failedSpawn: "0 0 0 1"} {
+		cloud := newRetriedCloud(strings.Split(first+strings.Repeat("|"+failedClaim, 9), "|")...)
+		evacuate(t, open(t, cloud), hoursAgo(1), want, "compute1")
+	}
+}
