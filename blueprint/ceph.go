@@ -96,7 +96,9 @@ func (s *site) diskSettings() []setting {
 		"rbd_user", p.User, "rbd_secret_uuid", p.secretUUID())
 	switch {
 	case p.isSet():
-		return append(settings, unset(in("libvirt", "hw_disk_discard", "unmap"))...)
+		return slices.Concat(settings, unset(in("libvirt", "hw_disk_discard", "unmap")),
+			// The directory that an evacuation leaves would keep the instance from migrating back.
+			unset(in("workarounds", "ensure_libvirt_rbd_instance_dir_cleanup", "true")))
 	case s.Storage.HadDisks:
 		return removed(settings)
 	}

@@ -143,7 +143,7 @@ const novaComputeConf = "/etc/nova/nova-compute.conf"
 func (s *site) hypervisorFile() BundleFile {
 	return bundleINI(novaComputeConf, "root:root", 0o644, unset(in("DEFAULT", "resume_guests_state_on_host_boot", "true")),
 		in("vnc", "server_listen", s.node.Address.String(), "server_proxyclient_address", s.node.Address.String()),
-		s.diskSettings(), s.migrationSettings())
+		s.diskSettings(), s.portEventSettings(), s.migrationSettings())
 }
 
 // hypervisorFiles are the additional files of a controller that runs instances.

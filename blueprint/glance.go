@@ -60,7 +60,7 @@ func glance(s *site) []File {
 		in("DEFAULT", "bind_host", s.listens()), s.processes("DEFAULT", "workers"), s.bus(),
 		unset(in("DEFAULT", "enabled_backends", "images:file")),
 		unset(in("glance_store", "default_backend", "images")), directory,
-		s.sql("database", "glance", "glance"), s.tokens("glance"), s.optionalClients(),
+		s.sql("database", "glance", "glance"), s.tokens("glance"), s.optionalClients(), s.importSettings(),
 		in("paste_deploy", "flavor", "keystone"),
 		in("oslo_middleware", "enable_proxy_headers_parsing", "true"))
 	files := s.controllerCephFiles("glance", "glance-api", s.Storage.Images)
@@ -72,6 +72,14 @@ func glance(s *site) []File {
 		"user", "service:glance", "key", escapePercent(s.secrets.Of("glance")), "user_domain_id", "default", "project_domain_id", "default"))
 	login.Secret = true
 	return append(files, login, amend(amend(config, s.enableSwiftStore), s.selectStore))
+}
+
+// importSettings let a controller forward an image's import to the one that has staged its data.
+func (s *site) importSettings() []setting {
+	if s.release() < Epoxy {
+		return nil
+	}
+	return in("DEFAULT", "worker_self_reference_url", formatURL(false, s.listens(), glancePort))
 }
 
 func (s *site) enableSwiftStore(f *ini) {

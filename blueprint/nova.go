@@ -48,7 +48,16 @@ func (s *site) novaClientSettings() []setting {
 		in("glance", "api_servers", s.inner(glancePort)), in("cinder", "os_region_name", s.Region, "catalog_info", "volumev3::internalURL"),
 		unset(in("glance", "timeout", callTimeout)), unset(in("cinder", "timeout", callTimeout)),
 		in("vnc", "novncproxy_base_url", s.outer(vncPort)+"/vnc_auto.html"),
-		s.spiceSettings(), s.optionalClients())
+		s.spiceSettings(), s.optionalClients(), s.cinderLogin())
+}
+
+// cinderLogin lets a returning host detach the volumes of an instance whose deletion it resumes
+// without the user's token.
+func (s *site) cinderLogin() []setting {
+	if !s.Has("cinder") || s.release() < Epoxy {
+		return nil
+	}
+	return s.login("cinder", "nova")
 }
 
 func nova(s *site) []File {

@@ -213,3 +213,12 @@ func ovnConstraints(w *writer) {
 		w.line("order neutron-after-ovn Optional: ( ovn-nb-clone ovn-sb-clone ) ( ovn-northd-clone neutron-server-clone %s-clone %s-clone )", periodicWorkers, ovnMaintenance)
 	}
 }
+
+// portEventSettings let an instance start without Neutron's confirmation of its port. For three
+// minutes after a controller fails, Neutron still assigns some of OVN's events to its workers.
+func (c *Cloud) portEventSettings() []setting {
+	if !c.OVN {
+		return nil
+	}
+	return unset(in("DEFAULT", "vif_plugging_is_fatal", "false", "vif_plugging_timeout", "60"))
+}

@@ -44,6 +44,19 @@ func TestFindReleases(t *testing.T) {
 	}
 }
 
+func TestSettingsForControllerFailures(t *testing.T) {
+	files := generateOver(parseFor(t, Epoxy, Example+"\nnetwork: ovn\nhyperconverged: yes\n"), Machine{}, nil)
+	for _, c := range [][4]string{
+		{novaComputeConf, "DEFAULT", "vif_plugging_is_fatal", "false"},
+		{novaConf, "cinder", "username", "nova"},
+		{glanceConf, "DEFAULT", "worker_self_reference_url", "http://10.0.0.11:9292"},
+	} {
+		if got, _ := ReadOption(files[c[0]], c[1], c[2]); got != c[3] {
+			t.Errorf("%v: got %q", c, got)
+		}
+	}
+}
+
 // TestNeutronUpgrade checks that an upgraded node keeps nothing of the launchers.
 func TestNeutronUpgrade(t *testing.T) {
 	zed, newer := parseFor(t, Zed, Example), parseFor(t, Epoxy+1, Example)
