@@ -174,7 +174,10 @@ func (c *checker) urls(at Source, line int, key, value string) {
 			c.say(at, line, conf.Error, key, fmt.Sprint("use port ", keystonePort), "Keystone no longer listens on port 35357")
 		}
 	}
-	if m := localServer().FindString(value); m != "" && !slices.ContainsFunc(c.balanced, func(b bind) bool { return b.address == "127.0.0.1" && b.port == 3306 }) {
+	isProxy := func(b bind) bool { // a compute node has one only for the broker
+		return b.address == "127.0.0.1" && (b.port == 3306 || strings.Contains(value, fmt.Sprint("@127.0.0.1:", b.port)))
+	}
+	if localServer().MatchString(value) && !slices.ContainsFunc(c.balanced, isProxy) {
 		c.say(at, line, conf.Warning, key, "use the virtual IP address, or list the addresses of all brokers", "the service uses only the server on this node, so it fails when that server fails, even if other servers are running")
 	}
 	if m := placeholder().FindString(value); m != "" {

@@ -168,6 +168,9 @@ func TestOpenStackImageKeepsCloudWideChoices(t *testing.T) {
 		m.run(apply, face.OK, "")
 	}
 
+	m.write("cloud.conf", blueprint.Example)
+	m.run(apply, face.Unsafe, "another value of network")
+
 	// An image that never had Neutron has no backend to keep.
 	m.apply("node2", blueprint.Example, face.OK, "")
 	m.write("cloud.conf", blueprint.Example+"network: ovn")
@@ -196,4 +199,14 @@ func TestOpenStackComputeImage(t *testing.T) {
 	if m.run(install, face.OK, ""); everyFile(t, m.dir+"/compute1") != before {
 		t.Error("a second import changed the files")
 	}
+	if out, _ := runAt(t, "", "mainstay", "openstack", "check", "--root", m.dir+"/compute1"); strings.Contains(out, "only the server on this node") {
+		t.Errorf("check does not recognize the local proxy:\n%s", out)
+	}
+	m.run("apply DIR/cloud.conf --root DIR/compute1 --node node1", face.Unsafe, "image of the compute node compute1")
+	if err := os.MkdirAll(m.dir+"/node1/etc/systemd/system/multi-user.target.wants/mariadb.service", 0o755); err != nil {
+		t.Fatal(err)
+	}
+	m.run("apply DIR/cloud.conf --root DIR/node1 --node node1", face.OK, "systemctl disable mariadb")
+	m.write("node1/etc/systemd/system/openstack-chassis.service", "")
+	m.run(export, face.Unsafe, "another value of network")
 }

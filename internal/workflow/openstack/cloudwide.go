@@ -3,6 +3,7 @@ package openstack
 import (
 	"cmp"
 	"context"
+	"os"
 	"slices"
 	"strings"
 
@@ -50,17 +51,35 @@ func (dep *Deployer) checkCloudWideChange(s *site, controllers int, o Options) e
 
 // checkImage rejects such a change in an image, which no cluster coordinates with the other nodes.
 func (s *site) checkImage(o Options) error {
-	if s.below == "" || !s.deployed || o.Force {
+	if s.below == "" || o.Force {
 		return nil
 	}
+	if !s.deployed {
+		return s.rejectComputeImage()
+	}
 	key := "reply_queues"
-	if slices.ContainsFunc(s.files, func(f cloudFile) bool { return s.cloud.ReplacesAgents(f.Path, f.have) }) {
+	if _, err := os.Stat(s.path(blueprint.UnitOverrides + "openstack-chassis.service")); err == nil && !s.cloud.OVN {
+		key = "network"
+	} else if slices.ContainsFunc(s.files, func(f cloudFile) bool { return s.cloud.ReplacesAgents(f.Path, f.have) }) {
 		key = "network"
 	} else if cmp.Or(s.previous.ReplyQueues, blueprint.ClassicQueues) == s.settings.ReplyQueues {
 		return nil
 	}
 	return failure.Newf(failure.Unsafe, "the image is configured with another value of %s, on which all nodes must agree; nothing was changed", key).
 		WithRemedy("restore the previous value, or use --force if the cloud has the new one or has never run")
+}
+
+// rejectComputeImage keeps a controller's keys out of the image of a compute node.
+func (s *site) rejectComputeImage() error {
+	text, _ := os.ReadFile(s.path("/etc/nova/nova.conf")) // an image without it is no compute node
+	address, _ := blueprint.ReadOption(string(text), "DEFAULT", "my_ip")
+	for _, n := range s.cloud.Computes {
+		if n.Address.String() == address {
+			return failure.Newf(failure.Unsafe, "%s is the image of the compute node %s; nothing was changed", s.below, n.Name).
+				WithRemedy("pass the image of %s to --root", s.node.Name)
+		}
+	}
+	return nil
 }
 
 // prepareCloudWideChange stops the services of each compute node until it has its new settings. For

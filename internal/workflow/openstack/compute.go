@@ -2,6 +2,7 @@ package openstack
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -71,6 +72,11 @@ func (dep *Deployer) ExportCompute(ctx context.Context, file, name, root string)
 	case len(s.secrets.Seed) == 0:
 		return nil, failure.Newf(failure.NotConfigured, "the OpenStack passwords have not been generated yet").
 			WithRemedy("run \"mainstay openstack apply --all %s\" first", file)
+	}
+	if o := (Options{Root: root}); root != "" {
+		if err := cmp.Or(s.checkImage(o), s.checkStorage(ctx, o)); err != nil {
+			return nil, err
+		}
 	}
 	return encodeBundle(s, n)
 }

@@ -151,6 +151,8 @@ func (dep *Deployer) applyNode(ctx context.Context, s *site) ([]string, error) {
 	dep.warnOfConflicts(s)
 	if s.below == "" {
 		dep.recordDescription(s)
+	} else if enabled := s.listEnabledInImage(); len(enabled) > 0 {
+		dep.activate(ctx, s, append([]string{"systemctl", "disable"}, enabled...))
 	}
 	return slices.Sorted(maps.Keys(stale)), nil
 }

@@ -47,7 +47,7 @@ func (dep *Deployer) loadSeed(ctx context.Context, s *site, o Options, create bo
 		return nil, err
 	case stored != nil && seed != nil && !bytes.Equal(stored, seed):
 		return nil, failure.Newf(failure.Unsafe, "this node already has a seed, which differs from the one in %s", o.Seed).
-			WithRemedy("omit --seed to keep the node's passwords")
+			WithRemedy("omit --seed to keep the node's passwords; to use another seed, start from a fresh image")
 	case stored == nil && seed == nil && s.deployed && s.below == "" && create:
 		return nil, failure.Newf(failure.NotConfigured, "the OpenStack passwords were already generated, but are missing on this node").
 			WithRemedy("run \"cibsecret sync\" on a node where \"mainstay openstack apply\" has run")
@@ -151,7 +151,7 @@ func (dep *Deployer) resolveSettings(s *site, o Options) error {
 	implicit := s.cloud.ReplyQueues == ""
 	s.settings.ReplyQueues = s.cloud.ChooseReplyQueues(s.deployed, stored.ReplyQueues)
 	if implicit && s.below != "" && !s.deployed && s.settings.ReplyQueues == blueprint.QuorumQueues {
-		dep.Warn("this image gets quorum queues for replies, which do not work beside classic ones", "set reply_queues in the description, to the type that the cloud uses")
+		dep.Warn("this image gets quorum queues for replies, which do not work beside classic ones", "set reply_queues in the description: to quorum for a new cloud, and otherwise to the type that the cloud uses")
 	}
 	s.settings.Names = s.cloud.CertificateNames()
 	if len(s.cloud.Certificate) == 0 {

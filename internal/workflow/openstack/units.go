@@ -40,6 +40,14 @@ func queryUnits(ctx context.Context, units []string) (enabled, missing []string,
 	return enabled, missing, nil
 }
 
+// listEnabledInImage returns the units that an image would start outside the cluster.
+func (s *site) listEnabledInImage() []string {
+	return slices.DeleteFunc(s.cloud.Units(), func(unit string) bool {
+		_, err := os.Lstat(s.path("/etc/systemd/system/multi-user.target.wants/" + unit + ".service"))
+		return err != nil
+	})
+}
+
 // disableUnits leaves the start of services to the cluster. Where it does not run them yet, they
 // stop: they run on settings that no other node has.
 func (dep *Deployer) disableUnits(ctx context.Context, s *site) error {
