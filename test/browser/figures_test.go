@@ -20,7 +20,7 @@ import (
 	"mainstay/ops"
 )
 
-// TestFigures measures what docs/console.md tells. The figures depend on the machine, so it
+// TestFigures measures what docs/performance.md tells. The figures depend on the machine, so it
 // prints them, and only the build tag figures has it.
 func TestFigures(t *testing.T) {
 	browser := launch(t)

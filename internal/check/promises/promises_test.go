@@ -1,6 +1,6 @@
 // Package promises compares what the program offers with what a release offered:
 // commands, flags, exit codes, API routes and fields, metrics, configuration keys.
-// docs/promises.md tells users what that means for them.
+// docs/upgrades.md tells users what that means for them.
 package promises
 
 import (
