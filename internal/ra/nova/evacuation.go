@@ -1,6 +1,7 @@
 package nova
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,6 +32,7 @@ type Failure struct {
 	Since  time.Time // when it was fenced
 	Hosts  []Host    // all compute hosts
 	Fenced []string  // those on which nothing has run since they were fenced
+	Now    time.Time // by which waits are judged; zero means the current time
 }
 
 // Progress is the state of a host's evacuation.
@@ -83,7 +85,7 @@ func (c *Cloud) Evacuate(ctx context.Context, f Failure) (Progress, error) {
 	}
 	list = slices.DeleteFunc(list, func(s servers.Server) bool {
 		own := history.findAttempts(f, s.ID)
-		return !p.triage(f, s, own, chosen.has(s), time.Now(), func() string { return c.findLeftoverHost(ctx, f, own) })
+		return !p.triage(f, s, own, chosen.has(s), cmp.Or(f.Now, time.Now()), func() string { return c.findLeftoverHost(ctx, f, own) })
 	})
 	err = c.requestAll(ctx, f, history, list, &p)
 	return p, err

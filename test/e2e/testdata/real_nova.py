@@ -24,9 +24,10 @@ import placement.deploy
 import sqlalchemy
 import webob
 import webob.dec
-from nova import config, context, objects, service, version
+from nova import config, context, exception, objects, service, version
 from nova.api import openstack
 from nova.api.openstack import compute
+from nova.compute import claims, manager
 from nova.conductor import api as conductor
 from nova.db import migration
 from nova.image import glance
@@ -95,11 +96,24 @@ def stub_other_services() -> None:
     def get_image(_self: Any, _context: Any, image_id: str, **_options: Any) -> dict[str, Any]:
         return {"id": image_id, "name": "empty", "status": "active", "size": 1, "disk_format": "raw", "properties": {}}
 
+    # From 2023.1, Nova keeps a host's identity in a file, which all hosts would share here.
+    manager.ComputeManager._ensure_existing_node_identity = lambda *_args: None
     glance.API.get = get_image
     client = mock.Mock()
     for kind in ("ports", "networks", "extensions"):
         getattr(client, "list_" + kind).return_value = {kind: []}
     neutron.get_client = lambda *_args, **_options: client
+
+
+def fail_during(fault: str, owner: type, method: str, error: Any) -> None:
+    original = getattr(owner, method)
+
+    def call(*args: Any, **options: Any) -> Any:
+        if fault in faults:
+            raise error(reason=fault)
+        return original(*args, **options)
+
+    setattr(owner, method, call)
 
 
 def inject_faults() -> None:
@@ -119,6 +133,9 @@ def inject_faults() -> None:
             raise ConnectionError("the cell's database is down")
 
     fake.FakeDriver.spawn = spawn_slowly
+    fail_during("claim", claims.Claim, "_claim_test", exception.ComputeResourcesUnavailable)
+    fail_during("spawn", fake.FakeDriver, "spawn", exception.InstancePowerOnFailure)
+    fail_during("save", manager.ComputeManager, "_update_instance_after_spawn", exception.NovaException)
     conductor.ComputeTaskAPI.rebuild_instance = send_rebuild
     sqlalchemy.event.listen(sqlalchemy.engine.Engine, "before_cursor_execute", check_cell)
 

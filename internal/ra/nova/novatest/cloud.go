@@ -48,8 +48,9 @@ type Cloud struct {
 	// ends when nobody waits for the answer any more.
 	Begun func(ctx context.Context, id string)
 
-	mu      sync.Mutex
-	journal []string
+	mu           sync.Mutex
+	journal      []string
+	rebuildFault Fault
 }
 
 // New makes a cloud whose hosts report at first, each with as many instances.

@@ -14,6 +14,7 @@ type Instance struct {
 	MACs, Volumes         []string
 	BootsFromVolume       bool
 	Updated               time.Time
+	leftoverHost          string // has its guest from a failed rebuild
 }
 
 // Host is a machine with nova-compute.
@@ -74,12 +75,31 @@ func (c *Cloud) settle() {
 			continue
 		}
 		i := c.Instances[n]
+		if m.Traceback = c.failRebuild(i, m.Destination); m.Traceback != "" {
+			i.Task, m.Status, m.Updated = "", "failed", time.Now()
+			continue
+		}
 		c.note("%s runs on %s", i.ID, m.Destination)
 		i.Host, i.Task, i.Updated, m.Status, m.Updated = m.Destination, "", time.Now(), "done", time.Now()
 		if i.State != "stopped" {
 			i.State = "active"
 		}
 	}
+}
+
+// failRebuild returns the significant line of the traceback if a rebuild fails, and otherwise "".
+func (c *Cloud) failRebuild(i *Instance, host string) string {
+	switch {
+	case c.rebuildFault == FailedClaims:
+		return "raise error.inner_exception"
+	case c.rebuildFault == FailedSaves || i.leftoverHost == host:
+		i.State, i.leftoverHost = "error", host
+		return "in _do_rebuild_instance"
+	case c.rebuildFault == FailedStarts:
+		i.State = "error"
+		return "in _rebuild_default_impl"
+	}
+	return ""
 }
 
 // StartCompute simulates a start of a host's nova-compute.

@@ -22,6 +22,9 @@ const (
 	StalledRebuilds Fault = "stall" // no rebuild finishes
 	DroppedRequests Fault = "drop"  // evacuation requests do not reach the conductor
 	CellDown        Fault = "cell"  // the cell's database is unreachable
+	FailedClaims    Fault = "claim" // the destination lacks capacity
+	FailedStarts    Fault = "spawn" // the driver cannot start the guest
+	FailedSaves     Fault = "save"  // the guest has started, but the instance cannot be saved
 )
 
 // Backend is a Nova at /compute/v2.1, with the Keystone and Glance of a Cloud.
@@ -50,6 +53,7 @@ func RunContract(t *testing.T, b Backend) {
 	}{
 		{"cycle", (*contract).checkCycle}, {"states", (*contract).checkStates}, {"destination-dies", (*contract).checkDestinationDies},
 		{"dropped", (*contract).checkDropped}, {"no-host", (*contract).checkNoHost}, {"cell-down", (*contract).checkCellDown},
+		{"failed-start", (*contract).checkFailedStart}, {"failed-save", (*contract).checkFailedSave},
 	} {
 		t.Run(clause.name, func(t *testing.T) {
 			c := &contract{T: t, backend: b, client: client, source: clause.name + "-1", destination: clause.name + "-2", since: time.Now()}
@@ -69,6 +73,7 @@ type contract struct {
 	client                  *nova.Cloud
 	source, destination, id string
 	since                   time.Time
+	skipped                 time.Duration // by which the client believes it to be later
 	hosts                   []string
 }
 
@@ -153,7 +158,7 @@ func (c *contract) describe(fenced ...string) nova.Failure {
 	if err != nil {
 		c.Fatal(err)
 	}
-	return nova.Failure{Host: host, Since: c.since, Hosts: hosts, Fenced: fenced}
+	return nova.Failure{Host: host, Since: c.since, Hosts: hosts, Fenced: fenced, Now: time.Now().Add(c.skipped)}
 }
 
 func (c *contract) fence(host string) {
@@ -166,7 +171,7 @@ func (c *contract) fence(host string) {
 
 // retireHosts keeps later clauses from using this one's hosts.
 func (c *contract) retireHosts() {
-	for _, f := range []Fault{StalledRebuilds, DroppedRequests, CellDown} {
+	for _, f := range []Fault{StalledRebuilds, DroppedRequests, CellDown, FailedClaims, FailedStarts, FailedSaves} {
 		c.backend.SetFault(c.T, f, false)
 	}
 	for _, host := range c.hosts {
@@ -290,6 +295,47 @@ func (c *contract) checkNoHost() {
 	c.startCompute(c.destination + "b")
 	c.act(c.id, evacuateAction, http.StatusOK, "")
 	c.awaitInstance(c.id, "active", c.destination+"b", "error", "done")
+}
+
+// failRebuild has one more evacuation fail on the destination, and skips the wait for the next.
+func (c *contract) failRebuild(f Fault, state string, evacuations ...string) {
+	c.Helper()
+	c.backend.SetFault(c.T, f, true)
+	c.evacuate(1, 0, 0, c.source)
+	c.awaitInstance(c.id, state, c.source, evacuations...)
+	c.backend.SetFault(c.T, f, false)
+	c.skipped = 90 * time.Second
+}
+
+// preferOtherHost leaves the scheduler no choice but a new host, while the destination stays up.
+func (c *contract) preferOtherHost() string {
+	c.startCompute(c.destination + "b")
+	if err := c.client.Disable(c.Context(), c.describe(c.destination).Host); err != nil {
+		c.Fatal(err)
+	}
+	return c.destination + "b"
+}
+
+func (c *contract) checkFailedStart() {
+	c.fence(c.source)
+	c.failRebuild(FailedClaims, "active", "failed")
+	c.failRebuild(FailedStarts, "error", "failed", "failed")
+	other := c.preferOtherHost()
+	c.evacuate(1, 0, 0, c.source)
+	c.awaitInstance(c.id, "active", other, "failed", "failed", "done")
+}
+
+func (c *contract) checkFailedSave() {
+	c.fence(c.source)
+	c.failRebuild(FailedSaves, "error", "failed")
+	c.evacuate(1, 0, 0, c.source)
+	c.awaitInstance(c.id, "error", c.source, "failed", "failed") // the destination still has the guest
+	other := c.preferOtherHost()
+	c.evacuate(1, 0, 0, c.source)
+	c.awaitInstance(c.id, "error", c.source, "failed", "failed", "error")
+	c.fence(c.destination)
+	c.evacuate(1, 0, 0, c.source, c.destination)
+	c.awaitInstance(c.id, "active", other, "failed", "failed", "error", "done")
 }
 
 func (c *contract) checkCellDown() {

@@ -45,6 +45,10 @@ func (s *simulated) SetFault(_ *testing.T, f Fault, on bool) {
 			s.DropRequests = on
 		case CellDown:
 			s.CellDown = on
+		default:
+			if s.rebuildFault = ""; on {
+				s.rebuildFault = f
+			}
 		}
 	})
 }
