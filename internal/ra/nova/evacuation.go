@@ -241,7 +241,8 @@ func isAwaitingHost(f Failure, s servers.Server, attempts migrations, now time.T
 // requestAll continues after an error response, so that one instance does not delay the others.
 func (c *Cloud) requestAll(ctx context.Context, f Failure, history migrations, list []servers.Server, p *Progress) (failed error) {
 	for i, s := range list {
-		err := c.request(ctx, s, c.findLeftoverHost(ctx, f, history.findAttempts(f, s.ID)))
+		leftoverHost := c.findLeftoverHost(ctx, f, history.findAttempts(f, s.ID))
+		err := c.request(ctx, s, leftoverHost)
 		var response gophercloud.ErrUnexpectedResponseCode
 		responded := errors.As(err, &response)
 		switch {
@@ -253,7 +254,7 @@ func (c *Cloud) requestAll(ctx context.Context, f Failure, history migrations, l
 		case !responded:
 			return fmt.Errorf("evacuate %s (%s): %w", s.Name, s.ID, plain(err))
 		case response.Actual == http.StatusNotFound && strings.Contains(faultMessage(response), s.ID): // deleted meanwhile
-		case isRefusal(response, time.Since(f.Since)):
+		case leftoverHost == "" && isRefusal(response, time.Since(f.Since)):
 			p.leave(s, plain(err).Error())
 		default:
 			p.Pending++

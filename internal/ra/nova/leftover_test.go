@@ -55,3 +55,12 @@ func TestLeftoverGuestHoldsHost(t *testing.T) {
 		evacuate(t, open(t, cloud), hoursAgo(1), want, "compute1")
 	}
 }
+
+func TestRefusedRetryHoldsHost(t *testing.T) {
+	c := newRetriedCloud(failedSave)
+	c.Instances[0].Image = "broken"
+	cloud := open(t, c)
+	if p, err := cloud.Evacuate(t.Context(), describeFailure(t, cloud, hoursAgo(1), "compute1")); err == nil || p.Done() {
+		t.Errorf("progress %+v, %v; want a pending instance and the refusal", p, err)
+	}
+}
