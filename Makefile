@@ -14,7 +14,7 @@ export CGO_ENABLED ?= 0
 # With the same flags everywhere, tests reuse the packages that the build compiled.
 export GOFLAGS += -trimpath
 
-VERSION := $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
+VERSION := $(file <VERSION)
 LDFLAGS := -s -w -X main.version=$(VERSION)
 PROGRAM := $(CURDIR)/bin/mainstay
 SUDO    := $(if $(filter 0,$(shell id -u)),,sudo)
