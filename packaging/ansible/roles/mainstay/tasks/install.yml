@@ -16,7 +16,7 @@
 - name: Install the RPM package
   ansible.builtin.package:
     name: /var/cache/mainstay/{{ mainstay_package | basename }}
-    disable_gpg_check: true # "make package" does not sign it
+    disable_gpg_check: true # a release signs its checksums, not the RPM
   register: mainstay_rpm
   when: mainstay_package | length > 0 and not mainstay_package.endswith('.deb') and not (ansible_check_mode and mainstay_copy is changed)
 
