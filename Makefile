@@ -62,13 +62,16 @@ clean: ## Remove the build output
 
 ##@ Complete test runs (need root)
 
-.PHONY: test-all test-long
+.PHONY: test-all test-long release-check
 
 test-all: ## Run everything that CI runs
 	@.ci/run
 
 test-long: ## Run the long tests that CI omits (several hours, 12 GiB of memory)
 	@.ci/run-long
+
+release-check: ## Qualify this commit for a release, resuming an earlier run; STAGES=names runs only those
+	@.ci/release-check $(STAGES)
 
 ##@ Static checks
 
@@ -206,14 +209,14 @@ ROUNDS ?= 3
 select = '$(or $(E2E),^($(shell .ci/list .ci/suites $(or $(SUITE),$1) | sed 's,.*/,,' | paste -sd '|'))$$)'
 # $(call as_root,TAGS,TIMEOUT) starts the go test command for a package that needs root.
 as_root = $(GOTEST) $(if $(SUDO),-exec $(SUDO)) -tags $(subst $(space),$(comma),$1) -vet=off -count=1 -timeout $2 -v
-# $(call e2e,TAGS,TIMEOUT,SUITES) runs suites of test/e2e.
-e2e = @$(call as_root,$1,$2) -run $(call select,$3) ./test/e2e -program $(PROGRAM) -engine $(ENGINE)
+# $(call e2e,TAGS,TIMEOUT,SUITES) runs suites of test/e2e. TESTFLAGS passes further flags to them.
+e2e = @$(call as_root,$1,$2) -run $(call select,$3) ./test/e2e -program $(PROGRAM) -engine $(ENGINE) $(TESTFLAGS)
 
 .PHONY: e2e sites shells record-shells browser machines colo cloud openstack openstack-root openstack-debian12 ordeal
 
 e2e: build ## Test real nodes, services and fence agents in the playground; LONG=1 adds the slow tests
-	@.ci/deps @e2e $(if $(LONG),@cloud) $(if $(LONG)$(filter cluster-long,$(SUITE)),@e2e-long)
-	$(call e2e,e2e,$(if $(LONG),3h,35m),quick cluster $(if $(LONG),cluster-long sites sites-long cloud))
+	@.ci/deps @e2e $(if $(LONG),@cloud) $(if $(LONG)$(filter cluster-long lifecycle,$(SUITE)),@e2e-long)
+	$(call e2e,e2e,$(if $(LONG)$(filter cluster-long,$(SUITE)),3h,40m),quick cluster $(if $(LONG),cluster-long sites sites-long cloud))
 
 sites: build ## Test tickets between two clusters 40 ms apart, and with booth
 	@.ci/deps @sites

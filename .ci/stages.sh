@@ -5,7 +5,7 @@
 GOTESTSUM=v1.13.0
 
 export PATH=$PWD/.go/bin:/usr/local/go/bin:$PATH
-export RESULTS=$PWD/bin/results
+export RESULTS=$PWD/bin/${RESULTS_NAME:-results}
 export GOTEST=$PWD/.ci/go-test
 # A test that lacks root or a program fails instead of being skipped.
 export MAINSTAY_TEST_STRICT=1

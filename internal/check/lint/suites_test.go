@@ -13,7 +13,14 @@ import (
 // TestSuites checks that either CI or "make test-long" runs each end-to-end test. Build tags
 // hide these tests from "go test ./...", so nothing else would reveal a forgotten one.
 func TestSuites(t *testing.T) {
-	list := exec.CommandContext(t.Context(), ".ci/list", ".ci/suites", "ci", "long")
+	stages, err := os.ReadFile(filepath.Join(root, ".ci/release-stages"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	list := exec.CommandContext(t.Context(), ".ci/list", ".ci/suites", "ci")
+	for _, m := range regexp.MustCompile(`(?m)^[^#\s]+ +long .*SUITE=(\S+)`).FindAllSubmatch(stages, -1) {
+		list.Args = append(list.Args, string(m[1]))
+	}
 	list.Dir = root
 	out, err := list.CombinedOutput()
 	if err != nil {
@@ -22,7 +29,7 @@ func TestSuites(t *testing.T) {
 	listed, declared := strings.Fields(string(out)), findEndToEndTests(t)
 	for _, name := range declared {
 		if !slices.Contains(listed, name) {
-			t.Errorf("neither CI nor make test-long runs %s: add it to a suite in .ci/suites", name)
+			t.Errorf("neither CI nor make test-long runs %s: add it to a suite in .ci/suites that .ci/run or .ci/release-stages names", name)
 		}
 	}
 	for _, name := range listed {
