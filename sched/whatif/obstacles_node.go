@@ -7,6 +7,8 @@ import (
 
 	"mainstay/cib"
 	"mainstay/cib/option"
+	"mainstay/cib/resolve"
+	"mainstay/lockspace"
 	"mainstay/status"
 )
 
@@ -189,12 +191,18 @@ func (q *question) options(_ relation) []Obstacle {
 		spec := option.SpecOf(o.key)
 		name, _, _ := spec.Lookup(options) // setting an alias of this name could have no effect
 		name = cmp.Or(name, spec.ShellName())
-		out = append(out, Obstacle{Text: o.text, First: o.first, Command: "mainstay crm configure property " + name + "=false", Harm: o.harm, Object: name,
+		obstacle := Obstacle{Text: o.text, First: o.first, Command: "mainstay crm configure property " + name + "=false", Harm: o.harm, Object: name,
 			Source: pairIn(q.in.CIB.Path("configuration", "crm_config"), name).ID(),
-			remove: func(root *cib.Elem) *cib.Elem { return withProperty(root, name, "false") }})
+			remove: func(root *cib.Elem) *cib.Elem { return withProperty(root, name, "false") }}
+		if o.key == option.FencingEnabled && slices.ContainsFunc(q.config().Resources(), usesDLM) {
+			obstacle.First, obstacle.Command, obstacle.Harm = "configure a fence device for every node, because DLM requires fencing", "", Outside
+		}
+		out = append(out, obstacle)
 	}
 	return out
 }
+
+func usesDLM(r *resolve.Resource) bool { return lockspace.UseOf(r) != lockspace.Unrelated }
 
 // withProperty sets a cluster option.
 func withProperty(root *cib.Elem, name, value string) *cib.Elem {

@@ -160,3 +160,15 @@ func attrs(kv ...string) []cib.Attr {
 	}
 	return out
 }
+
+func TestDisablingFencingIsNoCureWithDLM(t *testing.T) {
+	for resource, offered := range map[string]bool{
+		"ocf:pacemaker:Dummy": true, "ocf:pacemaker:controld": false, "ocf:heartbeat:Filesystem params fstype=gfs2": false,
+	} {
+		in := sched.Input{CIB: tell(t, "node 1: a\nprimitive web ocf:pacemaker:Dummy\nprimitive other "+resource+"\n"), Now: time.Unix(1700000000, 0)}
+		got := why(in, &datadriven.TestData{CmdArgs: []datadriven.CmdArg{{Key: "web"}}})
+		if !strings.Contains(got, "configure a fence device") || strings.Contains(got, "enabled=false") != offered {
+			t.Errorf("%s:\n%s", resource, got)
+		}
+	}
+}
