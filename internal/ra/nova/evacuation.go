@@ -208,11 +208,19 @@ func (p *Progress) triage(f Failure, s servers.Server, attempts migrations, evac
 		p.giveUp(s, len(failures), attempts, leftoverHost())
 	case failedWithin(retryInterval):
 		p.Pending++
-		p.markStuck(s, "the last attempt failed; other hosts may lack capacity")
+		p.markStuck(s, describeRetry(leftoverHost()))
 	default:
 		return true
 	}
 	return false
+}
+
+// describeRetry explains why an instance waits for another attempt.
+func describeRetry(leftoverHost string) string {
+	if leftoverHost == "" {
+		return "the last attempt failed; other hosts may lack capacity"
+	}
+	return "the last attempt failed, and it may be running on " + leftoverHost + ", so only that host is tried again"
 }
 
 // giveUp leaves an instance to its own host, unless it may be running on another.

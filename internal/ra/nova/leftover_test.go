@@ -64,3 +64,15 @@ func TestRefusedRetryHoldsHost(t *testing.T) {
 		t.Errorf("progress %+v, %v; want a pending instance and the refusal", p, err)
 	}
 }
+
+func TestStatusOfPinnedRetry(t *testing.T) {
+	for traceback, want := range map[string]string{failedSave: "may be running on compute3", failedSpawn: "may lack capacity"} {
+		c := newRetriedCloud(traceback)
+		c.Migrations[0].Updated = time.Now()
+		cloud := open(t, c)
+		p, err := cloud.Evacuate(t.Context(), describeFailure(t, cloud, hoursAgo(1), "compute1"))
+		if err != nil || len(p.Stuck) != 1 || !strings.Contains(p.Stuck[0], want) {
+			t.Errorf("progress %+v, %v; want %q", p, err, want)
+		}
+	}
+}
