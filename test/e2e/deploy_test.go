@@ -84,7 +84,7 @@ func TestAnsibleRole(t *testing.T) {
 
 	// A run that is limited to the new node must not create a second cluster.
 	g.put(t, "node1", "/srv/san/play/hosts", "[mainstay]\nnode3\nnode1\nnode2\n")
-	play("--limit node3 -e '{mainstay_addresses: [nonsense!]}'", false, true, "Report the error without the token", "the cluster has 2 links")
+	play("--limit node3 -e '{mainstay_addresses: [10.107.2.13]}'", false, true, "Report the error without the token", "the cluster has 2 links")
 	play("--limit node3", true, true)
 	g.members(t, "node1", "node2", "node3")
 	g.expectOutput(t, "node3", "mainstay configure show board", true, "Sesame-2")
