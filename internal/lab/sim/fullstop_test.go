@@ -29,6 +29,8 @@ type stopTrial struct {
 	t     *testing.T
 	began time.Duration // when the stop was requested
 	locks bool          // shutdown-lock is set
+
+	stopOrder []string // empty in a random configuration
 }
 
 func newStopTrial(t *testing.T, seed uint64, s stopSetup) *stopTrial {
@@ -53,6 +55,7 @@ func newStopTrial(t *testing.T, seed uint64, s stopSetup) *stopTrial {
 	}
 	o.CIB = adding(o.CIB, "constraints", constraints)
 	x := &stopTrial{Cluster: newTest(t, seed, o), t: t, locks: slices.Contains(s.options, "shutdown-lock")}
+	x.stopOrder = []string{"top", "slow", "base"}
 	x.Boot()
 	x.wait(20 * time.Second)
 	x.wantHealthy()
@@ -114,8 +117,8 @@ func (x *stopTrial) wantStopped() {
 			order = append(order, c.Service)
 		}
 	}
-	if chain := []string{"top", "slow", "base"}; len(order) > len(chain) || !slices.Equal(order, chain[len(chain)-len(order):]) {
-		x.t.Errorf("stopped in the order %v", order)
+	if !slices.Equal(order, x.stopOrder) {
+		x.t.Errorf("stopped in the order %v, want %v", order, x.stopOrder)
 	}
 	for _, m := range x.All() {
 		if on := x.Agents.On(m.Name); len(on) > 0 {
@@ -195,8 +198,8 @@ func TestSimFullStop(t *testing.T) {
 
 func runFullStop(x *stopTrial, event string) {
 	other := x.anyRunning()
-	// A shutdown lock must not keep "slow" stopped, or the full stop would be over before the event.
-	for x.locks && slices.Contains(slices.Concat(x.Agents.Owners("base"), x.Agents.Owners("slow")), other.Name) {
+	// A shutdown lock must not keep a part of the chain stopped, or its order would go unchecked.
+	for x.locks && slices.Contains(slices.Concat(x.Agents.Owners("base"), x.Agents.Owners("slow"), x.Agents.Owners("top")), other.Name) {
 		other = x.anyRunning()
 	}
 	if len(x.opts.Remotes) > 0 && event == "daemon restarts" {
