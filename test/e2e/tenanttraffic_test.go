@@ -49,8 +49,15 @@ func (c *tenantCloud) checkHARouter(t *testing.T) {
 }
 
 // TestTenantAgents moves the agents of a router that runs on one node at a time.
-func TestTenantAgents(t *testing.T) {
+func TestTenantAgents(t *testing.T) { openRoutedCloud(t).moveFuelAgents(t) }
+
+// TestPassiveAgents moves all agents as a group, as an active/passive cloud does. Such a cloud always
+// has classic reply queues.
+func TestPassiveAgents(t *testing.T) {
 	c := openRoutedCloud(t)
+	c.runLong(t, "node1", "sed -i /^reply_queues/d /root/cloud.conf; echo 'reply_queues: classic' >>/root/cloud.conf; mainstay openstack apply --all /root/cloud.conf")
+	c.awaitWhole(t)
+	c.awaitAgents(t, 12)
 	_ = t.Run("single instances", c.moveFuelAgents) && t.Run("common host name", c.moveAgentGroup)
 }
 
