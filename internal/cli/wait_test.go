@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -73,5 +74,47 @@ func TestWaitFollowsTheChange(t *testing.T) {
 	}
 	if asked := c.Asked(); len(asked) != 3 {
 		t.Errorf("requests: %q", asked)
+	}
+}
+
+// A load that is repeated after a timeout has nothing to change, but must still wait.
+func TestUnchangedLoadWaits(t *testing.T) {
+	c, env, _ := serve(t)
+	setCIB(c, cib.Empty().With("have-quorum", "0"))
+	for range 2 {
+		env.Stdin = strings.NewReader("property batch-limit=5\n")
+		expectLine(t, env, "configure load - --timeout 50ms", face.Timeout)
+	}
+}
+
+// failedStart is an idle cluster in which db has failed to start on node1, and runs on node2.
+const failedStart = `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" dc-uuid="1"><configuration>
+<crm_config><cluster_property_set id="o"><nvpair id="o1" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>
+<nodes><node id="1" uname="node1"/><node id="2" uname="node2"/></nodes>
+<resources><primitive id="db" class="ocf" provider="pacemaker" type="Dummy"/></resources><constraints/></configuration><status>
+<node_state id="1" uname="node1" in_ccm="true" crmd="online" join="member" expected="member"><lrm id="1"><lrm_resources>
+ <lrm_resource id="db" class="ocf" provider="pacemaker" type="Dummy">
+  <lrm_rsc_op id="db_last_failure_0" operation="start" transition-key="1:1:0:u" call-id="2" rc-code="1" op-status="0" interval="0" exit-reason="no disk"/>
+  <lrm_rsc_op id="db_last_0" operation="stop" transition-key="1:2:0:u" call-id="3" rc-code="0" op-status="0" interval="0"/>
+ </lrm_resource></lrm_resources></lrm></node_state>
+<node_state id="2" uname="node2" in_ccm="true" crmd="online" join="member" expected="member"><lrm id="2"><lrm_resources>
+ <lrm_resource id="db" class="ocf" provider="pacemaker" type="Dummy">
+  <lrm_rsc_op id="db_last_0" operation="start" transition-key="2:2:0:u" call-id="2" rc-code="0" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+ </lrm_resource></lrm_resources></lrm></node_state>
+</status></cib>`
+
+func TestWaitReportsNewFailures(t *testing.T) {
+	after, err := cib.Parse([]byte(failedStart))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for before, want := range map[*cib.Elem]string{cib.Empty(): "warning: start of db failed on node1: no disk\n", after: ""} {
+		c, env, out := serve(t)
+		setCIB(c, after)
+		s := newSession(env)
+		s.Seen, s.Wait, s.Timeout = before, true, time.Minute
+		if err := s.Settle(t.Context()); err != nil || out.String() != want {
+			t.Errorf("got %q, %v; want %q", out, err, want)
+		}
 	}
 }

@@ -34,7 +34,10 @@ func (s *Session) Load(ctx context.Context, name string, text []byte, o LoadOpti
 		if len(bytes.TrimSpace(text)) == 0 && !o.Quiet {
 			s.Errorf("%s: warning: the input is empty; nothing was changed\n", name)
 		}
-		return nil
+		if s.CIBFile() != "" {
+			return nil
+		}
+		return s.Settle(ctx)
 	}
 	if s.CIBFile() == "" {
 		if err := s.reportRenamedNodes(ctx, name, ch.After); err != nil {

@@ -1,15 +1,18 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"os/signal"
+	"slices"
 	"time"
 
 	"mainstay/cib"
 	"mainstay/internal/face"
 	"mainstay/internal/workflow/settle"
 	"mainstay/sched"
+	"mainstay/status"
 )
 
 // DefaultTimeout is how long commands wait for the cluster by default.
@@ -22,16 +25,33 @@ func (s *Session) Settle(ctx context.Context, wanted ...string) error {
 	if !s.Wait {
 		return nil
 	}
+	before := s.Seen
 	r, err := settle.Await(ctx, s.Workflow(), s.Timeout)
 	if err != nil {
 		return err
 	}
+	s.reportFailures(before, r.Status.Failures)
 	if len(wanted) == 0 {
 		for _, n := range sched.WhyNot(r) {
 			s.Errorf("%s: %s\n", n.About, n.Text)
 		}
 	}
 	return settle.CheckRunning(r, wanted...)
+}
+
+// reportFailures warns of the actions that have failed since the command read the CIB, if it
+// did. The list of inactive resources omits those that have recovered or are blocked.
+func (s *Session) reportFailures(before *cib.Elem, failures []status.Failure) {
+	if before == nil || len(failures) == 0 {
+		return
+	}
+	known := sched.Unpack(sched.Input{CIB: before, Now: s.Now()}).Failures
+	for _, f := range failures {
+		if slices.ContainsFunc(known, func(k status.Failure) bool { return k.Node == f.Node && k.Key == f.Key && k.CallID == f.CallID }) {
+			continue
+		}
+		s.Errorf("warning: %s of %s failed on %s: %s\n", f.Task, f.Resource, f.Node, cmp.Or(f.ExitReason, f.RCText))
+	}
 }
 
 // AwaitIdle waits until the cluster is idle.
