@@ -64,7 +64,7 @@ func commandLine(ctx context.Context, env *face.Env, args []string) face.Code {
 	root := newRoot(s)
 	installGuard(s, root)
 	root.SetArgs(args)
-	err := root.ExecuteContext(ctx)
+	err := executeCheckingHelp(ctx, root)
 	if text := face.Describe(err); text != "" {
 		env.Errorf("%s: %s\n", face.Program, text)
 	}

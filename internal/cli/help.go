@@ -1,13 +1,45 @@
 package cli
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
 )
+
+// executeCheckingHelp runs a command tree, and fails if help is requested for an unknown command.
+// Cobra would print the help of its parent instead.
+func executeCheckingHelp(ctx context.Context, root *cobra.Command) error {
+	var unknown error
+	show := root.HelpFunc()
+	root.SetHelpFunc(func(c *cobra.Command, args []string) {
+		if unknown = checkSubcommand(c, c.Flags().Args()); unknown == nil {
+			show(c, args)
+		}
+	})
+	root.InitDefaultHelpCmd()
+	help, _, err := root.Find([]string{"help"})
+	if err != nil {
+		return err
+	}
+	help.Args = func(_ *cobra.Command, args []string) error { return checkSubcommand(root, args) }
+	err = root.ExecuteContext(ctx)
+	return cmp.Or(err, unknown)
+}
+
+// checkSubcommand fails if one of the words after c can only be a subcommand, and is not one.
+func checkSubcommand(c *cobra.Command, words []string) error {
+	c, rest, err := c.Find(words)
+	if err == nil && len(rest) > 0 && c.HasSubCommands() && c.Use == c.Name() {
+		return command.Unknown(c, rest[0])
+	}
+	return err
+}
 
 // helpTopics are help pages that are not about one command.
 func helpTopics() []*cobra.Command {

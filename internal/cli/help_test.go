@@ -32,3 +32,13 @@ func TestPreviewCommandsExplainTheChoice(t *testing.T) {
 		}
 	}
 }
+
+func TestHelpForUnknownCommand(t *testing.T) {
+	_, env, _ := serve(t)
+	for _, line := range []string{"why --help", "help why", "resource why -h", "help resource why"} {
+		expectLine(t, env, line, face.Usage, "unknown command", ` why"`)
+	}
+	for _, line := range []string{"--help", "help", "--help status", "help resource move", "help exit-codes", "fence node1 --help", "explain db --help"} {
+		expectLine(t, env, line, face.OK)
+	}
+}
