@@ -27,7 +27,7 @@ func growthRow(addresses int, peer stack) row {
 			{text("load and start all"), "s", 2},
 			{text("`crm_mon -1`"), "s", 3}, {text("`mainstay status`"), "s", 3},
 			{text("`mainstay doctor`"), "s", 3}, {text("`mainstay survival`"), "s", 3},
-			{text("CPU of a node's daemons"), "%", 1}, {text("memory (PSS) of a node's daemons"), "MiB", 0},
+			{text("CPU of a node's daemons"), "%", 1}, {text("resident memory of a node's daemons"), "MiB", 0},
 			{text("power cut → all addresses of the node are recovered"), "s", 2}}}
 }
 

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 )
 
@@ -18,64 +17,60 @@ func measureIdleCost(ctx context.Context, c *cluster) ([][]float64, error) {
 	var cpu, memory, processes []float64
 	for i := 1; i <= c.reps; i++ {
 		c.say("%d of %d: observing for %v", i, c.reps, c.idle)
-		before, began := c.readUsage(), time.Now()
+		before, began := c.readCPU(), time.Now()
 		if err := sleep(ctx, c.idle); err != nil {
 			return nil, err
 		}
-		after, window := c.readUsage(), time.Since(began)
+		after, window := c.readCPU(), time.Since(began)
 		for _, node := range c.room.Nodes() {
-			var sum usage
-			count := 0.0
-			for pid, now := range after[node] {
-				if then, ok := before[node][pid]; ok {
-					sum.cpu += now.cpu - then.cpu
-					sum.pssKiB += now.pssKiB
-					count++
+			var used time.Duration
+			var daemons []string
+			for dir, now := range after[node] {
+				if then, ok := before[node][dir]; ok {
+					used += now - then
+					daemons = append(daemons, dir)
 				}
 			}
-			if count == 0 {
-				return nil, fmt.Errorf("no daemon on %s has readable schedstat and smaps_rollup files", node)
+			if len(daemons) == 0 {
+				return nil, fmt.Errorf("no daemon on %s has a readable schedstat file", node)
 			}
-			cpu = append(cpu, 100*sum.cpu.Seconds()/window.Seconds())
-			memory = append(memory, float64(sum.pssKiB)/1024)
-			processes = append(processes, count)
+			resident, err := residentBytes(daemons)
+			if err != nil {
+				return nil, err
+			}
+			cpu = append(cpu, 100*used.Seconds()/window.Seconds())
+			memory = append(memory, float64(resident)/(1<<20))
+			processes = append(processes, float64(len(daemons)))
 		}
 	}
 	return [][]float64{cpu, memory, processes}, nil
 }
 
-// usage is what a process has consumed.
-type usage struct {
-	cpu    time.Duration
-	pssKiB int
-}
-
-// readUsage reads the usage of all processes but pid 1, by node and pid.
-func (c *cluster) readUsage() map[string]map[int]usage {
-	all := map[string]map[int]usage{}
+// readCPU reads the CPU time of all processes but pid 1, by node and directory in /proc.
+func (c *cluster) readCPU() map[string]map[string]time.Duration {
+	all := map[string]map[string]time.Duration{}
 	for _, h := range c.room.Report().Nodes {
-		all[h.Name] = map[int]usage{}
+		all[h.Name] = map[string]time.Duration{}
 		for _, pid := range c.room.Processes(h.Name, "") {
-			if u, ok := readProcess(pid); ok && pid != h.PID {
-				all[h.Name][pid] = u
+			dir := fmt.Sprint("/proc/", pid)
+			if used, ok := readProcessCPU(dir); ok && pid != h.PID {
+				all[h.Name][dir] = used
 			}
 		}
 	}
 	return all
 }
 
-// readProcess reports false for a process that has ended.
-func readProcess(pid int) (u usage, ok bool) {
-	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", pid))
+// readProcessCPU reports false for a process that has ended.
+func readProcessCPU(dir string) (used time.Duration, ok bool) {
+	threads, _ := filepath.Glob(dir + "/task/*/schedstat")
 	for _, file := range threads {
 		text, _ := os.ReadFile(file)
 		var ns int64
 		if _, err := fmt.Sscan(string(text), &ns); err == nil {
-			u.cpu += time.Duration(ns)
+			used += time.Duration(ns)
 		}
 	}
-	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/smaps_rollup", pid))
-	_, rest, _ := strings.Cut(string(text), "\nPss:")
-	_, err := fmt.Sscan(rest, &u.pssKiB)
-	return u, err == nil && len(threads) > 0
+	_, err := os.Readlink(dir + "/exe") // a zombie has none
+	return used, err == nil && len(threads) > 0
 }

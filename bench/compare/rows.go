@@ -47,7 +47,7 @@ func allRows() []row {
 		{"queue", false, pacemaker(), address, timeRecoveryBehindStarts, seconds("the address is deleted while 20 starts of 10 s are queued → it answers again")},
 		{"cold", true, pacemaker(), ten, timeColdStarts, seconds("cold start of three nodes → everything runs")},
 		{"idle", true, pacemaker(), ten, measureIdleCost, []figure{
-			{"idle node: CPU of one core", "%", 2}, {"idle node: memory (PSS)", "MiB", 0}, {"idle node: processes", "", 0}}},
+			{"idle node: CPU of one core", "%", 2}, {"idle node: resident memory", "MiB", 0}, {"idle node: processes", "", 0}}},
 		{"standby", false, pacemaker(), group, timeStandbyOutages, seconds("standby → the address answers elsewhere (outage)")},
 		{"tools", false, pacemaker(), ten, timeTools, toolFigures()},
 		growthRow(50, pacemaker()),
