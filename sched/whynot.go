@@ -14,22 +14,22 @@ import (
 // The plan must have been made with Options.Reasons.
 func WhyNot(r *Result) []status.Note {
 	var out []status.Note
-	var walk func(list []*status.Resource)
-	walk = func(list []*status.Resource) {
+	var walk func(list []*status.Resource, stoppedClone string)
+	walk = func(list []*status.Resource, stoppedClone string) {
 		for _, res := range list {
 			if idle(res) {
-				if text := whyNot(r, res); text != "" {
+				if text := whyNot(r, res, stoppedClone); text != "" {
 					out = append(out, status.Note{About: res.ID, Text: "not running: " + text})
 				}
 			}
 			if res.Kind == status.Group || anyActive(res.Children) {
-				walk(res.Children)
+				walk(res.Children, stoppedClone)
 			} else if len(res.Children) > 0 {
-				walk(res.Children[:1]) // all instances have the same to tell
+				walk(res.Children[:1], res.ID) // all instances have the same to tell
 			}
 		}
 	}
-	walk(r.Status.Resources)
+	walk(r.Status.Resources, "")
 	return out
 }
 
@@ -57,12 +57,15 @@ func anyActive(list []*status.Resource) bool {
 	return false
 }
 
-// whyNot joins what keeps a resource from running.
-func whyNot(r *Result, res *status.Resource) string {
+// whyNot joins what keeps a resource from running. stoppedClone names its clone if no instance is
+// active: the failures of anonymous instances ban the clone, and not the instance.
+func whyNot(r *Result, res *status.Resource, stoppedClone string) string {
 	var general, vetoes []string
 	told := map[string]bool{}
 	for _, s := range r.Reasons {
-		if s.Resource != res.ID && s.Resource != res.BaseID || s.Amount > -cib.Infinity && s.Node != "" || s.Kind.Node() {
+		applies := s.Resource == res.ID || s.Resource == res.BaseID ||
+			s.Resource == stoppedClone && s.Kind.Failure() && lastFailure(r.Status, res, s.Node) != nil
+		if !applies || s.Amount > -cib.Infinity && s.Node != "" || s.Kind.Node() {
 			continue
 		}
 		switch {
@@ -81,14 +84,19 @@ func cause(c *status.Cluster, res *status.Resource, s report.Reason) string {
 	if !s.Kind.Failure() {
 		return s.Sentence()
 	}
-	var last *status.Failure // it caused the ban; a failed monitor often precedes a failed start
-	for i, f := range c.Failures {
-		if f.Node == s.Node && (f.Resource == res.ID || f.Resource == res.BaseID) && (last == nil || f.CallID > last.CallID) {
-			last = &c.Failures[i]
-		}
-	}
+	last := lastFailure(c, res, s.Node) // it caused the ban; a failed monitor often precedes a failed start
 	if last == nil {
 		return s.Sentence()
 	}
 	return cmp.Or(last.ExitReason, last.Task+" failed: "+last.RCText)
+}
+
+// lastFailure returns the latest failure of a resource on a node, or nil.
+func lastFailure(c *status.Cluster, res *status.Resource, node string) (last *status.Failure) {
+	for i, f := range c.Failures {
+		if f.Node == node && (f.Resource == res.ID || f.Resource == res.BaseID) && (last == nil || f.CallID > last.CallID) {
+			last = &c.Failures[i]
+		}
+	}
+	return last
 }

@@ -62,3 +62,18 @@ func TestWhyNotNamesTheLatestFailure(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+// The failure of an anonymous instance bans its clone, not the instance.
+func TestWhyNotCoversFailedClone(t *testing.T) {
+	down := &status.Resource{ID: "db:0", BaseID: "db", Kind: status.Primitive}
+	clone := &status.Resource{ID: "dbs", Kind: status.Clone, Children: []*status.Resource{down}}
+	r := &Result{Reasons: []report.Reason{{Kind: report.CauseThreshold, Resource: "dbs", Node: "a", Amount: -cib.Infinity}},
+		Status: &status.Cluster{Resources: []*status.Resource{clone}, Failures: []status.Failure{{Resource: "db", Node: "a", Task: "start", RCText: "error"}}}}
+	if notes := WhyNot(r); len(notes) != 1 || notes[0].Text != "not running: a: start failed: error" {
+		t.Errorf("without a running instance: %v", notes)
+	}
+	clone.Children = append(clone.Children, &status.Resource{ID: "db:1", BaseID: "db", Kind: status.Primitive, Places: []status.Place{{Node: "b"}}})
+	if notes := WhyNot(r); len(notes) != 0 {
+		t.Errorf("with a running instance: %v", notes)
+	}
+}
