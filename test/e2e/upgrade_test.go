@@ -106,17 +106,14 @@ type upgradeRig struct {
 
 // openUpgrade returns a cluster that runs the package of the previous build.
 func openUpgrade(t *testing.T) *upgradeRig {
-	tree := t.TempDir()
-	runHere(t, "../..", "sh", "-c", `git archive "$0" | tar -x -C "$1" && test -e "$1/go.mod"`, previousBuild, tree)
-	old := filepath.Join(tree, "mainstay")
-	runHere(t, tree, "env", "CGO_ENABLED=0", "go", "build", "-trimpath", "-ldflags", "-s -w -X main.version="+previousBuild, "-o", old, "./cmd/mainstay")
+	tree, old := buildCommit(t, previousBuild)
 	g := &upgradeRig{rig: &rig{ctx: context.Background(),
 		Room: openIn(t, *dir+"-upgrade", playground.Options{Binary: old, Nodes: 4, Plain: true, Systemd: true})}}
 	g.buildPackages(t, tree, old)
 	for _, node := range g.Nodes() {
 		g.sh(t, node, "%s", g.install("old"))
-		g.put(t, node, "/usr/lib/ocf/resource.d/test/owner", source(t, "test/e2e/testdata/owner"))
-		g.sh(t, node, `chmod +x /usr/lib/ocf/resource.d/test/owner; mkdir -p %s; sed -n 's/ node/ ring-/p' /etc/hosts | tee -a /etc/hosts`, ownerDir)
+		g.installOwnerAgent(t, node)
+		g.sh(t, node, `sed -n 's/ node/ ring-/p' /etc/hosts | tee -a /etc/hosts`)
 		g.cluster(t, upgradeLimit, "all nodes to be online", func(s *ops.Status) bool { return allOnline(s) && calm(s) })
 	}
 	if err := g.StopDaemon("node4"); err != nil {
@@ -147,6 +144,20 @@ func openUpgrade(t *testing.T) *upgradeRig {
 	return g
 }
 
+// buildCommit returns the sources and the program of a commit in the Git history.
+func buildCommit(t *testing.T, commit string) (tree, program string) {
+	tree = t.TempDir()
+	runHere(t, "../..", "sh", "-c", `git archive "$0" | tar -x -C "$1" && test -e "$1/go.mod"`, commit, tree)
+	program = filepath.Join(tree, "mainstay")
+	runHere(t, tree, "env", "CGO_ENABLED=0", "go", "build", "-trimpath", "-ldflags", "-s -w -X main.version="+commit, "-o", program, "./cmd/mainstay")
+	return tree, program
+}
+
+func (g *upgradeRig) installOwnerAgent(t *testing.T, node string) {
+	g.put(t, node, "/usr/lib/ocf/resource.d/test/owner", source(t, "test/e2e/testdata/owner"))
+	g.sh(t, node, "chmod +x /usr/lib/ocf/resource.d/test/owner; mkdir -p %s", ownerDir)
+}
+
 func runHere(t *testing.T, dir string, args ...string) string {
 	t.Helper()
 	c := exec.Command(args[0], args[1:]...)
@@ -161,21 +172,33 @@ func runHere(t *testing.T, dir string, args ...string) string {
 // buildPackages puts the packages old, new and broken on the shared storage. The daemon of the
 // last one exits at once.
 func (g *upgradeRig) buildPackages(t *testing.T, tree, old string) {
-	san, broken := filepath.Join(g.Dir(), "san"), filepath.Join(t.TempDir(), "mainstay")
+	broken := filepath.Join(t.TempDir(), "mainstay")
 	const wrapper = "#!/bin/bash\n[ \"$1\" != run ] || { echo this build cannot start >&2; exit 1; }\nexec -a \"$0\" /srv/san/mainstay \"$@\"\n"
 	if err := os.WriteFile(broken, []byte(wrapper), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	current := filepath.Join(san, "mainstay")
-	runHere(t, ".", "cp", build(t), current)
-	for i, p := range []struct{ name, tree, program, tool string }{{"old", tree, old, old}, {"broken", "../..", broken, current}, {"new", "../..", current, current}} {
-		runHere(t, p.tree, "sh", "-ec", `file=$(TOOL=$1 packaging/deb/build "$0" "$2" "$3"); mv "$file" "$3/$4.deb"`, p.program, p.tool, fmt.Sprintf("v%d.0", i+1), san, p.name)
-	}
+	current := g.buildNewPackage(t)
+	g.buildPackage(t, "old", previousBuild, tree, old, old)
+	g.buildPackage(t, "broken", "0.0.1", "../..", broken, current)
+}
+
+// buildNewPackage puts the program under test and its package, new, on the shared storage.
+func (g *upgradeRig) buildNewPackage(t *testing.T) (program string) {
+	program = filepath.Join(g.Dir(), "san", "mainstay")
+	runHere(t, ".", "cp", build(t), program)
+	g.buildPackage(t, "new", strings.TrimSpace(source(t, "VERSION")), "../..", program, program)
+	return program
+}
+
+// buildPackage packages a program with the scripts of a source tree. They run tool to generate files.
+func (g *upgradeRig) buildPackage(t *testing.T, name, version, tree, program, tool string) {
+	runHere(t, tree, "sh", "-ec", `file=$(TOOL=$1 packaging/deb/build "$0" "$2" "$3"); mv "$file" "$3/$4.deb"`,
+		program, tool, version, filepath.Join(g.Dir(), "san"), name)
 }
 
 // install returns the command that installs a package. It skips the slow index of manual pages.
 func (*upgradeRig) install(name string) string {
-	return "rm -f /var/lib/man-db/auto-update; DEBIAN_FRONTEND=noninteractive dpkg --force-unsafe-io -i /srv/san/" + name + ".deb"
+	return "rm -f /var/lib/man-db/auto-update; DEBIAN_FRONTEND=noninteractive dpkg --refuse-downgrade --force-unsafe-io -i /srv/san/" + name + ".deb"
 }
 
 // removeHosts leaves the names with a prefix to a name server that does not answer.
