@@ -412,7 +412,7 @@ soak-links: build ## Check for false failure detection under loss, delay and loa
 ARCHES ?= amd64 arm64
 PREFIX ?= /usr/local
 
-.PHONY: console package install
+.PHONY: console docs package release install
 
 console: ## Rebuild the web console's bundle; commit the result
 	go test -count=1 ./internal/console/ui -write
@@ -424,6 +424,14 @@ package: build ## Build Debian and RPM packages in bin/ for ARCHES="amd64 arm64"
 	  TOOL=bin/mainstay packaging/rpm/build bin/$$arch/mainstay "$(VERSION)" bin $$arch; done; \
 	  packaging/deb/standalone/build "$(VERSION)" bin
 	@if command -v lintian >/dev/null; then echo "== lintian"; lintian --allow-root --fail-on error bin/*.deb; fi
+
+release: ## Build reproducible packages, tarballs, bills of materials and checksums in bin/release; KEY=id signs them
+	@.ci/deps jq $(if $(KEY),gnupg)
+	@packaging/release $(if $(KEY),'$(KEY)')
+
+docs: ## Build the manual as an offline site in bin/site
+	@.ci/deps @docs
+	@.ci/build-docs
 
 install: build ## Install the program, units, manual pages and completions: DESTDIR=dir PREFIX=/usr/local
 	packaging/install bin/mainstay "$(DESTDIR)" "$(PREFIX)"
