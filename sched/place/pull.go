@@ -84,7 +84,9 @@ func (p *Placer) shiftsOf(x pull, target *model.Resource, first, count int) (lis
 
 // weighted is a score times a factor, rounded. A score that would vanish counts one point.
 func weighted(score int, factor float64) int {
-	f := factor * float64(score)
+	// The conversion keeps the compiler from fusing this product with the sum below, which would
+	// round differently on arm64.
+	f := float64(factor * float64(score))
 	if n := int(f + math.Copysign(0.5, f)); n != 0 {
 		return max(-cib.Infinity, min(cib.Infinity, n))
 	}
