@@ -57,6 +57,9 @@ func TestSimPlaysParts(t *testing.T) {
 
 // A search tells the faults of all its seeds.
 func TestSimCounts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short: simulates four random histories")
+	}
 	out, code := simulated(t, "--seeds", "4", "--from", "10")
 	for _, want := range []string{"4 runs, ", "what struck: ", "; never: ", "wishes: standby ", "clusters with: "} {
 		if code != face.OK || !strings.Contains(out, want) {

@@ -20,6 +20,9 @@ func TestHouse(t *testing.T) {
 		t.Run(r.Name, func(t *testing.T) { report(t, r.Check(m)) })
 	}
 	t.Run("typed", func(t *testing.T) {
+		if testing.Short() {
+			t.Skip("too slow for -short: type-checks the whole module; run make lint")
+		}
 		exports, err := Exports(root)
 		if err != nil {
 			t.Fatal(err)

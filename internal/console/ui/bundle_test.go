@@ -28,6 +28,9 @@ const (
 // The entry points main.tsx and pages.ts share all code of the first screen, so esbuild puts it
 // into one chunk, app.js, which index.html loads directly.
 func TestBundle(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short: downloads and compiles esbuild")
+	}
 	made := t.TempDir()
 	build := exec.Command("go", "tool", "-modfile=../../../tools.mod", "esbuild",
 		"main.tsx", "pages/pages.ts", "layout.ts", "german/german.ts", "index.html", "icon.svg", "vendor/licences.txt", "--outdir="+made, "--entry-names=[name]",

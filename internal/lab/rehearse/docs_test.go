@@ -55,6 +55,9 @@ func TestManual(t *testing.T) {
 
 // Every example starts all of its resources, and the manual lists the results of its rehearsal.
 func TestManualOnExamples(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short: rehearses every example")
+	}
 	data, err := os.ReadFile("../../../docs/rehearse.md")
 	if err != nil {
 		t.Fatal(err)

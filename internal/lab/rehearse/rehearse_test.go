@@ -233,6 +233,9 @@ location here db 100: n1
 // The result of a row does not depend on the rows before it, nor on how many
 // clusters play.
 func TestRowsStandAlone(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short: repeats a whole rehearsal")
+	}
 	s := subject(t, three, Machines{})
 	run := func(workers int, only []Case) []*Row {
 		rep, err := Run(t.Context(), s, Options{Seed: 3, Phases: []Phase{Idle}, Workers: workers, Only: only})

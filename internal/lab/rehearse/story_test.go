@@ -62,6 +62,9 @@ func levels(rep *Report) string {
 //	crm [phases=(…)]                        crm text
 func TestStories(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
+		if testing.Short() && filepath.Base(path) == "examples.txt" {
+			t.Skip("too slow for -short: rehearses every fault of large configurations")
+		}
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			text := d.Input
 			if d.Cmd == "example" {

@@ -245,7 +245,7 @@ func TestSimFound(t *testing.T) {
 		{832000077, 832000000, drawn, "a frozen partition started the services of a leaving remote node that it could neither reach nor fence",
 			[]int{2, 3, 4, 6}, "link1 p0 c-p2-p0 o-u3-p0 l-u3 +stonith-enabled +dc-deadtime +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 	} {
-		if testing.Short() && i%5 != 0 {
+		if testing.Short() && i%20 != 0 {
 			continue
 		}
 		p := Usual(x.like)

@@ -8,6 +8,9 @@ import (
 // The coordinator dies at every point of what a change and a move make it do: before
 // each effect of each kind. Acknowledged changes stay, and all laws hold.
 func TestSimEveryStep(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short: simulates 40 clusters")
+	}
 	for _, kind := range []Kind{DaemonMid, PowerMid} {
 		for _, effect := range []string{doesPacket, doesWrite, doesAgent, doesAnswer} {
 			died := 0

@@ -44,6 +44,9 @@ func lying(seed uint64) Scenario {
 // A finding is reduced to the steps and the parts of the cluster that it needs,
 // and these bring it again.
 func TestMinimise(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short: replays a history for each of its steps and parts")
+	}
 	s := liar(t)
 	want, parts := s.Play().cause(), s.Parts()
 	told := 0

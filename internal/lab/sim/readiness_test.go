@@ -32,6 +32,9 @@ var clusters = flag.Uint64("clusters", 40, "how many generated clusters TestSimR
 // of a node, and compares what happens with the prediction.
 func TestSimReadiness(t *testing.T) {
 	first, count := *from, *clusters
+	if testing.Short() {
+		count = min(count, 5)
+	}
 	if *seed != 0 {
 		first, count = *seed, 1
 	}

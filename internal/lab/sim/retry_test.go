@@ -75,6 +75,9 @@ func TestSimNoRest(t *testing.T) {
 // In this cluster p7 draws the promoted role of p1 to one node while it runs, and to another
 // while it is stopped for that. Stickiness does not count for a role.
 func TestSimNoRestHoldsThePromotedRole(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short: simulates three transition loops")
+	}
 	const seed = 818009554
 	s := Draw(seed, Usual(seed)).Only([]int{5})
 	s.Options.Tolerance = 0

@@ -19,6 +19,14 @@ var (
 	logs  = flag.Bool("log", false, "show what the daemons log in the story")
 )
 
+// seedCount returns how many seeds a test runs.
+func seedCount() uint64 {
+	if testing.Short() {
+		return 1
+	}
+	return *seeds
+}
+
 // eachSeed runs a test for the wanted seeds until one fails.
 func eachSeed(t *testing.T, test func(t *testing.T, seed uint64)) {
 	t.Helper()
@@ -26,11 +34,7 @@ func eachSeed(t *testing.T, test func(t *testing.T, seed uint64)) {
 		test(t, *seed)
 		return
 	}
-	count := *seeds
-	if testing.Short() {
-		count = 1
-	}
-	for s := *from; s < *from+count && !t.Failed(); s++ {
+	for s := *from; s < *from+seedCount() && !t.Failed(); s++ {
 		test(t, s)
 	}
 }
@@ -177,12 +181,13 @@ func TestSimSameSeedSameHistory(t *testing.T) {
 
 // hashes plays the wanted seeds, so many at once, and returns what became of each.
 func hashes(atOnce int) []string {
-	out := make([]string, *seeds)
+	count := seedCount()
+	out := make([]string, count)
 	var next atomic.Uint64
 	var wg sync.WaitGroup
 	for range atOnce {
 		wg.Go(func() {
-			for i := next.Add(1) - 1; i < *seeds; i = next.Add(1) - 1 {
+			for i := next.Add(1) - 1; i < count; i = next.Add(1) - 1 {
 				seed := *from + i
 				out[i] = Draw(seed, Usual(seed)).Play().Hash
 			}

@@ -152,6 +152,9 @@ func TestDeviceChecksAreFewAndNeverOverlap(t *testing.T) {
 
 // A result from before the device broke must not vouch for it until the next regular check.
 func TestFailureElsewhereInvalidatesAPassedCheck(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short: polls the findings until the next periodic check")
+	}
 	synctest.Test(t, func(t *testing.T) {
 		c := startCluster(t)
 		sleep(t.Context(), time.Minute, nil)

@@ -219,6 +219,9 @@ func TestTruncationAndBitFlips(t *testing.T) {
 	good := must(smallArchive().Encode())(t)
 	want := must(Decode(bytes.NewReader(good)))(t)
 	for i := range good {
+		if testing.Short() && i%11 != 0 {
+			continue
+		}
 		if _, err := Decode(bytes.NewReader(good[:i])); err == nil {
 			t.Fatalf("the first %d of %d bytes were accepted", i, len(good))
 		}

@@ -196,6 +196,9 @@ func (m *model) finish(target cutover.Manager, maintenance bool) {
 // TestInterruptions interrupts a command at every request, interrupts a second command in either
 // direction at every request, and then finishes in either direction.
 func TestInterruptions(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short: repeats the migration for each of its steps")
+	}
 	t.Run("members", func(t *testing.T) { interruptEverywhere(t, 38, false) })
 	t.Run("remote", func(t *testing.T) { interruptEverywhere(t, 54, true) })
 }
