@@ -15,7 +15,7 @@ export CGO_ENABLED ?= 0
 export GOFLAGS += -trimpath
 
 VERSION := $(file <VERSION)
-LDFLAGS := -s -w -X main.version=$(VERSION)
+LDFLAGS := -s -w -X main.version=$(shell packaging/describe)
 PROGRAM := $(CURDIR)/bin/mainstay
 SUDO    := $(if $(filter 0,$(shell id -u)),,sudo)
 # CI replaces this with .ci/go-test, which records the results.
@@ -45,13 +45,14 @@ test: build ## Run the unit tests and a short end-to-end suite; FULL=1 uses all 
 	@.ci/deps @test $(if $(FULL),@peers)
 	@$(MAKE) unit $(if $(FULL),,SHORT=1)
 	@echo "== end-to-end tests"
+	@.ci/progress go test -c -o /dev/null -vet=off -tags e2e ./test/e2e
 	$(call e2e,e2e,20m,quick) $(if $(FULL),,-test.short)
 	@echo "== the tests passed$(if $(FULL),,; make test-all runs everything that CI runs)"
 
 build: ## Build bin/mainstay, a static binary
 	@echo "== build"
 	@.ci/deps
-	go build -ldflags '$(LDFLAGS)' -o bin/mainstay ./cmd/mainstay
+	@.ci/progress go build -ldflags '$(LDFLAGS)' -o bin/mainstay ./cmd/mainstay
 
 deps: ## Install all Debian packages and Go modules that CI needs
 	@.ci/deps @ci
@@ -110,13 +111,15 @@ RACE_PACKAGES = $(shell go list ./internal/... | grep -Ev '/internal/(check/(lin
 PEER_TESTS    = AsThePeer|AsTheInstalledAgent|TestTester
 # The packages with story tests, which accept -rewrite.
 STORIES       = $(shell grep -rlE --include='*_test.go' 'cockroachdb/datadriven|face/facetest' . | xargs -r -n1 dirname | sort -u)
+# The extra package uses the time that others spend waiting, and a larger heap saves collections.
+SHORT_TEST    = GOGC=400 .ci/progress go test -short -p $$(($$(nproc) + 1))
 FUZZTIME     ?= 10s
 
 .PHONY: unit story race fuzz
 
-unit: ## Run the unit, story and simulation tests and the lint; SHORT=1 uses fewer seeds
+unit: ## Run the unit, story and simulation tests and the lint; SHORT=1 omits the slowest
 	@echo "== unit tests"
-	$(GOTEST) -vet=off -timeout 25m $(if $(SHORT),-short) ./...
+	@$(if $(SHORT),$(SHORT_TEST),$(GOTEST)) -vet=off -timeout 25m ./...
 
 story: ## Run the story tests; REWRITE=1 updates their expected output (review the diff)
 	$(GOTEST) $(STORIES) $(if $(REWRITE),-rewrite)
@@ -126,7 +129,7 @@ race: ## Run the packages that do I/O under the race detector
 	CGO_ENABLED=1 $(GOTEST) -race -vet=off -timeout 25m -skip '$(PEER_TESTS)' $(RACE_PACKAGES)
 
 fuzz: ## Run each fuzz target for FUZZTIME=10s
-	@set -e; for dir in $$(grep -rl --include='*_test.go' '^func Fuzz' . | xargs -n1 dirname | sort -u); do \
+	@set -e; for dir in $$(grep -rl --exclude-dir=.go --include='*_test.go' '^func Fuzz' . | xargs -n1 dirname | sort -u); do \
 	  for target in $$(sed -n 's/^func \(Fuzz[A-Za-z0-9_]*\).*/\1/p' $$dir/*_test.go); do \
 	    echo "== $$dir $$target"; go test -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) $$dir; \
 	  done; done
@@ -418,11 +421,7 @@ console: ## Rebuild the web console's bundle; commit the result
 	go test -count=1 ./internal/console/ui -write
 
 package: build ## Build Debian and RPM packages in bin/ for ARCHES="amd64 arm64" (needs dpkg-deb)
-	@rm -f bin/*.deb bin/*.rpm; export SOURCE_DATE_EPOCH=$$(git log -1 --format=%ct 2>/dev/null || date +%s); set -e; for arch in $(ARCHES); do \
-	  GOARCH=$$arch go build -ldflags '$(LDFLAGS)' -o bin/$$arch/mainstay ./cmd/mainstay; \
-	  TOOL=bin/mainstay packaging/deb/build bin/$$arch/mainstay "$(VERSION)" bin $$arch; \
-	  TOOL=bin/mainstay packaging/rpm/build bin/$$arch/mainstay "$(VERSION)" bin $$arch; done; \
-	  packaging/deb/standalone/build "$(VERSION)" bin
+	@rm -f bin/*.deb bin/*.rpm; packaging/build bin $(ARCHES)
 	@if command -v lintian >/dev/null; then echo "== lintian"; lintian --allow-root --fail-on error bin/*.deb; fi
 
 release: ## Build reproducible packages, tarballs, bills of materials and checksums in bin/release; KEY=id signs them
