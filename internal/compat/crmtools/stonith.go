@@ -344,7 +344,7 @@ func (o *fencingOptions) failed(what string, err error) error {
 	}
 	var p *ops.Problem
 	why := message(err)
-	if errors.As(err, &p) && p.Kind == ops.NotFound {
+	if errors.As(err, &p) && p.Kind == ops.NotFound || strings.HasSuffix(why, "no fence device is configured for "+o.arg) {
 		why = "No such device"
 	}
 	if o.xml() {
