@@ -3,6 +3,8 @@
 [ -L /usr/sbin/crm_mon ] && ln -sf /etc/mainstay/cluster.conf /etc/corosync/corosync.conf
 cat >/tmp/commands
 rm -f /var/lib/pacemaker/cib/shadow.*
+# crmsh would start this viewer on a host that has Graphviz.
+rm -f /usr/bin/dotty
 for i in $(seq 120); do
     [ "$(crm_mon -1 2>/dev/null | grep -c 'Online: \[ node1 node2 node3 \]')" = 1 ] && break
     sleep 0.5
