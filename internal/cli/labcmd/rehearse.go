@@ -84,7 +84,7 @@ func (a *app) rehearseCommand() *cobra.Command {
 	f.DurationVar(&o.boot, "boot", rehearse.UsualBoot, "time from a node's reboot until its daemon runs again")
 	f.IntVar(&o.run.Alike, "alike", rehearse.DefaultAlike, "number of resources to test with each fault, among resources that differ only in name; 0 for all of them")
 	f.Uint64Var(&o.run.Seed, "seed", 1, "random seed")
-	f.IntVar(&o.run.Workers, "jobs", runtime.GOMAXPROCS(0), "number of simulations to run in parallel")
+	f.IntVar(&o.run.Workers, "jobs", runtime.GOMAXPROCS(0), "number of simulations to run in parallel; the default is the number of CPUs")
 	f.StringSliceVar(&o.failOn, "fail-on", nil, "exit with 1 if a scenario meets one of these conditions: outage>TIME, fenced, red, or a kind of finding")
 	f.StringArrayVar(&o.only, "only", nil, "run only this scenario, such as stop:db@idle; can be repeated")
 	f.StringVar(&o.explain, "explain", "", "run only this scenario and print its timeline")
