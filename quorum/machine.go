@@ -64,7 +64,7 @@ func New(cfg Config) *Machine {
 func (m *Machine) Step(now time.Duration, in Input) []Effect {
 	m.now = max(m.now, now)
 	m.out = m.out[:0]
-	tell, order := false, false
+	tell := false
 	switch in := in.(type) {
 	case View:
 		m.onView(in)
@@ -101,7 +101,7 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 	case Leave:
 		m.leaving = true
 	case Configure:
-		order = m.onConfigure(in.Config)
+		m.onConfigure(in.Config)
 	}
 	if m.windowAt != 0 && m.now >= m.windowAt {
 		m.windowEnds()
@@ -109,7 +109,7 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 	if tell {
 		m.told = Peer{}
 	}
-	m.recount(order)
+	m.recount(false)
 	return m.out
 }
 
@@ -269,11 +269,9 @@ func (m *Machine) onHeard(p Peer) {
 	}
 }
 
-// onConfigure takes what can change at run time. It reports whether the other members must
-// adopt the resulting expected votes.
-func (m *Machine) onConfigure(c Config) (order bool) {
+// onConfigure takes what can change at run time.
+func (m *Machine) onConfigure(c Config) {
 	before := m.cfg.configuredExpected()
-	extra := m.voter(m.cfg.Self).votes - m.cfg.configuredVotes(m.cfg.Self)
 	c = c.resolve()
 	m.cfg.Nodes, m.cfg.Votes, m.cfg.TwoNode, m.cfg.ExpectedVotes = c.Nodes, c.Votes, c.TwoNode, c.ExpectedVotes
 	if c.Device == m.cfg.Device || !m.cfg.AutoTieBreaker && !m.cfg.LastManStanding && !m.cfg.TwoNode {
@@ -288,13 +286,5 @@ func (m *Machine) onConfigure(c Config) (order bool) {
 	}
 	if after := m.cfg.configuredExpected(); after != before {
 		m.expected, m.former = after, before
-		return false
 	}
-	if extra <= 0 || m.expected <= before || m.cfg.ExpectedTracking {
-		return false
-	}
-	// The votes that this node got at run time are gone. If they were still expected, a complete
-	// cluster could lose quorum. Subtracting them from both counts never makes a minority quorate.
-	m.expected = max(m.expected-extra, before)
-	return true
 }
