@@ -212,8 +212,9 @@ ROUNDS ?= 3
 select = '$(or $(E2E),^($(shell .ci/list .ci/suites $(or $(SUITE),$1) | sed 's,.*/,,' | paste -sd '|'))$$)'
 # $(call as_root,TAGS,TIMEOUT) starts the go test command for a package that needs root.
 as_root = $(GOTEST) $(if $(SUDO),-exec $(SUDO)) -tags $(subst $(space),$(comma),$1) -vet=off -count=1 -timeout $2 -v
-# $(call e2e,TAGS,TIMEOUT,SUITES) runs suites of test/e2e. TESTFLAGS passes further flags to them.
-e2e = @$(call as_root,$1,$2) -run $(call select,$3) ./test/e2e -program $(PROGRAM) -engine $(ENGINE) $(TESTFLAGS)
+# $(call e2e,TAGS,TIMEOUT,SUITES) runs suites of test/e2e. PLAYGROUND is the directory for their
+# nodes, and TESTFLAGS passes further flags.
+e2e = @$(call as_root,$1,$2) -run $(call select,$3) ./test/e2e -program $(PROGRAM) -engine $(ENGINE) $(if $(PLAYGROUND),-dir $(PLAYGROUND)) $(TESTFLAGS)
 
 .PHONY: e2e sites shells record-shells browser machines colo cloud openstack openstack-root openstack-debian12 ordeal
 
@@ -277,7 +278,7 @@ machines: build ## Test DRBD, GFS2, watchdogs and SBD in QEMU, then run make col
 
 colo: build bin/kernel ## Test that a COLO guest survives DEATHS=n host failures and other faults (20 minutes)
 	@.ci/deps $(if $(filter colo,$(SUITE)),@colo,@colo-nova)
-	$(if $(SUITE),,$(GOTEST) -count=1 -timeout 24h -run '^TestGuest(Survives|HasOneSurvivor)$$' ./internal/lab/sim -seeds $(SEEDS) $(if $(SEED),-seed $(SEED)))
+	$(if $(filter-out colo-long,$(SUITE)),,$(GOTEST) -count=1 -timeout 24h -run '^TestGuest(Survives|HasOneSurvivor)$$' ./internal/lab/sim -seeds $(SEEDS) $(if $(SEED),-seed $(SEED)))
 	$(call e2e,e2e colo,2h,colo colo-long) -kernel $(CURDIR)/bin/kernel -deaths $(DEATHS)
 
 cloud: build ## Measure what faults cost the clients of Keystone and Glance: FAULTS=pattern ROUNDS=n
@@ -408,6 +409,7 @@ bench-rehearse: build ## Time a rehearsal of all single faults with 16 nodes and
 	./bench/rehearse bin/mainstay --phases idle
 
 soak-links: build ## Check for false failure detection under loss, delay and load for MINUTES=n (needs root)
+	@.ci/deps python3 iproute2 iptables procps
 	bench/false-alarms --minutes $(MINUTES)
 
 ##@ Packaging

@@ -25,7 +25,7 @@ func newRepository(t *testing.T, second string) repository {
 		t.Fatal(err)
 	}
 	r := repository{t, t.TempDir()}
-	r.succeeds("mkdir .ci bin; echo /bin/ >.gitignore", "")
+	r.succeeds("mkdir .ci bin; echo /bin/ >.gitignore; echo '$(CUTS) $(CASES)' >Makefile", "")
 	stages := "# comment\n\none check echo one >>bin/ran\ntwo check echo two >>bin/ran; " + second + "\nthree bench echo three >>bin/ran\n"
 	for name, text := range map[string][]byte{"release-check": script, "release-stages": []byte(stages)} {
 		if err := os.WriteFile(filepath.Join(r.dir, ".ci", name), text, 0o644); err != nil {
@@ -79,6 +79,18 @@ func TestFailureIsNotRetriedOrKept(t *testing.T) {
 	r.ran("one two three")
 	r.fails("touch fix; commit; gate --keep 'it is fixed' two", "has not passed")
 	r.succeeds("gate", "has passed all")
+}
+
+func TestPassAfterFailureDoesNotQualify(t *testing.T) {
+	r := newRepository(t, "! mkdir bin/once")
+	r.fails("gate two", "two: FAILED")
+	r.fails("gate two", "two: FLAKY")
+	r.fails("gate two", "two: FLAKY")
+	r.succeeds("ls bin/release-check/*/log | wc -l", "3")
+}
+
+func TestParametersCannotWeakenStage(t *testing.T) {
+	newRepository(t, `echo "[$CUTS,$CASES]"`).succeeds("CUTS=1 CASES=dir gate two", "[,dir]")
 }
 
 func TestInterruptedRunResumes(t *testing.T) {
