@@ -116,11 +116,19 @@ func (o simOptions) check(said func(string) bool) error {
 
 // sameBuild refuses a finding of another build: it is a different history here.
 func (a *app) sameBuild(commit string) error {
-	if commit == "" || commit == a.Version || strings.HasPrefix(a.Version, commit) || strings.HasSuffix(a.Version, "-g"+commit) {
+	if commit = commitOf(commit); strings.HasPrefix(commitOf(a.Version), commit) || strings.HasSuffix(a.Version, "-g"+commit) {
 		return nil
 	}
 	return face.Failf(face.Usage, "this is build %s, but the seed was found with %s, where it produces a different run\n"+
 		"  remedy: git checkout %s && make build, or omit --commit to run the seed with this build", a.Version, commit, commit)
+}
+
+// commitOf returns the commit in a version such as 0.1.0+722d603.dirty, and any other text as it is.
+func commitOf(version string) string {
+	if _, build, ok := strings.Cut(version, "+"); ok {
+		return strings.TrimSuffix(build, ".dirty")
+	}
+	return version
 }
 
 // replay is the line that plays a scenario again.
