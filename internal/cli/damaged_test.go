@@ -272,6 +272,9 @@ func (d damage) apply(root *cib.Elem, selects func(*cib.Elem) bool) *cib.Elem {
 // TestDamagedCIB runs the recorded command lines on files in which all elements of one name have
 // the same damage.
 func TestDamagedCIB(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short")
+	}
 	b, all := newCIBBench(t), damages()
 	t.Chdir(t.TempDir())
 	names := map[string]bool{}
@@ -359,6 +362,9 @@ func TestScopedCIBFileIsRefused(t *testing.T) {
 
 // A document without a schema may lack its configuration, so every command must cope with that.
 func TestBareCIB(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short")
+	}
 	b := newCIBBench(t)
 	t.Chdir(t.TempDir())
 	bare := cib.New("cib", cib.Attr{Name: "validate-with", Value: "none"})

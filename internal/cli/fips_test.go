@@ -16,6 +16,9 @@ import (
 // In FIPS 140-only mode, the golden tests pass, and a daemon that needs another algorithm exits
 // with the code after which its unit stays down. The mode is fixed when a process starts.
 func TestFIPSOnly(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short")
+	}
 	if !fips140.Enforced() {
 		again := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^(TestFIPSOnly|TestStories)$")
 		again.Env = append(os.Environ(), "GODEBUG=fips140=only")

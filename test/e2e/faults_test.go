@@ -20,7 +20,7 @@ func TestFaults(t *testing.T) {
 	}{
 		{"services run", servicesRun, true},
 		{"power cut of the owner of the address", cutOwner, true},
-		{"power cut of the coordinator", cutCoordinator, true},
+		{"power cut of the coordinator", cutCoordinator, false},
 		{"power cut of a node that runs neither", cutBystander, false},
 		{"power cut of two nodes at once", cutTwo, false},
 		{"power cut of all", cutAll, true},

@@ -458,6 +458,9 @@ func BenchmarkRejectUnknown(b *testing.B) {
 // TestLinkBreaksWhileKeysRotate: a link to a node breaks when that node has shown a
 // younger key just now. Packets sent to all under both keys before reach it once.
 func TestLinkBreaksWhileKeysRotate(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short")
+	}
 	young := []byte("a younger key of thirty-two byte")
 	for after := time.Duration(0); after < 400*time.Millisecond; after += 10 * time.Millisecond {
 		l := newLab(t, 38, 3, 2, nil)

@@ -122,6 +122,9 @@ func TestMeasuringBeginsAtRunTime(t *testing.T) {
 // TestPausesAreNoFalseAlarm draws pauses of up to 300 ms, rare or frequent, on networks
 // that lose packets and are slow.
 func TestPausesAreNoFalseAlarm(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short")
+	}
 	for seed := range uint64(12) {
 		l := measuredLab(t, seed, 2+int(seed%3), 1+int(seed%2))
 		l.loss = []float64{0, 0, 0.01, 0.05}[l.rng.IntN(4)]

@@ -125,6 +125,9 @@ func soakSeeds(t *testing.T) uint64 {
 // TestSoak: whatever breaks, nothing comes twice or from nowhere, nobody who can
 // be reached is given up, and when all is mended all is well within bounded time.
 func TestSoak(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short")
+	}
 	for seed := range soakSeeds(t) {
 		s := newSoak(t, seed)
 		s.run(time.Second)

@@ -99,6 +99,9 @@ func (x *notifyTrial) wantAnnounced(together bool, stopped ...string) {
 }
 
 func TestPostNotificationsSurviveDepartures(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short")
+	}
 	for _, c := range []struct {
 		name string
 		play func(*notifyTrial)

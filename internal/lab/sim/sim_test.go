@@ -164,6 +164,9 @@ func TestSimDaemonIsNotTheService(t *testing.T) {
 // a history is depends on its seed alone, not on how this process is scheduled. With
 // -once it only tells what the histories are, for other processes to compare.
 func TestSimSameSeedSameHistory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short")
+	}
 	first := hashes(1)
 	if !*once {
 		again := hashes(4)

@@ -218,6 +218,9 @@ func serveAdmin(t *testing.T, c *controller, reply string) (commands chan string
 }
 
 func TestDrainNeverFailsAStop(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short")
+	}
 	if !isolate(t) {
 		return
 	}

@@ -106,6 +106,9 @@ func TestDocuments(t *testing.T) {
 
 // The agents do what ocf-tester of resource-agents expects of any.
 func TestTester(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short")
+	}
 	need.Programs(t, "ocf-tester", "xmllint")
 	root := install(t)
 	server := httptest.NewServer(http.NotFoundHandler())
