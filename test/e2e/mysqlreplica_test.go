@@ -181,7 +181,12 @@ func TestFuelReplication(t *testing.T) {
 	g.cutPower(t, primary)
 	g.restorePower(t, replicas...)
 	g.cluster(t, replicaLimit, "two replicas", func(s *ops.Status) bool { return calm(s) && roles("db", 0, 2)(s) })
-	g.during(t, 8*time.Second, "no replica is promoted", func() bool { return roles("db", 0, 2)(g.look(t)) })
+	g.during(t, 8*time.Second, "no replica is promoted", func() bool {
+		s := g.look(t)
+		// The first monitors may belong to a later transition.
+		s.Cluster.Each(func(r *status.Resource) { r.Pending = strings.TrimPrefix(r.Pending, "Monitoring") })
+		return roles("db", 0, 2)(s)
+	})
 	g.restorePower(t, primary)
 	primary, replicas = g.awaitReplicas(t, 2)
 	has("1,2,4,5,6", g.Nodes()...)

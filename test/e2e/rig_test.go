@@ -154,8 +154,8 @@ func openIn(t *testing.T, dir string, o playground.Options) *playground.Room {
 func keepLogs(t *testing.T, r *playground.Room) {
 	to := filepath.Join(os.TempDir(), "mainstay-e2e-logs", t.Name(), filepath.Base(r.Dir()))
 	for _, n := range r.Nodes() {
-		for _, what := range []string{"log", "lib"} {
-			from := filepath.Join(r.Dir(), n, "upper/root/var", what, "mainstay")
+		for what, path := range map[string]string{"log": "log/mainstay", "lib": "lib/mainstay", "system": "log"} {
+			from := filepath.Join(r.Dir(), n, "upper/root/var", path)
 			if err := os.MkdirAll(filepath.Join(to, n, what), 0o755); err != nil {
 				t.Log(err)
 				return
