@@ -52,7 +52,7 @@ func (b *builder) build(root *section) {
 	b.c.Quorum = Quorum{Provider: "corosync_votequorum", Window: 10 * time.Second}
 	for _, e := range root.keys {
 		if e.name == "compatibility" {
-			b.say(e.line, Info, e.name, "you can remove it", "not needed: there is only one protocol version")
+			b.say(e.line, Info, e.name, removeAfterCorosync, "not needed: there is only one protocol version")
 			continue
 		}
 		b.say(e.line, Warning, e.name, "move it into the appropriate section", "a key outside a section is ignored")
@@ -75,7 +75,7 @@ func (b *builder) build(root *section) {
 			b.watchdog(s)
 		default:
 			if why, ok := retired[s.name]; ok {
-				b.say(s.line, Info, s.name, "you can remove it", "not needed: %s", why)
+				b.say(s.line, Info, s.name, removeAfterCorosync, "not needed: %s", why)
 				continue
 			}
 			sev := Warning

@@ -17,7 +17,7 @@ func AddNode(text []byte, n Node) ([]byte, error) {
 		return nil, fmt.Errorf("the current configuration has errors: %v", problems)
 	}
 	if n.Addrs = c.OnLinks(n.Addrs); n.Addrs == nil {
-		return nil, fmt.Errorf("node %s needs one address for each link; the cluster has %d links", n.Name, len(c.LinkNumbers()))
+		return nil, fmt.Errorf("node %s needs one address for each link; the cluster has %s", n.Name, c.formatLinkCount())
 	}
 	for _, have := range c.Nodes {
 		if have.Name == n.Name && have.ID == n.ID && slices.Equal(have.Addrs, n.Addrs) {
@@ -73,7 +73,7 @@ func SetAddress(text []byte, name string, addrs []string) ([]byte, error) {
 	}
 	to := c.OnLinks(addrs)
 	if to == nil {
-		return nil, fmt.Errorf("node %s needs one address for each link; the cluster has %d links", name, len(c.LinkNumbers()))
+		return nil, fmt.Errorf("node %s needs one address for each link; the cluster has %s", name, c.formatLinkCount())
 	}
 	lines, nodes := nodesIn(text)
 	for _, n := range nodes {
@@ -159,4 +159,11 @@ func nodesIn(text []byte) ([]string, []nodeSpan) {
 		}
 	}
 	return lines, nodes
+}
+
+func (c *Config) formatLinkCount() string {
+	if n := len(c.LinkNumbers()); n != 1 {
+		return fmt.Sprintf("%d links", n)
+	}
+	return "1 link"
 }

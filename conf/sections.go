@@ -204,7 +204,7 @@ func (b *builder) peculiar(s *section) {
 		switch e.name {
 		case "transport":
 			if e.value != "knet" {
-				b.say(e.line, Warning, "totem.transport", "set it to knet or remove it", "links always use unicast; %q is treated as knet", e.value)
+				b.say(e.line, Warning, "totem.transport", "set it to knet or remove it once you no longer need Corosync", "links always use unicast; %q is treated as knet", e.value)
 			}
 		case "crypto_cipher":
 			b.cipher = e.value
@@ -236,7 +236,7 @@ func (b *builder) protection() {
 		b.say(line, Warning, "totem.crypto_cipher", "stop all nodes, install the same key on each (create it with corosync-keygen), set \"secauth: on\" and start them again",
 			"traffic is encrypted only if an authentication key is installed")
 	case t.Encrypted:
-		b.say(line, Info, "totem.crypto_cipher", "you can remove it if \"secauth: on\" is set", "the cipher is always AES-256-GCM")
+		b.say(line, Info, "totem.crypto_cipher", removeAfterCorosync+", if \"secauth: on\" is set", "the cipher is always AES-256-GCM")
 	}
 }
 
@@ -408,7 +408,7 @@ func (b *builder) logging(s *section) {
 	read(b, s, "logging", loggingKeys(), &b.c.Logging)
 	for _, sub := range s.subs {
 		if sub.name == "logger_subsys" || sub.name == "logger" {
-			b.say(sub.line, Info, "logging."+sub.name, "it can be removed", "not needed: filter log messages by their keys instead")
+			b.say(sub.line, Info, "logging."+sub.name, removeAfterCorosync, "not needed: filter log messages by their keys instead")
 			continue
 		}
 		b.strange(sub, "logging", []string{"logger_subsys"})
@@ -438,7 +438,7 @@ func (b *builder) system(s *section) {
 func (b *builder) watchdog(s *section) {
 	read(b, s, "resources", watchdogKeys(), &b.c.Watchdog)
 	for _, sub := range s.subs {
-		b.say(sub.line, Info, "resources."+sub.name, "it can be removed", "not needed: monitor memory and load with an agent such as ocf:pacemaker:SysInfo")
+		b.say(sub.line, Info, "resources."+sub.name, removeAfterCorosync, "not needed: monitor memory and load with an agent such as ocf:pacemaker:SysInfo")
 	}
 	w := b.c.Watchdog
 	if w.Timeout > 0 && w.Pretimeout >= w.Timeout {

@@ -76,13 +76,17 @@ func read[T any](b *builder, s *section, path string, specs []spec[T], into *T) 
 			if bad == "" {
 				bad = Info
 			}
-			b.say(e.line, bad, path+"."+e.name, "you can remove it", "not needed: %s", k.what)
+			b.say(e.line, bad, path+"."+e.name, removeAfterCorosync, "not needed: %s", k.what)
 			continue
 		}
 		b.lines[path+"."+e.name] = e.line
 		k.set(into, v)
 	}
 }
+
+// removeAfterCorosync is the advice for a setting that Mainstay ignores. Corosync reads the same
+// file before a migration and after a rollback.
+const removeAfterCorosync = "you can remove it once you no longer need Corosync"
 
 func specNames[T any](specs []spec[T]) []string {
 	var out []string

@@ -36,6 +36,17 @@ func TestPatchMovesEachServiceOnce(t *testing.T) {
 	}
 }
 
+// A configuration that was saved just after a procedure contains its record.
+func TestAReloadedEndedRecordIsOnlyRemoved(t *testing.T) {
+	m := newModel(t, "")
+	m.start(upgrade)
+	m.finish(func(int, *Record) {})
+	d := Next(Input{State: &ops.State{CIB: m.root}, Idle: true, Now: m.now.Add(24 * time.Hour)})
+	if len(d.Tasks) > 0 || d.Fence != nil || len(d.Edits) != 1 || d.Edits[0].Op != cib.OpDelete || d.Edits[0].Elem.ID() != recordID {
+		t.Errorf("decision: %+v", d)
+	}
+}
+
 // The model itself checks that no command or reboot begins at an unsafe moment.
 func TestPatchSurvivesAPowerCutAtAnyMoment(t *testing.T) {
 	rounds := 0

@@ -31,6 +31,16 @@ func serve(t *testing.T) (*fake.Cluster, *face.Env, *bytes.Buffer) {
 		Getenv: func(string) string { return "" }}, &out
 }
 
+func TestOnlyCompatibleStatusMentionsPacemaker(t *testing.T) {
+	_, env, out := serve(t)
+	for line, want := range map[string]bool{"mainstay status": false, "mainstay status --plain": true, "crm_mon -1": true} {
+		out.Reset()
+		if code := Run(t.Context(), env, strings.Fields(line)); code != face.OK || strings.Contains(out.String(), "Pacemaker is running") != want {
+			t.Errorf("%s: exit code %d:\n%s", line, code, out)
+		}
+	}
+}
+
 func TestHistory(t *testing.T) {
 	c, env, out := serve(t)
 	start := time.Date(2026, 11, 21, 10, 0, 0, 0, time.Local)
@@ -41,12 +51,12 @@ func TestHistory(t *testing.T) {
 			{ID: 2, Kind: graph.Resource, Task: "start", Key: "vip_start_0", Node: "node1", Inputs: []int{1}},
 			{ID: 3, Kind: graph.Pseudo, Key: "web_start_0"},
 		}}})
-	c.Keep(ops.Transition{Number: 7, Started: start.Add(time.Minute), Trigger: "timer", Failed: []string{"vip_start_0 on node2"}})
+	c.Keep(ops.Transition{Number: 7, Started: start.Add(time.Minute), Trigger: "timer", Actions: 1, Failed: []string{"vip_start_0 on node2"}})
 	if code := Run(t.Context(), env, []string{"mainstay", "history"}); code != face.OK {
 		t.Errorf("exit %d", code)
 	}
 	lines := strings.Split(out.String(), "\n")
-	if !strings.HasPrefix(lines[0], "node1-6     2026-11-21 10:00:00   1.23s  complete ") || !strings.Contains(lines[1], "running") || !strings.HasSuffix(lines[1], "; FAILED: vip_start_0 on node2") {
+	if !strings.HasPrefix(lines[0], "node1-6     2026-11-21 10:00:00   1.23s  complete ") || !strings.Contains(lines[1], "running") || !strings.HasSuffix(lines[1], " 1 action   timer; FAILED: vip_start_0 on node2") {
 		t.Errorf("list:\n%s", out)
 	}
 	out.Reset()
@@ -176,7 +186,7 @@ func TestInitAndJoin(t *testing.T) {
 	if code := run(append([]string{"init", "--no-start", "--addr", "127.0.0.1"}, one...)...); code != face.Exists {
 		t.Errorf("init again: exit %d, want %d: %s", code, face.Exists, &out)
 	}
-	if code := run("config", "check", dir+"/1/etc/cluster.conf"); code != face.OK || !strings.Contains(out.String(), `cluster "lab", 1 nodes, 1 links`) {
+	if code := run("config", "check", dir+"/1/etc/cluster.conf"); code != face.OK || !strings.Contains(out.String(), `cluster "lab", 1 node, 1 link`+"\n") {
 		t.Errorf("config check: exit %d: %s", code, &out)
 	}
 	if code := run(append([]string{"invite"}, one...)...); code != face.OK || !strings.HasPrefix(out.String(), "mainstay1-") {

@@ -23,6 +23,7 @@ import (
 	"mainstay/conf"
 	"mainstay/internal/adapter/settings"
 	"mainstay/internal/api/apiserver"
+	"mainstay/internal/text/words"
 	"mainstay/ops"
 	"mainstay/reach"
 )
@@ -279,7 +280,7 @@ func newcomer(c *conf.Config, q joinRequest, from string) (ops.Node, error) {
 	}
 	links := c.LinkNumbers()
 	if len(addrs) != len(links) {
-		return ops.Node{}, &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("the cluster has %d links, but node %s specified %d addresses", len(links), q.Name, len(addrs)),
+		return ops.Node{}, &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("the cluster has %s, but node %s specified %d addresses", words.Plural(len(links), "link"), q.Name, len(addrs)),
 			Remedy: "join with --addr and one address per link, separated by commas"}
 	}
 	addrs = c.OnLinks(addrs)

@@ -184,7 +184,7 @@ func TestRefusals(t *testing.T) {
 		{"used", used, "node3", nil, "already used", 0},
 		{"forged", forged, "node3", nil, "invitation is unknown", 0},
 		{"no name", m.invite(t), "", nil, "no node name", 0},
-		{"too many addresses", m.invite(t), "node3", []string{"127.0.0.3", "127.0.1.3"}, "1 links", 0},
+		{"too many addresses", m.invite(t), "node3", []string{"127.0.0.3", "127.0.1.3"}, "1 link,", 0},
 		{"another's name", m.invite(t), "node2", []string{"127.0.0.9"}, "node \"node2\"", 0},
 		{"another's address", m.invite(t), "node3", []string{"127.0.0.2"}, "already used by node \"node2\"", 0},
 		{"another member", other, "node3", nil, "certificate mismatch", 0},

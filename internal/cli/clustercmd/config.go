@@ -11,6 +11,7 @@ import (
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
 	"mainstay/internal/node/daemon"
+	"mainstay/internal/text/words"
 	"mainstay/internal/workflow/provision"
 )
 
@@ -52,7 +53,7 @@ func (a *app) checkConfig(ctx context.Context, name string) error {
 	if bad {
 		return face.Failf(face.BadConfig, "%s is invalid\n  remedy: correct the errors above", name)
 	}
-	a.Printf("%s: cluster %q, %d nodes, %d links\n\n%s", name, c.Totem.ClusterName, len(c.Nodes), len(c.LinkNumbers()), conf.Table(settings))
+	a.Printf("%s: cluster %q, %s, %s\n\n%s", name, c.Totem.ClusterName, words.Plural(len(c.Nodes), "node"), words.Plural(len(c.LinkNumbers()), "link"), conf.Table(settings))
 	return nil
 }
 

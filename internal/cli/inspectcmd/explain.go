@@ -16,6 +16,7 @@ import (
 	"mainstay/internal/plan"
 	"mainstay/internal/plan/dryrun"
 	"mainstay/internal/ra/inprocess"
+	"mainstay/internal/text/words"
 	"mainstay/ops"
 	"mainstay/sched"
 )
@@ -141,7 +142,7 @@ func formatExplanation(x ops.Explanation) string {
 	}
 	for i, a := range x.Next {
 		if i == maxShown {
-			fmt.Fprintf(&b, "next: %d more actions\n", len(x.Next)-i)
+			fmt.Fprintf(&b, "next: %s\n", words.Plural(len(x.Next)-i, "more action"))
 			break
 		}
 		b.WriteString("next: " + insight.Line(a) + "\n")

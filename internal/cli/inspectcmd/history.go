@@ -77,8 +77,12 @@ func (a *app) listHistory(ctx context.Context, list []ops.Transition) error {
 		if len(t.Failed) > 0 {
 			failed = "; FAILED: " + strings.Join(t.Failed, ", ")
 		}
-		a.Printf("%-10s  %s  %6s  %-10s  %3d actions  %s%s\n", t.Key, t.Started.Local().Format("2006-01-02 15:04:05"),
-			tookOf(t), outcomeOf(t), t.Actions, t.Trigger, failed+summarizeDowntime(t, measured))
+		noun := "actions"
+		if t.Actions == 1 {
+			noun = "action"
+		}
+		a.Printf("%-10s  %s  %6s  %-10s  %3d %-7s  %s%s\n", t.Key, t.Started.Local().Format("2006-01-02 15:04:05"),
+			tookOf(t), outcomeOf(t), t.Actions, noun, t.Trigger, failed+summarizeDowntime(t, measured))
 	}
 	return nil
 }

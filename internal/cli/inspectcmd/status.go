@@ -135,6 +135,7 @@ func (a *app) renderStatus(ctx context.Context, o statusOptions) (string, error)
 	}
 	if !o.plain && o.format != "xml" {
 		f.Findings = a.openFindings(ctx)
+		f.Daemon = "" // "Pacemaker is running" is only for programs that parse crm_mon
 	}
 	return display.Render(f, o.format, face.Program+" status", o.options(), view.Page{})
 }

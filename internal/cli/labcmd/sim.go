@@ -16,6 +16,7 @@ import (
 	"mainstay/internal/face"
 	"mainstay/internal/lab/sim"
 	"mainstay/internal/node/process"
+	"mainstay/internal/text/words"
 )
 
 // simOptions are the flags of "sim".
@@ -187,7 +188,7 @@ func (a *app) simSeed(o simOptions) error {
 		fmt.Fprintf(out, "%s\n", s.Options.CIB.AppendXML(nil, true))
 	}
 	r := s.Play()
-	fmt.Fprintf(out, "%d nodes on %d links, token %v; use --config for nodes, timings and resources\n\n", s.Nodes(), s.Options.Links, s.Options.Token)
+	fmt.Fprintf(out, "%s on %s, token %v; use --config for nodes, timings and resources\n\n", words.Plural(s.Nodes(), "node"), words.Plural(s.Options.Links, "link"), s.Options.Token)
 	fmt.Fprintf(out, "Steps, timed from the end of start-up (at %.3f s):\n%s\n", r.Up.Seconds(), s.List())
 	fmt.Fprintf(out, "Timeline, in seconds from the start:\n%s\n", r.Timeline)
 	fmt.Fprintf(out, "%d events in %v of simulated time; run hash %s\nfaults injected: %s\n", r.Events, r.Virtual.Round(time.Millisecond), r.Hash, r.Struck)

@@ -45,6 +45,28 @@ func formatPlan(p ops.Procedure) string {
 	return b.String() + formatObstacles(p)
 }
 
+// formatRebootNote warns if the procedure will reboot the node on which the command runs.
+func formatRebootNote(p ops.Procedure, self string) string {
+	if !slices.ContainsFunc(p.Steps, func(s ops.ProcedureStep) bool {
+		return s.Node == self && s.State != ops.ProgressSkipped && (s.Kind == ops.StepFence || s.Kind == ops.StepPatch && p.Reboot)
+	}) {
+		return ""
+	}
+	return fmt.Sprintf("This session will end when %s reboots, but the %s will continue.\nFollow it on any node with \"mainstay %s status --wait\".\n",
+		self, procedure.Title(p.Kind), p.Kind)
+}
+
+// formatStandbyRemedy says how to return a node that the procedure has left in standby. It says
+// nothing if the summary gives a reason: a stale replica must wait for the lost node.
+func formatStandbyRemedy(p ops.Procedure) string {
+	for _, s := range p.Steps {
+		if slices.Contains(strings.Split(p.Summary, "; "), s.Node+" remains in standby") {
+			return fmt.Sprintf("  remedy: when %[1]s is ready for resources, run \"mainstay node online %[1]s\"\n", s.Node)
+		}
+	}
+	return ""
+}
+
 func formatObstacles(p ops.Procedure) string {
 	text := ""
 	for _, o := range p.Obstacles {
@@ -71,7 +93,7 @@ func formatReport(p ops.Procedure, zone *time.Location) string {
 		}
 	}
 	fmt.Fprintf(&b, "%s: %s\n", strings.ToUpper(string(p.State)), p.Summary)
-	return b.String()
+	return b.String() + formatStandbyRemedy(p)
 }
 
 func listDetails(s ops.ProcedureStep) []string {

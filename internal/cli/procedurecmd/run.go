@@ -56,6 +56,9 @@ func (a *app) start(ctx context.Context, o *options) error {
 	if refusal != nil || o.request.DryRun {
 		return refusal
 	}
+	if node, err := a.Client().Node(ctx); err == nil { // the note is no reason to fail
+		a.Errorf("%s", formatRebootNote(p, node.Self))
+	}
 	if !o.yes {
 		if err := a.Confirm("Proceed?"); err != nil {
 			return err

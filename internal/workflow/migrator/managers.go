@@ -15,6 +15,7 @@ import (
 	"mainstay/graph"
 	"mainstay/internal/adapter/handover"
 	"mainstay/internal/api/client"
+	"mainstay/internal/text/words"
 	"mainstay/internal/workflow/change"
 	"mainstay/migration/cutover"
 	"mainstay/ops"
@@ -68,7 +69,7 @@ func checkNoWork(plan *graph.Graph, err error) error {
 		return err
 	}
 	if work := plan.Work(); len(work) > 0 {
-		return fmt.Errorf("%d actions are left, such as %s on %s", len(work), work[0].Key, work[0].Node)
+		return fmt.Errorf("the cluster has %s left, such as %s on %s", words.Plural(len(work), "action"), work[0].Key, work[0].Node)
 	}
 	return nil
 }

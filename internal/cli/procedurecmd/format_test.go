@@ -1,0 +1,42 @@
+package procedurecmd
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"mainstay/ops"
+)
+
+func TestRebootOfTheLocalNodeIsAnnounced(t *testing.T) {
+	for _, c := range []struct {
+		kind         ops.ProcedureKind
+		step         ops.ProcedureStep
+		reboot, want bool
+	}{
+		{ops.ProcedurePatch, ops.ProcedureStep{Kind: ops.StepPatch, Node: "n1"}, true, true},
+		{ops.ProcedurePatch, ops.ProcedureStep{Kind: ops.StepPatch, Node: "n1"}, false, false},
+		{ops.ProcedurePatch, ops.ProcedureStep{Kind: ops.StepPatch, Node: "n2"}, true, false},
+		{ops.ProcedureDrill, ops.ProcedureStep{Kind: ops.StepFence, Node: "n1"}, false, true},
+		{ops.ProcedureDrill, ops.ProcedureStep{Kind: ops.StepFence, Node: "n1", State: ops.ProgressSkipped}, false, false},
+		{ops.ProcedureDrill, ops.ProcedureStep{Kind: ops.StepSwitch, Node: "n1"}, false, false},
+	} {
+		got := formatRebootNote(ops.Procedure{Kind: c.kind, Reboot: c.reboot, Steps: []ops.ProcedureStep{c.step}}, "n1")
+		if strings.Contains(got, "mainstay "+string(c.kind)+" status --wait") != c.want {
+			t.Errorf("%+v: %q", c, got)
+		}
+	}
+}
+
+func TestReportSaysHowToEndTheStandby(t *testing.T) {
+	for summary, want := range map[string]bool{
+		"patch n2 failed: the command exited with code 100; n2 remains in standby":               true,
+		"patch n2 failed: timed out; n2 remains in standby, because its data may be out of date": false,
+		"patch n2 failed: timed out": false,
+	} {
+		p := ops.Procedure{State: ops.ProgressFailed, Summary: summary, Steps: []ops.ProcedureStep{{Node: "n1"}, {Node: "n2"}}}
+		if got := formatReport(p, time.UTC); strings.Contains(got, `"mainstay node online n2"`) != want {
+			t.Errorf("remedy expected: %t\n%s", want, got)
+		}
+	}
+}
