@@ -50,7 +50,7 @@ func TestSimPlaysParts(t *testing.T) {
 	}
 	part, _ := simulated(t, "--seed", "3", "--only", "1,2", "--drop", "link1")
 	again, _ := simulated(t, "--seed", "3", "--only", "1,2", "--drop", "link1")
-	if part != again || part == whole || !strings.Contains(part, "links, token") {
+	if part != again || part == whole || !strings.Contains(part, "on 1 link, token") {
 		t.Errorf("played again:\n%s\n%s", part, again)
 	}
 }
