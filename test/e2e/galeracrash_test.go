@@ -142,3 +142,24 @@ func (c *crashSite) withCorruption(t *testing.T) {
 	c.sh(t, "node3", "grep -qx damaged /var/lib/mysql/ib_logfile0 && rm /var/lib/mysql/grastate.dat && mainstay resource cleanup p_mysql")
 	c.verifyRows(t)
 }
+
+// TestGaleraFailedIST truncates an incremental transfer. Galera then disconnects the joiner until
+// it is restarted.
+func TestGaleraFailedIST(t *testing.T) {
+	t.Parallel()
+	c := openCrashSite(t)
+	c.sh(t, "node2", "mainstay node standby node1 --wait")
+	c.sh(t, "node2", `seq -f 'insert into orders values (%%g);' 20 | mariadb shop`)
+	c.acknowledged = 20
+	c.sh(t, "node1", `set -e; iptables -t nat -A PREROUTING -p tcp --dport 4568 -j REDIRECT --to-ports 4569
+		setsid sh -c 'socat TCP-LISTEN:4569,readbytes=2000 TCP:10.107.2.11:4568; iptables -t nat -F' >/dev/null 2>&1 &`)
+	c.sh(t, "node2", "mainstay node online node1")
+	c.await(t, "node1", "grep -q 'Receiving IST failed' /var/log/mysql/error.log")
+	c.cluster(t, fuelDatabase.limit, "node1 to join", func(s *ops.Status) bool {
+		if len(s.Cluster.Failures) > 0 {
+			t.Fatalf("failures: %+v", s.Cluster.Failures)
+		}
+		return started("p_mysql", 3)(s)
+	})
+	c.verifyRows(t)
+}

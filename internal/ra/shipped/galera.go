@@ -25,7 +25,21 @@ type database struct {
 
 func openGalera(r *resource) *database { return &database{mariaDB: openMariaDB(r)} }
 
+// Start tries twice if the server disconnects. Galera requires a restart after a failed incremental
+// transfer, whereas a failed start would ban the member until an operator cleans it up.
 func (d *database) Start(ctx context.Context) error {
+	err := d.startOnce(ctx)
+	if !errors.Is(err, errDisconnected) || !d.hasConsistentState() {
+		return err
+	}
+	fmt.Fprintf(d.Err, "%s: restarting once: %v\n", d.name, err)
+	if err := d.program.stop(ctx); err != nil {
+		return err
+	}
+	return openGalera(d.resource).startOnce(ctx)
+}
+
+func (d *database) startOnce(ctx context.Context) error {
 	if _, err := d.processes(ctx); err != nil {
 		if err := d.Validate(ctx); err != nil {
 			return err

@@ -92,6 +92,24 @@ func TestGaleraFailedStartKeepsBlocking(t *testing.T) {
 	}
 }
 
+func TestGaleraDoesNotRestartWithCorruptState(t *testing.T) {
+	d, _ := galeraNode(t, map[string]string{
+		"mariadbd":     "#!/bin/sh\nkill -STOP $$",
+		"mariadb":      "#!/bin/sh\necho 'wsrep_cluster_status\tDisconnected'",
+		savedStateFile: "uuid: " + galera.NoData + "\nseqno: -1\n",
+	})
+	defer d.program.stop(t.Context())
+	if err := d.program.start(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if err := d.Start(t.Context()); !errors.Is(err, errDisconnected) {
+		t.Errorf("start: %v", err)
+	}
+	if len(d.ended) > 0 {
+		t.Error("the server was stopped")
+	}
+}
+
 func TestGaleraKeepsEarliestDivergence(t *testing.T) {
 	d, b := galeraNode(t, map[string]string{"mariadbd": "#!/bin/sh\nkill -STOP $$"})
 	defer d.program.stop(t.Context())

@@ -65,6 +65,13 @@ func (d *database) inspect(ctx context.Context) (galera.DataDir, error) {
 	return data, nil
 }
 
+// hasConsistentState reports whether Galera still trusts the data. If a write set could not be
+// applied, the next start overwrites the data, which an operator may first want to examine.
+func (d *database) hasConsistentState() bool {
+	text, err := os.ReadFile(d.dataFile(savedStateFile))
+	return err == nil && galera.DataDir{Saved: galera.ParseSavedState(string(text))}.Consistent()
+}
+
 func mayHoldTables(schema string) bool {
 	entries, err := os.ReadDir(schema)
 	if err != nil {
