@@ -42,6 +42,9 @@ func listUnits(c unitcheck.Claim) []string {
 			return a.ListUnits(c.Params)
 		}
 	}
+	if c.Agent.Class != "systemd" {
+		return nil
+	}
 	if cmd, err := runner.New(runner.Config{}).Command(agent.Call{Name: c.Agent, Rsc: c.Resource, Op: "start"}); err == nil && cmd.Unit != "" {
 		return []string{cmd.Unit}
 	}

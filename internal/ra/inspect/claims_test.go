@@ -25,6 +25,9 @@ func TestUnitsOfResources(t *testing.T) {
 		{ocf("openstack", "neutron-l3-agent"), nil, "neutron-l3-agent.service"},
 		{ocf("pacemaker", "haproxy"), map[string]string{"binpath": "/opt/haproxy"}, ""},
 		{ocf("mainstay", "galera"), nil, ""},
+		{ocf("heartbeat", "pgsqlms"), nil, ""},
+		{agent.Name{Class: "lsb", Type: "cron"}, nil, ""},
+		{agent.Name{Class: "stonith", Type: "fence_ipmilan"}, nil, ""},
 	} {
 		if got := strings.Join(listUnits(unitcheck.Claim{Resource: "r", Agent: c.agent, Params: c.params}), " "); got != c.want {
 			t.Errorf("%v %v: got %q, want %q", c.agent, c.params, got, c.want)
