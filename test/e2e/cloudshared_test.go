@@ -63,7 +63,7 @@ func (c *sharedCloud) open(t *testing.T, o playground.Options) *rig {
 	c.options, c.used = o, true
 	g := &rig{Room: c.room, ctx: t.Context()}
 	t.Cleanup(func() {
-		if t.Failed() {
+		if checkNoPanic(t, g.Room); t.Failed() {
 			keepLogs(t, g.Room)
 		}
 	})

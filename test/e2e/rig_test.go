@@ -136,7 +136,7 @@ func openIn(t *testing.T, dir string, o playground.Options) *playground.Room {
 	t.Helper()
 	r := openRoom(t, dir, o)
 	t.Cleanup(func() {
-		if t.Failed() {
+		if checkNoPanic(t, r); t.Failed() {
 			keepLogs(t, r)
 		}
 		if err := r.Close(); err != nil {
@@ -147,6 +147,19 @@ func openIn(t *testing.T, dir string, o playground.Options) *playground.Room {
 		t.Fatal(err)
 	}
 	return r
+}
+
+// checkNoPanic searches the nodes' logs, because a cluster hides the crash of a helper process or
+// of a daemon that is restarted.
+func checkNoPanic(t *testing.T, r *playground.Room) {
+	t.Helper()
+	for _, n := range r.Nodes() {
+		logs := filepath.Join(r.Dir(), n, "upper/root/var/log")
+		out, _ := exec.Command("grep", "-raoE", "-m1", "(panic: runtime error|fatal error: concurrent map)[ -~]*", logs+"/mainstay", logs+"/journal").Output() // fails without a match
+		if len(out) > 0 {
+			t.Errorf("a process crashed on %s: %s", n, out)
+		}
+	}
 }
 
 // keepLogs copies the daemons' logs and what they have on disk to where that
