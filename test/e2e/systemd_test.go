@@ -3,7 +3,10 @@
 package e2e
 
 import (
+	"os"
+	"os/exec"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -23,6 +26,7 @@ var units = site{
 			"late":     "Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh -c 'sleep 3; echo up >/run/late'\nExecStop=/bin/rm -f /run/late\n",
 			"hopeless": "Type=notify\nTimeoutStartSec=infinity\nExecStart=/usr/bin/sleep 31536000\n",
 			"killed":   "ExecStart=/bin/sh -c 'trap \"\" TERM; exec sleep 31536002'\nTimeoutStopSec=1\n",
+			"skipped":  "Type=forking\nGuessMainPID=no\nExecStart=/bin/sh -c 'sleep 31536003 &'\n",
 			"sick":     "Type=forking\nExecStart=/bin/sh -c 'exit 3'\n",
 			"clinging": "ExecStart=/bin/sh -c 'trap \"\" TERM; exec sleep 31536001'\nTimeoutStopSec=1\nSendSIGKILL=no\n", // its stop job ends as "done"
 		} {
@@ -42,6 +46,7 @@ colocation after-with-late inf: after late
 primitive hopeless systemd:hopeless op start interval=0 timeout=4 op stop interval=0 timeout=20 op monitor interval=10 meta target-role=Stopped
 primitive sick systemd:sick op start interval=0 timeout=20 op monitor interval=10 meta target-role=Stopped
 primitive killed systemd:killed op monitor interval=10
+primitive skipped systemd:skipped op monitor interval=10
 primitive clinging systemd:clinging op stop interval=0 timeout=4 op monitor interval=10
 location front-first front 50: node2
 location beacon-first beacon 50: node2
@@ -129,6 +134,7 @@ func TestSystemd(t *testing.T) {
 		g.mainstay(t, "resource", "stop", "sick")
 	})
 	t.Run("stops by SIGKILL", func(t *testing.T) { stopsBySIGKILL(t, g) })
+	t.Run("systemd skips the kill", func(t *testing.T) { stopsSkippedProcess(t, g) })
 	t.Run("does not stop", func(t *testing.T) {
 		node := at("clinging")
 		cuts := g.Cuts()
@@ -164,6 +170,32 @@ func stopsBySIGKILL(t *testing.T, g *rig) {
 	g.cluster(t, time.Minute, "killed to stop", func(s *ops.Status) bool { return len(find(s.Cluster.Resources, "killed").Places) == 0 })
 	if state := g.unit(t, node, "killed", "ActiveState"); state != "failed" || g.Cuts() != cuts {
 		t.Errorf("the unit is %s, and %d nodes were fenced", state, g.Cuts()-cuts)
+	}
+}
+
+// stopsSkippedProcess stops a unit whose control group begins with a process that has no ID in
+// systemd's namespace. systemd 252 then signals nothing, and reports a successful stop.
+func stopsSkippedProcess(t *testing.T, g *rig) {
+	node, cuts := g.at(t, "skipped"), g.Cuts()
+	health, err := g.HealthOf(node)
+	if err != nil {
+		t.Fatal(err)
+	}
+	foreign := exec.Command("sleep", "600")
+	if err := foreign.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _, _ = foreign.Process.Kill(), foreign.Wait() }()
+	const procs = "system.slice/skipped.service/cgroup.procs"
+	if err := os.WriteFile(health.Group+"/systemd/"+procs, []byte(strconv.Itoa(foreign.Process.Pid)), 0); err != nil {
+		t.Fatal(err)
+	}
+	g.sh(t, node, "cd /sys/fs/cgroup; for to in init.scope/cgroup.procs %s; do pgrep -f '[s]leep 31536003' >$to; done; head -1 %[1]s | grep -x 0", procs)
+
+	g.mainstay(t, "resource", "stop", "skipped")
+	g.cluster(t, time.Minute, "skipped to stop", func(s *ops.Status) bool { return len(find(s.Cluster.Resources, "skipped").Places) == 0 })
+	if left := g.sh(t, node, "pgrep -af '[s]leep 31536003' || true"); left != "" || g.Cuts() != cuts {
+		t.Errorf("%q still runs, and %d nodes were fenced", left, g.Cuts()-cuts)
 	}
 }
 

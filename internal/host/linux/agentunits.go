@@ -50,11 +50,16 @@ func (a *Units) Processes(ctx context.Context, unit string) ([]int, error) {
 	if group == "" { // it does not run
 		return nil, nil
 	}
+	return groupProcesses(groupDirectory(group)), nil
+}
+
+// groupDirectory locates a control group of systemd.
+func groupDirectory(group string) string {
 	root := "/sys/fs/cgroup"
 	if _, err := os.Stat(root + "/systemd"); err == nil { // version 1, or both
 		root += "/systemd"
 	}
-	return groupProcesses(root + group), nil
+	return root + group
 }
 
 // groupProcesses lists the processes of a control group and of those inside it.
@@ -67,7 +72,7 @@ func groupProcesses(dir string) []int {
 		}
 		text, _ := os.ReadFile(path)
 		for _, word := range strings.Fields(string(text)) {
-			if pid, err := strconv.Atoi(word); err == nil {
+			if pid, err := strconv.Atoi(word); err == nil && pid > 0 { // 0 has been reaped, or is in another namespace
 				pids = append(pids, pid)
 			}
 		}

@@ -9,7 +9,7 @@ import (
 
 func TestGroupProcesses(t *testing.T) {
 	dir := t.TempDir()
-	for name, text := range map[string]string{"cgroup.procs": "12\n5120\n", "worker/cgroup.procs": "7\n", "worker/cgroup.threads": "8\n"} {
+	for name, text := range map[string]string{"cgroup.procs": "0\n12\n5120\n", "worker/cgroup.procs": "7\n", "worker/cgroup.threads": "8\n"} {
 		file := filepath.Join(dir, name)
 		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 			t.Fatal(err)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/coreos/go-systemd/v22/dbus"
+	"golang.org/x/sys/unix"
 )
 
 // verifyStarted checks a start job that ended as "done". systemd also reports that for a unit
@@ -35,7 +36,7 @@ func (m *manager) serviceProperties(ctx context.Context, unit string) (p map[str
 func (m *manager) awaitStopped(ctx context.Context, unit string) error {
 	tick := time.NewTicker(unitStep)
 	defer tick.Stop()
-	for {
+	for attempt := 0; ; attempt++ {
 		s, err := m.settled(ctx, unit)
 		if err != nil {
 			return err
@@ -43,8 +44,12 @@ func (m *manager) awaitStopped(ctx context.Context, unit string) error {
 		if !stopped(s) {
 			return fmt.Errorf("%s is %s after being stopped; a socket, timer or other unit may have started it again", unit, s.ActiveState)
 		}
-		if err = m.checkProcessesGone(ctx, s); !errors.Is(err, errProcessesRemain) {
+		var survivors *survivorsError
+		if err = m.checkProcessesGone(ctx, s); !errors.As(err, &survivors) {
 			return err
+		}
+		if attempt == 0 { // many servers take a second signal as a request to abort
+			survivors.terminate()
 		}
 		select {
 		case <-ctx.Done():
@@ -56,12 +61,28 @@ func (m *manager) awaitStopped(ctx context.Context, unit string) error {
 
 func stopped(s dbus.UnitStatus) bool { return s.ActiveState == "inactive" || s.ActiveState == "failed" }
 
-var errProcessesRemain = errors.New("systemd gave up stopping the unit, and its processes are still running")
+// survivorsError reports a service that systemd considers stopped although it still runs.
+type survivorsError struct {
+	pids   []int       // those that systemd should have killed
+	signal unix.Signal // the unit's KillSignal
+}
 
-// checkProcessesGone detects a service that systemd marked as failed although it still runs:
-// with SendSIGKILL=no, as MariaDB has, or with a process in uninterruptible sleep.
+func (*survivorsError) Error() string {
+	return "systemd gave up stopping the unit, and its processes are still running"
+}
+
+func (e *survivorsError) terminate() {
+	for _, pid := range e.pids {
+		_ = unix.Kill(pid, e.signal) // the caller checks whether the process ends
+	}
+}
+
+// checkProcessesGone detects a stopped service that still runs. systemd marks it as failed with
+// SendSIGKILL=no, as MariaDB has, or if a process is in uninterruptible sleep. If systemd cannot
+// read the control group, it signals only the main process, and reports success.
 func (m *manager) checkProcessesGone(ctx context.Context, s dbus.UnitStatus) error {
-	if s.ActiveState != "failed" || !strings.HasSuffix(s.Name, ".service") {
+	failed, loaded := s.ActiveState == "failed", s.LoadState == "loaded" // without a file, the kill mode is unknown
+	if !stopped(s) || !failed && !loaded || !strings.HasSuffix(s.Name, ".service") {
 		return nil
 	}
 	p, err := m.serviceProperties(ctx, s.Name)
@@ -69,9 +90,19 @@ func (m *manager) checkProcessesGone(ctx context.Context, s dbus.UnitStatus) err
 		return fmt.Errorf("read the properties of %s: %w", s.Name, err)
 	}
 	// systemd keeps a control group until it is empty. Other kill modes leave processes on purpose.
-	killsAll := p["KillMode"] == "control-group" || p["KillMode"] == "mixed"
-	if killsAll && p["ControlGroup"] != "" && p["TasksCurrent"] != uint64(0) {
-		return errProcessesRemain
+	group, _ := p["ControlGroup"].(string)
+	if group == "" || p["KillMode"] != "control-group" && p["KillMode"] != "mixed" {
+		return nil
 	}
-	return nil
+	var survivors survivorsError
+	if signal, ok := p["KillSignal"].(int32); ok && loaded && p["SendSIGKILL"] == true {
+		survivors = survivorsError{groupProcesses(groupDirectory(group)), unix.Signal(signal)}
+	}
+	if len(survivors.pids) == 0 && (!failed || p["TasksCurrent"] == uint64(0)) {
+		return nil
+	}
+	if now, err := m.state(ctx, s.Name); err == nil && !stopped(now) { // the processes belong to a new start
+		survivors.pids = nil
+	}
+	return &survivors
 }
