@@ -146,6 +146,8 @@ func (l *lifecycle) open(t *testing.T) {
 		}
 		l.prepareSBD(g, node)
 		g.put(t, node, "/etc/systemd/system/served.service", "[Service]\nExecStart=/usr/bin/sleep infinity\n")
+		g.put(t, node, "/etc/systemd/system/hold-boot.service", holdBootUnit)
+		g.sh(t, node, "systemctl -q --no-reload enable hold-boot")
 		// The marks are those that "apt-get install pacemaker" leaves.
 		g.expect(t, node, 0, `set -e; rm /usr/sbin/mainstay; install -D -m 640 -g haclient /srv/san/key /etc/pacemaker/authkey
 apt-mark auto pacemaker-resource-agents pacemaker-cli-utils resource-agents >/dev/null`)
@@ -223,6 +225,18 @@ func (l *lifecycle) withoutRestart(t *testing.T, name string, step func()) {
 	l.checkUnchanged(t, listStarts, before)
 }
 
+// holdBootUnit stands in for the time that a server spends in its firmware.
+const holdBootUnit = `[Unit]
+DefaultDependencies=no
+Before=sysinit.target
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=/bin/sh -c 'while [ -e /srv/san/hold-boot -a ! -e /run/before-reboot ]; do sleep 0.2; done'
+[Install]
+WantedBy=sysinit.target
+`
+
 const requestReboot = "touch /run/before-reboot; systemd-run -q --on-active=0.1 --timer-property=AccuracySec=0.1 systemctl reboot"
 
 // rebootUnderPacemaker reboots each node. The remote node's connection is disabled meanwhile:
@@ -237,11 +251,15 @@ func (l *lifecycle) rebootUnderPacemaker(t *testing.T) {
 	l.awaitHealthy(t)
 }
 
-// reboot reboots one node at a time.
+// reboot reboots one node at a time. A node stays down until another one is the primary: a former
+// primary that returns sooner still has the best score, and pgsqlms then fails its promotion.
 func (l *lifecycle) reboot(t *testing.T, nodes ...string) {
 	t.Helper()
 	for _, n := range nodes {
-		l.sh(t, n, requestReboot)
+		l.sh(t, n, "touch /srv/san/hold-boot; "+requestReboot)
+		survivor := l.others(n)[0]
+		l.await(t, survivor, "crm_resource -W -r with-ip | grep 'running on' | grep -v "+n)
+		l.sh(t, survivor, "rm /srv/san/hold-boot")
 		l.awaitBoot(t, n, "test ! -e /run/before-reboot && crm_mon -1")
 		l.client.verify(t, l.rig, l.awaitHealthy(t), "the reboot of "+n)
 	}
