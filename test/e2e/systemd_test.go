@@ -26,7 +26,7 @@ var units = site{
 			"late":     "Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh -c 'sleep 3; echo up >/run/late'\nExecStop=/bin/rm -f /run/late\n",
 			"hopeless": "Type=notify\nTimeoutStartSec=infinity\nExecStart=/usr/bin/sleep 31536000\n",
 			"killed":   "ExecStart=/bin/sh -c 'trap \"\" TERM; exec sleep 31536002'\nTimeoutStopSec=1\n",
-			"skipped":  "Type=forking\nGuessMainPID=no\nExecStart=/bin/sh -c 'sleep 31536003 &'\n",
+			"skipped":  "Type=forking\nGuessMainPID=no\nExecStart=/bin/sh -c 'trap \"\" TERM; sleep 31536003 &'\nTimeoutStopSec=1\n",
 			"sick":     "Type=forking\nExecStart=/bin/sh -c 'exit 3'\n",
 			"clinging": "ExecStart=/bin/sh -c 'trap \"\" TERM; exec sleep 31536001'\nTimeoutStopSec=1\nSendSIGKILL=no\n", // its stop job ends as "done"
 		} {

@@ -113,10 +113,7 @@ func (u *units) act(ctx context.Context, unit, action string) (string, int, erro
 
 // look tells a unit's state.
 func (u *units) look(ctx context.Context, m *manager, unit string, ours bool) (string, int, error) {
-	s, err := m.settled(ctx, unit)
-	if err == nil {
-		err = m.checkProcessesGone(ctx, s)
-	}
+	s, err := m.verifiedState(ctx, unit)
 	switch {
 	case err != nil:
 		return "", 1, err

@@ -36,7 +36,8 @@ func (m *manager) serviceProperties(ctx context.Context, unit string) (p map[str
 func (m *manager) awaitStopped(ctx context.Context, unit string) error {
 	tick := time.NewTicker(unitStep)
 	defer tick.Stop()
-	for attempt := 0; ; attempt++ {
+	var signaledAt time.Time
+	for {
 		s, err := m.settled(ctx, unit)
 		if err != nil {
 			return err
@@ -48,8 +49,12 @@ func (m *manager) awaitStopped(ctx context.Context, unit string) error {
 		if err = m.checkProcessesGone(ctx, s); !errors.As(err, &survivors) {
 			return err
 		}
-		if attempt == 0 { // many servers take a second signal as a request to abort
-			survivors.terminate()
+		if signaledAt.IsZero() { // many servers take a second signal as a request to abort
+			signaledAt = time.Now()
+			survivors.send(survivors.signal)
+			survivors.send(unix.SIGCONT)
+		} else if uint64(time.Since(signaledAt).Microseconds()) >= survivors.timeoutMicros {
+			survivors.send(survivors.finalSignal)
 		}
 		select {
 		case <-ctx.Done():
@@ -59,22 +64,57 @@ func (m *manager) awaitStopped(ctx context.Context, unit string) error {
 	}
 }
 
+// verifiedState returns the state of a unit, or an error if it is stopped but keeps processes.
+// It looks several times, because those may be exiting, or belong to a start that has just begun.
+func (m *manager) verifiedState(ctx context.Context, unit string) (dbus.UnitStatus, error) {
+	const attempts = 5
+	for attempt := 1; ; attempt++ {
+		s, err := m.settled(ctx, unit)
+		if err == nil {
+			err = m.checkProcessesGone(ctx, s)
+		}
+		if attempt == attempts || !errors.As(err, new(*survivorsError)) {
+			return s, err
+		}
+		select {
+		case <-ctx.Done():
+			return s, err
+		case <-time.After(unitStep):
+		}
+	}
+}
+
 func stopped(s dbus.UnitStatus) bool { return s.ActiveState == "inactive" || s.ActiveState == "failed" }
 
 // survivorsError reports a service that systemd considers stopped although it still runs.
 type survivorsError struct {
-	pids   []int       // those that systemd should have killed
-	signal unix.Signal // the unit's KillSignal
+	pids          []int       // those that systemd should have signaled
+	signal        unix.Signal // KillSignal
+	finalSignal   unix.Signal // FinalKillSignal, or 0 with SendSIGKILL=no
+	timeoutMicros uint64      // between the two; "infinity" does not fit in a time.Duration
 }
 
 func (*survivorsError) Error() string {
 	return "systemd gave up stopping the unit, and its processes are still running"
 }
 
-func (e *survivorsError) terminate() {
+func (e *survivorsError) send(signal unix.Signal) {
 	for _, pid := range e.pids {
-		_ = unix.Kill(pid, e.signal) // the caller checks whether the process ends
+		_ = unix.Kill(pid, signal) // the caller checks whether the process ends
 	}
+}
+
+// findSurvivors lists the processes of a control group, with the kill settings of their service.
+func findSurvivors(group string, service map[string]any) survivorsError {
+	signal, _ := service["KillSignal"].(int32)
+	found := survivorsError{pids: groupProcesses(groupDirectory(group)), signal: unix.Signal(signal)}
+	if final, ok := service["FinalKillSignal"].(int32); ok && service["SendSIGKILL"] == true {
+		found.finalSignal = unix.Signal(final)
+	}
+	if service["KillMode"] != "mixed" { // which gives no time to the processes that outlive the main one
+		found.timeoutMicros, _ = service["TimeoutStopUSec"].(uint64)
+	}
+	return found
 }
 
 // checkProcessesGone detects a stopped service that still runs. systemd marks it as failed with
@@ -95,8 +135,9 @@ func (m *manager) checkProcessesGone(ctx context.Context, s dbus.UnitStatus) err
 		return nil
 	}
 	var survivors survivorsError
-	if signal, ok := p["KillSignal"].(int32); ok && loaded && p["SendSIGKILL"] == true {
-		survivors = survivorsError{groupProcesses(groupDirectory(group)), unix.Signal(signal)}
+	// With SendSIGKILL=no, a failed unit has had its only signal, and "mixed" signals only the main process.
+	if loaded && (p["SendSIGKILL"] == true || !failed && p["KillMode"] != "mixed") {
+		survivors = findSurvivors(group, p)
 	}
 	if len(survivors.pids) == 0 && (!failed || p["TasksCurrent"] == uint64(0)) {
 		return nil
