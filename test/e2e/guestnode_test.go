@@ -15,6 +15,8 @@ import (
 // guestNode is a machine within the machine: processes, network and /run of its own. The end
 // of its first process is the end of all that runs in it.
 const guestNode = `#!/bin/sh
+# The kernel removes the devices of a deleted namespace only later.
+ip link del guest0 2>/dev/null
 ip netns del guest 2>/dev/null
 ip netns add guest && ip link add guest0 type veth peer name eth0 netns guest || exit 1
 ip addr add 169.254.7.1/30 dev guest0 && ip link set guest0 up
