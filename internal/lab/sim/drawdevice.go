@@ -7,6 +7,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/engine"
+	"mainstay/member"
 )
 
 // quorumDeviceSection configures the quorum device of a generated cluster.
@@ -50,21 +51,54 @@ func (d *drawer) staggeredBoots(s *Scenario, end time.Duration) {
 // forks detects that two partitions have changed the same configuration independently. Only then
 // may an acknowledged change be superseded, and only if a copy of it is kept.
 type forks struct {
-	seen map[cib.Version]*cib.Elem // the <configuration> of each epoch since all nodes were together
+	seen map[cib.Version]sighting // of each epoch since all nodes were together
+	held map[string]int           // the epoch that each node published last
 }
 
-// forked reports whether a node holds another configuration than one seen under the same epoch.
-func (c *Cluster) forked(s *engine.State) bool {
-	v := cib.VersionOf(s.CIB)
-	v.NumUpdates = 0
+// sighting is the <configuration> of an epoch, and a view that had it. The configuration is nil if
+// the view made several changes in one step, and so never published that epoch.
+type sighting struct {
+	config *cib.Elem
+	view   member.View
+}
+
+func (a sighting) contradicts(b sighting) bool {
+	if a.config == nil || b.config == nil {
+		return !slices.ContainsFunc(a.view.Members, b.view.Has)
+	}
+	return a.config != b.config && !a.config.Equal(b.config)
+}
+
+// record reports whether a sighting contradicts the previous one of its epoch.
+func (f *forks) record(v cib.Version, now sighting) bool {
+	before, known := f.seen[v]
+	f.seen[v] = now
+	return known && before.contradicts(now)
+}
+
+// forked reports whether a node has another history than one seen under the same epochs.
+func (c *Cluster) forked(m *Machine, s *engine.State) bool {
 	if c.witness == nil || c.up == 0 || !s.Synced {
 		return false
 	}
-	if c.witness.seen == nil || len(s.View.Members) == len(c.Machines) {
-		c.witness.seen = map[cib.Version]*cib.Elem{}
+	f, v := &c.witness.forks, cib.VersionOf(s.CIB)
+	v.NumUpdates = 0
+	if f.seen == nil || len(s.View.Members) == len(c.Machines) {
+		*f = forks{seen: map[cib.Version]sighting{}, held: map[string]int{}}
+		for _, n := range c.conf.Nodes {
+			f.held[n.Name] = v.Epoch
+		}
 	}
-	config := s.CIB.Child("configuration")
-	before, known := c.witness.seen[v]
-	c.witness.seen[v] = config
-	return known && before != config && !before.Equal(config)
+	inherited := 0
+	for _, n := range c.conf.Nodes {
+		if s.View.Has(n.ID) {
+			inherited = max(inherited, f.held[n.Name])
+		}
+	}
+	f.held[m.Name] = v.Epoch
+	found := f.record(v, sighting{s.CIB.Child("configuration"), s.View})
+	for v.Epoch--; inherited > 0 && v.Epoch > inherited; v.Epoch-- {
+		found = f.record(v, sighting{view: s.View}) || found
+	}
+	return found
 }

@@ -244,6 +244,8 @@ func TestSimFound(t *testing.T) {
 			[]int{5, 6, 8, 9, 11, 13, 16}, "link1 g0-0 g0-1 g0-2 u1-c c2-c l-g0 o-c2-g0 +stonith-enabled +dc-deadtime rd-resource-stickiness rd-migration-threshold"},
 		{832000077, 832000000, drawn, "a frozen partition started the services of a leaving remote node that it could neither reach nor fence",
 			[]int{2, 3, 4, 6}, "link1 p0 c-p2-p0 o-u3-p0 l-u3 +stonith-enabled +dc-deadtime +placement-strategy rd-resource-stickiness rd-migration-threshold"},
+		{20261231068, 20261231000, drawn, "the checker missed a fork at an epoch that one side passed within a step",
+			[]int{10, 19, 22, 23, 25, 31, 32, 35, 37, 38, 39, 40}, "link1 u0-c u1-c u3-c p4 u5-c slow unprobed retuned o-u3-u1 l-p4 l-u5 +stonith-enabled +dc-deadtime unprobed-settings-enable-startup-probes rd-resource-stickiness rd-migration-threshold"},
 	} {
 		if testing.Short() && i%20 != 0 {
 			continue

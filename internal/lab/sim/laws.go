@@ -365,7 +365,7 @@ const heldVersions = 1024
 
 // checkState looks at what a daemon published.
 func (c *Cluster) checkState(m *Machine, s *engine.State) {
-	c.operator.apart = c.operator.apart || c.forked(s) || c.apart(m, s) || c.unwitnessed(s)
+	c.operator.apart = c.operator.apart || c.forked(m, s) || c.apart(m, s) || c.unwitnessed(s)
 	m.sawAll = m.sawAll || len(s.View.Members) == len(c.Machines)
 	if s.Synced && !m.duplicate { // whose rings may have the same names as its original's
 		if c.laws.panics && !s.Quorum.Quorate {
