@@ -48,10 +48,11 @@ pgrep -f '[s]leep 31536004'; systemctl show -P MainPID served; stat -c '%n %y' /
 
 // lifecycle is a cluster that goes from the installation of the package to the removal of Pacemaker.
 type lifecycle struct {
-	options playground.Options
-	version string        // of PostgreSQL
-	pace    int           // seconds between monitors
-	limit   time.Duration // of one command
+	options  playground.Options
+	version  string        // of PostgreSQL
+	pace     int           // seconds between monitors
+	limit    time.Duration // of one command
+	rowPause time.Duration // of the client
 	// prepareSBD configures sbd on a node, for the fence device and the cluster properties.
 	prepareSBD         func(g legacyCluster, node string)
 	device, properties string
@@ -76,7 +77,8 @@ func TestMigrateLifecycleDebian13(t *testing.T) {
 func withSBDDisk(t *testing.T, root, version string) *lifecycle {
 	disk := loopDisk(t, 4<<20)
 	return &lifecycle{options: playground.Options{Root: root, Token: 10 * time.Second}, version: version, pace: 5, limit: migrationLimit,
-		device: "primitive disk stonith:external/sbd params pcmk_host_list=\"node1 node2 node3 far\"", properties: "stonith-timeout=120",
+		rowPause: 20 * time.Millisecond,
+		device:   "primitive disk stonith:external/sbd params pcmk_host_list=\"node1 node2 node3 far\"", properties: "stonith-timeout=120",
 		prepareSBD: func(g legacyCluster, node string) {
 			g.put(t, node, "/etc/default/sbd", "SBD_DEVICE=/srv/san/sbd\nSBD_WATCHDOG_DEV=/dev/null\nSBD_SYNC_RESOURCE_STARTUP=yes\nSBD_MOVE_TO_ROOT_CGROUP=no\n"+sbdNodeName(node))
 			for _, unit := range []string{"sbd", "sbd_remote"} {
@@ -148,9 +150,9 @@ func (l *lifecycle) open(t *testing.T) {
 		g.put(t, node, "/etc/systemd/system/served.service", "[Service]\nExecStart=/usr/bin/sleep infinity\n")
 		g.put(t, node, "/etc/systemd/system/hold-boot.service", holdBootUnit)
 		g.sh(t, node, "systemctl -q --no-reload enable hold-boot")
-		// The marks are those that "apt-get install pacemaker" leaves.
+		// The marks are those that "apt-get install pacemaker" leaves. Reading the package lists is slow.
 		g.expect(t, node, 0, `set -e; rm /usr/sbin/mainstay; install -D -m 640 -g haclient /srv/san/key /etc/pacemaker/authkey
-apt-mark auto pacemaker-resource-agents pacemaker-cli-utils resource-agents >/dev/null`)
+apt-mark -o Dir::State::Lists=/nonexistent auto pacemaker-resource-agents pacemaker-cli-utils resource-agents >/dev/null`)
 		if node != "node4" {
 			preparePAF(t, g.rig, node, l.version)
 			g.sh(t, node, "systemctl -q enable sbd")
@@ -169,7 +171,7 @@ systemctl start pacemaker_remote`)
 	l.configure(t, fmt.Sprintf(lifecycleResources, l.version, int(l.limit.Seconds()/2), l.pace, l.pace+1, 2*l.pace, l.properties)+l.device+"\n")
 	l.awaitHealthy(t)
 	l.sh(t, "node1", "%s", psql("create table orders (n int primary key)"))
-	l.client = startPGClient(t, l.rig)
+	l.client = startPacedPGClient(t, l.rig, l.rowPause)
 }
 
 // onAll runs a shell command on all nodes at the same time.

@@ -13,6 +13,7 @@ import (
 // kernel's watchdog. A watchdog that is left armed during a step resets its machine.
 func TestMigrateDisklessSbd(t *testing.T) {
 	l := &lifecycle{options: playground.Options{Machines: true, Token: 30 * time.Second}, version: "15", pace: 60, limit: emulated,
+		rowPause:   500 * time.Millisecond,
 		device:     "primitive watchdog stonith:fence_watchdog params pcmk_host_list=\"node1 node2 node3 far\"",
 		properties: "stonith-watchdog-timeout=120 stonith-timeout=300",
 		prepareSBD: func(g legacyCluster, node string) {

@@ -71,10 +71,15 @@ type pgClient struct {
 	mu           sync.Mutex
 	acknowledged []string
 	next         int
+	pause        time.Duration // before each row
 }
 
 func startPGClient(t *testing.T, g *rig) *pgClient {
-	c := &pgClient{}
+	return startPacedPGClient(t, g, 20*time.Millisecond)
+}
+
+func startPacedPGClient(t *testing.T, g *rig, pause time.Duration) *pgClient {
+	c := &pgClient{pause: pause}
 	var running sync.WaitGroup
 	running.Go(func() {
 		retry := time.NewTicker(200 * time.Millisecond)
@@ -95,7 +100,7 @@ func (c *pgClient) session(ctx context.Context, g *rig) error {
 	var script strings.Builder
 	for range 500 {
 		c.next++
-		fmt.Fprintf(&script, "insert into orders select %[1]d from pg_sleep(0.02);\n\\echo %[1]d\n", c.next)
+		fmt.Fprintf(&script, "insert into orders select %[1]d from pg_sleep(%[2]g);\n\\echo %[1]d\n", c.next, c.pause.Seconds())
 	}
 	cmd := exec.CommandContext(ctx, pafBin+"/psql", "-qX", "-v", "ON_ERROR_STOP=1",
 		"user=postgres connect_timeout=2 tcp_user_timeout=3000 keepalives_idle=1 keepalives_interval=1 host="+pafAddress)
