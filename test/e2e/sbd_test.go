@@ -104,6 +104,9 @@ func (g *rig) disksAreLost(t *testing.T, disks []string) {
 	})
 }
 
+// listWatcherPriorities prints the distinct CPU and I/O priorities of the SBD watcher's threads.
+const listWatcherPriorities = `ps -L -o tid=,cls=,rtprio= $(cat /run/sbd.pid) | while read -r id cpu; do echo $cpu $(ionice -p $id); done | sort -u`
+
 // TestSbd: nodes have nothing to fence each other by but three shared disks. One that is
 // lost by the others is told so there, ends itself, and its service runs elsewhere.
 func TestSbd(t *testing.T) {
@@ -112,6 +115,7 @@ func TestSbd(t *testing.T) {
 	disks := strings.Split(g.sbdDisks(t, 3), ";")
 	g.watchGoesOn(t, "node1")
 	g.disksAreLost(t, disks)
+	g.says(t, 10*time.Second, "node2", "RR 99 realtime: prio 1", listWatcherPriorities)
 	for _, agent := range []string{"external/sbd", `fence_sbd params devices="/srv/san/sbd0,/srv/san/sbd1,/srv/san/sbd2"`, "fence_sbd"} {
 		g.load(t, fmt.Sprintf(diskFence, agent))
 		g.cluster(t, time.Minute, "the service", func(s *ops.Status) bool { return allOnline(s) && calm(s) && place(s, "work") == "node2" })

@@ -205,3 +205,14 @@ func TestSbdWatchdogMixed(t *testing.T) {
 		l.reset(t)
 	}
 }
+
+// TestRemoteWatchdogPriority checks that load cannot keep a remote node from feeding its watchdog.
+func TestRemoteWatchdogPriority(t *testing.T) {
+	g := openMachines(t, playground.Options{Nodes: 1, Plain: true})
+	if err := g.StopDaemon("node1"); err != nil {
+		t.Fatal(err)
+	}
+	g.does(t, "node1", "modprobe softdog soft_noboot=1; setsid mainstay remote --state /run/state --watchdog /dev/watchdog >/run/remote.log 2>&1 </dev/null &")
+	g.shows(t, "node1", "cat /run/remote.log", "watchdog armed")
+	g.says(t, time.Minute, "node1", "RR", "ps -L -o cls= $(pgrep -f '^mainstay remote') | sort -u")
+}

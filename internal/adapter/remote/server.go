@@ -34,6 +34,8 @@ type ServerConfig struct {
 	Handle func(ctx context.Context, request []byte) ([]byte, error)
 	// Operating is called with the number of running operations other than recurring monitors. It may be nil.
 	Operating func(count int)
+	// Stepped is called after each event, and must not block. It may be nil.
+	Stepped func()
 }
 
 // Server is a remote node's executor. One goroutine drives it: that of Run, or a simulator's.
@@ -208,6 +210,9 @@ func (s *Server) Feed(c host.Completion) {
 	s.leave()
 	s.keep()
 	s.feedWatchdog()
+	if s.cfg.Stepped != nil {
+		s.cfg.Stepped()
+	}
 	if s.exit != "" {
 		s.unguard()
 	}

@@ -52,8 +52,8 @@ func (c *call) watch(ctx context.Context) error {
 	// Other tools look for a process of this name; it is a label, and no more.
 	_ = os.WriteFile("/proc/self/comm", []byte("sbd"), 0)
 	if !c.NoRealtime {
-		if err := linux.Hasten(true, ""); err != nil {
-			w.Log.Warn("cannot set real-time priority; the SBD watcher runs at normal priority", "error", err)
+		if err := linux.TakeTopPriority(); err != nil {
+			w.Log.Warn("cannot give the SBD watcher real-time priority; heavy load may reset this node", "error", err)
 		}
 	}
 	if c.PIDFile != "" {

@@ -14,6 +14,8 @@ const (
 	niceMost  = -20
 	niceLeast = 19
 	realtime  = 1 // enough to come before all that is not realtime, and after the kernel
+
+	highestRealtime = 99
 )
 
 // Hasten asks the kernel to run this process before others: with realtime
@@ -27,19 +29,22 @@ func Hasten(roundRobin bool, priority string) error { return HastenAbove(0, roun
 
 // HastenAbove is Hasten with a real-time priority above rival, or the highest one.
 func HastenAbove(rival uint32, roundRobin bool, priority string) error {
-	const highest = 99
-	var errs []error
-	if err := unix.Mlockall(unix.MCL_CURRENT | unix.MCL_FUTURE | unix.MCL_ONFAULT); err != nil {
-		errs = append(errs, fmt.Errorf("cannot lock memory: %w", err))
-	}
+	lockErr := lockMemory()
 	attr, err := scheduling(roundRobin, priority)
 	if roundRobin {
-		attr.Priority = min(attr.Priority+rival, highest)
+		attr.Priority = min(attr.Priority+rival, highestRealtime)
 	}
 	if attr != nil {
 		err = schedule(attr, unix.SchedSetAttr)
 	}
-	return errors.Join(append(errs, err)...)
+	return errors.Join(lockErr, err)
+}
+
+func lockMemory() error {
+	if err := unix.Mlockall(unix.MCL_CURRENT | unix.MCL_FUTURE | unix.MCL_ONFAULT); err != nil {
+		return fmt.Errorf("cannot lock memory: %w", err)
+	}
+	return nil
 }
 
 // schedule gives all threads of this process a scheduling by means of the system call.
@@ -57,7 +62,7 @@ func schedule(attr *unix.SchedAttr, set func(thread int, attr *unix.SchedAttr, f
 		switch {
 		case err == nil, errors.Is(err, unix.ESRCH):
 		case attr.Policy == unix.SCHED_RR:
-			nice := &unix.SchedAttr{Size: unix.SizeofSchedAttr, Flags: unix.SCHED_FLAG_RESET_ON_FORK, Nice: niceMost}
+			nice := &unix.SchedAttr{Size: unix.SizeofSchedAttr, Flags: attr.Flags, Nice: niceMost}
 			return errors.Join(fmt.Errorf("cannot enable realtime scheduling (%w); using the highest nice priority instead", err), schedule(nice, set))
 		default:
 			return fmt.Errorf("cannot change the scheduling policy: %w", err)

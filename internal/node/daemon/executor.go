@@ -26,6 +26,7 @@ import (
 	"mainstay/internal/adapter/toollink"
 	"mainstay/internal/api/apiserver"
 	"mainstay/internal/host/linux"
+	"mainstay/internal/node/background"
 	"mainstay/internal/node/sbdwatch"
 )
 
@@ -96,7 +97,7 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 		Keys:   keys, TakeKeys: cfg.takeKeys,
 		Host: m, Parallel: 2 * runtime.NumCPU(), Log: cfg.Log, Watchdog: cfg.Watchdog != "",
 		Records: remote.File(filepath.Join(cfg.RunDir, remoteRecordsFile)), Boot: lifeOf("/proc"),
-		Runner: agents, Operating: checks.Operating,
+		Runner: agents, Operating: checks.Operating, Stepped: cfg.raisePriority(),
 	})
 	relay, err := cfg.relayRequests(s)
 	if err != nil {
@@ -116,6 +117,15 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 		return nil
 	}
 	return rememberBoot(cfg.StateDir, stoppedBoot)
+}
+
+// raisePriority gives a daemon that feeds a watchdog the default priority of a cluster node, so that
+// load does not reset a healthy host. It returns the check for new threads, or nil.
+func (cfg RemoteConfig) raisePriority() func() {
+	if cfg.Watchdog == "" {
+		return nil
+	}
+	return background.NewRunner(cfg.Log).RaisePriority(&conf.Config{})
 }
 
 // relayRequests passes the requests of local tools to the member that holds the connection.
