@@ -111,8 +111,9 @@ func fromP12(path string) (*Identity, error) {
 // clusterCert is what the peer's tools call the cluster's certificate in a database.
 const clusterCert = "Cluster Cert"
 
-// exportTimeout is how long the tool may take that reads a database.
-const exportTimeout = 20 * time.Second
+// exportTimeout is how long the tool may take that reads a database. Its key derivation needs
+// seconds of CPU time, so a busy node takes many times that.
+const exportTimeout = time.Minute
 
 // fromNSS has the peer's own tool export key, certificate and the arbiter's CA from the
 // database that corosync-qdevice uses. On all nodes but the one on which pcs added the
@@ -143,6 +144,9 @@ func fromNSS(dir string) (*Identity, error) {
 	cmd := exec.CommandContext(ctx, "pk12util", args...)
 	cmd.WaitDelay = time.Second
 	if said, err := cmd.CombinedOutput(); err != nil {
+		if ctx.Err() != nil {
+			return nil, fmt.Errorf("pk12util did not read the NSS database %s within %v; check the load and the disk of this node", dir, exportTimeout)
+		}
 		if errors.Is(err, exec.ErrNotFound) {
 			return nil, fmt.Errorf("cannot read the certificate from the NSS database %s: pk12util is not installed; install it with: apt install libnss3-tools", dir)
 		}

@@ -165,14 +165,14 @@ func (a *arbiter) vote(ctx context.Context, v quorum.Device) {
 // identity finds the certificate for the arbiter: the cluster's own if the arbiter
 // is a witness that the configuration names by its fingerprint, else a file beside
 // the configuration or where Corosync's tools leave it. nil: there is none. It is
-// read once, because opening Corosync's file takes a good part of a second; bare says
+// cached, because opening Corosync's file takes a good part of a second; bare says
 // that this failed.
 func identity(cfg Config, file configFile) (of func() (*tls.Config, error), bare bool) {
 	net := file.conf.Quorum.Device.Net
 	if net.TLS == "off" {
 		return nil, false
 	}
-	load := sync.OnceValues(func() (*device.Identity, error) {
+	load := device.CacheIdentity(func() (*device.Identity, error) {
 		if net.Fingerprint == "" {
 			return device.LoadIdentity(filepath.Join(filepath.Dir(cfg.configPath()), "qdevice"), device.CertutilDir)
 		}
