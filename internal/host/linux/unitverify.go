@@ -49,11 +49,13 @@ func (m *manager) awaitStopped(ctx context.Context, unit string) error {
 		if err = m.checkProcessesGone(ctx, s); !errors.As(err, &survivors) {
 			return err
 		}
-		if signaledAt.IsZero() { // many servers take a second signal as a request to abort
+		switch {
+		case len(survivors.pids) == 0:
+		case signaledAt.IsZero(): // many servers take a second signal as a request to abort
 			signaledAt = time.Now()
 			survivors.send(survivors.signal)
 			survivors.send(unix.SIGCONT)
-		} else if uint64(time.Since(signaledAt).Microseconds()) >= survivors.timeoutMicros {
+		case uint64(time.Since(signaledAt).Microseconds()) >= survivors.timeoutMicros:
 			survivors.send(survivors.finalSignal)
 		}
 		select {
@@ -142,7 +144,7 @@ func (m *manager) checkProcessesGone(ctx context.Context, s dbus.UnitStatus) err
 	if len(survivors.pids) == 0 && (!failed || p["TasksCurrent"] == uint64(0)) {
 		return nil
 	}
-	if now, err := m.state(ctx, s.Name); err == nil && !stopped(now) { // the processes belong to a new start
+	if now, err := m.state(ctx, s.Name); err != nil || !stopped(now) || changing(now) { // the processes may belong to a new start
 		survivors.pids = nil
 	}
 	return &survivors
