@@ -1,19 +1,35 @@
 package device
 
 import (
+	"errors"
 	"sync"
 	"time"
 )
 
-// reloadInterval is long because an attempt can take seconds of CPU time.
-const reloadInterval = time.Minute
+const (
+	// firstLoadWait is shorter than the default stall tolerance, because a restarting daemon sends no
+	// heartbeats meanwhile.
+	firstLoadWait = 5 * time.Second
+	// reloadInterval is long because an attempt can take seconds of CPU time.
+	reloadInterval = time.Minute
+)
 
-// CacheIdentity calls load, and returns a function that reports the result without blocking. That
+var errLoading = errors.New("it is still being read")
+
+// CacheIdentity starts load, and returns a function that reports the result without blocking. That
 // function repeats a failed load in the background, so that a timeout during a busy boot does not
 // leave the node without its quorum device.
 func CacheIdentity(load func() (*Identity, error)) func() (*Identity, error) {
-	c := &identityCache{load: load}
-	c.reload()
+	c := &identityCache{load: load, loading: true, err: errLoading}
+	loaded := make(chan struct{})
+	go func() {
+		defer close(loaded)
+		c.reload()
+	}()
+	select {
+	case <-loaded:
+	case <-time.After(firstLoadWait):
+	}
 	return c.get
 }
 

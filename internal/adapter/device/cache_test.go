@@ -10,7 +10,6 @@ import (
 func TestFailedIdentityIsReloaded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		loads, results := 0, make(chan error, 1)
-		results <- context.DeadlineExceeded
 		get := CacheIdentity(func() (*Identity, error) {
 			loads++
 			return &Identity{}, <-results
@@ -23,6 +22,8 @@ func TestFailedIdentityIsReloaded(t *testing.T) {
 				t.Fatalf("got %v after %d loads, want %v after %d", err, loads, want, wantLoads)
 			}
 		}
+		check(reloadInterval, 1, errLoading)
+		results <- context.DeadlineExceeded
 		check(time.Second, 1, context.DeadlineExceeded)
 		check(reloadInterval, 2, context.DeadlineExceeded)
 		check(reloadInterval, 2, context.DeadlineExceeded) // the second load hangs

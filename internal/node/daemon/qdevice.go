@@ -27,8 +27,8 @@ type arbiter struct {
 	host   host.Host
 	self   member.NodeID
 
-	one    sync.Mutex // configure runs once at a time
-	bare   bool       // the client has no certificate, though it wants one: it may come
+	one    sync.Mutex  // configure runs once at a time
+	bare   func() bool // the client has no certificate, though it wants one: it may come
 	mu     sync.Mutex
 	device *device.Device // nil: none is configured
 	used   *conf.Config
@@ -43,7 +43,7 @@ func (a *arbiter) configure(newest func() configFile) {
 	defer a.one.Unlock()
 	file := newest()
 	c := file.conf
-	if a.used != nil && sameDevice(a.used, c) && !a.needsNewKey(file) && !a.bare {
+	if a.used != nil && sameDevice(a.used, c) && !a.needsNewKey(file) && (a.bare == nil || !a.bare()) {
 		return
 	}
 	var next *device.Device
@@ -167,10 +167,10 @@ func (a *arbiter) vote(ctx context.Context, v quorum.Device) {
 // the configuration or where Corosync's tools leave it. nil: there is none. It is
 // cached, because opening Corosync's file takes a good part of a second; bare says
 // that this failed.
-func identity(cfg Config, file configFile) (of func() (*tls.Config, error), bare bool) {
+func identity(cfg Config, file configFile) (of func() (*tls.Config, error), bare func() bool) {
 	net := file.conf.Quorum.Device.Net
 	if net.TLS == "off" {
-		return nil, false
+		return nil, nil
 	}
 	load := device.CacheIdentity(func() (*device.Identity, error) {
 		if net.Fingerprint == "" {
@@ -188,10 +188,14 @@ func identity(cfg Config, file configFile) (of func() (*tls.Config, error), bare
 	_, err := load()
 	if errors.Is(err, fs.ErrNotExist) {
 		cfg.Log.Warn("no client certificate found for the quorum device; this node can connect only to a quorum device server that does not offer TLS", "error", err)
-		return nil, true
+		return nil, func() bool { return true }
 	}
 	if err != nil {
 		cfg.Log.Warn("cannot load the client certificate for the quorum device", "error", err)
+	}
+	bare = func() bool {
+		_, err := load()
+		return err != nil
 	}
 	return func() (*tls.Config, error) {
 		id, err := load()
@@ -199,5 +203,5 @@ func identity(cfg Config, file configFile) (of func() (*tls.Config, error), bare
 			return nil, fmt.Errorf("cannot load the client certificate: %w", err)
 		}
 		return id.TLS(), nil
-	}, err != nil
+	}, bare
 }
