@@ -96,8 +96,9 @@ func (c *Cluster) forked(m *Machine, s *engine.State) bool {
 		}
 	}
 	f.held[m.Name] = v.Epoch
+	known := f.seen[v].config != nil // then a comparison decides
 	found := f.record(v, sighting{s.CIB.Child("configuration"), s.View})
-	for v.Epoch--; inherited > 0 && v.Epoch > inherited; v.Epoch-- {
+	for v.Epoch--; !known && inherited > 0 && v.Epoch > inherited; v.Epoch-- {
 		found = f.record(v, sighting{view: s.View}) || found
 	}
 	return found
