@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"net"
 	"os"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -97,13 +98,23 @@ func quoted(value string) string { return strings.ReplaceAll(value, ",", ",,") }
 // The guest's disk is a quorum, so that a secondary can be added to it while it runs.
 const quorum = "if=none,id=disk,node-name=quorum,driver=quorum,read-pattern=fifo,vote-threshold=1,"
 
+// deviceArgs attaches the guest's devices to the back ends "net" and "disk".
+func (c Config) deviceArgs() []string {
+	return []string{
+		// QEMU sets this flag while a booting guest has bus mastering off. Checkpoints transfer it
+		// only when it is set, so a secondary could keep a dead disk or interface until it takes over.
+		"-global", "virtio-device.use-disabled-flag=off",
+		"-device", "virtio-net-pci,netdev=net,romfile=,mac=" + c.MAC,
+		"-device", "virtio-blk-pci,drive=disk",
+	}
+}
+
 // start launches the guest's QEMU. The devices are the same on both sides; what is behind
 // them is in args.
 func (g *Guest) start(ctx context.Context, args ...string) (err error) {
 	args = append(args, "-name", quoted(g.Name), "-accel", g.Accel, "-m", fmt.Sprint(g.Memory), "-smp", fmt.Sprint(g.CPUs),
-		"-netdev", "tap,id=net,script=no,downscript=no,vhost=off,vnet_hdr=off,ifname="+g.tap(),
-		"-device", "virtio-net-pci,netdev=net,romfile=,mac="+g.MAC, "-device", "virtio-blk-pci,drive=disk")
-	if g.qemu, err = launch(ctx, g.Binary, append(args, g.Options...), g.Log, g.heard); err != nil {
+		"-netdev", "tap,id=net,script=no,downscript=no,vhost=off,vnet_hdr=off,ifname="+g.tap())
+	if g.qemu, err = launch(ctx, g.Binary, slices.Concat(args, g.deviceArgs(), g.Options), g.Log, g.heard); err != nil {
 		return err
 	}
 	watching, stop := context.WithCancel(context.Background())
