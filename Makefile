@@ -107,6 +107,7 @@ api-check: ## Check that the exported Go API is compatible with earlier releases
 # The packages that do I/O and have goroutines. The tests of node and cli also exercise the
 # excluded wire and rehearse packages.
 RACE_PACKAGES = $(shell go list ./internal/... | grep -Ev '/internal/(check/(lint|conformance)|lab/(sim|playground|rehearse)|compat/crmsimulate|plan/dryrun|adapter/wire|console/ui)$$')
+RACE_SELECTED = $(if $(DAEMON),$(filter $(foreach p,adapter api host node,mainstay/internal/$p%),$(RACE_PACKAGES)),$(RACE_PACKAGES))
 # Tests that only compare the output of other programs give the race detector nothing to observe.
 PEER_TESTS    = AsThePeer|AsTheInstalledAgent|TestTester
 # The packages with story tests, which accept -rewrite.
@@ -124,9 +125,9 @@ unit: ## Run the unit, story and simulation tests and the lint; SHORT=1 omits th
 story: ## Run the story tests; REWRITE=1 updates their expected output (review the diff)
 	$(GOTEST) $(STORIES) $(if $(REWRITE),-rewrite)
 
-race: ## Run the packages that do I/O under the race detector
+race: ## Run the packages that do I/O under the race detector; DAEMON=1 omits commands and agents
 	@.ci/deps @race
-	CGO_ENABLED=1 $(GOTEST) -race -vet=off -timeout 25m -skip '$(PEER_TESTS)' $(RACE_PACKAGES)
+	CGO_ENABLED=1 $(GOTEST) -race -vet=off -timeout 25m -skip '$(PEER_TESTS)' $(RACE_SELECTED)
 
 fuzz: ## Run each fuzz target for FUZZTIME=10s
 	@set -e; for dir in $$(grep -rl --exclude-dir=.go --include='*_test.go' '^func Fuzz' . | xargs -n1 dirname | sort -u); do \

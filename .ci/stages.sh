@@ -36,6 +36,11 @@ prepare() {
 }
 
 install_tools() {
-  .ci/deps "$@" && go mod download &&
-    GOBIN=$PWD/bin CGO_ENABLED=0 go install -trimpath gotest.tools/gotestsum@$GOTESTSUM
+  local status=0
+  .ci/deps && go mod download &&
+    GOBIN=$PWD/bin CGO_ENABLED=0 go install -trimpath gotest.tools/gotestsum@$GOTESTSUM || return
+  # dpkg uses only one core, so the other fills the build cache.
+  CGO_ENABLED=0 GOGC=400 nice go build -trimpath -o /dev/null ./cmd/mainstay &
+  .ci/deps "$@" || status=$?
+  wait $! && return $status
 }

@@ -80,6 +80,7 @@ func TestShellsExtended(t *testing.T) {
 func runSessions(t *testing.T, names ...string) {
 	for _, shell := range names {
 		t.Run(shell, func(t *testing.T) {
+			t.Parallel()
 			steps := readSession(t, shell)
 			file := filepath.Join("testdata", shell+".peer")
 			if *record {
@@ -131,7 +132,7 @@ func build(t *testing.T) string {
 // session runs the commands of a session on a fresh cluster of three nodes.
 func session(t *testing.T, name string, steps []step, peer bool) []reply {
 	t.Helper()
-	o := playground.Options{Plain: true, Binary: build(t), Dir: *dir}
+	o := playground.Options{Plain: true, Binary: build(t), Dir: *dir + "-" + name}
 	if peer {
 		o.Payload = []string{"/bin/sh", "-c", peerNode}
 	}
