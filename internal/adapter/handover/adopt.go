@@ -12,6 +12,7 @@ import (
 	"github.com/google/renameio/v2"
 
 	"mainstay/internal/adapter/settings"
+	"mainstay/internal/host/hostfs"
 )
 
 // retiredDir keeps the files that a move has made obsolete, for a recovery by hand.
@@ -149,7 +150,7 @@ func (h *Host) adopt(ctx context.Context, r *record, a Adoption) error {
 		if err := h.retire(path); err != nil {
 			return err
 		}
-		if err := errors.Join(renameio.Symlink(a.Own, h.Root+path), SyncDir(filepath.Dir(h.Root+path))); err != nil {
+		if err := errors.Join(renameio.Symlink(a.Own, h.Root+path), hostfs.SyncDir(filepath.Dir(h.Root+path))); err != nil {
 			return err
 		}
 	}
@@ -164,7 +165,7 @@ func (h *Host) writeDurably(path string, text []byte, mode fs.FileMode) error {
 	if err := renameio.WriteFile(h.Root+path, text, mode, renameio.WithStaticPermissions(mode)); err != nil {
 		return err
 	}
-	return errors.Join(SyncDir(dir), SyncDir(filepath.Dir(dir)))
+	return errors.Join(hostfs.SyncDir(dir), hostfs.SyncDir(filepath.Dir(dir)))
 }
 
 // retire saves a copy of a file that is about to be replaced or deleted.
@@ -200,7 +201,7 @@ func (h *Host) returnAdopted(r *record) error {
 			if err := h.retire(a.Own); err != nil {
 				return err
 			}
-			if err := errors.Join(removeFile(h.Root+a.Own), SyncDir(filepath.Dir(h.Root+a.Own))); err != nil {
+			if err := errors.Join(removeFile(h.Root+a.Own), hostfs.SyncDir(filepath.Dir(h.Root+a.Own))); err != nil {
 				return err
 			}
 		}

@@ -208,7 +208,7 @@ func (h *Host) ToPacemaker(ctx context.Context, enable bool) error {
 	if err := removeFile(h.Root + recordFile); err != nil {
 		return err
 	}
-	return SyncDir(h.Root + Dir)
+	return hostfs.SyncDir(h.Root + Dir)
 }
 
 // syncChanges makes the switch durable, so that a power loss cannot bring back the other manager.
@@ -221,21 +221,11 @@ func (h *Host) syncChanges(r *record) error {
 		dirs[filepath.Dir(path)] = true
 	}
 	for dir := range dirs {
-		if err := SyncDir(h.Root + dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := hostfs.SyncDir(h.Root + dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}
 	return nil
-}
-
-// SyncDir writes the entries of a directory to disk.
-func SyncDir(path string) error {
-	dir, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer dir.Close()
-	return dir.Sync()
 }
 
 func (h *Host) checkOriginalsStopped(keepCorosync bool) error {
@@ -276,7 +266,7 @@ func (h *Host) saveRecord(r *record) error {
 	if err := renameio.WriteFile(h.Root+recordFile, append(text, '\n'), 0o600); err != nil {
 		return err
 	}
-	return SyncDir(h.Root + Dir)
+	return hostfs.SyncDir(h.Root + Dir)
 }
 
 // setAside records a path, and moves an existing file there out of the way.

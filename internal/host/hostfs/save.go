@@ -46,3 +46,13 @@ func writeTo(path string, data []byte) error {
 	}
 	return f.Close()
 }
+
+// SyncDir writes the entries of a directory to disk.
+func SyncDir(path string) error {
+	dir, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer dir.Close()
+	return dir.Sync()
+}

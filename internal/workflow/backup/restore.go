@@ -17,6 +17,7 @@ import (
 
 	"mainstay/engine"
 	"mainstay/internal/adapter/settings"
+	"mainstay/internal/host/hostfs"
 	"mainstay/internal/node"
 	"mainstay/replica"
 )
@@ -189,12 +190,12 @@ func (r *Restore) replaceFiles(staged []*renameio.PendingFile, saved string) err
 		case err == nil:
 			err = os.Remove(from)
 		}
-		if err = errors.Join(err, syncDir(filepath.Dir(from))); err != nil {
+		if err = errors.Join(err, hostfs.SyncDir(filepath.Dir(from))); err != nil {
 			return err
 		}
 	}
 	for _, p := range staged {
-		if err := errors.Join(p.CloseAtomicallyReplace(), syncDir(filepath.Dir(p.Name()))); err != nil {
+		if err := errors.Join(p.CloseAtomicallyReplace(), hostfs.SyncDir(filepath.Dir(p.Name()))); err != nil {
 			return err
 		}
 	}
@@ -249,7 +250,7 @@ func writeFile(path string, f File) error {
 		return err
 	}
 	defer p.Cleanup() // does nothing once the file is in place
-	return errors.Join(p.CloseAtomicallyReplace(), syncDir(filepath.Dir(path)))
+	return errors.Join(p.CloseAtomicallyReplace(), hostfs.SyncDir(filepath.Dir(path)))
 }
 
 // stageFile writes a file beside path, under a temporary name.
@@ -290,13 +291,4 @@ func setOwner(file *os.File, f File) error {
 		return err
 	}
 	return file.Chown(u, g)
-}
-
-func syncDir(path string) error {
-	dir, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer dir.Close()
-	return dir.Sync()
 }

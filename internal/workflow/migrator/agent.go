@@ -230,7 +230,7 @@ func storeJournal(j *cutover.Journal) error {
 	if err := renameio.WriteFile(JournalFile, append(text, '\n'), 0o600); err != nil {
 		return err
 	}
-	return handover.SyncDir(handover.Dir)
+	return hostfs.SyncDir(handover.Dir)
 }
 
 // await repeats try until it succeeds. At the timeout it returns the last error that was not

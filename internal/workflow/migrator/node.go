@@ -184,7 +184,7 @@ func editConfig(edit func([]byte) []byte) error {
 	if bytes.Equal(edited, text) {
 		return nil
 	}
-	return errors.Join(renameio.WriteFile(path, edited, 0o644), handover.SyncDir(filepath.Dir(path)))
+	return errors.Join(renameio.WriteFile(path, edited, 0o644), hostfs.SyncDir(filepath.Dir(path)))
 }
 
 // asideDir returns the directory for the former state of the target.
@@ -214,7 +214,7 @@ func resetPacemaker(j *cutover.Journal) error {
 	if err := renameio.WriteFile(pacemakerCIB, []byte(j.BlankCIB().String()), 0o600); err != nil {
 		return err
 	}
-	return errors.Join(os.Chown(pacemakerCIB, int(dir.Uid), int(dir.Gid)), handover.SyncDir(filepath.Dir(pacemakerCIB)))
+	return errors.Join(os.Chown(pacemakerCIB, int(dir.Uid), int(dir.Gid)), hostfs.SyncDir(filepath.Dir(pacemakerCIB)))
 }
 
 // resetMainstay empties the state directory, which may be a mount point, and makes the next
@@ -237,7 +237,7 @@ func resetMainstay(ctx context.Context, j *cutover.Journal) error {
 			return err
 		}
 	}
-	return errors.Join(os.RemoveAll(node.DefaultRunDir+"/booted"), os.RemoveAll(node.DefaultRunDir+"/running"), handover.SyncDir(node.DefaultStateDir))
+	return errors.Join(os.RemoveAll(node.DefaultRunDir+"/booted"), os.RemoveAll(node.DefaultRunDir+"/running"), hostfs.SyncDir(node.DefaultStateDir))
 }
 
 // startManager also completes a switch, because a command that is cancelled skips that step.
