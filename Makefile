@@ -125,7 +125,7 @@ unit: ## Run the unit, story and simulation tests and the lint; SHORT=1 omits th
 story: ## Run the story tests; REWRITE=1 updates their expected output (review the diff)
 	$(GOTEST) $(STORIES) $(if $(REWRITE),-rewrite)
 
-race: ## Run the packages that do I/O under the race detector; DAEMON=1 omits commands and agents
+race: ## Run the packages that do I/O under the race detector; DAEMON=1 selects only node, adapter, api and host
 	@.ci/deps @race
 	CGO_ENABLED=1 $(GOTEST) -race -vet=off -timeout 25m -skip '$(PEER_TESTS)' $(RACE_SELECTED)
 
