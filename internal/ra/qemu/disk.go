@@ -33,7 +33,7 @@ func (c Config) Import(ctx context.Context, image, format string) error {
 			return fmt.Errorf("cannot determine the format of %s: %w; set image_format", image, err)
 		}
 	}
-	if err := os.MkdirAll(filepath.Dir(c.Disk), 0o700); err != nil {
+	if err := errors.Join(os.MkdirAll(filepath.Dir(c.Disk), 0o700), c.merge().unmark()); err != nil {
 		return err
 	}
 	// By default qemu-img does not flush, and a power loss would leave a partial disk.
@@ -46,7 +46,7 @@ func (c Config) Import(ctx context.Context, image, format string) error {
 // makeCopy makes a secondary's empty disk, and two overlays for what differs since the last
 // checkpoint: the secondary's own writes, and what the primary's writes replaced.
 func (c Config) makeCopy(ctx context.Context, size uint64) error {
-	if err := errors.Join(os.MkdirAll(filepath.Dir(c.Disk), 0o700), os.WriteFile(c.copyMark(), nil, 0o600)); err != nil {
+	if err := errors.Join(os.MkdirAll(filepath.Dir(c.Disk), 0o700), os.WriteFile(c.copyMark(), nil, 0o600), c.merge().unmark()); err != nil {
 		return err
 	}
 	for file, format := range map[string]string{c.Disk: c.Format, c.Disk + ".active": "qcow2", c.Disk + ".hidden": "qcow2"} {

@@ -52,15 +52,15 @@ type Guest struct {
 	rewrites bool           // it was a secondary, and goes on translating TCP sequence numbers
 	undo     []command      // what Detach has to remove, the last first
 	links    []*net.TCPConn // to the secondary
-	doubled  atomic.Bool    // its writes go to a secondary too
+	doubled  atomic.Bool    // the other host has a copy of its disk
 	resumed  atomic.Int64   // how often the guest went on after a pause
 }
 
 // Do carries out an operation.
 func (g *Guest) Do(ctx context.Context, d colo.Do) (done colo.Done) {
-	if d.Op != colo.Protect && d.Op != colo.Shutdown { // they take as long as the guest is large
+	if d.Op == colo.Listen || d.Op == colo.Detach { // the others can take as long as the guest is large
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeoutCause(ctx, 6*g.Patience, errors.New("QEMU is not responding"))
+		ctx, cancel = g.withResponseTimeout(ctx)
 		defer cancel()
 	}
 	switch d.Op {
@@ -83,6 +83,10 @@ func (g *Guest) Do(ctx context.Context, d colo.Do) (done colo.Done) {
 		done.Err = fmt.Errorf("%s: %w", d.Op, done.Err)
 	}
 	return done
+}
+
+func (c Config) withResponseTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeoutCause(ctx, 6*c.Patience, errors.New("QEMU is not responding"))
 }
 
 // tap names the guest's interface on the host; the kernel allows 15 characters.
@@ -160,12 +164,17 @@ func (g *Guest) heard(m qmp.Event) {
 	case m.Name == "QUORUM_REPORT_BAD" && m.Data.Node == "replication":
 		g.Tell(colo.Broken{Why: "disk error on the secondary: " + m.Data.Error})
 	case m.Name == "QUORUM_REPORT_BAD" && g.doubled.Load():
-		// The guest was told that the write is done, and only the secondary has it.
+		// Clients may hear that the write is done, and only the other host has it.
 		g.Tell(colo.Exited{Why: "disk error: " + m.Data.Error})
 	}
 }
 
 func (g *Guest) boot(ctx context.Context) (uint64, error) {
+	if err := g.merge().resume(ctx); err != nil {
+		return 0, err
+	}
+	ctx, cancel := g.withResponseTimeout(ctx)
+	defer cancel()
 	if err := g.start(ctx, "-drive", quorum+"children.0.driver="+g.Format+",children.0.file.filename="+quoted(g.Disk)); err != nil {
 		return 0, err
 	}

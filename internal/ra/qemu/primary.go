@@ -141,15 +141,6 @@ func (g *Guest) copyDisk(ctx context.Context, a address, progress func(uint64)) 
 			return j.Status == status, err
 		})
 	}
-	// After a takeover QEMU merges the overlays into the disk, and mirrors nothing meanwhile.
-	err := await(ctx, func() (bool, error) {
-		var jobs []job
-		err := g.qemu.query(ctx, "query-jobs", &jobs)
-		return len(jobs) == 0, err
-	})
-	if err != nil {
-		return err
-	}
 	if err := g.connect(ctx, a, portDisk); err != nil {
 		return err
 	}

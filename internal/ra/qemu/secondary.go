@@ -89,7 +89,7 @@ func (g *Guest) listen(ctx context.Context, size uint64) (string, error) {
 	err = g.start(ctx, "-incoming", "defer",
 		"-drive", "if=none,id=parent,node-name=copy,driver="+g.Format+",file.filename="+disk,
 		"-drive", "if=none,id=replica,driver=replication,mode=secondary,top-id=disk,file.driver=qcow2,file.file.filename="+disk+".active,"+
-			"file.backing.driver=qcow2,file.backing.file.filename="+disk+".hidden,file.backing.backing=copy",
+			"file.node-name="+activeNode+",file.backing.driver=qcow2,file.backing.file.filename="+disk+".hidden,file.backing.backing=copy",
 		"-drive", quorum+"children.0=replica",
 		"-chardev", socket+",id=mirror,port="+a.ports[portMirror],
 		"-chardev", socket+",id=compare,port="+a.ports[portCompare],
@@ -99,30 +99,50 @@ func (g *Guest) listen(ctx context.Context, size uint64) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	g.doubled.Store(true)
 	return a.String(), g.qemu.run(ctx,
 		command{"nbd-server-start", object{"addr": object{"type": "inet", "data": object{"host": a.host, "port": a.ports[portDisk]}}}},
 		command{"block-export-add", object{"type": "nbd", "id": "export", "node-name": "copy", "name": "copy", "writable": true}},
 		command{"migrate-incoming", object{"uri": "tcp:" + a.at(portState)}})
 }
 
+// takeOver lets clients hear the guest only when its disk is complete without the overlays.
 func (g *Guest) takeOver(ctx context.Context) (uint64, error) {
-	if err := g.yank(ctx); err != nil {
-		return 0, err
-	}
-	// No checkpoint can reach the guest any more, so clients may hear it from here on.
-	if err := g.plug(); err != nil {
-		return 0, err
-	}
-	err := g.qemu.run(ctx, removeObject("to-primary"), command{name: "nbd-server-stop"})
-	if err == nil {
-		err = g.leaveCOLO(ctx)
-	}
-	if err == nil {
-		err = g.qemu.run(ctx, removeObject("from-primary"), removeSocket("compare"), removeSocket("mirror"))
-	}
-	if err != nil {
+	g.doubled.Store(false)
+	if err := g.stopFollowing(ctx); err != nil {
 		return 0, err
 	}
 	g.rewrites = true
+	if err := g.merge().wait(ctx, g.qemu.monitor); err != nil {
+		return 0, err
+	}
+	ctx, cancel := g.withResponseTimeout(ctx)
+	defer cancel()
+	if err := g.plug(); err != nil {
+		return 0, err
+	}
+	if err := g.qemu.run(ctx, command{name: "cont"}); err != nil {
+		return 0, err
+	}
 	return g.serve(ctx)
+}
+
+// stopFollowing ends replication, starts the merge of the overlays, and leaves the guest paused.
+func (g *Guest) stopFollowing(ctx context.Context) error {
+	ctx, cancel := g.withResponseTimeout(ctx)
+	defer cancel()
+	if err := g.yank(ctx); err != nil {
+		return err
+	}
+	if err := g.qemu.run(ctx, removeObject("to-primary"), command{name: "nbd-server-stop"}, pauseAndFlush()); err != nil {
+		return err
+	}
+	if err := g.merge().mark(); err != nil {
+		return err
+	}
+	// QEMU always resumes the guest here.
+	if err := g.leaveCOLO(ctx); err != nil {
+		return err
+	}
+	return g.qemu.run(ctx, pauseAndFlush(), removeObject("from-primary"), removeSocket("compare"), removeSocket("mirror"))
 }
