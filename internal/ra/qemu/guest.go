@@ -54,6 +54,9 @@ type Guest struct {
 	links    []*net.TCPConn // to the secondary
 	doubled  atomic.Bool    // the other host has a copy of its disk
 	resumed  atomic.Int64   // how often the guest went on after a pause
+
+	// A takeover depends on these events, which may arrive before it.
+	checkpointsEnded, diskFailed atomic.Bool
 }
 
 // Do carries out an operation.
@@ -160,11 +163,13 @@ func (g *Guest) heard(m qmp.Event) {
 		g.resumed.Add(1)
 		g.Tell(colo.Checkpoint{})
 	case m.Name == "COLO_EXIT" && m.Data.Reason == "error":
+		g.checkpointsEnded.Store(true)
 		g.Tell(colo.Broken{Why: "a checkpoint failed"})
 	case m.Name == "QUORUM_REPORT_BAD" && m.Data.Node == "replication":
 		g.Tell(colo.Broken{Why: "disk error on the secondary: " + m.Data.Error})
 	case m.Name == "QUORUM_REPORT_BAD" && g.doubled.Load():
 		// Clients may hear that the write is done, and only the other host has it.
+		g.diskFailed.Store(true)
 		g.Tell(colo.Exited{Why: "disk error: " + m.Data.Error})
 	}
 }
@@ -260,6 +265,8 @@ func (g *Guest) kill() {
 	g.disconnect()
 	g.qemu, g.undo, g.rewrites = nil, nil, false
 	g.doubled.Store(false)
+	g.checkpointsEnded.Store(false)
+	g.diskFailed.Store(false)
 }
 
 // yank cuts QEMU's connections to its peer. Until then a silent peer blocks QEMU's main

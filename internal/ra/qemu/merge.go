@@ -17,7 +17,7 @@ import (
 // activeNode is the block node of the overlay that has the secondary's own writes.
 const activeNode = "active"
 
-// overlayMerge tracks the merge of a secondary's overlays into its disk, which QEMU starts at a
+// overlayMerge tracks the merge of a secondary's overlays into its disk, which is part of a
 // takeover. Until it ends, the disk is inconsistent without the overlays. Afterward they are
 // outdated, so a marker file records which is the case.
 type overlayMerge struct{ disk, format string }
@@ -26,7 +26,6 @@ func (c Config) merge() overlayMerge { return overlayMerge{c.Disk, c.Format} }
 
 func (m overlayMerge) marker() string { return m.disk + ".merging" }
 
-// mark requires that the overlays have been flushed.
 func (m overlayMerge) mark() error {
 	if err := errors.Join(os.WriteFile(m.marker(), nil, 0o600), hostfs.SyncDir(filepath.Dir(m.disk))); err != nil {
 		return fmt.Errorf("record the merge into %s: %w", m.disk, err)
@@ -42,8 +41,24 @@ func (m overlayMerge) unmark() error {
 	return hostfs.SyncDir(filepath.Dir(m.disk))
 }
 
-// wait returns when the merge is durable. The guest must be paused. QEMU does not list this job or
-// report its result, so both are inferred from the block graph.
+// run merges the overlays of a guest that is paused, and whose images have been flushed.
+func (m overlayMerge) run(ctx context.Context, qemu monitor) error {
+	if err := m.mark(); err != nil {
+		return err
+	}
+	// Despite its name, this command needs no Xen. Leaving COLO would start the same merge, but
+	// would also let the guest write to the merged disk before the marker is gone.
+	if err := qemu.run(ctx, command{"xen-set-replication", object{"enable": false, "primary": false, "failover": true}}); err != nil {
+		return err
+	}
+	if err := m.wait(ctx, qemu); err != nil {
+		return err
+	}
+	return m.unmark()
+}
+
+// wait returns when the merged disk has been flushed. QEMU does not list the job or report its
+// result, so both are inferred from the block graph.
 func (m overlayMerge) wait(ctx context.Context, qemu monitor) error {
 	type node struct {
 		Name   string `json:"node-name"`
@@ -60,10 +75,7 @@ func (m overlayMerge) wait(ctx context.Context, qemu monitor) error {
 	if slices.ContainsFunc(nodes, func(n node) bool { return n.Name == activeNode }) {
 		return fmt.Errorf("cannot merge the overlays into %s; check that its file system is writable and has space", m.disk)
 	}
-	if err := qemu.run(ctx, pauseAndFlush()); err != nil {
-		return err
-	}
-	return m.unmark()
+	return nil
 }
 
 // resume completes an interrupted merge, if there is one. It leaves the overlays unchanged, so it
@@ -82,6 +94,3 @@ func (m overlayMerge) resume(ctx context.Context) error {
 	}
 	return m.unmark()
 }
-
-// pauseAndFlush flushes all images, even if the guest is already paused.
-func pauseAndFlush() command { return command{name: "stop"} }

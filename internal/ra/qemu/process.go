@@ -119,7 +119,7 @@ func (m monitor) capable(ctx context.Context) error {
 	if v := version.QEMU; cmp.Or(cmp.Compare(v.Major, oldestMajor), cmp.Compare(v.Minor, oldestMinor)) < 0 {
 		return fmt.Errorf("QEMU %d.%d is too old for COLO; install %d.%d or later", v.Major, v.Minor, oldestMajor, oldestMinor)
 	}
-	for _, need := range []string{"x-colo-lost-heartbeat", "query-colo-status", "x-blockdev-change", "yank"} {
+	for _, need := range []string{"x-colo-lost-heartbeat", "query-colo-status", "x-blockdev-change", "yank", "xen-set-replication"} {
 		if !slices.Contains(commands, struct{ Name string }{need}) {
 			return fmt.Errorf("this QEMU does not support the command %s; install a build with replication enabled", need)
 		}

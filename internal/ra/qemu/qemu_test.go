@@ -57,7 +57,7 @@ func TestUrgentCommandsOvertake(t *testing.T) {
 }
 
 func TestUnfitQEMUIsRefused(t *testing.T) {
-	const all = `{"name": "yank"}, {"name": "x-blockdev-change"}, {"name": "query-colo-status"}, {"name": "x-colo-lost-heartbeat"}`
+	const all = `{"name": "yank"}, {"name": "xen-set-replication"}, {"name": "x-blockdev-change"}, {"name": "query-colo-status"}, {"name": "x-colo-lost-heartbeat"}`
 	for _, c := range []struct {
 		major, minor   int
 		commands, want string

@@ -106,14 +106,12 @@ func (g *Guest) listen(ctx context.Context, size uint64) (string, error) {
 		command{"migrate-incoming", object{"uri": "tcp:" + a.at(portState)}})
 }
 
-// takeOver lets clients hear the guest only when its disk is complete without the overlays.
+// takeOver resumes the guest only when its disk is complete without the overlays.
 func (g *Guest) takeOver(ctx context.Context) (uint64, error) {
-	g.doubled.Store(false)
 	if err := g.stopFollowing(ctx); err != nil {
 		return 0, err
 	}
-	g.rewrites = true
-	if err := g.merge().wait(ctx, g.qemu.monitor); err != nil {
+	if err := g.merge().run(ctx, g.qemu.monitor); err != nil {
 		return 0, err
 	}
 	ctx, cancel := g.withResponseTimeout(ctx)
@@ -121,28 +119,34 @@ func (g *Guest) takeOver(ctx context.Context) (uint64, error) {
 	if err := g.plug(); err != nil {
 		return 0, err
 	}
-	if err := g.qemu.run(ctx, command{name: "cont"}); err != nil {
+	if err := g.leaveCOLO(ctx); err != nil {
 		return 0, err
 	}
+	if err := g.qemu.run(ctx, removeObject("from-primary"), removeSocket("compare"), removeSocket("mirror")); err != nil {
+		return 0, err
+	}
+	g.rewrites = true
 	return g.serve(ctx)
 }
 
-// stopFollowing ends replication, starts the merge of the overlays, and leaves the guest paused.
+// stopFollowing disconnects the primary, and leaves the guest paused and its images flushed.
 func (g *Guest) stopFollowing(ctx context.Context) error {
 	ctx, cancel := g.withResponseTimeout(ctx)
 	defer cancel()
 	if err := g.yank(ctx); err != nil {
 		return err
 	}
-	if err := g.qemu.run(ctx, removeObject("to-primary"), command{name: "nbd-server-stop"}, pauseAndFlush()); err != nil {
+	// A checkpoint that has already arrived is still loaded, which resumes the guest.
+	if err := await(ctx, func() (bool, error) { return g.checkpointsEnded.Load(), nil }); err != nil {
 		return err
 	}
-	if err := g.merge().mark(); err != nil {
+	// "stop" flushes even if the guest is paused, but reports a failure only as an event.
+	if err := g.qemu.run(ctx, removeObject("to-primary"), command{name: "nbd-server-stop"}, command{name: "stop"}); err != nil {
 		return err
 	}
-	// QEMU always resumes the guest here.
-	if err := g.leaveCOLO(ctx); err != nil {
-		return err
+	if g.diskFailed.Load() {
+		return fmt.Errorf("cannot write to %s or its overlays", g.Disk)
 	}
-	return g.qemu.run(ctx, pauseAndFlush(), removeObject("from-primary"), removeSocket("compare"), removeSocket("mirror"))
+	g.doubled.Store(false)
+	return nil
 }
