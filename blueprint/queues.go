@@ -70,13 +70,18 @@ func (s *site) permitClassicQueues() []setting {
 	return in("", "deprecated_features.permit.transient_nonexcl_queues", "true")
 }
 
-// hastenElections has quorum queues replace a dead leader within two seconds, where the default takes
-// five to ten. A false suspicion at most changes the leader.
-func (s *site) hastenElections() []setting {
+// tuneFailureDetection returns settings for rabbitmq.conf and rabbitmq-env.conf.
+//
+// Quorum queues replace a dead leader within two seconds, where the default takes five to ten. A
+// false suspicion at most changes the leader. Messages for a dead node's consumers wait until Erlang
+// drops the node, which it checks once per tick. Short ticks keep that close to the cluster's default
+// stall tolerance.
+func (s *site) tuneFailureDetection() (broker, environment []setting) {
 	if s.machine.RabbitMQ < 4 || !s.supportsQuorumReplies() {
-		return nil
+		return nil, nil
 	}
-	return unset(in("", "raft.adaptive_failure_detector.poll_interval", "1000"))
+	broker = append(in("", "net_ticktime", "8"), unset(in("", "raft.adaptive_failure_detector.poll_interval", "1000"))...)
+	return broker, unset(in("", "SERVER_ADDITIONAL_ERL_ARGS", `"-kernel net_tickintensity 16"`))
 }
 
 // BrokerClients lists the controllers' resources that may use reply or fanout queues.

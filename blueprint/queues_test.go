@@ -51,3 +51,21 @@ func TestQueueElections(t *testing.T) {
 		}
 	}
 }
+
+func TestBrokerTicks(t *testing.T) {
+	const config, environment = "/etc/rabbitmq/rabbitmq.conf", "/etc/rabbitmq/rabbitmq-env.conf"
+	cloud, _ := Parse([]byte(Example), "cloud.conf")
+	cloud.Release = Epoxy
+	for have, want := range map[string]string{
+		"":                                  `SERVER_ADDITIONAL_ERL_ARGS="-kernel net_tickintensity 16"`,
+		`SERVER_ADDITIONAL_ERL_ARGS="+S 2"`: `SERVER_ADDITIONAL_ERL_ARGS="+S 2"`,
+	} {
+		files := generateOver(cloud, Machine{RabbitMQ: 4}, map[string]string{config: "net_ticktime = 10\n", environment: have})
+		if text := files[environment]; !strings.Contains(text, want) || strings.Count(text, "ERL_ARGS") != 1 {
+			t.Errorf("over %q:\n%s", have, text)
+		}
+		if text := files[config]; !strings.Contains(text, "net_ticktime = 8\n") || strings.Count(text, "net_ticktime") != 1 {
+			t.Errorf("%s:\n%s", config, text)
+		}
+	}
+}
