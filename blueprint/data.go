@@ -42,10 +42,9 @@ func (c *Cloud) BrokerNodes() []string {
 func brokerFiles(s *site) []File {
 	at := s.listens()
 	settings := in("", "listeners.tcp.1", at+":5672", "load_definitions", "/etc/rabbitmq/openstack.json")
-	detection, environment := s.tuneFailureDetection()
 	out := []File{
-		lines("/etc/rabbitmq/rabbitmq-env.conf", "root:root", 0o644, "=", in("", "USE_LONGNAME", "true", "NODENAME", "rabbit@"+at), environment),
-		lines("/etc/rabbitmq/rabbitmq.conf", "root:rabbitmq", 0o640, " = ", settings, s.topology().brokerSettings(), s.permitClassicQueues(), detection),
+		lines("/etc/rabbitmq/rabbitmq-env.conf", "root:root", 0o644, "=", in("", "USE_LONGNAME", "true", "NODENAME", "rabbit@"+at)),
+		lines("/etc/rabbitmq/rabbitmq.conf", "root:rabbitmq", 0o640, " = ", settings, s.topology().brokerSettings(), s.permitClassicQueues(), s.hastenFailureDetection()),
 		whole("/etc/rabbitmq/openstack.json", "root:rabbitmq", 0o640, s.definitions()),
 	}
 	return append(out, s.topology().brokerStorageFiles(s)...)

@@ -70,18 +70,17 @@ func (s *site) permitClassicQueues() []setting {
 	return in("", "deprecated_features.permit.transient_nonexcl_queues", "true")
 }
 
-// tuneFailureDetection returns settings for rabbitmq.conf and rabbitmq-env.conf.
+// hastenFailureDetection has quorum queues replace a dead leader within two seconds, where the
+// default takes five to ten. A false suspicion at most changes the leader.
 //
-// Quorum queues replace a dead leader within two seconds, where the default takes five to ten. A
-// false suspicion at most changes the leader. Messages for a dead node's consumers wait until Erlang
-// drops the node, which it checks once per tick. Short ticks keep that close to the cluster's default
-// stall tolerance.
-func (s *site) tuneFailureDetection() (broker, environment []setting) {
+// Messages for the consumers of a dead node wait until Erlang drops it. That takes up to a quarter
+// longer than net_ticktime, because RabbitMQ overrides net_tickintensity. A shorter time would
+// disconnect a broker during a stall that the cluster tolerates by default.
+func (s *site) hastenFailureDetection() []setting {
 	if s.machine.RabbitMQ < 4 || !s.supportsQuorumReplies() {
-		return nil, nil
+		return nil
 	}
-	broker = append(in("", "net_ticktime", "8"), unset(in("", "raft.adaptive_failure_detector.poll_interval", "1000"))...)
-	return broker, unset(in("", "SERVER_ADDITIONAL_ERL_ARGS", `"-kernel net_tickintensity 16"`))
+	return append(in("", "net_ticktime", "8"), unset(in("", "raft.adaptive_failure_detector.poll_interval", "1000"))...)
 }
 
 // BrokerClients lists the controllers' resources that may use reply or fanout queues.

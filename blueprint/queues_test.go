@@ -46,26 +46,9 @@ func TestQueueElections(t *testing.T) {
 	cloud.Release = Epoxy
 	for version, want := range map[int]bool{3: false, 4: true} {
 		text := generateOver(cloud, Machine{RabbitMQ: version}, nil)["/etc/rabbitmq/rabbitmq.conf"]
-		if strings.Contains(text, "poll_interval = 1000") != want {
+		if strings.Contains(text, "poll_interval = 1000") != want || strings.Contains(text, "net_ticktime = 8\n") != want ||
+			strings.Count(text, "net_ticktime") != 1 {
 			t.Errorf("RabbitMQ %d:\n%s", version, text)
-		}
-	}
-}
-
-func TestBrokerTicks(t *testing.T) {
-	const config, environment = "/etc/rabbitmq/rabbitmq.conf", "/etc/rabbitmq/rabbitmq-env.conf"
-	cloud, _ := Parse([]byte(Example), "cloud.conf")
-	cloud.Release = Epoxy
-	for have, want := range map[string]string{
-		"":                                  `SERVER_ADDITIONAL_ERL_ARGS="-kernel net_tickintensity 16"`,
-		`SERVER_ADDITIONAL_ERL_ARGS="+S 2"`: `SERVER_ADDITIONAL_ERL_ARGS="+S 2"`,
-	} {
-		files := generateOver(cloud, Machine{RabbitMQ: 4}, map[string]string{config: "net_ticktime = 10\n", environment: have})
-		if text := files[environment]; !strings.Contains(text, want) || strings.Count(text, "ERL_ARGS") != 1 {
-			t.Errorf("over %q:\n%s", have, text)
-		}
-		if text := files[config]; !strings.Contains(text, "net_ticktime = 8\n") || strings.Count(text, "net_ticktime") != 1 {
-			t.Errorf("%s:\n%s", config, text)
 		}
 	}
 }
