@@ -133,11 +133,13 @@ func (p *controlPlane) lostImages(t *testing.T) (lost, all int) {
 	return lost, len(p.images)
 }
 
-// brokerClient begins a script that uses a quorum queue, with the login that Glance has.
+// brokerClient begins a script that uses a durable queue, with Glance's login and queue type.
 const brokerClient = `import re, kombu
-url = re.search(r"^transport_url = rabbit(.*)", open("/etc/glance/glance-api.conf").read(), re.M)[1]
+config = open("/etc/glance/glance-api.conf").read()
+url = re.search(r"^transport_url = rabbit(.*)", config, re.M)[1]
+kind = {"true": "quorum", "false": "classic"}[re.search(r"^rabbit_quorum_queue = (.*)", config, re.M)[1]]
 channel = kombu.Connection("amqp" + url, transport_options={"confirm_publish": True}).channel()
-queue = kombu.Queue("orders", queue_arguments={"x-queue-type": "quorum"})(channel)
+queue = kombu.Queue("orders", queue_arguments={"x-queue-type": kind})(channel)
 queue.declare()
 `
 
