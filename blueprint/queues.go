@@ -74,8 +74,9 @@ func (s *site) permitClassicQueues() []setting {
 // default takes five to ten. A false suspicion at most changes the leader.
 //
 // Messages for the consumers of a dead node wait until Erlang drops it. That takes up to a quarter
-// longer than net_ticktime, because RabbitMQ overrides net_tickintensity. A shorter time would
-// disconnect a broker during a stall that the cluster tolerates by default.
+// longer than net_ticktime, because RabbitMQ overrides net_tickintensity. The value replaces that of
+// brokerSettings. It is about the default stall tolerance, and a shorter one would disconnect brokers
+// during more of the stalls that the cluster tolerates.
 func (s *site) hastenFailureDetection() []setting {
 	if s.machine.RabbitMQ < 4 || !s.supportsQuorumReplies() {
 		return nil
