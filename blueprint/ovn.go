@@ -161,20 +161,25 @@ func replaceItems(f *ini, section, key, initial string, replacements map[string]
 
 // chassisFile is the unit that connects a host's ovn-controller, which applies a change without a
 // restart. The chassis has the host name that Nova uses.
+//
+// The unit must precede ovs-vswitchd, which resumes the stored BFD sessions within a second. The
+// network then waits for it, so it has a timeout and does not wait for basic.target.
 func (s *site) chassisFile(gateway bool) BundleFile {
 	options := fmt.Sprintf("external_ids:hostname=%%H external_ids:ovn-encap-type=geneve external_ids:ovn-encap-ip=%s \\\n  external_ids:ovn-remote=%s external_ids:ovn-remote-probe-interval=%s",
 		s.node.Tunnel, s.listRemotes(southboundPort), probeInterval)
 	text := generated + `[Unit]
 Description=Connect this host to OVN
 Wants=openvswitch-switch.service ovn-host.service
-After=openvswitch-switch.service
-Before=ovn-controller.service
+DefaultDependencies=no
+After=ovsdb-server.service
+Before=ovs-vswitchd.service ovn-controller.service
 
 [Install]
 WantedBy=multi-user.target
 
 [Service]
 Type=oneshot
+TimeoutStartSec=60
 ExecStart=/usr/bin/ovs-vsctl --no-wait --timeout=30 set Open_vSwitch . ` + options + `
 # Nova plugs its ports through this socket.
 ExecStart=/bin/sh -c 'ovs-vsctl get-manager | grep -q ^ptcp:6640 || \

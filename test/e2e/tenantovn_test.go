@@ -16,7 +16,12 @@ const gatewayTarget = 2 * time.Second
 
 // TestOVNTraffic sends traffic through an OVN router while its gateway's node fails, twice.
 func TestOVNTraffic(t *testing.T) {
-	checkOVNTraffic(t, openCloud(t, playground.Options{Services: "keystone,neutron", OVN: true}))
+	g := openCloud(t, playground.Options{Services: "keystone,neutron", OVN: true})
+	for _, node := range g.Nodes() {
+		// However slowly a node boots, it must not attract traffic before it can forward it.
+		g.put(t, node, "/etc/systemd/system/openstack-chassis.service.d/slow.conf", "[Service]\nExecStartPre=/bin/sleep 5\n")
+	}
+	checkOVNTraffic(t, g)
 }
 
 func checkOVNTraffic(t *testing.T, g *rig) {

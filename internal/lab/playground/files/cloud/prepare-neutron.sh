@@ -31,6 +31,16 @@ ovs-vsctl set Open_vSwitch . external_ids:ovn-bridge-datapath-type=netdev extern
 {{- end}}
 SCRIPT
 chmod +x /usr/local/sbin/playground-tunnels
+{{- if .OVN}}
+# openstack-chassis.service is ordered between Debian's units, so they stay. ovs-ctl would load the module.
+mkdir -p /etc/systemd/system/ovs-vswitchd.service.d
+cat >/etc/systemd/system/ovs-vswitchd.service.d/playground.conf <<'UNIT'
+[Service]
+ExecStart=
+ExecStart=/usr/sbin/ovs-vswitchd --pidfile --detach --log-file
+ExecStartPost=/usr/local/sbin/playground-tunnels
+UNIT
+{{- else}}
 cat >/etc/systemd/system/openvswitch-switch.service <<'UNIT'
 [Service]
 Type=oneshot
@@ -39,6 +49,7 @@ ExecStart=/usr/share/openvswitch/scripts/ovs-ctl start --system-id=random --no-o
 ExecStart=/usr/sbin/ovs-vswitchd --pidfile --detach --log-file
 ExecStart=/usr/local/sbin/playground-tunnels
 UNIT
+{{- end}}
 systemctl daemon-reload
 systemctl add-wants --quiet multi-user.target openvswitch-switch.service
 systemctl start openvswitch-switch
