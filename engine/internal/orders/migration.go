@@ -37,15 +37,32 @@ func ExpectPendingMigrations(f cluster.Facts, isConnected func(remoteNode string
 	return out
 }
 
-// ProbeMigrationTargets has the targets of the migrations in a leaving node's history probed again.
-// Connections are exempt, because their target makes them and so knows of them.
+// ProbeMigrationTargets has the targets of the unfinished migrations in a leaving node's history
+// probed again. Connections are exempt, because their target makes them and so knows of them.
 func ProbeMigrationTargets(f cluster.Facts, history *cib.Elem) (out effect.List) {
 	for r := range history.Child("lrm_resources").Named("lrm_resource") {
 		for op := range r.Named("lrm_rsc_op") {
-			if to := op.Get("migrate_target"); op.Get("operation") == "migrate_to" && to != "" && to != f.Name && f.RemoteState(r.ID()) == nil {
+			to := op.Get("migrate_target")
+			if op.Get("operation") != "migrate_to" || to == "" || to == f.Name {
+				continue
+			}
+			if f.RemoteState(r.ID()) == nil && !hasArrived(f.CIB, r.ID(), op) {
 				out.Add(effect.Multicast{Message: message.Message{Cleanup: &message.Cleanup{Node: to, Rsc: r.ID()}}})
 			}
 		}
 	}
 	return out
+}
+
+// hasArrived reports whether the target's own history shows that a migration has succeeded. The
+// transitions of different DCs cannot be ordered, so such a record may be of an earlier migration.
+func hasArrived(root *cib.Elem, rsc string, migrateTo *cib.Elem) bool {
+	migrateFrom := cib.NodeState(root, migrateTo.Get("migrate_target")).Path("lrm", "lrm_resources").
+		ChildID("lrm_resource", rsc).ChildID("lrm_rsc_op", rsc+"_migrate_from_0")
+	if migrateFrom.Get("op-status") != "0" || migrateFrom.Get("rc-code") != "0" {
+		return false
+	}
+	sent, errSent := control.ParseKey(migrateTo.Get("transition-key"))
+	received, errReceived := control.ParseKey(migrateFrom.Get("transition-key"))
+	return errSent == nil && errReceived == nil && sent.UUID == received.UUID && received.Transition >= sent.Transition
 }

@@ -78,3 +78,31 @@ func TestUnfinishedMigrationIsNotForgotten(t *testing.T) {
 		t.Errorf("on the source, as it leaves: %+v", out)
 	}
 }
+
+// The source keeps its record of a completed migration if a later transition ordered the stop.
+func TestCompletedMigrationIsNotProbedAgain(t *testing.T) {
+	history := func(op *cib.Elem) *cib.Elem {
+		return cib.New("lrm").Append(cib.New("lrm_resources").Append(cib.New("lrm_resource").With("id", "vm").Append(op)))
+	}
+	source := history(cib.New("lrm_rsc_op").With("operation", "migrate_to").With("migrate_target", "n1").With("transition-key", "1:10:0:dc"))
+	for _, c := range []struct {
+		name, key, status, rc string
+		wantProbe             bool
+	}{
+		{"completed", "2:10:0:dc", "0", "0", false},
+		{"completed in the next transition", "2:11:0:dc", "0", "0", false},
+		{"an earlier migration", "2:9:0:dc", "0", "0", true},
+		{"ordered by another DC", "2:11:0:other", "0", "0", true},
+		{"no transition key", "", "0", "0", true},
+		{"in progress", "2:10:0:dc", "-1", "193", true},
+		{"failed", "2:10:0:dc", "0", "1", true},
+	} {
+		f := clustertest.Facts(3)
+		f.Self, f.Name = 2, "n2"
+		arrival := cib.New("lrm_rsc_op").With("id", "vm_migrate_from_0").With("transition-key", c.key).With("op-status", c.status).With("rc-code", c.rc)
+		clustertest.PutState(&f, cib.NodeState(f.CIB, "n1").Append(history(arrival)))
+		if out := ProbeMigrationTargets(f, source); (len(out) > 0) != c.wantProbe {
+			t.Errorf("%s: got %+v, want a probe: %t", c.name, out, c.wantProbe)
+		}
+	}
+}
