@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"time"
 
 	"mainstay/agent"
@@ -137,39 +136,4 @@ func (m *Machine) adopt(in Adopt) {
 	j.Op, j.Key = "monitor", "0:0:0:"+operatorUUID
 	j.rsc.running = &j.Order
 	m.result(j, Done{Wall: in.Wall, Result: agent.Result{Status: agent.Done, RC: agent.OK}})
-}
-
-// Stopped tells whether a resource is known not to run here, and nothing is under way for it.
-func (m *Machine) Stopped(rsc string) bool {
-	r := m.rscs[rsc]
-	if r == nil || r.busy != nil || !r.stopped() {
-		return false
-	}
-	_, arrived := r.find(recordID(rsc, "migrate_from", 0)) // that leaves the record of the last stop in place
-	return !arrived
-}
-
-// Idle tells whether nothing runs here, as far as is known, and nothing is under way.
-func (m *Machine) Idle() bool {
-	for _, r := range m.rscs {
-		if r.busy != nil || len(r.queue) > 0 || len(r.history) > 0 && !r.stopped() {
-			return false
-		}
-	}
-	return true
-}
-
-// stopped tells whether the last operation left the resource stopped, or found it so.
-func (r *resource) stopped() bool {
-	i, known := r.find(recordID(r.id, "stop", 0))
-	if !known {
-		return false
-	}
-	h := r.history[i]
-	n, _ := strconv.Atoi(h.elem.Get("rc-code"))
-	rc := agent.Code(n)
-	if h.op == "monitor" && rc.Unfit() {
-		return true
-	}
-	return h.elem.Get("op-status") == "0" && (h.op == "stop" && rc == agent.OK || h.op == "monitor" && rc == agent.NotRunning)
 }

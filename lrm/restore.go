@@ -196,7 +196,7 @@ func (m *Machine) recall(in Recall) {
 		r := m.inheritResource(history)
 		r.recalled, r.astray = true, false
 		if in.ParametersLost && !r.stopped() {
-			r.running, r.startDigest = nil, history.ChildID("lrm_rsc_op", recordID(r.id, "start", 0)).Get("op-digest")
+			r.running, r.startDigest = nil, r.lastOperation().elem.Get("op-digest")
 			if params, ok := in.Configured[r.id]; ok {
 				m.recognizeParameters(r, Order{Rsc: r.id, Agent: r.agent, Container: r.container, Op: "start", Params: params})
 			}
@@ -220,11 +220,10 @@ func (m *Machine) recognizeParameters(r *resource, o Order) {
 
 // refuseStop returns the failure of a stop that would prove nothing if it succeeded.
 func (r *resource) refuseStop(j *job) (agent.Result, bool) {
-	i, known := r.find(recordID(r.id, "stop", 0))
-	if j.Op != "stop" || !known {
+	if j.Op != "stop" {
 		return agent.Result{}, false
 	}
-	last, reason := r.history[i], ""
+	last, reason := r.lastOperation(), ""
 	switch {
 	case r.recalled && last.op == "stop" && !last.asWanted(): // the DC did not know that yet
 		reason = "a stop failed before the daemon was restarted"
