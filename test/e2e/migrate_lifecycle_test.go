@@ -97,12 +97,21 @@ func sbdNodeName(node string) string {
 }
 
 func (l *lifecycle) run(t *testing.T) {
+	l.install(t)
+	l.migrateWithRollback(t)
+	l.finishAndFailOver(t)
+}
+
+func (l *lifecycle) install(t *testing.T) {
 	l.open(t)
 	l.withoutRestart(t, "the installation", func() {
 		before := l.collect(t, listInstallation)
 		l.onAll(t, "dpkg --force-unsafe-io -i /srv/san/mainstay_*.deb >/dev/null")
 		l.checkUnchanged(t, listInstallation, before)
 	})
+}
+
+func (l *lifecycle) migrateWithRollback(t *testing.T) {
 	l.rebootUnderPacemaker(t)
 	installation := l.collect(t, listInstallation)
 	l.sh(t, "node1", "crm_attribute -N far -l reboot -n until-reboot -v kept")
@@ -115,7 +124,9 @@ func (l *lifecycle) run(t *testing.T) {
 	l.expect(t, "node4", 0, "pgrep pacemaker-remot && ! pgrep -x mainstay && test ! -e /etc/mainstay/authkey")
 	l.withoutRestart(t, "the second migration", func() { l.expect(t, "node3", 0, "mainstay migrate run --yes") })
 	l.expect(t, "node4", 0, "crm_attribute -l reboot -n until-reboot -Gq | grep -x kept")
+}
 
+func (l *lifecycle) finishAndFailOver(t *testing.T) {
 	l.withoutRestart(t, "the purge", func() {
 		l.expect(t, "node1", 0, "mainstay migrate finish --yes")
 		l.onAll(t, `apt-get -qq -o Dpkg::Options::=--force-unsafe-io --no-download purge --autoremove pacemaker pacemaker-remote corosync sbd pcs crmsh >/tmp/apt.log 2>&1 || { cat /tmp/apt.log; exit 1; }

@@ -9,10 +9,24 @@ import (
 	"mainstay/internal/lab/playground"
 )
 
-// TestMigrateDisklessSbd runs the whole migration on machines whose only means of fencing is their
+// TestMigrateDisklessSbd runs a migration on machines whose only means of fencing is their
 // kernel's watchdog. A watchdog that is left armed during a step resets its machine.
 func TestMigrateDisklessSbd(t *testing.T) {
-	l := &lifecycle{options: playground.Options{Machines: true, Token: 30 * time.Second}, version: "15", pace: 60, limit: emulated,
+	l := newDisklessLifecycle(t)
+	l.install(t)
+	l.withoutRestart(t, "the migration", func() { l.expect(t, "node1", 0, "mainstay migrate run --yes") })
+	l.finishAndFailOver(t)
+}
+
+// TestRollbackDisklessSbd has the other steps. Together they exceed the time limit of a gate stage.
+func TestRollbackDisklessSbd(t *testing.T) {
+	l := newDisklessLifecycle(t)
+	l.install(t)
+	l.migrateWithRollback(t)
+}
+
+func newDisklessLifecycle(t *testing.T) *lifecycle {
+	return &lifecycle{options: playground.Options{Machines: true, Token: 30 * time.Second}, version: "15", pace: 60, limit: emulated,
 		rowPause:   500 * time.Millisecond,
 		device:     "primitive watchdog stonith:fence_watchdog params pcmk_host_list=\"node1 node2 node3 far\"",
 		properties: "stonith-watchdog-timeout=120 stonith-timeout=300",
@@ -21,5 +35,4 @@ func TestMigrateDisklessSbd(t *testing.T) {
 			g.put(t, node, "/etc/rc.local", "#!/bin/sh\nmodprobe softdog\n")
 			g.sh(t, node, "chmod +x /etc/rc.local; /etc/rc.local")
 		}}
-	l.run(t)
 }
