@@ -16,3 +16,7 @@ const (
 // Ping is the agent that measures connectivity. The daemon can do its work without the
 // installed agent, which belongs to Pacemaker's packages.
 func Ping() Name { return Name{Class: "ocf", Provider: "pacemaker", Type: "ping"} }
+
+// StayAttached is a parameter of a connection's stop. It says that a live migration to the
+// remote node may be in progress, so that its watchdog must still reset it.
+const StayAttached = "CRM_meta_stay_attached"

@@ -14,7 +14,7 @@ import (
 	"mainstay/status"
 )
 
-// A remote node that relies on its watchdog resets itself when it runs resources and no member is
+// A remote node that relies on its watchdog resets itself when no member is
 // connected. The scheduler does not recover an unmanaged connection, so in maintenance mode the loss
 // of one member would reset healthy remote nodes. Such a connection is therefore started on another
 // member anyway. That needs no fencing, because a remote node obeys only one member at a time.
@@ -60,7 +60,7 @@ func findStranded(root *cib.Elem, res *sched.Result) (connections []*cib.Elem) {
 			continue
 		}
 		_, hasLeft := cib.Transient(ns, "", cib.LeftAt)
-		if hasLeft || !slices.ContainsFunc(ns.Path("lrm", "lrm_resources").Kids(), replica.Holds) || !isUnmanaged(res.Status.Resources, node) {
+		if hasLeft || !isUnmanaged(res.Status.Resources, node) {
 			continue
 		}
 		if maker := cib.NodeMaker(root.Path("configuration", "resources"), node); maker.ID() == node { // not a guest

@@ -216,3 +216,35 @@ func TestRemoteWatchdogPriority(t *testing.T) {
 	g.shows(t, "node1", "cat /run/remote.log", "watchdog armed")
 	g.says(t, time.Minute, "node1", "RR", "ps -L -o cls= $(pgrep -f '^mainstay remote') | sort -u")
 }
+
+// TestRemoteWatchdogMigration cuts off a remote node whose only resource arrived by live migration.
+func TestRemoteWatchdogMigration(t *testing.T) {
+	g := openMachines(t, playground.Options{Nodes: 2, Plain: true})
+	g.equip(t, "modprobe softdog", g.Nodes()...)
+	g.complete(t)
+	if err := g.StopDaemon("node2"); err != nil {
+		t.Fatal(err)
+	}
+	g.does(t, "node1", "mainstay node remove node2")
+	// After its reset, node2 must not run as a cluster node again.
+	g.does(t, "node2", "echo 'exec tail -f /dev/null' >>/etc/rc.local; sync")
+	g.does(t, "node2", "setsid mainstay remote --watchdog /dev/watchdog >/run/remote.log 2>&1 </dev/null &")
+	g.shows(t, "node2", "cat /run/remote.log", "watchdog armed")
+	g.load(t, `primitive watchdog stonith:fence_watchdog params pcmk_host_list="node1 node2"
+primitive node2 ocf:pacemaker:remote params reconnect_interval=600 op monitor interval=10
+primitive work ocf:pacemaker:Dummy meta allow-migrate=true
+location work-first work 10: node1
+property stonith-watchdog-timeout=49s
+`)
+	g.reaches(t, "the resources", func(s *ops.Status) bool { return calm(s) && place(s, "work") == "node1" && place(s, "node2") != "" })
+	l := g.lifeOf(t, "node2")
+	g.does(t, "node1", "mainstay crm resource stop node2 && crm_resource --wait")
+	g.during(t, 2*spared, "the machine outlives the stop of its connection", l.lasts)
+	g.does(t, "node1", "mainstay crm resource start node2 && crm_resource --wait")
+
+	g.does(t, "node1", "crm_resource --move -r work -N node2 && crm_resource --wait")
+	g.shows(t, "node2", "cat /run/remote.log", "work_migrate_from_0")
+	g.isolate(t, "node2")
+	l.succeeded(t)
+	l.bitten(t)
+}

@@ -1,6 +1,8 @@
 package orders
 
 import (
+	"slices"
+
 	"mainstay/agent"
 	"mainstay/cib"
 	"mainstay/control"
@@ -25,16 +27,28 @@ func expectMigration(f cluster.Facts, m control.Migrating, isConnected func(stri
 // ExpectPendingMigrations does that for the migrations in progress when a membership begins. A daemon
 // that has just started did not see their orders, and its probe may come before they end.
 func ExpectPendingMigrations(f cluster.Facts, isConnected func(remoteNode string) bool) (out effect.List) {
-	for node := range f.CIB.Child("status").Named("node_state") {
+	for _, m := range listPendingMigrations(f.CIB) {
+		out.Add(expectMigration(f, m, isConnected)...)
+	}
+	return out
+}
+
+// IsMigrationTarget reports whether a live migration to a node is in progress.
+func IsMigrationTarget(root *cib.Elem, node string) bool {
+	return slices.ContainsFunc(listPendingMigrations(root), func(m control.Migrating) bool { return m.To == node })
+}
+
+func listPendingMigrations(root *cib.Elem) (list []control.Migrating) {
+	for node := range root.Child("status").Named("node_state") {
 		for r := range node.Path("lrm", "lrm_resources").Named("lrm_resource") {
 			for op := range r.Named("lrm_rsc_op") {
 				if op.Get("operation") == "migrate_to" && op.Get("op-status") == "-1" && r.Get("type") != agent.Connection().Type {
-					out.Add(expectMigration(f, control.Migrating{Rsc: r.ID(), From: node.Get("uname"), To: op.Get("migrate_target")}, isConnected)...)
+					list = append(list, control.Migrating{Rsc: r.ID(), From: node.Get("uname"), To: op.Get("migrate_target")})
 				}
 			}
 		}
 	}
-	return out
+	return list
 }
 
 // ProbeMigrationTargets has the targets of the unfinished migrations in a leaving node's history

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"mainstay/agent"
 	"mainstay/cib"
 	"mainstay/control"
 	"mainstay/engine/internal/cluster/clustertest"
@@ -72,6 +73,14 @@ func TestUnfinishedMigrationIsNotForgotten(t *testing.T) {
 	clustertest.PutState(&f, cib.NodeState(f.CIB, "n2").Append(history))
 	if out := ExpectPendingMigrations(f, connectedTo("")); !clustertest.Has(out, effect.Executor{In: lrm.Coming{Rsc: "vm", From: "n2"}}) {
 		t.Errorf("on the target: %+v", out)
+	}
+	connection := agent.Connection()
+	for node, want := range map[string]bool{"n1": true, "other": false} {
+		stop := graph.Action{Task: "stop", Rsc: &graph.Rsc{ID: node, Class: connection.Class, Provider: connection.Provider, Type: connection.Type}}
+		order := new(Dispatcher).executorInput(f, message.Order{Action: stop}, Local{}).(lrm.Order)
+		if got := (agent.Call{Params: order.Params}).Param(agent.StayAttached) != ""; got != want {
+			t.Errorf("the stop of connection %s reports a migration: %t", node, got)
+		}
 	}
 	f.Self, f.Name = 2, "n2"
 	if out := ProbeMigrationTargets(f, history); !clustertest.Has(out, effect.Multicast{Message: message.Message{Cleanup: &message.Cleanup{Node: "n1", Rsc: "vm"}}}) {

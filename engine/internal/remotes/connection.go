@@ -81,6 +81,7 @@ const (
 	reconnecting purpose = iota + 1
 	polling
 	dismissing
+	disconnecting
 )
 
 // New returns a Machine without connections.

@@ -1,6 +1,7 @@
 package remotes
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -56,6 +57,17 @@ func (m *Machine) ManagedChecked(f cluster.Facts, node string, asOf *cib.Elem, u
 	}
 	params := []cib.Attr{{Name: "disarm", Value: strconv.FormatUint(disarm, 10)}}
 	return effect.List{m.run(agent.Call{Name: agent.Connection(), Rsc: node, Op: agent.Dismiss, Params: params}, dismissing)}
+}
+
+// Disconnect stops the connections that are still up when this member exits, because they are
+// unmanaged. Otherwise even an empty node would be reset by its watchdog.
+func (m *Machine) Disconnect(isMigrationTarget func(node string) bool) (out effect.List) {
+	for _, node := range slices.Sorted(maps.Keys(m.connections)) {
+		if m.IsConnected(node) && !isMigrationTarget(node) {
+			out.Add(m.run(agent.Call{Name: agent.Connection(), Rsc: node, Op: "stop"}, disconnecting))
+		}
+	}
+	return out
 }
 
 // Updated has the DC begin to poll after a change by which a node may have left. u is nil if the whole

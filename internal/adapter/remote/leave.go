@@ -33,7 +33,7 @@ func (s *Server) beginToLeave() {
 // recorded that. Without this confirmation the watchdog stays armed, and resets the node.
 func (s *Server) takeDismissal(recorded *uint64) {
 	switch now := s.cfg.Host.Now(); {
-	case recorded == nil || s.meal == 0 || s.lrm.Idle():
+	case recorded == nil || s.meal == 0 || !s.mayRunResources():
 		s.leaving.dismissed = true
 	case s.leaving.disarm == 0:
 		s.leaving.disarm = uint64(now) // unlike that of any earlier process
@@ -50,7 +50,7 @@ func (s *Server) leave() {
 	case s.leaving.next == 0:
 	case !s.there():
 		s.exit = "no cluster node is connected"
-	case s.left != 0 && s.lrm.Idle():
+	case s.left != 0 && s.lrm.Idle() && !s.attached:
 		s.exit = "left the cluster"
 	case !s.drains, s.leaving.dismissed:
 		s.exit = "the cluster is not stopping or moving this node's resources"

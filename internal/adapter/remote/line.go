@@ -55,6 +55,13 @@ func (x *Line) Serves(c agent.Call, term uint64) bool { return x.link.serves(c, 
 // Leave is the operation migrate_to.
 func (x *Line) Leave() { x.link.leaves = true }
 
+// Detach is the part of the operation stop that needs a working link.
+func (x *Line) Detach(stop agent.Call) {
+	for more := x.link.sendDetach(stop); more; {
+		more = x.Carry(func(any) {})
+	}
+}
+
 // Break has the server notice that the link has ended.
 func (x *Line) Break() { x.server(ended{x.there.link}) }
 

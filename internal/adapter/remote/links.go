@@ -73,6 +73,7 @@ type Links struct {
 	mu        sync.Mutex
 	links     map[string]*link
 	tolerance time.Duration
+	stops     sync.WaitGroup
 }
 
 // link is one connection, from its start to its stop.
@@ -91,13 +92,17 @@ type link struct {
 	tolerance  atomic.Int64 // a time.Duration
 	dismissed  atomic.Bool  // since its link was made
 	keys       string       // names those that it has
+
+	present   context.Context // ends with the latest link; nil before the first
+	attached  atomic.Bool     // see Server.detach
+	detaching atomic.Bool
 }
 
 // newLink makes the link that an operation asks for. A guest is not drained: it ends with the
 // resource that it is.
 func newLink(c agent.Call, term uint64, id string) *link {
 	return &link{node: c.Rsc, addr: address(c), session: newSession(),
-		hello: hello{Node: c.Rsc, Session: id, Term: term, Knock: c.Op == agent.Knock, Drains: c.Param("CRM_meta_container") == ""}}
+		hello: hello{Node: c.Rsc, Session: id, Term: term, Attach: true, Knock: c.Op == agent.Knock, Drains: c.Param("CRM_meta_container") == ""}}
 }
 
 // Run carries out an operation of a connection's resource; Ended follows. Term is the
@@ -138,8 +143,8 @@ func (l *Links) Run(tag uint64, c agent.Call, term uint64, id string) {
 		}
 	case "stop":
 		if have != nil {
-			have.end()
-			delete(l.links, c.Rsc)
+			l.stop(have, tag, c)
+			return
 		}
 	case "monitor":
 		if have != nil && have.connecting { // a restarted daemon reconnects to its guests by itself
@@ -265,7 +270,13 @@ func (l *Links) start(ctx context.Context, x *link, tag uint64, limit time.Durat
 	}
 	for err == nil {
 		present, broken := context.WithCancel(ctx)
+		l.mu.Lock()
+		x.present = present
+		l.mu.Unlock()
 		err = x.session.carry(present, c, from, func(seq uint64, text json.RawMessage) {
+			if x.detaching.Load() { // a report would make the connection count as up again
+				return
+			}
 			l.news(present, x, text)
 			x.session.release(seq)
 			if tag != 0 { // the cluster first hears what runs there
@@ -274,7 +285,7 @@ func (l *Links) start(ctx context.Context, x *link, tag uint64, limit time.Durat
 			}
 		})
 		broken()
-		if ctx.Err() != nil {
+		if ctx.Err() != nil || x.detaching.Load() {
 			return
 		}
 		x.hello.Again = true
@@ -445,5 +456,6 @@ func (x *link) welcomed(h *hello) error {
 		x.session.restart()
 		x.told = false
 	}
+	x.attached.Store(h.Attach)
 	return nil
 }

@@ -94,10 +94,12 @@ func (s *Server) speak(ctx context.Context, c net.Conn) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+	if w.session != nil { // the loop counts the link as up, even if the response cannot be sent
+		defer s.cfg.Host.Inject(ended{w.link})
+	}
 	if err := json.NewEncoder(c).Encode(frame{Hello: &w.hello}); err != nil || w.session == nil {
 		return err
 	}
-	defer s.cfg.Host.Inject(ended{w.link})
 	return w.session.carry(ctx, c, from, func(seq uint64, text json.RawMessage) {
 		o, err := jsonread.As[order](text)
 		if err != nil {

@@ -26,6 +26,7 @@ type order struct {
 	Void    *lrm.Void    `json:",omitempty"`
 	Recall  *lrm.Recall  `json:",omitempty"` // only for a node that has asked for it
 	Keys    [][]byte     `json:",omitempty"` // the cluster's, the newest first
+	Detach  bool         `json:",omitempty"` // see Server.detach
 	Dismiss bool         `json:",omitempty"` // a node that leaves need not wait
 	Disarm  *uint64      `json:",omitempty"` // accompanies Dismiss, except from an older member; see agent.Dismiss
 

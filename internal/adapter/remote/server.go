@@ -64,6 +64,7 @@ type Server struct {
 	meal      time.Duration // when it wants food, 0: there is none
 	abandoned bool          // by the process before this one, and no member was here since
 	since     time.Duration // …at the latest then
+	attached  bool          // see detach
 	hungry    bool
 	extension time.Duration // the tolerance that it is armed for
 	shortfall time.Duration // by which the device's timeout is shorter than that needs
@@ -227,6 +228,9 @@ func (s *Server) obey(c asked) {
 	if c.order.Dismiss && s.leaving.next != 0 {
 		s.takeDismissal(c.order.Disarm)
 	}
+	if c.order.Detach {
+		s.detach()
+	}
 	if in := c.order.input(); in != nil {
 		s.step(in)
 	}
@@ -271,6 +275,7 @@ func (s *Server) greet(g greeting) welcome {
 		s.hangUp()
 	}
 	s.hangUp, s.left, s.drains = g.hangUp, 0, h.Drains
+	s.attached, s.changed = h.Attach && h.Drains && s.cfg.Watchdog, true // a guest is fenced through its host
 	s.way.cut()
 	s.link++
 	s.meal = min(s.meal, s.cfg.Host.Now()) // a starving watchdog is fed at once
@@ -279,7 +284,7 @@ func (s *Server) greet(g greeting) welcome {
 		if rearmed || s.unreported {
 			s.tellHistory()
 		}
-		return welcome{hello{Known: true}, s.session, s.link}
+		return welcome{hello{Known: true, Attach: s.attached}, s.session, s.link}
 	}
 	if s.lrm == nil || h.Node != s.name {
 		s.called(h.Node)
@@ -290,7 +295,7 @@ func (s *Server) greet(g greeting) welcome {
 	s.news = nil // the history has it
 	s.tellHistory()
 	s.cfg.Log.Info("cluster node connected", "event", "connected", "node", h.Node, "term", h.Term)
-	return welcome{hello{}, s.session, s.link}
+	return welcome{hello{Attach: s.attached}, s.session, s.link}
 }
 
 // called notes how the cluster calls this node.

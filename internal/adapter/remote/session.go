@@ -37,6 +37,9 @@ type hello struct {
 	Moved   bool   `json:",omitempty"`
 	// Drains says that the cluster moves the node's services away when it asks to leave.
 	Drains bool `json:",omitempty"`
+	// Attach says that the member detaches the node when it stops the connection, which an older
+	// one does not. In the response, it says that the node's watchdog needs that.
+	Attach bool `json:",omitempty"`
 	// Knock asks for no connection, only whether the node is there and not one that Leaves.
 	Knock  bool `json:",omitempty"`
 	Leaves bool `json:",omitempty"`

@@ -83,7 +83,7 @@ func (s *Server) feedWatchdog() {
 	}
 	s.meal = now + feedEvery
 	linked := s.session != nil && s.left == 0
-	stakes := s.lrm != nil && !s.lrm.Idle()
+	stakes := s.mayRunResources()
 	switch {
 	case linked, !stakes, s.released:
 		s.abandoned = false
@@ -92,7 +92,7 @@ func (s *Server) feedWatchdog() {
 		return
 	case s.abandoned, now-s.left > fedAlone+s.shortfall:
 		if !s.hungry {
-			s.cfg.Log.Error("resources are active but no cluster node is connected; no longer feeding the watchdog, which will reset this machine", "event", "watchdog")
+			s.cfg.Log.Error("resources may be active but no cluster node is connected; no longer feeding the watchdog, which will reset this machine", "event", "watchdog")
 		}
 		s.hungry = true
 		return
@@ -101,9 +101,11 @@ func (s *Server) feedWatchdog() {
 	s.cfg.Host.Feed(stakes)
 }
 
+func (s *Server) mayRunResources() bool { return s.attached || !s.Idle() }
+
 // unguard stops the watchdog of a process that ends, unless the members may count on it.
 func (s *Server) unguard() {
-	if s.meal != 0 && (s.lrm == nil || s.lrm.Idle() || s.released) {
+	if s.meal != 0 && (!s.mayRunResources() || s.released) {
 		s.cfg.Host.Disarm()
 	}
 }

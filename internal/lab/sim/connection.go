@@ -66,6 +66,9 @@ func (l *connections) Run(tag uint64, c agent.Call, term uint64, id string) {
 		l.after(usualLatency, func() { fresh.dial(limit) })
 		return
 	case c.Op == "stop":
+		if have != nil && have.carries() {
+			have.Detach(c)
+		}
 		have.close()
 		delete(l.to, c.Rsc)
 	case c.Op == "monitor" && have != nil && have.tag != 0 && have.state != closed:

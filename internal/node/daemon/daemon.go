@@ -136,6 +136,7 @@ func Run(ctx context.Context, cfg Config) error {
 	end()
 	libs.close() // the clients must not go on as members while the rest shuts down
 	stopSBDWatcher(cfg, watch, loop.LeftCleanly())
+	links.AwaitStops()
 	c.stop()
 	cfg.Log.Info("daemon stopped", "event", "end", "why", why)
 	return nil
