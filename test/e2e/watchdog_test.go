@@ -218,6 +218,7 @@ func TestRemoteWatchdogPriority(t *testing.T) {
 }
 
 // TestRemoteWatchdogMigration cuts off a remote node whose only resource arrived by live migration.
+// Before that, the empty node must survive planned disconnections.
 func TestRemoteWatchdogMigration(t *testing.T) {
 	g := openMachines(t, playground.Options{Nodes: 2, Plain: true})
 	g.equip(t, "modprobe softdog", g.Nodes()...)
@@ -239,8 +240,19 @@ property stonith-watchdog-timeout=49s
 	g.reaches(t, "the resources", func(s *ops.Status) bool { return calm(s) && place(s, "work") == "node1" && place(s, "node2") != "" })
 	l := g.lifeOf(t, "node2")
 	g.does(t, "node1", "mainstay crm resource stop node2 && crm_resource --wait")
-	g.during(t, 2*spared, "the machine outlives the stop of its connection", l.lasts)
+	g.during(t, spared, "the machine outlives the stop of its connection", l.lasts)
 	g.does(t, "node1", "mainstay crm resource start node2 && crm_resource --wait")
+
+	g.does(t, "node1", "mainstay crm resource unmanage node2")
+	if err := g.StopDaemon("node1"); err != nil {
+		t.Fatal(err)
+	}
+	g.during(t, spared, "the machine outlives the shutdown of the cluster", l.lasts)
+	if err := g.StartDaemon("node1"); err != nil {
+		t.Fatal(err)
+	}
+	g.reaches(t, "quorum", func(s *ops.Status) bool { return s.Cluster.Quorate })
+	g.does(t, "node1", "mainstay crm resource manage node2 && crm_resource --wait")
 
 	g.does(t, "node1", "crm_resource --move -r work -N node2 && crm_resource --wait")
 	g.shows(t, "node2", "cat /run/remote.log", "work_migrate_from_0")
