@@ -87,15 +87,19 @@ func TestRemoteWatchdogCoversLiveMigration(t *testing.T) {
 	}
 }
 
+// The node is lost after a cleanup has erased its record, and before the probe arrives.
 func TestRemoteWatchdogCoversCleanup(t *testing.T) {
-	for delay := 50 * time.Microsecond; delay < 20*time.Millisecond; delay += delay / 2 {
-		f := farm{guardedRemote(t, testTolerance), t}
-		f.wish(Wish{Kind: Cleanup, By: "n3", Resource: "app"})
-		f.wait(delay)
-		f.silenceRemote()
-		f.wait(2 * time.Minute)
-		f.wantAt("n1", "n2", "n3")
+	f := farm{guardedRemote(t, testTolerance), t}
+	f.wish(Wish{Kind: Cleanup, By: "n3", Resource: "app"})
+	server := f.Machine("far").daemon.(interface{ Idle() bool })
+	for end := f.Now + time.Second; !server.Idle(); f.wait(10 * time.Microsecond) {
+		if f.Now >= end || f.stopped() {
+			t.Fatal("the cleanup did not erase the record")
+		}
 	}
+	f.silenceRemote()
+	f.wait(2 * time.Minute)
+	f.wantAt("n1", "n2", "n3")
 }
 
 func TestEmptyRemoteNodeIsNotReset(t *testing.T) {
