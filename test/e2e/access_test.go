@@ -29,7 +29,7 @@ const accessLists = `<acls><acl_role id="clerk">` +
 func TestAccess(t *testing.T) {
 	t.Parallel()
 	g := &rig{Room: openIn(t, *dir+"-access", playground.Options{Plain: true}), ctx: context.Background()}
-	g.load(t, "primitive d1 ocf:heartbeat:Dummy\nproperty stonith-enabled=false\n")
+	g.load(t, "primitive hidden ocf:heartbeat:Dummy\nproperty stonith-enabled=false\n")
 	first, last := g.Nodes()[0], g.Nodes()[2]
 	g.run(t, first, tools+"cibadmin", "--modify", "--allow-create", "--scope", "configuration", "--xml-text", accessLists)
 	g.run(t, first, tools+"crm_attribute", "-n", "enable-acl", "-v", "true")
@@ -76,13 +76,13 @@ func (g *rig) clerk(t *testing.T, node string) {
 		command, says, never string
 		code                 string
 	}{
-		{"cibadmin -Q", "enable-acl", "d1", "0"},
+		{"cibadmin -Q", "enable-acl", "hidden", "0"},
 		{"crm_attribute -n enable-acl -G", "value=true", "", "0"},
 		{"crm_attribute -n enable-acl -v false", "Permission denied", "", "4"},
-		{"cibadmin -D -o resources -X '<primitive id=\"d1\"/>'", "Permission denied", "", "4"},
+		{"cibadmin -D -o resources -X '<primitive id=\"hidden\"/>'", "Permission denied", "", "4"},
 		{"cibadmin -C -o resources -X '<primitive id=\"d2\" class=\"ocf\" provider=\"heartbeat\" type=\"Dummy\"/>'", "Permission denied", "", "4"},
 		{"cibadmin -E --force", "Permission denied", "", "4"},
-		{"crm_resource -r d1 -p target-role -m -v Stopped", "", "", "105"},
+		{"crm_resource -r hidden -p target-role -m -v Stopped", "", "", "105"},
 		{"stonith_admin -F " + node, "", "", "4"},
 	} {
 		for _, as := range []string{"as the user: runuser -u daemon -g haclient -- ", "on behalf: "} {
