@@ -27,7 +27,9 @@ func (e *Engine) exit(why string) {
 	}
 	holds := slices.ContainsFunc(e.lrm.History().Child("lrm_resources").Kids(), replica.Holds)
 	if e.shutdown.Clean() {
-		e.apply(e.remotes.Disconnect(func(node string) bool { return orders.IsMigrationTarget(e.replica.Root(), node) }))
+		if e.shutdown.HadQuorum() { // otherwise another partition may be migrating a resource there
+			e.apply(e.remotes.Disconnect(func(node string) bool { return orders.IsMigrationTarget(e.replica.Root(), node) }))
+		}
 		e.emit(WriteJournal(e.journal.Leave(journal.Config{CIB: e.replica.Root(), Node: e.name, Now: e.now.Wall})))
 	}
 	e.emit(Exit{Reason: why, Clean: e.shutdown.Clean(), Holds: holds, Afresh: e.shutdown.QuorumFileOutdated()})

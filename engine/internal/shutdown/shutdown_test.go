@@ -44,19 +44,32 @@ func TestNodeLeavesWhenAllKnowAndItIsOnDisk(t *testing.T) {
 func TestGoodbyeIsRepeatedInANewMembership(t *testing.T) {
 	var m Machine
 	f := clustertest.Facts(3)
-	if m.Install(f) != nil {
+	if m.Install(f, ring.Install{}) != nil {
 		t.Error("a running node says goodbye")
 	}
 	g := goodbyeIn(t, m.Drained(f))
 	m.Goodbye(f, 1, g)
 	m.Farewell(f, 2, g)
 	clustertest.Remove(&f, 3)
-	again := goodbyeIn(t, m.Install(f))
+	again := goodbyeIn(t, m.Install(f, ring.Install{}))
 	if leaves(m.Farewell(f, 2, g)) || leaves(m.Goodbye(f, 1, again)) || leaves(m.Farewell(f, 2, message.Goodbye{Node: "n3"})) {
 		t.Error("an acknowledgement of another goodbye counts")
 	}
 	if !leaves(m.Farewell(f, 2, again)) {
 		t.Error("it does not leave")
+	}
+}
+
+func TestQuorumLostDuringGoodbye(t *testing.T) {
+	others := []member.NodeID{2, 3}
+	for want, change := range map[bool]ring.Install{true: {Left: others, Goodbye: others}, false: {Left: others, Goodbye: others[:1]}} {
+		var m Machine
+		f := clustertest.Facts(3)
+		m.Drained(f)
+		f.Votes.Quorate = false
+		if m.Install(f, change); m.HadQuorum() != want {
+			t.Errorf("after %+v: HadQuorum() = %t", change, !want)
+		}
 	}
 }
 

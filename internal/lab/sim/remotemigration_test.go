@@ -142,3 +142,21 @@ func TestEmptyRemoteNodeIsNotReset(t *testing.T) {
 		}
 	}
 }
+
+// A member without quorum cannot know whether the other partition has begun a migration.
+func TestRemoteWatchdogOutlivesHolderWithoutQuorum(t *testing.T) {
+	for _, maintenance := range []string{"false", "true"} {
+		t.Run("maintenance-mode="+maintenance, func(t *testing.T) {
+			f := emptyGuardedRemote(t)
+			f.wish(Wish{Kind: Maintenance, By: "n1", Value: maintenance})
+			f.wait(time.Second)
+			f.Inject(Fault{Kind: Dead, Node: "n2"})
+			f.Inject(Fault{Kind: Dead, Node: "n3"})
+			f.Inject(Fault{Kind: Leave, Node: "n1"})
+			f.wait(2 * time.Minute)
+			if far := f.Machine("far"); far.boots == 1 && far.Powered() || f.stopped() {
+				t.Errorf("the remote node was not reset; %v", f.Broken())
+			}
+		})
+	}
+}
