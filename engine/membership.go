@@ -44,7 +44,7 @@ func (e *Engine) install(x ring.Install) {
 	e.measures.lose(e.now, x, e.nameOf, e.peers.SilentSince)
 	e.viewed(x)
 	e.fenceIn(fence.View{Members: x.View.Members, Left: x.Left, Joined: x.Joined, Wall: e.wall()})
-	e.apply(e.shutdown.Install(e.facts(), x))
+	e.apply(e.shutdown.Install(e.facts()))
 	e.apply(orders.Void(e.facts(), x))
 
 	// Last, send the head. Its history must not show the operations that were just voided.

@@ -27,8 +27,8 @@ func (e *Engine) exit(why string) {
 	}
 	holds := slices.ContainsFunc(e.lrm.History().Child("lrm_resources").Kids(), replica.Holds)
 	if e.shutdown.Clean() {
-		if e.shutdown.HadQuorum() { // otherwise another partition may be migrating a resource there
-			e.apply(e.remotes.Disconnect(func(node string) bool { return orders.IsMigrationTarget(e.replica.Root(), node) }))
+		if e.shutdown.Acknowledged() {
+			e.apply(e.remotes.Disconnect(func(node string) bool { return orders.MayBeMigrationTarget(e.facts(), node) }))
 		}
 		e.emit(WriteJournal(e.journal.Leave(journal.Config{CIB: e.replica.Root(), Node: e.name, Now: e.now.Wall})))
 	}

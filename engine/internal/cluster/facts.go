@@ -80,6 +80,15 @@ func (f Facts) AnyLost() bool {
 	return slices.ContainsFunc(f.Conf.Nodes, func(n conf.Node) bool { return f.IsLost(n.ID) })
 }
 
+// OtherPartitionMayAct reports whether nodes outside the membership may be managing resources.
+// Nodes that are down cannot: if they return in another partition, they fence these members first.
+func (f Facts) OtherPartitionMayAct() bool {
+	if f.Votes.Quorate && !f.Conf.Quorum.TwoNode {
+		return false
+	}
+	return slices.ContainsFunc(f.Conf.Nodes, func(n conf.Node) bool { return !f.View.Has(n.ID) && !f.IsDown(n.ID) })
+}
+
 // IsDown reports whether a node has shut down cleanly or was fenced.
 func (f Facts) IsDown(id member.NodeID) bool { return f.expected(id) == "down" }
 

@@ -18,3 +18,26 @@ func TestLostAndDown(t *testing.T) {
 		}
 	}
 }
+
+func TestOtherPartitionMayAct(t *testing.T) {
+	for _, c := range []struct {
+		quorate, twoNode bool
+		expected         string
+		want             bool
+	}{
+		{quorate: true, expected: "member"},
+		{expected: "member", want: true},
+		{want: true},
+		{expected: "down"},
+		{quorate: true, twoNode: true, expected: "member", want: true},
+		{quorate: true, twoNode: true, expected: "down"},
+	} {
+		f := clustertest.Facts(2)
+		clustertest.Remove(&f, 2)
+		clustertest.SetState(&f, "2", "expected", c.expected)
+		f.Votes.Quorate, f.Conf.Quorum.TwoNode = c.quorate, c.twoNode
+		if got := f.OtherPartitionMayAct(); got != c.want {
+			t.Errorf("%+v: got %t", c, got)
+		}
+	}
+}

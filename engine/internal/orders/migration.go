@@ -33,9 +33,10 @@ func ExpectPendingMigrations(f cluster.Facts, isConnected func(remoteNode string
 	return out
 }
 
-// IsMigrationTarget reports whether a live migration to a node is in progress.
-func IsMigrationTarget(root *cib.Elem, node string) bool {
-	return slices.ContainsFunc(listPendingMigrations(root), func(m control.Migrating) bool { return m.To == node })
+// MayBeMigrationTarget reports whether a live migration to a node is in progress, or another
+// partition could have begun one.
+func MayBeMigrationTarget(f cluster.Facts, node string) bool {
+	return f.OtherPartitionMayAct() || slices.ContainsFunc(listPendingMigrations(f.CIB), func(m control.Migrating) bool { return m.To == node })
 }
 
 func listPendingMigrations(root *cib.Elem) (list []control.Migrating) {

@@ -138,8 +138,7 @@ func (d *Dispatcher) executorInput(f cluster.Facts, o message.Order, local Local
 		// A queued stop would come too late to confirm the takeover, and remove the returned address.
 		Unlimited: a.Node == f.Name && local.InTakeover,
 	}
-	// Without quorum, another partition may be migrating a resource there, and count on the watchdog.
-	if in.Op == "stop" && in.Agent == agent.Connection() && (!f.Votes.Quorate || IsMigrationTarget(f.CIB, in.Rsc)) {
+	if in.Op == "stop" && in.Agent == agent.Connection() && MayBeMigrationTarget(f, in.Rsc) {
 		in.Params = append(slices.Clone(in.Params), cib.Attr{Name: agent.StayAttached, Value: "true"})
 	}
 	if f.Caps.ShutdownLocks {

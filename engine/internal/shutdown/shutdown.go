@@ -55,7 +55,6 @@ type Machine struct {
 	phase        phase
 	deadline     time.Duration          // of the phase; 0: none
 	clean        bool                   // the goodbye says that nothing runs here
-	hadQuorum    bool                   // see HadQuorum
 	acknowledged map[member.NodeID]bool // while confirming
 	inFullStop   bool
 
@@ -73,9 +72,8 @@ func (m *Machine) SaidGoodbye() bool { return m.phase >= announcing }
 // Clean reports whether that goodbye was clean.
 func (m *Machine) Clean() bool { return m.clean }
 
-// HadQuorum reports whether the node had quorum throughout its goodbye. A loss of quorum through
-// the goodbyes of others does not count, because it leaves no other partition.
-func (m *Machine) HadQuorum() bool { return m.hadQuorum }
+// Acknowledged reports whether all members have acknowledged it. Otherwise the membership may be outdated.
+func (m *Machine) Acknowledged() bool { return m.phase == leaving }
 
 // QuorumFileOutdated reports whether a node that has left cleanly may still be recorded as having seen
 // all nodes in this boot. Its next daemon would then have quorum alone, with an old configuration.
@@ -121,7 +119,7 @@ func (m *Machine) sayGoodbye(f cluster.Facts, clean bool) effect.List {
 	if m.SaidGoodbye() {
 		return nil
 	}
-	m.phase, m.clean, m.hadQuorum = announcing, clean, f.Votes.Quorate
+	m.phase, m.clean = announcing, clean
 	// If a member has just died, the goodbye is not delivered before the next membership.
 	m.deadline = f.Now + f.Tolerance + f.FormationTime() + goodbyeTimeout
 	return effect.List{effect.StateChanged{}, effect.Quorum{In: quorum.Leave{}}, m.goodbye(f)}
@@ -132,13 +130,9 @@ func (m *Machine) goodbye(f cluster.Facts) effect.Effect {
 }
 
 // Install begins a membership.
-func (m *Machine) Install(f cluster.Facts, x ring.Install) effect.List {
+func (m *Machine) Install(f cluster.Facts) effect.List {
 	if !m.SaidGoodbye() {
 		return nil
-	}
-	isLost := func(id member.NodeID) bool { return !slices.Contains(x.Goodbye, id) && !f.IsDown(id) }
-	if !f.Votes.Quorate && slices.ContainsFunc(x.Left, isLost) {
-		m.hadQuorum = false
 	}
 	m.phase = announcing
 	return effect.List{m.goodbye(f)}

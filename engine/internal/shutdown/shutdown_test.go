@@ -36,7 +36,7 @@ func TestNodeLeavesWhenAllKnowAndItIsOnDisk(t *testing.T) {
 	if leaves(m.Goodbye(f, 1, g)) || leaves(m.Farewell(f, 2, g)) || leaves(m.Farewell(f, 3, g)) || !m.QuorumFileOutdated() {
 		t.Error("it does not wait for its disk")
 	}
-	if !leaves(m.QuorumWritten(f, nil)) || !g.Clean || m.QuorumFileOutdated() {
+	if !leaves(m.QuorumWritten(f, nil)) || !g.Clean || !m.Acknowledged() || m.QuorumFileOutdated() {
 		t.Errorf("in the end: %+v", m)
 	}
 }
@@ -44,32 +44,19 @@ func TestNodeLeavesWhenAllKnowAndItIsOnDisk(t *testing.T) {
 func TestGoodbyeIsRepeatedInANewMembership(t *testing.T) {
 	var m Machine
 	f := clustertest.Facts(3)
-	if m.Install(f, ring.Install{}) != nil {
+	if m.Install(f) != nil {
 		t.Error("a running node says goodbye")
 	}
 	g := goodbyeIn(t, m.Drained(f))
 	m.Goodbye(f, 1, g)
 	m.Farewell(f, 2, g)
 	clustertest.Remove(&f, 3)
-	again := goodbyeIn(t, m.Install(f, ring.Install{}))
+	again := goodbyeIn(t, m.Install(f))
 	if leaves(m.Farewell(f, 2, g)) || leaves(m.Goodbye(f, 1, again)) || leaves(m.Farewell(f, 2, message.Goodbye{Node: "n3"})) {
 		t.Error("an acknowledgement of another goodbye counts")
 	}
 	if !leaves(m.Farewell(f, 2, again)) {
 		t.Error("it does not leave")
-	}
-}
-
-func TestQuorumLostDuringGoodbye(t *testing.T) {
-	others := []member.NodeID{2, 3}
-	for want, change := range map[bool]ring.Install{true: {Left: others, Goodbye: others}, false: {Left: others, Goodbye: others[:1]}} {
-		var m Machine
-		f := clustertest.Facts(3)
-		m.Drained(f)
-		f.Votes.Quorate = false
-		if m.Install(f, change); m.HadQuorum() != want {
-			t.Errorf("after %+v: HadQuorum() = %t", change, !want)
-		}
 	}
 }
 
@@ -85,7 +72,7 @@ func TestTimeouts(t *testing.T) {
 		t.Errorf("a node that may run resources says %+v", g)
 	}
 	f.Now = m.Wake()
-	if out := m.Tick(f); !leaves(out) || clustertest.Find[effect.Exit](out) == nil {
+	if out := m.Tick(f); !leaves(out) || m.Acknowledged() || clustertest.Find[effect.Exit](out) == nil {
 		t.Errorf("without acknowledgements: %+v", out)
 	}
 }

@@ -122,6 +122,12 @@ func TestEmptyRemoteNodeIsNotReset(t *testing.T) {
 				f.wait(time.Minute)
 			}
 		},
+		"its holder leaves last": func(f farm) {
+			for _, node := range []string{"n3", "n2", "n1"} {
+				f.Inject(Fault{Kind: Leave, Node: node})
+				f.wait(2 * time.Second)
+			}
+		},
 		"all members leave": func(f farm) {
 			for _, m := range f.Machines {
 				f.Inject(Fault{Kind: Leave, Node: m.Name})
