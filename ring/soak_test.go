@@ -67,6 +67,9 @@ func (s *sim) pauses(d, every time.Duration) {
 // TestSickMembers: one member that does not do its part may not stall the
 // others for longer than a bounded time, nor again and again.
 func TestSickMembers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short")
+	}
 	only := func(kinds ...byte) func([]byte) bool {
 		return func(b []byte) bool { return !slices.Contains(kinds, b[2]) }
 	}

@@ -62,6 +62,9 @@ func self(role string) *exec.Cmd {
 
 // TestNetwork runs each scenario in a network of its own.
 func TestNetwork(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short")
+	}
 	need.Root(t)
 	for name := range scenarios() {
 		t.Run(name, func(t *testing.T) {

@@ -347,6 +347,9 @@ func TestAnnouncements(t *testing.T) {
 }
 
 func TestUnusableAddressIsNotHealthy(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short")
+	}
 	for _, c := range []struct {
 		play
 		want string

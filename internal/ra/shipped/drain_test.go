@@ -149,6 +149,9 @@ func awaitServer(t *testing.T, c *controller) {
 
 // HAProxy never repeats a POST, so each one that a stop interrupts would fail.
 func TestDrainLosesNoRequest(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short")
+	}
 	need.Programs(t, "haproxy")
 	if !isolate(t) {
 		return
