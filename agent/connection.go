@@ -20,3 +20,7 @@ func Ping() Name { return Name{Class: "ocf", Provider: "pacemaker", Type: "ping"
 // StayAttached is a parameter of a connection's stop. It says that a live migration to the
 // remote node may be in progress, so that its watchdog must still reset it.
 const StayAttached = "CRM_meta_stay_attached"
+
+// Unscheduled is a parameter of a connection's stop. It says that the scheduler did not order the
+// stop, so the remote node's resources were neither probed nor stopped before it.
+const Unscheduled = "CRM_meta_unscheduled"

@@ -28,7 +28,10 @@ func (e *Engine) exit(why string) {
 	holds := slices.ContainsFunc(e.lrm.History().Child("lrm_resources").Kids(), replica.Holds)
 	if e.shutdown.Clean() {
 		if e.shutdown.Acknowledged() {
-			e.apply(e.remotes.Disconnect(func(node string) bool { return orders.MayBeMigrationTarget(e.facts(), node) }))
+			f := e.facts()
+			e.apply(e.remotes.Disconnect(func(node string) bool {
+				return orders.MayBeMigrationTarget(f, node) || orders.HasPartialMigration(f.CIB, node)
+			}))
 		}
 		e.emit(WriteJournal(e.journal.Leave(journal.Config{CIB: e.replica.Root(), Node: e.name, Now: e.now.Wall})))
 	}

@@ -81,9 +81,10 @@ func (f Facts) AnyLost() bool {
 }
 
 // OtherPartitionMayAct reports whether nodes outside the membership may be managing resources.
-// Nodes that are down cannot: if they return in another partition, they fence these members first.
+// Nodes that are down cannot: if they return in another partition, they fence these members first,
+// unless startup fencing is disabled.
 func (f Facts) OtherPartitionMayAct() bool {
-	if f.Votes.Quorate && !f.Conf.Quorum.TwoNode {
+	if f.Votes.Quorate && !f.Conf.Quorum.TwoNode && option.NoQuorumPolicy.Get(cib.Options(f.CIB, f.Wall)) != "ignore" {
 		return false
 	}
 	return slices.ContainsFunc(f.Conf.Nodes, func(n conf.Node) bool { return !f.View.Has(n.ID) && !f.IsDown(n.ID) })

@@ -1,8 +1,10 @@
 package cluster_test
 
 import (
+	"cmp"
 	"testing"
 
+	"mainstay/cib"
 	"mainstay/engine/internal/cluster/clustertest"
 	"mainstay/member"
 )
@@ -22,12 +24,14 @@ func TestLostAndDown(t *testing.T) {
 func TestOtherPartitionMayAct(t *testing.T) {
 	for _, c := range []struct {
 		quorate, twoNode bool
-		expected         string
+		expected, policy string
 		want             bool
 	}{
 		{quorate: true, expected: "member"},
 		{expected: "member", want: true},
 		{want: true},
+		{quorate: true, policy: "ignore", expected: "member", want: true},
+		{quorate: true, policy: "ignore", expected: "down"},
 		{expected: "down"},
 		{quorate: true, twoNode: true, expected: "member", want: true},
 		{quorate: true, twoNode: true, expected: "down"},
@@ -35,6 +39,8 @@ func TestOtherPartitionMayAct(t *testing.T) {
 		f := clustertest.Facts(2)
 		clustertest.Remove(&f, 2)
 		clustertest.SetState(&f, "2", "expected", c.expected)
+		policy := cib.New("nvpair").With("name", "no-quorum-policy").With("value", cmp.Or(c.policy, "stop"))
+		f.CIB = f.CIB.Put(f.CIB.Child("configuration").Put(cib.New("crm_config").Append(cib.New("cluster_property_set").Append(policy))))
 		f.Votes.Quorate, f.Conf.Quorum.TwoNode = c.quorate, c.twoNode
 		if got := f.OtherPartitionMayAct(); got != c.want {
 			t.Errorf("%+v: got %t", c, got)

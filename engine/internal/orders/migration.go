@@ -2,6 +2,7 @@ package orders
 
 import (
 	"slices"
+	"strconv"
 
 	"mainstay/agent"
 	"mainstay/cib"
@@ -37,6 +38,25 @@ func ExpectPendingMigrations(f cluster.Facts, isConnected func(remoteNode string
 // partition could have begun one.
 func MayBeMigrationTarget(f cluster.Facts, node string) bool {
 	return f.OtherPartitionMayAct() || slices.ContainsFunc(listPendingMigrations(f.CIB), func(m control.Migrating) bool { return m.To == node })
+}
+
+// HasPartialMigration reports whether a resource was sent to a node, and not stopped on its source
+// since. Maintenance mode can leave a migration in that state indefinitely.
+func HasPartialMigration(root *cib.Elem, target string) bool {
+	for node := range root.Child("status").Named("node_state") {
+		for r := range node.Path("lrm", "lrm_resources").Named("lrm_resource") {
+			sent := r.ChildID("lrm_rsc_op", r.ID()+"_migrate_to_0")
+			if sent.Get("migrate_target") == target && callID(sent) > callID(r.ChildID("lrm_rsc_op", r.ID()+"_last_0")) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func callID(op *cib.Elem) int {
+	id, _ := strconv.Atoi(op.Get("call-id")) // a missing record counts as the oldest
+	return id
 }
 
 func listPendingMigrations(root *cib.Elem) (list []control.Migrating) {

@@ -115,3 +115,16 @@ func TestCompletedMigrationIsNotProbedAgain(t *testing.T) {
 		}
 	}
 }
+
+func TestHasPartialMigration(t *testing.T) {
+	for lastCall, want := range map[string]bool{"4": true, "-1": true, "6": false} {
+		f := clustertest.Facts(3)
+		history := cib.New("lrm_resource").With("id", "vm").Append(
+			cib.New("lrm_rsc_op").With("id", "vm_last_0").With("call-id", lastCall),
+			cib.New("lrm_rsc_op").With("id", "vm_migrate_to_0").With("call-id", "5").With("migrate_target", "far"))
+		clustertest.PutState(&f, cib.NodeState(f.CIB, "n2").Append(cib.New("lrm").Append(cib.New("lrm_resources").Append(history))))
+		if got, other := HasPartialMigration(f.CIB, "far"), HasPartialMigration(f.CIB, "other"); got != want || other {
+			t.Errorf("last start or stop with call ID %s: %t for the target, %t for another node", lastCall, got, other)
+		}
+	}
+}

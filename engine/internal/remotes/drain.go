@@ -62,9 +62,10 @@ func (m *Machine) ManagedChecked(f cluster.Facts, node string, asOf *cib.Elem, u
 // Disconnect stops the connections that are still up when this member exits, because they are
 // unmanaged. Otherwise even an empty node would be reset by its watchdog.
 func (m *Machine) Disconnect(isMigrationTarget func(node string) bool) (out effect.List) {
+	params := []cib.Attr{{Name: agent.Unscheduled, Value: "true"}}
 	for _, node := range slices.Sorted(maps.Keys(m.connections)) {
 		if m.IsConnected(node) && !isMigrationTarget(node) {
-			out.Add(m.run(agent.Call{Name: agent.Connection(), Rsc: node, Op: "stop"}, disconnecting))
+			out.Add(m.run(agent.Call{Name: agent.Connection(), Rsc: node, Op: "stop", Params: params}, disconnecting))
 		}
 	}
 	return out

@@ -2,6 +2,8 @@ package remote
 
 import (
 	"context"
+	"maps"
+	"slices"
 
 	"mainstay/agent"
 )
@@ -12,8 +14,13 @@ import (
 // connection. While it is attached, it resets itself if it loses the cluster.
 
 // detach handles the member's order. Closing the link confirms it.
-func (s *Server) detach() {
-	s.attached = false
+func (s *Server) detach(unscheduled bool) {
+	if unscheduled && len(s.unverified) > 0 {
+		s.cfg.Log.Warn("the connected cluster node exited during a cleanup or migration; the watchdog will reset this machine unless another connects",
+			"event", "watchdog", "resources", slices.Sorted(maps.Keys(s.unverified)))
+	} else {
+		s.attached, s.unverified = false, nil
+	}
 	s.store()
 	if s.hangUp != nil {
 		s.hangUp()
@@ -26,7 +33,7 @@ func (x *link) sendDetach(stop agent.Call) bool {
 		return false
 	}
 	x.detaching.Store(true)
-	x.session.say(order{Detach: true})
+	x.session.say(order{Detach: true, Unscheduled: stop.Param(agent.Unscheduled) != ""})
 	return true
 }
 

@@ -61,8 +61,9 @@ type kept struct {
 	LRM     lrm.Kept
 	Journal journal.State `json:",omitempty"`
 	// Released says that the members do not count on the watchdog.
-	Released bool `json:",omitempty"`
-	Attached bool `json:",omitempty"`
+	Released   bool       `json:",omitempty"`
+	Attached   bool       `json:",omitempty"`
+	Unverified unverified `json:",omitempty"`
 }
 
 // keep stores what the loop did since the last time. Only then do news leave, and agents start.
@@ -82,7 +83,7 @@ func (s *Server) keep() {
 }
 
 func (s *Server) store() {
-	k := kept{Boot: s.cfg.Boot, Journal: s.history, Released: s.released, Attached: s.attached}
+	k := kept{Boot: s.cfg.Boot, Journal: s.history, Released: s.released, Attached: s.attached, Unverified: s.unverified}
 	if s.lrm != nil {
 		s.lrm.TakeChanged() // the whole state is stored each time
 		k.Node, k.ID, k.Term, k.Drains, k.Session, k.LRM = s.name, s.id, s.term, s.drains, s.session.save(s.done), s.lrm.Keep()
@@ -126,7 +127,7 @@ func (s *Server) resume() error {
 	}
 	s.session, s.id, s.term, s.done = k.Session.restore(), k.ID, k.Term, k.Session.Heard
 	s.begun, s.left, s.drains, s.released = k.LRM.Waiting(), s.cfg.Host.Now(), k.Drains, k.Released
-	s.attached = k.Attached && s.cfg.Watchdog
+	s.attached, s.unverified = k.Attached && s.cfg.Watchdog, k.Unverified
 	s.cfg.Log.Info("resumed from the state saved by the previous process", "event", "resumed", "node", k.Node, "begun", len(s.begun))
 	return nil
 }

@@ -30,6 +30,8 @@ type order struct {
 	Dismiss bool         `json:",omitempty"` // a node that leaves need not wait
 	Disarm  *uint64      `json:",omitempty"` // accompanies Dismiss, except from an older member; see agent.Dismiss
 
+	Unscheduled bool `json:",omitempty"` // accompanies Detach; see agent.Unscheduled
+
 	Tolerance *time.Duration `json:",omitempty"` // replaces that of the hello
 }
 

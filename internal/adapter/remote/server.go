@@ -71,6 +71,7 @@ type Server struct {
 	released  bool          // the members do not count on it until they get the next report
 
 	unreported bool // this process has armed the watchdog, and has not told the members
+	unverified unverified
 
 	// Keep has to make this good.
 	changed bool
@@ -229,9 +230,12 @@ func (s *Server) obey(c asked) {
 		s.takeDismissal(c.order.Disarm)
 	}
 	if c.order.Detach {
-		s.detach()
+		s.detach(c.order.Unscheduled)
 	}
 	if in := c.order.input(); in != nil {
+		if s.attached {
+			s.unverified.note(in, s.lrm.History)
+		}
 		s.step(in)
 	}
 	if c.order.Recall != nil {
@@ -335,6 +339,7 @@ func (s *Server) step(in lrm.Input) {
 			}
 		case lrm.Record:
 			if !x.Pending {
+				delete(s.unverified, x.Rsc)
 				s.cfg.Log.Info("operation", "rsc", x.Rsc, "key", x.Elem.Get("operation_key"), "rc", x.Elem.Get("rc-code"), "reason", x.Elem.Get("exit-reason"))
 			}
 			s.tell(news{Record: &x})

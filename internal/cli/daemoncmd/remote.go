@@ -64,7 +64,7 @@ func (a *app) remoteCommand() *cobra.Command {
 	f.StringVar(&cfg.RunDir, "run-dir", node.DefaultRunDir, "directory for runtime state, which must not survive a reboot")
 	f.StringVar(&cfg.Group, "group", "haclient", "group that may use the cluster tools in addition to root, if it exists")
 	f.StringVar(&cfg.Listen, "listen", ":"+strconv.Itoa(remote.Port), "address and TCP port to listen on; if not given, PCMK_remote_address and PCMK_remote_port from the environment or /etc/default/pacemaker apply")
-	f.StringVar(&cfg.Watchdog, "watchdog", "", "watchdog device, such as /dev/watchdog, that resets this host if it loses contact with the cluster while running resources")
+	f.StringVar(&cfg.Watchdog, "watchdog", "", "watchdog device, such as /dev/watchdog, that resets this host if it loses contact with the cluster")
 	f.BoolVar(&cfg.SBD, "sbd", false, "use the SBD settings: watch their disks or, without disks, feed their watchdog")
 	f.StringVar(&logFile, "log", "-", "log file (JSON lines), or - for standard error")
 	f.BoolVar(&debug, "debug", false, "enable debug logging")

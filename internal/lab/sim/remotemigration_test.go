@@ -1,13 +1,14 @@
 package sim
 
 import (
+	"strings"
 	"testing"
 	"time"
 )
 
 // emptyGuardedRemote has a migratable service on n2, which prefers the remote node far next.
 // That node runs nothing, and only its watchdog can fence it.
-func emptyGuardedRemote(t *testing.T) farm {
+func emptyGuardedRemote(t *testing.T, constraints ...string) farm {
 	t.Helper()
 	root := parse(`<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0"><configuration><crm_config>` +
 		pairs("cluster_property_set", "o", "stonith-watchdog-timeout", "10s") + `</crm_config><nodes/><resources>` +
@@ -15,7 +16,7 @@ func emptyGuardedRemote(t *testing.T) farm {
 		remoteNode("far", "reconnect_interval", "600s") +
 		`<primitive id="dog" class="stonith" type="fence_watchdog">` + pairs("instance_attributes", "dog-p", "pcmk_host_list", "n1 n2 n3 far") + `</primitive>` +
 		`</resources><constraints><rsc_location id="home" rsc="app" node="n2" score="100"/><rsc_location id="next" rsc="app" node="far" score="50"/>` +
-		`<rsc_location id="holder" rsc="far" node="n1" score="100"/></constraints></configuration><status/></cib>`)
+		`<rsc_location id="holder" rsc="far" node="n1" score="100"/>` + strings.Join(constraints, "") + `</constraints></configuration><status/></cib>`)
 	f := farm{bootQuiet(t, 1, Options{Nodes: 3, Remotes: []string{"far"}, Tolerance: testTolerance, CIB: root}), t}
 	f.wantAt("n2")
 	return f
