@@ -71,6 +71,8 @@ func Next(in Input) Decision {
 	switch {
 	case r.IsRestoring():
 		m.restoreEnded()
+	case r.isRebalancing():
+		m.awaitRebalance()
 	case m.elapsed() > m.Timeout+abandonLimit:
 		m.fail("the cluster was unable to continue for too long")
 	case r.step().Kind == ops.StepSwitch:
@@ -140,6 +142,8 @@ func (m *machine) wait(why string) {
 // abort ends the step unsuccessfully, in the way that its kind and phase require.
 func (m *machine) abort(why string) {
 	switch c, s := &m.Cursor, m.step(); {
+	case m.isRebalancing():
+		m.failRebalance(why)
 	case s.Kind == ops.StepSwitch && (c.Phase == switching || c.Phase == verifying):
 		m.revert(why)
 	case s.Kind == ops.StepPatch && c.Phase == verifying:
@@ -157,8 +161,7 @@ func (m *machine) fail(why string) {
 		m.Cursor.Drained = false
 		why += "; " + s.Node + " remains in standby, because its data may be out of date"
 	}
-	m.out.Edits = append(m.out.Edits, m.end(m.root, ops.ProgressFailed, Describe(*s)+" failed: "+why, m.Now)...)
-	m.out.Activity = m.Summary
+	m.conclude(ops.ProgressFailed, Describe(*s)+" failed: "+why)
 }
 
 // enter begins a phase. Only the given bans remain.
@@ -179,7 +182,11 @@ func (m *machine) pass(bans ...cib.Edit) {
 		m.store(bans...)
 		return
 	}
-	m.out.Edits = append(m.out.Edits, m.end(m.root, ops.ProgressPassed, "all steps passed", m.Now)...)
+	m.finish()
+}
+
+func (m *machine) conclude(state ops.Progress, summary string) {
+	m.out.Edits = append(m.out.Edits, m.end(m.root, state, summary, m.Now)...)
 	m.out.Activity = m.Summary
 }
 

@@ -77,7 +77,9 @@ func TestPreparationsSurroundEachStep(t *testing.T) {
 	var webMoves int
 	leftFirst := false
 	r := m.finish(func(_ int, r *Record) {
-		webMoves = m.moves["web"]
+		if !r.isRebalancing() {
+			webMoves = m.moves["web"]
+		}
 		leftFirst = leftFirst || r.step().Node == "n2" && m.place["web"] != "n2" && !m.survey().node("n2").Standby && r.Cursor.Phase == checking
 		if len(m.app.prepared) > 1 {
 			t.Fatalf("prepared at once: %v", m.app.prepared)

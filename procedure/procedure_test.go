@@ -22,7 +22,11 @@ func TestPatchMovesEachServiceOnce(t *testing.T) {
 	m := newModel(t, "")
 	m.start(upgrade)
 	var moves string
-	r := m.finish(func(int, *Record) { moves = fmt.Sprint(m.moves) })
+	r := m.finish(func(_ int, r *Record) {
+		if !r.isRebalancing() {
+			moves = fmt.Sprint(m.moves)
+		}
+	})
 	m.expect(r, ops.ProgressPassed, "")
 	if got := describeSteps(r); got != "patch n3\npatch n2\npatch n1" {
 		t.Errorf("steps:\n%s", got)

@@ -19,6 +19,7 @@
 package procedure
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -79,6 +80,8 @@ type cursor struct {
 	Restoring bool          `json:"restoring,omitempty"` // the node has been verified
 
 	Targets []string `json:"targets,omitempty"` // that answered before a switch
+
+	Rebalancing []string `json:"rebalancing,omitempty"` // services that move after the last step
 }
 
 // SecretResource is the nonexistent resource whose secret parameter holds the Commands.
@@ -170,7 +173,7 @@ func (r *Record) write(root *cib.Elem, bans []cib.Edit) []cib.Edit {
 		panic("procedure: cannot encode a record: " + err.Error())
 	}
 	edits := append(RemoveEdits(root), storeEdit(text))
-	if r.State != ops.ProgressRunning {
+	if r.State != ops.ProgressRunning || r.isRebalancing() {
 		return edits
 	}
 	return slices.Concat(edits, holdEdits(root), bans)
@@ -267,6 +270,9 @@ func Describe(s ops.ProcedureStep) string {
 func (r *Record) Progress(activity string) string {
 	if r.State != ops.ProgressRunning {
 		return r.Summary
+	}
+	if r.isRebalancing() {
+		return "final move of " + strings.Join(r.Cursor.Rebalancing, ", ") + ": " + cmp.Or(activity, "verifying")
 	}
 	if c := r.Cursor; activity == "" && len(c.Pending) > 0 {
 		activity = "preparing: " + c.Pending[0].Title

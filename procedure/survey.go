@@ -171,7 +171,11 @@ type forecast struct {
 
 // simulate replaces the procedure's bans with the edits, as Record.write does.
 func (v survey) simulate(edits ...cib.Edit) forecast {
-	root, err := cib.Apply(v.root, slices.Concat(RemoveEdits(v.root), holdEdits(v.root), edits))
+	return v.simulateWithoutHold(slices.Concat(holdEdits(v.root), edits)...)
+}
+
+func (v survey) simulateWithoutHold(edits ...cib.Edit) forecast {
+	root, err := cib.Apply(v.root, slices.Concat(RemoveEdits(v.root), edits))
 	if err != nil {
 		return forecast{conflict: err}
 	}

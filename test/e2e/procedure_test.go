@@ -146,6 +146,16 @@ func TestPatch(t *testing.T) {
 	}
 }
 
+// TestPatchFinalMove has a slow resource return to its preferred node when the maintenance ends.
+func TestPatchFinalMove(t *testing.T) {
+	t.Parallel()
+	g, _ := openPatchedCluster(t)
+	g.put(t, "node1", "/root/slow.crm", "primitive slow ocf:heartbeat:Delay params startdelay=4 stopdelay=0 mondelay=0\nlocation home slow 100: node3\n")
+	g.expectCommand(t, "node1", "mainstay crm --wait configure load update /root/slow.crm", 0)
+	g.expectCommand(t, "node1", "mainstay patch -y -c true --node node3", 0, "move again at the end", "PASSED: all steps passed; slow then moved")
+	g.expectCommand(t, "node1", "crm_mon -1 | grep slow", 0, "Started node3")
+}
+
 // TestPatchPowerCuts cuts a standby's power in each phase of rolling maintenance, and then runs a drill.
 func TestPatchPowerCuts(t *testing.T) {
 	t.Parallel()

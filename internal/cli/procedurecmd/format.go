@@ -39,6 +39,9 @@ func formatPlan(p ops.Procedure) string {
 		}
 	}
 	fmt.Fprintf(&b, "Estimated downtime from moves: %s in total.\n", formatSeconds(total))
+	if slices.ContainsFunc(p.Steps, func(s ops.ProcedureStep) bool { return s.Kind != ops.StepSwitch && len(s.Services) > 0 }) {
+		b.WriteString("In addition, resources with too little resource-stickiness move again at the end.\n")
+	}
 	if slices.ContainsFunc(p.Steps, func(s ops.ProcedureStep) bool { return s.Kind == ops.StepFence }) {
 		b.WriteString("A fence device that controls the wrong machine will restart that machine.\n")
 	}
