@@ -227,7 +227,7 @@ func (c *Control) record(rec replica.Record) {
 		return
 	}
 	if r.status != agent.Cancelled && rec.Last == "" && c.outdated() && !c.probesAgain(r) {
-		c.want(fmt.Sprintf("%s on %s returned a result (%d) that the scheduler did not request", r.key, r.node, r.rc))
+		c.want(fmt.Sprintf("%s on %s returned a result (%d) outside the current transition", r.key, r.node, r.rc))
 	}
 }
 

@@ -29,7 +29,7 @@ func (a *app) placeFlags(c *cobra.Command, o *provision.Options) {
 	f := c.Flags()
 	f.StringVar(&o.Etc, "etc", "", "directory for the configuration file and authentication key (default "+filepath.Dir(node.DefaultConfig)+"; with --engine corosync, "+filepath.Dir(node.CorosyncConfig)+")")
 	f.StringVar(&o.State, "state", node.DefaultStateDir, "state directory of the node")
-	f.IntVar(&o.Port, "enrol-port", setup.Port, "TCP port on which new nodes join")
+	f.IntVar(&o.Port, "enrol-port", setup.Port, "TCP port on which new nodes join; the next one is used if the web console has it")
 }
 
 func (a *app) initCommand() *cobra.Command {

@@ -141,7 +141,7 @@ func (o checkOutput) printConclusion(r *checkReport, followed bool) error {
 	case blocked:
 		o.Printf("The cluster cannot migrate until the blockers are resolved.\n")
 	case review:
-		o.Printf("No blocker was found.\nReview the points above before you migrate.\n")
+		o.Printf("The completed checks found no blocker.\nReview the points above before you migrate.\n")
 	default:
 		o.Printf("The cluster is ready to migrate.\n")
 	}

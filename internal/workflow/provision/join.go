@@ -3,12 +3,15 @@ package provision
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"syscall"
 
 	"mainstay/conf"
 	"mainstay/internal/adapter/setup"
 	"mainstay/internal/api/failure"
 	"mainstay/internal/host/hostfs"
+	"mainstay/internal/host/hostnet"
 )
 
 // Join redeems an invitation, writes the files that the cluster sends, and starts the daemon.
@@ -28,7 +31,7 @@ func (in *Installer) Join(ctx context.Context, token setup.Token, o *Options) er
 	}
 	j, err := setup.Join(ctx, token, o.Name, o.Addrs)
 	if err != nil {
-		return fmt.Errorf("cannot join: %w", err)
+		return explainJoinFailure(err, token.Node)
 	}
 	c, _ := conf.Parse([]byte(j.Config), o.ConfigFile())
 	o.Engine = c.Engine
@@ -47,4 +50,16 @@ func (in *Installer) Join(ctx context.Context, token setup.Token, o *Options) er
 		return err
 	}
 	return in.AwaitNode(ctx, in.Client())
+}
+
+// explainJoinFailure names the usual cause of a refused connection: the port is open only while an
+// invitation is valid.
+func explainJoinFailure(err error, inviter string) error {
+	dial, ok := errors.AsType[*hostnet.ConnectError](err)
+	if !ok || !errors.Is(err, syscall.ECONNREFUSED) {
+		return fmt.Errorf("cannot join: %w", err)
+	}
+	message, remedy := dial.Advice()
+	return failure.Newf(failure.KindOf(err), "cannot join: %s", message).
+		WithRemedy("if the token has been used or has expired, run \"mainstay invite\" on %s; otherwise %s", inviter, remedy)
 }
