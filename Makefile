@@ -238,7 +238,7 @@ record-shells: build ## Record what Pacemaker answers in the sessions of make sh
 	@.ci/deps @shells
 	@$(call as_root,e2e,40m) -run $(session) ./test/shells -program $(PROGRAM) -record
 
-.PHONY: debian13 debian13-root
+.PHONY: debian13 debian13-root pacemaker3
 
 # The root file system that make debian13 builds and keeps (about 1 GB).
 ROOT ?= /var/tmp/mainstay-debian13
@@ -246,6 +246,9 @@ ROOT ?= /var/tmp/mainstay-debian13
 debian13-root: ## Build a Debian 13 root file system for "mainstay playground --root": ROOT=dir
 	@.ci/deps @debian13
 	@$(SUDO) .ci/make-root trixie debian13-root $(ROOT)
+
+pacemaker3: debian13-root ## Provide crm_simulate of Pacemaker 3 for PACEMAKER3=bin/pacemaker3
+	@.ci/wrap-pacemaker3 $(ROOT) bin/pacemaker3
 
 debian13: build debian13-root ## Test on Debian 13, with Pacemaker 3, pcs 0.12 and crmsh 5: ROOT=dir
 	@status=0; for dir in $$(.ci/list .ci/suites debian13 | sed 's,^[^/]*$$,e2e,; s,/.*,,' | sort -u); do \
@@ -369,7 +372,7 @@ answers: ## Compare the output of random command lines with Pacemaker's tools: S
 ROWS ?= all
 REPS ?= 3
 
-.PHONY: bench bench-ring bench-sched bench-cib bench-sim bench-results bench-remotes bench-members bench-rehearse soak-links
+.PHONY: bench bench-ring bench-sched bench-cib bench-sim bench-results bench-remotes bench-members bench-rehearse bench-detection bench-prepared bench-replay soak-links
 
 bench: build ## Measure stalls, failover, cold start, idle cost and growth beside Pacemaker: ROWS=readme REPS=n (needs root)
 	@.ci/deps @bench
@@ -408,6 +411,19 @@ bench-members: build ## Measure packets, CPU and failure detection with 64 simul
 
 bench-rehearse: build ## Time a rehearsal of all single faults with 16 nodes and 200 resources
 	./bench/rehearse bin/mainstay --phases idle
+
+bench-detection: ## Measure simulated failure detection with silence: measured
+	go test -count=1 -v -run TestDeathIsNoticedSoon ./internal/lab/sim -seeds 25
+	go test -count=1 -v -timeout 40m -run TestShortPauses ./internal/lab/sim -seeds 500
+
+bench-prepared: build ## Time a new DC's first transition with 32 nodes, with and without preparation
+	@.ci/deps python3
+	bench/cibgen.py 32 2000 steady >bin/prepared.xml
+	go test -count=1 -run '^$$' -bench FirstOrders ./control -cib $(abspath bin/prepared.xml)
+
+bench-replay: ## Time the replay of one scheduler input, as in mainstay migrate check
+	@.ci/deps pacemaker pacemaker-cli-utils
+	go test -count=1 -run '^$$' -bench Replay ./internal/adapter/replay
 
 soak-links: build ## Check for false failure detection under loss, delay and load for MINUTES=n (needs root)
 	@.ci/deps python3 iproute2 iptables procps
