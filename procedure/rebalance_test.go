@@ -41,3 +41,26 @@ func TestFailedFinalMoveDrainsNoNode(t *testing.T) {
 		}), ops.ProgressFailed, "the final move of web failed: "+why)
 	}
 }
+
+func TestPatchDoesNotPassWithoutTheTargetOfItsFinalMove(t *testing.T) {
+	m := newModel(t, "")
+	m.start(upgrade)
+	m.expect(m.finish(func(_ int, r *Record) {
+		if r.isRebalancing() {
+			m.cutPower("n2")
+		}
+	}), ops.ProgressFailed, "n2 is offline")
+}
+
+func TestFinalMoveIsAwaitedWhileTheDCIsStillIdle(t *testing.T) {
+	m := newModel(t, "")
+	m.start(upgrade)
+	before := m.root
+	for !m.round().isRebalancing() {
+		before = m.root
+	}
+	m.root = m.root.Put(before.Child("status"))
+	if r := m.round(); r.State != ops.ProgressRunning {
+		t.Errorf("it ended before the move: %s", r.Summary)
+	}
+}
