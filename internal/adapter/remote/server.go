@@ -339,7 +339,7 @@ func (s *Server) step(in lrm.Input) {
 			}
 		case lrm.Record:
 			if !x.Pending {
-				delete(s.unverified, x.Rsc)
+				s.unverified.verify(x)
 				s.cfg.Log.Info("operation", "rsc", x.Rsc, "key", x.Elem.Get("operation_key"), "rc", x.Elem.Get("rc-code"), "reason", x.Elem.Get("exit-reason"))
 			}
 			s.tell(news{Record: &x})
