@@ -363,6 +363,7 @@ answers: ## Compare the output of random command lines with Pacemaker's tools: S
 	@.ci/deps pacemaker pacemaker-cli-utils
 	go test -count=1 -timeout 4h -v -run 'AnswersAsThePeer$$' ./internal/compat/crmtools \
 	  -answers.seed $(or $(SEED),1) -answers.count $(COUNT) $(if $(TOOL),-answers.tool $(TOOL)) \
+	  $(if $(PACEMAKER3),-answers.three $(abspath $(PACEMAKER3))) \
 	  $(if $(OUT),-answers.out $(abspath $(OUT))) $(if $(DOCUMENTS),-answers.documents $(abspath $(DOCUMENTS)))
 
 ##@ Benchmarks
