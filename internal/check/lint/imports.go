@@ -18,7 +18,8 @@ func groups() order {
 }
 
 // pureLayers is the order of the pure packages. Directories in the same layer are independent,
-// so that the basic state machines meet only in the packages that combine them.
+// so that the basic state machines meet only in the packages that combine them. Each package
+// of pureGroup has its own entry.
 func pureLayers() order {
 	return order{
 		{"member", "heap", "editdist", "jsonread", "promtext", "packaging", "protocol"},

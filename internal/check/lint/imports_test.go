@@ -31,6 +31,11 @@ func TestImportRules(t *testing.T) {
 		{"ticket/outlook", "sched", true},
 		{"ticket", "ticket/outlook", false},
 
+		{"engine", "internal/pure/new", true},
+		{"internal/text/new", "internal/pure/new", true},
+		{"internal/pure/new", "cib", true},
+		{"internal/pure/new", "internal/text/words", false},
+
 		{"sched", "sched/show", true},
 		{"sched/order", "sched/place", true},
 		{"sched/place", "sched/order", false},
@@ -75,5 +80,17 @@ func TestOrders(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestPureGroup(t *testing.T) {
+	if !isPure("internal/pure/new") || isPure("internal/purely") {
+		t.Error("exactly the packages below internal/pure must be pure")
+	}
+	if isPlaced("internal/pure/new") {
+		t.Error("a package below internal/pure must be given a layer")
+	}
+	if why := impurity(`"mainstay/internal/pure/new"`); why != "" {
+		t.Errorf("a pure package may not import the pure group: %s", why)
 	}
 }

@@ -52,7 +52,13 @@ type Package struct {
 // everything that is not below internal, cmd, test, bench or examples.
 func (p *Package) Pure() bool { return isPure(p.Path) }
 
+// pureGroup holds the pure packages that are not public API.
+const pureGroup = "internal/pure"
+
 func isPure(pkg string) bool {
+	if within(pkg, pureGroup) {
+		return true
+	}
 	top, _, _ := strings.Cut(pkg, "/")
 	return !slices.Contains([]string{"internal", "cmd", "test", "bench", "examples", "."}, top)
 }

@@ -51,7 +51,7 @@ func impurity(quoted string) string {
 	}
 	under := func(root string) bool { return s == root || strings.HasPrefix(s, root+"/") }
 	if to, ours := strings.CutPrefix(s, ModuleName+"/"); ours {
-		if strings.HasPrefix(to, "internal/") || strings.HasPrefix(to, "cmd/") {
+		if !isPure(to) {
 			return "it is a hand"
 		}
 		return ""
