@@ -11,7 +11,7 @@ package protocol
 // The range of supported message versions.
 const (
 	Oldest = 3 // that of the first released build
-	Latest = 12
+	Latest = 13
 )
 
 // Provider is what forms memberships and orders messages.
@@ -81,6 +81,12 @@ type Capabilities struct {
 	// Since version 12.
 	ProcessGroups bool // members exchange their process groups in each membership; needs the built-in ring
 
+	// Since version 13.
+	KeptHistory  bool // a cleanup keeps a resource's last known state until a probe replaces it
+	AgentWrites  bool // an agent's change neither waits for a suspect member nor depends on free disk space
+	LoopLimits   bool // repeated fencing and repeated daemon crashes are counted and ended
+	RemoteLosses bool // the loss of an unmanaged remote node is recorded
+
 	// Only with the built-in ring.
 	OwnQuorum bool // the daemon counts the votes, and is the quorum device's client
 	Suspicion bool // the daemon waits out the stall tolerance for a silent member
@@ -103,6 +109,7 @@ func For(version int, provider Provider) Capabilities {
 		Takeover:      v >= 9 && ring,
 		ShutdownLocks: v >= 10, RebootAttributes: v >= 10, FullStop: v >= 10, OwnFencing: v >= 10, WatchdogReceipts: v >= 10,
 		Ancestry: v >= 11, HistoryRecall: v >= 11, AllDevices: v >= 11, LinkCheck: v >= 11, Queries: v >= 11, Procedures: v >= 11,
+		KeptHistory: v >= 13, AgentWrites: v >= 13, LoopLimits: v >= 13, RemoteLosses: v >= 13,
 
 		ProcessGroups: v >= 12 && ring,
 		OwnQuorum:     ring, Suspicion: ring, Lease: ring, Datagrams: ring,

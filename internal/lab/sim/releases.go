@@ -11,8 +11,9 @@ import (
 // and to the settings that it knew. This shows how today's code treats such a member. It does not
 // reproduce the bugs of the release itself.
 
-// Releases returns the message versions of the released builds 83e0ed4, 7658b07d and 0ea84470.
-func Releases() []int { return []int{3, 8, 10} }
+// Releases returns the message versions of the released builds 83e0ed4, 7658b07d, 0ea84470 and
+// 0d68f958 (0.1.0).
+func Releases() []int { return []int{3, 8, 10, 12} }
 
 // The message versions that introduced a behavior on which the generator or a checker relies.
 const (
