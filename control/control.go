@@ -195,6 +195,7 @@ type Control struct {
 	queued     []queuedOrder
 	ledger     ledger
 	awaited    []awaitedOperation
+	verifying  verification
 	recovering map[string]bool     // primitives that failed or lost their node, and do not run yet
 	urgency    map[int]lrm.Urgency // of the active graph's actions
 	forecast   Forecast
@@ -230,7 +231,8 @@ type Control struct {
 
 // New makes a control. clock measures how long planning takes; it decides nothing.
 func New(cfg Config, clock func() time.Duration) *Control {
-	return &Control{cfg: cfg, state: NotCoordinator, number: cfg.FirstNumber, clock: clock, transit: newTransit(cfg), retrying: map[string]bool{}, recovering: map[string]bool{}}
+	return &Control{cfg: cfg, state: NotCoordinator, number: cfg.FirstNumber, clock: clock, transit: newTransit(cfg),
+		retrying: map[string]bool{}, recovering: map[string]bool{}, verifying: verification{}}
 }
 
 // newTransit makes what drives the graphs of one view.
@@ -480,7 +482,7 @@ func (c *Control) adopt(j *job, res *sched.Result) {
 	}
 	c.schedule(res)
 	c.pruneNotifications()
-	res, deferred := c.deferDependents(res)
+	res, deferred := c.deferDependents(c.verifying.orderAfterProbes(j.root, res))
 	doing := todo(res.Graph)
 	if fullStopMustWait(j.root, res.Graph, deferred) {
 		doing = nil

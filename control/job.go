@@ -95,7 +95,7 @@ func (c *Control) computed(in Computed) {
 	}
 	c.job = nil
 	if in.job.purpose == forOvertaking {
-		c.overtakeFor(in.result.Graph)
+		c.overtakeFor(c.verifying.orderAfterProbes(in.job.root, in.result).Graph)
 		return
 	}
 	c.adopt(in.job, in.result)

@@ -81,7 +81,8 @@ func (c *Control) underWay(a *graph.Action) bool {
 		return false
 	}
 	last := historyOf(c.root, a.Node, a.Rsc.ID).ChildID("lrm_rsc_op", a.Rsc.ID+"_last_0")
-	return pending(last) && (last.Get("operation") == "start" || last.Get("operation") == "stop") || recurs(a) && c.begun(a)
+	return pending(last) && (last.Get("operation") == "start" || last.Get("operation") == "stop") ||
+		(recurs(a) || c.verifying.covers(a)) && c.begun(a)
 }
 
 func recurs(a *graph.Action) bool {

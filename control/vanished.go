@@ -12,7 +12,8 @@ func (c *Control) input() *cib.Elem { return c.inputWith(c.queued) }
 
 func (c *Control) inputWith(queued []queuedOrder) *cib.Elem {
 	root := withQueued(c.unfenced(), queued)
-	root, err := replica.Applied(root, replica.Update{Attributes: append(vanished(c.root), lateJoiners(c.root)...), Erasures: slices.Concat(c.astray(), recovered(root), findSuperseded(root))})
+	root, err := replica.Applied(root, replica.Update{Attributes: append(vanished(c.root), lateJoiners(c.root)...),
+		Erasures: slices.Concat(c.astray(), recovered(root), findSuperseded(root), reduceLeftBehind(root))})
 	if err != nil {
 		panic("control: cannot delete an existing attribute: " + err.Error())
 	}

@@ -46,7 +46,8 @@ func (e *Engine) executed(node string, x lrm.Effect) {
 	case lrm.Record:
 		e.record(node, x)
 	case lrm.Erase:
-		e.batch.Erasures = append(e.batch.Erasures, replica.Erasure{Node: node, Rsc: x.Rsc, Ops: x.Ops})
+		e.batch.Erasures = append(e.batch.Erasures,
+			replica.Erasure{Node: node, Rsc: x.Rsc, Ops: x.Ops, KeepState: x.KeepState})
 	case lrm.Answer:
 		if x.Status == agent.Cancelled { // the DC must see the cause first
 			e.flushBatch()

@@ -366,11 +366,11 @@ func (m *Machine) answer(key, rsc, op string) {
 func (m *Machine) forget(in Forget) {
 	if in.Rsc == "" {
 		for _, id := range m.ids() {
-			m.forgetAll(m.rscs[id])
+			m.forgetAll(m.rscs[id], in.KeepState)
 		}
 		m.unlearn()
 	} else if r := m.rscs[in.Rsc]; r != nil && in.Op == "" {
-		m.forgetAll(r)
+		m.forgetAll(r, in.KeepState)
 	} else if r != nil {
 		m.endRecurring(r, func(j *job) bool { return in.Interval > 0 && j.Op == in.Op && j.Interval == in.Interval })
 		m.erase(r, func(h record) bool { return h.op == in.Op && h.interval == in.Interval })
@@ -379,11 +379,15 @@ func (m *Machine) forget(in Forget) {
 }
 
 // forgetAll drops a resource, unless an operation is under way or in the queue.
-func (m *Machine) forgetAll(r *resource) {
+func (m *Machine) forgetAll(r *resource, keepState bool) {
 	m.endRecurring(r, func(*job) bool { return true })
-	r.history, r.lock, r.recalled, r.startDigest = nil, "", false, ""
+	var kept []record
+	if keepState {
+		kept = r.lastKnown()
+	}
+	r.history, r.lock, r.recalled, r.startDigest = kept, "", false, ""
 	m.changed[r.id] = true
-	m.emit(Erase{Rsc: r.id})
+	m.emit(Erase{Rsc: r.id, KeepState: keepState})
 	m.tidy(r)
 }
 

@@ -136,7 +136,7 @@ func (m *Machine) pending(j *job, wall int64) {
 			h.before = j.rsc.history[i].before
 		}
 	}
-	m.put(j.rsc, h, Record{Key: j.Key, Pending: true})
+	m.put(j.rsc, h.withLastKnown(), Record{Key: j.Key, Pending: true})
 }
 
 // result records the end of an operation, twice if it failed: the second
@@ -174,6 +174,9 @@ func (m *Machine) result(j *job, d Done) {
 		h.id = j.Rsc + "_last_failure_0"
 		h.elem = h.elem.With("id", h.id)
 		m.put(j.rsc, h, Record{Key: j.Key, Failed: true})
+	}
+	if j.once() { // a migration has a record of its own
+		m.erase(j.rsc, record.isLastKnown)
 	}
 	if op == "stop" && !failed {
 		m.migrated(j)

@@ -8,6 +8,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/internal/pure/evidence"
 )
 
 // interruptedReason is the exit reason of an operation whose result was lost with its process.
@@ -130,6 +131,8 @@ func Close(history *cib.Elem) *cib.Elem {
 	for _, op := range history.Kids() {
 		pending, recurring := record{elem: op}.underWay(), op.Get("interval") != "0"
 		switch {
+		case pending && record{elem: op}.isLastKnown():
+			ops = append(ops, evidence.Summarize(history.ID(), op))
 		case pending && (recurring || op.Get("operation") == "monitor"):
 		case pending:
 			failure = interrupted(op, last+1)

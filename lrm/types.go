@@ -74,6 +74,9 @@ type (
 		Op       string
 		Interval time.Duration
 		Wall     int64
+		// KeepState leaves the last known state of a resource that may be active, until a probe
+		// or another operation replaces it.
+		KeepState bool `json:",omitempty"`
 	}
 
 	// Fail records a failure of a resource as if a monitor had found it
@@ -190,8 +193,9 @@ type (
 	// Erase says that records are gone: those in Ops (ids of lrm_rsc_op), or the
 	// whole lrm_resource if Ops is empty.
 	Erase struct {
-		Rsc string
-		Ops []string
+		Rsc       string
+		Ops       []string
+		KeepState bool `json:",omitempty"` // the last known state remains; see Forget
 	}
 
 	// Answer ends an order that leaves no record: a Cancel, a Forget, or an order

@@ -2,9 +2,9 @@ package replica
 
 import (
 	"slices"
-	"strconv"
 
 	"mainstay/cib"
+	"mainstay/internal/pure/evidence"
 	"mainstay/member"
 )
 
@@ -166,32 +166,7 @@ func left(ns *cib.Elem) *cib.Elem {
 
 // Holds tells whether a resource's history ends with it being active, or with
 // nobody knowing. Fence devices need nothing to run, so they hold nothing.
-func Holds(r *cib.Elem) bool {
-	if r.Get("class") == "stonith" {
-		return false
-	}
-	last, active := -2, false
-	for op := range r.Named("lrm_rsc_op") {
-		if op.Get("op-status") == "-1" && op.Get("operation") != "monitor" {
-			return true // under way
-		}
-		call, err := strconv.Atoi(op.Get("call-id"))
-		if err != nil || call < last || op.Get("op-status") == "1" || op.Get("op-status") == "-1" {
-			continue
-		}
-		last = call
-		switch task, rc := op.Get("operation"), op.Get("rc-code"); {
-		case task == "notify" || task == "meta-data":
-		case task == "stop":
-			active = rc != "0"
-		case task == "monitor" && op.Get("interval") == "0":
-			active = rc != "7" && rc != "5" && rc != "2"
-		default:
-			active = rc != "7"
-		}
-	}
-	return active
-}
+func Holds(r *cib.Elem) bool { return evidence.MayBeActive(r) }
 
 // configured sees to it that the members and the cluster's own properties stand in
 // the configuration.

@@ -91,6 +91,8 @@ type Erasure struct {
 	// With Failure, only what has to do with failures of one operation is removed. Views
 	// of older members know nothing of it, see ForgetsOne.
 	Failure Failure `json:",omitzero"`
+	// KeepState leaves the last known state of a resource that may be active.
+	KeepState bool `json:",omitempty"`
 }
 
 // Failure names an operation whose failures are meant; empty fields mean any.

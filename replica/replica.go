@@ -446,6 +446,7 @@ func (r *Replica) evaluate(u *Update) (root *cib.Elem, config bool, err error) {
 		}
 	}
 	for _, x := range u.Erasures {
+		x.KeepState = x.KeepState && r.caps.KeptHistory
 		root = applyErasure(root, x)
 	}
 	for _, name := range u.Gone {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/internal/pure/evidence"
 )
 
 // The edits of the status section that have a message of their own, because they
@@ -220,9 +221,25 @@ func eraseResources(rs *cib.Elem, x Erasure) *cib.Elem {
 			return left
 		})
 	}
-	return rs.Drop(func(r *cib.Elem) bool {
+	affected := func(r *cib.Elem) bool {
 		return (x.Rsc == "" || sameResource(r.ID(), x.Rsc)) && (!x.FailuresOnly || x.Failure.In(r))
-	})
+	}
+	if !x.KeepState || !slices.ContainsFunc(rs.Kids(), affected) {
+		return rs.Drop(affected)
+	}
+	kept := make([]*cib.Elem, 0, len(rs.Kids()))
+	for _, r := range rs.Kids() {
+		if affected(r) {
+			r = evidence.Reduce(r)
+		}
+		if r != nil {
+			kept = append(kept, r)
+		}
+	}
+	if slices.Equal(kept, rs.Kids()) {
+		return rs
+	}
+	return rs.WithKids(kept)
 }
 
 // sameResource tells whether a history entry belongs to a resource: the entry of

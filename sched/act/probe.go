@@ -1,6 +1,7 @@
 package act
 
 import (
+	"maps"
 	"slices"
 
 	"mainstay/cib"
@@ -16,6 +17,7 @@ func (p *Maker) ProbeAll() {
 		if !n.Online && n.Kind == status.Remote && n.RemoteRsc != nil && connectionOf(n) == broken {
 			p.agenda.Condemn(n, report.Peril{Kind: report.DangerHopeless}, false)
 		}
+		p.probeUnverified(n)
 		if !n.Online || n.Unclean || n.NoProbes && !n.HistoryLost && !unreported(n) {
 			continue
 		}
@@ -26,6 +28,23 @@ func (p *Maker) ProbeAll() {
 		}
 		for _, i := range here {
 			p.probe(p.Top[i], n)
+		}
+	}
+}
+
+// probeUnverified probes for the resources of which a cleanup has left only the last known state.
+// Settings that turn probes off do not apply, because these resources have run on the node.
+func (p *Maker) probeUnverified(n *model.Node) {
+	if len(n.Unverified) == 0 || !n.Online || n.Unclean {
+		return
+	}
+	for _, name := range slices.Sorted(maps.Keys(n.Unverified)) {
+		last := n.Unverified[name]
+		if n.IsGuest() && p.guestSettles(last.Resource, n) {
+			continue
+		}
+		if a := p.addProbe(last.Resource, n); a.WantRC == model.RCPromoted && !last.Promoted {
+			a.WantRC = model.RCActive // it is promoted on another node
 		}
 	}
 }
@@ -69,7 +88,7 @@ func (p *Maker) probe(r *model.Resource, n *model.Node) bool {
 	case model.Bundle:
 		return p.probeBundle(r, n)
 	}
-	if r.Removed || r.IsKnownOn(n) {
+	if _, probed := n.Unverified[r.Name]; probed || r.Removed || r.IsKnownOn(n) {
 		return false
 	}
 	if siblingKnown(r, n) {

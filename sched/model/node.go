@@ -46,6 +46,14 @@ type NodeState struct {
 	Fails                    map[string][]string // names of attributes about failures, by resource; nil: not looked up yet
 	HasFailures              bool
 	Unknown                  string // what a probe here is for, once somebody asked
+
+	Unverified map[string]LastKnown // by Resource.Name
+}
+
+// LastKnown is a resource that may be active on a node, and has not been probed there since a cleanup.
+type LastKnown struct {
+	Resource *Resource
+	Promoted bool
 }
 
 // NodeLoad is what a node is given to run (package place).

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/internal/pure/evidence"
 	"mainstay/sched/model"
 	"mainstay/sched/setting"
 )
@@ -13,11 +14,12 @@ import (
 type Record struct {
 	*Name
 	*content
-	Locked bool // it has a shutdown lock
-	Unfit  bool // among its operations is a probe that found the node unfit
-	empty  bool // it has no operations
-	recurs bool // some are under way since the last start
-	Calm   Calm
+	Locked  bool // it has a shutdown lock
+	Unfit   bool // among its operations is a probe that found the node unfit
+	empty   bool // it has no operations
+	recurs  bool // some are under way since the last start
+	cleaned bool // it has only a last known state
+	Calm    Calm
 
 	Noted Note // by whoever remembers plans
 }
@@ -137,6 +139,7 @@ func (a *Archive) readRecords(e *cib.Elem, old []*Record) []*Record {
 func readRecord(e *cib.Elem) *Record {
 	rec := &Record{content: &content{Elem: e}}
 	_, rec.Locked = e.Lookup("shutdown-lock")
+	rec.cleaned = evidence.StateOf(e) != evidence.Verified
 	read := make([]History, 0, len(e.Kids()))
 	for op := range e.Named("lrm_rsc_op") {
 		read = append(read, History{})
@@ -159,6 +162,7 @@ func readRecord(e *cib.Elem) *Record {
 	rec.start, rec.stop = activeSpan(ops)
 	rec.recurring = recurringOf(ops, rec.start, rec.stop)
 	rec.Calm, rec.empty, rec.recurs = calmOf(rec.Ops), len(ops) == 0, len(rec.recurring) > 0
+	rec.Calm.Is = rec.Calm.Is && !rec.cleaned
 	return rec
 }
 

@@ -2,6 +2,7 @@ package state
 
 import (
 	"mainstay/cib"
+	"mainstay/internal/pure/evidence"
 	"mainstay/sched/model"
 	"mainstay/sched/report"
 	"mainstay/sched/value"
@@ -61,6 +62,9 @@ func (p *Judge) unpackLRM(n *model.Node, rec *Record) *model.Resource {
 		for _, h := range p.judged(rec, r, n) {
 			last = p.unpackOp(h, last, &fail)
 		}
+	}
+	if rec.cleaned {
+		applyLastKnown(r, n, evidence.StateOf(rec.Elem))
 	}
 	p.recurringInHistory(r, n, rec)
 	p.afterHistory(r, n, fail)

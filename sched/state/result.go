@@ -96,7 +96,7 @@ func (p *Judge) judgeResult(h *History, fail *onFail, expired bool) {
 	counts := !expired || h.RC == h.Want
 	switch h.RC {
 	case 0:
-		if h.probe() && h.Want == 7 {
+		if h.probe() && (h.Want == 7 || h.Want == 8) {
 			h.Status = execDone
 		}
 	case 7:

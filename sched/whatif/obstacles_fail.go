@@ -9,6 +9,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/cib/option"
+	"mainstay/internal/pure/evidence"
 	"mainstay/sched/report"
 	"mainstay/status"
 )
@@ -178,7 +179,12 @@ func Forget(root *cib.Elem, id, node string) *cib.Elem {
 			if node != "" && e.Get("uname") != node {
 				return e
 			}
-			return below(e, func(x *cib.Elem) *cib.Elem { return forgotten(x, id) })
+			return below(e, func(x *cib.Elem) *cib.Elem {
+				if evidence.IsDown(e) && base(x.ID()) == id && evidence.MayBeActive(x) { // no probe can follow
+					return evidence.Reduce(x)
+				}
+				return forgotten(x, id)
+			})
 		}
 		return e
 	})

@@ -12,6 +12,8 @@
 //   - A cleanup affects only the named resource and its members.
 //   - A request never deletes the record that a remote node's connection, or a guest's machine, is running.
 //     That node would count as lost, and its resources would be started elsewhere.
+//   - A resource that may be active keeps its last known state until a probe replaces it. The exception
+//     is a deleted resource on a node that is present: nothing would probe it, or start it elsewhere.
 //   - A cleanup that no member applied is sent again.
 package cleanup
 
@@ -24,6 +26,7 @@ import (
 	"mainstay/engine/internal/cluster"
 	"mainstay/engine/internal/effect"
 	"mainstay/engine/internal/message"
+	"mainstay/internal/pure/evidence"
 	"mainstay/lrm"
 	"mainstay/member"
 	"mainstay/replica"
@@ -36,6 +39,8 @@ const retryDelay = time.Second
 type Machine struct {
 	missed  []message.Cleanup
 	retryAt time.Duration // 0 if there are none
+
+	configured primitives
 }
 
 // Request begins a cleanup. A group, clone or bundle stands for the primitives in it.
@@ -54,6 +59,23 @@ func Request(f cluster.Facts, c message.Cleanup) (out effect.List) {
 		if one.Rsc = id; slices.Contains(nodeResources, id) {
 			out.Add(eraseFailures(f, one))
 		} else {
+			out.Add(send(f, one)...)
+		}
+	}
+	return out
+}
+
+// send multicasts a cleanup. Older members erase whatever it names, so for them it must not name an
+// absent node on which resources may be active.
+func send(f cluster.Facts, c message.Cleanup) (out effect.List) {
+	states := slices.Collect(f.CIB.Child("status").Named("node_state"))
+	mustStay := func(s *cib.Elem) bool { return evidence.IsAbsent(f.CIB, s) && affectsActive(c, s) }
+	if f.Caps.KeptHistory || !slices.ContainsFunc(states, mustStay) {
+		return effect.List{effect.Multicast{Message: message.Message{Cleanup: &c}}}
+	}
+	for _, state := range states {
+		one := c
+		if one.Node = state.Get("uname"); !mustStay(state) && (c.Node == "" || c.Node == one.Node) {
 			out.Add(effect.Multicast{Message: message.Message{Cleanup: &one}})
 		}
 	}
@@ -79,20 +101,33 @@ func (m *Machine) Delivered(f cluster.Facts, from member.NodeID, c message.Clean
 		}
 		return nil
 	}
+	isConfigured := m.configured.lookup(f.CIB)
+	forget := func(rsc string) lrm.Forget {
+		return lrm.Forget{Rsc: rsc, Wall: f.Unix(), KeepState: f.Caps.KeptHistory && isConfigured(rsc)}
+	}
 	if c.Node == "" || c.Node == f.Name {
 		for _, rsc := range listAffected(c, history) {
-			out.Add(effect.Executor{In: lrm.Forget{Rsc: rsc, Wall: f.Unix()}})
+			out.Add(effect.Executor{In: forget(rsc)})
 		}
 	}
+	var u replica.Update
 	for state := range f.CIB.Child("status").Named("node_state") {
-		if node := state.Get("uname"); state.Get("remote_node") == "true" && (c.Node == "" || c.Node == node) {
-			for _, rsc := range listAffected(c, state.Child("lrm")) {
-				out.Add(effect.RemoteExecutor{Node: node, In: lrm.Forget{Rsc: rsc, Wall: f.Unix()}})
+		node := state.Get("uname")
+		if c.Node != "" && c.Node != node {
+			continue
+		}
+		for _, rsc := range listAffected(c, state.Child("lrm")) {
+			if state.Get("remote_node") == "true" {
+				out.Add(effect.RemoteExecutor{Node: node, In: forget(rsc)})
+			}
+			if f.Caps.KeptHistory && !isConfigured(rsc) && !evidence.IsAbsent(f.CIB, state) {
+				u.Erasures = append(u.Erasures, replica.Erasure{Node: node, Rsc: rsc})
 			}
 		}
 	}
-	erasure := replica.Erasure{Node: c.Node, Rsc: c.Rsc, FailuresOnly: c.FailuresOnly, FailCounts: true, Failure: c.Failure}
-	return append(out, effect.Replica{In: replica.Agreed{Update: replica.Update{Erasures: []replica.Erasure{erasure}}}})
+	u.Erasures = append(u.Erasures, replica.Erasure{Node: c.Node, Rsc: c.Rsc, FailuresOnly: c.FailuresOnly,
+		FailCounts: true, Failure: c.Failure, KeepState: true})
+	return append(out, effect.Replica{In: replica.Agreed{Update: u}})
 }
 
 // Wake is when Tick must be called, or 0.
@@ -106,6 +141,6 @@ func (m *Machine) Tick(f cluster.Facts) (out effect.List) {
 	for _, c := range m.missed {
 		out.Add(Request(f, c)...)
 	}
-	*m = Machine{}
+	m.missed, m.retryAt = nil, 0
 	return out
 }

@@ -8,6 +8,7 @@ import (
 	"mainstay/cib/option"
 	"mainstay/cib/resolve"
 	"mainstay/engine/internal/message"
+	"mainstay/internal/pure/evidence"
 )
 
 // listNodeResources lists the connections to remote nodes, and the machines and containers of guests.
@@ -82,4 +83,35 @@ func listAffected(c message.Cleanup, history *cib.Elem) []string {
 		out = append(out, r.ID())
 	}
 	return out
+}
+
+// affectsActive reports whether a cleanup covers a resource that may be active according to a <node_state>.
+func affectsActive(c message.Cleanup, state *cib.Elem) bool {
+	return slices.ContainsFunc(listAffected(c, state.Child("lrm")), func(id string) bool {
+		return evidence.MayBeActive(state.Path("lrm", "lrm_resources").ChildID("lrm_resource", id))
+	})
+}
+
+// primitives caches the IDs of the configured primitives, because a request can consist of one
+// message for each.
+type primitives struct {
+	resources *cib.Elem
+	ids       map[string]bool
+}
+
+// lookup returns a function that reports whether an entry of a history belongs to a configured resource.
+func (p *primitives) lookup(root *cib.Elem) func(id string) bool {
+	if resources := root.Path("configuration", "resources"); resources != p.resources {
+		p.resources, p.ids = resources, map[string]bool{}
+		for _, r := range resolve.AsWritten(root).Resources() {
+			p.ids[r.ID] = r.Elem().Name() == "primitive"
+			for _, id := range r.Implied() {
+				p.ids[id] = true
+			}
+		}
+	}
+	return func(id string) bool {
+		base, _, _ := strings.Cut(id, ":")
+		return p.ids[id] || p.ids[base]
+	}
 }

@@ -27,7 +27,7 @@ func pureLayers() order {
 		{"agent", "conf"},
 		{"graph", "status"},
 		{"ops"},
-		{"reach"},
+		{"reach", "internal/pure/evidence"},
 		{"ring", "group", "quorum", "qdevice", "replica", "sched", "transit", "lrm", "fence", "attr", "alert", "availability",
 			"sbd", "ticket", "drbd", "galera", "ovndb", "intent", "view", "blueprint", "heartbeat"},
 		{"cpg", "replicacheck", "lockspace"},

@@ -110,10 +110,15 @@ func TestWatchdogAfterEarlyExclusion(t *testing.T) {
 // guardedRemote has the service on remote node far, whose connection n1 holds.
 func guardedRemote(t *testing.T, tolerance time.Duration) *Cluster {
 	t.Helper()
+	return guardedRemoteOfVersion(t, tolerance, 0)
+}
+
+func guardedRemoteOfVersion(t *testing.T, tolerance time.Duration, version int) *Cluster {
+	t.Helper()
 	root := adding(watchdogCIB("far"), "resources", remoteNode("far", "reconnect_interval", "600s")+
 		`<primitive id="dog" class="stonith" type="fence_watchdog">`+pairs("instance_attributes", "dog-p", "pcmk_host_list", "n1 n2 n3 far")+`</primitive>`)
 	root = adding(root, "constraints", `<rsc_location id="holder" rsc="far" node="n1" score="100"/>`)
-	c := bootQuiet(t, 1, Options{Nodes: 3, Remotes: []string{"far"}, Tolerance: tolerance, CIB: root})
+	c := bootQuiet(t, 1, Options{Nodes: 3, Remotes: []string{"far"}, Tolerance: tolerance, CIB: root, Features: version})
 	if at := c.Agents.Owners("app"); !slices.Equal(at, []string{"far"}) {
 		t.Fatalf("the service runs on %v", at)
 	}

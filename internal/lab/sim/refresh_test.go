@@ -36,6 +36,8 @@ func TestFailoverDoesNotWaitForOtherProbes(t *testing.T) {
 		if c.Run(c.Now + 8*time.Second); len(c.Agents.Owners("r9")) != 1 {
 			t.Errorf("seed %d: r9 runs on %v", seed, c.Agents.Owners("r9"))
 		}
+		c.Run(c.Now + time.Minute)
+		clear(c.Agents.faults) // the slow monitors overlap, so one of them would always be running
 		if !c.Settle(quietLimit) || len(c.Broken()) > 0 {
 			t.Errorf("seed %d: no rest, or broken: %v", seed, c.Broken())
 		}

@@ -88,9 +88,20 @@ func TestRemoteWatchdogCoversLiveMigration(t *testing.T) {
 	}
 }
 
-// The node is lost after a cleanup has erased its record, and before the probe arrives.
+func TestRemoteNodeIsLostDuringCleanup(t *testing.T) {
+	for delay := time.Duration(0); delay < 5*time.Millisecond; delay += 500 * time.Microsecond {
+		f := farm{guardedRemote(t, testTolerance), t}
+		f.wish(Wish{Kind: Cleanup, By: "n3", Resource: "app"})
+		f.wait(delay)
+		f.silenceRemote()
+		f.wait(2 * time.Minute)
+		f.wantAt("n1", "n2", "n3")
+	}
+}
+
+// The node is lost after a cleanup by older members has erased its record, and before the probe arrives.
 func TestRemoteWatchdogCoversCleanup(t *testing.T) {
-	f := farm{guardedRemote(t, testTolerance), t}
+	f := farm{guardedRemoteOfVersion(t, testTolerance, 12), t}
 	f.wish(Wish{Kind: Cleanup, By: "n3", Resource: "app"})
 	server := f.Machine("far").daemon.(interface{ Idle() bool })
 	for end := f.Now + time.Second; !server.Idle(); f.wait(10 * time.Microsecond) {
