@@ -112,7 +112,9 @@ type (
 	AddNode struct{ Node }
 	// RemoveNode removes a node that is not a member.
 	RemoveNode struct {
-		Node string `json:"-" path:"name" doc:"node"`
+		Node       string `json:"-" path:"name" doc:"node"`
+		ConfirmOff bool   `json:"-" query:"confirm_off" doc:"confirm that the node is powered off"`
+		Force      bool   `json:"-" query:"force" doc:"remove the node even without quorum"`
 	}
 	// Kill ends the daemon of a member at once; to the others it is lost.
 	Kill struct {
@@ -148,6 +150,7 @@ type (
 	// as it stands now, and read their cluster keys again.
 	Reload struct {
 		NoVerify bool `json:"-" query:"no_verify" doc:"apply changed addresses and links without testing them first"`
+		Force    bool `json:"-" query:"force" doc:"remove nodes from the nodelist even without quorum"`
 	}
 	// ReopenLog has the node that is asked open its log file again, after a rotation.
 	ReopenLog struct{}

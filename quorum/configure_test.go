@@ -19,3 +19,22 @@ func TestLateMemberDoesNotUndoANewList(t *testing.T) {
 		t.Errorf("two of three nodes have no quorum: %+v", m.State())
 	}
 }
+
+func TestShorterListCreatesNoQuorum(t *testing.T) {
+	three := Config{Self: 1, Nodes: []Node{{1, 1}, {2, 1}, {3, 1}}}
+	pair := Config{Self: 1, Nodes: three.Nodes[:2], TwoNode: true}
+	for name, release := range map[string]Input{
+		"the peer joins":        View{Members: []member.NodeID{1, 2}},
+		"the operator unblocks": CancelWaitForAll{},
+		"the peer is removed":   Configure{Config{Self: 1, Nodes: three.Nodes[:1]}},
+	} {
+		m := New(three)
+		m.Step(1, View{Members: []member.NodeID{1}})
+		if m.Step(2, Configure{pair}); m.State().Quorate {
+			t.Fatal("an isolated node gained quorum by removing another")
+		}
+		if m.Step(3, release); !m.State().Quorate {
+			t.Errorf("%s: %s", name, m.State().WhyNot)
+		}
+	}
+}

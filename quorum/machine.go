@@ -273,6 +273,8 @@ func (m *Machine) onHeard(p Peer) {
 func (m *Machine) onConfigure(c Config) {
 	before := m.cfg.configuredExpected()
 	c = c.resolve()
+	// The other partitions keep the old rules, by which one of them may have quorum.
+	m.waiting = m.waiting || !m.state.Quorate && (len(c.Nodes) < len(m.cfg.Nodes) || c.TwoNode && !m.cfg.TwoNode)
 	m.cfg.Nodes, m.cfg.Votes, m.cfg.TwoNode, m.cfg.ExpectedVotes = c.Nodes, c.Votes, c.TwoNode, c.ExpectedVotes
 	if c.Device == m.cfg.Device || !m.cfg.AutoTieBreaker && !m.cfg.LastManStanding && !m.cfg.TwoNode {
 		m.cfg.Device, m.cfg.DeviceVotes, m.cfg.DeviceWait = c.Device, c.DeviceVotes, c.DeviceWait

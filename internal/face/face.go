@@ -347,3 +347,8 @@ func (e *Env) Confirm(question string) error {
 	}
 	return nil
 }
+
+// ConfirmPoweredOff asks for the confirmation that replaces the fencing of a node.
+func (e *Env) ConfirmPoweredOff(node string) error {
+	return e.Confirm("Are you sure that node " + node + " is powered off or isolated from all shared storage?")
+}

@@ -61,6 +61,7 @@ func (a *app) reloadCommand() *cobra.Command {
 			"previous key until the next reload. If the file has been deleted, the\n" +
 			"configuration in use is saved again first.",
 		RunE: func(c *cobra.Command, _ []string) error {
+			reload.Force = a.Force
 			if err := a.Client().Tell(c.Context(), reload); err != nil {
 				return err
 			}

@@ -110,7 +110,7 @@ func (a *app) confirmCommand() *cobra.Command {
 		ValidArgsFunction: a.CompleteNodes,
 		RunE: func(c *cobra.Command, args []string) error {
 			if !yes {
-				if err := a.Confirm("Are you sure that node " + args[0] + " is powered off or isolated from all shared storage?"); err != nil {
+				if err := a.ConfirmPoweredOff(args[0]); err != nil {
 					return err
 				}
 			}

@@ -187,17 +187,3 @@ func (a *app) nodeListCommand() *cobra.Command {
 		},
 	}
 }
-
-// removeCommand takes a node out of the cluster.
-func (a *app) removeCommand() *cobra.Command {
-	return &cobra.Command{
-		Use: "remove NODE", Short: "Remove an offline node from the cluster configuration",
-		Args: cobra.ExactArgs(1), ValidArgsFunction: a.CompleteNodes,
-		RunE: func(c *cobra.Command, args []string) error {
-			if err := a.NeedCluster("remove a node"); err != nil {
-				return err
-			}
-			return a.Client().Tell(c.Context(), ops.RemoveNode{Node: args[0]})
-		},
-	}
-}

@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,6 +34,7 @@ import (
 	"mainstay/internal/node/users"
 	"mainstay/internal/node/versions"
 	"mainstay/internal/node/workqueue"
+	"mainstay/internal/pure/evidence"
 	"mainstay/internal/ra/inprocess"
 	"mainstay/member"
 	"mainstay/ops"
@@ -379,7 +381,7 @@ func (c *Cluster) change(ctx context.Context, user string, asked ops.Request) er
 	case ops.AddNode:
 		return c.addNode(ctx, r.Node)
 	case ops.RemoveNode:
-		return c.removeNode(ctx, r.Node)
+		return c.removeNode(ctx, user, r)
 	case ops.Reload:
 		return c.reload(ctx, r)
 	case ops.ReopenLog:
@@ -420,7 +422,7 @@ func (c *Cluster) edit(ctx context.Context, user string, r ops.Edit) (ops.Edited
 	c.compute(func() {
 		after, _, err = cib.Commit(root, r.Edits, cib.Stamp{Origin: c.static.self, Client: r.Client, User: user, Wall: time.Now(), KeepStatus: true})
 		if err == nil {
-			err = apiserver.Refuse(root, after)
+			err = cmp.Or(apiserver.Refuse(root, after), evidence.CheckEdit(root, after))
 		}
 	})
 	if err != nil {

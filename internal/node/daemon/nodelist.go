@@ -75,23 +75,32 @@ func (c *Cluster) nodeList() ([]byte, error) {
 // removeNode takes a node out of the nodelist. The CIB forgets the node, too: one that nobody
 // has seen since all daemons started would have to be fenced. One that is out of the
 // node list already, by Corosync's own tools for instance, is only forgotten.
-func (c *Cluster) removeNode(ctx context.Context, name string) error {
+func (c *Cluster) removeNode(ctx context.Context, user string, r ops.RemoveNode) error {
+	name := r.Node
 	n, inForce := c.file.Load().conf.ByName(name)
 	state := c.state.Load()
-	switch {
-	case inForce && state.View.Has(n.ID):
+	if inForce && state.View.Has(n.ID) {
 		return &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("cannot remove node %s while it is online: stop its daemon first", name),
 			Remedy: fmt.Sprintf("on %s, run \"systemctl disable --now mainstay\", which moves its resources to other nodes; then repeat this command", name)}
-	case inForce || !slices.Contains(intent.Nodes(state.CIB), name):
+	}
+	confirm := func() error {
+		_, err := c.ask(ctx, node.Call{User: user, Body: ops.ConfirmOff{Node: name}})
+		return err
+	}
+	if err := admitRemoval(ctx, r, c.state.Load, confirm); err != nil {
+		return err
+	}
+	if inForce || !slices.Contains(intent.Nodes(state.CIB), name) {
 		listed := name
 		if n.Unnamed {
 			listed = n.FirstAddr()
 		}
-		if err := c.unlist(ctx, listed, inForce); err != nil {
+		if err := c.unlist(ctx, listed, inForce, r.Force); err != nil {
 			return err
 		}
 	}
-	if _, err := c.ask(ctx, node.Call{Body: ops.Edit{Edits: intent.WithoutNode(name), Client: "node remove"}}); err != nil {
+	edit := ops.Edit{Edits: intent.WithoutNode(name), Client: "node remove", Force: r.Force}
+	if _, err := c.ask(ctx, node.Call{Body: edit}); err != nil {
 		return fmt.Errorf("node %s was removed from the nodelist but is still in the CIB; repeat the removal: %w", name, err)
 	}
 	return nil
@@ -99,7 +108,7 @@ func (c *Cluster) removeNode(ctx context.Context, name string) error {
 
 // unlist takes a node out of the node list on all members. inForce tells whether it is
 // in the list that is in force.
-func (c *Cluster) unlist(ctx context.Context, name string, inForce bool) error {
+func (c *Cluster) unlist(ctx context.Context, name string, inForce, force bool) error {
 	text, err := c.nodeList()
 	if err != nil {
 		return err
@@ -112,7 +121,7 @@ func (c *Cluster) unlist(ctx context.Context, name string, inForce bool) error {
 		return err
 	default: // somebody took it out of the file, and Corosync has yet to read that
 	}
-	err = c.spread(ctx, text)
+	err = c.spreadWith(ctx, text, ops.Reload{Force: force})
 	var p *ops.Problem
 	if errors.As(err, &p) && c.outside.ownFile() != nil {
 		p.Remedy += "; then repeat this command to remove the node from the CIB"

@@ -204,6 +204,9 @@ func (c *Cluster) spreadWith(ctx context.Context, text []byte, options ops.Reloa
 		}
 		return p
 	}
+	if err := checkDroppedNodes(c.state.Load(), c.file.Load().conf, parsed, options.Force); err != nil {
+		return err
+	}
 	var hosts node.Hosts
 	if c.outside == nil {
 		var err error

@@ -1,7 +1,6 @@
 package daemon
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -67,7 +66,7 @@ func onCorosync(t *testing.T, own bool, lists, disk string) (*Cluster, *asked) {
 		t.Fatal(problems)
 	}
 	root, err := cib.Parse([]byte(`<cib><configuration><nodes><node id="1" uname="a"/><node id="2" uname="b"/><node id="3" uname="c"/></nodes></configuration>` +
-		`<status><node_state id="3" uname="c"/></status></cib>`))
+		`<status><node_state id="3" uname="c" expected="down"/></status></cib>`))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,6 +74,7 @@ func onCorosync(t *testing.T, own bool, lists, disk string) (*Cluster, *asked) {
 	c := &Cluster{host: h, config: Config{ConfigFile: file}, outside: &outside{nil, file, reads}}
 	c.file.Store(&configFile{conf: old, text: []byte(corosyncConf("a b c"))})
 	c.state.Store(&engine.State{CIB: root, View: member.View{Members: []member.NodeID{1, 2}}})
+	c.state.Load().Quorum.Quorate = true
 	return c, h
 }
 
@@ -92,7 +92,7 @@ func TestRemoveNodeOnCorosync(t *testing.T) {
 		"by Corosync's tools before": {"a b", corosyncConf("a b"), ""},
 	} {
 		c, h := onCorosync(t, true, x.lists, x.disk)
-		if err := c.removeNode(context.Background(), "c"); err != nil {
+		if err := c.removeNode(t.Context(), "root", ops.RemoveNode{Node: "c"}); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 		if got := strings.Join(h.files, "---\n"); got != x.want {
@@ -103,10 +103,10 @@ func TestRemoveNodeOnCorosync(t *testing.T) {
 		}
 	}
 	c, h := onCorosync(t, true, "a b c", all)
-	if err := c.removeNode(context.Background(), "b"); err == nil || !strings.Contains(err.Error(), "stop its daemon first") {
+	if err := c.removeNode(t.Context(), "root", ops.RemoveNode{Node: "b"}); err == nil || !strings.Contains(err.Error(), "stop its daemon first") {
 		t.Errorf("a member is removed: %v", err)
 	}
-	if err := c.removeNode(context.Background(), "d"); err == nil || h.forgets != 0 {
+	if err := c.removeNode(t.Context(), "root", ops.RemoveNode{Node: "d"}); err == nil || h.forgets != 0 {
 		t.Errorf("a node that never was is removed: %v", err)
 	}
 }
@@ -115,7 +115,7 @@ func TestRemoveNodeOnCorosync(t *testing.T) {
 // forgets the node when Corosync has.
 func TestRemoveNodeFromForeignFile(t *testing.T) {
 	c, h := onCorosync(t, false, "a b c", corosyncConf("a b c"))
-	err := c.removeNode(context.Background(), "c")
+	err := c.removeNode(t.Context(), "root", ops.RemoveNode{Node: "c"})
 	var p *ops.Problem
 	if !errors.As(err, &p) || !strings.Contains(p.Remedy, "another.conf on all nodes") || !strings.Contains(p.Remedy, "corosync-cfgtool -R") ||
 		!strings.Contains(p.Remedy, "repeat this command") || len(h.files) > 0 || h.forgets > 0 {
@@ -125,7 +125,7 @@ func TestRemoveNodeFromForeignFile(t *testing.T) {
 		t.Errorf("the remedy of others is changed: %v", err)
 	}
 	c, h = onCorosync(t, false, "a b", corosyncConf("a b c"))
-	if err := c.removeNode(context.Background(), "c"); err != nil || len(h.files) > 0 || h.forgets != 2 {
+	if err := c.removeNode(t.Context(), "root", ops.RemoveNode{Node: "c"}); err != nil || len(h.files) > 0 || h.forgets != 2 {
 		t.Errorf("%v, files %q, %d forgotten", err, h.files, h.forgets)
 	}
 }

@@ -1,0 +1,49 @@
+package nodecmd
+
+import (
+	"context"
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"mainstay/internal/pure/evidence"
+	"mainstay/ops"
+)
+
+// removeCommand takes a node out of the cluster.
+func (a *app) removeCommand() *cobra.Command {
+	var yes bool
+	c := &cobra.Command{
+		Use: "remove NODE", Short: "Remove an offline node from the cluster configuration",
+		Long: "Remove an offline node from the nodelist and from the CIB. If resources may still\n" +
+			"be active there, you must confirm that the node is powered off, as with\n" +
+			"\"mainstay fence confirm\". If it is still running, data will be corrupted.",
+		Args: cobra.ExactArgs(1), ValidArgsFunction: a.CompleteNodes,
+		RunE: func(c *cobra.Command, args []string) error {
+			if err := a.NeedCluster("remove a node"); err != nil {
+				return err
+			}
+			return a.remove(c.Context(), ops.RemoveNode{Node: args[0], ConfirmOff: yes, Force: a.Force})
+		},
+	}
+	c.Flags().BoolVarP(&yes, "yes", "y", false, "confirm that the node is powered off, if it has not been fenced")
+	return c
+}
+
+// remove asks on a terminal if the daemon refuses the removal for lack of a confirmation.
+func (a *app) remove(ctx context.Context, r ops.RemoveNode) error {
+	refusal := a.Client().Tell(ctx, r)
+	problem, ok := errors.AsType[*ops.Problem](refusal)
+	if !ok || problem.Kind != ops.Unsafe || r.ConfirmOff || !a.Interactive {
+		return refusal
+	}
+	if root, err := a.Client().CIB(ctx); err != nil || evidence.CheckRemoval(root, r.Node) == nil {
+		return refusal // it has another reason
+	}
+	a.Errorf("%s\n", problem.Msg)
+	if err := a.ConfirmPoweredOff(r.Node); err != nil {
+		return err
+	}
+	r.ConfirmOff = true
+	return a.Client().Tell(ctx, r)
+}
