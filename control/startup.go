@@ -6,6 +6,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/cib/option"
+	"mainstay/internal/pure/evidence"
 	"mainstay/replica"
 )
 
@@ -13,13 +14,26 @@ import (
 // already had quorum: otherwise the next node to join would get the remaining ones fenced.
 func (c *Control) noteStartup(in Synced) {
 	switch {
-	case len(in.View.Members) >= c.cfg.Nodes:
+	case len(in.View.Members) >= c.cfg.Nodes, c.resumesAlone(in):
 		c.startup = 0
 	case in.New:
 		c.startup = c.now.Mono + option.DCDeadtime.Get(cib.Options(in.CIB, c.now.Wall))
 	case c.now.Mono >= c.startup || c.root.Get("have-quorum") != "1": // it may have joined a running cluster
 		c.startup = 0
 	}
+}
+
+// resumesAlone reports whether a restarted daemon has resources to monitor, and knows that all absent
+// nodes are down. A node without resources still waits, so that it finds a peer that has started since.
+func (c *Control) resumesAlone(in Synced) bool {
+	if !in.New || evidence.Active(cib.NodeState(in.CIB, c.cfg.Name)) == nil {
+		return false
+	}
+	nodes := in.CIB.Path("configuration", "nodes").Drop(func(n *cib.Elem) bool { return !cib.IsMember(n) }).Kids()
+	return len(nodes) >= c.cfg.Nodes && !slices.ContainsFunc(nodes, func(n *cib.Elem) bool {
+		state := cib.NodeState(in.CIB, n.Get("uname"))
+		return evidence.IsAbsent(in.CIB, state) && !evidence.IsDown(state)
+	})
 }
 
 // minProlongation lets a node that was just admitted join the membership, whatever dc-deadtime is.

@@ -30,6 +30,7 @@ import (
 	"mainstay/engine/internal/selffence"
 	"mainstay/engine/internal/shutdown"
 	"mainstay/fence"
+	"mainstay/internal/pure/evidence"
 	"mainstay/journal"
 	"mainstay/lrm"
 	"mainstay/member"
@@ -70,15 +71,16 @@ type Config struct {
 	// might have taken over what ran here, and ended; AbandonedSince when, at the latest.
 	Abandoned      bool
 	AbandonedSince time.Duration
-	Base           *cib.Elem        // of the configuration, found in BaseFile; nil: none
-	Lost           []ops.Lost       // found in LostIndex
-	Fencing        fence.Remember   // found in FencingFile
-	Guests         []Guest          // found in GuestFile
-	Running        []Running        // noted by the daemon before
-	Previous       journal.Previous // with SameBoot: what that daemon left of its history
-	Attributes     *SavedAttributes // by the daemon before; nil: none
-	Forgetful      bool             // past transitions are not written to disk, and only the last few kept
-	Shared         *Shared          // with other engines of this process, nil: nothing
+	Base           *cib.Elem         // of the configuration, found in BaseFile; nil: none
+	Lost           []ops.Lost        // found in LostIndex
+	Fencing        fence.Remember    // found in FencingFile
+	Guests         []Guest           // found in GuestFile
+	Running        []Running         // noted by the daemon before
+	Previous       journal.Previous  // with SameBoot: what that daemon left of its history
+	Attributes     *SavedAttributes  // by the daemon before; nil: none
+	Absences       evidence.Absences // saved by the daemon before
+	Forgetful      bool              // past transitions are not written to disk, and only the last few kept
+	Shared         *Shared           // with other engines of this process, nil: nothing
 	Rand           func() uint64
 	// Elapsed measures how long planning takes; no decision depends on it.
 	Elapsed func() time.Duration
@@ -168,6 +170,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 	e.replica = replica.New(replica.Config{Self: cfg.Self, Name: self.Name, Names: names(cfg.Conf),
 		ClusterName: cfg.Conf.Totem.ClusterName, Version: cfg.Version, SameBoot: cfg.SameBoot, Features: cfg.Features, Provider: kind, Shared: cfg.Shared.ofReplicas(), Base: cfg.Base,
 		Attributes: cfg.Attributes.status(cfg.Self), MergeHistory: journal.Merge,
+		Absences: cfg.Absences.Inherit(now.Mono, cfg.Quorum.SeenAll),
 		Regain: func(tickets *cib.Elem, after time.Duration) *cib.Elem {
 			return ticket.Regain(tickets, now.Wall.Add(after), cfg.SameBoot)
 		}}, cfg.Saved, now.Mono)
@@ -209,6 +212,9 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 		e.apply(e.attributes.Save(own))
 	}
 	e.reviewSelfFencing()
+	if absences, changed := e.replica.TakeAbsences(now.Mono); changed {
+		e.out = slices.Insert(e.out, 0, Effect(SaveAbsences(absences)))
+	}
 	out := slices.Clone(e.out)
 	clear(e.out)
 	e.out = e.out[:0]

@@ -6,8 +6,8 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/internal/pure/evidence"
 	"mainstay/lrm"
-	"mainstay/replica"
 )
 
 // Merge completes the <lrm> of a node that asks its peers with their record of it.
@@ -43,12 +43,13 @@ func Recall(own, recorded *cib.Elem, state State, config Config) lrm.Recall {
 // last seen inactive is left to a probe, because its start may not have been reported.
 func missing(own, recorded *cib.Elem) []*cib.Elem {
 	var out []*cib.Elem
+	holds := evidence.MayBeActiveLegacy // see Merge
 	for history := range recorded.Named("lrm_resource") {
 		mine := own.Child("lrm_resources").ChildID("lrm_resource", history.ID())
 		switch {
-		case lrm.EndsWithDaemon(agentOf(history)), !replica.Holds(history) && !hasFailure(history):
+		case lrm.EndsWithDaemon(agentOf(history)), !holds(history) && !hasFailure(history):
 		case slices.ContainsFunc(mine.Kids(), changesState): // this daemon has acted since
-		case replica.Holds(mine) && (!replica.Holds(history) || !hasFailure(history) && !slices.ContainsFunc(history.Kids(), changesState)):
+		case holds(mine) && (!holds(history) || !hasFailure(history) && !slices.ContainsFunc(history.Kids(), changesState)):
 		default:
 			out = append(out, lrm.Close(history))
 		}

@@ -154,9 +154,13 @@ func gone(ns *cib.Elem) *cib.Elem {
 // what was out of the cluster's hands (maintenance): that still runs there and
 // stays on record, so that it is never started elsewhere unless the node is
 // fenced before.
-func left(ns *cib.Elem) *cib.Elem {
+func (r *Replica) left(ns *cib.Elem) *cib.Elem {
+	mayBeActive := evidence.MayBeActive
+	if !r.caps.KeptHistory {
+		mayBeActive = evidence.MayBeActiveLegacy
+	}
 	lrm := ns.Child("lrm")
-	held := lrm.Child("lrm_resources").Drop(func(r *cib.Elem) bool { return !Holds(r) })
+	held := lrm.Child("lrm_resources").Drop(func(history *cib.Elem) bool { return !mayBeActive(history) })
 	ns = gone(ns)
 	if held == nil || len(held.Kids()) == 0 {
 		return ns

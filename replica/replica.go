@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/internal/pure/evidence"
 	"mainstay/member"
 	"mainstay/protocol"
 )
@@ -41,6 +42,8 @@ type Config struct {
 	Base        *cib.Elem // what KeepBase saved, nil: nothing
 	// Attributes is the <transient_attributes> saved by the previous daemon of this boot; nil: unknown.
 	Attributes *cib.Elem
+	// Absences is what that daemon knew of the other nodes.
+	Absences evidence.Absences
 	// Regain judges tickets that were found on disk, so long after the replica was made:
 	// those that this site may not use any more are not granted in what it returns. nil:
 	// they are what they were.
@@ -87,6 +90,7 @@ type Replica struct {
 	ancestry    Ancestry
 	listed      []cib.ListedNode
 	seen        map[member.NodeID]sight
+	absences    savedAbsences
 	lineage     lineage // of the configuration
 	touched     []Touched
 	updates     uint64 // of this view, for touched
@@ -139,6 +143,7 @@ func New(cfg Config, saved *cib.Elem, now time.Duration) *Replica {
 		r.pledges = pledges(numberIn(past, pledgesWord), slices.Contains(strings.Fields(past), pledgeWord))
 		r.kept, r.ancestry = keptIn(past), r.loadAncestry(past)
 	}
+	r.restoreAbsences(cfg.Absences)
 	r.root = cfg.Shared.same(r.root)
 	return r
 }
@@ -456,7 +461,7 @@ func (r *Replica) evaluate(u *Update) (root *cib.Elem, config bool, err error) {
 	}
 	for _, name := range u.Left {
 		if id, ok := nodeID(root, name); ok {
-			root = nodeState(root, id, func(ns *cib.Elem) *cib.Elem { return r.withLocks(left(ns), ns) })
+			root = nodeState(root, id, func(ns *cib.Elem) *cib.Elem { return r.withLocks(r.left(ns), ns) })
 		}
 	}
 	if u.Quorate != nil && (u.QuorumOf == r.view.Ring.Seq || !r.caps.QuorumOfRing) {

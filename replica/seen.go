@@ -49,7 +49,7 @@ func (r *Replica) endedState(id member.NodeID) *cib.Elem {
 	if ns.Get("expected") == "down" {
 		return ns
 	}
-	return r.withLocks(left(ns), ns)
+	return r.withLocks(r.left(ns), ns)
 }
 
 // overtaken keeps the goodbyes that were agreed while the view had not come to one
@@ -73,6 +73,9 @@ func (r *Replica) mergeSeen() map[member.NodeID]Seen {
 	best := map[member.NodeID]Seen{}
 	for _, m := range r.view.Members {
 		for _, s := range r.heads[m].Seen {
+			if r.isSuperseded(r.heads[m], s) {
+				continue
+			}
 			if have, ok := best[s.Node]; !ok || s.Ring > have.Ring || s.Ring == have.Ring && s.Down && !have.Down {
 				best[s.Node] = s
 			}

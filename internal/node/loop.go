@@ -13,6 +13,7 @@ import (
 	"mainstay/internal/adapter/runner"
 	"mainstay/internal/adapter/wire"
 	"mainstay/internal/host"
+	"mainstay/internal/pure/evidence"
 	"mainstay/journal"
 	"mainstay/lrm"
 	"mainstay/member"
@@ -351,6 +352,8 @@ func (l *Loop) engineIn(in engine.Input) {
 			l.setup.Journal.Write(journal.Write(x))
 		case engine.SavedAttributes:
 			l.setup.Notes.SaveAttributes(x)
+		case engine.SaveAbsences:
+			l.saveAbsences(evidence.Absences(x))
 		case engine.Write:
 			l.write(x)
 		case engine.Reply:
@@ -396,6 +399,7 @@ func (l *Loop) end(x engine.Exit) {
 	l.left = x.Clean && !x.Holds && !locks
 	l.release(x.Clean && (!locks || l.guard.asked <= 0))
 	l.exit = x.Reason
+	l.saveAbsences(l.setup.Notes.Absences())
 	if x.Clean { // what runs on was left to the operator
 		ClearNotes(l.setup.Notes)
 	}

@@ -2,6 +2,7 @@ package node
 
 import (
 	"mainstay/engine"
+	"mainstay/internal/pure/evidence"
 	"mainstay/journal"
 )
 
@@ -12,19 +13,30 @@ type Journal interface {
 	Write(journal.Write)
 }
 
-// Notes keeps claimed addresses and attributes for the next daemon of this boot.
+// Notes keeps claimed addresses, attributes and the state of absent nodes for the next daemon of this boot.
 type Notes interface {
 	All() []engine.Running
 	Set(engine.Note)
 	// Attributes returns what SaveAttributes stored last, nil if nothing.
 	Attributes() *engine.SavedAttributes
 	SaveAttributes(engine.SavedAttributes)
+	// Absences returns what SaveAbsences stored last.
+	Absences() evidence.Absences
+	SaveAbsences(evidence.Absences)
 }
 
-// ClearNotes removes all notes.
+// ClearNotes removes the notes about this node.
 func ClearNotes(n Notes) {
 	n.SaveAttributes(engine.SavedAttributes{})
 	for _, r := range n.All() {
 		n.Set(engine.Note{Rsc: r.Order.Rsc})
 	}
+}
+
+// saveAbsences also records that the daemon has ended, if it has.
+func (l *Loop) saveAbsences(a evidence.Absences) {
+	if l.exit != "" {
+		a.ExitedAt = l.host.Now()
+	}
+	l.setup.Notes.SaveAbsences(a)
 }

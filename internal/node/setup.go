@@ -14,6 +14,7 @@ import (
 	"mainstay/internal/adapter/runner"
 	"mainstay/internal/adapter/wire"
 	"mainstay/internal/host"
+	"mainstay/internal/pure/evidence"
 	"mainstay/member"
 )
 
@@ -83,7 +84,9 @@ func NewLoop(s Setup) (*Loop, error) {
 	ec.Boot, ec.SameBoot, ec.Parallel, ec.Rand = s.Boot, s.SameBoot, s.Parallel, s.Host.Uint64
 	if !s.SameBoot {
 		ClearNotes(s.Notes)
+		s.Notes.SaveAbsences(evidence.Absences{})
 	}
+	ec.Absences = s.Notes.Absences()
 	ec.Running, ec.Attributes, ec.Previous = s.Notes.All(), s.Notes.Attributes(), s.Journal.Previous()
 	ec.MTU = s.Conf.Totem.Payload()
 	ec.Incarnation = uint64(s.Host.Wall().UnixNano())

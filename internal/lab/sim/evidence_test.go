@@ -189,3 +189,23 @@ func TestDaemonRestartDuringRefresh(t *testing.T) {
 		}
 	}
 }
+
+// The monitors fail and recover under the same call ID.
+func TestLeavingNodeKeepsResourcesRestartedByHand(t *testing.T) {
+	s := newStack(t, 1, Options{Nodes: 3})
+	manage := func(value string) {
+		s.Edit("n1", func(error) {}, edit(cib.OpModify, "resources",
+			`<group id="data">`+pairs("meta_attributes", "data-meta", "is-managed", value)+`</group>`))
+		s.wait(time.Minute)
+	}
+	manage("false")
+	for _, role := range []Role{Stopped, Started} {
+		s.Agents.set(s.World, "ip", "n2", role)
+		s.Agents.set(s.World, "db", "n2", role)
+		s.wait(5 * time.Second)
+	}
+	s.Inject(Fault{Kind: Leave, Node: "n2"})
+	s.wait(5 * time.Second)
+	manage("true")
+	s.wantBoots("n2", 2)
+}

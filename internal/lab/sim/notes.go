@@ -4,12 +4,14 @@ import (
 	"slices"
 
 	"mainstay/engine"
+	"mainstay/internal/pure/evidence"
 )
 
 // notes is what a machine's daemons note for each other.
 type notes struct {
 	running    []engine.Running
 	attributes *engine.SavedAttributes
+	absences   evidence.Absences
 }
 
 // All implements node.Notes.
@@ -28,3 +30,9 @@ func (n *notes) Attributes() *engine.SavedAttributes { return n.attributes }
 
 // SaveAttributes implements node.Notes.
 func (n *notes) SaveAttributes(x engine.SavedAttributes) { n.attributes = &x }
+
+// Absences implements node.Notes.
+func (n *notes) Absences() evidence.Absences { return n.absences }
+
+// SaveAbsences implements node.Notes.
+func (n *notes) SaveAbsences(a evidence.Absences) { n.absences = a }

@@ -21,6 +21,8 @@ import (
 type attributeFile struct {
 	Status string `json:",omitempty"` // XML
 	Table  attr.Table
+
+	StoresAbsences bool // see daemonStoresAbsences
 }
 
 // attributePath does not end in ".json", so no resource's note has the same name.
@@ -53,7 +55,7 @@ func readAttributes(path string) (saved engine.SavedAttributes, err error) {
 
 // SaveAttributes implements node.Notes.
 func (n noteFiles) SaveAttributes(x engine.SavedAttributes) {
-	text, err := json.Marshal(attributeFile{string(x.Status.AppendXML(nil, false)), x.Table})
+	text, err := json.Marshal(attributeFile{string(x.Status.AppendXML(nil, false)), x.Table, true})
 	if err = errors.Join(err, os.MkdirAll(n.dir, 0o700)); err == nil {
 		err = remote.File(n.attributePath()).Store(text)
 	}

@@ -8,6 +8,7 @@ import (
 	"mainstay/engine"
 	"mainstay/internal/host"
 	"mainstay/internal/host/linux"
+	"mainstay/internal/pure/evidence"
 	"mainstay/journal"
 )
 
@@ -52,3 +53,5 @@ func (j dryRunJournal) Previous() journal.Previous        { return j.file.Previo
 func (dryRunNotes) Set(engine.Note)                       {}
 func (dryRunNotes) SaveAttributes(engine.SavedAttributes) {}
 func (dryRunJournal) Write(journal.Write)                 {}
+func (n dryRunNotes) Absences() evidence.Absences         { return n.files.Absences() }
+func (dryRunNotes) SaveAbsences(evidence.Absences)        {}

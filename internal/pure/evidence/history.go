@@ -43,6 +43,12 @@ const noTransition = "0:0:7:00000000-0000-0000-0000-000000000000"
 // MayBeActive reports whether an <lrm_resource> ends with the resource active or in an unknown state.
 // A fence device is only a registration, so it never is.
 func MayBeActive(history *cib.Elem) bool {
+	return MayBeActiveLegacy(history) || len(history.Kids()) > 1 && MayBeActiveLegacy(withoutCopiedFailure(history))
+}
+
+// MayBeActiveLegacy is MayBeActive for results that must match those of members before message version 13.
+// It can overlook that a monitor has found the resource running again after a failure.
+func MayBeActiveLegacy(history *cib.Elem) bool {
 	if history.Get("class") == "stonith" {
 		return false
 	}
@@ -89,14 +95,28 @@ func StateOf(history *cib.Elem) State {
 // All members compute this, so its result must not change within a message version.
 func Reduce(history *cib.Elem) *cib.Elem {
 	name := agent.Name{Class: history.Get("class"), Provider: history.Get("provider"), Type: history.Get("type")}
-	if !MayBeActive(history) || name == agent.Connection() {
+	current := withoutCopiedFailure(history)
+	if !MayBeActive(current) || name == agent.Connection() {
 		return nil
 	}
 	if len(history.Kids()) == 1 && StateOf(history) != Verified {
 		return history
 	}
-	latest := slices.MaxFunc(history.Kids(), func(a, b *cib.Elem) int { return rank(a) - rank(b) })
+	latest := slices.MaxFunc(current.Kids(), func(a, b *cib.Elem) int { return rank(a) - rank(b) })
 	return history.WithKids([]*cib.Elem{Summarize(history.ID(), latest)})
+}
+
+// withoutCopiedFailure drops the record of the last failure if the same call has a record of its own.
+// A monitor that has recovered by itself keeps its call ID, so only that record is current.
+func withoutCopiedFailure(history *cib.Elem) *cib.Elem {
+	failure := history.ChildID("lrm_rsc_op", history.ID()+"_last_failure_0")
+	isOriginal := func(op *cib.Elem) bool {
+		return op != failure && !isPending(op) && op.Get("call-id") == failure.Get("call-id")
+	}
+	if failure == nil || !slices.ContainsFunc(history.Kids(), isOriginal) {
+		return history
+	}
+	return history.Drop(func(op *cib.Elem) bool { return op == failure })
 }
 
 // rank orders records by how recent their knowledge is.

@@ -8,14 +8,21 @@ import (
 
 // IsAbsent reports whether no operation can reach the node of a <node_state>: it is outside the
 // membership or, for a remote or guest node, no member has its connection.
-func IsAbsent(root, state *cib.Elem) bool {
-	if state.Get("in_ccm") != "true" {
-		return true
+func IsAbsent(root, state *cib.Elem) bool { return isAbsent(listHosts(root), state) }
+
+func isAbsent(hosts []*cib.Elem, state *cib.Elem) bool {
+	isConnected := func(host *cib.Elem) bool { return MayBeActive(host.ChildID("lrm_resource", state.ID())) }
+	return state.Get("in_ccm") != "true" || isRemote(state) && !slices.ContainsFunc(hosts, isConnected)
+}
+
+// listHosts returns the <lrm_resources> of the members.
+func listHosts(root *cib.Elem) (hosts []*cib.Elem) {
+	for state := range root.Child("status").Named("node_state") {
+		if !isRemote(state) && state.Get("in_ccm") == "true" {
+			hosts = append(hosts, histories(state))
+		}
 	}
-	return isRemote(state) && !slices.ContainsFunc(root.Child("status").Kids(), func(host *cib.Elem) bool {
-		return !isRemote(host) && host.Get("in_ccm") == "true" &&
-			MayBeActive(histories(host).ChildID("lrm_resource", state.ID()))
-	})
+	return hosts
 }
 
 // IsDown reports whether the node of a <node_state> has shut down cleanly, was fenced, or was

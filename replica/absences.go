@@ -1,0 +1,70 @@
+package replica
+
+import (
+	"slices"
+	"time"
+
+	"mainstay/cib"
+	"mainstay/internal/pure/evidence"
+	"mainstay/member"
+)
+
+// savedAbsences is what the next daemon of this boot was last told, and what that was derived from.
+type savedAbsences struct {
+	value evidence.Absences
+	root  *cib.Elem
+	ring  member.RingID
+}
+
+// restoreAbsences takes over what the previous daemon knew of the other nodes.
+func (r *Replica) restoreAbsences(a evidence.Absences) {
+	r.root = a.Restore(r.root)
+	for id, ring := range a.LastRing { //order: each goes to its own place
+		r.seen[id] = sight{ring: ring}
+	}
+	for _, state := range a.States {
+		id, err := member.ParseNodeID(state.ID())
+		if _, isListed := r.cfg.Names[id]; err == nil && isListed {
+			r.seen[id] = sight{a.LastRing[id], evidence.IsDown(state)}
+		}
+	}
+}
+
+// TakeAbsences returns what the next daemon of this boot must know of the other nodes, if that has
+// changed. It must be stored before this node's head is sent: a node that returns can act from then on.
+func (r *Replica) TakeAbsences(now time.Duration) (a evidence.Absences, changed bool) {
+	last := r.absences
+	if last.root == r.root && last.ring == r.view.Ring {
+		return a, false
+	}
+	var joining []member.NodeID
+	if r.phase != synced {
+		joining = r.view.Members
+	}
+	a.States = evidence.ListAbsent(r.root, append(slices.Clip(joining), r.cfg.Self))
+	a.LastRing = make(map[member.NodeID]uint64, len(r.seen))
+	for id, s := range r.seen { //order: each goes to its own place
+		a.LastRing[id] = s.ring
+	}
+	for _, id := range joining {
+		a.LastRing[id] = r.view.Ring.Seq
+	}
+	if evidence.IsDown(cib.NodeState(r.root, r.cfg.Name)) { // the daemon may be killed before it exits
+		a.ExitedAt = now
+	}
+	r.absences = savedAbsences{a, r.root, r.view.Ring}
+	return a, last.root == nil || !a.Equal(last.value)
+}
+
+// isSuperseded reports whether a member's claim that a node is down predates a quorate membership of
+// which nobody remembers the nodes. The node may have returned in it.
+func (r *Replica) isSuperseded(claimant *Head, s Seen) bool {
+	latest := r.heads[r.holder].Mandate
+	if !r.caps.KeptHistory || !s.Down || max(claimant.Mandate, s.Ring) >= latest {
+		return false
+	}
+	return !slices.ContainsFunc(r.view.Members, func(m member.NodeID) bool {
+		h := r.heads[m]
+		return h.Mandate >= latest && slices.ContainsFunc(h.Seen, func(other Seen) bool { return other.Node == s.Node })
+	})
+}
