@@ -81,6 +81,7 @@ func New(cfg Config) (*Machine, error) {
 	go m.later.work()
 	m.procs = newProcs(m.queue.put, cfg.Grace, &units{jobs: cfg.Jobs, dir: cfg.Units, own: cmp.Or(cfg.Unit, daemonUnit), log: cfg.Log})
 	m.procs.runs = openRuns(cfg.Runs, cfg.Log)
+	m.procs.agents = locateAgentRecords(cfg.Runs, cfg.StateDir)
 	m.dog = newWatchdog(cfg.Watchdog, cfg.WatchdogMark, boottime, cfg.Log)
 	m.watch = newWatch(m.queue.put, cfg.Log)
 	if err := m.SetLinks(cfg.Binds); err != nil {

@@ -1,40 +1,91 @@
 package linux
 
 import (
-	"bytes"
+	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
 	"time"
 )
 
+// An agent cannot be told from a service by looking at it: a service inherits its environment, and
+// may put its workers into process groups of their own. So agents are recorded when they start.
+
+// agentRecords are directories with an empty file, named by identifyProcess, for each agent that
+// runs without a supervisor. The first directory that accepts the file is used.
+type agentRecords []string
+
+// locateAgentRecords falls back on the state directory, because an unusable run directory is what
+// leaves even a start without a supervisor.
+func locateAgentRecords(runsDir, stateDir string) agentRecords {
+	if runsDir == "" {
+		return nil
+	}
+	dir := runsDir + ".pids"
+	if stateDir == "" {
+		return agentRecords{dir}
+	}
+	return agentRecords{dir, filepath.Join(stateDir, filepath.Base(dir))}
+}
+
+// add returns the path of the new record, or "" if there is none.
+func (r agentRecords) add(pid int) (path string, err error) {
+	name := identifyProcess(pid)
+	if name == "" {
+		return "", nil
+	}
+	for _, dir := range r {
+		path = filepath.Join(dir, name)
+		if err = os.WriteFile(path, nil, 0o600); errors.Is(err, fs.ErrNotExist) {
+			_ = os.Mkdir(dir, 0o700) // the start of another agent may have been faster
+			err = os.WriteFile(path, nil, 0o600)
+		}
+		if err == nil {
+			return path, nil
+		}
+	}
+	return "", err
+}
+
+func (r agentRecords) listRunning() (pids []int) {
+	for _, dir := range r {
+		entries, _ := os.ReadDir(dir) // it is created with the first record
+		for _, e := range entries {
+			number, _, _ := strings.Cut(e.Name(), ".")
+			if pid, err := strconv.Atoi(number); err == nil && identifyProcess(pid) == e.Name() {
+				pids = append(pids, pid)
+			}
+		}
+	}
+	return pids
+}
+
+// RecordAgent has the next EndOrphans kill an agent of a daemon that is too old to record it.
+func RecordAgent(runsDir string, pid int) error {
+	_, err := locateAgentRecords(runsDir, "").add(pid)
+	return err
+}
+
 // orphanWait bounds how long EndOrphans waits for what it killed.
 const orphanWait = 2 * time.Second
 
-// EndOrphans kills the agents that outlived an earlier daemon without a supervisor,
-// with all that they are waiting for; what they left running as a service goes on.
-// Nobody can learn their results, and they must not go on beside the recovery. mark is a
-// NAME=/path in the agents' environment that no other program has; the path leads them
-// to the directory that it leads this daemon to. In a container or a playground's node
-// on this machine the same path is another place. It returns how many it killed.
-func EndOrphans(mark string) int {
-	entries, err := os.ReadDir("/proc")
-	if err != nil {
-		return 0
-	}
-	_, path, _ := strings.Cut(mark, "=")
-	home, err := os.Stat(filepath.Dir(path))
-	if err != nil {
-		return 0 // no daemon was ever there
-	}
+// EndOrphans kills the process groups of an earlier daemon's agents that are still running, and
+// whose results nobody can collect: they must not go on beside the recovery. The arguments are
+// Config.Runs and Config.StateDir. It returns how many it killed.
+func EndOrphans(runsDir, stateDir string) int {
+	records := locateAgentRecords(runsDir, stateDir)
 	var killed []int
-	for _, e := range entries {
-		pid, err := strconv.Atoi(e.Name())
-		if err == nil && pid != os.Getpid() && isAgent(pid, mark) && livesIn(pid, filepath.Dir(path), home) && syscall.Kill(-pid, syscall.SIGKILL) == nil {
+	for _, pid := range slices.Concat(records.listRunning(), findAbandoned(runsDir), findUncollectable(runsDir)) {
+		if pid > 1 && syscall.Kill(-pid, syscall.SIGKILL) == nil {
 			killed = append(killed, pid)
 		}
+	}
+	for _, dir := range records {
+		_ = os.RemoveAll(dir) // an outdated record matches no process
 	}
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
@@ -44,59 +95,60 @@ func EndOrphans(mark string) int {
 	return len(killed)
 }
 
-// isAgent tells whether a process was started as an agent and is not a service that
-// an agent left behind: it leads a process group, as every agent does, but no
-// session, as daemons do.
-func isAgent(pid int, mark string) bool {
-	dir := "/proc/" + strconv.Itoa(pid)
-	env, err := os.ReadFile(dir + "/environ")
-	if err != nil || !bytes.Contains(append([]byte{0}, env...), []byte("\x00"+mark+"\x00")) {
-		return false
+// findAbandoned lists the agents that have outlived their supervisors.
+func findAbandoned(runsDir string) (pids []int) {
+	entries, _ := os.ReadDir(runsDir) // see findUncollectable
+	for _, e := range entries {
+		f, err := os.Open(filepath.Join(runsDir, e.Name()))
+		if err != nil {
+			continue
+		}
+		if !isLocked(f) {
+			if run, _ := readRecord(f); run.Result == nil && isAgentRunning(run, f) {
+				pids = append(pids, run.PID)
+			}
+		}
+		f.Close()
 	}
-	_, group, session, ok := stat(dir)
-	return ok && group == pid && session != pid && !hasSupervisor(dir)
+	return pids
 }
 
-// hasSupervisor reports whether an agent has a supervisor whose record the next daemon can find.
-func hasSupervisor(dir string) bool {
-	status, _ := os.ReadFile(dir + "/status") // a process that has ended has no parent
-	_, rest, _ := strings.Cut(string(status), "\nPPid:\t")
-	parent, _, _ := strings.Cut(rest, "\n")
-	command, _ := os.ReadFile("/proc/" + parent + "/cmdline")
-	record, err := os.Readlink("/proc/" + parent + "/fd/" + strconv.Itoa(recordFD))
-	return string(command) == SupervisorName+"\x00" && err == nil && !strings.HasSuffix(record, " (deleted)")
+func isAgentRunning(run runEvent, record *os.File) bool {
+	if run.Process != "" {
+		return identifyProcess(run.PID) == run.Process
+	}
+	// A supervisor of release 0.1.0 wrote only the ID, right after it had started the agent.
+	info, err := record.Stat()
+	s := readProcessStat(run.PID)
+	return err == nil && s.alive && (boottime()-s.started-time.Since(info.ModTime())).Abs() < time.Second
 }
 
-// livesIn tells whether a path is the same directory for a process.
-func livesIn(pid int, path string, home os.FileInfo) bool {
-	there, err := os.Stat("/proc/" + strconv.Itoa(pid) + "/root" + path)
-	return err == nil && os.SameFile(there, home)
-}
-
-// stat reads state, process group and session (proc_pid_stat(5)).
-func stat(dir string) (state string, group, session int, ok bool) {
-	text, err := os.ReadFile(dir + "/stat")
-	at := bytes.LastIndexByte(text, ')') // the name before it may hold anything
-	if err != nil || at < 0 {
-		return "", 0, 0, false
-	}
-	w := strings.Fields(string(text[at+1:]))
-	if len(w) < 4 {
-		return "", 0, 0, false
-	}
-	group, err = strconv.Atoi(w[2])
+// findUncollectable lists the agents whose records were deleted. Their supervisors still have them open.
+func findUncollectable(runsDir string) (pids []int) {
+	home, err := filepath.EvalSymlinks(filepath.Dir(runsDir))
 	if err != nil {
-		return "", 0, 0, false
+		return nil // no daemon was ever there
 	}
-	session, err = strconv.Atoi(w[3])
-	return w[0], group, session, err == nil
-}
-
-func anyAlive(pids []int) bool {
-	for _, pid := range pids {
-		if state, _, _, ok := stat("/proc/" + strconv.Itoa(pid)); ok && state != "Z" {
-			return true
+	for _, supervisor := range listProcesses() {
+		link := procFile(supervisor, "fd/"+strconv.Itoa(recordFD))
+		target, _ := os.Readlink(link)
+		if !strings.HasSuffix(target, " (deleted)") ||
+			filepath.Dir(target) != filepath.Join(home, filepath.Base(runsDir)) || !seesSameDirectory(supervisor, home) {
+			continue
+		}
+		if f, err := os.Open(link); err == nil {
+			if run, _ := readRecord(f); readProcessStat(run.PID).parent == supervisor {
+				pids = append(pids, run.PID)
+			}
+			f.Close()
 		}
 	}
-	return false
+	return pids
+}
+
+// seesSameDirectory is false for a process in a container, where the same path is another place.
+func seesSameDirectory(pid int, path string) bool {
+	here, err := os.Stat(path)
+	there, err2 := os.Stat(procFile(pid, "root"+path))
+	return err == nil && err2 == nil && os.SameFile(here, there)
 }

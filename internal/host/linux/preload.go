@@ -118,6 +118,7 @@ func (s *spare) discard() {
 	}
 	_ = syscall.Kill(-s.pid, syscall.SIGKILL) // ESRCH: it has ended by itself
 	_, _ = reap(s.pid)
+	s.removeRecord()
 	unix.Close(s.input)
 	s.out.finish()
 	s.errs.finish()

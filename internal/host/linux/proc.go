@@ -30,6 +30,7 @@ type procs struct {
 	stuck  sync.Map  // resource to chan struct{}; see callBuiltIn
 
 	runs    *runs         // nil: no agent is supervised
+	agents  agentRecords  // nil if runs is
 	spawned func(pid int) // nil, except in a supervisor
 }
 
@@ -119,7 +120,9 @@ func (p *procs) command(tag host.Tag, x *process, c host.Cmd) {
 		late := time.AfterFunc(c.Timeout, func() { p.expire(x) })
 		defer late.Stop()
 	}
-	report(p.wait(x))
+	e := p.wait(x)
+	k.removeRecord()
+	report(e)
 }
 
 // finish reports the end.
@@ -134,6 +137,13 @@ func (p *procs) finish(tag host.Tag, e host.Exited) {
 type child struct {
 	pid       int
 	out, errs *capture
+	record    string // its file in agentRecords, if any
+}
+
+func (k child) removeRecord() {
+	if k.record != "" {
+		_ = os.Remove(k.record) // an outdated record matches no process
+	}
 }
 
 // spawn starts the program, or lets one go on that was loaded for the command.
@@ -186,6 +196,9 @@ func (p *procs) fork(c host.Cmd, stdin uintptr, more ...uintptr) (k child, err e
 	}
 	if p.spared {
 		mortal(k.pid)
+	}
+	if k.record, err = p.agents.add(k.pid); err != nil {
+		p.runs.log.Warn("cannot record an agent; a restarted daemon would not stop it", "agent", c.Path, "error", err)
 	}
 	k.out.started()
 	k.errs.started()

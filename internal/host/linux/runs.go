@@ -34,10 +34,11 @@ type runs struct {
 
 // runEvent is one line of a record, in this order: the daemon writes ID, and the supervisor the rest.
 type runEvent struct {
-	ID     string        `json:",omitempty"`
-	Begun  bool          `json:",omitempty"` // the agent may have been started
-	PID    int           `json:",omitempty"`
-	Result *storedResult `json:",omitempty"`
+	ID      string        `json:",omitempty"`
+	Begun   bool          `json:",omitempty"` // the agent may have been started
+	PID     int           `json:",omitempty"`
+	Process string        `json:",omitempty"` // with PID; see identifyProcess
+	Result  *storedResult `json:",omitempty"`
 }
 
 // storedResult is the stored form of host.Exited.

@@ -24,6 +24,7 @@ func newRunner(dir string) runner {
 	r := runner{exits: make(chan host.Exited, 4)}
 	r.procs = newProcs(func(c host.Completion) { r.exits <- c.(host.Exited) }, 50*time.Millisecond, nil)
 	r.runs = openRuns(filepath.Join(dir, "runs"), slog.New(slog.DiscardHandler))
+	r.agents = locateAgentRecords(r.runs.dir, filepath.Join(dir, "state"))
 	return r
 }
 
@@ -44,7 +45,7 @@ func startBlocked(t *testing.T, dir, rest string) (c host.Cmd, first runner, rel
 		t.Fatal(err)
 	}
 	c, first = script("cat "+fifo+"; "+rest), newRunner(dir)
-	c.Env = []string{"MARK=" + fifo, "PATH=/usr/bin:/bin"}
+	c.Env = []string{"PATH=/usr/bin:/bin"}
 	first.start(1, c)
 	w, err := os.OpenFile(fifo, os.O_WRONLY, 0) // returns when the agent runs
 	if err != nil {
@@ -69,7 +70,7 @@ func TestSupervisedAgentRunsLikeAnyOther(t *testing.T) {
 func TestNextDaemonCollectsTheResult(t *testing.T) {
 	dir := t.TempDir()
 	c, first, release := startBlocked(t, dir, "echo busy >&2; exit 3")
-	if n := EndOrphans(c.Env[0]); n != 0 {
+	if n := endOrphansIn(dir); n != 0 {
 		t.Errorf("%d supervised agents were killed", n)
 	}
 	c.Collect = true
@@ -137,10 +138,14 @@ func TestAgentRunsIfItCannotBeSupervised(t *testing.T) {
 func TestMissingRecordIsNoProof(t *testing.T) {
 	dir := t.TempDir()
 	c, first, _ := startBlocked(t, dir, "true")
+	awaitCondition(t, "the supervisor to record its agent", func() bool {
+		text, _ := os.ReadFile(first.runs.path(c.About))
+		return strings.Contains(string(text), "PID")
+	})
 	if err := os.RemoveAll(first.runs.dir); err != nil {
 		t.Fatal(err)
 	}
-	if n := EndOrphans(c.Env[0]); n != 1 {
+	if n := endOrphansIn(dir); n != 1 {
 		t.Errorf("%d agents were killed, want the one that nobody can wait for", n)
 	}
 	<-first.exits

@@ -62,7 +62,8 @@ func supervise() error {
 	}
 	var result host.Exited
 	p := newProcs(func(c host.Completion) { result = c.(host.Exited) }, s.Grace, nil)
-	p.spawned = func(pid int) { _ = lines.Encode(runEvent{PID: pid}) } // EndOrphans finds the agent without it
+	// The daemon has reserved the space for this line.
+	p.spawned = func(pid int) { _ = lines.Encode(runEvent{PID: pid, Process: identifyProcess(pid)}) }
 	p.command(0, &process{}, host.Cmd{Path: s.Path, Args: convertAll[string](s.Args), Env: convertAll[string](s.Env), Stdin: s.Stdin, Timeout: s.Timeout})
 	if err := lines.Encode(runEvent{Result: storedResultOf(result)}); err != nil {
 		return fmt.Errorf("record the result of %s: %w", s.Path, err)

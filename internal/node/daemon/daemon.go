@@ -95,7 +95,7 @@ func Run(ctx context.Context, cfg Config) error {
 	}
 	defer m.Close()
 	boot, sameBoot := bootOf(cfg, m)
-	mark := endOrphans(cfg)
+	endOrphans(filepath.Join(cfg.RunDir, runsName), cfg.StateDir, cfg.Log)
 	watch, err := startSBDWatcher(ctx, cfg, settings, self.Name)
 	if err != nil {
 		return unlessStopped(ctx, cfg, err)
@@ -105,7 +105,7 @@ func Run(ctx context.Context, cfg Config) error {
 	loop, err := node.NewLoop(node.Setup{Group: outside.group(), ProcessGroups: libs.groups(), Remotes: links, Notes: noteFiles{filepath.Join(cfg.RunDir, "running"), cfg.Log}, Journal: newJournalFile(cfg, boot),
 		Self: self.ID, Conf: file.conf, ConfFile: file.path, Key: file.newest(), OldKeys: file.older(), Boot: boot, SameBoot: sameBoot, Version: likeness + cfg.Version,
 		Parallel: 2 * runtime.NumCPU(), UUID: node.NewUUID(m), Log: cfg.Log, Host: m, DiskTime: watch.FenceTime(), SBDTimeout: settings.Timeout, NoSBD: watch.InitialState().Unwatched, ToolDir: linkTools(cfg, file.conf), SecretDir: cfg.SecretDir, Inside: inside(cfg, file.conf),
-		EndBoot: func() { unmarkBoot(cfg) }, HoldsLocks: mayHoldLocks, BuiltIn: builtIn(file.conf, m).Carrier, Planner: background.NewPlanner(m, bg), Env: []string{mark}, Inherited: ReadAgentEnvironment(cfg.Log, settings.Devices), Elapsed: readMonotonicClock})
+		EndBoot: func() { unmarkBoot(cfg) }, HoldsLocks: mayHoldLocks, BuiltIn: builtIn(file.conf, m).Carrier, Planner: background.NewPlanner(m, bg), Env: []string{"MAINSTAY_SOCKET=" + cfg.Socket}, Inherited: ReadAgentEnvironment(cfg.Log, settings.Devices), Elapsed: readMonotonicClock})
 	if err != nil {
 		return err
 	}
@@ -148,15 +148,6 @@ func ownAddresses(c *conf.Config, self conf.Node) []string {
 		return nil
 	}
 	return node.LinkAddresses(c, self)
-}
-
-// endOrphans ends the agents of an earlier daemon. It returns the setting of the environment by which it knows them.
-func endOrphans(cfg Config) (mark string) {
-	mark = "MAINSTAY_SOCKET=" + cfg.Socket
-	if n := linux.EndOrphans(mark); n > 0 {
-		cfg.Log.Warn("killed agent processes left over from the previous daemon", "count", n)
-	}
-	return mark
 }
 
 // openMachine opens what the node has of its machine, on its own addresses.

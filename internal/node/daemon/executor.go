@@ -67,9 +67,7 @@ func RunRemote(ctx context.Context, cfg RemoteConfig) error {
 	}
 	recordKeys(filepath.Join(cfg.RunDir, remoteKeyRecordFile), initial, cfg.Log)
 	mark := "MAINSTAY_REMOTE=" + cfg.StateDir
-	if n := linux.EndOrphans(mark); n > 0 {
-		cfg.Log.Warn("killed agent processes left over from the previous daemon", "count", n)
-	}
+	endOrphans(filepath.Join(cfg.RunDir, remoteRunsDir), cfg.StateDir, cfg.Log)
 	if err := os.RemoveAll(filepath.Join(cfg.RunDir, remoteDisarmFile)); err != nil { // it was meant for the previous daemon
 		return err
 	}

@@ -104,6 +104,14 @@ func (s *agentScanner) findBusy() string {
 	return ""
 }
 
+// listMonitors returns the children that findBusy has accepted, except alerts, which should be delivered.
+func (s *agentScanner) listMonitors() []int {
+	isAlert := func(setting string) bool { return strings.HasPrefix(setting, "CRM_alert_kind=") }
+	return slices.DeleteFunc(listChildren(s.daemon), func(pid int) bool {
+		return !s.monitors[pid] || slices.ContainsFunc(readList(pid, "environ"), isAlert)
+	})
+}
+
 func isDaemonTask(args []string) bool {
 	return len(args) > 0 && args[0] == linux.SupervisorName || len(args) == 3 && args[1] == "openstack" && args[2] == "task"
 }

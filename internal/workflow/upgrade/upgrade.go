@@ -254,7 +254,7 @@ func (r *replacement) killIfUnchanged(ctx context.Context, agents *agentScanner)
 					return unsettled
 				}
 				return agents.findBusy()
-			}, r.handOver)
+			}, func() (func(), error) { return r.handOver(agents) })
 		}
 		if time.Now().After(end) {
 			return unsettled, nil
@@ -262,8 +262,14 @@ func (r *replacement) killIfUnchanged(ctx context.Context, agents *agentScanner)
 	}
 }
 
-// handOver writes what a daemon without a journal does not store for its successor.
-func (r *replacement) handOver() (undo func(), err error) {
+// handOver writes what an older daemon does not store for its successor: the monitors that are
+// running, and the history if it has no journal.
+func (r *replacement) handOver(agents *agentScanner) (undo func(), err error) {
+	for _, pid := range agents.listMonitors() {
+		if err := daemon.RecordAgent(r.proof.RunDir, r.Remote, pid); err != nil {
+			return nil, fmt.Errorf("cannot record a running monitor: %w", err)
+		}
+	}
 	history := r.role.history()
 	if history == nil {
 		return func() {}, nil

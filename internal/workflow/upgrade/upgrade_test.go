@@ -43,6 +43,16 @@ func TestHandsOverExactHistory(t *testing.T) {
 	}
 }
 
+// Up to release 0.1.0, a daemon did not record its agents.
+func TestRunningMonitorIsRecorded(t *testing.T) {
+	s := newFakeService(t)
+	s.write(map[string]string{"agent": "sleep 30; :\nagent\nmonitor"})
+	err := Replace(t.Context(), s.options(20*time.Second))
+	if records, _ := os.ReadDir(s.path("runs.pids")); err != nil || len(records) != 1 {
+		t.Errorf("records %v: %v", records, err)
+	}
+}
+
 func TestDaemonWithJournalGetsNoHandover(t *testing.T) {
 	s := newFakeService(t)
 	s.write(map[string]string{handoverFile: "left by a command that was killed"})
