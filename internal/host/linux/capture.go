@@ -18,18 +18,17 @@ const pipeSize = 256 << 10
 
 // capture collects what a command writes to one of its outputs.
 //
-// The command's end of the pipe is open for reading too. So a service that a
-// start leaves behind, or an agent whose daemon was killed, does not get SIGPIPE
-// when nobody reads any more; and it does not block: when the pipe is full the
-// rest is lost. For the same reason nobody waits for the pipe to be closed: what
-// is in it when the command has ended is all that the command wrote.
+// The command's end of the pipe blocks, because few programs retry a write that fails with EAGAIN.
+// Nobody waits for the pipe to be closed, because a service may have inherited it: what is in it
+// when the command has ended is all that the command wrote.
 type capture struct {
 	child int // the command's end
 	pipe  *os.File
 	done  chan struct{}
-	buf   [1 << 10]byte // small: most commands write nothing
+	buf   []byte // small at first: most commands write nothing
 	tail  []byte
-	file  *os.File // in place of the pipe: keeps all
+	drain func(*os.File) // takes the pipe if it still has a writer after the command
+	file  *os.File       // in place of the pipe: keeps all
 }
 
 // maxWhole bounds what is kept of the output of which all is wanted.
@@ -49,20 +48,27 @@ func newWhole() (*capture, error) {
 	return &capture{child: child, file: os.NewFile(uintptr(fd), "output")}, nil
 }
 
-func newCapture() (*capture, error) {
-	var p [2]int
-	if err := unix.Pipe2(p[:], unix.O_CLOEXEC|unix.O_NONBLOCK); err != nil {
+func (p *procs) newCapture() (*capture, error) {
+	var ends [2]int
+	if err := unix.Pipe2(ends[:], unix.O_CLOEXEC); err != nil {
 		return nil, fmt.Errorf("pipe: %w", err)
 	}
-	// A smaller pipe works too, if the limit of the user is reached.
-	_, _ = unix.FcntlInt(uintptr(p[1]), unix.F_SETPIPE_SZ, pipeSize)
-	child := p[1]
-	both, err := unix.Open(fmt.Sprintf("/proc/self/fd/%d", p[1]), unix.O_RDWR|unix.O_NONBLOCK|unix.O_CLOEXEC, 0)
-	if err == nil {
-		unix.Close(p[1])
-		child = both
+	own, child := ends[0], ends[1]
+	if err := unix.SetNonblock(own, true); err != nil {
+		return nil, errors.Join(fmt.Errorf("pipe: %w", err), unix.Close(own), unix.Close(child))
 	}
-	return &capture{child: child, pipe: os.NewFile(uintptr(p[0]), "output"), done: make(chan struct{})}, nil
+	// A smaller pipe works too, if the limit of the user is reached.
+	_, _ = unix.FcntlInt(uintptr(child), unix.F_SETPIPE_SZ, pipeSize)
+	// An end that is open for reading too gets no SIGPIPE when the daemon dies. A supervisor outlives
+	// the daemon, and a service with such an end would hang unnoticed if its drainer were killed.
+	if !p.isSupervisor() {
+		if both, err := unix.Open(fmt.Sprintf("/proc/self/fd/%d", child), unix.O_RDWR|unix.O_CLOEXEC, 0); err == nil {
+			unix.Close(child)
+			child = both
+		}
+	}
+	return &capture{child: child, pipe: os.NewFile(uintptr(own), "output"), done: make(chan struct{}),
+		buf: make([]byte, 1<<10), drain: p.drain}, nil
 }
 
 // started begins to read. The command's end stays open here, so that its exit wakes the daemon
@@ -74,10 +80,13 @@ func (c *capture) started() {
 	go func() {
 		defer close(c.done)
 		for {
-			n, err := c.pipe.Read(c.buf[:])
+			n, err := c.pipe.Read(c.buf)
 			c.add(c.buf[:n])
 			if err != nil {
 				return
+			}
+			if n == len(c.buf) && n < keepOutput {
+				c.buf = make([]byte, keepOutput)
 			}
 		}
 	}()
@@ -103,7 +112,7 @@ func (c *capture) abandon() {
 
 // finish returns the end of the output; the command has ended.
 func (c *capture) finish() []byte {
-	defer unix.Close(c.child)
+	unix.Close(c.child)
 	if c.file != nil {
 		defer c.file.Close()
 		all, err := io.ReadAll(io.NewSectionReader(c.file, 0, maxWhole))
@@ -112,13 +121,13 @@ func (c *capture) finish() []byte {
 		}
 		return all
 	}
-	defer c.pipe.Close()
-	if err := c.pipe.SetReadDeadline(time.Unix(1, 0)); err != nil {
-		return nil // cannot be: the pipe can be polled
-	}
+	_ = c.pipe.SetReadDeadline(time.Unix(1, 0)) // a pipe can be polled
 	<-c.done
-	if err := errors.Join(c.pipe.SetReadDeadline(time.Time{}), c.rest()); err != nil {
-		return nil
+	_ = c.pipe.SetReadDeadline(time.Time{})
+	if c.rest() {
+		c.pipe.Close()
+	} else {
+		c.drain(c.pipe)
 	}
 	if over := len(c.tail) - keepOutput; over > 0 {
 		c.tail = c.tail[over:]
@@ -127,19 +136,20 @@ func (c *capture) finish() []byte {
 }
 
 // rest takes what is in the pipe, at most its size: a child that writes on and on
-// must not keep us.
-func (c *capture) rest() error {
+// must not keep us. It reports whether the last writer is gone.
+func (c *capture) rest() (closed bool) {
 	raw, err := c.pipe.SyscallConn()
 	if err != nil {
-		return err
+		return false
 	}
-	return raw.Read(func(fd uintptr) bool {
+	err = raw.Read(func(fd uintptr) bool {
 		for got := 0; got < 2*pipeSize; {
-			n, err := unix.Read(int(fd), c.buf[:])
+			n, err := unix.Read(int(fd), c.buf)
 			if err == unix.EINTR {
 				continue
 			}
 			if err != nil || n <= 0 {
+				closed = err == nil
 				return true
 			}
 			got += n
@@ -147,4 +157,5 @@ func (c *capture) rest() error {
 		}
 		return true
 	})
+	return err == nil && closed
 }

@@ -34,6 +34,8 @@ type procs struct {
 	spawned func(pid int) // nil, except in a supervisor
 }
 
+func (p *procs) isSupervisor() bool { return p.spawned != nil }
+
 // process is a command under way.
 type process struct {
 	pid     int // also of its group; 0: not started yet, or ended
@@ -98,7 +100,7 @@ func (p *procs) command(tag host.Tag, x *process, c host.Cmd) {
 		p.finish(tag, host.Exited{Tag: tag, Code: -1, Err: fmt.Errorf("cannot start %s: %w", c.Path, err)})
 		return
 	}
-	if p.spawned != nil {
+	if p.isSupervisor() {
 		p.spawned(k.pid)
 	}
 	var once sync.Once
@@ -173,12 +175,12 @@ func (p *procs) fork(c host.Cmd, stdin uintptr, more ...uintptr) (k child, err e
 	if c.Whole {
 		k.out, err = newWhole()
 	} else {
-		k.out, err = newCapture()
+		k.out, err = p.newCapture()
 	}
 	if err != nil {
 		return child{}, err
 	}
-	if k.errs, err = newCapture(); err != nil {
+	if k.errs, err = p.newCapture(); err != nil {
 		k.out.abandon()
 		return child{}, err
 	}
