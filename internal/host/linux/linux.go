@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mainstay/internal/host"
+	"mainstay/internal/host/systemd"
 )
 
 // Config says what the machine is to offer.
@@ -57,6 +58,8 @@ type Machine struct {
 	popped  int       // completions that Next took from the queue since it looked for packets
 
 	diversion diversion
+
+	restoreOrdering func() // see reorderInherited; nil unless this process is a unit
 }
 
 // New opens the links and prepares the state directory.
@@ -88,11 +91,17 @@ func New(cfg Config) (*Machine, error) {
 		m.Close()
 		return nil, err
 	}
+	if cfg.Runs != "" && systemd.IsSupervisor() {
+		m.restoreOrdering = m.procs.units.reorderInherited()
+	}
 	return m, nil
 }
 
 // Close closes the links and waits until all writes are done; agents go on.
 func (m *Machine) Close() {
+	if m.restoreOrdering != nil {
+		m.restoreOrdering()
+	}
 	m.procs.units.release()
 	m.procs.loaded.close()
 	m.watch.close()

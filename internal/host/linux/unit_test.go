@@ -67,6 +67,7 @@ func newFakeSystemd(t *testing.T) *fakeSystemd {
 	}
 	t.Setenv("DBUS_SYSTEM_BUS_ADDRESS", strings.TrimSpace(address))
 	s := &fakeSystemd{t: t, units: map[string]string{}, hang: map[string]bool{}, fail: map[string]string{}, soon: map[string][]listed{}, gone: map[string]bool{}, jobs: map[uint32]string{}, heard: make(chan string, 100)}
+	s.units["mainstay-resources.target"] = "active"
 	if s.conn, err = godbus.ConnectSystemBus(); err != nil {
 		t.Fatal(err)
 	}
@@ -253,7 +254,7 @@ func TestUnits(t *testing.T) {
 		}
 		if x.action == "start" && x.code == 0 {
 			text, err := os.ReadFile(filepath.Join(dir, "web.service.d", "50-mainstay.conf"))
-			if err != nil || !strings.Contains(string(text), "Before=mainstay.service") {
+			if err != nil || !strings.Contains(string(text), "Before=mainstay-resources.target") {
 				t.Errorf("%s %v", text, err)
 			}
 		}

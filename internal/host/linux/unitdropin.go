@@ -44,12 +44,11 @@ const (
 // so does no change to a target that does not know of it; and who starts it again when
 // it died is the cluster's choice.
 //
-// The ordering is left out until the unit has started. systemd would otherwise delay the
-// restart of a crashed daemon for as long as the start takes, and the node would be fenced.
-func (u *units) dropIn(unit string, started bool) string {
+// The ordering is left out until the unit has started; before is then the result of prepareOrdering.
+func dropIn(unit, before string) string {
 	text := "# Written while the cluster runs this unit.\n[Unit]\n"
-	if started {
-		text += "Before=" + u.own + "\n"
+	if before != "" {
+		text += "Before=" + before + "\n"
 	}
 	text += "IgnoreOnIsolate=yes\n"
 	if strings.HasSuffix(unit, ".service") {
@@ -68,12 +67,16 @@ func (u *units) adopt(ctx context.Context, m *manager, unit string, started bool
 		return
 	}
 	u.claim(unit, true)
-	name, text := u.dropInFile(unit), u.dropIn(unit, started)
-	if have, err := os.ReadFile(name); err == nil && (string(have) == text || string(have) == u.dropIn(unit, true)) { // a start may be repeated
+	name, text := u.dropInFile(unit), dropIn(unit, "")
+	have, _ := os.ReadFile(name) // a start may be repeated
+	if s := string(have); s == dropIn(unit, u.target()) || s == dropIn(unit, u.own) || s == text && !started {
 		return
 	}
 	if s, err := m.state(ctx, u.own); err == nil && (s.ActiveState == "deactivating" || s.JobType == "stop") {
 		return
+	}
+	if started {
+		text = dropIn(unit, u.prepareOrdering(ctx, m))
 	}
 	err := os.MkdirAll(filepath.Dir(name), 0o755)
 	if err == nil {

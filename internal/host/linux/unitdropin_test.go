@@ -12,12 +12,35 @@ import (
 	"mainstay/internal/host"
 )
 
-// A unit that is ordered before the daemon holds the daemon's restart back while it starts.
-func TestStartingUnitIsNotOrderedBeforeTheDaemon(t *testing.T) {
-	u := &units{own: daemonUnit}
-	for _, started := range []bool{false, true} {
-		if text := u.dropIn("db.service", started); strings.Contains(text, "Before=") != started || !strings.Contains(text, "Restart=no") {
-			t.Errorf("started %t:\n%s", started, text)
+// A unit that is ordered before the daemon holds the daemon's restart back during any job.
+func TestUnitOrdering(t *testing.T) {
+	for name, c := range map[string]struct {
+		target       string // its state; "" if systemd refuses it
+		started      bool
+		before, told string
+	}{
+		"starting":   {"active", false, "", "daemon-reload"},
+		"started":    {"active", true, "mainstay-resources.target", "daemon-reload"},
+		"first unit": {"inactive", true, "mainstay-resources.target", "start mainstay-resources.target, daemon-reload"},
+		"no target": {"", true, "mainstay.service",
+			"start mainstay-resources.target, daemon-reload, start mainstay-resources.target, daemon-reload"},
+	} {
+		s, m := newFakeSystemd(t), &manager{life: t.Context()}
+		u := &units{dir: t.TempDir(), own: daemonUnit, log: slog.New(slog.DiscardHandler)}
+		s.be(func() {
+			if s.units[u.target()] = c.target; c.target == "" {
+				delete(s.units, u.target())
+			}
+		})
+		for range 2 {
+			u.adopt(t.Context(), m, "db.service", c.started)
+		}
+		m.close()
+		text, _ := os.ReadFile(u.dropInFile("db.service"))
+		_, rest, _ := strings.Cut(string(text), "Before=")
+		before, _, _ := strings.Cut(rest, "\n")
+		if told := s.told(); before != c.before || told != c.told || !strings.Contains(string(text), "Restart=no") {
+			t.Errorf("%s: systemd heard %q, and the drop-in is:\n%s", name, told, text)
 		}
 	}
 }

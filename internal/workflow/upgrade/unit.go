@@ -135,8 +135,12 @@ func (u Unit) Start(ctx context.Context, killed int) error {
 		case <-time.After(10 * time.Millisecond):
 		}
 	}
-	if out, err := exec.CommandContext(ctx, "systemctl", "start", string(u)).CombinedOutput(); err != nil {
-		return fmt.Errorf("systemctl start %s: %w: %s", u, err, bytes.TrimSpace(out))
+	// The first call queues the job, unless the machine is shutting down. The second keeps it from
+	// waiting for the jobs of other units, which can take longer than the other nodes wait.
+	for _, option := range []string{"--no-block", "--job-mode=ignore-dependencies"} {
+		if out, err := exec.CommandContext(ctx, "systemctl", "start", option, string(u)).CombinedOutput(); err != nil {
+			return fmt.Errorf("systemctl start %s: %w: %s", u, err, bytes.TrimSpace(out))
+		}
 	}
 	return nil
 }
