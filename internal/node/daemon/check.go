@@ -29,6 +29,9 @@ import (
 // running now. It disturbs neither that daemon nor its files. It returns the addresses with which
 // the daemon must start.
 func Check(ctx context.Context, cfg Config) (node.Hosts, error) {
+	if err := checkWritable(cfg.StateDir, cfg.RunDir); err != nil {
+		return nil, err
+	}
 	running, err := askRunning(ctx, cfg)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the configuration of the running daemon: %w", err)
@@ -54,6 +57,22 @@ func Check(ctx context.Context, cfg Config) (node.Hosts, error) {
 		}
 	}
 	return file.hosts, checkLoop(cfg, file, self)
+}
+
+// checkWritable creates a file in each directory, because a file system that has failed may still
+// be listed as writable. A daemon does start on a full disk, and creates missing directories.
+func checkWritable(dirs ...string) error {
+	for _, dir := range dirs {
+		f, err := os.CreateTemp(dir, "check-*.new")
+		if err == nil {
+			err = errors.Join(f.Close(), os.Remove(f.Name()))
+		}
+		full := errors.Is(err, unix.ENOSPC) || errors.Is(err, unix.EDQUOT)
+		if err != nil && !full && !errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("cannot write to %s: %w; repair the file system, or mount it read-write", dir, err)
+		}
+	}
+	return nil
 }
 
 // runningDaemon is zero if no daemon is running.
@@ -166,6 +185,9 @@ func checkLoop(cfg Config, file configFile, self conf.Node) error {
 
 // CheckRemote reports why RunRemote would fail in place of the daemon that is running now.
 func CheckRemote(cfg RemoteConfig) error {
+	if err := checkWritable(cfg.StateDir, cfg.RunDir); err != nil {
+		return err
+	}
 	keys, err := readKeys(Config{KeyFile: cfg.KeyFile}, &conf.Config{})
 	if err != nil {
 		return err
