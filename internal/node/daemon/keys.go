@@ -12,6 +12,7 @@ import (
 	"github.com/google/renameio/v2"
 
 	"mainstay/conf"
+	"mainstay/internal/host/hostfs"
 )
 
 // minKey is the least length of a cluster key, in bytes.
@@ -85,7 +86,7 @@ func writeKey(path string, fresh, present []byte) error {
 	if err := renameio.WriteFile(path, fresh, keyMode); err != nil {
 		return fmt.Errorf("cannot write the authentication key: %w", err)
 	}
-	return nil
+	return hostfs.SyncDir(filepath.Dir(path)) // the other nodes are about to drop the old key
 }
 
 // storeKeys makes the key files those of a list of one key or two, the newest first.

@@ -25,6 +25,7 @@ func (f stateQuery) run(loop *node.Loop) {
 func (c *Cluster) newQueries(multicast func([]byte)) *query.Service {
 	return query.New(query.Config{Self: c.static.id, Multicast: multicast, State: c.state.Load, Echo: c.secrets.AwaitReceipt,
 		Lockspaces: hostfs.ReadLockspaces,
+		Keys:       keyRotation{c}.describeOwn,
 		Inspect:    func(f func(engine.State)) { c.host.Inject(node.Result{Value: stateQuery(f)}) },
 		Name: func(id member.NodeID) string {
 			n, _ := c.file.Load().conf.Node(id)

@@ -26,7 +26,7 @@ func (c *Cluster) rekeyed(key []byte) {
 		if len(key) == 0 {
 			err = forgetOldKey(path)
 		} else {
-			err = writeKey(path, key, c.file.Load().keys[0])
+			err = storeKeys(path, withNewest(c.file.Load().keys, key))
 		}
 		if err != nil {
 			// In memory the change is made: who is left out of it cannot be a member.
@@ -36,6 +36,14 @@ func (c *Cluster) rekeyed(key []byte) {
 		}
 		c.host.Inject(node.Result{Value: keyed{key}})
 	})
+}
+
+// withNewest puts a key before the newest one. Repeating that changes nothing.
+func withNewest(keys [][]byte, key []byte) [][]byte {
+	if bytes.Equal(keys[0], key) {
+		return keys
+	}
+	return [][]byte{key, keys[0]}
 }
 
 // keyed is a cluster key that is on the disk, or, if it is empty, the word that the old
@@ -48,7 +56,7 @@ func (c *Cluster) keyed(loop *node.Loop, k keyed) {
 	if len(k.key) == 0 {
 		have.keys = have.keys[:1]
 	} else {
-		have.keys = [][]byte{k.key, have.keys[0]}
+		have.keys = withNewest(have.keys, k.key)
 	}
 	loop.SetKeys(have.keys)
 	c.file.Store(&have)
@@ -61,18 +69,7 @@ func (c *Cluster) rekey(ctx context.Context) error {
 	if err := c.mayRekey(); err != nil {
 		return err
 	}
-	key, err := NewKey()
-	if err != nil {
-		return err
-	}
-	if _, err := c.ask(ctx, node.Call{Body: engine.Rekey{Key: key}}); err != nil {
-		return err
-	}
-	if err := c.awaitKey(ctx, key); err != nil {
-		return err
-	}
-	_, err = c.ask(ctx, node.Call{Body: engine.Rekey{}})
-	return err
+	return keyRotation{c}.run(ctx)
 }
 
 // mayRekey refuses what would leave a node behind.

@@ -95,6 +95,48 @@ func TestRekey(t *testing.T) {
 	}
 }
 
+// A node that cannot store the key must be able to rejoin, however often the command is repeated.
+func TestRekeyKeepsOldKeyUntilAllHaveStored(t *testing.T) {
+	c := newTestCluster(t, 2)
+	c.ownKeys(2)
+	read := func(name string) string {
+		text, _ := os.ReadFile(filepath.Join(c.dir, name))
+		return string(text)
+	}
+	old, first := read("authkey"), c.start(1)
+	first.member(t, 1)
+	c.keyFile = strings.Repeat("k", 250) // too long for the name of a temporary file
+	if err := os.WriteFile(filepath.Join(c.dir, "t2", c.keyFile), []byte(old), keyMode); err != nil {
+		t.Fatal(err)
+	}
+	second := c.start(2)
+	first.member(t, 2)
+	second.member(t, 2)
+	for _, d := range []*daemon{first, second} {
+		err := d.client().Tell(t.Context(), ops.Rekey{})
+		if err == nil || !strings.Contains(err.Error(), "t2: the key in use is not stored") ||
+			read("t1/authkey.old") != old {
+			t.Fatalf("on %s: %v; t1 has kept the old key: %t", d.name, err, read("t1/authkey.old") == old)
+		}
+	}
+	second.stop()
+	<-second.ended
+	c.keyFile = "authkey"
+	second = c.start(2)
+	second.member(t, 2)
+	if err := second.client().Tell(t.Context(), ops.Rekey{}); err != nil {
+		t.Error(err)
+	}
+	key := read("t1/authkey")
+	if key == old || key != read("t2/authkey") || read("t1/authkey.old")+read("t2/authkey.old") != "" {
+		t.Error("the nodes do not have exactly the same new key")
+	}
+	for _, d := range []*daemon{first, second} {
+		d.stop()
+		<-d.ended
+	}
+}
+
 // TestReload: what one node's file says is taken over by all, and a file that
 // cannot be used is refused with the reason.
 func TestReload(t *testing.T) {

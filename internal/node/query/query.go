@@ -42,6 +42,8 @@ type Config struct {
 	Name func(member.NodeID) string
 	// Lockspaces lists the DLM lockspaces in this node's kernel. It may block.
 	Lockspaces func() ([]string, error)
+	// Keys examines this node's authentication keys. It may block.
+	Keys func() KeyState
 }
 
 // Service sends requests and answers those of other members.
@@ -59,6 +61,8 @@ type message struct {
 	Activations ops.Activations `json:"activations,omitzero"`
 	Locks       bool            `json:"locks,omitempty"` // the request is for NoLocks, which older releases never set
 	NoLocks     bool            `json:"no_locks,omitempty"`
+	Keys        bool            `json:"keys,omitempty"` // the request is for KeyState
+	KeyState    *KeyState       `json:"key_state,omitempty"`
 }
 
 type reply struct {
@@ -222,6 +226,11 @@ func (s *Service) Deliver(from member.NodeID, payload []byte) {
 		go func() {
 			names, err := s.cfg.Lockspaces()
 			s.send(message{ID: m.ID, NoLocks: err == nil && len(names) == 0})
+		}()
+	} else if asked && m.Keys {
+		go func() {
+			state := s.cfg.Keys()
+			s.send(message{ID: m.ID, KeyState: &state})
 		}()
 	} else if asked {
 		s.cfg.Inspect(func(state engine.State) {
