@@ -111,7 +111,7 @@ RACE_SELECTED = $(if $(DAEMON),$(filter $(foreach p,adapter api host node,mainst
 # Tests that only compare the output of other programs give the race detector nothing to observe.
 PEER_TESTS    = AsThePeer|AsTheInstalledAgent|TestTester
 # The packages with story tests, which accept -rewrite.
-STORIES       = $(shell grep -rlE --include='*_test.go' 'cockroachdb/datadriven|face/facetest' . | xargs -r -n1 dirname | sort -u)
+STORIES       = $(shell grep -rlE --include='*_test.go' 'cockroachdb/datadriven|check/facetest' . | xargs -r -n1 dirname | sort -u)
 # The extra packages use the time that others spend waiting, and a larger heap saves collections.
 SHORT_TEST    = GOGC=400 .ci/progress go test -short -p $$(($$(nproc) + 2))
 FUZZTIME     ?= 10s
