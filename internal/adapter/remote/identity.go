@@ -56,6 +56,7 @@ func secure(keys Keys, own, other string, speaks ...string) (*tls.Config, error)
 	if err != nil {
 		return nil, err
 	}
+	shared := known[0]
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{cert}, ClientAuth: tls.RequireAnyClientCert, NextProtos: speaks,
 		SessionTicketsDisabled: true, // none could be used: each link has a configuration of its own
@@ -63,10 +64,27 @@ func secure(keys Keys, own, other string, speaks ...string) (*tls.Config, error)
 		VerifyConnection: func(s tls.ConnectionState) error {
 			for _, key := range known {
 				if want, err := private(key, other); err == nil && len(s.PeerCertificates) > 0 && want.Public().(ed25519.PublicKey).Equal(s.PeerCertificates[0].PublicKey) {
+					shared = key
 					return nil
 				}
 			}
 			return errors.New("the peer uses a different authentication key")
+		},
+		// During a rotation, either end may lack the newest key. The member names its newest, the
+		// remote node shows that one if it has it, and the member answers with the one that was shown.
+		ServerName: markOf(known[:1]),
+		GetCertificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+			for _, key := range known[1:] {
+				if markOf([][]byte{key}) == hello.ServerName {
+					cert, err := certificate(key, own)
+					return &cert, err
+				}
+			}
+			return &cert, nil
+		},
+		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+			cert, err := certificate(shared, own)
+			return &cert, err
 		},
 	}, nil
 }
