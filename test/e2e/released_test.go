@@ -30,17 +30,22 @@ func TestReleasedState(t *testing.T) {
 		checkTransitions(b, "node3-1", "node3-2", "node3-3", "node3-4")
 	})
 	audited := []string{"mainstay configure load --wait -", "crm_attribute -N node1 -n counter -v 12", "mainstay resource move g node3 --wait"}
-	t.Run("0ea84470", func(t *testing.T) {
-		b := startFromRelease(t, "0ea84470")
-		checkSecretAndAccount(b, audited...)
-		checkTransitions(b, "node1-1", "node1-2", "node1-3", "node1-4", "node1-5", "node1-6", "node1-7", "node1-8")
-		checkRecords(b, string(readReleased(t, "0ea84470", "history.txt")))
-	})
-	t.Run("0ea84470 backup", func(t *testing.T) {
-		archive := string(readReleased(t, "0ea84470", "backup.tar.bz2"))
-		b := startFromFiles(t, "0ea84470", func(b bare, node string) { b.run(node, archive, "mainstay", "restore", "--force", "-") })
-		checkSecretAndAccount(b, audited...)
-	})
+	for _, r := range []struct{ commit, period string }{
+		{"0ea84470", "--from 2026-12-30T04:57:00Z --to 2026-12-30T04:58:00Z"},
+		{"0d68f958", "--from 2027-01-01T23:17:00Z --to 2027-01-01T23:18:00Z"},
+	} {
+		t.Run(r.commit, func(t *testing.T) {
+			b := startFromRelease(t, r.commit)
+			checkSecretAndAccount(b, audited...)
+			checkTransitions(b, "node1-1", "node1-2", "node1-3", "node1-4", "node1-5", "node1-6", "node1-7", "node1-8")
+			checkRecords(b, string(readReleased(t, r.commit, "history.txt")), r.period)
+		})
+		t.Run(r.commit+" backup", func(t *testing.T) {
+			archive := string(readReleased(t, r.commit, "backup.tar.bz2"))
+			restore := func(b bare, node string) { b.run(node, archive, "mainstay", "restore", "--force", "-") }
+			checkSecretAndAccount(startFromFiles(t, r.commit, restore), audited...)
+		})
+	}
 }
 
 // checkSecretAndAccount checks the sample secret and console account, and that the audit log has
@@ -82,10 +87,10 @@ func checkTransitions(b bare, keys ...string) {
 
 // checkRecords checks that the configuration versions, outages and fencings that a release printed
 // are still shown.
-func checkRecords(b bare, printed string) {
+func checkRecords(b bare, printed, period string) {
 	for _, c := range []struct{ command, lines string }{
 		{"configure versions --limit 100", `(?m)^ +\d+  \d{4}-.*$`},
-		{"availability --from 2026-12-30T04:57:00Z --to 2026-12-30T04:58:00Z", `\w+ was down for [\d.]+ s`},
+		{"availability " + period, `\w+ was down for [\d.]+ s`},
 		{"fence history", `reboot of node3 by power on node1`},
 	} {
 		got := b.run("node1", "", "sh", "-c", "TZ=UTC mainstay "+c.command)

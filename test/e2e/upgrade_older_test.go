@@ -47,7 +47,10 @@ op_defaults timeout=300
 // TestUpgradeFromOlderBuilds follows docs/upgrades.md on clusters that older builds have created,
 // and then requires them to survive two power cuts.
 func TestUpgradeFromOlderBuilds(t *testing.T) {
-	for _, b := range []olderBuild{{commit: "83e0ed4", needsMaintenance: true}, {commit: "7658b07d", packaged: true}} {
+	for _, b := range []olderBuild{
+		{commit: "83e0ed4", needsMaintenance: true}, {commit: "7658b07d", packaged: true},
+		{commit: "0ea84470", packaged: true},
+	} {
 		t.Run(b.commit, func(t *testing.T) {
 			g := openOlderBuild(t, b)
 			g.upgradeAll(t, b)
@@ -99,7 +102,7 @@ func (g *upgradeRig) awaitHome(t *testing.T) {
 // old node remains.
 func (g *upgradeRig) upgradeAll(t *testing.T, b olderBuild) {
 	untouched, dc := g.operations(t, "roaming"), g.look(t).Cluster.DC
-	g.sh(t, dc, "mainstay configure show -o xml >/root/saved.xml") // neither build has "mainstay backup"
+	g.sh(t, dc, "mainstay configure show -o xml >/root/saved.xml") // the oldest builds lack "mainstay backup"
 	if b.needsMaintenance {
 		g.load(t, "property maintenance-mode=true\n")
 	}

@@ -22,8 +22,8 @@ import (
 	"mainstay/status"
 )
 
-// previousBuild is the last build whose daemon kept no journal.
-const previousBuild = "0ea84470"
+// previousBuild is the latest release, 0.1.0.
+const previousBuild = "0d68f958"
 
 // upgradeConfig has node4 as a remote node. The test moves gated and the roaming resources, and
 // makes the stop of blocked fail. Nothing else may be started or stopped twice.
@@ -37,6 +37,8 @@ primitive unprobed ocf:test:owner op monitor interval=2
 primitive far ocf:test:owner op monitor interval=1
 primitive db ocf:test:owner op monitor interval=1 role=Promoted op monitor interval=2 role=Unpromoted
 clone dbs db meta promotable=true
+primitive app systemd:app
+clone apps app
 location blocked-first blocked 50: node2
 location unprobed-first unprobed resource-discovery=never 50: node3
 location far-first far 50: node4
@@ -46,8 +48,8 @@ rsc_defaults resource-stickiness=100
 op_defaults timeout=300
 `
 
-// TestUpgrade upgrades a cluster of the previous build with dpkg, node by node, while DNS hangs and
-// resources start and stop. It then replaces each new daemon once more.
+// TestUpgrade upgrades a cluster of the previous build with dpkg, node by node, while DNS hangs, a
+// unit reloads, and resources start and stop. It then replaces each new daemon once more.
 func TestUpgrade(t *testing.T) {
 	t.Parallel()
 	g := openUpgrade(t)
@@ -60,7 +62,10 @@ func TestUpgrade(t *testing.T) {
 	g.refuses(t, "node4", g.install("new"), "authkey")
 	g.sh(t, "node4", "mv /etc/mainstay/saved /etc/mainstay/authkey")
 	for i, node := range g.Nodes() {
-		g.replaceDuring(t, node, []string{"start", "stop"}[i%2], g.install("new"))
+		g.duringReload(t, node, "app", func() {
+			g.replaceDuring(t, node, []string{"start", "stop"}[i%2], g.install("new"))
+		})
+		g.awaitIndirectOrdering(t, node, "app")
 	}
 
 	g.removeHosts(t, "node")
@@ -113,6 +118,7 @@ func openUpgrade(t *testing.T) *upgradeRig {
 	for _, node := range g.Nodes() {
 		g.sh(t, node, "%s", g.install("old"))
 		g.installOwnerAgent(t, node)
+		g.put(t, node, "/etc/systemd/system/app.service", reloadingUnit)
 		g.sh(t, node, `sed -n 's/ node/ ring-/p' /etc/hosts | tee -a /etc/hosts`)
 		g.cluster(t, upgradeLimit, "all nodes to be online", func(s *ops.Status) bool { return allOnline(s) && calm(s) })
 	}
