@@ -75,16 +75,6 @@ func (l *Links) hasKeys(x *link, mark string) {
 	x.keys = mark
 }
 
-// older has a link begin under the key before the present one: a remote node that was just
-// out of reach may not have that yet.
-func older(keys Keys) Keys {
-	return func() ([][]byte, error) {
-		known, err := keys()
-		slices.Reverse(known)
-		return known, err
-	}
-}
-
 // refused tells whether the other end did not take our certificate.
 func refused(err error) bool {
 	var op *net.OpError

@@ -384,11 +384,7 @@ func (l *Links) reach(ctx context.Context, x *link, limit time.Duration) (net.Co
 
 // dial makes one link and greets the remote node.
 func (l *Links) dial(ctx context.Context, x *link) (net.Conn, *json.Decoder, error) {
-	c, from, err := l.meet(ctx, x, l.Keys)
-	if refused(err) {
-		return l.meet(ctx, x, older(l.Keys))
-	}
-	return c, from, err
+	return l.meet(ctx, x, l.Keys)
 }
 
 func (l *Links) meet(ctx context.Context, x *link, keys Keys) (net.Conn, *json.Decoder, error) {
