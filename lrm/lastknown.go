@@ -1,6 +1,7 @@
 package lrm
 
 import (
+	"mainstay/agent"
 	"mainstay/cib"
 	"mainstay/internal/pure/evidence"
 )
@@ -32,4 +33,18 @@ func (h record) withLastKnown() record {
 		h.elem = h.elem.With(evidence.LastKnown, state)
 	}
 	return h
+}
+
+// eraseRecurring drops the record of a cancelled operation. If that has found the resource running
+// again after "not running", the failure goes too, because it would now be the latest result.
+func (m *Machine) eraseRecurring(r *resource, id string) {
+	i, found := r.find(id)
+	if !found {
+		return
+	}
+	monitor := r.history[i]
+	m.erase(r, func(h record) bool {
+		isRefuted := r.foundActive(monitor) && h.code() == agent.NotRunning && callID(h.elem) == callID(monitor.elem)
+		return h.id == id || isRefuted
+	})
 }

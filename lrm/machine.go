@@ -351,7 +351,7 @@ func (m *Machine) hasten(r *resource) {
 func (m *Machine) cancel(now time.Duration, in Cancel) {
 	if r := m.rscs[in.Rsc]; r != nil {
 		m.endRecurring(r, func(j *job) bool { return j.Op == in.Op && j.Interval == in.Interval })
-		m.erase(r, func(h record) bool { return h.id == opKey(in.Rsc, in.Op, in.Interval) })
+		m.eraseRecurring(r, opKey(in.Rsc, in.Op, in.Interval))
 	}
 	m.answer(in.Key, in.Rsc, "cancel")
 }

@@ -204,8 +204,10 @@ func TestLeavingNodeKeepsResourcesRestartedByHand(t *testing.T) {
 		s.Agents.set(s.World, "db", "n2", role)
 		s.wait(5 * time.Second)
 	}
+	s.setMaintenance("true") // which cancels the monitors
 	s.Inject(Fault{Kind: Leave, Node: "n2"})
-	s.wait(5 * time.Second)
 	manage("true")
+	s.setMaintenance("false")
+	s.wait(time.Minute)
 	s.wantBoots("n2", 2)
 }
