@@ -33,6 +33,8 @@ type role interface {
 	traces(pid int) traces
 	// history returns the <lrm> element as of confirm, or nil if the daemon stores its own.
 	history() []byte
+	// handOverAbsences stores the state of absent nodes, unless the daemon does that itself.
+	handOverAbsences() (undo func(), err error)
 	// checkReturned says why the new daemon is not in service yet.
 	checkReturned(ctx context.Context) string
 	close()
@@ -61,6 +63,7 @@ type clusterNode struct {
 	files      *fileWatch
 	hasJournal bool
 	notices    notificationWatch
+	absent     absenceHandover
 
 	state *ops.State  // as of inspect
 	lrm   client.Text // likewise
@@ -76,6 +79,9 @@ func (n *clusterNode) inspect(ctx context.Context) string {
 		return busy
 	}
 	if busy := n.notices.findBusy(ctx, n.api, state); busy != "" {
+		return busy
+	}
+	if busy := n.absent.read(ctx, n.api, n.runDir, state.View); busy != "" {
 		return busy
 	}
 	if n.lrm, err = n.readHistory(ctx, false); err != nil {
@@ -137,6 +143,9 @@ func (n *clusterNode) confirm(ctx context.Context) string {
 			return busy
 		}
 	}
+	if busy := n.absent.confirm(ctx, n.api); busy != "" {
+		return busy
+	}
 	now, err := n.readHistory(ctx, true)
 	if refusal := new(ops.Problem); errors.As(err, &refusal) && strings.Contains(refusal.Msg, "quorum") && !n.state.Quorum.Quorate {
 		// Without quorum the read is ordered all the same, and refused only then. The second
@@ -172,6 +181,8 @@ func (n *clusterNode) history() []byte {
 	}
 	return n.lrm
 }
+
+func (n *clusterNode) handOverAbsences() (func(), error) { return n.absent.write(n.runDir) }
 
 func (n *clusterNode) checkReturned(ctx context.Context) string {
 	s, err := n.api.Node(ctx)
@@ -223,5 +234,6 @@ func (n remoteNode) inspect(context.Context) string {
 func (n remoteNode) confirm(ctx context.Context) string { return n.inspect(ctx) }
 func (n remoteNode) traces(int) traces                  { return traces{writes: n.files.count()} }
 func (remoteNode) history() []byte                      { return nil }
+func (remoteNode) handOverAbsences() (func(), error)    { return func() {}, nil }
 func (remoteNode) checkReturned(context.Context) string { return "" }
 func (n remoteNode) close()                             { n.files.close() }

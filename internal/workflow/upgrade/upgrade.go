@@ -263,13 +263,26 @@ func (r *replacement) killIfUnchanged(ctx context.Context, agents *agentScanner)
 }
 
 // handOver writes what an older daemon does not store for its successor: the monitors that are
-// running, and the history if it has no journal.
+// running, the state of absent nodes, and the history if it has no journal.
 func (r *replacement) handOver(agents *agentScanner) (undo func(), err error) {
 	for _, pid := range agents.listMonitors() {
 		if err := daemon.RecordAgent(r.proof.RunDir, r.Remote, pid); err != nil {
 			return nil, fmt.Errorf("cannot record a running monitor: %w", err)
 		}
 	}
+	undoAbsences, err := r.role.handOverAbsences()
+	if err != nil {
+		return nil, err
+	}
+	undoHistory, err := r.handOverHistory()
+	if err != nil {
+		undoAbsences()
+		return nil, err
+	}
+	return func() { undoAbsences(); undoHistory() }, nil
+}
+
+func (r *replacement) handOverHistory() (undo func(), err error) {
 	history := r.role.history()
 	if history == nil {
 		return func() {}, nil
