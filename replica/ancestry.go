@@ -104,6 +104,9 @@ func (r *Replica) chooseAuthor() member.NodeID {
 			author = m
 		}
 	}
+	if author == r.holder {
+		return r.mostProvisional()
+	}
 	return author
 }
 

@@ -58,6 +58,7 @@ func (r *Replica) claim(out []Effect) []Effect {
 		return out
 	}
 	r.claimed, r.unsigned = true, true
+	r.provisional = 0
 	if !r.keepsRank() {
 		r.mandate, r.pledges = r.view.Ring.Seq, 0
 	}
@@ -148,6 +149,9 @@ func (*NoQuorumError) Error() string {
 // keep: configuration and tickets. Its owner may have said that quorum does not matter.
 func (r *Replica) mayChange(u *Update, after *cib.Elem, config bool) error {
 	if u.Force || !r.yields() || !config && !u.asserts() && tickets(after) == tickets(r.root) {
+		return nil
+	}
+	if r.isProvisional(u) {
 		return nil
 	}
 	return &NoQuorumError{}

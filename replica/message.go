@@ -37,6 +37,7 @@ type Head struct {
 	Mandate     uint64        `json:",omitempty"` // of the sender's configuration: sequence of the ring with quorum that gave it
 	Pledged     bool          `json:",omitempty"` // it has changes that were answered with quorum since, but without a mandate
 	Pledges     uint64        `json:",omitempty"` // how many
+	Provisional uint64        `json:",omitempty"` // agents' changes without quorum, which Version omits
 	Reigns      bool          `json:",omitempty"` // the sender comes straight from a ring that had the mandate, with all its members
 	Ancestry    *Ancestry     `json:",omitempty"` // of the sender's configuration
 	Nodes       []Node        `json:",omitempty"` // the sender's nodelist
@@ -146,6 +147,9 @@ type Update struct {
 	Client     string       `json:",omitempty"`
 	Wall       int64        // seconds since 1970 at the origin
 	Twin       uint64       `json:"-"` // updates with the same number, not 0, are copies of one message (Shared)
+
+	AgentRecord *AgentRecord `json:",omitempty"`
+	Storage     Storage      `json:",omitempty"` // only the origin reads it
 }
 
 // WireEdits turns edits into what an Update carries.

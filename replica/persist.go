@@ -27,6 +27,7 @@ func (r *Replica) past() string {
 	if r.own.CountedPledges {
 		text = withNumber(text, pledgesWord, r.pledges)
 	}
+	text = withNumber(text, provisionalWord, r.provisional)
 	if r.own.Ancestry {
 		text += " " + r.ancestry.word()
 	}
@@ -85,7 +86,6 @@ func (r *Replica) answer(out []Effect) []Effect {
 			safe = min(safe, r.persisted[m])
 		}
 	}
-	short := r.Writable()
 	if safe == r.index && r.durable < safe {
 		r.durable = safe
 		out = append(out, Durable{})
@@ -96,10 +96,8 @@ func (r *Replica) answer(out []Effect) []Effect {
 		switch {
 		case w.index > safe:
 			left = append(left, w)
-		case short != nil && w.index > 0 && w.kept:
-			out = append(out, Answered{Seq: w.seq, Err: fmt.Errorf("the change is in effect, but would be lost if all nodes lost power: %w", short)})
 		default:
-			out = append(out, Answered{Seq: w.seq, Version: w.version})
+			out = append(out, r.acknowledge(w))
 		}
 	}
 	r.waiting = slices.Clip(left)

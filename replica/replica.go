@@ -85,6 +85,7 @@ type Replica struct {
 	rival       bool      // while this view has quorum, so may another
 	claimed     bool      // this view has the mandate
 	pledges     uint64    // see pledgesWord
+	provisional uint64    // see provisionalWord
 	partial     bool      // see Install.Partial
 	base        *cib.Elem // before the first change that a later quorum may lack
 	ancestry    Ancestry
@@ -122,6 +123,8 @@ type wait struct {
 	status  bool // it changed the status only
 	kept    bool // it changed or asserts what goes to disk
 	force   bool // it counts without quorum, too
+	record  *AgentRecord
+	storage Storage
 }
 
 // nextView is the index of a wait that no disk of this view ends.
@@ -142,6 +145,7 @@ func New(cfg Config, saved *cib.Elem, now time.Duration) *Replica {
 		r.lineage, r.mandate, r.root = parseLineage(past), numberIn(past, mandateWord), saved.Without(lineageAttr)
 		r.pledges = pledges(numberIn(past, pledgesWord), slices.Contains(strings.Fields(past), pledgeWord))
 		r.kept, r.ancestry = keptIn(past), r.loadAncestry(past)
+		r.provisional = numberIn(past, provisionalWord)
 	}
 	r.restoreAbsences(cfg.Absences)
 	r.root = cfg.Shared.same(r.root)
@@ -279,6 +283,7 @@ type (
 		Seq     uint64
 		Version cib.Version
 		Err     error
+		Dropped bool // its view ended before this node could apply it
 	}
 	// Own says that an update of this node with attributes has had its place in the
 	// order. It comes before Changed.
@@ -374,6 +379,7 @@ func (r *Replica) apply(u *Update) []Effect {
 		}
 		return []Effect{Note{"info", fmt.Sprintf("an update from node %s was not applied: %v", u.Origin, err)}}
 	}
+	provisional := config && r.isProvisional(u)
 	r.root = root
 	r.saw(u)
 	r.touch(old, u)
@@ -381,7 +387,9 @@ func (r *Replica) apply(u *Update) []Effect {
 	if u.Origin == r.cfg.Self && len(u.Attributes) > 0 {
 		out = append(out, Own{u})
 	}
-	if config {
+	if provisional {
+		r.provisional++
+	} else if config {
 		if !r.claimed && hasQuorum(r.root) {
 			r.pledges++
 		}
@@ -402,6 +410,7 @@ func (r *Replica) apply(u *Update) []Effect {
 	}
 	if u.Origin == r.cfg.Self && u.Seq != 0 {
 		w := wait{seq: u.Seq, version: cib.VersionOf(root), status: !config, kept: kept || u.asserts(), force: u.Force}
+		w.record, w.storage = u.AgentRecord, u.Storage
 		if len(u.Edits) > 0 { // one that changes nothing asserts what may not be on disk yet
 			w.index = r.index
 		}
@@ -437,6 +446,9 @@ func (r *Replica) evaluate(u *Update) (root *cib.Elem, config bool, err error) {
 		}
 		if err != nil {
 			return root, config, err
+		}
+		if config && r.isProvisional(u) { // the status keeps its rank too
+			root = root.With("num_updates", itoa(cib.VersionOf(r.root).NumUpdates))
 		}
 		return r.ours(root, config), config, nil
 	}

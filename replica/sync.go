@@ -28,7 +28,7 @@ func (r *Replica) install(now time.Duration, in Install) []Effect {
 	r.heads = map[member.NodeID]*Head{}
 	r.negotiate()
 	r.persisted, r.sick = map[member.NodeID]uint64{}, map[member.NodeID]string{}
-	r.parts, r.holder, r.author, r.deferred = nil, 0, 0, nil
+	r.parts, r.holder, r.author = nil, 0, 0
 	r.partial = in.Partial && r.own.Ancestry
 	r.index, r.onDisk, r.inWrite, r.durable = 0, 0, 0, 0
 	for i := range r.waiting {
@@ -36,7 +36,7 @@ func (r *Replica) install(now time.Duration, in Install) []Effect {
 	}
 	h := Head{
 		Ring: in.View.Ring, Name: r.cfg.Name,
-		Version: cib.VersionOf(r.root), Hash: hashOf(r.root),
+		Version: r.rankedVersion(), Provisional: r.provisional, Hash: hashOf(r.root),
 		Coordinator: r.coordinator, Uptime: (now - r.started).Milliseconds(),
 		Fresh: r.fresh, Settled: r.settled, Joined: r.joined, SameBoot: r.cfg.SameBoot, Quorate: in.Quorate, Features: r.cfg.Features,
 		Lineage: r.lineage.String(), Software: r.cfg.Version, AsksHistory: in.AsksHistory, HistoryLost: in.HistoryLost,
@@ -75,7 +75,7 @@ func (r *Replica) install(now time.Duration, in Install) []Effect {
 	if r.restart.isolated { // its status must not outrank that of the peers
 		h.Version.NumUpdates = 0
 	}
-	return append(r.resubmitAttributes(), Multicast{Body: h})
+	return slices.Concat(r.resubmitAttributes(), r.dropDeferred(), []Effect{Multicast{Body: h}})
 }
 
 func hashOf(root *cib.Elem) string {
@@ -155,10 +155,13 @@ func (r *Replica) partFrom(in PartFrom) []Effect {
 	var out []Effect
 	if r.author != r.holder {
 		root = withStatusOf(root, r.assemble(r.holder))
+	}
+	if r.author != r.holder && r.author != r.mostProvisional() {
 		out = append(out, Note{"warning", fmt.Sprintf("%s had quorum with an outdated configuration; continuing with the newer configuration %s from %s",
 			r.nameOf(r.holder), cib.VersionOf(root), r.nameOf(r.author))})
 	}
 	r.root = r.cfg.Shared.same(root)
+	out = r.noteDiscarded(out, old)
 	if won.lacksSince(r.lineage, r.describeAncestry().Unshared) {
 		out = append(out, r.yield(old, won), Note{"warning", fmt.Sprintf(
 			"this node's configuration %s was superseded by %s from %s; a copy of it has been saved",
@@ -194,6 +197,7 @@ func (r *Replica) agree(out []Effect, replaced bool) []Effect {
 	r.mandate = r.inherited() // not before its configuration is here: the view may end first
 	r.pledges = pledges(r.heads[r.holder].Pledges, r.heads[r.holder].Pledged)
 	r.inheritAncestry()
+	r.provisional = r.heads[r.author].Provisional
 	r.coordinator = r.choose()
 	r.settled = r.settled || r.quorate()
 	if r.joined == 0 {
@@ -209,7 +213,7 @@ func (r *Replica) agree(out []Effect, replaced bool) []Effect {
 	r.lineage = r.lineage.add(root, false)
 	if r.yields() {
 		out = r.giveUp(out, "quorum was lost before all members received the change, so it may be lost; check whether it was applied and try again",
-			func(w wait) bool { return !w.force })
+			func(w wait) bool { return !w.force && !r.AllowsWithoutQuorum(w.record) })
 	}
 	out = append(out,
 		Changed{Old: old, New: root, Config: config || replaced},
