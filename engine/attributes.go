@@ -15,6 +15,8 @@ import (
 type SavedAttributes struct {
 	Status *cib.Elem // this node's <transient_attributes>, nil if it has none
 	Table  attr.Table
+	// Unconfirmed are the agents' changes of this node's attributes that Status may lack.
+	Unconfirmed []replica.Attribute
 }
 
 func (SavedAttributes) effect() {}
@@ -31,10 +33,13 @@ func newAttributes(name string, saved *SavedAttributes, r *replica.Replica) *att
 	cfg := attr.Config{Self: name, Present: func(node, set, name string) (string, bool) {
 		return cib.Transient(cib.NodeState(r.Root(), node), set, name)
 	}}
-	if saved != nil {
-		cfg.Saved = saved.Table
+	if saved == nil {
+		return attributes.New(cfg)
 	}
-	return attributes.New(cfg)
+	cfg.Saved = saved.Table
+	m := attributes.New(cfg)
+	m.Restore(saved.Unconfirmed)
+	return m
 }
 
 func (e *Engine) attrIn(in attr.Input) { e.apply(e.attributes.Step(e.facts(), in)) }

@@ -10,6 +10,7 @@ import (
 	"mainstay/control"
 	"mainstay/engine/internal/cleanup"
 	"mainstay/engine/internal/cluster"
+	"mainstay/engine/internal/edits"
 	"mainstay/engine/internal/fencing"
 	"mainstay/engine/internal/message"
 	"mainstay/engine/internal/shutdown"
@@ -150,19 +151,19 @@ func (e *Engine) edit(in Request, b ops.Edit) {
 		e.emit(Reply{ID: id, Err: err})
 		return
 	}
-	edits := replica.WireEdits(b.Edits)
-	if err := cmp.Or(checkSize(edits, e.replica.Capabilities()), e.replica.Writable()); err != nil {
+	needs := edits.Classify(e.facts(), b, next)
+	u := replica.Update{Base: b.Base, Edits: replica.WireEdits(b.Edits), Force: b.Force, User: in.User,
+		Client: b.Client, AgentRecord: needs.Record, Storage: needs.Storage}
+	if err := cmp.Or(checkSize(u.Edits, e.replica.Capabilities()), needs.CheckStorage(e.replica)); err != nil {
 		e.emit(Reply{ID: id, Err: err})
 		return
 	}
 	status := next.Child("configuration") == e.replica.Root().Child("configuration")
-	// While the quorum device is unreachable the CIB still has quorum, but another partition may too.
-	durable := !status || next.Path("status", "tickets") != e.replica.Root().Path("status", "tickets")
-	if durable && !b.Force && e.votes.Pending && e.facts().CIBHasQuorum() {
+	if needs.Stored && !b.Force && edits.IsQuorumInDoubt(e.facts()) && !e.replica.AllowsWithoutQuorum(needs.Record) {
 		e.emit(Reply{ID: id, Err: &replica.NoQuorumError{}})
 		return
 	}
-	e.ask(waitingClient{id: id}, replica.Update{Base: b.Base, Edits: edits, Force: b.Force, User: in.User, Client: b.Client}, status || e.replica.Sick())
+	e.ask(waitingClient{id: id}, u, status || e.replica.Sick())
 }
 
 // waitingClient is a request that is answered when its update has been applied.
@@ -187,6 +188,10 @@ func (e *Engine) answered(x replica.Answered) {
 		return
 	}
 	delete(e.clients, x.Seq)
+	if out, ofAgent := e.attributes.Confirmed(client.id, x); ofAgent {
+		e.apply(out)
+		return
+	}
 	r := Reply{ID: client.id, Err: x.Err, Body: client.body}
 	switch {
 	case client.readsCIB && r.Err == nil && (!e.votes.Quorate || e.votes.Pending):

@@ -31,6 +31,10 @@ type (
 		Client string       // program that asks: "mainstay", "cibadmin"
 		Force  bool         // also without quorum: others may have gone on, and win when they meet
 		DryRun bool         // validate and refuse as usual, but change nothing
+		// These travel in the URL, where an older daemon ignores them instead of refusing the request.
+		Agent  bool   `json:"-" query:"agent" doc:"the client is a resource agent; one working disk is enough"`
+		Record bool   `json:"-" query:"record" doc:"with agent: an attribute that needs neither quorum nor a disk"`
+		About  string `json:"-" query:"about" doc:"with record: require quorum unless this node is a member"`
 	}
 	// ReadStatus asks for the state of the cluster, as far as the asker may read it.
 	ReadStatus struct {
@@ -63,6 +67,7 @@ type (
 		// These travel in the URL, where an older daemon ignores them instead of refusing the request.
 		DelayOnly bool `json:"-" query:"delay_only" doc:"change only the dampening, not the value"`
 		KeepDelay bool `json:"-" query:"keep_delay" doc:"use delay_ms only if the attribute has no dampening yet"`
+		Agent     bool `json:"-" query:"agent" doc:"with sync: respond after 0.5 s at the latest"`
 	}
 	// Cleanup deletes failures, so that they no longer count.
 	Cleanup struct {

@@ -1,9 +1,9 @@
 // Package attributes connects the table of transient node attributes to clients, the membership and
 // the CIB.
 //
-// Package attr holds the table and applies dampening. This package has no states of its own. It
-// decides what a request means, when a node's values are discarded, and when the table is saved for
-// the next daemon of this boot.
+// Package attr holds the table and applies dampening. This package decides what a request means,
+// how long an agent waits, when a node's values are discarded, and when the table is saved for the
+// next daemon of this boot.
 //
 // Invariants:
 //
@@ -11,6 +11,7 @@
 //     remote node. Reboots are covered completely only with Capabilities.RebootAttributes.
 //   - A change counts as committed only if its write was delivered in the same, intact membership.
 //   - A change for a node that was removed does not make the other changes of its update fail.
+//   - An agent's write never waits for a silent member, and is sent before its operation's result.
 package attributes
 
 import (
@@ -34,21 +35,36 @@ type Machine struct {
 	table  *attr.Machine
 	joined bool // nodes have joined since the last synced membership
 
+	self     string
+	writes   []agentWrite // oldest first
+	restored bool         // the first of them is the previous daemon's, and has not been sent
+
 	saved         *effect.SaveAttributes // by this daemon
 	savedRevision uint64
 }
 
 // New returns a Machine with a new table.
-func New(cfg attr.Config) *Machine { return &Machine{table: attr.New(cfg)} }
+func New(cfg attr.Config) *Machine { return &Machine{table: attr.New(cfg), self: cfg.Self} }
 
 // Wake is when an attr.Tick is due, or 0.
-func (m *Machine) Wake() time.Duration { return m.table.Wake() }
+func (m *Machine) Wake() time.Duration {
+	at := m.table.Wake()
+	for _, w := range m.writes {
+		if !w.responded && (at == 0 || w.due < at) {
+			at = w.due
+		}
+	}
+	return at
+}
 
 // Unwritten lists the attributes that the CIB does not show.
 func (m *Machine) Unwritten() []attr.Attribute { return m.table.Attributes() }
 
 // Step feeds the table.
 func (m *Machine) Step(f cluster.Facts, in attr.Input) (out effect.List) {
+	if _, tick := in.(attr.Tick); tick {
+		out = m.respondOverdue(f.Now)
+	}
 	revision := m.table.Revision()
 	for _, x := range m.table.Step(f.Now, in) {
 		switch x := x.(type) {
@@ -57,7 +73,9 @@ func (m *Machine) Step(f cluster.Facts, in attr.Input) (out effect.List) {
 				continue
 			}
 			for _, c := range x.Changes {
-				out.Add(effect.WriteAttribute{Attribute: replica.Attribute{Node: x.Node, Set: c.SetID, Name: c.Name, Value: c.Value, Delete: c.Delete}})
+				a := replica.Attribute{Node: x.Node, Set: c.SetID, Name: c.Name, Value: c.Value, Delete: c.Delete}
+				m.supersede(a)
+				out.Add(effect.WriteAttribute{Attribute: a})
 			}
 		case attr.Share:
 			if x.CommitRing != 0 {
@@ -68,7 +86,7 @@ func (m *Machine) Step(f cluster.Facts, in attr.Input) (out effect.List) {
 			panic(fmt.Sprintf("attributes: unknown effect %T", x))
 		}
 	}
-	if m.table.Revision() != revision {
+	if m.table.Revision() != revision || len(out) > 0 && len(m.writes) > 0 {
 		out.Add(effect.StateChanged{})
 	}
 	return out
@@ -92,6 +110,9 @@ func (m *Machine) Request(f cluster.Facts, client uint64, user string, r ops.Set
 		set.Only = attr.Delay
 	} else if r.KeepDelay {
 		set.Only = attr.Value
+	}
+	if r.Sync && r.Agent {
+		return m.awaitBriefly(f, client, m.Step(f, set))
 	}
 	return m.Set(f, client, set, r.Sync)
 }
@@ -139,7 +160,14 @@ func (m *Machine) Shared(f cluster.Facts, x attr.Share, ending bool) effect.List
 }
 
 // Install begins a membership.
-func (m *Machine) Install(x ring.Install) { m.joined = m.joined || len(x.Joined) > 0 }
+func (m *Machine) Install(x ring.Install) effect.List {
+	m.joined = m.joined || len(x.Joined) > 0
+	if !m.restored {
+		return nil
+	}
+	m.restored = false
+	return m.writes[0].send()
+}
 
 // Synced starts the table in that membership, and discards what its members had before they booted.
 func (m *Machine) Synced(f cluster.Facts, x replica.InSync) effect.List {
@@ -168,11 +196,13 @@ func (m *Machine) Updated(f cluster.Facts, x replica.Changed) (out effect.List) 
 // Save stores the table and this node's transient_attributes, if either has changed.
 func (m *Machine) Save(status *cib.Elem) effect.List {
 	last := m.saved
-	sameStatus := last != nil && last.Status == status
+	// By the time of a restart, another node may have rebooted or been given a newer value.
+	own := slices.DeleteFunc(m.Unconfirmed(), func(a replica.Attribute) bool { return a.Node != m.self })
+	sameStatus := last != nil && last.Status == status && slices.Equal(last.Unconfirmed, own)
 	if sameStatus && m.savedRevision == m.table.Revision() {
 		return nil
 	}
-	next := effect.SaveAttributes{Status: status, Table: m.table.Snapshot()}
+	next := effect.SaveAttributes{Status: status, Table: m.table.Snapshot(), Unconfirmed: own}
 	if m.saved, m.savedRevision = &next, m.table.Revision(); sameStatus && last.Table.Equal(next.Table) {
 		return nil
 	}

@@ -182,6 +182,8 @@ type (
 	SaveAttributes struct {
 		Status *cib.Elem
 		Table  attr.Table
+
+		Unconfirmed []replica.Attribute
 	}
 )
 
