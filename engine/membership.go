@@ -25,7 +25,7 @@ func (e *Engine) install(x ring.Install) {
 	e.remotes.Install()
 	e.orders.Install()
 	e.selfFence.Install(x)
-	e.attributes.Install(x)
+	e.apply(e.attributes.Install(x))
 	for _, fragment := range e.transport.Install(x.View.Ring) {
 		e.ringIn(fragment)
 	}

@@ -15,6 +15,7 @@ import (
 	"mainstay/ops"
 	"mainstay/protocol"
 	"mainstay/quorum"
+	"mainstay/replica"
 	"mainstay/ring"
 )
 
@@ -233,6 +234,8 @@ type State struct {
 	Features     int                   // message version that the membership speaks
 	Capabilities protocol.Capabilities // of that version
 	Attributes   []attr.Attribute      // those that the CIB does not show
+	Unconfirmed  []replica.Attribute   // agents' writes that have not reached all members
+	Rejoining    bool                  // the daemon was restarted, and has not learned the status yet
 }
 
 // State returns the present state.
@@ -252,8 +255,8 @@ func (e *Engine) Snapshot() State {
 		Fencing: e.fence.History(), Transitions: e.history.kept, Leaving: e.shutdown.Requested(), Lost: e.superseded, Measured: e.measured(),
 		Features: e.replica.Features(), Capabilities: e.replica.Capabilities(), LeftCleanly: e.shutdown.Clean(),
 		Arming: e.published.reports, Power: e.fence.PowerStates(), Reserved: devicesReserved(e.facts()), Tolerance: e.StallTolerance(),
-		Attributes: e.attributes.Unwritten(),
-		Absent:     absences(e.peers.Absences(e.facts())), Claims: e.takeovers.claims.list(e.now.Mono), Stalled: e.peers.LastStall(),
+		Attributes: e.attributes.Unwritten(), Unconfirmed: e.attributes.Unconfirmed(), Rejoining: e.replica.Rejoining(),
+		Absent: absences(e.peers.Absences(e.facts())), Claims: e.takeovers.claims.list(e.now.Mono), Stalled: e.peers.LastStall(),
 	}
 	return s
 }
