@@ -54,6 +54,7 @@ func Run(ctx context.Context, env *face.Env, args []string) face.Code {
 		env.Name, tool = face.Program, commandLine
 	} else {
 		env.Force = slices.Contains(args, "--force") || slices.Contains(args, "-f")
+		env.DetectAgent()
 	}
 	return env.Complete(func() face.Code { return tool(ctx, env, args[1:]) })
 }

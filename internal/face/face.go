@@ -46,6 +46,8 @@ type Env struct {
 	User string
 	// Force has changes made also where there is no quorum: the user said --force.
 	Force bool
+	// Agent is set if the caller is a resource agent; see DetectAgent.
+	Agent *client.Agent
 	// Name is the name that the program was called by: "mainstay", "cibadmin".
 	Name string
 	// Line is the command line, which is kept with what it changes.
@@ -77,7 +79,7 @@ func (e *Env) Client() *client.Client {
 	if socket == "" {
 		socket = e.Getenv("MAINSTAY_SOCKET")
 	}
-	return client.New(socket, e.Name).As(e.asker()).Forced(e.Force).Said(e.Line).Guarded(e.Approve)
+	return client.New(socket, e.Name).As(e.asker()).Forced(e.Force).Said(e.Line).Guarded(e.Approve).ForAgent(e.Agent)
 }
 
 // asker is the user in whose name things are asked: the one that an option names, else

@@ -52,6 +52,9 @@ func (s *Server) serve(way ops.Route) handler {
 		if err != nil {
 			return nil, err
 		}
+		if r, err = s.admitAgent(r, asked); err != nil {
+			return nil, err
+		}
 		answer, err := s.reply(r, asked)
 		if way.Method != http.MethodGet {
 			s.deed(r, asked, answer, err)
@@ -87,7 +90,7 @@ func (s *Server) reply(r *http.Request, asked ops.Request) (any, error) {
 	case ops.ReadDaemonLog:
 		return s.daemonLog(r, q)
 	case ops.ReadAttributes:
-		return s.attributes(q)
+		return s.attributes(r, q)
 	case ops.ReadHistory:
 		return s.history(r, q)
 	case ops.Fence:
@@ -213,7 +216,7 @@ func (s *Server) present() (*cib.Elem, error) {
 }
 
 func (s *Server) readCIB(r *http.Request, q ops.ReadCIB) (any, error) {
-	root, err := s.present()
+	root, err := s.presentFor(r)
 	if err != nil {
 		return nil, err
 	}
@@ -252,7 +255,7 @@ func (s *Server) edit(r *http.Request, asked ops.Edit) (any, error) {
 // status is made of what the asker may read.
 func (s *Server) status(r *http.Request, q ops.ReadStatus) (ops.Status, error) {
 	var out ops.Status
-	root, err := s.present()
+	root, err := s.presentFor(r)
 	if err != nil {
 		return out, err
 	}
@@ -299,7 +302,7 @@ func (s *Server) node(r *http.Request) (*ops.State, error) {
 	return now, nil
 }
 
-func (s *Server) attributes(q ops.ReadAttributes) (any, error) {
+func (s *Server) attributes(r *http.Request, q ops.ReadAttributes) (any, error) {
 	now := s.cluster.State()
 	if now == nil {
 		return nil, ops.Problemf(ops.Unavailable, "the node is starting")
@@ -309,7 +312,7 @@ func (s *Server) attributes(q ops.ReadAttributes) (any, error) {
 	if list == nil {
 		list = now.Attributes
 	}
-	for _, a := range list {
+	for _, a := range withUnconfirmed(r, list) {
 		if (q.Deleted || !a.Deleted) && (q.Node == "" || a.Node == q.Node) && (q.Name == "" || a.Name == q.Name) {
 			out = append(out, a)
 		}

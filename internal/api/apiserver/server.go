@@ -38,6 +38,8 @@ type Config struct {
 	// that stand in for a cluster in tests.
 	User    string
 	LogFile string // the daemon's log; empty if it does not log to a file
+	// AgentView waits until an agent's request can be answered. If nil, agents are ordinary clients.
+	AgentView func(context.Context, ops.Request) (AgentView, error)
 }
 
 // Server answers API requests about one node.
@@ -53,6 +55,7 @@ type Server struct {
 	logFile string
 
 	compute, readStatistics func(func())
+	agentView               func(context.Context, ops.Request) (AgentView, error)
 }
 
 func orCall(run func(func())) func(func()) {
@@ -65,7 +68,7 @@ func orCall(run func(func())) func(func()) {
 // New makes a server; Serve starts it.
 func New(cfg Config) *Server {
 	s := &Server{cluster: cfg.Cluster, log: cfg.Log, gate: cfg.Gate, deeds: cfg.Deeds, probe: cfg.Probe, logFile: cfg.LogFile,
-		compute: orCall(cfg.Compute), readStatistics: orCall(cfg.ReadStatistics)}
+		compute: orCall(cfg.Compute), readStatistics: orCall(cfg.ReadStatistics), agentView: cfg.AgentView}
 	if s.log == nil {
 		s.log = slog.New(slog.DiscardHandler)
 	}

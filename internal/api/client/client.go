@@ -38,6 +38,7 @@ type Client struct {
 	as     string // whose permissions count, "" for the asker's own
 	force  bool
 	said   string // command line that the requests are a part of
+	agent  *Agent // nil: the caller is not an agent
 
 	approve func(context.Context, ops.Request) error // may be nil
 }
@@ -158,7 +159,11 @@ func (c *Client) Agreed(ctx context.Context, scope, xpath string) (*cib.Elem, er
 // Edit changes the CIB. The base, if not nil, must still be the configuration's
 // version.
 func (c *Client) Edit(ctx context.Context, edits []cib.Edit, base *cib.Version) (cib.Version, error) {
-	done, err := Do[ops.Edited](ctx, c, ops.Edit{Edits: edits, Base: base, Client: c.name, Force: c.force})
+	request := ops.Edit{Edits: edits, Base: base, Client: c.name, Force: c.force}
+	if c.agent != nil {
+		request.Agent, request.Record, request.About = true, c.agent.Record, c.agent.About
+	}
+	done, err := Do[ops.Edited](ctx, c, request)
 	if err != nil {
 		return cib.Version{}, err
 	}

@@ -25,6 +25,7 @@ type attributeOptions struct {
 	update, def, lifetime, node, section  string
 	query, remove, quiet, utilization     bool
 	isSet, hasDefault, byPromotion        bool
+	waitsForAll                           bool
 	out                                   *reply // nil: text only
 }
 
@@ -42,7 +43,8 @@ func crmAttribute(ctx context.Context, env *face.Env, args []string) face.Code {
 	f.BoolVarP(&o.quiet, "quiet", "q", false, "print only the value")
 	list := f.StringP("list-options", "L", "", "list the available options of this type: cluster")
 	all := f.BoolP("all", "a", false, "also list advanced options (with --list-options)")
-	wait := f.StringP("wait", "W", "no", "no, local or cluster; an update always waits until all nodes have the value")
+	wait := f.StringP("wait", "W", "no", "no, local or cluster; an update waits until all nodes have the value, "+
+		"but that of a resource agent waits for a silent node only with cluster")
 	f.Bool("score", false, "treat value++ and value+=N as increments (with --update; this is the default)")
 	f.StringVar(&o.node, "node-uname", "", "")
 	o.oldNames(f)
@@ -59,6 +61,7 @@ func crmAttribute(ctx context.Context, env *face.Env, args []string) face.Code {
 		return f.usage("--wait= must be one of 'no', 'local', 'cluster'")
 	}
 	o.lastCommand(f)
+	o.waitsForAll = *wait == "cluster"
 	o.hasDefault, o.byPromotion = f.Changed("default"), f.Changed("promotion")
 	if code := o.complete(f); code != face.OK {
 		return code
@@ -252,7 +255,11 @@ func (o attributeOptions) change(ctx context.Context, env *face.Env, root *cib.E
 	if len(hits) == 0 && o.isSet && o.pattern == "" {
 		edits = h.Own().Add(o.id, o.name, o.update).Edits
 	}
-	err := env.Edit(ctx, root, edits)
+	owner := ""
+	if o.section == "nodes" {
+		owner = o.node
+	}
+	err := env.ForRecord(owner).Edit(ctx, root, edits)
 	if err != nil && o.isSet && !ops.IsStale(err) {
 		o.tellUnset(env, h, len(hits) > 0, err)
 	}
@@ -438,7 +445,7 @@ func attributeLine(quiet bool, section, name, value string) string {
 }
 
 // setTransient has the running cluster keep an attribute; it returns when the value
-// is in every member's CIB, so that the next reader sees it.
+// is in every member's CIB, so that the next reader sees it. An agent does not wait for a silent member.
 func setTransient(ctx context.Context, env *face.Env, o attributeOptions) error {
 	c := env.Client()
 	names := []string{o.name}
@@ -456,7 +463,9 @@ func setTransient(ctx context.Context, env *face.Env, o attributeOptions) error 
 		}
 	}
 	for _, n := range names {
-		if err := c.Tell(ctx, ops.SetAttribute{Node: o.node, Name: n, Value: o.update, Delete: o.remove, Set: o.setName, Sync: true}); err != nil {
+		set := ops.SetAttribute{Node: o.node, Name: n, Value: o.update, Delete: o.remove, Set: o.setName,
+			Sync: true, Agent: env.Agent != nil && !o.waitsForAll}
+		if err := c.Tell(ctx, set); err != nil {
 			return err
 		}
 	}

@@ -105,7 +105,7 @@ func (o *resourceOptions) changeParameter(ctx context.Context, w *world, p *cib.
 		}
 		edits, done = append(edits, more...), append(done, told)
 	}
-	if err := o.env.Edit(ctx, w.root, edits); err != nil {
+	if err := o.env.ForRecord("").Edit(ctx, w.root, edits); err != nil {
 		return o.invalid(err)
 	}
 	for _, told := range done {

@@ -15,6 +15,7 @@ import (
 	"mainstay/engine"
 	"mainstay/internal/adapter/remote"
 	"mainstay/ops"
+	"mainstay/replica"
 )
 
 // attributeFile is the stored form of engine.SavedAttributes.
@@ -22,7 +23,8 @@ type attributeFile struct {
 	Status string `json:",omitempty"` // XML
 	Table  attr.Table
 
-	StoresAbsences bool // see daemonStoresAbsences
+	StoresAbsences bool                // see daemonStoresAbsences
+	Unconfirmed    []replica.Attribute `json:",omitempty"`
 }
 
 // attributePath does not end in ".json", so no resource's note has the same name.
@@ -49,13 +51,13 @@ func readAttributes(path string) (saved engine.SavedAttributes, err error) {
 	if err = json.Unmarshal(text, &f); err == nil && f.Status != "" {
 		saved.Status, err = cib.ParseString(f.Status)
 	}
-	saved.Table = f.Table
+	saved.Table, saved.Unconfirmed = f.Table, f.Unconfirmed
 	return saved, err
 }
 
 // SaveAttributes implements node.Notes.
 func (n noteFiles) SaveAttributes(x engine.SavedAttributes) {
-	text, err := json.Marshal(attributeFile{string(x.Status.AppendXML(nil, false)), x.Table, true})
+	text, err := json.Marshal(attributeFile{string(x.Status.AppendXML(nil, false)), x.Table, true, x.Unconfirmed})
 	if err = errors.Join(err, os.MkdirAll(n.dir, 0o700)); err == nil {
 		err = remote.File(n.attributePath()).Store(text)
 	}

@@ -138,7 +138,8 @@ func (o *console) door() *access.Gate {
 // api is what answers on the node's socket, to the console's process and to remote nodes.
 func (c *Cluster) api(links *remote.Links) *apiserver.Server {
 	server := apiserver.New(apiserver.Config{Cluster: c, Log: c.config.Log, LogFile: c.config.LogFile, Gate: c.console.door(), Probe: newProber(c).probe,
-		Deeds: c.audit.Record, Compute: c.compute, ReadStatistics: c.background.ReadStatistics})
+		Deeds: c.audit.Record, Compute: c.compute, ReadStatistics: c.background.ReadStatistics,
+		AgentView: agentViewer{c}.await})
 	if c.console != nil {
 		c.console.handler = server.ConsoleHandler()
 	}

@@ -1,0 +1,37 @@
+package face
+
+import (
+	"strings"
+	"time"
+
+	"mainstay/internal/api/client"
+)
+
+// restartWait exceeds the default timeout of an operation, which usually ends the wait first.
+const restartWait = 30 * time.Second
+
+// DetectAgent sets Agent if a resource agent, a fence agent or one of DRBD's handlers has called the tool.
+func (e *Env) DetectAgent() {
+	handler := e.Getenv("DRBD_RESOURCE") != "" // the kernel starts it, without an agent's environment
+	if !handler && e.Getenv("OCF_RESOURCE_INSTANCE") == "" && e.Getenv("PCMK_service") != "pacemaker-fenced" {
+		return
+	}
+	e.Agent = &client.Agent{}
+	if handler || e.Getenv("MAINSTAY_SOCKET") != "" { // an agent that is run by hand expects no daemon
+		e.Agent.RestartWait = restartWait
+	}
+}
+
+// ForRecord returns the environment in which to change an attribute or a parameter. An agent's
+// change then needs neither quorum nor disk space. node owns the attribute, and may be empty.
+func (e *Env) ForRecord(node string) *Env {
+	if e.Agent == nil {
+		return e
+	}
+	env, agent := *e, *e.Agent
+	env.Agent, agent.Record = &agent, true
+	if !strings.EqualFold(node, e.Getenv("OCF_RESKEY_CRM_meta_on_node")) {
+		agent.About = node
+	}
+	return &env
+}
