@@ -112,7 +112,13 @@ func TestInstalledAgents(t *testing.T) {
 }
 
 // TestListedForms covers the Debian releases that are not installed.
-func TestListedForms(t *testing.T) {
+func TestListedForms(t *testing.T) { checkListedForms(t, session) }
+
+// TestFormsUnderFaults keeps the input of TestAgentCalls in test/e2e complete.
+func TestFormsUnderFaults(t *testing.T) { checkListedForms(t, "testdata/faults.txt") }
+
+func checkListedForms(t *testing.T, session string) {
+	t.Helper()
 	covered := newScanner().scan(readFile(t, session))
 	for _, name := range []string{"testdata/debian12.txt", "testdata/debian13.txt"} {
 		for line := range strings.Lines(readFile(t, name)) {
