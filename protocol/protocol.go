@@ -83,7 +83,7 @@ type Capabilities struct {
 
 	// Since version 13.
 	KeptHistory  bool // a cleanup keeps a resource's last known state until a probe replaces it
-	AgentWrites  bool // an agent's change neither waits for a suspect member nor depends on free disk space
+	AgentWrites  bool // an agent's permanent attribute is applied provisionally without quorum
 	LoopLimits   bool // repeated fencing and repeated daemon crashes are counted and ended
 	RemoteLosses bool // the loss of an unmanaged remote node is recorded
 
