@@ -173,7 +173,7 @@ func (a *agentCalls) withFullDisks(t *testing.T) {
 
 	a.checkClasses(t, map[string]int{"fence": 0}) // node3 has the last disk that works
 	a.awaitNode1(t, "two members", members(2, true))
-	a.checkClasses(t, map[string]int{"status": 0, "record": 0, "peer": 0, "proof": 70})
+	a.checkClasses(t, map[string]int{"status": 0, "record": 0, "peer": 70, "proof": 70})
 	for _, n := range []string{"node1", "node2"} {
 		a.sh(t, n, "rm /var/lib/mainstay/filler")
 	}

@@ -7,10 +7,13 @@
 //     sites rely on it.
 //   - An agent's change that is not a record needs quorum and a disk. DRBD's fence handler takes
 //     success as proof that its constraint keeps the peer from being promoted.
+//   - A record about another node needs a disk too. The pgsql agent ends synchronous replication
+//     once it has marked its standby as outdated.
 package edits
 
 import (
 	"fmt"
+	"strings"
 
 	"mainstay/cib"
 	"mainstay/cib/option"
@@ -46,6 +49,9 @@ func Classify(f cluster.Facts, request ops.Edit, next *cib.Elem) Requirements {
 	case r.tickets:
 	case request.Record && request.Agent:
 		r.Storage = replica.NoDisk
+		if request.About != "" && !strings.EqualFold(request.About, f.Name) {
+			r.Storage = replica.OneDisk
+		}
 		r.Record = &replica.AgentRecord{About: request.About, QuorumInDoubt: IsQuorumInDoubt(f)}
 	case request.Force, next != f.CIB && !cib.ConfigDiffers(f.CIB, next): // the status is never stored
 		r.Storage = replica.NoDisk

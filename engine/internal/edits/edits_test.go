@@ -1,6 +1,7 @@
 package edits
 
 import (
+	"strings"
 	"testing"
 
 	"mainstay/cib"
@@ -17,6 +18,7 @@ func TestClassify(t *testing.T) {
 	)
 	set := func(pairs string) string { return `<cluster_property_set id="s">` + pairs + `</cluster_property_set>` }
 	record := ops.Edit{Agent: true, Record: true}
+	ofPeer := ops.Edit{Agent: true, Record: true, About: "n2"}
 	for name, c := range map[string]struct {
 		request    ops.Edit
 		scope, xml string
@@ -27,6 +29,7 @@ func TestClassify(t *testing.T) {
 		"maintenance":          {ops.Edit{}, "crm_config", set(maintenance), replica.OneDisk},
 		"maintenance and more": {ops.Edit{}, "crm_config", set(maintenance + other), replica.HalfOfDisks},
 		"record":               {record, "crm_config", set(other), replica.NoDisk},
+		"record of a peer":     {ofPeer, "crm_config", set(other), replica.OneDisk},
 		"fence handler":        {ops.Edit{Agent: true}, "constraints", `<rsc_location id="l"/>`, replica.OneDisk},
 		"status":               {ops.Edit{}, "status", `<node_state id="1"/>`, replica.NoDisk},
 		"forced ticket":        {ops.Edit{Force: true}, "status", ticket, replica.HalfOfDisks},
@@ -42,7 +45,7 @@ func TestClassify(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := Classify(f, c.request, next); got.Storage != c.want || (got.Record != nil) != (name == "record") {
+		if got := Classify(f, c.request, next); got.Storage != c.want || (got.Record != nil) != strings.HasPrefix(name, "record") {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
