@@ -82,7 +82,7 @@ type Capabilities struct {
 	ProcessGroups bool // members exchange their process groups in each membership; needs the built-in ring
 
 	// Since version 13.
-	KeptHistory  bool // a cleanup keeps a resource's last known state until a probe replaces it
+	KeptHistory  bool // the last known state of resources and absent nodes outlasts cleanups and restarts
 	AgentWrites  bool // an agent's permanent attribute is applied provisionally without quorum
 	LoopLimits   bool // repeated fencing and repeated daemon crashes are counted and ended
 	RemoteLosses bool // the loss of an unmanaged remote node is recorded

@@ -20,12 +20,12 @@ type savedAbsences struct {
 func (r *Replica) restoreAbsences(a evidence.Absences) {
 	r.root = a.Restore(r.root)
 	for id, ring := range a.LastRing { //order: each goes to its own place
-		r.seen[id] = sight{ring: ring}
+		r.seen[id] = sight{savedRing: ring}
 	}
 	for _, state := range a.States {
 		id, err := member.ParseNodeID(state.ID())
 		if _, isListed := r.cfg.Names[id]; err == nil && isListed {
-			r.seen[id] = sight{a.LastRing[id], evidence.IsDown(state)}
+			r.seen[id] = sight{savedRing: a.LastRing[id], down: evidence.IsDown(state)}
 		}
 	}
 }
@@ -44,7 +44,7 @@ func (r *Replica) TakeAbsences(now time.Duration) (a evidence.Absences, changed 
 	a.States = evidence.ListAbsent(r.root, append(slices.Clip(joining), r.cfg.Self))
 	a.LastRing = make(map[member.NodeID]uint64, len(r.seen))
 	for id, s := range r.seen { //order: each goes to its own place
-		a.LastRing[id] = s.ring
+		a.LastRing[id] = max(s.ring, s.savedRing)
 	}
 	for _, id := range joining {
 		a.LastRing[id] = r.view.Ring.Seq
@@ -56,11 +56,19 @@ func (r *Replica) TakeAbsences(now time.Duration) (a evidence.Absences, changed 
 	return a, last.root == nil || !a.Equal(last.value)
 }
 
+// lastRing returns when a node was last seen, as far as all members can read that.
+func (r *Replica) lastRing(s Seen) uint64 {
+	if !r.caps.KeptHistory {
+		return s.Ring
+	}
+	return max(s.Ring, s.SavedRing)
+}
+
 // isSuperseded reports whether a member's claim that a node is down predates a quorate membership of
 // which nobody remembers the nodes. The node may have returned in it.
 func (r *Replica) isSuperseded(claimant *Head, s Seen) bool {
 	latest := r.heads[r.holder].Mandate
-	if !r.caps.KeptHistory || !s.Down || max(claimant.Mandate, s.Ring) >= latest {
+	if !r.caps.KeptHistory || !s.Down || max(claimant.Mandate, r.lastRing(s)) >= latest {
 		return false
 	}
 	return !slices.ContainsFunc(r.view.Members, func(m member.NodeID) bool {

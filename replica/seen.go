@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -15,6 +16,9 @@ type Seen struct {
 	Node member.NodeID
 	Ring uint64 // sequence
 	Down bool   // it was fenced, or left in order, after that ring
+	// SavedRing replaces Ring if only an earlier daemon saw the node. Ring also says that the
+	// sender has all changes of that ring, which a restart may have lost.
+	SavedRing uint64 `json:",omitempty"`
 	// State is the <node_state> of a node that is down, as XML: it may still hold what
 	// was out of the cluster's hands when it left.
 	State string `json:",omitempty"`
@@ -22,15 +26,15 @@ type Seen struct {
 
 // sight is a Seen without what the CIB says anyway.
 type sight struct {
-	ring uint64
-	down bool
+	ring, savedRing uint64
+	down            bool
 }
 
 // tellSeen is what this member says in its Head.
 func (r *Replica) tellSeen() []Seen {
 	var out []Seen
 	for _, id := range slices.Sorted(maps.Keys(r.seen)) {
-		s := Seen{Node: id, Ring: r.seen[id].ring, Down: r.seen[id].down}
+		s := Seen{Node: id, Ring: r.seen[id].ring, SavedRing: r.seen[id].savedRing, Down: r.seen[id].down}
 		if s.Down {
 			s.State = string(r.endedState(id).AppendXML(nil, false))
 		}
@@ -61,7 +65,7 @@ func (r *Replica) overtaken(next member.View) {
 			text, ok := nodeID(r.root, name)
 			id, err := member.ParseNodeID(text)
 			if ok && err == nil && !next.Has(id) {
-				r.seen[id] = sight{r.view.Ring.Seq, true}
+				r.seen[id] = sight{ring: r.view.Ring.Seq, down: true}
 			}
 		}
 	}
@@ -76,14 +80,17 @@ func (r *Replica) mergeSeen() map[member.NodeID]Seen {
 			if r.isSuperseded(r.heads[m], s) {
 				continue
 			}
-			if have, ok := best[s.Node]; !ok || s.Ring > have.Ring || s.Ring == have.Ring && s.Down && !have.Down {
+			have, ok := best[s.Node]
+			newer := cmp.Or(cmp.Compare(r.lastRing(s), r.lastRing(have)), truth(s.Down)-truth(have.Down),
+				cmp.Compare(s.Ring, have.Ring))
+			if !ok || newer > 0 {
 				best[s.Node] = s
 			}
 		}
 	}
 	r.seen = map[member.NodeID]sight{}
 	for id, s := range best { //order: each goes to its own place
-		r.seen[id] = sight{s.Ring, s.Down}
+		r.seen[id] = sight{s.Ring, s.SavedRing, s.Down}
 	}
 	for _, m := range r.view.Members {
 		r.seen[m] = sight{ring: r.view.Ring.Seq}
@@ -127,7 +134,7 @@ func (r *Replica) saw(u *Update) {
 			continue
 		}
 		if n, err := member.ParseNodeID(id); err == nil {
-			r.seen[n] = sight{r.seen[n].ring, true}
+			r.seen[n] = sight{r.seen[n].ring, r.seen[n].savedRing, true}
 		}
 	}
 }
