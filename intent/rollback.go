@@ -135,7 +135,7 @@ func isAgentRecord(section string, e *cib.Elem) bool {
 	switch {
 	case e.Name() == "nvpair" && section == "nodes":
 		return matchesAny(e.Get("name"), "master-*", "*-data-status", "hana_*", "lpa_*",
-			"galera-*-passed", "galera-*-diverged", "galera-*-discard", "mysql-history-*")
+			"galera-*-passed", "galera-*-diverged", "galera-*-discard", "mysql-history-*", "fence-loop", "fence-loop-*")
 	case e.Name() == "nvpair" && section == "crm_config":
 		return matchesAny(e.Get("name"), "colo-*", "failover-*", "*_REPL_INFO", "hana_*")
 	case e.Name() == "rsc_location" && strings.HasPrefix(e.ID(), "drbd-fence-by-handler-"):

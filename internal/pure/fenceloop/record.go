@@ -1,0 +1,183 @@
+// Package fenceloop defines what the CIB records about nodes that are fenced repeatedly, and about
+// daemons that keep crashing. The engine writes the records, and the scheduler acts on them.
+//
+// Fencing erases a node's status, including the fail counts that would end a loop. A [Record] is
+// therefore a permanent node attribute, which also survives a restart of the whole cluster.
+package fenceloop
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"mainstay/cib"
+)
+
+const (
+	// Window is the longest time between two fencings that count as a repetition.
+	Window = time.Hour
+	// limit is the number of fencings that bans a resource from a node.
+	limit = 2
+	// WatchInterval, in milliseconds, is that of the monitor of an Assumed resource. Its odd value
+	// distinguishes it from the configured monitors.
+	WatchInterval = 10007
+
+	attribute = "fence-loop"
+)
+
+// State is what follows from a record.
+type State string
+
+// The states.
+const (
+	// Counted has no effect on placement.
+	Counted State = "counted"
+	// Banned keeps the resource off the node.
+	Banned State = "banned"
+	// Assumed also bans it, and says that its probe fails there. Fencing stopped it, and the
+	// cluster has not started it since, so it counts as stopped until a monitor finds it active.
+	Assumed State = "assumed-stopped"
+)
+
+// Key names a node and the cause of its fencing.
+type Key struct {
+	Node     string
+	Resource string // as in the operation history; empty if the node's daemon kept crashing
+}
+
+// Record counts the fencings of one node for one cause. Without a State, it stands for no record.
+type Record struct {
+	Key
+	State  State
+	Count  int
+	Last   int64  // time of the last fencing, in Unix seconds
+	Reason string // the agent's exit reason
+}
+
+// IsHeld reports whether the resource is kept off the node.
+func (r Record) IsHeld() bool { return r.State == Banned || r.State == Assumed }
+
+// Age is the time since the last fencing.
+func (r Record) Age(now time.Time) time.Duration { return now.Sub(time.Unix(r.Last, 0)) }
+
+// IsRebootFutile reports whether another fencing for this cause must leave the node off. A resource
+// that fails in spite of its ban is started at boot, and a node cannot be held out without its daemon.
+func (r Record) IsRebootFutile(now time.Time) bool {
+	return r.State != "" && r.Age(now) < Window && (r.Resource == "" || r.Count >= limit)
+}
+
+// AddFencing returns the record after another fencing.
+func (r Record) AddFencing(now time.Time) Record {
+	if r.Age(now) >= Window {
+		r.Count = 0
+	}
+	r.Count, r.Last = r.Count+1, now.Unix()
+	if r.IsHeld() {
+		return r
+	}
+	return r.ApplyLimit()
+}
+
+// ApplyLimit returns the record with the state that follows from its count alone.
+func (r Record) ApplyLimit() Record {
+	switch {
+	case r.Count == 0:
+		return Record{Key: r.Key}
+	case r.Count >= limit && r.Resource != "":
+		r.State = Banned
+	default:
+		r.State = Counted
+	}
+	return r
+}
+
+// Primitive is the ID of the resource in the configuration.
+func (k Key) Primitive() string {
+	id, _, _ := strings.Cut(k.Resource, ":")
+	return id
+}
+
+func (k Key) attributeName() string {
+	if k.Resource == "" {
+		return attribute
+	}
+	return attribute + "-" + k.Resource
+}
+
+// List returns the records in a CIB.
+func List(root *cib.Elem) (out []Record) {
+	for node := range root.Path("configuration", "nodes").Named("node") {
+		out = append(out, ListOf(node)...)
+	}
+	return out
+}
+
+// ListOf returns the records in a <node>. An attribute with another format belongs to the operator.
+func ListOf(node *cib.Elem) (out []Record) {
+	for set := range node.Named("instance_attributes") {
+		for pair := range set.Named("nvpair") {
+			if r, ok := parse(node.Get("uname"), pair); ok {
+				out = append(out, r)
+			}
+		}
+	}
+	return out
+}
+
+// Find returns the record with a key, which has no State if there is none.
+func Find(records []Record, key Key) Record {
+	for _, r := range records {
+		if r.Key == key {
+			return r
+		}
+	}
+	return Record{Key: key}
+}
+
+// parse reads a value of the form "STATE COUNT TIME [REASON]".
+func parse(node string, pair *cib.Elem) (Record, bool) {
+	suffix, ok := strings.CutPrefix(pair.Get("name"), attribute)
+	if !ok {
+		return Record{}, false
+	}
+	key := Key{node, strings.TrimPrefix(suffix, "-")}
+	fields := append(strings.SplitN(pair.Get("value"), " ", 4), "")
+	if len(fields) < 4 || key.attributeName() != pair.Get("name") {
+		return Record{}, false
+	}
+	count, countErr := strconv.Atoi(fields[1])
+	last, lastErr := strconv.ParseInt(fields[2], 10, 64)
+	r := Record{key, State(fields[0]), count, last, fields[3]}
+	return r, countErr == nil && lastErr == nil && (r.State == Counted || r.IsHeld() && r.Resource != "")
+}
+
+// Edits returns the changes that store the record, or delete it if it has no State.
+func (r Record) Edits(root *cib.Elem) (edits []cib.Edit) {
+	var node *cib.Elem
+	if cib.NodeState(root, r.Node).Get("remote_node") == "true" { // it need not be listed yet
+		node = cib.New("node").With("id", r.Node).With("uname", r.Node).With("type", "remote")
+	}
+	for n := range root.Path("configuration", "nodes").Named("node") {
+		if n.Get("uname") == r.Node {
+			node = n
+		}
+	}
+	for set := range node.Named("instance_attributes") { // a shell may have changed the IDs
+		for pair := range set.Named("nvpair") {
+			if pair.Get("name") == r.attributeName() {
+				old := cib.New("nvpair").With("id", pair.ID())
+				edits = append(edits, cib.Edit{Op: cib.OpDelete, Scope: "nodes", Elem: old})
+			}
+		}
+	}
+	if node == nil || r.State == "" {
+		return edits
+	}
+	set := cib.New("instance_attributes").With("id", "nodes-"+node.ID())
+	pair := cib.New("nvpair").With("id", set.ID()+"-"+strings.ReplaceAll(r.attributeName(), ":", ".")).
+		With("name", r.attributeName()).
+		With("value", strings.TrimSpace(fmt.Sprintf("%s %d %d %s", r.State, r.Count, r.Last, r.Reason)))
+	nodes := cib.New("nodes").Append(node.WithKids(nil).Append(set.Append(pair)))
+	return append(edits, cib.Edit{Op: cib.OpModify, Scope: "nodes", Elem: nodes})
+}
