@@ -12,6 +12,7 @@ import (
 	"mainstay/cib"
 	"mainstay/cib/option"
 	"mainstay/graph"
+	"mainstay/internal/pure/fenceloop"
 	"mainstay/replica"
 )
 
@@ -110,6 +111,9 @@ const infinity = "INFINITY"
 // A failed migration is not counted: the resource is recovered by a stop and a start.
 func failCounts(root *cib.Elem, r result, now time.Time) []replica.Attribute {
 	if !r.failed() || r.probe() || r.op == "notify" || r.op == "migrate_to" || r.op == "migrate_from" {
+		return nil
+	}
+	if r.interval == fenceloop.WatchInterval && r.from.Target == agent.NotRunning { // it only repeats a probe
 		return nil
 	}
 	name := fmt.Sprintf("%s#%s_%d", r.rsc, r.op, r.interval)

@@ -113,12 +113,12 @@ const (
 func Checks(s ops.Severity) []Check {
 	switch s {
 	case ops.SeverityCritical:
-		return []Check{NoQuorum, FencingPending, DLMUnfenced, LockspaceBlocked, ResourceDown, FencingMistake, DataAtRisk, DeviceUnreachable, CertificateExpired, ConfigMissing, QuorumAtRisk, Unfenceable, FencingIncomplete, NoFailover}
+		return []Check{NoQuorum, crashLoop, FencingPending, DLMUnfenced, LockspaceBlocked, ResourceDown, FencingMistake, DataAtRisk, DeviceUnreachable, CertificateExpired, ConfigMissing, QuorumAtRisk, Unfenceable, FencingIncomplete, NoFailover}
 	case ops.SeverityUnknown:
 		return []Check{NotChecked, FencingUnverified, ReplicaUnverified, UnitUnverified, DLMUnverified, FailoverUncertain}
 	case ops.SeverityWarning:
 		return []Check{SingleNode, NodeOffline, Maintenance, FencingDisabled, FenceDeviceFailing, WatchdogFailing, SBDDiskUnreadable, FencingDegraded, UnfencingMissing,
-			FenceRace, UnsafeOption, DLMSetting, ReplicaBroken, ReplicaBehind, AlertFailing, DiskFailing, JournalLost, DrillFailed,
+			fenceLoop, FenceRace, UnsafeOption, DLMSetting, ReplicaBroken, ReplicaBehind, AlertFailing, DiskFailing, JournalLost, DrillFailed,
 			DeviceOldKey, DeviceOddNodes, LinkAddress, LinkDown, ShortTolerance, LongStall, AgentMissing, UnitMissing, SecretMissing, UnitEnabled, UnitDependency, UnitActive,
 			RequirementMissing, PortInUse, ValidationFailed, ServiceConfigInvalid, CustomCheckFailed, Drift, StartAtRisk,
 			ForgottenBan, FailCount, MonitorMissing, TightTimeout, ConfigDiffers, ConfigNotLoaded, ConfigIgnored, KeyDiffers, VersionDiffers, CertificateExpires}
@@ -162,6 +162,7 @@ func Diagnose(state *ops.State, now time.Time) ops.Findings {
 	d.checkStorageFencing()
 	d.checkSplitBrainSettings()
 	d.checkDown()
+	d.checkLoops()
 	d.checkReplicas()
 	d.checkDLM()
 	forecasts := d.checkFailover()

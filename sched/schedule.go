@@ -147,6 +147,7 @@ func (p *planner) afterPlacement() {
 	p.maker.ProbeAll()
 	p.maker.ForgetRemoved()
 	p.eachTop(p.maker.Create)
+	p.maker.UpdateWatches()
 	p.maker.OrderRemote()
 	p.maker.FenceAndShutDown()
 	p.maker.TellMaintenance()

@@ -53,6 +53,9 @@ func (p *Agenda) condemnRemote(n *model.Node, why report.Peril) {
 
 // Fence finds or makes the fencing of a node. op is "", "on", "off" or "reboot".
 func (p *Agenda) Fence(n *model.Node, op string, required bool, why string, priorityDelay bool) *model.Action {
+	if op == "" && n.StaysOff {
+		op = "off"
+	}
 	if op == "" {
 		op = p.Options.FencingAction
 	}

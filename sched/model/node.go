@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/internal/pure/fenceloop"
 	"mainstay/sched/report"
 	"mainstay/sched/value"
 	"mainstay/status"
@@ -46,6 +47,9 @@ type NodeState struct {
 	Fails                    map[string][]string // names of attributes about failures, by resource; nil: not looked up yet
 	HasFailures              bool
 	Unknown                  string // what a probe here is for, once somebody asked
+
+	FenceLoops []fenceloop.Record
+	StaysOff   bool // its fencing is not a reboot
 
 	Unverified map[string]LastKnown // by Resource.Name
 }

@@ -63,6 +63,8 @@ const (
 	CauseTicketStandby
 	CauseRoleTicketStandby
 
+	CauseFenceLoop // its failures there got the node fenced
+
 	causes // how many there are
 )
 
@@ -126,6 +128,8 @@ var meanings = [causes]meaning{
 
 	CauseTicketStandby:     {"ticket", "the ticket is in standby"},
 	CauseRoleTicketStandby: {"ticket", "the ticket for the promoted role is in standby"},
+
+	CauseFenceLoop: {"failures", "it is held after its failures got the node fenced"},
 }
 
 // String is the coarse word for a cause.
@@ -137,7 +141,9 @@ func (c Cause) String() string {
 }
 
 // Failure tells whether a cause is that something failed.
-func (c Cause) Failure() bool { return c >= CauseThreshold && c <= CauseFailStop }
+func (c Cause) Failure() bool {
+	return c >= CauseThreshold && c <= CauseFailStop || c == CauseFenceLoop
+}
 
 // Node tells whether a cause is the state of a node, which keeps everything off it.
 func (c Cause) Node() bool { return c >= CauseStandby && c <= CauseMaintenance }

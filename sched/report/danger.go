@@ -31,6 +31,7 @@ const (
 	DangerStuck                            // something must stop there, and cannot
 	DangerGuest                            // a guest node of an unknown state
 	DangerHistoryUnknown                   // it lost its journal, and no other node has its history
+	DangerCrashLoop                        // its daemon keeps crashing
 
 	dangers
 )
@@ -78,6 +79,8 @@ var dreads = [dangers]dread{
 	DangerStuck:         {"resource actions are unrunnable", "resources must be stopped there, but the node is unreachable", "check whether the node is up"},
 	DangerHistoryUnknown: {"its operation history is unknown", "it lost its operation journal, and no other node has a record of what ran there",
 		"check that its run directory has free space, and that nothing deletes the files there"},
+	DangerCrashLoop: {"its daemon keeps crashing", "its daemon kept crashing before it finished its operations",
+		"check the daemon's log on that node"},
 	DangerGuest: {"guest is unclean", "its state is unknown", "check its virtual machine or container"},
 }
 

@@ -20,6 +20,8 @@ func applyLastKnown(r *model.Resource, n *model.Node, state evidence.State) {
 	switch {
 	case state == evidence.Possible && canProbe:
 		r.Role = model.RoleUnknown
+	case state == evidence.Possible && isAssumedStopped(r, n):
+		r.Role = model.RoleStopped
 	case state == evidence.Promoted:
 		r.Role = model.RolePromoted
 	default:

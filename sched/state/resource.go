@@ -67,6 +67,7 @@ func (p *Judge) unpackLRM(n *model.Node, rec *Record) *model.Resource {
 		applyLastKnown(r, n, evidence.StateOf(rec.Elem))
 	}
 	p.recurringInHistory(r, n, rec)
+	p.reviewWatch(r, n, rec)
 	p.afterHistory(r, n, fail)
 	if want, ok := r.TargetRole(); ok {
 		if r.NextRole == model.RoleUnknown || want < r.NextRole {

@@ -14,7 +14,7 @@ type finder struct {
 
 var (
 	wishes    = &finder{find: (*question).wishes}
-	failures  = &finder{find: (*question).failed}
+	failures  = &finder{find: (*question).heldOrFailed}
 	locations = &finder{find: (*question).locations}
 	tickets   = &finder{find: (*question).tickets}
 	roles     = &finder{find: (*question).promotion}
@@ -37,7 +37,7 @@ func finderOf(c report.Cause) *finder {
 	case report.CauseTarget, report.CauseUnmanaged, report.CauseChanged:
 		return wishes
 	case report.CauseThreshold, report.CauseHardError, report.CauseFatalError, report.CauseProbeFailed, report.CauseStopFailed, report.CauseFailMove,
-		report.CauseFailStop, report.CauseStopFirst:
+		report.CauseFailStop, report.CauseStopFirst, report.CauseFenceLoop:
 		return failures
 	case report.CauseLocation, report.CauseRoleLocation:
 		return locations

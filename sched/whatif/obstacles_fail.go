@@ -171,7 +171,7 @@ func formatTime(t, now time.Time) string {
 // Forget takes the history and the fail counts of a resource away, on one node or on all,
 // so that it counts as stopped there and nothing else.
 func Forget(root *cib.Elem, id, node string) *cib.Elem {
-	return rewrite(root, func(e *cib.Elem) *cib.Elem {
+	return rewrite(releaseHolds(root, id, node), func(e *cib.Elem) *cib.Elem {
 		switch {
 		case e.Name() == "configuration":
 			return e
