@@ -26,6 +26,7 @@ func (e *Engine) deliver(from member.NodeID, payload []byte) {
 		e.transport.Observe(e.now.Mono, &m)
 	}
 	e.selfFence.Receive(e.facts(), from, &m)
+	e.loops.NoteMessage(from)
 	e.dispatch(from, &m)
 }
 
@@ -69,9 +70,12 @@ func (e *Engine) dispatch(from member.NodeID, m *message.Message) {
 		e.fenceIn(*m.Holds)
 	case m.Power != nil:
 		e.fenceIn(*m.Power)
+	case m.Cause != nil:
+		e.loops.NoteCause(e.facts(), *m.Cause)
 	case m.Remember != nil:
 		e.fenceIn(*m.Remember)
 	case m.Cleanup != nil:
+		e.apply(e.loops.Cleanup(e.facts(), *m.Cleanup))
 		e.apply(e.cleanups.Delivered(e.facts(), from, *m.Cleanup, e.lrm.History()))
 	case m.Goodbye != nil:
 		e.apply(e.shutdown.Goodbye(e.facts(), from, *m.Goodbye))

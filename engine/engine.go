@@ -23,6 +23,7 @@ import (
 	"mainstay/engine/internal/cleanup"
 	"mainstay/engine/internal/cluster"
 	"mainstay/engine/internal/fencing"
+	"mainstay/engine/internal/loops"
 	"mainstay/engine/internal/message"
 	"mainstay/engine/internal/orders"
 	"mainstay/engine/internal/peers"
@@ -123,6 +124,7 @@ type Engine struct {
 	peers      *peers.Tracker
 	selfFence  *selffence.Machine
 	fencing    *fencing.Machine
+	loops      *loops.Machine
 	shutdown   shutdown.Machine
 	remotes    *remotes.Machine
 	orders     orders.Dispatcher
@@ -176,6 +178,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 		}}, cfg.Saved, now.Mono)
 	e.control = control.New(control.Config{Met: cfg.Shared.metGraph(), Self: cfg.Self, Name: self.Name, Nodes: len(cfg.Conf.Nodes), UUID: cfg.UUID,
 		FirstNumber: cfg.History, Async: cfg.AsyncPlanning}, cfg.Elapsed)
+	e.loops = loops.New(e.control, now.Mono, cfg.SameBoot)
 	e.lrm = lrm.New(lrm.Config{NodeID: cfg.Self.String(), NodeName: self.Name, Parallel: cfg.Parallel})
 	e.selfFence = newSelfFence(cfg, e.facts())
 	e.inheritGuests()
@@ -195,6 +198,7 @@ func (e *Engine) Quorum() quorum.State { return e.votes }
 func (e *Engine) Wake() time.Duration {
 	var w time.Duration
 	for _, t := range []time.Duration{e.ring.Wake(), e.quorum.Wake(), e.control.Wake(), e.lrm.Wake(), e.takeovers.machine.Wake(),
+		e.loops.Wake(),
 		e.fence.Wake(), e.attributes.Wake(), e.shutdown.Wake(), e.disk.retryAt, e.remotes.Wake(), e.cleanups.Wake(), e.orders.Wake(), e.errands.wake(e.now), e.alarms.wake()} {
 		if t != 0 && (w == 0 || t < w) {
 			w = t
@@ -226,7 +230,9 @@ func (e *Engine) routeInput(in Input) {
 	case Tick:
 		e.tick()
 	case Packet:
-		e.packetIn(in)
+		if !e.loops.IsExcluded(in.From) {
+			e.packetIn(in)
+		}
 	case Overdue, Suspect, Cleared, Silence, Heard, Unreachable, ToleranceChanged, Excluded:
 		e.livenessIn(in)
 	case Forecast:
@@ -296,6 +302,7 @@ func (e *Engine) tick() {
 	e.apply(e.shutdown.Tick(e.facts()))
 	e.apply(e.remotes.Poll(e.facts()))
 	e.apply(e.cleanups.Tick(e.facts()))
+	e.apply(e.loops.Tick(e.facts()))
 	e.apply(e.orders.Tick(e.now.Mono))
 	e.published.outdated = e.alarms.expire(e.now.Mono) || e.published.outdated
 	e.retryWrites()

@@ -7,6 +7,7 @@ import (
 	"mainstay/control"
 	"mainstay/engine/internal/cluster"
 	"mainstay/engine/internal/fencing"
+	"mainstay/engine/internal/loops"
 	"mainstay/engine/internal/message"
 	"mainstay/fence"
 	"mainstay/member"
@@ -54,6 +55,7 @@ func (e *Engine) startFencing() {
 // fenceForDC routes the scheduler's request to fence a node.
 func (e *Engine) fenceForDC(x control.Fence) {
 	f := e.facts()
+	e.apply(loops.AnnounceCause(f, x))
 	e.apply(e.fencing.RequestForDC(f, x, e.raceWith(f, x.Target)))
 }
 

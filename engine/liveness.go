@@ -78,10 +78,11 @@ func (e *Engine) livenessIn(in Input) {
 		if !in.Heard { // otherwise this node may be the one that was gone
 			e.apply(e.peers.MarkGivenUp(e.facts(), in.Node, in.For))
 		}
+		e.loops.NoteSilence(e.facts(), in.Node)
 		e.ringIn(ring.Silence{Node: in.Node})
 	case Heard:
 		e.peers.MarkReachable(in.Node)
-		e.ringIn(ring.Heard{Node: in.Node})
+		e.apply(e.loops.NoteHeard(e.facts(), in.Node))
 	case Unreachable:
 		e.apply(e.peers.MarkDaemonDown(e.facts(), in.Node))
 		e.ringIn(ring.Unreachable{Node: in.Node})

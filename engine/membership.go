@@ -26,6 +26,7 @@ func (e *Engine) install(x ring.Install) {
 	e.orders.Install()
 	e.selfFence.Install(x)
 	e.apply(e.attributes.Install(x))
+	e.loops.Install(e.facts(), x)
 	for _, fragment := range e.transport.Install(x.View.Ring) {
 		e.ringIn(fragment)
 	}
@@ -61,6 +62,7 @@ func (e *Engine) inSync(x replica.InSync) {
 	e.quorumIn(quorum.Agreed{})
 	e.recallHistory(x)
 	e.apply(e.fencing.Synced(e.facts(), x))
+	e.apply(e.loops.Synced(e.facts(), x))
 	e.apply(e.remotes.Synced(e.facts()))
 	e.apply(orders.ExpectPendingMigrations(e.facts(), e.remotes.IsConnected))
 	e.event("synced", fmt.Sprintf("%s is the DC", e.nameOf(x.Coordinator)), "coordinator", e.nameOf(x.Coordinator))

@@ -251,7 +251,7 @@ func (e *Engine) Snapshot() State {
 	s := State{
 		CIB: e.replica.Root(), View: e.view, Synced: e.replica.Synced(), Quorum: e.votes,
 		Coordinator: e.replica.Coordinator(), Control: e.control.State(), Number: e.control.Number(),
-		Suspects: e.peers.Suspects(e.view), Links: e.links.list, Alarms: slices.Concat(e.alarms.standing(), e.degraded.alarms.standing(), e.fencing.Alarms(e.facts(), e.peers.LostSince), e.selfFence.Alarms(), e.unlike()),
+		Suspects: e.peers.Suspects(e.view), Links: e.links.list, Alarms: slices.Concat(e.alarms.standing(), e.degraded.alarms.standing(), e.fencing.Alarms(e.facts(), e.peers.LostSince), e.selfFence.Alarms(), e.loops.Alarms(), e.unlike()),
 		Fencing: e.fence.History(), Transitions: e.history.kept, Leaving: e.shutdown.Requested(), Lost: e.superseded, Measured: e.measured(),
 		Features: e.replica.Features(), Capabilities: e.replica.Capabilities(), LeftCleanly: e.shutdown.Clean(),
 		Arming: e.published.reports, Power: e.fence.PowerStates(), Reserved: devicesReserved(e.facts()), Tolerance: e.StallTolerance(),

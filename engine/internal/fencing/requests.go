@@ -13,7 +13,8 @@
 //
 //   - A node is recorded as off only after a successful outcome or an operator's confirmation. The
 //     record names the membership of the request, so it does not apply to a node that has rejoined since.
-//   - A request of the DC is accepted only in the membership in which it was sent.
+//   - A request of the DC is accepted only in the membership in which it was sent, unless its target
+//     is in a crash loop.
 //   - The DC does not fence a node again while the record of a success is on its way.
 //   - The fencer sees a request only after the members have agreed on the CIB.
 //   - A daemon that sees a request against its own node succeed does not go on as a member.
@@ -34,6 +35,7 @@ import (
 	"mainstay/engine/internal/effect"
 	"mainstay/engine/internal/message"
 	"mainstay/fence"
+	"mainstay/internal/pure/fenceloop"
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/replica"
@@ -112,11 +114,18 @@ func (m *Machine) RequestForDC(f cluster.Facts, x control.Fence, race Race) effe
 	if x.Action != "on" && slices.ContainsFunc(m.unrecorded, func(s success) bool { return s.node == x.Target && !s.isOverdue(f) }) {
 		return nil
 	}
+	givenUp := x.Action != "on" && fenceloop.IsGivenUp(f.CIB, x.Target)
+	if givenUp && m.anyPending(func(e fence.Event) bool { return e.Target == x.Target && e.Action != "on" }) {
+		return nil
+	}
 	r := m.newRequest(f, x, "coordinator")
 	if x.Action == "on" {
 		m.requests[r.ID] = request{unfencing: &x}
 	}
 	r.Ring, r.Delay, r.ReportedOff = f.View.Ring, m.delay(f, x, race), race.ReportedOff
+	if givenUp { // like an operator's request, it must outlast the next restart of the daemon
+		r.Ring = member.RingID{}
+	}
 	m.sentWithoutQuorum = !f.CIBHasQuorum()
 	return effect.List{multicastRequest(r)}
 }
@@ -171,6 +180,8 @@ func (m *Machine) delay(f cluster.Facts, x control.Fence, race Race) time.Durati
 	case !isClusterNode || f.View.Has(target.ID):
 	case race.ReportedOff != nil:
 		return -1
+	case fenceloop.IsGivenUp(f.CIB, x.Target): // it must lose
+		return 0
 	case !q.TwoNode || q.PairFenceDelay <= 0 || target.ID >= f.Self || x.Delay != 0:
 	case option.PriorityFencingDelay.Get(cib.Options(f.CIB, f.Wall)) <= 0 && !m.cfg.Fencer.HasDelays():
 		return race.PairDelay

@@ -46,6 +46,7 @@ type Message struct {
 	Power      *fence.PowerReport `json:"power,omitempty"`    // with an empty Remember
 	Arming     *ArmingReport      `json:"arming,omitempty"`   // with a Head or an empty Remember
 	Receipts   []ArmingReceipt    `json:"receipts,omitempty"` // with an empty Remember
+	Cause      *FencingCause      `json:"cause,omitempty"`    // with an empty Remember
 	Cleanup    *Cleanup           `json:"clean,omitempty"`
 	Goodbye    *Goodbye           `json:"goodbye,omitempty"`
 	Farewell   *Goodbye           `json:"farewell,omitempty"` // acknowledges a Goodbye
@@ -128,6 +129,10 @@ type Ballot struct {
 	ForgetDevice bool          `json:",omitempty"`
 	Kill         bool          `json:",omitempty"`
 }
+
+// FencingCause precedes the DC's request to fence a node for the failure of a resource or, without
+// one, for the crashes of its daemon.
+type FencingCause struct{ Node, Resource string }
 
 // TransitionLoop names the actions that the DC keeps repeating. An empty Plan ends the alarm.
 type TransitionLoop struct{ Plan string }

@@ -29,6 +29,7 @@ import (
 	"mainstay/engine/internal/cluster"
 	"mainstay/engine/internal/effect"
 	"mainstay/fence"
+	"mainstay/internal/pure/fenceloop"
 	"mainstay/member"
 	"mainstay/takeover"
 )
@@ -220,7 +221,8 @@ func (t *Tracker) PlanningDelay(f cluster.Facts) (wait time.Duration) {
 		if t.peers[n.ID].isResponsive() {
 			d = f.Conf.Totem.Token
 		}
-		if d > wait && (f.IsLost(n.ID) || !f.Votes.Quorate && !f.View.Has(n.ID)) {
+		if d > wait && (f.IsLost(n.ID) || !f.Votes.Quorate && !f.View.Has(n.ID)) &&
+			!fenceloop.IsGivenUp(f.CIB, n.Name) {
 			wait = d
 		}
 	}
