@@ -163,6 +163,7 @@ func (e *Engine) changed(x replica.Changed) {
 	}
 	e.measures.recorded(e.now, x.Update.Records)
 	e.updated(x)
+	e.apply(e.loops.Updated(e.facts(), x))
 	e.apply(e.shutdown.Updated(e.facts(), x.Update))
 	e.apply(e.attributes.Updated(e.facts(), x))
 	// Updates that waited for a view's sync are applied at once: x.New may lack a later goodbye.
@@ -212,4 +213,5 @@ func (e *Engine) controlIn(in control.Input) {
 			panic(fmt.Sprintf("engine: unknown effect %T", x))
 		}
 	}
+	e.loops.NoteProgress()
 }

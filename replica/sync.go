@@ -251,7 +251,7 @@ func (r *Replica) choose() member.NodeID {
 	votes := map[member.NodeID]int{}
 	for _, m := range r.view.Members {
 		h := r.heads[m]
-		if !h.Fresh && h.Coordinator != 0 && r.view.Has(h.Coordinator) && !r.heads[h.Coordinator].Fresh {
+		if !h.Fresh && h.Coordinator != 0 && r.view.Has(h.Coordinator) && r.mayRemainDC(h.Coordinator) {
 			votes[h.Coordinator]++
 		}
 	}

@@ -33,6 +33,7 @@ func (p *Judge) unpackNodeState(e *cib.Elem) {
 	n.FeatureSet = n.Attrs["#feature-set"]
 	n.ExpectedUp = !n.Shutdown && e.Get("expected") == "member"
 	if p.Options.Fencing {
+		p.condemnIfCrashing(n)
 		n.Online = p.judgeFenced(n, e)
 	} else {
 		n.Online = p.judgeUnfenced(n, e)

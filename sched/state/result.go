@@ -28,6 +28,9 @@ func (p *Judge) unpackOp(h, last *History, fail *onFail) *History {
 			h.Want = 8
 		}
 	}
+	if p.assumeStopped(h) {
+		return last
+	}
 	expired := false
 	if h.Status != execPending {
 		expired = p.expired(h)

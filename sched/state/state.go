@@ -25,6 +25,7 @@ type Judge struct {
 	Records  Records
 
 	Failures   []*cib.Elem       // failed operations in the order met
+	Watches    []Watch           // to start or cancel
 	meanings   []meaning         // of the names in records
 	histories  []History         // the last piece of memory for histories being judged
 	judging    []*History        // the list of those of one record
@@ -44,6 +45,7 @@ func New(w *model.World, settings *setting.Reader, a *agenda.Agenda, prefs *pref
 // a remote node counts only once its connection is known to be active.
 func (p *Judge) ReadStatus() {
 	p.unpackTickets()
+	p.applyFenceLoops()
 	st := p.Root.Child("status")
 	for e := range st.Named("node_state") {
 		p.unpackNodeState(e)

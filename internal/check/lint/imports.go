@@ -25,7 +25,7 @@ func pureLayers() order {
 		{"member", "heap", "editdist", "jsonread", "promtext", "packaging", "protocol"},
 		{"cib"},
 		{"agent", "conf"},
-		{"graph", "status"},
+		{"graph", "status", "internal/pure/fenceloop"},
 		{"ops"},
 		{"reach", "internal/pure/evidence"},
 		{"ring", "group", "quorum", "qdevice", "replica", "sched", "transit", "lrm", "fence", "attr", "alert", "availability",
