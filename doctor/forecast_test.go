@@ -13,6 +13,7 @@ import (
 	"mainstay/insight"
 	"mainstay/internal/plan/dryrun"
 	"mainstay/ops"
+	"mainstay/replica"
 	"mainstay/replicacheck"
 	"mainstay/sched"
 )
@@ -132,6 +133,10 @@ func recoveryCases() []findingCase {
 
 		{"a device that may not switch", power + web + "primitive bmc stonith:fence_ipmilan params privlvl=USER pcmk_host_list=other\n", func(*cluster) {}, "fence-device-failing:bmc:privlvl", "ok"},
 		{"a failed drill", power + web, func(c *cluster) { c.failedDrill = &ops.ProcedureStep{Kind: ops.StepFence, Node: "n2"} }, "drill-failed:n2", "ok"},
+		{"a held resource", power + web, func(c *cluster) {
+			c.load(`node 2: n2 attributes fence-loop-web="banned 2 1"`)
+		}, "fence-loop:web:n2", "ok"},
+		{"a crashing daemon", power + web, (*cluster).markCrashing, "crash-loop:n2", "ok"},
 		{"records and alerts", power + web, func(c *cluster) {
 			c.describe(2, func(f *ops.NodeFacts) {
 				f.DiskProblem, f.JournalProblem, f.Alerts = "full", "lost", []ops.AlertProblem{{Alert: "mail", Detail: "missing"}}
@@ -288,4 +293,12 @@ func (c *cluster) record(history map[string]*cib.Elem, step string, call int) {
 	within := func(e *cib.Elem, kids ...*cib.Elem) *cib.Elem { return e.WithKids(kids) }
 	lrm := within(cib.New("lrm"), within(cib.New("lrm_resources"), within(cib.New("lrm_resource").With("id", "db"), entries...)))
 	c.state.CIB = c.state.CIB.Put(within(cib.New("status"), within(cib.New("node_state").With("id", "1"), lrm)))
+}
+
+func (c *cluster) markCrashing() {
+	crashes := replica.Attribute{Node: "n2", Name: "#crash-loop", Value: "with-others"}
+	root, err := replica.Applied(c.state.CIB, replica.Update{Attributes: []replica.Attribute{crashes}})
+	if c.state.CIB = root; err != nil {
+		c.t.Fatal(err)
+	}
 }
