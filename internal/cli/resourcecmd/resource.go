@@ -119,7 +119,7 @@ func (a *app) restart(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	p = intent.Outermost(p)
+	p = change.RestartScope(p)
 	if resolve.AsWritten(root).Resource(p.Elem.ID()).Disabled() {
 		return face.Failf(face.Unsafe, "cannot restart resource %q: its target-role is Stopped\n  remedy: start it with \"mainstay resource start %s\"", id, id)
 	}

@@ -6,7 +6,6 @@ import (
 
 	"mainstay/cib"
 	"mainstay/errand"
-	"mainstay/intent"
 	"mainstay/internal/face"
 	"mainstay/internal/workflow/change"
 	"mainstay/internal/workflow/settle"
@@ -16,10 +15,7 @@ import (
 // restart has the cluster stop a resource with what depends on it and start all again,
 // which it does also if this program ends; it waits until everything is up that was.
 func (o *resourceOptions) restart(ctx context.Context, w *world, p *cib.Place) error {
-	outer := p
-	if up := intent.Parent(p); up != nil && up.Elem.Name() != "group" {
-		outer = up
-	}
+	outer := change.RestartScope(p)
 	all, _ := activeOn(w, o.rsc)
 	if len(all) == 0 || o.node != "" && !slices.Contains(all, o.node) {
 		name, where := o.rsc, "anywhere"

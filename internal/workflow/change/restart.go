@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/intent"
 	"mainstay/internal/api/failure"
 	"mainstay/sched"
 	"mainstay/status"
@@ -29,4 +30,14 @@ func CheckRestart(root *cib.Elem, now time.Time, rsc string) error {
 			WithRemedy("run \"mainstay explain %s\" for details", left)
 	}
 	return nil
+}
+
+// RestartScope returns what a restart of a resource stops. A clone or bundle stands for the resource
+// that it replicates. A group's member stands for itself, also in a cloned group, because the members
+// before it do not depend on it.
+func RestartScope(p *cib.Place) *cib.Place {
+	if parent := intent.Parent(p); parent != nil && parent.Elem.Name() != "group" {
+		return parent
+	}
+	return p
 }
