@@ -31,7 +31,7 @@ echo $? >/srv/san/handler
 // primary go on when only replication has failed, but not while the peer is merely still a member.
 func TestSilentPeer(t *testing.T) {
 	t.Parallel()
-	g := &rig{Room: openIn(t, *dir+"-silent", playground.Options{Plain: true, Nodes: 2, TwoNode: true}), ctx: t.Context()}
+	g := &rig{Room: openIn(t, *dir+"-silent", playground.Options{Plain: true, Nodes: 2}), ctx: t.Context()}
 	g.load(t, `primitive power stonith:fence_playground params pcmk_delay_base="node1:60s;node2:4s"
 primitive disk ocf:heartbeat:Stateful op monitor interval=10 role=Promoted op monitor interval=11 role=Unpromoted
 clone disk-clone disk meta promotable=true

@@ -38,7 +38,7 @@ type facts struct {
 	Nodes    []factNode
 	TokenMS  int64
 	Corosync bool // does membership
-	TwoNode  bool // one of two keeps quorum; without it DRBD's handler refuses to work
+	TwoNode  bool // as "mainstay join" sets it for a pair
 }
 
 type factNode struct {
@@ -48,7 +48,7 @@ type factNode struct {
 }
 
 func factsOf(o Options) facts {
-	f := facts{TokenMS: o.Token.Milliseconds(), Corosync: o.Engine == engineCorosync, TwoNode: o.TwoNode || o.Scenario == ScenarioDRBD || o.DatabaseDisk != "" && o.Nodes == 2}
+	f := facts{TokenMS: o.Token.Milliseconds(), Corosync: o.Engine == engineCorosync, TwoNode: o.Nodes-o.Computes == 2}
 	for i := 1; i <= o.Nodes; i++ {
 		n := factNode{ID: i, Name: nodeName(i)}
 		for _, net := range Networks() {

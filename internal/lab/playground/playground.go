@@ -28,7 +28,6 @@ const (
 type Options struct {
 	Dir     string        // where its files are; "" for $MAINSTAY_PLAYGROUND or the usual place
 	Nodes   int           // 0: DefaultNodes
-	TwoNode bool          // set quorum.two_node
 	Token   time.Duration // totem.token; 0: leave it to the default
 	Binary  string        // the mainstay program for the nodes; "" is this very program
 	Payload []string      // program of each node; nil: mainstay run
