@@ -83,8 +83,11 @@ func (p *Unpacker) implyConnection(guest *model.Resource, name string) {
 	m := guest.Meta
 	port, _ := option.Lookup(option.RemotePort, m) // the default would change the parameter digest
 	e := connectionElem(name, option.RemoteAddr.Get(m), port, option.Raw(option.RemoteConnectTimeout, m), option.Raw(option.RemoteAllowMigrate, m), guest.ID)
+	if managed := p.settings.OwnMeta(guest.Elem, string(option.IsManaged)); managed != "" {
+		pair := cib.New("nvpair").With("id", name+"_meta_managed").With("name", string(option.IsManaged))
+		e = e.Put(e.Child("meta_attributes").Append(pair.With("value", managed)))
+	}
 	r := p.MakeRsc(e, nil, "")
-	r.Managed = r.Managed && true
 	r.Container = guest
 	guest.Fillers = append(guest.Fillers, r)
 	n.RemoteRsc, r.RemoteNode = r, n
