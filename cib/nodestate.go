@@ -8,8 +8,16 @@ const HistoryLost = "history-lost"
 // may be half-stopped there, so the node is fenced.
 const HistoryUnknown = "history-unknown"
 
-// LeftAt is the transient attribute of a remote node that has asked to leave, until it is
-// back: its address.
+// InMaintenance is "1" in the <node_state> of a remote or guest node that was in maintenance mode, or
+// had an unmanaged connection, in the DC's last transition.
+const InMaintenance = "node_in_maintenance"
+
+// ConnectionLost is an attribute of a remote or guest node's <node_state>: the ID of the member that
+// has lost its connection. Only the next connection empties it.
+const ConnectionLost = "connection-lost"
+
+// LeftAt is the transient attribute of a remote node that has asked to leave or was lost in
+// maintenance, until it is back: its address.
 const LeftAt = "#left-at"
 
 // Transient looks an attribute up in a <node_state>, in the set with an id or, for "", in all.

@@ -23,6 +23,10 @@ func (p *Display) nodeStatus(n *model.Node) status.Node {
 	s := status.Node{Name: n.Name, ID: n.ID, Kind: n.Kind, Online: n.Online, Pending: n.Pending, Unclean: n.Unclean, Standby: n.Standby,
 		StandbyOnFail: n.StandbyOnFail, Maintenance: n.Maintenance, Shutdown: n.Shutdown, ExpectedUp: n.ExpectedUp, IsDC: n == p.DC,
 		FeatureSet: p.featureSetOf(n), Running: len(n.Running), Health: p.healthText(n)}
+	if isReconnecting(n) {
+		s.Online = false
+		s.Unclean = s.Unclean || len(n.Running) > 0 && p.Options.Fencing && !n.Maintenance && !n.IsGuest()
+	}
 	if n.IsGuest() && n.RemoteRsc != nil && n.RemoteRsc.Container != nil {
 		s.Container = n.RemoteRsc.Container.ID
 	}
@@ -32,6 +36,16 @@ func (p *Display) nodeStatus(n *model.Node) status.Node {
 		}
 	}
 	return s
+}
+
+// isReconnecting reports whether a member is trying to reach a node that was lost, was fenced or has
+// left. Plans assume that it will succeed, but the node may have no power.
+func isReconnecting(n *model.Node) bool {
+	if n.RemoteRsc == nil || !n.RemoteRsc.StartPending {
+		return false
+	}
+	_, left := cib.Transient(n.State, "", cib.LeftAt)
+	return left || n.RemoteFenced || n.State.Get(cib.ConnectionLost) != ""
 }
 
 // healthText is the worst colour among a node's health attributes.

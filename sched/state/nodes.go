@@ -195,10 +195,11 @@ func (p *Judge) remoteAttributes(n *model.Node) {
 	p.transient(n, n.State)
 	n.Shutdown = n.Shutdown || n.AsksToLeave()
 	n.Standby = n.Standby || value.True(n.Attrs["standby"])
+	n.ToldMaintenance = value.Int(n.State.Get(cib.InMaintenance), 0) > 0
+	p.keepUnmanaged(n)
 	if value.True(n.Attrs["maintenance"]) || n.RemoteRsc != nil && !n.RemoteRsc.Managed {
 		n.Maintenance = true
 	}
-	n.ToldMaintenance = value.Int(n.State.Get("node_in_maintenance"), 0) > 0
 	if v, ok := n.Attrs["resource-discovery-enabled"]; ok && !value.True(v) && (p.Options.Fencing || n.IsGuest()) {
 		n.NoProbes = true // what is active there can be fenced
 	}

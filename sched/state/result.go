@@ -46,6 +46,7 @@ func (p *Judge) unpackOp(h, last *History, fail *onFail) *History {
 		if h.Interval > 0 {
 			restartRecurring(h)
 		}
+		keepDisconnected(h)
 		return last
 	}
 	switch h.Status {
@@ -222,7 +223,8 @@ func (h *History) telling() bool {
 // must be remembered until the node was fenced: nothing would report it again.
 func (p *Judge) waitsForFencing(h *History) bool {
 	r := h.r
-	return r.RemoteSecs > 0 && p.Options.Fencing && h.Interval > 0 && h.Task == "monitor" && r.RemoteNode != nil && !r.RemoteNode.RemoteFenced
+	isLoss := h.Interval > 0 && h.Task == "monitor" || h.Task == "asyncmon"
+	return r.RemoteSecs > 0 && p.Options.Fencing && isLoss && r.RemoteNode != nil && !r.RemoteNode.RemoteFenced
 }
 
 // clearAfterFencing: lest the connection be made anew too early, its failure is

@@ -73,7 +73,7 @@ func (p *Judge) ReadStatus() {
 	for _, judge := range p.arrivals {
 		judge()
 	}
-	p.unpackHistories(p.Options.Fencing)
+	p.unpackHistories(true)
 	for _, judge := range p.stranded {
 		judge()
 	}
@@ -81,9 +81,7 @@ func (p *Judge) ReadStatus() {
 		if !n.IsRemote() {
 			continue
 		}
-		if _, away := cib.Transient(n.State, "", cib.LeftAt); (away || n.Shutdown) && n.RemoteRsc != nil {
-			n.RemoteRsc.NextRole = model.RoleStopped
-		}
+		holdDeparted(n)
 		if !n.Unpacked {
 			remoteOnline(n)
 			resetUnknown(n)
@@ -117,7 +115,7 @@ func (p *Judge) unpackTickets() {
 
 // unpackHistories reads the histories that can be judged now, and tells whether
 // that gave new knowledge, so that another round may find more.
-func (p *Judge) unpackHistories(fenced bool) bool {
+func (p *Judge) unpackHistories(last bool) bool {
 	again := false
 	for e := range p.Root.Child("status").Named("node_state") {
 		n := p.StateNode(e)
@@ -126,7 +124,7 @@ func (p *Judge) unpackHistories(fenced bool) bool {
 		}
 		r := n.RemoteRsc
 		switch {
-		case fenced: // whatever is left
+		case last && (p.Options.Fencing || keepsResources(n)): // whatever is left
 		case n.IsGuest():
 			if r == nil || r.Role != model.RoleStarted || r.Container == nil || r.Container.Role != model.RoleStarted {
 				continue
