@@ -6,7 +6,8 @@ func Connection() Name { return Name{Class: "ocf", Provider: "pacemaker", Type: 
 
 // Operations of a connection that no plan has.
 const (
-	// Knock succeeds if a remote node that left is back at the address in the parameter "at".
+	// Knock succeeds if a remote node that left is back at the address in the parameter "at", or
+	// else at the one that a start would use.
 	Knock = "knock"
 	// Dismiss lets a remote node that asks to leave go at once. The parameter "disarm" is the
 	// fence.Arming.Disarm of that node which a quorum of the members has recorded.

@@ -476,6 +476,7 @@ func (c *Control) adopt(j *job, res *sched.Result) {
 		c.trigger = j.trigger
 		return
 	}
+	c.recordMaintenance(res.Graph)
 	if j.purpose == forStandstill {
 		c.adoptStandstill(j, res, stale)
 		return

@@ -202,7 +202,7 @@ func (c *Control) record(rec replica.Record) {
 		}
 		return
 	}
-	if r.failed() && connects(rec) {
+	if connects(rec) && (r.failed() || r.op == "stop" && r.from.UUID != c.cfg.UUID && holder(c.root, r.rsc, "") == "") {
 		c.run(transit.Lost{Node: r.rsc}) // nobody will answer what is under way there
 	}
 	mine := ordered && c.transit.Active() != nil

@@ -60,7 +60,7 @@ func findStranded(root *cib.Elem, res *sched.Result) (connections []*cib.Elem) {
 			continue
 		}
 		_, hasLeft := cib.Transient(ns, "", cib.LeftAt)
-		if hasLeft || !isUnmanaged(res.Status.Resources, node) {
+		if hasLeft || ns.Get(cib.ConnectionLost) != "" || !isUnmanaged(res.Status.Resources, node) {
 			continue
 		}
 		if maker := cib.NodeMaker(root.Path("configuration", "resources"), node); maker.ID() == node { // not a guest

@@ -39,6 +39,29 @@ func (c *Control) passed(a *graph.Action) {
 	}
 }
 
+// recordMaintenance stores which remote and guest nodes are in maintenance. The member that loses a
+// connection must know that at once, without running the scheduler.
+func (c *Control) recordMaintenance(plan *graph.Graph) {
+	var changes []graph.Maintenance
+	for _, a := range plan.Actions {
+		changes = append(changes, a.Maintenance...)
+	}
+	var states []*cib.Elem
+	for _, m := range changes {
+		value := "0"
+		if m.Enters {
+			value = "1"
+		}
+		if isRemote(c.root, m.NodeID) && cib.NodeState(c.root, m.NodeID).Get(cib.InMaintenance) != value {
+			states = append(states, cib.RemoteState(m.NodeID).With(cib.InMaintenance, value))
+		}
+	}
+	if states != nil {
+		edit := cib.Edit{Op: cib.OpModify, Scope: "status", Elem: cib.New("status").WithKids(states)}
+		c.emit(Submit{replica.Update{Wall: c.now.Wall.Unix(), Edits: replica.WireEdits([]cib.Edit{edit})}})
+	}
+}
+
 // isRemote tells whether a node is a remote or guest node.
 func isRemote(root *cib.Elem, node string) bool {
 	return cib.NodeState(root, node).Get("remote_node") == "true"

@@ -51,9 +51,9 @@ func (e *Engine) routeToMachine(x effect.Effect) bool {
 	case effect.RemoteFenced:
 		e.apply(remotes.RecordFencing(e.facts(), x.Node))
 	case effect.ConnectionLost:
-		e.apply(e.remotes.Lost(e.facts(), x.Node, x.Reason))
+		e.apply(e.remotes.Lost(e.facts(), x.Node, "", x.Reason))
 	case effect.ReadmitRemote:
-		e.apply(remotes.Readmit(e.facts(), x.Node))
+		e.apply(e.remotes.PollConfigured(e.facts(), x.Node))
 	case effect.CheckManaged:
 		e.checkManaged(x.Node)
 	default:

@@ -44,6 +44,7 @@ type (
 	RemoteDown struct {
 		Node, Reason string
 		Moved        bool
+		Addr         string // where the node may return
 	}
 )
 
@@ -107,7 +108,7 @@ func (e *Engine) remoteIn(in Input) {
 		if in.Moved {
 			e.apply(e.remotes.TakenOver(f, in.Node))
 		} else {
-			e.apply(e.remotes.Lost(f, in.Node, in.Reason))
+			e.apply(e.remotes.Lost(f, in.Node, in.Addr, in.Reason))
 		}
 	}
 }

@@ -178,6 +178,7 @@ func (e *Engine) changed(x replica.Changed) {
 	for _, r := range x.Update.Erasures {
 		if slices.Contains(r.Ops, r.Rsc+"_last_failure_0") && (r.Node == e.name || e.facts().RemoteState(r.Node) != nil) {
 			e.execute(r.Node, lrm.Cleared{Rsc: r.Rsc})
+			e.apply(e.remotes.FailureCleared(e.facts(), r.Node, r.Rsc))
 		}
 	}
 }

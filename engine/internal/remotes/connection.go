@@ -16,6 +16,8 @@
 //     start that is on its way to the node, nor a record that the node has lost with its journal.
 //   - A remote node that was connected is listed in the configuration, so it is fenced even after a
 //     restart of the whole cluster. Guests are not listed.
+//   - A lost connection is on record as failed or stopped, whatever is cleaned up or expires.
+//   - Neither the loss nor the deletion of a connection erases what may be active on a remote node.
 //   - A restart of this daemon does not make a guest count as lost, if it answers within reconnectTimeout.
 package remotes
 
@@ -49,6 +51,7 @@ type Machine struct {
 	listing  listing
 	polls    polls
 	handover handover
+	retryAt  time.Duration // when the suspended connections are polled; 0: there are none
 
 	calls   map[uint64]call // this machine's own operations on connections, by tag
 	lastTag uint64
@@ -60,6 +63,9 @@ type connection struct {
 	starting     bool        // of a remote node
 	startOfGuest *agent.Call // in progress
 	checking     bool        // an effect.CheckManaged is outstanding
+	start        *agent.Call // the operation that made it
+	dismissed    bool        // the node may exit without being drained
+	loss         lossPhase
 }
 
 // report is an Up, or the result of an operation.
@@ -82,6 +88,7 @@ const (
 	polling
 	dismissing
 	disconnecting
+	resuming
 )
 
 // New returns a Machine without connections.
@@ -137,15 +144,9 @@ func (m *Machine) Synced(f cluster.Facts) (out effect.List) {
 	return out
 }
 
-// Lost fails the resource of a connection.
-func (m *Machine) Lost(f cluster.Facts, node, reason string) effect.List {
-	m.update(node, func(c *connection) { c.up = false })
-	return effect.List{effect.Executor{In: lrm.Fail{Rsc: node, Reason: reason, Wall: f.Unix()}}}
-}
-
 // TakenOver forgets a connection that another member has made meanwhile.
 func (m *Machine) TakenOver(f cluster.Facts, node string) effect.List {
-	m.update(node, func(c *connection) { c.up = false })
+	m.update(node, func(c *connection) { c.up, c.loss = false, notLost })
 	return effect.List{effect.Executor{In: lrm.Forget{Rsc: node, Wall: f.Unix()}}}
 }
 
@@ -154,14 +155,23 @@ func (m *Machine) OperationBegins(op agent.Call) effect.List {
 	if op.Name != agent.Connection() {
 		return nil
 	}
-	switch starts := op.Op == "start" || op.Op == "migrate_from"; {
-	case starts && op.Param("CRM_meta_container") != "":
+	switch op.Op {
+	case "start", "migrate_from":
 		start := op
-		m.update(op.Rsc, func(c *connection) { c.startOfGuest = &start })
-	case starts:
-		m.update(op.Rsc, func(c *connection) { c.starting = true })
-	case op.Op == "stop":
-		m.update(op.Rsc, func(c *connection) { c.up = false })
+		m.update(op.Rsc, func(c *connection) {
+			c.start, c.dismissed, c.loss = &start, false, notLost
+			if c.starting = containerOf(start) == ""; !c.starting {
+				c.startOfGuest = &start
+			}
+		})
+	case "stop":
+		m.update(op.Rsc, func(c *connection) {
+			if c.up, c.dismissed = false, false; c.loss == stopping {
+				c.loss = suspended
+			} else {
+				c.start, c.loss = nil, notLost
+			}
+		})
 		return m.guests.replace(op.Rsc)
 	}
 	return nil
@@ -196,7 +206,9 @@ func (m *Machine) Done(f cluster.Facts, tag uint64, result agent.Result) effect.
 	delete(m.calls, tag)
 	switch ok := result.RC == agent.OK; {
 	case c.purpose == reconnecting && !ok:
-		return m.Lost(f, c.node, result.Reason)
+		return m.Lost(f, c.node, "", result.Reason)
+	case c.purpose == resuming && ok && m.connections[c.node].loss == suspended:
+		return m.checkManaged(c.node)
 	case c.purpose == polling && ok:
 		return Readmit(f, c.node)
 	}
@@ -205,8 +217,5 @@ func (m *Machine) Done(f cluster.Facts, tag uint64, result agent.Result) effect.
 
 // Wake is when the engine must take its next step, or 0.
 func (m *Machine) Wake() time.Duration {
-	if m.polls.due == 0 || m.listing.deadline == 0 {
-		return max(m.polls.due, m.listing.deadline)
-	}
-	return min(m.polls.due, m.listing.deadline)
+	return earliest(m.polls.due, m.listing.deadline, m.retryAt)
 }

@@ -8,6 +8,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/cib/resolve"
 	"mainstay/engine/internal/cluster"
 	"mainstay/engine/internal/effect"
 	"mainstay/replica"
@@ -32,11 +33,18 @@ func (m *Machine) Leaves(f cluster.Facts, node, addr string) effect.List {
 	case !draining:
 		return effect.List{effect.Submit{Update: replica.Update{Attributes: []replica.Attribute{
 			{Node: node, Name: "shutdown", Value: strconv.FormatInt(f.Unix(), 10)}, {Node: node, Name: cib.LeftAt, Value: addr}}}}}
-	case !m.connections[node].checking: // the scheduler does not stop an unmanaged connection
-		m.update(node, func(c *connection) { c.checking = true })
-		return effect.List{effect.CheckManaged{Node: node}}
+	default: // the scheduler does not stop an unmanaged connection
+		return m.checkManaged(node)
 	}
 	return nil
+}
+
+func (m *Machine) checkManaged(node string) effect.List {
+	if m.connections[node].checking {
+		return nil
+	}
+	m.update(node, func(c *connection) { c.checking = true })
+	return effect.List{effect.CheckManaged{Node: node}}
 }
 
 // IsUnmanaged answers an effect.CheckManaged. It runs a part of the scheduler, so it may take long.
@@ -45,16 +53,23 @@ func IsUnmanaged(in sched.Input, node string) bool {
 	matches = func(r *status.Resource) bool {
 		return r.ID == node && !r.Managed || slices.ContainsFunc(r.Children, matches)
 	}
-	return slices.ContainsFunc(sched.Unpack(in).Resources, matches)
+	c := sched.Unpack(in)
+	return slices.ContainsFunc(c.Resources, matches) || slices.ContainsFunc(c.Connections, matches)
 }
 
-// ManagedChecked takes that answer, which holds for the CIB asOf, and lets an unmanaged node go.
+// ManagedChecked takes that answer, which holds for the CIB asOf, and lets an unmanaged node go or return.
 // disarm is the recorded request of that node to disarm its watchdog, or 0.
 func (m *Machine) ManagedChecked(f cluster.Facts, node string, asOf *cib.Elem, unmanaged bool, disarm uint64) effect.List {
 	m.update(node, func(c *connection) { c.checking = false })
-	if !unmanaged || !m.IsConnected(node) || !f.HasConfigurationOf(asOf) {
+	switch {
+	case !f.HasConfigurationOf(asOf):
+		return nil
+	case m.connections[node].loss == suspended:
+		return m.resume(f, node, unmanaged)
+	case !unmanaged || !m.IsConnected(node):
 		return nil
 	}
+	m.update(node, func(c *connection) { c.dismissed = true })
 	params := []cib.Attr{{Name: "disarm", Value: strconv.FormatUint(disarm, 10)}}
 	return effect.List{m.run(agent.Call{Name: agent.Connection(), Rsc: node, Op: agent.Dismiss, Params: params}, dismissing)}
 }
@@ -79,8 +94,12 @@ func (m *Machine) Updated(f cluster.Facts, u *replica.Update) {
 	}
 }
 
-// Poll looks for the nodes that have left, if that is due.
-func (m *Machine) Poll(f cluster.Facts) (out effect.List) {
+// Poll looks for the nodes that have left or were lost in maintenance, if that is due.
+func (m *Machine) Poll(f cluster.Facts) effect.List {
+	return append(m.pollDeparted(f), m.pollSuspended(f)...)
+}
+
+func (m *Machine) pollDeparted(f cluster.Facts) (out effect.List) {
 	if m.polls.due == 0 || f.Now < m.polls.due {
 		return nil
 	}
@@ -94,6 +113,20 @@ func (m *Machine) Poll(f cluster.Facts) (out effect.List) {
 		}
 	}
 	return out
+}
+
+// PollConfigured looks once for a node that has left at its configured address, which may have changed.
+// A start of the connection would get the node fenced if it is still down.
+func (m *Machine) PollConfigured(f cluster.Facts, node string) effect.List {
+	if _, left := f.Attribute(node, cib.LeftAt); !left {
+		return nil
+	}
+	probe := agent.Call{Name: agent.Connection(), Rsc: node, Op: agent.Knock}
+	params := resolve.New(f.CIB, f.Wall).Resource(node).Params(map[string]string{"#uname": f.Name})
+	for _, name := range slices.Sorted(maps.Keys(params)) {
+		probe.Params = append(probe.Params, cib.Attr{Name: name, Value: params[name]})
+	}
+	return effect.List{m.run(probe, polling)}
 }
 
 // Readmit has the connection to a node started again, if that node has left.

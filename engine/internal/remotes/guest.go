@@ -42,7 +42,8 @@ func (m *Machine) Inherit(previous []Guest) *cib.Elem {
 		}
 		resources = resources.Append(record)
 		m.guests.connected = append(m.guests.connected, g)
-		m.update(g.Start.Rsc, func(c *connection) { c.up = true }) // operations wait for the connection
+		// Operations wait for the connection.
+		m.update(g.Start.Rsc, func(c *connection) { c.up, c.start = true, &g.Start })
 	}
 	return cib.New("lrm").Append(resources)
 }

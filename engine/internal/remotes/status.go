@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"mainstay/cib"
+	"mainstay/cib/option"
 	"mainstay/control"
 	"mainstay/engine/internal/cluster"
 	"mainstay/engine/internal/effect"
@@ -46,6 +47,12 @@ func (m *Machine) recordHistory(f cluster.Facts, in Up, isNew bool) (out effect.
 		With("expected", "member").With("node_fenced", "0").Append(replica.KeepLocks(history, recorded))
 	if state = markHistoryLost(state, old, in.Journal); attributes != nil {
 		state = state.Append(attributes)
+	}
+	if old.Get(cib.ConnectionLost) != "" {
+		state = state.With(cib.ConnectionLost, "")
+	}
+	if start := m.connections[in.Node].start; isNew && start != nil && start.Op == "start" {
+		out.Add(Readmit(f, in.Node)...) // it is back before the DC's next poll, and must not be drained
 	}
 	out.Add(effect.FlushResults{}) // the node's earlier results must not overwrite this history
 	if !isSameState(old, state) {
@@ -134,8 +141,12 @@ func replaceState(old, next *cib.Elem) effect.Effect {
 		edits = append(edits, cib.Edit{Op: cib.OpDelete, XPath: path + attributes})
 	}
 	next = next.Drop(func(k *cib.Elem) bool { return k.Name() == attributes })
+	return submitEdits(append(edits, modifyState(next)))
+}
+
+func modifyState(state *cib.Elem) cib.Edit {
 	// Without the enclosing section, the edit would search every history for the element.
-	return submitEdits(append(edits, cib.Edit{Op: cib.OpModify, Scope: "status", Elem: cib.New("status").Append(next)}))
+	return cib.Edit{Op: cib.OpModify, Scope: "status", Elem: cib.New("status").Append(state)}
 }
 
 func submitEdits(edits []cib.Edit) effect.Effect {
@@ -149,17 +160,36 @@ func RecordFencing(f cluster.Facts, node string) effect.List {
 	if old == nil && f.CIB.Path("configuration", "nodes").ChildID("node", node).Get("type") != "remote" {
 		return nil
 	}
+	if isDeleted(f, node) {
+		return remove(f, node)
+	}
 	return effect.List{replaceState(old, cib.RemoteState(node).With("node_fenced", strconv.FormatInt(f.Unix(), 10)))}
 }
 
 // RemoveIfDeleted removes a node from the CIB if the resource that defined it no longer exists.
+// A remote node on which resources may be active stays until it has been fenced.
 func RemoveIfDeleted(f cluster.Facts, node string) effect.List {
-	config := f.CIB.Child("configuration")
-	if f.RemoteState(node) == nil || cib.NodeMaker(config.Child("resources"), node) != nil {
+	if !isDeleted(f, node) {
 		return nil
 	}
+	mayBeActive := slices.ContainsFunc(f.RemoteState(node).Path("lrm", "lrm_resources").Kids(), replica.Holds)
+	if mayBeActive && isListed(f, node) && option.FencingEnabled.Get(cib.Options(f.CIB, f.Wall)) {
+		return nil
+	}
+	return remove(f, node)
+}
+
+func isDeleted(f cluster.Facts, node string) bool {
+	return f.RemoteState(node) != nil && cib.NodeMaker(f.CIB.Path("configuration", "resources"), node) == nil
+}
+
+func isListed(f cluster.Facts, node string) bool {
+	return f.CIB.Path("configuration", "nodes").ChildID("node", node) != nil
+}
+
+func remove(f cluster.Facts, node string) effect.List {
 	edits := []cib.Edit{{Op: cib.OpDelete, Scope: "status", Elem: cib.New("node_state", cib.Attr{Name: "id", Value: node})}}
-	if config.Child("nodes").ChildID("node", node) != nil {
+	if isListed(f, node) {
 		edits = append(edits, cib.Edit{Op: cib.OpDelete, Scope: "nodes", Elem: cib.New("node", cib.Attr{Name: "id", Value: node})})
 	}
 	return effect.List{submitEdits(edits)}

@@ -58,6 +58,7 @@ type (
 	Down struct {
 		Node, Reason string
 		Moved        bool
+		Addr         string // where the node may return
 	}
 )
 
@@ -90,7 +91,6 @@ type link struct {
 	untold     error    // why it was lost meanwhile
 	answering  atomic.Bool
 	tolerance  atomic.Int64 // a time.Duration
-	dismissed  atomic.Bool  // since its link was made
 	keys       string       // names those that it has
 
 	present   context.Context // ends with the latest link; nil before the first
@@ -181,16 +181,11 @@ func (x *link) serves(c agent.Call, term uint64) bool {
 
 func (x *link) dismiss(c agent.Call) {
 	disarm, _ := strconv.ParseUint(c.Param("disarm"), 10, 64) // 0 confirms nothing
-	x.dismissed.Store(true)
 	x.session.say(order{Dismiss: true, Disarm: &disarm})
 }
 
-// redial is for how long the link that has just broken is tried again. A node that left in
-// maintenance has a day: as a lost one it would be fenced when maintenance ends.
+// redial is for how long the link that has just broken is tried again.
 func (x *link) redial() time.Duration {
-	if x.dismissed.Swap(false) {
-		return 24 * time.Hour
-	}
 	return LossTimeout(time.Duration(x.tolerance.Load())) - silence
 }
 
@@ -207,8 +202,8 @@ func (l *Links) knock(x *link, tag uint64) {
 
 // address is where a connection's parameters say that the remote node is.
 func address(c agent.Call) string {
-	if c.Op == agent.Knock {
-		return c.Param("at")
+	if at := c.Param("at"); c.Op == agent.Knock && at != "" {
+		return at
 	}
 	server, port := c.Param("server"), c.Param("port")
 	if server == "" {
@@ -311,7 +306,7 @@ func (x *link) failed(tag uint64, err error, tell func(any)) {
 		tell(Ended{tag, res})
 	}
 	if tag == 0 || moved {
-		tell(Down{x.node, fmt.Sprintf("lost the connection to remote node %s: %v", x.node, err), moved})
+		tell(Down{x.node, fmt.Sprintf("lost the connection to remote node %s: %v", x.node, err), moved, x.addr})
 	}
 }
 
