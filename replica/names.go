@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"mainstay/cib"
+	"mainstay/internal/pure/evidence"
 	"mainstay/member"
 )
 
@@ -70,7 +71,8 @@ func (r *Replica) ours(root *cib.Elem, config bool) *cib.Elem {
 }
 
 // ownRemotes keeps the entries of remote nodes that still have their resource. After all
-// members were off, only the entry says that services may run there.
+// members were off, only the entry says that services may run there. It also keeps those of
+// nodes with active resources, whose history the scheduler would ignore otherwise.
 func (r *Replica) ownRemotes(root *cib.Elem) *cib.Elem {
 	conf := root.Child("configuration")
 	before, nodes := r.root.Path("configuration", "nodes"), conf.Child("nodes")
@@ -82,7 +84,11 @@ func (r *Replica) ownRemotes(root *cib.Elem) *cib.Elem {
 		named[n.ID()], named[n.Get("uname")] = true, true
 	}
 	for n := range before.Named("node") {
-		if n.Get("type") == "remote" && !named[n.ID()] && cib.NodeMaker(conf.Child("resources"), n.ID()).Get("type") == "remote" {
+		if n.Get("type") != "remote" || named[n.ID()] {
+			continue
+		}
+		mayBeActive := r.caps.RemoteLosses && len(evidence.Active(cib.NodeState(root, n.ID()))) > 0
+		if mayBeActive || cib.NodeMaker(conf.Child("resources"), n.ID()).Get("type") == "remote" {
 			nodes = nodes.Append(n.WithKids(nil))
 		}
 	}

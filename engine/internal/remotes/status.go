@@ -10,6 +10,7 @@ import (
 	"mainstay/control"
 	"mainstay/engine/internal/cluster"
 	"mainstay/engine/internal/effect"
+	"mainstay/internal/pure/evidence"
 	"mainstay/journal"
 	"mainstay/lrm"
 	"mainstay/replica"
@@ -172,7 +173,7 @@ func RemoveIfDeleted(f cluster.Facts, node string) effect.List {
 	if !isDeleted(f, node) {
 		return nil
 	}
-	mayBeActive := slices.ContainsFunc(f.RemoteState(node).Path("lrm", "lrm_resources").Kids(), replica.Holds)
+	mayBeActive := len(evidence.Active(f.RemoteState(node))) > 0
 	if mayBeActive && isListed(f, node) && option.FencingEnabled.Get(cib.Options(f.CIB, f.Wall)) {
 		return nil
 	}

@@ -41,7 +41,8 @@ func remoteStateCases() []stateCase {
 		{"maintenance-mode", "power-off begin: offline nowhere; end: offline member fenced"},
 		{"maintenance-mode", "begin end wait cut: offline member fenced"},
 		{"maintenance-mode old-dc", "begin stop power-off: offline nowhere; end: offline member fenced"},
-		{"maintenance-mode old-dc", "begin kill: offline far; cleanup: offline far; return: online far; end: online far"},
+		{"maintenance-mode old-dc",
+			"begin kill: offline far; cleanup: offline far; return: online far; end: online far"},
 		{"maintenance-mode old-dc", "begin stop: offline far; return: online far; end: online far"},
 		{"maintenance-mode", "begin cut: offline far; delete: offline far; end: removed member fenced"},
 
@@ -52,7 +53,7 @@ func remoteStateCases() []stateCase {
 		{"reconnect-interval empty", "break-fencing cut: unclean member; repair-fencing: offline member fenced"},
 		{anyExpiry + "maintenance-mode", "break-fencing begin cut: offline far; end: unclean far; " +
 			"repair-fencing: offline member fenced"},
-		{anyExpiry, "break-fencing cut: unclean far; delete: unclean far; cleanup|wait: unclean far; " +
+		{anyExpiry, "break-fencing cut: unclean far; delete delete-entry|wait: unclean far; cleanup: unclean far; " +
 			"repair-fencing|confirm: removed member fenced"},
 
 		// Otherwise
@@ -67,7 +68,8 @@ func remoteStateCases() []stateCase {
 			"begin kill: offline far; cleanup|refresh: offline far; end: online far fenced"},
 		{"guest maintenance-mode|unmanaged|holder-maintenance",
 			"begin stop|kill: offline far; return: online far; end: online far"},
-		{"guest maintenance-mode", "begin crash-vm: offline nowhere; cleanup|wait: offline nowhere; end: online far fenced"},
+		{"guest maintenance-mode",
+			"begin crash-vm: offline nowhere; cleanup|wait: offline nowhere; end: online far fenced"},
 		{"guest", "break-fencing kill: online far fenced"},
 	}
 }
@@ -228,6 +230,8 @@ func (r *stateRig) perform(action string) {
 	case "delete":
 		r.submit(edit(cib.OpDelete, "constraints", `<rsc_location id="b"/>`),
 			edit(cib.OpDelete, "resources", `<primitive id="far"/>`))
+	case "delete-entry":
+		r.submit(edit(cib.OpDelete, "nodes", `<node id="far"/>`))
 	default:
 		r.t.Fatalf("unknown action %q", action)
 	}
