@@ -4,7 +4,7 @@ package cib
 // operation journal in this boot, so that it is probed even where probes are turned off.
 const HistoryLost = "history-lost"
 
-// HistoryUnknown is set beside HistoryLost if the CIB had no record of the node either. Anything
+// HistoryUnknown is set beside HistoryLost if the CIB had no complete record of the node. Anything
 // may be half-stopped there, so the node is fenced.
 const HistoryUnknown = "history-unknown"
 

@@ -50,7 +50,7 @@ func (e *Engine) install(x ring.Install) {
 
 	// Last, send the head. Its history must not show the operations that were just voided.
 	e.replicaIn(replica.Install{View: x.View, Quorate: e.votes.Quorate, Rival: e.cfg.Conf.Quorum.TwoNode, Parted: len(x.Left) > 0,
-		Partial: !e.quorum.Exclusive(x.View.Members), LRM: e.lrm.History(),
+		Partial: !e.quorum.Exclusive(x.View.Members), LRM: e.lrm.History(), Starting: e.orders.Unreported.Nodes(),
 		AsksHistory: e.journal.State().AsksPeers(), HistoryLost: e.journal.State().NeedsProbes()})
 }
 
@@ -61,6 +61,7 @@ func (e *Engine) inSync(x replica.InSync) {
 	e.updateDegraded(nil)
 	e.quorumIn(quorum.Agreed{})
 	e.recallHistory(x)
+	e.orders.Unreported.Synced(e.facts())
 	e.apply(e.fencing.Synced(e.facts(), x))
 	e.apply(e.loops.Synced(e.facts(), x))
 	e.apply(e.remotes.Synced(e.facts()))

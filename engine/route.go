@@ -163,6 +163,7 @@ func (e *Engine) changed(x replica.Changed) {
 	}
 	e.measures.recorded(e.now, x.Update.Records)
 	e.updated(x)
+	e.orders.Unreported.Updated(x.Update)
 	e.apply(e.loops.Updated(e.facts(), x))
 	e.apply(e.shutdown.Updated(e.facts(), x.Update))
 	e.apply(e.attributes.Updated(e.facts(), x))

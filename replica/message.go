@@ -27,6 +27,7 @@ type Head struct {
 	LRMHash     string        `json:",omitempty"` // its digest, so that who holds the same need not read it
 	AsksHistory bool          `json:",omitempty"` // LRM may be incomplete, and is merged with the CIB's record
 	HistoryLost bool          `json:",omitempty"` // the sender must be probed for all resources
+	Starting    []string      `json:",omitempty"` // nodes that were sent a start, and have not reported it
 	Lineage     string        `json:",omitempty"` // of the sender's configuration
 	Seen        []Seen        `json:",omitempty"` // what the sender knows of other nodes, sorted by node
 	Vouched     uint64        `json:",omitempty"` // sequence of the last ring with quorum whose status the sender holds

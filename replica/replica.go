@@ -187,6 +187,7 @@ type (
 		LRM     *cib.Elem
 		// AsksHistory and HistoryLost are as in Head.
 		AsksHistory, HistoryLost bool
+		Starting                 []string // as in Head
 	}
 	// HeadFrom is a member's head.
 	HeadFrom struct {

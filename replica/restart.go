@@ -1,6 +1,11 @@
 package replica
 
-import "mainstay/cib"
+import (
+	"slices"
+
+	"mainstay/cib"
+	"mainstay/member"
+)
 
 // A restarted daemon has an empty status section, although its resources still run. If it forms a
 // membership alone before it finds its peers, it must not present that emptiness as the truth:
@@ -70,8 +75,14 @@ func (r *Replica) completeHistory(ns, recorded *cib.Elem, down bool, h *Head) *c
 		return ns.Without(cib.HistoryLost).Without(cib.HistoryUnknown)
 	case down:
 		ns = ns.Without(cib.HistoryUnknown)
-	case h.AsksHistory && recorded == nil:
+	case h.AsksHistory && (recorded == nil || r.hasUnreportedStart(h.Name)):
 		ns = set(ns, cib.HistoryUnknown, "1")
 	}
 	return set(ns, cib.HistoryLost, "1")
+}
+
+// hasUnreportedStart reports whether any member knows of a start that the record of a node lacks.
+func (r *Replica) hasUnreportedStart(node string) bool {
+	knows := func(m member.NodeID) bool { return slices.Contains(r.heads[m].Starting, node) }
+	return r.caps.KeptHistory && slices.ContainsFunc(r.view.Members, knows)
 }

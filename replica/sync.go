@@ -41,7 +41,7 @@ func (r *Replica) install(now time.Duration, in Install) []Effect {
 		Fresh: r.fresh, Settled: r.settled, Joined: r.joined, SameBoot: r.cfg.SameBoot, Quorate: in.Quorate, Features: r.cfg.Features,
 		Lineage: r.lineage.String(), Software: r.cfg.Version, AsksHistory: in.AsksHistory, HistoryLost: in.HistoryLost,
 	}
-	h.Seen = r.tellSeen()
+	h.Seen, h.Starting = r.tellSeen(), in.Starting
 	if r.vouched != 0 {
 		h.Vouched, h.Tickets = r.vouched, tickets(r.root)
 	}

@@ -77,7 +77,7 @@ var dreads = [dangers]dread{
 	DangerStranded:      {"resources are active but connection is unrecoverable", "resources are running there, and the connection to the node is lost", "check the network connection to the node, and its daemon"},
 	DangerStrandedState: {"resources are in unknown state and connection is unrecoverable", "resources may be running there, and the connection to the node is lost", "check the network connection to the node, and its daemon"},
 	DangerStuck:         {"resource actions are unrunnable", "resources must be stopped there, but the node is unreachable", "check whether the node is up"},
-	DangerHistoryUnknown: {"its operation history is unknown", "it lost its operation journal, and no other node has a record of what ran there",
+	DangerHistoryUnknown: {"its operation history is unknown", "it lost its operation journal, and no other node has a complete record of what ran there",
 		"check that its run directory has free space, and that nothing deletes the files there"},
 	DangerCrashLoop: {"its daemon keeps crashing", "its daemon kept crashing before it finished its operations",
 		"check the daemon's log on that node"},

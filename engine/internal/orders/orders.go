@@ -37,6 +37,8 @@ import (
 
 // Dispatcher sends the orders of this node as the DC, and handles the delivered ones.
 type Dispatcher struct {
+	Unreported Unreported
+
 	pacer       pacer
 	actionLimit int // node-action-limit
 }
@@ -85,6 +87,9 @@ func agentOf(a *graph.Action) agent.Name {
 func (d *Dispatcher) Delivered(f cluster.Facts, from member.NodeID, o message.Order, local Local) (out effect.List) {
 	a := &o.Action
 	valid := o.Ring == f.View.Ring && from == f.DC
+	if valid {
+		d.Unreported.add(o)
+	}
 	if valid && activatesElsewhere(a) {
 		out, valid = record(f, o, local.IsConnected), !local.Ending
 	}

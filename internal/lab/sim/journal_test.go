@@ -210,3 +210,17 @@ func TestSimRemoteFailureOutlastsABlackout(t *testing.T) {
 	}
 	wantOutcome(t, c, "far", 0)
 }
+
+// The pending record of the start is lost with the daemon, and a probe would not see its effects.
+func TestJournalIsLostBeforeStartIsReported(t *testing.T) {
+	c := volumeCluster(t, "n2", "fence", 0)
+	c.retune(Wish{By: "n1", Resource: retunedResource, Value: "second"})
+	c.Run(c.Now + time.Second)
+	c.Inject(Fault{Kind: DaemonMid, Node: "n2", Op: "agent", Times: 1})
+	if !c.RunWhile(func() bool { return c.Machine("n2").daemon != nil }, c.Now+time.Minute) {
+		t.Fatal("the daemon has started no agent")
+	}
+	c.Edit("n1", func(error) {}, edit(cib.OpModify, "constraints", `<rsc_location id="home" node="n3"/>`))
+	restartDaemon(c, "n2", JournalLost)
+	wantOutcome(t, c, "n3", 1)
+}
