@@ -103,7 +103,7 @@ func lastActionID(g *graph.Graph) (last int) {
 // state. The scheduler disregards a failure once it has expired, and would take the node for empty.
 func reduceLeftBehind(root *cib.Elem) (erasures []replica.Erasure) {
 	for state := range root.Child("status").Named("node_state") {
-		if !evidence.IsDown(state) {
+		if !evidence.HasDeparted(root, state) {
 			continue
 		}
 		for _, id := range evidence.Active(state) {

@@ -58,7 +58,7 @@ func (o nodeOptions) run(ctx context.Context) error {
 			o.note("%s", dangerousText)
 			return face.Silent(face.Usage)
 		}
-		return o.env.Client().Tell(ctx, ops.RemoveNode{Node: o.remove, ConfirmOff: true})
+		return o.env.Client().Tell(ctx, ops.RemoveNode{Node: o.remove})
 	}
 	s, err := o.env.Client().Node(ctx)
 	if err != nil {

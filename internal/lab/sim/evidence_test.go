@@ -211,3 +211,19 @@ func TestLeavingNodeKeepsResourcesRestartedByHand(t *testing.T) {
 	s.wait(time.Minute)
 	s.wantBoots("n2", 2)
 }
+
+func TestExpiryKeepsRecordOfAbsentRemoteNode(t *testing.T) {
+	f := newFarm(t)
+	f.Edit("n1", func(error) {},
+		edit(cib.OpModify, "resources",
+			`<primitive id="app">`+pairs("meta_attributes", "app-m", "failure-timeout", "60s")+`</primitive>`),
+		edit(cib.OpModify, "nodes",
+			`<node id="far1">`+pairs("instance_attributes", "far1-a", "maintenance", "true")+`</node>`))
+	f.wait(5 * time.Second)
+	f.Inject(Fault{Kind: OpFails, Resource: "app", Op: "monitor", Node: "far1", Times: 1})
+	f.Ask("n1", ops.Refresh{Resource: "app"}, func(engine.Reply) {})
+	f.wait(5 * time.Second)
+	f.Inject(Fault{Kind: DaemonKill, Node: "far1"})
+	f.wait(5 * time.Minute)
+	f.wantAt("far1")
+}

@@ -11,6 +11,7 @@ import (
 	"mainstay/intent"
 	"mainstay/internal/adapter/setup"
 	"mainstay/internal/node"
+	"mainstay/internal/pure/evidence"
 	"mainstay/ops"
 )
 
@@ -82,6 +83,9 @@ func (c *Cluster) removeNode(ctx context.Context, user string, r ops.RemoveNode)
 	if inForce && state.View.Has(n.ID) {
 		return &ops.Problem{Kind: ops.Invalid, Msg: fmt.Sprintf("cannot remove node %s while it is online: stop its daemon first", name),
 			Remedy: fmt.Sprintf("on %s, run \"systemctl disable --now mainstay\", which moves its resources to other nodes; then repeat this command", name)}
+	}
+	if evidence.IsInUse(state.CIB, name) {
+		return refuseIfConfigured(state.CIB, name)
 	}
 	confirm := func() error {
 		_, err := c.ask(ctx, node.Call{User: user, Body: ops.ConfirmOff{Node: name}})

@@ -65,3 +65,13 @@ func admitRemoval(ctx context.Context, r ops.RemoveNode, state func() *engine.St
 	}
 	return nil
 }
+
+// refuseIfConfigured answers the removal of a remote node that runs resources. pcs requests it right
+// after deleting the connection; the cluster then removes the node by itself, once it is drained.
+func refuseIfConfigured(root *cib.Elem, node string) error {
+	if cib.NodeMaker(root.Path("configuration", "resources"), node) == nil {
+		return nil
+	}
+	return &ops.Problem{Kind: ops.Invalid, Msg: "cannot remove node " + node + " while it is connected",
+		Remedy: "delete its connection from the configuration, which moves its resources and removes the node"}
+}

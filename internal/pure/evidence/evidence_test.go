@@ -132,3 +132,18 @@ func TestInherit(t *testing.T) {
 		}
 	}
 }
+
+func TestRemoteNodeNeedsEstablishedConnection(t *testing.T) {
+	for records, wantAbsent := range map[string]bool{
+		"last_0 start 0 1 0 0":                                  false,
+		"last_0 start 0 -1 -1 193":                              true,
+		"last_0 start 0 1 0 0, last_failure_0 asyncmon 0 2 0 1": true,
+	} {
+		connection := history(records).With("id", "far").AppendXML(nil, false)
+		root := cluster(t, "", disconnected+`<node_state id="2" in_ccm="true"><lrm><lrm_resources>`+
+			string(connection)+`</lrm_resources></lrm></node_state>`)
+		if err := CheckRemoval(root, "far"); (err != nil) != wantAbsent || IsInUse(root, "far") == wantAbsent {
+			t.Errorf("%s: in use: %t; %v", records, IsInUse(root, "far"), err)
+		}
+	}
+}

@@ -13,6 +13,7 @@
 package evidence
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strconv"
@@ -102,8 +103,12 @@ func Reduce(history *cib.Elem) *cib.Elem {
 	if len(history.Kids()) == 1 && StateOf(history) != Verified {
 		return history
 	}
-	latest := slices.MaxFunc(current.Kids(), func(a, b *cib.Elem) int { return rank(a) - rank(b) })
-	return history.WithKids([]*cib.Elem{Summarize(history.ID(), latest)})
+	return history.WithKids([]*cib.Elem{Summarize(history.ID(), findLatest(current))})
+}
+
+// findLatest returns the most recent record of a history that is not empty.
+func findLatest(history *cib.Elem) *cib.Elem {
+	return slices.MaxFunc(history.Kids(), func(a, b *cib.Elem) int { return cmp.Compare(rank(a), rank(b)) })
 }
 
 // withoutCopiedFailure drops the record of the last failure if the same call has a record of its own.

@@ -11,8 +11,14 @@ import (
 func IsAbsent(root, state *cib.Elem) bool { return isAbsent(listHosts(root), state) }
 
 func isAbsent(hosts []*cib.Elem, state *cib.Elem) bool {
-	isConnected := func(host *cib.Elem) bool { return MayBeActive(host.ChildID("lrm_resource", state.ID())) }
-	return state.Get("in_ccm") != "true" || isRemote(state) && !slices.ContainsFunc(hosts, isConnected)
+	isConnected := func(host *cib.Elem) bool { return isEstablished(host.ChildID("lrm_resource", state.ID())) }
+	return state.Get("in_ccm") != "true" ||
+		isRemote(state) && (state.Get(cib.ConnectionLost) != "" || !slices.ContainsFunc(hosts, isConnected))
+}
+
+// isEstablished reports whether the latest operation in the history of a connection has left it up.
+func isEstablished(history *cib.Elem) bool {
+	return MayBeActive(history) && stateAfter(findLatest(history)) == Started
 }
 
 // listHosts returns the <lrm_resources> of the members.
@@ -28,6 +34,16 @@ func listHosts(root *cib.Elem) (hosts []*cib.Elem) {
 // IsDown reports whether the node of a <node_state> has shut down cleanly, was fenced, or was
 // confirmed to be off. Only the resources that Active lists can run there.
 func IsDown(state *cib.Elem) bool { return state.Get("expected") == "down" }
+
+// HasDeparted reports whether a node is down, or is a remote node that has left or was lost. Unlike
+// IsAbsent, it is false while a connection merely moves.
+func HasDeparted(root, state *cib.Elem) bool {
+	if !isRemote(state) {
+		return IsDown(state)
+	}
+	_, isLeaving := cib.Transient(state, "", cib.LeftAt)
+	return IsDown(state) || state.Get(cib.ConnectionLost) != "" || isLeaving && IsAbsent(root, state)
+}
 
 // Active lists the resources that a <node_state> has on record as possibly active.
 func Active(state *cib.Elem) (ids []string) {

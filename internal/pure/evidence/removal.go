@@ -22,6 +22,13 @@ func CheckRemoval(root *cib.Elem, node string) error {
 			"then repeat this command", node)}
 }
 
+// IsInUse reports whether a node is a connected remote or guest node that still has resources. Its
+// state must stay until they have stopped.
+func IsInUse(root *cib.Elem, node string) bool {
+	state := cib.NodeState(root, node)
+	return isRemote(state) && !IsAbsent(root, state) && Active(state) != nil
+}
+
 // CheckEdit applies CheckRemoval to the cluster nodes that a change deletes from the configuration.
 func CheckEdit(before, after *cib.Elem) error {
 	remaining := after.Path("configuration", "nodes").Kids()
