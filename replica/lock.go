@@ -1,6 +1,9 @@
 package replica
 
-import "mainstay/cib"
+import (
+	"mainstay/cib"
+	"mainstay/internal/pure/evidence"
+)
 
 // LockAttribute of an <lrm_resource> says since when the resource is locked to the node that shut
 // down. The lock outlives the node's operation history, which the node replaces when it rejoins.
@@ -21,7 +24,7 @@ func KeepLocks(lrm, earlier *cib.Elem) *cib.Elem {
 			switch have := resources.ChildID("lrm_resource", old.ID()); {
 			case have == nil:
 				return resources.Append(old.WithKids(nil))
-			case Holds(have):
+			case evidence.MayBeActiveLegacy(have): // older members compute this too
 				return resources
 			default:
 				return resources.Put(set(have, LockAttribute, since))

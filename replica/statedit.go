@@ -106,7 +106,7 @@ func (r *Replica) withRecord(history *cib.Elem, rec Record, op *cib.Elem) *cib.E
 		}
 	}
 	e = e.Put(op)
-	if _, locked := e.Lookup(LockAttribute); locked && r.caps.ShutdownLocks && Holds(e) {
+	if _, locked := e.Lookup(LockAttribute); locked && r.caps.ShutdownLocks && evidence.MayBeActiveLegacy(e) {
 		e = e.Without(LockAttribute) // it is active again, or being started
 	}
 	return e.Sealed()

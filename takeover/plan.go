@@ -12,6 +12,7 @@ import (
 	"mainstay/cib"
 	"mainstay/cib/option"
 	"mainstay/cib/resolve"
+	"mainstay/internal/pure/evidence"
 	"mainstay/replica"
 )
 
@@ -273,6 +274,9 @@ func (n node) mayRun(r *resolve.Resource) bool { return n.anyInstance(r, replica
 // runs reports whether an instance is active, and its latest operation succeeded.
 func (n node) runs(r *resolve.Resource) bool {
 	return n.anyInstance(r, func(history *cib.Elem) bool {
+		if state := evidence.StateOf(history); state != evidence.Verified {
+			return state == evidence.Started
+		}
 		latest, healthy := -1, false
 		for op := range history.Named("lrm_rsc_op") {
 			call, err := strconv.Atoi(op.Get("call-id"))
