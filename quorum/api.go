@@ -170,6 +170,9 @@ type Saved struct {
 	// HighestExpected is the highest expected votes ever seen
 	// (expected_votes_tracking); 0 if not tracked.
 	HighestExpected int
+	// Shrunk says that the nodelist was shortened without quorum, and that the wait for the
+	// remaining nodes has not ended. It outlasts a boot.
+	Shrunk bool `json:",omitempty"`
 }
 
 // TieBreaker says who decides between two halves.

@@ -38,3 +38,19 @@ func TestShorterListCreatesNoQuorum(t *testing.T) {
 		}
 	}
 }
+
+func TestWaitAfterShorterListOutlastsRestart(t *testing.T) {
+	five := Config{Self: 1, Nodes: []Node{{1, 1}, {2, 1}, {3, 1}, {4, 1}, {5, 1}}}
+	three, minority := Config{Self: 1, Nodes: five.Nodes[:3]}, View{Members: []member.NodeID{1, 2}}
+	m := New(five)
+	m.Step(1, minority)
+	m.Step(2, Configure{three})
+	three.Saved = m.saved
+	m = New(three)
+	if m.Step(3, minority); m.State().Quorate {
+		t.Error("the restart created quorum")
+	}
+	if m.Step(4, View{Members: []member.NodeID{1, 2, 3}}); !m.State().Quorate || m.saved.Shrunk {
+		t.Errorf("the wait has not ended: %+v", m.saved)
+	}
+}

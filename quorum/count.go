@@ -139,6 +139,8 @@ func (m *Machine) keep() {
 		seen = s.SeenAll && len(m.members) == 1 // the last one knows what all knew
 	}
 	s.SeenAll = m.cfg.waitForAll() && !m.waiting && !m.unsure && seen
+	m.shrunk = m.shrunk && (m.waiting || m.unsure)
+	s.Shrunk = m.shrunk
 	if m.cfg.ExpectedTracking {
 		s.HighestExpected = max(s.HighestExpected, m.expected)
 	}

@@ -26,6 +26,7 @@ type Machine struct {
 	members  []member.NodeID // of the view, sorted
 	expected int
 	former   int             // expected votes of the configuration before the present one, 0: none
+	shrunk   bool            // see Saved.Shrunk
 	waiting  bool            // for all
 	unsure   bool            // it was waiting when this view began, and Agreed has not come
 	excluded bool            // see Excluded
@@ -54,7 +55,8 @@ func New(cfg Config) *Machine {
 	if m.cfg.ExpectedTracking {
 		m.expected = max(m.expected, m.saved.HighestExpected)
 	}
-	m.waiting = m.cfg.waitForAll() && !m.saved.SeenAll
+	m.shrunk = m.saved.Shrunk
+	m.waiting = m.cfg.waitForAll() && !m.saved.SeenAll || m.shrunk
 	m.state = m.conclude()
 	return m
 }
@@ -274,7 +276,9 @@ func (m *Machine) onConfigure(c Config) {
 	before := m.cfg.configuredExpected()
 	c = c.resolve()
 	// The other partitions keep the old rules, by which one of them may have quorum.
-	m.waiting = m.waiting || !m.state.Quorate && (len(c.Nodes) < len(m.cfg.Nodes) || c.TwoNode && !m.cfg.TwoNode)
+	if !m.state.Quorate && (len(c.Nodes) < len(m.cfg.Nodes) || c.TwoNode && !m.cfg.TwoNode) {
+		m.waiting, m.shrunk = true, true
+	}
 	m.cfg.Nodes, m.cfg.Votes, m.cfg.TwoNode, m.cfg.ExpectedVotes = c.Nodes, c.Votes, c.TwoNode, c.ExpectedVotes
 	if c.Device == m.cfg.Device || !m.cfg.AutoTieBreaker && !m.cfg.LastManStanding && !m.cfg.TwoNode {
 		m.cfg.Device, m.cfg.DeviceVotes, m.cfg.DeviceWait = c.Device, c.DeviceVotes, c.DeviceWait
