@@ -211,12 +211,12 @@ func TestSimRemoteFailureOutlastsABlackout(t *testing.T) {
 	wantOutcome(t, c, "far", 0)
 }
 
-// The pending record of the start is lost with the daemon, and a probe would not see its effects.
+// The pending record of the start is lost with the daemon, so no node knows how far it got.
 func TestJournalIsLostBeforeStartIsReported(t *testing.T) {
 	c := volumeCluster(t, "n2", "fence", 0)
 	c.retune(Wish{By: "n1", Resource: retunedResource, Value: "second"})
 	c.Run(c.Now + time.Second)
-	c.Inject(Fault{Kind: DaemonMid, Node: "n2", Op: "agent", Times: 1})
+	c.Inject(Fault{Kind: DaemonMid, Node: "n2", Op: "agent"})
 	if !c.RunWhile(func() bool { return c.Machine("n2").daemon != nil }, c.Now+time.Minute) {
 		t.Fatal("the daemon has started no agent")
 	}
