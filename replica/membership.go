@@ -180,13 +180,7 @@ func (r *Replica) configured(root *cib.Elem) (*cib.Elem, bool) {
 		conf = cib.New("configuration")
 	}
 	was := conf
-	conf = change(conf, "nodes", "", func(nodes *cib.Elem) *cib.Elem {
-		for _, m := range r.view.Members {
-			name := r.heads[m].Name
-			nodes = change(nodes, "node", m.String(), func(n *cib.Elem) *cib.Elem { return set(n, "uname", name) })
-		}
-		return nodes
-	})
+	conf = r.withMembers(conf)
 	conf = change(conf, "crm_config", "", func(cc *cib.Elem) *cib.Elem {
 		for _, p := range [][2]string{
 			{"dc-version", r.release(root)},

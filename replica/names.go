@@ -67,7 +67,27 @@ func (r *Replica) ours(root *cib.Elem, config bool) *cib.Elem {
 	if !config {
 		return root
 	}
-	return r.atHome(r.ownRemotes(r.ownProperties(root)))
+	return r.ownMembers(r.atHome(r.ownRemotes(r.ownProperties(root))))
+}
+
+// ownMembers restores the entries of members. Without one, the scheduler would overlook the node's
+// resources, and would not fence it.
+func (r *Replica) ownMembers(root *cib.Elem) *cib.Elem {
+	if !r.caps.KeptHistory || len(r.view.Members) == 0 {
+		return root
+	}
+	return change(root, "configuration", "", r.withMembers)
+}
+
+// withMembers returns a <configuration> that has an entry for each member.
+func (r *Replica) withMembers(conf *cib.Elem) *cib.Elem {
+	return change(conf, "nodes", "", func(nodes *cib.Elem) *cib.Elem {
+		for _, m := range r.view.Members {
+			name := r.heads[m].Name
+			nodes = change(nodes, "node", m.String(), func(n *cib.Elem) *cib.Elem { return set(n, "uname", name) })
+		}
+		return nodes
+	})
 }
 
 // ownRemotes keeps the entries of remote nodes that still have their resource. After all

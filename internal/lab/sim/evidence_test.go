@@ -227,3 +227,14 @@ func TestExpiryKeepsRecordOfAbsentRemoteNode(t *testing.T) {
 	f.wait(5 * time.Minute)
 	f.wantAt("far1")
 }
+
+func TestMembersKeepTheirEntries(t *testing.T) {
+	for _, e := range []cib.Edit{edit(cib.OpDelete, "nodes", `<node id="2"/>`), edit(cib.OpReplace, "nodes", `<nodes/>`)} {
+		s := newStack(t, 1, Options{Nodes: 3})
+		s.Edit("n1", func(error) {}, e)
+		s.wantUndisturbed()
+		s.Inject(Fault{Kind: Freeze, Node: "n2"})
+		s.wait(time.Minute)
+		s.wantBoots("n2", 2)
+	}
+}
