@@ -31,7 +31,7 @@ func (c *Control) resumesAlone(in Synced) bool {
 	}
 	nodes := in.CIB.Path("configuration", "nodes").Drop(func(n *cib.Elem) bool { return !cib.IsMember(n) }).Kids()
 	return len(nodes) >= c.cfg.Nodes && !slices.ContainsFunc(nodes, func(n *cib.Elem) bool {
-		state := cib.NodeState(in.CIB, n.Get("uname"))
+		state := in.CIB.Child("status").ChildID("node_state", n.ID())
 		return evidence.IsAbsent(in.CIB, state) && !evidence.IsDown(state)
 	})
 }

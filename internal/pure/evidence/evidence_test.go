@@ -76,6 +76,7 @@ const (
 func TestCheckRemoval(t *testing.T) {
 	for _, c := range []struct{ node, disabled, states, want string }{
 		{"n2", "", down, "<nil>"},
+		{"n2", "", `<node_state id="2" in_ccm="false" expected="down"/>`, "<nil>"},
 		{"n2", "", lost, "has not been fenced"},
 		{"n2", "stonith-enabled", lost, "<nil>"},
 		{"n2", "", leftRunning, "active there: db"},

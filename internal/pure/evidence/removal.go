@@ -48,12 +48,16 @@ func CheckEdit(before, after *cib.Elem) error {
 func describeDoubt(root *cib.Elem, node string) string {
 	options, state := cib.OptionsAsWritten(root), cib.NodeState(root, node)
 	isEntry := func(n *cib.Elem) bool { return n.Get("uname") == node && cib.IsMember(n) }
-	hasJoined := slices.ContainsFunc(root.Path("configuration", "nodes").Kids(), isEntry)
+	entries := root.Path("configuration", "nodes").Kids()
+	entry := slices.IndexFunc(entries, isEntry)
+	if entry >= 0 { // the state of a node that was fenced without being seen has no name
+		state = root.Child("status").ChildID("node_state", entries[entry].ID())
+	}
 	switch active := Active(state); {
 	case !option.FencingEnabled.Get(options) || !IsAbsent(root, state):
 	case active != nil:
 		return "these resources may still be active there: " + strings.Join(active, ", ")
-	case !hasJoined || IsDown(state):
+	case entry < 0 || IsDown(state):
 	case state != nil:
 		return "it was lost and has not been fenced, so resources may be active there"
 	case option.StartupFencing.Get(options):
