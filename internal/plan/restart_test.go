@@ -3,8 +3,11 @@ package plan_test
 import (
 	"strings"
 	"testing"
+	"time"
 
+	"mainstay/cib"
 	"mainstay/internal/plan"
+	"mainstay/internal/workflow/change"
 	"mainstay/ops"
 )
 
@@ -34,5 +37,20 @@ func TestRestartScope(t *testing.T) {
 		} else if !strings.HasPrefix(p.Sentence, c.want) {
 			t.Errorf("%s in %q: got %q, want %q", c.resource, c.config, p.Sentence, c.want)
 		}
+	}
+}
+
+func TestRestartIsRefusedBehindUnmanagedDependent(t *testing.T) {
+	root := cluster(t, "property stonith-enabled=false\nprimitive db Dummy\nprimitive web Dummy\ngroup site db web\n")
+	unmanage, err := cib.ParseString(`<primitive id="web"><meta_attributes id="m">` +
+		`<nvpair id="m-managed" name="is-managed" value="false"/></meta_attributes></primitive>`)
+	if err == nil {
+		root, err = cib.Apply(root, []cib.Edit{{Op: cib.OpModify, Scope: "resources", Elem: unmanage}})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := change.CheckRestart(root, time.Now(), "db"); err == nil || !strings.Contains(err.Error(), "cannot stop db") {
+		t.Errorf("got %v", err)
 	}
 }

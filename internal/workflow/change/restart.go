@@ -1,9 +1,12 @@
 package change
 
 import (
+	"fmt"
+	"strings"
 	"time"
 
 	"mainstay/cib"
+	"mainstay/errand"
 	"mainstay/intent"
 	"mainstay/internal/api/failure"
 	"mainstay/sched"
@@ -29,7 +32,33 @@ func CheckRestart(root *cib.Elem, now time.Time, rsc string) error {
 		return failure.Newf(failure.Unsafe, "cannot restart %s: it is unmanaged or failed to stop", left).
 			WithRemedy("run \"mainstay explain %s\" for details", left)
 	}
-	return nil
+	return checkStoppable(root, now, rsc)
+}
+
+// checkStoppable refuses a restart whose stop would wait for a dependent resource that cannot stop.
+func checkStoppable(root *cib.Elem, now time.Time, rsc string) error {
+	p := intent.Resource(root, rsc)
+	if p == nil { // an instance of a clone
+		return nil
+	}
+	stopped, err := cib.Apply(root, errand.RestartEdits(RestartScope(p), now.Add(time.Hour)))
+	if err != nil {
+		return fmt.Errorf("cannot plan the restart of %s: %w", rsc, err)
+	}
+	r, stops := sched.Schedule(sched.Input{CIB: stopped, Now: now}), map[string]bool{}
+	for _, a := range r.Graph.Work() {
+		if a.Task == "stop" && a.Rsc != nil {
+			id, _, _ := strings.Cut(a.Rsc.ID, ":")
+			stops[id] = true
+		}
+	}
+	r.Status.Within(rsc, func(x *status.Resource) {
+		if x.Kind == status.Primitive && len(x.Places) > 0 && !stops[x.BaseID] {
+			err = failure.Newf(failure.Unsafe, "cannot restart %s: the cluster cannot stop %s", rsc, x.BaseID).
+				WithRemedy(`look in "mainstay status" for a dependent resource that is unmanaged or blocked`)
+		}
+	})
+	return err
 }
 
 // RestartScope returns what a restart of a resource stops. A clone or bundle stands for the resource
