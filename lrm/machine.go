@@ -90,6 +90,7 @@ type job struct {
 	again   bool // something happened while it ran: it runs again soon
 	rc      agent.Code
 	status  agent.Status
+	excuse  excuse
 
 	reason   string        // of the last recorded result of a recurring job
 	recorded time.Duration // when that was recorded
@@ -141,6 +142,8 @@ func (m *Machine) Step(now time.Duration, in Input) []Effect {
 		if r := m.rscs[in.Rsc]; r != nil {
 			r.coming, m.changed[r.id] = in.From, true
 		}
+	case Stalled:
+		m.excuseMonitors(now, in)
 	case Done:
 		m.done(now, in)
 	case Adopt:

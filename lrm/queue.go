@@ -231,7 +231,9 @@ func (m *Machine) finish(now time.Duration, j *job, d Done) {
 	case j.dropped:
 		j.state = over
 	case j.Interval > 0:
-		if j.owed || !j.seen || j.rc != d.Result.RC || j.status != d.Result.Status || j.hasNewCause(now, d.Result) {
+		if j.takeExcuse(d.Result) {
+			j.again = true
+		} else if j.owed || !j.seen || j.rc != d.Result.RC || j.status != d.Result.Status || j.hasNewCause(now, d.Result) {
 			j.reason, j.recorded = d.Result.Reason, now
 			m.result(j, d)
 		}
