@@ -210,8 +210,12 @@ func (e *Engine) Wake() time.Duration {
 // Step feeds one input and returns what must be done, in this order.
 func (e *Engine) Step(now Time, in Input) []Effect {
 	e.now = now // the first step also returns the effects of New
+	unproven := len(e.replica.Unproven())
 	e.routeInput(in)
 	e.settle()
+	if len(e.replica.Unproven()) != unproven {
+		e.published.outdated = true
+	}
 	if own, known := e.replica.OwnAttributes(); known {
 		e.apply(e.attributes.Save(own))
 	}

@@ -7,6 +7,7 @@ import (
 	"mainstay/engine/internal/fencing"
 	"mainstay/engine/internal/peers"
 	"mainstay/fence"
+	"mainstay/lrm"
 	"mainstay/member"
 	"mainstay/quorum"
 	"mainstay/ring"
@@ -65,6 +66,7 @@ func (e *Engine) StallTolerance() time.Duration {
 
 // livenessIn routes what the links report about peers.
 func (e *Engine) livenessIn(in Input) {
+	e.excuseMonitors() // before the suspicion ends
 	switch in := in.(type) {
 	case Overdue:
 		e.prepareForLoss(in.Node)
@@ -151,4 +153,11 @@ func absences(list []peers.Absence) (out []Absence) {
 		out = append(out, Absence(a))
 	}
 	return out
+}
+
+// excuseMonitors tells the executor if an agent is waiting for a suspect member.
+func (e *Engine) excuseMonitors() {
+	if anyClient(e.clients, func(c waitingClient) bool { return c.agentEdit }) && len(e.peers.Suspects(e.view)) > 0 {
+		e.lrmIn(lrm.Stalled{Tolerance: e.StallTolerance()})
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"strings"
 
 	"mainstay/attr"
 	"mainstay/cib"
@@ -163,7 +164,25 @@ func (e *Engine) edit(in Request, b ops.Edit) {
 		e.emit(Reply{ID: id, Err: &replica.NoQuorumError{}})
 		return
 	}
-	e.ask(waitingClient{id: id}, u, status || e.replica.Sick())
+	client := waitingClient{id: id, agentEdit: b.Agent, about: b.About}
+	if needs.Record != nil && b.About != "" && next == e.replica.Root() {
+		// A repeated value need not wait for a suspect, unless an earlier write may still replace it.
+		overtakes := anyClient(e.clients, func(c waitingClient) bool { return strings.EqualFold(c.about, b.About) })
+		if !needs.Record.IsAboutPeer() || !overtakes && e.replica.IsProven(b.About) {
+			e.emit(Reply{ID: id, Body: ops.Edited{Version: cib.VersionOf(next).String()}})
+			return
+		}
+	}
+	e.ask(client, u, status || e.replica.Sick())
+}
+
+func anyClient(clients map[uint64]waitingClient, matches func(waitingClient) bool) bool {
+	for _, c := range clients { //order: any will do
+		if matches(c) {
+			return true
+		}
+	}
+	return false
 }
 
 // waitingClient is a request that is answered when its update has been applied.
@@ -171,6 +190,9 @@ type waitingClient struct {
 	id       uint64
 	body     any  // of the response; nil: the new version
 	readsCIB bool // the response is the CIB
+
+	agentEdit bool
+	about     string // the node whose attribute the agent writes
 }
 
 // ask submits an update that ends a client's wait. With safe, it is delivered only when every member

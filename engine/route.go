@@ -32,6 +32,7 @@ func (e *Engine) done(in Done) {
 	tag := in.Tag &^ ownerMask
 	switch in.Tag & ownerMask {
 	case ofLRM:
+		e.excuseMonitors()
 		e.lrmIn(lrm.Done{Tag: tag, Result: in.Result, Wall: e.wall()})
 	case ofFence:
 		e.fenceIn(fence.Done{Tag: tag, Result: in.Result, Wall: e.wall()})

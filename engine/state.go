@@ -235,6 +235,7 @@ type State struct {
 	Capabilities protocol.Capabilities // of that version
 	Attributes   []attr.Attribute      // those that the CIB does not show
 	Unconfirmed  []replica.Attribute   // agents' writes that have not reached all members
+	Unproven     replica.Unproven      // hidden from agents
 	Rejoining    bool                  // the daemon was restarted, and has not learned the status yet
 }
 
@@ -256,7 +257,8 @@ func (e *Engine) Snapshot() State {
 		Features: e.replica.Features(), Capabilities: e.replica.Capabilities(), LeftCleanly: e.shutdown.Clean(),
 		Arming: e.published.reports, Power: e.fence.PowerStates(), Reserved: devicesReserved(e.facts()), Tolerance: e.StallTolerance(),
 		Attributes: e.attributes.Unwritten(), Unconfirmed: e.attributes.Unconfirmed(), Rejoining: e.replica.Rejoining(),
-		Absent: absences(e.peers.Absences(e.facts())), Claims: e.takeovers.claims.list(e.now.Mono), Stalled: e.peers.LastStall(),
+		Unproven: e.replica.Unproven(),
+		Absent:   absences(e.peers.Absences(e.facts())), Claims: e.takeovers.claims.list(e.now.Mono), Stalled: e.peers.LastStall(),
 	}
 	return s
 }

@@ -34,7 +34,7 @@ type (
 		// These travel in the URL, where an older daemon ignores them instead of refusing the request.
 		Agent  bool   `json:"-" query:"agent" doc:"the client is a resource agent; one working disk is enough"`
 		Record bool   `json:"-" query:"record" doc:"with agent: an attribute that needs neither quorum nor a disk"`
-		About  string `json:"-" query:"about" doc:"with record: require quorum unless this node is a member"`
+		About  string `json:"-" query:"about" doc:"with record: its node; another node's needs quorum and a disk"`
 	}
 	// ReadStatus asks for the state of the cluster, as far as the asker may read it.
 	ReadStatus struct {

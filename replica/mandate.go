@@ -160,7 +160,8 @@ func (r *Replica) mayChange(u *Update, after *cib.Elem, config bool) error {
 // asserts tells whether edits say something of the configuration, even if it is so here
 // already: with the others it may not be.
 func (u *Update) asserts() bool {
-	return slices.ContainsFunc(u.Edits, func(e WireEdit) bool { return e.Scope != "" && e.Scope != "status" })
+	return u.AgentRecord.IsAboutPeer() ||
+		slices.ContainsFunc(u.Edits, func(e WireEdit) bool { return e.Scope != "" && e.Scope != "status" })
 }
 
 // yields tells whether changes that are made in this view would give way to those of others.

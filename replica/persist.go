@@ -80,12 +80,8 @@ func (r *Replica) answer(out []Effect) []Effect {
 	if r.phase != synced {
 		return out
 	}
-	safe := r.index
-	for _, m := range r.view.Members {
-		if r.sick[m] == "" {
-			safe = min(safe, r.persisted[m])
-		}
-	}
+	r.confirmProofs()
+	safe := r.storedIndex()
 	if safe == r.index && r.durable < safe {
 		r.durable = safe
 		out = append(out, Durable{})
@@ -102,6 +98,17 @@ func (r *Replica) answer(out []Effect) []Effect {
 	}
 	r.waiting = slices.Clip(left)
 	return out
+}
+
+// storedIndex is the last change of this view that all working disks have.
+func (r *Replica) storedIndex() uint64 {
+	safe := r.index
+	for _, m := range r.view.Members {
+		if r.sick[m] == "" {
+			safe = min(safe, r.persisted[m])
+		}
+	}
+	return safe
 }
 
 // Sick tells whether there are members whose disks nobody waits for.

@@ -1,9 +1,6 @@
 package replica
 
 import (
-	"slices"
-	"strings"
-
 	"mainstay/cib"
 	"mainstay/member"
 )
@@ -29,17 +26,15 @@ type AgentRecord struct {
 
 // AllowsWithoutQuorum reports whether a record may be applied provisionally; nil may not.
 //
-// One about a node outside the partition may not, because the agent acts on the assumption that
-// the node will see it. The pgsql agent ends synchronous replication once it has marked a standby
+// One about another node may not, even if that is a member, because the agent relies on it and a
+// merge can discard it. The pgsql agent ends synchronous replication once it has marked a standby
 // as outdated, while the partition with quorum would promote that standby.
 func (r *Replica) AllowsWithoutQuorum(a *AgentRecord) bool {
-	if a == nil || !r.caps.AgentWrites {
-		return false
-	}
-	return a.About == "" || slices.ContainsFunc(r.view.Members, func(m member.NodeID) bool {
-		return strings.EqualFold(r.nameOf(m), a.About)
-	})
+	return a != nil && r.caps.AgentWrites && !a.IsAboutPeer()
 }
+
+// IsAboutPeer reports whether the record is about another node than the agent's; nil is not.
+func (a *AgentRecord) IsAboutPeer() bool { return a != nil && a.About != "" }
 
 func (r *Replica) isProvisional(u *Update) bool {
 	return !u.Force && r.AllowsWithoutQuorum(u.AgentRecord) && (r.yields() || u.AgentRecord.QuorumInDoubt)
@@ -79,4 +74,5 @@ func (r *Replica) noteDiscarded(out []Effect, old *cib.Elem) []Effect {
 }
 
 // Rejoining reports whether this daemon was restarted and has not learned the cluster's status yet.
-func (r *Replica) Rejoining() bool { return r.isolated() }
+// There is nothing to learn from peers that are known to be down.
+func (r *Replica) Rejoining() bool { return r.isolated() && (r.phase != synced || r.anyLost()) }

@@ -25,7 +25,7 @@ func TestRecordWithoutQuorum(t *testing.T) {
 		about    string
 		version  int
 		accepted bool
-	}{{"", Features, true}, {"N2", Features, true}, {"n3", Features, false}, {"", 12, false}} {
+	}{{"", Features, true}, {"N2", Features, false}, {"n3", Features, false}, {"", 12, false}} {
 		w := newWorld(t, 5)
 		w.speak(c.version)
 		w.view(true, w.ids...)
@@ -109,5 +109,21 @@ func TestUpdatesOfAViewThatNeverSyncs(t *testing.T) {
 	got := w.nodes[1].answers
 	if len(got) != 2 || !got[0].Dropped || got[1].Err != nil || w.property(2, "record") != "1" {
 		t.Errorf("responses: %+v", got)
+	}
+}
+
+func TestRejoiningEndsIfAllPeersAreDown(t *testing.T) {
+	for _, down := range [][]string{{"n2"}, {"n2", "n3"}} {
+		w := newWorld(t, 3)
+		w.view(true, 1, 2, 3)
+		w.view(false, 1)
+		w.submit(1, Update{Gone: down})
+		r := w.nodes[1].r
+		r.cfg.Absences, _ = r.TakeAbsences(0)
+		w.restart(1, true)
+		w.view(false, 1)
+		if got := w.nodes[1].r.Rejoining(); got != (len(down) == 1) {
+			t.Errorf("%v down: rejoining=%v", down, got)
+		}
 	}
 }

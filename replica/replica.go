@@ -110,6 +110,7 @@ type Replica struct {
 	sick      map[member.NodeID]string // members whose disk takes nothing, and why
 	before    *cib.Elem                // see InSync.Before
 	waiting   []wait
+	proofs    proofs
 	nextSeq   uint64
 	// told is this node's operations as its last Head had them.
 	told struct{ hash, text string }
@@ -403,6 +404,7 @@ func (r *Replica) apply(u *Update) []Effect {
 	kept := config || len(u.Edits) > 0 && r.caps.DurableTickets && !sameTickets(old, root)
 	if kept {
 		r.index++
+		r.trackProofs(old, u)
 		r.dirty = true
 		out = r.flush(out)
 	}
@@ -423,6 +425,7 @@ func (r *Replica) apply(u *Update) []Effect {
 	}
 	if u.Quorate != nil || len(u.Gone)+len(u.Left) > 0 {
 		out = r.flush(r.claim(out))
+		r.confirmProofs()
 	}
 	return out
 }

@@ -34,6 +34,7 @@ func (r *Replica) install(now time.Duration, in Install) []Effect {
 	for i := range r.waiting {
 		r.waiting[i].index = 1 // on disk with what the view agrees on
 	}
+	r.proofs.beginView()
 	h := Head{
 		Ring: in.View.Ring, Name: r.cfg.Name,
 		Version: r.rankedVersion(), Provisional: r.provisional, Hash: hashOf(r.root),

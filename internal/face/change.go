@@ -21,6 +21,10 @@ import (
 // stands for it. If the configuration is another by now, they are refused (ops.IsStale);
 // Again and Carry go on from there. Edits that hold whatever is there have no document.
 func (e *Env) Edit(ctx context.Context, from *cib.Elem, edits []cib.Edit) error {
+	if len(edits) == 0 && e.Agent != nil && e.Agent.About != "" && e.CIBFile() == "" {
+		// The value may be left over from a write that failed. Only the daemon knows whether it is stored.
+		edits = []cib.Edit{{Op: cib.OpModify, Scope: "nodes", Elem: cib.New("nodes")}}
+	}
 	if len(edits) == 0 {
 		return nil
 	}

@@ -33,6 +33,9 @@ export MAINSTAY_SOCKET=/run/mainstay/api.sock PATH=/run/mainstay/tools:$PATH
 V=%d QUORUM=%d; BAN="<rsc_location id='ban$V' rsc='spare' node='node2' score='-INFINITY'/>"
 (%s) >/dev/null 2>/tmp/$V.err; echo "$? $(cat /tmp/$V.err)"`
 
+// repeatedPeerWrite changes nothing after its first run.
+const repeatedPeerWrite = "crm_attribute -N node2 -l forever -n repeated -v DISCONNECT"
+
 // check runs a call, and compares its exit code.
 func (a *agentCalls) check(t *testing.T, c agentCall, want int) {
 	ctx, cancel := context.WithTimeout(a.ctx, 45*time.Second)
@@ -99,7 +102,8 @@ func TestAgentCalls(t *testing.T) {
 	t.Parallel()
 	a := openAgentCalls(t)
 	_ = t.Run("suspect member", a.withSuspect) && t.Run("daemon restart", a.withOneRestart) &&
-		t.Run("full disks", a.withFullDisks) && t.Run("no quorum", a.withoutQuorum)
+		t.Run("full disks", a.withFullDisks) && t.Run("failed write", a.withFailedWrite) &&
+		t.Run("no quorum", a.withoutQuorum)
 }
 
 // TestAgentCallsDuringRestarts kills the daemon before every call.
@@ -127,9 +131,11 @@ func (a *agentCalls) withOneRestart(t *testing.T) {
 // withSuspect checks that the calls which claim something about node2 do not succeed while it is frozen.
 func (a *agentCalls) withSuspect(t *testing.T) {
 	a.sh(t, "node1", "crm_attribute -n a -v 1")
+	a.check(t, agentCall{script: repeatedPeerWrite + " && crm_attribute -N node2 -n repeated -Gq | grep DISCONNECT"}, 0)
 	checkFaults(t, a.Freeze("node2"))
 	a.awaitNode1(t, "a suspect", func(s *ops.Status) bool { return len(s.Node.Suspects) == 1 })
 	a.checkClasses(t, map[string]int{"local": 0})
+	a.check(t, agentCall{script: repeatedPeerWrite}, 0)
 	var waiting sync.WaitGroup
 	var thawed atomic.Bool
 	for _, c := range a.calls {
@@ -174,6 +180,7 @@ func (a *agentCalls) withFullDisks(t *testing.T) {
 	a.checkClasses(t, map[string]int{"fence": 0}) // node3 has the last disk that works
 	a.awaitNode1(t, "two members", members(2, true))
 	a.checkClasses(t, map[string]int{"status": 0, "record": 0, "peer": 70, "proof": 70})
+	a.check(t, agentCall{script: repeatedPeerWrite}, 70)
 	for _, n := range []string{"node1", "node2"} {
 		a.sh(t, n, "rm /var/lib/mainstay/filler")
 	}
@@ -181,11 +188,30 @@ func (a *agentCalls) withFullDisks(t *testing.T) {
 	a.sh(t, "node1", "crm_attribute -n ballast -D")
 }
 
+// withFailedWrite has a write about node2 reveal that the last disk is full, which leaves it applied.
+func (a *agentCalls) withFailedWrite(t *testing.T) {
+	for _, n := range []string{"node1", "node2"} {
+		a.sh(t, n, "cat /dev/zero >>/var/lib/mainstay/filler 2>/dev/null; true")
+	}
+	a.check(t, agentCall{script: `for i in $(seq 20); do v=$(printf %0100000d 0); echo $i >/tmp/failed
+		crm_attribute -N node2 -n failed$i -v $v || break; done
+		crm_attribute -N node2 -n failed$i -v $v`}, 70)
+	const read = "crm_attribute -N node2 -n failed$(cat /tmp/failed) -Gq | grep 000"
+	a.check(t, agentCall{script: "unset OCF_RESOURCE_INSTANCE; " + read}, 0)
+	a.check(t, agentCall{script: read}, 1)
+	for _, n := range []string{"node1", "node2"} {
+		a.sh(t, n, "rm /var/lib/mainstay/filler")
+	}
+	a.awaitNode1(t, "the end of the alarms", alarm("disk", false))
+	a.check(t, agentCall{script: read}, 0)
+}
+
 func (a *agentCalls) withoutQuorum(t *testing.T) {
 	checkFaults(t, a.StopDaemon("node2"))
 	a.awaitNode1(t, "no quorum", members(1, false))
 	a.quorum = 0
 	a.checkClasses(t, map[string]int{"local": 0, "status": 0, "record": 0, "peer": 106, "proof": 106})
+	a.check(t, agentCall{script: repeatedPeerWrite}, 106)
 	a.check(t, agentCall{script: "! crmadmin -t 2000ms -S node2"}, 0)
 	a.check(t, agentCall{script: "crm_attribute -l forever -n stopped -v last"}, 0)
 	checkFaults(t, a.StartDaemon("node2"))

@@ -7,8 +7,8 @@
 //     sites rely on it.
 //   - An agent's change that is not a record needs quorum and a disk. DRBD's fence handler takes
 //     success as proof that its constraint keeps the peer from being promoted.
-//   - A record about another node needs a disk too. The pgsql agent ends synchronous replication
-//     once it has marked its standby as outdated.
+//   - A record about another node needs both too, even if it changes nothing. The pgsql agent ends
+//     synchronous replication once it has marked its standby as outdated.
 package edits
 
 import (
@@ -26,7 +26,7 @@ import (
 type Requirements struct {
 	Storage replica.Storage
 	Record  *replica.AgentRecord // nil: the change needs quorum, unless it is forced
-	Stored  bool                 // it changes what is written to disk
+	Stored  bool                 // it changes or relies on what is written to disk
 
 	tickets bool
 }
@@ -48,11 +48,10 @@ func Classify(f cluster.Facts, request ops.Edit, next *cib.Elem) Requirements {
 	switch {
 	case r.tickets:
 	case request.Record && request.Agent:
-		r.Storage = replica.NoDisk
+		r.Storage, r.Record = replica.NoDisk, &replica.AgentRecord{QuorumInDoubt: IsQuorumInDoubt(f)}
 		if request.About != "" && !strings.EqualFold(request.About, f.Name) {
-			r.Storage = replica.OneDisk
+			r.Storage, r.Record.About, r.Stored = replica.OneDisk, request.About, true
 		}
-		r.Record = &replica.AgentRecord{About: request.About, QuorumInDoubt: IsQuorumInDoubt(f)}
 	case request.Force, next != f.CIB && !cib.ConfigDiffers(f.CIB, next): // the status is never stored
 		r.Storage = replica.NoDisk
 	case request.Agent, r.Stored && differsOnlyInMaintenance(before, after):

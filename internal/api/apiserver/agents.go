@@ -16,6 +16,7 @@ const AgentHeader = "Mainstay-Agent"
 type AgentView struct {
 	CIB         *cib.Elem       // includes Unconfirmed
 	Unconfirmed []ops.Attribute // their writes that have not reached all members yet
+	Hides       bool            // CIB omits writes that they must not rely on yet
 }
 
 type agentViewKey struct{}
@@ -31,7 +32,7 @@ func (s *Server) admitAgent(r *http.Request, request ops.Request) (*http.Request
 
 // presentFor returns the CIB that the client of a request sees.
 func (s *Server) presentFor(r *http.Request) (*cib.Elem, error) {
-	if view, _ := r.Context().Value(agentViewKey{}).(AgentView); len(view.Unconfirmed) > 0 {
+	if view, _ := r.Context().Value(agentViewKey{}).(AgentView); view.Hides || len(view.Unconfirmed) > 0 {
 		return view.CIB, nil
 	}
 	return s.present()

@@ -165,3 +165,36 @@ func TestSimStopWritesWithoutQuorum(t *testing.T) {
 		}
 	})
 }
+
+// PAF writes permanent scores in its monitor, whose timeout is shorter than the tolerance.
+func TestSimMonitorThatWaitsForASuspectIsRepeated(t *testing.T) {
+	eachSeed(t, func(t *testing.T, seed uint64) {
+		for _, nodes := range []int{2, 3} {
+			c, runs := withCallingAgent(t, seed, nodes), 0
+			c.Agents.scripted["db"] = func(m *Machine, p *process, op call) {
+				if m.Name == "n2" {
+					runs++
+				}
+				edits := []cib.Edit{propertyEdit("sim-score", fmt.Sprint(c.Now))}
+				c.Ask(m.Name, ops.Edit{Agent: true, Record: true, Edits: edits}, func(engine.Reply) {
+					if !p.ended {
+						c.Agents.beginResource(m, p, op)
+					}
+				})
+				m.after(p.cmd.Timeout, func() {
+					if !p.ended {
+						m.finish(p, host.Exited{TimedOut: true})
+					}
+				})
+			}
+			began, pause := c.Now, Fault{Kind: Pause, Node: "n1"}
+			c.Inject(pause)
+			if c.Run(c.Now + 28*time.Second); runs < 2 {
+				t.Errorf("seed %d: the monitor was not repeated", seed)
+			}
+			c.Repair(pause)
+			c.Run(c.Now + 20*time.Second)
+			wantUndisturbed(t, c, began)
+		}
+	})
+}

@@ -15,6 +15,8 @@ const (
 	// agentHoldLimit is half of the default timeout of an operation.
 	agentHoldLimit = 10 * time.Second
 	agentHoldPoll  = 20 * time.Millisecond
+	// rejoinHoldLimit applies to queries too, so it must leave a monitor most of a 10 s timeout.
+	rejoinHoldLimit = 3 * time.Second
 )
 
 // agentViewer holds agents' requests during the brief states in which the response would mislead.
@@ -42,7 +44,7 @@ func (v agentViewer) await(ctx context.Context, request ops.Request) (apiserver.
 // would report no quorum and no resources, and lose a permanent attribute when it finds them. While
 // the quorum device's vote is pending, it would refuse the constraint of DRBD's fence handler.
 func holdsAgent(s *engine.State, request ops.Request, uptime, waited time.Duration) bool {
-	if s.Rejoining && uptime < agentHoldLimit {
+	if s.Rejoining && uptime < rejoinHoldLimit {
 		return true
 	}
 	edit, isEdit := request.(ops.Edit)
@@ -51,7 +53,7 @@ func holdsAgent(s *engine.State, request ops.Request, uptime, waited time.Durati
 }
 
 func viewForAgents(s *engine.State) apiserver.AgentView {
-	view := apiserver.AgentView{CIB: s.CIB}
+	view := apiserver.AgentView{CIB: s.Unproven.Hide(s.CIB), Hides: len(s.Unproven) > 0}
 	for _, a := range s.Unconfirmed {
 		root, err := replica.Applied(view.CIB, replica.Update{Attributes: []replica.Attribute{a}})
 		if err != nil { // the node was removed

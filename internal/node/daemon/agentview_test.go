@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"testing"
+	"time"
 
 	"mainstay/engine"
 	"mainstay/ops"
@@ -25,7 +26,7 @@ func TestHoldsAgent(t *testing.T) {
 		if holdsAgent(&c.state, c.request, 0, 0) != c.held {
 			t.Errorf("%s: want held=%v", name, c.held)
 		}
-		if holdsAgent(&c.state, c.request, agentHoldLimit, agentHoldLimit) {
+		if holdsAgent(&c.state, c.request, 3*time.Second, agentHoldLimit) {
 			t.Errorf("%s: held beyond the limit", name)
 		}
 	}
