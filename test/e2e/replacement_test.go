@@ -96,7 +96,8 @@ func TestDaemonReplacement(t *testing.T) {
 	const pacemakers = "[Unit]\nBefore=pacemaker.service pacemaker_remote.service\n"
 	g.put(t, "node2", dropIns+"50-pacemaker.conf", pacemakers)
 	g.sh(t, "node2", `sed -i s/mainstay-resources.target/mainstay.service/ %s50-mainstay.conf &&
-		ln -sf /lib/systemd/system/mainstay.service /etc/systemd/system/pacemaker.service && systemctl daemon-reload`, dropIns)
+		ln -sf /lib/systemd/system/mainstay.service /etc/systemd/system/pacemaker.service &&
+		systemctl daemon-reload`, dropIns)
 	restartBy("mainstay replace-daemon")
 	g.awaitIndirectOrdering(t, "node2", "app")
 	restartBy(crash)
@@ -120,7 +121,8 @@ func TestDaemonReplacement(t *testing.T) {
 	g.cluster(t, time.Minute, "chatty to move", func(s *ops.Status) bool {
 		return calm(s) && place(s, "chatty") != "" && place(s, "chatty") != "node2"
 	})
-	if state, s := g.sh(t, "node1", "cat /srv/san/app-during-stop"), g.look(t); state != "active" || len(s.Node.Fencing) > 0 {
+	if state, s := g.sh(t, "node1", "cat /srv/san/app-during-stop"), g.look(t); state != "active" ||
+		len(s.Node.Fencing) > 0 {
 		t.Errorf("app was %s while its dependent stopped; fencing: %+v", state, s.Node.Fencing)
 	}
 }
@@ -147,7 +149,10 @@ func TestRekeyReadOnly(t *testing.T) {
 		}
 		before := g.eldest(node, "mainstay")
 		g.kill(t, node, "mainstay")
-		g.eventually(t, time.Minute, "a new daemon", func() bool { p := g.eldest(node, "mainstay"); return p > 0 && p != before })
+		g.eventually(t, time.Minute, "a new daemon", func() bool {
+			p := g.eldest(node, "mainstay")
+			return p > 0 && p != before
+		})
 		g.says(t, time.Minute, node, "ok", "%scrm_attribute -n rejoined -v %s && echo ok", tools, node)
 		g.cluster(t, time.Minute, node+" to rejoin", isWhole)
 		g.sh(t, node, "umount -l /etc/mainstay")

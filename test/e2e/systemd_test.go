@@ -90,7 +90,8 @@ func TestSystemd(t *testing.T) {
 	}
 	home := at("balance")
 	answers(home)
-	if got := g.unit(t, home, "haproxy", "ActiveState", "Before"); !strings.Contains(got, "active") || !strings.Contains(got, "mainstay-resources.target") {
+	if got := g.unit(t, home, "haproxy", "ActiveState", "Before"); !strings.Contains(got, "active") ||
+		!strings.Contains(got, "mainstay-resources.target") {
 		t.Errorf("haproxy.service: %q; the daemon has to be stopped before it", got)
 	}
 	g.says(t, time.Minute, at("late"), "up", "cat /run/late")

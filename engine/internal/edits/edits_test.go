@@ -45,7 +45,8 @@ func TestClassify(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := Classify(f, c.request, next); got.Storage != c.want || (got.Record != nil) != strings.HasPrefix(name, "record") {
+		got := Classify(f, c.request, next)
+		if got.Storage != c.want || (got.Record != nil) != strings.HasPrefix(name, "record") {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

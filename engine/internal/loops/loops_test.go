@@ -20,7 +20,8 @@ func factsWith(t *testing.T, attribute string) cluster.Facts {
 		<primitive id="web"><meta_attributes id="m"><nvpair id="t" name="failure-timeout" value="1min"/>
 		</meta_attributes></primitive></resources></configuration>
 		<status><node_state id="2" uname="n2" expected="member"><transient_attributes><instance_attributes>
-		<nvpair name="` + attribute + `" value="1"/></instance_attributes></transient_attributes></node_state></status></cib>`))
+		<nvpair name="` + attribute + `" value="1"/></instance_attributes></transient_attributes>
+		</node_state></status></cib>`))
 	if err != nil {
 		t.Fatal(err)
 	}

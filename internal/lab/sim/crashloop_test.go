@@ -155,7 +155,8 @@ func TestCrashLoopWithOlderMembersIsNotFenced(t *testing.T) {
 
 func TestCrashLoopIsFencedByWatchdog(t *testing.T) {
 	c := startLoopCluster(t, 1, Options{Nodes: 3})
-	c.configure(propertyEdit("stonith-watchdog-timeout", "30s"), edit(cib.OpDelete, "resources", `<primitive id="switch"/>`))
+	c.configure(propertyEdit("stonith-watchdog-timeout", "30s"),
+		edit(cib.OpDelete, "resources", `<primitive id="switch"/>`))
 	bad := c.Machines[1]
 	c.crashInOperations(bad, func() bool { return bad.boots == 1 })
 	c.wait(90 * time.Second)

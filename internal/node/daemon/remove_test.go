@@ -103,7 +103,8 @@ func TestRemoveNodeOnCorosync(t *testing.T) {
 		}
 	}
 	c, h := onCorosync(t, true, "a b c", all)
-	if err := c.removeNode(t.Context(), "root", ops.RemoveNode{Node: "b"}); err == nil || !strings.Contains(err.Error(), "stop its daemon first") {
+	if err := c.removeNode(t.Context(), "root", ops.RemoveNode{Node: "b"}); err == nil ||
+		!strings.Contains(err.Error(), "stop its daemon first") {
 		t.Errorf("a member is removed: %v", err)
 	}
 	if err := c.removeNode(t.Context(), "root", ops.RemoveNode{Node: "d"}); err == nil || h.forgets != 0 {
@@ -125,7 +126,8 @@ func TestRemoveNodeFromForeignFile(t *testing.T) {
 		t.Errorf("the remedy of others is changed: %v", err)
 	}
 	c, h = onCorosync(t, false, "a b", corosyncConf("a b c"))
-	if err := c.removeNode(t.Context(), "root", ops.RemoveNode{Node: "c"}); err != nil || len(h.files) > 0 || h.forgets != 2 {
+	err = c.removeNode(t.Context(), "root", ops.RemoveNode{Node: "c"})
+	if err != nil || len(h.files) > 0 || h.forgets != 2 {
 		t.Errorf("%v, files %q, %d forgotten", err, h.files, h.forgets)
 	}
 }
