@@ -55,6 +55,7 @@ func (e *Engine) startFencing() {
 // fenceForDC routes the scheduler's request to fence a node.
 func (e *Engine) fenceForDC(x control.Fence) {
 	f := e.facts()
+	x.Action = loops.ChooseAction(f, x, e.quorum.QuorateWith)
 	e.apply(loops.AnnounceCause(f, x))
 	e.apply(e.fencing.RequestForDC(f, x, e.raceWith(f, x.Target)))
 }

@@ -7,6 +7,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/cib/option"
+	"mainstay/internal/pure/fenceloop"
 	"mainstay/sched/model"
 	"mainstay/sched/value"
 )
@@ -48,7 +49,7 @@ func (p *Writer) graphAttrs(a *model.Action) []cib.Attr {
 func sharesAttrs(a *model.Action) bool {
 	r := a.Rsc
 	return r != nil && r.Plain && !r.BundleAddr && !a.OwnMeta && a.NotifyVars == nil && a.Task == a.Named.Task &&
-		(a.Node == nil || !a.Node.IsGuest())
+		(a.Node == nil || !a.Node.IsGuest() && len(a.Node.FenceLoops) == 0)
 }
 
 // commonAttrs are the attributes of an action that do not say where it is done. The next call
@@ -148,6 +149,9 @@ func placeAttrs(a *model.Action, m map[string]string) {
 		if at.Container != nil {
 			m["CRM_meta_container"] = at.Container.ID
 		}
+	}
+	if a.Node.FenceLoopOf(r).IsHeld() {
+		m[fenceloop.HeldParameter] = "true"
 	}
 	if v := option.RemoteNode.Get(r.Meta); v != "" {
 		m["CRM_meta_remote_node"] = v

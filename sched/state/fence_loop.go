@@ -3,10 +3,10 @@ package state
 import (
 	"slices"
 
+	"mainstay/agent"
 	"mainstay/internal/pure/fenceloop"
 	"mainstay/sched/model"
 	"mainstay/sched/report"
-	"mainstay/sched/value"
 )
 
 // Watch is the monitor of a resource that is assumed to be stopped on a node.
@@ -16,20 +16,8 @@ type Watch struct {
 	Cancel   bool // otherwise it has to be started
 }
 
-// loopRecord returns what is recorded about the fencings that a primitive has caused on a node.
-func loopRecord(r *model.Resource, n *model.Node) fenceloop.Record {
-	if len(n.FenceLoops) == 0 {
-		return fenceloop.Record{}
-	}
-	key := fenceloop.Key{Node: n.Name, Resource: r.ID}
-	if r.Anonymous() {
-		key.Resource = value.Base(r.ID)
-	}
-	return fenceloop.Find(n.FenceLoops, key)
-}
-
 func isAssumedStopped(r *model.Resource, n *model.Node) bool {
-	return loopRecord(r, n).State == fenceloop.Assumed
+	return n.FenceLoopOf(r).State == fenceloop.Assumed
 }
 
 // applyFenceLoops reads the records of repeated fencing, and keeps held resources off their nodes.
@@ -44,7 +32,7 @@ func (p *Judge) applyFenceLoops() {
 func (p *Judge) banHeld(n *model.Node) {
 	var last *model.Resource
 	for _, r := range p.All {
-		if r.Kind == model.Primitive && loopRecord(r, n).IsHeld() && r.AnonymousClone() != last {
+		if r.Kind == model.Primitive && n.FenceLoopOf(r).IsHeld() && r.AnonymousClone() != last {
 			last = r.AnonymousClone()
 			p.prefs.BanHere(last, n, report.CauseFenceLoop, "")
 		}
@@ -60,14 +48,16 @@ func (p *Judge) condemnIfCrashing(n *model.Node) {
 }
 
 // condemnRepeatedly condemns a node, and leaves it off if reboots have not removed the cause. The last
-// member is always rebooted, because nothing could run without it.
+// member is always rebooted, because nothing could run without it. The engine, which knows the votes,
+// also reboots a node that quorum depends on. It judges one node at a time, so a plan leaves only one off.
 func (p *Judge) condemnRepeatedly(n *model.Node, why report.Peril, record fenceloop.Record) {
 	isOtherMember := func(o *model.Node) bool {
 		state := p.Root.Child("status").ChildID("node_state", o.ID)
-		return o != n && !o.IsRemote() && !o.StaysOff && since(state.Get("in_ccm")) > 0
+		return o != n && !o.IsRemote() && since(state.Get("in_ccm")) > 0
 	}
+	isOffMember := func(o *model.Node) bool { return o.StaysOff && !o.IsRemote() }
 	if !n.Unclean && record.IsRebootFutile(p.Now) && slices.ContainsFunc(p.Nodes, isOtherMember) {
-		n.StaysOff = true
+		n.StaysOff = n.IsRemote() || !slices.ContainsFunc(p.Nodes, isOffMember)
 	}
 	p.agenda.Condemn(n, why, false)
 }
@@ -80,16 +70,22 @@ func (h *History) isInconclusive() bool {
 	return h.Status != execPending && h.Status != execCancel && !h.telling()
 }
 
-// assumeStopped keeps the state that fencing has established if a monitor cannot tell a newer one.
+// assumeStopped keeps the state that fencing has established while a monitor repeats the known error.
 // The usual reaction, a stop, has been tried and got the node fenced.
 func (p *Judge) assumeStopped(h *History) bool {
 	if !isAssumedStopped(h.r, h.n) || h.r.Role > model.RoleStopped || !h.isInconclusive() {
+		return false
+	}
+	if !h.n.FenceLoopOf(h.r).Explains(agent.Status(h.Status), agent.Code(h.RC), h.Elem.Get("exit-reason")) {
 		return false
 	}
 	h.r.Role = model.RoleStopped
 	p.Failures = append(p.Failures, h.Elem)
 	return true
 }
+
+// isHeld reports whether the operation ran on a node that its resource is kept off.
+func (h *History) isHeld() bool { return h.n.FenceLoopOf(h.r).IsHeld() }
 
 // reviewWatch has an inactive resource monitored for as long as its state is only assumed.
 func (p *Judge) reviewWatch(r *model.Resource, n *model.Node, rec *Record) {

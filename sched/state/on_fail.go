@@ -84,7 +84,7 @@ func (p *Judge) applyFailure(r *model.Resource, n *model.Node, fail onFail) {
 		r.Failed = true
 		p.agenda.Demote(r, n, false)
 	case failFence:
-		p.condemnRepeatedly(n, report.Peril{Kind: report.DangerFailed, Resource: r.ID}, loopRecord(r, n))
+		p.condemnRepeatedly(n, report.Peril{Kind: report.DangerFailed, Resource: r.ID}, n.FenceLoopOf(r))
 	case failStandby:
 		n.Standby, n.StandbyOnFail = true, true
 	case failBlock:

@@ -124,6 +124,9 @@ func (p *Judge) judgeResult(h *History, fail *onFail, expired bool) {
 		h.Status = execError
 	case 6:
 		h.Status = execFatal
+		if h.isHeld() { // a copy that is known to be broken must not stop the healthy ones
+			h.Status = execHard
+		}
 	case 3:
 		if h.Interval > 0 {
 			h.Status = execNotSupported

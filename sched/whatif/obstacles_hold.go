@@ -31,7 +31,7 @@ func listHolds(root *cib.Elem, id, node string) (out []fenceloop.Record) {
 // releaseHolds predicts a cleanup after a successful repair. Nothing probes a node that is down.
 func releaseHolds(root *cib.Elem, id, node string) *cib.Elem {
 	for _, r := range listHolds(root, id, node) {
-		if r.State == fenceloop.Assumed && evidence.IsDown(cib.NodeState(root, r.Node)) {
+		if r.NeedsProbe() && evidence.IsDown(cib.NodeState(root, r.Node)) {
 			continue
 		}
 		if next, err := cib.Apply(root, fenceloop.Record{Key: r.Key}.Edits(root)); err == nil {

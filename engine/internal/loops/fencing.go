@@ -18,6 +18,7 @@ import (
 	"mainstay/engine/internal/message"
 	"mainstay/fence"
 	"mainstay/internal/pure/fenceloop"
+	"mainstay/member"
 	"mainstay/replica"
 	"mainstay/sched/report"
 )
@@ -28,10 +29,21 @@ const causeLifetime = 10 * time.Minute
 // cause is why the DC is fencing a node.
 type cause struct {
 	fenceloop.Key
-	reason       string
-	mayKeepPower bool // the node has been unfenced, so a device may only cut off its storage
-	ring         uint64
-	at           time.Duration
+	reason string
+	ring   uint64
+	at     time.Duration
+}
+
+// ChooseAction returns the action with which to fence a node. The scheduler's decision to leave
+// a node off stands only if the other members have quorum without it.
+func ChooseAction(f cluster.Facts, x control.Fence, isQuorate func([]member.NodeID) bool) string {
+	n, votes := f.Conf.ByName(x.Target)
+	isTarget := func(id member.NodeID) bool { return id == n.ID }
+	if x.Action == "off" && votes && option.FencingAction.Get(cib.Options(f.CIB, f.Wall)) == "reboot" &&
+		!isQuorate(slices.DeleteFunc(slices.Clone(f.View.Members), isTarget)) {
+		return "reboot"
+	}
+	return x.Action
 }
 
 // AnnounceCause tells the members why the DC is about to fence a node, if that could become a loop.
@@ -59,7 +71,6 @@ func (m *Machine) NoteCause(f cluster.Facts, x message.FencingCause) {
 		c.Resource = c.Primitive()
 	}
 	c.reason = readReason(findHistory(f.CIB, c.Key).ChildID("lrm_rsc_op", c.Resource+"_last_failure_0"))
-	_, c.mayKeepPower = f.Attribute(c.Node, "#node-unfenced")
 	m.causes[c.Node] = c
 }
 
@@ -83,24 +94,38 @@ func (m *Machine) noteGone(f cluster.Facts, root *cib.Elem, node string) {
 func (m *Machine) countFencing(f cluster.Facts, node string) {
 	if c, ok := m.causes[node]; ok && f.Now-c.at < causeLifetime {
 		r := m.store.get(c.Key).AddFencing(f.Wall)
-		r.Reason = c.reason
+		if r.Reason = c.reason; r.NeedsProbe() {
+			r.State = fenceloop.Banned
+		}
 		m.store.put(f.Now, r)
-		if _, failed := m.failedProbes[c.Key]; failed && !c.mayKeepPower {
-			m.assumeStopped(f, node)
+		_, reportsBoots := f.Conf.ByName(node) // a remote node does not
+		if _, failed := m.failedProbes[c.Key]; failed && reportsBoots {
+			m.awaitReboot(f, c)
 		}
 	}
 	delete(m.causes, node)
-	maps.DeleteFunc(m.failedProbes, func(k fenceloop.Key, _ string) bool { return k.Node == node })
+	maps.DeleteFunc(m.failedProbes, func(k fenceloop.Key, _ outcome) bool { return k.Node == node })
 }
 
-// assumeStopped holds all resources whose probe has failed on a fenced node. Otherwise each of them
+// awaitReboot holds all resources whose probe has failed on a fenced node. Otherwise each of them
 // would cost another reboot.
-func (m *Machine) assumeStopped(f cluster.Facts, node string) {
+func (m *Machine) awaitReboot(f cluster.Facts, c cause) {
 	byResource := func(a, b fenceloop.Key) int { return cmp.Compare(a.Resource, b.Resource) }
 	for _, key := range slices.SortedFunc(maps.Keys(m.failedProbes), byResource) {
-		if key.Node == node {
-			r := m.store.get(key)
-			r.State, r.Last, r.Reason = fenceloop.Assumed, f.Unix(), m.failedProbes[key]
+		if key.Node == c.Node {
+			r, probe := m.store.get(key), m.failedProbes[key]
+			r.State, r.Last, r.Ring = fenceloop.AwaitsReboot, f.Unix(), c.ring
+			r.Code, r.Reason = probe.code, probe.reason
+			m.store.put(f.Now, r)
+		}
+	}
+}
+
+// assumeStopped advances the records of nodes that have booted since they were fenced.
+func (m *Machine) assumeStopped(f cluster.Facts) {
+	for _, key := range m.store.listKeys() {
+		if r := m.store.get(key); r.State == fenceloop.AwaitsReboot && m.bootRings[key.Node] > r.Ring {
+			r.State = fenceloop.Assumed
 			m.store.put(f.Now, r)
 		}
 	}
@@ -112,27 +137,37 @@ func (m *Machine) noteResult(f cluster.Facts, result replica.Record) {
 	key := fenceloop.Key{Node: result.Node, Resource: result.Rsc}
 	r := m.store.get(key)
 	_, failed := m.failedProbes[key]
-	if !failed && result.Last == "" && r.State != fenceloop.Assumed { // most results need no parsing
+	if !failed && result.Last == "" && !r.NeedsProbe() { // most results need no parsing
 		return
 	}
 	op, err := cib.ParseDraft(result.Op)
 	if err != nil {
 		return // the replica has rejected it
 	}
-	switch found := interpret(op); {
-	case found == probeFailed:
-		m.failedProbes[key] = readReason(op)
-		return
+	o := outcome{agent.Status(readNumber(op, "op-status")), agent.Code(readNumber(op, "rc-code")), readReason(op)}
+	found := interpret(op, o)
+	switch {
 	case found == nothing:
 		return
-	case r.State != fenceloop.Assumed:
-	case found == active: // a later error must not make it count as stopped again
-		r.State = fenceloop.Banned
-		m.store.put(f.Now, r)
-	default:
+	case !r.NeedsProbe():
+	case found == stopped:
 		m.store.put(f.Now, r.ApplyLimit())
+	case found == active || !r.Explains(o.status, o.code, o.reason):
+		r.State = fenceloop.Banned // a later error must not make it count as stopped again
+		m.store.put(f.Now, r)
+	case found == watchFailed:
+		return
 	}
-	delete(m.failedProbes, key)
+	if delete(m.failedProbes, key); found == probeFailed && o.status == agent.Done {
+		m.failedProbes[key] = o
+	}
+}
+
+// outcome is how an operation has ended.
+type outcome struct {
+	status agent.Status
+	code   agent.Code
+	reason string
 }
 
 // finding is what a result says about the state of a resource.
@@ -141,17 +176,19 @@ type finding int
 const (
 	nothing finding = iota
 	probeFailed
+	watchFailed
 	active
 	stopped
 )
 
-func interpret(op *cib.Elem) finding {
-	number := func(name string) int {
-		n, _ := strconv.Atoi(op.Get(name)) // every executor writes numbers
-		return n
-	}
-	status, code, task := agent.Status(number("op-status")), agent.Code(number("rc-code")), op.Get("operation")
-	isProbe := task == "monitor" && number("interval") == 0
+func readNumber(op *cib.Elem, name string) int {
+	n, _ := strconv.Atoi(op.Get(name)) // every executor writes numbers
+	return n
+}
+
+func interpret(op *cib.Elem, o outcome) finding {
+	status, code, task, interval := o.status, o.code, op.Get("operation"), readNumber(op, "interval")
+	isProbe := task == "monitor" && interval == 0
 	running := []agent.Code{agent.OK, agent.RunningPromoted, agent.Degraded, agent.DegradedPromoted}
 	switch done := status == agent.Done; {
 	case status == agent.Pending || status == agent.Cancelled:
@@ -162,6 +199,8 @@ func interpret(op *cib.Elem) finding {
 		return stopped
 	case isProbe && !code.Unfit():
 		return probeFailed
+	case interval == fenceloop.WatchInterval && code != agent.NotRunning:
+		return watchFailed
 	}
 	return nothing
 }
@@ -176,7 +215,7 @@ func (m *Machine) Cleanup(f cluster.Facts, c message.Cleanup) effect.List {
 		if c.Node != "" && c.Node != r.Node || c.Rsc != "" && c.Rsc != r.Resource && c.Rsc != r.Primitive() {
 			continue
 		}
-		if r.Count = 0; r.State != fenceloop.Assumed {
+		if r.Count = 0; !r.NeedsProbe() {
 			r = r.ApplyLimit()
 		}
 		m.store.put(f.Now, r)

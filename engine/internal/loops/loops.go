@@ -5,8 +5,8 @@
 //
 // Invariants:
 //
-//   - A resource is assumed to be stopped on a node only after that node has been power fenced, and only
-//     until an operation finds it active there.
+//   - A resource is assumed to be stopped on a node only after that node has rebooted, and only
+//     while its agent repeats the error that got the node fenced.
 //   - A cleanup does not end that assumption, which would get the node fenced again. A probe does.
 //   - A daemon is given up only by a DC whose own daemon is stable, and only if no other one crashes too.
 //   - A restart that does not set the DC back is never held against a daemon.
@@ -49,8 +49,9 @@ type Machine struct {
 	daemons    map[member.NodeID]*daemon
 	allExclude bool // the members of the last synced membership apply the rule of admit
 
-	failedProbes map[fenceloop.Key]string // their exit reasons
-	causes       map[string]cause         // by the node that is being fenced
+	failedProbes map[fenceloop.Key]outcome
+	bootRings    map[string]uint64 // the first membership of each member since it booted, where that is known
+	causes       map[string]cause  // by the node that is being fenced
 	store        store
 	config       *resolve.Config // a cache, while a resource is held
 	configOf     *cib.Elem
@@ -61,8 +62,8 @@ type Machine struct {
 
 // New returns the Machine of a daemon that starts now. restarted says that it is not the first of this boot.
 func New(dc DC, now time.Duration, restarted bool) *Machine {
-	m := &Machine{dc: dc, daemons: map[member.NodeID]*daemon{}, failedProbes: map[fenceloop.Key]string{},
-		causes: map[string]cause{}}
+	m := &Machine{dc: dc, daemons: map[member.NodeID]*daemon{}, failedProbes: map[fenceloop.Key]outcome{},
+		causes: map[string]cause{}, bootRings: map[string]uint64{}}
 	if restarted {
 		m.stableAt = now + stableTime
 	}
@@ -74,11 +75,15 @@ func New(dc DC, now time.Duration, restarted bool) *Machine {
 func (m *Machine) Synced(f cluster.Facts, x replica.InSync) effect.List {
 	m.allExclude = f.Caps.LoopLimits
 	m.store.load(f.CIB)
+	clear(m.bootRings)
 	for _, id := range x.View.Members {
 		head, name := x.Heads[id], f.NameOf(id)
 		m.noteJoined(f, id, head)
+		if !head.SameBoot {
+			m.bootRings[name] = m.daemons[id].firstRing
+		}
 		// The node may be back before its fence device has answered.
-		if c, ok := m.causes[name]; ok && !head.SameBoot && (head.Fresh || head.Joined > c.ring) {
+		if c, ok := m.causes[name]; ok && m.bootRings[name] > c.ring {
 			m.countFencing(f, name)
 		}
 	}
@@ -122,6 +127,7 @@ func (m *Machine) review(f cluster.Facts) (out effect.List) {
 	if out = m.reviewExclusions(f); !f.Synced {
 		return out
 	}
+	m.assumeStopped(f)
 	if f.IsDC() && f.Votes.Quorate {
 		m.expireRecords(f)
 		out.Add(m.publishCrashStates(f)...)

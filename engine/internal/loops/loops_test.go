@@ -14,38 +14,39 @@ import (
 	"mainstay/replica"
 )
 
-func factsWith(t *testing.T, attribute string) cluster.Facts {
+func factsWith(t *testing.T) cluster.Facts {
 	t.Helper()
 	root, err := cib.Parse([]byte(`<cib><configuration><resources><primitive id="db"/>
 		<primitive id="web"><meta_attributes id="m"><nvpair id="t" name="failure-timeout" value="1min"/>
 		</meta_attributes></primitive></resources></configuration>
-		<status><node_state id="2" uname="n2" expected="member"><transient_attributes><instance_attributes>
-		<nvpair name="` + attribute + `" value="1"/></instance_attributes></transient_attributes>
-		</node_state></status></cib>`))
+		<status><node_state id="2" uname="n2" expected="member"></node_state></status></cib>`))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return cluster.Facts{CIB: root, Conf: &conf.Config{}, Wall: time.Unix(1e9, 0)}
+	return cluster.Facts{CIB: root, Conf: &conf.Config{Nodes: []conf.Node{{ID: 2, Name: "n2"}}}, Wall: time.Unix(1e9, 0)}
 }
 
 func TestWhenResourceIsAssumedStopped(t *testing.T) {
 	const probe, stop = `operation="monitor" rc-code="1"`, `operation="stop" rc-code="1"`
 	for name, c := range map[string]struct {
-		results   []string
-		attribute string
-		want      fenceloop.State
+		results  []string
+		bootRing uint64
+		want     fenceloop.State
 	}{
-		"failed probe":    {[]string{probe, stop}, "", fenceloop.Assumed},
-		"storage fencing": {[]string{probe, stop}, "#node-unfenced", fenceloop.Counted},
-		"found active":    {[]string{`operation="monitor" rc-code="0"`, stop}, "", fenceloop.Counted},
-		"started since":   {[]string{probe, `operation="start" rc-code="1"`, stop}, "", fenceloop.Counted},
+		"failed probe":  {[]string{probe, stop}, 6, fenceloop.Assumed},
+		"same boot":     {[]string{probe, stop}, 5, fenceloop.AwaitsReboot},
+		"timeout":       {[]string{probe + ` op-status="2"`, stop}, 6, fenceloop.Counted},
+		"found active":  {[]string{`operation="monitor" rc-code="0"`, stop}, 6, fenceloop.Counted},
+		"started since": {[]string{probe, `operation="start" rc-code="1"`, stop}, 6, fenceloop.Counted},
 	} {
-		m, f := New(nil, 0, false), factsWith(t, c.attribute)
+		m, f := New(nil, 0, false), factsWith(t)
+		f.View.Ring.Seq, m.bootRings["n2"] = 5, c.bootRing
 		for _, op := range c.results {
 			m.noteResult(f, replica.Record{Node: "n2", Rsc: "db", Last: "copy", Op: "<lrm_rsc_op " + op + "/>"})
 		}
 		m.NoteCause(f, message.FencingCause{Node: "n2", Resource: "db:1"})
 		m.countFencing(f, "n2")
+		m.assumeStopped(f)
 		if got := m.store.get(fenceloop.Key{Node: "n2", Resource: "db"}).State; got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
@@ -53,7 +54,7 @@ func TestWhenResourceIsAssumedStopped(t *testing.T) {
 }
 
 func TestExpiry(t *testing.T) {
-	m, f := New(nil, 0, false), factsWith(t, "")
+	m, f := New(nil, 0, false), factsWith(t)
 	for _, c := range []struct {
 		resource string
 		state    fenceloop.State
@@ -72,13 +73,13 @@ func TestExpiry(t *testing.T) {
 }
 
 func TestOlderMembersAreToldNoCause(t *testing.T) {
-	if out := AnnounceCause(factsWith(t, ""), control.Fence{Target: "n2", Reason: "db failed there"}); out != nil {
+	if out := AnnounceCause(factsWith(t), control.Fence{Target: "n2", Reason: "db failed there"}); out != nil {
 		t.Errorf("got %v", out)
 	}
 }
 
 func TestCrashLoopOnCorosync(t *testing.T) {
-	m, f := New(nil, 0, false), factsWith(t, "")
+	m, f := New(nil, 0, false), factsWith(t)
 	f.Caps = protocol.Capabilities{LoopLimits: true}
 	for restarts := range maxRestarts + 1 {
 		f.Now += 5 * time.Second

@@ -42,6 +42,17 @@ func (s *store) get(key fenceloop.Key) fenceloop.Record {
 	return fenceloop.Find(s.records, key)
 }
 
+// listKeys may list a key twice.
+func (s *store) listKeys() (keys []fenceloop.Key) {
+	for _, r := range s.records {
+		keys = append(keys, r.Key)
+	}
+	for _, w := range s.pending {
+		keys = append(keys, w.new.Key)
+	}
+	return keys
+}
+
 func (s *store) put(now time.Duration, r fenceloop.Record) {
 	s.pending = slices.DeleteFunc(s.pending, func(w write) bool { return w.new.Key == r.Key })
 	if old := fenceloop.Find(s.records, r.Key); old != r {

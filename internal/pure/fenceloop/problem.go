@@ -66,11 +66,12 @@ func (r Record) Describe() string {
 // Repair is what the operator must do before Command.
 func (r Record) Repair() string {
 	switch {
-	case r.State == Assumed:
+	case r.NeedsProbe():
 		return fmt.Sprintf("check that %s is not running on %s and repair it there "+
 			"(rebuild a former primary from the current one)", r.Resource, r.Node)
 	case r.Count > limit:
-		return fmt.Sprintf("switch %s on, keep %s from starting at boot and repair it there", r.Node, r.Resource)
+		return fmt.Sprintf("switch %s on if it is off, keep %s from starting at boot and repair it there",
+			r.Node, r.Resource)
 	}
 	return fmt.Sprintf("repair %s on %s", r.Resource, r.Node)
 }

@@ -7,10 +7,12 @@ package fenceloop
 
 import (
 	"fmt"
-	"strconv"
+	"slices"
 	"strings"
 	"time"
+	"unicode"
 
+	"mainstay/agent"
 	"mainstay/cib"
 )
 
@@ -22,6 +24,8 @@ const (
 	// WatchInterval, in milliseconds, is that of the monitor of an Assumed resource. Its odd value
 	// distinguishes it from the configured monitors.
 	WatchInterval = 10007
+	// HeldParameter marks the operations of a held resource, whose agent must not change attributes.
+	HeldParameter = "CRM_meta_fence_loop"
 
 	attribute = "fence-loop"
 )
@@ -35,8 +39,10 @@ const (
 	Counted State = "counted"
 	// Banned keeps the resource off the node.
 	Banned State = "banned"
-	// Assumed also bans it, and says that its probe fails there. Fencing stopped it, and the
-	// cluster has not started it since, so it counts as stopped until a monitor finds it active.
+	// AwaitsReboot also bans it, and says that its probe fails there. Fencing may have left the node running.
+	AwaitsReboot State = "awaits-reboot"
+	// Assumed follows once the node has rebooted. The cluster has not started the resource
+	// since, so it counts as stopped for as long as its agent repeats the same error.
 	Assumed State = "assumed-stopped"
 )
 
@@ -51,12 +57,29 @@ type Record struct {
 	Key
 	State  State
 	Count  int
-	Last   int64  // time of the last fencing, in Unix seconds
-	Reason string // the agent's exit reason
+	Last   int64      // time of the last fencing, in Unix seconds
+	Reason string     // the agent's exit reason
+	Code   agent.Code // of the failed probe
+	Ring   uint64     // sequence of the membership in which that probe got the node fenced
 }
 
 // IsHeld reports whether the resource is kept off the node.
-func (r Record) IsHeld() bool { return r.State == Banned || r.State == Assumed }
+func (r Record) IsHeld() bool { return r.State == Banned || r.NeedsProbe() }
+
+// NeedsProbe reports whether the hold outlasts a cleanup, until a probe finds the resource stopped.
+func (r Record) NeedsProbe() bool { return r.State == AwaitsReboot || r.State == Assumed }
+
+// Explains reports whether a failed monitor is consistent with the assumption that the resource is stopped.
+// Missing programs or data mean "stopped" in any probe, and are usual in the middle of a repair.
+func (r Record) Explains(status agent.Status, code agent.Code, reason string) bool {
+	return code.Unfit() || status == agent.Done && code == r.Code && IsSameReason(reason, r.Reason)
+}
+
+// IsSameReason compares exit reasons without their numbers, which may be times or process IDs.
+func IsSameReason(a, b string) bool {
+	isIgnored := func(c rune) bool { return unicode.IsDigit(c) || unicode.IsSpace(c) }
+	return slices.Equal(strings.FieldsFunc(a, isIgnored), strings.FieldsFunc(b, isIgnored))
+}
 
 // Age is the time since the last fencing.
 func (r Record) Age(now time.Time) time.Duration { return now.Sub(time.Unix(r.Last, 0)) }
@@ -135,21 +158,20 @@ func Find(records []Record, key Key) Record {
 	return Record{Key: key}
 }
 
-// parse reads a value of the form "STATE COUNT TIME [REASON]".
+// parse reads a value of the form "STATE COUNT TIME CODE RING [REASON]".
 func parse(node string, pair *cib.Elem) (Record, bool) {
 	suffix, ok := strings.CutPrefix(pair.Get("name"), attribute)
 	if !ok {
 		return Record{}, false
 	}
 	key := Key{node, strings.TrimPrefix(suffix, "-")}
-	fields := append(strings.SplitN(pair.Get("value"), " ", 4), "")
-	if len(fields) < 4 || key.attributeName() != pair.Get("name") {
+	fields := append(strings.SplitN(pair.Get("value"), " ", 6), "")
+	if len(fields) < 6 || key.attributeName() != pair.Get("name") {
 		return Record{}, false
 	}
-	count, countErr := strconv.Atoi(fields[1])
-	last, lastErr := strconv.ParseInt(fields[2], 10, 64)
-	r := Record{key, State(fields[0]), count, last, fields[3]}
-	return r, countErr == nil && lastErr == nil && (r.State == Counted || r.IsHeld() && r.Resource != "")
+	r := Record{Key: key, Reason: fields[5]}
+	_, err := fmt.Sscanf(pair.Get("value"), "%s %d %d %d %d", &r.State, &r.Count, &r.Last, &r.Code, &r.Ring)
+	return r, err == nil && (r.State == Counted || r.IsHeld() && r.Resource != "")
 }
 
 // Edits returns the changes that store the record, or delete it if it has no State.
@@ -177,7 +199,7 @@ func (r Record) Edits(root *cib.Elem) (edits []cib.Edit) {
 	set := cib.New("instance_attributes").With("id", "nodes-"+node.ID())
 	pair := cib.New("nvpair").With("id", set.ID()+"-"+strings.ReplaceAll(r.attributeName(), ":", ".")).
 		With("name", r.attributeName()).
-		With("value", strings.TrimSpace(fmt.Sprintf("%s %d %d %s", r.State, r.Count, r.Last, r.Reason)))
+		With("value", strings.TrimSpace(fmt.Sprintf("%s %d %d %d %d %s", r.State, r.Count, r.Last, r.Code, r.Ring, r.Reason)))
 	nodes := cib.New("nodes").Append(node.WithKids(nil).Append(set.Append(pair)))
 	return append(edits, cib.Edit{Op: cib.OpModify, Scope: "nodes", Elem: nodes})
 }

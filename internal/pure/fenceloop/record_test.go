@@ -9,7 +9,7 @@ import (
 
 func TestRecordsAreStoredAndDeleted(t *testing.T) {
 	root, err := cib.Parse([]byte(`<cib><configuration><nodes><node id="1" uname="n1"><instance_attributes id="s">
-		<nvpair id="renamed" name="fence-loop-db" value="counted 1 5"/>
+		<nvpair id="renamed" name="fence-loop-db" value="counted 1 5 0 0"/>
 		<nvpair id="foreign" name="fence-loop-note" value="ask the operator"/>
 		</instance_attributes></node></nodes></configuration>
 		<status><node_state id="r1" uname="r1" remote_node="true"/></status></cib>`))
@@ -17,7 +17,7 @@ func TestRecordsAreStoredAndDeleted(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, key := range []Key{{"n1", "db"}, {"n1", "ip:1"}, {"n1", ""}, {"r1", "db"}} {
-		for _, want := range []Record{{key, Counted, 2, 9, `"db" <has> crashed`}, {Key: key}} {
+		for _, want := range []Record{{key, Counted, 2, 9, `"db" <has> crashed`, 9, 12}, {Key: key}} {
 			if root, err = cib.Apply(root, want.Edits(root)); err != nil {
 				t.Fatal(err)
 			}
