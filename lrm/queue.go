@@ -7,6 +7,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/cib"
+	"mainstay/internal/pure/fenceloop"
 )
 
 // tick moves the jobs whose time has come into their queues.
@@ -264,8 +265,12 @@ func (m *Machine) finish(now time.Duration, j *job, d Done) {
 const causePause = time.Minute
 
 // hasNewCause reports whether a resource stays degraded, but for another reason than the
-// recorded one, which its alarm shows.
+// recorded one, which its alarm shows. For a resource that is assumed to be stopped,
+// another reason may mean that it runs.
 func (j *job) hasNewCause(now time.Duration, r agent.Result) bool {
+	if j.Interval == fenceloop.WatchInterval*time.Millisecond && targetRC(j.Key) == agent.NotRunning {
+		return !fenceloop.IsSameReason(r.Reason, j.reason)
+	}
 	return (r.RC == agent.Degraded || r.RC == agent.DegradedPromoted) && r.Reason != j.reason && now-j.recorded >= causePause
 }
 
