@@ -128,7 +128,9 @@ func (o *attrdOptions) update(ctx context.Context, env *face.Env) (err error) {
 		}
 	}
 	for _, name := range o.names(known) {
-		change.Name = name
+		if change.Name = name; isDiscarded(ctx, env, change) {
+			continue
+		}
 		if change.DelayOnly { // an older daemon sets the value too
 			i := slices.IndexFunc(known, func(a ops.Attribute) bool { return a.Node == change.Node && a.Name == name })
 			if change.Delete = i < 0; i >= 0 {
