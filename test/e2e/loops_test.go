@@ -42,6 +42,23 @@ func TestFormerPrimaryIsHeld(t *testing.T) {
 	g.cluster(t, paf.limit, "node1 to stay held", held)
 	client.verify(t, g, primary, "the hold")
 
+	// The other ways in which agents write scores have no effect either.
+	g.sh(t, "node1", `set -e; export OCF_RESOURCE_INSTANCE=pg OCF_RESKEY_CRM_meta_on_node=node1
+export OCF_RESKEY_CRM_meta_fence_loop=true; score="crm_attribute -l reboot -N %[1]s -n master-pg"
+$score -v -77; test "$($score -G -q)" = -77; attrd_updater -N %[1]s -n master-pg -U -77 -W cluster
+! cibadmin -Q | grep 'value="-77"'`, primary)
+
+	// Started by hand, it is a second primary, whose monitor rewrites all promotion scores.
+	g.sh(t, "node1", `cd /; runuser -u postgres -- %s/pg_ctl -D /etc/postgresql/15/main -l /tmp/manual.log -w start`,
+		pafBin)
+	g.says(t, paf.limit, primary, "", `cibadmin -Q | grep pg_stop_0 | grep 'on_node="node1"' | grep -q 'rc-code="0"'`)
+	g.sh(t, "node1", "test ! -e %s/postmaster.pid", pafData)
+	g.cluster(t, paf.limit, "the second primary to be stopped", held)
+	for node, want := range map[string]string{"node1": "-1000", primary: "1001"} {
+		g.says(t, paf.limit, primary, want, "crm_master -r pg -G -q -N %s", node)
+	}
+	client.verify(t, g, primary, "the manual start")
+
 	g.sh(t, "node1", `set -e; cd /; mv %[1]s %[1]s.old; runuser -u postgres -- pg_basebackup -c fast -h %[2]s -D %[1]s
 runuser -u postgres -- touch %[1]s/standby.signal; %[3]s`, pafData, pafAddress, remedy)
 	pafHealthy(t, g, primary)

@@ -9,6 +9,8 @@ import (
 
 	"mainstay/cib"
 	"mainstay/engine"
+	"mainstay/internal/host"
+	"mainstay/internal/pure/fenceloop"
 	"mainstay/ops"
 )
 
@@ -169,10 +171,12 @@ func TestFenceLoopOfHangingAgents(t *testing.T) {
 		for _, resource := range []string{"db", "web", "ip", "app"} {
 			c.fail(bad, resource, OpFault{Hang: true}, "monitor", "stop")
 		}
-		c.wait(4 * time.Minute)
-		c.requireBoots(bad, 3, true)
+		c.wait(10 * time.Minute)
+		c.requireBoots(bad, 4, false)
 		c.require(len(c.Agents.Owners("web"))+len(c.Agents.Owners("app")) == 2, "resources are down")
 		clear(c.Agents.faults)
+		bad.PowerOn()
+		c.wait(30 * time.Second)
 		c.request(ops.Cleanup{})
 		c.requireHealthy()
 	})
@@ -218,6 +222,7 @@ func TestFenceLoopEndsIfRebootHelps(t *testing.T) {
 	})
 }
 
+// A remote node gives no evidence of a reboot, so nothing is assumed there.
 func TestFenceLoopOfRemoteNode(t *testing.T) {
 	c := startLoopCluster(t, 1, Options{Nodes: 3, Remotes: []string{"r1"}})
 	remote := c.Machine("r1")
@@ -226,10 +231,114 @@ func TestFenceLoopOfRemoteNode(t *testing.T) {
 		edit(cib.OpCreate, "resources", `<primitive id="r1" class="ocf" provider="pacemaker" type="remote">
 		<operations><op id="r1-m" name="monitor" interval="5s"/></operations></primitive>`))
 	c.wait(5 * time.Minute)
-	c.requireBoots(remote, 2, true)
+	c.requireBoots(remote, 3, false)
 	c.requireAlarm(c.Machines[0], "db is kept off r1")
-	c.require(c.Agents.Role("clone-agent", "r1") == Started, "r1 runs nothing")
+	c.require(len(c.Agents.Owners("db")) == 1, "db is down")
 	clear(c.Agents.faults)
 	c.request(ops.Refresh{Resource: "db", Node: "r1"})
 	c.require(!c.hasAlarm("fence loop"), "the hold has not ended")
+}
+
+// answerMonitors sets the result of pg's monitors on a machine. It counts the other operations there.
+func (c loopCluster) answerMonitors(bad *Machine, result host.Exited) map[string]int {
+	calls := map[string]int{}
+	c.Agents.scripted = map[string]func(*Machine, *process, call){"pg": func(m *Machine, p *process, x call) {
+		if m == bad && x.op == "monitor" {
+			m.after(time.Millisecond, func() { m.finish(p, result) })
+			return
+		}
+		if m == bad {
+			calls[x.op]++
+		}
+		c.Agents.beginResource(m, p, x)
+	}}
+	return calls
+}
+
+func TestFenceLoopMasksOnlyKnownError(t *testing.T) {
+	exit := func(code int, reason string) host.Exited {
+		return host.Exited{Code: code, Stderr: []byte("ocf-exit-reason:" + reason + "\n")}
+	}
+	for name, x := range map[string]struct {
+		result host.Exited
+		stops  int
+	}{
+		"other number":  {exit(9, "crashed at 345"), 0},
+		"being rebuilt": {exit(2, "no data"), 0},
+		"other reason":  {exit(9, "process exists"), 1},
+		"other code":    {exit(1, "crashed at 12"), 1},
+		"fatal code":    {exit(6, "query failed"), 1},
+		"timeout":       {host.Exited{Code: -1, Signal: 9, TimedOut: true}, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			eachLoopCluster(t, func(c loopCluster, bad, _ *Machine) {
+				c.answerMonitors(bad, exit(9, "crashed at 12"))
+				c.crashPrimary(bad)
+				clear(c.Agents.faults)
+				since, calls := c.Now, c.answerMonitors(bad, x.result)
+				c.wait(30 * time.Second)
+				c.require(calls["stop"] == x.stops, "operations: %v", calls)
+				c.require(c.isAssumed(bad) == (x.stops == 0), "assumed: %v", c.isAssumed(bad))
+				c.require(len(c.Changes(since)) == 0, "resources were disturbed: %v", c.Changes(since))
+			})
+		})
+	}
+}
+
+func (c loopCluster) isAssumed(m *Machine) bool {
+	records := fenceloop.List(c.State(c.Running()[0].Name).CIB)
+	return fenceloop.Find(records, fenceloop.Key{Node: m.Name, Resource: "pg"}).State == fenceloop.Assumed
+}
+
+func TestFenceLoopMarksHeldOperations(t *testing.T) {
+	eachLoopCluster(t, func(c loopCluster, bad, _ *Machine) {
+		c.crashPrimary(bad)
+		seen := map[string]bool{}
+		c.Agents.scripted = map[string]func(*Machine, *process, call){"pg": func(m *Machine, p *process, x call) {
+			marked := environment(p.cmd, "OCF_RESKEY_"+fenceloop.HeldParameter) != ""
+			c.require(marked == (m == bad), "%s on %s: marked: %v", x.op, m.Name, marked)
+			seen[x.op] = true
+			c.Agents.beginResource(m, p, x)
+		}}
+		c.request(ops.Refresh{Resource: "pg"})
+		clear(c.Agents.faults)
+		c.fail(bad, "pg", OpFault{Code: ocfPromoted}, "monitor")
+		c.wait(15 * time.Second)
+		c.require(seen["demote"] && seen["stop"], "operations: %v", seen)
+	})
+}
+
+func TestFenceLoopNeedsReboot(t *testing.T) {
+	c := startLoopCluster(t, 1, Options{Nodes: 3})
+	bad := c.Machines[2]
+	c.configure(edit(cib.OpModify, "resources", `<nvpair id="switch-p-pcmk_host_list" value="n1 n2"/>`))
+	c.fail(bad, "pg", OpFault{Code: 1}, "monitor", "stop")
+	c.request(ops.Refresh{Resource: "pg", Node: bad.Name})
+	bad.KillDaemon()
+	c.Agents.powerLost(c.World, bad.Name) // the operator stops the resources by hand
+	c.wait(10 * time.Second)
+	c.account(bad) // the confirmation vouches for those stops
+	c.request(ops.ConfirmOff{Node: bad.Name})
+	calls := c.answerMonitors(bad, host.Exited{Code: 1})
+	bad.StartDaemon()
+	c.wait(30 * time.Second)
+	c.requireBoots(bad, 1, true)
+	c.requireAlarm(c.Machines[0], "pg is kept off n3")
+	c.require(!c.isAssumed(bad) && calls["stop"] > 0, "assumed to be stopped without a reboot: %v", calls)
+}
+
+func TestFenceLoopKeepsQuorum(t *testing.T) {
+	c := startLoopCluster(t, 1, Options{Nodes: 3})
+	bad, absent := c.Machines[1], c.Machines[2]
+	c.Inject(Fault{Kind: Leave, Node: absent.Name})
+	c.wait(20 * time.Second)
+	c.fail(bad, "db", OpFault{Lie: true}, "monitor")
+	c.fail(bad, "db", OpFault{Code: 1}, "stop")
+	c.configure(edit(cib.OpCreate, "constraints", `<rsc_location id="l" rsc="db" score="-INFINITY" node="n2"/>`))
+	c.request(ops.Refresh{Resource: "db"})
+	c.wait(4 * time.Minute)
+	c.require(bad.boots > 4 && (bad.powered || bad.Rebooting()), "n2 was left off after %d boots", bad.boots)
+	absent.StartDaemon()
+	c.wait(2 * time.Minute)
+	c.require(!bad.powered && !bad.Rebooting() && len(c.Agents.Owners("db")) == 1, "the loop has not ended")
 }
