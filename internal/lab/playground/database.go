@@ -39,11 +39,14 @@ func makeDatabase(b base) error {
 	if err := os.MkdirAll(b.path("san"), 0o755); err != nil {
 		return err
 	}
-	if out, err := exec.Command("mariadb-install-db", "--no-defaults", "--datadir="+data, "--user=mysql",
+	// A server that starts deletes the temporary tables in its tmpdir, also those of another playground.
+	tmp := "--tmpdir=" + data
+	if out, err := exec.Command("mariadb-install-db", "--no-defaults", "--datadir="+data, tmp, "--user=mysql",
 		"--skip-test-db", "--auth-root-authentication-method=normal", "--innodb-log-file-size=16M").CombinedOutput(); err != nil {
 		return fmt.Errorf("mariadb-install-db: %w: %s", err, lastLines(out))
 	}
-	boot := exec.Command("mariadbd", "--no-defaults", "--bootstrap", "--datadir="+data, "--user=mysql", "--innodb-log-file-size=16M")
+	boot := exec.Command("mariadbd", "--no-defaults", "--bootstrap", "--datadir="+data, tmp, "--user=mysql",
+		"--innodb-log-file-size=16M")
 	boot.Stdin = strings.NewReader("USE mysql;\n" + firstSQL)
 	if out, err := boot.CombinedOutput(); err != nil {
 		return fmt.Errorf("mariadbd --bootstrap: %w: %s", err, lastLines(out))
