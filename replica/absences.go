@@ -64,11 +64,11 @@ func (r *Replica) lastRing(s Seen) uint64 {
 	return max(s.Ring, s.SavedRing)
 }
 
-// isSuperseded reports whether a member's claim that a node is down predates a quorate membership of
+// isSuperseded reports whether an inherited claim that a node is down predates a quorate membership of
 // which nobody remembers the nodes. The node may have returned in it.
 func (r *Replica) isSuperseded(claimant *Head, s Seen) bool {
 	latest := r.heads[r.holder].Mandate
-	if !r.caps.KeptHistory || !s.Down || max(claimant.Mandate, r.lastRing(s)) >= latest {
+	if !r.caps.KeptHistory || !s.Down || s.SavedRing == 0 || max(claimant.Mandate, r.lastRing(s)) >= latest {
 		return false
 	}
 	return !slices.ContainsFunc(r.view.Members, func(m member.NodeID) bool {

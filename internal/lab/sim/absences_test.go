@@ -114,3 +114,10 @@ func TestRestartOfAllDaemonsKeepsRemoteNodeFenced(t *testing.T) {
 	f.wait(2 * time.Minute)
 	f.wantAt("n1", "n2", "n3", "far2")
 }
+
+// n3 and n1 leave in quick succession, and only n1 syncs the membership in between. When n1 returns
+// with the later mandate, n2 must still be believed that n3 is down.
+func TestLaterMandateDoesNotVoidWitnessedShutdown(t *testing.T) {
+	play(t, 5580051, Profile{Nodes: 3, Items: 6, Steps: 10, Kinds: []Kind{OpFails, OpHangs, Crash},
+		Ops: []string{"start", "promote", "stop"}, Wishes: []WishKind{Standby, Unstandby, Restart}})
+}
