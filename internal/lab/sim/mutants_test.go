@@ -39,10 +39,13 @@ func planted() []mutant {
 	sides := Profile{Nodes: 3, Items: few, Steps: 4, Split: true, Kinds: []Kind{LinkCut, Blackout}, Wishes: []WishKind{Prefer}}
 	remotes := Profile{Nodes: 3, Items: 1, Steps: 6, Kinds: []Kind{Crash}, Extra: true, Remotes: true}
 	unfenced := Profile{Nodes: 3, Items: 1, Clients: 6, Mid: true, Together: true, Pace: 9 * time.Second, Kinds: []Kind{LinkCut, Freeze}}
+	// A probe finds an unknown resource running if older members have erased its history.
+	probes := Profile{Nodes: 3, Items: few, Steps: 24, Calm: true, Wishes: []WishKind{Cleanup, Standby, Unstandby},
+		UpgradeFrom: 12}
 	usual := Profile{}
 	return []mutant{
 		{"a fencing that failed counts as done", "control/dispatch.go", "	if in.OK {\n		c.holds = 0", "	if in.OK || @ {\n		c.holds = 0", split},
-		{"an operation that failed counts as done", "control/dispatch.go", "	if mine {\n", "	if mine && @ {\n		r.status, r.rc = agent.Done, r.from.Target\n	}\n	if mine {\n", ops},
+		{"an operation that failed counts as done", "control/dispatch.go", "	if mine {\n", "	if mine && @ {\n		r.status, r.rc = agent.Done, r.from.Target\n	}\n	if mine {\n", probes},
 		{"who does not coordinate any more goes on planning", "control/control.go", "	c.become(NotCoordinator)\n}", "	if !@ {\n		c.become(NotCoordinator)\n	}\n}", split},
 		{"a change is acknowledged before it is on the disks", "replica/persist.go", "		safe = min(safe, r.persisted[m])", "		if !@ {\n			safe = min(safe, r.persisted[m])\n		}", acked},
 		{"one node leaves attributes out", "replica/replica.go", "	for _, a := range u.Attributes {\n", "	for _, a := range u.Attributes {\n		if @ && r.cfg.Self == 2 {\n			break\n		}\n", wishes},
