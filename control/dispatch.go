@@ -132,6 +132,7 @@ func (c *Control) changed(in Changed) {
 	case len(u.Edits) > 0:
 		c.want("the status section was edited" + by(u))
 	case u.Quorate != nil:
+		c.reviewStartup()
 		c.want("quorum changed")
 	case len(u.Left) > 0 && c.transit.Active() == nil:
 		c.want("node " + u.Left[0] + " left")

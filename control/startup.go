@@ -14,7 +14,7 @@ import (
 // already had quorum: otherwise the next node to join would get the remaining ones fenced.
 func (c *Control) noteStartup(in Synced) {
 	switch {
-	case len(in.View.Members) >= c.cfg.Nodes, c.resumesAlone(in):
+	case len(in.View.Members) >= c.cfg.Nodes, in.New && c.resumesAlone(in.CIB):
 		c.startup = 0
 	case in.New:
 		c.startup = c.now.Mono + option.DCDeadtime.Get(cib.Options(in.CIB, c.now.Wall))
@@ -25,15 +25,24 @@ func (c *Control) noteStartup(in Synced) {
 
 // resumesAlone reports whether a restarted daemon has resources to monitor, and knows that all absent
 // nodes are down. A node without resources still waits, so that it finds a peer that has started since.
-func (c *Control) resumesAlone(in Synced) bool {
-	if !in.New || evidence.Active(cib.NodeState(in.CIB, c.cfg.Name)) == nil {
+// So does one without quorum, which would stop its resources before its quorum device has voted.
+func (c *Control) resumesAlone(root *cib.Elem) bool {
+	if root.Get("have-quorum") != "1" || evidence.Active(cib.NodeState(root, c.cfg.Name)) == nil {
 		return false
 	}
-	nodes := in.CIB.Path("configuration", "nodes").Drop(func(n *cib.Elem) bool { return !cib.IsMember(n) }).Kids()
+	nodes := root.Path("configuration", "nodes").Drop(func(n *cib.Elem) bool { return !cib.IsMember(n) }).Kids()
 	return len(nodes) >= c.cfg.Nodes && !slices.ContainsFunc(nodes, func(n *cib.Elem) bool {
-		state := in.CIB.Child("status").ChildID("node_state", n.ID())
-		return evidence.IsAbsent(in.CIB, state) && !evidence.IsDown(state)
+		state := root.Child("status").ChildID("node_state", n.ID())
+		return evidence.IsAbsent(root, state) && !evidence.IsDown(state)
 	})
+}
+
+// reviewStartup ends the wait if that vote has come.
+func (c *Control) reviewStartup() {
+	if c.settle != 0 && c.settle == c.startup && c.resumesAlone(c.root) {
+		c.startup = 0
+		c.patience()
+	}
 }
 
 // minProlongation lets a node that was just admitted join the membership, whatever dc-deadtime is.

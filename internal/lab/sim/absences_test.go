@@ -121,3 +121,14 @@ func TestLaterMandateDoesNotVoidWitnessedShutdown(t *testing.T) {
 	play(t, 5580051, Profile{Nodes: 3, Items: 6, Steps: 10, Kinds: []Kind{OpFails, OpHangs, Crash},
 		Ops: []string{"start", "promote", "stop"}, Wishes: []WishKind{Standby, Unstandby, Restart}})
 }
+
+func TestRestartedSurvivorWaitsForQuorumDevice(t *testing.T) {
+	s := newStack(t, 1, Options{Nodes: 2, QuorumDevice: true})
+	s.Inject(Fault{Kind: Leave, Node: "n2"})
+	s.wait(time.Minute)
+	restartDaemon(s.Cluster, "n1", DaemonKill)
+	s.wantUndisturbed()
+	restartDaemon(s.Cluster, "n1", DaemonKill)
+	s.wantMonitored("n1")
+	s.wantBoots("n2", 1)
+}
