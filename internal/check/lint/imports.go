@@ -24,7 +24,7 @@ func pureLayers() order {
 	return order{
 		{"member", "heap", "editdist", "jsonread", "promtext", "packaging", "protocol"},
 		{"cib"},
-		{"agent", "conf"},
+		{"agent", "conf", "internal/pure/ownership"},
 		{"graph", "status", "internal/pure/fenceloop"},
 		{"ops"},
 		{"reach", "internal/pure/evidence"},

@@ -1,0 +1,170 @@
+package ownership
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"path"
+	"slices"
+	"strings"
+
+	"mainstay/cib"
+	"mainstay/cib/option"
+)
+
+const (
+	// ErrandPrefix begins the IDs of the sets and rules that belong to an errand or a procedure.
+	ErrandPrefix = "errand-"
+	// ProcedureID is the ID of a procedure's record, and begins the IDs of its other elements.
+	ProcedureID = ErrandPrefix + "procedure"
+)
+
+// classifier combines what several versions of a configuration say about ownership.
+type classifier struct {
+	marks      map[string]bool
+	drained    map[string]bool // nodes that a procedure has put in standby
+	resources  map[string]bool
+	tested     map[string]bool // node attributes that rules test
+	referenced map[string]bool // targets of id-ref
+}
+
+func newClassifier(roots ...*cib.Elem) classifier {
+	c := classifier{map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]bool{}}
+	for _, root := range roots {
+		c.drained[findDrainedNode(root)] = true
+		for pair := range findPropertySet(root, marksID).Named("nvpair") {
+			c.marks[pair.Get("name")] = true
+		}
+		root.Child("configuration").Walk(func(e *cib.Elem) bool {
+			switch {
+			case isResource(e):
+				c.resources[e.ID()] = true
+			case e.Name() == "expression":
+				c.tested[e.Get("attribute")] = true
+			case e.Get("id-ref") != "":
+				c.referenced[e.Get("id-ref")] = true
+			}
+			return true
+		})
+	}
+	return c
+}
+
+func (c classifier) classify(i Item) Kind {
+	switch {
+	case c.isClusterRecord(i):
+		return ClusterRecord
+	case c.isKnownAgentRecord(i):
+		return AgentRecord
+	case isOperatingState(i.Key):
+		return OperatingState
+	case i.Set == propertySet && IsDerivedProperty(i.Name):
+		return Derived
+	case i.IsMark(), len(c.marks) > 0 && c.marks[markName(i.Key)] && isMarkable(i.Key):
+		return AgentRecord
+	}
+	return Intent
+}
+
+func (c classifier) isClusterRecord(i Item) bool {
+	switch {
+	case i.Section == "constraints":
+		return strings.HasPrefix(i.Name, ProcedureID) ||
+			matchesAny(i.Elem.Child("rule").ID(), ErrandPrefix+"restart-*", ErrandPrefix+"move-*")
+	case i.Set == "":
+		return isOfErrand(i.Elem)
+	case i.Section == "nodes" && i.Set == attributeSet:
+		return i.Name == "standby" && c.drained[i.Holder] || matchesAny(i.Name, "fence-loop", "fence-loop-*")
+	}
+	return false
+}
+
+// isOfErrand does not match the sets of a resource that merely has a name like errand-service.
+func isOfErrand(set *cib.Elem) bool {
+	name, ok := strings.CutPrefix(set.ID(), ErrandPrefix)
+	return ok && matchesAny(name, "procedure*", "restart-*", "roll")
+}
+
+// isKnownAgentRecord recognizes the records of common agents by name. That also covers the records
+// that were written under Pacemaker, or by hooks that lack an agent's environment.
+func (c classifier) isKnownAgentRecord(i Item) bool {
+	switch {
+	case i.Set == "":
+		return strings.HasPrefix(i.Name, "drbd-fence-by-handler-") || isPairID(i.Name) || isPairID(i.Elem.Get("rsc"))
+	case i.Set == propertySet:
+		return matchesAny(i.Name, "colo-*", "failover-*", "*_REPL_INFO", "hana_*")
+	case i.Section == "nodes" && i.Set == attributeSet:
+		return c.isPromotionScore(i) || matchesAny(i.Name, "*-data-status", "hana_*", "lpa_*", "db2hadr_*",
+			"galera-*-passed", "galera-*-diverged", "galera-*-discard", "mysql-history-*", "rmq-node-attr-last-known-*")
+	}
+	return false
+}
+
+// isPromotionScore includes the scores of deleted resources, but not an administrator's attribute
+// like master-site=east.
+func (c classifier) isPromotionScore(i Item) bool {
+	instance, ok := strings.CutPrefix(i.Name, "master-")
+	if !ok {
+		return false
+	}
+	resource, _, _ := strings.Cut(instance, ":")
+	_, err := option.ParseScore(i.Elem.Get("value"))
+	return c.resources[resource] || err == nil && !c.tested[i.Name]
+}
+
+func isOperatingState(k Key) bool {
+	switch k.Section {
+	case "crm_config":
+		return k.Name == string(option.MaintenanceMode) || k.Name == string(option.StopAllResources)
+	case "nodes":
+		return k.Set == attributeSet && (k.Name == "standby" || k.Name == "maintenance")
+	case "resources":
+		return k.Set == metaSet && slices.Contains([]string{"target-role", "is-managed", "maintenance"}, k.Name)
+	case "constraints":
+		return matchesAny(k.Name, "cli-ban-*", "cli-prefer-*", "cli-standby-*")
+	}
+	return false
+}
+
+// IsDerivedProperty reports whether the cluster maintains a property.
+func IsDerivedProperty(name string) bool {
+	return slices.Contains([]string{string(option.DCVersion), string(option.ClusterInfrastructure),
+		string(option.ClusterName), string(option.HaveWatchdog), "last-lrm-refresh"}, name)
+}
+
+// isPairID recognizes the objects that are generated for a fault-tolerant OpenStack instance.
+func isPairID(id string) bool {
+	const instance = "ft-????????-????-????-????-????????????"
+	return strings.HasPrefix(id, "ft-") && matchesAny(id, instance+"-pair", instance+"-hosts")
+}
+
+// findDrainedNode returns the node that a running procedure has put in standby, or "". It reads
+// three fields of procedure.Record, whose stored format is fixed.
+func findDrainedNode(root *cib.Elem) string {
+	var record struct {
+		State  string
+		Steps  []struct{ Node string }
+		Cursor struct {
+			Step    uint
+			Drained bool
+		}
+	}
+	text, err := base64.RawURLEncoding.DecodeString(findPropertySet(root, ProcedureID).Child("nvpair").Get("value"))
+	if err != nil || json.Unmarshal(text, &record) != nil {
+		return ""
+	}
+	if record.State != "running" || !record.Cursor.Drained || record.Cursor.Step >= uint(len(record.Steps)) {
+		return ""
+	}
+	return record.Steps[record.Cursor.Step].Node
+}
+
+func findPropertySet(root *cib.Elem, id string) *cib.Elem {
+	return root.Path("configuration", "crm_config").ChildID(propertySet, id)
+}
+
+func matchesAny(name string, patterns ...string) bool {
+	return slices.ContainsFunc(patterns, func(p string) bool {
+		ok, _ := path.Match(p, name) // the patterns are valid
+		return ok
+	})
+}

@@ -1,0 +1,79 @@
+package ownership
+
+import (
+	"fmt"
+	"strings"
+
+	"mainstay/cib"
+)
+
+// Report says what became of the items other than intent in which a document differs from the cluster.
+type Report struct {
+	Kept     []Difference // remain as in the cluster
+	Changed  []Difference // follow the document
+	Stranded []Difference // are lost with their group or clone, although its members remain
+}
+
+// Notes describes the report. It contains no values, because they may be secret.
+func (r Report) Notes() (notes []string) {
+	add := func(format string, list []Difference, kind Kind) {
+		if names := describeKind(list, kind); names != "" {
+			notes = append(notes, fmt.Sprintf(format, names))
+		}
+	}
+	add("changes the operating state: %s", r.Changed, OperatingState)
+	add("kept the operating state (see --reset-state): %s", r.Kept, OperatingState)
+	add("kept agents' records as they are in the cluster: %s", r.Kept, AgentRecord)
+	add("kept the cluster's own records as they are: %s", r.Kept, ClusterRecord)
+	add("kept the properties that the cluster maintains: %s", r.Kept, Derived)
+	return notes
+}
+
+// Problems returns what endangers data or ends a restriction unasked.
+func (r Report) Problems() (problems []cib.Problem) {
+	if text := r.describeChangedRecords(); text != "" {
+		problems = append(problems, cib.Problem{Severity: cib.Warning, Msg: text})
+	}
+	for _, d := range r.Stranded {
+		p := cib.Problem{Severity: cib.Error,
+			Msg: fmt.Sprintf("the %s %s is lost, because %s is deleted while its members remain",
+				d.Kind, d.Name, strings.Join(listResourceReferences(d.item()), " or ")),
+			Remedy: "keep the ID until the record has been removed"}
+		if d.Kind == OperatingState {
+			p.Severity, p.Remedy = cib.Warning, "set it for the members or their new parent, if it still applies"
+		}
+		problems = append(problems, p)
+	}
+	return problems
+}
+
+func (r Report) describeChangedRecords() string {
+	names := describeKind(r.Changed, AgentRecord)
+	if names == "" {
+		return ""
+	}
+	return "this change overwrites agents' records, which can promote a stale replica: " + names
+}
+
+func describeKind(list []Difference, kind Kind) string {
+	var keys []Key
+	for _, d := range list {
+		if d.Kind == kind {
+			keys = append(keys, d.Key)
+		}
+	}
+	return Describe(keys)
+}
+
+// Describe names the first items of a list.
+func Describe(keys []Key) string {
+	const limit = 12
+	var names []string
+	for _, k := range keys[:min(len(keys), limit)] {
+		names = append(names, k.String())
+	}
+	if len(keys) > limit {
+		names = append(names, fmt.Sprintf("and %d more", len(keys)-limit))
+	}
+	return strings.Join(names, ", ")
+}
