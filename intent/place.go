@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/internal/pure/ownership"
 )
 
 // Placing says how long and for what a ban or a preference holds.
@@ -17,7 +18,7 @@ type Placing struct {
 
 // ErrandID is what the ids of all that an errand puts into a document begin with: the
 // cluster takes it away again by itself (package errand).
-const ErrandID = "errand-"
+const ErrandID = ownership.ErrandPrefix
 
 // OfErrand tells whether a set of attributes is a part of an errand: it is laid over a
 // resource's own, and nobody else writes into it.

@@ -88,4 +88,5 @@ func (e *Edit) UnmarshalJSON(text []byte) error {
 // Edited answers an Edit.
 type Edited struct {
 	Version string `json:"version" doc:"CIB version after the change"`
+	Warning string `json:"warning,omitempty" doc:"records that were kept or overwritten; one warning per line"`
 }

@@ -35,6 +35,8 @@ type (
 		Agent  bool   `json:"-" query:"agent" doc:"the client is a resource agent; one working disk is enough"`
 		Record bool   `json:"-" query:"record" doc:"with agent: an attribute that needs neither quorum nor a disk"`
 		About  string `json:"-" query:"about" doc:"with record: its node; another node's needs quorum and a disk"`
+
+		Document string `json:"-" query:"document" doc:"what a loaded document may change: intent, state or exact"`
 	}
 	// ReadStatus asks for the state of the cluster, as far as the asker may read it.
 	ReadStatus struct {

@@ -30,6 +30,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/intent"
+	"mainstay/internal/pure/ownership"
 	"mainstay/ops"
 )
 
@@ -108,7 +109,7 @@ func Title(k ops.ProcedureKind) string {
 
 // recordID begins the IDs of everything that a procedure puts into the CIB. Older releases and
 // Pacemaker ignore the property set that holds the record.
-const recordID = intent.ErrandID + "procedure"
+const recordID = ownership.ProcedureID
 
 // ErrDamaged is the error of a record that someone has edited.
 var ErrDamaged = errors.New("the property set " + recordID + " is damaged")

@@ -81,8 +81,7 @@ func (c *replica) Do(ctx context.Context, _ string, asked ops.Request) (any, err
 	case ops.ListLost:
 		return []ops.Lost{}, nil
 	case ops.Edit:
-		v, err := c.edit(q)
-		return ops.Edited{Version: v.String()}, err
+		return c.edit(q)
 	case ops.Fence:
 		if q.Action != "on" {
 			c.root = insight.Lose(c.root, q.Node)
@@ -99,20 +98,18 @@ func (c *replica) Do(ctx context.Context, _ string, asked ops.Request) (any, err
 }
 
 // edit makes a change as a node does.
-func (c *replica) edit(q ops.Edit) (cib.Version, error) {
-	now := cib.VersionOf(c.root)
-	if q.Base != nil && !q.Base.SameConfiguration(now) {
-		return now, ops.StaleProblem(*q.Base, now)
+func (c *replica) edit(q ops.Edit) (ops.Edited, error) {
+	if now := cib.VersionOf(c.root); q.Base != nil && !q.Base.SameConfiguration(now) {
+		return ops.Edited{}, ops.StaleProblem(*q.Base, now)
 	}
-	after, _, err := cib.Commit(c.root, q.Edits, cib.Stamp{Client: q.Client, User: c.user, Wall: c.now, KeepStatus: true})
+	a, err := apiserver.Admit(c.root, q, cib.Stamp{Client: q.Client, User: c.user, Wall: c.now, KeepStatus: true})
 	if err != nil {
-		return now, err
+		return ops.Edited{}, err
 	}
-	if err := apiserver.Refuse(c.root, after); err != nil || q.DryRun {
-		return cib.VersionOf(after), err
+	if !q.DryRun {
+		c.root, c.asked = a.After, append(c.asked, q)
 	}
-	c.root, c.asked = after, append(c.asked, q)
-	return cib.VersionOf(after), nil
+	return ops.Edited{Version: cib.VersionOf(a.After).String(), Warning: a.Warning}, nil
 }
 
 // effect is the document after a request that does not change the configuration itself.

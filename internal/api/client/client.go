@@ -159,15 +159,20 @@ func (c *Client) Agreed(ctx context.Context, scope, xpath string) (*cib.Elem, er
 // Edit changes the CIB. The base, if not nil, must still be the configuration's
 // version.
 func (c *Client) Edit(ctx context.Context, edits []cib.Edit, base *cib.Version) (cib.Version, error) {
-	request := ops.Edit{Edits: edits, Base: base, Client: c.name, Force: c.force}
-	if c.agent != nil {
-		request.Agent, request.Record, request.About = true, c.agent.Record, c.agent.About
-	}
-	done, err := Do[ops.Edited](ctx, c, request)
+	done, err := c.Submit(ctx, ops.Edit{Edits: edits, Base: base})
 	if err != nil {
 		return cib.Version{}, err
 	}
 	return cib.ParseVersion(done.Version)
+}
+
+// Submit sends a change with the identity of this client.
+func (c *Client) Submit(ctx context.Context, request ops.Edit) (ops.Edited, error) {
+	request.Client, request.Force = c.name, c.force
+	if c.agent != nil {
+		request.Agent, request.Record, request.About = true, c.agent.Record, c.agent.About
+	}
+	return Do[ops.Edited](ctx, c, request)
 }
 
 // Status fetches the state of the cluster and of the node asked.

@@ -15,7 +15,7 @@ func rawReaders() []string {
 		"cib/",            // interprets them for all others
 		"fence/legacy.go", // reproduces the reading of older members
 		// These edit or print the document.
-		"shell/", "intent/", "errand/errand.go", "colo/view.go",
+		"shell/", "intent/", "errand/errand.go", "internal/pure/ownership/", "colo/view.go",
 		// These maintain the properties that the cluster writes itself.
 		"replica/", "engine/internal/selffence/terms.go",
 		// Checkers and input generators must not depend on the code that they test.

@@ -1,7 +1,6 @@
 package daemon
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,12 +33,10 @@ import (
 	"mainstay/internal/node/users"
 	"mainstay/internal/node/versions"
 	"mainstay/internal/node/workqueue"
-	"mainstay/internal/pure/evidence"
 	"mainstay/internal/ra/inprocess"
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/procedure"
-	"mainstay/replica"
 	"mainstay/sbd"
 	"mainstay/sched"
 	"mainstay/status"
@@ -316,7 +313,7 @@ func (c *Cluster) compute(work func()) {
 func (c *Cluster) Do(ctx context.Context, user string, asked ops.Request) (any, error) {
 	switch r := asked.(type) {
 	case ops.Edit:
-		return c.edit(ctx, user, r)
+		return editor{c, apiserver.Admit}.edit(ctx, user, r)
 	case ops.ReadCIB:
 		reply, err := c.ask(ctx, node.Call{User: user, Body: r})
 		return reply.Body, err
@@ -411,34 +408,6 @@ func (c *Cluster) change(ctx context.Context, user string, asked ops.Request) er
 	_, err := c.ask(ctx, node.Call{User: user, Body: asked})
 	return err
 }
-
-func (c *Cluster) edit(ctx context.Context, user string, r ops.Edit) (ops.Edited, error) {
-	root := c.state.Load().CIB
-	if err := replica.Fresh(root, r.Base); err != nil {
-		return edited(root), refusal(err)
-	}
-	var after *cib.Elem
-	var err error
-	c.compute(func() {
-		after, _, err = cib.Commit(root, r.Edits, cib.Stamp{Origin: c.static.self, Client: r.Client, User: user, Wall: time.Now(), KeepStatus: true})
-		if err == nil {
-			err = cmp.Or(apiserver.Refuse(root, after), evidence.CheckEdit(root, after))
-		}
-	})
-	if err != nil {
-		return edited(root), err
-	}
-	if r.DryRun {
-		return edited(after), nil
-	}
-	reply, err := c.ask(ctx, node.Call{User: user, Body: r, Tried: engine.Tried{Before: root, After: after}})
-	if err != nil {
-		return edited(c.state.Load().CIB), refusal(err)
-	}
-	return reply.Body.(ops.Edited), nil
-}
-
-func edited(root *cib.Elem) ops.Edited { return ops.Edited{Version: cib.VersionOf(root).String()} }
 
 // fence has a node fenced. How long it takes is the devices' to say: the delays
 // and time-outs of all that are tried. It ends by itself when the last has failed.

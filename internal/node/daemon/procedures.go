@@ -44,6 +44,7 @@ func (c *Cluster) startProcedures(multicast func([]byte)) {
 			return executor.Handle(ctx, t)
 		}})
 	c.procedures = procedures.New(procedures.Config{Self: c.static.id, Dir: c.config.StateDir, Log: c.config.Log, Secrets: secrets,
+		Edit:     editor{c, admitOwn}.edit,
 		Snapshot: c.state.Load, State: c.State, Do: c.Do, Send: c.sendTask, Preparer: clouddrain.List, Background: func(work func()) { c.background.Run(work) }})
 }
 

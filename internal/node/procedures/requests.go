@@ -83,7 +83,8 @@ func (s *Service) Cancel(ctx context.Context, user, id string) error {
 
 // List returns the latest procedure of each kind, newest first.
 func (s *Service) List(ctx context.Context) ([]ops.Procedure, error) {
-	list, err := s.reports.load()
+	s.saveReports()
+	list, err := s.reports.archive.load()
 	if err != nil {
 		return nil, err
 	}
@@ -126,7 +127,7 @@ func (s *Service) Activity() string {
 
 // ListFailedDrills returns the steps of drills that have not passed since they failed.
 func (s *Service) ListFailedDrills() []ops.ProcedureStep {
-	failed, err := s.reports.loadFailures()
+	failed, err := s.reports.archive.loadFailures()
 	if err != nil {
 		return []ops.ProcedureStep{{Node: s.cfg.State().Self, Detail: "the results of drills are unknown: " + err.Error()}}
 	}

@@ -29,6 +29,8 @@ type Config struct {
 	State    func() *ops.State
 	// Do carries out an API request.
 	Do func(ctx context.Context, user string, r ops.Request) (any, error)
+	// Edit may change the records of procedures, unlike an API request.
+	Edit func(ctx context.Context, user string, r ops.Edit) (ops.Edited, error)
 	// Send has a cluster node or remote node perform a task, and returns the result as JSON.
 	Send       func(context.Context, procedure.Task) ([]byte, error)
 	Preparer   procedure.Preparer
@@ -54,7 +56,7 @@ const (
 type Service struct {
 	cfg     Config
 	wake    chan struct{}
-	reports archive
+	reports tracker
 
 	// Owned by the goroutine of Run.
 	leading   time.Time // zero unless this node is the DC
@@ -69,7 +71,8 @@ type Service struct {
 
 // New returns a Service that does nothing until Run is called.
 func New(cfg Config) *Service {
-	return &Service{cfg: cfg, wake: make(chan struct{}, 1), reports: archive{dir: cfg.Dir}, interrupt: func() {}}
+	return &Service{cfg: cfg, wake: make(chan struct{}, 1), interrupt: func() {},
+		reports: tracker{archive: archive{dir: cfg.Dir}}}
 }
 
 // Follow wakes the service while there is a procedure. It runs on the event loop.
@@ -80,10 +83,12 @@ func (s *Service) Follow(now engine.State) {
 		s.ring = now.View.Ring
 		s.interrupt()
 	}
-	if now.CIB == s.seen {
+	unsaved := now.Synced && s.reports.observe(now.CIB, now.View.Ring)
+	if now.CIB == s.seen && !unsaved {
 		return
 	}
-	if s.seen = now.CIB; procedure.Exists(now.CIB) {
+	s.seen = now.CIB
+	if unsaved || procedure.Exists(now.CIB) {
 		select {
 		case s.wake <- struct{}{}:
 		default:
@@ -115,6 +120,7 @@ func (s *Service) Run(ctx context.Context) {
 
 // round makes one decision, and returns the time until the next, or 0 if there is no procedure.
 func (s *Service) round(ctx context.Context) time.Duration {
+	s.saveReports()
 	now := s.cfg.Snapshot()
 	if !procedure.Exists(now.CIB) {
 		s.leading = time.Time{}
@@ -122,13 +128,8 @@ func (s *Service) round(ctx context.Context) time.Duration {
 	}
 	pause := pollInterval
 	r, _ := procedure.Read(now.CIB) // the DC removes a damaged one
-	if r != nil && r.State != ops.ProgressRunning {
-		if !r.IsRestoring() {
-			pause = endedInterval
-		}
-		if err := s.reports.save(r.Procedure); err != nil {
-			s.cfg.Log.Error("cannot save the report of the "+procedure.Title(r.Kind), "error", err)
-		}
+	if r != nil && r.State != ops.ProgressRunning && !r.IsRestoring() {
+		pause = endedInterval
 	}
 	if !s.leads(now) {
 		s.leading = time.Time{}
@@ -150,6 +151,12 @@ func (s *Service) round(ctx context.Context) time.Duration {
 		s.forgetCommands(ctx, r.ID)
 	}
 	return pause
+}
+
+func (s *Service) saveReports() {
+	if err := s.reports.save(); err != nil {
+		s.cfg.Log.Error("cannot save the report of a procedure", "error", err)
+	}
 }
 
 func (s *Service) leads(now *engine.State) bool {
@@ -237,7 +244,7 @@ func (s *Service) request(ctx context.Context, r ops.Request) {
 
 func (s *Service) edit(ctx context.Context, user string, root *cib.Elem, edits []cib.Edit) error {
 	base := cib.VersionOf(root)
-	_, err := s.cfg.Do(ctx, user, ops.Edit{Edits: edits, Base: &base, Client: "procedure"})
+	_, err := s.cfg.Edit(ctx, user, ops.Edit{Edits: edits, Base: &base, Client: "procedure"})
 	return err
 }
 

@@ -114,9 +114,10 @@ func (c classifier) isPromotionScore(i Item) bool {
 func isOperatingState(k Key) bool {
 	switch k.Section {
 	case "crm_config":
-		return k.Name == string(option.MaintenanceMode) || k.Name == string(option.StopAllResources)
+		return k.Name == string(option.MaintenanceMode) || k.Name == string(option.StopAllResources) ||
+			strings.HasPrefix(k.Name, "acknowledged.") // a finding of doctor
 	case "nodes":
-		return k.Set == attributeSet && (k.Name == "standby" || k.Name == "maintenance")
+		return k.Set == attributeSet && slices.Contains([]string{"standby", "maintenance", "openstack-compute"}, k.Name)
 	case "resources":
 		return k.Set == metaSet && slices.Contains([]string{"target-role", "is-managed", "maintenance"}, k.Name)
 	case "constraints":

@@ -48,6 +48,21 @@ func Import(current, proposed *cib.Elem, scope Scope) (*cib.Elem, Report) {
 	})
 }
 
+// IsHandover reports whether a document takes an empty cluster into maintenance mode, as a manual
+// migration does. It then needs ScopeExact: the services are already running, and a primary without
+// its promotion score would be demoted. Nothing starts until the operator ends that mode.
+func IsHandover(current, proposed *cib.Elem) bool {
+	return isEmpty(current) && option.MaintenanceMode.Get(cib.OptionsAsWritten(proposed)) &&
+		!slices.ContainsFunc(List(current), Item.IsRecord)
+}
+
+// isEmpty reports whether a cluster has no resources other than fence devices.
+func isEmpty(root *cib.Elem) bool {
+	return !slices.ContainsFunc(root.Path("configuration", "resources").Kids(), func(e *cib.Elem) bool {
+		return isResource(e) && e.Get("class") != "stonith"
+	})
+}
+
 func (d Difference) isProtectedRecord(current *cib.Elem, scope Scope) bool {
 	switch {
 	case d.Kind != AgentRecord:
@@ -85,12 +100,14 @@ func (i Item) isDefault() bool {
 
 // keep reverts the protected differences, and reports what the operator may not expect.
 func keep(current, proposed *cib.Elem, all []Difference, isProtected func(Difference) bool) (*cib.Elem, Report) {
-	var report Report
+	report := Report{isFirstLoad: isEmpty(current)}
 	var protected []Difference
 	for _, d := range all {
-		if isProtected(d) {
+		switch {
+		case isProtected(d):
 			protected = append(protected, d)
-		} else if d.isNotable() && d.hasHolderIn(current) && (d.hasHolderIn(proposed) || d.strands(current, proposed)) {
+		case report.isFirstLoad && len(d.Before) == 0, !d.isNotable(), !d.hasHolderIn(current):
+		case d.hasHolderIn(proposed), d.strands(current, proposed):
 			report.Changed = append(report.Changed, d)
 		}
 	}

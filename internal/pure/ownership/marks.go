@@ -114,5 +114,5 @@ func addMark(k Key) cib.Edit {
 }
 
 func deleteMark(name string) cib.Edit {
-	return cib.Edit{Op: cib.OpDelete, Scope: "crm_config", Elem: cib.New("nvpair").With("name", name)}
+	return cib.Edit{Op: cib.OpDelete, XPath: "/cib/configuration/crm_config/*/nvpair[@name='" + name + "']"}
 }

@@ -2,6 +2,7 @@ package ownership
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"mainstay/cib"
@@ -12,6 +13,8 @@ type Report struct {
 	Kept     []Difference // remain as in the cluster
 	Changed  []Difference // follow the document
 	Stranded []Difference // are lost with their group or clone, although its members remain
+
+	isFirstLoad bool
 }
 
 // Notes describes the report. It contains no values, because they may be secret.
@@ -33,6 +36,12 @@ func (r Report) Notes() (notes []string) {
 func (r Report) Problems() (problems []cib.Problem) {
 	if text := r.describeChangedRecords(); text != "" {
 		problems = append(problems, cib.Problem{Severity: cib.Warning, Msg: text})
+	}
+	isIgnored := func(d Difference) bool { return d.Kind == AgentRecord && len(d.Before) == 0 }
+	if r.isFirstLoad && slices.ContainsFunc(r.Kept, isIgnored) {
+		problems = append(problems, cib.Problem{Severity: cib.Warning,
+			Msg:    "the agents' records in the file are not loaded, so agents choose a primary without them",
+			Remedy: "start the node with the newest data first, or use --exact if no data has changed since"})
 	}
 	for _, d := range r.Stranded {
 		p := cib.Problem{Severity: cib.Error,

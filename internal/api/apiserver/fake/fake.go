@@ -165,8 +165,7 @@ func (c *Cluster) Do(ctx context.Context, user string, asked ops.Request) (any, 
 	defer c.mu.Unlock()
 	switch r := asked.(type) {
 	case ops.Edit:
-		v, err := c.edit(user, r)
-		return ops.Edited{Version: v.String()}, err
+		return c.edit(user, r)
 	case ops.ListActivations:
 		return c.listActivations()
 	case ops.FlushAttributes:
@@ -221,25 +220,23 @@ func (c *Cluster) Do(ctx context.Context, user string, asked ops.Request) (any, 
 	return nil, nil
 }
 
-func (c *Cluster) edit(user string, r ops.Edit) (cib.Version, error) {
+func (c *Cluster) edit(user string, r ops.Edit) (ops.Edited, error) {
 	now := cib.VersionOf(c.snap.CIB)
 	if r.Base != nil && !r.Base.SameConfiguration(now) {
-		return now, ops.StaleProblem(*r.Base, now)
+		return ops.Edited{}, ops.StaleProblem(*r.Base, now)
 	}
 	if c.Refuse != nil {
 		if err := c.Refuse(r); err != nil {
-			return now, err
+			return ops.Edited{}, err
 		}
 	}
-	root, _, err := cib.Commit(c.snap.CIB, r.Edits, cib.Stamp{User: user, Client: r.Client, Origin: c.snap.Self})
+	a, err := apiserver.Admit(c.snap.CIB, r, cib.Stamp{User: user, Client: r.Client, Origin: c.snap.Self})
 	if err != nil {
-		return now, err
+		return ops.Edited{}, err
 	}
-	if err := apiserver.Refuse(c.snap.CIB, root); err != nil {
-		return now, err
-	}
+	root := a.After
 	if r.DryRun {
-		return now, nil
+		return ops.Edited{Version: now.String(), Warning: a.Warning}, nil
 	}
 	if c.Settle != nil {
 		root = c.Settle(root)
@@ -249,7 +246,7 @@ func (c *Cluster) edit(user string, r ops.Edit) (cib.Version, error) {
 		c.note("edit", string(e.Op), e.Scope+e.XPath, cib.Label(e.Elem))
 	}
 	c.emit(ops.Event{Kind: ops.EventCIB})
-	return cib.VersionOf(root), nil
+	return ops.Edited{Version: cib.VersionOf(root).String(), Warning: a.Warning}, nil
 }
 
 func (c *Cluster) setAttribute(a ops.SetAttribute) {
