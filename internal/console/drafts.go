@@ -6,6 +6,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/plan"
+	"mainstay/internal/pure/ownership"
 	"mainstay/ops"
 	"mainstay/shell/crm"
 )
@@ -41,7 +42,7 @@ func (s *server) readDraft(root *cib.Elem, q ops.Translate) (d draft, problems [
 		d.edited = d.base
 		return d, nil, nil
 	}
-	t := s.cfg.Translate(d.base, ops.Translate{Text: q.Text, To: "xml", Replace: q.Replace})
+	t := s.cfg.Translate(d.base, ops.Translate{Text: q.Text, To: "xml", Replace: q.Replace, Base: q.Base})
 	if t.Text == "" {
 		return d, t.Problems, nil
 	}
@@ -93,7 +94,9 @@ func onlyIn(list, other []string, prefix string) (out []string) {
 	return out
 }
 
+// format returns the text for the editor.
 func format(root *cib.Elem, language string) string {
+	root, _ = ownership.Export(root, ownership.AgentRecord)
 	if language == "xml" {
 		return root.Child("configuration").String()
 	}
@@ -119,7 +122,7 @@ func (s *server) translate(root *cib.Elem, q ops.Translate) (ops.Translated, err
 		return out, ops.Problemf(ops.Invalid, "invalid merge %q: expected text or cluster", q.Merge)
 	}
 	if q.Merge != "" || q.Text == "" && q.Base == "" {
-		out.Base = format(root, "xml")
+		out.Base = root.Child("configuration").String()
 	}
 	return out, nil
 }

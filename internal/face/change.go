@@ -8,11 +8,13 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"golang.org/x/sys/unix"
 
 	"mainstay/cib"
 	"mainstay/internal/api/apiserver"
+	"mainstay/internal/pure/ownership"
 	"mainstay/internal/text/bzip"
 	"mainstay/ops"
 )
@@ -41,10 +43,30 @@ func (e *Env) Edit(ctx context.Context, from *cib.Elem, edits []cib.Edit) error 
 		if err := refusePacemakerCIB(name, peerCIBDir); err != nil {
 			return err
 		}
-		return EditFile(name, base, edits, stamp)
+		change, err := editFile(name, base, edits, stamp)
+		if err == nil {
+			change.Document = e.Document
+			e.warn(change.WarnOfOverwrite())
+		}
+		return err
 	}
-	_, err := e.Client().Edit(ctx, edits, base)
+	done, err := e.Client().Submit(ctx, ops.Edit{Edits: edits, Base: base, Document: string(e.Document)})
+	e.warn(done.Warning)
 	return err
+}
+
+// ForDocument returns the environment in which to submit what was derived from a document. Such
+// edits do not name what they change, so the daemon confines them to a scope.
+func (e *Env) ForDocument(scope ownership.Scope) *Env {
+	env := *e
+	env.Document = scope
+	return &env
+}
+
+func (e *Env) warn(lines string) {
+	for line := range strings.Lines(lines) {
+		e.Errorf("warning: %s\n", strings.TrimSpace(line))
+	}
 }
 
 // Again carries out a step that looks at the configuration and changes it by one Edit.
@@ -117,11 +139,11 @@ func (e *Env) Carry(ctx context.Context, from *cib.Elem, edits []cib.Edit) error
 	})
 }
 
-// EditFile applies edits to the document in a file, if what results is valid, and if the
+// editFile applies edits to the document in a file, if what results is valid, and if the
 // configuration is still that of the base; nil is any. The file stays the same one, as
 // under Pacemaker's tools: pcs holds it open and reads it again. The user of the stamp,
 // if there is one, must be allowed to.
-func EditFile(name string, base *cib.Version, edits []cib.Edit, stamp cib.Stamp) error {
+func editFile(name string, base *cib.Version, edits []cib.Edit, stamp cib.Stamp) (none ownership.Request, _ error) {
 	file, err := os.OpenFile(name, os.O_RDWR, 0)
 	if err == nil {
 		defer file.Close()
@@ -129,28 +151,28 @@ func EditFile(name string, base *cib.Version, edits []cib.Edit, stamp cib.Stamp)
 	}
 	before, bad := openLocked(name)
 	if bad != nil {
-		return bad
+		return none, bad
 	}
 	if err != nil {
-		return &Failure{CantCreate, fmt.Errorf("write the CIB: %w", err)}
+		return none, &Failure{CantCreate, fmt.Errorf("write the CIB: %w", err)}
 	}
 	if now := cib.VersionOf(before); base != nil && !base.SameConfiguration(now) {
-		return ops.StaleProblem(*base, now)
+		return none, ops.StaleProblem(*base, now)
 	}
 	root, err := commit(before, edits, stamp)
 	if err != nil {
-		return err
+		return none, err
 	}
 	text := root.AppendXML(nil, true)
 	if compressedName(name) {
 		if text, err = bzip.Compress(text); err != nil {
-			return &Failure{CantCreate, err}
+			return none, &Failure{CantCreate, err}
 		}
 	}
 	if err := overwrite(file, text); err != nil {
-		return &Failure{IOError, fmt.Errorf("write the CIB: %w", err)}
+		return none, &Failure{IOError, fmt.Errorf("write the CIB: %w", err)}
 	}
-	return nil
+	return ownership.Request{Before: before, After: root, Edits: edits}, nil
 }
 
 // commit is a document after edits, if it is valid then and their user may make them.

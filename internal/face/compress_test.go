@@ -25,7 +25,7 @@ func TestCompressedDocument(t *testing.T) {
 		t.Fatalf("%v\n%s", err, root)
 	}
 	node := cib.New("nodes").Append(cib.New("node", cib.Attr{Name: "id", Value: "1"}, cib.Attr{Name: "uname", Value: "n1"}))
-	if err := EditFile(name, nil, []cib.Edit{{Op: cib.OpModify, Elem: node}}, cib.Stamp{Wall: time.Unix(0, 0)}); err != nil {
+	if _, err := editFile(name, nil, []cib.Edit{{Op: cib.OpModify, Elem: node}}, cib.Stamp{Wall: time.Unix(0, 0)}); err != nil {
 		t.Fatal(err)
 	}
 	if text, err = os.ReadFile(name); err != nil || string(text[:3]) != "BZh" {

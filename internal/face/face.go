@@ -23,6 +23,7 @@ import (
 	"mainstay/cib"
 	"mainstay/internal/api/apiserver"
 	"mainstay/internal/api/client"
+	"mainstay/internal/pure/ownership"
 	"mainstay/internal/text/bzip"
 	"mainstay/internal/text/textfile"
 	"mainstay/ops"
@@ -48,6 +49,8 @@ type Env struct {
 	Force bool
 	// Agent is set if the caller is a resource agent; see DetectAgent.
 	Agent *client.Agent
+	// Document is set if edits are derived from a document; see ForDocument.
+	Document ownership.Scope
 	// Name is the name that the program was called by: "mainstay", "cibadmin".
 	Name string
 	// Line is the command line, which is kept with what it changes.
@@ -233,7 +236,7 @@ func ReadDraft(name string) (*cib.Elem, error) {
 const writerPatience = time.Second
 
 // share waits until nobody writes to a file, and keeps writers out until release is called:
-// EditFile writes in place. Reading tells what is wrong with a file that cannot be locked.
+// editFile writes in place. Reading tells what is wrong with a file that cannot be locked.
 func share(name string) (release func()) {
 	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() { // a pipe can be opened only once
 		return func() {}

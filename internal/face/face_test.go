@@ -92,7 +92,7 @@ func TestEditFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer held.Close()
-	if err := EditFile(name, nil, []cib.Edit{good}, cib.Stamp{}); err != nil {
+	if _, err := editFile(name, nil, []cib.Edit{good}, cib.Stamp{}); err != nil {
 		t.Fatal(err)
 	}
 	if text, err := io.ReadAll(held); err != nil || !strings.Contains(string(text), "primitive") {
@@ -106,7 +106,7 @@ func TestEditFile(t *testing.T) {
 		"again":    good,
 		"dangling": {Op: cib.OpCreate, Scope: "constraints", Elem: cib.New("rsc_location", cib.Attr{Name: "id", Value: "l"}, cib.Attr{Name: "rsc", Value: "nobody"}, cib.Attr{Name: "node", Value: "n"}, cib.Attr{Name: "score", Value: "1"})},
 	} {
-		if err := EditFile(name, nil, []cib.Edit{e}, cib.Stamp{}); err == nil {
+		if _, err := editFile(name, nil, []cib.Edit{e}, cib.Stamp{}); err == nil {
 			t.Errorf("%s: taken", what)
 		}
 	}

@@ -82,6 +82,9 @@ func (m Maker) Make(ctx context.Context, now Now, q ops.MakePlan) (*Plan, error)
 		if q.Replace {
 			words = append(words, "--replace")
 		}
+		if q.Base != "" { // as in "configure edit"
+			words = append(words, "--reset-state")
+		}
 	}
 	c := &replica{user: m.User, now: m.Now(), root: start, real: now.Real}
 	if now.Node != nil {

@@ -29,7 +29,7 @@ type blow struct {
 // skewLink sets the wall clock of a daemon that was built with the tag skew.
 const skewLink = "/run/skew"
 
-// drawBlows draws a round: some faults, and two changes of the configuration among them.
+// drawBlows draws a round: some faults, and three changes of the configuration among them.
 func drawBlows(rng *rand.Rand, nodes []string) []blow {
 	var out []blow
 	for range 1 + rng.IntN(4) {
@@ -40,6 +40,7 @@ func drawBlows(rng *rand.Rand, nodes []string) []blow {
 		out = append(out, b)
 	}
 	out = append(out, setProperty(rng, oneOf(rng, nodes...), "first"), setProperty(rng, oneOf(rng, nodes...), "second"))
+	out = append(out, reloadConfiguration(oneOf(rng, nodes...)))
 	for i := range out {
 		out[i].after = time.Duration(rng.IntN(8000)) * time.Millisecond
 		out[i].long = time.Duration(100+rng.IntN(10_000)) * time.Millisecond
@@ -65,6 +66,19 @@ func setProperty(rng *rand.Rand, n, name string) blow {
 		err := g.quietly(n, "crm_attribute", "--name", name, "--update", value)
 		if err == nil {
 			g.acked = append(g.acked, fmt.Sprintf("name=%q value=%q", name, value))
+		}
+		return err
+	}}
+}
+
+// reloadConfiguration loads a file that has an older value of a record. The newer value must remain.
+func reloadConfiguration(n string) blow {
+	return blow{what: n + ": an operator loads an outdated file", do: func(_ *testing.T, g *ordeal) error {
+		err := g.quietly(n, "sh", "-ec", `crm_attribute --name record --update current
+mainstay configure owners --agent record
+echo 'property record=outdated' | mainstay configure load -`)
+		if err == nil {
+			g.acked = append(g.acked, `name="record" value="current"`)
 		}
 		return err
 	}}

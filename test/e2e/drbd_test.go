@@ -176,11 +176,13 @@ crm_resource -r power -p pcmk_delay_base -v '%s:15s;%s:80s'; mainstay wait`, pri
 }
 
 // TestDRBDSplitBrain: DRBD loses its link while the cluster has another, and the primary
-// goes on alone. The cluster refuses to promote the old data, also when the primary dies.
+// goes on alone. The cluster refuses to promote the old data, also when the primary dies
+// and an earlier configuration is loaded.
 // An operator forces that, and so makes a split brain, which one command mends.
 func TestDRBDSplitBrain(t *testing.T) {
 	g := openDRBD(t)
 	primary, stale := g.mirrored(t)
+	g.does(t, stale, saveConfigurations)
 	if err := g.Cut(stale, 0); err != nil {
 		t.Fatal(err)
 	}
@@ -189,6 +191,7 @@ func TestDRBDSplitBrain(t *testing.T) {
 	g.shows(t, stale, "mainstay status | grep DRBD", "not replicating")
 	g.cutPower(t, primary)
 	g.reaches(t, "the primary to be fenced", func(s *ops.Status) bool { return g.Cuts() > 0 && calm(s) && place(s, "p_mysql") == "" })
+	t.Log(g.does(t, stale, bringBackConfigurations))
 	g.shows(t, stale, "mainstay explain p_mysql", "p_mysql is not running", "DRBD bans the promoted role")
 	if role := g.does(t, stale, "drbdadm role mysql"); role != "Secondary/Unknown" {
 		t.Fatalf("the node with old data is %s", role)

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/internal/pure/ownership"
 )
 
 // Common is the part of a configuration that sites should have in common; own tells, by id,
@@ -49,19 +50,14 @@ func Common(root *cib.Elem) (common *cib.Elem, own []string) {
 	return cib.New("cib").WithAttrs(root.Attrs()).Append(conf, cib.New("status")), own
 }
 
-// written are properties that a cluster writes itself, or that say something of its place.
-func written() []string {
-	return []string{"cluster-name", "cluster-infrastructure", "dc-version", "have-watchdog", "last-lrm-refresh"}
-}
-
-// shared drops those properties.
+// shared drops the properties that a cluster writes itself.
 func shared(config *cib.Elem) *cib.Elem {
 	if config == nil {
 		return cib.New("crm_config")
 	}
 	var sets []*cib.Elem
 	for _, s := range config.Kids() {
-		sets = append(sets, s.Drop(func(e *cib.Elem) bool { return slices.Contains(written(), e.Get("name")) }))
+		sets = append(sets, s.Drop(func(e *cib.Elem) bool { return ownership.IsDerivedProperty(e.Get("name")) }))
 	}
 	return config.WithKids(sets)
 }

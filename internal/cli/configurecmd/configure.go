@@ -5,16 +5,19 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"mainstay/cib"
 	"mainstay/insight"
+	"mainstay/intent"
 	"mainstay/internal/api/client"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
+	"mainstay/internal/pure/ownership"
 	"mainstay/internal/text/redact"
 	"mainstay/internal/workflow/change"
 	"mainstay/shell/crm"
@@ -24,70 +27,14 @@ import (
 func (a *app) configureCommand() *cobra.Command {
 	return command.Family(command.GroupManage, "configure", "Show, load, edit, validate and roll back the cluster configuration (CIB)",
 		a.configureShow(), a.configureLoad(), a.configureEdit(), a.configureDiff(), a.configureValidate(), a.configureLost(),
-		a.configureVersions(), a.configureRollback())
+		a.configureVersions(), a.configureRollback(), a.configureOwners())
 }
 
-func (a *app) configureShow() *cobra.Command {
-	var format string
-	c := &cobra.Command{
-		Use: "show [ID...]", Args: cobra.ArbitraryArgs, Short: "Print the configuration, or selected objects",
-		Example:           "  mainstay configure show\n  mainstay configure show p_mysql vip__public\n  mainstay configure show -o xml > cib.xml",
-		ValidArgsFunction: a.CompleteResources,
-		RunE: func(c *cobra.Command, args []string) error {
-			root, err := a.CIB(c.Context())
-			if err != nil {
-				return err
-			}
-			text, err := showConfig(root, format, args)
-			if err != nil {
-				return err
-			}
-			a.Printf("%s", text)
-			return nil
-		},
-	}
-	c.Flags().StringVarP(&format, "output", "o", "crm", "output format: crm or xml")
-	return c
-}
-
-// showConfig writes the configuration, or the objects with the given ids.
-func showConfig(root *cib.Elem, format string, ids []string) (string, error) {
-	for _, id := range ids {
-		if len(objects(root, id)) == 0 {
-			return "", face.Failf(face.NoSuch, "object %q not found in the configuration", id)
-		}
-	}
-	switch {
-	case format == "crm":
-		text, _ := crm.FormatObjects(root, ids...)
-		if len(ids) == 0 {
-			text = crm.Format(root)
-		}
-		return text, nil
-	case format != "xml":
-		return "", face.Failf(face.Usage, "invalid output format %q: expected crm or xml", format)
-	case len(ids) == 0:
-		return root.String(), nil
-	}
-	var b strings.Builder
-	for _, id := range ids {
-		for _, e := range objects(root, id) {
-			b.WriteString(e.String())
-		}
-	}
-	return b.String(), nil
-}
-
-// objects finds the elements of the configuration with an id.
-func objects(root *cib.Elem, id string) []*cib.Elem {
-	var out []*cib.Elem
-	root.Child("configuration").Walk(func(e *cib.Elem) bool {
-		if e.ID() == id || e.Name() == "node" && e.Get("uname") == id {
-			out = append(out, e)
-		}
-		return true
-	})
-	return out
+func addScopeFlags(c *cobra.Command, o *session.LoadOptions) {
+	c.Flags().BoolVar(&o.ResetState, "reset-state", false,
+		"end standby, maintenance mode, bans and target roles that the new definitions lack")
+	c.Flags().BoolVar(&o.Exact, "exact", false,
+		"like --reset-state, and also replace agents' records; this can promote a stale replica")
 }
 
 func (a *app) loadFlags(c *cobra.Command, o *session.LoadOptions) *cobra.Command {
@@ -95,6 +42,7 @@ func (a *app) loadFlags(c *cobra.Command, o *session.LoadOptions) *cobra.Command
 	c.Flags().BoolVar(&o.Force, "force", false, "load the configuration despite errors")
 	c.Flags().BoolVar(&o.MissingAgents, "missing-agents", false, "treat agents that are not installed on this node as warnings")
 	c.Flags().BoolVarP(&o.Quiet, "quiet", "q", false, "suppress warnings")
+	addScopeFlags(c, o)
 	return c
 }
 
@@ -104,7 +52,9 @@ func (a *app) configureLoad() *cobra.Command {
 		Use: "load FILE", Short: "Load crm text or CIB XML into the cluster atomically",
 		Long: "Read crm configuration text or CIB XML from FILE (- for standard input),\n" +
 			"validate the resulting configuration, and apply it as one change. If validation\n" +
-			"fails, nothing is changed.",
+			"fails, nothing is changed.\n\n" +
+			"The records of agents and of the cluster are kept. So is the operating state,\n" +
+			"such as standby and bans, unless FILE states it.",
 		Example: "  mainstay configure load examples/first.crm --wait\n  mainstay configure load --replace cib.xml",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -129,6 +79,7 @@ func (a *app) configureEdit() *cobra.Command {
 	}
 	c.Flags().BoolVar(&o.Force, "force", false, "load the configuration despite errors")
 	c.Flags().BoolVar(&o.MissingAgents, "missing-agents", false, "treat agents that are not installed on this node as warnings")
+	c.Flags().BoolVar(&o.Exact, "exact", false, "also edit agents' records; this can promote a stale replica")
 	return a.WaitFlags(c)
 }
 
@@ -139,7 +90,12 @@ func (a *app) edit(ctx context.Context, ids []string, o session.LoadOptions) err
 	if err != nil {
 		return err
 	}
-	before, err := showConfig(root, "crm", ids)
+	omit, records := ownership.AgentRecord, intent.AgentRecords(root)
+	if o.Exact || slices.ContainsFunc(ids, func(id string) bool { return slices.Contains(records, id) }) {
+		omit, o.Exact = ownership.ClusterRecord, true
+	}
+	shown, _ := ownership.Export(root, omit)
+	before, err := showConfig(shown, "crm", ids)
 	if err != nil {
 		return err
 	}
@@ -161,8 +117,8 @@ func (a *app) edit(ctx context.Context, ids []string, o session.LoadOptions) err
 	case strings.TrimSpace(string(after)) == "":
 		return errors.Join(os.Remove(name), face.Failf(face.Error, "the edited file is empty; nothing was changed"))
 	}
-	o.Replace = len(ids) == 0
-	if err := a.Load(ctx, name, after, o); err != nil {
+	o.Replace, o.ResetState = len(ids) == 0, true // the user saw the operating state, so its removal is deliberate
+	if err := a.LoadEdited(ctx, name, after, o); err != nil {
 		return fmt.Errorf("%w\n  your edits are saved in %s", err, name)
 	}
 	return os.Remove(name)
@@ -170,7 +126,7 @@ func (a *app) edit(ctx context.Context, ids []string, o session.LoadOptions) err
 
 func (a *app) configureDiff() *cobra.Command {
 	var o session.LoadOptions
-	var masked bool
+	var masked, exitCode bool
 	c := &cobra.Command{
 		Use: "diff FILE", Short: "Show the changes that loading a file would make",
 		Example: "  mainstay configure diff examples/first.crm",
@@ -184,7 +140,7 @@ func (a *app) configureDiff() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			ch := change.Parse(root, text, o.Replace)
+			ch := change.Load(root, text, o.Replace, o.Scope())
 			ch.Validate(root, a.Catalog().AllowMissing(o.MissingAgents))
 			if masked {
 				defer a.maskOutput(root, ch.After)()
@@ -192,14 +148,32 @@ func (a *app) configureDiff() *cobra.Command {
 			if err := a.ReportProblems(args[0], ch, o); err != nil {
 				return err
 			}
-			for _, l := range insight.Diff(crm.Format(root), crm.Format(ch.After)) {
+			lines := diffConfigurations(root, ch.After)
+			for _, l := range lines {
 				a.Printf("%s\n", l)
+			}
+			if exitCode && len(lines) > 0 {
+				return face.Silent(face.Error)
 			}
 			return nil
 		},
 	}
+	c.Flags().BoolVar(&exitCode, "exit-code", false, "exit with 1 if there are differences")
 	c.Flags().BoolVar(&masked, "redact", false, "mask passwords and other secrets in the output")
 	return a.loadFlags(c, &o)
+}
+
+// diffConfigurations leaves out the records that do not change, and sets without any effect.
+func diffConfigurations(before, after *cib.Elem) []string {
+	changed := map[ownership.Key]bool{}
+	for _, d := range ownership.Compare(before, after) {
+		changed[d.Key] = true
+	}
+	format := func(root *cib.Elem) string {
+		root = ownership.Without(root, func(i ownership.Item) bool { return i.IsRecord() && !changed[i.Key] })
+		return crm.Format(ownership.WithoutEmptySets(root))
+	}
+	return insight.Diff(format(before), format(after))
 }
 
 // maskOutput holds the command's output back until the returned function prints it without the
@@ -245,7 +219,7 @@ func (a *app) configureValidate() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			ch := change.Parse(root, text, o.Replace)
+			ch := change.Load(root, text, o.Replace, o.Scope())
 			ch.Validate(root, a.Catalog().AllowMissing(o.MissingAgents))
 			ch.ValidateRemotes(root)
 			return a.printValidity(args[0], ch, o)

@@ -11,6 +11,7 @@ import (
 	"mainstay/insight"
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
+	"mainstay/internal/pure/ownership"
 	"mainstay/ops"
 	"mainstay/shell/crm"
 )
@@ -95,17 +96,24 @@ func (a *app) mergeLost(ctx context.Context, name string) error {
 		return face.Failf(face.Unsafe, "cannot merge %s: the configuration before these changes is unknown, so they cannot be distinguished from later changes\n"+
 			"  remedy: review them with \"mainstay configure lost %s\" and apply them manually", name, name)
 	}
+	if a.CIBFile() != "" {
+		return face.Failf(face.Usage, "cannot merge into a CIB file\n  remedy: unset CIB_file and CIB_shadow")
+	}
 	now, err := a.Client().CIB(ctx)
 	if err != nil {
 		return err
 	}
-	merged, conflicts := cib.MergeChanges(l.Base, l.Config, now)
+	// The records of the other partition are outdated.
+	theirs, report := ownership.Import(l.Base, l.Config, ownership.ScopeState)
+	for _, note := range report.Notes() {
+		a.Errorf("%s: note: %s\n", name, note)
+	}
+	merged, conflicts := cib.MergeChanges(l.Base, theirs, now)
 	for _, c := range conflicts {
 		a.Errorf("conflict, not merged: %s\n", c)
 	}
 	if d := cib.DiffUnversioned(now, merged); d != nil {
-		at := cib.VersionOf(now)
-		if _, err := a.Client().Edit(ctx, []cib.Edit{{Op: cib.OpPatch, Elem: d}}, &at); err != nil {
+		if err := a.ForDocument(ownership.ScopeState).Edit(ctx, now, []cib.Edit{{Op: cib.OpPatch, Elem: d}}); err != nil {
 			return err
 		}
 	}

@@ -50,7 +50,7 @@ func (a *app) configureVersions() *cobra.Command {
 }
 
 func (a *app) versionsShow() *cobra.Command {
-	var format string
+	var o showOptions
 	c := &cobra.Command{
 		Use: "show VERSION [ID...]", Short: "Print a version of the configuration, or selected objects", Args: cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -58,13 +58,10 @@ func (a *app) versionsShow() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			text, err := showConfig(root, format, args[1:])
-			a.Printf("%s", text)
-			return err
+			return a.show(root, args[1:], o)
 		},
 	}
-	c.Flags().StringVarP(&format, "output", "o", "crm", "output format: crm or xml")
-	return c
+	return o.addFlags(c)
 }
 
 const liveVersion = "live"
@@ -166,7 +163,7 @@ func describeVersion(v ops.ConfigVersion, log []ops.Deed) string {
 
 type rollbackOptions struct {
 	session.LoadOptions
-	exact, yes, dryRun bool
+	yes, dryRun bool
 }
 
 // configureRollback is "mainstay configure rollback".
@@ -177,16 +174,15 @@ func (a *app) configureRollback() *cobra.Command {
 		Long: "Show the changes, and the actions that they would cause, and ask for\n" +
 			"confirmation. The rollback is an ordinary change: it creates a new version and\n" +
 			"can itself be undone.\n\n" +
-			"The node list is not rolled back. Neither are the records in which agents track\n" +
-			"the newest copy of their data, such as DRBD's fencing constraints, unless you\n" +
-			"specify --exact.",
+			"The node list and the records of agents and of the cluster are kept. So is the\n" +
+			"operating state, such as standby and bans, unless VERSION states it.",
 		Example: "  mainstay configure rollback 41 --dry-run\n  mainstay configure rollback 41 --yes --wait",
 		RunE:    func(c *cobra.Command, args []string) error { return a.rollBack(c.Context(), args[0], o) },
 	}
 	f := c.Flags()
 	f.BoolVar(&o.dryRun, "dry-run", false, "only show the preview")
 	f.BoolVarP(&o.yes, "yes", "y", false, "do not ask for confirmation")
-	f.BoolVar(&o.exact, "exact", false, "also roll back the records in which resource agents track the newest copy of their data; this can promote a stale replica")
+	addScopeFlags(c, &o.LoadOptions)
 	f.BoolVar(&o.Force, "force", false, "roll back despite errors")
 	f.BoolVar(&o.MissingAgents, "missing-agents", false, "treat agents that are not installed on this node as warnings")
 	f.BoolVarP(&o.Quiet, "quiet", "q", false, "suppress warnings")
@@ -205,20 +201,16 @@ func (a *app) rollBack(ctx context.Context, number string, o rollbackOptions) er
 	if err != nil {
 		return err
 	}
-	after, kept, err := intent.Rollback(root, old.Config, o.exact)
+	proposed, err := intent.ProposeRollback(root, old.Config)
 	if err != nil {
 		return &face.Failure{Code: face.BadData, Err: err}
 	}
-	ch := &change.Change{After: after}
+	ch := change.Propose(root, proposed, o.Scope())
 	ch.Validate(root, a.Catalog().AllowMissing(o.MissingAgents))
 	if err := a.ReportProblems("version "+old.Version, ch, o.LoadOptions); err != nil {
 		return err
 	}
-	if len(kept) > 0 && !o.Quiet {
-		a.Errorf("note: these records, in which resource agents track the newest copy of their data, are not rolled back (see --exact): %s\n", strings.Join(kept, ", "))
-	}
-	patch := cib.DiffUnversioned(root, after)
-	if patch == nil {
+	if len(ch.Edits) == 0 {
 		a.Printf("nothing to roll back: the configuration already matches version %s\n", old.Version)
 		return a.Settle(ctx)
 	}
@@ -235,13 +227,16 @@ func (a *app) rollBack(ctx context.Context, number string, o rollbackOptions) er
 			return err
 		}
 	}
-	return a.Submit(ctx, []cib.Edit{{Op: cib.OpPatch, Elem: patch}})
+	return a.SubmitChange(ctx, ch)
 }
 
 // previewRollback runs the rollback on a copy of the cluster. Problems are already reported.
 func (a *app) previewRollback(ctx context.Context, number string, o rollbackOptions) error {
 	line := []string{face.Program, "plan", "--", "configure", "rollback", number, "--yes", "--quiet", "--missing-agents"}
-	if o.exact {
+	if o.ResetState {
+		line = append(line, "--reset-state")
+	}
+	if o.Exact {
 		line = append(line, "--exact")
 	}
 	if o.Force {

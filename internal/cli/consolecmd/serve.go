@@ -23,6 +23,7 @@ import (
 	"mainstay/internal/lab/rehearse"
 	"mainstay/internal/node/daemon"
 	"mainstay/internal/node/process"
+	"mainstay/internal/pure/ownership"
 	"mainstay/internal/workflow/change"
 	"mainstay/ops"
 	"mainstay/shell/crm"
@@ -98,7 +99,11 @@ func (a *app) translate(root *cib.Elem, q ops.Translate) ops.Translated {
 	out := ops.Translated{Problems: []ops.TextProblem{}}
 	after := root
 	if q.Text != "" {
-		ch := change.Parse(root, []byte(q.Text), q.Replace)
+		scope := ownership.ScopeIntent
+		if q.Base != "" { // the editor shows the operating state, so its removal is deliberate
+			scope = ownership.ScopeState
+		}
+		ch := change.Load(root, []byte(q.Text), q.Replace, scope)
 		ch.Validate(root, a.Catalog().AllowMissing(true))
 		for _, p := range ch.Problems {
 			out.Problems = append(out.Problems, ops.TextProblem{Line: p.Line, Severity: p.Severity.String(), ID: p.ID, Text: p.Msg, Remedy: p.Remedy})

@@ -13,6 +13,7 @@ import (
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
+	"mainstay/internal/pure/ownership"
 	"mainstay/internal/workflow/change"
 )
 
@@ -102,7 +103,7 @@ func (a *app) supposed(root *cib.Elem, o simulateOptions) (*cib.Elem, error) {
 		if err != nil {
 			return nil, err
 		}
-		ch := change.Parse(root, text, o.replace)
+		ch := change.Load(root, text, o.replace, ownership.ScopeIntent)
 		ch.Validate(root, a.Catalog().AllowMissing(true))
 		if err := a.ReportProblems(o.load, ch, session.LoadOptions{Quiet: true}); err != nil {
 			return nil, err

@@ -12,6 +12,7 @@ import (
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
+	"mainstay/internal/pure/ownership"
 	"mainstay/internal/workflow/change"
 	"mainstay/shell/crm"
 	"mainstay/ticket/twin"
@@ -64,11 +65,13 @@ func (a *app) bothSites(ctx context.Context, file string) (here, there *cib.Elem
 	if err := a.ReportProblems(file, ch, session.LoadOptions{Quiet: true}); err != nil {
 		return nil, nil, face.Failf(face.BadData, "%s is not a valid cluster configuration", file)
 	}
-	return here, ch.After, nil
+	there, _ = ownership.Export(ch.After, ownership.AgentRecord)
+	return here, there, nil
 }
 
 // printDifference prints object by object what differs.
 func (a *app) printDifference(here, there *cib.Elem) {
+	here, _ = ownership.Export(here, ownership.AgentRecord)
 	mine, own := twin.Common(here)
 	theirs, alien := twin.Common(there)
 	theirs = twin.Align(theirs, mine)
@@ -151,26 +154,25 @@ func (a *app) copyFrom(ctx context.Context, file string, ids []string, o siteOpt
 	if err != nil {
 		return face.Failf(face.NoSuch, "%v", err)
 	}
-	ch := &change.Change{After: taken.After}
+	ch := change.Propose(here, taken.After, ownership.ScopeIntent)
 	ch.Validate(here, a.Catalog().AllowMissing(o.load.MissingAgents))
 	if err := a.ReportProblems(file, ch, o.load); err != nil {
 		return err
 	}
-	for _, l := range insight.Diff(crm.Format(here), crm.Format(taken.After)) {
+	for _, l := range insight.Diff(crm.Format(here), crm.Format(ch.After)) {
 		a.Printf("%s\n", l)
 	}
 	for _, n := range taken.Notes {
 		a.Errorf("note: %s\n", n)
 	}
-	d := cib.DiffUnversioned(here, taken.After)
-	if d == nil {
+	if len(ch.Edits) == 0 {
 		a.Printf("no differences\n")
 		return nil
 	}
 	if o.dryRun {
 		return nil
 	}
-	if err := a.Submit(ctx, []cib.Edit{{Op: cib.OpPatch, Elem: d}}); err != nil {
+	if err := a.SubmitChange(ctx, ch); err != nil {
 		return fmt.Errorf("nothing was copied: %w", err)
 	}
 	return nil

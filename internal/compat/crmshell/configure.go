@@ -13,6 +13,7 @@ import (
 	"mainstay/intent"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
+	"mainstay/internal/pure/ownership"
 	"mainstay/internal/workflow/settle"
 	"mainstay/shell/crm"
 )
@@ -188,7 +189,7 @@ func (s *Shell) commit(ctx context.Context) error {
 		return nil
 	}
 	s.Seen = s.pending.Base()
-	if err := s.Submit(ctx, edits); err != nil {
+	if err := s.SubmitDocument(ctx, edits, ownership.ScopeExact); err != nil {
 		if s.terminal != nil {
 			s.reportError(err)
 			err = face.Silent(face.CodeOf(err))

@@ -16,6 +16,7 @@ import (
 	"mainstay/cib"
 	"mainstay/intent"
 	"mainstay/internal/face"
+	"mainstay/internal/pure/ownership"
 	"mainstay/ops"
 )
 
@@ -254,6 +255,10 @@ func (o attributeOptions) change(ctx context.Context, env *face.Env, root *cib.E
 	}
 	if len(hits) == 0 && o.isSet && o.pattern == "" {
 		edits = h.Own().Add(o.id, o.name, o.update).Edits
+	}
+	if len(edits) == 0 && len(hits) == 1 && env.Agent != nil && env.CIBFile() == "" {
+		// The daemon learns only from changes, but a record from before a migration may never change.
+		edits = ownership.Mark(root, func(i ownership.Item) bool { return i.Elem.ID() == hits[0].ID })
 	}
 	owner := ""
 	if o.section == "nodes" {

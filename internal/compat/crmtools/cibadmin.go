@@ -13,6 +13,7 @@ import (
 	"mainstay/internal/api/apiserver"
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
+	"mainstay/internal/pure/ownership"
 	"mainstay/ops"
 )
 
@@ -232,6 +233,9 @@ func (o *cibOptions) change(ctx context.Context, f *flags) error {
 	}
 	if err := keepsStatus(ctx, env, e); err != nil {
 		return err
+	}
+	if op == cib.OpPatch || ownership.IsDocument(e.Elem) {
+		env = env.ForDocument(ownership.ScopeExact)
 	}
 	err := edit(ctx, env, []cib.Edit{e})
 	if op == cib.OpModify && e.Scope == "" && e.XPath == "" && face.CodeOf(err) == face.NoSuch { // it would stand beside the sections

@@ -21,6 +21,7 @@ import (
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
 	"mainstay/internal/host/hostfs"
+	"mainstay/internal/pure/ownership"
 	"mainstay/shell/pcs"
 )
 
@@ -57,6 +58,9 @@ func (s *shell) run(args []string) error {
 			if r, edits, err = s.stopAndRepeat(active, args); err != nil || r.Code != 0 {
 				return err
 			}
+		}
+		if slices.Contains(args, "cib-push") {
+			return s.ForDocument(ownership.ScopeExact).Edit(s.ctx, r.Base, edits)
 		}
 		return s.Edit(s.ctx, r.Base, edits)
 	})
@@ -309,7 +313,7 @@ func (s *shell) pushWhole(e pcs.Push) error {
 		if err != nil {
 			return err
 		}
-		return s.Edit(s.ctx, base, edits)
+		return s.ForDocument(ownership.ScopeExact).Edit(s.ctx, base, edits)
 	})
 }
 

@@ -105,6 +105,10 @@ function Decide({ p }: { p: Proposal }) {
 /** told is how many actions the plan's sentence names one by one. */
 const told = 3
 
+/** notesOf returns what loading a text keeps, without the hints about command-line flags. */
+const notesOf = (plan: Plan): string[] =>
+  plan.said.split("\n").flatMap((line) => line.match(/^-: note: (.*)/)?.[1]?.replace(/ \(see --\S+\)/, "") ?? [])
+
 /** Effects tells what a plan does; of a text, also which lines it changes. */
 function Effects({ plan, text = false }: { plan: Plan; text?: boolean }) {
   const summary = w.planSummary(plan)
@@ -121,6 +125,7 @@ function Effects({ plan, text = false }: { plan: Plan; text?: boolean }) {
           <span>{w.fromServer(x.text)}{x.remedy && <small>{w.fromServer(x.remedy)}</small>}</span>
         </p>
       ))}
+      {text && notesOf(plan).map((note) => <p class="faint" key={note}>{w.fromServer(note)}</p>)}
       {nothing && !plan.sentence && <p>{plan.diff ? w.changesOnly : w.nothingHappens}</p>}
       {plan.fenced.length > 0 && <p class="trouble"><Glyph of="failed" />{w.cutOff(plan.fenced.join(", "))}</p>}
       {(plan.actions.length > told || plan.actions.some((a) => a.blocked)) && <ul class="steps">{plan.actions.map((a, i) => <Step a={a} key={i} />)}</ul>}

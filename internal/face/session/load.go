@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"mainstay/cib"
+	"mainstay/internal/pure/ownership"
 	"mainstay/internal/workflow/change"
 	"mainstay/ops"
 )
@@ -15,16 +16,35 @@ type LoadOptions struct {
 	Force         bool // load in spite of errors
 	Quiet         bool // leave warnings out
 	MissingAgents bool // agents that this node lacks are only warned of
+	ResetState    bool // end the operating state that the text lacks
+	Exact         bool // also replace agents' records
+}
+
+// Scope returns what the text may change.
+func (o LoadOptions) Scope() ownership.Scope {
+	switch {
+	case o.Exact:
+		return ownership.ScopeExact
+	case o.ResetState:
+		return ownership.ScopeState
+	}
+	return ownership.ScopeIntent
 }
 
 // Load validates crm text or XML against the current configuration and submits it. Messages
 // refer to the text by name.
 func (s *Session) Load(ctx context.Context, name string, text []byte, o LoadOptions) error {
-	root, err := s.CIB(ctx)
-	if err != nil {
+	if _, err := s.CIB(ctx); err != nil {
 		return err
 	}
-	ch := change.Parse(root, text, o.Replace)
+	return s.LoadEdited(ctx, name, text, o)
+}
+
+// LoadEdited is Load for a text that was made from the CIB that was last read. It keeps what others
+// have changed since.
+func (s *Session) LoadEdited(ctx context.Context, name string, text []byte, o LoadOptions) error {
+	root := s.Seen
+	ch := change.Load(root, text, o.Replace, o.Scope())
 	ch.Validate(root, s.Catalog().AllowMissing(o.MissingAgents))
 	ch.ValidateRemotes(root)
 	if err := s.ReportProblems(name, ch, o); err != nil {
@@ -44,7 +64,22 @@ func (s *Session) Load(ctx context.Context, name string, text []byte, o LoadOpti
 			return err
 		}
 	}
-	return s.Submit(ctx, ch.Edits)
+	return s.SubmitChange(ctx, ch)
+}
+
+// SubmitChange submits a change whose problems have been reported.
+func (s *Session) SubmitChange(ctx context.Context, ch *change.Change) error {
+	if ch.Scope == ownership.ScopeExact { // the daemon would only repeat the warning
+		return s.Submit(ctx, ch.Edits)
+	}
+	return s.SubmitDocument(ctx, ch.Edits, ch.Scope)
+}
+
+// SubmitDocument is Submit for edits that were derived from a document.
+func (s *Session) SubmitDocument(ctx context.Context, edits []cib.Edit, scope ownership.Scope) error {
+	confined := *s
+	confined.Env = s.ForDocument(scope)
+	return confined.Submit(ctx, edits)
 }
 
 // ReportProblems prints the problems of a change. It fails if one is an error, unless o.Force

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/internal/pure/ownership"
 	"mainstay/shell/crm"
 )
 
@@ -19,6 +20,9 @@ type Change struct {
 	lines    map[string]int // of objects in the text, by id
 	Problems []cib.Problem
 	Broken   bool // the text cannot be loaded, not even by force
+
+	Notes []string        // what is kept, and what changes besides intent
+	Scope ownership.Scope // with which to submit the edits
 }
 
 // fail notes an error that leaves no configuration to judge.

@@ -34,5 +34,10 @@ func (ch *Change) Review(name string, o ReviewOptions, report func(workflow.Even
 	if ch.Broken || errs > 0 && !o.Force {
 		return failure.Newf(failure.Invalid, "%s: %s; nothing was changed", name, words.Plural(errs, "error"))
 	}
+	for _, note := range ch.Notes {
+		if !o.Quiet {
+			report(workflow.Event{Level: workflow.Diagnostic, Subject: name, Text: "note: " + note})
+		}
+	}
 	return nil
 }
