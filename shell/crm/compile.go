@@ -375,26 +375,26 @@ func commentText(s string) string {
 // objects builds a section whose objects stand side by side.
 func (c *compiler) objects(section *cib.Elem, sts []Statement, kinds ...string) []*cib.Elem {
 	var out []*cib.Elem
-	done := make(map[string]bool)
+	done := make(map[*Statement]bool)
 	byID := make(map[string]*Statement)
 	for i := range sts {
 		if slices.Contains(kinds, sts[i].Kind) {
-			byID[sts[i].ID] = &sts[i]
+			byID[space(sts[i].Kind)+sts[i].ID] = &sts[i]
 		}
 	}
 	for _, old := range section.Kids() {
-		st := byID[old.ID()]
+		st := byID[spaceOf(old)+old.ID()]
 		switch {
-		case st != nil && !done[st.ID]:
+		case st != nil && !done[st]:
 			out = append(out, c.finish(*st, st.Elem, old))
-			done[st.ID] = true
+			done[st] = true
 		case c.removed[old.ID()] > 0 && old.Name() != cib.CommentName:
 		case c.mode == Update || old.Name() == cib.CommentName:
 			out = append(out, old)
 		}
 	}
 	for i := range sts {
-		if st := byID[sts[i].ID]; st == &sts[i] && !done[st.ID] {
+		if st := byID[space(sts[i].Kind)+sts[i].ID]; st == &sts[i] && !done[st] {
 			out = append(out, c.finish(*st, st.Elem, nil))
 		}
 	}
