@@ -19,7 +19,7 @@ var shellWord = sync.OnceValue(func() *regexp.Regexp {
 // Command returns a shell command line without secrets. It knows no command's grammar: once
 // a line names a secret apart from its value, it keeps only what cannot be that value.
 func (r *Redactor) Command(line string) string {
-	words := shellWord().FindAllString(line, -1)
+	words := shellWord().FindAllString(maskAlertLine(line), -1)
 	if len(words) == 0 {
 		return ""
 	}

@@ -12,6 +12,12 @@ func (r *Redactor) Learn(root *cib.Elem) {
 	if root.Name() == "nvpair" && r.IsSecret(root.Get("name")) {
 		r.AddValue(root.Get("value"))
 	}
+	if holdsWebhook(root) {
+		root.Walk(func(e *cib.Elem) bool {
+			r.learnURLs(e.Get("value"))
+			return true
+		})
+	}
 	if root.Name() == "lrm" { // most of a CIB, and without parameters
 		return
 	}
@@ -56,6 +62,9 @@ func (r *Redactor) maskElement(e *cib.Elem, masked map[string]bool) *cib.Elem {
 		if value != a.Value {
 			out = out.With(a.Name, value)
 		}
+	}
+	if holdsWebhook(e) {
+		out = maskWebhooks(out)
 	}
 	if text := r.Text(e.Text()); text != e.Text() {
 		out = out.WithText(text)

@@ -82,6 +82,9 @@ func (r *Redactor) Value(name, value string) string {
 	if value != "" && value != secretReference && r.IsSecret(name) {
 		return Mask
 	}
+	if namesWebhook(name) {
+		value = maskURLs(value)
+	}
 	return r.maskEmbedded(value)
 }
 
@@ -184,7 +187,7 @@ func (r *Redactor) Log(text string) string {
 		if r.mentionsSecret(line) {
 			line = patterns().tool.ReplaceAllStringFunc(line, r.Command)
 		}
-		out.WriteString(r.Text(line))
+		out.WriteString(maskAlertLine(r.Text(line)))
 	}
 	return out.String()
 }
