@@ -50,7 +50,7 @@ func Request(f cluster.Facts, c message.Cleanup) (out effect.List) {
 	}
 	out.Add(effect.ReadmitRemote{Node: c.Rsc}) // it may have returned at another address
 	config := resolve.AsWritten(f.CIB)
-	nodeResources, ids := listNodeResources(f.CIB, config), listHistoryIDs(config, c.Rsc)
+	nodeResources, ids := listNodeResources(f.CIB, config), evidence.HistoryIDs(config, c.Rsc)
 	if c.Rsc == "" && len(nodeResources) > 0 {
 		ids = listAllHistoryIDs(f.CIB)
 	}
