@@ -291,6 +291,8 @@ func (x *explainer) headline(r *status.Resource, inClone bool) string {
 func NodeState(n status.Node) string {
 	var words []string
 	switch {
+	case n.Hidden:
+		words = append(words, "hidden")
 	case n.Unclean && n.Online:
 		words = append(words, "unclean", "online")
 	case n.Unclean:

@@ -17,6 +17,9 @@ import (
 // fence devices and agents are assumed to hold. Names in only leave the other members out.
 func Survival(in sched.Input, node *ops.State, pace *Pace, only ...string) ops.Survival {
 	out := ops.Survival{Version: cib.VersionOf(in.CIB).String(), At: in.Now, Nodes: []ops.NodeLoss{}}
+	if node != nil && node.Hidden != nil {
+		return out
+	}
 	p := newPredictor(in, node, pace)
 	for _, n := range p.before.Nodes {
 		if !n.Online || n.Kind != status.Member || n.Unclean || len(only) > 0 && !slices.Contains(only, n.Name) {

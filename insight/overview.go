@@ -115,6 +115,9 @@ func (s Sight) Overview() ops.Overview {
 	}
 	standby := excuse(out.Resources, s.leasedElsewhere(), false)
 	conclude(&out)
+	if n.Hidden != nil && out.Level != ops.LevelDown {
+		out.Level, out.Sentence = ops.LevelUnknown, "part of the cluster's state is hidden by ACLs"
+	}
 	if standby {
 		out.Sentence = strings.Replace(out.Sentence, "resources are running", "resources are running, except those whose ticket is not granted to this site", 1)
 	}
@@ -148,6 +151,8 @@ func (s Sight) nodes() []ops.NodeShown {
 			x.Health = "green"
 		}
 		switch {
+		case n.Hidden:
+			x.Level = ops.LevelUnknown
 		case n.Unclean || !n.Online && !n.Pending:
 			x.Level = ops.LevelDown
 		case n.Pending || n.Shutdown:
@@ -199,7 +204,9 @@ func (s Sight) resources(list []*status.Resource, l runLog) []ops.ResourceShown 
 		if x.Level = levelOf(x); s.isOnUncleanNode(x) {
 			x.Level = worse(x.Level, ops.LevelUnknown)
 		}
-		if len(x.Places) == 0 {
+		if r.Hidden {
+			x.Level, x.Role, x.Why = ops.LevelUnknown, string(status.Unknown), "its state is hidden by ACLs"
+		} else if len(x.Places) == 0 {
 			x.DownSince = l.ended(r.BaseID)
 		}
 		out = append(out, x)

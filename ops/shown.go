@@ -43,6 +43,8 @@ type State struct {
 	UnverifiedAgents []string      `json:"unverified_agents,omitempty" doc:"installed agents that are modified or of an unknown version, so that no built-in replaces them"`
 	GroupMembers     []GroupMember `json:"group_members,omitempty" doc:"local processes that have joined or are joining a process group of the built-in ring"`
 	LibrariesError   string        `json:"libraries_error,omitempty" doc:"why this node does not serve the Corosync libraries although it uses the built-in ring"`
+
+	Hidden *Hidden `json:"hidden,omitempty" doc:"set if the caller's ACLs hide part of the cluster's state"`
 }
 
 // GroupMember is a local process in a closed process group, such as dlm_controld. It loses its

@@ -45,6 +45,8 @@ type Node struct {
 	Running       int    // active resource instances
 	Container     string // guest nodes: id of the resource that runs it
 	Attributes    []Attribute
+
+	Hidden bool `json:",omitempty"` // ACLs hide its state; Online only says that it is in the membership
 }
 
 // Attribute is a node attribute, permanent or transient.
@@ -111,6 +113,8 @@ type Resource struct {
 	NodesRunning int
 	Threshold    int `json:",omitempty"` // migration-threshold, 0 if none
 	Priority     int `json:"-"`          // the meta-attribute
+
+	Hidden bool `json:",omitempty"` // ACLs hide its state, or that of a child; the role is Unknown
 }
 
 // Failure is a failed operation in the history.

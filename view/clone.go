@@ -11,6 +11,10 @@ import (
 func (s *screen) clone(r *status.Resource) {
 	s.out.open("Clone Set: " + r.ID + " [" + innerName(r) + "]" + bracketed(s.cloneFlags(r)) + s.description(r))
 	defer s.out.close()
+	if r.Hidden {
+		s.out.item(hiddenState)
+		return
+	}
 	var promoted, started []string
 	for _, k := range r.Children {
 		if !s.picked(k) {

@@ -299,6 +299,8 @@ func (s *screen) htmlRunning(node string, running []*status.Resource) {
 func (s *screen) htmlPlight(n *status.Node) []*tag {
 	var out []*tag
 	switch {
+	case n.Hidden:
+		out = append(out, span("standby", " "+hiddenState))
 	case n.Unclean && n.Pending:
 		out = append(out, span("offline", " UNCLEAN (pending)"))
 	case n.Unclean && n.Online:

@@ -7,12 +7,17 @@ import (
 	"mainstay/status"
 )
 
+// hiddenState stands for the state of a node or resource that the user may not read.
+const hiddenState = "state hidden"
+
 // nodeState is a node's condition in words, and the remark on its health.
 func nodeState(n *status.Node) string { return plight(n) + nodeHealth(n) }
 
 // plight is a node's condition in words, most urgent first.
 func plight(n *status.Node) string {
 	switch {
+	case n.Hidden:
+		return hiddenState
 	case n.Unclean && n.Online:
 		return "UNCLEAN (online)"
 	case n.Unclean && n.Pending:
@@ -136,7 +141,7 @@ func (s *screen) nodeList() {
 // it gets a line of its own.
 func listFor(n *status.Node) int {
 	switch {
-	case n.Unclean || n.Pending || n.Standby || n.StandbyOnFail || n.Maintenance:
+	case n.Hidden || n.Unclean || n.Pending || n.Standby || n.StandbyOnFail || n.Maintenance:
 		return -1
 	case nodeHealth(n) != "":
 		return -1

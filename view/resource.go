@@ -40,6 +40,9 @@ func (s *screen) description(r *status.Resource) string {
 // condition is FAILED, with the role if that is promoted, or the role or the
 // change of role under way.
 func condition(r *status.Resource) string {
+	if r.Hidden {
+		return hiddenState
+	}
 	if r.Failed {
 		if r.Role == status.Promoted {
 			return "FAILED " + string(r.Role)
@@ -128,7 +131,7 @@ const shouldRun = "should run"
 // missing tells whether a resource runs nowhere although nobody has switched it off.
 // Only displays with notes say so: crm_mon does not.
 func (s *screen) missing(r *status.Resource) bool {
-	return s.opt.has(Notes) && !s.c.Maintenance && !s.c.StopAll &&
+	return s.opt.has(Notes) && !s.c.Maintenance && !s.c.StopAll && !r.Hidden &&
 		!anyOf(r, func(k *status.Resource) bool {
 			return len(k.Places) > 0 || k.Pending != "" || k.Disabled || k.TargetRole == status.Stopped || k.Orphan
 		})
