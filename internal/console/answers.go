@@ -18,6 +18,7 @@ import (
 	"mainstay/internal/api/client"
 	"mainstay/internal/plan"
 	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/authorize"
 	"mainstay/internal/ra/inprocess"
 	"mainstay/ops"
 	"mainstay/sched"
@@ -100,6 +101,9 @@ const auditDepth = 1000
 func (s *server) explain(r *http.Request, u *user) (any, error) {
 	in, node, err := s.situation(r, u, r.URL.Query().Get("at"))
 	if err != nil {
+		return nil, err
+	}
+	if err := authorize.NeedState(node, "explain this"); err != nil {
 		return nil, err
 	}
 	live := insight.Live{Run: s.maker(u).Runner(r.Context(), node, in.Now), Settle: dryrun.Transitions, Past: node == nil}

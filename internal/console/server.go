@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"mainstay/internal/api/apiserver"
+	"mainstay/internal/pure/authorize"
 	"mainstay/ops"
 )
 
@@ -196,7 +197,7 @@ func (s *server) judged(h func(http.ResponseWriter, *http.Request, *user) error)
 		}()
 		u, err := s.user(r)
 		if err == nil && u.me.Mode == ops.ModeSummary && r.URL.Path != summaryPath {
-			err = apiserver.OnlySummary()
+			err = authorize.OnlySummary()
 		}
 		if err == nil {
 			err = h(w, r, u)

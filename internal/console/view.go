@@ -10,6 +10,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/insight"
+	"mainstay/internal/pure/authorize"
 	"mainstay/ops"
 	"mainstay/sched"
 )
@@ -74,6 +75,9 @@ func (v *view) ask(ctx context.Context, c caller) (insight.Sight, ops.Overview, 
 	v.asked, v.stale = v.cfg.Now(), false
 	defer func() { v.took = v.cfg.Now().Sub(v.asked) }()
 	root, tag, err := c.document(ctx, v.tag)
+	if denied(err) { // look must not serve what a revoked role could read
+		v.sight, v.overview, v.tag = insight.Sight{}, ops.Overview{}, ""
+	}
 	if err != nil {
 		return v.sight, v.overview, err
 	}
@@ -90,6 +94,7 @@ func (v *view) ask(ctx context.Context, c caller) (insight.Sight, ops.Overview, 
 	}
 	state.CIB = root
 	v.sight, v.tag = insight.See(&v.planner, sched.Input{CIB: root, Now: v.cfg.Now()}, state), tag
+	v.sight.Cluster = authorize.MarkHidden(v.sight.Cluster, state)
 	v.overview = v.sight.Overview()
 	markCauses(&v.overview, root)
 	for name, at := range v.cfg.Consoles { //order: each by itself

@@ -40,7 +40,7 @@ func (g *Guard) Approve(ctx context.Context, r ops.Request) error {
 		return nil
 	}
 	state, err := g.Node.Node(ctx)
-	if err != nil {
+	if err != nil || state.Hidden != nil {
 		return nil
 	}
 	found := slices.DeleteFunc(strandedBy(ctx, r, root, state, g.Now()), func(s insight.Stranded) bool { return slices.Contains(g.reported, s) })

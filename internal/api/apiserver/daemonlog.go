@@ -21,14 +21,8 @@ import (
 // logWindow is how many bytes at the end of the log are searched. It bounds the daemon's work.
 const logWindow = 2 << 20
 
-// daemonLog returns the last entries of the log file, newest first. Agents can write anything to
-// the log, so only those who may read the whole CIB with its passwords can read it.
+// daemonLog returns the last entries of the log file, newest first.
 func (s *Server) daemonLog(r *http.Request, q ops.ReadDaemonLog) ([]ops.LogEntry, error) {
-	_, restricted := s.restricted(r)
-	if restricted || isViewOnly(r) || UserOf(r) == "" || r.Context().Value(remoteKey{}) != nil {
-		return nil, &ops.Problem{Kind: ops.Denied, Msg: "the daemon log can contain secrets, so reading it requires unrestricted access",
-			Remedy: "log in as root or " + Owner + ", and not in read-only mode"}
-	}
 	var lowest slog.Level
 	if lowest.UnmarshalText([]byte(cmp.Or(q.Level, "debug"))) != nil || q.Limit < 0 {
 		return nil, ops.Problemf(ops.Invalid, "invalid query: expected a level of debug, info, warn or error, and a positive limit")

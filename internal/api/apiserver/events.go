@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"net/http"
 	"time"
+
+	"mainstay/internal/pure/authorize"
 )
 
 // keepAlive is how often a silent event stream says that it is still there.
@@ -15,10 +17,7 @@ const keepAlive = 15 * time.Second
 // comes back with the last id that it saw (Last-Event-ID, as browsers do by themselves)
 // gets what it missed; if the node does not know that any more, hello has "missed".
 func (s *Server) events(w http.ResponseWriter, r *http.Request) {
-	if err := s.permit(r); err != nil {
-		s.fail(w, r, err)
-		return
-	}
+	grant := grantOf(r)
 	last := r.Header.Get("Last-Event-ID")
 	from, ch := s.cluster.Watch(r.Context(), last)
 	w.Header().Set("Content-Type", "text/event-stream")
@@ -43,6 +42,14 @@ func (s *Server) events(w http.ResponseWriter, r *http.Request) {
 		case e, ok := <-ch:
 			if !ok {
 				return
+			}
+			if root := s.cluster.CIB(); root.Child("configuration") != grant.CIB().Child("configuration") {
+				if grant = grant.On(root); grant.Admit(authorize.WatchEvents{}) != nil {
+					return // the role was revoked
+				}
+			}
+			if grant.IsViewOnly() && e.Text != "" {
+				e.Text = s.redactor(nil).Text(e.Text)
 			}
 			data, err := json.Marshal(e)
 			if err != nil {

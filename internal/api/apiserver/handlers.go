@@ -8,12 +8,11 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"mainstay/cib"
+	"mainstay/internal/pure/authorize"
 	"mainstay/ops"
-	"mainstay/procedure"
 	"mainstay/view"
 )
 
@@ -26,12 +25,12 @@ const (
 
 // handler answers a request with a value to be written as JSON, with raw XML
 // (*cib.Elem), or with an error.
-type handler func(r *http.Request) (any, error)
+type handler func(response http.Header, r *http.Request) (any, error)
 
 // serve makes the handler of a route: it reads the request from URL and body, and has it
 // answered.
 func (s *Server) serve(way ops.Route) handler {
-	return func(r *http.Request) (any, error) {
+	return func(response http.Header, r *http.Request) (any, error) {
 		to := reflect.New(reflect.TypeOf(way.Request))
 		if way.Body() {
 			if err := decode(r, to.Interface()); err != nil {
@@ -55,7 +54,14 @@ func (s *Server) serve(way ops.Route) handler {
 		if r, err = s.admitAgent(r, asked); err != nil {
 			return nil, err
 		}
-		answer, err := s.reply(r, asked)
+		forced := s.overridesQuorum(asked)
+		var answer any
+		if err = grantOf(r).Check(s.withDefaultNode(r, asked)); err == nil {
+			answer, err = s.reply(r, asked)
+		}
+		if forced && err == nil {
+			response.Set(WithoutQuorum, "true")
+		}
 		if way.Method != http.MethodGet {
 			s.deed(r, asked, answer, err)
 		}
@@ -73,6 +79,15 @@ func (s *Server) serve(way ops.Route) handler {
 	}
 }
 
+// withDefaultNode names the node of an attribute, on which a restricted caller's permission depends.
+func (s *Server) withDefaultNode(r *http.Request, asked ops.Request) ops.Request {
+	if q, ok := asked.(ops.SetAttribute); ok && q.Node == "" && grantOf(r).IsRestricted() {
+		q.Node = s.cluster.State().Self
+		return q
+	}
+	return asked
+}
+
 // reply answers reads from what the node has at hand, checks the other requests and
 // passes them on.
 func (s *Server) reply(r *http.Request, asked ops.Request) (any, error) {
@@ -86,7 +101,7 @@ func (s *Server) reply(r *http.Request, asked ops.Request) (any, error) {
 	case ops.ReadDisplay:
 		return s.display(r)
 	case ops.ReadNode:
-		return s.node(r)
+		return s.node(r, grantOf(r))
 	case ops.ReadDaemonLog:
 		return s.daemonLog(r, q)
 	case ops.ReadAttributes:
@@ -95,25 +110,8 @@ func (s *Server) reply(r *http.Request, asked ops.Request) (any, error) {
 		return s.history(r, q)
 	case ops.Fence:
 		return s.fence(r, q)
-	case ops.Ping: // the client chooses the timeout
+	case ops.Ping, ops.DeployCloud: // these have their own timeouts
 		return s.cluster.Do(r.Context(), UserOf(r), q)
-	case ops.CollectReport: // it has the node's journal and process list
-		if !isLocalRoot(r) {
-			return nil, ops.Problemf(ops.Denied, "only root on a cluster node can collect a report from another node")
-		}
-	case ops.EnsureFenced: // it is repeated too often for the audit log
-		if !isLocalRoot(r) {
-			return nil, ops.Problemf(ops.Denied, "only root on a cluster node can request fencing for DLM")
-		}
-	case ops.DeployCloud: // it writes the node's files, and has a timeout of its own
-		if !isLocalRoot(r) {
-			return nil, ops.Problemf(ops.Denied, "only root on a cluster node can deploy OpenStack on another node")
-		}
-		return s.cluster.Do(r.Context(), UserOf(r), q)
-	case ops.StartProcedure, ops.KeepSecrets:
-		if suppliesCommands(q) && !isLocalRoot(r) {
-			return nil, ops.Problemf(ops.Denied, "only root on a cluster node can start a drill or rolling maintenance")
-		}
 	case ops.InviteUser, ops.LogIn, ops.ReadSession, ops.LogOut, ops.EndSession:
 		return s.sessions(r, q)
 	case ops.IssueCredential, ops.ListCredentials, ops.RevokeCredential, ops.AddCluster, ops.ListClusters, ops.RemoveCluster,
@@ -127,23 +125,6 @@ func (s *Server) reply(r *http.Request, asked ops.Request) (any, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), editTimeout)
 	defer cancel()
 	return s.cluster.Do(ctx, UserOf(r), asked)
-}
-
-// suppliesCommands reports whether a request could make the nodes run a procedure's commands as root.
-func suppliesCommands(asked ops.Request) bool {
-	if q, ok := asked.(ops.KeepSecrets); ok {
-		return slices.ContainsFunc(q.Secrets, func(s ops.Secret) bool {
-			return strings.Contains(s.Resource+"/"+s.Parameter, procedure.SecretResource)
-		})
-	}
-	q, ok := asked.(ops.StartProcedure)
-	return ok && !q.DryRun
-}
-
-func isLocalRoot(r *http.Request) bool {
-	_, console := visitorOf(r)
-	_, remote := remoteOf(r)
-	return !console && !remote && peerOf(r) == "root" && UserOf(r) == "root"
 }
 
 // check refuses requests that make no sense, and puts what they say into one form.
@@ -227,7 +208,7 @@ func (s *Server) readCIB(r *http.Request, q ops.ReadCIB) (any, error) {
 		}
 		root = now.(*cib.Elem)
 	}
-	if root, err = s.visible(r, root); err != nil {
+	if root, err = visible(grantOf(r).On(root)); err != nil {
 		return nil, err
 	}
 	if q.NoHistory {
@@ -239,16 +220,20 @@ func (s *Server) readCIB(r *http.Request, q ops.ReadCIB) (any, error) {
 func (s *Server) edit(r *http.Request, asked ops.Edit) (any, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), editTimeout)
 	defer cancel()
-	for {
-		judged := asked
-		if err := s.mayEdit(r, &judged); err != nil {
+	for grant := grantOf(r); ; {
+		bound := asked
+		if grant.IsRestricted() && asked.Base == nil { // the permission holds only for the version that was checked
+			version := cib.VersionOf(grant.CIB())
+			bound.Base = &version
+		}
+		v, err := s.cluster.Do(ctx, UserOf(r), bound)
+		if !ops.IsStale(err) || asked.Base != nil || ctx.Err() != nil {
+			return v, err
+		}
+		grant = grant.On(s.cluster.CIB())
+		if err := grant.Check(asked); err != nil {
 			return nil, err
 		}
-		v, err := s.cluster.Do(ctx, UserOf(r), judged)
-		if ops.IsStale(err) && asked.Base == nil && ctx.Err() == nil {
-			continue // what was judged is no longer what is there
-		}
-		return v, err
 	}
 }
 
@@ -259,7 +244,8 @@ func (s *Server) status(r *http.Request, q ops.ReadStatus) (ops.Status, error) {
 	if err != nil {
 		return out, err
 	}
-	if root, err = s.visible(r, root); err != nil {
+	grant := grantOf(r).On(root)
+	if root, err = visible(grant); err != nil {
 		return out, err
 	}
 	if out.Cluster, err = s.cluster.Status(root); err != nil {
@@ -268,8 +254,11 @@ func (s *Server) status(r *http.Request, q ops.ReadStatus) (ops.Status, error) {
 	if q.NoHistory {
 		root = cib.WithoutHistory(root)
 	}
-	if out.Node, err = s.node(r); q.CIB {
+	if q.CIB {
 		out.CIB = root
+	}
+	if out.Node, err = s.node(r, grant); err == nil {
+		out.Cluster = authorize.MarkHidden(out.Cluster, out.Node)
 	}
 	return out, err
 }
@@ -285,18 +274,15 @@ func (s *Server) display(r *http.Request) (any, error) {
 }
 
 // node answers also while there is no configuration: its answer tells why.
-func (s *Server) node(r *http.Request) (*ops.State, error) {
+func (s *Server) node(r *http.Request, grant authorize.Grant) (*ops.State, error) {
 	now := seenFrom(r, s.cluster.State())
 	if now == nil {
 		return nil, ops.Problemf(ops.Unavailable, "the node is starting")
 	}
-	if who, bound := s.restricted(r); bound && !s.readsAll(who) {
-		// Which nodes there are is no secret; what they do is the CIB's to tell.
-		part := *now
-		part.Attributes, part.History, part.Fencing, part.Transition = nil, nil, nil, ops.Running{}
-		return &part, nil
+	if grant.IsRestricted() {
+		s.compute(func() { now = grant.FilterState(now, time.Now()) })
 	}
-	if isViewOnly(r) {
+	if grant.IsViewOnly() {
 		return redactState(s.redactor(nil), *now), nil
 	}
 	return now, nil

@@ -34,6 +34,7 @@ func (s *Server) serveMetrics(w http.ResponseWriter, _ *http.Request) {
 		var text string
 		s.compute(func() {
 			if read = err == nil; read {
+				st = redactNodeAttributes(*st)
 				text = view.Metrics(Frame(ops.Status{Cluster: st, Node: snap, CIB: snap.CIB}, time.Now())) + exporterMetrics(snap, st) + serviceMetrics(snap.CIB, st)
 			}
 			text += operationMetrics(snap.CIB)

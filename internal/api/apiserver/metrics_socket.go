@@ -1,10 +1,14 @@
 package apiserver
 
 import (
+	"context"
 	"errors"
+	"net"
 	"net/http"
 	"strings"
 	"time"
+
+	"mainstay/internal/pure/authorize"
 )
 
 // MetricsGroup may read a node's metrics, and gets nothing else from it.
@@ -14,12 +18,20 @@ const MetricsGroup = "mainstay-metrics"
 // whose users may stop services.
 func MetricsSocket(api string) string { return strings.TrimSuffix(api, ".sock") + "-metrics.sock" }
 
+type exporterKey struct{}
+
+func (s *Server) metricsEndpoint() endpoint {
+	return endpoint{"GET /metrics", authorize.ReadMetrics{}, s.serveMetrics}
+}
+
 // ServeMetrics answers GET /metrics on a socket of its own until stop is called. A node that
 // cannot open it does its work all the same.
 func (s *Server) ServeMetrics(api string) (stop func() error) {
-	mux := http.NewServeMux()
-	mux.HandleFunc("GET /metrics", s.serveMetrics)
-	h := &http.Server{Handler: mux, ErrorLog: s.http.ErrorLog, MaxHeaderBytes: maxAsked,
+	base := func(net.Listener) context.Context {
+		return context.WithValue(context.Background(), exporterKey{}, true)
+	}
+	h := &http.Server{Handler: s.route(s.metricsEndpoint()), BaseContext: base,
+		ErrorLog: s.http.ErrorLog, MaxHeaderBytes: maxAsked,
 		ReadTimeout: 10 * time.Second, WriteTimeout: time.Minute, IdleTimeout: 5 * time.Minute}
 	l, err := Listen(MetricsSocket(api), MetricsGroup)
 	if err != nil {

@@ -8,8 +8,6 @@ import (
 	"strconv"
 
 	"golang.org/x/sys/unix"
-
-	"mainstay/ops"
 )
 
 // Owner is the user that, next to root, is never subject to ACLs: Pacemaker's.
@@ -76,19 +74,4 @@ func UserOf(r *http.Request) string {
 		return as
 	}
 	return name
-}
-
-// permit refuses what the asking user may not do. Whoever can open the socket may
-// do everything, as long as the CIB does not enable ACLs; from then on they bind
-// everyone but root and the owner.
-func (s *Server) permit(r *http.Request) error {
-	name := UserOf(r)
-	if _, entering := visitorOf(r); name == "" && r.Method != http.MethodGet && !entering {
-		return &ops.Problem{Kind: ops.Denied, Msg: "changes require an authenticated user",
-			Remedy: "use the node's Unix socket"}
-	}
-	if who, bound := s.restricted(r); bound && !open(r) && !(r.Method == http.MethodGet && s.readsAll(who)) {
-		return refused(name)
-	}
-	return nil
 }

@@ -7,13 +7,8 @@ import (
 	"mainstay/graph"
 	"mainstay/internal/text/redact"
 	"mainstay/ops"
+	"mainstay/status"
 )
-
-// isViewOnly reports whether a request belongs to a console session that must see no secrets.
-func isViewOnly(r *http.Request) bool {
-	v, ok := visitorOf(r)
-	return ok && v.Mode != ops.ModeAll
-}
 
 // redactor knows the secrets of the current CIB and of a request, which may be nil.
 func (s *Server) redactor(asked ops.Request) *redact.Redactor {
@@ -39,7 +34,7 @@ func (s *Server) redactResponse(req *http.Request, response any) any {
 	if log, ok := response.([]ops.Deed); ok { // older releases recorded some passwords
 		return redactEach(s.redactor(nil), log, redactDeed)
 	}
-	if !isViewOnly(req) {
+	if !grantOf(req).IsViewOnly() {
 		return response
 	}
 	switch v := response.(type) {
@@ -84,7 +79,23 @@ func redactState(r *redact.Redactor, state ops.State) *ops.State {
 		f.Output = r.Text(f.Output)
 		return f
 	})
+	state.Alarms = redactEach(r, state.Alarms, func(r *redact.Redactor, a ops.Alarm) ops.Alarm {
+		a.Text = r.Text(a.Text)
+		return a
+	})
 	return &state
+}
+
+// redactNodeAttributes is for the metrics, which the exporter serves without authentication.
+func redactNodeAttributes(c status.Cluster) *status.Cluster {
+	c.Nodes = redactEach(new(redact.Redactor), c.Nodes, func(r *redact.Redactor, n status.Node) status.Node {
+		n.Attributes = redactEach(r, n.Attributes, func(r *redact.Redactor, a status.Attribute) status.Attribute {
+			a.Value = redactPair(r, cib.Attr{Name: a.Name, Value: a.Value}).Value
+			return a
+		})
+		return n
+	})
+	return &c
 }
 
 func redactDeed(r *redact.Redactor, d ops.Deed) ops.Deed {

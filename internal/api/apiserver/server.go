@@ -19,6 +19,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/api/access"
+	"mainstay/internal/pure/authorize"
 	"mainstay/ops"
 )
 
@@ -73,7 +74,7 @@ func New(cfg Config) *Server {
 		s.log = slog.New(slog.DiscardHandler)
 	}
 	s.http = &http.Server{
-		Handler:           s.routes(),
+		Handler:           s.route(s.endpoints()...),
 		ConnContext:       identifyClients(cfg.User),
 		ReadHeaderTimeout: 10 * time.Second,
 		ErrorLog:          slog.NewLogLogger(s.log.Handler(), slog.LevelDebug),
@@ -148,14 +149,31 @@ func restrict(path, group string) error {
 	return os.Chmod(path, 0o660)
 }
 
-// routes serves what package ops lists, and what answers with something else than JSON.
-func (s *Server) routes() http.Handler {
-	mux := http.NewServeMux()
-	mux.HandleFunc("GET /metrics", s.serveMetrics)
-	mux.HandleFunc("GET /v1/openapi.json", s.serveOpenAPI)
-	mux.HandleFunc("GET /v1/events", s.events)
+// endpoint is a route with the type of request by which it is authorized.
+type endpoint struct {
+	pattern string
+	request ops.Request
+	serve   http.HandlerFunc
+}
+
+// endpoints lists the routes of package ops, and those that have their own encoding.
+func (s *Server) endpoints() []endpoint {
+	list := []endpoint{
+		s.metricsEndpoint(),
+		{"GET /v1/openapi.json", authorize.ReadOpenAPI{}, s.serveOpenAPI},
+		{"GET /v1/events", authorize.WatchEvents{}, s.events},
+	}
 	for _, way := range ops.Routes() {
-		mux.HandleFunc(way.Method+" "+way.Path, s.answer(s.serve(way)))
+		list = append(list, endpoint{way.Method + " " + way.Path, way.Request, s.answer(s.serve(way))})
+	}
+	return list
+}
+
+// route is the only place that registers handlers, so that each is behind guard.
+func (s *Server) route(endpoints ...endpoint) http.Handler {
+	mux := http.NewServeMux()
+	for _, e := range endpoints {
+		mux.HandleFunc(e.pattern, s.guard(e))
 	}
 	return mux
 }
@@ -181,18 +199,10 @@ func (s *Server) serveOpenAPI(w http.ResponseWriter, _ *http.Request) {
 	w.Write(page) // an error here means that the asker left
 }
 
-// answer turns a handler into HTTP: permission, body limit, encoding, errors.
+// answer turns a handler into HTTP: encoding and errors.
 func (s *Server) answer(h handler) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		if err := LimitBody(w, r); err != nil {
-			s.fail(w, r, err)
-			return
-		}
-		if err := s.permit(r); err != nil {
-			s.fail(w, r, err)
-			return
-		}
-		v, err := h(r)
+		v, err := h(w.Header(), r)
 		if err != nil {
 			s.fail(w, r, err)
 			return

@@ -9,6 +9,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/api/access"
+	"mainstay/internal/pure/authorize"
 	"mainstay/ops"
 )
 
@@ -57,23 +58,9 @@ func (s *Server) ConsoleHandler() http.Handler {
 			writeJSON(w, http.StatusUnauthorized, AsProblem(err))
 			return
 		}
-		// The console's process makes the summary of these, and passes none of them on.
-		if v.Mode == ops.ModeSummary && !slices.Contains([]string{"/v1/session", "/v1/cib", "/v1/node"}, r.URL.Path) {
-			s.fail(w, r, OnlySummary())
-			return
-		}
-		if v.Mode != ops.ModeAll && r.Method != http.MethodGet && r.URL.Path != "/v1/session" {
-			s.fail(w, r, &ops.Problem{Kind: ops.Denied, Msg: "this session is read-only", Remedy: "log in as a user with write access"})
-			return
-		}
 		ctx = context.WithValue(context.WithValue(ctx, visitorKey{}, v), peerKey{}, v.Name)
 		s.http.Handler.ServeHTTP(w, r.WithContext(ctx))
 	})
-}
-
-// OnlySummary refuses what the holder of a share asks besides the summary.
-func OnlySummary() error {
-	return &ops.Problem{Kind: ops.Denied, Msg: "a share token gives access only to the cluster summary", Remedy: "log in as a user"}
 }
 
 // visitorOf is the session of a request that came by way of the console.
@@ -108,14 +95,7 @@ func (s *Server) sessions(r *http.Request, asked ops.Request) (any, error) {
 	v, visiting := visitorOf(r)
 	switch q := asked.(type) {
 	case ops.InviteUser:
-		name := UserOf(r)
-		if name == "" {
-			return nil, ops.Problemf(ops.Denied, "a login link requires an authenticated user")
-		}
-		if v.Credential != "" { // the link's session would outlast a revocation
-			return nil, onSocket("a session opened with an account, certificate or token cannot create login links")
-		}
-		return s.gate.Invite(accountOf(r, name), q.Mode)
+		return s.gate.Invite(accountOf(r, UserOf(r)), q.Mode)
 	case ops.LogIn:
 		if !visiting {
 			return nil, &ops.Problem{Kind: ops.Invalid, Msg: "sessions apply only to the console; the Unix socket identifies the user directly", Remedy: "send the request without a session"}
@@ -149,12 +129,6 @@ func (s *Server) registry(r *http.Request, asked ops.Request) (any, error) {
 	if s.gate == nil {
 		return nil, s.noConsole()
 	}
-	switch asked.(type) {
-	case ops.IssueCredential, ops.AddAccount, ops.SetPassword:
-		if _, visiting := visitorOf(r); visiting { // a stolen session must not become a lasting one
-			return nil, onSocket("credentials cannot be created from a console session")
-		}
-	}
 	switch q := asked.(type) {
 	case ops.AddAccount:
 		return s.gate.AddAccount(r.Context(), q)
@@ -176,10 +150,6 @@ func (s *Server) registry(r *http.Request, asked ops.Request) (any, error) {
 	return s.gate.Credentials(), nil
 }
 
-func onSocket(why string) error {
-	return &ops.Problem{Kind: ops.Denied, Msg: why, Remedy: "run \"mainstay console\" in a shell on a node"}
-}
-
 // me tells a user what the access lists leave.
 func (s *Server) me(v access.Visitor) ops.Me {
 	out := ops.Me{User: v.Name, Mode: v.Mode, May: []string{}}
@@ -189,10 +159,10 @@ func (s *Server) me(v access.Visitor) ops.Me {
 		out.Why = "this session is read-only"
 	case root == nil:
 		out.Why = "this node has no CIB yet"
-	case !cib.Restricted(root, v.Account):
+	case authorize.For(root, authorize.Caller{Account: v.Account}).Admit(ops.Fence{}) == nil:
 		out.May = []string{"configure", "operate"}
 	case cib.MayWrite(root, v.Account):
-		out.May, out.Why = []string{"configure"}, "only root and "+Owner+" may clean up, fence and set attributes while enable-acl is true"
+		out.May, out.Why = []string{"configure"}, "fencing requires write access to the whole CIB"
 	default:
 		out.Why = "user " + v.Name + " has no ACL role with write permission (acl_role, acl_target)" + writers(cib.Readable(root, v.Account))
 	}

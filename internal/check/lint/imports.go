@@ -34,6 +34,7 @@ func pureLayers() order {
 		{"control", "journal", "errand", "takeover", "colo", "shell", "migration", "sched/whatif", "ticket/outlook"},
 		{"engine", "insight"},
 		{"doctor", "procedure"},
+		{"internal/pure/authorize"},
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"mainstay/internal/face/session"
 	"mainstay/internal/plan"
 	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/authorize"
 	"mainstay/internal/ra/inprocess"
 	"mainstay/internal/text/words"
 	"mainstay/ops"
@@ -104,7 +105,7 @@ func (a *app) live(ctx context.Context, in sched.Input, past bool) (insight.Live
 	}
 	out.Fencing, out.History, out.BuiltIn = n.Fencing, n.History, inprocess.Takes(n.BuiltIn)
 	out.Self, out.UnverifiedAgents, out.Run = n.Self, n.UnverifiedAgents, m.Runner(ctx, n, in.Now)
-	return out, nil
+	return out, authorize.NeedState(n, "explain this")
 }
 
 // maxShown limits the planned actions and the parts that are printed for one resource.

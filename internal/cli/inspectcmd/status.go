@@ -14,6 +14,7 @@ import (
 	"mainstay/galera"
 	"mainstay/insight"
 	"mainstay/internal/api/client"
+	"mainstay/internal/api/failure"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
 	"mainstay/internal/face/display"
@@ -126,7 +127,7 @@ func (a *app) renderStatus(ctx context.Context, o statusOptions) (string, error)
 	}
 	if o.survival || o.unasked && insight.QuickSurvival(f.Cluster) {
 		survival, err := a.predictSurvival(ctx)
-		if err != nil {
+		if err != nil && (o.survival || failure.From(err).Kind != failure.Denied) {
 			return "", err
 		}
 		for _, n := range survival.Nodes {

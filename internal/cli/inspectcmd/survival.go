@@ -13,6 +13,7 @@ import (
 	"mainstay/insight"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
+	"mainstay/internal/pure/authorize"
 	"mainstay/ops"
 	"mainstay/sched"
 )
@@ -122,6 +123,9 @@ func (a *app) printGrouped(g groupedLines, separator string) {
 func (a *app) predictSurvival(ctx context.Context) (ops.Survival, error) {
 	now, err := a.snapshot(ctx)
 	if err != nil {
+		return ops.Survival{}, err
+	}
+	if err := authorize.NeedState(now.Node, "predict failures"); err != nil {
 		return ops.Survival{}, err
 	}
 	if now.Node != nil {

@@ -15,6 +15,7 @@ import (
 	"mainstay/graph"
 	"mainstay/internal/api/client"
 	"mainstay/internal/api/failure"
+	"mainstay/internal/pure/authorize"
 	"mainstay/internal/workflow"
 	"mainstay/ops"
 	"mainstay/sched"
@@ -60,6 +61,10 @@ func (w *waiter) wait(ctx context.Context, limit time.Duration, done func(root *
 	defer cancel()
 	var events <-chan struct{}
 	if !env.Offline {
+		state, _ := env.Client().Node(within) // the loop reports a daemon that does not respond
+		if err := authorize.NeedState(state, "wait for the cluster, which continues in the background"); err != nil {
+			return err
+		}
 		events = nudges(within, env.Client())
 	}
 	tick := time.NewTicker(poll)
