@@ -82,7 +82,8 @@ func (e *Env) Client() *client.Client {
 	if socket == "" {
 		socket = e.Getenv("MAINSTAY_SOCKET")
 	}
-	return client.New(socket, e.Name).As(e.asker()).Forced(e.Force).Said(e.Line).Guarded(e.Approve).ForAgent(e.Agent)
+	return client.New(socket, e.Name).As(e.asker()).Forced(e.Force).Said(e.Line).Guarded(e.Approve).ForAgent(e.Agent).
+		WithWarnings(func(text string) { e.Errorf("warning: %s\n", text) })
 }
 
 // asker is the user in whose name things are asked: the one that an option names, else

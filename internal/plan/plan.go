@@ -20,6 +20,7 @@ import (
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
 	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/authorize"
 	"mainstay/ops"
 	"mainstay/sched"
 )
@@ -100,6 +101,10 @@ func (m Maker) Make(ctx context.Context, now Now, q ops.MakePlan) (*Plan, error)
 		}
 	}
 	out = m.judge(out, c, now, words, q)
+	if hidden := authorize.NeedState(now.Node, "predict the effect"); hidden != nil {
+		out.Actions, out.Outages, out.Fenced = out.Actions[:0], out.Outages[:0], out.Fenced[:0]
+		out.Sentence = apiserver.AsProblem(hidden).Msg
+	}
 	return out, out.askSites(ctx, now.Real)
 }
 

@@ -41,6 +41,7 @@ type Client struct {
 	agent  *Agent // nil: the caller is not an agent
 
 	approve func(context.Context, ops.Request) error // may be nil
+	warn    func(text string)                        // may be nil
 }
 
 // New makes a client of the node behind a socket ("" is Socket); name is the
@@ -73,6 +74,13 @@ func (c *Client) As(user string) *Client {
 func (c *Client) Forced(force bool) *Client {
 	other := *c
 	other.force = force
+	return &other
+}
+
+// WithWarnings makes a client that reports each forced change that was made without quorum.
+func (c *Client) WithWarnings(warn func(text string)) *Client {
+	other := *c
+	other.warn = warn
 	return &other
 }
 
@@ -263,6 +271,10 @@ func (c *Client) do(ctx context.Context, method, path string, in any) (io.ReadCl
 		return nil, c.unreachable(err)
 	}
 	if resp.StatusCode == http.StatusOK {
+		if c.warn != nil && resp.Header.Get(apiserver.WithoutQuorum) != "" {
+			c.warn("--force applied this change without quorum; " +
+				"if another partition has quorum, its configuration replaces the change when they merge")
+		}
 		return resp.Body, nil
 	}
 	defer resp.Body.Close()

@@ -31,6 +31,7 @@ export function headline(o: Overview): string {
   if (lost) return clauses(lost, fencing ? `Fencing von ${fencing} läuft, danach übernehmen andere Knoten` : "andere Knoten übernehmen, sobald das Fencing bestätigt ist")
   const down = say(resources((r) => r.level === "down"), "ist ausgefallen", "sind ausgefallen")
   if (down) return down
+  if (o.level === "unknown") return "ACLs verbergen einen Teil des Clusterzustands"
   if (mirrors("down").length) return `DRBD-Split-Brain bei ${few(mirrors("down"))}`
   if (o.maintenance) return "der Cluster ist im Wartungsmodus und verwaltet keine Ressourcen"
   if (fencing) return `Fencing von ${fencing} läuft`
