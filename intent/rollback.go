@@ -49,7 +49,12 @@ func ProposeRollback(current, old *cib.Elem) (_ *cib.Elem, err error) {
 	if nodes := now.Child("nodes"); nodes != nil {
 		target = target.Put(rollBackNodes(nodes, target.Child("nodes")))
 	}
-	return current.Put(target), nil
+	proposed := current.Put(target)
+	derived := slices.DeleteFunc(ownership.Compare(current, proposed), func(d ownership.Difference) bool {
+		return d.Kind != ownership.Derived
+	})
+	proposed, _ = ownership.Revert(proposed, derived) // unlike a file, a rollback never renames the cluster
+	return proposed, nil
 }
 
 // rollBackNodes gives the current nodes their older attributes. A cluster node that was removed

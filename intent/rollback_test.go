@@ -14,7 +14,8 @@ import (
 )
 
 const olderCIB = `<cib epoch="3"><configuration>
-<crm_config><cluster_property_set id="o"><nvpair id="v" name="dc-version" value="old-release"/></cluster_property_set></crm_config>
+<crm_config><cluster_property_set id="o"><nvpair id="v" name="dc-version" value="old-release"/>
+<nvpair id="c" name="cluster-name" value="former-name"/></cluster_property_set></crm_config>
 <nodes><node id="1" uname="n1"><instance_attributes id="n1"><nvpair id="d" name="pgsql-data-status" value="LATEST"/></instance_attributes></node><node id="2" uname="removed"/></nodes>
 <resources><primitive id="db" class="ocf" provider="x" type="y"><instance_attributes id="i"><nvpair id="m" name="master-port" value="old-port"/></instance_attributes></primitive></resources>
 <constraints><rsc_location id="` + drbd.BanPrefix + `lifted" rsc="db" node="n1" score="-INFINITY"/></constraints>
@@ -55,7 +56,7 @@ func TestRollback(t *testing.T) {
 				t.Errorf("exact=%t: %s is missing:\n%s", x.exact, word, text)
 			}
 		}
-		for _, word := range strings.Fields(x.lacks + " added removed standby maintenance-mode") {
+		for _, word := range strings.Fields(x.lacks + " former-name added removed standby maintenance-mode") {
 			if strings.Contains(text, word) {
 				t.Errorf("exact=%t: %s is present:\n%s", x.exact, word, text)
 			}

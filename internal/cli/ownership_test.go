@@ -194,7 +194,7 @@ func (h *configHistory) bringBack() {
 func newConfigHistory(t *testing.T, seed uint64) *configHistory {
 	cluster, env, _ := serve(t)
 	h := &configHistory{t: t, rng: rand.New(rand.NewPCG(seed, 0)), cluster: cluster, env: *env}
-	h.operate("node 1: node1\nnode 2: node2\nproperty stonith-enabled=false\n"+
+	h.operate("node 1: node1\nnode 2: node2\nproperty stonith-enabled=false dc-version=1\n"+
 		"primitive db ocf:vendor:db\nprimitive web ocf:vendor:web\n", "mainstay configure load --missing-agents -")
 	return h
 }
@@ -216,10 +216,16 @@ func FuzzSavedConfigurations(f *testing.F) {
 }
 
 func TestEditKeepsWhatChangesMeanwhile(t *testing.T) {
+	checkEdit(t, "")
+	checkEdit(t, "node1 cib-bootstrap-options")
+}
+
+func checkEdit(t *testing.T, ids string) {
 	h := newConfigHistory(t, 0)
 	h.operate("", "mainstay node attribute node1 rack=1")
 	h.operate("", "mainstay node attribute node1 master-db=1000")
 	h.operate("", "mainstay node standby node1")
+	h.operate("", "crm_attribute -n maintenance-mode -v true")
 	opened := h.cluster.CIB()
 	h.operate("", "mainstay node attribute node1 master-db=-1000")
 	h.operate("", "mainstay resource stop web")
@@ -227,16 +233,18 @@ func TestEditKeepsWhatChangesMeanwhile(t *testing.T) {
 	// The editor replaces the CIB file, as another client would while the editor is open.
 	dir := t.TempDir()
 	for name, text := range map[string]string{"cib": opened.String(), "later": h.cluster.CIB().String(),
-		"editor": "#!/bin/sh\ncd " + dir + "; cp later cib; sed -i 's/rack=1/rack=2/; s/standby=on//' \"$1\"\n"} {
+		"editor": "#!/bin/sh\ncd " + dir + "; cp later cib\n" +
+			`sed -i 's/rack=1/rack=2/; s/standby=on//; s/maintenance-mode=true/batch-limit=1/' "$1"`} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o700); err != nil {
 			t.Fatal(err)
 		}
 	}
 	vars := map[string]string{"CIB_file": dir + "/cib", "EDITOR": dir + "/editor", "TMPDIR": dir}
-	h.run(vars, "", "mainstay", "configure", "edit", "--missing-agents")
+	h.run(vars, "", strings.Fields("mainstay configure edit --missing-agents "+ids)...)
 	root, err := cib.ParseString(h.run(vars, "", "cibadmin", "--query"))
 	want := readFacts(h.cluster.CIB())
-	want["node1 rack"] = "2"
+	want["node1 rack"], want["crm_config batch-limit"] = "2", "1"
+	delete(want, "crm_config maintenance-mode")
 	delete(want, "node1 standby")
 	if got := readFacts(root); err != nil || !maps.Equal(got, want) {
 		t.Errorf("got %v (error: %v)\nwant %v", got, err, want)

@@ -118,7 +118,7 @@ func (a *app) edit(ctx context.Context, ids []string, o session.LoadOptions) err
 		return errors.Join(os.Remove(name), face.Failf(face.Error, "the edited file is empty; nothing was changed"))
 	}
 	o.Replace, o.ResetState = len(ids) == 0, true // the user saw the operating state, so its removal is deliberate
-	if err := a.LoadEdited(ctx, name, after, o); err != nil {
+	if err := a.LoadEdited(ctx, name, after, o, ids...); err != nil {
 		return fmt.Errorf("%w\n  your edits are saved in %s", err, name)
 	}
 	return os.Remove(name)

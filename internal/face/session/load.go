@@ -41,10 +41,10 @@ func (s *Session) Load(ctx context.Context, name string, text []byte, o LoadOpti
 }
 
 // LoadEdited is Load for a text that was made from the CIB that was last read. It keeps what others
-// have changed since.
-func (s *Session) LoadEdited(ctx context.Context, name string, text []byte, o LoadOptions) error {
+// have changed since. ids are the objects that were selected for editing.
+func (s *Session) LoadEdited(ctx context.Context, name string, text []byte, o LoadOptions, ids ...string) error {
 	root := s.Seen
-	ch := change.Load(root, text, o.Replace, o.Scope())
+	ch := change.Load(root, text, o.Replace, o.Scope(), ids...)
 	ch.Validate(root, s.Catalog().AllowMissing(o.MissingAgents))
 	ch.ValidateRemotes(root)
 	if err := s.ReportProblems(name, ch, o); err != nil {

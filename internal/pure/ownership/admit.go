@@ -79,10 +79,8 @@ func (r Request) keepRecords(scope Scope) (*cib.Elem, Report) {
 	if scope != ScopeExact {
 		return Import(r.Before, r.After, scope)
 	}
-	// Pacemaker's shells push a document for every command. "node online" must still work there.
-	namesStandby := !changesProcedure(r.Before, r.After)
 	return keep(r.Before, r.After, Compare(r.Before, r.After), func(d Difference) bool {
-		return d.isProtectedRecord(r.Before, scope) && !(d.Name == "standby" && namesStandby)
+		return d.isProtectedRecord(r.Before, scope)
 	})
 }
 

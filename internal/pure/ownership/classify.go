@@ -20,19 +20,24 @@ const (
 
 // classifier combines what several versions of a configuration say about ownership.
 type classifier struct {
-	marks      map[string]bool
+	marks      map[string]Kind
 	drained    map[string]bool // nodes that a procedure has put in standby
 	resources  map[string]bool
 	tested     map[string]bool // node attributes that rules test
 	referenced map[string]bool // targets of id-ref
 }
 
+// newClassifier takes the CIB in force first. The others can only add protection.
 func newClassifier(roots ...*cib.Elem) classifier {
-	c := classifier{map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]bool{}}
-	for _, root := range roots {
+	c := classifier{map[string]Kind{}, map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]bool{}}
+	for i, root := range slices.Backward(roots) {
 		c.drained[findDrainedNode(root)] = true
 		for pair := range findPropertySet(root, marksID).Named("nvpair") {
-			c.marks[pair.Get("name")] = true
+			if pair.Get("value") != administrator {
+				c.marks[pair.Get("name")] = AgentRecord
+			} else if i == 0 {
+				c.marks[pair.Get("name")] = Intent
+			}
 		}
 		root.Child("configuration").Walk(func(e *cib.Elem) bool {
 			switch {
@@ -50,17 +55,19 @@ func newClassifier(roots ...*cib.Elem) classifier {
 }
 
 func (c classifier) classify(i Item) Kind {
+	owner, isMarked := Intent, false
+	if len(c.marks) > 0 && isMarkable(i.Key) {
+		owner, isMarked = c.marks[markName(i.Key)]
+	}
 	switch {
 	case c.isClusterRecord(i):
 		return ClusterRecord
-	case c.isKnownAgentRecord(i):
+	case i.IsMark(), owner == AgentRecord, !isMarked && c.isKnownAgentRecord(i):
 		return AgentRecord
 	case isOperatingState(i.Key):
 		return OperatingState
 	case i.Set == propertySet && IsDerivedProperty(i.Name):
 		return Derived
-	case i.IsMark(), len(c.marks) > 0 && c.marks[markName(i.Key)] && isMarkable(i.Key):
-		return AgentRecord
 	}
 	return Intent
 }
@@ -89,11 +96,11 @@ func isOfErrand(set *cib.Elem) bool {
 func (c classifier) isKnownAgentRecord(i Item) bool {
 	switch {
 	case i.Set == "":
-		return strings.HasPrefix(i.Name, "drbd-fence-by-handler-") || isPairID(i.Name) || isPairID(i.Elem.Get("rsc"))
+		return strings.HasPrefix(i.Name, "drbd-fence-by-handler-") || isPairID(i.Name)
 	case i.Set == propertySet:
 		return matchesAny(i.Name, "colo-*", "failover-*", "*_REPL_INFO", "hana_*")
 	case i.Section == "nodes" && i.Set == attributeSet:
-		return c.isPromotionScore(i) || matchesAny(i.Name, "*-data-status", "hana_*", "lpa_*", "db2hadr_*",
+		return c.isPromotionScore(i) || matchesAny(i.Name, "*-data-status", "hana_???_*", "lpa_???_*", "db2hadr_*",
 			"galera-*-passed", "galera-*-diverged", "galera-*-discard", "mysql-history-*", "rmq-node-attr-last-known-*")
 	}
 	return false

@@ -15,6 +15,10 @@ type Difference struct {
 
 // Compare lists the items that differ: those of before in document order, and then the new ones.
 func Compare(before, after *cib.Elem) []Difference {
+	return slices.DeleteFunc(pairItems(before, after), Difference.isUnchanged)
+}
+
+func pairItems(before, after *cib.Elem) []Difference {
 	c := newClassifier(before, after)
 	var all []Difference
 	index := map[Key]int{}
@@ -35,10 +39,12 @@ func Compare(before, after *cib.Elem) []Difference {
 		d := entry(i)
 		d.After = append(d.After, i)
 	}
-	return slices.DeleteFunc(all, func(d Difference) bool {
-		return slices.EqualFunc(d.Before, d.After, func(a, b Item) bool { return a.Elem.Equal(b.Elem) }) &&
-			!d.ChangesMeaning()
-	})
+	return all
+}
+
+func (d Difference) isUnchanged() bool {
+	return slices.EqualFunc(d.Before, d.After, func(a, b Item) bool { return a.Elem.Equal(b.Elem) }) &&
+		!d.ChangesMeaning()
 }
 
 // ChangesMeaning reports whether more differs than IDs and the order of XML attributes.

@@ -1,6 +1,7 @@
 package ownership
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -18,11 +19,18 @@ const (
 	ScopeExact  Scope = "exact"  // it also replaces agents' records
 )
 
-// Export returns a CIB as it is saved to a file: without the items of kind omit and above. The
-// parameters of a resource remain even if its agent sets them, because it may not start without them.
+// Export returns a CIB as it is saved to a file: without the items of kind omit and above. What the
+// file needs in order to be complete remains: the settings of resources, even if their agents write
+// them, and the generated resources to which its constraints refer.
 func Export(root *cib.Elem, omit Kind) (_ *cib.Elem, omitted []Key) {
+	needed := map[string]bool{}
+	for _, i := range List(root) {
+		for _, id := range listResourceReferences(i) {
+			needed[id] = needed[id] || i.Kind < omit
+		}
+	}
 	root = Without(root, func(i Item) bool {
-		if i.Kind < omit || i.Section == "resources" && i.Set == attributeSet {
+		if i.Kind < omit || i.Kind == AgentRecord && i.Section == "resources" && (i.Set != "" || needed[i.Name]) {
 			return false
 		}
 		if i.IsRecord() && !i.IsMark() {
@@ -36,24 +44,35 @@ func Export(root *cib.Elem, omit Kind) (_ *cib.Elem, omitted []Key) {
 // Import returns the CIB that results from a document. proposed is the current CIB with the
 // document applied literally.
 func Import(current, proposed *cib.Elem, scope Scope) (*cib.Elem, Report) {
-	all := Compare(current, proposed)
+	all := slices.DeleteFunc(pairItems(current, proposed), func(d Difference) bool {
+		return d.isUnchanged() && d.Kind != Derived // which must also keep its position
+	})
 	return keep(current, proposed, all, func(d Difference) bool {
 		switch d.Kind {
 		case OperatingState:
 			return scope == ScopeIntent && len(d.After) == 0 && !d.contradictsParent(all)
 		case Derived:
-			return len(d.Before) > 0 && (len(d.After) == 0 || d.Name != string(option.ClusterName))
+			renames := d.Name == string(option.ClusterName) && len(d.After) > 0 && d.ChangesMeaning()
+			return len(d.Before) > 0 && !renames
 		}
 		return d.isProtectedRecord(current, scope)
 	})
 }
 
 // IsHandover reports whether a document takes an empty cluster into maintenance mode, as a manual
-// migration does. It then needs ScopeExact: the services are already running, and a primary without
-// its promotion score would be demoted. Nothing starts until the operator ends that mode.
-func IsHandover(current, proposed *cib.Elem) bool {
-	return isEmpty(current) && option.MaintenanceMode.Get(cib.OptionsAsWritten(proposed)) &&
+// migration does. Its agents' records must then be loaded: the services are already running, and a
+// primary without its promotion score would be demoted. Nothing starts until that mode ends.
+func IsHandover(current, document *cib.Elem) bool {
+	return isEmpty(current) && option.MaintenanceMode.Get(cib.OptionsAsWritten(document)) &&
 		!slices.ContainsFunc(List(current), Item.IsRecord)
+}
+
+// ImportHandover is Import for a document of which IsHandover holds.
+func ImportHandover(current, proposed *cib.Elem, scope Scope) (*cib.Elem, Report) {
+	after, report := Import(current, proposed, scope)
+	report.Adopted = slices.Clone(report.Kept)
+	report.Kept = slices.DeleteFunc(report.Kept, func(d Difference) bool { return d.Kind == AgentRecord })
+	return CopyAgentRecords(after, proposed), report
 }
 
 // isEmpty reports whether a cluster has no resources other than fence devices.
@@ -70,8 +89,16 @@ func (d Difference) isProtectedRecord(current *cib.Elem, scope Scope) bool {
 	case scope == ScopeExact:
 		return d.IsMark() && len(d.Before) > 0
 	}
-	isOfNewResource := d.Section == "resources" && d.Set != "" && !d.hasHolderIn(current)
-	return !isOfNewResource
+	// The cluster has nothing newer about a resource that it lacks. When a deletion is undone, the
+	// ban of a stale replica must return too.
+	comesWithResource := d.Section == "resources" && d.Set != "" || d.Section == "constraints" && d.isBan()
+	return !comesWithResource || len(d.Before) > 0 || d.hasHolderIn(current)
+}
+
+func (d Difference) isBan() bool {
+	e := d.item().Elem
+	score := cmp.Or(e.Get("score"), e.Child("rule").Get("score"))
+	return strings.HasPrefix(score, "-") && !isPairID(e.Get("rsc"))
 }
 
 // contradictsParent recognizes a member's leftover from "resource start" or "resource manage",
@@ -115,10 +142,12 @@ func keep(current, proposed *cib.Elem, all []Difference, isProtected func(Differ
 	for _, d := range protected {
 		switch {
 		case !d.isNotable():
+		case len(d.Before) > 0 && d.strands(current, after):
+			report.Stranded = append(report.Stranded, d)
 		case !orphaned[d.Key]:
 			report.Kept = append(report.Kept, d)
-		case d.strands(current, after):
-			report.Stranded = append(report.Stranded, d)
+		case d.Section == "constraints":
+			report.Deleted = append(report.Deleted, d)
 		}
 	}
 	return after, report
@@ -132,13 +161,14 @@ func (d Difference) isNotable() bool {
 }
 
 // strands reports whether a resource to which an item applied still exists without it, as after the
-// renaming of a clone.
+// renaming of a clone or the removal of a member from a group.
 func (d Difference) strands(before, after *cib.Elem) bool {
+	old, remaining := before.Path("configuration", "resources"), after.Path("configuration", "resources")
 	return slices.ContainsFunc(listResourceReferences(d.item()), func(id string) bool {
-		remaining := after.Path("configuration", "resources")
-		return findResource(remaining, id) == nil &&
-			!findResource(before.Path("configuration", "resources"), id).Walk(func(e *cib.Elem) bool {
-				return e.Name() != "primitive" || findResource(remaining, e.ID()) == nil
-			})
+		parent := findResource(remaining, id)
+		return !findResource(old, id).Walk(func(e *cib.Elem) bool {
+			isMember := e.Name() == "primitive" && e.ID() != id
+			return !isMember || findResource(remaining, e.ID()) == nil || findResource(parent, e.ID()) != nil
+		})
 	})
 }

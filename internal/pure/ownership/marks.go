@@ -8,7 +8,7 @@ import (
 	"mainstay/cib"
 )
 
-// A mark is a property which says that an agent owns an item. As part of the configuration, it is
+// A mark is a property which says who owns an item. As part of the configuration, it is
 // replicated and saved atomically with the record, also by older members. It outlives the record,
 // so that a file cannot bring back what the agent has deleted.
 const (
@@ -16,6 +16,9 @@ const (
 	markPrefix = "mainstay-owner-"
 	// maxUnusedMarks bounds the growth if an agent keeps inventing names.
 	maxUnusedMarks = 500
+
+	// The values of a mark.
+	agent, administrator = "agent", "administrator"
 )
 
 // IsMark reports whether an item only says who owns another. It counts as an agent's record.
@@ -31,8 +34,12 @@ func markName(k Key) string {
 	return markPrefix + hex.EncodeToString(sum[:8])
 }
 
-// isMarkable excludes the cluster's options, which stay the administrator's whoever sets them.
+// isMarkable excludes the cluster's options, which stay the administrator's whoever sets them. Of the
+// operating state, only a ban can be a record: pgsql bans a node whose data has diverged.
 func isMarkable(k Key) bool {
+	if k.Set != "" && isOperatingState(k) || IsDerivedProperty(k.Name) {
+		return false
+	}
 	_, isProperty := cib.ClusterOption(k.Name)
 	_, isMeta := cib.MetaOption(k.Name)
 	return !(k.Set == propertySet && isProperty) && !(k.Set == metaSet && isMeta) && k.Section != "op_defaults"
@@ -41,8 +48,8 @@ func isMarkable(k Key) bool {
 // Mark returns the edits that make the selected intent an agent's record.
 func Mark(root *cib.Elem, selected func(Item) bool) (edits []cib.Edit) {
 	for _, i := range List(root) {
-		if i.Kind == Intent && isMarkable(i.Key) && selected(i) {
-			edits = append(edits, addMark(i.Key))
+		if !i.IsRecord() && isMarkable(i.Key) && selected(i) {
+			edits = append(edits, setMark(i.Key, agent))
 		}
 	}
 	return edits
@@ -50,7 +57,8 @@ func Mark(root *cib.Elem, selected func(Item) bool) (edits []cib.Edit) {
 
 // Unmark returns the edits that make the items with a name intent again, even if they are absent.
 func Unmark(root *cib.Elem, name string) (edits []cib.Edit) {
-	keys := []Key{{"constraints", "", "", name}, {"crm_config", "", propertySet, name}, {"rsc_defaults", "", metaSet, name}}
+	keys := []Key{{"constraints", "", "", name}, {"crm_config", "", propertySet, name},
+		{"rsc_defaults", "", metaSet, name}}
 	root.Child("configuration").Walk(func(e *cib.Elem) bool {
 		for _, set := range []string{attributeSet, metaSet, utilizationSet} {
 			if e.Name() == "node" {
@@ -62,10 +70,15 @@ func Unmark(root *cib.Elem, name string) (edits []cib.Edit) {
 		return true
 	})
 	marks := newClassifier(root).marks
+	for _, i := range List(root) {
+		if i.Kind == AgentRecord { // also by its name
+			marks[markName(i.Key)] = AgentRecord
+		}
+	}
 	for _, k := range keys {
-		if mark := markName(k); marks[mark] {
+		if mark := markName(k); marks[mark] == AgentRecord {
 			delete(marks, mark)
-			edits = append(edits, deleteMark(mark))
+			edits = append(edits, setMark(k, administrator))
 		}
 	}
 	return edits
@@ -76,11 +89,11 @@ func Unmark(root *cib.Elem, name string) (edits []cib.Edit) {
 func learn(before, after *cib.Elem) (edits []cib.Edit) {
 	for _, d := range Compare(before, after) {
 		modifiesConstraint := d.Set == "" && len(d.Before) > 0 && len(d.After) > 0
-		if d.Kind != Intent || !isMarkable(d.Key) || !d.ChangesMeaning() || modifiesConstraint {
+		if d.Kind >= AgentRecord || !isMarkable(d.Key) || !d.ChangesMeaning() || modifiesConstraint {
 			continue
 		}
 		if d.hasHolderIn(after) && (d.Section == "nodes" || d.hasHolderIn(before)) {
-			edits = append(edits, addMark(d.Key))
+			edits = append(edits, setMark(d.Key, agent))
 		}
 	}
 	if len(edits) == 0 {
@@ -93,9 +106,7 @@ func learn(before, after *cib.Elem) (edits []cib.Edit) {
 func expireMarks(root *cib.Elem) (edits []cib.Edit) {
 	items, used := List(root), map[string]bool{}
 	for _, i := range items {
-		if i.Kind == AgentRecord {
-			used[markName(i.Key)] = true
-		}
+		used[markName(i.Key)] = true
 	}
 	for _, i := range items {
 		if i.IsMark() && !used[i.Name] {
@@ -105,10 +116,10 @@ func expireMarks(root *cib.Elem) (edits []cib.Edit) {
 	return edits[:max(0, len(edits)-maxUnusedMarks)]
 }
 
-// addMark is idempotent, because agents on several nodes write at the same time.
-func addMark(k Key) cib.Edit {
+// setMark is idempotent, because agents on several nodes write at the same time.
+func setMark(k Key, owner string) cib.Edit {
 	name := markName(k)
-	pair := cib.New("nvpair").With("id", name).With("name", name).With("value", "agent")
+	pair := cib.New("nvpair").With("id", name).With("name", name).With("value", owner)
 	set := cib.New(propertySet).With("id", marksID).Append(pair)
 	return cib.Edit{Op: cib.OpModify, Scope: "crm_config", Elem: cib.New("crm_config").Append(set)}
 }

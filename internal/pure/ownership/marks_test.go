@@ -22,7 +22,7 @@ func TestOnlyOldUnusedMarksExpire(t *testing.T) {
 	}
 	createAsAgent("first")
 	for i := range maxUnusedMarks + 1 {
-		apply(addMark(Key{Section: "constraints", Name: fmt.Sprint("deleted-", i)}))
+		apply(setMark(Key{Section: "constraints", Name: fmt.Sprint("deleted-", i)}, agent))
 	}
 	createAsAgent("last")
 	for name, want := range map[string]bool{"first": true, "deleted-0": false, "deleted-1": true, "last": true} {

@@ -12,7 +12,9 @@ import (
 type Report struct {
 	Kept     []Difference // remain as in the cluster
 	Changed  []Difference // follow the document
-	Stranded []Difference // are lost with their group or clone, although its members remain
+	Stranded []Difference // no longer apply to resources that leave a group or clone
+	Deleted  []Difference // constraints that go with their resource
+	Adopted  []Difference // are loaded in a handover
 
 	isFirstLoad bool
 }
@@ -37,6 +39,16 @@ func (r Report) Problems() (problems []cib.Problem) {
 	if text := r.describeChangedRecords(); text != "" {
 		problems = append(problems, cib.Problem{Severity: cib.Warning, Msg: text})
 	}
+	if names := describeKind(r.Deleted, AgentRecord); names != "" {
+		problems = append(problems, cib.Problem{Severity: cib.Warning,
+			Msg:    "agents' constraints are deleted with their resources: " + names,
+			Remedy: `to undo this, use "mainstay configure rollback", because a saved file lacks them`})
+	}
+	if names := describeKind(r.Adopted, AgentRecord); names != "" {
+		problems = append(problems, cib.Problem{Severity: cib.Warning,
+			Msg:    "agents' records are loaded, because this looks like a manual migration: " + names,
+			Remedy: "if data has changed since the file was saved, correct them before you end maintenance mode"})
+	}
 	isIgnored := func(d Difference) bool { return d.Kind == AgentRecord && len(d.Before) == 0 }
 	if r.isFirstLoad && slices.ContainsFunc(r.Kept, isIgnored) {
 		problems = append(problems, cib.Problem{Severity: cib.Warning,
@@ -45,11 +57,11 @@ func (r Report) Problems() (problems []cib.Problem) {
 	}
 	for _, d := range r.Stranded {
 		p := cib.Problem{Severity: cib.Error,
-			Msg: fmt.Sprintf("the %s %s is lost, because %s is deleted while its members remain",
+			Msg: fmt.Sprintf("the %s %s no longer applies to the resources that leave %s",
 				d.Kind, d.Name, strings.Join(listResourceReferences(d.item()), " or ")),
-			Remedy: "keep the ID until the record has been removed"}
+			Remedy: "keep its ID and its members until the record has been removed"}
 		if d.Kind == OperatingState {
-			p.Severity, p.Remedy = cib.Warning, "set it for the members or their new parent, if it still applies"
+			p.Severity, p.Remedy = cib.Warning, "set it for them or their new parent, if they still need it"
 		}
 		problems = append(problems, p)
 	}
