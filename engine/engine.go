@@ -80,6 +80,7 @@ type Config struct {
 	Previous       journal.Previous  // with SameBoot: what that daemon left of its history
 	Attributes     *SavedAttributes  // by the daemon before; nil: none
 	Absences       evidence.Absences // saved by the daemon before
+	Unstored       replica.Unstored  // as in replica.Config
 	Forgetful      bool              // past transitions are not written to disk, and only the last few kept
 	Shared         *Shared           // with other engines of this process, nil: nothing
 	Rand           func() uint64
@@ -172,7 +173,7 @@ func New(cfg Config, now Time) (*Engine, error) {
 	e.replica = replica.New(replica.Config{Self: cfg.Self, Name: self.Name, Names: names(cfg.Conf),
 		ClusterName: cfg.Conf.Totem.ClusterName, Version: cfg.Version, SameBoot: cfg.SameBoot, Features: cfg.Features, Provider: kind, Shared: cfg.Shared.ofReplicas(), Base: cfg.Base,
 		Attributes: cfg.Attributes.status(cfg.Self), MergeHistory: journal.Merge,
-		Absences: cfg.Absences.Inherit(now.Mono, cfg.Quorum.SeenAll),
+		Absences: cfg.Absences.Inherit(now.Mono, cfg.Quorum.SeenAll), Unstored: cfg.Unstored,
 		Regain: func(tickets *cib.Elem, after time.Duration) *cib.Elem {
 			return ticket.Regain(tickets, now.Wall.Add(after), cfg.SameBoot)
 		}}, cfg.Saved, now.Mono)
@@ -222,6 +223,9 @@ func (e *Engine) Step(now Time, in Input) []Effect {
 	e.reviewSelfFencing()
 	if absences, changed := e.replica.TakeAbsences(now.Mono); changed {
 		e.out = slices.Insert(e.out, 0, Effect(SaveAbsences(absences)))
+	}
+	if unstored, changed := e.replica.TakeUnstored(); changed {
+		e.out = slices.Insert(e.out, 0, Effect(SaveUnstored(unstored)))
 	}
 	out := slices.Clone(e.out)
 	clear(e.out)

@@ -20,6 +20,12 @@ func EncodeFile(root *cib.Elem) []byte {
 	return append(doc, seal+hex.EncodeToString(sum[:])+" -->\n"...)
 }
 
+// DigestFile identifies the content of an intact file. It is cheap for one that EncodeFile wrote.
+func DigestFile(file []byte) string {
+	sum := sha256.Sum256(file[max(0, bytes.LastIndex(file, []byte(seal))):])
+	return hex.EncodeToString(sum[:])
+}
+
 // DecodeFile reads what EncodeFile wrote. A file without the last line is one
 // that an operator put there, and is accepted as it stands.
 func DecodeFile(file []byte) (*cib.Elem, error) {

@@ -15,8 +15,12 @@ func (r *Replica) flush(out []Effect) []Effect {
 	}
 	r.light = !r.dirty
 	r.dirty, r.unsigned, r.writing, r.inWrite = false, false, true, r.index
-	return append(out, WriteFile{r.cfg.Shared.file(r.root.With(lineageAttr, r.past()))})
+	file := r.encode()
+	r.backlog.beginWrite(file)
+	return append(out, WriteFile{file})
 }
+
+func (r *Replica) encode() []byte { return r.cfg.Shared.file(r.root.With(lineageAttr, r.past())) }
 
 // past is what stands on disk beside the configuration.
 func (r *Replica) past() string {
@@ -39,6 +43,7 @@ func (r *Replica) past() string {
 
 func (r *Replica) written(in Written) []Effect {
 	r.writing = false
+	r.backlog.endWrite(in.Err)
 	if in.Err != nil {
 		// A document that is not on disk is not acknowledged by this node; the write is tried again.
 		r.dirty, r.unsigned = r.dirty || !r.light, true
@@ -49,6 +54,9 @@ func (r *Replica) written(in Written) []Effect {
 		return out
 	}
 	var out []Effect
+	if r.backlog.behind && r.base != nil && r.partial { // its write may have failed too, and it is still needed
+		out = append(out, KeepBase{r.base})
+	}
 	if r.inWrite > r.onDisk || r.sick[r.cfg.Self] != "" {
 		r.onDisk = max(r.onDisk, r.inWrite)
 		out = append(out, Multicast{Body: Persisted{Ring: r.view.Ring, Index: r.onDisk}})

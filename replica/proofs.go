@@ -16,6 +16,13 @@ import (
 type proofs struct {
 	nodes   *cib.Elem // the last <nodes> that this view has stored
 	pending []pendingProof
+	// submitted have not been applied here. The peers may apply them even if this daemon is killed.
+	submitted []submittedProofs
+}
+
+type submittedProofs struct {
+	seq   uint64
+	elems Unproven
 }
 
 // pendingProof is a constraint or an <nvpair> that an agent of this node has written.
@@ -31,6 +38,40 @@ func (p *proofs) beginView() {
 	}
 }
 
+func (p *proofs) add(elems Unproven, index uint64) {
+	for _, e := range elems {
+		p.pending = append(p.pending, pendingProof{e, index})
+	}
+}
+
+func (p *proofs) listSubmitted() (list Unproven) {
+	for _, s := range p.submitted {
+		list = append(list, s.elems...)
+	}
+	return list
+}
+
+// expectProofs notes the proofs that an update of this node is about to add.
+func (r *Replica) expectProofs(u *Update) {
+	if u.Storage != OneDisk {
+		return
+	}
+	if root, config, err := r.evaluate(u); err == nil && config {
+		r.proofs.submitted = append(r.proofs.submitted, submittedProofs{u.Seq, listProofs(r.root, root, u)})
+	}
+}
+
+// takeExpectedProofs removes and returns what expectProofs noted for an update.
+func (r *Replica) takeExpectedProofs(u *Update) Unproven {
+	for i, s := range r.proofs.submitted {
+		if u.Origin == r.cfg.Self && u.Seq == s.seq {
+			r.proofs.submitted = slices.Delete(r.proofs.submitted, i, i+1)
+			return s.elems
+		}
+	}
+	return nil
+}
+
 // trackProofs notes the proofs that an update has added to old.
 func (r *Replica) trackProofs(old *cib.Elem, u *Update) {
 	if u.Origin != r.cfg.Self || u.Storage != OneDisk {
@@ -40,23 +81,28 @@ func (r *Replica) trackProofs(old *cib.Elem, u *Update) {
 	if r.ending {
 		index = nextView
 	}
+	r.proofs.add(listProofs(old, r.root, u), index)
+}
+
+func listProofs(old, root *cib.Elem, u *Update) (list Unproven) {
 	track := func(before, after *cib.Elem) {
 		if before == after {
 			return
 		}
 		for _, e := range after.Kids() {
 			if !e.Equal(before.ChildID(e.Name(), e.ID())) {
-				r.proofs.pending = append(r.proofs.pending, pendingProof{e, index})
+				list = append(list, e)
 			}
 		}
 	}
-	track(old.Path("configuration", "constraints"), r.root.Path("configuration", "constraints"))
+	track(old.Path("configuration", "constraints"), root.Path("configuration", "constraints"))
 	if u.AgentRecord.IsAboutPeer() {
 		before := findNode(nodesSection(old), u.AgentRecord.About)
-		for _, set := range findNode(nodesSection(r.root), u.AgentRecord.About).Kids() {
+		for _, set := range findNode(nodesSection(root), u.AgentRecord.About).Kids() {
 			track(before.ChildID(set.Name(), set.ID()), set)
 		}
 	}
+	return list
 }
 
 func (r *Replica) canProve() bool {

@@ -44,6 +44,9 @@ type Config struct {
 	Attributes *cib.Elem
 	// Absences is what that daemon knew of the other nodes.
 	Absences evidence.Absences
+	// Unstored is what that daemon had only in memory. If it has a File, the saved CIB and Base are
+	// taken from it. Outdated names the file that is on disk.
+	Unstored Unstored
 	// Regain judges tickets that were found on disk, so long after the replica was made:
 	// those that this site may not use any more are not granted in what it returns. nil:
 	// they are what they were.
@@ -111,6 +114,7 @@ type Replica struct {
 	before    *cib.Elem                // see InSync.Before
 	waiting   []wait
 	proofs    proofs
+	backlog   backlog
 	nextSeq   uint64
 	// told is this node's operations as its last Head had them.
 	told struct{ hash, text string }
@@ -149,6 +153,7 @@ func New(cfg Config, saved *cib.Elem, now time.Duration) *Replica {
 		r.provisional = numberIn(past, provisionalWord)
 	}
 	r.restoreAbsences(cfg.Absences)
+	r.restoreUnstored(cfg.Unstored)
 	r.root = cfg.Shared.same(r.root)
 	return r
 }
@@ -351,6 +356,7 @@ func (r *Replica) NextSeq() uint64 {
 
 func (r *Replica) submit(in Submit) []Effect {
 	in.Update.Origin = r.cfg.Self
+	r.expectProofs(&in.Update)
 	return []Effect{Multicast{in.Update, in.Safe}}
 }
 
@@ -374,6 +380,7 @@ func Applied(root *cib.Elem, u Update) (*cib.Elem, error) {
 // apply carries out an update at its place in the agreed order.
 func (r *Replica) apply(u *Update) []Effect {
 	old := r.root
+	r.takeExpectedProofs(u)
 	root, config, err := r.cfg.Shared.evaluate(r, u)
 	if err != nil {
 		if u.Origin == r.cfg.Self && u.Seq != 0 {

@@ -42,6 +42,7 @@ func (r *Replica) dropDeferred() (out []Effect) {
 		case u.AgentRecord != nil && u.Base != nil: // the base keeps it from being applied twice
 			out = append(out, Multicast{Body: *u, Safe: true})
 		default:
+			r.proofs.add(r.takeExpectedProofs(u), 1)
 			out = append(out, Answered{Seq: u.Seq, Dropped: true, Err: errors.New(
 				"the membership changed during the request; check whether it took effect and try again")})
 		}

@@ -13,8 +13,6 @@ import (
 	"mainstay/internal/adapter/runner"
 	"mainstay/internal/adapter/wire"
 	"mainstay/internal/host"
-	"mainstay/internal/pure/evidence"
-	"mainstay/journal"
 	"mainstay/lrm"
 	"mainstay/member"
 	"mainstay/ops"
@@ -346,14 +344,8 @@ func (l *Loop) engineIn(in engine.Input) {
 			if l.setup.Remotes != nil {
 				l.setup.Remotes.Pass(x.Node, x.In)
 			}
-		case engine.Note:
-			l.setup.Notes.Set(x)
-		case engine.WriteJournal:
-			l.setup.Journal.Write(journal.Write(x))
-		case engine.SavedAttributes:
-			l.setup.Notes.SaveAttributes(x)
-		case engine.SaveAbsences:
-			l.saveAbsences(evidence.Absences(x))
+		case engine.Note, engine.WriteJournal, engine.SavedAttributes, engine.SaveAbsences, engine.SaveUnstored:
+			l.saveForRestart(x)
 		case engine.Write:
 			l.write(x)
 		case engine.Reply:

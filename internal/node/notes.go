@@ -4,6 +4,7 @@ import (
 	"mainstay/engine"
 	"mainstay/internal/pure/evidence"
 	"mainstay/journal"
+	"mainstay/replica"
 )
 
 // Journal stores the operation journal until the next boot.
@@ -23,6 +24,9 @@ type Notes interface {
 	// Absences returns what SaveAbsences stored last.
 	Absences() evidence.Absences
 	SaveAbsences(evidence.Absences)
+	// Unstored returns what SaveUnstored stored last. It also outlasts a clean stop.
+	Unstored() replica.Unstored
+	SaveUnstored(replica.Unstored)
 }
 
 // ClearNotes removes the notes about this node.
@@ -30,6 +34,22 @@ func ClearNotes(n Notes) {
 	n.SaveAttributes(engine.SavedAttributes{})
 	for _, r := range n.All() {
 		n.Set(engine.Note{Rsc: r.Order.Rsc})
+	}
+}
+
+// saveForRestart carries out the effects that write to the run directory.
+func (l *Loop) saveForRestart(x engine.Effect) {
+	switch x := x.(type) {
+	case engine.Note:
+		l.setup.Notes.Set(x)
+	case engine.WriteJournal:
+		l.setup.Journal.Write(journal.Write(x))
+	case engine.SavedAttributes:
+		l.setup.Notes.SaveAttributes(x)
+	case engine.SaveAbsences:
+		l.saveAbsences(evidence.Absences(x))
+	case engine.SaveUnstored:
+		l.setup.Notes.SaveUnstored(replica.Unstored(x))
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"log/slog"
 
-	"mainstay/cib"
 	"mainstay/engine"
 	"mainstay/internal/host"
 	"mainstay/ops"
@@ -14,34 +13,21 @@ import (
 	"mainstay/replica"
 )
 
-// saved reads what an earlier daemon left on disk. A damaged CIB is set aside and
-// healed from the other nodes. A file that is there and cannot be read is an error:
+// saved reads what an earlier daemon left on disk. A file that cannot be read is an error:
 // a node that went on without it might call a ring by a used name, or, when nobody else is
 // there, put an empty configuration in the place of one that may be read next time.
-func saved(h host.Host, log *slog.Logger, boot string) (engine.Config, []ops.Alarm, error) {
+func saved(s Setup) (engine.Config, []ops.Alarm, error) {
 	var c engine.Config
-	var alarms []ops.Alarm
-	c.Saved = cib.Empty()
-	file, err := readSaved(h, engine.CIBFile)
+	h, log := s.Host, s.Log
+	alarms, err := loadCIB(s, &c)
 	if err != nil {
 		return c, nil, err
-	}
-	if file != nil {
-		root, err := replica.DecodeFile(file)
-		if err != nil {
-			aside := fmt.Sprintf("damaged/cib-%d.xml", h.Wall().Unix())
-			h.Write(0, aside, file)
-			log.Error("the saved CIB is corrupt; keeping a copy and restoring the CIB from the other nodes", "event", "alarm", "error", err, "file", aside)
-			alarms = append(alarms, ops.Alarm{Kind: engine.DamagedAlarm, Source: engine.CIBFile,
-				Text: err.Error(), Remedy: "a copy of the corrupt file is kept as " + aside + "; the CIB is restored from the other nodes"})
-		} else {
-			c.Saved = root
-		}
 	}
 	if err := savedLost(h, log, &c); err != nil {
 		return c, nil, err
 	}
-	if file, err = readSaved(h, engine.GuestFile); err != nil {
+	file, err := readSaved(h, engine.GuestFile)
+	if err != nil {
 		return c, nil, err
 	}
 	if c.Guests, err = engine.DecodeGuests(file); err != nil {
@@ -67,7 +53,7 @@ func saved(h host.Host, log *slog.Logger, boot string) (engine.Config, []ops.Ala
 		return c, nil, err
 	}
 	c.History = int(history)
-	c.Quorum, err = savedQuorum(h, log, boot)
+	c.Quorum, err = savedQuorum(h, log, s.Boot)
 	return c, alarms, err
 }
 
@@ -140,6 +126,9 @@ func savedLost(h host.Host, log *slog.Logger, c *engine.Config) error {
 	}
 	if c.Lost, err = engine.DecodeLost(file); err != nil {
 		log.Warn("ignoring a corrupt state file", "file", engine.LostIndex, "error", err)
+	}
+	if c.Base = c.Unstored.Base; c.Base != nil {
+		return nil
 	}
 	if file, err = readSaved(h, engine.BaseFile); err != nil || len(file) == 0 {
 		return err

@@ -71,7 +71,7 @@ func (s Setup) node() string {
 
 // NewLoop makes a node from its configuration and from what is on its disk.
 func NewLoop(s Setup) (*Loop, error) {
-	ec, alarms, err := saved(s.Host, s.Log, s.Boot)
+	ec, alarms, err := saved(s)
 	if err != nil {
 		return nil, err
 	}

@@ -246,6 +246,9 @@ func TestSimFound(t *testing.T) {
 			[]int{2, 3, 4, 6}, "link1 p0 c-p2-p0 o-u3-p0 l-u3 +stonith-enabled +dc-deadtime +placement-strategy rd-resource-stickiness rd-migration-threshold"},
 		{20261231068, 20261231000, drawn, "the checker missed a fork at an epoch that one side passed within a step",
 			[]int{10, 19, 22, 23, 25, 31, 32, 35, 37, 38, 39, 40}, "link1 u0-c u1-c u3-c p4 u5-c slow unprobed retuned o-u3-u1 l-p4 l-u5 +stonith-enabled +dc-deadtime unprobed-settings-enable-startup-probes rd-resource-stickiness rd-migration-threshold"},
+		{7201576, 7201056, func(p *Profile) { *p = Usual(7201056) },
+			"a restarted daemon forgot the changes that its broken disk had not stored",
+			[]int{29, 32, 34, 39, 40, 44, 47, 48}, ""},
 	} {
 		if testing.Short() && i%20 != 0 {
 			continue

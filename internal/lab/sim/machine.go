@@ -115,6 +115,7 @@ func (m *Machine) PowerOn() {
 	m.powered, m.returns = true, 0
 	m.journal, m.supervised = journalFile{machine: m}, map[string]*process{}
 	m.boots++
+	m.notes.boot()
 	m.reboots++
 	m.stopFailed, m.ordered, m.sawAll, m.journalLost = false, false, false, false
 	m.troubled()

@@ -5,6 +5,7 @@ import (
 
 	"mainstay/engine"
 	"mainstay/internal/pure/evidence"
+	"mainstay/replica"
 )
 
 // notes is what a machine's daemons note for each other.
@@ -12,6 +13,7 @@ type notes struct {
 	running    []engine.Running
 	attributes *engine.SavedAttributes
 	absences   evidence.Absences
+	unstored   replica.Unstored
 }
 
 // All implements node.Notes.
@@ -36,3 +38,12 @@ func (n *notes) Absences() evidence.Absences { return n.absences }
 
 // SaveAbsences implements node.Notes.
 func (n *notes) SaveAbsences(a evidence.Absences) { n.absences = a }
+
+// Unstored implements node.Notes.
+func (n *notes) Unstored() replica.Unstored { return n.unstored }
+
+// SaveUnstored implements node.Notes.
+func (n *notes) SaveUnstored(u replica.Unstored) { n.unstored = u }
+
+// boot drops what only the emptying of the run directory removes. A daemon clears the rest itself.
+func (n *notes) boot() { n.unstored = replica.Unstored{} }

@@ -10,6 +10,7 @@ import (
 	"mainstay/internal/host/linux"
 	"mainstay/internal/pure/evidence"
 	"mainstay/journal"
+	"mainstay/replica"
 )
 
 // dryRunHost is a host.Host that reads the node's state and changes nothing.
@@ -55,3 +56,5 @@ func (dryRunNotes) SaveAttributes(engine.SavedAttributes) {}
 func (dryRunJournal) Write(journal.Write)                 {}
 func (n dryRunNotes) Absences() evidence.Absences         { return n.files.Absences() }
 func (dryRunNotes) SaveAbsences(evidence.Absences)        {}
+func (n dryRunNotes) Unstored() replica.Unstored          { return n.files.Unstored() }
+func (dryRunNotes) SaveUnstored(replica.Unstored)         {}

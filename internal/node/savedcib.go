@@ -1,0 +1,48 @@
+package node
+
+import (
+	"fmt"
+
+	"mainstay/cib"
+	"mainstay/engine"
+	"mainstay/ops"
+	"mainstay/replica"
+)
+
+// loadCIB finds the newest configuration that this node has, and sets c.Saved and c.Unstored.
+func loadCIB(s Setup, c *engine.Config) ([]ops.Alarm, error) {
+	file, err := readSaved(s.Host, engine.CIBFile)
+	if err != nil {
+		return nil, err
+	}
+	var damage error
+	if c.Saved = cib.Empty(); file != nil {
+		c.Saved, damage = replica.DecodeFile(file)
+	}
+	left := s.Notes.Unstored()
+	c.Unstored = replica.Unstored{Proofs: left.Proofs, Outdated: []string{replica.DigestFile(file)}}
+	if root, err := replica.DecodeFile(left.File); err == nil && (damage != nil || left.Supersedes(file)) {
+		s.Log.Warn("continuing with the configuration that the previous daemon could not write to disk",
+			"version", cib.VersionOf(root).Number())
+		c.Saved, c.Unstored.File, c.Unstored.Base = root, left.File, left.Base
+	} else if left.File != nil {
+		s.Notes.SaveUnstored(c.Unstored)
+	}
+	if damage == nil {
+		return nil, nil
+	}
+	return []ops.Alarm{replaceDamaged(s, c, file, damage)}, nil
+}
+
+// replaceDamaged sets a damaged CIB aside, and chooses what the node starts with instead.
+func replaceDamaged(s Setup, c *engine.Config, file []byte, damage error) ops.Alarm {
+	aside := fmt.Sprintf("damaged/cib-%d.xml", s.Host.Wall().Unix())
+	s.Host.Write(0, aside, file)
+	outcome := "the CIB is restored from the run directory"
+	if c.Saved == nil {
+		c.Saved, outcome = cib.Empty(), "the CIB is restored from the other nodes"
+	}
+	s.Log.Error("the saved CIB is corrupt; "+outcome, "event", "alarm", "error", damage, "file", aside)
+	return ops.Alarm{Kind: engine.DamagedAlarm, Source: engine.CIBFile, Text: damage.Error(),
+		Remedy: "a copy of the corrupt file is kept as " + aside + "; " + outcome}
+}
