@@ -236,6 +236,7 @@ type State struct {
 	Attributes   []attr.Attribute      // those that the CIB does not show
 	Unconfirmed  []replica.Attribute   // agents' writes that have not reached all members
 	Unproven     replica.Unproven      // hidden from agents
+	Provenance   replica.Provenance    // of the configuration
 	Rejoining    bool                  // the daemon was restarted, and has not learned the status yet
 }
 
@@ -257,8 +258,8 @@ func (e *Engine) Snapshot() State {
 		Features: e.replica.Features(), Capabilities: e.replica.Capabilities(), LeftCleanly: e.shutdown.Clean(),
 		Arming: e.published.reports, Power: e.fence.PowerStates(), Reserved: devicesReserved(e.facts()), Tolerance: e.StallTolerance(),
 		Attributes: e.attributes.Unwritten(), Unconfirmed: e.attributes.Unconfirmed(), Rejoining: e.replica.Rejoining(),
-		Unproven: e.replica.Unproven(),
-		Absent:   absences(e.peers.Absences(e.facts())), Claims: e.takeovers.claims.list(e.now.Mono), Stalled: e.peers.LastStall(),
+		Unproven: e.replica.Unproven(), Provenance: e.replica.Provenance(),
+		Absent: absences(e.peers.Absences(e.facts())), Claims: e.takeovers.claims.list(e.now.Mono), Stalled: e.peers.LastStall(),
 	}
 	return s
 }

@@ -24,17 +24,7 @@ func (r *Replica) encode() []byte { return r.cfg.Shared.file(r.root.With(lineage
 
 // past is what stands on disk beside the configuration.
 func (r *Replica) past() string {
-	text := withNumber(r.lineage.String(), mandateWord, r.mandate)
-	if r.pledges > 0 {
-		text += " " + pledgeWord
-	}
-	if r.own.CountedPledges {
-		text = withNumber(text, pledgesWord, r.pledges)
-	}
-	text = withNumber(text, provisionalWord, r.provisional)
-	if r.own.Ancestry {
-		text += " " + r.ancestry.word()
-	}
+	text := r.Provenance().String()
 	if !r.own.DurableTickets {
 		return text
 	}

@@ -40,9 +40,30 @@ func replaceDamaged(s Setup, c *engine.Config, file []byte, damage error) ops.Al
 	s.Host.Write(0, aside, file)
 	outcome := "the CIB is restored from the run directory"
 	if c.Saved == nil {
-		c.Saved, outcome = cib.Empty(), "the CIB is restored from the other nodes"
+		outcome = loadNewestVersion(s, c, file)
 	}
 	s.Log.Error("the saved CIB is corrupt; "+outcome, "event", "alarm", "error", damage, "file", aside)
 	return ops.Alarm{Kind: engine.DamagedAlarm, Source: engine.CIBFile, Text: damage.Error(),
 		Remedy: "a copy of the corrupt file is kept as " + aside + "; " + outcome}
+}
+
+// loadNewestVersion falls back to the version store, and describes the outcome for the operator.
+func loadNewestVersion(s Setup, c *engine.Config, damaged []byte) string {
+	var version *cib.Elem
+	var provenance string
+	if s.NewestVersion != nil {
+		version, provenance = s.NewestVersion()
+	}
+	if version == nil {
+		c.Saved = cib.Empty()
+		return "the CIB is restored from the other nodes"
+	}
+	root, isCurrent := replica.Recover(damaged, version, provenance)
+	c.Saved, c.Unstored.File = root, replica.EncodeFile(root)
+	outcome := "the node started from its stored version " + cib.VersionOf(root).Number()
+	if !isCurrent {
+		outcome += ", which may lack the last changes; unless another node has them, " +
+			"check the configuration and which replicas are current"
+	}
+	return outcome
 }

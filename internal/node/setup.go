@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mainstay/agent"
+	"mainstay/cib"
 	"mainstay/conf"
 	"mainstay/engine"
 	"mainstay/internal/adapter/runner"
@@ -61,6 +62,8 @@ type Setup struct {
 	// HoldsLocks reports whether the kernel may have DLM lockspaces. It is called only when the
 	// loop ends; nil: there are none.
 	HoldsLocks func() bool
+	// NewestVersion returns the stored version that replaces a damaged CIB, if any. It may be nil.
+	NewestVersion func() (root *cib.Elem, provenance string)
 }
 
 // node is the name of the node.

@@ -32,6 +32,7 @@ import (
 	"mainstay/internal/node"
 	"mainstay/internal/node/background"
 	"mainstay/internal/node/sbdwatch"
+	"mainstay/internal/node/versions"
 	"mainstay/internal/ra/inprocess"
 	"mainstay/internal/ra/shipped"
 	"mainstay/ops"
@@ -88,8 +89,7 @@ func Run(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return unlessStopped(ctx, cfg, err)
 	}
-	own := ownAddresses(file.conf, self)
-	m, err := openMachine(cfg, file.conf, own)
+	m, err := openMachine(cfg, file.conf, ownAddresses(file.conf, self))
 	if err != nil {
 		return err
 	}
@@ -105,7 +105,8 @@ func Run(ctx context.Context, cfg Config) error {
 	loop, err := node.NewLoop(node.Setup{Group: outside.group(), ProcessGroups: libs.groups(), Remotes: links, Notes: noteFiles{filepath.Join(cfg.RunDir, "running"), cfg.Log}, Journal: newJournalFile(cfg, boot),
 		Self: self.ID, Conf: file.conf, ConfFile: file.path, Key: file.newest(), OldKeys: file.older(), Boot: boot, SameBoot: sameBoot, Version: likeness + cfg.Version,
 		Parallel: 2 * runtime.NumCPU(), UUID: node.NewUUID(m), Log: cfg.Log, Host: m, DiskTime: watch.FenceTime(), SBDTimeout: settings.Timeout, NoSBD: watch.InitialState().Unwatched, ToolDir: linkTools(cfg, file.conf), SecretDir: cfg.SecretDir, Inside: inside(cfg, file.conf),
-		EndBoot: func() { unmarkBoot(cfg) }, HoldsLocks: mayHoldLocks, BuiltIn: builtIn(file.conf, m).Carrier, Planner: background.NewPlanner(m, bg), Env: []string{"MAINSTAY_SOCKET=" + cfg.Socket}, Inherited: ReadAgentEnvironment(cfg.Log, settings.Devices), Elapsed: readMonotonicClock})
+		NewestVersion: versions.New(filepath.Join(cfg.StateDir, node.VersionsDir), cfg.Log).ReadNewest,
+		EndBoot:       func() { unmarkBoot(cfg) }, HoldsLocks: mayHoldLocks, BuiltIn: builtIn(file.conf, m).Carrier, Planner: background.NewPlanner(m, bg), Env: []string{"MAINSTAY_SOCKET=" + cfg.Socket}, Inherited: ReadAgentEnvironment(cfg.Log, settings.Devices), Elapsed: readMonotonicClock})
 	if err != nil {
 		return err
 	}
@@ -124,7 +125,7 @@ func Run(ctx context.Context, cfg Config) error {
 	defer server.ServeMetrics(cfg.Socket)()
 	defer context.AfterFunc(ctx, func() { m.Inject(node.Stop{}) })()
 	cfg.Log.Info("daemon starting", "event", "start", "node", self.Name, "id", self.ID, "cluster", file.conf.Totem.ClusterName,
-		"links", own, "token_ms", file.conf.Totem.Token.Milliseconds(), "stall_tolerance_ms", file.conf.StallTolerance().Milliseconds(), "same_boot", sameBoot, "version", cfg.Version)
+		"links", ownAddresses(file.conf, self), "token_ms", file.conf.Totem.Token.Milliseconds(), "stall_tolerance_ms", file.conf.StallTolerance().Milliseconds(), "same_boot", sameBoot, "version", cfg.Version)
 	life, end := context.WithCancel(context.Background())
 	defer end()
 	loop.Stepped = bg.RaisePriority(file.conf)

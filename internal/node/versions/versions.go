@@ -60,6 +60,8 @@ type snapshot struct {
 	root   *cib.Elem
 	seen   time.Time
 	joined bool // it is the first CIB of a membership
+
+	provenance replica.Provenance
 }
 
 // header describes a stored version.
@@ -67,6 +69,8 @@ type header struct {
 	ops.ConfigVersion
 	Hash  string `json:"hash"`
 	Stamp string `json:"stamp"`
+	// Provenance ranks the version if it replaces a damaged CIB.
+	Provenance string `json:"provenance,omitempty"`
 }
 
 // New returns the store in dir, which is created on the first write.
@@ -95,7 +99,7 @@ func (s *Store) Follow(state engine.State) {
 	if len(s.pending) == maxVersions {
 		s.pending = slices.Delete(s.pending, 0, 1)
 	}
-	s.pending = append(s.pending, snapshot{root, time.Now(), joined})
+	s.pending = append(s.pending, snapshot{root, time.Now(), joined, state.Provenance})
 }
 
 func hasQuorum(root *cib.Elem) bool { return root.Get("have-quorum") == "1" }
@@ -140,9 +144,9 @@ func (s *Store) record(x snapshot) error {
 	write := true
 	if exists {
 		if have, err := s.readHeader(v); err == nil {
-			write = h.Quorate && (have.Hash != h.Hash || !have.Quorate)
+			write = h.Quorate && (have.Hash != h.Hash || !have.Quorate || have.Provenance != h.Provenance)
 			if have.Hash == h.Hash {
-				have.Quorate = true
+				have.Quorate, have.Provenance = true, h.Provenance
 				h = have
 			}
 		}
@@ -164,6 +168,7 @@ func describe(x snapshot) header {
 	h := header{Hash: fmt.Sprintf("%x", cib.Hash(x.root.Child("configuration"))),
 		ConfigVersion: ops.ConfigVersion{Version: cib.VersionOf(x.root).Number(), User: get("update-user"), Node: get("update-origin"),
 			Client: get("update-client"), Quorate: hasQuorum(x.root)}}
+	h.Provenance = x.provenance.String()
 	h.Stamp = strings.Join([]string{get("cib-last-written"), h.User, h.Node, h.Client}, "|")
 	var err error
 	if h.Time, err = time.Parse(time.ANSIC, get("cib-last-written")); err != nil {
@@ -253,6 +258,33 @@ func (s *Store) readFile(v cib.Version, body func(io.Reader) error) (header, err
 	return h, body(z)
 }
 
+func (s *Store) readVersion(v cib.Version) (root *cib.Elem, h header, err error) {
+	h, err = s.readFile(v, func(r io.Reader) error {
+		text, err := io.ReadAll(r)
+		if err == nil {
+			root, err = cib.Parse(text)
+		}
+		return err
+	})
+	return root, h, err
+}
+
+// ReadNewest returns the newest intact version on disk and its provenance, or nil if there is none.
+func (s *Store) ReadNewest() (root *cib.Elem, provenance string) {
+	stored, err := s.listFiles()
+	if err != nil {
+		s.log.Warn("cannot list the configuration versions", "error", err)
+	}
+	for _, v := range slices.Backward(stored) {
+		root, h, err := s.readVersion(v)
+		if err == nil {
+			return root, h.Provenance
+		}
+		s.log.Warn("skipping a damaged configuration version", "file", s.file(v), "error", err)
+	}
+	return nil, ""
+}
+
 // List returns the stored versions, newest first. It omits damaged files.
 func (s *Store) List() ([]ops.ConfigVersion, error) {
 	s.Flush()
@@ -274,13 +306,7 @@ func (s *Store) Read(number string) (ops.StoredVersion, error) {
 		return out, ops.Problemf(ops.Invalid, "%v", err)
 	}
 	s.Flush()
-	h, err := s.readFile(v, func(r io.Reader) error {
-		text, err := io.ReadAll(r)
-		if err == nil {
-			out.Config, err = cib.Parse(text)
-		}
-		return err
-	})
+	root, h, err := s.readVersion(v)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return out, &ops.Problem{Kind: ops.NotFound, Msg: "configuration version " + v.Number() + " is not stored on this node",
@@ -288,6 +314,6 @@ func (s *Store) Read(number string) (ops.StoredVersion, error) {
 	case err != nil:
 		return out, &ops.Problem{Kind: ops.Failed, Msg: fmt.Sprintf("cannot read configuration version %s: %v", v.Number(), err), Remedy: "try another node"}
 	}
-	out.ConfigVersion = h.ConfigVersion
+	out.Config, out.ConfigVersion = root, h.ConfigVersion
 	return out, nil
 }

@@ -10,6 +10,7 @@ import (
 	"mainstay/cib"
 	"mainstay/engine"
 	"mainstay/ops"
+	"mainstay/replica"
 )
 
 // state has a configuration with one resource, changed by user, in the membership ring.
@@ -99,5 +100,25 @@ func TestLimitAndErrors(t *testing.T) {
 		if p, ok := err.(*ops.Problem); !ok || p.Kind != want {
 			t.Errorf("version %s: got %v, want %v", number, err, want)
 		}
+	}
+}
+
+func TestNewestIntactVersion(t *testing.T) {
+	dir := t.TempDir()
+	s, current := newStore(t, dir), state(t, 1, 9, "ann", "a", 1)
+	if root, _ := s.ReadNewest(); root != nil {
+		t.Errorf("an empty store returned %s", root)
+	}
+	s.Follow(current) // without a provenance, as before an upgrade
+	s.Flush()
+	s, current.Provenance = newStore(t, dir), replica.New(replica.Config{}, current.CIB, 0).Provenance()
+	s.Follow(current)
+	s.Follow(state(t, 1, 10, "ann", "b", 1))
+	s.Flush()
+	if err := os.Truncate(s.file(cib.Version{Epoch: 10}), 300); err != nil {
+		t.Fatal(err)
+	}
+	if root, provenance := s.ReadNewest(); root.Get("epoch") != "9" || provenance != current.Provenance.String() {
+		t.Errorf("got %s with provenance %q", root, provenance)
 	}
 }
