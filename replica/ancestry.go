@@ -89,14 +89,27 @@ func (r *Replica) inheritAncestry() {
 }
 
 // chooseAuthor returns the member whose configuration the view takes on: the holder of its status,
-// or the member with the newest committed descendant of the holder's configuration.
+// unless another member has acknowledged changes on top of the holder's intent.
 func (r *Replica) chooseAuthor() member.NodeID {
+	author := r.findDescendant()
+	for _, m := range r.view.Members {
+		if r.addsIntent(m, author) {
+			author = m
+		}
+	}
+	return author
+}
+
+// findDescendant returns the member with the newest committed descendant of the holder's
+// configuration, or else the holder.
+func (r *Replica) findDescendant() member.NodeID {
 	author := r.holder
 	if !r.caps.Ancestry {
 		return author
 	}
 	for _, m := range r.view.Members {
-		if m == r.holder || !descends(m, r.heads[m], r.heads[r.holder]) {
+		if m == r.holder || !descends(m, r.heads[m], r.heads[r.holder]) ||
+			r.historyOf(m).lacksIntentOf(r.historyOf(r.holder)) {
 			continue
 		}
 		a, b := r.heads[m], r.heads[author]
@@ -112,17 +125,24 @@ func (r *Replica) chooseAuthor() member.NodeID {
 
 // descends reports whether a node's configuration has all changes of another, and committed ones besides.
 func descends(node member.NodeID, newer, older *Head) bool {
+	if !sharesOrigin(newer, older) || wasWitnessed(node, newer, older) {
+		return false
+	}
 	n, o := newer.Ancestry, older.Ancestry
-	if n == nil || o == nil || n.Origin != o.Origin && o.Origin != emptyOrigin {
-		return false
-	}
-	// The other side was with the node in that ring or since, and has not restarted. A change that it
-	// lacks was interrupted before it was acknowledged, and must not take effect long afterwards.
-	if slices.ContainsFunc(older.Seen, func(s Seen) bool { return s.Node == node && s.Ring >= n.Ring }) {
-		return false
-	}
 	ours, theirs := parseLineage(newer.Lineage), parseLineage(older.Lineage)
 	return theirs.lacks(ours.upTo(n.Committed)) && !ours.lacksSince(theirs, o.Unshared)
+}
+
+func sharesOrigin(newer, older *Head) bool {
+	n, o := newer.Ancestry, older.Ancestry
+	return n != nil && o != nil && (n.Origin == o.Origin || o.Origin == emptyOrigin)
+}
+
+// wasWitnessed reports whether the other side was with a node in the ring of its last commit or since,
+// and has not restarted. A change that it lacks was then interrupted before it was acknowledged, and
+// must not take effect long afterwards.
+func wasWitnessed(node member.NodeID, own, other *Head) bool {
+	return slices.ContainsFunc(other.Seen, func(s Seen) bool { return s.Node == node && s.Ring >= own.Ancestry.Ring })
 }
 
 // withStatusOf returns the configuration of one CIB with the status of another, under a version
@@ -149,9 +169,17 @@ func (r *Replica) saveBase(out []Effect, base *cib.Elem) []Effect {
 	return append(out, KeepBase{base})
 }
 
-// dropBase discards the base once every possible quorum has a member that stored the changes.
-func (r *Replica) dropBase(out []Effect) []Effect {
-	if r.base == nil || r.exposed() || r.durable < r.index {
+// reviewBase discards the base once every possible quorum has a member that stored the changes. It
+// saves one if a member or a disk has failed during a change, which is now acknowledged without it.
+func (r *Replica) reviewBase(out []Effect) []Effect {
+	if r.exposed() && r.claimed && r.own.MergedRecords && r.common != nil &&
+		!cib.VersionOf(r.common).SameConfiguration(cib.VersionOf(r.root)) {
+		return r.saveBase(out, r.common)
+	}
+	if r.exposed() || r.durable < r.index {
+		return out
+	}
+	if r.common = r.root; r.base == nil {
 		return out
 	}
 	r.base = nil

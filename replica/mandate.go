@@ -63,7 +63,7 @@ func (r *Replica) claim(out []Effect) []Effect {
 		r.mandate, r.pledges = r.view.Ring.Seq, 0
 	}
 	r.commit()
-	return r.dropBase(out)
+	return r.reviewBase(out)
 }
 
 // keepsRank tells whether this view goes on under the mandate and the pledges that it took on.

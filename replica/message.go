@@ -29,6 +29,7 @@ type Head struct {
 	HistoryLost bool          `json:",omitempty"` // the sender must be probed for all resources
 	Starting    []string      `json:",omitempty"` // nodes that were sent a start, and have not reported it
 	Lineage     string        `json:",omitempty"` // of the sender's configuration
+	Records     string        `json:",omitempty"` // which of its changes wrote records, and when
 	Seen        []Seen        `json:",omitempty"` // what the sender knows of other nodes, sorted by node
 	Vouched     uint64        `json:",omitempty"` // sequence of the last ring with quorum whose status the sender holds
 	Tickets     string        `json:",omitempty"` // the sender's <tickets>, as XML

@@ -84,7 +84,7 @@ func (r *Replica) answer(out []Effect) []Effect {
 		r.durable = safe
 		out = append(out, Durable{})
 	}
-	out = r.dropBase(out)
+	out = r.reviewBase(out)
 	left := r.waiting[:0]
 	for _, w := range r.waiting {
 		switch {

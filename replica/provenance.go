@@ -14,13 +14,14 @@ type Provenance struct {
 	lineage                       lineage
 	mandate, pledges, provisional uint64
 	ancestry                      Ancestry
+	records                       recordLog
 	countsPledges, hasAncestry    bool
 }
 
 // Provenance returns that of the present configuration.
 func (r *Replica) Provenance() Provenance {
 	return Provenance{lineage: r.lineage, mandate: r.mandate, pledges: r.pledges, provisional: r.provisional,
-		ancestry: r.ancestry, countsPledges: r.own.CountedPledges, hasAncestry: r.own.Ancestry}
+		ancestry: r.ancestry, records: r.records, countsPledges: r.own.CountedPledges, hasAncestry: r.own.Ancestry}
 }
 
 // String returns the stored form.
@@ -35,6 +36,9 @@ func (p Provenance) String() string {
 	text = withNumber(text, provisionalWord, p.provisional)
 	if p.hasAncestry {
 		text += " " + p.ancestry.word()
+	}
+	if !p.records.isEmpty() {
+		text += " " + p.records.String()
 	}
 	return text
 }

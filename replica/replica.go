@@ -72,8 +72,9 @@ type Replica struct {
 
 	view        member.View
 	heads       map[member.NodeID]*Head
-	holder      member.NodeID // whose CIB the view takes on
-	author      member.NodeID // whose configuration it takes on, usually the holder
+	holder      member.NodeID   // whose CIB the view takes on
+	author      member.NodeID   // whose configuration it takes on, usually the holder
+	donors      []member.NodeID // whose records it adds to that
 	parts       map[member.NodeID][][]byte
 	awaited     int // CIBs that are not complete yet
 	deferred    []*Update
@@ -91,7 +92,9 @@ type Replica struct {
 	provisional uint64    // see provisionalWord
 	partial     bool      // see Install.Partial
 	base        *cib.Elem // before the first change that a later quorum may lack
+	common      *cib.Elem // the last CIB that every later quorum was known to have
 	ancestry    Ancestry
+	records     recordLog
 	listed      []cib.ListedNode
 	seen        map[member.NodeID]sight
 	absences    savedAbsences
@@ -151,6 +154,9 @@ func New(cfg Config, saved *cib.Elem, now time.Duration) *Replica {
 		r.pledges = pledges(numberIn(past, pledgesWord), slices.Contains(strings.Fields(past), pledgeWord))
 		r.kept, r.ancestry = keptIn(past), r.loadAncestry(past)
 		r.provisional = numberIn(past, provisionalWord)
+		if r.own.MergedRecords {
+			r.records = parseRecordLog(past)
+		}
 	}
 	r.restoreAbsences(cfg.Absences)
 	r.restoreUnstored(cfg.Unstored)
@@ -406,6 +412,7 @@ func (r *Replica) apply(u *Update) []Effect {
 			out = r.saveBase(out, old)
 		}
 		r.commit()
+		r.logChange(old, u)
 		r.lineage = r.lineage.add(root, true)
 	}
 	kept := config || len(u.Edits) > 0 && r.caps.DurableTickets && !sameTickets(old, root)

@@ -42,7 +42,7 @@ func (r *Replica) install(now time.Duration, in Install) []Effect {
 		Fresh: r.fresh, Settled: r.settled, Joined: r.joined, SameBoot: r.cfg.SameBoot, Quorate: in.Quorate, Features: r.cfg.Features,
 		Lineage: r.lineage.String(), Software: r.cfg.Version, AsksHistory: in.AsksHistory, HistoryLost: in.HistoryLost,
 	}
-	h.Seen, h.Starting = r.tellSeen(), in.Starting
+	h.Seen, h.Starting, h.Records = r.tellSeen(), in.Starting, r.records.String()
 	if r.vouched != 0 {
 		h.Vouched, h.Tickets = r.vouched, tickets(r.root)
 	}
@@ -106,8 +106,12 @@ func (r *Replica) headFrom(in HeadFrom) []Effect {
 	if r.phase == heads {
 		return r.agree(nil, false)
 	}
-	r.parts, r.awaited = map[member.NodeID][][]byte{}, 1+truth(r.author != r.holder)
-	if r.holder != r.cfg.Self && r.author != r.cfg.Self {
+	r.parts, r.donors = map[member.NodeID][][]byte{r.holder: nil, r.author: nil}, r.chooseDonors()
+	for _, m := range r.donors {
+		r.parts[m] = nil
+	}
+	r.awaited = len(r.parts)
+	if _, sends := r.parts[r.cfg.Self]; !sends {
 		return nil
 	}
 	return r.sendWhole()
@@ -136,7 +140,7 @@ func (r *Replica) sendWhole() []Effect {
 }
 
 func (r *Replica) partFrom(in PartFrom) []Effect {
-	if r.phase != awaiting || in.From != r.holder && in.From != r.author || in.Part.Ring != r.view.Ring {
+	if _, sends := r.parts[in.From]; r.phase != awaiting || !sends || in.Part.Ring != r.view.Ring {
 		return nil
 	}
 	r.parts[in.From] = append(r.parts[in.From], in.Part.Data)
@@ -146,10 +150,10 @@ func (r *Replica) partFrom(in PartFrom) []Effect {
 	if r.awaited > 0 {
 		return nil
 	}
-	won := parseLineage(r.heads[r.author].Lineage)
 	sameStatus := r.heads[r.cfg.Self].Hash == r.heads[r.holder].Hash
-	if sameStatus && r.author == r.holder { // somebody else lacked it
-		r.lineage = won
+	if sameStatus && len(r.parts) == 1 { // somebody else lacked it
+		won := r.historyOf(r.author)
+		r.lineage, r.records = won.all, won.records
 		return r.agree(nil, false)
 	}
 	old, root := r.root, r.assemble(r.author)
@@ -157,24 +161,29 @@ func (r *Replica) partFrom(in PartFrom) []Effect {
 	if r.author != r.holder {
 		root = withStatusOf(root, r.assemble(r.holder))
 	}
+	root, won := r.mergeRecords(root)
+	for _, m := range r.donors {
+		out = append(out, Note{"warning", "the configurations have diverged; keeping the newer records from " +
+			r.nameOf(m)})
+	}
 	if r.author != r.holder && r.author != r.mostProvisional() {
 		out = append(out, Note{"warning", fmt.Sprintf("%s had quorum with an outdated configuration; continuing with the newer configuration %s from %s",
 			r.nameOf(r.holder), cib.VersionOf(root), r.nameOf(r.author))})
 	}
 	r.root = r.cfg.Shared.same(root)
 	out = r.noteDiscarded(out, old)
-	if won.lacksSince(r.lineage, r.describeAncestry().Unshared) {
-		out = append(out, r.yield(old, won), Note{"warning", fmt.Sprintf(
+	if winner := r.findSuperseder(old); winner != 0 {
+		out = append(out, r.yield(old, r.historyOf(winner).all), Note{"warning", fmt.Sprintf(
 			"this node's configuration %s was superseded by %s from %s; a copy of it has been saved",
-			cib.VersionOf(old), cib.VersionOf(root), r.nameOf(r.author))})
+			cib.VersionOf(old), cib.VersionOf(root), r.nameOf(winner))})
 		out = r.abandon(out, false)
 	} else if !sameStatus {
 		out = r.abandon(out, true)
 	}
-	if r.partial && len(r.lineage) > 0 && r.lineage.lacks(won) { // it shares the author's risk now
+	if r.partial && len(r.lineage) > 0 && r.lineage.lacks(won.all) { // it shares the author's risk now
 		out = r.saveBase(out, old)
 	}
-	r.lineage = won
+	r.lineage, r.records = won.all, won.records
 	return r.agree(out, true)
 }
 
@@ -198,6 +207,9 @@ func (r *Replica) agree(out []Effect, replaced bool) []Effect {
 	r.mandate = r.inherited() // not before its configuration is here: the view may end first
 	r.pledges = pledges(r.heads[r.holder].Pledges, r.heads[r.holder].Pledged)
 	r.inheritAncestry()
+	if !r.caps.MergedRecords { // an older member would pass on changes without logging them
+		r.records = recordLog{}
+	}
 	r.provisional = r.heads[r.author].Provisional
 	r.coordinator = r.choose()
 	r.settled = r.settled || r.quorate()
