@@ -123,7 +123,8 @@ func (s resources) move(args []string) error {
 	if s.opt.has("promoted") || s.opt.has("master") {
 		flags = append(flags, "--promoted")
 	}
-	if err := s.checkMove(args[0], strings.Join(args[1:], "")); err != nil {
+	node, err := s.checkMove(args[0], strings.Join(args[1:], ""))
+	if err != nil {
 		return err
 	}
 	r := s.call("crm_resource", flags...)
@@ -137,7 +138,7 @@ func (s resources) move(args []string) error {
 		wait = append(wait, "--timeout="+v)
 	}
 	waited := s.call("crm_resource", wait...)
-	if r := s.call("crm_resource", "--clear", "--resource", args[0]); r.Code != 0 {
+	if r := s.call("crm_resource", "--clear", "--resource", args[0], "--node", node); r.Code != 0 {
 		return fmt.Errorf("cannot remove the location constraint of '%s'\n%s", args[0], strings.TrimSpace(r.Err+r.Out))
 	}
 	s.warn("Location constraint created to move resource '%s' has been removed", args[0])

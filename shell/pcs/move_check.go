@@ -16,29 +16,51 @@ type Predictor interface {
 	PredictState(root *cib.Elem) (*cib.Elem, error)
 }
 
-// checkMove refuses a move that would not happen, or would be undone as soon as its
-// constraint is removed. With --strict, it also refuses one that affects other resources.
-// An empty node means away from the current one.
-func (s *shell) checkMove(id, node string) error {
+// checkMove returns the node that the constraint of a move names: the target or, if that is
+// empty, the node that the resource leaves. Bans from other nodes outlast the move.
+func (s *shell) checkMove(id, target string) (node string, err error) {
+	how := intent.Placing{Promoted: s.opt.has("promoted") || s.opt.has("master")}
+	if _, ok := s.c.(Predictor); !ok && target != "" {
+		return target, nil
+	}
+	sources, err := s.findSources(id, how.Promoted)
+	if err == nil && target == "" && len(sources) != 1 { // crm_resource then takes the only or the promoted instance
+		sources, err = s.findSources(id, !how.Promoted)
+	}
+	switch {
+	case err != nil:
+		return "", err
+	case target == "" && len(sources) == 1:
+		return sources[0], s.simulateMove(id, sources[0], intent.Ban(id, sources[0], how))
+	case target == "" && s.isReplicated(id):
+		return "", s.refuse("cannot move one of several instances of '%s'; use 'pcs resource ban' with a node", id)
+	case len(sources) == 1 && sources[0] != target:
+		return target, s.simulateMove(id, target, intent.Prefer(id, target, how))
+	}
+	return target, nil // crm_resource decides whether such a move makes sense
+}
+
+// isReplicated reports whether a resource is inside a clone or bundle.
+func (s *shell) isReplicated(id string) bool {
+	top := intent.Outermost(s.exact(id)).Elem
+	return top.ID() != id && top.Name() != "group"
+}
+
+// simulateMove refuses a move that would not happen or, without --force, would be undone as soon as
+// its constraint is removed. With --strict, it also refuses one that affects other resources.
+func (s *shell) simulateMove(id, node string, constraint cib.Edit) error {
 	predictor, ok := s.c.(Predictor)
-	if !ok || s.opt.has("force") {
+	if !ok {
 		return nil
 	}
-	promoted := s.opt.has("promoted") || s.opt.has("master")
-	sources, err := s.findSources(id, promoted)
-	if err != nil || len(sources) != 1 || sources[0] == node {
-		return err // crm_resource decides whether such a move makes sense
+	unpin := func(root *cib.Elem) (*cib.Elem, error) {
+		edits, _ := intent.Clear(root, id, node)
+		return cib.Apply(root, edits)
 	}
-	constraint := intent.Prefer(id, node, intent.Placing{Promoted: promoted})
-	if node == "" {
-		constraint = intent.Ban(id, sources[0], intent.Placing{Promoted: promoted})
+	moving, err := unpin(s.root)
+	if err == nil {
+		moving, err = cib.Apply(moving, []cib.Edit{intent.Put(moving, constraint)})
 	}
-	clearing, _ := intent.Clear(s.root, id, "")
-	cleared, err := cib.Apply(s.root, clearing)
-	if err != nil {
-		return err
-	}
-	moving, err := cib.Apply(cleared, []cib.Edit{intent.Put(cleared, constraint)})
 	if err != nil {
 		return err
 	}
@@ -51,6 +73,10 @@ func (s *shell) checkMove(id, node string) error {
 	}
 	if others := s.disturbed(plan.Steps, []string{id}); s.opt.has("strict") && len(others) > 0 {
 		return fmt.Errorf("Moving resource '%s' affects resources: %s", id, quote(others))
+	}
+	cleared, err := unpin(moving)
+	if err != nil || s.opt.has("force") {
+		return err
 	}
 	moved, err := predictor.PredictState(moving)
 	if err == nil {

@@ -111,6 +111,14 @@ func (s resources) deleteOp(args []string) error {
 			return op.Get(p.name) != p.value && v != p.value
 		})
 	}
+	// pcs requires all properties of the operation. Fewer suffice here if they select only one.
+	matching := s.exact(args[0]).Elem.Child("operations").Kids()
+	matching = slices.DeleteFunc(slices.Clone(matching), func(op *cib.Elem) bool { return !fits(args[0], op) })
+	if len(opts) > 0 && len(matching) > 1 {
+		fits = func(_ string, op *cib.Elem) bool {
+			return slices.Contains(matching, op) && len(op.Attrs()) == len(opts)+2 // with id and name
+		}
+	}
 	return s.deleteOps(fits, fmt.Sprintf("Unable to find operation matching: %s", strings.Join(args[1:], " ")))
 }
 

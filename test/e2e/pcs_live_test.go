@@ -43,10 +43,17 @@ func TestPcsLive(t *testing.T) {
 
 	pcs("resource move g node2", "will stay on the same node")
 	pcs("resource defaults update resource-stickiness=100", "exit 0")
+	pcs("resource ban g node3", "exit 0")
+	pcs("resource ban g node2", "exit 0")
+	pcs("resource move g", "Unable to move resource")
 	pcs("resource move g node2 --strict", "exit 0")
+	pcs("resource move g", "exit 0")
+	pcs("resource move g", "exit 0") // back to node2, so the ban that moved it away is gone
+	pcs("constraint --full", "cli-ban-g-on-node3")
 	pcs("status wait 2min", "exit 0")
 	pcs("status query resource db get-nodes", "node2\nexit 0")
 
+	g.run(t, "node1", "sh", "-c", "mainstay crm configure erase 2>&1 | grep 'nothing was erased'")
 	pcs("resource delete g", "exit 0")
 	pcs("status query resource db exists", "False\nexit 2")
 	g.run(t, "node2", "sh", "-c", "! ls /run/stopped-too-early /run/db.state /run/disk.state 2>/dev/null | grep .")
