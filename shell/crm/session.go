@@ -165,15 +165,19 @@ func (s *Session) Run(line string) Reply {
 	if len(args) == 1 && args[0] == "property" {
 		return s.getProperty(nil)
 	}
-	parsed, _ := Parse(line)
+	parsed, problems := Parse(line)
 	if taken := s.taken(parsed); len(taken) > 0 {
 		return Reply{Problems: taken}
 	}
-	r := s.Loaded(line, Update)
-	if !cib.HasErrors(r.Problems) {
-		r.Text = s.redirectConstraints(parsed)
+	if cib.HasErrors(problems) {
+		return Reply{Problems: problems}
 	}
-	return r
+	root, found := judged(s.mergeNodes(parsed), s.work, Update)
+	if problems = append(problems, found...); cib.HasErrors(problems) {
+		return Reply{Problems: problems}
+	}
+	s.work = root
+	return Reply{Text: s.redirectConstraints(parsed), Problems: problems}
 }
 
 // Loaded takes a text in, as a statement or from a file.

@@ -30,7 +30,7 @@ func (s *Session) remove(args []string) Reply {
 	constraints := conf.Child("constraints")
 	var kept []*cib.Elem
 	for _, c := range constraints.Kids() {
-		if next := d.constraint(c); next != nil {
+		if next := d.constraint(d.inherit(c, conf.Child("resources"))); next != nil {
 			kept = append(kept, next)
 		}
 	}
@@ -114,6 +114,42 @@ func (d *deletion) containers(resources *cib.Elem, named []string) []string {
 		})
 	}
 	return out
+}
+
+// inherit passes a constraint on a deleted group or clone to its first remaining member, as crmsh
+// does: the members keep running, and still need their bans and orderings.
+func (d *deletion) inherit(c, resources *cib.Elem) *cib.Elem {
+	next := c
+	var named, changes []string
+	for _, name := range []string{"rsc", "with-rsc", "first", "then"} {
+		id := c.Get(name)
+		if id == "" {
+			continue
+		}
+		if d.gone[id] {
+			heir := d.findHeir(findResource(resources, id))
+			next, changes, id = next.With(name, heir), append(changes, "from "+id+" to "+heir), heir
+		}
+		if id == "" || d.gone[c.ID()] || slices.Contains(named, id) {
+			return c
+		}
+		named = append(named, id)
+	}
+	for _, change := range changes {
+		d.tell("modified %s:%s %s", kindOfElem(c), c.ID(), change)
+	}
+	return next
+}
+
+// findHeir returns the first resource inside a deleted one that remains, or "".
+func (d *deletion) findHeir(deleted *cib.Elem) (id string) {
+	deleted.Walk(func(e *cib.Elem) bool {
+		if id == "" && isResource(e.Name()) && !d.gone[e.ID()] {
+			id = e.ID()
+		}
+		return id == ""
+	})
+	return id
 }
 
 // kindOfElem is the keyword of an element.

@@ -24,7 +24,7 @@ func (s *Session) Define(text string) Reply {
 	sts = sound(sts, taken)
 	notes := ""
 	for len(sts) > 0 {
-		root, found := judged(sts, s.work, Update)
+		root, found := judged(s.mergeNodes(sts), s.work, Update)
 		if !cib.HasErrors(found) {
 			s.work = root
 			notes = s.redirectConstraints(sts)
@@ -53,8 +53,8 @@ func sound(sts []Statement, problems []cib.Problem) []Statement {
 }
 
 // taken tells of statements that define what is there already: on the command line
-// that is a mistake, as in crmsh; in a file it is a change. Options, fencing levels and
-// the attributes of nodes are added to what is there.
+// that is a mistake, as in crmsh; in a file it is a change. Options and the attributes of
+// nodes are added to what is there, and the fencing topology may only grow.
 func (s *Session) taken(sts []Statement) []cib.Problem {
 	there := make(map[string]*cib.Elem)
 	for _, e := range Objects(s.work) {
@@ -62,6 +62,11 @@ func (s *Session) taken(sts []Statement) []cib.Problem {
 	}
 	var out []cib.Problem
 	for _, st := range sts {
+		if st.Kind == "fencing_topology" && s.dropsLevels(sts) {
+			out = append(out, cib.Problem{Line: st.Line, Severity: cib.Error,
+				Msg:    "fencing_topology: a topology already exists, and this one would delete levels of it",
+				Remedy: `change it with "edit fencing_topology" or "load update FILE"`})
+		}
 		if slices.Contains([]string{"node", "property", "rsc_defaults", "op_defaults", "fencing_topology", "monitor", "delete"}, st.Kind) || st.ID == "" {
 			continue
 		}
