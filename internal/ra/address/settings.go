@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -33,6 +34,16 @@ type settings struct {
 	announcements int // when it starts
 	refreshments  int // at each monitor
 	interval      time.Duration
+}
+
+// CheckParameters returns the error with which a start would reject these parameters. It checks
+// nothing without ip, which another set of attributes may provide.
+func CheckParameters(params []cib.Attr) error {
+	if !slices.ContainsFunc(params, func(p cib.Attr) bool { return p.Name == "ip" }) {
+		return nil
+	}
+	_, err := parse(params)
+	return err
 }
 
 func parse(params []cib.Attr) (settings, error) {

@@ -13,14 +13,7 @@ import (
 // unless missing agents are allowed and its name does not look misspelt.
 func (c Catalog) Validate(before, after *cib.Elem) []cib.Problem {
 	var out []cib.Problem
-	seen := map[agent.Name]*agent.Metadata{}
-	known := map[string]*cib.Elem{}
-	before.Path("configuration", "resources").Walk(func(e *cib.Elem) bool {
-		if e.Name() == "primitive" || e.Name() == "template" {
-			known[e.ID()] = e
-		}
-		return true
-	})
+	cache, known := c.newCache(), indexDefinitions(before)
 	after.Path("configuration", "resources").Walk(func(e *cib.Elem) bool {
 		if e.Name() != "primitive" && e.Name() != "template" || e.Get("type") == "" {
 			return true
@@ -43,14 +36,11 @@ func (c Catalog) Validate(before, after *cib.Elem) []cib.Problem {
 			out = append(out, cib.Problem{ID: e.ID(), Severity: cib.Error, Msg: "resource " + e.ID() + ": agent " + n.String() + " is not installed on this node",
 				Remedy: installRemedy(n)})
 		case e.Get("template") == "" && e.Name() == "primitive":
-			if _, done := seen[n]; !done {
-				seen[n] = c.Metadata(n)
-			}
-			out = append(out, validateParameters(e, n, seen[n])...)
+			out = append(out, validateParameters(e, n, cache.get(n))...)
 		}
 		return true
 	})
-	return out
+	return append(out, findMistakes(before, after, cache)...)
 }
 
 // ListMissing returns the agents that a change begins to use and that are not installed.
