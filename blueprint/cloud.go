@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mainstay/conf"
+	"mainstay/internal/pure/errlimit"
 )
 
 // Cloud is a control plane as its operator describes it.
@@ -84,10 +85,15 @@ type reader struct {
 	file     string
 	cloud    *Cloud
 	problems []conf.Problem
+	limit    errlimit.Counter
 }
 
 func (r *reader) fail(line int, key, remedy, format string, args ...any) {
-	r.problems = append(r.problems, conf.Problem{File: r.file, Line: line, Severity: conf.Error, Key: key, Msg: fmt.Sprintf(format, args...), Remedy: remedy})
+	p := conf.Problem{File: r.file, Line: line, Severity: conf.Error, Key: errlimit.Shorten(key),
+		Msg: fmt.Sprintf(format, args...), Remedy: remedy}
+	if r.limit.Admit(string(p.Severity), &p.Msg, &p.Remedy) {
+		r.problems = append(r.problems, p)
+	}
 }
 
 // key is one that a description may have.

@@ -15,6 +15,7 @@ import (
 	"sync"
 
 	"mainstay/conf"
+	"mainstay/internal/pure/errlimit"
 )
 
 // Secrets has all passwords and keys of a cloud. The nodes must have the same ones, so
@@ -66,8 +67,12 @@ func (c *Cloud) Passwords(text []byte, file string) (map[string]string, []conf.P
 		}
 	}
 	out := map[string]string{}
+	var limit errlimit.Counter
 	for _, p := range root.Keys {
 		bad := func(msg, remedy string) {
+			if !limit.Admit(string(conf.Error), &msg, &remedy) {
+				return
+			}
 			problems = append(problems, conf.Problem{File: file, Line: p.Line, Severity: conf.Error, Key: p.Name, Msg: msg, Remedy: remedy})
 		}
 		switch {

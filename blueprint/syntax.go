@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"mainstay/conf"
+	"mainstay/internal/pure/errlimit"
 )
 
 // outlineReader reads the syntax of a description. Besides "key: value" and "section { … }", it
@@ -21,6 +22,7 @@ type outlineReader struct {
 	open   *conf.Section // nil at the top level
 	closer closer
 	indent int // of the line that opened the section
+	limit  errlimit.Counter
 }
 
 // closer is what ends the open section.
@@ -66,7 +68,11 @@ func stripComment(line string) string {
 }
 
 func (r *outlineReader) fail(key, remedy, format string, args ...any) {
-	r.problems = append(r.problems, conf.Problem{File: r.file, Line: r.line, Severity: conf.Error, Key: key, Msg: fmt.Sprintf(format, args...), Remedy: remedy})
+	p := conf.Problem{File: r.file, Line: r.line, Severity: conf.Error, Key: errlimit.Shorten(key),
+		Msg: fmt.Sprintf(format, args...), Remedy: remedy}
+	if r.limit.Admit(string(p.Severity), &p.Msg, &p.Remedy) {
+		r.problems = append(r.problems, p)
+	}
 }
 
 func (r *outlineReader) readLine(line string, indent int) {

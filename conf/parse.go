@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"mainstay/internal/pure/errlimit"
 )
 
 // Severity tells how bad a problem is.
@@ -70,10 +72,14 @@ type entry struct {
 type reader struct {
 	file     string
 	problems []Problem
+	limit    errlimit.Counter
 }
 
 func (r *reader) say(line int, sev Severity, key, remedy, format string, args ...any) {
-	r.problems = append(r.problems, Problem{r.file, line, sev, key, fmt.Sprintf(format, args...), remedy})
+	p := Problem{r.file, line, sev, errlimit.Shorten(key), fmt.Sprintf(format, args...), remedy}
+	if r.limit.Admit(string(sev), &p.Msg, &p.Remedy) {
+		r.problems = append(r.problems, p)
+	}
 }
 
 // tree reads the syntax: sections in braces, "key: value" lines, comments.

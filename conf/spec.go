@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"mainstay/editdist"
 )
@@ -145,8 +146,26 @@ func parse[T any](b *builder, e entry, path string, k spec[T]) (v value, ok bool
 		if e.value == "" && !k.gone {
 			return bad("specify a value, or remove the key", "the value is missing")
 		}
+		if !k.gone {
+			b.checkLiteral(e, path)
+		}
 	}
 	return v, true
+}
+
+// checkLiteral warns about a comment or quotes in a text value. They remain part of it, as in
+// Corosync: removing them would rename an existing cluster or node. The value may be a secret.
+func (b *builder) checkLiteral(e entry, path string) {
+	key, value := path+"."+e.name, e.value
+	isQuote := func(r rune) bool { return unicode.Is(unicode.Quotation_Mark, r) }
+	switch {
+	case strings.Contains(" "+value, " #") || strings.Contains(value, "\t#"):
+		b.say(e.line, Warning, key, "comments must be on their own line", `the text from "#" on is part of the value`)
+	case strings.IndexFunc(value, isQuote) == 0:
+		b.say(e.line, Warning, key, "write the value without quotes", "the quotes are part of the value")
+	case strings.HasSuffix(value, ";"):
+		b.say(e.line, Warning, key, "end the line without it", "the semicolon is part of the value")
+	}
 }
 
 // switches are other words for on and off.

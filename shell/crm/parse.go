@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/internal/pure/errlimit"
 )
 
 // Statement is one statement of a configuration text.
@@ -43,17 +44,30 @@ var kinds = map[string]string{
 	"commit": "", "exit": "", "quit": "", "end": "", "bye": "", "verify": "", "configure": "",
 }
 
+// maxInvalid is the number of invalid statements after which Parse gives up and returns none.
+const maxInvalid = 1000
+
 // Parse reads a configuration text. It goes on after an error, so that all
 // errors of a text are found at once; the statements returned are those without
 // one. The text must not be used if a problem is an Error.
 func Parse(text string) ([]Statement, []cib.Problem) {
+	if len(text) > MaxText {
+		return nil, []cib.Problem{{Severity: cib.Error, Remedy: "load it in parts, or as XML",
+			Msg: fmt.Sprintf("the input is %d bytes; the limit is %d (%d MiB)", len(text), MaxText, MaxText>>20)}}
+	}
 	lines, problems := lex(text)
 	var out []Statement
+	invalid := 0
 	for _, l := range lines {
+		if invalid > maxInvalid {
+			out = nil
+			break
+		}
 		p := &parser{toks: l.toks, line: l.line, raw: l.raw}
 		st, err := p.statement()
 		if err != nil {
 			problems = append(problems, *err)
+			invalid++
 			continue
 		}
 		problems = append(problems, p.notes...)
@@ -64,7 +78,18 @@ func Parse(text string) ([]Statement, []cib.Problem) {
 		out = append(out, *st)
 	}
 	slices.SortStableFunc(problems, func(a, b cib.Problem) int { return a.Line - b.Line })
-	return out, problems
+	return out, limitProblems(problems)
+}
+
+// limitProblems returns the problems that are worth showing.
+func limitProblems(problems []cib.Problem) (shown []cib.Problem) {
+	var limit errlimit.Counter
+	for _, p := range problems {
+		if limit.Admit(p.Severity.String(), &p.Msg, &p.Remedy) {
+			shown = append(shown, p)
+		}
+	}
+	return shown
 }
 
 // parser reads one statement.
