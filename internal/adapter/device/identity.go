@@ -22,6 +22,7 @@ import (
 
 	"software.sslmate.com/src/go-pkcs12"
 
+	"mainstay/internal/text/bounded"
 	"mainstay/qdevice"
 )
 
@@ -68,7 +69,7 @@ func fromPEM(dir string) (*Identity, error) {
 	if err != nil {
 		return nil, err
 	}
-	ca, err := os.ReadFile(filepath.Join(dir, CAFile))
+	ca, err := bounded.ReadFile(filepath.Join(dir, CAFile))
 	if err != nil {
 		return nil, err
 	}
@@ -82,7 +83,7 @@ func fromPEM(dir string) (*Identity, error) {
 // fromP12 reads what "corosync-qdevice-net-certutil -M" exports: key, certificate
 // and the arbiter's CA, without a password.
 func fromP12(path string) (*Identity, error) {
-	data, err := os.ReadFile(path)
+	data, err := bounded.ReadFile(path)
 	if err != nil {
 		return nil, err
 	}

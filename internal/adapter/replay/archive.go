@@ -12,6 +12,8 @@ import (
 	"os"
 
 	"github.com/ulikunitz/xz"
+
+	"mainstay/internal/text/bounded"
 )
 
 // addArchive adds the files of a report of crm_report, crm report or sos. Nothing is extracted to
@@ -38,7 +40,7 @@ func (s *Source) addArchive(path string) (bool, error) {
 		if h.Typeflag != tar.TypeReg || !wanted(h.Name) {
 			continue
 		}
-		data, err := readBounded(archive)
+		data, err := bounded.ReadAll(archive)
 		if err != nil {
 			return true, fmt.Errorf("%s: read %s: %w", path, h.Name, err)
 		}

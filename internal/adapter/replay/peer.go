@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"mainstay/graph"
+	"mainstay/internal/text/bounded"
 	"mainstay/migration"
 )
 
@@ -85,7 +86,7 @@ func (p *Peer) decide(ctx context.Context, input []byte) (migration.Decision, er
 	if err != nil {
 		return migration.Decision{}, err
 	}
-	text, err := os.ReadFile(out)
+	text, err := bounded.ReadFile(out)
 	if err != nil {
 		return migration.Decision{}, fmt.Errorf("%s wrote no transition graph", p.Program)
 	}

@@ -9,7 +9,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -17,8 +16,8 @@ import (
 	"strings"
 	"time"
 
-	"mainstay/cib"
 	"mainstay/internal/host/hostfs"
+	"mainstay/internal/text/bounded"
 	"mainstay/internal/text/textfile"
 )
 
@@ -28,9 +27,6 @@ const (
 	savedCIB     = "/var/lib/pacemaker/cib/cib.xml"
 	corosyncConf = "/etc/corosync/corosync.conf"
 )
-
-// maxFile bounds a file in memory, before and after decompression.
-const maxFile = 4 * cib.MaxBytes
 
 // File is a file on disk or in an archive.
 type File struct {
@@ -45,13 +41,13 @@ func (f File) Read() ([]byte, error) {
 	data := f.data
 	if data == nil {
 		var err error
-		if data, err = os.ReadFile(f.Name); err != nil {
+		if data, err = bounded.ReadFile(f.Name); err != nil {
 			return nil, err
 		}
 	}
 	if bytes.HasPrefix(data, []byte("BZh")) {
 		var err error
-		if data, err = readBounded(bzip2.NewReader(bytes.NewReader(data))); err != nil {
+		if data, err = bounded.ReadAll(bzip2.NewReader(bytes.NewReader(data))); err != nil {
 			return nil, fmt.Errorf("decompress: %w", err)
 		}
 	}
@@ -59,14 +55,6 @@ func (f File) Read() ([]byte, error) {
 		return text, nil
 	}
 	return data, nil // the parser names the place, and ignores comments
-}
-
-func readBounded(r io.Reader) ([]byte, error) {
-	data, err := io.ReadAll(io.LimitReader(r, maxFile+1))
-	if len(data) > maxFile {
-		return nil, fmt.Errorf("the file is larger than %d MiB", maxFile>>20)
-	}
-	return data, err
 }
 
 // Source is the files of one cluster.

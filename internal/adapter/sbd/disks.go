@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mainstay/internal/adapter/settings"
+	"mainstay/internal/text/bounded"
 	"mainstay/internal/text/textfile"
 	"mainstay/sbd"
 )
@@ -20,7 +21,7 @@ func Files() []string { return settings.SBD().Places() }
 func Load(getenv func(string) string, files []string) (sbd.Settings, error) {
 	var all []map[string]string
 	for _, f := range files {
-		text, err := os.ReadFile(f)
+		text, err := bounded.ReadFile(f)
 		if errors.Is(err, os.ErrNotExist) {
 			continue
 		}

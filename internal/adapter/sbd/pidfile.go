@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"mainstay/internal/text/bounded"
 	"mainstay/sbd"
 )
 
@@ -22,7 +23,7 @@ const ResumeVariable = "MAINSTAY_SBD_RESUME"
 
 // Running is the process that a file names and that watches disks, 0 if there is none.
 func Running(pidFile string) int {
-	text, err := os.ReadFile(pidFile)
+	text, err := bounded.ReadFile(pidFile)
 	if err != nil {
 		return 0
 	}
@@ -30,7 +31,7 @@ func Running(pidFile string) int {
 	if err != nil || pid < 1 || pid == os.Getpid() {
 		return 0
 	}
-	line, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
+	line, err := bounded.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
 	if err != nil || !strings.Contains(string(line), "sbd") {
 		return 0
 	}
@@ -47,7 +48,7 @@ func RemovePIDFile(pidFile string) {
 
 // LostDisks names the disks that a running watcher cannot read. Only our own watcher reports them.
 func LostDisks(pidFile string, pid int) string {
-	text, err := os.ReadFile(pidFile + lostSuffix)
+	text, err := bounded.ReadFile(pidFile + lostSuffix)
 	if lost, current := strings.CutPrefix(string(text), fmt.Sprintln(pid)); err == nil && current {
 		return lost
 	}
@@ -63,10 +64,10 @@ func WriteLostDisks(pidFile string, lost []string) error {
 // may run without disks; it has a child for each, with the slot in its process title.
 func HasDisks(pid int) bool {
 	titled := func(pid any, word string) bool {
-		title, err := os.ReadFile(fmt.Sprintf("/proc/%v/cmdline", pid))
+		title, err := bounded.ReadFile(fmt.Sprintf("/proc/%v/cmdline", pid))
 		return err == nil && bytes.Contains(title, []byte(word))
 	}
-	children, err := os.ReadFile(fmt.Sprintf("/proc/%d/task/%[1]d/children", pid))
+	children, err := bounded.ReadFile(fmt.Sprintf("/proc/%d/task/%[1]d/children", pid))
 	return titled(pid, "--foreground") ||
 		err == nil && slices.ContainsFunc(strings.Fields(string(children)), func(child string) bool { return titled(child, "slot:") })
 }
@@ -74,7 +75,7 @@ func HasDisks(pid int) bool {
 // WatchedDisks lists the disks of a running watcher, which its options or a later edit can make
 // differ from the settings. It returns nil for other programs and older releases.
 func WatchedDisks(pidFile string, pid int) []string {
-	text, err := os.ReadFile(pidFile + watchedSuffix)
+	text, err := bounded.ReadFile(pidFile + watchedSuffix)
 	if list, current := strings.CutPrefix(string(text), fmt.Sprintln(pid)); err == nil && current {
 		return sbd.Devices(list)
 	}

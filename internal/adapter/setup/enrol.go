@@ -23,6 +23,7 @@ import (
 	"mainstay/conf"
 	"mainstay/internal/adapter/settings"
 	"mainstay/internal/api/apiserver"
+	"mainstay/internal/text/bounded"
 	"mainstay/internal/text/words"
 	"mainstay/ops"
 	"mainstay/reach"
@@ -220,7 +221,7 @@ func (e *Enrolment) admit(ctx context.Context, q joinRequest, from string) (*joi
 	if conf.Failed(problems) {
 		return nil, fmt.Errorf("this cluster node's configuration is invalid: %v", problems)
 	}
-	key, err := os.ReadFile(keyFile)
+	key, err := bounded.ReadFile(keyFile)
 	if err != nil && !(errors.Is(err, fs.ErrNotExist) && (c.Totem.KeyOptional || !c.Totem.Encrypted)) {
 		return nil, fmt.Errorf("read the authentication key: %w", err)
 	}

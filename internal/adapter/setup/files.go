@@ -15,6 +15,7 @@ import (
 	"github.com/google/renameio/v2"
 
 	"mainstay/conf"
+	"mainstay/internal/text/bounded"
 	"mainstay/internal/text/textfile"
 	"mainstay/member"
 )
@@ -56,7 +57,7 @@ func NewConfig(cluster, engine string, tolerance time.Duration, n conf.Node) str
 
 // ReadConfig reads a configuration file as people save it.
 func ReadConfig(name string) ([]byte, error) {
-	text, err := os.ReadFile(name)
+	text, err := bounded.ReadFile(name)
 	if err != nil {
 		return nil, err
 	}

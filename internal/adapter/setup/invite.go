@@ -25,6 +25,8 @@ import (
 	"time"
 
 	"github.com/google/renameio/v2"
+
+	"mainstay/internal/text/bounded"
 )
 
 // Desk is where a member keeps its invitations: a directory with its certificate
@@ -91,7 +93,7 @@ func (d *Desk) portFile() string { return filepath.Join(d.Dir, "port") }
 
 // DaemonPort returns the join port of the daemon that started last; 0 if it accepts no requests.
 func (d *Desk) DaemonPort() (port int, known bool) {
-	text, _ := os.ReadFile(d.portFile())
+	text, _ := bounded.ReadFile(d.portFile())
 	port, err := strconv.Atoi(strings.TrimSpace(string(text)))
 	return port, err == nil
 }
@@ -145,7 +147,7 @@ func (d *Desk) file() string { return filepath.Join(d.Dir, "invitations.json") }
 
 // load returns the invitations that have not expired.
 func (d *Desk) load() ([]invitation, error) {
-	text, err := os.ReadFile(d.file())
+	text, err := bounded.ReadFile(d.file())
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -181,7 +183,7 @@ func (d *Desk) certificate() (tls.Certificate, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	name := filepath.Join(d.Dir, "enrol.pem")
-	text, err := os.ReadFile(name)
+	text, err := bounded.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		if text, err = newCertificate(d.Now()); err != nil {
 			return tls.Certificate{}, err

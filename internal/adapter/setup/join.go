@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"mainstay/internal/host/hostnet"
+	"mainstay/internal/text/bounded"
 	"mainstay/ops"
 )
 
@@ -112,7 +113,7 @@ func ask(ctx context.Context, c *http.Client, url string, body []byte) (*Joined,
 		return nil, err
 	}
 	defer resp.Body.Close()
-	text, err := io.ReadAll(io.LimitReader(resp.Body, 8<<20))
+	text, err := bounded.ReadAll(io.LimitReader(resp.Body, 8<<20))
 	if err != nil {
 		return nil, fmt.Errorf("read the response from %s: %w", url, err)
 	}

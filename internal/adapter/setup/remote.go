@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 
 	"mainstay/cib"
 	"mainstay/conf"
 	"mainstay/intent"
+	"mainstay/internal/text/bounded"
 	"mainstay/ops"
 )
 
@@ -42,7 +42,7 @@ func (e *Enrolment) admitRemote(ctx context.Context, q joinRequest, from string)
 	if err != nil {
 		return nil, fmt.Errorf("read this cluster node's configuration: %w", err)
 	}
-	key, err := os.ReadFile(keyFile)
+	key, err := bounded.ReadFile(keyFile)
 	if err != nil {
 		return nil, fmt.Errorf("remote nodes require the cluster's authentication key: %w", err)
 	}

@@ -17,6 +17,7 @@ import (
 	"mainstay/internal/api/failure"
 	"mainstay/internal/host/fips"
 	"mainstay/internal/host/hostcache"
+	"mainstay/internal/text/bounded"
 	"mainstay/internal/text/textfile"
 	"mainstay/ticket"
 )
@@ -51,7 +52,7 @@ func Load(ctx context.Context, path string) (*Conf, error) { return LoadWith(ctx
 
 // LoadWith is Load with a cache for the addresses of the sites.
 func LoadWith(ctx context.Context, path string, hosts *hostcache.Cache) (*Conf, error) {
-	text, err := os.ReadFile(path)
+	text, err := bounded.ReadFile(path)
 	if err != nil {
 		return nil, err
 	}

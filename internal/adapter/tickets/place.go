@@ -17,6 +17,7 @@ import (
 	"mainstay/cib"
 	"mainstay/cib/option"
 	"mainstay/internal/api/client"
+	"mainstay/internal/text/bounded"
 	"mainstay/ops"
 	"mainstay/ticket"
 	"mainstay/ticket/outlook"
@@ -196,7 +197,7 @@ type File struct {
 func (f *File) Load() (memory []ticket.Memory, blank bool, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	text, err := os.ReadFile(f.Path)
+	text, err := bounded.ReadFile(f.Path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, true, os.MkdirAll(filepath.Dir(f.Path), 0o700)
 	}

@@ -156,6 +156,7 @@ func Rules() []Rule {
 		{"imports", checkImports},
 		{"purity", checkPurity},
 		{"workflows", checkWorkflows},
+		{"inputs", checkInputs},
 		{"engine", checkEngineSize},
 		{"versions", checkVersionComparisons},
 		{"options", checkOptionReaders},

@@ -15,6 +15,7 @@ import (
 	"mainstay/internal/face"
 	"mainstay/internal/host/hostnet"
 	"mainstay/internal/node"
+	"mainstay/internal/text/bounded"
 	"mainstay/ops"
 	"mainstay/qdevice"
 )
@@ -140,7 +141,7 @@ func (a *app) witnessSign(o *witnessOptions) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			request, err := os.ReadFile(args[1])
+			request, err := bounded.ReadFile(args[1])
 			if err != nil {
 				return &face.Failure{Code: face.NoInput, Err: err}
 			}

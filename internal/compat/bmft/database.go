@@ -12,6 +12,7 @@ import (
 
 	"mainstay/heartbeat"
 	"mainstay/internal/face"
+	"mainstay/internal/text/bounded"
 )
 
 // The database's files: its settings, those of a client of the other machine, and what its
@@ -55,7 +56,7 @@ func (p *pairing) replicate(ctx context.Context, o *Options, other heartbeat.Mac
 	}
 	follow := fmt.Sprintf("STOP SLAVE; CHANGE MASTER TO MASTER_HOST='%s', MASTER_USER='%s', MASTER_PASSWORD='%s', MASTER_CONNECT_RETRY=1, MASTER_USE_GTID=slave_pos; START SLAVE;\n", other.Address, o.User, o.Password)
 	if slave {
-		data, err := os.ReadFile(o.Snapshot)
+		data, err := bounded.ReadFile(o.Snapshot)
 		if err != nil {
 			return face.Failf(face.NoInput, "%v", err)
 		}

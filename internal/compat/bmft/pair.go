@@ -10,7 +10,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -23,6 +22,7 @@ import (
 	"mainstay/internal/host/fips"
 	"mainstay/internal/host/hostfs"
 	"mainstay/internal/node"
+	"mainstay/internal/text/bounded"
 	"mainstay/internal/workflow/provision"
 )
 
@@ -161,8 +161,8 @@ func SetUp(ctx context.Context, run *session.Session, s *heartbeat.Setup, o *Opt
 
 // writePair writes the node's files, unless an earlier run wrote the same.
 func (p *pairing) writePair(files *provision.Options, config string, key []byte) error {
-	oldConfig, err := os.ReadFile(files.ConfigFile())
-	oldKey, keyErr := os.ReadFile(files.KeyFile())
+	oldConfig, err := bounded.ReadFile(files.ConfigFile())
+	oldKey, keyErr := bounded.ReadFile(files.KeyFile())
 	if err == nil && keyErr == nil && string(oldConfig) == config && bytes.Equal(oldKey, key) {
 		files.Kept = true
 		return nil

@@ -2,8 +2,9 @@ package bmft
 
 import (
 	"context"
-	"os"
 	"strings"
+
+	"mainstay/internal/text/bounded"
 )
 
 // adoptService leaves the start of the service to the cluster. Both nodes ran it on their own
@@ -32,7 +33,7 @@ func (p *pairing) adoptService(ctx context.Context, o *Options, installed string
 // setsNovaHost reports whether one of the files sets host in [DEFAULT].
 func setsNovaHost(files ...string) bool {
 	for _, file := range files {
-		text, _ := os.ReadFile(file) // a missing file sets nothing
+		text, _ := bounded.ReadFile(file) // a missing file sets nothing
 		section := ""
 		for line := range strings.Lines(string(text)) {
 			line = strings.TrimSpace(line)

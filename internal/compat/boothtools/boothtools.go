@@ -18,6 +18,7 @@ import (
 
 	"mainstay/internal/adapter/tickets"
 	"mainstay/internal/face"
+	"mainstay/internal/text/bounded"
 	"mainstay/ticket"
 )
 
@@ -254,7 +255,7 @@ func (c *call) status(ctx context.Context) face.Code {
 	if file == "" {
 		file = tickets.PidFile(c.conf.Name)
 	}
-	text, err := os.ReadFile(file)
+	text, err := bounded.ReadFile(file)
 	local, _ := tickets.LocalAddrs() // none: nothing is here
 	m, missing := c.conf.Here(local)
 	if err != nil || missing != nil {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -219,8 +220,12 @@ func (s *Shell) showLog(_ context.Context, f confFile, _ crm.Arguments) error {
 	if logging.Get("logfile") == "" {
 		return face.Failf(face.NoSuch, "%s does not set logging.logfile\n  remedy: read the log with \"journalctl -u mainstay\"", f.path)
 	}
-	text, err := os.ReadFile(logging.Get("logfile"))
-	s.Printf("%s", text)
+	log, err := os.Open(logging.Get("logfile"))
+	if err != nil {
+		return err
+	}
+	defer log.Close()
+	_, err = io.Copy(s.Stdout, log)
 	return err
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io"
 	"net/http"
 	"os/exec"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"mainstay/cib"
 	"mainstay/internal/face"
 	"mainstay/internal/host/hostfs"
+	"mainstay/internal/text/bounded"
 	"mainstay/shell/crm"
 )
 
@@ -29,9 +29,6 @@ func (s *Shell) pipeThrough(ctx context.Context, text string, argv ...string) (s
 	}
 	return string(output), nil
 }
-
-// maxDownload is the size of the largest change that the cluster accepts.
-const maxDownload = 64 << 20
 
 // readSource returns the content of a file or of an HTTP URL.
 func (s *Shell) readSource(ctx context.Context, source string) ([]byte, error) {
@@ -53,7 +50,7 @@ func (s *Shell) readSource(ctx context.Context, source string) ([]byte, error) {
 	if response.StatusCode != http.StatusOK {
 		return nil, face.Failf(face.NoInput, "%s: %s", request.URL.Redacted(), response.Status)
 	}
-	return io.ReadAll(http.MaxBytesReader(nil, response.Body, maxDownload))
+	return bounded.ReadAll(response.Body)
 }
 
 // saveFile writes a file that the user named; "-" is standard output.

@@ -11,6 +11,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/face"
+	"mainstay/internal/text/bounded"
 	"mainstay/shell/crm"
 )
 
@@ -130,7 +131,7 @@ func (s *Shell) printTransitionGraph(ctx context.Context, root *cib.Elem) error 
 	if err := s.simulate(ctx, root, io.Discard, "--run", "--save-dotfile="+file); err != nil {
 		return err
 	}
-	text, err := os.ReadFile(file)
+	text, err := bounded.ReadFile(file)
 	s.Printf("%s", text)
 	return err
 }

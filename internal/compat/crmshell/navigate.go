@@ -9,6 +9,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/face"
+	"mainstay/internal/pure/errlimit"
 	"mainstay/shell/crm"
 )
 
@@ -86,7 +87,8 @@ func unknownCommand(path, word string) error {
 	if near := cib.Nearest(word, append(namesAt(path), sublevels("")...)); near != "" && near != word {
 		return face.Failf(face.Usage, "unknown command %q at this level; did you mean %q?", word, near)
 	}
-	return face.Failf(face.Usage, "unknown command %q at this level\n  remedy: list the commands with \"help\"", word)
+	return face.Failf(face.Usage, "unknown command %q at this level\n  remedy: list the commands with \"help\"",
+		errlimit.Shorten(word))
 }
 
 // do carries out a command, given as words and as it was written. Levels without a command

@@ -16,6 +16,7 @@ import (
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
 	"mainstay/internal/host/hostfs"
+	"mainstay/internal/text/bounded"
 	"mainstay/shell/crm"
 )
 
@@ -96,7 +97,7 @@ func (s *Shell) readPreferences(file string) map[string]string {
 	if s.Sealed {
 		return values
 	}
-	text, err := os.ReadFile(file)
+	text, err := bounded.ReadFile(file)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrPermission) {
 		s.warnf("%v", err)
 	}

@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -44,7 +45,8 @@ type nodeResult struct {
 
 // callNodes runs a command on nodes in parallel. No nodes means those of the configuration
 // file, including this one only if withSelf is set.
-func (s *Shell) callNodes(ctx context.Context, nodes []string, withSelf bool, stdin []byte, argv ...string) ([]nodeResult, error) {
+func (s *Shell) callNodes(ctx context.Context, nodes []string, withSelf bool,
+	stdin *io.SectionReader, argv ...string) ([]nodeResult, error) {
 	client, err := s.sshClient(ctx)
 	if err != nil {
 		return nil, err
@@ -66,7 +68,11 @@ func (s *Shell) callNodes(ctx context.Context, nodes []string, withSelf bool, st
 	var group sync.WaitGroup
 	for i, node := range nodes {
 		group.Go(func() {
-			output, err := client.Run(ctx, node, bytes.NewReader(stdin), argv...)
+			input := io.Reader(strings.NewReader(""))
+			if stdin != nil {
+				input = io.NewSectionReader(stdin, 0, stdin.Size())
+			}
+			output, err := client.Run(ctx, node, input, argv...)
 			results[i] = nodeResult{node, output, err}
 		})
 	}
@@ -107,11 +113,17 @@ func (s *Shell) copyToNodes(ctx context.Context, name string, nodes []string) er
 	if info.IsDir() {
 		return s.copyDirectory(ctx, path, nodes)
 	}
-	data, err := os.ReadFile(path)
+	if !info.Mode().IsRegular() {
+		return face.Failf(face.NoInput, "cannot copy %s: it is not a regular file", path)
+	}
+	file, err := os.Open(path)
 	if err != nil {
 		return err
 	}
-	results, err := s.callNodes(ctx, nodes, false, data, "sh", "-c", receiveFile, "sh", path, fmt.Sprintf("%o", info.Mode().Perm()), strconv.Itoa(len(data)))
+	defer file.Close()
+	data := io.NewSectionReader(file, 0, info.Size())
+	results, err := s.callNodes(ctx, nodes, false, data, "sh", "-c", receiveFile, "sh", path,
+		fmt.Sprintf("%o", info.Mode().Perm()), strconv.FormatInt(info.Size(), 10))
 	for _, r := range results {
 		if err = errors.Join(err, r.err); r.err == nil {
 			s.infof("copied %s to %s", path, r.node)

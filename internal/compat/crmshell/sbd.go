@@ -5,12 +5,12 @@ import (
 	"errors"
 	"io/fs"
 	"maps"
-	"os"
 	"slices"
 
 	"mainstay/cib"
 	"mainstay/cib/option"
 	disks "mainstay/internal/adapter/sbd"
+	"mainstay/internal/text/bounded"
 	"mainstay/sbd"
 	"mainstay/shell/crm"
 )
@@ -32,7 +32,7 @@ func (s *Shell) readSBDFile() (map[string]string, error) {
 		return nil, err
 	}
 	for _, name := range disks.Files() {
-		text, err := os.ReadFile(name)
+		text, err := bounded.ReadFile(name)
 		if err == nil {
 			return sbd.ParseEnvironment(string(text))
 		}

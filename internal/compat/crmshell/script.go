@@ -6,9 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"mainstay/internal/face"
+	"mainstay/internal/pure/errlimit"
+	"mainstay/internal/text/bounded"
 	"mainstay/internal/text/textfile"
 	"mainstay/shell/crm"
 )
@@ -17,18 +20,21 @@ import (
 // A backslash at its end continues a line; where one is missing in a statement, its next
 // line tells. Changes that are not committed at the end are committed then.
 func (s *Shell) script(ctx context.Context, from io.Reader) error {
-	from, err := decoded(from)
+	from, err := decoded(bounded.NewReader(from))
 	if err != nil {
 		return err
 	}
 	in := bufio.NewScanner(from)
 	in.Buffer(nil, 1<<24)
 	var sts statements
+	invalid := 0 // lines that are not commands
 	whole, more := "", in.Scan()
 	for n, begun := 1, 1; more; n++ {
 		line := in.Text()
 		whole += line
-		more = in.Scan()
+		if more = in.Scan(); in.Err() != nil { // the line may be incomplete
+			return &face.Failure{Code: face.NoInput, Err: in.Err()}
+		}
 		lost := more && s.level == "configure" && crm.Continues(in.Text()) && strings.TrimSpace(whole) != ""
 		if more && (crm.Unfinished(line) || lost) {
 			whole += "\n"
@@ -36,10 +42,18 @@ func (s *Shell) script(ctx context.Context, from io.Reader) error {
 		}
 		if s.level != "configure" || !sts.add(spellOut(whole), begun) {
 			s.define(ctx, &sts)
-			if err := s.line(ctx, whole); errors.Is(err, errLeave) {
+			err := s.line(ctx, whole)
+			if errors.Is(err, errLeave) {
 				break
 			} else if err != nil {
 				s.reportError(err)
+			}
+			if err != nil && !s.startsWithCommand(whole) {
+				invalid++
+			}
+			if invalid > errlimit.Max {
+				return face.Failf(face.Error, "stopped at line %d after %d unknown commands\n"+
+					"  remedy: check that this is the intended file", n, invalid)
 			}
 		}
 		whole, begun = "", n+1
@@ -49,6 +63,12 @@ func (s *Shell) script(ctx context.Context, from io.Reader) error {
 		return &face.Failure{Code: face.NoInput, Err: err}
 	}
 	return s.finish(ctx, nil)
+}
+
+// startsWithCommand reports whether the first word of a line exists at the current level.
+func (s *Shell) startsWithCommand(line string) bool {
+	word, _ := crm.CutWord(line)
+	return slices.Contains(namesAt(s.level), expandName(s.level, word))
 }
 
 // decoded reads lines in UTF-8. Only what is in UTF-16 has to be there as a whole first.
@@ -61,7 +81,7 @@ func decoded(from io.Reader) (io.Reader, error) {
 		}
 		return in, nil
 	}
-	text, err := io.ReadAll(in)
+	text, err := bounded.ReadAll(in)
 	if err == nil {
 		text, err = textfile.Decode(text)
 	}

@@ -1,13 +1,13 @@
 package crmsimulate
 
 import (
-	"os"
 	"path/filepath"
 	"slices"
 	"time"
 
 	"mainstay/cib"
 	"mainstay/internal/face"
+	"mainstay/internal/text/bounded"
 	"mainstay/sched"
 )
 
@@ -20,7 +20,7 @@ func profile(env *face.Env, o *options) error {
 	slices.Sort(files)
 	env.Printf("Timings:\n")
 	for _, name := range files {
-		text, err := os.ReadFile(name)
+		text, err := bounded.ReadFile(name)
 		if err != nil {
 			return face.Failf(face.NoInput, "--profile: %w", err)
 		}

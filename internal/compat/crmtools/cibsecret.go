@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"io"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"mainstay/intent"
 	"mainstay/internal/adapter/secret"
 	"mainstay/internal/face"
+	"mainstay/internal/text/bounded"
 	"mainstay/ops"
 )
 
@@ -110,7 +110,7 @@ func (c *secretCommand) readValue(given []string) error {
 	if len(given) > 0 {
 		c.value = given[0]
 	} else {
-		text, err := io.ReadAll(c.env.Stdin)
+		text, err := bounded.ReadAll(c.env.Stdin)
 		if err != nil {
 			return err
 		}

@@ -20,6 +20,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/face"
+	"mainstay/internal/text/bounded"
 	"mainstay/internal/text/redact"
 )
 
@@ -191,7 +192,7 @@ func (o *reportOptions) gather(ctx context.Context, env *face.Env, host string) 
 		parts[host+"/"+c.file] = text
 	}
 	for _, file := range reportFiles {
-		if text, err := os.ReadFile(file[0]); err == nil {
+		if text, err := bounded.ReadFile(file[0]); err == nil {
 			put(file[1], text)
 		}
 	}

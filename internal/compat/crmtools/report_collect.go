@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"os/exec"
 	"path"
 	"path/filepath"
@@ -19,6 +18,7 @@ import (
 
 	"mainstay/internal/adapter/ssh"
 	"mainstay/internal/face"
+	"mainstay/internal/text/bounded"
 )
 
 // Bounds of what is waited for.
@@ -56,7 +56,7 @@ func (o *reportOptions) logTexts(ctx context.Context, host string) map[string][]
 		// An error means a malformed pattern, and these are not.
 		list, _ := filepath.Glob("/var/log/mainstay/*")
 		for _, file := range list {
-			text, err := os.ReadFile(file)
+			text, err := bounded.ReadTail(file, maxSearchedLog)
 			if err != nil {
 				text = []byte(err.Error() + "\n")
 			}
@@ -67,7 +67,7 @@ func (o *reportOptions) logTexts(ctx context.Context, host string) map[string][]
 		}
 	}
 	for _, file := range o.logs {
-		text, err := os.ReadFile(file)
+		text, err := bounded.ReadTail(file, maxReportFile)
 		if err != nil {
 			text = []byte(err.Error() + "\n")
 		}
@@ -75,6 +75,10 @@ func (o *reportOptions) logTexts(ctx context.Context, host string) map[string][]
 	}
 	return logs
 }
+
+// maxSearchedLog is how much of a log is searched for the period of a report. It exceeds the size at
+// which the log is rotated.
+const maxSearchedLog = 256 << 20
 
 // tail bounds a text to its end.
 func tail(text []byte) []byte { return text[max(0, len(text)-maxReportFile):] }
@@ -176,7 +180,7 @@ func readTar(from io.Reader) (map[string][]byte, error) {
 		if !filepath.IsLocal(h.Name) || !strings.Contains(h.Name, "/") {
 			return nil, fmt.Errorf("the node sent an invalid report: unexpected file %q", h.Name)
 		}
-		if parts[h.Name], err = io.ReadAll(io.LimitReader(r, 2*maxReportFile)); err != nil {
+		if parts[h.Name], err = bounded.ReadAll(io.LimitReader(r, 2*maxReportFile)); err != nil {
 			return nil, fmt.Errorf("cannot read the node's report: %w", err)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"mainstay/intent"
 	"mainstay/internal/face"
 	"mainstay/internal/host/hostfs"
+	"mainstay/internal/text/bounded"
 	"mainstay/sched"
 	"mainstay/status"
 )
@@ -82,6 +83,9 @@ func (v verification) read(name, what string) (*cib.Elem, error) {
 		what += ": " + name
 	}
 	text, err := v.env.Input(name)
+	if size := (*bounded.SizeError)(nil); errors.As(err, &size) {
+		v.warnf("%v\n", err)
+	}
 	if err != nil {
 		return nil, refuse(face.Error, "Couldn't parse input %s", what)
 	}

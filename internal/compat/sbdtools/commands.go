@@ -11,6 +11,7 @@ import (
 
 	disks "mainstay/internal/adapter/sbd"
 	"mainstay/internal/face"
+	"mainstay/internal/text/bounded"
 	"mainstay/sbd"
 )
 
@@ -204,7 +205,7 @@ func (c *call) query(context.Context) error { return c.listDogs(watchdogs, "/dev
 
 func (c *call) listDogs(class, dev string) error {
 	about := func(path string) string {
-		text, err := os.ReadFile(path)
+		text, err := bounded.ReadFile(path)
 		if err != nil {
 			return "unknown"
 		}

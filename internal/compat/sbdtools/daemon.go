@@ -19,6 +19,7 @@ import (
 	"mainstay/internal/api/client"
 	"mainstay/internal/host/linux"
 	"mainstay/internal/host/logging"
+	"mainstay/internal/text/bounded"
 )
 
 // ButtonVariable names a file that gets the letter for the kernel in place of the
@@ -170,7 +171,7 @@ func (c *call) background() error {
 	}
 	// It ended without a word, and has said why.
 	_ = cmd.Wait()
-	text, err := os.ReadFile(said.Name())
+	text, err := bounded.ReadFile(said.Name())
 	if err != nil {
 		return err
 	}

@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"time"
 
 	"mainstay/internal/api/client"
+	"mainstay/internal/text/bounded"
 	"mainstay/ops"
 	"mainstay/status"
 )
@@ -65,7 +65,7 @@ func (r *Room) Bring(ctx context.Context) error {
 	}
 	what, text := r.opts.Config, r.opts.Text
 	if what != "" {
-		if text, err = os.ReadFile(what); err != nil {
+		if text, err = bounded.ReadFile(what); err != nil {
 			return fmt.Errorf("configuration: %w", err)
 		}
 	} else if text == nil {
@@ -117,7 +117,7 @@ func (r *Room) lastWords() error {
 	var errs []error
 	for _, m := range r.machines {
 		upper, _ := layerDirs(m.plan.Dir, "/")
-		if text, _ := os.ReadFile(upper + consoleLog); len(text) > 0 {
+		if text, _ := bounded.ReadFile(upper + consoleLog); len(text) > 0 {
 			errs = append(errs, fmt.Errorf("console log of %s:\n%s", m.name, lastLines(text)))
 		}
 	}

@@ -13,6 +13,7 @@ import (
 
 	"mainstay/conf"
 	"mainstay/internal/host/hostfs"
+	"mainstay/internal/text/bounded"
 )
 
 // minKey is the least length of a cluster key, in bytes.
@@ -50,7 +51,7 @@ func readKeys(cfg Config, c *conf.Config) ([][]byte, error) {
 		key, err := checkKey("totem.key", []byte(c.Totem.Key))
 		return [][]byte{key}, err
 	}
-	key, err := os.ReadFile(path)
+	key, err := bounded.ReadFile(path)
 	if err != nil && cfg.hasState() {
 		return nil, fmt.Errorf("cannot read the authentication key: %w; copy it from another node, or restore it from a backup", err)
 	}
@@ -61,7 +62,7 @@ func readKeys(cfg Config, c *conf.Config) ([][]byte, error) {
 		return nil, err
 	}
 	keys := [][]byte{key}
-	old, err := os.ReadFile(path + oldSuffix)
+	old, err := bounded.ReadFile(path + oldSuffix)
 	if errors.Is(err, fs.ErrNotExist) {
 		return keys, nil
 	}

@@ -3,7 +3,6 @@ package openstack
 import (
 	"errors"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"mainstay/conf"
 	"mainstay/internal/api/failure"
 	"mainstay/internal/node"
+	"mainstay/internal/text/bounded"
 	"mainstay/internal/workflow"
 )
 
@@ -67,7 +67,7 @@ func (dep *Deployer) ReadSources(root string, names []string) ([]blueprint.Sourc
 		}
 		found, _ := filepath.Glob(filepath.Join(root, pattern)) // the patterns are sound
 		for _, name := range found {
-			text, err := os.ReadFile(name)
+			text, err := bounded.ReadFile(name)
 			if errors.Is(err, fs.ErrNotExist) {
 				continue // a link to nowhere
 			}
@@ -87,7 +87,7 @@ func (dep *Deployer) ReadSources(root string, names []string) ([]blueprint.Sourc
 // listUnusedServices names the directories of /etc that belong to services which the node's
 // generated cloud does not have. Their packages may be installed, with their default settings.
 func (dep *Deployer) listUnusedServices(root string) []string {
-	text, err := os.ReadFile(filepath.Join(root+"/", dep.statePath(node.CloudFile)))
+	text, err := bounded.ReadFile(filepath.Join(root+"/", dep.statePath(node.CloudFile)))
 	cloud, problems := blueprint.Parse(text, node.CloudFile)
 	if err != nil || conf.Failed(problems) { // not a generated cloud, so everything is checked
 		return nil

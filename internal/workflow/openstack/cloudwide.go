@@ -10,6 +10,7 @@ import (
 	"mainstay/blueprint"
 	"mainstay/intent"
 	"mainstay/internal/api/failure"
+	"mainstay/internal/text/bounded"
 )
 
 // switchesQueues reports whether the description changes the type of a running cloud's reply and
@@ -71,7 +72,7 @@ func (s *site) checkImage(o Options) error {
 
 // rejectComputeImage keeps a controller's keys out of the image of a compute node.
 func (s *site) rejectComputeImage() error {
-	text, _ := os.ReadFile(s.path("/etc/nova/nova.conf")) // an image without it is no compute node
+	text, _ := bounded.ReadFile(s.path("/etc/nova/nova.conf")) // an image without it is no compute node
 	address, _ := blueprint.ReadOption(string(text), "DEFAULT", "my_ip")
 	for _, n := range s.cloud.Computes {
 		if n.Address.String() == address {

@@ -19,6 +19,7 @@ import (
 	"mainstay/internal/adapter/cloudkeys"
 	"mainstay/internal/api/failure"
 	"mainstay/internal/host/hostfs"
+	"mainstay/internal/text/bounded"
 	"mainstay/internal/workflow"
 )
 
@@ -49,7 +50,7 @@ func (s *site) compare(files []blueprint.File) error {
 		if f.Once && hasOtherKeys(filepath.Dir(path)) {
 			continue
 		}
-		text, err := os.ReadFile(path)
+		text, err := bounded.ReadFile(path)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return failure.Wrap(failure.NoInput, err)
 		}

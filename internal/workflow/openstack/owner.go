@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+
+	"mainstay/internal/text/bounded"
 )
 
 // owner returns the IDs of "user:group" on this host.
@@ -44,7 +46,7 @@ func findOwner(root, names string) (uid, gid int, err error) {
 }
 
 func findID(file, name string) (int, error) {
-	text, err := os.ReadFile(file)
+	text, err := bounded.ReadFile(file)
 	if err != nil {
 		return 0, err
 	}

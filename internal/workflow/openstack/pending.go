@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"mainstay/internal/host/hostfs"
+	"mainstay/internal/text/bounded"
 )
 
 // pendingList is a file that names unfinished work, one item per line, so that a command that is
@@ -37,7 +38,7 @@ func (l pendingList) add(items []string) ([]string, error) {
 	if l == "" {
 		return items, nil
 	}
-	text, err := os.ReadFile(string(l))
+	text, err := bounded.ReadFile(string(l))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("read the unfinished work: %w", err)
 	}

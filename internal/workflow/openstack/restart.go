@@ -16,6 +16,7 @@ import (
 	"mainstay/cib"
 	"mainstay/internal/host/hostfs"
 	"mainstay/internal/node"
+	"mainstay/internal/text/bounded"
 )
 
 // restartFile records when each resource's files last changed, in Unix seconds. With it, an apply
@@ -65,7 +66,7 @@ func (dep *Deployer) findStale(s *site) (map[string]int64, error) {
 	if s.root == nil {
 		return stale, nil
 	}
-	text, err := os.ReadFile(dep.statePath(restartFile))
+	text, err := bounded.ReadFile(dep.statePath(restartFile))
 	if err == nil {
 		err = json.Unmarshal(text, &stale)
 	}

@@ -22,6 +22,7 @@ import (
 	"mainstay/internal/adapter/cloudkeys"
 	"mainstay/internal/adapter/ssh"
 	"mainstay/internal/api/failure"
+	"mainstay/internal/text/bounded"
 	"mainstay/internal/text/words"
 )
 
@@ -127,7 +128,7 @@ func countRows(ctx context.Context, q blueprint.Inventory) (int, error) {
 // would give each instance a new disk at its next hard reboot.
 func (s *site) checkInstanceDisks() error {
 	current := func(path string) string {
-		text, _ := os.ReadFile(s.path(path)) // a missing file has no settings
+		text, _ := bounded.ReadFile(s.path(path)) // a missing file has no settings
 		return string(text)
 	}
 	before, after := blueprint.LocateDisks(current), blueprint.LocateDisks(func(path string) string {
@@ -203,7 +204,7 @@ func (dep *Deployer) warnOfMissingBackend(s *site) {
 	config := ""                                            // oslo.config reads the directory first
 	more, _ := filepath.Glob(s.files[i].path + ".d/*.conf") // a malformed pattern matches nothing
 	for _, path := range more {
-		text, err := os.ReadFile(path)
+		text, err := bounded.ReadFile(path)
 		if err != nil {
 			return // it may define a backend
 		}

@@ -10,6 +10,7 @@ import (
 
 	"mainstay/blueprint"
 	"mainstay/internal/api/failure"
+	"mainstay/internal/text/bounded"
 )
 
 // queryUnits asks systemd which of the units it starts at boot, and which it does not have.
@@ -79,7 +80,7 @@ func (s *site) detachUnits(units []string) error {
 			continue
 		}
 		for i, path := range []string{s.path("/lib/systemd/system/" + unit + ".service"), replacement} {
-			text, err := os.ReadFile(path)
+			text, err := bounded.ReadFile(path)
 			if err != nil && !errors.Is(err, fs.ErrNotExist) {
 				return failure.Wrap(failure.NoInput, err)
 			}

@@ -22,6 +22,7 @@ import (
 	"mainstay/internal/host/hostfs"
 	"mainstay/internal/host/systemd"
 	"mainstay/internal/node"
+	"mainstay/internal/text/bounded"
 	"mainstay/reach"
 	"mainstay/sbd"
 )
@@ -31,7 +32,7 @@ import (
 func PacemakerSetting(getenv func(string) string, name string) string {
 	v := getenv(name)
 	for _, file := range settings.Environment().Places() {
-		if text, err := os.ReadFile(file); v == "" && err == nil {
+		if text, err := bounded.ReadFile(file); v == "" && err == nil {
 			v = sbd.ParseFile(string(text))[name]
 		}
 	}
