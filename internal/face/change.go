@@ -15,6 +15,7 @@ import (
 	"mainstay/cib"
 	"mainstay/internal/api/apiserver"
 	"mainstay/internal/pure/ownership"
+	"mainstay/internal/text/bounded"
 	"mainstay/internal/text/bzip"
 	"mainstay/ops"
 )
@@ -164,7 +165,7 @@ func editFile(name string, base *cib.Version, edits []cib.Edit, stamp cib.Stamp)
 		return none, err
 	}
 	text := root.AppendXML(nil, true)
-	if compressedName(name) {
+	if bounded.IsCompressed(name) {
 		if text, err = bzip.Compress(text); err != nil {
 			return none, &Failure{CantCreate, err}
 		}
@@ -209,7 +210,7 @@ func (e *Env) editInput(edits []cib.Edit, stamp cib.Stamp) error {
 // overwrite exchanges the content of a file, or leaves it as it was: a disk that is full
 // must not cost the old content.
 func overwrite(file *os.File, text []byte) error {
-	old, err := io.ReadAll(file)
+	old, err := bounded.ReadAll(file)
 	if err != nil {
 		return err
 	}

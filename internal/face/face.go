@@ -24,7 +24,7 @@ import (
 	"mainstay/internal/api/apiserver"
 	"mainstay/internal/api/client"
 	"mainstay/internal/pure/ownership"
-	"mainstay/internal/text/bzip"
+	"mainstay/internal/text/bounded"
 	"mainstay/internal/text/textfile"
 	"mainstay/ops"
 )
@@ -256,7 +256,7 @@ func share(name string) (release func()) {
 }
 
 func readCIB(name string, parse func(string) (*cib.Elem, error)) (*cib.Elem, error) {
-	text, err := readText(name)
+	text, err := bounded.ReadDocument(name)
 	if err != nil {
 		return nil, &Failure{NoInput, err}
 	}
@@ -290,38 +290,16 @@ func completeCIB(name string, root *cib.Elem) (*cib.Elem, error) {
 	return nil, fmt.Errorf("%s is not a complete CIB: %s\n  remedy: save it without a scope, with \"cibadmin --query\" or \"pcs cluster cib\"", name, why)
 }
 
-// readText reads a file into a string at once: a CIB may have a hundred
-// megabytes, and is not to be in memory twice.
-func readText(name string) (string, error) {
-	file, err := os.Open(name)
-	if err != nil {
-		return "", err
-	}
-	defer file.Close()
-	var b strings.Builder
-	if info, err := file.Stat(); err == nil && info.Mode().IsRegular() {
-		b.Grow(int(info.Size()))
-	}
-	from := io.Reader(file)
-	if compressedName(name) {
-		if from, err = bzip.NewReader(file); err != nil {
-			return "", err
-		}
-	}
-	if _, err = io.Copy(&b, from); err != nil {
-		return "", fmt.Errorf("read %s: %w", name, err)
-	}
-	return b.String(), nil
-}
-
 // Input returns the text of a file, or of standard input if the name is "-", in UTF-8.
 func (e *Env) Input(name string) ([]byte, error) {
 	var text []byte
 	var err error
 	if name == "-" {
-		text, err = io.ReadAll(e.Stdin)
+		text, err = bounded.ReadAll(e.Stdin)
 	} else if err = e.Outside("file " + name); err == nil {
-		text, err = readFile(name)
+		var document string
+		document, err = bounded.ReadDocument(name)
+		text = []byte(document)
 	}
 	if err != nil {
 		return nil, &Failure{NoInput, err}
@@ -344,7 +322,7 @@ func (e *Env) Outside(what string) error {
 // nobody to ask.
 func (e *Env) Confirm(question string) error {
 	e.Errorf("%s [yes/no] ", question)
-	line, err := bufio.NewReader(e.Stdin).ReadString('\n')
+	line, err := bufio.NewReader(bounded.NewReader(e.Stdin)).ReadString('\n')
 	if err != nil && line == "" {
 		return Failf(Unsafe, "confirmation required; use --yes to proceed without a prompt")
 	}

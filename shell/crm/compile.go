@@ -26,9 +26,6 @@ const MaxText = 16 << 20
 // makes of the CIB, by line. The root and edits are nil if a problem is an
 // Error. Faults that the CIB had before are not reported.
 func Load(text string, cur *cib.Elem, mode Mode) (*cib.Elem, []cib.Edit, []cib.Problem) {
-	if len(text) > MaxText {
-		return nil, nil, []cib.Problem{{Severity: cib.Error, Msg: fmt.Sprintf("the input is %d bytes; the limit is %d", len(text), MaxText), Remedy: "load it in parts, or as XML"}}
-	}
 	sts, problems := Parse(text)
 	if cib.HasErrors(problems) {
 		// Later errors would often follow from these.

@@ -155,11 +155,27 @@ func (s *Session) set(args []string) Reply {
 		return Reply{Problems: []cib.Problem{s.noObject(parts[0])}}
 	}
 	rest := parts[n+1:]
+	if count := countPairs(at.Elem, rest[0]); len(rest) == 1 && count > 1 {
+		return failed(fmt.Sprintf("set: %s has %d attributes named %s", nameOf(at.Elem), count, rest[0]),
+			`use "edit" to change one of them`)
+	}
 	next := setIn(at.Elem, rest, args[1])
 	if next == nil {
 		return failed(fmt.Sprintf("set: %s has no %s", at.Elem.ID(), strings.Join(rest, ".")), "set changes only existing attributes; use \"edit\" to add one")
 	}
 	return s.take(at.Set(next))
+}
+
+// countPairs returns how often a name occurs in an object's own sets.
+func countPairs(e *cib.Elem, name string) (count int) {
+	for _, set := range e.Kids() {
+		for pair := range set.Named("nvpair") {
+			if pair.Get("name") == name {
+				count++
+			}
+		}
+	}
+	return count
 }
 
 // find finds an object by name.

@@ -22,7 +22,7 @@ func groups() order {
 // of pureGroup has its own entry.
 func pureLayers() order {
 	return order{
-		{"member", "heap", "editdist", "jsonread", "promtext", "packaging", "protocol"},
+		{"member", "heap", "editdist", "jsonread", "promtext", "packaging", "protocol", "internal/pure/errlimit"},
 		{"cib"},
 		{"agent", "conf", "internal/pure/ownership"},
 		{"graph", "status", "internal/pure/fenceloop"},

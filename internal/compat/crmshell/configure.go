@@ -76,6 +76,11 @@ func (s *Shell) configure(ctx context.Context, line string) error {
 			return err
 		}
 	}
+	if slices.Equal(crm.Words(line), []string{"erase"}) {
+		if err := s.checkErase(ctx); err != nil {
+			return err
+		}
+	}
 	return s.handleReply(ctx, s.pending.Run(line))
 }
 
@@ -198,6 +203,9 @@ func (s *Shell) commit(ctx context.Context) error {
 		return err
 	}
 	s.warnOfMissingAgents()
+	for _, p := range s.Catalog().FindMistakes(s.pending.Base(), s.pending.Root()) {
+		s.Errorf("WARNING: %s\n    remedy: %s\n", p.Msg, p.Remedy)
+	}
 	root, err := s.CIB(ctx)
 	if err != nil {
 		return err

@@ -22,6 +22,7 @@ import (
 	"mainstay/internal/face/session"
 	"mainstay/internal/host/hostfs"
 	"mainstay/internal/pure/ownership"
+	"mainstay/internal/text/bounded"
 	"mainstay/shell/pcs"
 )
 
@@ -190,7 +191,7 @@ func (s *shell) File(name string) ([]byte, error) {
 	if err := s.Outside("file " + name); err != nil {
 		return nil, err
 	}
-	return os.ReadFile(name)
+	return bounded.ReadFile(name)
 }
 
 // Local implements pcs.Cluster.
@@ -335,7 +336,7 @@ func (s *shell) editSection(scope string) error {
 	if err := s.RunEditor(s.ctx, name); err != nil {
 		return err
 	}
-	text, err := os.ReadFile(name)
+	text, err := bounded.ReadFile(name)
 	if err != nil {
 		return &face.Failure{Code: face.NoInput, Err: err}
 	}

@@ -5,6 +5,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/api/failure"
+	"mainstay/internal/pure/errlimit"
 	"mainstay/internal/text/words"
 	"mainstay/internal/workflow"
 )
@@ -19,9 +20,13 @@ type ReviewOptions struct {
 // the text of the change by name.
 func (ch *Change) Review(name string, o ReviewOptions, report func(workflow.Event)) error {
 	errs := 0
+	var limit errlimit.Counter
 	for _, p := range ch.Problems {
 		if p.Severity == cib.Error {
 			errs++
+			if !limit.Admit(p.Severity.String(), &p.Msg, &p.Remedy) {
+				continue
+			}
 		} else if o.Quiet {
 			continue
 		}
