@@ -130,10 +130,10 @@ func RestartOnEdits(root *cib.Elem, rsc, node string, until time.Time) []cib.Edi
 // Moving is how the constraint of a move holds.
 func Moving(promoted bool, until time.Time) intent.Placing { return placing(Move, promoted, until) }
 
-// MoveEdits leads a resource to a node or, with away, from it. Earlier wishes of the same
-// kind about the resource go. It begins an errand if how is Moving.
+// MoveEdits leads a resource to a node or, with away, from it. It removes the constraints that
+// contradict the move. It begins an errand if how is Moving.
 func MoveEdits(root *cib.Elem, rsc, node string, away bool, how intent.Placing) ([]cib.Edit, error) {
-	edits, _ := intent.Clear(root, rsc, "")
+	edits := clearForMove(root, rsc, node, away)
 	after, err := cib.Apply(root, edits)
 	if err != nil {
 		return nil, err

@@ -149,7 +149,12 @@ func (a *app) moved(ctx context.Context, rsc, node string, before []string, clus
 		return err
 	}
 	now := cluster.Active(rsc, o.role())
-	edits, ids := intent.Clear(root, rsc, "")
+	own := intent.Prefer(rsc, node, intent.Placing{}).Elem.ID()
+	if node == "" {
+		own = intent.Ban(rsc, before[0], intent.Placing{}).Elem.ID()
+	}
+	edits, _ := intent.Clear(root, rsc, "")
+	edits = slices.DeleteFunc(edits, func(e cib.Edit) bool { return e.Elem.ID() != own })
 	arrived := len(now) > 0 && !slices.Equal(now, before)
 	if node != "" {
 		arrived = slices.Contains(now, node)
@@ -163,12 +168,12 @@ func (a *app) moved(ctx context.Context, rsc, node string, before []string, clus
 	}
 	a.Printf("%s is now %s\n", rsc, o.describePlaces(cluster, rsc))
 	switch {
-	case o.lifetime > 0 || len(ids) == 0:
+	case o.lifetime > 0 || len(edits) == 0:
 	case o.pin:
-		a.Printf("pinned by %s until \"mainstay resource clear %s\"\n", strings.Join(ids, ", "), rsc)
+		a.Printf("pinned by %s until \"mainstay resource clear %s\"\n", own, rsc)
 	default:
 		a.Printf("the resource would move back without its constraint, so %s is kept until you run \"mainstay resource clear %s\"\n"+
-			"(set resource-stickiness above 0 to keep resources where they are)\n", strings.Join(ids, ", "), rsc)
+			"(set resource-stickiness above 0 to keep resources where they are)\n", own, rsc)
 	}
 	return nil
 }
