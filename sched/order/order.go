@@ -36,11 +36,16 @@ func (p *Solver) Settle() {
 		p.blockDependents(p.agenda.Acts[i])
 	}
 	p.orderProbes()
+	p.updateAll()
+	p.blockRestartsBeforeFencing()
+	p.disableInvalid()
+}
+
+func (p *Solver) updateAll() {
 	for i := len(p.agenda.Acts) - 1; i >= 0; i-- {
 		p.update(p.agenda.Acts[i])
 	}
 	p.spreadBlocked()
-	p.disableInvalid()
 }
 
 // spreadBlocked looks again at what waits for a start or a promotion that cannot be: it
