@@ -51,6 +51,9 @@ func (r keyRotation) distribute(ctx context.Context, key []byte) (keySurvey, err
 	if _, err := r.c.ask(ctx, node.Call{Body: engine.Rekey{Key: key}}); err != nil {
 		return keySurvey{}, err
 	}
+	if err := r.awaitAdoption(); err != nil {
+		return keySurvey{problems: []string{"this node: " + err.Error()}}, nil
+	}
 	if err := r.c.awaitKey(ctx, key); err != nil {
 		return keySurvey{}, err
 	}
@@ -139,16 +142,24 @@ func (r keyRotation) describeOwn() query.KeyState {
 	return state
 }
 
-// readStored fails unless the newest key in use is on the disk.
-func (r keyRotation) readStored() ([][]byte, error) {
+// awaitAdoption waits until this node has applied the key changes that were delivered so far.
+func (r keyRotation) awaitAdoption() error {
 	ctx, cancel := context.WithTimeout(context.Background(), sharing+node.DiskTimeout)
 	defer cancel()
 	if r.c.queue.Wait(ctx); ctx.Err() != nil {
-		return nil, errors.New("its disk does not respond")
+		return errors.New("its disk does not respond")
 	}
 	// The loop adopts a stored key before it answers this.
 	if _, err := r.c.queries.Ping(ctx, r.c.static.id); err != nil {
-		return nil, fmt.Errorf("its daemon does not respond: %w", err)
+		return fmt.Errorf("its daemon does not respond: %w", err)
+	}
+	return nil
+}
+
+// readStored fails unless the newest key in use is on the disk.
+func (r keyRotation) readStored() ([][]byte, error) {
+	if err := r.awaitAdoption(); err != nil {
+		return nil, err
 	}
 	file := r.c.file.Load()
 	path := keyPath(r.c.config, file.conf)

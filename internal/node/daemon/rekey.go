@@ -69,6 +69,11 @@ func (c *Cluster) rekey(ctx context.Context) error {
 	if err := c.mayRekey(); err != nil {
 		return err
 	}
+	release, err := c.queries.ClaimRotation(ctx)
+	if err != nil {
+		return err
+	}
+	defer release()
 	return keyRotation{c}.run(ctx)
 }
 
@@ -94,7 +99,7 @@ func (c *Cluster) mayRekey() error {
 	return nil
 }
 
-// awaitKey waits until all members have the new key, this one first, and for as long
+// awaitKey waits until all members have the key that this one has adopted, and for as long
 // again as heartbeats take to tell everybody.
 func (c *Cluster) awaitKey(ctx context.Context, key []byte) error {
 	token := c.file.Load().conf.Totem.Token
@@ -106,9 +111,12 @@ func (c *Cluster) awaitKey(ctx context.Context, key []byte) error {
 			return &ops.Problem{Kind: ops.TimedOut, Msg: "timed out waiting for all nodes to use the new key; the old key remains valid", Remedy: "repeat the command"}
 		case <-tick.C:
 		}
-		own := bytes.Equal(c.file.Load().newest(), key)
+		if !bytes.Equal(c.file.Load().newest(), key) { // by a reload, or by a member with an older release
+			return &ops.Problem{Kind: ops.Failed, Msg: "another command replaced the key during the rotation",
+				Remedy: "repeat the command when the other one has finished"}
+		}
 		l, err := c.look(ctx)
-		if own && err == nil && len(l.Lag) == 0 {
+		if err == nil && len(l.Lag) == 0 {
 			had++
 		} else {
 			had = 0

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"mainstay/internal/api/client"
 	"mainstay/ops"
@@ -130,6 +131,34 @@ func TestRekeyKeepsOldKeyUntilAllHaveStored(t *testing.T) {
 	key := read("t1/authkey")
 	if key == old || key != read("t2/authkey") || read("t1/authkey.old")+read("t2/authkey.old") != "" {
 		t.Error("the nodes do not have exactly the same new key")
+	}
+	for _, d := range []*daemon{first, second} {
+		d.stop()
+		<-d.ended
+	}
+}
+
+func TestRekeyRunsOneAtATime(t *testing.T) {
+	c := newTestCluster(t, 2)
+	c.ownKeys(2)
+	first, second := c.start(1), c.start(2)
+	first.member(t, 2)
+	second.member(t, 2)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	callers, results, succeeded := []*daemon{first, second, second}, make(chan error), false
+	for _, d := range callers {
+		go func() { results <- d.client().Tell(ctx, ops.Rekey{}) }()
+	}
+	for range callers {
+		if err := <-results; err == nil {
+			succeeded = true
+		} else if !strings.Contains(err.Error(), "another key rotation is in progress") {
+			t.Error(err)
+		}
+	}
+	if !succeeded {
+		t.Error("all rotations were refused")
 	}
 	for _, d := range []*daemon{first, second} {
 		d.stop()

@@ -13,6 +13,8 @@ type KeyState struct {
 	Previous bool   `json:"previous,omitempty"` // an older key is on the disk too
 	// Problem says why the member, or a remote node connected to it, would lack the newest key after a restart.
 	Problem string `json:"problem,omitempty"`
+	// Rotating says that the member runs a key rotation, or is about to.
+	Rotating bool `json:"rotating,omitempty"`
 }
 
 // ListKeys returns an entry for each member. It is nil if that member's release cannot tell.

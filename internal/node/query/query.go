@@ -13,6 +13,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"mainstay/control"
@@ -48,8 +49,9 @@ type Config struct {
 
 // Service sends requests and answers those of other members.
 type Service struct {
-	cfg     Config
-	pending sync.Map // request ID to chan reply
+	cfg      Config
+	pending  sync.Map    // request ID to chan reply
+	rotating atomic.Bool // see ClaimRotation
 }
 
 // message is a request if To is set, and a reply otherwise.
@@ -230,6 +232,7 @@ func (s *Service) Deliver(from member.NodeID, payload []byte) {
 	} else if asked && m.Keys {
 		go func() {
 			state := s.cfg.Keys()
+			state.Rotating = s.rotating.Load()
 			s.send(message{ID: m.ID, KeyState: &state})
 		}()
 	} else if asked {
