@@ -130,8 +130,15 @@ func (a *app) restart(ctx context.Context, id string) error {
 	if err := change.CheckRestart(root, a.Now(), rsc); err != nil {
 		return err
 	}
+	fencing, err := settle.WatchFencing(ctx, a.Workflow())
+	if err != nil {
+		return err
+	}
 	r, err := a.SubmitOperation(ctx, "restart of "+rsc, errand.RestartEdits(p, a.Now().Add(a.Timeout)), 2*a.Timeout)
 	if err != nil {
+		return err
+	}
+	if err := fencing.Check(ctx, "restart of "+rsc); err != nil {
 		return err
 	}
 	return settle.CheckRestarted(r, rsc)
