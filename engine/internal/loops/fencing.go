@@ -93,31 +93,40 @@ func (m *Machine) noteGone(f cluster.Facts, root *cib.Elem, node string) {
 // countFencing records that a node has been fenced.
 func (m *Machine) countFencing(f cluster.Facts, node string) {
 	if c, ok := m.causes[node]; ok && f.Now-c.at < causeLifetime {
-		r := m.store.get(c.Key).AddFencing(f.Wall)
-		if r.Reason = c.reason; r.NeedsProbe() {
-			r.State = fenceloop.Banned
-		}
-		m.store.put(f.Now, r)
-		_, reportsBoots := f.Conf.ByName(node) // a remote node does not
-		if _, failed := m.failedProbes[c.Key]; failed && reportsBoots {
-			m.awaitReboot(f, c)
+		if _, failed := m.failedProbes[c.Key]; failed {
+			m.recordFailedProbes(f, c)
+		} else {
+			r := m.store.get(c.Key).AddFencing(f.Wall)
+			if r.Code, r.Reason = agent.OK, c.reason; r.NeedsProbe() {
+				r.State = fenceloop.Banned
+			}
+			m.store.put(f.Now, r)
 		}
 	}
 	delete(m.causes, node)
 	maps.DeleteFunc(m.failedProbes, func(k fenceloop.Key, _ outcome) bool { return k.Node == node })
 }
 
-// awaitReboot holds all resources whose probe has failed on a fenced node. Otherwise each of them
-// would cost another reboot.
-func (m *Machine) awaitReboot(f cluster.Facts, c cause) {
+// recordFailedProbes counts a fencing for all resources whose probe has failed on the node. Otherwise
+// each of them would begin a loop of its own.
+func (m *Machine) recordFailedProbes(f cluster.Facts, c cause) {
+	_, reportsBoots := f.Conf.ByName(c.Node) // a remote node does not
 	byResource := func(a, b fenceloop.Key) int { return cmp.Compare(a.Resource, b.Resource) }
 	for _, key := range slices.SortedFunc(maps.Keys(m.failedProbes), byResource) {
-		if key.Node == c.Node {
-			r, probe := m.store.get(key), m.failedProbes[key]
-			r.State, r.Last, r.Ring = fenceloop.AwaitsReboot, f.Unix(), c.ring
-			r.Code, r.Reason = probe.code, probe.reason
-			m.store.put(f.Now, r)
+		if key.Node != c.Node {
+			continue
 		}
+		r, probe := m.store.get(key).AddFencing(f.Wall), m.failedProbes[key]
+		switch {
+		case r.State == fenceloop.Assumed && r.Explains(probe.status, probe.code, probe.reason):
+			// An operator may have confirmed it while this fencing was in progress.
+		case reportsBoots && fenceloop.ProvesStopped(probe.agentType, probe.code, probe.reason):
+			r.State, r.Ring = fenceloop.AwaitsReboot, c.ring
+		case r.NeedsProbe():
+			r.State = fenceloop.Banned
+		}
+		r.Code, r.Reason = probe.code, probe.reason
+		m.store.put(f.Now, r)
 	}
 }
 
@@ -144,16 +153,18 @@ func (m *Machine) noteResult(f cluster.Facts, result replica.Record) {
 	if err != nil {
 		return // the replica has rejected it
 	}
-	o := outcome{agent.Status(readNumber(op, "op-status")), agent.Code(readNumber(op, "rc-code")), readReason(op)}
+	o := outcome{agent.Status(readNumber(op, "op-status")), agent.Code(readNumber(op, "rc-code")), readReason(op),
+		cib.New("lrm_resource", result.Attrs...).Get("type")}
 	found := interpret(op, o)
 	switch {
 	case found == nothing:
 		return
 	case !r.NeedsProbe():
 	case found == stopped:
+		r.Code = agent.OK
 		m.store.put(f.Now, r.ApplyLimit())
 	case found == active || !r.Explains(o.status, o.code, o.reason):
-		r.State = fenceloop.Banned // a later error must not make it count as stopped again
+		r.State, r.Code = fenceloop.Banned, agent.OK // a later error must not make it count as stopped again
 		m.store.put(f.Now, r)
 	case found == watchFailed:
 		return
@@ -165,9 +176,10 @@ func (m *Machine) noteResult(f cluster.Facts, result replica.Record) {
 
 // outcome is how an operation has ended.
 type outcome struct {
-	status agent.Status
-	code   agent.Code
-	reason string
+	status    agent.Status
+	code      agent.Code
+	reason    string
+	agentType string
 }
 
 // finding is what a result says about the state of a resource.

@@ -5,8 +5,9 @@
 //
 // Invariants:
 //
-//   - A resource is assumed to be stopped on a node only after that node has rebooted, and only
-//     while its agent repeats the error that got the node fenced.
+//   - A resource is assumed to be stopped on a node only while its agent repeats the error that
+//     got the node fenced. That error must prove it and the node must have rebooted, or an operator
+//     must have confirmed it.
 //   - A cleanup does not end that assumption, which would get the node fenced again. A probe does.
 //   - A daemon is given up only by a DC whose own daemon is stable, and only if no other one crashes too.
 //   - A restart that does not set the DC back is never held against a daemon.

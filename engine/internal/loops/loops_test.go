@@ -27,13 +27,15 @@ func factsWith(t *testing.T) cluster.Facts {
 }
 
 func TestWhenResourceIsAssumedStopped(t *testing.T) {
-	const probe, stop = `operation="monitor" rc-code="1"`, `operation="stop" rc-code="1"`
+	const unknown, stop = `operation="monitor" rc-code="1"`, `operation="stop" rc-code="1"`
+	const probe = unknown + ` exit-reason="the instance has probably crashed"`
 	for name, c := range map[string]struct {
 		results  []string
 		bootRing uint64
 		want     fenceloop.State
 	}{
 		"failed probe":  {[]string{probe, stop}, 6, fenceloop.Assumed},
+		"unknown error": {[]string{unknown, stop}, 6, fenceloop.Counted},
 		"same boot":     {[]string{probe, stop}, 5, fenceloop.AwaitsReboot},
 		"timeout":       {[]string{probe + ` op-status="2"`, stop}, 6, fenceloop.Counted},
 		"found active":  {[]string{`operation="monitor" rc-code="0"`, stop}, 6, fenceloop.Counted},
@@ -42,7 +44,8 @@ func TestWhenResourceIsAssumedStopped(t *testing.T) {
 		m, f := New(nil, 0, false), factsWith(t)
 		f.View.Ring.Seq, m.bootRings["n2"] = 5, c.bootRing
 		for _, op := range c.results {
-			m.noteResult(f, replica.Record{Node: "n2", Rsc: "db", Last: "copy", Op: "<lrm_rsc_op " + op + "/>"})
+			m.noteResult(f, replica.Record{Node: "n2", Rsc: "db", Last: "copy", Op: "<lrm_rsc_op " + op + "/>",
+				Attrs: []cib.Attr{{Name: "type", Value: "pgsqlms"}}})
 		}
 		m.NoteCause(f, message.FencingCause{Node: "n2", Resource: "db:1"})
 		m.countFencing(f, "n2")

@@ -34,6 +34,7 @@ func (a *app) resourceCommand() *cobra.Command {
 		a.clearCommand(),
 		a.cleanupCommand("cleanup", "Clear failures and fail counts, so that resources are retried"),
 		a.cleanupCommand("refresh", "Clear the operation history and probe resources again"),
+		a.confirmStoppedCommand(),
 		a.listCommand(),
 		a.locateCommand(),
 	)

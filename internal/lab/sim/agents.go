@@ -59,11 +59,12 @@ func usual() Model {
 
 // OpFault is how an operation misbehaves.
 type OpFault struct {
-	Times int           // how often; negative: always
-	Code  int           // what it answers
-	Hang  bool          // it never answers
-	Lie   bool          // it answers well and does nothing
-	Slow  time.Duration // how much longer it takes; with Code 0 it then does its work
+	Times  int           // how often; negative: always
+	Code   int           // what it answers
+	Reason string        // the exit reason that goes with Code
+	Hang   bool          // it never answers
+	Lie    bool          // it answers well and does nothing
+	Slow   time.Duration // how much longer it takes; with Code 0 it then does its work
 }
 
 // kind is what a fault counts as.
@@ -259,7 +260,7 @@ func (a *Agents) beginResource(m *Machine, p *process, c call) {
 	if c.op == "start" || c.op == "promote" {
 		w.checkStart(m, c)
 	}
-	took, code, lie := w.took(a.model(c.rsc), c.op), -1, false
+	took, code, lie, reason := w.took(a.model(c.rsc), c.op), -1, false, ""
 	if f := a.faultOf(c.rsc, c.op, m.Name); f != nil {
 		w.struck.add(f.kind(), 1)
 		if f.Hang {
@@ -268,7 +269,7 @@ func (a *Agents) beginResource(m *Machine, p *process, c call) {
 		took += f.Slow
 		lie = f.Lie
 		if f.Code != 0 {
-			code = f.Code
+			code, reason = f.Code, f.Reason
 		}
 	}
 	timedOut := p.cmd.Timeout > 0 && took >= p.cmd.Timeout
@@ -295,6 +296,9 @@ func (a *Agents) beginResource(m *Machine, p *process, c call) {
 		switch {
 		case timedOut:
 			m.finish(p, host.Exited{Code: -1, Signal: 9, TimedOut: true})
+			return
+		case reason != "":
+			m.finish(p, host.Exited{Code: code, Stderr: []byte("ocf-exit-reason:" + reason + "\n")})
 			return
 		case lie && !hides:
 			code = ocfOK

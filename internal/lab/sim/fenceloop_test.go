@@ -14,6 +14,9 @@ import (
 	"mainstay/ops"
 )
 
+// crashed is the exit reason with which PAF reports that no server runs.
+const crashed = "controldata indicates a running primary instance, the instance has probably crashed"
+
 // loopCluster has the sample resources, and the promotable resource pg.
 type loopCluster struct {
 	*Cluster
@@ -28,7 +31,7 @@ func startLoopCluster(t *testing.T, seed uint64, o Options) loopCluster {
 	c.Boot()
 	c.require(c.Settle(time.Minute), "the cluster does not start")
 	c.configure(edit(cib.OpCreate, "resources", `<clone id="pgs">`+pairs("meta_attributes", "pgs-m", "promotable", "true")+
-		`<primitive id="pg" class="ocf" provider="sim" type="Db"><operations>
+		`<primitive id="pg" class="ocf" provider="sim" type="pgsqlms"><operations>
 		<op id="pg-1" name="monitor" interval="5s" role="Promoted"/>
 		<op id="pg-2" name="monitor" interval="6s" role="Unpromoted"/></operations></primitive></clone>`))
 	c.wait(10 * time.Second)
@@ -98,7 +101,7 @@ func (c loopCluster) fail(m *Machine, resource string, fault OpFault, operations
 func (c loopCluster) crashPrimary(m *Machine) {
 	c.t.Helper()
 	m.PowerOff("test")
-	c.fail(m, "pg", OpFault{Code: 9}, "monitor")
+	c.fail(m, "pg", OpFault{Code: 9, Reason: crashed}, "monitor")
 	c.fail(m, "pg", OpFault{Code: 1}, "demote", "stop")
 	c.wait(time.Minute)
 	c.requireBoots(m, 3, true)
@@ -210,6 +213,40 @@ func TestFenceLoopOfActiveResourceEndsWithPowerOff(t *testing.T) {
 	})
 }
 
+// An agent may give the same error whether or not its resource was started at boot.
+func TestFenceLoopAssumesNothingFromUnknownError(t *testing.T) {
+	eachLoopCluster(t, func(c loopCluster, bad, good *Machine) {
+		bad.PowerOff("test")
+		for _, resource := range []string{"db", "web"} {
+			c.fail(bad, resource, OpFault{Code: 1, Reason: crashed}, "monitor", "stop")
+		}
+		c.wait(3 * time.Minute)
+		c.requireBoots(bad, 4, false)
+		c.requireAlarm(good, "cannot tell whether it runs there")
+		c.require(len(c.Agents.Owners("db")) == 1, "db is down")
+		c.confirmAndRepair(bad)
+		c.requireHealthy()
+	})
+}
+
+// confirmAndRepair follows the alarm's remedy for a node that was left off.
+func (c loopCluster) confirmAndRepair(bad *Machine) {
+	c.t.Helper()
+	root, boots := c.State(c.Running()[0].Name).CIB, bad.boots
+	for _, r := range fenceloop.List(root) {
+		c.require(r.IsConfirmable(), "cannot confirm %v", r)
+		c.configure(r.Confirm().Edits(root)...)
+	}
+	bad.PowerOn()
+	c.wait(30 * time.Second)
+	c.request(ops.Cleanup{})
+	c.requireAlarm(c.Machines[0], "assumed to be stopped")
+	clear(c.Agents.faults)
+	c.request(ops.Refresh{Node: bad.Name})
+	c.requireBoots(bad, boots+1, true)
+	c.require(!c.hasAlarm("fence loop"), "the hold has not ended")
+}
+
 func TestFenceLoopEndsIfRebootHelps(t *testing.T) {
 	eachLoopCluster(t, func(c loopCluster, bad, _ *Machine) {
 		bad.PowerOff("test")
@@ -223,7 +260,7 @@ func TestFenceLoopEndsIfRebootHelps(t *testing.T) {
 }
 
 // A remote node gives no evidence of a reboot, so nothing is assumed there.
-func TestFenceLoopOfRemoteNode(t *testing.T) {
+func loopRemoteNode(t *testing.T) loopCluster {
 	c := startLoopCluster(t, 1, Options{Nodes: 3, Remotes: []string{"r1"}})
 	remote := c.Machine("r1")
 	c.fail(remote, "db", OpFault{Code: 1}, "monitor", "stop")
@@ -234,6 +271,16 @@ func TestFenceLoopOfRemoteNode(t *testing.T) {
 	c.requireBoots(remote, 3, false)
 	c.requireAlarm(c.Machines[0], "db is kept off r1")
 	c.require(len(c.Agents.Owners("db")) == 1, "db is down")
+	return c
+}
+
+func TestFenceLoopOfRemoteNodeEndsWithConfirmation(t *testing.T) {
+	c := loopRemoteNode(t)
+	c.confirmAndRepair(c.Machine("r1"))
+}
+
+func TestFenceLoopOfRemoteNode(t *testing.T) {
+	c := loopRemoteNode(t)
 	clear(c.Agents.faults)
 	c.request(ops.Refresh{Resource: "db", Node: "r1"})
 	c.require(!c.hasAlarm("fence loop"), "the hold has not ended")
@@ -263,16 +310,16 @@ func TestFenceLoopMasksOnlyKnownError(t *testing.T) {
 		result host.Exited
 		stops  int
 	}{
-		"other number":  {exit(9, "crashed at 345"), 0},
+		"other number":  {exit(9, "345: "+crashed), 0},
 		"being rebuilt": {exit(2, "no data"), 0},
 		"other reason":  {exit(9, "process exists"), 1},
-		"other code":    {exit(1, "crashed at 12"), 1},
+		"other code":    {exit(1, "12: "+crashed), 1},
 		"fatal code":    {exit(6, "query failed"), 1},
 		"timeout":       {host.Exited{Code: -1, Signal: 9, TimedOut: true}, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			eachLoopCluster(t, func(c loopCluster, bad, _ *Machine) {
-				c.answerMonitors(bad, exit(9, "crashed at 12"))
+				c.answerMonitors(bad, exit(9, "12: "+crashed))
 				c.crashPrimary(bad)
 				clear(c.Agents.faults)
 				since, calls := c.Now, c.answerMonitors(bad, x.result)
@@ -312,14 +359,14 @@ func TestFenceLoopNeedsReboot(t *testing.T) {
 	c := startLoopCluster(t, 1, Options{Nodes: 3})
 	bad := c.Machines[2]
 	c.configure(edit(cib.OpModify, "resources", `<nvpair id="switch-p-pcmk_host_list" value="n1 n2"/>`))
-	c.fail(bad, "pg", OpFault{Code: 1}, "monitor", "stop")
+	c.fail(bad, "pg", OpFault{Code: 1, Reason: crashed}, "monitor", "stop")
 	c.request(ops.Refresh{Resource: "pg", Node: bad.Name})
 	bad.KillDaemon()
 	c.Agents.powerLost(c.World, bad.Name) // the operator stops the resources by hand
 	c.wait(10 * time.Second)
 	c.account(bad) // the confirmation vouches for those stops
 	c.request(ops.ConfirmOff{Node: bad.Name})
-	calls := c.answerMonitors(bad, host.Exited{Code: 1})
+	calls := c.answerMonitors(bad, host.Exited{Code: 1, Stderr: []byte("ocf-exit-reason:" + crashed)})
 	bad.StartDaemon()
 	c.wait(30 * time.Second)
 	c.requireBoots(bad, 1, true)

@@ -60,6 +60,9 @@ func (r Record) Describe() string {
 	if r.State == Assumed {
 		return text + "its probe failed" + reason + "; it is assumed to be stopped there, and is monitored"
 	}
+	if r.IsConfirmable() {
+		return text + "its probe failed" + reason + "; the agent cannot tell whether it runs there"
+	}
 	return text + "it failed there" + reason
 }
 
@@ -69,6 +72,9 @@ func (r Record) Repair() string {
 	case r.NeedsProbe():
 		return fmt.Sprintf("check that %s is not running on %s and repair it there "+
 			"(rebuild a former primary from the current one)", r.Resource, r.Node)
+	case r.IsConfirmable():
+		return fmt.Sprintf("if %[1]s is stopped on %[2]s and cannot start at boot, end the fencing with %[3]q; "+
+			"switch %[2]s on if it is off and repair %[1]s there", r.Resource, r.Node, r.confirmCommand())
 	case r.Count > limit:
 		return fmt.Sprintf("switch %s on if it is off, keep %s from starting at boot and repair it there",
 			r.Node, r.Resource)

@@ -39,10 +39,10 @@ const (
 	Counted State = "counted"
 	// Banned keeps the resource off the node.
 	Banned State = "banned"
-	// AwaitsReboot also bans it, and says that its probe fails there. Fencing may have left the node running.
+	// AwaitsReboot also bans it, after a failed probe that [ProvesStopped]. Fencing may have left the node running.
 	AwaitsReboot State = "awaits-reboot"
-	// Assumed follows once the node has rebooted. The cluster has not started the resource
-	// since, so it counts as stopped for as long as its agent repeats the same error.
+	// Assumed follows once the node has rebooted, or from [Record.Confirm]. The resource counts as
+	// stopped for as long as its agent repeats the same error.
 	Assumed State = "assumed-stopped"
 )
 
@@ -59,7 +59,7 @@ type Record struct {
 	Count  int
 	Last   int64      // time of the last fencing, in Unix seconds
 	Reason string     // the agent's exit reason
-	Code   agent.Code // of the failed probe
+	Code   agent.Code // of the failed probe; OK if the cause is another
 	Ring   uint64     // sequence of the membership in which that probe got the node fenced
 }
 
