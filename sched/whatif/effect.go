@@ -12,6 +12,10 @@ import (
 
 // effect tells what the cluster does after the change that was tried last.
 func (q *question) effect() string {
+	// The copy has the old records, which must not suggest a node.
+	if id := findReleased(q.in.CIB, q.lastCIB); id != "" {
+		return id + " can start from the data of that node"
+	}
 	if q.settle == nil {
 		return Difference(q.base, q.last)
 	}

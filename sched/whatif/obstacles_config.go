@@ -9,6 +9,7 @@ import (
 	"mainstay/cib"
 	"mainstay/cib/resolve"
 	"mainstay/drbd"
+	"mainstay/internal/pure/ownership"
 	"mainstay/sched"
 	"mainstay/sched/report"
 	"mainstay/status"
@@ -47,6 +48,10 @@ func (q *question) locations(of relation) []Obstacle {
 		case strings.HasPrefix(c.ID(), drbd.BanPrefix): // deleting it would promote old data
 			o.Text = fmt.Sprintf("DRBD bans %s on %s, which missed writes while replication was interrupted [%s]", what, list(nodes), c.ID())
 			o.First, o.Command, o.Harm = "bring the node with the newest data back online and let DRBD reconnect; the DRBD handler removes the ban after resynchronization", "", Outside
+		case strings.HasPrefix(c.ID(), ownership.RestoreHoldPrefix): // so would deleting this one
+			o.Text = fmt.Sprintf("it is unknown which replica of %s is current since the restore [%s]", c.Get("rsc"), c.ID())
+			o.First = fmt.Sprintf(`find the newest data, and run "mainstay resource release %s --newest NODE"`, c.Get("rsc"))
+			o.Command, o.Harm = "", Outside
 		case rule != nil:
 			o.Text = fmt.Sprintf("%s on nodes where %s [%s]", verdict, Condition(rule), c.ID())
 			if len(attributesOf(rule)) == 0 {

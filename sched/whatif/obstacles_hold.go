@@ -1,9 +1,12 @@
 package whatif
 
 import (
+	"strings"
+
 	"mainstay/cib"
 	"mainstay/internal/pure/evidence"
 	"mainstay/internal/pure/fenceloop"
+	"mainstay/internal/pure/ownership"
 )
 
 // heldOrFailed finds the holds of a resource before its failures, because they need more than a cleanup.
@@ -39,4 +42,15 @@ func releaseHolds(root *cib.Elem, id, node string) *cib.Elem {
 		}
 	}
 	return root
+}
+
+// findReleased returns a resource that a restore holds in one CIB but not in the other, or "".
+func findReleased(before, after *cib.Elem) string {
+	remaining := after.Path("configuration", "constraints")
+	for c := range before.Path("configuration", "constraints").Named("rsc_location") {
+		if strings.HasPrefix(c.ID(), ownership.RestoreHoldPrefix) && remaining.ChildID(c.Name(), c.ID()) == nil {
+			return c.Get("rsc")
+		}
+	}
+	return ""
 }

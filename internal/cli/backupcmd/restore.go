@@ -13,7 +13,6 @@ import (
 
 	"mainstay/cib"
 	"mainstay/conf"
-	"mainstay/intent"
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
 	"mainstay/internal/node"
@@ -25,6 +24,7 @@ import (
 
 type restoreOptions struct {
 	places
+	replicas                       replicaFlags
 	name                           string
 	verify, force, external, start bool
 }
@@ -37,6 +37,9 @@ func (a *app) restoreCommand() *cobra.Command {
 			"host. To rebuild a cluster, restore all nodes first, and then start them: a\n" +
 			"quorate partition fences the nodes that are missing. Resources are probed on\n" +
 			"start-up. Node status, fail counts and ticket grants are never restored.\n\n" +
+			"A backup cannot tell which replica of a database or disk is current. Answer the\n" +
+			"question, or use --newest or --unchanged, in the same way on every node.\n" +
+			"Otherwise such resources stay stopped until \"mainstay resource release\".\n\n" +
 			"The node daemon must be stopped. Existing cluster files are replaced only with\n" +
 			"--force, and a copy of them is kept in the state directory.",
 		Example: "  mainstay restore --verify cluster.tar.bz2\n  mainstay restore cluster.tar.bz2\n  mainstay restore --start cluster.tar.bz2",
@@ -44,6 +47,7 @@ func (a *app) restoreCommand() *cobra.Command {
 		RunE:    func(c *cobra.Command, args []string) error { return a.restore(c.Context(), args[0], o) },
 	}
 	o.addFlags(c)
+	o.replicas.addFlags(c)
 	f := c.Flags()
 	f.BoolVar(&o.verify, "verify", false, "verify the archive and list its files, without changing anything")
 	f.BoolVar(&o.force, "force", false, "replace existing cluster files, keeping a copy")
@@ -76,11 +80,15 @@ func (a *app) restore(ctx context.Context, file string, o restoreOptions) error 
 		a.Printf("the backup is intact\n")
 		return nil
 	}
-	if err := a.installFiles(archive, l, o); err != nil {
+	decisions, err := a.decide(root, l, o.replicas)
+	if err != nil {
 		return err
 	}
-	if records := intent.AgentRecords(root); len(records) > 0 {
-		a.Errorf("warning: the backup restores these records, in which resource agents track the newest copy of their data; if the application data is newer than the backup, check the records before the resources start: %q\n", records)
+	if err := a.installFiles(archive, decisions, l, o); err != nil {
+		return err
+	}
+	if err := a.reportDecisions(root, decisions); err != nil {
+		return err
 	}
 	if o.start {
 		return a.startNode(ctx, l, o.name)
@@ -117,7 +125,7 @@ func (a *app) readArchive(file string) (*backup.Archive, error) {
 	return nil, face.Failf(face.BadData, "%s: %v; nothing was changed\n  remedy: %s", name, err, remedy)
 }
 
-func (a *app) installFiles(archive *backup.Archive, l backup.Layout, o restoreOptions) error {
+func (a *app) installFiles(archive *backup.Archive, ds backup.Decisions, l backup.Layout, o restoreOptions) error {
 	socket := cmp.Or(a.Socket, a.Getenv("MAINSTAY_SOCKET"), node.DefaultSocket)
 	if l.Root != "" {
 		socket = l.Locate(node.DefaultSocket)
@@ -135,7 +143,7 @@ func (a *app) installFiles(archive *backup.Archive, l backup.Layout, o restoreOp
 			"  remedy: stop the node with \"mainstay cluster stop\"; to undo a change in a running cluster, use \"mainstay configure rollback\" instead", err)
 	}
 	defer release()
-	r, err := backup.Prepare(archive, l)
+	r, err := backup.Prepare(archive, l, ds)
 	switch {
 	case errors.Is(err, backup.ErrDamaged):
 		return face.Failf(face.BadData, "%v; nothing was changed", err)

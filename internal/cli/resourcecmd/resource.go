@@ -35,6 +35,7 @@ func (a *app) resourceCommand() *cobra.Command {
 		a.cleanupCommand("cleanup", "Clear failures and fail counts, so that resources are retried"),
 		a.cleanupCommand("refresh", "Clear the operation history and probe resources again"),
 		a.confirmStoppedCommand(),
+		a.releaseCommand(),
 		a.listCommand(),
 		a.locateCommand(),
 	)

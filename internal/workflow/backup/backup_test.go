@@ -109,7 +109,7 @@ func TestRoundTrip(t *testing.T) {
 		t.Errorf("cluster %q, warnings %q", a.Cluster, a.Warnings)
 	}
 	l := newLayout(t)
-	r := must(Prepare(a, l))(t)
+	r := must(Prepare(a, l, nil))(t)
 	if want := []string{"/srv/booth.key", "/srv/passwords"}; !slices.Equal(r.External, want) || len(r.Conflicts) > 0 {
 		t.Errorf("external %q, conflicts %q", r.External, r.Conflicts)
 	}
@@ -128,14 +128,14 @@ func TestRoundTrip(t *testing.T) {
 			t.Errorf("%s has mode %v, want %v", path, mode, want)
 		}
 	}
-	if !must(Prepare(a, l))(t).Empty() {
+	if !must(Prepare(a, l, nil))(t).Empty() {
 		t.Error("a second restore would change files")
 	}
 }
 
 func TestRuntimeStateIsNeverRestored(t *testing.T) {
 	l := newLayout(t)
-	must(must(Prepare(smallArchive(), l))(t).Apply(created))(t)
+	must(must(Prepare(smallArchive(), l, nil))(t).Apply(created))(t)
 	for where, text := range map[string]string{"restored": listFiles(t, l.Root)[l.Path(cibName)], "archived": string(must(Collect(newSource(t)))(t).File(cibName).Data)} {
 		for _, word := range []string{"ticket", "node_state", "quorum", "dc-uuid"} {
 			if strings.Contains(text, word) || !strings.Contains(text, `id="db"`) {
@@ -184,7 +184,7 @@ func TestExistingFilesAreKept(t *testing.T) {
 	untouched := map[string]string{l.State + "/ring.seq": "64", l.State + "/witness/ca.pem": "ca", l.State + "/tickets/booth.json": "promises"}
 	putFiles(t, l, displaced)
 	putFiles(t, l, untouched)
-	r := must(Prepare(smallArchive(), l))(t)
+	r := must(Prepare(smallArchive(), l, nil))(t)
 	if len(r.Conflicts) != len(displaced) {
 		t.Errorf("conflicts: %q", r.Conflicts)
 	}
@@ -204,7 +204,7 @@ func TestFailedRestoreChangesNothing(t *testing.T) {
 	l := newLayout(t)
 	before := map[string]string{l.Path(cibName): "existing"}
 	putFiles(t, l, before)
-	r := must(Prepare(smallArchive(), l))(t)
+	r := must(Prepare(smallArchive(), l, nil))(t)
 	before["/etc"] = "a file blocks the directory of the last entry"
 	putFiles(t, l, before)
 	if _, err := r.Apply(created); err == nil {
@@ -285,7 +285,7 @@ func TestInvalidArchivesAreRejected(t *testing.T) {
 		}
 	}
 	for _, alias := range []string{"host/var/lib/mainstay/quorum.json", "host" + node.DefaultConfig} {
-		if _, err := Prepare(smallArchive(File{Name: alias}), newLayout(t)); !errors.Is(err, ErrDamaged) {
+		if _, err := Prepare(smallArchive(File{Name: alias}), newLayout(t), nil); !errors.Is(err, ErrDamaged) {
 			t.Errorf("%s: %v", alias, err)
 		}
 	}
@@ -295,7 +295,7 @@ func TestInvalidArchivesAreRejected(t *testing.T) {
 func TestFormat1(t *testing.T) {
 	a := must(Decode(bytes.NewReader(must(os.ReadFile("testdata/format1.tar.bz2"))(t))))(t)
 	l := newLayout(t)
-	must(must(Prepare(a, l))(t).Apply(created))(t)
+	must(must(Prepare(a, l, nil))(t).Apply(created))(t)
 	got := listFiles(t, l.Root)
 	if len(got) != len(a.Files) || got["/etc/mainstay/authkey"] != "key" || got[secret.Dir+"/openstack/seed"] != "sesame\n" || !strings.Contains(got[l.Path(cibName)], `epoch="7"`) {
 		t.Errorf("restored %q", got)

@@ -43,8 +43,11 @@ func runtimeState() []string {
 }
 
 // Prepare compares an archive with a node's files. It changes nothing.
-func Prepare(a *Archive, l Layout) (*Restore, error) {
+func Prepare(a *Archive, l Layout, ds Decisions) (*Restore, error) {
 	root, err := a.CIB()
+	if err == nil {
+		root, err = ds.Apply(root)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +73,7 @@ func Prepare(a *Archive, l Layout) (*Restore, error) {
 	if err := checkDistinct(paths); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
-	if err := r.findLeftovers(paths); err != nil {
+	if err := errors.Join(r.addDecisions(ds), r.findLeftovers(paths)); err != nil {
 		return nil, err
 	}
 	if len(r.writes)+len(r.Displaced) > 0 {
