@@ -142,7 +142,7 @@ func (h *configHistory) save() {
 		h.operate(s.files[flags], "mainstay configure diff --missing-agents --replace --exit-code -")
 	}
 	h.saved = append(h.saved, s)
-	version := ops.ConfigVersion{Version: fmt.Sprint(len(h.saved))}
+	version := ops.ConfigVersion{Version: fmt.Sprint(1000 * len(h.saved))} // with gaps: no rollback is an undo
 	h.cluster.StoreVersion(ops.StoredVersion{ConfigVersion: version, Config: h.cluster.CIB()})
 }
 
@@ -153,7 +153,7 @@ func (h *configHistory) bringBack() {
 	switch path := choose(h.rng, "load", "load --replace", "rollback", "console"); path {
 	case "rollback":
 		flags = "--exact"
-		h.operate("", fmt.Sprint("mainstay configure rollback --yes --missing-agents ", n+1))
+		h.operate("", fmt.Sprint("mainstay configure rollback --yes --missing-agents ", 1000*(n+1)))
 	case "console":
 		p, err := plan.Maker{Run: Run, Now: facetest.Now}.Make(h.t.Context(),
 			plan.Now{CIB: h.cluster.CIB(), Node: h.cluster.State()}, ops.MakePlan{Text: saved.files[flags], Replace: true})
@@ -213,6 +213,26 @@ func FuzzSavedConfigurations(f *testing.F) {
 				h.toggleProcedure, h.save, h.bringBack, h.bringBack)()
 		}
 	})
+}
+
+func TestRollbackUndoesTheLatestCommand(t *testing.T) {
+	for later, want := range map[string]string{"": "", "master-db=1": "", "rack=1": "Stopped"} {
+		h := newConfigHistory(t, 0)
+		store := func() string {
+			version := ops.ConfigVersion{Version: cib.VersionOf(h.cluster.CIB()).Number()}
+			h.cluster.StoreVersion(ops.StoredVersion{ConfigVersion: version, Config: h.cluster.CIB()})
+			return version.Version
+		}
+		first := store()
+		h.operate("", "mainstay resource stop db")
+		if store(); later != "" {
+			h.operate("", "mainstay node attribute node1 "+later)
+		}
+		h.operate("", "mainstay configure rollback --yes --missing-agents "+first)
+		if got := readFacts(h.cluster.CIB())["primitivedb target-role"]; got != want {
+			t.Errorf("after %q: the target role is %q, want %q", later, got, want)
+		}
+	}
 }
 
 func TestEditKeepsWhatChangesMeanwhile(t *testing.T) {

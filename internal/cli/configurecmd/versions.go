@@ -16,6 +16,7 @@ import (
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
+	"mainstay/internal/pure/ownership"
 	"mainstay/internal/workflow/change"
 	"mainstay/ops"
 	"mainstay/shell/crm"
@@ -175,7 +176,8 @@ func (a *app) configureRollback() *cobra.Command {
 			"confirmation. The rollback is an ordinary change: it creates a new version and\n" +
 			"can itself be undone.\n\n" +
 			"The node list and the records of agents and of the cluster are kept. So is the\n" +
-			"operating state, such as standby and bans, unless VERSION states it.",
+			"operating state, such as standby and bans, unless VERSION states it, or the\n" +
+			"rollback undoes only the command that set it.",
 		Example: "  mainstay configure rollback 41 --dry-run\n  mainstay configure rollback 41 --yes --wait",
 		RunE:    func(c *cobra.Command, args []string) error { return a.rollBack(c.Context(), args[0], o) },
 	}
@@ -205,6 +207,7 @@ func (a *app) rollBack(ctx context.Context, number string, o rollbackOptions) er
 	if err != nil {
 		return &face.Failure{Code: face.BadData, Err: err}
 	}
+	o.ResetState = o.ResetState || a.precedesLatestChange(ctx, old.Version, root)
 	ch := change.Propose(root, proposed, o.Scope())
 	ch.Validate(root, a.Catalog().AllowMissing(o.MissingAgents))
 	if err := a.ReportProblems("version "+old.Version, ch, o.LoadOptions); err != nil {
@@ -228,6 +231,23 @@ func (a *app) rollBack(ctx context.Context, number string, o rollbackOptions) er
 		}
 	}
 	return a.SubmitChange(ctx, ch)
+}
+
+// precedesLatestChange reports whether only one change, apart from records, has followed a version.
+// A rollback to it names that change, and so undoes it even if it set the operating state.
+func (a *app) precedesLatestChange(ctx context.Context, number string, root *cib.Elem) bool {
+	version, err := cib.ParseVersionNumber(number)
+	if err != nil {
+		return false
+	}
+	if version.Epoch++; version.SameConfiguration(cib.VersionOf(root)) {
+		return true
+	}
+	next, err := a.ReadVersion(ctx, version.Number())
+	if err != nil {
+		return false
+	}
+	return len(diffConfigurations(root, change.Propose(root, next.Config, ownership.ScopeState).After)) == 0
 }
 
 // previewRollback runs the rollback on a copy of the cluster. Problems are already reported.
