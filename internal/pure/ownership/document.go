@@ -19,9 +19,9 @@ const (
 	ScopeExact  Scope = "exact"  // it also replaces agents' records
 )
 
-// Export returns a CIB as it is saved to a file: without the items of kind omit and above. What the
-// file needs in order to be complete remains: the settings of resources, even if their agents write
-// them, and the generated resources to which its constraints refer.
+// Export returns a CIB as it is saved to a file: without the items of kind omit and above. To keep
+// the file complete, the settings of resources remain even if their agents write them, and so do the
+// generated resources to which its constraints refer.
 func Export(root *cib.Elem, omit Kind) (_ *cib.Elem, omitted []Key) {
 	needed := map[string]bool{}
 	for _, i := range List(root) {
