@@ -1,0 +1,70 @@
+package disruption
+
+import (
+	"fmt"
+	"slices"
+
+	"mainstay/ops"
+	"mainstay/status"
+)
+
+// QuorumWithout reports whether the other members keep quorum if a node leaves.
+func QuorumWithout(s *ops.State, name string) ops.Level {
+	if s == nil || s.Quorum.Needed == 0 {
+		return ops.LevelOK
+	}
+	q, left, deviceReached := s.Quorum, s.Quorum.Votes, false
+	for _, v := range q.Voters {
+		if slices.ContainsFunc(s.Peers, func(n ops.Node) bool { return n.Name == name && n.ID == v.Node }) {
+			left -= v.Votes
+		} else {
+			deviceReached = deviceReached || v.DeviceAlive
+		}
+	}
+	if d := q.Device; d != nil && d.Cast && !deviceReached {
+		left -= d.Votes
+	}
+	switch {
+	case left >= q.Needed:
+		return ops.LevelOK
+	case left*2 == q.Expected && slices.Contains(q.Flags, "AutoTieBreaker"):
+		return ops.LevelUnknown
+	}
+	return ops.LevelDown
+}
+
+func (a *admission) checkQuorum() {
+	const remedy = "start the missing nodes, or add a quorum device"
+	ignored := a.Cluster.NoQuorumPolicy == "ignore"
+	switch node := a.step.Node; {
+	case !a.Cluster.Quorate && (!ignored || a.step.Kind == DLMDrain): // DLM needs quorum under any policy
+		a.refuse(Quorum, "this partition has no quorum", remedy)
+	case ignored || !a.step.Reboots || a.findNode(node).Kind != status.Member:
+	case QuorumWithout(a.State, node) != ops.LevelOK:
+		a.refuse(Quorum, "the cluster could lose quorum without "+node, remedy)
+	}
+}
+
+// checkMajorities protects the workloads whose stopped members keep their votes. A pair has no
+// majority to protect, and neither has a workload that has lost it already.
+func (a *admission) checkMajorities() {
+	for _, r := range a.Cluster.Resources {
+		if r.Kind != status.Clone || !a.step.affects(r.ID) || a.step.Target != "" || !needsMajority(r) {
+			continue
+		}
+		voting := slices.DeleteFunc(a.Cluster.Active(r.ID, ""), func(node string) bool {
+			return slices.ContainsFunc(a.Replicas, func(x ops.Replica) bool {
+				return x.Resource == r.ID && x.Node == node && x.State == ops.ReplicaBroken
+			})
+		})
+		size := min(r.Max, len(a.listEligible(r.ID)))
+		if size > 2 && len(voting) == size/2+1 && slices.Contains(voting, a.step.Node) {
+			a.add(Obstacle{Cause: Majority, Key: "majority:" + r.ID, Remedy: "start or repair its other instances",
+				Problem: fmt.Sprintf("%s would lose its own quorum, with %d of %d members left", r.ID, size/2, size)})
+		}
+	}
+}
+
+func needsMajority(r *status.Resource) bool {
+	return r.Agent == "ocf:heartbeat:rabbitmq-cluster" || slices.ContainsFunc(r.Children, needsMajority)
+}
