@@ -106,7 +106,7 @@ api-check: ## Check that the exported Go API is compatible with earlier releases
 
 # The packages that do I/O and have goroutines. The tests of node and cli also exercise the
 # excluded wire and rehearse packages.
-RACE_PACKAGES = $(shell go list ./internal/... | grep -Ev '/internal/(check/(lint|conformance)|lab/(sim|playground|rehearse)|compat/crmsimulate|plan/dryrun|adapter/wire|console/ui)$$')
+RACE_PACKAGES = $(shell go list ./internal/... | grep -Ev '/internal/(check/(lint|conformance)|lab/(sim|playground|rehearse)|compat/crmsimulate|pure/forecast(/dryrun)?|adapter/wire|console/ui)$$')
 RACE_SELECTED = $(if $(DAEMON),$(filter $(foreach p,adapter api host node,mainstay/internal/$p%),$(RACE_PACKAGES)),$(RACE_PACKAGES))
 # Tests that only compare the output of other programs give the race detector nothing to observe.
 PEER_TESTS    = AsThePeer|AsTheInstalledAgent|TestTester

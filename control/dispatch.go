@@ -73,12 +73,18 @@ func (c *Control) clearFailCount(a *graph.Action, key Key) {
 		c.run(transit.Completed{Action: a.ID, Status: agent.Done, RC: target(a)})
 		return
 	}
-	u := replica.Update{Wall: c.now.Wall.Unix(), Completes: []string{key.String()}}
-	for _, name := range failAttributes(c.root, a.Node, a.Rsc.ID) {
-		u.Attributes = append(u.Attributes, replica.Attribute{Node: a.Node, Name: name, Delete: true})
-	}
-	u.Erasures = []replica.Erasure{{Node: a.Node, Rsc: a.Rsc.ID, Ops: []string{a.Rsc.ID + "_last_failure_0"}}}
+	u := ClearFailures(c.root, a.Node, a.Rsc.ID)
+	u.Wall, u.Completes = c.now.Wall.Unix(), []string{key.String()}
 	c.emit(Submit{u})
+}
+
+// ClearFailures returns the update that carries out a clear_failcount action.
+func ClearFailures(root *cib.Elem, node, rsc string) replica.Update {
+	u := replica.Update{Erasures: []replica.Erasure{{Node: node, Rsc: rsc, Ops: []string{rsc + "_last_failure_0"}}}}
+	for _, name := range failAttributes(root, node, rsc) {
+		u.Attributes = append(u.Attributes, replica.Attribute{Node: node, Name: name, Delete: true})
+	}
+	return u
 }
 
 // failAttributes lists a node's failure attributes of one resource.

@@ -12,8 +12,9 @@ func (c *Control) input() *cib.Elem { return c.inputWith(c.queued) }
 
 func (c *Control) inputWith(queued []queuedOrder) *cib.Elem {
 	root := withQueued(c.unfenced(), queued)
-	root, err := replica.Applied(root, replica.Update{Attributes: append(vanished(c.root), lateJoiners(c.root)...),
-		Erasures: slices.Concat(c.astray(), recovered(root), findSuperseded(root), reduceLeftBehind(root))})
+	u := listCorrections(c.root, root)
+	u.Erasures = append(c.astray(), u.Erasures...)
+	root, err := replica.Applied(root, u)
 	if err != nil {
 		panic("control: cannot delete an existing attribute: " + err.Error())
 	}
@@ -21,6 +22,15 @@ func (c *Control) inputWith(queued []queuedOrder) *cib.Elem {
 		root = c.spared(root.With("no-quorum-panic", "1"))
 	}
 	return c.markHeld(root)
+}
+
+// Corrections returns what every DC changes in its copy of the status section before it schedules.
+func Corrections(root *cib.Elem) replica.Update { return listCorrections(root, root) }
+
+// listCorrections takes the CIB as it is stored, and with what only this DC knows.
+func listCorrections(stored, known *cib.Elem) replica.Update {
+	return replica.Update{Attributes: append(vanished(stored), lateJoiners(stored)...),
+		Erasures: slices.Concat(recovered(known), findSuperseded(known), reduceLeftBehind(known))}
 }
 
 // spared exempts those from the end of a partition who came when its quorum was lost already. The

@@ -14,7 +14,7 @@ import (
 	"mainstay/doctor"
 	"mainstay/fence"
 	"mainstay/insight"
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast/dryrun"
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/sched"

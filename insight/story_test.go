@@ -12,7 +12,7 @@ import (
 	"mainstay/cib"
 	"mainstay/insight"
 	"mainstay/intent"
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast/dryrun"
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/sched"

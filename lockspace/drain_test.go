@@ -7,7 +7,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/insight"
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast"
 	"mainstay/lockspace"
 	"mainstay/ops"
 	"mainstay/sched"
@@ -30,7 +30,7 @@ func start(t *testing.T, config, later string) *cib.Elem {
 		return root
 	}
 	root := load(cib.Empty(), "node 1: n1\nnode 2: n2\nprimitive power stonith:fence_x\n"+config).With("have-quorum", "1").With("dc-uuid", "1")
-	return load(dryrun.Settle(sched.Input{CIB: insight.Return(insight.Return(root, "n1"), "n2"), Now: time.Now()}).CIB, later)
+	return load(forecast.Settle(sched.Input{CIB: insight.Return(insight.Return(root, "n1"), "n2"), Now: time.Now()}).CIB, later)
 }
 
 func expect(t *testing.T, err error, want string) {

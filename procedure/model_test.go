@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"mainstay/cib"
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast/dryrun"
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/sched"

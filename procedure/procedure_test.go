@@ -9,7 +9,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/intent"
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast/dryrun"
 	"mainstay/ops"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"mainstay/intent"
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast/dryrun"
 	"mainstay/ops"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/insight"
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast/dryrun"
 	"mainstay/ops"
 	"mainstay/replicacheck"
 	"mainstay/sched"

@@ -11,7 +11,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/graph"
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast/dryrun"
 	"mainstay/sched"
 	"mainstay/status"
 )

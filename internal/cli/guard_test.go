@@ -13,7 +13,7 @@ import (
 	"mainstay/internal/api/apiserver/fake"
 	"mainstay/internal/check/facetest"
 	"mainstay/internal/face"
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/shell/crm"
@@ -49,7 +49,9 @@ func runGuarded(t *testing.T, line, input string, terminal bool) (code face.Code
 	for _, node := range []string{"n1", "n2", "n3"} {
 		root = insight.Return(root, node)
 	}
-	settle := func(root *cib.Elem) *cib.Elem { return dryrun.Settle(sched.Input{CIB: root, Now: facetest.Now()}).CIB }
+	settle := func(root *cib.Elem) *cib.Elem {
+		return forecast.Settle(sched.Input{CIB: root, Now: facetest.Now()}).CIB
+	}
 	c := fake.New(settle(root), "n1", "n2", "n3")
 	c.Settle = settle
 	c.Unpack = func(root *cib.Elem) *status.Cluster { return sched.Unpack(sched.Input{CIB: root, Now: facetest.Now()}) }

@@ -17,8 +17,8 @@ import (
 	"mainstay/internal/api/apiserver"
 	"mainstay/internal/api/client"
 	"mainstay/internal/plan"
-	"mainstay/internal/plan/dryrun"
 	"mainstay/internal/pure/authorize"
+	"mainstay/internal/pure/forecast"
 	"mainstay/internal/ra/inprocess"
 	"mainstay/ops"
 	"mainstay/sched"
@@ -106,7 +106,7 @@ func (s *server) explain(r *http.Request, u *user) (any, error) {
 	if err := authorize.NeedState(node, "explain this"); err != nil {
 		return nil, err
 	}
-	live := insight.Live{Run: s.maker(u).Runner(r.Context(), node, in.Now), Settle: dryrun.Transitions, Past: node == nil}
+	live := insight.Live{Run: s.maker(u).Runner(r.Context(), node, in.Now), Settle: forecast.Transitions, Past: node == nil}
 	if reportOf(r) == "" { // a report may come from another cluster
 		live.Deeds, _ = client.Do[[]ops.Deed](r.Context(), u.client(), ops.ReadLog{Limit: auditDepth}) // ACLs may hide the log
 	}

@@ -27,7 +27,7 @@ import (
 	"mainstay/internal/api/apiserver/fake"
 	"mainstay/internal/cli"
 	"mainstay/internal/console"
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast/dryrun"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/shell/crm"

@@ -11,7 +11,7 @@ import (
 	"mainstay/cib"
 	"mainstay/insight"
 	"mainstay/internal/api/client"
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/status"
@@ -83,11 +83,11 @@ func strandedBy(ctx context.Context, r ops.Request, root *cib.Elem, state *ops.S
 	if err := c.simulate(ctx, r); err != nil {
 		return nil
 	}
-	found := insight.FindStranded(before, dryrun.Settle(sched.Input{CIB: c.root, Now: now}).Status)
+	found := insight.FindStranded(before, forecast.Settle(sched.Input{CIB: c.root, Now: now}).Status)
 	if len(found) == 0 {
 		return nil
 	}
-	anyway := insight.FindStranded(before, dryrun.Settle(sched.Input{CIB: root, Now: now}).Status)
+	anyway := insight.FindStranded(before, forecast.Settle(sched.Input{CIB: root, Now: now}).Status)
 	return slices.DeleteFunc(found, func(s insight.Stranded) bool { return slices.Contains(anyway, s) })
 }
 

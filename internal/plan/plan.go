@@ -19,8 +19,8 @@ import (
 	"mainstay/internal/api/apiserver"
 	"mainstay/internal/api/client"
 	"mainstay/internal/face"
-	"mainstay/internal/plan/dryrun"
 	"mainstay/internal/pure/authorize"
+	"mainstay/internal/pure/forecast"
 	"mainstay/ops"
 	"mainstay/sched"
 )
@@ -178,7 +178,7 @@ const maxRounds = 3
 func foresee(root *cib.Elem, now time.Time) []*sched.Result {
 	var out []*sched.Result
 	for range maxRounds + 3*len(intent.Nodes(root)) { // a rolling restart has steps for each node
-		c := dryrun.Settle(sched.Input{CIB: root, Now: now})
+		c := forecast.Settle(sched.Input{CIB: root, Now: now})
 		busy := len(c.Plans[0].Graph.Work()) > 0
 		if busy && len(out) == 1 && len(out[0].Graph.Work()) == 0 {
 			out = nil // the change only began an errand

@@ -14,7 +14,7 @@ import (
 	"mainstay/internal/api/client"
 	"mainstay/internal/cli"
 	"mainstay/internal/plan"
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast/dryrun"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/shell/crm"

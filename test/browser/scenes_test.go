@@ -17,7 +17,7 @@ import (
 	"mainstay/internal/api/apiserver/fake"
 	"mainstay/internal/compat/crmsimulate"
 	"mainstay/internal/face"
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast/dryrun"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/shell/crm"

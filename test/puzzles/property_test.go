@@ -14,7 +14,7 @@ import (
 	"mainstay/insight"
 	"mainstay/internal/cli"
 	"mainstay/internal/plan"
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast/dryrun"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/status"

@@ -22,7 +22,7 @@ import (
 	"mainstay/internal/api/apiserver"
 	"mainstay/internal/api/apiserver/fake"
 	"mainstay/internal/face"
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast/dryrun"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/status"

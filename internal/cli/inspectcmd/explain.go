@@ -14,8 +14,8 @@ import (
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face/session"
 	"mainstay/internal/plan"
-	"mainstay/internal/plan/dryrun"
 	"mainstay/internal/pure/authorize"
+	"mainstay/internal/pure/forecast"
 	"mainstay/internal/ra/inprocess"
 	"mainstay/internal/text/words"
 	"mainstay/ops"
@@ -84,7 +84,7 @@ const auditDepth = 1000
 // live is what the running cluster knows besides its CIB. Of the past, it knows only the audit log.
 func (a *app) live(ctx context.Context, in sched.Input, past bool) (insight.Live, error) {
 	m := plan.Maker{Run: a.Program.Run, Version: a.Version}
-	out := insight.Live{Run: m.Runner(ctx, nil, in.Now), Settle: dryrun.Transitions, Past: past}
+	out := insight.Live{Run: m.Runner(ctx, nil, in.Now), Settle: forecast.Transitions, Past: past}
 	if a.CIBFile() != "" {
 		return out, nil
 	}

@@ -5,7 +5,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/graph"
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast/dryrun"
 	"mainstay/sched"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/cib/option"
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast/dryrun"
 	"mainstay/status"
 )
 

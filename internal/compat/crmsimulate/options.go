@@ -12,7 +12,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/internal/face"
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast/dryrun"
 )
 
 // options is the command line, as crm_simulate(8) names it.

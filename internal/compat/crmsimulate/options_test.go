@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast/dryrun"
 )
 
 func TestParseOp(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 	"mainstay/blueprint"
 	"mainstay/cib"
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast/dryrun"
 	"mainstay/sched"
 	"mainstay/shell/crm"
 )

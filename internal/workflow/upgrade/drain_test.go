@@ -14,7 +14,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/insight"
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast"
 	"mainstay/lockspace"
 	"mainstay/ops"
 	"mainstay/sched"
@@ -59,7 +59,7 @@ func (c dlmCluster) document() *cib.Elem {
 		state := cib.New("node_state").With("id", id).Append(cib.New("transient_attributes").With("id", id).Append(set))
 		root, _ = cib.Apply(root, []cib.Edit{{Op: cib.OpModify, Scope: "status", Elem: cib.New("status").Append(state)}})
 	}
-	return dryrun.Settle(sched.Input{CIB: root, Now: time.Now()}).CIB
+	return forecast.Settle(sched.Input{CIB: root, Now: time.Now()}).CIB
 }
 
 // serveDLM answers for a dlmCluster, if there is one, and leaves the rest to serveFake.
