@@ -3,6 +3,8 @@ package agent
 import (
 	"sync"
 	"time"
+
+	"mainstay/internal/pure/workload"
 )
 
 // habit is how long agents of a kind usually take where no history tells.
@@ -14,15 +16,11 @@ var habits = sync.OnceValue(func() map[string]habit {
 	ms, s := time.Millisecond, time.Second
 	address := habit{200 * ms, 100 * ms, 50 * ms, 0}
 	mount := habit{1 * s, 1 * s, 50 * ms, 0}
-	database := habit{5 * s, 3 * s, 200 * ms, 3 * s}
 	light := habit{500 * ms, 500 * ms, 50 * ms, 0}
 	machine := habit{5 * s, 10 * s, 200 * ms, 0}
 	return map[string]habit{
-		"IPaddr": address, "IPaddr2": address, "IPv6addr": address, "IPsrcaddr": address, "Dummy": {50 * ms, 50 * ms, 20 * ms, 50 * ms}, "Stateful": {50 * ms, 50 * ms, 20 * ms, 50 * ms},
+		"IPaddr": address, "IPaddr2": address, "IPv6addr": address, "IPsrcaddr": address, "Dummy": {50 * ms, 50 * ms, 20 * ms, 50 * ms},
 		"Filesystem": mount, "LVM": mount, "LVM-activate": mount, "exportfs": mount, "nfsserver": {3 * s, 3 * s, 100 * ms, 0},
-		"drbd":  {1 * s, 1 * s, 100 * ms, 1 * s},
-		"mysql": database, "mariadb": database, "pgsql": database, "galera": database, "redis": {1 * s, 1 * s, 50 * ms, 1 * s},
-		"rabbitmq-server": {5 * s, 3 * s, 300 * ms, 0}, "rabbitmq-cluster": {8 * s, 4 * s, 500 * ms, 0}, "rabbitmq-server-ha": {8 * s, 4 * s, 500 * ms, 2 * s},
 		"haproxy": light, "nginx": light, "apache": {1 * s, 1 * s, 100 * ms, 0}, "memcached": light, "ping": light, "ClusterMon": light,
 		"VirtualDomain": machine, "Xen": machine, "docker": {2 * s, 2 * s, 200 * ms, 0}, "podman": {2 * s, 2 * s, 300 * ms, 0},
 	}
@@ -32,7 +30,9 @@ var habits = sync.OnceValue(func() map[string]habit {
 // the map is the caller's own.
 func Usual(agentType string) map[string]time.Duration {
 	h, ok := habits()[agentType]
-	if !ok {
+	if _, a := workload.FindType(agentType); a.Timing != (workload.Timing{}) {
+		h = habit{a.Timing.Start, a.Timing.Stop, a.Timing.Monitor, a.Timing.Promote}
+	} else if !ok {
 		h = habit{1 * time.Second, 1 * time.Second, 100 * time.Millisecond, 1 * time.Second}
 	}
 	return map[string]time.Duration{"": h.monitor, "start": h.start, "stop": h.stop, "monitor": h.monitor, "promote": h.promote, "demote": h.promote,

@@ -25,7 +25,8 @@ const (
 	SeverityCritical Severity = "critical" // one node failure would leave resources down
 	SeverityUnknown  Severity = "unknown"  // a check has no result
 	SeverityWarning  Severity = "warning"
-	SeverityOK       Severity = "ok" // of a whole report only
+	SeverityNote     Severity = "note" // a deliberate choice; only in Findings.Notes
+	SeverityOK       Severity = "ok"   // of a whole report only
 )
 
 // Severities lists the severities of findings, the most urgent first. Unknown precedes warning
@@ -40,6 +41,8 @@ type Findings struct {
 	Acknowledgements []Acknowledgement `json:"acknowledgements" doc:"all active acknowledgements, whether or not their finding is present"`
 	Detection        []Detection       `json:"detection,omitempty" doc:"how a power failure of each online cluster node would be detected"`
 	Forecasts        []Forecast        `json:"forecasts,omitempty" doc:"how far it is known that each resource would recover from the failure of its node"`
+
+	Notes []Finding `json:"notes,omitempty" doc:"deliberate choices that limit a recovery; they affect no severity and block nothing"`
 }
 
 // Open lists the findings that are not acknowledged.
@@ -52,7 +55,7 @@ type Finding struct {
 	ID           string   `json:"id" doc:"stable identifier: CHECK, or CHECK:SUBJECT if the finding has a subject"`
 	Check        string   `json:"check"`
 	Subject      string   `json:"subject" doc:"affected node, resource or device; empty if the finding concerns the whole cluster"`
-	Severity     Severity `json:"severity" enum:"warning,unknown,critical"`
+	Severity     Severity `json:"severity" enum:"note,warning,unknown,critical"`
 	Summary      string   `json:"summary"`
 	Consequence  string   `json:"consequence"`
 	Fix          string   `json:"fix"`
@@ -78,6 +81,7 @@ type Facts struct {
 	MovesOnSuspicion bool `json:"moves_on_suspicion,omitempty" doc:"the current members support move-on-suspicion"`
 
 	FailedDrills []ProcedureStep `json:"failed_drills,omitempty" doc:"steps of drills that have failed, and have not passed since"`
+	Served       []Served        `json:"served,omitempty" doc:"latest successful client probe of each resource on each node"`
 }
 
 // Detection says whether a node that loses power is fenced before the stall tolerance has passed.
@@ -136,6 +140,8 @@ type NodeFacts struct {
 	Alerts []AlertProblem   `json:"alert_problems,omitempty"`
 	Proofs map[string]Proof `json:"proofs,omitempty" doc:"by ID of the primitive"`
 
+	UnchangedSince map[string]int64 `json:"unchanged_since,omitempty" doc:"by ID of the primitive: Unix time since which its configuration and files and the node's packages are known to be unchanged"`
+
 	LibrariesProblem string    `json:"libraries_problem,omitempty" doc:"reason why the node does not serve Corosync's libraries"`
 	DLM              *DLMFacts `json:"dlm,omitempty" doc:"absent if the node has neither dlm_controld nor a lockspace"`
 
@@ -176,7 +182,7 @@ type Certificate struct {
 
 // ResourceProblem is something that resources need and a node lacks, or a risk to them on that node.
 type ResourceProblem struct {
-	Kind      ResourceProblemKind `json:"kind" enum:"agent-missing,unit-missing,secret-missing,unit-enabled,requirement-missing,port-in-use,validation-failed,service-config-invalid,custom-check-failed,drift,start-at-risk,unit-dependency,unit-active,unit-unverified"`
+	Kind      ResourceProblemKind `json:"kind" enum:"agent-missing,unit-missing,secret-missing,unit-enabled,requirement-missing,port-in-use,validation-failed,service-config-invalid,custom-check-failed,drift,tuning,path-differs,start-at-risk,unit-dependency,unit-active,unit-unverified"`
 	Name      string              `json:"name" doc:"name of the agent, unit, file, user, port or resource; for a secret, RESOURCE:PARAMETER"`
 	Detail    string              `json:"detail"`
 	Resources []string            `json:"resources"`
@@ -199,6 +205,8 @@ const (
 	ServiceConfigInvalid ResourceProblemKind = "service-config-invalid"
 	CustomCheckFailed    ResourceProblemKind = "custom-check-failed"
 	Drift                ResourceProblemKind = "drift"
+	Tuning               ResourceProblemKind = "tuning"
+	PathDiffers          ResourceProblemKind = "path-differs"
 	StartAtRisk          ResourceProblemKind = "start-at-risk"
 
 	UnitDependency ResourceProblemKind = "unit-dependency"
@@ -209,7 +217,7 @@ const (
 // PreventsStart reports whether the resources cannot start on the node.
 func (p ResourceProblem) PreventsStart() bool {
 	switch p.Kind {
-	case UnitEnabled, UnitDependency, UnitActive, UnitUnverified, Drift, StartAtRisk:
+	case UnitEnabled, UnitDependency, UnitActive, UnitUnverified, Drift, Tuning, PathDiffers, StartAtRisk:
 		return false
 	}
 	return true

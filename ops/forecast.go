@@ -10,7 +10,7 @@ type Confidence string
 
 // The grades of confidence.
 const (
-	ConfidenceProven  Confidence = "proven"  // it ran there, and nothing relevant has changed since
+	ConfidenceProven  Confidence = "proven"  // it served a client there, and nothing relevant has changed since
 	ConfidenceChecked Confidence = "checked" // the node's checks found nothing that it lacks
 	ConfidenceUnknown Confidence = "unknown"
 )
@@ -31,8 +31,8 @@ func (c Confidence) Weakest(other Confidence) Confidence {
 // Evidence is the basis of the forecast that a resource recovers.
 type Evidence struct {
 	Node       string     `json:"node" doc:"node that would take over the resource"`
-	Confidence Confidence `json:"confidence" enum:"proven,checked,unknown" doc:"proven if the resource has run on that node and nothing relevant has changed, checked if the node's checks found nothing that it lacks"`
-	ProvenAt   *time.Time `json:"proven_at,omitempty" doc:"time at which the resource last started or was promoted on that node"`
+	Confidence Confidence `json:"confidence" enum:"proven,checked,unknown" doc:"proven if the resource has served a client probe on that node and nothing relevant has changed, checked if the node's checks found nothing that it lacks"`
+	ProvenAt   *time.Time `json:"proven_at,omitempty" doc:"time at which the resource last served a client probe on that node"`
 	Caveat     string     `json:"caveat,omitempty" doc:"part of the recovery that could not be checked"`
 }
 
@@ -44,10 +44,18 @@ type Forecast struct {
 }
 
 // Proof records when a primitive last took a role on a node and then passed a monitor. A time is
-// absent if its configuration or what it needs on the host has changed since, or if it has failed there.
+// absent if its configuration or what it needs on the host has changed since, if it has failed there, or
+// if the node has rebooted. A recovery is proven only if a client was served too.
 type Proof struct {
 	Started  int64 `json:"started,omitempty" doc:"Unix time of the start"`
 	Promoted int64 `json:"promoted,omitempty" doc:"Unix time of the promotion"`
+}
+
+// Served records that a resource answered a client probe after a procedure had moved it to a node.
+type Served struct {
+	Resource string    `json:"resource"`
+	Node     string    `json:"node"`
+	At       time.Time `json:"at"`
 }
 
 // AlertProblem is an alert that a node cannot deliver.

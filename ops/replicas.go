@@ -1,5 +1,10 @@
 package ops
 
+import (
+	"slices"
+	"strings"
+)
+
 // ReplicaState says whether an instance of a clone has the data of the others.
 type ReplicaState string
 
@@ -19,4 +24,46 @@ type Replica struct {
 	State    ReplicaState `json:"state" enum:"current,behind,broken,unknown,unsupported" doc:"unknown if the check failed, unsupported if the agent has no check"`
 	Detail   string       `json:"detail,omitempty" doc:"reason why the replica is not current"`
 	Settling bool         `json:"settling,omitempty" doc:"the replica is not current, but too briefly or too soon after a change of roles to count as a fault"`
+
+	Delayed     bool         `json:"delayed,omitempty" doc:"the server is configured to apply changes late"`
+	Synchronous *Synchronous `json:"synchronous,omitempty" doc:"what its commits wait for while it is the primary; absent if nothing, or if that is not known"`
+}
+
+// IsBehindOnPurpose reports whether the replica works, and lags as it is configured to.
+func (r Replica) IsBehindOnPurpose() bool { return r.Delayed && r.State == ReplicaBehind }
+
+// Synchronous is a primary's need for standbys.
+type Synchronous struct {
+	Needed   int      `json:"needed" doc:"number of standbys that must confirm each commit"`
+	Eligible []string `json:"eligible,omitempty" doc:"names of the standbys that count; empty if all do"`
+	External int      `json:"external,omitempty" doc:"number of connected standbys outside the cluster that count"`
+}
+
+// MissingStandbys returns how many more standbys a resource would need in order to complete commits,
+// if it were promoted on one node and active on the given ones.
+func MissingStandbys(replicas []Replica, resource, primary string, active []string) int {
+	var need Synchronous
+	external, unusable := 0, []string{primary}
+	for _, r := range replicas {
+		if r.Resource != resource {
+			continue
+		}
+		if r.State == ReplicaBroken && !r.Settling {
+			unusable = append(unusable, r.Node)
+		}
+		if r.Synchronous != nil {
+			external = max(external, r.Synchronous.External) // only the present primary sees them
+			if r.Node == primary {
+				need = *r.Synchronous
+			}
+		}
+	}
+	missing := need.Needed - external
+	for _, node := range active {
+		isNode := func(name string) bool { return strings.EqualFold(name, node) }
+		if !slices.Contains(unusable, node) && (len(need.Eligible) == 0 || slices.ContainsFunc(need.Eligible, isNode)) {
+			missing--
+		}
+	}
+	return max(missing, 0)
 }

@@ -9,7 +9,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -17,6 +16,7 @@ import (
 	"mainstay/cib/option"
 	"mainstay/cib/resolve"
 	"mainstay/drbd"
+	"mainstay/internal/pure/workload"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/status"
@@ -27,11 +27,11 @@ type Kind string
 
 // The kinds of server.
 const (
-	PostgreSQL Kind = "postgresql"
-	Redis      Kind = "redis"
-	MySQL      Kind = "mysql"
-	Galera     Kind = "galera"
-	RabbitMQ   Kind = "rabbitmq"
+	PostgreSQL = Kind(workload.PostgreSQL)
+	Redis      = Kind(workload.Redis)
+	MySQL      = Kind(workload.MySQL)
+	Galera     = Kind(workload.Galera)
+	RabbitMQ   = Kind(workload.RabbitMQ)
 )
 
 // Probe describes the check of one active instance. It is valid while the roles stay as they are.
@@ -51,6 +51,13 @@ type Probe struct {
 	Kind    Kind   `json:",omitempty"` // empty if there is no server to query
 	Server  Server `json:",omitzero"`
 	Serving int    `json:",omitempty"` // instances that should form one cluster, if they are equals
+
+	// Primary replaces Kind for a primary, which is asked only what its commits wait for. Release 0.1.0
+	// would take a primary with a Kind for a broken replica.
+	Primary Kind     `json:",omitempty"`
+	Nodes   []string `json:",omitempty"` // all of the cluster; only for a primary
+	// ManagesSync is set if the agent suspends synchronous replication while no standby is connected.
+	ManagesSync bool `json:",omitempty"`
 }
 
 // Server is how the agent reaches the local server. Empty fields have the client's defaults.
@@ -112,6 +119,11 @@ func ProbesOf(root *cib.Elem, config *resolve.Config, cluster *status.Cluster) [
 				}
 				p.State, p.Detail = ops.ReplicaUnsupported, "replication cannot be checked for "+x.agent
 			}
+			if p.Primary != "" {
+				for _, n := range cluster.Nodes {
+					p.Nodes = append(p.Nodes, n.Name)
+				}
+			}
 			probes = append(probes, p)
 		}
 		// In a cloned group, the members that can be checked stand for the others.
@@ -158,101 +170,39 @@ func listInstances(root *cib.Elem, config *resolve.Config, cluster *status.Clust
 
 // isPeerAgent reports whether the instances of an agent replicate as equals.
 func isPeerAgent(name string) bool {
-	return slices.Contains([]string{"heartbeat:galera", "mainstay:galera", "fuel:mysql-wss", "mirantis:mysql", "heartbeat:rabbitmq-cluster"}, name)
+	_, a := workload.Find(name)
+	return a.Peers
 }
 
 // describe completes a probe as the instance's agent would reach the server, with the agent's
 // defaults. It reports whether the agent has a check.
 func (x instance) describe(p *Probe, all []instance) bool {
-	name, promotable := strings.TrimPrefix(x.agent, "ocf:"), x.role == status.Promoted || x.role == status.Unpromoted
-	if !promotable && !isPeerAgent(name) {
+	w, agent := workload.Find(x.agent)
+	promotable := x.role == status.Promoted || x.role == status.Unpromoted
+	if !promotable && !agent.Peers {
 		return false
 	}
 	attrs := x.attributes()
 	params := x.resource.Params(attrs)
-	switch name {
-	case "linbit:drbd":
+	if w.Kind == workload.DRBD {
 		p.State, p.Detail = drbd.Find(x.root, params["drbd_resource"]).Replica(x.node)
-	case "heartbeat:pgsqlms":
-		x.describePAF(p, params, attrs)
-	case "heartbeat:pgsql":
-		x.describePgsql(p, params, attrs)
-	case "heartbeat:redis":
-		p.Kind, p.Server = Redis, Server{Files: []string{"/etc/redis.conf", "/etc/redis/redis.conf"},
-			Socket: cmp.Or(params["rundir"], "/var/run/redis") + "/" + cmp.Or(params["socket_name"], "redis.sock")}
-		if params["config"] != "" {
-			p.Server.Files = []string{params["config"]}
-		}
-	case "heartbeat:mysql", "heartbeat:mariadb":
-		p.Kind, p.Server = MySQL, sqlServer(params, "mysql", "replication")
-		p.Server.User, p.Server.RequireTLS = cmp.Or(p.Server.User, "root"), isTrue(params["replication_require_ssl"])
-	case "heartbeat:galera":
-		p.Kind, p.Server, p.Serving = Galera, sqlServer(params, "mysql", "check"), x.count(all, status.Promoted)
-		p.Server.Files = []string{"/etc/sysconfig/clustercheck", "/etc/default/clustercheck"}
-		if x.role == status.Unpromoted { // the server starts at the promotion
-			p.Kind, p.State, p.Detail = "", ops.ReplicaBehind, "it has not joined the Galera cluster"
-		}
-	case "mainstay:galera", "fuel:mysql-wss", "mirantis:mysql":
-		p.Kind, p.Server, p.Serving = Galera, sqlServer(params, "mariadb", "test"), x.count(all, "")
-		if p.Server.User = cmp.Or(p.Server.User, "root"); promotable && name == "mirantis:mysql" {
-			p.Kind = MySQL
-		}
-	case "heartbeat:rabbitmq-cluster", "heartbeat:rabbitmq-server-ha", "rabbitmq:rabbitmq-server-ha":
-		if isTrue(params["use_fqdn"]) || params["fqdn_prefix"] != "" { // rabbitmqctl would not find the broker
-			return false
-		}
-		p.Kind, p.Server, p.Serving = RabbitMQ, Server{Client: cmp.Or(params["ctl"], "/usr/sbin/rabbitmqctl")}, x.count(all, "")
-	default:
+		return true
+	}
+	c, ok := agent.Check(workload.Instance{Primitive: x.resource.ID, Node: x.node, Params: params, Attributes: attrs,
+		Promotable: promotable, Promoted: x.role == status.Promoted,
+		Active: x.count(all, ""), Primaries: x.count(all, status.Promoted)})
+	if !ok {
 		return false
 	}
-	if x.role == status.Promoted && (p.Kind == PostgreSQL || p.Kind == Redis || p.Kind == MySQL) {
-		p.Kind, p.Server = "", Server{} // the primary is what the others are measured against
+	p.Kind, p.Server, p.Serving, p.ManagesSync = Kind(c.Kind), Server(c.Server), c.Serving, c.ManagesSync
+	p.State, p.Detail = cmp.Or(ops.ReplicaState(c.State), p.State), c.Detail
+	if c.FromPrimary {
+		p.Delay = x.primaryMonitorInterval()
+	}
+	if x.role == status.Promoted && workload.Get(c.Kind).HasPrimary {
+		p.Kind, p.Primary = "", p.Kind
 	}
 	return true
-}
-
-func sqlServer(params map[string]string, client, account string) Server {
-	return Server{Client: cmp.Or(params["client_binary"], client), Socket: cmp.Or(params["socket"], "/var/run/mysqld/mysqld.sock"),
-		User: params[account+"_user"], Password: params[account+"_passwd"], PasswordParam: account + "_passwd"}
-}
-
-// isTrue follows ocf_is_true.
-func isTrue(value string) bool {
-	return slices.Contains([]string{"yes", "true", "1", "on", "ja"}, strings.ToLower(value))
-}
-
-// describePAF reads the promotion score, which the primary's monitor derives from pg_stat_replication.
-func (x instance) describePAF(p *Probe, params, attrs map[string]string) {
-	p.Kind, p.Delay = PostgreSQL, x.primaryMonitorInterval()
-	p.Server = Server{Client: cmp.Or(params["bindir"], "/usr/bin") + "/psql", Account: cmp.Or(params["system_user"], "postgres"),
-		Socket: cmp.Or(params["pghost"], "/var/run/postgresql"), Port: cmp.Or(params["pgport"], "5432"), Database: "postgres"}
-	switch score, _ := strconv.Atoi(attrs["master-"+x.resource.ID]); {
-	case x.role == status.Promoted || score >= 0:
-	case score == -1000 && cmp.Or(params["maxlag"], "0") == "0":
-		p.State, p.Detail = ops.ReplicaBroken, "the primary has no standby with application_name="+x.node
-	case score == -1000: // also the score of the first standby that exceeds maxlag
-		p.State, p.Detail = ops.ReplicaBehind, "it lags by more than maxlag, or the primary has no standby with application_name="+x.node
-	default:
-		p.State, p.Detail = ops.ReplicaBehind, "it is starting, or lags by more than maxlag"
-	}
-}
-
-// describePgsql reads the attribute in which the primary's monitor records pg_stat_replication.
-func (x instance) describePgsql(p *Probe, params, attrs map[string]string) {
-	if p.Delay = x.primaryMonitorInterval(); params["monitor_user"] == "" { // that user may not see the WAL receiver
-		p.Kind, p.Server = PostgreSQL, Server{Client: cmp.Or(params["psql"], "/usr/bin/psql"), Account: cmp.Or(params["pgdba"], "postgres"),
-			Socket: cmp.Or(params["pghost"], params["socketdir"]), Port: cmp.Or(params["pgport"], "5432"), Database: cmp.Or(params["pgdb"], "template1")}
-	}
-	name := x.resource.ID + "-data-status"
-	switch value := attrs[name]; {
-	case x.role == status.Promoted || strings.HasPrefix(value, "STREAMING|"):
-	case value == "" || value == "LATEST":
-		p.State, p.Detail = ops.ReplicaUnknown, "the primary has not updated "+name
-	case value == "DISCONNECT":
-		p.State, p.Detail = ops.ReplicaBroken, name+" is "+value
-	default:
-		p.State, p.Detail = ops.ReplicaBehind, name+" is "+value
-	}
 }
 
 func (x instance) primaryMonitorInterval() (longest time.Duration) {

@@ -11,9 +11,9 @@ const (
 	switchoverGrace = 30 * time.Second
 	// confirmation is how long a fault must last. PostgreSQL reconnects after 5 s.
 	confirmation = 6 * time.Second
-	// Pauses between checks. RabbitMQ's client starts an Erlang VM, which takes a second of CPU time.
+	// Pauses between checks.
 	settlingPause, steadyPause = 2 * time.Second, time.Minute
-	rabbitMQFactor             = 10
+	costlyFactor               = 10
 )
 
 // Tracker follows the results for one instance. The zero value has none.
@@ -41,7 +41,7 @@ func (t *Tracker) Record(p Probe, r ops.Replica, now time.Time) {
 	if p.Layout != t.probe.Layout {
 		t.layoutSince, t.faultSince = now, time.Time{}
 	}
-	if r.State == ops.ReplicaCurrent || r.State == ops.ReplicaUnsupported {
+	if r.State == ops.ReplicaCurrent || r.State == ops.ReplicaUnsupported || r.IsBehindOnPurpose() {
 		t.faultSince = time.Time{}
 	} else {
 		if t.faultSince.IsZero() {
@@ -57,8 +57,8 @@ func (t *Tracker) Record(p Probe, r ops.Replica, now time.Time) {
 	if r.Settling {
 		pause = settlingPause
 	}
-	if p.Kind == RabbitMQ {
-		pause *= rabbitMQFactor
+	if p.findWorkload().Costly {
+		pause *= costlyFactor
 	}
 	t.probe, t.result, t.due = p, r, now.Add(pause)
 }

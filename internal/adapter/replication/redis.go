@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"strconv"
 	"strings"
 
@@ -17,8 +16,8 @@ import (
 const maxRedisReply = 1 << 20
 
 // askRedis logs in with the password from the server's configuration file, as the agent does.
-func askRedis(ctx context.Context, s replicacheck.Server, query string) (string, error) {
-	conn, err := new(net.Dialer).DialContext(ctx, "unix", s.Socket)
+func askRedis(ctx context.Context, s replicacheck.Server, host, query string) (string, error) {
+	conn, err := dial(ctx, s, host)
 	if err != nil {
 		return "", err
 	}
@@ -35,24 +34,24 @@ func askRedis(ctx context.Context, s replicacheck.Server, query string) (string,
 		}
 		return readRedisReply(replies)
 	}
-	reply, err := send(strings.Fields(query)...)
+	reply, err := send(strings.Split(query, " ")...)
 	if err == nil || !strings.HasPrefix(err.Error(), "NOAUTH") {
 		return reply, err
 	}
 	if _, err := send("AUTH", lastValue(readFirst(s.Files), "requirepass", " \t")); err != nil {
 		return "", err
 	}
-	return send(strings.Fields(query)...)
+	return send(strings.Split(query, " ")...)
 }
 
-// readRedisReply reads a simple string, a bulk string or an error.
+// readRedisReply reads a simple string, a number, a bulk string or an error.
 func readRedisReply(r *bufio.Reader) (string, error) {
 	line, err := r.ReadString('\n')
 	if err != nil {
 		return "", err
 	}
 	switch text := strings.TrimSpace(line[1:]); line[0] {
-	case '+':
+	case '+', ':':
 		return text, nil
 	case '-':
 		return "", errors.New(text)

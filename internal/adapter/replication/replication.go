@@ -1,6 +1,6 @@
 // Package replication asks a local database or broker about its replication, with the client
-// and the credentials that its resource agent uses. It only reads. Package replicacheck says
-// what to ask, and interprets the reply.
+// and the credentials that its resource agent uses. It also probes such a server from another node.
+// Package workload says what to ask, and interprets the reply.
 package replication
 
 import (
@@ -35,21 +35,17 @@ func Check(ctx context.Context, p replicacheck.Probe) ops.Replica { return Check
 
 // Check runs a probe at once. A failure or a timeout yields the state unknown.
 func (c Checker) Check(ctx context.Context, p replicacheck.Probe) ops.Replica {
-	if p.Kind == "" {
+	if p.Kind == "" && p.Primary == "" {
 		return p.Result(p.State, p.Detail)
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	if p.Server.Password == secret.Mark {
-		s, err := secret.Store{Dir: cmp.Or(c.SecretDir, secret.Dir)}.Get(p.Primitive, p.Server.PasswordParam)
-		if err != nil {
-			return p.Failed(err)
-		}
-		p.Server.Password = strings.TrimRight(string(s.Value), " \t\r\n")
+	if err := c.resolvePassword(p.Primitive, &p.Server); err != nil {
+		return p.Failed(err)
 	}
 	var first error
 	for _, query := range p.Queries() {
-		reply, err := ask(ctx, p, query)
+		reply, err := ask(ctx, cmp.Or(p.Kind, p.Primary), p.Server, "", query)
 		if err == nil {
 			return p.Interpret(reply)
 		}
@@ -65,30 +61,50 @@ func (c Checker) Check(ctx context.Context, p replicacheck.Probe) ops.Replica {
 
 const sqlSyntaxError = "ERROR 1064"
 
-func ask(ctx context.Context, p replicacheck.Probe, query string) (string, error) {
-	switch s := p.Server; p.Kind {
+func (c Checker) resolvePassword(primitive string, s *replicacheck.Server) error {
+	if s.Password != secret.Mark {
+		return nil
+	}
+	stored, err := secret.Store{Dir: cmp.Or(c.SecretDir, secret.Dir)}.Get(primitive, s.PasswordParam)
+	if err == nil {
+		s.Password = strings.TrimRight(string(stored.Value), " \t\r\n")
+	}
+	return err
+}
+
+// ask sends a request to the server on a host, or to the local one if the host is empty.
+func ask(ctx context.Context, kind replicacheck.Kind, s replicacheck.Server, host, query string) (string, error) {
+	switch kind {
 	case replicacheck.Redis:
-		return askRedis(ctx, s, query)
+		return askRedis(ctx, s, host, query)
 	case replicacheck.PostgreSQL:
-		return run(ctx, s, []string{"PGHOST=" + s.Socket, "PGPORT=" + s.Port, "PGDATABASE=" + s.Database, "PGAPPNAME=mainstay"},
+		env := []string{"PGHOST=" + cmp.Or(host, s.Socket), "PGPORT=" + s.Port, "PGDATABASE=" + s.Database}
+		return run(ctx, s, append(env, "PGAPPNAME=mainstay"),
 			"--no-psqlrc", "--no-password", "--no-align", "--expanded", "--field-separator=:", "--command="+query)
 	case replicacheck.RabbitMQ:
+		if host != "" {
+			return greetBroker(ctx, s, host, query)
+		}
 		return run(ctx, s, []string{"LANG=C.UTF-8"}, "eval", strings.ReplaceAll(query, "\n", " "))
 	default:
-		return askSQL(ctx, s, query)
+		return askSQL(ctx, s, host, query)
 	}
 }
 
 // askSQL passes the password in the environment, where other users cannot read it.
-func askSQL(ctx context.Context, s replicacheck.Server, query string) (string, error) {
+func askSQL(ctx context.Context, s replicacheck.Server, host, query string) (string, error) {
 	settings := readFirst(s.Files)
 	var env, args []string
 	if password := cmp.Or(s.Password, lastValue(settings, "MYSQL_PASSWORD", "=")); password != "" {
 		env, args = []string{"MYSQL_PWD=" + password}, []string{"--no-defaults"} // an option file would override it
 	}
-	args = append(args, "--batch", "--socket="+findSocket(s.Socket), "--user="+cmp.Or(s.User, lastValue(settings, "MYSQL_USERNAME", "="), "root"))
-	if host := lastValue(settings, "MYSQL_HOST", "="); host != "" && host != "localhost" {
+	args = append(args, "--batch", "--user="+cmp.Or(s.User, lastValue(settings, "MYSQL_USERNAME", "="), "root"))
+	if host != "" {
+		args = append(args, "--protocol=tcp", "--host="+host, "--port="+s.Port)
+	} else if host := lastValue(settings, "MYSQL_HOST", "="); host != "" && host != "localhost" {
 		args = append(args, "--host="+host, "--port="+cmp.Or(lastValue(settings, "MYSQL_PORT", "="), "3306"))
+	} else {
+		args = append(args, "--socket="+findSocket(s.Socket))
 	}
 	if s.RequireTLS {
 		args = append(args, "--ssl-mode=REQUIRED")

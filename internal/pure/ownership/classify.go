@@ -9,6 +9,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/cib/option"
+	"mainstay/internal/pure/workload"
 )
 
 const (
@@ -97,14 +98,17 @@ func isOfErrand(set *cib.Elem) bool {
 // isKnownAgentRecord recognizes the records of common agents by name. That also covers the records
 // that were written under Pacemaker, or by hooks that lack an agent's environment.
 func (c classifier) isKnownAgentRecord(i Item) bool {
+	isListed := func(patterns func(workload.Workload) []string) bool {
+		matches := func(w workload.Workload) bool { return matchesAny(i.Name, patterns(w)...) }
+		return slices.ContainsFunc(workload.All(), matches)
+	}
 	switch {
 	case i.Set == "":
-		return strings.HasPrefix(i.Name, "drbd-fence-by-handler-") || isPairID(i.Name)
+		return isListed(func(w workload.Workload) []string { return w.Constraints }) || isPairID(i.Name)
 	case i.Set == propertySet:
-		return matchesAny(i.Name, "colo-*", "failover-*", "*_REPL_INFO", "hana_*")
+		return isListed(func(w workload.Workload) []string { return w.Properties })
 	case i.Section == "nodes" && i.Set == attributeSet:
-		return c.isPromotionScore(i) || matchesAny(i.Name, "*-data-status", "hana_???_*", "lpa_???_*", "db2hadr_*",
-			"galera-*-passed", "galera-*-diverged", "galera-*-discard", "mysql-history-*", "rmq-node-attr-last-known-*")
+		return c.isPromotionScore(i) || isListed(func(w workload.Workload) []string { return w.NodeAttributes })
 	}
 	return false
 }

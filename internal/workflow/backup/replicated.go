@@ -8,9 +8,9 @@ import (
 	"mainstay/cib"
 	"mainstay/cib/option"
 	"mainstay/cib/resolve"
-	"mainstay/galera"
 	"mainstay/intent"
 	"mainstay/internal/pure/ownership"
+	"mainstay/internal/pure/workload"
 	"mainstay/ops"
 )
 
@@ -91,13 +91,8 @@ func isPromotable(r *resolve.Resource) bool {
 
 // mayKeepRecords does not depend on the backup, because the first record may have been written later.
 func (r Replicated) mayKeepRecords(primitive *resolve.Resource) bool {
-	switch e := primitive.Elem(); e.Get("provider") + ":" + e.Get("type") {
-	case "mainstay:galera", "fuel:mysql-wss", "mirantis:mysql":
-		return true
-	case "heartbeat:galera", "heartbeat:conntrackd", "heartbeat:Stateful", "pacemaker:Stateful":
-		return false // their attributes are transient, so a restore is like any cold start
-	}
-	return r.promotable
+	_, a := workload.Find(primitive.Elem().Get("provider") + ":" + primitive.Elem().Get("type"))
+	return a.Records == workload.RecordsAlways || a.Records == workload.RecordsIfPromotable && r.promotable
 }
 
 // owns reports whether an agent's record ranks the replicas of this resource.
@@ -107,9 +102,7 @@ func (r Replicated) owns(record ownership.Item) bool {
 		return record.Elem.Get("rsc") == r.ID && (role == "Promoted" || role == "Master")
 	}
 	return slices.ContainsFunc(r.primitives, func(p *resolve.Resource) bool {
-		names := append(galera.RecordAttributes(p.ID),
-			scoreName(p), p.ID+"-data-status", p.ID+"_REPL_INFO", "mysql-history-"+p.ID)
-		return slices.Contains(names, record.Name)
+		return record.Name == scoreName(p) || workload.IsRanking(record.Name, p.ID)
 	})
 }
 
@@ -187,7 +180,8 @@ func (r Replicated) banOthers(root *cib.Elem, newest string) (edits []cib.Edit) 
 // Other agents must get none, because it would apply whenever they withdraw their transient one.
 func (r Replicated) needsFirstScore(primitive *resolve.Resource) bool {
 	isScore := func(i ownership.Item) bool { return i.Name == scoreName(primitive) }
-	return primitive.Elem().Get("type") == "pgsqlms" || slices.ContainsFunc(r.Records, isScore)
+	_, a := workload.FindType(primitive.Elem().Get("type"))
+	return a.PermanentScores || slices.ContainsFunc(r.Records, isScore)
 }
 
 // Describe says what follows from a decision, and what the operator must do next.

@@ -1,0 +1,66 @@
+package workload
+
+import (
+	"cmp"
+	"fmt"
+)
+
+// RabbitMQ is a cluster of brokers.
+const RabbitMQ Kind = "rabbitmq"
+
+// rabbitMQ needs a majority for quorum queues and pause_minority, which are not meant for a pair.
+func rabbitMQ() Workload {
+	login := func(params Params) Server { return Server{Port: cmp.Or(params["node_port"], params["port"], "5672")} }
+	return Workload{
+		Kind: RabbitMQ,
+		Agents: []Agent{
+			{Providers: from("rabbitmq"), Type: "rabbitmq-server", Timing: millis(5000, 3000, 300, 0), login: login},
+			{Providers: from("heartbeat"), Type: "rabbitmq-cluster", Timing: millis(8000, 4000, 500, 0), Peers: true,
+				check: checkRabbitMQ, login: login},
+			{Providers: from("heartbeat", "rabbitmq"), Type: "rabbitmq-server-ha", Timing: millis(8000, 4000, 500, 2000),
+				check: checkRabbitMQ, login: login},
+		},
+		MajorityFrom:   3,
+		Processes:      []string{"beam.smp"},
+		NodeAttributes: []string{"rmq-node-attr-last-known-*"},
+		Queries:        []string{rabbitStatus},
+		Costly:         true, // its client starts an Erlang VM
+		units:          unitsUnlessMoved("mnesia_base", []string{"/var/lib/rabbitmq/mnesia"}, "rabbitmq-server.service"),
+		interpret:      func(f fields, peers Peers) Status { return newStatus(f.rabbitMQ(peers.Serving)) },
+		client: clientTest{
+			request:   "AMQP\x00\x00\x09\x01", // the reply is the method Connection.Start
+			interpret: expect("\x00\x0a\x00\x0a", ClientResult{Answered, "an AMQP greeting (publishing is not tested)"}),
+		},
+	}
+}
+
+// rabbitStatus allows for versions: list_running is new in 3.12, and 4.0 has no mirrored queues.
+const rabbitStatus = `Running = try rabbit_nodes:list_running()
+  catch error:undef -> rabbit_mnesia:cluster_nodes(running) end,
+Pids = fun(Get, Q) -> case catch amqqueue:Get(Q) of L when is_list(L) -> L; _ -> [] end end,
+Stale = [P || Q <- rabbit_amqqueue:list(),
+  P <- Pids(get_slave_pids, Q) -- Pids(get_sync_slave_pids, Q), node(P) =:= node()],
+io:format("running:~b~npartitions:~b~nunsynchronized:~b~n",
+  [length(Running), length(rabbit_node_monitor:partitions()), length(Stale)]).`
+
+func checkRabbitMQ(x Instance) (Check, bool) {
+	if isTrue(x.Params["use_fqdn"]) || x.Params["fqdn_prefix"] != "" { // rabbitmqctl would not find the broker
+		return Check{}, false
+	}
+	server := Server{Client: cmp.Or(x.Params["ctl"], "/usr/sbin/rabbitmqctl")}
+	return Check{Kind: RabbitMQ, Server: server, Serving: x.Active}, true
+}
+
+func (f fields) rabbitMQ(serving int) (State, string) {
+	switch running, stale := f.number("running"), f.number("unsynchronized"); {
+	case running < 0 || stale < 0:
+		return Unknown, ""
+	case f.number("partitions") > 0:
+		return Broken, "RabbitMQ reports a network partition"
+	case running < int64(serving):
+		return Broken, fmt.Sprintf("its RabbitMQ cluster has only %d of the %d running brokers", running, serving)
+	case stale > 0:
+		return Behind, fmt.Sprintf("%d of its queue mirrors are not synchronized", stale)
+	}
+	return Current, ""
+}
