@@ -19,9 +19,10 @@ type (
 		Force     bool              `json:"force,omitempty" doc:"start despite obstacles that are not final"`
 		DryRun    bool              `json:"dry_run,omitempty" doc:"return the plan without starting"`
 	}
-	// CancelProcedure ends the running procedure at once. It interrupts no command.
+	// CancelProcedure ends the running procedure at once. It interrupts no command, unless Kill is set.
 	CancelProcedure struct {
-		ID string `json:"-" path:"id" doc:"procedure"`
+		ID   string `json:"-" path:"id" doc:"procedure"`
+		Kill bool   `json:"kill,omitempty" doc:"also end the commands that any rolling maintenance has left running"`
 	}
 )
 
@@ -59,6 +60,8 @@ type Procedure struct {
 	Summary   string              `json:"summary" doc:"what it is doing or waiting for, or how it ended"`
 	Steps     []ProcedureStep     `json:"steps"`
 	Obstacles []ProcedureObstacle `json:"obstacles,omitempty" doc:"only in a plan"`
+
+	FinalMove *ProcedureStep `json:"final_move,omitempty" doc:"the moves after the last step, if there were any"`
 }
 
 // ProcedureObstacle is a reason not to start a procedure.
@@ -96,7 +99,20 @@ type ProcedureStep struct {
 	VerifiedFrom string   `json:"verified_from,omitempty" doc:"node that tested the service and measured the outage; if empty, the outage is the duration of the move, which is an upper bound"`
 	Verified     []string `json:"verified,omitempty" doc:"what that node tested: addresses, ports, or the operator's probe"`
 
+	Probes   []string `json:"probes,omitempty" doc:"client probes that the plan expects to use"`
+	Untested []string `json:"untested,omitempty" doc:"resources that move or stop without a client probe"`
+	Blocks   []string `json:"blocks,omitempty" doc:"databases that cannot commit while the node is drained"`
+
+	Served []ServedResource `json:"served,omitempty" doc:"resources that served a client after they had moved"`
+
 	Detail  string `json:"detail,omitempty" doc:"reason why the step failed or is skipped, or what it did not test"`
 	LogFile string `json:"log_file,omitempty" doc:"file on the node that has the command's output"`
 	Output  string `json:"output,omitempty" doc:"end of that file, if the step failed and the user may change the cluster"`
+}
+
+// ServedResource says that a client probe of a top-level resource succeeded after it had moved to a node.
+type ServedResource struct {
+	Resource string    `json:"resource"`
+	Node     string    `json:"node"`
+	At       time.Time `json:"at"`
 }

@@ -86,6 +86,7 @@ type Capabilities struct {
 	AgentWrites  bool // an agent's permanent attribute is applied provisionally without quorum
 	LoopLimits   bool // repeated fencing and repeated daemon crashes are counted and ended
 	RemoteLosses bool // the loss of an unmanaged remote node is recorded
+	Verification bool // procedures test clients in every step, and stop a primary that cannot be demoted
 	// MergedRecords: the records of diverged configurations are merged, and do not decide whose intent wins.
 	MergedRecords bool
 
@@ -112,6 +113,7 @@ func For(version int, provider Provider) Capabilities {
 		ShutdownLocks: v >= 10, RebootAttributes: v >= 10, FullStop: v >= 10, OwnFencing: v >= 10, WatchdogReceipts: v >= 10,
 		Ancestry: v >= 11, HistoryRecall: v >= 11, AllDevices: v >= 11, LinkCheck: v >= 11, Queries: v >= 11, Procedures: v >= 11,
 		KeptHistory: v >= 13, AgentWrites: v >= 13, LoopLimits: v >= 13, RemoteLosses: v >= 13, MergedRecords: v >= 13,
+		Verification: v >= 13,
 
 		ProcessGroups: v >= 12 && ring,
 		OwnQuorum:     ring, Suspicion: ring, Lease: ring, Datagrams: ring,

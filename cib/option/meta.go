@@ -38,6 +38,7 @@ const (
 	MoveOnSuspicion          Bool     = "move-on-suspicion"
 	BuiltIn                  Text     = "built-in"
 	ReadinessValidate        Text     = "readiness-validate"
+	ClientProbe              Text     = "client-probe"
 	ContainerAttributeTarget Choice   = "container-attribute-target"
 	RemoteNode               Text     = "remote-node"
 	RemoteAddr               Text     = "remote-addr"
@@ -88,6 +89,8 @@ func resourceAttributes() []Spec {
 			Help: "whether the daemon may use its built-in agent instead of the installed agent (true or false); the default is set in cluster.conf"},
 		{Name: string(ReadinessValidate),
 			Help: "whether readiness checks may run the agent's validate-all action (true or false); by default only for agents that are known to have no side effects"},
+		{Name: string(ClientProbe),
+			Help: "what drills and rolling maintenance test from another node: PORT, ADDRESS:PORT, a URL, or none"},
 		{Name: string(ContainerAttributeTarget), Type: TypeChoice,
 			Choices: []string{"host"},
 			Help:    "if set to host, a resource in a bundle uses the node attributes of the container's host"},
