@@ -3,13 +3,12 @@ package doctor
 import (
 	"crypto/sha256"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"time"
 
 	"mainstay/cib"
 	"mainstay/intent"
+	"mainstay/internal/pure/disruption"
 	"mainstay/ops"
 )
 
@@ -17,31 +16,13 @@ import (
 // ignore. The value is the expiry time or "indefinite", followed by the reason.
 const (
 	acknowledgementSet    = "mainstay-doctor"
-	acknowledgementPrefix = "acknowledged."
-	indefinite            = "indefinite"
+	acknowledgementPrefix = disruption.AcknowledgementPrefix
+	indefinite            = disruption.Indefinite
 )
 
 // Acknowledgements lists those in force, by ID.
 func Acknowledgements(root *cib.Elem, now time.Time) []ops.Acknowledgement {
-	out := []ops.Acknowledgement{}
-	options := cib.Options(root, now)
-	for _, name := range slices.Sorted(maps.Keys(options)) {
-		id, ok := strings.CutPrefix(name, acknowledgementPrefix)
-		if !ok {
-			continue
-		}
-		expiry, reason, _ := strings.Cut(options[name], " ")
-		a := ops.Acknowledgement{ID: id, Reason: reason}
-		if expiry != indefinite {
-			until, err := time.Parse(time.RFC3339, expiry)
-			if err != nil || !until.After(now) {
-				continue
-			}
-			a.Until = &until
-		}
-		out = append(out, a)
-	}
-	return out
+	return disruption.ListAcknowledgements(root, now)
 }
 
 // Acknowledge returns the edits that store an acknowledgement, replacing one with the same ID.

@@ -32,6 +32,7 @@ func pureLayers() order {
 			"sbd", "ticket", "drbd", "galera", "ovndb", "intent", "view", "blueprint", "heartbeat"},
 		{"control"},
 		{"internal/pure/forecast"},
+		{"internal/pure/disruption"},
 		{"cpg", "replicacheck", "lockspace"},
 		{"journal", "errand", "takeover", "colo", "shell", "migration", "sched/whatif", "ticket/outlook"},
 		{"engine", "insight"},

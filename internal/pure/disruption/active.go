@@ -29,7 +29,7 @@ type Operation struct {
 	Kind            Kind
 	ID              string // of a procedure or rolling restart
 	Node            string // that it works on, if any
-	HoldsStandby    bool   // it has put Node in standby
+	HoldsStandby    bool   // it has put Node in permanent standby
 	Problem, Remedy string // for whoever it excludes
 }
 
@@ -39,9 +39,23 @@ func Active(root *cib.Elem) []Operation {
 		listPlacements(root), listDrains(root))
 }
 
+// FindStandbyHolder returns the running procedure that has put a node in standby.
+func FindStandbyHolder(root *cib.Elem, node string) (Operation, bool) {
+	for _, o := range listProcedures(root) {
+		if o.HoldsStandby && o.Node == node {
+			return o, true
+		}
+	}
+	return Operation{}, false
+}
+
 // listProcedures ignores a damaged record, which the DC removes.
 func listProcedures(root *cib.Elem) []Operation {
-	set := root.Path("configuration", "crm_config").ChildID("cluster_property_set", ownership.ProcedureID)
+	sets := root.Path("configuration", "crm_config").Kids()
+	i := slices.IndexFunc(sets, func(e *cib.Elem) bool { return e.ID() == ownership.ProcedureID })
+	if i < 0 {
+		return nil
+	}
 	var r struct {
 		ops.Procedure
 		Cursor struct {
@@ -50,8 +64,9 @@ func listProcedures(root *cib.Elem) []Operation {
 			Undo    []json.RawMessage
 		}
 	}
-	text, err := base64.RawURLEncoding.DecodeString(set.Child("nvpair").Get("value"))
-	if err != nil || json.Unmarshal(text, &r) != nil || r.Cursor.Step < 0 || r.Cursor.Step >= len(r.Steps) {
+	text, err := base64.RawURLEncoding.DecodeString(sets[i].Child("nvpair").Get("value"))
+	if err != nil || json.Unmarshal(text, &r) != nil || r.Kind == "" ||
+		r.Cursor.Step < 0 || r.Cursor.Step >= len(r.Steps) {
 		return nil
 	}
 	o := Operation{Kind: Kind(r.Kind), ID: r.ID, Node: r.Steps[r.Cursor.Step].Node}
@@ -132,7 +147,7 @@ func listDrains(root *cib.Elem) []Operation {
 	for state := range root.Child("status").Named("node_state") {
 		if value, _ := cib.Transient(state, "", DrainAttribute); value != "" {
 			node := state.Get("uname")
-			out = append(out, Operation{Kind: DLMDrain, Node: node, HoldsStandby: true,
+			out = append(out, Operation{Kind: DLMDrain, Node: node,
 				Problem: "the replacement of the daemon on " + node + " has not finished",
 				Remedy:  "wait for it, or repeat its command on " + node + " if that was interrupted"})
 		}

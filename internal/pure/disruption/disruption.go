@@ -7,7 +7,7 @@
 //   - No step costs the cluster, or a workload that votes, its quorum.
 //   - A primary stops only if every replica that could succeed it is current.
 //
-// What a step would stop or move is a matter for package forecast.
+// Package forecast predicts what a step would stop or move.
 package disruption
 
 import (

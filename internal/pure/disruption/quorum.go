@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"mainstay/internal/pure/workload"
 	"mainstay/ops"
 	"mainstay/status"
 )
@@ -49,7 +50,8 @@ func (a *admission) checkQuorum() {
 // majority to protect, and neither has a workload that has lost it already.
 func (a *admission) checkMajorities() {
 	for _, r := range a.Cluster.Resources {
-		if r.Kind != status.Clone || !a.step.affects(r.ID) || a.step.Target != "" || !needsMajority(r) {
+		if r.Kind != status.Clone || !a.step.affects(r.ID) || a.step.Target != "" ||
+			countNeeded(r, r.Promotable, r.Max) == 0 {
 			continue
 		}
 		voting := slices.DeleteFunc(a.Cluster.Active(r.ID, ""), func(node string) bool {
@@ -58,13 +60,25 @@ func (a *admission) checkMajorities() {
 			})
 		})
 		size := min(r.Max, len(a.listEligible(r.ID)))
-		if size > 2 && len(voting) == size/2+1 && slices.Contains(voting, a.step.Node) {
+		if size > 2 && len(voting) == countNeeded(r, r.Promotable, size) && slices.Contains(voting, a.step.Node) {
 			a.add(Obstacle{Cause: Majority, Key: "majority:" + r.ID, Remedy: "start or repair its other instances",
-				Problem: fmt.Sprintf("%s would lose its own quorum, with %d of %d members left", r.ID, size/2, size)})
+				Problem: fmt.Sprintf("%s would lose its own quorum, with %d of %d members left",
+					r.ID, len(voting)-1, size)})
 		}
 	}
 }
 
-func needsMajority(r *status.Resource) bool {
-	return r.Agent == "ocf:heartbeat:rabbitmq-cluster" || slices.ContainsFunc(r.Children, needsMajority)
+// countNeeded returns how many members a resource needs for its quorum, or 0 if it has none.
+func countNeeded(r *status.Resource, promotable bool, members int) int {
+	if r.Kind == status.Primitive {
+		return workload.Quorum(r.Agent, promotable, members)
+	}
+	needed := 0
+	for _, child := range r.Children {
+		needed = max(needed, countNeeded(child, promotable, members))
+		if r.Kind == status.Clone { // its instances are alike
+			break
+		}
+	}
+	return needed
 }

@@ -27,7 +27,11 @@ func (a *admission) checkReplicas() {
 		if !singleStep && !a.isAcknowledged(r) {
 			a.refuse(StaleReplica, problem, repairReplica)
 		} else if a.couldTakeOver(r) {
-			a.refuse(StaleReplica, problem+"; it could take over from "+a.step.Node, repairReplica)
+			remedy := repairReplica
+			if a.step.Target == "" && len(a.Cluster.Active(r.Resource, status.Unpromoted)) > 1 {
+				remedy += fmt.Sprintf(`, or run "mainstay resource ban %s %s --promoted"`, r.Resource, r.Node)
+			}
+			a.refuse(StaleReplica, problem+"; it could take over from "+a.step.Node, remedy)
 		}
 	}
 }
