@@ -285,6 +285,8 @@ func (e *Engine) routeInput(in Input) {
 		e.apply(e.selfFence.SetArmed(e.facts(), selffence.Armed(in)))
 	case SBDState:
 		e.apply(e.selfFence.SetWatcher(e.facts(), in.Unwatched, in.LostDisks))
+	case ReplicasChecked:
+		e.errands.replicas = in.Check
 	case SBDDisks:
 		e.apply(e.selfFence.SetDisks(e.facts(), fence.DiskIDs(in)))
 	case LinkState:

@@ -13,7 +13,13 @@ import (
 type errands struct {
 	machine   errand.Machine
 	computing bool // their next steps are being computed
+	replicas  *errand.ReplicaCheck
 }
+
+// ReplicasChecked is an input: the check that errand.PlanReplicaCheck has asked for, with its results.
+type ReplicasChecked struct{ Check *errand.ReplicaCheck }
+
+func (ReplicasChecked) input() {}
 
 // wake is when they must be looked at although nothing happens, or 0.
 func (x *errands) wake(now Time) time.Duration {
@@ -34,7 +40,10 @@ func (e *Engine) advanceErrands() bool {
 	if e.errands.computing {
 		return false
 	}
-	in := errand.Input{CIB: e.replica.Root(), Now: e.now.Wall}
+	if e.errands.replicas == nil {
+		e.errands.replicas = new(errand.ReplicaCheck)
+	}
+	in := errand.Input{CIB: e.replica.Root(), Now: e.now.Wall, Replicas: e.errands.replicas}
 	switch idle, held := e.control.AtRest(); {
 	case idle:
 		in.Rest = errand.Idle

@@ -46,6 +46,8 @@ type Errand struct {
 	Rolling  *Rolling  // the state of a Roll
 	paths    []string  // of what the document has of it
 	ofRoll   bool      // it is a ban that a Roll created
+
+	ofHandover bool // it is a ban from HandoverEdits
 }
 
 // String names the errand: "restart of db", "move of vip to node2".
@@ -240,7 +242,7 @@ func placed(p *cib.Place) []Errand {
 		}
 		return []Errand{{Kind: k, Resource: p.Elem.Get("rsc"), Node: intent.LocationNode(p.Elem), Away: strings.HasPrefix(rule.Get("score"), "-"),
 			Promoted: p.Elem.Get("role") == string(status.Promoted), Until: end(p.Elem), paths: []string{p.Path()},
-			ofRoll: strings.HasPrefix(p.Elem.ID(), rollBanID)}}
+			ofRoll: strings.HasPrefix(p.Elem.ID(), rollBanID), ofHandover: strings.HasPrefix(p.Elem.ID(), handoverBanID)}}
 	}
 	return nil
 }

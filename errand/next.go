@@ -7,6 +7,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/intent"
+	"mainstay/internal/pure/forecast"
 	"mainstay/sched"
 	"mainstay/status"
 )
@@ -26,6 +27,9 @@ type Input struct {
 	CIB  *cib.Elem
 	Rest Rest
 	Now  time.Time
+	// Replicas is the latest completed check, or an empty one. A preview passes nil, which assumes
+	// that all replicas are current.
+	Replicas *ReplicaCheck
 }
 
 // Step is the next step of an errand, which with all of them is the last one.
@@ -44,7 +48,7 @@ func next(list []Errand, in Input) []Step {
 	for _, e := range list {
 		over := !in.Now.Before(e.Until)
 		// A restart does not wait for rest: what keeps the cluster busy may be waiting for the resource.
-		if (in.Rest == Busy && e.Kind == Move || e.isPassive()) && !over {
+		if (in.Rest == Busy && e.Kind == Move || e.isPassive() || e.awaitsHandover(list, in)) && !over {
 			continue
 		}
 		if e.isPassive() {
@@ -103,7 +107,7 @@ func (s *Step) started(now *status.Cluster) bool {
 
 // probing tells whether the cluster has yet to look where a resource is active.
 func probing(in Input) bool {
-	for _, a := range sched.Schedule(sched.Input{CIB: in.CIB, Now: in.Now}).Graph.Actions {
+	for _, a := range forecast.Next(in.CIB, in.Now).Graph.Actions {
 		if strings.HasSuffix(a.Key, "_monitor_0") {
 			return true
 		}
@@ -135,13 +139,13 @@ func (s *Step) moved(now *status.Cluster, in Input) bool {
 
 // goesBack tells whether anything would be done with the resource if the errand ended.
 func (e Errand) goesBack(in Input, end []cib.Edit) bool {
-	after, err := cib.Apply(in.CIB, end)
+	after, err := forecast.After(in.CIB, in.Now, forecast.Edits(end))
 	if err != nil {
 		return true
 	}
-	for _, l := range sched.Schedule(sched.Input{CIB: after, Now: in.Now}).Summary {
-		p := intent.Resource(after, l.Resource)
-		if !l.Leave && p != nil && intent.Outermost(p).Elem.ID() == e.Resource {
+	for _, l := range after.Summary() {
+		p := intent.Resource(after.CIB, l.Resource)
+		if p != nil && intent.Outermost(p).Elem.ID() == e.Resource {
 			return true
 		}
 	}
@@ -159,6 +163,7 @@ const glance = time.Second
 type Machine struct {
 	conf, cib *cib.Elem
 	rest      Rest
+	replicas  *ReplicaCheck
 	list      []Errand
 	due       time.Time // when time alone makes a difference; zero: never
 }
@@ -186,10 +191,10 @@ func (m *Machine) Poll(in Input) (begun []Errand, check bool) {
 		m.due = time.Time{}
 		return begun, false
 	}
-	if (in.CIB == m.cib || in.Rest == Busy) && in.Rest == m.rest && in.Now.Before(m.due) {
+	if (in.CIB == m.cib || in.Rest == Busy) && in.Rest == m.rest && in.Replicas == m.replicas && in.Now.Before(m.due) {
 		return begun, false
 	}
-	m.cib, m.rest, m.due = in.CIB, in.Rest, time.Time{}
+	m.cib, m.rest, m.replicas, m.due = in.CIB, in.Rest, in.Replicas, time.Time{}
 	for _, e := range m.list {
 		due := in.Now.Add(again)
 		if in.Rest == Busy {

@@ -7,6 +7,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/intent"
+	"mainstay/internal/pure/disruption"
 )
 
 // Phase is the state of a rolling restart.
@@ -17,7 +18,7 @@ const (
 	Queued   Phase = "queued"   // waits until the cluster is idle
 	Stopping Phase = "stopping" // the resources are banned from Node
 	Starting Phase = "starting" // the bans are lifted
-	Stalled  Phase = "stalled"  // the cluster is idle, but an instance or a promotion is missing
+	Stalled  Phase = "stalled"  // the cluster is idle, but something stands against the next node
 	Finished Phase = "finished"
 	Halted   Phase = "halted"
 )
@@ -38,6 +39,7 @@ type Rolling struct {
 	online   []string      // nodes whose loss halts the operation
 	expected []strength    // of the resources and their dependents
 	failures []string      // that predate the operation
+	accepted []string      // keys of the obstacles that the operator has overridden
 }
 
 // strength is the number of a top-level resource's primitives that run, and that are promoted.
@@ -48,12 +50,12 @@ type strength struct {
 
 const (
 	// rollID is the same for all rolling restarts, so that a CIB cannot hold two.
-	rollID = intent.ErrandID + "roll"
+	rollID = disruption.RollID
 	// rollBanID begins like the ban of an ordinary restart, so that a ban that has lost its
 	// record is lifted like one.
-	rollBanID = intent.ErrandID + string(Restart) + "-roll-"
+	rollBanID = disruption.RollBanID
 	// rollPrefix begins the names of the record's meta-attributes.
-	rollPrefix = "rolling-restart-"
+	rollPrefix = disruption.RollPrefix
 )
 
 // Ended reports whether the record remains only to report the result.
@@ -115,6 +117,7 @@ func (r *Rolling) writeEdit(root *cib.Elem, until time.Time) cib.Edit {
 	add("online", r.online...)
 	add("expected", expected...)
 	add("failures", r.failures...)
+	add("accepted", r.accepted...)
 	holder := intent.Resource(root, r.Resources[0])
 	return cib.Edit{Op: cib.OpModify, XPath: holder.Path(), Elem: holder.Elem.WithKids(nil).Append(set)}
 }
@@ -141,6 +144,7 @@ func readRoll(holder string, set *cib.Place) Errand {
 	words := func(name string) []string { return strings.Fields(values[name]) }
 	r := &Rolling{ID: values["id"], Resources: words("resources"), Phase: Phase(values["phase"]), Node: values["node"],
 		Done: words("done"), Left: words("left"), Reason: values["reason"], online: words("online"), failures: words("failures")}
+	r.accepted = words("accepted")
 	var err error
 	r.limit, err = time.ParseDuration(values["limit"])
 	for _, word := range words("expected") {
@@ -161,13 +165,18 @@ func readRoll(holder string, set *cib.Place) Errand {
 func banEdits(resources []string, node string, until time.Time) []cib.Edit {
 	var edits []cib.Edit
 	for _, rsc := range resources {
-		id := rollBanID + rsc
-		rule := element("rule", "id", id+".rule", "score", "-INFINITY", "boolean-op", "and").Append(
-			element("expression", "id", id+".node", "attribute", "#uname", "operation", "eq", "value", node, "type", "string"),
-			element("date_expression", "id", id+".end", "operation", "lt", "end", moment(until)))
-		edits = append(edits, cib.Edit{Op: cib.OpCreate, Scope: "constraints", Elem: element("rsc_location", "id", id, "rsc", rsc).Append(rule)})
+		edits = append(edits, banEdit(rollBanID+rsc, rsc, node, until))
 	}
 	return edits
+}
+
+func banEdit(id, rsc, node string, until time.Time) cib.Edit {
+	rule := element("rule", "id", id+".rule", "score", "-INFINITY", "boolean-op", "and").Append(
+		element("expression", "id", id+".node", "attribute", "#uname", "operation", "eq", "value", node,
+			"type", "string"),
+		element("date_expression", "id", id+".end", "operation", "lt", "end", moment(until)))
+	ban := element("rsc_location", "id", id, "rsc", rsc).Append(rule)
+	return cib.Edit{Op: cib.OpCreate, Scope: "constraints", Elem: ban}
 }
 
 // adoptBans makes the bans of a rolling restart part of it, so that they are lifted together.

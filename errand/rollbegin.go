@@ -7,6 +7,9 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/internal/pure/disruption"
+	"mainstay/internal/pure/forecast"
+	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/status"
 )
@@ -30,31 +33,43 @@ type RollPlan struct {
 // PlanRoll prepares the rolling restart of top-level resources. Each stop and start may take
 // as long as the timeouts of its actions plus limit.
 func PlanRoll(root *cib.Elem, resources []string, now time.Time, limit time.Duration) (*RollPlan, error) {
+	return PlanRollWithReplicas(root, resources, now, limit, nil)
+}
+
+// PlanRollWithReplicas is PlanRoll for a caller that knows the state of the replicas.
+func PlanRollWithReplicas(root *cib.Elem, resources []string, now time.Time, limit time.Duration,
+	replicas []ops.Replica) (*RollPlan, error) {
 	r := &Rolling{ID: now.UTC().Format(time.RFC3339Nano), Resources: resources, Phase: Queued, limit: limit}
 	p := &RollPlan{Rolling: r}
 	var edits []cib.Edit
-	if old, ok := FindRoll(root); ok && !old.Rolling.Ended() {
-		p.refuse("the "+old.String()+" is in progress", fmt.Sprintf("wait for it, or cancel it with \"mainstay resource clear %s\"", old.Resource))
-		return p, nil
-	} else if ok {
+	if old, ok := FindRoll(root); ok {
 		edits = old.end()
 	}
-	before := sched.Schedule(sched.Input{CIB: root, Now: now})
+	before := forecast.Next(root, now)
 	c := before.Status
-	p.chooseNodes(c)
-	if slices.ContainsFunc(p.Obstacles, func(o Obstacle) bool { return o.Final }) {
+	facts := disruption.Facts{CIB: root, Now: now, Cluster: c, Replicas: replicas}
+	// Obstacles of the whole cluster come first, because they explain any missing instance.
+	for _, o := range disruption.Admit(disruption.Step{Kind: disruption.Roll, Resources: []string{}}, facts) {
+		p.refuse(o.Problem, o.Remedy)
+	}
+	if !p.isRefused() {
+		p.chooseNodes(c)
+	}
+	if p.isRefused() {
 		return p, nil
 	}
-	affected, err := p.findDependents(root, now, before)
+	affected, err := p.findDependents(root, now, c)
 	if err != nil {
 		return nil, err
 	}
 	for _, rsc := range affected {
 		r.expected = append(r.expected, measure(c, rsc))
 	}
-	for _, f := range r.listFailures(c) {
-		r.failures = append(r.failures, identify(f))
+	p.admit(facts)
+	if p.isRefused() {
+		return p, nil
 	}
+	r.failures = disruption.ListFailures(r.listFailures(c))
 	for _, n := range c.Nodes {
 		if n.Online && (n.Kind == status.Member || slices.Contains(r.Left, n.Name)) {
 			r.online = append(r.online, n.Name)
@@ -62,6 +77,10 @@ func PlanRoll(root *cib.Elem, resources []string, now time.Time, limit time.Dura
 	}
 	p.Edits = append(edits, r.writeEdit(root, now.Add(limit+sumTimeouts(before))))
 	return p, nil
+}
+
+func (p *RollPlan) isRefused() bool {
+	return slices.ContainsFunc(p.Obstacles, func(o Obstacle) bool { return o.Final })
 }
 
 func (p *RollPlan) object(problem, remedy string) {
@@ -75,11 +94,6 @@ func (p *RollPlan) refuse(problem, remedy string) {
 // chooseNodes lists the nodes to restart, without those on which the cluster may stop nothing.
 func (p *RollPlan) chooseNodes(c *status.Cluster) {
 	r := p.Rolling
-	for _, n := range c.Nodes {
-		if n.Unclean {
-			p.refuse("nothing can start until "+n.Name+" is fenced", "wait for the fencing; \"mainstay status\" shows its state")
-		}
-	}
 	var skipped []string
 	for _, top := range c.Resources {
 		if !slices.Contains(r.Resources, top.ID) {
@@ -110,25 +124,31 @@ func (p *RollPlan) chooseNodes(c *status.Cluster) {
 
 // findDependents asks the scheduler what each node's restart would affect, and returns those
 // top-level resources together with the restarted ones.
-func (p *RollPlan) findDependents(root *cib.Elem, now time.Time, before *sched.Result) ([]string, error) {
+func (p *RollPlan) findDependents(root *cib.Elem, now time.Time, c *status.Cluster) ([]string, error) {
 	r := p.Rolling
 	affected := slices.Clone(r.Resources)
 	var everywhere []string
+	anyway := forecast.Settle(sched.Input{CIB: root, Now: now}).Summary()
 	for _, node := range r.Left {
-		banned, err := cib.Apply(root, banEdits(r.Resources, node, now.Add(time.Hour)))
+		stop, err := forecast.After(root, now, forecast.Ban(node, r.Resources...))
 		if err != nil {
 			return nil, fmt.Errorf("simulate the restart on %s: %w", node, err)
 		}
-		stop := sched.Schedule(sched.Input{CIB: banned, Now: now})
-		start := sched.Schedule(sched.Input{CIB: forgetStopped(root, node, stop), Now: now})
-		for _, l := range slices.Concat(stop.Summary, start.Summary) {
-			top := findTop(before.Status, l.Resource)
-			if l.Leave || l.From == "" || top == nil || slices.Contains(before.Summary, l) {
+		start := forecast.Settle(sched.Input{CIB: root.Put(stop.CIB.Child("status")), Now: now})
+		// An instance that has moved to a spare node may return from there.
+		moved := map[[2]string]bool{}
+		for _, l := range slices.Concat(stop.Summary(), start.Summary()) {
+			top, id := findTop(c, l.Resource), forecast.BaseID(l.Resource)
+			if l.From == node {
+				moved[[2]string{id, l.To}] = true
+			}
+			if l.From == "" || top == nil || slices.Contains(anyway, l) ||
+				l.From != node && moved[[2]string{id, l.From}] {
 				continue
 			}
 			affected = appendNew(affected, top.ID)
 			switch {
-			case l.From == node || isGuest(before.Status, l.From) || l.Verb != "Stop" && l.Verb != "Restart":
+			case l.From == node || isGuest(c, l.From) || l.Verb != "Stop" && l.Verb != "Restart":
 			case isReplicated(top):
 				everywhere = appendNew(everywhere, top.ID)
 			default:
@@ -141,30 +161,6 @@ func (p *RollPlan) findDependents(root *cib.Elem, now time.Time, before *sched.R
 			"set the meta-attribute interleave=true on "+rsc+", or make its ordering constraint optional")
 	}
 	return affected, nil
-}
-
-// forgetStopped removes the history of what a plan stops on a node, so that the scheduler shows
-// the effects of starting it again.
-func forgetStopped(root *cib.Elem, node string, plan *sched.Result) *cib.Elem {
-	state := cib.NodeState(root, node)
-	history := state.Path("lrm", "lrm_resources")
-	if history == nil {
-		return root
-	}
-	kept := slices.DeleteFunc(slices.Clone(history.Kids()), func(e *cib.Elem) bool {
-		return slices.ContainsFunc(plan.Summary, func(l sched.SummaryLine) bool {
-			return !l.Leave && l.From == node && l.To != node && trimInstance(l.Resource) == trimInstance(e.ID())
-		})
-	})
-	states := slices.Clone(root.Child("status").Kids())
-	states[slices.Index(states, state)] = state.Put(state.Child("lrm").Put(history.WithKids(kept)))
-	return root.Put(root.Child("status").WithKids(states))
-}
-
-// trimInstance removes the instance number from an ID such as "api:1".
-func trimInstance(id string) string {
-	base, _, _ := strings.Cut(id, ":")
-	return base
 }
 
 func appendNew(list []string, s string) []string {
@@ -184,7 +180,7 @@ func isGuest(c *status.Cluster, node string) bool {
 func findTop(c *status.Cluster, id string) *status.Resource {
 	var contains func(*status.Resource) bool
 	contains = func(r *status.Resource) bool {
-		return r.ID == id || r.BaseID == trimInstance(id) || slices.ContainsFunc(r.Children, contains)
+		return r.ID == id || r.BaseID == forecast.BaseID(id) || slices.ContainsFunc(r.Children, contains)
 	}
 	if i := slices.IndexFunc(c.Resources, contains); i >= 0 {
 		return c.Resources[i]

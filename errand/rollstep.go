@@ -1,16 +1,18 @@
 package errand
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"mainstay/agent"
 	"mainstay/cib"
 	"mainstay/graph"
 	"mainstay/intent"
+	"mainstay/internal/pure/disruption"
+	"mainstay/internal/pure/forecast"
 	"mainstay/sched"
 	"mainstay/status"
 )
@@ -43,14 +45,23 @@ func stepRoll(e Errand, in Input, c *status.Cluster) (Step, bool) {
 	if r.Phase == Stopping {
 		return r.awaitStop(over)
 	}
-	missing := r.findMissing()
+	missing, known, patience := r.findMissing(), true, stallLimit
+	if missing == "" {
+		missing, known = r.findObstacle()
+		if r.Node != "" { // a restarted replica has to catch up
+			patience += r.limit
+		}
+	}
 	switch {
+	case !known && !over:
+	case !known && in.Rest != Busy:
+		return r.halt(cmp.Or(r.Reason, "the replicas could not be checked in time")), true
 	case in.Rest != Busy && missing == "":
 		return r.advance(), true
 	case in.Rest != Busy && r.Phase != Stalled:
 		r.Phase, r.Reason = Stalled, missing
-		return r.record(stallLimit), true
-	case r.Phase == Stalled && in.Rest == Busy && (missing == "" || r.isRecovering()):
+		return r.record(patience), true
+	case known && r.Phase == Stalled && in.Rest == Busy && (missing == "" || r.isRecovering()):
 		r.Phase, r.Reason = Starting, ""
 		if r.Node == "" {
 			r.Phase = Queued
@@ -86,8 +97,7 @@ func (r *roller) listActive(node string) []string {
 	})
 }
 
-// advance begins the next node. Nodes with a promoted instance come last, so that the role
-// moves only once.
+// advance begins the next node.
 func (r *roller) advance() Step {
 	if r.Node != "" {
 		r.Done = append(slices.Clone(r.Done), r.Node)
@@ -97,11 +107,7 @@ func (r *roller) advance() Step {
 		r.Phase = Finished
 		return r.record(finishedLifetime)
 	}
-	var promoted []string
-	for _, rsc := range r.Resources {
-		promoted = append(promoted, findHosts(r.cluster, rsc, func(x *status.Resource) bool { return x.Role == status.Promoted })...)
-	}
-	i := max(0, slices.IndexFunc(r.Left, func(n string) bool { return !slices.Contains(promoted, n) }))
+	i := r.chooseNext(r.cluster)
 	r.Phase, r.Node, r.Left = Stopping, r.Left[i], slices.Delete(slices.Clone(r.Left), i, i+1)
 	lifetime := r.allowTime(banEdits(r.Resources, r.Node, r.in.Now.Add(time.Hour)))
 	s := r.record(lifetime)
@@ -111,7 +117,14 @@ func (r *roller) advance() Step {
 
 func (r *roller) halt(why string) Step {
 	r.Phase, r.Reason = Halted, why
-	return r.record(haltedLifetime)
+	var bans []cib.Edit
+	for _, rsc := range r.listOrphanedReplicas() {
+		r.Reason += fmt.Sprintf("; %s is banned from promotion on %s, which may have missed writes", rsc, r.Node)
+		bans = append(bans, intent.Put(r.in.CIB, intent.Ban(rsc, r.Node, intent.Placing{Promoted: true})))
+	}
+	s := r.record(haltedLifetime)
+	s.Edits = append(s.Edits, bans...)
+	return s
 }
 
 // record replaces the stored record and lifts the bans.
@@ -125,7 +138,7 @@ func (r *roller) allowTime(edits []cib.Edit) time.Duration {
 	if err != nil { // the step is rejected for the same reason
 		return r.limit
 	}
-	return r.limit + sumTimeouts(sched.Schedule(sched.Input{CIB: after, Now: r.in.Now}))
+	return r.limit + sumTimeouts(forecast.Next(after, r.in.Now))
 }
 
 func sumTimeouts(plan *sched.Result) time.Duration {
@@ -142,7 +155,7 @@ func sumTimeouts(plan *sched.Result) time.Duration {
 
 // isRecovering reports whether the cluster is about to start or promote an affected resource.
 func (r *roller) isRecovering() bool {
-	plan := sched.Schedule(sched.Input{CIB: r.in.CIB, Now: r.in.Now})
+	plan := forecast.Next(r.in.CIB, r.in.Now)
 	return slices.ContainsFunc(plan.Graph.Work(), func(a *graph.Action) bool {
 		return (a.Task == "start" || a.Task == "promote") && a.Rsc != nil && r.affects(plan.Status, a.Rsc.ID)
 	})
@@ -160,10 +173,8 @@ func (r *roller) findFault() string {
 			return rsc + " was deleted"
 		}
 	}
-	for _, f := range r.listFailures(r.cluster) {
-		if !slices.Contains(r.failures, identify(f)) {
-			return strings.TrimSuffix(fmt.Sprintf("the %s operation of %s failed on %s: %s", f.Task, f.Resource, f.Node, f.ExitReason), ": ")
-		}
+	if why := disruption.FindNewFailure(r.listFailures(r.cluster), r.failures); why != "" {
+		return why
 	}
 	for _, n := range r.cluster.Nodes {
 		if slices.Contains(r.online, n.Name) && (n.Unclean || !n.Online && !n.Pending) {
@@ -173,16 +184,9 @@ func (r *roller) findFault() string {
 	return ""
 }
 
-// listFailures omits degraded results: a restart may be their cure.
+// listFailures returns those of the affected resources.
 func (r *Rolling) listFailures(c *status.Cluster) []status.Failure {
-	return slices.DeleteFunc(slices.Clone(c.Failures), func(f status.Failure) bool {
-		return agent.Code(f.RC) == agent.Degraded || agent.Code(f.RC) == agent.DegradedPromoted || !r.affects(c, f.Resource)
-	})
-}
-
-// identify distinguishes a failure from later ones without comparing the clocks of two nodes.
-func identify(f status.Failure) string {
-	return fmt.Sprintf("%s/%s/%d/%d", f.Node, f.Key, f.CallID, f.LastChange)
+	return slices.DeleteFunc(slices.Clone(c.Failures), func(f status.Failure) bool { return !r.affects(c, f.Resource) })
 }
 
 // findMissing describes what is weaker than at the beginning, or returns "". Instances are
@@ -200,15 +204,9 @@ func (r *roller) findMissing() string {
 }
 
 func measure(c *status.Cluster, rsc string) strength {
-	s := strength{resource: rsc}
-	c.Within(rsc, func(x *status.Resource) {
-		if x.Kind != status.Primitive || len(x.Places) == 0 || x.Failed && !x.FailIgnored || x.Pending == "Starting" || x.Pending == "Stopping" {
-			return
-		}
-		s.running++
-		if x.Role == status.Promoted {
-			s.promoted++
-		}
-	})
-	return s
+	var s disruption.Strength
+	if top := findTop(c, rsc); top != nil {
+		s = disruption.Measure(top)
+	}
+	return strength{resource: rsc, running: s.Running, promoted: s.Promoted}
 }

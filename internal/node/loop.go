@@ -188,7 +188,8 @@ func (l *Loop) Feed(c host.Completion) {
 		l.startCheck(c)
 	case Look:
 		c.Answer(l.links())
-	case engine.Group, engine.Votes, engine.ClearAlarm, engine.RaiseAlarm, engine.SBDState, engine.SBDDisks, engine.LinkState, engine.Forecast, engine.Computed:
+	case engine.Group, engine.Votes, engine.ClearAlarm, engine.RaiseAlarm, engine.SBDState, engine.SBDDisks, engine.LinkState, engine.Forecast, engine.Computed,
+		engine.ReplicasChecked:
 		l.engineIn(c.(engine.Input))
 	case CorosyncSettings:
 		l.adopt(c)

@@ -28,6 +28,7 @@ import (
 	"mainstay/internal/node/outages"
 	"mainstay/internal/node/procedures"
 	"mainstay/internal/node/query"
+	"mainstay/internal/node/rollcheck"
 	"mainstay/internal/node/secrets"
 	"mainstay/internal/node/transfer"
 	"mainstay/internal/node/users"
@@ -71,6 +72,7 @@ type Cluster struct {
 	deployments *transfer.Collector[ops.DeployCloud]
 	tasks       *transfer.Collector[procedure.Task]
 	procedures  *procedures.Service
+	rollCheck   *rollcheck.Service
 	fork        func(start func() error) error // starts a program in turn with the agents
 	console     *console                       // nil: the configuration has none
 	lonely      []byte                         // signs sessions where there is no cluster key

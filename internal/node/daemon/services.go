@@ -16,6 +16,7 @@ import (
 	"mainstay/internal/node/drbdwatch"
 	"mainstay/internal/node/history"
 	"mainstay/internal/node/outages"
+	"mainstay/internal/node/rollcheck"
 	"mainstay/internal/node/sbdwatch"
 	"mainstay/internal/node/secrets"
 	"mainstay/internal/node/transfer"
@@ -45,6 +46,8 @@ func newCluster(h *linux.Machine, cfg Config, file configFile, self conf.Node, l
 	c.support = transfer.New(transfer.Config[ops.CollectReport]{Service: "report", Timeout: reportTimeout, Self: self.ID, Multicast: multicast, Collect: c.collectReport})
 	c.deployments = transfer.New(transfer.Config[ops.DeployCloud]{Service: "openstack", Timeout: deployTimeout, Self: self.ID, Multicast: multicast, Collect: c.runDeployment})
 	c.startProcedures(multicast)
+	c.rollCheck = rollcheck.New(rollcheck.Config{Self: self.ID, Snapshot: c.state.Load, Send: c.sendTask,
+		Report: func(r engine.ReplicasChecked) { h.Inject(r) }, Background: c.compute})
 	c.outages = outages.Start(outages.Config{Dir: cfg.StateDir, Self: self.ID, Log: cfg.Log, Now: h.Wall, Multicast: multicast, Queue: &c.queue, Background: bg.Run,
 		LossTimeout: func() time.Duration { return c.file.Load().conf.LossTimeout() },
 		Poll:        func(done func()) { h.Inject(node.Result{Value: poll{done}}) }})
@@ -125,6 +128,7 @@ func (c *Cluster) publish(s engine.State, events []engine.Event) {
 	c.syncer.Follow(s)
 	c.outages.Follow(s)
 	c.procedures.Follow(s)
+	c.rollCheck.Follow(s)
 }
 
 // startWatchers starts the goroutines that run beside the loop until ctx ends.
@@ -132,6 +136,7 @@ func (c *Cluster) startWatchers(ctx context.Context, w *sbdwatch.Watcher) {
 	go c.checkup.Run(ctx)
 	go c.dlm.Run(ctx, c.checkup.Recheck)
 	go c.procedures.Run(ctx)
+	go c.rollCheck.Run(ctx)
 	go c.learnRemoteHosts(ctx)
 	go c.watchAddresses(ctx)
 	go w.Supervise(ctx, func(s engine.SBDState) { c.host.Inject(s) })
