@@ -11,13 +11,15 @@ import (
 	"mainstay/cib/resolve"
 	"mainstay/fence"
 	"mainstay/graph"
+	"mainstay/internal/pure/disruption"
+	"mainstay/internal/pure/forecast"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/status"
 )
 
 // DrainAttribute is the transient attribute of a node that was put in standby to replace its daemon.
-const DrainAttribute = "#daemon-replacement"
+const DrainAttribute = disruption.DrainAttribute
 
 // IsDrained reports whether a node has DrainAttribute.
 func IsDrained(root *cib.Elem, node string) bool {
@@ -31,8 +33,14 @@ func IsControlDaemon(m ops.GroupMember) bool { return strings.HasPrefix(m.Group,
 // CheckDrain says why standby would not stop DLM on a node cleanly, or would stop it in the whole
 // cluster. The members are those of that node.
 func CheckDrain(root *cib.Elem, now time.Time, node string, members []ops.GroupMember) error {
+	return CheckDrainWithReplicas(root, now, node, members, nil)
+}
+
+// CheckDrainWithReplicas is CheckDrain for a caller that knows the state of the replicas.
+func CheckDrainWithReplicas(root *cib.Elem, now time.Time, node string, members []ops.GroupMember,
+	replicas []ops.Replica) error {
 	cluster := sched.Unpack(sched.Input{CIB: root, Now: now})
-	if err := checkNodes(root, cluster, node); err != nil {
+	if err := admitDrain(node, disruption.Facts{CIB: root, Now: now, Cluster: cluster, Replicas: replicas}); err != nil {
 		return err
 	}
 	all := ListActive(resolve.New(root, now), cluster)
@@ -49,11 +57,11 @@ func CheckDrain(root *cib.Elem, now time.Time, node string, members []ops.GroupM
 	if id := findUnmanaged(cluster, node); id != "" { // an unmount would kill its processes
 		return fmt.Errorf("%s is unmanaged or blocked", id)
 	}
-	drained, err := assumeStandby(root, node)
+	drained, err := forecast.After(root, now, forecast.Standby(node))
 	if err != nil {
 		return err
 	}
-	work := sched.Schedule(sched.Input{CIB: sched.Unreached(drained), Now: now}).Graph.Work()
+	work := drained.Work()
 	for _, i := range local {
 		if !stops(work, i) {
 			return fmt.Errorf("the stop of %s is blocked", i.ID)
@@ -85,22 +93,12 @@ func stops(work []*graph.Action, i Instance) bool {
 	})
 }
 
-func checkNodes(root *cib.Elem, cluster *status.Cluster, node string) error {
-	switch {
-	case !cluster.Quorate:
-		return errors.New("this partition has no quorum")
-	case cluster.Maintenance:
-		return errors.New("the cluster is in maintenance mode")
+func admitDrain(node string, facts disruption.Facts) error {
+	if found := disruption.Admit(disruption.Step{Kind: disruption.DLMDrain, Node: node}, facts); len(found) > 0 {
+		return errors.New(found[0].Problem)
 	}
-	for _, n := range cluster.Nodes {
-		switch {
-		case n.Name == node && n.Maintenance:
-			return errors.New("the node is in maintenance mode")
-		case n.Unclean && n.Kind == status.Member: // an unmount would hang until its timeout
-			return fmt.Errorf("%s has not been fenced yet", n.Name)
-		case n.Name != node && n.Online && IsDrained(root, n.Name):
-			return fmt.Errorf("the replacement of the daemon on %s has not finished", n.Name)
-		}
+	if slices.ContainsFunc(facts.Cluster.Nodes, func(n status.Node) bool { return n.Name == node && n.Maintenance }) {
+		return errors.New("the node is in maintenance mode")
 	}
 	return nil
 }
@@ -129,14 +127,6 @@ func checkOwnership(local []Instance, lockspaces []string) error {
 		return fmt.Errorf("not every lockspace (%s) belongs to a Filesystem resource", strings.Join(held, ", "))
 	}
 	return nil
-}
-
-func assumeStandby(root *cib.Elem, node string) (*cib.Elem, error) {
-	id := cib.NodeState(root, node).ID()
-	set := cib.New("instance_attributes").With("id", "assumed").With("score", "INFINITY").
-		Append(cib.New("nvpair").With("id", "assumed-standby").With("name", "standby").With("value", "on"))
-	state := cib.New("node_state").With("id", id).Append(cib.New("transient_attributes").With("id", id).Append(set))
-	return cib.Apply(root, []cib.Edit{{Op: cib.OpModify, Scope: "status", Elem: cib.New("status").Append(state)}})
 }
 
 // Node is what a node knows about its DLM.

@@ -188,6 +188,9 @@ func (dep *Deployer) restartStale(ctx context.Context, s *site, stale []string, 
 		}
 	}
 	for _, r := range listRestarts(now) {
+		if err := dep.admitRestart(ctx, r); err != nil {
+			return err
+		}
 		if err := dep.operator.Restart(ctx, r); err != nil {
 			return err
 		}

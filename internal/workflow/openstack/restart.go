@@ -2,6 +2,7 @@ package openstack
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,8 +15,10 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/internal/api/failure"
 	"mainstay/internal/host/hostfs"
 	"mainstay/internal/node"
+	"mainstay/internal/pure/disruption"
 	"mainstay/internal/text/bounded"
 )
 
@@ -53,6 +56,23 @@ func listRestarts(ids []string) []Restart {
 		restarts = slices.Insert(restarts, 0, Restart{Resources: clones, Rolling: true})
 	}
 	return restarts
+}
+
+// admitRestart leaves a rolling restart to the cluster, which asks before each node.
+func (dep *Deployer) admitRestart(ctx context.Context, r Restart) error {
+	if r.Rolling {
+		return nil
+	}
+	root, err := dep.Store.CIB(ctx)
+	if err != nil {
+		return err
+	}
+	step := disruption.Step{Kind: disruption.Restart, Resources: r.Resources}
+	if found := disruption.Admit(step, disruption.Facts{CIB: root, Now: dep.Now()}); len(found) > 0 {
+		return failure.Newf(failure.Unsafe, "cannot restart %s: %s", strings.Join(r.Resources, ", "), found[0].Problem).
+			WithRemedy("%s; then run this command again", found[0].Remedy)
+	}
+	return nil
 }
 
 func (dep *Deployer) statePath(name string) string {

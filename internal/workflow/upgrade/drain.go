@@ -13,9 +13,9 @@ import (
 	"mainstay/cib/resolve"
 	"mainstay/internal/api/client"
 	"mainstay/internal/host"
+	"mainstay/internal/pure/forecast"
 	"mainstay/lockspace"
 	"mainstay/ops"
-	"mainstay/sched"
 )
 
 const (
@@ -97,8 +97,8 @@ func (d *drain) look(ctx context.Context) (s snapshot, err error) {
 	if s.state, err = d.readState(ctx); err != nil {
 		return s, err
 	}
-	in := sched.Input{CIB: sched.Unreached(s.root), Now: time.Now()}
-	plan := sched.Schedule(in)
+	now := time.Now()
+	plan := forecast.Next(s.root, now)
 	if work := plan.Graph.Work(); len(work) > 0 {
 		s.pending = work[0].Key + " on " + work[0].Node
 	}
@@ -107,7 +107,7 @@ func (d *drain) look(ctx context.Context) (s snapshot, err error) {
 			s.joined, s.standby = n.Online && !n.Pending, n.Standby
 		}
 	}
-	s.active = slices.DeleteFunc(lockspace.ListActive(resolve.New(s.root, in.Now), plan.Status), func(i lockspace.Instance) bool { return i.Node != s.state.Self })
+	s.active = slices.DeleteFunc(lockspace.ListActive(resolve.New(s.root, now), plan.Status), func(i lockspace.Instance) bool { return i.Node != s.state.Self })
 	return s, nil
 }
 
@@ -156,7 +156,12 @@ func (d *drain) begin(ctx context.Context) error {
 	if err != nil || !runsDLM(s.state) {
 		return err
 	}
-	check := func() error { return lockspace.CheckDrain(s.root, time.Now(), s.state.Self, s.state.GroupMembers) }
+	check := func() error {
+		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+		defer cancel()
+		replicas := d.api.ListReplicas(ctx)
+		return lockspace.CheckDrainWithReplicas(s.root, time.Now(), s.state.Self, s.state.GroupMembers, replicas)
+	}
 	if err := check(); err != nil {
 		return err
 	}
