@@ -56,7 +56,16 @@ func installGuard(s *session.Session, root *cobra.Command) {
 				g.Confirm = func(ctx context.Context) error { return confirm(ctx, s.Env) }
 			}
 			s.Approve = g.Approve
-			defer func() { s.Approve = nil }()
+			s.Caution = func(ctx context.Context, warnings []string) error {
+				for _, text := range warnings {
+					g.Warn(text)
+				}
+				if g.Confirm == nil {
+					return nil
+				}
+				return g.Confirm(ctx)
+			}
+			defer func() { s.Approve, s.Caution = nil, nil }()
 			return run(c, args)
 		}
 	})

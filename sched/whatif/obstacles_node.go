@@ -8,6 +8,7 @@ import (
 	"mainstay/cib"
 	"mainstay/cib/option"
 	"mainstay/cib/resolve"
+	"mainstay/internal/pure/disruption"
 	"mainstay/lockspace"
 	"mainstay/status"
 )
@@ -37,7 +38,7 @@ func (q *question) nodes(_ relation) []Obstacle {
 			at.addFailStandby()
 		}
 		if n.Standby && !n.Pending {
-			at.addMode("standby", " is in standby", "online")
+			at.addStandby()
 		}
 		if n.Maintenance {
 			at.addMode("maintenance", " is in maintenance mode", "ready")
@@ -63,6 +64,26 @@ func (a *atNode) add(text, first, command string, harm Harm, remove func(*questi
 		there.node, there.in.CIB = a.name, root
 		return remove(&there)
 	}})
+}
+
+// addStandby proposes no command that would disturb a procedure or promote a stale replica.
+func (a *atNode) addStandby() {
+	first, in := len(a.found), a.q.in
+	a.addMode("standby", " is in standby", "online")
+	holder, held := disruption.FindStandbyHolder(in.CIB, a.name)
+	facts := disruption.Facts{CIB: in.CIB, Now: in.Now, Cluster: a.q.base.Status}
+	risks := disruption.AdmitReturn([]string{a.name}, facts)
+	for i := range a.found[first:] {
+		o := &a.found[first+i]
+		if held {
+			o.Text += " because " + holder.Problem
+			o.First, o.Command, o.Source, o.Harm = holder.Remedy, "", "", Outside
+		}
+		if len(risks) > 0 {
+			o.Text += "; " + risks[0].Problem
+			o.First, o.Command, o.Harm = risks[0].Remedy, "", Outside
+		}
+	}
 }
 
 // addMode adds standby or maintenance. The attribute can be permanent, transient or both, and

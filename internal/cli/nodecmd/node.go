@@ -48,6 +48,9 @@ func (a *app) nodeAttrCommand(use, short, name, value string) *cobra.Command {
 				return err
 			}
 			edits, err := change.SetNodeAttribute(root, args, name, value)
+			if err == nil && name == "standby" {
+				err = a.admitStandby(c.Context(), root, args, value != "")
+			}
 			if err != nil {
 				return err
 			}

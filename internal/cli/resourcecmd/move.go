@@ -108,6 +108,9 @@ func (a *app) move(ctx context.Context, id, node string, o moveOptions) error {
 		a.Printf("%s is already running on %s\n", rsc, node)
 		return nil
 	}
+	if edits, err = a.admitMove(ctx, root, edits, node); err != nil {
+		return err
+	}
 	r, err := a.SubmitOperation(ctx, "move of "+rsc, edits, a.Timeout+grace)
 	if err != nil {
 		return err
@@ -213,7 +216,11 @@ func (a *app) banCommand() *cobra.Command {
 				return err
 			}
 			e := intent.Ban(movable(p).Elem.ID(), n.Elem.Get("uname"), o.placing(a.Now()))
-			return a.Submit(c.Context(), []cib.Edit{intent.Put(root, e)})
+			edits, err := a.admitMove(c.Context(), root, []cib.Edit{intent.Put(root, e)}, "")
+			if err != nil {
+				return err
+			}
+			return a.Submit(c.Context(), edits)
 		},
 	}
 	c.Flags().BoolVar(&o.promoted, "promoted", false, "ban only the promoted role")

@@ -37,13 +37,14 @@ func (a *app) restartRolling(ctx context.Context, ids []string, force bool) erro
 			resources = append(resources, top)
 		}
 	}
-	plan, err := errand.PlanRoll(root, resources, a.Now(), a.Timeout)
+	plan, err := a.planRoll(ctx, root, resources)
 	if err != nil {
 		return err
 	}
 	if err := a.reportObstacles(plan, force); err != nil {
 		return err
 	}
+	a.warnOfFindings(ctx, root, resources)
 	if err := a.Carry(ctx, root, plan.Edits); err != nil {
 		return err
 	}

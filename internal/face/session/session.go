@@ -33,6 +33,8 @@ type Session struct {
 	Seen    *cib.Elem     // the CIB that was last read, on which edits are based
 	Wait    bool          // whether Settle waits
 	Timeout time.Duration // limit of each wait
+	// Caution, if set, shows the warnings about a change, and can cancel it.
+	Caution func(ctx context.Context, warnings []string) error
 }
 
 // Execute runs a mainstay command in this session.
