@@ -43,7 +43,7 @@ func Online(node string) Assumption { return overrideStandby(node, "off") }
 
 // overrideStandby uses a transient attribute, which takes precedence over a permanent one.
 func overrideStandby(node, value string) Assumption {
-	return changeState(node, func(state *cib.Elem) *cib.Elem {
+	return ChangeState(node, func(state *cib.Elem) *cib.Elem {
 		id := "assumed-" + state.ID()
 		set := cib.New("instance_attributes").With("id", id).With("score", "INFINITY").
 			Append(cib.New("nvpair").With("id", id+"-standby").With("name", "standby").With("value", value))
@@ -55,19 +55,19 @@ func overrideStandby(node, value string) Assumption {
 // NodeLoss makes a node leave the membership unexpectedly. The CIB has no votes, so the caller
 // adds QuorumLoss if that follows.
 func NodeLoss(node string) Assumption {
-	return changeState(node, func(state *cib.Elem) *cib.Elem { return markAbsent(state).With("expected", "member") })
+	return ChangeState(node, func(state *cib.Elem) *cib.Elem { return markAbsent(state).With("expected", "member") })
 }
 
 // NodeOff confirms that a node is off.
 func NodeOff(node string) Assumption {
-	return changeState(node, func(state *cib.Elem) *cib.Elem {
+	return ChangeState(node, func(state *cib.Elem) *cib.Elem {
 		return clearState(markAbsent(state).With("expected", "down"))
 	})
 }
 
 // NodeReturn makes a node join with nothing running on it.
 func NodeReturn(node string) Assumption {
-	return changeState(node, func(state *cib.Elem) *cib.Elem {
+	return ChangeState(node, func(state *cib.Elem) *cib.Elem {
 		return clearState(state).With("in_ccm", "true").With("crmd", "online").
 			With("join", "member").With("expected", "member")
 	})
@@ -114,8 +114,8 @@ func clearState(state *cib.Elem) *cib.Elem {
 	return state.Drop(func(k *cib.Elem) bool { return k.Name() == "lrm" || k.Name() == "transient_attributes" })
 }
 
-// changeState changes the <node_state> of a node. A name that the CIB lacks changes nothing.
-func changeState(node string, change func(state *cib.Elem) *cib.Elem) Assumption {
+// ChangeState changes the <node_state> of a node. A name that the CIB lacks changes nothing.
+func ChangeState(node string, change func(state *cib.Elem) *cib.Elem) Assumption {
 	return func(root *cib.Elem) *cib.Elem {
 		section := findOrCreate(root, "status")
 		states := slices.Clone(section.Kids())

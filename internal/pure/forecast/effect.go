@@ -48,15 +48,26 @@ func (o *Outcome) Work() (work []*graph.Action) {
 // Summary lists the summary lines of all transitions that do something, and then those that
 // remain blocked.
 func (o *Outcome) Summary() (lines []sched.SummaryLine) {
+	blocked := o.listBlocked()
 	for _, plan := range o.Plans {
 		for _, l := range plan.Summary {
-			if !l.Leave && !l.Blocked {
+			marked := l
+			marked.Blocked = true
+			if !l.Leave && !l.Blocked && !slices.Contains(blocked, marked) {
 				lines = append(lines, l)
 			}
 		}
 	}
+	return append(lines, blocked...)
+}
+
+// listBlocked returns what the scheduler still wants in the end. It does not mark all that cannot
+// run, such as a stop that waits for an unmanaged resource.
+func (o *Outcome) listBlocked() (lines []sched.SummaryLine) {
+	isIdle := len(o.idle.Graph.Work()) == 0
 	for _, l := range o.idle.Summary {
-		if l.Blocked {
+		if l.Blocked || isIdle && !l.Leave {
+			l.Blocked = true
 			lines = append(lines, l)
 		}
 	}
@@ -100,8 +111,8 @@ func (o *Outcome) Effects() (effects []Effect) {
 	for _, p := range order {
 		effects = append(effects, p.listEffects()...)
 	}
-	for _, l := range o.idle.Summary {
-		if p := byID[BaseID(l.Resource)]; p != nil && l.Blocked {
+	for _, l := range o.listBlocked() {
+		if p := byID[BaseID(l.Resource)]; p != nil {
 			effects = append(effects, Effect{Blocked, p.id, p.top, l.From, l.To})
 		}
 	}

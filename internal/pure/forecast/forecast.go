@@ -86,16 +86,32 @@ func (f *Forecaster) follow(in sched.Input, plan *sched.Result) *Outcome {
 			o.CIB, o.Status, o.idle = in.CIB, plan.Status, plan
 			return o
 		}
-		in.CIB, previous = dryrun.Outcome(in, plan.Graph), work
+		in.CIB, previous = clearFailures(dryrun.LiveOutcome(in, plan.Graph), work), work
 		plan = f.planner.Schedule(prepare(in))
 	}
 }
 
+// clearFailures carries out the clear_failcount actions, which the DC does itself.
+func clearFailures(root *cib.Elem, work []*graph.Action) *cib.Elem {
+	var all replica.Update
+	for _, a := range work {
+		if a.Task == "clear_failcount" && a.Rsc != nil {
+			u := control.ClearFailures(root, a.Node, a.Rsc.ID)
+			all.Attributes, all.Erasures = append(all.Attributes, u.Attributes...), append(all.Erasures, u.Erasures...)
+		}
+	}
+	return updateStatus(root, all)
+}
+
 func isSameAction(a, b *graph.Action) bool { return a.Key == b.Key && a.Node == b.Node }
 
-// prepare returns the input that the DC would pass to the scheduler.
+// Prepare returns the CIB that the DC would pass to the scheduler.
+func Prepare(root *cib.Elem) *cib.Elem {
+	return sched.Unreached(updateStatus(root, control.Corrections(root)))
+}
+
 func prepare(in sched.Input) sched.Input {
-	in.CIB = sched.Unreached(updateStatus(in.CIB, control.Corrections(in.CIB)))
+	in.CIB = Prepare(in.CIB)
 	return in
 }
 

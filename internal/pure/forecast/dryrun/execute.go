@@ -42,6 +42,8 @@ type Options struct {
 	// all nodes determine the names of clone instances.
 	Status   *status.Cluster
 	Observer Observer // may be nil
+
+	live bool // see LiveOutcome
 }
 
 // Outcome returns the CIB as it would be after every action of a graph has succeeded.
@@ -72,10 +74,13 @@ func (l *Ledger) Execute(g *graph.Graph, o Options) (stuck bool) {
 	if o.Observer == nil {
 		o.Observer = unobserved{}
 	}
-	x := &execution{Options: o, book: l, known: knownNames(l.root, o.Status), fatal: map[string]bool{
+	x := &execution{Options: o, book: l, fatal: map[string]bool{
 		"start": attr(g.Attrs, "failed-start-offset") == "INFINITY",
 		"stop":  attr(g.Attrs, "failed-stop-offset") == "INFINITY",
 	}}
+	if !o.live {
+		x.known = knownNames(l.root, o.Status)
+	}
 	m := transit.New(transit.Config{OneByOne: true})
 	queue := []transit.Input{transit.Start{Graph: g}}
 	for len(queue) > 0 {
@@ -85,6 +90,9 @@ func (l *Ledger) Execute(g *graph.Graph, o Options) (stuck bool) {
 			switch e := e.(type) {
 			case transit.Passed:
 				x.Observer.Action(e.Action, "")
+				if o.live && e.Action.Task == "stonith" { // of a guest, whose machine has stopped
+					l.recordGuestStop(e.Action.Node)
+				}
 			case transit.Dispatch:
 				queue = append(queue, x.perform(e.Action)...)
 			case transit.Finished:
@@ -113,6 +121,9 @@ func (x *execution) perform(a *graph.Action) []transit.Input {
 		}
 		x.Observer.Action(a, name)
 	}
+	if x.live {
+		x.book.recordSideEffects(a)
+	}
 	end := transit.Completed{Action: a.ID, Status: agent.Done, RC: agent.Code(rc)}
 	if rc != a.TargetRC() {
 		return []transit.Input{transit.Abort{Reason: "an operation failed", Priority: transit.Infinity}, end}
@@ -122,11 +133,7 @@ func (x *execution) perform(a *graph.Action) []transit.Input {
 
 // fence takes a node down and forgets what it did, unless it is switched on.
 func (x *execution) fence(a *graph.Action) {
-	op := a.Attr("CRM_meta_fencing_action")
-	if op == "" {
-		op = a.Attr("CRM_meta_stonith_action")
-	}
-	if op != "on" {
+	if !isUnfencing(a) {
 		x.book.StopNode(a.Node)
 	}
 }
@@ -135,6 +142,9 @@ func (x *execution) fence(a *graph.Action) {
 // return code. Forgetting a history and reading metadata leave no trace.
 func (x *execution) operation(a *graph.Action) int {
 	name := x.nameOf(a.Rsc)
+	if x.live {
+		name = x.book.node(a.Node, "").findHistoryID(a.Rsc)
+	}
 	x.Observer.Action(a, name)
 	if a.Task == "delete" || a.Task == "meta-data" {
 		return a.TargetRC()
