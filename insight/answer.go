@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/internal/pure/forecast"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/sched/whatif"
@@ -204,10 +205,10 @@ func (x *explainer) twice(r *status.Resource, out *ops.Explanation) bool {
 
 // withoutHistory removes the operation history of a resource on a node.
 func withoutHistory(root *cib.Elem, id, node string) *cib.Elem {
-	return withState(root, node, func(e *cib.Elem) *cib.Elem {
+	return forecast.ChangeState(node, func(e *cib.Elem) *cib.Elem {
 		lrm := e.Child("lrm")
 		return e.Put(lrm.Put(lrm.Child("lrm_resources").Drop(func(r *cib.Elem) bool { return plainID(r.ID()) == id })))
-	})
+	})(root)
 }
 
 // after tells what the cluster would do with another document that it does not do now.

@@ -114,7 +114,7 @@ func (s *service) counts(role status.Role) bool {
 
 // services are those of a status, by the ids of their primitives.
 func services(list []*status.Resource) (order []*service, of map[string]*service) {
-	of = map[string]*service{}
+	of = make(map[string]*service, len(list))
 	var walk func(list []*status.Resource, clone *service)
 	walk = func(list []*status.Resource, clone *service) {
 		for _, r := range list {
@@ -151,7 +151,7 @@ func (p *Pace) Outages(before *status.Cluster, dead string, plans ...*sched.Resu
 		late = p.Detection
 	}
 	order, of := services(before.Resources)
-	fenced := false
+	fenced, timelines := false, p.beginTimelines(before, order)
 	for _, r := range plans {
 		course := p.course(r.Graph)
 		for _, s := range order {
@@ -162,6 +162,9 @@ func (p *Pace) Outages(before *status.Cluster, dead string, plans ...*sched.Resu
 			if s := of[plainID(l.Resource)]; s != nil {
 				s.begins(l, course, late)
 			}
+		}
+		for _, t := range timelines {
+			t.follow(course, r.Status.Nodes, late)
 		}
 		late += length(course)
 		byID := indexResources(r.Status.Resources)
@@ -189,6 +192,9 @@ func (p *Pace) Outages(before *status.Cluster, dead string, plans ...*sched.Resu
 			p.splitPhases(&o, s.downSince(), dead != "", fenced)
 		}
 		out = append(out, o)
+	}
+	for _, t := range timelines {
+		out = t.addTo(out)
 	}
 	slices.SortStableFunc(out, func(a, b ops.Outage) int {
 		switch {
@@ -271,6 +277,9 @@ func (s *service) ends(course map[deed]span, dead string, late time.Duration) {
 
 // begins takes over where a line of the plan has the service, and when.
 func (s *service) begins(l sched.SummaryLine, course map[deed]span, late time.Duration) {
+	if l.Leave && l.To != "" { // most lines of a large plan
+		return
+	}
 	a := planned(l)
 	if a.To == "" {
 		s.why = a.Reason

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mainstay/cib"
+	"mainstay/internal/pure/forecast"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/status"
@@ -46,60 +47,29 @@ func LevelOf(list []ops.Outage) ops.Level {
 }
 
 // Lose is the document when a node has just vanished.
-func Lose(root *cib.Elem, node string) *cib.Elem {
-	return withState(root, node, func(e *cib.Elem) *cib.Elem {
-		return e.With("in_ccm", "false").With("crmd", "offline").With("join", "down").With("expected", "member")
-	})
-}
+func Lose(root *cib.Elem, node string) *cib.Elem { return forecast.NodeLoss(node)(root) }
 
 // Off is the document when a node that vanished is confirmed off.
-func Off(root *cib.Elem, node string) *cib.Elem {
-	return withState(root, node, func(e *cib.Elem) *cib.Elem {
-		e = e.With("in_ccm", "false").With("crmd", "offline").With("join", "down").With("expected", "down")
-		return e.Drop(func(k *cib.Elem) bool { return k.Name() == "lrm" || k.Name() == "transient_attributes" })
-	})
-}
+func Off(root *cib.Elem, node string) *cib.Elem { return forecast.NodeOff(node)(root) }
 
 // Return is the document when a node has joined, with nothing running on it.
-func Return(root *cib.Elem, node string) *cib.Elem {
-	return withState(Off(root, node), node, func(e *cib.Elem) *cib.Elem {
-		return e.With("in_ccm", "true").With("crmd", "online").With("join", "member").With("expected", "member")
-	})
-}
-
-// withState changes what the status section has of a node.
-func withState(root *cib.Elem, node string, change func(*cib.Elem) *cib.Elem) *cib.Elem {
-	section := root.Child("status")
-	if section == nil {
-		section = cib.New("status")
-	}
-	kids := slices.Clone(section.Kids())
-	for i, e := range kids {
-		if e.Name() == "node_state" && e.Get("uname") == node {
-			kids[i] = change(e)
-			return root.Put(section.WithKids(kids))
-		}
-	}
-	for n := range root.Path("configuration", "nodes").Named("node") { // it was never seen
-		if n.Get("uname") == node {
-			kids = append(kids, change(cib.New("node_state", cib.Attr{Name: "id", Value: n.ID()}, cib.Attr{Name: "uname", Value: node})))
-		}
-	}
-	return root.Put(section.WithKids(kids))
-}
+func Return(root *cib.Elem, node string) *cib.Elem { return forecast.NodeReturn(node)(root) }
 
 // lossSentence sums outages up: "db stays down; vip is down for about 1.1 s, then recovers".
 func lossSentence(list []ops.Outage) string {
 	var gone []string
 	var brief []ops.Outage
 	for _, o := range list {
+		if o.Why == forecast.CommitsBlock {
+			continue
+		}
 		if o.ForGood {
 			gone = append(gone, o.Service)
 		} else {
 			brief = append(brief, o)
 		}
 	}
-	var parts []string
+	parts := describeBlockedCommits(list)
 	if len(gone) > 0 {
 		parts = append(parts, few(gone)+stays(len(gone)))
 	}

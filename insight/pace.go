@@ -51,6 +51,7 @@ type Pace struct {
 	// Fencing is how long a node's fencing takes; 0 if none was recorded.
 	Fencing  time.Duration
 	recorded map[string]Took
+	replicas []ops.Replica // see WithReplicas
 }
 
 // usualFencing is how long a fence device takes where no fencing was recorded.

@@ -153,6 +153,7 @@ func PlanSentence(actions []ops.PlannedAction, outages []ops.Outage) string {
 		}
 		parts = append(parts, part)
 	}
+	parts = append(parts, describeBlockedCommits(outages)...)
 	return strings.Join(parts, "; ") + "; nothing else is affected"
 }
 

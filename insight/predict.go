@@ -12,6 +12,7 @@ import (
 	"mainstay/fence"
 	"mainstay/graph"
 	"mainstay/intent"
+	"mainstay/internal/pure/forecast"
 	"mainstay/member"
 	"mainstay/ops"
 	"mainstay/sched"
@@ -21,20 +22,23 @@ import (
 // predictor works out the consequences of node failures. The scheduler assumes that every action
 // succeeds; the predictor corrects its plan by what the nodes' checks have found.
 type predictor struct {
-	in       sched.Input
-	state    *ops.State // nil for a CIB without a running cluster
-	pace     *Pace
-	planner  sched.Planner // most of its work is the same for each node
-	before   *status.Cluster
-	byID     map[string]*status.Resource // of before
-	fencing  fence.Setup
-	mistakes *fence.Mistakes // found on first use
-	config   *resolve.Config // read on first use
+	in         sched.Input
+	state      *ops.State // nil for a CIB without a running cluster
+	pace       *Pace
+	forecaster forecast.Forecaster // most of its work is the same for each node
+	before     *status.Cluster
+	byID       map[string]*status.Resource // of before
+	fencing    fence.Setup
+	mistakes   *fence.Mistakes // found on first use
+	config     *resolve.Config // read on first use
 }
 
 func newPredictor(in sched.Input, state *ops.State, pace *Pace) *predictor {
 	p := &predictor{in: in, state: state, pace: pace, fencing: fence.FromCIB(in.CIB).At(in.Now.Unix(), nil)}
-	p.before = p.planner.Unpack(in)
+	if p.facts() != nil {
+		p.pace = pace.WithReplicas(p.facts().Replicas)
+	}
+	p.before = p.forecaster.Status(in)
 	p.byID = indexResources(p.before.Resources)
 	return p
 }
@@ -51,21 +55,17 @@ func (p *predictor) facts() *ops.Facts {
 func (p *predictor) predict(dead string) ops.NodeLoss {
 	outlook, quorum := p.fenceOutlook(dead), QuorumWithout(p.state, dead)
 	loss := ops.NodeLoss{Node: dead, Fence: outlook.Device}
-	after := p.in
-	after.CIB = Lose(p.in.CIB, dead)
+	after := forecast.NodeLoss(dead)(p.in.CIB)
 	if quorum == ops.LevelDown {
-		after.CIB = after.CIB.With("have-quorum", "0")
+		after = forecast.QuorumLoss()(after)
 	}
-	plan := p.planner.Schedule(after)
-	if loss.Doubts = p.failingStarts(plan); len(loss.Doubts) > 0 {
-		after.CIB = p.banUnfitNodes(after.CIB)
-		plan = p.planner.Schedule(after)
+	plans := p.planRecovery(after, dead, outlook)
+	if loss.Doubts = p.failingStarts(joinActions(plans)); len(loss.Doubts) > 0 {
+		plans = p.planRecovery(p.banUnfitNodes(after), dead, outlook)
 	}
+	plan := joinActions(plans)
 	loss.Doubts = append(loss.Doubts, p.uncheckedTargets(plan)...)
-	if outlook.Level == ops.LevelDown {
-		plan = withoutFencing(plan, dead)
-	}
-	loss.Outages = p.pace.Outages(p.before, dead, plan)
+	loss.Outages = p.pace.Outages(p.before, dead, plans...)
 	if p.survivorsReset(quorum, outlook) {
 		loss.Outages = totalOutage(p.before)
 	}
@@ -100,10 +100,32 @@ func (p *predictor) predict(dead string) ops.NodeLoss {
 	return loss
 }
 
+// planRecovery returns the transitions after the loss of a node. If fencing fails, the first never ends.
+func (p *predictor) planRecovery(root *cib.Elem, dead string, fencing ops.FenceOutlook) []*sched.Result {
+	in := p.in
+	in.CIB = root
+	plans := p.forecaster.Recover(in, dead)
+	if fencing.Level == ops.LevelDown {
+		return []*sched.Result{withoutFencing(plans[0], dead)}
+	}
+	return plans
+}
+
+// joinActions returns the first plan with the actions of all. Their order is lost.
+func joinActions(plans []*sched.Result) *sched.Result {
+	out, g := *plans[0], *plans[0].Graph
+	for _, later := range plans[1:] {
+		g.Actions = slices.Concat(g.Actions, later.Graph.Actions)
+	}
+	out.Graph = &g
+	return &out
+}
+
 func (p *predictor) explainOutage(o *ops.Outage, dead string, quorum ops.Level, outlook ops.FenceOutlook) {
 	switch unfit := p.unfitNodes(o.Service); {
 	case !o.ForGood:
 		o.Why = ""
+	case o.Why == forecast.CommitsBlock:
 	case quorum == ops.LevelDown && p.before.NoQuorumPolicy != "ignore":
 		o.Why = "the remaining nodes have no quorum"
 	case outlook.Level == ops.LevelDown:
@@ -287,23 +309,19 @@ func (p *predictor) isAllowed(id, node string) bool {
 
 // banUnfitNodes keeps resources off the nodes where they cannot start, as failed starts would.
 func (p *predictor) banUnfitNodes(root *cib.Elem) *cib.Elem {
-	conf := root.Child("configuration")
-	constraints := conf.Child("constraints")
-	if constraints == nil {
-		constraints = cib.New("constraints")
-	}
-	bans, running := slices.Clone(constraints.Kids()), placements(p.before)
+	running := placements(p.before)
 	for _, n := range slices.Concat(p.facts().Nodes, p.facts().Remotes) {
+		var unfit []string
 		for _, x := range n.Resources {
 			for _, id := range x.Resources {
 				if x.PreventsStart() && !running[[2]string{id, n.Node}] {
-					bans = append(bans, cib.New("rsc_location").With("id", fmt.Sprintf("predicted-failure-%d", len(bans))).
-						With("rsc", id).With("node", n.Node).With("score", "-INFINITY"))
+					unfit = append(unfit, id)
 				}
 			}
 		}
+		root = forecast.Ban(n.Node, unfit...)(root)
 	}
-	return root.Put(conf.Put(constraints.WithKids(bans)))
+	return root
 }
 
 // placements is the set of the primitives and the nodes on which they are active.

@@ -14,6 +14,7 @@ const (
 	NoNode      StrandedKind = iota // it stops, and no node can run it
 	NoPromotion                     // it keeps running, but no instance is promoted
 	Deleted                         // it stops because it is no longer configured
+	NoStandby                       // it stays promoted, but its commits wait for a synchronous standby
 )
 
 // Stranded is a resource that goes out of service.

@@ -68,6 +68,7 @@ func Next(in Input) Decision {
 		return Decision{}
 	}
 	m := &machine{Record: r, Input: in, survey: newSurvey(root, in.Now)}
+	m.standbyFacts = collectReplicas(in.Results)
 	switch {
 	case r.IsRestoring():
 		m.restoreEnded()

@@ -52,6 +52,7 @@ type planner struct {
 // Plan returns a procedure that has not begun. Its obstacles say whether it may.
 func Plan(q Proposal) (*Record, error) {
 	p := &planner{Proposal: q, survey: newSurvey(q.State.CIB, q.Now)}
+	p.standbyFacts = collectReplicas(q.Hosts)
 	if err := p.validate(); err != nil {
 		return nil, err
 	}
@@ -203,8 +204,7 @@ func (p *planner) planDrain(kind ops.StepKind, node string, restarts bool) ops.P
 			s.Preparations = append(s.Preparations, x.Title)
 		}
 	}
-	if len(f.down) > 0 {
-		o := ops.ProcedureObstacle{Problem: strings.Join(f.down, ", ") + " would stop while " + node + " is drained", Remedy: "let another node run it; see \"mainstay explain " + f.down[0] + "\""}
+	for _, o := range f.listObstacles(node) {
 		if !slices.Contains(p.record.Obstacles, o) {
 			p.record.Obstacles = append(p.record.Obstacles, o)
 		}

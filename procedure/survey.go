@@ -1,7 +1,6 @@
 package procedure
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -11,7 +10,6 @@ import (
 	"mainstay/agent"
 	"mainstay/cib"
 	"mainstay/cib/resolve"
-	"mainstay/insight"
 	"mainstay/ops"
 	"mainstay/replicacheck"
 	"mainstay/sched"
@@ -36,10 +34,12 @@ type survey struct {
 	root   *cib.Elem
 	now    time.Time
 	probes map[string][]replicacheck.Probe // by node
+
+	standbyFacts []ops.Replica // lets simulate predict blocked commits
 }
 
 func newSurvey(root *cib.Elem, now time.Time) survey {
-	v := survey{sched.Unpack(sched.Input{CIB: root, Now: now}), root, now, map[string][]replicacheck.Probe{}}
+	v := survey{sched.Unpack(sched.Input{CIB: root, Now: now}), root, now, map[string][]replicacheck.Probe{}, nil}
 	for _, p := range replicacheck.ProbesOf(root, resolve.New(root, now), v.Cluster) {
 		v.probes[p.Node] = append(v.probes[p.Node], p)
 	}
@@ -159,70 +159,6 @@ func (v survey) listDown(before, after map[string]strength) []string {
 		}
 	}
 	return out
-}
-
-// forecast is what the scheduler would do after some edits.
-type forecast struct {
-	moved    map[string]string // new node, by service
-	down     []string          // resources that lose their service
-	outage   time.Duration     // estimate
-	conflict error             // the edits cannot be applied
-}
-
-// simulate replaces the procedure's bans with the edits, as Record.write does.
-func (v survey) simulate(edits ...cib.Edit) forecast {
-	return v.simulateWithoutHold(slices.Concat(holdEdits(v.root), edits)...)
-}
-
-func (v survey) simulateWithoutHold(edits ...cib.Edit) forecast {
-	root, err := cib.Apply(v.root, slices.Concat(RemoveEdits(v.root), edits))
-	if err != nil {
-		return forecast{conflict: err}
-	}
-	plan := sched.Schedule(sched.Input{CIB: root, Now: v.now})
-	f, after := forecast{moved: map[string]string{}}, map[string]strength{}
-	tops := map[string]*status.Resource{} // by primitive; the status and the plan number instances differently
-	for _, r := range v.listTop() {
-		for _, x := range listPrimitives(r) {
-			if tops[trimInstance(x.ID)] = r; !x.Managed && len(x.Places) > 0 { // the plan does not mention it
-				after[r.ID] = after[r.ID].plus(x.Role)
-			}
-		}
-	}
-	for _, l := range plan.Summary {
-		r := tops[trimInstance(l.Resource)]
-		node, role := findDestination(l)
-		if r == nil || node == "" {
-			continue
-		}
-		after[r.ID] = after[r.ID].plus(role)
-		if !isReplicated(r) && node != l.From || role == status.Promoted && !slices.Contains(v.Active(r.ID, role), node) {
-			f.moved[r.ID] = node
-		}
-	}
-	f.down = v.listDown(v.measure(), after)
-	for _, o := range insight.PaceOf(v.root).Outages(v.Cluster, "", plan) {
-		if !o.ForGood {
-			f.outage = max(f.outage, time.Duration(o.Seconds*float64(time.Second)))
-		}
-	}
-	return f
-}
-
-// findDestination returns where and in which role a plan leaves an instance.
-func findDestination(l sched.SummaryLine) (string, status.Role) {
-	switch {
-	case l.Blocked && l.Verb == "Promote":
-		return l.From, l.FromRole
-	case l.Blocked || l.Verb == "Stop":
-		return "", status.Stopped
-	}
-	return cmp.Or(l.To, l.From), l.ToRole
-}
-
-func trimInstance(id string) string {
-	base, _, _ := strings.Cut(id, ":")
-	return base
 }
 
 // listFailures identifies the failed operations without comparing the clocks of two nodes.

@@ -43,6 +43,7 @@ func (g *Guard) Approve(ctx context.Context, r ops.Request) error {
 	if err != nil || state.Hidden != nil {
 		return nil
 	}
+	state = withReplicaFacts(ctx, g.Node, root, state)
 	found := slices.DeleteFunc(strandedBy(ctx, r, root, state, g.Now()), func(s insight.Stranded) bool { return slices.Contains(g.reported, s) })
 	if len(found) == 0 {
 		return nil
@@ -75,7 +76,8 @@ func canStrand(r ops.Request) bool {
 // strandedBy lists the running resources that are out of service once the cluster has settled
 // after a request, and would not be without it.
 func strandedBy(ctx context.Context, r ops.Request, root *cib.Elem, state *ops.State, now time.Time) []insight.Stranded {
-	before := sched.Unpack(sched.Input{CIB: root, Now: now})
+	var f forecast.Forecaster
+	before := f.Status(sched.Input{CIB: root, Now: now})
 	if !slices.ContainsFunc(before.Nodes, func(n status.Node) bool { return n.Running > 0 }) {
 		return nil
 	}
@@ -83,12 +85,23 @@ func strandedBy(ctx context.Context, r ops.Request, root *cib.Elem, state *ops.S
 	if err := c.simulate(ctx, r); err != nil {
 		return nil
 	}
-	found := insight.FindStranded(before, forecast.Settle(sched.Input{CIB: c.root, Now: now}).Status)
+	found := findLosses(before, f.Settle(sched.Input{CIB: c.root, Now: now}).Status, listReplicas(state))
 	if len(found) == 0 {
 		return nil
 	}
-	anyway := insight.FindStranded(before, forecast.Settle(sched.Input{CIB: root, Now: now}).Status)
+	anyway := findLosses(before, f.Settle(sched.Input{CIB: root, Now: now}).Status, listReplicas(state))
 	return slices.DeleteFunc(found, func(s insight.Stranded) bool { return slices.Contains(anyway, s) })
+}
+
+// findLosses lists the resources that have gone out of service, or whose commits block afterwards.
+func findLosses(before, after *status.Cluster, replicas []ops.Replica) []insight.Stranded {
+	found := insight.FindStranded(before, after)
+	for _, id := range forecast.ListSynchronous(replicas) {
+		if primary, _ := forecast.Locate(before, id); primary != "" && forecast.LacksStandbys(after, id, replicas) {
+			found = append(found, insight.Stranded{Resource: id, Kind: insight.NoStandby})
+		}
+	}
+	return found
 }
 
 // simulate applies a request to the copy, including its effect on quorum.
@@ -96,7 +109,7 @@ func (c *replica) simulate(ctx context.Context, r ops.Request) (err error) {
 	var leaving []string
 	switch q := r.(type) {
 	case ops.Fence:
-		c.root, leaving = insight.Off(c.root, q.Node), []string{q.Node}
+		c.root, leaving = forecast.NodeOff(q.Node)(c.root), []string{q.Node}
 	case ops.Stop:
 		for _, node := range q.Nodes {
 			if c.root, err = c.attribute(ops.SetAttribute{Node: node, Name: "shutdown", Value: strconv.FormatInt(c.now.Unix(), 10)}); err != nil {
@@ -110,7 +123,7 @@ func (c *replica) simulate(ctx context.Context, r ops.Request) (err error) {
 		_, err = c.Do(ctx, "", r)
 	}
 	if losesQuorum(c.state, leaving) {
-		c.root = c.root.With("have-quorum", "0")
+		c.root = forecast.QuorumLoss()(c.root)
 	}
 	return err
 }
@@ -144,6 +157,7 @@ func describeStranded(list []insight.Stranded) []string {
 		insight.NoNode:      "this stops %s, which no node can run afterwards",
 		insight.NoPromotion: "this leaves %s without a promoted instance",
 		insight.Deleted:     "this stops %s, which the new configuration does not contain",
+		insight.NoStandby:   "this blocks the commits of %s, because too few synchronous standbys remain",
 	} {
 		var names []string
 		for _, s := range list {

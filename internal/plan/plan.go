@@ -100,6 +100,7 @@ func (m Maker) Make(ctx context.Context, now Now, q ops.MakePlan) (*Plan, error)
 			return nil, err
 		}
 	}
+	now.Node = withReplicaFacts(ctx, now.Real, now.CIB, now.Node)
 	out = m.judge(out, c, now, words, q)
 	if hidden := authorize.NeedState(now.Node, "predict the effect"); hidden != nil {
 		out.Actions, out.Outages, out.Fenced = out.Actions[:0], out.Outages[:0], out.Fenced[:0]
@@ -116,12 +117,17 @@ func (m Maker) judge(out *Plan, c *replica, now Now, words []string, q ops.MakeP
 	if pace == nil {
 		pace = insight.PaceOf(now.CIB)
 	}
+	pace = pace.WithReplicas(listReplicas(now.Node))
 	cut := cuts(asked)
 	if len(cut) > 0 { // nobody has to notice that the node is gone
 		told := *pace
 		told.Detection, pace = 0, &told
 	}
-	*out = Plan{Plan: insight.PlanFor(now.CIB, c.CIB(), c.now, pace, foresee(c.CIB(), c.now)...), asked: asked}
+	after := c.CIB()
+	if len(s.Up) == 0 && losesQuorum(c.state, s.Down) { // the votes of an absent node are not known
+		after = forecast.QuorumLoss()(after)
+	}
+	*out = Plan{Plan: insight.PlanFor(now.CIB, after, c.now, pace, foresee(after, c.now)...), asked: asked}
 	out.cut(cut)
 	out.Said, out.Command = said, Line(words)
 	if q.Text != "" {

@@ -7,6 +7,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/cib/resolve"
+	"mainstay/internal/pure/forecast"
 )
 
 // Foreseen is what the cluster would do with another document.
@@ -97,7 +98,7 @@ func (s *shell) disturbed(steps []Step, ids []string) []string {
 	lost := map[string]int{} // instances stopped or demoted and not brought back
 	var out []string
 	for _, st := range steps {
-		id, _, _ := strings.Cut(st.Resource, ":")
+		id := forecast.BaseID(st.Resource)
 		if slices.Contains(own, id) {
 			continue
 		}
@@ -242,7 +243,7 @@ func (s *shell) destinations(steps []Step, ids []string) []*cib.Elem {
 	var out []*cib.Elem
 	have := map[string]bool{}
 	for _, st := range steps {
-		base, _, _ := strings.Cut(st.Resource, ":")
+		base := forecast.BaseID(st.Resource)
 		p := s.exact(base)
 		if p == nil {
 			continue // made by the scheduler, follows its bundle

@@ -6,6 +6,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/cib/resolve"
+	"mainstay/internal/pure/forecast"
 	"mainstay/sched"
 	"mainstay/status"
 )
@@ -23,8 +24,8 @@ func FindDependents(root *cib.Elem, now time.Time, ticket string) Dependents {
 	for _, d := range dependencies {
 		cluster.Within(d.Resource, func(r *status.Resource) {
 			if r.Kind == status.Primitive {
-				promotedOnly, seen := out[base(r.ID)]
-				out[base(r.ID)] = d.PromotedOnly && (promotedOnly || !seen)
+				promotedOnly, seen := out[forecast.BaseID(r.ID)]
+				out[forecast.BaseID(r.ID)] = d.PromotedOnly && (promotedOnly || !seen)
 			}
 		})
 	}
@@ -41,13 +42,13 @@ func findDependencies(root *cib.Elem, now time.Time, ticket string) []resolve.Ti
 func (d Dependents) Among(starts, promotes []string) []string {
 	var out []string
 	for _, id := range starts {
-		if promotedOnly, ok := d[base(id)]; ok && !promotedOnly {
-			out = append(out, base(id))
+		if promotedOnly, ok := d[forecast.BaseID(id)]; ok && !promotedOnly {
+			out = append(out, forecast.BaseID(id))
 		}
 	}
 	for _, id := range promotes {
-		if _, ok := d[base(id)]; ok {
-			out = append(out, base(id))
+		if _, ok := d[forecast.BaseID(id)]; ok {
+			out = append(out, forecast.BaseID(id))
 		}
 	}
 	slices.Sort(out)

@@ -4,12 +4,12 @@ package outlook
 import (
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"mainstay/agent"
 	"mainstay/cib"
 	"mainstay/graph"
+	"mainstay/internal/pure/forecast"
 	"mainstay/sched"
 )
 
@@ -30,11 +30,11 @@ type Step struct {
 
 // Of works it out for a CIB with its status.
 func Of(root *cib.Elem, now time.Time, ticket string, granted bool) *Outlook {
-	usual := sched.Schedule(sched.Input{CIB: root, Now: now})
-	plan := sched.Schedule(sched.Input{CIB: suppose(root, ticket, granted), Now: now})
+	usual := forecast.Settle(sched.Input{CIB: root, Now: now}).Summary()
+	after := forecast.Settle(sched.Input{CIB: forecast.Ticket(ticket, granted)(root), Now: now})
 	out := &Outlook{}
-	for _, l := range plan.Summary {
-		if l.Leave || slices.Contains(usual.Summary, l) { // it would be done anyhow
+	for _, l := range after.Summary() {
+		if slices.Contains(usual, l) { // it would be done anyhow
 			continue
 		}
 		s := Step{Verb: l.Verb, Resource: l.Resource, Node: l.To}
@@ -43,33 +43,15 @@ func Of(root *cib.Elem, now time.Time, ticket string, granted bool) *Outlook {
 		}
 		out.Steps = append(out.Steps, s)
 	}
-	if len(out.Steps) > 0 {
-		out.measure(plan.Graph, history(root))
+	took := history(root)
+	for _, plan := range after.Plans {
+		out.Took += out.measure(plan.Graph, took)
 	}
 	return out
 }
 
-// suppose is the CIB as it would be with the ticket, or without it.
-func suppose(root *cib.Elem, ticket string, granted bool) *cib.Elem {
-	status := root.Child("status")
-	if status == nil {
-		status = cib.New("status")
-	}
-	tickets := status.Child("tickets")
-	if tickets == nil {
-		tickets = cib.New("tickets")
-	}
-	state := tickets.ChildID("ticket_state", ticket)
-	kids := slices.DeleteFunc(slices.Clone(tickets.Kids()), func(e *cib.Elem) bool { return e == state })
-	if state == nil {
-		state = cib.New("ticket_state", cib.Attr{Name: "id", Value: ticket})
-	}
-	kids = append(kids, state.With("granted", strconv.FormatBool(granted)))
-	return root.Put(status.Put(tickets.WithKids(kids)))
-}
-
 // measure finds out how long the steps take if their operations last as long as before.
-func (o *Outlook) measure(g *graph.Graph, took map[string]time.Duration) {
+func (o *Outlook) measure(g *graph.Graph, took map[string]time.Duration) (total time.Duration) {
 	by := map[int]*graph.Action{}
 	for _, a := range g.Actions {
 		by[a.ID] = a
@@ -88,7 +70,7 @@ func (o *Outlook) measure(g *graph.Graph, took map[string]time.Duration) {
 			}
 		}
 		if a.Kind == graph.Resource && counts(a.Task) {
-			d, known := took[base(a.Rsc.ID)+" "+a.Task]
+			d, known := took[forecast.BaseID(a.Rsc.ID)+" "+a.Task]
 			if !known {
 				d = agent.Usual(a.Rsc.Type)[a.Task]
 			}
@@ -99,14 +81,15 @@ func (o *Outlook) measure(g *graph.Graph, took map[string]time.Duration) {
 	}
 	for _, a := range g.Actions {
 		if a.Kind == graph.Resource && counts(a.Task) && o.about(a.Rsc.ID) {
-			o.Took = max(o.Took, end(a))
+			total = max(total, end(a))
 		}
 	}
+	return total
 }
 
 // about tells whether a step is about a resource.
 func (o *Outlook) about(id string) bool {
-	return slices.ContainsFunc(o.Steps, func(s Step) bool { return base(s.Resource) == base(id) })
+	return slices.ContainsFunc(o.Steps, func(s Step) bool { return forecast.BaseID(s.Resource) == forecast.BaseID(id) })
 }
 
 // counts tells whether people wait for an operation. They do not for a monitor.
@@ -126,16 +109,10 @@ func history(root *cib.Elem) map[string]time.Duration {
 			if err != nil || op.Get("rc-code") != strconv.Itoa(int(agent.OK)) {
 				continue
 			}
-			key := base(e.ID()) + " " + op.Get("operation")
+			key := forecast.BaseID(e.ID()) + " " + op.Get("operation")
 			out[key] = max(out[key], time.Duration(ms)*time.Millisecond)
 		}
 		return true
 	})
 	return out
-}
-
-// base is the id of an instance without its number.
-func base(id string) string {
-	name, _, _ := strings.Cut(id, ":")
-	return name
 }

@@ -8,6 +8,7 @@ import (
 	"mainstay/cib"
 	"mainstay/cib/resolve"
 	"mainstay/graph"
+	"mainstay/internal/pure/forecast"
 	"mainstay/sched"
 	"mainstay/status"
 )
@@ -33,13 +34,13 @@ func ReleaseBlockers(root *cib.Elem, now time.Time, ticket string) []string {
 			if r.Kind != status.Primitive {
 				return
 			}
-			for _, node := range probes[base(r.ID)] {
-				blockers = append(blockers, base(r.ID)+" has not been probed on "+node)
+			for _, node := range probes[forecast.BaseID(r.ID)] {
+				blockers = append(blockers, forecast.BaseID(r.ID)+" has not been probed on "+node)
 			}
 			for _, p := range r.Places {
 				// A failed operation leaves the role unknown.
 				if !d.PromotedOnly || p.Role == status.Promoted || r.Failed && !r.FailIgnored {
-					blockers = append(blockers, base(r.ID)+" is active on "+p.Node)
+					blockers = append(blockers, forecast.BaseID(r.ID)+" is active on "+p.Node)
 				}
 			}
 		})
@@ -62,7 +63,7 @@ func unrecordedStarts(c *status.Cluster) []string {
 	visit = func(resources []*status.Resource) {
 		for _, r := range resources {
 			if r.Kind == status.Primitive && r.Pending != "" {
-				out = append(out, base(r.ID)+" has an operation in progress")
+				out = append(out, forecast.BaseID(r.ID)+" has an operation in progress")
 			}
 			visit(r.Children)
 		}
@@ -76,7 +77,7 @@ func plannedProbes(g *graph.Graph) map[string][]string {
 	probes := map[string][]string{}
 	for _, a := range g.Actions {
 		if a.Kind == graph.Resource && strings.HasSuffix(a.Key, "_monitor_0") {
-			probes[base(a.Rsc.ID)] = append(probes[base(a.Rsc.ID)], a.Node)
+			probes[forecast.BaseID(a.Rsc.ID)] = append(probes[forecast.BaseID(a.Rsc.ID)], a.Node)
 		}
 	}
 	return probes

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/internal/pure/forecast"
 )
 
 func TestReleaseBlockers(t *testing.T) {
@@ -31,7 +32,7 @@ func TestReleaseBlockers(t *testing.T) {
 			`"other_start_0" operation="start" call-id="-1" rc-code="193" op-status="-1"`}, "other has an operation in progress"},
 		{"no status", false, []string{`status>`, `other>`}, "the CIB is incomplete"},
 	} {
-		revoked := suppose(cluster(t, c.running, "stop"), "geo", false)
+		revoked := forecast.Ticket("geo", false)(cluster(t, c.running, "stop"))
 		root, err := cib.Parse([]byte(strings.NewReplacer(c.edits...).Replace(revoked.String())))
 		if err != nil {
 			t.Fatal(err)

@@ -131,5 +131,5 @@ func (a *app) predictSurvival(ctx context.Context) (ops.Survival, error) {
 	if now.Node != nil {
 		now.Node = a.Client().WithFacts(ctx, now.Node)
 	}
-	return insight.Survival(sched.Input{CIB: sched.Unreached(now.CIB), Now: a.Now()}, now.Node, now.Pace), nil
+	return insight.Survival(sched.Input{CIB: now.CIB, Now: a.Now()}, now.Node, now.Pace), nil
 }

@@ -11,8 +11,8 @@ import (
 	"mainstay/errand"
 	"mainstay/intent"
 	"mainstay/internal/face"
+	"mainstay/internal/pure/forecast"
 	"mainstay/ops"
-	"mainstay/sched"
 	"mainstay/status"
 )
 
@@ -306,5 +306,5 @@ func (o *resourceOptions) tellForgotten(rsc string, nodes []string, format strin
 
 // idle tells whether scheduling a document yields nothing to do.
 func idle(root *cib.Elem, now time.Time) bool {
-	return len(sched.Schedule(sched.Input{CIB: root, Now: now}).Graph.Work()) == 0
+	return len(forecast.Next(root, now).Graph.Work()) == 0
 }

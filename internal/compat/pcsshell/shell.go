@@ -21,6 +21,7 @@ import (
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
 	"mainstay/internal/host/hostfs"
+	"mainstay/internal/pure/forecast"
 	"mainstay/internal/pure/ownership"
 	"mainstay/internal/text/bounded"
 	"mainstay/shell/pcs"
@@ -171,9 +172,9 @@ func (s *shell) Call(tool string, args ...string) pcs.Called {
 	return pcs.Called{Out: out.String(), Err: errs.String(), Code: int(code)}
 }
 
-// Foresee implements pcs.Cluster.
+// Foresee implements pcs.Cluster. Like pcs, it shows only the next transition.
 func (s *shell) Foresee(root *cib.Elem, play bool) (pcs.Foreseen, error) {
-	text, plan, err := crmsimulate.Try(s.Env, root, play)
+	text, plan, err := crmsimulate.Try(s.Env, forecast.Prepare(root), play)
 	if err != nil {
 		return pcs.Foreseen{}, fmt.Errorf("unable to simulate changes in CIB: %s", face.Describe(err))
 	}

@@ -46,7 +46,7 @@ func (p *prober) probe(s *ops.State) apiserver.Probed {
 		checked := *s
 		checked.Facts = p.cluster.checkup.Facts(s)
 		p.cluster.background.Run(func() {
-			p.planned, p.losses = now, insight.Survival(sched.Input{CIB: sched.Unreached(s.CIB), Now: now}, &checked, pace, s.Self).Nodes
+			p.planned, p.losses = now, insight.Survival(sched.Input{CIB: s.CIB, Now: now}, &checked, pace, s.Self).Nodes
 		})
 	}
 	out := apiserver.Probed{Losses: p.losses}

@@ -2,21 +2,20 @@ package change
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"mainstay/cib"
 	"mainstay/errand"
 	"mainstay/intent"
 	"mainstay/internal/api/failure"
-	"mainstay/sched"
+	"mainstay/internal/pure/forecast"
 	"mainstay/status"
 )
 
 // CheckRestart refuses to restart what the cluster must leave alone, and to stop what could
 // not start again: while a node is still to be fenced, nothing starts.
 func CheckRestart(root *cib.Elem, now time.Time, rsc string) error {
-	r := sched.Schedule(sched.Input{CIB: root, Now: now})
+	r := forecast.Next(root, now)
 	for _, a := range r.Graph.Work() {
 		if a.Task == "stonith" {
 			return failure.Newf(failure.Unsafe, "nothing can start until %s is fenced, so %s would stay stopped", a.Node, rsc)
@@ -41,19 +40,12 @@ func checkStoppable(root *cib.Elem, now time.Time, rsc string) error {
 	if p == nil { // an instance of a clone
 		return nil
 	}
-	stopped, err := cib.Apply(root, errand.RestartEdits(RestartScope(p), now.Add(time.Hour)))
+	after, err := forecast.After(root, now, forecast.Edits(errand.RestartEdits(RestartScope(p), now.Add(time.Hour))))
 	if err != nil {
 		return fmt.Errorf("cannot plan the restart of %s: %w", rsc, err)
 	}
-	r, stops := sched.Schedule(sched.Input{CIB: stopped, Now: now}), map[string]bool{}
-	for _, a := range r.Graph.Work() {
-		if a.Task == "stop" && a.Rsc != nil {
-			id, _, _ := strings.Cut(a.Rsc.ID, ":")
-			stops[id] = true
-		}
-	}
-	r.Status.Within(rsc, func(x *status.Resource) {
-		if x.Kind == status.Primitive && len(x.Places) > 0 && !stops[x.BaseID] {
+	after.Status.Within(rsc, func(x *status.Resource) {
+		if x.Kind == status.Primitive && len(x.Places) > 0 {
 			err = failure.Newf(failure.Unsafe, "cannot restart %s: the cluster cannot stop %s", rsc, x.BaseID).
 				WithRemedy(`look in "mainstay status" for a dependent resource that is unmanaged or blocked`)
 		}

@@ -12,10 +12,10 @@ import (
 	"mainstay/insight"
 	"mainstay/intent"
 	"mainstay/internal/api/failure"
+	"mainstay/internal/pure/forecast"
 	"mainstay/internal/ra/catalog"
 	"mainstay/internal/workflow"
 	"mainstay/internal/workflow/change"
-	"mainstay/sched"
 	"mainstay/shell/crm"
 )
 
@@ -88,7 +88,7 @@ func (dep *Deployer) validateResources(s *site, o Options) error {
 // countRestarts returns how many instances of each resource the scheduler would restart.
 func (dep *Deployer) countRestarts(root *cib.Elem) map[string]int {
 	counts := map[string]int{}
-	for _, line := range sched.Schedule(sched.Input{CIB: root, Now: dep.Now()}).Summary {
+	for _, line := range forecast.Next(root, dep.Now()).Summary {
 		if p := intent.Resource(root, line.Resource); p != nil && line.Verb == "Restart" && intent.Outermost(p).Elem.Name() == "clone" {
 			counts[intent.Outermost(p).Elem.ID()]++
 		}
