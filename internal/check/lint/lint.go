@@ -160,6 +160,7 @@ func Rules() []Rule {
 		{"engine", checkEngineSize},
 		{"versions", checkVersionComparisons},
 		{"options", checkOptionReaders},
+		{"forecasts", checkSchedulerCallers},
 		{"size", checkSize},
 		{"names", checkNames},
 		{"tests", checkTests},
