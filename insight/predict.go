@@ -12,6 +12,7 @@ import (
 	"mainstay/fence"
 	"mainstay/graph"
 	"mainstay/intent"
+	"mainstay/internal/pure/disruption"
 	"mainstay/internal/pure/forecast"
 	"mainstay/member"
 	"mainstay/ops"
@@ -139,29 +140,7 @@ func (p *predictor) explainOutage(o *ops.Outage, dead string, quorum ops.Level, 
 
 // QuorumWithout predicts whether the other members keep quorum when a node fails: LevelOK if they
 // do, LevelDown if not. Without a state they are assumed to.
-func QuorumWithout(s *ops.State, name string) ops.Level {
-	if s == nil || s.Quorum.Needed == 0 {
-		return ops.LevelOK
-	}
-	q, left, deviceReached := s.Quorum, s.Quorum.Votes, false
-	for _, v := range q.Voters {
-		if slices.ContainsFunc(s.Peers, func(n ops.Node) bool { return n.Name == name && n.ID == v.Node }) {
-			left -= v.Votes
-		} else {
-			deviceReached = deviceReached || v.DeviceAlive
-		}
-	}
-	if d := q.Device; d != nil && d.Cast && !deviceReached {
-		left -= d.Votes
-	}
-	switch {
-	case left >= q.Needed:
-		return ops.LevelOK
-	case left*2 == q.Expected && slices.Contains(q.Flags, "AutoTieBreaker"):
-		return ops.LevelUnknown
-	}
-	return ops.LevelDown
-}
+func QuorumWithout(s *ops.State, name string) ops.Level { return disruption.QuorumWithout(s, name) }
 
 // FenceOutlookOf describes an assessment of fencing a node.
 func FenceOutlookOf(node string, a fence.Assessment) ops.FenceOutlook {
