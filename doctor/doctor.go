@@ -14,6 +14,7 @@ import (
 
 	"mainstay/cib"
 	"mainstay/cib/resolve"
+	"mainstay/internal/pure/ownership"
 	"mainstay/ops"
 	"mainstay/sched"
 	"mainstay/status"
@@ -74,6 +75,7 @@ const (
 	FenceRace         Check = "fence-race"
 	UnsafeOption      Check = "unsafe-option"
 	DataAtRisk        Check = "data-at-risk"
+	commitsAtRisk     Check = "commits-at-risk"
 	ReplicaBroken     Check = "replica-broken"
 	ReplicaBehind     Check = "replica-behind"
 	ReplicaUnverified Check = "replica-unverified"
@@ -91,6 +93,7 @@ const (
 	ServiceConfigInvalid = Check(ops.ServiceConfigInvalid)
 	CustomCheckFailed    = Check(ops.CustomCheckFailed)
 	Drift                = Check(ops.Drift)
+	pathDiffers          = Check(ops.PathDiffers)
 	StartAtRisk          = Check(ops.StartAtRisk)
 )
 
@@ -108,23 +111,6 @@ const (
 	DLMUnverified    Check = "dlm-unverified"
 	DLMSetting       Check = "dlm-setting"
 )
-
-// Checks lists the checks of a severity, causes before their consequences.
-func Checks(s ops.Severity) []Check {
-	switch s {
-	case ops.SeverityCritical:
-		return []Check{NoQuorum, crashLoop, FencingPending, DLMUnfenced, LockspaceBlocked, ResourceDown, FencingMistake, DataAtRisk, DeviceUnreachable, CertificateExpired, ConfigMissing, QuorumAtRisk, Unfenceable, FencingIncomplete, NoFailover}
-	case ops.SeverityUnknown:
-		return []Check{NotChecked, FencingUnverified, ReplicaUnverified, UnitUnverified, DLMUnverified, FailoverUncertain}
-	case ops.SeverityWarning:
-		return []Check{SingleNode, NodeOffline, Maintenance, FencingDisabled, FenceDeviceFailing, WatchdogFailing, SBDDiskUnreadable, FencingDegraded, UnfencingMissing,
-			fenceLoop, FenceRace, UnsafeOption, DLMSetting, ReplicaBroken, ReplicaBehind, AlertFailing, DiskFailing, JournalLost, DrillFailed,
-			DeviceOldKey, DeviceOddNodes, LinkAddress, LinkDown, ShortTolerance, LongStall, AgentMissing, UnitMissing, SecretMissing, UnitEnabled, UnitDependency, UnitActive,
-			RequirementMissing, PortInUse, ValidationFailed, ServiceConfigInvalid, CustomCheckFailed, Drift, StartAtRisk,
-			ForgottenBan, FailCount, MonitorMissing, TightTimeout, ConfigDiffers, ConfigNotLoaded, ConfigIgnored, KeyDiffers, VersionDiffers, CertificateExpires}
-	}
-	return nil
-}
 
 // Finding creates a finding of this check. The subject is empty if it concerns the whole cluster.
 func (c Check) Finding(subject, summary, consequence, fix string) ops.Finding {
@@ -145,9 +131,11 @@ type diagnosis struct {
 	cluster *status.Cluster
 	config  *resolve.Config
 	found   []ops.Finding
+	notes   []ops.Finding
 	seen    map[string]bool // by ID
 
-	settling map[string]bool // see awaitsReplicas; built on first use
+	settling map[string]bool           // see awaitsReplicas; built on first use
+	owners   map[string]ownership.Kind // of constraints; likewise
 }
 
 // Diagnose runs all checks. The state must have a CIB and Facts. It runs the scheduler once or
@@ -164,6 +152,7 @@ func Diagnose(state *ops.State, now time.Time) ops.Findings {
 	d.checkDown()
 	d.checkLoops()
 	d.checkReplicas()
+	d.checkCommits()
 	d.checkDLM()
 	forecasts := d.checkFailover()
 	d.checkNodes()
@@ -173,6 +162,7 @@ func Diagnose(state *ops.State, now time.Time) ops.Findings {
 	d.checkOperations()
 	out := Conclude(state.CIB, now, d.found)
 	out.Detection, out.Forecasts = d.facts.Detection, forecasts
+	out.Notes = slices.DeleteFunc(d.notes, func(f ops.Finding) bool { return d.seen[f.ID] })
 	return out
 }
 

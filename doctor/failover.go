@@ -133,8 +133,12 @@ func (d *diagnosis) checkFailover() (forecasts []ops.Forecast) {
 		}
 		d.checkSuccessors(loss)
 		for _, o := range loss.Outages {
-			// A disabled resource can still be active, for example after a failed stop.
-			if r := d.config.Resource(o.Service); o.ForGood && (r == nil || !r.Disabled()) && !d.awaitsReplicas(o.Service) {
+			switch r := d.config.Resource(o.Service); {
+			case !o.ForGood || d.awaitsReplicas(o.Service) || d.seen[string(commitsAtRisk)+":"+o.Service]:
+			case r != nil && r.Disabled(): // it can still be active, for example after a failed stop
+			case d.isPinned(r, node):
+				d.note(NoFailover, o.Service, o.Service+" is pinned to "+node, "It stays down if "+node+" fails.")
+			default:
 				d.report(NoFailover, o.Service, fmt.Sprintf("%s cannot fail over: %s", o.Service, o.Why), "It stays down if "+node+" fails.",
 					fmt.Sprintf(`Make another node eligible; "mainstay explain %s" shows what excludes each.`, o.Service))
 			}

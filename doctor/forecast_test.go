@@ -38,7 +38,7 @@ func (c *cluster) reportReplicas(faults map[string]ops.Replica) {
 			result := p.Result(p.State, p.Detail)
 			if f, ok := faults[n.Name]; ok {
 				result = p.Result(f.State, "detail")
-				result.Settling = f.Settling
+				result.Settling, result.Delayed, result.Synchronous = f.Settling, f.Delayed, f.Synchronous
 			}
 			r.Replicas = append(r.Replicas, doctor.ReplicaResult{Primitive: p.Primitive, Layout: p.Layout, Replica: result})
 		}
@@ -85,6 +85,13 @@ func recoveryCases() []findingCase {
 		{"another replica is broken", power + redis, replica("n2", ops.ReplicaBroken, false), "replica-broken:dbs:n2", "ok"},
 		{"the next primary is behind", power + redis, replica("n1", ops.ReplicaBehind, false), "replica-behind:dbs:n1", "unknown"},
 		{"the next primary cannot be queried", power + redis, replica("n1", ops.ReplicaUnknown, false), "replica-unverified:dbs:n1", "unknown"},
+		{"a spare synchronous standby", power + redis, needStandbys(ops.Synchronous{Needed: 1}), "", "ok"},
+		{"a standby outside the cluster", power + redis, needStandbys(ops.Synchronous{Needed: 2, External: 1}), "", "ok"},
+		{"no spare standby", power + redis, needStandbys(ops.Synchronous{Needed: 2}), "commits-at-risk:dbs", "ok"},
+		{"only one standby counts", power + redis, needStandbys(ops.Synchronous{Needed: 1, Eligible: []string{"N1"}}),
+			"commits-at-risk:dbs", "ok"},
+		{"another network path", power + web, func(c *cluster) { c.addProblem(2, ops.PathDiffers) },
+			"path-differs:n2:web", "ok"},
 		{"a replica is reconnecting", power + redis, replica("n1", ops.ReplicaBroken, true), "", "unknown"},
 		{"a result from before a switchover", power + redis, func(c *cluster) {
 			replica("n1", ops.ReplicaBroken, false)(c)

@@ -257,6 +257,9 @@ func adviseOnInspection(p ops.ResourceProblem, resources, node string) (conseque
 		fix = "Correct the service's configuration on that node"
 	case ops.Drift:
 		consequence, fix = "On "+node+", "+resources+" may fail to start or behave differently.", "Make the nodes alike, or acknowledge the finding if the difference is intended"
+	case ops.PathDiffers:
+		consequence = "On " + node + ", " + resources + " would start, but clients may not reach it."
+		fix = "Correct the node's cabling, VLAN, MTU or routes"
 	case ops.StartAtRisk:
 		consequence, fix = "On "+node+", "+resources+" may fail to start or to work.", "Correct it on that node"
 	default:

@@ -166,6 +166,9 @@ func (d *diagnosis) checkResourceNeeds(f *ops.NodeFacts) {
 		consequence, fix := joinNames(affected)+" cannot fail over to "+f.Node+".", "Install or correct it there, or exclude the node with a location constraint."
 		switch p.Kind {
 		case ops.AgentMissing, ops.UnitMissing:
+		case ops.Tuning:
+			d.note(Drift, f.Node+":"+p.Name, f.Node+": "+p.Detail, "Performance may differ after a failover.")
+			continue
 		case ops.SecretMissing:
 			fix = `Run "cibsecret sync" on a node that has the secret.`
 		case ops.UnitEnabled:

@@ -3,6 +3,7 @@ package doctor
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"mainstay/cib"
 	"mainstay/cib/resolve"
@@ -54,6 +55,10 @@ func (d *diagnosis) checkReplicas() {
 			continue
 		}
 		subject, name := r.Resource+":"+r.Node, fmt.Sprintf("the replica of %s on %s", r.Resource, r.Node)
+		if r.IsBehindOnPurpose() {
+			d.note(ReplicaBehind, subject, name+" is delayed on purpose", "It is not suitable for a failover.")
+			continue
+		}
 		switch r.State {
 		case ops.ReplicaBroken:
 			d.report(ReplicaBroken, subject, name+" is not replicating: "+r.Detail, "It lacks all writes since replication stopped.",
@@ -68,9 +73,15 @@ func (d *diagnosis) checkReplicas() {
 	}
 }
 
-// checkSuccessors reports the broken replicas on which a resource would depend after a node failure.
+// checkSuccessors reports the unfit replicas on which a resource would depend after a node failure.
 func (d *diagnosis) checkSuccessors(loss ops.NodeLoss) {
 	for _, r := range loss.StaleReplicas {
+		if r.IsBehindOnPurpose() {
+			d.report(ReplicaBehind, r.Resource+":"+r.Node,
+				fmt.Sprintf("if %s fails, the delayed replica of %s on %s takes over", loss.Node, r.Resource, r.Node),
+				"The failover takes longer, or loses the writes that it has not applied.",
+				"Add a location constraint that bars the Promoted role from "+r.Node+".")
+		}
 		if r.State == ops.ReplicaBroken && !r.Settling {
 			d.report(DataAtRisk, r.Resource, fmt.Sprintf("if %s fails, %s is left with its replica on %s, which is not replicating", loss.Node, r.Resource, r.Node),
 				"All writes since replication stopped are lost.", "Repair replication on "+r.Node+", or ban the resource from that node until then.")
@@ -91,4 +102,31 @@ func (d *diagnosis) awaitsReplicas(resource string) bool {
 		d.addDependents(d.settling, func(string) bool { return true })
 	}
 	return d.settling[resource]
+}
+
+// checkCommits reports the primaries that have no synchronous standby to spare.
+func (d *diagnosis) checkCommits() {
+	for _, r := range d.facts.Replicas {
+		if r.Synchronous == nil || d.awaitsReplicas(r.Resource) ||
+			!slices.Contains(d.cluster.Active(r.Resource, status.Promoted), r.Node) {
+			continue
+		}
+		active := d.cluster.Active(r.Resource, "")
+		var needed []string
+		for i, lost := range active {
+			left := slices.Delete(slices.Clone(active), i, i+1)
+			commits := func(on string) bool { return ops.MissingStandbys(d.facts.Replicas, r.Resource, on, left) == 0 }
+			if lost != r.Node && !commits(r.Node) || lost == r.Node && len(left) > 0 && !slices.ContainsFunc(left, commits) {
+				needed = append(needed, lost)
+			}
+		}
+		summary := r.Resource + " has no spare synchronous standby: commits block without " + strings.Join(needed, " or ")
+		if ops.MissingStandbys(d.facts.Replicas, r.Resource, r.Node, active) > 0 {
+			summary = r.Resource + " lacks a synchronous standby, so commits block on " + r.Node
+		} else if len(needed) == 0 {
+			continue
+		}
+		d.report(commitsAtRisk, r.Resource, summary, "Clients cannot write while a standby is missing, even in maintenance.",
+			"Add or repair a standby, or let the primary continue alone, as ocf:heartbeat:pgsql does with rep_mode=sync.")
+	}
 }

@@ -1,6 +1,7 @@
 package inspection
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,11 +17,20 @@ func Compare(resource string, own, reference Result, referenceNode string) []Pro
 	if slices.ContainsFunc(own.Problems, func(p Problem) bool { return ops.ResourceProblem{Kind: p.Kind}.PreventsStart() }) {
 		return nil // the differences are mostly its symptoms
 	}
-	var out []Problem
-	var differences []string
+	out := compareHosts(resource, own, reference, referenceNode)
+	if differences := comparePaths(own, reference); len(differences) > 0 {
+		out = append(out, summarize(ops.PathDiffers, resource, referenceNode, differences))
+	}
+	return out
+}
+
+func compareHosts(resource string, own, reference Result, referenceNode string) (out []Problem) {
+	var differences, tuned []string
 	for _, want := range reference.Traits {
 		have, known := own.find(want)
 		switch {
+		case !known && want.Untuned == Empty && !own.Partial, known && differsOnlyInTuning(have, want):
+			tuned = append(tuned, want.Name+" is tuned differently")
 		case !known && want.Kind == Config && !own.Partial:
 			differences = append(differences, want.Name+" is not part of the configuration")
 		case !known:
@@ -33,17 +43,35 @@ func Compare(resource string, own, reference Result, referenceNode string) []Pro
 		}
 	}
 	for _, have := range own.Traits {
-		if _, known := reference.find(have); !known && have.Kind == Config && !reference.Partial {
+		switch _, known := reference.find(have); {
+		case known || have.Kind != Config || reference.Partial:
+		case have.Untuned == Empty:
+			tuned = append(tuned, have.Name+" is tuned differently")
+		default:
 			differences = append(differences, have.Name+" is an additional part of the configuration")
 		}
 	}
-	if len(out) > 0 || len(differences) == 0 {
-		return out
+	switch {
+	case len(out) > 0:
+	case len(differences) > 0:
+		return []Problem{summarize(ops.Drift, resource, referenceNode, differences)}
+	case len(tuned) > 0:
+		return []Problem{summarize(ops.Tuning, resource, referenceNode, tuned)}
 	}
+	return out
+}
+
+func differsOnlyInTuning(have, want Trait) bool {
+	return have.Value != want.Value && have.Neutral != want.Neutral &&
+		cmp.Or(have.Untuned, have.Neutral) == cmp.Or(want.Untuned, want.Neutral)
+}
+
+func summarize(kind ops.ResourceProblemKind, resource, referenceNode string, differences []string) Problem {
 	if n := len(differences) - maxDifferences; n > 0 {
 		differences = append(differences[:maxDifferences], fmt.Sprintf("and %d more", n))
 	}
-	return []Problem{{ops.Drift, resource, fmt.Sprintf("compared with %s, where %s runs: %s", referenceNode, resource, strings.Join(differences, "; "))}}
+	return Problem{kind, resource,
+		fmt.Sprintf("compared with %s, where %s runs: %s", referenceNode, resource, strings.Join(differences, "; "))}
 }
 
 func (r Result) find(like Trait) (Trait, bool) {

@@ -106,6 +106,9 @@ type Trait struct {
 	Value string `json:",omitempty"`
 	// Neutral is the digest of a configuration without the names and addresses of nodes.
 	Neutral string `json:",omitempty"`
+	// Untuned is like Neutral without the settings that only tune performance, or Empty if there are no
+	// others. It is absent if there are no such settings.
+	Untuned string `json:",omitempty"`
 	// Indirect marks what only the active node can discover, such as a file that a configuration
 	// on shared storage names. The other nodes learn of it through Subject.Referenced.
 	Indirect bool `json:",omitempty"`
@@ -125,6 +128,10 @@ const (
 	Group     TraitKind = "group"     // name; numeric ID
 	Port      TraitKind = "port"      // address and TCP port on which the resource listens
 	Firewall  TraitKind = "firewall"  // TCP port; Inaccessible or ""
+
+	Neighbor TraitKind = "neighbor" // the active node's own address in the service network; Inaccessible or ""
+	MTU      TraitKind = "mtu"      // no name; that of the interface to the service network
+	Routes   TraitKind = "routes"   // no name; destinations behind that network, and after "!" those that are discarded
 )
 
 // The values of traits that are not digests or numbers.

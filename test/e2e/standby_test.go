@@ -39,7 +39,9 @@ location votes-only files -inf: node3
 
 	after("node2", "mv /usr/sbin/nginx /usr/sbin/nginx.away", "no-failover:site requirement-missing:node2:/usr/sbin/nginx")
 	g.prints(t, "mainstay survival", "site cannot start on node2: program /usr/sbin/nginx is not installed", "exit 1")
-	after("node2", "mv /usr/sbin/nginx.away /usr/sbin/nginx; echo 'worker_processes 3;' >>/etc/site.conf", "drift:node2:site")
+	after("node2", "mv /usr/sbin/nginx.away /usr/sbin/nginx; echo 'worker_processes 3;' >>/etc/site.conf", "")
+	g.prints(t, "mainstay doctor", "drift:node2:site (note)", "exit 0")
+	after("node2", "echo 'env worker;' >>/etc/site.conf", "drift:node2:site")
 
 	// A dependency, here through an alias, starts the unit even on a node that may not run it.
 	g.put(t, "node3", units+"site.service", "[Service]\nExecStart=/usr/bin/sleep infinity\n")
@@ -55,5 +57,19 @@ location votes-only files -inf: node3
 	g.says(t, time.Minute, "node2", "1", "ss -Hltn sport = 8080 | wc -l")
 	after("node2", "true", "no-failover:site port-in-use:node2:8080")
 	g.sh(t, "node2", "systemctl stop other")
+
+	// The interfaces for the second address are up, but not connected to each other.
+	for i, n := range g.Nodes() {
+		g.sh(t, n, "ip link add svc up type veth peer name end && ip link set end up && ip addr add 192.0.2.%d/24 dev svc", i+1)
+	}
+	g.sh(t, "node2", "ip route add blackhole 198.51.100.0/24")
+	g.load(t, `primitive near ocf:heartbeat:IPaddr2 params ip=10.107.2.240 cidr_netmask=24
+primitive far ocf:heartbeat:IPaddr2 params ip=192.0.2.240 cidr_netmask=24
+group ips near far
+location ips-home ips 100: node1
+`)
+	g.diagnosed(t, "path-differs:node2:far path-differs:node2:near path-differs:node3:far")
+	g.sh(t, "node1", "mainstay resource stop ips --wait")
+
 	after("node1", "echo 'typo;' >/srv/site/b.conf", "service-config-invalid:node1:site")
 }

@@ -8,10 +8,12 @@ import (
 // Findings and facts quote the error messages of fence agents.
 
 func redactFindings(r *redact.Redactor, report ops.Findings) ops.Findings {
-	report.Findings = redactEach(r, report.Findings, func(r *redact.Redactor, f ops.Finding) ops.Finding {
+	redactSummary := func(r *redact.Redactor, f ops.Finding) ops.Finding {
 		f.Summary = r.Text(f.Summary)
 		return f
-	})
+	}
+	report.Findings = redactEach(r, report.Findings, redactSummary)
+	report.Notes = redactEach(r, report.Notes, redactSummary)
 	report.Forecasts = redactEach(r, report.Forecasts, func(r *redact.Redactor, f ops.Forecast) ops.Forecast {
 		f.Evidence.Caveat = r.Text(f.Evidence.Caveat)
 		return f

@@ -181,6 +181,9 @@ func (a *app) printFindings(report ops.Findings, all bool) {
 			a.Printf("\n%s (%s)\n  %s\n  Consequence: %s\n  Fix: %s\n", f.ID, label, f.Summary, f.Consequence, f.Fix)
 		}
 	}
+	for _, f := range report.Notes {
+		a.Printf("\n%s (note)\n  %s\n  Consequence: %s\n", f.ID, f.Summary, f.Consequence)
+	}
 	a.printForecasts(report.Forecasts)
 	a.printDetection(report.Detection)
 	if !all || len(report.Acknowledgements) == 0 {
@@ -217,7 +220,8 @@ func (a *app) ackCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if !slices.ContainsFunc(report.Findings, func(f ops.Finding) bool { return f.ID == ack.ID }) {
+			known := slices.Concat(report.Findings, report.Notes)
+			if !slices.ContainsFunc(known, func(f ops.Finding) bool { return f.ID == ack.ID }) {
 				return face.Failf(face.NoSuch, "no finding has the ID %q\n  remedy: list the findings with \"mainstay doctor\"", ack.ID)
 			}
 			root, err := a.CIB(c.Context())

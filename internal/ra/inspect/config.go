@@ -59,7 +59,8 @@ func (e *exam) readConfig(path string, form *format) {
 	if settings.Len() > 0 { // comments and layout make no difference
 		e.mark(f.shared, path, sum, ownership(f))
 		if !f.shared && !e.indirect {
-			e.addTrait(inspection.Trait{Kind: inspection.Config, Name: path, Value: sum, Neutral: digest(e.neutralize(settings.String()))})
+			e.addTrait(inspection.Trait{Kind: inspection.Config, Name: path, Value: sum,
+				Neutral: digest(e.neutralize(settings.String())), Untuned: e.digestUntuned(settings.String())})
 		}
 	}
 	outer := e.indirect

@@ -185,6 +185,9 @@ func TestServiceConfigurations(t *testing.T) {
 		{"postgres", "echo host replication all 192.0.2.1/32 reject >>www/pg_hba.conf", ""},
 		{"postgres", "echo host all all 192.0.2.1/32 reject >>www/pg_hba.conf", "pg_hba.conf has different contents"},
 		{"postgres", "echo host replication all 192.0.2.0/24 trust >>www/pg_hba.conf", "replication users in @/www/pg_hba.conf has different contents"},
+		{"postgres", "echo recovery_min_apply_delay=1h >www/postgresql.auto.conf", "auto.conf is tuned differently"},
+		{"nginx", "echo 'worker_processes 3;' >>main.conf", "@/main.conf is tuned differently"},
+		{"nginx", "echo 'worker_processes 3; env A;' >>main.conf", "@/main.conf has different contents"},
 		{"postgres", "chmod 777 www", "PostgreSQL refuses the permissions"},
 	} {
 		t.Run(c[0]+" "+c[1], func(t *testing.T) {

@@ -235,5 +235,7 @@ func (e *exam) examineAddress() {
 	}
 	if why := address.DescribeOutage(e.Params); why != "" {
 		e.lack(e.Params["ip"], "%s", why)
+		return
 	}
+	e.examinePath(ip)
 }
