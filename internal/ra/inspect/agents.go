@@ -13,6 +13,7 @@ import (
 
 	"mainstay/agent"
 	"mainstay/doctor/inspection"
+	"mainstay/internal/pure/workload"
 	"mainstay/internal/text/directive"
 	"mainstay/internal/text/redact"
 )
@@ -65,7 +66,8 @@ func (e *exam) firstPresent(paths ...string) string {
 // examineParameters examines what the parameters of an OCF agent refer to, and reports whether
 // their meaning is known.
 func (e *exam) examineParameters() bool {
-	if isStandard(e.Agent) && (e.examineServerAgent() || e.examineSystemAgent()) {
+	w, _ := workload.Find(e.Agent.String())
+	if e.examineWorkload(w.Kind) || isStandard(e.Agent) && (e.examineServerAgent() || e.examineSystemAgent()) {
 		return true
 	}
 	var redactor redact.Redactor
@@ -98,29 +100,44 @@ func (e *exam) examineServerAgent() bool {
 		config := e.param("configfile", e.firstPresent("/etc/apache2/httpd.conf", "/etc/httpd/conf/httpd.conf", "/etc/apache2/apache2.conf"))
 		program := e.needDaemon(e.firstPresent(e.param("httpd", ""), "/usr/sbin/httpd2", "/usr/sbin/httpd", "/usr/sbin/apache2"))
 		e.examineApache(program, append(options, "-DSTATUS", "-f", config), strings.Fields(e.param("envfiles", "/etc/apache2/envvars"))...)
-	case "pgsql":
-		control := e.needProgram(e.param("pgctl", "/usr/bin/pg_ctl"))
-		if e.needProgram(e.param("psql", "/usr/bin/psql")); e.runAs(e.param("pgdba", "postgres")) && control != "" {
-			e.examinePostgres(filepath.Dir(control), e.param("pgdata", "/var/lib/pgsql/data"), e.param("config", ""), e.param("pgport", ""))
-		}
-	case "pgsqlms":
-		dir, args := e.param("bindir", "/usr/bin"), directive.Words(e.param("start_opts", ""))
-		if e.needProgram(dir+"/pg_ctl") != "" && e.runAs(e.param("system_user", "postgres")) {
-			e.examinePostgres(dir, e.param("pgdata", "/var/lib/pgsql/data"), cmp.Or(option(args, "config_file"), option(args, "--config-file"), option(args, "--config_file")), e.param("pgport", ""))
-		}
-	case "mysql", "mariadb", "galera":
-		program := e.needProgram(e.param("binary", "mysqld_safe"))
-		if e.runAs(e.param("user", "mysql"), e.param("group", "mysql")) && program != "" {
-			e.examineMySQL(program, e.param("config", e.firstPresent("/etc/mysql/my.cnf", "/etc/my.cnf")), e.param("datadir", "/var/lib/mysql"))
-		}
-	case "redis":
-		if e.needDaemon(e.param("bin", "/usr/bin/redis-server")); e.runAs(e.param("user", "redis")) {
-			e.examineRedis(e.param("config", e.firstPresent("/etc/redis.conf", "/etc/redis/redis.conf")), "")
-		}
 	case "anything":
 		e.examineAnything()
 	case "VirtualDomain":
 		e.examineGuest()
+	default:
+		return false
+	}
+	return true
+}
+
+// examineWorkload reports whether the needs of a database are known.
+func (e *exam) examineWorkload(kind workload.Kind) bool {
+	switch {
+	case kind == workload.PostgreSQL && e.Agent.Type == "pgsql":
+		control := e.needProgram(e.param("pgctl", "/usr/bin/pg_ctl"))
+		if e.needProgram(e.param("psql", "/usr/bin/psql")); e.runAs(e.param("pgdba", "postgres")) && control != "" {
+			e.examinePostgres(filepath.Dir(control), e.param("pgdata", "/var/lib/pgsql/data"), e.param("config", ""), e.param("pgport", ""))
+		}
+	case kind == workload.PostgreSQL:
+		dir, args := e.param("bindir", "/usr/bin"), directive.Words(e.param("start_opts", ""))
+		if e.needProgram(dir+"/pg_ctl") != "" && e.runAs(e.param("system_user", "postgres")) {
+			e.examinePostgres(dir, e.param("pgdata", "/var/lib/pgsql/data"), cmp.Or(option(args, "config_file"), option(args, "--config-file"), option(args, "--config_file")), e.param("pgport", ""))
+		}
+	case kind == workload.Galera && !isStandard(e.Agent): // the shipped agents run the server directly, and ignore group
+		program := e.needDaemon(e.param("binary", "mariadbd"))
+		e.needProgram(e.param("client_binary", "mariadb"))
+		if e.runAs(e.param("user", "mysql")) && program != "" {
+			e.examineMySQL(program, e.param("config", "/etc/mysql/my.cnf"), e.param("datadir", "/var/lib/mysql"))
+		}
+	case kind == workload.MySQL || kind == workload.Galera:
+		program := e.needProgram(e.param("binary", "mysqld_safe"))
+		if e.runAs(e.param("user", "mysql"), e.param("group", "mysql")) && program != "" {
+			e.examineMySQL(program, e.param("config", e.firstPresent("/etc/mysql/my.cnf", "/etc/my.cnf")), e.param("datadir", "/var/lib/mysql"))
+		}
+	case kind == workload.Redis:
+		if e.needDaemon(e.param("bin", "/usr/bin/redis-server")); e.runAs(e.param("user", "redis")) {
+			e.examineRedis(e.param("config", e.firstPresent("/etc/redis.conf", "/etc/redis/redis.conf")), "")
+		}
 	default:
 		return false
 	}

@@ -17,6 +17,7 @@ import (
 	"mainstay/agent"
 	"mainstay/doctor/inspection"
 	"mainstay/internal/check/need"
+	"mainstay/internal/pure/workload"
 )
 
 func TestMain(m *testing.M) {
@@ -349,4 +350,11 @@ func FuzzParsers(f *testing.F) {
 		summarizeValidation(text)
 		replaceWord(text, "n1", "")
 	})
+}
+
+func TestEveryGaleraAgentHasStartChecks(t *testing.T) {
+	h := newTestHost(t, "mariadbd")
+	for _, a := range workload.Get(workload.Galera).Agents {
+		h.expect(h.inspect(h.ocf(a.Providers[0], a.Type, "user=gone")).Problems, "user gone does not exist")
+	}
 }
