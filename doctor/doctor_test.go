@@ -34,6 +34,7 @@ primitive b stonith:fence_scsi params devices=/dev/b pcmk_host_list="n1 n2 n3" m
 // cluster is three nodes on which everything has started.
 type cluster struct {
 	failedDrill *ops.ProcedureStep
+	served      []ops.Served
 	t           *testing.T
 	state       ops.State
 	hosts       map[string]host
@@ -153,6 +154,7 @@ func (c *cluster) diagnose() ops.Findings {
 		c.check()
 	}
 	c.state.Facts = doctor.Combine(&c.state, now, c.reports, func(n string) fence.Arming { return c.arming[n] })
+	c.state.Facts.Served = c.served
 	if c.failedDrill != nil {
 		c.state.Facts.FailedDrills = []ops.ProcedureStep{*c.failedDrill}
 	}

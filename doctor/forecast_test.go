@@ -158,6 +158,7 @@ func TestFailedDrillVoidsAProof(t *testing.T) {
 	r := c.reports[1]
 	r.Facts.Proofs = map[string]ops.Proof{"db": {Started: 86400}}
 	c.reports[1] = r
+	c.serve("g")
 	for node, want := range map[string]ops.Confidence{"n1": ops.ConfidenceUnknown, "n2": ops.ConfidenceProven} {
 		c.failedDrill = &ops.ProcedureStep{Kind: ops.StepSwitch, Node: node, Services: []string{"g"}}
 		if got := c.diagnose().Forecasts; len(got) != 1 || got[0].Evidence.Confidence != want {
@@ -181,15 +182,16 @@ func TestConfidence(t *testing.T) {
 		{group, map[string]ops.Inspection{"ip": {Complete: true}, "db": {Reason: "timeout"}}, nil, "unknown (timeout), checked", "unknown"},
 		{group, complete, map[string]ops.Proof{"ip": {Started: 86400}}, "checked, proven on 1970-01-02", "checked"},
 		{redis, complete, map[string]ops.Proof{"db": {Started: 86400}}, "checked", "checked"},
-		{redis, complete, map[string]ops.Proof{"db": {Promoted: 86400}}, "proven on 1970-01-02", "proven"},
+		{redis, complete, map[string]ops.Proof{"db": {Promoted: 86400}}, "proven on 1970-01-02", "checked"},
 		{custom, complete, nil, "unknown (replication cannot be checked for ocf:x:y)", "unknown"},
-		{custom, complete, map[string]ops.Proof{"db": {Promoted: 86400}}, "proven on 1970-01-02 (replication cannot be checked for ocf:x:y)", "proven"},
+		{custom, complete, map[string]ops.Proof{"db": {Promoted: 86400}}, "proven on 1970-01-02 (replication cannot be checked for ocf:x:y)", "checked"},
 	} {
 		c := newCluster(t, power+x.config)
 		c.reportReplicas(nil)
 		r := c.reports[1]
 		r.Facts.Inspections, r.Facts.Proofs = x.inspections, x.proofs
 		c.reports[1] = r
+		c.serve("g", "dbs")
 		report := c.diagnose()
 		slices.SortFunc(report.Forecasts, func(a, b ops.Forecast) int { return strings.Compare(a.Resource, b.Resource) })
 		var got []string
@@ -307,5 +309,52 @@ func (c *cluster) markCrashing() {
 	root, err := replica.Applied(c.state.CIB, replica.Update{Attributes: []replica.Attribute{crashes}})
 	if c.state.CIB = root; err != nil {
 		c.t.Fatal(err)
+	}
+}
+
+// serve records client probes on n1, since which no node has changed.
+func (c *cluster) serve(resources ...string) {
+	for _, id := range resources {
+		c.served = append(c.served, ops.Served{Resource: id, Node: "n1", At: time.Unix(86400, 0)})
+	}
+	for id, r := range c.reports {
+		r.Facts.UnchangedSince = map[string]int64{"db": 1, "ip": 1}
+		c.reports[id] = r
+	}
+}
+
+func TestProofsLapse(t *testing.T) {
+	differ := func(c *cluster, kind ops.ResourceProblemKind) { c.reports[1].Facts.Resources[0].Kind = kind }
+	for _, x := range []struct {
+		name   string
+		change func(*cluster)
+		want   ops.Confidence
+	}{
+		{"only tuning differs", func(*cluster) {}, "proven"},
+		{"no client was served", func(c *cluster) { c.served = nil }, "checked"},
+		{"another node served", func(c *cluster) { c.served[0].Node = "n2" }, "checked"},
+		{"the standby changed", func(c *cluster) { c.reports[1].Facts.UnchangedSince["db"] = 86401 }, "checked"},
+		{"the primary changed", func(c *cluster) { c.reports[3].Facts.UnchangedSince["db"] = 86401 }, "checked"},
+		{"a third node changed", func(c *cluster) { c.reports[2].Facts.UnchangedSince["db"] = 86401 }, "proven"},
+		{"the primary runs 0.1.0", func(c *cluster) { clear(c.reports[3].Facts.UnchangedSince) }, "checked"},
+		{"drift", func(c *cluster) { differ(c, ops.Drift) }, "checked"},
+		{"another path", func(c *cluster) { differ(c, ops.PathDiffers) }, "unknown"},
+		{"acknowledged drift", func(c *cluster) {
+			differ(c, ops.Drift)
+			c.state.CIB, _ = cib.Apply(c.state.CIB, doctor.Acknowledge(c.state.CIB, ops.Acknowledgement{ID: "drift:n1:db"}))
+		}, "proven"},
+	} {
+		c := newCluster(t, power+redis)
+		c.reportReplicas(nil)
+		r := c.reports[1]
+		r.Facts.Inspections = map[string]ops.Inspection{"db": {Complete: true}}
+		r.Facts.Proofs = map[string]ops.Proof{"db": {Promoted: 86400}}
+		r.Facts.Resources = []ops.ResourceProblem{{Kind: ops.Tuning, Name: "db", Resources: []string{"db"}}}
+		c.reports[1] = r
+		c.serve("dbs")
+		x.change(c)
+		if got := c.diagnose().Forecasts; len(got) != 1 || got[0].Evidence.Confidence != x.want {
+			t.Errorf("%s: got %+v, want %s", x.name, got, x.want)
+		}
 	}
 }

@@ -126,7 +126,7 @@ func (all Reports) combineNodes(out *ops.Facts, members []member.NodeID, remotes
 		if report, ok := all[id]; ok {
 			f := report.Facts
 			if f.ResourcesChecked = report.Requirements == requirements; !f.ResourcesChecked {
-				f.Resources, f.Inspections, f.Proofs = nil, nil, nil
+				f.Resources, f.Inspections, f.Proofs, f.UnchangedSince = nil, nil, nil, nil
 			} else if isInspected(report) {
 				active.addInspections(&f, report.Inspected)
 			}

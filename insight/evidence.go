@@ -55,7 +55,8 @@ func (p *predictor) weighEvidence(loss *ops.NodeLoss, plan *sched.Result, fencin
 		if fencing.Level != ops.LevelOK {
 			e = ops.Evidence{Node: e.Node, Confidence: ops.ConfidenceUnknown, Caveat: "fencing is unverified"}
 		}
-		o.Evidence, loss.Confidence = &e, loss.Confidence.Weakest(e.Confidence)
+		// The loss of a node also needs fencing, of which a switchover proves nothing.
+		o.Evidence, loss.Confidence = &e, loss.Confidence.Weakest(e.Confidence).Weakest(ops.ConfidenceChecked)
 	}
 	if len(loss.Doubts) > 0 {
 		loss.Confidence = ops.ConfidenceUnknown
@@ -141,16 +142,15 @@ func (p *predictor) evidenceOf(a activation) ops.Evidence {
 			return unknown("the latest drill failed on " + a.node)
 		}
 	}
-	proven := f.Proofs[a.primitive].Started
-	if a.promotes {
-		proven = f.Proofs[a.primitive].Promoted
+	if p.hasOpenProblem(f, ops.PathDiffers, a.primitive) {
+		return unknown("the network path of " + a.node + " differs")
 	}
+	at, lapse := p.findProof(f, a)
 	switch inspection := f.Inspections[a.primitive]; {
-	case proven != 0:
-		at := time.Unix(proven, 0).UTC()
-		return ops.Evidence{Node: a.node, Confidence: ops.ConfidenceProven, ProvenAt: &at}
+	case at != nil:
+		return ops.Evidence{Node: a.node, Confidence: ops.ConfidenceProven, ProvenAt: at}
 	case inspection.Complete:
-		return ops.Evidence{Node: a.node, Confidence: ops.ConfidenceChecked}
+		return ops.Evidence{Node: a.node, Confidence: ops.ConfidenceChecked, Caveat: lapse}
 	case slices.ContainsFunc(p.before.Nodes, func(n status.Node) bool { return n.Name == a.primitive && n.Kind != status.Member }):
 		return unknown("whether " + a.node + " can connect to " + a.primitive + " is not checked")
 	default:

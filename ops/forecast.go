@@ -44,8 +44,8 @@ type Forecast struct {
 }
 
 // Proof records when a primitive last took a role on a node and then passed a monitor. A time is
-// absent if its configuration or what it needs on the host has changed since, if it has failed there, or
-// if the node has rebooted. A recovery is proven only if a client was served too.
+// absent if its configuration or what it needs on the host has changed since, or if it has failed there.
+// A recovery is proven only if a client was served too.
 type Proof struct {
 	Started  int64 `json:"started,omitempty" doc:"Unix time of the start"`
 	Promoted int64 `json:"promoted,omitempty" doc:"Unix time of the promotion"`

@@ -74,12 +74,13 @@ func TestDoctor(t *testing.T) {
 	g.diagnosed(t, "")
 	g.says(t, time.Minute, "node1", "1", "mainstay survival | grep -c 'If node3 fails: .*recovers'")
 
-	// Running a resource on a node proves the failover to it.
+	// Running a resource on a node proves nothing, because no client was served.
 	g.load(t, "location next web 50: node2\n")
 	g.says(t, time.Minute, "node1", "1", "mainstay survival | grep -c 'web .* on node2: \\(checked\\|unknown\\)'")
 	g.sh(t, "node1", "mainstay node standby node3 --wait")
 	g.sh(t, "node1", "mainstay node online node3 --wait")
-	g.says(t, time.Minute, "node1", "1", "mainstay survival | grep -c 'web .* on node2: proven on 2'")
+	g.says(t, time.Minute, "node1", "1",
+		"mainstay doctor --refresh | grep -c 'web on node2: \\(checked\\|unknown\\)'")
 
 	// The password changes on the device, which nothing in the cluster's state shows.
 	g.sh(t, "node1", "echo other >/srv/san/password; mainstay doctor --refresh; true")

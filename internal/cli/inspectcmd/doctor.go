@@ -132,7 +132,7 @@ func (a *app) printForecasts(list []ops.Forecast) {
 		var lines groupedLines
 		for _, f := range list {
 			if f.Evidence.Confidence == confidence {
-				lines.add(f.Resource, describeTakeover(f.Evidence, a.Now().Location()))
+				lines.add(f.Resource, describeTakeover(f.Evidence, a.Now()))
 			}
 		}
 		a.printGrouped(lines, " ")

@@ -14,6 +14,7 @@ import (
 	"mainstay/internal/cli/command"
 	"mainstay/internal/face"
 	"mainstay/internal/pure/authorize"
+	"mainstay/internal/text/words"
 	"mainstay/ops"
 	"mainstay/sched"
 )
@@ -26,7 +27,7 @@ func (a *app) survivalCommand() *cobra.Command {
 		Long: "Based on where resources run now, show for each node which resources its failure\n" +
 			"would interrupt, for how long, and which would not recover. The exit code is 1\n" +
 			"if any resource would not recover, and otherwise 3 if a recovery is uncertain.\n" +
-			"Each recovery is proven (the resource has run on that node, and nothing relevant\n" +
+			"Each recovery is proven (it has served a client on that node, and nothing relevant\n" +
 			"has changed), checked or unknown. \"mainstay doctor\" shows the causes." + command.PreviewHelp,
 		Example: "  mainstay survival\n  mainstay survival -o json",
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -72,7 +73,7 @@ func (a *app) printSurvival(s ops.Survival) {
 				lines.add(o.Service, strings.TrimSuffix("stays down: "+o.Why, ": "))
 				continue
 			}
-			lines.add(o.Service+" ("+insight.Seconds(o.Seconds)+")", describeTakeover(*o.Evidence, a.Now().Location()))
+			lines.add(o.Service+" ("+insight.Seconds(o.Seconds)+")", describeTakeover(*o.Evidence, a.Now()))
 			assumed = append(assumed, o.Assumed...)
 		}
 		a.printGrouped(lines, " ")
@@ -88,8 +89,21 @@ func (a *app) printSurvival(s ops.Survival) {
 }
 
 // describeTakeover says where a resource recovers, and how far that is known.
-func describeTakeover(e ops.Evidence, zone *time.Location) string {
-	return "on " + cmp.Or(e.Node, "another node") + ": " + insight.DescribeEvidence(e, zone)
+func describeTakeover(e ops.Evidence, now time.Time) string {
+	if e.ProvenAt != nil {
+		e.Caveat = strings.TrimSuffix(describeAge(now.Sub(*e.ProvenAt))+" ago; fencing not included; "+e.Caveat, "; ")
+	}
+	return "on " + cmp.Or(e.Node, "another node") + ": " + insight.DescribeEvidence(e, now.Location())
+}
+
+func describeAge(age time.Duration) string {
+	switch {
+	case age >= 48*time.Hour:
+		return words.Plural(int(age.Hours()/24), "day")
+	case age >= time.Hour:
+		return words.Plural(int(age.Hours()), "hour")
+	}
+	return words.Plural(max(int(age.Minutes()), 0), "minute")
 }
 
 // groupedLines collects the names to which the same text applies.

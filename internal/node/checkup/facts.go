@@ -87,7 +87,7 @@ func (g *gatherer) gather() {
 		wake(g.wakeInspection)
 	}
 	if g.own.Report.Requirements == g.requirements.Digest { // otherwise the next inspection decides which hold
-		facts.Proofs = g.own.Report.Facts.Proofs
+		facts.Proofs, facts.UnchangedSince = g.own.Report.Facts.Proofs, g.own.Report.Facts.UnchangedSince
 	}
 	g.required, g.requiredBy, g.gathered = g.requirements, g.configuration, refresh
 	g.own.Report.Facts, g.own.Report.Requirements = facts, g.requirements.Digest

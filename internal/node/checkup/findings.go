@@ -42,6 +42,7 @@ func (s *Service) Facts(state *ops.State) (facts *ops.Facts) {
 	if s.cfg.FailedDrills != nil {
 		facts.FailedDrills = s.cfg.FailedDrills()
 	}
+	facts.Served = s.listServed()
 	return facts
 }
 

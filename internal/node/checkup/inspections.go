@@ -28,6 +28,7 @@ const (
 type inspector struct {
 	*Service
 	proofs    *proofKeeper
+	baselines *baselineKeeper
 	memory    inspection.Memory
 	refreshed string        // the latest request for which memory was cleared
 	cost      time.Duration // CPU time of the last round
@@ -37,7 +38,7 @@ type inspector struct {
 }
 
 func (s *Service) inspectResources(ctx context.Context) {
-	in := inspector{Service: s, proofs: s.loadProofs()}
+	in := inspector{Service: s, proofs: s.loadProofs(), baselines: s.loadBaselines()}
 	for pause := roundInterval; sleep(ctx, pause, s.wakeInspection) && sleep(ctx, settleTime, nil); {
 		select {
 		case <-s.wakeInspection: // this round covers it
@@ -103,12 +104,13 @@ func (in *inspector) inspect(ctx context.Context) bool {
 	}
 	in.cost, in.busySince = cpu+planning, time.Time{}
 	inspected.Requirements = required.Digest
-	proofs := in.proofs.conclude(state.CIB, inspected.Summarize())
+	summary := inspected.Summarize()
+	proofs, since := in.proofs.conclude(state.CIB, summary), in.baselines.update(state.CIB, summary)
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.own.Report.Inspected, in.own.Report.Remotes, in.inspected = inspected, remoteReports, refresh
 	if in.required == required {
-		in.own.Report.Facts.Proofs = proofs
+		in.own.Report.Facts.Proofs, in.own.Report.Facts.UnchangedSince = proofs, since
 	}
 	in.publish()
 	return true

@@ -3,6 +3,7 @@ package checkup
 import (
 	"context"
 	"log/slog"
+	"os"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -93,4 +94,35 @@ func TestProofsSurviveARestart(t *testing.T) {
 			t.Errorf("proofs after a restart: %v", got)
 		}
 	})
+}
+
+func TestBaselines(t *testing.T) {
+	for event, lasts := range map[string]bool{"restart": true, "ban": true, "reboot": false, "package": false,
+		"undone edit": false} {
+		synctest.Test(t, func(t *testing.T) {
+			dir, root, probed := t.TempDir(), withGalera(t), time.Now().Add(time.Hour) // this node's clock is slow
+			cfg := Config{Log: slog.New(slog.DiscardHandler), Background: func(work func()) { work() },
+				BaselineFile: dir + "/baselines", PackageFiles: []string{dir + "/status"}}
+			inspect := func(fingerprint string) int64 {
+				return New(cfg).loadBaselines().update(root, map[string]ops.Inspection{"db": {Fingerprint: fingerprint}})["db"]
+			}
+			inspect("a")
+			cfg.Served = func() []ops.Served { return []ops.Served{{At: probed}} }
+			switch event {
+			case "ban":
+				inspect("")
+			case "reboot":
+				cfg.Boot = "second"
+			case "package":
+				if err := os.WriteFile(cfg.PackageFiles[0], nil, 0o600); err != nil {
+					t.Fatal(err)
+				}
+			case "undone edit":
+				inspect("b")
+			}
+			if since := inspect("a"); since == 0 || since <= probed.Unix() != lasts {
+				t.Errorf("%s: unchanged since %d, probed at %d; the proof should last: %t", event, since, probed.Unix(), lasts)
+			}
+		})
+	}
 }

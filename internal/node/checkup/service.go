@@ -47,6 +47,11 @@ type Config struct {
 	InspectRemote func(context.Context, doctor.RemoteRequest) (doctor.RemoteResponse, error)
 	// FingerprintKey returns a secret of this node that outlives the daemon.
 	FingerprintKey func() []byte
+	// Served returns the successful client probes of procedures. It may be nil.
+	Served func() []ops.Served
+	// A proof ends when Boot or one of the PackageFiles changes. BaselineFile need not survive a reboot.
+	Boot, BaselineFile string
+	PackageFiles       []string
 	// FailedDrills returns the steps of drills that have not passed since they failed. It may be nil.
 	FailedDrills func() []ops.ProcedureStep
 	// Raise reports a change of an alarm to the event loop.

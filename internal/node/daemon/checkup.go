@@ -49,6 +49,10 @@ func (c *Cluster) newCheckup(multicast func([]byte)) *checkup.Service {
 		CheckReplica:   replication.Checker{SecretDir: secrets.Dir}.Check,
 		ProofFile:      filepath.Join(c.config.StateDir, "proven.json"),
 		FailedDrills:   func() []ops.ProcedureStep { return c.procedures.ListFailedDrills() },
+		Served:         func() []ops.Served { return c.procedures.ListServed() },
+		Boot:           lifeOf("/proc"),
+		BaselineFile:   filepath.Join(c.config.RunDir, "baselines.json"),
+		PackageFiles:   checkup.ListPackageFiles(),
 		Raise:          func(in engine.Input) { c.host.Inject(in) },
 		FingerprintKey: sync.OnceValue(c.loadFingerprintKey),
 		Inspect: func(ctx context.Context, r inspection.Request) (inspection.Response, time.Duration, error) {

@@ -39,6 +39,9 @@ func (a *archive) save(p ops.Procedure) error {
 		err = a.saveFailures(p)
 	}
 	if err == nil {
+		err = a.saveServed(p)
+	}
+	if err == nil {
 		a.saved = [2]string{p.ID, p.Summary}
 	}
 	return err
