@@ -107,6 +107,7 @@ func listClusterWarnings() []record {
 		{DiskFailing, ":NODE", "The node [cannot save its state](operations.md#disk)."},
 		{JournalLost, ":NODE", "The node's daemon has just restarted [without its operation " +
 			"journal](operations.md#journal-lost)."},
+		{commandRunning, ":NODE", "The command of an earlier [patch](drill.md) is still running."},
 		{DrillFailed, ":NODE", "A [drill](drill.md) failed there. The recovery stays unknown until that step " +
 			"passes."},
 		{DeviceOldKey, "", "`mainstay cluster rekey` has replaced the key; run `mainstay witness join` again."},

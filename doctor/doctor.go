@@ -81,6 +81,7 @@ const (
 	ReplicaUnverified Check = "replica-unverified"
 	AlertFailing      Check = "alert-failing"
 	DrillFailed       Check = "drill-failed"
+	commandRunning    Check = "command-running"
 	JournalLost       Check = "journal-lost"
 	DiskFailing       Check = "disk-failing"
 )
@@ -158,6 +159,7 @@ func Diagnose(state *ops.State, now time.Time) ops.Findings {
 	d.checkNodes()
 	d.checkAgreement()
 	d.checkDrill()
+	d.checkOverdueJobs()
 	d.checkBans()
 	d.checkOperations()
 	out := Conclude(state.CIB, now, d.found)

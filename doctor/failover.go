@@ -161,3 +161,13 @@ func (d *diagnosis) checkDrill() {
 			"A real failover may fail in the same way.", `Correct the cause, and repeat "mainstay drill".`)
 	}
 }
+
+func (d *diagnosis) checkOverdueJobs() {
+	for _, n := range d.facts.Nodes {
+		if len(n.OverdueJobs) > 0 {
+			d.report(commandRunning, n.Node, "the command of an earlier patch is still running on "+n.Node,
+				"It may change the node, or restart its services, at any time.",
+				`Wait for it, or end it with "mainstay patch cancel --kill".`)
+		}
+	}
+}

@@ -140,6 +140,9 @@ func recoveryCases() []findingCase {
 
 		{"a device that may not switch", power + web + "primitive bmc stonith:fence_ipmilan params privlvl=USER pcmk_host_list=other\n", func(*cluster) {}, "fence-device-failing:bmc:privlvl", "ok"},
 		{"a failed drill", power + web, func(c *cluster) { c.failedDrill = &ops.ProcedureStep{Kind: ops.StepFence, Node: "n2"} }, "drill-failed:n2", "ok"},
+		{"a hung command", power + web, func(c *cluster) {
+			c.describe(2, func(f *ops.NodeFacts) { f.OverdueJobs = []string{"patch-1"} })
+		}, "command-running:n2", "ok"},
 		{"a held resource", power + web, func(c *cluster) {
 			c.load(`node 2: n2 attributes fence-loop-web="banned 2 1 0 0"`)
 		}, "fence-loop:web:n2", "ok"},
