@@ -217,7 +217,7 @@ vip (ocf:heartbeat:Dummy) is started on n2; scores by node:
       +10  it is already running there (resource-stickiness)
   n1: 0
 # mainstay crm configure colocation vip-with-dbs inf: vip dbs:Promoted
-=> db:0 is demoted on n1; db:1 is promoted on n2; vip restarts on n2 (down for about 2.1 s); nothing else is affected
+=> db:0 is demoted on n1; db:1 is promoted on n2; vip restarts on n2 (down for about 6.1 s); nothing else is affected
 
 # 8. The former primary is back, but is not promoted again.
 # Source: https://github.com/ClusterLabs/PAF/issues/184
@@ -250,7 +250,7 @@ dbs (clone) is active on n1, n2 and n3; scores by node:
   db (ocf:heartbeat:pgsqlms) is promoted on n2
   db (ocf:heartbeat:pgsqlms) is unpromoted on n3
 # mainstay resource move dbs n1 --promoted
-=> db:0 is promoted on n1; db:1 is demoted on n2; vip moves from n2 to n1 (down for about 2.1 s); nothing else is affected
+=> db:0 is promoted on n1; db:1 is demoted on n2; vip moves from n2 to n1 (down for about 6.1 s); nothing else is affected
 
 # 9. The agent is not installed on the second node.
 # Source: https://github.com/ClusterLabs/PAF/issues/85

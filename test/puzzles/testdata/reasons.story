@@ -226,7 +226,7 @@ backup (ocf:heartbeat:Dummy) is started on n2; scores by node:
   n1: -INFINITY
       -INFINITY  it must not run on the same node as dbs [apart]
 # mainstay resource move backup n1
-=> db:0 is demoted on n1; db:1 is promoted on n2; backup moves from n2 to n1 (down for about 1.1 s); nothing else is affected
+=> db:0 is demoted on n1; db:1 is promoted on n2; backup moves from n2 to n1 (down for about 3.1 s); nothing else is affected
 
 # A colocation in sets, with a role.
 cluster
