@@ -3,6 +3,7 @@ package procedure
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"mainstay/cib"
 	"mainstay/ops"
@@ -19,9 +20,14 @@ func (r *Record) ReportAborted(root *cib.Elem) ops.Procedure {
 
 // ReportUnobserved returns the report of a running procedure for a node that does not see its end.
 func (r *Record) ReportUnobserved() ops.Procedure {
-	return r.reportUnfinished("aborted, or ended while this node was offline; it was last seen in " +
+	return r.reportUnfinished(unobserved + "; it was last seen in " +
 		r.describePosition() + "; a node that stayed online has the result")
 }
+
+const unobserved = "aborted, or ended while this node was offline"
+
+// IsUnobserved recognizes the result of ReportUnobserved.
+func IsUnobserved(p ops.Procedure) bool { return strings.HasPrefix(p.Summary, unobserved) }
 
 func (r *Record) describePosition() string {
 	return fmt.Sprintf("step %d of %d", r.Cursor.Step+1, len(r.Steps))
@@ -32,6 +38,7 @@ func (r *Record) describePosition() string {
 func (r *Record) reportUnfinished(summary string) ops.Procedure {
 	p := r.Procedure
 	p.State, p.Summary, p.Steps = ops.ProgressFailed, summary, slices.Clone(p.Steps)
+	p.FinalMove = nil
 	if s := &p.Steps[r.Cursor.Step]; s.State == ops.ProgressRunning {
 		s.State = ops.ProgressCanceled
 	}

@@ -2,9 +2,12 @@ package procedure
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"mainstay/cib"
+	"mainstay/internal/pure/forecast"
 	"mainstay/ops"
 )
 
@@ -26,6 +29,7 @@ type Input struct {
 	// Leading is when this node began to act as the DC.
 	Leading  time.Time
 	Commands Commands
+	Probes   ProbeSources
 	Preparer Preparer // may be nil
 	// Results are those of the tasks that the previous calls for this record have requested, by
 	// key. The caller discards them after a decision without tasks.
@@ -68,18 +72,26 @@ func Next(in Input) Decision {
 		return Decision{}
 	}
 	m := &machine{Record: r, Input: in, survey: newSurvey(root, in.Now)}
-	m.standbyFacts = collectReplicas(in.Results)
-	switch {
-	case r.IsRestoring():
+	if r.IsRestoring() {
 		m.restoreEnded()
-	case r.isRebalancing():
-		m.awaitRebalance()
+		return m.out
+	}
+	r.upgrade()
+	isWatching := r.Cursor.Phase != checking || m.isPreparing()
+	switch {
 	case m.elapsed() > m.Timeout+abandonLimit:
 		m.fail("the cluster was unable to continue for too long")
+	case r.isReverting():
+		m.awaitRevert()
+	case r.isFinishing():
+		m.stepFinalMove()
 	case r.step().Kind == ops.StepSwitch:
 		m.stepSwitch()
 	default:
 		m.stepNode()
+	}
+	if isWatching && len(r.Cursor.Targets) > 0 && len(m.out.Tasks)+len(m.out.Edits) == 0 {
+		m.newVerification().continueWatch()
 	}
 	return m.out
 }
@@ -109,7 +121,7 @@ func (m *machine) ask(tasks ...Task) ([]Result, bool) {
 	for _, t := range tasks {
 		if r, ok := m.Results[t.Key()]; ok {
 			results = append(results, r)
-		} else {
+		} else if !slices.ContainsFunc(m.out.Tasks, func(other Task) bool { return other.Key() == t.Key() }) {
 			m.out.Tasks = append(m.out.Tasks, t)
 		}
 	}
@@ -138,16 +150,22 @@ func (m *machine) wait(why string) {
 		return
 	}
 	m.out.Activity = "waiting: " + why
+	if ids := m.listEndangered(); len(ids) > 0 {
+		m.out.Activity += fmt.Sprintf("; %s cannot take over %s, because it has missed writes",
+			m.step().Node, strings.Join(ids, ", "))
+	}
 }
 
 // abort ends the step unsuccessfully, in the way that its kind and phase require.
 func (m *machine) abort(why string) {
 	switch c, s := &m.Cursor, m.step(); {
-	case m.isRebalancing():
-		m.failRebalance(why)
+	case m.isFinishing():
+		m.fail(why)
+	case c.Phase == running:
+		m.fail(why + "; " + NotInterrupted)
 	case s.Kind == ops.StepSwitch && (c.Phase == switching || c.Phase == verifying):
 		m.revert(why)
-	case s.Kind == ops.StepPatch && c.Phase == verifying:
+	case s.Kind == ops.StepPatch && (c.Phase == verifying || c.Returned):
 		m.drainAgain()
 		m.fail(why)
 	default:
@@ -156,22 +174,23 @@ func (m *machine) abort(why string) {
 }
 
 func (m *machine) fail(why string) {
-	s := m.step()
+	s := m.report()
 	s.Detail = why
-	if m.Cursor.Drained && m.findLost(s.Node) != "" && m.hasStoppedReplica() {
-		m.Cursor.Drained = false
-		why += "; " + s.Node + " remains in standby, because its data may be out of date"
+	name := Describe(*s)
+	if m.isFinishing() {
+		name = "the final move of " + strings.Join(s.Services, ", ")
 	}
-	m.conclude(ops.ProgressFailed, Describe(*s)+" failed: "+why)
+	m.conclude(ops.ProgressFailed, name+" failed: "+why)
 }
 
-// enter begins a phase. Only the given bans remain.
+// enter begins a phase. Only the given bans remain, and those of stale replicas.
 func (m *machine) enter(p phase, bans ...cib.Edit) {
 	m.Cursor.Phase, m.Cursor.Since = p, m.Now
 	m.store(bans...)
 }
 
 func (m *machine) store(bans ...cib.Edit) {
+	bans = slices.Concat(bans, m.listBars(), m.spareExpectedInstances())
 	m.out.Edits = append(m.out.Edits, m.write(m.root, bans)...)
 	m.out.Activity = m.Progress("")
 }
@@ -186,9 +205,24 @@ func (m *machine) pass(bans ...cib.Edit) {
 	m.finish()
 }
 
+// conclude ends the procedure. A node on which the command or reboot has begun, which may yet be fenced, or
+// whose stale replica could be promoted, stays in standby; any other returns to service.
 func (m *machine) conclude(state ops.Progress, summary string) {
-	m.out.Edits = append(m.out.Edits, m.end(m.root, state, summary, m.Now)...)
-	m.out.Activity = m.Summary
+	switch c, s, endangered := m.Cursor, m.step(), m.listEndangered(); {
+	case len(endangered) > 0:
+		summary += m.holdEndangered(endangered)
+	case !c.Drained:
+	case c.Phase == fencing || s.Kind == ops.StepPatch && (m.hasTouchedNode() || c.Returned):
+		summary += "; " + s.Node + " remains in standby"
+	default:
+		m.out.Edits = append(m.out.Edits, setStandby(m.root, s.Node, false)...)
+	}
+	m.Record.State, m.Summary, m.Ended = state, summary, &m.Now
+	if s := m.report(); s.State == ops.ProgressRunning {
+		s.State = state
+	}
+	m.out.Edits = append(m.out.Edits, m.write(m.root, nil)...)
+	m.out.Activity = summary
 }
 
 // findLost names a node that has failed or left, other than the given one, or returns "".
@@ -209,36 +243,6 @@ func (m *machine) findAbsent() string {
 	return m.findLost("")
 }
 
-// awaitHealth reports whether the cluster has its full redundancy.
-func (m *machine) awaitHealth() bool {
-	why := m.findWeakened(m.Strength)
-	if lost := m.findAbsent(); lost != "" {
-		why = lost + " is offline"
-	} else if m.Maintenance {
-		why = "the cluster is in maintenance mode"
-	} else if !m.Idle {
-		why = "the cluster is busy"
-	}
-	if why != "" {
-		m.wait(why)
-		return false
-	}
-	var tasks []Task
-	for _, n := range m.Online {
-		if t := m.inspection(n); len(t.Replicas) > 0 {
-			tasks = append(tasks, t)
-		}
-	}
-	hosts, ok := m.askAll(tasks...)
-	for _, host := range hosts {
-		if why := findStaleReplica(host); why != "" {
-			m.wait(why)
-			return false
-		}
-	}
-	return ok
-}
-
 // hasCommands reports whether root has supplied the commands of this very procedure.
 func (m *machine) hasCommands() bool {
 	if m.NeedsCommands() && m.Commands.ID != m.ID {
@@ -250,3 +254,14 @@ func (m *machine) hasCommands() bool {
 
 // banExpiry outlasts the phase, so that the procedure ends before its bans do.
 func (m *machine) banExpiry() time.Time { return m.Now.Add(m.Timeout + time.Minute) }
+
+func (m *machine) hasWorkLeft() bool { return len(forecast.Next(m.root, m.Now).Graph.Work()) > 0 }
+
+// listDownAfter returns the resources that served at the start, and would not after some edits.
+func (m *machine) listDownAfter(edits []cib.Edit) []string {
+	after := m.survey
+	if o, err := forecast.After(m.root, m.Now, forecast.Edits(edits)); err == nil {
+		after.Cluster = o.Status
+	}
+	return m.listDown(m.Strength, after.measure())
+}

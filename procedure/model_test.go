@@ -33,6 +33,9 @@ type model struct {
 	root     *cib.Elem
 	now      time.Time
 	commands Commands
+	sources  ProbeSources
+	problems []ops.ResourceProblem // that the start checks find
+	reprobed []string
 	app      *application
 	quick    bool // skips the validation of edits
 	idle     bool
@@ -71,6 +74,8 @@ func newModel(t *testing.T, constraints string) *model {
 	}
 	m := &model{t: t, root: root, now: time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC), boots: map[string]int{}, down: map[string]int{}, jobs: map[string]*job{},
 		runs: map[string]int{}, place: map[string]string{}, moves: map[string]int{}, watched: map[string]time.Time{}}
+	port := []netip.AddrPort{netip.MustParseAddrPort("0.0.0.0:80")}
+	m.sources.Ports = map[string][]netip.AddrPort{"db": port, "nginx": port}
 	for _, n := range nodes {
 		m.record(func(l *dryrun.Ledger) { l.StartNode(n) })
 	}
@@ -129,7 +134,8 @@ func (m *model) state() *ops.State {
 func (m *model) plan(q ops.StartProcedure) *Record {
 	m.t.Helper()
 	q.Timeout = ops.InMillis(10 * time.Minute)
-	p := Proposal{StartProcedure: q, ID: "id", User: "root", State: m.state(), Now: m.now, Findings: m.findings, Hosts: map[string]Result{}}
+	p := Proposal{StartProcedure: q, ID: "id", User: "root", State: m.state(), Now: m.now, Findings: m.findings,
+		Sources: m.sources, Hosts: map[string]Result{}}
 	for _, t := range ListInspections(m.root, m.now) {
 		p.Hosts[t.Node] = m.perform(t)
 	}
@@ -177,12 +183,19 @@ func (m *model) perform(t Task) Result {
 		}
 	case Assess, Prepare, Restore:
 		return m.app.perform(m, t)
+	case Examine:
+		r.Problems = m.problems
+	case Diagnose:
+		r.Findings = m.findings
+	case Reprobe:
+		m.reprobed = append(m.reprobed, t.Node)
 	case Run:
 		r.Job, r.ExitCode, r.LogFile = m.runJob(t), m.exitCodes[t.Node], t.ID+"/output"
 	case Watch:
 		if m.watched[t.ID].IsZero() {
 			m.watched[t.ID] = m.now
 		}
+		r.WatchBegan = m.watched[t.ID]
 		r.Watched, r.Responses = m.now.Sub(m.watched[t.ID]), map[string]Response{}
 		for _, x := range t.Targets {
 			host := m.survey().findService(map[bool]string{true: "db-ip", false: "web"}[strings.HasPrefix(x.Name, "10.0.0.1")]).node
@@ -240,7 +253,8 @@ func (m *model) advance() {
 // round makes one decision, and returns the record.
 func (m *model) round() *Record {
 	m.t.Helper()
-	in := Input{State: m.state(), Now: m.now, Idle: m.idle, Commands: m.commands, Results: map[string]Result{}}
+	in := Input{State: m.state(), Now: m.now, Idle: m.idle, Commands: m.commands, Probes: m.sources,
+		Results: map[string]Result{}}
 	if m.app != nil {
 		in.Preparer = m.app.list
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"mainstay/cib"
-	"mainstay/insight"
+	"mainstay/internal/pure/disruption"
 	"mainstay/ops"
 	"mainstay/status"
 )
@@ -22,12 +22,20 @@ const (
 	// shutdownGrace is how long a node may stay up after its reboot has failed or its fencing has
 	// succeeded. A device can report success before the cluster notices the loss.
 	shutdownGrace = 2 * time.Minute
+	// takeoverGrace is how long an idle cluster may leave a drained service down. A promotion may await a monitor.
+	takeoverGrace = 90 * time.Second
 	rebootCommand = "systemctl reboot"
 )
 
 // stepNode drains a node, patches or fences it, and verifies the cluster after its return.
 func (m *machine) stepNode() {
 	if m.handleFault() {
+		return
+	}
+	if released, ok := m.releaseReplicas(); !ok {
+		return
+	} else if released {
+		m.store()
 		return
 	}
 	switch m.Cursor.Phase {
@@ -46,9 +54,25 @@ func (m *machine) stepNode() {
 	case fencing:
 		m.awaitFencing()
 	default:
-		if m.awaitHealth() {
-			m.finishNode()
-		}
+		m.verifyNode()
+	}
+}
+
+// verifyNode completes the step once the cluster is healthy again and its clients are served.
+func (m *machine) verifyNode() {
+	c := &m.Cursor
+	if !m.awaitHealth() {
+		return
+	}
+	if !c.Recovered { // the time in which services have to answer begins now
+		c.Recovered = true
+		m.enter(verifying)
+		return
+	}
+	v := m.newVerification()
+	if o, ok := v.awaitService(false, m.abort); ok {
+		v.recordResult(o)
+		m.finishNode()
 	}
 }
 
@@ -68,65 +92,78 @@ func (m *machine) handleFault() bool {
 	case lost != "" && m.isPreparing(): // lifts the bans
 		c.preparing, c.Disturbance = preparing{}, true
 		m.enter(checking)
-	case lost != "" && c.Phase == draining && (c.Attempts == 0 || c.CommandDone) && !m.hasStoppedReplica():
-		m.resume() // the cluster may need the node now
-		c.Disturbance = true
-		m.enter(checking)
-	case lost != "" && !c.Disturbance && c.Phase != checking:
-		c.Disturbance = true
-		if c.Phase == verifying {
-			m.store(m.withholdPromotion()...)
-		} else {
-			m.store()
-		}
-	case c.Phase == checking && !m.isPreparing() || c.Disturbance:
+	case lost != "" && (!c.Disturbance && c.Phase != checking || c.Recovered): // lifts the bans
+		c.Disturbance, c.Recovered = true, false
+		m.store()
+	case m.isNeeded() && m.mayReturn():
+		m.returnEarly()
+	case c.Failure != "" && c.Phase == draining && m.Idle:
+		m.fail(c.Failure)
+	case c.Phase == checking && !m.isPreparing() || c.Disturbance || c.Failure != "":
 		return false
 	default:
-		why := m.findNewFailure(c.Failures, s.Node) // a remote node's connection has its name
-		if why == "" {
-			return false
-		}
-		m.abort(why)
+		return m.handleFailure()
 	}
 	return true
 }
 
-// hasStoppedReplica reports whether the node may hold data that has missed writes. It must not
-// return while a node is lost: some agents would promote it in place of a lost primary.
-func (m *machine) hasStoppedReplica() bool {
-	for _, id := range slices.Sorted(maps.Keys(m.Strength)) {
-		if m.Strength[id].Promoted > 0 && !slices.Contains(m.Active(id, ""), m.step().Node) {
-			return true
-		}
+// handleFailure reports whether an operation has failed. If that is no fault of the node that is being patched,
+// the step ends only after that node has returned, because the failed resource may need it.
+func (m *machine) handleFailure() bool {
+	c, s := &m.Cursor, m.step()
+	why := m.findNewFailure(c.Failures, s.Node) // a remote node's connection has its name
+	onNode := slices.DeleteFunc(slices.Clone(m.Failures), func(f status.Failure) bool { return f.Node != s.Node })
+	switch {
+	case why == "":
+		return false
+	case s.Kind != ops.StepPatch || !m.hasTouchedNode() || disruption.FindNewFailure(onNode, c.Failures) != "":
+		m.abort(why)
+	case c.Drained:
+		c.Failure = why
+		m.store()
+	default:
+		c.Origins = nil
+		m.revert(why)
 	}
-	return false
+	return true
 }
 
-// withholdPromotion keeps the returning node from being promoted until its replicas are current.
-func (m *machine) withholdPromotion() []cib.Edit {
-	s := m.step()
-	others := slices.DeleteFunc(slices.Clone(m.Online), func(n string) bool { return n == s.Node })
-	var bans []cib.Edit
-	for _, r := range m.listTop() {
-		if r.Kind == status.Clone && m.Strength[r.ID].Promoted == 1 && !slices.Contains(s.Stops, r.ID) {
-			bans = append(bans, confine(m.root, service{id: r.ID, promoted: true}, others, m.banExpiry()))
-		}
+// isNeeded reports whether the cluster has lost a node or a service while nothing is under way on the drained node.
+func (m *machine) isNeeded() bool {
+	c, node := m.Cursor, m.step().Node
+	if c.Phase != draining || !c.Drained || c.Attempts > 0 && !c.CommandDone || !m.isUp(node) {
+		return false
 	}
-	return bans
+	return m.findLost(node) != "" || c.Failure != "" || c.Serving && m.Idle && len(m.listUnserved()) > 0
 }
 
-func (m *machine) resume() {
-	if m.Cursor.Drained {
-		m.out.Edits, m.Cursor.Drained = append(m.out.Edits, setStandby(m.root, m.step().Node, false)...), false
+// listUnserved returns the resources that are down against the plan.
+func (m *machine) listUnserved() []string {
+	return without(m.listDown(m.Strength, m.measure()), m.step().Stops)
+}
+
+// returnEarly ends the standby. What is left of the step waits until the cluster is healthy.
+func (m *machine) returnEarly() {
+	switch c := &m.Cursor; {
+	case !m.awaitRecheck():
+	case c.Failure != "":
+		c.Origins = nil
+		m.revert(c.Failure)
+	default:
+		m.resume()
+		m.enter(checking)
 	}
 }
 
-// drainAgain returns a patched node to standby, unless a service now depends on it. That does not
-// count while it could be promoted in place of a lost primary.
+// drainAgain returns a patched node to standby, unless a service or a commit may depend on it now.
 func (m *machine) drainAgain() {
-	node := m.step().Node
-	edits := setStandby(m.root, node, true)
-	if f := m.simulate(edits...); !m.node(node).Standby && f.conflict == nil && (len(f.down) == 0 || m.findLost(node) != "" && len(m.withholdPromotion()) > 0) {
+	s := m.step()
+	isRelied := m.findLost(s.Node) != "" || len(s.Blocks) > 0 || !m.hasTouchedNode()
+	if m.node(s.Node).Standby || isRelied && !m.hasBarredReplica() || len(m.listEndangered()) > 0 {
+		return
+	}
+	edits := setStandby(m.root, s.Node, true)
+	if f := m.simulate(edits...); f.conflict == nil && len(f.down) == 0 {
 		m.out.Edits, m.Cursor.Drained = append(m.out.Edits, edits...), true
 	}
 }
@@ -137,7 +174,7 @@ func (m *machine) checkDrain() {
 		return
 	}
 	if !m.needsCommand() && !m.needsRestart() { // only the verification was left when a node was lost
-		m.finishNode()
+		m.enter(verifying)
 		return
 	}
 	if m.Cursor.Drains++; m.Cursor.Drains > maxDrains {
@@ -145,18 +182,42 @@ func (m *machine) checkDrain() {
 		return
 	}
 	f := m.simulate(m.listStandbyEdits()...)
-	if down := slices.DeleteFunc(slices.Clone(f.down), func(id string) bool { return slices.Contains(s.Stops, id) }); len(down) > 0 {
+	// Which step blocks commits depends on where the primary is by then.
+	var accepted []string
+	for _, other := range m.Steps {
+		accepted = appendNew(accepted, other.Blocks...)
+	}
+	s.Blocks = f.blocked
+	if blocked := without(f.blocked, accepted); len(blocked) > 0 {
+		m.wait(strings.Join(blocked, ", ") + " could not commit without " + s.Node)
+		return
+	}
+	if down := without(f.down, slices.Concat(s.Stops, s.Blocks)); len(down) > 0 {
 		m.wait("no other node can run " + strings.Join(down, ", "))
 		return
 	}
 	if moved := slices.Sorted(maps.Keys(f.moved)); s.Outage == nil {
 		s.Services = moved
 	}
+	if !m.awaitAdmission(m.describeDisruption(*s)) || !m.newVerification().awaitBaseline(m.listAffected(*s), f.moved) {
+		return
+	}
 	if list := m.listPreparations(m.Preparer, s.Node); len(list) > 0 {
 		m.beginPreparations(list)
 	} else {
 		m.beginDrain()
 	}
+}
+
+// listAffected returns the top-level resources whose clients could notice a step.
+func (v survey) listAffected(s ops.ProcedureStep) []string {
+	ids := slices.Concat(s.Services, s.Stops)
+	for _, r := range v.listTop() {
+		if s.Kind != ops.StepSwitch && slices.Contains(v.Active(r.ID, ""), s.Node) {
+			ids = appendNew(ids, r.ID)
+		}
+	}
+	return ids
 }
 
 func (m *machine) listStandbyEdits() []cib.Edit {
@@ -173,6 +234,7 @@ func (m *machine) beginDrain() {
 		all = append(all, s.id)
 	}
 	m.out.Edits = standby
+	c.Succeeded, c.Arrived, c.Serving = false, false, false
 	c.Drained, c.Failures, c.Disturbance, c.preparing = standby != nil, m.listFailures(), false, preparing{Moving: c.Moving}
 	m.enter(draining, m.steer(standby, all)...)
 }
@@ -211,7 +273,7 @@ func (m *machine) confineToPatched(ids []string) []cib.Edit {
 func (m *machine) awaitDrain() {
 	c, s := &m.Cursor, m.step()
 	n := m.node(s.Node)
-	down := slices.DeleteFunc(m.listDown(m.Strength, m.measure()), func(id string) bool { return slices.Contains(s.Stops, id) })
+	down := m.listUnserved()
 	switch lost := m.findAbsent(); {
 	case lost != "":
 		m.wait(lost + " is offline")
@@ -220,18 +282,36 @@ func (m *machine) awaitDrain() {
 		m.fail("the node was taken out of standby")
 	case len(down) > 0 && m.Idle && hasBans(m.root): // the finished nodes cannot run it after all
 		m.store()
+	case m.noteSuccession():
+		m.store(listBans(m.root)...)
 	case n.Running > 0:
 		m.wait("resources are active on " + s.Node)
+	case len(down) > 0 && m.Idle && !m.hasTouchedNode() && m.isOverdue(takeoverGrace):
+		m.revert("the other nodes did not take over " + strings.Join(down, ", "))
 	case len(down) > 0:
 		m.wait("the other nodes have not taken over " + strings.Join(down, ", "))
 	case !m.Idle:
 		m.wait("the cluster is busy")
-	default:
+	case !c.Arrived:
 		if s.Outage == nil && len(s.Services) > 0 {
 			s.Outage = inMillis(max(m.elapsed(), c.Moving))
 		}
+		c.Arrived = true
+		m.enter(draining)
+	case c.Serving || m.awaitClients():
 		m.beginAction()
 	}
+}
+
+// awaitClients verifies the services before anything happens to the node, which may be the last that works.
+func (m *machine) awaitClients() bool {
+	v := m.newVerification()
+	o, ok := v.awaitService(true, m.revert)
+	if ok {
+		v.recordOutage(o)
+		m.Cursor.Serving = true
+	}
+	return ok
 }
 
 func (m *machine) needsCommand() bool { return m.HasCommand && !m.Cursor.CommandDone }
@@ -242,14 +322,19 @@ func (m *machine) needsRestart() bool {
 
 func (m *machine) beginAction() {
 	c, s := &m.Cursor, m.step()
+	if !m.awaitFirstChecks() {
+		return
+	}
 	if m.needsCommand() {
 		c.Attempts++
 		m.enter(running)
 		return
 	}
 	if !m.needsRestart() {
-		m.resume()
-		m.enter(verifying, m.withholdPromotion()...)
+		if m.awaitRecheck() {
+			m.resume()
+			m.enter(verifying)
+		}
 		return
 	}
 	if !m.awaitSpareVote() {
@@ -269,16 +354,6 @@ func (m *machine) beginAction() {
 	}
 	m.out.Fence = &ops.Fence{Node: s.Node, Action: "reboot", Client: m.fenceClient(), Devices: strings.Join(s.Devices, ",")}
 	m.enter(fencing)
-}
-
-// awaitSpareVote reports whether the cluster is certain to keep quorum without the node.
-func (m *machine) awaitSpareVote() bool {
-	node := m.step().Node
-	if m.node(node).Kind != status.Member || insight.QuorumWithout(m.Input.State, node) == ops.LevelOK || m.NoQuorumPolicy == "ignore" {
-		return true
-	}
-	m.wait("the cluster could lose quorum without " + node)
-	return false
 }
 
 func (m *machine) readBoots(nodes []string) (map[string]string, bool) {
@@ -318,7 +393,7 @@ func (m *machine) awaitCommand() {
 	}
 	if !m.node(s.Node).Standby {
 		c.Drained = false
-		m.fail("the node was taken out of standby; the command was not interrupted")
+		m.fail("the node was taken out of standby; " + NotInterrupted)
 		return
 	}
 	results, ok := m.askAll(Task{Kind: Run, Node: s.Node, ID: m.jobID(c.Step, c.Attempts), Command: m.Commands.Command})
@@ -338,7 +413,9 @@ func (m *machine) awaitCommand() {
 		c.Disturbance = true
 		m.enter(draining)
 	case job.ExitCode != 0:
-		m.fail(fmt.Sprintf("the command exited with code %d", job.ExitCode))
+		if _, ok := m.ask(Task{Kind: Reprobe, Node: s.Node}); ok { // it may have started something all the same
+			m.fail(fmt.Sprintf("the command exited with code %d", job.ExitCode))
+		}
 	default:
 		c.CommandDone = true
 		m.enter(draining)
@@ -357,7 +434,7 @@ func (m *machine) awaitReboot() {
 		c.Restarted = true
 		m.enter(draining)
 	case lost != "":
-		m.wait(lost + " is offline")
+		m.postponeReboot(lost)
 	case !m.node(s.Node).Standby:
 		c.Drained = false
 		m.fail("the node was taken out of standby")
@@ -374,6 +451,16 @@ func (m *machine) awaitReboot() {
 		} else if ok {
 			m.wait(s.Node + " is shutting down")
 		}
+	}
+}
+
+// postponeReboot lets the node return to service if it has not been told to reboot yet.
+func (m *machine) postponeReboot(lost string) {
+	results, ok := m.ask(Task{Kind: Inspect, Node: m.step().Node, ID: m.jobID(m.Cursor.Step, 0)})
+	if ok && results[0].Job == JobAbsent {
+		m.enter(draining)
+	} else if ok {
+		m.wait(lost + " is offline")
 	}
 }
 

@@ -2,17 +2,15 @@ package procedure
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"mainstay/cib"
-	"mainstay/errand"
 	"mainstay/fence"
-	"mainstay/insight"
 	"mainstay/intent"
+	"mainstay/internal/pure/disruption"
 	"mainstay/ops"
 	"mainstay/status"
 )
@@ -28,6 +26,9 @@ type Proposal struct {
 
 	Preparer    Preparer          // may be nil
 	Assessments map[string]Result // of the tasks that ListAssessments returns, by key
+
+	Sources        ProbeSources
+	HasOlderMember bool // one that lacks protocol.Capabilities.Verification
 }
 
 // ListInspections returns the tasks whose results Plan needs.
@@ -52,12 +53,13 @@ type planner struct {
 // Plan returns a procedure that has not begun. Its obstacles say whether it may.
 func Plan(q Proposal) (*Record, error) {
 	p := &planner{Proposal: q, survey: newSurvey(q.State.CIB, q.Now)}
-	p.standbyFacts = collectReplicas(q.Hosts)
 	if err := p.validate(); err != nil {
 		return nil, err
 	}
 	p.record = &Record{Procedure: ops.Procedure{ID: q.ID, Kind: q.Kind, State: ops.ProgressPlanned, User: q.User, Started: q.Now, Reboot: q.Reboot, Steps: []ops.ProcedureStep{}},
 		HasCommand: q.Command != "", Probed: slices.Sorted(maps.Keys(q.Probes)), Timeout: q.Timeout.Duration(), Strength: p.measure()}
+	p.record.HeedsFindings = !q.Force
+	p.standbyFacts = collectReplicas(q.Hosts)
 	p.checkCluster()
 	if q.Kind == ops.ProcedurePatch {
 		p.planPatch()
@@ -65,6 +67,7 @@ func Plan(q Proposal) (*Record, error) {
 		p.planSwitches()
 		p.planFencing()
 	}
+	p.planProbes()
 	if q.Kind == ops.ProcedurePatch || q.Fence {
 		p.checkPreparations()
 	}
@@ -106,8 +109,9 @@ func (p *planner) validate() error {
 		return ops.Problemf(ops.Invalid, "the timeout must be greater than 0")
 	case isPatch && strings.TrimSpace(q.Command) == "" && !q.Reboot:
 		return ops.Problemf(ops.Invalid, "rolling maintenance requires a command, a reboot, or both")
-	case isPatch && (q.Fence || len(q.Probes)+len(q.Resources) > 0), !isPatch && (q.Reboot || q.Command != ""):
-		return ops.Problemf(ops.Invalid, "a command and a reboot belong to rolling maintenance; resources, probes and fencing belong to a drill")
+	case isPatch && (q.Fence || len(q.Resources) > 0), !isPatch && (q.Reboot || q.Command != ""):
+		return ops.Problemf(ops.Invalid,
+			"a command and a reboot belong to rolling maintenance; resources and fencing belong to a drill")
 	}
 	for _, id := range slices.Concat(q.Resources, slices.Sorted(maps.Keys(q.Probes))) {
 		if _, err := intent.NeedResource(p.root, id); err != nil {
@@ -126,7 +130,9 @@ func (p *planner) validate() error {
 }
 
 func (p *planner) object(problem, remedy string) {
-	p.record.Obstacles = append(p.record.Obstacles, ops.ProcedureObstacle{Problem: problem, Remedy: remedy})
+	if o := (ops.ProcedureObstacle{Problem: problem, Remedy: remedy}); !slices.Contains(p.record.Obstacles, o) {
+		p.record.Obstacles = append(p.record.Obstacles, o)
+	}
 }
 
 func (p *planner) refuse(problem, remedy string) {
@@ -137,39 +143,58 @@ func (p *planner) refuse(problem, remedy string) {
 
 // checkCluster finds the obstacles that do not depend on the steps.
 func (p *planner) checkCluster() {
-	if old, _ := Read(p.root); old != nil && old.State == ops.ProgressRunning { // a damaged one is replaced
-		p.refuse(Title(old.Kind)+" is in progress", fmt.Sprintf("wait for it, or run \"mainstay %s cancel\"", old.Kind))
-	} else if old != nil && old.IsRestoring() {
-		p.refuse("the last "+Title(old.Kind)+" is still undoing the preparations of "+old.step().Node, fmt.Sprintf("wait for it; it gives up after %v", restoreLimit))
-	}
-	for _, e := range errand.List(p.root) {
-		p.refuse("the "+e.String()+" is in progress", "wait for it")
-	}
-	if p.Maintenance {
-		p.refuse("the cluster is in maintenance mode, so no resource can move", "end maintenance mode")
-	}
+	p.admit(disruption.Step{})
 	for _, n := range p.Cluster.Nodes {
 		p.checkNode(n)
 	}
-	for _, f := range p.Findings {
-		if f.Severity == ops.SeverityCritical {
-			p.object(f.Summary, "see \"mainstay doctor\"")
+	if p.HasOlderMember && p.Kind == ops.ProcedurePatch && len(p.Probes) > 0 {
+		p.refuse("a cluster node runs a release that would ignore the probes", "omit --probe until it is upgraded")
+	}
+}
+
+// planProbes says how each step will be tested.
+func (p *planner) planProbes() {
+	catalog := p.listProbes(p.Sources, p.Probes)
+	for i := range p.record.Steps {
+		s := &p.record.Steps[i]
+		if s.State != ops.ProgressPlanned {
+			continue
+		}
+		affected := p.listAffected(*s)
+		probes := catalog.selectFor(affected)
+		for _, x := range probes {
+			if x.isEvidence() {
+				s.Probes = appendNew(s.Probes, x.Name)
+			}
+		}
+		s.Untested = slices.DeleteFunc(listUntested(slices.Concat(s.Services, s.Stops), probes), func(id string) bool {
+			return slices.Contains(catalog.uninspected, id)
+		})
+		for _, id := range affected {
+			if why := catalog.invalid[id]; why != "" {
+				p.refuse(why, "set it to a port, an IP address with a port, an HTTP or HTTPS URL, or none")
+			}
+		}
+	}
+	for _, id := range p.record.Probed {
+		isUsed := func(s ops.ProcedureStep) bool { return slices.Contains(s.Probes, "the probe of "+id) }
+		if p.Kind == ops.ProcedurePatch && !slices.ContainsFunc(p.record.Steps, isUsed) {
+			p.refuse("no step affects "+id, "omit its probe")
 		}
 	}
 }
 
 func (p *planner) checkNode(n status.Node) {
 	switch {
-	case n.Kind == status.Guest:
-	case n.Unclean:
-		p.refuse(n.Name+" has not been fenced yet", "wait for the fencing")
+	case n.Kind == status.Guest || n.Unclean:
 	case p.isUp(n.Name):
 		p.record.Online = append(p.record.Online, n.Name)
 		if len(p.StartProcedure.Nodes) == 0 || slices.Contains(p.StartProcedure.Nodes, n.Name) {
 			p.nodes = append(p.nodes, n.Name)
 		}
-		if why := findStaleReplica(p.Hosts[n.Name]); why != "" {
-			p.refuse(why, "repair the replica, or wait until it has caught up")
+		if len(p.Hosts[n.Name].Jobs) > 0 {
+			p.refuse("a command of rolling maintenance is still running on "+n.Name,
+				`wait for it, or end it with "mainstay patch cancel --kill"`)
 		}
 	case slices.ContainsFunc(p.Cluster.Resources, func(r *status.Resource) bool { return r.ID == n.Name && r.Disabled }):
 	case p.Kind == ops.ProcedureDrill && n.Kind == status.Member:
@@ -198,16 +223,16 @@ func (p *planner) planPatch() {
 // planDrain makes the step that takes a node out of service.
 func (p *planner) planDrain(kind ops.StepKind, node string, restarts bool) ops.ProcedureStep {
 	f := p.simulate(setStandby(p.root, node, true)...)
-	s := ops.ProcedureStep{Kind: kind, State: ops.ProgressPlanned, Node: node, Services: slices.Sorted(maps.Keys(f.moved)), Stops: f.down, Expected: ops.InMillis(f.outage)}
+	s := ops.ProcedureStep{Kind: kind, State: ops.ProgressPlanned, Node: node,
+		Services: slices.Sorted(maps.Keys(f.moved)),
+		Stops:    without(f.down, f.blocked), Blocks: f.blocked, Expected: ops.InMillis(f.outage)}
 	for _, x := range p.listPreparations(p.Preparer, node) {
 		if !slices.Contains(s.Preparations, x.Title) {
 			s.Preparations = append(s.Preparations, x.Title)
 		}
 	}
 	for _, o := range f.listObstacles(node) {
-		if !slices.Contains(p.record.Obstacles, o) {
-			p.record.Obstacles = append(p.record.Obstacles, o)
-		}
+		p.object(o.Problem, o.Remedy)
 	}
 	for _, r := range p.Cluster.Resources {
 		if slices.ContainsFunc(listPrimitives(r), func(x *status.Resource) bool {
@@ -227,9 +252,7 @@ func (p *planner) planDrain(kind ops.StepKind, node string, restarts bool) ops.P
 	case host.HasSystemd && !host.StartsAtBoot:
 		p.object("Mainstay does not start at boot on "+node, "enable its unit, or force this and start it by hand each time")
 	}
-	if restarts && p.node(node).Kind == status.Member && insight.QuorumWithout(p.State, node) != ops.LevelOK && p.NoQuorumPolicy != "ignore" {
-		p.refuse("the cluster could lose quorum without "+node, "start the missing nodes, or add a quorum device")
-	}
+	p.admit(p.record.describeDisruption(s))
 	return s
 }
 
@@ -244,12 +267,18 @@ func (p *planner) planSwitches() {
 			if covered = covered || tested[[2]string{s.id, n}]; n == s.node || tested[[2]string{s.id, n}] {
 				continue
 			}
-			f := p.simulate(confine(p.root, s, []string{n}, p.Now.Add(time.Hour)))
-			if f.moved[s.id] != n || len(f.down) > 0 {
+			bans, f := p.planSwitch(s, n, p.Now.Add(time.Hour))
+			moved := slices.Sorted(maps.Keys(f.moved))
+			if bans == nil ||
+				p.isUnfitTarget(ops.ProcedureStep{Kind: ops.StepSwitch, From: s.node, Node: n, Services: moved}) {
 				continue
 			}
+			if len(bans) > 1 && p.HasOlderMember {
+				p.refuse("a cluster node runs a release that would not stop the former primary of "+s.id,
+					"upgrade Mainstay on all nodes")
+			}
 			last = ops.ProcedureStep{Kind: ops.StepSwitch, State: ops.ProgressPlanned, From: from, Node: n, Services: []string{s.id}, Expected: ops.InMillis(f.outage)}
-			for _, id := range slices.Sorted(maps.Keys(f.moved)) {
+			for _, id := range moved {
 				if tested[[2]string{id, f.moved[id]}] = true; id != s.id && f.moved[id] == n {
 					last.Services = append(last.Services, id)
 				}

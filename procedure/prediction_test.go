@@ -32,8 +32,8 @@ func TestPatchObjectsToBlockedCommits(t *testing.T) {
 			t.Errorf("%d needed standbys: the obstacles are %+v", needed, r.Obstacles)
 		}
 		for _, s := range r.Steps {
-			if slices.Contains(s.Stops, "db-clone") != blocks {
-				t.Errorf("%d needed standbys: the drain of %s takes down %v", needed, s.Node, s.Stops)
+			if slices.Contains(s.Blocks, "db-clone") != blocks || len(s.Stops) > 0 {
+				t.Errorf("%d needed standbys: the drain of %s blocks %v, stops %v", needed, s.Node, s.Blocks, s.Stops)
 			}
 		}
 	}

@@ -8,10 +8,13 @@
 //   - A phase is stored before its action is requested, and each action has an ID that makes a
 //     repeated request harmless.
 //   - Nothing disruptive begins unless all nodes are online and the cluster is idle. A step begins
-//     only if, in addition, all instances run and all replicas are current.
+//     only if, in addition, package disruption admits it.
+//   - A service that answered a client before a step answers after it, or moves back.
+//   - Nothing moves to a patched node until its resources have been probed and its start checks repeated.
 //   - Services are steered only with bans. A preference could promote a replica that its agent
 //     has disqualified. Bans expire, and those that move a service are lifted when a node is lost.
-//   - A stopped replica does not return to service while a node is lost.
+//   - A drained node returns as soon as the cluster may need it. Its replicas cannot be promoted until
+//     they are current.
 //   - An application's Preparations precede the standby. They are recorded before they begin, and
 //     undone when the node is back, or else after the procedure has ended.
 //
@@ -24,6 +27,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -58,6 +62,11 @@ type Record struct {
 	Strength   map[string]strength `json:"strength"`         // of the top-level resources at the start
 	Cursor     cursor              `json:"cursor"`
 	Accepted   map[string][]string `json:"accepted,omitempty"` // keys of the preparations' warnings, by node
+
+	Overridden    []string `json:"overridden,omitempty"`     // keys of the obstacles that the operator has accepted
+	HeedsFindings bool     `json:"heeds_findings,omitempty"` // a critical finding holds up the next step
+
+	Ports map[string][]netip.AddrPort `json:"ports,omitempty"` // see ProbeSources
 }
 
 // cursor is the state of the current step.
@@ -80,7 +89,16 @@ type cursor struct {
 	Undo      []Preparation `json:"undo,omitempty"`      // that may be in effect
 	Restoring bool          `json:"restoring,omitempty"` // the node has been verified
 
-	Targets []string `json:"targets,omitempty"` // that answered before a switch
+	Succeeded bool   `json:"succeeded,omitempty"` // another node has been promoted in place of the drained one
+	Arrived   bool   `json:"arrived,omitempty"`   // the other nodes have started its services
+	Serving   bool   `json:"serving,omitempty"`   // and these have answered
+	Recovered bool   `json:"recovered,omitempty"` // the cluster has been healthy since the node returned
+	Failure   string `json:"failure,omitempty"`   // ends the step once the node can return
+
+	baseline
+	rechecking
+	catchingUp
+	reversal
 
 	Rebalancing []string `json:"rebalancing,omitempty"` // services that move after the last step
 }
@@ -148,6 +166,29 @@ func Read(root *cib.Elem) (*Record, error) {
 	return r, nil
 }
 
+// upgrade completes a record that release 0.1.0 has written.
+func (r *Record) upgrade() {
+	c, s := &r.Cursor, r.step()
+	if r.isRebalancing() && !r.isFinishing() {
+		r.FinalMove = &ops.ProcedureStep{Kind: ops.StepSwitch, State: ops.ProgressRunning, Services: c.Rebalancing}
+		c.baseline = baseline{}
+	}
+	if s.Kind != ops.StepSwitch && c.Watchers == nil {
+		c.Targets = nil
+	}
+	if s.Kind != ops.StepSwitch || r.isFinishing() || c.Phase == checking || c.Origins != nil {
+		return
+	}
+	c.Origins, c.Watchers = map[string]string{}, map[string]string{}
+	for _, id := range s.Services {
+		c.Origins[id] = s.From
+	}
+	for _, name := range c.Targets {
+		c.Watchers[name] = cmp.Or(s.VerifiedFrom, s.From)
+	}
+	s.VerifiedFrom = ""
+}
+
 // storeEdit creates the property set. The value is encoded so that every shell can show and load it.
 func storeEdit(text []byte) cib.Edit {
 	return cib.Edit{Op: cib.OpCreate, Scope: "crm_config", Elem: element("cluster_property_set", "id", recordID).Append(
@@ -174,8 +215,11 @@ func (r *Record) write(root *cib.Elem, bans []cib.Edit) []cib.Edit {
 		panic("procedure: cannot encode a record: " + err.Error())
 	}
 	edits := append(RemoveEdits(root), storeEdit(text))
-	if r.State != ops.ProgressRunning || r.isRebalancing() {
+	if r.State != ops.ProgressRunning {
 		return edits
+	}
+	if r.isRebalancing() {
+		return append(edits, bans...)
 	}
 	return slices.Concat(edits, holdEdits(root), bans)
 }
@@ -216,9 +260,17 @@ func exclude(resource, node string, until time.Time) cib.Edit {
 	return cib.Edit{Op: cib.OpCreate, Scope: "constraints", Elem: element("rsc_location", "id", id, "rsc", resource).Append(rule)}
 }
 
-func hasBans(root *cib.Elem) bool {
-	return slices.ContainsFunc(root.Path("configuration", "constraints").Kids(), func(e *cib.Elem) bool { return strings.HasPrefix(e.ID(), recordID) })
+// listBans returns the edits that keep services steered as they are. It leaves out the bars of stale replicas.
+func listBans(root *cib.Elem) (bans []cib.Edit) {
+	for _, e := range root.Path("configuration", "constraints").Kids() {
+		if strings.HasPrefix(e.ID(), recordID) && !strings.HasPrefix(e.ID(), barID) {
+			bans = append(bans, cib.Edit{Op: cib.OpCreate, Scope: "constraints", Elem: e})
+		}
+	}
+	return bans
 }
+
+func hasBans(root *cib.Elem) bool { return len(listBans(root)) > 0 }
 
 // hasPermanentStandby ignores the transient attribute, which a reboot removes.
 func hasPermanentStandby(root *cib.Elem, node string) bool {
@@ -272,8 +324,11 @@ func (r *Record) Progress(activity string) string {
 	if r.State != ops.ProgressRunning {
 		return r.Summary
 	}
-	if r.isRebalancing() {
-		return "final move of " + strings.Join(r.Cursor.Rebalancing, ", ") + ": " + cmp.Or(activity, "verifying")
+	if activity == "" && r.isReverting() {
+		activity = "moving the service back"
+	}
+	if r.isFinishing() {
+		return "final move of " + strings.Join(r.FinalMove.Services, ", ") + ": " + cmp.Or(activity, "verifying")
 	}
 	if c := r.Cursor; activity == "" && len(c.Pending) > 0 {
 		activity = "preparing: " + c.Pending[0].Title
@@ -281,35 +336,22 @@ func (r *Record) Progress(activity string) string {
 		activity = "checking the cluster"
 	} else if activity == "" {
 		activity = map[phase]string{checking: "checking the cluster", draining: "draining the node", running: "running the command",
-			rebooting: "rebooting the node", fencing: "fencing the node", switching: "moving the service", verifying: "verifying", reverting: "moving the service back"}[r.Cursor.Phase]
+			rebooting: "rebooting the node", fencing: "fencing the node", switching: "moving the service",
+			verifying: "verifying"}[r.Cursor.Phase]
 	}
 	return fmt.Sprintf("step %d of %d, %s: %s", r.Cursor.Step+1, len(r.Steps), Describe(*r.step()), activity)
 }
 
-// end finishes the procedure, and returns the edits that store it. A node on which the command or
-// reboot has begun, or which may yet be fenced, stays in standby; any other returns to service.
-func (r *Record) end(root *cib.Elem, state ops.Progress, summary string, now time.Time) []cib.Edit {
-	s := r.step()
-	r.State, r.Summary, r.Ended = state, summary, &now
-	if s.State == ops.ProgressRunning {
-		s.State = state
-	}
-	var edits []cib.Edit
-	switch c := r.Cursor; {
-	case !c.Drained:
-	case c.Phase == fencing || s.Kind == ops.StepPatch && (c.Attempts > 0 || len(c.Boots) > 0):
-		r.Summary += "; " + s.Node + " remains in standby"
-	default:
-		edits = setStandby(root, s.Node, false)
-	}
-	return append(edits, r.write(root, nil)...)
-}
+// NotInterrupted is in the summary of a procedure that has ended while its command ran.
+const NotInterrupted = "the command was not interrupted"
 
 // Cancel returns the edits that end a running procedure.
 func (r *Record) Cancel(root *cib.Elem, user string, now time.Time) []cib.Edit {
 	summary := "canceled by " + user
 	if r.Cursor.Phase == running {
-		summary += "; the command was not interrupted"
+		summary += "; " + NotInterrupted
 	}
-	return r.end(root, ops.ProgressCanceled, summary, now)
+	m := &machine{Record: r, Input: Input{Now: now}, survey: newSurvey(root, now)}
+	m.conclude(ops.ProgressCanceled, summary)
+	return m.out.Edits
 }

@@ -1,8 +1,6 @@
 package procedure
 
 import (
-	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +8,7 @@ import (
 	"mainstay/agent"
 	"mainstay/cib"
 	"mainstay/cib/resolve"
+	"mainstay/internal/pure/disruption"
 	"mainstay/ops"
 	"mainstay/replicacheck"
 	"mainstay/sched"
@@ -35,7 +34,7 @@ type survey struct {
 	now    time.Time
 	probes map[string][]replicacheck.Probe // by node
 
-	standbyFacts []ops.Replica // lets simulate predict blocked commits
+	standbyFacts []ops.Replica // fresh results, for admission and to predict blocked commits
 }
 
 func newSurvey(root *cib.Elem, now time.Time) survey {
@@ -111,38 +110,9 @@ func (v survey) listServicesOn(node string) []service {
 func (v survey) measure() map[string]strength {
 	out := map[string]strength{}
 	for _, r := range v.listTop() {
-		var s strength
-		for _, x := range listPrimitives(r) {
-			if len(x.Places) > 0 && (!x.Failed || x.FailIgnored) && x.Pending != "Starting" && x.Pending != "Stopping" {
-				s = s.plus(x.Role)
-			}
-		}
-		out[r.ID] = s
+		out[r.ID] = strength(disruption.Measure(r))
 	}
 	return out
-}
-
-func (s strength) plus(role status.Role) strength {
-	s.Running++
-	if role == status.Promoted {
-		s.Promoted++
-	}
-	return s
-}
-
-// findWeakened describes a resource that has fewer instances than before, or returns "". Resources
-// that have been disabled or deleted do not count.
-func (v survey) findWeakened(before map[string]strength) string {
-	now := v.measure()
-	for _, id := range slices.Sorted(maps.Keys(now)) {
-		switch have, want := now[id], before[id]; {
-		case have.Running < want.Running:
-			return fmt.Sprintf("%s runs %d of %d instances", id, have.Running, want.Running)
-		case have.Promoted < want.Promoted:
-			return fmt.Sprintf("%s has %d of %d promoted instances", id, have.Promoted, want.Promoted)
-		}
-	}
-	return ""
 }
 
 // listDown returns the resources whose service would be lost between two states. A clone needs
@@ -161,36 +131,13 @@ func (v survey) listDown(before, after map[string]strength) []string {
 	return out
 }
 
-// listFailures identifies the failed operations without comparing the clocks of two nodes.
-func (v survey) listFailures() []string {
-	var out []string
-	for _, f := range v.Failures {
-		out = append(out, identify(f))
-	}
-	return out
-}
-
-func identify(f status.Failure) string {
-	return fmt.Sprintf("%s/%s/%d/%d", f.Node, f.Key, f.CallID, f.LastChange)
-}
+func (v survey) listFailures() []string { return disruption.ListFailures(v.Failures) }
 
 // findNewFailure describes an operation that has failed since known was listed, or returns "".
 // Those of the resource named by except do not count.
 func (v survey) findNewFailure(known []string, except string) string {
-	for _, f := range v.Failures {
-		if code := agent.Code(f.RC); code == agent.Degraded || code == agent.DegradedPromoted || f.Resource == except || slices.Contains(known, identify(f)) {
-			continue
-		}
-		why := f.RCText
-		if f.Status != 0 {
-			why = f.StatusText
-		}
-		if f.ExitReason != "" {
-			why = f.ExitReason
-		}
-		return fmt.Sprintf("the %s operation of %s failed on %s: %s", f.Task, f.Resource, f.Node, why)
-	}
-	return ""
+	isExcepted := func(f status.Failure) bool { return f.Resource == except }
+	return disruption.FindNewFailure(slices.DeleteFunc(slices.Clone(v.Failures), isExcepted), known)
 }
 
 func inMillis(d time.Duration) *ops.Millis {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"mainstay/internal/pure/workload"
 	"mainstay/ops"
 	"mainstay/replicacheck"
 )
@@ -20,6 +21,13 @@ const (
 	Watch    TaskKind = "watch"    // test targets continuously, for as long as the task is repeated
 	Output   TaskKind = "output"   // return the end of the output of a Run
 	Activity TaskKind = "activity" // return the DC's latest Decision.Activity as the output
+	Examine  TaskKind = "examine"  // run the start checks of a drained node
+	Kill     TaskKind = "kill"     // end all commands that are still running
+	Report   TaskKind = "report"   // return the saved report of the procedure with the ID
+
+	// The DC performs these itself.
+	Reprobe  TaskKind = "reprobe"  // have the cluster probe all resources on the node
+	Diagnose TaskKind = "diagnose" // return the open findings
 
 	// These make bounded progress with a Preparation, and return an Outcome.
 	Assess  TaskKind = "assess" // change nothing, and warn about what would be left unprotected
@@ -43,15 +51,21 @@ func (t Task) Key() string { return string(t.Kind) + " " + t.Node + " " + t.ID }
 
 // HasCommand reports whether the task runs a command.
 func (t Task) HasCommand() bool {
-	return t.Kind == Run || t.Work != nil || slices.ContainsFunc(t.Targets, func(x Target) bool { return x.Command != "" })
+	return t.Kind == Run || t.Kind == Kill || t.Work != nil ||
+		slices.ContainsFunc(t.Targets, func(x Target) bool { return x.Command != "" })
 }
 
-// Target is a way to reach a service: a command, or else a TCP address. With port 0, any response
-// from the address counts.
+// Target is a way to reach a service: a command, a URL, a database, or else a TCP address. With port 0,
+// any response from the address counts.
 type Target struct {
 	Name    string
 	Address netip.AddrPort `json:",omitzero"`
 	Command string         `json:",omitempty"`
+	URL     string         `json:",omitempty"`
+
+	Database   *workload.ClientProbe `json:",omitempty"`
+	Host       string                `json:",omitempty"` // of the database
+	MustCommit bool                  `json:",omitempty"` // a reply from it is not enough
 }
 
 // JobState is the state of a Run.
@@ -62,6 +76,7 @@ const (
 	JobRunning     JobState = "running"
 	JobExited      JobState = "exited"
 	JobInterrupted JobState = "interrupted" // it ended without an exit code, as in a power failure
+	JobAbsent      JobState = "absent"      // in an Inspect with its ID: it has never been requested
 )
 
 // Result is a node's response to a task.
@@ -74,13 +89,19 @@ type Result struct {
 	Listeners    []netip.AddrPort `json:",omitempty"` // TCP
 	Replicas     []ops.Replica    `json:",omitempty"`
 
+	Jobs     []string              `json:",omitempty"` // IDs of those that are running
+	Problems []ops.ResourceProblem `json:",omitempty"`
+	Findings []ops.Finding         `json:",omitempty"`
+	Report   *ops.Procedure        `json:",omitempty"`
+
 	Job      JobState `json:",omitempty"`
 	ExitCode int      `json:",omitempty"`
 	LogFile  string   `json:",omitempty"`
 	Output   string   `json:",omitempty"`
 
-	Watched   time.Duration       `json:",omitempty"` // for how long the targets have been tested
-	Responses map[string]Response `json:",omitempty"` // by the name of the target
+	Watched    time.Duration       `json:",omitempty"` // for how long the targets have been tested
+	WatchBegan time.Time           `json:",omitzero"`  // identifies the watch; older releases omit it
+	Responses  map[string]Response `json:",omitempty"` // by the name of the target
 
 	Outcome
 }
@@ -92,21 +113,13 @@ type Response struct {
 	Down    time.Duration // for how long the tests have been failing
 	Outage  time.Duration // the longest that has ended
 	Failure string        `json:",omitempty"`
+
+	Pending  bool `json:",omitempty"` // the first test has not ended
+	Writable bool `json:",omitempty"` // the database could commit
 }
 
 func (v survey) inspection(node string) Task {
 	return Task{Kind: Inspect, Node: node, Replicas: v.probes[node]}
-}
-
-// findStaleReplica describes a replica that is not known to be current, or returns "". If its agent
-// has no check, the agent's promotion score decides.
-func findStaleReplica(host Result) string {
-	for _, r := range host.Replicas {
-		if r.State != ops.ReplicaCurrent && r.State != ops.ReplicaUnsupported {
-			return fmt.Sprintf("the replica of %s on %s is not current: %s", r.Resource, r.Node, r.Detail)
-		}
-	}
-	return ""
 }
 
 // jobID identifies a run of the operator's command in a step, or with attempt 0 the step's reboot or watch.

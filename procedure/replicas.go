@@ -1,0 +1,175 @@
+package procedure
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"mainstay/cib"
+	"mainstay/internal/pure/disruption"
+	"mainstay/ops"
+	"mainstay/status"
+)
+
+// barID begins the IDs of the bans on promotion.
+const barID = recordID + "-ban."
+
+// barLifetime outlasts any procedure. Time does not make a replica current, and the end of the procedure
+// removes the constraint.
+const barLifetime = 365 * 24 * time.Hour
+
+// catchingUp is the part of the cursor that keeps stale replicas from being promoted.
+type catchingUp struct {
+	Returned bool          `json:"returned,omitempty"`  // the node has left standby
+	CaughtUp []string      `json:"caught_up,omitempty"` // clones whose replica there has been current since
+	Stale    []ops.Replica `json:"stale,omitempty"`     // replicas whose lag the operator has accepted
+}
+
+// isBarred reports whether the step's node is in service with a replica that may have missed writes.
+func (r *Record) isBarred(id string) bool {
+	c, s := r.Cursor, r.step()
+	return s.Kind != ops.StepSwitch && s.State != ops.ProgressPassed && (c.Returned || c.Phase == verifying) &&
+		!c.Restoring && r.Strength[id].Promoted == 1 && !slices.Contains(s.Stops, id) && !slices.Contains(c.CaughtUp, id)
+}
+
+func (m *machine) hasBarredReplica() bool {
+	return slices.ContainsFunc(m.listTop(), func(r *status.Resource) bool {
+		return m.isBarred(r.ID) && slices.Contains(m.Active(r.ID, ""), m.step().Node)
+	})
+}
+
+// listBars returns the bans on promotion, which belong to every stored state.
+func (m *machine) listBars() (bars []cib.Edit) {
+	bar := func(resource, node string) {
+		id := fmt.Sprintf("%s%d", barID, len(bars))
+		bars = append(bars, disruption.BarPromotion(m.root, id, resource, node, m.Now.Add(barLifetime)))
+	}
+	for _, r := range m.listTop() {
+		if r.Kind == status.Clone && m.isBarred(r.ID) {
+			bar(r.ID, m.step().Node)
+		}
+		for _, x := range m.Cursor.Stale {
+			if x.Resource == r.ID {
+				bar(r.ID, x.Node)
+			}
+		}
+	}
+	return bars
+}
+
+// isCurrent leaves a replica without a check to its agent's promotion score.
+func isCurrent(host Result, id string) bool {
+	own := slices.DeleteFunc(slices.Clone(host.Replicas), func(r ops.Replica) bool { return r.Resource != id })
+	return len(own) > 0 && !slices.ContainsFunc(own, func(r ops.Replica) bool {
+		return r.State != ops.ReplicaCurrent && r.State != ops.ReplicaUnsupported
+	})
+}
+
+// releaseReplicas notes the replicas that have caught up, so that they can take over even while the
+// procedure waits for something else. The caller stores the record if there are any.
+func (m *machine) releaseReplicas() (released, ok bool) {
+	node := m.step().Node
+	for _, r := range m.listTop() {
+		if !m.Idle || !m.isUp(node) || !m.isBarred(r.ID) || !m.hasPrimary(r.ID) {
+			continue
+		}
+		hosts, ok := m.ask(m.inspection(node))
+		if !ok {
+			return false, false
+		}
+		if isCurrent(hosts[0], r.ID) {
+			m.Cursor.CaughtUp, released = append(m.Cursor.CaughtUp, r.ID), true
+		}
+	}
+	return released, true
+}
+
+func (v survey) hasPrimary(id string) bool {
+	return slices.ContainsFunc(v.Active(id, status.Promoted), v.isUp)
+}
+
+// listEndangered returns the resources that have no primary, and whose replica on the step's node may have
+// missed writes. Some agents would promote it.
+func (m *machine) listEndangered() (ids []string) {
+	c, s := m.Cursor, m.step()
+	for _, r := range m.listTop() {
+		if m.Strength[r.ID].Promoted == 0 || slices.Contains(s.Stops, r.ID) || m.hasPrimary(r.ID) {
+			continue
+		}
+		isStopped := c.Drained && !slices.Contains(m.Active(r.ID, ""), s.Node)
+		wasLastPrimary := !c.Succeeded && s.Outage == nil && slices.Contains(s.Services, r.ID) && m.findLost("") == ""
+		if (isStopped || m.isBarred(r.ID)) && !(c.Drained && wasLastPrimary) {
+			ids = append(ids, r.ID)
+		}
+	}
+	return ids
+}
+
+// noteSuccession reports whether a new primary has just appeared, after which the drained one is stale.
+func (m *machine) noteSuccession() bool {
+	c, s := &m.Cursor, m.step()
+	if c.Succeeded || !slices.ContainsFunc(m.listServices(), func(x service) bool {
+		return x.promoted && x.node != s.Node && slices.Contains(s.Services, x.id)
+	}) {
+		return false
+	}
+	c.Succeeded = true
+	return true
+}
+
+// mayReturn reports whether the drained node may serve again. Without a primary its replica cannot catch
+// up, so it then returns only for the sake of another service.
+func (m *machine) mayReturn() bool {
+	endangered := m.listEndangered()
+	if len(endangered) == 0 {
+		return true
+	}
+	edits := setStandby(m.root, m.step().Node, false)
+	for _, r := range m.listTop() {
+		if !slices.Contains(endangered, r.ID) {
+			continue
+		}
+		if r.Kind != status.Clone || m.Strength[r.ID].Promoted > 1 { // see listBars
+			return false
+		}
+		edits = append(edits, m.banLastingly(service{id: r.ID, promoted: true}, m.step().Node))
+	}
+	return len(m.listDownAfter(edits)) < len(m.listDownAfter(nil))
+}
+
+// resume ends the standby. The replicas that it has stopped are barred from promotion until they are current.
+func (m *machine) resume() {
+	c, node := &m.Cursor, m.step().Node
+	if !c.Drained {
+		return
+	}
+	endangered := m.listEndangered()
+	for _, r := range m.listTop() {
+		isLatest := !m.hasPrimary(r.ID) && !slices.Contains(endangered, r.ID)
+		if m.Strength[r.ID].Promoted > 0 && (isLatest || m.findService(r.ID).node == node) {
+			c.CaughtUp = appendNew(c.CaughtUp, r.ID)
+		}
+	}
+	m.out.Edits = append(m.out.Edits, setStandby(m.root, node, false)...)
+	c.Drained, c.Returned = false, true
+}
+
+// holdEndangered keeps stale replicas from being promoted after the procedure has ended, and says how.
+func (m *machine) holdEndangered(ids []string) (text string) {
+	node := m.step().Node
+	standby := setStandby(m.root, node, true)
+	isNeeded := slices.ContainsFunc(m.simulate(standby...).down, func(id string) bool {
+		return !slices.Contains(ids, id) && slices.Contains(m.Active(id, ""), node)
+	})
+	if m.Cursor.Drained || !isNeeded {
+		m.out.Edits, m.Cursor.Drained = append(m.out.Edits, standby...), true
+		return "; " + node + " remains in standby, because its data may be out of date: it has missed writes to " +
+			strings.Join(ids, ", ")
+	}
+	for _, id := range ids {
+		m.out.Edits = append(m.out.Edits, m.banLastingly(service{id: id, promoted: true}, node))
+		text += fmt.Sprintf("; %s is banned from promotion on %s, because its data may be out of date", id, node)
+	}
+	return text
+}
