@@ -65,6 +65,9 @@ func (e *Executor) perform(ctx context.Context, t procedure.Task) (procedure.Res
 		return e.run(ctx, t)
 	case procedure.Output:
 		return e.readOutput(t)
+	case procedure.Kill:
+		ids, err := e.killAll(ctx)
+		return procedure.Result{Jobs: ids}, err
 	case procedure.Watch:
 		return e.continueWatch(t), nil
 	}
@@ -72,7 +75,14 @@ func (e *Executor) perform(ctx context.Context, t procedure.Task) (procedure.Res
 }
 
 func (e *Executor) inspect(ctx context.Context, t procedure.Task) (procedure.Result, error) {
-	r := procedure.Result{HasSystemd: e.systemd}
+	jobs, err := e.ListRunning()
+	if err != nil {
+		return procedure.Result{}, err
+	}
+	r := procedure.Result{HasSystemd: e.systemd, Jobs: jobs}
+	if dir, err := e.findJob(t.ID); err == nil && !hostfs.Exists(dir) {
+		r.Job = procedure.JobAbsent
+	}
 	if e.systemd {
 		r.StartsAtBoot = e.execute(exec.CommandContext(ctx, "systemctl", "--quiet", "is-enabled", e.cfg.Unit)) == nil
 	}

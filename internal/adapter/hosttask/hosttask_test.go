@@ -3,10 +3,14 @@ package hosttask
 import (
 	"errors"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -155,6 +159,54 @@ func FuzzParseListeners(f *testing.F) {
 func TestFailedProbeShowsItsError(t *testing.T) {
 	err := newExecutor(t.TempDir(), "1").test(t.Context(), procedure.Target{Command: "echo ignored; printf 'first\\nno such table\\n' >&2; exit 2"})
 	if err == nil || err.Error() != "exit status 2: no such table" {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestHungCommandBlocksTheNextUntilItIsKilled(t *testing.T) {
+	dir := t.TempDir()
+	gate := filepath.Join(dir, "gate")
+	if err := syscall.Mkfifo(gate, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	e, next := newExecutor(dir, "1"), procedure.Task{Kind: procedure.Run, ID: "b", Command: "true"}
+	hung := procedure.Task{Kind: procedure.Run, ID: "a", Command: "cat " + gate + "; true"}
+	await(t, e, hung, func(procedure.Result) bool { return true })
+	writer, err := os.OpenFile(gate, os.O_WRONLY, 0) // it returns when the command reads
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer writer.Close()
+	if _, err := e.perform(t.Context(), next); err == nil {
+		t.Error("the second command began")
+	}
+	for _, kind := range []procedure.TaskKind{procedure.Inspect, procedure.Kill} {
+		r, err := e.perform(t.Context(), procedure.Task{Kind: kind})
+		if err != nil || !slices.Equal(r.Jobs, []string{"a"}) {
+			t.Errorf("%s: got %v, %v", kind, r.Jobs, err)
+		}
+	}
+	if _, err := writer.WriteString("x"); err == nil {
+		t.Error("the command's child still reads")
+	}
+	if err := e.checkNoneRunning(); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestURLProbe(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		code, _ := strconv.Atoi(r.URL.Path[1:])
+		w.Header().Set("Location", "/500")
+		w.WriteHeader(code)
+	}))
+	for path, want := range map[string]bool{"/200": true, "/302": true, "/404": false, "/503": false} {
+		if err := fetch(t.Context(), server.URL+path); (err == nil) != want {
+			t.Errorf("%s: %v", path, err)
+		}
+	}
+	server.Close()
+	if err := fetch(t.Context(), server.URL+"/?token=secret"); err == nil || strings.Contains(err.Error(), "secret") {
 		t.Errorf("got %v", err)
 	}
 }

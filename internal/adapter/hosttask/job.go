@@ -60,7 +60,9 @@ func (e *Executor) run(ctx context.Context, t procedure.Task) (procedure.Result,
 	defer e.mu.Unlock()
 	if _, err = os.Stat(filepath.Join(dir, "boot")); errors.Is(err, fs.ErrNotExist) {
 		e.removeOldJobs()
-		err = e.start(ctx, dir, t)
+		if err = e.checkNoneRunning(); err == nil {
+			err = e.start(ctx, dir, t)
+		}
 	}
 	if err != nil {
 		return procedure.Result{}, fmt.Errorf("start the command: %w", err)
@@ -106,7 +108,8 @@ func (e *Executor) start(ctx context.Context, dir string, t procedure.Task) erro
 	// In a unit of its own, the command inherits none of the daemon's privileges in memory and
 	// scheduling. Its background processes survive it, and tools that restart services after an
 	// upgrade cannot restart it.
-	options := []string{"--quiet", "--collect", "--unit=mainstay-job-" + t.ID, "--property=KillMode=process", "--property=RefuseManualStop=yes"}
+	options := []string{"--quiet", "--collect", "--unit=" + unitOf(t.ID),
+		"--property=KillMode=process", "--property=RefuseManualStop=yes"}
 	for _, v := range env {
 		options = append(options, "--setenv="+v)
 	}

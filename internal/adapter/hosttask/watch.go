@@ -47,6 +47,7 @@ type tester struct {
 	last, failed time.Time // start of the latest test, and of the first in a series of failures
 	lastUp       time.Time // or when the tests began
 	response     procedure.Response
+	target       procedure.Target // as last requested
 }
 
 // continueWatch replaces the watch of an earlier step, and tests exactly the task's targets.
@@ -69,28 +70,49 @@ func (e *Executor) continueWatch(t procedure.Task) procedure.Result {
 			delete(w.testers, name)
 		}
 	}
-	r := procedure.Result{Watched: time.Since(w.began), Responses: map[string]procedure.Response{}}
+	r := procedure.Result{Watched: time.Since(w.began), WatchBegan: w.began, Responses: map[string]procedure.Response{}}
 	for _, target := range t.Targets {
 		if w.testers[target.Name] == nil {
 			ctx, stop := context.WithCancel(w.ctx)
-			x := &tester{stop: stop, last: time.Now(), lastUp: time.Now(), response: procedure.Response{Failure: "the first test has not ended"}}
+			x := &tester{stop: stop, last: time.Now(), lastUp: time.Now(), target: target,
+				response: procedure.Response{Pending: true, Failure: "the first test has not ended"}}
 			w.testers[target.Name] = x
-			go x.repeat(ctx, func() error { return e.test(ctx, target) })
+			go x.repeat(ctx, e)
 		}
+		w.testers[target.Name].retarget(target)
 		r.Responses[target.Name] = w.testers[target.Name].report(time.Now())
 	}
 	return r
 }
 
-func (x *tester) repeat(ctx context.Context, test func() error) {
+func (x *tester) retarget(t procedure.Target) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.target = t
+}
+
+func (x *tester) repeat(ctx context.Context, e *Executor) {
 	for {
-		began := time.Now()
-		err := test()
+		x.mu.Lock()
+		t := x.target
+		x.mu.Unlock()
+		began, pause := time.Now(), testInterval
+		var err error
+		if t.Database == nil {
+			err = e.test(ctx, t)
+		} else {
+			var writable bool
+			writable, err = e.testDatabase(ctx, t)
+			pause += databasePause
+			x.mu.Lock()
+			x.response.Writable = writable
+			x.mu.Unlock()
+		}
 		x.record(began, time.Now(), err)
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(testInterval):
+		case <-time.After(pause):
 		}
 	}
 }
@@ -98,6 +120,7 @@ func (x *tester) repeat(ctx context.Context, test func() error) {
 func (x *tester) record(began, ended time.Time, err error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
+	x.response.Pending = false
 	switch r := &x.response; {
 	case err != nil && r.Up:
 		x.failed = began
@@ -123,6 +146,9 @@ func (x *tester) report(now time.Time) procedure.Response {
 }
 
 func (e *Executor) test(ctx context.Context, t procedure.Target) error {
+	if t.URL != "" {
+		return fetch(ctx, t.URL)
+	}
 	if t.Command == "" {
 		return connect(ctx, t.Address)
 	}
