@@ -94,16 +94,18 @@ func TestCloudRollingReboot(t *testing.T) {
 	p.measureAll(t, []trouble{{"rolling reboot", func(t *testing.T, p *controlPlane) {
 		p.operate(t, "node1", "mainstay patch --reboot --yes --force --wait=false")
 		var report string
+		// Resources without an address have no client probe.
+		succeeded := func() bool { return strings.Contains(report, "PASSED:") || strings.Contains(report, "COMPLETED:") }
 		p.eventually(t, 30*time.Minute, "the end of the maintenance", func() bool {
 			for _, n := range p.Nodes() {
 				out, _ := p.Exec(p.ctx, n, "mainstay", "patch", "status", "--wait") // it fails when the node reboots
-				if report = string(out); strings.Contains(report, "PASSED:") || strings.Contains(report, "FAILED:") {
+				if report = string(out); succeeded() || strings.Contains(report, "FAILED:") {
 					return true
 				}
 			}
 			return false
 		})
-		if t.Log(report); !strings.Contains(report, "PASSED:") || strings.Contains(report, "could not") {
+		if t.Log(report); !succeeded() || strings.Contains(report, "could not") {
 			t.Error("the maintenance failed, or gave up on a preparation")
 		}
 	}}})

@@ -80,6 +80,10 @@ func TestDrill(t *testing.T) {
 	g := shop.open(t)
 	g.expectCommand(t, "node2", "mainstay drill </dev/null", 107, "switch front from node1 to node2", "use --yes")
 	g.expectCommand(t, "node2", "mainstay drill --yes", 0, "node3 tested "+shopAddress, shopAddress+":8080", "PASSED")
+	g.expectCommand(t, "node2", "su hacluster -s /bin/sh -c 'mainstay drill probe front -c id'", 4, "only root")
+	g.expectCommand(t, "node2", "mainstay drill probe front -c true", 0)
+	g.expectCommand(t, "node1", "mainstay drill -n --force && mainstay drill probe front --delete", 0,
+		"tests the probe of front")
 	g.expectCommand(t, "node2", "mainstay drill --yes --fence --node node3 --probe 'shop=curl -fsm 5 http://"+shopAddress+":8080/'", 0,
 		"tested the probe of shop", "passed   fence node3 with power")
 	shop.whole(t, g)
@@ -152,7 +156,8 @@ func TestPatchFinalMove(t *testing.T) {
 	g, _ := openPatchedCluster(t)
 	g.put(t, "node1", "/root/slow.crm", "primitive slow ocf:heartbeat:Delay params startdelay=4 stopdelay=0 mondelay=0\nlocation home slow 100: node3\n")
 	g.expectCommand(t, "node1", "mainstay crm --wait configure load update /root/slow.crm", 0)
-	g.expectCommand(t, "node1", "mainstay patch -y -c true --node node3", 0, "move again at the end", "PASSED: all steps passed; slow then moved")
+	g.expectCommand(t, "node1", "mainstay patch -y -c true --node node3", 0, "move again at the end",
+		"COMPLETED: no step failed; slow then moved", "not tested: slow")
 	g.expectCommand(t, "node1", "crm_mon -1 | grep slow", 0, "Started node3")
 }
 

@@ -1,6 +1,7 @@
 package procedurecmd
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -33,9 +34,18 @@ func formatPlan(p ops.Procedure) string {
 		if total += s.Expected; len(s.Stops) > 0 {
 			b.WriteString("; stops " + strings.Join(s.Stops, ", ") + " until the node is back")
 		}
+		if len(s.Blocks) > 0 {
+			b.WriteString("; " + strings.Join(s.Blocks, ", ") + " cannot commit until the node is back")
+		}
 		b.WriteString("\n")
 		if len(s.Preparations) > 0 {
 			b.WriteString("     first " + strings.Join(s.Preparations, ", then ") + "\n")
+		}
+		if len(s.Probes) > 0 {
+			b.WriteString("     tests " + strings.Join(s.Probes, ", ") + "\n")
+		}
+		if len(s.Untested) > 0 {
+			b.WriteString("     no client probe for " + strings.Join(s.Untested, ", ") + "\n")
 		}
 	}
 	fmt.Fprintf(&b, "Estimated downtime from moves: %s in total.\n", formatSeconds(total))
@@ -89,28 +99,60 @@ func formatReport(p ops.Procedure, zone *time.Location) string {
 		state := string(s.State)
 		if s.State == ops.ProgressPlanned && p.State != ops.ProgressRunning {
 			state = "not run"
+		} else if s.State == ops.ProgressPassed && len(procedure.ListUntested(s)) > 0 {
+			state = "untested"
 		}
 		fmt.Fprintf(&b, "%3d. %-8s %s\n", i+1, state, procedure.Describe(s))
 		for _, line := range listDetails(s) {
 			fmt.Fprintf(&b, "%14s%s\n", "", line)
 		}
 	}
-	fmt.Fprintf(&b, "%s: %s\n", strings.ToUpper(string(p.State)), p.Summary)
-	return b.String() + formatStandbyRemedy(p)
+	if s := p.FinalMove; s != nil && s.State == ops.ProgressPassed {
+		fmt.Fprintf(&b, "     final move of %s: %s\n",
+			strings.Join(s.Services, ", "), strings.Join(listDetails(*s), "; "))
+	}
+	return b.String() + formatVerdict(p) + formatStandbyRemedy(p)
+}
+
+// formatVerdict says PASSED only if clients were served.
+func formatVerdict(p ops.Procedure) string {
+	verdict, remedy := strings.ToUpper(string(p.State)), ""
+	if p.State == ops.ProgressPassed && procedure.DescribeUntested(p) != "" {
+		verdict = "COMPLETED"
+		remedy = "  remedy: to test a resource, set its meta-attribute client-probe, or use \"mainstay drill probe\"\n"
+	} else if strings.Contains(p.Summary, procedure.NotInterrupted) {
+		remedy = "  remedy: if the command is still running, wait, or end it with \"mainstay patch cancel --kill\"\n"
+	}
+	return verdict + ": " + p.Summary + "\n" + remedy
+}
+
+// describeTests names an outage only if a client has measured it.
+func describeTests(s ops.ProcedureStep) (parts []string) {
+	if s.Kind != ops.StepSwitch && s.Outage != nil && len(s.Services) > 0 {
+		parts = append(parts, "moved "+strings.Join(s.Services, ", "))
+	}
+	switch {
+	case s.Outage == nil:
+	case s.VerifiedFrom == "":
+		parts = append(parts, "the move took "+formatSeconds(*s.Outage))
+	case len(s.Verified) == 0:
+		parts = append(parts, "down for "+formatSeconds(*s.Outage)+", measured from "+s.VerifiedFrom)
+	default:
+		parts = append(parts, "down for "+formatSeconds(*s.Outage))
+	}
+	if len(s.Verified) > 0 {
+		parts = append(parts, cmp.Or(s.VerifiedFrom, "another node")+" tested "+strings.Join(s.Verified, ", "))
+	}
+	if untested := procedure.ListUntested(s); len(untested) > 0 {
+		parts = append(parts, "not tested: "+strings.Join(untested, ", "))
+	}
+	return parts
 }
 
 func listDetails(s ops.ProcedureStep) []string {
 	var out []string
-	switch {
-	case s.Outage == nil:
-	case s.VerifiedFrom != "" && len(s.Verified) > 0:
-		out = append(out, fmt.Sprintf("down for %s; %s tested %s", formatSeconds(*s.Outage), s.VerifiedFrom, strings.Join(s.Verified, ", ")))
-	case s.VerifiedFrom != "":
-		out = append(out, fmt.Sprintf("down for %s, measured from %s", formatSeconds(*s.Outage), s.VerifiedFrom))
-	case s.Kind == ops.StepSwitch:
-		out = append(out, fmt.Sprintf("down for at most %s; not tested from another node, which needs an address that answers, or --probe", formatSeconds(*s.Outage)))
-	default:
-		out = append(out, fmt.Sprintf("moved %s, down for at most %s", strings.Join(s.Services, ", "), formatSeconds(*s.Outage)))
+	if parts := describeTests(s); len(parts) > 0 {
+		out = append(out, strings.Join(parts, "; "))
 	}
 	if s.Detail != "" && s.State != ops.ProgressFailed { // the summary has that of a failure
 		out = append(out, s.Detail)

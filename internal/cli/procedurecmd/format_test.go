@@ -40,3 +40,19 @@ func TestReportSaysHowToEndTheStandby(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyATestedMoveIsReportedAsPassed(t *testing.T) {
+	s := ops.ProcedureStep{Kind: ops.StepPatch, State: ops.ProgressPassed, Services: []string{"web"},
+		Outage: new(ops.Millis(2000))}
+	for _, tested := range []bool{false, true} {
+		if tested {
+			s.VerifiedFrom, s.Verified = "n2", []string{"192.0.2.1:80"}
+		}
+		got := formatReport(ops.Procedure{State: ops.ProgressPassed, Steps: []ops.ProcedureStep{s}}, time.UTC)
+		for text, want := range map[string]bool{"PASSED": tested, "down for": tested, "not tested: web": !tested} {
+			if strings.Contains(got, text) != want {
+				t.Errorf("%q expected: %t\n%s", text, want, got)
+			}
+		}
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/signal"
 	"slices"
+	"strings"
 	"time"
 
 	"mainstay/internal/api/client"
@@ -33,7 +34,10 @@ func (a *app) checkUsage(format string) error {
 }
 
 // start shows the plan, and starts the procedure after a confirmation.
-func (a *app) start(ctx context.Context, o *options) error {
+func (a *app) start(ctx context.Context, o *options) (err error) {
+	if o.request.Probes, err = parseProbes(o.probes); err != nil {
+		return err
+	}
 	if err := a.checkUsage(o.format); err != nil {
 		return err
 	}
@@ -157,7 +161,7 @@ func (a *app) follow(ctx context.Context, p ops.Procedure) (ops.Procedure, error
 	return p, nil
 }
 
-func (a *app) cancel(ctx context.Context, kind ops.ProcedureKind) error {
+func (a *app) cancel(ctx context.Context, kind ops.ProcedureKind, kill bool) error {
 	if err := a.checkUsage("text"); err != nil {
 		return err
 	}
@@ -165,14 +169,18 @@ func (a *app) cancel(ctx context.Context, kind ops.ProcedureKind) error {
 	if err != nil {
 		return err
 	}
-	if p.State != ops.ProgressRunning {
+	if p.State != ops.ProgressRunning && !kill {
 		return ops.Problemf(ops.NotFound, "no %s is running", procedure.Title(kind))
 	}
-	if _, err := client.Do[struct{}](ctx, a.Client(), ops.CancelProcedure{ID: p.ID}); err != nil {
+	if _, err := client.Do[struct{}](ctx, a.Client(), ops.CancelProcedure{ID: p.ID, Kill: kill}); err != nil {
 		return err
 	}
 	if p, err = a.findLatest(ctx, kind); err != nil {
 		return err
+	}
+	if kill {
+		p.Summary = strings.Replace(p.Summary, "; "+procedure.NotInterrupted, "", 1) +
+			"\nNo command is running any more."
 	}
 	a.Printf("%s\n", p.Summary)
 	return a.Settle(ctx)

@@ -390,7 +390,7 @@ func (c *Cluster) change(ctx context.Context, user string, asked ops.Request) er
 	case ops.RepeatChecks:
 		return c.checkup.RepeatChecks(ctx)
 	case ops.CancelProcedure:
-		return c.procedures.Cancel(ctx, user, r.ID)
+		return c.procedures.Cancel(ctx, user, r)
 	case ops.Rekey:
 		return c.rekey(ctx)
 	case ops.KeepSecrets:

@@ -5,12 +5,16 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"net/netip"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	"mainstay/internal/adapter/hosttask"
 	"mainstay/internal/adapter/replication"
 	"mainstay/internal/adapter/secret"
+	"mainstay/internal/node/checkup"
 	"mainstay/internal/node/procedures"
 	"mainstay/internal/node/transfer"
 	"mainstay/internal/ra/clouddrain"
@@ -32,8 +36,13 @@ func (c *Cluster) startProcedures(multicast func([]byte)) {
 	executor := newTaskExecutor(c.config.StateDir, secrets.Dir, "mainstay.service", c.fork)
 	c.tasks = transfer.New(transfer.Config[procedure.Task]{Service: "task", Timeout: taskTimeout, Concurrent: true, Self: c.static.id, Multicast: multicast,
 		Collect: func(ctx context.Context, t procedure.Task) ([]byte, error) {
-			if t.Kind == procedure.Activity {
+			switch t.Kind {
+			case procedure.Activity:
 				return json.Marshal(procedure.Result{Output: c.procedures.Activity()})
+			case procedure.Report:
+				return json.Marshal(procedure.Result{Report: c.procedures.FindReport(t.ID)})
+			case procedure.Examine:
+				return examineNode(ctx, c.checkup, t.Node)
 			}
 			if t.HasCommand() && !c.file.Load().private() {
 				return nil, errors.New("commands are not accepted while cluster traffic is not encrypted")
@@ -44,6 +53,7 @@ func (c *Cluster) startProcedures(multicast func([]byte)) {
 			return executor.Handle(ctx, t)
 		}})
 	c.procedures = procedures.New(procedures.Config{Self: c.static.id, Dir: c.config.StateDir, Log: c.config.Log, Secrets: secrets,
+		Ports:    func() map[string][]netip.AddrPort { return c.checkup.ListPorts() },
 		Edit:     editor{c, admitOwn}.edit,
 		Snapshot: c.state.Load, State: c.State, Do: c.Do, Send: c.sendTask, Preparer: clouddrain.List, Background: func(work func()) { c.background.Run(work) }})
 }
@@ -62,8 +72,31 @@ func (c *Cluster) sendTask(ctx context.Context, t procedure.Task) ([]byte, error
 	if err == nil {
 		return c.tasks.Fetch(ctx, id, t)
 	}
+	if t.Kind == procedure.Examine { // a remote node lacks the CIB from which the checks follow
+		return examineNode(ctx, c.checkup, t.Node)
+	}
 	if body, isRemote, requestErr := c.requestRemote(ctx, t.Node, remoteRequest{Task: t}); isRemote {
 		return body, requestErr
 	}
 	return nil, err
+}
+
+func examineNode(ctx context.Context, checks *checkup.Service, node string) ([]byte, error) {
+	problems, err := checks.Examine(ctx, node)
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(procedure.Result{Problems: problems})
+}
+
+// listOverdueJobs returns the commands on this node for which no procedure is waiting.
+func (c *Cluster) listOverdueJobs() []string {
+	ids, err := newTaskExecutor(c.config.StateDir, "", "", c.fork).ListRunning()
+	if err != nil {
+		c.config.Log.Warn("cannot look for running commands", "error", err)
+	}
+	if r, _ := procedure.Read(c.CIB()); r != nil && r.State == ops.ProgressRunning {
+		return slices.DeleteFunc(ids, func(id string) bool { return strings.HasPrefix(id, r.ID) })
+	}
+	return ids
 }

@@ -3,8 +3,10 @@ package procedures
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"mainstay/ops"
@@ -27,7 +29,8 @@ func (s *Service) Start(ctx context.Context, user string, q ops.StartProcedure) 
 	}
 	now := time.Now().UTC()
 	p := procedure.Proposal{StartProcedure: q, ID: now.Format("20060102T150405.000"), User: user, State: s.cfg.State(), Now: now,
-		Findings: findings.(ops.Findings).Open(), Hosts: map[string]procedure.Result{}, Preparer: s.cfg.Preparer}
+		Findings: findings.(ops.Findings).Open(), Hosts: map[string]procedure.Result{}, Preparer: s.cfg.Preparer,
+		Sources: s.readProbeSources(), HasOlderMember: !s.cfg.Snapshot().Capabilities.Verification}
 	var tasks []procedure.Task
 	s.cfg.Background(func() { tasks = procedure.ListInspections(p.State.CIB, now) })
 	results := s.perform(ctx, tasks)
@@ -49,7 +52,7 @@ func (s *Service) Start(ctx context.Context, user string, q ops.StartProcedure) 
 	// The record comes first, because only one request can create it. The DC waits for the commands.
 	if r.NeedsCommands() {
 		if err := s.storeCommands(ctx, procedure.Commands{ID: r.ID, Command: q.Command, Reboot: q.Reboot, Probes: q.Probes}); err != nil {
-			_ = s.Cancel(context.WithoutCancel(ctx), user, r.ID) // it times out otherwise
+			_ = s.end(context.WithoutCancel(ctx), user, r.ID) // it times out otherwise
 			return ops.Procedure{}, err
 		}
 	}
@@ -64,8 +67,38 @@ func (s *Service) storeCommands(ctx context.Context, c procedure.Commands) error
 	return err
 }
 
-// Cancel ends the running procedure.
-func (s *Service) Cancel(ctx context.Context, user, id string) error {
+// Cancel ends the running procedure, and on request the commands that are left.
+func (s *Service) Cancel(ctx context.Context, user string, q ops.CancelProcedure) error {
+	err := s.end(ctx, user, q.ID)
+	var problem *ops.Problem
+	hasEnded := err == nil || errors.As(err, &problem) && problem.Kind == ops.NotFound
+	if !q.Kill || !hasEnded {
+		return err
+	}
+	root := s.cfg.Snapshot().CIB
+	if r, _ := procedure.Read(root); r != nil && r.ID != q.ID && r.State == ops.ProgressRunning {
+		return ops.Problemf(ops.Failed, "another procedure is running; cancel that first")
+	}
+	var tasks []procedure.Task
+	s.cfg.Background(func() { tasks = procedure.ListInspections(root, time.Now()) })
+	for i, t := range tasks {
+		tasks[i] = procedure.Task{Kind: procedure.Kill, Node: t.Node}
+	}
+	var failures []string
+	results := s.perform(ctx, tasks)
+	for _, t := range tasks {
+		if why := results[t.Key()].Error; why != "" {
+			failures = append(failures, t.Node+": "+why)
+		}
+	}
+	if len(failures) > 0 {
+		return &ops.Problem{Kind: ops.Failed, Msg: "cannot end the commands on " + strings.Join(failures, "; "),
+			Remedy: `run "systemctl kill 'mainstay-job-*'" there`}
+	}
+	return nil
+}
+
+func (s *Service) end(ctx context.Context, user, id string) error {
 	for {
 		root := s.cfg.Snapshot().CIB
 		r, err := procedure.Read(root)
@@ -96,6 +129,11 @@ func (s *Service) List(ctx context.Context) ([]ops.Procedure, error) {
 		}
 		list = append(slices.DeleteFunc(list, func(p ops.Procedure) bool { return p.Kind == r.Kind }), r.Procedure)
 	}
+	for i, p := range list {
+		if procedure.IsUnobserved(p) {
+			list[i] = s.fetchReport(ctx, p)
+		}
+	}
 	slices.SortFunc(list, func(a, b ops.Procedure) int { return b.Started.Compare(a.Started) })
 	for _, p := range list {
 		for i, step := range p.Steps {
@@ -106,6 +144,37 @@ func (s *Service) List(ctx context.Context) ([]ops.Procedure, error) {
 		}
 	}
 	return list, nil
+}
+
+// fetchReport replaces the report of a procedure whose end this node has missed, if another member saw it.
+func (s *Service) fetchReport(ctx context.Context, own ops.Procedure) ops.Procedure {
+	state := s.cfg.State()
+	var tasks []procedure.Task
+	for _, n := range state.Peers {
+		if n.Member && n.Name != state.Self {
+			tasks = append(tasks, procedure.Task{Kind: procedure.Report, Node: n.Name, ID: own.ID})
+		}
+	}
+	for _, r := range s.perform(ctx, tasks) {
+		if r.Report != nil {
+			if err := s.reports.adopt(*r.Report); err != nil {
+				s.cfg.Log.Error("cannot save the report of a procedure", "error", err)
+			}
+			return *r.Report
+		}
+	}
+	return own
+}
+
+// FindReport returns the report of a procedure whose end this node has seen, or nil.
+func (s *Service) FindReport(id string) *ops.Procedure {
+	list, _ := s.reports.archive.load() // List reports the error on this node
+	for _, p := range list {
+		if p.ID == id && !procedure.IsUnobserved(p) {
+			return &p
+		}
+	}
+	return nil
 }
 
 // fetchActivity asks the DC what the procedure is waiting for. That changes too often for the CIB.

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"log/slog"
 	"maps"
+	"net/netip"
 	"sync"
 	"time"
 
@@ -33,6 +34,7 @@ type Config struct {
 	Edit func(ctx context.Context, user string, r ops.Edit) (ops.Edited, error)
 	// Send has a cluster node or remote node perform a task, and returns the result as JSON.
 	Send       func(context.Context, procedure.Task) ([]byte, error)
+	Ports      func() map[string][]netip.AddrPort // see procedure.ProbeSources
 	Preparer   procedure.Preparer
 	Background func(work func()) // runs a computation at ordinary priority
 }
@@ -166,6 +168,7 @@ func (s *Service) leads(now *engine.State) bool {
 // decide performs tasks until there is a decision without any. It gives up if the configuration changes.
 func (s *Service) decide(ctx context.Context, configuration *cib.Elem) (*cib.Elem, procedure.Decision, bool) {
 	in := procedure.Input{Leading: s.leading, Commands: s.readCommands(), Preparer: s.cfg.Preparer, Results: map[string]procedure.Result{}}
+	in.Probes = s.readProbeSources()
 	for {
 		in.State = s.cfg.State()
 		now := s.cfg.Snapshot()
@@ -196,11 +199,7 @@ func (s *Service) perform(ctx context.Context, tasks []procedure.Task) map[strin
 	for _, list := range byNode {
 		nodes.Go(func() {
 			for _, t := range list {
-				var r procedure.Result
-				text, err := s.cfg.Send(ctx, t)
-				if err == nil {
-					err = json.Unmarshal(text, &r)
-				}
+				r, err := s.performOne(ctx, t)
 				if err != nil {
 					r = procedure.Result{Error: err.Error()}
 				}
@@ -212,6 +211,37 @@ func (s *Service) perform(ctx context.Context, tasks []procedure.Task) map[strin
 	}
 	nodes.Wait()
 	return results
+}
+
+func (s *Service) performOne(ctx context.Context, t procedure.Task) (r procedure.Result, err error) {
+	switch t.Kind {
+	case procedure.Reprobe:
+		_, err = s.cfg.Do(ctx, "root", ops.Refresh{Node: t.Node})
+		return r, err
+	case procedure.Diagnose:
+		reply, err := s.cfg.Do(ctx, "root", ops.ReadFindings{})
+		findings, _ := reply.(ops.Findings)
+		return procedure.Result{Findings: findings.Open()}, err
+	}
+	text, err := s.cfg.Send(ctx, t)
+	if err == nil {
+		err = json.Unmarshal(text, &r)
+	}
+	return r, err
+}
+
+func (s *Service) readProbeSources() procedure.ProbeSources {
+	sources := procedure.ProbeSources{Commands: map[string]string{}, Ports: s.cfg.Ports()}
+	stored, err := s.cfg.Secrets.All()
+	if err != nil {
+		s.cfg.Log.Warn("cannot read the stored probe commands", "error", err)
+	}
+	for _, x := range stored {
+		if x.Resource == procedure.ProbeResource {
+			sources.Commands[x.Parameter] = string(x.Value)
+		}
+	}
+	return sources
 }
 
 func (s *Service) apply(ctx context.Context, root *cib.Elem, d procedure.Decision) {

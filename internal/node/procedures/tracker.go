@@ -76,3 +76,16 @@ func (t *tracker) advance(s sighting) (reports []ops.Procedure) {
 	t.running = r
 	return append(reports, r.ReportUnobserved())
 }
+
+// adopt saves another member's report, unless a later procedure has taken its place meanwhile.
+func (t *tracker) adopt(p ops.Procedure) error {
+	t.saveMu.Lock()
+	defer t.saveMu.Unlock()
+	saved, err := t.archive.load()
+	for _, own := range saved {
+		if own.ID == p.ID {
+			return t.archive.save(p)
+		}
+	}
+	return err
+}

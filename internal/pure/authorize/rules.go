@@ -143,9 +143,13 @@ func (g Grant) checkOrigin(request ops.Request) error {
 		if !q.DryRun {
 			return g.needLocalRoot(startProcedure)
 		}
+	case ops.CancelProcedure:
+		if q.Kill {
+			return g.needLocalRoot("end a command of rolling maintenance")
+		}
 	case ops.KeepSecrets:
 		if slices.ContainsFunc(q.Secrets, isProcedureCommand) {
-			return g.needLocalRoot(startProcedure)
+			return g.needLocalRoot(startProcedure + ", or store its commands")
 		}
 	case ops.InviteUser:
 		if g.Credential { // the link's session would outlast a revocation
