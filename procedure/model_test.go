@@ -189,6 +189,8 @@ func (m *model) perform(t Task) Result {
 		r.Findings = m.findings
 	case Reprobe:
 		m.reprobed = append(m.reprobed, t.Node)
+		state := cib.NodeState(m.root, t.Node).Drop(func(e *cib.Elem) bool { return e.Name() == "lrm" })
+		m.root = m.root.Put(m.root.Child("status").Put(state))
 	case Run:
 		r.Job, r.ExitCode, r.LogFile = m.runJob(t), m.exitCodes[t.Node], t.ID+"/output"
 	case Watch:

@@ -9,6 +9,7 @@ import (
 	"mainstay/graph"
 	"mainstay/internal/pure/forecast"
 	"mainstay/ops"
+	"mainstay/status"
 )
 
 // rechecking is the part of the cursor that finds out what the command has done to the node.
@@ -61,7 +62,7 @@ func (m *machine) awaitProbes() bool {
 	}
 	var stopped []string
 	for _, history := range cib.NodeState(m.root, node).Path("lrm", "lrm_resources").Kids() {
-		if wasFoundActive(history) {
+		if !c.Restarted && m.wasFoundActive(history) {
 			stopped = append(stopped, history.ID())
 		}
 	}
@@ -71,11 +72,13 @@ func (m *machine) awaitProbes() bool {
 	return true
 }
 
-// wasFoundActive relies on the record that a probe with an unexpected result leaves behind.
-func wasFoundActive(history *cib.Elem) bool {
-	op := history.ChildID("lrm_rsc_op", history.ID()+"_last_failure_0")
-	return op.Get("operation") == "monitor" && op.Get("interval") == "0" &&
-		(op.Get("rc-code") == "0" || op.Get("rc-code") == "8")
+// wasFoundActive reports whether a resource was stopped after its history had been deleted. The resources that
+// provide a remote or guest node keep their history.
+func (m *machine) wasFoundActive(history *cib.Elem) bool {
+	id, resources := history.ID(), m.root.Path("configuration", "resources")
+	providesNode := func(n status.Node) bool { return n.Name == id || cib.NodeMaker(resources, n.Name).ID() == id }
+	return history.ChildID("lrm_rsc_op", id+"_last_0").Get("operation") == "stop" && findTop(m.root, id) != "" &&
+		!slices.ContainsFunc(m.Nodes, providesNode)
 }
 
 // spareExpectedInstances keeps those probes from restarting the instance that serves the clients. The
