@@ -100,6 +100,7 @@ func (c *Cluster) runDeviceCheck(ctx context.Context, call agent.Call) agent.Res
 
 func (c *Cluster) describeHost(f *ops.NodeFacts) {
 	c.describeFiles(f)
+	f.OverdueJobs = c.listOverdueJobs()
 	if f.DLM = c.dlm.Describe(); f.DLM != nil {
 		f.DLM.OnRing = c.outside == nil
 	}
