@@ -28,6 +28,8 @@ type RollPlan struct {
 	// Restarted are the dependents other than clones that restart although they run on another
 	// node than the one being restarted.
 	Restarted []string
+	// Blocked are the databases that lack a synchronous standby while a node restarts.
+	Blocked []string
 }
 
 // PlanRoll prepares the rolling restart of top-level resources. Each stop and start may take
@@ -58,7 +60,7 @@ func PlanRollWithReplicas(root *cib.Elem, resources []string, now time.Time, lim
 	if p.isRefused() {
 		return p, nil
 	}
-	affected, err := p.findDependents(root, now, c)
+	affected, err := p.findDependents(facts)
 	if err != nil {
 		return nil, err
 	}
@@ -124,8 +126,8 @@ func (p *RollPlan) chooseNodes(c *status.Cluster) {
 
 // findDependents asks the scheduler what each node's restart would affect, and returns those
 // top-level resources together with the restarted ones.
-func (p *RollPlan) findDependents(root *cib.Elem, now time.Time, c *status.Cluster) ([]string, error) {
-	r := p.Rolling
+func (p *RollPlan) findDependents(facts disruption.Facts) ([]string, error) {
+	r, root, now, c := p.Rolling, facts.CIB, facts.Now, facts.Cluster
 	affected := slices.Clone(r.Resources)
 	var everywhere []string
 	anyway := forecast.Settle(sched.Input{CIB: root, Now: now}).Summary()
@@ -133,6 +135,9 @@ func (p *RollPlan) findDependents(root *cib.Elem, now time.Time, c *status.Clust
 		stop, err := forecast.After(root, now, forecast.Ban(node, r.Resources...))
 		if err != nil {
 			return nil, fmt.Errorf("simulate the restart on %s: %w", node, err)
+		}
+		for _, rsc := range stop.BlockedCommits(facts.Replicas) {
+			p.Blocked = appendNew(p.Blocked, rsc)
 		}
 		start := forecast.Settle(sched.Input{CIB: root.Put(stop.CIB.Child("status")), Now: now})
 		// An instance that has moved to a spare node may return from there.

@@ -57,12 +57,13 @@ func listSwitches(before, after *status.Cluster, target string) (steps []disrupt
 // planRoll refuses early what the DC would halt. The nodes' results can be minutes old, so a fault
 // counts only if it outlasts another check.
 func (a *app) planRoll(ctx context.Context, root *cib.Elem, resources []string) (*errand.RollPlan, error) {
-	var replicas []ops.Replica
-	if slices.ContainsFunc(a.Client().ListReplicas(ctx), func(r ops.Replica) bool {
-		isFaulty := r.State != ops.ReplicaCurrent && r.State != ops.ReplicaUnsupported
-		return isFaulty && !r.Settling && slices.Contains(resources, r.Resource)
-	}) && a.Client().Tell(ctx, ops.RepeatChecks{}) == nil {
+	isFaulty := func(r ops.Replica) bool { return r.State != ops.ReplicaCurrent && r.State != ops.ReplicaUnsupported }
+	matters := func(r ops.Replica) bool { return isFaulty(r) && !r.Settling && slices.Contains(resources, r.Resource) }
+	replicas := a.Client().ListReplicas(ctx)
+	if slices.ContainsFunc(replicas, matters) && a.Client().Tell(ctx, ops.RepeatChecks{}) == nil {
 		replicas = slices.DeleteFunc(a.Client().ListReplicas(ctx), func(r ops.Replica) bool { return r.Settling })
+	} else {
+		replicas = slices.DeleteFunc(replicas, isFaulty)
 	}
 	return errand.PlanRollWithReplicas(root, resources, a.Now(), a.Timeout, replicas)
 }

@@ -155,3 +155,15 @@ func TestAdmitReturn(t *testing.T) {
 		}
 	}
 }
+
+func TestRollPredictsBlockedCommits(t *testing.T) {
+	replicas := []ops.Replica{
+		{Resource: "dbs", Node: "n1", State: ops.ReplicaCurrent, Synchronous: &ops.Synchronous{Needed: 1}},
+	}
+	for config, want := range map[string]string{"": "", "location pair dbs -inf: n3": "dbs"} {
+		plan, err := errand.PlanRollWithReplicas(start(t, config), []string{"dbs"}, now, time.Minute, replicas)
+		if err != nil || strings.Join(plan.Blocked, " ") != want {
+			t.Errorf("%q: got %+v and %v, want %q blocked", config, plan, err, want)
+		}
+	}
+}
