@@ -22,7 +22,7 @@ primitive db ocf:heartbeat:redis op monitor interval=5s role=Promoted op monitor
 clone dbs db meta promotable=true
 primitive api ocf:sim:Api op monitor interval=5s
 clone apis api
-primitive www ocf:sim:Web op monitor interval=5s
+primitive www ocf:sim:Web meta client-probe=192.0.2.1:80 op monitor interval=5s
 rsc_defaults resource-stickiness=100 failure-timeout=30s
 `
 
@@ -161,6 +161,9 @@ func (m *maintainer) checkReplicas(probes []replicacheck.Probe) (results []ops.R
 }
 
 func (m *maintainer) perform(task procedure.Task) procedure.Result {
+	if task.Kind == procedure.Diagnose {
+		return procedure.Result{}
+	}
 	host := m.Machine(task.Node)
 	if !slices.Contains(m.Running(), host) {
 		return procedure.Result{Error: "no response"}
@@ -172,7 +175,10 @@ func (m *maintainer) perform(task procedure.Task) procedure.Result {
 	}
 	r := procedure.Result{Boot: fmt.Sprint(host.boots), Replicas: m.checkReplicas(task.Replicas)}
 	switch {
+	case task.Kind == procedure.Reprobe:
+		m.Ask(task.Node, ops.Refresh{Node: task.Node}, func(engine.Reply) {})
 	case task.Kind == procedure.Watch:
+		r.WatchBegan = time.Unix(int64(host.life), 0)
 		r.Watched, r.Responses = m.Now-began.at, map[string]procedure.Response{}
 		for _, target := range task.Targets {
 			r.Responses[target.Name] = m.probe(target)
@@ -188,8 +194,12 @@ func (m *maintainer) perform(task procedure.Task) procedure.Result {
 	return r
 }
 
-func (m *maintainer) probe(procedure.Target) procedure.Response {
-	if on := m.Agents.Owners("www"); len(on) == 0 || on[0] == m.unreachable {
+func (m *maintainer) probe(target procedure.Target) procedure.Response {
+	on := slices.DeleteFunc(m.Agents.Owners("www"), func(n string) bool { return n == m.unreachable })
+	if target.Address.Port() != 80 {
+		on = m.Agents.Promoted("db")
+	}
+	if len(on) == 0 {
 		return procedure.Response{Down: time.Minute, Failure: "connection refused"}
 	}
 	return procedure.Response{Up: true}
