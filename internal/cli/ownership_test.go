@@ -141,6 +141,11 @@ func (h *configHistory) save() {
 		s.files[flags] = h.operate("", "mainstay configure show "+flags)
 		h.operate(s.files[flags], "mainstay configure diff --missing-agents --replace --exit-code -")
 	}
+	before := h.cluster.CIB()
+	h.operate(s.files["-o xml"], "mainstay configure load --missing-agents --replace -")
+	if patch := cib.DiffUnversioned(before, h.cluster.CIB()); patch != nil {
+		h.t.Fatalf("an unchanged file makes a change:\n%s", patch)
+	}
 	h.saved = append(h.saved, s)
 	version := ops.ConfigVersion{Version: fmt.Sprint(1000 * len(h.saved))} // with gaps: no rollback is an undo
 	h.cluster.StoreVersion(ops.StoredVersion{ConfigVersion: version, Config: h.cluster.CIB()})
@@ -150,7 +155,8 @@ func (h *configHistory) bringBack() {
 	n, flags := h.rng.IntN(len(h.saved)), choose(h.rng, showFlags...)
 	saved, before := h.saved[n], readFacts(h.cluster.CIB())
 	h.log = append(h.log, fmt.Sprintf("(version %d, saved with %q)", n+1, flags))
-	switch path := choose(h.rng, "load", "load --replace", "rollback", "console"); path {
+	path := choose(h.rng, "load", "load --replace", "rollback", "console")
+	switch path {
 	case "rollback":
 		flags = "--exact"
 		h.operate("", fmt.Sprint("mainstay configure rollback --yes --missing-agents ", 1000*(n+1)))
@@ -178,7 +184,7 @@ func (h *configHistory) bringBack() {
 			slices.Contains([]string{"standby", "target-role", "is-managed", "maintenance-mode"}, name)
 		switch {
 		case name == "rack" || name == "port" || name == "batch-limit":
-			if want = stated; !isStated { // whether it goes depends on the path
+			if want = stated; !isStated && path == "load" { // crm text and XML merge differently
 				continue
 			}
 		case name == "standby" && (holder == h.drained || holder == saved.drained):

@@ -55,6 +55,8 @@ func Admit(r Request) (Admission, error) {
 	}
 	if r.ByAgent && (scope == "" || scope == ScopeExact) {
 		a.Edits = append(a.Edits, learn(r.Before, after)...)
+	} else if scope == "" {
+		a.Edits = append(a.Edits, unlearnBans(r.Before, after)...)
 	}
 	return a, nil
 }

@@ -83,16 +83,15 @@ func isEmpty(root *cib.Elem) bool {
 }
 
 func (d Difference) isProtectedRecord(current *cib.Elem, scope Scope) bool {
+	// The cluster has nothing newer about a resource that it lacks, and a hold is safe at any age.
+	comesWithResource := d.Section == "resources" && d.Set != "" || strings.HasPrefix(d.Name, RestoreHoldPrefix)
 	switch {
-	case d.Kind != AgentRecord:
-		return d.Kind == ClusterRecord
-	case scope == ScopeExact:
+	case d.Kind < AgentRecord, comesWithResource && len(d.Before) == 0 && !d.hasHolderIn(current):
+		return false
+	case d.Kind == AgentRecord && scope == ScopeExact:
 		return d.IsMark() && len(d.Before) > 0
 	}
-	// The cluster has nothing newer about a resource that it lacks. When a deletion is undone, the
-	// ban of a stale replica must return too.
-	comesWithResource := d.Section == "resources" && d.Set != "" || d.Section == "constraints" && d.isBan()
-	return !comesWithResource || len(d.Before) > 0 || d.hasHolderIn(current)
+	return true
 }
 
 func (d Difference) isBan() bool {
@@ -144,9 +143,11 @@ func keep(current, proposed *cib.Elem, all []Difference, isProtected func(Differ
 		case !d.isNotable():
 		case len(d.Before) > 0 && d.strands(current, after):
 			report.Stranded = append(report.Stranded, d)
+		case d.Kind == AgentRecord && d.isBan() && len(d.Before) == 0 && !report.isFirstLoad && !d.hasHolderIn(current):
+			report.Undecided = append(report.Undecided, d)
 		case !orphaned[d.Key]:
 			report.Kept = append(report.Kept, d)
-		case d.Section == "constraints":
+		case d.Kind >= AgentRecord && d.isBan():
 			report.Deleted = append(report.Deleted, d)
 		}
 	}

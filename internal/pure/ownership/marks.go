@@ -102,6 +102,21 @@ func learn(before, after *cib.Elem) (edits []cib.Edit) {
 	return append(expireMarks(after), edits...)
 }
 
+// unlearnBans returns the edits that give a new ban to the operator who has made it, although an
+// agent once made one with the same ID.
+func unlearnBans(before, after *cib.Elem) (edits []cib.Edit) {
+	old, now := before.Path("configuration", "constraints"), after.Path("configuration", "constraints")
+	if old == now || findPropertySet(before, marksID) == nil {
+		return nil
+	}
+	for _, d := range Compare(before, after) {
+		if d.Kind == AgentRecord && isOperatingState(d.Key) && len(d.Before) == 0 {
+			edits = append(edits, setMark(d.Key, administrator))
+		}
+	}
+	return edits
+}
+
 // expireMarks removes the oldest marks of absent records.
 func expireMarks(root *cib.Elem) (edits []cib.Edit) {
 	items, used := List(root), map[string]bool{}

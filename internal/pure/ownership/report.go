@@ -10,11 +10,12 @@ import (
 
 // Report says what became of the items other than intent in which a document differs from the cluster.
 type Report struct {
-	Kept     []Difference // remain as in the cluster
-	Changed  []Difference // follow the document
-	Stranded []Difference // no longer apply to resources that leave a group or clone
-	Deleted  []Difference // constraints that go with their resource
-	Adopted  []Difference // are loaded in a handover
+	Kept      []Difference // remain as in the cluster
+	Changed   []Difference // follow the document
+	Stranded  []Difference // no longer apply to resources that leave a group or clone
+	Deleted   []Difference // bans that would go with their resource
+	Undecided []Difference // bans that the document has for a resource that it creates
+	Adopted   []Difference // are loaded in a handover
 
 	isFirstLoad bool
 }
@@ -28,7 +29,10 @@ func (r Report) Notes() (notes []string) {
 	}
 	add("changes the operating state: %s", r.Changed, OperatingState)
 	add("kept the operating state (see --reset-state): %s", r.Kept, OperatingState)
-	add("kept agents' records as they are in the cluster: %s", r.Kept, AgentRecord)
+	isStated := func(d Difference) bool { return len(d.After) > 0 }
+	add("kept agents' records: %s", slices.DeleteFunc(slices.Clone(r.Kept), isStated), AgentRecord)
+	stated := slices.DeleteFunc(slices.Clone(r.Kept), func(d Difference) bool { return !isStated(d) })
+	add("kept agents' records as they are, and ignored the input's (see --exact): %s", stated, AgentRecord)
 	add("kept the cluster's own records as they are: %s", r.Kept, ClusterRecord)
 	add("kept the properties that the cluster maintains: %s", r.Kept, Derived)
 	return notes
@@ -39,10 +43,15 @@ func (r Report) Problems() (problems []cib.Problem) {
 	if text := r.describeChangedRecords(); text != "" {
 		problems = append(problems, cib.Problem{Severity: cib.Warning, Msg: text})
 	}
-	if names := describeKind(r.Deleted, AgentRecord); names != "" {
-		problems = append(problems, cib.Problem{Severity: cib.Warning,
-			Msg:    "agents' constraints are deleted with their resources: " + names,
-			Remedy: `to undo this, use "mainstay configure rollback", because a saved file lacks them`})
+	for _, d := range r.Deleted {
+		problems = append(problems, cib.Problem{Severity: cib.Error,
+			Msg:    fmt.Sprintf("the %s %s would be deleted with its resource", d.Kind, d.Name),
+			Remedy: "check the input; use --force only if the resource will not return with the same data"})
+	}
+	for _, d := range r.Undecided {
+		problems = append(problems, cib.Problem{Severity: cib.Error, ID: d.Name,
+			Msg:    "the input brings back a resource with the agent record " + d.Name + ", which may be outdated",
+			Remedy: "use --exact if the input's records are still true, or --force to create the resource without it"})
 	}
 	if names := describeKind(r.Adopted, AgentRecord); names != "" {
 		problems = append(problems, cib.Problem{Severity: cib.Warning,

@@ -64,7 +64,7 @@ func (c *Change) applyXML(root *cib.Elem, text []byte, replace bool) {
 	}
 	start := root
 	if replace {
-		start = emptied(root)
+		start = emptied(root, edits)
 	}
 	after, err := cib.Apply(start, edits)
 	if err != nil {
@@ -78,12 +78,31 @@ func (c *Change) applyXML(root *cib.Elem, text []byte, replace bool) {
 	}
 }
 
-// emptied is a document without configuration but for its nodes.
-func emptied(root *cib.Elem) *cib.Elem {
-	conf := root.Child("configuration").Drop(func(e *cib.Elem) bool {
-		return slices.Contains(replacedSections, e.Name())
-	})
-	return root.Put(conf.Append(cib.New("crm_config"), cib.New("resources"), cib.New("constraints")))
+// emptied returns root without all that a replacing load defines anew. As with crm text, that includes
+// the attributes of the nodes that it mentions. Sections keep their order, because ACLs restrict a move.
+func emptied(root *cib.Elem, edits []cib.Edit) *cib.Elem {
+	mentioned := map[string]bool{"crm_config": true, "resources": true, "constraints": true}
+	nodes := root.Path("configuration", "nodes")
+	for _, e := range edits {
+		mentioned[e.Elem.Name()] = true
+		for n := range e.Elem.Named("node") {
+			if old := nodes.ChildID("node", n.ID()); old != nil {
+				nodes = nodes.Put(old.WithKids(nil))
+			}
+		}
+	}
+	var sections []*cib.Elem
+	for _, s := range root.Child("configuration").Kids() {
+		switch {
+		case s.Name() == "nodes":
+			sections = append(sections, nodes)
+		case !slices.Contains(replacedSections, s.Name()):
+			sections = append(sections, s)
+		case mentioned[s.Name()]:
+			sections = append(sections, cib.New(s.Name()))
+		}
+	}
+	return root.Put(root.Child("configuration").WithKids(sections))
 }
 
 // readCRM reads crm configuration text.
