@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/http"
 	"os/user"
+	"sync"
 
 	"mainstay/cib"
 	"mainstay/internal/pure/authorize"
@@ -16,16 +17,21 @@ type grantKey struct{}
 // guard admits the requests of one route, and attaches the caller's permissions to them.
 func (s *Server) guard(e endpoint) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		grant := authorize.For(nil, callerOf(r))
-		if grant.Name != "root" { // no CIB restricts root
-			grant = grant.On(s.cluster.CIB())
-		}
-		if err := cmp.Or(LimitBody(w, r), grant.Admit(e.request)); err != nil {
+		r = s.withCurrentGrant(r, authorize.For(nil, callerOf(r)))
+		if err := cmp.Or(LimitBody(w, r), grantOf(r).Admit(e.request)); err != nil {
 			s.fail(w, r, err)
 			return
 		}
-		e.serve(w, r.WithContext(context.WithValue(r.Context(), grantKey{}, grant)))
+		e.serve(w, r)
 	}
+}
+
+// withCurrentGrant attaches what the present CIB permits the holder of a grant.
+func (s *Server) withCurrentGrant(r *http.Request, grant authorize.Grant) *http.Request {
+	if grant.Name != "root" { // no CIB restricts root
+		grant = grant.On(s.cluster.CIB())
+	}
+	return r.WithContext(context.WithValue(r.Context(), grantKey{}, grant))
 }
 
 // grantOf returns the permissions of a request's caller. It panics if the request bypassed guard.
@@ -34,8 +40,8 @@ func grantOf(r *http.Request) authorize.Grant { return r.Context().Value(grantKe
 // callerOf identifies the sender of a request, on any listener.
 func callerOf(r *http.Request) authorize.Caller {
 	c := authorize.Caller{Account: cib.Account{Name: UserOf(r)}, Delegated: UserOf(r) != peerOf(r)}
-	if c.Name != "root" && c.Name != "" { // agents call often, and need no lookup
-		c.Groups = accountOf(r, c.Name).Groups
+	if c.Name != "" {
+		c.LookUpGroups = sync.OnceValue(func() []string { return accountOf(r, c.Name).Groups })
 	}
 	if v, ok := visitorOf(r); ok {
 		c.Origin, c.Mode, c.Credential = authorize.Console, v.Mode, v.Credential != ""

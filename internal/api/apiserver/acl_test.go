@@ -101,3 +101,25 @@ func TestReaderGetsMetricsAndEvents(t *testing.T) {
 		t.Errorf("events after the role was revoked: %s", text)
 	}
 }
+
+func TestGrantIsRefreshedAfterWaiting(t *testing.T) {
+	open := strings.Replace(aclDoc, `value="true"`, `value="false"`, 1)
+	c := &stub{snap: &ops.State{CIB: parse(t, open)}, edit: func(string, ops.Edit) { t.Error("the CIB was changed") }}
+	s := New(Config{Cluster: c, AgentView: func(context.Context, ops.Request) (AgentView, error) {
+		c.snap.CIB = parse(t, aclDoc)
+		return AgentView{}, nil
+	}})
+	w, r := httptest.NewRecorder(), asUser("eve", "POST", "/v1/cib", `{"edits":[{"op":"bump"}]}`)
+	r.Header.Set(AgentHeader, "true")
+	if s.Handler().ServeHTTP(w, r); w.Code != http.StatusForbidden {
+		t.Errorf("%d %s", w.Code, w.Body)
+	}
+}
+
+func TestGroupsAreLookedUpOnlyUnderACLs(t *testing.T) {
+	r, user := asUser("eve", "GET", "/", ""), remoteUser{cib.Account{Name: "eve", Groups: []string{"dba"}}, "far"}
+	grant := authorize.For(cib.Empty(), callerOf(r.WithContext(context.WithValue(r.Context(), remoteKey{}, user))))
+	if later := grant.On(parse(t, aclDoc)); grant.Groups != nil || !slices.Equal(later.Groups, user.Groups) {
+		t.Errorf("groups without ACLs: %v, with ACLs: %v", grant.Groups, later.Groups)
+	}
+}

@@ -54,6 +54,7 @@ func (s *Server) serve(way ops.Route) handler {
 		if r, err = s.admitAgent(r, asked); err != nil {
 			return nil, err
 		}
+		r = s.withCurrentGrant(r, grantOf(r)) // the body and an agent's wait can take long
 		forced := s.overridesQuorum(asked)
 		var answer any
 		if err = grantOf(r).Check(s.withDefaultNode(r, asked)); err == nil {

@@ -33,6 +33,8 @@ type Caller struct {
 	Mode        ops.Mode // of a console session
 	Delegated   bool     // another user acts in the account's name
 	Credential  bool     // the session was opened with a console account, certificate or token
+	// LookUpGroups, if set, supplies the groups once ACLs apply. It may wait for a directory service.
+	LookUpGroups func() []string
 }
 
 // IsViewOnly reports whether a caller may change nothing and see no secret, whatever its roles.
@@ -52,6 +54,10 @@ type Grant struct {
 func For(root *cib.Elem, c Caller) Grant {
 	g := Grant{Caller: c, root: root, readable: func() *cib.Elem { return root }}
 	if g.restricted = root != nil && c.Origin != Exporter && cib.Restricted(root, c.Account); g.restricted {
+		if c.LookUpGroups != nil {
+			c.Groups = c.LookUpGroups()
+			g.Caller = c
+		}
 		g.readable = sync.OnceValue(func() *cib.Elem { return cib.Readable(root, c.Account) })
 	}
 	return g
