@@ -146,7 +146,7 @@ func (m *Machine) noteResult(f cluster.Facts, result replica.Record) {
 	key := fenceloop.Key{Node: result.Node, Resource: result.Rsc}
 	r := m.store.get(key)
 	_, failed := m.failedProbes[key]
-	if !failed && result.Last == "" && !r.NeedsProbe() { // most results need no parsing
+	if !failed && result.Last == "" && !r.NeedsProbe() && !r.IsConfirmable() { // most results need no parsing
 		return
 	}
 	op, err := cib.ParseDraft(result.Op)
@@ -159,6 +159,9 @@ func (m *Machine) noteResult(f cluster.Facts, result replica.Record) {
 	switch {
 	case found == nothing:
 		return
+	case r.IsConfirmable() && (found == active || found == stopped): // the state is no longer unknown
+		r.Code = agent.OK
+		m.store.put(f.Now, r)
 	case !r.NeedsProbe():
 	case found == stopped:
 		r.Code = agent.OK

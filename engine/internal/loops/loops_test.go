@@ -93,3 +93,15 @@ func TestCrashLoopOnCorosync(t *testing.T) {
 		}
 	}
 }
+
+func TestKnownStateIsNotConfirmable(t *testing.T) {
+	for code, want := range map[string]bool{"0": false, "7": false, "1": true} {
+		m, f, key := New(nil, 0, false), factsWith(t), fenceloop.Key{Node: "n2", Resource: "db"}
+		m.store.put(f.Now, fenceloop.Record{Key: key, State: fenceloop.Counted, Count: 1, Code: 1})
+		op := `<lrm_rsc_op operation="monitor" rc-code="` + code + `"/>`
+		m.noteResult(f, replica.Record{Node: "n2", Rsc: "db", Op: op})
+		if r := m.store.get(key); r.IsConfirmable() != want || r.Count != 1 {
+			t.Errorf("after exit code %s: %v", code, r)
+		}
+	}
+}

@@ -10,6 +10,8 @@ import (
 	"mainstay/cib"
 	"mainstay/internal/face"
 	"mainstay/internal/pure/fenceloop"
+	"mainstay/sched"
+	"mainstay/status"
 )
 
 func (a *app) confirmStoppedCommand() *cobra.Command {
@@ -46,6 +48,10 @@ func (a *app) confirmStopped(ctx context.Context, id, node string, yes bool) err
 		return face.Failf(face.NoSuch, "%s was not fenced after an error from a probe of %s\n"+
 			"  remedy: follow the alarm \"fence loop\" in \"mainstay status\"", node, id)
 	}
+	if isKnownToRun(sched.Unpack(sched.Input{CIB: root, Now: a.Now()}), id, node) {
+		return face.Failf(face.Unsafe, "%s is running on %s\n"+
+			"  remedy: to stop it there, run \"mainstay resource ban %[1]s %[2]s\"", id, node)
+	}
 	if !yes {
 		const question = "Are you sure that %s is stopped on %s, and that nothing starts it there, not even at boot?"
 		if err := a.Confirm(fmt.Sprintf(question, id, node)); err != nil {
@@ -62,4 +68,12 @@ func (a *app) confirmStopped(ctx context.Context, id, node string, yes bool) err
 	}
 	a.Printf("%s counts as stopped on %s; repair it there, then run %q\n", id, node, records[0].Command())
 	return nil
+}
+
+// isKnownToRun excludes a failed instance, which counts as active even if only its probe has failed.
+func isKnownToRun(c *status.Cluster, id, node string) (runs bool) {
+	c.Within(id, func(r *status.Resource) {
+		runs = runs || !r.Failed && slices.ContainsFunc(r.Places, func(p status.Place) bool { return p.Node == node })
+	})
+	return runs
 }
