@@ -126,7 +126,9 @@ func stopped(p *cib.Place, until time.Time) cib.Edit {
 
 // RestartOnEdits begins the restart of a clone's instance on one node.
 func RestartOnEdits(root *cib.Elem, rsc, node string, until time.Time) []cib.Edit {
-	return []cib.Edit{intent.Put(root, intent.Ban(rsc, node, placing(Restart, false, until)))}
+	// The ID differs from that of an operator's ban, which must survive.
+	ban := banEdit(intent.ErrandID+string(Restart)+"-ban-"+rsc+"-on-"+node, rsc, node, until).Elem
+	return []cib.Edit{intent.Put(root, cib.Edit{Op: cib.OpReplace, Scope: "constraints", Elem: ban})}
 }
 
 // Moving is how the constraint of a move holds.

@@ -42,3 +42,15 @@ func TestMoveKeepsOtherBans(t *testing.T) {
 		}
 	}
 }
+
+func TestRestartKeepsABan(t *testing.T) {
+	s := &stage{t: t, at: map[string][]string{}}
+	s.do("cluster", nil, `<clone id="c"><primitive id="p" class="ocf" provider="heartbeat" type="Dummy"/></clone>`)
+	ban := intent.Put(s.root, intent.Ban("c", "n2", intent.Placing{Promoted: true}))
+	s.apply([]cib.Edit{ban})
+	s.do("restart", []string{"c", "n2"}, "")
+	s.do("next", []string{"idle", "10m"}, "")
+	if left := s.root.Path("configuration", "constraints").Kids(); len(left) != 1 || !left[0].Equal(ban.Elem) {
+		t.Errorf("constraints: %v", left)
+	}
+}

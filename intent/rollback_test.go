@@ -46,7 +46,7 @@ func TestRollback(t *testing.T) {
 		exact            bool
 		has, lacks, kept string
 	}{
-		{false, "DISCONNECT outdated colo-vm errand-restart-db\"", "LATEST lifted cli-ban", "colo-vm " + drbd.BanPrefix + "lifted " + drbd.BanPrefix + "outdated pgsql-data-status"},
+		{false, "DISCONNECT outdated colo-vm errand-restart-db\"", "LATEST lifted cli-ban errand-restart-ban", "colo-vm " + drbd.BanPrefix + "lifted " + drbd.BanPrefix + "outdated pgsql-data-status"},
 		{true, "LATEST lifted", "DISCONNECT outdated colo-vm", ""},
 	} {
 		after, kept, err := intent.Rollback(now, old, x.exact)

@@ -143,7 +143,7 @@ under way: restart of c on n2 until 03:09:05
 show
 ----
 target-role of a: Started
-<rsc_location id="cli-ban-c-on-n2" rsc="c" role="Started"><rule id="errand-restart-c-on-n2" score="-INFINITY" boolean-op="and"><expression id="cli-ban-c-on-n2-expr" attribute="#uname" operation="eq" value="n2" type="string"/><date_expression id="cli-ban-c-on-n2-lifetime" operation="lt" end="2030-01-02 03:09:05Z"/></rule></rsc_location>
+<rsc_location id="errand-restart-ban-c-on-n2" rsc="c"><rule id="errand-restart-ban-c-on-n2.rule" score="-INFINITY" boolean-op="and"><expression id="errand-restart-ban-c-on-n2.node" attribute="#uname" operation="eq" value="n2" type="string"/><date_expression id="errand-restart-ban-c-on-n2.end" operation="lt" end="2030-01-02 03:09:05Z"/></rule></rsc_location>
 Stop a (n1)
 Stop b (n1)
 Stop x:1 (n2)
