@@ -11,6 +11,7 @@ import (
 	"mainstay/cib/resolve"
 	"mainstay/insight"
 	"mainstay/intent"
+	"mainstay/internal/pure/ownership"
 )
 
 // checkBans reports nodes that an earlier command or failure still excludes.
@@ -19,6 +20,13 @@ func (d *diagnosis) checkBans() {
 		if rsc, node := c.Get("rsc"), c.Get("node"); strings.HasPrefix(c.ID(), "cli-ban-") && node != "" { // one that expires has a rule instead
 			d.report(ForgottenBan, rsc+":"+node, fmt.Sprintf("%s is banned from %s with no end date (%s)", rsc, node, c.ID()),
 				rsc+" cannot fail over to "+node+".", fmt.Sprintf(`Run "mainstay resource clear %s".`, rsc))
+		}
+	}
+	for c := range d.state.CIB.Path("configuration", "constraints").Named("rsc_location") {
+		if rsc, node := c.Get("rsc"), c.Get("node"); strings.HasPrefix(c.ID(), ownership.RestoreBanPrefix) {
+			d.report(ForgottenBan, rsc+":"+node, fmt.Sprintf("a restore has banned %s from %s (%s)", rsc, node, c.ID()),
+				rsc+" cannot fail over to "+node+".",
+				fmt.Sprintf(`When that replica has caught up, run "mainstay resource clear %s %s".`, rsc, node))
 		}
 	}
 	for _, f := range d.cluster.FailCounts {

@@ -74,7 +74,6 @@ func TestGuardAsksOnATerminal(t *testing.T) {
 		"node standby n1":                           web,
 		"node attribute n1 standby=on --transient":  web,
 		"resource ban web n1":                       web,
-		"resource move web":                         web,
 		"cluster stop n1":                           web,
 		"resource stop fs":                          "this stops app, which no node can run afterwards",
 		"node standby n2":                           "this leaves dbs without a promoted instance",
@@ -142,5 +141,14 @@ func TestGuardedCommandsExist(t *testing.T) {
 	})
 	if len(missing) > 0 {
 		t.Errorf("no such commands, or no --yes: %q", missing)
+	}
+}
+
+func TestMoveNeedsADestination(t *testing.T) {
+	for args, moves := range map[string]bool{"web": false, "web --yes": false, "dbs --promoted": false, "free": true} {
+		code, _, stderr, changed := runGuarded(t, "mainstay resource move "+args, "", false)
+		if changed != moves || (code == face.OK) != moves || strings.Contains(stderr, "no other node") == moves {
+			t.Errorf("%s: exit code %d, changed %t, standard error %q", args, code, changed, stderr)
+		}
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"mainstay/cib"
 	"mainstay/internal/face"
 	"mainstay/internal/pure/fenceloop"
+	"mainstay/internal/pure/ownership"
+	"mainstay/internal/workflow/backup"
 	"mainstay/replica"
 )
 
@@ -82,4 +84,50 @@ func TestConfirmStopped(t *testing.T) {
 	if got := fenceloop.Find(fenceloop.List(c.CIB()), r.Key); got != r.Confirm() {
 		t.Errorf("stored %v", got)
 	}
+}
+
+func TestRestoreGuardsOutlastOtherCommands(t *testing.T) {
+	c, env, _ := serve(t)
+	env.Stdin = strings.NewReader(`node 1: node1
+node 2: node2
+property stonith-enabled=false
+primitive pg ocf:test:pgsqlms
+clone old pg meta promotable=true
+location cli-ban-pg-on-node2 pg -inf: node2
+location cli-ban-old-on-node2 old -inf: node2
+location cli-prefer-old old inf: node1`)
+	expectLine(t, env, "configure load --missing-agents -", face.OK)
+	held, err := backup.Decisions{}.Apply(c.CIB())
+	if err != nil {
+		t.Fatal(err)
+	}
+	setCIB(c, held)
+	wantConstraints := func(want string) {
+		t.Helper()
+		var ids []string
+		for _, e := range c.CIB().Path("configuration", "constraints").Kids() {
+			ids = append(ids, e.ID())
+		}
+		if got := strings.Join(ids, " "); got != want {
+			t.Fatalf("constraints %q, want %q", got, want)
+		}
+	}
+	expectLine(t, env, "pcs resource unclone old", face.Error, "resource release old")
+	expectLine(t, env, "crm -F configure rename old db", face.Error, "resource release old")
+	renamed, err := cib.ParseString(strings.ReplaceAll(held.String(), `"old"`, `"db"`)) // as in a file
+	if err != nil || ownership.CheckRestoreGuards(held, renamed) != nil {
+		t.Fatalf("the hold does not follow its clone: %v", err)
+	}
+	setCIB(c, renamed)
+	expectLine(t, env, "resource ban db node1 --lifetime 1h", face.OK)
+	expectLine(t, env, "resource release db --newest node2", face.OK, "removed cli-ban-pg-on-node2", "removed cli-prefer-")
+	wantConstraints("cli-ban-db-on-node1 mainstay-unsynced-db-on-node1")
+	expectLine(t, env, "pcs resource unclone db", face.Error, "resource clear db")
+	expectLine(t, env, "resource ban db node1 --promoted --lifetime 1m", face.OK)
+	expectLine(t, env, "resource move db node1 --promoted", face.Error, "did not move")
+	expectLine(t, env, "crm resource clear db", face.OK)
+	expectLine(t, env, "resource clear db node2", face.OK)
+	wantConstraints("mainstay-unsynced-db-on-node1")
+	expectLine(t, env, "resource clear pg", face.OK)
+	wantConstraints("")
 }

@@ -187,6 +187,9 @@ func commit(before *cib.Elem, edits []cib.Edit, stamp cib.Stamp) (*cib.Elem, err
 			return nil, &ops.Problem{Kind: ops.Denied, Msg: err.Error()}
 		}
 	}
+	if err := ownership.CheckRestoreGuards(before, root); err != nil {
+		return nil, &ops.Problem{Kind: ops.Denied, Msg: err.Error()}
+	}
 	return root, apiserver.Refuse(before, root)
 }
 

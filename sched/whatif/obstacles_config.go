@@ -52,6 +52,10 @@ func (q *question) locations(of relation) []Obstacle {
 			o.Text = fmt.Sprintf("it is unknown which replica of %s is current since the restore [%s]", c.Get("rsc"), c.ID())
 			o.First = fmt.Sprintf(`find the newest data, and run "mainstay resource release %s --newest NODE"`, c.Get("rsc"))
 			o.Command, o.Harm = "", Outside
+		case strings.HasPrefix(c.ID(), ownership.RestoreBanPrefix):
+			o.Text = fmt.Sprintf("a restore bans %s on %s, whose data may be outdated [%s]", what, list(nodes), c.ID())
+			o.First = fmt.Sprintf(`when it has caught up, run "mainstay resource clear %s %s"`, c.Get("rsc"), nodes[0])
+			o.Command, o.Harm = "", Outside
 		case rule != nil:
 			o.Text = fmt.Sprintf("%s on nodes where %s [%s]", verdict, Condition(rule), c.ID())
 			if len(attributesOf(rule)) == 0 {

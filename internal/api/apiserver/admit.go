@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -29,9 +30,11 @@ func Admit(root *cib.Elem, r ops.Edit, stamp cib.Stamp) (Admitted, error) {
 	}
 	request := ownership.Request{Before: root, After: after, Edits: r.Edits, Document: scope, ByAgent: r.Agent}
 	a, err := ownership.Admit(request)
-	if err != nil {
+	if errors.Is(err, ownership.ErrProcedure) {
 		return Admitted{}, &ops.Problem{Kind: ops.Denied, Msg: err.Error(),
 			Remedy: `end a procedure with "mainstay drill cancel" or "mainstay patch cancel"`}
+	} else if err != nil {
+		return Admitted{}, &ops.Problem{Kind: ops.Denied, Msg: err.Error()}
 	}
 	if a.Pinned && r.Base == nil { // the server repeats the request if the configuration changes meanwhile
 		base := cib.VersionOf(root)

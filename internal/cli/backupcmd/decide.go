@@ -123,6 +123,7 @@ func (a *app) reportDecisions(archived *cib.Elem, ds backup.Decisions) error {
 		for _, record := range r.Records {
 			decided[record.Key] = true
 		}
+		a.Printf("%s", r.DescribeRemoved(archived, ds[r.ID]))
 		const text = "unless this node joins a running cluster, %s\n"
 		if r.IsHeld(root) {
 			a.Errorf("warning: "+text, r.Describe(backup.Decision{}))

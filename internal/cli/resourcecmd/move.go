@@ -13,6 +13,8 @@ import (
 	"mainstay/intent"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
+	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/ownership"
 	"mainstay/sched"
 	"mainstay/status"
 )
@@ -98,6 +100,9 @@ func (a *app) move(ctx context.Context, id, node string, o moveOptions) error {
 		how = errand.Moving(o.promoted, a.Now().Add(a.Timeout))
 	}
 	edits, err := moveEdits(root, rsc, node, before, how)
+	if err == nil && node == "" {
+		err = a.checkDestination(root, edits, rsc, o.role())
+	}
 	if err != nil {
 		return err
 	}
@@ -116,6 +121,20 @@ func (a *app) move(ctx context.Context, id, node string, o moveOptions) error {
 		return err
 	}
 	return a.moved(ctx, rsc, node, before, r.Status, o)
+}
+
+// checkDestination refuses a move that would only stop or demote the resource.
+func (a *app) checkDestination(root *cib.Elem, edits []cib.Edit, rsc string, role status.Role) error {
+	after, err := cib.Apply(root, edits)
+	if err != nil {
+		return err
+	}
+	after = dryrun.Settle(sched.Input{CIB: after, Now: a.Now()}).CIB
+	if len(sched.Unpack(sched.Input{CIB: after, Now: a.Now()}).Active(rsc, role)) > 0 {
+		return nil
+	}
+	return face.Failf(face.Error, "cannot move resource %q: no other node can take over\n"+
+		"  remedy: find the cause with \"mainstay explain %[1]s NODE\", or use \"mainstay resource ban\"", rsc)
 }
 
 // grace is what a waiter gives the cluster to end what was not done in time.
@@ -248,6 +267,12 @@ func (a *app) clearCommand() *cobra.Command {
 				rsc = movable(p).Elem.ID()
 			}
 			edits, ids := intent.Clear(root, rsc, node)
+			for _, ban := range ownership.ListRestoreGuards(root, ownership.RestoreBanPrefix, rsc) {
+				if node == "" || ban.Get("node") == node {
+					edits = append(edits, cib.Edit{Op: cib.OpDelete, Scope: "constraints", Elem: ban})
+					ids = append(ids, ban.ID())
+				}
+			}
 			for _, id := range ids {
 				a.Printf("removing %s\n", id)
 			}

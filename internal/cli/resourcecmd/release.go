@@ -51,7 +51,7 @@ func (a *app) release(ctx context.Context, id string, d backup.Decision) error {
 	if err := a.Carry(ctx, a.Seen, edits); err != nil {
 		return err
 	}
-	if a.Printf("%s\n", all[i].Describe(d)); a.CIBFile() != "" {
+	if a.Printf("%s%s\n", all[i].DescribeRemoved(root, d), all[i].Describe(d)); a.CIBFile() != "" {
 		return nil
 	}
 	return a.Settle(ctx, top)

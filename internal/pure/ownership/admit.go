@@ -53,6 +53,9 @@ func Admit(r Request) (Admission, error) {
 	if changesProcedure(r.Before, after) {
 		return Admission{}, ErrProcedure
 	}
+	if err := CheckRestoreGuards(r.Before, after); err != nil {
+		return Admission{}, err
+	}
 	if r.ByAgent && (scope == "" || scope == ScopeExact) {
 		a.Edits = append(a.Edits, learn(r.Before, after)...)
 	} else if scope == "" {

@@ -17,9 +17,6 @@ const (
 	ErrandPrefix = "errand-"
 	// ProcedureID is the ID of a procedure's record, and begins the IDs of its other elements.
 	ProcedureID = ErrandPrefix + "procedure"
-	// RestoreHoldPrefix begins the ID of the constraint that keeps a restored resource stopped until
-	// an operator says which replica is current.
-	RestoreHoldPrefix = "mainstay-restored-"
 )
 
 // classifier combines what several versions of a configuration say about ownership.
@@ -79,7 +76,7 @@ func (c classifier) classify(i Item) Kind {
 func (c classifier) isClusterRecord(i Item) bool {
 	switch {
 	case i.Section == "constraints":
-		return strings.HasPrefix(i.Name, ProcedureID) || strings.HasPrefix(i.Name, RestoreHoldPrefix) ||
+		return strings.HasPrefix(i.Name, ProcedureID) || i.IsRestoreGuard() ||
 			matchesAny(i.Elem.Child("rule").ID(), ErrandPrefix+"restart-*", ErrandPrefix+"move-*")
 	case i.Set == "":
 		return isOfErrand(i.Elem)

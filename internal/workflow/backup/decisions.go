@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"strings"
 
 	"mainstay/cib"
 	"mainstay/internal/pure/ownership"
@@ -27,15 +26,15 @@ type Decisions map[string]Decision
 // Apply returns the CIB that a restore installs. It lacks the cluster's records, because their
 // procedures, errands and fencings concerned the old hosts.
 func (ds Decisions) Apply(archived *cib.Elem) (root *cib.Elem, err error) {
-	// The hold of an earlier restore stays, because its records are older than this backup.
+	// The guards of an earlier restore stay, because the replicas were still in doubt at this backup.
 	root = ownership.Without(archived, func(i ownership.Item) bool {
-		return i.Kind == ownership.ClusterRecord && !strings.HasPrefix(i.Name, ownership.RestoreHoldPrefix)
+		return i.Kind == ownership.ClusterRecord && !i.IsRestoreGuard()
 	})
 	for _, r := range ListReplicated(root) {
 		var edits []cib.Edit
 		if d := ds[r.ID]; d.Newest != "" {
 			edits, err = r.Release(root, d.Newest)
-		} else if !d.Unchanged {
+		} else if !d.Unchanged && !r.IsHeld(root) {
 			edits = []cib.Edit{r.hold(root)}
 		}
 		if err == nil {

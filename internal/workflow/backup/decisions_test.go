@@ -69,7 +69,7 @@ func TestDecisions(t *testing.T) {
 		for _, from := range []*cib.Elem{root, held} {
 			x := must(Decisions{"c": {Newest: "n2"}}.Apply(from))(t)
 			starts := listNodesOf(x, "start")
-			if listNodesOf(x, "promote") != c.promoted || findLocation(x, "cli-ban-c-on-n1") == nil ||
+			if listNodesOf(x, "promote") != c.promoted || findLocation(x, "mainstay-unsynced-c-on-n1") == nil ||
 				!strings.Contains(starts, "n2") || strings.Contains(starts, "n1") != c.startsOnOther {
 				t.Errorf("%v: starts on %s with:\n%s", c, starts, x)
 			}

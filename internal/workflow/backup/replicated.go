@@ -42,7 +42,8 @@ func ListReplicated(root *cib.Elem) (out []Replicated) {
 			return true
 		})
 		r.Records = slices.DeleteFunc(slices.Clone(records), func(i ownership.Item) bool { return !r.owns(i) })
-		if r.promotable && len(r.Records) > 0 || slices.ContainsFunc(r.primitives, r.mayKeepRecords) || r.IsHeld(root) {
+		isGuarded := r.IsHeld(root) || len(ownership.ListRestoreGuards(root, ownership.RestoreBanPrefix, r.ID)) > 0
+		if r.promotable && len(r.Records) > 0 || slices.ContainsFunc(r.primitives, r.mayKeepRecords) || isGuarded {
 			out = append(out, r)
 		}
 	}
@@ -108,19 +109,29 @@ func (r Replicated) owns(record ownership.Item) bool {
 
 func scoreName(primitive *resolve.Resource) string { return "master-" + primitive.ID }
 
-func (r Replicated) holdID() string { return ownership.RestoreHoldPrefix + r.ID }
+// chooseID avoids the constraints of a resource that once had the same name.
+func chooseID(root *cib.Elem, id string) string {
+	for findLocation(root, id) != nil {
+		id += "_"
+	}
+	return id
+}
 
 func findLocation(root *cib.Elem, id string) *cib.Elem {
 	return root.Path("configuration", "constraints").ChildID("rsc_location", id)
 }
 
 // IsHeld reports whether the resource waits for a decision.
-func (r Replicated) IsHeld(root *cib.Elem) bool { return findLocation(root, r.holdID()) != nil }
+func (r Replicated) IsHeld(root *cib.Elem) bool { return len(r.listHolds(root)) > 0 }
+
+func (r Replicated) listHolds(root *cib.Elem) []*cib.Elem {
+	return ownership.ListRestoreGuards(root, ownership.RestoreHoldPrefix, r.ID)
+}
 
 // hold prevents starts as well as promotions: a replica that starts may discard its data to follow
 // the recorded primary.
 func (r Replicated) hold(root *cib.Elem) cib.Edit {
-	id := r.holdID()
+	id := chooseID(root, ownership.RestoreHoldPrefix+r.ID)
 	anyNode := cib.New("expression").With("id", id+".node").With("attribute", "#uname").With("operation", "defined")
 	rule := cib.New("rule").With("id", id+".rule").With("score", "-INFINITY").Append(anyNode)
 	ban := cib.New("rsc_location").With("id", id).With("rsc", r.ID).Append(rule)
@@ -130,8 +141,8 @@ func (r Replicated) hold(root *cib.Elem) cib.Edit {
 // Release returns the edits that end a hold. Without a newest node, the agent's records apply.
 // Otherwise bans replace them, until the operator has seen the other replicas catch up.
 func (r Replicated) Release(root *cib.Elem, newest string) (edits []cib.Edit, err error) {
-	if r.IsHeld(root) {
-		edits = append(edits, deleteElement("constraints", findLocation(root, r.holdID())))
+	for _, c := range slices.Concat(r.listHolds(root), r.listContradictions(root, newest)) {
+		edits = append(edits, deleteElement("constraints", c))
 	}
 	if newest == "" {
 		return edits, nil
@@ -164,16 +175,37 @@ func deleteElement(section string, e *cib.Elem) cib.Edit {
 	return cib.Edit{Op: cib.OpDelete, Scope: section, Elem: e.WithKids(nil)}
 }
 
+// banOthers leaves an operator's bans alone. Its own have other IDs, so that no move or ban replaces them.
 func (r Replicated) banOthers(root *cib.Elem, newest string) (edits []cib.Edit) {
+	existing := ownership.ListRestoreGuards(root, ownership.RestoreBanPrefix, r.ID)
 	for _, node := range ListNodes(root) {
-		ban := intent.Ban(r.ID, node, intent.Placing{Promoted: r.promotable})
-		old := findLocation(root, ban.Elem.ID())
-		isBannedEntirely := old.Get("node") == node && slices.Contains([]string{"", "Started"}, old.Get("role"))
-		if node != newest && !isBannedEntirely {
-			edits = append(edits, intent.Put(root, ban))
+		if node == newest || slices.ContainsFunc(existing, func(c *cib.Elem) bool { return c.Get("node") == node }) {
+			continue
 		}
+		ban := intent.Ban(r.ID, node, intent.Placing{Promoted: r.promotable})
+		ban.Elem = ban.Elem.With("id", chooseID(root, ownership.RestoreBanPrefix+r.ID+"-on-"+node))
+		edits = append(edits, intent.Put(root, ban))
 	}
 	return edits
+}
+
+// listContradictions returns the bans of the newest node, and the moves to other nodes. They may name
+// any part of the resource: pgsql bans its primitive.
+func (r Replicated) listContradictions(root *cib.Elem, newest string) []*cib.Elem {
+	all := append(intent.Temporary(root), ownership.ListRestoreGuards(root, ownership.RestoreBanPrefix, r.ID)...)
+	return slices.DeleteFunc(all, func(c *cib.Elem) bool {
+		p, isMove := intent.Resource(root, c.Get("rsc")), strings.HasPrefix(c.ID(), "cli-prefer-")
+		agrees := isMove == (intent.LocationNode(c) == newest)
+		return newest == "" || agrees || p == nil || intent.Outermost(p).Elem.ID() != r.ID
+	})
+}
+
+// DescribeRemoved has a line for each ban or move that a decision removes from a CIB.
+func (r Replicated) DescribeRemoved(root *cib.Elem, d Decision) (lines string) {
+	for _, c := range r.listContradictions(root, d.Newest) {
+		lines += fmt.Sprintf("removed %s, because %s has the newest data\n", c.ID(), d.Newest)
+	}
+	return lines
 }
 
 // needsFirstScore reports whether the agent's scores are permanent, and so may not return at a start.
