@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"fmt"
 	"slices"
 
 	"mainstay/cib"
@@ -98,7 +99,8 @@ func (r *Replica) addsIntent(m, other member.NodeID) bool {
 		theirs.known().lacks(ours.intent().upTo(r.lastAcknowledged(m)))
 }
 
-// listDonations returns the acknowledged writes of a member that are later than the author's.
+// listDonations returns the acknowledged writes of a member that are later than the author's. Only
+// the holder gives overwritten ones: no quorum has followed its own, so its changes without quorum stay.
 func (r *Replica) listDonations(m member.NodeID) []stamp {
 	if r.heads[m].Records == r.heads[r.author].Records {
 		return nil
@@ -106,14 +108,16 @@ func (r *Replica) listDonations(m member.NodeID) []stamp {
 	author, last := r.historyOf(r.author), r.lastAcknowledged(m)
 	return slices.DeleteFunc(r.historyOf(m).listUnseenWrites(author), func(s stamp) bool {
 		theirs := author.records.timeOf(s.key)
-		return s.version.Compare(last) > 0 || s.time < theirs || s.time == theirs && m != r.holder
+		return s.version.Compare(last) > 0 || s.time < theirs || (s.time == theirs || s.isOverwritten) && m != r.holder
 	})
 }
 
 // chooseDonors returns one member for each configuration from which records are taken.
 func (r *Replica) chooseDonors() (donors []member.NodeID) {
 	for _, m := range append([]member.NodeID{r.holder}, r.view.Members...) {
-		isTwin := func(d member.NodeID) bool { return r.heads[d].Lineage == r.heads[m].Lineage }
+		isTwin := func(d member.NodeID) bool {
+			return r.heads[d].Lineage == r.heads[m].Lineage && r.heads[d].Records == r.heads[m].Records
+		}
 		if !slices.ContainsFunc(donors, isTwin) && len(r.listDonations(m)) > 0 {
 			donors = append(donors, m)
 		}
@@ -121,47 +125,86 @@ func (r *Replica) chooseDonors() (donors []member.NodeID) {
 	return donors
 }
 
+// merger is the configuration that a view takes on, with its history.
+type merger struct {
+	history
+	root     *cib.Elem
+	notes    []Effect
+	prunedBy member.NodeID // a donor that deleted a resource to which the author's configuration referred
+}
+
 // mergeRecords adds the donors' records to the author's configuration, as a new version.
-func (r *Replica) mergeRecords(root *cib.Elem) (*cib.Elem, history) {
-	h, version := r.historyOf(r.author), cib.VersionOf(root)
+func (r *Replica) mergeRecords(root *cib.Elem) merger {
+	result, version := merger{history: r.historyOf(r.author), root: root}, cib.VersionOf(root)
 	if len(r.donors) == 0 {
-		return root, h
+		return result
 	}
 	for _, m := range r.donors {
 		version.Epoch = max(version.Epoch, r.heads[m].Version.Epoch+int(r.heads[m].Provisional))
 	}
 	version.Epoch, version.NumUpdates = version.Epoch+1, 0
 	for _, m := range r.donors {
-		taken := map[string]bool{}
-		for _, s := range r.listDonations(m) {
-			if taken[s.key] = s.time >= h.records.timeOf(s.key); taken[s.key] {
-				h.records = h.records.withStamp(stamp{s.key, s.time, version}, h.all)
-			}
-		}
-		// An agent can also set what belongs to the operator, such as standby. The author's value stays.
-		stays := func(d ownership.Difference) bool {
-			return !taken[stampKey(d)] || belongsToOperator(d) && len(d.After) > 0
-		}
-		root, _ = ownership.Revert(root, slices.DeleteFunc(ownership.Compare(r.assemble(m), root), stays))
+		r.takeDonations(&result, m, version)
 	}
-	root = cib.WithVersion(root, version)
-	h.all = h.all.add(root, true)
-	return root, h
+	result.root = cib.WithVersion(result.root, version)
+	result.all = result.all.add(result.root, true)
+	return result
+}
+
+func (r *Replica) takeDonations(into *merger, donor member.NodeID, version cib.Version) {
+	warn := func(format string, args ...any) {
+		into.notes = append(into.notes, Note{"warning", fmt.Sprintf(format, args...)})
+	}
+	warn("the configurations have diverged; keeping the newer records from %s", r.nameOf(donor))
+	taken := map[string]bool{}
+	for _, s := range r.listDonations(donor) {
+		if taken[s.key] = s.time >= into.records.timeOf(s.key); taken[s.key] {
+			into.records = into.records.withStamp(stamp{key: s.key, time: s.time, version: version}, into.all)
+		}
+	}
+	// An agent can also set what belongs to the operator, such as standby. The author's value stays.
+	changes := slices.DeleteFunc(ownership.Compare(r.assemble(donor), into.root), func(d ownership.Difference) bool {
+		return !taken[stampKey(d)] || belongsToOperator(d) && len(d.After) > 0
+	})
+	_, orphaned := ownership.Revert(into.root, changes)
+	var applicable []ownership.Difference // an orphan would only delete the author's version
+	for _, d := range changes {
+		if orphaned[d.Key] {
+			warn("cannot keep %s from %s, because its resource or node was renamed or deleted; "+
+				"check which replicas are current", d.Key, r.nameOf(donor))
+		} else {
+			applicable = append(applicable, d)
+		}
+	}
+	root, _ := ownership.Revert(into.root, applicable)
+	root, pruned := ownership.WithoutDangling(into.root, root)
+	for _, id := range pruned {
+		warn("%s was changed or removed, because it referred to a resource deleted on %s", id, r.nameOf(donor))
+		into.prunedBy = donor
+	}
+	into.root = root
 }
 
 // findSuperseder returns the member because of which the present configuration lacks a change that
 // this node had in old, or 0.
-func (r *Replica) findSuperseder(old *cib.Elem) member.NodeID {
+func (r *Replica) findSuperseder(old *cib.Elem, won merger) member.NodeID {
 	own, rivals := r.historyOf(r.cfg.Self), []member.NodeID{r.author}
 	own.unshared = r.describeAncestry().Unshared // the head of an older message version has none
 	if r.historyOf(r.author).lacksIntentOf(own) {
 		return r.author
 	}
 	if r.heads[r.cfg.Self].Lineage == r.heads[r.author].Lineage {
+		if won.prunedBy != 0 {
+			return won.prunedBy
+		}
 		rivals = r.donors
 	}
 	for _, m := range rivals {
 		unseen := recordLog{stamps: own.listUnseenWrites(r.historyOf(m))}
+		isHidden := func(s stamp) bool { return s.isOverwritten && won.records.timeOf(s.key) < s.time }
+		if slices.ContainsFunc(unseen.stamps, isHidden) {
+			return m
+		}
 		isLost := func(d ownership.Difference) bool {
 			return d.Kind != ownership.Derived && d.ChangesMeaning() && unseen.timeOf(stampKey(d)) != 0
 		}

@@ -149,3 +149,73 @@ func TestRecordsWithAnOlderMember(t *testing.T) {
 	w.restart(1, false)
 	w.wantMerged(1, map[string]string{"first": "", "record": "1"})
 }
+
+func (w *world) create(id member.NodeID, section, xml string) {
+	w.t.Helper()
+	if err := w.submit(id, Update{Edits: []WireEdit{{Op: cib.OpCreate, Scope: section, XML: xml}}}).Err; err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+// wantText checks which words the CIB has and lacks.
+func (w *world) wantText(has, lacks string) {
+	w.t.Helper()
+	text := w.nodes[1].r.Root().String()
+	for i, words := range []string{has, lacks} {
+		for word := range strings.FieldsSeq(words) {
+			if strings.Contains(text, word) != (i == 0) {
+				w.t.Errorf("want %q without %q in:\n%s", has, lacks, text)
+			}
+		}
+	}
+}
+
+func TestOverwrittenRecordKeepsACopy(t *testing.T) {
+	deletion := []WireEdit{{Op: cib.OpDelete, Scope: "crm_config", XML: `<nvpair id="test-hana_a"/>`}}
+	for _, edits := range [][]WireEdit{setting("hana_a", "unacknowledged"), setting("hana_a", "old"), deletion} {
+		for _, u := range []Update{{Edits: edits, AgentRecord: &AgentRecord{}}, {Edits: edits, Force: true}} {
+			diverge(t, 2, func(w *world, id member.NodeID) {
+				w.record(id, "a", "new", 2000)
+				w.record(id, "b", "new", 2000)
+				w.view(false, id)
+				w.submit(id, u)
+			}, func(w *world, id member.NodeID) { w.edit(id, "intent", "1") }).
+				wantMerged(1, map[string]string{"intent": "1", "hana_a": "old", "hana_b": "new"})
+		}
+	}
+}
+
+func TestRecordOfARenamedResource(t *testing.T) {
+	const ban = `<rsc_location id="drbd-fence-by-handler-r0" score="-INFINITY" `
+	w := newPair(t)
+	w.view(true, 1, 2)
+	w.create(1, "resources", `<clone id="former"/>`)
+	w.create(1, "constraints", ban+`rsc="former" node="n2"/>`)
+	w.view(true, 1)
+	w.view(true, 2)
+	w.submit(1, Update{Wall: 10, Edits: []WireEdit{
+		{Op: cib.OpReplace, Scope: "resources", XML: `<resources><clone id="renamed"/></resources>`},
+		{Op: cib.OpReplace, Scope: "constraints", XML: ban + `rsc="renamed" node="n2"/>`}}})
+	w.submit(2, Update{Wall: 20, Edits: []WireEdit{
+		{Op: cib.OpReplace, Scope: "constraints", XML: ban + `rsc="former" node="n1"/>`}}})
+	w.wantMerged(1, nil)
+	w.wantText(`rsc="renamed"`, "former")
+	if log := strings.Join(w.nodes[1].notes, "\n"); !strings.Contains(log, "cannot keep drbd-fence-by-handler-r0") {
+		t.Errorf("the log does not name the record:\n%s", log)
+	}
+}
+
+func TestDonatedDeletionLeavesNoReference(t *testing.T) {
+	const pair = "ft-00000000-0000-0000-0000-000000000000-pair"
+	w := newPair(t)
+	w.view(true, 1, 2)
+	w.create(1, "resources", `<clone id="`+pair+`"/>`)
+	w.view(true, 1)
+	w.view(true, 2)
+	w.create(1, "constraints", `<rsc_location id="pinned" rsc="`+pair+`"/>`)
+	w.create(1, "constraints", `<rsc_order id="o"><resource_set id="s"><resource_ref id="`+pair+`"/>
+		<resource_ref id="other"/></resource_set></rsc_order>`)
+	w.submit(2, Update{Edits: []WireEdit{{Op: cib.OpDelete, Scope: "resources", XML: `<clone id="` + pair + `"/>`}}})
+	w.wantMerged(1, nil)
+	w.wantText("other", pair+" pinned")
+}

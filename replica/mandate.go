@@ -58,7 +58,7 @@ func (r *Replica) claim(out []Effect) []Effect {
 		return out
 	}
 	r.claimed, r.unsigned = true, true
-	r.provisional = 0
+	r.provisional, r.records = 0, r.records.withOverwritten(func(stamp) bool { return false })
 	if !r.keepsRank() {
 		r.mandate, r.pledges = r.view.Ring.Seq, 0
 	}
@@ -89,7 +89,7 @@ func (r *Replica) anyLost() bool {
 
 // best chooses whose CIB the view takes on: that of a member that comes from a
 // partition with quorum, then the latest mandate, then more pledges, then the highest
-// version; among equals one that was part of a synced view, then what more members
+// version; among equals an intact copy, then one that was part of a synced view, then what more members
 // hold, then the lowest id.
 func (r *Replica) best() member.NodeID {
 	held := map[string]int{}
@@ -109,6 +109,9 @@ func (r *Replica) best() member.NodeID {
 		}
 		if r.caps.CountedPledges {
 			c = cmp.Or(c, cmp.Compare(a.Pledges, b.Pledges))
+		}
+		if r.caps.MergedRecords && c == 0 {
+			c = truth(isAlteredCopy(b, a)) - truth(isAlteredCopy(a, b))
 		}
 		if c = cmp.Or(c, a.Version.Compare(b.Version), truth(b.Fresh)-truth(a.Fresh), held[a.Hash]-held[b.Hash]); c > 0 {
 			best = m

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"regexp"
+	"slices"
 	"strconv"
 
 	"mainstay/cib"
@@ -48,7 +49,8 @@ func (p Provenance) String() string {
 // whether the rest of the file shows that there were none.
 //
 // Otherwise procedures and errands are dropped, because they would repeat a step such as fencing.
-// Agents' records stay: without them, every replica would count as fit for promotion.
+// The result then yields to an intact copy. Agents' records and the guards of a restore stay: without
+// them, every replica would count as fit for promotion.
 func Recover(damaged []byte, version *cib.Elem, provenance string) (root *cib.Elem, isCurrent bool) {
 	root = ConfigurationOnly(version)
 	if provenance == "" { // 0.1.0 stored none; the mark has a copy kept if this version loses a merge
@@ -58,11 +60,30 @@ func Recover(damaged []byte, version *cib.Elem, provenance string) (root *cib.El
 	isCurrent = salvageNumber(damaged, "admin_epoch") == v.AdminEpoch && salvageNumber(damaged, "epoch") == v.Epoch
 	if !isCurrent {
 		// A drained node stays in standby, because its maintenance may be incomplete.
+		intact := root
 		root = ownership.Without(root, func(i ownership.Item) bool {
-			return i.Kind == ownership.ClusterRecord && i.Section != "nodes"
+			return i.Kind == ownership.ClusterRecord && i.Section != "nodes" && !i.IsRestoreGuard()
 		})
+		if past := parseLineage(provenance); root != intact {
+			provenance += " " + slices.DeleteFunc(slices.Clone(past).add(intact, false).add(root, false), past.has).String()
+		}
 	}
 	return root.With(lineageAttr, provenance), isCurrent
+}
+
+// isAlteredCopy reports whether a member has another's version without what Recover drops. Its
+// lineage then has two digests for one version.
+func isAlteredCopy(h, other *Head) bool {
+	if h.Lineage == other.Lineage || !h.Version.SameConfiguration(other.Version) {
+		return false
+	}
+	own, theirs := parseLineage(h.Lineage), parseLineage(other.Lineage)
+	for i := 1; i < len(own); i++ {
+		if m, prev := own[i], own[i-1]; m.admin == prev.admin && m.epoch == prev.epoch && !theirs.has(m) {
+			return true
+		}
+	}
+	return false
 }
 
 // salvageNumber reads an attribute of the root element from a damaged file, or returns -1.

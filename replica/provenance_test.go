@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"mainstay/cib"
+	"mainstay/member"
 )
 
 func TestRecoveredVersionKeepsItsRank(t *testing.T) {
@@ -53,5 +54,26 @@ func TestRecoverRevivesNoProcedureOrTicket(t *testing.T) {
 		if has("tickets") || !has("db_REPL_INFO") || has("errand-procedure") != (size > 0) {
 			t.Errorf("%d bytes are left:\n%s", size, root)
 		}
+	}
+}
+
+func TestAlteredCopyKeepsGuardsAndYields(t *testing.T) {
+	for _, id := range []member.NodeID{1, 2} {
+		w := newWorld(t, 2)
+		w.view(true, 1, 2)
+		w.create(1, "crm_config", `<cluster_property_set id="errand-procedure"/>`)
+		w.create(1, "constraints", `<rsc_location id="mainstay-restored-db"/>`)
+		w.create(1, "constraints", `<rsc_location id="mainstay-unsynced-db-on-n1"/>`)
+		n := w.nodes[id]
+		root, _ := Recover(nil, n.r.Root(), n.r.Provenance().String())
+		if len(root.Path("configuration", "constraints").Kids()) != 2 {
+			t.Errorf("a guard was dropped:\n%s", root)
+		}
+		n.disk = EncodeFile(root)
+		w.restart(1, false)
+		w.restart(2, false)
+		w.view(false, id)
+		w.wantMerged(0, nil)
+		w.wantText("errand-procedure", "")
 	}
 }

@@ -27,6 +27,8 @@ type stamp struct {
 	// only if two partitions have written the same record.
 	time    int64
 	version cib.Version // without num_updates
+	// isOverwritten says that a change without quorum has replaced the acknowledged value.
+	isOverwritten bool
 }
 
 const (
@@ -34,6 +36,8 @@ const (
 	// These begin words of the stored lineage, where older releases skip them.
 	intentWord = "intent:"
 	stampWord  = "stamp:"
+
+	overwrittenSuffix = "?"
 )
 
 func (l recordLog) isEmpty() bool { return len(l.stamps) == 0 }
@@ -46,6 +50,9 @@ func (l recordLog) String() string {
 	text := []byte(intentWord + strings.ReplaceAll(l.intent.String(), " ", ","))
 	for _, s := range l.stamps {
 		text = fmt.Appendf(text, " "+stampWord+"%d:%d.%d:%s", s.time, s.version.AdminEpoch, s.version.Epoch, s.key)
+		if s.isOverwritten {
+			text = append(text, overwrittenSuffix...)
+		}
 	}
 	return string(text)
 }
@@ -58,6 +65,7 @@ func parseRecordLog(text string) (l recordLog) {
 		var s stamp
 		_, err := fmt.Sscanf(word, stampWord+"%d:%d.%d:%s", &s.time, &s.version.AdminEpoch, &s.version.Epoch, &s.key)
 		if err == nil {
+			s.key, s.isOverwritten = strings.CutSuffix(s.key, overwrittenSuffix)
 			l.stamps = append(l.stamps, s)
 		}
 	}
@@ -79,6 +87,15 @@ func (l recordLog) withStamp(s stamp, before lineage) recordLog {
 	}
 	others := slices.DeleteFunc(slices.Clone(l.stamps), func(old stamp) bool { return old.key == s.key })
 	l.stamps = append(others[max(0, len(others)+1-maxStamps):], s)
+	return l
+}
+
+// withOverwritten returns the log in which exactly the selected stamps are overwritten.
+func (l recordLog) withOverwritten(selected func(stamp) bool) recordLog {
+	l.stamps = slices.Clone(l.stamps)
+	for i, s := range l.stamps {
+		l.stamps[i].isOverwritten = selected(s)
+	}
 	return l
 }
 
@@ -105,7 +122,8 @@ func (r *Replica) logChange(old *cib.Elem, u *Update) {
 	for _, d := range ownership.Compare(before, after) {
 		if u.AgentRecord != nil || !belongsToOperator(d) {
 			key := stampKey(d)
-			r.records = r.records.withStamp(stamp{key, max(u.Wall, r.records.timeOf(key)+1), version}, r.lineage)
+			s := stamp{key, max(u.Wall, r.records.timeOf(key)+1), version, r.yields() && r.hasUnsharedWrite(key)}
+			r.records = r.records.withStamp(s, r.lineage)
 			written[d.Key] = true
 		}
 	}
@@ -116,6 +134,23 @@ func (r *Replica) logChange(old *cib.Elem, u *Update) {
 	isIntent := u.AgentRecord == nil && (len(written) == 0 || !rest(before).Equal(rest(after)))
 	if isIntent && !r.records.isEmpty() {
 		r.records.intent = r.records.intent.add(r.root, true)
+	}
+}
+
+// hasUnsharedWrite reports whether a later quorum may lack an acknowledged write of a record.
+func (r *Replica) hasUnsharedWrite(key string) bool {
+	return r.base != nil && slices.ContainsFunc(r.records.stamps, func(s stamp) bool {
+		return s.key == key && s.version.Compare(cib.VersionOf(r.base)) > 0 &&
+			(s.isOverwritten || s.version.Compare(r.ancestry.Committed) <= 0)
+	})
+}
+
+// logProvisional notes which stamps no longer describe their records after a provisional change from old.
+func (r *Replica) logProvisional(old *cib.Elem) {
+	for _, d := range ownership.Compare(withoutUnchanged(old, r.root)) {
+		if key := stampKey(d); d.ChangesMeaning() {
+			r.records = r.records.withOverwritten(func(s stamp) bool { return s.isOverwritten || s.key == key })
+		}
 	}
 }
 

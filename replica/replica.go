@@ -404,6 +404,7 @@ func (r *Replica) apply(u *Update) []Effect {
 	}
 	if provisional {
 		r.provisional++
+		r.logProvisional(old)
 	} else if config {
 		if !r.claimed && hasQuorum(r.root) {
 			r.pledges++

@@ -157,22 +157,18 @@ func (r *Replica) partFrom(in PartFrom) []Effect {
 		return r.agree(nil, false)
 	}
 	old, root := r.root, r.assemble(r.author)
-	var out []Effect
 	if r.author != r.holder {
 		root = withStatusOf(root, r.assemble(r.holder))
 	}
-	root, won := r.mergeRecords(root)
-	for _, m := range r.donors {
-		out = append(out, Note{"warning", "the configurations have diverged; keeping the newer records from " +
-			r.nameOf(m)})
-	}
+	won := r.mergeRecords(root)
+	root, out := won.root, won.notes
 	if r.author != r.holder && r.author != r.mostProvisional() {
 		out = append(out, Note{"warning", fmt.Sprintf("%s had quorum with an outdated configuration; continuing with the newer configuration %s from %s",
 			r.nameOf(r.holder), cib.VersionOf(root), r.nameOf(r.author))})
 	}
 	r.root = r.cfg.Shared.same(root)
 	out = r.noteDiscarded(out, old)
-	if winner := r.findSuperseder(old); winner != 0 {
+	if winner := r.findSuperseder(old, won); winner != 0 {
 		out = append(out, r.yield(old, r.historyOf(winner).all), Note{"warning", fmt.Sprintf(
 			"this node's configuration %s was superseded by %s from %s; a copy of it has been saved",
 			cib.VersionOf(old), cib.VersionOf(root), r.nameOf(winner))})
