@@ -13,7 +13,7 @@ import (
 	"mainstay/intent"
 	"mainstay/internal/face"
 	"mainstay/internal/face/session"
-	"mainstay/internal/plan/dryrun"
+	"mainstay/internal/pure/forecast"
 	"mainstay/internal/pure/ownership"
 	"mainstay/sched"
 	"mainstay/status"
@@ -125,12 +125,11 @@ func (a *app) move(ctx context.Context, id, node string, o moveOptions) error {
 
 // checkDestination refuses a move that would only stop or demote the resource.
 func (a *app) checkDestination(root *cib.Elem, edits []cib.Edit, rsc string, role status.Role) error {
-	after, err := cib.Apply(root, edits)
+	outcome, err := forecast.After(root, a.Now(), forecast.Edits(edits))
 	if err != nil {
 		return err
 	}
-	after = dryrun.Settle(sched.Input{CIB: after, Now: a.Now()}).CIB
-	if len(sched.Unpack(sched.Input{CIB: after, Now: a.Now()}).Active(rsc, role)) > 0 {
+	if len(outcome.Status.Active(rsc, role)) > 0 {
 		return nil
 	}
 	return face.Failf(face.Error, "cannot move resource %q: no other node can take over\n"+
