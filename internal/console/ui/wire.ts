@@ -4,7 +4,7 @@ export interface Finding {
   id: string
   check: string
   subject: string
-  severity: "warning" | "unknown" | "critical"
+  severity: "note" | "warning" | "unknown" | "critical"
   summary: string
   consequence: string
   fix: string
@@ -43,6 +43,13 @@ export interface Findings {
   acknowledgements: Acknowledgement[] | null
   detection?: Detection[] | null
   forecasts?: Forecast[] | null
+  notes?: Finding[] | null
+}
+
+export interface ServedResource {
+  resource: string
+  node: string
+  at: string
 }
 
 export interface ProcedureStep {
@@ -58,6 +65,10 @@ export interface ProcedureStep {
   outage_ms: number | null
   verified_from?: string
   verified?: string[] | null
+  probes?: string[] | null
+  untested?: string[] | null
+  blocks?: string[] | null
+  served?: ServedResource[] | null
   detail?: string
   log_file?: string
   output?: string
@@ -80,6 +91,7 @@ export interface Procedure {
   summary: string
   steps: ProcedureStep[] | null
   obstacles?: ProcedureObstacle[] | null
+  final_move?: ProcedureStep | null
 }
 
 export interface Attribute {
@@ -526,12 +538,20 @@ export interface Applied {
   said: string
 }
 
+export interface Synchronous {
+  needed: number
+  eligible?: string[]
+  external?: number
+}
+
 export interface Replica {
   resource: string
   node: string
   state: "current" | "behind" | "broken" | "unknown" | "unsupported"
   detail?: string
   settling?: boolean
+  delayed?: boolean
+  synchronous?: Synchronous | null
 }
 
 export interface NodeLoss {
