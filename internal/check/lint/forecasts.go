@@ -13,7 +13,7 @@ func schedulerCallers() []string {
 		"control/", // the DC
 		// These explain one decision, with its scores and reasons.
 		"sched/whatif/", "insight/explain.go", "insight/answer.go", "insight/fix.go", "insight/overview.go",
-		"doctor/down.go", "internal/workflow/settle/settle.go", "internal/workflow/upgrade/drain.go",
+		"doctor/down.go", "internal/workflow/settle/settle.go",
 		// These replay a recorded input.
 		"insight/away.go", "internal/node/daemon/replay.go", "migration/replay.go",
 		// These must agree with Pacemaker, which does not prepare its input as our DC does.
