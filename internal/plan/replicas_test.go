@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"mainstay/insight"
+	"mainstay/internal/api/apiserver/fake"
+	"mainstay/internal/api/client"
 	"mainstay/internal/plan"
 	"mainstay/internal/pure/forecast"
 	"mainstay/member"
@@ -96,6 +98,20 @@ func TestSurvivalCountsBlockedCommits(t *testing.T) {
 		}
 		if fmt.Sprint(got) != want {
 			t.Errorf("%d needed standbys: got %v, want %s", needed, got, want)
+		}
+	}
+}
+
+func TestGuardWarnsOfBlockedCommits(t *testing.T) {
+	const warning = "this blocks the commits of db, because too few synchronous standbys remain"
+	for needed, want := range map[int]string{1: "", 2: warning, 3: ""} {
+		now, got := synchronousCluster(t, needed), ""
+		c := fake.New(now.CIB, "n1", "n2", "n3")
+		c.Change(func(s *ops.State) { s.Facts = now.Node.Facts })
+		node := client.New(fake.Serve(t, c), "test")
+		g := plan.Guard{Node: node, Now: maker(true).Now, Warn: func(text string) { got += text }}
+		if err := g.Approve(t.Context(), ops.Fence{Node: "n3"}); err != nil || got != want {
+			t.Errorf("%d needed standbys: got %q and %v, want %q", needed, got, err, want)
 		}
 	}
 }

@@ -150,6 +150,16 @@ func TestRecoverAgreesWithSettle(t *testing.T) {
 	}
 }
 
+// The daemon repeats Recover, so the usual recovery must cost only one run of the scheduler.
+func TestPlainRecoveryIsNotExecuted(t *testing.T) {
+	for _, config := range []string{"", database, "property stonith-enabled=false"} {
+		root := forecast.NodeLoss("n1")(predict(t, bootPair(t, config)).CIB)
+		if !forecast.CompletesRecovery(forecast.Next(root, now), "n1") {
+			t.Errorf("a second transition is computed for %q", config)
+		}
+	}
+}
+
 func TestBlockedCommits(t *testing.T) {
 	root := predict(t, bootPair(t, database)).CIB
 	for external, want := range []string{"[dbs]", "[]"} {

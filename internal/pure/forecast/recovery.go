@@ -16,8 +16,8 @@ func (f *Forecaster) Recover(in sched.Input, lost string) []*sched.Result {
 	return f.follow(in, first).Plans
 }
 
-// completesRecovery reports whether a plan disturbs nothing on other nodes, replaces each promoted
-// instance, and starts everything for which it has found a node.
+// completesRecovery reports whether a plan replaces each lost promoted instance, starts everything
+// for which it has found a node, and otherwise only moves resources that are not cloned.
 func completesRecovery(plan *sched.Result, lost string) bool {
 	missing := map[string]int{} // actions, by task
 	for i := range plan.Summary {
@@ -29,6 +29,7 @@ func completesRecovery(plan *sched.Result, lost string) bool {
 			return false
 		case l.Verb == "Promote" && l.From != "":
 			continue
+		case (l.Verb == "Start" || l.Verb == "Move") && l.Resource == BaseID(l.Resource) && l.ToRole == status.Started:
 		case l.From != lost || l.To == "" && l.Reason != "node availability":
 			return false
 		}
@@ -45,5 +46,5 @@ func completesRecovery(plan *sched.Result, lost string) bool {
 		}
 		missing[a.Task]--
 	}
-	return missing["start"] == 0 && missing["promote"] == 0
+	return missing["start"] == 0 && missing["promote"] <= 0
 }

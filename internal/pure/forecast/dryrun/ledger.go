@@ -80,7 +80,9 @@ func NewLedger(root *cib.Elem, now time.Time) *Ledger {
 			l.other = append(l.other, k)
 			continue
 		}
-		b := &nodeBook{state: k, lrm: k.Child("lrm"), at: map[string]int{}, heads: l.heads}
+		n := len(k.Path("lrm", "lrm_resources").Kids())
+		b := &nodeBook{state: k, lrm: k.Child("lrm"), at: make(map[string]int, n),
+			list: make([]history, 0, n), heads: l.heads}
 		for r := range b.lrm.Child("lrm_resources").Named("lrm_resource") {
 			b.at[r.ID()] = len(b.list)
 			b.list = append(b.list, history{rsc: r})

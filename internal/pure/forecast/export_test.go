@@ -1,0 +1,4 @@
+package forecast
+
+// CompletesRecovery is exported for the external tests.
+var CompletesRecovery = completesRecovery
