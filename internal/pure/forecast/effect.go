@@ -81,7 +81,7 @@ type placement struct {
 	stopped          []string
 }
 
-// Effects lists what changes, in the order of the configuration. What is blocked comes last.
+// Effects lists what changes, in the order of the configuration. Blocked actions come last.
 func (o *Outcome) Effects() (effects []Effect) {
 	var order []*placement
 	byID := map[string]*placement{}
