@@ -40,6 +40,7 @@ type Rolling struct {
 	expected []strength    // of the resources and their dependents
 	failures []string      // that predate the operation
 	accepted []string      // keys of the obstacles that the operator has overridden
+	barred   []string      // clones that Node may not promote until its replicas are current
 }
 
 // strength is the number of a top-level resource's primitives that run, and that are promoted.
@@ -117,6 +118,7 @@ func (r *Rolling) writeEdit(root *cib.Elem, until time.Time) cib.Edit {
 	add("online", r.online...)
 	add("expected", expected...)
 	add("failures", r.failures...)
+	add("barred", r.barred...)
 	add("accepted", r.accepted...)
 	holder := intent.Resource(root, r.Resources[0])
 	return cib.Edit{Op: cib.OpModify, XPath: holder.Path(), Elem: holder.Elem.WithKids(nil).Append(set)}
@@ -144,7 +146,7 @@ func readRoll(holder string, set *cib.Place) Errand {
 	words := func(name string) []string { return strings.Fields(values[name]) }
 	r := &Rolling{ID: values["id"], Resources: words("resources"), Phase: Phase(values["phase"]), Node: values["node"],
 		Done: words("done"), Left: words("left"), Reason: values["reason"], online: words("online"), failures: words("failures")}
-	r.accepted = words("accepted")
+	r.accepted, r.barred = words("accepted"), words("barred")
 	var err error
 	r.limit, err = time.ParseDuration(values["limit"])
 	for _, word := range words("expected") {
@@ -184,7 +186,7 @@ func adoptBans(list []Errand) []Errand {
 	var out []Errand
 	roll := -1
 	for _, e := range list { // resources precede constraints
-		if e.Kind == Roll && e.Rolling.Phase == Stopping {
+		if e.Kind == Roll && (e.Rolling.Phase == Stopping || len(e.Rolling.barred) > 0) {
 			roll = len(out)
 		}
 		if e.ofRoll && roll >= 0 {

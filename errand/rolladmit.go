@@ -7,7 +7,6 @@ import (
 
 	"mainstay/cib"
 	"mainstay/cib/resolve"
-	"mainstay/intent"
 	"mainstay/internal/pure/disruption"
 	"mainstay/ops"
 	"mainstay/replicacheck"
@@ -30,7 +29,7 @@ type ReplicaCheck struct {
 // PlanReplicaCheck returns the check that a rolling restart waits for, or nil.
 func PlanReplicaCheck(root *cib.Elem, now time.Time) *ReplicaCheck {
 	e, ok := FindRoll(root)
-	if !ok || e.Rolling.Ended() || e.Rolling.Phase == Stopping || len(e.Rolling.Left) == 0 {
+	if !ok || e.Rolling.Ended() || e.Rolling.Phase == Stopping || len(e.Rolling.Left)+len(e.Rolling.barred) == 0 {
 		return nil
 	}
 	return e.Rolling.planCheck(root, now, sched.Unpack(sched.Input{CIB: root, Now: now}))
@@ -69,28 +68,40 @@ func (r *Rolling) chooseNext(c *status.Cluster) int {
 	return max(0, slices.IndexFunc(r.Left, func(n string) bool { return !slices.Contains(promoted, n) }))
 }
 
-// findObstacle returns what stands against the next node. Without fresh results, known is false.
+// listFreshResults reports false if a check is due.
+func (r *roller) listFreshResults() ([]ops.Replica, bool) {
+	switch want, have := r.planCheck(r.in.CIB, r.in.Now, r.cluster), r.in.Replicas; {
+	case want == nil || have == nil:
+		return nil, true
+	case have.key != want.key || r.in.Now.Sub(have.At).Abs() > checkLifetime:
+		return nil, false
+	}
+	return r.in.Replicas.Results, true
+}
+
+// findObstacle returns what stands against the next node, or against lifting the bars of the last one.
+// Without fresh results, known is false.
 func (r *roller) findObstacle() (why string, known bool) {
-	if len(r.Left) == 0 {
+	if len(r.Left)+len(r.barred) == 0 {
 		return "", true
 	}
-	facts := disruption.Facts{CIB: r.in.CIB, Now: r.in.Now, Cluster: r.cluster,
-		Baseline: disruption.Baseline{Accepted: r.accepted}}
-	if want, have := r.planCheck(r.in.CIB, r.in.Now, r.cluster), r.in.Replicas; want != nil && have != nil {
-		if have.key != want.key || r.in.Now.Sub(have.At).Abs() > checkLifetime {
-			return "", false
-		}
-		facts.Replicas = have.Results
+	results, known := r.listFreshResults()
+	if !known {
+		return "", false
 	}
-	node := r.Left[r.chooseNext(r.cluster)]
-	step := disruption.Step{Kind: disruption.Roll, ID: r.ID, Node: node, Resources: r.listAffected()}
+	facts := disruption.Facts{CIB: r.in.CIB, Now: r.in.Now, Cluster: r.cluster, Replicas: results,
+		Baseline: disruption.Baseline{Accepted: r.accepted}}
+	step := disruption.Step{Kind: disruption.Roll, ID: r.ID, Resources: r.listAffected()}
+	if len(r.Left) > 0 {
+		step.Node = r.Left[r.chooseNext(r.cluster)]
+	}
 	if obstacles := disruption.Admit(step, facts); len(obstacles) > 0 {
 		return obstacles[0].Problem, true
 	}
 	return "", true
 }
 
-// admit judges the replicas only for the first node, because their restart may repair them.
+// admit leaves a stale successor of a later node to the DC, because its own restart may repair it.
 func (p *RollPlan) admit(facts disruption.Facts) {
 	r := p.Rolling
 	first := r.chooseNext(facts.Cluster)
@@ -98,7 +109,8 @@ func (p *RollPlan) admit(facts disruption.Facts) {
 		step := disruption.Step{Kind: disruption.Roll, Node: node, Resources: r.listAffected()}
 		for _, o := range disruption.Admit(step, facts) {
 			obstacle := Obstacle{Problem: o.Problem, Remedy: o.Remedy, Final: o.IsFinal()}
-			if o.Cause == disruption.StaleReplica && i != first || slices.Contains(p.Obstacles, obstacle) {
+			if o.Cause == disruption.StaleReplica && o.IsFinal() && i != first ||
+				slices.Contains(p.Obstacles, obstacle) {
 				continue
 			}
 			p.Obstacles = append(p.Obstacles, obstacle)
@@ -107,27 +119,4 @@ func (p *RollPlan) admit(facts disruption.Facts) {
 			}
 		}
 	}
-}
-
-// listOrphanedReplicas returns the clones that a lost node has left with only the replica that is
-// being restarted. The last node is exempt, because it had the primary.
-func (r *roller) listOrphanedReplicas() (clones []string) {
-	isLost := func(name string) bool {
-		return slices.ContainsFunc(r.cluster.Nodes, func(n status.Node) bool {
-			return n.Name == name && (n.Unclean || !n.Online && !n.Pending)
-		})
-	}
-	if r.Node == "" || !slices.ContainsFunc(r.Left, isLost) {
-		return nil
-	}
-	for _, s := range r.expected {
-		others := slices.DeleteFunc(r.cluster.Active(s.resource, ""), func(n string) bool {
-			return n == r.Node || isLost(n)
-		})
-		if s.promoted == 1 && s.running > 1 && len(others) == 0 && intent.Resource(r.in.CIB, s.resource) != nil &&
-			!slices.Contains(r.cluster.Active(s.resource, status.Promoted), r.Node) {
-			clones = append(clones, s.resource)
-		}
-	}
-	return clones
 }

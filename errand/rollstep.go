@@ -81,6 +81,7 @@ func (r *roller) awaitStop(over bool) (Step, bool) {
 	switch {
 	case len(active) == 0 && (r.in.Rest != Busy || !probing(r.in)):
 		r.Phase = Starting
+		r.noteMissedWrites()
 		return r.record(r.allowTime(r.errand.end())), true
 	case len(active) > 0 && (over || r.in.Rest == Idle):
 		return r.halt(strings.Join(active, ", ") + " did not stop on " + r.Node), true
@@ -102,13 +103,14 @@ func (r *roller) advance() Step {
 	if r.Node != "" {
 		r.Done = append(slices.Clone(r.Done), r.Node)
 	}
-	r.Node, r.Reason = "", ""
+	r.Node, r.Reason, r.barred = "", "", nil
 	if len(r.Left) == 0 {
 		r.Phase = Finished
 		return r.record(finishedLifetime)
 	}
 	i := r.chooseNext(r.cluster)
 	r.Phase, r.Node, r.Left = Stopping, r.Left[i], slices.Delete(slices.Clone(r.Left), i, i+1)
+	r.noteMissedWrites()
 	lifetime := r.allowTime(banEdits(r.Resources, r.Node, r.in.Now.Add(time.Hour)))
 	s := r.record(lifetime)
 	s.Edits = append(s.Edits, banEdits(r.Resources, r.Node, r.in.Now.Add(lifetime))...)
@@ -117,19 +119,16 @@ func (r *roller) advance() Step {
 
 func (r *roller) halt(why string) Step {
 	r.Phase, r.Reason = Halted, why
-	var bans []cib.Edit
-	for _, rsc := range r.listOrphanedReplicas() {
-		r.Reason += fmt.Sprintf("; %s is banned from promotion on %s, which may have missed writes", rsc, r.Node)
-		bans = append(bans, intent.Put(r.in.CIB, intent.Ban(rsc, r.Node, intent.Placing{Promoted: true})))
-	}
+	bans := r.keepBars()
 	s := r.record(haltedLifetime)
 	s.Edits = append(s.Edits, bans...)
 	return s
 }
 
-// record replaces the stored record and lifts the bans.
+// record replaces the stored record, and lifts all bans but the bars.
 func (r *roller) record(lifetime time.Duration) Step {
-	return Step{Errand: r.errand, Why: r.Progress(), Edits: append(r.errand.end(), r.writeEdit(r.in.CIB, r.in.Now.Add(lifetime)))}
+	edits := append(r.errand.end(), r.writeEdit(r.in.CIB, r.in.Now.Add(lifetime)))
+	return Step{Errand: r.errand, Why: r.Progress(), Edits: append(edits, r.barEdits(lifetime)...)}
 }
 
 // allowTime returns how long the actions that follow from edits may take.

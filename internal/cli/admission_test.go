@@ -46,7 +46,7 @@ func TestCommandsAskForAdmission(t *testing.T) {
 		{pair, "node standby n2", "", face.OK},
 		{pair, "resource move dbs n2 --promoted", stale, face.Unsafe},
 		{pair, "resource ban dbs n1", stale, face.Unsafe},
-		{pair, "resource restart --rolling dbs --force", stale, face.Unsafe},
+		{pair, "resource restart --rolling dbs", stale, face.Unsafe},
 		{lost, "node online n2 --yes", missed, face.Unsafe},
 		{lost, "node online n2 --yes --force", missed, face.OK},
 		{lost, "explain dbs n2", missed, face.OK},

@@ -51,6 +51,11 @@ func TestRollIsRefusedDuringPatch(t *testing.T) {
 }
 
 func TestRollBarsReplicaThatMissedWrites(t *testing.T) {
+	t.Run("node", func(t *testing.T) { failPrimaryDuringRoll(t, Fault{Kind: Dead}) })
+	t.Run("server", func(t *testing.T) { failPrimaryDuringRoll(t, Fault{Kind: Crash, Resource: "db"}) })
+}
+
+func failPrimaryDuringRoll(t *testing.T, fault Fault) {
 	m := newMaintainer(t, 1)
 	ban := intent.Put(m.state["n1"].CIB, intent.Ban("dbs", "n1", intent.Placing{}))
 	m.Edit("n1", func(error) {}, ban)
@@ -59,7 +64,9 @@ func TestRollBarsReplicaThatMissedWrites(t *testing.T) {
 	m.Agents.Break("db", "start", "", OpFault{Times: 1, Slow: 10 * time.Second})
 	m.requestRoll("dbs")
 	replica := m.awaitRoll(func(r *errand.Rolling) bool { return r.Phase == errand.Starting }).Node
-	m.Inject(Fault{Kind: Dead, Node: primary})
+	fault.Node = primary
+	m.Agents.Break("db", "start", primary, OpFault{Times: -1, Code: 1})
+	m.Inject(fault)
 	m.Run(m.Now + time.Minute)
 	r := m.awaitRoll((*errand.Rolling).Ended)
 	if m.Agents.Role("db", replica) != Started || !strings.Contains(r.Reason, "missed writes") {

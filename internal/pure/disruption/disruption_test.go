@@ -145,8 +145,10 @@ func TestAdmitReturn(t *testing.T) {
 		"lost at an unknown time": {root: lost, nodes: "n2", risk: true, force: true},
 		"lost before":             {root: lost, fenced: now.Add(-time.Minute), nodes: "n2"},
 		"the replica first":       {root: stopped, nodes: "n2", risk: true},
-		"the primary first":       {root: stopped, nodes: "n1"},
-		"both":                    {root: stopped, nodes: "n1 n2"},
+		"the primary has rebooted": {nodes: "n2", risk: true,
+			root: settle(t, lost, later, forecast.NodeReturn("n1"), forecast.Standby("n1"))},
+		"the primary first": {root: stopped, nodes: "n1"},
+		"both":              {root: stopped, nodes: "n1 n2"},
 	} {
 		state := &ops.State{Fencing: []ops.Fencing{{Node: "n1", Done: true, OK: true, Ended: c.fenced}}}
 		got := disruption.AdmitReturn(strings.Fields(c.nodes), disruption.Facts{CIB: c.root, Now: later, State: state})
@@ -165,5 +167,15 @@ func TestRollPredictsBlockedCommits(t *testing.T) {
 		if err != nil || strings.Join(plan.Blocked, " ") != want {
 			t.Errorf("%q: got %+v and %v, want %q blocked", config, plan, err, want)
 		}
+	}
+}
+
+func TestForcedRollNeverPromotesKnownFault(t *testing.T) {
+	for state, want := range map[ops.ReplicaState]string{ops.ReplicaBroken: "not current", ops.ReplicaUnknown: ""} {
+		facts := disruption.Facts{CIB: start(t, ""), Replicas: []ops.Replica{{Resource: "dbs", Node: "n3", State: state}}}
+		own := disruption.Step{Kind: disruption.Roll, Node: "n3"}
+		facts.Baseline.Accepted = []string{disruption.Admit(own, facts)[0].Key}
+		expect(t, own, facts, "")
+		expect(t, disruption.Step{Kind: disruption.Roll, Node: "n1"}, facts, want)
 	}
 }

@@ -22,17 +22,27 @@ func (a *admission) checkReplicas() {
 		if !a.step.affects(r.Resource) || !a.isStale(r) || a.isBarred(r.Resource, r.Node) {
 			continue
 		}
-		problem := fmt.Sprintf("the replica of %s on %s is not current: %s", r.Resource, r.Node, r.Detail)
-		singleStep := a.step.Kind == Manual || a.step.Kind == DLMDrain
-		if !singleStep && !a.isAcknowledged(r) {
-			a.refuse(StaleReplica, problem, repairReplica)
-		} else if a.couldTakeOver(r) {
-			remedy := repairReplica
+		o := Obstacle{Cause: StaleReplica, Remedy: repairReplica,
+			Problem: fmt.Sprintf("the replica of %s on %s is not current: %s", r.Resource, r.Node, r.Detail)}
+		tolerated := a.step.Kind == Manual || a.step.Kind == DLMDrain || a.isAcknowledged(r)
+		succeeds := a.couldTakeOver(r)
+		switch {
+		case tolerated && !succeeds:
+			continue
+		case tolerated:
+			o.Problem += "; it could take over from " + a.step.Node
 			if a.step.Target == "" && len(a.Cluster.Active(r.Resource, status.Unpromoted)) > 1 {
-				remedy += fmt.Sprintf(`, or run "mainstay resource ban %s %s --promoted"`, r.Resource, r.Node)
+				o.Remedy += fmt.Sprintf(`, or run "mainstay resource ban %s %s --promoted"`, r.Resource, r.Node)
 			}
-			a.refuse(StaleReplica, problem+"; it could take over from "+a.step.Node, remedy)
+		case r.State == ops.ReplicaUnknown:
+			o.Remedy = fmt.Sprintf(`repair the check, or run "mainstay doctor ack %s"`, nameFinding(r))
 		}
+		// A restart may be the repair, so only the promotion of a known fault cannot be forced.
+		promotes := succeeds && len(a.Cluster.Active(r.Resource, status.Promoted)) == 1
+		if a.step.Kind == Roll && (!promotes || r.State == ops.ReplicaUnknown) {
+			o.Key = nameFinding(r)
+		}
+		a.add(o)
 	}
 }
 
@@ -45,13 +55,18 @@ func (a *admission) isStale(r ops.Replica) bool {
 	return r.State != ops.ReplicaCurrent && r.State != ops.ReplicaUnsupported
 }
 
-func (a *admission) isAcknowledged(r ops.Replica) bool {
+// nameFinding returns the ID under which doctor reports a replica.
+func nameFinding(r ops.Replica) string {
 	check := "replica-" + string(r.State)
 	if r.State == ops.ReplicaUnknown {
 		check = "replica-unverified"
 	}
+	return check + ":" + r.Resource + ":" + r.Node
+}
+
+func (a *admission) isAcknowledged(r ops.Replica) bool {
 	return slices.ContainsFunc(ListAcknowledgements(a.CIB, a.Now), func(x ops.Acknowledgement) bool {
-		return x.ID == check+":"+r.Resource+":"+r.Node
+		return x.ID == nameFinding(r)
 	})
 }
 

@@ -61,10 +61,14 @@ func (a *admission) checkReturn(resource string, nodes []string) []Risk {
 		return nil
 	}
 	isDown := func(node string) bool { return !a.isUp(node) }
+	remedy := "bring " + strings.Join(newer, ", ") + " back first"
+	if !slices.ContainsFunc(newer, isDown) {
+		remedy += ", or with the same command"
+	}
 	return []Risk{{
 		Problem: fmt.Sprintf("the replica of %s on %s may have missed writes, which its promotion would lose",
 			resource, strings.Join(returning, ", ")),
-		Remedy:     "bring " + strings.Join(newer, ", ") + " back first",
+		Remedy:     remedy,
 		NeedsForce: slices.ContainsFunc(newer, isDown) && !slices.ContainsFunc(a.Cluster.Active(resource, ""), a.isUp),
 	}}
 }
@@ -73,7 +77,8 @@ func (a *admission) checkReturn(resource string, nodes []string) []Risk {
 func (a *admission) mayHaveRunSince(resource, node string, since time.Time) bool {
 	ended := a.findLastStop(resource, node)
 	if a.isUp(node) {
-		return ended.After(since.Add(jointStop))
+		// A reboot or refresh erases a stop. If neither node has one, the resource may never have run.
+		return ended.After(since.Add(jointStop)) || ended.IsZero() && !since.IsZero()
 	}
 	if a.State != nil {
 		for _, f := range a.State.Fencing {
