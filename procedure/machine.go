@@ -215,7 +215,10 @@ func (m *machine) conclude(state ops.Progress, summary string) {
 	case c.Phase == fencing || s.Kind == ops.StepPatch && (m.hasTouchedNode() || c.Returned):
 		summary += "; " + s.Node + " remains in standby"
 	default:
-		m.out.Edits = append(m.out.Edits, setStandby(m.root, s.Node, false)...)
+		m.resume()
+	}
+	if state != ops.ProgressPassed {
+		summary += m.holdPrimaries()
 	}
 	m.Record.State, m.Summary, m.Ended = state, summary, &m.Now
 	if s := m.report(); s.State == ops.ProgressRunning {

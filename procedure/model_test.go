@@ -202,6 +202,9 @@ func (m *model) perform(t Task) Result {
 		for _, x := range t.Targets {
 			host := m.survey().findService(map[bool]string{true: "db-ip", false: "web"}[strings.HasPrefix(x.Name, "10.0.0.1")]).node
 			r.Responses[x.Name] = Response{Up: host != "" && !m.deaf[host], Outage: 123 * time.Millisecond, Down: time.Minute, Failure: "refused"}
+			if x.Database != nil {
+				r.Responses[x.Name] = Response{Unserved: true, Failure: "read-only"}
+			}
 		}
 	}
 	return r

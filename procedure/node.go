@@ -29,6 +29,12 @@ const (
 
 // stepNode drains a node, patches or fences it, and verifies the cluster after its return.
 func (m *machine) stepNode() {
+	if code := m.Cursor.ExitCode; code != 0 { // the command may have started something all the same
+		if !m.isUp(m.step().Node) || m.isOverdue(takeoverGrace) || m.awaitProbes() {
+			m.fail(fmt.Sprintf("the command exited with code %d", code))
+		}
+		return
+	}
 	if m.handleFault() {
 		return
 	}
@@ -142,7 +148,7 @@ func (m *machine) listUnserved() []string {
 	return without(m.listDown(m.Strength, m.measure()), m.step().Stops)
 }
 
-// returnEarly ends the standby. What is left of the step waits until the cluster is healthy.
+// returnEarly ends the standby. The rest of the step waits until the cluster is healthy.
 func (m *machine) returnEarly() {
 	switch c := &m.Cursor; {
 	case !m.awaitRecheck():
@@ -234,7 +240,12 @@ func (m *machine) beginDrain() {
 		all = append(all, s.id)
 	}
 	m.out.Edits = standby
-	c.Succeeded, c.Arrived, c.Serving = false, false, false
+	c.Succeeded, c.Arrived, c.Serving = nil, false, false
+	for _, r := range m.listTop() {
+		if m.Strength[r.ID].Promoted > 0 && !slices.Contains(m.Active(r.ID, ""), m.step().Node) {
+			c.Elsewhere = append(c.Elsewhere, r.ID)
+		}
+	}
 	c.Drained, c.Failures, c.Disturbance, c.preparing = standby != nil, m.listFailures(), false, preparing{Moving: c.Moving}
 	m.enter(draining, m.steer(standby, all)...)
 }
@@ -413,9 +424,8 @@ func (m *machine) awaitCommand() {
 		c.Disturbance = true
 		m.enter(draining)
 	case job.ExitCode != 0:
-		if _, ok := m.ask(Task{Kind: Reprobe, Node: s.Node}); ok { // it may have started something all the same
-			m.fail(fmt.Sprintf("the command exited with code %d", job.ExitCode))
-		}
+		c.ExitCode = job.ExitCode
+		m.enter(draining)
 	default:
 		c.CommandDone = true
 		m.enter(draining)

@@ -14,9 +14,10 @@ import (
 
 // rechecking is the part of the cursor that finds out what the command has done to the node.
 type rechecking struct {
-	Examined bool     `json:"examined,omitempty"` // the start checks ran before the command
-	Problems []string `json:"problems,omitempty"` // that they found
-	Reprobed bool     `json:"reprobed,omitempty"` // probes have been requested since
+	Examined bool     `json:"examined,omitempty"`  // the start checks ran before the command
+	Problems []string `json:"problems,omitempty"`  // that they found
+	Reprobed bool     `json:"reprobed,omitempty"`  // probes have been requested since
+	ExitCode int      `json:"exit_code,omitempty"` // of a command that has failed
 }
 
 func identifyProblem(p ops.ResourceProblem) string { return string(p.Kind) + " " + p.Name }
@@ -84,7 +85,7 @@ func (m *machine) wasFoundActive(history *cib.Elem) bool {
 // spareExpectedInstances keeps those probes from restarting the instance that serves the clients. The
 // operator's own setting takes precedence.
 func (m *machine) spareExpectedInstances() []cib.Edit {
-	if c := m.Cursor; !c.CommandDone || c.Phase != draining {
+	if c := m.Cursor; !c.CommandDone && c.ExitCode == 0 || c.Phase != draining {
 		return nil
 	}
 	id := recordID + "-hold-expected"

@@ -89,11 +89,11 @@ type cursor struct {
 	Undo      []Preparation `json:"undo,omitempty"`      // that may be in effect
 	Restoring bool          `json:"restoring,omitempty"` // the node has been verified
 
-	Succeeded bool   `json:"succeeded,omitempty"` // another node has been promoted in place of the drained one
-	Arrived   bool   `json:"arrived,omitempty"`   // the other nodes have started its services
-	Serving   bool   `json:"serving,omitempty"`   // and these have answered
-	Recovered bool   `json:"recovered,omitempty"` // the cluster has been healthy since the node returned
-	Failure   string `json:"failure,omitempty"`   // ends the step once the node can return
+	Succeeded []string `json:"succeeded,omitempty"` // clones that another node has taken over as the primary
+	Arrived   bool     `json:"arrived,omitempty"`   // the other nodes have started its services
+	Serving   bool     `json:"serving,omitempty"`   // and these have answered
+	Recovered bool     `json:"recovered,omitempty"` // the cluster has been healthy since the node returned
+	Failure   string   `json:"failure,omitempty"`   // ends the step once the node can return
 
 	baseline
 	rechecking

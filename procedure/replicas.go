@@ -21,16 +21,18 @@ const barLifetime = 365 * 24 * time.Hour
 
 // catchingUp is the part of the cursor that keeps stale replicas from being promoted.
 type catchingUp struct {
-	Returned bool          `json:"returned,omitempty"`  // the node has left standby
-	CaughtUp []string      `json:"caught_up,omitempty"` // clones whose replica there has been current since
-	Stale    []ops.Replica `json:"stale,omitempty"`     // replicas whose lag the operator has accepted
+	Returned  bool          `json:"returned,omitempty"`  // the node has left standby
+	CaughtUp  []string      `json:"caught_up,omitempty"` // clones whose replica there has been current since
+	Stale     []ops.Replica `json:"stale,omitempty"`     // replicas whose lag the operator has accepted
+	Elsewhere []string      `json:"elsewhere,omitempty"` // clones that had no instance on the node
 }
 
 // isBarred reports whether the step's node is in service with a replica that may have missed writes.
 func (r *Record) isBarred(id string) bool {
 	c, s := r.Cursor, r.step()
 	return s.Kind != ops.StepSwitch && s.State != ops.ProgressPassed && (c.Returned || c.Phase == verifying) &&
-		!c.Restoring && r.Strength[id].Promoted == 1 && !slices.Contains(s.Stops, id) && !slices.Contains(c.CaughtUp, id)
+		!c.Restoring && r.Strength[id].Promoted == 1 &&
+		!slices.Contains(slices.Concat(s.Stops, c.CaughtUp, c.Elsewhere), id)
 }
 
 func (m *machine) hasBarredReplica() bool {
@@ -94,11 +96,13 @@ func (v survey) hasPrimary(id string) bool {
 func (m *machine) listEndangered() (ids []string) {
 	c, s := m.Cursor, m.step()
 	for _, r := range m.listTop() {
-		if m.Strength[r.ID].Promoted == 0 || slices.Contains(s.Stops, r.ID) || m.hasPrimary(r.ID) {
+		if m.Strength[r.ID].Promoted == 0 || slices.Contains(slices.Concat(s.Stops, c.Elsewhere), r.ID) ||
+			m.hasPrimary(r.ID) {
 			continue
 		}
 		isStopped := c.Drained && !slices.Contains(m.Active(r.ID, ""), s.Node)
-		wasLastPrimary := !c.Succeeded && s.Outage == nil && slices.Contains(s.Services, r.ID) && m.findLost("") == ""
+		wasLastPrimary := s.Outage == nil && slices.Contains(without(s.Services, c.Succeeded), r.ID) &&
+			m.findLost("") == ""
 		if (isStopped || m.isBarred(r.ID)) && !(c.Drained && wasLastPrimary) {
 			ids = append(ids, r.ID)
 		}
@@ -107,15 +111,14 @@ func (m *machine) listEndangered() (ids []string) {
 }
 
 // noteSuccession reports whether a new primary has just appeared, after which the drained one is stale.
-func (m *machine) noteSuccession() bool {
+func (m *machine) noteSuccession() (found bool) {
 	c, s := &m.Cursor, m.step()
-	if c.Succeeded || !slices.ContainsFunc(m.listServices(), func(x service) bool {
-		return x.promoted && x.node != s.Node && slices.Contains(s.Services, x.id)
-	}) {
-		return false
+	for _, x := range m.listServices() {
+		if x.promoted && x.node != s.Node && slices.Contains(without(s.Services, c.Succeeded), x.id) {
+			c.Succeeded, found = append(c.Succeeded, x.id), true
+		}
 	}
-	c.Succeeded = true
-	return true
+	return found
 }
 
 // mayReturn reports whether the drained node may serve again. Without a primary its replica cannot catch
@@ -170,6 +173,39 @@ func (m *machine) holdEndangered(ids []string) (text string) {
 	for _, id := range ids {
 		m.out.Edits = append(m.out.Edits, m.banLastingly(service{id: id, promoted: true}, node))
 		text += fmt.Sprintf("; %s is banned from promotion on %s, because its data may be out of date", id, node)
+	}
+	return text
+}
+
+// holdPrimaries leaves ordinary bans where an unfinished procedure would otherwise let a stale replica be
+// promoted, or let a primary that cannot be demoted be replaced while it runs.
+func (m *machine) holdPrimaries() (text string) {
+	own := m.step().Node
+	for _, r := range m.listTop() {
+		if m.Strength[r.ID].Promoted != 1 {
+			continue
+		}
+		s := m.findService(r.ID)
+		if !s.promoted || !m.isUp(s.node) {
+			continue
+		}
+		ban := func(node, why string) {
+			m.out.Edits = append(m.out.Edits, m.banLastingly(s, node))
+			text += fmt.Sprintf(
+				`; %s is banned from promotion on %s until "mainstay resource clear %[1]s", because %[3]s`,
+				r.ID, node, why)
+		}
+		successor := func() string { return m.simulateWithoutHold(m.out.Edits...).moved[r.ID] }
+		if !m.Cursor.Drained && s.node != own && m.isBarred(r.ID) &&
+			(slices.Contains(m.Active(r.ID, ""), own) || successor() == own) {
+			ban(own, "that replica has not caught up")
+		}
+		for i := 0; i < len(m.Online) && !m.demotesForReal(r); i++ {
+			stay := append(slices.Clip(m.out.Edits), confine(m.root, s, []string{s.node}, m.banExpiry()))
+			if node := successor(); node != "" && node != s.node && len(m.simulateWithoutHold(stay...).down) == 0 {
+				ban(node, "its primary must stop first")
+			}
+		}
 	}
 	return text
 }

@@ -116,6 +116,7 @@ type Response struct {
 
 	Pending  bool `json:",omitempty"` // the first test has not ended
 	Writable bool `json:",omitempty"` // the database could commit
+	Unserved bool `json:",omitempty"` // the database was asked, and did not serve
 }
 
 func (v survey) inspection(node string) Task {

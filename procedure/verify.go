@@ -20,12 +20,15 @@ const (
 	answerGrace = 30 * time.Second
 	// lossTolerance keeps a lost packet from counting as a failure of the service.
 	lossTolerance = 3 * time.Second
+	// commitsOf precedes the name of a probe that has found a database able to commit.
+	commitsOf = "commits of "
 )
 
 // baseline is the part of the cursor that says what worked before the step. Release 0.1.0 stores only Targets.
 type baseline struct {
 	Targets  []string             `json:"targets,omitempty"`  // names of the probes that succeeded
 	Writable []string             `json:"writable,omitempty"` // those that found a database able to commit
+	Unserved []string             `json:"unserved,omitempty"` // databases that failed theirs; an open port proves nothing
 	Watchers map[string]string    `json:"watchers,omitempty"` // the node that runs each
 	Watches  map[string]time.Time `json:"watches,omitempty"`  // Result.WatchBegan, by node
 	Origins  map[string]string    `json:"origins,omitempty"`  // nodes of the services that move
@@ -93,13 +96,17 @@ func (v verification) awaitBaseline(affected []string, moves map[string]string) 
 func (v verification) qualify(p probe, nodes []string, seen map[string]Result) bool {
 	m, patience, writable := v.m, lossTolerance, true
 	isRequired := p.chosen || slices.ContainsFunc(m.Steps, func(s ops.ProcedureStep) bool {
-		return slices.Contains(s.Verified, p.Name) && s.VerifiedFrom == nodes[0] && len(nodes) == 1
+		hasWorked := slices.Contains(s.Verified, p.Name) || slices.Contains(s.Verified, commitsOf+p.Name)
+		return hasWorked && s.VerifiedFrom == nodes[0] && len(nodes) == 1
 	})
 	if isRequired {
 		patience = answerGrace
 	}
 	for _, node := range nodes {
 		watch := seen[node]
+		if watch.Responses[p.Name].Unserved { // a standby may still be connecting
+			patience = answerGrace
+		}
 		switch r := watch.Responses[p.Name]; {
 		case watch.Error != "":
 			m.wait(node + " does not respond: " + watch.Error)
@@ -112,6 +119,9 @@ func (v verification) qualify(p probe, nodes []string, seen map[string]Result) b
 			continue
 		case isRequired:
 			m.fail(fmt.Sprintf("%s fails on %s before anything has moved: %s", p.Name, node, r.Failure))
+		case r.Unserved:
+			v.Unserved = appendNew(v.Unserved, p.service)
+			return true
 		default:
 			return true
 		}
@@ -214,6 +224,7 @@ func (v verification) observe(isDrained bool) (o observation, ok bool) {
 			o.failure = cmp.Or(o.failure, fmt.Sprintf("%s fails from %s: %s", p.Name, node, r.Failure))
 		case !r.Up || r.Age > m.elapsed() || !r.Writable && slices.Contains(v.Writable, p.Name):
 			o.waiting = p.Name + " does not answer yet"
+		case slices.Contains(v.Unserved, p.service):
 		case m.findService(p.host).node != node: // a test from the service's own node shows too little
 			o.served, o.outage = append(o.served, p), max(o.outage, r.Outage)
 			o.hasGap = o.hasGap || watch.WatchBegan.IsZero() || !watch.WatchBegan.Equal(v.Watches[node])
@@ -262,7 +273,7 @@ func (v verification) recordResult(o observation) {
 		switch {
 		case len(listUntested([]string{p.host}, o.served)) > 0:
 		case slices.Contains(v.Writable, p.Name):
-			s.Verified = appendNew(s.Verified, "commits of "+p.Name)
+			s.Verified = appendNew(s.Verified, commitsOf+p.Name)
 		case p.Database != nil:
 			s.Verified = appendNew(s.Verified, "replies of "+p.Name+" (not commits)")
 		default:

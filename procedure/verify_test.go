@@ -277,3 +277,45 @@ func TestTargetsKeepTheirStoredName(t *testing.T) {
 		t.Errorf("got %v, %v", c.Targets, err)
 	}
 }
+
+func TestFailedCommandIsFollowedByGentleProbes(t *testing.T) {
+	m := newModel(t, "")
+	m.exitCodes = map[string]int{"n3": 100}
+	m.start(update)
+	m.runUntil(func(*Record) bool { return len(m.reprobed) > 0 })
+	if !strings.Contains(m.root.String(), "stop_unexpected") {
+		t.Error("the probes could restart the serving instance")
+	}
+	m.expect(m.finish(nil), ops.ProgressFailed, "exited with code 100; n3 remains in standby", "n3")
+}
+
+func TestCancelLeavesNoUnsafePromotion(t *testing.T) {
+	for want, q := range map[string]ops.StartProcedure{"not caught up": onNodes(update, "n1"), "stop first": drill} {
+		m := newModel(t, `<rsc_location id="home" rsc="db-clone" role="Promoted" node="n1" score="500"/>`)
+		m.replace(`type="Stateful"`, `type="Unknown"`)
+		m.start(q)
+		r := m.runUntil(func(r *Record) bool { return r.Cursor.Phase == verifying })
+		m.apply(r.Cancel(m.root, "alice", m.now))
+		m.settle()
+		if m.expect(r, ops.ProgressCanceled, want); m.place["db-clone"] == "n1" {
+			t.Errorf("%s: n1 was promoted", q.Kind)
+		}
+	}
+}
+
+func TestNodeWithoutAReplicaIsNotStale(t *testing.T) {
+	m := newModel(t, pair)
+	m.apply([]cib.Edit{m.survey().banLastingly(service{id: "db-clone", promoted: true}, "n3")})
+	m.start(onNodes(update, "n2"))
+	m.runUntil(isRunningCommand)
+	if m.keepOff("n1", 12); m.survey().node("n2").Standby {
+		t.Error("n2 is still in standby")
+	}
+}
+
+func TestPortOfAFailingDatabaseIsNoEvidence(t *testing.T) {
+	m := newModel(t, "")
+	m.replace(`provider="pacemaker" type="Stateful"`, `provider="heartbeat" type="redis"`)
+	m.start(onNodes(update, "n1"))
+	m.expect(m.finish(nil), ops.ProgressPassed, "not tested: db-clone")
+}

@@ -17,19 +17,30 @@ import (
 // databasePause is added between the tests of a database, each of which starts a client and a session.
 const databasePause = 150 * time.Millisecond
 
-// testDatabase also reports whether a commit would complete.
-func (e *Executor) testDatabase(ctx context.Context, t procedure.Target) (writable bool, err error) {
+// refusalPause limits the logins that a database refuses, for which it may block this host.
+const refusalPause = 30 * time.Second
+
+// databaseClient tests one database repeatedly.
+type databaseClient struct {
+	last  workload.ClientResult
+	asked time.Time
+}
+
+func (c *databaseClient) test(ctx context.Context, e *Executor, t procedure.Target) error {
 	// A client waits for seconds on a silent address, which would count as part of the outage.
 	if address, err := netip.ParseAddrPort(net.JoinHostPort(t.Host, t.Database.Port)); err == nil {
 		if err := connect(ctx, address); err != nil {
-			return false, err
+			c.last = workload.ClientResult{Level: workload.Untested} // it may listen on another address
+			return err
 		}
 	}
-	r := e.cfg.Replicas.ProbeClient(ctx, *t.Database, t.Host)
-	if r.Level < workload.Answered || t.MustCommit && r.Level < workload.Writable {
-		return false, errors.New(r.Detail)
+	if c.last.Level != workload.Answered || t.MustCommit || time.Since(c.asked) > refusalPause {
+		c.last, c.asked = e.cfg.Replicas.ProbeClient(ctx, *t.Database, t.Host), time.Now()
 	}
-	return r.Level == workload.Writable, nil
+	if c.last.Level < workload.Answered || t.MustCommit && c.last.Level < workload.Writable {
+		return errors.New(c.last.Detail)
+	}
+	return nil
 }
 
 // fetch opens a new connection, as a new client would. It uses no proxy and follows no redirect, because

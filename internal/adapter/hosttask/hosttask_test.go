@@ -210,3 +210,12 @@ func TestURLProbe(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestStallIsAnOutage(t *testing.T) {
+	x := &tester{}
+	x.record(time.Unix(0, 0), time.Unix(2, 0), nil)
+	x.record(time.Unix(2, 0), time.Unix(9, 0), nil)
+	if got := x.report(time.Unix(9, 0)).Outage; got != 5*time.Second {
+		t.Errorf("got %v", got)
+	}
+}

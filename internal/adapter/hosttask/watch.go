@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"mainstay/internal/pure/workload"
 	"mainstay/procedure"
 )
 
@@ -23,6 +24,8 @@ const (
 	testInterval   = 50 * time.Millisecond
 	connectTimeout = 250 * time.Millisecond
 	probeTimeout   = 10 * time.Second
+	// stallLimit is the delay from which a test that succeeds in the end counts as an outage.
+	stallLimit = time.Second
 	// watchLifetime ends a watch that nobody asks about.
 	watchLifetime = time.Minute
 	// discardPort stands in for port 0: a refusal shows that the address is reachable.
@@ -48,6 +51,7 @@ type tester struct {
 	lastUp       time.Time // or when the tests began
 	response     procedure.Response
 	target       procedure.Target // as last requested
+	fastest      time.Duration    // of the successful tests
 }
 
 // continueWatch replaces the watch of an earlier step, and tests exactly the task's targets.
@@ -92,6 +96,7 @@ func (x *tester) retarget(t procedure.Target) {
 }
 
 func (x *tester) repeat(ctx context.Context, e *Executor) {
+	var client databaseClient
 	for {
 		x.mu.Lock()
 		t := x.target
@@ -101,11 +106,11 @@ func (x *tester) repeat(ctx context.Context, e *Executor) {
 		if t.Database == nil {
 			err = e.test(ctx, t)
 		} else {
-			var writable bool
-			writable, err = e.testDatabase(ctx, t)
+			err = client.test(ctx, e, t)
 			pause += databasePause
 			x.mu.Lock()
-			x.response.Writable = writable
+			x.response.Writable = client.last.Level == workload.Writable
+			x.response.Unserved = client.last.Level == workload.Unserved
 			x.mu.Unlock()
 		}
 		x.record(began, time.Now(), err)
@@ -126,11 +131,16 @@ func (x *tester) record(began, ended time.Time, err error) {
 		x.failed = began
 	case err == nil && !r.Up && !x.failed.IsZero():
 		r.Outage = max(r.Outage, ended.Sub(x.failed))
+	case err == nil && r.Up && ended.Sub(began) > x.fastest+stallLimit:
+		r.Outage = max(r.Outage, ended.Sub(began)-x.fastest)
 	}
 	if x.last, x.response.Up, x.response.Failure = began, err == nil, ""; err != nil {
 		x.response.Failure = err.Error()
 	} else {
 		x.lastUp = ended
+		if took := ended.Sub(began); x.fastest == 0 || took < x.fastest {
+			x.fastest = took
+		}
 	}
 }
 
