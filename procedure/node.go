@@ -101,6 +101,9 @@ func (m *machine) handleFault() bool {
 	case lost != "" && (!c.Disturbance && c.Phase != checking || c.Recovered): // lifts the bans
 		c.Disturbance, c.Recovered = true, false
 		m.store()
+	case m.hasCrashedInDrain():
+		m.resume()
+		m.enter(checking)
 	case m.isNeeded() && m.mayReturn():
 		m.returnEarly()
 	case c.Failure != "" && c.Phase == draining && m.Idle:
@@ -141,6 +144,15 @@ func (m *machine) isNeeded() bool {
 		return false
 	}
 	return m.findLost(node) != "" || c.Failure != "" || c.Serving && m.Idle && len(m.listUnserved()) > 0
+}
+
+// hasCrashedInDrain reports whether the node was lost before its resources had stopped, and all primaries run
+// elsewhere. It must not boot in standby: PAF can restart a crashed instance, but fails to stop it.
+func (m *machine) hasCrashedInDrain() bool {
+	c := m.Cursor
+	lacksPrimary := func(r *status.Resource) bool { return m.Strength[r.ID].Promoted > 0 && !m.hasPrimary(r.ID) }
+	return c.Phase == draining && c.Drained && !c.Arrived && !m.isUp(m.step().Node) &&
+		(!m.hasTouchedNode() || c.Reprobed) && !slices.ContainsFunc(m.listTop(), lacksPrimary)
 }
 
 // listUnserved returns the resources that are down against the plan.

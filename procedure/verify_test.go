@@ -319,3 +319,13 @@ func TestPortOfAFailingDatabaseIsNoEvidence(t *testing.T) {
 	m.start(onNodes(update, "n1"))
 	m.expect(m.finish(nil), ops.ProgressPassed, "not tested: db-clone")
 }
+
+func TestNodeThatCrashesInItsDrainBootsInService(t *testing.T) {
+	m := newModel(t, "")
+	m.start(onNodes(update, "n3"))
+	m.runUntil(func(r *Record) bool { return r.Cursor.Phase == draining })
+	if r := m.keepOff("n3", 3); hasPermanentStandby(m.root, "n3") || !r.isBarred("db-clone") {
+		t.Errorf("cursor: %+v", r.Cursor)
+	}
+	m.expect(m.finish(nil), ops.ProgressPassed, "")
+}
