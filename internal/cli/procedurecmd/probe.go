@@ -41,7 +41,7 @@ func (a *app) probeCommand() *cobra.Command {
 	}
 	c.Flags().StringVarP(&secret.Value, "command", "c", "", "shell command that succeeds if the resource serves clients")
 	c.Flags().BoolVar(&secret.Gone, "delete", false, "delete the stored command")
-	return c
+	return a.WaitFlags(c)
 }
 
 func (a *app) storeProbe(ctx context.Context, secret ops.Secret) error {
@@ -60,5 +60,8 @@ func (a *app) storeProbe(ctx context.Context, secret ops.Secret) error {
 			return err
 		}
 	}
-	return a.Client().Tell(ctx, ops.KeepSecrets{Secrets: []ops.Secret{secret}})
+	if err := a.Client().Tell(ctx, ops.KeepSecrets{Secrets: []ops.Secret{secret}}); err != nil {
+		return err
+	}
+	return a.Settle(ctx)
 }
