@@ -42,6 +42,7 @@ func (m *machine) stepNode() {
 		return
 	} else if released {
 		m.store()
+		m.handOver()
 		return
 	}
 	switch m.Cursor.Phase {

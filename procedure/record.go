@@ -353,5 +353,8 @@ func (r *Record) Cancel(root *cib.Elem, user string, now time.Time) []cib.Edit {
 	}
 	m := &machine{Record: r, Input: Input{Now: now}, survey: newSurvey(root, now)}
 	m.conclude(ops.ProgressCanceled, summary)
+	if r.Cursor.Reprobed { // the probes may still answer; the setting expires with the record
+		return append(m.out.Edits, m.spareExpectedInstances()...)
+	}
 	return m.out.Edits
 }

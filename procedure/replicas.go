@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mainstay/cib"
+	"mainstay/errand"
 	"mainstay/internal/pure/disruption"
 	"mainstay/ops"
 	"mainstay/status"
@@ -85,6 +86,17 @@ func (m *machine) releaseReplicas() (released, ok bool) {
 		}
 	}
 	return released, true
+}
+
+// handOver adds the stop of a primary that the decision's edits would merely demote. A resource's own
+// stickiness overrides the procedure's, so its role can move as soon as a bar is lifted.
+func (m *machine) handOver() {
+	stops, err := errand.HandoverEdits(m.root, m.out.Edits, m.Now, m.Timeout)
+	if err != nil {
+		m.out = Decision{Activity: "waiting: " + err.Error()}
+		return
+	}
+	m.out.Edits = append(m.out.Edits, stops...)
 }
 
 func (v survey) hasPrimary(id string) bool {

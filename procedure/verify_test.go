@@ -151,6 +151,30 @@ func TestPrimaryStopsUnlessItsDemotionIsReal(t *testing.T) {
 	}), ops.ProgressPassed, "")
 }
 
+func TestPrimaryStopsBeforeItsRoleReturnsToAPatchedNode(t *testing.T) {
+	m := newModel(t, `<rsc_location id="db-home" rsc="db-clone" role="Promoted" node="n1" score="5000"/>`)
+	m.replace(`type="Stateful"`, `type="Unknown"`)
+	m.replace(`<nvpair id="db-p"`, `<nvpair id="db-s" name="resource-stickiness" value="0"/><nvpair id="db-p"`)
+	m.start(onNodes(update, "n1"))
+	m.runUntil(isRunningCommand)
+	interim := m.place["db-clone"]
+	m.runUntil(func(*Record) bool { return m.place["db-clone"] == "n1" })
+	if slices.Contains(m.survey().Active("db", ""), interim) {
+		t.Errorf("the former primary still runs on %s", interim)
+	}
+}
+
+func TestCancelDuringTheProbesSparesTheServingInstance(t *testing.T) {
+	m := newModel(t, "")
+	m.start(update)
+	m.runUntil(func(r *Record) bool { return r.Cursor.Reprobed })
+	r, _ := Read(m.root)
+	m.apply(r.Cancel(m.root, "alice", m.now))
+	if !strings.Contains(m.root.Path("configuration", "rsc_defaults").String(), "stop_unexpected") {
+		t.Error("a probe that finds a second instance would restart both")
+	}
+}
+
 func TestPatchedNodeIsCheckedBeforeItReturns(t *testing.T) {
 	problem := []ops.ResourceProblem{{Kind: ops.ServiceConfigInvalid, Name: "nginx", Detail: "syntax error"}}
 	m := newModel(t, "")

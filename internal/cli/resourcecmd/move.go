@@ -272,6 +272,11 @@ func (a *app) clearCommand() *cobra.Command {
 					ids = append(ids, ban.ID())
 				}
 			}
+			if len(ids) > 0 && errand.HasPromotable(root, a.Now()) { // the promoted role may move back
+				if edits, err = a.admitMove(c.Context(), root, edits, ""); err != nil {
+					return err
+				}
+			}
 			for _, id := range ids {
 				a.Printf("removing %s\n", id)
 			}
