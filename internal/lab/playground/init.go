@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"mainstay/internal/api/client"
 )
 
 // Exit codes by which pid 1 says that the node was shut down from within.
@@ -50,7 +52,12 @@ type service struct {
 	mayExit bool // see plan.MayExit
 	pid     int  // 0 if it does not run
 	started time.Time
+	// startQueued is when a start was requested while the daemon had no socket, as during its exit.
+	startQueued time.Time
 }
+
+// exitTime is the longest that a daemon takes to exit after it has closed its socket.
+const exitTime = 3 * time.Second
 
 // crashLoop is how short a life of a service delays its next start by respawnDelay.
 const (
@@ -146,6 +153,8 @@ func (p *initProcess) obey(op string) {
 	case "start":
 		if p.payload.wanted = true; p.payload.pid == 0 {
 			p.spawn(&p.payload)
+		} else if _, err := os.Stat(client.Socket); err != nil {
+			p.payload.startQueued = time.Now()
 		}
 	case "stop":
 		if p.payload.wanted = false; p.payload.pid != 0 {
@@ -170,7 +179,7 @@ func (p *initProcess) spawn(s *service) {
 		return
 	}
 	defer null.Close()
-	s.started = time.Now()
+	s.started, s.startQueued = time.Now(), time.Time{}
 	s.pid, err = syscall.ForkExec(s.args[0], s.args, &syscall.ProcAttr{
 		Dir: "/", Env: nodeEnv(), Files: []uintptr{null.Fd(), log.Fd(), log.Fd()},
 		Sys: &syscall.SysProcAttr{Setsid: true},
@@ -221,7 +230,7 @@ func (p *initProcess) ended(s *service, ws unix.WaitStatus) {
 		os.Exit(exitHalt)
 	case !s.wanted:
 		p.say(word{Op: "stopped"})
-	case s.mayExit && ws.Exited() && ws.ExitStatus() == 0:
+	case s.mayExit && ws.Exited() && ws.ExitStatus() == 0 && time.Since(s.startQueued) > exitTime:
 		s.wanted = false
 	case s != &p.payload, time.Since(s.started) < crashLoop:
 		p.later(s)
