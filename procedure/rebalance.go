@@ -20,7 +20,7 @@ func (m *machine) finish() {
 		return
 	}
 	m.FinalMove = &ops.ProcedureStep{Kind: ops.StepSwitch, State: ops.ProgressRunning, Services: moved}
-	c.Failures, c.Disturbance, c.baseline = m.listFailures(), false, baseline{}
+	c.Failures, c.Disturbance, c.Targets, c.baseline = m.listFailures(), false, nil, baseline{}
 	m.enter(c.Phase)
 }
 

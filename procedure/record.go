@@ -95,6 +95,7 @@ type cursor struct {
 	Recovered bool     `json:"recovered,omitempty"` // the cluster has been healthy since the node returned
 	Failure   string   `json:"failure,omitempty"`   // ends the step once the node can return
 
+	Targets []string `json:"targets,omitempty"` // names of the probes that succeeded before the step
 	baseline
 	rechecking
 	catchingUp
@@ -171,7 +172,7 @@ func (r *Record) upgrade() {
 	c, s := &r.Cursor, r.step()
 	if r.isRebalancing() && !r.isFinishing() {
 		r.FinalMove = &ops.ProcedureStep{Kind: ops.StepSwitch, State: ops.ProgressRunning, Services: c.Rebalancing}
-		c.baseline = baseline{}
+		c.Targets, c.baseline = nil, baseline{}
 	}
 	if s.Kind != ops.StepSwitch && c.Watchers == nil {
 		c.Targets = nil

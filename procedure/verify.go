@@ -24,10 +24,9 @@ const (
 	commitsOf = "commits of "
 )
 
-// baseline is the part of the cursor that says what worked before the step. Release 0.1.0 stores only Targets.
+// baseline is the part of the cursor that adds to Targets what worked before the step.
 type baseline struct {
-	Targets  []string             `json:"targets,omitempty"`  // names of the probes that succeeded
-	Writable []string             `json:"writable,omitempty"` // those that found a database able to commit
+	Writable []string             `json:"writable,omitempty"` // probes that found a database able to commit
 	Unserved []string             `json:"unserved,omitempty"` // databases that failed theirs; an open port proves nothing
 	Watchers map[string]string    `json:"watchers,omitempty"` // the node that runs each
 	Watches  map[string]time.Time `json:"watches,omitempty"`  // Result.WatchBegan, by node
@@ -68,6 +67,7 @@ func (v verification) awaitBaseline(affected []string, moves map[string]string) 
 	}
 	probes := v.catalog.selectFor(affected)
 	watchers := func(p probe) []string { return v.chooseWatchers(p, moves[p.host]) }
+	m.Cursor.Targets = nil
 	*v.baseline = baseline{Watchers: map[string]string{}, Watches: map[string]time.Time{}, Origins: map[string]string{}}
 	seen, ok := v.watch(probes, watchers)
 	if !ok {
@@ -127,7 +127,7 @@ func (v verification) qualify(p probe, nodes []string, seen map[string]Result) b
 		}
 		return false
 	}
-	v.Targets = appendNew(v.Targets, p.Name)
+	m.Cursor.Targets = appendNew(m.Cursor.Targets, p.Name)
 	v.Watchers[p.Name], v.Watches[nodes[0]] = nodes[0], seen[nodes[0]].WatchBegan
 	if writable {
 		v.Writable = appendNew(v.Writable, p.Name)
@@ -193,7 +193,7 @@ func (v verification) watch(probes []probe, watchers func(probe) []string) (map[
 // continueWatch returns the probes of the baseline, and their results. A watch ends unless it is continued.
 func (v verification) continueWatch() ([]probe, map[string]Result, bool) {
 	probes := slices.DeleteFunc(slices.Clone(v.catalog.probes), func(p probe) bool {
-		return !slices.Contains(v.Targets, p.Name)
+		return !slices.Contains(v.m.Cursor.Targets, p.Name)
 	})
 	seen, ok := v.watch(probes, func(p probe) []string { return []string{v.Watchers[p.Name]} })
 	return probes, seen, ok

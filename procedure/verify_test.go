@@ -287,7 +287,7 @@ func TestRecordOfTheFirstReleaseIsContinued(t *testing.T) {
 				c := r.Cursor
 				r.Cursor = cursor{Step: c.Step, Phase: c.Phase, Since: c.Since, Failures: c.Failures, Drains: c.Drains,
 					Drained: c.Drained, Attempts: c.Attempts, CommandDone: c.CommandDone, Restarted: c.Restarted,
-					Boots: c.Boots, Rebalancing: c.Rebalancing, baseline: baseline{Targets: c.Targets}}
+					Boots: c.Boots, Rebalancing: c.Rebalancing, Targets: c.Targets}
 				r.FinalMove, r.Ports, r.HeedsFindings = nil, nil, false
 				m.apply(r.write(m.root, listBans(m.root)))
 			}), ops.ProgressPassed, "")
