@@ -117,7 +117,7 @@ func (s *Service) end(ctx context.Context, user, id string) error {
 // List returns the latest procedure of each kind, newest first.
 func (s *Service) List(ctx context.Context) ([]ops.Procedure, error) {
 	s.saveReports()
-	list, err := s.reports.archive.load()
+	list, err := s.reports.load()
 	if err != nil {
 		return nil, err
 	}
@@ -168,7 +168,7 @@ func (s *Service) fetchReport(ctx context.Context, own ops.Procedure) ops.Proced
 
 // FindReport returns the report of a procedure whose end this node has seen, or nil.
 func (s *Service) FindReport(id string) *ops.Procedure {
-	list, _ := s.reports.archive.load() // List reports the error on this node
+	list, _ := s.reports.load() // List reports the error on this node
 	for _, p := range list {
 		if p.ID == id && !procedure.IsUnobserved(p) {
 			return &p

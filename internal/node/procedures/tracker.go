@@ -2,6 +2,7 @@ package procedures
 
 import (
 	"errors"
+	"slices"
 	"sync"
 
 	"mainstay/cib"
@@ -21,7 +22,8 @@ type tracker struct {
 
 	saveMu  sync.Mutex
 	running *procedure.Record
-	ring    member.RingID // in which running was last seen
+	ring    member.RingID   // in which running was last seen
+	unsaved []ops.Procedure // the latest of each kind, while the disk fails
 }
 
 // sighting is a configuration in which the record of a procedure, or its absence, was seen.
@@ -45,7 +47,7 @@ func (t *tracker) observe(root *cib.Elem, ring member.RingID) bool {
 	return true
 }
 
-// save writes the reports that follow from the queued CIBs. It retries the last one after a failure.
+// save writes the reports that follow from the queued CIBs. It retries those that have failed.
 func (t *tracker) save() (err error) {
 	t.saveMu.Lock()
 	defer t.saveMu.Unlock()
@@ -53,12 +55,43 @@ func (t *tracker) save() (err error) {
 	queue := append(t.queue, t.latest)
 	t.queue = nil
 	t.queueMu.Unlock()
+	reports := slices.Clone(t.unsaved)
 	for _, s := range queue {
-		for _, report := range t.advance(s) {
-			err = errors.Join(err, t.archive.save(report))
-		}
+		reports = append(reports, t.advance(s)...)
+	}
+	for _, report := range reports {
+		err = errors.Join(err, t.write(report))
 	}
 	return err
+}
+
+func (t *tracker) write(p ops.Procedure) error {
+	t.unsaved = withoutKind(t.unsaved, p.Kind)
+	err := t.archive.save(p)
+	if err != nil {
+		t.unsaved = append(t.unsaved, p)
+	}
+	return err
+}
+
+// load returns the latest report of each kind, even if the disk still has an earlier one.
+func (t *tracker) load() ([]ops.Procedure, error) {
+	t.saveMu.Lock()
+	defer t.saveMu.Unlock()
+	return t.loadLocked()
+}
+
+func (t *tracker) loadLocked() ([]ops.Procedure, error) {
+	list, err := t.archive.load()
+	for _, p := range t.unsaved {
+		p.Steps = slices.Clone(p.Steps) // the caller adds their output
+		list = append(withoutKind(list, p.Kind), p)
+	}
+	return list, err
+}
+
+func withoutKind(list []ops.Procedure, kind ops.ProcedureKind) []ops.Procedure {
+	return slices.DeleteFunc(list, func(p ops.Procedure) bool { return p.Kind == kind })
 }
 
 func (t *tracker) advance(s sighting) (reports []ops.Procedure) {
@@ -81,10 +114,10 @@ func (t *tracker) advance(s sighting) (reports []ops.Procedure) {
 func (t *tracker) adopt(p ops.Procedure) error {
 	t.saveMu.Lock()
 	defer t.saveMu.Unlock()
-	saved, err := t.archive.load()
+	saved, err := t.loadLocked()
 	for _, own := range saved {
 		if own.ID == p.ID {
-			return t.archive.save(p)
+			return t.write(p)
 		}
 	}
 	return err

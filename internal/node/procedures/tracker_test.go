@@ -9,6 +9,8 @@ import (
 	"mainstay/cib"
 	"mainstay/intent"
 	"mainstay/member"
+	"mainstay/ops"
+	"mainstay/procedure"
 )
 
 func TestReportOfTheLatestProcedure(t *testing.T) {
@@ -52,5 +54,28 @@ func TestReportOfTheLatestProcedure(t *testing.T) {
 		if got := fmt.Sprint(list[0].ID, " ", list[0].State, " ", list[0].Summary); !strings.HasPrefix(got, c.want) {
 			t.Errorf("%s: got %q, want %q", c.history, got, c.want)
 		}
+	}
+}
+
+func TestUnsavedReportReplacesAnEarlierOne(t *testing.T) {
+	reports := &tracker{archive: archive{dir: t.TempDir()}}
+	if err := reports.archive.save(ops.Procedure{ID: "1", Kind: "patch", State: ops.ProgressPassed}); err != nil {
+		t.Fatal(err)
+	}
+	dir := reports.archive.dir
+	reports.archive.dir += "/unwritable"
+	reports.running = &procedure.Record{Procedure: ops.Procedure{ID: "2", Kind: "patch", Steps: []ops.ProcedureStep{{}}}}
+	if reports.save() == nil {
+		t.Fatal("the write succeeded")
+	}
+	reports.archive.dir = dir
+	if list, err := reports.load(); err != nil || len(list) != 1 || list[0].State != ops.ProgressFailed {
+		t.Errorf("got %+v, %v; want the aborted procedure", list, err)
+	}
+	if err := reports.save(); err != nil {
+		t.Fatal(err)
+	}
+	if list, _ := reports.archive.load(); list[0].ID != "2" {
+		t.Error("the write was not repeated")
 	}
 }
