@@ -276,3 +276,14 @@ func checkEdit(t *testing.T, ids string) {
 		t.Errorf("got %v (error: %v)\nwant %v", got, err, want)
 	}
 }
+
+func TestExactLoadLeavesABanToItsAgent(t *testing.T) {
+	h := newConfigHistory(t, 0)
+	h.run(map[string]string{"OCF_RESOURCE_INSTANCE": "db"}, "", strings.Fields("crm_resource -B -r db -N node1")...)
+	saved := h.operate("", "mainstay configure show --exact")
+	h.operate("", "crm_resource --clear -r db")
+	h.operate(saved, "mainstay configure load --exact --missing-agents -")
+	if owners := h.operate("", "mainstay configure owners"); !strings.Contains(owners, "agent record") {
+		t.Errorf("a move could now lift the ban:\n%s", owners)
+	}
+}

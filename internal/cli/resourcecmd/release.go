@@ -15,7 +15,7 @@ func (a *app) releaseCommand() *cobra.Command {
 	var d backup.Decision
 	c := &cobra.Command{
 		Use: "release RESOURCE", Short: "Say which replica is current after a restore, and let the resource start",
-		Long: "\"mainstay restore\" keeps a replicated resource stopped, unless it is told which\n" +
+		Long: "\"mainstay restore\" keeps a replicated resource stopped, unless you specify which\n" +
 			"replica is current. Make that decision now. A wrong one loses data.\n\n" +
 			"With --newest, the resource does not fail over until \"mainstay resource clear\".",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: a.CompleteResources,

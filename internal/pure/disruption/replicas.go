@@ -70,7 +70,7 @@ func (a *admission) isAcknowledged(r ops.Replica) bool {
 	})
 }
 
-// couldTakeOver does not trust promotion scores, because agents set them anew after a demotion.
+// couldTakeOver does not trust promotion scores, because agents set them again after a demotion.
 func (a *admission) couldTakeOver(r ops.Replica) bool {
 	s := a.step
 	serving := a.Cluster.Active(r.Resource, status.Promoted)

@@ -58,7 +58,7 @@ func Admit(r Request) (Admission, error) {
 	}
 	if r.ByAgent && (scope == "" || scope == ScopeExact) {
 		a.Edits = append(a.Edits, learn(r.Before, after)...)
-	} else if scope == "" {
+	} else if scope == "" && !slices.ContainsFunc(r.Edits, isPatch) { // a patch may restore the agent's own ban
 		a.Edits = append(a.Edits, unlearnBans(r.Before, after)...)
 	}
 	return a, nil
@@ -88,6 +88,8 @@ func (r Request) keepRecords(scope Scope) (*cib.Elem, Report) {
 		return d.isProtectedRecord(r.Before, scope)
 	})
 }
+
+func isPatch(e cib.Edit) bool { return e.Op == cib.OpPatch }
 
 func replacesSection(e cib.Edit) bool {
 	return e.Op == cib.OpErase || e.Op == cib.OpReplace && IsDocument(e.Elem)

@@ -78,7 +78,7 @@ func (c *Change) applyXML(root *cib.Elem, text []byte, replace bool) {
 	}
 }
 
-// emptied returns root without all that a replacing load defines anew. As with crm text, that includes
+// emptied returns root without the parts that a replacing load redefines. As with crm text, that includes
 // the attributes of the nodes that it mentions. Sections keep their order, because ACLs restrict a move.
 func emptied(root *cib.Elem, edits []cib.Edit) *cib.Elem {
 	mentioned := map[string]bool{"crm_config": true, "resources": true, "constraints": true}
